@@ -31,29 +31,22 @@ msg	    = @printf '  %-8s %s\n' "$(1)" "$(patsubst $(O)/%,%,$(2))";
 MAKEFLAGS   += --no-print-directory
 endif
 
-# Rooms of user/: each is a directory and an archive. A room may use only rooms to its left:
-# the link of its unit tests, which name only those, proves it.
-ROOMS		 := lib options systems faults target experiment datapath discover flows lab record workload check analysis report run kube agent explore cli
-DEPS_lib	 := 
-DEPS_options	 := lib
-DEPS_systems	 := lib
-DEPS_faults	 := options lib
-DEPS_target	 := lib
-DEPS_experiment	 := faults systems options target lib
-DEPS_datapath	 := lib
-DEPS_discover	 := target lib
-DEPS_flows	 := discover datapath target lib
-DEPS_lab	 := experiment discover datapath faults systems options target lib
-DEPS_record	 := systems datapath lib
-DEPS_workload	 := record experiment discover datapath faults systems options target lib
-DEPS_check	 := lib
-DEPS_analysis	 := check systems lib
-DEPS_report	 := analysis check systems lib
-DEPS_run	 := workload record lab experiment flows discover datapath report analysis check faults systems options target lib
-DEPS_kube	 := experiment faults systems options target lib
-DEPS_agent	 := kube run workload record lab experiment flows discover datapath report analysis check faults systems options target lib
-DEPS_explore	 := kube report analysis check experiment faults systems options target lib
-DEPS_cli	 := explore agent kube run workload record lab experiment flows discover datapath report analysis check faults systems options target lib
+# The modules of user/, from the bottom up. Each is a directory with its subdirectories, and an archive. A module may call only
+# the modules in its DEPS, which `make check-layers` proves by linking all of its objects against just those.
+MODULES	     := lib systems spec record lab inject observe judge report run k8s explore cli
+DEPS_lib     :=
+DEPS_systems := lib
+DEPS_spec    := systems lib
+DEPS_record  := systems lib
+DEPS_lab     := spec systems lib
+DEPS_inject  := lab record spec systems lib
+DEPS_observe := inject lab record spec systems lib
+DEPS_judge   := record systems lib
+DEPS_report  := judge record systems lib
+DEPS_run     := report judge observe inject lab record spec systems lib
+DEPS_k8s     := run $(DEPS_run)
+DEPS_explore := k8s $(DEPS_k8s)
+DEPS_cli     := explore $(DEPS_explore)
 
 PKGS	    := libfyaml jansson libcurl hiredis libmnl libmicrohttpd libbpf tre
 # Only their headers: they are loaded when an experiment asks for them (user/systems/library.h).
@@ -86,16 +79,17 @@ endif
 JOBS	    ?= $(shell nproc 2>/dev/null || echo 1)
 REMAKE	     = $(MAKE) $(if $(Q),-s) $(if $(findstring -j,$(MAKEFLAGS)),,-j$(JOBS))
 
-srcs	     = $(sort $(wildcard user/$(1)/*.c))
+srcs	     = $(filter-out user/lab/preload/%,$(sort $(wildcard $(patsubst %,user/$(1)/%.c,* */* */*/*))))
 objs	     = $(patsubst user/%.c,$(O)/user/%.o,$(call srcs,$(1)))
 lib	     = $(O)/lib$(1).a
-ROOM_LIBS   := $(foreach r,$(ROOMS),$(call lib,$(r)))
+# The archives of a module and of all that it may call, in link order.
+libs	     = $(foreach m,$(1) $(DEPS_$(1)),$(call lib,$(m)))
 
 # An archive is made again when one of its objects is newer, and when the list of its objects has changed: a source file
 # that was removed leaves no newer object behind. The list is kept beside the archive.
 same	     = $(if $(subst x$(strip $(1))x,,x$(strip $(2))x),,yes)
 members	     = $(2) $(if $(call same,$(file <$(1).members),$(2)),,FORCE)
-archive	     = rm -f $@ && ar rcs $@ $(filter %.o,$^) && echo '$(filter %.o,$^)' >$@.members
+archive	     = rm -f $@ && ar qcs $@ $(filter %.o,$^) && echo '$(filter %.o,$^)' >$@.members
 
 all: $(O)/chaos $(O)/chaos.1 bpf-arch ## build chaos
 
@@ -144,13 +138,13 @@ $(O)/user/%.o: user/%.c | $(O)/libraries
 	$(Q)$(CC) $(ALL_CFLAGS) -c $< -o $@
 
 # Only the data plane sees the skeleton.
-$(call objs,datapath): | $(SKELS)
+$(call objs,inject): | $(SKELS)
 
 # The pages that people read, each in two byte arrays: what comes before the data, and the scripts, in the order in which they run.
 PAGE	   = $(patsubst %,$(O)/gen/%.h,page_head page_code links_head links_code map_head map_code)
 # $(1): the array, $(2): its files, $(3) and $(4): what stands around them
 define page_rule
-$(O)/gen/$(1).h: $(addprefix user/report/,$(2))
+$(O)/gen/$(1).h: $(addprefix user/report/html/,$(2))
 	$$(call msg,EMBED,$$@)
 	@mkdir -p $$(@D)
 	$$(Q)(echo 'static const unsigned char $(1)[] = {'; (echo '$(3)'; cat $$^; echo '$(4)') | xxd -i; \
@@ -175,18 +169,26 @@ $(CLOCK): user/lab/preload/clock.c user/lab/clock_page.h
 
 $(call objs,lab): | $(CLOCK)
 
-define room_rule
+define module_rule
 $(call lib,$(1)): $(call members,$(call lib,$(1)),$(call objs,$(1)))
 	$$(call msg,AR,$$@)
 	@mkdir -p $$(@D)
 	$(Q)$$(archive)
 endef
-$(foreach r,$(ROOMS),$(eval $(call room_rule,$(r))))
+$(foreach r,$(MODULES),$(eval $(call module_rule,$(r))))
 
-$(O)/chaos: $(ROOM_LIBS)
+$(O)/chaos: $(call libs,cli)
 	$(call msg,LINK,$@)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ -Wl,--whole-archive $(call lib,cli) -Wl,--no-whole-archive \
 		$(foreach r,$(DEPS_cli),$(call lib,$(r))) $(LIBS) $(GCC_S)
+
+# An archive as a whole, with nothing but the modules that it may call: any other reference is an undefined symbol.
+$(O)/layers/%: $(call libs,cli)
+	@mkdir -p $(@D)
+	$(Q)$(CC) $(ALL_LDFLAGS) -Wl,--defsym=main=_start -o $@ -Wl,--whole-archive $(call lib,$*) -Wl,--no-whole-archive \
+		$(foreach m,$(DEPS_$*),$(call lib,$(m))) $(LIBS)
+
+check-layers: $(addprefix $(O)/layers/,$(filter-out cli,$(MODULES))) ## each module calls only the modules below it
 
 # The man page. Its reference is what chaos prints of its option tables.
 $(O)/chaos.1: user/cli/chaos.1 user/cli/generate.awk $(O)/chaos
@@ -217,9 +219,9 @@ demo: deps-demo ## install, build, and record a split brain of Redis with its Se
 
 # ---- care ----
 
-TIDY_SRCS   := $(foreach r,$(ROOMS),$(call srcs,$(r)))
+TIDY_SRCS   := $(foreach r,$(MODULES),$(call srcs,$(r)))
 SCRIPTS	    := $(shell grep -rlE '^\#!.*(bash|/sh)|^\# shellcheck shell' .ci chaos user/cli tests vmlinux 2>/dev/null)
-C_FILES	     = $(wildcard $(foreach d,bpf bpf/* user/* tests/* tests/*/*,$(d)/*.[ch]))
+C_FILES	     = $(wildcard $(foreach d,bpf user tests,$(patsubst %,$(d)/%.[ch],* */* */*/* */*/*/*)))
 
 # A file is looked at again when its object is newer: its own text or a header has changed.
 $(O)/lint/%.tidy: user/%.c $(O)/user/%.o .clang-tidy
@@ -243,7 +245,7 @@ lint-format:
 	$(Q)clang-format --dry-run -Werror $(C_FILES)
 
 # Files with parts that the program prints; see the script.
-GENERATED   := chaos/faults.md chaos/k8s/crd-experiment.yaml chaos/k8s/chaosmesh/crds.yaml
+GENERATED   := chaos/docs/faults.md chaos/k8s/crd-experiment.yaml chaos/k8s/chaosmesh/crds.yaml
 
 generate: $(O)/chaos ## write again what comes from the option tables: the CRDs
 	$(Q)for f in $(GENERATED); do \
@@ -275,6 +277,6 @@ uninstall: ## take all of that away again
 clean: ## remove everything built
 	rm -rf $(O)
 
-.PHONY: all help bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-image demo lint lint-c lint-format generate format vmlinux install uninstall clean FORCE
+.PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-image demo lint lint-c lint-format generate format vmlinux install uninstall clean FORCE
 .DELETE_ON_ERROR:
 FORCE:

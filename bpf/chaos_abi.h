@@ -126,7 +126,7 @@ _Static_assert(sizeof(struct chaos_hook) == 16, "ABI");
 
 /*
  * The programs are loaded once for all devices. Each device gets only an entry of a few
- * instructions (user/datapath/entry.h). The entry writes these values into skb->cb and calls the
+ * instructions (user/inject/datapath/entry.h). The entry writes these values into skb->cb and calls the
  * program.
  */
 enum {
@@ -267,7 +267,7 @@ enum {
 	CHAOS_LINE_MET = CHAOS_LINE_RELEASED,
 };
 
-/* skb->mark of answers on loopback, for the connection tracking (user/datapath/loopback.h). */
+/* skb->mark of answers on loopback, for the connection tracking (user/inject/datapath/loopback.h). */
 enum { CHAOS_MARK_ANSWER = 0x5e4d5e4d };
 
 /* Key and value of devices: the delay line of a device's packets. */
@@ -365,7 +365,7 @@ _Static_assert(sizeof(struct chaos_exempt_key) == 20, "ABI");
 
 /*
  * Header of frames that the packet path gives to the queue in user space, on kernels without fq
- * (user/datapath/tapq.h). If skb->vlan_tci has a VLAN tag, the TAP device writes it where it would
+ * (user/inject/datapath/tapq.h). If skb->vlan_tci has a VLAN tag, the TAP device writes it where it would
  * be in a frame without this header: at byte 12, in front of pad.
  */
 struct chaos_held {

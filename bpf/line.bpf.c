@@ -9,7 +9,7 @@
  * If faults need single packets, the kernel cuts GSO packets at near (rtnl__add_line()).
  * The queue is the fq qdisc on far, which sends a packet at the time in skb->tstamp. On kernels
  * without fq, it is a process that reads from a TAP device in far's namespace
- * (user/datapath/tapq.h). From there, packets return through line_back.
+ * (user/inject/datapath/tapq.h). From there, packets return through line_back.
  *
  * tc_index says which hook a packet has left (ports[]). No other free field survives this way.
  * Until line_decide, skb->hash has the owners of the packet's sockets (lib/owner.h).
@@ -274,7 +274,7 @@ __checked_once int line__mark(struct __sk_buff *skb)
 	return 0;
 }
 
-/* At near's ingress: back to the hook. lo sends its packets again (user/datapath/loopback.h). */
+/* At near's ingress: back to the hook. lo sends its packets again (user/inject/datapath/loopback.h). */
 SEC("tc")
 int line_return(struct __sk_buff *skb)
 {

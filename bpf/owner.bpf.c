@@ -3,7 +3,7 @@
  * owner.bpf.c: which process has which socket. Each new socket is noted with the process that
  * creates it. Rows of processes are made at fork and marked at exit. From time to time, a scan of
  * all open files finds older sockets, and sockets that were passed to another process.
- * user/datapath/owners.h says what an owner is.
+ * user/inject/datapath/owners.h says what an owner is.
  */
 #include "vmlinux.h"
 

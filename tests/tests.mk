@@ -2,7 +2,7 @@
 #
 # What is tested, from the bottom up. tests/run runs it all and adds up.
 #
-#   tests/unit/ROOM/test_*.c     links only ROOM and the rooms that it may use; no root
+#   tests/unit/MODULE/**/test_*.c  links only MODULE and the modules that it may call; no root
 #   tests/fuzz/fuzz_*.c          every parser of outside data on hostile input; no root
 #   tests/bpf/test_*.c           the BPF programs on crafted packets (BPF_PROG_TEST_RUN); root
 #   tests/netns/*.sh             in network namespaces: data path, placement, lab, command line; root
@@ -15,13 +15,15 @@
 #
 # Everything in C is tested under ASan and UBSan.
 
-UNIT_SRCS   := $(wildcard tests/unit/*/test_*.c)
+unit_tests   = $(sort $(wildcard $(patsubst %,tests/unit/$(1)/%$(2),test_* */test_* */*/test_*)))
+UNIT_SRCS   := $(call unit_tests,*,.c)
 UNIT_BINS   := $(patsubst tests/unit/%.c,$(O)/unit/%,$(UNIT_SRCS))
 UNIT_SAN    := -fsanitize=address,undefined -fno-omit-frame-pointer -fno-sanitize-recover=all
 # Without optimization, sanitized code compiles in half the time.
 UNIT_OPT     = $(patsubst -O2,-O0,$(patsubst -g,-g1,$(ALL_CFLAGS))) $(UNIT_SAN)
 UNIT_CFLAGS  = $(UNIT_OPT) -Itests -MF $@.d -MT $@
 unit_lib     = $(O)/unit/lib$(1).a
+unit_libs    = $(foreach m,$(1) $(DEPS_$(1)),$(call unit_lib,$(m)))
 
 # Linked into each cmocka program: TEST=NAME runs one test.
 ONLY	    := $(O)/tests/only.o
@@ -36,32 +38,32 @@ $(O)/unit/%.o: tests/unit/%.c | $(O)/libraries $(SKELS) $(PAGE)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(UNIT_CFLAGS) -c $< -o $@
 
-# The rooms again, sanitized.
+# The modules again, sanitized.
 $(O)/unit/user/%.o: user/%.c | $(O)/libraries
 	$(call msg,CC,$@)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(UNIT_OPT) -c $< -o $@
 
 unit_objs    = $(patsubst user/%.c,$(O)/unit/user/%.o,$(call srcs,$(1)))
-$(call unit_objs,datapath): | $(SKELS)
+$(call unit_objs,inject): | $(SKELS)
 $(call unit_objs,report): | $(PAGE)
 $(call unit_objs,lab): | $(CLOCK)
 
-define unit_room
+define unit_module
 $(call unit_lib,$(1)): $(call members,$(call unit_lib,$(1)),$(call unit_objs,$(1)))
 	@mkdir -p $$(@D)
 	$(Q)$$(archive)
-$(patsubst tests/unit/%.c,$(O)/unit/%,$(wildcard tests/unit/$(1)/test_*.c)): $(O)/unit/%: $(O)/unit/%.o $(ONLY) $(foreach d,$(1) $(DEPS_$(1)),$(call unit_lib,$(d)))
+$(patsubst tests/unit/%.c,$(O)/unit/%,$(call unit_tests,$(1),.c)): $(O)/unit/%: $(O)/unit/%.o $(ONLY) $(call unit_libs,$(1))
 	$$(call msg,TEST,$$@)
-	$(Q)$(CC) $(ALL_LDFLAGS) $(UNIT_SAN) -o $$@ $$< $(ONLY) $(foreach d,$(1) $(DEPS_$(1)),$(call unit_lib,$(d))) -lcmocka $(LIBS)
+	$(Q)$(CC) $(ALL_LDFLAGS) $(UNIT_SAN) -o $$@ $$< $(ONLY) $(call unit_libs,$(1)) -lcmocka $(LIBS)
 endef
-$(foreach r,$(ROOMS),$(eval $(call unit_room,$(r))))
+$(foreach r,$(MODULES),$(eval $(call unit_module,$(r))))
 
 # The BPF programs on crafted packets: each test_*.c is a program, linked with the other files there.
 BPF_TEST_SRCS := $(wildcard tests/bpf/test_*.c)
 BPF_TEST_BINS := $(patsubst tests/bpf/%.c,$(O)/tests/bpf/%,$(BPF_TEST_SRCS))
 BPF_TEST_AIDS := $(patsubst tests/bpf/%.c,$(O)/tests/bpf/%.o,$(filter-out $(BPF_TEST_SRCS),$(wildcard tests/bpf/*.c)))
-BPF_TEST_LIBS := $(call unit_lib,datapath) $(call unit_lib,lib)
+BPF_TEST_LIBS := $(call unit_libs,inject)
 
 $(O)/tests/bpf/%.o: tests/bpf/%.c | $(O)/libraries $(SKELS)
 	$(call msg,CC,$@)
@@ -89,7 +91,7 @@ include tests/explore/explore.mk
 # What fuzzes.
 include tests/fuzz/fuzz.mk
 
-UNIT_TESTS	 := $(UNIT_BINS) $(sort $(wildcard tests/unit/*/test_*.sh))
+UNIT_TESTS	 := $(UNIT_BINS) $(call unit_tests,*,.sh)
 BPF_TESTS	 := $(BPF_TEST_BINS) $(wildcard tests/bpf/*.sh)
 NETNS_TESTS	 := $(sort $(wildcard tests/netns/*.sh))
 SAFETY_TESTS	 := $(sort $(wildcard tests/safety/test_*.sh))
@@ -104,6 +106,10 @@ include tests/kube/kube.mk
 # tests/run starts as many tests at a time as there are processors for.
 TEST_RUN     = O=$(abspath $(O)) CHAOS=$(abspath $(O)/chaos) tests/run -l $(O)/test-logs -j $(JOBS)
 ALL_TOOLS    = $(O)/chaos $(BPF_TEST_BINS) $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES) $(CRAFTED)
+
+test-tools: $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES)
+
+compile: all check-layers $(UNIT_BINS) $(ALL_TOOLS) bench-tools $(O)/bench/check_history ## the program, its tests and its benchmarks
 
 # The servers are installed while all is built.
 test: deps-unit ## install, build, and run all tests (as root)
@@ -122,7 +128,7 @@ check: deps-unit ## unit tests (no root)
 	+$(Q)$(REMAKE) $(O)/chaos $(UNIT_BINS)
 	$(Q)$(TEST_RUN) $(UNIT_TESTS)
 
-check-long: $(O)/unit/check/test_exhaustive ## the checkers against every order of 200,000 histories each
+check-long: $(O)/unit/judge/check/test_exhaustive ## the checkers against every order of 200,000 histories each
 	$(Q)CHAOS_CHECK_HISTORIES=200000 $<
 
 check-bpf: deps-unit ## the BPF programs on crafted packets (as root, like all below)
@@ -145,4 +151,4 @@ check-experiments: deps-test ## the shipped experiments have their documented ou
 	+$(Q)$(REMAKE) $(O)/chaos $(STORE) $(STRATEGIES)
 	$(Q)$(TEST_RUN) $(EXPERIMENT_TESTS)
 
-.PHONY: test test-quick unit check check-long check-bpf check-netns check-safety soak check-experiments
+.PHONY: compile test-tools test test-quick unit check check-long check-bpf check-netns check-safety soak check-experiments

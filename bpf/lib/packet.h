@@ -92,7 +92,7 @@ struct outcome {
 	__u16 queued;
 	__u16 here;  /* bit i: the hook has to apply rule i of the pair */
 	__u16 taken; /* bit i: rule i was applied */
-	/* For the second function of each (faults/fault.h), if its bit is in types. */
+	/* For the second function of each (spec/faults/fault.h), if its bit is in types. */
 	__u64 value[CHAOS_FAULT_TYPES];
 };
 

@@ -52,7 +52,7 @@ spec:
         ready: {http: "http://${ip}:8008/replica", within: 60s}
         needs: *needs
       n3: *standby
-      # Not beside the primary, where it would be cut off with it and read all the same: chaos/README.md says what happens then.
+      # Not beside the primary, where it would be cut off with it and read all the same: chaos/docs/experiments.md says what happens then.
       # Nothing here is about a crash, so nothing waits for the disk.
       dcs:
         run: >-

@@ -7,9 +7,9 @@
  * Stages are told apart by wrapping functions of the data plane at link time (bench.mk), so that the
  * code measured is the code that is used.
  */
-#include "datapath/compile.h"
-#include "datapath/dataplane.h"
-#include "datapath/dataplane_internal.h"
+#include "inject/datapath/compile.h"
+#include "inject/datapath/dataplane.h"
+#include "inject/datapath/dataplane_internal.h"
 #include "lib/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"

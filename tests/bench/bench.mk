@@ -5,7 +5,7 @@
 
 comma	     := ,
 BENCH_TOOLS  := $(patsubst %,$(O)/bench/%,cost blast inject talk arm heal hook owners whose)
-BENCH_LIBS   := $(foreach r,datapath $(DEPS_datapath),$(call lib,$(r)))
+BENCH_LIBS   := $(call libs,inject)
 BENCH_CFLAGS  = $(ALL_CFLAGS) -Ibpf -Itests/bpf -Itests/bench -I$(O)/bench -MF $@.d -MT $@
 BENCH_AIDS_cost := tests/bpf/harness.c tests/bpf/frame.c
 BENCH_AIDS_blast := tests/bench/lane.c
@@ -27,10 +27,10 @@ $(BENCH_TOOLS): $(O)/bench/%: tests/bench/%.c tests/bench/lane.c tests/bpf/harne
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(BENCH_CFLAGS) -o $@ $< $(BENCH_AIDS_$*) $(BENCH_LDFLAGS_$*) $(BENCH_LIBS) -lcmocka $(LIBS)
 
-$(O)/bench/check_history: tests/bench/check_history.c $(call lib,check) $(call lib,lib)
+$(O)/bench/check_history: tests/bench/check_history.c $(call libs,judge)
 	$(call msg,BENCH,$@)
 	@mkdir -p $(@D)
-	$(Q)$(CC) $(ALL_CFLAGS) -MF $@.d -MT $@ -o $@ $< $(call lib,check) $(call lib,lib) $(LIBS)
+	$(Q)$(CC) $(ALL_CFLAGS) -MF $@.d -MT $@ -o $@ $< $(call libs,judge) $(LIBS)
 
 bench-check: $(O)/bench/check_history ## what checking a history of a million operations costs
 	$(Q)$<

@@ -5,7 +5,7 @@
  * wrong answer at its end, which includes shrinking it to its witness; and the memory it takes, all
  * of the process and an operation, as the kernel counts it. Each in a process of its own.
  */
-#include "check/check.h"
+#include "judge/check/check.h"
 #include "lib/clock.h"
 #include "lib/rng.h"
 

@@ -12,7 +12,7 @@
  * One thread does both ends, so nothing waits for anybody to wake up: each packet has gone all its way when the
  * call that sends it returns. Rows take turns, one slice each in a round.
  */
-#include "datapath/dataplane.h"
+#include "inject/datapath/dataplane.h"
 #include "lib/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"

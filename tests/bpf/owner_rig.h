@@ -9,7 +9,7 @@
 
 #include "harness.h"
 
-#include "datapath/owners.h"
+#include "inject/datapath/owners.h"
 #include "lib/cleanup.h"
 #include "owner.skel.h"
 

@@ -5,7 +5,7 @@
  */
 #include "harness.h"
 
-#include "datapath/entry.h"
+#include "inject/datapath/entry.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

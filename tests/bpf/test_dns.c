@@ -53,7 +53,7 @@ static size_t query(struct frame *f, int v6, bool tcp, const char *name, size_t 
 	return n;
 }
 
-/* Names with a point in front, as user/faults/dns.c makes them. */
+/* Names with a point in front, as user/spec/faults/dns.c makes them. */
 static void open_dns(struct bench *b, const char *head, const char *tail, bool whole)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_DNS,

@@ -151,7 +151,7 @@ static void test_nth_of_each_edge(void **state)
 	}
 }
 
-/* A new connection's packets have SYN, an established one's have not: what user/faults/match.c makes of it. */
+/* A new connection's packets have SYN, an established one's have not: what user/spec/faults/match.c makes of it. */
 static void test_tcp_state(void **state)
 {
 	struct chaos_match m = {.proto = IPPROTO_TCP, .tcp_mask = TCP_SYN};

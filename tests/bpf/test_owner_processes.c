@@ -11,7 +11,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
-#include "datapath/owners_internal.h"
+#include "inject/datapath/owners_internal.h"
 
 /* --- processes ------------------------------------------------------------------------------------------------ */
 

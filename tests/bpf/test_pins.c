@@ -2,9 +2,9 @@
 /* What a killed process has pinned: who ends it, and who must not. The programs that stand for faults do nothing. */
 #include "harness.h"
 
-#include "datapath/dataplane.h"
-#include "datapath/entry.h"
-#include "datapath/pins.h"
+#include "inject/datapath/dataplane.h"
+#include "inject/datapath/entry.h"
+#include "inject/datapath/pins.h"
 
 #include <sched.h>
 #include <sys/mount.h>

@@ -5,7 +5,7 @@
 # timed
 #
 # The shipped reconnect flood with three retry policies: what the kernel counted of the service must tell them apart. Measured
-# before, of 600 such clients and a cut of 10 s (as tests/unit/analysis/test_herd_calibration.c):
+# before, of 600 such clients and a cut of 10 s (as tests/unit/judge/analysis/test_herd_calibration.c):
 #
 #              amplification  PBR at the heal  Fano   R(3 s)
 #   immediate       5.4            10.2        49      0.01

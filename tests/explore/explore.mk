@@ -13,7 +13,7 @@ $(STORE): tests/explore/store.c tests/explore/raft.c tests/explore/raft.h
 # How many trials the search needs, in virtual time.
 STRATEGIES	:= $(O)/tools/strategies
 STRATEGIES_SRCS := $(addprefix tests/explore/,strategies.c virtual.c raft.c)
-STRATEGIES_LIBS := $(foreach r,explore $(DEPS_explore),$(call lib,$(r)))
+STRATEGIES_LIBS := $(call libs,explore)
 
 $(STRATEGIES): $(STRATEGIES_SRCS) $(wildcard tests/explore/*.h) $(STRATEGIES_LIBS)
 	$(call msg,BENCH,$@)

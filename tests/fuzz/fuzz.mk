@@ -8,25 +8,20 @@ FUZZ_SECONDS ?= 300
 FUZZ_SRCS    := $(sort $(wildcard tests/fuzz/fuzz_*.c))
 FUZZ_TESTS   := tests/fuzz/smoke.sh
 FUZZ_BINS    := $(patsubst tests/fuzz/%.c,$(O)/fuzz/%,$(FUZZ_SRCS))
-# Only what holds parsers is built once more: these rooms, and single files of others.
-FUZZ_ROOMS   := kube report analysis check workload record discover experiment faults target datapath systems options lib
-FUZZ_FILES   := $(addprefix agent/,record unpack access quota object instant pods pods_read pods_match texts resolve resolve_words) \
-	run/state run/state_control run/expressions cli/status_text cli/targets_text explore/parcel
-FUZZ_USER     = $(patsubst %,$(O)/fuzz/user/%.o,$(FUZZ_FILES)) \
-	$(foreach r,$(FUZZ_ROOMS),$(patsubst user/%.c,$(O)/fuzz/user/%.o,$(call srcs,$(r))))
+FUZZ_USER    := $(patsubst user/%.c,$(O)/fuzz/user/%.o,$(filter-out %/main.c,$(foreach m,$(MODULES),$(call srcs,$(m)))))
 FUZZ_LIB     := $(O)/fuzz/libuser.a
 FUZZ_SAN     := -fno-omit-frame-pointer -fno-sanitize-recover=all
 # With -O1 clang needs nine times as long for sanitized code.
 FUZZ_CFLAGS   = $(filter-out $(WARN) -O2 -g,$(ALL_CFLAGS)) -O0 -g1 $(FUZZ_SAN) -MF $@.d -MT $@
 
-$(O)/fuzz/user/%.o: user/%.c | $(O)/libraries $(SKELS) $(O)/gen/page_head.h $(O)/gen/page_code.h
+$(O)/fuzz/user/%.o: user/%.c | $(O)/libraries $(SKELS) $(PAGE) $(CLOCK)
 	$(call msg,FUZZ,$@)
 	@mkdir -p $(@D)
 	$(Q)$(CLANG) $(FUZZ_CFLAGS) -fsanitize=fuzzer-no-link,address,undefined -c $< -o $@
 
 $(FUZZ_LIB): $(FUZZ_USER)
 	$(call msg,AR,$@)
-	$(Q)rm -f $@ && ar rcs $@ $^
+	$(Q)rm -f $@ && ar qcs $@ $^
 
 $(FUZZ_BINS): $(O)/fuzz/%: tests/fuzz/%.c $(FUZZ_LIB)
 	$(call msg,FUZZ,$@)

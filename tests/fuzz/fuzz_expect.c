@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* fuzz_expect.c: any text as an expectation: refused with a column, or evaluated. */
-#include "analysis/expect.h"
+#include "judge/analysis/expect.h"
 
 #include <stdint.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
  * Any bytes as an experiment file: a message or an experiment, never a crash. What parses has a resolved copy
  * that parses to the same schedule and resolves to itself.
  */
-#include "experiment/schedule.h"
+#include "spec/experiment/schedule.h"
 #include "fuzz_yaml.h"
 
 #include <errno.h>

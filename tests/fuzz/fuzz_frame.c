@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Any bytes as a frame from the TAP of the delay line. */
-#include "datapath/tapq_internal.h"
+#include "inject/datapath/tapq_internal.h"
 #include "fuzz.h"
 
 #include <errno.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* fuzz_history.c: any bytes as events.jsonl: refused with words, or rendered whole. */
-#include "analysis/analysis.h"
-#include "analysis/history.h"
+#include "judge/analysis/analysis.h"
+#include "record/reader/history.h"
 
 #include <stdlib.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* fuzz_jepsen.c: any bytes as a history of another program: refused with words, or checked. */
-#include "check/jepsen.h"
+#include "judge/check/jepsen.h"
 
 #include <stdlib.h>
 

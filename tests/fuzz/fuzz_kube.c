@@ -3,8 +3,8 @@
  * Any bytes as what the API server says: a stream of events, a page of a list, each in two pieces of which the first byte
  * says where; and as a kubeconfig and what its command writes.
  */
-#include "kube/internal.h"
-#include "kube/object_cache.h"
+#include "k8s/client/internal.h"
+#include "k8s/client/object_cache.h"
 #include "fuzz_yaml.h"
 
 #include <errno.h>

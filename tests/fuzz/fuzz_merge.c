@@ -4,9 +4,9 @@
  * left, or become one record. The order in which they are named changes nothing, and what can be
  * read alone can be read merged.
  */
-#include "analysis/analysis.h"
-#include "analysis/history.h"
-#include "report/merge.h"
+#include "judge/analysis/analysis.h"
+#include "record/reader/history.h"
+#include "record/merge/merge.h"
 #include "fuzz.h"
 
 #include <stdbool.h>

@@ -3,7 +3,7 @@
  * Any bytes as a manifest of Chaos Mesh, or as the `spec` of one: findings with their place, or an experiment whose copy
  * in the run folder is the same and stays so.
  */
-#include "experiment/schedule.h"
+#include "spec/experiment/schedule.h"
 #include "fuzz_yaml.h"
 
 #include <errno.h>

@@ -5,8 +5,8 @@
  * container can send to our port from inside its namespace.
  */
 #include "lib/netns.h"
-#include "datapath/tc.h"
-#include "discover/internal.h"
+#include "inject/datapath/tc.h"
+#include "inject/discover/internal.h"
 #include "lib/netlink.h"
 #include "lib/rtnl.h"
 #include "systems/pure.h"

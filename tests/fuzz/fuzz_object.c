@@ -3,8 +3,8 @@
  * Any JSON as an object of the API and as a pod: refused in words that are UTF-8, or an experiment that the child reads the
  * same, and whose pods can be asked for. Lines after the first are pods and nodes.
  */
-#include "agent/access.h"
-#include "agent/resolve.h"
+#include "k8s/agent/access.h"
+#include "k8s/agent/resolve.h"
 #include "fuzz_yaml.h"
 
 #include <errno.h>

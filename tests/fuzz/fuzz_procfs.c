@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Any bytes as each of the files of /proc that are read: stat, status, cgroup, mountinfo. */
-#include "discover/internal.h"
+#include "inject/discover/internal.h"
 #include "fuzz.h"
 
 static void try_process(const char *text)

@@ -4,7 +4,7 @@
  * itself. What is written stays below its folder, and goes again if the record is broken. And as the log of a pod of
  * `chaos explore`, whose first line is the name of a file.
  */
-#include "../unit/agent/unpack.h"
+#include "../unit/k8s/agent/unpack.h"
 #include "explore/parcel.h"
 #include "lib/base64.h"
 #include "fuzz.h"

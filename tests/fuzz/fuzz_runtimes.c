@@ -3,7 +3,7 @@
  * Any bytes as what container runtimes and the kubelet keep: each kind of file about a container of each
  * runtime, names of folders in /var/log/pods, arguments of a conmon. What was taken is then chosen from.
  */
-#include "discover/internal.h"
+#include "inject/discover/internal.h"
 #include "fuzz.h"
 
 #include <jansson.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Any string as a quantity, a short selector, a word and a template. */
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 #include "lib/nearest.h"
 #include "lib/units.h"
 #include "fuzz.h"

@@ -5,7 +5,7 @@
  */
 #include "fuzz.h"
 #include "lib/clock.h"
-#include "record/wire_watch.h"
+#include "observe/traffic/wire_watch.h"
 
 static void on_sender(void *arg, const struct wire_sender *s, bool stopped)
 {

@@ -3,7 +3,7 @@
 #ifndef TEST_FUZZ_YAML_H
 #define TEST_FUZZ_YAML_H
 
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 #include "fuzz.h"
 
 /*

@@ -10,10 +10,10 @@
 # shellcheck source=tests/kube/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-# An account with the rights that chaos/explore.md names, and no more.
+# An account with the rights that chaos/docs/explore.md names, and no more.
 account()
 {
-	awk '/^apiVersion: rbac/ { on = 1 } /^```/ { on = 0 } on' "$tap_root/chaos/explore.md" | kn apply -f - && kn create serviceaccount searcher &&
+	awk '/^apiVersion: rbac/ { on = 1 } /^```/ { on = 0 } on' "$tap_root/chaos/docs/explore.md" | kn apply -f - && kn create serviceaccount searcher &&
 		kn create rolebinding searcher --role chaos-explore --serviceaccount "$ns:searcher" &&
 		sed "s/token: [0-9a-f]*/token: $(kn create token searcher)/" "$KUBE_DIR/kubeconfig" >"$work/kubeconfig"
 }

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# test_quickstart.sh: the first run of chaos/k8s/README.md, as it stands there: three etcd servers, and what the isolation of their leader does.
+# test_quickstart.sh: the first run of chaos/docs/kubernetes.md, as it stands there: three etcd servers, and what the isolation of their leader does.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 

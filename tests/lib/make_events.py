@@ -269,7 +269,7 @@ class Run:
             self.merged(out)
         return out
 
-    # As report/merge.h leaves it: the second machine's agent was killed and started again.
+    # As record/merge/merge.h leaves it: the second machine's agent was killed and started again.
     def merged(self, out):
         hosts, hole = ['worker-a', 'worker-b', 'worker-c'], (18 * S, 19 * S)
         on = {n: hosts[i % len(hosts)] for i, n in enumerate(self.nodes)}

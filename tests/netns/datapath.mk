@@ -5,7 +5,7 @@
 
 DATAPATH_TOOLS := $(patsubst %,$(O)/tests/netns/%,dpctl netio other)
 NETNS_TOOLS    += $(DATAPATH_TOOLS) $(O)/tests/netns/other.bpf.o $(O)/tests/netns/shortconn
-DATAPATH_LIBS  := $(foreach d,datapath $(DEPS_datapath),$(call unit_lib,$(d)))
+DATAPATH_LIBS  := $(call unit_libs,inject)
 
 $(DATAPATH_TOOLS): $(O)/tests/netns/%: tests/netns/tools/%.c $(DATAPATH_LIBS)
 	$(call msg,TEST,$@)

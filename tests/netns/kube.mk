@@ -5,8 +5,8 @@
 
 NETNS_TOOLS += $(O)/tests/netns/kubectlike $(O)/tests/netns/kubectlike-plain $(O)/tests/netns/chaos-sanitized
 KUBECTLIKE  := tests/netns/tools/kubectlike.c
-KUBE_LIBS   := $(foreach d,kube $(DEPS_kube),$(call unit_lib,$(d)))
-KUBE_PLAIN  := $(foreach d,kube $(DEPS_kube),$(call lib,$(d)))
+KUBE_LIBS   := $(call unit_libs,k8s)
+KUBE_PLAIN  := $(call libs,k8s)
 
 $(O)/tests/netns/kubectlike: $(KUBECTLIKE) $(KUBE_LIBS)
 	$(call msg,TEST,$@)
@@ -18,7 +18,7 @@ $(O)/tests/netns/kubectlike-plain: $(KUBECTLIKE) $(KUBE_PLAIN)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CFLAGS) -MF $@.d -MT $@ -o $@ $< $(KUBE_PLAIN) $(LIBS)
 
-CLI_LIBS := $(foreach d,cli $(DEPS_cli),$(call unit_lib,$(d)))
+CLI_LIBS := $(call unit_libs,cli)
 
 $(O)/tests/netns/chaos-sanitized: $(CLI_LIBS)
 	$(call msg,LINK,$@)

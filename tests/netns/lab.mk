@@ -3,7 +3,7 @@
 # labctl: a lab by hand, for lab_*.sh. Sanitized as all that is tested.
 
 NETNS_TOOLS += $(O)/tests/netns/labctl
-LABCTL_LIBS := $(foreach d,lab $(DEPS_lab),$(call unit_lib,$(d)))
+LABCTL_LIBS := $(call unit_libs,lab)
 
 $(O)/tests/netns/labctl: tests/netns/tools/labctl.c $(LABCTL_LIBS)
 	$(call msg,TEST,$@)

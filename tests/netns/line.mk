@@ -4,7 +4,7 @@
 # path in front of it.
 
 NETNS_TOOLS  += $(O)/tests/netns/holdctl $(O)/tests/netns/hold_path.bpf.o
-HOLDCTL_LIBS := $(foreach d,datapath $(DEPS_datapath),$(call unit_lib,$(d)))
+HOLDCTL_LIBS := $(call unit_libs,inject)
 
 $(O)/tests/netns/holdctl: tests/netns/tools/holdctl.c $(HOLDCTL_LIBS)
 	$(call msg,TEST,$@)

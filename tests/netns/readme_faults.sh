@@ -3,7 +3,7 @@
 # timeout: 300
 # timed
 #
-# readme_faults.sh: each `chaos inject` line of README.md and chaos/faults.md about the namespaces a and b runs as it stands, and hits what it
+# readme_faults.sh: each `chaos inject` line of README.md and chaos/docs/faults.md about the namespaces a and b runs as it stands, and hits what it
 # names; and what was run can be run again.
 # shellcheck source=tests/safety/lib.sh
 . "$(dirname "$0")/../safety/lib.sh"
@@ -50,7 +50,7 @@ while IFS= read -r line; do
 	else
 		fail "$line" "it matched no packet: $out"
 	fi
-done < <(grep -hoE '`chaos inject [^`]*`|^chaos inject .*' "$tap_root/README.md" "$tap_root/chaos/faults.md" | tr -d '`' | grep -E 'netns:[ab]')
+done < <(grep -hoE '`chaos inject [^`]*`|^chaos inject .*' "$tap_root/README.md" "$tap_root/chaos/docs/faults.md" | tr -d '`' | grep -E 'netns:[ab]')
 check "the documents have such lines" test $n -ge 24
 
 # A run folder is all that a replay needs, also where the delay's distribution is in a file.

@@ -3,7 +3,7 @@
 # recctl: probes and a workload by hand, for recorder_*.sh. Sanitized as all that is tested.
 
 NETNS_TOOLS += $(O)/tests/netns/recctl
-RECCTL_LIBS := $(foreach d,workload $(DEPS_workload),$(call unit_lib,$(d)))
+RECCTL_LIBS := $(call unit_libs,observe)
 
 $(O)/tests/netns/recctl: tests/netns/tools/recctl.c $(RECCTL_LIBS)
 	$(call msg,TEST,$@)

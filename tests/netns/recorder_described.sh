@@ -3,7 +3,7 @@
 # timeout: 120
 # timed
 #
-# The experiment of chaos/README.md whose systems are described in the file: by a program, by TCP, by commands.
+# The experiment of chaos/docs/experiments.md whose systems are described in the file: by a program, by TCP, by commands.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in redis-server redis-cli jq; do
@@ -13,11 +13,11 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/described-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
-# The code block of chaos/README.md that has this name in it.
+# The code block of chaos/docs/experiments.md that has this name in it.
 awk '/^```yaml$/ { block = ""; on = 1; next }
 	/^```$/ { if (on && block ~ /name: described-system/) printf "%s", block; on = 0 }
-	on { block = block $0 "\n" }' "$tap_root/chaos/README.md" >"$tmp/e.yaml"
-check "chaos/README.md has the experiment" test -s "$tmp/e.yaml"
+	on { block = block $0 "\n" }' "$tap_root/chaos/docs/experiments.md" >"$tmp/e.yaml"
+check "chaos/docs/experiments.md has the experiment" test -s "$tmp/e.yaml"
 check "it is checked" "$CHAOS" check "$tmp/e.yaml"
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/run" >"$tmp/out" 2>&1 &
 run=$!

@@ -3,9 +3,9 @@
 #include "cli/check.h"
 #include "cli/cli.h"
 
-#include "agent/access.h"
-#include "agent/object.h"
-#include "agent/resolve.h"
+#include "k8s/agent/access.h"
+#include "k8s/agent/object.h"
+#include "k8s/agent/resolve.h"
 #include "cli/submit.h"
 #include "lib/clock.h"
 #include "lib/json.h"

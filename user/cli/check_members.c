@@ -3,7 +3,7 @@
 #include "cli/check.h"
 
 #include "cli/targets.h"
-#include "datapath/delay_line.h"
+#include "inject/datapath/delay_line.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
 #include "lib/netns.h"

@@ -3,8 +3,8 @@
 #ifndef CHAOS_CLI_H
 #define CHAOS_CLI_H
 
-#include "analysis/analysis.h"
-#include "experiment/experiment.h"
+#include "judge/analysis/analysis.h"
+#include "spec/experiment/experiment.h"
 #include "lib/privilege.h"
 #include "lib/cleanup.h"
 #include "lib/error.h"

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
 
-#include "agent/agent.h"
-#include "agent/archive.h"
-#include "agent/http.h"
+#include "k8s/agent/agent.h"
+#include "k8s/agent/archive.h"
+#include "k8s/agent/http.h"
 #include "lib/clock.h"
 #include "lib/units.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
 
-#include "datapath/dataplane.h"
+#include "inject/datapath/dataplane.h"
 #include "lib/clock.h"
 #include "run/state.h"
 

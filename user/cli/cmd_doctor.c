@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
 
-#include "datapath/dataplane.h"
-#include "faults/fault.h"
+#include "inject/datapath/dataplane.h"
+#include "spec/faults/fault.h"
 #include "lab/lab.h"
 
 #include <string.h>

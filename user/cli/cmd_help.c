@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* cmd_help.c: what the option tables say, for people (`help`) and for editors (`schema`). */
-#include "analysis/analysis.h"
-#include "analysis/expect.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/expect.h"
 #include "cli/cli.h"
 #include "cli/help_tables.h"
-#include "options/help.h"
-#include "options/schema.h"
-#include "options/yaml.h"
+#include "spec/options/help.h"
+#include "spec/options/schema.h"
+#include "spec/options/yaml.h"
 
 #include <string.h>
 

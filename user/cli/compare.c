@@ -3,7 +3,7 @@
 #include "cli/cli.h"
 #include "cli/report.h"
 
-#include "analysis/compare.h"
+#include "judge/analysis/compare.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/units.h"

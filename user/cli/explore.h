@@ -3,7 +3,7 @@
 #ifndef CHAOS_CLI_EXPLORE_H
 #define CHAOS_CLI_EXPLORE_H
 
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 #include "explore/cluster.h"
 
 struct explore_options {

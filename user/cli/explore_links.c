@@ -3,7 +3,7 @@
 #include "cli/cli.h"
 #include "cli/explore.h"
 
-#include "analysis/history.h"
+#include "record/reader/history.h"
 #include "explore/links.h"
 #include "explore/pool.h"
 #include "explore/minimal.h"

@@ -3,7 +3,7 @@
 #include "cli/explore.h"
 #include "cli/inject.h"
 
-#include "discover/discover.h"
+#include "inject/discover/discover.h"
 #include "lib/cleanup.h"
 
 #include <ctype.h>

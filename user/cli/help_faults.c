@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * help_faults.c: the fault types as commands: in the man page, in chaos/faults.md, and in `chaos
+ * help_faults.c: the fault types as commands: in the man page, in chaos/docs/faults.md, and in `chaos
  * help TYPE`.
  */
 #include "cli/help_tables.h"
 
-#include "faults/fault_type.h"
-#include "options/help.h"
+#include "spec/faults/fault_type.h"
+#include "spec/options/help.h"
 
 #include <ctype.h>
 #include <string.h>

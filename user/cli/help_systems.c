@@ -2,7 +2,7 @@
 /* help_systems.c: the systems that chaos knows: in `chaos help system` and in the man page. */
 #include "cli/help_tables.h"
 
-#include "options/help.h"
+#include "spec/options/help.h"
 #include "systems/system.h"
 
 static void print_options(FILE *f, const char *what, uint16_t port, const char *options)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* idle.c: why the faults of a plan meet no packet (flows/idle.c). */
+/* idle.c: why the faults of a plan meet no packet (inject/flows/idle.c). */
 #include "cli/cli.h"
 
-#include "flows/flows.h"
+#include "inject/flows/flows.h"
 #include "run/plan.h"
 #include "lib/json.h"
 

@@ -12,7 +12,7 @@
 #ifndef CHAOS_CLI_INJECT_H
 #define CHAOS_CLI_INJECT_H
 
-#include "faults/fault.h"
+#include "spec/faults/fault.h"
 #include "lib/error.h"
 
 #include <jansson.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* inject_experiment.c: the words of a command line as an experiment. */
 #include "cli/inject.h"
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* inject_flags.c: the flags and value forms of the fault types on the command line. */
 #include "cli/inject.h"
-#include "faults/fault_type.h"
+#include "spec/faults/fault_type.h"
 #include "lib/cleanup.h"
 
 #include <string.h>

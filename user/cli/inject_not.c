@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* inject_not.c: decides from what each --not excludes: a side, or everyone. */
 #include "cli/inject.h"
-#include "discover/discover.h"
-#include "experiment/experiment.h"
+#include "inject/discover/discover.h"
+#include "spec/experiment/experiment.h"
 #include "lib/cleanup.h"
 
 static bool same_start(const uint8_t *a, const uint8_t *b, unsigned int bits)

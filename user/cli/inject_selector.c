@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* inject_selector.c: translates the short selectors of a command line into those of the file. */
 #include "cli/inject.h"
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 #include "lib/cleanup.h"
 
 #include <string.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* inject_words.c: faults, values and flags of the command line as fault types of the file. */
 #include "cli/inject.h"
-#include "faults/fault_type.h"
+#include "spec/faults/fault_type.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
 #include "lib/nearest.h"

@@ -2,7 +2,7 @@
 #include "cli/report.h"
 #include "lib/compare.h"
 
-#include "check/jepsen.h"
+#include "judge/check/jepsen.h"
 #include "cli/cli.h"
 #include "lib/clock.h"
 #include "lib/text.h"

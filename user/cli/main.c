@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
 
-#include "faults/fault.h"
+#include "spec/faults/fault.h"
 #include "lib/environment.h"
 #include "lib/log.h"
 #include "lib/nearest.h"

@@ -2,7 +2,7 @@
 /* members.c: what a selector matches now: {"web-1": {"container": {"name": "web-1"}}}. */
 #include "cli/cli.h"
 
-#include "discover/discover.h"
+#include "inject/discover/discover.h"
 
 #include <ctype.h>
 #include <string.h>

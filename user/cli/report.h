@@ -3,7 +3,7 @@
 #ifndef CHAOS_CLI_REPORT_H
 #define CHAOS_CLI_REPORT_H
 
-#include "check/check.h"
+#include "judge/check/check.h"
 
 #include <stdbool.h>
 

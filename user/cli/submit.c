@@ -2,8 +2,8 @@
 /* submit.c: creates an object in a cluster, follows it, downloads its record and deletes it. */
 #include "cli/submit.h"
 
-#include "agent/coordinate.h"
-#include "kube/json.h"
+#include "k8s/agent/coordinate.h"
+#include "k8s/client/json.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 

@@ -3,9 +3,9 @@
 #ifndef CHAOS_CLI_SUBMIT_H
 #define CHAOS_CLI_SUBMIT_H
 
-#include "agent/object.h"
+#include "k8s/agent/object.h"
 #include "cli/cli.h"
-#include "kube/kube.h"
+#include "k8s/client/kube.h"
 
 struct submit_options {
 	const char *kubeconfig, *context, *ns; /* NULL: as kubectl chooses */

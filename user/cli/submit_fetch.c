@@ -3,9 +3,9 @@
 #include "cli/submit.h"
 
 /* Uses the collector's functions to make the report. */
-#include "agent/collect.h"
-#include "agent/record.h"
-#include "kube/json.h"
+#include "k8s/agent/collect.h"
+#include "k8s/agent/record.h"
+#include "k8s/client/json.h"
 #include "lib/clock.h"
 #include "lib/file.h"
 #include "lib/json.h"

@@ -2,9 +2,9 @@
 /* submit_object.c: makes the object from the file. */
 #include "cli/submit.h"
 
-#include "agent/runs.h"
-#include "options/yaml.h"
-#include "kube/json.h"
+#include "k8s/agent/runs.h"
+#include "spec/options/yaml.h"
+#include "k8s/client/json.h"
 #include "lib/file.h"
 #include "lib/json.h"
 #include "lib/nearest.h"

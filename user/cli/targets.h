@@ -3,7 +3,7 @@
 #ifndef CHAOS_CLI_TARGETS_H
 #define CHAOS_CLI_TARGETS_H
 
-#include "discover/discover.h"
+#include "inject/discover/discover.h"
 
 #include <jansson.h>
 

@@ -3,7 +3,7 @@
 #ifndef CHAOS_CLI_WATCH_H
 #define CHAOS_CLI_WATCH_H
 
-#include "flows/flows.h"
+#include "inject/flows/flows.h"
 
 #include <stdio.h>
 #include <time.h>

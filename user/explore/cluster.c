@@ -8,8 +8,8 @@
 #include "explore/job.h"
 #include "explore/parcel.h"
 
-#include "kube/json.h"
-#include "kube/kube.h"
+#include "k8s/client/json.h"
+#include "k8s/client/kube.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"

@@ -2,8 +2,8 @@
 /* links_decide.c: findings about links in sentences, and the verdict. */
 #include "explore/links.h"
 
-#include "analysis/analysis.h"
-#include "analysis/expect.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/expect.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
 

@@ -2,11 +2,11 @@
 /* links_find.c: finds the links in a record, and writes the faults to test them. */
 #include "explore/links.h"
 
-#include "analysis/history.h"
+#include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
-#include "options/yaml.h"
+#include "spec/options/yaml.h"
 
 #include <netinet/in.h>
 #include <string.h>

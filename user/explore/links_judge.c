@@ -5,7 +5,7 @@
  */
 #include "explore/links.h"
 
-#include "analysis/history.h"
+#include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/hist.h"

@@ -4,7 +4,7 @@
 #include "explore/trial.h"
 #include "lib/cleanup.h"
 #include "lib/units.h"
-#include "options/yaml.h"
+#include "spec/options/yaml.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #ifndef CHAOS_SERVERS_H
 #define CHAOS_SERVERS_H
 
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 
 #include <jansson.h>
 

@@ -11,7 +11,7 @@
 #ifndef CHAOS_LAB_H
 #define CHAOS_LAB_H
 
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 #include "lib/error.h"
 
 #include <sys/types.h>

@@ -34,7 +34,7 @@
  *   In the record of one node of a cluster: node (its name), clock_offset_ns and clock_epsilon_ns
  *              (its CLOCK_REALTIME minus the reference is offset +- epsilon; absent or null: not
  *              known).
- *   In a merged record of all nodes (report/merge.h): cluster {nodes [{node, kernel, mechanism,
+ *   In a merged record of all nodes (record/merge/merge.h): cluster {nodes [{node, kernel, mechanism,
  *              run_id, clock_offset_ns, clock_epsilon_ns, segments [{from_ns, to_ns, status (null:
  *              without an end event)}]}], missing [{node, why}] (nodes that took part, but whose
  *              records are missing)}. All other events then have host (the node that recorded

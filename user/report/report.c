@@ -10,7 +10,7 @@
  */
 #include "report/report.h"
 
-#include "analysis/analysis.h"
+#include "judge/analysis/analysis.h"
 #include "lib/cleanup.h"
 #include "links_code.h"
 #include "links_head.h"

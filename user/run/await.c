@@ -2,7 +2,7 @@
 /* await.c: finds out whether the event has happened that a fault waits for. */
 #include "run/internal.h"
 
-#include "faults/after.h"
+#include "spec/faults/after.h"
 
 static bool is_led(const struct run *run, const char *resource)
 {

@@ -6,11 +6,11 @@
  */
 #include "run/internal.h"
 
-#include "faults/fault_type.h"
-#include "datapath/capture.h"
+#include "spec/faults/fault_type.h"
+#include "inject/datapath/capture.h"
 #include "lib/array.h"
 #include "lib/text.h"
-#include "record/pcapng.h"
+#include "observe/traffic/pcapng.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #ifndef CHAOS_EXEMPT_H
 #define CHAOS_EXEMPT_H
 
-#include "datapath/dataplane.h"
+#include "inject/datapath/dataplane.h"
 #include "lib/addr.h"
 
 /* @host: also the name servers and the API server, for faults on the caller's own namespace. */

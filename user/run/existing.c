@@ -2,7 +2,7 @@
 /* existing.c: faults on the connections that exist when they begin, idle ones included. */
 #include "run/internal.h"
 
-#include "flows/flows.h"
+#include "inject/flows/flows.h"
 #include "lib/addr.h"
 #include "lib/array.h"
 

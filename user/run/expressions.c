@@ -2,7 +2,7 @@
 /* expressions.c: checks what the experiment expects before it runs. */
 #include "run/run.h"
 
-#include "analysis/analysis.h"
+#include "judge/analysis/analysis.h"
 #include "lib/cleanup.h"
 
 #include <string.h>

@@ -6,7 +6,7 @@
 #ifndef CHAOS_HOSTS_H
 #define CHAOS_HOSTS_H
 
-#include "datapath/chaos_abi_user.h"
+#include "inject/datapath/chaos_abi_user.h"
 #include "lib/error.h"
 
 #include <stdbool.h>

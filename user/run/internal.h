@@ -3,13 +3,13 @@
 #ifndef CHAOS_RUN_INTERNAL_H
 #define CHAOS_RUN_INTERNAL_H
 
-#include "datapath/dataplane.h"
-#include "experiment/schedule.h"
+#include "inject/datapath/dataplane.h"
+#include "spec/experiment/schedule.h"
 #include "lab/lab.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "workload/load.h"
-#include "record/probe.h"
+#include "observe/workload/load.h"
+#include "observe/probe.h"
 #include "record/recorder.h"
 #include "run/place.h"
 #include "run/plan.h"

@@ -17,9 +17,9 @@
 #ifndef CHAOS_MEMBERS_H
 #define CHAOS_MEMBERS_H
 
-#include "datapath/dataplane.h"
+#include "inject/datapath/dataplane.h"
 #include "lib/intern.h"
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 #include "lib/error.h"
 
 #include <jansson.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/internal.h"
 
-#include "discover/discover.h"
+#include "inject/discover/discover.h"
 #include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/compare.h"

@@ -11,7 +11,7 @@
 #ifndef CHAOS_PLACE_H
 #define CHAOS_PLACE_H
 
-#include "datapath/dataplane.h"
+#include "inject/datapath/dataplane.h"
 #include "lib/netns.h"
 
 #include <jansson.h>

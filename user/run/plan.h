@@ -7,9 +7,9 @@
 #ifndef CHAOS_PLAN_H
 #define CHAOS_PLAN_H
 
-#include "datapath/dataplane.h"
-#include "experiment/experiment.h"
-#include "experiment/schedule.h"
+#include "inject/datapath/dataplane.h"
+#include "spec/experiment/experiment.h"
+#include "spec/experiment/schedule.h"
 #include "lab/lab.h"
 #include "lib/error.h"
 #include "run/exempt.h"

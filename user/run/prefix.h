@@ -3,7 +3,7 @@
 #ifndef CHAOS_PREFIX_H
 #define CHAOS_PREFIX_H
 
-#include "datapath/dataplane.h"
+#include "inject/datapath/dataplane.h"
 
 #include <stdbool.h>
 

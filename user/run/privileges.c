@@ -103,7 +103,7 @@ static bool runs_commands(const struct experiment *e)
  */
 int privileges__give_up(const struct run *run, struct error *err)
 {
-	/* The run still loads entries (datapath/entry.h), which do not need CAP_PERFMON. */
+	/* The run still loads entries (inject/datapath/entry.h), which do not need CAP_PERFMON. */
 	uint64_t keep = run__privileges(run->e) & ~CAP_BIT(CAP_PERFMON);
 	int r;
 

@@ -7,9 +7,9 @@
 #ifndef CHAOS_RUN_H
 #define CHAOS_RUN_H
 
-#include "analysis/analysis.h"
-#include "datapath/dataplane.h"
-#include "experiment/experiment.h"
+#include "judge/analysis/analysis.h"
+#include "inject/datapath/dataplane.h"
+#include "spec/experiment/experiment.h"
 #include "lib/error.h"
 
 #include <jansson.h>

@@ -14,9 +14,9 @@
 #ifndef CHAOS_SELECT_H
 #define CHAOS_SELECT_H
 
-#include "datapath/dataplane.h"
-#include "discover/discover.h"
-#include "experiment/experiment.h"
+#include "inject/datapath/dataplane.h"
+#include "inject/discover/discover.h"
+#include "spec/experiment/experiment.h"
 #include "lab/lab.h"
 #include "lib/error.h"
 

@@ -5,7 +5,7 @@
  */
 #include "run/internal.h"
 
-#include "faults/sets.h"
+#include "spec/faults/sets.h"
 #include "lib/bound.h"
 #include "lib/hits.h"
 

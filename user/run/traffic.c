@@ -5,8 +5,8 @@
  */
 #include "run/internal.h"
 
-#include "record/bins.h"
-#include "record/listen.h"
+#include "observe/traffic/bins.h"
+#include "observe/traffic/listen.h"
 
 /* A bin is read this long after its end: BPF programs that still write to it have ended by then. */
 #define GRACE_NS (50 * NS_PER_MS)

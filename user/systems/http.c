@@ -225,7 +225,7 @@ int http__u64(const json_t *object, const char *key, uint64_t *ret)
 	return *end || errno ? -EPROTO : 0;
 }
 
-/* There is no store: clients of this system only send requests, see user/workload/http.c. */
+/* There is no store: clients of this system only send requests, see user/observe/workload/http.c. */
 static const struct store_ops requests = {.only_requests = true};
 
 const struct system system_http = {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * role.h: asks a system for the role of a node (who leads). All of it runs in the thread of the
- * probe, which is in the network namespace of the node; see record/probe.h.
+ * probe, which is in the network namespace of the node; see observe/probe.h.
  */
 #ifndef CHAOS_SYSTEMS_ROLE_H
 #define CHAOS_SYSTEMS_ROLE_H
@@ -89,7 +89,7 @@ struct role_ops {
 	const char *needs_meaning; /* its meaning, for the error message */
 	/* The server itself answers: without an answer, clients get none either. */
 	bool asks_server;
-	bool is_seen_on_wire; /* VRRP: its packets are watched as well; see record/wire.h */
+	bool is_seen_on_wire; /* VRRP: its packets are watched as well; see observe/traffic/wire.h */
 	/* http_probe.h: the text before a token, as "X-Consul-Token: "; NULL: it needs none */
 	const char *token_header;
 	size_t size; /* of the state */

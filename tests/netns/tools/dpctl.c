@@ -15,7 +15,7 @@
  *
  * Churn is followed meanwhile. It ends, clean, with its input.
  */
-#include "datapath/dataplane.h"
+#include "inject/datapath/dataplane.h"
 #include "lib/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * holdctl: the delay line (user/datapath/tapq.h) on a TAP of its own, and the packet path played by a packet
+ * holdctl: the delay line (user/inject/datapath/tapq.h) on a TAP of its own, and the packet path played by a packet
  * socket: frames with struct chaos_held in front go in, tagged frames come back. In the caller's network
  * namespace; one line of output with what was found.
  *
@@ -18,11 +18,11 @@
  *					`taken T released R held H lost L late_max_us M`
  *	holdctl lose			kills the process: `exit_fd readable flush ERRNO device gone`
  */
-#include "datapath/chaos_abi_user.h"
+#include "inject/datapath/chaos_abi_user.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/rng.h"
-#include "datapath/tapq.h"
+#include "inject/datapath/tapq.h"
 
 #include <arpa/inet.h>
 #include <bpf/bpf.h>

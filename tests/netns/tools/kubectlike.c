@@ -8,7 +8,7 @@
  *                                 prints an event a line until stdin ends; -v: objects too, else SYNCED and LOST with counts
  *     clock PATH N                asks N times, prints the bounds of our clock minus the server's in ms
  */
-#include "kube/kube.h"
+#include "k8s/client/kube.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 

@@ -9,12 +9,12 @@
  * Says "up", then obeys stdin: "now" ("now RUN_TIME_NS"); "final" stops the workload and reads all places ("final
  * RESULT"); "quit" or the end of stdin ends it ("cpu_ns N": with its probes and clients).
  */
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "record/fields.h"
-#include "../../unit/workload/start.h"
-#include "record/probe.h"
+#include "../../unit/observe/workload/start.h"
+#include "observe/probe.h"
 
 #include <fcntl.h>
 #include <string.h>

@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "../like.h"
+#include "unit/like.h"
 
 /* The flags without a value. */
 static bool is_bare(const char *name)

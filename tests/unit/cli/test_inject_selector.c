@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Short selectors of `chaos inject` mean in the file that they become what they mean by themselves. */
 #include "cli/inject.h"
-#include "experiment/experiment.h"
+#include "spec/experiment/experiment.h"
 
 #include <errno.h>
 #include <setjmp.h>

@@ -2,8 +2,8 @@
 /* What users saw of a fault of 3 s, from records written by hand: ten requests a second, of which each usually takes 20 ms. */
 #include "explore/links.h"
 
-#include "analysis/analysis.h"
-#include "analysis/history.h"
+#include "judge/analysis/analysis.h"
+#include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"

@@ -14,7 +14,7 @@
 
 #include <cmocka.h>
 
-#include "../../lib/chain_model.h"
+#include "lib/chain_model.h"
 
 #define EXACT 1e-12 /* relative: what rounding leaves of a closed form */
 

@@ -19,7 +19,7 @@
 
 #include <cmocka.h>
 
-#include "../../lib/dist_model.h"
+#include "lib/dist_model.h"
 
 enum { N = DIST_COPULA_LEN };
 

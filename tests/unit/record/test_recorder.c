@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* What was recorded is whole lines, whoever writes and whatever the disk does. */
-#include "live.h"
+#include "unit/observe/live.h"
 #include "record/fields.h"
 
 #include <signal.h>

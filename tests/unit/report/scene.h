@@ -3,8 +3,8 @@
 #ifndef CHAOS_TESTS_SCENE_H
 #define CHAOS_TESTS_SCENE_H
 
-#include "report/merge.h"
-#include "unit/analysis/events.h"
+#include "record/merge/merge.h"
+#include "unit/judge/analysis/events.h"
 
 #include <sys/stat.h>
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_lanes.c: what the report draws is what was recorded: nothing is lost in binning, whatever the run looks like. */
-#include "unit/analysis/events.h"
+#include "unit/judge/analysis/events.h"
 
 static json_t *lanes_of(struct events *e)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_report.c: the files of a run folder: complete or untouched, and text is text whatever it says. */
 #include "report/report.h"
-#include "unit/analysis/events.h"
+#include "unit/judge/analysis/events.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_members.c: pods that a file names, on a made-up machine, and files that are not as they should be. */
-#include "../discover/fake.h"
+#include "unit/inject/discover/fake.h"
 
 #include "lib/cleanup.h"
 #include "run/exempt.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_select.c: from selectors to members, and what of them changes as a made-up machine does. */
-#include "../discover/fake.h"
+#include "unit/inject/discover/fake.h"
 
 #include "lib/cleanup.h"
 #include "run/select.h"

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "datapath/dataplane_internal.h"
+#include "inject/datapath/dataplane_internal.h"
 #include "run/internal.h"
 
 #include <string.h>

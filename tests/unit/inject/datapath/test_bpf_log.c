@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* test_bpf_log.c: what libbpf has printed becomes part of errors. */
+#include "unit/unit.h"
+
+#include "inject/datapath/bpf_log.h"
+
+#include <bpf/libbpf.h>
+#include <string.h>
+
+/* As libbpf does it. */
+static void print(enum libbpf_print_level level, const char *fmt, ...)
+{
+	libbpf_print_fn_t keep = libbpf_set_print(NULL);
+	va_list args;
+
+	va_start(args, fmt);
+	keep(level, fmt, args);
+	va_end(args);
+	libbpf_set_print(keep);
+}
+
+static void each_beginning_forgets(void **state)
+{
+	for (int i = 0; i < 3; i++) {
+		bpf_log__begin();
+		assert_string_equal(bpf_log__tail(), "");
+		print(LIBBPF_WARN, "why %d\n", i);
+		print(LIBBPF_DEBUG, "details\n");
+		print(LIBBPF_INFO, "and more\n\n");
+		assert_memory_equal(bpf_log__tail(), "why ", 4);
+		assert_int_equal(bpf_log__tail()[4], '0' + i);
+		assert_string_equal(bpf_log__tail() + 5, "\nand more");
+	}
+}
+
+static void the_end_of_a_long_message_stays(void **state)
+{
+	char text[10000];
+
+	memset(text, 'x', sizeof(text) - 1);
+	text[sizeof(text) - 1] = '\0';
+	bpf_log__begin();
+	print(LIBBPF_WARN, "%s: R1 is no pointer\n", text);
+	assert_non_null(strstr(bpf_log__tail(), "xxx: R1 is no pointer"));
+	assert_true(strlen(bpf_log__tail()) < 600);
+}
+
+UNIT_TESTS(cmocka_unit_test(each_beginning_forgets),
+	   cmocka_unit_test(the_end_of_a_long_message_stays))

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* defaults.h: requests of clients, and what a run is judged by without an `expect`. */
+#ifndef TEST_ANALYSIS_DEFAULTS_H
+#define TEST_ANALYSIS_DEFAULTS_H
+
+#include "unit/judge/analysis/events.h"
+
+#include <errno.h>
+
+#define WEB                                                                                   \
+	"{\"name\":\"web\",\"system\":\"http\",\"check\":\"none\",\"nodes\":[\"n1\",\"n2\"]," \
+	"\"clients\":2,\"rate_per_s\":10}"
+
+#define AT_N1                                                                         \
+	"{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\"]," \
+	"\"clients\":2,\"rate_per_s\":10}"
+
+/* A request at @ms that is answered after 5 ms with @status; 0: not at all, known after 1 s. */
+static inline void request(struct events *e, const char *node, int64_t ms, int status)
+{
+	int64_t end = ms + (status ? 5 : 1000);
+
+	ev__line(e,
+		 "{\"t_ns\":%lld,\"type\":\"op\",\"workload\":\"web\",\"client\":0,\"node\":\"%s\","
+		 "\"op\":\"request\",\"value\":null,\"intended_ns\":%lld,\"invoke_ns\":%lld,"
+		 "\"return_ns\":%lld,\"outcome\":\"%s\",\"status\":%d}",
+		 (long long)end * 1000000, node, (long long)ms * 1000000, (long long)ms * 1000000,
+		 (long long)end * 1000000,
+		 status == 200 ? "ok"
+		 : status      ? "fail"
+			       : "unknown",
+		 status);
+}
+
+static inline const json_t *by_default(const json_t *s, const char *expr)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(at(s, "defaults"), i, x)
+		if (!strcmp(json_string_value(json_object_get(x, "expr")), expr))
+			return x;
+	return NULL;
+}
+
+static inline void assert_default(const json_t *s, const char *expr, const char *verdict)
+{
+	const json_t *x = by_default(s, expr);
+
+	if (!x)
+		fail_msg("%s was not judged", expr);
+	assert_word_at(x, "verdict", verdict);
+}
+
+#endif

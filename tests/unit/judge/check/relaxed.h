@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* relaxed.h: a history in which only some operations are known (relax.c), to test witnesses. */
+#ifndef CHAOS_TEST_RELAXED_H
+#define CHAOS_TEST_RELAXED_H
+
+#include "judge/check/internal.h"
+#include "lib/cleanup.h"
+
+/* Limit the times to the range that check__history() accepts. */
+static inline struct check_op outside(struct check_op o)
+{
+	if (o.invoke_ns < -CHECK_T_MAX)
+		o.invoke_ns = -CHECK_T_MAX;
+	if (o.complete_ns > CHECK_T_MAX)
+		o.complete_ns = CHECK_T_MAX;
+	return o;
+}
+
+/*
+ * Make the history in which only the operations with @keep[i] are known. All operations must have the
+ * same key. @ret has room for @n; returns the number that are used.
+ */
+static inline size_t check__relax(enum checker c, const struct check_op *ops, size_t n,
+				  const bool *keep, struct check_op *ret)
+{
+	_cleanup_(relax__reset) struct relax x = {0};
+	_cleanup_free_ size_t *kept = xcalloc(n + 1, sizeof(*kept));
+	_cleanup_free_ struct check_op *own = xcalloc(n + 1, sizeof(*own));
+	size_t n_kept = 0, n_own = 0, m;
+
+	for (size_t i = 0; i < n; i++) {
+		if (!op__normal(&ops[i], &own[n_own]))
+			continue;
+		if (keep[i])
+			kept[n_kept++] = n_own;
+		n_own++;
+	}
+	relax__init(&x, c, own, n_own);
+	m = relax__make(&x, kept, n_kept);
+	for (size_t i = 0; i < m; i++)
+		ret[i] = outside(x.out[i]);
+	return m;
+}
+
+#endif

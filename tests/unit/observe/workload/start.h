@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+#ifndef CHAOS_TESTS_WORKLOAD_START_H
+#define CHAOS_TESTS_WORKLOAD_START_H
+
+#include "observe/workload/load.h"
+
+/* Prepare a workload, and start its clients. */
+static inline int load__start(const struct load_config *cfg, struct recorder *r, struct load **ret,
+			      struct error *err)
+{
+	struct load *l = NULL;
+	int e = load__open(cfg, &l, err);
+
+	e = e ? e : load__begin(l, r, err);
+	if (e)
+		load__free(l);
+	else
+		*ret = l;
+	return e;
+}
+
+#endif

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* test_role_sets.c: a leader and its followers in one fault. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "spec/experiment/experiment.h"
+#include "lib/cleanup.h"
+
+#include <stdio.h>
+#include <string.h>
+
+static struct experiment *parse(const char *fault, struct error *err)
+{
+	struct experiment *e = NULL;
+	char text[2048];
+
+	snprintf(text, sizeof(text),
+		 "apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n  duration: 9s\n"
+		 "  lab: {nodes: {a: {run: x}, b: {run: x}, c: {run: x}, client: {}}}\n"
+		 "  faults: [{name: f, at: 1s, for: 1s, %s}]\n"
+		 "  observe: {roles: [{resource: r, system: redis, endpoints: [a, b, c]}]}\n",
+		 fault);
+	experiment__parse("f.yaml", text, strlen(text), 1, &e, err);
+	return e;
+}
+
+static void assert_sides(const struct fault *f, const char *leader, size_t n_followers)
+{
+	assert_string_equal(f->only_if.endpoint, leader);
+	assert_int_equal(f->partition.n_groups, 2);
+	assert_int_equal(f->partition.groups[0].n, 1);
+	assert_string_equal(f->partition.groups[0].names[0], leader);
+	assert_int_equal(f->partition.groups[1].n, n_followers);
+	for (size_t i = 0; i < n_followers; i++) {
+		assert_string_not_equal(f->partition.groups[1].names[i], leader);
+		assert_string_not_equal(f->partition.groups[1].names[i], "client");
+	}
+}
+
+static void test_leader_and_followers(void **state)
+{
+	static const char *const names[] = {"a", "b", "c"};
+
+	(void)state;
+	for (size_t some = 0; some <= 1; some++) {
+		struct error err = {0};
+		_cleanup_(cleanup_experiment) struct experiment *e = parse(
+			some ? "partition: {halves: [{role: leader}, {role: follower, random: 1}]}"
+			     : "partition: {halves: [{role: leader}, {role: follower}]}",
+			&err);
+
+		if (!e)
+			fail_msg("%s", err.msg);
+		assert_int_equal(e->n_faults, 3);
+		for (size_t i = 0; i < 3; i++)
+			assert_sides(&e->faults[i], names[i], some ? 1 : 2);
+	}
+}
+
+static void test_one_follower(void **state)
+{
+	struct error err = {0};
+	_cleanup_(cleanup_experiment) struct experiment *e =
+		parse("to: {role: follower, random: 1}, pause: true", &err);
+
+	(void)state;
+	if (!e)
+		fail_msg("%s", err.msg);
+	assert_int_equal(e->n_faults, 3);
+	for (size_t i = 0; i < 3; i++) {
+		assert_int_equal(e->faults[i].only_if.role, ONLY_LEADER);
+		assert_int_equal(e->faults[i].to.n, 1);
+		assert_string_not_equal(e->faults[i].to.names[0], e->faults[i].only_if.endpoint);
+	}
+}
+
+static void test_two_leaders(void **state)
+{
+	static const char *const cases[] = {
+		"partition: {halves: [{role: leader}, {role: holder}]}",
+		"partition: {simplex: {from: {role: leader}, to: {role: {a: b}}}}",
+		"partition: {halves: [{role: leader}, {role: follower, resource: {a: b}}]}",
+	};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
+		struct error err = {0};
+
+		assert_null(parse(cases[i], &err));
+		assert_non_null(strstr(err.msg, "a second role in one fault; expected a follower"));
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_leader_and_followers),
+		cmocka_unit_test(test_one_follower),
+		cmocka_unit_test(test_two_leaders),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* When steps begin and end, with the results that are known. */
+#include "spec/experiment/experiment.h"
+#include "lib/clock.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define S NS_PER_S
+#define HEAD                                                                                \
+	"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n  duration: 100s\n"    \
+	"  endpoints: {a: {pods: {labels: {x: a}}}}\n"                                      \
+	"  observe: {probes: [{name: ready, endpoints: a, http: 'http://b/', step: ready, " \
+	"successes: 1}]}\n"                                                                 \
+	"  faults: [{name: cut, after: {step: cut}, for: 10s, partition: {isolate: a}}]\n"  \
+	"  steps:\n"
+
+/* A serial Workflow: a check, then a task whose parts depend on its result, then a cut. */
+static const char text[] =
+	HEAD "    - {name: all, run: serial, for: 90s}\n"
+	     "    - {name: ready, in: all, run: check, for: 30s, must_pass: true}\n"
+	     "    - {name: verify, in: all, run: task, template: verify}\n"
+	     "    - {name: good, in: verify, run: wait, for: 5s, when: exitCode == 0}\n"
+	     "    - {name: bad, in: verify, run: parallel}\n"
+	     "    - {name: bad-1, in: bad, run: wait, for: 2s}\n"
+	     "    - {name: bad-2, in: bad, run: wait, for: 3s}\n"
+	     "    - {name: cut, in: all, run: wait, for: 10s}\n";
+enum { ALL, READY, VERIFY, GOOD, BAD, BAD_1, BAD_2, CUT, N };
+
+static struct experiment *parse(const char *s, struct error *err)
+{
+	const struct experiment_mode cluster = {
+		.place = EXPERIMENT_CLUSTER, .paths = true, .ns = "shop"};
+	struct experiment *e = NULL;
+
+	experiment__parse_as("f", s, strlen(s), 1, NULL, &cluster, &e, err);
+	return e;
+}
+
+/* The times of the steps at run time @now, with these results. */
+static const struct step_time *times(const char *said, int64_t now)
+{
+	static struct step_time t[N];
+	struct error err = {0};
+	struct experiment *e = parse(text, &err);
+	json_t *results = json_loads(said, 0, NULL);
+
+	if (!e)
+		fail_msg("%s", err.msg);
+	assert_int_equal(e->n_steps, N);
+	steps__times(e->steps, e->n_steps, results, now, t);
+	json_decref(results);
+	experiment__free(e);
+	return t;
+}
+
+#define PASSED "\"ready\": {\"atMs\": 4000, \"passed\": true}"
+
+static void test_waits(void **state)
+{
+	const struct step_time *t = times("{}", 2 * S);
+
+	(void)state;
+	assert_int_equal(t[READY].begin_ns, 0);
+	assert_int_equal(t[READY].limit_ns, 30 * S);
+	assert_true(t[VERIFY].begin_ns == STEP_NOT_YET && t[CUT].begin_ns == STEP_NOT_YET);
+	/* It had to pass: nothing follows it, even after its time. */
+	t = times("{}", 40 * S);
+	assert_true(t[VERIFY].begin_ns == STEP_NOT_YET);
+	t = times("{\"ready\": {\"atMs\": 4000, \"passed\": false}}", 5 * S);
+	assert_true(t[VERIFY].begin_ns == STEP_NOT_YET);
+}
+
+static void test_goes_on(void **state)
+{
+	const struct step_time *t = times("{" PASSED "}", 5 * S);
+
+	(void)state;
+	assert_int_equal(t[VERIFY].begin_ns, 4 * S);
+	assert_true(t[CUT].begin_ns == STEP_NOT_YET);
+
+	t = times("{" PASSED ", \"verify\": {\"atMs\": 9000, \"next\": [\"bad\"]}}", 9 * S);
+	assert_true(t[GOOD].left_out && !t[BAD].left_out);
+	assert_int_equal(t[BAD_2].begin_ns, 9 * S);
+	assert_int_equal(t[BAD_2].end_ns, 12 * S);
+	assert_int_equal(t[VERIFY].end_ns, 12 * S);
+	assert_int_equal(t[CUT].begin_ns, 12 * S);
+	assert_int_equal(t[ALL].end_ns, 22 * S);
+
+	/* Nothing of it runs, or it comes too late: the next step follows. */
+	t = times("{" PASSED ", \"verify\": {\"atMs\": 9000, \"next\": []}}", 9 * S);
+	assert_int_equal(t[CUT].begin_ns, 9 * S);
+	t = times("{" PASSED ", \"verify\": {\"atMs\": 88000, \"next\": [\"good\"]}}", 88 * S);
+	assert_int_equal(t[GOOD].end_ns, 90 * S);
+	assert_int_equal(t[ALL].end_ns, 90 * S);
+	assert_int_equal(t[CUT].limit_ns - t[CUT].begin_ns, 0);
+}
+
+static void test_latest(void **state)
+{
+	const struct step_time *t = times("{}", STEP_NOT_YET);
+
+	(void)state;
+	assert_int_equal(t[VERIFY].begin_ns, 30 * S);
+	assert_int_equal(t[ALL].end_ns, 90 * S);
+}
+
+/* Anybody who may write a status can write what he likes there. */
+static void test_hostile(void **state)
+{
+	const struct step_time *t = times(
+		"{\"ready\": {\"atMs\": 9223372036854775807, \"passed\": true}, \"verify\": [1]}",
+		5 * S);
+
+	(void)state;
+	assert_int_equal(t[READY].end_ns, 30 * S);
+	t = times("{\"ready\": {\"atMs\": -9223372036854775807, \"passed\": true}}", 5 * S);
+	assert_int_equal(t[READY].end_ns, 0);
+}
+
+static void test_bad(void **state)
+{
+	static const char *const cases[][2] = {
+		{HEAD "    - {name: cut, run: wait, for: 1s}\n    - {name: x, run: wait}\n",
+		 "spec.steps[1]: `x` is in no step; expected `in` with the name of a serial, "
+		 "parallel or task step, whose parts follow it"},
+		{HEAD "    - {name: a, run: serial}\n    - {name: a, in: a, run: wait}\n",
+		 "spec.steps[1]: a second step `a`"},
+		{HEAD "    - {name: ready, run: wait, for: 1s}\n",
+		 "spec.faults[0]: `after` waits for ever: expected a step of `steps`"},
+		{HEAD "    - {name: a, run: serial, when: exit == 1}\n",
+		 "spec.steps[0].when: `exit == 1`: expected exitCode, stdout, a number or text in "
+		 "quotes at `exit == 1`"},
+		{HEAD "    - {name: a, run: task}\n", "spec.steps[0]: `a` is a container that a "
+						      "cluster starts; expected a Workflow there"},
+	};
+	int failed = 0;
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		struct error err = {0};
+		struct experiment *e = parse(cases[i][0], &err);
+
+		if (!e && !strcmp(err.msg, cases[i][1]))
+			continue;
+		print_error("case %zu: %s\nexpected: %s\n", i, err.msg, cases[i][1]);
+		experiment__free(e);
+		failed++;
+	}
+	assert_int_equal(failed, 0);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_waits),  cmocka_unit_test(test_goes_on),
+		cmocka_unit_test(test_latest), cmocka_unit_test(test_hostile),
+		cmocka_unit_test(test_bad),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* compile.h: a fault of an experiment, and the rule that it becomes. */
+#ifndef TEST_FAULTS_COMPILE_H
+#define TEST_FAULTS_COMPILE_H
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "spec/faults/fault.h"
+#include "lib/chain.h"
+#include "lib/dist.h"
+
+#include <errno.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+static const uint64_t ONE = 1ULL << 32;
+
+struct compiled {
+	struct chaos_rule rule;
+	int16_t *table;
+};
+
+/* As the parser leaves it where nothing was said. */
+static inline struct fault fault_of(unsigned int parts)
+{
+	struct fault f = {.types = parts};
+
+	f.name = (char *)(uintptr_t) "f";
+	f.match.length_hi = UINT16_MAX;
+	f.match.dscp = -1;
+	return f;
+}
+
+static inline struct ramp still(double v)
+{
+	return (struct ramp){v, v};
+}
+
+static inline struct compiled made(const struct fault *f)
+{
+	struct compiled d = {0};
+	struct error err = {0};
+
+	if (fault__compile(f, 42, "dir/e.yaml", &d.rule, &d.table, &err))
+		fail_msg("%s", err.msg);
+	assert_int_equal(d.rule.seed, 42);
+	return d;
+}
+
+static inline void assert_param(struct chaos_param p, uint64_t from, uint64_t to)
+{
+	assert_int_equal(p.from, from);
+	assert_int_equal(p.to, to);
+}
+
+static inline void refused(const struct fault *f, const char *file, const char *words)
+{
+	struct compiled d = {0};
+	struct error err = {0};
+
+	assert_true(fault__compile(f, 42, file, &d.rule, &d.table, &err) < 0);
+	if (!strstr(err.msg, words))
+		fail_msg("expected `%s` in: %s", words, err.msg);
+	free(d.table);
+}
+
+#endif

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* check.c: compiles a plan without loading anything. */
+#include "inject/datapath/compile.h"
+#include "inject/datapath/dataplane.h"
+#include "inject/datapath/places.h"
+
+#include "lib/cleanup.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+static void cleanup_places(struct places *p)
+{
+	places__close(p);
+}
+
+static void cleanup_numbers(struct compile_numbers *n)
+{
+	compile_numbers__reset(n);
+}
+
+/* A member that may get a namespace later. Those of networks and hosts have addresses. */
+static bool is_to_come(const struct dp_member *m)
+{
+	return !m->n_places && !m->n_prefixes;
+}
+
+int dataplane__check(const struct dp_plan *plan, struct error *err)
+{
+	_cleanup_(cleanup_numbers) struct compile_numbers numbers = {0};
+	_cleanup_(cleanup_compiled) struct compiled out = {0};
+	_cleanup_(cleanup_places) struct places p = {.epoll_fd = -1};
+	_cleanup_free_ struct compile_place *places = NULL;
+	_cleanup_free_ struct compile_netns *netns = NULL;
+	_cleanup_free_ struct netns_scan *scans = NULL;
+	_cleanup_free_ struct addr_info *addrs = NULL;
+	/* What the namespace of a node will have. */
+	struct link_info link = {.ifindex = 2, .name = "eth0", .kind = "veth", .up = true};
+	struct compile_input in = {.plan = plan};
+	size_t at = 0;
+	int r = places__open(plan, &p, err);
+
+	if (r == -EPERM || r == -EACCES)
+		*err = (struct error){0};
+	if (r)
+		return r == -EPERM || r == -EACCES ? 0 : r;
+	places = xcalloc(p.n_members + plan->n_members + 1, sizeof(*places));
+	netns = xcalloc(p.n + plan->n_members + 1, sizeof(*netns));
+	scans = xcalloc(plan->n_members + 1, sizeof(*scans));
+	addrs = xcalloc(plan->n_members + 1, sizeof(*addrs));
+	for (; in.n_netns < p.n; in.n_netns++)
+		netns[in.n_netns] =
+			(struct compile_netns){&p.v[in.n_netns].scan, p.v[in.n_netns].since};
+	for (uint32_t i = 0; i < plan->n_members; i++) {
+		const uint32_t address = htonl(0xc6120000 + i + 1); /* 198.18.0.0/15: RFC 2544 */
+
+		while (at < p.n_members && p.members[at].member == i)
+			places[in.n_places++] = p.members[at++];
+		if (!is_to_come(&plan->members[i]))
+			continue;
+		addrs[i] = (struct addr_info){.ifindex = 2, .family = AF_INET, .prefixlen = 15};
+		memcpy(addrs[i].addr, &address, sizeof(address));
+		scans[i] = (struct netns_scan){&link, 1, &addrs[i], 1, false};
+		places[in.n_places++] =
+			(struct compile_place){i, (uint32_t)in.n_netns, false, NULL};
+		netns[in.n_netns++].scan = &scans[i];
+	}
+	in.places = places;
+	in.netns = netns;
+	return compile(&in, &numbers, &out, err);
+}

@@ -1,0 +1,228 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * clear.c: removes clsact filters that a killed controller has left, and restores lo (loopback.h).
+ *
+ * A filter is ours if its handle is one of ours (tc.h), and its program has one of our names. It is
+ * left over if no process has the program open: a controller keeps its programs open as long as it
+ * lives, and /proc/PID/fdinfo shows their numbers. So no record on disk is needed.
+ *
+ * This works only for a caller that sees all processes: on the host, or in a container with the
+ * host's pid namespace.
+ */
+#include "inject/datapath/dataplane.h"
+
+#include "inject/datapath/bpf_log.h"
+#include "inject/datapath/entry.h"
+#include "inject/datapath/grace.h"
+#include "lib/intern.h"
+#include "lib/netns.h"
+#include "inject/datapath/loopback.h"
+#include "inject/datapath/tc.h"
+#include "lib/cleanup.h"
+
+#include <bpf/bpf.h>
+#include <fcntl.h>
+#include <string.h>
+
+struct clear {
+	struct intern seen;  /* namespaces done: dev, ino */
+	struct intern alive; /* numbers of programs that some process has open */
+	unsigned int removed;
+	unsigned int unseen;	/* processes whose files we may not look at */
+	unsigned int undecided; /* filters that one of these may hold */
+	struct error *err;
+	int first;
+};
+
+static bool is_number(const char *s)
+{
+	return *s && strspn(s, "0123456789") == strlen(s);
+}
+
+/* --- who is alive ----------------------------------------------------------------------------- */
+
+static void note_program(struct clear *c, int proc_fd, const char *pid, const char *fd)
+{
+	char path[600], line[128];
+	_cleanup_fclose_ FILE *f = NULL;
+	uint32_t id;
+	int file;
+
+	snprintf(path, sizeof(path), "%s/fdinfo/%s", pid, fd);
+	file = openat(proc_fd, path, O_RDONLY | O_CLOEXEC);
+	f = file < 0 ? NULL : fdopen(file, "r");
+	if (!f) {
+		safe_close(file);
+		return;
+	}
+	while (fgets(line, sizeof(line), f))
+		if (sscanf(line, "prog_id: %u", &id) == 1)
+			intern__put(&c->alive, &id, sizeof(id));
+}
+
+static int note_process(struct clear *c, int proc_fd, const char *pid)
+{
+	_cleanup_closedir_ DIR *d = NULL;
+	char path[300], link[64];
+	bool by_link;
+	int fd;
+
+	snprintf(path, sizeof(path), "%s/fd", pid);
+	fd = openat(proc_fd, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	by_link = fd >= 0;
+	if (!by_link) {
+		/* Of another user. Since Linux 5.14, CAP_SYS_PTRACE is enough for this folder. */
+		snprintf(path, sizeof(path), "%s/fdinfo", pid);
+		fd = openat(proc_fd, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	}
+	c->unseen += fd < 0 && (errno == EACCES || errno == EPERM);
+	d = fd < 0 ? NULL : fdopendir(fd);
+	if (!d) {
+		safe_close(fd);
+		return 0;
+	}
+	for (struct dirent *e; (e = readdir(d));) {
+		ssize_t n = by_link ? readlinkat(dirfd(d), e->d_name, link, sizeof(link) - 1) : 0;
+
+		if (by_link && n <= 0)
+			continue;
+		link[n] = 0;
+		if (is_number(e->d_name) && (!by_link || !strcmp(link, "anon_inode:bpf-prog")))
+			note_program(c, proc_fd, pid, e->d_name);
+	}
+	return 0;
+}
+
+/* --- one namespace ---------------------------------------------------------------------------- */
+
+/*
+ * Do not open the map to read its name. When the last descriptor of an array of programs is closed,
+ * the kernel empties the array a moment later. If the array is opened and closed again before that,
+ * the kernel never frees it.
+ */
+static bool program_is_ours(uint32_t prog_id)
+{
+	struct bpf_prog_info info = {0};
+	__u32 len = sizeof(info);
+	_cleanup_close_ int fd = bpf_prog_get_fd_by_id(prog_id);
+
+	if (fd < 0 || bpf_obj_get_info_by_fd(fd, &info, &len))
+		return false;
+	return info.nr_map_ids == 1 && (!strcmp(info.name, entry_names[CHAOS_INGRESS]) ||
+					!strcmp(info.name, entry_names[CHAOS_EGRESS]));
+}
+
+static bool is_left_over(uint32_t prog_id, void *arg)
+{
+	struct clear *c = arg;
+
+	if (intern__find(&c->alive, &prog_id, sizeof(prog_id)) != HASH_NONE ||
+	    !program_is_ours(prog_id))
+		return false;
+	c->undecided += c->unseen > 0;
+	return !c->unseen;
+}
+
+static void clear_device(struct clear *c, int ifindex)
+{
+	bool made;
+	int r = tc__remove(ifindex, is_left_over, c, &c->removed, &made);
+
+	if (r && !c->first)
+		c->first =
+			err__set(c->err, r, "cannot remove a filter from device %d: %m", ifindex);
+	if (made)
+		tc__drop_empty_clsact(ifindex);
+}
+
+static int clear_netns(struct clear *c, int netns_fd)
+{
+	_cleanup_(netns__leave) int old = -1;
+	struct tc_clsacts all = {0};
+	size_t had = c->seen.n;
+	struct netns_id id;
+	int r = netns__id(netns_fd, &id);
+
+	if (r || intern__put(&c->seen, &id, sizeof(id)) < had)
+		return 0;
+	r = netns__enter(netns_fd, &old);
+	if (r)
+		return r == -EPERM ? r : 0;
+	loopback__restore(netns_fd);
+	if (!tc__clsacts(&all))
+		for (size_t i = 0; i < all.n; i++)
+			if (all.v[i].clsact)
+				clear_device(c, all.v[i].ifindex);
+	free(all.v);
+	return 0;
+}
+
+/* --- all of them ------------------------------------------------------------------------------ */
+
+static int for_each_process(struct clear *c, int (*cb)(struct clear *, int, const char *))
+{
+	_cleanup_closedir_ DIR *d = opendir("/proc");
+	int r = 0;
+
+	if (!d)
+		return -errno;
+	for (struct dirent *e; !r && (e = readdir(d));)
+		if (is_number(e->d_name))
+			r = cb(c, dirfd(d), e->d_name);
+	return r;
+}
+
+static int clear_process(struct clear *c, int proc_fd, const char *pid)
+{
+	_cleanup_close_ int fd = -1;
+	char path[300];
+
+	snprintf(path, sizeof(path), "%s/ns/net", pid);
+	fd = openat(proc_fd, path, O_RDONLY | O_CLOEXEC);
+	return fd < 0 ? 0 : clear_netns(c, fd);
+}
+
+static int clear_named(struct clear *c)
+{
+	_cleanup_closedir_ DIR *d = opendir("/run/netns");
+	int r = 0;
+
+	for (struct dirent *e; d && !r && (e = readdir(d));) {
+		_cleanup_close_ int fd = -1;
+
+		if (e->d_name[0] == '.')
+			continue;
+		fd = netns__open(e->d_name, NULL);
+		if (fd >= 0)
+			r = clear_netns(c, fd);
+	}
+	return r;
+}
+
+int dataplane__clear_stale(unsigned int *ret_removed, struct error *err)
+{
+	_cleanup_close_ int self = netns__open_self();
+	struct clear c = {.err = err};
+	int r = self < 0 ? self : 0;
+
+	bpf_log__begin();
+	grace__restore();
+	r = r ?: for_each_process(&c, note_process)
+			 ?: clear_netns(&c, self)
+			 ?: clear_named(&c) ?: for_each_process(&c, clear_process);
+	intern__reset(&c.seen);
+	intern__reset(&c.alive);
+	if (r)
+		return err__set(
+			err, r,
+			r == -EPERM ? "looking into all namespaces needs root (CAP_SYS_ADMIN): %s"
+				    : "cannot look for filters left over: %s",
+			strerror(-r));
+	*ret_removed = c.removed;
+	if (c.undecided && !c.first)
+		return err__set(err, -EACCES,
+				"%u filters may be left over, but %u processes could not be "
+				"checked: run this command as root",
+				c.undecided, c.unseen);
+	return c.first;
+}

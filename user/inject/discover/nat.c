@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* nat.c: connections whose destination the kernel translates, from conntrack (ctnetlink). */
+#include "inject/discover/internal.h"
+
+#include "lib/netlink.h"
+
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_conntrack.h>
+#include <netinet/in.h>
+#include <string.h>
+
+#define COUNT_PATH "/proc/sys/net/netfilter/nf_conntrack_count"
+#define STAT_PATH "/proc/thread-self/net/stat/nf_conntrack"
+enum { NAT_MAX = 4096 }; /* of one namespace */
+
+/* The two directions of a connection: what the client sent, what answers to it look like. */
+struct tuple {
+	uint8_t family, proto;
+	uint8_t src[16], dst[16];
+	uint16_t sport, dport;
+};
+
+/* False: the attribute is missing or too short. */
+static bool take(const struct nlattr *a, void *ret, size_t size)
+{
+	if (!a || mnl_attr_get_payload_len(a) < size)
+		return false;
+	memcpy(ret, mnl_attr_get_payload(a), size);
+	return true;
+}
+
+static struct tuple take_tuple(const struct nlattr *tuple)
+{
+	struct netlink_attrs parts = {0}, ip = {0}, proto = {0};
+	struct tuple t = {0};
+
+	if (tuple)
+		mnl_attr_parse_nested(tuple, netlink__on_attr, &parts);
+	if (parts.v[CTA_TUPLE_IP])
+		mnl_attr_parse_nested(parts.v[CTA_TUPLE_IP], netlink__on_attr, &ip);
+	if (parts.v[CTA_TUPLE_PROTO])
+		mnl_attr_parse_nested(parts.v[CTA_TUPLE_PROTO], netlink__on_attr, &proto);
+	if (take(ip.v[CTA_IP_V4_SRC], t.src, 4) && take(ip.v[CTA_IP_V4_DST], t.dst, 4))
+		t.family = AF_INET;
+	if (take(ip.v[CTA_IP_V6_SRC], t.src, 16) && take(ip.v[CTA_IP_V6_DST], t.dst, 16))
+		t.family = AF_INET6;
+	take(proto.v[CTA_PROTO_NUM], &t.proto, sizeof(t.proto));
+	take(proto.v[CTA_PROTO_SRC_PORT], &t.sport, sizeof(t.sport));
+	take(proto.v[CTA_PROTO_DST_PORT], &t.dport, sizeof(t.dport));
+	t.sport = ntohs(t.sport);
+	t.dport = ntohs(t.dport);
+	return t;
+}
+
+static int take_entry(const struct nlmsghdr *h, void *data)
+{
+	struct netlink_attrs attrs = {0};
+	struct discover_netns *n = data;
+	struct tuple orig, reply;
+	struct discover_nat *v;
+
+	mnl_attr_parse(h, sizeof(struct nfgenmsg), netlink__on_attr, &attrs);
+	orig = take_tuple(attrs.v[CTA_TUPLE_ORIG]);
+	reply = take_tuple(attrs.v[CTA_TUPLE_REPLY]);
+	/* Compare the addresses: for IPVS, no flag shows a translation. */
+	if (!orig.family || orig.family != reply.family || n->n_nat == NAT_MAX ||
+	    (orig.dport == reply.sport && !memcmp(orig.dst, reply.src, sizeof(orig.dst))))
+		return MNL_CB_OK;
+	v = ARRAY_ADD(n->nat, n->n_nat);
+	*v = (struct discover_nat){
+		.family = orig.family,
+		.proto = orig.proto,
+		.client_port = orig.sport,
+		.asked_port = orig.dport,
+		.server_port = reply.sport,
+		.masked = memcmp(orig.src, reply.dst, sizeof(orig.src)) != 0,
+	};
+	memcpy(v->client, orig.src, sizeof(v->client));
+	memcpy(v->asked, orig.dst, sizeof(v->asked));
+	memcpy(v->server, reply.src, sizeof(v->server));
+	return MNL_CB_OK;
+}
+
+/* Does this namespace track any? For COUNT_PATH, see forwards() in lib/netns_scan.c. */
+static bool has_connections(void)
+{
+	_cleanup_fclose_ FILE *f = fopen(STAT_PATH, "re");
+	unsigned int n = 0;
+
+	/* Below the line of headings. */
+	return f && fscanf(f, "%*[^\n] %x", &n) == 1 && n;
+}
+
+/* A namespace that cannot be read has no translations. */
+static void load(const struct snapshot *s, struct discover_netns *n)
+{
+	_cleanup_close_ int fd = snapshot__open_netns(s, n);
+	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+	char buf[256];
+	struct nlmsghdr *h = mnl_nlmsg_put_header(buf);
+	struct nfgenmsg *nfg;
+	int old = -1;
+
+	if (fd < 0 || netns__enter(fd, &old))
+		return;
+	/* Open a socket only if it is needed: to close it takes some 20 ms. */
+	if (has_connections())
+		netlink__open(NETLINK_NETFILTER, &nl);
+	netns__leave(&old);
+	if (!nl)
+		return;
+	h->nlmsg_type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET;
+	h->nlmsg_flags = NLM_F_DUMP;
+	nfg = mnl_nlmsg_put_extra_header(h, sizeof(*nfg));
+	*nfg = (struct nfgenmsg){.nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0};
+	netlink__ask(nl, h, take_entry, n);
+}
+
+bool snapshot__nat_is_on(void)
+{
+	return !access(COUNT_PATH, F_OK);
+}
+
+void snapshot__load_nat(struct snapshot *s)
+{
+	/* Without this check, our request would load the kernel's modules. */
+	if (!snapshot__nat_is_on())
+		return;
+	for (size_t i = 0; i < s->n_netns; i++)
+		if (!s->netns[i].nat)
+			load(s, &s->netns[i]);
+}

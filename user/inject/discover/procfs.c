@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * procfs.c: reads the processes. Each one is read through a descriptor of its directory. So after
+ * it has ended, reads fail, even if another process has got its pid.
+ */
+#include "inject/discover/internal.h"
+#include "lib/worker.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <string.h>
+#include <sys/pidfd.h>
+#include <sys/stat.h>
+
+enum { MAX_STAT = 4096, MAX_ARGV = 16 * 1024, MAX_STATUS = 64 * 1024 };
+
+/* From linux/sched.h, field 9 of /proc/PID/stat. */
+#define PF_KTHREAD 0x00200000u
+
+/* Fields after the name, which may contain blanks and parentheses: the last ')' ends it. */
+int procfs__parse_stat(const char *stat, struct discover_process *p)
+{
+	const char *end = strrchr(stat, ')');
+	unsigned long long start;
+	unsigned int flags;
+	int ppid;
+	char state;
+
+	if (!end || sscanf(end + 1,
+			   " %c %d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d "
+			   "%*d %*d %llu",
+			   &state, &ppid, &flags, &start) != 4)
+		return -EBADMSG;
+	/* A zombie has no namespace and no files any more. */
+	if (state == 'Z' || state == 'X' || state == 'x')
+		return -ESRCH;
+	p->ppid = ppid;
+	p->kernel = flags & PF_KTHREAD;
+	p->start = start;
+	return 0;
+}
+
+static int read_stat(int dir, const char *name, struct discover_process *p)
+{
+	_cleanup_free_ char *buf = NULL;
+	size_t n;
+	int r = file__read_at(dir, name, MAX_STAT, false, &buf, &n);
+
+	return r ? r : procfs__parse_stat(buf, p);
+}
+
+uint64_t discover__start_of(pid_t pid)
+{
+	struct discover_process p = {0};
+	char path[32];
+
+	snprintf(path, sizeof(path), "/proc/%d/stat", pid);
+	return read_stat(AT_FDCWD, path, &p) ? 0 : p.start;
+}
+
+int discover_process__open(pid_t pid, uint64_t start)
+{
+	_cleanup_close_ int fd = pidfd_open(pid, 0);
+
+	if (fd < 0)
+		return -errno;
+	/* Another process may already have this pid. From now on, the pid cannot be reused. */
+	return start && discover__start_of(pid) == start ? TAKE_FD(fd) : -ESRCH;
+}
+
+static int read_comm(int dir, struct discover_process *p)
+{
+	_cleanup_free_ char *buf = NULL;
+	size_t n;
+	int r = file__read_at(dir, "comm", DISCOVER_COMM - 1, true, &buf, &n);
+
+	if (r)
+		return r;
+	/* Remove the newline that the kernel adds. A newline before that belongs to the name. */
+	if (n && buf[n - 1] == '\n')
+		buf[--n] = 0;
+	snprintf(p->comm, sizeof(p->comm), "%s", buf);
+	return 0;
+}
+
+int procfs__parse_uid(const char *status, uid_t *ret)
+{
+	/* The line "Name:" comes before it; newlines in the name are escaped. */
+	const char *at = strstr(status, "\nUid:\t");
+	unsigned int uid;
+
+	if (!at || sscanf(at + 6, "%*u %u", &uid) != 1)
+		return -EBADMSG;
+	*ret = uid;
+	return 0;
+}
+
+int procfs__parse_tgid(const char *status, pid_t *ret)
+{
+	const char *at = strstr(status, "\nTgid:\t");
+
+	return at && sscanf(at + 7, "%d", ret) == 1 ? 0 : -EBADMSG;
+}
+
+static int read_uid(int dir, struct discover_process *p)
+{
+	_cleanup_free_ char *buf = NULL;
+	size_t n;
+	int r = file__read_at(dir, "status", MAX_STATUS, true, &buf, &n);
+
+	return r ? r : procfs__parse_uid(buf, &p->uid);
+}
+
+static int read_argv(struct taking *t, int dir, struct discover_process *p)
+{
+	_cleanup_free_ char *buf = NULL;
+	size_t n;
+	int r = file__read_at(dir, "cmdline", MAX_ARGV, true, &buf, &n);
+
+	if (r)
+		return r;
+	while (n && !buf[n - 1])
+		n--;
+	p->argv = arena__bytes(t->s->arena, buf, n);
+	p->argv_len = n;
+	return 0;
+}
+
+static int read_exe(struct taking *t, int dir, struct discover_process *p)
+{
+	static const char deleted[] = " (deleted)";
+	char buf[PATH_MAX];
+	size_t tail = strlen(deleted);
+	ssize_t n = read__link(dir, "exe", buf, sizeof(buf));
+
+	/* A kernel thread has no program. */
+	if (n < 0)
+		return n == -ENOENT && !p->argv_len ? 0 : (int)n;
+	if ((size_t)n > tail && strcmp(buf + n - tail, deleted) == 0)
+		buf[(size_t)n - tail] = 0;
+	p->exe = taking__intern(t, buf);
+	return 0;
+}
+
+static int read_netns(struct taking *t, int dir, struct discover_process *p)
+{
+	struct discover_netns *netns;
+	unsigned long ino;
+	char buf[64], end;
+	ssize_t n = read__link(dir, "ns/net", buf, sizeof(buf));
+
+	if (n < 0)
+		return (int)n;
+	if (sscanf(buf, "net:[%lu%c", &ino, &end) != 2 || end != ']')
+		return -EBADMSG;
+	netns = taking__netns(t, &(struct netns_id){.dev = t->nsfs, .ino = ino});
+	netns->n_processes++;
+	netns->host |= p->kernel;
+	p->netns = (uint32_t)(netns - t->s->netns);
+	return 0;
+}
+
+static char *path_of(char *line)
+{
+	static const char deleted[] = " (deleted)";
+	char *path = strchr(line, ':');
+	size_t n;
+
+	path = path ? strchr(path + 1, ':') : NULL;
+	if (!path || path[1] != '/')
+		return NULL;
+	path++;
+	n = strlen(path);
+	if (n > strlen(deleted) && strcmp(path + n - strlen(deleted), deleted) == 0)
+		path[n - strlen(deleted)] = 0;
+	return path;
+}
+
+/* Lines ID:CONTROLLERS:PATH; v2 has ID 0. Of v1: systemd's if not the root, else the longest. */
+int procfs__parse_cgroup(char *text, const char **ret_v2, const char **ret_v1)
+{
+	char *line, *v2 = NULL, *v1 = NULL;
+	bool by_systemd = false;
+
+	while ((line = strsep(&text, "\n"))) {
+		bool systemd = strstr(line, ":name=systemd:") != NULL;
+		bool unified = strncmp(line, "0::", 3) == 0;
+		char *path = path_of(line);
+
+		if (!path)
+			continue;
+		if (unified) {
+			v2 = path;
+		} else if (systemd && path[1]) {
+			v1 = path;
+			by_systemd = true;
+		} else if (!by_systemd && (!v1 || strlen(path) > strlen(v1))) {
+			v1 = path;
+		}
+	}
+	if (!v2 && !v1)
+		return -EBADMSG;
+	*ret_v2 = v2;
+	*ret_v1 = v1;
+	return 0;
+}
+
+static int read_cgroup(struct taking *t, int dir, struct discover_process *p)
+{
+	_cleanup_free_ char *buf = NULL;
+	const char *v2, *v1;
+	size_t n;
+	int r = file__read_at(dir, "cgroup", MAX_CGROUP, false, &buf, &n)
+			?: procfs__parse_cgroup(buf, &v2, &v1);
+
+	if (r)
+		return r;
+	p->cgroup = taking__cgroup(t, v2, v1);
+	return 0;
+}
+
+static const char *user_name(struct taking *t, uid_t uid)
+{
+	uint32_t i = intern__put(&t->uids, &uid, sizeof(uid));
+
+	if (i == t->n_users)
+		*ARRAY_ADD(t->users, t->n_users) = arena__printf(t->s->arena, "%u", uid);
+	return t->users[i];
+}
+
+/* A worker runs in the namespace of a pod. When only workers are left, the pod is gone. */
+static bool is_worker(const struct snapshot *s, const struct discover_process *p)
+{
+	for (size_t i = 0; i < s->n_workers; i++)
+		if (s->workers[i] == p->ppid)
+			return true;
+	return p->ppid == s->self && !strcmp(p->comm, WORKER_NAME);
+}
+
+/* If stat, comm or status cannot be read, the process has ended; others may be missing. */
+static int read_process(struct taking *t, int dir, struct discover_process *p)
+{
+	int r = read_stat(dir, "stat", p) ?: read_comm(dir, p) ?: read_uid(dir, p), argv, exe, netns, cgroup;
+
+	if (r)
+		return r;
+	if (is_worker(t->s, p))
+		return -ECHILD;
+	p->user = user_name(t, p->uid);
+	argv = read_argv(t, dir, p);
+	exe = read_exe(t, dir, p);
+	netns = read_netns(t, dir, p);
+	cgroup = read_cgroup(t, dir, p);
+	r = argv ?: exe ?: netns ?: cgroup;
+	if (r == -ESRCH)
+		return r;
+	if (r)
+		skipped__count(&t->s->skipped, r);
+	return 0;
+}
+
+/* The same for pods, and for the first kernel thread, which is in the machine's own namespace. */
+static int read_pod_process(struct taking *t, int dir, struct discover_process *p)
+{
+	enum { KTHREADD = 2 };
+	int r = read_cgroup(t, dir, p);
+
+	if (p->pid != KTHREADD && (r || t->s->cgroups[p->cgroup].pod == DISCOVER_NONE))
+		return -ESRCH;
+	p->user = "";
+	return read_stat(dir, "stat", p) ?: read_netns(t, dir, p);
+}
+
+static void add_process(struct taking *t, const char *name)
+{
+	struct discover_process p = {
+		.exe = "", .argv = "", .netns = DISCOVER_NONE, .cgroup = DISCOVER_NONE};
+	_cleanup_close_ int dir = -1;
+	uint64_t pid;
+	int r;
+
+	if (!read__number(name, INT_MAX, &pid) || !pid)
+		return;
+	p.pid = (pid_t)pid;
+	dir = openat(t->proc, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	r = dir < 0	   ? -errno
+	    : t->only_pods ? read_pod_process(t, dir, &p)
+			   : read_process(t, dir, &p);
+	if (!r)
+		*ARRAY_ADD(t->s->processes, t->s->n_processes) = p;
+	else if (r == -ECHILD)
+		*ARRAY_ADD(t->s->workers, t->s->n_workers) = p.pid;
+	else
+		skipped__count(&t->s->skipped, r);
+}
+
+ORDER_BY(by_pid, struct discover_process, pid);
+
+int procfs__read(struct taking *t)
+{
+	_cleanup_closedir_ DIR *d = NULL;
+	_cleanup_close_ int fd = openat(t->proc, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	struct dirent *e;
+
+	d = fd < 0 ? NULL : fdopendir(fd);
+	if (!d)
+		return -errno;
+	fd = -1; /* the stream owns it now */
+	while ((e = readdir(d)))
+		add_process(t, e->d_name);
+	if (t->s->n_processes)
+		qsort(t->s->processes, t->s->n_processes, sizeof(*t->s->processes), by_pid);
+	return 0;
+}

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* timing.c: when faults were active, as recorded, and which nodes could reach each other then. */
+#include "judge/analysis/internal.h"
+#include "lib/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* When the final reads begin; without them, the end of the run, or of the record. */
+static int64_t timeline_end(const struct history *h)
+{
+	static const char *const phases[] = {"final", "end"};
+
+	for (size_t k = 0; k < ARRAY_SIZE(phases); k++)
+		for (size_t i = 0; i < h->n_phases; i++)
+			if (!strcmp(h->phases[i].phase, phases[k]))
+				return h->phases[i].t_ns > 0 ? h->phases[i].t_ns : 0;
+	return h->last_ns > 0 ? h->last_ns : 0;
+}
+
+/* When faults were active: all, or only partitions. @ret_end_ns: NONE if one never ended. */
+static struct windows active(const struct history *h, bool partitions, int64_t *ret_start_ns,
+			     int64_t *ret_end_ns)
+{
+	struct windows w = {0};
+	bool ended = true;
+
+	for (size_t i = 0; i < h->n_faults; i++) {
+		const struct history_fault *f = &h->faults[i];
+
+		if (partitions && !f->partition)
+			continue;
+		for (size_t k = 0; k < f->happened.n; k++)
+			*ARRAY_ADD(w.v, w.n) = f->happened.v[k];
+		ended &= !f->uncleared;
+	}
+	windows__merge(&w);
+	*ret_start_ns = w.n ? w.v[0].start_ns : HISTORY_NONE;
+	*ret_end_ns = w.n && ended ? w.v[w.n - 1].end_ns : HISTORY_NONE;
+	return w;
+}
+
+struct node_side {
+	int side, part, node;
+};
+
+ORDER_BY(by_side, struct node_side, side, part, node);
+
+/* Split the sides found so far by the sides of @f. Nodes that @f does not name stay together. */
+static void refine(const struct history *h, struct timing *t, struct node_side *p, size_t n,
+		   const struct history_fault *f)
+{
+	int side = -1;
+
+	for (size_t i = 0; i < n; i++)
+		p[i] = (struct node_side){.side = t->side_of[i], .part = -1, .node = (int)i};
+	for (size_t s = 0; s < f->n_sides; s++)
+		for (size_t i = 0; i < f->sides[s].n; i++)
+			p[f->sides[s].v[i]].part = (int)s;
+	/* a pod is on the side of its endpoint */
+	for (size_t i = 0; i < n; i++)
+		if (p[i].part < 0)
+			p[i].part = p[h->endpoint_of[i]].part;
+	qsort(p, n, sizeof(*p), by_side);
+	for (size_t i = 0; i < n; i++) {
+		if (!i || p[i].side != p[i - 1].side || p[i].part != p[i - 1].part)
+			side++;
+		t->side_of[p[i].node] = side;
+	}
+}
+
+/* Number the sides by their first node, and make their names. */
+static void name_sides(const struct history *h, struct timing *t, bool parted)
+{
+	size_t n = h->nodes.n;
+	_cleanup_free_ int *number = xmalloc((n + 1) * sizeof(*number));
+
+	t->side_names = xcalloc(n + 1, sizeof(*t->side_names));
+	t->side_size = xcalloc(n + 1, sizeof(*t->side_size));
+	for (size_t i = 0; i < n; i++)
+		number[i] = -1;
+	for (size_t i = 0; i < n; i++) {
+		int *as = &number[t->side_of[i]];
+
+		if (*as < 0)
+			*as = (int)t->n_sides++;
+		t->side_of[i] = *as;
+		/* for an endpoint with pods, count and name its pods instead */
+		t->side_size[*as] += !h->has_places[i];
+	}
+	_cleanup_free_ struct text *names = xcalloc(t->n_sides + 1, sizeof(*names));
+
+	for (size_t i = 0; i < n; i++) {
+		struct text *name = &names[t->side_of[i]];
+
+		if (!h->has_places[i] || !parted)
+			text__add(name, "%s%s", name->n ? "," : "", h->nodes.v[i]);
+	}
+	for (size_t s = 0; s < t->n_sides; s++)
+		t->side_names[s] = text__take(&names[s]);
+}
+
+static void sides(const struct history *h, struct timing *t)
+{
+	size_t n = h->nodes.n;
+	_cleanup_free_ struct node_side *p = xcalloc(n + 1, sizeof(*p));
+	bool parted = false;
+
+	t->side_of = xcalloc(n + 1, sizeof(*t->side_of));
+	for (size_t i = 0; i < h->n_faults; i++) {
+		const struct history_fault *f = &h->faults[i];
+
+		/* a majorities-ring is a partition without sides */
+		if (!f->partition || !f->happened.n || !f->n_sides)
+			continue;
+		refine(h, t, p, n, f);
+		parted = true;
+	}
+	for (size_t i = 0; i < n && !parted; i++)
+		t->side_of[i] = (int)i;
+	name_sides(h, t, parted);
+}
+
+void timing__make(const struct history *h, struct timing *ret)
+{
+	ret->end_ns = timeline_end(h);
+	for (size_t i = 0; i < h->n_faults; i++)
+		ret->partitioned |= h->faults[i].partition && h->faults[i].happened.n;
+	ret->faults = active(h, false, &ret->first_fault_ns, &ret->last_clear_ns);
+	ret->cut = active(h, ret->partitioned, &ret->cut_ns, &ret->heal_ns);
+	sides(h, ret);
+}
+
+void timing__free(struct timing *t)
+{
+	for (size_t i = 0; t->side_names && i < t->n_sides; i++)
+		free(t->side_names[i]);
+	free(t->side_names);
+	free(t->side_size);
+	free(t->side_of);
+	free(t->faults.v);
+	free(t->cut.v);
+}

@@ -1,0 +1,402 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* agent.c: the agent's main loop. */
+#include "k8s/agent/agent_internal.h"
+
+#include "k8s/agent/access.h"
+#include "k8s/client/json.h"
+#include "inject/datapath/dataplane.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/log.h"
+
+#include <fcntl.h>
+#include <sched.h>
+#include <string.h>
+#include <sys/stat.h>
+
+enum {
+	IDLE_S = 10,
+	PODS_TOGETHER_MS = 50, /* collect changes of pods for this time */
+	METRICS_EVERY_MS = 1000,
+	SAY_LIMIT_S = 4, /* to write the last status to the API server */
+	END_LIMIT_S = 8, /* a pod has 30 s to end; children need some of them after SIGTERM */
+};
+
+/* --- watches ---------------------------------------------------------------------------------- */
+
+/* Log each outage of a watch once, and its end. */
+static void note_contact(struct source *s, enum kube_event ev, const char *words)
+{
+	if (ev != KUBE_LOST)
+		s->a->contact_ns = clock__now();
+	if (ev == KUBE_LOST) {
+		log_warn("%s: %s", s->what, words ? words : "no contact");
+		snprintf(s->why, sizeof(s->why), "%s", words ? words : "no contact");
+		s->lost = true;
+		metrics__add(s->a->metrics, METRIC_WATCH_RESTARTS, NO_LABELS, 1);
+	} else if (ev == KUBE_SYNCED && s->lost) {
+		log_warn("%s: contact again", s->what);
+		s->lost = false;
+		s->why[0] = '\0';
+	}
+}
+
+static void on_run(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+{
+	struct source *s = arg;
+	enum run_kind kind = (enum run_kind)(s - s->a->kinds);
+
+	note_contact(s, ev, words);
+	if (ev == KUBE_PUT)
+		runs__put(s->a->runs, kind, obj);
+	else if (ev == KUBE_GONE)
+		runs__gone(s->a->runs, obj);
+	else if (ev == KUBE_SYNCED)
+		runs__synced(s->a->runs, kind);
+}
+
+static void on_schedule(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+{
+	struct source *s = arg;
+
+	note_contact(s, ev, words);
+	if (ev == KUBE_PUT)
+		schedules__put(s->a->schedules, (enum schedule_kind)(s - s->a->schedules_of), obj);
+	else if (ev == KUBE_GONE)
+		schedules__gone(s->a->schedules, obj);
+}
+
+static void pods_changed(struct agent *a)
+{
+	if (!a->pods_changed_ns)
+		a->pods_changed_ns = clock__now();
+}
+
+/* The store to update: the new one while the new watch still lists the pods. */
+static struct pods *store(struct agent *a)
+{
+	return a->coming ? a->coming : a->pods;
+}
+
+/* Use the new store once the list of pods is complete, and the list of nodes if it is needed. */
+static void take_coming(struct agent *a)
+{
+	if (!kube_watch__synced(a->pod.watch) ||
+	    (a->scope.nodes && !kube_watch__synced(a->node.watch)))
+		return;
+	if (a->coming) {
+		runs__set_pods(a->runs, NULL);
+		pods__free(a->pods);
+		a->pods = TAKE_PTR(a->coming);
+	}
+	pods_changed(a);
+}
+
+/* No run starts without these lists: tell the waiting runs why they are missing. */
+static void tell_trouble(struct source *s, enum kube_event ev)
+{
+	_cleanup_free_ char *text = NULL;
+
+	if (ev == KUBE_LOST)
+		text = xasprintf("%s are not known: %s", s->what, s->why);
+	if (ev == KUBE_LOST || ev == KUBE_SYNCED)
+		runs__set_trouble(s->a->runs, text);
+}
+
+static void on_place(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+{
+	struct source *s = arg;
+	bool node = s == &s->a->node;
+	int r = 0;
+
+	note_contact(s, ev, words);
+	tell_trouble(s, ev);
+	if (ev == KUBE_PUT)
+		r = (node ? pods__put_node : pods__put)(store(s->a), obj);
+	else if (ev == KUBE_GONE)
+		r = (node ? pods__remove_node : pods__remove)(store(s->a), obj);
+	else if (ev == KUBE_SYNCED)
+		take_coming(s->a);
+	if (r < 0)
+		log_warn("the API server has sent an invalid object of %s", s->what);
+	else if (r && !s->a->coming)
+		pods_changed(s->a);
+}
+
+static void on_namespace(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+{
+	struct source *s = arg;
+	struct agent *a = s->a;
+	bool changed = ev == KUBE_SYNCED && !a->grants_known;
+
+	note_contact(s, ev, words);
+	a->grants_known |= changed;
+	/* The agents are being uninstalled, and lose their rights within seconds. */
+	if (ev == KUBE_PUT && a->o->pod && !strcmp(kube__meta(obj, "name"), a->o->kube.ns) &&
+	    kube__meta(obj, "deletionTimestamp"))
+		a->uninstalled = true;
+	if (ev == KUBE_PUT || ev == KUBE_GONE)
+		changed = access__learn(a->grants, obj, ev == KUBE_GONE) && a->grants_known;
+	if (!changed)
+		return;
+	if (a->pods)
+		pods__set_grants(a->pods, a->grants);
+	if (a->coming)
+		pods__set_grants(a->coming, a->grants);
+	runs__set_grants(a->runs);
+	pods_changed(a);
+}
+
+static int watch(struct agent *a, struct source *s, const char *group_version, const char *plural,
+		 const char *ns, kube_event_fn *event)
+{
+	struct kube_watch_spec spec = {.event = event, .arg = s};
+	_cleanup_free_ char *path =
+		xasprintf("/%s/%s%s%s/%s", strchr(group_version, '/') ? "apis" : "api",
+			  group_version, ns ? "/namespaces/" : "", ns ? ns : "", plural);
+
+	s->a = a;
+	s->what = plural;
+	spec.path = path;
+	return kube__watch(a->kube, &spec, &s->watch);
+}
+
+static int watch_kind(struct agent *a, struct source *s, const struct run_kind_info *k,
+		      kube_event_fn *event)
+{
+	if (a->o->no_chaosmesh && !strncmp(k->group_version, "chaos-mesh", 10))
+		return 0;
+	return watch(a, s, k->group_version, k->plural, a->o->ns, event);
+}
+
+static int watch_objects(struct agent *a)
+{
+	int r = watch(a, &a->namespace, "v1", "namespaces", NULL, on_namespace);
+
+	for (int k = 0; k < RUN_KINDS && !r; k++)
+		r = watch_kind(a, &a->kinds[k], &run_kinds[k], on_run);
+	for (int k = 0; k < SCHEDULE_KINDS && !r; k++)
+		r = watch_kind(a, &a->schedules_of[k], &schedule_kinds[k], on_schedule);
+	return r;
+}
+
+static void unwatch(struct source *s)
+{
+	kube_watch__end(s->watch);
+	s->watch = NULL;
+}
+
+/* Watch pods only while a run needs them, and only the namespace that it needs. */
+static int follow_want(struct agent *a)
+{
+	struct runs_want w = runs__want(a->runs);
+	const char *ns = a->o->ns ? a->o->ns : w.ns[0] ? w.ns : NULL;
+	int r;
+
+	if (w.pods == a->scope.pods &&
+	    (!w.pods || (w.nodes == a->scope.nodes && (a->o->ns || !strcmp(w.ns, a->scope.ns)))))
+		return 0;
+	unwatch(&a->pod);
+	unwatch(&a->node);
+	pods__free(a->coming);
+	a->coming = NULL;
+	a->scope = w;
+	if (!w.pods) {
+		runs__set_pods(a->runs, NULL);
+		pods__free(a->pods);
+		a->pods = NULL;
+		a->pods_changed_ns = 0;
+		return 0;
+	}
+	a->coming = pods__new();
+	/* The permissions are used only when all namespaces are known. */
+	pods__set_grants(a->coming, a->grants_known ? a->grants : NULL);
+	r = watch(a, &a->pod, "v1", "pods", ns, on_place);
+	if (!r && w.nodes)
+		r = watch(a, &a->node, "v1", "nodes", NULL, on_place);
+	return r;
+}
+
+/* Collect changes that come close together. Returns when to act on them; INT64_MAX: none. */
+static int64_t pass_on_pods(struct agent *a, int64_t now)
+{
+	int64_t at = a->pods_changed_ns + PODS_TOGETHER_MS * NS_PER_MS;
+
+	if (!a->pods_changed_ns || !a->pods)
+		return INT64_MAX;
+	if (now < at)
+		return at;
+	a->pods_changed_ns = 0;
+	runs__set_pods(a->runs, a->pods);
+	return INT64_MAX;
+}
+
+/* --- the loop --------------------------------------------------------------------------------- */
+
+static int64_t min(int64_t x, int64_t y)
+{
+	return x < y ? x : y;
+}
+
+static int wait(struct agent *a, int64_t next_ns)
+{
+	struct pollfd fds[2 + RUNS_FDS_MAX];
+	size_t n = 0;
+	int r;
+
+	fds[n++] = (struct pollfd){.fd = a->o->wake_fd, .events = POLLIN};
+	if (a->http)
+		fds[n++] = (struct pollfd){.fd = http_server__fd(a->http), .events = POLLIN};
+	n += runs__fds(a->runs, fds + n);
+	r = kube__wait(a->kube, fds, n, min(next_ns, clock__now() + IDLE_S * NS_PER_S));
+	return r < 0 && r != -EINTR ? r : 0;
+}
+
+static int loop(struct agent *a)
+{
+	int r = 0;
+
+	while (!*a->o->stop && !a->uninstalled && r == 0) {
+		int64_t next = pass_on_pods(a, clock__now());
+
+		next = min(next, runs__step(a->runs));
+		next = min(next, schedules__step(a->schedules, a->runs));
+		next = min(next, events__step(a->events));
+		if (a->http)
+			next = min(next, http_server__step(a->http));
+		/* Read the counters of a child before the next child starts again from 0. */
+		if (clock__now() >= a->counted_ns + METRICS_EVERY_MS * NS_PER_MS)
+			agent__count(a);
+		r = follow_want(a);
+		if (r == 0)
+			r = wait(a, next);
+	}
+	return r;
+}
+
+/* Will another agent come? False if the DaemonSet is deleted, or cannot be read. */
+static bool is_replaced(struct agent *a)
+{
+	const char *pod = a->o->pod, *end = pod ? strrchr(pod, '-') : NULL;
+	_cleanup_free_ char *path = NULL;
+	struct kube_request rq = {.method = "GET", .timeout_ns = SAY_LIMIT_S * NS_PER_S};
+	json_auto_t *set = NULL;
+	struct kube_answer answer;
+
+	if (a->uninstalled || !a->pins || !end)
+		return false;
+	rq.path = path = xasprintf("/apis/apps/v1/namespaces/%s/daemonsets/%.*s", a->o->kube.ns,
+				   (int)(end - pod), pod);
+	return !kube__call(a->kube, &rq, -1, &answer, &set) &&
+	       !kube__meta(set, "deletionTimestamp");
+}
+
+/* If another agent will come, it continues the runs. If not, remove all faults now. */
+static void end_children(struct agent *a)
+{
+	bool stay = is_replaced(a);
+	int64_t limit = clock__now() + END_LIMIT_S * NS_PER_S;
+
+	while (!runs__end(a->runs, stay, clock__now() > limit)) {
+		struct pollfd fds[RUNS_FDS_MAX];
+		size_t n = runs__fds(a->runs, fds);
+
+		poll(fds, n, 200);
+		if (clock__now() > limit + NS_PER_S)
+			break;
+	}
+	limit = clock__now() + SAY_LIMIT_S * NS_PER_S;
+	while (!stay && !runs__say_end(a->runs) && clock__now() < limit &&
+	       kube__wait(a->kube, NULL, 0, clock__now() + 100 * NS_PER_MS) >= 0)
+		;
+}
+
+/* Our container may see the paths of pods as "/..": take the view of process 1 (hostPID). */
+static void see_all_cgroups(void)
+{
+	_cleanup_close_ int fd = open("/proc/1/ns/cgroup", O_RDONLY | O_CLOEXEC);
+
+	if (fd < 0 || setns(fd, CLONE_NEWCGROUP) < 0)
+		log_info("cgroups of process 1: %s", strerror(errno));
+}
+
+static void ask_again(void *arg)
+{
+	http_server__resume(((struct agent *)arg)->http);
+}
+
+static const char *find_pins(const struct agent_options *o)
+{
+	int r = o->pins ? dataplane__can_keep(o->pins) : 0;
+
+	if (r)
+		log_info("%s: %s: faults end while the agent is replaced", o->pins,
+			 r == -ENOTSUP ? "not on a bpffs" : strerror(-r));
+	return r ? NULL : o->pins;
+}
+
+static int open_all(struct agent *a, struct error *err)
+{
+	struct runs_config c = {
+		.node = a->o->node,
+		.agent = a->o->pod,
+		.dir = a->o->dir,
+		.pins = a->pins = find_pins(a->o),
+		.exe = "/proc/self/exe",
+		.lead_ns = a->o->lead_ns,
+		.ops = &agent_ops,
+		.arg = a,
+	};
+	int r;
+
+	see_all_cgroups();
+	if (mkdir(a->o->dir, 0700) < 0 && errno != EEXIST)
+		return err__set(err, -errno, "%s: %s", a->o->dir, strerror(errno));
+	r = kube__open(&a->o->kube, &a->kube, err);
+	if (!r && a->o->listen)
+		r = http_server__open(a->o->listen, agent__page, a, &a->http, err);
+	if (r)
+		return r;
+	a->metrics = metrics__new();
+	kube__count_answers(a->kube, agent__count_answer, a);
+	a->grants = json_object();
+	a->readers = readers__new(agent_ops.api, a, a->o->node, ask_again);
+	a->events = events__new(a->o->node, a->o->pod, agent_ops.api, a);
+	a->runs = runs__new(&c);
+	a->schedules = schedules__new(&c);
+	if (a->http)
+		agent__begin_pages(a);
+	r = watch_objects(a);
+	return r ? err__set(err, r, "watches: %s", strerror(-r)) : 0;
+}
+
+static void close_all(struct agent *a)
+{
+	if (a->runs)
+		end_children(a);
+	http_server__close(a->http);
+	readers__free(a->readers);
+	schedules__free(a->schedules);
+	runs__free(a->runs);
+	events__free(a->events);
+	kube__close(a->kube);
+	metrics__free(a->metrics);
+	pods__free(a->coming);
+	pods__free(a->pods);
+	json_decref(a->exempt);
+	json_decref(a->grants);
+}
+
+int agent__run(struct agent_options *o, struct error *err)
+{
+	struct agent a = {.o = o};
+	int r = open_all(&a, err);
+
+	if (r == 0) {
+		r = loop(&a);
+		if (r < 0)
+			err__set(err, r, "%s", strerror(-r));
+	}
+	close_all(&a);
+	return r;
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * agent.h: `chaos agent` runs once on each node. One thread with one event loop handles the API
+ * server (k8s/client/kube.h) and the children (child.h). The decisions are made in runs.h, schedule.h and
+ * collect.h.
+ */
+#ifndef CHAOS_AGENT_AGENT_H
+#define CHAOS_AGENT_AGENT_H
+
+#include "k8s/client/kube.h"
+#include "lib/error.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+struct agent_options {
+	struct kube_config kube;
+	const char *node;
+	const char *pod;    /* the agent's own pod, for the status; may be NULL */
+	const char *dir;    /* for the folders of the runs; created if missing */
+	const char *pins;   /* as in struct runs_config */
+	const char *listen; /* "ADDR:PORT" or ":PORT"; NULL: no metrics and health */
+	const char *ns;	    /* only this namespace's objects and pods; NULL: all */
+	bool no_chaosmesh;
+	int64_t lead_ns;
+	const volatile int *stop; /* set by signal handlers */
+	int wake_fd;		  /* readable when *stop was set */
+};
+
+/* Runs until *stop is set, then ends the children. Returns 0 or a negative errno with a message. */
+int agent__run(struct agent_options *o, struct error *err);
+
+#endif

@@ -1,0 +1,291 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * events.c: one table holds the Events that wait (`dirty_ns`) and those that were sent, to count
+ * repetitions. Without room, the least recently used of the latter goes.
+ */
+#include "k8s/agent/events.h"
+
+#include "k8s/agent/status.h"
+
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+
+#include <string.h>
+
+enum { NAME_ROOM = 253 - 18 }; /* length of an Event's name without ".%x" (a time) */
+
+struct entry {
+	char *key;
+	json_t *involved, *words;
+	char *ns, *name; /* of the Event */
+	const char *type;
+	char reason[64];
+	int64_t first_ns, last_ns; /* CLOCK_REALTIME */
+	int64_t used_ns, dirty_ns; /* CLOCK_MONOTONIC; dirty_ns: unsent since; 0: all is sent */
+	json_int_t count, sent;
+	bool created;
+};
+
+struct budget {
+	char *object;
+	int64_t full_ns; /* when EVENTS_BURST Events may be sent at once again */
+};
+
+struct events {
+	const char *node, *agent;
+	struct api_call call;
+	struct entry entries[EVENTS_MAX];
+	size_t n;
+	struct budget budgets[EVENTS_OBJECTS];
+	size_t n_budgets;
+	struct entry *sending; /* the entry whose request is on its way; it must not be removed */
+	uint64_t dropped;
+};
+
+/* ---- the table ---- */
+
+static void entry__reset(struct entry *x)
+{
+	free(x->key);
+	free(x->ns);
+	free(x->name);
+	json_decref(x->involved);
+	json_decref(x->words);
+	*x = (struct entry){0};
+}
+
+static struct entry *find(struct events *e, const char *key)
+{
+	for (size_t i = 0; i < e->n; i++)
+		if (e->entries[i].key && !strcmp(e->entries[i].key, key))
+			return &e->entries[i];
+	return NULL;
+}
+
+/* A free entry; NULL: all entries wait to be sent. */
+static struct entry *make_room(struct events *e)
+{
+	struct entry *oldest = NULL;
+
+	if (e->n < EVENTS_MAX)
+		return &e->entries[e->n++];
+	for (size_t i = 0; i < e->n; i++) {
+		struct entry *x = &e->entries[i];
+
+		if (x == e->sending || x->dirty_ns)
+			continue;
+		if (!oldest || x->used_ns < oldest->used_ns)
+			oldest = x;
+	}
+	if (oldest)
+		entry__reset(oldest);
+	return oldest;
+}
+
+static struct budget *budget_of(struct events *e, const char *object)
+{
+	struct budget *fullest = e->budgets;
+
+	for (size_t i = 0; i < e->n_budgets; i++) {
+		struct budget *b = &e->budgets[i];
+
+		if (!strcmp(b->object, object))
+			return b;
+		if (b->full_ns < fullest->full_ns)
+			fullest = b;
+	}
+	if (e->n_budgets < EVENTS_OBJECTS)
+		fullest = &e->budgets[e->n_budgets++];
+	free(fullest->object);
+	*fullest = (struct budget){.object = xstrdup(object)};
+	return fullest;
+}
+
+static bool may_send(struct events *e, const char *object)
+{
+	const int64_t now = api_call__now(&e->call), refill_ns = EVENTS_REFILL_S * NS_PER_S;
+	struct budget *b = budget_of(e, object);
+
+	if (b->full_ns < now)
+		b->full_ns = now;
+	if (b->full_ns > now + (EVENTS_BURST - 1) * refill_ns)
+		return false;
+	b->full_ns += refill_ns;
+	return true;
+}
+
+/* ---- telling ---- */
+
+static json_t *involved(const json_t *obj, const json_t *meta, const char *ns)
+{
+	static const char *const keys[] = {"name", "uid", "resourceVersion"};
+	const char *kind = json__text(obj, "kind", ""), *api = json__text(obj, "apiVersion", "");
+	json_t *o = json_pack("{s:s,s:s}", "kind", *kind ? kind : "Pod", "apiVersion",
+			      *kind ? api : "v1");
+
+	if (*ns)
+		json_object_set_new(o, "namespace", json_string(ns));
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
+		if (*json__text(meta, keys[i], ""))
+			json_object_set(o, keys[i], json_object_get(meta, keys[i]));
+	return o;
+}
+
+void events__tell(struct events *e, const json_t *obj, bool warning, const char *reason,
+		  const char *words)
+{
+	const json_t *meta = json_object_get(obj, "metadata");
+	const char *ns = json__text(meta, "namespace", "");
+	_cleanup_free_ char *object = NULL, *key = NULL;
+	struct entry *x;
+	bool may;
+
+	words = words ? words : "";
+	if (!*json__text(meta, "name", ""))
+		return;
+	object = xasprintf("%s/%s/%s/%s", json__text(obj, "kind", ""), ns,
+			   json__text(meta, "name", ""), json__text(meta, "uid", ""));
+	key = xasprintf("%s %d %s %s", object, warning, reason, words);
+	may = may_send(e, object);
+	x = find(e, key);
+	if (!x) {
+		x = may ? make_room(e) : NULL;
+		if (!x) {
+			e->dropped++;
+			return;
+		}
+		x->key = TAKE_PTR(key);
+		x->type = warning ? "Warning" : "Normal";
+		snprintf(x->reason, sizeof(x->reason), "%s", reason);
+		x->involved = involved(obj, meta, ns);
+		x->words = collect__words(1024, "", words);
+		/* Events of objects without a namespace go there. */
+		x->ns = xstrdup(*ns ? ns : "default");
+		x->first_ns = api_call__realtime(&e->call);
+	}
+	x->count++;
+	x->last_ns = api_call__realtime(&e->call);
+	x->used_ns = api_call__now(&e->call);
+	if (may && !x->dirty_ns)
+		x->dirty_ns = x->used_ns;
+}
+
+/* ---- sending ---- */
+
+static json_t *event_json(const struct events *e, const struct entry *x)
+{
+	char first[40], last[40];
+
+	instant__seconds(x->last_ns, last, sizeof(last));
+	if (x->created)
+		return json_pack("{s:I,s:s}", "count", x->count, "lastTimestamp", last);
+	return json_pack("{s:s,s:s,s:{s:s,s:s},s:O,s:s,s:O,s:s,s:{s:s,s:s},s:s,s:s,s:I,s:s,s:s}",
+			 "apiVersion", "v1", "kind", "Event", "metadata", "name", x->name,
+			 "namespace", x->ns, "involvedObject", x->involved, "reason", x->reason,
+			 "message", x->words, "type", x->type, "source", "component", "chaos-agent",
+			 "host", e->node, "firstTimestamp",
+			 instant__seconds(x->first_ns, first, sizeof(first)), "lastTimestamp", last,
+			 "count", x->count, "reportingComponent", "netchaos.dev/chaos-agent",
+			 "reportingInstance", e->agent ? e->agent : e->node);
+}
+
+/* True if nothing more must be sent for @x: the request succeeded, or would always fail. */
+static bool settled(struct events *e, struct entry *x, const struct kube_answer *a)
+{
+	/* 409 on create: an earlier request has succeeded, but its answer was lost. */
+	if ((a->status >= 200 && a->status < 300) || (a->status == 409 && !x->created)) {
+		x->created = true;
+		return true;
+	}
+	if (a->status == 404 && x->created) { /* the server removes old Events: create a new one */
+		x->created = false;
+		free(TAKE_PTR(x->name));
+		return false;
+	}
+	if (a->status >= 400 && a->status < 500 && a->status != 408 && a->status != 429) {
+		e->dropped++;
+		return true;
+	}
+	return false;
+}
+
+static void sent(struct api_call *call, const struct kube_answer *a)
+{
+	struct events *e = call->owner;
+	struct entry *x = e->sending;
+
+	api_call__answered(&e->call, a);
+	e->sending = NULL;
+	if (!settled(e, x, a)) {
+		api_call__back_off(&e->call, 0);
+		return;
+	}
+	api_call__reset(&e->call);
+	x->dirty_ns = x->count > x->sent ? x->used_ns : 0;
+}
+
+static struct entry *next(struct events *e)
+{
+	struct entry *first = NULL;
+
+	for (size_t i = 0; i < e->n; i++) {
+		struct entry *x = &e->entries[i];
+
+		if (x->dirty_ns && (!first || x->dirty_ns < first->dirty_ns))
+			first = x;
+	}
+	return first;
+}
+
+static void send(struct events *e, struct entry *x)
+{
+	if (!x->name)
+		x->name = xasprintf("%.*s.%llx", NAME_ROOM, json__text(x->involved, "name", ""),
+				    (unsigned long long)api_call__realtime(&e->call));
+	x->sent = x->count;
+	e->sending = x;
+	api_call__send(&e->call, x->created ? "PATCH" : "POST", event_json(e, x), sent,
+		       "/api/v1/namespaces/%s/events%s%s", x->ns, x->created ? "/" : "",
+		       x->created ? x->name : "");
+}
+
+int64_t events__step(struct events *e)
+{
+	struct entry *x;
+
+	while (!e->call.busy && (x = next(e))) {
+		if (!api_call__is_free(&e->call))
+			return e->call.not_before_ns;
+		send(e, x);
+	}
+	return INT64_MAX;
+}
+
+uint64_t events__dropped(const struct events *e)
+{
+	return e->dropped;
+}
+
+struct events *events__new(const char *node, const char *agent, const struct api_ops *ops,
+			   void *arg)
+{
+	struct events *e = xcalloc(1, sizeof(*e));
+
+	api_call__init(&e->call, ops, arg, e, "Events", node, agent ? agent : "");
+	e->node = node;
+	e->agent = agent;
+	return e;
+}
+
+void events__free(struct events *e)
+{
+	if (!e)
+		return;
+	api_call__cancel(&e->call);
+	for (size_t i = 0; i < e->n; i++)
+		entry__reset(&e->entries[i]);
+	for (size_t i = 0; i < e->n_budgets; i++)
+		free(e->budgets[i].object);
+	free(e);
+}

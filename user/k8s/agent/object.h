@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * object.h: reads an object that asks for faults: an Experiment of netchaos.dev, or a NetworkChaos,
+ * PodChaos, DNSChaos, HTTPChaos or Workflow of chaos-mesh.org. What is not supported is refused
+ * with the path of its field. No I/O.
+ */
+#ifndef CHAOS_AGENT_OBJECT_H
+#define CHAOS_AGENT_OBJECT_H
+
+#include "spec/experiment/experiment.h"
+
+#include <jansson.h>
+
+enum run_kind {
+	RUN_EXPERIMENT,
+	RUN_NETWORKCHAOS,
+	RUN_PODCHAOS,
+	RUN_DNSCHAOS,
+	RUN_HTTPCHAOS,
+	RUN_WORKFLOW,
+};
+#define RUN_KINDS (RUN_WORKFLOW + 1)
+struct run_kind_info {
+	const char *kind, *group_version, *plural;
+	const char *template; /* the key of such an object in the spec of a schedule */
+};
+extern const struct run_kind_info run_kinds[RUN_KINDS];
+/* By kind and apiVersion of @obj. NULL: it is of another kind. */
+const struct run_kind_info *run_kind__of(const json_t *obj);
+
+struct cluster_object {
+	struct experiment *e;
+	const struct run_kind_info *kind;
+	char *ns, *name, *uid;
+	json_t *templates; /* spec.templates of a Workflow; else NULL */
+};
+
+/*
+ * -EINVAL: refused; the message has a line "spec.selector.mode: reason" for each error, in UTF-8.
+ * Without a seed, the UID gives one, which is the same for all agents.
+ */
+int object__load(const json_t *obj, struct cluster_object *ret, struct error *err);
+
+void cluster_object__reset(struct cluster_object *o);
+
+#endif

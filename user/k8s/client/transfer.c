@@ -1,0 +1,418 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/client/internal.h"
+#include "k8s/client/json.h"
+
+#include "lib/cleanup.h"
+#include "lib/file.h"
+#include "lib/json.h"
+#include "lib/secret.h"
+#include "systems/http.h"
+
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#define RETRY_AFTER_MAX_NS (60 * NS_PER_S)
+#define CONNECT_LIMIT_MS 10000L
+#define TOKEN_MAX (64 * 1024)
+/* Probes after 10 s of silence, 3 times every 5 s. Data without an answer: 30 s. */
+#define KEEP_IDLE_S 10
+#define KEEP_EVERY_S 5
+#define KEEP_COUNT 3
+#define UNANSWERED_MS 30000
+
+bool path_is_fine(const char *path)
+{
+	if (!path || *path != '/')
+		return false;
+	for (; *path; path++) {
+		if ((unsigned char)*path <= ' ' || *path == 0x7f || *path == '#')
+			return false;
+	}
+	return true;
+}
+
+struct transfer *transfer__new(struct kube *k, const struct transfer_call *call)
+{
+	struct transfer *t = xcalloc(1, sizeof(*t)), **last;
+
+	t->k = k;
+	t->call = *call;
+	/* Requests are sent in the order in which they were made. */
+	for (last = &k->transfers; *last; last = &(*last)->next)
+		;
+	*last = t;
+	return t;
+}
+
+static void end(struct transfer *t)
+{
+	if (t->easy) {
+		curl_multi_remove_handle(t->k->multi, t->easy);
+		curl_easy_cleanup(t->easy);
+	}
+	for (struct curl_slist *h = t->headers; h; h = h->next)
+		explicit_bzero(h->data, strlen(h->data));
+	curl_slist_free_all(t->headers);
+	t->easy = NULL;
+	t->headers = NULL;
+}
+
+static void unlink_and_free(struct transfer *t)
+{
+	struct transfer **at = &t->k->transfers;
+
+	while (*at != t)
+		at = &(*at)->next;
+	*at = t->next;
+	end(t);
+	free(t->call.path);
+	free(t->call.content_type);
+	free(t->call.body);
+	free(t->body.v);
+	free(t);
+}
+
+void transfer__forget(struct transfer *t)
+{
+	if (t)
+		t->dead = true;
+}
+
+/* --- what libcurl calls ----------------------------------------------------------------------- */
+
+static size_t on_body(const char *data, size_t one, size_t n, void *arg)
+{
+	struct transfer *t = arg;
+
+	if (!t->dead)
+		t->error = t->took && t->status == 200
+				   ? t->took(t, data, one * n)
+				   : frame__keep(&t->body, KUBE_ANSWER_MAX, data, one * n);
+	/* libcurl ends the transfer if less than all data is accepted. */
+	return t->dead || t->error ? 0 : one * n;
+}
+
+/* After all headers. An answer with an age comes from a cache: its date is not the current time. */
+static void take_date(const struct transfer *t)
+{
+	struct curl_header *date, *age;
+	curl_off_t before_us = 0;
+	time_t date_s;
+
+	if (curl_easy_header(t->easy, "Date", 0, CURLH_HEADER, -1, &date) ||
+	    !curl_easy_header(t->easy, "Age", 0, CURLH_HEADER, -1, &age))
+		return;
+	date_s = curl_getdate(date->value, NULL);
+	/* The round trip begins after name lookup and handshakes. */
+	curl_easy_getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &before_us);
+	if (date_s > 0)
+		skew__add(&t->k->skew, t->sent_ns + before_us * NS_PER_US, clock__now(), date_s);
+}
+
+static size_t on_header(const char *line, size_t one, size_t n, void *arg)
+{
+	struct transfer *t = arg;
+	long status = 0;
+
+	(void)line;
+	/* An empty line ends the headers. */
+	if (!t->dead && n * one <= 2)
+		curl_easy_getinfo(t->easy, CURLINFO_RESPONSE_CODE, &status);
+	/* 1xx statuses precede the final one. */
+	if (status >= 200 && !t->status) {
+		t->status = (int)status;
+		take_date(t);
+		if (t->begins)
+			t->begins(t);
+	}
+	return t->dead ? 0 : n * one;
+}
+
+static int on_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
+{
+	static const struct {
+		int level, name, value;
+	} options[] = {
+		{SOL_SOCKET, SO_KEEPALIVE, 1},
+		{IPPROTO_TCP, TCP_KEEPIDLE, KEEP_IDLE_S},
+		{IPPROTO_TCP, TCP_KEEPINTVL, KEEP_EVERY_S},
+		{IPPROTO_TCP, TCP_KEEPCNT, KEEP_COUNT},
+		{IPPROTO_TCP, TCP_USER_TIMEOUT, UNANSWERED_MS},
+	};
+
+	(void)arg, (void)purpose;
+	/* If these options fail, a dead connection is found later, by the time limit. */
+	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
+		setsockopt(fd, options[i].level, options[i].name, &options[i].value, sizeof(int));
+	return CURL_SOCKOPT_OK;
+}
+
+/* --- begin ------------------------------------------------------------------------------------ */
+
+static void add_header(struct transfer *t, const char *fmt, const char *value)
+{
+	_cleanup_free_ char *line = xasprintf(fmt, value);
+
+	t->headers = curl_slist_append(t->headers, line);
+	explicit_bzero(line, strlen(line));
+}
+
+/* The token file changes, so it is read each time. The `exec` command sets c->token. */
+static void add_token(struct transfer *t)
+{
+	const struct kube_config *c = t->k->config;
+	char *text = NULL;
+	size_t len;
+
+	if (c->token_file && !file__read(c->token_file, TOKEN_MAX, &text, &len)) {
+		text[strcspn(text, " \t\r\n")] = '\0';
+		if (*text)
+			add_header(t, "Authorization: Bearer %s", text);
+		secret__free(text);
+	} else if (c->token) {
+		add_header(t, "Authorization: Bearer %s", c->token);
+	}
+}
+
+static void add_headers(struct transfer *t)
+{
+	add_token(t);
+	add_header(t, "%s", "Accept: application/json");
+	/* Without "Expect: 100-continue", which would cost a round trip. */
+	add_header(t, "%s", "Expect:");
+	if (t->k->host)
+		add_header(t, "%s", t->k->host);
+	if (t->call.body)
+		add_header(t, "Content-Type: %s",
+			   t->call.content_type ? t->call.content_type : "application/json");
+}
+
+/* Pass PEM from memory; libcurl copies it. */
+static void set_blob(CURL *c, CURLoption option, char *pem)
+{
+	struct curl_blob blob = {.data = pem, .len = strlen(pem), .flags = CURL_BLOB_COPY};
+
+	curl_easy_setopt(c, option, &blob);
+}
+
+static void set_identity(CURL *e, const struct kube_config *c)
+{
+	if (c->ca_data || c->ca_file) {
+		/* Trust only this CA, not those of the system. */
+		curl_easy_setopt(e, CURLOPT_CAPATH, NULL);
+		curl_easy_setopt(e, CURLOPT_CAINFO, c->ca_data ? NULL : c->ca_file);
+	}
+	if (c->ca_data)
+		set_blob(e, CURLOPT_CAINFO_BLOB, c->ca_data);
+#if CURL_AT_LEAST_VERSION(7, 87, 0)
+	curl_easy_setopt(e, CURLOPT_CA_CACHE_TIMEOUT, 60L); /* the file changes */
+#endif
+	if (c->insecure) {
+		curl_easy_setopt(e, CURLOPT_SSL_VERIFYPEER, 0L);
+		curl_easy_setopt(e, CURLOPT_SSL_VERIFYHOST, 0L);
+	}
+	if (c->cert_data)
+		set_blob(e, CURLOPT_SSLCERT_BLOB, c->cert_data);
+	else if (c->cert_file)
+		curl_easy_setopt(e, CURLOPT_SSLCERT, c->cert_file);
+	if (c->key_data)
+		set_blob(e, CURLOPT_SSLKEY_BLOB, c->key_data);
+	else if (c->key_file)
+		curl_easy_setopt(e, CURLOPT_SSLKEY, c->key_file);
+	if (c->user) {
+		curl_easy_setopt(e, CURLOPT_HTTPAUTH, (long)CURLAUTH_BASIC);
+		curl_easy_setopt(e, CURLOPT_USERNAME, c->user);
+		curl_easy_setopt(e, CURLOPT_PASSWORD, c->password ? c->password : "");
+	}
+	if (c->proxy)
+		curl_easy_setopt(e, CURLOPT_PROXY, c->proxy);
+}
+
+static void set_method(struct transfer *t)
+{
+	if (t->call.body) {
+		curl_easy_setopt(t->easy, CURLOPT_POSTFIELDSIZE_LARGE,
+				 (curl_off_t)strlen(t->call.body));
+		curl_easy_setopt(t->easy, CURLOPT_POSTFIELDS, t->call.body);
+	}
+	curl_easy_setopt(t->easy, CURLOPT_CUSTOMREQUEST, t->call.method);
+}
+
+static void begin(struct transfer *t)
+{
+	_cleanup_free_ char *url = xasprintf("%s%s", t->k->base, t->call.path);
+	CURL *e = t->easy = curl_easy_init();
+
+	add_headers(t);
+	curl_easy_setopt(e, CURLOPT_URL, url);
+	curl_easy_setopt(e, CURLOPT_PROTOCOLS_STR, "http,https");
+	/* One connection for each watch, so that a blocked stream does not block others. */
+	curl_easy_setopt(e, CURLOPT_HTTP_VERSION, (long)CURL_HTTP_VERSION_1_1);
+	curl_easy_setopt(e, CURLOPT_NOSIGNAL, 1L);
+	curl_easy_setopt(e, CURLOPT_FOLLOWLOCATION, 0L);
+	curl_easy_setopt(e, CURLOPT_PRIVATE, t);
+	curl_easy_setopt(e, CURLOPT_ERRORBUFFER, t->words);
+	curl_easy_setopt(e, CURLOPT_CONNECTTIMEOUT_MS, CONNECT_LIMIT_MS);
+	/* 0 would mean no limit. */
+	curl_easy_setopt(e, CURLOPT_TIMEOUT_MS, (long)(t->call.timeout_ns / NS_PER_MS) + 1);
+	curl_easy_setopt(e, CURLOPT_WRITEFUNCTION, on_body);
+	curl_easy_setopt(e, CURLOPT_WRITEDATA, t);
+	curl_easy_setopt(e, CURLOPT_HEADERFUNCTION, on_header);
+	curl_easy_setopt(e, CURLOPT_HEADERDATA, t);
+	/* Ignore the headers of a proxy's answer to CONNECT. */
+	curl_easy_setopt(e, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
+	curl_easy_setopt(e, CURLOPT_SOCKOPTFUNCTION, on_socket);
+	curl_easy_setopt(e, CURLOPT_ACCEPT_ENCODING, "");
+	curl_easy_setopt(e, CURLOPT_USERAGENT, "chaos/" CHAOS_VERSION);
+	curl_easy_setopt(e, CURLOPT_HTTPHEADER, t->headers);
+	curl_easy_setopt(e, CURLOPT_CONNECT_TO, t->k->connect_to);
+	set_identity(e, t->k->config);
+	set_method(t);
+	t->sent_ns = clock__now();
+	curl_multi_add_handle(t->k->multi, e);
+}
+
+/* --- end -------------------------------------------------------------------------------------- */
+
+static void tell(struct transfer *t, CURLcode code)
+{
+	curl_off_t s = 0;
+	bool dead;
+
+	if (t->easy)
+		curl_easy_getinfo(t->easy, CURLINFO_RETRY_AFTER, &s);
+	/* The name of a server may be found later. */
+	t->no_answer =
+		code == CURLE_COULDNT_RESOLVE_HOST ? -EHOSTUNREACH : http__errno(t->easy, code);
+	if (s > 0)
+		t->retry_after_ns =
+			s < RETRY_AFTER_MAX_NS / NS_PER_S ? s * NS_PER_S : RETRY_AFTER_MAX_NS;
+	end(t);
+	dead = t->dead;
+	/* Unlink it first: the callback may cancel any transfer. */
+	t->dead = true;
+	if (!dead)
+		t->done(t, code);
+}
+
+static void fail(struct transfer *t, const char *words)
+{
+	snprintf(t->words, sizeof(t->words), "%.*s", CURL_ERROR_SIZE - 1, words);
+	tell(t, CURLE_OPERATION_TIMEDOUT);
+}
+
+static int64_t answer_by(const struct transfer *t)
+{
+	return t->call.answer_ns && !t->status ? t->sent_ns + t->call.answer_ns : INT64_MAX;
+}
+
+static void step(struct transfer *t, int64_t now_ns)
+{
+	struct error err = {0};
+
+	if (t->easy && now_ns >= answer_by(t))
+		return fail(t, "there was no answer");
+	if (t->easy || t->due_ns > now_ns)
+		return;
+	if (kube__credentials(t->k, false, &err))
+		return fail(t, err.msg);
+	begin(t);
+}
+
+void transfers__begin(struct kube *k, int64_t now_ns)
+{
+	struct transfer *t, *next;
+
+	for (t = k->transfers; t; t = t->next) {
+		if (!t->dead)
+			step(t, now_ns);
+	}
+	for (t = k->transfers; t; t = next) {
+		next = t->next;
+		if (t->dead)
+			unlink_and_free(t);
+	}
+}
+
+int64_t transfers__next(const struct kube *k, int64_t ns)
+{
+	for (const struct transfer *t = k->transfers; t; t = t->next) {
+		int64_t due = t->dead ? 0 : t->easy ? answer_by(t) : t->due_ns;
+
+		ns = due < ns ? due : ns;
+	}
+	return ns;
+}
+
+void transfers__reap(struct kube *k)
+{
+	CURLMsg *m;
+	int left;
+
+	while ((m = curl_multi_info_read(k->multi, &left))) {
+		char *private = NULL;
+		CURLcode code = m->data.result;
+
+		if (m->msg != CURLMSG_DONE)
+			continue;
+		curl_easy_getinfo(m->easy_handle, CURLINFO_PRIVATE, &private);
+		tell((struct transfer *)private, code);
+	}
+}
+
+/* --- in words --------------------------------------------------------------------------------- */
+
+/* Without control characters. Only the first line, or all lines with @end between them. */
+static void printable(char *dst, size_t size, const char *text, size_t len, char end)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < len && n + 1 < size; i++) {
+		unsigned char c = (unsigned char)text[i];
+
+		if (c == '\n' && n) {
+			if (!end)
+				break;
+			dst[n++] = end;
+		} else if (c == 0xc2 && i + 1 < len && (unsigned char)text[i + 1] < 0xa0) {
+			i++;
+		} else if (c >= ' ' && c != 0x7f) {
+			dst[n++] = (char)c;
+		}
+	}
+	dst[n] = '\0';
+}
+
+void transfer__words(const struct transfer *t, CURLcode code, json_t **ret_body, char *buf,
+		     size_t size)
+{
+	const char *message;
+	char line[256];
+
+	*buf = '\0';
+	*ret_body = NULL;
+	if (t->error == -EMSGSIZE) {
+		snprintf(buf, size, "HTTP %d: the answer is too long", t->status);
+		return;
+	}
+	if (code && t->error != -EPROTO) {
+		const char *words = *t->words ? t->words : curl_easy_strerror(code);
+
+		snprintf(buf, size, "%s: %s%s", t->k->config->server,
+			 t->status ? "the answer is incomplete: " : "", words);
+		return;
+	}
+	*ret_body = t->body.n ? kube_json__load(t->body.v, t->body.n) : NULL;
+	message = json__text(*ret_body, "message", NULL);
+	if (message)
+		printable(line, sizeof(line), message, strlen(message), ' ');
+	else
+		printable(line, sizeof(line), t->body.v, *ret_body ? 0 : t->body.n, '\0');
+	if (t->status < 200 || t->status > 299)
+		snprintf(buf, size, "HTTP %d%s%s", t->status, *line ? ": " : "", line);
+	else if (t->error || (!*ret_body && !t->took))
+		snprintf(buf, size, "HTTP %d: the answer is not JSON%s%s", t->status,
+			 *line ? ": " : "", line);
+}

@@ -1,0 +1,338 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* probe.c: the process of a probe: when it asks, and what it records. Questions: systems/. */
+#include "observe/probe.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "record/fields.h"
+#include "lib/worker.h"
+#include "observe/traffic/wire.h"
+#include "systems/system.h"
+
+#include <sched.h>
+#include <string.h>
+
+#define EVERY_MIN_NS NS_PER_MS
+#define EVERY_MAX_NS (3600 * NS_PER_S)
+/* How long a probe may take to stop on a busy machine, beside its time limit. */
+#define STOP_NS (5 * NS_PER_S)
+
+/* The probe's process writes this, its caller reads it. An epoch is written before its claim. */
+struct shared_state {
+	_Atomic int role, verdict;
+	_Atomic bool claim;
+	_Atomic int64_t epoch;
+	_Atomic uint64_t samples, errors, gaps;
+	_Atomic int64_t held_up_ns;
+	char error[160];
+};
+
+struct probe {
+	struct recorder *recorder;
+	const struct role_ops *ops;
+	struct probe_config config; /* its texts are valid in the probe's own process only */
+	int64_t limit_ns;	    /* time limit of one exchange */
+	char *resource, *node;
+
+	struct worker worker;
+	struct worker wire; /* vrrp: watches who sends advertisements; else there is none */
+	struct shared_state *state;
+
+	bool plain;	    /* the question is not about the role (probe_config.exchange) */
+	int64_t stopped_ns; /* 0: nobody has told it to stop */
+
+	/* of the probe's own process */
+	struct role_probe *role;
+	unsigned int good, bad; /* answers in a row */
+	enum probe_role last_role;
+	int64_t last_recv_ns; /* 0 = no sample yet */
+};
+
+/* --- what is recorded ------------------------------------------------------------------------- */
+
+static json_t *event_head(const struct probe *p)
+{
+	json_t *o = json_object();
+
+	fields__text(o, p->plain ? "probe" : "resource", p->resource);
+	if (*p->node)
+		fields__text(o, "node", p->node);
+	return o;
+}
+
+static void record_answer(const struct probe *p, const struct sample *s)
+{
+	int64_t t0 = recorder__t0(p->recorder);
+	json_t *o = event_head(p);
+
+	fields__int(o, "send_ns", s->send_ns - t0);
+	fields__bool(o, "good", s->role != PROBE_ERROR);
+	if (s->role == PROBE_ERROR)
+		fields__answer(o, "error", s->error);
+	recorder__event(p->recorder, "probe", s->recv_ns, o);
+}
+
+static void set_epoch(json_t *o, int64_t epoch)
+{
+	if (epoch >= 0)
+		fields__int(o, "epoch", epoch);
+	else
+		fields__null(o, "epoch");
+}
+
+static void record_sample(const struct probe *p, const struct sample *s)
+{
+	int64_t t0 = recorder__t0(p->recorder);
+	json_t *o = event_head(p);
+
+	fields__int(o, "send_ns", s->send_ns - t0);
+	fields__int(o, "recv_ns", s->recv_ns - t0);
+	fields__text(o, "role", probe_role_names[s->role]);
+	fields__bool(o, "claim", s->claim);
+	set_epoch(o, s->epoch);
+	fields__answer(o, "leader", s->leader[0] ? s->leader : NULL);
+	if (s->detail[0])
+		fields__answer(o, "detail", s->detail);
+	if (s->role == PROBE_ERROR)
+		fields__answer(o, "error", s->error);
+	recorder__event(p->recorder, "role", s->recv_ns, o);
+}
+
+static void record_change(const struct probe *p, const struct sample *s)
+{
+	json_t *o = event_head(p);
+
+	fields__text(o, "from", probe_role_names[p->last_role]);
+	fields__text(o, "to", probe_role_names[s->role]);
+	set_epoch(o, s->epoch);
+	recorder__event(p->recorder, "role_change", s->recv_ns, o);
+}
+
+/* A time without any question. An exchange that hangs is a sample, not a gap. */
+static bool is_gap(const struct probe *p, const struct sample *s)
+{
+	return p->last_recv_ns &&
+	       s->send_ns - p->last_recv_ns > 5 * p->config.every_ns + 50 * NS_PER_MS;
+}
+
+static void record_gap(const struct probe *p, const struct sample *s)
+{
+	int64_t t0 = recorder__t0(p->recorder);
+	json_t *o = event_head(p);
+
+	fields__int(o, "from_ns", p->last_recv_ns - t0);
+	fields__int(o, "to_ns", s->send_ns - t0);
+	recorder__event(p->recorder, "probe_gap", s->send_ns, o);
+}
+
+static void record(struct probe *p, const struct sample *s, int64_t held_up_ns)
+{
+	struct shared_state *st = p->state;
+	bool gap = !p->plain && is_gap(p, s);
+
+	if (p->plain && p->recorder) {
+		record_answer(p, s);
+	} else if (p->recorder) {
+		if (gap)
+			record_gap(p, s);
+		record_sample(p, s);
+		if (p->last_recv_ns && s->role != p->last_role)
+			record_change(p, s);
+	}
+	p->last_role = s->role;
+	p->last_recv_ns = s->recv_ns;
+
+	st->epoch = s->epoch;
+	if (s->role == PROBE_ERROR)
+		snprintf(st->error, sizeof(st->error), "%s", s->error);
+	st->errors += s->role == PROBE_ERROR;
+	st->gaps += gap;
+	if (held_up_ns > st->held_up_ns)
+		st->held_up_ns = held_up_ns;
+	st->claim = p->plain ? s->role == PROBE_ERROR : s->claim;
+	st->role = s->role;
+	st->samples++;
+}
+
+/* --- its process ------------------------------------------------------------------------------ */
+
+/*
+ * Give the probe the lowest real-time priority, which is above all ordinary programs. Otherwise a
+ * probe on a busy machine would wait for a processor, and the record would have a gap. A probe
+ * mostly sleeps, and the programs and threads that it starts do not inherit the priority. Without
+ * CAP_SYS_NICE, the probe runs like any other program.
+ */
+static void go_first(void)
+{
+	const struct sched_param lowest = {.sched_priority = sched_get_priority_min(SCHED_RR)};
+
+	sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &lowest);
+}
+
+static int probe_open(void *arg, struct error *err)
+{
+	struct probe *p = arg;
+
+	if (!p->plain)
+		go_first();
+	return role__open(p->ops, &p->config, &p->role, err);
+}
+
+static void probe_run(void *arg)
+{
+	struct probe *p = arg;
+	const struct probe_config *c = &p->config;
+	int64_t due = clock__now();
+
+	if (due < c->from_ns)
+		due = c->from_ns;
+	while (due < c->until_ns && !halt__until(&p->worker.halt, due)) {
+		struct sample s = {.send_ns = clock__now(), .epoch = -1};
+		const int64_t held_up_ns = s.send_ns - due; /* asking may set send_ns anew */
+
+		p->ops->ask(p->role, s.send_ns + p->limit_ns, &s);
+		if (!s.recv_ns)
+			s.recv_ns = clock__now();
+		record(p, &s, held_up_ns);
+		p->good = s.role == PROBE_ERROR ? 0 : p->good + 1;
+		p->bad = s.role == PROBE_ERROR ? p->bad + 1 : 0;
+		if (c->failures && p->bad >= c->failures)
+			p->state->verdict = -1;
+		if (c->successes && p->good >= c->successes)
+			p->state->verdict = 1;
+		if (p->state->verdict > 0 || (c->once && p->state->verdict))
+			break;
+		/* If recording took long, the next question is late, and counts as such. */
+		due = cadence__next(due, c->every_ns, s.recv_ns);
+	}
+	/* A program that it has started ends with all its children. */
+	role__close(p->role);
+}
+
+/* --- its life --------------------------------------------------------------------------------- */
+
+static void destroy(struct probe *p)
+{
+	shared__free(p->state, sizeof(*p->state));
+	free(p->resource);
+	free(p->node);
+	free(p);
+}
+
+static void prepare(struct probe *p, const struct probe_config *cfg)
+{
+	p->state = shared__new(sizeof(*p->state));
+	p->state->epoch = -1;
+	p->resource = xstrdup(cfg->resource ?: "");
+	p->node = xstrdup(cfg->node ?: "");
+	p->limit_ns = cfg->timeout_ns ?: probe__limit_ns(cfg->every_ns);
+	p->config = *cfg;
+	p->config.ip = cfg->ip ?: "127.0.0.1";
+	p->config.master_name = cfg->master_name ?: "mymaster";
+	p->config.vip = cfg->vip ?: "";
+	p->config.port = cfg->port ?: p->ops->port;
+	p->config.until_ns = cfg->until_ns ?: INT64_MAX;
+}
+
+/* Watching the wire is optional: if it fails, the probe runs without it. */
+static void watch_wire(struct probe *p, int netns_fd)
+{
+	struct error why = {0};
+	json_t *o;
+
+	if (!p->ops->is_seen_on_wire || !p->recorder ||
+	    !wire__start(p->resource, p->node, netns_fd, p->recorder, &p->wire, &why))
+		return;
+	err__prefix(&why, "VRRP and ARP are not watched on %s", p->node);
+	o = json_object();
+	fields__text(o, "level", "warning");
+	fields__answer(o, "text", why.msg);
+	recorder__event(p->recorder, "note", clock__now(), o);
+}
+
+int probe__start(const struct probe_config *cfg, struct recorder *r, struct probe **ret,
+		 struct error *err)
+{
+	const struct system *sys = cfg->custom	   ? &system_custom
+				   : cfg->exchange ? NULL
+						   : system__find(cfg->system);
+	struct probe *p;
+	int e;
+
+	if (!cfg->exchange && (!sys || !sys->role.ask))
+		return err__set(err, -EINVAL, "no such system to probe: `%s`",
+				cfg->system ? cfg->system : "");
+	if (cfg->every_ns < EVERY_MIN_NS || cfg->every_ns > EVERY_MAX_NS)
+		return err__set(err, -EINVAL, "a probe's interval is 1 ms to 1 h");
+	p = xcalloc(1, sizeof(*p));
+	p->recorder = r;
+	p->plain = cfg->exchange;
+	p->ops = p->plain ? &role_question : &sys->role;
+	prepare(p, cfg);
+	e = worker__start(&p->worker,
+			  &(struct worker_job){
+				  .netns_fd = cfg->netns_fd,
+				  .keep_fds = {recorder__fd(r)},
+				  .runs_commands = p->plain ? cfg->exchange->via == VIA_COMMAND
+							    : cfg->custom && cfg->custom->command,
+				  .open = probe_open,
+				  .run = probe_run,
+				  .arg = p,
+			  },
+			  err);
+	if (e) {
+		err__prefix(err, "probe of %s on %s", p->resource, p->node);
+		destroy(p);
+		return e;
+	}
+	watch_wire(p, cfg->netns_fd);
+	*ret = p;
+	return 0;
+}
+
+void probe__state(const struct probe *p, struct probe_state *ret)
+{
+	const struct shared_state *st = p->state;
+	uint64_t samples = st->samples;
+	bool claim = st->claim;
+	int role = st->role, verdict = st->verdict;
+
+	/* The number comes from a process that is not trusted. */
+	*ret = (struct probe_state){
+		.role = !samples				    ? ""
+			: role >= PROBE_NONE && role <= PROBE_ERROR ? probe_role_names[role]
+								    : "error",
+		.samples = samples,
+		.verdict = (verdict > 0) - (verdict < 0),
+		.claim = claim,
+		.epoch = st->epoch,
+		.errors = st->errors,
+		.gaps = st->gaps,
+		.held_up_ns = st->held_up_ns,
+	};
+	memcpy(ret->error, st->error, sizeof(ret->error) - 1);
+}
+
+void probe__signal_stop(struct probe *p)
+{
+	if (!p->stopped_ns)
+		p->stopped_ns = clock__now();
+	worker__signal_stop(&p->worker);
+	worker__signal_stop(&p->wire);
+}
+
+bool probe__has_failed(const struct probe *p, char *buf, size_t size)
+{
+	return worker__has_failed(&p->worker, buf, size) || worker__has_failed(&p->wire, buf, size);
+}
+
+void probe__join(struct probe *p)
+{
+	if (!p)
+		return;
+	probe__signal_stop(p);
+	worker__join(&p->wire, clock__now() + STOP_NS);
+	/* Questions that are not about the role may wait for minutes: nobody needs this answer. */
+	worker__join(&p->worker,
+		     p->plain ? p->stopped_ns + NS_PER_S : clock__now() + p->limit_ns + STOP_NS);
+	destroy(p);
+}

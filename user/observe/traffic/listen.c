@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "lib/array.h"
+#include "lib/netns.h"
+#include "observe/traffic/listen.h"
+#include "lib/cleanup.h"
+#include "lib/netlink.h"
+
+#include <arpa/inet.h>
+#include <ctype.h>
+#include <fcntl.h>
+#include <linux/inet_diag.h>
+#include <linux/sock_diag.h>
+#include <netinet/tcp.h>
+#include <string.h>
+#include <sys/socket.h>
+
+enum {
+	PORTS_MAX = 4096,    /* remembered for each namespace */
+	NETSTAT_MAX = 16384, /* 5 KiB on Linux 6.18 */
+};
+
+struct port {
+	uint16_t port;
+	uint32_t queue, backlog;
+	struct listen_sample told; /* the last one; node is NULL: none yet */
+};
+
+struct space {
+	const char *node;
+	struct netns_id id;
+	struct mnl_socket *nl;
+	int netstat;
+	uint64_t overflows, drops; /* at the time of listens__add() */
+	struct port *ports;
+	size_t n;
+};
+
+struct listens {
+	struct space *v;
+	size_t n, next;
+};
+
+struct listens *listens__new(void)
+{
+	return xcalloc(1, sizeof(struct listens));
+}
+
+static void space__reset(struct space *s)
+{
+	if (s->nl)
+		mnl_socket_close(s->nl);
+	safe_close(s->netstat);
+	free(s->ports);
+}
+
+void listens__free(struct listens *l)
+{
+	if (!l)
+		return;
+	for (size_t i = 0; i < l->n; i++)
+		space__reset(&l->v[i]);
+	free(l->v);
+	free(l);
+}
+
+/* --- overflows -------------------------------------------------------------------------------- */
+
+static const char *next_word(const char *s)
+{
+	s += strcspn(s, " \n");
+	return s + strspn(s, " ");
+}
+
+/* Two lines begin with TcpExt: the first has the names, the second the values in the same order. */
+int netstat__find(const char *text, const char *name, uint64_t *ret)
+{
+	const char *names = strstr(text, "TcpExt:");
+	const char *values = names ? strstr(names, "\nTcpExt:") : NULL;
+	const size_t len = strlen(name);
+	uint64_t value;
+	char *end;
+
+	if (!values)
+		return -ENOENT;
+	values++;
+	do {
+		names = next_word(names);
+		values = next_word(values);
+	} while (*names != '\n' && (strncmp(names, name, len) || !strchr(" \n", names[len])));
+	value = strtoull(values, &end, 10);
+	if (*names == '\n' || !isdigit((unsigned char)*values) || !strchr(" \n", *end))
+		return -ENOENT;
+	*ret = value;
+	return 0;
+}
+
+static void read_overflows(const struct space *s, uint64_t *ret_overflows, uint64_t *ret_drops)
+{
+	char text[NETSTAT_MAX];
+	ssize_t n = pread(s->netstat, text, sizeof(text) - 1, 0);
+
+	if (n < 0)
+		n = 0;
+	text[n] = 0;
+	if (netstat__find(text, "ListenOverflows", ret_overflows))
+		*ret_overflows = s->overflows;
+	if (netstat__find(text, "ListenDrops", ret_drops))
+		*ret_drops = s->drops;
+}
+
+/* --- queues ----------------------------------------------------------------------------------- */
+
+static struct port *port_of(struct space *s, uint16_t port)
+{
+	struct port *p;
+
+	for (size_t i = 0; i < s->n; i++)
+		if (s->ports[i].port == port)
+			return &s->ports[i];
+	if (s->n == PORTS_MAX)
+		return NULL;
+	p = ARRAY_ADD(s->ports, s->n);
+	p->port = port;
+	return p;
+}
+
+static int on_listener(const struct nlmsghdr *h, void *arg)
+{
+	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(h);
+	struct port *p;
+
+	if (mnl_nlmsg_get_payload_len(h) < sizeof(*m) || m->idiag_state != TCP_LISTEN)
+		return MNL_CB_OK;
+	p = port_of(arg, ntohs(m->id.idiag_sport));
+	if (p) {
+		p->queue += m->idiag_rqueue;
+		p->backlog += m->idiag_wqueue;
+	}
+	return MNL_CB_OK;
+}
+
+static int dump(struct space *s, int family)
+{
+	char buf[256];
+	struct nlmsghdr *h = mnl_nlmsg_put_header(buf);
+	struct inet_diag_req_v2 *q;
+	int r;
+
+	h->nlmsg_type = SOCK_DIAG_BY_FAMILY;
+	h->nlmsg_flags = NLM_F_DUMP;
+	q = mnl_nlmsg_put_extra_header(h, sizeof(*q));
+	q->sdiag_family = (uint8_t)family;
+	q->sdiag_protocol = IPPROTO_TCP;
+	q->idiag_states = 1u << TCP_LISTEN;
+	r = netlink__ask(s->nl, h, on_listener, s);
+	/* -ENOENT: the kernel does not have this address family. */
+	return r == -ENOENT || r == -EINTR ? 0 : r;
+}
+
+static void tell(const struct space *s, struct port *p, uint64_t overflows, uint64_t drops,
+		 listens_fn *fn, void *arg)
+{
+	const struct listen_sample *was = &p->told;
+
+	if (was->node && p->queue == was->queue && p->backlog == was->backlog &&
+	    overflows == was->overflows && drops == was->drops)
+		return;
+	p->told = (struct listen_sample){.node = s->node,
+					 .port = p->port,
+					 .queue = p->queue,
+					 .backlog = p->backlog,
+					 .overflows = overflows,
+					 .drops = drops};
+	fn(&p->told, arg);
+}
+
+static void sample(struct space *s, listens_fn *fn, void *arg)
+{
+	uint64_t overflows = 0, drops = 0;
+
+	for (size_t i = 0; i < s->n; i++)
+		s->ports[i].queue = s->ports[i].backlog = 0;
+	if (dump(s, AF_INET) || dump(s, AF_INET6))
+		return;
+	read_overflows(s, &overflows, &drops);
+	for (size_t i = 0; i < s->n; i++)
+		tell(s, &s->ports[i], overflows - s->overflows, drops - s->drops, fn, arg);
+}
+
+void listens__sample(struct listens *l, listens_fn *fn, void *arg)
+{
+	for (size_t i = 0; i < l->n && i < LISTENS_PER_SAMPLE; i++) {
+		sample(&l->v[l->next], fn, arg);
+		l->next = (l->next + 1) % l->n;
+	}
+}
+
+/* --- namespaces ------------------------------------------------------------------------------- */
+
+/* Open the files of the current namespace. They can be read after leaving it. */
+static int open_here(struct space *s)
+{
+	s->netstat = open("/proc/thread-self/net/netstat", O_RDONLY | O_CLOEXEC);
+	if (s->netstat < 0)
+		return -errno;
+	read_overflows(s, &s->overflows, &s->drops);
+	return netlink__open(NETLINK_SOCK_DIAG, &s->nl);
+}
+
+int listens__add(struct listens *l, const char *node, int netns_fd, struct error *err)
+{
+	struct space s = {.node = node, .netstat = -1};
+	_cleanup_(netns__leave) int old = -1;
+	int r = netns__id(netns_fd, &s.id);
+
+	for (size_t i = 0; i < l->n && !r; i++)
+		if (netns_id__equal(&l->v[i].id, &s.id))
+			return 0;
+	r = r ?: netns__enter(netns_fd, &old) ?: open_here(&s);
+	if (r) {
+		space__reset(&s);
+		return err__set(err, r, "cannot look at the listening sockets of `%s`: %s", node,
+				strerror(-r));
+	}
+	*ARRAY_ADD(l->v, l->n) = s;
+	return 0;
+}

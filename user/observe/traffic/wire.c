@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "observe/traffic/wire.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "record/fields.h"
+#include "observe/traffic/wire_watch.h"
+
+#include <arpa/inet.h>
+#include <linux/filter.h>
+#include <linux/if_arp.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/socket.h>
+
+enum { FRAME_MAX = 256 }; /* bytes to read of a frame, with options and VLAN tags */
+enum { LOOK_MS = 100 };
+
+/* Of the process that watches. */
+struct wire {
+	struct recorder *recorder;
+	const char *resource, *node;
+	const struct halt *halt;
+	int fd;
+	struct wire_watch watch;
+};
+
+#define MAC "%02x:%02x:%02x:%02x:%02x:%02x"
+#define MAC_ARGS(m) m[0], m[1], m[2], m[3], m[4], m[5]
+
+/* --- what is recorded ------------------------------------------------------------------------- */
+
+/* @key: of the frame's address */
+static json_t *event_head(const struct wire *w, const struct wire_frame *f, const char *key)
+{
+	json_t *o = json_object();
+	char text[INET6_ADDRSTRLEN], hex[18];
+
+	inet_ntop(f->family, f->addr, text, sizeof(text));
+	snprintf(hex, sizeof(hex), MAC, MAC_ARGS(f->mac));
+	fields__text(o, "resource", w->resource);
+	fields__text(o, "node", w->node);
+	fields__text(o, key, text);
+	fields__text(o, "mac", hex);
+	return o;
+}
+
+static void on_sender(void *arg, const struct wire_sender *s, bool stopped)
+{
+	const struct wire *w = arg;
+	const struct wire_frame *f = &s->what;
+	json_t *o = event_head(w, f, "source");
+	int64_t t0 = recorder__t0(w->recorder);
+
+	fields__text(o, "event", stopped ? "stopped" : "appeared");
+	fields__int(o, "vrid", f->vrid);
+	fields__int(o, "family", f->family == AF_INET ? 4 : 6);
+	fields__int(o, "priority", f->priority);
+	fields__int(o, "interval_ns", f->interval_ns);
+	fields__int(o, "from_ns", s->first_ns - t0);
+	fields__int(o, "to_ns", s->last_ns - t0);
+	fields__int(o, "adverts", (int64_t)s->adverts);
+	recorder__event(w->recorder, "vrrp_sender", s->last_ns, o);
+}
+
+static void on_move(void *arg, const struct wire_move *m, int64_t now_ns)
+{
+	const struct wire *w = arg;
+	json_t *o = event_head(w, &m->what, "address");
+	char hex[18];
+
+	snprintf(hex, sizeof(hex), MAC, MAC_ARGS(m->was));
+	fields__text(o, "was", m->is_first ? NULL : hex);
+	if (m->skipped)
+		fields__int(o, "skipped", (int64_t)m->skipped);
+	recorder__event(w->recorder, "garp", now_ns, o);
+}
+
+/* --- its process ------------------------------------------------------------------------------ */
+
+/* Accept VRRP, ARP and neighbour advertisements. VLAN tags are removed before. */
+static int attach_filter(int fd)
+{
+	struct sock_filter code[] = {
+		BPF_STMT(BPF_LD | BPF_H | BPF_ABS, 12),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_ARP, 9, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IP, 0, 2),
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 14 + 9),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 112, 6, 7),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ETH_P_IPV6, 0, 6),
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 14 + 6),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 112, 3, 0),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 58, 0, 3),
+		BPF_STMT(BPF_LD | BPF_B | BPF_ABS, 14 + 40),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 136, 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, FRAME_MAX),
+		BPF_STMT(BPF_RET | BPF_K, 0),
+	};
+	struct sock_fprog prog = {.len = ARRAY_SIZE(code), .filter = code};
+
+	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &prog, sizeof(prog)) ? -errno : 0;
+}
+
+static int wire_open(void *arg, struct error *err)
+{
+	struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL)};
+	struct wire *w = arg;
+	int r;
+
+	/* Protocol 0: the socket gets no packets until the filter is attached. */
+	w->fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	r = w->fd < 0 ? -errno : attach_filter(w->fd);
+	if (!r && bind(w->fd, (struct sockaddr *)&all, sizeof(all)) < 0)
+		r = -errno;
+	return r ? err__set(err, r, "a packet socket: %s", strerror(-r)) : 0;
+}
+
+static void receive(struct wire *w)
+{
+	uint8_t buf[FRAME_MAX];
+	struct sockaddr_ll from = {0};
+	struct wire_frame f;
+
+	/* the limit lets it stop during a flood */
+	for (int i = 0; i < 256; i++) {
+		socklen_t size = sizeof(from);
+		ssize_t n = recvfrom(w->fd, buf, sizeof(buf), 0, (struct sockaddr *)&from, &size);
+
+		if (n < 0)
+			return;
+		if (from.sll_hatype == ARPHRD_ETHER && wire__parse(buf, (size_t)n, &f))
+			wire_watch__frame(&w->watch, &f, clock__now());
+	}
+}
+
+static void wire_run(void *arg)
+{
+	struct wire *w = arg;
+
+	while (!halt__is_set(w->halt)) {
+		struct pollfd p = {.fd = w->fd, .events = POLLIN};
+
+		/* reading clears an error, such as an interface that goes down */
+		if (poll(&p, 1, LOOK_MS) > 0)
+			receive(w);
+		wire_watch__tick(&w->watch, clock__now());
+	}
+	wire_watch__end(&w->watch);
+}
+
+int wire__start(const char *resource, const char *node, int netns_fd, struct recorder *r,
+		struct worker *ret, struct error *err)
+{
+	struct wire w = {
+		.recorder = r,
+		.resource = resource,
+		.node = node,
+		.halt = &ret->halt,
+		.watch = {.on_sender = on_sender, .on_move = on_move, .arg = &w},
+	};
+	const struct worker_job job = {.netns_fd = netns_fd,
+				       .keep_fds = {recorder__fd(r)},
+				       .open = wire_open,
+				       .run = wire_run,
+				       .arg = &w};
+
+	return worker__start(ret, &job, err);
+}

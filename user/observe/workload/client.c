@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* client.c: clients that use a store. Each is a thread that waits for its answers. */
+#include "observe/workload/state.h"
+
+#include <string.h>
+
+static void *client_run(void *arg)
+{
+	struct client *c = arg;
+	struct load *l = c->load;
+
+	for (;;) {
+		int64_t now = clock__now(), due;
+		struct operation op;
+		uint64_t intent;
+
+		if (now < l->pacing.start_ns)
+			now = l->pacing.start_ns;
+		due = pace__next(&c->pace, &l->pacing, (unsigned int)c->index, now, &intent);
+		if (halt__until(&c->place->worker.halt, due))
+			return NULL;
+		operation__begin(c, &op, intent, due);
+		object__perform(c, &op, now);
+	}
+}
+
+void clients__run(struct load *l, struct client_place *p)
+{
+	const unsigned int first = load__first_client(l, p), n = l->cfg.w.clients;
+	const size_t step = l->n_places;
+
+	for (size_t i = first; i < n; i += step) {
+		struct client *c = &l->clients[i];
+		struct store_spec spec = load__spec(l, p, c->index);
+
+		c->store = store__open(l->ops, &spec);
+		spec.ip = l->cfg.resource_ip;
+		if (spec.ip)
+			c->resource = store__open(l->ops, &spec);
+	}
+	for (size_t i = first; i < n; i += step) {
+		int r = pthread_create(&l->clients[i].thread, NULL, client_run, &l->clients[i]);
+
+		if (r)
+			worker__fail("client %zu on %s: %s", i, p->at.node, strerror(r));
+	}
+	for (size_t i = first; i < n; i += step)
+		pthread_join(l->clients[i].thread, NULL);
+	p->counts->ended = true;
+	for (size_t i = first; i < n; i += step) {
+		store__close(l->clients[i].store);
+		store__close(l->clients[i].resource);
+	}
+}

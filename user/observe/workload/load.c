@@ -1,0 +1,440 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * load.c: starts and stops a workload. client.c (stores) and loop.c (HTTP) have its clients,
+ * final.c the final reads. Clients and reads run in processes of their own (state.h).
+ */
+#include "lib/cleanup.h"
+#include "lib/hash.h"
+#include "lib/memory.h"
+#include "spec/options/reader.h"
+#include "record/fields.h"
+#include "systems/system.h"
+#include "observe/workload/loop.h"
+
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#define CLIENTS_MAX 10000
+#define NAME_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
+/* How long clients may take to stop on a busy machine, beside the time limit of their attempts. */
+#define STOP_NS (10 * NS_PER_S)
+/* How often clients check whether the start time is set. */
+#define START_LOOK_NS (10 * NS_PER_MS)
+
+/* Purpose number of the clients' random sequences; objects.c and plan.c have others. */
+#define PURPOSE_CLIENT (1ULL << 43)
+
+/* --- pure parts ------------------------------------------------------------------------------- */
+
+/* At random: if every tenth operation were a read, one client of ten could do them all. */
+bool load__is_read(uint64_t seed, uint64_t i, double reads)
+{
+	struct rng r = rng__fork(seed, i);
+
+	return draw__unit(&r) < reads;
+}
+
+struct store_spec load__spec(const struct load *l, const struct client_place *p, int client)
+{
+	return (struct store_spec){
+		.ip = p->at.ip,
+		.port = l->cfg.w.port,
+		.name = l->stem,
+		.object = l->object,
+		.client = client,
+		.login = &l->cfg.w.login,
+		.custom = l->cfg.custom,
+		.lookup = p->at.lookup,
+		.lookup_arg = p->at.lookup_arg,
+	};
+}
+
+unsigned int load__first_client(const struct load *l, const struct client_place *p)
+{
+	return (unsigned int)(p - l->places);
+}
+
+/* --- its life --------------------------------------------------------------------------------- */
+
+static int find_object(const char *check, const struct system *sys, enum object *ret,
+		       struct error *err)
+{
+	for (size_t i = 0; i < OBJECT_COUNT; i++) {
+		if (strcmp(check, object_names[i]) != 0)
+			continue;
+		*ret = (enum object)i;
+		return sys->store->checks && !system__has(sys->store->checks, check)
+			       ? err__set(err, -EINVAL, "%s has no %s", sys->name, check)
+			       : 0;
+	}
+	return err__set(err, -EINVAL, "no such check: `%s`", check);
+}
+
+static int check_config(const struct load_config *cfg, const struct store_ops *ops,
+			struct error *err)
+{
+	/* The name becomes a part of keys, paths and statements. */
+	if (!cfg->w.name || strlen(cfg->w.name) > NAME_MAX_LEN ||
+	    cfg->w.name[strspn(cfg->w.name, NAME_LETTERS)])
+		return err__set(err, -EINVAL,
+				"expected a name of at most %d letters, digits and - _ .",
+				NAME_MAX_LEN);
+	if (!cfg->n_places || !cfg->w.clients || cfg->w.clients > CLIENTS_MAX)
+		return err__set(err, -EINVAL, "expected endpoints, and 1 to %d clients",
+				CLIENTS_MAX);
+	if ((cfg->w.mode == LOAD_OPEN &&
+	     (!isfinite(cfg->w.rate_per_s) || cfg->w.rate_per_s <= 0)) ||
+	    !(cfg->w.reads >= 0) || cfg->w.reads >= 1 || cfg->w.timeout_ns < NS_PER_MS)
+		return err__set(
+			err, -EINVAL,
+			"expected a rate above 0, reads in [0,1), a time limit of 1 ms or more");
+	if (cfg->w.think_ns < 0 || (ops->only_requests && !cfg->w.http.keys))
+		return err__set(err, -EINVAL, "expected a time to think, and what to ask for");
+	return 0;
+}
+
+static struct load_place place_at(const struct load_place *from)
+{
+	struct load_place p = *from;
+
+	p.node = from->node ?: "";
+	p.ip = from->ip ?: "127.0.0.1";
+	return p;
+}
+
+static void make_places(struct load *l)
+{
+	const struct load_config *cfg = &l->cfg;
+
+	l->n_places = cfg->n_places;
+	l->places = xcalloc(l->n_places, sizeof(*l->places));
+	l->counts = shared__new(l->n_places * sizeof(*l->counts));
+	for (size_t i = 0; i < l->n_places; i++)
+		l->places[i] = (struct client_place){
+			.load = l, .at = place_at(&cfg->places[i]), .counts = &l->counts[i]};
+	/*
+	 * Avoid values that an earlier run left, since no client of this run wrote them. Sets begin
+	 * above such values; other objects use new keys. So do several processes: values of the
+	 * others could be taken for values of an earlier run.
+	 */
+	if (l->object == OBJECT_SET && !cfg->shared)
+		l->stem = xstrdup(cfg->w.name);
+	else
+		l->stem = xasprintf("%s:%" PRIx64, cfg->w.name,
+				    cfg->shared ?: (uint64_t)clock__now());
+}
+
+/* Make all clients before the first operation is due. */
+static void make_clients(struct load *l)
+{
+	l->clients = shared__new(l->cfg.w.clients * sizeof(*l->clients));
+	for (unsigned int i = 0; i < l->cfg.w.clients; i++) {
+		struct client *c = &l->clients[i];
+
+		c->load = l;
+		c->index = (int)i;
+		c->place = &l->places[i % l->n_places];
+		c->rng = rng__fork(l->cfg.seed, PURPOSE_CLIENT + i);
+		pace__init(&c->pace, l->cfg.seed, i);
+		c->hold = NOTHING;
+		for (size_t k = 0; k < LOAD_KEYS; k++)
+			c->seen[k] = UNSEEN;
+	}
+}
+
+static void make_common(struct load *l)
+{
+	pthread_mutexattr_t a;
+
+	l->common = shared__new(sizeof(*l->common));
+	pthread_mutexattr_init(&a);
+	pthread_mutexattr_setpshared(&a, PTHREAD_PROCESS_SHARED);
+	pthread_mutexattr_setrobust(&a, PTHREAD_MUTEX_ROBUST);
+	pthread_mutex_init(&l->common->lock, &a);
+	pthread_mutexattr_destroy(&a);
+	l->common->last_acked = -1;
+}
+
+/*
+ * For a workload that several processes share. The numbers of their operations begin at one of
+ * 65,536 positions, which are a million operations apart. The name of the process and the time at
+ * which it joined decide which one. With values up to VALUE_MAX, this allows 10,000 clients. If two
+ * processes have the same position, a number is used twice only if both run the same client.
+ */
+#define MEMBER_SHIFT 20
+
+static uint64_t member_number(const struct load_config *cfg)
+{
+	uint64_t h = hash__string(cfg->member ? cfg->member : "");
+
+	h = hash__more(h, &cfg->joined_ns, sizeof(cfg->joined_ns));
+	return (h ^ h >> 16 ^ h >> 32 ^ h >> 48) & 0xffff;
+}
+
+static int set_up(struct load *l, struct error *err)
+{
+	const struct client_place *p = l->places;
+	int r = l->ops->load ? l->ops->load(err) : 0;
+	struct store_spec spec;
+
+	while (p < l->places + l->n_places - 1 && p->at.netns_fd < 0)
+		p++;
+	spec = load__spec(l, p, -1);
+	return r || !l->cfg.custom || p->at.netns_fd < 0
+		       ? r
+		       : custom__setup(&spec, p->at.netns_fd, err);
+}
+
+const char *load__silent(const struct load *l, const char **ret_why)
+{
+	*ret_why = l->silent_why;
+	return l->silent ? l->silent->at.node : NULL;
+}
+
+static void skip_past(struct load *l, const struct client_place *p)
+{
+	for (size_t i = load__first_client(l, p); i < l->cfg.w.clients; i += l->n_places)
+		pace__skip(&l->clients[i].pace, &l->pacing, (unsigned int)i, p->back_ns);
+}
+
+/* To start 60 places takes seconds on a busy machine. False: the run has ended before. */
+static bool await_start(struct load *l, const struct client_place *p)
+{
+	while (!(l->pacing.start_ns = l->common->start_ns))
+		if (halt__until(&p->worker.halt, clock__now() + START_LOOK_NS))
+			return false;
+	return true;
+}
+
+static void run_clients(void *arg)
+{
+	struct client_place *p = arg;
+
+	if (!await_start(p->load, p))
+		return;
+	if (p->skips)
+		skip_past(p->load, p);
+	if (p->load->ops)
+		clients__run(p->load, p);
+	else
+		loop__serve(p->load, p);
+}
+
+static int start_at(struct load *l, struct client_place *p, struct error *err)
+{
+	const struct worker_job job = {
+		.netns_fd = p->at.netns_fd,
+		.keep_fds = {recorder__fd(l->recorder)},
+		.runs_commands = l->cfg.custom && custom__runs_commands(l->cfg.custom),
+		.run = run_clients,
+		.arg = p,
+	};
+	int r;
+
+	p->counts->ended = false;
+	r = worker__start(&p->worker, &job, err);
+	return r ? err__prefix(err, "clients on %s", p->at.node), r : 0;
+}
+
+int load__begin(struct load *l, struct recorder *r, struct error *err)
+{
+	int e = 0;
+
+	l->recorder = r;
+	for (size_t i = 0; i < l->n_places && !e; i++)
+		if (l->places[i].at.netns_fd >= 0)
+			e = start_at(l, &l->places[i], err);
+	if (e)
+		return err__prefix(err, "workload %s", l->cfg.w.name), e;
+	l->common->start_ns =
+		clock__now() + START_LOOK_NS + (int64_t)l->cfg.w.clients * 100 * NS_PER_US;
+	l->started = true;
+	return 0;
+}
+
+int load__open(const struct load_config *cfg, struct load **ret, struct error *err)
+{
+	const struct system *sys = cfg->custom ? &system_custom : system__find(cfg->w.system);
+	enum object object = OBJECT_SET;
+	struct load *l;
+	int e;
+
+	if (!sys || !sys->store)
+		return err__set(err, -EINVAL, "workload %s: no such system to write to: `%s`",
+				cfg->w.name ? cfg->w.name : "?",
+				cfg->w.system ? cfg->w.system : "");
+	e = check_config(cfg, sys->store, err);
+	if (!e && !sys->store->only_requests)
+		e = find_object(cfg->w.check ?: "set", sys, &object, err);
+	if (e)
+		return err__prefix(err, "workload %s", cfg->w.name ? cfg->w.name : "?"), e;
+	l = xcalloc(1, sizeof(*l));
+	l->ops = sys->store->only_requests ? NULL : sys->store;
+	l->object = object;
+	l->cfg = *cfg;
+	if (l->ops && !l->cfg.w.port)
+		l->cfg.w.port = l->ops->port;
+	l->pacing = (struct pacing){
+		.mode = cfg->w.mode,
+		.rate_per_s = cfg->w.rate_per_s,
+		.poisson = cfg->w.poisson,
+		.think_ns = cfg->w.think_ns,
+		.clients = cfg->w.clients,
+		.first = cfg->shared ? member_number(cfg) << MEMBER_SHIFT : 0,
+	};
+	keyspace__init(&l->keys, cfg->w.http.keys, cfg->w.http.zipf);
+	make_places(l);
+	make_clients(l);
+	make_common(l);
+	e = l->ops ? set_up(l, err) : 0;
+	if (e) {
+		err__prefix(err, "workload %s", cfg->w.name);
+		load__free(l);
+		return e;
+	}
+	if (!cfg->shared && (cfg->answers_by_ns || (l->ops && l->object == OBJECT_SET)))
+		load__first_answers(l, cfg->answers_by_ns, cfg->stop);
+	*ret = l;
+	return 0;
+}
+
+void load__counts(const struct load *l, size_t place, struct load_counts *ret)
+{
+	const struct place_counts *p = &l->counts[place];
+
+	*ret = (struct load_counts){.attempted = p->attempted,
+				    .acked = p->acked,
+				    .failed = p->failed,
+				    .unknown = p->unknown,
+				    .reads = p->reads};
+}
+
+void load__latency(const struct load *l, struct load_latency *ret)
+{
+	int64_t last = clock__now() / NS_PER_S - 1;
+	const struct load_second *s = &l->common->stats.recent[last & 1];
+
+	*ret = (struct load_latency){-1, -1, -1, -1};
+	if (s->second == last) {
+		ret->intended_p50_ns = hist__quantile(&s->intended, 0.5);
+		ret->intended_p99_ns = hist__quantile(&s->intended, 0.99);
+		ret->service_p50_ns = hist__quantile(&s->service, 0.5);
+		ret->service_p99_ns = hist__quantile(&s->service, 0.99);
+	}
+}
+
+static void put_quantiles(json_t *o, const char *key, const struct hist *h)
+{
+	json_t *q = json_object();
+
+	fields__int(q, "n", (int64_t)h->n);
+	if (h->n) {
+		fields__int(q, "p50", hist__quantile(h, 0.5));
+		fields__int(q, "p90", hist__quantile(h, 0.9));
+		fields__int(q, "p99", hist__quantile(h, 0.99));
+		fields__int(q, "p999", hist__quantile(h, 0.999));
+		fields__int(q, "max", h->max);
+	}
+	json_object_set_new_nocheck(o, key, q);
+}
+
+/* [bucket, count, ...], without empty buckets. */
+static json_t *counts_of(const struct hist *h)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < HIST_BUCKETS; i++) {
+		if (!h->counts[i])
+			continue;
+		json_array_append_new(a, json_integer((json_int_t)i));
+		json_array_append_new(a, json_integer((json_int_t)h->counts[i]));
+	}
+	return a;
+}
+
+static void record_stats(struct load *l)
+{
+	const struct load_stats *s = &l->common->stats;
+	json_t *o;
+
+	if (!l->recorder || l->recorded)
+		return;
+	l->recorded = true;
+	o = json_object();
+	fields__text(o, "workload", l->cfg.w.name);
+	fields__int(o, "intents", (int64_t)s->intents);
+	fields__int(o, "attempts", (int64_t)s->attempts);
+	fields__int(o, "late", (int64_t)s->late);
+	fields__int(o, "over_budget", (int64_t)s->over_budget);
+	fields__int(o, "exhausted", (int64_t)s->exhausted);
+	put_quantiles(o, "lateness_ns", &s->lateness);
+	json_object_set_new_nocheck(o, "lateness_counts", counts_of(&s->lateness));
+	put_quantiles(o, "intended_ns", &s->intended);
+	put_quantiles(o, "service_ns", &s->service);
+	recorder__event(l->recorder, "load", clock__now(), o);
+}
+
+void load__leave(struct load *l, size_t place, bool elsewhere)
+{
+	worker__signal_stop(&l->places[place].worker);
+	l->places[place].at.netns_fd = -1; /* the caller may close it now */
+	l->places[place].at.elsewhere = elsewhere;
+}
+
+void load__settle(struct load *l, size_t place)
+{
+	struct client_place *p = &l->places[place];
+
+	if (!worker__join(&p->worker, clock__now() + l->cfg.w.timeout_ns + STOP_NS) &&
+	    !p->counts->ended)
+		l->unrecorded = p->at.node;
+}
+
+const char *load__has_failed(const struct load *l, char *buf, size_t size)
+{
+	for (size_t i = 0; i < l->n_places; i++)
+		if (worker__has_failed(&l->places[i].worker, buf, size))
+			return l->places[i].at.node;
+	snprintf(buf, size, "not all that they did is recorded");
+	return l->unrecorded;
+}
+
+int load__return(struct load *l, size_t place, const struct load_place *from,
+		 const char *resource_ip, struct error *err)
+{
+	struct client_place *p = &l->places[place];
+
+	load__settle(l, place);
+	p->skips = p->at.elsewhere;
+	p->back_ns = clock__now();
+	p->at = place_at(from);
+	p->at.elsewhere = false;
+	if (resource_ip && l->cfg.resource_ip)
+		l->cfg.resource_ip = resource_ip;
+	return start_at(l, p, err);
+}
+
+void load__stop(struct load *l)
+{
+	for (size_t i = 0; i < l->n_places; i++)
+		worker__signal_stop(&l->places[i].worker);
+	for (size_t i = 0; i < l->n_places; i++)
+		load__settle(l, i);
+	if (l->started)
+		record_stats(l);
+}
+
+void load__free(struct load *l)
+{
+	if (!l)
+		return;
+	load__stop(l);
+	keyspace__reset(&l->keys);
+	shared__free(l->common, sizeof(*l->common));
+	shared__free(l->counts, l->n_places * sizeof(*l->counts));
+	shared__free(l->clients, l->cfg.w.clients * sizeof(*l->clients));
+	free(l->places);
+	free(l->stem);
+	free(l);
+}

@@ -1,0 +1,195 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* objects.c: what clients do with the objects of a store. */
+#include "lib/clock.h"
+#include "lib/rng.h"
+#include "record/fields.h"
+#include "observe/workload/state.h"
+
+#include <errno.h>
+#include <string.h>
+
+/* Purpose numbers of random sequences; plan.c and load.c have others. */
+#define PURPOSE_KEY (1ULL << 40)
+#define PURPOSE_POP (1ULL << 41)
+
+static unsigned int key_of(const struct load *l, uint64_t i)
+{
+	struct rng r = rng__fork(l->cfg.seed, PURPOSE_KEY + i);
+
+	return l->object == OBJECT_REGISTER || l->object == OBJECT_CAS
+		       ? (unsigned int)rng__below(&r, LOAD_KEYS)
+		       : 0;
+}
+
+/* A new value. No other client writes the same one. */
+static int64_t new_value(struct client *c)
+{
+	if (!c->load->cfg.shared)
+		return c->load->common->next_value++;
+	return (int64_t)pacing__number(&c->load->pacing, c->values++, (unsigned int)c->index);
+}
+
+static void choose(struct client *c, uint64_t i, int64_t now, struct request *rq)
+{
+	struct load *l = c->load;
+	bool read = load__is_read(l->cfg.seed, i, l->cfg.w.reads);
+
+	*rq = (struct request){.object = l->object, .key = key_of(l, i), .value = NOTHING};
+	switch (l->object) {
+	case OBJECT_SET:
+		/* Before the first acknowledgement there is no value to read. */
+		if (read)
+			rq->value = l->common->last_acked;
+		rq->action = rq->value >= 0 ? ACTION_FIND : ACTION_ADD;
+		break;
+	case OBJECT_REGISTER:
+		rq->action = read ? ACTION_READ : ACTION_WRITE;
+		break;
+	case OBJECT_CAS:
+		rq->action = read || c->seen[rq->key] == UNSEEN ? ACTION_READ : ACTION_CAS;
+		rq->expect = c->seen[rq->key];
+		break;
+	case OBJECT_COUNTER:
+		rq->action = read ? ACTION_READ : ACTION_INC;
+		break;
+	case OBJECT_QUEUE:
+		rq->action =
+			load__is_read(l->cfg.seed, PURPOSE_POP + i, 0.5) ? ACTION_POP : ACTION_PUSH;
+		break;
+	case OBJECT_LOCK:
+		/* The lease may have expired: then the client does not hold the lock any more. */
+		if (now >= c->hold_until_ns)
+			c->hold = NOTHING;
+		rq->action = c->hold == NOTHING ? ACTION_ACQUIRE : ACTION_RELEASE;
+		rq->value = c->hold;
+		rq->lease_ns = l->ops->lease_ns ? l->ops->lease_ns : LOAD_LEASE_NS;
+		if (c->hold != NOTHING && c->resource && !c->used) {
+			rq->action = ACTION_USE;
+			rq->value = c->token;
+			rq->fenced = l->cfg.w.fenced;
+		}
+		break;
+	case OBJECT_COUNT:
+		break;
+	}
+	if (rq->action == ACTION_ADD || rq->action == ACTION_WRITE || rq->action == ACTION_CAS ||
+	    rq->action == ACTION_PUSH || rq->action == ACTION_ACQUIRE)
+		rq->value = new_value(c);
+}
+
+/* Remember what the client has learned from the answer. */
+static void learn(struct client *c, const struct request *rq, const struct operation *op)
+{
+	const struct answer *a = &op->answer;
+	bool ok = a->outcome == OUTCOME_OK;
+
+	switch (rq->action) {
+	case ACTION_ADD:
+		if (ok)
+			c->load->common->last_acked = rq->value;
+		break;
+	case ACTION_READ:
+		if (ok)
+			c->seen[rq->key] = a->value;
+		break;
+	case ACTION_CAS:
+		c->seen[rq->key] = ok ? rq->value : UNSEEN;
+		break;
+	case ACTION_ACQUIRE:
+		c->hold = ok ? rq->value : NOTHING;
+		c->hold_until_ns = op->invoke_ns + rq->lease_ns;
+		c->token = a->token;
+		c->used = false;
+		break;
+	case ACTION_RELEASE:
+		c->hold = NOTHING;
+		break;
+	case ACTION_USE:
+		c->used = true;
+		break;
+	case ACTION_FIND:
+	case ACTION_WRITE:
+	case ACTION_INC:
+	case ACTION_PUSH:
+	case ACTION_POP:
+		break;
+	}
+}
+
+static void describe(const struct request *rq, struct operation *op)
+{
+	bool ok = op->answer.outcome == OUTCOME_OK;
+
+	op->verb = action_names[rq->action];
+	op->is_read = rq->action == ACTION_READ || rq->action == ACTION_FIND;
+	op->value = rq->value;
+	if (rq->object == OBJECT_SET)
+		return;
+	if (rq->action == ACTION_READ || rq->action == ACTION_INC || rq->action == ACTION_POP)
+		op->value = ok ? op->answer.value : NOTHING;
+	op->answer.found = op->value != NOTHING;
+	op->more = json_object();
+	if (rq->object == OBJECT_REGISTER || rq->object == OBJECT_CAS)
+		fields__int(op->more, "key", rq->key);
+	if (rq->action == ACTION_CAS && rq->expect == NOTHING)
+		fields__null(op->more, "expect");
+	else if (rq->action == ACTION_CAS)
+		fields__int(op->more, "expect", rq->expect);
+	if (rq->action == ACTION_USE && ok)
+		fields__int(op->more, "place", op->answer.token);
+	if (rq->action != ACTION_ACQUIRE)
+		return;
+	fields__int(op->more, "lease_ns", rq->lease_ns);
+	if (ok)
+		fields__int(op->more, "token", op->answer.token);
+}
+
+/* One attempt. */
+static void act(struct client *c, struct operation *op, const struct request *rq)
+{
+	struct load *l = c->load;
+	struct store *s = rq->action == ACTION_USE ? c->resource : c->store;
+	/* A read begins after the acknowledgement of its value: choose() was before this. */
+	int64_t now = clock__now();
+
+	if (!operation__is_late(c, op, now)) {
+		op->invoke_ns = now;
+		op->answer = store__act(s, rq, now + l->cfg.w.timeout_ns);
+		op->return_ns = clock__now();
+		learn(c, rq, op);
+	}
+	describe(rq, op);
+}
+
+void object__perform(struct client *c, struct operation *op, int64_t free_ns)
+{
+	int64_t due = op->intended_ns > free_ns ? op->intended_ns : free_ns;
+	struct request rq;
+
+	choose(c, op->intent, clock__now(), &rq);
+	op->again = rq.action == ACTION_READ || rq.object == OBJECT_SET;
+	do {
+		act(c, op, &rq);
+		operation__done(c, op, due);
+	} while (operation__again(c, op, &due) && !halt__until(&c->place->worker.halt, due));
+}
+
+struct answer object__list(const struct load *l, struct store *s, int64_t deadline_ns,
+			   struct values *ret)
+{
+	struct request rq = {.action = ACTION_READ, .object = l->object};
+	unsigned int keys = l->object == OBJECT_COUNTER ? 1 : LOAD_KEYS;
+	struct answer a = {0};
+
+	if (l->object == OBJECT_SET || l->object == OBJECT_QUEUE)
+		return store__list(s, deadline_ns, ret);
+	for (; rq.key < keys && a.outcome == OUTCOME_OK; rq.key++) {
+		a = store__act(s, &rq, deadline_ns);
+		/* a counter that does not exist has the value 0 */
+		if (a.value == NOTHING && l->object == OBJECT_COUNTER)
+			a.value = 0;
+		if (a.outcome == OUTCOME_OK && a.value != NOTHING && values__add(ret, a.value))
+			answer__errno(&a, -EMSGSIZE, true);
+	}
+	return a;
+}

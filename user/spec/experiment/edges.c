@@ -1,0 +1,274 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/experiment/schedule.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define EDGES_MAX 1000000
+
+/* --- building --------------------------------------------------------------------------------- */
+
+/* One edge more than the limit shows that there are too many. */
+static bool is_full(const struct edges *edges)
+{
+	return edges->n > EDGES_MAX;
+}
+
+static void push(struct edges *edges, size_t from, size_t to)
+{
+	if (!is_full(edges))
+		*ARRAY_ADD(edges->v, edges->n) = (struct edge){from, to};
+}
+
+/* @both: also in the other direction. */
+static void add(struct edges *edges, size_t from, size_t to, bool both)
+{
+	if (from == to)
+		return;
+	push(edges, from, to);
+	if (both)
+		push(edges, to, from);
+}
+
+/* A set as indices into e->endpoints. */
+struct indices {
+	size_t *v;
+	size_t n;
+};
+
+static void cleanup_indices(struct indices *s)
+{
+	free(s->v);
+}
+
+static struct indices get_indices(const struct experiment *e, const struct name_set *set)
+{
+	struct indices s = {xcalloc(set->n + 1, sizeof(*s.v)), set->n};
+
+	for (size_t i = 0; i < set->n; i++)
+		s.v[i] = (size_t)(experiment__endpoint(e, set->names[i]) - e->endpoints);
+	return s;
+}
+
+/* Add an edge for every pair of the two sets. An empty set is EDGE_ANY. */
+static void add_product(const struct experiment *e, const struct name_set *from,
+			const struct name_set *to, bool both, struct edges *edges)
+{
+	_cleanup_(cleanup_indices) struct indices a = get_indices(e, from), b = get_indices(e, to);
+
+	for (size_t i = 0; i < (a.n ?: 1) && !is_full(edges); i++)
+		for (size_t j = 0; j < (b.n ?: 1); j++)
+			add(edges, a.n ? a.v[i] : EDGE_ANY, b.n ? b.v[j] : EDGE_ANY, both);
+}
+
+/* --- topologies ------------------------------------------------------------------------------- */
+
+static void groups_edges(const struct experiment *e, const struct partition *p, struct edges *edges)
+{
+	for (size_t i = 0; i < p->n_groups; i++)
+		for (size_t j = i + 1; j < p->n_groups && !is_full(edges); j++)
+			add_product(e, &p->groups[i], &p->groups[j], true, edges);
+}
+
+/*
+ * True if nodes @i and @j (@i < @j) of a ring of @n nodes can reach each other. As in Jepsen's
+ * majorities-ring (jepsen.nemesis), each node sees a majority, but no two nodes see the same one.
+ *
+ * For a majority, a node needs h = floor(n / 2) other nodes. It sees the floor(h / 2) nearest nodes
+ * on each side. If h is odd, it also sees one node on the opposite side of the ring. If n is odd
+ * too, not every node can see exactly h others, because h * n is odd: then one node sees one more.
+ */
+static bool ring_sees(size_t i, size_t j, size_t n)
+{
+	size_t h = n / 2, apart = j - i;
+
+	if ((apart < n - apart ? apart : n - apart) <= h / 2)
+		return true;
+	if (h % 2 == 0)
+		return false;
+	return (i < h && apart == h) || (n % 2 && j == n - 1 && i == h - 1);
+}
+
+static void ring_edges(const struct experiment *e, const struct partition *p, struct edges *edges)
+{
+	_cleanup_(cleanup_indices) struct indices ring = get_indices(e, &p->groups[0]);
+
+	for (size_t i = 0; i < ring.n; i++)
+		for (size_t j = i + 1; j < ring.n; j++)
+			if (!ring_sees(i, j, ring.n))
+				add(edges, ring.v[i], ring.v[j], true);
+}
+
+static void partition_edges(const struct experiment *e, const struct partition *p,
+			    struct edges *edges)
+{
+	static const struct name_set any;
+
+	switch (p->kind) {
+	case PARTITION_ISOLATE:
+		edges->together = true;
+		add_product(e, &p->groups[0], &any, true, edges);
+		break;
+	case PARTITION_HALVES:
+	case PARTITION_GROUPS:
+		groups_edges(e, p, edges);
+		break;
+	case PARTITION_BRIDGE:
+		add_product(e, &p->groups[1], &p->groups[2], true, edges);
+		break;
+	case PARTITION_MAJORITIES_RING:
+		ring_edges(e, p, edges);
+		break;
+	case PARTITION_SIMPLEX:
+		add_product(e, &p->groups[0], &p->groups[1], false, edges);
+		break;
+	}
+}
+
+/*
+ * Add an edge from each endpoint to itself: the DNS resolver of a container can be in the
+ * container's own network namespace, for example at 127.0.0.11.
+ */
+static void resolver_edges(const struct experiment *e, const struct fault *f, struct edges *edges)
+{
+	_cleanup_(cleanup_indices) struct indices own = get_indices(e, &f->from);
+
+	for (size_t i = 0; !f->to.n && i < own.n; i++)
+		push(edges, own.v[i], own.v[i]);
+}
+
+static void set_edges(const struct experiment *e, const struct fault *f, struct edges *edges)
+{
+	/* An existing connection can be reset at a packet in either direction. */
+	const bool ends = f->match.existing && f->types == CHAOS_BIT_RESET;
+	const enum direction direction = ends ? DIRECTION_BOTH : f->direction;
+
+	if (fault__is_among(f)) {
+		const struct endpoint *among = experiment__endpoint(e, f->to.names[0]);
+
+		push(edges, (size_t)(among - e->endpoints), (size_t)(among - e->endpoints));
+	} else if (direction == DIRECTION_FROM) {
+		add_product(e, &f->to, &f->from, false, edges);
+	} else {
+		add_product(e, &f->from, &f->to, direction == DIRECTION_BOTH, edges);
+	}
+}
+
+ORDER_BY(by_index, struct edge, from, to);
+
+int schedule__edges(const struct experiment *e, size_t fault, struct edges *ret)
+{
+	const struct fault *f = &e->faults[fault];
+	struct edges edges = {0};
+	size_t n = 0;
+
+	if (f->types & CHAOS_BIT_PARTITION)
+		partition_edges(e, &f->partition, &edges);
+	else if (!fault__is_process(f))
+		set_edges(e, f, &edges);
+	if (f->types & CHAOS_BIT_DNS)
+		resolver_edges(e, f, &edges);
+	if (is_full(&edges)) {
+		free(edges.v);
+		return -E2BIG;
+	}
+	if (edges.n)
+		qsort(edges.v, edges.n, sizeof(*edges.v), by_index);
+	/* with both directions, [a, b] to [b, a] gives each pair twice */
+	for (size_t i = 0; i < edges.n; i++) {
+		if (!n || by_index(&edges.v[n - 1], &edges.v[i]))
+			edges.v[n++] = edges.v[i];
+	}
+	edges.n = n;
+	*ret = edges;
+	return 0;
+}
+
+/* --- sides ------------------------------------------------------------------------------------ */
+
+/* The side of lab node @name: that of the first endpoint with a side that selects this node. */
+static int node_side(const struct experiment *e, const int *side, const char *name)
+{
+	for (size_t i = 0; i < e->n_endpoints; i++) {
+		const struct endpoint *ep = &e->endpoints[i];
+
+		for (size_t j = 0; side[i] >= 0 && j < ep->n_selectors; j++) {
+			if (ep->selectors[j].kind == SELECTOR_NODE &&
+			    !strcmp(ep->selectors[j].value, name))
+				return side[i];
+		}
+	}
+	return -1;
+}
+
+/*
+ * An endpoint has the side of its selectors: `old: {netns: n1}` and n1 are the same machine. An
+ * endpoint whose selectors are on different sides has none.
+ */
+static void spread_sides(const struct experiment *e, const int *named, int *side)
+{
+	for (size_t i = 0; i < e->n_endpoints; i++) {
+		const struct endpoint *ep = &e->endpoints[i];
+		int common = -1;
+
+		side[i] = named[i];
+		if (side[i] >= 0)
+			continue;
+		for (size_t j = 0; j < ep->n_selectors; j++) {
+			const struct selector *s = &ep->selectors[j];
+			int one = s->kind == SELECTOR_NODE ? node_side(e, named, s->value) : -1;
+
+			common = !j || one == common ? one : -1;
+			if (common < 0)
+				break;
+		}
+		side[i] = common;
+	}
+}
+
+static void put(const struct experiment *e, const struct name_set *set, int first, int step,
+		int *side)
+{
+	for (size_t i = 0; i < set->n; i++)
+		side[experiment__endpoint(e, set->names[i]) - e->endpoints] = first + (int)i * step;
+}
+
+int schedule__sides(const struct experiment *e, size_t fault, int *ret_side)
+{
+	const struct fault *f = &e->faults[fault];
+	const struct partition *p = &f->partition;
+	_cleanup_free_ int *named = xcalloc(e->n_endpoints + 1, sizeof(*named));
+	int n = 0;
+
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		ret_side[i] = named[i] = -1;
+	if (!(f->types & CHAOS_BIT_PARTITION))
+		return 0;
+	switch (p->kind) {
+	case PARTITION_MAJORITIES_RING:
+		/* each node has a different majority */
+		put(e, &p->groups[0], 0, 1, named);
+		n = (int)p->groups[0].n;
+		break;
+	case PARTITION_BRIDGE:
+		put(e, &p->groups[1], 0, 0, named);
+		put(e, &p->groups[2], 1, 0, named);
+		n = 2;
+		break;
+	default:
+		for (; (size_t)n < p->n_groups; n++)
+			put(e, &p->groups[n], n, 0, named);
+	}
+	spread_sides(e, named, ret_side);
+	if (p->kind == PARTITION_ISOLATE) {
+		for (size_t i = 0; i < e->n_endpoints; i++)
+			ret_side[i] = ret_side[i] < 0 ? 1 : ret_side[i];
+		n = 2;
+	}
+	return n;
+}

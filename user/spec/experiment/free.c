@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/experiment/experiment.h"
+#include "lib/cleanup.h"
+
+static void free_strings(char **v, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		free(v[i]);
+	free(v);
+}
+
+static void free_node(struct lab_node *node)
+{
+	for (size_t i = 0; i < node->n_files; i++) {
+		free(node->files[i].name);
+		free(node->files[i].template);
+	}
+	for (size_t i = 0; i < node->n_needs; i++) {
+		free(node->needs[i].program);
+		free(node->needs[i].package);
+	}
+	free(node->files);
+	free(node->needs);
+	free_strings(node->run, node->n_run);
+	free(node->user);
+	free(node->ready.url);
+	free(node->ready.command);
+	free(node->name);
+}
+
+static void free_endpoint(struct endpoint *ep)
+{
+	for (size_t i = 0; i < ep->n_selectors; i++)
+		selector__reset(&ep->selectors[i]);
+	free(ep->selectors);
+	free(ep->name);
+}
+
+static void free_watch(struct role_watch *w)
+{
+	const struct probe_config *c = &w->config;
+	const char *const texts[] = {
+		w->resource,	  w->system,	  w->password_ref, w->token_ref,
+		w->question.step, c->master_name, c->vip,	   c->url,
+		c->ca_file,	  c->token_file,  c->token,	   c->user,
+		c->password,	  c->database,	  c->lease,	   c->identity,
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
+		free((char *)texts[i]);
+	free_strings(w->endpoints, w->n_endpoints);
+	custom_exchange__reset(&w->question.exchange);
+}
+
+static void free_expectations(struct expectation *v, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		free(v[i].text);
+	free(v);
+}
+
+static void free_observation(struct experiment *e)
+{
+	for (size_t i = 0; i < e->n_systems; i++) {
+		struct custom_system *s = &e->systems[i];
+
+		free(s->name);
+		free(s->command);
+		free(s->url);
+		free(s->send);
+		free(s->leader_re);
+		free(s->epoch_re);
+		custom__free(s->workload);
+		free(s->candidate_re);
+		free(s->follower_re);
+	}
+	for (size_t i = 0; i < e->n_roles; i++)
+		free_watch(&e->roles[i]);
+	for (size_t i = 0; i < e->n_probes; i++)
+		free_watch(&e->probes[i]);
+	for (size_t i = 0; i < e->n_workloads; i++) {
+		struct workload *w = &e->workloads[i];
+
+		free(w->name);
+		free(w->system);
+		free(w->check);
+		free(w->login.user);
+		free(w->login.password);
+		free(w->login.password_ref);
+		free(w->login.database);
+		free(w->login.queue_type);
+		free(w->resource);
+		free(w->target);
+		free_strings(w->endpoints, w->n_endpoints);
+		free(w->http.url);
+		free(w->http.method);
+		free(w->http.body);
+		for (size_t j = 0; j < w->http.n_headers; j++) {
+			free(w->http.headers[j].name);
+			free(w->http.headers[j].value);
+		}
+		free(w->http.headers);
+	}
+	free_expectations(e->expect, e->n_expect);
+	free_expectations(e->allow, e->n_allow);
+	free_expectations(e->guards, e->n_guards);
+	free_strings(e->capture.endpoints, e->capture.n_endpoints);
+	free(e->systems);
+	free(e->roles);
+	free(e->probes);
+	free(e->workloads);
+}
+
+void experiment__free(struct experiment *e)
+{
+	if (!e)
+		return;
+	for (size_t i = 0; i < e->n_nodes; i++)
+		free_node(&e->nodes[i]);
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		free_endpoint(&e->endpoints[i]);
+	for (size_t i = 0; i < e->n_faults; i++)
+		fault__reset(&e->faults[i]);
+	free_observation(e);
+	free(e->nodes);
+	free(e->endpoints);
+	free(e->faults);
+	steps__free(e->steps, e->n_steps);
+	free(e->name);
+	free(e->description);
+	free(e->file);
+	free_strings(e->system_files, e->n_system_files);
+	free(e->resolved);
+	free(e->recorded);
+	free(e);
+}

@@ -1,0 +1,461 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* parse_workload.c: reads how the clients of a workload behave: rate, retries, HTTP requests. */
+#include "spec/experiment/parse.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/text.h"
+#include "lib/units.h"
+#include "systems/system.h"
+
+#include <string.h>
+
+#define KEYS_MAX 1000000
+#define ZIPF_MAX 10
+
+const char *const retry_policies[RETRY_POLICIES + 1] = {
+	[RETRY_NONE] = "none",
+	[RETRY_IMMEDIATE] = "immediate",
+	[RETRY_FIXED] = "fixed",
+	[RETRY_EXPONENTIAL] = "exponential",
+	[RETRY_FULL_JITTER] = "full-jitter",
+};
+
+/* --- pace ------------------------------------------------------------------------------------- */
+
+static const char *const load_modes[] = {[LOAD_OPEN] = "open", [LOAD_CLOSED] = "closed", NULL};
+static const char *const arrivals[] = {"even", "poisson", NULL};
+static const char *const connection_words[] = {"keep", "new", NULL};
+
+/* --- retries ---------------------------------------------------------------------------------- */
+
+static const struct option retry_options[] = {
+	FIELD("policy", WORD, retry, policy, .required = true, .words = retry_policies,
+	      .unit = "retry policy", .help = "How long to wait before the next attempt."),
+	FIELD("delay", DURATION, retry, delay_ns, .lo = 0, .hi = 3600 * NS_PER_S, .def = "1s",
+	      .help = "With fixed: the time between two attempts."),
+	FIELD("base", DURATION, retry, base_ns, .lo = NS_PER_US, .hi = 3600 * NS_PER_S,
+	      .def = "100ms",
+	      .help = "With exponential and full-jitter: the first wait, which doubles each time."),
+	FIELD("cap", DURATION, retry, cap_ns, .lo = NS_PER_US, .hi = 3600 * NS_PER_S, .def = "10s",
+	      .help = "With exponential and full-jitter: the longest wait."),
+	FIELD("attempts", UINT, retry, attempts, .lo = 1, .hi = 1000000, .def = "10",
+	      .help = "Attempts of one operation, the first included."),
+	FIELD("budget", FRACTION, retry, budget,
+	      .help = "Retries are at most this share of the operations."),
+};
+static const struct option_table retry_table =
+	KEYS("a retry policy", "Whether an operation that failed is tried again.", retry_options);
+
+static void only_with(struct reader *r, const struct yaml_node *map, const char *key, bool is_so,
+		      const char *why)
+{
+	if (!is_so)
+		reader__refuse_key(r, map, key, why);
+}
+
+static void read_retry(struct reader *r, const struct yaml_node *n, void *retry)
+{
+	struct retry *t = retry;
+	size_t before = reader__errors(r);
+	bool grows;
+
+	if (!reader__short(r, n, &retry_table, t) || n->kind != YAML_MAPPING ||
+	    reader__errors(r) != before)
+		return;
+	grows = t->policy == RETRY_EXPONENTIAL || t->policy == RETRY_FULL_JITTER;
+	only_with(r, n, "delay", t->policy == RETRY_FIXED, "belongs to policy fixed");
+	only_with(r, n, "base", grows, "belongs to policy exponential or full-jitter");
+	only_with(r, n, "cap", grows, "belongs to policy exponential or full-jitter");
+	only_with(r, n, "attempts", t->policy != RETRY_NONE, "belongs to a policy that retries");
+	only_with(r, n, "budget", t->policy != RETRY_NONE, "belongs to a policy that retries");
+	if (grows && t->cap_ns < t->base_ns)
+		reader__error(r, (yaml__get(n, "cap") ?: yaml__get(n, "base"))->pos,
+			      "the cap is below the base");
+}
+
+/* --- HTTP ------------------------------------------------------------------------------------- */
+
+/* Check a template that may also contain ${key}. */
+static bool keyed_template(struct reader *r, const struct yaml_node *n)
+{
+	static const char key[] = "${key}";
+	_cleanup_free_ char *text = xstrdup(n->text);
+	struct yaml_node without = *n;
+
+	for (char *p = text; (p = strstr(p, key));)
+		memmove(p, p + strlen(key), strlen(p + strlen(key)) + 1);
+	without.text = text;
+	return parse_template(r, &without);
+}
+
+static void read_url(struct reader *r, const struct yaml_node *n, void *field)
+{
+	char **url = field;
+
+	if (reader__string(r, n, "a URL, as in http://${server.ip}:8080/${key}", url) &&
+	    keyed_template(r, n))
+		parse_check_url(r, n->pos, *url, "http://${server.ip}:8080/${key}");
+}
+
+static bool is_token(const char *s)
+{
+	static const char marks[] = "!#$%&'*+-.^_`|~"; /* RFC 9110, 5.6.2 */
+
+	for (; *s; s++)
+		if (!(*s >= '0' && *s <= '9') && !((*s | 32) >= 'a' && (*s | 32) <= 'z') &&
+		    !strchr(marks, *s))
+			return false;
+	return true;
+}
+
+static void read_method(struct reader *r, const struct yaml_node *n, void *field)
+{
+	char **method = field;
+
+	if (reader__string(r, n, "a method, as in GET", method) &&
+	    (!is_token(*method) || strlen(*method) > 32))
+		reader__error(r, n->pos,
+			      "`%.64s` is not a valid method; expected one as GET or PUT", *method);
+}
+
+static void read_body(struct reader *r, const struct yaml_node *n, void *text)
+{
+	if (reader__string(r, n, "the text to send", text))
+		keyed_template(r, n);
+}
+
+static void read_headers(struct reader *r, const struct yaml_node *n, void *http)
+{
+	struct http_load *h = http;
+	size_t n_pairs = reader__pairs(r, n, "names of headers with their values");
+
+	for (size_t i = 0; i < n_pairs; i++) {
+		const struct yaml_node *name = n->items[2 * i], *value = n->items[2 * i + 1];
+		struct http_header *x = ARRAY_ADD(h->headers, h->n_headers);
+
+		x->name = xstrdup(name->text);
+		if (!*name->text || !is_token(name->text))
+			reader__error(r, name->pos, "`%.64s` is not a name of a header",
+				      name->text);
+		if (!reader__string(r, value, "the header's value", &x->value))
+			continue;
+		if (strpbrk(x->value, "\r\n"))
+			reader__error(r, value->pos, "a header's value is one line");
+		else
+			keyed_template(r, value);
+	}
+}
+
+/* "200" or "200..299". */
+void parse_status(struct reader *r, const struct yaml_node *n, unsigned int *ret_lo,
+		  unsigned int *ret_hi)
+{
+	unsigned int lo = 0, hi = 0;
+	int end = -1;
+
+	if (n->kind == YAML_SCALAR) {
+		if (sscanf(n->text, "%3u..%3u%n", &lo, &hi, &end) < 2 || end < 0) {
+			end = -1;
+			if (sscanf(n->text, "%3u%n", &lo, &end) == 1)
+				hi = lo;
+		}
+	}
+	if (end < 0 || n->text[end] || lo < 100 || hi > 599 || lo > hi) {
+		reader__refuse(r, n,
+			       "is not a valid status; expected 100 to 599, as in 200 or 200..299");
+		return;
+	}
+	*ret_lo = lo;
+	*ret_hi = hi;
+}
+
+static void read_status(struct reader *r, const struct yaml_node *n, void *http)
+{
+	struct http_load *h = http;
+
+	parse_status(r, n, &h->status_lo, &h->status_hi);
+}
+
+static void read_zipf(struct reader *r, const struct yaml_node *n, void *zipf)
+{
+	double x = 0;
+
+	if (n->kind != YAML_SCALAR || units__number(n->text, &x) || !(x > 0) || x > ZIPF_MAX) {
+		reader__refuse(r, n, "is not a valid exponent; expected more than 0 and at most %d",
+			       ZIPF_MAX);
+		return;
+	}
+	*(double *)zipf = x;
+}
+
+static const struct option keys_options[] = {
+	FIELD("count", UINT, http_load, keys, .required = true, .lo = 1, .hi = KEYS_MAX,
+	      .help = "${key} is a number from 0 to one less than this."),
+	FIELD("zipf", CUSTOM, http_load, zipf, .parse = read_zipf, .like = OPTION_NUMBER, .hi = 10,
+	      .pattern = "^ *[0-9]+(\\.[0-9]+)? *$", .def = "0",
+	      .help = "Exponent of Zipf's law for how often each key is used; 0: all equally "
+		      "often."),
+};
+static const struct option_table keys_table =
+	KEYS("keys", "With http: the values of ${key}.", keys_options);
+
+static void read_keys(struct reader *r, const struct yaml_node *n, void *http)
+{
+	reader__short(r, n, &keys_table, http);
+}
+
+/* --- the system and the check ----------------------------------------------------------------- */
+
+/* One of @words, with NULL at their end. If it is none, the error suggests the most similar one. */
+static void read_one_of(struct reader *r, const struct yaml_node *n, const char *what,
+			const char *const *words, char **ret)
+{
+	char hint[HINT_SIZE], buf[256];
+	struct text list = text__in(buf, sizeof(buf));
+	size_t i = 0;
+
+	if (!reader__string(r, n, what, ret))
+		return;
+	for (; words[i]; i++) {
+		if (!strcmp(*ret, words[i]))
+			return;
+		text__add(&list, "%s%s", i ? ", " : "", words[i]);
+	}
+	reader__hint(r, *ret, words, i, hint);
+	reader__error(r, n->pos, "unknown %s `%.64s`; expected %s%s", what, *ret, buf, hint);
+}
+
+/* One of the option's words, as text. */
+static void read_word(struct reader *r, const struct yaml_node *n, void *text)
+{
+	read_one_of(r, n, r->option->unit, r->option->words, text);
+}
+
+static const struct store_ops *find_store(const char *name)
+{
+	const struct system *s = system__find(name);
+
+	return s ? s->store : NULL;
+}
+
+static void workload_system(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct workload *w = obj;
+	_cleanup_free_ const char **names = xcalloc(n_systems + 2, sizeof(*names));
+	const struct custom_system *custom = NULL;
+	size_t n_names = 0;
+
+	for (size_t i = 0; i < n_systems; i++)
+		if (systems[i]->store)
+			names[n_names++] = systems[i]->name;
+	if (n->kind == YAML_SCALAR)
+		custom = parse_find_system(r->e, n->text);
+	if (custom && custom->workload)
+		names[n_names++] = custom->name;
+	read_one_of(r, n, "workload system", names, &w->system);
+}
+
+static const char *const queue_types[] = {"classic", "quorum", NULL};
+static const char *const check_words[] = {
+	"set", "register", "cas", "counter", "queue", "lock", "none", NULL,
+};
+
+static void read_endpoint(struct reader *r, const struct yaml_node *n, void *name)
+{
+	if (reader__string(r, n, "an endpoint", name))
+		endpoint_names__find(r, n);
+}
+
+static void workload_password(struct reader *r, const struct yaml_node *n, void *login)
+{
+	struct workload_login *l = login;
+
+	parse_secret(r, n, &l->password, &l->password_ref);
+}
+
+/* --- a workload ------------------------------------------------------------------------------- */
+
+static void check_options(struct reader *r, const struct yaml_node *n, struct workload *w)
+{
+	static const char *const of_http[] = {"url",	 "method",	  "body",
+					      "headers", "expect_status", "keys"};
+	bool http = w->system && !strcmp(w->system, "http");
+	const struct yaml_node *check = yaml__get(n, "check");
+
+	only_with(r, n, "rate", w->mode == LOAD_OPEN,
+		  "belongs to mode open; mode closed has `think`");
+	only_with(r, n, "arrival", w->mode == LOAD_OPEN,
+		  "belongs to mode open; mode closed has `think`");
+	only_with(r, n, "think", w->mode == LOAD_CLOSED,
+		  "belongs to mode closed; mode open has `rate`");
+	for (size_t i = 0; w->system && i < ARRAY_SIZE(of_http); i++)
+		only_with(r, n, of_http[i], http, "belongs to system http");
+	only_with(r, n, "connections", http, "belongs to system http; the others keep theirs");
+	only_with(r, n, "port", !http, "belongs to other systems; here it is part of `url`");
+	only_with(r, n, "reads", !http, "belongs to other systems; here `method` says it");
+	if (!w->system)
+		return;
+	if (http && !yaml__get(n, "url"))
+		reader__error(r, n->pos, "system http needs `url`");
+	if (http && check && w->check && strcmp(w->check, "none") != 0)
+		reader__error(r, check->pos, "system http has only check none");
+	else if (!http && !check)
+		reader__error(r, n->pos, "a workload needs `check`");
+	else if (!http && w->check && !strcmp(w->check, "none"))
+		reader__error(r, check->pos, "check none belongs to system http");
+	if (!w->check && !check)
+		w->check = xstrdup("none");
+}
+
+static const struct option workload_options[] = {
+	FIELD("name", STRING, workload, name, .required = true, .hi = NAME_MAX_LEN,
+	      .pattern = NAME_PATTERN, .help = "Its name in reports."),
+	OPTION("system", CUSTOM, .required = true, .parse = workload_system, .like = OPTION_STRING,
+	       .example = "redis",
+	       .help = "The system that the clients use: one of `systems`, or one that `chaos help "
+		       "system` lists."),
+	FIELD("check", CUSTOM, workload, check, .parse = read_word, .words = check_words,
+	      .unit = "check", .help = "What the clients do, and what must hold for the answers."),
+	ENTERABLES(
+		workload, .required = true, .example = "[n1, n2, n3]",
+		.help = "Endpoints in which the clients run. Each client uses the server there."),
+	FIELD("target", CUSTOM, workload, target, .parse = read_endpoint, .like = OPTION_STRING,
+	      .help = "Endpoint whose server all clients use instead."),
+	FIELD("resource", CUSTOM, workload, resource, .parse = read_endpoint, .like = OPTION_STRING,
+	      .help = "With lock: endpoint whose server the holder of the lock uses."),
+	FIELD("fenced", BOOL, workload, fenced, .def = "false",
+	      .help = "With lock: that server refuses a token lower than one that it has seen."),
+	FIELD("ordered", BOOL, workload, ordered, .def = "false",
+	      .help = "With queue: values have to come out in the order in which they were "
+		      "pushed."),
+	FIELD("port", PORT, workload, port,
+	      .help = "Port of the system. Without it, its usual one."),
+	FIELD("user", STRING, workload, login.user, .help = "User to log in as."),
+	FIELD("password", CUSTOM, workload, login, .parse = workload_password,
+	      .like = OPTION_STRING, .sub = &secret_table, .forms = FORM_MAP | FORM_SCALAR,
+	      .help = "Password of the user."),
+	FIELD("database", STRING, workload, login.database, .help = "Database to log in to."),
+	FIELD("queue_type", CUSTOM, workload, login.queue_type, .parse = read_word,
+	      .words = queue_types, .unit = "queue type", .def = "classic",
+	      .help = "With rabbitmq: the type of the queue."),
+	FIELD("clients", UINT, workload, clients, .lo = 1, .hi = 10000,
+	      .help = "Number of clients. Without it, one for each endpoint."),
+	FIELD("mode", WORD, workload, mode, .words = load_modes, .def = "open",
+	      .help = "Whether operations are due at a fixed rate (open), or a client waits for "
+		      "its answer first (closed)."),
+	FIELD("rate", RATE, workload, rate_per_s, .hi = 100000,
+	      .help = "With mode open: operations of all clients together."),
+	FIELD("arrival", WORD, workload, poisson, .words = arrivals, .def = "even",
+	      .help = "With mode open: whether the time between two operations is even or random."),
+	FIELD("think", DURATION, workload, think_ns, .lo = 0, .hi = 3600 * NS_PER_S, .def = "1s",
+	      .help = "With mode closed: mean time that a client waits after an answer."),
+	FIELD("reads", FRACTION, workload, reads, .help = "Share of the operations that read."),
+	FIELD("timeout", DURATION, workload, timeout_ns, .lo = NS_PER_MS, .hi = 600 * NS_PER_S,
+	      .def = "1s", .help = "How long an attempt waits for its answer."),
+	FIELD("retry", CUSTOM, workload, retry, .parse = read_retry, .sub = &retry_table,
+	      .forms = FORM_MAP | FORM_SCALAR),
+	FIELD("connections", WORD, workload, connect_anew, .words = connection_words,
+	      .unit = "kind of connections", .def = "keep",
+	      .help = "With http: whether a client keeps its connection, or makes a new one for "
+		      "each attempt."),
+	FIELD("url", CUSTOM, workload, http.url, .parse = read_url, .like = OPTION_STRING,
+	      .example = "http://${ip}:8080/item/${key}", .help = "With http: what is requested."),
+	FIELD("method", CUSTOM, workload, http.method, .parse = read_method, .like = OPTION_STRING,
+	      .help = "With http: the method. Without it, GET, or POST if there is a body."),
+	FIELD("body", CUSTOM, workload, http.body, .parse = read_body, .like = OPTION_STRING,
+	      .help = "With http: the body of the request."),
+	FIELD("headers", CUSTOM, workload, http, .parse = read_headers, .like = OPTION_TEXT,
+	      .forms = FORM_NAMED, .example = "{Accept: text/plain}",
+	      .help = "With http: headers of the request."),
+	FIELD("expect_status", CUSTOM, workload, http, .parse = read_status, STATUS_LIKE,
+	      .def = "200..399", .help = "With http: statuses that are a success, one or a range."),
+	FIELD("keys", CUSTOM, workload, http, .parse = read_keys, .sub = &keys_table,
+	      .forms = FORM_MAP | FORM_SCALAR),
+};
+const struct option_table workload_table =
+	KEYS("a workload", "Clients that use a system.", workload_options);
+
+static bool is_check(const struct workload *w, const char *check)
+{
+	return w->check && !strcmp(w->check, check);
+}
+
+/* Report options that this system does not have. */
+static void check_workload_system(struct reader *r, const struct yaml_node *n,
+				  const struct workload *w)
+{
+	static const char *const keys[] = {"user", "password", "database", "queue_type"};
+	const struct store_ops *s = find_store(w->system);
+	const struct custom_system *custom = s ? NULL : parse_find_system(r->e, w->system);
+	const struct yaml_node *check = yaml__get(n, "check");
+	struct pos pos = check ? check->pos : n->pos;
+
+	if (s && s->checks && !system__has(s->checks, w->check))
+		reader__error(r, pos, "%s has no %s to check; expected one of %s", w->system,
+			      w->check, s->checks);
+	if (custom && custom->workload && custom->workload->n_exchanges &&
+	    !custom__find(custom->workload, w->check, NULL))
+		reader__error(r, pos, "system `%s` has no operations for check %s", w->system,
+			      w->check);
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		const struct yaml_node *key = yaml__get(n, keys[i]);
+
+		if (key && (!s || !system__has(s->options, keys[i])))
+			reader__error(r, key->pos, "`%s` does not belong to system %s", keys[i],
+				      w->system);
+	}
+	if (strcmp(w->check, "lock") != 0 || !s || !system__has(s->options, "resource"))
+		reader__refuse_key(r, n, "resource",
+				   "belongs to check lock of system redis: what its holders use");
+	if (!yaml__get(n, "resource"))
+		reader__refuse_key(r, n, "fenced", "without a `resource` to fence");
+	if (s && s->no_reads && w->reads > 0)
+		reader__error(r, yaml__get(n, "reads")->pos,
+			      "%s has no reads of single values; its set is read in the end",
+			      w->system);
+	if (custom && yaml__get(n, "port"))
+		reader__error(r, yaml__get(n, "port")->pos, "system %s has no port", w->system);
+}
+
+static double default_reads(const struct workload *w)
+{
+	const struct store_ops *s = find_store(w->system);
+
+	if (s && s->no_reads)
+		return 0;
+	return is_check(w, "register") || is_check(w, "cas") ? 0.5 : 0.1;
+}
+
+void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
+{
+	struct workload *w = workload;
+	const size_t index = (size_t)(w - r->e->workloads);
+	size_t twin;
+	const struct yaml_node *name = yaml__get(n, "name");
+
+	w->pos = n->pos;
+	w->rate_per_s = 100;
+	w->timeout_ns = w->think_ns = NS_PER_S;
+	w->retry = (struct retry){.delay_ns = NS_PER_S,
+				  .base_ns = 100 * NS_PER_MS,
+				  .cap_ns = 10 * NS_PER_S,
+				  .attempts = 10};
+	w->http.status_lo = 200;
+	w->http.status_hi = 399;
+	w->http.keys = 1;
+	if (!reader__table(r, n, &workload_table, w))
+		return;
+	check_options(r, n, w);
+	if (!yaml__get(n, "reads"))
+		w->reads = default_reads(w);
+	if (w->system && w->check)
+		check_workload_system(r, n, w);
+	if (!w->clients)
+		w->clients = w->n_endpoints ? (unsigned int)w->n_endpoints : 1;
+	if (!w->name || !reader__check_name(r, name->pos, w->name))
+		return;
+	twin = INDEX_OF(r->e->workloads, index, name, w->name);
+	if (twin < index)
+		parse_refuse_twin(r, name->pos, "workload called", w->name,
+				  r->e->workloads[twin].pos);
+}

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/experiment/steps.h"
+
+#include "lib/clock.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+struct timing {
+	const struct step *v;
+	const json_t *said;
+	int64_t now;
+	struct step_time *ret;
+};
+
+static int64_t earlier(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static int64_t later(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+static const json_t *result_of(const struct timing *x, size_t i)
+{
+	return json_object_get(x->said, x->v[i].name);
+}
+
+/* When the check or the container of step @i ends, which must be at @limit at the latest. */
+static int64_t result_at(const struct timing *x, size_t i, int64_t begin, int64_t limit)
+{
+	const json_t *result = result_of(x, i), *at = json_object_get(result, "atMs");
+	int64_t ms = later(0, earlier(json_integer_value(at), INT64_MAX / NS_PER_MS));
+
+	if (x->v[i].must_pass && !json_is_true(json_object_get(result, "passed")))
+		return x->now == STEP_NOT_YET ? limit : STEP_NOT_YET;
+	if (json_is_integer(at))
+		return earlier(later(begin, ms * NS_PER_MS), limit);
+	return limit <= x->now ? limit : STEP_NOT_YET;
+}
+
+/* Does part @part of task @task run? */
+static bool is_chosen(const struct timing *x, size_t task, size_t part)
+{
+	const json_t *next = json_object_get(result_of(x, task), "next"), *name;
+	size_t i;
+
+	json_array_foreach(next, i, name)
+		if (json_is_string(name) && !strcmp(json_string_value(name), x->v[part].name))
+			return true;
+	return x->now == STEP_NOT_YET;
+}
+
+static void leave_out(const struct timing *x, size_t i, int64_t at)
+{
+	for (size_t k = i; k < i + x->v[i].size; k++)
+		x->ret[k] = (struct step_time){at, at, at, true};
+}
+
+/* Set the times of step @i and of its parts. Returns its end. */
+static int64_t time_step(const struct timing *x, size_t i, int64_t begin, int64_t limit)
+{
+	const struct step *s = &x->v[i];
+	int64_t end = begin;
+
+	if (begin != STEP_NOT_YET && s->for_ns)
+		limit = earlier(limit, begin + s->for_ns);
+	if (begin == STEP_NOT_YET)
+		end = STEP_NOT_YET;
+	else if (s->kind == STEP_WAIT)
+		end = limit;
+	else if (s->kind == STEP_CHECK)
+		end = result_at(x, i, begin, limit);
+	else if (s->kind == STEP_TASK)
+		end = result_at(x, i, begin, earlier(limit, begin + STEP_TASK_NS));
+	x->ret[i] = (struct step_time){begin, end, limit, false};
+	begin = end;
+	for (size_t k = i + 1; k < i + s->size; k += x->v[k].size) {
+		if (s->kind == STEP_TASK && begin != STEP_NOT_YET && !is_chosen(x, i, k))
+			leave_out(x, k, begin);
+		else if (s->kind == STEP_SERIAL)
+			end = time_step(x, k, end, limit);
+		else
+			end = later(end, time_step(x, k, begin, limit));
+	}
+	/* Its time is over, whatever its parts wait for. */
+	if (end != STEP_NOT_YET || (s->size > 1 && limit <= x->now))
+		end = earlier(end, limit);
+	return x->ret[i].end_ns = end;
+}
+
+void steps__times(const struct step *v, size_t n, const json_t *said, int64_t now,
+		  struct step_time *ret)
+{
+	const struct timing x = {v, said, now, ret};
+
+	if (n)
+		time_step(&x, 0, 0, STEP_NOT_YET / 4);
+}
+
+size_t steps__find(const struct step *v, size_t n, const char *name)
+{
+	size_t i = 0;
+
+	while (i < n && strcmp(v[i].name, name) != 0)
+		i++;
+	return i;
+}
+
+void steps__free(struct step *v, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		free(v[i].name);
+		free(v[i].when);
+		free(v[i].template);
+	}
+	free(v);
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/faults/after.h"
+#include "spec/faults/match.h"
+#include "lib/clock.h"
+#include "lib/text.h"
+#include "lib/units.h"
+
+#define TIME_MAX (INT64_MAX / 4)
+
+/* The kernel ends the fault after this time, unless user space extends it. */
+#define NOTICED_NS (5 * NS_PER_S)
+
+static void after_match(struct reader *r, const struct yaml_node *n, void *match)
+{
+	const struct match *m = match;
+
+	match__parse(r, n, match);
+	if (m->connections > 0 || m->existing || m->after || m->nth || m->first || m->http.set)
+		reader__error(r, n->pos,
+			      "an event of packets goes by what each packet is; expected `match` "
+			      "without connections, requests, http, after, nth and first");
+}
+
+static const struct option options[] = {
+	FIELD("leader_change", STRING, after, leader_change, .example = "redis-main",
+	      .help = "Another node leads this resource of `observe: roles:`."),
+	FIELD("writes", UINT, after, writes, .lo = 1, .hi = UINT32_MAX, .example = "1000",
+	      .help = "Clients have got answers to this many writes or requests."),
+	FIELD("packets", UINT, after, packets, .lo = 1, .hi = UINT32_MAX, .example = "3",
+	      .help = "This many packets have passed between the endpoints of the fault. The fault "
+		      "already acts on the next packet."),
+	FIELD("match", CUSTOM, after, match, .parse = after_match, .sub = &match__options,
+	      .help = "With `packets`: only these."),
+	FIELD("fault", STRING, after, fault, .example = "cut",
+	      .help = "Another fault, which stands before this one, has ended."),
+	FIELD("ends", DURATION, after, ends_ns, .hi = TIME_MAX, .example = "2s",
+	      .help = "With `fault`: how long after its end."),
+	FIELD("begins", DURATION, after, begins_ns, .hi = TIME_MAX, .example = "2s",
+	      .help = "With `fault`: how long after its beginning, instead of its end."),
+	FIELD("step", STRING, after, step, .example = "cut",
+	      .help = "This step of `steps` has begun. The fault ends with it."),
+	FIELD("wait", DURATION, after, wait_ns, .hi = TIME_MAX, .example = "500ms",
+	      .help = "With the other events: how long after them."),
+	FIELD("within", DURATION, after, within_ns, .lo = 1, .hi = TIME_MAX, .example = "20s",
+	      .help = "The event counts only within this time from `at`. Without it, to the end "
+		      "of the run."),
+};
+const struct option_table after__options =
+	KEYS("an event", "The fault begins after an event, which counts from `at` on.", options);
+
+void after__parse(struct reader *r, const struct yaml_node *n, void *after)
+{
+	struct after *a = after;
+
+	*a = (struct after){.begins_ns = -1, .ends_ns = -1, .match = MATCH_ALL};
+	if (!reader__table(r, n, &after__options, a))
+		return;
+	a->set = true;
+	if (!!yaml__get(n, "leader_change") + !!yaml__get(n, "writes") + !!yaml__get(n, "fault") +
+		    !!yaml__get(n, "packets") + !!yaml__get(n, "step") !=
+	    1)
+		reader__error(r, n->pos,
+			      "after which event? expected one of leader_change, writes, packets, "
+			      "fault, step");
+	else if (yaml__get(n, "match") && !a->packets)
+		reader__error(r, n->pos, "`match` goes with `packets`");
+	else if (!yaml__get(n, "fault") && (yaml__get(n, "ends") || yaml__get(n, "begins")))
+		reader__error(r, n->pos, "`ends` and `begins` go with `fault`; expected `wait`");
+	else if (yaml__get(n, "fault") &&
+		 (yaml__get(n, "wait") || (yaml__get(n, "ends") && yaml__get(n, "begins"))))
+		reader__error(r, n->pos, "expected either `ends` or `begins` with `fault`");
+}
+
+void after__reset(struct after *a)
+{
+	free(a->leader_change);
+	free(a->fault);
+	free(a->step);
+	match__reset(&a->match);
+}
+
+int after__compile(const struct fault *f, struct chaos_trigger *ret, struct error *err)
+{
+	const struct after *a = &f->after;
+	const int64_t at = f->at_ns, within = a->within_ns;
+
+	if (!a->packets)
+		return 0;
+	*ret = (struct chaos_trigger){
+		.packets = a->packets,
+		.from_ns = (__u64)at,
+		.until_ns = within ? (__u64)(at + within) : UINT64_MAX,
+		.wait_ns = (__u64)a->wait_ns,
+		.for_ns =
+			(__u64)(f->for_ns >= 0 && f->for_ns < NOTICED_NS ? f->for_ns : NOTICED_NS),
+	};
+	return match__compile(&a->match, &ret->match, err);
+}
+
+int64_t after__delay(const struct after *a)
+{
+	return a->begins_ns >= 0 ? a->begins_ns : a->ends_ns >= 0 ? a->ends_ns : a->wait_ns;
+}
+
+const char *fault__event(const struct fault *f, char *buf, size_t size)
+{
+	const struct after *a = &f->after;
+	struct text t = text__in(buf, size);
+	char time[32];
+
+	if (!a->set)
+		return NULL;
+	if (a->leader_change)
+		text__add(&t, "another leader of %s", a->leader_change);
+	else if (a->fault)
+		text__add(&t, "the %s of %s", a->begins_ns >= 0 ? "beginning" : "end", a->fault);
+	else if (a->step)
+		text__add(&t, "the beginning of step %s", a->step);
+	else if (a->writes)
+		text__add(&t, "%u answered writes", a->writes);
+	else
+		text__add(&t, "%u packet%s", a->packets, a->packets == 1 ? "" : "s");
+	if (a->packets && !match__is_any(&a->match)) {
+		text__add(&t, " of");
+		match__describe(&a->match, &t);
+	}
+	if (after__delay(a))
+		text__add(&t, " and %s",
+			  units__format_duration(after__delay(a), time, sizeof(time)));
+	return buf;
+}

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/faults/fault_type.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/dist.h"
+#include "lib/units.h"
+
+#include <errno.h>
+#include <string.h>
+
+/*
+ * The longest time that a packet is held. A longer time would need more memory for delayed packets,
+ * and no sender waits longer for an answer.
+ */
+#define HORIZON_NS (60 * NS_PER_S)
+/*
+ * Nearly all packets are later than the latency by at most so many times the jitter: with a normal
+ * distribution, all but 3 in 100,000.
+ */
+#define JITTERS 4
+
+static const char *const distributions[] = {
+	"uniform", "normal", "pareto", "paretonormal", "table", NULL,
+};
+static const char *const orders[] = {"free", "keep", NULL};
+
+static const struct option options[] = {
+	FIELD("latency", SPAN, delay, latency_ns, .hi = HORIZON_NS,
+	      .help = "How long a packet is held."),
+	FIELD("jitter", SPAN, delay, jitter_ns, .hi = HORIZON_NS, .def = "0s",
+	      .help = "Spread around the latency."),
+	FIELD("correlation", FRACTION, delay, correlation, .def = "0%",
+	      .help = "Correlation with the packet before it."),
+	FIELD("distribution", WORD, delay, distribution, .words = distributions, .def = "uniform",
+	      .help = "Distribution of the jitter."),
+	FIELD("table", STRING, delay, table_file, .example = "wan.dist",
+	      .help = "File with a distribution in netem's .dist format."),
+	FIELD("order", WORD, delay, order, .words = orders, .def = "free",
+	      .help = "Whether jitter may reorder packets (free) or not (keep)."),
+	OPTION("matrix", HANDLED, .forms = FORM_NAMED | FORM_MAP,
+	       .example = "{eu: {us: 90ms, ap: 160ms}, us: {ap: 120ms}}",
+	       .help = "Instead of `latency`, `from` and `to`: the latency from each endpoint to "
+		       "each other one. If only one direction is given, it applies to both. A "
+		       "latency from an endpoint to itself applies between its members."),
+};
+
+/* The distribution and its file; @n is a mapping. */
+static void check_distribution(struct reader *r, const struct yaml_node *n, struct delay *d)
+{
+	static const char *const of_jitter[] = {"correlation", "distribution", "table"};
+	const struct yaml_node *distribution = yaml__get(n, "distribution");
+	const struct yaml_node *table = yaml__get(n, "table");
+
+	for (size_t i = 0; !yaml__get(n, "jitter") && i < ARRAY_SIZE(of_jitter); i++) {
+		const struct yaml_node *extra = yaml__get(n, of_jitter[i]);
+
+		if (extra) {
+			reader__error(r, extra->pos, "`%s` of what? expected a `jitter` too",
+				      of_jitter[i]);
+			return;
+		}
+	}
+	if (table && !distribution)
+		d->distribution = DISTRIBUTION_TABLE;
+	if (table && d->distribution != DISTRIBUTION_TABLE)
+		reader__error(r, table->pos,
+			      "`table` beside distribution `%s`; expected distribution `table`",
+			      distribution->text);
+	if (!table && d->distribution == DISTRIBUTION_TABLE)
+		reader__error(r, distribution->pos,
+			      "distribution `table` needs `table`: a file in netem's .dist format");
+}
+
+/* @n is a mapping, or the latency alone. */
+static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
+{
+	const struct yaml_node *jitter = yaml__get(n, "jitter");
+	struct delay *d = &f->delay;
+	const double latency[] = {d->latency_ns.from, d->latency_ns.to};
+	const double jitters[] = {d->jitter_ns.from, d->jitter_ns.to};
+	char a[32], b[32], c[32];
+	bool some = false;
+
+	if (n->kind == YAML_MAPPING && !yaml__get(n, "latency")) {
+		/* In a list of faults, the matrix was replaced by latencies before. */
+		reader__error(r, n->pos, "%s",
+			      yaml__get(n, "matrix")
+				      ? "a matrix outside of a list; expected `faults: [...]`"
+				      : "a delay needs `latency`");
+		return;
+	}
+	if (n->kind == YAML_MAPPING)
+		check_distribution(r, n, d);
+	for (size_t i = 0; i < 2; i++) {
+		some |= latency[i] > 0 || jitters[i] > 0;
+		if (latency[i] + JITTERS * jitters[i] > (double)HORIZON_NS) {
+			reader__error(r, jitter ? jitter->pos : n->pos,
+				      "latency %s and %d times jitter %s are more than %s, which "
+				      "is how long a packet is held at most",
+				      units__format_duration((int64_t)latency[i], a, sizeof(a)),
+				      JITTERS,
+				      units__format_duration((int64_t)jitters[i], b, sizeof(b)),
+				      units__format_duration(HORIZON_NS, c, sizeof(c)));
+			return;
+		}
+		if (d->order == ORDER_KEEP && jitters[i] > latency[i]) {
+			reader__error(r, jitter->pos,
+				      "jitter %s above latency %s with `order: keep`: a packet "
+				      "cannot leave before it came; expected at most the latency, "
+				      "or `order: free`",
+				      units__format_duration((int64_t)jitters[i], a, sizeof(a)),
+				      units__format_duration((int64_t)latency[i], b, sizeof(b)));
+			return;
+		}
+	}
+	if (!some)
+		reader__error(r, n->pos, "a delay of 0; expected a latency or a jitter above 0");
+}
+
+static void describe(const struct fault *f, struct text *t)
+{
+	const struct delay *d = &f->delay;
+
+	fault_text__ramp(t, "delay ", &d->latency_ns, fault_text__duration);
+	if (!ramp__is(&d->jitter_ns, 0)) {
+		fault_text__ramp(t, " +-", &d->jitter_ns, fault_text__duration);
+		text__add(t, " %s", distributions[d->distribution]);
+		if (d->table_file)
+			text__add(t, " %.80s", d->table_file);
+		fault_text__correlation(t, d->correlation);
+	}
+	if (d->order == ORDER_KEEP)
+		text__add(t, " in order");
+}
+
+char *fault__table_path(const char *file, const char *table)
+{
+	const char *slash = strrchr(file, '/');
+
+	if (*table == '/' || !slash)
+		return xstrdup(table);
+	return xasprintf("%.*s%s", (int)(slash - file + 1), file, table);
+}
+
+static int load_table(const char *table, struct compilation *c)
+{
+	_cleanup_free_ char *path = fault__table_path(c->file, table);
+	size_t n;
+	int r;
+
+	r = dist__load(path, c->ret_table, &n, c->err);
+	c->rule->delay.table_len = r ? 0 : (__u32)n;
+	return r;
+}
+
+static int compile(const struct fault *f, struct compilation *c)
+{
+	static const __u32 tables[] = {
+		[DISTRIBUTION_NORMAL] = CHAOS_TABLE_NORMAL,
+		[DISTRIBUTION_PARETO] = CHAOS_TABLE_PARETO,
+		[DISTRIBUTION_PARETONORMAL] = CHAOS_TABLE_PARETONORMAL,
+	};
+	const struct delay *d = &f->delay;
+	struct chaos_delay *ret = &c->rule->delay;
+
+	ret->latency_ns = fault_rule__param(&d->latency_ns);
+	ret->jitter_ns = fault_rule__param(&d->jitter_ns);
+	if (dist__weights(d->correlation, &ret->correlation, &ret->innovation))
+		return err__set(c->err, -EINVAL, "a correlation is from 0 to below 100%%");
+	if (!d->correlation)
+		ret->correlation = 0;
+	ret->in_order = d->order == ORDER_KEEP;
+	if (d->distribution == DISTRIBUTION_UNIFORM)
+		return 0;
+	if (d->distribution == DISTRIBUTION_TABLE)
+		return load_table(d->table_file, c);
+	ret->table = tables[d->distribution];
+	ret->table_len = CHAOS_TABLE_LEN;
+	return 0;
+}
+
+const struct fault_type fault_type__delay = {
+	.options = KEYS("a delay", "Packets arrive later.", options),
+	.offset = offsetof(struct fault, delay),
+	.check = check,
+	.describe = describe,
+	.compile = compile,
+	.forms =
+		{{NULL, NULL, "TIME [JITTER [CORRELATION]]", {"latency", "jitter", "correlation"}}},
+	.flags = {"latency", "jitter", "correlation", "distribution", "table", "order"},
+	.examples = {{"packets arrive later", "delay 100ms --from netns:a --to netns:b"},
+		     {"with jitter, correlated, normally distributed",
+		      "delay 100ms 20ms 25% --distribution normal --from netns:a --to netns:b"},
+		     {"with jitter, but packets keep their order",
+		      "delay 100ms 20ms --order keep --from netns:a --to netns:b"},
+		     {"distributed as in a table of netem",
+		      "delay 100ms 20ms --table /usr/lib/x86_64-linux-gnu/tc/experimental.dist "
+		      "--from netns:a --to netns:b"}},
+};

@@ -1,0 +1,272 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* fault.c: what is the same for all fault types. */
+#include "spec/faults/after.h"
+#include "spec/faults/fault_type.h"
+#include "spec/faults/match.h"
+#include "spec/faults/sets.h"
+#include "lib/cleanup.h"
+#include "lib/units.h"
+
+#include <math.h>
+#include <string.h>
+
+const struct fault_type *const fault_types[FAULT_TYPES] = {
+#define X(NAME, key, ...) &fault_type__##key,
+	CHAOS_FAULTS(X) PROCESS_FAULTS(X)
+#undef X
+};
+
+const char *const fault_keys[FAULT_TYPES] = {
+#define X(NAME, key, ...) #key,
+	CHAOS_FAULTS(X) PROCESS_FAULTS(X)
+#undef X
+};
+
+const unsigned int fault_needs[CHAOS_FAULT_TYPES] = {
+#define X(NAME, key, side, needs, counter) (needs),
+	CHAOS_FAULTS(X)
+#undef X
+};
+
+const char *fault__list(char *buf, size_t size)
+{
+	struct text t = text__in(buf, size);
+
+	for (size_t i = 0; i < FAULT_TYPES; i++)
+		text__add(&t, "%s%s", !i ? "" : i + 1 < FAULT_TYPES ? ", " : " or ", fault_keys[i]);
+	return buf;
+}
+
+void fault__reset(struct fault *f)
+{
+	for (size_t i = 0; i < f->partition.n_groups; i++)
+		name_set__reset(&f->partition.groups[i]);
+	free(f->partition.groups);
+	name_set__reset(&f->from);
+	name_set__reset(&f->to);
+	name_set__reset(&f->except);
+	match__reset(&f->match);
+	after__reset(&f->after);
+	free(f->only_if.resource);
+	free(f->only_if.endpoint);
+	free(f->delay.table_file);
+	free(f->process.name);
+	free(f->process.container);
+	for (size_t i = 0; i < FAULT_TYPES; i++)
+		free(f->own[i]);
+	free(f->name);
+	*f = (struct fault){0};
+}
+
+bool fault__is_called(const struct fault *f, const char *name)
+{
+	const size_t n = strlen(name);
+
+	if (!strcmp(f->name, name))
+		return true;
+	return f->only_if.endpoint && !strncmp(f->name, name, n) && f->name[n] == '-' &&
+	       !strcmp(f->name + n + 1, f->only_if.endpoint);
+}
+
+json_t *fault__types_json(const struct fault *f)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < FAULT_TYPES; i++)
+		if (f->types >> i & 1)
+			json_array_append_new(a,
+					      json_string(i == FAULT_DISK && f->disk == DISK_ERRORS
+								  ? "disk errors"
+								  : fault_keys[i]));
+	return a;
+}
+
+/* --- from a file ------------------------------------------------------------------------------ */
+
+bool ramp__is(const struct ramp *r, double x)
+{
+	return r->from == x && r->to == x;
+}
+
+static void parse_one(struct reader *r, const struct yaml_node *n, size_t type, struct fault *f)
+{
+	const struct fault_type *t = fault_types[type];
+	const struct option_table *o = &t->options;
+	size_t errors = reader__errors(r);
+	char *options;
+
+	if (t->size)
+		f->own[type] = xcalloc(1, t->size);
+	options = t->size ? f->own[type] : (char *)f + t->offset;
+	f->types |= 1U << type;
+	f->type_pos[type] = n->pos;
+	if (t->defaults)
+		t->defaults(f);
+	if (t->always)
+		*(struct ramp *)(options + o->v[0].offset) = (struct ramp){1, 1};
+	if (o->or_true && n->plain && yaml__is(n, "true"))
+		return;
+	if (t->read)
+		t->read(r, n, f);
+	else if (reader__short(r, n, o, options) && t->check && reader__errors(r) == errors)
+		t->check(r, n, f);
+}
+
+void fault_type__parse(struct reader *r, const struct yaml_node *n, struct fault *f)
+{
+	size_t errors = reader__errors(r);
+	char list[FAULT_LIST_SIZE];
+
+	for (size_t i = 0; i < FAULT_TYPES; i++) {
+		const struct yaml_node *value = yaml__get(n, fault_keys[i]);
+		size_t path = reader__enter(r, fault_keys[i], 0);
+
+		if (value)
+			parse_one(r, value, i, f);
+		reader__leave(r, path);
+	}
+	if (!f->types)
+		reader__error(r, n->pos, "this fault has no type; expected %s",
+			      fault__list(list, sizeof(list)));
+	for (size_t i = 0; i < FAULT_TYPES && reader__errors(r) == errors; i++)
+		if (f->types >> i & 1 && fault_types[i]->check_others)
+			fault_types[i]->check_others(r, n, f);
+}
+
+void fault_type__check_alone(struct reader *r, const struct yaml_node *fault,
+			     enum chaos_fault_type by)
+{
+	for (size_t i = 0; i < FAULT_TYPES; i++) {
+		const struct yaml_node *other = yaml__get(fault, fault_keys[i]);
+
+		if (other && i != by)
+			reader__error(r, other->pos,
+				      "`%s` beside `%s`, which leaves no packet for it; expected a "
+				      "fault of its own",
+				      fault_keys[i], fault_keys[by]);
+	}
+}
+
+/* --- in words --------------------------------------------------------------------------------- */
+
+const char *fault_text__percent(double x, char *buf, size_t size)
+{
+	snprintf(buf, size, "%.4g%%", 100 * x);
+	return buf;
+}
+
+const char *fault_text__number(double x, char *buf, size_t size)
+{
+	snprintf(buf, size, "%.4g", x);
+	return buf;
+}
+
+const char *fault_text__duration(double ns, char *buf, size_t size)
+{
+	return units__format_duration((int64_t)ns, buf, size);
+}
+
+void fault_text__ramp(struct text *t, const char *before, const struct ramp *r,
+		      const char *(*format)(double x, char *buf, size_t size))
+{
+	char a[40], b[40];
+
+	text__add(t, "%s%s", before, format(r->from, a, sizeof(a)));
+	if (r->from != r->to)
+		text__add(t, " to %s", format(r->to, b, sizeof(b)));
+}
+
+void fault_text__correlation(struct text *t, double correlation)
+{
+	if (correlation > 0)
+		text__add(t, " correlation %.4g%%", 100 * correlation);
+}
+
+void fault_text__probability(struct text *t, const char *before, const struct probability *c)
+{
+	fault_text__ramp(t, before, &c->p, fault_text__percent);
+	fault_text__correlation(t, c->correlation);
+}
+
+const char *fault__describe(const struct fault *f, char *buf, size_t size)
+{
+	struct text t;
+	char ramp[32];
+
+	if (!size)
+		return buf;
+	t = text__in(buf, size);
+	for (size_t i = 0; i < FAULT_TYPES; i++) {
+		if (!(f->types >> i & 1))
+			continue;
+		if (t.n)
+			text__add(&t, ", ");
+		fault_types[i]->describe(f, &t);
+	}
+	if (f->ramp_ns)
+		text__add(&t, "; over %s", units__format_duration(f->ramp_ns, ramp, sizeof(ramp)));
+	if (!match__is_any(&f->match)) {
+		text__add(&t, "; only");
+		match__describe(&f->match, &t);
+	}
+	return buf;
+}
+
+/* --- for the kernel --------------------------------------------------------------------------- */
+
+struct chaos_param fault_rule__param(const struct ramp *r)
+{
+	return (struct chaos_param){(__u64)llround(r->from), (__u64)llround(r->to)};
+}
+
+void fault_rule__text(struct chaos_text *t, const char *start, const char *pattern)
+{
+	const size_t before = strcspn(pattern, "*");
+	const char *behind = pattern + before + (pattern[before] == '*');
+	const int n = snprintf((char *)t->text, sizeof(t->text), "%s%.*s%s", start, (int)before,
+			       pattern, behind);
+
+	t->whole = !pattern[before];
+	t->n_tail = (__u16)strlen(behind);
+	t->n_head = (__u16)((size_t)n - t->n_tail);
+}
+
+struct chaos_probability fault_rule__probability(const struct probability *c)
+{
+	return (struct chaos_probability){
+		.p = {(__u64)llround(c->p.from * 0x1p32), (__u64)llround(c->p.to * 0x1p32)},
+		.correlation = (__u64)llround(c->correlation * 0x1p32)};
+}
+
+static int at(const char *file, struct pos pos, int r, struct error *err)
+{
+	return r ? err__prefix(err, "%s:%d:%d", file, pos.line, pos.col) ?: r : 0;
+}
+
+int fault__compile(const struct fault *f, uint64_t seed, const char *file, struct chaos_rule *ret,
+		   int16_t **ret_table, struct error *err)
+{
+	struct compilation c = {.rule = ret, .file = file, .ret_table = ret_table, .err = err};
+	int r = match__compile(&f->match, &ret->match, err);
+
+	if (r)
+		return at(file, f->pos, r, err);
+	ret->seed = seed;
+	http__compile(&f->match.http, ret);
+	r = after__compile(f, &ret->trigger, err);
+	if (r)
+		return at(file, f->pos, r, err);
+	if (ret->match.share || ret->match.after || f->match.existing || f->match.http.set ||
+	    f->types & CHAOS_BIT_RESET)
+		ret->match.share_seed = (__u32)(seed ^ seed >> 32);
+	/* The kernel divides the time by this: a ramp has at most 65,536 steps. */
+	ret->ramp_step_ns = f->ramp_ns ? (__u64)f->ramp_ns / 65536 + 1 : 0;
+	ret->types = f->types & ((1U << CHAOS_FAULT_TYPES) - 1);
+	for (size_t i = 0; i < CHAOS_FAULT_TYPES; i++) {
+		if (f->types >> i & 1)
+			r = fault_types[i]->compile(f, &c);
+		if (r)
+			return at(file, f->type_pos[i], r, err);
+	}
+	return 0;
+}

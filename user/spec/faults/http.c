@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* http.c: which HTTP requests a fault touches (bpf/lib/http.h). */
+#include "spec/faults/match.h"
+#include "lib/cleanup.h"
+
+#include <ctype.h>
+#include <netinet/in.h>
+#include <string.h>
+
+/* RFC 9110 5.6.2 */
+#define TOKEN_SIGNS "!#$%&'*+-.^_`|~"
+
+static const char *const methods[] = {"GET",	 "HEAD",  "POST",    "PUT", "DELETE",
+				      "OPTIONS", "PATCH", "CONNECT", NULL};
+
+static void read_method(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct http_match *h = obj;
+	char hint[HINT_SIZE] = "";
+	const char *text = n->kind == YAML_SCALAR ? n->text : "";
+	const size_t len = strlen(text);
+	size_t capitals = 0;
+
+	while (text[capitals] >= 'A' && text[capitals] <= 'Z')
+		capitals++;
+	if (len && capitals == len && len < sizeof(h->method)) {
+		memcpy(h->method, text, len + 1);
+		return;
+	}
+	reader__refuse(r, n, "is not a valid method; expected one in capitals, as GET%s",
+		       reader__hint(r, text, methods, ARRAY_SIZE(methods) - 1, hint));
+}
+
+static void read_path(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct http_match *h = obj;
+	const char *text = n->kind == YAML_SCALAR ? n->text : "";
+	const size_t len = strlen(text);
+
+	if (!len || len >= sizeof(h->path) || (!strchr("/*", *text) && strncmp(text, "http", 4)) ||
+	    strpbrk(text, " ?#") || strchr(text, '*') != strrchr(text, '*')) {
+		reader__refuse(r, n,
+			       "is not a valid path; expected one from `/` on, without its "
+			       "query, with one `*` at most, as in /api/*");
+		return;
+	}
+	memcpy(h->path, text, len + 1);
+}
+
+static void read_header(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct http_match *h = obj;
+	const char *text = n->kind == YAML_SCALAR ? n->text : "", *star = strchr(text, '*');
+	const size_t len = strlen(text);
+	size_t name = 0;
+
+	while (isalnum((unsigned char)text[name]) ||
+	       (text[name] && strchr(TOKEN_SIGNS, text[name])))
+		name++;
+	if (name && len < sizeof(h->header) && (!text[name] || text[name] == ':') &&
+	    !strpbrk(text, "\r\n") && (!star || (star > text + name && !star[1]))) {
+		memcpy(h->header, text, len + 1);
+		return;
+	}
+	reader__refuse(r, n,
+		       "is not a valid header; expected its name, or `Name: value` with one `*` "
+		       "at most, at the end");
+}
+
+static const struct option options[] = {
+	OPTION("method", CUSTOM, .parse = read_method, .like = OPTION_STRING, .example = "GET",
+	       .help = "The method."),
+	OPTION("path", CUSTOM, .parse = read_path, .like = OPTION_STRING, .example = "\"/api/*\"",
+	       .help = "The path without its query; `*` stands for any text."),
+	OPTION("header", CUSTOM, .parse = read_header, .like = OPTION_STRING,
+	       .example = "\"X-Tenant: acme\"",
+	       .help = "A header by its name, or with its value; a `*` at the end stands for any "
+		       "text."),
+};
+const struct option_table http__options =
+	KEYS("a request",
+	     "Cleartext HTTP/1.1: only the requests that fit, with their answers. In short \"GET "
+	     "/api/*\", and a header behind it.",
+	     options, .scalar = "^([A-Z]+|([A-Z]+ )?[/*h][^ ?#]*( .+)?)$");
+
+/* Read one word of the short form at @text. Returns the beginning of the next word. */
+static const char *read_word(struct reader *r, const struct yaml_node *n, const char *text,
+			     size_t len,
+			     void (*read)(struct reader *, const struct yaml_node *, void *),
+			     struct http_match *h)
+{
+	_cleanup_free_ char *word = xstrndup(text, len);
+	struct yaml_node part = *n;
+
+	part.text = word;
+	read(r, &part, h);
+	return text + len + strspn(text + len, " ");
+}
+
+void http__parse(struct reader *r, const struct yaml_node *n, void *match)
+{
+	struct http_match *h = match;
+	const char *text = n->text;
+
+	h->set = true;
+	if (!yaml__is_text(n)) {
+		reader__table(r, n, &http__options, h);
+		return;
+	}
+	if (isalpha((unsigned char)*text) && strncmp(text, "http", 4) != 0)
+		text = read_word(r, n, text, strcspn(text, " "), read_method, h);
+	if (*text)
+		text = read_word(r, n, text, strcspn(text, " "), read_path, h);
+	if (*text)
+		read_word(r, n, text, strlen(text), read_header, h);
+}
+
+void http__describe(const struct http_match *h, struct text *t)
+{
+	if (!h->set)
+		return;
+	text__add(t, " requests");
+	if (*h->method)
+		text__add(t, " %s", h->method);
+	if (*h->path)
+		text__add(t, " %s", h->path);
+	if (*h->header)
+		text__add(t, " with %s", h->header);
+	if (h->share > 0)
+		text__add(t, ", %.4g%% of them", 100 * h->share);
+}
+
+static void compile_header(const char *header, struct chaos_http *ret)
+{
+	const char *colon = strchrnul(header, ':');
+	const char *value = colon + (*colon == ':');
+	const char *star = strchr(value, '*');
+
+	ret->header[ret->n_header++] = '\n';
+	for (const char *c = header; c < colon; c++)
+		ret->header[ret->n_header++] = (__u8)tolower((unsigned char)*c);
+	ret->header[ret->n_header++] = ':';
+	ret->n_name = ret->n_header;
+	for (const char *c = value + strspn(value, " "); *c && c != star; c++)
+		ret->header[ret->n_header++] = (__u8)tolower((unsigned char)*c);
+	if (ret->n_header > ret->n_name && !star)
+		ret->header[ret->n_header++] = '\r';
+}
+
+void http__compile(const struct http_match *h, struct chaos_rule *ret)
+{
+	char method[sizeof(h->method) + 1];
+
+	if (!h->set)
+		return;
+	ret->match.proto = IPPROTO_TCP;
+	ret->match.flags |= CHAOS_MATCH_HTTP;
+	snprintf(method, sizeof(method), "%s%s", h->method, *h->method ? " " : "");
+	fault_rule__text(&ret->text, method, *h->path ? h->path : "*");
+	ret->http.any_method = !*h->method;
+	ret->http.share = match__share(h->share);
+	if (*h->header)
+		compile_header(h->header, &ret->http);
+}

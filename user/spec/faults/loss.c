@@ -1,0 +1,353 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/faults/fault_type.h"
+#include "lib/chain.h"
+#include "lib/cleanup.h"
+
+#include <errno.h>
+
+/* Longer bursts are outages: use a partition with `flap` for them. */
+#define BURST_MAX 1000000
+
+/* --- options ---------------------------------------------------------------------------------- */
+
+/* h and k have defaults, so that p and r alone are Gilbert's model. */
+static const struct option gemodel_options[] = {
+	FIELD("p", PROBABILITY, loss, p, .required = true,
+	      .help = "Probability to go from the good state to the bad one, for each packet."),
+	FIELD("r", PROBABILITY, loss, r, .required = true,
+	      .help = "Probability to go from the bad state to the good one, for each packet."),
+	FIELD("h", SHARE, loss, h, .def = "0%",
+	      .help = "Share of the packets that are delivered in the bad state."),
+	FIELD("k", SHARE, loss, k, .def = "100%",
+	      .help = "Share of the packets that are delivered in the good state."),
+};
+static const struct option_table gemodel =
+	KEYS("a Gilbert-Elliott model",
+	     "Losses by a Gilbert-Elliott model with a good and a bad state.", gemodel_options);
+
+static const struct option state_options[] = {
+	FIELD("p13", SHARE, loss, p13, .required = true,
+	      .help = "From state 1 (delivered) to state 3 (a burst of losses)."),
+	FIELD("p31", SHARE, loss, p31, .required = true,
+	      .help = "From state 3 (a burst of losses) to state 1 (delivered)."),
+	FIELD("p32", SHARE, loss, p32, .def = "0%",
+	      .help = "From state 3 (a burst of losses) to state 2 (delivered in a burst)."),
+	FIELD("p23", SHARE, loss, p23, .def = "100%",
+	      .help = "From state 2 (delivered in a burst) to state 3 (a burst of losses)."),
+	FIELD("p14", SHARE, loss, p14, .def = "0%",
+	      .help = "From state 1 (delivered) to state 4 (one packet lost)."),
+};
+static const struct option_table state =
+	KEYS("a model of four states", "Losses by netem's model of four states.", state_options);
+
+static const struct option options[] = {
+	FIELD("probability", PROBABILITY, loss, probability.p,
+	      .help = "Share of the packets that are lost."),
+	FIELD("correlation", FRACTION, loss, probability.correlation, .def = "0%",
+	      .help = "Correlation with the packet before it."),
+	FIELD("burst", NUMBER, loss, burst, .lo = 1, .hi = BURST_MAX, .unit = "packets",
+	      .help = "Mean length of the bursts in which packets are lost."),
+	OPTION("gemodel", TABLE, .sub = &gemodel),
+	FIELD("p", PROBABILITY, loss, p, .help = "The same as gemodel.p."),
+	FIELD("r", PROBABILITY, loss, r, .help = "The same as gemodel.r."),
+	FIELD("h", SHARE, loss, h, .help = "The same as gemodel.h."),
+	FIELD("k", SHARE, loss, k, .help = "The same as gemodel.k."),
+	OPTION("state", TABLE, .sub = &state),
+	FIELD("every", UINT, loss, every, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
+	      .help = "Every Nth packet of an edge is lost."),
+	FIELD("first", UINT, loss, first, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
+	      .help = "The first N packets of an edge are lost when the fault begins."),
+};
+
+/* --- which model ------------------------------------------------------------------------------ */
+
+/* Choose the model. There must be exactly one, with only its own options. @n is a mapping. */
+static void choose_model(struct reader *r, const struct yaml_node *n, struct fault *f)
+{
+	static const struct {
+		const char *key;
+		enum loss_model model;
+	} keys[] = {
+		{"probability", LOSS_RANDOM}, {"gemodel", LOSS_GEMODEL}, {"state", LOSS_STATE},
+		{"every", LOSS_EVERY},	      {"first", LOSS_FIRST},
+	};
+	static const char *const flat[] = {"p", "r", "h", "k"};
+	static const char *const of_random[] = {"correlation", "burst"};
+	const struct yaml_node *burst = yaml__get(n, "burst");
+	struct loss *l = &f->loss;
+	unsigned int models = 0;
+	bool is_flat = false;
+
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		if (!yaml__get(n, keys[i].key))
+			continue;
+		l->model = keys[i].model;
+		models++;
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(flat); i++)
+		is_flat |= !!yaml__get(n, flat[i]);
+	if (is_flat) {
+		l->model = LOSS_GEMODEL;
+		models++;
+	}
+	/* `match: {nth: 10}, loss: {}`: `match` chooses the packets, and all of them are lost */
+	if (!n->n && (f->match.nth || f->match.first)) {
+		l->probability.p = (struct ramp){1, 1};
+		return;
+	}
+	if (models != 1) {
+		reader__error(r, n->pos,
+			      "%s; expected one of probability, gemodel (or p, r, "
+			      "h, k), state, every, first",
+			      models ? "several models of loss" : "no value");
+		return;
+	}
+	for (size_t i = 0; is_flat && i < 2; i++) {
+		if (!yaml__get(n, flat[i]))
+			reader__error(r, n->pos, "a Gilbert-Elliott model needs `%s`", flat[i]);
+	}
+	for (size_t i = 0; l->model != LOSS_RANDOM && i < ARRAY_SIZE(of_random); i++)
+		reader__refuse_key(r, n, of_random[i], "without `probability`");
+	if (l->model != LOSS_RANDOM || !burst)
+		return;
+	l->model = LOSS_BURST;
+	if (yaml__get(n, "correlation"))
+		reader__error(r, burst->pos,
+			      "`burst` beside `correlation`: both say how losses follow each "
+			      "other; expected one of them");
+}
+
+/* --- values that cannot be together ----------------------------------------------------------- */
+
+/*
+ * If bursts have b packets on average, a burst ends after each packet with probability 1/b. To lose
+ * the share p of all packets, a burst must begin after a delivered packet with probability p / (b
+ * (1 - p)). This must not be more than 1.
+ */
+static void check_burst(struct reader *r, const struct yaml_node *n, const struct loss *l)
+{
+	const struct yaml_node *p = yaml__get(n, "probability"), *burst = yaml__get(n, "burst");
+	const double ps[] = {l->probability.p.from, l->probability.p.to};
+	const double bs[] = {l->burst.from, l->burst.to};
+
+	for (size_t i = 0; i < 2; i++) {
+		if (bs[i] <= 1) {
+			reader__error(r, burst->pos,
+				      "bursts of one packet; expected more than 1, or no `burst`");
+			return;
+		}
+		if (ps[i] > bs[i] / (1 + bs[i])) {
+			reader__error(r, p->pos,
+				      "%.4g%% cannot be lost in bursts of %.4g: one packet "
+				      "delivered between two of them leaves %.4g%%; expected at "
+				      "most that, or longer bursts",
+				      100 * ps[i], bs[i], 100 * bs[i] / (1 + bs[i]));
+			return;
+		}
+	}
+}
+
+/* Check the sum of @a and @b: both are probabilities to leave the same state. */
+static void check_sum(struct reader *r, const struct yaml_node *map, const char *a, struct ramp va,
+		      const char *b, struct ramp vb)
+{
+	const struct yaml_node *at = yaml__get(map, b) ?: yaml__get(map, a);
+	double from = va.from + vb.from, to = va.to + vb.to;
+	double sum = from > to ? from : to;
+
+	/* 30% and 70% as binary fractions may be a little more than 1 */
+	if (sum > 1 + 1e-9)
+		reader__error(r, at->pos,
+			      "%s and %s are %.4g%% together; expected at most 100%%: both lead "
+			      "out of one state",
+			      a, b, 100 * sum);
+}
+
+static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
+{
+	const struct loss *l = &f->loss;
+	size_t errors = reader__errors(r);
+
+	if (n->kind != YAML_MAPPING)
+		return;
+	choose_model(r, n, f);
+	if (reader__errors(r) != errors)
+		return;
+	if (l->model == LOSS_BURST)
+		check_burst(r, n, l);
+	if (l->model == LOSS_STATE) {
+		const struct yaml_node *map = yaml__get(n, "state");
+
+		check_sum(r, map, "p13", l->p13, "p14", l->p14);
+		check_sum(r, map, "p31", l->p31, "p32", l->p32);
+	}
+	if ((l->model == LOSS_STATE && ramp__is(&l->p13, 0) && ramp__is(&l->p14, 0)) ||
+	    (l->model == LOSS_GEMODEL && ramp__is(&l->h, 1) && ramp__is(&l->k, 1)))
+		reader__error(r, n->pos, "a model that never loses a packet");
+}
+
+static bool drops_all(const struct fault *f)
+{
+	const struct loss *l = &f->loss;
+
+	switch (l->model) {
+	case LOSS_RANDOM:
+		return ramp__is(&l->probability.p, 1);
+	case LOSS_GEMODEL:
+		return ramp__is(&l->h, 0) && ramp__is(&l->k, 0);
+	case LOSS_EVERY:
+		return l->every == 1;
+	default:
+		return false;
+	}
+}
+
+static void defaults(struct fault *f)
+{
+	f->loss.k = f->loss.p23 = (struct ramp){1, 1};
+}
+
+static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
+{
+	if (drops_all(f) && f->match.nth <= 1 && !f->match.first)
+		fault_type__check_alone(r, fault, CHAOS_FAULT_LOSS);
+}
+
+/* --- in words --------------------------------------------------------------------------------- */
+
+static void describe(const struct fault *f, struct text *t)
+{
+	const struct loss *l = &f->loss;
+
+	switch (l->model) {
+	case LOSS_RANDOM:
+		fault_text__probability(t, "loss ", &l->probability);
+		break;
+	case LOSS_BURST:
+		fault_text__ramp(t, "loss ", &l->probability.p, fault_text__percent);
+		fault_text__ramp(t, " in bursts of ", &l->burst, fault_text__number);
+		break;
+	case LOSS_GEMODEL:
+		fault_text__ramp(t, "loss gemodel p ", &l->p, fault_text__percent);
+		fault_text__ramp(t, " r ", &l->r, fault_text__percent);
+		fault_text__ramp(t, " h ", &l->h, fault_text__percent);
+		fault_text__ramp(t, " k ", &l->k, fault_text__percent);
+		break;
+	case LOSS_STATE:
+		fault_text__ramp(t, "loss state p13 ", &l->p13, fault_text__percent);
+		fault_text__ramp(t, " p31 ", &l->p31, fault_text__percent);
+		fault_text__ramp(t, " p32 ", &l->p32, fault_text__percent);
+		fault_text__ramp(t, " p23 ", &l->p23, fault_text__percent);
+		fault_text__ramp(t, " p14 ", &l->p14, fault_text__percent);
+		break;
+	case LOSS_EVERY:
+		text__add(t, "loss of 1 in %u", l->every);
+		break;
+	case LOSS_FIRST:
+		text__add(t, "loss of the first %u", l->first);
+		break;
+	}
+}
+
+/* --- for the kernel --------------------------------------------------------------------------- */
+
+/* The chain of the model with its parameters at one end of the ramp. */
+static int chain_at(const struct loss *l, bool end, struct loss_chain *ret, struct error *err)
+{
+#define v(field) (end ? l->field.to : l->field.from)
+	switch (l->model) {
+	case LOSS_BURST:
+		return chain__burst(v(probability.p), v(burst), ret, err);
+	case LOSS_GEMODEL:
+		return chain__gemodel(v(p), v(r), v(h), v(k), ret, err);
+	case LOSS_STATE: {
+		const struct four_states p = {
+			.p13 = v(p13), .p31 = v(p31), .p32 = v(p32), .p23 = v(p23), .p14 = v(p14)};
+
+		return chain__four_states(&p, ret, err);
+	}
+	default:
+		return -EINVAL;
+	}
+#undef v
+}
+
+static int compile_chain(const struct loss *l, struct chaos_loss *ret, struct error *err)
+{
+	uint64_t move[2][CHAIN_STATES][CHAIN_STATES - 1], lost[2][CHAIN_STATES];
+	struct loss_chain c;
+
+	_Static_assert((int)CHAIN_STATES == (int)CHAOS_LOSS_STATES, "the same chain");
+	for (int end = 0; end < 2; end++) {
+		int r = chain_at(l, end, &c, err);
+
+		if (r)
+			return r;
+		chain__thresholds(&c, move[end], lost[end]);
+	}
+	ret->n_states = c.n;
+	for (size_t s = 0; s < CHAIN_STATES; s++) {
+		for (size_t j = 0; j < CHAIN_STATES - 1; j++)
+			ret->move[s][j] = (struct chaos_param){move[0][s][j], move[1][s][j]};
+		ret->lost[s] = (struct chaos_param){lost[0][s], lost[1][s]};
+	}
+	return 0;
+}
+
+static int compile(const struct fault *f, struct compilation *c)
+{
+	const struct loss *l = &f->loss;
+
+	switch (l->model) {
+	case LOSS_RANDOM:
+		c->rule->loss.probability = fault_rule__probability(&l->probability);
+		return 0;
+	case LOSS_EVERY:
+		c->rule->loss.every = l->every;
+		return 0;
+	case LOSS_FIRST:
+		c->rule->loss.first = l->first;
+		return 0;
+	default:
+		return compile_chain(l, &c->rule->loss, c->err);
+	}
+}
+
+const struct fault_type fault_type__loss = {
+	.options = KEYS("a loss", "Packets are lost.", options),
+	.offset = offsetof(struct fault, loss),
+	.defaults = defaults,
+	.check = check,
+	.check_others = check_others,
+	.drops_all = drops_all,
+	.describe = describe,
+	.compile = compile,
+	.forms = {{NULL, NULL, "P [CORRELATION]", {"probability", "correlation"}},
+		  {"random", NULL, "P [CORRELATION]", {"probability", "correlation"}},
+		  {"gemodel",
+		   "gemodel",
+		   "P [R [1-H [1-K]]]",
+		   {"p", "r", "h", "k"},
+		   1 << 2 | 1 << 3,
+		   true},
+		  {"state",
+		   "state",
+		   "P13 [P31 [P32 [P23 [P14]]]]",
+		   {"p13", "p31", "p32", "p23", "p14"},
+		   0,
+		   true}},
+	.flags = {"correlation", "burst"},
+	/* --nth and --first of the match do the same */
+	.old_flags = {{"every", "every"}, {"first-n", "first"}},
+	.examples = {{"packets are lost at random", "loss 1% --from netns:a --to netns:b"},
+		     {"each loss makes the next more probable",
+		      "loss 1% 25% --from netns:a --to netns:b"},
+		     {"in bursts of 5 packets on average",
+		      "loss 1% --burst 5 --from netns:a --to netns:b"},
+		     {"Gilbert-Elliott (P, R, 1-H, 1-K, as in netem)",
+		      "loss gemodel 1% 20% 70% 0.1% --from netns:a --to netns:b"},
+		     {"four states (P13, P31, P32, P23, P14)",
+		      "loss state 1% 30% 10% 50% 0.1% --from netns:a --to netns:b"},
+		     {"every 10th packet", "loss --nth 10 --from netns:a --to netns:b"},
+		     {"the first 3 packets", "loss --first 3 --from netns:a --to netns:b"}},
+};

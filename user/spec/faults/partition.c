@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/faults/fault_type.h"
+#include "spec/faults/sets.h"
+#include "lib/cleanup.h"
+
+#include <string.h>
+
+/* Two different majorities need at least three endpoints. */
+#define RING_MIN 3
+
+static void add_group(struct reader *r, const struct yaml_node *n, void *partition)
+{
+	struct partition *p = partition;
+
+	name_set__parse(r, n, true, ARRAY_ADD(p->groups, p->n_groups));
+}
+
+/* A list of sets, at least two and at most @max. */
+static void read_groups(struct reader *r, const struct yaml_node *n, struct partition *p,
+			size_t max)
+{
+	if (n->kind != YAML_SEQUENCE) {
+		reader__expected(r, n, "a list of sets, as in [[a], [b, c]]");
+		return;
+	}
+	if (n->n < 2 || n->n > max) {
+		reader__error(r, n->pos, "%zu sets; expected %s", n->n,
+			      max == 2 ? "two" : "at least two");
+		return;
+	}
+	for (size_t i = 0; i < n->n; i++)
+		add_group(r, n->items[i], p);
+}
+
+static void read_halves(struct reader *r, const struct yaml_node *n, void *partition)
+{
+	read_groups(r, n, partition, 2);
+}
+
+static void read_many(struct reader *r, const struct yaml_node *n, void *partition)
+{
+	read_groups(r, n, partition, LIST_MAX);
+}
+
+/*
+ * Divide all other endpoints, or those of `of`, into two halves in their order. With an odd number,
+ * the first half is the smaller one.
+ */
+static void fill_bridge(struct reader *r, const struct yaml_node *n, struct partition *p)
+{
+	const struct yaml_node *of = yaml__get(n, "of");
+	struct name_set rest = {0};
+	size_t findings = reader__errors(r);
+
+	if (of) {
+		name_set__parse(r, of, true, &rest);
+	} else {
+		for (size_t i = 0; i < r->endpoints->n_default; i++) {
+			if (!r->endpoints->used[i])
+				name_set__add(r, &rest, i);
+		}
+	}
+	if (rest.n < 2 && reader__errors(r) == findings)
+		reader__error(r, n->pos,
+			      "a bridge between %zu other endpoints; expected at least two",
+			      rest.n);
+	for (size_t half = 0; half < 2; half++) {
+		struct name_set *group = ARRAY_ADD(p->groups, p->n_groups);
+		size_t from = half ? rest.n / 2 : 0, to = half ? rest.n : rest.n / 2;
+
+		for (size_t i = from; i < to; i++)
+			*ARRAY_ADD(group->names, group->n) = TAKE_PTR(rest.names[i]);
+	}
+	name_set__reset(&rest);
+}
+
+static void read_ring(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct partition *p = obj;
+	struct name_set *group = ARRAY_ADD(p->groups, p->n_groups);
+	size_t findings = reader__errors(r);
+
+	if (yaml__is(n, "all")) {
+		for (size_t i = 0; i < r->endpoints->n_default; i++)
+			name_set__add(r, group, i);
+	} else {
+		name_set__parse(r, n, true, group);
+	}
+	if (group->n < RING_MIN && reader__errors(r) == findings)
+		reader__error(r, n->pos, "a ring of %zu; expected at least %d endpoints", group->n,
+			      RING_MIN);
+}
+
+static const struct option simplex_options[] = {
+	OPTION("from", CUSTOM, .required = true, .parse = add_group, .sub = &name_set__options,
+	       .forms = NAME_SET_FORMS, .help = "Endpoints whose packets are dropped."),
+	OPTION("to", CUSTOM, .required = true, .parse = add_group, .sub = &name_set__options,
+	       .forms = NAME_SET_FORMS, .help = "Endpoints that do not get these packets."),
+};
+static const struct option_table simplex =
+	KEYS("a simplex", "One way is cut, the way back is open.", simplex_options);
+
+#define SET(k, h, ...)                                                                     \
+	OPTION(k, CUSTOM, .sub = &name_set__options, .forms = NAME_SET_FORMS, .help = (h), \
+	       __VA_ARGS__)
+
+static const struct option options[] = {
+	SET("isolate", "These endpoints reach nobody else.", .parse = add_group),
+	OPTION("halves", CUSTOM, .parse = read_halves, .sub = &name_set__options,
+	       .forms = NAME_SET_FORMS | FORM_EACH, .items_min = 2, .items_max = 2,
+	       .example = "[[a], [b, c]]", .help = "Two sets that do not reach each other."),
+	OPTION("groups", CUSTOM, .parse = read_many, .sub = &name_set__options,
+	       .forms = NAME_SET_FORMS | FORM_EACH, .items_min = 2, .example = "[[a], [b], [c]]",
+	       .help = "Sets that do not reach each other."),
+	SET("bridge",
+	    "These endpoints reach all others. The others form two halves that do not reach each "
+	    "other.",
+	    .parse = add_group),
+	SET("majorities_ring",
+	    "Each of these endpoints reaches a majority, but no two reach the same majority.",
+	    .parse = read_ring),
+	OPTION("simplex", TABLE, .sub = &simplex),
+	OPTION("of", HANDLED, .sub = &name_set__options, .forms = NAME_SET_FORMS,
+	       .help = "With `bridge`: the endpoints that it divides."),
+	FIELD("l2", BOOL, partition, l2, .def = "false",
+	      .help = "Drop ARP and neighbour discovery too, as if a cable was pulled out."),
+};
+
+/* The kinds of partition come first in options, in the order of enum partition_kind. */
+#define N_KINDS 6
+
+static void read_partition(struct reader *r, const struct yaml_node *n, struct fault *f)
+{
+	struct partition *p = &f->partition;
+	const size_t kinds = reader__count(n, options, N_KINDS), findings = reader__errors(r);
+
+	for (size_t i = 0; i < N_KINDS; i++)
+		if (yaml__get(n, options[i].key))
+			p->kind = PARTITION_ISOLATE + (unsigned int)i;
+	if (kinds > 1) {
+		reader__error(r, n->pos,
+			      "%zu forms of partition; expected one of isolate, halves, "
+			      "groups, bridge, majorities_ring, simplex",
+			      kinds);
+		return;
+	}
+	if (!reader__table(r, n, &fault_type__partition.options, p))
+		return;
+	if (!kinds && reader__errors(r) == findings)
+		reader__error(r, n->pos,
+			      "a partition needs one of isolate, halves, groups, bridge, "
+			      "majorities_ring, simplex");
+	if (kinds && !yaml__get(n, "bridge"))
+		reader__refuse_key(r, n, "of",
+				   "belongs to a bridge; {random: N, of: [...]} has its own");
+	if (yaml__get(n, "bridge") && reader__errors(r) == findings)
+		fill_bridge(r, n, p);
+}
+
+static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
+{
+	fault_type__check_alone(r, fault, CHAOS_FAULT_PARTITION);
+	if (f->partition.l2 && !match__is_any(&f->match))
+		reader__refuse_key(r, fault, "match",
+				   "beside `l2: true`, which cuts what has no ports: ARP");
+}
+
+static bool drops_all(const struct fault *f)
+{
+	(void)f;
+	return true;
+}
+
+static void describe(const struct fault *f, struct text *t)
+{
+	static const char *const kinds[] = {
+		[PARTITION_ISOLATE] = "isolates ",
+		[PARTITION_HALVES] = "parts ",
+		[PARTITION_GROUPS] = "parts ",
+		[PARTITION_BRIDGE] = "bridge ",
+		[PARTITION_MAJORITIES_RING] = "majorities ring of ",
+		[PARTITION_SIMPLEX] = "one way ",
+	};
+	const struct partition *p = &f->partition;
+
+	text__add(t, "partition: %s", kinds[p->kind]);
+	for (size_t i = 0; i < p->n_groups; i++) {
+		if (i)
+			text__add(t, "%s",
+				  p->kind == PARTITION_SIMPLEX		  ? " -> "
+				  : p->kind == PARTITION_BRIDGE && i == 1 ? " between "
+									  : " | ");
+		for (size_t k = 0; k < p->groups[i].n; k++)
+			text__add(t, "%s%s", k ? "," : "", p->groups[i].names[k]);
+	}
+	if (p->l2)
+		text__add(t, ", ARP and neighbour discovery too");
+}
+
+/* Only the delay line tells wire packets apart. There, a partition is a loss of 100 %. */
+static int compile(const struct fault *f, struct compilation *c)
+{
+	struct chaos_match *m = &c->rule->match;
+
+	if (f->partition.l2)
+		m->flags |= CHAOS_MATCH_NEIGHBOUR;
+	if (!(m->flags & CHAOS_MATCH_LENGTH) && !(m->tcp_mask & CHAOS_TCP_OF_ONE) && !m->nth &&
+	    !m->first && !m->after)
+		return 0;
+	c->rule->types = CHAOS_BIT_LOSS;
+	c->rule->loss.probability.p = (struct chaos_param){1ULL << 32, 1ULL << 32};
+	return 0;
+}
+
+const struct fault_type fault_type__partition = {
+	.options = KEYS("a partition", "Endpoints do not reach each other.", options),
+	.offset = offsetof(struct fault, partition),
+	.read = read_partition,
+	.check_others = check_others,
+	.drops_all = drops_all,
+	.describe = describe,
+	.compile = compile,
+	.forms = {{NULL, NULL, "", {NULL}}},
+	.flags = {"l2"},
+	.examples = {{"no packet passes", "partition --from netns:a --to netns:b"},
+		     {"one against all others", "partition --isolate netns:a"}},
+};

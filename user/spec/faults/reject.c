@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/faults/fault_type.h"
+
+static const char *const kinds[] = {"port", "host", "net", "prohibited", NULL};
+
+static const struct option options[] = {
+	FIELD("probability", PROBABILITY, reject, probability.p, .def = "100%",
+	      .help = "Share of the packets that are rejected."),
+	FIELD("with", WORD, reject, kind, .words = kinds, .unit = "reason of a rejection",
+	      .def = "port", .help = "What the ICMP error calls unreachable."),
+};
+
+static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
+{
+	(void)fault;
+	if (f->types & CHAOS_BIT_RESET)
+		reader__error(r, f->type_pos[CHAOS_FAULT_REJECT],
+			      "`reject` beside `reset`: a packet is answered once; expected one "
+			      "of them");
+}
+
+static bool drops_all(const struct fault *f)
+{
+	return ramp__is(&f->reject.probability.p, 1);
+}
+
+static void describe(const struct fault *f, struct text *t)
+{
+	static const char *const words[] = {"port unreachable", "host unreachable",
+					    "net unreachable", "prohibited"};
+
+	fault_text__probability(t, "reject ", &f->reject.probability);
+	text__add(t, " with %s", words[f->reject.kind]);
+}
+
+static int compile(const struct fault *f, struct compilation *c)
+{
+	/* RFC 792 and RFC 1812 5.2.7.1; RFC 4443 3.1. */
+	static const __u8 codes[][2] = {
+		[REJECT_PORT] = {3, 4},
+		[REJECT_HOST] = {1, 3},
+		[REJECT_NET] = {0, 0},
+		[REJECT_PROHIBITED] = {13, 1},
+	};
+
+	c->rule->reject.probability = fault_rule__probability(&f->reject.probability);
+	c->rule->reject.icmp4_code = codes[f->reject.kind][0];
+	c->rule->reject.icmp6_code = codes[f->reject.kind][1];
+	return 0;
+}
+
+const struct fault_type fault_type__reject = {
+	.options = KEYS("a rejection", "Packets are dropped and answered with an ICMP error.",
+			options, .or_true = true),
+	.offset = offsetof(struct fault, reject),
+	.always = true,
+	.check_others = check_others,
+	.drops_all = drops_all,
+	.describe = describe,
+	.done = "rejected by ICMP",
+	.compile = compile,
+	.forms = {{NULL, NULL, "[P]", {"probability"}}},
+	.flags = {"with"},
+	.examples = {{"ICMP or ICMPv6 \"unreachable\"",
+		      "reject --with port --from netns:a --to netns:b"}},
+};

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/faults/sets.h"
+#include "lib/cleanup.h"
+#include "lib/text.h"
+
+#include <string.h>
+
+/* List the known names if there are at most this many. */
+#define LISTED_MAX 8
+
+static const char *expected_names(const struct endpoint_names *names, char *buf, size_t size)
+{
+	struct text t = text__in(buf, size);
+
+	if (!names->n)
+		return "; the experiment has no `lab` and no `endpoints`";
+	if (names->n > LISTED_MAX)
+		return "; expected a lab node or a name of `endpoints`";
+	text__add(&t, "; expected ");
+	for (size_t i = 0; i < names->n; i++)
+		text__add(&t, "%s%s", i ? ", " : "", names->v[i]);
+	return buf;
+}
+
+size_t endpoint_names__find(struct reader *r, const struct yaml_node *n)
+{
+	const struct endpoint_names *names = r->endpoints;
+	char found[FOUND_SIZE], hint[HINT_SIZE], list[256];
+
+	if (!yaml__is_text(n)) {
+		reader__expected(r, n, "an endpoint's name");
+		return SIZE_MAX;
+	}
+	for (size_t i = 0; i < names->n; i++)
+		if (!strcmp(names->v[i], n->text))
+			return i;
+	reader__hint(r, n->text, names->v, names->n, hint);
+	reader__error(r, n->pos, "unknown endpoint %s%s", reader__found(n, found),
+		      *hint ? hint : expected_names(names, list, sizeof(list)));
+	return SIZE_MAX;
+}
+
+void name_set__add(const struct reader *r, struct name_set *set, size_t i)
+{
+	*ARRAY_ADD(set->names, set->n) = xstrdup(r->endpoints->v[i]);
+}
+
+void name_set__reset(struct name_set *set)
+{
+	for (size_t i = 0; i < set->n; i++)
+		free(set->names[i]);
+	free(set->names);
+	*set = (struct name_set){0};
+}
+
+static void add_named(struct reader *r, const struct yaml_node *n, bool exclusive,
+		      struct name_set *ret)
+{
+	size_t i = endpoint_names__find(r, n);
+
+	if (i == SIZE_MAX)
+		return;
+	for (size_t j = 0; j < ret->n; j++) {
+		if (!strcmp(ret->names[j], n->text)) {
+			reader__error(r, n->pos, "`%s` is in this list twice", n->text);
+			return;
+		}
+	}
+	if (exclusive && r->endpoints->used[i]) {
+		reader__error(r, n->pos, "`%s` is in two sets of this partition", n->text);
+		return;
+	}
+	name_set__add(r, ret, i);
+	r->endpoints->used[i] |= exclusive;
+}
+
+/* Indices of the endpoints to draw from: of `of`, or the default ones, except those in use. */
+static size_t *candidates(struct reader *r, const struct yaml_node *of, size_t *ret_n)
+{
+	_cleanup_free_ size_t *v = xcalloc(r->endpoints->n + 1, sizeof(*v));
+	size_t n = 0, listed = of ? reader__list(r, of, "names to draw from") : 0;
+
+	if (of && !listed)
+		return NULL;
+	for (size_t i = 0; i < listed; i++) {
+		size_t index = endpoint_names__find(r, reader__item(of, i));
+
+		if (index == SIZE_MAX)
+			return NULL;
+		for (size_t j = 0; j < n; j++) {
+			if (v[j] != index)
+				continue;
+			reader__error(r, reader__item(of, i)->pos, "`%s` is in this list twice",
+				      reader__item(of, i)->text);
+			return NULL;
+		}
+		if (n < r->endpoints->n && !r->endpoints->used[index])
+			v[n++] = index;
+	}
+	for (size_t i = 0; !of && i < r->endpoints->n_default; i++) {
+		if (!r->endpoints->used[i])
+			v[n++] = i;
+	}
+	*ret_n = n;
+	return TAKE_PTR(v);
+}
+
+const char *const role_words[] = {"leader", "holder", "follower", NULL};
+
+static const struct option random_options[] = {
+	OPTION("random", HANDLED, .like = OPTION_UINT, .lo = 1, .hi = LIST_MAX, .example = "1",
+	       .help = "How many endpoints to draw, under the seed. With `role: follower`: how "
+		       "many of the followers."),
+	OPTION("of", HANDLED, .like = OPTION_STRING, .forms = FORM_SCALAR | FORM_LIST,
+	       .example = "[a, b, c]", .help = "Which endpoints to draw from."),
+	OPTION("role", HANDLED, .like = OPTION_STRING, .words = role_words, .example = "leader",
+	       .help = "Instead of a random choice: the endpoints that have this role when the "
+		       "fault begins. `observe: roles:` must include them."),
+	OPTION("resource", HANDLED, .like = OPTION_STRING, .example = "redis-main",
+	       .help = "With `role`: the resource in which an endpoint has the role. Needed if "
+		       "several are observed."),
+	OPTION("follow", HANDLED, .like = OPTION_BOOL, .def = "false",
+	       .help = "With `role`: if another endpoint gets the role during the fault, the fault "
+		       "moves to that endpoint."),
+};
+const struct option_table name_set__options =
+	KEYS("a random set",
+	     "An endpoint's name, a list of names, a random choice, or a choice by role.",
+	     random_options, .scalar = NAME_PATTERN);
+
+/* A draw without replacement: the first N of a shuffle (Fisher, Yates). */
+static void add_random(struct reader *r, const struct yaml_node *n, bool exclusive,
+		       struct name_set *ret)
+{
+	_cleanup_free_ size_t *v = NULL;
+	const struct yaml_node *count = yaml__get(n, "random");
+	size_t n_v = 0;
+	uint64_t wanted;
+
+	if (!reader__table(r, n, &name_set__options, ret))
+		return;
+	if (!count)
+		reader__error(r, n->pos, "a random set needs `random`");
+	else
+		reader__refuse_key(r, n, "follow", "goes with `role`");
+	if (!count || !reader__u64(r, count, 1, LIST_MAX, &wanted))
+		return;
+	v = candidates(r, yaml__get(n, "of"), &n_v);
+	if (!v)
+		return;
+	if (wanted > n_v) {
+		reader__error(r, count->pos, "random: %llu of %zu endpoints that are left",
+			      (unsigned long long)wanted, n_v);
+		return;
+	}
+	for (size_t i = 0; i < wanted; i++) {
+		size_t j = i + (size_t)rng__below(&r->endpoints->rng, n_v - i);
+		size_t drawn = v[j];
+
+		v[j] = v[i];
+		v[i] = drawn;
+		name_set__add(r, ret, drawn);
+		r->endpoints->used[drawn] |= exclusive;
+	}
+}
+
+void name_set__read(struct reader *r, const struct yaml_node *n, void *set)
+{
+	name_set__parse(r, n, false, set);
+}
+
+void name_set__parse(struct reader *r, const struct yaml_node *n, bool exclusive,
+		     struct name_set *ret)
+{
+	size_t count;
+
+	if (n->kind == YAML_MAPPING) {
+		add_random(r, n, exclusive, ret);
+		return;
+	}
+	count = reader__list(r, n, "a name, a list of names or {random: N}");
+	for (size_t i = 0; i < count; i++)
+		add_named(r, reader__item(n, i), exclusive, ret);
+}

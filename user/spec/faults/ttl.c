@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/faults/fault_type.h"
+
+struct ttl {
+	struct ramp hops;
+};
+
+static const struct option options[] = {
+	FIELD("hops", NUMBER, ttl, hops, .required = true, .lo = 1, .hi = 255, .unit = "hops",
+	      .example = "5", .help = "The TTL that packets get: how many hops they still go."),
+};
+
+static void describe(const struct fault *f, struct text *t)
+{
+	const struct ttl *ttl = f->own[CHAOS_FAULT_TTL];
+
+	fault_text__ramp(t, "ttl ", &ttl->hops, fault_text__number);
+}
+
+static int compile(const struct fault *f, struct compilation *c)
+{
+	const struct ttl *ttl = f->own[CHAOS_FAULT_TTL];
+
+	c->rule->ttl = fault_rule__param(&ttl->hops);
+	return 0;
+}
+
+const struct fault_type fault_type__ttl = {
+	.options = KEYS("a ttl", "Packets get another TTL, or IPv6 hop limit.", options),
+	.size = sizeof(struct ttl),
+	.describe = describe,
+	.done = "with another TTL",
+	.compile = compile,
+	.forms = {{NULL, NULL, "HOPS", {"hops"}}},
+	.examples = {{"the TTL or hop limit is set, as after a long way",
+		      "ttl 5 --from netns:a --to netns:b"}},
+};

@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * schema.c: each value becomes one object with the bounds of all forms that it may have. This works
+ * because `pattern` applies only to text, `minimum` only to numbers, and `properties` only to
+ * mappings. So both dialects get the same bounds, and differ only in how they name the types.
+ */
+#include "spec/options/schema.h"
+#include "lib/cleanup.h"
+#include "lib/text.h"
+#include "spec/options/reader.h"
+
+#include <string.h>
+
+enum json_types {
+	IS_STRING = 1,
+	IS_INTEGER = 2,
+	IS_NUMBER = 4,
+	IS_BOOLEAN = 8,
+	IS_ARRAY = 16,
+	IS_OBJECT = 32,
+	IS_NULL = 64,
+};
+static const char *const type_names[] = {"string", "integer", "number", "boolean",
+					 "array",  "object",  "null"};
+
+/* --- single values ---------------------------------------------------------------------------- */
+
+#define NUMBER "[0-9]+(\\.[0-9]+)?"
+#define SHARE NUMBER " ?%?"
+#define BANDWIDTH NUMBER " ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])"
+#define BYTES NUMBER " ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)"
+#define ONE(x) "^ *" x " *$"
+#define RAMP(x) "^ *" x "(\\.\\." x ")? *$"
+
+/* The JSON types of each option type. A time without a unit can only be the number 0. */
+static const struct {
+	unsigned int types;
+	const char *pattern;
+	int min, max; /* 0: those of the option */
+	bool zero;    /* 0 is the only number allowed */
+} scalars[] = {
+	[OPTION_STRING] = {IS_STRING},
+	[OPTION_TEXT] = {IS_STRING},
+	[OPTION_BOOL] = {IS_BOOLEAN},
+	[OPTION_UINT] = {IS_INTEGER},
+	[OPTION_PORT] = {IS_INTEGER, .min = 1, .max = UINT16_MAX},
+	[OPTION_DURATION] = {IS_STRING | IS_INTEGER, ONE(TIME_PATTERN), .zero = true},
+	[OPTION_PROBABILITY] = {IS_STRING | IS_NUMBER, RAMP(SHARE), .max = 1},
+	[OPTION_SHARE] = {IS_STRING | IS_NUMBER, RAMP(SHARE), .max = 1},
+	[OPTION_SPAN] = {IS_STRING | IS_INTEGER, RAMP(TIME_PATTERN), .zero = true},
+	[OPTION_BANDWIDTH] = {IS_STRING, RAMP(BANDWIDTH)},
+	[OPTION_SIZE] = {IS_STRING | IS_INTEGER, RAMP(BYTES)},
+	[OPTION_NUMBER] = {IS_STRING | IS_NUMBER, RAMP(NUMBER)},
+	[OPTION_FRACTION] = {IS_STRING | IS_NUMBER, ONE(SHARE), .max = 1},
+	[OPTION_RATE] = {IS_STRING | IS_NUMBER, ONE(NUMBER " ?(/[smh])?")},
+	[OPTION_LATER] = {0},
+};
+
+static void set(json_t *s, const char *key, json_t *value)
+{
+	json_object_set_new(s, key, value);
+}
+
+/* "^(a|b|PATTERN)$" */
+static json_t *words_pattern(const char *const *words, const char *pattern)
+{
+	_cleanup_(cleanup_text) struct text t = {0};
+
+	for (size_t i = 0; words[i]; i++)
+		text__add(&t, "%s%s", i ? "|" : "^(", words[i]);
+	text__add(&t, "%s%s)$", pattern ? "|" : "", pattern ?: "");
+	return json_string(t.v);
+}
+
+/* The bounds of one value of @o in @s; returns its types, 0 for any. */
+static unsigned int add_scalar(json_t *s, const struct option *o)
+{
+	const enum option_type type = option__looks(o);
+	unsigned int types = scalars[type].types;
+	const char *pattern = scalars[type].pattern;
+
+	types |= o->words || o->pattern ? IS_STRING : 0;
+	if (o->words)
+		set(s, "pattern", words_pattern(o->words, o->pattern));
+	else if (o->pattern || pattern)
+		set(s, "pattern", json_string(o->pattern ? o->pattern : pattern));
+	if (type == OPTION_STRING) {
+		set(s, "minLength", json_integer(1));
+		if (o->hi)
+			set(s, "maxLength", json_integer(o->hi));
+	}
+	if (!(types & (IS_INTEGER | IS_NUMBER)))
+		return types;
+	if (scalars[type].max || scalars[type].zero) {
+		set(s, "minimum", json_integer(scalars[type].min));
+		set(s, "maximum", json_integer(scalars[type].max));
+	} else {
+		set(s, "minimum", json_integer(o->lo));
+		if (o->hi && o->hi < INT64_MAX)
+			set(s, "maximum", json_integer(o->hi));
+	}
+	return types;
+}
+
+/* --- values of several forms ------------------------------------------------------------------ */
+
+static json_t *of_option(const struct option *o, unsigned int forms, enum schema_dialect d);
+
+static unsigned int add_keys(json_t *s, const struct option_table *t, enum schema_dialect d)
+{
+	json_t *properties = json_object(), *required = json_array();
+
+	for (size_t i = 0; i < t->n; i++) {
+		const struct option *o = &t->v[i];
+
+		if (o->type == OPTION_LATER)
+			continue;
+		set(properties, o->key, of_option(o, o->forms, d));
+		if (o->required && o->unless)
+			set(s, "anyOf",
+			    json_pack("[{s:[s]},{s:[s]}]", "required", o->key, "required",
+				      o->unless));
+		else if (o->required)
+			json_array_append_new(required, json_string(o->key));
+	}
+	set(s, "properties", properties);
+	if (json_array_size(required))
+		json_object_set(s, "required", required);
+	json_decref(required);
+	if (d == SCHEMA_JSON)
+		set(s, "additionalProperties", json_false());
+	return IS_OBJECT;
+}
+
+static void name_types(json_t *s, unsigned int types, enum schema_dialect d)
+{
+	json_t *names = json_array();
+
+	for (size_t i = 0; i < ARRAY_SIZE(type_names); i++)
+		if (types >> i & 1)
+			json_array_append_new(names, json_string(type_names[i]));
+	if (d == SCHEMA_KUBERNETES && types & IS_NULL) {
+		set(s, "nullable", json_true());
+		json_array_remove(names, json_array_size(names) - 1);
+	}
+	if (json_array_size(names) == 1)
+		json_object_set(s, "type", json_array_get(names, 0));
+	else if (d == SCHEMA_JSON && types)
+		json_object_set(s, "type", names);
+	else if (types == (IS_STRING | IS_INTEGER))
+		set(s, "x-kubernetes-int-or-string", json_true());
+	else if (d == SCHEMA_KUBERNETES)
+		set(s, "x-kubernetes-preserve-unknown-fields", json_true());
+	json_decref(names);
+}
+
+/* Use an enum if possible: editors offer its words, but not those of a pattern. */
+static json_t *offer_words(json_t *s, const struct option *o, unsigned int types,
+			   enum schema_dialect d)
+{
+	json_t *words = json_array();
+
+	for (size_t i = 0; o->words[i]; i++)
+		json_array_append_new(words, json_string(o->words[i]));
+	if (types == IS_STRING && !o->pattern) {
+		json_object_del(s, "pattern");
+		json_object_set(s, "enum", words);
+	} else if (d == SCHEMA_JSON) {
+		s = json_pack("{s:[{s:O},o]}", "anyOf", "enum", words, s);
+	}
+	json_decref(words);
+	return s;
+}
+
+/* A value of @o in one of @forms, without its description. */
+static json_t *of_forms(const struct option *o, unsigned int forms, enum schema_dialect d)
+{
+	const struct option_table *t = o->sub;
+	const unsigned int marks = FORM_NULL | FORM_FILE; /* these are added to other forms */
+	unsigned int types = forms & FORM_NULL ? IS_NULL : 0;
+	json_t *s = json_object();
+
+	if (forms & FORM_NAMED) {
+		set(s, "additionalProperties", of_forms(o, forms & ~(unsigned int)FORM_NAMED, d));
+		if (o->items_min)
+			set(s, "minProperties", json_integer(o->items_min));
+		name_types(s, IS_OBJECT, d);
+		return s;
+	}
+	if (t && !option_table__has_scalar(t))
+		forms &= ~(unsigned int)FORM_SCALAR;
+	if (!(forms & ~marks))
+		forms |= t ? FORM_MAP : FORM_SCALAR;
+	if (forms & (FORM_LIST | FORM_EACH)) {
+		const unsigned int list = forms & FORM_EACH ? FORM_EACH : FORM_LIST;
+		/* the bounds are those of the outer list */
+		const bool bounded = list == FORM_EACH || !(o->forms & FORM_EACH);
+
+		types |= IS_ARRAY;
+		if (!(forms & FORM_NULL))
+			set(s, "minItems",
+			    json_integer(bounded && o->items_min ? o->items_min : 1));
+		set(s, "maxItems", json_integer(bounded && o->items_max ? o->items_max : LIST_MAX));
+		/* a structural schema describes items only where nothing but a list is allowed */
+		if (d == SCHEMA_JSON || list == FORM_EACH || (forms & ~marks) == FORM_LIST)
+			set(s, "items", of_forms(o, forms & ~(list | FORM_NULL), d));
+		if (list == FORM_EACH)
+			forms = 0;
+	}
+	if (forms & FORM_FILE && d == SCHEMA_JSON)
+		types |= IS_STRING;
+	if (forms & FORM_MAP && t)
+		types |= add_keys(s, t, d);
+	if (forms & FORM_SCALAR && t && t->scalar) {
+		set(s, "pattern", json_string(t->scalar));
+		types |= IS_STRING;
+	} else if (forms & FORM_SCALAR) {
+		unsigned int one = add_scalar(s, t ? &t->v[0] : o);
+
+		types = one ? types | one : 0;
+		if (t && t->or_true)
+			types |= IS_BOOLEAN;
+	}
+	name_types(s, types, d);
+	if (forms & FORM_SCALAR && !t && o->words)
+		s = offer_words(s, o, types, d);
+	return s;
+}
+
+static json_t *of_option(const struct option *o, unsigned int forms, enum schema_dialect d)
+{
+	const char *help = o->help ? o->help : o->sub ? o->sub->help : NULL;
+	json_t *s = of_forms(o, forms, d);
+
+	if (help && o->def)
+		set(s, "description", json_sprintf("%s Default: %s.", help, o->def));
+	else if (help)
+		set(s, "description", json_string(help));
+	return s;
+}
+
+json_t *schema__make(const struct option_table *t, enum schema_dialect dialect)
+{
+	const struct option o = {.sub = t, .help = t->help};
+
+	return of_option(&o, FORM_MAP, dialect);
+}

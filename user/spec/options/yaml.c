@@ -1,0 +1,444 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/options/yaml.h"
+#include "lib/cleanup.h"
+#include "lib/array.h"
+#include "lib/utf8.h"
+
+#include <libfyaml.h>
+#include <stdint.h>
+#include <string.h>
+
+/* Limits against hostile input. No experiment needs more. */
+#define DEPTH_MAX 24
+#define TEXT_PER_WEIGHT 32 /* bytes of text that count as one node */
+
+struct anchor {
+	char *name;
+	struct yaml_node *node;
+};
+
+struct builder {
+	struct yaml *y;
+	struct fy_parser *fyp;
+	struct pos pos; /* of the last event, then of the error */
+	struct error *err;
+	struct anchor *anchors;
+	size_t n_anchors;
+	size_t weight;
+};
+
+/* YAML 1.2 is UTF-8 without control characters. libfyaml silently stops at some invalid ones. */
+static int check_text(const char *text, size_t len, struct pos *ret_pos, struct error *err)
+{
+	const unsigned char *s = (const unsigned char *)text;
+	struct pos pos = {1, 1};
+	size_t step;
+
+	for (size_t i = 0; i < len; i += step) {
+		bool control = (s[i] < 0x20 && s[i] != '\t' && s[i] != '\n' && s[i] != '\r') ||
+			       s[i] == 0x7f;
+
+		step = utf8__decode(text + i, len - i, NULL);
+		if (control || !step) {
+			*ret_pos = pos;
+			return err__set(err, -EINVAL, "byte 0x%02x is not UTF-8 text", s[i]);
+		}
+		pos.col++;
+		if (s[i] == '\n')
+			pos = (struct pos){pos.line + 1, 1};
+	}
+	return 0;
+}
+
+static void forget_anchors(struct builder *b)
+{
+	for (size_t i = 0; i < b->n_anchors; i++)
+		free(b->anchors[i].name);
+	free(b->anchors);
+	b->anchors = NULL;
+	b->n_anchors = 0;
+}
+
+static struct yaml_node *new_node(struct yaml *y, enum yaml_kind kind, struct pos pos)
+{
+	struct yaml_node *n = xcalloc(1, sizeof(*n));
+
+	n->kind = kind;
+	n->pos = pos;
+	n->weight = 1;
+	n->next = y->nodes;
+	y->nodes = n;
+	return n;
+}
+
+void yaml__add(struct yaml_node *parent, struct yaml_node *child)
+{
+	*ARRAY_ADD(parent->items, parent->n) = child;
+	parent->weight += child->weight;
+}
+
+static int next_event(struct builder *b, struct fy_event **ret)
+{
+	struct fy_event *ev = fy_parser_parse(b->fyp);
+	const struct fy_mark *mark;
+
+	*ret = ev;
+	if (!ev)
+		return fy_parser_get_stream_error(b->fyp) ? -EBADMSG : 0;
+	mark = fy_event_start_mark(ev);
+	if (mark)
+		b->pos = (struct pos){mark->line + 1, mark->column + 1};
+	return 0;
+}
+
+static void remember_anchor(struct builder *b, struct fy_event *ev, struct yaml_node *node)
+{
+	struct fy_token *token = fy_event_get_anchor_token(ev);
+
+	if (token)
+		*ARRAY_ADD(b->anchors, b->n_anchors) =
+			(struct anchor){xstrdup(fy_token_get_text0(token)), node};
+}
+
+static int resolve_alias(struct builder *b, struct fy_event *ev, struct yaml_node **ret)
+{
+	const char *name = fy_token_get_text0(ev->alias.anchor);
+
+	for (size_t i = b->n_anchors; i-- > 0;)
+		if (!strcmp(b->anchors[i].name, name)) {
+			*ret = b->anchors[i].node;
+			return 0;
+		}
+	return err__set(b->err, -EINVAL, "alias `*%.64s` without an anchor `&%.64s` before it",
+			name, name);
+}
+
+static int build_scalar(struct builder *b, struct fy_event *ev, struct yaml_node **ret)
+{
+	struct yaml_node *n = new_node(b->y, YAML_SCALAR, b->pos);
+	struct fy_token *token = ev->scalar.value;
+	enum fy_node_style style = fy_event_get_node_style(ev);
+	size_t len = 0;
+	const char *text = token ? fy_token_get_text(token, &len) : "";
+
+	n->plain = !token || style == FYNS_PLAIN;
+	n->literal = style == FYNS_LITERAL;
+	/* libfyaml gives the position after the quote */
+	if ((style == FYNS_SINGLE_QUOTED || style == FYNS_DOUBLE_QUOTED) && n->pos.col > 1)
+		n->pos.col--;
+	for (size_t i = 0, step; i < len; i += step) {
+		/* escapes can produce characters that the file itself must not contain */
+		step = utf8__decode(text + i, len - i, NULL);
+		if (!step || !text[i])
+			return err__set(b->err, -EINVAL,
+					"an escape gives a NUL byte or no Unicode");
+	}
+	n->text = xstrndup(text, len);
+	n->weight += len / TEXT_PER_WEIGHT;
+	*ret = n;
+	remember_anchor(b, ev, n);
+	return 0;
+}
+
+static int build_node(struct builder *b, struct fy_event *ev, unsigned int depth,
+		      struct yaml_node **ret);
+
+/* The anchor is added at the end, so that an alias cannot make a cycle. */
+static int build_collection(struct builder *b, struct fy_event *ev, unsigned int depth,
+			    struct yaml_node **ret)
+{
+	bool mapping = ev->type == FYET_MAPPING_START;
+	enum fy_event_type end = mapping ? FYET_MAPPING_END : FYET_SEQUENCE_END;
+	struct yaml_node *n = new_node(b->y, mapping ? YAML_MAPPING : YAML_SEQUENCE, b->pos);
+	int r = 0;
+
+	if (depth >= DEPTH_MAX)
+		return err__set(b->err, -EINVAL, "nested deeper than %d levels", DEPTH_MAX);
+	for (bool more = true; more && !r;) {
+		struct yaml_node *child = NULL;
+		struct fy_event *item;
+
+		r = next_event(b, &item);
+		if (r || !item)
+			return r ?: -EBADMSG;
+		more = item->type != end;
+		if (more)
+			r = build_node(b, item, depth + 1, &child);
+		if (more && !r)
+			yaml__add(n, child);
+		fy_parser_event_free(b->fyp, item);
+	}
+	*ret = n;
+	remember_anchor(b, ev, n);
+	return r;
+}
+
+static int build_node(struct builder *b, struct fy_event *ev, unsigned int depth,
+		      struct yaml_node **ret)
+{
+	int r;
+
+	switch (ev->type) {
+	case FYET_SCALAR:
+		r = build_scalar(b, ev, ret);
+		break;
+	case FYET_ALIAS:
+		r = resolve_alias(b, ev, ret);
+		break;
+	case FYET_MAPPING_START:
+	case FYET_SEQUENCE_START:
+		return build_collection(b, ev, depth, ret);
+	default:
+		return -EBADMSG;
+	}
+	if (r)
+		return r;
+	b->weight += (*ret)->weight;
+	if (b->weight > YAML_WEIGHT_MAX)
+		return err__set(b->err, -EINVAL, "more than %d values, aliases written out",
+				YAML_WEIGHT_MAX);
+	return 0;
+}
+
+static int build_document(struct builder *b, struct fy_event *ev)
+{
+	struct yaml_node *root = NULL;
+	int r = build_node(b, ev, 0, &root);
+
+	if (!r && b->y->root)
+		*ARRAY_ADD(b->y->more, b->y->n_more) = root;
+	else if (!r)
+		b->y->root = root;
+	return r;
+}
+
+/* Anchors are valid only in their own document. */
+static int begin_document(struct builder *b)
+{
+	forget_anchors(b);
+	return b->y->n_more + 1 < YAML_DOCUMENTS_MAX
+		       ? 0
+		       : err__set(b->err, -EINVAL, "more than %d documents", YAML_DOCUMENTS_MAX);
+}
+
+static int build_stream(struct builder *b)
+{
+	struct fy_event *ev;
+	int r;
+
+	while ((r = next_event(b, &ev)) == 0 && ev) {
+		switch (ev->type) {
+		case FYET_STREAM_START:
+		case FYET_DOCUMENT_END:
+		case FYET_STREAM_END:
+			break;
+		case FYET_DOCUMENT_START:
+			r = begin_document(b);
+			break;
+		default:
+			r = build_document(b, ev);
+		}
+		fy_parser_event_free(b->fyp, ev);
+		if (r)
+			return r;
+	}
+	return r;
+}
+
+/* Set the error that libfyaml has found, and its position. */
+static int syntax_error(struct builder *b, struct fy_diag *diag)
+{
+	void *iter = NULL;
+	struct fy_diag_error *e = fy_diag_errors_iterate(diag, &iter);
+
+	if (!e)
+		return err__set(b->err, -EINVAL, "this is not YAML 1.2 or JSON");
+	if (e->line > 0)
+		b->pos = (struct pos){e->line, e->column > 0 ? e->column : 1};
+	return err__set(b->err, -EINVAL, "this is not YAML 1.2 or JSON: %s", e->msg);
+}
+
+int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_pos,
+		struct error *err)
+{
+	struct fy_parse_cfg cfg = {.flags = FYPCF_QUIET | FYPCF_COLLECT_DIAG |
+					    FYPCF_DISABLE_MMAP_OPT | FYPCF_JSON_NONE};
+	struct fy_diag_cfg diag_cfg;
+	struct yaml y = {0};
+	struct builder b = {.y = &y, .pos = {1, 1}, .err = err};
+	int r = check_text(text, len, ret_pos, err);
+
+	if (r)
+		return r;
+	fy_diag_cfg_default(&diag_cfg);
+	diag_cfg.fp = NULL;
+	diag_cfg.output_fn = NULL;
+	cfg.diag = memory__check(fy_diag_create(&diag_cfg));
+	fy_diag_set_collect_errors(cfg.diag, true);
+	b.fyp = memory__check(fy_parser_create(&cfg));
+	r = fy_parser_set_string(b.fyp, text, len) ? -EBADMSG : build_stream(&b);
+	if (r == -EBADMSG)
+		r = syntax_error(&b, cfg.diag);
+	if (!r && !y.root)
+		r = err__set(err, -ENODATA, "the file is empty");
+	forget_anchors(&b);
+	fy_parser_destroy(b.fyp);
+	fy_diag_destroy(cfg.diag);
+	if (r) {
+		yaml__reset(&y);
+		*ret_pos = b.pos;
+		return r;
+	}
+	*ret = y;
+	return 0;
+}
+
+int yaml__parse_more(struct yaml *y, const char *file, const char *text, size_t len,
+		     struct yaml_node **ret_root, struct pos *ret_pos, struct error *err)
+{
+	struct yaml more = {0};
+	struct yaml_node *last = NULL;
+	int r = yaml__parse(text, len, &more, ret_pos, err);
+
+	if (!r && more.n_more) {
+		*ret_pos = more.more[0]->pos;
+		yaml__reset(&more);
+		r = err__set(err, -EINVAL, "a second document; expected one in a file");
+	}
+	ret_pos->file = file;
+	if (r)
+		return r;
+	for (struct yaml_node *n = more.nodes; n; n = n->next) {
+		n->pos.file = file;
+		last = n;
+	}
+	last->next = y->nodes;
+	y->nodes = more.nodes;
+	*ret_root = more.root;
+	return 0;
+}
+
+void yaml__reset(struct yaml *y)
+{
+	while (y->nodes) {
+		struct yaml_node *n = y->nodes;
+
+		y->nodes = n->next;
+		free(n->text);
+		free(n->items);
+		free(n);
+	}
+	free(y->more);
+	*y = (struct yaml){0};
+}
+
+/* The index of @key in @map; map->n: it is not there. */
+static size_t find(const struct yaml_node *map, const char *key)
+{
+	size_t i = 0;
+
+	while (i < map->n &&
+	       (map->items[i]->kind != YAML_SCALAR || strcmp(map->items[i]->text, key) != 0))
+		i += 2;
+	return i;
+}
+
+struct yaml_node *yaml__get(const struct yaml_node *map, const char *key)
+{
+	size_t i = map && map->kind == YAML_MAPPING ? find(map, key) : 0;
+
+	return map && map->kind == YAML_MAPPING && i < map->n ? map->items[i + 1] : NULL;
+}
+
+bool yaml__is_null(const struct yaml_node *n)
+{
+	return n->kind == YAML_SCALAR && n->plain &&
+	       (!*n->text || !strcmp(n->text, "~") || !strcmp(n->text, "null") ||
+		!strcmp(n->text, "Null") || !strcmp(n->text, "NULL"));
+}
+
+bool yaml__is_text(const struct yaml_node *n)
+{
+	return n->kind == YAML_SCALAR && !yaml__is_null(n);
+}
+
+bool yaml__is(const struct yaml_node *n, const char *text)
+{
+	return n && n->kind == YAML_SCALAR && !strcmp(n->text, text);
+}
+
+struct yaml_node *yaml__new_scalar(struct yaml *y, const char *text)
+{
+	struct yaml_node *n = new_node(y, YAML_SCALAR, (struct pos){0});
+
+	n->plain = true;
+	n->text = xstrdup(text);
+	return n;
+}
+
+struct yaml_node *yaml__new_mapping(struct yaml *y)
+{
+	return new_node(y, YAML_MAPPING, (struct pos){0});
+}
+
+struct yaml_node *yaml__new_sequence(struct yaml *y)
+{
+	return new_node(y, YAML_SEQUENCE, (struct pos){0});
+}
+
+struct yaml_node *yaml__new_text(struct yaml *y, const char *text)
+{
+	struct yaml_node *n = yaml__new_scalar(y, text);
+
+	n->plain = false;
+	return n;
+}
+
+void yaml__put(struct yaml *y, struct yaml_node *map, const char *key, struct yaml_node *value)
+{
+	struct yaml_node *k = yaml__new_scalar(y, key);
+
+	k->pos = value->pos;
+	yaml__add(map, k);
+	yaml__add(map, value);
+}
+
+void yaml__replace(struct yaml_node *map, const char *key, struct yaml_node *value)
+{
+	size_t i = find(map, key);
+
+	if (i == map->n)
+		return;
+	map->weight = map->weight - map->items[i + 1]->weight + value->weight;
+	map->items[i + 1] = value;
+}
+
+void yaml__set(struct yaml *y, struct yaml_node *map, const char *key, struct yaml_node *value)
+{
+	if (yaml__get(map, key))
+		yaml__replace(map, key, value);
+	else
+		yaml__put(y, map, key, value);
+}
+
+void yaml__drop(struct yaml_node *map, const char *key)
+{
+	size_t i = find(map, key);
+
+	if (i == map->n)
+		return;
+	map->weight -= map->items[i]->weight + map->items[i + 1]->weight;
+	map->n -= 2;
+	memmove(&map->items[i], &map->items[i + 2], (map->n - i) * sizeof(*map->items));
+}
+
+void yaml__prepend(struct yaml *y, struct yaml_node *map, const char *key, struct yaml_node *value)
+{
+	struct yaml_node *k = yaml__new_scalar(y, key);
+
+	yaml__add(map, k);
+	yaml__add(map, value);
+	memmove(map->items + 2, map->items, (map->n - 2) * sizeof(*map->items));
+	map->items[0] = k;
+	map->items[1] = value;
+}

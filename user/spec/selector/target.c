@@ -1,0 +1,433 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* target.c: selectors from the short form of the command line, and back to text. */
+#include "spec/selector/target.h"
+
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/nearest.h"
+#include "lib/text.h"
+#include "lib/utf8.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+/* The short forms, with the kind of selector and the key that their value has. */
+#define FORMS(X)                                 \
+	X(pid, PROCESS, PID)                     \
+	X(tree, PROCESS, PID)                    \
+	X(comm, PROCESS, COMM)                   \
+	X(exe, PROCESS, EXE)                     \
+	X(args, PROCESS, ARGS)                   \
+	X(user, PROCESS, USER)                   \
+	X(cgroup, CGROUP, CGROUP)                \
+	X(unit, UNIT, UNIT)                      \
+	X(container, CONTAINER, CONTAINER)       \
+	X(compose, CONTAINER, CONTAINER_COMPOSE) \
+	X(pod, PODS, POD)                        \
+	X(pods, PODS, POD_LABEL)                 \
+	X(netns, NETNS, NETNS)                   \
+	X(cidr, CIDR, CIDR)                      \
+	X(interface, INTERFACE, DEVICE)
+
+enum form {
+#define X(name, kind, key) FORM_##name,
+	FORMS(X)
+#undef X
+};
+
+const char *const target_forms[] = {
+#define X(name, kind, key) #name,
+	FORMS(X)
+#undef X
+};
+const size_t n_target_forms = ARRAY_SIZE(target_forms);
+
+static const struct {
+	enum target_kind kind;
+	enum target_key key;
+} forms[] = {
+#define X(name, kind, key) {TARGET_##kind, TARGET_KEY_##key},
+	FORMS(X)
+#undef X
+};
+
+/* --- from text -------------------------------------------------------------------------------- */
+
+/* Set @key to the text before @slash, and *@text to the text after it. */
+static int split(struct target_selector *t, enum target_key key, char **text, char *slash,
+		 struct error *err)
+{
+	char *before = *text;
+
+	*slash = '\0';
+	*text = slash + 1;
+	return target_selector__set(t, key, before, err);
+}
+
+/* [[NAMESPACE/]POD/]NAME, or a label as KEY=VALUE */
+static int parse_container(char *value, struct target_selector *t, struct error *err)
+{
+	char *last = strrchr(value, '/'), *first = strchr(value, '/');
+	int r = 0;
+
+	if (strchr(value, '='))
+		return target_selector__set(t, TARGET_KEY_CONTAINER, value, err);
+	if (first && first != last)
+		r = split(t, TARGET_KEY_POD_NAMESPACE, &value, first, err);
+	if (!r && last)
+		r = split(t, TARGET_KEY_CONTAINER_POD, &value, last, err);
+	return r ? r : target_selector__set(t, TARGET_KEY_CONTAINER, value, err);
+}
+
+/* KEY=VALUE[,KEY=VALUE...] */
+static int parse_labels(char *value, struct target_selector *t, struct error *err)
+{
+	for (char *one; (one = strsep(&value, ",")) != NULL;) {
+		int r = target_selector__set(t, TARGET_KEY_POD_LABEL, one, err);
+
+		if (r)
+			return r;
+	}
+	return 0;
+}
+
+/* @one: [NAMESPACE/]NAME. Else NAMESPACE, or [NAMESPACE/]KEY=VALUE[,...]. */
+static int parse_pod(char *value, bool one, struct target_selector *t, struct error *err)
+{
+	/* a label's key may have a slash: app.kubernetes.io/name=web */
+	char *end = one ? value + strlen(value) : value + strcspn(value, "="), *slash;
+	int r;
+
+	slash = memchr(value, '/', (size_t)(end - value));
+	if (slash == value || (slash && (!slash[1] || (one && strchr(slash + 1, '/')))))
+		return err__set(err, -EINVAL,
+				one ? "`%.64s`: NAMESPACE/NAME is expected"
+				    : "`%.64s`: NAMESPACE/KEY=VALUE is expected",
+				value);
+	if (!one && !slash && !*end)
+		return target_selector__set(t, TARGET_KEY_POD_NAMESPACE, value, err);
+	if (slash) {
+		r = split(t, TARGET_KEY_POD_NAMESPACE, &value, slash, err);
+		if (r)
+			return r;
+	}
+	return one ? target_selector__set(t, TARGET_KEY_POD, value, err)
+		   : parse_labels(value, t, err);
+}
+
+/* [NETNS/]DEVICE: a namespace may be a path, the device is after the last slash. */
+static int parse_interface(char *value, struct target_selector *t, struct error *err)
+{
+	char *slash = strrchr(value, '/');
+	int r = slash ? split(t, TARGET_KEY_DEVICE_NETNS, &value, slash, err) : 0;
+
+	return r ? r : target_selector__set(t, TARGET_KEY_DEVICE, value, err);
+}
+
+/* Changes @value. */
+static int parse_value(enum form form, char *value, struct target_selector *t, struct error *err)
+{
+	t->kind = forms[form].kind;
+	t->tree = form == FORM_tree;
+	switch (form) {
+	case FORM_container:
+		return parse_container(value, t, err);
+	case FORM_pod:
+	case FORM_pods:
+		return parse_pod(value, form == FORM_pod, t, err);
+	case FORM_interface:
+		return parse_interface(value, t, err);
+	default:
+		return target_selector__set(t, forms[form].key, value, err);
+	}
+}
+
+static int find_form(const char *word, enum form *ret, struct error *err)
+{
+	const char *near;
+
+	for (size_t i = 0; i < n_target_forms; i++) {
+		if (strcmp(target_forms[i], word))
+			continue;
+		*ret = (enum form)i;
+		return 0;
+	}
+	near = nearest__word(word, target_forms, n_target_forms);
+	if (near)
+		return err__set(err, -EINVAL, "no selector `%.64s:`; did you mean `%s:`?", word,
+				near);
+	return err__set(err, -EINVAL, "no selector `%.64s:` for what lives on this machine", word);
+}
+
+int target_selector__parse(const char *text, struct target_selector *ret, struct error *err)
+{
+	_cleanup_(target_selector__reset) struct target_selector t = {0};
+	_cleanup_free_ char *word = xstrdup(text);
+	char *colon = strchr(word, ':');
+	enum form form = FORM_pid;
+	int r;
+
+	if (!colon)
+		return err__set(
+			err, -EINVAL,
+			"`%.64s` is not a valid selector; expected KIND:VALUE, as comm:etcd", text);
+	*colon = '\0';
+	r = find_form(word, &form, err);
+	if (r)
+		return r;
+	if (!colon[1])
+		return err__set(err, -EINVAL, "`%s:` needs a value", word);
+	r = parse_value(form, colon + 1, &t, err);
+	if (r)
+		return r;
+	*ret = t;
+	t = (struct target_selector){0};
+	return 0;
+}
+
+/* --- memory and order ------------------------------------------------------------------------- */
+
+/* The members of a selector that are strings, and those that are lists of strings. */
+#define TEXT(field) offsetof(struct target_selector, field)
+#define LIST(field)                                                 \
+	{                                                           \
+		offsetof(struct target_selector, field),            \
+			offsetof(struct target_selector, n_##field) \
+	}
+
+static const size_t texts[] = {
+	TEXT(comm),	     TEXT(exe), TEXT(args), TEXT(user),	  TEXT(name),	   TEXT(netns),
+	TEXT(pod_namespace), TEXT(pod), TEXT(node), TEXT(device), TEXT(container),
+};
+
+static const struct {
+	size_t v, n;
+} lists[] = {
+	LIST(labels), LIST(namespaces),	 LIST(pods),   LIST(annotations),
+	LIST(nodes),  LIST(node_labels), LIST(phases), LIST(fields),
+};
+
+static char *text_at(const struct target_selector *t, size_t i)
+{
+	return *(char *const *)((const char *)t + texts[i]);
+}
+
+static char **list_at(const struct target_selector *t, size_t i, size_t *ret_n)
+{
+	*ret_n = *(const size_t *)((const char *)t + lists[i].n);
+	return *(char **const *)((const char *)t + lists[i].v);
+}
+
+static void free_list(char **v, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		free(v[i]);
+	free(v);
+}
+
+void target_selector__reset(struct target_selector *t)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
+		free(text_at(t, i));
+	for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
+		size_t n;
+		char **v = list_at(t, i, &n);
+
+		free_list(v, n);
+	}
+	for (size_t i = 0; i < t->n_expressions; i++) {
+		free(t->expressions[i].key);
+		free_list(t->expressions[i].values, t->expressions[i].n_values);
+	}
+	free(t->expressions);
+	for (size_t i = 0; i < t->n_excludes; i++)
+		target_selector__reset(&t->excludes[i]);
+	free(t->excludes);
+	*t = (struct target_selector){0};
+}
+
+static int compare_list(char *const *a, size_t n_a, char *const *b, size_t n_b)
+{
+	int c = CMP(n_a, n_b);
+
+	for (size_t i = 0; !c && i < n_a; i++)
+		c = strcmp(a[i], b[i]);
+	return c;
+}
+
+static int compare_expressions(const struct target_selector *a, const struct target_selector *b)
+{
+	int c = CMP(a->n_expressions, b->n_expressions);
+
+	for (size_t i = 0; !c && i < a->n_expressions; i++) {
+		const struct target_expression *x = &a->expressions[i], *y = &b->expressions[i];
+
+		c = strcmp(x->key, y->key)
+			    ?: COMPARE_1(op)
+			    ?: compare_list(x->values, x->n_values, y->values, y->n_values);
+	}
+	return c;
+}
+
+int target_selector__compare(const struct target_selector *x, const struct target_selector *y)
+{
+	int c = COMPARE_7(kind, pid, tree, exact, by_id, no_host_network, pick.mode)
+			?: COMPARE_3(pick.value, family, prefixlen)
+			?: memcmp(x->addr, y->addr, sizeof(x->addr));
+
+	for (size_t i = 0; i < ARRAY_SIZE(texts) && !c; i++) {
+		const char *of_x = text_at(x, i), *of_y = text_at(y, i);
+
+		c = of_x && of_y ? strcmp(of_x, of_y) : CMP(!!of_x, !!of_y);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(lists) && !c; i++) {
+		size_t n_x, n_y;
+		char **of_x = list_at(x, i, &n_x), **of_y = list_at(y, i, &n_y);
+
+		c = compare_list(of_x, n_x, of_y, n_y);
+	}
+	c = c ?: compare_expressions(x, y) ?: COMPARE_1(n_excludes);
+	/* Excludes have no excludes. */
+	for (size_t i = 0; !c && i < x->n_excludes; i++)
+		c = target_selector__compare(&x->excludes[i], &y->excludes[i]);
+	return c;
+}
+
+/* --- to text ---------------------------------------------------------------------------------- */
+
+static void say_process(struct text *w, const struct target_selector *t)
+{
+	const char *const values[] = {t->comm, t->exe, t->args, t->user};
+	static const char *const names[] = {"comm", "exe", "args", "user"};
+	const char *before;
+
+	if (t->pid)
+		text__add(w, "%s:%d", t->tree ? "tree" : "pid", t->pid);
+	before = t->pid ? " " : "";
+	for (size_t i = 0; i < ARRAY_SIZE(values); i++) {
+		if (!values[i])
+			continue;
+		text__add(w, "%s%s:%s", before, names[i], values[i]);
+		before = " ";
+	}
+	if (t->tree && !t->pid)
+		text__add(w, " (and descendants)");
+}
+
+/* " on nodes a,b", with a blank before it unless it comes first. */
+static void say_list(struct text *w, const char *first, char *const *v, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		text__add(w, "%s%s%s", i ? "," : w->n ? " " : "", i ? "" : first, v[i]);
+}
+
+static void say_conditions(struct text *w, const struct target_selector *t)
+{
+	say_list(w, "of ", t->namespaces, t->n_namespaces);
+	say_list(w, "", t->pods, t->n_pods);
+	for (size_t i = 0; i < t->n_expressions; i++) {
+		const struct target_expression *x = &t->expressions[i];
+
+		text__add(w, "%s%s %s", w->n ? " " : "", x->key, target_operators[x->op]);
+		say_list(w, "(", x->values, x->n_values);
+		if (x->n_values)
+			text__add(w, ")");
+	}
+	say_list(w, "annotated ", t->annotations, t->n_annotations);
+	say_list(w, "on nodes ", t->nodes, t->n_nodes);
+	say_list(w, t->n_nodes ? "or labelled " : "on nodes labelled ", t->node_labels,
+		 t->n_node_labels);
+	say_list(w, "in phase ", t->phases, t->n_phases);
+	say_list(w, "with ", t->fields, t->n_fields);
+	if (t->device)
+		text__add(w, "%son %s", w->n ? " " : "", t->device);
+	if (t->container)
+		text__add(w, "%scontainer %s", w->n ? " " : "", t->container);
+	if (t->comm)
+		text__add(w, "%sprocess %s", w->n ? " " : "", t->comm);
+	if (t->pick.mode == PICK_ONE)
+		text__add(w, "%s(one)", w->n ? " " : "");
+	else if (t->pick.mode)
+		text__add(w, "%s(%s %u)", w->n ? " " : "", pick_modes[t->pick.mode], t->pick.value);
+}
+
+static void say_pods(struct text *w, const struct target_selector *t)
+{
+	char more[256];
+	struct text conditions = text__in(more, sizeof(more));
+
+	text__add(w, t->name ? "pod:" : "pods:");
+	if (t->pod_namespace)
+		text__add(w, "%s%s", t->pod_namespace, t->name || t->n_labels ? "/" : "");
+	if (t->name)
+		text__add(w, "%s%s", t->name, t->n_labels ? " " : "");
+	for (size_t i = 0; i < t->n_labels; i++)
+		text__add(w, "%s%s", i ? "," : "", t->labels[i]);
+	say_conditions(&conditions, t);
+	if (!t->pod_namespace && !t->name && !t->n_labels && !*more)
+		text__add(w, "*");
+	text__add(w, "%s%s", *more && (t->pod_namespace || t->name || t->n_labels) ? " " : "",
+		  more);
+	if (t->node)
+		text__add(w, " (node %s)", t->node);
+}
+
+static void say_container(struct text *w, const struct target_selector *t)
+{
+	text__add(w, target_selector__is_compose(t) ? "compose:" : "container:");
+	if (t->pod_namespace)
+		text__add(w, "%s/%s", t->pod_namespace, t->pod ? "" : "*/");
+	if (t->pod)
+		text__add(w, "%s/", t->pod);
+	text__add(w, t->by_id ? "%s (id)" : "%s", t->name);
+}
+
+static void say_one(struct text *w, const struct target_selector *t)
+{
+	char addr[INET6_ADDRSTRLEN] = "";
+
+	switch (t->kind) {
+	case TARGET_PROCESS:
+		say_process(w, t);
+		break;
+	case TARGET_CGROUP:
+		text__add(w, t->exact ? "cgroup:%s (not below)" : "cgroup:%s", t->name);
+		break;
+	case TARGET_UNIT:
+		text__add(w, "unit:%s", t->name);
+		break;
+	case TARGET_CONTAINER:
+		say_container(w, t);
+		break;
+	case TARGET_PODS:
+		say_pods(w, t);
+		break;
+	case TARGET_NETNS:
+		text__add(w, "netns:%s", t->name);
+		break;
+	case TARGET_CIDR:
+		inet_ntop(t->family, t->addr, addr, sizeof(addr));
+		text__add(w, "cidr:%s/%u", addr, t->prefixlen);
+		break;
+	case TARGET_INTERFACE:
+		text__add(w, "interface:%s%s%s", t->netns ?: "", t->netns ? "/" : "", t->name);
+		break;
+	}
+}
+
+const char *target_selector__describe(const struct target_selector *t, char *buf, size_t size)
+{
+	struct text w;
+
+	if (!size)
+		return buf;
+	w = text__in(buf, size);
+	say_one(&w, t);
+	for (size_t i = 0; i < t->n_excludes; i++) {
+		text__add(&w, i ? ", " : " but not ");
+		say_one(&w, &t->excludes[i]);
+	}
+	if (w.n == size - 1)
+		utf8__trim(buf);
+	return buf;
+}

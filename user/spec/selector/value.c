@@ -1,0 +1,466 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* value.c: checks the values of a selector and sets them. */
+#include "spec/selector/target.h"
+
+#include "lib/array.h"
+#include "lib/bound.h"
+#include "lib/cleanup.h"
+#include "lib/units.h"
+
+#include <arpa/inet.h>
+#include <ctype.h>
+#include <limits.h>
+#include <net/if.h>
+#include <string.h>
+
+/* linux/threads.h: PID_MAX_LIMIT of 64-bit kernels; no pid reaches it. */
+#define PID_LIMIT (4 * 1024 * 1024)
+/* TASK_COMM_LEN without the NUL. */
+#define COMM_MAX 15
+/* What a snapshot keeps of a process's arguments. */
+#define ARGS_MAX (16 * 1024)
+/* UNIT_NAME_MAX of systemd, with the NUL. */
+#define UNIT_MAX 256
+/* The longest DNS subdomain, which names of Kubernetes are. Others have no real limit. */
+#define NAME_MAX_LEN 253
+
+/* --- text ------------------------------------------------------------------------------------- */
+
+/* The length of @s, at most @max bytes of whole characters. */
+static int cut(const char *s, size_t max)
+{
+	size_t n = strnlen(s, max);
+
+	while (n && ((unsigned char)s[n] & 0xc0) == 0x80)
+		n--;
+	return (int)n;
+}
+
+/* What a message shows of @s. */
+static int shown(const char *s)
+{
+	return cut(s, 48);
+}
+
+static int no_such(const char *value, const char *what, const char *expected, struct error *err)
+{
+	return err__set(err, -EINVAL, "`%.*s` is not a valid %s; expected %s", shown(value), value,
+			what, expected);
+}
+
+static bool has_control(const char *s)
+{
+	for (; *s; s++)
+		if (iscntrl((unsigned char)*s))
+			return true;
+	return false;
+}
+
+static bool is_text(const char *s)
+{
+	return *s;
+}
+
+/* --- processes -------------------------------------------------------------------------------- */
+
+static int bad_comm(const char *s, struct error *err)
+{
+	if (strlen(s) <= COMM_MAX)
+		return 0;
+	return err__set(err, -EINVAL,
+			"`%.*s` is longer than the %d bytes that the kernel keeps of a name; "
+			"expected `%.*s`, or the program by exe",
+			shown(s), s, COMM_MAX, cut(s, COMM_MAX), s);
+}
+
+/* Does @s have a component `.` or `..`, or an empty one that is not at the end? */
+static bool has_odd_component(const char *s)
+{
+	for (const char *p = s; *p;) {
+		size_t n;
+
+		p += *p == '/';
+		n = strcspn(p, "/");
+		if ((!n && *p) || (n == 1 && *p == '.') || (n == 2 && !strncmp(p, "..", 2)))
+			return true;
+		p += n;
+	}
+	return false;
+}
+
+static bool is_exe(const char *s)
+{
+	size_t len = strlen(s);
+
+	return len && len < PATH_MAX && s[len - 1] != '/' && (*s == '/' || !strchr(s, '/')) &&
+	       !has_odd_component(s);
+}
+
+static int bad_args(const char *s, struct error *err)
+{
+	if (*s && strlen(s) <= ARGS_MAX)
+		return 0;
+	return err__set(err, -EINVAL, "%s glob; expected one over the arguments, as *--name n1*",
+			*s ? "too long a" : "an empty");
+}
+
+static bool is_user(const char *s)
+{
+	uint64_t uid;
+
+	/* 2^32-1 stands for no user at all */
+	return *s && *s != '-' && strlen(s) <= NAME_MAX_LEN && !has_control(s) &&
+	       !strpbrk(s, ":/ ") &&
+	       (strspn(s, "0123456789") != strlen(s) || units__whole(s, UINT32_MAX - 1, &uid));
+}
+
+/* --- cgroups, units, containers, pods --------------------------------------------------------- */
+
+static int bad_cgroup(const char *s, struct error *err)
+{
+	return !*s || *s == '/' ? 0
+				: err__set(err, -EINVAL,
+					   "`%.*s` is a relative path; expected `/%.*s`, from the "
+					   "root of the cgroup tree",
+					   shown(s), s, shown(s), s);
+}
+
+static bool is_cgroup(const char *s)
+{
+	return *s && strlen(s) < PATH_MAX && !has_odd_component(s) && !has_control(s);
+}
+
+static int bad_unit(const char *s, struct error *err)
+{
+	return strpbrk(s, "[]{}") ? no_such(s, "glob", "`*` for any letters and `?` for one", err)
+				  : 0;
+}
+
+static bool is_unit(const char *s)
+{
+	return *s && strlen(s) < UNIT_MAX && !strchr(s, '/') && !has_control(s);
+}
+
+static bool is_object_name(const char *s)
+{
+	return *s && strlen(s) <= NAME_MAX_LEN && !strchr(s, '/') && !has_control(s) &&
+	       !isspace((unsigned char)*s);
+}
+
+static bool is_container(const char *s)
+{
+	const bool label =
+		strchr(s, '=') && *s != '=' && strlen(s) <= NAME_MAX_LEN && !has_control(s);
+
+	return label || is_object_name(s);
+}
+
+static bool is_compose(const char *s)
+{
+	const char *slash = strchr(s, '/');
+
+	return slash && slash != s && is_object_name(slash + 1) && strlen(s) <= NAME_MAX_LEN &&
+	       !has_control(s) && !strpbrk(s, "= ");
+}
+
+static bool is_container_id(const char *s)
+{
+	size_t len = strlen(s);
+
+	return len && len <= 64 && strspn(s, "0123456789abcdef") == len;
+}
+
+static bool is_pod_path(const char *s)
+{
+	const char *slash = strchr(s, '/');
+	_cleanup_free_ char *ns = slash ? xstrndup(s, (size_t)(slash - s)) : NULL;
+
+	return ns && is_object_name(ns) && is_object_name(slash + 1);
+}
+
+static bool is_phase(const char *s)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(target_phases); i++)
+		if (!strcmp(s, target_phases[i]))
+			return true;
+	return false;
+}
+
+static bool is_ip(const char *s)
+{
+	uint8_t addr[16];
+
+	return inet_pton(AF_INET, s, addr) == 1 || inet_pton(AF_INET6, s, addr) == 1;
+}
+
+/* Add @s to the sorted list @list, unless it is there already. */
+static void add_text(char ***list, size_t *n, const char *s)
+{
+	size_t at = LOWER_BOUND(*n, i, strcmp((*list)[i], s) < 0);
+	char **v;
+
+	if (at < *n && !strcmp((*list)[at], s))
+		return;
+	ARRAY_ADD(*list, *n);
+	v = *list;
+	memmove(&v[at + 1], &v[at], (*n - 1 - at) * sizeof(*v));
+	v[at] = xstrdup(s);
+}
+
+/* KEY=VALUE, at most @max bytes */
+static bool is_pair(const char *s, size_t max)
+{
+	size_t key = strcspn(s, "=");
+
+	return key && s[key] && strlen(s) <= max && !has_control(s) && strcspn(s, " ") >= key;
+}
+
+static bool is_label(const char *s)
+{
+	return is_pair(s, 4 * NAME_MAX_LEN);
+}
+
+/* TotalAnnotationSizeLimitB of Kubernetes. */
+static bool is_annotation(const char *s)
+{
+	return is_pair(s, 256 * 1024);
+}
+
+int target_selector__add_expression(struct target_selector *t, const char *key,
+				    enum target_operator op, const char *const *values,
+				    size_t n_values, struct error *err)
+{
+	bool listed = op == OPERATOR_IN || op == OPERATOR_NOT_IN;
+	struct target_expression *x;
+
+	if (!*key || strlen(key) > 2 * NAME_MAX_LEN || has_control(key) || strpbrk(key, " ="))
+		return no_such(key, "key of a label", "one as app or app.kubernetes.io/name", err);
+	if (listed != (n_values > 0))
+		return err__set(err, -EINVAL,
+				listed ? "%s needs values; expected some, as [web, db]"
+				       : "%s takes no values; expected none, or In or NotIn",
+				target_operators[op]);
+	x = ARRAY_ADD(t->expressions, t->n_expressions);
+	*x = (struct target_expression){.op = op, .key = xstrdup(key)};
+	for (size_t i = 0; i < n_values; i++)
+		add_text(&x->values, &x->n_values, values[i]);
+	return 0;
+}
+
+/* --- networks --------------------------------------------------------------------------------- */
+
+static bool is_netns(const char *s)
+{
+	return *s && strlen(s) < PATH_MAX && (*s == '/' || !strchr(s, '/')) &&
+	       strcmp(s, ".") != 0 && strcmp(s, "..") != 0 && !has_control(s);
+}
+
+/* dev_valid_name() of the kernel, and no control characters. */
+static bool is_device(const char *s)
+{
+	bool ok = *s && strlen(s) < IFNAMSIZ && strcmp(s, ".") != 0 && strcmp(s, "..") != 0;
+
+	for (const char *p = s; ok && *p; p++)
+		ok = *p != '/' && *p != ':' && !isspace((unsigned char)*p) &&
+		     !iscntrl((unsigned char)*p);
+	return ok;
+}
+
+/* Clear the bits of @addr (@size bytes) past the first @len; true if any was set. */
+static bool mask_host_bits(uint8_t *addr, size_t size, unsigned int len)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < size; i++) {
+		unsigned int keep = len > i * 8 ? len - (unsigned int)i * 8 : 0;
+		uint8_t mask = keep >= 8 ? 0xff : (uint8_t)(0xff00 >> keep);
+
+		any |= (addr[i] & ~mask) != 0;
+		addr[i] &= mask;
+	}
+	return any;
+}
+
+/* An address without a length is a network of one address. */
+static int set_cidr(struct target_selector *t, const char *s, struct error *err)
+{
+	char text[INET6_ADDRSTRLEN];
+	const char *slash = strchr(s, '/');
+	size_t n = slash ? (size_t)(slash - s) : strlen(s);
+	uint8_t addr[16] = {0};
+	unsigned int bits;
+	uint64_t len;
+	int family;
+
+	if (n >= sizeof(text))
+		return no_such(s, "network", "one as 10.0.0.0/8 or fd00::/8", err);
+	memcpy(text, s, n);
+	text[n] = '\0';
+	family = strchr(text, ':') ? AF_INET6 : AF_INET;
+	bits = family == AF_INET6 ? 128 : 32;
+	if (inet_pton(family, text, addr) != 1)
+		return no_such(s, "network", "one as 10.0.0.0/8 or fd00::/8", err);
+	len = bits;
+	if (slash && !units__whole(slash + 1, bits, &len))
+		return err__set(err, -EINVAL, "`%.*s` has no prefix length; expected /0 to /%u",
+				shown(s), s, bits);
+	if (mask_host_bits(addr, bits / 8, (unsigned int)len))
+		return err__set(err, -EINVAL,
+				"`%.*s` has bits set past its prefix; the network is `%s/%u`",
+				shown(s), s, inet_ntop(family, addr, text, sizeof(text)),
+				(unsigned int)len);
+	t->family = (uint8_t)family;
+	t->prefixlen = (uint8_t)len;
+	memcpy(t->addr, addr, sizeof(addr));
+	return 0;
+}
+
+/* --- keys ------------------------------------------------------------------------------------- */
+
+/* What text is allowed. @bad is asked first, and has a message of its own. */
+struct format {
+	bool (*is)(const char *s);
+	const char *what, *expected;
+	int (*bad)(const char *s, struct error *err);
+	bool by_key; /* a KEY=VALUE; in a list, each key comes once */
+};
+
+static int bad_field(const char *s, struct error *err);
+
+static const struct format
+	comm = {is_text, "name of a process", "one as etcd", bad_comm},
+	exe = {is_exe, "program", "an absolute path, or a name without `/`"},
+	args = {is_text, .bad = bad_args},
+	user = {is_user, "user", "a name or a number, as postgres or 106"},
+	cgroup = {is_cgroup, "cgroup", "a path as /system.slice/nginx.service", bad_cgroup},
+	unit = {is_unit, "unit", "a name or a glob, as nginx.service or web-*", bad_unit},
+	container = {is_container, "container",
+		     "a name, a glob, the beginning of an id, or a label as "
+		     "KEY=VALUE"},
+	compose = {is_compose, "compose service", "PROJECT/SERVICE, or PROJECT/* for all"},
+	container_id = {is_container_id, "id of a container", "1 to 64 of 0-9 and a-f"},
+	pod_container = {is_object_name, "container of a pod", "its name"},
+	pod = {is_object_name, "pod", "its name, as web-0"},
+	pod_path = {is_pod_path, "pod", "NAMESPACE/NAME, as shop/web-0"},
+	pod_namespace = {is_object_name, "namespace of pods", "its name, as shop"},
+	label = {is_label, "label", "KEY=VALUE", .by_key = true},
+	annotation = {is_annotation, "annotation", "KEY=VALUE", .by_key = true},
+	field = {is_label, "field", "KEY=VALUE", bad_field, true},
+	node = {is_object_name, "node", "its name"},
+	phase = {is_phase, "phase of a pod", "Pending, Running, Succeeded, Failed or Unknown"},
+	ip = {is_ip, "address of a pod", "one as 10.1.0.7"},
+	netns = {is_netns, "network namespace", "a name, a path or a pid"},
+	device = {is_device, "interface", "one as eth0, at most 15 letters"};
+
+static int check(const struct format *f, const char *s, struct error *err)
+{
+	int r = f->bad ? f->bad(s, err) : 0;
+
+	return r ?: f->is(s) ? 0 : no_such(s, f->what, f->expected, err);
+}
+
+static int bad_field(const char *s, struct error *err)
+{
+	static const struct format *const formats[] = {
+		[FIELD_NAME] = &pod,  [FIELD_NAMESPACE] = &pod_namespace,
+		[FIELD_NODE] = &node, [FIELD_PHASE] = &phase,
+		[FIELD_IP] = &ip,
+	};
+	size_t key = strcspn(s, "=");
+
+	for (size_t i = 0; i < ARRAY_SIZE(formats); i++)
+		if (s[key] && strlen(target_fields[i]) == key && !strncmp(s, target_fields[i], key))
+			return check(formats[i], s + key + 1, err);
+	return no_such(s, "field of pods that is known here",
+		       "metadata.name, metadata.namespace, spec.nodeName, status.phase or "
+		       "status.podIP",
+		       err);
+}
+
+static int set_pid(struct target_selector *t, const char *s, struct error *err)
+{
+	uint64_t pid;
+
+	if (!units__whole(s, PID_LIMIT - 1, &pid) || !pid)
+		return no_such(s, "process id", "a number from 1 to 4194303", err);
+	t->pid = (pid_t)pid;
+	return 0;
+}
+
+static int add(const struct format *f, char ***list, size_t *n, const char *s, struct error *err)
+{
+	size_t key = strcspn(s, "=");
+
+	for (size_t i = 0; i < *n && f->by_key; i++)
+		if (!strncmp((*list)[i], s, key + 1))
+			return err__set(err, -EINVAL,
+					"%s `%.*s` has two values; expected one, since all "
+					"must hold",
+					f->what, (int)key, s);
+	add_text(list, n, s);
+	return 0;
+}
+
+/* A member that is a string, or a list of strings. */
+#define TEXT(member) offsetof(struct target_selector, member), 0, NULL
+#define LIST(member) \
+	offsetof(struct target_selector, member), offsetof(struct target_selector, n_##member), NULL
+#define SET(function) NULL, 0, 0, function
+
+static const struct {
+	const struct format *format;
+	size_t at, n; /* of the member, and of its length if it is a list */
+	int (*set)(struct target_selector *t, const char *s, struct error *err);
+} keys[N_TARGET_KEYS] = {
+	[TARGET_KEY_PID] = {SET(set_pid)},
+	[TARGET_KEY_COMM] = {&comm, TEXT(comm)},
+	[TARGET_KEY_EXE] = {&exe, TEXT(exe)},
+	[TARGET_KEY_ARGS] = {&args, TEXT(args)},
+	[TARGET_KEY_USER] = {&user, TEXT(user)},
+	[TARGET_KEY_CGROUP] = {&cgroup, TEXT(name)},
+	[TARGET_KEY_UNIT] = {&unit, TEXT(name)},
+	[TARGET_KEY_CONTAINER] = {&container, TEXT(name)},
+	[TARGET_KEY_CONTAINER_COMPOSE] = {&compose, TEXT(name)},
+	[TARGET_KEY_CONTAINER_ID] = {&container_id, TEXT(name)},
+	[TARGET_KEY_CONTAINER_POD] = {&pod, TEXT(pod)},
+	[TARGET_KEY_POD] = {&pod, TEXT(name)},
+	[TARGET_KEY_POD_NAMESPACE] = {&pod_namespace, TEXT(pod_namespace)},
+	[TARGET_KEY_POD_NODE] = {&node, TEXT(node)},
+	[TARGET_KEY_POD_LABEL] = {&label, LIST(labels)},
+	[TARGET_KEY_POD_NAMESPACES] = {&pod_namespace, LIST(namespaces)},
+	[TARGET_KEY_PODS] = {&pod_path, LIST(pods)},
+	[TARGET_KEY_POD_DEVICE] = {&device, TEXT(device)},
+	[TARGET_KEY_POD_CONTAINER] = {&pod_container, TEXT(container)},
+	[TARGET_KEY_POD_ANNOTATION] = {&annotation, LIST(annotations)},
+	[TARGET_KEY_POD_NODES] = {&node, LIST(nodes)},
+	[TARGET_KEY_POD_NODE_LABEL] = {&label, LIST(node_labels)},
+	[TARGET_KEY_POD_PHASE] = {&phase, LIST(phases)},
+	[TARGET_KEY_POD_FIELD] = {&field, LIST(fields)},
+	[TARGET_KEY_NETNS] = {&netns, TEXT(name)},
+	[TARGET_KEY_CIDR] = {SET(set_cidr)},
+	[TARGET_KEY_DEVICE] = {&device, TEXT(name)},
+	[TARGET_KEY_DEVICE_NETNS] = {&netns, TEXT(netns)},
+};
+
+int target_selector__set(struct target_selector *t, enum target_key key, const char *value,
+			 struct error *err)
+{
+	char *member = (char *)t + keys[key].at, **text = (char **)member;
+	int r;
+
+	if (keys[key].set)
+		return keys[key].set(t, value, err);
+	r = check(keys[key].format, value, err);
+	if (r)
+		return r;
+	if (keys[key].n)
+		return add(keys[key].format, (char ***)member, (size_t *)((char *)t + keys[key].n),
+			   value, err);
+	free(*text);
+	*text = xstrdup(value);
+	/* `/a/` is `/a` */
+	if (key == TARGET_KEY_CGROUP && (*text)[1] && (*text)[strlen(value) - 1] == '/')
+		(*text)[strlen(value) - 1] = '\0';
+	t->by_id |= key == TARGET_KEY_CONTAINER_ID;
+	return 0;
+}
