@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
 # chaos: everything built goes to $(O) (.output). `make help` lists the targets, V=1 shows commands,
-# SANITIZE=address,undefined builds into a folder of its own.
+# SANITIZE=address,undefined builds into a directory of its own.
 
 O	    ?= .output
 V	    ?= 0

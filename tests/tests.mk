@@ -103,7 +103,7 @@ QUICK_TESTS	 := $(patsubst %,tests/netns/%.sh,datapath_cut datapath_loss datapat
 include tests/vm/vm.mk
 include tests/kube/kube.mk
 
-# tests/run starts as many tests at a time as there are processors for.
+# tests/run starts as many tests at a time as there are CPUs for.
 TEST_RUN     = O=$(abspath $(O)) CHAOS=$(abspath $(O)/chaos) tests/run -l $(O)/test-logs -j $(JOBS)
 ALL_TOOLS    = $(O)/chaos $(BPF_TEST_BINS) $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES) $(CRAFTED)
 

@@ -39,7 +39,7 @@ jobs:
       # Exit status 0: every expectation holds; 1: one failed, or is unknown.
       - name: Run
         run: sudo "$CHAOS" run --out chaos-run "$EXPERIMENT"
-      # Also of a run that failed: that is the one to look at. Root wrote the folder.
+      # Also of a run that failed: that is the one to look at. Root wrote the directory.
       - name: Hand over the record
         if: always()
         run: sudo chown -R "$(id -u)" chaos-run

@@ -21,7 +21,7 @@ spec:
         needs: {memcached: memcached, nc: netcat-openbsd}
       origin:
         files:
-          # Takes 300 ms for a page, and no processor.
+          # Takes 300 ms for a page, and no CPU.
           origin.py: |
             import asyncio
 

@@ -29,7 +29,7 @@ spec:
             log.console.level = info
             log.file = false
           enabled_plugins: "[rabbitmq_management]."
-        # Each server would bind its first thread to the first processor.
+        # Each server would bind its first thread to the first CPU.
         run: &run
           - >-
             env HOME=${dir} RABBITMQ_NODENAME=rabbit@${ip} RABBITMQ_USE_LONGNAME=true RABBITMQ_SCHEDULER_BIND_TYPE=u

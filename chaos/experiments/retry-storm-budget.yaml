@@ -14,7 +14,7 @@ spec:
       app:
         files:
           app.py: |
-            # Takes 160 ms for each answer, and no processor.
+            # Takes 160 ms for each answer, and no CPU.
             import asyncio
 
             async def serve(reader, writer):

@@ -1,4 +1,4 @@
-# Five small services. One call has no time limit, and one is repeated at once, again and again.
+# Five small services. One call has no timeout, and one is repeated at once, again and again.
 # `chaos explore --links chaos/explore/shop.yaml` finds both.
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment

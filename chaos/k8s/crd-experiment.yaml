@@ -67,7 +67,7 @@ spec:
                           files:
                             additionalProperties: {type: string}
                             type: object
-                            description: "Files to write into the node's folder, by name, with their text."
+                            description: "Files to write into the node's directory, by name, with their text."
                           run:
                             minItems: 1
                             maxItems: 4096
@@ -2729,7 +2729,7 @@ spec:
                         minLength: 1
                         maxLength: 255
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Processes are killed (SIGKILL). At the end, a lab's node starts its command again, in its folder and with its data. Nothing else is started again by chaos."
+                        description: "Processes are killed (SIGKILL). At the end, a lab's node starts its command again, in its directory and with its data. Nothing else is started again by chaos."
                       restart:
                         properties:
                           process:

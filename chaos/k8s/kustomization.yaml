@@ -3,7 +3,7 @@
 # kubectl apply -k chaos/k8s
 #
 # The image is yours: built by chaos/k8s/Dockerfile, and put where the nodes find it. Another name than chaos:0.1.0
-# is one entry of `images` in a kustomization of your own that has this folder as its resource:
+# is one entry of `images` in a kustomization of your own that has this directory as its resource:
 #
 #   resources: [chaos/k8s]
 #   images: [{name: chaos, newName: registry.example.org/chaos, newTag: "0.1.0"}]

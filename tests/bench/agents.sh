@@ -74,7 +74,7 @@ quiet()
 
 	before=$(requests | wc -l) && sleep 10 && [ "$(requests | wc -l)" = "$before" ]
 }
-# used: processor time of each node's agent with its children, in ms, sorted
+# used: CPU time of each node's agent with its children, in ms, sorted
 used()
 {
 	awk '/^usage_usec/ { print int($2 / 1000) }' "$groups"/n*/agent/cpu.stat | sort -n
@@ -114,7 +114,7 @@ diag "the last packet of a pod came $late s after the start of the fault, the ne
 check "for as long as asked for" awk -v t="$open" -v length_s="$length" 'BEGIN { exit !(t >= length_s - 0.1) }'
 diag "$(status '"\(.reason): \(.message)"'), $(status tojson | wc -c) bytes of status"
 diag "$(awk '{ n += $1 } END { print n }' "$tmp/requests") requests: $(awk '{ printf "%s%d %s %s", sep, $1, $2, $3; sep = ", " }' "$tmp/requests")"
-diag "processor time of an agent: $((started[nodes / 2] - idle[nodes / 2])) ms in 20 s without a run, $((ended[nodes / 2] - started[nodes / 2])) ms for the run"
+diag "CPU time of an agent: $((started[nodes / 2] - idle[nodes / 2])) ms in 20 s without a run, $((ended[nodes / 2] - started[nodes / 2])) ms for the run"
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 4 "$tmp"/agent-*.log "$tmp/pods.log")"
 [ -z "${KEEP-}" ] || cp -r "$tmp" "$KEEP"
 finish

@@ -40,7 +40,7 @@ lab_by_hand()
 	remove_namespaces l
 }
 
-# lab_times ROW ROUND COMMAND...: processor time with that of all its processes, and time without the second of the run itself
+# lab_times ROW ROUND COMMAND...: CPU time with that of all its processes, and time without the second of the run itself
 lab_times()
 {
 	local TIMEFORMAT='%R %U %S' took
@@ -54,13 +54,13 @@ lab()
 	local round
 
 	type -P redis-server >/dev/null || { note "Not measured: a lab (redis-server is missing)."; return; }
-	printf '#group\tlab-cpu\tTo start and remove 100 Redis servers: processor time, with that of the servers\ts\t-\ta shell script\n'
+	printf '#group\tlab-cpu\tTo start and remove 100 Redis servers: CPU time, with that of the servers\ts\t-\ta shell script\n'
 	printf '#group\tlab-time\tThe same: time\ts\t-\ta shell script\n'
 	lab_plan >"$work/lab.yaml"
 	for ((round = 1; round <= (ROUNDS + 4) / 5; round++)); do
 		lab_times 'chaos run' "$round" "$O/chaos" run "$work/lab.yaml" --out "$work/lab-$round"
 		lab_times 'a shell script' "$round" lab_by_hand
 	done
-	target 'Start and remove 100 servers, processor time' lab-cpu 'chaos run' 'a shell script' '<= 1.2' ratio
+	target 'Start and remove 100 servers, CPU time' lab-cpu 'chaos run' 'a shell script' '<= 1.2' ratio
 	target 'The same, time' lab-time 'chaos run' 'a shell script' '<= 1.2' ratio
 }

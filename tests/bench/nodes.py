@@ -26,7 +26,7 @@ import subprocess
 import sys
 import time
 
-wire, server, cgroup, nodes, each, host, token, folder, *agent = sys.argv[1:]
+wire, server, cgroup, nodes, each, host, token, directory, *agent = sys.argv[1:]
 nodes, each = int(nodes), int(each)
 libc = ctypes.CDLL(None, use_errno=True)
 NEWNS, NEWCGROUP, NEWPID, NEWNET = 0x20000, 0x2000000, 0x20000000, 0x40000000
@@ -81,7 +81,7 @@ def start_agent(name):
     if fork():
         return
     enter_cgroup("%s/%s/agent" % (cgroup, name))
-    os.dup2(os.open("%s/agent-%s.log" % (folder, name), os.O_CREAT | os.O_APPEND | os.O_WRONLY, 0o600), 1)
+    os.dup2(os.open("%s/agent-%s.log" % (directory, name), os.O_CREAT | os.O_APPEND | os.O_WRONLY, 0o600), 1)
     os.dup2(1, 2)
     signal.pthread_sigmask(signal.SIG_SETMASK, [])
     for which in (signal.SIGCHLD, signal.SIGPIPE):
@@ -176,7 +176,7 @@ while len(senders) < len(pids):
 heard = listen()
 print("ready", flush=True)
 order, at = list(senders.items()), time.monotonic()
-with open(folder + "/arrived", "w") as out:
+with open(directory + "/arrived", "w") as out:
     while True:
         # Of each pod, one datagram in 0.5 seconds: this process is woken up less often than the pods would be.
         now = time.monotonic()

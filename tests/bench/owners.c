@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * owners [-r ROUNDS]: what it costs a machine to know whose socket is whose: to make a socket and a process, and a
- * look at all sockets. CPU time of this thread, in which the programs run too.
+ * owners [-r ROUNDS]: what it costs a machine to know whose socket is whose: to make a socket and a
+ * process, and a look at all sockets. CPU time of this thread, in which the programs run too.
  */
 #include "inject/datapath/owners.h"
 #include "lib/cleanup.h"
@@ -194,7 +194,7 @@ int main(int argc, char **argv)
 	rig__load(&rig);
 	for (unsigned int round = 1; round <= rounds; round++)
 		measure(&rig, round);
-	munmap(rig.maps.shared, (size_t)sysconf(_SC_PAGESIZE));
+	munmap(rig.maps.control, (size_t)sysconf(_SC_PAGESIZE));
 	owner_bpf__destroy(rig.skel);
 	return 0;
 }

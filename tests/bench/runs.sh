@@ -77,13 +77,13 @@ runs()
 
 recording()
 {
-	printf '#group\trecord-cpu\t100,000 packets a second are recorded: processor time of chaos\t%%\t-\t-\n'
+	printf '#group\trecord-cpu\t100,000 packets a second are recorded: CPU time of chaos\t%%\t-\t-\n'
 	printf '#group\trecord-missing\tThe same: packets that are not in the record\tpackets\t-\t-\n'
 	"$root/tests/bench/recorder" 100000 10 >"$work/recorder" || die "recorder"
 	awk 'BEGIN { OFS = "\t" }
 		/^packets sent/ { sent = $3 + 0; rate = $4 }
 		/^in the record/ { missing = sent - $4 }
-		/^processor/ { cpu = $2 }
+		/^CPU/ { cpu = $2 }
 		END {
 			if (rate < 90000) {
 				print "#note", "Not measured: recording. This busy machine sent only " rate " packets a second."

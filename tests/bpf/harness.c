@@ -17,8 +17,9 @@ enum { BENCHES_MAX = 8 };
 uint64_t harness__bin_ns;
 
 /*
- * Loading costs half a second, and ten on an emulated machine. So the programs stay for the next bench of the process,
- * with empty maps. (A failed assertion leaves a test without its cleanup: the teardown frees these.)
+ * Loading costs half a second, and ten on an emulated machine. So the programs stay for the next
+ * bench of the process, with empty maps. (A failed assertion leaves a test without its cleanup: the
+ * teardown frees these.)
  */
 static struct place {
 	struct line_bpf *line;
@@ -96,7 +97,7 @@ static void array__forget(int fd, uint32_t n, size_t value_size)
 	assert_non_null(zeroes);
 	for (uint32_t i = 0; i < n; i++)
 		keys[i] = i;
-	/* Before Linux 5.13 not for values of each processor. */
+	/* Before Linux 5.13 not for values of each CPU. */
 	if (bpf_map_update_batch(fd, keys, zeroes, &count, NULL))
 		for (uint32_t i = 0; i < n; i++)
 			assert_int_equal(bpf_map_update_elem(fd, &i, zeroes, BPF_ANY), 0);

@@ -12,8 +12,9 @@
 #include "../../bpf/record_abi.h"
 
 /*
- * A struct without holes, whose members are integers of a fixed width, arrays and structs of these, has one
- * layout on every machine that aligns them naturally. So the layout here is that of the header.
+ * A struct without holes, whose members are integers of a fixed width, arrays and structs of these,
+ * has one layout on every machine that aligns them naturally. So the layout here is that of the
+ * header.
  */
 static void assert_no_holes(const struct btf *btf, const struct btf_type *t)
 {
@@ -79,7 +80,7 @@ static void test_skeletons(void **state)
 	chaos_bpf__destroy(skel);
 }
 
-/* The objects as built, in the output folder $O. */
+/* The objects as built, in the output directory $O. */
 static void test_built_objects(void **state)
 {
 	static const char *const built[] = {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Which packets a rule takes by length, dscp, number, TCP flags; on the line, and at the hook before it. */
+/*
+ * Which packets a rule takes by length, dscp, number, TCP flags; on the line, and at the hook
+ * before it.
+ */
 #include "harness.h"
 
 static struct frame sized(int v6, size_t length)
@@ -151,7 +154,10 @@ static void test_nth_of_each_edge(void **state)
 	}
 }
 
-/* A new connection's packets have SYN, an established one's have not: what user/spec/faults/match.c makes of it. */
+/*
+ * A new connection's packets have SYN, an established one's have not: what user/spec/faults/match.c
+ * makes of it.
+ */
 static void test_tcp_state(void **state)
 {
 	struct chaos_match m = {.proto = IPPROTO_TCP, .tcp_mask = TCP_SYN};
@@ -275,7 +281,10 @@ static void test_detour(void **state)
 	assert_false(harness__receive(&got));
 }
 
-/* A packet behind a GSO packet must not overtake it, so it takes the detour too. Later ones need none. */
+/*
+ * A packet behind a GSO packet must not overtake it, so it takes the detour too. Later ones need
+ * none.
+ */
 static void test_no_overtaking(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_LOSS};
@@ -288,7 +297,7 @@ static void test_no_overtaking(void **state)
 	bench__fault(&b, &rule);
 	connect_line(&b);
 	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
-	/* This process may lose its processor in between. */
+	/* This process may lose its CPU in between. */
 	for (int tries = 0; tries < 100 && verdict == PASSED; tries++) {
 		b.gso_segs = 9;
 		assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), REDIRECTED);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What a killed process has pinned: who ends it, and who must not. The programs that stand for faults do nothing. */
+/*
+ * What a killed process has pinned: who ends it, and who must not. The programs that stand for
+ * faults do nothing.
+ */
 #include "harness.h"
 
 #include "inject/datapath/dataplane.h"
@@ -45,9 +48,9 @@ static bool is_on(int programs)
 	return !bpf_map_lookup_elem(programs, &key, &id);
 }
 
-static void count(void *arg, const char *folder)
+static void count(void *arg, const char *directory)
 {
-	(void)folder;
+	(void)directory;
 	++*(unsigned int *)arg;
 }
 
@@ -95,17 +98,17 @@ static void test_clear(void **state)
 	assert_int_equal(rmdir(DP_KEPT_DIR), 0);
 }
 
-/* Another user has made the folder, and leads us to files that only root may remove. */
-static void test_folder_of_others(void **state)
+/* Another user has made the directory, and leads us to files that only root may remove. */
+static void test_dir_of_others(void **state)
 {
-	char elsewhere[] = "/tmp/chaos-pins-XXXXXX", folder[64], file[80];
+	char elsewhere[] = "/tmp/chaos-pins-XXXXXX", directory[64], file[80];
 	FILE *f;
 
 	(void)state;
 	assert_non_null(mkdtemp(elsewhere));
-	snprintf(folder, sizeof(folder), "%s/1", elsewhere);
-	snprintf(file, sizeof(file), "%s/file", folder);
-	assert_int_equal(mkdir(folder, 0700), 0);
+	snprintf(directory, sizeof(directory), "%s/1", elsewhere);
+	snprintf(file, sizeof(file), "%s/file", directory);
+	assert_int_equal(mkdir(directory, 0700), 0);
 	f = fopen(file, "w");
 	assert_non_null(f);
 	fclose(f);
@@ -120,7 +123,7 @@ static void test_folder_of_others(void **state)
 	assert_int_equal(dataplane__can_keep(DP_KEPT_DIR), -EPERM);
 
 	assert_int_equal(unlink(file), 0);
-	assert_int_equal(rmdir(folder), 0);
+	assert_int_equal(rmdir(directory), 0);
 	assert_int_equal(rmdir(elsewhere), 0);
 	assert_int_equal(unlink(RUN), 0);
 	assert_int_equal(rmdir(DP_KEPT_DIR), 0);
@@ -131,7 +134,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_two_processes),
 		cmocka_unit_test(test_clear),
-		cmocka_unit_test(test_folder_of_others),
+		cmocka_unit_test(test_dir_of_others),
 	};
 
 	if (geteuid() || !mount_bpffs()) {

@@ -9,7 +9,7 @@
 need_root
 [ -x "$CHAOS" ] || { echo "Bail out! $CHAOS is not built"; exit 1; }
 
-# run_experiment NAME [BEFORE]: sets run (its folder, kept until the next time) and status. BEFORE, in jq, is what holds
+# run_experiment NAME [BEFORE]: sets run (its directory, kept until the next time) and status. BEFORE, in jq, is what holds
 # before the fault on a machine that keeps up: where it does not, the outcome would say nothing, and all is run once
 # more. So it is where the verdict is unknown because probes stood still: the tool says itself that it has not seen enough.
 # shellcheck disable=SC2034

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# processors: 1
+# cpus: 1
 # timed
 #
 # memcached is cut off: each request goes to the origin, or three fetches a second from behind a second cache.

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# processors: 1
+# cpus: 1
 # timed
 #
 # nginx and cold keys: as many fetches as readers miss, or one for each key with proxy_cache_lock. There

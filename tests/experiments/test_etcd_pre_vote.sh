@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
-# processors: 0.4
+# cpus: 0.4
 # timed
 #
 # etcd 3.4 with --pre-vote, the leader isolated from 10 to 22 s: as without it, but no election at the heal.

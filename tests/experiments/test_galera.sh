@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 360
-# processors: 1
+# cpus: 1
 # timed
 #
 # Galera 26.4 in MariaDB 10.11. Two to one, from 8 to 23 s: the minority leaves Primary after 5 to 15 s. Two nodes with

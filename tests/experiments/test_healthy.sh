@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
-# processors: 1
+# cpus: 1
 # timed
 #
 # Plain etcd, Redis, PostgreSQL and nginx, to which nothing is done: the verdict is pass, and no finding speaks of harm.

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# processors: 1
+# cpus: 1
 # timed
 #
 # A service asks a slow issuer for each token of a key that it does not know, or once for all of them.

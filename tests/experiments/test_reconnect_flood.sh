@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
-# processors: 2
+# cpus: 2
 # timed
 #
 # The shipped reconnect flood with three retry policies: what the kernel counted of the service must tell them apart. Measured

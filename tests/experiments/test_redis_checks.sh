@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
-# processors: 0.4
+# cpus: 0.4
 # timed
 #
 # What Redis' clients are told in a partition fits no register, no compare-and-set, no lock, no counter: a replica that

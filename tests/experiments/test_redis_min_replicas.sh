@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
-# processors: 0.4
+# cpus: 0.4
 # timed
 #
 # As test_redis_sentinel.sh, with min-replicas-to-write 1 and min-replicas-max-lag 10, isolated from 10 to 30 s. Replicas

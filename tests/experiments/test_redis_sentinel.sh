@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
-# processors: 0.4
+# cpus: 0.4
 # timed
 #
 # Redis 7 and Sentinel, the master isolated from 10 to 25 s: acknowledged writes are lost (Jepsen: 56 %; measured before:

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
-# processors: 2
+# cpus: 2
 # timed
 #
 # Retries through haproxy, with and without a budget (Bronson et al., HotOS'21): without one the load

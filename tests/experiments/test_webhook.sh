@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# processors: 1
+# cpus: 1
 # timed
 #
 # Events whose answers are lost are delivered again; with a key for each they take effect once.

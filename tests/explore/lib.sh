@@ -54,7 +54,7 @@ store_file()
 		      - {name: set, system: store, check: set, endpoints: [$names], clients: $servers, rate: 100/s}
 		      - {name: register, system: store, check: register, endpoints: [$names], clients: $((4 * servers)),
 		         rate: 200/s, reads: 70%}
-		  # On a busy machine the servers miss their short time limits, and have no leader for a while. That is no bug.
+		  # On a busy machine the servers miss their short timeouts, and have no leader for a while. That is no bug.
 		  expect: [availability.outage <= 10m]
 	YAML
 	[ $# -eq 0 ] || printf '  faults:\n'

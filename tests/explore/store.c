@@ -1,15 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * store.c: a small replicated store to test `chaos explore` on. Its time limits are short, so a trial takes seconds.
+ * store.c: a small replicated store to test `chaos explore` on. Its timeouts are short, so a trial
+ * takes seconds.
  *
- *	store SELF DIR BUGS IP...
+ * 	store SELF DIR BUGS IP...
  *
- * SELF is the place of this server in the list of addresses, from 0. DIR keeps its log. BUGS is `none`, or names with commas
- * between them: mistakes that real stores have made, see raft.h.
+ * SELF is the place of this server in the list of addresses, from 0. DIR keeps its log. BUGS is
+ * `none`, or names with commas between them: mistakes that real stores have made, see raft.h.
  *
  * Clients send lines to TCP port 7000:
- *	put KEY NUMBER, get KEY, cas KEY OLD NEW, keys PREFIX, status
- * The answer is a line: a number, `ok`, `none`, `differs`; `no` if it did not happen, `maybe` if it may happen yet.
+ * 	put KEY NUMBER, get KEY, cas KEY OLD NEW, keys PREFIX, status
+ * The answer is a line: a number, `ok`, `none`, `differs`; `no` if it did not happen, `maybe` if it
+ * may happen yet.
  */
 #include "explore/raft.h"
 

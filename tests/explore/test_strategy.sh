@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# processors: 1
+# cpus: 1
 # quiet
 #
 # Which trials the search makes, in virtual time: it finds each bug of the test store with few of them.

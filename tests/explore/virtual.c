@@ -41,7 +41,7 @@ struct op {
 struct client {
 	struct op op;
 	int64_t due;
-	int connection; /* a new one after each time limit */
+	int connection; /* a new one after each timeout */
 	bool waits, sent;
 };
 
@@ -147,7 +147,10 @@ static void deliver(int from, int to)
 
 /* ---- clients ---- */
 
-/* A read is stale if its value had been overwritten before it began: by a write that began when that of the value had ended. */
+/*
+ * A read is stale if its value had been overwritten before it began: by a write that began when
+ * that of the value had ended.
+ */
 static void check_read(const struct op *r)
 {
 	int64_t latest = 0; /* begin of a write that was over before the read */
@@ -414,7 +417,10 @@ static void step(void)
 		n->n_requests = 0;
 		server__tick();
 	}
-	/* After the clients: a server that goes on after a pause answers them before it hears the others. */
+	/*
+	 * After the clients: a server that goes on after a pause answers them before it hears the
+	 * others.
+	 */
 	for (int i = 0; i < w.n * w.n; i++)
 		deliver(i / w.n, i % w.n);
 	if (w.now % PROBE_EVERY == 0)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as a manifest of Chaos Mesh, or as the `spec` of one: findings with their place, or an experiment whose copy
- * in the run folder is the same and stays so.
+ * Any bytes as a manifest of Chaos Mesh, or as the `spec` of one: findings with their place, or an
+ * experiment whose copy in the run directory is the same and stays so.
  */
 #include "spec/experiment/schedule.h"
 #include "fuzz_yaml.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as a node's record that came through the API server: as one chunk and as two, and as the base64
- * itself. What is written stays below its folder, and goes again if the record is broken. And as the log of a pod of
- * `chaos explore`, whose first line is the name of a file.
+ * Any bytes as a node's record that came through the API server: as one chunk and as two, and as
+ * the base64 itself. What is written stays below its directory, and goes again if the record is
+ * broken. And as the log of a pod of `chaos explore`, whose first line is the name of a file.
  */
 #include "../unit/k8s/agent/unpack.h"
 #include "explore/parcel.h"

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what container runtimes and the kubelet keep: each kind of file about a container of each
- * runtime, names of folders in /var/log/pods, arguments of a conmon. What was taken is then chosen from.
+ * Any bytes as what container runtimes and the kubelet keep: each kind of file about a container of
+ * each runtime, names of directories in /var/log/pods, arguments of a conmon. What was taken is
+ * then chosen from.
  */
 #include "inject/discover/internal.h"
 #include "fuzz.h"
@@ -80,7 +81,7 @@ static void take_text(struct machine *m, const uint8_t *data, size_t size)
 	free(records);
 	conmon.argv = arena__bytes(m->s.arena, data, size);
 	runtimes__take_conmon(&m->t, &conmon, m->bundles);
-	runtimes__take_log_folder(&m->t, name);
+	runtimes__take_log_dir(&m->t, name);
 	m->s.pods[0].podman = true;
 	m->s.containers[0].runtime = RUNTIME_PODMAN;
 	runtimes__take_libpod(&m->t, (const char *)data, size);

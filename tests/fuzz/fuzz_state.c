@@ -13,7 +13,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	pid_t pid = state__pid(j);
 
 	MUST(f && (!pid || pid > 1));
-	/* A folder's name is any name. */
+	/* A directory's name is any name. */
 	memcpy(s.id, data, size < sizeof(s.id) ? size : sizeof(s.id) - 1);
 	status__print(f, &s, j);
 	status__print(f, &s, NULL);

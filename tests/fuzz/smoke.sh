@@ -1,14 +1,14 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
-# processors: 1
+# cpus: 1
 # quiet
 #
 # smoke.sh: every parser on the inputs that are kept and on what a few seconds make of them. The seed is always the same, so
 # that a change does not fail by what chance finds in older code: that is for make fuzz.
 . "$(dirname "$0")/../lib/tap.sh"
 
-# A folder of its own: what was found before is begun with by make fuzz, not here.
+# A directory of its own: what was found before is begun with by make fuzz, not here.
 tmp=$(mktemp -d) || exit 1
 trap 'rm -rf "$tmp"' EXIT
 mkdir "$tmp/fuzz"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# lib.sh: for the scripts of this folder: a cluster (KUBE_DIR, see `cluster`) with the agents in it, a namespace of the
+# lib.sh: for the scripts of this directory: a cluster (KUBE_DIR, see `cluster`) with the agents in it, a namespace of the
 # script's own, pods and packets between them. Source it; it waits for the agents and removes the namespace at the end.
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../lib/tap.sh"

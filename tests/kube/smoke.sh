@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 1800
-# processors: 1
+# cpus: 1
 # timed
 #
 # smoke.sh: of suite.sh what is in every `make test`: the cluster comes up, the agents are deployed, a partition cuts.

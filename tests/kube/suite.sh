@@ -3,7 +3,7 @@
 # timeout: 2700
 # alone
 #
-# suite.sh [SCRIPT...]: a cluster, the agents in it as a user would deploy them, and the scripts test_*.sh of this folder
+# suite.sh [SCRIPT...]: a cluster, the agents in it as a user would deploy them, and the scripts test_*.sh of this directory
 # against it, one after the other; each result begins with the script's name. All of it is gone at the end.
 #
 #   suite.sh --keep DIR          only the cluster with the agents, in DIR, for `KUBE_DIR=DIR tests/kube/test_x.sh`;

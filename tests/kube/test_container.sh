@@ -31,7 +31,7 @@ $(asker proxy)
 END2
 pods_run a
 
-# The root folder of a container of a, by its first process: the others come and go.
+# The root directory of a container of a, by its first process: the others come and go.
 declare -A root=()
 find_roots()
 {

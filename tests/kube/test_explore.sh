@@ -57,7 +57,7 @@ store_file lost-update 3 3 >"$work/bug.yaml"
 explore bug --jobs 4 --for 60s
 is "a bug is found" 1 $? || diag "$(cat "$work/bug.said")"
 like "by a cut of the leader" 'partition: .*role: leader' "$(cat "$work/bug/minimal.yaml")"
-check "each trial has its run folder here" test -s "$work/bug/trials/0/report.html"
+check "each trial has its run directory here" test -s "$work/bug/trials/0/report.html"
 check "with the logs of its servers" test -e "$work/bug/trials/0/nodes/n1/store.log"
 check "nothing is left in the cluster" wait_until 60 nothing_left || diag "$(kn get jobs,pods,configmaps)"
 

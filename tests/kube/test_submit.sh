@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 #
-# test_submit.sh: `chaos run --kubeconfig`: a file from here, its run there, and the run folder back here.
+# test_submit.sh: `chaos run --kubeconfig`: a file from here, its run there, and the run directory back here.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -10,7 +10,7 @@ submit()
 {
 	"$cluster" sh "$KUBE_DIR" "$CHAOS" run --kubeconfig "$KUBE_DIR/kubeconfig" --namespace "$ns" "$@"
 }
-folder_has()
+dir_has()
 {
 	local f
 
@@ -50,7 +50,7 @@ cleanup()
 submit --out "$work/cut" "$work/cut.yaml" >"$work/cut.out" 2>&1
 is "its expectations hold: exit status 0" 0 $?
 sed 's/^/# /' "$work/cut.out"
-check "the run folder" folder_has cut
+check "the run directory" dir_has cut
 is "complete" complete "$(told cut .status)"
 check "packets were dropped ($(told cut .faults[0].hits.dropped))" test "$(told cut .faults[0].hits.dropped)" -gt 0
 is "both nodes" "n1 n2" "$(told cut '[.cluster.nodes[].node] | join(" ")')"
@@ -69,7 +69,7 @@ kill -TERM "$run" # what is in the background of a script does not hear SIGINT
 wait "$run"
 is "ended: exit status 130" 130 $?
 check "open" wait_until 10 open_way a b
-check "its record came back" folder_has long
+check "its record came back" dir_has long
 is "interrupted" interrupted "$(told long .status)"
 
 # --- NetworkChaos
@@ -93,6 +93,6 @@ sed 's/partition: .*}}/loss: {probability: 130%}}/' "$work/cut.yaml" >"$work/bad
 submit --out "$work/bad" "$work/bad.yaml" >"$work/bad.out" 2>&1
 is "130 %: exit status 2" 2 $?
 like "with its place" 'bad\.yaml:[0-9]+:[0-9]+: ' "$(<"$work/bad.out")"
-check "and no folder" test ! -e "$work/bad"
+check "and no directory" test ! -e "$work/bad"
 check "nor an object" nothing_left experiments,networkchaos
 finish

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# apt.sh: packages of Debian releases other than this machine's, by an apt with folders and sources of its own, which
+# apt.sh: packages of Debian releases other than this machine's, by an apt with directories and sources of its own, which
 # changes nothing of the machine's.
 
 # shellcheck disable=SC2034 # for the scripts that source this

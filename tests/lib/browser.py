@@ -38,7 +38,7 @@ class Browser:
         self.call("Page.enable")
 
     def end(self):
-        """When this returns, the browser writes nothing to its folder any more."""
+        """When this returns, the browser writes nothing to its directory any more."""
         os.close(self.requests)
         os.waitpid(self.pid, 0)
 

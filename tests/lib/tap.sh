@@ -12,7 +12,7 @@ tap_n=0 tap_bad=0
 tap_over=0    # finish() was called: nobody looks at the state of killed runs any more
 tap_killed=() # "pid":N of what kill_own() has ended
 
-# tap_root: the project's top folder; CHAOS: the program under test.
+# tap_root: the project's top directory; CHAOS: the program under test.
 tap_root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 : "${O:=$tap_root/.output}"
 case $O in /*) ;; *) O=$tap_root/$O ;; esac
@@ -154,7 +154,7 @@ kill_own()
 	[ $tap_over -eq 0 ] || forget_runs "${tap_killed[@]/%/,}"
 }
 
-# forget_runs TEXT...: removes the state of runs that has one of these texts, as "pid":123, or the test's own folder. A run that
+# forget_runs TEXT...: removes the state of runs that has one of these texts, as "pid":123, or the test's own directory. A run that
 # was killed leaves its state for `chaos clear`.
 forget_runs()
 {

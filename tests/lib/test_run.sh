@@ -60,7 +60,7 @@ expect "a status other than 0 after passes (a leak that ASan found)" "1 passed, 
 expect "a crash" "1 passed, 1 failed" 1 'echo 1..1; echo "ok 1 - a"; kill -SEGV $$'
 expect "bail out" "1 passed, 1 failed" 1 \
 	'echo 1..1; echo "ok 1 - a"; echo "Bail out! no root"; exit 0'
-expect "the time limit" "1 passed, 1 failed" 1 \
+expect "the timeout" "1 passed, 1 failed" 1 \
 	'# timeout: 1
 echo 1..1; echo "ok 1 - a"; exec sleep 60'
 expect "a limit ends children that ignore SIGTERM's parent" "0 passed, 1 failed" 1 \
@@ -122,7 +122,7 @@ mkfifo "$dir/p4"
 chmod +x "$dir/q1" "$dir/q2"
 out=$("$run" -l "$dir/logs" -j 1 "$dir/b" "$dir/q1" "$dir/q2" 2>&1)
 check "# quiet" "3 passed, 0 failed" "$(tail -n 1 <<<"$out")"
-check "the processor time of all is said" 1 "$(grep -cE '^ +[0-9]+\.[0-9] +[0-9]+\.[0-9]  all 3$' <<<"$out")"
+check "the CPU time of all is said" 1 "$(grep -cE '^ +[0-9]+\.[0-9] +[0-9]+\.[0-9]  all 3$' <<<"$out")"
 
 # Two that fail if they run at the same time, for each of the reasons not to.
 # apart NAME LINE
@@ -139,7 +139,7 @@ apart()
 	check "$1" "2 passed, 0 failed" "$(tail -n 1 <<<"$out")"
 }
 apart "# alone" "# alone"
-apart "# processors: no more at a time than there are for" "# processors: 1.1"
+apart "# cpus: no more at a time than there are for" "# cpus: 1.1"
 sed -i '2a # timeout: 200' "$dir/o1"
 out=$("$run" -l "$dir/logs" -j 1 "$dir/b" "$dir/o2" "$dir/o1" 2>&1)
 check "the longest first" "$dir/o1" "$(awk '$1 == "ok" { print $2; exit }' <<<"$out")"

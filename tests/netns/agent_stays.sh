@@ -69,11 +69,11 @@ start_agent n1 --pins "$pins/chaos"
 check "the next agent takes it over" wait_until 60 segments stays 2
 check "on again in the status" wait_until 60 condition stays AllInjected True
 is "no packet came through meanwhile" "$before" "$(arrived)"
-folders()
+directories()
 {
 	[ "$(find "$pins/chaos" -mindepth 2 -maxdepth 2 | wc -l)" = "$1" ]
 }
-check "what the first one had pinned is removed" wait_until 20 folders 1
+check "what the first one had pinned is removed" wait_until 20 directories 1
 
 # ---- the process of the run alone
 
@@ -97,7 +97,7 @@ check "with its record" wait_until 60 status_is stays .phase Stopped
 missing=$(awk -F '[= ]' '/bytes from/ { for (i = 1; i < NF; i++) if ($i == "icmp_seq") last = $(i + 1); n++ } END { print last - n }' "$tmp/ping")
 check "its four processes have counted each lost packet once ($(dropped 4), $missing are missing)" \
 	awk -v n="$(dropped 4)" -v missing="$missing" 'BEGIN { exit !(missing > 0 && n > missing * 0.99 && n < missing * 1.01 + 100) }'
-check "nothing is pinned" folders 0
+check "nothing is pinned" directories 0
 
 # ---- faults that need the delay line
 

@@ -233,7 +233,7 @@ child $a over $(($(now_ns) - 301000000000))
 wait $child
 is "past its end nothing is to be done" 0 $?
 like "and that is said" "ended .* ago" "$(cat "$tmp/over.log")"
-check "no folder" test ! -e "$tmp/over"
+check "no directory" test ! -e "$tmp/over"
 is "the last word" "end complete" "$(live over '[.phase, .status] | join(" ")')"
 
 # --- without an end -------------------------------------------------------------------------------------
@@ -275,5 +275,5 @@ check "a is free" reach $a
 is "in order" "end interrupted" "$(live orphan '[.phase, .status] | join(" ")')"
 "$CHAOS" run --out "$tmp/none" --with-parent 1 "$tmp/$a.yaml" >/dev/null 2>&1
 is "whose parent has ended before does nothing" 130 $?
-check "no folder" test ! -e "$tmp/none"
+check "no directory" test ! -e "$tmp/none"
 finish

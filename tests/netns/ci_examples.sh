@@ -37,7 +37,7 @@ print('\n'.join(map(str, v)) if isinstance(v, list) else v)
 END
 }
 
-# run_lines NAME: run what comes from standard input as the runner does, in a folder of its own.
+# run_lines NAME: run what comes from standard input as the runner does, in a directory of its own.
 run_lines()
 {
 	mkdir -p "$tmp/$1/chaos" "$tmp/$1/bin" && cp "$tmp/chaos.yaml" "$tmp/$1"

@@ -30,7 +30,7 @@ ping_b()
 	ip netns exec "$a" ping -q -n -c 3 -i 0.02 -W 0.3 "${1:-192.0.2.2}"
 }
 
-# Folders of state.
+# Directories of state.
 states()
 {
 	find /run/chaos -mindepth 1 -maxdepth 1 -name 'inject-*' -o -name 'same-*' 2>/dev/null
@@ -79,7 +79,7 @@ is "an ended inject with --for says that it was interrupted" 130 $?
 check "and the network is back" ping_b
 is "no state is left" "" "$(states)"
 
-# What crashed runs leave behind: the folder with its info.json.
+# What crashed runs leave behind: the directory with its info.json.
 for run in b:3 c:1 a:2; do
 	(umask 077 && mkdir -p "/run/chaos/${run%:*}")
 	echo "{\"started_realtime_ns\": ${run#*:}}" >"/run/chaos/${run%:*}/info.json"
@@ -194,7 +194,7 @@ usage_error "a cut of the caller" "allow-host" inject partition --isolate netns:
 usage_error "neither side is here" "here|on this machine" inject partition --from cidr:198.51.100.0/24 --to cidr:203.0.113.0/24 --for 1s
 usage_error "no such file" "nosuch.yaml" run "$tmp/nosuch.yaml"
 usage_error "check of no such file" "nosuch.yaml" check "$tmp/nosuch.yaml"
-usage_error "not a run folder" "events.jsonl" report "$tmp"
+usage_error "not a run directory" "events.jsonl" report "$tmp"
 usage_error "a seed that no record can hold" "0 to 2.63-1" inject loss 1% --from netns:"$a" --seed 9223372036854775808
 usage_error "stop of an unknown run" "no active run" stop nosuch
 
@@ -212,7 +212,7 @@ spec:
 EOF
 )
 usage_error "unknown key" 'x.yaml:10:19: .*`att`.*`at`' run "$file" --out "$tmp/run"
-is "and no run folder is made" "" "$(ls -d "$tmp/run" 2>/dev/null)"
+is "and no run directory is made" "" "$(ls -d "$tmp/run" 2>/dev/null)"
 
 file=$(experiment <<EOF
 apiVersion: netchaos.dev/v1alpha1
@@ -228,7 +228,7 @@ spec:
 EOF
 )
 usage_error "an address in two endpoints" '192.0.2.1' run "$file" --out "$tmp/run"
-is "and no run folder is left" "" "$(ls -d "$tmp/run" 2>/dev/null)"
+is "and no run directory is left" "" "$(ls -d "$tmp/run" 2>/dev/null)"
 is "nor state" "" "$(states)"
 
 # --- a run without a lab, on namespaces there are ---------------------------------------------------
@@ -262,11 +262,11 @@ out=$("$CHAOS" run "$file" --out "$tmp/run" 2>&1)
 is "the run holds its expectation" 0 $?
 like "plain lines tell when" "cut: armed" "$out"
 for f in experiment.yaml events.jsonl series.csv summary.json report.html junit.xml chaos.log; do
-	check "run folder has $f" test -s "$tmp/run/$f"
+	check "run directory has $f" test -s "$tmp/run/$f"
 done
 check "hits are in the summary" jq -e '.faults[0].hits.dropped > 0 and .verdict == "pass"' "$tmp/run/summary.json"
 check "armed within 50 ms of its time" jq -e '.faults[0].armed_at_s | . >= 0.5 and . < 0.55' "$tmp/run/summary.json"
-usage_error "a run folder that exists" "exists" run "$file" --out "$tmp/run"
+usage_error "a run directory that exists" "exists" run "$file" --out "$tmp/run"
 is "numbers are as short as they can be told" "" "$(grep -E '\.[0-9]*(0{7}|9{7})[0-9]+,?$' "$tmp/run/summary.json")"
 cp "$tmp/run/summary.json" "$tmp/before.json"
 check "report renders it again" "$CHAOS" report "$tmp/run"
@@ -291,7 +291,7 @@ both()
 	is "one of two runs of a name at once: exit status of its verdict" 1 $?
 	wait $q
 	is "the other too" 1 $?
-	is "each has a folder and an id of its own" 2 \
+	is "each has a directory and an id of its own" 2 \
 		"$(jq -r .run_id "$tmp"/beside/chaos-runs/short-*/summary.json | sort -u | wc -l)"
 }
 both
@@ -320,7 +320,7 @@ like "the verdict all the same" "Verdict: " "$out"
 is "and no report is named, for there is none" 0 "$(grep -c '^Report:' <<<"$out")"
 mount -o remount,ro chaos-small "$tmp/small"
 out=$("$CHAOS" report --json "$tmp/small/run" 2>"$tmp/err")
-is "report in a folder that takes no files: exit status 3" 3 $?
+is "report in a directory that takes no files: exit status 3" 3 $?
 check "it prints what it read" jq -e '.name == "short"' <<<"$out"
 umount "$tmp/small"
 "$CHAOS" check "$file" >/dev/full 2>"$tmp/err"

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# processors: 1
+# cpus: 1
 # timed
 #
 # datapath_tcp.sh: TCP behind a cut behaves as behind an unplugged cable: SYNs and data are sent

@@ -142,7 +142,7 @@ if [ -n "$v2" ] && mkdir "$group" "$group/in side" 2>/dev/null; then
 	echo "$server" >"$group/cgroup.procs"
 	both=$(printf '%s\n' "$user" "$server" | sort -n | xargs)
 	is "by cgroup, with all below" "$both" "$(found "cgroup:/disc$$.service")"
-	is "by the cgroup's folder" "$user" "$(found "cgroup:$group/in side")"
+	is "by the cgroup's directory" "$user" "$(found "cgroup:$group/in side")"
 	is "by unit" "$both" "$(found "unit:disc$$")"
 	is "the cgroup's id is its inode's number" "$(stat -c %i "$group/in side")" \
 		"$(process "$user" | jq .cgroup_id)"

@@ -69,7 +69,7 @@ links()
 	jq -r "[.links[] | select($1) | .from + \">\" + .to] | sort | join(\" \")" "$tmp/out/summary.json"
 }
 is "who calls whom" "cart>stock web>ads web>cart web>payment" "$(links true)"
-is "the call without a time limit" "web>payment" "$(links .hangs)"
+is "the call without a timeout" "web>payment" "$(links .hangs)"
 is "the call that is repeated" "cart>stock" "$(links '.retries >= 3')"
 is "the service that users can do without" "web>ads" "$(links .survives)"
 [ "$tap_bad" = 0 ] || diag "$out"

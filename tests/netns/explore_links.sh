@@ -1,10 +1,10 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
-# processors: 1
+# cpus: 1
 # timed
 #
-# The sweep of links on five small services: the call without a time limit and the one that is repeated are found and
+# The sweep of links on five small services: the call without a timeout and the one that is repeated are found and
 # named, and nothing is said of the others.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -70,8 +70,8 @@ is "users wait for one link only" "web>payment" "$(links .hangs)"
 is "calls of one link only are repeated" "cart>stock" "$(links '.retries >= 3')"
 is "users do not notice the loss of one link" "web>ads" "$(links .survives)"
 is "users are served again after each fault" "cart>stock web>ads web>cart web>payment" "$(links .recovers)"
-is "errors where there is a time limit" "cart>stock web>cart" "$(links '.cut == "errors"')"
-is "both are named" 2 "$(jq '[.findings[] | select(test("^(No time limit: web waits for payment|Retry storm: .* cart calls stock)"))] | length' \
+is "errors where there is a timeout" "cart>stock web>cart" "$(links '.cut == "errors"')"
+is "both are named" 2 "$(jq '[.findings[] | select(test("^(No timeout: web waits for payment|Retry storm: .* cart calls stock)"))] | length' \
 	"$tmp/out/summary.json")"
 is "nothing else is" 2 "$(jq '.findings | length' "$tmp/out/summary.json")"
 is "JUnit: the expectations of the file, and what failed by default" 'tests="4" failures="2"' \

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # timed
-# processors: 1
+# cpus: 1
 #
 # A fault hits the packets that its user means, and no others: between namespaces, and inside one.
 # shellcheck source=../lib/tap.sh disable=SC2016

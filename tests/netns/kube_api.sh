@@ -110,13 +110,13 @@ like "a cut answer" '^200 Protocol error .*: the answer is incomplete: ' "$(requ
 like "an answer that is no JSON" '^200 Protocol error HTTP 200: the answer is not JSON: <html>' "$(request '["GET=garbage"]' GET $node)"
 like "a huge answer" '^200 Protocol error HTTP 200: the answer is too long' "$(request '["GET=huge:9000000"]' GET $node)"
 like "no answer" '^0 Connection timed out .*: Operation timed out' "$(request '["GET=silent"]' GET $node)"
-like "one byte after the other, beyond the time limit" '^200 Protocol error .*: the answer is incomplete: Operation timed out' \
+like "one byte after the other, beyond the timeout" '^200 Protocol error .*: the answer is incomplete: Operation timed out' \
 	"$(request '["GET=slow:10"]' GET $node)"
 like "in pieces of a byte" '^200 ok $' "$(request '["GET=split"]' GET $node)"
 like "a reset" '^0 Connection reset by peer ' "$(request '["GET=reset"]' GET $node)"
 like "a redirect is not followed" '^302 Protocol error HTTP 302' "$(request '["GET=redirect:http://127.0.0.1:1/"]' GET $node)"
 like "429 is asked again when the server says" '^200 ok $' "$(request '["GET#1=status:429:1"]' GET $node)"
-like "429 for longer than the time limit" '^429 Invalid argument HTTP 429: the rule says 429' "$(request '["GET=status:429:60"]' GET $node)"
+like "429 for longer than the timeout" '^429 Invalid argument HTTP 429: the rule says 429' "$(request '["GET=status:429:60"]' GET $node)"
 like "500 is not tried twice" '^500 Protocol error HTTP 500' "$(request '["GET#1=status:500"]' GET $node)"
 like "403" '^403 Permission denied HTTP 403' "$(request '["GET=status:403"]' GET $node)"
 rules '[]'
@@ -220,7 +220,7 @@ if command -v openssl >/dev/null && tls server kubernetes && tls client nobody &
 		kube request GET $node | head -1
 	}
 	user="client-certificate: client.crt, client-key: client.key"
-	like "a certificate by the file's folder" '^200 ok' "$(secure 'certificate-authority: server.crt, tls-server-name: kubernetes' "$user")"
+	like "a certificate by the file's directory" '^200 ok' "$(secure 'certificate-authority: server.crt, tls-server-name: kubernetes' "$user")"
 	like "and as data" '^200 ok' "$(secure "certificate-authority-data: $(data server.crt), tls-server-name: kubernetes" \
 		"client-certificate-data: $(data client.crt), client-key-data: $(data client.key)")"
 	like "another name than the server's address" '^0 Required key not available|^0 Key was rejected' \

@@ -109,7 +109,7 @@ like "it is created" '^Experiment shop/cut created$' "$out"
 like "it is followed" '^ +n1: pod shop/web-n1 Injected' "$out"
 like "what was found is said" 'split brain' "$out"
 for f in events.jsonl summary.json report.html junit.xml series.csv; do
-	check "the run folder has $f" test -s "$tmp/one/$f"
+	check "the run directory has $f" test -s "$tmp/one/$f"
 done
 is "and the file as it was" "$(cat "$tmp/cut.yaml")" "$(cat "$tmp/one/experiment.yaml")"
 is "the record is of all nodes" "n1 n2" "$(jq -r '.cluster.nodes | map(.node) | join(" ")' "$tmp/one/summary.json")"
@@ -393,7 +393,7 @@ wrong "another namespace" "^2 .*metadata.namespace" 's/\{name: cut\}/{name: cut,
 wrong "no YAML" "^2 .*cut.yaml:[0-9]+:[0-9]+: " 's/duration: 60s/duration: [/'
 wrong "a lab is no pod" "^2 .*cut.yaml:6:8: a lab is made on one machine" 's/^  endpoints:/  lab: {nodes: {a: {}}}\n  endpoints:/'
 run one
-is "a folder that is there" 2 "$status"
+is "a directory that is there" 2 "$status"
 sed -i 's/current-context: a/current-context: b/' "$tmp/config"
 run ten
 like "a wrong context" '^2 .*config:1:18: no context .b.; did you mean|^2 .*config:1:18: no context .b.' "$status $out"

@@ -49,13 +49,13 @@ check "and nothing was touched" nothing_made
 fails "an unknown name" '^error -22 n1: run: unknown `\$\{n2\.ip\}`: expected .*did you mean `\$\{n1\.ip\}`\?' \
 	-n n1 -r 'sleep ${n2.ip}'
 check "and nothing was touched" nothing_made
-fails "a program that is not in the node's folder" \
+fails "a program that is not in the node's directory" \
 	"^error -2 n1: $run/nodes/n1/prog: cannot execute: No such file or directory" -n n1 -r '${dir}/prog'
 fails "a program that is none" "^error -13 n1: $run/nodes/n1/prog: cannot execute: Permission denied" \
 	-n n1 -f prog=hello -r '${dir}/prog'
 fails "a readiness command that cannot be executed" '^error -2 n1: ready: .*/prog: cannot execute: No such file' \
 	-n n1 -r 'sleep 1000' -c '${dir}/prog'
-fails "a file outside of its folder" '^error -22 n1: file \.\./x would be outside' -n n1 -f ../x=y -r 'sleep 1000'
+fails "a file outside of its directory" '^error -22 n1: file \.\./x would be outside' -n n1 -f ../x=y -r 'sleep 1000'
 check "and nothing was left" nothing_made
 
 fails "a server that exits at once, with the end of its log" \
@@ -118,7 +118,7 @@ wait "$lab_pid"
 lab_pid=
 check "and nothing remains" no_lab_processes
 
-# ---- folders ----
+# ---- directories ----
 
 lab_up -n x -r true
 is "a command that has done its work, where nothing is waited for" 0 $?
@@ -126,7 +126,7 @@ check "its exit is an event" wait_until 5 lab_said '^exit x 0 '
 lab_down
 rm -rf "$run/nodes"
 mkdir -p "$run/nodes/n1" && echo precious >"$run/nodes/n1/file"
-is "a node's folder that exists is not ours" "error -17 $run/nodes/n1: File exists" \
+is "a node's directory that exists is not ours" "error -17 $run/nodes/n1: File exists" \
 	"$("$LABCTL" -d "$run" -n n0 -r 'sleep 1' -n n1 -r 'sleep 1' 2>&1 </dev/null | grep ^error)"
 is "and is left alone" "precious nodes nodes/n1 nodes/n1/file" \
 	"$(cat "$run/nodes/n1/file") $(cd "$run" && find . -mindepth 1 -printf '%P\n' | sort | paste -sd ' ')"

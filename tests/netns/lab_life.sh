@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
-# processors: 1
+# cpus: 1
 # timed
 #
 # A lab's network, its processes, its logs, its end.
@@ -91,7 +91,7 @@ is "/proc is the lab's" "init chaos-lab" "$(grep ^init "$log" | tail -n 1)"
 is "words and names" "args 2 <one word> <fd99::2 x>" "$(grep ^args "$log")"
 is "a second log for the second command of that program" "args 2 <a> <b>" \
 	"$(grep ^args "$run/nodes/n1/look-2.log")"
-is "a rendered file, in a folder" 'ip 10.99.0.1 of n1 in ${HOME}' "$(cat "$run/nodes/n1/conf/a.conf")"
+is "a rendered file, in a directory" 'ip 10.99.0.1 of n1 in ${HOME}' "$(cat "$run/nodes/n1/conf/a.conf")"
 ln -s "$tmp/look" "$run/nodes/n1/link"
 mkdir -p "$run/nodes/n1/data/deep" && echo x >"$run/nodes/n1/data/deep/file"
 ln -s "$tmp" "$run/nodes/n1/data/out"
@@ -112,9 +112,9 @@ status=$run/nodes/n1/cat.log
 is "uid, gid, groups" "$(printf "$(id -u nobody) %.0s" 1 2 3 4)$(printf "$(id -g nobody) %.0s" 1 2 3 4)$(id -g nobody)" \
 	"$(sed -n 's/^\(Uid\|Gid\|Groups\):[[:space:]]*//p' "$status" | xargs)"
 is "no capability" "0000000000000000 0000000000000000" "$(sed -n 's/^Cap\(Prm\|Eff\):[[:space:]]*//p' "$status" | xargs)"
-check "HOME is its folder" wait_until 5 grep -qx "$run/nodes/n1" "$run/nodes/n1/sh.log"
+check "HOME is its directory" wait_until 5 grep -qx "$run/nodes/n1" "$run/nodes/n1/sh.log"
 check "where it can write" wait_until 5 test -e "$run/nodes/n1/x"
-is "folder and files are its own" "nobody nobody nobody" \
+is "directory and files are its own" "nobody nobody nobody" \
 	"$(cd "$run/nodes/n1" && stat -c %U . conf conf/a.conf | xargs)"
 is "the other's are not" root "$(stat -c %U "$run/nodes/n2")"
 lab_down
@@ -123,7 +123,7 @@ check "no process of it remains" no_lab_processes
 check "nothing that it wrote remains" test ! -e "$run/nodes/n1/x"
 chmod 700 "$tmp"
 lab_up -n n1 -U nobody -r 'sleep 1000'
-like "a folder that it cannot reach" "^error -13 n1: sleep: cannot enter its folder: Permission denied" \
+like "a directory that it cannot reach" "^error -13 n1: sleep: cannot enter its directory: Permission denied" \
 	"$(grep '^error' "$tmp/out")"
 lab_up -n n1 -U no-such-user-1 -r 'sleep 1000'
 like "no such user" "^error -2 n1: no user .no-such-user-1. on this machine" "$(grep '^error' "$tmp/out")"

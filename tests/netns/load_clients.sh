@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
-# processors: 1
+# cpus: 1
 # timed
 #
 # HTTP clients of an experiment against a real server that stalls: what was offered and when, whatever the answers;

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 # timed
-# processors: 1
+# cpus: 1
 #
 # needs.sh: what people want to do to a network, each with its command and its effect on real servers: nginx, Redis and
 # PostgreSQL. Where the needs come from: questions about netem, Toxiproxy, Pumba and Chaos Mesh.

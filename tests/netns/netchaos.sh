@@ -78,8 +78,8 @@ seed=1
 
 start() # FILE
 {
-	rm -rf "$tmp/folder"
-	"$CHAOS" run -o "$tmp/folder" "$1" >"$tmp/out" 2>&1 &
+	rm -rf "$tmp/directory"
+	"$CHAOS" run -o "$tmp/directory" "$1" >"$tmp/out" 2>&1 &
 	run=$!
 	bg+=("$run")
 	wait_until 20 on
@@ -87,7 +87,7 @@ start() # FILE
 }
 on()
 {
-	grep -q '"type":"armed"\|"type":"fault"' "$tmp/folder/events.jsonl" 2>/dev/null || ! kill -0 "$run" 2>/dev/null
+	grep -q '"type":"armed"\|"type":"fault"' "$tmp/directory/events.jsonl" 2>/dev/null || ! kill -0 "$run" 2>/dev/null
 }
 stop()
 {
@@ -113,8 +113,8 @@ check "a third pod is not (${t:-?} ms)" test "${t:-9999}" -lt 500
 stop
 is "it lasts until it is stopped, which is its end" 0 "$status"
 diag "$(tail -n 3 "$tmp/out")"
-check "the run folder has an experiment" grep -q 'kind: Experiment' "$tmp/folder/experiment.yaml"
-check "that runs again" "$CHAOS" check "$tmp/folder/experiment.yaml"
+check "the run directory has an experiment" grep -q 'kind: Experiment' "$tmp/directory/experiment.yaml"
+check "that runs again" "$CHAOS" check "$tmp/directory/experiment.yaml"
 
 # --- partitions -------------------------------------------------------------------------------------------
 packets() # of web's ICMP that db receives: NAME DIRECTION EXPECTED-AT-DB EXPECTED-AT-WEB
@@ -196,7 +196,7 @@ sed 's/app: host/app: nobody/' "$tmp/host.yaml" >"$tmp/nobody.yaml"
 out=$("$CHAOS" run -o "$tmp/never" "$tmp/nobody.yaml" 2>&1)
 is "a selector that matches nothing is refused" 2 $?
 like "in words" "nobody.yaml:5:.*(no such pod|no pod here is known to have these labels)" "$out"
-check "and leaves no folder" test ! -e "$tmp/never"
+check "and leaves no directory" test ! -e "$tmp/never"
 sed 's/mode: all/mdoe: all/' "$tmp/host.yaml" >"$tmp/typo.yaml"
 out=$("$CHAOS" check "$tmp/typo.yaml" 2>&1)
 like "an unknown field, its path and the nearest" "typo.yaml:7:3: spec: unknown key .mdoe.; did you mean .mode." "$out"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
-# processors: 1
+# cpus: 1
 # timed
 #
 # owner_outside.sh: what is not selected feels nothing: neither on lo, which it shares with two processes that

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# processors: 2
+# cpus: 2
 # timed
 #
 # owner_short.sh: short connections on lo between processes that fork all the while, as many as go: each packet of

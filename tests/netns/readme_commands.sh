@@ -51,6 +51,6 @@ check "chaos check FILE" "$CHAOS" check "$tmp/e.yaml"
 status=$?
 check "chaos run FILE ends with a verdict ($status)" test $status -le 1 || diag "$(cat "$tmp/out")"
 for file in report.html summary.json junit.xml events.jsonl experiment.yaml; do
-	check "the run folder has $file" test -s "$tmp/run/$file"
+	check "the run directory has $file" test -s "$tmp/run/$file"
 done
 finish

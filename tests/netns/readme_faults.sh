@@ -36,7 +36,7 @@ n=0
 # shellcheck disable=SC2016
 while IFS= read -r line; do
 	n=$((n + 1))
-	# Tables of netem's are in another folder on other architectures and releases.
+	# Tables of netem's are in another directory on other architectures and releases.
 	table=${line#*--table }
 	if [ "$table" != "$line" ] && [ ! -e "${table%% *}" ]; then
 		skip "$line" "no such table here"
@@ -53,7 +53,7 @@ while IFS= read -r line; do
 done < <(grep -hoE '`chaos inject [^`]*`|^chaos inject .*' "$tap_root/README.md" "$tap_root/chaos/docs/faults.md" | tr -d '`' | grep -E 'netns:[ab]')
 check "the documents have such lines" test $n -ge 24
 
-# A run folder is all that a replay needs, also where the delay's distribution is in a file.
+# A run directory is all that a replay needs, also where the delay's distribution is in a file.
 mkdir -p "$work/x/tables"
 seq -8192 512 8192 >"$work/x/tables/flat.dist"
 cat >"$work/x/e.yaml" <<'EOF'
@@ -69,7 +69,7 @@ ip netns exec a ping -n -q -i 0.01 192.0.2.2 >/dev/null 2>&1 &
 pinger=$!
 check "a run with a distribution file" "$CHAOS" run "$work/x/e.yaml" --out "$work/run1"
 mv "$work/x" "$work/moved"
-check "its folder runs again by itself" "$CHAOS" run "$work/run1/experiment.yaml" --out "$work/run2"
+check "its directory runs again by itself" "$CHAOS" run "$work/run1/experiment.yaml" --out "$work/run2"
 kill $pinger
 wait $pinger 2>/dev/null
 finish

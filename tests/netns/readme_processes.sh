@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
-# processors: 1
+# cpus: 1
 # timed
 #
 # readme_processes.sh: README.md's lines for processes and units do what README says: two processes cut from each other

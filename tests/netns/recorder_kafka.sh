@@ -125,7 +125,7 @@ is "orderly end, and nothing on stderr" 0 $?
 is "not enough replicas" fail "$(outcomes_of 'Not enough in-sync replicas')"
 is "too large" fail "$(outcomes_of 'Message size too large')"
 is "not enough after it has appended" unknown "$(outcomes_of 'written to insufficient number')"
-is "the broker's time limit" unknown "$(outcomes_of 'Broker: Request timed out')"
+is "the broker's timeout" unknown "$(outcomes_of 'Broker: Request timed out')"
 is "an unknown error" unknown "$(outcomes_of 'Unknown broker error')"
 is "what was sent while leaders moved never failed" 0 \
 	"$(rec "[.[] | select(.type == \"op\" and .outcome == \"fail\" and .invoke_ns != null and

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
-# processors: 1
+# cpus: 1
 # timed
 #
 # Workloads on a real JetStream: one server that is killed and comes back, then three, of which the stream's leader is.

@@ -18,7 +18,7 @@ END
 echo '[].' >"$tmp/plugins"
 up()
 {
-	# exec: its pid is Erlang's. No distribution, which would need a port mapper. Not bound to the first processor, which may be busy.
+	# exec: its pid is Erlang's. No distribution, which would need a port mapper. Not bound to the first CPU, which may be busy.
 	server rabbit env HOME="$tmp" ERL_CRASH_DUMP="$tmp/crash" RABBITMQ_SCHEDULER_BIND_TYPE=u \
 		RABBITMQ_NODENAME="rabbit@localhost" RABBITMQ_MNESIA_BASE="$tmp/mnesia" \
 		RABBITMQ_LOG_BASE="$tmp" RABBITMQ_LOGS=- RABBITMQ_CONFIG_FILE="$tmp/rabbitmq.conf" \

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
-# processors: 1
+# cpus: 1
 # timed
 #
 # Probes and a workload on real Redis servers and a real Sentinel.
@@ -102,7 +102,7 @@ one=$server
 check "back, it leads again" wait_until 10 role_is n1 leader
 kill -STOP "$one"
 check "a server that hangs is an error" wait_until 5 role_is n1 error
-like "of time" 'time limit' "$(role n1 error)"
+like "of time" 'timeout' "$(role n1 error)"
 kill -CONT "$one"
 check "and it recovers" wait_until 5 role_is n1 leader
 is "no errors of the other" 0 "$(rec '[.[] | select(.type == "role" and .node == "n2" and .role == "error")] | length')"
@@ -158,7 +158,7 @@ is "orderly end" 0 $?
 check "the accounts are right" accounts
 n=$(rec '[.[] | select(.type == "op" and .outcome == "unknown")] | length')
 check "what was in flight is unknown ($n)" test "$n" -ge 8
-is "for want of an answer" "no answer within the time limit" \
+is "for want of an answer" "no answer within the timeout" \
 	"$(rec '[.[] | select(.type == "op" and .outcome == "unknown").error] | unique | join(", ")')"
 n=$(rec '[.[] | select(.type == "op" and .invoke_ns == null)] | length')
 check "what could not be sent in time is recorded ($n)" test "$n" -ge 100

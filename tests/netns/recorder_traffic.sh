@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# processors: 1
+# cpus: 1
 # timed
 #
 # What is recorded of traffic (bins, listen), against what two processes know that they did.

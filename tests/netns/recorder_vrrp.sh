@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 30
-# processors: 1
+# cpus: 1
 # timed
 #
 # Who holds a virtual address, seen from inside a namespace; and that a probe is inside it.

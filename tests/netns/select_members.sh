@@ -23,9 +23,9 @@ trap cleanup EXIT
 trap 'exit 1' HUP INT TERM
 
 cat >"$tmp/member.py" <<'END'
-# member.py FOLDER NUMBER: writes the numbers that it reaches, its own too, to FOLDER/NUMBER.
+# member.py DIR NUMBER: writes the numbers that it reaches, its own too, to DIR/NUMBER.
 import os, socket, sys, time
-folder, own = sys.argv[1], int(sys.argv[2])
+directory, own = sys.argv[1], int(sys.argv[2])
 server = socket.create_server(("127.0.0.1", 7000 + own), backlog=1000)
 server.setblocking(False)
 while True:
@@ -41,9 +41,9 @@ while True:
             reached += str(other)
         except OSError:
             pass
-    with open(f"{folder}/{own}.new", "w") as f:
+    with open(f"{directory}/{own}.new", "w") as f:
         f.write("".join(sorted(reached)) + "\n")
-    os.rename(f"{folder}/{own}.new", f"{folder}/{own}")
+    os.rename(f"{directory}/{own}.new", f"{directory}/{own}")
     time.sleep(0.05)
 END
 add_netns "$ns"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
-# processors: 1
+# cpus: 1
 # timed
 #
 # watch.sh: `chaos watch` on real traffic between two namespaces: who, how fast, under which fault; and it

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# lib.sh: for the tests in this folder: a host of their own, what must be as it was, and runs to disturb.
+# lib.sh: for the tests in this directory: a host of their own, what must be as it was, and runs to disturb.
 #
 #   . "$(dirname "$0")/lib.sh"
 #   private_host "$@"
@@ -34,7 +34,7 @@ private_host()
 	ip link set lo up
 }
 
-# The folder of a user's runs is in /tmp, where other users' runs would be seen too. What is built may be there.
+# The directory of a user's runs is in /tmp, where other users' runs would be seen too. What is built may be there.
 private_tmp()
 {
 	local real=$work dir

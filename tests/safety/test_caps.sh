@@ -6,7 +6,7 @@
 #
 # test_caps.sh: chaos as a user who is not root and has just the capabilities that it says it needs: what works, what is
 # refused without one of them, what every thread and process still has while faults are on; and what such a user cannot
-# do to root through the folder where runs are listed.
+# do to root through the directory where runs are listed.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_chaos
@@ -107,14 +107,14 @@ snapshot a b >"$work/before"
 start as $others $tool inject partition --isolate netns:a
 check "a user's partition cuts" wait_until 10 silent b 192.0.2.1
 has "its controller keeps two capabilities" "$(controller)" $others
-is "and its folder is its own" "$uid 700" "$(stat -c '%u %a' $mine)"
+is "and its directory is its own" "$uid 700" "$(stat -c '%u %a' $mine)"
 like "root sees the run" "^inject-partition.*user $uid" "$("$CHAOS" status)"
 like "the user too" "^inject-partition" "$(as "$none" $tool status)"
 check "the user stops it without any capability" as "$none" $tool stop
 ends "it ends" 10
 is "well" 0 "$status"
 as_before "nothing is left" "$work/before" a b
-check "not even its folder" test ! -e $mine
+check "not even its directory" test ! -e $mine
 
 start as $others $tool inject partition --isolate netns:a
 wait_until 10 active
@@ -386,7 +386,7 @@ check "/run/netns is as it was" test -e /run/netns/a
 kill $evil
 wait $evil 2>/dev/null
 "$CHAOS" clear >"$work/out" 2>&1
-check "once it is dead its folder goes" test ! -e $mine/evil
+check "once it is dead its directory goes" test ! -e $mine/evil
 kill $victim
 wait $victim 2>/dev/null
 rm -rf $mine
@@ -396,8 +396,8 @@ ln -s /run/trap $mine
 refused3()
 {
 	"$@" >"$work/out" 2>&1
-	is "a folder that is someone else's link: refused" 3 $?
-	like "a folder that is someone else's link: words" "$mine" "$(cat "$work/out")"
+	is "a directory that is someone else's link: refused" 3 $?
+	like "a directory that is someone else's link: words" "$mine" "$(cat "$work/out")"
 }
 refused3 as $others $tool inject partition --isolate netns:a --for 1s
 is "nothing was made behind the link" "" "$(ls -A /run/trap)"

@@ -69,7 +69,7 @@ done
 rm -r /run/chaos/inject-* # what `chaos status` knows of it, until the next run
 as_before "lo: nothing is left of two that were killed, without a chaos clear" "$work/before" a b
 
-# --- the run folder's disk is full ---
+# --- the run directory's disk is full ---
 
 mkdir "$work/small"
 mount -t tmpfs -o size=1m chaos-small "$work/small"
@@ -85,15 +85,15 @@ is "a full disk: no report is named" 0 "$(grep -c '^Report:' "$work/out")"
 as_before "a full disk: nothing is left" "$work/with-disk" a b
 umount "$work/small"
 
-# --- somebody deletes the run folder ---
+# --- somebody deletes the run directory ---
 
 start "$CHAOS" run --out "$work/deleted" "$work/light.yaml"
 check "the run has begun" wait_until 20 grep -qs '"op"' "$work/deleted/events.jsonl"
 rm -rf "$work/deleted"
-ends "a deleted run folder ends the run" 15
-is "a deleted run folder: failed at run time" 3 "$status"
-like "a deleted run folder: it is said" "was deleted or moved" "$(cat "$work/out")"
-as_before "a deleted run folder: nothing is left" "$work/before" a b
+ends "a deleted run directory ends the run" 15
+is "a deleted run directory: failed at run time" 3 "$status"
+like "a deleted run directory: it is said" "was deleted or moved" "$(cat "$work/out")"
+as_before "a deleted run directory: nothing is left" "$work/before" a b
 
 # --- a server dies in the middle ---
 

@@ -33,7 +33,7 @@ edited()
 }
 
 mkdir "$work/exists"
-refused "a run folder that exists" 2 "exists" "$CHAOS" run --out "$work/exists" "$work/light.yaml"
+refused "a run directory that exists" 2 "exists" "$CHAOS" run --out "$work/exists" "$work/light.yaml"
 is "it is still empty" "" "$(ls -A "$work/exists")"
 
 install -m 755 "$CHAOS" /run/chaos-for-all
@@ -61,7 +61,7 @@ refused "a namespace that is not there" 2 "nosuch" "$CHAOS" inject partition --i
 refused "the caller's own namespace" 2 "cut you off|allow-host" "$CHAOS" inject partition --isolate "netns:$$"
 refused "a file that is not there" 2 "nosuch.yaml" "$CHAOS" run "$work/nosuch.yaml"
 refused "a fault that does not exist" 2 "partition" "$CHAOS" inject partitoin --isolate netns:a
-check "no run folder was made by any of them" test ! -e "$work/x"
+check "no run directory was made by any of them" test ! -e "$work/x"
 
 # --- the way in: a fault on the namespace that the caller came into by SSH ---
 

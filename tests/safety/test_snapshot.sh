@@ -76,7 +76,7 @@ seen "a mount" "mkdir -p $work/m && mount -t tmpfs x $work/m" "umount $work/m"
 seen "a pin" "bpftool map create /sys/fs/bpf/chaos_x type array key 4 value 4 entries 1 name chaos_x" \
 	"rm /sys/fs/bpf/chaos_x"
 seen "a firewall rule" "ip netns exec a nft add table inet x" "ip netns exec a nft delete table inet x"
-seen "a crashed run's folder" "mkdir -p /run/chaos/x" "rm -r /run/chaos"
+seen "a crashed run's directory" "mkdir -p /run/chaos/x" "rm -r /run/chaos"
 # By name: another namespace's qdisc that was removed is a difference too.
 seen "a qdisc of another tool that is gone" "tc -n a qdisc del dev eth0 root" \
 	"tc -n a qdisc add dev eth0 root handle 7: tbf rate 1gbit burst 1mb latency 50ms"

@@ -159,19 +159,19 @@ is "its environment and descriptors are closed too" 0 \
 kill -INT "$(pgrep -xo chaos-for-all)"
 ends "that run ends" 10
 
-# --- the folder where runs are listed ---
+# --- the directory where runs are listed ---
 
 # Another user has made the one in /tmp beforehand, to see what is in it or to keep the user from working.
 install -d -o 4711 -m 777 /tmp/chaos-$uid
 make_pair
 as_user $tool inject partition --isolate netns:a --for 1s >"$work/out" 2>&1
-is "another user's folder is refused" "3" "$?"
+is "another user's directory is refused" "3" "$?"
 is "and nothing was written to it" "" "$(ls -A /tmp/chaos-$uid)"
 install -d -o $uid -m 700 /run/user/$uid
 install -d -o 4711 -m 700 /run/user/4711
 ln -s /run/netns /run/user/4711/chaos
 start as_user $tool inject partition --isolate netns:a
-check "with a folder of the user's own in /run/user the run works" wait_until 10 silent b 192.0.2.1
+check "with a directory of the user's own in /run/user the run works" wait_until 10 silent b 192.0.2.1
 like "root sees it" "^inject-partition.*user $uid" "$("$CHAOS" status)"
 check "the user stops it" as_user $tool stop
 ends "it ends" 10
@@ -179,7 +179,7 @@ is "and leaves nothing" "" "$(ls -A /run/user/$uid)"
 
 # --- a lab of root's, with a node of this user ---
 
-# While root makes the files of the node, the user puts a link where their folder was.
+# While root makes the files of the node, the user puts a link where their directory was.
 cat >"$work/swap.py" <<'EOF'
 import os, sys, time
 print("ready", flush=True)
@@ -221,7 +221,7 @@ done
 is "root writes and removes nothing behind a link of the user's" "of-root" \
 	"$(find /run/victim -type f -printf '%f\n' | head -n 5 | xargs)"
 
-# --- a run folder of this user, of which root makes the reports again ---
+# --- a run directory of this user, of which root makes the reports again ---
 
 cp -r "$work/files1" "$work/theirs"
 rm -r "$work/theirs/"{nodes,report.html}

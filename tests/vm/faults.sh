@@ -193,7 +193,7 @@ whole_faults()
 	ip netns exec a ping -n -c 3 -i 0.2 -W 2 2001:db8::2 >"$work/ipv6" 2>&1
 	[ -z "$vlan" ] || ip netns exec a ping -n -c 3 -i 0.2 -W 2 -s 3000 198.51.100.2 >"$work/vlan" 2>&1
 	stop
-	# A sender or the line's process that moves to another processor leaves packets behind in the first one's receive
+	# A sender or the line's process that moves to another CPU leaves packets behind in the first one's receive
 	# queue, where an emulated machine may let them wait: 0 here, up to 2.5 % were seen on 5.10 under qemu.
 	expect_of constant '.delay_us.min >= 30000 and (.delay_us.p50 | late(30000; 0)) and .lost.packets == 0
 		and .reordered.ratio < 0.05'

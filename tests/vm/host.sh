@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
-# processors: 1
+# cpus: 1
 # timed
 #
 # host.sh: what matrix.sh does on other kernels, on the one that runs here.

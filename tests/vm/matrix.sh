@@ -8,7 +8,7 @@
 # backports under qemu, several at a time. host.sh does it on this one.
 #
 # An emulated kernel has a clock of its own, which does not care what else the machine does: see run. A program that failed
-# is run once more, with the real clock, two processors and no other kernel beside it, and has to fail again; both runs are
+# is run once more, with the real clock, two CPUs and no other kernel beside it, and has to fail again; both runs are
 # shown.
 #
 #   KERNELS="6.1 7.3" tests/vm/matrix.sh

@@ -74,8 +74,7 @@ static int read_cluster(struct kube *k, const char *ns, struct cluster *c, struc
 		      ?: list(k, "/api/v1/namespaces", &namespaces, err);
 	if (!r && *namespaces.why)
 		fprintf(stderr,
-			"chaos: namespaces cannot be listed (%s): what other namespaces allow is "
-			"not known\n",
+			"chaos: namespaces cannot be listed (%s): what other namespaces allow is not known\n",
 			namespaces.why);
 	pods__set_grants(c->pods, c->grants);
 	return r;

@@ -154,22 +154,24 @@ static struct way {
 		return (struct way){whole ? "a network namespace here" : node,
 				    "packets that pass the device"};
 	if (whole && sockets)
-		return (struct way){"network namespaces and sockets of processes here",
-				    "all packets of the namespaces that are selected as a whole; "
-				    "elsewhere, packets of the processes' sockets"};
+		return (struct way){
+			"network namespaces and sockets of processes here",
+			"all packets of the namespaces that are selected as a whole; elsewhere, packets of the processes' sockets"};
 	if (whole)
 		return (struct way){m->n_places > 1 ? "network namespaces here"
 						    : "a network namespace here",
 				    "all packets of the namespace"};
 	if (!sockets)
-		return (struct way){"addresses", "packets to and from these addresses that pass an "
-						 "endpoint on this machine"};
-	return (struct way){"sockets of processes here",
-			    m->n_cgroups ? "packets of the processes' sockets; new processes in "
-					   "their cgroups are included at once"
-			    : m->processes[0].inherit ? "packets of the processes' sockets; their "
-							"child processes are included at once"
-						      : "packets of the process's sockets"};
+		return (struct way){
+			"addresses",
+			"packets to and from these addresses that pass an endpoint on this machine"};
+	return (struct way){
+		"sockets of processes here",
+		m->n_cgroups
+			? "packets of the processes' sockets; new processes in their cgroups are included at once"
+		: m->processes[0].inherit
+			? "packets of the processes' sockets; their child processes are included at once"
+			: "packets of the process's sockets"};
 }
 
 static json_t *member_json(const struct plan *p, const struct selected *x)

@@ -147,13 +147,14 @@ int cli__list_runs(struct state_entry **ret, size_t *ret_n)
 
 int cli__nothing_active(void)
 {
-	/* Root's folder is there only while root has runs. */
+	/* Root's directory is there only while root has runs. */
 	if (geteuid() == 0 || access(STATE_ABOVE_ROOT "/" STATE_NAME, F_OK) < 0) {
 		printf("nothing is active\n");
 		return 0;
 	}
-	return cli__error(EXIT_USAGE, "root has runs, which only root can see and end, as by `sudo "
-				      "chaos status`; this user has none");
+	return cli__error(
+		EXIT_USAGE,
+		"root has runs, which only root can see and end, as by `sudo chaos status`; this user has none");
 }
 
 bool cli__is_screen(void)
@@ -215,7 +216,7 @@ static void on_signal(int sig)
 
 	stop_signal = sig;
 	if (write(wake_fd, &one, sizeof(one)) < 0) {
-		/* ignore it: the run also wakes up by its time limit */
+		/* ignore it: the run also wakes up by its timeout */
 	}
 	errno = saved;
 }
@@ -243,8 +244,7 @@ static void warn_of_useless_guards(const struct experiment *e)
 
 		if (expect__only_final(g->text))
 			fprintf(stderr,
-				"chaos: %s:%d:%d: warning: this number is only known after the "
-				"run, from the final reads: the guard never acts\n",
+				"chaos: %s:%d:%d: warning: this number is only known after the run, from the final reads: the guard never acts\n",
 				e->file, g->pos.line, g->pos.col + g->quoted);
 	}
 }

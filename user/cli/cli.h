@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* cli.h: the commands. Only this folder prints; the others return messages. */
+/* cli.h: the commands. Only this directory prints; the others return messages. */
 #ifndef CHAOS_CLI_H
 #define CHAOS_CLI_H
 

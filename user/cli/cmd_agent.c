@@ -30,9 +30,9 @@ static const struct argp_option options[] = {
 	{"node", CLI_INTO(struct agent_args, opts.node), "NAME", 0,
 	 "name of this node (default: $NODE_NAME, else the host name)"},
 	{"dir", CLI_INTO(struct agent_args, opts.dir), "DIR", 0,
-	 "folder for the runs of this node (default: /var/lib/chaos)"},
+	 "directory for the runs of this node (default: /var/lib/chaos)"},
 	{"pins", CLI_INTO(struct agent_args, opts.pins), "DIR", 0,
-	 "folder on a bpffs: faults stay on while the agent is replaced"},
+	 "directory on a bpffs: faults stay on while the agent is replaced"},
 	{"lead", KEY_LEAD, "TIME", 0,
 	 "time between the decision to start a run and its start (default: 2s)"},
 	{"listen", KEY_LISTEN, "ADDR:PORT", 0,
@@ -114,12 +114,11 @@ static int find_cluster(struct agent_args *a, struct error *err)
 
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {options, parse, "",
-					 "Runs on each node of a Kubernetes cluster. It watches "
-					 "Experiments, and NetworkChaos, Schedule and Workflow of "
-					 "Chaos Mesh, and injects their faults on this node."
-					 "\v`kubectl apply -k chaos/k8s` starts it on all nodes. "
-					 "`man chaos`, KUBERNETES, explains it."};
+	static const struct argp argp = {
+		options, parse, "",
+		"Runs on each node of a Kubernetes cluster. It watches Experiments, and NetworkChaos, Schedule and Workflow of Chaos Mesh, and injects their faults on this node."
+		"\v`kubectl apply -k chaos/k8s` starts it on all nodes. "
+		"`man chaos`, KUBERNETES, explains it."};
 	struct agent_args a = {
 		.opts = {.dir = "/var/lib/chaos", .listen = ":9797", .lead_ns = 2 * NS_PER_S},
 		.keep = {.runs = 1000}};
@@ -136,10 +135,10 @@ static int command(int argc, char **argv)
 		a.opts.node = host;
 	}
 	if (!is_node_name(a.opts.node))
-		return cli__error(EXIT_USAGE,
-				  "`%s` is not a valid node name; give --node NAME, as in `kubectl "
-				  "get nodes`",
-				  a.opts.node);
+		return cli__error(
+			EXIT_USAGE,
+			"`%s` is not a valid node name; give --node NAME, as in `kubectl get nodes`",
+			a.opts.node);
 	if (a.opts.listen && http_server__check(a.opts.listen, &err) < 0) {
 		err__prefix(&err, "--listen");
 		return cli__fail(EXIT_USAGE, &err);

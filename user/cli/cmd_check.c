@@ -154,9 +154,9 @@ static int check_file(const char *path, const struct check_args *a, json_t *out)
 
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {options, cli__take_files, "FILE...",
-					 "Checks experiment files, and shows what each would "
-					 "touch, when and how. Touches nothing."};
+	static const struct argp argp = {
+		options, cli__take_files, "FILE...",
+		"Checks experiment files, and shows what each would touch, when and how. Touches nothing."};
 	struct check_args a = {0};
 	json_t *out = json_array();
 	int status = 0;

@@ -82,7 +82,7 @@ static int command(int argc, char **argv)
 	static const struct argp argp = {
 		options, cli__take, "", "Ends every run, and removes what crashed runs have left."};
 	struct state_entry *list = NULL;
-	unsigned int filters = 0, runs = 0, folders = 0;
+	unsigned int filters = 0, runs = 0, directories = 0;
 	struct error err = {0};
 	struct clear_args a = {0};
 	size_t n = 0;
@@ -96,18 +96,18 @@ static int command(int argc, char **argv)
 	if (!a.force)
 		n = leave_out_reporting(list, n);
 	for (size_t i = 0; i < n; i++)
-		folders += !list[i].alive;
+		directories += !list[i].alive;
 	if (!a.crashed && end_runs(list, n, a.force, &runs))
 		status = EXIT_RUNTIME;
 	for (size_t i = 0; i < n; i++)
 		if (!list[i].alive)
 			state__forget(&list[i]);
 	state__free_list(list, n);
-	folders += dataplane__clear_kept();
+	directories += dataplane__clear_kept();
 	if (dataplane__clear_stale(&filters, &err) < 0)
 		status = cli__fail(EXIT_RUNTIME, &err);
 	printf("ended %u run%s; removed the rest of %u crashed one%s and %u filter%s\n", runs,
-	       runs == 1 ? "" : "s", folders, folders == 1 ? "" : "s", filters,
+	       runs == 1 ? "" : "s", directories, directories == 1 ? "" : "s", filters,
 	       filters == 1 ? "" : "s");
 	return status;
 }

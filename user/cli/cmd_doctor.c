@@ -48,8 +48,8 @@ static const char *how_acts(const struct dp_feature *v, size_t n, unsigned int n
 {
 	const char *hook = mechanism(v, n);
 
-	*ret_need = "BPF at tc (Linux 5.10, CONFIG_NET_CLS_ACT, CONFIG_BPF_SYSCALL) and the "
-		    "privileges above";
+	*ret_need =
+		"BPF at tc (Linux 5.10, CONFIG_NET_CLS_ACT, CONFIG_BPF_SYSCALL) and the privileges above";
 	if (!hook || needs == CHAOS_NEEDS_HOOK)
 		return hook;
 	if (!has(v, n, "line"))
@@ -127,8 +127,7 @@ static int command(int argc, char **argv)
 {
 	static const struct argp argp = {
 		options, cli__take, "",
-		"Shows what works here, by trying it in a network namespace of its own: "
-		"privileges, kernel features, faults and how each is done, and installed servers. "
+		"Shows what works here, by trying it in a network namespace of its own: privileges, kernel features, faults and how each is done, and installed servers. "
 		"Exit status 0: faults are possible."};
 	struct dp_feature *v = NULL;
 	struct utsname u = {0};

@@ -42,15 +42,13 @@ static const struct argp_option options[] = {
 	{"jobs", KEY_JOBS, "N", 0, "trials at a time (default: as cores and memory allow)"},
 	{"seed", CLI_INTO(struct explore_args, opts.seed), "N", 0, "seed of the search"},
 	{"out", 'o', "DIR", 0,
-	 "result folder (default: chaos-runs/explore-NAME); a search that was stopped goes on "
-	 "there"},
+	 "result directory (default: chaos-runs/explore-NAME); a search that was stopped goes on there"},
 	{"faults", KEY_FAULTS, "TYPE,...", 0, "only these: " ACTIONS_HELP, 0},
 	{"links", CLI_INTO(struct explore_args, links), NULL, 0,
 	 "disturb each connection between services, one by one"},
 	{"hold", KEY_HOLD, "TIME", 0, "with --links: how long each fault lasts (default: 3s)"},
 	{"url", CLI_INTO(struct explore_args, running.url), "URL", 0,
-	 "with --links, instead of FILE: users ask this address; each SELECTOR is a service that "
-	 "runs already"},
+	 "with --links, instead of FILE: users ask this address; each SELECTOR is a service that runs already"},
 	{"from", CLI_INTO(struct explore_args, running.from), "SELECTOR", 0,
 	 "where these users are (default: here)"},
 	{"json", CLI_INTO(struct explore_args, opts.json), NULL, 0,

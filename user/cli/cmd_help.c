@@ -137,10 +137,8 @@ static int print_schema(int argc, char **argv)
 		i++;
 	if ((argc > 1 && !kubernetes) || i == ARRAY_SIZE(kinds)) {
 		puts("Usage: chaos schema [--kubernetes [KIND]]\n"
-		     "Prints the JSON Schema of experiment files. With it, editors complete and "
-		     "check them.\n"
-		     "With --kubernetes: the schema of `spec` in the CustomResourceDefinition of "
-		     "KIND: Experiment, NetworkChaos, Schedule or Workflow.");
+		     "Prints the JSON Schema of experiment files. With it, editors complete and check them.\n"
+		     "With --kubernetes: the schema of `spec` in the CustomResourceDefinition of KIND: Experiment, NetworkChaos, Schedule or Workflow.");
 		return strcmp(argv[1], "--help") ? EXIT_USAGE : 0;
 	}
 	schema = kubernetes ? schema__make(kinds[i].spec, SCHEMA_KUBERNETES)

@@ -57,7 +57,7 @@ static const struct argp_option common_options[] = {
 	{"allow-host", CLI_INTO(struct inject_args, allow_host), NULL, 0, "allow faults in the network namespace of chaos itself", 4},
 	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit status 0 also if no packet was hit", 4},
 	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return as soon as the fault is in force, and print its name for `chaos stop`", 4},
-	{"out", 'o', "DIR", 0, "write a run folder with the record and the report", 4},
+	{"out", 'o', "DIR", 0, "write a run directory with the record and the report", 4},
 	{"json", CLI_INTO(struct inject_args, run.json), NULL, 0, "print the counters of the faults as JSON", 4},
 	{0},
 };
@@ -329,15 +329,16 @@ static const char *help_text(void)
 {
 	struct text t = {0};
 
-	text__add(&t, "Injects faults between two targets, until --for has passed, Ctrl-C or "
-		      "`chaos stop`."
-		      "\vFAULT is one of\n");
+	text__add(
+		&t,
+		"Injects faults between two targets, until --for has passed, Ctrl-C or `chaos stop`."
+		"\vFAULT is one of\n");
 	inject__forms(&t);
-	text__add(&t,
-		  "P is a share in per cent: 1%%, or 1 as in tc. Most values may change over time: "
-		  "`loss 0%%..10%% --ramp 30s`.\n\n"
-		  "SELECTOR is one of\n" SELECTORS_HELP "\n\n"
-		  "Without --for, the fault ends at most 5 s after chaos was killed or stopped.");
+	text__add(
+		&t,
+		"P is a share in per cent: 1%%, or 1 as in tc. Most values may change over time: `loss 0%%..10%% --ramp 30s`.\n\n"
+		"SELECTOR is one of\n" SELECTORS_HELP "\n\n"
+		"Without --for, the fault ends at most 5 s after chaos was killed or stopped.");
 	return text__take(&t);
 }
 

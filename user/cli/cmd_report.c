@@ -22,10 +22,9 @@ struct report_args {
 
 static const struct argp_option options[] = {
 	{"compare", CLI_INTO(struct report_args, compare), NULL, 0,
-	 "compare runs before and after a change; separate several run folders by commas"},
+	 "compare runs before and after a change; separate several run directories by commas"},
 	{"export", CLI_INTO(struct report_args, export), "FILE", 0,
-	 "write the operations of a workload as a Jepsen history: as EDN if FILE ends in .edn, "
-	 "else as lines of JSON"},
+	 "write the operations of a workload as a Jepsen history: as EDN if FILE ends in .edn, else as lines of JSON"},
 	{"workload", CLI_INTO(struct report_args, workload), "NAME", 0,
 	 "which workload to export, if the run has several"},
 	{"history", CLI_INTO(struct report_args, history), "FILE", 0,
@@ -41,7 +40,7 @@ static const struct argp_option options[] = {
 static void end(const struct report_args *a, struct argp_state *state)
 {
 	if (a->history && (a->dir || a->export))
-		argp_error(state, "--history takes the place of a run folder");
+		argp_error(state, "--history takes the place of a run directory");
 	if (a->history && a->model == CHECKER_COUNT)
 		argp_error(state, "--history needs --model: " JEPSEN_MODELS);
 	if (!a->history && (a->model != CHECKER_COUNT || a->initial != CHECK_NIL))
@@ -49,11 +48,11 @@ static void end(const struct report_args *a, struct argp_state *state)
 	if (a->workload && !a->export)
 		argp_error(state, "--workload is for --export");
 	if (!a->dir && !a->history)
-		argp_error(state, "which run? Give its folder");
+		argp_error(state, "which run? Give its directory");
 	if (a->compare && !a->after)
 		argp_error(state, "--compare takes two: BEFORE AFTER");
 	if (a->after && !a->compare)
-		argp_error(state, "one run folder at a time; --compare takes two");
+		argp_error(state, "one run directory at a time; --compare takes two");
 }
 
 static error_t parse(int key, char *arg, struct argp_state *state)
@@ -75,8 +74,9 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 		return 0;
 	case ARGP_KEY_ARG:
 		if (a->after)
-			argp_error(state, "two sides to compare; separate several runs of one side "
-					  "by commas");
+			argp_error(
+				state,
+				"two sides to compare; separate several runs of one side by commas");
 		*(a->dir ? &a->after : &a->dir) = arg;
 		return 0;
 	case ARGP_KEY_END:
@@ -87,12 +87,12 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 	}
 }
 
-static int confine_to_folders(const struct report_args *a)
+static int confine_to_dirs(const struct report_args *a)
 {
 	_cleanup_free_ char *export = a->export ? xstrdup(a->export) : NULL;
-	const char *const folders[] = {a->dir, a->after, export ? dirname(export) : NULL};
+	const char *const directories[] = {a->dir, a->after, export ? dirname(export) : NULL};
 
-	return confine(folders, ARRAY_SIZE(folders));
+	return confine(directories, ARRAY_SIZE(directories));
 }
 
 static int command(int argc, char **argv)
@@ -100,10 +100,7 @@ static int command(int argc, char **argv)
 	static const struct argp argp = {
 		options, parse,
 		"DIR\n--compare BEFORE[,BEFORE...] AFTER[,AFTER...]\n--history FILE --model MODEL",
-		"Writes summary.json, series.csv, junit.xml and report.html of a run folder again, "
-		"from its events.jsonl. With --compare: shows what became worse between two "
-		"versions, and is more than noise. With --history: checks a history that was "
-		"recorded by another program."
+		"Writes summary.json, series.csv, junit.xml and report.html of a run directory again, from its events.jsonl. With --compare: shows what became worse between two versions, and is more than noise. With --history: checks a history that was recorded by another program."
 		"\vExit status of --compare: 0 nothing became worse, 1 something did."};
 	struct report_args a = {.model = CHECKER_COUNT, .initial = CHECK_NIL};
 	struct error err = {0};
@@ -113,7 +110,7 @@ static int command(int argc, char **argv)
 
 	cli__parse(&argp, argc, argv, &a);
 	/* The record may be from somebody else, so give up all other access first. */
-	if (confine_to_folders(&a))
+	if (confine_to_dirs(&a))
 		return cli__fail(EXIT_RUNTIME, &(struct error){.msg = "cannot give up privileges"});
 	if (a.compare)
 		return compare__verb(a.dir, a.after, a.json);
@@ -122,7 +119,7 @@ static int command(int argc, char **argv)
 	if (a.export)
 		return jepsen__export(a.dir, a.workload, a.export);
 	unwritten = report__render(a.dir, &summary, &err);
-	/* Print the summary even if the report cannot be written into the folder. */
+	/* Print the summary even if the report cannot be written into the directory. */
 	if (unwritten && report__summary(a.dir, &summary, &unread))
 		return cli__fail(EXIT_USAGE, &err);
 	if (a.json)
@@ -134,5 +131,5 @@ static int command(int argc, char **argv)
 	return summary__verdict(summary) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;
 }
 
-const struct command cmd_report = {"report", "DIR", "write the reports of a run folder again",
+const struct command cmd_report = {"report", "DIR", "write the reports of a run directory again",
 				   command};

@@ -30,7 +30,7 @@ struct run_args {
 };
 
 static const struct argp_option options[] = {
-	{"out", 'o', "DIR", 0, "run folder (default: chaos-runs/NAME-TIMESTAMP)"},
+	{"out", 'o', "DIR", 0, "run directory (default: chaos-runs/NAME-TIMESTAMP)"},
 	{"seed", CLI_INTO(struct run_args, seed), "N", 0, "seed, if the file has none"},
 	{"attach", CLI_INTO(struct run_args, opts.mode), "MODE", 0,
 	 "auto (default), tcx or clsact"},
@@ -63,7 +63,7 @@ static const struct argp_option options[] = {
 	{"no-report", CLI_INTO(struct run_args, opts.no_report), NULL, OPTION_HIDDEN,
 	 "record only"},
 	{"pins", CLI_INTO(struct run_args, opts.keep), "DIR", OPTION_HIDDEN,
-	 "folder on a bpffs: faults stay there for the next process of this run"},
+	 "directory on a bpffs: faults stay there for the next process of this run"},
 	{"secrets", KEY_SECRETS, "FD", OPTION_HIDDEN, "values of secretKeyRef, in JSON"},
 	{"with-parent", KEY_WITH_PARENT, "PID", OPTION_HIDDEN, "end when it does"},
 	{0},
@@ -262,15 +262,15 @@ static int command(int argc, char **argv)
 	static const struct argp argp = {
 		options, parse, "FILE...",
 		"Runs experiments, one after the other, and records what happened."
-		"\vThe run folder has report.html, summary.json, junit.xml, events.jsonl, "
-		"series.csv, chaos.log, and experiment.yaml, which repeats the run."};
+		"\vThe run directory has report.html, summary.json, junit.xml, events.jsonl, series.csv, chaos.log, and experiment.yaml, which repeats the run."};
 	_cleanup_free_ struct experiment **list = NULL;
 	struct run_args a = {.seed = NO_SEED};
 	int status, worst = 0;
 
 	cli__parse(&argp, argc, argv, &a);
 	if (a.opts.out && a.files.n > 1)
-		return cli__error(EXIT_USAGE, "--out names one run folder, but there are %zu files",
+		return cli__error(EXIT_USAGE,
+				  "--out names one run directory, but there are %zu files",
 				  a.files.n);
 	if (a.opts.start_in_members && !a.opts.members)
 		return cli__error(EXIT_USAGE, "`--start-at members` needs --members");
@@ -291,5 +291,5 @@ static int command(int argc, char **argv)
 	return worst;
 }
 
-const struct command cmd_run = {"run", "FILE...",
-				"run experiments, and write a run folder with the report", command};
+const struct command cmd_run = {
+	"run", "FILE...", "run experiments, and write a run directory with the report", command};

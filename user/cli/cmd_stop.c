@@ -59,10 +59,10 @@ static int no_such_run(const char *run, const struct state_entry *list, size_t n
 	for (size_t i = 0; i < n; i++) {
 		if (strcmp(list[i].id, run) != 0)
 			continue;
-		return cli__error(EXIT_USAGE,
-				  "run `%s` has crashed; its faults have ended; `chaos clear "
-				  "--crashed` removes the rest",
-				  run);
+		return cli__error(
+			EXIT_USAGE,
+			"run `%s` has crashed; its faults have ended; `chaos clear --crashed` removes the rest",
+			run);
 	}
 	if (!n && geteuid() != 0)
 		return cli__nothing_active() ?: EXIT_USAGE;
@@ -76,8 +76,7 @@ static int command(int argc, char **argv)
 {
 	static const struct argp argp = {
 		options, cli__take_one, "[RUN]",
-		"Ends a run, and waits until the network is as before. RUN is a name from `chaos "
-		"status`; it may be left out if only one run is active."};
+		"Ends a run, and waits until the network is as before. RUN is a name from `chaos status`; it may be left out if only one run is active."};
 	struct stop_args a = {0};
 	struct state_entry *list = NULL;
 	size_t n = 0, alive = 0, hit = 0;

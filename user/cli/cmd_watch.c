@@ -344,11 +344,7 @@ static int command(int argc, char **argv)
 {
 	static const struct argp argp = {
 		options, parse, "[SELECTOR]",
-		"Shows who talks to whom, how fast, and under which fault. On a terminal, q quits, "
-		"d shows devices, and f r p t l c n a sort.\vWith SELECTOR, only connections from "
-		"or to it: pid:N tree:N comm:NAME exe:PATH args:GLOB user:NAME cgroup:PATH "
-		"unit:NAME container:NAME compose:PROJECT/SERVICE pod:NS/NAME pods:NS/KEY=VALUE "
-		"netns:NAME cidr:ADDRESS/LENGTH interface:[NETNS/]NAME."};
+		"Shows who talks to whom, how fast, and under which fault. On a terminal, q quits, d shows devices, and f r p t l c n a sort.\vWith SELECTOR, only connections from or to it: pid:N tree:N comm:NAME exe:PATH args:GLOB user:NAME cgroup:PATH unit:NAME container:NAME compose:PROJECT/SERVICE pod:NS/NAME pods:NS/KEY=VALUE netns:NAME cidr:ADDRESS/LENGTH interface:[NETNS/]NAME."};
 	struct watch_args a = {.every_ns = NS_PER_S};
 	_cleanup_(watching__reset) struct watching w = {.a = &a};
 	_cleanup_free_ char *selector = NULL;

@@ -46,7 +46,7 @@ static int side__load(const char *dirs, struct side *s, struct error *err)
 		s->summary[s->n] = analysis__summary(s->h[s->n]);
 		s->n++;
 	}
-	return s->n ? 0 : err__set(err, -EINVAL, "no run folder in `%s`", dirs);
+	return s->n ? 0 : err__set(err, -EINVAL, "no run directory in `%s`", dirs);
 }
 
 #define CELL 32
@@ -154,17 +154,13 @@ static void print_legend(const json_t *c)
 	size_t m = json_array_size(json_object_get(c, "after"));
 
 	if (n == 1 && m == 1)
-		printf("One run on each side: the noise is estimated from the variation within the "
-		       "runs\n"
-		       "(99 %% of block-bootstrap draws), but separate runs differ more. For "
-		       "other\n"
+		printf("One run on each side: the noise is estimated from the variation within the runs\n"
+		       "(99 %% of block-bootstrap draws), but separate runs differ more. For other\n"
 		       "numbers, the noise is not known. Compare four runs on each side:\n"
 		       "--compare A1,A2,A3,A4 B1,B2,B3,B4\n");
 	else
-		printf("%zu and %zu runs: medians. A difference is reported if the exact "
-		       "Mann-Whitney\n"
-		       "p <= 0.05 and the medians differ by more than the runs of either side "
-		       "do.\n",
+		printf("%zu and %zu runs: medians. A difference is reported if the exact Mann-Whitney\n"
+		       "p <= 0.05 and the medians differ by more than the runs of either side do.\n",
 		       n, m);
 }
 

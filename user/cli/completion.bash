@@ -8,7 +8,7 @@ _chaos_words()
 	COMPREPLY+=($(compgen -W "$1" -- "$cur"))
 }
 
-# Files with these endings, and folders.
+# Files with these endings, and directories.
 _chaos_files()
 {
 	local f

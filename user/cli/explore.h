@@ -7,7 +7,7 @@
 #include "explore/cluster.h"
 
 struct explore_options {
-	const char *out; /* result folder; made if it is not there */
+	const char *out; /* result directory; made if it is not there */
 	int64_t for_ns;	 /* no new trial after this time */
 	size_t trials;	 /* at most so many; 0: no limit */
 	size_t jobs;	 /* at a time */

@@ -96,10 +96,10 @@ static int watch(struct sweep *s, struct error *err)
 	json_object_set_new(s->summary, "name", json_string(s->e->name));
 	s->links = json_object_get(s->summary, "links");
 	if (!json_array_size(s->links))
-		return err__set(err, -ENODATA,
-				"%s: no service called another one in %lld s; do the requests of "
-				"the clients reach them?",
-				s->e->file, WATCH_NS / NS_PER_S);
+		return err__set(
+			err, -ENODATA,
+			"%s: no service called another one in %lld s; do the requests of the clients reach them?",
+			s->e->file, WATCH_NS / NS_PER_S);
 	return 0;
 }
 
@@ -258,15 +258,15 @@ int explore__links(const struct experiment *e, const struct explore_options *o)
 	int r;
 
 	if (!e->n_workloads)
-		return cli__error(EXIT_USAGE,
-				  "%s: no `workloads` in `observe`; expected clients that use the "
-				  "services as users do",
-				  e->file);
+		return cli__error(
+			EXIT_USAGE,
+			"%s: no `workloads` in `observe`; expected clients that use the services as users do",
+			e->file);
 	runs = xasprintf("%s/runs", o->out);
 	mkdir(o->out, 0777);
 	if (mkdir(runs, 0777) < 0)
 		return cli__error(EXIT_USAGE, "%s: %s%s", runs, strerror(errno),
-				  errno == EEXIST ? "; choose another folder with --out" : "");
+				  errno == EEXIST ? "; choose another directory with --out" : "");
 	r = explore__pool(o, jobs, &s.pool, &err);
 	r = r ?: links__text(e->resolved, link__patience(o->hold_ns), &s.text, &err);
 	r = r ?: watch(&s, &err);

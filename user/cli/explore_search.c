@@ -53,9 +53,9 @@ static int control(struct trials *t, struct error *err)
 
 static int read_places(struct trials *t, struct error *err)
 {
-	char dir[RECORD_FOLDER_SIZE];
+	char dir[RECORD_DIR_SIZE];
 	_cleanup_free_ char *path = xasprintf("%s/%s/summary.json", t->o->out,
-					      record__folder(&t->record.v[0], 0, dir, sizeof(dir)));
+					      record__dir(&t->record.v[0], 0, dir, sizeof(dir)));
 	json_auto_t *summary = json_load_file(path, 0, NULL);
 
 	if (!summary)
@@ -272,7 +272,7 @@ static json_t *tell(const struct trials *t, const struct trial *trial, bool brea
 {
 	_cleanup_free_ char *words = trials__words(t, trial);
 	struct repeated all;
-	char dir[RECORD_FOLDER_SIZE];
+	char dir[RECORD_DIR_SIZE];
 	size_t id;
 
 	trials__count(t, trial, &all);
@@ -280,7 +280,7 @@ static json_t *tell(const struct trials *t, const struct trial *trial, bool brea
 	if (!trial->n || id == SIZE_MAX)
 		return NULL;
 	return json_pack("{s:s,s:s,s:I,s:I}", "words", words, "dir",
-			 record__folder(&t->record.v[id], id, dir, sizeof(dir)), "n",
+			 record__dir(&t->record.v[id], id, dir, sizeof(dir)), "n",
 			 (json_int_t)(breaks ? all.breaks : all.runs - all.breaks), "runs",
 			 (json_int_t)all.runs);
 }
@@ -328,8 +328,7 @@ static void print_found(const struct trials *t, const struct found *f, const str
 		       passes.runs - passes.breaks, passes.runs, shorter, t->o->out, passes.passed);
 	}
 	if (f->passes.n && trials__is_over(t) && is_between(f))
-		printf("  The search ended after the time of --for: a shorter fault may break the "
-		       "system too\n");
+		printf("  The search ended after the time of --for: a shorter fault may break the system too\n");
 	printf("Repeat it: chaos run %s/minimal.yaml\nWhat was tried: %s/explore.html\n", t->o->out,
 	       t->o->out);
 }
@@ -392,9 +391,9 @@ static int explore(struct trials *t, struct error *err)
 	}
 	r = write_map(t, NULL, err);
 	if (!r && !count_trials(t, true))
-		r = err__set(err, -ENODATA,
-			     "no trial had a clear result; more time (--for) or a calmer machine "
-			     "(--jobs 1) may help");
+		r = err__set(
+			err, -ENODATA,
+			"no trial had a clear result; more time (--for) or a calmer machine (--jobs 1) may help");
 	if (r)
 		return r;
 	tried = count_trials(t, false);

@@ -143,15 +143,14 @@ static int run(struct trials *t, size_t id, struct error *err)
 {
 	struct tried *tried = &t->record.v[id];
 	_cleanup_free_ char *text = NULL;
-	char name[RECORD_FOLDER_SIZE], dir[4096];
+	char name[RECORD_DIR_SIZE], dir[4096];
 	int r = trials__write(t, &tried->trial, id, &text, err);
 
 	if (r)
 		return r;
 	tried->attempts++;
-	snprintf(dir, sizeof(dir), "%s/%s", t->o->out,
-		 record__folder(tried, id, name, sizeof(name)));
-	run_folder__remove(dir); /* of a trial that was interrupted */
+	snprintf(dir, sizeof(dir), "%s/%s", t->o->out, record__dir(tried, id, name, sizeof(name)));
+	run_dir__remove(dir); /* of a trial that was interrupted */
 	return pool__start(t->pool, dir, text, id, err);
 }
 

@@ -81,7 +81,7 @@ static int execute(const struct experiment *e, struct run_options *opts,
 		opts->ended = cli__ask_idle;
 		opts->ended_arg = &idle;
 	}
-	opts->no_folder = !opts->out;
+	opts->no_dir = !opts->out;
 	opts->last = true;
 	status = run__execute(e, opts, &res, &err);
 	if (err.msg[0]) {

@@ -16,9 +16,9 @@ static const struct command *const commands[] = {COMMANDS(COMMAND_OF)};
 
 static void print_help(FILE *f)
 {
-	fprintf(f, "Usage: chaos [-v|-q] COMMAND [ARGUMENT...]\n"
-		   "Disturbs network traffic with eBPF, and records what that did to the "
-		   "software.\n\n");
+	fprintf(f,
+		"Usage: chaos [-v|-q] COMMAND [ARGUMENT...]\n"
+		"Disturbs network traffic with eBPF, and records what that did to the software.\n\n");
 	for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
 		char head[40];
 
@@ -118,8 +118,9 @@ int main(int argc, char **argv)
 	environment__clean();
 	privilege__begin();
 	if (getuid() != geteuid())
-		return cli__error(EXIT_USAGE, "it must not be setuid: its commands would run as "
-					      "another user; see `man chaos`, PRIVILEGES");
+		return cli__error(
+			EXIT_USAGE,
+			"it must not be setuid: its commands would run as another user; see `man chaos`, PRIVILEGES");
 	argc = take_verbosity(argc, argv, &verbose);
 	for (i = 1; i < argc && argv[i][0] == '-'; i++) {
 		if (!strcmp(argv[i], "--version") || !strcmp(argv[i], "-V")) {

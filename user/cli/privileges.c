@@ -42,9 +42,9 @@ int cli__need_privileges(uint64_t needed)
 	char names[256];
 
 	if (needed && privilege__in_user_namespace())
-		return cli__error(EXIT_USAGE,
-				  "this is a user namespace, as of a rootless container: no BPF "
-				  "program can be loaded here; run chaos outside of it");
+		return cli__error(
+			EXIT_USAGE,
+			"this is a user namespace, as of a rootless container: no BPF program can be loaded here; run chaos outside of it");
 	if (!missing)
 		return 0;
 	fprintf(stderr,

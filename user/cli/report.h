@@ -18,8 +18,8 @@ int jepsen__verb(const char *file, enum checker model, int64_t initial, bool jso
 int jepsen__export(const char *dir, const char *workload, const char *file);
 
 /*
- * Load the runs of both sides (folders separated by commas), and print what compare__runs() says.
- * EXIT_EXPECTATION: something became worse.
+ * Load the runs of both sides (directories separated by commas), and print what compare__runs()
+ * says. EXIT_EXPECTATION: something became worse.
  */
 int compare__verb(const char *before, const char *after, bool json);
 

@@ -50,15 +50,13 @@ void status__print(FILE *out, const struct state_entry *s, const json_t *status)
 	if (!s->alive) {
 		/* clsact filters stay, without effect. */
 		fprintf(out,
-			"%s%s  crashed; its faults have ended; `chaos clear --crashed` removes the "
-			"rest\n",
+			"%s%s  crashed; its faults have ended; `chaos clear --crashed` removes the rest\n",
 			id, user);
 		return;
 	}
 	if (!status) {
 		fprintf(out,
-			"%s%s  pid %d  does not answer (stopped?); its faults end by their own "
-			"deadlines\n",
+			"%s%s  pid %d  does not answer (stopped?); its faults end by their own deadlines\n",
 			id, user, pid);
 		return;
 	}

@@ -130,8 +130,7 @@ static int say_taken(struct following *f, struct error *err)
 
 	return err__set(
 		err, -EEXIST,
-		"%s %s/%s is there already%s%s%s; give it another name, or delete it first by "
-		"--replace",
+		"%s %s/%s is there already%s%s%s; give it another name, or delete it first by --replace",
 		f->s.kind, f->s.ns, f->s.name, phase ? " (" : "", phase ?: "", phase ? ")" : "");
 }
 
@@ -174,10 +173,10 @@ static int create(struct following *f, struct error *err)
 	if (r == -EEXIST && f->s.name)
 		return say_taken(f, err);
 	if (r == -ENOENT)
-		return err__set(err, r,
-				"the cluster knows no %s (%s): is the agent installed? kubectl "
-				"apply -k chaos/k8s (%s)",
-				f->s.kind, f->s.group_version, a.why);
+		return err__set(
+			err, r,
+			"the cluster knows no %s (%s): is the agent installed? kubectl apply -k chaos/k8s (%s)",
+			f->s.kind, f->s.group_version, a.why);
 	if (r)
 		return err__set(err, r, "%s cannot be created in namespace %s: %s%s", f->s.kind,
 				f->s.ns, a.why, unsure(&a) ? "; it may exist nevertheless" : "");
@@ -321,8 +320,9 @@ static void warn_agent(struct following *f)
 		return;
 	f->warned = true;
 	screen__erase(&f->screen);
-	cli__error(0, "no agent has started the run yet; are the agents running? kubectl get "
-		      "daemonset -A");
+	cli__error(
+		0,
+		"no agent has started the run yet; are the agents running? kubectl get daemonset -A");
 }
 
 static void follow(struct following *f)
@@ -373,7 +373,7 @@ static int bring_back(struct following *f, bool *ret_keep)
 	int r;
 
 	run__new_id(f->s.name, id, sizeof(id));
-	r = run__make_folder(f->opts->out, id, sizeof(id), &dir, &err);
+	r = run__make_dir(f->opts->out, id, sizeof(id), &dir, &err);
 	if (!r)
 		r = submit__fetch(f->k, &f->s, obj, dir, f->opts->wake_fd, &summary, &unread, &err);
 	/* A run that failed before it recorded anything has no record. */
@@ -399,11 +399,11 @@ static int conclude(struct following *f, bool *ret_keep)
 				  f->s.kind, f->s.ns, f->s.name);
 	if (f->leave) {
 		*ret_keep = true;
-		return cli__error(EXIT_INTERRUPTED,
-				  "not waiting any longer; to delete the run in the cluster: "
-				  "kubectl delete -n %s %s.%.*s %s",
-				  f->s.ns, f->s.plural, (int)strcspn(f->s.group_version, "/"),
-				  f->s.group_version, f->s.name);
+		return cli__error(
+			EXIT_INTERRUPTED,
+			"not waiting any longer; to delete the run in the cluster: kubectl delete -n %s %s.%.*s %s",
+			f->s.ns, f->s.plural, (int)strcspn(f->s.group_version, "/"),
+			f->s.group_version, f->s.name);
 	}
 	if (phase_is(f, "Refused"))
 		return cli__error(EXIT_USAGE, "refused by the agents: %s", words);
@@ -473,10 +473,10 @@ int submit__verb(const char *file, const struct submit_options *opts)
 	if (!r)
 		r = submission__load(file, opts->ns, c.ns, &f.s, &err);
 	if (!r && opts->out && !access(opts->out, F_OK))
-		r = err__set(&err, -EINVAL,
-			     "run folder `%s` exists already; a record is never written over: "
-			     "choose another with --out, or move it away",
-			     opts->out);
+		r = err__set(
+			&err, -EINVAL,
+			"run directory `%s` exists already; a record is never written over: choose another with --out, or move it away",
+			opts->out);
 	if (!r)
 		r = kube__open(&c, &f.k, &err);
 	status = r ? cli__fail(EXIT_USAGE, &err) : run(&f);

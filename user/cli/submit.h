@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* submit.h: `chaos run --kubeconfig`: the agents do the run; its record comes to a folder here. */
+/*
+ * submit.h: `chaos run --kubeconfig`: the agents do the run; its record comes to a directory here.
+ */
 #ifndef CHAOS_CLI_SUBMIT_H
 #define CHAOS_CLI_SUBMIT_H
 
@@ -9,7 +11,7 @@
 
 struct submit_options {
 	const char *kubeconfig, *context, *ns; /* NULL: as kubectl chooses */
-	const char *out;		       /* run folder; NULL: chaos-runs/NAME-TIMESTAMP */
+	const char *out;		       /* run directory; NULL: chaos-runs/NAME-TIMESTAMP */
 	bool replace;			       /* delete an existing object of this name first */
 	bool keep;			       /* don't delete the object at the end */
 	bool json;
@@ -64,10 +66,10 @@ void screen__draw(struct submit_screen *s, const struct submission *of, const js
 /* submit_fetch.c */
 
 /*
- * Download the record of run @obj from @k into the new folder @dir, merge it and render the report.
- * @ret_summary: a new reference. -ENOENT: there is no record; -EIO: it cannot be read; -EINTR:
- * @wake_fd became readable. @ret_unread is always set: the server has a part that could not be
- * downloaded.
+ * Download the record of run @obj from @k into the new directory @dir, merge it and render the
+ * report. @ret_summary: a new reference. -ENOENT: there is no record; -EIO: it cannot be read;
+ * -EINTR: @wake_fd became readable. @ret_unread is always set: the server has a part that could not
+ * be downloaded.
  */
 int submit__fetch(struct kube *k, const struct submission *s, const json_t *obj, const char *dir,
 		  int wake_fd, json_t **ret_summary, bool *ret_unread, struct error *err);

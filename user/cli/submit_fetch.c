@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* submit_fetch.c: downloads the nodes' records into a run folder. */
+/* submit_fetch.c: downloads the nodes' records into a run directory. */
 #include "cli/submit.h"
 
 /* Uses the collector's functions to make the report. */

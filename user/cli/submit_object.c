@@ -80,15 +80,15 @@ static int find_kind(const char *file, struct submission *s, struct error *err)
 		return 0;
 	}
 	if (kind && !strcmp(kind, "Schedule"))
-		return err__set(err, -EINVAL,
-				"%s: kind: a Schedule has no end that could be waited for; kubectl "
-				"apply -f it",
-				file);
-	return err__set(err, -EINVAL,
-			"%s: expected an Experiment (netchaos.dev/v1alpha1), a NetworkChaos or a "
-			"Workflow (chaos-mesh.org/v1alpha1), not kind `%s` of `%s`%s",
-			file, kind ?: "", version ?: "",
-			nearest__hint(kind ?: "", names, ARRAY_SIZE(names), hint));
+		return err__set(
+			err, -EINVAL,
+			"%s: kind: a Schedule has no end that could be waited for; kubectl apply -f it",
+			file);
+	return err__set(
+		err, -EINVAL,
+		"%s: expected an Experiment (netchaos.dev/v1alpha1), a NetworkChaos or a Workflow (chaos-mesh.org/v1alpha1), not kind `%s` of `%s`%s",
+		file, kind ?: "", version ?: "",
+		nearest__hint(kind ?: "", names, ARRAY_SIZE(names), hint));
 }
 
 static bool is_name(const char *s, size_t max, const char *letters)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * cluster.c: all runs that were started since the last wait become one Job, with an index for each
- * run. The pods do what a local run does (`chaos explore --in-pod`), and write the run folder to
+ * run. The pods do what a local run does (`chaos explore --in-pod`), and write the run directory to
  * their log. Failed runs are not repeated here: the search does that.
  */
 #include "explore/cluster.h"
@@ -259,7 +259,7 @@ static int start(struct pool *p, const char *dir, const char *text, size_t id, s
 	return 0;
 }
 
-/* Get the run folder from the log of the pod. */
+/* Get the run directory from the log of the pod. */
 static int fetch(struct cluster *c, struct run *r, int wake_fd, struct pool_result *ret,
 		 struct error *err)
 {

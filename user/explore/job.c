@@ -30,7 +30,7 @@ static json_t *trial_container(const char *image)
 	json_t *rights = json_pack("{s:{s:[s,s,s]}}", "capabilities", "add", "NET_ADMIN",
 				   "SYS_ADMIN", "SYS_PTRACE");
 
-	/* As on one machine: two trials for each processor, and 1 GiB for each. */
+	/* As on one machine: two trials for each CPU, and 1 GiB for each. */
 	return json_pack("{s:s,s:s,s:o,s:o,s:o,s:{s:{s:s,s:s}}}", "name", JOB_CONTAINER, "image",
 			 image, "command", command, "volumeMounts", mounts, "securityContext",
 			 rights, "resources", "requests", "cpu", "500m", "memory", "1Gi");

@@ -7,7 +7,7 @@
  * A link is a JSON object, which the functions below fill:
  *   from, to, proto (tcp, udp or both), ports
  *   faults: an array of objects with
- *     fault: its name; run: the folder of the run
+ *     fault: its name; run: the directory of the run
  *     user: one of link_users; says: the same as a sentence
  *     asked, failed: number of requests; waited: those without an answer when the fault ended
  *     usual_ms, median_ms: time of an answer before and during the fault

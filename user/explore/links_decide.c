@@ -88,28 +88,27 @@ static void find(json_t *findings, const json_t *link)
 	if (f)
 		json_array_append_new(
 			findings,
-			json_sprintf("Never came back: after a %s between %s and %s, users were "
-				     "still without service when the trial ended.",
-				     json__text(f, "fault", ""), from, to));
+			json_sprintf(
+				"Never came back: after a %s between %s and %s, users were still without service when the trial ended.",
+				json__text(f, "fault", ""), from, to));
 	f = worst(link, USER_HANGS);
 	if (f)
 		json_array_append_new(
-			findings, json_sprintf("No time limit: %s waits for %s as long as the %s "
-					       "lasts, and users wait with it. The last user got "
-					       "an answer %.1f s after the end of the fault.",
-					       from, to, json__text(f, "fault", ""),
-					       json__number(f, "until_s", 0)));
+			findings,
+			json_sprintf(
+				"No timeout: %s waits for %s as long as the %s lasts, and users wait with it. The last user got an answer %.1f s after the end of the fault.",
+				from, to, json__text(f, "fault", ""),
+				json__number(f, "until_s", 0)));
 	f = most_retried(link);
 	if (f && json__number(f, "retries", 0) >= 3) {
 		const char *calls = json__text(f, "retried", ""), *at = strchr(calls, '>');
 
 		json_array_append_new(
 			findings,
-			json_sprintf("Retry storm: in a %s between %s and %s, %.*s calls %s %.0f "
-				     "times as often for each request.",
-				     json__text(f, "fault", ""), from, to,
-				     at ? (int)(at - calls) : 0, calls, at ? at + 1 : "",
-				     json__number(f, "retries", 0)));
+			json_sprintf(
+				"Retry storm: in a %s between %s and %s, %.*s calls %s %.0f times as often for each request.",
+				json__text(f, "fault", ""), from, to, at ? (int)(at - calls) : 0,
+				calls, at ? at + 1 : "", json__number(f, "retries", 0)));
 	}
 }
 

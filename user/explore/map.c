@@ -59,14 +59,14 @@ json_t *map__make(const char *name, const struct record *r, const struct servers
 	for (size_t i = 1; i < r->n; i++) {
 		const struct tried *t = &r->v[i];
 		_cleanup_(cleanup_text) struct text words = {0};
-		char dir[RECORD_FOLDER_SIZE];
+		char dir[RECORD_DIR_SIZE];
 
 		if (t->seen.verdict == SEEN_RUNNING || !t->trial.n)
 			continue;
 		trial__describe(&t->trial, p, &words);
 		json_array_append_new(trials,
 				      json_pack("{s:I,s:s,s:s,s:s,s:s,s:o}", "id", (json_int_t)i,
-						"dir", record__folder(t, i, dir, sizeof(dir)),
+						"dir", record__dir(t, i, dir, sizeof(dir)),
 						"verdict", seen_words[t->seen.verdict], "broke",
 						t->seen.broke, "words", words.v, "faults",
 						write_faults(&t->trial, kinds, n)));

@@ -42,13 +42,13 @@ static off_t weight(const FTSENT *f)
 	return f->fts_info == FTS_F ? f->fts_statp->st_size : INT64_MAX;
 }
 
-/* Short files come first and folders last, so that the summary fits in any case. */
+/* Short files come first and directories last, so that the summary fits in any case. */
 static int by_weight(const FTSENT **a, const FTSENT **b)
 {
 	return (weight(*a) > weight(*b)) - (weight(*a) < weight(*b));
 }
 
-static void pack_folder(const char *dir, json_t *files, json_t *left_out)
+static void pack_dir(const char *dir, json_t *files, json_t *left_out)
 {
 	char *const roots[] = {(char *)dir, NULL};
 	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, by_weight);
@@ -80,15 +80,15 @@ json_t *parcel__pack(const struct pool_result *res, const char *dir)
 
 	/* A server may have said it, and its last character may be cut: JSON needs valid UTF-8. */
 	escape__string(res->said, &said);
-	pack_folder(dir, files, left_out);
+	pack_dir(dir, files, left_out);
 	return json_pack("{s:i,s:s,s:o,s:o}", "status", res->status, "said", said.v ? said.v : "",
 			 "files", files, "left_out", left_out);
 }
 
 /* ---- here ---- */
 
-/* Make the folders for the file @path below @dir; file__stays_below() has checked its name. */
-static int make_folders(char *path, size_t dir_len)
+/* Make the directories for the file @path below @dir; file__stays_below() has checked its name. */
+static int make_dirs(char *path, size_t dir_len)
 {
 	for (char *s = path + dir_len, *end; (end = strchr(s + 1, '/')); s = end) {
 		*end = '\0';
@@ -120,7 +120,7 @@ static int write_file(const char *dir, const char *name, const json_t *file)
 	packed_len = base64__decode(packed, len + 1, text, len);
 	if (packed_len < 0 || uncompress(raw, &n, packed, (uLong)packed_len) != Z_OK)
 		return -EBADMSG;
-	r = make_folders(path, strlen(dir));
+	r = make_dirs(path, strlen(dir));
 	if (r)
 		return r;
 	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0666);

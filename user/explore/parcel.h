@@ -13,11 +13,11 @@
 /* The kubelet keeps 10 MiB of a log. The longest files are left out if they do not fit. */
 #define PARCEL_MAX (7 * 1024 * 1024) /* bytes of all files, compressed */
 
-/* Pack @res and the run folder @dir, which may be missing. */
+/* Pack @res and the run directory @dir, which may be missing. */
 json_t *parcel__pack(const struct pool_result *res, const char *dir);
 
 /*
- * Write the files to the run folder @dir, which must not exist, and fill @ret except for its id.
+ * Write the files to the run directory @dir, which must not exist, and fill @ret except for its id.
  * -EBADMSG: @parcel is not a result; -EFBIG: a file is too large; or the error of writing a file.
  */
 int parcel__unpack(const json_t *parcel, const char *dir, struct pool_result *ret,

@@ -131,7 +131,7 @@ static void finish(struct child *j, int wait_status, struct pool_result *ret)
 								     : POOL_FAILED,
 				    .summary = json_load_file(summary, 0, NULL)};
 	if (ret->summary) {
-		/* The run folder has the experiment and the messages. */
+		/* The run directory has the experiment and the messages. */
 		unlink(file);
 		unlink(log);
 	} else {

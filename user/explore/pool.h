@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * pool.h: runs several experiments at a time. Each run has its run folder on this machine, even if
- * it runs elsewhere: as a process of this machine (pool.c), or in a pod of a cluster (cluster.c).
- * Runs on this machine end with this process; after SIGKILL, those in a cluster go on to their end.
+ * pool.h: runs several experiments at a time. Each run has its run directory on this machine, even
+ * if it runs elsewhere: as a process of this machine (pool.c), or in a pod of a cluster
+ * (cluster.c). Runs on this machine end with this process; after SIGKILL, those in a cluster go on
+ * to their end.
  */
 #ifndef CHAOS_POOL_H
 #define CHAOS_POOL_H
@@ -59,8 +60,8 @@ static inline bool pool__has_room(const struct pool *p)
 }
 
 /*
- * Start the experiment @text with the run folder @dir, which must not exist. pool__wait() returns
- * @id. Call it only if pool__has_room().
+ * Start the experiment @text with the run directory @dir, which must not exist. pool__wait()
+ * returns @id. Call it only if pool__has_room().
  */
 static inline int pool__start(struct pool *p, const char *dir, const char *text, size_t id,
 			      struct error *err)

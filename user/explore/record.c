@@ -73,11 +73,11 @@ int record__open(const char *out, uint64_t hash, uint64_t *seed, struct record *
 	r.fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
 	if (r.fd < 0)
 		return err__set(err, -errno, "cannot write %s: %s", path, strerror(errno));
-	/* Two searches would remove each other's run folders. */
+	/* Two searches would remove each other's run directories. */
 	if (flock(r.fd, LOCK_EX | LOCK_NB) < 0) {
 		safe_close(r.fd);
 		return err__set(err, -EBUSY,
-				"another search uses %s; choose another folder with --out", out);
+				"another search uses %s; choose another directory with --out", out);
 	}
 	if (!file__read_at(AT_FDCWD, path, RECORD_MAX, false, &text, &len))
 		r.resumed = read_all(&r, text, hash, &old);
@@ -113,7 +113,7 @@ size_t record__begin(struct record *r, const struct trial *t)
 	return r->n - 1;
 }
 
-const char *record__folder(const struct tried *t, size_t id, char *buf, size_t size)
+const char *record__dir(const struct tried *t, size_t id, char *buf, size_t size)
 {
 	if (t->attempts > 1)
 		snprintf(buf, size, "trials/%zu-%u", id, t->attempts);
@@ -125,11 +125,11 @@ const char *record__folder(const struct tried *t, size_t id, char *buf, size_t s
 int record__end(struct record *r, size_t id, const struct seen *seen, const char *words)
 {
 	struct tried *t = &r->v[id];
-	char dir[RECORD_FOLDER_SIZE];
+	char dir[RECORD_DIR_SIZE];
 
 	t->seen = *seen;
 	return write_line(r->fd, json_pack("{s:I,s:s,s:i,s:s,s:o,s:o}", "id", (json_int_t)id, "dir",
-					   record__folder(t, id, dir, sizeof(dir)), "attempts",
+					   record__dir(t, id, dir, sizeof(dir)), "attempts",
 					   (int)t->attempts, "words", words, "trial",
 					   trial__to_json(&t->trial), "seen", seen__to_json(seen)));
 }

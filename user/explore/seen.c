@@ -11,7 +11,7 @@
 
 const char *const seen_words[] = {"running", "holds", "breaks", "unknown", "disturbed", NULL};
 
-/* When chaos waits so long for a processor, servers do too, and may miss their own timeouts. */
+/* When chaos waits so long for a CPU, servers do too, and may miss their own timeouts. */
 #define HELD_UP_MS 400
 
 static int64_t ns_of(const json_t *o, const char *key)
@@ -46,8 +46,7 @@ static void find_disturbance(const json_t *summary, char *ret, size_t size)
 	if (strcmp(json__text(summary, "status", ""), "complete") != 0)
 		snprintf(ret, size, "%s", text_at(summary, "findings", "the run did not complete"));
 	else if (held_up_ms > HELD_UP_MS)
-		snprintf(ret, size,
-			 "the machine was busy: chaos itself waited %.0f ms for a processor",
+		snprintf(ret, size, "the machine was busy: chaos itself waited %.0f ms for a CPU",
 			 held_up_ms);
 	else if (json__integer(recorder, "lost_events", 0) > 0)
 		snprintf(ret, size, "the machine was busy: chaos could not record all events");

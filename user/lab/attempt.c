@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 
 /*
- * Time limits of one attempt. A TCP connection inside a machine takes microseconds, so its attempt
+ * Timeouts of one attempt. A TCP connection inside a machine takes microseconds, so its attempt
  * waits for it. A command is a process that has to start, maybe while the machine is busy with
  * starting the servers.
  */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * files.c: the folders of the nodes: the files of the experiment, the logs, and what the servers
- * leave behind.
+ * files.c: the directories of the nodes: the files of the experiment, the logs, and what the
+ * servers leave behind.
  */
 #include "lab/internal.h"
 
@@ -18,11 +18,11 @@
 #include <sys/syscall.h>
 
 /*
- * The user of a node may change everything in its folder while root works there. So each path is
- * opened folder by folder, links are not followed, and the owner is changed by descriptor, not by
- * name.
+ * The user of a node may change everything in its directory while root works there. So each path is
+ * opened directory by directory, links are not followed, and the owner is changed by descriptor,
+ * not by name.
  */
-static int open_folder(int dir, const char *name)
+static int open_dir(int dir, const char *name)
 {
 	struct open_how how = {.flags = O_RDONLY | O_DIRECTORY | O_CLOEXEC,
 			       .resolve = RESOLVE_BENEATH | RESOLVE_NO_SYMLINKS};
@@ -31,7 +31,7 @@ static int open_folder(int dir, const char *name)
 	return fd < 0 ? -errno : fd;
 }
 
-/* Open the node's folder. Only the caller can change the folder above it. */
+/* Open the node's directory. Only the caller can change the directory above it. */
 static int open_node(const struct running_node *n)
 {
 	int fd = open(n->dir, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
@@ -44,10 +44,10 @@ static int give_to(int fd, const struct as_user *as)
 	return as->set && fchown(fd, as->uid, as->gid) ? -errno : 0;
 }
 
-static int make_folder(int dir, const char *name, const struct as_user *as)
+static int make_dir(int dir, const char *name, const struct as_user *as)
 {
 	bool is_new = !mkdirat(dir, name, 0755);
-	int fd = is_new || errno == EEXIST ? open_folder(dir, name) : -errno;
+	int fd = is_new || errno == EEXIST ? open_dir(dir, name) : -errno;
 	int r = fd < 0 || !is_new ? 0 : give_to(fd, as);
 
 	if (!r)
@@ -56,7 +56,7 @@ static int make_folder(int dir, const char *name, const struct as_user *as)
 	return r;
 }
 
-/* Make the file @path in the folder @dir, with the folders above it. */
+/* Make the file @path in the directory @dir, with the directories above it. */
 static int make_file(int dir, const char *path, const char *text, const struct as_user *as)
 {
 	_cleanup_close_ int above = fcntl(dir, F_DUPFD_CLOEXEC, 3), fd = -1;
@@ -69,7 +69,7 @@ static int make_file(int dir, const char *path, const char *text, const struct a
 
 		if (snprintf(name, sizeof(name), "%.*s", (int)n, path) >= (int)sizeof(name))
 			return -ENAMETOOLONG;
-		next = n ? make_folder(above, name, as) : fcntl(above, F_DUPFD_CLOEXEC, 3);
+		next = n ? make_dir(above, name, as) : fcntl(above, F_DUPFD_CLOEXEC, 3);
 		safe_close(above);
 		above = next;
 	}
@@ -110,7 +110,7 @@ int lab__make_files(struct lab *lab, struct error *err)
 		_cleanup_close_ int dir = -1;
 		int r;
 
-		/* A new folder: nearly everything in it is removed at the end. */
+		/* A new directory: nearly everything in it is removed at the end. */
 		if (mkdir(n->dir, 0755))
 			return err__set(err, -errno, "%s: %s", n->dir, strerror(errno));
 		n->made_dir = true;
@@ -143,8 +143,8 @@ static bool is_kept(const struct running_node *n, const char *path)
 
 /*
  * Remove what is in @dir (taken over). @path is a buffer of PATH_MAX bytes with the path in the
- * node's folder, of length @len. Does not follow links or enter other file systems. Folders are
- * removed if they are empty.
+ * node's directory, of length @len. Does not follow links or enter other file systems. Directories
+ * are removed if they are empty.
  */
 static void remove_in(const struct running_node *n, int dir, char *path, size_t len, bool keep)
 {
@@ -169,7 +169,7 @@ static void remove_in(const struct running_node *n, int dir, char *path, size_t 
 			continue;
 		}
 		strcpy(path + len + more, "/");
-		below = st.st_dev == own.st_dev ? open_folder(dir, e->d_name) : -1;
+		below = st.st_dev == own.st_dev ? open_dir(dir, e->d_name) : -1;
 		if (below >= 0)
 			remove_in(n, below, path, len + more + 1, keep);
 		unlinkat(dir, e->d_name, AT_REMOVEDIR);
@@ -211,7 +211,7 @@ static off_t copy_part(int from, off_t begin, off_t end, const char *path)
 	_cleanup_close_ int to = -1;
 	ssize_t n;
 
-	/* Another user may own the folder: never write to a file that is there already. */
+	/* Another user may own the directory: never write to a file that is there already. */
 	unlink(path);
 	to = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
 	while (to >= 0 && begin < end) {

@@ -140,7 +140,7 @@ static _Noreturn void command_main(const char *dir, const struct as_user *as,
 			give_up(fds[INIT_FD_BIRTH], BIRTH_USER);
 		move_home(dir);
 	}
-	/* As the new user: one who cannot enter the folder cannot open its files either. */
+	/* As the new user: one who cannot enter the directory cannot open its files either. */
 	if (chdir(dir))
 		give_up(fds[INIT_FD_BIRTH], BIRTH_DIR);
 	if (dup2(fds[INIT_FD_LOG], 1) < 0 || dup2(fds[INIT_FD_LOG], 2) < 0)
@@ -342,8 +342,8 @@ _Noreturn void init__main(int line)
 	tell_namespace(line);
 	environ = environment__caller();
 	/*
-	 * The capabilities to enter and make namespaces, to use every folder and program that root
-	 * may use, and to end servers of any user.
+	 * The capabilities to enter and make namespaces, to use every directory and program that
+	 * root may use, and to end servers of any user.
 	 */
 	if (privilege__limit_runner(CAP_BIT(CAP_SYS_ADMIN) | CAP_BIT(CAP_DAC_OVERRIDE) |
 				    CAP_BIT(CAP_KILL)))

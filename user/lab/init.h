@@ -33,11 +33,15 @@ struct init_request {
 	uint32_t disk;		/* INIT_DISK: its number, below INIT_DISKS_MAX */
 	uint64_t bytes;		/* INIT_DISK: its size; 0: make it full */
 	struct as_user as;	/* INIT_START, INIT_DISK */
-	uint32_t n_words;	/* INIT_START: number of words, without the folder */
+	uint32_t n_words;	/* INIT_START: number of words, without the directory */
 	uint32_t n_environment; /* INIT_START: of these, the first ones are variables */
 	bool disk_may_fail;	/* INIT_START: INIT_FD_DISK is for failing_disk__attach() */
 	char text
-		[]; /* INIT_START: the folder and the words, each with a NUL; INIT_DISK: the folder */
+		/*
+		 * INIT_START: the directory and the words, each with a NUL; INIT_DISK: the
+		 * directory
+		 */
+		[];
 };
 
 /*

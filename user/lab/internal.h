@@ -66,7 +66,7 @@ struct lab {
 
 struct running_node *lab__node(const struct lab *lab, const char *name); /* NULL for no such node */
 
-/* names.c: make a lab of names only: addresses and folders. Nothing is made on the machine. */
+/* names.c: make a lab of names only: addresses and directories. Nothing is made on the machine. */
 int lab__name(const struct experiment *e, const char *run_dir, struct lab **ret, struct error *err);
 void lab__free(struct lab *lab); /* memory only */
 
@@ -81,11 +81,11 @@ int lab__make_network(struct lab *lab, struct error *err);
 
 /* files.c */
 int lab__make_files(struct lab *lab, struct error *err);
-/* Empty the nodes' folders. @keep: except files of the experiment and logs (*.log). */
+/* Empty the nodes' directories. @keep: except files of the experiment and logs (*.log). */
 void lab__remove_files(struct lab *lab, bool keep);
 
 /*
- * files.c: open a log in the folder of a node, O_TRUNC included. -EPERM for what is no regular
+ * files.c: open a log in the directory of a node, O_TRUNC included. -EPERM for what is no regular
  * file, or has a second name: the user of the node may have put it there, so that root writes to
  * another file.
  */
@@ -97,7 +97,7 @@ int log__open(const char *path, int flags);
  */
 int log__rotate(const char *path, off_t max, off_t *left_out);
 
-/* condition.c: make the files for the node's wall clock, and the folder for its disk. */
+/* condition.c: make the files for the node's wall clock, and the directory for its disk. */
 int node__make_conditions(const struct lab *lab, struct running_node *n, int dir,
 			  struct error *err);
 int lab__make_disks(struct lab *lab, struct error *err);

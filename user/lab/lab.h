@@ -6,7 +6,7 @@
  * whole lab when the controller is killed.
  *
  * Each node has lo, and eth0 on the bridge with the addresses 10.99.0.N/24 and fd99::N/64, where N
- * counts from 1. Its folder ${dir} is in the run folder.
+ * counts from 1. Its directory ${dir} is in the run directory.
  */
 #ifndef CHAOS_LAB_H
 #define CHAOS_LAB_H
@@ -28,7 +28,7 @@ bool program__is_installed(const char *program);
 
 /*
  * Make the namespaces, the bridge, the addresses and the files. No command runs yet. @run_dir is an
- * absolute path of a folder that exists; the files of a node go to @run_dir/nodes/NAME. Call it
+ * absolute path of a directory that exists; the files of a node go to @run_dir/nodes/NAME. Call it
  * from the thread that lives longest (PR_SET_PDEATHSIG). On failure nothing is left. @progress may
  * be NULL; it is called for each node.
  */
@@ -78,8 +78,8 @@ const char *file__tail(const char *path, unsigned int n, const char *before, cha
 bool lab__is_target(const struct experiment *e, const struct fault *f, const char *node);
 
 /*
- * Signal the node's processes (SIGKILL, SIGSTOP ...); @comm: only those with this name; NULL: all. Returns how many, or
- * -ENOENT for no such node.
+ * Signal the node's processes (SIGKILL, SIGSTOP ...); @comm: only those with this name; NULL: all.
+ * Returns how many, or -ENOENT for no such node.
  */
 int lab__kill(struct lab *lab, const char *node, const char *comm, int sig);
 
@@ -113,7 +113,7 @@ int lab__fill_disk(struct lab *lab, const char *node, bool full);
 int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct error *err);
 /* Has a process of the node got an error from the disk since it last worked? */
 bool lab__has_failed_disk(const struct lab *lab, const char *node);
-#define LAB_DISK "disk" /* the folder of the disk, in the node's folder */
+#define LAB_DISK "disk" /* the directory of the disk, in the node's directory */
 
 /*
  * Expand ${...} for @node: ip ip6 node dir, NAME.ip NAME.ip6 of any node. NULL with @err on an

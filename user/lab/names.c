@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* names.c: the names in a lab: addresses, folders, and the ${...} in the user's texts. */
+/* names.c: the names in a lab: addresses, directories, and the ${...} in the user's texts. */
 #include "lab/internal.h"
 #include "lib/memory.h"
 #include "lib/words.h"
@@ -190,10 +190,10 @@ char *lab__expand(const struct lab *lab, const char *node, const char *template,
 	if (!s && *l.unknown && wants_ip6(l.unknown) && !l.node->has_ip6)
 		err__set(err, -EAFNOSUPPORT, "`${%s}`: this kernel has no IPv6", l.unknown);
 	else if (!s && *l.unknown)
-		err__set(err, -EINVAL,
-			 "unknown `${%s}`: expected ${ip} ${ip6} ${node} ${dir}, or ${NODE.ip} or "
-			 "${NODE.ip6} of a node%s",
-			 l.unknown, nearest_name(lab, l.unknown, near, sizeof(near)));
+		err__set(
+			err, -EINVAL,
+			"unknown `${%s}`: expected ${ip} ${ip6} ${node} ${dir}, or ${NODE.ip} or ${NODE.ip6} of a node%s",
+			l.unknown, nearest_name(lab, l.unknown, near, sizeof(near)));
 	return s;
 }
 

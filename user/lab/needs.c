@@ -81,7 +81,7 @@ static void check_command(struct all_missing *m, const struct lab_node *n, const
 
 	if (n->sh || words__split(line, &words) <= 0 || strchr(words[0], '$'))
 		return;
-	/* It is relative to the node's folder, which does not exist yet. */
+	/* It is relative to the node's directory, which does not exist yet. */
 	if (words[0][0] != '/' && strchr(words[0], '/'))
 		return;
 	check_program(m, n->name, words[0]);

@@ -81,7 +81,7 @@ int spawn__run(const struct pidns *ns, const struct spawn *s, pid_t *ret_pid, pi
 	       struct error *err);
 
 /*
- * Make a file system of @bytes in memory at the folder @path, for all commands that start later.
+ * Make a file system of @bytes in memory at the directory @path, for all commands that start later.
  * @disk is its number. If it exists, change its size; 0: to what is used, so that it is full. It
  * ends with @ns.
  */

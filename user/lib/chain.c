@@ -39,8 +39,7 @@ int chain__burst(double p, double mean_burst, struct loss_chain *ret, struct err
 	if (!(mean_burst >= least * (1 - 1e-9)) || isinf(mean_burst))
 		return err__set(
 			err, -EINVAL,
-			"the mean burst is %g packets; with a loss probability of %g expected "
-			"at least %g",
+			"the mean burst is %g packets; with a loss probability of %g expected at least %g",
 			mean_burst, p, least);
 	mean_burst = fmax(mean_burst, least);
 	*ret = two_states(fmin(p / (mean_burst * (1 - p)), 1), 1 / mean_burst, 0, 1);

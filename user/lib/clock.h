@@ -39,7 +39,7 @@ static inline int64_t clock__realtime(void)
 	return timespec_ns(&ts);
 }
 
-/* The processor time of this thread. It does not include waiting for a processor. */
+/* The CPU time of this thread. It does not include waiting for a CPU. */
 static inline int64_t clock__cpu(void)
 {
 	struct timespec ts;

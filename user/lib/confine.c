@@ -167,7 +167,7 @@ static int permit(int rules, const char *path, uint64_t access)
 	const struct landlock_path_beneath_attr beneath = {.allowed_access = access,
 							   .parent_fd = fd};
 
-	/* Skip what is no folder: the code that uses it will report the error. */
+	/* Skip what is no directory: the code that uses it will report the error. */
 	if (fd < 0)
 		return 0;
 	return syscall(SYS_landlock_add_rule, rules, LANDLOCK_RULE_PATH_BENEATH, &beneath, 0) < 0
@@ -176,7 +176,7 @@ static int permit(int rules, const char *path, uint64_t access)
 }
 
 /* What a client may read: libraries that are loaded late, host names, certificates, its state. */
-static const char *const system_folders[] = {"/etc", "/usr", "/lib", "/lib64", "/proc", "/dev"};
+static const char *const system_dirs[] = {"/etc", "/usr", "/lib", "/lib64", "/proc", "/dev"};
 
 /*
  * With systemd-resolved or NetworkManager, /etc/resolv.conf is a link to a file below /run, which
@@ -189,20 +189,20 @@ static int permit_resolv_conf(int rules)
 	return path ? permit(rules, dirname(path), LANDLOCK_ACCESS_FS_READ_FILE) : 0;
 }
 
-static int permit_writing(int rules, const char *folder, uint64_t access)
+static int permit_writing(int rules, const char *directory, uint64_t access)
 {
 	char above[4096];
-	int r = permit(rules, folder, access);
+	int r = permit(rules, directory, access);
 
-	snprintf(above, sizeof(above), "%s/..", folder);
+	snprintf(above, sizeof(above), "%s/..", directory);
 	return r ? r : permit(rules, above, LANDLOCK_ACCESS_FS_REMOVE_DIR);
 }
 
 /*
- * Landlock, from Linux 5.13 on: write only below @folders; if @is_client, read only files of the
- * system.
+ * Landlock, from Linux 5.13 on: write only below @directories; if @is_client, read only files of
+ * the system.
  */
-static int restrict_files(const char *const folders[], size_t n, bool is_client)
+static int restrict_files(const char *const directories[], size_t n, bool is_client)
 {
 	long version =
 		syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
@@ -218,10 +218,10 @@ static int restrict_files(const char *const folders[], size_t n, bool is_client)
 	if (rules < 0)
 		return -errno;
 	for (size_t i = 0; i < n && !r; i++)
-		if (folders[i])
-			r = permit_writing(rules, folders[i], write);
-	for (size_t i = 0; i < ARRAY_SIZE(system_folders) && is_client && !r; i++)
-		r = permit(rules, system_folders[i], LANDLOCK_ACCESS_FS_READ_FILE);
+		if (directories[i])
+			r = permit_writing(rules, directories[i], write);
+	for (size_t i = 0; i < ARRAY_SIZE(system_dirs) && is_client && !r; i++)
+		r = permit(rules, system_dirs[i], LANDLOCK_ACCESS_FS_READ_FILE);
 	if (is_client && !r)
 		r = permit_resolv_conf(rules);
 	return !r && syscall(SYS_landlock_restrict_self, rules, 0) < 0 ? -errno : r;
@@ -237,11 +237,11 @@ static int add_filter(struct sock_filter *code, size_t n)
 		       : 0;
 }
 
-int confine(const char *const folders[], size_t n)
+int confine(const char *const directories[], size_t n)
 {
 	int r = privilege__limit(geteuid() == 0 ? CAP_BIT(CAP_DAC_OVERRIDE) : 0);
 
-	r = r ? r : restrict_files(folders, n, false);
+	r = r ? r : restrict_files(directories, n, false);
 	r = r ? r : add_filter(no_network, ARRAY_SIZE(no_network));
 	return r ? r : add_filter(filter, ARRAY_SIZE(filter));
 }
@@ -267,8 +267,8 @@ int confine__client(void)
 	int r = privilege__limit(CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_KILL));
 
 	/*
-	 * libpq makes no TLS connection if it is not allowed to read the home folder, where it
-	 * looks for certificates. If there is no home folder, it does.
+	 * libpq makes no TLS connection if it is not allowed to read the home directory, where it
+	 * looks for certificates. If there is no home directory, it does.
 	 */
 	setenv("HOME", "/nonexistent", 1);
 	r = r ? r : become_nobody();

@@ -8,8 +8,8 @@
 
 /*
  * The variables that chaos itself reads. None names a library, a plugin, a configuration or a
- * folder for temporary files. PATH is only for programs that are executed, and KUBECONFIG is read
- * only by chaos.
+ * directory for temporary files. PATH is only for programs that are executed, and KUBECONFIG is
+ * read only by chaos.
  */
 static const char *const kept[] = {
 	"PATH",

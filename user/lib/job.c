@@ -33,7 +33,7 @@ static void be_modest(int more_nice)
 	(void)!nice(more_nice);
 }
 
-static _Noreturn void work(job_fn *fn, void *arg, const char *folder, int nice, int fd,
+static _Noreturn void work(job_fn *fn, void *arg, const char *directory, int nice, int fd,
 			   pid_t parent)
 {
 	json_t *result;
@@ -48,14 +48,14 @@ static _Noreturn void work(job_fn *fn, void *arg, const char *folder, int nice, 
 	if (inherit__only(&fd, 1))
 		_exit(1);
 	be_modest(nice);
-	if (confine(&folder, 1))
+	if (confine(&directory, 1))
 		_exit(1);
 	result = fn(arg, fd);
 	/* _exit(), not exit(): the buffers and exit handlers belong to the parent. */
 	_exit(result && file__write_json(fd, result) == 0 ? 0 : 1);
 }
 
-int job__start(job_fn *fn, void *arg, const char *folder, int nice, struct job **ret)
+int job__start(job_fn *fn, void *arg, const char *directory, int nice, struct job **ret)
 {
 	_cleanup_free_ struct job *j = xcalloc(1, sizeof(*j));
 	const int room = TELL_MAX;
@@ -75,7 +75,7 @@ int job__start(job_fn *fn, void *arg, const char *folder, int nice, struct job *
 		return r;
 	}
 	if (!j->pid)
-		work(fn, arg, folder, nice, fds[1], parent);
+		work(fn, arg, directory, nice, fds[1], parent);
 	close(fds[1]);
 	j->fd = fds[0];
 	fcntl(j->fd, F_SETFL, O_NONBLOCK);

@@ -20,10 +20,10 @@ struct job;
 typedef json_t *job_fn(void *arg, int told);
 
 /*
- * The process gets a copy of @arg through fork(), and may write in @folder (NULL: nowhere). @nice
- * is added to its nice value. Returns 0 or a negative errno.
+ * The process gets a copy of @arg through fork(), and may write in @directory (NULL: nowhere).
+ * @nice is added to its nice value. Returns 0 or a negative errno.
  */
-int job__start(job_fn *fn, void *arg, const char *folder, int nice, struct job **ret);
+int job__start(job_fn *fn, void *arg, const char *directory, int nice, struct job **ret);
 /* Send one line to the job, without waiting. After an error the job can only be freed. */
 int job__tell(struct job *j, const json_t *line);
 /* Tell the job that there will be no more lines. */

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * log.h: messages for the person at the terminal (stderr) and, once a run folder exists, for
+ * log.h: messages for the person at the terminal (stderr) and, once a run directory exists, for
  * chaos.log in it. Commands and the run controller write to the log; modules return errors instead.
  */
 #ifndef CHAOS_LOG_H

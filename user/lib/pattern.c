@@ -107,7 +107,7 @@ size_t pattern__groups(const struct pattern *p)
 struct source {
 	const char *text;
 	size_t at, len;
-	int64_t end_ns; /* of the thread's processor time */
+	int64_t end_ns; /* of the thread's CPU time */
 	bool late;
 };
 

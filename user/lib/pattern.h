@@ -29,7 +29,7 @@ size_t pattern__groups(const struct pattern *p);
 
 /*
  * Find @p in @text, @len bytes, from byte @at on. @m: the match and its first group; may be NULL.
- * False also if @p is NULL, or if the search takes more than 0.1 s of processor time.
+ * False also if @p is NULL, or if the search takes more than 0.1 s of CPU time.
  */
 bool pattern__find(const struct pattern *p, const char *text, size_t len, size_t at,
 		   struct span m[2]);

@@ -13,7 +13,7 @@
 
 #define EVERY_MIN_NS NS_PER_MS
 #define EVERY_MAX_NS (3600 * NS_PER_S)
-/* How long a probe may take to stop on a busy machine, beside its time limit. */
+/* How long a probe may take to stop on a busy machine, beside its timeout. */
 #define STOP_NS (5 * NS_PER_S)
 
 /* The probe's process writes this, its caller reads it. An epoch is written before its claim. */
@@ -30,7 +30,7 @@ struct probe {
 	struct recorder *recorder;
 	const struct role_ops *ops;
 	struct probe_config config; /* its texts are valid in the probe's own process only */
-	int64_t limit_ns;	    /* time limit of one exchange */
+	int64_t limit_ns;	    /* timeout of one exchange */
 	char *resource, *node;
 
 	struct worker worker;
@@ -157,7 +157,7 @@ static void record(struct probe *p, const struct sample *s, int64_t held_up_ns)
 
 /*
  * Give the probe the lowest real-time priority, which is above all ordinary programs. Otherwise a
- * probe on a busy machine would wait for a processor, and the record would have a gap. A probe
+ * probe on a busy machine would wait for a CPU, and the record would have a gap. A probe
  * mostly sleeps, and the programs and threads that it starts do not inherit the priority. Without
  * CAP_SYS_NICE, the probe runs like any other program.
  */

@@ -3,7 +3,7 @@
  * probe.h: asks each node who leads. The question is sent inside the node's own network namespace,
  * to its loopback or its own address, so no fault between nodes affects it. Each pair of resource
  * and node has a process without rights (lib/worker.h). It has real-time priority, if that is
- * allowed. A probe ends at most one time limit (1 s or less) after it is told to stop. Other
+ * allowed. A probe ends at most one timeout (1 s or less) after it is told to stop. Other
  * questions (observe.probes) are asked in the same way, without the priority.
  */
 #ifndef CHAOS_RECORD_PROBE_H
@@ -19,7 +19,8 @@ struct probe_state {
 	const char *role; /* of probe_role_names; "" before the first sample */
 	bool claim;
 	int64_t epoch; /* -1 = none */
-	int verdict; /* of a question: 1: enough good answers came in a row, -1: bad ones; 0: neither */
+	/* of a question: 1: enough good answers came in a row, -1: bad ones; 0: neither */
+	int verdict;
 	uint64_t samples, errors, gaps;
 	char error[160];    /* the last error; "": no question has failed */
 	int64_t held_up_ns; /* longest time from when a question was due until it was sent */

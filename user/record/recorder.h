@@ -34,14 +34,15 @@
  *   In the record of one node of a cluster: node (its name), clock_offset_ns and clock_epsilon_ns
  *              (its CLOCK_REALTIME minus the reference is offset +- epsilon; absent or null: not
  *              known).
- *   In a merged record of all nodes (record/merge/merge.h): cluster {nodes [{node, kernel, mechanism,
+ *   In a merged record of all nodes (record/merge/merge.h): cluster {nodes [{node, kernel,
+ *     mechanism,
  *              run_id, clock_offset_ns, clock_epsilon_ns, segments [{from_ns, to_ns, status (null:
  *              without an end event)}]}], missing [{node, why}] (nodes that took part, but whose
  *              records are missing)}. All other events then have host (the node that recorded
  *              them), except those that are the same on all nodes (faults, phases, the end), and
  *              notes, whose texts begin with the host.
- * "phase": phase "lab" | "baseline" | "fault" | "recovery" | "final" | "end"
- * "node": node, event "started" | "ready" | "exited" (by itself) | "ended" (by a fault) | "gone",
+ * "phase": phase "lab" | "baseline" | "fault" | "recovery" | "final" | "end" "node": node, event
+ * "started" | "ready" | "exited" (by itself) | "ended" (by a fault) | "gone",
  *   command, status
  * "server_exit": a command of a lab's node ended during the experiment: node, command, status (exit
  *   status) or signal ("SIGKILL"), last (the last 5 lines of its output, "" for none), fault (the
@@ -119,13 +120,13 @@
  *   unsolicited neighbour advertisement), was (the MAC before, null: none yet), skipped (earlier
  *   moves that were not recorded, above 20 a second; may be absent)
  * "probe_gap": resource, node, from_ns, to_ns: no sample for longer than 5 intervals + 50 ms
- * "note": level "info" | "warning" | "error", text
- * "guard": expr, text: a guard fired and the run was aborted
- * "end", always last: status "complete" | "interrupted" | "failed" | "aborted", reason, restored
+ * "note": level "info" | "warning" | "error", text "guard": expr, text: a guard fired and the run
+ * was aborted "end", always last: status "complete" | "interrupted" | "failed" | "aborted", reason,
+ * restored
  *   (bool), recorder {events, lost_events, probe_gaps, late_bins (bins of "traffic" that were read
  *   so late that counts may be in another bin), unnamed_flows (connections and packets counted
  *   under port 0, because there were too many services), held_up_ns (the longest time by which a
- *   probe asked later than it was due: chaos itself got no processor)}
+ *   probe asked later than it was due: chaos itself got no CPU)}
  */
 #ifndef CHAOS_RECORD_RECORDER_H
 #define CHAOS_RECORD_RECORDER_H

@@ -83,10 +83,9 @@ void groups__add(json_t *out, json_t *group)
 
 static void attempts(const struct history *h, const struct lanes_axis *a, json_t *out)
 {
-	json_t *group =
-		group__new("attempts", "Attempts, by workload",
-			   "Each operation may take several attempts. The upper part of each bar "
-			   "shows retries. Below the line: attempts that opened a new connection.");
+	json_t *group = group__new(
+		"attempts", "Attempts, by workload",
+		"Each operation may take several attempts. The upper part of each bar shows retries. Below the line: attempts that opened a new connection.");
 	bool retried = false, made = false;
 
 	for (size_t i = 0; i < h->n_attempts; i++) {
@@ -183,9 +182,7 @@ static const struct {
 } service_groups[] = {
 	{"connections",
 	 "Attempts to connect, by service",
-	 "SYN packets to each service. New: the first SYN of a connection. Sent again: the first "
-	 "SYN got no answer. Below the line: RST packets, by which either side refused or ended a "
-	 "connection.",
+	 "SYN packets to each service. New: the first SYN of a connection. Sent again: the first SYN got no answer. Below the line: RST packets, by which either side refused or ended a connection.",
 	 "bars",
 	 {{"new SYN", "syn", "up", BINS_SYN, BINS_COUNT},
 	  {"SYN sent again", "again", "up", BINS_SYN_AGAIN, BINS_COUNT},
@@ -199,8 +196,7 @@ static const struct {
 	  {"dropped by our faults", "dropped", "down", BINS_DROPPED, BINS_COUNT}}},
 	{"times",
 	 "What connections took, by service",
-	 "Means of each bin on a logarithmic scale: from the SYN to an established connection, "
-	 "from the request to the first byte of its answer, and the round trip that TCP measured.",
+	 "Means of each bin on a logarithmic scale: from the SYN to an established connection, from the request to the first byte of its answer, and the round trip that TCP measured.",
 	 "log",
 	 {{"first byte", "one", "up", BINS_FIRST_BYTE_US, BINS_FIRST_BYTE_N},
 	  {"connect", "two", "up", BINS_CONNECT_US, BINS_CONNECT_N},
@@ -280,8 +276,7 @@ static void queues(const struct history *h, const struct lanes_axis *a, json_t *
 	json_t *group = group__new(
 		"queues", "Accept queues",
 		"Connections that the kernel has established and the server has not accepted yet. "
-		"The dashed line is the size of the queue. Ticks below: the queue was full and "
-		"connections were dropped (counted for the whole network namespace).");
+		"The dashed line is the size of the queue. Ticks below: the queue was full and connections were dropped (counted for the whole network namespace).");
 	size_t rows = 0;
 
 	for (size_t i = 0, next; i < h->n_listens; i = next) {
@@ -363,18 +358,17 @@ static void reasons(const struct history_reason *of, size_t n_of, const struct l
 static void kernel(const struct history *h, const struct lanes_axis *a, json_t *out)
 {
 	reasons(h->drops, h->n_drops, a,
-		group__new("drops", "Dropped by the kernel, by reason",
-			   "Packets that the kernel dropped, by the kernel's name for the reason. "
-			   "Each count is spread over the time since the previous count. Packets "
-			   "that a fault dropped or delayed may also be counted here, as "
-			   "TC_INGRESS or TC_EGRESS."),
+		group__new(
+			"drops", "Dropped by the kernel, by reason",
+			"Packets that the kernel dropped, by the kernel's name for the reason. "
+			"Each count is spread over the time since the previous count. Packets that a fault dropped or delayed may also be counted here, as TC_INGRESS or TC_EGRESS."),
 		out);
 	reasons(h->resets, h->n_resets, a,
-		group__new("resets", "Connections reset, by reason",
-			   "RST packets that the kernel sent, by the kernel's name for the reason. "
-			   "Each count is spread over the time since the previous count. "
-			   "NO_SOCKET: no process listened on the port, or the connection had "
-			   "ended. RST packets that a fault sent are not counted."),
+		group__new(
+			"resets", "Connections reset, by reason",
+			"RST packets that the kernel sent, by the kernel's name for the reason. "
+			"Each count is spread over the time since the previous count. "
+			"NO_SOCKET: no process listened on the port, or the connection had ended. RST packets that a fault sent are not counted."),
 		out);
 }
 

@@ -302,10 +302,9 @@ void lanes__vrrp(const struct history *h, const struct lanes_axis *a, json_t *ou
 	json_t *group;
 
 	vrrp__find(h, &v);
-	group = group__new("wire", "Virtual routers on the wire",
-			   "How many routers sent VRRP advertisements at the same time: 1 is "
-			   "correct; 2 means two or more, for longer than a handover takes. Bars: "
-			   "the address was announced from another MAC address than before.");
+	group = group__new(
+		"wire", "Virtual routers on the wire",
+		"How many routers sent VRRP advertisements at the same time: 1 is correct; 2 means two or more, for longer than a handover takes. Bars: the address was announced from another MAC address than before.");
 	for (size_t i = 0; i < v.n_routers && i < LANES_ROWS_MAX; i++)
 		senders(h, a, &v.routers[i], group);
 	for (size_t i = 0; i < v.n_addresses && i < LANES_ROWS_MAX; i++)

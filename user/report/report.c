@@ -23,7 +23,7 @@
 #include <pthread.h>
 #include <string.h>
 
-struct folder {
+struct directory {
 	int fd;
 	const char *path;
 };
@@ -34,14 +34,14 @@ static void name_new(const char *name, char ret[64])
 }
 
 /* Open the file that will replace @name. NULL with errno. */
-static FILE *begin(const struct folder *d, const char *name)
+static FILE *begin(const struct directory *d, const char *name)
 {
 	char tmp[64];
 	int fd;
 
 	name_new(name, tmp);
 	/*
-	 * Not a file that is there: in the folder of a user, it may be another name of a file of
+	 * Not a file that is there: in the directory of a user, it may be another name of a file of
 	 * root's.
 	 */
 	unlinkat(d->fd, tmp, 0);
@@ -50,7 +50,7 @@ static FILE *begin(const struct folder *d, const char *name)
 }
 
 /* Close @f, the result of begin(), and replace @name by it. */
-static int replace(const struct folder *d, const char *name, FILE *f, struct error *err)
+static int replace(const struct directory *d, const char *name, FILE *f, struct error *err)
 {
 	char tmp[64];
 	int r = 0;
@@ -69,7 +69,7 @@ static int replace(const struct folder *d, const char *name, FILE *f, struct err
 }
 
 /* Replace @name by @text, which is freed. */
-static int write_text(const struct folder *d, const char *name, char *text, struct error *err)
+static int write_text(const struct directory *d, const char *name, char *text, struct error *err)
 {
 	FILE *f = begin(d, name);
 
@@ -79,7 +79,7 @@ static int write_text(const struct folder *d, const char *name, char *text, stru
 	return replace(d, name, f, err);
 }
 
-static int write_json(const struct folder *d, const json_t *summary, struct error *err)
+static int write_json(const struct directory *d, const json_t *summary, struct error *err)
 {
 	FILE *f = begin(d, "summary.json");
 
@@ -112,7 +112,7 @@ static int put_for_html(const char *s, size_t n, void *f)
 	return 0;
 }
 
-static int write_html(const struct folder *d, const char *name, const struct page *page,
+static int write_html(const struct directory *d, const char *name, const struct page *page,
 		      json_t *summary, json_t *lanes, struct error *err)
 {
 	json_auto_t *data = json_pack("{s:O, s:O*}", "summary", summary, "lanes", lanes);
@@ -128,22 +128,22 @@ static int write_html(const struct folder *d, const char *name, const struct pag
 	return replace(d, name, f, err);
 }
 
-static int open_folder(const char *dir, struct folder *ret, struct error *err)
+static int open_dir(const char *dir, struct directory *ret, struct error *err)
 {
-	*ret = (struct folder){open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC), dir};
+	*ret = (struct directory){open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC), dir};
 	return ret->fd < 0 ? err__set(err, -EIO, "%s: cannot be opened", dir) : 0;
 }
 
-static void cleanup_folder(const struct folder *d)
+static void cleanup_dir(const struct directory *d)
 {
 	safe_close(d->fd);
 }
 
 int report__links(const char *dir, const struct history *h, json_t *summary, struct error *err)
 {
-	_cleanup_(cleanup_folder) struct folder d;
+	_cleanup_(cleanup_dir) struct directory d;
 
-	return open_folder(dir, &d, err)
+	return open_dir(dir, &d, err)
 		       ?: write_json(&d, summary, err)
 		       ?: write_text(&d, "junit.xml", analysis__junit(h, summary), err)
 		       ?: write_html(&d, "report.html", &links_page, summary, NULL, err);
@@ -151,10 +151,9 @@ int report__links(const char *dir, const struct history *h, json_t *summary, str
 
 int report__map(const char *dir, json_t *map, struct error *err)
 {
-	_cleanup_(cleanup_folder) struct folder d;
+	_cleanup_(cleanup_dir) struct directory d;
 
-	return open_folder(dir, &d, err)
-		       ?: write_html(&d, "explore.html", &map_page, map, NULL, err);
+	return open_dir(dir, &d, err) ?: write_html(&d, "explore.html", &map_page, map, NULL, err);
 }
 
 int report__summary(const char *dir, json_t **ret_summary, struct error *err)
@@ -201,8 +200,8 @@ static json_t *analyse(const struct history *h, json_t **ret_lanes)
 int report__write(const char *dir, const struct history *h, json_t **ret_summary, struct error *err)
 {
 	json_auto_t *lanes = NULL, *summary = analyse(h, &lanes);
-	_cleanup_(cleanup_folder) struct folder d;
-	int r = open_folder(dir, &d, err)
+	_cleanup_(cleanup_dir) struct directory d;
+	int r = open_dir(dir, &d, err)
 			?: write_json(&d, summary, err)
 			?: write_text(&d, "series.csv", analysis__series_csv(h), err)
 			?: write_text(&d, "junit.xml", analysis__junit(h, summary), err)

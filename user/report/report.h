@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * report.h: writes the files that people read into a run folder: summary.json, series.csv,
+ * report.h: writes the files that people read into a run directory: summary.json, series.csv,
  * junit.xml and report.html. They are made from the recorded events alone, and replaced atomically.
  * The events are never changed.
  */

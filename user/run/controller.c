@@ -148,24 +148,24 @@ static void check_losses(struct run *run)
 	dataplane__line_stats(run->dp, &s);
 	dataplane__stats(run->dp, &all);
 	if (s.overflowed)
-		run__note(run, "warning",
-			  "the delay line was full: it dropped %llu packets that no fault should "
-			  "drop",
-			  (unsigned long long)s.overflowed);
+		run__note(
+			run, "warning",
+			"the delay line was full: it dropped %llu packets that no fault should drop",
+			(unsigned long long)s.overflowed);
 	if (s.no_line)
-		run__note(run, "warning",
-			  "%llu packets passed without the effect of their fault, because there "
-			  "was no delay line",
-			  (unsigned long long)s.no_line);
+		run__note(
+			run, "warning",
+			"%llu packets passed without the effect of their fault, because there was no delay line",
+			(unsigned long long)s.no_line);
 	/*
 	 * Without room for a counter, only a partition still acts on a packet. Other faults let it
 	 * pass.
 	 */
 	if (all.edge_overflow)
-		run__note(run, "warning",
-			  "%llu packets were not counted, and most faults had no effect on them: "
-			  "there was no room for more counters",
-			  (unsigned long long)all.edge_overflow);
+		run__note(
+			run, "warning",
+			"%llu packets were not counted, and most faults had no effect on them: there was no room for more counters",
+			(unsigned long long)all.edge_overflow);
 }
 
 /* First disarm all faults, by one store to memory. Then do what needs the network. */
@@ -317,7 +317,7 @@ static int register_run(struct run *run, struct error *err)
 static int prepare(struct run *run, struct error *err)
 {
 	struct dp_plan *dp;
-	int r = folder__create(run, err) ?: register_run(run, err);
+	int r = rundir__create(run, err) ?: register_run(run, err);
 
 	if (!r && run->e->has_lab) {
 		attend__begin(run, PHASE_LAB);
@@ -368,7 +368,7 @@ static void finish_record(struct run *run, uint64_t gaps, int64_t held_up_ns)
 	struct error err = {0};
 	json_t *rec;
 
-	/* A run that failed early has a record too, if it has a folder. */
+	/* A run that failed early has a record too, if it has a directory. */
 	if (open_recorder(run, &err) < 0 || !run->rec)
 		return;
 	run->phase = "end";
@@ -486,15 +486,15 @@ bool run__is_over(const struct experiment *e, const struct run_options *opts, in
 	return true;
 }
 
-/* Allow writes only in the run folder, and where other processes read the state. */
+/* Allow writes only in the run directory, and where other processes read the state. */
 static int confine_report(const struct run *run)
 {
 	_cleanup_free_ char *live = run->opts->live ? xstrdup(run->opts->live) : NULL;
 	char state[PATH_MAX];
-	const char *const folders[] = {run->dir, state__dir(state, sizeof(state)),
-				       live ? dirname(live) : NULL};
+	const char *const directories[] = {run->dir, state__dir(state, sizeof(state)),
+					   live ? dirname(live) : NULL};
 
-	return confine(folders, ARRAY_SIZE(folders));
+	return confine(directories, ARRAY_SIZE(directories));
 }
 
 int run__execute(const struct experiment *e, const struct run_options *opts, struct run_result *ret,
@@ -533,7 +533,7 @@ int run__execute(const struct experiment *e, const struct run_options *opts, str
 	loop__say_left_out(&run);
 	teardown(&run);
 	if (usage)
-		folder__remove(&run);
+		rundir__remove(&run);
 	else
 		finish_record(&run, gaps, held_up_ns);
 	status__end(&run, PHASE_REPORT, run.end_status, run.end_reason);

@@ -87,10 +87,10 @@ void existing__begin(struct run *run, struct fault_state *fs)
 			  f->name, err.msg[0] ? err.msg : strerror(-r));
 	r = f->types & CHAOS_BIT_RESET ? end_all(run, fs, &s) : 0;
 	if (r == -EOPNOTSUPP)
-		run__note(run, "warning",
-			  "%s: idle connections are reset when they send something: this kernel "
-			  "cannot end them before (CONFIG_INET_DIAG_DESTROY)",
-			  f->name);
+		run__note(
+			run, "warning",
+			"%s: idle connections are reset when they send something: this kernel cannot end them before (CONFIG_INET_DIAG_DESTROY)",
+			f->name);
 	else if (r)
 		run__note(run, "warning", "%s: not all idle connections were ended: %s", f->name,
 			  strerror(-r));

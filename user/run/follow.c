@@ -21,7 +21,7 @@ enum {
 	FOLLOW_APART_MS = 20, /* events come in bursts: match once for all of them */
 	/*
 	 * The pause after a matching is this many times the CPU time that it took, so that at most
-	 * a fifth of a processor is used; but no change waits longer than FOLLOW_APART_MAX_MS.
+	 * a fifth of a CPU is used; but no change waits longer than FOLLOW_APART_MAX_MS.
 	 */
 	FOLLOW_APART_COSTS = 4,
 	FOLLOW_APART_MAX_MS = 300,
@@ -249,11 +249,11 @@ void follow__say_gap(const struct follow *f)
 			  why ? why : "no reason is known", stayed ? " (only " : "",
 			  stayed ? names : "", stayed ? "; the others stayed on)" : "");
 	else if (stayed)
-		run__note(run, "info",
-			  "the faults stayed on for %.1f s without a process, until %.1f s after "
-			  "the start: %s",
-			  (double)(to - from) / NS_PER_S, (double)to / NS_PER_S,
-			  why ? why : "no reason is known");
+		run__note(
+			run, "info",
+			"the faults stayed on for %.1f s without a process, until %.1f s after the start: %s",
+			(double)(to - from) / NS_PER_S, (double)to / NS_PER_S,
+			why ? why : "no reason is known");
 }
 
 /* Namespaces without members are closed only after the data plane has detached from them. */

@@ -95,7 +95,7 @@ struct fault_state {
 struct run {
 	const struct experiment *e;
 	const struct run_options *opts;
-	char *dir; /* absolute; NULL without a folder */
+	char *dir; /* absolute; NULL without a directory */
 	char id[160];
 	int log_fd;
 	struct state *state;
@@ -144,7 +144,8 @@ struct run {
 	uint64_t late_bins;	  /* they were read too late */
 	uint64_t unnamed_flows;	  /* connections without a service of their own */
 
-	json_t *doomed; /* pods that the agent deletes: [{namespace, name, uid, grace_s}]; NULL: none */
+	/* pods that the agent deletes: [{namespace, name, uid, grace_s}]; NULL: none */
+	json_t *doomed;
 	json_t *early; /* events before the record is begun: [[mono_ns, type, fields]] */
 
 	const char *phase;
@@ -206,10 +207,10 @@ void loop__say_left_out(struct run *run);
 /* controller.c: CLOCK_MONOTONIC of an instant of CLOCK_REALTIME, as the two clocks stand now. */
 int64_t run__monotonic_of(int64_t realtime_ns);
 
-/* folder.c */
-int folder__create(struct run *run, struct error *err);
-/* Undo folder__create(), for an experiment that was refused. */
-void folder__remove(struct run *run);
+/* dir.c */
+int rundir__create(struct run *run, struct error *err);
+/* Undo rundir__create(), for an experiment that was refused. */
+void rundir__remove(struct run *run);
 
 /* meta.c: the "run" event */
 json_t *meta__run_event(const struct run *run);

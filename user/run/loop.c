@@ -97,7 +97,7 @@ static bool must_end(struct run *run)
 		run__end(run, "failed", "cannot record into `%s`: %s", run->dir,
 			 strerror(-recorder__failed(run->rec)));
 	else if (run->rec && recorder__is_gone(run->rec))
-		run__end(run, "failed", "the run folder `%s` was deleted or moved", run->dir);
+		run__end(run, "failed", "the run directory `%s` was deleted or moved", run->dir);
 	else if (run->line_failed)
 		run__end(run, "failed", "the process that holds delayed packets has died");
 	else
@@ -171,10 +171,10 @@ static void rotate_logs(struct run *run, int64_t now)
 	run->next_rotation_ns = now + NS_PER_S;
 	lab__rotate_logs(run->lab);
 	while ((node = lab__next_rotated(run->lab, &log)))
-		run__note(run, "warning",
-			  "%s: its log %s is larger than %d MiB; the first and the last part of it "
-			  "are kept, here and beside it in files that end in .first.log and .1.log",
-			  node, log, LAB_LOG_MAX >> 20);
+		run__note(
+			run, "warning",
+			"%s: its log %s is larger than %d MiB; the first and the last part of it are kept, here and beside it in files that end in .first.log and .1.log",
+			node, log, LAB_LOG_MAX >> 20);
 }
 
 void loop__say_left_out(struct run *run)

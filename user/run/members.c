@@ -231,7 +231,7 @@ static int load(struct members *m, struct error *err)
 	return use(m, root, err);
 }
 
-/* Watch the folder, because each change replaces the file. */
+/* Watch the directory, because each change replaces the file. */
 static int watch(const struct members *m)
 {
 	int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);

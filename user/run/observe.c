@@ -246,11 +246,11 @@ int observe__first_answers(struct run *run, struct error *err)
 	for (size_t i = 0; i < run->n_loads && !r && !run->halt; i++) {
 		place = load__silent(run->loads[i].load, &why);
 		if (place)
-			run__note(run, "warning",
-				  "workload %s: the clients at %s have had no answer within %d s; "
-				  "the run starts without one%s%s",
-				  run->loads[i].workload->name, place, FIRST_ANSWERS_S,
-				  *why ? ": " : "", why);
+			run__note(
+				run, "warning",
+				"workload %s: the clients at %s have had no answer within %d s; the run starts without one%s%s",
+				run->loads[i].workload->name, place, FIRST_ANSWERS_S,
+				*why ? ": " : "", why);
 	}
 	/* The run starts its own probes, which ask first at run time 0. */
 	observe__stop_probes(run, true);

@@ -171,10 +171,10 @@ static int open_load(struct run *run, struct run_load *rl, int64_t answers_by_ns
 static void go_away(struct run *run, struct run_load *rl, size_t i)
 {
 	rl->seats[i].away = true;
-	run__note(run, "info",
-		  "workload %s: clients at %s wait until it is back; operations "
-		  "that are due before are not sent",
-		  rl->workload->name, rl->seats[i].place->name);
+	run__note(
+		run, "info",
+		"workload %s: clients at %s wait until it is back; operations that are due before are not sent",
+		rl->workload->name, rl->seats[i].place->name);
 }
 
 static void come_back(struct run *run, struct run_load *rl, size_t i)
@@ -243,12 +243,12 @@ static void check_rate(struct run *run, struct run_load *rl)
 	if (most > 0.8 * w->rate_per_s)
 		return;
 	rl->too_few = true;
-	run__note(run, "warning",
-		  "workload %s: an operation takes %s, so %u client%s at most %.3g operations/s, "
-		  "not %.4g; the workload needs %.0f clients",
-		  w->name, units__format_duration(t.service_p50_ns, each, sizeof(each)), w->clients,
-		  w->clients == 1 ? " does" : "s do", most, w->rate_per_s,
-		  ceil(w->clients * w->rate_per_s / most));
+	run__note(
+		run, "warning",
+		"workload %s: an operation takes %s, so %u client%s at most %.3g operations/s, not %.4g; the workload needs %.0f clients",
+		w->name, units__format_duration(t.service_p50_ns, each, sizeof(each)), w->clients,
+		w->clients == 1 ? " does" : "s do", most, w->rate_per_s,
+		ceil(w->clients * w->rate_per_s / most));
 }
 
 void loads__check_rates(struct run *run)

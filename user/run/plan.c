@@ -248,8 +248,7 @@ static int make_fault(struct plan *p, size_t i, struct error *err)
 	if (r == -EPROTO)
 		return err__set(
 			err, -EINVAL,
-			"%s:%d:%d: fault `%s`: its match and the selectors of its endpoints name "
-			"different protocols; expected one, or a fault for each",
+			"%s:%d:%d: fault `%s`: its match and the selectors of its endpoints name different protocols; expected one, or a fault for each",
 			at(p, f), f->name);
 	if (r)
 		return err__set(err, r, "%s:%d:%d: fault `%s`: %s", at(p, f), f->name,

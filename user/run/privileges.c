@@ -117,7 +117,7 @@ int privileges__give_up(const struct run *run, struct error *err)
 			keep |= CAP_BIT(CAP_KILL) | CAP_BIT(CAP_SYS_PTRACE);
 	if (reads_vrrp(run->e))
 		keep |= CAP_BIT(CAP_NET_RAW);
-	/* The run folder may belong to another user, and workers run as another user. */
+	/* The run directory may belong to another user, and workers run as another user. */
 	if (run->dir && geteuid() == 0)
 		keep |= CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) |
 			CAP_BIT(CAP_KILL);

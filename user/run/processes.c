@@ -277,10 +277,10 @@ static void mend_state(struct run *run, const struct fault *f, const char *node)
 		run__note(run, "error", "%s: the effect on %s could not be undone: %s", f->name,
 			  node, strerror(-r));
 	else if (is(f, FAULT_CLOCK) && !asked)
-		run__note(run, "warning",
-			  "%s: no process of %s used the changed clock: the fault cannot reach "
-			  "programs in Go and statically linked programs",
-			  f->name, node);
+		run__note(
+			run, "warning",
+			"%s: no process of %s used the changed clock: the fault cannot reach programs in Go and statically linked programs",
+			f->name, node);
 }
 
 static int mend(struct run *run, const struct fault_state *fs, const char *node)

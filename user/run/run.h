@@ -29,18 +29,24 @@ enum {
 /*
  * Callbacks; all may be NULL. Called from the thread of run__execute().
  *
- * The status of a run is one JSON object for the terminal, `chaos status`, `chaos watch` and the agent:
- *   id, name, dir, phase, t_s (run time), at_ns (the same instant of CLOCK_MONOTONIC), duration_s (null: until stopped),
+ * The status of a run is one JSON object for the terminal, `chaos status`, `chaos watch` and the
+ * agent:
+ *   id, name, dir, phase, t_s (run time), at_ns (the same instant of CLOCK_MONOTONIC), duration_s
+ *     (null: until stopped),
  *   mechanism, warnings [text], lost_events
- *   faults [{name, active, start_s and end_s (of the window that is active or comes next; null: none), until_ns (0, or
- *     CLOCK_MONOTONIC until which it lasts if chaos does nothing more), matched (null: a fault of processes), dropped, effects
+ *   faults [{name, active, start_s and end_s (of the window that is active or comes next; null:
+ *     none), until_ns (0, or
+ *     CLOCK_MONOTONIC until which it lasts if chaos does nothing more), matched (null: a fault of
+ *       processes), dropped, effects
  *     (in words), hits {counter: n}, mechanism, first_hit_at_s, cleared_at_s}]
- *   nodes [{node, roles [{resource, role, claim, epoch}], acks_per_s and fails_per_s (null: no clients there), exited (a
+ *   nodes [{node, roles [{resource, role, claim, epoch}], acks_per_s and fails_per_s (null: no
+ *     clients there), exited (a
  *     command of it has ended)}]
- *   workloads [{workload, intended_ms {p50, p99}, service_ms {p50, p99}}] (of what succeeded in the last full second; null:
+ *   workloads [{workload, intended_ms {p50, p99}, service_ms {p50, p99}}] (of what succeeded in the
+ *     last full second; null:
  *     nothing did)
- * The file of --live also has the edges and endpoints of each fault and places [{place, namespace, name, here, attached}]. When the run
- * has ended, it has status and reason as well.
+ * The file of --live also has the edges and endpoints of each fault and places [{place, namespace,
+ * name, here, attached}]. When the run has ended, it has status and reason as well.
  */
 struct run_ui {
 	/* One line for people about something that happened just now, at run time @t_ns. */
@@ -62,18 +68,20 @@ struct run_ui {
 enum { LEASE_KEPT_S = 60 };
 
 struct run_options {
-	const char *out; /* run folder; NULL: chaos-runs/NAME-TIMESTAMP */
-	bool no_folder;	 /* inject: no folder, no record, no report */
+	const char *out; /* run directory; NULL: chaos-runs/NAME-TIMESTAMP */
+	bool no_dir;	 /* inject: no directory, no record, no report */
 	bool last;	 /* the last run of this process: it may give up privileges for good */
 	/* As in struct dp_plan: faults may outlive this process, by leases of 60 s. */
 	const char *keep;
-	bool no_report; /* only the record: the reports are made later, from the records of all nodes */
+	/* only the record: the reports are made later, from the records of all nodes */
+	bool no_report;
 	/*
 	 * Run time 0, ns of CLOCK_REALTIME; 0: as soon as all is ready. In the past: the run is
 	 * joined in the middle.
 	 */
 	int64_t start_realtime_ns;
-	bool start_in_members; /* run time 0 comes in the file of @members, when all nodes are ready */
+	/* run time 0 comes in the file of @members, when all nodes are ready */
+	bool start_in_members;
 	/* members.json (members.h): the pods that `pods:` selects; NULL: find them here */
 	const char *members;
 	const char *live; /* file for the live state of the run; NULL: none */
@@ -92,9 +100,9 @@ struct run_options {
 };
 
 struct run_result {
-	char *dir;	 /* absolute run folder, NULL if none was made */
+	char *dir;	 /* absolute run directory, NULL if none was made */
 	json_t *summary; /* NULL without a usable record, or if no report was wanted */
-	bool unwritten;	 /* the run folder lacks files of the report */
+	bool unwritten;	 /* the run directory lacks files of the report */
 	json_t *faults;	 /* [{name, matched, dropped, hits, edges}] for inject */
 	int64_t over_ns; /* the run had ended so long ago that nothing was done; 0: it ran */
 };
@@ -114,12 +122,12 @@ bool run__is_over(const struct experiment *e, const struct run_options *opts,
 /* Write "NAME-TIMESTAMP" into @buf. */
 void run__new_id(const char *name, char *buf, size_t size);
 /*
- * Make the folder @out, which must not exist, or if it is NULL, chaos-runs/ID. If another run has
- * this @id, it gets a number at its end. @ret: the absolute path, freed by the caller.
+ * Make the directory @out, which must not exist, or if it is NULL, chaos-runs/ID. If another run
+ * has this @id, it gets a number at its end. @ret: the absolute path, freed by the caller.
  */
-int run__make_folder(const char *out, char *id, size_t size, char **ret, struct error *err);
+int run__make_dir(const char *out, char *id, size_t size, char **ret, struct error *err);
 /* Remove it with all that is in it. What cannot be removed stays. */
-void run_folder__remove(const char *folder);
+void run_dir__remove(const char *directory);
 
 /*
  * Check the expressions of `expect`, `allow` and `guard`: their paths, units, windows and the names

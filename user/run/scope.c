@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * scope.c: scope.json in the run's state folder: which connections each fault applies to. `chaos
+ * scope.c: scope.json in the run's state directory: which connections each fault applies to. `chaos
  * watch` reads it. It is written again when members have joined or left.
  */
 #include "run/internal.h"

@@ -95,7 +95,7 @@ typedef void select_news_fn(void *arg, const struct select_news *news);
 struct select_options {
 	const char *members; /* file that lists the pods (members.h); NULL: none */
 	/*
-	 * For tests: another root folder, and a function that opens a namespace: fd or negative
+	 * For tests: another root directory, and a function that opens a namespace: fd or negative
 	 * errno.
 	 */
 	const char *root;

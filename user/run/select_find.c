@@ -97,11 +97,10 @@ static int check_named(const struct select *sel, const struct selector *s, const
 	int r = 0;
 
 	if (s->kind == SELECTOR_NETNS && !sel->e->allow_host && netns__same(fd, self))
-		return err__set(err, -EINVAL,
-				"`%s` is the namespace that chaos itself runs in: a fault on it "
-				"may cut you off; name an interface, or ask for it with "
-				"`allowHost: true` or --allow-host",
-				shown);
+		return err__set(
+			err, -EINVAL,
+			"`%s` is the namespace that chaos itself runs in: a fault on it may cut you off; name an interface, or ask for it with `allowHost: true` or --allow-host",
+			shown);
 	if (s->kind == SELECTOR_INTERFACE && !has_device(fd, s->value, &r) && !r)
 		return err__set(err, -EINVAL, "no interface `%s` in %s", s->value, shown);
 	return r ? err__set(err, r, "cannot list the devices of `%s`: %s%s", shown, strerror(-r),
@@ -155,8 +154,7 @@ static int check_device(const struct selector *sr, const struct dp_member *m, st
 		if (m->places[i].by_socket)
 			return err__set(
 				err, -EINVAL,
-				"`%s`: it shares its network with others, whose packets pass "
-				"device `%s` as well",
+				"`%s`: it shares its network with others, whose packets pass device `%s` as well",
 				sr->value, sr->target->device);
 	return 0;
 }
@@ -196,8 +194,7 @@ static int find_target(struct select *sel, const struct selected *x, const struc
 	    select__only_ancestors(s, &ret->match))
 		return err__set(
 			err, -EINVAL,
-			"`%s` matches only processes that started chaos%s: a fault on it may cut "
-			"you off; ask for it with `allowHost: true` or --allow-host",
+			"`%s` matches only processes that started chaos%s: a fault on it may cut you off; ask for it with `allowHost: true` or --allow-host",
 			sr->value, ret->match.n_self ? ", and chaos itself" : "");
 	r = select__pick(sel, s, &t, &ret->match, before, sel->e->allow_host, NULL, &ret->m);
 	if (r == -EPERM)

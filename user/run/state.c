@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * state.c: the registry of runs. Root's folder is /run/chaos, and only root can write in /run.
- * Another user's folder is /run/user/UID/chaos. If there is no /run/user/UID, it is /tmp/chaos-UID.
- * Users can change their own folder at any moment, so root must not trust it: each path is opened
- * one component at a time from the folder above, without following links, and checks use the
- * descriptor that was opened.
+ * state.c: the registry of runs. Root's directory is /run/chaos, and only root can write in /run.
+ * Another user's directory is /run/user/UID/chaos. If there is no /run/user/UID, it is
+ * /tmp/chaos-UID. Users can change their own directory at any moment, so root must not trust it:
+ * each path is opened one component at a time from the directory above, without following links,
+ * and checks use the descriptor that was opened.
  */
 #include "run/state_internal.h"
 
@@ -38,10 +38,10 @@ enum {
 };
 
 /*
- * ---- folders ----
+ * ---- directories ----
  *
- * Functions that open a folder return a descriptor or negative errno: -EPERM if users other than
- * @uid can write to it; -ELOOP and -EXDEV for symbolic links, and for mounts below the folder,
+ * Functions that open a directory return a descriptor or negative errno: -EPERM if users other than
+ * @uid can write to it; -ELOOP and -EXDEV for symbolic links, and for mounts below the directory,
  * which are not followed.
  */
 
@@ -78,8 +78,8 @@ static int open_above(uid_t uid, const struct location *p)
 }
 
 /*
- * Only root can mount below root's folder (@uid 0). Below a user's folder do not cross mounts: a
- * FUSE file system could block us for ever.
+ * Only root can mount below root's directory (@uid 0). Below a user's directory do not cross
+ * mounts: a FUSE file system could block us for ever.
  */
 static int open_one(int dir, uid_t uid, const char *name, uint64_t flags)
 {
@@ -103,7 +103,7 @@ static int judge(int fd, uid_t uid, mode_t type)
 		return -errno;
 	if (st.st_uid != uid || (st.st_mode & S_IFMT) != type)
 		return -EPERM;
-	/* The mode of a socket depends on the umask. Its folder keeps other users out. */
+	/* The mode of a socket depends on the umask. Its directory keeps other users out. */
 	if (type != S_IFSOCK && (st.st_mode & 022))
 		return -EPERM;
 	return TAKE_FD(own);
@@ -142,7 +142,7 @@ static struct state_place own_place(void)
 	return at;
 }
 
-static int open_run_folder(int dir, uid_t uid, const char *id)
+static int open_run_dir(int dir, uid_t uid, const char *id)
 {
 	return judge(open_one(dir, uid, id, O_RDONLY | O_DIRECTORY), uid, S_IFDIR);
 }
@@ -185,7 +185,7 @@ static int open_run(const struct state_entry *e)
 {
 	_cleanup_close_ int dir = open_dir(e->at);
 
-	return dir < 0 ? dir : open_run_folder(dir, e->at.uid, e->id);
+	return dir < 0 ? dir : open_run_dir(dir, e->at.uid, e->id);
 }
 
 int state__open_control(const struct state_entry *e)
@@ -245,7 +245,7 @@ struct list {
 
 static void add(struct list *l, int dir, struct state_place at, const char *id)
 {
-	_cleanup_close_ int run = open_run_folder(dir, at.uid, id);
+	_cleanup_close_ int run = open_run_dir(dir, at.uid, id);
 	struct state_entry *e;
 
 	if (run < 0)
@@ -257,7 +257,7 @@ static void add(struct list *l, int dir, struct state_place at, const char *id)
 	e->info = read_json(e, run, STATE_INFO, INFO_MAX);
 }
 
-/* A folder that is missing has no runs. */
+/* A directory that is missing has no runs. */
 static int add_place(struct list *l, struct state_place at)
 {
 	size_t max = at.uid == geteuid() ? SIZE_MAX : OTHERS_MAX, first = l->n;
@@ -270,7 +270,7 @@ static int add_place(struct list *l, struct state_place at)
 	return fd < 0 && fd != -ENOENT ? fd : 0;
 }
 
-/* Add the runs of other users, in folders of @above with names as @format. */
+/* Add the runs of other users, in directories of @above with names as @format. */
 static void add_others(struct list *l, const char *above, const char *format, bool shared)
 {
 	_cleanup_closedir_ DIR *d = opendir(above);
@@ -304,7 +304,8 @@ int state__list(struct state_entry **ret, size_t *ret_n)
 
 	if (uid) {
 		/*
-		 * If somebody else has made a folder of that name, no run of the caller is in it.
+		 * If somebody else has made a directory of that name, no run of the caller is in
+		 * it.
 		 */
 		add_place(&l, (struct state_place){.uid = uid, .shared = true});
 	} else if (!r) {
@@ -369,7 +370,7 @@ int state__forget(const struct state_entry *e)
 					    STATE_SCOPE,	STATE_LIVE,    STATE_SCOPE FILE_NEW,
 					    STATE_LIVE FILE_NEW};
 	_cleanup_close_ int dir = open_dir(e->at);
-	_cleanup_close_ int run = dir < 0 ? -1 : open_run_folder(dir, e->at.uid, e->id);
+	_cleanup_close_ int run = dir < 0 ? -1 : open_run_dir(dir, e->at.uid, e->id);
 
 	if (dir < 0)
 		return dir == -ENOENT ? 0 : dir;
@@ -377,7 +378,7 @@ int state__forget(const struct state_entry *e)
 		unlinkat(run, files[i], 0);
 	if (unlinkat(dir, e->id, AT_REMOVEDIR) < 0 && errno != ENOENT)
 		return -errno;
-	drop_empty_dir(e->at); /* remove the user's folder with its last run */
+	drop_empty_dir(e->at); /* remove the user's directory with its last run */
 	return 0;
 }
 
@@ -400,8 +401,8 @@ void state__remove(struct state *s)
 	free(s);
 }
 
-/* Make a folder for this run: @id, or @id-2 ... if that exists. */
-static int make_folder(struct state *s, const char *id)
+/* Make a directory for this run: @id, or @id-2 ... if that exists. */
+static int create_state_dir(struct state *s, const char *id)
 {
 	char *own = s->self.id;
 
@@ -412,10 +413,10 @@ static int make_folder(struct state *s, const char *id)
 			return dir;
 		snprintf(own, sizeof(s->self.id), i == 1 ? "%.100s" : "%.100s-%u", id, i);
 		if (!mkdirat(dir, own, 0700)) {
-			s->run_fd = open_run_folder(dir, geteuid(), own);
+			s->run_fd = open_run_dir(dir, geteuid(), own);
 			return s->run_fd < 0 ? s->run_fd : 0;
 		}
-		if (errno == ENOENT) /* another run ended and removed the folder above */
+		if (errno == ENOENT) /* another run ended and removed the directory above */
 			i--;
 		else if (errno != EEXIST)
 			return -errno;
@@ -451,17 +452,17 @@ int state__create(const char *id, json_t *info, struct state **ret, struct error
 	s->self.at = own_place();
 	s->run_fd = s->lock_fd = s->socket_fd = -1;
 	state__dir(dir, sizeof(dir));
-	r = make_folder(s, id) ?: fill(s, info);
+	r = create_state_dir(s, id) ?: fill(s, info);
 	if (!r) {
 		*ret = s;
 		return 0;
 	}
 	state__remove(s);
 	if (r == -EPERM || r == -ELOOP || r == -EXDEV || r == -ENOTDIR)
-		return err__set(err, r,
-				"cannot register the run: %s is not a folder that this user alone "
-				"may write to; remove it",
-				dir);
+		return err__set(
+			err, r,
+			"cannot register the run: %s is not a directory that this user alone may write to; remove it",
+			dir);
 	return err__set(err, r, "cannot register the run in %s: %s", dir, strerror(-r));
 }
 

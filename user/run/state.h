@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * state.h: the registry of runs. Each live run has a folder ID, in /run/chaos for root and in
+ * state.h: the registry of runs. Each live run has a directory ID, in /run/chaos for root and in
  * /run/user/UID/chaos for other users, or in /tmp/chaos-UID if the user has no /run/user/UID, as in
  * a cron job. It locks ID/lock by flock(2) and answers requests on ID/control. If the lock is free,
- * the run has crashed. No fault depends on this folder: faults end with their process, or at their
- * deadlines.
+ * the run has crashed. No fault depends on this directory: faults end with their process, or at
+ * their deadlines.
  */
 #ifndef CHAOS_STATE_H
 #define CHAOS_STATE_H
@@ -59,7 +59,7 @@ struct state_entry {
 	char id[128];
 	struct state_place at; /* @info and its answers come from this user, so do not trust them */
 	bool alive;
-	json_t *info; /* may be NULL for a half-written folder */
+	json_t *info; /* may be NULL for a half-written directory */
 };
 
 /*
@@ -81,7 +81,7 @@ pid_t state__pid(const json_t *info);
 int state__wait_end(const struct state_entry *e, int64_t limit_ns);
 /* Send SIGKILL to its process. -EPERM if that process does not belong to the user of the run. */
 int state__kill(const struct state_entry *e);
-/* Remove a dead run's folder. */
+/* Remove a dead run's directory. */
 int state__forget(const struct state_entry *e);
 
 #endif

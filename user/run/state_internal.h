@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* state_internal.h: shared by state.c (the folders of runs) and state_control.c (their sockets). */
+/*
+ * state_internal.h: shared by state.c (the directories of runs) and state_control.c (their
+ * sockets).
+ */
 #ifndef CHAOS_STATE_INTERNAL_H
 #define CHAOS_STATE_INTERNAL_H
 
@@ -9,7 +12,7 @@
 
 /* The socket of a run, opened with O_PATH; negative errno as in state.c. */
 int state__open_control(const struct state_entry *e);
-/* Listen on a new socket in the folder @run_fd. Returns its descriptor, or negative errno. */
+/* Listen on a new socket in the directory @run_fd. Returns its descriptor, or negative errno. */
 int state__listen(int run_fd);
 
 #endif

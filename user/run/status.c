@@ -2,7 +2,7 @@
 /*
  * status.c: the state of a run as one JSON object (run.h lists its members). The terminal gets it
  * ten times a second, and `chaos status` gets it as an answer. Two files have it for readers that
- * must not wait for the run: live.json in the run's state folder, and the file of --live.
+ * must not wait for the run: live.json in the run's state directory, and the file of --live.
  */
 #include "run/internal.h"
 
@@ -15,7 +15,7 @@
 enum { WARNINGS_MAX = 16 };
 
 struct status {
-	int dir_fd; /* folder of the file of --live; -1: no such file */
+	int dir_fd; /* directory of the file of --live; -1: no such file */
 	const char *name;
 	json_t *warnings;
 	json_t *last;	    /* what was written last; NULL: nothing yet */

@@ -86,12 +86,11 @@ void timeline__renew(struct run *run, int64_t now)
 	run->lease_end_ns = now + lease;
 	move_ends(run);
 	if (lapsed)
-		run__note(run, "warning",
-			  "faults were off for up to %.1f s, until %.1f s: chaos got no processor "
-			  "time, and "
-			  "their lease of %d s ended",
-			  (double)(now - was) / NS_PER_S, (double)now / NS_PER_S,
-			  (int)(lease / NS_PER_S));
+		run__note(
+			run, "warning",
+			"faults were off for up to %.1f s, until %.1f s: chaos got no CPU time, and their lease of %d s ended",
+			(double)(now - was) / NS_PER_S, (double)now / NS_PER_S,
+			(int)(lease / NS_PER_S));
 }
 
 void timeline__prime(struct run *run, int64_t now)

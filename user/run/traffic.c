@@ -201,8 +201,8 @@ void traffic__end(struct run *run, int64_t now)
 			"too many services: %llu connections and packets are recorded under port 0",
 			(unsigned long long)run->unnamed_flows);
 	if (run->late_bins)
-		run__note(run, "warning",
-			  "%llu traffic intervals were read late: their packets may be counted in "
-			  "later intervals",
-			  (unsigned long long)run->late_bins);
+		run__note(
+			run, "warning",
+			"%llu traffic intervals were read late: their packets may be counted in later intervals",
+			(unsigned long long)run->late_bins);
 }

@@ -71,8 +71,8 @@ static void consul_ask(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_consul = {
 	.name = "consul",
-	.role.help = "The Raft leader leads, by its own account. The epoch is the term. Where "
-		     "/v1/agent/self is refused, /v1/status/leader is asked, which has no term.",
+	.role.help =
+		"The Raft leader leads, by its own account. The epoch is the term. Where /v1/agent/self is refused, /v1/status/leader is asked, which has no term.",
 	.role.port = 8500,
 	.role.size = sizeof(struct http_probe),
 	.role.token_header = "X-Consul-Token: ",

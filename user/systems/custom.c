@@ -28,7 +28,7 @@
 #define ANSWER_MAX (64 * 1024)
 #define PAUSE_MAX_NS (10 * NS_PER_MS)
 #define PAUSE_MIN_NS (2 * NS_PER_MS)
-/* Time limit for the first answer of a session program, and for a server that was paused. */
+/* Timeout for the first answer of a session program, and for a server that was paused. */
 #define SESSION_LIMIT_NS (30 * NS_PER_S)
 
 struct custom_probe {

@@ -113,13 +113,13 @@ static void say_unfit(const struct reading *rd, struct answer *a)
 
 /*
  * The program or TCP connection of one client. An answer is all lines up to the first that matches
- * a pattern. Before each operation, old output is dropped; after a time limit, the program is
+ * a pattern. Before each operation, old output is dropped; after a timeout, the program is
  * ended. So no answer is taken for the answer to a later operation.
  */
 
 #define LINE_MAX_BYTES (4U << 20)
 #define CHUNK 16384
-/* Time limit until a program is ready. */
+/* Timeout until a program is ready. */
 #define START_LIMIT_NS (30 * NS_PER_S)
 
 void custom__drop_stream(struct custom_store *s)

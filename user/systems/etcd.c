@@ -63,8 +63,9 @@ static void etcd_ask(void *state, int64_t deadline_ns, struct sample *s)
 		etcd__status(h->body, h->len, s);
 		etcd__doubt_term(&p->term, s);
 	} else if (h->status == 404) {
-		sample__error(s, "HTTP status 404: is its JSON gateway off? With a configuration "
-				 "file it needs enable-grpc-gateway: true");
+		sample__error(
+			s,
+			"HTTP status 404: is its JSON gateway off? With a configuration file it needs enable-grpc-gateway: true");
 	}
 }
 

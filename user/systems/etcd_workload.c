@@ -263,10 +263,11 @@ static void transact(struct etcd *s, const char *key, const char *condition, con
 	uint64_t revision = 0;
 	char json[JSON_MAX];
 
-	snprintf(json, sizeof(json),
-		 "{\"compare\":[{\"key\":\"%s\",\"result\":\"EQUAL\",%s}],\"success\":"
-		 "[{\"request_put\":{\"key\":\"%s\",\"value\":\"%s\",\"lease\":\"%" PRId64 "\"}}]}",
-		 key, condition, key, value, s->lease);
+	snprintf(
+		json, sizeof(json),
+		"{\"compare\":[{\"key\":\"%s\",\"result\":\"EQUAL\",%s}],\"success\":[{\"request_put\":{\"key\":\"%s\",\"value\":\"%s\",\"lease\":\"%" PRId64
+		"\"}}]}",
+		key, condition, key, value, s->lease);
 	o = post(s, "/v3/kv/txn", json, a);
 	if (!o)
 		return;

@@ -313,8 +313,7 @@ static void kafka_ask(void *state, int64_t deadline_ns, struct sample *s)
 const struct system system_kafka = {
 	.name = "kafka",
 	.role.help =
-		"The leader of KRaft's quorum leads. Ask the controllers' listener, or a broker "
-		"with `identity`, its node.id. The epoch is the leader's.",
+		"The leader of KRaft's quorum leads. Ask the controllers' listener, or a broker with `identity`, its node.id. The epoch is the leader's.",
 	.role.port = 9093,
 	.role.size = sizeof(struct kafka_probe),
 	.role.open = kafka_open,

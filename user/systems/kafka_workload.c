@@ -203,7 +203,7 @@ static int set_all(rd_kafka_conf_t *conf, const struct setting *s, size_t n, cha
 	return 0;
 }
 
-/* Set the time limits for one operation, also for the broker's part of it. */
+/* Set the timeouts for one operation, also for the broker's part of it. */
 static int set_times(rd_kafka_conf_t *conf, bool produces, int ms, char *why)
 {
 	char times[16], socket[16];
@@ -265,7 +265,7 @@ static const char *words(struct kafka *k, rd_kafka_t *rk, int error)
 	if (error <= 0 && *k->why)
 		return k->why;
 	if (error == RD_KAFKA_RESP_ERR__PURGE_QUEUE)
-		return "not sent: no connection to the partition's leader within the time limit";
+		return "not sent: no connection to the partition's leader within the timeout";
 	return rd.rd_kafka_err2str(error);
 }
 

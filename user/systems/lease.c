@@ -98,11 +98,8 @@ static void lease_ask(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_lease = {
 	.name = "lease",
-	.role.help = "The holder of the Kubernetes Lease `lease` leads until it expires; what the "
-		     "holder itself believes may differ. The API server is at `url`, or at the "
-		     "node's own port, where `kubectl proxy` listens. A node is the holder if the "
-		     "holder's name is `identity`, or begins with it and a `_`. The epoch is "
-		     "leaseTransitions.",
+	.role.help =
+		"The holder of the Kubernetes Lease `lease` leads until it expires; what the holder itself believes may differ. The API server is at `url`, or at the node's own port, where `kubectl proxy` listens. A node is the holder if the holder's name is `identity`, or begins with it and a `_`. The epoch is leaseTransitions.",
 	.role.port = 8001, /* kubectl proxy */
 	.role.token_header = "Authorization: Bearer ",
 	.role.size = sizeof(struct lease),

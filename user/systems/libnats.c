@@ -136,9 +136,9 @@ enum asked nats__ask(struct nats_store *n, const char *subject, const char *body
 	s = nats.natsConnection_RequestMsg(&m, n->conn, rq, ms);
 	nats.natsMsg_Destroy(rq);
 	if (s == NATS_NO_RESPONDERS) {
-		answer__error(a, OUTCOME_FAIL,
-			      "nobody takes the request: no stream, or a stream without a leader "
-			      "(503)");
+		answer__error(
+			a, OUTCOME_FAIL,
+			"nobody takes the request: no stream, or a stream without a leader (503)");
 		return NOBODY;
 	}
 	if (s) {

@@ -247,8 +247,8 @@ static void galera_ask(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_galera = {
 	.name = "galera",
-	.role.help = "The first node of each primary component leads, so two leaders are two "
-		     "components. The epoch is wsrep_cluster_conf_id.",
+	.role.help =
+		"The first node of each primary component leads, so two leaders are two components. The epoch is wsrep_cluster_conf_id.",
 	.role.port = 3306,
 	.role.size = sizeof(struct galera_probe),
 	.role.open = galera_open,

@@ -100,8 +100,8 @@ static void nats_ask(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_nats = {
 	.name = "nats",
-	.role.help = "The leader of JetStream's metadata leads, by the monitoring port. The epoch "
-		     "is the term, from NATS 2.11 on.",
+	.role.help =
+		"The leader of JetStream's metadata leads, by the monitoring port. The epoch is the term, from NATS 2.11 on.",
 	.role.port = 8222,
 	.role.size = sizeof(struct nats),
 	.role.open = http_probe__open,

@@ -39,8 +39,8 @@ enum outcome nats__outcome(int code)
 
 void nats__stream_name(enum object object, const char *name, char buf[NATS_STREAM_SIZE])
 {
-	static const char safe[] = "abcdefghijklmnopqrstuvwxyz"
-				   "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+	static const char safe[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
 
 	snprintf(buf, NATS_STREAM_SIZE, "chaos-%s-%s", object_names[object], name);
 	/* A dot separates the parts of a subject, and the name is also a directory's. */

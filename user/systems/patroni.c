@@ -60,8 +60,7 @@ static void patroni_ask(void *state, int64_t deadline_ns, struct sample *s)
 const struct system system_patroni = {
 	.name = "patroni",
 	.role.help =
-		"The member that holds the leader lock leads. PostgreSQL itself may differ: ask "
-		"both. The epoch is the timeline.",
+		"The member that holds the leader lock leads. PostgreSQL itself may differ: ask both. The epoch is the timeline.",
 	.role.port = 8008,
 	.role.size = sizeof(struct http_probe),
 	.role.open = http_probe__open,

@@ -157,10 +157,7 @@ static PGresult *query(PGconn *conn, const char *text, int64_t deadline_ns, stru
  * promotion. So read it from the name of the current WAL segment.
  */
 static const char role_query[] =
-	"SELECT pg_is_in_recovery(), CASE WHEN pg_is_in_recovery() "
-	"THEN (SELECT received_tli::bigint FROM pg_stat_wal_receiver LIMIT 1) "
-	"ELSE ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint END, "
-	"(SELECT sender_host || ':' || sender_port FROM pg_stat_wal_receiver LIMIT 1)";
+	"SELECT pg_is_in_recovery(), CASE WHEN pg_is_in_recovery() THEN (SELECT received_tli::bigint FROM pg_stat_wal_receiver LIMIT 1) ELSE ('x' || substr(pg_walfile_name(pg_current_wal_lsn()), 1, 8))::bit(32)::bigint END, (SELECT sender_host || ':' || sender_port FROM pg_stat_wal_receiver LIMIT 1)";
 
 struct postgres_probe {
 	struct role_probe role;

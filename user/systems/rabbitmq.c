@@ -102,9 +102,9 @@ static void rabbitmq_ask(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_rabbitmq = {
 	.name = "rabbitmq",
-	.role.help = "Of the nodes that a node believes to be running, the first by name leads. "
-		     "RabbitMQ itself reports a partition only after it has healed. There is no "
-		     "epoch. Needs the management plugin.",
+	.role.help =
+		"Of the nodes that a node believes to be running, the first by name leads. "
+		"RabbitMQ itself reports a partition only after it has healed. There is no epoch. Needs the management plugin.",
 	.role.port = 15672,
 	.role.size = sizeof(struct rabbitmq),
 	.role.open = rabbitmq_open,

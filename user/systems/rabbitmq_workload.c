@@ -63,7 +63,7 @@ static struct timeval left(const struct rabbit *q)
 {
 	int64_t ns = q->store.deadline_ns - clock__now();
 
-	/* 0 would mean no time limit. */
+	/* 0 would mean no timeout. */
 	ns = ns > NS_PER_MS ? ns : NS_PER_MS;
 	return (struct timeval){.tv_sec = ns / NS_PER_S, .tv_usec = ns % NS_PER_S / NS_PER_US};
 }
@@ -224,9 +224,9 @@ static void wait_confirm(struct rabbit *q, struct answer *a)
 		} else {
 			/* After a negative confirm, some replicas may still have the message. */
 			if (f.payload.method.id == AMQP_BASIC_NACK_METHOD)
-				answer__error(a, OUTCOME_UNKNOWN,
-					      "the broker did not take responsibility for the "
-					      "message");
+				answer__error(
+					a, OUTCOME_UNKNOWN,
+					"the broker did not take responsibility for the message");
 			else
 				say_close(&f.payload.method, OUTCOME_UNKNOWN, a);
 			return drop(q);

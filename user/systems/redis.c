@@ -139,8 +139,7 @@ const struct system system_redis = {
 const struct system system_sentinel = {
 	.name = "sentinel",
 	.role.help =
-		"A Sentinel leads nothing: it names the server that it takes for the master of "
-		"`master_name`. The epoch is the configuration epoch.",
+		"A Sentinel leads nothing: it names the server that it takes for the master of `master_name`. The epoch is the configuration epoch.",
 	.role.port = 26379,
 	.role.open = resp_probe__open,
 	.role.size = sizeof(struct resp_probe),

@@ -288,18 +288,16 @@ static void list_set(struct redis_store *s, struct values *ret, struct answer *a
  * of Redis. Its fencing token is a counter in a second key.
  */
 
-static const char cas_script[] = "local v = redis.call('GET', KEYS[1]) if (v or '') ~= ARGV[1] "
-				 "then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
+static const char cas_script[] =
+	"local v = redis.call('GET', KEYS[1]) if (v or '') ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
 static const char acquire_script[] =
-	"if not redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return 0 end "
-	"return redis.call('INCR', KEYS[2])";
-static const char release_script[] = "if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end "
-				     "return redis.call('DEL', KEYS[1])";
+	"if not redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return 0 end return redis.call('INCR', KEYS[2])";
+static const char release_script[] =
+	"if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('DEL', KEYS[1])";
 
 /* What a lock protects. If ARGV[2] is 1, it refuses a token that is lower than the last one. */
 static const char use_script[] =
-	"if ARGV[2] == '1' and tonumber(ARGV[1]) < tonumber(redis.call('GET', KEYS[1]) or '0') "
-	"then return 0 end redis.call('SET', KEYS[1], ARGV[1]) return redis.call('INCR', KEYS[2])";
+	"if ARGV[2] == '1' and tonumber(ARGV[1]) < tonumber(redis.call('GET', KEYS[1]) or '0') then return 0 end redis.call('SET', KEYS[1], ARGV[1]) return redis.call('INCR', KEYS[2])";
 
 /* What it means if the answer is 0. */
 static const char *const refusals[] = {

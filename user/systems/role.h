@@ -89,7 +89,8 @@ struct role_ops {
 	const char *needs_meaning; /* its meaning, for the error message */
 	/* The server itself answers: without an answer, clients get none either. */
 	bool asks_server;
-	bool is_seen_on_wire; /* VRRP: its packets are watched as well; see observe/traffic/wire.h */
+	/* VRRP: its packets are watched as well; see observe/traffic/wire.h */
+	bool is_seen_on_wire;
 	/* http_probe.h: the text before a token, as "X-Consul-Token: "; NULL: it needs none */
 	const char *token_header;
 	size_t size; /* of the state */
@@ -111,7 +112,7 @@ void role__close(struct role_probe *r);
 /* question.c: for probe_config.exchange. */
 extern const struct role_ops role_question;
 
-/* The time limit of one exchange: min(1 s, max(100 ms, 10 intervals)). */
+/* The timeout of one exchange: min(1 s, max(100 ms, 10 intervals)). */
 int64_t probe__limit_ns(int64_t every_ns);
 
 #endif

@@ -16,11 +16,9 @@ static const struct dialect {
 } dialects[] = {
 	[SQL_POSTGRES] =
 		{
-			.tables = {"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), "
-				   "k bigint, v bigint, PRIMARY KEY (workload, k))",
-				   "CREATE TABLE IF NOT EXISTS chaos_queue (id bigserial PRIMARY "
-				   "KEY, "
-				   "workload varchar(200), v bigint)"},
+			.tables =
+				{"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), k bigint, v bigint, PRIMARY KEY (workload, k))",
+				 "CREATE TABLE IF NOT EXISTS chaos_queue (id bigserial PRIMARY KEY, workload varchar(200), v bigint)"},
 			.create = "INSERT INTO",
 			.unless = " ON CONFLICT DO NOTHING",
 			.replace = "ON CONFLICT (workload, k) DO UPDATE SET",
@@ -32,10 +30,8 @@ static const struct dialect {
 	[SQL_MYSQL] =
 		{
 			.tables =
-				{"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), "
-				 "k bigint, v bigint, PRIMARY KEY (workload, k)) ENGINE=InnoDB",
-				 "CREATE TABLE IF NOT EXISTS chaos_queue (id bigint AUTO_INCREMENT "
-				 "PRIMARY KEY, workload varchar(200), v bigint) ENGINE=InnoDB"},
+				{"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), k bigint, v bigint, PRIMARY KEY (workload, k)) ENGINE=InnoDB",
+				 "CREATE TABLE IF NOT EXISTS chaos_queue (id bigint AUTO_INCREMENT PRIMARY KEY, workload varchar(200), v bigint) ENGINE=InnoDB"},
 			.create = "INSERT IGNORE INTO",
 			.unless = "",
 			.replace = "ON DUPLICATE KEY UPDATE",
@@ -87,10 +83,10 @@ void sql__statement(enum sql_dialect dialect, const char *workload, const struct
 			 "INSERT INTO chaos_queue (workload, v) VALUES ('%s', %" PRId64 ")", name,
 			 value);
 	else if (rq->action == ACTION_POP)
-		snprintf(ret, SQL_TEXT,
-			 "DELETE FROM chaos_queue WHERE %sworkload = '%s' ORDER BY id LIMIT 1%s "
-			 "RETURNING v",
-			 d->first_where, name, d->first_end);
+		snprintf(
+			ret, SQL_TEXT,
+			"DELETE FROM chaos_queue WHERE %sworkload = '%s' ORDER BY id LIMIT 1%s RETURNING v",
+			d->first_where, name, d->first_end);
 	else
 		snprintf(ret, SQL_TEXT,
 			 "SELECT v FROM chaos_data WHERE workload = '%s' AND k = %" PRId64, name,

@@ -60,7 +60,7 @@ static const char *errno_text(int r)
 {
 	switch (r) {
 	case -ETIMEDOUT:
-		return "no answer within the time limit";
+		return "no answer within the timeout";
 	case -ECONNRESET:
 		return "the server closed the connection";
 	case -EPROTO:

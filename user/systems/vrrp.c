@@ -114,9 +114,7 @@ static void vrrp_ask(void *state, int64_t deadline_ns, struct sample *s)
 const struct system system_vrrp = {
 	.name = "vrrp",
 	.role.help =
-		"The node that has the address `vip` leads. Two senders of advertisements for one "
-		"virtual router, and an address that moves, are reported too. There is no "
-		"epoch. Needs CAP_NET_RAW.",
+		"The node that has the address `vip` leads. Two senders of advertisements for one virtual router, and an address that moves, are reported too. There is no epoch. Needs CAP_NET_RAW.",
 	.role.size = sizeof(struct vrrp_probe),
 	.role.open = vrrp_open,
 	.role.ask = vrrp_ask,

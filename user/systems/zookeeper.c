@@ -111,8 +111,8 @@ static void zookeeper_ask(void *state, int64_t deadline_ns, struct sample *s)
 
 const struct system system_zookeeper = {
 	.name = "zookeeper",
-	.role.help = "The server in mode leader or standalone leads. The epoch is that of its last "
-		     "zxid.",
+	.role.help =
+		"The server in mode leader or standalone leads. The epoch is that of its last zxid.",
 	.role.port = 2181,
 	.role.size = sizeof(struct role_probe),
 	.role.ask = zookeeper_ask,

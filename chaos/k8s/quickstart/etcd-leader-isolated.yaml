@@ -2,7 +2,7 @@
 #
 # The leader of the three etcd servers of etcd.yaml is cut off for 12 seconds, from all but its own kubelet. For some
 # seconds two of them say that they lead, in different terms, and the old one cannot commit anything: no acknowledged
-# write is lost. The run begins when the three pods have addresses, so that all of this folder can be applied at once.
+# write is lost. The run begins when the three pods have addresses, so that all of this directory can be applied at once.
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:

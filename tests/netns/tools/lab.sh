@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# lab.sh: for lab_*.sh: a lab by labctl in a scratch folder, and what is left of it. Source it after tap.sh.
+# lab.sh: for lab_*.sh: a lab by labctl in a scratch directory, and what is left of it. Source it after tap.sh.
 
 : "${LABCTL:=$O/tests/netns/labctl}"
 lab_pid=
@@ -29,7 +29,7 @@ lab_needs()
 	done
 }
 
-# lab_launch ARGS...: labctl in a new run folder, in the background. What it says is in $tmp/out.
+# lab_launch ARGS...: labctl in a new run directory, in the background. What it says is in $tmp/out.
 lab_launch()
 {
 	rm -rf "$run" "$tmp/in"

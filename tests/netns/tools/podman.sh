@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# podman.sh: containers for tests. Their storage is a folder of the test, their image busybox; the cgroup mounts are
+# podman.sh: containers for tests. Their storage is a directory of the test, their image busybox; the cgroup mounts are
 # ours too, so that a machine with v1 hierarchies serves. Source it behind tap.sh: it skips the test where there can be
 # no containers, and cleans up on exit, after podman_cleanup() if there is one.
 # shellcheck disable=SC2016

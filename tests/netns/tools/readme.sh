@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# readme.sh: commands of README.md's, run as they stand there. Source it behind tap.sh, with a folder in tmp and in bg
+# readme.sh: commands of README.md's, run as they stand there. Source it behind tap.sh, with a directory in tmp and in bg
 # the processes to end.
 # shellcheck disable=SC2154
 

@@ -60,7 +60,7 @@ end_server()
 	wait "$1" 2>/dev/null
 }
 
-# rec_up ARGS...: recctl in a new run folder; not inside of $(...) or `check`.
+# rec_up ARGS...: recctl in a new run directory; not inside of $(...) or `check`.
 rec_up()
 {
 	rm -rf "$run" "$tmp/in"

@@ -53,9 +53,9 @@ offers()
 
 offers "commands" "check clear" "chaos c"
 offers "a command" "doctor" "chaos -v d"
-offers "experiments and folders" "one.yaml sub two.json" "chaos run "
+offers "experiments and directories" "one.yaml sub two.json" "chaos run "
 offers "options of run" "--out" "chaos run --o"
-offers "run folders" "sub" "chaos report "
+offers "run directories" "sub" "chaos report "
 offers "faults" "rate reject reorder reset" "chaos inject r"
 offers "a fault beside others" "ecn" "chaos inject delay 100ms loss 1% e"
 offers "faults that are not there yet" "reject reorder reset" "chaos inject delay 10ms rate 1mbit --jitter 1ms mtu 1400 r"
@@ -96,7 +96,7 @@ mkdir bin
 ln -s "$CHAOS" bin/chaos
 export PATH=$PWD/bin:$PATH CHAOS_COMPLETION=$tap_root/user/cli/completion.bash
 is "as a program" "reject reorder reset" "$(bash "$CHAOS_COMPLETION" "chaos inject re" | sort | paste -sd ' ')"
-is "a folder goes on" "sub/" "$(bash "$CHAOS_COMPLETION" "chaos run su")"
+is "a directory goes on" "sub/" "$(bash "$CHAOS_COMPLETION" "chaos run su")"
 if command -v fish >/dev/null; then
 	is "fish" "reject reorder reset" \
 		"$(fish -c "source $tap_root/user/cli/completion.fish; complete -C 'chaos inject re'" | sort | paste -sd ' ')"

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What users saw of a fault of 3 s, from records written by hand: ten requests a second, of which each usually takes 20 ms. */
+/*
+ * What users saw of a fault of 3 s, from records written by hand: ten requests a second, of which
+ * each usually takes 20 ms.
+ */
 #include "explore/links.h"
 
 #include "judge/analysis/analysis.h"
@@ -95,8 +98,8 @@ static void users_are_understood(void **state)
 		{"three times as long, but short", 60, "ok", 1, false, "unaffected", 1},
 		{"slow", 400, "ok", 1, false, "slower", 1},
 		{"errors", 10, "fail", 1, false, "errors", 1},
-		{"a time limit below the fault's length", 1900, "fail", 1, false, "errors", 1},
-		{"no time limit", 0, "ok", 1, false, "hangs", 1},
+		{"a timeout below the fault's length", 1900, "fail", 1, false, "errors", 1},
+		{"no timeout", 0, "ok", 1, false, "hangs", 1},
 		{"errors behind repeated calls", 300, "fail", 7, false, "errors", 7},
 		{"errors for ever", 10, "fail", 1, true, "never came back", 1},
 	};

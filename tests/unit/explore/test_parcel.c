@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_parcel.c: a run folder comes through the log of a pod as it was; what is too long for it is left out, but never the summary. */
+/*
+ * test_parcel.c: a run directory comes through the log of a pod as it was; what is too long for it
+ * is left out, but never the summary.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -77,7 +80,7 @@ static void test_there_and_back(void **state)
 	assert_int_equal(stat(in("b/empty"), &st), 0);
 	assert_int_equal(stat(in("b/events.jsonl"), &st), 0);
 	assert_int_equal(st.st_size, 4000000);
-	/* Folders come last. */
+	/* Directories come last. */
 	assert_int_equal(stat(in("b/nodes/n1.log"), &st), -1);
 }
 

@@ -150,7 +150,10 @@ static void test_json(void **state)
 
 static struct tried tried[400];
 
-/* Ask for @n trials. A leader that is disturbed for more than 2 s is replaced by another one after 2 s. */
+/*
+ * Ask for @n trials. A leader that is disturbed for more than 2 s is replaced by another one after
+ * 2 s.
+ */
 static void run(const struct servers *p, uint64_t seed, size_t n)
 {
 	struct strategy s = {.servers = p, .actions = ALL, .seed = seed, .v = tried};
@@ -330,8 +333,7 @@ static void test_seen(void **state)
 	json_object_set_new(json_object_get(summary, "recorder"), "held_up_ms", json_integer(900));
 	seen__read(summary, 1, &s);
 	assert_int_equal(s.verdict, SEEN_DISTURBED);
-	assert_string_equal(s.broke,
-			    "the machine was busy: chaos itself waited 900 ms for a processor");
+	assert_string_equal(s.broke, "the machine was busy: chaos itself waited 900 ms for a CPU");
 	json_object_set_new(json_object_get(summary, "recorder"), "held_up_ms", json_integer(3));
 	/* A fault that began too late did nothing. */
 	json_object_set_new(json_array_get(json_object_get(summary, "faults"), 0), "cleared_at_s",

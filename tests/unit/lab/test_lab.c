@@ -212,7 +212,7 @@ static void test_check_words(void **state)
 static char name_a[] = "a.conf", name_b[] = "etc/b/c.conf", name_out[] = "../x", name_abs[] = "/x",
 	    name_dots[] = "a/../../x", text_a[] = "${ip}\n", text_b[] = "${n1.ip6}";
 
-/* The path of @name in the folder of the nodes. */
+/* The path of @name in the directory of the nodes. */
 static const char *in(const struct fixture *f, const char *name)
 {
 	static char path[256];
@@ -325,7 +325,10 @@ static void test_tail(void **state)
 	unlink(path);
 }
 
-/* A server appends to its log while it is rotated: the first and the last part stay, and what is lost is counted. */
+/*
+ * A server appends to its log while it is rotated: the first and the last part stay, and what is
+ * lost is counted.
+ */
 static void test_rotate(void **state)
 {
 	static const struct {

@@ -50,7 +50,10 @@ static void test_refused(void **state)
 	assert_string_equal(err.msg, "has a back-reference, which is not supported");
 }
 
-/* Patterns that keep a backtracking engine busy for hours: refused, or done within a bounded time of the processor. */
+/*
+ * Patterns that keep a backtracking engine busy for hours: refused, or done within a bounded time
+ * of the CPU.
+ */
 static void test_hostile(void **state)
 {
 	static const char *const patterns[] = {

@@ -94,12 +94,12 @@ static int confined(void)
 	return access("/", R_OK) ? 3 : 0;
 }
 
-static int makes_file(const char *folder)
+static int makes_file(const char *directory)
 {
 	char path[64];
 	int fd;
 
-	snprintf(path, sizeof(path), "%s/file", folder);
+	snprintf(path, sizeof(path), "%s/file", directory);
 	fd = open(path, O_WRONLY | O_CREAT | O_TRUNC, 0600);
 	if (fd >= 0)
 		close(fd);
@@ -107,18 +107,18 @@ static int makes_file(const char *folder)
 }
 
 /* Root too, who may otherwise write everywhere. */
-static int confined_to_folder(void)
+static int confined_to_dir(void)
 {
-	char folder[] = "/tmp/test_privilege.XXXXXX", other[] = "/tmp/test_privilege.XXXXXX";
-	const char *const folders[] = {NULL, folder};
+	char directory[] = "/tmp/test_privilege.XXXXXX", other[] = "/tmp/test_privilege.XXXXXX";
+	const char *const directories[] = {NULL, directory};
 	bool landlock = syscall(SYS_landlock_create_ruleset, NULL, 0, 1) > 0;
 	int r = 0;
 
-	if (!mkdtemp(folder) || !mkdtemp(other) || makes_file(other))
+	if (!mkdtemp(directory) || !mkdtemp(other) || makes_file(other))
 		return 1;
-	if (confine(folders, 2))
+	if (confine(directories, 2))
 		r = 2;
-	else if (makes_file(folder))
+	else if (makes_file(directory))
 		r = 3;
 	else if (makes_file(other) != (landlock ? EACCES : 0))
 		r = 4;
@@ -127,7 +127,7 @@ static int confined_to_folder(void)
 	else if (!chmod(other, 0777) || !fchmodat(AT_FDCWD, other, 0777, 0) ||
 		 !setxattr(other, "user.test", "", 0, 0) || errno != EPERM)
 		r = 6;
-	return rmdir(other) < 0 ? 7 : rmdir(folder) < 0 ? 8 : r;
+	return rmdir(other) < 0 ? 7 : rmdir(directory) < 0 ? 8 : r;
 }
 
 static int begin(void)
@@ -147,7 +147,7 @@ static void test_given_up(void **state)
 	assert_int_equal(in_child(limit_runner), 0);
 	assert_int_equal(in_child(begin), 0);
 	assert_int_equal(in_child(confined), 0);
-	assert_int_equal(in_child(confined_to_folder), 0);
+	assert_int_equal(in_child(confined_to_dir), 0);
 }
 
 static void test_put_aside(void **state)

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* live.h: for test_live*.c: a record of their own in a folder of their own, and what came into it. */
+/*
+ * live.h: for test_live*.c: a record of their own in a directory of their own, and what came into
+ * it.
+ */
 #ifndef TEST_RECORDER_LIVE_H
 #define TEST_RECORDER_LIVE_H
 

@@ -70,7 +70,10 @@ static void test_command(void **state)
 	json_decref(all);
 }
 
-/* One program answers all questions. Its first line is a greeting, and its second answer comes late. */
+/*
+ * One program answers all questions. Its first line is a greeting, and its second answer comes
+ * late.
+ */
 static void test_session(void **state)
 {
 	struct custom_system session = {
@@ -99,7 +102,10 @@ static void test_session(void **state)
 			continue;
 		}
 		assert_string_equal("leader", str(x, "role"));
-		/* Each question has the answer to itself: the second one was too late for its own, and is left out. */
+		/*
+		 * Each question has the answer to itself: the second one was too late for its own,
+		 * and is left out.
+		 */
 		assert_true(num(x, "epoch") > n);
 		assert_int_not_equal(2, num(x, "epoch"));
 		n = num(x, "epoch");
@@ -186,7 +192,7 @@ static void test_command_long(void **state)
 	assert_int_equal(st.epoch, 5);
 }
 
-/* A command that hangs is killed at the time limit, with its children. */
+/* A command that hangs is killed at the timeout, with its children. */
 static void test_command_hangs(void **state)
 {
 	_cleanup_free_ char *command = NULL;
@@ -209,7 +215,7 @@ static void test_command_hangs(void **state)
 	first = json_array_get(all, 0);
 	assert_in_range(num(first, "recv_ns") - num(first, "send_ns"), 500 * NS_PER_MS,
 			4 * NS_PER_S);
-	assert_non_null(strstr(str(first, "error"), "time limit"));
+	assert_non_null(strstr(str(first, "error"), "timeout"));
 	json_decref(all);
 	/* the record says what happened; it is not a gap */
 	all = events("probe_gap");

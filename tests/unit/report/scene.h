@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* scene.h: a folder with the records of several nodes, and what they come to. */
+/* scene.h: a directory with the records of several nodes, and what they come to. */
 #ifndef CHAOS_TESTS_SCENE_H
 #define CHAOS_TESTS_SCENE_H
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# test_compare.sh: report --compare as people and CI use it, and folders that are no run.
+# test_compare.sh: report --compare as people and CI use it, and directories that are no run.
 . "$(dirname "$0")/../../lib/tap.sh"
 
 dir=$(mktemp -d)
@@ -48,10 +48,10 @@ head -c 100000 a1/events.jsonl >cut/events.jsonl
 for w in "" "--compare a1"; do
 	# shellcheck disable=SC2086
 	{
-		refused 'empty/events.jsonl: no such file; expected the folder of a run$' $w empty
+		refused 'empty/events.jsonl: no such file; expected the directory of a run$' $w empty
 		refused 'summary.json alone cannot be analysed again' $w other
-		refused 'plain: a file; expected the folder of a run' $w plain
-		refused 'gone: No such file or directory; expected the folder of a run' $w gone
+		refused 'plain: a file; expected the directory of a run' $w plain
+		refused 'gone: No such file or directory; expected the directory of a run' $w gone
 		refused 'garbage/events.jsonl:1: column 1: not JSON' $w garbage
 		refused 'newer/events.jsonl:1: event .run.: the record is of version 2, written by a newer chaos' $w newer
 		refused 'nothing/events.jsonl: no event was recorded' $w nothing

@@ -8,7 +8,7 @@
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 
-# refused NAME ERE: the folder of this name
+# refused NAME ERE: the directory of this name
 refused()
 {
 	local before out status
@@ -29,10 +29,10 @@ file()
 }
 
 mkdir "$dir/empty"
-refused empty 'empty/events.jsonl: no such file; expected the folder of a run'
-refused missing 'missing: No such file or directory; expected the folder of a run'
-mkdir -p "$dir/folder/events.jsonl"
-refused folder 'folder/events.jsonl: '
+refused empty 'empty/events.jsonl: no such file; expected the directory of a run'
+refused missing 'missing: No such file or directory; expected the directory of a run'
+mkdir -p "$dir/directory/events.jsonl"
+refused directory 'directory/events.jsonl: '
 file nothing </dev/null
 refused nothing 'no event was recorded'
 printf '\177ELF\0\1\n\377\376 \0\n' | file binary

@@ -7,7 +7,7 @@
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 
-# record NAME EXPECT [ARG...]: a folder with a run that expects this (JSON).
+# record NAME EXPECT [ARG...]: a directory with a run that expects this (JSON).
 record()
 {
 	local name=$1 expect=$2

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_report.c: the files of a run folder: complete or untouched, and text is text whatever it says. */
+/*
+ * test_report.c: the files of a run directory: complete or untouched, and text is text whatever it
+ * says.
+ */
 #include "report/report.h"
 #include "unit/judge/analysis/events.h"
 
@@ -10,13 +13,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-static char folder[] = "/tmp/chaos-report-XXXXXX";
+static char directory[] = "/tmp/chaos-report-XXXXXX";
 
 static char *path(const char *name)
 {
 	char *s = NULL;
 
-	assert_true(asprintf(&s, "%s/%s", folder, name) > 0);
+	assert_true(asprintf(&s, "%s/%s", directory, name) > 0);
 	return s;
 }
 
@@ -48,7 +51,7 @@ static void put(const char *name, const char *text, size_t n)
 
 static size_t files(void)
 {
-	DIR *d = opendir(folder);
+	DIR *d = opendir(directory);
 	size_t n = 0;
 
 	for (struct dirent *e; (e = readdir(d));)
@@ -57,9 +60,9 @@ static size_t files(void)
 	return n;
 }
 
-static int empty_folder(void **state)
+static int empty_dir(void **state)
 {
-	DIR *d = opendir(folder);
+	DIR *d = opendir(directory);
 
 	(void)state;
 	for (struct dirent *e; d && (e = readdir(d));)
@@ -98,7 +101,7 @@ static void writes_all_four(void **state)
 	(void)state;
 	small_run("\"plain\"");
 	before = slurp("events.jsonl");
-	assert_int_equal(report__render(folder, &summary, &err), 0);
+	assert_int_equal(report__render(directory, &summary, &err), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
 		_cleanup_free_ char *text = slurp(names[i]);
 
@@ -112,7 +115,7 @@ static void writes_all_four(void **state)
 	read = json_loads(json, 0, NULL);
 	assert_true(json_equal(read, summary));
 	/* again, over what is there */
-	assert_int_equal(report__render(folder, NULL, &err), 0);
+	assert_int_equal(report__render(directory, NULL, &err), 0);
 	assert_int_equal(files(), 5);
 }
 
@@ -138,7 +141,10 @@ static json_t *page_data(const char *html)
 
 static void hostile_names_stay_text(void **state)
 {
-	/* as JSON: closing tags in any case, comments, quotes, line separators, a character beyond 16 bits */
+	/*
+	 * as JSON: closing tags in any case, comments, quotes, line separators, a character beyond
+	 * 16 bits
+	 */
 	static const char *const names[] = {
 		"\"</script><script>alert(1)</script>\"",
 		"\"</SCRIPT >\"",
@@ -159,7 +165,7 @@ static void hostile_names_stay_text(void **state)
 
 		assert_non_null(name);
 		small_run(names[i]);
-		if (report__render(folder, NULL, &err) != 0)
+		if (report__render(directory, NULL, &err) != 0)
 			fail_msg("%s: %s", names[i], err.msg);
 		html = slurp("report.html");
 		data = page_data(html);
@@ -180,7 +186,7 @@ static void page_needs_nothing(void **state)
 
 	(void)state;
 	small_run("\"plain\"");
-	assert_int_equal(report__render(folder, NULL, &err), 0);
+	assert_int_equal(report__render(directory, NULL, &err), 0);
 	html = slurp("report.html");
 	assert_non_null(strstr(
 		html, "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'"));
@@ -204,7 +210,7 @@ static void bad_records_touch_nothing(void **state)
 	(void)state;
 	put("report.html", "old", 3);
 	put("events.jsonl", not_utf8, sizeof(not_utf8) - 1);
-	assert_int_equal(report__render(folder, NULL, &err), -EINVAL);
+	assert_int_equal(report__render(directory, NULL, &err), -EINVAL);
 	assert_non_null(strstr(err.msg, "events.jsonl:1"));
 	assert_int_equal(files(), 2);
 	old = slurp("report.html");
@@ -216,14 +222,17 @@ static void says_what_is_missing(void **state)
 	struct error err = {0};
 
 	(void)state;
-	assert_int_equal(report__render(folder, NULL, &err), -ENOENT);
+	assert_int_equal(report__render(directory, NULL, &err), -ENOENT);
 	assert_non_null(strstr(err.msg, "events.jsonl"));
-	assert_int_equal(report__render("/nonexistent/folder", NULL, &err), -ENOENT);
-	assert_non_null(strstr(err.msg, "/nonexistent/folder"));
+	assert_int_equal(report__render("/nonexistent/directory", NULL, &err), -ENOENT);
+	assert_non_null(strstr(err.msg, "/nonexistent/directory"));
 	assert_int_equal(files(), 0);
 }
 
-/* A file that cannot grow any more, as on a full disk: the old page stays, and nothing half-written beside it. */
+/*
+ * A file that cannot grow any more, as on a full disk: the old page stays, and nothing half-written
+ * beside it.
+ */
 static void a_full_disk_keeps_the_old_page(void **state)
 {
 	_cleanup_free_ char *before = NULL, *after = NULL;
@@ -233,17 +242,17 @@ static void a_full_disk_keeps_the_old_page(void **state)
 
 	(void)state;
 	small_run("\"first\"");
-	assert_int_equal(report__render(folder, NULL, &err), 0);
+	assert_int_equal(report__render(directory, NULL, &err), 0);
 	before = slurp("report.html");
 	small_run("\"second\"");
 	signal(SIGXFSZ, SIG_IGN);
 	getrlimit(RLIMIT_FSIZE, &old);
 	small = (struct rlimit){20000, old.rlim_max}; /* the summary fits, the page does not */
 	setrlimit(RLIMIT_FSIZE, &small);
-	assert_int_equal(report__render(folder, NULL, &err), -EFBIG);
+	assert_int_equal(report__render(directory, NULL, &err), -EFBIG);
 	setrlimit(RLIMIT_FSIZE, &old);
 	assert_non_null(strstr(err.msg, "report.html"));
-	assert_int_equal(report__summary(folder, &summary, &err), 0);
+	assert_int_equal(report__summary(directory, &summary, &err), 0);
 	assert_string_equal(json_string_value(json_object_get(summary, "name")), "second");
 	json_decref(summary);
 	after = slurp("report.html");
@@ -251,7 +260,7 @@ static void a_full_disk_keeps_the_old_page(void **state)
 	assert_int_equal(files(), 5);
 }
 
-/* A link that somebody left in a shared folder is replaced, not followed. */
+/* A link that somebody left in a shared directory is replaced, not followed. */
 static void links_are_not_followed(void **state)
 {
 	_cleanup_free_ char *link = path("report.html"), *victim = path("victim"), *text = NULL;
@@ -262,7 +271,7 @@ static void links_are_not_followed(void **state)
 	small_run("\"plain\"");
 	put("victim", "mine", 4);
 	assert_int_equal(symlink(victim, link), 0);
-	assert_int_equal(report__render(folder, NULL, &err), 0);
+	assert_int_equal(report__render(directory, NULL, &err), 0);
 	text = slurp("victim");
 	assert_string_equal(text, "mine");
 	assert_int_equal(lstat(link, &st), 0);
@@ -272,19 +281,19 @@ static void links_are_not_followed(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_teardown(writes_all_four, empty_folder),
-		cmocka_unit_test_teardown(hostile_names_stay_text, empty_folder),
-		cmocka_unit_test_teardown(page_needs_nothing, empty_folder),
-		cmocka_unit_test_teardown(bad_records_touch_nothing, empty_folder),
-		cmocka_unit_test_teardown(says_what_is_missing, empty_folder),
-		cmocka_unit_test_teardown(a_full_disk_keeps_the_old_page, empty_folder),
-		cmocka_unit_test_teardown(links_are_not_followed, empty_folder),
+		cmocka_unit_test_teardown(writes_all_four, empty_dir),
+		cmocka_unit_test_teardown(hostile_names_stay_text, empty_dir),
+		cmocka_unit_test_teardown(page_needs_nothing, empty_dir),
+		cmocka_unit_test_teardown(bad_records_touch_nothing, empty_dir),
+		cmocka_unit_test_teardown(says_what_is_missing, empty_dir),
+		cmocka_unit_test_teardown(a_full_disk_keeps_the_old_page, empty_dir),
+		cmocka_unit_test_teardown(links_are_not_followed, empty_dir),
 	};
 	int r;
 
-	if (!mkdtemp(folder))
+	if (!mkdtemp(directory))
 		return 1;
 	r = cmocka_run_group_tests_name("report", tests, NULL, NULL);
-	rmdir(folder);
+	rmdir(directory);
 	return r;
 }

@@ -103,7 +103,7 @@ static void test_commands(void **state)
 	assert_string_equal(a.error, "read-only");
 	a = command("sleep 100", NULL, NULL, SHORT_NS);
 	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
-	assert_string_equal(a.error, "no answer within the time limit");
+	assert_string_equal(a.error, "no answer within the timeout");
 	/* a template that is wrong sends nothing */
 	assert_int_equal(OUTCOME_FAIL, command("echo ${nobody}", NULL, NULL, LIMIT_NS).outcome);
 }
@@ -196,7 +196,7 @@ static void test_session_that_hangs(void **state)
 	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, LIMIT_NS).outcome);
 	a = act(&o, ACTION_WRITE, 5, SHORT_NS);
 	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
-	assert_string_equal(a.error, "no answer within the time limit");
+	assert_string_equal(a.error, "no answer within the timeout");
 	/* begun anew */
 	a = act(&o, ACTION_READ, NOTHING, LIMIT_NS);
 	assert_int_equal(OUTCOME_OK, a.outcome);

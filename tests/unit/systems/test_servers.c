@@ -13,7 +13,7 @@
 #include <cmocka.h>
 
 #define LIMIT_NS (30 * NS_PER_MS)
-/* A time limit is kept up to the scheduling of a small machine. */
+/* A timeout is kept up to the scheduling of a small machine. */
 #define LATE_NS (400 * NS_PER_MS)
 
 struct behaviour {
@@ -343,8 +343,10 @@ static void test_outcomes(void **state)
 			 add_to(&store_consul, fake__answer, HTTP("200 OK", "2", "{}")));
 }
 
-/* The first request is answered; the second, on the same connection, is read, and the connection ends; another
- * connection would have it answered again. */
+/*
+ * The first request is answered; the second, on the same connection, is read, and the connection
+ * ends; another connection would have it answered again.
+ */
 static void lose_the_second(struct fake *f, int fd)
 {
 	if (fake__request(f, fd) <= 0)

@@ -86,16 +86,14 @@ int cgroup_root__open(struct error *err)
 		return fd;
 	fd = mount_as_first();
 	if (fd < 0)
-		return err__set(err, fd,
-				"faults on processes need the root of the cgroup hierarchy, which "
-				"is not mounted here: %m; in a container, mount the host's "
-				"(--cgroupns=host -v /sys/fs/cgroup:/sys/fs/cgroup:ro)");
+		return err__set(
+			err, fd,
+			"faults on processes need the root of the cgroup hierarchy, which is not mounted here: %m; in a container, mount the host's (--cgroupns=host -v /sys/fs/cgroup:/sys/fs/cgroup:ro)");
 	if (!is_root(fd)) {
 		safe_close(fd);
 		return err__set(
 			err, -EOPNOTSUPP,
-			"the cgroup hierarchy is to be seen only in part here: run in the host's "
-			"pid and cgroup namespaces");
+			"the cgroup hierarchy is to be seen only in part here: run in the host's pid and cgroup namespaces");
 	}
 	return fd;
 }

@@ -71,7 +71,9 @@ static int note_process(struct clear *c, int proc_fd, const char *pid)
 	fd = openat(proc_fd, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	by_link = fd >= 0;
 	if (!by_link) {
-		/* Of another user. Since Linux 5.14, CAP_SYS_PTRACE is enough for this folder. */
+		/*
+		 * Of another user. Since Linux 5.14, CAP_SYS_PTRACE is enough for this directory.
+		 */
 		snprintf(path, sizeof(path), "%s/fdinfo", pid);
 		fd = openat(proc_fd, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	}
@@ -220,9 +222,9 @@ int dataplane__clear_stale(unsigned int *ret_removed, struct error *err)
 			strerror(-r));
 	*ret_removed = c.removed;
 	if (c.undecided && !c.first)
-		return err__set(err, -EACCES,
-				"%u filters may be left over, but %u processes could not be "
-				"checked: run this command as root",
-				c.undecided, c.unseen);
+		return err__set(
+			err, -EACCES,
+			"%u filters may be left over, but %u processes could not be checked: run this command as root",
+			c.undecided, c.unseen);
 	return c.first;
 }

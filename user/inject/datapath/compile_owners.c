@@ -39,10 +39,10 @@ static int owner_of(struct compiler *c, const struct claim *v, size_t n, bool in
 	/* An owner is identified by its name in reports and its sets. */
 	*ret = compiler__put_key(c, &c->num->owners, endpoint, sig) + 1;
 	if (*ret > CHAOS_OWNERS_MAX)
-		return err__set(c->err, -EINVAL,
-				"processes of more than %d different kinds are told apart; use "
-				"larger groups",
-				CHAOS_OWNERS_MAX);
+		return err__set(
+			c->err, -EINVAL,
+			"processes of more than %d different kinds are told apart; use larger groups",
+			CHAOS_OWNERS_MAX);
 	return 0;
 }
 
@@ -158,8 +158,7 @@ static int make_joins(struct compiler *c)
 	if (n * n_owners > JOINS_MAX)
 		return err__set(
 			c->err, -EINVAL,
-			"the faults treat %zu groups of processes and %zu groups of addresses "
-			"differently, which is too many: select larger groups",
+			"the faults treat %zu groups of processes and %zu groups of addresses differently, which is too many: select larger groups",
 			n_owners, n);
 	c->joining = true;
 	c->out->owner_idents = xcalloc(n * n_owners, sizeof(*c->out->owner_idents));

@@ -78,10 +78,10 @@ static int add_use(struct compiler *c, const struct cedge *e, bool watches, uint
 	if (!home__is_here(here))
 		return 0;
 	if (u->n == COMPILE_PAIRS_MAX)
-		return err__set(c->err, -EINVAL,
-				"the faults need rules for more than %d pairs of endpoints: "
-				"select larger groups",
-				COMPILE_PAIRS_MAX);
+		return err__set(
+			c->err, -EINVAL,
+			"the faults need rules for more than %d pairs of endpoints: select larger groups",
+			COMPILE_PAIRS_MAX);
 	*ARRAY_ADD(u->v, u->n) = (struct use){
 		.key = {.src_group = src,
 			.dst_group = dst,
@@ -197,17 +197,15 @@ static int check_edge(struct compiler *c, const struct csr *set_groups, const st
 	if (nobody_here && any)
 		return err__set(
 			c->err, -EINVAL,
-			"fault `%s`: %s is not on this machine, or only known by its "
-			"addresses: choose the other side too, as faults act in its "
-			"network namespace",
+			"fault `%s`: %s is not on this machine, or only known by its addresses: choose the other side too, as faults act in its network namespace",
 			f->name,
 			side_name(c, e->from == SET_ANY ? e->to : e->from, from, sizeof(from)));
 	if (nobody_here)
-		return err__set(c->err, -EINVAL,
-				"fault `%s`: neither %s nor %s is on this machine: faults act in "
-				"the network namespace of at least one side",
-				f->name, side_name(c, e->from, from, sizeof(from)),
-				side_name(c, e->to, to, sizeof(to)));
+		return err__set(
+			c->err, -EINVAL,
+			"fault `%s`: neither %s nor %s is on this machine: faults act in the network namespace of at least one side",
+			f->name, side_name(c, e->from, from, sizeof(from)),
+			side_name(c, e->to, to, sizeof(to)));
 	if (!(f->rule.types & CHAOS_BIT_PARTITION) || any || e->from == e->to || c->plan->growing ||
 	    has_others(c, e))
 		return 0;
@@ -217,12 +215,11 @@ static int check_edge(struct compiler *c, const struct csr *set_groups, const st
 			continue;
 		if (!compiler__conflict(c, e->from, e->to, &k))
 			return 0;
-		return err__set(c->err, -EINVAL,
-				"fault `%s`: %s is in both `%s` and `%s`, which cannot be cut from "
-				"each other",
-				f->name, addr__format_prefix(&k.addr, k.len, text, sizeof(text)),
-				c->plan->members[k.from_member].name,
-				c->plan->members[k.to_member].name);
+		return err__set(
+			c->err, -EINVAL,
+			"fault `%s`: %s is in both `%s` and `%s`, which cannot be cut from each other",
+			f->name, addr__format_prefix(&k.addr, k.len, text, sizeof(text)),
+			c->plan->members[k.from_member].name, c->plan->members[k.to_member].name);
 	}
 	return 0;
 }
@@ -248,8 +245,7 @@ static int make_rules(struct compiler *c, const uint32_t *key, size_t n_key, str
 	if (n_boxes < 0)
 		return err__set(
 			c->err, -EINVAL,
-			"fault `%s`: its edges between the same endpoints have too many different "
-			"ports",
+			"fault `%s`: its edges between the same endpoints have too many different ports",
 			f->name);
 	ret->n = (uint32_t)n_boxes;
 	for (uint32_t i = 0; i < ret->n; i++) {
@@ -325,11 +321,11 @@ static int make_pair(struct compiler *c, struct rule_lists *l, const struct uses
 	*ret = i;
 	if (!compiler__fit(c, l->pair, l->n_pair, &p->pair))
 		return 0;
-	return err__set(c->err, -EINVAL,
-			"more than %d rules at the same time for packets from `%s` to `%s`; a "
-			"packet can meet %d",
-			CHAOS_RULES_PER_PAIR, group_name(c, p->key.src_group),
-			group_name(c, p->key.dst_group), CHAOS_RULES_PER_PAIR);
+	return err__set(
+		c->err, -EINVAL,
+		"more than %d rules at the same time for packets from `%s` to `%s`; a packet can meet %d",
+		CHAOS_RULES_PER_PAIR, group_name(c, p->key.src_group),
+		group_name(c, p->key.dst_group), CHAOS_RULES_PER_PAIR);
 }
 
 static int make_pairs(struct compiler *c, struct uses *u)

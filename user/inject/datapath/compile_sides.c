@@ -70,11 +70,12 @@ static int bad_ports(struct compiler *c, const struct dp_fault *f, int r)
 	if (r == -E2BIG)
 		return err__set(c->err, -EINVAL, "fault `%s`: more than %d port ranges on one side",
 				f->name, CHAOS_PORTS_PER_MATCH);
-	return err__set(c->err, -EINVAL,
-			r == -EINVAL ? "fault `%s`: a port range ends before it begins"
-				     : "fault `%s`: the ports of its match and those of its "
-				       "endpoints have none in common",
-			f->name);
+	return err__set(
+		c->err, -EINVAL,
+		r == -EINVAL
+			? "fault `%s`: a port range ends before it begins"
+			: "fault `%s`: the ports of its match and those of its endpoints have none in common",
+		f->name);
 }
 
 /* The ports that both the fault's match and the edge's side allow. */

@@ -152,9 +152,9 @@ struct dp_plan {
 	void (*progress)(void *arg, const char *what, size_t done, size_t of);
 	void *progress_arg;
 	/*
-	 * A folder of this run on a bpffs. If this process is killed, armed faults then stay until
-	 * their windows end, or until the next process of the run calls dataplane__take_over().
-	 * NULL, or with by_socket or a trigger: they end with the process.
+	 * A directory of this run on a bpffs. If this process is killed, armed faults then stay
+	 * until their windows end, or until the next process of the run calls
+	 * dataplane__take_over(). NULL, or with by_socket or a trigger: they end with the process.
 	 */
 	const char *keep;
 };
@@ -329,10 +329,10 @@ int dataplane__check(const struct dp_plan *plan, struct error *err);
 
 /* Makes @dir if it is missing. -ENOTSUP: not on a bpffs. -EPERM: others can write there. */
 int dataplane__can_keep(const char *dir);
-/* End the faults kept in the folder @dir of a run, and remove it. False: there were none. */
+/* End the faults kept in the directory @dir of a run, and remove it. False: there were none. */
 bool dataplane__end_kept(const char *dir);
 
-/* The folder where the agents of a cluster keep their faults (chaos/k8s/daemonset.yaml). */
+/* The directory where the agents of a cluster keep their faults (chaos/k8s/daemonset.yaml). */
 #define DP_KEPT_DIR "/sys/fs/bpf/chaos"
 /* End the faults that dead processes have left there. Returns the number of these processes. */
 unsigned int dataplane__clear_kept(void);

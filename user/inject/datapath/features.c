@@ -45,8 +45,7 @@ static void probe_btf(struct features *f)
 		add(f, "btf", true, "/sys/kernel/btf/vmlinux");
 	else
 		add(f, "btf", false,
-		    "no /sys/kernel/btf/vmlinux (CONFIG_DEBUG_INFO_BTF); not needed for "
-		    "faults on packets");
+		    "no /sys/kernel/btf/vmlinux (CONFIG_DEBUG_INFO_BTF); not needed for faults on packets");
 }
 
 static void say_tracing(struct features *f, const struct dataplane *dp)
@@ -88,9 +87,9 @@ static void probe_programs(struct features *f)
 			dp = part;
 		if (!dp)
 			add(f, names[i], false, "%s%s", err.msg,
-			    i != PROCESSES ? ""
-					   : "; faults can name network namespaces and addresses, "
-					     "but no processes in them");
+			    i != PROCESSES
+				    ? ""
+				    : "; faults can name network namespaces and addresses, but no processes in them");
 		else if (i == TRACING)
 			say_tracing(f, dp);
 		else

@@ -120,9 +120,9 @@ static int make_entry(struct dataplane *dp, const struct compiled_hook *h, struc
 	while (n < dp->n_numbers && dp->numbers_taken[n])
 		n++;
 	if (n == dp->n_numbers)
-		return err__set(err, -E2BIG,
-				"no room for more devices in this run: too much has changed since "
-				"it began");
+		return err__set(
+			err, -E2BIG,
+			"no room for more devices in this run: too much has changed since it began");
 	r = write_hook(dp, n, h, err);
 	if (r)
 		return r;

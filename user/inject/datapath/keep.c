@@ -47,9 +47,9 @@ static bool uses_map(uint32_t prog_id, void *map_id)
 }
 
 /* Remove the entries of the earlier process from devices that now have our hooks. */
-static void remove_filters(const struct dataplane *dp, const char *folder)
+static void remove_filters(const struct dataplane *dp, const char *directory)
 {
-	_cleanup_close_ int programs = pins__get(folder, "programs");
+	_cleanup_close_ int programs = pins__get(directory, "programs");
 	struct bpf_map_info info = {0};
 	__u32 len = sizeof(info);
 	unsigned int removed = 0;
@@ -107,10 +107,11 @@ static void inherit_edge(const struct heir *h, const struct chaos_edge_key *key)
 	bpf_map_update_elem(map, &to, ours, BPF_ANY);
 }
 
-static void inherit(void *arg, const char *folder)
+static void inherit(void *arg, const char *directory)
 {
 	struct heir h = {.dp = arg, .n_cpus = libbpf_num_possible_cpus()};
-	_cleanup_close_ int edges = pins__get(folder, "edges"), names = pins__get(folder, "names");
+	_cleanup_close_ int edges = pins__get(directory, "edges"),
+			    names = pins__get(directory, "names");
 	struct bpf_map_info info = {0};
 	__u32 len = sizeof(info);
 	struct chaos_edge_key key;
@@ -118,7 +119,7 @@ static void inherit(void *arg, const char *folder)
 
 	h.edges = edges;
 	h.names = names;
-	remove_filters(h.dp, folder);
+	remove_filters(h.dp, directory);
 	/* Another version of chaos may have other counters. */
 	if (edges < 0 || h.n_cpus < 1 || bpf_obj_get_info_by_fd(edges, &info, &len) ||
 	    info.key_size != sizeof(key) || info.value_size != sizeof(struct chaos_edge_counts))

@@ -50,11 +50,10 @@ int dataplane__fail(struct error *err, int r, const char *what)
 		return err__set(err, r, "may not %s in a user namespace; run chaos outside of it",
 				what);
 	if (r == -EPERM)
-		return err__set(err, r,
-				"may not %s: %m; before Linux 5.11 the limit on locked memory must "
-				"have room for BPF maps: raise it (ulimit -l), or add "
-				"CAP_SYS_RESOURCE%s%s",
-				what, *said ? "\n" : "", said);
+		return err__set(
+			err, r,
+			"may not %s: %m; before Linux 5.11 the limit on locked memory must have room for BPF maps: raise it (ulimit -l), or add CAP_SYS_RESOURCE%s%s",
+			what, *said ? "\n" : "", said);
 	return err__set(err, r, "cannot %s: %m; `chaos doctor` says what this kernel lacks%s%s",
 			what, *said ? "\n" : "", said);
 }
@@ -450,10 +449,10 @@ int dataplane__open_tracing(struct dataplane *dp, struct error *err)
 				 "this kernel does not say why it drops packets (Linux 5.17)");
 		return 0;
 	}
-	snprintf(t->missing, sizeof(t->missing),
-		 "retransmissions, connections opened and closed and the kernel's drops are not "
-		 "recorded: it lets no BPF program trace its TCP: %s",
-		 strerror(-r));
+	snprintf(
+		t->missing, sizeof(t->missing),
+		"retransmissions, connections opened and closed and the kernel's drops are not recorded: it lets no BPF program trace its TCP: %s",
+		strerror(-r));
 	return 0;
 }
 

@@ -74,10 +74,10 @@ static int read_for(int map_fd, const char *what, size_t n, struct owner_rows *r
 	if (r)
 		return err__set(err, r, "cannot read the table of %s: %m", what);
 	if (n > ret->room)
-		return err__set(err, -E2BIG,
-				"%zu %s are selected; no more than %u can be told apart: select "
-				"fewer, or their addresses",
-				n, what, ret->room);
+		return err__set(
+			err, -E2BIG,
+			"%zu %s are selected; no more than %u can be told apart: select fewer, or their addresses",
+			n, what, ret->room);
 	return 0;
 }
 
@@ -200,10 +200,10 @@ int owner_rows__set_processes(int map_fd, const struct owner_process *v, size_t 
 			note(&r, failed);
 	}
 	if (r == -E2BIG)
-		return err__set(err, r,
-				"%zu processes are selected, and others have begun since: no more "
-				"than %u can be told apart",
-				n, rows.room);
+		return err__set(
+			err, r,
+			"%zu processes are selected, and others have begun since: no more than %u can be told apart",
+			n, rows.room);
 	return r ? err__set(err, r, "cannot write the table of processes: %m") : 0;
 }
 

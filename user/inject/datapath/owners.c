@@ -73,9 +73,9 @@ static int check_pid_namespace(struct error *err)
 	if (stat("/proc/self/ns/pid", &st) < 0)
 		return err__set(err, -errno, "cannot look at /proc/self/ns/pid: %m");
 	if (st.st_ino != FIRST_PID_NAMESPACE)
-		return err__set(err, -EOPNOTSUPP,
-				"processes can be told apart only from the host's pid namespace "
-				"(hostPID: true in a pod, --pid=host in a container)");
+		return err__set(
+			err, -EOPNOTSUPP,
+			"processes can be told apart only from the host's pid namespace (hostPID: true in a pod, --pid=host in a container)");
 	return 0;
 }
 
@@ -131,9 +131,9 @@ static int try(const struct owners *o, struct error *err)
 
 	if (fd < 0 || o->link.created < 0 || !bpf_map_lookup_elem(o->maps.sockets, &fd, &s))
 		return 0;
-	return err__set(err, -EOPNOTSUPP,
-			"this kernel keeps nothing in sockets, so processes cannot be told apart: "
-			"select addresses or network namespaces instead");
+	return err__set(
+		err, -EOPNOTSUPP,
+		"this kernel keeps nothing in sockets, so processes cannot be told apart: select addresses or network namespaces instead");
 }
 
 /* Set the timer: the next scan is due in @ns. */
@@ -174,10 +174,7 @@ const char *owners__mechanism(const struct owners *o)
 {
 	return o->link.scan >= 0
 		       ? "BPF finds the process of each socket"
-		       : "BPF tells who made each socket; this kernel has no iterator over sockets "
-			 "(Linux 5.11), so one that is handed to a process that no fault names "
-			 "keeps its "
-			 "faults";
+		       : "BPF tells who made each socket; this kernel has no iterator over sockets (Linux 5.11), so one that is handed to a process that no fault names keeps its faults";
 }
 
 /* --- scans ------------------------------------------------------------------------------------ */

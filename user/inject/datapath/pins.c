@@ -20,41 +20,44 @@
 
 struct pins {
 	char dir[PATH_MAX - 64]; /* of the run */
-	unsigned int number;	 /* of our folder in it */
-	int lock;		 /* on our folder, as long as we live */
+	unsigned int number;	 /* of our directory in it */
+	int lock;		 /* on our directory, as long as we live */
 };
 
-static void folder_of(const struct pins *p, char path[PATH_MAX])
+static void dir_of(const struct pins *p, char path[PATH_MAX])
 {
 	snprintf(path, PATH_MAX, "%s/%u", p->dir, p->number);
 }
 
-/* --- folders ---------------------------------------------------------------------------------- */
+/* --- directories ---------------------------------------------------------------------------------- */
 
-static void end_programs(const char *folder)
+static void end_programs(const char *directory)
 {
-	int fd = pins__get(folder, "programs");
+	int fd = pins__get(directory, "programs");
 
 	if (fd >= 0)
 		entry__end(fd);
 }
 
-/* Remove the files of @folder whose names do not begin with @but, and the folder if it is empty. */
-static void remove_folder(const char *folder, const char *but)
+/*
+ * Remove the files of @directory whose names do not begin with @but, and the directory if it is
+ * empty.
+ */
+static void remove_dir(const char *directory, const char *but)
 {
-	_cleanup_closedir_ DIR *d = opendir(folder);
+	_cleanup_closedir_ DIR *d = opendir(directory);
 
 	/* End the faults first, in one step. To remove the links takes longer. */
-	end_programs(folder);
+	end_programs(directory);
 	for (const struct dirent *e; d && (e = readdir(d));)
 		if (e->d_name[0] != '.' && (!but || strncmp(e->d_name, but, strlen(but)) != 0))
 			unlinkat(dirfd(d), e->d_name, 0);
-	rmdir(folder);
+	rmdir(directory);
 }
 
-typedef void folder_fn(void *arg, unsigned int number, const char *path);
+typedef void dir_fn(void *arg, unsigned int number, const char *path);
 
-static void for_each_folder(const char *dir, folder_fn *fn, void *arg)
+static void for_each_dir(const char *dir, dir_fn *fn, void *arg)
 {
 	_cleanup_closedir_ DIR *d = opendir(dir);
 	char path[PATH_MAX];
@@ -78,15 +81,15 @@ static void count_up(void *arg, unsigned int number, const char *path)
 static void remove_up_to(void *arg, unsigned int number, const char *path)
 {
 	if (number <= *(const unsigned int *)arg)
-		remove_folder(path, NULL);
+		remove_dir(path, NULL);
 }
 
 /*
  * Returns 0 if faults can be kept in @dir, or a negative errno. On some machines, every user may
- * write to the bpffs. In a folder of another user, a name could be a link to any other folder, and
- * we would remove its files.
+ * write to the bpffs. In a directory of another user, a name could be a link to any other
+ * directory, and we would remove its files.
  */
-static int check_folder(const char *dir)
+static int check_dir(const char *dir)
 {
 	struct statfs fs;
 	struct stat st;
@@ -104,7 +107,7 @@ int dataplane__can_keep(const char *dir)
 {
 	if (mkdir(dir, 0700) < 0 && errno != EEXIST)
 		return -errno;
-	return check_folder(dir);
+	return check_dir(dir);
 }
 
 /* End the faults that the processes up to number @last have left. False: there were none. */
@@ -112,10 +115,10 @@ static bool end_kept(const char *dir, unsigned int last)
 {
 	unsigned int next = 0;
 
-	if (check_folder(dir))
+	if (check_dir(dir))
 		return false;
-	for_each_folder(dir, count_up, &next);
-	for_each_folder(dir, remove_up_to, &last);
+	for_each_dir(dir, count_up, &next);
+	for_each_dir(dir, remove_up_to, &last);
 	rmdir(dir);
 	return next > 0;
 }
@@ -132,13 +135,13 @@ static void remove_dead(void *arg, unsigned int number, const char *path)
 	(void)number;
 	if (fd < 0 || flock(fd, LOCK_EX | LOCK_NB) < 0)
 		return;
-	remove_folder(path, NULL);
+	remove_dir(path, NULL);
 	++*(unsigned int *)arg;
 }
 
 unsigned int dataplane__clear_kept(void)
 {
-	_cleanup_closedir_ DIR *d = check_folder(DP_KEPT_DIR) ? NULL : opendir(DP_KEPT_DIR);
+	_cleanup_closedir_ DIR *d = check_dir(DP_KEPT_DIR) ? NULL : opendir(DP_KEPT_DIR);
 	char dir[PATH_MAX];
 	unsigned int n = 0;
 
@@ -146,7 +149,7 @@ unsigned int dataplane__clear_kept(void)
 		if (e->d_name[0] == '.')
 			continue;
 		snprintf(dir, sizeof(dir), DP_KEPT_DIR "/%s", e->d_name);
-		for_each_folder(dir, remove_dead, &n);
+		for_each_dir(dir, remove_dead, &n);
 		rmdir(dir);
 	}
 	return n;
@@ -164,9 +167,9 @@ int pins__open(const char *dir, struct pins **ret, struct error *err)
 		    ? dataplane__can_keep(dir)
 		    : -ENAMETOOLONG;
 	if (!r) {
-		for_each_folder(dir, count_up, &p->number);
-		folder_of(p, path);
-		/* `chaos clear` removes a folder without a lock. */
+		for_each_dir(dir, count_up, &p->number);
+		dir_of(p, path);
+		/* `chaos clear` removes a directory without a lock. */
 		if (mkdir(path, 0700) < 0 ||
 		    (p->lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)) < 0 ||
 		    flock(p->lock, LOCK_EX) < 0)
@@ -195,13 +198,13 @@ void pins__close(struct pins *p)
 
 int pins__add(const struct pins *p, const char *name, int fd)
 {
-	char folder[PATH_MAX], path[PATH_MAX + NAME_MAX];
+	char directory[PATH_MAX], path[PATH_MAX + NAME_MAX];
 	int r;
 
 	if (!p)
 		return 0;
-	folder_of(p, folder);
-	snprintf(path, sizeof(path), "%s/%s", folder, name);
+	dir_of(p, directory);
+	snprintf(path, sizeof(path), "%s/%s", directory, name);
 	r = bpf_obj_pin(fd, path);
 	if (r)
 		log_warn("%s: %s: this part of the faults ends with the process", path,
@@ -231,13 +234,13 @@ void pins__add_links(const struct pins *p, const char *kind, const struct attach
 
 void pins__remove_links(const struct pins *p, const char *kind, const struct attach *a)
 {
-	char folder[PATH_MAX], path[PATH_MAX + 64], name[64];
+	char directory[PATH_MAX], path[PATH_MAX + 64], name[64];
 
 	for (size_t d = 0; p && a->tcx && d < ARRAY_SIZE(a->link_fd); d++) {
 		if (!name_link(kind, a->link_fd[d], name))
 			continue;
-		folder_of(p, folder);
-		snprintf(path, sizeof(path), "%s/%s", folder, name);
+		dir_of(p, directory);
+		snprintf(path, sizeof(path), "%s/%s", directory, name);
 		unlink(path);
 	}
 }
@@ -306,13 +309,13 @@ static void take_one(void *arg, unsigned int number, const char *path)
 	programs = pins__get(path, "programs");
 	if (programs < 0) {
 		/* It had no faults yet, or another process has taken them over before. */
-		remove_folder(path, NULL);
+		remove_dir(path, NULL);
 		return;
 	}
 	t->n++;
 	entry__end(TAKE_FD(programs));
 	t->fn(t->arg, path);
-	remove_folder(path, "line");
+	remove_dir(path, "line");
 }
 
 unsigned int pins__take_over(const struct pins *p, pins_old_fn *fn, void *arg)
@@ -320,14 +323,14 @@ unsigned int pins__take_over(const struct pins *p, pins_old_fn *fn, void *arg)
 	struct take_over t = {.p = p, .fn = fn, .arg = arg};
 
 	if (p)
-		for_each_folder(p->dir, take_one, &t);
+		for_each_dir(p->dir, take_one, &t);
 	return t.n;
 }
 
-int pins__get(const char *folder, const char *name)
+int pins__get(const char *directory, const char *name)
 {
 	char path[PATH_MAX + 64];
 
-	snprintf(path, sizeof(path), "%s/%s", folder, name);
+	snprintf(path, sizeof(path), "%s/%s", directory, name);
 	return bpf_obj_get(path);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * pins.h: lets the faults of a run outlive its process, until the next process of the run takes
- * over. What the faults need is pinned in a folder of a bpffs, so the kernel keeps it. But nobody
- * renews the windows: if no process comes back, the faults end with their windows
+ * over. What the faults need is pinned in a directory of a bpffs, so the kernel keeps it. But
+ * nobody renews the windows: if no process comes back, the faults end with their windows
  * (bpf/lib/window.h).
  *
  *   DIR/N/programs   the array that entries call (entry.h): without it, all packets pass
@@ -22,9 +22,11 @@
 
 struct pins;
 
-/* Make a new folder in @dir, which is made too if it is missing. */
+/* Make a new directory in @dir, which is made too if it is missing. */
 int pins__open(const char *dir, struct pins **ret, struct error *err);
-/* Remove what this process and earlier ones have pinned in the folder of the run. NULL is fine. */
+/*
+ * Remove what this process and earlier ones have pinned in the directory of the run. NULL is fine.
+ */
 void pins__close(struct pins *p);
 
 /* Pin @fd as @name. A failure is logged: that part then ends with the process. NULL is fine. */
@@ -37,14 +39,14 @@ void pins__remove_links(const struct pins *p, const char *kind, const struct att
 int pins__add_netns(const struct pins *p, const char *name, int netns_fd);
 
 /*
- * End the faults of earlier processes, and call @fn with the folder of each. Then remove all pins
- * except those that hold delayed packets: these go with the run, or when the next process takes
- * over. Returns the number of these processes.
+ * End the faults of earlier processes, and call @fn with the directory of each. Then remove all
+ * pins except those that hold delayed packets: these go with the run, or when the next process
+ * takes over. Returns the number of these processes.
  */
-typedef void pins_old_fn(void *arg, const char *folder);
+typedef void pins_old_fn(void *arg, const char *directory);
 unsigned int pins__take_over(const struct pins *p, pins_old_fn *fn, void *arg);
 
 /* Open a pinned object; a descriptor, or a negative errno. */
-int pins__get(const char *folder, const char *name);
+int pins__get(const char *directory, const char *name);
 
 #endif

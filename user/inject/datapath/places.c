@@ -109,10 +109,10 @@ static ssize_t settle(struct places *p, int fd, const struct netns_id *id)
 static int no_way_in(const struct dp_member *m, int r, struct error *err)
 {
 	if (r == -EPERM)
-		return err__set(err, r,
-				"may not enter the network namespace of `%s`: run as root, or with "
-				"CAP_SYS_ADMIN, CAP_NET_ADMIN and CAP_BPF",
-				m->name);
+		return err__set(
+			err, r,
+			"may not enter the network namespace of `%s`: run as root, or with CAP_SYS_ADMIN, CAP_NET_ADMIN and CAP_BPF",
+			m->name);
 	return err__set(err, r, "cannot list the devices of `%s`: %m", m->name);
 }
 

@@ -51,15 +51,12 @@ static int open_device(struct error *err)
 	case ENXIO:
 		return err__set(
 			err, -ENOENT,
-			"the delay line needs /dev/net/tun: load the module tun (modprobe tun), "
-			"or in a container pass the device (--device /dev/net/tun)");
+			"the delay line needs /dev/net/tun: load the module tun (modprobe tun), or in a container pass the device (--device /dev/net/tun)");
 	case EPERM:
 	case EACCES:
 		return err__set(
 			err, -errno,
-			"the delay line may not open /dev/net/tun: %m. The device's mode must let "
-			"this user read and write it, in a container a device rule too (c 10:200 "
-			"rw)");
+			"the delay line may not open /dev/net/tun: %m. The device's mode must let this user read and write it, in a container a device rule too (c 10:200 rw)");
 	default:
 		return err__set(err, -errno, "open /dev/net/tun: %m");
 	}

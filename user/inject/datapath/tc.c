@@ -162,16 +162,15 @@ int tc__need_clsact(int ifindex, const char *ifname, bool *ret_made, struct erro
 		if (!clsact)
 			return err__set(
 				err, -EBUSY,
-				"%s has an `ingress` qdisc of somebody else, which has no egress "
-				"side; tcx (Linux 6.6) does not need one",
+				"%s has an `ingress` qdisc of somebody else, which has no egress side; tcx (Linux 6.6) does not need one",
 				ifname);
 		*ret_made = false;
 		return 0;
 	}
 	if (r == -ENOENT)
-		return err__set(err, -EOPNOTSUPP,
-				"this kernel has no clsact qdisc (CONFIG_NET_SCH_INGRESS, module "
-				"sch_ingress)");
+		return err__set(
+			err, -EOPNOTSUPP,
+			"this kernel has no clsact qdisc (CONFIG_NET_SCH_INGRESS, module sch_ingress)");
 	return err__set(err, r, "%s: cannot add a clsact qdisc: %m", ifname);
 }
 

@@ -187,11 +187,10 @@ static int no_pod(const struct snapshot *s, const struct target_selector *t, str
 			unlabelled += !s->pods[i].labels_known;
 	}
 	if ((t->n_labels || t->n_expressions) && unlabelled)
-		return err__set(err, -ENOENT,
-				"no pod here is known to have these labels; of %zu, no label is "
-				"kept on this node: "
-				"choose them by name, or run where the API server can be asked",
-				unlabelled);
+		return err__set(
+			err, -ENOENT,
+			"no pod here is known to have these labels; of %zu, no label is kept on this node: choose them by name, or run where the API server can be asked",
+			unlabelled);
 	return err__set(err, -ENOENT, "no such pod runs here%s",
 			t->n_namespaces || t->n_pods ? " (podman's are in namespace default)" : "");
 }
@@ -375,9 +374,7 @@ int discover__check_pods(const struct snapshot *s, const struct target_selector 
 		if (host[i] && pod_matches(&s->pods[i], t))
 			return err__set(
 				err, -EINVAL,
-				"pod `%s/%s` is in the machine's own network (hostNetwork): a "
-				"fault on it may meet the machine; ask for it with "
-				"--allow-host, which takes only the pod's own sockets",
+				"pod `%s/%s` is in the machine's own network (hostNetwork): a fault on it may meet the machine; ask for it with --allow-host, which takes only the pod's own sockets",
 				namespace_of(&s->pods[i]), pod_of(s, i));
 	}
 	return 0;

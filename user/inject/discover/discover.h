@@ -182,7 +182,7 @@ struct snapshot {
 };
 
 /*
- * Read what runs here. @root is put before every path: "" for this machine, a folder for tests.
+ * Read what runs here. @root is put before every path: "" for this machine, a directory for tests.
  * Returns a negative errno with a message in @err if /proc cannot be read.
  */
 int snapshot__take(const char *root, struct snapshot *ret, struct error *err);
@@ -202,7 +202,8 @@ void snapshot__remember(struct snapshot *s, const struct snapshot *earlier);
 enum snapshot_detail {
 	SNAPSHOT_LINKS,	  /* devices and addresses: enough to match by them, and much cheaper */
 	SNAPSHOT_SOCKETS, /* sockets too, and which process has one open */
-	SNAPSHOT_TRAFFIC, /* the counters of each socket too, and sockets that no process has open */
+	/* the counters of each socket too, and sockets that no process has open */
+	SNAPSHOT_TRAFFIC,
 };
 
 /*

@@ -125,12 +125,12 @@ void runtimes__take_podman(struct taking *t, struct json_t *list);
 bool runtimes__take_libpod(struct taking *t, const char *db, size_t len);
 /* sqlite.c: the records of an SQLite database, to be freed; -EINVAL: it is none. */
 int sqlite__records(const char *text, size_t len, char **ret, size_t *ret_n);
-/* Parse the name of a folder in /var/log/pods. Changes @name in place. */
-void runtimes__take_log_folder(struct taking *t, char *folder);
-/* If @p is a conmon: its container's name, and in @bundles (by container) its folder. */
+/* Parse the name of a directory in /var/log/pods. Changes @name in place. */
+void runtimes__take_log_dir(struct taking *t, char *directory);
+/* If @p is a conmon: its container's name, and in @bundles (by container) its directory. */
 void runtimes__take_conmon(struct taking *t, const struct discover_process *p,
 			   const char **bundles);
-/* The folder for Docker's data in daemon.json. NULL: the file does not set it. */
+/* The directory for Docker's data in daemon.json. NULL: the file does not set it. */
 const char *runtimes__docker_root(struct taking *t, const struct json_t *daemon);
 
 /* The namespace @n; fd or negative errno. */

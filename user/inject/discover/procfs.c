@@ -26,10 +26,10 @@ int procfs__parse_stat(const char *stat, struct discover_process *p)
 	int ppid;
 	char state;
 
-	if (!end || sscanf(end + 1,
-			   " %c %d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d "
-			   "%*d %*d %llu",
-			   &state, &ppid, &flags, &start) != 4)
+	if (!end ||
+	    sscanf(end + 1,
+		   " %c %d %*d %*d %*d %*d %u %*u %*u %*u %*u %*u %*u %*d %*d %*d %*d %*d %*d %llu",
+		   &state, &ppid, &flags, &start) != 4)
 		return -EBADMSG;
 	/* A zombie has no namespace and no files any more. */
 	if (state == 'Z' || state == 'X' || state == 'x')

@@ -4,7 +4,7 @@
  * files may change while we read them, and any of them may be missing, incomplete or from another
  * version. If a file cannot be read, a container only has its id.
  *
- * podman, CRI-O  conmon's own arguments (-c ID -n NAME -b BUNDLE), for any storage folder
+ * podman, CRI-O  conmon's own arguments (-c ID -n NAME -b BUNDLE), for any storage directory
  * podman         /var/lib/containers/storage/overlay-containers/containers.json
  *                STORAGE/db.sql, STORAGE/libpod/bolt_state.db: labels
  * CRI-O          BUNDLE/config.json: annotations with pod, labels
@@ -411,9 +411,9 @@ static void read_podman_labels(struct taking *t, const char *const *bundles)
 }
 
 /* NAMESPACE_NAME_UID: no part may hold '_'. */
-void runtimes__take_log_folder(struct taking *t, char *folder)
+void runtimes__take_log_dir(struct taking *t, char *directory)
 {
-	char *rest = folder, *ns = strsep(&rest, "_"), *name = strsep(&rest, "_");
+	char *rest = directory, *ns = strsep(&rest, "_"), *name = strsep(&rest, "_");
 	uint32_t k = find(&t->pods, rest);
 
 	if (k == DISCOVER_NONE)
@@ -428,7 +428,7 @@ static void read_kubelet(struct taking *t)
 	_cleanup_closedir_ DIR *d = opendir(path);
 
 	for (struct dirent *e; d && (e = readdir(d));)
-		runtimes__take_log_folder(t, e->d_name);
+		runtimes__take_log_dir(t, e->d_name);
 }
 
 const char *runtimes__docker_root(struct taking *t, const json_t *daemon)

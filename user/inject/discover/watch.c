@@ -177,8 +177,8 @@ static void remember(struct watch *w, int wd, const char *path)
 }
 
 /*
- * Watch @path and everything below it. The watch is added before the folder is read, so that no new
- * folder is missed. A folder that disappears meanwhile is no error.
+ * Watch @path and everything below it. The watch is added before the directory is read, so that no
+ * new directory is missed. A directory that disappears meanwhile is no error.
  */
 static int watch_tree(struct watch *w, const char *path, int depth)
 {
@@ -230,12 +230,12 @@ static void open_inotify(struct watch *w)
 
 static int take_cgroup_event(struct watch *w, const struct inotify_event *e, struct changes *c)
 {
-	const bool folder = e->mask & (IN_ISDIR | IN_DELETE_SELF);
+	const bool directory = e->mask & (IN_ISDIR | IN_DELETE_SELF);
 	_cleanup_free_ char *below = NULL;
 
 	if (e->mask & IN_Q_OVERFLOW) {
 		c->all = true;
-		/* Otherwise the paths of removed folders would accumulate. */
+		/* Otherwise the paths of removed directories would accumulate. */
 		forget_paths(w);
 		return watch_tree(w, w->cgroup_mount, 0);
 	}
@@ -243,10 +243,10 @@ static int take_cgroup_event(struct watch *w, const struct inotify_event *e, str
 		return 0;
 	if (e->mask & IN_IGNORED)
 		free(TAKE_PTR(w->path[e->wd]));
-	c->cgroups |= folder ||
+	c->cgroups |= directory ||
 		      (e->mask & IN_MODIFY && e->len &&
 		       (!strcmp(e->name, "cgroup.procs") || !strcmp(e->name, "cgroup.threads")));
-	if (!folder || !(e->mask & (IN_CREATE | IN_MOVED_TO)))
+	if (!directory || !(e->mask & (IN_CREATE | IN_MOVED_TO)))
 		return 0;
 	below = xasprintf("%s/%s", w->path[e->wd], e->name);
 	return watch_tree(w, below, 1);

@@ -225,12 +225,13 @@ static bool find_own_device(struct looking *l, struct text *t)
 				    !dev->device || all->device || !dev->n_netns ||
 				    !numbers__have(all->netns, all->n_netns, dev->netns[0]))
 					continue;
-				text__add(t,
-					  "interface %s is in the namespace that is the other side "
-					  "too",
-					  dev->device);
-				text__add(&l->advice, "leave that side out, or name who is at the "
-						      "other end of the cable");
+				text__add(
+					t,
+					"interface %s is in the namespace that is the other side too",
+					dev->device);
+				text__add(
+					&l->advice,
+					"leave that side out, or name who is at the other end of the cable");
 				return true;
 			}
 	return false;

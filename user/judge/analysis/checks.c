@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * checks.c: passes the recorded operations of each workload to the checkers (judge/check/check.h), and
- * writes the results into summary.json:
+ * checks.c: passes the recorded operations of each workload to the checkers (judge/check/check.h),
+ * and writes the results into summary.json:
  *   name, check, verdict (pass|fail|unknown), violations, witness [], words
  * Each workload has one result with the name of its check. A lock also has one for its tokens
  * (NAME-tokens), and one for the tokens that the protected resource accepted (NAME-fence), if there
@@ -389,10 +389,10 @@ static bool check_part(const struct checks *all, enum checker checker, json_t *o
 		run(&c, checker, "", check, out);
 	}
 	if (!c.part && all->h->n_ops > WHOLE_MAX)
-		checks__row(all, "", check, "unknown", NULL,
-			    "it cannot be decided in pieces, and the history is too long to be "
-			    "checked as a whole",
-			    out);
+		checks__row(
+			all, "", check, "unknown", NULL,
+			"it cannot be decided in pieces, and the history is too long to be checked as a whole",
+			out);
 	return c.part || all->h->n_ops > WHOLE_MAX;
 }
 

@@ -168,8 +168,6 @@ int allow__check(const char *name, const struct expect_names *names, struct erro
 	}
 	return err__set(
 		err, -EINVAL,
-		"`%.60s` is nothing that fails a run by default%s; expected one of "
-		"writes.lost, writes.unexpected, split_brain, availability, requests.failed, "
-		"servers.crashed, checks, checks[NAME]",
+		"`%.60s` is nothing that fails a run by default%s; expected one of writes.lost, writes.unexpected, split_brain, availability, requests.failed, servers.crashed, checks, checks[NAME]",
 		name, nearest__hint(name, all, ARRAY_SIZE(all), hint));
 }

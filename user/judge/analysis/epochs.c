@@ -49,8 +49,7 @@ void findings__epochs(const struct analysis *a, size_t r, json_t *out)
 			snprintf(before, sizeof(before), "%lld and then in ", (long long)d.before);
 		findings__say(
 			out,
-			"The epochs of %s at %s cannot be right: it claimed in epoch %s%lld at %s; "
-			"they are not used for findings about one epoch",
+			"The epochs of %s at %s cannot be right: it claimed in epoch %s%lld at %s; they are not used for findings about one epoch",
 			res->name, history__node(a->h, res->nodes.v[i]), before, (long long)d.now,
 			as_time(d.t_ns).v);
 	}

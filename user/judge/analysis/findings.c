@@ -312,8 +312,7 @@ static void minority(const struct analysis *a, json_t *out)
 	else if (h->nodes.n && g.size[0] == g.nodes && g.cut[0] >= 0)
 		findings__say(
 			out,
-			"%s and %s could not reach each other during the cut, but other nodes "
-			"could reach both: neither was a minority",
+			"%s and %s could not reach each other during the cut, but other nodes could reach both: neither was a minority",
 			history__node(h, g.cut[0]), history__node(h, g.cut[1]));
 }
 
@@ -403,8 +402,7 @@ static void recovery(const struct analysis *a, json_t *out)
 		 p->end_ns - p->last_clear_ns > PAUSE_NS)
 		text__add(
 			&t,
-			"Goodput did not come back in the %s after the heal: %s/s at the end, %s/s "
-			"before the fault",
+			"Goodput did not come back in the %s after the heal: %s/s at the end, %s/s before the fault",
 			as_seconds(p->end_ns - p->last_clear_ns).v, as_rate(g->after_per_s).v,
 			as_rate(g->baseline_per_s).v);
 	if (g->recovery_ns != HISTORY_NONE && g->after_per_s < 0.5 * g->baseline_per_s)
@@ -500,9 +498,9 @@ json_t *findings__make(const struct analysis *a, const json_t *doubts, const jso
 	unavailability(a, out);
 	recovered_writes(a, out);
 	if (!h->expect.n && !h->n_workloads && !h->n_resources && !h->n_node_events)
-		findings__say(out,
-			      "Nothing was judged: there is no expectation, no workload, no role "
-			      "and no server to watch");
+		findings__say(
+			out,
+			"Nothing was judged: there is no expectation, no workload, no role and no server to watch");
 	recovery(a, out);
 	faults(a, out);
 	return out;

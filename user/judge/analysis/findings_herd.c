@@ -40,11 +40,11 @@ static void metastable(const struct history *h, const struct herd_metric *m, jso
 
 	if (m->metastable != 1)
 		return;
-	text__add(&t,
-		  "Metastable: at the end of the run, no fault was active, but the clients of %s "
-		  "got only %s answers/s (%s/s before the fault) and still sent %s attempts/s",
-		  h->workloads[m->workload].name, as_rate(m->goodput.end).v,
-		  as_rate(m->goodput.baseline).v, as_rate(m->load.end).v);
+	text__add(
+		&t,
+		"Metastable: at the end of the run, no fault was active, but the clients of %s got only %s answers/s (%s/s before the fault) and still sent %s attempts/s",
+		h->workloads[m->workload].name, as_rate(m->goodput.end).v,
+		as_rate(m->goodput.baseline).v, as_rate(m->load.end).v);
 	if (m->load.baseline > 0)
 		text__add(&t, ", %.1f times as many as before the fault",
 			  m->load.end / m->load.baseline);
@@ -96,12 +96,10 @@ static const struct herd_metric *in_step(const struct herd *x)
 static const char *why_in_step(const struct herd *x, const struct herd_metric *m)
 {
 	if (in_batches(m))
-		return "an answer takes about as long, so these are no retries: clients send new "
-		       "requests when answers arrive";
+		return "an answer takes about as long, so these are no retries: clients send new requests when answers arrive";
 	if (x->kind == HERD_STAMPEDE && m->workload < 0)
 		return "cached entries expire at the same time; random lifetimes would spread them";
-	return "all clients wait the same time before they try again; random waiting times would "
-	       "spread them";
+	return "all clients wait the same time before they try again; random waiting times would spread them";
 }
 
 static void synchrony(const struct history *h, const struct herd *x, json_t *out)
@@ -111,8 +109,7 @@ static void synchrony(const struct history *h, const struct herd *x, json_t *out
 	if (m)
 		findings__say(
 			out,
-			"%s of %s came at the same time, every %s (R = %.2f, where 1 is all at the "
-			"same instant and 0 spread evenly): %s",
+			"%s of %s came at the same time, every %s (R = %.2f, where 1 is all at the same instant and 0 spread evenly): %s",
 			m->connects		       ? "Connections"
 			: strcmp(m->metric, "packets") ? "Attempts"
 						       : "Packets",

@@ -75,8 +75,7 @@ void findings__mute(const struct analysis *a, size_t r, json_t *out)
 			continue;
 		findings__say(
 			out,
-			"%s answered nobody for %s from %s, so it is not counted as a leader of %s "
-			"in this time",
+			"%s answered nobody for %s from %s, so it is not counted as a leader of %s in this time",
 			history__node(a->h, longest->node),
 			as_seconds(window__length(longest->w)).v, as_time(longest->w.start_ns).v,
 			a->h->resources[r].name);
@@ -121,11 +120,11 @@ static void succession(const struct analysis *a, size_t r, json_t *out)
 
 	if (elected && v->elected == v->old && late) {
 		/* it gave up only because of the heal, and was elected again */
-		findings__say(out,
-			      "%s stopped claiming %s %s after the heal, and led it again %s after "
-			      "the heal",
-			      old, name, as_seconds(v->old_end_ns).v,
-			      as_seconds(a->timing.cut_ns + v->elect_ns - a->timing.heal_ns).v);
+		findings__say(
+			out,
+			"%s stopped claiming %s %s after the heal, and led it again %s after the heal",
+			old, name, as_seconds(v->old_end_ns).v,
+			as_seconds(a->timing.cut_ns + v->elect_ns - a->timing.heal_ns).v);
 		return;
 	}
 	if (elected)

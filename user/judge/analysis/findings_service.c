@@ -95,21 +95,18 @@ static void interruptions(const struct analysis *a, json_t *out)
 	if (s->unsent_ns > UNSENT_NS)
 		findings__say(
 			out,
-			"The clients of %s sent nothing for %s from %s: this machine was too slow "
-			"for their rate",
+			"The clients of %s sent nothing for %s from %s: this machine was too slow for their rate",
 			w[s->unsent_workload].name, as_seconds(s->unsent_ns).v,
 			as_time(s->unsent_from_ns).v);
 	if (s->interrupted > 0.1)
 		findings__say(
 			out,
-			"While no fault was in force, the clients of %s repeatedly got no answer: "
-			"for %.0f %% of the time, not counting the longest interruption",
+			"While no fault was in force, the clients of %s repeatedly got no answer: for %.0f %% of the time, not counting the longest interruption",
 			w[s->interrupted_workload].name, 100 * s->interrupted);
 	if (s->slow_ns >= SLOW_NS)
 		findings__say(
 			out,
-			"The median answer to %s rose from %s to %s for %s from %s, while no fault "
-			"was in force",
+			"The median answer to %s rose from %s to %s for %s from %s, while no fault was in force",
 			w[s->slow_workload].name, as_seconds(s->usual_ns).v,
 			as_seconds(s->slowest_ns).v, as_seconds(s->slow_ns).v,
 			as_time(s->slow_from_ns).v);

@@ -222,20 +222,20 @@ static void retries(const struct history *h, struct herd *x, const struct herd_m
 		return;
 	if (m->attempts_per_intent >= STORM &&
 	    (m->amplification < 0 || m->amplification >= STORM)) {
-		text__add(&t,
-			  "clients of %s sent %.1f attempts for each operation that was due while "
-			  "the fault lasted",
-			  herd_metric__name(h, m), m->attempts_per_intent);
+		text__add(
+			&t,
+			"clients of %s sent %.1f attempts for each operation that was due while the fault lasted",
+			herd_metric__name(h, m), m->attempts_per_intent);
 		if (m->amplification >= 0)
 			text__add(&t, ": %s/s, %.1f times the %s/s before the fault",
 				  as_rate(m->fault.per_s).v, m->amplification,
 				  as_rate(m->baseline.per_s).v);
 	} else if (tells_retries(h, x, m)) {
-		text__add(&t,
-			  "%s saw %s new connections/s while the fault lasted, %.1f times the "
-			  "%s/s before",
-			  m->service, as_rate(m->fault.per_s).v, m->amplification,
-			  as_rate(m->baseline.per_s).v);
+		text__add(
+			&t,
+			"%s saw %s new connections/s while the fault lasted, %.1f times the %s/s before",
+			m->service, as_rate(m->fault.per_s).v, m->amplification,
+			as_rate(m->baseline.per_s).v);
 	}
 	if (t.n && m->synchrony.period_ns != HISTORY_NONE)
 		text__add(&t, ", in step every %s (R = %.2f)", as_seconds(m->synchrony.period_ns).v,

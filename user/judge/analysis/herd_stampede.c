@@ -241,10 +241,10 @@ static void tell(const struct history *h, int cache, const char *origin, const s
 	else
 		text__add(words, ", usually none");
 	if (times >= SPIKE)
-		text__add(words,
-			  "; in that second, it fetched %.0f times as often for each client "
-			  "request as in the rest of the run",
-			  times);
+		text__add(
+			words,
+			"; in that second, it fetched %.0f times as often for each client request as in the rest of the run",
+			times);
 }
 
 static void judge(const struct history *h, const struct timing *t, const struct herd_metric *down,

@@ -16,7 +16,7 @@
 /* Errors of a probe that got no answer; see sample__errno(). */
 static bool got_no_answer(const struct history_role *s)
 {
-	static const char *const errors[] = {"no answer within the time limit",
+	static const char *const errors[] = {"no answer within the timeout",
 					     "the server closed the connection",
 					     "Connection refused"};
 

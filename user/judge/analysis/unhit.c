@@ -54,15 +54,14 @@ char *fault__likely_reason(const struct history *h, const struct history_fault *
 	}
 	if (packets && port)
 		return xasprintf(
-			", although its endpoints exchanged %lld packets, for example to port "
-			"%d: does the fault match another port or protocol?",
+			", although its endpoints exchanged %lld packets, for example to port %d: does the fault match another port or protocol?",
 			(long long)packets, port);
 	if (packets)
 		return xasprintf(", although its endpoints exchanged %lld packets",
 				 (long long)packets);
-	return xstrdup(all ? ": its endpoints exchanged no packets in that time"
-		       : h->n_bins
-			       ? ": no traffic was seen in that time; does the traffic use another "
-				 "interface?"
-			       : "");
+	return xstrdup(
+		all ? ": its endpoints exchanged no packets in that time"
+		: h->n_bins
+			? ": no traffic was seen in that time; does the traffic use another interface?"
+			: "");
 }

@@ -447,9 +447,7 @@ static void nothing_expected(const struct analysis *a, const json_t *summary,
 		/* with epochs, the claim in the older epoch is known to be harmless */
 		if (s->level == 1 && s->same_epoch < 0 && node >= 0 && s->must_ns >= FAILOVER_NS)
 			doubt(reasons, "",
-			      "several nodes claimed %s at once, and no client wrote to %s: it is "
-			      "not "
-			      "known whether that node would have accepted writes",
+			      "several nodes claimed %s at once, and no client wrote to %s: it is not known whether that node would have accepted writes",
 			      a->h->resources[r].name, history__node(a->h, node));
 	}
 	json_array_foreach(json_object_get(summary, "checks"), i, c)

@@ -204,8 +204,7 @@ static void two_senders(const struct history *h, const struct vrrp_router *r, js
 		return;
 	text__add(
 		&t,
-		"Two senders of VRRP router %lld (%s) were on the wire at once for %s, from %s on: "
-		"%s and %s",
+		"Two senders of VRRP router %lld (%s) were on the wire at once for %s, from %s on: %s and %s",
 		(long long)r->vrid, h->resources[r->resource].name, as_seconds(r->both_ns).v,
 		as_time(r->both.v[0].start_ns).v, r->names[0], r->names[1]);
 	if (r->n_names > 2)
@@ -218,8 +217,7 @@ static void flaps(const struct history *h, const struct vrrp_moves *a, json_t *o
 	if (a->moves)
 		findings__say(
 			out,
-			"The address %s was announced from another MAC address %s (seen by %s, the "
-			"last time at %s), %s",
+			"The address %s was announced from another MAC address %s (seen by %s, the last time at %s), %s",
 			a->address, as_several((int64_t)a->moves, "time", "times").v,
 			history__node(h, a->node), as_time(a->at[a->moves - 1]).v,
 			a->back ? "also from one that had lost it" : "and never back");

@@ -204,10 +204,10 @@ static int check_op(enum checker c, const struct check_op *o, size_t i, struct e
 	if (o->invoke_ns < -CHECK_T_MAX || o->complete_ns > CHECK_T_MAX)
 		return err__set(err, -EINVAL, "operation %zu: its time is out of range", i);
 	if (o->complete_ns < o->invoke_ns)
-		return err__set(err, -EINVAL,
-				"operation %zu: it completed before it was invoked; did a clock go "
-				"backwards?",
-				i);
+		return err__set(
+			err, -EINVAL,
+			"operation %zu: it completed before it was invoked; did a clock go backwards?",
+			i);
 	return 0;
 }
 

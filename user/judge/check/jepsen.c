@@ -299,9 +299,9 @@ static int event(struct reading *r, const json_t *o)
 	int32_t number;
 
 	if (!json_is_object(o))
-		return edn__bad(&r->edn, r->at,
-				"expected an event, as {:type :invoke, :process 0, "
-				":f :read, :value nil}");
+		return edn__bad(
+			&r->edn, r->at,
+			"expected an event, as {:type :invoke, :process 0, :f :read, :value nil}");
 	if (json_is_string(process)) /* :nemesis, which injects the faults */
 		return 0;
 	number = (int32_t)json_integer_value(process);
@@ -336,10 +336,10 @@ static int drains(struct reading *r)
 		size_t k;
 
 		if (op.outcome == CHECK_UNKNOWN)
-			return err__set(r->edn.err, -EINVAL,
-					"%s:%u:1: nobody knows what this drain took out: such a "
-					"history cannot be checked",
-					r->edn.name, line);
+			return err__set(
+				r->edn.err, -EINVAL,
+				"%s:%u:1: nobody knows what this drain took out: such a history cannot be checked",
+				r->edn.name, line);
 		json_array_foreach(r->lists[i].values, k, v) {
 			op.value = json_integer_value(v);
 			add(r, line, op);

@@ -206,8 +206,8 @@ int jepsen__write(enum checker c, const struct check_op *ops, size_t n, bool jso
 		fprintf(out,
 			json ? "{\"index\": %zu, \"type\": \"%s\", \"process\": %d, \"f\": \"%s\", "
 			       "\"value\": %s, \"time\": %" PRId64 "}\n"
-			     : "{:index %zu, :type :%s, :process %d, :f :%s, :value %s, :time "
-			       "%" PRId64 "}\n",
+			     : "{:index %zu, :type :%s, :process %d, :f :%s, :value %s, :time %" PRId64
+			       "}\n",
 			i, type(&w, e), w.processes[e->op], verb(&w, e), value.v, e->t_ns);
 	}
 	return ferror(out) ? -EIO : 0;

@@ -200,8 +200,7 @@ static bool two_swaps(const struct telling *t)
 			continue;
 		}
 		tell(t,
-		     "two compare-and-sets of %k from %v succeeded, although it had this value "
-		     "only once: %o, %o",
+		     "two compare-and-sets of %k from %v succeeded, although it had this value only once: %o, %o",
 		     a, a->arg, a, b);
 		return true;
 	}
@@ -414,8 +413,7 @@ static bool of_tokens(const struct telling *t)
 	b = nth(t, !swapped);
 	tell(t,
 	     t->c == CHECKER_FENCE
-		     ? "token %d was accepted from %c at %t after %d had been accepted from %c at "
-		       "%t"
+		     ? "token %d was accepted from %c at %t after %d had been accepted from %c at %t"
 		     : "token %d was given to %c at %t after %d had been given to %c at %t",
 	     b->value, b, b, a->value, a, a);
 	return true;

@@ -157,10 +157,11 @@ static int check_namespace(const struct access *a, const char *path, const char 
 		return 0;
 	if (!pods__grants(a->pods))
 		return unknown(path, err);
-	return err__set(err, -EPERM,
-			"%s: an object of namespace `%s` may not choose pods of namespace `%s`; an "
-			"administrator can allow it there by the annotation " FROM ": %s",
-			path, a->from, name, a->from);
+	return err__set(
+		err, -EPERM,
+		"%s: an object of namespace `%s` may not choose pods of namespace `%s`; an administrator can allow it there by the annotation " FROM
+		": %s",
+		path, a->from, name, a->from);
 }
 
 static int check_pods(const struct access *a, const char *path, const struct target_selector *t,
@@ -184,10 +185,11 @@ static int check_network(const struct access *a, const char *path, const struct 
 		return 0;
 	if (!pods__grants(a->pods))
 		return unknown(path, err);
-	return err__set(err, -EPERM,
-			"%s: an object of namespace `%s` may not choose `%s`; an administrator can "
-			"allow it by the annotation " NETWORKS ": %s of that namespace",
-			path, a->from, s->value, s->value);
+	return err__set(
+		err, -EPERM,
+		"%s: an object of namespace `%s` may not choose `%s`; an administrator can allow it by the annotation " NETWORKS
+		": %s of that namespace",
+		path, a->from, s->value, s->value);
 }
 
 static int check(const struct access *a, const struct cluster_object *o, bool pods,

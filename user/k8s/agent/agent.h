@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * agent.h: `chaos agent` runs once on each node. One thread with one event loop handles the API
- * server (k8s/client/kube.h) and the children (child.h). The decisions are made in runs.h, schedule.h and
- * collect.h.
+ * server (k8s/client/kube.h) and the children (child.h). The decisions are made in runs.h,
+ * schedule.h and collect.h.
  */
 #ifndef CHAOS_AGENT_AGENT_H
 #define CHAOS_AGENT_AGENT_H
@@ -17,7 +17,7 @@ struct agent_options {
 	struct kube_config kube;
 	const char *node;
 	const char *pod;    /* the agent's own pod, for the status; may be NULL */
-	const char *dir;    /* for the folders of the runs; created if missing */
+	const char *dir;    /* for the directories of the runs; created if missing */
 	const char *pins;   /* as in struct runs_config */
 	const char *listen; /* "ADDR:PORT" or ":PORT"; NULL: no metrics and health */
 	const char *ns;	    /* only this namespace's objects and pods; NULL: all */

@@ -77,9 +77,9 @@ static bool may_read(struct agent *a, const struct http_query *rq, struct http_p
 	if (r == -EAGAIN)
 		ret->status = HTTP_LATER;
 	else if (!r)
-		http_page__words(ret, rq->token ? 403 : 401,
-				 "metrics need the token of an account of this cluster that may "
-				 "`get` the path /metrics (ClusterRole chaos-metrics)");
+		http_page__words(
+			ret, rq->token ? 403 : 401,
+			"metrics need the token of an account of this cluster that may `get` the path /metrics (ClusterRole chaos-metrics)");
 	return r == 1;
 }
 

@@ -29,7 +29,7 @@ struct archive {
 	int64_t copy_at_ns;    /* when to copy the next report to it; INT64_MAX: all are copied */
 };
 
-/* This file marks the folder of a report that was copied to the bucket. */
+/* This file marks the directory of a report that was copied to the bucket. */
 #define COPIED "copied"
 enum { AGAIN_S = 60 }; /* after a failure */
 
@@ -42,10 +42,10 @@ static const struct {
 	{"summary.json", "application/json", "summary.json"},
 };
 
-/* --- the folders, NAMESPACE_RESULT_RUN -------------------------------------------------------- */
+/* --- the directories, NAMESPACE_RESULT_RUN -------------------------------------------------------- */
 
-/* The name of an incomplete folder begins with a dot. */
-static bool is_folder(const char *s, size_t n)
+/* The name of an incomplete directory begins with a dot. */
+static bool is_dir(const char *s, size_t n)
 {
 	return n && *s != '.' && strspn(s, "abcdefghijklmnopqrstuvwxyz0123456789.-_") >= n;
 }
@@ -89,7 +89,7 @@ static void take_turns(struct kept *v, size_t n)
 	qsort(v, n, sizeof(*v), by_turn);
 }
 
-/* All folders, the newest first. NULL: there are none. */
+/* All directories, the newest first. NULL: there are none. */
 static struct kept *list(const struct archive *a, size_t *ret_n)
 {
 	_cleanup_closedir_ DIR *d = opendir(a->o->dir);
@@ -100,7 +100,7 @@ static struct kept *list(const struct archive *a, size_t *ret_n)
 		struct stat st;
 		struct kept *k;
 
-		if (!is_folder(e->d_name, strlen(e->d_name)) ||
+		if (!is_dir(e->d_name, strlen(e->d_name)) ||
 		    fstatat(dirfd(d), e->d_name, &st, 0) < 0 || !S_ISDIR(st.st_mode))
 			continue;
 		k = ARRAY_ADD(v, *ret_n);
@@ -121,27 +121,27 @@ static void drop_old(const struct archive *a)
 
 	take_turns(v, n);
 	for (size_t i = 0; i < n; i++) {
-		_cleanup_free_ char *path = run_folder__path(a->o->dir, v[i].name);
+		_cleanup_free_ char *path = run_dir__path(a->o->dir, v[i].name);
 
-		bytes += run_folder__bytes(path);
+		bytes += run_dir__bytes(path);
 		if ((keep->runs && i >= keep->runs) || (keep->bytes && bytes > keep->bytes) ||
 		    (keep->age_ns && v[i].at_ns < clock__realtime() - keep->age_ns))
-			run_folder__remove(path);
+			run_dir__remove(path);
 	}
 }
 
 /* --- from the Results ------------------------------------------------------------------------- */
 
-static int write_file(const char *folder, const char *name, const void *v, size_t n)
+static int write_file(const char *directory, const char *name, const void *v, size_t n)
 {
-	_cleanup_free_ char *path = run_folder__path(folder, name);
+	_cleanup_free_ char *path = run_dir__path(directory, name);
 	_cleanup_close_ int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 
 	return fd < 0 ? -errno : file__write_all(fd, v, n);
 }
 
 /* A file that did not fit into the Result is missing there: skip it. */
-static int write_part(const char *folder, const json_t *result, size_t i)
+static int write_part(const char *directory, const json_t *result, size_t i)
 {
 	char key[32];
 	const json_t *v;
@@ -153,11 +153,11 @@ static int write_part(const char *folder, const json_t *result, size_t i)
 	if (!json_is_string(v))
 		return 0;
 	if (!files[i].gzip)
-		return write_file(folder, key, json_string_value(v), json_string_length(v));
+		return write_file(directory, key, json_string_value(v), json_string_length(v));
 	bytes = xmalloc(json_string_length(v) + 1);
 	n = base64__decode(bytes, json_string_length(v), json_string_value(v),
 			   json_string_length(v));
-	return n < 0 ? (int)n : write_file(folder, key, bytes, (size_t)n);
+	return n < 0 ? (int)n : write_file(directory, key, bytes, (size_t)n);
 }
 
 /* When the report was written. The Result may be older: it can be of an earlier run. */
@@ -173,42 +173,42 @@ static int64_t written_at(const json_t *result)
 	return last;
 }
 
-/* After a restart, all Results come again: the time of the folder must be that of its report. */
-static int set_time(const char *folder, const json_t *result)
+/* After a restart, all Results come again: the time of the directory must be that of its report. */
+static int set_time(const char *directory, const json_t *result)
 {
 	const int64_t at = written_at(result);
 	const struct timespec t[2] = {{.tv_nsec = UTIME_OMIT},
 				      {.tv_sec = at / NS_PER_S, .tv_nsec = at ? 0 : UTIME_NOW}};
 
-	return utimensat(AT_FDCWD, folder, t, 0) < 0 ? -errno : 0;
+	return utimensat(AT_FDCWD, directory, t, 0) < 0 ? -errno : 0;
 }
 
 static void save(struct archive *a, const json_t *result)
 {
 	const char *run = json__text(json_object_get(json_object_get(result, "metadata"), "labels"),
 				     RECORD_LABEL_RUN, "");
-	_cleanup_free_ char *folder = NULL, *coming = NULL;
+	_cleanup_free_ char *directory = NULL, *coming = NULL;
 	char name[NAME_MAX + 1];
 	int r = 0;
 
 	snprintf(name, sizeof(name), "%s_%s_%s", kube__meta(result, "namespace") ?: "",
 		 kube__meta(result, "name"), run);
-	if (!is_folder(name, strlen(name)))
+	if (!is_dir(name, strlen(name)))
 		return;
-	folder = xasprintf("%s/%s", a->o->dir, name);
+	directory = xasprintf("%s/%s", a->o->dir, name);
 	coming = xasprintf("%s/.%s", a->o->dir, name);
-	if (!access(folder, F_OK))
+	if (!access(directory, F_OK))
 		return;
-	run_folder__remove(coming);
+	run_dir__remove(coming);
 	if (mkdir(coming, 0700) < 0)
 		r = -errno;
 	for (size_t i = 0; i < ARRAY_SIZE(files) && !r; i++)
 		r = write_part(coming, result, i);
 	r = r ?: set_time(coming, result);
-	if (!r && rename(coming, folder) < 0)
+	if (!r && rename(coming, directory) < 0)
 		r = -errno;
 	if (r)
-		log_warn("%s: %s", folder, strerror(-r));
+		log_warn("%s: %s", directory, strerror(-r));
 	if (a->copy_at_ns == INT64_MAX)
 		a->copy_at_ns = 0;
 	drop_old(a);
@@ -216,13 +216,13 @@ static void save(struct archive *a, const json_t *result)
 
 /* --- the bucket ------------------------------------------------------------------------------- */
 
-static int copy_report(struct archive *a, const char *folder, struct error *err)
+static int copy_report(struct archive *a, const char *directory, struct error *err)
 {
-	_cleanup_free_ char *path = xasprintf("%s/%s", a->o->dir, folder);
+	_cleanup_free_ char *path = xasprintf("%s/%s", a->o->dir, directory);
 	int r = 0;
 
 	for (size_t i = 0; i < ARRAY_SIZE(files) && !r; i++) {
-		_cleanup_free_ char *name = xasprintf("%s/%s", folder, files[i].name),
+		_cleanup_free_ char *name = xasprintf("%s/%s", directory, files[i].name),
 				    *from = xasprintf("%s/%s%s", a->o->dir, name,
 						      files[i].gzip ? ".gz" : ""),
 				    *bytes = NULL;
@@ -258,7 +258,7 @@ static void copy_next(struct archive *a)
 		if (!access(mark, F_OK))
 			continue;
 		a->copy_at_ns = 0;
-		/* Writing the mark changes the time of the folder: restore it below. */
+		/* Writing the mark changes the time of the directory: restore it below. */
 		if (stat(path, &st) < 0)
 			return;
 		if (copy_report(a, v[i].name, &err)) {
@@ -312,10 +312,7 @@ static void index_page(const struct archive *a, struct http_page *ret)
 
 	text__add(
 		&t,
-		"<!doctype html><meta charset=utf-8><title>Runs of chaos</title><style>"
-		"body{font:15px system-ui;margin:2em}td,th{padding:.3em 1em .3em 0;text-align:left}"
-		".pass{color:#187a2f}.fail{color:#c0211f}</style><h1>Runs</h1><table>"
-		"<tr><th>Time (UTC)<th>Namespace<th>Result<th>Verdict<th>\n");
+		"<!doctype html><meta charset=utf-8><title>Runs of chaos</title><style>body{font:15px system-ui;margin:2em}td,th{padding:.3em 1em .3em 0;text-align:left}.pass{color:#187a2f}.fail{color:#c0211f}</style><h1>Runs</h1><table><tr><th>Time (UTC)<th>Namespace<th>Result<th>Verdict<th>\n");
 	for (size_t i = 0; i < n; i++)
 		put_row(a, &v[i], &t);
 	text__add(&t, "</table>\n");
@@ -327,10 +324,10 @@ static void index_page(const struct archive *a, struct http_page *ret)
 
 static void page(void *arg, const struct http_query *rq, struct http_page *ret)
 {
-	const char *folder = rq->path + 1, *file = strchr(folder, '/');
+	const char *directory = rq->path + 1, *file = strchr(directory, '/');
 	const struct archive *a = arg;
 
-	if (!*folder) {
+	if (!*directory) {
 		index_page(a, ret);
 		return;
 	}
@@ -338,9 +335,9 @@ static void page(void *arg, const struct http_query *rq, struct http_page *ret)
 		_cleanup_free_ char *path = NULL;
 
 		if (strcmp(file + 1, files[i].name) != 0 ||
-		    !is_folder(folder, (size_t)(file - folder)))
+		    !is_dir(directory, (size_t)(file - directory)))
 			continue;
-		path = xasprintf("%s/%s%s", a->o->dir, folder, files[i].gzip ? ".gz" : "");
+		path = xasprintf("%s/%s%s", a->o->dir, directory, files[i].gzip ? ".gz" : "");
 		if (file__read_at(AT_FDCWD, path, RECORD_BYTES_MAX, false, &ret->body, &ret->len))
 			return;
 		ret->status = 200;

@@ -39,10 +39,10 @@ int bucket__open(const char *url, struct bucket **ret, struct error *err)
 	       : !strncmp(url, "https://", 8) ? strchr(url + 8, '/')
 					      : NULL;
 	if (!path || !path[1] || strpbrk(url, "?#@ "))
-		return err__set(err, -EINVAL,
-				"`%.200s` is no bucket; expected one as "
-				"https://s3.eu-central-1.amazonaws.com/BUCKET/PREFIX",
-				url);
+		return err__set(
+			err, -EINVAL,
+			"`%.200s` is no bucket; expected one as https://s3.eu-central-1.amazonaws.com/BUCKET/PREFIX",
+			url);
 	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
 		if (!getenv(needed[i]) || !*getenv(needed[i]))
 			return err__set(err, -EINVAL, "the environment variable %s is not set",

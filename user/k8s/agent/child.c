@@ -22,8 +22,8 @@ struct child {
 	bool ended;
 	int status;
 	unsigned long oom_kills; /* of this machine before its start */
-	char *folder;
-	char live[40], log[40]; /* names in the folder */
+	char *directory;
+	char live[40], log[40]; /* names in the directory */
 	struct stat last;	/* of the live file */
 };
 
@@ -86,7 +86,7 @@ static void note_pid(const struct child *c)
 	char text[64];
 
 	snprintf(text, sizeof(text), "%d %" PRIu64 "\n", c->pid, discover__start_of(c->pid));
-	run_folder__write(c->folder, "pid", text, NULL);
+	run_dir__write(c->directory, "pid", text, NULL);
 }
 
 /* A file in memory. Its descriptor is closed on exec. */
@@ -106,21 +106,21 @@ int child__start(const struct child_spec *s, struct child **ret, struct error *e
 	struct child *c = xcalloc(1, sizeof(*c));
 	char start[32] = "members", parent[16], secrets_fd[16], out[40];
 	_cleanup_free_ char *log_path = NULL, *out_path = NULL, *live = NULL,
-			    *members = run_folder__path(s->folder, "members.json"),
-			    *file = run_folder__path(s->folder, "experiment.yaml");
+			    *members = run_dir__path(s->directory, "members.json"),
+			    *file = run_dir__path(s->directory, "experiment.yaml");
 	_cleanup_close_ int log = -1, secrets = s->secrets ? write_secrets(s->secrets) : -1;
 	pid_t agent = getpid();
 	size_t n;
 
 	c->pidfd = -1;
 	c->oom_kills = count_oom_kills();
-	c->folder = xstrdup(s->folder);
+	c->directory = xstrdup(s->directory);
 	snprintf(out, sizeof(out), "segment-%u", s->segment);
 	snprintf(c->live, sizeof(c->live), "%s.json", out);
 	snprintf(c->log, sizeof(c->log), "%s.log", out);
-	out_path = run_folder__path(s->folder, out);
-	live = run_folder__path(s->folder, c->live);
-	log_path = run_folder__path(s->folder, c->log);
+	out_path = run_dir__path(s->directory, out);
+	live = run_dir__path(s->directory, c->live);
+	log_path = run_dir__path(s->directory, c->log);
 	if (s->start_at_ns)
 		snprintf(start, sizeof(start), "%" PRId64, s->start_at_ns);
 	snprintf(parent, sizeof(parent), "%d", agent);
@@ -209,7 +209,7 @@ size_t child__memory(const struct child *c)
 
 json_t *child__live(struct child *c)
 {
-	_cleanup_free_ char *path = run_folder__path(c->folder, c->live);
+	_cleanup_free_ char *path = run_dir__path(c->directory, c->live);
 	struct stat st;
 
 	if (stat(path, &st) < 0)
@@ -219,12 +219,12 @@ json_t *child__live(struct child *c)
 	    st.st_mtim.tv_nsec == c->last.st_mtim.tv_nsec)
 		return NULL;
 	c->last = st;
-	return run_folder__read_json(c->folder, c->live);
+	return run_dir__read_json(c->directory, c->live);
 }
 
 const char *child__last_words(const struct child *c, char *buf, size_t size)
 {
-	_cleanup_free_ char *path = run_folder__path(c->folder, c->log);
+	_cleanup_free_ char *path = run_dir__path(c->directory, c->log);
 
 	file__last_line(path, buf, size);
 	/* The text goes into JSON and to terminals: replace what is not printable. */
@@ -243,13 +243,13 @@ void child__free(struct child *c)
 		TEMP_FAILURE_RETRY(waitpid(c->pid, &c->status, 0));
 	}
 	safe_close(c->pidfd);
-	free(c->folder);
+	free(c->directory);
 	free(c);
 }
 
-bool child__end_left_over(const char *folder, bool now)
+bool child__end_left_over(const char *directory, bool now)
 {
-	_cleanup_free_ char *path = run_folder__path(folder, "pid");
+	_cleanup_free_ char *path = run_dir__path(directory, "pid");
 	_cleanup_fclose_ FILE *f = fopen(path, "re");
 	_cleanup_close_ int fd = -1;
 	uint64_t start;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * child.h: one run on this node: its folder, and the child process that does the work, which is
+ * child.h: one run on this node: its directory, and the child process that does the work, which is
  * `chaos run` of the same program. The process gets its input from files, reports its state in a
  * file, and ends when the agent dies.
  *   DIR/UID/object.json       the object when its run began
  *   DIR/UID/experiment.yaml   the experiment made of it
  *   DIR/UID/members.json      the selected pods; rewritten when pods come and go
  *   DIR/UID/pid               "PID START" of the process, START as in /proc/PID/stat
- *   DIR/UID/segment-N/        run folder of the Nth process (events.jsonl and so on)
+ *   DIR/UID/segment-N/        run directory of the Nth process (events.jsonl and so on)
  *   DIR/UID/segment-N.json    its state
  *   DIR/UID/segment-N.log     its output
  */
@@ -15,7 +15,7 @@
 #define CHAOS_AGENT_CHILD_H
 
 #include "lib/error.h"
-#include "run/run.h" /* run_folder__remove() */
+#include "run/run.h" /* run_dir__remove() */
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -23,31 +23,31 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* --- the folder of a run ---------------------------------------------------------------------- */
+/* --- the directory of a run ---------------------------------------------------------------------- */
 
 /* Create @dir/@uid. @uid must be a file name without "/", not "." or "..". */
-int run_folder__make(const char *dir, const char *uid, char **ret, struct error *err);
-char *run_folder__path(const char *folder, const char *name);
+int run_dir__make(const char *dir, const char *uid, char **ret, struct error *err);
+char *run_dir__path(const char *directory, const char *name);
 /* Replace a file atomically: readers see the old text or the new one. */
-int run_folder__write(const char *folder, const char *name, const char *text, struct error *err);
-int run_folder__write_json(const char *folder, const char *name, const json_t *j,
-			   struct error *err);
+int run_dir__write(const char *directory, const char *name, const char *text, struct error *err);
+int run_dir__write_json(const char *directory, const char *name, const json_t *j,
+			struct error *err);
 /* NULL: the file is missing, not JSON, or longer than 16 MiB. */
-json_t *run_folder__read_json(const char *folder, const char *name);
+json_t *run_dir__read_json(const char *directory, const char *name);
 /* The highest N of segment-N, 0: none. */
-unsigned int run_folder__segments(const char *folder);
+unsigned int run_dir__segments(const char *directory);
 /* Bytes on the disk of everything in it. */
-uint64_t run_folder__bytes(const char *folder);
+uint64_t run_dir__bytes(const char *directory);
 
 /* --- the process ------------------------------------------------------------------------------ */
 
 struct child_spec {
-	const char *exe;    /* "/proc/self/exe" */
-	const char *folder; /* has experiment.yaml and members.json */
+	const char *exe;       /* "/proc/self/exe" */
+	const char *directory; /* has experiment.yaml and members.json */
 	const char *node;
 	/* where its faults are pinned, to stay on if it is killed (dp_plan.keep); NULL: they end */
 	const char *pins;
-	unsigned int segment;  /* from 1; its folder must not be there */
+	unsigned int segment;  /* from 1; its directory must not be there */
 	int64_t start_at_ns;   /* CLOCK_REALTIME; 0: it will be written to members.json */
 	const json_t *secrets; /* {"SECRET/KEY": value}; only the process gets them, in memory */
 };
@@ -73,7 +73,7 @@ json_t *child__live(struct child *c);
 const char *child__last_words(const struct child *c, char *buf, size_t size);
 void child__free(struct child *c);
 
-/* End the process that a previous agent started in @folder. @now: kill it. True: it is there. */
-bool child__end_left_over(const char *folder, bool now);
+/* End the process that a previous agent started in @directory. @now: kill it. True: it is there. */
+bool child__end_left_over(const char *directory, bool now);
 
 #endif

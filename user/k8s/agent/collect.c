@@ -277,7 +277,7 @@ static void fetch(struct collector *c)
 	struct error err = {0};
 
 	if (c->at == 0 && c->chunk == 0 && !c->unpack) {
-		run_folder__remove(c->dir);
+		run_dir__remove(c->dir);
 		if (mkdir(c->dir, 0755) < 0) {
 			say_unknown(c, strerror(errno));
 			return;

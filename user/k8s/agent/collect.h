@@ -37,8 +37,8 @@
 struct collect_config {
 	const char *node; /* this node */
 	/*
-	 * A folder for this run only. It is emptied first, and the report stays in it. If it is
-	 * inside the folder that record__pack() packs, its name must begin with a dot.
+	 * A directory for this run only. It is emptied first, and the report stays in it. If it is
+	 * inside the directory that record__pack() packs, its name must begin with a dot.
 	 */
 	const char *dir;
 	const struct run_kind_info *kind; /* of the object */
@@ -79,7 +79,7 @@ struct collect_render {
 /*
  * A job_fn. Its argument is a struct collect_render. Returns {"verdict", "summary": the short
  * summary, "data": {name: text}, "binary": {name: base64}}, or {"error": message}. Afterwards the
- * folder has the merged events.jsonl and the rendered files, but not the records of the nodes.
+ * directory has the merged events.jsonl and the rendered files, but not the records of the nodes.
  */
 json_t *collect__render(void *render, int told);
 

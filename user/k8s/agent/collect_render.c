@@ -86,7 +86,7 @@ static int merge(const struct collect_render *rd, const char *out, struct error 
 	json_array_foreach(rd->have, i, x) {
 		snprintf(path, sizeof(path), "%s/%s", rd->dir,
 			 json_string_value(json_object_get(x, "node")));
-		run_folder__remove(path);
+		run_dir__remove(path);
 	}
 	return r;
 }

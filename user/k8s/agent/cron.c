@@ -174,8 +174,7 @@ static int read_fields(struct cron_text *t, struct cron *c)
 	if (*t->at)
 		return bad(
 			t, t->at,
-			"five fields: minute, hour, day of the month, month, day of the week; or "
-			"six, with a second first");
+			"five fields: minute, hour, day of the month, month, day of the week; or six, with a second first");
 	c->any_day = any[CRON_DAY];
 	c->any_weekday = any[CRON_WEEKDAY];
 	return 0;

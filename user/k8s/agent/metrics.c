@@ -296,7 +296,7 @@ static size_t open_files(void)
 
 	while (d && readdir(d))
 		n++;
-	return n > 3 ? n - 3 : 0; /* ".", "..", and the descriptor of this folder */
+	return n > 3 ? n - 3 : 0; /* ".", "..", and the descriptor of this directory */
 }
 
 static double resident_bytes(void)
@@ -318,7 +318,7 @@ static void put_process(struct text *t, const struct metrics *m)
 		const char *name, *help;
 		double value;
 	} values[] = {
-		{"process_cpu_seconds_total", "Processor time of the agent itself.",
+		{"process_cpu_seconds_total", "CPU time of the agent itself.",
 		 (double)(u.ru_utime.tv_sec + u.ru_stime.tv_sec) +
 			 (double)(u.ru_utime.tv_usec + u.ru_stime.tv_usec) / 1e6},
 		{"process_resident_memory_bytes", "Memory of the agent itself.", resident_bytes()},

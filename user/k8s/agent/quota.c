@@ -86,12 +86,12 @@ int quota__check(const struct pods *pods, const struct cluster_object *o, size_t
 
 		if (asked[i] <= may)
 			continue;
-		return err__set(err, -EPERM,
-				"%s: %lu %s; an object of namespace `%s` may have %lu; an "
-				"administrator can allow more by the annotation " QUOTA_ANNOTATION
-				": %s=%lu of that namespace",
-				quotas[i].where, asked[i], quotas[i].what, o->ns, may,
-				quotas[i].name, asked[i]);
+		return err__set(
+			err, -EPERM,
+			"%s: %lu %s; an object of namespace `%s` may have %lu; an administrator can allow more by the annotation " QUOTA_ANNOTATION
+			": %s=%lu of that namespace",
+			quotas[i].where, asked[i], quotas[i].what, o->ns, may, quotas[i].name,
+			asked[i]);
 	}
 	return 0;
 }

@@ -133,8 +133,7 @@ static int too_big(const struct packer *p, const struct segments *s, uint64_t mo
 
 	return err__set(
 		err, -EFBIG,
-		"the record is too big for the API server: %s of events, more than %s%s; it stays "
-		"on the node, in %s",
+		"the record is too big for the API server: %s of events, more than %s%s; it stays on the node, in %s",
 		units__format_size(events_bytes(p->base_fd, s), have, sizeof(have)),
 		units__format_size(most, may, sizeof(may)), how, p->base);
 }
@@ -267,7 +266,7 @@ static json_t *pack_job(void *arg, int told)
 			 (json_int_t)size.bytes);
 }
 
-/* If a folder cannot be read, record__pack() will report why. */
+/* If a directory cannot be read, record__pack() will report why. */
 static bool is_small(const char *base)
 {
 	_cleanup_close_ int base_fd = open(base, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

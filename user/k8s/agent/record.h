@@ -34,7 +34,7 @@ struct record_size {
 	unsigned int chunks;
 };
 
-/* May a folder have this name: 1 to 253 letters, digits, `.`, `_`, `-`, without a dot first? */
+/* May a directory have this name: 1 to 253 letters, digits, `.`, `_`, `-`, without a dot first? */
 bool record__name_ok(const char *name);
 /* The same for scandir(). */
 int record__is_segment(const struct dirent *d);
@@ -42,7 +42,7 @@ int record__is_segment(const struct dirent *d);
 /*
  * Pack BASE/SEGMENT/events.jsonl of all segments, in the order of their numbers, into the file
  * @out. Empty files are left out. -ENOENT: there are no events; -EFBIG: more than RECORD_CHUNKS_MAX
- * chunks; the message has the size and the folder, and @out does not exist.
+ * chunks; the message has the size and the directory, and @out does not exist.
  */
 int record__pack(const char *base, const char *out, struct record_size *ret, struct error *err);
 

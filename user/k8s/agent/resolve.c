@@ -189,13 +189,13 @@ static int check_start(struct resolver *r, const struct endpoint *ep, const stru
 	if (!c->n)
 		return resolve__nothing(&r->may, ep, s, r->err);
 	if (s->target->pick.mode == PICK_ALL && !r->o->e->max_endpoints && is_everything(r, c))
-		return err__set(r->err, -EINVAL,
-				"%s: the selector matches all %zu pods of the cluster; to allow "
-				"that, set %s",
-				resolve__path(ep, s), c->n,
-				r->o->kind == &run_kinds[RUN_EXPERIMENT]
-					? "spec.maxEndpoints"
-					: "annotation netchaos.dev/max-endpoints");
+		return err__set(
+			r->err, -EINVAL,
+			"%s: the selector matches all %zu pods of the cluster; to allow that, set %s",
+			resolve__path(ep, s), c->n,
+			r->o->kind == &run_kinds[RUN_EXPERIMENT]
+				? "spec.maxEndpoints"
+				: "annotation netchaos.dev/max-endpoints");
 	return check_containers(r, ep, s, c);
 }
 

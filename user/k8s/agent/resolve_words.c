@@ -174,11 +174,11 @@ static bool say_name(struct text *w, const struct access *a, const struct target
 		    (slash && strncmp(f.ns, t->pods[0], (size_t)(slash - t->pods[0])) != 0))
 			continue;
 		if (!strcmp(f.name, name)) {
-			text__add(w, "pod `%s/%s` is %s and has %s", f.ns, f.name,
-				  target_phases[f.phase],
-				  f.n_ips ? "an address, but another condition of the selector "
-					    "does not match"
-					  : "no address");
+			text__add(
+				w, "pod `%s/%s` is %s and has %s", f.ns, f.name,
+				target_phases[f.phase],
+				f.n_ips ? "an address, but another condition of the selector does not match"
+					: "no address");
 			return true;
 		}
 		known[n++] = f.name;

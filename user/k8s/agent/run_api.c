@@ -134,8 +134,7 @@ static void start_done(struct api_call *c, const struct kube_answer *a)
 		 */
 		agent_run__event(
 			r, true, "StatusDropped",
-			"the CustomResourceDefinition drops status.selectedAt; install the one "
-			"that comes with chaos (kubectl apply -k chaos/k8s)");
+			"the CustomResourceDefinition drops status.selectedAt; install the one that comes with chaos (kubectl apply -k chaos/k8s)");
 		api_call__back_off(c, BACKOFF_MAX_NS);
 		return;
 	}

@@ -112,7 +112,7 @@ static bool said_it_was_over(struct agent_run *r)
 static void note_gap(struct agent_run *r, const json_t *own, const char *live)
 {
 	const char *phase = json__text(own, "phase", "");
-	_cleanup_free_ char *path = run_folder__path(r->folder, live);
+	_cleanup_free_ char *path = run_dir__path(r->directory, live);
 	struct stat st;
 
 	if ((strcmp(phase, "Running") != 0 && strcmp(phase, "Interrupted") != 0) ||
@@ -133,17 +133,17 @@ void agent_run__look(struct agent_run *r)
 	if (r->looked)
 		return;
 	r->looked = true;
-	if (r->folder)
-		r->segments = run_folder__segments(r->folder);
+	if (r->directory)
+		r->segments = run_dir__segments(r->directory);
 	if (told > r->segments && told < RECORD_SEGMENTS_MAX)
 		r->segments = (unsigned int)told;
-	if (r->folder && !r->members)
-		r->members = run_folder__read_json(r->folder, "members.json");
-	if (r->folder && r->segments && !r->live) {
+	if (r->directory && !r->members)
+		r->members = run_dir__read_json(r->directory, "members.json");
+	if (r->directory && r->segments && !r->live) {
 		char name[40];
 
 		snprintf(name, sizeof(name), "segment-%u.json", r->segments);
-		r->live = run_folder__read_json(r->folder, name);
+		r->live = run_dir__read_json(r->directory, name);
 		note_gap(r, own, name);
 	}
 	r->over = own && said_it_was_over(r);
@@ -153,11 +153,11 @@ bool agent_run__end_left_over(struct agent_run *r)
 {
 	int64_t now = agent_run__now(r);
 
-	if (!r->folder || r->left_over_since_ns < 0)
+	if (!r->directory || r->left_over_since_ns < 0)
 		return true;
 	if (!r->left_over_since_ns)
 		r->left_over_since_ns = now;
-	if (!child__end_left_over(r->folder,
+	if (!child__end_left_over(r->directory,
 				  r->runs->c.pins || now > r->left_over_since_ns + 5 * NS_PER_S)) {
 		r->left_over_since_ns = -1;
 		return true;
@@ -176,10 +176,10 @@ void agent_run__fail(struct agent_run *r, const char *reason, const char *why)
 
 /* --- the child -------------------------------------------------------------------------------- */
 
-/* The folder in which the child pins its faults, so that they stay on without it; NULL: none. */
+/* The directory in which the child pins its faults, so that they stay on without it; NULL: none. */
 static char *pins_of(const struct agent_run *r)
 {
-	return r->runs->c.pins ? run_folder__path(r->runs->c.pins, r->uid) : NULL;
+	return r->runs->c.pins ? run_dir__path(r->runs->c.pins, r->uid) : NULL;
 }
 
 void agent_run__end_kept(struct agent_run *r)
@@ -191,19 +191,19 @@ void agent_run__end_kept(struct agent_run *r)
 		log_info("%s/%s: the faults that had stayed on are off", r->ns, r->name);
 }
 
-static int prepare_folder(struct agent_run *r, struct error *err)
+static int prepare_dir(struct agent_run *r, struct error *err)
 {
-	bool fresh = !r->folder;
+	bool fresh = !r->directory;
 	int rc = 0;
 
 	if (fresh)
-		rc = run_folder__make(r->runs->c.dir, r->uid, &r->folder, err);
+		rc = run_dir__make(r->runs->c.dir, r->uid, &r->directory, err);
 	if (rc == 0 && (fresh || !r->segments))
-		rc = run_folder__write_json(r->folder, "object.json", r->obj, err);
+		rc = run_dir__write_json(r->directory, "object.json", r->obj, err);
 	if (rc == 0)
-		rc = run_folder__write(r->folder, "experiment.yaml", r->o.e->resolved, err);
+		rc = run_dir__write(r->directory, "experiment.yaml", r->o.e->resolved, err);
 	if (rc == 0)
-		rc = run_folder__write_json(r->folder, "members.json", r->members, err);
+		rc = run_dir__write_json(r->directory, "members.json", r->members, err);
 	return rc;
 }
 
@@ -237,8 +237,8 @@ static void start_child(struct agent_run *r)
 	}
 	if (r->off_since_ns)
 		agent_run__write_members(r, json_copy(r->members));
-	if (prepare_folder(r, &err) == 0) {
-		s.folder = r->folder;
+	if (prepare_dir(r, &err) == 0) {
+		s.directory = r->directory;
 		s.pins = pins;
 		child__start(&s, &r->child, &err);
 	}
@@ -313,7 +313,7 @@ static void read_live(struct agent_run *r, bool now)
 		json_decref(live);
 	}
 	r->memory = child__memory(r->child);
-	r->disk = run_folder__bytes(r->folder);
+	r->disk = run_dir__bytes(r->directory);
 	r->live_at_ns = agent_run__now(r) + every_ms * NS_PER_MS;
 	agent_run__wake_at(r, r->live_at_ns);
 }
@@ -431,10 +431,11 @@ static void check_use(struct agent_run *r, enum quota q, const char *what, const
 	}
 	if (sum >> 20 <= most || r->failed)
 		return;
-	snprintf(words, sizeof(words),
-		 "ended: the runs of this namespace have %lu MiB of %s on this node, and may have "
-		 "%lu (annotation " QUOTA_ANNOTATION ": %s=%lu)",
-		 (unsigned long)(sum >> 20), what, most, key, most);
+	snprintf(
+		words, sizeof(words),
+		"ended: the runs of this namespace have %lu MiB of %s on this node, and may have %lu (annotation " QUOTA_ANNOTATION
+		": %s=%lu)",
+		(unsigned long)(sum >> 20), what, most, key, most);
 	agent_run__fail(r, "OverQuota", words);
 }
 
@@ -517,7 +518,7 @@ void agent_run__follow(struct agent_run *r)
 		agent_run__send_stop(r, r->reason, r->message);
 	if (r->over && r->off_since_ns && !r->failed)
 		say_off(r);
-	if (r->over && r->segments && !r->folder && r->record == RECORD_NONE) {
+	if (r->over && r->segments && !r->directory && r->record == RECORD_NONE) {
 		r->record = RECORD_LOST;
 		agent_run__fail(r, "RecordLost", "no record of this run is left on this node");
 	}

@@ -23,8 +23,7 @@ static void on_deleted(struct api_call *c, const struct kube_answer *a)
 	if (a->status != 403)
 		return;
 	words = xasprintf(
-		"a pod was not deleted: %s; the agents' account needs the right to `delete` "
-		"pods (kubectl apply -k chaos/k8s/chaosmesh)",
+		"a pod was not deleted: %s; the agents' account needs the right to `delete` pods (kubectl apply -k chaos/k8s/chaosmesh)",
 		a->why);
 	agent_run__set_message(r, words);
 	agent_run__event(r, true, "NotDeleted", words);

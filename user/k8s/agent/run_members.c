@@ -31,7 +31,7 @@ void agent_run__write_members(struct agent_run *r, json_t *members)
 		json_decref(members);
 		return;
 	}
-	if (r->folder && run_folder__write_json(r->folder, "members.json", members, &err) < 0) {
+	if (r->directory && run_dir__write_json(r->directory, "members.json", members, &err) < 0) {
 		log_error("%s", err.msg);
 		json_decref(members);
 		return;

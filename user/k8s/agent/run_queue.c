@@ -5,7 +5,7 @@
  * start runs at the same moment do not see each other's runs: the limit can be exceeded by one run
  * for each agent.
  *
- * While a child loads its BPF programs it has 18 MiB and needs a processor, later 6 MiB and next to
+ * While a child loads its BPF programs it has 18 MiB and needs a CPU, later 6 MiB and next to
  * none. So only a few children of this node do that at a time. Then the first ones are ready early,
  * and not all of them late.
  */
@@ -19,7 +19,8 @@
 
 enum {
 	LOOKED_AT =
-		4, /* how many objects may look for their pods at a time, as a multiple of the limit */
+		/* how many objects may look for their pods at a time, as a multiple of the limit */
+	4,
 	PREPARING_MAX = 4,
 	PREPARING_OF_NS = 2,	/* of one namespace: it cannot hold up the others */
 	PREPARING_LIMIT_S = 20, /* a child that takes longer does not count any more */
@@ -56,8 +57,8 @@ bool agent_run__must_queue(struct agent_run *r)
 	if (r->queued) {
 		snprintf(
 			r->queue_words, sizeof(r->queue_words),
-			"waiting for other runs of this namespace: %lu are active and %lu look for "
-			"pods, and %lu may be active (annotation " QUOTA_ANNOTATION ": runs=%lu)",
+			"waiting for other runs of this namespace: %lu are active and %lu look for pods, and %lu may be active (annotation " QUOTA_ANNOTATION
+			": runs=%lu)",
 			active, open, most, most);
 		/* The more runs wait, the less often each one is checked. */
 		agent_run__wake_at(r,

@@ -27,7 +27,7 @@ static json_t *chunk_map(const struct agent_run *r, const char *name, const char
 static void give_up(struct agent_run *r, const char *why)
 {
 	_cleanup_free_ char *words =
-		xasprintf("the record stays in %s on this node: %s", r->folder, why);
+		xasprintf("the record stays in %s on this node: %s", r->directory, why);
 
 	agent_run__set_message(r, words);
 	r->record = RECORD_LOST;
@@ -64,10 +64,10 @@ static void chunk_done(struct api_call *c, const struct kube_answer *a)
 /* Pack a small record at once and a large one in another process. */
 static void pack(struct agent_run *r)
 {
-	_cleanup_free_ char *file = run_folder__path(r->folder, "record.gz");
+	_cleanup_free_ char *file = run_dir__path(r->directory, "record.gz");
 	struct error err = {0};
 	int rc = r->packing ? record__pack_poll(r->packing, &r->size, &err)
-			    : record__pack_begin(r->folder, file, &r->packing, &r->size, &err);
+			    : record__pack_begin(r->directory, file, &r->packing, &r->size, &err);
 
 	if (!rc)
 		return;
@@ -90,13 +90,13 @@ void agent_run__send_record(struct agent_run *r)
 	char name[RECORD_NAME_MAX];
 	struct error err = {0};
 
-	if (!r->over || r->child || !r->folder || !r->segments || r->gone)
+	if (!r->over || r->child || !r->directory || !r->segments || r->gone)
 		return;
 	if (r->record == RECORD_NONE)
 		pack(r);
 	if (r->record != RECORD_PACKED || !api_call__is_free(&r->chunk))
 		return;
-	file = run_folder__path(r->folder, "record.gz");
+	file = run_dir__path(r->directory, "record.gz");
 	if (record__chunk(file, r->next_chunk, &base64, &err) < 0) {
 		give_up(r, err.msg);
 		return;
@@ -109,7 +109,7 @@ void agent_run__send_record(struct agent_run *r)
 
 static void open_collector(struct agent_run *r)
 {
-	_cleanup_free_ char *dir = run_folder__path(r->folder, ".report");
+	_cleanup_free_ char *dir = run_dir__path(r->directory, ".report");
 	struct collect_config c = {
 		.node = r->runs->c.node,
 		.dir = dir,
@@ -131,7 +131,7 @@ void agent_run__collect(struct agent_run *r)
 	if (!at && status__is_over(r->obj))
 		at = r->start_at_ns;
 	if (!r->collector) {
-		if (!r->over || r->child || !r->folder || !r->segments ||
+		if (!r->over || r->child || !r->directory || !r->segments ||
 		    kube__status(r->obj, "verdict"))
 			return;
 		open_collector(r);

@@ -14,8 +14,7 @@
 static void tell(struct agent_run *r, const char *name, const char *why)
 {
 	_cleanup_free_ char *words = xasprintf(
-		"Secret %s cannot be read: %s; the agents' account needs a Role that lets it "
-		"`get` this Secret",
+		"Secret %s cannot be read: %s; the agents' account needs a Role that lets it `get` this Secret",
 		name, why);
 
 	if (!r->message || strcmp(r->message, words) != 0)

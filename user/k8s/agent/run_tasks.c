@@ -67,9 +67,9 @@ static void tried(struct api_call *c, const struct kube_answer *a)
 		"spec.templates: a Task cannot run: %s%s%s%s", a->why,
 		no_right ? "; an administrator can allow it: kubectl -n " : "",
 		no_right ? r->ns : "",
-		no_right ? " create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks "
-			   "--serviceaccount=netchaos:chaos-agent"
-			 : "");
+		no_right
+			? " create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks --serviceaccount=netchaos:chaos-agent"
+			: "");
 }
 
 bool agent_run__may_run_tasks(struct agent_run *r)

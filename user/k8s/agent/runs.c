@@ -55,9 +55,9 @@ static struct api_call *call_of(struct agent_run *r, size_t i)
 static void agent_run__free(struct agent_run *r)
 {
 	json_t *const values[] = {r->obj, r->pods_told, r->nodes, r->members, r->live, r->secrets};
-	char *const texts[] = {r->secret_name,	r->uid,	    r->ns,	r->name,
-			       r->path,		r->refused, r->pending, r->left_out,
-			       r->task_refused, r->folder,  r->message};
+	char *const texts[] = {r->secret_name,	r->uid,	      r->ns,	  r->name,
+			       r->path,		r->refused,   r->pending, r->left_out,
+			       r->task_refused, r->directory, r->message};
 	struct api_call *c;
 
 	for (size_t i = 0; (c = call_of(r, i)); i++)
@@ -95,13 +95,13 @@ static struct agent_run *find(const struct runs *r, const char *uid)
 	return NULL;
 }
 
-static void find_folder(struct agent_run *r)
+static void find_dir(struct agent_run *r)
 {
-	_cleanup_free_ char *path = run_folder__path(r->runs->c.dir, r->uid);
+	_cleanup_free_ char *path = run_dir__path(r->runs->c.dir, r->uid);
 
 	if (access(path, F_OK) == 0) {
-		r->disk = run_folder__bytes(path);
-		r->folder = TAKE_PTR(path);
+		r->disk = run_dir__bytes(path);
+		r->directory = TAKE_PTR(path);
 	}
 }
 
@@ -113,7 +113,7 @@ static struct agent_run *add(struct runs *runs, enum run_kind kind, const json_t
 	struct agent_run *r;
 	struct api_call *c;
 
-	/* The uid is also the name of the folder. */
+	/* The uid is also the name of the directory. */
 	if (!uid || !ns || !name || !record__name_ok(uid))
 		return NULL;
 	r = xcalloc(1, sizeof(*r));
@@ -127,7 +127,7 @@ static struct agent_run *add(struct runs *runs, enum run_kind kind, const json_t
 		api_call__init(c, runs->c.ops->api, runs->c.arg, r, calls[i].what, runs->c.node,
 			       uid);
 	r->generation = -1;
-	find_folder(r);
+	find_dir(r);
 	r->next = runs->first;
 	runs->first = r;
 	return r;
@@ -153,16 +153,16 @@ void runs__gone(struct runs *runs, const json_t *obj)
 		r->gone = r->dirty = true;
 }
 
-/* End pinned faults whose run has no folder any more. */
+/* End pinned faults whose run has no directory any more. */
 static void end_unknown(const struct runs_config *c)
 {
 	_cleanup_closedir_ DIR *d = c->pins ? opendir(c->pins) : NULL;
 
 	for (const struct dirent *e; d && (e = readdir(d));) {
-		_cleanup_free_ char *folder = run_folder__path(c->dir, e->d_name),
-				    *path = run_folder__path(c->pins, e->d_name);
+		_cleanup_free_ char *directory = run_dir__path(c->dir, e->d_name),
+				    *path = run_dir__path(c->pins, e->d_name);
 
-		if (e->d_name[0] != '.' && access(folder, F_OK) < 0)
+		if (e->d_name[0] != '.' && access(directory, F_OK) < 0)
 			dataplane__end_kept(path);
 	}
 }
@@ -178,13 +178,13 @@ void runs__synced(struct runs *runs, enum run_kind kind)
 		/* Ignore names that are not UIDs of Kubernetes. */
 		if (strlen(e->d_name) != 36 || !record__name_ok(e->d_name) || find(runs, e->d_name))
 			continue;
-		path = run_folder__path(runs->c.dir, e->d_name);
-		obj = run_folder__read_json(path, "object.json");
+		path = run_dir__path(runs->c.dir, e->d_name);
+		obj = run_dir__read_json(path, "object.json");
 		if (run_kind__of(obj) != &run_kinds[kind])
 			continue;
 		log_info("%s: its object is gone", path);
 		child__end_left_over(path, true);
-		run_folder__remove(path);
+		run_dir__remove(path);
 	}
 	end_unknown(&runs->c);
 }
@@ -232,7 +232,7 @@ static bool settled(const struct agent_run *r)
 
 	if (r->child || !status__is_over(r->obj))
 		return false;
-	if (r->segments || r->folder || own)
+	if (r->segments || r->directory || own)
 		return r->looked && r->over && !r->node.busy &&
 		       (!strcmp(phase, "Done") || !strcmp(phase, "Failed"));
 	return true;
@@ -282,7 +282,7 @@ static json_t *spec_of(struct agent_run *r)
 
 	if (!coordinate__has_begun(r->obj) || !observed || observed == generation_of(r->obj))
 		return json_incref(r->obj);
-	old = r->folder ? run_folder__read_json(r->folder, "object.json") : NULL;
+	old = r->directory ? run_dir__read_json(r->directory, "object.json") : NULL;
 	if (old && generation_of(old) == observed)
 		return old;
 	json_decref(old);
@@ -385,7 +385,7 @@ static void agent_run__step(struct agent_run *r)
 			agent_run__wake_at(r, c->not_before_ns);
 }
 
-/* The object was deleted: end the faults, then remove the folder. True: the run can be freed. */
+/* The object was deleted: end the faults, then remove the directory. True: the run can be freed. */
 static bool leave(struct agent_run *r)
 {
 	r->dirty = false;
@@ -393,17 +393,17 @@ static bool leave(struct agent_run *r)
 	if (!agent_run__end_child(r) || !agent_run__end_left_over(r))
 		return false;
 	agent_run__end_kept(r);
-	/* Both jobs write into the folder: end them first. */
+	/* Both jobs write into the directory: end them first. */
 	job__free(TAKE_PTR(r->packing));
 	collector__free(TAKE_PTR(r->collector));
-	if (r->folder)
-		run_folder__remove(r->folder);
+	if (r->directory)
+		run_dir__remove(r->directory);
 	return true;
 }
 
 /*
  * Many large objects take long, and the kubelet restarts an agent that does not answer. So a step
- * has a time limit. The next one begins with the runs that it did not reach.
+ * has a timeout. The next one begins with the runs that it did not reach.
  */
 int64_t runs__step(struct runs *runs)
 {
@@ -487,9 +487,9 @@ bool runs__say_end(struct runs *runs)
 		if (r->over || !r->segments || !agent_run__is_active(r))
 			continue;
 		if (r->message == NULL)
-			agent_run__set_message(r,
-					       "the agent of this node has ended; no fault is "
-					       "active there until a new agent continues the run");
+			agent_run__set_message(
+				r,
+				"the agent of this node has ended; no fault is active there until a new agent continues the run");
 		r->reason = "AgentEnded";
 		said &= agent_run__send_node(r) && agent_run__send_whole(r);
 	}

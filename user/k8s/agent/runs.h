@@ -2,7 +2,7 @@
 /*
  * runs.h: the runs of a cluster as one node sees them. Each object that asks for faults is a run.
  * If pods on this node are selected, the run has a child process here (child.h). The state of a run
- * is only in the API and in its folder, so a new agent continues where the last one stopped.
+ * is only in the API and in its directory, so a new agent continues where the last one stopped.
  *
  * A run is checked when something has changed or is due. The agent compares the wanted state with
  * the current one, then acts or sends a patch. It never assumes that a request has arrived: if a
@@ -35,7 +35,7 @@ struct runs_ops {
 struct runs_config {
 	const char *node, *agent; /* agent: the name of its pod, may be NULL */
 	const char *dir;
-	/* folder on a bpffs where faults stay on without a process; NULL: they end */
+	/* directory on a bpffs where faults stay on without a process; NULL: they end */
 	const char *pins;
 	const char *exe; /* the program of the children */
 	int64_t lead_ns; /* from setting the start time to the start */
@@ -53,7 +53,7 @@ void runs__free(struct runs *r);
 /* Changes from the watches. @obj is complete in runs__put(). */
 void runs__put(struct runs *r, enum run_kind kind, const json_t *obj);
 void runs__gone(struct runs *r, const json_t *obj);
-/* All objects of @kind are known now: remove the folders of deleted ones. */
+/* All objects of @kind are known now: remove the directories of deleted ones. */
 void runs__synced(struct runs *r, enum run_kind kind);
 
 /* Which pods the runs need to know. */

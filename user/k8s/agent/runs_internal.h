@@ -44,8 +44,8 @@ struct agent_run {
 	int64_t stop_seen_ns;
 
 	/* the part of this node */
-	char *folder; /* NULL: there is none */
-	bool looked;  /* agent_run__look() has restored the state that a previous agent left */
+	char *directory; /* NULL: there is none */
+	bool looked;	 /* agent_run__look() has restored the state that a previous agent left */
 	int64_t left_over_since_ns;
 	unsigned int segments;
 	struct child *child;
@@ -71,7 +71,7 @@ struct agent_run {
 	bool clock_known;
 	int64_t clock_lo_ns, clock_hi_ns;
 	int64_t live_at_ns; /* when to read live.json next */
-	/* In bytes, as last measured: memory of the child, and disk space of the folder. */
+	/* In bytes, as last measured: memory of the child, and disk space of the directory. */
 	uint64_t memory, disk;
 
 	enum record_state record;

@@ -96,10 +96,10 @@ json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err
 	       (strcmp(type, k->kind) != 0 || strcmp(k->group_version, own->group_version) != 0))
 		k++;
 	if (k == run_kinds + RUN_KINDS) {
-		err__set(err, -EINVAL,
-			 "spec.type: `%.40s` is not supported; expected NetworkChaos, PodChaos, "
-			 "DNSChaos, HTTPChaos or Workflow",
-			 type);
+		err__set(
+			err, -EINVAL,
+			"spec.type: `%.40s` is not supported; expected NetworkChaos, PodChaos, DNSChaos, HTTPChaos or Workflow",
+			type);
 		return NULL;
 	}
 	template = json_object_get(spec, k->template);

@@ -316,10 +316,11 @@ static struct why why(const json_t *obj, const struct object_facts *f, const str
 			"NodeSilent",
 			json_sprintf("node %s has not reported the end of its part", t->open_node)};
 	if (t->lost_node && !final)
-		return (struct why){"NodeSilent",
-				    json_sprintf("node %s does not confirm its faults: its agent "
-						 "does not answer",
-						 t->lost_node)};
+		return (struct why){
+			"NodeSilent",
+			json_sprintf(
+				"node %s does not confirm its faults: its agent does not answer",
+				t->lost_node)};
 	if (t->message)
 		return (struct why){t->reason, json_sprintf("node %s: %s", t->node, t->message)};
 	if (final && !t->n)

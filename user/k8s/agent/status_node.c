@@ -205,9 +205,9 @@ static void add_why(json_t *o, const struct node_facts *f, const json_t *pods)
 			if (!is_left_out(f, pod))
 				continue;
 			reason = "NotInjected";
-			words = json_sprintf("nothing is attached to pod %s: it was not found on "
-					     "this node",
-					     name);
+			words = json_sprintf(
+				"nothing is attached to pod %s: it was not found on this node",
+				name);
 			break;
 		}
 	}

@@ -54,15 +54,15 @@ static int service_url(char **ret, struct error *err)
 	bool v6 = host && strchr(host, ':');
 
 	if (!host || !*host || !port || !*port)
-		return err__set(err, -ENOENT,
-				"this is not a pod of a cluster: KUBERNETES_SERVICE_HOST and "
-				"KUBERNETES_SERVICE_PORT are not set; name a --kubeconfig");
+		return err__set(
+			err, -ENOENT,
+			"this is not a pod of a cluster: KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set; name a --kubeconfig");
 	if (strspn(port, "0123456789") != strlen(port) || strlen(port) > 5 ||
 	    strpbrk(host, "/?#@ \t\r\n"))
-		return err__set(err, -EINVAL,
-				"KUBERNETES_SERVICE_HOST `%s` and KUBERNETES_SERVICE_PORT `%s` are "
-				"not an address and port",
-				host, port);
+		return err__set(
+			err, -EINVAL,
+			"KUBERNETES_SERVICE_HOST `%s` and KUBERNETES_SERVICE_PORT `%s` are not an address and port",
+			host, port);
 	*ret = xasprintf("https://%s%s%s:%s", v6 ? "[" : "", host, v6 ? "]" : "", port);
 	return 0;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * exec.c: credentials from a command, as in the kubeconfigs of cloud providers (ExecCredential of
- * client.authentication.k8s.io). The command has a time limit, an empty stdin, and our stderr for
+ * client.authentication.k8s.io). The command has a timeout, an empty stdin, and our stderr for
  * its messages.
  */
 #include "k8s/client/internal.h"
@@ -131,8 +131,7 @@ int kube_exec__parse(const char *text, size_t len, struct kube_config *c, int64_
 	if (!token && !(cert && key))
 		return err__set(
 			err, -EINVAL,
-			"exec: the ExecCredential has neither a token nor a certificate with "
-			"its key");
+			"exec: the ExecCredential has neither a token nor a certificate with its key");
 	replace(&c->token, token);
 	replace(&c->cert_data, cert);
 	replace(&c->key_data, key);

@@ -38,7 +38,7 @@ struct transfer_call {
 	char method[16];
 	char *path, *content_type, *body; /* owned */
 	int64_t timeout_ns;		  /* of the whole exchange */
-	int64_t answer_ns;		  /* time limit for the status line; 0: none */
+	int64_t answer_ns;		  /* timeout for the status line; 0: none */
 };
 
 struct transfer {

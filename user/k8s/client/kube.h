@@ -14,7 +14,7 @@
  *   depth of JSON                                           KUBE_DEPTH_MAX
  *   values in one answer or object                          KUBE_VALUES_MAX (100 bytes each)
  * A list is read object by object, so only one object is in memory, whatever the size of the page.
- * Redirects are not followed. Time limits also hold for slow transfers.
+ * Redirects are not followed. Timeouts also hold for slow transfers.
  */
 #ifndef CHAOS_KUBE_H
 #define CHAOS_KUBE_H
@@ -69,9 +69,9 @@ int kube_config__in_cluster(const char *root, struct kube_config *ret, struct er
 
 /*
  * Read a kubeconfig. @path NULL: the first file of $KUBECONFIG that exists, else ~/.kube/config.
- * @context NULL: its current-context. Relative paths are relative to its folder. -ENOENT: no such
- * file; -EINVAL: "FILE:LINE:COL: message", with the nearest name if a context, cluster or user is
- * missing. Unknown keys are ignored, as by kubectl. No command is run and no server is
+ * @context NULL: its current-context. Relative paths are relative to its directory. -ENOENT: no
+ * such file; -EINVAL: "FILE:LINE:COL: message", with the nearest name if a context, cluster or user
+ * is missing. Unknown keys are ignored, as by kubectl. No command is run and no server is
  * contacted.
  */
 int kube_config__load(const char *path, const char *context, struct kube_config *ret,
@@ -132,7 +132,7 @@ struct kube_request {
 /*
  * Send a request. It succeeds with a 2xx status and a body. An answer that is incomplete, too long
  * or not JSON has its status, @body NULL and a message in @why. After 429 and 503 with Retry-After
- * (the server did nothing) it is sent again if the time limit allows. Nothing else is repeated,
+ * (the server did nothing) it is sent again if the timeout allows. Nothing else is repeated,
  * except that libcurl sends a request again if a persistent connection was closed before. A request
  * that timed out may have been executed.
  *

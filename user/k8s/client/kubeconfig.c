@@ -65,7 +65,7 @@ static int get_bool(struct reading *rd, const struct yaml_node *map, const char 
 	return 0;
 }
 
-/* The path of a file, relative to the folder of the kubeconfig. */
+/* The path of a file, relative to the directory of the kubeconfig. */
 static int get_path(struct reading *rd, const struct yaml_node *map, const char *key, char **ret)
 {
 	const char *slash = strrchr(rd->path, '/');
@@ -209,7 +209,7 @@ static int read_exec(struct reading *rd, const struct yaml_node *map)
 		return wrong(rd, map, "exec: expected a `command`");
 	if (!x->api_version || strncmp(x->api_version, "client.authentication.k8s.io/", 29) != 0)
 		return wrong(rd, map, "exec: expected apiVersion client.authentication.k8s.io/...");
-	/* With a "/", it is relative to the folder of the kubeconfig; else in $PATH. */
+	/* With a "/", it is relative to the directory of the kubeconfig; else in $PATH. */
 	if (strchr(x->command, '/')) {
 		r = get_path(rd, map, "command", &path);
 		if (r)
@@ -233,10 +233,10 @@ static int read_user(struct reading *rd, const struct yaml_node *map)
 		const struct yaml_node *n = yaml__get(map, refused[i]);
 
 		if (n && !yaml__is_null(n))
-			return wrong(rd, n,
-				     "%s is not supported; expected a certificate, a token, "
-				     "a password or exec",
-				     refused[i]);
+			return wrong(
+				rd, n,
+				"%s is not supported; expected a certificate, a token, a password or exec",
+				refused[i]);
 	}
 	r = get_path(rd, map, "client-certificate", &c->cert_file) ?: get_path(rd, map, "client-key", &c->key_file)
 		?: get_data(rd, map, "client-certificate-data", &c->cert_data)

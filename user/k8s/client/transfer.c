@@ -143,7 +143,7 @@ static int on_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
 	};
 
 	(void)arg, (void)purpose;
-	/* If these options fail, a dead connection is found later, by the time limit. */
+	/* If these options fail, a dead connection is found later, by the timeout. */
 	for (size_t i = 0; i < ARRAY_SIZE(options); i++)
 		setsockopt(fd, options[i].level, options[i].name, &options[i].value, sizeof(int));
 	return CURL_SOCKOPT_OK;

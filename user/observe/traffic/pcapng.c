@@ -203,11 +203,11 @@ static void statistics(struct pcapng *p, uint64_t lost, int64_t realtime_ns)
 {
 	char words[160];
 
-	snprintf(words, sizeof(words),
-		 "packets of the whole capture: %llu written, %llu without room in the file, %llu "
-		 "lost",
-		 (unsigned long long)p->counts.packets, (unsigned long long)p->counts.no_room,
-		 (unsigned long long)lost);
+	snprintf(
+		words, sizeof(words),
+		"packets of the whole capture: %llu written, %llu without room in the file, %llu lost",
+		(unsigned long long)p->counts.packets, (unsigned long long)p->counts.no_room,
+		(unsigned long long)lost);
 	for (uint32_t i = 0; i < p->n_interfaces && !p->failed; i++) {
 		begin(p, BLOCK_STATISTICS);
 		put_u32(p, i);

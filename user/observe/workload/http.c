@@ -172,7 +172,7 @@ static void prepare(struct loop *lp, struct loop_client *lc)
 	curl_easy_setopt(e, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(e, CURLOPT_PREREQFUNCTION, on_request);
 	curl_easy_setopt(e, CURLOPT_PREREQDATA, lc);
-	/* only a fallback: the loop's own time limit comes first and is exact */
+	/* only a fallback: the loop's own timeout comes first and is exact */
 	curl_easy_setopt(e, CURLOPT_CONNECTTIMEOUT_MS,
 			 (long)(cfg->w.timeout_ns / NS_PER_MS) + 1000);
 	/* Do not wait for name resolution, which ends by itself after the limits of resolv.conf. */

@@ -17,7 +17,7 @@
 
 #define CLIENTS_MAX 10000
 #define NAME_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
-/* How long clients may take to stop on a busy machine, beside the time limit of their attempts. */
+/* How long clients may take to stop on a busy machine, beside the timeout of their attempts. */
 #define STOP_NS (10 * NS_PER_S)
 /* How often clients check whether the start time is set. */
 #define START_LOOK_NS (10 * NS_PER_MS)
@@ -88,7 +88,7 @@ static int check_config(const struct load_config *cfg, const struct store_ops *o
 	    !(cfg->w.reads >= 0) || cfg->w.reads >= 1 || cfg->w.timeout_ns < NS_PER_MS)
 		return err__set(
 			err, -EINVAL,
-			"expected a rate above 0, reads in [0,1), a time limit of 1 ms or more");
+			"expected a rate above 0, reads in [0,1), a timeout of 1 ms or more");
 	if (cfg->w.think_ns < 0 || (ops->only_requests && !cfg->w.http.keys))
 		return err__set(err, -EINVAL, "expected a time to think, and what to ask for");
 	return 0;

@@ -7,7 +7,7 @@
  * (loop.h).
  *
  * Mode open: operations are due at a fixed rate, whether or not earlier ones were answered. If a
- * client is still busy when the time limit of an attempt has passed, the operation is not sent. It
+ * client is still busy when the timeout of an attempt has passed, the operation is not sent. It
  * is recorded as failed, with invoke_ns null. So the offered load stays as configured, and
  * latencies from the intended time have no coordinated omission. Mode closed: each client waits
  * (think time), does an operation, and waits again.
@@ -112,7 +112,7 @@ const char *load__has_failed(const struct load *l, char *buf, size_t size);
 /*
  * Use these when the network namespace of a place has gone, or when another process has it
  * (@elsewhere). load__leave() tells its clients to stop. load__settle() waits for them, at most one
- * time limit. load__return() starts them again in the new namespace. In mode open, operations that
+ * timeout. load__return() starts them again in the new namespace. In mode open, operations that
  * were due in between are recorded as failed and never sent; after @elsewhere they are skipped.
  * @resource_ip: new address for all clients; NULL: unchanged. If load__return() fails, the clients
  * stay stopped.

@@ -52,7 +52,7 @@ void http__close(struct loop *lp);
 /* Begin an attempt. loop__answered() may be called before it returns. */
 void http__begin(struct loop *lp, struct loop_client *lc);
 /*
- * End the transfer of @lc. False: nothing of the request was sent. If the time limit has passed,
+ * End the transfer of @lc. False: nothing of the request was sent. If the timeout has passed,
  * loop.c calls it, and loop__answered() is not called here.
  */
 bool http__end(struct loop *lp, struct loop_client *lc);

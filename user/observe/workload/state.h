@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * state.h: internal to this folder: a running workload. The clients at one place are one process
+ * state.h: internal to this directory: a running workload. The clients at one place are one process
  * without rights (lib/worker.h), with a copy of struct load from the time of its start. What all
  * processes of a workload write is in shared memory: struct load_common, struct place_counts and
  * struct client.

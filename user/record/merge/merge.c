@@ -273,17 +273,16 @@ static int tell_end(struct merge *m, struct part *p)
 	if (r)
 		return r;
 	if (!p->last_segment)
-		return merge__note(m, p->last_ns,
-				   "%s: its record ends at %.3f s%s%s%s, and goes on at %.3f s: in "
-				   "between, no fault was active there and nothing was recorded",
-				   p->node, SECONDS(p->last_ns), status ? " (" : "", status ?: cut,
-				   status ? ")" : "", SECONDS(p[1].from_ns));
+		return merge__note(
+			m, p->last_ns,
+			"%s: its record ends at %.3f s%s%s%s, and goes on at %.3f s: in between, no fault was active there and nothing was recorded",
+			p->node, SECONDS(p->last_ns), status ? " (" : "", status ?: cut,
+			status ? ")" : "", SECONDS(p[1].from_ns));
 	if (p->end)
 		return 0;
 	return merge__note(
 		m, p->last_ns,
-		"%s: its record ends at %.3f s without an end event%s: the process was killed, or "
-		"the rest is missing; later faults and events of this node are not known",
+		"%s: its record ends at %.3f s without an end event%s: the process was killed, or the rest is missing; later faults and events of this node are not known",
 		p->node, SECONDS(p->last_ns), cut);
 }
 

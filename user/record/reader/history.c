@@ -365,16 +365,18 @@ static int no_record(const char *dir, struct error *err)
 	struct stat st;
 
 	if (stat(dir, &st) < 0)
-		return err__set(err, -ENOENT, "%s: %s; expected the folder of a run", dir,
+		return err__set(err, -ENOENT, "%s: %s; expected the directory of a run", dir,
 				strerror(errno));
 	if (!S_ISDIR(st.st_mode))
 		return err__set(
 			err, -ENOTDIR,
-			"%s: a file; expected the folder of a run, which holds events.jsonl", dir);
+			"%s: a file; expected the directory of a run, which holds events.jsonl",
+			dir);
 	summary = xasprintf("%s/summary.json", dir);
-	return err__set(
-		err, -ENOENT, "%s/events.jsonl: no such file; expected the folder of a run%s", dir,
-		stat(summary, &st) == 0 ? ": summary.json alone cannot be analysed again" : "");
+	return err__set(err, -ENOENT,
+			"%s/events.jsonl: no such file; expected the directory of a run%s", dir,
+			stat(summary, &st) == 0 ? ": summary.json alone cannot be analysed again"
+						: "");
 }
 
 int history_reader__open(const char *dir, struct history_reader **ret, struct error *err)

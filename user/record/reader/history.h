@@ -114,7 +114,8 @@ struct history_workload {
 	int64_t clients, timeout_ns; /* HISTORY_NONE if not recorded */
 	double rate_per_s, reads;    /* -1 if not recorded */
 	const char *retry;	     /* the policy: "none", "immediate" ... or NULL */
-	int target; /* the endpoint whose server all clients ask; HISTORY_OTHER: each asks its own */
+	/* the endpoint whose server all clients ask; HISTORY_OTHER: each asks its own */
+	int target;
 };
 
 /* A request that is repeated to see whether a service works. */
@@ -206,7 +207,7 @@ struct history_ops {
 	struct hash_index index; /* of @forms */
 	size_t n, n_forms;
 	size_t room;	 /* operations that fit into @v */
-	const char *dir; /* folder for the file of many operations; NULL: no file */
+	const char *dir; /* directory for the file of many operations; NULL: no file */
 	int fd;
 	bool mapped; /* @v is in the file */
 };

@@ -5,9 +5,9 @@
  * its form, which many operations share. Each kind of operation and each result needs a new form
  * every 4.3 s (2^32 ns). Times are stored as differences, which are short.
  *
- * More than SPILL_MIN operations are stored in a file without a name, in the folder of the record.
- * The file is mapped into memory. The analysis reads it from the first operation to the last,
- * several times, so the parts that were read are unmapped again.
+ * More than SPILL_MIN operations are stored in a file without a name, in the directory of the
+ * record. The file is mapped into memory. The analysis reads it from the first operation to the
+ * last, several times, so the parts that were read are unmapped again.
  */
 #include "record/reader/history.h"
 #include "lib/array.h"

@@ -154,10 +154,10 @@ void line__run(struct line_reader *rd, const json_t *o)
 	int64_t version = line__int(rd, o, "version", REQUIRED, 1, INT32_MAX);
 
 	if (version > 1)
-		line__bad(rd,
-			  "the record is of version %d, written by a newer chaos; this one "
-			  "reads version 1",
-			  (int)version);
+		line__bad(
+			rd,
+			"the record is of version %d, written by a newer chaos; this one reads version 1",
+			(int)version);
 	h->name = line__string(rd, o, "name", REQUIRED);
 	h->description = line__string(rd, o, "description", OPTIONAL);
 	h->run_id = line__string(rd, o, "run_id", OPTIONAL);

@@ -48,10 +48,10 @@ static void read_every(struct reader *r, const struct yaml_node *n, void *every_
 		*(int64_t *)every_ns = ns / NS_PER_S * NS_PER_S;
 		return;
 	}
-	reader__error(r, n->pos,
-		      "%s: a run has no calendar, times in it count from its start; expected "
-		      "`@every` and a time from 1s to 720h, as in \"@every 10m\"",
-		      reader__found(n, found));
+	reader__error(
+		r, n->pos,
+		"%s: a run has no calendar, times in it count from its start; expected `@every` and a time from 1s to 720h, as in \"@every 10m\"",
+		reader__found(n, found));
 }
 
 /* `historyLimit` and `startingDeadlineSeconds`: checked, but not used here. */
@@ -106,9 +106,9 @@ static void emit_schedule(struct emission *em, const struct yaml_node *n, const 
 		return;
 	}
 	if (span > every && s->policy == POLICY_ALLOW) {
-		reader__error(em->r, n->pos,
-			      "each lasts longer than the time to the next one, and with "
-			      "concurrencyPolicy Allow they would overlap; expected Forbid");
+		reader__error(
+			em->r, n->pos,
+			"each lasts longer than the time to the next one, and with concurrencyPolicy Allow they would overlap; expected Forbid");
 		return;
 	}
 	/* Forbid: skip what is due while the previous one is on */
@@ -285,10 +285,10 @@ static int kind_of(struct reader *r, const struct yaml_node *doc)
 	what = kind && kind->kind == YAML_SCALAR ? mesh__unsupported(kind->text) : NULL;
 	if (!kind || !what)
 		return kind ? reader__word(r, kind, "kind", words, KINDS) : -1;
-	reader__error(r, kind->pos,
-		      "%s is %s, which chaos has not; expected NetworkChaos, PodChaos, DNSChaos, "
-		      "HTTPChaos, Schedule or Workflow",
-		      kind->text, what);
+	reader__error(
+		r, kind->pos,
+		"%s is %s, which chaos has not; expected NetworkChaos, PodChaos, DNSChaos, HTTPChaos, Schedule or Workflow",
+		kind->text, what);
 	return -1;
 }
 
@@ -405,9 +405,9 @@ struct yaml_node *chaosmesh__translate(struct reader *r, struct yaml *y)
 	r->path[0] = '\0';
 	/* If some faults end and others do not, nobody has said how long the run is. */
 	if (em.n_endless && em.n_endless < em.n && !all.run_ns)
-		reader__error(r, em.endless_pos,
-			      "no `duration` but other faults end: how long is the run? expected a "
-			      "duration, or annotation netchaos.dev/duration");
+		reader__error(
+			r, em.endless_pos,
+			"no `duration` but other faults end: how long is the run? expected a duration, or annotation netchaos.dev/duration");
 	if (!r->n_errors)
 		root = build(&em, &all);
 	free(all.name);

@@ -87,8 +87,7 @@ static const struct option check_options[] = {
 	FIELD("failureThreshold", UINT, mesh_check, failures, .lo = 1, .hi = 1000000, .def = "3",
 	      .help = "The check has failed after this many bad answers in a row."),
 	FIELD("successThreshold", UINT, mesh_check, successes, .lo = 1, .hi = 1000000, .def = "1",
-	      .help = "With mode Synchronous: the check has passed after this many good answers in "
-		      "a row."),
+	      .help = "With mode Synchronous: the check has passed after this many good answers in a row."),
 	OPTION("recordsHistoryLimit", HANDLED, .like = OPTION_UINT),
 	OPTION("http", TABLE, .required = true, .sub = &http_table),
 };

@@ -29,7 +29,7 @@ const char *mesh__unsupported(const char *kind)
 	static const struct {
 		const char *kind, *what;
 	} others[] = {
-		{"StressChaos", "load on processors and memory"},
+		{"StressChaos", "load on CPUs and memory"},
 		{"IOChaos", "faults of files"},
 		{"TimeChaos", "a wrong clock"},
 		{"KernelChaos", "faults inside the kernel"},
@@ -54,10 +54,10 @@ void mesh__read_type(struct reader *r, const struct yaml_node *n, void *type)
 
 	*(int *)type = what ? -1 : reader__word(r, n, "type of fault", mesh_kinds, MESH_KINDS);
 	if (what)
-		reader__error(r, n->pos,
-			      "%s is %s, which chaos has not; expected NetworkChaos, PodChaos, "
-			      "DNSChaos or HTTPChaos",
-			      text, what);
+		reader__error(
+			r, n->pos,
+			"%s is %s, which chaos has not; expected NetworkChaos, PodChaos, DNSChaos or HTTPChaos",
+			text, what);
 }
 
 int64_t mesh__span(const struct mesh_chaos *c)

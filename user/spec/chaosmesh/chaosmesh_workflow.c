@@ -104,11 +104,10 @@ static void template_type(struct reader *r, const struct yaml_node *n, void *obj
 		t->skipped = true;
 		return;
 	}
-	reader__error(r, n->pos,
-		      "%s is %s; expected Serial, Parallel, Suspend, StatusCheck, Schedule, "
-		      "NetworkChaos, PodChaos, DNSChaos or HTTPChaos, or the annotation "
-		      "netchaos.dev/skip-unsupported: \"true\" to leave such steps out",
-		      n->text, what);
+	reader__error(
+		r, n->pos,
+		"%s is %s; expected Serial, Parallel, Suspend, StatusCheck, Schedule, NetworkChaos, PodChaos, DNSChaos or HTTPChaos, or the annotation netchaos.dev/skip-unsupported: \"true\" to leave such steps out",
+		n->text, what);
 }
 
 static void template_children(struct reader *r, const struct yaml_node *n, void *obj)
@@ -438,10 +437,11 @@ static void run(struct reader *r, struct workflow *w, struct pos pos)
 		return;
 	walk(w, entry, NULL, 0);
 	if (!r->n_errors && w->waits && (w->n_steps > STEPS_MAX || w->em->steps->n))
-		reader__error(r, entry->pos,
-			      w->em->steps->n ? "a second Workflow that waits for checks or tasks; "
-						"expected a run for each"
-					      : "it has more than 1000 steps");
+		reader__error(
+			r, entry->pos,
+			w->em->steps->n
+				? "a second Workflow that waits for checks or tasks; expected a run for each"
+				: "it has more than 1000 steps");
 	if (r->n_errors)
 		return;
 	known = xcalloc(w->n_steps, sizeof(*known));

@@ -193,7 +193,7 @@ int mesh__kind(const char *name);
 /* The type of a Schedule or a template into an int; -1 after an error was reported. */
 void mesh__read_type(struct reader *r, const struct yaml_node *n, void *type);
 /*
- * What an unsupported kind of Chaos Mesh does, for messages: "load on processors and memory". NULL:
+ * What an unsupported kind of Chaos Mesh does, for messages: "load on CPUs and memory". NULL:
  * @kind is not one of these.
  */
 const char *mesh__unsupported(const char *kind);

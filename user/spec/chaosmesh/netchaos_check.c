@@ -63,8 +63,7 @@ static void check_correlation(struct reader *r, const char *key, const struct ne
 {
 	if (c->at && c->percent > 0 && c->percent < 100 && c->correlation >= 100)
 		refuse(r, key, c->at->pos,
-		       "correlation 100: all packets would be treated like the first one; expected "
-		       "less");
+		       "correlation 100: all packets would be treated like the first one; expected less");
 }
 
 void netchaos__check(struct reader *r, const struct mesh_chaos *c)
@@ -79,15 +78,13 @@ void netchaos__check(struct reader *r, const struct mesh_chaos *c)
 	check_correlation(r, "delay.reorder", &c->delay.reorder);
 	if (c->delay.reorder.percent > 0 && !c->delay.latency_ns && !c->delay.jitter_ns)
 		refuse(r, "delay.reorder", c->delay.reorder.at->pos,
-		       "a reordering with no delay: those that are chosen overtake the delayed "
-		       "ones");
+		       "a reordering with no delay: those that are chosen overtake the delayed ones");
 	if (c->delay.jitter_ns && c->delay.correlation >= 100)
 		refuse(r, "delay", c->delay.at->pos,
 		       "correlation 100: the jitter would never change; expected less");
 	if (c->delay.latency_ns + 4 * c->delay.jitter_ns > HORIZON_NS)
 		refuse(r, "delay", c->delay.at->pos,
-		       "latency and 4 times jitter are more than 60s, which is how long a packet "
-		       "is held at most");
+		       "latency and 4 times jitter are more than 60s, which is how long a packet is held at most");
 	if (does_nothing(c))
 		reader__error(r, c->pos,
 			      "all its percentages and times are 0: it would do nothing");

@@ -37,9 +37,9 @@ static void read_go_duration(struct reader *r, const struct yaml_node *n, int64_
 		return;
 	}
 	if (err == -EINVAL)
-		reader__refuse(r, n,
-			       "is not a valid duration; expected numbers with ns us ms s m h, as "
-			       "in 100ms or 1m30s");
+		reader__refuse(
+			r, n,
+			"is not a valid duration; expected numbers with ns us ms s m h, as in 100ms or 1m30s");
 	else
 		reader__refuse(r, n, "is out of range; expected %s and at most 720h",
 			       lo ? "more than 0" : "0 or more");
@@ -68,9 +68,9 @@ static void read_percent(struct reader *r, const struct yaml_node *n, void *fiel
 	if (!err || err == -ERANGE)
 		reader__refuse(r, n, "is out of range; expected 0 to 100");
 	else
-		reader__refuse(r, n,
-			       "is not a valid percentage; expected a number from 0 to 100, "
-			       "without %%, as in \"25\"");
+		reader__refuse(
+			r, n,
+			"is not a valid percentage; expected a number from 0 to 100, without %%, as in \"25\"");
 }
 
 /* --- delay ------------------------------------------------------------------------------------ */
@@ -123,9 +123,9 @@ static void read_rate(struct reader *r, const struct yaml_node *n, void *field)
 			*s = (char)tolower((unsigned char)*s);
 		return;
 	}
-	reader__refuse(r, n,
-		       "is not a valid rate; expected a number above 0 with bps kbps mbps gbps "
-		       "tbps (bytes a second) or bit kbit mbit gbit (bits a second), as in 1mbps");
+	reader__refuse(
+		r, n,
+		"is not a valid rate; expected a number above 0 with bps kbps mbps gbps tbps (bytes a second) or bit kbit mbit gbit (bits a second), as in 1mbps");
 }
 
 #define RATE                                                                                 \

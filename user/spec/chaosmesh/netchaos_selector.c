@@ -182,10 +182,10 @@ static void check_pods_alone(struct reader *r, const struct netchaos_peer *p)
 		const struct yaml_node *other = netchaos__part(p, key);
 
 		if (other && strcmp(key, "pods") != 0 && strcmp(key, "namespaces") != 0)
-			reader__error(r, other->pos,
-				      "`%s` together with `pods`: Chaos Mesh would ignore it; "
-				      "expected one of them",
-				      key);
+			reader__error(
+				r, other->pos,
+				"`%s` together with `pods`: Chaos Mesh would ignore it; expected one of them",
+				key);
 	}
 }
 
@@ -273,8 +273,8 @@ void netchaos__read_external(struct reader *r, const struct yaml_node *n, void *
 		x->host = xstrdup(text);
 		return;
 	}
-	reader__error(r, n->pos,
-		      "`%.64s` is not a valid target; expected an address, a network or a host "
-		      "name, with an optional port, as 10.0.0.0/8, [fd00::1]:80 or example.org:443",
-		      n->text);
+	reader__error(
+		r, n->pos,
+		"`%.64s` is not a valid target; expected an address, a network or a host name, with an optional port, as 10.0.0.0/8, [fd00::1]:80 or example.org:443",
+		n->text);
 }

@@ -64,25 +64,21 @@ static const char *const run_durations[] = {"until-stopped", NULL};
 static const struct option spec_options[] = {
 	OPTION("seed", CUSTOM, .parse = read_seed, .like = OPTION_UINT, .hi = INT64_MAX,
 	       .pattern = "^[0-9]{1,19}$",
-	       .help = "Seed of all random choices: the same seed gives the same faults. Without "
-		       "it, one is drawn and recorded."),
+	       .help = "Seed of all random choices: the same seed gives the same faults. Without it, one is drawn and recorded."),
 	OPTION("duration", CUSTOM, .required = true, .parse = read_run_duration,
 	       .words = run_durations, .pattern = " *" TIME_PATTERN " *", .example = "60s",
 	       .help = "How long the run lasts: a time, or until-stopped."),
 	FIELD("allowHost", BOOL, experiment, allow_host, .def = "false",
-	      .help = "Allow faults in the network namespace that chaos itself runs in. Not in a "
-		      "cluster."),
+	      .help = "Allow faults in the network namespace that chaos itself runs in. Not in a cluster."),
 	FIELD("maxEndpoints", UINT, experiment, max_endpoints, .lo = 1, .hi = 1000000,
-	      .help = "Refuse to run if the selectors find more processes, containers or pods than "
-		      "this."),
+	      .help = "Refuse to run if the selectors find more processes, containers or pods than this."),
 	OPTION("lab", CUSTOM, .parse = parse_lab, .sub = &lab_table),
 	OPTION("endpoints", CUSTOM, .parse = parse_endpoints, .sub = &selector_table,
 	       .forms = FORM_NAMED | FORM_MAP | FORM_LIST,
 	       .help = "Names for what faults act on. Each is a selector or a list of selectors."),
 	EACH("systems", "a list of systems", experiment, systems, n_systems, parse_system,
 	     .sub = &system_table, .forms = FORM_LIST | FORM_FILE, .example = "mine.yaml",
-	     .help = "Systems that chaos does not know: how to ask for their role and how to use "
-		     "them."),
+	     .help = "Systems that chaos does not know: how to ask for their role and how to use them."),
 	OPTION("steps", CUSTOM, .parse = parse_steps, .sub = &step_table, .forms = FORM_LIST,
 	       .items_max = STEPS_MAX),
 	OPTION("faults", CUSTOM, .parse = parse_faults, .sub = &fault_table, .forms = FORM_LIST,
@@ -135,7 +131,9 @@ static bool check_kind(struct reader *r, const struct yaml_node *root)
 
 /* --- what is filled in ------------------------------------------------------------------------ */
 
-/* The file's name without folder and extension, reduced to the characters that a name may have. */
+/*
+ * The file's name without directory and extension, reduced to the characters that a name may have.
+ */
 static char *name_from_file(const char *file)
 {
 	const char *base = strrchr(file, '/');

@@ -94,7 +94,7 @@ struct lab_node {
 	char **run; /* command lines, templates; started in order */
 	size_t n_run;
 	bool sh;	     /* run each by /bin/sh -c instead of splitting into words */
-	char *user;	     /* owner of its commands, files and folder; NULL = the caller */
+	char *user;	     /* owner of its commands, files and directory; NULL = the caller */
 	uint64_t disk_bytes; /* of a file system of its own at ${dir}/disk; 0: none */
 	struct ready ready;
 	struct lab_need *needs;
@@ -198,7 +198,7 @@ struct expectation {
 	bool quoted; /* quoted in the file: the text begins one column after @pos */
 };
 
-/* capture.pcapng of the run folder. */
+/* capture.pcapng of the run directory. */
 struct capture_options {
 	bool on;
 	unsigned int snaplen; /* bytes kept of each packet; default 256, 64 ... 2048 */

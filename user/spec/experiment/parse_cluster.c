@@ -32,8 +32,8 @@ static void fill_namespace(struct reader *r, struct yaml *y, const struct yaml_n
 	if (!strcmp(r->ctx->ns, PARSE_SYSTEM_NS)) {
 		reader__error(
 			r, pods->pos,
-			"the cluster's own pods are chosen only by naming the namespace; expected "
-			"`namespace: " PARSE_SYSTEM_NS "`");
+			"the cluster's own pods are chosen only by naming the namespace; expected `namespace: " PARSE_SYSTEM_NS
+			"`");
 		return;
 	}
 	emit__put(y, pods, "namespace", pods->pos, json_string(r->ctx->ns));
@@ -142,18 +142,17 @@ static void check_selector(struct reader *r, const struct selector *s)
 	const struct target_selector *t = s->target;
 
 	if (s->kind != SELECTOR_PODS && s->kind != SELECTOR_CIDR && s->kind != SELECTOR_HOST) {
-		reader__error(r, s->pos,
-			      "`%s` works only on a single machine, not in a cluster; expected "
-			      "pods, cidr or host",
-			      names[s->kind]);
+		reader__error(
+			r, s->pos,
+			"`%s` works only on a single machine, not in a cluster; expected pods, cidr or host",
+			names[s->kind]);
 		return;
 	}
 	for (size_t i = 0; t && i < t->n_excludes; i++)
 		if (t->excludes[i].kind != t->kind)
 			reader__error(
 				r, s->pos,
-				"`not` of another kind; in a cluster pods are left out of pods, "
-				"and networks out of networks");
+				"`not` of another kind; in a cluster pods are left out of pods, and networks out of networks");
 }
 
 static bool is_part(const struct experiment *e, size_t endpoint)
@@ -175,9 +174,9 @@ static void check_parts(struct reader *r, const struct fault *f, size_t fault)
 		return;
 	for (size_t i = 0; i < edges.n; i++)
 		if (is_part(r->e, edges.v[i].from) && is_part(r->e, edges.v[i].to)) {
-			reader__error(r, f->pos,
-				      "both sides choose by `container` or `process`, and no node "
-				      "knows both; expected one side of whole pods");
+			reader__error(
+				r, f->pos,
+				"both sides choose by `container` or `process`, and no node knows both; expected one side of whole pods");
 			break;
 		}
 	free(edges.v);
@@ -233,8 +232,7 @@ void parse_cluster_check(struct reader *r, const struct yaml *y)
 	       "a lab is made on one machine; here the pods are there already: expected endpoints");
 	if (e->allow_host)
 		refuse(r, spec, "allowHost",
-		       "faults on a node's own network may cut it off; this agent does not permit "
-		       "it");
+		       "faults on a node's own network may cut it off; this agent does not permit it");
 	for (size_t i = e->n_nodes; i < e->n_endpoints; i++)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++)
 			if (e->endpoints[i].selectors[k].value)
@@ -247,9 +245,9 @@ void parse_cluster_check(struct reader *r, const struct yaml *y)
 		if (e->probes[i].question.exchange.via == VIA_COMMAND)
 			reader__error(r, e->probes[i].pos, NO_COMMAND);
 		if (!e->probes[i].n_endpoints)
-			reader__error(r, e->probes[i].pos,
-				      "a probe would ask from the network of a node; expected "
-				      "`endpoints` to ask from");
+			reader__error(
+				r, e->probes[i].pos,
+				"a probe would ask from the network of a node; expected `endpoints` to ask from");
 	}
 	check_files(r, yaml__get(observe, "roles"), role_files, ARRAY_SIZE(role_files));
 	for (size_t i = 0; i < parse_count(faults); i++)
@@ -257,6 +255,5 @@ void parse_cluster_check(struct reader *r, const struct yaml *y)
 			    ARRAY_SIZE(delay_files));
 	if (e->capture.on)
 		refuse(r, observe, "capture",
-		       "captured packets would stay on the nodes; expected none, or run chaos "
-		       "there");
+		       "captured packets would stay on the nodes; expected none, or run chaos there");
 }

@@ -78,10 +78,10 @@ static void check_pair(struct reader *r, size_t inner, size_t outer)
 		return;
 	if (!schedule__edges(e, inner, &in_edges) && !schedule__edges(e, outer, &out_edges) &&
 	    is_within(&in_edges, &out_edges))
-		reader__error(r, in->pos,
-			      "`%s` meets no packet: `%s` on line %d takes all of them on the same "
-			      "edges, all that time",
-			      in->name, out->name, out->pos.line);
+		reader__error(
+			r, in->pos,
+			"`%s` meets no packet: `%s` on line %d takes all of them on the same edges, all that time",
+			in->name, out->name, out->pos.line);
 	free(in_edges.v);
 	free(out_edges.v);
 }

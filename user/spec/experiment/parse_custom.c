@@ -263,8 +263,9 @@ static const struct option counter_options[] = {
 static const struct option queue_options[] = {
 	OPERATION("push", "Add ${value} at the end.", .required = true),
 	OPERATION("pop", "Take the first value.", .required = true),
-	OPERATION("list", "All values that are left, at the end. Without it, `pop` takes them "
-			  "until there is none."),
+	OPERATION(
+		"list",
+		"All values that are left, at the end. Without it, `pop` takes them until there is none."),
 };
 static const struct option lock_options[] = {
 	OPERATION("acquire", "Take the lock for ${lease_ms}. The value is the fencing token.",
@@ -418,7 +419,7 @@ void parse_custom_workload(struct reader *r, const struct yaml_node *n, void *ob
 		parse_check(r, check, &workload_options[i], w);
 	}
 	if (!found)
-		reader__error(r, n->pos,
-			      "a workload without operations; expected one of set, register, cas, "
-			      "counter, queue, lock");
+		reader__error(
+			r, n->pos,
+			"a workload without operations; expected one of set, register, cas, counter, queue, lock");
 }

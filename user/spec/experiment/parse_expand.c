@@ -5,7 +5,7 @@
  *   `delay: {matrix: {eu: {us: 90ms}}}`: one fault for each pair of endpoints
  *   `{role: leader}`: one fault for each server that may lead
  *   `{random: 1, of: web}`: the same fault, with a new endpoint that is one of many pods
- * So the experiment in the run folder has the new faults too.
+ * So the experiment in the run directory has the new faults too.
  */
 #include "spec/chaosmesh/emit.h"
 #include "spec/experiment/parse.h"
@@ -222,9 +222,9 @@ static struct yaml_node *write_others(struct expansion *m, struct yaml_node *fau
 		if (!yaml__is(yaml__get(role, "role"), "follower") ||
 		    yaml__get(watch, "endpoints")->kind != YAML_SEQUENCE ||
 		    (resource && !yaml__is(resource, yaml__get(watch, "resource")->text))) {
-			reader__error(m->r, role->pos,
-				      "a second role in one fault; expected a follower of the same "
-				      "resource");
+			reader__error(
+				m->r, role->pos,
+				"a second role in one fault; expected a follower of the same resource");
 			return fault;
 		}
 		fault = replace(m, fault, role, others(m, role, watch, leader));
@@ -286,15 +286,14 @@ void parse_check_only_if(struct reader *r)
 					!strcmp(e->roles[k].endpoints[j], o->endpoint);
 		/* Each node knows only the roles of its own pods. */
 		if (o->resource && r->ctx->place == EXPERIMENT_CLUSTER)
-			reader__error(r, e->faults[i].pos,
-				      "a fault cannot follow a role in a cluster, because each "
-				      "node knows only the roles of its own pods; expected pods, "
-				      "for example by a label that follows the leader");
+			reader__error(
+				r, e->faults[i].pos,
+				"a fault cannot follow a role in a cluster, because each node knows only the roles of its own pods; expected pods, for example by a label that follows the leader");
 		else if (!asked)
-			reader__error(r, e->faults[i].pos,
-				      "nobody asks `%s` for its role in `%s`; expected both in "
-				      "`observe: roles:`",
-				      o->endpoint, o->resource);
+			reader__error(
+				r, e->faults[i].pos,
+				"nobody asks `%s` for its role in `%s`; expected both in `observe: roles:`",
+				o->endpoint, o->resource);
 	}
 }
 
@@ -320,8 +319,7 @@ void parse_check_after(struct reader *r)
 			 (e->faults[i].only_if.resource || fault__is_process(&e->faults[i])))
 			reader__error(
 				r, e->faults[i].pos,
-				"`after: {packets: ...}` begins in the kernel, which knows no "
-				"%s; expected %s",
+				"`after: {packets: ...}` begins in the kernel, which knows no %s; expected %s",
 				e->faults[i].only_if.resource ? "roles" : "processes",
 				e->faults[i].only_if.resource ? "endpoints by name"
 							      : "a fault of packets");

@@ -31,8 +31,7 @@ static void read_flap(struct reader *r, const struct yaml_node *n, void *field)
 
 static const struct option flap_options[] = {
 	FIELD("down", CUSTOM, flap, down, FLAP_TIME,
-	      .help = "How long the fault is active each time: a time, or a range from which a "
-		      "random time is drawn."),
+	      .help = "How long the fault is active each time: a time, or a range from which a random time is drawn."),
 	FIELD("up", CUSTOM, flap, up, FLAP_TIME,
 	      .help = "How long the fault is not active in between: a time or a range."),
 };
@@ -52,9 +51,9 @@ static void check_times(struct reader *r, const struct yaml_node *n, const struc
 		reader__error(r, flap->pos,
 			      "`every` and `flap` in one fault; expected one of them");
 	if (r->e->until_stopped && (f->at_ns || f->after.set || span || every || flap))
-		reader__error(r, n->pos,
-			      "in a run until it is stopped a fault is on all the time; expected "
-			      "`at: 0s` and no `for`, `every` or `flap`");
+		reader__error(
+			r, n->pos,
+			"in a run until it is stopped a fault is on all the time; expected `at: 0s` and no `for`, `every` or `flap`");
 	if (!every && !flap)
 		reader__refuse_key(r, n, "times",
 				   "repeats nothing; expected `every` or `flap` too");
@@ -135,10 +134,10 @@ static void check_processes(struct reader *r, const struct yaml_node *n, const s
 			what);
 	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
 		if (yaml__get(n, others[i]))
-			reader__error(r, yaml__get(n, others[i])->pos,
-				      "`%s` is about packets, and `%s` about processes; expected "
-				      "`to` alone",
-				      others[i], what);
+			reader__error(
+				r, yaml__get(n, others[i])->pos,
+				"`%s` is about packets, and `%s` about processes; expected `to` alone",
+				others[i], what);
 	if (!yaml__get(n, "to"))
 		reader__error(r, n->pos, "`%s` of whose processes? expected `to`", what);
 	for (size_t i = 0; i < f->to.n; i++) {
@@ -148,28 +147,26 @@ static void check_processes(struct reader *r, const struct yaml_node *n, const s
 			const struct selector *s = &ep->selectors[k];
 
 			if (!has_processes(s))
-				reader__error(r, yaml__get(n, "to")->pos,
-					      "`%s` of `%s`, which has no processes to choose: "
-					      "expected a lab's node, or a process, cgroup, unit, "
-					      "container or pods, without ports",
-					      what, s->value);
+				reader__error(
+					r, yaml__get(n, "to")->pos,
+					"`%s` of `%s`, which has no processes to choose: expected a lab's node, or a process, cgroup, unit, container or pods, without ports",
+					what, s->value);
 			else if (type == FAULT_RESTART && s->kind != SELECTOR_NODE)
 				reader__error(
 					r, yaml__get(n, "to")->pos,
-					"`restart` of `%s`: only a lab's node is started again; "
-					"expected `kill`, if something else starts it",
+					"`restart` of `%s`: only a lab's node is started again; expected `kill`, if something else starts it",
 					s->value);
 			else if (type > FAULT_RESTART && s->kind != SELECTOR_NODE)
-				reader__error(r, yaml__get(n, "to")->pos,
-					      "`%s` of `%s`, which is not a lab's node: only lab "
-					      "nodes have their own clock and disk",
-					      what, s->value);
+				reader__error(
+					r, yaml__get(n, "to")->pos,
+					"`%s` of `%s`, which is not a lab's node: only lab nodes have their own clock and disk",
+					what, s->value);
 			else if (type == FAULT_DISK && f->disk == DISK_FULL &&
 				 !parse_find_node(r->e, s->value)->disk_bytes)
-				reader__error(r, yaml__get(n, "to")->pos,
-					      "`%s` has no disk of its own; expected `disk: 100mb` "
-					      "there, and its data in ${dir}/disk",
-					      s->value);
+				reader__error(
+					r, yaml__get(n, "to")->pos,
+					"`%s` has no disk of its own; expected `disk: 100mb` there, and its data in ${dir}/disk",
+					s->value);
 		}
 	}
 }
@@ -227,8 +224,7 @@ static const struct option fault_options[] = {
 	      .forms = NAME_SET_FORMS,
 	      .help = "Endpoints that the fault spares: packets from and to them."),
 	FIELD("at", DURATION, fault, at_ns, .required = true, .unless = "after", .hi = TIME_MAX,
-	      .help = "When it begins, from the start of the run. With `after`, when it begins to "
-		      "wait for the event."),
+	      .help = "When it begins, from the start of the run. With `after`, when it begins to wait for the event."),
 	FIELD("after", CUSTOM, fault, after, .parse = after__parse, .sub = &after__options),
 	FIELD("for", DURATION, fault, for_ns, .lo = 1, .hi = TIME_MAX,
 	      .help = "How long it lasts; without it, to the end of the run."),
@@ -240,8 +236,7 @@ static const struct option fault_options[] = {
 	FIELD("match", CUSTOM, fault, match, .parse = match__parse, .sub = &match__options),
 	FIELD("only_if", TABLE, fault, only_if, .sub = &only_if_table),
 	FIELD("ramp", DURATION, fault, ramp_ns, .lo = 1, .hi = TIME_MAX,
-	      .help = "How long values written as A..B take from A to B; without it, as long as "
-		      "`for`."),
+	      .help = "How long values written as A..B take from A to B; without it, as long as `for`."),
 /* read by fault_type__parse() */
 #define X(NAME, key, ...) \
 	OPTION(#key, HANDLED, .sub = &fault_type__##key.options, .forms = FORM_MAP | FORM_SCALAR),
@@ -279,9 +274,9 @@ static void check_ramp(struct reader *r, const struct yaml_node *n, struct fault
 	if (!r->has_ramp || ramp)
 		return;
 	if (f->for_ns < 0)
-		reader__error(r, r->ramp_pos,
-			      "changes over which time? expected `ramp`, or `for`, which is the "
-			      "ramp where none is given");
+		reader__error(
+			r, r->ramp_pos,
+			"changes over which time? expected `ramp`, or `for`, which is the ramp where none is given");
 	else
 		f->ramp_ns = f->for_ns;
 }

@@ -19,7 +19,9 @@ struct include {
 	size_t len;	       /* bytes of all text read so far */
 };
 
-/* The path of @name, relative to the experiment's folder. The experiment keeps it for messages. */
+/*
+ * The path of @name, relative to the experiment's directory. The experiment keeps it for messages.
+ */
 static const char *path_of(struct reader *r, const char *name)
 {
 	const char *slash = strrchr(r->file, '/');
@@ -104,9 +106,9 @@ void parse_include_systems(struct reader *r, struct yaml *y, size_t len,
 		return;
 	n = reader__list(r, old, "a list of systems");
 	if (n && !source) {
-		reader__error(r, old->pos,
-			      "a file of systems; expected the systems: there is no "
-			      "folder for it to be in");
+		reader__error(
+			r, old->pos,
+			"a file of systems; expected the systems: there is no directory for it to be in");
 		return;
 	}
 	in.out = yaml__new_sequence(y);

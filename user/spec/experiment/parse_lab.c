@@ -53,10 +53,11 @@ char *parse_expand(struct reader *r, const struct yaml_node *n, bool operation)
 		template__expand(n->text, operation ? known_in_operation : known_name, r->e, &err);
 
 	if (!text)
-		reader__error(r, n->pos, "%s; expected %s", err.msg,
-			      operation ? "value, expect, key, client, workload, id, lease_ms, or "
-					  "ip, ip6, node, dir, NODE.ip, NODE.ip6 of the lab"
-					: "ip, ip6, node, dir, or NODE.ip, NODE.ip6 of a lab node");
+		reader__error(
+			r, n->pos, "%s; expected %s", err.msg,
+			operation
+				? "value, expect, key, client, workload, id, lease_ms, or ip, ip6, node, dir, NODE.ip, NODE.ip6 of the lab"
+				: "ip, ip6, node, dir, or NODE.ip, NODE.ip6 of a lab node");
 	return text;
 }
 
@@ -98,10 +99,10 @@ static void node_files(struct reader *r, const struct yaml_node *n, void *obj)
 		struct lab_file *file;
 
 		if (!is_inside(key->text)) {
-			reader__error(r, key->pos,
-				      "`%.64s` is not inside the node's folder; expected a "
-				      "relative path without `..`",
-				      key->text);
+			reader__error(
+				r, key->pos,
+				"`%.64s` is not inside the node's directory; expected a relative path without `..`",
+				key->text);
 			continue;
 		}
 		if (value->kind != YAML_SCALAR) {
@@ -191,14 +192,13 @@ static void node_ready(struct reader *r, const struct yaml_node *n, void *field)
 static const struct option node_options[] = {
 	OPTION("files", CUSTOM, .parse = node_files, .like = OPTION_TEXT, .forms = FORM_NAMED,
 	       .example = "{redis.conf: \"port 6379\"}",
-	       .help = "Files to write into the node's folder, by name, with their text."),
+	       .help = "Files to write into the node's directory, by name, with their text."),
 	OPTION("run", CUSTOM, .parse = node_run, .like = OPTION_STRING,
 	       .forms = FORM_SCALAR | FORM_LIST, .example = "redis-server ${dir}/redis.conf",
 	       .help = "Command lines to start, in this order."),
 	FIELD("sh", BOOL, lab_node, sh, .def = "false", .help = "Run each command by /bin/sh -c."),
 	FIELD("user", STRING, lab_node, user, .example = "postgres",
-	      .help = "User that runs the commands and owns the files. Without it, the one who "
-		      "runs chaos."),
+	      .help = "User that runs the commands and owns the files. Without it, the one who runs chaos."),
 	FIELD("disk", CUSTOM, lab_node, disk_bytes, .parse = node_disk, .like = OPTION_SIZE,
 	      .example = "100mb",
 	      .help = "Size of a file system of its own at ${dir}/disk, which a fault can fill. "
@@ -212,7 +212,7 @@ static const struct option_table node_table = KEYS("a node", "A node of the lab.
 
 /* --- all nodes -------------------------------------------------------------------------------- */
 
-/* Check the name of a node: the names of devices and folders are made from it. */
+/* Check the name of a node: the names of devices and directories are made from it. */
 static bool node_name(struct reader *r, const struct yaml_node *key)
 {
 	const char *name = key->text;
@@ -223,8 +223,7 @@ static bool node_name(struct reader *r, const struct yaml_node *key)
 	if (!ok)
 		reader__error(
 			r, key->pos,
-			"`%.64s` is not a valid node name; expected a-z, 0-9 and `-`, at most %d, "
-			"beginning with a letter or digit",
+			"`%.64s` is not a valid node name; expected a-z, 0-9 and `-`, at most %d, beginning with a letter or digit",
 			name, NODE_NAME_MAX);
 	else if (!strcmp(name, "all") || !strcmp(name, "other"))
 		reader__error(r, key->pos, "`%s` is reserved; choose another name", name);
@@ -274,8 +273,7 @@ static void lab_nodes(struct reader *r, const struct yaml_node *n, void *obj)
 static const struct option lab_options[] = {
 	OPTION("nodes", CUSTOM, .required = true, .parse = lab_nodes, .sub = &node_table,
 	       .forms = FORM_NAMED | FORM_MAP | FORM_NULL,
-	       .help = "Nodes by name. Each is a network namespace with its own address, and an "
-		       "endpoint of the same name."),
+	       .help = "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name."),
 };
 const struct option_table lab_table =
 	KEYS("a lab", "Servers that chaos starts on this machine for the run. Not in a cluster.",

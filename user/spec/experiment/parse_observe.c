@@ -36,13 +36,13 @@ void parse_enterables(struct reader *r, const struct yaml_node *n, void *field)
 		if (index == SIZE_MAX)
 			continue;
 		if (!is_enterable(&r->e->endpoints[index])) {
-			reader__error(r, item->pos,
-				      "`%s` is not a network namespace that could be entered; "
-				      "expected %s",
-				      item->text,
-				      r->ctx->place == EXPERIMENT_HERE
-					      ? "a lab node, a netns, pods or a container"
-					      : "pods");
+			reader__error(
+				r, item->pos,
+				"`%s` is not a network namespace that could be entered; expected %s",
+				item->text,
+				r->ctx->place == EXPERIMENT_HERE
+					? "a lab node, a netns, pods or a container"
+					: "pods");
 			continue;
 		}
 		for (size_t j = 0; j < *n_names && index != SIZE_MAX; j++)
@@ -70,9 +70,9 @@ static const struct option capture_options[] = {
 	      .unit = "bytes", .help = "How much of each packet is written."),
 	FIELD("max", SIZE, capture_options, max, .lo = 64 << 10, .hi = 4LL << 30, .def = "64mb",
 	      .help = "Largest size of the file."),
-	ENTERABLES(capture_options, .example = "[n1, n2]",
-		   .help = "Whose packets are written. Without it, those of all endpoints of the "
-			   "faults."),
+	ENTERABLES(
+		capture_options, .example = "[n1, n2]",
+		.help = "Whose packets are written. Without it, those of all endpoints of the faults."),
 };
 static const struct option_table capture_table =
 	KEYS("capture", "Write packets, with the faults that hit them, to capture.pcapng.",

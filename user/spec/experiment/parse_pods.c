@@ -158,8 +158,7 @@ static const struct option pods_options[] = {
 	OPTION("expressions", CUSTOM, .parse = parse_pod_expressions, .sub = &pod_expression_table,
 	       .forms = FORM_LIST, .help = "Pods whose labels meet all these conditions."),
 	OPTION("hostNetwork", CUSTOM, .parse = host_network, .like = OPTION_BOOL,
-	       .help = "Whether pods that use the network of their node are chosen too. In a "
-		       "cluster, such pods are refused unless this is true."),
+	       .help = "Whether pods that use the network of their node are chosen too. In a cluster, such pods are refused unless this is true."),
 	OPTION("device", HANDLED, .id = TARGET_KEY_POD_DEVICE, .like = OPTION_STRING,
 	       .example = "eth0", .help = "Only packets of this device of the pods."),
 	OPTION("container", HANDLED, .id = TARGET_KEY_POD_CONTAINER, .like = OPTION_STRING,
@@ -192,18 +191,16 @@ bool parse_pods(struct reader *r, const struct yaml_node *n, struct target_selec
 	if (!parse_target_keys(r, n, &pods_table, t))
 		return false;
 	if (t->device && target_selector__is_part(t))
-		reader__error(r, yaml__get(n, "device")->pos,
-			      "the packets of single sockets cannot be told apart by a device; "
-			      "expected none");
+		reader__error(
+			r, yaml__get(n, "device")->pos,
+			"the packets of single sockets cannot be told apart by a device; expected none");
 	if (n->n / 2 > reader__count(n, others, ARRAY_SIZE(others)))
 		return true;
 	reader__error(
 		r, n->pos,
 		r->ctx->place == EXPERIMENT_HERE
-			? "pods need one of namespace, name, labels, node, namespaces, names, "
-			  "expressions"
-			: "pods need one of namespace, name, labels, node, namespaces, names, "
-			  "expressions, annotations, nodes, nodeLabels, phases, fields");
+			? "pods need one of namespace, name, labels, node, namespaces, names, expressions"
+			: "pods need one of namespace, name, labels, node, namespaces, names, expressions, annotations, nodes, nodeLabels, phases, fields");
 	return false;
 }
 

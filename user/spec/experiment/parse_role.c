@@ -62,10 +62,10 @@ static void role_vip(struct reader *r, const struct yaml_node *n, void *field)
 	char **vip = field;
 
 	if (reader__string(r, n, "an address", vip) && !parse_is_address(*vip))
-		reader__error(r, n->pos,
-			      "`%.64s` is not a valid address; expected one as 10.99.0.100, "
-			      "without length",
-			      *vip);
+		reader__error(
+			r, n->pos,
+			"`%.64s` is not a valid address; expected one as 10.99.0.100, without length",
+			*vip);
 }
 
 static void role_url(struct reader *r, const struct yaml_node *n, void *field)
@@ -93,10 +93,10 @@ static void role_lease(struct reader *r, const struct yaml_node *n, void *field)
 	if (!slash || slash == *lease || !slash[1] || strchr(slash + 1, '/') ||
 	    (*lease)[strspn(*lease, "abcdefghijklmnopqrstuvwxyz0123456789-./")] ||
 	    strlen(*lease) > 240)
-		reader__error(r, n->pos,
-			      "`%.64s` is not a valid lease; expected NAMESPACE/NAME, as in "
-			      "kube-system/kube-scheduler",
-			      *lease);
+		reader__error(
+			r, n->pos,
+			"`%.64s` is not a valid lease; expected NAMESPACE/NAME, as in kube-system/kube-scheduler",
+			*lease);
 }
 
 static void role_token(struct reader *r, const struct yaml_node *n, void *obj)

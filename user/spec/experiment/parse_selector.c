@@ -29,8 +29,7 @@ static const struct option_table exclude_table = {
 static const struct option selector_options[] = {
 	OPTION("netns", HANDLED, .id = SELECTOR_NETNS, .like = OPTION_UINT, .hi = INT32_MAX,
 	       .pattern = "^.+$", .example = "db",
-	       .help = "A network namespace: a name, a path or a pid. With `interface`, where that "
-		       "is. Not in a cluster."),
+	       .help = "A network namespace: a name, a path or a pid. With `interface`, where that is. Not in a cluster."),
 	OPTION("cidr", HANDLED, .id = SELECTOR_CIDR, .like = OPTION_STRING, .example = "10.0.0.0/8",
 	       .help = "Addresses, wherever they are."),
 	OPTION("host", HANDLED, .id = SELECTOR_HOST, .like = OPTION_STRING,

@@ -22,9 +22,7 @@ static const struct option step_options[] = {
 	FIELD("name", STRING, row, step.name, .required = true, .hi = NAME_MAX_LEN,
 	      .pattern = NAME_PATTERN, .example = "ready", .help = "Its name."),
 	FIELD("run", WORD, row, step.kind, .required = true, .words = step_kinds, .unit = "step",
-	      .help = "`serial` and `parallel` run their parts. `wait` lasts for its time, and "
-		      "`check` until the probe with its name has passed or failed. `task` is only "
-		      "in a Workflow."),
+	      .help = "`serial` and `parallel` run their parts. `wait` lasts for its time, and `check` until the probe with its name has passed or failed. `task` is only in a Workflow."),
 	FIELD("in", STRING, row, in, .example = "all",
 	      .help = "The step that it is a part of. All but the first step are parts."),
 	FIELD("for", DURATION, row, step.for_ns, .hi = TIME_MAX,
@@ -63,10 +61,10 @@ static bool enter(struct reader *r, size_t index, const char *in, size_t *open, 
 		     v[open[d - 1]].kind == STEP_WAIT || v[open[d - 1]].kind == STEP_CHECK))
 		d--;
 	if ((index && !d) || (!index && in) || d == DEPTH_MAX) {
-		reader__error(r, v[index].pos,
-			      "`%s` is in no step; expected `in` with the name of a serial, "
-			      "parallel or task step, whose parts follow it",
-			      v[index].name);
+		reader__error(
+			r, v[index].pos,
+			"`%s` is in no step; expected `in` with the name of a serial, parallel or task step, whose parts follow it",
+			v[index].name);
 		return false;
 	}
 	for (size_t i = 0; i < d; i++)
@@ -98,10 +96,10 @@ void parse_steps(struct reader *r, const struct yaml_node *n, void *obj)
 		if (s->when)
 			parse_check_condition(r, yaml__get(item, "when")->pos, s->when);
 		if (s->kind == STEP_TASK && (r->ctx->place == EXPERIMENT_HERE || !s->template))
-			reader__error(r, item->pos,
-				      "`%s` is a container that a cluster starts; expected a "
-				      "Workflow there",
-				      s->name);
+			reader__error(
+				r, item->pos,
+				"`%s` is a container that a cluster starts; expected a Workflow there",
+				s->name);
 	}
 	if (!ok) {
 		steps__free(e->steps, e->n_steps);

@@ -82,8 +82,7 @@ static const struct option session_options[] = {
 	      .like = OPTION_STRING, .help = "The program, in the node's network."),
 	FIELD("send", CUSTOM, custom_system, send, .required = true, .parse = read_send,
 	      .like = OPTION_STRING,
-	      .help = "The question, with \\n, \\r, \\t, \\\\ and \\xHH. The answer ends with the "
-		      "line that matches `leader`, `candidate` or `follower`."),
+	      .help = "The question, with \\n, \\r, \\t, \\\\ and \\xHH. The answer ends with the line that matches `leader`, `candidate` or `follower`."),
 };
 static const struct option_table session_table =
 	KEYS("a session", "Ask a program that is started once and kept.", session_options);
@@ -189,8 +188,7 @@ void parse_system(struct reader *r, const struct yaml_node *n, void *system)
 	if (s->kind == EXCHANGE_SESSION && !s->follower_re)
 		reader__error(
 			r, n->pos,
-			"a system with `session` needs `follower`: its answer ends with the line "
-			"that says the role");
+			"a system with `session` needs `follower`: its answer ends with the line that says the role");
 	if (s->name)
 		check_name(r, yaml__get(n, "name")->pos, s);
 }

@@ -76,8 +76,7 @@ static const struct option process_options[] = {
 	       .example = "/usr/bin/etcd", .help = "Program: its path, or the last part of it."),
 	OPTION("args", HANDLED, .id = TARGET_KEY_ARGS, .like = OPTION_STRING,
 	       .example = "\"*--name n1*\"",
-	       .help = "Arguments, joined by blanks, as a glob: `*` is any text, `?` one "
-		       "character."),
+	       .help = "Arguments, joined by blanks, as a glob: `*` is any text, `?` one character."),
 	OPTION("user", HANDLED, .id = TARGET_KEY_USER, .like = OPTION_UINT, .hi = UINT32_MAX,
 	       .pattern = "^.+$", .example = "postgres", .help = "User, by name or number."),
 	FIELD("tree", BOOL, target_selector, tree, .def = "false",
@@ -137,8 +136,7 @@ static bool parse_cgroup(struct reader *r, const struct yaml_node *n, struct tar
 
 static const struct option container_options[] = {
 	OPTION("name", HANDLED, .id = TARGET_KEY_CONTAINER, .like = OPTION_STRING,
-	       .help = "Name of the container, a glob as \"web-*\", a label as KEY=VALUE, or the "
-		       "beginning of its id."),
+	       .help = "Name of the container, a glob as \"web-*\", a label as KEY=VALUE, or the beginning of its id."),
 	OPTION("compose", HANDLED, .id = TARGET_KEY_CONTAINER_COMPOSE, .like = OPTION_STRING,
 	       .example = "shop/web",
 	       .help = "Service of Compose as PROJECT/SERVICE: all its containers."),

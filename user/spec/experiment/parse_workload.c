@@ -193,8 +193,7 @@ static const struct option keys_options[] = {
 	      .help = "${key} is a number from 0 to one less than this."),
 	FIELD("zipf", CUSTOM, http_load, zipf, .parse = read_zipf, .like = OPTION_NUMBER, .hi = 10,
 	      .pattern = "^ *[0-9]+(\\.[0-9]+)? *$", .def = "0",
-	      .help = "Exponent of Zipf's law for how often each key is used; 0: all equally "
-		      "often."),
+	      .help = "Exponent of Zipf's law for how often each key is used; 0: all equally often."),
 };
 static const struct option_table keys_table =
 	KEYS("keys", "With http: the values of ${key}.", keys_options);
@@ -312,8 +311,7 @@ static const struct option workload_options[] = {
 	      .pattern = NAME_PATTERN, .help = "Its name in reports."),
 	OPTION("system", CUSTOM, .required = true, .parse = workload_system, .like = OPTION_STRING,
 	       .example = "redis",
-	       .help = "The system that the clients use: one of `systems`, or one that `chaos help "
-		       "system` lists."),
+	       .help = "The system that the clients use: one of `systems`, or one that `chaos help system` lists."),
 	FIELD("check", CUSTOM, workload, check, .parse = read_word, .words = check_words,
 	      .unit = "check", .help = "What the clients do, and what must hold for the answers."),
 	ENTERABLES(
@@ -326,8 +324,7 @@ static const struct option workload_options[] = {
 	FIELD("fenced", BOOL, workload, fenced, .def = "false",
 	      .help = "With lock: that server refuses a token lower than one that it has seen."),
 	FIELD("ordered", BOOL, workload, ordered, .def = "false",
-	      .help = "With queue: values have to come out in the order in which they were "
-		      "pushed."),
+	      .help = "With queue: values have to come out in the order in which they were pushed."),
 	FIELD("port", PORT, workload, port,
 	      .help = "Port of the system. Without it, its usual one."),
 	FIELD("user", STRING, workload, login.user, .help = "User to log in as."),
@@ -341,8 +338,7 @@ static const struct option workload_options[] = {
 	FIELD("clients", UINT, workload, clients, .lo = 1, .hi = 10000,
 	      .help = "Number of clients. Without it, one for each endpoint."),
 	FIELD("mode", WORD, workload, mode, .words = load_modes, .def = "open",
-	      .help = "Whether operations are due at a fixed rate (open), or a client waits for "
-		      "its answer first (closed)."),
+	      .help = "Whether operations are due at a fixed rate (open), or a client waits for its answer first (closed)."),
 	FIELD("rate", RATE, workload, rate_per_s, .hi = 100000,
 	      .help = "With mode open: operations of all clients together."),
 	FIELD("arrival", WORD, workload, poisson, .words = arrivals, .def = "even",
@@ -356,8 +352,7 @@ static const struct option workload_options[] = {
 	      .forms = FORM_MAP | FORM_SCALAR),
 	FIELD("connections", WORD, workload, connect_anew, .words = connection_words,
 	      .unit = "kind of connections", .def = "keep",
-	      .help = "With http: whether a client keeps its connection, or makes a new one for "
-		      "each attempt."),
+	      .help = "With http: whether a client keeps its connection, or makes a new one for each attempt."),
 	FIELD("url", CUSTOM, workload, http.url, .parse = read_url, .like = OPTION_STRING,
 	      .example = "http://${ip}:8080/item/${key}", .help = "With http: what is requested."),
 	FIELD("method", CUSTOM, workload, http.method, .parse = read_method, .like = OPTION_STRING,

@@ -78,10 +78,10 @@ static int short_ports(char *list, struct port_list *ret, struct error *err)
 		struct port_range range;
 
 		if (!parse_port_range(p, &range))
-			return err__set(err, -EINVAL,
-					"`%.64s` is not a valid port; expected 1 to 65535 or a "
-					"range as 8000-8100",
-					p);
+			return err__set(
+				err, -EINVAL,
+				"`%.64s` is not a valid port; expected 1 to 65535 or a range as 8000-8100",
+				p);
 		if (ret->n == PARSE_PORTS_MAX)
 			return err__set(err, -EINVAL, "more than %d ports and ranges",
 					PARSE_PORTS_MAX);
@@ -143,10 +143,10 @@ static bool is_kind(const char *word, struct error *err)
 		err__set(err, -EINVAL, "unknown selector `%.64s:`; did you mean `%s:`?", word,
 			 near);
 	else
-		err__set(err, -EINVAL,
-			 "unknown selector `%.64s:`; expected pid, tree, comm, exe, args, user, "
-			 "cgroup, unit, container, pod, pods, netns, interface, cidr, host",
-			 word);
+		err__set(
+			err, -EINVAL,
+			"unknown selector `%.64s:`; expected pid, tree, comm, exe, args, user, cgroup, unit, container, pod, pods, netns, interface, cidr, host",
+			word);
 	return false;
 }
 

@@ -16,9 +16,9 @@ static void after_match(struct reader *r, const struct yaml_node *n, void *match
 
 	match__parse(r, n, match);
 	if (m->connections > 0 || m->existing || m->after || m->nth || m->first || m->http.set)
-		reader__error(r, n->pos,
-			      "an event of packets goes by what each packet is; expected `match` "
-			      "without connections, requests, http, after, nth and first");
+		reader__error(
+			r, n->pos,
+			"an event of packets goes by what each packet is; expected `match` without connections, requests, http, after, nth and first");
 }
 
 static const struct option options[] = {
@@ -27,8 +27,7 @@ static const struct option options[] = {
 	FIELD("writes", UINT, after, writes, .lo = 1, .hi = UINT32_MAX, .example = "1000",
 	      .help = "Clients have got answers to this many writes or requests."),
 	FIELD("packets", UINT, after, packets, .lo = 1, .hi = UINT32_MAX, .example = "3",
-	      .help = "This many packets have passed between the endpoints of the fault. The fault "
-		      "already acts on the next packet."),
+	      .help = "This many packets have passed between the endpoints of the fault. The fault already acts on the next packet."),
 	FIELD("match", CUSTOM, after, match, .parse = after_match, .sub = &match__options,
 	      .help = "With `packets`: only these."),
 	FIELD("fault", STRING, after, fault, .example = "cut",
@@ -42,8 +41,7 @@ static const struct option options[] = {
 	FIELD("wait", DURATION, after, wait_ns, .hi = TIME_MAX, .example = "500ms",
 	      .help = "With the other events: how long after them."),
 	FIELD("within", DURATION, after, within_ns, .lo = 1, .hi = TIME_MAX, .example = "20s",
-	      .help = "The event counts only within this time from `at`. Without it, to the end "
-		      "of the run."),
+	      .help = "The event counts only within this time from `at`. Without it, to the end of the run."),
 };
 const struct option_table after__options =
 	KEYS("an event", "The fault begins after an event, which counts from `at` on.", options);
@@ -59,9 +57,9 @@ void after__parse(struct reader *r, const struct yaml_node *n, void *after)
 	if (!!yaml__get(n, "leader_change") + !!yaml__get(n, "writes") + !!yaml__get(n, "fault") +
 		    !!yaml__get(n, "packets") + !!yaml__get(n, "step") !=
 	    1)
-		reader__error(r, n->pos,
-			      "after which event? expected one of leader_change, writes, packets, "
-			      "fault, step");
+		reader__error(
+			r, n->pos,
+			"after which event? expected one of leader_change, writes, packets, fault, step");
 	else if (yaml__get(n, "match") && !a->packets)
 		reader__error(r, n->pos, "`match` goes with `packets`");
 	else if (!yaml__get(n, "fault") && (yaml__get(n, "ends") || yaml__get(n, "begins")))

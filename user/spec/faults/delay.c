@@ -39,9 +39,7 @@ static const struct option options[] = {
 	      .help = "Whether jitter may reorder packets (free) or not (keep)."),
 	OPTION("matrix", HANDLED, .forms = FORM_NAMED | FORM_MAP,
 	       .example = "{eu: {us: 90ms, ap: 160ms}, us: {ap: 120ms}}",
-	       .help = "Instead of `latency`, `from` and `to`: the latency from each endpoint to "
-		       "each other one. If only one direction is given, it applies to both. A "
-		       "latency from an endpoint to itself applies between its members."),
+	       .help = "Instead of `latency`, `from` and `to`: the latency from each endpoint to each other one. If only one direction is given, it applies to both. A latency from an endpoint to itself applies between its members."),
 };
 
 /* The distribution and its file; @n is a mapping. */
@@ -94,22 +92,20 @@ static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 	for (size_t i = 0; i < 2; i++) {
 		some |= latency[i] > 0 || jitters[i] > 0;
 		if (latency[i] + JITTERS * jitters[i] > (double)HORIZON_NS) {
-			reader__error(r, jitter ? jitter->pos : n->pos,
-				      "latency %s and %d times jitter %s are more than %s, which "
-				      "is how long a packet is held at most",
-				      units__format_duration((int64_t)latency[i], a, sizeof(a)),
-				      JITTERS,
-				      units__format_duration((int64_t)jitters[i], b, sizeof(b)),
-				      units__format_duration(HORIZON_NS, c, sizeof(c)));
+			reader__error(
+				r, jitter ? jitter->pos : n->pos,
+				"latency %s and %d times jitter %s are more than %s, which is how long a packet is held at most",
+				units__format_duration((int64_t)latency[i], a, sizeof(a)), JITTERS,
+				units__format_duration((int64_t)jitters[i], b, sizeof(b)),
+				units__format_duration(HORIZON_NS, c, sizeof(c)));
 			return;
 		}
 		if (d->order == ORDER_KEEP && jitters[i] > latency[i]) {
-			reader__error(r, jitter->pos,
-				      "jitter %s above latency %s with `order: keep`: a packet "
-				      "cannot leave before it came; expected at most the latency, "
-				      "or `order: free`",
-				      units__format_duration((int64_t)jitters[i], a, sizeof(a)),
-				      units__format_duration((int64_t)latency[i], b, sizeof(b)));
+			reader__error(
+				r, jitter->pos,
+				"jitter %s above latency %s with `order: keep`: a packet cannot leave before it came; expected at most the latency, or `order: free`",
+				units__format_duration((int64_t)jitters[i], a, sizeof(a)),
+				units__format_duration((int64_t)latency[i], b, sizeof(b)));
 			return;
 		}
 	}
@@ -188,12 +184,12 @@ const struct fault_type fault_type__delay = {
 	.forms =
 		{{NULL, NULL, "TIME [JITTER [CORRELATION]]", {"latency", "jitter", "correlation"}}},
 	.flags = {"latency", "jitter", "correlation", "distribution", "table", "order"},
-	.examples = {{"packets arrive later", "delay 100ms --from netns:a --to netns:b"},
-		     {"with jitter, correlated, normally distributed",
-		      "delay 100ms 20ms 25% --distribution normal --from netns:a --to netns:b"},
-		     {"with jitter, but packets keep their order",
-		      "delay 100ms 20ms --order keep --from netns:a --to netns:b"},
-		     {"distributed as in a table of netem",
-		      "delay 100ms 20ms --table /usr/lib/x86_64-linux-gnu/tc/experimental.dist "
-		      "--from netns:a --to netns:b"}},
+	.examples =
+		{{"packets arrive later", "delay 100ms --from netns:a --to netns:b"},
+		 {"with jitter, correlated, normally distributed",
+		  "delay 100ms 20ms 25% --distribution normal --from netns:a --to netns:b"},
+		 {"with jitter, but packets keep their order",
+		  "delay 100ms 20ms --order keep --from netns:a --to netns:b"},
+		 {"distributed as in a table of netem",
+		  "delay 100ms 20ms --table /usr/lib/x86_64-linux-gnu/tc/experimental.dist --from netns:a --to netns:b"}},
 };

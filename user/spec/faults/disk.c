@@ -6,8 +6,7 @@ static const char *const states[] = {"full", "errors", NULL};
 
 static const struct option options[] = {
 	OPTION("state", WORD, .words = states, .unit = "state", .required = true,
-	       .help = "What is wrong with the disk. `full`: it has no free space. `errors`: "
-		       "nothing can be saved, fsync() fails with EIO."),
+	       .help = "What is wrong with the disk. `full`: it has no free space. `errors`: nothing can be saved, fsync() fails with EIO."),
 };
 
 static void describe(const struct fault *f, struct text *t)
@@ -18,10 +17,10 @@ static void describe(const struct fault *f, struct text *t)
 }
 
 const struct fault_type fault_type__disk = {
-	.options = KEYS("a disk",
-			"The disk of a lab's node is full or broken, until the fault ends. `full` "
-			"needs `disk: SIZE` at the node.",
-			options),
+	.options = KEYS(
+		"a disk",
+		"The disk of a lab's node is full or broken, until the fault ends. `full` needs `disk: SIZE` at the node.",
+		options),
 	.offset = offsetof(struct fault, disk),
 	.describe = describe,
 };

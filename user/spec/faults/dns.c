@@ -37,9 +37,9 @@ static void read_name(struct reader *r, const struct yaml_node *n, void *obj)
 		dns->name[i] = (char)tolower(c);
 	}
 	if (!len || len > NAME_LONGEST || stars > 1)
-		reader__refuse(r, n,
-			       "is not a valid name; expected a DNS name, with one `*` at most, as "
-			       "in *.example.org");
+		reader__refuse(
+			r, n,
+			"is not a valid name; expected a DNS name, with one `*` at most, as in *.example.org");
 }
 
 static void read_answer(struct reader *r, const struct yaml_node *n, void *obj)
@@ -63,22 +63,19 @@ static void read_answer(struct reader *r, const struct yaml_node *n, void *obj)
 	}
 	if (inet_pton(AF_INET6, text, &dns->kernel.addr) == 1)
 		return;
-	reader__refuse(r, n,
-		       "is not a valid answer; expected timeout, nxdomain, servfail, refused or an "
-		       "address%s",
-		       reader__hint(r, text, answer_words, ARRAY_SIZE(codes), hint));
+	reader__refuse(
+		r, n,
+		"is not a valid answer; expected timeout, nxdomain, servfail, refused or an address%s",
+		reader__hint(r, text, answer_words, ARRAY_SIZE(codes), hint));
 }
 
 static const struct option options[] = {
 	OPTION("name", CUSTOM, .parse = read_name, .like = OPTION_STRING, .required = true,
 	       .example = "\"*.example.org\"",
-	       .help = "The name that is asked for; `*` stands for any text. With search domains, "
-		       "`db` is asked for as db.example.org first. Queries in TLS or HTTPS are not "
-		       "seen."),
+	       .help = "The name that is asked for; `*` stands for any text. With search domains, `db` is asked for as db.example.org first. Queries in TLS or HTTPS are not seen."),
 	OPTION("answer", CUSTOM, .parse = read_answer, .like = OPTION_STRING, .words = answer_words,
 	       .pattern = "[0-9a-fA-F.:]+", .example = "192.0.2.7",
-	       .help = "What the client gets instead of the server's answer: nothing (timeout), an "
-		       "error, or an address."),
+	       .help = "What the client gets instead of the server's answer: nothing (timeout), an error, or an address."),
 	FIELD("delay", DURATION, dns, delay_ns, .lo = 1, .hi = DELAY_MAX, .example = "2s",
 	      .help = "Delay of the answer. Without `answer`, the query is delayed by this time."),
 };
@@ -90,9 +87,9 @@ static void check_others(struct reader *r, const struct yaml_node *fault, const 
 
 	(void)fault;
 	if (!dns->kernel.answer && !dns->delay_ns && f->types == CHAOS_BIT_DNS)
-		reader__error(r, pos,
-			      "what shall happen to these queries? expected `answer`, `delay` or "
-			      "another fault beside `dns`");
+		reader__error(
+			r, pos,
+			"what shall happen to these queries? expected `answer`, `delay` or another fault beside `dns`");
 	if (dns->delay_ns && f->types & CHAOS_BIT_DELAY)
 		reader__error(r, pos, "`delay` in `dns` and beside it; expected one of them");
 	if (f->match.http.set)
@@ -131,10 +128,10 @@ static int compile(const struct fault *f, struct compilation *c)
 }
 
 const struct fault_type fault_type__dns = {
-	.options = KEYS("a dns fault",
-			"DNS queries for some names get a wrong, a late or no answer; all types of "
-			"this fault apply to these queries only.",
-			options),
+	.options = KEYS(
+		"a dns fault",
+		"DNS queries for some names get a wrong, a late or no answer; all types of this fault apply to these queries only.",
+		options),
 	.size = sizeof(struct dns),
 	.check_others = check_others,
 	.describe = describe,

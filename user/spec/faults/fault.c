@@ -140,10 +140,10 @@ void fault_type__check_alone(struct reader *r, const struct yaml_node *fault,
 		const struct yaml_node *other = yaml__get(fault, fault_keys[i]);
 
 		if (other && i != by)
-			reader__error(r, other->pos,
-				      "`%s` beside `%s`, which leaves no packet for it; expected a "
-				      "fault of its own",
-				      fault_keys[i], fault_keys[by]);
+			reader__error(
+				r, other->pos,
+				"`%s` beside `%s`, which leaves no packet for it; expected a fault of its own",
+				fault_keys[i], fault_keys[by]);
 	}
 }
 

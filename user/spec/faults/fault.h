@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * fault.h: one fault of an experiment, as it was written. Durations are in ns, points in time in ns
- * of run time. Each fault type has one file in this folder. The list of types is in
+ * of run time. Each fault type has one file in this directory. The list of types is in
  * bpf/chaos_faults.h.
  */
 #ifndef CHAOS_FAULT_H

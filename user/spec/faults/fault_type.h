@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * fault_type.h: the user-space part of a fault type. Each type has one file in this folder, which
- * defines fault_type__KEY. If it is missing for a fault of bpf/chaos_faults.h, the program does not
- * link.
+ * fault_type.h: the user-space part of a fault type. Each type has one file in this directory,
+ * which defines fault_type__KEY. If it is missing for a fault of bpf/chaos_faults.h, the program
+ * does not link.
  */
 #ifndef CHAOS_FAULT_TYPE_H
 #define CHAOS_FAULT_TYPE_H

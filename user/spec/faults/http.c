@@ -39,9 +39,9 @@ static void read_path(struct reader *r, const struct yaml_node *n, void *obj)
 
 	if (!len || len >= sizeof(h->path) || (!strchr("/*", *text) && strncmp(text, "http", 4)) ||
 	    strpbrk(text, " ?#") || strchr(text, '*') != strrchr(text, '*')) {
-		reader__refuse(r, n,
-			       "is not a valid path; expected one from `/` on, without its "
-			       "query, with one `*` at most, as in /api/*");
+		reader__refuse(
+			r, n,
+			"is not a valid path; expected one from `/` on, without its query, with one `*` at most, as in /api/*");
 		return;
 	}
 	memcpy(h->path, text, len + 1);
@@ -62,9 +62,9 @@ static void read_header(struct reader *r, const struct yaml_node *n, void *obj)
 		memcpy(h->header, text, len + 1);
 		return;
 	}
-	reader__refuse(r, n,
-		       "is not a valid header; expected its name, or `Name: value` with one `*` "
-		       "at most, at the end");
+	reader__refuse(
+		r, n,
+		"is not a valid header; expected its name, or `Name: value` with one `*` at most, at the end");
 }
 
 static const struct option options[] = {
@@ -74,14 +74,12 @@ static const struct option options[] = {
 	       .help = "The path without its query; `*` stands for any text."),
 	OPTION("header", CUSTOM, .parse = read_header, .like = OPTION_STRING,
 	       .example = "\"X-Tenant: acme\"",
-	       .help = "A header by its name, or with its value; a `*` at the end stands for any "
-		       "text."),
+	       .help = "A header by its name, or with its value; a `*` at the end stands for any text."),
 };
-const struct option_table http__options =
-	KEYS("a request",
-	     "Cleartext HTTP/1.1: only the requests that fit, with their answers. In short \"GET "
-	     "/api/*\", and a header behind it.",
-	     options, .scalar = "^([A-Z]+|([A-Z]+ )?[/*h][^ ?#]*( .+)?)$");
+const struct option_table http__options = KEYS(
+	"a request",
+	"Cleartext HTTP/1.1: only the requests that fit, with their answers. In short \"GET /api/*\", and a header behind it.",
+	options, .scalar = "^([A-Z]+|([A-Z]+ )?[/*h][^ ?#]*( .+)?)$");
 
 /* Read one word of the short form at @text. Returns the beginning of the next word. */
 static const char *read_word(struct reader *r, const struct yaml_node *n, const char *text,

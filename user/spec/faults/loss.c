@@ -96,10 +96,10 @@ static void choose_model(struct reader *r, const struct yaml_node *n, struct fau
 		return;
 	}
 	if (models != 1) {
-		reader__error(r, n->pos,
-			      "%s; expected one of probability, gemodel (or p, r, "
-			      "h, k), state, every, first",
-			      models ? "several models of loss" : "no value");
+		reader__error(
+			r, n->pos,
+			"%s; expected one of probability, gemodel (or p, r, h, k), state, every, first",
+			models ? "several models of loss" : "no value");
 		return;
 	}
 	for (size_t i = 0; is_flat && i < 2; i++) {
@@ -112,9 +112,9 @@ static void choose_model(struct reader *r, const struct yaml_node *n, struct fau
 		return;
 	l->model = LOSS_BURST;
 	if (yaml__get(n, "correlation"))
-		reader__error(r, burst->pos,
-			      "`burst` beside `correlation`: both say how losses follow each "
-			      "other; expected one of them");
+		reader__error(
+			r, burst->pos,
+			"`burst` beside `correlation`: both say how losses follow each other; expected one of them");
 }
 
 /* --- values that cannot be together ----------------------------------------------------------- */
@@ -137,11 +137,10 @@ static void check_burst(struct reader *r, const struct yaml_node *n, const struc
 			return;
 		}
 		if (ps[i] > bs[i] / (1 + bs[i])) {
-			reader__error(r, p->pos,
-				      "%.4g%% cannot be lost in bursts of %.4g: one packet "
-				      "delivered between two of them leaves %.4g%%; expected at "
-				      "most that, or longer bursts",
-				      100 * ps[i], bs[i], 100 * bs[i] / (1 + bs[i]));
+			reader__error(
+				r, p->pos,
+				"%.4g%% cannot be lost in bursts of %.4g: one packet delivered between two of them leaves %.4g%%; expected at most that, or longer bursts",
+				100 * ps[i], bs[i], 100 * bs[i] / (1 + bs[i]));
 			return;
 		}
 	}
@@ -157,10 +156,10 @@ static void check_sum(struct reader *r, const struct yaml_node *map, const char 
 
 	/* 30% and 70% as binary fractions may be a little more than 1 */
 	if (sum > 1 + 1e-9)
-		reader__error(r, at->pos,
-			      "%s and %s are %.4g%% together; expected at most 100%%: both lead "
-			      "out of one state",
-			      a, b, 100 * sum);
+		reader__error(
+			r, at->pos,
+			"%s and %s are %.4g%% together; expected at most 100%%: both lead out of one state",
+			a, b, 100 * sum);
 }
 
 static void check(struct reader *r, const struct yaml_node *n, struct fault *f)

@@ -33,10 +33,10 @@ static void match_flag(struct reader *r, struct pos pos, const char *word, struc
 		return;
 	}
 	reader__hint(r, word, flag_names, ARRAY_SIZE(flag_names), hint);
-	reader__error(r, pos,
-		      "`%.32s` is not a valid TCP flag; expected fin syn rst psh ack urg, `!` for "
-		      "clear%s",
-		      word, hint);
+	reader__error(
+		r, pos,
+		"`%.32s` is not a valid TCP flag; expected fin syn rst psh ack urg, `!` for clear%s",
+		word, hint);
 }
 
 static void match_flags(struct reader *r, const struct yaml_node *n, void *obj)
@@ -82,9 +82,9 @@ static void match_length(struct reader *r, const struct yaml_node *n, void *obj)
 		m->length_hi = (uint32_t)hi_value;
 		return;
 	}
-	reader__refuse(r, n,
-		       "is not a valid length; expected bytes of the IP packet, 0 to 65535, as "
-		       "512, 1000.., ..100 or 100..200");
+	reader__refuse(
+		r, n,
+		"is not a valid length; expected bytes of the IP packet, 0 to 65535, as 512, 1000.., ..100 or 100..200");
 }
 
 /* RFC 2474, 2597, 3246 */
@@ -153,10 +153,10 @@ static void match_connections(struct reader *r, const struct yaml_node *n, void 
 	if (n->kind == YAML_SCALAR && isalpha((unsigned char)*n->text)) {
 		match->existing = !strcmp(n->text, *existing);
 		if (!match->existing)
-			reader__refuse(r, n,
-				       "is not a valid choice of connections; expected existing, "
-				       "or a share as 30%%%s",
-				       reader__hint(r, n->text, existing, 1, hint));
+			reader__refuse(
+				r, n,
+				"is not a valid choice of connections; expected existing, or a share as 30%%%s",
+				reader__hint(r, n->text, existing, 1, hint));
 		return;
 	}
 	match_share(r, n, "connections", &match->connections);
@@ -203,16 +203,13 @@ static const struct option options[] = {
 	       .pattern = "^([0-9]{1,2}|[eE][fF]|[aA][fF][1-4][1-3]|[cC][sS][0-7])$",
 	       .example = "ef", .help = "DSCP: 0 to 63, ef, af11 to af43, or cs0 to cs7."),
 	FIELD("state", CUSTOM, match, state, .parse = match_state, .words = states,
-	      .help = "TCP packets that open a connection, from the side that opens it (new), or "
-		      "those of open ones (established)."),
+	      .help = "TCP packets that open a connection, from the side that opens it (new), or those of open ones (established)."),
 	OPTION("connections", CUSTOM, .parse = match_connections, .like = OPTION_PROBABILITY,
 	       .words = existing, .pattern = "[0-9.]+ *%?", .example = "30%",
-	       .help = "Only this share of the connections, drawn once for each; or `existing`: "
-		       "the TCP connections that are open when the fault begins."),
+	       .help = "Only this share of the connections, drawn once for each; or `existing`: the TCP connections that are open when the fault begins."),
 	FIELD("after", CUSTOM, match, after, .parse = match_after, .like = OPTION_SIZE,
 	      .example = "64kb",
-	      .help = "Of each TCP connection, only what follows after this many bytes in this "
-		      "direction."),
+	      .help = "Of each TCP connection, only what follows after this many bytes in this direction."),
 	FIELD("http", CUSTOM, match, http, .parse = http__parse, .sub = &http__options,
 	      .forms = FORM_MAP | FORM_SCALAR, .example = "GET /api/*"),
 	FIELD("requests", CUSTOM, match, http, .parse = match_requests, .like = OPTION_PROBABILITY,

@@ -113,8 +113,7 @@ static const struct option options[] = {
 	       .forms = NAME_SET_FORMS | FORM_EACH, .items_min = 2, .example = "[[a], [b], [c]]",
 	       .help = "Sets that do not reach each other."),
 	SET("bridge",
-	    "These endpoints reach all others. The others form two halves that do not reach each "
-	    "other.",
+	    "These endpoints reach all others. The others form two halves that do not reach each other.",
 	    .parse = add_group),
 	SET("majorities_ring",
 	    "Each of these endpoints reaches a majority, but no two reach the same majority.",
@@ -138,18 +137,18 @@ static void read_partition(struct reader *r, const struct yaml_node *n, struct f
 		if (yaml__get(n, options[i].key))
 			p->kind = PARTITION_ISOLATE + (unsigned int)i;
 	if (kinds > 1) {
-		reader__error(r, n->pos,
-			      "%zu forms of partition; expected one of isolate, halves, "
-			      "groups, bridge, majorities_ring, simplex",
-			      kinds);
+		reader__error(
+			r, n->pos,
+			"%zu forms of partition; expected one of isolate, halves, groups, bridge, majorities_ring, simplex",
+			kinds);
 		return;
 	}
 	if (!reader__table(r, n, &fault_type__partition.options, p))
 		return;
 	if (!kinds && reader__errors(r) == findings)
-		reader__error(r, n->pos,
-			      "a partition needs one of isolate, halves, groups, bridge, "
-			      "majorities_ring, simplex");
+		reader__error(
+			r, n->pos,
+			"a partition needs one of isolate, halves, groups, bridge, majorities_ring, simplex");
 	if (kinds && !yaml__get(n, "bridge"))
 		reader__refuse_key(r, n, "of",
 				   "belongs to a bridge; {random: N, of: [...]} has its own");

@@ -15,8 +15,7 @@ static const struct option options[] = {WHOSE};
 static const struct option kill_options[] = {
 	WHOSE,
 	FIELD("delete", BOOL, process_fault, delete_pods, .def = "false",
-	      .help = "In a cluster: delete the pods, as `kubectl delete pod` does. Their "
-		      "controllers make new ones."),
+	      .help = "In a cluster: delete the pods, as `kubectl delete pod` does. Their controllers make new ones."),
 	FIELD("grace", DURATION, process_fault, grace_ns, .def = "0s", .hi = 3600 * NS_PER_S,
 	      .help = "With `delete`: how long they may take to end."),
 };
@@ -56,17 +55,14 @@ static void describe(const struct fault *f, struct text *t, const char *verb)
 						     __VA_ARGS__}
 
 TYPE(pause, options, "a pause",
-     "Processes are paused. They continue at the end, also when chaos is killed. A process that is "
-     "being debugged cannot be paused.",
+     "Processes are paused. They continue at the end, also when chaos is killed. A process that is being debugged cannot be paused.",
      .forms = {{NULL, NULL, "", {NULL}}},
      .examples = {{"processes stand still, and go on at the end",
 		   "pause --to container:web --for 10s"}});
 TYPE(kill, kill_options, "a kill",
-     "Processes are killed (SIGKILL). At the end, a lab's node starts its command again, in its "
-     "folder and with its data. Nothing else is started again by chaos.",
+     "Processes are killed (SIGKILL). At the end, a lab's node starts its command again, in its directory and with its data. Nothing else is started again by chaos.",
      .forms = {{NULL, NULL, "", {NULL}}},
      .examples = {{"processes are killed", "kill --to unit:redis"}});
 /* It has no form for the command line, where there is no lab. */
 TYPE(restart, options, "a restart",
-     "A lab's node is asked to end (SIGTERM), and starts its command again at the end. Without "
-     "`for`, that is after 1 s.");
+     "A lab's node is asked to end (SIGTERM), and starts its command again at the end. Without `for`, that is after 1 s.");

@@ -33,9 +33,9 @@ static void read_queue(struct reader *r, const struct yaml_node *n, void *obj)
 			rate->queue_ns = 0;
 		return;
 	}
-	reader__refuse(r, n,
-		       "is not a valid queue; expected bytes, as in 64kb, or the time that the "
-		       "rate takes for them, as in 50ms");
+	reader__refuse(
+		r, n,
+		"is not a valid queue; expected bytes, as in 64kb, or the time that the rate takes for them, as in 50ms");
 }
 
 static const struct option options[] = {

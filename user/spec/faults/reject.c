@@ -14,9 +14,9 @@ static void check_others(struct reader *r, const struct yaml_node *fault, const 
 {
 	(void)fault;
 	if (f->types & CHAOS_BIT_RESET)
-		reader__error(r, f->type_pos[CHAOS_FAULT_REJECT],
-			      "`reject` beside `reset`: a packet is answered once; expected one "
-			      "of them");
+		reader__error(
+			r, f->type_pos[CHAOS_FAULT_REJECT],
+			"`reject` beside `reset`: a packet is answered once; expected one of them");
 }
 
 static bool drops_all(const struct fault *f)

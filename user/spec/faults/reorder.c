@@ -13,9 +13,9 @@ static const struct option options[] = {
 static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
 {
 	if (!(f->types & CHAOS_BIT_DELAY))
-		reader__error(r, f->type_pos[CHAOS_FAULT_REORDER],
-			      "`reorder` without `delay`: those that are chosen overtake the "
-			      "delayed ones");
+		reader__error(
+			r, f->type_pos[CHAOS_FAULT_REORDER],
+			"`reorder` without `delay`: those that are chosen overtake the delayed ones");
 	else if (f->delay.order == ORDER_KEEP)
 		reader__error(r, f->type_pos[CHAOS_FAULT_REORDER],
 			      "`reorder` beside `order: keep`");

@@ -12,8 +12,7 @@ static const struct option options[] = {
 	FIELD("ends", WORD, reset, ends, .words = ends, .unit = "end of a connection",
 	      .def = "both", .help = "Which ends of the connection get the reset."),
 	FIELD("per", WORD, reset, per, .words = per, .unit = "thing to draw", .def = "connection",
-	      .help = "Whether the probability is drawn once for each connection, or for each "
-		      "packet."),
+	      .help = "Whether the probability is drawn once for each connection, or for each packet."),
 };
 
 static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)

@@ -109,19 +109,15 @@ const char *const role_words[] = {"leader", "holder", "follower", NULL};
 
 static const struct option random_options[] = {
 	OPTION("random", HANDLED, .like = OPTION_UINT, .lo = 1, .hi = LIST_MAX, .example = "1",
-	       .help = "How many endpoints to draw, under the seed. With `role: follower`: how "
-		       "many of the followers."),
+	       .help = "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."),
 	OPTION("of", HANDLED, .like = OPTION_STRING, .forms = FORM_SCALAR | FORM_LIST,
 	       .example = "[a, b, c]", .help = "Which endpoints to draw from."),
 	OPTION("role", HANDLED, .like = OPTION_STRING, .words = role_words, .example = "leader",
-	       .help = "Instead of a random choice: the endpoints that have this role when the "
-		       "fault begins. `observe: roles:` must include them."),
+	       .help = "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."),
 	OPTION("resource", HANDLED, .like = OPTION_STRING, .example = "redis-main",
-	       .help = "With `role`: the resource in which an endpoint has the role. Needed if "
-		       "several are observed."),
+	       .help = "With `role`: the resource in which an endpoint has the role. Needed if several are observed."),
 	OPTION("follow", HANDLED, .like = OPTION_BOOL, .def = "false",
-	       .help = "With `role`: if another endpoint gets the role during the fault, the fault "
-		       "moves to that endpoint."),
+	       .help = "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint."),
 };
 const struct option_table name_set__options =
 	KEYS("a random set",

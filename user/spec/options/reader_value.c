@@ -270,8 +270,7 @@ static const struct {
 			 "a number with ns us ms s m h, as in 100ms, or 0ms..100ms in a ramp"},
 	[OPTION_BANDWIDTH] =
 		{"bandwidth",
-		 "a number with bit kbit mbit gbit tbit (bits a second) or bps kbps mbps gbps tbps "
-		 "(bytes a second), as in 10mbit, or 10mbit..1mbit in a ramp",
+		 "a number with bit kbit mbit gbit tbit (bits a second) or bps kbps mbps gbps tbps (bytes a second), as in 10mbit, or 10mbit..1mbit in a ramp",
 		 "more than 0 (a rate of 0 is a partition) and at most 1000 tbit"},
 	[OPTION_SIZE] = {"size", "a number of bytes, as in 1400 or 16kb"},
 	[OPTION_NUMBER] = {"number", "one as in 5 or 2.5"},

@@ -67,10 +67,10 @@ static int bad_comm(const char *s, struct error *err)
 {
 	if (strlen(s) <= COMM_MAX)
 		return 0;
-	return err__set(err, -EINVAL,
-			"`%.*s` is longer than the %d bytes that the kernel keeps of a name; "
-			"expected `%.*s`, or the program by exe",
-			shown(s), s, COMM_MAX, cut(s, COMM_MAX), s);
+	return err__set(
+		err, -EINVAL,
+		"`%.*s` is longer than the %d bytes that the kernel keeps of a name; expected `%.*s`, or the program by exe",
+		shown(s), s, COMM_MAX, cut(s, COMM_MAX), s);
 }
 
 /* Does @s have a component `.` or `..`, or an empty one that is not at the end? */
@@ -118,11 +118,12 @@ static bool is_user(const char *s)
 
 static int bad_cgroup(const char *s, struct error *err)
 {
-	return !*s || *s == '/' ? 0
-				: err__set(err, -EINVAL,
-					   "`%.*s` is a relative path; expected `/%.*s`, from the "
-					   "root of the cgroup tree",
-					   shown(s), s, shown(s), s);
+	return !*s || *s == '/'
+		       ? 0
+		       : err__set(
+				 err, -EINVAL,
+				 "`%.*s` is a relative path; expected `/%.*s`, from the root of the cgroup tree",
+				 shown(s), s, shown(s), s);
 }
 
 static bool is_cgroup(const char *s)
@@ -335,8 +336,7 @@ static const struct format
 	cgroup = {is_cgroup, "cgroup", "a path as /system.slice/nginx.service", bad_cgroup},
 	unit = {is_unit, "unit", "a name or a glob, as nginx.service or web-*", bad_unit},
 	container = {is_container, "container",
-		     "a name, a glob, the beginning of an id, or a label as "
-		     "KEY=VALUE"},
+		     "a name, a glob, the beginning of an id, or a label as KEY=VALUE"},
 	compose = {is_compose, "compose service", "PROJECT/SERVICE, or PROJECT/* for all"},
 	container_id = {is_container_id, "id of a container", "1 to 64 of 0-9 and a-f"},
 	pod_container = {is_object_name, "container of a pod", "its name"},
@@ -371,10 +371,10 @@ static int bad_field(const char *s, struct error *err)
 	for (size_t i = 0; i < ARRAY_SIZE(formats); i++)
 		if (s[key] && strlen(target_fields[i]) == key && !strncmp(s, target_fields[i], key))
 			return check(formats[i], s + key + 1, err);
-	return no_such(s, "field of pods that is known here",
-		       "metadata.name, metadata.namespace, spec.nodeName, status.phase or "
-		       "status.podIP",
-		       err);
+	return no_such(
+		s, "field of pods that is known here",
+		"metadata.name, metadata.namespace, spec.nodeName, status.phase or status.podIP",
+		err);
 }
 
 static int set_pid(struct target_selector *t, const char *s, struct error *err)
@@ -393,10 +393,10 @@ static int add(const struct format *f, char ***list, size_t *n, const char *s, s
 
 	for (size_t i = 0; i < *n && f->by_key; i++)
 		if (!strncmp((*list)[i], s, key + 1))
-			return err__set(err, -EINVAL,
-					"%s `%.*s` has two values; expected one, since all "
-					"must hold",
-					f->what, (int)key, s);
+			return err__set(
+				err, -EINVAL,
+				"%s `%.*s` has two values; expected one, since all must hold",
+				f->what, (int)key, s);
 	add_text(list, n, s);
 	return 0;
 }

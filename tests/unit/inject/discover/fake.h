@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* fake.h: a machine of files: what snapshot__take() would find below "/", in a folder of our own. */
+/*
+ * fake.h: a machine of files: what snapshot__take() would find below "/", in a directory of our
+ * own.
+ */
 #ifndef TEST_DISCOVER_FAKE_H
 #define TEST_DISCOVER_FAKE_H
 
@@ -35,7 +38,7 @@ __attribute__((format(printf, 2, 3))) static inline const char *fake__path(const
 	return path;
 }
 
-/* The folders that lead to @path, which begins with the root's. */
+/* The directories that lead to @path, which begins with the root's. */
 static inline void fake__parents(const struct fake *f, char *path)
 {
 	for (char *s = path + strlen(f->root) + 1; (s = strchr(s, '/')); s++) {

@@ -48,7 +48,10 @@ static void what_makes_no_sense_is_counted(void **state)
 	struct snapshot s;
 
 	fake__add(f, .pid = 1, .comm = "init");
-	/* half gone, empty, garbage, a name without an end, numbers too large, a folder where a file is due */
+	/*
+	 * half gone, empty, garbage, a name without an end, numbers too large, a directory where a
+	 * file is due
+	 */
 	fake__file(f, "/proc/10/comm", "x\n");
 	fake__add(f, .pid = 11, .comm = "x");
 	fake__file(f, "/proc/11/stat", "");
@@ -60,7 +63,7 @@ static void what_makes_no_sense_is_counted(void **state)
 	fake__file(f, "/proc/14/status", "Uid:\n");
 	fake__file(f, "/proc/15/stat/x", "x");
 	fake__file(f, "/proc/99999999999999999999/stat", "x");
-	fake__file(f, "/proc/16", "no folder");
+	fake__file(f, "/proc/16", "no directory");
 	/* these remain, without what cannot be read */
 	fake__add(f, .pid = 20, .comm = "y", .cgroup = "garbage\n::\n0::\n");
 	fake__add(f, .pid = 21, .comm = "y");
@@ -120,7 +123,10 @@ static void only_processes_of_pods(void **state)
 	snapshot__reset(&s);
 }
 
-/* A process of container A in a cgroup that is named after container B belongs to A, whoever is read first. */
+/*
+ * A process of container A in a cgroup that is named after container B belongs to A, whoever is
+ * read first.
+ */
 static void containers_by_their_own_place(void **state)
 {
 	struct fake *f = *state;
@@ -188,7 +194,7 @@ static void podman(void **state)
 		  .argv = "/usr/bin/conmon -c " ID_A " -n web -b /srv/" ID_A " -x");
 	fake__add(f, .pid = 51, .ppid = 50, .comm = "nginx",
 		  .cgroup = "0::/machine.slice/libpod-" ID_A ".scope\n");
-	/* a pod, of which only the storage folder tells */
+	/* a pod, of which only the storage directory tells */
 	fake__add(f, .pid = 60, .comm = "catatonit",
 		  .cgroup = "0::/libpod_parent/" ID_D "/libpod-" ID_B "\n");
 	fake__add(f, .pid = 61, .comm = "sleep",
@@ -309,7 +315,10 @@ static void kubernetes(void **state)
 	snapshot__reset(&s);
 }
 
-/* Every runtime's file cut off after each of its bytes: names may be missing, nothing else may happen. */
+/*
+ * Every runtime's file cut off after each of its bytes: names may be missing, nothing else may
+ * happen.
+ */
 static void half_written_state(void **state)
 {
 	static const char text[] =

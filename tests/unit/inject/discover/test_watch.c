@@ -80,7 +80,7 @@ static void cgroups_at_every_depth(void **state)
 
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b", base), 0755), 0);
 	assert_true(told(x, cgroups, 0));
-	/* made in a folder that was itself made after the watch began */
+	/* made in a directory that was itself made after the watch began */
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b/c", base), 0755), 0);
 	assert_true(told(x, cgroups, 0));
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b/c/d", base), 0755), 0);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_defaults_service.c: clients that get no answers, slow ones or errors, in runs that expect nothing. */
+/*
+ * test_defaults_service.c: clients that get no answers, slow ones or errors, in runs that expect
+ * nothing.
+ */
 #include "unit/judge/analysis/defaults.h"
 
 /* Writes at n1 every 100 ms, but for [@from_ms, @to_ms). */
@@ -58,7 +61,10 @@ static void an_outage_without_a_fault(void **state)
 	assert_true(ev__says(s, "No client of set was answered for 12.7 s from +11.9 s"));
 }
 
-/* Slow answers are judged while no fault is active. How slow they may be in a fault says nothing of that. */
+/*
+ * Slow answers are judged while no fault is active. How slow they may be in a fault says nothing of
+ * that.
+ */
 static void slow_answers_in_a_fault_are_another_thing(void **state)
 {
 	_cleanup_json_ json_t *in =
@@ -71,7 +77,10 @@ static void slow_answers_in_a_fault_are_another_thing(void **state)
 	assert_null(by_default(all, "availability.slow <= 10s"));
 }
 
-/* Ten answers a second, each after 5 ms; from second 5 on, for @seconds, after @ms. Then, too, a fault lasts @fault seconds. */
+/*
+ * Ten answers a second, each after 5 ms; from second 5 on, for @seconds, after @ms. Then, too, a
+ * fault lasts @fault seconds.
+ */
 static json_t *slower(int seconds, int ms, int fault)
 {
 	struct events e;
@@ -114,7 +123,10 @@ static void answers_that_become_slow(void **state)
 	}
 }
 
-/* @clients wait 3 s for each answer, from second 5 to 25; with @fault they get none from then on until second 20. */
+/*
+ * @clients wait 3 s for each answer, from second 5 to 25; with @fault they get none from then on
+ * until second 20.
+ */
 static json_t *stuck(int clients, bool fault)
 {
 	struct events e;
@@ -318,7 +330,7 @@ static void a_frozen_leader_leads_nobody(void **state)
 			 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
 			 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
 			 ",\"role\":\"error\",\"claim\":false,\"epoch\":null,\"leader\":null,"
-			 "\"error\":\"no answer within the time limit\"}",
+			 "\"error\":\"no answer within the timeout\"}",
 			 ms + 90, ms, ms + 90);
 	ev__roles(&e, "n2", 0, 30000, 0, 5);
 	s = ev__complete(&e, 30000);

@@ -322,7 +322,7 @@ static void nothing_after_the_end(void **state)
 	free(e.text);
 }
 
-static void loads_from_a_folder(void **state)
+static void loads_from_a_dir(void **state)
 {
 	char dir[] = "/tmp/chaos-history.XXXXXX", path[64];
 	struct events e;
@@ -481,7 +481,7 @@ int main(void)
 		cmocka_unit_test(members_out_of_range),
 		cmocka_unit_test(the_run_event_stands_first_and_alone),
 		cmocka_unit_test(nothing_after_the_end),
-		cmocka_unit_test(loads_from_a_folder),
+		cmocka_unit_test(loads_from_a_dir),
 		cmocka_unit_test(a_record_is_read_while_it_grows),
 		cmocka_unit_test(both_ways_to_read_a_line_agree),
 	};

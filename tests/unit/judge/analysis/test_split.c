@@ -228,7 +228,9 @@ static void a_split_brain_ends_with_the_run(void **state)
 	assert_int_equal(m.a.split.v[0].may_ns, MS(1000 - 480));
 }
 
-/* n2 was not asked for 0.24 s: a split brain may have been as long, which is said, and no longer. */
+/*
+ * n2 was not asked for 0.24 s: a split brain may have been as long, which is said, and no longer.
+ */
 static void a_short_gap_is_a_bound(void **state)
 {
 	struct events e;
@@ -246,15 +248,18 @@ static void a_short_gap_is_a_bound(void **state)
 }
 
 /*
- * n1 leads, and is frozen for 2 s; n2 takes over. Nobody can have seen n1 lead meanwhile, unless a client
- * had an answer from it.
+ * n1 leads, and is frozen for 2 s; n2 takes over. Nobody can have seen n1 lead meanwhile, unless a
+ * client had an answer from it.
  */
 static void a_frozen_server_claims_nothing(void **state)
 {
 	struct events e;
 
 	(void)state;
-	/* 0: it goes on; 1: a client had an answer; 2: its record ends; 3: it is frozen until the end */
+	/*
+	 * 0: it goes on; 1: a client had an answer; 2: its record ends; 3: it is frozen until the
+	 * end
+	 */
 	for (int way = 0; way < 4; way++) {
 		bool answers = way == 1, known = way == 0 || way == 3;
 		_cleanup_json_ json_t *s = NULL;
@@ -267,7 +272,7 @@ static void a_frozen_server_claims_nothing(void **state)
 				 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
 				 ",\"role\":\"error\",\"claim\":false,"
 				 "\"epoch\":null,\"leader\":null,"
-				 "\"error\":\"no answer within the time limit\"}",
+				 "\"error\":\"no answer within the timeout\"}",
 				 ms + 90, ms, ms + 90);
 		if (way < 2)
 			ev__roles(&e, "n1", 3000, 5000, 0, 6);

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* collect_api.h: an API server of a few lines for collectors of several nodes, and the records of these nodes. */
+/*
+ * collect_api.h: an API server of a few lines for collectors of several nodes, and the records of
+ * these nodes.
+ */
 #ifndef TEST_AGENT_COLLECT_API_H
 #define TEST_AGENT_COLLECT_API_H
 
@@ -225,7 +228,7 @@ static int teardown(void **state)
 	json_decref(w.maps);
 	json_decref(w.obj);
 	assert_null(w.first);
-	run_folder__remove(w.dir);
+	run_dir__remove(w.dir);
 	return 0;
 }
 

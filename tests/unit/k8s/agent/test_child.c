@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_child.c: a run's folder and its process. */
+/* test_child.c: a run's directory and its process. */
 #include "unit/unit.h"
 
 #include "k8s/agent/child.h"
@@ -43,7 +43,7 @@ static int setup(void **state)
 
 static int teardown(void **state)
 {
-	run_folder__remove(dir);
+	run_dir__remove(dir);
 	return access(dir, F_OK) == 0 ? -1 : 0;
 }
 
@@ -55,13 +55,13 @@ static void wait_end(struct child *c)
 }
 
 /* The script's sleep is not the child's, and outlives it. */
-static void kill_sleeper(const char *folder, unsigned int segment)
+static void kill_sleeper(const char *directory, unsigned int segment)
 {
 	char path[200];
 	FILE *f;
 	int pid;
 
-	snprintf(path, sizeof(path), "%s/segment-%u/sleeper", folder, segment);
+	snprintf(path, sizeof(path), "%s/segment-%u/sleeper", directory, segment);
 	f = fopen(path, "re");
 	if (f && fscanf(f, "%d", &pid) == 1)
 		kill(pid, SIGKILL);
@@ -86,53 +86,53 @@ static void it_gets_its_options_and_ends_in_order(void **state)
 {
 	struct error err = {0};
 	struct child *c = NULL;
-	char *folder = NULL, words[100], expected[600];
+	char *directory = NULL, words[100], expected[600];
 	struct child_spec s = {.exe = exe, .node = "n1", .segment = 1, .start_at_ns = 77};
 	json_t *live;
 	int status;
 
-	assert_int_equal(run_folder__make(dir, "u-1", &folder, &err), 0);
-	s.folder = folder;
+	assert_int_equal(run_dir__make(dir, "u-1", &directory, &err), 0);
+	s.directory = directory;
 	assert_int_equal(child__start(&s, &c, &err), 0);
 	live = wait_live(c);
 	snprintf(expected, sizeof(expected),
 		 "run --out %s/segment-1 --start-at 77 --members %s/members.json --live "
 		 "%s/segment-1.json --node n1 --no-report --with-parent %d %s/experiment.yaml",
-		 folder, folder, folder, getpid(), folder);
+		 directory, directory, directory, getpid(), directory);
 	assert_string_equal(json__text(live, "args", ""), expected);
 	json_decref(live);
 	assert_null(child__live(c)); /* not changed since */
 	assert_false(child__ended(c, &status));
-	while (run_folder__segments(folder) != 1)
+	while (run_dir__segments(directory) != 1)
 		usleep(10000);
 	child__end(c, false);
 	wait_end(c);
 	assert_true(child__ended(c, &status));
 	assert_int_equal(WEXITSTATUS(status), 130);
 	assert_string_equal(child__last_words(c, words, sizeof(words)), "ended in order");
-	kill_sleeper(folder, 1);
+	kill_sleeper(directory, 1);
 	child__free(c);
-	free(folder);
+	free(directory);
 }
 
 static void a_crash_has_last_words(void **state)
 {
 	struct error err = {0};
 	struct child *c = NULL;
-	char *folder = NULL, words[100];
+	char *directory = NULL, words[100];
 	struct child_spec s = {.exe = exe, .node = "n1", .segment = 1};
 	int status;
 
 	close(open("crash", O_CREAT | O_WRONLY | O_CLOEXEC, 0600));
-	assert_int_equal(run_folder__make(dir, "u-2", &folder, &err), 0);
-	s.folder = folder;
+	assert_int_equal(run_dir__make(dir, "u-2", &directory, &err), 0);
+	s.directory = directory;
 	assert_int_equal(child__start(&s, &c, &err), 0);
 	wait_end(c);
 	assert_true(child__ended(c, &status));
 	assert_int_equal(WEXITSTATUS(status), 2);
 	assert_string_equal(child__last_words(c, words, sizeof(words)), "it broke: x");
 	child__free(c);
-	free(folder);
+	free(directory);
 	unlink("crash");
 }
 
@@ -140,39 +140,39 @@ static void what_another_agent_left_is_ended(void **state)
 {
 	struct error err = {0};
 	struct child *c = NULL;
-	char *folder = NULL;
+	char *directory = NULL;
 	struct child_spec s = {.exe = exe, .node = "n1", .segment = 3};
 	int status;
 
-	assert_int_equal(run_folder__make(dir, "u-3", &folder, &err), 0);
-	s.folder = folder;
-	assert_false(child__end_left_over(folder, false));
+	assert_int_equal(run_dir__make(dir, "u-3", &directory, &err), 0);
+	s.directory = directory;
+	assert_false(child__end_left_over(directory, false));
 	assert_int_equal(child__start(&s, &c, &err), 0);
 	json_decref(wait_live(c));
-	while (run_folder__segments(folder) != 3)
+	while (run_dir__segments(directory) != 3)
 		usleep(10000);
-	assert_true(child__end_left_over(folder, false));
+	assert_true(child__end_left_over(directory, false));
 	wait_end(c);
 	assert_true(child__ended(c, &status));
 	assert_int_equal(WEXITSTATUS(status), 130);
-	assert_false(child__end_left_over(folder, false));
+	assert_false(child__end_left_over(directory, false));
 	/* A pid that is someone else's by now: this process lives, but it began at another time. */
-	assert_int_equal(run_folder__write(folder, "pid", "1 7\n", &err), 0);
-	assert_false(child__end_left_over(folder, true));
-	kill_sleeper(folder, 3);
+	assert_int_equal(run_dir__write(directory, "pid", "1 7\n", &err), 0);
+	assert_false(child__end_left_over(directory, true));
+	kill_sleeper(directory, 3);
 	child__free(c);
-	free(folder);
+	free(directory);
 }
 
 static void names_that_lead_elsewhere_are_refused(void **state)
 {
 	struct error err = {0};
-	char *folder = NULL;
+	char *directory = NULL;
 
-	assert_int_equal(run_folder__make(dir, "..", &folder, &err), -EINVAL);
-	assert_int_equal(run_folder__make(dir, "a/b", &folder, &err), -EINVAL);
-	assert_int_equal(run_folder__make(dir, "", &folder, &err), -EINVAL);
-	assert_null(folder);
+	assert_int_equal(run_dir__make(dir, "..", &directory, &err), -EINVAL);
+	assert_int_equal(run_dir__make(dir, "a/b", &directory, &err), -EINVAL);
+	assert_int_equal(run_dir__make(dir, "", &directory, &err), -EINVAL);
+	assert_null(directory);
 }
 
 int main(void)

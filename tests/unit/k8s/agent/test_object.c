@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Objects of the API: what they become, what is refused and by which path, and that the child reads the same. */
+/*
+ * Objects of the API: what they become, what is refused and by which path, and that the child reads
+ * the same.
+ */
 #include "cluster.h"
 
 #include "unit/like.h"
@@ -248,7 +251,7 @@ static void test_refused(void **state)
 		    ", 'systems': [{'name': 's', 'command': 'cat /etc/shadow', 'leader': 'x'}]"),
 		"spec.systems[0]: " COMMAND);
 	refused(ONE(WEB, ", 'systems': '/etc/passwd'"),
-		"spec.systems: a file of systems; expected the systems: there is no folder for it "
+		"spec.systems: a file of systems; expected the systems: there is no directory for it "
 		"to be in");
 	refused(ONE(WEB,
 		    ", 'observe': {'roles': [{'resource': 'r', 'system': 'vault', 'endpoints': "

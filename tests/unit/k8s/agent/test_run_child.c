@@ -11,7 +11,7 @@ static void members_are_written_with_what_is_exempt_and_follow_the_pods(void **s
 	json_t *m;
 
 	begin_run(w, started(w, ""));
-	m = run_folder__read_json(w->folder, "members.json");
+	m = run_dir__read_json(w->directory, "members.json");
 	assert_string_equal(json_string_value(json_array_get(json_object_get(m, "exempt"), 0)),
 			    "10.0.0.1");
 	assert_int_equal(json_array_size(json_object_get(
@@ -20,7 +20,7 @@ static void members_are_written_with_what_is_exempt_and_follow_the_pods(void **s
 	json_decref(m);
 	put_pod(w, "web-2", "n2", "10.1.1.5");
 	settle(w);
-	m = run_folder__read_json(w->folder, "members.json");
+	m = run_dir__read_json(w->directory, "members.json");
 	assert_int_equal(json_array_size(json_object_get(
 				 json_array_get(json_object_get(m, "endpoints"), 0), "pods")),
 			 2);
@@ -107,7 +107,7 @@ static void deleting_the_object_ends_it_at_once(void **state)
 	wait_no_child(w);
 	runs__step(w->runs);
 	assert_int_equal(runs__count(w->runs).objects, 0);
-	assert_int_not_equal(access(w->folder, F_OK), 0);
+	assert_int_not_equal(access(w->directory, F_OK), 0);
 	assert_int_equal(w->n_asked, 0);
 }
 
@@ -171,7 +171,10 @@ static void kill_child(struct world *w, unsigned int segment)
 	runs__step(w->runs);
 }
 
-/* Each time it is started again, with what there is to say of the gap; in the end the run fails on all nodes. */
+/*
+ * Each time it is started again, with what there is to say of the gap; in the end the run fails on
+ * all nodes.
+ */
 static void a_child_that_is_killed_is_started_again_three_times(void **state)
 {
 	struct world *w = *state;
@@ -185,7 +188,7 @@ static void a_child_that_is_killed_is_started_again_three_times(void **state)
 		pass(w, 5 * NS_PER_S);
 		assert_int_equal(runs__count(w->runs).children, 1);
 	}
-	m = run_folder__read_json(w->folder, "members.json");
+	m = run_dir__read_json(w->directory, "members.json");
 	assert_int_equal(json__integer(json_object_get(m, "off"), "since_ns", 0),
 			 w->real - 5 * NS_PER_S);
 	json_decref(m);
@@ -214,7 +217,9 @@ static const char aborts_at_end[] =
 	"echo '{}' > \"$9.new\" && mv \"$9.new\" \"$9\"\n"
 	"wait $s\n";
 
-/* The agent died before it could say so: the next one must not begin again what a guard has ended. */
+/*
+ * The agent died before it could say so: the next one must not begin again what a guard has ended.
+ */
 static void what_a_guard_ended_stays_ended_when_the_agent_is_started_again(void **state)
 {
 	struct world *w = *state;
@@ -268,8 +273,8 @@ static void an_agent_that_is_started_again_keeps_the_pause(void **state)
 	assert_int_equal(runs__count(w->runs).children, 1);
 }
 
-/* By the object in it a later agent knows whose folder it is, and what spec the run goes by. */
-static void a_folder_that_was_lost_is_made_whole_again(void **state)
+/* By the object in it a later agent knows whose directory it is, and what spec the run goes by. */
+static void a_directory_that_was_lost_is_made_whole_again(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ",'nodes':{'n1':{'phase':'Running','segments':1}}"), *j;
@@ -277,7 +282,7 @@ static void a_folder_that_was_lost_is_made_whole_again(void **state)
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_settled(w, obj);
 	json_decref(wait_child(2, w));
-	j = run_folder__read_json(w->folder, "object.json");
+	j = run_dir__read_json(w->directory, "object.json");
 	assert_non_null(j);
 	json_decref(j);
 }
@@ -331,8 +336,8 @@ static void who_was_asked_to_end_and_does_not_is_killed_whatever_is_asked_then(v
 }
 
 /*
- * A patch of an object that was deleted may come to the one that was made anew with its name: what is in it is not of
- * this run.
+ * A patch of an object that was deleted may come to the one that was made anew with its name: what
+ * is in it is not of this run.
  */
 static void what_was_said_of_an_object_of_the_same_name_before_is_not_believed(void **state)
 {
@@ -371,12 +376,12 @@ static pid_t leave_process(struct world *w)
 		s = strchr(s, ' ') + 1;
 	start = strtoull(s, NULL, 10);
 	snprintf(text, sizeof(text), "%d %llu\n", pid, start);
-	assert_int_equal(run_folder__write(w->folder, "pid", text, NULL), 0);
+	assert_int_equal(run_dir__write(w->directory, "pid", text, NULL), 0);
 	return pid;
 }
 
-/* Its folder is the only one to know that process. */
-static void a_folder_stays_until_what_another_agent_left_in_it_has_ended(void **state)
+/* Its directory is the only one to know that process. */
+static void a_directory_stays_until_what_another_agent_left_in_it_has_ended(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, "");
@@ -390,12 +395,12 @@ static void a_folder_stays_until_what_another_agent_left_in_it_has_ended(void **
 	runs__gone(w->runs, obj);
 	json_decref(obj);
 	pass(w, 0);
-	assert_int_equal(access(w->folder, F_OK), 0);
+	assert_int_equal(access(w->directory, F_OK), 0);
 	pass(w, 6 * NS_PER_S);
 	assert_int_equal(waitpid(pid, &status, 0), pid);
 	assert_true(WIFSIGNALED(status) && WTERMSIG(status) == SIGKILL);
 	pass(w, NS_PER_S);
-	assert_int_not_equal(access(w->folder, F_OK), 0);
+	assert_int_not_equal(access(w->directory, F_OK), 0);
 	assert_int_equal(runs__count(w->runs).objects, 0);
 }
 
@@ -463,7 +468,10 @@ static void a_run_ends_when_its_namespace_has_too_much_on_the_disk(void **state)
 	json_decref(grants);
 }
 
-/* The script has a process of its own, as a run has one for each probe: a thousand of them would end the agent. */
+/*
+ * The script has a process of its own, as a run has one for each probe: a thousand of them would
+ * end the agent.
+ */
 static void processes_of_a_run_count_as_its_memory(void **state)
 {
 	struct world *w = *state;
@@ -516,10 +524,10 @@ UNIT_TESTS(TEST(members_are_written_with_what_is_exempt_and_follow_the_pods),
 	   TEST(what_a_guard_ended_stays_ended_when_the_agent_is_started_again),
 	   TEST(what_a_guard_ended_while_it_was_paused_stays_ended),
 	   TEST(what_was_said_of_an_object_of_the_same_name_before_is_not_believed),
-	   TEST(a_folder_stays_until_what_another_agent_left_in_it_has_ended),
+	   TEST(a_directory_stays_until_what_another_agent_left_in_it_has_ended),
 	   TEST(an_agent_that_is_started_again_keeps_the_pause),
 	   TEST(what_is_over_for_all_is_over_here),
-	   TEST(a_folder_that_was_lost_is_made_whole_again),
+	   TEST(a_directory_that_was_lost_is_made_whole_again),
 	   TEST(who_was_asked_to_end_and_does_not_is_killed_whatever_is_asked_then),
 	   TEST(a_network_is_chosen_only_while_it_is_allowed),
 	   TEST(a_run_ends_when_its_namespace_has_too_much_on_the_disk),

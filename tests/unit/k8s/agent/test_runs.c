@@ -40,7 +40,7 @@ static void pods_are_selected_once_and_the_start_comes_when_all_are_ready(void *
 	assert_string_equal(json__text(patch, "startAt", ""), started_at(w, at));
 	/* The child gets it. */
 	put_settled(w, started(w, ""));
-	m = run_folder__read_json(w->folder, "members.json");
+	m = run_dir__read_json(w->directory, "members.json");
 	assert_int_equal(json__integer(m, "start_ns", 0), w->real + 2 * NS_PER_S);
 	json_decref(m);
 	assert_int_equal(runs__count(w->runs).children, 1);
@@ -189,7 +189,7 @@ static void say_dropped(struct world *w, int n)
 				 "faults", "active", 1, "endpoints", "selected", "edges", "from",
 				 "selected/web-1", "to", "other", "dropped", n);
 
-	assert_int_equal(run_folder__write_json(w->folder, "segment-1.json", live, &err), 0);
+	assert_int_equal(run_dir__write_json(w->directory, "segment-1.json", live, &err), 0);
 	json_decref(live);
 }
 
@@ -251,13 +251,13 @@ static void a_spec_that_changes_after_the_start_is_not_read(void **state)
 	put_settled(w, json_incref(changed));
 	assert_int_equal(runs__count(w->runs).children, 1);
 	assert_non_null(strstr(w->events, "SpecNotRead: "));
-	/* The next agent has it from the folder. */
+	/* The next agent has it from the directory. */
 	restart(w);
 	put_settled(w, json_incref(changed));
 	json_decref(wait_child(2, w));
-	/* And one without the folder leaves it alone. */
+	/* And one without the directory leaves it alone. */
 	restart(w);
-	run_folder__remove(w->runs_dir);
+	run_dir__remove(w->runs_dir);
 	restart(w);
 	put_settled(w, changed);
 	assert_int_equal(runs__count(w->runs).children, 0);
@@ -326,7 +326,10 @@ static void put_copies(struct world *w, int n, json_t *obj)
 	json_decref(obj);
 }
 
-/* Between two steps the agent answers the kubelet. Pods that change all the time keep no run from its turn. */
+/*
+ * Between two steps the agent answers the kubelet. Pods that change all the time keep no run from
+ * its turn.
+ */
 static void a_step_takes_a_limited_time_and_each_run_has_its_turn(void **state)
 {
 	struct world *w = *state;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * world.h: runs as one node sees them, for tests: objects and pods go in by calls, requests come out, and answers are
- * given by hand; so is the time. The children are a script's processes.
+ * world.h: runs as one node sees them, for tests: objects and pods go in by calls, requests come
+ * out, and answers are given by hand; so is the time. The children are a script's processes.
  */
 #ifndef TESTS_WORLD_H
 #define TESTS_WORLD_H
@@ -44,7 +44,7 @@ struct asked {
 
 struct world {
 	char dir[64], exe[80], runs_dir[80];
-	char folder[200]; /* of the run */
+	char directory[200]; /* of the run */
 	int64_t now, real, ahead_ns;
 	int64_t tick_ns; /* that pass with each look at the clock */
 	struct asked asked[32];
@@ -180,7 +180,7 @@ static inline int setup(void **state)
 		return -1;
 	snprintf(w->exe, sizeof(w->exe), "%s/exe", w->dir);
 	snprintf(w->runs_dir, sizeof(w->runs_dir), "%s/runs", w->dir);
-	snprintf(w->folder, sizeof(w->folder), "%s/" UID, w->runs_dir);
+	snprintf(w->directory, sizeof(w->directory), "%s/" UID, w->runs_dir);
 	write_script(w, script);
 	w->now = 1000 * NS_PER_S;
 	w->real = 1800000000LL * NS_PER_S;
@@ -209,7 +209,7 @@ static inline int teardown(void **state)
 
 	end_runs(w);
 	pods__free(w->pods);
-	run_folder__remove(w->dir);
+	run_dir__remove(w->dir);
 	free(w);
 	return 0;
 }
@@ -331,7 +331,7 @@ static inline json_t *wait_child(unsigned int n, struct world *w)
 
 	snprintf(name, sizeof(name), "segment-%u.json", n);
 	for (int i = 0; i < 2000; i++) {
-		json_t *j = run_folder__read_json(w->folder, name);
+		json_t *j = run_dir__read_json(w->directory, name);
 
 		if (j)
 			return j;
@@ -365,7 +365,10 @@ static inline void put_settled(struct world *w, json_t *obj)
 	settle(w);
 }
 
-/* The run of @obj, which this takes over, has pod web-1 on this node: until its first child is there. */
+/*
+ * The run of @obj, which this takes over, has pod web-1 on this node: until its first child is
+ * there.
+ */
 static inline void begin_run(struct world *w, json_t *obj)
 {
 	put_pod(w, "web-1", "n1", "10.1.0.5");

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Where the server is and who we are: a kubeconfig, a pod's service account, a command's credentials. */
+/*
+ * Where the server is and who we are: a kubeconfig, a pod's service account, a command's
+ * credentials.
+ */
 #include "k8s/client/internal.h"
 
 #include "lib/cleanup.h"
@@ -15,7 +18,7 @@
 
 /* What each test begins with and leaves behind: nothing. */
 struct fixture {
-	char dir[32], path[64]; /* an empty folder, and the last file in it */
+	char dir[32], path[64]; /* an empty directory, and the last file in it */
 	struct kube_config c;
 	struct error err;
 	int64_t until;

@@ -263,7 +263,10 @@ static void test_garbage(void **state)
 	}
 }
 
-/* A server that never answers, or for ever: the limit holds, and an attempt that was sent is unknown. */
+/*
+ * A server that never answers, or for ever: the limit holds, and an attempt that was sent is
+ * unknown.
+ */
 static void test_limits(void **state)
 {
 	static const char endless[] =
@@ -284,14 +287,17 @@ static void test_limits(void **state)
 		client.cfg.w.clients = 5;
 		client.cfg.w.timeout_ns = 30 * MS;
 		all = ask(&w, 10);
-		all_are(all, "unknown", "no answer within the time limit");
+		all_are(all, "unknown", "no answer within the timeout");
 		json_array_foreach(all, k, o)
 			assert_true(num(o, "return_ns") - num(o, "invoke_ns") >= 30 * MS);
 		json_decref(all);
 	}
 }
 
-/* Nobody there; an address that swallows all; a name that nobody has: certainly nothing has happened. */
+/*
+ * Nobody there; an address that swallows all; a name that nobody has: certainly nothing has
+ * happened.
+ */
 static void test_nobody(void **state)
 {
 	struct web w = {.manner = WEB_CLOSE};
@@ -333,7 +339,9 @@ static void test_stop(void **state)
 	web__end(&w);
 }
 
-/* What clients did before they were killed may not be recorded. That is known after the stop, too. */
+/*
+ * What clients did before they were killed may not be recorded. That is known after the stop, too.
+ */
 static void test_killed(void **state)
 {
 	struct web w = {.answer = OK_ANSWER};
@@ -359,7 +367,10 @@ static void test_killed(void **state)
 	web__end(&w);
 }
 
-/* Clients whose processes are started first do not begin before the others: the last of these cannot be started. */
+/*
+ * Clients whose processes are started first do not begin before the others: the last of these
+ * cannot be started.
+ */
 static void test_begin_together(void **state)
 {
 	struct web w = {.answer = OK_ANSWER};
@@ -473,7 +484,7 @@ static void test_open(void **state)
 		late++;
 	}
 	/*
-	 * 2 ms apart, but for the last ones of each client: a client that had no processor when the
+	 * 2 ms apart, but for the last ones of each client: a client that had no CPU when the
 	 * load ended has not recorded them.
 	 */
 	assert_in_range(n, (last - first) / (4 * MS), (last - first) / (2 * MS) + 1);

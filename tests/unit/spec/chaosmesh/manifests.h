@@ -30,7 +30,7 @@ static inline struct experiment *parse(const char *text)
 
 	if (experiment__parse("f.yaml", text, strlen(text), 4711, &e, &err))
 		fail_msg("%s\n%s", err.msg, text);
-	/* replay: the copy in the run folder is the same */
+	/* replay: the copy in the run directory is the same */
 	if (experiment__parse("f.yaml", e->resolved, strlen(e->resolved), 1, &again, &err))
 		fail_msg("%s\n%s", err.msg, e->resolved);
 	assert_string_equal(again->resolved, e->resolved);

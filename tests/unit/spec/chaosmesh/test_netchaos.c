@@ -385,7 +385,7 @@ static const struct {
 	{SPEC "action: partition, target: {mode: all}}", "f.yaml:4:82: spec.target: a target needs `selector`"},
 	{SPEC "action: partition, target: {mode: all, selector: {nodes: [a, b]}}}", "f.yaml:4:112: spec.target.selector.nodes: this is one machine; expected one node"},
 	{"apiVersion: chaos-mesh.org/v1\nkind: NetworkChaos\nmetadata: {}\nspec: {}", "f.yaml:1:13: apiVersion `chaos-mesh.org/v1`; expected chaos-mesh.org/v1alpha1"},
-	{"apiVersion: chaos-mesh.org/v1alpha1\nkind: StressChaos\nmetadata: {}\nspec: {}", "f.yaml:2:7: StressChaos is load on processors and memory, which chaos has not; expected NetworkChaos, PodChaos, DNSChaos, HTTPChaos, Schedule or Workflow"},
+	{"apiVersion: chaos-mesh.org/v1alpha1\nkind: StressChaos\nmetadata: {}\nspec: {}", "f.yaml:2:7: StressChaos is load on CPUs and memory, which chaos has not; expected NetworkChaos, PodChaos, DNSChaos, HTTPChaos, Schedule or Workflow"},
 	{KIND("PodChaos") "action: container-kill}", "f.yaml:4:7: spec: action container-kill needs `containerNames`"},
 	{KIND("HTTPChaos") "target: Request, port: 80, replace: {path: /x}}", "f.yaml:4:82: spec: `replace` is not in this version; it has `abort` or `delay`: what is in a request or an answer is not changed"},
 	{"apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nmetadata: {nme: x}\nspec: {action: partition, mode: all, selector: {}}", "f.yaml:3:12: metadata: unknown key `nme`; did you mean `name`?"},

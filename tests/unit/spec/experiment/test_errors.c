@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Every kind of mistake in the YAML, the lab, the endpoints and the faults of an experiment; how findings are told. */
+/*
+ * Every kind of mistake in the YAML, the lab, the endpoints and the faults of an experiment; how
+ * findings are told.
+ */
 #include "errors.h"
 
 /* clang-format off */
@@ -127,13 +130,13 @@ static const struct mistake cases[] = {
 	 "f.yaml:6:22: unknown key `rum`; did you mean `run`?"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {files: {/etc/passwd: x}}}}\n",
-	 "f.yaml:6:30: `/etc/passwd` is not inside the node's folder; expected a relative path without `..`"},
+	 "f.yaml:6:30: `/etc/passwd` is not inside the node's directory; expected a relative path without `..`"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {files: {../x: y}}}}\n",
-	 "f.yaml:6:30: `../x` is not inside the node's folder; expected a relative path without `..`"},
+	 "f.yaml:6:30: `../x` is not inside the node's directory; expected a relative path without `..`"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {files: {a//b: y}}}}\n",
-	 "f.yaml:6:30: `a//b` is not inside the node's folder; expected a relative path without `..`"},
+	 "f.yaml:6:30: `a//b` is not inside the node's directory; expected a relative path without `..`"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {files: {a: [y]}}}}\n",
 	 "f.yaml:6:33: found a list; expected the file's text"},

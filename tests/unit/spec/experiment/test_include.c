@@ -17,7 +17,7 @@
 	"  lab: {nodes: {a: {}, b: {}}}\n"    \
 	"  faults: [{at: 1ms, for: 1ms, partition: {isolate: a}}]\n"
 
-/* Stands for a folder of files. */
+/* Stands for a directory of files. */
 static const struct {
 	const char *path, *text;
 } files[] = {
@@ -93,7 +93,7 @@ static void test_files(void **state)
 		for (size_t k = 0; k < e->n_systems; k++)
 			strcat(strcat(names, e->systems[k].name), " ");
 		assert_string_equal(cases[i].names, names);
-		/* What the run folder keeps needs no file. */
+		/* What the run directory keeps needs no file. */
 		if (experiment__parse("g", e->resolved, strlen(e->resolved), 1, &again, &err))
 			fail_msg("%s\n%s", err.msg, e->resolved);
 		assert_int_equal(e->n_systems, again->n_systems);
@@ -171,7 +171,7 @@ static void test_too_many(void **state)
 	assert_int_equal(EXPERIMENT_MAX_FILES, n_read);
 }
 
-/* A text without a folder names no file. */
+/* A text without a directory names no file. */
 static void test_no_source(void **state)
 {
 	static const char text[] = HEAD "  systems: two.yaml\n";
@@ -181,7 +181,7 @@ static void test_no_source(void **state)
 	(void)state;
 	assert_int_equal(-EINVAL, experiment__parse("f", text, strlen(text), 1, &e, &err));
 	assert_string_equal(err.msg, "f:7:12: a file of systems; expected the systems: there is no "
-				     "folder for it to be in");
+				     "directory for it to be in");
 }
 
 int main(void)

@@ -192,11 +192,11 @@ static void a_correlation_of_one_is_refused(void **state)
 	refused(&f, "e.yaml", "e.yaml:3:4: a correlation is from 0 to below 100%");
 }
 
-struct folder {
+struct directory {
 	char path[64], table[96], experiment[96];
 };
 
-static void folder__make(struct folder *f, const char *text)
+static void rundir__make(struct directory *f, const char *text)
 {
 	FILE *file;
 
@@ -210,13 +210,13 @@ static void folder__make(struct folder *f, const char *text)
 	assert_int_equal(fclose(file), 0);
 }
 
-static void folder__remove(struct folder *f)
+static void rundir__remove(struct directory *f)
 {
 	unlink(f->table);
 	rmdir(f->path);
 }
 
-#define _folder_ __attribute__((cleanup(folder__remove)))
+#define _dir_ __attribute__((cleanup(rundir__remove)))
 
 static struct fault table_fault(const char *table)
 {
@@ -233,11 +233,11 @@ static struct fault table_fault(const char *table)
 static void a_table_of_its_own(void **state)
 {
 	struct fault f = table_fault("own.dist");
-	_folder_ struct folder dir;
+	_dir_ struct directory dir;
 	struct error err = {0};
 
 	(void)state;
-	folder__make(&dir, "# three\n100 -5 20000\n");
+	rundir__make(&dir, "# three\n100 -5 20000\n");
 	for (int absolute = 0; absolute < 2; absolute++) {
 		struct compiled d = {0};
 		const char *file = absolute ? "elsewhere/e.yaml" : dir.experiment;
@@ -255,17 +255,17 @@ static void a_table_of_its_own(void **state)
 	}
 }
 
-/* An experiment in the current folder has a name without one. */
+/* An experiment in the current directory has a name without one. */
 static void a_table_here(void **state)
 {
 	struct fault f = table_fault("own.dist");
 	struct compiled d = {0};
-	_folder_ struct folder dir;
+	_dir_ struct directory dir;
 	char old[4096];
 	int r;
 
 	(void)state;
-	folder__make(&dir, "1 2\n");
+	rundir__make(&dir, "1 2\n");
 	assert_non_null(getcwd(old, sizeof(old)));
 	assert_int_equal(chdir(dir.path), 0);
 	r = fault__compile(&f, 1, "e.yaml", &d.rule, &d.table, NULL);
@@ -278,11 +278,11 @@ static void a_table_here(void **state)
 static void a_bad_table_says_where(void **state)
 {
 	struct fault f = table_fault("own.dist");
-	_folder_ struct folder dir;
+	_dir_ struct directory dir;
 	char words[256];
 
 	(void)state;
-	folder__make(&dir, "1 2\n3 four\n");
+	rundir__make(&dir, "1 2\n3 four\n");
 	snprintf(words, sizeof(words), "%s:9:5", dir.experiment);
 	refused(&f, dir.experiment, words);
 	snprintf(words, sizeof(words), "%s:2:3", dir.table);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_wire.c: epochs that cannot be right, VRRP senders and addresses that move: found, and not found. */
+/*
+ * test_wire.c: epochs that cannot be right, VRRP senders and addresses that move: found, and not
+ * found.
+ */
 #include "unit/judge/analysis/events.h"
 
 static json_t *find(struct events *e, void (*say)(const struct analysis *, json_t *), int *ret_same)

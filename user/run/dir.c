@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* folder.c: the run folder. An existing one is never overwritten. */
+/* dir.c: the run directory. An existing one is never overwritten. */
 #include "run/internal.h"
 
 #include "lib/dist.h"
@@ -30,8 +30,8 @@ static int mkdir_parents(const char *path)
 
 /*
  * The experiment names distribution files relative to itself. They are copied beside the experiment
- * in the run folder, so that it can be run again from there. The plan reports a file that cannot be
- * read.
+ * in the run directory, so that it can be run again from there. The plan reports a file that cannot
+ * be read.
  */
 static int keep_table(const struct run *run, int dir_fd, const char *table)
 {
@@ -71,7 +71,7 @@ void run__new_id(const char *name, char *buf, size_t size)
 	snprintf(buf, size, "%.100s-%s", name, stamp);
 }
 
-int run__make_folder(const char *out, char *id, size_t size, char **ret, struct error *err)
+int run__make_dir(const char *out, char *id, size_t size, char **ret, struct error *err)
 {
 	const size_t len = strlen(id);
 	char path[PATH_MAX];
@@ -87,39 +87,40 @@ int run__make_folder(const char *out, char *id, size_t size, char **ret, struct 
 			r = -errno;
 	}
 	if (r == -EEXIST)
-		return err__set(err, -EINVAL,
-				"run folder `%s` exists already; a record is never written over: "
-				"choose another with --out, or move it away",
-				path);
+		return err__set(
+			err, -EINVAL,
+			"run directory `%s` exists already; a record is never written over: choose another with --out, or move it away",
+			path);
 	if (r)
-		return err__set(err, r, "cannot make the run folder `%s`: %s", path, strerror(-r));
+		return err__set(err, r, "cannot make the run directory `%s`: %s", path,
+				strerror(-r));
 	*ret = realpath(path, NULL);
 	return *ret ? 0
-		    : err__set(err, -errno, "cannot open the run folder `%s`: %s", path,
+		    : err__set(err, -errno, "cannot open the run directory `%s`: %s", path,
 			       strerror(errno));
 }
 
-int folder__create(struct run *run, struct error *err)
+int rundir__create(struct run *run, struct error *err)
 {
 	_cleanup_close_ int dir_fd = -1;
 	int r;
 
 	run__new_id(run->e->name, run->id, sizeof(run->id));
-	if (run->opts->no_folder)
+	if (run->opts->no_dir)
 		return 0;
-	r = run__make_folder(run->opts->out, run->id, sizeof(run->id), &run->dir, err);
+	r = run__make_dir(run->opts->out, run->id, sizeof(run->id), &run->dir, err);
 	if (r)
 		return r;
 	dir_fd = open(run->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (dir_fd < 0)
-		return err__set(err, -errno, "cannot open the run folder `%s`: %s", run->dir,
+		return err__set(err, -errno, "cannot open the run directory `%s`: %s", run->dir,
 				strerror(errno));
 	r = file__create(dir_fd, "experiment.yaml",
 			 run->e->recorded ? run->e->recorded : run->e->resolved);
 	if (!r)
 		r = keep_tables(run, dir_fd);
 	if (r)
-		return err__set(err, r, "cannot write into the run folder `%s`: %s", run->dir,
+		return err__set(err, r, "cannot write into the run directory `%s`: %s", run->dir,
 				strerror(-r));
 	run->log_fd = openat(dir_fd, "chaos.log", O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0644);
 	log__set_file(run->log_fd);
@@ -131,21 +132,21 @@ static int remove_one(const char *path, const struct stat *st, int type, struct 
 	(void)st;
 	(void)type;
 	(void)ftw;
-	/* Ignore errors: a file that cannot be removed stays, and so does its folder. */
+	/* Ignore errors: a file that cannot be removed stays, and so does its directory. */
 	(void)!remove(path);
 	return 0;
 }
 
-void run_folder__remove(const char *folder)
+void run_dir__remove(const char *directory)
 {
-	nftw(folder, remove_one, 16, FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
+	nftw(directory, remove_one, 16, FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
 }
 
-void folder__remove(struct run *run)
+void rundir__remove(struct run *run)
 {
 	if (!run->dir)
 		return;
 	log__set_file(-1);
-	run_folder__remove(run->dir);
+	run_dir__remove(run->dir);
 	free(TAKE_PTR(run->dir));
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* run_folder.c: the folder of a run on this node. */
+/* run_dir.c: the directory of a run on this node. */
 #include "k8s/agent/child.h"
 #include "k8s/agent/record.h"
 
@@ -14,28 +14,28 @@
 
 enum { FILE_MAX = 16 * 1024 * 1024 };
 
-char *run_folder__path(const char *folder, const char *name)
+char *run_dir__path(const char *directory, const char *name)
 {
-	return xasprintf("%s/%s", folder, name);
+	return xasprintf("%s/%s", directory, name);
 }
 
-int run_folder__make(const char *dir, const char *uid, char **ret, struct error *err)
+int run_dir__make(const char *dir, const char *uid, char **ret, struct error *err)
 {
 	_cleanup_free_ char *path = NULL;
 
 	if (!record__name_ok(uid))
 		return err__set(err, -EINVAL, "metadata.uid `%.40s` is not a UID", uid);
-	path = run_folder__path(dir, uid);
+	path = run_dir__path(dir, uid);
 	if ((mkdir(dir, 0700) < 0 && errno != EEXIST) || (mkdir(path, 0700) < 0 && errno != EEXIST))
 		return err__set(err, -errno, "%s: %s", path, strerror(errno));
 	*ret = TAKE_PTR(path);
 	return 0;
 }
 
-int run_folder__write(const char *folder, const char *name, const char *text, struct error *err)
+int run_dir__write(const char *directory, const char *name, const char *text, struct error *err)
 {
-	_cleanup_free_ char *path = run_folder__path(folder, name),
-			    *temporary = xasprintf("%s/.%s.new", folder, name);
+	_cleanup_free_ char *path = run_dir__path(directory, name),
+			    *temporary = xasprintf("%s/.%s.new", directory, name);
 	_cleanup_close_ int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	int r = fd < 0 ? -errno : file__write(fd, text);
 
@@ -44,16 +44,16 @@ int run_folder__write(const char *folder, const char *name, const char *text, st
 	return r ? err__set(err, r, "%s: %s", path, strerror(-r)) : 0;
 }
 
-int run_folder__write_json(const char *folder, const char *name, const json_t *j, struct error *err)
+int run_dir__write_json(const char *directory, const char *name, const json_t *j, struct error *err)
 {
 	_cleanup_free_ char *text = json_dumps(j, JSON_COMPACT);
 
-	return run_folder__write(folder, name, text, err);
+	return run_dir__write(directory, name, text, err);
 }
 
-json_t *run_folder__read_json(const char *folder, const char *name)
+json_t *run_dir__read_json(const char *directory, const char *name)
 {
-	_cleanup_free_ char *path = run_folder__path(folder, name);
+	_cleanup_free_ char *path = run_dir__path(directory, name);
 	_cleanup_fclose_ FILE *f = fopen(path, "re");
 	struct stat st;
 
@@ -62,9 +62,9 @@ json_t *run_folder__read_json(const char *folder, const char *name)
 	return json_loadf(f, 0, NULL);
 }
 
-unsigned int run_folder__segments(const char *folder)
+unsigned int run_dir__segments(const char *directory)
 {
-	_cleanup_closedir_ DIR *d = opendir(folder);
+	_cleanup_closedir_ DIR *d = opendir(directory);
 	unsigned int highest = 0;
 
 	for (const struct dirent *e; d && (e = readdir(d));) {
@@ -78,9 +78,9 @@ unsigned int run_folder__segments(const char *folder)
 	return highest;
 }
 
-uint64_t run_folder__bytes(const char *folder)
+uint64_t run_dir__bytes(const char *directory)
 {
-	char *const paths[] = {(char *)folder, NULL};
+	char *const paths[] = {(char *)directory, NULL};
 	FTS *tree = fts_open(paths, FTS_PHYSICAL | FTS_NOCHDIR | FTS_XDEV, NULL);
 	uint64_t sum = 0;
 
