@@ -6,11 +6,11 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	json_t *j = json_loadb((const char *)data, size, 0, NULL);
-	struct state_entry s = {.alive = true, .info = j};
+	struct registry_entry s = {.alive = true, .info = j};
 	char *text = NULL;
 	size_t len = 0;
 	FILE *f = open_memstream(&text, &len);
-	pid_t pid = state__pid(j);
+	pid_t pid = registry__pid(j);
 
 	MUST(f && (!pid || pid > 1));
 	/* A directory's name is any name. */

@@ -3,7 +3,7 @@
 #ifndef CHAOS_CLI_CHECK_H
 #define CHAOS_CLI_CHECK_H
 
-#include "run/plan.h"
+#include "inject/selection/plan.h"
 
 #include <jansson.h>
 

@@ -76,7 +76,7 @@ static void add_prefixes(const struct dp_member *m, json_t *to)
 	}
 }
 
-static const struct discover_netns *known(const struct select *sel, int fd)
+static const struct discover_netns *known(const struct selection *sel, int fd)
 {
 	struct netns_id id;
 
@@ -88,7 +88,7 @@ static const struct discover_netns *known(const struct select *sel, int fd)
 	return NULL;
 }
 
-static json_t *place_json(const struct select *sel, const struct dp_place *p)
+static json_t *place_json(const struct selection *sel, const struct dp_place *p)
 {
 	const struct discover_netns *n = known(sel, p->netns_fd);
 	struct netns_id id = {0};
@@ -99,7 +99,7 @@ static json_t *place_json(const struct select *sel, const struct dp_place *p)
 			 n ? json_boolean(n->host) : NULL);
 }
 
-static json_t *processes_json(const struct select *sel, const struct selected *x)
+static json_t *processes_json(const struct selection *sel, const struct selection_member *x)
 {
 	const struct snapshot *s = &sel->snapshot;
 	json_t *a = json_array();
@@ -114,7 +114,7 @@ static json_t *processes_json(const struct select *sel, const struct selected *x
 	return a;
 }
 
-static bool has_container(const struct select *sel, const struct selected *x, uint32_t k)
+static bool has_container(const struct selection *sel, const struct selection_member *x, uint32_t k)
 {
 	for (size_t i = 0; i < x->match.n_cgroups; i++)
 		if (sel->snapshot.cgroups[x->match.cgroups[i]].container == k)
@@ -122,7 +122,7 @@ static bool has_container(const struct select *sel, const struct selected *x, ui
 	return false;
 }
 
-static json_t *containers_json(const struct select *sel, const struct selected *x)
+static json_t *containers_json(const struct selection *sel, const struct selection_member *x)
 {
 	const struct snapshot *s = &sel->snapshot;
 	json_t *a = json_array();
@@ -174,7 +174,7 @@ static struct way {
 			: "packets of the process's sockets"};
 }
 
-static json_t *member_json(const struct plan *p, const struct selected *x)
+static json_t *member_json(const struct plan *p, const struct selection_member *x)
 {
 	const struct selector *s = x->selector;
 	const struct dp_member *m = &p->dp.members[x->member];
@@ -187,7 +187,7 @@ static json_t *member_json(const struct plan *p, const struct selected *x)
 	for (size_t i = 0; i < m->n_places; i++) {
 		struct netns_scan scan = {0};
 
-		json_array_append_new(namespaces, place_json(p->select, &m->places[i]));
+		json_array_append_new(namespaces, place_json(p->selection, &m->places[i]));
 		if (netns__scan(m->places[i].netns_fd, &scan) < 0)
 			continue;
 		add_devices(m, &m->places[i], &scan, devices);
@@ -197,9 +197,9 @@ static json_t *member_json(const struct plan *p, const struct selected *x)
 	}
 	return json_pack("{s:o,s:s,s:s,s:o,s:o,s:o,s:o,s:o,s:o*}", "match", text_json(s->value),
 			 "where", way.where, "mechanism", way.mechanism, "processes",
-			 processes_json(p->select, x), "containers", containers_json(p->select, x),
-			 "namespaces", namespaces, "devices", devices, "addresses", addresses,
-			 "left_out_of_chaos_itself",
+			 processes_json(p->selection, x), "containers",
+			 containers_json(p->selection, x), "namespaces", namespaces, "devices",
+			 devices, "addresses", addresses, "left_out_of_chaos_itself",
 			 x->match.n_self ? json_integer((json_int_t)x->match.n_self) : NULL);
 }
 
@@ -207,9 +207,9 @@ json_t *check_members__json(const struct plan *p, size_t i)
 {
 	json_t *members = json_array();
 
-	for (size_t j = 0; j < p->select->n; j++)
-		if (p->select->v[j].endpoint == i)
-			json_array_append_new(members, member_json(p, &p->select->v[j]));
+	for (size_t j = 0; j < p->selection->n; j++)
+		if (p->selection->v[j].endpoint == i)
+			json_array_append_new(members, member_json(p, &p->selection->v[j]));
 	return json_pack("{s:s,s:o}", "endpoint", p->e->endpoints[i].name, "members", members);
 }
 

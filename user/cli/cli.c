@@ -5,8 +5,8 @@
 #include "lab/lab.h"
 #include "lib/secret.h"
 #include "systems/system.h"
-#include "run/plan.h"
-#include "run/state.h"
+#include "inject/selection/plan.h"
+#include "run/registry.h"
 
 #include <string.h>
 #include <sys/eventfd.h>
@@ -134,21 +134,21 @@ error_t cli__take_files(int key, char *arg, struct argp_state *state)
 	return 0;
 }
 
-int cli__list_runs(struct state_entry **ret, size_t *ret_n)
+int cli__list_runs(struct registry_entry **ret, size_t *ret_n)
 {
 	char dir[64];
-	int r = state__list(ret, ret_n);
+	int r = registry__list(ret, ret_n);
 
 	if (!r)
 		return 0;
-	return cli__error(EXIT_RUNTIME, "cannot read %s: %s", state__dir(dir, sizeof(dir)),
+	return cli__error(EXIT_RUNTIME, "cannot read %s: %s", registry__dir(dir, sizeof(dir)),
 			  strerror(-r));
 }
 
 int cli__nothing_active(void)
 {
 	/* Root's directory is there only while root has runs. */
-	if (geteuid() == 0 || access(STATE_ABOVE_ROOT "/" STATE_NAME, F_OK) < 0) {
+	if (geteuid() == 0 || access(REGISTRY_ROOT_PARENT "/" REGISTRY_NAME, F_OK) < 0) {
 		printf("nothing is active\n");
 		return 0;
 	}
@@ -298,7 +298,7 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 	/* The run of an agent does this itself, at once. */
 	if (members)
 		return 0;
-	if (plan__make(e, NULL, NULL, &plan, err) < 0)
+	if (plan__build(e, NULL, NULL, &plan, err) < 0)
 		return EXIT_USAGE;
 	/* Without a lab, the run itself checks this before it changes anything. */
 	if (e->has_lab && dataplane__check(&plan->dp, err) < 0)

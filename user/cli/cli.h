@@ -79,9 +79,11 @@ int cli__need_privileges(uint64_t needed);
 void cli__print_privileges(void);
 json_t *cli__privileges_json(void);
 
-/* All runs, as state__list(); prints an error and returns EXIT_RUNTIME if they cannot be listed. */
-struct state_entry;
-int cli__list_runs(struct state_entry **ret, size_t *ret_n);
+/*
+ * All runs, as registry__list(); prints an error and returns EXIT_RUNTIME if they cannot be listed.
+ */
+struct registry_entry;
+int cli__list_runs(struct registry_entry **ret, size_t *ret_n);
 
 /* Print that no run is active, or that this user may not see root's. Returns the exit status. */
 int cli__nothing_active(void);

@@ -2,7 +2,7 @@
 #include "cli/check.h"
 #include "cli/cli.h"
 
-#include "run/plan.h"
+#include "inject/selection/plan.h"
 #include "lib/json.h"
 
 struct check_args {
@@ -139,7 +139,7 @@ static int check_file(const char *path, const struct check_args *a, json_t *out)
 	if (experiment__load(path, cli__draw_seed(), &mode, &e, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	e->allow_host |= a->allow_host;
-	if (cli__precheck(e, NULL, &idle, &err) || plan__make(e, NULL, NULL, &p, &err) < 0 ||
+	if (cli__precheck(e, NULL, &idle, &err) || plan__build(e, NULL, NULL, &p, &err) < 0 ||
 	    (!e->has_lab && dataplane__check(&p->dp, &err) < 0))
 		return cli__fail(EXIT_USAGE, &err);
 	d = describe(e, p, idle);

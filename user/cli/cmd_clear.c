@@ -3,7 +3,7 @@
 
 #include "inject/datapath/dataplane.h"
 #include "lib/clock.h"
-#include "run/state.h"
+#include "run/registry.h"
 
 enum { STOP_LIMIT_S = 15, KILL_LIMIT_S = 3 };
 
@@ -20,12 +20,12 @@ static const struct argp_option options[] = {
 };
 
 /* Leave out runs that write their reports: their faults have ended, and they end by themselves. */
-static size_t leave_out_reporting(struct state_entry *list, size_t n)
+static size_t leave_out_reporting(struct registry_entry *list, size_t n)
 {
 	size_t kept = 0;
 
 	for (size_t i = 0; i < n; i++) {
-		if (!list[i].alive || !state__is_reporting(&list[i])) {
+		if (!list[i].alive || !registry__is_reporting(&list[i])) {
 			list[kept++] = list[i];
 			continue;
 		}
@@ -40,7 +40,7 @@ static size_t leave_out_reporting(struct state_entry *list, size_t n)
  * hanging disk) is killed, which also ends its faults and its lab. Returns how many are left; only
  * these stay alive in @list.
  */
-static unsigned int end_runs(struct state_entry *list, size_t n, bool force,
+static unsigned int end_runs(struct registry_entry *list, size_t n, bool force,
 			     unsigned int *ret_ended)
 {
 	int64_t stop_end = clock__now() + STOP_LIMIT_S * NS_PER_S, kill_end;
@@ -49,25 +49,25 @@ static unsigned int end_runs(struct state_entry *list, size_t n, bool force,
 	struct error err;
 
 	for (size_t i = 0; i < n; i++) {
-		json_t *answer = list[i].alive ? state__request(&list[i], "stop", &err) : NULL;
+		json_t *answer = list[i].alive ? registry__request(&list[i], "stop", &err) : NULL;
 
 		asked[i] = answer != NULL;
 		json_decref(answer);
 	}
 	for (size_t i = 0; i < n; i++)
 		if (list[i].alive &&
-		    (!asked[i] || state__wait_end(&list[i], stop_end - clock__now()) < 0) &&
-		    (force || !state__is_reporting(&list[i])))
-			state__kill(&list[i]);
+		    (!asked[i] || registry__wait_exit(&list[i], stop_end - clock__now()) < 0) &&
+		    (force || !registry__is_reporting(&list[i])))
+			registry__kill(&list[i]);
 	kill_end = clock__now() + KILL_LIMIT_S * NS_PER_S;
 	for (size_t i = 0; i < n; i++) {
 		if (!list[i].alive)
 			continue;
-		list[i].alive = state__wait_end(&list[i], kill_end - clock__now()) < 0;
+		list[i].alive = registry__wait_exit(&list[i], kill_end - clock__now()) < 0;
 		if (list[i].alive)
 			fprintf(stderr, "chaos: run `%s` of user %u %s\n", list[i].id,
 				(unsigned int)list[i].at.uid,
-				state__is_reporting(&list[i])
+				registry__is_reporting(&list[i])
 					? "has ended its faults, and still writes its report"
 					: "cannot be ended");
 		left += list[i].alive;
@@ -81,7 +81,7 @@ static int command(int argc, char **argv)
 {
 	static const struct argp argp = {
 		options, cli__take, "", "Ends every run, and removes what crashed runs have left."};
-	struct state_entry *list = NULL;
+	struct registry_entry *list = NULL;
 	unsigned int filters = 0, runs = 0, directories = 0;
 	struct error err = {0};
 	struct clear_args a = {0};
@@ -101,8 +101,8 @@ static int command(int argc, char **argv)
 		status = EXIT_RUNTIME;
 	for (size_t i = 0; i < n; i++)
 		if (!list[i].alive)
-			state__forget(&list[i]);
-	state__free_list(list, n);
+			registry__remove_stale(&list[i]);
+	registry__free_list(list, n);
 	directories += dataplane__clear_kept();
 	if (dataplane__clear_stale(&filters, &err) < 0)
 		status = cli__fail(EXIT_RUNTIME, &err);

@@ -12,14 +12,14 @@ static const struct argp_option options[] = {
 };
 
 /* While a run writes its report, it does not answer, but has left its status in a file. */
-static json_t *ask(const struct state_entry *s)
+static json_t *ask(const struct registry_entry *s)
 {
 	struct error err;
 
 	if (!s->alive)
 		return NULL;
-	return state__is_reporting(s) ? state__published(s, STATE_LIVE)
-				      : state__request(s, "status", &err);
+	return registry__is_reporting(s) ? registry__published(s, REGISTRY_LIVE)
+					 : registry__request(s, "status", &err);
 }
 
 /* Of runs that have crashed, only so many are listed: living runs must not disappear among them. */
@@ -30,7 +30,7 @@ static int command(int argc, char **argv)
 	static const struct argp argp = {
 		options, cli__take, "",
 		"Shows active runs, and how many packets each fault has hit."};
-	struct state_entry *list = NULL;
+	struct registry_entry *list = NULL;
 	json_auto_t *out = json_array();
 	struct status_args a = {0};
 	size_t n = 0, crashed = 0;
@@ -56,7 +56,7 @@ static int command(int argc, char **argv)
 		cli__print_json(out);
 	else if (!n)
 		r = cli__nothing_active();
-	state__free_list(list, n);
+	registry__free_list(list, n);
 	return r;
 }
 

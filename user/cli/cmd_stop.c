@@ -4,7 +4,7 @@
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/nearest.h"
-#include "run/state.h"
+#include "run/registry.h"
 
 #include <string.h>
 
@@ -30,19 +30,19 @@ static void print_effects(const json_t *status)
 		printf("; %s: %s", json__text(f, "name", ""), json__text(f, "effects", ""));
 }
 
-static int stop_one(const struct state_entry *s)
+static int stop_one(const struct registry_entry *s)
 {
 	json_auto_t *answer = NULL;
 	struct error err = {0};
 
-	if (state__is_reporting(s)) {
+	if (registry__is_reporting(s)) {
 		printf("%s: its faults have ended; it is writing its report\n", s->id);
 		return 0;
 	}
-	answer = state__request(s, "stop", &err);
+	answer = registry__request(s, "stop", &err);
 	if (!answer)
 		return cli__fail(EXIT_RUNTIME, &err);
-	if (state__wait_end(s, STOP_LIMIT_S * NS_PER_S) < 0)
+	if (registry__wait_exit(s, STOP_LIMIT_S * NS_PER_S) < 0)
 		return cli__error(EXIT_RUNTIME, "run `%s` has not ended within %d s", s->id,
 				  STOP_LIMIT_S);
 	printf("%s: ended", s->id);
@@ -51,7 +51,7 @@ static int stop_one(const struct state_entry *s)
 	return 0;
 }
 
-static int no_such_run(const char *run, const struct state_entry *list, size_t n)
+static int no_such_run(const char *run, const struct registry_entry *list, size_t n)
 {
 	_cleanup_free_ const char **names = xcalloc(n + 1, sizeof(*names));
 	char hint[HINT_SIZE];
@@ -78,7 +78,7 @@ static int command(int argc, char **argv)
 		options, cli__take_one, "[RUN]",
 		"Ends a run, and waits until the network is as before. RUN is a name from `chaos status`; it may be left out if only one run is active."};
 	struct stop_args a = {0};
-	struct state_entry *list = NULL;
+	struct registry_entry *list = NULL;
 	size_t n = 0, alive = 0, hit = 0;
 	int status = 0;
 
@@ -104,7 +104,7 @@ static int command(int argc, char **argv)
 		else if (!hit)
 			status = cli__nothing_active();
 	}
-	state__free_list(list, n);
+	registry__free_list(list, n);
 	return status;
 }
 

@@ -6,7 +6,7 @@
 #include "lib/clock.h"
 #include "lib/nearest.h"
 #include "lib/units.h"
-#include "run/state.h"
+#include "run/registry.h"
 
 #include <langinfo.h>
 #include <locale.h>
@@ -114,12 +114,12 @@ static void watching__reset(struct watching *w)
 
 static void read_runs(struct scopes *scopes)
 {
-	struct state_entry *list = NULL;
+	struct registry_entry *list = NULL;
 	size_t n = 0;
 
 	scopes__begin(scopes);
 	/* Without the permission to see runs, connections can still be shown. */
-	state__list(&list, &n);
+	registry__list(&list, &n);
 	for (size_t i = 0; i < n; i++) {
 		json_auto_t *scope = NULL, *live = NULL;
 		struct scope_run *r = list[i].alive ? scopes__run(scopes, list[i].id) : NULL;
@@ -128,14 +128,14 @@ static void read_runs(struct scopes *scopes)
 			continue;
 		r->alive = true;
 		if (!r->known)
-			scope = state__published(&list[i], STATE_SCOPE);
+			scope = registry__published(&list[i], REGISTRY_SCOPE);
 		if (scope)
 			scope_run__scope(r, scope);
-		live = state__published(&list[i], STATE_LIVE);
+		live = registry__published(&list[i], REGISTRY_LIVE);
 		if (live && r->known)
 			scope_run__live(r, live);
 	}
-	state__free_list(list, n);
+	registry__free_list(list, n);
 	scopes__end(scopes);
 }
 

@@ -3,7 +3,7 @@
 #include "cli/cli.h"
 
 #include "inject/flows/flows.h"
-#include "run/plan.h"
+#include "inject/selection/plan.h"
 #include "lib/json.h"
 
 json_t *cli__idle(const struct plan *p, bool over)
@@ -56,7 +56,7 @@ void cli__ask_idle(void *arg, const json_t *faults)
 	json_array_foreach(faults, i, f)
 		any |= cli__hit_nothing(f);
 	/* If a target has ended, there is no plan, and so no reason. */
-	if (any && plan__make(q->e, NULL, NULL, &plan, &err) >= 0)
+	if (any && plan__build(q->e, NULL, NULL, &plan, &err) >= 0)
 		q->reasons = cli__idle(plan, true);
 }
 

@@ -3,11 +3,11 @@
 #ifndef CHAOS_CLI_STATUS_H
 #define CHAOS_CLI_STATUS_H
 
-#include "run/state.h"
+#include "run/registry.h"
 
 #include <stdio.h>
 
 /* Print run @s. @status is its answer; NULL: it did not answer. */
-void status__print(FILE *out, const struct state_entry *s, const json_t *status);
+void status__print(FILE *out, const struct registry_entry *s, const json_t *status);
 
 #endif

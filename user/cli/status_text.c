@@ -31,7 +31,7 @@ static void print_faults(FILE *out, const json_t *status)
 }
 
 /* " (user 1000)" for runs of other users. */
-static const char *whose(const struct state_entry *s, char *buf, size_t size)
+static const char *whose(const struct registry_entry *s, char *buf, size_t size)
 {
 	buf[0] = 0;
 	if (s->at.uid != geteuid())
@@ -39,10 +39,10 @@ static const char *whose(const struct state_entry *s, char *buf, size_t size)
 	return buf;
 }
 
-void status__print(FILE *out, const struct state_entry *s, const json_t *status)
+void status__print(FILE *out, const struct registry_entry *s, const json_t *status)
 {
 	const json_t *duration = json_object_get(status, "duration_s");
-	int pid = (int)state__pid(s->info);
+	int pid = (int)registry__pid(s->info);
 	char id[256], phase[64], user[32];
 
 	target_text__clean(s->id, false, id, sizeof(id));

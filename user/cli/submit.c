@@ -373,7 +373,7 @@ static int bring_back(struct following *f, bool *ret_keep)
 	int r;
 
 	run__new_id(f->s.name, id, sizeof(id));
-	r = run__make_dir(f->opts->out, id, sizeof(id), &dir, &err);
+	r = run_dir__create(f->opts->out, id, sizeof(id), &dir, &err);
 	if (!r)
 		r = submit__fetch(f->k, &f->s, obj, dir, f->opts->wake_fd, &summary, &unread, &err);
 	/* A run that failed before it recorded anything has no record. */

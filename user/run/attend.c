@@ -27,7 +27,7 @@ static void answer(struct attend *a)
 	if (run->t0_ns &&
 	    strcmp(json_string_value(json_object_get(a->status, "phase")), PHASE_LAB) != 0)
 		json_object_set_new(a->status, "t_s", json_real((double)run__time(run) / NS_PER_S));
-	state__serve(run->state, a->status, &stop);
+	registration__serve(run->state, a->status, &stop);
 	if (!stop)
 		return;
 	run->stop_asked = true;
@@ -39,7 +39,7 @@ static void *attend_main(void *arg)
 	struct attend *a = arg;
 	struct pollfd fds[] = {
 		{.fd = a->end_fd, .events = POLLIN},
-		{.fd = state__fd(a->run->state), .events = POLLIN},
+		{.fd = registration__fd(a->run->state), .events = POLLIN},
 		{.fd = a->run->opts->wake_fd, .events = POLLIN},
 	};
 
@@ -61,7 +61,7 @@ static json_t *status_now(const struct run *run, const char *phase)
 {
 	json_t *last = status__last(run->status);
 	json_t *o = last ? json_deep_copy(last)
-			 : json_pack("{s:s,s:s,s:f}", "id", state__id(run->state), "name",
+			 : json_pack("{s:s,s:s,s:f}", "id", registration__id(run->state), "name",
 				     run->e->name, "t_s", 0.0);
 
 	json_object_set_new(o, "phase", json_string(phase));

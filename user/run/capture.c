@@ -36,7 +36,7 @@ struct capture {
 
 static bool is_chosen(const struct capture_options *o, const char *node)
 {
-	return !o->n_endpoints || (node && names__have(o->endpoints, o->n_endpoints, node));
+	return !o->n_endpoints || (node && names__contain(o->endpoints, o->n_endpoints, node));
 }
 
 static const struct seen *interface_of(struct capture *c, const struct chaos_captured *x,

@@ -311,7 +311,14 @@ static int register_run(struct run *run, struct error *err)
 			  "dir", run->dir, "file", run->e->file, "started_realtime_ns",
 			  (json_int_t)clock__realtime(), "node", run->opts->node);
 
-	return state__create(run->id, info, &run->state, err);
+	return registration__create(run->id, info, &run->state, err);
+}
+
+void scope__publish(struct run *run)
+{
+	json_auto_t *scope = plan__scope(run->plan);
+
+	registration__publish(run->state, REGISTRY_SCOPE, scope);
 }
 
 static int prepare(struct run *run, struct error *err)
@@ -323,7 +330,7 @@ static int prepare(struct run *run, struct error *err)
 		attend__begin(run, PHASE_LAB);
 		r = lab__create(run->e, run->dir, on_progress, run, &run->lab, err);
 	}
-	r = r ?: plan__make(run->e, run->lab, run->opts->members, &run->plan, err);
+	r = r ?: plan__build(run->e, run->lab, run->opts->members, &run->plan, err);
 	if (r)
 		return r;
 	timeline__init(run);
@@ -396,7 +403,7 @@ static void run__free(struct run *run)
 	plan__free(run->plan);
 	free(run->faults);
 	run_steps__free(run);
-	state__remove(run->state);
+	registration__remove(run->state);
 	json_decref(run->early);
 	json_decref(run->doomed);
 	status__free(run->status);
@@ -457,7 +464,7 @@ static void note_failure(struct run *run, int r, struct error *err)
  * CLOCK_REALTIME is read between two readings of the other clock, several times, and the reading
  * with the shortest distance has the smallest error.
  */
-int64_t run__monotonic_of(int64_t realtime_ns)
+int64_t clock__from_realtime(int64_t realtime_ns)
 {
 	int64_t best = INT64_MAX, offset = 0;
 
@@ -479,7 +486,7 @@ bool run__is_over(const struct experiment *e, const struct run_options *opts, in
 
 	if (!opts->start_realtime_ns || e->until_stopped)
 		return false;
-	since = clock__now() - run__monotonic_of(opts->start_realtime_ns) - e->duration_ns;
+	since = clock__now() - clock__from_realtime(opts->start_realtime_ns) - e->duration_ns;
 	if (since < 0)
 		return false;
 	*ret_since_ns = since;
@@ -491,7 +498,7 @@ static int confine_report(const struct run *run)
 {
 	_cleanup_free_ char *live = run->opts->live ? xstrdup(run->opts->live) : NULL;
 	char state[PATH_MAX];
-	const char *const directories[] = {run->dir, state__dir(state, sizeof(state)),
+	const char *const directories[] = {run->dir, registry__dir(state, sizeof(state)),
 					   live ? dirname(live) : NULL};
 
 	return confine(directories, ARRAY_SIZE(directories));
@@ -513,7 +520,7 @@ int run__execute(const struct experiment *e, const struct run_options *opts, str
 
 	run.start_realtime_ns = opts->start_realtime_ns;
 	/* Convert only once: later steps of CLOCK_REALTIME must not move the run. */
-	run.t0_ns = run__monotonic_of(opts->start_realtime_ns);
+	run.t0_ns = clock__from_realtime(opts->start_realtime_ns);
 	r = status__open(&run, err);
 	if (!r && run__is_over(e, opts, &ret->over_ns)) {
 		status__end(&run, "end", "complete", "it was over before it could begin here");

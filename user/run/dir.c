@@ -71,7 +71,7 @@ void run__new_id(const char *name, char *buf, size_t size)
 	snprintf(buf, size, "%.100s-%s", name, stamp);
 }
 
-int run__make_dir(const char *out, char *id, size_t size, char **ret, struct error *err)
+int run_dir__create(const char *out, char *id, size_t size, char **ret, struct error *err)
 {
 	const size_t len = strlen(id);
 	char path[PATH_MAX];
@@ -108,7 +108,7 @@ int rundir__create(struct run *run, struct error *err)
 	run__new_id(run->e->name, run->id, sizeof(run->id));
 	if (run->opts->no_dir)
 		return 0;
-	r = run__make_dir(run->opts->out, run->id, sizeof(run->id), &run->dir, err);
+	r = run_dir__create(run->opts->out, run->id, sizeof(run->id), &run->dir, err);
 	if (r)
 		return r;
 	dir_fd = open(run->dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC);

@@ -6,10 +6,10 @@
  * process that enters another namespace. If all that is chosen on this machine are pods of the
  * members' file, only those that are missing are looked for.
  */
-#include "run/hosts.h"
+#include "inject/selection/hosts.h"
 #include "run/internal.h"
-#include "run/members.h"
-#include "run/select.h"
+#include "inject/selection/members_file.h"
+#include "inject/selection/selection.h"
 #include "lib/escape.h"
 #include "lib/text.h"
 
@@ -36,7 +36,7 @@ enum {
 
 struct follow {
 	struct run *run;
-	struct select *select;
+	struct selection *selection;
 	struct watch *watch; /* NULL with select.only_pods */
 	/* CLOCK_MONOTONIC: */
 	int64_t read_ns;  /* do not read events before */
@@ -50,14 +50,14 @@ struct follow {
 
 int follow__open(struct run *run, struct error *err)
 {
-	struct select *sel = run->plan->select;
+	struct selection *sel = run->plan->selection;
 	struct follow *f;
 	int r;
 
 	if (!sel->follows)
 		return 0;
 	f = xcalloc(1, sizeof(*f));
-	*f = (struct follow){.run = run, .select = sel, .wanted = true};
+	*f = (struct follow){.run = run, .selection = sel, .wanted = true};
 	r = sel->only_pods ? 0 : watch__open(&sel->snapshot, &f->watch);
 	if (r) {
 		free(f);
@@ -81,12 +81,12 @@ int follow__watch_fd(const struct follow *f)
 
 int follow__members_fd(const struct follow *f)
 {
-	return f && f->select->members ? f->select->members->inotify : -1;
+	return f && f->selection->members ? f->selection->members->inotify : -1;
 }
 
 int64_t follow__start(const struct follow *f)
 {
-	return f && f->select->members ? f->select->members->start_ns : 0;
+	return f && f->selection->members ? f->selection->members->start_ns : 0;
 }
 
 int64_t follow__next(const struct follow *f)
@@ -134,7 +134,7 @@ static void say_endpoint(struct teller *t)
 	t->words[0][0] = t->words[1][0] = 0;
 }
 
-static void tell(void *arg, const struct select_news *news)
+static void tell(void *arg, const struct member_change *news)
 {
 	struct teller *t = arg;
 	struct run *run = t->f->run;
@@ -182,7 +182,7 @@ static int judge(struct follow *f, int r, const struct error *err)
 static bool reload_members(struct follow *f)
 {
 	struct error err = {0};
-	int r = f->select->members ? members__reload(f->select->members, &err) : 0;
+	int r = f->selection->members ? members_file__reload(f->selection->members, &err) : 0;
 
 	if (r < 0)
 		run__note(f->run, "warning", "%s; the targets of the faults do not change",
@@ -197,13 +197,13 @@ static int match_again(struct follow *f, bool fresh, bool *ret_changed, struct e
 	struct snapshot s = {0};
 	int r = 0;
 
-	fresh &= f->select->needs_snapshot;
+	fresh &= f->selection->needs_snapshot;
 	if (fresh) {
 		f->run->plan->dp.as_of_ns = (uint64_t)clock__now();
-		r = select__snapshot(f->select, f->select->snapshot.root, &s, err);
+		r = selection__snapshot(f->selection, f->selection->snapshot.root, &s, err);
 	}
 	if (!r)
-		r = select__update(f->select, fresh ? &s : NULL, tell, &t, ret_changed, err);
+		r = selection__update(f->selection, fresh ? &s : NULL, tell, &t, ret_changed, err);
 	say_endpoint(&t);
 	if (t.events > NEWS_EVENTS_MAX)
 		run__note(f->run, "info", "%zu more joined or left", t.events - NEWS_EVENTS_MAX);
@@ -220,7 +220,7 @@ static bool has_window(const struct windows *w, int64_t from, int64_t to)
 
 void follow__say_gap(const struct follow *f)
 {
-	const struct members *m = f->select->members;
+	const struct members_file *m = f->selection->members;
 	struct run *run = f->run;
 	int64_t from, to = run__time(run);
 	bool stayed = run->took_over;
@@ -231,7 +231,7 @@ void follow__say_gap(const struct follow *f)
 	if (!m || !m->off_since_ns)
 		return;
 	why = json_string_value(json_object_get(json_object_get(m->root, "off"), "why"));
-	from = run__monotonic_of(m->off_since_ns) - run->t0_ns;
+	from = clock__from_realtime(m->off_since_ns) - run->t0_ns;
 	from = from < 0 ? 0 : from;
 	if (stayed && to > from + LEASE_KEPT_S * NS_PER_S) {
 		from += LEASE_KEPT_S * NS_PER_S;
@@ -262,14 +262,14 @@ static void update_data_plane(struct follow *f)
 	f->pending = run__resync(f->run, true) < 0;
 	scope__publish(f->run);
 	if (!f->pending)
-		select__settle(f->select);
+		selection__close_unused(f->selection);
 }
 
 /* The members' file or the addresses of host names may have changed. */
 static void exempt_node(struct follow *f)
 {
 	struct plan *p = f->run->plan;
-	int r = exempt__node(&p->node_exempts, &p->dp, f->run->dp, f->select->members);
+	int r = exempt__node(&p->node_exempts, &p->dp, f->run->dp, f->selection->members);
 
 	if (r)
 		run__note(f->run, "warning", "cannot exempt this node's addresses: %s",
@@ -283,7 +283,8 @@ static int match_all(struct follow *f, struct error *err)
 	int r;
 
 	reload_members(f);
-	r = match_again(f, !f->select->only_pods || select__lacks_pods(f->select), &changed, err);
+	r = match_again(f, !f->selection->only_pods || selection__lacks_pods(f->selection),
+			&changed, err);
 	if (!r)
 		f->warned = false;
 	r = judge(f, r, err);
@@ -291,7 +292,7 @@ static int match_all(struct follow *f, struct error *err)
 		observe__follow(f->run);
 	if (changed || f->pending)
 		update_data_plane(f);
-	if (f->select->members)
+	if (f->selection->members)
 		exempt_node(f);
 	cost = clock__cpu() - began;
 	if (cost * FOLLOW_EVERY_COSTS > every)
@@ -299,7 +300,7 @@ static int match_all(struct follow *f, struct error *err)
 	rest = clamp(cost * FOLLOW_APART_COSTS, FOLLOW_APART_MS * NS_PER_MS,
 		     FOLLOW_APART_MAX_MS * NS_PER_MS);
 	/* Without events, look again soon for a pod that has not started yet. */
-	f->wanted = f->select->only_pods && f->select->n_missing;
+	f->wanted = f->selection->only_pods && f->selection->n_missing;
 	if (f->wanted && rest < f->retry_ns)
 		rest = f->retry_ns < every ? f->retry_ns : every;
 	f->retry_ns = 2 * rest;
@@ -325,7 +326,7 @@ static int read_members(struct follow *f, struct error *err)
 	if (changed || f->pending)
 		update_data_plane(f);
 	exempt_node(f);
-	f->wanted |= f->select->n_missing > 0;
+	f->wanted |= f->selection->n_missing > 0;
 	f->retry_ns = 0;
 	return judge(f, r, err);
 }
@@ -337,7 +338,7 @@ static void read_events(struct follow *f, int64_t now)
 	watch__read(f->watch, &c);
 	f->read_ns = now + FOLLOW_APART_MS * NS_PER_MS;
 	if (!f->wanted)
-		f->wanted = select__may_change(f->select, &c);
+		f->wanted = selection__may_change(f->selection, &c);
 	changes__reset(&c);
 }
 
@@ -350,9 +351,9 @@ int follow__tick(struct follow *f, struct error *err)
 		return 0;
 	if (f->watch && now >= f->read_ns)
 		read_events(f, now);
-	if (f->select->hosts && hosts__have_changed(f->select->hosts))
+	if (f->selection->hosts && hosts__have_changed(f->selection->hosts))
 		f->wanted = true;
-	if (f->select->members && members__drain(f->select->members)) {
+	if (f->selection->members && members_file__drain(f->selection->members)) {
 		r = read_members(f, err);
 		if (r)
 			return r;

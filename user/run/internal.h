@@ -12,9 +12,9 @@
 #include "observe/probe.h"
 #include "record/recorder.h"
 #include "run/place.h"
-#include "run/plan.h"
+#include "inject/selection/plan.h"
 #include "run/run.h"
-#include "run/state.h"
+#include "run/registry.h"
 
 /* Values for the templates of a custom system: ${ip}, ${node} ... */
 struct run_load_place {
@@ -98,7 +98,7 @@ struct run {
 	char *dir; /* absolute; NULL without a directory */
 	char id[160];
 	int log_fd;
-	struct state *state;
+	struct registration *state;
 	struct recorder *recorder; /* NULL: not open */
 	struct recorder *rec;	   /* the same, but NULL until the record begins */
 	struct analyst *analyst;   /* reads the record, for the report and guards; or NULL */
@@ -205,7 +205,7 @@ void loop__run(struct run *run);
 void loop__say_left_out(struct run *run);
 
 /* controller.c: CLOCK_MONOTONIC of an instant of CLOCK_REALTIME, as the two clocks stand now. */
-int64_t run__monotonic_of(int64_t realtime_ns);
+int64_t clock__from_realtime(int64_t realtime_ns);
 
 /* dir.c */
 int rundir__create(struct run *run, struct error *err);

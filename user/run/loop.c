@@ -83,7 +83,7 @@ static void handle_request(struct run *run)
 {
 	json_auto_t *status = status__json(run, run__time(run), false);
 
-	state__serve(run->state, status, &run->stop_asked);
+	registration__serve(run->state, status, &run->stop_asked);
 }
 
 /* Must the run end now? */
@@ -128,7 +128,7 @@ static void wait_for_events(struct run *run, int ms)
 {
 	struct pollfd fds[] = {
 		{.fd = run->opts->wake_fd, .events = POLLIN},
-		{.fd = run->state ? state__fd(run->state) : -1, .events = POLLIN},
+		{.fd = run->state ? registration__fd(run->state) : -1, .events = POLLIN},
 		{.fd = dataplane__event_fd(run->dp), .events = POLLIN},
 		{.fd = run->lab ? lab__event_fd(run->lab) : -1, .events = POLLIN},
 		{.fd = dataplane__failed_fd(run->dp), .events = POLLIN},
@@ -218,7 +218,7 @@ bool loop__wait_agreed(struct run *run)
 		wait_for_events(run, timeout_ms(run, 0, NS_PER_S));
 	}
 	run->start_realtime_ns = follow__start(run->follow);
-	run->t0_ns = run__monotonic_of(run->start_realtime_ns);
+	run->t0_ns = clock__from_realtime(run->start_realtime_ns);
 	return true;
 }
 

@@ -458,7 +458,7 @@ void observe__traffic(struct run *run, int64_t now)
 	for (size_t i = 0; i < run->e->n_endpoints; i++)
 		record_traffic(run, run->e->endpoints[i].name, &run->traffic[i], now);
 	/* With a members' file the data plane counts each place as well. */
-	for (size_t i = 0; i < run->n_places && run->plan->select->members; i++)
+	for (size_t i = 0; i < run->n_places && run->plan->selection->members; i++)
 		if (strcmp(run->places[i]->name,
 			   run->e->endpoints[run->places[i]->endpoint].name) != 0 &&
 		    run->places[i]->netns_fd >= 0)

@@ -5,7 +5,7 @@
 #include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/compare.h"
-#include "run/members.h"
+#include "inject/selection/members_file.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -73,7 +73,7 @@ static bool has_label(const struct found_list *l, const char *label)
 }
 
 /* First the namespace that the member has to itself, then others that it has sockets in. */
-static void find_namespaces(const struct select *sel, const struct selected *x,
+static void find_namespaces(const struct selection *sel, const struct selection_member *x,
 			    struct found_list *l)
 {
 	const struct dp_member *m = &sel->dp->members[x->member];
@@ -92,12 +92,12 @@ static void find_namespaces(const struct select *sel, const struct selected *x,
 		}
 }
 
-static void find_other_pods(const struct select *sel, const struct selected *x,
+static void find_other_pods(const struct selection *sel, const struct selection_member *x,
 			    struct found_list *l)
 {
 	size_t n = 0;
 	const struct member_pod *v =
-		sel->members ? members__of(sel->members, x->endpoint, x->index, &n) : NULL;
+		sel->members ? members_file__pods(sel->members, x->endpoint, x->index, &n) : NULL;
 
 	for (size_t i = 0; i < n; i++)
 		if (!has_label(l, v[i].place))
@@ -107,7 +107,7 @@ static void find_other_pods(const struct select *sel, const struct selected *x,
 
 static struct found_list find(const struct run *run, size_t endpoint)
 {
-	const struct select *sel = run->plan->select;
+	const struct selection *sel = run->plan->selection;
 	struct found_list l = {0};
 
 	for (size_t i = 0; i < sel->n; i++)
@@ -170,7 +170,7 @@ static char *name_of(const struct run *run, size_t endpoint, const struct found 
 	own = x->selector->value;
 	slash = strrchr(own, '/');
 	if (x->selector->kind != SELECTOR_NETNS)
-		own = name_of_netns(&run->plan->select->snapshot, &x->netns);
+		own = name_of_netns(&run->plan->selection->snapshot, &x->netns);
 	else if (slash)
 		own = slash + 1;
 	name = own ? xasprintf("%s/%s", e, own)
@@ -377,7 +377,7 @@ static void sort(struct run *run)
 void run_places__open(struct run *run)
 {
 	const struct experiment *e = run->e;
-	const bool members = run->plan->select->members;
+	const bool members = run->plan->selection->members;
 
 	run->many = xcalloc(e->n_endpoints + 1, sizeof(*run->many));
 	run->traffic = xcalloc(e->n_endpoints + 1, sizeof(*run->traffic));

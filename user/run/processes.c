@@ -6,7 +6,7 @@
 #include "run/internal.h"
 
 #include "lib/array.h"
-#include "run/members.h"
+#include "inject/selection/members_file.h"
 
 #include <signal.h>
 #include <string.h>
@@ -32,7 +32,7 @@ static void add_process(const struct snapshot *s, const struct discover_process 
 
 	/* Faults must not touch what has started chaos, such as a shell, sudo or init. */
 	if (p->kernel || (comm && strncmp(p->comm, comm, 15)) ||
-	    process__is_above(s, p, snapshot__process(s, s->self)))
+	    process__is_ancestor(s, p, snapshot__process(s, s->self)))
 		return;
 	fd = discover_process__open(p->pid, p->start);
 	if (fd < 0 || (is(f, FAULT_KILL) && pidfd_send_signal(fd, SIGKILL, NULL, 0)))
@@ -40,8 +40,8 @@ static void add_process(const struct snapshot *s, const struct discover_process 
 	*ARRAY_ADD(ret->v, ret->n) = p->pid;
 }
 
-static void add_matches(const struct snapshot *s, const struct selected *x, const struct fault *f,
-			struct found *ret)
+static void add_matches(const struct snapshot *s, const struct selection_member *x,
+			const struct fault *f, struct found *ret)
 {
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
 	const char *name = f->process.container;
@@ -103,12 +103,12 @@ static void doom(struct run *run, const struct member_pod *pod, const struct fau
 						     (json_int_t)(f->process.grace_ns / NS_PER_S)));
 }
 
-static void add_members(struct run *run, const struct snapshot *s, const struct selected *x,
+static void add_members(struct run *run, const struct snapshot *s, const struct selection_member *x,
 			const struct fault *f, struct found *ret)
 {
 	size_t n;
 	const struct member_pod *v =
-		members__of(run->plan->select->members, x->endpoint, x->index, &n);
+		members_file__pods(run->plan->selection->members, x->endpoint, x->index, &n);
 
 	for (size_t i = 0; i < n; i++) {
 		if (v[i].here && f->process.delete_pods) {
@@ -124,15 +124,15 @@ static void add_members(struct run *run, const struct snapshot *s, const struct 
 static int find_outside(struct run *run, const struct fault *f, struct found *ret)
 {
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
-	const struct select *sel = run->plan->select;
+	const struct selection *sel = run->plan->selection;
 	struct error err;
 	int r = 0;
 
 	for (size_t i = 0; i < sel->n && !r; i++) {
-		const struct selected *x = &sel->v[i];
+		const struct selection_member *x = &sel->v[i];
 
 		if (!x->selector->target ||
-		    !names__have(f->to.names, f->to.n, run->e->endpoints[x->endpoint].name))
+		    !names__contain(f->to.names, f->to.n, run->e->endpoints[x->endpoint].name))
 			continue;
 		if (!s.processes)
 			r = snapshot__take("", &s, &err);

@@ -125,7 +125,7 @@ void run__new_id(const char *name, char *buf, size_t size);
  * Make the directory @out, which must not exist, or if it is NULL, chaos-runs/ID. If another run
  * has this @id, it gets a number at its end. @ret: the absolute path, freed by the caller.
  */
-int run__make_dir(const char *out, char *id, size_t size, char **ret, struct error *err);
+int run_dir__create(const char *out, char *id, size_t size, char **ret, struct error *err);
 /* Remove it with all that is in it. What cannot be removed stays. */
 void run_dir__remove(const char *directory);
 

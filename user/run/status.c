@@ -8,7 +8,7 @@
 
 #include "lib/file.h"
 #include "lib/log.h"
-#include "run/members.h"
+#include "inject/selection/members_file.h"
 
 #include <string.h>
 
@@ -269,7 +269,7 @@ static bool is_attached(const struct run *run, const char *place)
 
 static json_t *places(const struct run *run)
 {
-	const struct members *m = run->plan->select->members;
+	const struct members_file *m = run->plan->selection->members;
 	json_t *a = json_array();
 
 	for (size_t i = 0; m && i < m->n_pods; i++) {
@@ -293,15 +293,16 @@ json_t *status__json(struct run *run, int64_t now, bool full)
 		json_array_append_new(nodes, node(run, run->places[i]));
 	for (size_t i = 0; i < run->n_loads; i++)
 		json_array_append_new(loads, load(&run->loads[i]));
-	return json_pack(
-		"{s:s,s:s,s:s*,s:s,s:o,s:I,s:o,s:s,s:o,s:o,s:o,s:o*,s:O,s:O*,s:o*,s:I}", "id",
-		state__id(run->state), "name", run->e->name, "dir", run->dir, "phase", run->phase,
-		"t_s", seconds(now), "at_ns", (json_int_t)(run->t0_ns + now), "duration_s",
-		run->e->until_stopped ? json_null() : seconds(run->e->duration_ns), "mechanism",
-		dataplane__mechanism(run->dp), "faults", faults, "nodes", nodes, "workloads", loads,
-		"places", full ? places(run) : NULL, "warnings", run->status->warnings, "doomed",
-		run->doomed, "checks", run->e->n_steps ? run_steps__checks(run) : NULL,
-		"lost_events", run->rec ? (json_int_t)recorder__lost(run->rec) : 0);
+	return json_pack("{s:s,s:s,s:s*,s:s,s:o,s:I,s:o,s:s,s:o,s:o,s:o,s:o*,s:O,s:O*,s:o*,s:I}",
+			 "id", registration__id(run->state), "name", run->e->name, "dir", run->dir,
+			 "phase", run->phase, "t_s", seconds(now), "at_ns",
+			 (json_int_t)(run->t0_ns + now), "duration_s",
+			 run->e->until_stopped ? json_null() : seconds(run->e->duration_ns),
+			 "mechanism", dataplane__mechanism(run->dp), "faults", faults, "nodes",
+			 nodes, "workloads", loads, "places", full ? places(run) : NULL, "warnings",
+			 run->status->warnings, "doomed", run->doomed, "checks",
+			 run->e->n_steps ? run_steps__checks(run) : NULL, "lost_events",
+			 run->rec ? (json_int_t)recorder__lost(run->rec) : 0);
 }
 
 json_t *status__last(const struct status *s)
@@ -314,7 +315,7 @@ json_t *status__last(const struct status *s)
 /* Changes with the phase, the members and the state of a fault, but not with counts. */
 static uint64_t signature(const struct run *run)
 {
-	const struct members *m = run->plan->select->members;
+	const struct members_file *m = run->plan->selection->members;
 	const struct dp_attachment *v;
 	uint64_t s = (m ? m->generation : 0) * 1000003 + dataplane__attachments(run->dp, &v);
 
@@ -338,7 +339,7 @@ static void write_files(struct run *run)
 	int r = 0;
 
 	if (run->state)
-		state__publish(run->state, STATE_LIVE, s->last);
+		registration__publish(run->state, REGISTRY_LIVE, s->last);
 	if (s->dir_fd >= 0)
 		r = file__replace_json(s->dir_fd, s->name, 0644, s->last);
 	if (r && !s->failed)

@@ -6,13 +6,13 @@
  */
 #include "run/internal.h"
 
-#include "run/members.h"
+#include "inject/selection/members_file.h"
 
 #include <string.h>
 
 static const json_t *results(const struct run *run)
 {
-	const struct members *m = run->plan->select->members;
+	const struct members_file *m = run->plan->selection->members;
 
 	return m ? json_object_get(m->root, "steps") : run->results;
 }
@@ -90,7 +90,7 @@ void run_steps__tick(struct run *run, int64_t now)
 		run->steps = xcalloc(e->n_steps, sizeof(*run->steps));
 		run->step_told = xcalloc(e->n_steps, sizeof(*run->step_told));
 	}
-	if (!run->plan->select->members)
+	if (!run->plan->selection->members)
 		learn(run, now);
 	steps__times(e->steps, e->n_steps, results(run), now, run->steps);
 	if (!run->rec)

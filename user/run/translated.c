@@ -8,7 +8,7 @@
 
 #include "lib/addr.h"
 #include "lib/array.h"
-#include "run/prefix.h"
+#include "inject/selection/prefix.h"
 
 #include <string.h>
 
@@ -57,7 +57,7 @@ bool translated__look(struct run *run)
 
 	if (began < run->next_look_ns || !matters(dp) || !snapshot__nat_is_on())
 		return false;
-	/* Not select__snapshot(): the namespace that translates may have no process of a pod. */
+	/* Not selection__snapshot(): the namespace that translates may have no process of a pod. */
 	if (snapshot__take("", &s, &err))
 		return false;
 	snapshot__load_nat(&s);

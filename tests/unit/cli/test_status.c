@@ -13,7 +13,7 @@
 static const char *printed(const char *id, bool alive, const char *info, const char *status)
 {
 	static char text[4096];
-	struct state_entry s = {.alive = alive, .info = info ? json_loads(info, 0, NULL) : NULL};
+	struct registry_entry s = {.alive = alive, .info = info ? json_loads(info, 0, NULL) : NULL};
 	json_t *j = status ? json_loads(status, 0, NULL) : NULL;
 	FILE *f = fmemopen(text, sizeof(text), "w");
 
@@ -80,10 +80,10 @@ static void test_pid(void **state)
 	for (size_t i = 0; i < sizeof(table) / sizeof(table[0]); i++) {
 		json_t *j = json_loads(table[i].info, 0, NULL);
 
-		assert_int_equal(state__pid(j), table[i].pid);
+		assert_int_equal(registry__pid(j), table[i].pid);
 		json_decref(j);
 	}
-	assert_int_equal(state__pid(NULL), 0);
+	assert_int_equal(registry__pid(NULL), 0);
 }
 
 int main(void)

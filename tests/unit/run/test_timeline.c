@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_timeline.c: what of its windows a run that is joined in the middle goes through, and which it programs. */
+/*
+ * test_timeline.c: what of its windows a run that is joined in the middle goes through, and which
+ * it programs.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -202,7 +205,10 @@ static void count_lapses(void *arg, int64_t t_ns, const char *text)
 	*(size_t *)arg += strstr(text, "lease") != NULL;
 }
 
-/* What outlives its process is leased though it has an end, the window to come as well as the one that is on. */
+/*
+ * What outlives its process is leased though it has an end, the window to come as well as the one
+ * that is on.
+ */
 static void filters_are_leased(void **state)
 {
 	struct one *o = one_with(10 * S, 8 * S, 3); /* 1 to 9, 11 to 19, 21 to 29 */
@@ -265,9 +271,9 @@ static void an_instant_is_the_same_on_both_clocks(void **state)
 
 	(void)state;
 	/* Between the two looks, and the looks that it takes itself: less than a second. */
-	assert_in_range(run__monotonic_of(real), before - S, after + S);
-	assert_int_equal((run__monotonic_of(real + 7 * S) - run__monotonic_of(real) + S / 2) / S,
-			 7);
+	assert_in_range(clock__from_realtime(real), before - S, after + S);
+	assert_int_equal(
+		(clock__from_realtime(real + 7 * S) - clock__from_realtime(real) + S / 2) / S, 7);
 }
 
 int main(void)

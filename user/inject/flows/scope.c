@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * scope.c: reads what runs publish (scope.json and live.json, written by run/scope.c and
- * run/status.c): the members of each fault, and its state. Another process writes these files, so
- * wrong values are skipped.
+ * scope.c: reads what runs publish (scope.json and live.json, written by inject/selection/scope.c
+ * and run/status.c): the members of each fault, and its state. Another process writes these files,
+ * so wrong values are skipped.
  */
 #include "inject/flows/internal.h"
 #include "lib/compare.h"

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "run/prefix.h"
+#include "inject/selection/prefix.h"
 
 #include "lib/addr.h"
 #include "lib/array.h"

@@ -8,8 +8,8 @@
 #include <cmocka.h>
 
 #include "lib/cleanup.h"
-#include "run/exempt.h"
-#include "run/prefix.h"
+#include "inject/selection/exempt.h"
+#include "inject/selection/prefix.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_select.c: from selectors to members, and what of them changes as a made-up machine does. */
+/*
+ * test_selection.c: from selectors to members, and what of them changes as a made-up machine does.
+ */
 #include "unit/inject/discover/fake.h"
 
 #include "lib/cleanup.h"
-#include "run/select.h"
+#include "inject/selection/selection.h"
 
 #include <sys/mman.h>
 #include <unistd.h>
@@ -30,8 +32,8 @@ static void end_process(const struct fake *f, pid_t pid)
 }
 
 /*
- * The machine's namespace has init, a kernel thread, nginx with two workers, and us with our shell; container
- * A has one of its own; containers B and C share another one.
+ * The machine's namespace has init, a kernel thread, nginx with two workers, and us with our shell;
+ * container A has one of its own; containers B and C share another one.
  */
 static void machine(const struct fake *f)
 {
@@ -69,7 +71,7 @@ struct one {
 	struct selector s;
 	struct target_selector t, not ;
 	struct dp_plan dp;
-	struct select *sel;
+	struct selection *sel;
 	struct error err;
 	char news[1024];
 };
@@ -83,7 +85,7 @@ static int one__open(struct one *o, const struct fake *f, const char *text, cons
 		[TARGET_PODS] = SELECTOR_PODS,	     [TARGET_NETNS] = SELECTOR_NETNS,
 		[TARGET_CIDR] = SELECTOR_CIDR,	     [TARGET_INTERFACE] = SELECTOR_INTERFACE,
 	};
-	struct select_options opts = {.root = f->root};
+	struct selection_options opts = {.root = f->root};
 
 	opts.open_netns = o->sel || !o->news[0] ? open_nothing : open_gone;
 	assert_int_equal(target_selector__parse(text, &o->t, &o->err), 0);
@@ -102,12 +104,12 @@ static int one__open(struct one *o, const struct fake *f, const char *text, cons
 	o->e.allow_host = allow_host;
 	o->e.endpoints = &o->ep;
 	o->e.n_endpoints = 1;
-	return select__open(&o->e, NULL, &opts, &o->dp, &o->sel, &o->err);
+	return selection__open(&o->e, NULL, &opts, &o->dp, &o->sel, &o->err);
 }
 
 static void one__close(struct one *o)
 {
-	select__close(o->sel);
+	selection__close(o->sel);
 	dp_plan__reset(&o->dp);
 	o->t.excludes = NULL;
 	o->t.n_excludes = 0;
@@ -116,7 +118,10 @@ static void one__close(struct one *o)
 	*o = (struct one){0};
 }
 
-/* "whole:1 sockets:2 | 10 11 +" : places with the last digit of their namespace, processes, inherit, cgroups. */
+/*
+ * "whole:1 sockets:2 | 10 11 +" : places with the last digit of their namespace, processes,
+ * inherit, cgroups.
+ */
 static const char *shown(const struct one *o)
 {
 	static char text[512];
@@ -236,7 +241,7 @@ static void a_pause_container_is_nobody(void **state)
 
 /* ---- as it comes and goes ---- */
 
-static void take_news(void *arg, const struct select_news *news)
+static void take_news(void *arg, const struct member_change *news)
 {
 	struct one *o = arg;
 	size_t n = strlen(o->news);
@@ -252,10 +257,10 @@ static const char *news(struct one *o, const struct fake *f)
 	bool changed = false;
 
 	o->news[0] = 0;
-	assert_int_equal(select__update(o->sel, &s, take_news, o, &changed, &o->err), 0);
+	assert_int_equal(selection__update(o->sel, &s, take_news, o, &changed, &o->err), 0);
 	if (!changed)
 		assert_string_equal(o->news, "");
-	select__settle(o->sel);
+	selection__close_unused(o->sel);
 	return o->news;
 }
 
@@ -300,7 +305,7 @@ static void a_look_that_fails_changes_nothing(void **state)
 	process(f, 22, 20, "nginx", CGROUP_A, NETNS(APP));
 	o.sel->open_netns = open_too_many;
 	s = fake__take(f);
-	assert_int_equal(select__update(o.sel, &s, NULL, NULL, &changed, &o.err), -EMFILE);
+	assert_int_equal(selection__update(o.sel, &s, NULL, NULL, &changed, &o.err), -EMFILE);
 	assert_non_null(strstr(o.err.msg, "comm:nginx"));
 	assert_string_equal(shown(&o), "sockets:0 | 10+ 11+");
 	o.sel->open_netns = open_nothing;
@@ -321,7 +326,10 @@ static void a_pid_that_is_given_again(void **state)
 	one__close(&o);
 }
 
-/* Neither who leaves a shared namespace nor who enters one of the target's own changes what is under the fault. */
+/*
+ * Neither who leaves a shared namespace nor who enters one of the target's own changes what is
+ * under the fault.
+ */
 static void a_namespace_stays_what_it_is(void **state)
 {
 	const struct fake *f = *state;
@@ -341,7 +349,10 @@ static void a_namespace_stays_what_it_is(void **state)
 	assert_string_equal(news(&o, f), "");
 	assert_string_equal(shown(&o), "sockets:2 whole:3 | 30+");
 	one__close(&o);
-	/* A visitor that was there before does not matter either, but other processes of a service do. */
+	/*
+	 * A visitor that was there before does not matter either, but other processes of a service
+	 * do.
+	 */
 	process(f, 35, 1, "bash", "0::/user.slice\n", NETNS(APP));
 	assert_int_equal(one__open(&o, f, "container:" ID_A, NULL, false), 0);
 	assert_string_equal(shown(&o), "whole:1 |");
@@ -393,7 +404,7 @@ static void more_than_is_allowed(void **state)
 	assert_string_equal(news(&o, f), "joined nginx 12");
 	process(f, 15, 1, "nginx", NULL, NETNS(HOST));
 	s = fake__take(f);
-	assert_int_equal(select__update(o.sel, &s, NULL, NULL, &changed, &o.err), -EINVAL);
+	assert_int_equal(selection__update(o.sel, &s, NULL, NULL, &changed, &o.err), -EINVAL);
 	assert_string_equal(shown(&o), "sockets:0 | 10+ 11+ 12+ 14+");
 	one__close(&o);
 }
@@ -414,7 +425,7 @@ static bool matters(const struct one *o, enum change_kind kind, pid_t pid, pid_t
 {
 	struct change c = {.kind = kind, .pid = pid, .ppid = ppid};
 
-	return select__may_change(o->sel, &(struct changes){.processes = &c, .n_processes = 1});
+	return selection__may_change(o->sel, &(struct changes){.processes = &c, .n_processes = 1});
 }
 
 static void events_of_processes(void **state)
@@ -435,8 +446,9 @@ static void events_of_processes(void **state)
 	assert_false(matters(&o, CHANGE_EXEC, 99999, 0));
 	fake__file(f, "/proc/11/comm", "other\n");
 	assert_true(matters(&o, CHANGE_RENAMED, 11, 0));
-	assert_false(select__may_change(o.sel, &(struct changes){.cgroups = true, .netns = true}));
-	assert_true(select__may_change(o.sel, &(struct changes){.all = true}));
+	assert_false(
+		selection__may_change(o.sel, &(struct changes){.cgroups = true, .netns = true}));
+	assert_true(selection__may_change(o.sel, &(struct changes){.all = true}));
 	one__close(&o);
 }
 
@@ -455,8 +467,8 @@ static void events_of_containers(void **state)
 	assert_true(matters(&o, CHANGE_STARTED, 23, 1)); /* born into another cgroup */
 	assert_true(matters(&o, CHANGE_EXEC, 23, 0));
 	assert_true(matters(&o, CHANGE_EXEC, 24, 0));
-	assert_true(select__may_change(o.sel, &(struct changes){.cgroups = true}));
-	assert_false(select__may_change(o.sel, &(struct changes){0}));
+	assert_true(selection__may_change(o.sel, &(struct changes){.cgroups = true}));
+	assert_false(selection__may_change(o.sel, &(struct changes){0}));
 	one__close(&o);
 }
 

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * state.c: the registry of runs. Root's directory is /run/chaos, and only root can write in /run.
- * Another user's directory is /run/user/UID/chaos. If there is no /run/user/UID, it is
+ * registry.c: the registry of runs. Root's directory is /run/chaos, and only root can write in
+ * /run. Another user's directory is /run/user/UID/chaos. If there is no /run/user/UID, it is
  * /tmp/chaos-UID. Users can change their own directory at any moment, so root must not trust it:
  * each path is opened one component at a time from the directory above, without following links,
  * and checks use the descriptor that was opened.
  */
-#include "run/state_internal.h"
+#include "run/registry.h"
 
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -23,9 +23,12 @@
 #include <string.h>
 #include <sys/file.h>
 #include <sys/pidfd.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/un.h>
 
+#define STATE_CONTROL "control"
 #define STATE_LOCK "lock"
 #define STATE_INFO "info.json"
 
@@ -49,15 +52,16 @@ struct location {
 	char above[32], name[32];
 };
 
-static struct location location_of(struct state_place at)
+static struct location location_of(struct registry_owner at)
 {
-	struct location p = {.above = STATE_ABOVE_ROOT, .name = STATE_NAME};
+	struct location p = {.above = REGISTRY_ROOT_PARENT, .name = REGISTRY_NAME};
 
 	if (at.uid && at.shared) {
-		snprintf(p.above, sizeof(p.above), STATE_SHARED);
-		snprintf(p.name, sizeof(p.name), STATE_NAME "-%u", (unsigned int)at.uid);
+		snprintf(p.above, sizeof(p.above), REGISTRY_TMP_PARENT);
+		snprintf(p.name, sizeof(p.name), REGISTRY_NAME "-%u", (unsigned int)at.uid);
 	} else if (at.uid) {
-		snprintf(p.above, sizeof(p.above), STATE_ABOVE_USERS "/%u", (unsigned int)at.uid);
+		snprintf(p.above, sizeof(p.above), REGISTRY_USERS_PARENT "/%u",
+			 (unsigned int)at.uid);
 	}
 	return p;
 }
@@ -109,7 +113,7 @@ static int judge(int fd, uid_t uid, mode_t type)
 	return TAKE_FD(own);
 }
 
-static int open_dir(struct state_place at)
+static int open_dir(struct registry_owner at)
 {
 	const struct location p = location_of(at);
 	_cleanup_close_ int above = open_above(at.uid, &p);
@@ -119,7 +123,7 @@ static int open_dir(struct state_place at)
 	return judge(open_one(above, at.uid, p.name, O_RDONLY | O_DIRECTORY), at.uid, S_IFDIR);
 }
 
-static int make_dir(struct state_place at)
+static int make_dir(struct registry_owner at)
 {
 	const struct location p = location_of(at);
 	_cleanup_close_ int above = open_above(at.uid, &p);
@@ -132,9 +136,9 @@ static int make_dir(struct state_place at)
 }
 
 /* Where the caller's runs are registered. */
-static struct state_place own_place(void)
+static struct registry_owner own_place(void)
 {
-	struct state_place at = {.uid = geteuid()};
+	struct registry_owner at = {.uid = geteuid()};
 	const struct location p = location_of(at);
 	_cleanup_close_ int above = open_above(at.uid, &p);
 
@@ -154,7 +158,7 @@ static int open_run_file(int run, uid_t uid, const char *name, mode_t type)
 		     uid, type);
 }
 
-static void drop_empty_dir(struct state_place at)
+static void drop_empty_dir(struct registry_owner at)
 {
 	const struct location p = location_of(at);
 	_cleanup_close_ int above = open_above(at.uid, &p);
@@ -163,7 +167,7 @@ static void drop_empty_dir(struct state_place at)
 		unlinkat(above, p.name, AT_REMOVEDIR);
 }
 
-char *state__dir(char *buf, size_t size)
+char *registry__dir(char *buf, size_t size)
 {
 	const struct location p = location_of(own_place());
 
@@ -178,24 +182,25 @@ static bool is_id(const char *s)
 {
 	size_t n = strspn(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.");
 
-	return n && !s[n] && s[0] != '.' && n < sizeof(((struct state_entry *)NULL)->id);
+	return n && !s[n] && s[0] != '.' && n < sizeof(((struct registry_entry *)NULL)->id);
 }
 
-static int open_run(const struct state_entry *e)
+static int open_run(const struct registry_entry *e)
 {
 	_cleanup_close_ int dir = open_dir(e->at);
 
 	return dir < 0 ? dir : open_run_dir(dir, e->at.uid, e->id);
 }
 
-int state__open_control(const struct state_entry *e)
+/* Opens the socket of a run with O_PATH. */
+static int open_control(const struct registry_entry *e)
 {
 	_cleanup_close_ int run = open_run(e);
 
 	return run < 0 ? run : open_run_file(run, e->at.uid, STATE_CONTROL, S_IFSOCK);
 }
 
-static bool is_alive(const struct state_entry *e, int run)
+static bool is_alive(const struct registry_entry *e, int run)
 {
 	_cleanup_close_ int fd = open_run_file(run, e->at.uid, STATE_LOCK, S_IFREG);
 
@@ -203,7 +208,7 @@ static bool is_alive(const struct state_entry *e, int run)
 }
 
 /* The owner may be writing: read() may return less than the whole file. */
-static json_t *read_json(const struct state_entry *e, int run, const char *name, size_t max)
+static json_t *read_json(const struct registry_entry *e, int run, const char *name, size_t max)
 {
 	_cleanup_close_ int fd = open_run_file(run, e->at.uid, name, S_IFREG);
 	_cleanup_free_ char *text = fd < 0 ? NULL : xmalloc(max);
@@ -217,21 +222,21 @@ static json_t *read_json(const struct state_entry *e, int run, const char *name,
 	return len ? json_loadb(text, len, 0, NULL) : NULL;
 }
 
-json_t *state__published(const struct state_entry *e, const char *name)
+json_t *registry__published(const struct registry_entry *e, const char *name)
 {
 	_cleanup_close_ int run = open_run(e);
 
 	return run < 0 ? NULL : read_json(e, run, name, PUBLISHED_MAX);
 }
 
-bool state__is_reporting(const struct state_entry *e)
+bool registry__is_reporting(const struct registry_entry *e)
 {
-	json_auto_t *live = state__published(e, STATE_LIVE);
+	json_auto_t *live = registry__published(e, REGISTRY_LIVE);
 
 	return !strcmp(json__text(live, "phase", ""), PHASE_REPORT);
 }
 
-pid_t state__pid(const json_t *info)
+pid_t registry__pid(const json_t *info)
 {
 	int64_t pid = json__integer(info, "pid", 0);
 
@@ -239,14 +244,14 @@ pid_t state__pid(const json_t *info)
 }
 
 struct list {
-	struct state_entry *v;
+	struct registry_entry *v;
 	size_t n;
 };
 
-static void add(struct list *l, int dir, struct state_place at, const char *id)
+static void add(struct list *l, int dir, struct registry_owner at, const char *id)
 {
 	_cleanup_close_ int run = open_run_dir(dir, at.uid, id);
-	struct state_entry *e;
+	struct registry_entry *e;
 
 	if (run < 0)
 		return;
@@ -258,7 +263,7 @@ static void add(struct list *l, int dir, struct state_place at, const char *id)
 }
 
 /* A directory that is missing has no runs. */
-static int add_place(struct list *l, struct state_place at)
+static int add_place(struct list *l, struct registry_owner at)
 {
 	size_t max = at.uid == geteuid() ? SIZE_MAX : OTHERS_MAX, first = l->n;
 	int fd = open_dir(at);
@@ -276,7 +281,7 @@ static void add_others(struct list *l, const char *above, const char *format, bo
 	_cleanup_closedir_ DIR *d = opendir(above);
 
 	for (struct dirent *e; d && (e = readdir(d));) {
-		struct state_place at = {.shared = shared};
+		struct registry_owner at = {.shared = shared};
 		char name[32];
 
 		if (sscanf(e->d_name, format, &at.uid) != 1 || !at.uid)
@@ -289,28 +294,28 @@ static void add_others(struct list *l, const char *above, const char *format, bo
 
 static int by_start(const void *a, const void *b)
 {
-	const struct state_entry *x = a, *y = b;
+	const struct registry_entry *x = a, *y = b;
 	int64_t at = json__integer(x->info, "started_realtime_ns", 0);
 	int64_t other = json__integer(y->info, "started_realtime_ns", 0);
 
 	return CMP(at, other) ?: strcmp(x->id, y->id);
 }
 
-int state__list(struct state_entry **ret, size_t *ret_n)
+int registry__list(struct registry_entry **ret, size_t *ret_n)
 {
 	const uid_t uid = geteuid();
 	struct list l = {0};
-	int r = add_place(&l, (struct state_place){.uid = uid});
+	int r = add_place(&l, (struct registry_owner){.uid = uid});
 
 	if (uid) {
 		/*
 		 * If somebody else has made a directory of that name, no run of the caller is in
 		 * it.
 		 */
-		add_place(&l, (struct state_place){.uid = uid, .shared = true});
+		add_place(&l, (struct registry_owner){.uid = uid, .shared = true});
 	} else if (!r) {
-		add_others(&l, STATE_ABOVE_USERS, "%u", false);
-		add_others(&l, STATE_SHARED, STATE_NAME "-%u", true);
+		add_others(&l, REGISTRY_USERS_PARENT, "%u", false);
+		add_others(&l, REGISTRY_TMP_PARENT, REGISTRY_NAME "-%u", true);
 	} else {
 		return r;
 	}
@@ -321,7 +326,7 @@ int state__list(struct state_entry **ret, size_t *ret_n)
 	return 0;
 }
 
-void state__free_list(struct state_entry *v, size_t n)
+void registry__free_list(struct registry_entry *v, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
 		json_decref(v[i].info);
@@ -330,7 +335,7 @@ void state__free_list(struct state_entry *v, size_t n)
 
 /* ---- the end of a run ---- */
 
-int state__wait_end(const struct state_entry *e, int64_t limit_ns)
+int registry__wait_exit(const struct registry_entry *e, int64_t limit_ns)
 {
 	int64_t end = clock__now() + limit_ns;
 
@@ -345,9 +350,9 @@ int state__wait_end(const struct state_entry *e, int64_t limit_ns)
 	}
 }
 
-int state__kill(const struct state_entry *e)
+int registry__kill(const struct registry_entry *e)
 {
-	pid_t pid = state__pid(e->info);
+	pid_t pid = registry__pid(e->info);
 	_cleanup_close_ int fd = -1;
 
 	if (!pid)
@@ -364,11 +369,15 @@ int state__kill(const struct state_entry *e)
 	return pidfd_send_signal(fd, SIGKILL, NULL, 0) < 0 ? -errno : 0;
 }
 
-int state__forget(const struct state_entry *e)
+int registry__remove_stale(const struct registry_entry *e)
 {
-	static const char *const files[] = {STATE_LOCK,		STATE_CONTROL, STATE_INFO,
-					    STATE_SCOPE,	STATE_LIVE,    STATE_SCOPE FILE_NEW,
-					    STATE_LIVE FILE_NEW};
+	static const char *const files[] = {STATE_LOCK,
+					    STATE_CONTROL,
+					    STATE_INFO,
+					    REGISTRY_SCOPE,
+					    REGISTRY_LIVE,
+					    REGISTRY_SCOPE FILE_NEW,
+					    REGISTRY_LIVE FILE_NEW};
 	_cleanup_close_ int dir = open_dir(e->at);
 	_cleanup_close_ int run = dir < 0 ? -1 : open_run_dir(dir, e->at.uid, e->id);
 
@@ -382,27 +391,112 @@ int state__forget(const struct state_entry *e)
 	return 0;
 }
 
+/* ---- the control socket ---- */
+
+enum {
+	ANSWER_MAX = 1 << 20, /* bytes */
+	ANSWER_NS = 3 * NS_PER_S,
+	SERVE_NS = 100 * NS_PER_MS,
+};
+
+static void set_timeout(int fd, int64_t left_ns)
+{
+	struct timeval tv = {.tv_sec = left_ns / NS_PER_S,
+			     .tv_usec = left_ns % NS_PER_S / 1000 + 1};
+
+	setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &tv, sizeof(tv));
+	setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &tv, sizeof(tv));
+}
+
+static int connect_to(const struct registry_entry *e)
+{
+	struct sockaddr_un sa = {.sun_family = AF_UNIX};
+	_cleanup_close_ int at = open_control(e), fd = -1;
+
+	if (at < 0)
+		return at;
+	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+	if (fd < 0)
+		return -errno;
+	snprintf(sa.sun_path, sizeof(sa.sun_path), "/proc/self/fd/%d", at);
+	set_timeout(fd, ANSWER_NS);
+	return connect(fd, (struct sockaddr *)&sa, sizeof(sa)) < 0 ? -errno : TAKE_FD(fd);
+}
+
+/* Read until the other end closes or @end has come. Returns the length. */
+static size_t receive(int fd, char *text, int64_t end)
+{
+	size_t len = 0;
+	ssize_t n = 1;
+
+	while (len < ANSWER_MAX && n > 0) {
+		int64_t left = end - clock__now();
+
+		if (left <= 0)
+			break;
+		set_timeout(fd, left);
+		n = recv(fd, text + len, ANSWER_MAX - len, 0);
+		len += n > 0 ? (size_t)n : 0;
+	}
+	return len;
+}
+
+json_t *registry__request(const struct registry_entry *e, const char *request, struct error *err)
+{
+	int64_t end = clock__now() + ANSWER_NS;
+	_cleanup_free_ char *text = xmalloc(ANSWER_MAX);
+	_cleanup_close_ int fd = connect_to(e);
+	json_t *answer;
+	int r = fd < 0 ? fd : 0;
+
+	if (!r && send(fd, request, strlen(request), MSG_NOSIGNAL) < 0)
+		r = -errno;
+	if (r) {
+		err__set(err, r, "run `%s` does not answer: %s", e->id, strerror(-r));
+		return NULL;
+	}
+	answer = json_loadb(text, receive(fd, text, end), 0, NULL);
+	if (!answer)
+		err__set(err, -EPROTO, "run `%s` gave no answer within 3 s (is it stopped?)",
+			 e->id);
+	return answer;
+}
+
+/* Bind through /proc/self/fd: the real path may be too long for a socket address. */
+static int listen_control(int run_fd)
+{
+	struct sockaddr_un sa = {.sun_family = AF_UNIX};
+	_cleanup_close_ int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+
+	if (fd < 0)
+		return -errno;
+	snprintf(sa.sun_path, sizeof(sa.sun_path), "/proc/self/fd/%d/" STATE_CONTROL, run_fd);
+	if (bind(fd, (struct sockaddr *)&sa, sizeof(sa)) < 0 || listen(fd, 8) < 0)
+		return -errno;
+	return TAKE_FD(fd);
+}
+
 /* ---- the entry of this process ---- */
 
-struct state {
-	struct state_entry self;
+struct registration {
+	struct registry_entry self;
 	int run_fd, lock_fd, socket_fd;
 };
 
-void state__remove(struct state *s)
+void registration__remove(struct registration *s)
 {
 	if (!s)
 		return;
 	safe_close(s->socket_fd);
 	if (s->run_fd >= 0)
-		state__forget(&s->self);
+		registry__remove_stale(&s->self);
 	safe_close(s->lock_fd);
 	safe_close(s->run_fd);
 	free(s);
 }
 
 /* Make a directory for this run: @id, or @id-2 ... if that exists. */
-static int create_state_dir(struct state *s, const char *id)
+static int create_state_dir(struct registration *s, const char *id)
 {
 	char *own = s->self.id;
 
@@ -424,7 +518,7 @@ static int create_state_dir(struct state *s, const char *id)
 	return -EEXIST;
 }
 
-static int fill(struct state *s, json_t *info)
+static int fill(struct registration *s, json_t *info)
 {
 	_cleanup_close_ int fd = -1;
 	int r;
@@ -439,25 +533,25 @@ static int fill(struct state *s, json_t *info)
 	r = file__write_json(fd, info);
 	if (r)
 		return r;
-	s->socket_fd = state__listen(s->run_fd);
+	s->socket_fd = listen_control(s->run_fd);
 	return s->socket_fd < 0 ? s->socket_fd : 0;
 }
 
-int state__create(const char *id, json_t *info, struct state **ret, struct error *err)
+int registration__create(const char *id, json_t *info, struct registration **ret, struct error *err)
 {
-	struct state *s = xcalloc(1, sizeof(*s));
+	struct registration *s = xcalloc(1, sizeof(*s));
 	char dir[64];
 	int r;
 
 	s->self.at = own_place();
 	s->run_fd = s->lock_fd = s->socket_fd = -1;
-	state__dir(dir, sizeof(dir));
+	registry__dir(dir, sizeof(dir));
 	r = create_state_dir(s, id) ?: fill(s, info);
 	if (!r) {
 		*ret = s;
 		return 0;
 	}
-	state__remove(s);
+	registration__remove(s);
 	if (r == -EPERM || r == -ELOOP || r == -EXDEV || r == -ENOTDIR)
 		return err__set(
 			err, r,
@@ -466,17 +560,36 @@ int state__create(const char *id, json_t *info, struct state **ret, struct error
 	return err__set(err, r, "cannot register the run in %s: %s", dir, strerror(-r));
 }
 
-int state__publish(struct state *s, const char *name, const json_t *j)
+int registration__publish(struct registration *s, const char *name, const json_t *j)
 {
 	return file__replace_json(s->run_fd, name, 0600, j);
 }
 
-const char *state__id(const struct state *s)
+const char *registration__id(const struct registration *s)
 {
 	return s->self.id;
 }
 
-int state__fd(const struct state *s)
+int registration__fd(const struct registration *s)
 {
 	return s->socket_fd;
+}
+
+void registration__serve(struct registration *s, const json_t *status, bool *ret_stop)
+{
+	_cleanup_close_ int fd = accept4(registration__fd(s), NULL, NULL, SOCK_CLOEXEC);
+	_cleanup_free_ char *text = NULL;
+	char request[32] = "";
+	ssize_t n;
+
+	if (fd < 0)
+		return;
+	set_timeout(fd, SERVE_NS);
+	n = recv(fd, request, sizeof(request) - 1, 0);
+	if (n <= 0)
+		return;
+	if (!strncmp(request, "stop", 4))
+		*ret_stop = true;
+	text = json_dumps(status, JSON_COMPACT);
+	send(fd, text, strlen(text), MSG_NOSIGNAL);
 }

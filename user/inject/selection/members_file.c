@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "run/members.h"
+#include "inject/selection/members_file.h"
 
 #include "lib/array.h"
 #include "lib/bound.h"
@@ -17,7 +17,7 @@
 
 /* The contents of a file while it is read. They replace the members only if all of it is right. */
 struct reading {
-	struct members *m;
+	struct members_file *m;
 	char where[64]; /* the JSON value that is being read: endpoints[0].pods[1] */
 	struct member_pod *pods;
 	size_t n_pods;
@@ -47,7 +47,7 @@ static int wrong(const struct reading *r, const char *field, const char *expecte
 }
 
 /* The label @name; a new one is added. */
-static const char *label(struct members *m, const char *name)
+static const char *label(struct members_file *m, const char *name)
 {
 	uint32_t id = intern__put(&m->label_ids, name, strlen(name));
 
@@ -91,7 +91,7 @@ static int read_pod(struct reading *r, const json_t *o, size_t endpoint, size_t 
 	const json_t *here = json_object_get(o, "here");
 	int rc;
 
-	if (!*place || strlen(place) > MEMBERS_PLACE_MAX)
+	if (!*place || strlen(place) > MEMBERS_INSTANCE_MAX)
 		return wrong(r, "place", "a name");
 	if (!*p.uid)
 		return wrong(r, "uid", "the pod's UID");
@@ -186,7 +186,7 @@ static int read_root(struct reading *r, const json_t *root)
 }
 
 /* Make @root the members if it is right. */
-static int use(struct members *m, json_t *root, struct error *err)
+static int use(struct members_file *m, json_t *root, struct error *err)
 {
 	_cleanup_(reading__reset) struct reading r = {.m = m, .err = err};
 	int rc = read_root(&r, root);
@@ -208,7 +208,7 @@ static int use(struct members *m, json_t *root, struct error *err)
 	return 0;
 }
 
-static int load(struct members *m, struct error *err)
+static int load(struct members_file *m, struct error *err)
 {
 	_cleanup_close_ int fd = open(m->path, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
 	_cleanup_fclose_ FILE *f = NULL;
@@ -232,7 +232,7 @@ static int load(struct members *m, struct error *err)
 }
 
 /* Watch the directory, because each change replaces the file. */
-static int watch(const struct members *m)
+static int watch(const struct members_file *m)
 {
 	int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
 	char dir[PATH_MAX];
@@ -245,28 +245,28 @@ static int watch(const struct members *m)
 	return fd;
 }
 
-int members__open(const char *path, const struct experiment *e, struct members **ret,
-		  struct error *err)
+int members_file__open(const char *path, const struct experiment *e, struct members_file **ret,
+		       struct error *err)
 {
-	struct members *m = xcalloc(1, sizeof(*m));
+	struct members_file *m = xcalloc(1, sizeof(*m));
 	char *slash;
 	int r;
 
-	*m = (struct members){.e = e, .path = xstrdup(path), .inotify = -1};
+	*m = (struct members_file){.e = e, .path = xstrdup(path), .inotify = -1};
 	slash = strrchr(m->path, '/');
 	m->name = slash ? slash + 1 : m->path;
 	/* Watch first, so that no change is missed while the file is read. */
 	m->inotify = watch(m);
 	r = load(m, err);
 	if (r) {
-		members__close(m);
+		members_file__close(m);
 		return r;
 	}
 	*ret = m;
 	return 0;
 }
 
-void members__close(struct members *m)
+void members_file__close(struct members_file *m)
 {
 	if (!m)
 		return;
@@ -282,7 +282,7 @@ void members__close(struct members *m)
 	free(m);
 }
 
-bool members__drain(struct members *m)
+bool members_file__drain(struct members_file *m)
 {
 	union {
 		struct inotify_event e;
@@ -307,7 +307,7 @@ static bool is_same(const struct stat *a, const struct stat *b)
 	       timespec_ns(&a->st_mtim) == timespec_ns(&b->st_mtim);
 }
 
-int members__reload(struct members *m, struct error *err)
+int members_file__reload(struct members_file *m, struct error *err)
 {
 	struct stat st;
 	int r;
@@ -319,8 +319,8 @@ int members__reload(struct members *m, struct error *err)
 	return r ? r : 1;
 }
 
-const struct member_pod *members__of(const struct members *m, size_t endpoint, size_t selector,
-				     size_t *ret_n)
+const struct member_pod *members_file__pods(const struct members_file *m, size_t endpoint,
+					    size_t selector, size_t *ret_n)
 {
 	const struct member_pod key = {
 		.endpoint = endpoint, .selector = selector, .place = "", .uid = ""};

@@ -13,7 +13,7 @@
 /* @host: also the name servers and the API server, for faults on the caller's own namespace. */
 void exempt__find(struct dp_plan *plan, bool host);
 
-struct members;
+struct members_file;
 struct dataplane;
 
 /* Addresses of the node itself that are exempt now. */
@@ -28,6 +28,6 @@ struct node_exempts {
  * @dp if it is not NULL. 0 or negative errno.
  */
 int exempt__node(struct node_exempts *was, struct dp_plan *plan, struct dataplane *dp,
-		 const struct members *m);
+		 const struct members_file *m);
 
 #endif

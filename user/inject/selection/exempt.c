@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "run/exempt.h"
+#include "inject/selection/exempt.h"
 
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
-#include "run/members.h"
-#include "run/prefix.h"
+#include "inject/selection/members_file.h"
+#include "inject/selection/prefix.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -157,7 +157,7 @@ static int change(struct dp_plan *plan, struct dataplane *dp, const struct chaos
 }
 
 int exempt__node(struct node_exempts *was, struct dp_plan *plan, struct dataplane *dp,
-		 const struct members *m)
+		 const struct members_file *m)
 {
 	_cleanup_free_ struct chaos_addr *v = xcalloc(m->n_exempt + 1, sizeof(*v));
 	size_t n = 0;

@@ -12,17 +12,17 @@
 #include "spec/experiment/schedule.h"
 #include "lab/lab.h"
 #include "lib/error.h"
-#include "run/exempt.h"
-#include "run/select.h"
+#include "inject/selection/exempt.h"
+#include "inject/selection/selection.h"
 
 #include <jansson.h>
 
 struct plan {
 	const struct experiment *e; /* borrowed */
 	struct dp_plan dp;
-	struct select *select;	 /* owns the namespaces that the members are in */
-	struct windows *windows; /* per fault */
-	struct edges *edges;	 /* per fault */
+	struct selection *selection; /* owns the namespaces that the members are in */
+	struct windows *windows;     /* per fault */
+	struct edges *edges;	     /* per fault */
 	struct node_exempts node_exempts;
 };
 
@@ -31,8 +31,8 @@ struct plan {
  * as run_options.members. -EINVAL with file:line:col if a selector matches nothing or includes the
  * caller, or if there are more than maxEndpoints.
  */
-int plan__make(const struct experiment *e, const struct lab *lab, const char *members,
-	       struct plan **ret, struct error *err);
+int plan__build(const struct experiment *e, const struct lab *lab, const char *members,
+		struct plan **ret, struct error *err);
 void plan__free(struct plan *p);
 static inline void cleanup_plan(struct plan **p)
 {
@@ -40,7 +40,7 @@ static inline void cleanup_plan(struct plan **p)
 }
 
 /* Is @name one of the @n names @v? */
-bool names__have(char *const *v, size_t n, const char *name);
+bool names__contain(char *const *v, size_t n, const char *name);
 
 /* [[FROM, TO]]: the names of the endpoints of each edge of the fault; "other" is anyone else. */
 json_t *plan__edges(const struct plan *p, size_t fault);

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_members.c: pods that a file names, on a made-up machine, and files that are not as they should be. */
+/*
+ * test_members_file.c: pods that a file names, on a made-up machine, and files that are not as they
+ * should be.
+ */
 #include "unit/inject/discover/fake.h"
 
 #include "lib/cleanup.h"
-#include "run/exempt.h"
-#include "run/members.h"
-#include "run/select.h"
+#include "inject/selection/exempt.h"
+#include "inject/selection/members_file.h"
+#include "inject/selection/selection.h"
 
 #include <sys/mman.h>
 #include <unistd.h>
@@ -24,7 +27,10 @@ static void process(const struct fake *f, pid_t pid, pid_t ppid, const char *cgr
 		  .cgroup = cgroup, .netns = netns);
 }
 
-/* Pod 1 has two containers and a namespace that one of them made; pod 2 one; pod 3 is in the machine's own. */
+/*
+ * Pod 1 has two containers and a namespace that one of them made; pod 2 one; pod 3 is in the
+ * machine's own.
+ */
 static void machine(const struct fake *f)
 {
 	process(f, 1, 0, "0::/init.scope\n", NETNS(0));
@@ -52,7 +58,7 @@ struct one {
 	struct selector web[2], gate;
 	struct target_selector t, range;
 	struct dp_plan dp;
-	struct select *sel;
+	struct selection *sel;
 	struct error err;
 	char path[4200], news[1024];
 };
@@ -72,7 +78,7 @@ static void write_members(const struct one *o, const char *text)
 
 static int one__open(struct one *o, const struct fake *f, const char *text)
 {
-	struct select_options opts = {
+	struct selection_options opts = {
 		.root = f->root, .open_netns = open_nothing, .members = o->path};
 
 	for (int i = 0; i < 2; i++)
@@ -89,12 +95,12 @@ static int one__open(struct one *o, const struct fake *f, const char *text)
 	o->e.n_endpoints = 2;
 	snprintf(o->path, sizeof(o->path), "%s", fake__path(f, "/members.json"));
 	write_members(o, text);
-	return select__open(&o->e, NULL, &opts, &o->dp, &o->sel, &o->err);
+	return selection__open(&o->e, NULL, &opts, &o->dp, &o->sel, &o->err);
 }
 
 static void one__close(struct one *o)
 {
-	select__close(o->sel);
+	selection__close(o->sel);
 	free(o->dp.exempts);
 	o->dp.exempts = NULL;
 	o->dp.n_exempts = 0;
@@ -172,7 +178,7 @@ static void nobody_and_the_machines_own(void **state)
 	one__close(&o);
 }
 
-static void take_news(void *arg, const struct select_news *news)
+static void take_news(void *arg, const struct member_change *news)
 {
 	struct one *o = arg;
 	size_t n = strlen(o->news);
@@ -188,9 +194,9 @@ static const char *news(struct one *o, const char *text)
 
 	write_members(o, text);
 	o->news[0] = 0;
-	assert_true(members__drain(o->sel->members));
-	assert_int_equal(members__reload(o->sel->members, &o->err), 1);
-	assert_int_equal(select__update(o->sel, NULL, take_news, o, &changed, &o->err), 0);
+	assert_true(members_file__drain(o->sel->members));
+	assert_int_equal(members_file__reload(o->sel->members, &o->err), 1);
+	assert_int_equal(selection__update(o->sel, NULL, take_news, o, &changed, &o->err), 0);
 	assert_int_equal(changed, o->news[0] != 0);
 	return o->news;
 }
@@ -229,9 +235,9 @@ static void followed(void **state)
 			    "left web/a, left web/b");
 	assert_int_equal(o.sel->n_missing, 1);
 	process(f, 60, 1, "0::/ck-1-n1/kubepods/pod" UID_(6) "/" ID_D "\n", NETNS(6));
-	assert_int_equal(select__snapshot(o.sel, f->root, &s, &o.err), 0);
+	assert_int_equal(selection__snapshot(o.sel, f->root, &s, &o.err), 0);
 	o.news[0] = 0;
-	assert_int_equal(select__update(o.sel, &s, take_news, &o, &changed, &o.err), 0);
+	assert_int_equal(selection__update(o.sel, &s, take_news, &o, &changed, &o.err), 0);
 	assert_string_equal(o.news, "joined web/d");
 	one__close(&o);
 }
@@ -245,15 +251,15 @@ static void a_bad_file_changes_nothing(void **state)
 	machine(*state);
 	assert_int_equal(one__open(&o, *state, good), 0);
 	write_members(&o, "{\"node\":\"n1\",\"endpoi");
-	assert_int_equal(members__reload(o.sel->members, &o.err), -EINVAL);
+	assert_int_equal(members_file__reload(o.sel->members, &o.err), -EINVAL);
 	assert_non_null(strstr(o.err.msg, "members.json:1:"));
 	/* said once */
-	assert_int_equal(members__reload(o.sel->members, &o.err), 0);
-	assert_int_equal(select__update(o.sel, NULL, NULL, NULL, &changed, &o.err), 0);
+	assert_int_equal(members_file__reload(o.sel->members, &o.err), 0);
+	assert_int_equal(selection__update(o.sel, NULL, NULL, NULL, &changed, &o.err), 0);
 	assert_false(changed);
 	assert_string_equal(shown(&o, 0), "1=web/a");
 	assert_int_equal(unlink(o.path), 0);
-	assert_int_equal(members__reload(o.sel->members, &o.err), 0);
+	assert_int_equal(members_file__reload(o.sel->members, &o.err), 0);
 	assert_string_equal(news(&o, FILE_OF("")), "left web/a");
 	one__close(&o);
 }
@@ -315,8 +321,8 @@ static void the_bound_counts_pods(void **state)
 	{
 		bool changed;
 
-		assert_int_equal(members__reload(o.sel->members, &o.err), 1);
-		assert_int_equal(select__update(o.sel, NULL, NULL, NULL, &changed, &o.err),
+		assert_int_equal(members_file__reload(o.sel->members, &o.err), 1);
+		assert_int_equal(selection__update(o.sel, NULL, NULL, NULL, &changed, &o.err),
 				 -EINVAL);
 	}
 	assert_non_null(strstr(o.err.msg, "match 3 things and maxEndpoints allows 2"));
@@ -335,7 +341,10 @@ static bool is_exempt(const struct dp_plan *p, const char *ip, uint8_t proto)
 	return false;
 }
 
-/* The node's own are left alone but where the experiment names them; a pod's address elsewhere names nothing. */
+/*
+ * The node's own are left alone but where the experiment names them; a pod's address elsewhere
+ * names nothing.
+ */
 static void exempt_addresses(void **state)
 {
 	struct node_exempts now = {0};
@@ -354,7 +363,7 @@ static void exempt_addresses(void **state)
 	assert_true(is_exempt(&o.dp, "fd66::1", 58));
 	assert_false(is_exempt(&o.dp, "10.9.0.7", 6));
 	write_members(&o, "{\"exempt\":[\"10.8.0.2\",\"fd66::1\"],\"endpoints\":[]}");
-	assert_int_equal(members__reload(o.sel->members, &o.err), 1);
+	assert_int_equal(members_file__reload(o.sel->members, &o.err), 1);
 	assert_int_equal(exempt__node(&now, &o.dp, NULL, o.sel->members), 0);
 	assert_false(is_exempt(&o.dp, "10.8.0.1", 6));
 	assert_true(is_exempt(&o.dp, "10.8.0.2", 17));

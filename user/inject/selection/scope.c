@@ -3,7 +3,8 @@
  * scope.c: scope.json in the run's state directory: which connections each fault applies to. `chaos
  * watch` reads it. It is written again when members have joined or left.
  */
-#include "run/internal.h"
+#include "inject/selection/plan.h"
+#include "lib/cleanup.h"
 
 #include "lib/intern.h"
 #include "lib/netns.h"
@@ -190,11 +191,4 @@ json_t *plan__scope(const struct plan *plan)
 	for (size_t i = 0; i < p->n_exempts; i++)
 		json_array_append_new(exempts, exempt_json(&p->exempts[i]));
 	return json_pack("{s:o,s:o,s:o}", "members", members, "faults", faults, "exempts", exempts);
-}
-
-void scope__publish(struct run *run)
-{
-	json_auto_t *scope = plan__scope(run->plan);
-
-	state__publish(run->state, STATE_SCOPE, scope);
 }

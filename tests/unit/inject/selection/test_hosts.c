@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_hosts.c: names to addresses, by what /etc/hosts has everywhere and by addresses themselves. */
+/*
+ * test_hosts.c: names to addresses, by what /etc/hosts has everywhere and by addresses themselves.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -7,8 +9,8 @@
 
 #include <cmocka.h>
 
-#include "run/exempt.h"
-#include "run/hosts.h"
+#include "inject/selection/exempt.h"
+#include "inject/selection/hosts.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * select.h: turns the selectors of an experiment into members of the data plane. Each selector of
- * each endpoint has one member, with the same index during the whole run, even while it matches
+ * selection.h: turns the selectors of an experiment into members of the data plane. Each selector
+ * of each endpoint has one member, with the same index during the whole run, even while it matches
  * nothing. Selectors that name the same lab node share one.
  *
  * A member is a whole network namespace, or the sockets of processes in one. It is the whole
@@ -27,19 +27,19 @@ const struct discover_container *process__container(const struct snapshot *s,
 						    const struct discover_process *p);
 
 /* Is @up the process @p, or an ancestor of it? Either may be NULL. */
-bool process__is_above(const struct snapshot *s, const struct discover_process *up,
-		       const struct discover_process *p);
+bool process__is_ancestor(const struct snapshot *s, const struct discover_process *up,
+			  const struct discover_process *p);
 
 /* @m has only processes that started chaos: a shell, sudo, sshd. */
-bool select__only_ancestors(const struct snapshot *s, const struct discover_match *m);
+bool selection__only_ancestors(const struct snapshot *s, const struct discover_match *m);
 
 /* Does matching @t need the devices and addresses of namespaces? */
-bool select__needs_links(const struct target_selector *t);
+bool selection__needs_links(const struct target_selector *t);
 
 /* ---- select.c: the members, kept up to date ---- */
 
 /* One selector and what it matches. */
-struct selected {
+struct selection_member {
 	size_t endpoint; /* index into the experiment */
 	size_t index;	 /* of the selector, in its endpoint */
 	const struct selector *selector;
@@ -51,15 +51,15 @@ struct selected {
 	struct discover_only only;
 };
 
-struct select_netns {
+struct selection_netns {
 	struct netns_id id;
 	int fd;
 };
 
 struct hosts;
-struct members;
+struct members_file;
 
-struct select {
+struct selection {
 	const struct experiment *e; /* borrowed, like the lab and the plan */
 	const struct lab *lab;
 	struct dp_plan *dp;
@@ -69,30 +69,30 @@ struct select {
 	/* Only whole pods of the members' file need a snapshot: each keeps its namespace. */
 	bool only_pods;
 	struct snapshot snapshot;
-	struct selected *v;
+	struct selection_member *v;
 	size_t n;
-	struct select_netns *netns;
+	struct selection_netns *netns;
 	size_t n_netns;
 	pid_t *exempt_pids; /* owned; the plan borrows it */
 	struct hosts *hosts;
-	struct members *members; /* NULL: pods are found on this machine */
-	size_t n_missing;	 /* pods that the file says are here, and that were not found */
-	pid_t *pods;		 /* a process of each pod that was found */
+	struct members_file *members; /* NULL: pods are found on this machine */
+	size_t n_missing; /* pods that the file says are here, and that were not found */
+	pid_t *pods;	  /* a process of each pod that was found */
 	size_t n_pods;
 	int (*open_netns)(const struct snapshot *s, uint32_t netns);
 };
 
 /* Something has joined an endpoint or left it. */
-struct select_news {
+struct member_change {
 	size_t endpoint;
 	bool joined;
 	pid_t pid;	/* 0: it is not a process */
 	char what[128]; /* comm, namespace or address; may hold any bytes */
 };
 
-typedef void select_news_fn(void *arg, const struct select_news *news);
+typedef void member_change_fn(void *arg, const struct member_change *news);
 
-struct select_options {
+struct selection_options {
 	const char *members; /* file that lists the pods (members.h); NULL: none */
 	/*
 	 * For tests: another root directory, and a function that opens a namespace: fd or negative
@@ -108,33 +108,33 @@ struct select_options {
  * -EINVAL with file:line:col for a selector that matches nothing, chaos itself, or more than
  * maxEndpoints allows.
  */
-int select__open(const struct experiment *e, const struct lab *lab,
-		 const struct select_options *opts, struct dp_plan *dp, struct select **ret,
-		 struct error *err);
+int selection__open(const struct experiment *e, const struct lab *lab,
+		    const struct selection_options *opts, struct dp_plan *dp,
+		    struct selection **ret, struct error *err);
 
 /* What the selectors have to know of the machine; @root as in snapshot__take(). */
-int select__snapshot(const struct select *sel, const char *root, struct snapshot *ret,
-		     struct error *err);
+int selection__snapshot(const struct selection *sel, const char *root, struct snapshot *ret,
+			struct error *err);
 
 /*
  * Match again, in the snapshot @s, which is taken over; NULL: in the last one. @tell is called for
- * each change. If @ret_changed, call dataplane__resync() and then select__settle(). -EINVAL with a
- * message: the selectors match more than maxEndpoints allows (it counts whole namespaces,
- * addresses, and processes without their children). Other errors: the machine could not be
- * examined. On failure the members stay as they were.
+ * each change. If @ret_changed, call dataplane__resync() and then selection__close_unused().
+ * -EINVAL with a message: the selectors match more than maxEndpoints allows (it counts whole
+ * namespaces, addresses, and processes without their children). Other errors: the machine could not
+ * be examined. On failure the members stay as they were.
  */
-int select__update(struct select *sel, struct snapshot *s, select_news_fn *tell, void *arg,
-		   bool *ret_changed, struct error *err);
+int selection__update(struct selection *sel, struct snapshot *s, member_change_fn *tell, void *arg,
+		      bool *ret_changed, struct error *err);
 
 /* Has a pod of the members' file not been found, or ended? One system call for each pod. */
-bool select__lacks_pods(const struct select *sel);
+bool selection__lacks_pods(const struct selection *sel);
 
 /* Close the namespaces that no member uses any more. */
-void select__settle(struct select *sel);
+void selection__close_unused(struct selection *sel);
 
-void select__close(struct select *sel);
+void selection__close(struct selection *sel);
 
 /* Can @c have changed what the selectors match? */
-bool select__may_change(const struct select *sel, const struct changes *c);
+bool selection__may_change(const struct selection *sel, const struct changes *c);
 
 #endif

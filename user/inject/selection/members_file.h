@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * members.h: the pods that the `pods:` selectors of an experiment match, from a file. The agent,
- * which knows the whole cluster, writes it and replaces it whenever the pods change.
+ * members_file.h: the pods that the `pods:` selectors of an experiment match, from a file. The
+ * agent, which knows the whole cluster, writes it and replaces it whenever the pods change.
  *
- *	{"node": "n1", "exempt": ["10.66.1.1"], "start_ns": 1800000000000000000,
- *	 "endpoints": [{"endpoint": "web", "selector": 0,
- *	                "pods": [{"place": "web/web-1", "namespace": "shop", "name": "web-1", "uid": "...", "node": "n1",
- *	                          "ips": ["10.66.1.5", "fd66::5"], "here": true, "containers": {"app": "0123456789abcdef"}}]}]}
+ * 	{"node": "n1", "exempt": ["10.66.1.1"], "start_ns": 1800000000000000000,
+ * 	 "endpoints": [{"endpoint": "web", "selector": 0,
+ *                         "pods": [{"place": "web/web-1", "namespace": "shop", "name": "web-1",
+ *                    "uid": "...", "node": "n1",
+ *                                   "ips": ["10.66.1.5", "fd66::5"], "here": true, "containers":
+ *                              {"app": "0123456789abcdef"}}]}]}
  *
  * "steps" has the results of checks and tasks, as steps__times() takes them. For a pod on this node
  * (here) faults are attached to its network namespace, which is found by its UID. Pods of other
@@ -36,7 +38,7 @@ struct member_pod {
 	size_t n_ips;
 };
 
-struct members {
+struct members_file {
 	const struct experiment *e; /* borrowed */
 	char *path, *name;	    /* the last component of @path */
 	/*
@@ -61,25 +63,25 @@ struct members {
 };
 
 /* ENDPOINT/NAMESPACE/POD: 63, 63 and 253 bytes. */
-enum { MEMBERS_FILE_MAX = 64 << 20, MEMBERS_PLACE_MAX = 384 };
+enum { MEMBERS_FILE_MAX = 64 << 20, MEMBERS_INSTANCE_MAX = 384 };
 
 /* Read @path. -EINVAL with a message that says where the file is wrong. */
-int members__open(const char *path, const struct experiment *e, struct members **ret,
-		  struct error *err);
-void members__close(struct members *m); /* NULL is fine */
+int members_file__open(const char *path, const struct experiment *e, struct members_file **ret,
+		       struct error *err);
+void members_file__close(struct members_file *m); /* NULL is fine */
 
 /* Read the events; true: the file has changed. */
-bool members__drain(struct members *m);
+bool members_file__drain(struct members_file *m);
 
 /*
  * Read the file again if it has changed. 1: it was read; 0: no change. Negative errno with a
  * message: the new file is wrong, and the members stay as they were. A wrong file is reported once.
- * Then call select__update().
+ * Then call selection__update().
  */
-int members__reload(struct members *m, struct error *err);
+int members_file__reload(struct members_file *m, struct error *err);
 
 /* The pods of selector @selector of endpoint @endpoint. */
-const struct member_pod *members__of(const struct members *m, size_t endpoint, size_t selector,
-				     size_t *ret_n);
+const struct member_pod *members_file__pods(const struct members_file *m, size_t endpoint,
+					    size_t selector, size_t *ret_n);
 
 #endif

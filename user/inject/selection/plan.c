@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "run/plan.h"
+#include "inject/selection/plan.h"
 
 #include "lib/array.h"
 #include "lib/bound.h"
 #include "lib/cleanup.h"
-#include "run/exempt.h"
+#include "inject/selection/exempt.h"
 
 #include <string.h>
 
 #define at(p, s) (p)->e->file, (s)->pos.line, (s)->pos.col
 
-bool names__have(char *const *v, size_t n, const char *name)
+bool names__contain(char *const *v, size_t n, const char *name)
 {
 	for (size_t i = 0; i < n; i++)
 		if (!strcmp(v[i], name))
@@ -38,7 +38,7 @@ void plan__free(struct plan *p)
 {
 	if (!p)
 		return;
-	select__close(p->select);
+	selection__close(p->selection);
 	free(p->node_exempts.v);
 	dp_plan__reset(&p->dp);
 	for (size_t i = 0; i < p->e->n_faults; i++) {
@@ -73,22 +73,22 @@ struct end {
 };
 
 /* The selectors of some endpoints, in order. */
-static const struct selected **chosen_of(const struct plan *p, struct end of, size_t *ret_n)
+static const struct selection_member **chosen_of(const struct plan *p, struct end of, size_t *ret_n)
 {
-	const struct selected *all = p->select->v, **v = NULL;
+	const struct selection_member *all = p->selection->v, **v = NULL;
 
 	*ret_n = 0;
 	for (size_t i = 0; i < of.n; i++) {
-		size_t k = LOWER_BOUND(p->select->n, at, all[at].endpoint < of.v[i]);
+		size_t k = LOWER_BOUND(p->selection->n, at, all[at].endpoint < of.v[i]);
 
-		for (; k < p->select->n && all[k].endpoint == of.v[i]; k++)
+		for (; k < p->selection->n && all[k].endpoint == of.v[i]; k++)
 			*ARRAY_ADD(v, *ret_n) = &all[k];
 	}
 	return v;
 }
 
 /* The first selector of group @nth; a group has equal ports and protocol. NULL: none. */
-static const struct selector *port_group(const struct selected **v, size_t n, size_t nth)
+static const struct selector *port_group(const struct selection_member **v, size_t n, size_t nth)
 {
 	size_t group = 0;
 
@@ -111,7 +111,7 @@ static const struct selector *port_group(const struct selected **v, size_t n, si
 static bool make_side(const struct plan *p, struct end of, size_t nth, struct dp_side *ret,
 		      uint8_t *ret_proto)
 {
-	_cleanup_free_ const struct selected **v = NULL;
+	_cleanup_free_ const struct selection_member **v = NULL;
 	const struct selector *like;
 	size_t n;
 
@@ -158,7 +158,7 @@ static int agree_on_proto(const struct plan *p, struct dp_fault *f, uint8_t from
 /* Is @from a part of a pod, as a container? Only the sender's node knows its packets. */
 static bool is_known_here(const struct plan *p, struct end from)
 {
-	for (size_t i = 0; i < from.n && p->select->members; i++) {
+	for (size_t i = 0; i < from.n && p->selection->members; i++) {
 		const struct endpoint *ep = &p->e->endpoints[from.v[i]];
 
 		for (size_t k = 0; k < ep->n_selectors; k++)
@@ -222,10 +222,10 @@ static int add_edges(const struct plan *p, struct dp_fault *f, const struct edge
 /* The members of the endpoints that the fault spares. */
 static void add_spared(const struct plan *p, const struct fault *f, struct dp_fault *df)
 {
-	for (size_t i = 0; i < p->select->n; i++)
-		if (names__have(f->except.names, f->except.n,
-				p->e->endpoints[p->select->v[i].endpoint].name))
-			*ARRAY_ADD(df->spared, df->n_spared) = p->select->v[i].member;
+	for (size_t i = 0; i < p->selection->n; i++)
+		if (names__contain(f->except.names, f->except.n,
+				   p->e->endpoints[p->selection->v[i].endpoint].name))
+			*ARRAY_ADD(df->spared, df->n_spared) = p->selection->v[i].member;
 }
 
 static int make_fault(struct plan *p, size_t i, struct error *err)
@@ -256,8 +256,8 @@ static int make_fault(struct plan *p, size_t i, struct error *err)
 	return 0;
 }
 
-int plan__make(const struct experiment *e, const struct lab *lab, const char *members,
-	       struct plan **ret, struct error *err)
+int plan__build(const struct experiment *e, const struct lab *lab, const char *members,
+		struct plan **ret, struct error *err)
 {
 	_cleanup_(cleanup_plan) struct plan *p = xcalloc(1, sizeof(*p));
 	int r;
@@ -269,15 +269,15 @@ int plan__make(const struct experiment *e, const struct lab *lab, const char *me
 	p->dp.n_faults = e->n_faults;
 	p->dp.capture_snaplen = e->capture.on ? e->capture.snaplen : 0;
 
-	r = select__open(e, lab, &(struct select_options){.members = members}, &p->dp, &p->select,
-			 err);
+	r = selection__open(e, lab, &(struct selection_options){.members = members}, &p->dp,
+			    &p->selection, err);
 	for (size_t i = 0; !r && i < e->n_faults; i++)
 		r = make_fault(p, i, err);
 	if (r)
 		return r;
-	exempt__find(&p->dp, p->select->host_is_target);
-	if (p->select->members)
-		exempt__node(&p->node_exempts, &p->dp, NULL, p->select->members);
+	exempt__find(&p->dp, p->selection->host_is_target);
+	if (p->selection->members)
+		exempt__node(&p->node_exempts, &p->dp, NULL, p->selection->members);
 	*ret = TAKE_PTR(p);
 	return 0;
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "run/hosts.h"
+#include "inject/selection/hosts.h"
 
 #include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/text.h"
-#include "run/prefix.h"
+#include "inject/selection/prefix.h"
 
 #include <netdb.h>
 #include <string.h>

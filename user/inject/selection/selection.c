@@ -1,0 +1,1405 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "inject/selection/selection.h"
+#include "lib/addr.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/netns.h"
+#include "inject/selection/hosts.h"
+#include "inject/selection/members_file.h"
+#include "inject/selection/prefix.h"
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <string.h>
+
+/* What a selector matches at one moment: a member without its names. */
+struct fresh {
+	struct dp_member m;
+	struct discover_match match;
+};
+
+/*
+ * How a namespace belonged to the member at the last matching: not at all, as a whole, or by
+ * sockets.
+ */
+enum picked_before { PICKED_NOT, PICKED_WHOLE, PICKED_SOCKETS };
+
+/* Does the members' file say which pods @x matches? */
+static bool selected__is_in_file(const struct selection *sel, const struct selection_member *x)
+{
+	return sel->members && x->selector->kind == SELECTOR_PODS;
+}
+
+static bool select__is_lab_node(const struct selection *sel, const char *name)
+{
+	for (size_t i = 0; i < sel->e->n_nodes; i++)
+		if (!strcmp(sel->e->nodes[i].name, name))
+			return true;
+	return false;
+}
+
+/* Free everything but the names. */
+static void fresh__empty(struct dp_member *m)
+{
+	free(m->places);
+	free(m->processes);
+	free(m->cgroups);
+	free(m->prefixes);
+	*m = (struct dp_member){.name = m->name, .ifname = m->ifname};
+}
+
+/* Does matching @s need a snapshot of the machine's processes? */
+static bool selector__wants_snapshot(const struct selector *s)
+{
+	switch (s->kind) {
+	case SELECTOR_PROCESS:
+	case SELECTOR_CGROUP:
+	case SELECTOR_UNIT:
+	case SELECTOR_CONTAINER:
+	case SELECTOR_PODS:
+		return true;
+	case SELECTOR_NETNS:
+		return s->target->n_excludes;
+	default:
+		return false;
+	}
+}
+
+/* ---- namespaces: each is open once ---- */
+
+/* Open the namespace by its mount point, else by one of its processes, which may end. */
+static int open_netns(const struct snapshot *s, uint32_t netns)
+{
+	const struct discover_netns *n = &s->netns[netns];
+	char path[64];
+
+	for (size_t i = 0; i <= s->n_processes; i++) {
+		_cleanup_close_ int fd = -1;
+		struct netns_id id;
+
+		if (i == 0 && !n->path)
+			continue;
+		if (i && s->processes[i - 1].netns != netns)
+			continue;
+		if (i)
+			snprintf(path, sizeof(path), "/proc/%d/ns/net", s->processes[i - 1].pid);
+		fd = open(i ? path : n->path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+		if (fd >= 0 && netns__id(fd, &id) == 0 && netns_id__equal(&id, &n->id))
+			return TAKE_FD(fd);
+	}
+	return -ENOENT;
+}
+
+static int find_fd(const struct selection *sel, const struct netns_id *id)
+{
+	for (size_t i = 0; i < sel->n_netns; i++)
+		if (netns_id__equal(&sel->netns[i].id, id))
+			return sel->netns[i].fd;
+	return -1;
+}
+
+static int keep(struct selection *sel, int fd, const struct netns_id *id)
+{
+	*ARRAY_ADD(sel->netns, sel->n_netns) = (struct selection_netns){*id, fd};
+	return fd;
+}
+
+/*
+ * Keep @fd open, or close it if there is one of the same namespace. Returns the descriptor of the
+ * namespace.
+ */
+static int select__keep_fd(struct selection *sel, int fd)
+{
+	struct netns_id id;
+	int r = netns__id(fd, &id), have = r ? -1 : find_fd(sel, &id);
+
+	if (!r && have < 0)
+		return keep(sel, fd, &id);
+	safe_close(fd);
+	return r ? r : have;
+}
+
+/* -ENOENT: the namespace has ended since the snapshot. */
+static int select__netns_fd(struct selection *sel, const struct snapshot *s, uint32_t netns)
+{
+	int fd = find_fd(sel, &s->netns[netns].id);
+
+	if (fd >= 0)
+		return fd;
+	fd = sel->open_netns(s, netns);
+	return fd < 0 ? fd : keep(sel, fd, &s->netns[netns].id);
+}
+
+bool selection__lacks_pods(const struct selection *sel)
+{
+	for (size_t i = 0; i < sel->n_pods; i++)
+		if (kill(sel->pods[i], 0) < 0 && errno == ESRCH)
+			return true;
+	return sel->n_missing;
+}
+
+void selection__close_unused(struct selection *sel)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < sel->n_netns; i++) {
+		bool used = false;
+
+		for (size_t k = 0; k < sel->dp->n_members && !used; k++)
+			for (size_t p = 0; p < sel->dp->members[k].n_places && !used; p++)
+				used = sel->dp->members[k].places[p].netns_fd == sel->netns[i].fd;
+		if (used)
+			sel->netns[n++] = sel->netns[i];
+		else
+			safe_close(sel->netns[i].fd);
+	}
+	sel->n_netns = n;
+}
+
+/* ---- from matching processes to namespaces and sockets ---- */
+
+bool selection__needs_links(const struct target_selector *t)
+{
+	bool needs = t->kind == TARGET_INTERFACE || t->kind == TARGET_CIDR;
+
+	for (size_t i = 0; i < t->n_excludes; i++)
+		needs |= selection__needs_links(&t->excludes[i]);
+	return needs;
+}
+
+const struct discover_container *process__container(const struct snapshot *s,
+						    const struct discover_process *p)
+{
+	const struct discover_cgroup *c = DISCOVER_AT(s->cgroups, p->cgroup);
+
+	return c ? DISCOVER_AT(s->containers, c->container) : NULL;
+}
+
+/* Is @p in the container that only keeps the namespaces of a pod? */
+static bool process__is_infra(const struct snapshot *s, const struct discover_process *p)
+{
+	const struct discover_container *c = process__container(s, p);
+
+	return c && c->infra;
+}
+
+bool process__is_ancestor(const struct snapshot *s, const struct discover_process *up,
+			  const struct discover_process *p)
+{
+	/* The bound stops the loop if /proc reports a circle of parents. */
+	for (size_t steps = 0; up && p && steps <= s->n_processes; steps++) {
+		if (p == up)
+			return true;
+		p = p->ppid ? snapshot__process(s, p->ppid) : NULL;
+	}
+	return false;
+}
+
+/*
+ * Has @p entered a namespace that belongs to the match, as with `ip netns exec` or nsenter? Then
+ * the fault applies to it, as to everything in the namespace. The namespace of a container belongs
+ * to its containers. Any other namespace belongs to the processes that were alone there at first.
+ * The containers of a pod share their namespace, in whatever order they start.
+ */
+static bool is_stranger(const struct snapshot *s, const struct target_selector *t,
+			const struct discover_process *p, enum picked_before before)
+{
+	bool contained = process__container(s, p);
+
+	if (t->n_excludes || before == PICKED_SOCKETS)
+		return false;
+	if (t->kind == TARGET_CONTAINER || t->kind == TARGET_PODS)
+		return !contained;
+	return before == PICKED_WHOLE && !contained;
+}
+
+/* For each namespace of @s: is there a process that does not belong to the match? */
+static bool *shared_netns(const struct snapshot *s, const struct target_selector *t,
+			  const struct discover_match *m, const enum picked_before *before)
+{
+	_cleanup_free_ bool *in = xcalloc(s->n_processes + 1, sizeof(*in));
+	_cleanup_free_ bool *candidate = xcalloc(s->n_netns + 1, sizeof(*candidate));
+	const struct discover_process *self = snapshot__process(s, s->self);
+	bool *shared = xcalloc(s->n_netns + 1, sizeof(*shared));
+
+	for (size_t i = 0; i < m->n_processes; i++)
+		in[m->processes[i]] = true;
+	for (size_t i = 0; i < m->n_netns; i++)
+		candidate[m->netns[i]] = true;
+	for (size_t i = 0; i < s->n_processes; i++) {
+		const struct discover_process *p = &s->processes[i];
+
+		/* Probes of chaos do not make a namespace shared. */
+		if (in[i] || p->netns == DISCOVER_NONE || !candidate[p->netns] ||
+		    shared[p->netns] || p->kernel || process__is_infra(s, p) ||
+		    process__is_ancestor(s, self, p) ||
+		    is_stranger(s, t, p, before ? before[p->netns] : PICKED_NOT))
+			continue;
+		shared[p->netns] = true;
+	}
+	return shared;
+}
+
+/* Does it choose the place where processes run, not the processes themselves? */
+static bool by_place(enum target_kind kind)
+{
+	return kind == TARGET_CGROUP || kind == TARGET_UNIT || kind == TARGET_CONTAINER ||
+	       kind == TARGET_PODS;
+}
+
+static bool is_whole(const struct discover_netns *ns, const struct target_selector *t, bool shared,
+		     bool allow_host)
+{
+	if (t->kind == TARGET_PROCESS || target_selector__is_part(t))
+		return false;
+	if (t->kind == TARGET_NETNS && !t->n_excludes)
+		return true;
+	return !shared && (by_place(t->kind) ? !ns->host : true) && (!ns->self || allow_host);
+}
+
+ORDER_VALUES(by_id, uint64_t);
+ORDER_BY(by_pid, struct dp_process, pid);
+
+static void pick_cgroups(const struct snapshot *s, const struct discover_match *m,
+			 struct dp_member *ret)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < m->n_cgroups; i++)
+		if (s->cgroups[m->cgroups[i]].id)
+			*ARRAY_ADD(ret->cgroups, ret->n_cgroups) = s->cgroups[m->cgroups[i]].id;
+	if (ret->n_cgroups)
+		qsort(ret->cgroups, ret->n_cgroups, sizeof(*ret->cgroups), by_id);
+	/* Several pairs of v1 and v2 paths may have one v2 cgroup. */
+	for (size_t i = 0; i < ret->n_cgroups; i++)
+		if (!n || ret->cgroups[n - 1] != ret->cgroups[i])
+			ret->cgroups[n++] = ret->cgroups[i];
+	ret->n_cgroups = n;
+}
+
+/* The processes in namespaces that are chosen @by_socket. @ret_has: these namespaces. */
+static void pick_processes(const struct snapshot *s, const struct target_selector *t,
+			   const struct discover_match *m, const bool *by_socket, bool *ret_has,
+			   struct dp_member *ret)
+{
+	for (size_t i = 0; i < m->n_processes; i++) {
+		const struct discover_process *p = &s->processes[m->processes[i]];
+
+		if (p->kernel || p->netns == DISCOVER_NONE || !by_socket[p->netns])
+			continue;
+		ret_has[p->netns] = true;
+		*ARRAY_ADD(ret->processes, ret->n_processes) = (struct dp_process){
+			.pid = p->pid, .inherit = t->kind != TARGET_PROCESS || !t->pid || t->tree};
+	}
+	if (ret->n_processes)
+		qsort(ret->processes, ret->n_processes, sizeof(*ret->processes), by_pid);
+}
+
+/*
+ * Add the namespaces and sockets of @m, which @t has matched in @s, to @ret. @before: for each
+ * namespace of @s; NULL: this is the first matching. @label: of the places, or NULL. Returns the
+ * number of namespaces, also of those that have ended since the snapshot. -EPERM: the whole
+ * namespace that chaos runs in is meant, and @allow_host is not set.
+ */
+static int select__pick(struct selection *sel, const struct snapshot *s,
+			const struct target_selector *t, const struct discover_match *m,
+			const enum picked_before *before, bool allow_host, const char *label,
+			struct dp_member *ret)
+{
+	_cleanup_free_ bool *shared = shared_netns(s, t, m, before);
+	_cleanup_free_ bool *by_socket = xcalloc(s->n_netns + 1, sizeof(*by_socket));
+	_cleanup_free_ bool *has = xcalloc(s->n_netns + 1, sizeof(*has));
+	bool sockets = false;
+	int n = 0;
+
+	for (size_t i = 0; i < m->n_netns; i++) {
+		uint32_t k = m->netns[i];
+
+		/*
+		 * Processes that have left may come back, and the fault must not apply to them
+		 * then.
+		 */
+		by_socket[k] = !is_whole(&s->netns[k], t, shared[k], allow_host) ||
+			       (before && before[k] == PICKED_SOCKETS);
+		if (!by_socket[k] && s->netns[k].self && !allow_host)
+			return -EPERM;
+	}
+	pick_processes(s, t, m, by_socket, has, ret);
+	for (size_t i = 0; i < m->n_netns; i++) {
+		uint32_t k = m->netns[i];
+		int fd;
+
+		if (by_socket[k] && !has[k])
+			continue;
+		n++;
+		sockets |= by_socket[k];
+		fd = select__netns_fd(sel, s, k);
+		if (fd >= 0)
+			*ARRAY_ADD(ret->places, ret->n_places) = (struct dp_place){
+				.netns_fd = fd, .by_socket = by_socket[k], .label = label};
+		else if (fd != -ENOENT) /* it has ended since the snapshot */
+			return fd;
+	}
+	/* All processes of these cgroups match, and so will later ones: cgroup ids are enough. */
+	if (sockets && by_place(t->kind) && !t->comm && !t->n_excludes && m->cgroups_exact)
+		pick_cgroups(s, m, ret);
+	return n;
+}
+
+bool selection__only_ancestors(const struct snapshot *s, const struct discover_match *m)
+{
+	const struct discover_process *self = snapshot__process(s, s->self);
+
+	for (size_t i = 0; i < m->n_processes; i++)
+		if (!process__is_ancestor(s, &s->processes[m->processes[i]], self))
+			return false;
+	return m->n_processes;
+}
+
+/* ---- addresses ---- */
+
+static int find_cidr(const struct selector *s, struct dp_member *m, struct error *err)
+{
+	_cleanup_(prefixes__reset) struct prefixes left = {0};
+	const struct target_selector *t = s->target;
+
+	prefixes__add(&left, prefix__make(t->family, t->addr, t->prefixlen));
+	for (size_t i = 0; i < t->n_excludes; i++) {
+		const struct target_selector *x = &t->excludes[i];
+
+		if (x->kind != TARGET_CIDR)
+			return err__set(err, -EINVAL,
+					"`not`: of addresses only other addresses can be left out");
+		prefixes__subtract(&left, prefix__make(x->family, x->addr, x->prefixlen));
+	}
+	if (!left.n)
+		return err__set(err, -ENOENT, "`not` leaves nothing of `%s`", s->value);
+	m->prefixes = TAKE_PTR(left.v);
+	m->n_prefixes = left.n;
+	return 0;
+}
+
+static int find_host(struct selection *sel, const struct selection_member *x, struct dp_member *m,
+		     struct error *err)
+{
+	_cleanup_free_ struct chaos_addr *v = NULL;
+	size_t n = 0;
+	int r = hosts__get(sel->hosts, (size_t)x->host, &v, &n, err);
+
+	if (r)
+		return r;
+	for (size_t i = 0; i < n; i++)
+		*ARRAY_ADD(m->prefixes, m->n_prefixes) =
+			(struct dp_prefix){.addr = v[i], .len = 128};
+	return 0;
+}
+
+/* ---- namespaces by name ---- */
+
+static bool has_device(int fd, const char *ifname, int *ret_error)
+{
+	struct netns_scan scan = {0};
+	bool found = false;
+
+	*ret_error = netns__scan(fd, &scan);
+	for (size_t i = 0; i < scan.n_links && !found; i++)
+		found = !strcmp(scan.links[i].name, ifname);
+	netns_scan__reset(&scan);
+	return found;
+}
+
+/* Checked only at the start: later the device may disappear and come back. */
+static int check_named(const struct selection *sel, const struct selector *s, const char *ns,
+		       int fd, struct error *err)
+{
+	_cleanup_close_ int self = netns__open_self();
+	const char *shown = ns ? ns : "this namespace";
+	int r = 0;
+
+	if (s->kind == SELECTOR_NETNS && !sel->e->allow_host && netns__same(fd, self))
+		return err__set(
+			err, -EINVAL,
+			"`%s` is the namespace that chaos itself runs in: a fault on it may cut you off; name an interface, or ask for it with `allowHost: true` or --allow-host",
+			shown);
+	if (s->kind == SELECTOR_INTERFACE && !has_device(fd, s->value, &r) && !r)
+		return err__set(err, -EINVAL, "no interface `%s` in %s", s->value, shown);
+	return r ? err__set(err, r, "cannot list the devices of `%s`: %s%s", shown, strerror(-r),
+			    r == -EPERM ? " (entering it needs CAP_SYS_ADMIN)" : "")
+		 : 0;
+}
+
+/* A whole namespace, or a device in one. */
+static int find_named(struct selection *sel, const struct selector *s, bool start,
+		      struct dp_member *m, struct error *err)
+{
+	const char *ns = s->kind == SELECTOR_INTERFACE ? s->netns : s->value;
+	int fd, r;
+
+	if (ns && select__is_lab_node(sel, ns)) {
+		if (!sel->lab) /* `chaos check`: the lab is not made */
+			return 0;
+		fd = fcntl(lab__netns(sel->lab, ns), F_DUPFD_CLOEXEC, 3);
+	} else {
+		fd = ns ? netns__open(ns, err) : netns__open_self();
+	}
+	if (fd < 0)
+		return fd;
+	fd = select__keep_fd(sel, fd);
+	if (fd < 0)
+		return fd;
+	r = start ? check_named(sel, s, ns, fd, err) : 0;
+	if (!r)
+		ARRAY_ADD(m->places, m->n_places)->netns_fd = fd;
+	return r;
+}
+
+/* ---- processes and what they are in ---- */
+
+static int nothing_to_pick(const struct snapshot *s, const struct discover_match *m,
+			   struct error *err)
+{
+	for (size_t i = 0; i < m->n_processes; i++)
+		if (!s->processes[m->processes[i]].kernel)
+			return err__set(
+				err, -EINVAL,
+				"the network namespaces of what it matches may not be read");
+	return err__set(err, -EINVAL,
+			"it matches kernel threads only, which have no sockets of their own");
+}
+
+/* A device carries the packets of all sockets in its namespace: it cannot choose some of them. */
+static int check_device(const struct selector *sr, const struct dp_member *m, struct error *err)
+{
+	for (size_t i = 0; i < m->n_places && sr->target->device; i++)
+		if (m->places[i].by_socket)
+			return err__set(
+				err, -EINVAL,
+				"`%s`: it shares its network with others, whose packets pass device `%s` as well",
+				sr->value, sr->target->device);
+	return 0;
+}
+
+/* For each namespace of @s: how it belongs to the member until now. */
+static enum picked_before *picked_before(const struct selection *sel,
+					 const struct selection_member *x, const struct snapshot *s)
+{
+	const struct dp_member *m = &sel->dp->members[x->member];
+	enum picked_before *v = xcalloc(s->n_netns + 1, sizeof(*v));
+
+	for (size_t i = 0; i < m->n_places; i++)
+		for (size_t k = 0; k < sel->n_netns; k++) {
+			if (sel->netns[k].fd != m->places[i].netns_fd)
+				continue;
+			for (size_t n = 0; n < s->n_netns; n++)
+				if (netns_id__equal(&s->netns[n].id, &sel->netns[k].id))
+					v[n] = m->places[i].by_socket ? PICKED_SOCKETS
+								      : PICKED_WHOLE;
+		}
+	return v;
+}
+
+static int find_target(struct selection *sel, const struct selection_member *x,
+		       const struct snapshot *s, bool start, struct fresh *ret, struct error *err)
+{
+	_cleanup_free_ enum picked_before *before = picked_before(sel, x, s);
+	const struct selector *sr = x->selector;
+	struct target_selector t = *sr->target;
+	int r;
+
+	t.no_host_network &= !sel->e->allow_host;
+	r = discover__match_only(s, &t, x->picked ? &x->only : NULL, &ret->match, err);
+	if (r)
+		return r;
+	if (start && !sel->e->allow_host && t.kind != TARGET_NETNS &&
+	    selection__only_ancestors(s, &ret->match))
+		return err__set(
+			err, -EINVAL,
+			"`%s` matches only processes that started chaos%s: a fault on it may cut you off; ask for it with `allowHost: true` or --allow-host",
+			sr->value, ret->match.n_self ? ", and chaos itself" : "");
+	r = select__pick(sel, s, &t, &ret->match, before, sel->e->allow_host, NULL, &ret->m);
+	if (r == -EPERM)
+		return err__set(err, -EINVAL, "`%s` is the namespace that chaos itself runs in",
+				sr->value);
+	if (r < 0)
+		return r;
+	return start && !r ? nothing_to_pick(s, &ret->match, err) : check_device(sr, &ret->m, err);
+}
+
+/*
+ * ---- pods of the members' file: those of this node by their namespaces, others by their addresses
+ * ----
+ */
+
+/*
+ * For each pod of the snapshot a process in its network namespace, or DISCOVER_NONE: one of the
+ * infrastructure container, else the oldest, since containers may make namespaces of their own
+ * below the pod's.
+ */
+static uint32_t *pod_processes(const struct snapshot *s)
+{
+	uint32_t *v = xmalloc((s->n_pods + 1) * sizeof(*v));
+
+	for (size_t i = 0; i < s->n_pods; i++)
+		v[i] = DISCOVER_NONE;
+	for (uint32_t i = 0; i < s->n_processes; i++) {
+		const struct discover_process *p = &s->processes[i], *best;
+		bool infra;
+		uint32_t pod =
+			p->cgroup == DISCOVER_NONE ? DISCOVER_NONE : s->cgroups[p->cgroup].pod;
+
+		if (pod == DISCOVER_NONE || p->netns == DISCOVER_NONE || p->kernel)
+			continue;
+		best = v[pod] == DISCOVER_NONE ? NULL : &s->processes[v[pod]];
+		infra = process__is_infra(s, p);
+		if (!best || (infra != process__is_infra(s, best) ? infra : p->start < best->start))
+			v[pod] = i;
+	}
+	return v;
+}
+
+static const struct discover_process *find_pod(const struct snapshot *s, const uint32_t *processes,
+					       const char *uid)
+{
+	for (size_t i = 0; i < s->n_pods; i++)
+		if (processes[i] != DISCOVER_NONE && !strcmp(s->pods[i].uid, uid))
+			return &s->processes[processes[i]];
+	return NULL;
+}
+
+static int add_pod(struct selection *sel, const struct snapshot *s, const struct member_pod *pod,
+		   const struct discover_process *p, struct dp_member *m)
+{
+	const struct discover_netns *ns = &s->netns[p->netns];
+	int fd;
+
+	/*
+	 * hostNetwork: the network belongs to the machine, and a fault on the pod must not cut that
+	 * off.
+	 */
+	if (ns->host || ns->self)
+		return 0;
+	fd = select__netns_fd(sel, s, p->netns);
+	if (fd < 0)
+		return fd == -ENOENT ? 0 : fd; /* -ENOENT: it has ended since the snapshot */
+	*ARRAY_ADD(m->places, m->n_places) = (struct dp_place){.netns_fd = fd, .label = pod->place};
+	return 0;
+}
+
+/* Only one container of the pod, or the processes of one name. There may be none now. */
+static int add_part(struct selection *sel, const struct snapshot *s,
+		    const struct target_selector *t, const struct member_pod *pod,
+		    struct dp_member *m)
+{
+	_cleanup_(discover_match__reset) struct discover_match match = {0};
+	const char *id = t->container
+				 ? json_string_value(json_object_get(pod->containers, t->container))
+				 : NULL;
+	const struct target_selector part = {.kind = TARGET_PODS,
+					     .name = (char *)pod->uid,
+					     .container = (char *)id,
+					     .comm = t->comm,
+					     .no_host_network = true};
+	struct error err = {0};
+	int r;
+
+	if (t->container && !id)
+		return 0;
+	if (discover__match(s, &part, &match, &err))
+		return 0;
+	r = select__pick(sel, s, &part, &match, NULL, false, pod->place, m);
+	return r < 0 ? r : 0;
+}
+
+static void add_addresses(const struct member_pod *pod, struct dp_member *m)
+{
+	for (size_t i = 0; i < pod->n_ips; i++)
+		*ARRAY_ADD(m->prefixes, m->n_prefixes) = (struct dp_prefix){
+			.addr = pod->ips[i], .len = 128, .elsewhere = true, .label = pod->place};
+}
+
+static int find_pods(struct selection *sel, const struct selection_member *x,
+		     const struct snapshot *s, struct dp_member *ret, struct error *err)
+{
+	_cleanup_free_ uint32_t *processes = pod_processes(s);
+	const struct target_selector *t = x->selector->target;
+	const bool part = target_selector__is_part(t);
+	const struct member_pod *v;
+	size_t n;
+	int r = 0;
+
+	v = members_file__pods(sel->members, x->endpoint, x->index, &n);
+	for (size_t i = 0; i < n && !r; i++) {
+		const struct discover_process *p =
+			v[i].here ? find_pod(s, processes, v[i].uid) : NULL;
+
+		sel->n_missing += v[i].here && !p;
+		if (p)
+			*ARRAY_ADD(sel->pods, sel->n_pods) = p->pid;
+		/* Only the pod's own node knows the packets of one container. */
+		if (p)
+			r = part ? add_part(sel, s, t, &v[i], ret) : add_pod(sel, s, &v[i], p, ret);
+		else if (!v[i].here && !part)
+			add_addresses(&v[i], ret);
+		if (r)
+			err__set(err, r, "cannot open the network namespace of pod `%s/%s`: %s",
+				 v[i].ns, v[i].name, strerror(-r));
+	}
+	if (ret->n_prefixes)
+		qsort(ret->prefixes, ret->n_prefixes, sizeof(*ret->prefixes), prefix__order);
+	return r;
+}
+
+/* ---- all kinds of selectors ---- */
+
+static int find(struct selection *sel, const struct selection_member *x, const struct snapshot *s,
+		bool start, struct fresh *ret, struct error *err)
+{
+	const struct selector *sr = x->selector;
+
+	if (sr->kind == SELECTOR_NODE) {
+		if (sel->lab)
+			ARRAY_ADD(ret->m.places, ret->m.n_places)->netns_fd =
+				lab__netns(sel->lab, sr->value);
+		return 0;
+	}
+	if (sr->kind == SELECTOR_CIDR)
+		return find_cidr(sr, &ret->m, err);
+	if (sr->kind == SELECTOR_HOST)
+		return find_host(sel, x, &ret->m, err);
+	if (selected__is_in_file(sel, x))
+		return find_pods(sel, x, s, &ret->m, err);
+	if (selector__wants_snapshot(sr))
+		return find_target(sel, x, s, start, ret, err);
+	return find_named(sel, sr, start, &ret->m, err);
+}
+
+/* `device:` of containers and pods. It must be in one of their namespaces. */
+static int check_target_device(const struct selector *sr, const struct dp_member *m,
+			       struct error *err)
+{
+	const char *device = sr->target ? sr->target->device : NULL;
+	int r = 0;
+
+	if (!device || !m->n_places)
+		return 0;
+	for (size_t i = 0; i < m->n_places; i++)
+		if (has_device(m->places[i].netns_fd, device, &r) || r)
+			return 0;
+	return err__set(err, -EINVAL, "`%s`: none has a device `%s`", sr->value, device);
+}
+
+/*
+ * Nothing was found, or nothing that may be chosen. Other errors: the machine could not be
+ * examined.
+ */
+static bool is_empty(int r)
+{
+	return r == -ENOENT || r == -ESRCH || r == -EAGAIN || r == -EINVAL;
+}
+
+/*
+ * What @x matches in @s. At the @start a selector that matches nothing is -EINVAL with a message;
+ * later its member is empty and may fill again. Other errors: the machine could not be examined.
+ */
+static int fresh__find(struct selection *sel, const struct selection_member *x,
+		       const struct snapshot *s, bool start, struct fresh *ret, struct error *err)
+{
+	const struct selector *sr = x->selector;
+	int r = x->alias ? 0 : find(sel, x, s, start, ret, err);
+
+	if (!r && start)
+		r = check_target_device(sr, &ret->m, err);
+	if (!r)
+		return 0;
+	fresh__empty(&ret->m);
+	discover_match__reset(&ret->match);
+	if (!start)
+		return is_empty(r) ? 0 : r;
+	err__prefix(err, "%s:%d:%d", sel->e->file, sr->pos.line, sr->pos.col);
+	/* A selector that matches nothing is a wrong experiment. */
+	return r == -ENOENT || r == -ESRCH || r == -EAGAIN ? -EINVAL : r;
+}
+
+/* ---- what has joined a member, and what has left it ---- */
+
+struct teller {
+	member_change_fn *tell; /* or NULL */
+	void *arg;
+	size_t endpoint;
+	bool any;
+};
+
+__attribute__((format(printf, 4, 5))) static void news(struct teller *t, bool joined, pid_t pid,
+						       const char *fmt, ...)
+{
+	struct member_change n = {.endpoint = t->endpoint, .joined = joined, .pid = pid};
+	va_list ap;
+
+	t->any = true;
+	if (!t->tell)
+		return;
+	va_start(ap, fmt);
+	vsnprintf(n.what, sizeof(n.what), fmt, ap);
+	va_end(ap);
+	t->tell(t->arg, &n);
+}
+
+ORDER_VALUES(by_index, uint32_t);
+
+/* Whether process @pid of @s is in @m. */
+static bool match__has(const struct snapshot *s, const struct discover_match *m, pid_t pid)
+{
+	const struct discover_process *p = snapshot__process(s, pid);
+	uint32_t at = p ? (uint32_t)(p - s->processes) : DISCOVER_NONE;
+
+	return p && m->n_processes &&
+	       bsearch(&at, m->processes, m->n_processes, sizeof(at), by_index);
+}
+
+/*
+ * Both lists are sorted by pid. If a pid was used again, the start time differs. Processes are
+ * listed only if the member shares its namespace with others. So a process that is no longer
+ * listed, but still matches, has not left.
+ */
+static void compare_processes(const struct selection *sel, const struct selection_member *x,
+			      const struct snapshot *s, const struct fresh *fresh, struct teller *t)
+{
+	const struct dp_member *old = &sel->dp->members[x->member], *now = &fresh->m;
+	size_t i = 0, k = 0;
+
+	while (i < old->n_processes || k < now->n_processes) {
+		pid_t a = i < old->n_processes ? old->processes[i].pid : 0;
+		pid_t b = k < now->n_processes ? now->processes[k].pid : 0;
+		bool take_a = a && (!b || a <= b), take_b = b && (!a || b <= a);
+		const struct discover_process *p = snapshot__process(&sel->snapshot, a);
+		const struct discover_process *q = snapshot__process(s, b);
+
+		i += take_a;
+		k += take_b;
+		if (a == b && (p ? p->start : 0) == (q ? q->start : 0))
+			continue;
+		t->any = true;
+		if (take_a && (a == b || !match__has(s, &fresh->match, a)))
+			news(t, false, a, "%s", p ? p->comm : "?");
+		if (take_b && (a == b || !match__has(&sel->snapshot, &x->match, b)))
+			news(t, true, b, "%s", q ? q->comm : "?");
+	}
+}
+
+static bool has_place(const struct dp_member *m, const struct dp_place *p)
+{
+	for (size_t i = 0; i < m->n_places; i++)
+		if (m->places[i].netns_fd == p->netns_fd && m->places[i].label == p->label &&
+		    m->places[i].by_socket == p->by_socket)
+			return true;
+	return false;
+}
+
+/*
+ * Report the namespaces that @a has and @b has not. Where @a has only sockets, its processes are
+ * reported instead.
+ */
+static void compare_places(const struct selection *sel, const struct dp_member *a,
+			   const struct dp_member *b, bool joined, struct teller *t)
+{
+	for (size_t i = 0; i < a->n_places; i++) {
+		const struct dp_place *p = &a->places[i];
+
+		if (has_place(b, p))
+			continue;
+		t->any = true;
+		if (p->label)
+			news(t, joined, 0, "%s", p->label);
+		for (size_t k = 0; k < sel->n_netns && !p->by_socket && !p->label; k++)
+			if (sel->netns[k].fd == p->netns_fd)
+				news(t, joined, 0, "all of network namespace %lu",
+				     (unsigned long)sel->netns[k].id.ino);
+	}
+}
+
+/* Report the addresses that @a has and @b has not. Both are sorted by prefix__order(). */
+static void compare_addresses(const struct dp_member *a, const struct dp_member *b, bool joined,
+			      struct teller *t)
+{
+	size_t k = 0;
+
+	for (size_t i = 0; i < a->n_prefixes; i++) {
+		const struct dp_prefix *p = &a->prefixes[i];
+		char ip[INET6_ADDRSTRLEN];
+		int order = -1;
+
+		while (k < b->n_prefixes && (order = prefix__order(&b->prefixes[k], p)) < 0)
+			k++;
+		if (k < b->n_prefixes && order == 0)
+			continue;
+		addr__format(&p->addr, ip, sizeof(ip));
+		if (p->label)
+			news(t, joined, 0, "%.70s at %s", p->label, ip);
+		else
+			news(t, joined, 0, "%s", ip);
+	}
+}
+
+/* Report how @now, found in @s, differs from the member of @x. False: not at all. */
+static bool fresh__compare(const struct selection *sel, const struct selection_member *x,
+			   const struct snapshot *s, const struct fresh *fresh,
+			   member_change_fn *tell, void *arg)
+{
+	const struct dp_member *old = &sel->dp->members[x->member], *now = &fresh->m;
+	struct teller t = {.tell = tell, .arg = arg, .endpoint = x->endpoint};
+
+	if (x->alias)
+		return false;
+	compare_processes(sel, x, s, fresh, &t);
+	for (int joined = 0; joined < 2; joined++) {
+		const struct dp_member *a = joined ? now : old, *b = joined ? old : now;
+
+		compare_places(sel, a, b, joined, &t);
+		/* The networks of a `cidr:` selector never change. */
+		if (x->selector->kind != SELECTOR_CIDR)
+			compare_addresses(a, b, joined, &t);
+	}
+	return t.any || old->n_cgroups != now->n_cgroups ||
+	       (old->n_cgroups &&
+		memcmp(old->cgroups, now->cgroups, old->n_cgroups * sizeof(*old->cgroups)) != 0);
+}
+
+/* ---- the members, made once ---- */
+
+/* An earlier selector that names the same lab node as @x; NULL: none. */
+static const struct selection_member *same_node(const struct selection *sel,
+						const struct selection_member *x)
+{
+	for (const struct selection_member *o = sel->v; o < x; o++)
+		if (x->selector->kind == SELECTOR_NODE && o->selector->kind == SELECTOR_NODE &&
+		    !strcmp(o->selector->value, x->selector->value))
+			return o;
+	return NULL;
+}
+
+static void make_member(struct selection *sel, struct selection_member *x)
+{
+	const struct selector *s = x->selector;
+	const struct selection_member *node = same_node(sel, x);
+	const char *device = s->target ? s->target->device : NULL;
+	struct dp_member *m;
+
+	if (node) {
+		x->member = node->member;
+		x->alias = true;
+		return;
+	}
+	x->member = sel->dp->n_members++;
+	m = &sel->dp->members[x->member];
+	m->name =
+		xstrdup(s->kind == SELECTOR_NODE ? s->value : sel->e->endpoints[x->endpoint].name);
+	if (s->kind == SELECTOR_INTERFACE)
+		device = s->value;
+	if (device)
+		m->ifname = xstrdup(device);
+}
+
+/*
+ * Note what it takes to keep the member up to date: nothing for nodes and networks, which never
+ * change.
+ */
+static void note_needs(struct selection *sel, const struct selector *s)
+{
+	const struct target_selector *t = s->target;
+	bool lab = s->kind == SELECTOR_INTERFACE && s->netns && select__is_lab_node(sel, s->netns);
+
+	if (s->kind == SELECTOR_NODE || s->kind == SELECTOR_CIDR || lab)
+		return;
+	sel->follows = true;
+	if (!selector__wants_snapshot(s))
+		return;
+	sel->needs_snapshot = true;
+	if (sel->members && s->kind == SELECTOR_PODS) {
+		sel->dp->growing = true;
+		sel->dp->by_socket |= target_selector__is_part(t);
+		return;
+	}
+	sel->dp->by_socket = true;
+	sel->needs_links |= selection__needs_links(t);
+}
+
+static void make_members(struct selection *sel)
+{
+	const struct experiment *e = sel->e;
+	size_t n = 0;
+
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		n += e->endpoints[i].n_selectors;
+	sel->v = xcalloc(n + 1, sizeof(*sel->v));
+	sel->dp->members = xcalloc(n + 1, sizeof(*sel->dp->members));
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		for (size_t j = 0; j < e->endpoints[i].n_selectors; j++) {
+			struct selection_member *x = &sel->v[sel->n++];
+
+			*x = (struct selection_member){.endpoint = i,
+						       .index = j,
+						       .selector = &e->endpoints[i].selectors[j],
+						       .host = -1};
+			note_needs(sel, x->selector);
+			make_member(sel, x);
+		}
+}
+
+int selection__snapshot(const struct selection *sel, const char *root, struct snapshot *ret,
+			struct error *err)
+{
+	return sel->only_pods ? snapshot__take_pods(root, ret, err)
+			      : snapshot__take(root, ret, err);
+}
+
+static void find_hosts(struct selection *sel)
+{
+	_cleanup_free_ const char **names = xcalloc(sel->n + 1, sizeof(*names));
+	size_t n = 0;
+
+	for (size_t i = 0; i < sel->n; i++) {
+		if (sel->v[i].selector->kind != SELECTOR_HOST)
+			continue;
+		sel->v[i].host = (ssize_t)n;
+		names[n++] = sel->v[i].selector->value;
+	}
+	if (n)
+		sel->hosts = hosts__open(names, n);
+}
+
+/* ---- maxEndpoints ---- */
+
+/* Count processes, but not the children of counted ones: a server's workers belong to it. */
+static size_t count_processes(const struct snapshot *s, const struct dp_member *m)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < m->n_processes; i++) {
+		const struct discover_process *p = snapshot__process(s, m->processes[i].pid);
+		const struct dp_process parent = {.pid = p ? p->ppid : 0};
+
+		n += !bsearch(&parent, m->processes, m->n_processes, sizeof(parent), by_pid);
+	}
+	return n;
+}
+
+/* A network counts once, even if `not` has split it, and so does each lab node. */
+static size_t count_one(const struct selection *sel, const struct selection_member *x,
+			const struct snapshot *s, const struct dp_member *m)
+{
+	const enum selector_kind kind = x->selector->kind;
+	size_t n = count_processes(s, m) + m->n_prefixes;
+
+	if (kind == SELECTOR_CIDR || kind == SELECTOR_NODE || kind == SELECTOR_INTERFACE)
+		return 1;
+	if (selected__is_in_file(sel, x)) {
+		members_file__pods(sel->members, x->endpoint, x->index, &n);
+		return n;
+	}
+	for (size_t i = 0; i < m->n_places; i++)
+		n += !m->places[i].by_socket;
+	return n;
+}
+
+static int check_bound(const struct selection *sel, const struct snapshot *s,
+		       const struct fresh *fresh, struct error *err)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < sel->n; i++)
+		if (!sel->v[i].alias)
+			n += count_one(sel, &sel->v[i], s, &fresh[i].m);
+	if (!sel->e->max_endpoints || n <= sel->e->max_endpoints)
+		return 0;
+	return err__set(err, -EINVAL,
+			"%s: the endpoints match %zu things and maxEndpoints allows %u",
+			sel->e->file, n, sel->e->max_endpoints);
+}
+
+/* ---- finding and updating ---- */
+
+/* What each selector matches now. */
+struct fresh_list {
+	struct fresh *v;
+	size_t n;
+};
+
+static struct fresh_list fresh_list__new(const struct selection *sel)
+{
+	return (struct fresh_list){xcalloc(sel->n + 1, sizeof(struct fresh)), sel->n};
+}
+
+static void fresh_list__free(struct fresh_list *l)
+{
+	for (size_t i = 0; i < l->n; i++) {
+		fresh__empty(&l->v[i].m);
+		discover_match__reset(&l->v[i].match);
+	}
+	free(l->v);
+}
+
+/* Is the namespace that chaos runs in a target, all of it or one device? */
+static void note_host(struct selection *sel)
+{
+	_cleanup_close_ int self = netns__open_self();
+
+	sel->host_is_target = false;
+	for (size_t i = 0; i < sel->dp->n_members && self >= 0; i++)
+		for (size_t k = 0; k < sel->dp->members[i].n_places; k++) {
+			const struct dp_place *p = &sel->dp->members[i].places[k];
+
+			if (!p->by_socket && netns__same(p->netns_fd, self))
+				sel->host_is_target = true;
+		}
+}
+
+/* Exempt chaos itself, its probes and its clients. */
+static void exempt_us(struct selection *sel, const struct snapshot *s)
+{
+	pid_t *pids = xcalloc(s->n_workers + 1, sizeof(*pids));
+
+	pids[0] = getpid();
+	if (s->n_workers)
+		memcpy(pids + 1, s->workers, s->n_workers * sizeof(*pids));
+	free(sel->exempt_pids);
+	sel->exempt_pids = pids;
+	sel->dp->exempt_pids = pids;
+	sel->dp->n_exempt_pids = s->n_workers + 1;
+}
+
+/* Replace the members by @fresh. Then @fresh has the old ones, to be freed. */
+static void swap_in(struct selection *sel, struct fresh *fresh, struct snapshot *s)
+{
+	struct snapshot old = sel->snapshot;
+
+	for (size_t i = 0; i < sel->n; i++) {
+		struct dp_member *m = &sel->dp->members[sel->v[i].member], was = *m;
+		struct discover_match match = sel->v[i].match;
+
+		sel->v[i].match = fresh[i].match;
+		fresh[i].match = match;
+		if (sel->v[i].alias)
+			continue;
+		*m = fresh[i].m;
+		m->name = was.name;
+		m->ifname = was.ifname;
+		fresh[i].m = was;
+	}
+	if (s) {
+		sel->snapshot = *s;
+		*s = old;
+	}
+}
+
+/* Check the pods that must run now, and choose among them if only some are meant. */
+static int choose_pods(struct selection *sel, struct selection_member *x, struct error *err)
+{
+	const struct selector *s = x->selector;
+	struct target_selector t;
+
+	if (s->kind != SELECTOR_PODS || sel->members)
+		return 0;
+	t = *s->target;
+	t.no_host_network &= !sel->e->allow_host;
+	if (discover__check_pods(&sel->snapshot, &t, err)) {
+		err__prefix(err, "%s:%d:%d", sel->e->file, s->pos.line, s->pos.col);
+		return -EINVAL;
+	}
+	x->picked = t.pick.mode != PICK_ALL;
+	if (x->picked)
+		discover__pick(&sel->snapshot, &t, sel->e->seed,
+			       sel->e->endpoints[x->endpoint].name, &x->only);
+	return 0;
+}
+
+static int find_first(struct selection *sel, const char *root, struct error *err)
+{
+	_cleanup_(fresh_list__free) struct fresh_list fresh = fresh_list__new(sel);
+	int r = 0;
+
+	if (sel->needs_snapshot)
+		r = selection__snapshot(sel, root ?: "", &sel->snapshot, err);
+	if (!r && sel->needs_links)
+		snapshot__load(&sel->snapshot, SNAPSHOT_LINKS);
+	for (size_t i = 0; !r && i < sel->n; i++)
+		r = choose_pods(sel, &sel->v[i], err);
+	for (size_t i = 0; !r && i < sel->n; i++)
+		r = fresh__find(sel, &sel->v[i], &sel->snapshot, true, &fresh.v[i], err);
+	r = r ?: check_bound(sel, &sel->snapshot, fresh.v, err);
+	if (r)
+		return r;
+	exempt_us(sel, &sel->snapshot);
+	swap_in(sel, fresh.v, NULL);
+	note_host(sel);
+	return 0;
+}
+
+int selection__open(const struct experiment *e, const struct lab *lab,
+		    const struct selection_options *opts, struct dp_plan *dp,
+		    struct selection **ret, struct error *err)
+{
+	struct selection *sel = xcalloc(1, sizeof(*sel));
+	int r;
+
+	*sel = (struct selection){
+		.e = e, .lab = lab, .dp = dp, .open_netns = opts->open_netns ?: open_netns};
+	r = opts->members ? members_file__open(opts->members, e, &sel->members, err) : 0;
+	if (!r) {
+		make_members(sel);
+		find_hosts(sel);
+		sel->only_pods = sel->members && !dp->by_socket;
+		dp->as_of_ns = (uint64_t)clock__now();
+		r = find_first(sel, opts->root, err);
+	}
+	if (r)
+		selection__close(sel);
+	else
+		*ret = sel;
+	return r;
+}
+
+int selection__update(struct selection *sel, struct snapshot *s, member_change_fn *tell, void *arg,
+		      bool *ret_changed, struct error *err)
+{
+	_cleanup_(fresh_list__free) struct fresh_list fresh = fresh_list__new(sel);
+	const struct snapshot *in = s ?: &sel->snapshot;
+	int r = 0;
+
+	sel->n_missing = sel->n_pods = 0;
+	if (s)
+		snapshot__remember(s, &sel->snapshot);
+	if (s && sel->needs_links)
+		snapshot__load(s, SNAPSHOT_LINKS);
+	for (size_t i = 0; !r && i < sel->n; i++) {
+		struct error one = {0};
+
+		r = fresh__find(sel, &sel->v[i], in, false, &fresh.v[i], &one);
+		if (r)
+			err__set(err, r, "`%s`: %s", sel->v[i].selector->value,
+				 one.msg[0] ? one.msg : strerror(-r));
+	}
+	r = r ?: check_bound(sel, in, fresh.v, err);
+	if (!r) {
+		*ret_changed = false;
+		for (size_t i = 0; i < sel->n; i++)
+			*ret_changed |= fresh__compare(sel, &sel->v[i], in, &fresh.v[i], tell, arg);
+		exempt_us(sel, in);
+		swap_in(sel, fresh.v, s);
+		note_host(sel);
+	}
+	if (s)
+		snapshot__reset(s);
+	return r;
+}
+
+void selection__close(struct selection *sel)
+{
+	if (!sel)
+		return;
+	for (size_t i = 0; i < sel->n; i++) {
+		discover_match__reset(&sel->v[i].match);
+		discover_only__reset(&sel->v[i].only);
+	}
+	for (size_t i = 0; i < sel->n_netns; i++)
+		safe_close(sel->netns[i].fd);
+	hosts__close(sel->hosts);
+	members_file__close(sel->members);
+	snapshot__reset(&sel->snapshot);
+	free(sel->exempt_pids);
+	free(sel->pods);
+	free(sel->netns);
+	free(sel->v);
+	free(sel);
+}
+
+/*
+ * ---- filtering of events ----
+ *
+ * Scanning all processes is expensive, and most events do not require it: the kernel follows forks
+ * itself, and the exit of a process that is not a member changes nothing. When in doubt, the event
+ * is treated as relevant.
+ */
+
+enum {
+	CGROUP_MAX = 4096,  /* bytes of /proc/PID/cgroup */
+	PROCESSES_MAX = 64, /* events of more processes: a look at everything is cheaper */
+};
+
+/* What the selectors depend on: processes, their cgroups, or names of namespaces. */
+struct kinds {
+	bool process, container, name;
+};
+
+static struct kinds kinds_of(const struct selection *sel)
+{
+	struct kinds k = {0};
+
+	for (size_t i = 0; i < sel->n; i++) {
+		const struct selector *s = sel->v[i].selector;
+		const struct target_selector *t = s->target;
+
+		k.name |= s->kind == SELECTOR_NETNS || s->kind == SELECTOR_INTERFACE;
+		if (!selector__wants_snapshot(s))
+			continue;
+		k.process |= s->kind == SELECTOR_PROCESS;
+		k.container |= s->kind != SELECTOR_PROCESS;
+		for (size_t x = 0; x < t->n_excludes; x++) {
+			k.process |= t->excludes[x].kind == TARGET_PROCESS;
+			k.container |= t->excludes[x].kind != TARGET_PROCESS;
+		}
+	}
+	return k;
+}
+
+/* The file or the link /proc/@pid/@name; its length, or -1. */
+static ssize_t read_proc(const struct snapshot *s, pid_t pid, const char *name, char *buf,
+			 size_t size)
+{
+	_cleanup_close_ int fd = -1;
+	char path[256];
+	ssize_t n;
+
+	snprintf(path, sizeof(path), "%s/proc/%d/%s", s->root, pid, name);
+	n = readlink(path, buf, size - 1);
+	if (n < 0 && errno == EINVAL) { /* it is no link */
+		fd = open(path, O_RDONLY | O_CLOEXEC);
+		n = fd < 0 ? -1 : read(fd, buf, size - 1);
+	}
+	buf[n < 0 ? 0 : n] = 0;
+	return n;
+}
+
+static bool is_any_member(const struct selection *sel, pid_t pid)
+{
+	for (size_t i = 0; i < sel->n; i++)
+		if (match__has(&sel->snapshot, &sel->v[i].match, pid))
+			return true;
+	return false;
+}
+
+/* A quick check. False: @pid does not match. True: it may match. */
+static bool may_match(const struct snapshot *s, const struct target_selector *t, pid_t pid)
+{
+	char text[CGROUP_MAX];
+	const char *last;
+
+	if (t->tree)
+		return true;
+	if (t->pid && t->pid != pid)
+		return false;
+	if (t->comm) {
+		if (read_proc(s, pid, "comm", text, sizeof(text)) < 0)
+			return false;
+		text[strcspn(text, "\n")] = 0;
+		if (strcmp(text, t->comm) != 0)
+			return false;
+	}
+	if (t->exe) {
+		if (read_proc(s, pid, "exe", text, sizeof(text)) < 0)
+			return false;
+		last = strchr(t->exe, '/') ? NULL : strrchr(text, '/');
+		/* It may end in " (deleted)". */
+		return !strncmp(last ? last + 1 : text, t->exe, strlen(t->exe));
+	}
+	return true;
+}
+
+/* @pid has a new program or name. Can that make it match, or no longer match? */
+static bool process_matters(const struct selection *sel, pid_t pid)
+{
+	for (size_t i = 0; i < sel->n; i++) {
+		const struct target_selector *t = sel->v[i].selector->target;
+		bool is, may;
+
+		for (size_t x = 0; t && x < t->n_excludes; x++)
+			if (t->excludes[x].kind == TARGET_PROCESS &&
+			    may_match(&sel->snapshot, &t->excludes[x], pid))
+				return true;
+		if (!t || t->kind != TARGET_PROCESS)
+			continue;
+		is = match__has(&sel->snapshot, &sel->v[i].match, pid);
+		may = may_match(&sel->snapshot, t, pid);
+		/* Users and arguments were not compared, and an exclude may no longer match. */
+		if (is != may || (may && (t->user || t->args)) || (!is && t->n_excludes && may))
+			return true;
+	}
+	return false;
+}
+
+/* Do /proc/@a/@name and /proc/@b/@name say the same? */
+static bool is_same(const struct snapshot *s, pid_t a, pid_t b, const char *name)
+{
+	char x[CGROUP_MAX], y[CGROUP_MAX];
+
+	return read_proc(s, a, name, x, sizeof(x)) >= 0 &&
+	       read_proc(s, b, name, y, sizeof(y)) >= 0 && !strcmp(x, y);
+}
+
+static bool is_there(const struct snapshot *s, pid_t pid)
+{
+	char comm[64];
+
+	return read_proc(s, pid, "comm", comm, sizeof(comm)) >= 0;
+}
+
+static pid_t parent_of(const struct snapshot *s, pid_t pid)
+{
+	char stat[1024];
+	const char *end;
+	int ppid = 0;
+
+	/* "PID (COMM) STATE PPID ...", and any byte may be in COMM. */
+	if (read_proc(s, pid, "stat", stat, sizeof(stat)) < 0)
+		return 0;
+	end = strrchr(stat, ')');
+	return end && sscanf(end, ") %*c %d", &ppid) == 1 ? ppid : 0;
+}
+
+static bool change_matters(const struct selection *sel, const struct kinds *kinds,
+			   const struct change *c)
+{
+	const struct snapshot *s = &sel->snapshot;
+	pid_t parent;
+
+	switch (c->kind) {
+	case CHANGE_ENDED:
+		return is_any_member(sel, c->pid);
+	case CHANGE_STARTED:
+		/*
+		 * A new process is in the cgroup and namespace of its parent, unless it was started
+		 * in another cgroup.
+		 */
+		return kinds->container && !is_same(s, c->pid, c->ppid, "cgroup") &&
+		       is_there(s, c->pid);
+	case CHANGE_EXEC:
+	case CHANGE_RENAMED:
+		if (kinds->process && process_matters(sel, c->pid))
+			return true;
+		if (c->kind == CHANGE_RENAMED || !kinds->container)
+			return false;
+		/* A process that enters a container or namespace runs a new program there. */
+		parent = parent_of(s, c->pid);
+		return is_there(s, c->pid) && (!parent || !is_same(s, c->pid, parent, "cgroup") ||
+					       !is_same(s, c->pid, parent, "ns/net"));
+	}
+	return true;
+}
+
+bool selection__may_change(const struct selection *sel, const struct changes *c)
+{
+	struct kinds kinds = kinds_of(sel);
+
+	if (c->all || (c->cgroups && kinds.container) || (c->netns && kinds.name))
+		return true;
+	if (!kinds.process && !kinds.container)
+		return false;
+	if (c->n_processes > PROCESSES_MAX)
+		return true;
+	for (size_t i = 0; i < c->n_processes; i++)
+		if (change_matters(sel, &kinds, &c->processes[i]))
+			return true;
+	return false;
+}
