@@ -6,7 +6,7 @@
  *	strategies [SEEDS [BUG]]	a table; with BUG, each trial too
  *	strategies test			the same in short, as TAP
  */
-#include "explore/strategy.h"
+#include "explore/search/strategy.h"
 #include "explore/virtual.h"
 
 #include "lib/cleanup.h"

@@ -7,8 +7,8 @@
 #define TESTS_EXPLORE_VIRTUAL_H
 
 #include "explore/raft.h"
-#include "explore/seen.h"
-#include "explore/trial.h"
+#include "explore/search/result.h"
+#include "explore/search/trial.h"
 
 /* @bug: BUGS for none. Equal arguments give equal results. */
 void virtual__trial(const struct trial *t, enum bug bug, int servers, uint64_t seed,

@@ -5,7 +5,7 @@
  * broken. And as the log of a pod of `chaos explore`, whose first line is the name of a file.
  */
 #include "../unit/k8s/agent/unpack.h"
-#include "explore/parcel.h"
+#include "explore/runner/archive.h"
 #include "lib/base64.h"
 #include "fuzz.h"
 

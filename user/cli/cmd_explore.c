@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
-#include "cli/explore.h"
+#include "explore/explore.h"
 
-#include "explore/trial.h"
+#include "explore/search/trial.h"
 #include "lib/clock.h"
 #include "lib/nearest.h"
 #include "lib/units.h"

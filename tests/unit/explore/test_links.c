@@ -3,7 +3,7 @@
  * What users saw of a fault of 3 s, from records written by hand: ten requests a second, of which
  * each usually takes 20 ms.
  */
-#include "explore/links.h"
+#include "explore/links/links.h"
 
 #include "judge/analysis/analysis.h"
 #include "record/reader/history.h"

@@ -7,9 +7,9 @@
 
 #include <cmocka.h>
 
-#include "explore/minimal.h"
-#include "explore/shrink.h"
-#include "explore/strategy.h"
+#include "explore/search/minimal.h"
+#include "explore/search/shrink.h"
+#include "explore/search/strategy.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 

@@ -134,7 +134,7 @@ static int check_index(const struct expect *e, const struct expect_step *step, c
 	return 0;
 }
 
-/* explore/links.h */
+/* explore/links/links.h */
 #define LINK_USERS "unaffected", "slower", "errors", "hangs", "never came back"
 
 /* Check a value that is a word, if its path has only certain words. */

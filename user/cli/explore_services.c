@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* explore_services.c: makes an experiment without faults for services that run already. */
+#include "explore/explore.h"
+#include "cli/inject.h"
+
+#include "inject/discover/discover.h"
+#include "lib/cleanup.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#define SERVICE_LABEL "com.docker.compose.service="
+#define PROJECT_LABEL "com.docker.compose.project="
+enum { NAME_MAX_LENGTH = 40 };
+
+/* Name an endpoint after the last part of @text, with a number if another one has this name. */
+static void name_for(const json_t *endpoints, const char *text, char ret[NAME_MAX_LENGTH + 8])
+{
+	const char *from = text, *slash;
+	char base[NAME_MAX_LENGTH + 1];
+	size_t n = 0;
+
+	while (isalpha((unsigned char)*from))
+		from++;
+	/* fd00::1 has no kind before its colon: use the whole text. */
+	from = *from == ':' ? from + 1 : text;
+	slash = strrchr(from, '/');
+	for (from = slash && slash[1] ? slash + 1 : from;
+	     *from && *from != '#' && n < NAME_MAX_LENGTH; from++)
+		/* A name begins with a letter or a digit. */
+		if (n || isalnum((unsigned char)*from))
+			base[n++] = isalnum((unsigned char)*from) ? *from : '-';
+	base[n] = '\0';
+	snprintf(ret, NAME_MAX_LENGTH + 8, "%s", n ? base : "service");
+	for (int i = 2; json_object_get(endpoints, ret); i++)
+		snprintf(ret, NAME_MAX_LENGTH + 8, "%s-%d", n ? base : "service", i);
+}
+
+static const char *label(const struct discover_container *c, const char *key)
+{
+	for (size_t i = 0; i < c->n_labels; i++)
+		if (!strncmp(c->labels[i], key, strlen(key)))
+			return c->labels[i] + strlen(key);
+	return NULL;
+}
+
+/* A selector for the container, or for its Compose service. NULL: @c has no name. */
+static json_t *service_of(const struct discover_container *c, const char **ret_name)
+{
+	const char *service = label(c, SERVICE_LABEL), *project = label(c, PROJECT_LABEL);
+
+	*ret_name = service ?: c->name;
+	if (service && project)
+		return json_pack("{s:{s:o}}", "container", "compose",
+				 json_sprintf("%s/%s", project, service));
+	return c->name ? json_pack("{s:{s:s}}", "container", "name", c->name) : NULL;
+}
+
+static bool has_several(const struct snapshot *s, const struct discover_match *m)
+{
+	const struct discover_container *first = NULL;
+
+	for (size_t i = 0; i < m->n_cgroups; i++) {
+		const struct discover_container *c =
+			DISCOVER_AT(s->containers, s->cgroups[m->cgroups[i]].container);
+
+		if (first && c && !c->infra && c != first)
+			return true;
+		if (!first && c && !c->infra)
+			first = c;
+	}
+	return false;
+}
+
+/* Add the containers in @m: one endpoint for each service. */
+static void add_containers(json_t *endpoints, const struct snapshot *s,
+			   const struct discover_match *m)
+{
+	json_auto_t *found = json_array();
+	char name[NAME_MAX_LENGTH + 8];
+	size_t i;
+	json_t *x;
+
+	for (i = 0; i < m->n_cgroups; i++) {
+		const struct discover_container *c =
+			DISCOVER_AT(s->containers, s->cgroups[m->cgroups[i]].container);
+		const char *text = NULL;
+		bool known = false;
+		size_t k;
+
+		x = c && !c->infra ? service_of(c, &text) : NULL;
+		for (k = 0; k < json_array_size(found) && x; k++)
+			known |= json_equal(json_array_get(found, k), x);
+		if (!x)
+			continue;
+		if (!known) {
+			json_array_append(found, x);
+			name_for(endpoints, text, name);
+			json_object_set(endpoints, name, x);
+		}
+		json_decref(x);
+	}
+}
+
+static int add_selector(json_t *endpoints, const struct snapshot *s, const char *text,
+			struct error *err)
+{
+	const struct inject_side side = {.text = text};
+	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	_cleanup_(target_selector__reset) struct target_selector t = {0};
+	char name[NAME_MAX_LENGTH + 8];
+	struct error why = {0};
+	json_auto_t *o = NULL;
+	int r = inject_side__json(&side, "SELECTOR", &o, err);
+
+	if (r)
+		return r;
+	/* Addresses and devices are not checked here: the run does that. */
+	if (!target_selector__parse(text, &t, &why) && t.kind != TARGET_CIDR &&
+	    t.kind != TARGET_INTERFACE)
+		r = discover__match(s, &t, &m, err);
+	if (!r && t.kind == TARGET_CONTAINER && has_several(s, &m)) {
+		add_containers(endpoints, s, &m);
+	} else if (!r) {
+		name_for(endpoints, text, name);
+		json_object_set(endpoints, name, o);
+	}
+	return r;
+}
+
+int explore__running(const struct explore_running *x, uint64_t seed, struct experiment **ret,
+		     struct error *err)
+{
+	/* The report also uses the name EXPLORE_USER for the place of the users. */
+	json_auto_t *endpoints = json_object(), *doc = NULL;
+	_cleanup_(snapshot__reset) struct snapshot s = {0};
+	const struct inject_side from = {.text = x->from};
+	_cleanup_free_ char *text = NULL;
+	json_t *user = NULL;
+	int r = snapshot__take("", &s, err);
+
+	if (!r && x->from)
+		r = inject_side__json(&from, "--from", &user, err);
+	else if (!r)
+		user = json_pack("{s:s}", "netns", "/proc/self/ns/net");
+	if (!r)
+		json_object_set_new(endpoints, EXPLORE_USER, user);
+	for (size_t i = 0; i < x->n_selectors && !r; i++)
+		r = add_selector(endpoints, &s, x->selectors[i], err);
+	if (r)
+		return r;
+	doc = json_pack("{s:s,s:s,s:{s:s},s:{s:s,s:b,s:O,s:{s:[{s:s,s:s,s:s,s:s,s:i,s:s}]}}}",
+			"apiVersion", "netchaos.dev/v1alpha1", "kind", "Experiment", "metadata",
+			"name", "links", "spec", "duration", "4s", "allowHost", !x->from,
+			"endpoints", endpoints, "observe", "workloads", "name", "visit", "system",
+			"http", "url", x->url, "endpoints", EXPLORE_USER, "clients", 10, "rate",
+			"10/s");
+	text = inject__text(doc);
+	return experiment__parse("links", text, strlen(text), seed, ret, err);
+}

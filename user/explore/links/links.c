@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* links.c: finds the links in a record, and writes the faults to test them. */
+#include "explore/links/links.h"
+
+#include "record/reader/history.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "spec/options/yaml.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+/* ---- the experiment ---- */
+
+int links__text(const char *resolved, int64_t patience_ns, char **ret, struct error *err)
+{
+	static const char *const judged[] = {"expect", "allow", "guard"};
+	_cleanup_(yaml__reset) struct yaml y = {0};
+	struct yaml_node *spec, *loads;
+	char patience[32];
+	struct pos pos;
+	int r = yaml__parse(resolved, strlen(resolved), &y, &pos, err);
+
+	if (r)
+		return r;
+	spec = yaml__get(y.root, "spec");
+	loads = yaml__get(yaml__get(spec, "observe"), "workloads");
+	snprintf(patience, sizeof(patience), "%lldms", (long long)(patience_ns / NS_PER_MS));
+	for (size_t i = 0; loads && i < loads->n; i++)
+		yaml__set(&y, loads->items[i], "timeout", yaml__new_scalar(&y, patience));
+	for (size_t i = 0; i < ARRAY_SIZE(judged); i++)
+		yaml__drop(spec, judged[i]);
+	*ret = yaml__emit(y.root);
+	return 0;
+}
+
+/* ---- the links ---- */
+
+static bool listens(const struct history *h, int endpoint)
+{
+	for (size_t i = 0; i < h->n_listens; i++)
+		if (h->endpoint_of[h->listens[i].node] == endpoint)
+			return true;
+	return false;
+}
+
+/* Are only clients of the experiment there, or is it @user? Its calls are no links. */
+static bool is_user(const struct history *h, int endpoint, const char *user)
+{
+	for (size_t i = 0; i < h->n_workloads; i++)
+		for (size_t k = 0; k < h->workloads[i].nodes.n; k++)
+			if (h->endpoint_of[h->workloads[i].nodes.v[k]] == endpoint)
+				return !listens(h, endpoint) ||
+				       (user && !strcmp(h->nodes.v[endpoint], user));
+	return false;
+}
+
+static json_t *find(const json_t *links, const char *from, const char *to)
+{
+	json_t *link;
+	size_t i;
+
+	json_array_foreach(links, i, link)
+		if (!strcmp(json__text(link, "from", ""), from) &&
+		    !strcmp(json__text(link, "to", ""), to))
+			return link;
+	return NULL;
+}
+
+static void add_port(json_t *link, const struct history_bins *b)
+{
+	const char *proto = b->proto == IPPROTO_TCP ? "tcp" : "udp";
+	json_t *ports = json_object_get(link, "ports"), *x;
+	size_t i;
+
+	if (strcmp(json__text(link, "proto", proto), proto) != 0)
+		proto = "both";
+	json_object_set_new(link, "proto", json_string(proto));
+	json_array_foreach(ports, i, x)
+		if (json_integer_value(x) == b->port)
+			return;
+	json_array_append_new(ports, json_integer(b->port));
+}
+
+static void add(json_t *links, const struct history *h, const struct history_bins *b)
+{
+	const char *from = h->nodes.v[h->endpoint_of[b->client]];
+	const char *to = h->nodes.v[h->endpoint_of[b->server]];
+	json_t *link = find(links, from, to);
+
+	if (!link) {
+		link = json_pack("{s:s,s:s,s:[],s:[]}", "from", from, "to", to, "ports", "faults");
+		json_array_append_new(links, link);
+	}
+	add_port(link, b);
+}
+
+json_t *links__find(const struct history *h, const char *user)
+{
+	json_t *found = json_pack("{s:[],s:[]}", "users", "links");
+
+	for (size_t i = 0; i < h->n_bins; i++) {
+		const struct history_bins *b = &h->bins[i];
+		const char *key;
+
+		if (b->client == HISTORY_OTHER || b->server == HISTORY_OTHER || !b->port ||
+		    h->endpoint_of[b->client] == h->endpoint_of[b->server])
+			continue;
+		/* The users' machine is no service, even if its DNS server answers. */
+		if (user && !strcmp(h->nodes.v[h->endpoint_of[b->server]], user))
+			continue;
+		key = is_user(h, h->endpoint_of[b->client], user) ? "users" : "links";
+		add(json_object_get(found, key), h, b);
+	}
+	return found;
+}
+
+/* ---- the faults ---- */
+
+/* How long healthy users are watched before the first fault. */
+#define BEFORE_NS (2 * NS_PER_S)
+/* After a cut, TCP may try again only when as much time has passed as the cut was long. */
+#define AFTER_NS(hold_ns) ((hold_ns) + 2 * NS_PER_S)
+#define DELAY "200ms"
+
+/*
+ * The faults in order: those that heal at once come first. They act only on packets from the caller
+ * to the service, because other packets may belong to calls in the other direction.
+ */
+static json_t *fault(const json_t *link, size_t i)
+{
+	const char *from = json__text(link, "from", ""), *to = json__text(link, "to", "");
+	const bool udp = !strcmp(json__text(link, "proto", ""), "udp");
+
+	switch (i + udp) {
+	case 0:
+		return json_pack("{s:s,s:b,s:s,s:s}", "name", "reset", "reset", 1, "from", from,
+				 "to", to);
+	case 1:
+		return json_pack("{s:s,s:s,s:s,s:s}", "name", "delay", "delay", DELAY, "from", from,
+				 "to", to);
+	case 2:
+		return json_pack("{s:s,s:{s:{s:s,s:s}}}", "name", "cut", "partition", "simplex",
+				 "from", from, "to", to);
+	default:
+		return NULL;
+	}
+}
+
+char *link__faults(const json_t *link, size_t first, int64_t hold_ns, int64_t *ret_duration_ns)
+{
+	json_auto_t *list = json_array();
+	int64_t at = BEFORE_NS;
+	json_t *f;
+
+	for (size_t i = first; (f = fault(link, i)); i++) {
+		json_object_set_new(f, "at", json_sprintf("%lldms", (long long)(at / NS_PER_MS)));
+		json_object_set_new(f, "for",
+				    json_sprintf("%lldms", (long long)(hold_ns / NS_PER_MS)));
+		json_object_set_new(f, "match",
+				    json_pack("{s:O}", "dports", json_object_get(link, "ports")));
+		json_array_append_new(list, f);
+		at += hold_ns + AFTER_NS(hold_ns);
+	}
+	*ret_duration_ns = at;
+	return json_array_size(list) ? json_dumps(list, JSON_COMPACT) : NULL;
+}
+
+int64_t link__patience(int64_t hold_ns)
+{
+	return hold_ns + AFTER_NS(hold_ns);
+}

@@ -1,0 +1,285 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* sweep.c: disturbs each link between services alone, and prints what users noticed. */
+#include "cli/cli.h"
+#include "explore/explore.h"
+
+#include "record/reader/history.h"
+#include "explore/links/links.h"
+#include "explore/runner/pool.h"
+#include "explore/search/minimal.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "lib/text.h"
+#include "report/report.h"
+
+#include <string.h>
+#include <sys/stat.h>
+
+#define TICK_NS (500 * NS_PER_MS)
+#define WATCH_NS (4 * NS_PER_S)
+/* Repetitions of a trial without a result, or with bad service even before the fault. */
+enum { REPEATS = 2 };
+
+struct sweep {
+	const struct experiment *e;
+	const struct explore_options *o;
+	struct pool *pool;
+	char *text; /* of the experiment, for all runs */
+	struct history *control;
+	json_t *links, *summary;
+	struct trial {
+		size_t first; /* fault of the next trial */
+		int tries;
+		bool done;
+	} * trials; /* one for each link */
+};
+
+static void sweep__reset(struct sweep *s)
+{
+	pool__free(s->pool);
+	free(s->text);
+	free(s->trials);
+	json_decref(s->summary);
+	history__free(s->control);
+}
+
+static char *path_of(const struct sweep *s, const char *name)
+{
+	return xasprintf("%s/runs/%s", s->o->out, name);
+}
+
+static int start(struct sweep *s, const char *name, const struct variant *v, size_t id,
+		 struct error *err)
+{
+	_cleanup_free_ char *text = NULL, *path = path_of(s, name);
+	int r = variant__write(s->text, v, &text, err);
+
+	return r ?: pool__start(s->pool, path, text, id, err);
+}
+
+/* Wait for the end of any run. -EINTR: the user has stopped us. */
+static int wait_any(struct sweep *s, struct pool_result *ret)
+{
+	int r = -EAGAIN;
+
+	while (r == -EAGAIN && !*s->o->stop)
+		r = pool__wait(s->pool, TICK_NS, s->o->wake_fd, ret);
+	return r == -EAGAIN ? -EINTR : r;
+}
+
+static int load(struct sweep *s, const char *name, const struct pool_result *res,
+		struct history **ret, struct error *err)
+{
+	_cleanup_free_ char *path = path_of(s, name);
+
+	if (!res->summary && !res->said[0])
+		return err__set(err, -EIO,
+				"a run ended with status %d and without a message; see %s.log",
+				res->status, path);
+	return res->summary ? history__load(path, ret, err) : err__set(err, -EIO, "%s", res->said);
+}
+
+/* ---- who calls whom ---- */
+
+static int watch(struct sweep *s, struct error *err)
+{
+	const struct variant v = {.duration_ns = WATCH_NS, .seed = s->o->seed};
+	struct pool_result res = {0};
+	int r = start(s, "control", &v, 0, err);
+
+	r = r ?: wait_any(s, &res);
+	r = r ?: load(s, "control", &res, &s->control, err);
+	json_decref(res.summary);
+	if (r)
+		return r;
+	s->summary = links__find(s->control, s->e->has_lab ? NULL : EXPLORE_USER);
+	json_object_set_new(s->summary, "name", json_string(s->e->name));
+	s->links = json_object_get(s->summary, "links");
+	if (!json_array_size(s->links))
+		return err__set(
+			err, -ENODATA,
+			"%s: no service called another one in %lld s; do the requests of the clients reach them?",
+			s->e->file, WATCH_NS / NS_PER_S);
+	return 0;
+}
+
+/* ---- the trials ---- */
+
+static const char *name_of(const struct sweep *s, size_t i, char *buf, size_t size)
+{
+	const json_t *link = json_array_get(s->links, i);
+	const struct trial *t = &s->trials[i];
+	struct text name = text__in(buf, size);
+
+	/* Names may have a `-` too: the number tells a-b > c from a > b-c. */
+	text__add(&name, "%zu-%s-%s", i + 1, json__text(link, "from", ""),
+		  json__text(link, "to", ""));
+	if (t->first || t->tries)
+		text__add(&name, ".%zu", t->first + (size_t)t->tries);
+	return buf;
+}
+
+static int begin(struct sweep *s, size_t i, struct error *err)
+{
+	struct variant v = {.seed = s->o->seed};
+	_cleanup_free_ char *faults = link__faults(json_array_get(s->links, i), s->trials[i].first,
+						   s->o->hold_ns, &v.duration_ns);
+	char name[200];
+
+	v.faults = faults;
+	return start(s, name_of(s, i, name, sizeof(name)), &v, i, err);
+}
+
+/* Take the result of a trial. 1: the link needs another one. */
+static int take(struct sweep *s, const struct pool_result *res, struct error *err)
+{
+	json_t *link = json_array_get(s->links, res->id);
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	struct trial *t = &s->trials[res->id];
+	int64_t duration_ns;
+	_cleanup_free_ char *more = NULL;
+	char name[200];
+	int r = load(s, name_of(s, res->id, name, sizeof(name)), res, &h, err);
+
+	r = r ?: link__judge(link, h, name, t->tries == REPEATS);
+	if (r <= 0 && ++t->tries <= REPEATS)
+		return 1;
+	if (r <= 0)
+		return r
+			       ?: err__set(err, -EIO,
+					   "runs/%s: users were not served before the first fault",
+					   name);
+	t->first += (size_t)r;
+	t->tries = 0;
+	more = link__faults(link, t->first, s->o->hold_ns, &duration_ns);
+	if (!more)
+		link__sum(link);
+	return more != NULL;
+}
+
+static void say(const struct sweep *s, size_t i, size_t done)
+{
+	const json_t *link = json_array_get(s->links, i), *f;
+	size_t k;
+
+	if (s->o->json || cli_quiet)
+		return;
+	printf("  %zu of %zu  %s > %s", done, json_array_size(s->links),
+	       json__text(link, "from", ""), json__text(link, "to", ""));
+	json_array_foreach(json_object_get(link, "faults"), k, f)
+		printf("%s %s: %s", k ? ";" : ":", json__text(f, "fault", ""),
+		       json__text(f, "says", ""));
+	printf("\n");
+	fflush(stdout);
+}
+
+static int disturb(struct sweep *s, struct error *err)
+{
+	const size_t n = json_array_size(s->links);
+	size_t next = 0, done = 0;
+	int r = 0;
+
+	s->trials = xcalloc(n, sizeof(*s->trials));
+	while (done < n && !r) {
+		struct pool_result res = {0};
+
+		while (next < n && pool__has_room(s->pool) && !r)
+			r = begin(s, next++, err);
+		r = r ?: wait_any(s, &res);
+		r = r ?: take(s, &res, err);
+		json_decref(res.summary);
+		if (r == 1)
+			r = begin(s, res.id, err);
+		else if (!r)
+			say(s, res.id, ++done);
+	}
+	return r;
+}
+
+/* ---- the result ---- */
+
+static json_t *expected(const struct experiment *e)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < e->n_expect; i++)
+		if (!strncmp(e->expect[i].text, "links", 5))
+			json_array_append_new(list, json_string(e->expect[i].text));
+	return list;
+}
+
+#define ROW "  %-30s %-16s %-16s %s"
+
+static void print_table(const json_t *links)
+{
+	const json_t *link;
+	size_t i;
+
+	printf("\n" ROW "\n", "link", "cut", "delay", "reset");
+	json_array_foreach(links, i, link) {
+		const double retries = json__number(link, "retries", 1);
+		char name[200];
+
+		snprintf(name, sizeof(name), "%s > %s", json__text(link, "from", ""),
+			 json__text(link, "to", ""));
+		printf(ROW, name, json__text(link, "cut", "-"), json__text(link, "delay", "-"),
+		       json__text(link, "reset", "-"));
+		if (retries >= 2)
+			printf(", calls %.0f-fold", retries);
+		printf("\n");
+	}
+}
+
+static int finish(struct sweep *s, struct error *err)
+{
+	json_auto_t *expect = expected(s->e);
+	int r;
+
+	links__decide(s->summary, expect);
+	r = report__links(s->o->out, s->control, s->summary, err);
+	if (s->o->json) {
+		cli__print_json(s->summary);
+	} else {
+		print_table(s->links);
+		cli__print_summary(s->summary, s->o->out);
+	}
+	if (r)
+		return r;
+	return summary__verdict(s->summary) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;
+}
+
+int explore__links(const struct experiment *e, const struct explore_options *o)
+{
+	_cleanup_(sweep__reset) struct sweep s = {.e = e, .o = o};
+	/* Services that run already exist only once, so there can be only one trial at a time. */
+	const size_t jobs = e->has_lab ? o->jobs : 1;
+	_cleanup_free_ char *runs = NULL;
+	struct error err = {0};
+	int r;
+
+	if (!e->n_workloads)
+		return cli__error(
+			EXIT_USAGE,
+			"%s: no `workloads` in `observe`; expected clients that use the services as users do",
+			e->file);
+	runs = xasprintf("%s/runs", o->out);
+	mkdir(o->out, 0777);
+	if (mkdir(runs, 0777) < 0)
+		return cli__error(EXIT_USAGE, "%s: %s%s", runs, strerror(errno),
+				  errno == EEXIST ? "; choose another directory with --out" : "");
+	r = explore__pool(o, jobs, &s.pool, &err);
+	r = r ?: links__text(e->resolved, link__patience(o->hold_ns), &s.text, &err);
+	r = r ?: watch(&s, &err);
+	r = r ?: disturb(&s, &err);
+	r = r ?: finish(&s, &err);
+	if (r >= 0)
+		return r;
+	if (r == -EINTR) {
+		pool__free(s.pool); /* ends the runs */
+		s.pool = NULL;
+		return cli__error(EXIT_INTERRUPTED, "interrupted; the network is as it was before");
+	}
+	if (!err.msg[0])
+		err__set(&err, r, "%s", strerror(-r));
+	return cli__fail(EXIT_RUNTIME, &err);
+}

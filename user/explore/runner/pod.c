@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* pod.c: copies chaos into the pod of a trial; runs the trial and prints its result. */
+#include "cli/cli.h"
+#include "explore/explore.h"
+
+#include "explore/runner/cluster.h"
+#include "explore/runner/archive.h"
+#include "lib/clock.h"
+#include "lib/file.h"
+
+#include <dlfcn.h>
+#include <fcntl.h>
+#include <link.h>
+#include <string.h>
+#include <sys/sendfile.h>
+#include <sys/stat.h>
+
+/* An experiment loads these when it needs them. If one is missing, the trial reports it. */
+static const char *const client_libraries[] = {
+	"libcurl.so.4",		"libpq.so.5",	   "libmariadb.so.3", "librabbitmq.so.4",
+	"libzookeeper_mt.so.2", "librdkafka.so.1", "libnats.so.3.4",
+};
+
+struct install {
+	const char *dir;
+	struct error *err;
+};
+
+static int copy(const char *from, const char *dir, const char *name, struct error *err)
+{
+	_cleanup_free_ char *to = xasprintf("%s/%s", dir, name);
+	_cleanup_close_ int in = open(from, O_RDONLY | O_CLOEXEC), out = -1;
+	struct stat st;
+	ssize_t n = 1;
+
+	if (in < 0 || fstat(in, &st) < 0)
+		return err__set(err, -errno, "cannot read %s: %s", from, strerror(errno));
+	out = open(to, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0755);
+	while (out >= 0 && n > 0)
+		n = sendfile(out, in, NULL, (size_t)st.st_size + 1);
+	return out < 0 || n < 0 ? err__set(err, -errno, "cannot write %s: %s", to, strerror(errno))
+				: 0;
+}
+
+/* Copy a loaded library. The program itself and the kernel's vDSO have no path: skip them. */
+static int copy_library(struct dl_phdr_info *info, size_t size, void *arg)
+{
+	const struct install *i = arg;
+	const char *name = strrchr(info->dlpi_name, '/');
+
+	(void)size;
+	return name ? copy(info->dlpi_name, i->dir, name + 1, i->err) : 0;
+}
+
+/* Copy the dynamic loader, under the name that the program asks for. */
+static int copy_loader(struct dl_phdr_info *info, size_t size, void *arg)
+{
+	const struct install *i = arg;
+
+	(void)size;
+	for (size_t k = 0; k < info->dlpi_phnum; k++)
+		if (info->dlpi_phdr[k].p_type == PT_INTERP)
+			return copy((const char *)info->dlpi_addr + info->dlpi_phdr[k].p_vaddr,
+				    i->dir, strrchr(CLUSTER_LOADER, '/') + 1, i->err);
+	return 0;
+}
+
+int explore__install(const char *dir)
+{
+	struct error err = {0};
+	struct install i = {dir, &err};
+	int r;
+
+	for (size_t k = 0; k < ARRAY_SIZE(client_libraries); k++)
+		dlopen(client_libraries[k], RTLD_LAZY | RTLD_LOCAL);
+	r = copy("/proc/self/exe", dir, "chaos", &err)
+		    ?: dl_iterate_phdr(copy_library, &i)
+		    ?: dl_iterate_phdr(copy_loader, &i);
+	return r ? cli__fail(EXIT_RUNTIME, &err) : 0;
+}
+
+int explore__in_pod(const char *file, const struct explore_options *o)
+{
+	/* The loader of this image does not find the libraries of chaos by itself. */
+	static const char *const chaos[] = {CLUSTER_LOADER, "--library-path", CLUSTER_CHAOS,
+					    CLUSTER_CHAOS "/chaos", NULL};
+	static const char dir[] = CLUSTER_CHAOS "/run";
+	_cleanup_(cleanup_pool) struct pool *pool = pool__new(chaos, 1);
+	_cleanup_free_ char *text = NULL;
+	struct pool_result res = {0};
+	json_auto_t *parcel = NULL;
+	struct error err = {0};
+	size_t len;
+	int r = file__read_at(AT_FDCWD, file, EXPERIMENT_MAX_BYTES, false, &text, &len);
+
+	/* The image may have nothing but its server. */
+	mkdir("/run", 0755);
+	mkdir("/tmp", 01777);
+	if (r)
+		err__set(&err, r, "cannot read %s: %s", file, strerror(-r));
+	else
+		r = pool__start(pool, dir, text, 0, &err);
+	r = r ?: -EAGAIN;
+	while (r == -EAGAIN && !*o->stop)
+		r = pool__wait(pool, NS_PER_S, o->wake_fd, &res);
+	if (*o->stop)
+		return EXIT_INTERRUPTED;
+	if (!r)
+		parcel = parcel__pack(&res, dir);
+	json_decref(res.summary);
+	if (!parcel)
+		return cli__fail(EXIT_RUNTIME, &err);
+	cli__print_json(parcel);
+	return 0;
+}

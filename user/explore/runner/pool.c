@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * pool.c: each run is a process, `chaos run`. Its output is in DIR.log, which is deleted if the run
+ * has a summary.
+ */
+#include "explore/runner/pool.h"
+
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/file.h"
+
+#include <poll.h>
+#include <string.h>
+#include <sys/pidfd.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+
+#define COMMAND_WORDS 8
+
+struct child {
+	pid_t pid; /* 0: free */
+	int fd;	   /* pidfd */
+	size_t id;
+	char *dir;
+};
+
+struct here {
+	struct pool pool;
+	const char *const *chaos;
+	struct child jobs[];
+};
+
+static void child__reset(struct child *j)
+{
+	safe_close(j->fd);
+	free(j->dir);
+	*j = (struct child){0};
+}
+
+static void here__free(struct pool *p)
+{
+	struct here *h = (struct here *)p;
+
+	for (size_t i = 0; i < p->jobs; i++)
+		if (h->jobs[i].pid)
+			kill(h->jobs[i].pid, SIGTERM);
+	for (size_t i = 0; i < p->jobs; i++) {
+		if (!h->jobs[i].pid)
+			continue;
+		TEMP_FAILURE_RETRY(waitpid(h->jobs[i].pid, NULL, 0));
+		child__reset(&h->jobs[i]);
+	}
+	free(h);
+}
+
+/* In the child, after fork(): only system calls. */
+static void run_child(const char *exe, char *const *argv, int null, int log, pid_t parent)
+{
+	static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGXFSZ};
+
+	for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
+		signal(signals[i], SIG_DFL);
+	/* Ctrl-C in the terminal must reach only the parent, which then ends the runs in order. */
+	setpgid(0, 0);
+	prctl(PR_SET_PDEATHSIG, SIGTERM);
+	if (getppid() != parent || dup2(null, 0) < 0 || dup2(log, 1) < 0 || dup2(log, 2) < 0)
+		_exit(POOL_FAILED);
+	execv(exe, argv);
+	_exit(POOL_FAILED);
+}
+
+/* Start `chaos run` for @file, with its output in @log. Returns its pid or a negative errno. */
+static pid_t run(const struct here *h, const char *dir, const char *file, int log)
+{
+	_cleanup_close_ int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
+	const pid_t self = getpid();
+	char parent[16];
+	const char *const words[] = {"run",	      "--json", "--out", dir,
+				     "--with-parent", parent,	file,	 NULL};
+	char *argv[COMMAND_WORDS + ARRAY_SIZE(words)] = {(char *)"chaos"};
+	size_t n = 1;
+	pid_t pid;
+
+	snprintf(parent, sizeof(parent), "%d", self);
+	for (size_t i = 1; h->chaos[i] && n < COMMAND_WORDS; i++)
+		argv[n++] = (char *)h->chaos[i];
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
+		argv[n++] = (char *)words[i];
+	pid = fork();
+	if (!pid)
+		run_child(h->chaos[0], argv, null, log, self);
+	return pid < 0 ? -errno : pid;
+}
+
+static int here__start(struct pool *p, const char *dir, const char *text, size_t id,
+		       struct error *err)
+{
+	struct here *h = (struct here *)p;
+	_cleanup_free_ char *file = xasprintf("%s.yaml", dir), *log_name = xasprintf("%s.log", dir),
+			    *copy = xstrdup(dir);
+	_cleanup_close_ int log = -1;
+	struct child *j = h->jobs;
+	pid_t pid;
+	int r;
+
+	while (j->pid)
+		j++;
+	unlink(file);
+	r = file__create(AT_FDCWD, file, text);
+	if (r < 0)
+		return err__set(err, r, "cannot write %s: %s", file, strerror(-r));
+	log = open(log_name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
+	if (log < 0)
+		return err__set(err, -errno, "cannot write %s: %s", log_name, strerror(errno));
+	pid = run(h, dir, file, log);
+	if (pid < 0)
+		return err__set(err, pid, "cannot start a run: %s", strerror(-pid));
+	*j = (struct child){.pid = pid, .fd = pidfd_open(pid, 0), .id = id, .dir = TAKE_PTR(copy)};
+	return 0;
+}
+
+static void finish(struct child *j, int wait_status, struct pool_result *ret)
+{
+	_cleanup_free_ char *summary = xasprintf("%s/summary.json", j->dir),
+			    *file = xasprintf("%s.yaml", j->dir),
+			    *log = xasprintf("%s.log", j->dir);
+	char line[sizeof(ret->said)];
+
+	*ret = (struct pool_result){.id = j->id,
+				    .status = WIFEXITED(wait_status) ? WEXITSTATUS(wait_status)
+								     : POOL_FAILED,
+				    .summary = json_load_file(summary, 0, NULL)};
+	if (ret->summary) {
+		/* The run directory has the experiment and the messages. */
+		unlink(file);
+		unlink(log);
+	} else {
+		/* The caller adds the name of the program again. */
+		file__last_line(log, line, sizeof(line));
+		snprintf(ret->said, sizeof(ret->said), "%s",
+			 strncmp(line, "chaos: ", 7) ? line : line + 7);
+	}
+	child__reset(j);
+}
+
+static int here__wait(struct pool *p, int64_t limit_ns, int wake_fd, struct pool_result *ret)
+{
+	struct here *h = (struct here *)p;
+	_cleanup_free_ struct pollfd *fds = xcalloc(p->jobs + 1, sizeof(*fds));
+	int status;
+
+	for (size_t i = 0; i < p->jobs; i++)
+		fds[i] = (struct pollfd){.fd = h->jobs[i].pid ? h->jobs[i].fd : -1,
+					 .events = POLLIN};
+	fds[p->jobs] = (struct pollfd){.fd = wake_fd, .events = POLLIN};
+	/* Ignore the result: a run without a pidfd may have ended too. */
+	poll(fds, p->jobs + 1, (int)(limit_ns / NS_PER_MS));
+	for (size_t i = 0; i < p->jobs; i++) {
+		if (!h->jobs[i].pid || waitpid(h->jobs[i].pid, &status, WNOHANG) <= 0)
+			continue;
+		finish(&h->jobs[i], status, ret);
+		return 0;
+	}
+	return -EAGAIN;
+}
+
+struct pool *pool__new(const char *const *chaos, size_t jobs)
+{
+	struct here *h = xcalloc(1, sizeof(*h) + jobs * sizeof(h->jobs[0]));
+
+	h->pool = (struct pool){
+		.jobs = jobs, .start = here__start, .wait = here__wait, .free = here__free};
+	h->chaos = chaos;
+	return &h->pool;
+}

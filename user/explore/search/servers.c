@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "explore/search/servers.h"
+
+#include "lib/cleanup.h"
+#include "lib/json.h"
+
+#include <string.h>
+
+void servers__reset(struct servers *p)
+{
+	for (size_t i = 0; i < p->n; i++)
+		free(p->v[i].name);
+	free(p->v);
+	free(p->resource);
+	*p = (struct servers){0};
+}
+
+/* True if @a and @b run the same programs. Their arguments may differ. */
+static bool runs_same(const struct lab_node *a, const struct lab_node *b)
+{
+	bool same = a->n_run == b->n_run;
+
+	for (size_t i = 0; same && i < a->n_run; i++) {
+		size_t n = strcspn(a->run[i], " \n");
+
+		same = n == strcspn(b->run[i], " \n") && !strncmp(a->run[i], b->run[i], n);
+	}
+	return same;
+}
+
+/* True if @resource had a leader. */
+static bool was_led(const json_t *control, const char *resource)
+{
+	const json_t *r;
+	size_t i;
+
+	json_array_foreach(json_object_get(json_object_get(control, "split_brain"), "resources"), i,
+			   r)
+		if (!strcmp(json__text(r, "resource", ""), resource))
+			return json_array_size(json_object_get(r, "claims"));
+	return false;
+}
+
+/* The resource with the most servers among those that had a leader; of equal ones, the first. */
+static const struct role_watch *find_resource(const struct experiment *e, const json_t *control)
+{
+	const struct role_watch *found = NULL;
+
+	for (size_t i = 0; i < e->n_roles; i++)
+		if (was_led(control, e->roles[i].resource) && e->roles[i].n_endpoints > 1 &&
+		    (!found || e->roles[i].n_endpoints > found->n_endpoints))
+			found = &e->roles[i];
+	return found;
+}
+
+static bool is_member(const struct role_watch *w, const char *node)
+{
+	for (size_t i = 0; w && i < w->n_endpoints; i++)
+		if (!strcmp(w->endpoints[i], node))
+			return true;
+	return false;
+}
+
+void servers__find(const struct experiment *e, const json_t *control, struct servers *ret)
+{
+	const struct role_watch *w = find_resource(e, control);
+	struct servers p = {.v = xcalloc(e->n_nodes + 1, sizeof(*p.v)),
+			    .resource = w ? xstrdup(w->resource) : NULL,
+			    .several = e->n_roles > 1};
+
+	for (size_t i = 0; i < e->n_nodes; i++) {
+		const struct lab_node *node = &e->nodes[i];
+		struct trial_server *x = &p.v[p.n];
+		size_t k = 0;
+
+		p.outside |= w && !is_member(w, node->name);
+		if (!node->n_run)
+			continue;
+		while (!runs_same(&e->nodes[k], node))
+			k++;
+		/* The class of the first node that runs this, or a new one. */
+		x->class = (unsigned int)p.n_classes;
+		for (size_t j = 0; j < p.n; j++)
+			if (!strcmp(p.v[j].name, e->nodes[k].name))
+				x->class = p.v[j].class;
+		p.n_classes += x->class == p.n_classes;
+		x->member = is_member(w, node->name);
+		x->name = xstrdup(node->name);
+		p.n_members += x->member;
+		p.n++;
+	}
+	*ret = p;
+}
