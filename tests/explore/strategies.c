@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * strategies.c: how many trials the search needs until it breaks the test store, for each of its bugs, and how many the same faults
- * need without a plan. Trials run in virtual time.
+ * strategies.c: how many trials the search needs until it breaks the test store, for each of its
+ * bugs, and how many the same faults need without a plan. Trials run in virtual time.
  *
- *	strategies [SEEDS [BUG]]	a table; with BUG, each trial too
- *	strategies test			the same in short, as TAP
+ * 	strategies [SEEDS [BUG]]	a table; with BUG, each trial too
+ * 	strategies test			the same in short, as TAP
  */
 #include "explore/search/strategy.h"
 #include "explore/virtual.h"

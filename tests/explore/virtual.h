@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * virtual.h: trials on the test store in virtual time: the servers of raft.c, a network and clients in one process. A trial of 30 s
- * takes a few milliseconds.
+ * virtual.h: trials on the test store in virtual time: the servers of raft.c, a network and clients
+ * in one process. A trial of 30 s takes a few milliseconds.
  */
 #ifndef TESTS_EXPLORE_VIRTUAL_H
 #define TESTS_EXPLORE_VIRTUAL_H

@@ -31,10 +31,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!s || !json_is_array(json_object_get(s, "findings")) ||
 	    json_array_size(json_object_get(s, "expectations")) != h->expect.n)
 		abort();
-	lanes = analysis__lanes(h, s);
+	lanes = report__lanes(h, s);
 	json_decref(lanes);
-	free(analysis__junit(h, s));
-	free(analysis__series_csv(h));
+	free(report__junit(h, s));
+	free(report__series_csv(h));
 	json_decref(s);
 	history__free(h);
 	return 0;

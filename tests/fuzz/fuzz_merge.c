@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as the records of several nodes, a byte 0xff between two: they are refused with words and nothing is
- * left, or become one record. The order in which they are named changes nothing, and what can be
- * read alone can be read merged.
+ * Any bytes as the records of several nodes, a byte 0xff between two: they are refused with words
+ * and nothing is left, or become one record. The order in which they are named changes nothing, and
+ * what can be read alone can be read merged.
  */
 #include "judge/analysis/analysis.h"
 #include "record/reader/history.h"
@@ -94,7 +94,7 @@ static void look_at(const char *file, bool whole)
 		fprintf(stderr, "%s\n", err.msg);
 	MUST(!r || !whole);
 	if (!r) {
-		json_t *s = analysis__summary(h), *lanes = s ? analysis__lanes(h, s) : NULL;
+		json_t *s = analysis__summary(h), *lanes = s ? report__lanes(h, s) : NULL;
 
 		MUST(lanes);
 		json_decref(lanes);
@@ -105,7 +105,7 @@ static void look_at(const char *file, bool whole)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct record_part parts[PARTS_MAX], back[PARTS_MAX];
+	struct merge_input parts[PARTS_MAX], back[PARTS_MAX];
 	struct error err = {0};
 	bool whole = true;
 	size_t n = 0;
@@ -123,12 +123,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			break;
 	}
 	for (size_t i = 0; i < n; i++)
-		parts[i] = back[n - 1 - i] = (struct record_part){
+		parts[i] = back[n - 1 - i] = (struct merge_input){
 			files[i], NULL, RECORD_CLOCK_UNKNOWN, RECORD_CLOCK_UNKNOWN};
-	r = record__merge_parts(parts, n, NULL, out, &err);
+	r = record__merge(parts, n, NULL, out, &err);
 	MUST(r == 0 || err.msg[0]);
 	MUST((access(out, F_OK) == 0) == (r == 0));
-	s = record__merge_parts(back, n, NULL, again, NULL);
+	s = record__merge(back, n, NULL, again, NULL);
 	MUST(r == s);
 	if (r == 0) {
 		MUST(same_bytes(out, again));

@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as frames on the wire of an observed node (VRRP, ARP, neighbour advertisements). The first byte of each is its
- * length, the second how many tenths of a second later it comes.
+ * Any bytes as frames on the wire of an observed node (VRRP, ARP, neighbour advertisements). The
+ * first byte of each is its length, the second how many tenths of a second later it comes.
  */
 #include "fuzz.h"
 #include "lib/clock.h"
-#include "observe/traffic/wire_watch.h"
+#include "observe/traffic/vrrp.h"
 
-static void on_sender(void *arg, const struct wire_sender *s, bool stopped)
+static void on_sender(void *arg, const struct vrrp_sender *s, bool stopped)
 {
 	(void)arg;
 	(void)stopped;
 	MUST(s->last_ns >= s->first_ns && s->adverts);
 }
 
-static void on_move(void *arg, const struct wire_move *m, int64_t now_ns)
+static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
 {
 	(void)arg;
 	(void)now_ns;
@@ -23,7 +23,7 @@ static void on_move(void *arg, const struct wire_move *m, int64_t now_ns)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct wire_watch *w = calloc(1, sizeof(*w));
+	struct vrrp_tracker *w = calloc(1, sizeof(*w));
 	int64_t now = 1;
 
 	MUST(w);
@@ -32,17 +32,17 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	while (size > 2) {
 		size_t len = data[0] < size - 2 ? data[0] : size - 2;
 		uint8_t *frame = fuzz__bytes(data + 2, len);
-		struct wire_frame f;
+		struct vrrp_frame f;
 
 		now += data[1] * 100 * NS_PER_MS;
-		if (wire__parse(frame, len, &f))
-			wire_watch__frame(w, &f, now);
-		wire_watch__tick(w, now);
+		if (vrrp__parse_frame(frame, len, &f))
+			vrrp_tracker__frame(w, &f, now);
+		vrrp_tracker__tick(w, now);
 		free(frame);
 		data += 2 + len;
 		size -= 2 + len;
 	}
-	wire_watch__end(w);
+	vrrp_tracker__end(w);
 	free(w);
 	return 0;
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
-#include "explore/explore.h"
+#include "cli/explore.h"
+#include "explore/runner/pod.h"
 
 #include "explore/search/trial.h"
 #include "lib/clock.h"
@@ -31,8 +32,8 @@ enum {
 struct explore_args {
 	struct explore_options opts;
 	const char *file;
-	struct explore_running running;
-	bool links;
+	struct explore_services running;
+	bool links, json;
 	const char *install, *in_pod;
 };
 
@@ -51,7 +52,7 @@ static const struct argp_option options[] = {
 	 "with --links, instead of FILE: users ask this address; each SELECTOR is a service that runs already"},
 	{"from", CLI_INTO(struct explore_args, running.from), "SELECTOR", 0,
 	 "where these users are (default: here)"},
-	{"json", CLI_INTO(struct explore_args, opts.json), NULL, 0,
+	{"json", CLI_INTO(struct explore_args, json), NULL, 0,
 	 "with --links: print the result as JSON"},
 	{"strategy", KEY_STRATEGY, "guided|random", 0,
 	 "how trials are chosen (default: guided); random: without a plan, to compare"},
@@ -77,7 +78,7 @@ static const struct argp_option options[] = {
 
 static void check_what(struct argp_state *state, struct explore_args *a)
 {
-	const struct explore_running *x = &a->running;
+	const struct explore_services *x = &a->running;
 	struct cluster_spec *c = &a->opts.cluster;
 
 	if (a->install || a->in_pod)
@@ -182,14 +183,17 @@ static size_t usual_jobs(void)
 	return fit < 1 ? 1 : fit < jobs ? fit : jobs;
 }
 
-int explore__pool(const struct explore_options *o, size_t jobs, struct pool **ret,
-		  struct error *err)
+static int run_in_pod(const char *file, const struct explore_options *o)
 {
-	static const char *const chaos[] = {"/proc/self/exe", NULL};
+	json_auto_t *archive = NULL;
+	struct error err = {0};
+	int r = pod__run_trial(file, o->stop, o->wake_fd, &archive, &err);
 
-	if (o->cluster.image)
-		return cluster__open(&o->cluster, jobs, ret, err);
-	*ret = pool__new(chaos, jobs);
+	if (r == -EINTR)
+		return EXIT_INTERRUPTED;
+	if (r)
+		return cli__fail(EXIT_RUNTIME, &err);
+	cli__print_json(archive);
 	return 0;
 }
 
@@ -223,15 +227,15 @@ static int command(int argc, char **argv)
 	cli__parse(&argp, argc, argv, &a);
 	a.opts.stop = cli__catch_signals(&a.opts.wake_fd);
 	if (a.install)
-		return explore__install(a.install);
+		return pod__install(a.install, &err) ? cli__fail(EXIT_RUNTIME, &err) : 0;
 	if (a.in_pod)
-		return explore__in_pod(a.in_pod, &a.opts);
+		return run_in_pod(a.in_pod, &a.opts);
 	if (!a.opts.actions)
 		a.opts.actions = (1u << TRIAL_ACTIONS) - 1;
 	if (!a.opts.jobs)
 		a.opts.jobs = a.opts.cluster.image ? JOBS_IN_CLUSTER : usual_jobs();
 	if ((a.file ? experiment__load(a.file, a.opts.seed, NULL, &e, &err)
-		    : explore__running(&a.running, a.opts.seed, &e, &err)) < 0)
+		    : explore_services__experiment(&a.running, a.opts.seed, &e, &err)) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	if (a.opts.cluster.image && !e->has_lab)
 		return cli__error(EXIT_USAGE, "%s: no `lab`; expected servers that a pod can start",
@@ -247,7 +251,7 @@ static int command(int argc, char **argv)
 		mkdir("chaos-runs", 0777);
 		a.opts.out = out;
 	}
-	return a.links ? explore__links(e, &a.opts) : explore__search(e, &a.opts);
+	return a.links ? cli__explore_links(e, &a.opts, a.json) : cli__explore_search(e, &a.opts);
 }
 
 const struct command cmd_explore = {

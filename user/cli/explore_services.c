@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* explore_services.c: makes an experiment without faults for services that run already. */
-#include "explore/explore.h"
+#include "cli/explore.h"
 #include "cli/inject.h"
 
 #include "inject/discover/discover.h"
@@ -119,17 +119,19 @@ static int add_selector(json_t *endpoints, const struct snapshot *s, const char 
 	if (!target_selector__parse(text, &t, &why) && t.kind != TARGET_CIDR &&
 	    t.kind != TARGET_INTERFACE)
 		r = discover__match(s, &t, &m, err);
-	if (!r && t.kind == TARGET_CONTAINER && has_several(s, &m)) {
+	if (r)
+		return r;
+	if (t.kind == TARGET_CONTAINER && has_several(s, &m)) {
 		add_containers(endpoints, s, &m);
-	} else if (!r) {
+	} else {
 		name_for(endpoints, text, name);
 		json_object_set(endpoints, name, o);
 	}
-	return r;
+	return 0;
 }
 
-int explore__running(const struct explore_running *x, uint64_t seed, struct experiment **ret,
-		     struct error *err)
+int explore_services__experiment(const struct explore_services *x, uint64_t seed,
+				 struct experiment **ret, struct error *err)
 {
 	/* The report also uses the name EXPLORE_USER for the place of the users. */
 	json_auto_t *endpoints = json_object(), *doc = NULL;
@@ -139,16 +141,21 @@ int explore__running(const struct explore_running *x, uint64_t seed, struct expe
 	json_t *user = NULL;
 	int r = snapshot__take("", &s, err);
 
-	if (!r && x->from)
-		r = inject_side__json(&from, "--from", &user, err);
-	else if (!r)
-		user = json_pack("{s:s}", "netns", "/proc/self/ns/net");
-	if (!r)
-		json_object_set_new(endpoints, EXPLORE_USER, user);
-	for (size_t i = 0; i < x->n_selectors && !r; i++)
-		r = add_selector(endpoints, &s, x->selectors[i], err);
 	if (r)
 		return r;
+	if (x->from) {
+		r = inject_side__json(&from, "--from", &user, err);
+		if (r)
+			return r;
+	} else {
+		user = json_pack("{s:s}", "netns", "/proc/self/ns/net");
+	}
+	json_object_set_new(endpoints, EXPLORE_USER, user);
+	for (size_t i = 0; i < x->n_selectors; i++) {
+		r = add_selector(endpoints, &s, x->selectors[i], err);
+		if (r)
+			return r;
+	}
 	doc = json_pack("{s:s,s:s,s:{s:s},s:{s:s,s:b,s:O,s:{s:[{s:s,s:s,s:s,s:s,s:i,s:s}]}}}",
 			"apiVersion", "netchaos.dev/v1alpha1", "kind", "Experiment", "metadata",
 			"name", "links", "spec", "duration", "4s", "allowHost", !x->from,

@@ -1,48 +1,93 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* explore.h: `chaos explore`: the search for the fault that breaks a system, and --links. */
-#ifndef CHAOS_CLI_EXPLORE_H
-#define CHAOS_CLI_EXPLORE_H
+/*
+ * explore.h: `chaos explore` runs many variants of one experiment. search/ looks for the faults
+ * that break a replicated system, and shrinks them. links/ injects faults into each link between
+ * services. runner/ executes the runs, as local processes or as pods.
+ */
+#ifndef CHAOS_EXPLORE_H
+#define CHAOS_EXPLORE_H
 
-#include "spec/experiment/experiment.h"
+#include <jansson.h>
+
 #include "explore/runner/cluster.h"
+#include "explore/search/result.h"
+#include "spec/experiment/experiment.h"
+
+/* The endpoint that runs the clients if the services are already running, without a lab. */
+#define EXPLORE_USER "user"
+
+struct search_progress {
+	const char *phase; /* "control", "searching", "repeating" or "shrinking" */
+	size_t trial;	   /* id of the latest trial */
+	size_t running;
+	int64_t elapsed_ns, budget_ns;
+};
+
+/* Progress callbacks; all are required. This module prints nothing itself. */
+struct search_ui {
+	/* The search in @dir continues after @n_trials earlier trials. */
+	void (*resumed)(const char *dir, size_t n_trials);
+	/* Called at least once a second while the search waits for a trial. */
+	void (*progress)(const struct search_progress *p);
+	void (*trial_done)(size_t id, const struct seen *result, const char *faults);
+	/* Availability is poor even without faults, so only safety violations count from now on. */
+	void (*overloaded)(void);
+};
 
 struct explore_options {
-	const char *out; /* result directory; made if it is not there */
-	int64_t for_ns;	 /* no new trial after this time */
-	size_t trials;	 /* at most so many; 0: no limit */
-	size_t jobs;	 /* at a time */
+	const char *out; /* result directory, created if necessary */
+	int64_t for_ns;	 /* time budget: no trial starts after it */
+	size_t trials;	 /* maximum number of trials; 0: no limit */
+	size_t jobs;	 /* concurrent runs */
 	uint64_t seed;
-	unsigned int actions; /* what trials may do: bits of enum trial_action (explore/search/trial.h) */
-	int64_t hold_ns;      /* links: how long each fault lasts */
-	bool json;	      /* links: print the result as JSON */
-	bool random;	      /* draw trials at random, to compare with the search */
-	struct cluster_spec cluster; /* .image NULL: trials run on this machine */
-	const volatile int *stop;    /* set by signal handlers: 0 = go on, else the signal */
-	int wake_fd;		     /* readable when *stop was set */
+	unsigned int actions; /* allowed fault types: bit mask of enum trial_action */
+	int64_t hold_ns;      /* links: duration of each fault */
+	bool random;	      /* draw trials at random, as a baseline for the guided search */
+	struct cluster_spec cluster; /* .image NULL: trials run on this host */
+	const volatile int *stop;    /* set to the signal number by a signal handler */
+	int wake_fd;		     /* becomes readable when *stop is set */
 };
 
-/* Services that run already, for --links. */
-struct explore_running {
-	const char *selectors[32]; /* the services */
-	size_t n_selectors;
-	const char *url;  /* the address that users ask */
-	const char *from; /* selector of the users' place; NULL: here */
+/* A set of faults, and how many of its runs had the same outcome. */
+struct search_example {
+	char *faults; /* description; NULL: there is no such example */
+	size_t n, runs;
+	size_t id; /* the last trial with that outcome */
 };
-#define EXPLORE_USER "user" /* the endpoint of that place */
 
-int explore__running(const struct explore_running *x, uint64_t seed, struct experiment **ret,
-		     struct error *err);
+struct search_result {
+	enum { SEARCH_NOTHING, SEARCH_FOUND, SEARCH_CONTROL_FAILED } outcome;
+	size_t n_trials; /* completed trials with faults */
+	/* The failing trial's result, or that of the control run if it did not pass. */
+	struct seen failure;
+	struct search_example failing;
+	struct search_example passing; /* the same faults with a shorter duration */
+	bool shrink_incomplete;	       /* the time budget ran out during shrinking */
+};
 
-/* Make the pool that runs the trials, on this machine or in a cluster. */
+void search_result__reset(struct search_result *r);
+
+/*
+ * Search for faults that make @e fail, and write minimal.yaml and explore.html. @e needs a lab with
+ * servers. Returns 0, -EINTR if *o->stop was set, -EINVAL if a trial is not a valid experiment, or
+ * another negative errno.
+ */
+int explore__search(const struct experiment *e, const struct explore_options *o,
+		    const struct search_ui *ui, struct search_result *ret, struct error *err);
+
+/* Progress callback, may be NULL: @link is number @done of @total to be complete. */
+typedef void link_done_fn(const json_t *link, size_t done, size_t total);
+
+/*
+ * Test each link of @e, which needs workloads, and write the report. The directory runs/ in o->out
+ * must exist and be empty. Returns 0, -EINTR if *o->stop was set, or another negative errno.
+ * @ret_summary (links/links.h) is also set if only writing the report failed.
+ */
+int explore__links(const struct experiment *e, const struct explore_options *o,
+		   link_done_fn *link_done, json_t **ret_summary, struct error *err);
+
+/* Create the pool that runs the trials, on this host or in a cluster. */
 int explore__pool(const struct explore_options *o, size_t jobs, struct pool **ret,
 		  struct error *err);
-
-/* explore_pod.c: copy chaos with its libraries to @dir; run the trial in @file. Exit statuses. */
-int explore__install(const char *dir);
-int explore__in_pod(const char *file, const struct explore_options *o);
-
-/* Both return the exit status: 1 if something was found, 0 if nothing was. */
-int explore__search(const struct experiment *e, const struct explore_options *o);
-int explore__links(const struct experiment *e, const struct explore_options *o);
 
 #endif

@@ -5,7 +5,7 @@
 #include "lib/clock.h"
 #include "record/fields.h"
 #include "lib/worker.h"
-#include "observe/traffic/wire.h"
+#include "observe/traffic/vrrp_monitor.h"
 #include "systems/system.h"
 
 #include <sched.h>
@@ -53,9 +53,9 @@ static json_t *event_head(const struct probe *p)
 {
 	json_t *o = json_object();
 
-	fields__text(o, p->plain ? "probe" : "resource", p->resource);
+	fields__string(o, p->plain ? "probe" : "resource", p->resource);
 	if (*p->node)
-		fields__text(o, "node", p->node);
+		fields__string(o, "node", p->node);
 	return o;
 }
 
@@ -67,7 +67,7 @@ static void record_answer(const struct probe *p, const struct sample *s)
 	fields__int(o, "send_ns", s->send_ns - t0);
 	fields__bool(o, "good", s->role != PROBE_ERROR);
 	if (s->role == PROBE_ERROR)
-		fields__answer(o, "error", s->error);
+		fields__redacted(o, "error", s->error);
 	recorder__event(p->recorder, "probe", s->recv_ns, o);
 }
 
@@ -86,14 +86,14 @@ static void record_sample(const struct probe *p, const struct sample *s)
 
 	fields__int(o, "send_ns", s->send_ns - t0);
 	fields__int(o, "recv_ns", s->recv_ns - t0);
-	fields__text(o, "role", probe_role_names[s->role]);
+	fields__string(o, "role", probe_role_names[s->role]);
 	fields__bool(o, "claim", s->claim);
 	set_epoch(o, s->epoch);
-	fields__answer(o, "leader", s->leader[0] ? s->leader : NULL);
+	fields__redacted(o, "leader", s->leader[0] ? s->leader : NULL);
 	if (s->detail[0])
-		fields__answer(o, "detail", s->detail);
+		fields__redacted(o, "detail", s->detail);
 	if (s->role == PROBE_ERROR)
-		fields__answer(o, "error", s->error);
+		fields__redacted(o, "error", s->error);
 	recorder__event(p->recorder, "role", s->recv_ns, o);
 }
 
@@ -101,8 +101,8 @@ static void record_change(const struct probe *p, const struct sample *s)
 {
 	json_t *o = event_head(p);
 
-	fields__text(o, "from", probe_role_names[p->last_role]);
-	fields__text(o, "to", probe_role_names[s->role]);
+	fields__string(o, "from", probe_role_names[p->last_role]);
+	fields__string(o, "to", probe_role_names[s->role]);
 	set_epoch(o, s->epoch);
 	recorder__event(p->recorder, "role_change", s->recv_ns, o);
 }
@@ -240,12 +240,12 @@ static void watch_wire(struct probe *p, int netns_fd)
 	json_t *o;
 
 	if (!p->ops->is_seen_on_wire || !p->recorder ||
-	    !wire__start(p->resource, p->node, netns_fd, p->recorder, &p->wire, &why))
+	    !vrrp_monitor__start(p->resource, p->node, netns_fd, p->recorder, &p->wire, &why))
 		return;
 	err__prefix(&why, "VRRP and ARP are not watched on %s", p->node);
 	o = json_object();
-	fields__text(o, "level", "warning");
-	fields__answer(o, "text", why.msg);
+	fields__string(o, "level", "warning");
+	fields__redacted(o, "text", why.msg);
 	recorder__event(p->recorder, "note", clock__now(), o);
 }
 

@@ -16,12 +16,12 @@ static void add(json_t *o, const char *key, const char *text, bool hide)
 	json_object_set_new_nocheck(o, key, json_stringn_nocheck(clean.v, clean.n));
 }
 
-void fields__text(json_t *o, const char *key, const char *text)
+void fields__string(json_t *o, const char *key, const char *text)
 {
 	add(o, key, text, false);
 }
 
-void fields__answer(json_t *o, const char *key, const char *text)
+void fields__redacted(json_t *o, const char *key, const char *text)
 {
 	add(o, key, text, true);
 }

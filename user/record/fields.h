@@ -23,12 +23,12 @@ static inline void fields__null(json_t *o, const char *key)
 }
 
 /* Control characters and invalid UTF-8 are escaped (lib/escape.h). NULL becomes null. */
-void fields__text(json_t *o, const char *key, const char *text);
+void fields__string(json_t *o, const char *key, const char *text);
 
 /*
- * As fields__text(), for text from servers and libraries: secrets are removed (lib/secret.h). Not
+ * As fields__string(), for text from servers and libraries: secrets are removed (lib/secret.h). Not
  * for names: they must stay as they are, even if a password is the same word.
  */
-void fields__answer(json_t *o, const char *key, const char *text);
+void fields__redacted(json_t *o, const char *key, const char *text);
 
 #endif

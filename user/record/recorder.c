@@ -71,7 +71,7 @@ int recorder__fd(const struct recorder *r)
 	return r ? r->fd : -1;
 }
 
-void recorder__begin(struct recorder *r, int64_t t0_ns)
+void recorder__start(struct recorder *r, int64_t t0_ns)
 {
 	r->shared->t0_ns = t0_ns;
 }
@@ -204,7 +204,7 @@ int recorder__failed(const struct recorder *r)
 	return r->shared->failed;
 }
 
-bool recorder__is_gone(const struct recorder *r)
+bool recorder__is_unlinked(const struct recorder *r)
 {
 	struct stat st;
 

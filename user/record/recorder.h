@@ -140,11 +140,11 @@
 struct recorder;
 
 /*
- * Create DIR/events.jsonl, which must not exist. Events are left out until recorder__begin(), also
+ * Create DIR/events.jsonl, which must not exist. Events are left out until recorder__start(), also
  * those of workers that were started before. @t0_ns: run time 0 (CLOCK_MONOTONIC).
  */
 int recorder__open(const char *dir, struct recorder **ret, struct error *err);
-void recorder__begin(struct recorder *r, int64_t t0_ns);
+void recorder__start(struct recorder *r, int64_t t0_ns);
 
 int64_t recorder__t0(const struct recorder *r);
 /* What a worker (lib/worker.h) must keep open to write events too. -1: @r is NULL. */
@@ -165,7 +165,7 @@ int recorder__event(struct recorder *r, const char *type, int64_t mono_ns, json_
 
 int recorder__failed(const struct recorder *r); /* 0 or the first write's negative errno */
 /* Was the file deleted or moved? Then new events are lost. */
-bool recorder__is_gone(const struct recorder *r);
+bool recorder__is_unlinked(const struct recorder *r);
 uint64_t recorder__events(const struct recorder *r);
 uint64_t recorder__lost(const struct recorder *r);
 void recorder__close(struct recorder *r); /* fsync, close, free; NULL is fine */

@@ -206,7 +206,7 @@ static size_t count(const json_t *list, const char *verdict)
 	return n;
 }
 
-char *analysis__junit(const struct history *h, const json_t *summary)
+char *report__junit(const struct history *h, const json_t *summary)
 {
 	const json_t *list = json_object_get(summary, "expectations"), *x;
 	const json_t *defaults = json_object_get(summary, "defaults");

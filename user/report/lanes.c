@@ -143,7 +143,7 @@ static int64_t first_hit(const struct history *h, size_t f, const struct window 
 static json_t *windows(const struct history *h, const struct lanes_axis *a, size_t f)
 {
 	const struct history_fault *fault = &h->faults[f];
-	size_t n = fault->happened.n > fault->windows.n ? fault->happened.n : fault->windows.n;
+	size_t n = fault->actual.n > fault->windows.n ? fault->actual.n : fault->windows.n;
 	int64_t near = n > LANES_POINTS_MAX ? axis__quantum(a) : -1;
 	struct drawn_window last = {.applied = false};
 	json_t *out = json_array();
@@ -152,8 +152,8 @@ static json_t *windows(const struct history *h, const struct lanes_axis *a, size
 	for (size_t i = 0; i < n; i++) {
 		struct drawn_window d = {.first_hit_ns = HISTORY_NONE};
 
-		d.applied = i < fault->happened.n;
-		d.w = d.applied ? fault->happened.v[i] : fault->windows.v[i];
+		d.applied = i < fault->actual.n;
+		d.w = d.applied ? fault->actual.v[i] : fault->windows.v[i];
 		if (d.applied)
 			d.first_hit_ns = first_hit(h, f, &d.w, &event);
 		if (i && d.applied == last.applied && d.w.start_ns - last.w.end_ns <= near) {
@@ -183,7 +183,7 @@ static json_t *faults(const struct history *h, const struct lanes_axis *a)
 			json_array_append_new(sides, names(h, &fault->sides[i]));
 		json_array_append_new(
 			out, json_pack("{s:s, s:o, s:o, s:o, s:o, s:o}", "name", fault->name,
-				       "parts", json_names(&fault->parts), "mechanism",
+				       "parts", json_names(&fault->types), "mechanism",
 				       json_words(fault->mechanism), "sides", sides, "dropped",
 				       counted ? json_integer(t->hits[HIT_dropped]) : json_null(),
 				       "windows", windows(h, a, f)));
@@ -313,7 +313,7 @@ static json_t *hosts(const struct history *h)
 	return out;
 }
 
-json_t *analysis__lanes(const struct history *h, const json_t *summary)
+json_t *report__lanes(const struct history *h, const json_t *summary)
 {
 	_cleanup_(analysis__free) struct analysis an = {.h = h};
 	struct lanes_axis a, t;
@@ -331,7 +331,7 @@ json_t *analysis__lanes(const struct history *h, const json_t *summary)
 		notes(h), "groups", lanes__groups(h, &a), "phase", lanes__phase(&an, summary));
 }
 
-void analysis__add_phase(const struct history *h, const json_t *summary, json_t *lanes)
+void report__add_phase_plot(const struct history *h, const json_t *summary, json_t *lanes)
 {
 	_cleanup_(analysis__free) struct analysis an = {.h = h};
 

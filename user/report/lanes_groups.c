@@ -94,7 +94,7 @@ static void attempts(const struct history *h, const struct lanes_axis *a, json_t
 		if (!history__attempt(h, i, &t))
 			continue;
 		retried |= t.attempt > 0;
-		made |= t.conn;
+		made |= t.new_conn;
 	}
 	for (size_t w = 0; (retried || made) && w < h->n_workloads; w++) {
 		int64_t *first = values__new(a), *more = values__new(a), *conn = values__new(a);
@@ -107,7 +107,7 @@ static void attempts(const struct history *h, const struct lanes_axis *a, json_t
 			if (!history__attempt(h, i, &t) || t.workload != (int)w)
 				continue;
 			(t.attempt ? more : first)[axis__bin(a, t.invoke_ns)]++;
-			conn[axis__bin(a, t.invoke_ns)] += t.conn;
+			conn[axis__bin(a, t.invoke_ns)] += t.new_conn;
 		}
 		n = row__add(row, a, "first attempts", "intents", "up", first);
 		row__add(row, a, "retries", "attempts", "up", more);
@@ -304,7 +304,7 @@ static int reason__compare(const void *x, const void *y)
 	return CMP(b->packets, a->packets) ?: strcmp(a->name, b->name);
 }
 
-static size_t reasons__sum(const struct history_reason *of, size_t n_of, struct reason *v,
+static size_t reasons__sum(const struct history_reason_count *of, size_t n_of, struct reason *v,
 			   size_t max)
 {
 	size_t n = 0;
@@ -337,7 +337,7 @@ static void spread(const struct lanes_axis *a, int64_t from_ns, int64_t to_ns, i
 		v[first + i] += n / (int64_t)bins + ((int64_t)i < n % (int64_t)bins);
 }
 
-static void reasons(const struct history_reason *of, size_t n_of, const struct lanes_axis *a,
+static void reasons(const struct history_reason_count *of, size_t n_of, const struct lanes_axis *a,
 		    json_t *group, json_t *out)
 {
 	struct reason v[4 * LANES_ROWS_MAX];

@@ -145,11 +145,11 @@ int report__links(const char *dir, const struct history *h, json_t *summary, str
 
 	return open_dir(dir, &d, err)
 		       ?: write_json(&d, summary, err)
-		       ?: write_text(&d, "junit.xml", analysis__junit(h, summary), err)
+		       ?: write_text(&d, "junit.xml", report__junit(h, summary), err)
 		       ?: write_html(&d, "report.html", &links_page, summary, NULL, err);
 }
 
-int report__map(const char *dir, json_t *map, struct error *err)
+int report__search(const char *dir, json_t *map, struct error *err)
 {
 	_cleanup_(cleanup_dir) struct directory d;
 
@@ -175,7 +175,7 @@ static void *draw(void *arg)
 {
 	struct drawing *d = arg;
 
-	d->lanes = analysis__lanes(d->h, NULL);
+	d->lanes = report__lanes(d->h, NULL);
 	return NULL;
 }
 
@@ -192,7 +192,7 @@ static json_t *analyse(const struct history *h, json_t **ret_lanes)
 		pthread_join(thread, NULL);
 	else
 		draw(&d);
-	analysis__add_phase(h, summary, d.lanes);
+	report__add_phase_plot(h, summary, d.lanes);
 	*ret_lanes = d.lanes;
 	return summary;
 }
@@ -203,8 +203,8 @@ int report__write(const char *dir, const struct history *h, json_t **ret_summary
 	_cleanup_(cleanup_dir) struct directory d;
 	int r = open_dir(dir, &d, err)
 			?: write_json(&d, summary, err)
-			?: write_text(&d, "series.csv", analysis__series_csv(h), err)
-			?: write_text(&d, "junit.xml", analysis__junit(h, summary), err)
+			?: write_text(&d, "series.csv", report__series_csv(h), err)
+			?: write_text(&d, "junit.xml", report__junit(h, summary), err)
 			?: write_html(&d, "report.html", &run_page, summary, lanes, err);
 
 	if (r)

@@ -23,7 +23,7 @@ int report__write(const char *dir, const struct history *h, json_t **ret_summary
 int report__links(const char *dir, const struct history *h, json_t *summary, struct error *err);
 
 /* Write explore.html of a search. @map is from map__make() (explore/search/coverage.h). */
-int report__map(const char *dir, json_t *map, struct error *err);
+int report__search(const char *dir, json_t *map, struct error *err);
 
 /* Make only the summary; new reference. Nothing is written, so @dir may be read-only. */
 int report__summary(const char *dir, json_t **ret_summary, struct error *err);

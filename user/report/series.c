@@ -161,7 +161,7 @@ static void node_row(struct text *t, const struct history *h, int64_t bin, size_
 	text__put(t, "\r\n", 2);
 }
 
-char *analysis__series_csv(const struct history *h)
+char *report__series_csv(const struct history *h)
 {
 	_cleanup_(cleanup_rows) struct rows r = {0};
 	struct text t = {0};

@@ -56,8 +56,8 @@ void run__note(struct run *run, const char *level, const char *fmt, ...)
 	va_end(ap);
 	/* Hide secrets here: `chaos status` shows the text too, and does not know them. */
 	secret__hide(text, strlen(text));
-	fields__text(o, "level", level);
-	fields__text(o, "text", text);
+	fields__string(o, "level", level);
+	fields__string(o, "text", text);
 	run__record(run, "note", run__time(run), o);
 	if (strcmp(level, "info") != 0)
 		status__warn(run->status, text);
@@ -75,7 +75,7 @@ static int open_recorder(struct run *run, struct error *err)
 	r = run->recorder ? 0 : recorder__open(run->dir, &run->recorder, err);
 	if (r)
 		return r;
-	recorder__begin(run->recorder, run->t0_ns);
+	recorder__start(run->recorder, run->t0_ns);
 	run->rec = run->recorder;
 	r = recorder__event(run->rec, "run", run->t0_ns, meta__run_event(run));
 	json_array_foreach(run->early, i, ev)

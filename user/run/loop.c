@@ -40,7 +40,7 @@ static void record_server_exit(struct run *run, const struct lab_exit *x)
 
 	file__tail(x->log, LINES, "\n", last, sizeof(last));
 	o = json_pack("{s:s,s:s,s:s*}", "node", x->node, "command", x->command, "fault", x->fault);
-	fields__text(o, "last", last + (*last == '\n'));
+	fields__string(o, "last", last + (*last == '\n'));
 	if (killed)
 		snprintf(signal, sizeof(signal), "SIG%s", sigabbrev_np(WTERMSIG(x->status)) ?: "?");
 	json_object_set_new(o, killed ? "signal" : "status",
@@ -96,7 +96,7 @@ static bool must_end(struct run *run)
 	else if (run->rec && recorder__failed(run->rec))
 		run__end(run, "failed", "cannot record into `%s`: %s", run->dir,
 			 strerror(-recorder__failed(run->rec)));
-	else if (run->rec && recorder__is_gone(run->rec))
+	else if (run->rec && recorder__is_unlinked(run->rec))
 		run__end(run, "failed", "the run directory `%s` was deleted or moved", run->dir);
 	else if (run->line_failed)
 		run__end(run, "failed", "the process that holds delayed packets has died");

@@ -17,7 +17,7 @@
 #define EVENT_MAX_NS (2 * NS_PER_S)
 
 struct run_traffic {
-	struct listens *listens;
+	struct listen_monitor *listens;
 	uint64_t next_bin; /* the first bin that was not read yet */
 	int64_t next_reasons_ns, reasons_from_ns;
 	struct dp_reason *reasons[DP_N_WHY]; /* the last ones that were recorded */
@@ -31,8 +31,8 @@ static int add_places(const struct run *run, struct error *err)
 
 	for (size_t i = 0; i < run->n_places; i++)
 		if (run->places[i]->netns_fd >= 0)
-			r = listens__add(run->bins->listens, run->places[i]->name,
-					 run->places[i]->netns_fd, err)
+			r = listen_monitor__add(run->bins->listens, run->places[i]->name,
+						run->places[i]->netns_fd, err)
 				    ?: r;
 	return r;
 }
@@ -42,7 +42,7 @@ int traffic__open(struct run *run, struct error *err)
 	int r;
 
 	run->bins = xcalloc(1, sizeof(*run->bins));
-	run->bins->listens = listens__new();
+	run->bins->listens = listen_monitor__new();
 	r = add_places(run, err);
 	if (!r && dataplane__bins_missing(run->dp))
 		run__say(run, 0, "%s", dataplane__bins_missing(run->dp));
@@ -71,7 +71,7 @@ void traffic__free(struct run *run)
 {
 	if (!run->bins)
 		return;
-	listens__free(run->bins->listens);
+	listen_monitor__free(run->bins->listens);
 	for (size_t i = 0; i < DP_N_WHY; i++)
 		free(run->bins->reasons[i]);
 	free(run->bins);
@@ -172,7 +172,7 @@ void traffic__tick(struct run *run, int64_t now)
 
 	if (!t)
 		return;
-	listens__sample(t->listens, record_listen, run);
+	listen_monitor__sample(t->listens, record_listen, run);
 	if (now >= t->next_reasons_ns) {
 		record_reasons(run, now);
 		t->next_reasons_ns = now + REASONS_EVERY_NS;
@@ -190,7 +190,7 @@ void traffic__end(struct run *run, int64_t now)
 
 	if (!t)
 		return;
-	listens__sample(t->listens, record_listen, run);
+	listen_monitor__sample(t->listens, record_listen, run);
 	record_reasons(run, now);
 	take_bins(run, now, (uint64_t)(now / run->e->traffic_bin_ns) + 1,
 		  bins_per_event(run->e->traffic_bin_ns));

@@ -89,7 +89,7 @@ struct role_ops {
 	const char *needs_meaning; /* its meaning, for the error message */
 	/* The server itself answers: without an answer, clients get none either. */
 	bool asks_server;
-	/* VRRP: its packets are watched as well; see observe/traffic/wire.h */
+	/* VRRP: its packets are watched as well; see observe/traffic/vrrp_monitor.h */
 	bool is_seen_on_wire;
 	/* http_probe.h: the text before a token, as "X-Consul-Token: "; NULL: it needs none */
 	const char *token_header;

@@ -2,12 +2,15 @@
 /*
  * recctl: probes and one workload by hand, for recorder_*.sh.
  *
- *   recctl -d DIR [-n NETNS] [-e EVERY_MS] [-p SYSTEM,NODE,IP,PORT[,MASTER or VIP or KEY=VALUE...]]...
- *          [-w SYSTEM,PORT,IP[,IP]... [-k CHECK] [-q QUEUE_TYPE] [-c CLIENTS] [-r RATE] [-R READS] [-t TIMEOUT_MS] [-f FINAL_MS]]
+ *   recctl -d DIR [-n NETNS] [-e EVERY_MS] [-p SYSTEM,NODE,IP,PORT[,MASTER or VIP or
+ *     KEY=VALUE...]]...
+ *          [-w SYSTEM,PORT,IP[,IP]... [-k CHECK] [-q QUEUE_TYPE] [-c CLIENTS] [-r RATE] [-R READS]
+ *            [-t TIMEOUT_MS] [-f FINAL_MS]]
  *   recctl -d DIR -b EVENTS     what the recording of an operation costs
  *
- * Says "up", then obeys stdin: "now" ("now RUN_TIME_NS"); "final" stops the workload and reads all places ("final
- * RESULT"); "quit" or the end of stdin ends it ("cpu_ns N": with its probes and clients).
+ * Says "up", then obeys stdin: "now" ("now RUN_TIME_NS"); "final" stops the workload and reads all
+ * places ("final RESULT"); "quit" or the end of stdin ends it ("cpu_ns N": with its probes and
+ * clients).
  */
 #include "spec/experiment/experiment.h"
 #include "lib/cleanup.h"
@@ -163,15 +166,15 @@ static void bench(struct recorder *r, long n)
 	for (long i = 0; i < n; i++) {
 		json_t *o = json_object();
 
-		fields__text(o, "workload", "set");
+		fields__string(o, "workload", "set");
 		fields__int(o, "client", 1);
-		fields__text(o, "node", "n1");
-		fields__text(o, "op", "add");
+		fields__string(o, "node", "n1");
+		fields__string(o, "op", "add");
 		fields__int(o, "value", i);
 		fields__int(o, "intended_ns", i * 1000000);
 		fields__int(o, "invoke_ns", i * 1000000 + 12345);
 		fields__int(o, "return_ns", i * 1000000 + 234567);
-		fields__text(o, "outcome", "ok");
+		fields__string(o, "outcome", "ok");
 		recorder__event(r, "op", i * 1000000, o);
 	}
 	printf("cpu_ns_per_event %ld\n", (long)((cpu_ns() - start) / n));
@@ -208,7 +211,7 @@ int main(int argc, char **argv)
 	netns = open(o.netns, O_RDONLY | O_CLOEXEC);
 	e = recorder__open(o.dir, &r, &err);
 	if (!e)
-		recorder__begin(r, clock__now());
+		recorder__start(r, clock__now());
 	if (!e && o.bench)
 		bench(r, o.bench);
 	for (size_t i = 0; !e && i < o.n_probes; i++)

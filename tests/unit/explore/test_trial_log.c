@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_trial_log.c: a search that was stopped goes on; another experiment or a complete search does not. */
+/*
+ * test_trial_log.c: a search that was stopped goes on; another experiment or a complete search does
+ * not.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -36,7 +36,7 @@ static inline int setup(void **state)
 	env.netns = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
 	if (recorder__open(env.dir, &env.r, &env.err))
 		return -1;
-	recorder__begin(env.r, clock__now());
+	recorder__start(env.r, clock__now());
 	return 0;
 }
 

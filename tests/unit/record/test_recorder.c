@@ -14,7 +14,7 @@ static int setup_t0(void **state)
 	int r = setup(state);
 
 	if (!r)
-		recorder__begin(env.r, T0);
+		recorder__start(env.r, T0);
 	return r;
 }
 
@@ -22,7 +22,7 @@ static json_t *text_fields(const char *text)
 {
 	json_t *o = json_object();
 
-	fields__text(o, "text", text);
+	fields__string(o, "text", text);
 	return o;
 }
 

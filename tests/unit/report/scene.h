@@ -61,12 +61,12 @@ static inline void scene__take(struct scene *s, struct events *e)
 /* Merge the files, with nodes and clocks as in them. 0 or a negative errno, with s->err. */
 static inline int scene__try(struct scene *s)
 {
-	struct record_part parts[FILES_MAX];
+	struct merge_input parts[FILES_MAX];
 
 	for (size_t i = 0; i < s->n; i++)
-		parts[i] = (struct record_part){s->paths[i], NULL, RECORD_CLOCK_UNKNOWN,
+		parts[i] = (struct merge_input){s->paths[i], NULL, RECORD_CLOCK_UNKNOWN,
 						RECORD_CLOCK_UNKNOWN};
-	return record__merge_parts(parts, s->n, NULL, s->out, &s->err);
+	return record__merge(parts, s->n, NULL, s->out, &s->err);
 }
 
 static inline struct history *scene__merge(struct scene *s)

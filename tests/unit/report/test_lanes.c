@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_lanes.c: what the report draws is what was recorded: nothing is lost in binning, whatever the run looks like. */
+/*
+ * test_lanes.c: what the report draws is what was recorded: nothing is lost in binning, whatever
+ * the run looks like.
+ */
 #include "unit/judge/analysis/events.h"
 
 static json_t *lanes_of(struct events *e)
 {
 	_cleanup_(cleanup_history) struct history *h = ev__history(e);
 	_cleanup_json_ json_t *s = analysis__summary(h);
-	json_t *l = analysis__lanes(h, s);
+	json_t *l = report__lanes(h, s);
 
 	assert_non_null(l);
 	return l;
@@ -30,7 +33,10 @@ static size_t bins(const json_t *l, const char *lane)
 	return (size_t)((len + bin - 1) / bin);
 }
 
-/* Every operation is in exactly one bin, also those at the very ends of the record and beyond the planned duration. */
+/*
+ * Every operation is in exactly one bin, also those at the very ends of the record and beyond the
+ * planned duration.
+ */
 static void bins_add_up(void **state)
 {
 	static const char *const outcomes[] = {"ok", "fail", "unknown"};
@@ -99,7 +105,10 @@ static void reasons_are_counted(void **state)
 	assert_int_equal(json_array_size(at(l, "ops.nodes.1.errors")), 0);
 }
 
-/* p50 and p99 in the bin of the return, within 0.4 %, of what was answered; nothing answered is null. */
+/*
+ * p50 and p99 in the bin of the return, within 0.4 %, of what was answered; nothing answered is
+ * null.
+ */
 static void latency_of_each_bin(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -230,7 +239,10 @@ static void a_possible_overlap_is_marked(void **state)
 	assert_number(l, "roles.0.overlaps.0.to_us", 12001000);
 }
 
-/* A probe that flaps between two answers for a whole run makes no more spans than can be seen; silence is a gap. */
+/*
+ * A probe that flaps between two answers for a whole run makes no more spans than can be seen;
+ * silence is a gap.
+ */
 static void spans_are_bounded(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;

@@ -5,7 +5,7 @@
 static json_t *lanes_with(struct events *e, const json_t *summary)
 {
 	_cleanup_(cleanup_history) struct history *h = ev__history(e);
-	json_t *l = analysis__lanes(h, summary);
+	json_t *l = report__lanes(h, summary);
 
 	assert_non_null(l);
 	return l;
@@ -37,7 +37,10 @@ static int64_t sum(const json_t *a)
 	"\"proto\":\"tcp\",\"port\":" #port ",\"start_ns\":" #start_ms MS_JSON                     \
 	",\"bin_ns\":10" MS_JSON ",\"n\":4," rest "}"
 
-/* Clients of one service add up; every SYN is in one bin, also where recorded bins cross drawn ones. */
+/*
+ * Clients of one service add up; every SYN is in one bin, also where recorded bins cross drawn
+ * ones.
+ */
 static void services_add_up(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -207,7 +210,10 @@ static void drops_by_reason(void **state)
 	assert_number(rows, "0.series.0.values.22", 1);
 }
 
-/* Arrivals every 2 s from the first fault on stand in one sector; what is not in the window in none. */
+/*
+ * Arrivals every 2 s from the first fault on stand in one sector; what is not in the window in
+ * none.
+ */
 static void arrivals_around_their_period(void **state)
 {
 	_cleanup_json_ json_t *summary =

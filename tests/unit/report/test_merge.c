@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_merge.c: what several nodes recorded of a run is one record, and no count of it is lost or doubled. */
+/*
+ * test_merge.c: what several nodes recorded of a run is one record, and no count of it is lost or
+ * doubled.
+ */
 #include "lib/rng.h"
 #include "unit/report/scene.h"
 
@@ -152,7 +155,7 @@ static void dealt_and_merged_is_the_same(void **state)
 	assert_word_at(x, "cluster.nodes.1.node", "b");
 	assert_word_at(x, "cluster.nodes.1.status", "complete");
 	assert_null_at(x, "cluster.clock_epsilon_ms"); /* nobody says */
-	lanes = analysis__lanes(h, x);
+	lanes = report__lanes(h, x);
 	assert_word_at(lanes, "hosts.n1.0", "a");
 	assert_word_at(lanes, "hosts.n2.0", "b");
 	assert_int_equal(json_array_size(at(lanes, "hosts.n2")), 1);
@@ -243,7 +246,10 @@ static void a_packet_between_nodes_is_counted_once(void **state)
 
 /* --- places ----------------------------------------------------------------------------------- */
 
-/* A pod is on the side of its endpoint; what it wrote and lost is that side's. It claims nothing while it is gone. */
+/*
+ * A pod is on the side of its endpoint; what it wrote and lost is that side's. It claims nothing
+ * while it is gone.
+ */
 static void pods_are_where_their_endpoint_is(void **state)
 {
 	static const char place[] = "{\"t_ns\":%d" MS_JSON ",\"type\":\"place\",\"place\":\"n1/x\","

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_merge_nodes.c: the nodes of a merged record: their clocks, their segments, and those that are missing. */
+/*
+ * test_merge_nodes.c: the nodes of a merged record: their clocks, their segments, and those that
+ * are missing.
+ */
 #include "unit/report/scene.h"
 
 static bool says(const json_t *summary, const char *words)
@@ -52,7 +55,9 @@ static void claims_of_two_clocks(void **state)
 			may = json_number_value(at(sum, "split_brain.resources.0.may_overlap_s"));
 			if (known)
 				assert_number(sum, "cluster.clock_epsilon_ms", 300);
-			/* from the first sample's answer, 12001, to the last one's sending, 13980 */
+			/*
+			 * from the first sample's answer, 12001, to the last one's sending, 13980
+			 */
 			assert_true(must > (known && !same ? 1.578 : 1.978));
 			assert_true(must < (known && !same ? 1.580 : 1.980));
 			/* from 11980 to 14001 */
@@ -211,7 +216,7 @@ static void a_node_is_missing(void **state)
 	for (int ended = 0; ended < 2; ended++) {
 		_cleanup_(cleanup_history) struct history *h = NULL;
 		_cleanup_json_ json_t *sum = NULL;
-		struct record_part part = {.clock_offset_ns = RECORD_CLOCK_UNKNOWN,
+		struct merge_input part = {.clock_offset_ns = RECORD_CLOCK_UNKNOWN,
 					   .clock_epsilon_ns = RECORD_CLOCK_UNKNOWN};
 		struct scene s;
 		struct events e;
@@ -223,7 +228,7 @@ static void a_node_is_missing(void **state)
 			ev__end(&e, 30000, "complete", 0);
 		scene__take(&s, &e);
 		part.file = s.paths[0];
-		assert_int_equal(record__merge_parts(&part, 1, missing, s.out, &s.err), 0);
+		assert_int_equal(record__merge(&part, 1, missing, s.out, &s.err), 0);
 		assert_int_equal(history__load(s.dir, &h, &s.err), 0);
 		sum = analysis__summary(h);
 		assert_word_at(sum, "status", "failed");

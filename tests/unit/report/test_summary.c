@@ -455,7 +455,7 @@ static void series(void **state)
 	ev__read(&e, "n1", 3, 50, 160, "ok", true);
 	ev__read(&e, "n1", 3, -50, -10, "fail", true);
 	h = ev__history(&e);
-	csv = analysis__series_csv(h);
+	csv = report__series_csv(h);
 	assert_string_equal(csv, "t_s,node,rx_packets,rx_bytes,tx_packets,tx_bytes,rx_syn,tx_syn,"
 				 "rx_rst,tx_rst,dropped,"
 				 "adds_acked,adds_failed,adds_unknown,reads_ok,reads_failed\r\n"
@@ -484,7 +484,7 @@ static void junit(void **state)
 	ev__end(&e, 30000, "complete", 0);
 	h = ev__history(&e);
 	s = analysis__summary(h);
-	xml = analysis__junit(h, s);
+	xml = report__junit(h, s);
 	assert_non_null(strstr(
 		xml, "tests=\"4\" failures=\"1\" errors=\"2\" skipped=\"0\" time=\"30.000\""));
 	assert_non_null(strstr(xml, "name=\"writes.acked &gt;= 1\" time=\"0\">"));
@@ -509,7 +509,7 @@ static void junit_without_expectations(void **state)
 	ev__end(&e, 30000, "complete", 0);
 	h = ev__history(&e);
 	s = analysis__summary(h);
-	xml = analysis__junit(h, s);
+	xml = report__junit(h, s);
 	assert_non_null(strstr(xml, "tests=\"1\" failures=\"0\" errors=\"1\""));
 	assert_non_null(strstr(xml, "unknown: fault `cut` hit no packet"));
 }

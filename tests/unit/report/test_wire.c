@@ -188,7 +188,7 @@ static void numbers_and_lanes(void **state)
 		if (analysis__holds(h, s, holds[i], &err) != 1)
 			fail_msg("%s: %s", holds[i], err.msg);
 	}
-	lanes = analysis__lanes(h, s);
+	lanes = report__lanes(h, s);
 	groups = json_object_get(lanes, "groups");
 	json_array_foreach(groups, i, v)
 		if (!strcmp(json_string_value(json_object_get(v, "id")), "wire"))

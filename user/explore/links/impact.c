@@ -255,19 +255,19 @@ int link__judge(json_t *link, const struct history *h, const char *run, bool las
 	bool again;
 	int n = 0;
 
-	if (!h->n_faults || !h->faults[0].happened.n)
+	if (!h->n_faults || !h->faults[0].actual.n)
 		return 0;
 
 	for (size_t i = 0; i < h->n_faults; i++) {
 		struct episode x = {.h = h,
-				    .before_ns = h->faults[0].happened.v[0].start_ns,
+				    .before_ns = h->faults[0].actual.v[0].start_ns,
 				    .end_ns = h->duration_ns};
 
-		if (!h->faults[i].happened.n)
+		if (!h->faults[i].actual.n)
 			break;
-		x.w = h->faults[i].happened.v[0];
-		if (i + 1 < h->n_faults && h->faults[i + 1].happened.n)
-			x.end_ns = h->faults[i + 1].happened.v[0].start_ns;
+		x.w = h->faults[i].actual.v[0];
+		if (i + 1 < h->n_faults && h->faults[i + 1].actual.n)
+			x.end_ns = h->faults[i + 1].actual.v[0].start_ns;
 		read_requests(&x);
 		o = describe(&x, i);
 		/* Both results may be due to a slow machine. */

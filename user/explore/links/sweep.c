@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* sweep.c: disturbs each link between services alone, and prints what users noticed. */
-#include "cli/cli.h"
+#include "judge/analysis/analysis.h"
+#include "lib/cleanup.h"
 #include "explore/explore.h"
 
 #include "record/reader/history.h"
@@ -27,7 +28,7 @@ struct sweep {
 	char *text; /* of the experiment, for all runs */
 	struct history *control;
 	json_t *links, *summary;
-	struct trial {
+	struct link_progress {
 		size_t first; /* fault of the next trial */
 		int tries;
 		bool done;
@@ -54,7 +55,9 @@ static int start(struct sweep *s, const char *name, const struct variant *v, siz
 	_cleanup_free_ char *text = NULL, *path = path_of(s, name);
 	int r = variant__write(s->text, v, &text, err);
 
-	return r ?: pool__start(s->pool, path, text, id, err);
+	if (r)
+		return r;
+	return pool__start(s->pool, path, text, id, err);
 }
 
 /* Wait for the end of any run. -EINTR: the user has stopped us. */
@@ -87,8 +90,12 @@ static int watch(struct sweep *s, struct error *err)
 	struct pool_result res = {0};
 	int r = start(s, "control", &v, 0, err);
 
-	r = r ?: wait_any(s, &res);
-	r = r ?: load(s, "control", &res, &s->control, err);
+	if (r)
+		return r;
+	r = wait_any(s, &res);
+	if (r)
+		return r;
+	r = load(s, "control", &res, &s->control, err);
 	json_decref(res.summary);
 	if (r)
 		return r;
@@ -108,7 +115,7 @@ static int watch(struct sweep *s, struct error *err)
 static const char *name_of(const struct sweep *s, size_t i, char *buf, size_t size)
 {
 	const json_t *link = json_array_get(s->links, i);
-	const struct trial *t = &s->trials[i];
+	const struct link_progress *t = &s->trials[i];
 	struct text name = text__in(buf, size);
 
 	/* Names may have a `-` too: the number tells a-b > c from a > b-c. */
@@ -135,20 +142,21 @@ static int take(struct sweep *s, const struct pool_result *res, struct error *er
 {
 	json_t *link = json_array_get(s->links, res->id);
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	struct trial *t = &s->trials[res->id];
+	struct link_progress *t = &s->trials[res->id];
 	int64_t duration_ns;
 	_cleanup_free_ char *more = NULL;
 	char name[200];
 	int r = load(s, name_of(s, res->id, name, sizeof(name)), res, &h, err);
 
-	r = r ?: link__judge(link, h, name, t->tries == REPEATS);
+	if (!r)
+		r = link__judge(link, h, name, t->tries == REPEATS);
 	if (r <= 0 && ++t->tries <= REPEATS)
 		return 1;
-	if (r <= 0)
-		return r
-			       ?: err__set(err, -EIO,
-					   "runs/%s: users were not served before the first fault",
-					   name);
+	if (r < 0)
+		return r;
+	if (!r)
+		return err__set(err, -EIO, "runs/%s: no request succeeded before the first fault",
+				name);
 	t->first += (size_t)r;
 	t->tries = 0;
 	more = link__faults(link, t->first, s->o->hold_ns, &duration_ns);
@@ -157,43 +165,39 @@ static int take(struct sweep *s, const struct pool_result *res, struct error *er
 	return more != NULL;
 }
 
-static void say(const struct sweep *s, size_t i, size_t done)
-{
-	const json_t *link = json_array_get(s->links, i), *f;
-	size_t k;
-
-	if (s->o->json || cli_quiet)
-		return;
-	printf("  %zu of %zu  %s > %s", done, json_array_size(s->links),
-	       json__text(link, "from", ""), json__text(link, "to", ""));
-	json_array_foreach(json_object_get(link, "faults"), k, f)
-		printf("%s %s: %s", k ? ";" : ":", json__text(f, "fault", ""),
-		       json__text(f, "says", ""));
-	printf("\n");
-	fflush(stdout);
-}
-
-static int disturb(struct sweep *s, struct error *err)
+static int test_links(struct sweep *s, link_done_fn *link_done, struct error *err)
 {
 	const size_t n = json_array_size(s->links);
 	size_t next = 0, done = 0;
-	int r = 0;
+	int r;
 
 	s->trials = xcalloc(n, sizeof(*s->trials));
-	while (done < n && !r) {
+	while (done < n) {
 		struct pool_result res = {0};
 
-		while (next < n && pool__has_room(s->pool) && !r)
+		while (next < n && pool__has_room(s->pool)) {
 			r = begin(s, next++, err);
-		r = r ?: wait_any(s, &res);
-		r = r ?: take(s, &res, err);
+			if (r)
+				return r;
+		}
+		r = wait_any(s, &res);
+		if (r)
+			return r;
+		r = take(s, &res, err);
 		json_decref(res.summary);
-		if (r == 1)
-			r = begin(s, res.id, err);
-		else if (!r)
-			say(s, res.id, ++done);
+		if (r < 0)
+			return r;
+		if (!r) {
+			done++;
+			if (link_done)
+				link_done(json_array_get(s->links, res.id), done, n);
+			continue;
+		}
+		r = begin(s, res.id, err);
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
 /* ---- the result ---- */
@@ -208,78 +212,27 @@ static json_t *expected(const struct experiment *e)
 	return list;
 }
 
-#define ROW "  %-30s %-16s %-16s %s"
-
-static void print_table(const json_t *links)
-{
-	const json_t *link;
-	size_t i;
-
-	printf("\n" ROW "\n", "link", "cut", "delay", "reset");
-	json_array_foreach(links, i, link) {
-		const double retries = json__number(link, "retries", 1);
-		char name[200];
-
-		snprintf(name, sizeof(name), "%s > %s", json__text(link, "from", ""),
-			 json__text(link, "to", ""));
-		printf(ROW, name, json__text(link, "cut", "-"), json__text(link, "delay", "-"),
-		       json__text(link, "reset", "-"));
-		if (retries >= 2)
-			printf(", calls %.0f-fold", retries);
-		printf("\n");
-	}
-}
-
-static int finish(struct sweep *s, struct error *err)
-{
-	json_auto_t *expect = expected(s->e);
-	int r;
-
-	links__decide(s->summary, expect);
-	r = report__links(s->o->out, s->control, s->summary, err);
-	if (s->o->json) {
-		cli__print_json(s->summary);
-	} else {
-		print_table(s->links);
-		cli__print_summary(s->summary, s->o->out);
-	}
-	if (r)
-		return r;
-	return summary__verdict(s->summary) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;
-}
-
-int explore__links(const struct experiment *e, const struct explore_options *o)
+int explore__links(const struct experiment *e, const struct explore_options *o,
+		   link_done_fn *link_done, json_t **ret_summary, struct error *err)
 {
 	_cleanup_(sweep__reset) struct sweep s = {.e = e, .o = o};
-	/* Services that run already exist only once, so there can be only one trial at a time. */
+	/* Without a lab there is only one copy of the services, so trials cannot overlap. */
 	const size_t jobs = e->has_lab ? o->jobs : 1;
-	_cleanup_free_ char *runs = NULL;
-	struct error err = {0};
-	int r;
+	json_auto_t *expect = expected(e);
+	int r = explore__pool(o, jobs, &s.pool, err);
 
-	if (!e->n_workloads)
-		return cli__error(
-			EXIT_USAGE,
-			"%s: no `workloads` in `observe`; expected clients that use the services as users do",
-			e->file);
-	runs = xasprintf("%s/runs", o->out);
-	mkdir(o->out, 0777);
-	if (mkdir(runs, 0777) < 0)
-		return cli__error(EXIT_USAGE, "%s: %s%s", runs, strerror(errno),
-				  errno == EEXIST ? "; choose another directory with --out" : "");
-	r = explore__pool(o, jobs, &s.pool, &err);
-	r = r ?: links__text(e->resolved, link__patience(o->hold_ns), &s.text, &err);
-	r = r ?: watch(&s, &err);
-	r = r ?: disturb(&s, &err);
-	r = r ?: finish(&s, &err);
-	if (r >= 0)
+	if (r)
 		return r;
-	if (r == -EINTR) {
-		pool__free(s.pool); /* ends the runs */
-		s.pool = NULL;
-		return cli__error(EXIT_INTERRUPTED, "interrupted; the network is as it was before");
-	}
-	if (!err.msg[0])
-		err__set(&err, r, "%s", strerror(-r));
-	return cli__fail(EXIT_RUNTIME, &err);
+	r = links__text(e->resolved, link__patience(o->hold_ns), &s.text, err);
+	if (r)
+		return r;
+	r = watch(&s, err);
+	if (r)
+		return r;
+	r = test_links(&s, link_done, err);
+	if (r)
+		return r;
+	links__decide(s.summary, expect);
+	*ret_summary = json_incref(s.summary);
+	return report__links(o->out, s.control, s.summary, err);
 }

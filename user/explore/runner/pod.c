@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* pod.c: copies chaos into the pod of a trial; runs the trial and prints its result. */
-#include "cli/cli.h"
-#include "explore/explore.h"
+#include "explore/runner/pod.h"
+#include "lib/cleanup.h"
+#include "spec/experiment/experiment.h"
 
 #include "explore/runner/cluster.h"
 #include "explore/runner/archive.h"
@@ -65,21 +66,24 @@ static int copy_loader(struct dl_phdr_info *info, size_t size, void *arg)
 	return 0;
 }
 
-int explore__install(const char *dir)
+int pod__install(const char *dir, struct error *err)
 {
-	struct error err = {0};
-	struct install i = {dir, &err};
+	struct install i = {dir, err};
 	int r;
 
 	for (size_t k = 0; k < ARRAY_SIZE(client_libraries); k++)
 		dlopen(client_libraries[k], RTLD_LAZY | RTLD_LOCAL);
-	r = copy("/proc/self/exe", dir, "chaos", &err)
-		    ?: dl_iterate_phdr(copy_library, &i)
-		    ?: dl_iterate_phdr(copy_loader, &i);
-	return r ? cli__fail(EXIT_RUNTIME, &err) : 0;
+	r = copy("/proc/self/exe", dir, "chaos", err);
+	if (r)
+		return r;
+	r = dl_iterate_phdr(copy_library, &i);
+	if (r)
+		return r;
+	return dl_iterate_phdr(copy_loader, &i);
 }
 
-int explore__in_pod(const char *file, const struct explore_options *o)
+int pod__run_trial(const char *file, const volatile int *stop, int wake_fd, json_t **ret,
+		   struct error *err)
 {
 	/* The loader of this image does not find the libraries of chaos by itself. */
 	static const char *const chaos[] = {CLUSTER_LOADER, "--library-path", CLUSTER_CHAOS,
@@ -88,8 +92,6 @@ int explore__in_pod(const char *file, const struct explore_options *o)
 	_cleanup_(cleanup_pool) struct pool *pool = pool__new(chaos, 1);
 	_cleanup_free_ char *text = NULL;
 	struct pool_result res = {0};
-	json_auto_t *parcel = NULL;
-	struct error err = {0};
 	size_t len;
 	int r = file__read_at(AT_FDCWD, file, EXPERIMENT_MAX_BYTES, false, &text, &len);
 
@@ -97,19 +99,17 @@ int explore__in_pod(const char *file, const struct explore_options *o)
 	mkdir("/run", 0755);
 	mkdir("/tmp", 01777);
 	if (r)
-		err__set(&err, r, "cannot read %s: %s", file, strerror(-r));
-	else
-		r = pool__start(pool, dir, text, 0, &err);
-	r = r ?: -EAGAIN;
-	while (r == -EAGAIN && !*o->stop)
-		r = pool__wait(pool, NS_PER_S, o->wake_fd, &res);
-	if (*o->stop)
-		return EXIT_INTERRUPTED;
+		return err__set(err, r, "cannot read %s: %s", file, strerror(-r));
+	r = pool__start(pool, dir, text, 0, err);
+	if (r)
+		return r;
+	do
+		r = pool__wait(pool, NS_PER_S, wake_fd, &res);
+	while (r == -EAGAIN && !*stop);
+	if (*stop)
+		r = -EINTR;
 	if (!r)
-		parcel = parcel__pack(&res, dir);
+		*ret = parcel__pack(&res, dir);
 	json_decref(res.summary);
-	if (!parcel)
-		return cli__fail(EXIT_RUNTIME, &err);
-	cli__print_json(parcel);
-	return 0;
+	return r;
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* corpus.c: faults of earlier searches, one in a file. New searches try them first. */
-#include "explore/search/trials.h"
+#include "explore/search/corpus.h"
 
 #include "lib/cleanup.h"
 #include "lib/file.h"
@@ -52,34 +52,43 @@ static bool fits(const struct trials *t, const struct trial *trial)
 	       !experiment__parse("corpus", text, strlen(text), t->seed, &e, NULL);
 }
 
-int corpus__try(struct trials *t, struct error *err)
+static int replay_file(struct trials *t, const char *path, struct error *err)
 {
+	json_auto_t *j = json_load_file(path, 0, NULL);
+	struct repeated all;
+	struct trial trial;
+	size_t id;
+	int r;
+
+	if (trial__from_json(json_object_get(j, "trial"), &trial) < 0 || !trial.n)
+		return err__set(err, -EINVAL, "%s does not contain a trial", path);
+	if (!fits(t, &trial))
+		return 0;
+	/* A resumed search may have run it already. */
+	trials__count(t, &trial, &all);
+	if (all.ended)
+		return 0;
+	while (!pool__has_room(t->pool)) {
+		r = trials__wait(t, &id, err);
+		if (r)
+			return r;
+	}
+	return trials__start(t, &trial, err);
+}
+
+int corpus__replay(struct trials *t, struct error *err)
+{
+	_cleanup_(globfree) glob_t files = {0};
 	char pattern[4096];
-	glob_t found = {0};
-	int r = 0;
 
 	snprintf(pattern, sizeof(pattern), "%s/corpus/*.json", t->o->out);
-	if (glob(pattern, 0, NULL, &found))
+	if (glob(pattern, 0, NULL, &files))
 		return 0;
-	for (size_t i = 0; !r && i < found.gl_pathc; i++) {
-		json_auto_t *j = json_load_file(found.gl_pathv[i], 0, NULL);
-		struct repeated all;
-		struct trial trial;
-		size_t id;
+	for (size_t i = 0; i < files.gl_pathc; i++) {
+		int r = replay_file(t, files.gl_pathv[i], err);
 
-		if (trial__from_json(json_object_get(j, "trial"), &trial) < 0 || !trial.n) {
-			r = err__set(err, -EINVAL, "%s holds no trial", found.gl_pathv[i]);
-			break;
-		}
-		if (!fits(t, &trial))
-			continue;
-		/* A search that was resumed may have tried it already. */
-		trials__count(t, &trial, &all);
-		while (!r && !all.ended && !pool__has_room(t->pool))
-			r = trials__wait(t, &id, err);
-		if (!r && !all.ended)
-			r = trials__start(t, &trial, err);
+		if (r)
+			return r;
 	}
-	globfree(&found);
-	return r;
+	return 0;
 }

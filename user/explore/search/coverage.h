@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * coverage.h: a map of the faults that a search has tried, with their results, for its HTML page. Pure.
+ * coverage.h: a map of the faults that a search has tried, with their results, for its HTML page.
+ * Pure.
  */
 #ifndef CHAOS_EXPLORE_MAP_H
 #define CHAOS_EXPLORE_MAP_H

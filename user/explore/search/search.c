@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* search.c: runs trials until one breaks the system, and looks for its simplest form. */
-#include "cli/cli.h"
+#include "explore/search/corpus.h"
+#include "lib/cleanup.h"
 #include "explore/search/trials.h"
 
 #include "explore/search/coverage.h"
@@ -21,13 +22,6 @@ struct found {
 	struct trial passes; /* a shorter fault, which does not break it; .n == 0: none is known */
 };
 
-static void say_busy(void)
-{
-	if (!cli_quiet)
-		printf("      The service is bad without faults too: this machine is too busy. "
-		       "From now on only lost or wrong data count.\n");
-}
-
 /* Run without faults. 0: healthy; 1: it fails, and a message was printed; or a negative errno. */
 static int control(struct trials *t, struct error *err)
 {
@@ -41,14 +35,8 @@ static int control(struct trials *t, struct error *err)
 	seen = &t->record.v[0].seen;
 	t->only_harm = seen->verdict == SEEN_BREAKS && seen->service;
 	if (t->only_harm)
-		say_busy();
-	if (t->only_harm || seen->verdict == SEEN_HOLDS)
-		return 0;
-	return cli__error(
-		1, "%s without any fault, so there is nothing to search for: %s; see %s/trials/0",
-		seen->verdict == SEEN_BREAKS ? "this experiment fails"
-					     : "this experiment has no clear verdict",
-		seen->broke, t->o->out);
+		t->ui->overloaded();
+	return !t->only_harm && seen->verdict != SEEN_HOLDS;
 }
 
 static int read_places(struct trials *t, struct error *err)
@@ -110,7 +98,7 @@ static int start_next(struct trials *t, size_t n_before, struct error *err)
 	    !(t->o->random ? strategy__draw : strategy__next)(&s, &next))
 		return 0;
 	r = trials__start(t, &next, err);
-	return r ?: 1;
+	return r ? r : 1;
 }
 
 /* Repeat trial @id. 1: it breaks the system in most runs. 0: it does not, or wait for more. */
@@ -126,7 +114,7 @@ static int repeat(struct trials *t, size_t id, bool *calm, struct error *err)
 		r = trials__check_calm(t, trials__duration(t, &trial), err);
 		*calm = !t->only_harm;
 		if (!r && t->only_harm)
-			say_busy();
+			t->ui->overloaded();
 		return r;
 	}
 	r = trials__repeat(t, &trial, REPEATS + 1, true, &again, err);
@@ -140,10 +128,13 @@ static int repeat(struct trials *t, size_t id, bool *calm, struct error *err)
 /* Run trials until one breaks the system in most runs. 1: @ret is this trial; 0: none did. */
 static int search(struct trials *t, struct trial *ret, struct error *err)
 {
-	const size_t n_before = t->record.n;
 	bool calm = false;
-	size_t id;
-	int r = 0;
+	size_t n_before, id;
+	int r = corpus__replay(t, err);
+
+	if (r)
+		return r;
+	n_before = t->record.n;
 
 	while (r >= 0) {
 		id = find_broken(t);
@@ -189,7 +180,9 @@ static int still_breaks(struct trials *t, const struct trial *trial, struct erro
 	struct repeated again;
 	int r = trials__repeat(t, trial, TRIES, true, &again, err);
 
-	return r ?: again.breaks > again.runs / 2;
+	if (r)
+		return r;
+	return again.breaks > again.runs / 2;
 }
 
 static int simplify(struct trials *t, struct found *f, struct error *err)
@@ -300,7 +293,7 @@ static int write_map(const struct trials *t, const struct found *f, struct error
 				  tell(t, &f->passes, false));
 	}
 	map = map__make(t->e->name, &t->record, &t->servers, t->o->actions, found);
-	return report__map(t->o->out, map, err);
+	return report__search(t->o->out, map, err);
 }
 
 /* Could a length between the one that passes and the one that breaks still be tried? */
@@ -313,46 +306,61 @@ static bool is_between(const struct found *f)
 	return false;
 }
 
-static void print_found(const struct trials *t, const struct found *f, const struct repeated *all)
+static void describe_finding(const struct trials *t, const struct found *f,
+			     const struct repeated *all, struct search_result *ret)
 {
-	_cleanup_free_ char *words = trials__words(t, &f->trial);
-	_cleanup_free_ char *shorter = trials__words(t, &f->passes);
-	struct repeated passes;
+	struct repeated shorter;
 
-	printf("\nFound: %s\n", t->record.v[all->broke].seen.broke);
-	printf("  breaks in %zu of %zu runs: %s (%s/trials/%zu)\n", all->breaks, all->runs, words,
-	       t->o->out, all->broke);
-	if (f->passes.n) {
-		trials__count(t, &f->passes, &passes);
-		printf("  passes in %zu of %zu runs: %s (%s/trials/%zu)\n",
-		       passes.runs - passes.breaks, passes.runs, shorter, t->o->out, passes.passed);
-	}
-	if (f->passes.n && trials__is_over(t) && is_between(f))
-		printf("  The search ended after the time of --for: a shorter fault may break the system too\n");
-	printf("Repeat it: chaos run %s/minimal.yaml\nWhat was tried: %s/explore.html\n", t->o->out,
-	       t->o->out);
+	ret->outcome = SEARCH_FOUND;
+	ret->failure = t->record.v[all->broke].seen;
+	ret->failing = (struct search_example){trials__words(t, &f->trial), all->breaks, all->runs,
+					       all->broke};
+	if (!f->passes.n)
+		return;
+	trials__count(t, &f->passes, &shorter);
+	ret->passing =
+		(struct search_example){trials__words(t, &f->passes), shorter.runs - shorter.breaks,
+					shorter.runs, shorter.passed};
+	ret->shrink_incomplete = trials__is_over(t) && is_between(f);
 }
 
-/* Write the result. With @shrink, look for simpler and shorter forms first. */
-static int finish(struct trials *t, struct found *f, bool shrink, struct error *err)
+/* Minimize the finding: simplify its faults, then shorten each of them. */
+static int shrink(struct trials *t, struct found *f, struct error *err)
+{
+	int r = simplify(t, f, err);
+
+	if (r)
+		return r;
+	for (size_t i = 0; i < f->trial.n; i++) {
+		r = shorten(t, f, i, err);
+		if (r)
+			return r;
+	}
+	return 0;
+}
+
+/* Confirm the finding by repeating it, and write the result files. */
+static int confirm(struct trials *t, const struct found *f, struct search_result *ret,
+		   struct error *err)
 {
 	struct repeated all;
-	int r = 0;
+	int r = trials__repeat(t, &f->trial, REPEATS, false, &all, err);
 
-	t->doing = "shrinking";
-	if (shrink)
-		r = simplify(t, f, err);
-	for (size_t i = 0; !r && shrink && i < f->trial.n; i++)
-		r = shorten(t, f, i, err);
-	if (!r)
-		r = trials__repeat(t, &f->trial, REPEATS, false, &all, err);
-	if (!r && all.broke == SIZE_MAX)
-		r = err__set(err, -ENODATA,
-			     "the fault that broke the system did not break it again");
-	r = r ?: write_minimal(t, f, &all, err) ?: write_map(t, f, err) ?: corpus__add(t, &f->trial);
-	if (!r)
-		print_found(t, f, &all);
-	return r;
+	if (r)
+		return r;
+	if (all.broke == SIZE_MAX)
+		return err__set(err, -ENODATA, "the failure could not be reproduced");
+	r = write_minimal(t, f, &all, err);
+	if (r)
+		return r;
+	r = write_map(t, f, err);
+	if (r)
+		return r;
+	r = corpus__add(t, &f->trial);
+	if (r)
+		return r;
+	describe_finding(t, f, &all, ret);
+	return 0;
 }
 
 /* Trials with faults that have ended; with @measured only those with a clear outcome. */
@@ -369,79 +377,74 @@ static size_t count_trials(const struct trials *t, bool measured)
 	return n;
 }
 
-/* Returns the exit status, or a negative errno. */
-static int explore(struct trials *t, struct error *err)
+/* The phases of a search in order: control run, corpus, search, shrinking, confirmation. */
+static int run_phases(struct trials *t, struct search_result *ret, struct error *err)
 {
 	struct found found = {0};
-	size_t tried;
-	int r = control(t, err), often;
+	bool reproducible;
+	int r = control(t, err);
 
-	if (r)
-		return r > 0 ? EXIT_USAGE : r;
-	r = read_places(t, err) ?: corpus__try(t, err) ?: search(t, &found.trial, err);
-	if (r < 0) {
-		if (r == -EINTR)
-			write_map(t, NULL, NULL);
+	if (r < 0)
 		return r;
+	if (r) {
+		ret->outcome = SEARCH_CONTROL_FAILED;
+		ret->failure = t->record.v[0].seen;
+		return 0;
 	}
-	often = r;
-	if (often || find_rare(t, &found.trial)) {
-		r = finish(t, &found, often && !corpus__has(t, &found.trial), err);
-		return r ?: EXIT_EXPECTATION;
+	r = read_places(t, err);
+	if (r)
+		return r;
+	r = search(t, &found.trial, err);
+	if (r == -EINTR)
+		write_map(t, NULL, NULL);
+	if (r < 0)
+		return r;
+	reproducible = r;
+	if (reproducible || find_rare(t, &found.trial)) {
+		t->doing = "shrinking";
+		r = reproducible && !corpus__has(t, &found.trial) ? shrink(t, &found, err) : 0;
+		if (r)
+			return r;
+		return confirm(t, &found, ret, err);
 	}
 	r = write_map(t, NULL, err);
-	if (!r && !count_trials(t, true))
-		r = err__set(
-			err, -ENODATA,
-			"no trial had a clear result; more time (--for) or a calmer machine (--jobs 1) may help");
 	if (r)
 		return r;
-	tried = count_trials(t, false);
-	printf("Nothing found in %zu trial%s. What was tried: %s/explore.html\n", tried,
-	       tried == 1 ? "" : "s", t->o->out);
-	return EXIT_HOLDS;
+	if (!count_trials(t, true))
+		return err__set(
+			err, -ENODATA,
+			"all trials were inconclusive; more time (--for) or less load on this host (--jobs 1) may help");
+	ret->outcome = SEARCH_NOTHING;
+	return 0;
 }
 
-static bool has_servers(const struct experiment *e)
+int explore__search(const struct experiment *e, const struct explore_options *o,
+		    const struct search_ui *ui, struct search_result *ret, struct error *err)
 {
-	for (size_t i = 0; i < e->n_nodes; i++)
-		if (e->nodes[i].n_run)
-			return true;
-	return false;
+	static const char *const outcome_names[] = {[SEARCH_NOTHING] = "nothing",
+						    [SEARCH_FOUND] = "found",
+						    [SEARCH_CONTROL_FAILED] = "control"};
+	_cleanup_(trials__close) struct trials t = {.record.fd = -1};
+	struct search_result result = {0};
+	int r = trials__open(&t, e, o, ui, err);
+
+	if (r)
+		return r;
+	if (t.record.resumed)
+		ui->resumed(o->out, count_trials(&t, false));
+	r = run_phases(&t, &result, err);
+	if (r)
+		return r;
+	/* A failed control run also finishes the log, so that the next search repeats it. */
+	record__finish(&t.record, outcome_names[result.outcome]);
+	result.n_trials = count_trials(&t, false);
+	*ret = result;
+	return 0;
 }
 
-int explore__search(const struct experiment *e, const struct explore_options *o)
+void search_result__reset(struct search_result *r)
 {
-	struct error err = {0};
-	struct trials t;
-	size_t tried;
-	int r;
-
-	if (!has_servers(e))
-		return cli__error(
-			EXIT_USAGE,
-			"%s: no servers in `lab`; the search starts them anew for each trial",
-			e->file);
-	r = trials__open(&t, e, o, &err);
-	if (!r && e->n_faults && !cli_quiet)
-		printf("The faults of %s are left out\n", e->file);
-	if (!r && t.record.resumed) {
-		tried = count_trials(&t, false);
-		printf("going on with the search in %s, after %zu trial%s\n", o->out, tried,
-		       tried == 1 ? "" : "s");
-	}
-	if (!r)
-		r = explore(&t, &err);
-	/* Without a healthy control run, the next search begins with another one. */
-	if (r >= 0)
-		record__finish(&t.record, r == EXIT_HOLDS	  ? "nothing"
-					  : r == EXIT_EXPECTATION ? "found"
-								  : "control");
-	trials__close(&t);
-	if (r == -EINTR)
-		return cli__error(EXIT_INTERRUPTED,
-				  "interrupted; the same command goes on from here");
-	if (r < 0 && !err.msg[0])
-		err__set(&err, r, "%s", strerror(-r));
-	return r < 0 ? cli__fail(r == -EINVAL ? EXIT_USAGE : EXIT_RUNTIME, &err) : r;
+	free(r->failing.faults);
+	free(r->passing.faults);
+	*r = (struct search_result){0};
 }

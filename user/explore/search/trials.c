@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/trials.h"
 
-#include "cli/cli.h"
+#include "lib/cleanup.h"
+#include "run/run.h"
 
 #include "explore/search/minimal.h"
 #include "lib/clock.h"
@@ -15,61 +16,17 @@ enum { ATTEMPTS = 3, CALM_RUNS = 3 };
 #define LATE_NS (4 * NS_PER_S)
 #define LATE_MAX_NS (12 * NS_PER_S)
 
-/* ---- output: one line for each trial; on a terminal, also a status line below them ---- */
-
-static bool on_terminal(void)
+static void report_progress(const struct trials *t)
 {
-	return !cli_quiet && cli__is_screen();
+	t->ui->progress(&(struct search_progress){.phase = t->doing,
+						  .trial = t->record.n - 1,
+						  .running = pool__running(t->pool),
+						  .elapsed_ns = clock__now() - t->start_ns,
+						  .budget_ns = t->o->for_ns});
 }
-
-static void clear_status(void)
-{
-	if (on_terminal())
-		cli__print_frame("\r\033[K", 4);
-}
-
-static void draw_status(const struct trials *t)
-{
-	const int64_t s = (clock__now() - t->start_ns) / NS_PER_S;
-	char line[160];
-	int n;
-
-	if (!on_terminal())
-		return;
-	n = snprintf(line, sizeof(line), "\r\033[K%s: trial %zu, %zu running, %d:%02d of %d:%02d",
-		     t->doing, t->record.n - 1, pool__running(t->pool), (int)(s / 60),
-		     (int)(s % 60), (int)(t->o->for_ns / NS_PER_S / 60),
-		     (int)(t->o->for_ns / NS_PER_S % 60));
-	cli__print_frame(line, (size_t)n);
-	fflush(stdout);
-}
-
-static void print_trial(const struct trials *t, size_t id, const char *words)
-{
-	static const char *const codes[] = {[SEEN_BREAKS] = "\033[1;31m",
-					    [SEEN_HOLDS] = "\033[32m",
-					    [SEEN_UNKNOWN] = "\033[33m",
-					    [SEEN_DISTURBED] = "\033[2m"};
-	const struct seen *s = &t->record.v[id].seen;
-	const bool colour = cli__colour();
-
-	if (cli_quiet)
-		return;
-	clear_status();
-	printf("%4zu  ", id);
-	if (colour)
-		cli__print_frame(codes[s->verdict], strlen(codes[s->verdict]));
-	printf("%-9s", seen_words[s->verdict]);
-	if (colour)
-		cli__print_frame("\033[0m", 4);
-	printf("  %s%s%s\n", words, *s->broke ? ": " : "", s->broke);
-	fflush(stdout);
-}
-
-/* ---- trials ---- */
 
 int trials__open(struct trials *t, const struct experiment *e, const struct explore_options *o,
-		 struct error *err)
+		 const struct search_ui *ui, struct error *err)
 {
 	/* The text identifies the search: without a random seed, it is equal for equal files. */
 	const struct variant plain = {.duration_ns = e->duration_ns};
@@ -77,21 +34,29 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 	char path[4096];
 	int r;
 
-	*t = (struct trials){
-		.e = e, .o = o, .start_ns = clock__now(), .doing = "control", .seed = o->seed};
+	*t = (struct trials){.e = e,
+			     .o = o,
+			     .ui = ui,
+			     .start_ns = clock__now(),
+			     .doing = "control",
+			     .seed = o->seed};
 	t->record.fd = -1;
 	if (mkdir(o->out, 0777) < 0 && errno != EEXIST)
 		return err__set(err, -errno, "cannot make %s: %s", o->out, strerror(errno));
 	snprintf(path, sizeof(path), "%s/trials", o->out);
 	mkdir(path, 0777);
 	r = explore__pool(o, o->jobs, &t->pool, err);
-	r = r ?: variant__write(e->resolved, &plain, &text, err);
-	return r ?: record__open(o->out, hash__string(text), &t->seed, &t->record, err);
+	if (r)
+		return r;
+	r = variant__write(e->resolved, &plain, &text, err);
+	if (r)
+		return r;
+	return record__open(o->out, hash__string(text), &t->seed, &t->record, err);
 }
 
 void trials__close(struct trials *t)
 {
-	clear_status();
+
 	pool__free(t->pool);
 	record__close(&t->record);
 	servers__reset(&t->servers);
@@ -168,7 +133,7 @@ int trials__wait(struct trials *t, size_t *ret_id, struct error *err)
 	int r;
 
 	for (;;) {
-		draw_status(t);
+		report_progress(t);
 		r = pool__wait(t->pool, TICK_NS, t->o->wake_fd, &res);
 		if (*t->o->stop)
 			r = -EINTR;
@@ -178,7 +143,7 @@ int trials__wait(struct trials *t, size_t *ret_id, struct error *err)
 			return r;
 		seen__read(res.summary, res.status, &seen);
 		json_decref(res.summary);
-		if (res.status == EXIT_USAGE)
+		if (res.status == POOL_REFUSED)
 			return err__set(err, -EINVAL, "%s", res.said);
 		/* Without faults there is always a clear result, unless the machine is too busy. */
 		again = seen.verdict == SEEN_DISTURBED ||
@@ -196,7 +161,7 @@ int trials__wait(struct trials *t, size_t *ret_id, struct error *err)
 	}
 	words = trials__words(t, &t->record.v[res.id].trial);
 	r = record__end(&t->record, res.id, &seen, words);
-	print_trial(t, res.id, words);
+	t->ui->trial_done(res.id, &seen, words);
 	*ret_id = res.id;
 	return r < 0 ? err__set(err, r, "cannot write %s/trials.jsonl: %s", t->o->out, strerror(-r))
 		     : 0;
@@ -234,27 +199,30 @@ void trials__count(const struct trials *t, const struct trial *trial, struct rep
 int trials__repeat(struct trials *t, const struct trial *trial, size_t n, bool majority,
 		   struct repeated *ret, struct error *err)
 {
-	size_t begun, id;
-	int r = 0;
+	size_t started, id;
+	int r;
 
 	trials__count(t, trial, ret);
-	begun = ret->ended;
-	while (!r) {
-		const bool clear =
+	started = ret->ended;
+	for (;;) {
+		const bool decided =
 			majority && (ret->breaks > n / 2 || ret->runs - ret->breaks > n / 2);
 
-		if (!clear && begun < n && pool__has_room(t->pool)) {
+		if (!decided && started < n && pool__has_room(t->pool)) {
 			r = trials__start(t, trial, err);
-			begun++;
+			started++;
 		} else if (pool__running(t->pool)) {
-			/* Also wait if the majority is clear: running trials count too. */
+			/*
+			 * Wait even if the majority is decided, because running trials count too.
+			 */
 			r = trials__wait(t, &id, err);
 			trials__count(t, trial, ret);
 		} else {
-			break;
+			return 0;
 		}
+		if (r)
+			return r;
 	}
-	return r;
 }
 
 int trials__check_calm(struct trials *t, int64_t duration_ns, struct error *err)
@@ -262,15 +230,19 @@ int trials__check_calm(struct trials *t, int64_t duration_ns, struct error *err)
 	const struct trial none = {.tail_ns = duration_ns};
 	const size_t from = t->record.n;
 	size_t id;
-	int r = 0;
+	int r;
 
-	while (!r && (t->record.n < from + CALM_RUNS || pool__running(t->pool)))
-		r = t->record.n < from + CALM_RUNS && pool__has_room(t->pool)
-			    ? trials__start(t, &none, err)
-			    : trials__wait(t, &id, err);
-	for (size_t i = from; !r && i < t->record.n; i++)
+	while (t->record.n < from + CALM_RUNS || pool__running(t->pool)) {
+		if (t->record.n < from + CALM_RUNS && pool__has_room(t->pool))
+			r = trials__start(t, &none, err);
+		else
+			r = trials__wait(t, &id, err);
+		if (r)
+			return r;
+	}
+	for (size_t i = from; i < t->record.n; i++)
 		t->only_harm |= t->record.v[i].seen.verdict != SEEN_HOLDS;
-	return r;
+	return 0;
 }
 
 bool trials__is_over(const struct trials *t)

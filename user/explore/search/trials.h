@@ -11,6 +11,7 @@
 struct trials {
 	const struct experiment *e;
 	const struct explore_options *o;
+	const struct search_ui *ui;
 	struct servers servers;
 	struct record record; /* trial 0 is the control run, without faults */
 	struct pool *pool;
@@ -23,7 +24,7 @@ struct trials {
 
 /* All return 0 or a negative errno with a message; -EINTR: the user has stopped the search. */
 int trials__open(struct trials *t, const struct experiment *e, const struct explore_options *o,
-		 struct error *err);
+		 const struct search_ui *ui, struct error *err);
 void trials__close(struct trials *t);
 
 /* How long a run with @trial takes. This depends on what the runs so far have shown. */
@@ -62,11 +63,6 @@ void trials__count(const struct trials *t, const struct trial *trial, struct rep
 /* Run @trial until it has run @n times in all; with @majority, until the result is clear. */
 int trials__repeat(struct trials *t, const struct trial *trial, size_t n, bool majority,
 		   struct repeated *ret, struct error *err);
-
-/* explore_corpus.c: try the trials that earlier searches have found; keep one; is it kept? */
-int corpus__try(struct trials *t, struct error *err);
-int corpus__add(const struct trials *t, const struct trial *trial);
-bool corpus__has(const struct trials *t, const struct trial *trial);
 
 bool trials__is_over(const struct trials *t); /* the time of --for */
 

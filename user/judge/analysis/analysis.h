@@ -98,8 +98,8 @@ int analysis__holds(const struct history *h, const json_t *summary, const char *
 		    struct error *why);
 
 /* Make series.csv and junit.xml, as text that the caller frees. */
-char *analysis__series_csv(const struct history *h);
-char *analysis__junit(const struct history *h, const json_t *summary);
+char *report__series_csv(const struct history *h);
+char *report__junit(const struct history *h, const json_t *summary);
 
 /*
  * Find the index of workload @name. If @name is NULL, find the only workload that has a check.
@@ -110,8 +110,8 @@ int analysis__checked(const struct history *h, const char *name, size_t *ret, st
 int analysis__export(const struct history *h, size_t workload, bool json, FILE *out);
 
 /* The data for the charts of report.html (new reference); see report/report.h. */
-json_t *analysis__lanes(const struct history *h, const json_t *summary);
-/* analysis__lanes() with a @summary of NULL leaves out the parts that need it. This adds them. */
-void analysis__add_phase(const struct history *h, const json_t *summary, json_t *lanes);
+json_t *report__lanes(const struct history *h, const json_t *summary);
+/* report__lanes() with a @summary of NULL leaves out the parts that need it. This adds them. */
+void report__add_phase_plot(const struct history *h, const json_t *summary, json_t *lanes);
 
 #endif

@@ -21,7 +21,7 @@ static struct checks begin(const struct history *h, size_t w)
 	return (struct checks){.h = h,
 			       .workload = w,
 			       .n_tries = h->workloads[w].is_set ? h->n_ops : h->n_attempts,
-			       .holes = history__has_holes(h)};
+			       .holes = history__is_incomplete(h)};
 }
 
 bool checks__op(const struct checks *c, size_t i, struct history_op *ret)
@@ -75,7 +75,7 @@ struct check_op checks__timed(const struct history *h, const struct history_op *
 		.invoke_ns = o->invoke_ns == HISTORY_NONE ? HISTORY_NONE : o->invoke_ns - error,
 		.complete_ns = o->return_ns + error,
 		.value = o->value,
-		.arg = o->more,
+		.arg = o->aux,
 		.process = o->client,
 		.key = o->key == HISTORY_KEY_NONE ? 0 : (unsigned int)o->key,
 		.outcome = outcomes[o->outcome],
@@ -169,7 +169,7 @@ static void add_ops(struct checks *c)
 /* Add the operations of a set and its final values, except those that explain each other. */
 static bool add_set(struct checks *c, const struct claims *claims)
 {
-	_cleanup_free_ struct history_run *runs = NULL;
+	_cleanup_free_ struct history_range *runs = NULL;
 	_cleanup_(explained__free) struct explained known = {0};
 	size_t n = 0, k = 0, n_ops;
 	struct history_op o;
@@ -292,14 +292,14 @@ static void check_tokens(const struct history *h, size_t w, bool accepted, json_
 		struct history_op o;
 
 		if (!checks__op(&c, i, &o) || o.verb != (accepted ? VERB_USE : VERB_ACQUIRE) ||
-		    o.outcome != OP_OK || (!accepted && o.more == HISTORY_NONE))
+		    o.outcome != OP_OK || (!accepted && o.aux == HISTORY_NONE))
 			continue;
 		op = checks__timed(h, &o);
 		op.kind = accepted ? CHECK_WRITE : CHECK_ACQUIRE;
 		if (accepted)
-			op.arg = o.more == HISTORY_NONE ? 0 : o.more;
+			op.arg = o.aux == HISTORY_NONE ? 0 : o.aux;
 		else
-			op.value = o.more;
+			op.value = o.aux;
 		checks__add(&c, (int)i, op);
 	}
 	if (c.n && accepted)

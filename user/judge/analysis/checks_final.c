@@ -23,7 +23,7 @@ struct check_op checks__final_op(const struct checks *c, int node, enum check_ki
 
 bool checks__final_queue(struct checks *c, const struct claims *claims)
 {
-	_cleanup_free_ struct history_run *runs = NULL;
+	_cleanup_free_ struct history_range *runs = NULL;
 	struct check_op empty;
 	size_t n = 0, k = 0;
 
@@ -98,8 +98,8 @@ static void read_keys(struct checks *c, const struct history_final *f, struct ho
 
 	for (size_t k = 0; k < h->n_keys; k++)
 		h->held[k] = CHECK_NIL;
-	for (size_t i = 0; i < f->n_runs && left; i++)
-		for (int64_t v = f->runs[i].first; v <= f->runs[i].last && left; v++, left--) {
+	for (size_t i = 0; i < f->n_ranges && left; i++)
+		for (int64_t v = f->ranges[i].first; v <= f->ranges[i].last && left; v++, left--) {
 			struct home key = {.value = v};
 			const struct home *at = bsearch(&key, h->v, h->n, sizeof(key), by_home);
 
@@ -136,8 +136,8 @@ void checks__final_count(struct checks *c)
 
 	c->after_ns++;
 	for (size_t i = 0; i < c->h->nodes.n; i++)
-		if (last[i] && last[i]->ok && last[i]->n_runs == 1)
+		if (last[i] && last[i]->ok && last[i]->n_ranges == 1)
 			checks__add(
 				c, -1,
-				checks__final_op(c, (int)i, CHECK_READ, last[i]->runs[0].first));
+				checks__final_op(c, (int)i, CHECK_READ, last[i]->ranges[0].first));
 }

@@ -15,7 +15,7 @@ void explained__free(struct explained *e)
 /* The position of @value in the final set; -1: it is not there, or beyond e->max. */
 static int64_t position(const struct explained *e, int64_t value)
 {
-	const struct history_run *r = runs__find(e->runs, e->n, value);
+	const struct history_range *r = runs__find(e->runs, e->n, value);
 	int64_t k = r ? e->before[r - e->runs] + value - r->first : -1;
 
 	return k < e->max ? k : -1;
@@ -34,7 +34,7 @@ bool explained__by(const struct history_op *o)
 	       o->key == HISTORY_KEY_NONE;
 }
 
-void explained__make(const struct history *h, size_t w, const struct history_run *runs, size_t n,
+void explained__make(const struct history *h, size_t w, const struct history_range *runs, size_t n,
 		     struct explained *ret)
 {
 	*ret = (struct explained){.runs = runs, .n = n, .max = (int64_t)h->n_ops};

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * checks_stream.c: judge/check/stream.h forgets the writes of a long run. The check of registers still
- * needs to know which keys were written, and to which key each value of the final reads belongs.
- * This file stores it.
+ * checks_stream.c: judge/check/stream.h forgets the writes of a long run. The check of registers
+ * still needs to know which keys were written, and to which key each value of the final reads
+ * belongs. This file stores it.
  */
 #include "judge/analysis/internal.h"
 #include "judge/check/check.h"
@@ -26,7 +26,7 @@ static bool is_final(const struct final_homes *x, int64_t value)
 	for (size_t i = 0; i < x->h->nodes.n; i++) {
 		const struct history_final *f = x->last[i];
 
-		if (f && runs__find(f->runs, f->n_runs, value))
+		if (f && runs__find(f->ranges, f->n_ranges, value))
 			return true;
 	}
 	return false;

@@ -163,7 +163,7 @@ static void odd_writes(const struct analysis *a, json_t *out)
 	if (all->diverged > 0)
 		findings__say(out, "The replicas still differed in their final reads");
 	/* if operations are missing from the record, they may have written these values */
-	if (all->unexpected && !history__has_holes(a->h))
+	if (all->unexpected && !history__is_incomplete(a->h))
 		findings__say(out, "%s that nobody wrote appeared in the final reads",
 			      as_several(all->unexpected, "value", "values").v);
 }
@@ -246,7 +246,7 @@ static bool groups__make(const struct history *h, struct groups *g)
 	if (!apart)
 		return false;
 	for (size_t f = 0; f < h->n_faults; f++)
-		if (h->faults[f].partition && h->faults[f].happened.n)
+		if (h->faults[f].partition && h->faults[f].actual.n)
 			part(&h->faults[f], n, apart);
 	for (size_t i = 0; i < n; i++)
 		g->of[i] = (int)i;
@@ -264,8 +264,8 @@ static bool groups__make(const struct history *h, struct groups *g)
 			}
 		}
 	for (size_t i = 0; i < n; i++) {
-		g->size[g->of[i]] += !h->has_places[i];
-		g->nodes += !h->has_places[i];
+		g->size[g->of[i]] += !h->has_instances[i];
+		g->nodes += !h->has_instances[i];
 	}
 	return true;
 }
@@ -301,7 +301,7 @@ static void minority(const struct analysis *a, json_t *out)
 			continue;
 		any = true;
 		for (size_t i = 0; i < h->nodes.n; i++)
-			if (g.of[i] == (int)s && !h->has_places[i])
+			if (g.of[i] == (int)s && !h->has_instances[i])
 				text__add(&t, "%s%s", t.n ? "," : "", h->nodes.v[i]);
 		text__add(&t, ", a minority, acknowledged %s during the cut",
 			  as_several(acks[s], "write", "writes").v);

@@ -31,20 +31,20 @@ static void ordered(const struct history *h, const struct history_fault *f, json
 	};
 	struct text t = {0};
 
-	if (!f->processes_of.n || !f->happened.n || !f->parts.n)
+	if (!f->processes_of.n || !f->actual.n || !f->types.n)
 		return;
 	text__add(&t, "Fault %s: ", f->name);
 	for (size_t i = 0; i < f->processes_of.n; i++)
 		text__add(&t, "%s%s", i ? ", " : "", history__node(h, f->processes_of.v[i]));
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-		if (!strcmp(f->parts.v[0], words[i][0]))
+		if (!strcmp(f->types.v[0], words[i][0]))
 			text__add(&t, " %s", words[i][f->processes_of.n > 1 ? 2 : 1]);
-	for (size_t i = 0; i < f->happened.n && f->happened.n <= TIMES_EACH; i++) {
+	for (size_t i = 0; i < f->actual.n && f->actual.n <= TIMES_EACH; i++) {
 		text__add(&t, "%s at %s, until %s", i ? ", and" : "",
-			  as_time(f->happened.v[i].start_ns).v, as_time(f->happened.v[i].end_ns).v);
+			  as_time(f->actual.v[i].start_ns).v, as_time(f->actual.v[i].end_ns).v);
 	}
-	if (f->happened.n > TIMES_EACH)
-		text__add(&t, " %zu times", f->happened.n);
+	if (f->actual.n > TIMES_EACH)
+		text__add(&t, " %zu times", f->actual.n);
 	findings__take(out, &t);
 }
 
@@ -69,8 +69,8 @@ void findings__servers(const struct analysis *a, json_t *out)
 			  e->command ? e->command : "A server",
 			  e->command && strlen(e->command) > COMMAND_MAX ? "..." : "",
 			  history__node(h, e->node), as_time(e->t_ns).v, e->status);
-		if (e->last && *e->last)
-			text__add(&t, "; it wrote last: %.300s", last_line(e->last));
+		if (e->output_tail && *e->output_tail)
+			text__add(&t, "; it wrote last: %.300s", last_line(e->output_tail));
 		findings__take(out, &t);
 	}
 }

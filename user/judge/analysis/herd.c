@@ -98,8 +98,8 @@ static struct windows stretches(const struct history *h, const struct timing *t,
 	size_t n = 0;
 
 	for (size_t i = 0; i < h->n_faults; i++)
-		for (size_t k = 0; k < h->faults[i].happened.n; k++) {
-			int64_t start = h->faults[i].happened.v[k].start_ns;
+		for (size_t k = 0; k < h->faults[i].actual.n; k++) {
+			int64_t start = h->faults[i].actual.v[k].start_ns;
 
 			*ARRAY_ADD(w.v, w.n) = (struct window){start > 0 ? start : 0, last};
 		}

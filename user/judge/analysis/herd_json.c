@@ -156,14 +156,14 @@ static json_t *service(const struct history *h, const struct service *s)
 /* By node and reason. HISTORY_OTHER: the node is not known. */
 static int by_reason(const void *a, const void *b)
 {
-	const struct history_reason *x = a, *y = b;
+	const struct history_reason_count *x = a, *y = b;
 
 	return CMP(x->node, y->node) ?: strcmp(x->reason, y->reason);
 }
 
-static json_t *reasons(const struct history *h, const struct history_reason *of, size_t n_of)
+static json_t *reasons(const struct history *h, const struct history_reason_count *of, size_t n_of)
 {
-	_cleanup_free_ struct history_reason *v = xcalloc(n_of + 1, sizeof(*v));
+	_cleanup_free_ struct history_reason_count *v = xcalloc(n_of + 1, sizeof(*v));
 	json_t *a = json_array();
 
 	if (n_of)

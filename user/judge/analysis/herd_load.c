@@ -21,7 +21,7 @@ static bool connected(const struct moments *m, size_t i, int64_t *ret)
 	if (!history__attempt(m->h, i, &a))
 		return false;
 	*ret = a.invoke_ns;
-	return a.workload == m->workload && a.conn;
+	return a.workload == m->workload && a.new_conn;
 }
 
 /* ... and of its operations: when they were due, and when they were answered. */

@@ -163,12 +163,12 @@ void writes__free(struct writes *w);
  * there was no final read.
  */
 bool writes__final(const struct history *h, size_t w, const struct claims *claims,
-		   struct history_run **ret, size_t *ret_n);
+		   struct history_range **ret, size_t *ret_n);
 /* For each node, the last final read of workload @w, or NULL. The caller frees the array. */
 const struct history_final **writes__last_finals(const struct history *h, size_t w);
 
 /* The run in @v that has @value; NULL: there is none. */
-const struct history_run *runs__find(const struct history_run *v, size_t n, int64_t value);
+const struct history_range *runs__find(const struct history_range *v, size_t n, int64_t value);
 /* Do both have an answer, with the same values? */
 bool finals__agree(const struct history_final *a, const struct history_final *b);
 
@@ -408,7 +408,7 @@ int checks__export(const struct history *h, size_t w, const struct claims *claim
 
 /* The values of a final set that a write explains. */
 struct explained {
-	const struct history_run *runs; /* the final set */
+	const struct history_range *runs; /* the final set */
 	size_t n;
 	int64_t *before; /* by run: the number of values in earlier runs */
 	uint8_t *bits;	 /* by position in the final set */
@@ -416,7 +416,7 @@ struct explained {
 };
 
 /* @runs: the final set of workload @w; it must exist as long as @ret. */
-void explained__make(const struct history *h, size_t w, const struct history_run *runs, size_t n,
+void explained__make(const struct history *h, size_t w, const struct history_range *runs, size_t n,
 		     struct explained *ret);
 void explained__free(struct explained *e);
 bool explained__has(const struct explained *e, int64_t value);

@@ -17,16 +17,16 @@ struct tally {
 static size_t count_node(const struct history *h, const struct history_probe *p, size_t i,
 			 bool is_over, struct tally *t)
 {
-	const struct history_answer *first = &h->answers[i];
+	const struct history_probe_result *first = &h->probe_results[i];
 	int64_t good = 0, bad = 0;
 	/* a probe passes only with at least one good answer */
 	const int64_t needed = p->successes ?: 1;
 	bool passed = false, failed = false;
 
-	for (; i < h->n_answers && h->answers[i].probe == first->probe &&
-	       h->answers[i].node == first->node;
+	for (; i < h->n_probe_results && h->probe_results[i].probe == first->probe &&
+	       h->probe_results[i].node == first->node;
 	     i++) {
-		const struct history_answer *a = &h->answers[i];
+		const struct history_probe_result *a = &h->probe_results[i];
 
 		t->answers++;
 		t->bad += a->error != NULL;
@@ -48,8 +48,8 @@ static struct tally count(const struct history *h, size_t probe)
 	const struct history_probe *p = &h->probes[probe];
 	struct tally t = {0};
 
-	for (size_t i = 0; i < h->n_answers;)
-		if (h->answers[i].probe == (int)probe)
+	for (size_t i = 0; i < h->n_probe_results;)
+		if (h->probe_results[i].probe == (int)probe)
 			i = count_node(h, p, i, h->last_ns >= p->until_ns, &t);
 		else
 			i++;

@@ -95,17 +95,17 @@ static json_t *faults(const struct history *h)
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct history_fault *f = &h->faults[i];
 		const struct history_fault_event *e = history__totals(h, i);
-		int64_t armed = f->happened.n ? f->happened.v[0].start_ns : HISTORY_NONE;
+		int64_t armed = f->actual.n ? f->actual.v[0].start_ns : HISTORY_NONE;
 
 		json_array_append_new(
-			a, json_pack("{s:s,s:o,s:o,s:o,s:o,s:s?,s:I,s:o,s:o}", "name", f->name,
-				     "parts", json_names(&f->parts), "armed_at_s",
-				     json_seconds(armed), "first_hit_at_s",
-				     json_seconds(first_hit(h, (int)i)), "cleared_at_s",
-				     json_seconds(e && !f->uncleared ? e->t_ns : HISTORY_NONE),
-				     "mechanism", f->mechanism, "occurrences",
-				     (json_int_t)f->happened.n, "hits", hits(e), "edges",
-				     edges(h, f, e)));
+			a,
+			json_pack("{s:s,s:o,s:o,s:o,s:o,s:s?,s:I,s:o,s:o}", "name", f->name,
+				  "parts", json_names(&f->types), "armed_at_s", json_seconds(armed),
+				  "first_hit_at_s", json_seconds(first_hit(h, (int)i)),
+				  "cleared_at_s",
+				  json_seconds(e && !f->uncleared ? e->t_ns : HISTORY_NONE),
+				  "mechanism", f->mechanism, "occurrences", (json_int_t)f->actual.n,
+				  "hits", hits(e), "edges", edges(h, f, e)));
 	}
 	return a;
 }
@@ -201,8 +201,8 @@ static json_t *writes(const struct analysis *a)
 		json_count(any ? w->unknown : none), "final", json_count(final ? sum->final : none),
 		"lost", json_count(final ? sum->lost : none), "recovered",
 		json_count(final ? sum->recovered : none), "unexpected",
-		json_count(final && !history__has_holes(a->h) ? sum->unexpected : none), "diverged",
-		json_maybe(sum->diverged), "lost_window_s",
+		json_count(final && !history__is_incomplete(a->h) ? sum->unexpected : none),
+		"diverged", json_maybe(sum->diverged), "lost_window_s",
 		final && sum->lost ? json_window(w->lost) : json_null(), "lost_by_side",
 		final ? lost_by_side(a) : json_null());
 }
@@ -293,7 +293,7 @@ static json_t *cluster(const struct history *h)
 	}
 	for (size_t i = 0; i < h->n_missing; i++)
 		json_array_append_new(missing, json_pack("{s:s,s:s}", "node", h->missing[i].node,
-							 "why", h->missing[i].why));
+							 "why", h->missing[i].reason));
 	return json_pack("{s:o,s:o,s:o}", "nodes", nodes, "missing", missing, "clock_epsilon_ms",
 			 known ? json_ms(worst) : json_null());
 }

@@ -30,8 +30,8 @@ static struct windows active(const struct history *h, bool partitions, int64_t *
 
 		if (partitions && !f->partition)
 			continue;
-		for (size_t k = 0; k < f->happened.n; k++)
-			*ARRAY_ADD(w.v, w.n) = f->happened.v[k];
+		for (size_t k = 0; k < f->actual.n; k++)
+			*ARRAY_ADD(w.v, w.n) = f->actual.v[k];
 		ended &= !f->uncleared;
 	}
 	windows__merge(&w);
@@ -86,14 +86,14 @@ static void name_sides(const struct history *h, struct timing *t, bool parted)
 			*as = (int)t->n_sides++;
 		t->side_of[i] = *as;
 		/* for an endpoint with pods, count and name its pods instead */
-		t->side_size[*as] += !h->has_places[i];
+		t->side_size[*as] += !h->has_instances[i];
 	}
 	_cleanup_free_ struct text *names = xcalloc(t->n_sides + 1, sizeof(*names));
 
 	for (size_t i = 0; i < n; i++) {
 		struct text *name = &names[t->side_of[i]];
 
-		if (!h->has_places[i] || !parted)
+		if (!h->has_instances[i] || !parted)
 			text__add(name, "%s%s", name->n ? "," : "", h->nodes.v[i]);
 	}
 	for (size_t s = 0; s < t->n_sides; s++)
@@ -111,7 +111,7 @@ static void sides(const struct history *h, struct timing *t)
 		const struct history_fault *f = &h->faults[i];
 
 		/* a majorities-ring is a partition without sides */
-		if (!f->partition || !f->happened.n || !f->n_sides)
+		if (!f->partition || !f->actual.n || !f->n_sides)
 			continue;
 		refine(h, t, p, n, f);
 		parted = true;
@@ -125,7 +125,7 @@ void timing__make(const struct history *h, struct timing *ret)
 {
 	ret->end_ns = timeline_end(h);
 	for (size_t i = 0; i < h->n_faults; i++)
-		ret->partitioned |= h->faults[i].partition && h->faults[i].happened.n;
+		ret->partitioned |= h->faults[i].partition && h->faults[i].actual.n;
 	ret->faults = active(h, false, &ret->first_fault_ns, &ret->last_clear_ns);
 	ret->cut = active(h, ret->partitioned, &ret->cut_ns, &ret->heal_ns);
 	sides(h, ret);

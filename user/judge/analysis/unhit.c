@@ -44,8 +44,8 @@ char *fault__likely_reason(const struct history *h, const struct history_fault *
 			int64_t at = b->start_ns + (int64_t)k * b->bin_ns,
 				n = b->counts[BINS_PACKETS][k];
 
-			if (n <= 0 || at + b->bin_ns < f->happened.v[0].start_ns ||
-			    at > f->happened.v[f->happened.n - 1].end_ns)
+			if (n <= 0 || at + b->bin_ns < f->actual.v[0].start_ns ||
+			    at > f->actual.v[f->actual.n - 1].end_ns)
 				continue;
 			all += n;
 			packets += between ? n : 0;

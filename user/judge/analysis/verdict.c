@@ -66,7 +66,7 @@ static __attribute__((format(printf, 3, 4))) void doubt(json_t *to, const char *
 
 static bool had_effect(const struct history *h, size_t fault)
 {
-	return h->faults[fault].happened.n && !fault__hit_nothing(h, fault);
+	return h->faults[fault].actual.n && !fault__hit_nothing(h, fault);
 }
 
 /*
@@ -87,9 +87,9 @@ static void doubt_faults(const struct history *h, struct doubts *d)
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct history_fault *f = &h->faults[i];
 
-		if (f->left_out || had_effect(h, i) || another_had(h, f))
+		if (f->skipped || had_effect(h, i) || another_had(h, f))
 			continue;
-		if (!f->happened.n)
+		if (!f->actual.n)
 			doubt(d->effects, "", "fault `%s` was never armed%s%s", f->name,
 			      f->waits_for ? ": its event did not happen, " : "",
 			      f->waits_for ?: "");

@@ -33,7 +33,7 @@ static bool told_again(const struct history *h, size_t i)
 		const struct history_sender *b = &h->senders[j];
 
 		if (b->stopped && b->node == a->node && b->from_ns == a->from_ns &&
-		    same_router(a, b) && !strcmp(a->who, b->who))
+		    same_router(a, b) && !strcmp(a->source, b->source))
 			return true;
 	}
 	return false;
@@ -68,7 +68,7 @@ static void router(const struct history *h, size_t first, struct vrrp_router *r)
 		if (!same_router(f, s) || told_again(h, i))
 			continue;
 		r->spans[r->n_spans++] =
-			(struct span){(int)index_of(r->names, &r->n_names, s->who),
+			(struct span){(int)index_of(r->names, &r->n_names, s->source),
 				      {s->from_ns, s->stopped ? s->to_ns : h->last_ns}};
 		if (s->interval_ns > r->interval_ns)
 			r->interval_ns = s->interval_ns;
@@ -100,7 +100,8 @@ static bool is_back(const struct history *h, size_t first, size_t i)
 
 		if (x->node == g->node && x->resource == g->resource &&
 		    !strcmp(x->address, g->address) &&
-		    (!strcmp(x->mac, g->mac) || (x->was && !strcmp(x->was, g->mac))))
+		    (!strcmp(x->mac, g->mac) ||
+		     (x->previous_mac && !strcmp(x->previous_mac, g->mac))))
 			return true;
 	}
 	return false;
@@ -116,7 +117,7 @@ static void address(const struct history *h, size_t first, struct vrrp_moves *a)
 		const struct history_garp *g = &h->garps[i];
 
 		if (g->resource != f->resource || g->node != f->node ||
-		    strcmp(g->address, f->address) != 0 || !g->was)
+		    strcmp(g->address, f->address) != 0 || !g->previous_mac)
 			continue;
 		a->at[a->moves++] = g->t_ns;
 		a->back = a->back || is_back(h, first, i);

@@ -32,10 +32,10 @@ static int named(const struct history *h, const char *name, struct windows *ret,
 
 		if (strcmp(f->name, name) != 0)
 			continue;
-		if (!f->happened.n)
+		if (!f->actual.n)
 			return err__set(why, -ENOENT, "fault `%.60s` was never armed", name);
-		for (size_t k = 0; k < f->happened.n; k++)
-			*ARRAY_ADD(ret->v, ret->n) = f->happened.v[k];
+		for (size_t k = 0; k < f->actual.n; k++)
+			*ARRAY_ADD(ret->v, ret->n) = f->actual.v[k];
 		return 0;
 	}
 	return err__set(why, -ENOENT, "there is no fault `%.60s`", name);
@@ -86,7 +86,7 @@ static bool have(const struct windows *s, int64_t t, int64_t end_ns)
 
 struct part {
 	struct history h; /* borrows everything except the members below */
-	struct history_answer *answers;
+	struct history_probe_result *answers;
 	uint32_t *ops, *attempts;
 	struct claims *claims;
 };
@@ -124,12 +124,12 @@ static void take_ops(const struct analysis *a, const struct windows *s, bool due
 
 static void take_answers(const struct analysis *a, const struct windows *s, struct part *p)
 {
-	p->answers = xcalloc(a->h->n_answers + 1, sizeof(*p->answers));
-	p->h.answers = p->answers;
-	p->h.n_answers = 0;
-	for (size_t i = 0; i < a->h->n_answers; i++)
-		if (have(s, a->h->answers[i].t_ns, a->timing.end_ns))
-			p->answers[p->h.n_answers++] = a->h->answers[i];
+	p->answers = xcalloc(a->h->n_probe_results + 1, sizeof(*p->answers));
+	p->h.probe_results = p->answers;
+	p->h.n_probe_results = 0;
+	for (size_t i = 0; i < a->h->n_probe_results; i++)
+		if (have(s, a->h->probe_results[i].t_ns, a->timing.end_ns))
+			p->answers[p->h.n_probe_results++] = a->h->probe_results[i];
 }
 
 static struct window cut_to(const struct window *x, const struct window *w)

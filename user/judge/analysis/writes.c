@@ -42,9 +42,9 @@ bool writes__about(const struct history *h, size_t w, size_t r)
 /* ---- the final set ---- */
 
 struct set {
-	const struct history_run *v; /* sorted, disjoint, not adjacent */
+	const struct history_range *v; /* sorted, disjoint, not adjacent */
 	size_t n;
-	struct history_run *own; /* set if it was allocated here */
+	struct history_range *own; /* set if it was allocated here */
 };
 
 static void cleanup_set(struct set *s)
@@ -54,11 +54,11 @@ static void cleanup_set(struct set *s)
 
 bool finals__agree(const struct history_final *a, const struct history_final *b)
 {
-	return a->ok && b->ok && a->n_runs == b->n_runs &&
-	       !memcmp(a->runs, b->runs, a->n_runs * sizeof(*a->runs));
+	return a->ok && b->ok && a->n_ranges == b->n_ranges &&
+	       !memcmp(a->ranges, b->ranges, a->n_ranges * sizeof(*a->ranges));
 }
 
-const struct history_run *runs__find(const struct history_run *v, size_t n, int64_t value)
+const struct history_range *runs__find(const struct history_range *v, size_t n, int64_t value)
 {
 	size_t at = LOWER_BOUND(n, i, v[i].last < value);
 
@@ -68,16 +68,17 @@ const struct history_run *runs__find(const struct history_run *v, size_t n, int6
 /* Replace @s by its intersection with @f. */
 static void intersect(struct set *s, const struct history_final *f)
 {
-	struct history_run *out = xcalloc(s->n + f->n_runs + 1, sizeof(*out));
+	struct history_range *out = xcalloc(s->n + f->n_ranges + 1, sizeof(*out));
 	size_t n = 0, i = 0, j = 0;
 
-	while (i < s->n && j < f->n_runs) {
-		int64_t first = s->v[i].first > f->runs[j].first ? s->v[i].first : f->runs[j].first;
-		int64_t last = s->v[i].last < f->runs[j].last ? s->v[i].last : f->runs[j].last;
+	while (i < s->n && j < f->n_ranges) {
+		int64_t first =
+			s->v[i].first > f->ranges[j].first ? s->v[i].first : f->ranges[j].first;
+		int64_t last = s->v[i].last < f->ranges[j].last ? s->v[i].last : f->ranges[j].last;
 
 		if (first <= last)
-			out[n++] = (struct history_run){first, last};
-		if (s->v[i].last < f->runs[j].last)
+			out[n++] = (struct history_range){first, last};
+		if (s->v[i].last < f->ranges[j].last)
 			i++;
 		else
 			j++;
@@ -148,15 +149,15 @@ static void final_set(const struct history *h, size_t workload, const struct cla
 		return;
 	chosen = agree ? any : leader(h, workload, claims, last);
 	ret->common = !chosen;
-	set->v = (chosen ? chosen : any)->runs;
-	set->n = (chosen ? chosen : any)->n_runs;
+	set->v = (chosen ? chosen : any)->ranges;
+	set->n = (chosen ? chosen : any)->n_ranges;
 	for (size_t i = 0; !chosen && i < h->nodes.n; i++)
 		if (last[i] && last[i]->ok)
 			intersect(set, last[i]);
 }
 
 bool writes__final(const struct history *h, size_t w, const struct claims *claims,
-		   struct history_run **ret, size_t *ret_n)
+		   struct history_range **ret, size_t *ret_n)
 {
 	_cleanup_(cleanup_set) struct set set = {0};
 	struct workload_writes x = {0};

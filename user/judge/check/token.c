@@ -42,7 +42,7 @@ static void behind(const struct check_op *ops, size_t n, struct finding *ret)
 	}
 }
 
-static bool has_places(const struct check_op *ops, size_t n)
+static bool has_instances(const struct check_op *ops, size_t n)
 {
 	bool any_there = false;
 
@@ -59,7 +59,7 @@ void token__check(bool strict, const struct check_op *ops, size_t n, struct find
 	_cleanup_free_ size_t *in = NULL, *out = NULL;
 	size_t m, done = 0, highest = NONE;
 
-	if (!strict && has_places(ops, n))
+	if (!strict && has_instances(ops, n))
 		return behind(ops, n, ret);
 	in = sorted(ops, n, completes, by_invoke, &m);
 	out = sorted(ops, n, completes, by_complete, &m);

@@ -25,7 +25,7 @@ static json_t *failed(const struct error *err)
 }
 
 struct parts {
-	struct record_part *v;
+	struct merge_input *v;
 	size_t n;
 };
 
@@ -43,7 +43,7 @@ static void parts__add(struct parts *p, const char *dir, const char *segment, co
 	const char *node = json_string_value(json_object_get(have, "node"));
 	bool known = json_is_integer(offset) && json_is_integer(epsilon);
 
-	*ARRAY_ADD(p->v, p->n) = (struct record_part){
+	*ARRAY_ADD(p->v, p->n) = (struct merge_input){
 		.file = xasprintf("%s/%s/%s/events.jsonl", dir, node, segment),
 		.node = node,
 		.clock_offset_ns = known ? json_integer_value(offset) : RECORD_CLOCK_UNKNOWN,
@@ -82,7 +82,7 @@ static int merge(const struct collect_render *rd, const char *out, struct error 
 			return err__set(err, r, "%s: %s", rd->dir, strerror(-r));
 	}
 	/* missing nodes are written into the record, so that summary, JUnit and report agree */
-	r = record__merge_parts(parts.v, parts.n, rd->missing, out, err);
+	r = record__merge(parts.v, parts.n, rd->missing, out, err);
 	json_array_foreach(rd->have, i, x) {
 		snprintf(path, sizeof(path), "%s/%s", rd->dir,
 			 json_string_value(json_object_get(x, "node")));

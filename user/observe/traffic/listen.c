@@ -30,19 +30,19 @@ struct space {
 	struct netns_id id;
 	struct mnl_socket *nl;
 	int netstat;
-	uint64_t overflows, drops; /* at the time of listens__add() */
+	uint64_t overflows, drops; /* at the time of listen_monitor__add() */
 	struct port *ports;
 	size_t n;
 };
 
-struct listens {
+struct listen_monitor {
 	struct space *v;
 	size_t n, next;
 };
 
-struct listens *listens__new(void)
+struct listen_monitor *listen_monitor__new(void)
 {
-	return xcalloc(1, sizeof(struct listens));
+	return xcalloc(1, sizeof(struct listen_monitor));
 }
 
 static void space__reset(struct space *s)
@@ -53,7 +53,7 @@ static void space__reset(struct space *s)
 	free(s->ports);
 }
 
-void listens__free(struct listens *l)
+void listen_monitor__free(struct listen_monitor *l)
 {
 	if (!l)
 		return;
@@ -158,7 +158,7 @@ static int dump(struct space *s, int family)
 }
 
 static void tell(const struct space *s, struct port *p, uint64_t overflows, uint64_t drops,
-		 listens_fn *fn, void *arg)
+		 listen_sample_fn *fn, void *arg)
 {
 	const struct listen_sample *was = &p->told;
 
@@ -174,7 +174,7 @@ static void tell(const struct space *s, struct port *p, uint64_t overflows, uint
 	fn(&p->told, arg);
 }
 
-static void sample(struct space *s, listens_fn *fn, void *arg)
+static void sample(struct space *s, listen_sample_fn *fn, void *arg)
 {
 	uint64_t overflows = 0, drops = 0;
 
@@ -187,7 +187,7 @@ static void sample(struct space *s, listens_fn *fn, void *arg)
 		tell(s, &s->ports[i], overflows - s->overflows, drops - s->drops, fn, arg);
 }
 
-void listens__sample(struct listens *l, listens_fn *fn, void *arg)
+void listen_monitor__sample(struct listen_monitor *l, listen_sample_fn *fn, void *arg)
 {
 	for (size_t i = 0; i < l->n && i < LISTENS_PER_SAMPLE; i++) {
 		sample(&l->v[l->next], fn, arg);
@@ -207,7 +207,7 @@ static int open_here(struct space *s)
 	return netlink__open(NETLINK_SOCK_DIAG, &s->nl);
 }
 
-int listens__add(struct listens *l, const char *node, int netns_fd, struct error *err)
+int listen_monitor__add(struct listen_monitor *l, const char *node, int netns_fd, struct error *err)
 {
 	struct space s = {.node = node, .netstat = -1};
 	_cleanup_(netns__leave) int old = -1;

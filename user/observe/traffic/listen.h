@@ -11,26 +11,27 @@
 
 #include <stdint.h>
 
-struct listens;
+struct listen_monitor;
 
 /* The sum of all listeners on one port of one namespace. */
 struct listen_sample {
 	const char *node;
 	uint16_t port;
 	uint32_t queue, backlog;   /* sums over its listeners */
-	uint64_t overflows, drops; /* of the namespace, since listens__add() */
+	uint64_t overflows, drops; /* of the namespace, since listen_monitor__add() */
 };
 
-typedef void listens_fn(const struct listen_sample *s, void *arg);
+typedef void listen_sample_fn(const struct listen_sample *s, void *arg);
 
-struct listens *listens__new(void);
-void listens__free(struct listens *l); /* NULL is fine */
+struct listen_monitor *listen_monitor__new(void);
+void listen_monitor__free(struct listen_monitor *l); /* NULL is fine */
 
 /*
  * Watch the namespace @netns_fd (borrowed until this returns) under the name @node (borrowed). A
  * namespace that is watched already keeps its first name. Negative errno with a message.
  */
-int listens__add(struct listens *l, const char *node, int netns_fd, struct error *err);
+int listen_monitor__add(struct listen_monitor *l, const char *node, int netns_fd,
+			struct error *err);
 
 /*
  * Read the queues, and call @fn for each port that is new, has changed since its last call, or has
@@ -38,7 +39,7 @@ int listens__add(struct listens *l, const char *node, int netns_fd, struct error
  * LISTENS_PER_SAMPLE of them, in turn.
  */
 enum { LISTENS_PER_SAMPLE = 64 };
-void listens__sample(struct listens *l, listens_fn *fn, void *arg);
+void listen_monitor__sample(struct listen_monitor *l, listen_sample_fn *fn, void *arg);
 
 /* Find the counter @name of TcpExt in the text of /proc/net/netstat. -ENOENT: it is not there. */
 int netstat__find(const char *text, const char *name, uint64_t *ret);

@@ -65,13 +65,13 @@ static void record(const struct final_reader *rd, const char *why)
 	if (!l->recorder || !rd->attempt || rd->place->at.elsewhere)
 		return;
 	o = json_object();
-	fields__text(o, "workload", l->cfg.w.name);
-	fields__text(o, "node", rd->place->at.node);
+	fields__string(o, "workload", l->cfg.w.name);
+	fields__string(o, "node", rd->place->at.node);
 	fields__bool(o, "ok", !why);
 	if (!why)
 		json_object_set_new_nocheck(o, "values", values__runs(&rd->values));
 	else
-		fields__answer(o, "error", why);
+		fields__redacted(o, "error", why);
 	fields__int(o, "attempt", rd->attempt);
 	recorder__event(l->recorder, "final", clock__now(), o);
 }

@@ -362,7 +362,7 @@ static void record_stats(struct load *l)
 		return;
 	l->recorded = true;
 	o = json_object();
-	fields__text(o, "workload", l->cfg.w.name);
+	fields__string(o, "workload", l->cfg.w.name);
 	fields__int(o, "intents", (int64_t)s->intents);
 	fields__int(o, "attempts", (int64_t)s->attempts);
 	fields__int(o, "late", (int64_t)s->late);

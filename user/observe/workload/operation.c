@@ -45,10 +45,10 @@ static void record(const struct client *c, const struct operation *op)
 		return;
 	t0 = recorder__t0(r);
 	o = json_object();
-	fields__text(o, "workload", c->load->cfg.w.name);
+	fields__string(o, "workload", c->load->cfg.w.name);
 	fields__int(o, "client", c->index);
-	fields__text(o, "node", c->place->at.node);
-	fields__text(o, "op", op->verb);
+	fields__string(o, "node", c->place->at.node);
+	fields__string(o, "op", op->verb);
 	fields__int(o, "intent", (int64_t)op->intent);
 	if (op->attempt)
 		fields__int(o, "attempt", op->attempt);
@@ -64,11 +64,11 @@ static void record(const struct client *c, const struct operation *op)
 	else
 		fields__null(o, "invoke_ns");
 	fields__int(o, "return_ns", op->return_ns - t0);
-	fields__text(o, "outcome", outcome_names[op->answer.outcome]);
+	fields__string(o, "outcome", outcome_names[op->answer.outcome]);
 	if (op->is_read && op->answer.outcome == OUTCOME_OK)
 		fields__bool(o, "found", op->answer.found);
 	if (op->answer.outcome != OUTCOME_OK)
-		fields__answer(o, "error", op->answer.error);
+		fields__redacted(o, "error", op->answer.error);
 	recorder__event(r, "op", op->return_ns, o);
 }
 

@@ -34,7 +34,7 @@ static void bound_clock(struct part *p)
 	p->clock_epsilon_ns = TIME_MOST;
 }
 
-static int take_run(struct merge *m, struct part *p, const struct record_part *from)
+static int take_run(struct merge *m, struct part *p, const struct merge_input *from)
 {
 	if (strcmp(p->type, "run") != 0)
 		return merge__bad(m, p, "event `%s`: expected the run event first", p->type);
@@ -60,7 +60,7 @@ static int take_run(struct merge *m, struct part *p, const struct record_part *f
 	return 0;
 }
 
-static int open_part(struct merge *m, struct part *p, const struct record_part *from)
+static int open_part(struct merge *m, struct part *p, const struct merge_input *from)
 {
 	int r;
 
@@ -363,8 +363,8 @@ static void cleanup_merge(struct merge *m)
 	json_decref(m->index);
 }
 
-int record__merge_parts(const struct record_part *parts, size_t n, const json_t *missing,
-			const char *out, struct error *err)
+int record__merge(const struct merge_input *parts, size_t n, const json_t *missing, const char *out,
+		  struct error *err)
 {
 	struct error unasked = {0};
 	_cleanup_(cleanup_merge) struct merge m = {

@@ -33,7 +33,7 @@
 #define RECORD_CLOCK_UNKNOWN INT64_MIN
 
 /* A file, and what is known about its node from elsewhere, instead of from the run event. */
-struct record_part {
+struct merge_input {
 	const char *file;
 	const char *node; /* NULL: as in the file */
 	/* The clock of the node minus the reference; RECORD_CLOCK_UNKNOWN: as in the file. */
@@ -46,7 +46,7 @@ struct record_part {
  * that took part, but have no record. -EINVAL: no file has a run event, the files are of different
  * runs, one is merged already, or a line is not an event. Else 0 or the errno of a file.
  */
-int record__merge_parts(const struct record_part *parts, size_t n, const json_t *missing,
-			const char *out, struct error *err);
+int record__merge(const struct merge_input *parts, size_t n, const json_t *missing, const char *out,
+		  struct error *err);
 
 #endif

@@ -23,17 +23,17 @@ void history__free(struct history *h)
 			free(f->sides[s].v);
 		free(f->sides);
 		free(f->processes_of.v);
-		free(f->parts.v);
+		free(f->types.v);
 		free(f->windows.v);
 		free(f->edges);
-		free(f->happened.v);
+		free(f->actual.v);
 	}
 	for (size_t i = 0; i < h->n_resources; i++)
 		free(h->resources[i].nodes.v);
 	for (size_t i = 0; i < h->n_workloads; i++)
 		free(h->workloads[i].nodes.v);
 	for (size_t i = 0; i < h->n_finals; i++)
-		free(h->finals[i].runs);
+		free(h->finals[i].ranges);
 	for (size_t i = 0; i < h->n_fault_events; i++)
 		free(h->fault_events[i].edges);
 	for (size_t i = 0; i < h->n_bins; i++)
@@ -43,10 +43,10 @@ void history__free(struct history *h)
 		free(h->hosts[i].segments);
 	free(h->hosts);
 	free(h->missing);
-	free(h->places);
+	free(h->instances);
 	free(h->presence);
 	free(h->endpoint_of);
-	free(h->has_places);
+	free(h->has_instances);
 	free(h->bins);
 	free(h->listens);
 	free(h->drops);
@@ -57,7 +57,7 @@ void history__free(struct history *h)
 	for (size_t i = 0; i < h->n_probes; i++)
 		free(h->probes[i].nodes.v);
 	free(h->probes);
-	free(h->answers);
+	free(h->probe_results);
 	free(h->workloads);
 	free(h->nodes.v);
 	free(h->expect.v);
@@ -94,7 +94,7 @@ const struct history_fault_event *history__totals(const struct history *h, size_
 }
 
 ORDER_BY(cmp_role, struct history_role, resource, node, send_ns, recv_ns, claim, epoch);
-ORDER_BY(cmp_answer, struct history_answer, probe, node, t_ns);
+ORDER_BY(cmp_answer, struct history_probe_result, probe, node, t_ns);
 ORDER_BY(cmp_bins, struct history_bins, server, port, proto, start_ns, client);
 ORDER_BY(cmp_listen, struct history_listen, node, port, t_ns);
 ORDER_BY(cmp_traffic, struct history_traffic, node, t_ns, bin_ns);
@@ -120,7 +120,7 @@ static void order(void *v, size_t n, size_t size, int (*cmp)(const void *, const
 static void order_all(struct history *h)
 {
 	order(h->roles, h->n_roles, sizeof(*h->roles), cmp_role);
-	order(h->answers, h->n_answers, sizeof(*h->answers), cmp_answer);
+	order(h->probe_results, h->n_probe_results, sizeof(*h->probe_results), cmp_answer);
 	order(h->bins, h->n_bins, sizeof(*h->bins), cmp_bins);
 	order(h->listens, h->n_listens, sizeof(*h->listens), cmp_listen);
 	order(h->traffic, h->n_traffic, sizeof(*h->traffic), cmp_traffic);
@@ -139,10 +139,10 @@ static void happened(struct history *h)
 		struct history_fault *f = &h->faults[e->fault];
 
 		if (e->event == FAULT_CLEARED && f->uncleared) {
-			f->happened.v[f->happened.n - 1].end_ns = e->t_ns;
+			f->actual.v[f->actual.n - 1].end_ns = e->t_ns;
 			f->uncleared = false;
 		} else if (e->event == FAULT_ARMED && !f->uncleared) {
-			*ARRAY_ADD(f->happened.v, f->happened.n) = (struct window){
+			*ARRAY_ADD(f->actual.v, f->actual.n) = (struct window){
 				e->t_ns, e->t_ns > h->last_ns ? e->t_ns : h->last_ns};
 			f->uncleared = true;
 		}
@@ -325,7 +325,7 @@ int history_reader__forked(struct history_reader *r, struct error *err)
 	r->f = fopen(r->name, "re");
 	if (!r->f || fseeko(r->f, r->at, SEEK_SET) < 0)
 		return err__set(err, -errno, "%s: %s", r->name, strerror(errno));
-	history_ops__own(&r->h->ops);
+	history_ops__unshare(&r->h->ops);
 	return 0;
 }
 

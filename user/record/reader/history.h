@@ -8,8 +8,8 @@
  * in ns of run time, within +-HISTORY_T_MAX, so that differences never overflow. The history owns
  * all strings.
  */
-#ifndef CHAOS_ANALYSIS_HISTORY_H
-#define CHAOS_ANALYSIS_HISTORY_H
+#ifndef CHAOS_RECORD_HISTORY_H
+#define CHAOS_RECORD_HISTORY_H
 
 #include "lib/error.h"
 
@@ -66,11 +66,11 @@ struct history_host {
 
 /* A machine that took part, but whose record is missing. */
 struct history_missing {
-	const char *node, *why;
+	const char *node, *reason;
 };
 
 /* A part of an endpoint, as a pod. It has its own node, unless the endpoint has no other part. */
-struct history_place {
+struct history_instance {
 	int node, endpoint;
 };
 
@@ -84,7 +84,7 @@ struct history_presence {
 struct history_fault {
 	const char *name;
 	const char *mechanism;	    /* may be NULL */
-	struct history_names parts; /* "partition", "loss" ... */
+	struct history_names types; /* "partition", "loss" ... */
 	bool partition;
 	struct windows windows; /* as planned */
 	struct history_edge *edges;
@@ -92,11 +92,11 @@ struct history_fault {
 	struct history_nodes *sides; /* of a partition */
 	size_t n_sides;
 	struct history_nodes processes_of; /* nodes whose processes the fault affects */
-	const char *waits_for;	 /* the event after which it begins, in words; NULL: none */
-	const char *written_as;	 /* the fault of the file that it is part of; NULL: none */
-	struct windows happened; /* as recorded; the last one may end with the record */
-	bool uncleared;		 /* the last window was never cleared */
-	bool left_out;		 /* its step did not run, because of the result of a task */
+	const char *waits_for;	/* the event after which it begins, in words; NULL: none */
+	const char *written_as; /* the fault of the file that it is part of; NULL: none */
+	struct windows actual;	/* as recorded; the last one may end with the record */
+	bool uncleared;		/* the last window was never cleared */
+	bool skipped;		/* its step did not run, because of the result of a task */
 };
 
 struct history_resource {
@@ -128,7 +128,7 @@ struct history_probe {
 };
 
 /* Sorted by (probe, node, t_ns). */
-struct history_answer {
+struct history_probe_result {
 	int64_t t_ns;
 	int probe, node;   /* node: or HISTORY_OTHER: the machine that runs chaos */
 	const char *error; /* NULL: it was good */
@@ -182,10 +182,10 @@ struct history_op {
 	/* HISTORY_NONE: a read before anything was acknowledged, or no value */
 	int64_t value;
 	/* CAS: the expected value; ACQUIRE: the token; USE: its place among all; or HISTORY_NONE */
-	int64_t more;
-	int64_t lease_ns;  /* VERB_ACQUIRE, or HISTORY_NONE */
-	int64_t intent;	   /* unique in its workload; HISTORY_NONE: one attempt only */
-	const char *error; /* or NULL */
+	int64_t aux;
+	int64_t lease_ns;   /* VERB_ACQUIRE, or HISTORY_NONE */
+	int64_t request_id; /* unique in its workload; HISTORY_NONE: one attempt only */
+	const char *error;  /* or NULL */
 	int workload, client, node;
 	int host;     /* or HISTORY_NO_HOST */
 	int key;      /* from 0, or HISTORY_KEY_NONE */
@@ -195,9 +195,9 @@ struct history_op {
 	enum op_kind kind;
 	enum op_verb verb;
 	enum op_outcome outcome;
-	bool found;  /* a read that is OP_OK: the value was there */
-	bool conn;   /* an attempt: a new connection was made for it */
-	bool joined; /* one operation made of several attempts, which are stored too */
+	bool found;    /* a read that is OP_OK: the value was there */
+	bool new_conn; /* an attempt: a new connection was made for it */
+	bool merged;   /* one operation made of several attempts, which are stored too */
 };
 
 /* history_ops.c */
@@ -213,7 +213,7 @@ struct history_ops {
 };
 
 /* Inclusive runs of values, sorted and disjoint. */
-struct history_run {
+struct history_range {
 	int64_t first, last;
 };
 
@@ -222,8 +222,8 @@ struct history_final {
 	int64_t t_ns;
 	int workload, node;
 	bool ok;
-	struct history_run *runs;
-	size_t n_runs;
+	struct history_range *ranges;
+	size_t n_ranges;
 	int64_t attempt; /* the last attempt of each node counts */
 	const char *error;
 };
@@ -298,7 +298,7 @@ struct history_listen {
 };
 
 /* Packets that the kernel dropped by itself, or RSTs that it sent. In the order of the file. */
-struct history_reason {
+struct history_reason_count {
 	int64_t t_ns, from_ns;
 	int node; /* or HISTORY_OTHER: not known */
 	const char *reason;
@@ -334,7 +334,7 @@ struct history_gap {
 /* One node saw VRRP advertisements of one sender. In the order of the file. */
 struct history_sender {
 	int resource, node;
-	const char *who; /* "SOURCE (MAC)" */
+	const char *source; /* "SOURCE (MAC)" */
 	int64_t vrid, family, interval_ns;
 	int64_t from_ns, to_ns; /* from <= to */
 	bool stopped;		/* false: a later event with the same from_ns may have its end */
@@ -345,7 +345,7 @@ struct history_garp {
 	int resource, node;
 	int64_t t_ns;
 	const char *address, *mac;
-	const char *was; /* or NULL: the first time */
+	const char *previous_mac; /* or NULL: the first time */
 };
 
 struct history_phase {
@@ -357,7 +357,7 @@ struct history_node_event {
 	int64_t t_ns;
 	int node;
 	const char *event, *command, *status; /* command, status: or NULL */
-	const char *last;		      /* last lines of its output, or NULL */
+	const char *output_tail;	      /* last lines of its output, or NULL */
 	const char *fault; /* "server_exit": the fault that ended it; NULL: it ended by itself */
 };
 
@@ -390,9 +390,9 @@ struct history {
 	struct history_names nodes;
 	/* for each node: its endpoint (or itself), and whether it has places */
 	int *endpoint_of;
-	bool *has_places;
-	struct history_place *places;
-	size_t n_places;
+	bool *has_instances;
+	struct history_instance *instances;
+	size_t n_instances;
 	struct history_presence *presence;
 	size_t n_presence;
 	struct history_host *hosts; /* of a cluster */
@@ -412,8 +412,8 @@ struct history {
 
 	struct history_role *roles;
 	size_t n_roles;
-	struct history_answer *answers;
-	size_t n_answers;
+	struct history_probe_result *probe_results;
+	size_t n_probe_results;
 	/*
 	 * Operations 0 to n_ops - 1, sorted by return_ns; then come the attempts of those that
 	 * have several. n_attempts: all of these together.
@@ -428,9 +428,9 @@ struct history {
 	size_t n_bins;
 	struct history_listen *listens;
 	size_t n_listens;
-	struct history_reason *drops;
+	struct history_reason_count *drops;
 	size_t n_drops;
-	struct history_reason *resets;
+	struct history_reason_count *resets;
 	size_t n_resets;
 	struct history_traffic *traffic;
 	size_t n_traffic;
@@ -465,21 +465,21 @@ int history__read(FILE *f, const char *name, struct history **ret, struct error 
 void history__add(struct history *h, const struct history_op *op);
 int history_op__compare(const void *a, const void *b); /* for qsort() */
 /* Sort all operations. They must be nearly sorted: else it is slow. */
-void history_ops__order(struct history_ops *o);
+void history_ops__sort(struct history_ops *o);
 /* Merge two sorted parts: the operations before @first, and those from @first on. */
 void history_ops__merge(struct history_ops *o, size_t first);
 void history_ops__move(struct history_ops *o, size_t from, size_t to);
 /*
  * After fork(): copy the operations if they are in a file, because the parent still writes to it.
  */
-void history_ops__own(struct history_ops *o);
+void history_ops__unshare(struct history_ops *o);
 void history_ops__free(struct history_ops *o);
 
 /* The largest possible clock difference between @host and another host. 0 if there is no other. */
 int64_t history__clock_error(const struct history *h, int host);
 
 /* True if the record of a machine is missing, or has a part without an end event. */
-bool history__has_holes(const struct history *h);
+bool history__is_incomplete(const struct history *h);
 
 /* The name of a node, "other" for HISTORY_OTHER. */
 const char *history__node(const struct history *h, int node);
@@ -487,6 +487,78 @@ const char *history__node(const struct history *h, int node);
 /* The last "cleared" event of fault @f, which has the totals of the run; or NULL. */
 const struct history_fault_event *history__totals(const struct history *h, size_t f);
 
-#include "record/reader/history_read.h"
+/*
+ * ---- reading operations ----
+ *
+ * The analysis makes many passes over millions of operations and needs only a few members in each.
+ * The accessors are inline, so that the compiler unpacks only those.
+ */
+
+struct packed_op {
+	uint32_t back, took, waited, value, intent, more;
+	uint32_t form;
+	uint16_t client, key;
+};
+_Static_assert(sizeof(struct packed_op) == 32, "packed_op");
+
+#define HISTORY_CHUNK (1U << 18) /* operations that are unmapped at a time */
+
+/* Unmap the chunk before operation @i. */
+void history_ops__unmap_before(const struct history_ops *o, size_t i);
+
+/* Call this before each use of operation @i, in order. A new chunk unmaps the one before it. */
+static inline void history_ops__advance(const struct history_ops *o, size_t i)
+{
+	if (o->mapped && i >= HISTORY_CHUNK && i % HISTORY_CHUNK == 0)
+		history_ops__unmap_before(o, i);
+}
+
+/* Subtract two times, which may be HISTORY_NONE. An overflow wraps. */
+static inline int64_t history__minus(int64_t a, int64_t b)
+{
+	return (int64_t)((uint64_t)a - (uint64_t)b);
+}
+
+static inline struct history_op history__unpack(const struct history_ops *o,
+						const struct packed_op *p)
+{
+	struct history_op op = o->forms[p->form];
+	int64_t took = op.invoke_ns | p->took;
+
+	op.return_ns |= p->back;
+	op.invoke_ns = history__minus(op.return_ns, took);
+	op.intended_ns = history__minus(op.invoke_ns, op.intended_ns | p->waited);
+	if (op.service_ns != HISTORY_NONE)
+		op.service_ns = (int64_t)((uint64_t)op.service_ns + (uint64_t)took);
+	op.value |= p->value;
+	op.request_id |= p->intent;
+	op.aux |= p->more;
+	op.client |= p->client;
+	op.key |= p->key;
+	return op;
+}
+
+/* Operation @i, 0 to n_ops - 1. */
+static inline struct history_op history__op(const struct history *h, size_t i)
+{
+	size_t at = h->ops_in ? h->ops_in[i] : i;
+
+	history_ops__advance(&h->ops, at);
+	return history__unpack(&h->ops, &h->ops.v[at]);
+}
+
+/*
+ * Read attempt @i, 0 to n_attempts - 1. False: there is no attempt at @i, or it was never sent. An
+ * attempt without an answer may take effect after its client gave up, and at the same time as a
+ * later attempt.
+ */
+static inline bool history__attempt(const struct history *h, size_t i, struct history_op *ret)
+{
+	size_t at = h->attempts_in ? h->attempts_in[i] : i;
+
+	history_ops__advance(&h->ops, at);
+	*ret = history__unpack(&h->ops, &h->ops.v[at]);
+	return !ret->merged && ret->invoke_ns != HISTORY_NONE;
+}
 
 #endif

@@ -46,7 +46,7 @@ static void server_exit(struct line_reader *rd, const json_t *o)
 	e->event = "server_exit";
 	e->node = line__name(rd, &rd->nodes, o, "node");
 	e->command = line__string(rd, o, "command", OPTIONAL);
-	e->last = line__string(rd, o, "last", OPTIONAL);
+	e->output_tail = line__string(rd, o, "last", OPTIONAL);
 	e->fault = line__string(rd, o, "fault", OPTIONAL);
 	e->status = line__string(rd, o, "signal", OPTIONAL);
 	snprintf(status, sizeof(status), "exit status %d", line__small(rd, o, "status", 255));
@@ -161,7 +161,7 @@ static void op_what(struct line_reader *rd, const json_t *o, struct history_op *
 			  verbs[x->verb]);
 	x->value = line__int(rd, o, "value", has_value(x->verb) ? REQUIRED : OPTIONAL,
 			     -HISTORY_N_MAX, HISTORY_N_MAX);
-	x->more =
+	x->aux =
 		line__int(rd, o, more[x->verb] ?: "token", OPTIONAL, -HISTORY_N_MAX, HISTORY_N_MAX);
 	x->lease_ns = line__int(rd, o, "lease_ns", OPTIONAL, 0, HISTORY_T_MAX / 2);
 }
@@ -194,23 +194,23 @@ static void op(struct line_reader *rd, const json_t *o)
 	history__add(rd->h, &x);
 }
 
-ORDER_BY(by_first, struct history_run, first);
+ORDER_BY(by_first, struct history_range, first);
 
 /* Sort the runs of values, and join those that overlap or touch. */
 static void merge_runs(struct history_final *f)
 {
 	size_t n = 0;
 
-	qsort(f->runs, f->n_runs, sizeof(*f->runs), by_first);
-	for (size_t i = 0; i < f->n_runs; i++) {
-		struct history_run *last = n ? &f->runs[n - 1] : NULL, x = f->runs[i];
+	qsort(f->ranges, f->n_ranges, sizeof(*f->ranges), by_first);
+	for (size_t i = 0; i < f->n_ranges; i++) {
+		struct history_range *last = n ? &f->ranges[n - 1] : NULL, x = f->ranges[i];
 
 		if (!last || x.first > last->last + 1)
-			f->runs[n++] = x;
+			f->ranges[n++] = x;
 		else if (x.last > last->last)
 			last->last = x.last;
 	}
-	f->n_runs = n;
+	f->n_ranges = n;
 }
 
 static void final(struct line_reader *rd, const json_t *o)
@@ -227,12 +227,12 @@ static void final(struct line_reader *rd, const json_t *o)
 	f->attempt = f->attempt == HISTORY_NONE ? 0 : f->attempt;
 	f->error = line__string(rd, o, "error", OPTIONAL);
 	values = line__array(rd, o, "values", f->ok ? REQUIRED : OPTIONAL);
-	f->runs = xcalloc(json_array_size(values) + 1, sizeof(*f->runs));
+	f->ranges = xcalloc(json_array_size(values) + 1, sizeof(*f->ranges));
 	json_array_foreach(values, i, x) {
 		int64_t run[2];
 
 		if (line__pair(x, -HISTORY_N_MAX, HISTORY_N_MAX, run))
-			f->runs[f->n_runs++] = (struct history_run){run[0], run[1]};
+			f->ranges[f->n_ranges++] = (struct history_range){run[0], run[1]};
 		else
 			line__bad(rd, "`values`[%zu]: expected [first, last]", i);
 	}
@@ -295,7 +295,7 @@ static void role_change(struct line_reader *rd, const json_t *o)
 
 static void answer(struct line_reader *rd, const json_t *o)
 {
-	struct history_answer *a = ARRAY_ADD(rd->h->answers, rd->h->n_answers);
+	struct history_probe_result *a = ARRAY_ADD(rd->h->probe_results, rd->h->n_probe_results);
 
 	a->t_ns = rd->t_ns;
 	a->probe = line__name(rd, &rd->probes, o, "probe");
@@ -309,7 +309,7 @@ static void left_out(struct line_reader *rd, const json_t *o)
 	int fault = line__name(rd, &rd->faults, o, "fault");
 
 	if (!rd->err->code)
-		rd->h->faults[fault].left_out = true;
+		rd->h->faults[fault].skipped = true;
 }
 
 /* When the run began, nobody knew how long this probe would ask. */

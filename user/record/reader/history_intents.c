@@ -50,10 +50,10 @@ static int key_of(struct line_reader *rd, const json_t *o)
 
 void intents__attempt(struct line_reader *rd, const json_t *o, struct history_op *x)
 {
-	x->intent = line__int(rd, o, "intent", OPTIONAL, -HISTORY_N_MAX, HISTORY_N_MAX);
+	x->request_id = line__int(rd, o, "intent", OPTIONAL, -HISTORY_N_MAX, HISTORY_N_MAX);
 	x->attempt = line__small(rd, o, "attempt", INT_MAX);
 	x->status = line__small(rd, o, "status", 999); /* STATUSES */
-	x->conn = line__bool(rd, o, "conn", OPTIONAL);
+	x->new_conn = line__bool(rd, o, "conn", OPTIONAL);
 	x->key = key_of(rd, o);
 	x->attempts = x->invoke_ns != HISTORY_NONE;
 	x->service_ns = x->attempts ? x->return_ns - x->invoke_ns : HISTORY_NONE;
@@ -62,7 +62,7 @@ void intents__attempt(struct line_reader *rd, const json_t *o, struct history_op
 /* ---- one operation of each intent ---- */
 
 /* Attempts of an intent next to each other, in the order in which they ended. */
-ORDER_BY(by_intent, struct history_op, workload, intent, return_ns, invoke_ns, outcome, value);
+ORDER_BY(by_intent, struct history_op, workload, request_id, return_ns, invoke_ns, outcome, value);
 
 static int rank_of(enum op_outcome o)
 {
@@ -118,7 +118,7 @@ static void cleanup_tries(struct tries *t)
 	free(t->v);
 }
 
-ORDER_BY(by_number, struct history_op, workload, intent);
+ORDER_BY(by_number, struct history_op, workload, request_id);
 
 /*
  * Find the intents that have several attempts: @ret gets one attempt of each. Only such intents
@@ -134,7 +134,7 @@ static void find_retried(const struct history *h, struct tries *ret)
 	for (size_t i = 0; any && i < h->ops.n; i++) {
 		struct history_op op = history__op(h, i);
 
-		if (op.attempt && op.intent != HISTORY_NONE)
+		if (op.attempt && op.request_id != HISTORY_NONE)
 			*ARRAY_ADD(ret->v, ret->n) = op;
 	}
 	if (ret->n)
@@ -153,7 +153,7 @@ static void take_out(struct history *h, const struct tries *retried, struct trie
 	for (size_t i = 0; i < h->ops.n; i++) {
 		struct history_op op = history__op(h, i);
 
-		if (op.intent != HISTORY_NONE &&
+		if (op.request_id != HISTORY_NONE &&
 		    bsearch(&op, retried->v, retried->n, sizeof(op), by_number))
 			*ARRAY_ADD(ret->v, ret->n) = op;
 		else
@@ -176,9 +176,9 @@ static void add_joined(struct history *h, struct tries *tries)
 		for (n = 1; i + n < tries->n && !by_number(v, &v[n]);)
 			n++;
 		*x = merged(v, n);
-		x->joined = n > 1;
+		x->merged = n > 1;
 		forget_holds(v, n);
-		for (size_t k = 0; x->joined && k < n; k++)
+		for (size_t k = 0; x->merged && k < n; k++)
 			tries->v[left++] = v[k];
 	}
 	tries->n = left;
@@ -195,7 +195,7 @@ void intents__merge(struct history *h)
 	find_retried(h, &retried);
 	if (retried.n)
 		take_out(h, &retried, &tries);
-	history_ops__order(&h->ops);
+	history_ops__sort(&h->ops);
 	if (tries.n) {
 		qsort(tries.v, tries.n, sizeof(*tries.v), by_intent);
 		add_joined(h, &tries);

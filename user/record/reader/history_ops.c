@@ -42,7 +42,7 @@ static void unmap(const struct history_ops *o, size_t first, size_t n)
 		madvise(&o->v[first], bytes(n), MADV_DONTNEED);
 }
 
-void history_ops__read_until(const struct history_ops *o, size_t i)
+void history_ops__unmap_before(const struct history_ops *o, size_t i)
 {
 	unmap(o, i - HISTORY_CHUNK, HISTORY_CHUNK);
 }
@@ -107,7 +107,7 @@ static void grow(struct history_ops *o)
 	grow_memory(o, o->room ? 2 * o->room : 1024);
 }
 
-void history_ops__own(struct history_ops *o)
+void history_ops__unshare(struct history_ops *o)
 {
 	struct history_ops theirs = *o;
 
@@ -119,8 +119,8 @@ void history_ops__own(struct history_ops *o)
 	if (!grow_file(o, theirs.room))
 		grow_memory(o, theirs.room);
 	while (o->n < theirs.n) {
-		history_ops__went_on(o, o->n);
-		history_ops__went_on(&theirs, o->n);
+		history_ops__advance(o, o->n);
+		history_ops__advance(&theirs, o->n);
 		o->v[o->n] = theirs.v[o->n];
 		o->n++;
 	}
@@ -189,8 +189,8 @@ static struct packed_op pack(struct history_ops *o, const struct history_op *op)
 	p.took = take_half(&form.invoke_ns);
 	p.waited = take_half(&form.intended_ns);
 	p.value = take_half(&form.value);
-	p.intent = take_half(&form.intent);
-	p.more = take_half(&form.more);
+	p.intent = take_half(&form.request_id);
+	p.more = take_half(&form.aux);
 	p.client = take_quarter(&form.client);
 	p.key = take_quarter(&form.key);
 	p.form = find_form(o, &form);
@@ -203,7 +203,7 @@ void history__add(struct history *h, const struct history_op *op)
 	struct packed_op p = pack(o, op);
 
 	grow(o);
-	history_ops__went_on(o, o->n);
+	history_ops__advance(o, o->n);
 	o->v[o->n++] = p;
 }
 
@@ -235,12 +235,12 @@ static int compare(const void *a, const void *b, void *ops)
 	const struct packed_op *at = b;
 
 	if (at >= o->v && at < o->v + o->n)
-		history_ops__went_on(o, (size_t)(at - o->v));
+		history_ops__advance(o, (size_t)(at - o->v));
 
 	return history_op__compare(&x, &y);
 }
 
-void history_ops__order(struct history_ops *o)
+void history_ops__sort(struct history_ops *o)
 {
 	/* the recorder writes an operation when it ends, so few are out of place */
 	order__nearly_r(o->v, o->n, sizeof(*o->v), compare, o);
@@ -248,7 +248,7 @@ void history_ops__order(struct history_ops *o)
 
 void history_ops__move(struct history_ops *o, size_t from, size_t to)
 {
-	history_ops__went_on(o, to);
+	history_ops__advance(o, to);
 	o->v[to] = o->v[from];
 }
 

@@ -90,7 +90,7 @@ void line__cluster(struct line_reader *rd, const json_t *run)
 
 		line__element(rd, x, "cluster.missing", i);
 		to->node = line__string(rd, x, "node", REQUIRED);
-		to->why = line__string(rd, x, "why", REQUIRED);
+		to->reason = line__string(rd, x, "why", REQUIRED);
 	}
 }
 
@@ -99,7 +99,7 @@ int64_t history__clock_error(const struct history *h, int host)
 	return host >= 0 && (size_t)host < h->n_hosts ? h->hosts[host].error_ns : 0;
 }
 
-bool history__has_holes(const struct history *h)
+bool history__is_incomplete(const struct history *h)
 {
 	bool holes = h->n_missing > 0;
 
@@ -122,18 +122,18 @@ static int place_of(struct line_reader *rd, const json_t *o)
 
 	if (known && node == endpoint)
 		return node;
-	for (size_t i = 0; known && i < h->n_places; i++)
-		if (h->places[i].node == node && h->places[i].endpoint == endpoint)
+	for (size_t i = 0; known && i < h->n_instances; i++)
+		if (h->instances[i].node == node && h->instances[i].endpoint == endpoint)
 			return node;
 	if (known)
 		line__bad(rd, "place `%.60s` is of another endpoint already", name);
-	if (h->n_places >= PLACES_MAX)
+	if (h->n_instances >= PLACES_MAX)
 		line__bad(rd, "more than %d places", PLACES_MAX);
 	if (rd->err->code)
 		return 0;
 	line__declare(rd, &rd->nodes, name);
 	*ARRAY_ADD(h->nodes.v, h->nodes.n) = name;
-	*ARRAY_ADD(h->places, h->n_places) = (struct history_place){node, endpoint};
+	*ARRAY_ADD(h->instances, h->n_instances) = (struct history_instance){node, endpoint};
 	return node;
 }
 
@@ -167,16 +167,16 @@ ORDER_BY(by_node, struct history_presence, node, t_ns, joined);
 static void expand(const struct history *h, struct history_nodes *nodes)
 {
 	_cleanup_free_ bool *in = xcalloc(h->nodes.n + 1, sizeof(*in));
-	int *v = xcalloc(nodes->n + h->n_places + 1, sizeof(*v));
+	int *v = xcalloc(nodes->n + h->n_instances + 1, sizeof(*v));
 	size_t n = 0;
 
 	for (size_t i = 0; i < nodes->n; i++) {
 		in[nodes->v[i]] = true;
-		if (!h->has_places[nodes->v[i]])
+		if (!h->has_instances[nodes->v[i]])
 			v[n++] = nodes->v[i];
 	}
-	for (size_t i = 0; i < h->n_places; i++) {
-		const struct history_place *p = &h->places[i];
+	for (size_t i = 0; i < h->n_instances; i++) {
+		const struct history_instance *p = &h->instances[i];
 
 		if (in[p->endpoint] && !in[p->node])
 			v[n++] = p->node;
@@ -189,16 +189,16 @@ static void expand(const struct history *h, struct history_nodes *nodes)
 void places__finish(struct history *h)
 {
 	h->endpoint_of = xcalloc(h->nodes.n + 1, sizeof(*h->endpoint_of));
-	h->has_places = xcalloc(h->nodes.n + 1, sizeof(*h->has_places));
+	h->has_instances = xcalloc(h->nodes.n + 1, sizeof(*h->has_instances));
 	for (size_t i = 0; i < h->nodes.n; i++)
 		h->endpoint_of[i] = (int)i;
-	for (size_t i = 0; i < h->n_places; i++) {
-		h->endpoint_of[h->places[i].node] = h->places[i].endpoint;
-		h->has_places[h->places[i].endpoint] = true;
+	for (size_t i = 0; i < h->n_instances; i++) {
+		h->endpoint_of[h->instances[i].node] = h->instances[i].endpoint;
+		h->has_instances[h->instances[i].endpoint] = true;
 	}
 	if (h->n_presence)
 		qsort(h->presence, h->n_presence, sizeof(*h->presence), by_node);
-	if (!h->n_places)
+	if (!h->n_instances)
 		return;
 	for (size_t i = 0; i < h->n_resources; i++)
 		expand(h, &h->resources[i].nodes);

@@ -78,15 +78,15 @@ static void fault(struct line_reader *rd, const json_t *o)
 	f->name = line__string(rd, o, "name", REQUIRED);
 	line__declare(rd, &rd->faults, f->name);
 	f->mechanism = line__string(rd, o, "mechanism", OPTIONAL);
-	strings(rd, o, "parts", &f->parts);
+	strings(rd, o, "parts", &f->types);
 	windows(rd, o, f);
 	edges(rd, o, f);
 	sides(rd, o, f);
 	f->waits_for = line__string(rd, o, "waits_for", OPTIONAL);
 	f->written_as = line__string(rd, o, "written_as", OPTIONAL);
 	node_list(rd, json_object_get(o, "processes_of"), &f->processes_of);
-	for (size_t p = 0; p < f->parts.n && !rd->err->code; p++)
-		f->partition |= !strcmp(f->parts.v[p], "partition");
+	for (size_t p = 0; p < f->types.n && !rd->err->code; p++)
+		f->partition |= !strcmp(f->types.v[p], "partition");
 }
 
 static void resource(struct line_reader *rd, const json_t *o)

@@ -91,7 +91,8 @@ void line__listen(struct line_reader *rd, const json_t *o)
 	l->drops = line__count(rd, o, "drops", OPTIONAL);
 }
 
-static void reasons(struct line_reader *rd, const json_t *o, struct history_reason **v, size_t *n)
+static void reasons(struct line_reader *rd, const json_t *o, struct history_reason_count **v,
+		    size_t *n)
 {
 	json_t *packets = json_object_get(o, "reasons"), *unused;
 	int64_t from_ns = line__time(rd, o, "from_ns", OPTIONAL);
@@ -102,7 +103,7 @@ static void reasons(struct line_reader *rd, const json_t *o, struct history_reas
 	if (!json_is_object(packets))
 		line__bad(rd, "`reasons`: expected an object");
 	json_object_foreach(packets, name, unused)
-		*ARRAY_ADD(*v, *n) = (struct history_reason){
+		*ARRAY_ADD(*v, *n) = (struct history_reason_count){
 			.t_ns = rd->t_ns,
 			.from_ns = from_ns,
 			.node = at,
@@ -136,7 +137,7 @@ void line__vrrp_sender(struct line_reader *rd, const json_t *o)
 	source = line__string(rd, o, "source", REQUIRED);
 	mac = line__string(rd, o, "mac", REQUIRED);
 	snprintf(who, sizeof(who), "%.64s (%.32s)", source ?: "", mac ?: "");
-	x->who = line__keep(rd, who);
+	x->source = line__keep(rd, who);
 	x->vrid = line__int(rd, o, "vrid", REQUIRED, 0, 255);
 	x->family = line__int(rd, o, "family", REQUIRED, 4, 6);
 	x->interval_ns = line__int(rd, o, "interval_ns", REQUIRED, 0, HISTORY_T_MAX);
@@ -155,5 +156,5 @@ void line__garp(struct line_reader *rd, const json_t *o)
 	x->node = line__name(rd, &rd->nodes, o, "node");
 	x->address = line__string(rd, o, "address", REQUIRED);
 	x->mac = line__string(rd, o, "mac", REQUIRED);
-	x->was = line__string(rd, o, "was", OPTIONAL);
+	x->previous_mac = line__string(rd, o, "was", OPTIONAL);
 }

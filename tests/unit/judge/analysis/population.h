@@ -3,13 +3,13 @@
  * population.h: simulated clients of one server, for the calibration of the herd's numbers: the
  * attempts that they make, as a history.
  *
- * The model. Each client has a session on the server, which lasts an exponential time (mean think_s);
- * then it connects anew, which is an attempt. The server serves attempts first come, first served,
- * per_s of them a second; one that it cannot serve within the 1 s that a client waits fails then,
- * and costs it nothing, for the client has hung up. From 20 s to 30 s the network is cut. No
- * session outlives that: each client learns it after a time uniform in [learn_min_s, learn_max_s]
- * (it is told by the next thing that it does, which fails after 1 s), and tries to connect; in the
- * cut that fails after 1 s. Then it tries again, until it succeeds:
+ * The model. Each client has a session on the server, which lasts an exponential time (mean
+ * think_s); then it connects anew, which is an attempt. The server serves attempts first come,
+ * first served, per_s of them a second; one that it cannot serve within the 1 s that a client waits
+ * fails then, and costs it nothing, for the client has hung up. From 20 s to 30 s the network is
+ * cut. No session outlives that: each client learns it after a time uniform in [learn_min_s,
+ * learn_max_s] (it is told by the next thing that it does, which fails after 1 s), and tries to
+ * connect; in the cut that fails after 1 s. Then it tries again, until it succeeds:
  *
  *   immediate    at once
  *   fixed        after 2 s, give or take off_s: its own timer, and a machine with much to do
@@ -90,12 +90,12 @@ static inline void population__attempt(struct crowd *h, const struct client *c, 
 		.intended_ns = (int64_t)(c->intended * NS_PER_S),
 		.invoke_ns = (int64_t)(c->at * NS_PER_S),
 		.return_ns = (int64_t)(end * NS_PER_S),
-		.intent = c->intent,
+		.request_id = c->intent,
 		.client = client,
 		.attempt = c->attempt,
 		.key = HISTORY_KEY_NONE,
 		.outcome = ok ? OP_OK : OP_FAIL,
-		.conn = true,
+		.new_conn = true,
 	};
 }
 
@@ -106,7 +106,7 @@ static inline void population__op(struct crowd *h, const struct client *c, int c
 		.intended_ns = (int64_t)(c->intended * NS_PER_S),
 		.invoke_ns = (int64_t)(c->intended * NS_PER_S),
 		.return_ns = (int64_t)(end * NS_PER_S),
-		.intent = c->intent,
+		.request_id = c->intent,
 		.client = client,
 		.attempts = c->attempt + 1,
 		.kind = OP_REQUEST,
@@ -139,7 +139,7 @@ static inline void client__connected(struct client *c, double now, const struct 
 static inline void crowd__store(struct crowd *x, struct history *h)
 {
 	for (size_t i = 0; i < x->n_ops; i++) {
-		x->ops[i].joined = true;
+		x->ops[i].merged = true;
 		history__add(h, &x->ops[i]);
 	}
 	for (size_t i = 0; i < x->n_attempts; i++)

@@ -95,7 +95,7 @@ static void keys_are_numbers_or_words(void **state)
 	assert_int_equal(history__op(h, 3).key, 5);
 	assert_int_equal(history__op(h, 4).key, HISTORY_KEY_NONE);
 	assert_int_equal(history__op(h, 2).status, 503);
-	assert_true(history__op(h, 0).conn && !history__op(h, 1).conn);
+	assert_true(history__op(h, 0).new_conn && !history__op(h, 1).new_conn);
 	assert_true(h->workloads[0].closed);
 	assert_string_equal(h->workloads[0].retry, "fixed");
 	assert_string_equal(history__node(h, h->workloads[0].target), "n2");

@@ -59,7 +59,7 @@ static struct outcome run(enum policy policy, uint64_t seed)
 		.off_s = 0.2,
 	};
 	struct window cut = {(int64_t)(CUT_S * NS_PER_S), (int64_t)(HEAL_S * NS_PER_S)};
-	struct history_fault fault = {.name = "cut", .happened = {&cut, 1}};
+	struct history_fault fault = {.name = "cut", .actual = {&cut, 1}};
 	struct history_workload workload = {.name = "clients"};
 	struct history h = {
 		.faults = &fault, .n_faults = 1, .workloads = &workload, .n_workloads = 1};

@@ -79,13 +79,13 @@ static void reads_everything(void **state)
 	assert_int_equal(history__op(h, 1).value, 5);
 	assert_int_equal(h->traffic[0].counts[TRAFFIC_DROPPED], 9);
 	/* [1,2] [3,3] [5,6] [8,8] [9,9] */
-	assert_int_equal(h->finals[0].n_runs, 3);
-	assert_int_equal(h->finals[0].runs[0].last, 3);
-	assert_int_equal(h->finals[0].runs[2].first, 8);
-	assert_int_equal(h->finals[0].runs[2].last, 9);
-	assert_int_equal(h->faults[0].happened.n, 1);
-	assert_int_equal(h->faults[0].happened.v[0].start_ns, 10 * NS_PER_S);
-	assert_int_equal(h->faults[0].happened.v[0].end_ns, 20 * NS_PER_S);
+	assert_int_equal(h->finals[0].n_ranges, 3);
+	assert_int_equal(h->finals[0].ranges[0].last, 3);
+	assert_int_equal(h->finals[0].ranges[2].first, 8);
+	assert_int_equal(h->finals[0].ranges[2].last, 9);
+	assert_int_equal(h->faults[0].actual.n, 1);
+	assert_int_equal(h->faults[0].actual.v[0].start_ns, 10 * NS_PER_S);
+	assert_int_equal(h->faults[0].actual.v[0].end_ns, 20 * NS_PER_S);
 	assert_int_equal(h->fault_events[1].hits[HIT_dropped], 12);
 	assert_int_equal(h->fault_events[1].hits[HIT_delayed], HISTORY_NONE);
 	assert_int_equal(h->fault_events[1].hits[HIT_shaped], HISTORY_NONE);
@@ -128,7 +128,7 @@ static void a_last_line_cut_short_is_a_note(void **state)
 	assert_string_equal(h->end.status, "crashed");
 	/* armed and never cleared: to the end of the record */
 	assert_true(h->faults[0].uncleared);
-	assert_int_equal(h->faults[0].happened.v[0].end_ns, h->last_ns);
+	assert_int_equal(h->faults[0].actual.v[0].end_ns, h->last_ns);
 }
 
 /* A process was killed while it wrote, and another one wrote its event after that. */

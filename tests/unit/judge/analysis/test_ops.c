@@ -13,9 +13,9 @@ static void same(const struct history_op *a, const struct history_op *b)
 	assert_true(a->return_ns == b->return_ns);
 	assert_true(a->service_ns == b->service_ns);
 	assert_true(a->value == b->value);
-	assert_true(a->more == b->more);
+	assert_true(a->aux == b->aux);
 	assert_true(a->lease_ns == b->lease_ns);
-	assert_true(a->intent == b->intent);
+	assert_true(a->request_id == b->request_id);
 	assert_ptr_equal(a->error, b->error);
 	assert_int_equal(a->workload, b->workload);
 	assert_int_equal(a->client, b->client);
@@ -29,8 +29,8 @@ static void same(const struct history_op *a, const struct history_op *b)
 	assert_int_equal(a->verb, b->verb);
 	assert_int_equal(a->outcome, b->outcome);
 	assert_int_equal(a->found, b->found);
-	assert_int_equal(a->conn, b->conn);
-	assert_int_equal(a->joined, b->joined);
+	assert_int_equal(a->new_conn, b->new_conn);
+	assert_int_equal(a->merged, b->merged);
 }
 
 static void nothing_of_an_operation_is_lost(void **state)
@@ -53,9 +53,9 @@ static void nothing_of_an_operation_is_lost(void **state)
 					.return_ns = times[(i + k) % 7 + 1],
 					.service_ns = times[k],
 					.value = values[v],
-					.more = values[(v + k) % 5],
+					.aux = values[(v + k) % 5],
 					.lease_ns = times[k],
-					.intent = values[(v + i) % 5],
+					.request_id = values[(v + i) % 5],
 					.error = k % 2 ? "no" : NULL,
 					.workload = ints[v],
 					.client = ints[(v + 1) % 5],
@@ -68,8 +68,8 @@ static void nothing_of_an_operation_is_lost(void **state)
 					.verb = VERB_CAS,
 					.outcome = OP_UNKNOWN,
 					.found = k % 2,
-					.conn = i % 2,
-					.joined = v % 2,
+					.new_conn = i % 2,
+					.merged = v % 2,
 				};
 				history__add(&h, &ops[n]);
 			}
@@ -106,8 +106,8 @@ static void expect_own_copy(struct history *h, size_t n)
 	if (!pid) {
 		bool ok = true;
 
-		history_ops__own(&h->ops);
-		history_ops__order(&h->ops);
+		history_ops__unshare(&h->ops);
+		history_ops__sort(&h->ops);
 		for (size_t i = 0; i < n; i += 1001)
 			ok &= history__op(h, i).value == (int64_t)(i ^ 1);
 		_exit(!ok);
@@ -140,7 +140,7 @@ static void many_operations_leave_the_memory(void **state)
 	if (!h.ops.mapped)
 		print_message(
 			"no file in /tmp: its file system has none without names, or is full\n");
-	history_ops__order(&h.ops);
+	history_ops__sort(&h.ops);
 	for (size_t i = 0; i < n; i++)
 		if (history__op(&h, i).value != (int64_t)(i ^ 1))
 			fail_msg("operation %zu", i);

@@ -71,7 +71,7 @@ static json_t *ask(struct web *w, uint64_t attempts)
 	unlink(env.path);
 	recorder__close(env.r);
 	assert_int_equal(0, recorder__open(env.dir, &env.r, &env.err));
-	recorder__begin(env.r, clock__now());
+	recorder__start(env.r, clock__now());
 	web__start(w);
 	to(w, "/");
 	all = run(attempts);

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "observe/traffic/wire.h"
+#include "observe/traffic/vrrp_monitor.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "record/fields.h"
-#include "observe/traffic/wire_watch.h"
+#include "observe/traffic/vrrp.h"
 
 #include <arpa/inet.h>
 #include <linux/filter.h>
@@ -23,7 +23,7 @@ struct wire {
 	const char *resource, *node;
 	const struct halt *halt;
 	int fd;
-	struct wire_watch watch;
+	struct vrrp_tracker watch;
 };
 
 #define MAC "%02x:%02x:%02x:%02x:%02x:%02x"
@@ -32,28 +32,28 @@ struct wire {
 /* --- what is recorded ------------------------------------------------------------------------- */
 
 /* @key: of the frame's address */
-static json_t *event_head(const struct wire *w, const struct wire_frame *f, const char *key)
+static json_t *event_head(const struct wire *w, const struct vrrp_frame *f, const char *key)
 {
 	json_t *o = json_object();
 	char text[INET6_ADDRSTRLEN], hex[18];
 
 	inet_ntop(f->family, f->addr, text, sizeof(text));
 	snprintf(hex, sizeof(hex), MAC, MAC_ARGS(f->mac));
-	fields__text(o, "resource", w->resource);
-	fields__text(o, "node", w->node);
-	fields__text(o, key, text);
-	fields__text(o, "mac", hex);
+	fields__string(o, "resource", w->resource);
+	fields__string(o, "node", w->node);
+	fields__string(o, key, text);
+	fields__string(o, "mac", hex);
 	return o;
 }
 
-static void on_sender(void *arg, const struct wire_sender *s, bool stopped)
+static void on_sender(void *arg, const struct vrrp_sender *s, bool stopped)
 {
 	const struct wire *w = arg;
-	const struct wire_frame *f = &s->what;
+	const struct vrrp_frame *f = &s->what;
 	json_t *o = event_head(w, f, "source");
 	int64_t t0 = recorder__t0(w->recorder);
 
-	fields__text(o, "event", stopped ? "stopped" : "appeared");
+	fields__string(o, "event", stopped ? "stopped" : "appeared");
 	fields__int(o, "vrid", f->vrid);
 	fields__int(o, "family", f->family == AF_INET ? 4 : 6);
 	fields__int(o, "priority", f->priority);
@@ -64,14 +64,14 @@ static void on_sender(void *arg, const struct wire_sender *s, bool stopped)
 	recorder__event(w->recorder, "vrrp_sender", s->last_ns, o);
 }
 
-static void on_move(void *arg, const struct wire_move *m, int64_t now_ns)
+static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
 {
 	const struct wire *w = arg;
 	json_t *o = event_head(w, &m->what, "address");
 	char hex[18];
 
 	snprintf(hex, sizeof(hex), MAC, MAC_ARGS(m->was));
-	fields__text(o, "was", m->is_first ? NULL : hex);
+	fields__string(o, "was", m->is_first ? NULL : hex);
 	if (m->skipped)
 		fields__int(o, "skipped", (int64_t)m->skipped);
 	recorder__event(w->recorder, "garp", now_ns, o);
@@ -120,7 +120,7 @@ static void receive(struct wire *w)
 {
 	uint8_t buf[FRAME_MAX];
 	struct sockaddr_ll from = {0};
-	struct wire_frame f;
+	struct vrrp_frame f;
 
 	/* the limit lets it stop during a flood */
 	for (int i = 0; i < 256; i++) {
@@ -129,8 +129,8 @@ static void receive(struct wire *w)
 
 		if (n < 0)
 			return;
-		if (from.sll_hatype == ARPHRD_ETHER && wire__parse(buf, (size_t)n, &f))
-			wire_watch__frame(&w->watch, &f, clock__now());
+		if (from.sll_hatype == ARPHRD_ETHER && vrrp__parse_frame(buf, (size_t)n, &f))
+			vrrp_tracker__frame(&w->watch, &f, clock__now());
 	}
 }
 
@@ -144,13 +144,13 @@ static void wire_run(void *arg)
 		/* reading clears an error, such as an interface that goes down */
 		if (poll(&p, 1, LOOK_MS) > 0)
 			receive(w);
-		wire_watch__tick(&w->watch, clock__now());
+		vrrp_tracker__tick(&w->watch, clock__now());
 	}
-	wire_watch__end(&w->watch);
+	vrrp_tracker__end(&w->watch);
 }
 
-int wire__start(const char *resource, const char *node, int netns_fd, struct recorder *r,
-		struct worker *ret, struct error *err)
+int vrrp_monitor__start(const char *resource, const char *node, int netns_fd, struct recorder *r,
+			struct worker *ret, struct error *err)
 {
 	struct wire w = {
 		.recorder = r,

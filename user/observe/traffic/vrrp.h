@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * wire_watch.h: internal to wire*.c. It follows a sequence of frames: who sends advertisements,
+ * vrrp.h: internal to wire*.c. It follows a sequence of frames: who sends advertisements,
  * from when to when, and which addresses move to another MAC. No clock and no I/O; memory is
  * bounded.
  */
@@ -11,10 +11,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-enum wire_kind { WIRE_OTHER, WIRE_VRRP, WIRE_ANNOUNCE };
+enum vrrp_frame_kind { FRAME_OTHER, FRAME_VRRP, FRAME_ANNOUNCE };
 
-struct wire_frame {
-	enum wire_kind kind;
+struct vrrp_frame {
+	enum vrrp_frame_kind kind;
 	uint8_t mac[6];	  /* of the sender; in an announcement, the MAC that it announces */
 	int family;	  /* AF_INET, AF_INET6 */
 	uint8_t addr[16]; /* VRRP: the source; announcement: the address */
@@ -28,43 +28,43 @@ struct wire_frame {
  * unsolicited neighbour advertisements. @frame: an Ethernet frame of @len captured bytes. False: it
  * is none of these.
  */
-bool wire__parse(const uint8_t *frame, size_t len, struct wire_frame *ret);
+bool vrrp__parse_frame(const uint8_t *frame, size_t len, struct vrrp_frame *ret);
 
-#define WIRE_SENDERS_MAX 64
-#define WIRE_ADDRESSES_MAX 256
-#define WIRE_MOVES_PER_S 20
+#define VRRP_SENDERS_MAX 64
+#define VRRP_ADDRESSES_MAX 256
+#define ADDRESS_MOVES_PER_S 20
 
-struct wire_sender {
-	struct wire_frame what; /* from its last advertisement */
+struct vrrp_sender {
+	struct vrrp_frame what; /* from its last advertisement */
 	int64_t first_ns, last_ns;
 	uint64_t adverts;
 };
 
-struct wire_move {
-	struct wire_frame what;
+struct address_move {
+	struct vrrp_frame what;
 	uint8_t was[6];
 	bool is_first;	  /* the address was not seen before: `was` is not set */
 	uint64_t skipped; /* earlier moves that were not reported, because there were too many */
 };
 
-struct wire_watch {
-	struct wire_sender senders[WIRE_SENDERS_MAX];
+struct vrrp_tracker {
+	struct vrrp_sender senders[VRRP_SENDERS_MAX];
 	size_t n_senders;
-	struct wire_frame addresses[WIRE_ADDRESSES_MAX]; /* the last announcement of each */
+	struct vrrp_frame addresses[VRRP_ADDRESSES_MAX]; /* the last announcement of each */
 	size_t n_addresses;
 	int64_t second_ns; /* start of the second in which `moves` were reported */
 	unsigned int moves;
 	uint64_t skipped;
 
-	void (*on_sender)(void *arg, const struct wire_sender *s, bool stopped);
-	void (*on_move)(void *arg, const struct wire_move *m, int64_t now_ns);
+	void (*on_sender)(void *arg, const struct vrrp_sender *s, bool stopped);
+	void (*on_move)(void *arg, const struct address_move *m, int64_t now_ns);
 	void *arg;
 };
 
-void wire_watch__frame(struct wire_watch *w, const struct wire_frame *f, int64_t now_ns);
+void vrrp_tracker__frame(struct vrrp_tracker *w, const struct vrrp_frame *f, int64_t now_ns);
 /* Report senders as stopped that were silent for so long that a backup would take over. */
-void wire_watch__tick(struct wire_watch *w, int64_t now_ns);
+void vrrp_tracker__tick(struct vrrp_tracker *w, int64_t now_ns);
 /* Report all senders as stopped. */
-void wire_watch__end(struct wire_watch *w);
+void vrrp_tracker__end(struct vrrp_tracker *w);
 
 #endif
