@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as an experiment file: a message or an experiment, never a crash. What parses has a resolved copy
- * that parses to the same schedule and resolves to itself.
+ * Any bytes as an experiment file: a message or an experiment, never a crash. What parses has a
+ * resolved copy that parses to the same schedule and resolves to itself.
  */
 #include "spec/experiment/schedule.h"
 #include "fuzz_yaml.h"
@@ -120,8 +120,8 @@ static void check_endpoint(const struct endpoint *ep, const struct endpoint *aga
 		MUST(!selector__compare(s, &again->selectors[i]));
 		MUST(*s->value &&
 		     strlen(selector__describe(s, words, sizeof(words))) < sizeof(words));
-		for (size_t k = 0; s->target && k < s->target->n_excludes; k++)
-			MUST(!s->target->excludes[k].n_excludes);
+		for (size_t k = 0; s->query && k < s->query->n_excludes; k++)
+			MUST(!s->query->excludes[k].n_excludes);
 	}
 }
 

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any JSON as an object of the API and as a pod: refused in words that are UTF-8, or an experiment that the child reads the
- * same, and whose pods can be asked for. Lines after the first are pods and nodes.
+ * Any JSON as an object of the API and as a pod: refused in words that are UTF-8, or an experiment
+ * that the child reads the same, and whose pods can be asked for. Lines after the first are pods
+ * and nodes.
  */
 #include "k8s/agent/access.h"
 #include "k8s/agent/resolve.h"
@@ -19,7 +20,7 @@ static void check_words(const struct error *err)
 
 static void check_child(const struct experiment *e)
 {
-	const struct experiment_mode members = {.place = EXPERIMENT_MEMBERS};
+	const struct experiment_mode members = {.scope = EXPERIMENT_AGENT};
 	struct experiment *again = fuzz__again(e, &members);
 
 	MUST(!e->has_lab);

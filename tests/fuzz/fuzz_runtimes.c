@@ -104,16 +104,16 @@ static void check(const struct machine *m)
 
 static void choose(const struct machine *m, const char *selector)
 {
-	struct target_selector t = {0};
+	struct selector_query t = {0};
 	struct discover_match match = {0};
 	struct error err = {0};
 	int r;
 
-	MUST(target_selector__parse(selector, &t, &err) == 0);
+	MUST(selector_query__parse(selector, &t, &err) == 0);
 	r = discover__match(&m->s, &t, &match, &err);
 	MUST(r == 0 || *err.msg);
 	discover_match__reset(&match);
-	target_selector__reset(&t);
+	selector_query__reset(&t);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any string as a short selector of processes, as a glob, as part of a cgroup path, as a name to print.
+ * Any string as a short selector of processes, as a glob, as part of a cgroup path, as a name to
+ * print.
  */
 #include "cli/targets.h"
 #include "inject/discover/internal.h"
@@ -8,20 +9,20 @@
 
 static void try_selector(const char *s)
 {
-	struct target_selector t = {0};
+	struct selector_query t = {0};
 	struct error err = {0};
-	int r = target_selector__parse(s, &t, &err);
+	int r = selector_query__parse(s, &t, &err);
 
 	if (r) {
 		MUST(r == -EINVAL && *err.msg && !t.name && !t.labels);
 		return;
 	}
-	MUST(t.kind == TARGET_CIDR || t.pid || t.comm || t.exe || t.args || t.user || t.name ||
+	MUST(t.kind == SELECTOR_CIDR || t.pid || t.comm || t.exe || t.args || t.user || t.name ||
 	     t.pod_namespace || t.n_labels);
-	MUST(t.kind != TARGET_CIDR || t.prefixlen <= (t.family == 10 ? 128 : 32));
+	MUST(t.kind != SELECTOR_CIDR || t.prefixlen <= (t.family == 10 ? 128 : 32));
 	for (size_t i = 0; i < t.n_labels; i++)
 		MUST(strchr(t.labels[i], '=') > t.labels[i]);
-	target_selector__reset(&t);
+	selector_query__reset(&t);
 }
 
 static void try_glob(const char *s)

@@ -50,7 +50,7 @@ static void try_selector(const char *s)
 	if (r)
 		return;
 	MUST(sel.value && *sel.value);
-	MUST(!sel.target == (sel.kind == SELECTOR_HOST) && !selector__compare(&sel, &sel));
+	MUST(!sel.query == (sel.kind == SELECTOR_HOST) && !selector__compare(&sel, &sel));
 	for (size_t n = 0; n <= sizeof(words); n += n < 8 ? 1 : 120)
 		MUST(!n || strlen(selector__describe(&sel, words, n)) < n);
 	for (size_t i = 0; i < sel.ports.n; i++)

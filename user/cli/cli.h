@@ -131,7 +131,7 @@ error_t cli__take_files(int key, char *arg, struct argp_state *state);
 int64_t cli__count(struct argp_state *state, const char *option, const char *arg, int64_t max);
 
 /* members.c: see experiment_members_fn. */
-int cli__members(const struct target_selector *t, json_t **ret, struct error *err);
+int cli__members(const struct selector_query *t, json_t **ret, struct error *err);
 
 uint64_t cli__draw_seed(void);
 

@@ -125,7 +125,7 @@ static int print_schema(int argc, char **argv)
 		const struct option_table *spec;
 	} kinds[] = {
 		{"Experiment", &spec_table},
-		{"NetworkChaos", &netchaos_table},
+		{"NetworkChaos", &chaosmesh_network_table},
 		{"Schedule", &chaosmesh_schedule_table},
 		{"Workflow", &chaosmesh_workflow_table},
 	};
@@ -141,8 +141,8 @@ static int print_schema(int argc, char **argv)
 		     "With --kubernetes: the schema of `spec` in the CustomResourceDefinition of KIND: Experiment, NetworkChaos, Schedule or Workflow.");
 		return strcmp(argv[1], "--help") ? EXIT_USAGE : 0;
 	}
-	schema = kubernetes ? schema__make(kinds[i].spec, SCHEMA_KUBERNETES)
-			    : schema__make(&experiment_table, SCHEMA_JSON);
+	schema = kubernetes ? schema__build(kinds[i].spec, SCHEMA_KUBERNETES)
+			    : schema__build(&experiment_table, SCHEMA_JSON);
 	if (kubernetes) {
 		print_yaml(schema);
 	} else {

@@ -216,8 +216,8 @@ static int take_secrets(int fd, struct experiment *e)
 static int load_all(const struct run_args *a, struct experiment **list)
 {
 	/* with a list of pods, selectors may use properties that are not known on this machine */
-	const struct experiment_mode mode = {.place = a->opts.members ? EXPERIMENT_MEMBERS
-								      : EXPERIMENT_HERE,
+	const struct experiment_mode mode = {.scope = a->opts.members ? EXPERIMENT_AGENT
+								      : EXPERIMENT_LOCAL,
 					     .members = cli__members};
 	int status = 0;
 
@@ -231,7 +231,7 @@ static int load_all(const struct run_args *a, struct experiment **list)
 		}
 		list[i]->capture.on |= a->capture;
 		list[i]->allow_host |= a->allow_host;
-		if (a->seed != NO_SEED && !list[i]->seed_drawn)
+		if (a->seed != NO_SEED && !list[i]->seed_generated)
 			log_warn("%s has a seed of its own, %llu; --seed is not used",
 				 a->files.v[i], (unsigned long long)list[i]->seed);
 	}

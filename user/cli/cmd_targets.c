@@ -37,7 +37,7 @@ static int command(int argc, char **argv)
 	static const struct argp argp = {
 		options, cli__take_one, "[SELECTOR]",
 		"Lists what can be selected on this machine: network namespaces with their devices; in them pods, containers, systemd units and cgroups; in these the processes, with listening ports and connections.\vSELECTOR is one of pid:N tree:N comm:NAME exe:PATH args:GLOB user:NAME cgroup:PATH unit:NAME container:NAME compose:PROJECT/SERVICE pod:NS/NAME pods:NS/KEY=VALUE netns:NAME cidr:ADDRESS/LENGTH interface:[NETNS/]NAME."};
-	_cleanup_(target_selector__reset) struct target_selector t = {0};
+	_cleanup_(selector_query__reset) struct selector_query t = {0};
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
 	struct targets_args a = {0};
@@ -46,7 +46,7 @@ static int command(int argc, char **argv)
 	/* Only LC_CTYPE, for the width of characters: the format of numbers must not change. */
 	setlocale(LC_CTYPE, "");
 	cli__parse(&argp, argc, argv, &a);
-	if (a.selector && target_selector__parse(a.selector, &t, &err) < 0)
+	if (a.selector && selector_query__parse(a.selector, &t, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	if (snapshot__take("", &s, &err))
 		return cli__fail(EXIT_RUNTIME, &err);

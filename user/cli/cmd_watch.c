@@ -88,7 +88,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 
 struct watching {
 	const struct watch_args *a;
-	struct target_selector t;
+	struct selector_query t;
 	struct snapshot s;
 	struct discover_match m;
 	struct flow_past *past;
@@ -109,7 +109,7 @@ static void watching__reset(struct watching *w)
 	snapshot__reset(&w->s);
 	flow_past__free(w->past);
 	scopes__reset(&w->scopes);
-	target_selector__reset(&w->t);
+	selector_query__reset(&w->t);
 }
 
 static void read_runs(struct scopes *scopes)
@@ -354,7 +354,7 @@ static int command(int argc, char **argv)
 	setlocale(LC_CTYPE, "");
 	cli__parse(&argp, argc, argv, &a);
 	selector = a.selector;
-	if (selector && target_selector__parse(selector, &w.t, &err) < 0)
+	if (selector && selector_query__parse(selector, &w.t, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	w.full = !a.json && !a.once && cli__is_screen();
 	w.view = (struct watch_view){.selector = selector,

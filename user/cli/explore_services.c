@@ -107,7 +107,7 @@ static int add_selector(json_t *endpoints, const struct snapshot *s, const char 
 {
 	const struct inject_side side = {.text = text};
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
-	_cleanup_(target_selector__reset) struct target_selector t = {0};
+	_cleanup_(selector_query__reset) struct selector_query t = {0};
 	char name[NAME_MAX_LENGTH + 8];
 	struct error why = {0};
 	json_auto_t *o = NULL;
@@ -116,12 +116,12 @@ static int add_selector(json_t *endpoints, const struct snapshot *s, const char 
 	if (r)
 		return r;
 	/* Addresses and devices are not checked here: the run does that. */
-	if (!target_selector__parse(text, &t, &why) && t.kind != TARGET_CIDR &&
-	    t.kind != TARGET_INTERFACE)
+	if (!selector_query__parse(text, &t, &why) && t.kind != SELECTOR_CIDR &&
+	    t.kind != SELECTOR_INTERFACE)
 		r = discover__match(s, &t, &m, err);
 	if (r)
 		return r;
-	if (t.kind == TARGET_CONTAINER && has_several(s, &m)) {
+	if (t.kind == SELECTOR_CONTAINER && has_several(s, &m)) {
 		add_containers(endpoints, s, &m);
 	} else {
 		name_for(endpoints, text, name);

@@ -6,9 +6,9 @@
 
 #include <string.h>
 
-static const struct option *option_of(const struct fault_type *t, const char *key)
+static const struct option_def *option_of(const struct fault_type *t, const char *key)
 {
-	const struct option *o = t->options.v;
+	const struct option_def *o = t->options.v;
 
 	while (strcmp(o->key, key))
 		o++;
@@ -26,14 +26,14 @@ bool inject_flag__find(size_t type, const char *name, struct inject_flag *ret)
 			*ret = (struct inject_flag){type, t->flags[i], is_bool ? "true" : NULL};
 			return true;
 		}
-	for (size_t i = 0; i < FAULT_OLD_FLAGS_MAX && t->old_flags[i].flag; i++)
-		if (!strcmp(t->old_flags[i].flag, name)) {
-			*ret = (struct inject_flag){type, t->old_flags[i].option,
-						    t->old_flags[i].value};
+	for (size_t i = 0; i < FAULT_LEGACY_FLAGS_MAX && t->legacy_flags[i].flag; i++)
+		if (!strcmp(t->legacy_flags[i].flag, name)) {
+			*ret = (struct inject_flag){type, t->legacy_flags[i].option,
+						    t->legacy_flags[i].value};
 			return true;
 		}
 	for (size_t i = 0; i < FAULT_TYPES; i++)
-		if (t->brings >> i & 1)
+		if (t->implies >> i & 1)
 			return inject_flag__find(i, name, ret);
 	return false;
 }
@@ -42,15 +42,15 @@ bool inject_flag__is_share(size_t type, const char *option)
 {
 	enum option_type t = option_of(fault_types[type], option)->type;
 
-	return t == OPTION_PROBABILITY || t == OPTION_SHARE || t == OPTION_FRACTION;
+	return t == OPTION_PROBABILITY || t == OPTION_RATIO || t == OPTION_FRACTION;
 }
 
 /* What stands for the value in the help: "TIME", "both|sender|receiver". */
-static char *value_name(const struct option *o)
+static char *value_name(const struct option_def *o)
 {
 	static const char *const names[] = {
-		[OPTION_STRING] = "FILE",   [OPTION_SPAN] = "TIME",
-		[OPTION_PROBABILITY] = "P", [OPTION_SHARE] = "P",
+		[OPTION_STRING] = "FILE",   [OPTION_DURATION_RAMP] = "TIME",
+		[OPTION_PROBABILITY] = "P", [OPTION_RATIO] = "P",
 		[OPTION_FRACTION] = "P",    [OPTION_BANDWIDTH] = "BANDWIDTH",
 		[OPTION_CUSTOM] = "VALUE",
 	};
@@ -95,16 +95,16 @@ static char *flag_help(const char *name)
 
 size_t inject__flags(const struct inject_help **ret)
 {
-	static struct inject_help v[FAULT_TYPES * (FAULT_FLAGS_MAX + FAULT_OLD_FLAGS_MAX)];
+	static struct inject_help v[FAULT_TYPES * (FAULT_FLAGS_MAX + FAULT_LEGACY_FLAGS_MAX)];
 	size_t n = 0;
 
 	for (size_t i = 0; i < FAULT_TYPES; i++) {
 		const struct fault_type *t = fault_types[i];
 
-		for (size_t k = 0; k < FAULT_FLAGS_MAX + FAULT_OLD_FLAGS_MAX; k++) {
+		for (size_t k = 0; k < FAULT_FLAGS_MAX + FAULT_LEGACY_FLAGS_MAX; k++) {
 			bool old = k >= FAULT_FLAGS_MAX;
 			const char *name =
-				old ? t->old_flags[k - FAULT_FLAGS_MAX].flag : t->flags[k];
+				old ? t->legacy_flags[k - FAULT_FLAGS_MAX].flag : t->flags[k];
 			struct inject_flag flag;
 			size_t same = 0;
 

@@ -26,8 +26,8 @@ static bool any_common(const uint32_t *a, size_t n_a, const uint32_t *b, size_t 
 	return false;
 }
 
-static bool share_something(const struct snapshot *s, const struct target_selector *a,
-			    const struct target_selector *b)
+static bool share_something(const struct snapshot *s, const struct selector_query *a,
+			    const struct selector_query *b)
 {
 	struct discover_match of_a = {0}, of_b = {0};
 	struct error err = {0};
@@ -38,7 +38,7 @@ static bool share_something(const struct snapshot *s, const struct target_select
 		found = !discover__match(s, b, &of_b, &err) &&
 			(any_common(of_a.processes, of_a.n_processes, of_b.processes,
 				    of_b.n_processes) ||
-			 (a->kind == TARGET_NETNS && b->kind == TARGET_NETNS &&
+			 (a->kind == SELECTOR_NETNS && b->kind == SELECTOR_NETNS &&
 			  any_common(of_a.netns, of_a.n_netns, of_b.netns, of_b.n_netns)));
 	discover_match__reset(&of_a);
 	discover_match__reset(&of_b);
@@ -50,11 +50,11 @@ static bool share_something(const struct snapshot *s, const struct target_select
  * with this side, even if there are no such processes now. Two names of programs do not narrow each
  * other.
  */
-static bool narrows(const struct target_selector *side, const struct target_selector *part)
+static bool narrows(const struct selector_query *side, const struct selector_query *part)
 {
-	if (part->kind != TARGET_PROCESS || part->pid || side->kind == TARGET_CIDR)
+	if (part->kind != SELECTOR_PROCESS || part->pid || side->kind == SELECTOR_CIDR)
 		return false;
-	if (side->kind != TARGET_PROCESS)
+	if (side->kind != SELECTOR_PROCESS)
 		return true;
 	return !side->pid && !(side->comm && part->comm) && !(side->exe && part->exe) &&
 	       !(side->args && part->args) && !(side->user && part->user);
@@ -68,10 +68,10 @@ static bool has(const struct snapshot *s, const char *side, const char *part)
 	bool found = true;
 
 	if (!selector__parse_short(side, &a, &err) && !selector__parse_short(part, &b, &err) &&
-	    a.target && b.target) {
-		const struct target_selector *x = a.target, *y = b.target;
+	    a.query && b.query) {
+		const struct selector_query *x = a.query, *y = b.query;
 
-		if (x->kind == TARGET_CIDR && y->kind == TARGET_CIDR)
+		if (x->kind == SELECTOR_CIDR && y->kind == SELECTOR_CIDR)
 			found = x->family == y->family &&
 				same_start(x->addr, y->addr,
 					   x->prefixlen < y->prefixlen ? x->prefixlen

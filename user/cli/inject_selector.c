@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-static json_t *labels_json(const struct target_selector *t)
+static json_t *labels_json(const struct selector_query *t)
 {
 	json_t *o = json_object();
 
@@ -23,7 +23,7 @@ static json_t *labels_json(const struct target_selector *t)
 /* Members that are NULL are left out. */
 static json_t *kind_json(const struct selector *s)
 {
-	const struct target_selector *t = s->target;
+	const struct selector_query *t = s->query;
 
 	switch (s->kind) {
 	case SELECTOR_PROCESS:
@@ -36,9 +36,9 @@ static json_t *kind_json(const struct selector *s)
 				 t->exact ? json_false() : NULL);
 	case SELECTOR_CONTAINER:
 		return json_pack("{s:{s:s*,s:s*,s:s*}}", "container",
-				 t->by_id			  ? "id"
-				 : target_selector__is_compose(t) ? "compose"
-								  : "name",
+				 t->by_id			 ? "id"
+				 : selector_query__is_compose(t) ? "compose"
+								 : "name",
 				 t->name, "pod", t->pod, "namespace", t->pod_namespace);
 	case SELECTOR_PODS:
 		return json_pack("{s:{s:s*,s:s*,s:s*,s:o*}}", "pods", "namespace", t->pod_namespace,

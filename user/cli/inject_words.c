@@ -207,7 +207,7 @@ static int finish(struct inject_words *w, struct error *err)
 
 	if (w->keyword)
 		return err__set(err, -EINVAL, "`%s` needs a value", w->keyword);
-	if (!form || !form->second_follows || w->n_values != 1)
+	if (!form || !form->complement_second || w->n_values != 1)
 		return 0;
 	first = json__text(object_of(w, w->type, form->inner), form->values[0], NULL);
 	return first ? set_value(w, 1, first, true, err) : 0;

@@ -28,23 +28,23 @@ static void add(json_t *members, const char *text, json_t *selector)
 }
 
 static void add_cgroup(json_t *members, const struct snapshot *s, const struct discover_cgroup *c,
-		       enum target_kind kind)
+		       enum selector_kind kind)
 {
 	const struct discover_container *x = DISCOVER_AT(s->containers, c->container);
 	const struct discover_pod *p = DISCOVER_AT(s->pods, c->pod);
 
-	if (kind == TARGET_UNIT && c->unit)
+	if (kind == SELECTOR_UNIT && c->unit)
 		add(members, c->unit, json_pack("{s:s}", "unit", c->unit));
-	else if (kind == TARGET_CONTAINER && x && !x->infra)
+	else if (kind == SELECTOR_CONTAINER && x && !x->infra)
 		add(members, x->name ? x->name : x->id,
 		    json_pack("{s:{s:s}}", "container", x->name ? "name" : "id",
 			      x->name ? x->name : x->id));
-	else if (kind == TARGET_PODS && p && p->ns && p->name)
+	else if (kind == SELECTOR_PODS && p && p->ns && p->name)
 		add(members, p->name,
 		    json_pack("{s:{s:s,s:s}}", "pods", "namespace", p->ns, "name", p->name));
 }
 
-int cli__members(const struct target_selector *t, json_t **ret, struct error *err)
+int cli__members(const struct selector_query *t, json_t **ret, struct error *err)
 {
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
@@ -56,7 +56,7 @@ int cli__members(const struct target_selector *t, json_t **ret, struct error *er
 		return r;
 	for (size_t i = 0; i < m.n_cgroups; i++)
 		add_cgroup(members, &s, &s.cgroups[m.cgroups[i]], t->kind);
-	for (size_t i = 0; i < m.n_processes && t->kind == TARGET_PROCESS; i++) {
+	for (size_t i = 0; i < m.n_processes && t->kind == SELECTOR_PROCESS; i++) {
 		const struct discover_process *p = &s.processes[m.processes[i]];
 		char name[DISCOVER_COMM + 16];
 

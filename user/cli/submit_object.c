@@ -133,7 +133,7 @@ static int choose_name(const char *file, struct submission *s, struct error *err
 /* Errors of the parser with their positions in the file. */
 static int judge_text(const char *file, const struct submission *s, struct error *err)
 {
-	const struct experiment_mode mode = {.place = EXPERIMENT_CLUSTER, .ns = s->ns};
+	const struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .ns = s->ns};
 	struct experiment *e = NULL;
 	int r = experiment__parse_as(file, s->text, strlen(s->text), 0, NULL, &mode, &e, err);
 
@@ -178,7 +178,7 @@ static int read_object(const char *file, struct submission *s, struct error *err
 	r = yaml__parse(s->text, len, &y, &pos, &why);
 	if (r)
 		return err__set(err, r, "%s:%d:%d: %s", file, pos.line, pos.col, why.msg);
-	if (y.n_more)
+	if (y.n_extra_docs)
 		r = err__set(err, -EINVAL,
 			     "%s:%d:%d: a second document; expected one object in a file", file,
 			     y.more[0]->pos.line, y.more[0]->pos.col);

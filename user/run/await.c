@@ -48,9 +48,9 @@ static uint64_t answered(const struct run *run)
 static int64_t fault_came(const struct run *run, const struct after *a, int64_t since)
 {
 	for (const struct fault_state *fs = run->faults; fs->f; fs++) {
-		int64_t t = a->begins_ns >= 0 ? fs->began_ns : fs->cleared_ns;
+		int64_t t = a->after_start_ns >= 0 ? fs->began_ns : fs->cleared_ns;
 
-		if (t >= since && fault__is_called(fs->f, a->fault))
+		if (t >= since && fault__has_name(fs->f, a->fault))
 			return t;
 	}
 	return -1;
@@ -69,7 +69,7 @@ static int64_t event_came(struct run *run, struct fault_state *fs, int64_t now)
 	if (a->fault)
 		return fault_came(run, a, fs->f->at_ns);
 	if (a->step)
-		return run_steps__time(run, a->step)->begin_ns;
+		return run_steps__time(run, a->step)->start_ns;
 	if (a->leader_change)
 		return leader_changed(run, fs, a->leader_change) ? now : -1;
 	if (!fs->looked)
@@ -82,7 +82,7 @@ static int64_t event_came(struct run *run, struct fault_state *fs, int64_t now)
 static void shift(const struct run *run, const struct fault_state *fs, int64_t by)
 {
 	const char *step = fs->f->after.step;
-	int64_t last = step ? run_steps__time(run, step)->limit_ns : run->e->duration_ns;
+	int64_t last = step ? run_steps__time(run, step)->deadline_ns : run->e->duration_ns;
 	struct windows *w = fs->windows;
 	size_t n = 0;
 
@@ -107,9 +107,9 @@ bool await__event(struct run *run, struct fault_state *fs, int64_t now)
 		return false;
 	fault__event(f, buf, sizeof(buf));
 	t = event_came(run, fs, now);
-	if (f->after.step && t == STEP_NOT_YET)
+	if (f->after.step && t == STEP_TIME_UNKNOWN)
 		return false;
-	if (f->after.step && run_steps__time(run, f->after.step)->left_out) {
+	if (f->after.step && run_steps__time(run, f->after.step)->skipped) {
 		run__record(run, "left_out", now, json_pack("{s:s}", "fault", f->name));
 		fs->windows->n = 0;
 		return true;

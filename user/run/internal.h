@@ -29,7 +29,7 @@ struct run_probe {
 	struct probe *stopping;	     /* the probe in the previous namespace, until it has ended */
 	unsigned int generation;     /* of the place, when the probe was started */
 	struct custom_system custom; /* expanded for this node; owned strings */
-	const struct role_watch *watch;
+	const struct probe_spec *watch;
 	const struct place *place;
 	struct run_load_place names;
 	/* totals of the probes that have ended: */

@@ -47,7 +47,7 @@ static json_t *written_as(const struct fault *f)
 	const size_t n = strlen(f->name), tail = who ? strlen(who) + 1 : 0;
 	json_t *name = who && n > tail ? json_stringn(f->name, n - tail) : NULL;
 
-	if (name && fault__is_called(f, json_string_value(name)))
+	if (name && fault__has_name(f, json_string_value(name)))
 		return name;
 	json_decref(name);
 	return NULL;
@@ -100,8 +100,8 @@ static json_t *probes(const struct experiment *e)
 	json_t *a = json_array();
 
 	for (size_t i = 0; i < e->n_probes; i++) {
-		const struct role_watch *w = &e->probes[i];
-		const struct question *q = &w->question;
+		const struct probe_spec *w = &e->probes[i];
+		const struct health_probe *q = &w->health;
 
 		json_array_append_new(a, json_pack("{s:s,s:o,s:i,s:i,s:I}", "name", w->resource,
 						   "nodes", names(w->endpoints, w->n_endpoints),
@@ -130,7 +130,7 @@ static json_t *workload(const struct workload *w)
 			 names(w->endpoints, w->n_endpoints), "clients", (int)w->clients, "mode",
 			 closed ? "closed" : "open", "reads", w->reads, "timeout_ns",
 			 (json_int_t)w->timeout_ns, "retry", retry(&w->retry), "connections",
-			 w->connect_anew ? "new" : "keep", "target", w->target, "ordered",
+			 w->connection_per_attempt ? "new" : "keep", "target", w->target, "ordered",
 			 w->ordered, "think_ns", closed ? json_integer(w->think_ns) : NULL,
 			 "rate_per_s", closed ? NULL : json_real(w->rate_per_s), "arrival",
 			 closed	      ? NULL

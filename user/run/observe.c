@@ -34,7 +34,7 @@ bool observe__may_be_absent(const struct run *run, const char *endpoint)
 /* ---- probes ---- */
 
 /* Watch @i: first those of roles, then those of `probes`. NULL: there are no more. */
-static const struct role_watch *watch_at(const struct experiment *e, size_t i)
+static const struct probe_spec *watch_at(const struct experiment *e, size_t i)
 {
 	if (i < e->n_roles)
 		return &e->roles[i];
@@ -43,7 +43,7 @@ static const struct role_watch *watch_at(const struct experiment *e, size_t i)
 
 static void set_question(const struct run *run, struct run_probe *rp, struct probe_config *cfg)
 {
-	const struct question *q = &rp->watch->question;
+	const struct health_probe *q = &rp->watch->health;
 
 	rp->names = observe__names(run, rp->place);
 	cfg->exchange = &q->exchange;
@@ -52,8 +52,8 @@ static void set_question(const struct run *run, struct run_probe *rp, struct pro
 	if (q->step) {
 		const struct step_time *t = run_steps__time(run, q->step);
 
-		cfg->from_ns = run->t0_ns + t->begin_ns;
-		cfg->until_ns = run->t0_ns + t->limit_ns;
+		cfg->from_ns = run->t0_ns + t->start_ns;
+		cfg->until_ns = run->t0_ns + t->deadline_ns;
 		cfg->once = cfg->successes > 0;
 		return;
 	}
@@ -63,7 +63,7 @@ static void set_question(const struct run *run, struct run_probe *rp, struct pro
 
 static int start_probe(struct run *run, struct run_probe *rp, struct error *err)
 {
-	const struct role_watch *w = rp->watch;
+	const struct probe_spec *w = rp->watch;
 	const struct place *p = rp->place;
 	_cleanup_free_ char *url = NULL, *identity = NULL;
 	const struct custom_system *system = observe__system(run, w->system);
@@ -79,7 +79,7 @@ static int start_probe(struct run *run, struct run_probe *rp, struct error *err)
 	cfg.ip = p->ip;
 	cfg.url = url;
 	cfg.identity = identity;
-	if (role_watch__is_plain(w))
+	if (probe_spec__is_health(w))
 		set_question(run, rp, &cfg);
 	if (system) {
 		cfg.custom = &rp->custom;
@@ -90,7 +90,7 @@ static int start_probe(struct run *run, struct run_probe *rp, struct error *err)
 }
 
 /* Unless there is one already. */
-static void add_probe(struct run *run, const struct role_watch *w, const struct place *p)
+static void add_probe(struct run *run, const struct probe_spec *w, const struct place *p)
 {
 	struct run_probe *rp;
 
@@ -105,7 +105,7 @@ static void add_probe(struct run *run, const struct role_watch *w, const struct 
 /* A probe for each place that has none yet. */
 static void add_all_probes(struct run *run)
 {
-	const struct role_watch *w;
+	const struct probe_spec *w;
 
 	for (size_t i = 0; (w = watch_at(run->e, i)); i++) {
 		if (!w->n_endpoints)
@@ -150,8 +150,8 @@ static int follow_probe(struct run *run, struct run_probe *rp, struct error *err
 	if (rp->probe || p->netns_fd < 0 || (rp->failed && p->generation == rp->generation))
 		return 0;
 	/* The questions of `probes` start at run time 0. Only probes of roles start before. */
-	if (role_watch__is_plain(rp->watch) &&
-	    (!run->rec || !run_steps__has_begun(run, rp->watch->question.step)))
+	if (probe_spec__is_health(rp->watch) &&
+	    (!run->rec || !run_steps__has_begun(run, rp->watch->health.step)))
 		return 0;
 	end_stopping(rp);
 	r = start_probe(run, rp, err);
@@ -162,7 +162,7 @@ static int follow_probe(struct run *run, struct run_probe *rp, struct error *err
 
 int observe__start_probes(struct run *run, struct error *err)
 {
-	const struct role_watch *w;
+	const struct probe_spec *w;
 	int r = 0;
 
 	for (size_t i = 0; (w = watch_at(run->e, i)); i++)
@@ -407,7 +407,7 @@ static void watch_claims(struct run *run, int64_t now)
 		if (st.claim == rp->claimed)
 			continue;
 		rp->claimed = st.claim;
-		if (role_watch__is_plain(rp->watch)) {
+		if (probe_spec__is_health(rp->watch)) {
 			run__say(run, now, "probe %s%s%s: %s", rp->watch->resource,
 				 *rp->place->name ? " at " : "", rp->place->name,
 				 st.claim ? st.error : "answers again");

@@ -46,8 +46,8 @@ static char *expand_keyed(const struct run *run, const struct place *p, const ch
 }
 
 /* The request of the clients at @lp to the server at @server. */
-static int expand_http(const struct run *run, const struct http_load *h, const struct place *server,
-		       struct load_place *lp, struct error *err)
+static int expand_http(const struct run *run, const struct http_workload *h,
+		       const struct place *server, struct load_place *lp, struct error *err)
 {
 	struct http_header *headers = xcalloc(h->n_headers + 1, sizeof(*headers));
 
@@ -69,7 +69,7 @@ static int describe_place(const struct run *run, struct run_load *rl, size_t i, 
 {
 	struct run_seat *seat = &rl->seats[i];
 	const struct place *p = seat->place, *server = rl->target ?: p;
-	const struct http_load *h = &rl->workload->http;
+	const struct http_workload *h = &rl->workload->http;
 
 	free_load_place(&rl->places[i], h->n_headers);
 	seat->names = observe__names(run, server);

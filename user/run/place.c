@@ -127,7 +127,7 @@ static bool may_be_many(const struct run *run, size_t endpoint, const struct fou
 	const struct endpoint *e = &run->e->endpoints[endpoint];
 
 	for (size_t i = 0; i < e->n_selectors; i++) {
-		const struct target_selector *t = e->selectors[i].target;
+		const struct selector_query *t = e->selectors[i].query;
 
 		if (e->selectors[i].kind == SELECTOR_NODE)
 			return false;

@@ -92,7 +92,7 @@ static bool runs_commands(const struct experiment *e)
 		    (e->systems[i].workload && custom__runs_commands(e->systems[i].workload)))
 			return true;
 	for (size_t i = 0; i < e->n_probes; i++)
-		if (e->probes[i].question.exchange.via == VIA_COMMAND)
+		if (e->probes[i].health.exchange.via == VIA_COMMAND)
 			return true;
 	return false;
 }

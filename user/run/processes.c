@@ -47,7 +47,7 @@ static void add_matches(const struct snapshot *s, const struct selection_member 
 	const char *name = f->process.container;
 	struct error err;
 
-	if (discover__match_only(s, x->selector->target, x->picked ? &x->only : NULL, &m, &err))
+	if (discover__match_only(s, x->selector->query, x->picked ? &x->only : NULL, &m, &err))
 		return;
 	for (size_t i = 0; i < m.n_processes; i++) {
 		const struct discover_process *p = &s->processes[m.processes[i]];
@@ -65,7 +65,7 @@ static void add_matches(const struct snapshot *s, const struct selection_member 
 
 /* Does @pod have container @c, and do @f and the selector @t mean it? */
 static bool is_meant(const struct member_pod *pod, const struct discover_container *c,
-		     const struct fault *f, const struct target_selector *t)
+		     const struct fault *f, const struct selector_query *t)
 {
 	const json_t *id;
 	const char *name;
@@ -79,7 +79,7 @@ static bool is_meant(const struct member_pod *pod, const struct discover_contain
 }
 
 static void add_pod(const struct snapshot *s, const struct member_pod *pod, const struct fault *f,
-		    const struct target_selector *t, struct found *ret)
+		    const struct selector_query *t, struct found *ret)
 {
 	for (size_t i = 0; i < s->n_processes; i++) {
 		const struct discover_process *p = &s->processes[i];
@@ -115,7 +115,7 @@ static void add_members(struct run *run, const struct snapshot *s, const struct 
 			doom(run, &v[i], f);
 			ret->n_doomed++;
 		} else if (v[i].here) {
-			add_pod(s, &v[i], f, x->selector->target, ret);
+			add_pod(s, &v[i], f, x->selector->query, ret);
 		}
 	}
 }
@@ -131,7 +131,7 @@ static int find_outside(struct run *run, const struct fault *f, struct found *re
 	for (size_t i = 0; i < sel->n && !r; i++) {
 		const struct selection_member *x = &sel->v[i];
 
-		if (!x->selector->target ||
+		if (!x->selector->query ||
 		    !names__contain(f->to.names, f->to.n, run->e->endpoints[x->endpoint].name))
 			continue;
 		if (!s.processes)

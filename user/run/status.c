@@ -172,7 +172,7 @@ static json_t *roles(const struct run *run, const struct place *p)
 		const struct run_probe *rp = run->probes[i];
 		struct probe_state st;
 
-		if (rp->place != p || !rp->probe || role_watch__is_plain(rp->watch))
+		if (rp->place != p || !rp->probe || probe_spec__is_health(rp->watch))
 			continue;
 		probe__state(rp->probe, &st);
 		json_array_append_new(

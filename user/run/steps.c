@@ -27,7 +27,7 @@ static int verdict(const struct run *run, const char *name)
 	int all = 0;
 
 	for (size_t i = 0; (rp = observe__next(run, &i, NULL, &st));) {
-		const char *step = rp->watch->question.step;
+		const char *step = rp->watch->health.step;
 
 		if (!step || strcmp(step, name) != 0)
 			continue;
@@ -72,8 +72,7 @@ static void learn(struct run *run, int64_t now)
 static void record_probes(struct run *run, const char *step, int64_t until_ns)
 {
 	for (size_t i = 0; i < run->e->n_probes; i++)
-		if (run->e->probes[i].question.step &&
-		    !strcmp(run->e->probes[i].question.step, step))
+		if (run->e->probes[i].health.step && !strcmp(run->e->probes[i].health.step, step))
 			run__record(run, "probe_until", run__time(run),
 				    json_pack("{s:s,s:I}", "probe", run->e->probes[i].resource,
 					      "until_ns", (json_int_t)until_ns));
@@ -96,11 +95,11 @@ void run_steps__tick(struct run *run, int64_t now)
 	if (!run->rec)
 		return;
 	for (size_t i = 0; i < e->n_steps; i++) {
-		if (now < run->steps[i].begin_ns || run->steps[i].left_out || run->step_told[i])
+		if (now < run->steps[i].start_ns || run->steps[i].skipped || run->step_told[i])
 			continue;
 		begun = run->step_told[i] = true;
 		run__say(run, now, "step %s", e->steps[i].name);
-		record_probes(run, e->steps[i].name, run->steps[i].limit_ns);
+		record_probes(run, e->steps[i].name, run->steps[i].deadline_ns);
 	}
 	if (begun)
 		observe__follow_probes(run);
@@ -119,8 +118,8 @@ const struct step_time *run_steps__time(const struct run *run, const char *name)
 
 bool run_steps__has_begun(const struct run *run, const char *name)
 {
-	return !name || (run->steps && run__time(run) >= run_steps__time(run, name)->begin_ns &&
-			 !run_steps__time(run, name)->left_out);
+	return !name || (run->steps && run__time(run) >= run_steps__time(run, name)->start_ns &&
+			 !run_steps__time(run, name)->skipped);
 }
 
 void run_steps__free(struct run *run)

@@ -5,7 +5,7 @@
  */
 #include "run/internal.h"
 
-#include "spec/faults/sets.h"
+#include "spec/faults/endpoint_set.h"
 #include "lib/bound.h"
 #include "lib/hits.h"
 
@@ -253,7 +253,7 @@ static void begin_if(struct run *run, struct fault_state *fs, int64_t now)
 	if (fs->has_role <= 0) {
 		fs->passed = true;
 		run__say(run, now, "%s: skipped, because %s is not a %s of %s", fs->f->name,
-			 o->endpoint, role_words[o->role], o->resource);
+			 o->endpoint, fault_role_names[o->role], o->resource);
 		return;
 	}
 	dataplane__set_window(run->dp, fs->i, fs->next % CHAOS_WINDOWS, (uint64_t)now,

@@ -240,7 +240,7 @@ static int begin_session(struct custom_store *s, struct answer *a)
 	return r;
 }
 
-static int connect_anew(struct custom_store *s, struct answer *a)
+static int connection_per_attempt(struct custom_store *s, struct answer *a)
 {
 	int r = 0;
 
@@ -263,7 +263,7 @@ static bool begin(struct custom_store *s, struct answer *a)
 	if (!s->started_ns && is_alive(s))
 		return true;
 	a->outcome = OUTCOME_OK;
-	r = s->started_ns ? 0 : connect_anew(s, a);
+	r = s->started_ns ? 0 : connection_per_attempt(s, a);
 	r = r ? r : await_ready(s, a);
 	if (!r) {
 		s->started_ns = 0;

@@ -30,7 +30,7 @@ int links__text(const char *resolved, int64_t patience_ns, char **ret, struct er
 	for (size_t i = 0; loads && i < loads->n; i++)
 		yaml__set(&y, loads->items[i], "timeout", yaml__new_scalar(&y, patience));
 	for (size_t i = 0; i < ARRAY_SIZE(judged); i++)
-		yaml__drop(spec, judged[i]);
+		yaml__remove(spec, judged[i]);
 	*ret = yaml__emit(y.root);
 	return 0;
 }

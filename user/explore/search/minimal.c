@@ -18,8 +18,8 @@ int variant__write(const char *resolved, const struct variant *v, char **ret, st
 	int r = yaml__parse(resolved, strlen(resolved), &y, &pos, err);
 
 	if (!r && v->faults)
-		r = yaml__parse_more(&y, "faults", v->faults, strlen(v->faults), &faults, &pos,
-				     err);
+		r = yaml__parse_included(&y, "faults", v->faults, strlen(v->faults), &faults, &pos,
+					 err);
 	if (r)
 		return r;
 	spec = yaml__get(y.root, "spec");
@@ -27,7 +27,7 @@ int variant__write(const char *resolved, const struct variant *v, char **ret, st
 		return err__set(err, -EINVAL, "no `spec`");
 	snprintf(duration, sizeof(duration), "%" PRId64 "ms", v->duration_ns / 1000000);
 	snprintf(seed, sizeof(seed), "%" PRIu64, v->seed);
-	yaml__drop(spec, "faults");
+	yaml__remove(spec, "faults");
 	if (faults)
 		yaml__set(&y, spec, "faults", faults);
 	yaml__set(&y, spec, "duration", yaml__new_scalar(&y, duration));

@@ -42,9 +42,9 @@ static bool was_led(const json_t *control, const char *resource)
 }
 
 /* The resource with the most servers among those that had a leader; of equal ones, the first. */
-static const struct role_watch *find_resource(const struct experiment *e, const json_t *control)
+static const struct probe_spec *find_resource(const struct experiment *e, const json_t *control)
 {
-	const struct role_watch *found = NULL;
+	const struct probe_spec *found = NULL;
 
 	for (size_t i = 0; i < e->n_roles; i++)
 		if (was_led(control, e->roles[i].resource) && e->roles[i].n_endpoints > 1 &&
@@ -53,7 +53,7 @@ static const struct role_watch *find_resource(const struct experiment *e, const 
 	return found;
 }
 
-static bool is_member(const struct role_watch *w, const char *node)
+static bool is_member(const struct probe_spec *w, const char *node)
 {
 	for (size_t i = 0; w && i < w->n_endpoints; i++)
 		if (!strcmp(w->endpoints[i], node))
@@ -63,7 +63,7 @@ static bool is_member(const struct role_watch *w, const char *node)
 
 void servers__find(const struct experiment *e, const json_t *control, struct servers *ret)
 {
-	const struct role_watch *w = find_resource(e, control);
+	const struct probe_spec *w = find_resource(e, control);
 	struct servers p = {.v = xcalloc(e->n_nodes + 1, sizeof(*p.v)),
 			    .resource = w ? xstrdup(w->resource) : NULL,
 			    .several = e->n_roles > 1};

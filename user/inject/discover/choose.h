@@ -11,7 +11,7 @@ struct chosen {
 	const struct discover_only *only; /* of pods; NULL: all that match */
 };
 
-typedef int choose_fn(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+typedef int choose_fn(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		      struct error *err);
 
 choose_fn choose__processes, choose__cgroup, choose__unit, choose__container, choose__pods,

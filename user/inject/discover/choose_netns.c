@@ -42,7 +42,7 @@ static int find_netns(const struct snapshot *s, const char *name, bool *netns, s
 	return any ? 0 : choose__none_of(s, "network namespace", name, s->n_netns, netns_of, err);
 }
 
-int choose__netns(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+int choose__netns(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		  struct error *err)
 {
 	int r = find_netns(s, t->name, c->netns, err);
@@ -52,7 +52,7 @@ int choose__netns(const struct snapshot *s, const struct target_selector *t, str
 	return r;
 }
 
-static bool in_prefix(const struct addr_info *a, const struct target_selector *t)
+static bool in_prefix(const struct addr_info *a, const struct selector_query *t)
 {
 	unsigned int whole = t->prefixlen / 8, bits = t->prefixlen % 8;
 	unsigned int mask = 0xff00u >> bits & 0xff;
@@ -61,7 +61,7 @@ static bool in_prefix(const struct addr_info *a, const struct target_selector *t
 	       (!bits || (a->addr[whole] & mask) == (t->addr[whole] & mask));
 }
 
-int choose__cidr(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+int choose__cidr(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		 struct error *err)
 {
 	bool any = false;
@@ -87,7 +87,7 @@ static const char *device_in_self(const struct snapshot *s, size_t i)
 	return NULL;
 }
 
-int choose__interface(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+int choose__interface(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		      struct error *err)
 {
 	enum {

@@ -24,7 +24,7 @@ static bool pod_is_called(const struct discover_pod *p, const char *name)
 }
 
 /* Is it in the pod and the Kubernetes namespace that @t names, if any? */
-static bool pod_fits(const struct snapshot *s, uint32_t pod, const struct target_selector *t)
+static bool pod_fits(const struct snapshot *s, uint32_t pod, const struct selector_query *t)
 {
 	const struct discover_pod *p = pod == DISCOVER_NONE ? NULL : &s->pods[pod];
 
@@ -79,7 +79,7 @@ static bool is_called(const struct discover_container *c, const char *name)
 	return c->name && glob__matches(name, c->name);
 }
 
-int choose__container(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+int choose__container(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		      struct error *err)
 {
 	_cleanup_free_ bool *cgroup = xcalloc(s->n_cgroups + 1, sizeof(*cgroup));
@@ -143,7 +143,7 @@ static bool is_listed(const struct discover_pod *p, const char *path)
 }
 
 /* If the labels of the pod are not known, no condition on labels holds, not even an absence. */
-static bool in_lists(const struct discover_pod *p, const struct target_selector *t)
+static bool in_lists(const struct discover_pod *p, const struct selector_query *t)
 {
 	bool listed = !t->n_pods;
 
@@ -155,12 +155,12 @@ static bool in_lists(const struct discover_pod *p, const struct target_selector 
 	if (!listed || (t->n_expressions && !p->labels_known))
 		return false;
 	for (size_t i = 0; i < t->n_expressions; i++)
-		if (!target_expression__holds(&t->expressions[i], p->labels, p->n_labels))
+		if (!label_requirement__matches(&t->expressions[i], p->labels, p->n_labels))
 			return false;
 	return true;
 }
 
-static bool pod_matches(const struct discover_pod *p, const struct target_selector *t)
+static bool pod_matches(const struct discover_pod *p, const struct selector_query *t)
 {
 	if (!in_lists(p, t))
 		return false;
@@ -174,7 +174,7 @@ static bool pod_matches(const struct discover_pod *p, const struct target_select
 	return true;
 }
 
-static int no_pod(const struct snapshot *s, const struct target_selector *t, struct error *err)
+static int no_pod(const struct snapshot *s, const struct selector_query *t, struct error *err)
 {
 	size_t unlabelled = 0;
 
@@ -223,7 +223,7 @@ static void find_running(const struct snapshot *s, bool host, bool *pod)
 }
 
 /* Flag each pod that @t matches; with @only, only pods of that list. */
-static void flag_pods(const struct snapshot *s, const struct target_selector *t,
+static void flag_pods(const struct snapshot *s, const struct selector_query *t,
 		      const struct discover_only *only, bool *pod)
 {
 	_cleanup_free_ bool *host = xcalloc(s->n_pods + 1, sizeof(*host));
@@ -249,7 +249,7 @@ static bool is_container(const struct discover_container *c, const char *name)
 }
 
 /* Of the processes of pods keep those of one container, or of one name. */
-static int keep_part(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+static int keep_part(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		     struct error *err)
 {
 	bool any = false;
@@ -273,7 +273,7 @@ static int keep_part(const struct snapshot *s, const struct target_selector *t, 
 					 s->n_containers, container_name, err);
 }
 
-int choose__pods(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+int choose__pods(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		 struct error *err)
 {
 	_cleanup_free_ bool *cgroup = xcalloc(s->n_cgroups + 1, sizeof(*cgroup));
@@ -287,7 +287,7 @@ int choose__pods(const struct snapshot *s, const struct target_selector *t, stru
 		cgroup[i] = s->cgroups[i].pod != DISCOVER_NONE && pod[s->cgroups[i].pod];
 	if (!choose__of_cgroups(s, cgroup, c))
 		return no_pod(s, t, err);
-	return target_selector__is_part(t) ? keep_part(s, t, c, err) : 0;
+	return selector_query__is_partial(t) ? keep_part(s, t, c, err) : 0;
 }
 
 /* ---- how many of them ---- */
@@ -314,7 +314,7 @@ static void take_first(struct ranked *v, size_t n, size_t count, struct discover
 	}
 }
 
-void discover__pick(const struct snapshot *s, const struct target_selector *t, uint64_t seed,
+void discover__pick(const struct snapshot *s, const struct selector_query *t, uint64_t seed,
 		    const char *salt, struct discover_only *ret)
 {
 	_cleanup_free_ bool *pod = xcalloc(s->n_pods + 1, sizeof(*pod));
@@ -328,10 +328,10 @@ void discover__pick(const struct snapshot *s, const struct target_selector *t, u
 		if (!pod[i] || !running[i])
 			continue;
 		v[n].path = discover_pod__path(&s->pods[i]);
-		v[n].rank = target_pick__rank(seed, salt, v[n].path);
+		v[n].rank = pod_pick__rank(seed, salt, v[n].path);
 		n++;
 	}
-	take_first(v, n, target_pick__count(&t->pick, n, seed, salt), ret);
+	take_first(v, n, pod_pick__count(&t->pick, n, seed, salt), ret);
 	for (size_t i = 0; i < n; i++)
 		free(v[i].path);
 }
@@ -344,7 +344,7 @@ void discover_only__reset(struct discover_only *o)
 	*o = (struct discover_only){0};
 }
 
-static int find_listed(const struct snapshot *s, const struct target_selector *t,
+static int find_listed(const struct snapshot *s, const struct selector_query *t,
 		       const bool *running, struct error *err)
 {
 	for (size_t i = 0; i < t->n_pods; i++) {
@@ -358,7 +358,7 @@ static int find_listed(const struct snapshot *s, const struct target_selector *t
 	return 0;
 }
 
-int discover__check_pods(const struct snapshot *s, const struct target_selector *t,
+int discover__check_pods(const struct snapshot *s, const struct selector_query *t,
 			 struct error *err)
 {
 	_cleanup_free_ bool *host = xcalloc(s->n_pods + 1, sizeof(*host));

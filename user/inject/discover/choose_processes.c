@@ -25,7 +25,7 @@ static bool user_matches(const struct discover_process *p, const char *user)
 	       (read__number(user, UINT32_MAX, &uid) && p->uid == uid);
 }
 
-static bool process_matches(const struct discover_process *p, const struct target_selector *t)
+static bool process_matches(const struct discover_process *p, const struct selector_query *t)
 {
 	char args[16 * 1024 + 1];
 
@@ -40,7 +40,7 @@ static bool process_matches(const struct discover_process *p, const struct targe
 	return !t->args || glob__matches(t->args, discover_process__args(p, args, sizeof(args)));
 }
 
-int choose__processes(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+int choose__processes(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		      struct error *err)
 {
 	bool any = false;
@@ -94,7 +94,7 @@ static bool path_in(const char *path, const char *of, bool exact)
 }
 
 static bool cgroup_matches(const struct snapshot *s, const struct discover_cgroup *c,
-			   const struct target_selector *t)
+			   const struct selector_query *t)
 {
 	const char *name = t->name;
 	size_t mount = s->cgroup_mount ? strlen(s->cgroup_mount) : 0;
@@ -122,7 +122,7 @@ static bool unit_in_path(const char *path, const char *name)
 	return false;
 }
 
-int choose__cgroup(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+int choose__cgroup(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		   struct error *err)
 {
 	_cleanup_free_ bool *cgroup = xcalloc(s->n_cgroups + 1, sizeof(*cgroup));
@@ -134,7 +134,7 @@ int choose__cgroup(const struct snapshot *s, const struct target_selector *t, st
 	return choose__none_of(s, "process in cgroup", t->name, s->n_cgroups, cgroup_of, err);
 }
 
-int choose__unit(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+int choose__unit(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		 struct error *err)
 {
 	_cleanup_free_ bool *cgroup = xcalloc(s->n_cgroups + 1, sizeof(*cgroup));

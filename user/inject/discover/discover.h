@@ -12,7 +12,7 @@
 #define CHAOS_DISCOVER_H
 
 #include "lib/netns.h"
-#include "spec/selector/target.h"
+#include "spec/selector/selector.h"
 #include "lib/error.h"
 
 #include <stdbool.h>
@@ -252,10 +252,10 @@ struct discover_match {
 
 /*
  * What @t matches in @s. -ESRCH, -ENOENT: nothing, with the most similar name that exists; -EINVAL:
- * the id of a thread, chaos itself, or an ambiguous id. TARGET_CIDR and TARGET_INTERFACE
+ * the id of a thread, chaos itself, or an ambiguous id. SELECTOR_CIDR and SELECTOR_INTERFACE
  * need snapshot__load() before.
  */
-int discover__match(const struct snapshot *s, const struct target_selector *t,
+int discover__match(const struct snapshot *s, const struct selector_query *t,
 		    struct discover_match *ret, struct error *err);
 void discover_match__reset(struct discover_match *m);
 
@@ -267,12 +267,12 @@ struct discover_only {
 void discover_only__reset(struct discover_only *o);
 
 /* The same, but only pods of @only; NULL: all. */
-int discover__match_only(const struct snapshot *s, const struct target_selector *t,
+int discover__match_only(const struct snapshot *s, const struct selector_query *t,
 			 const struct discover_only *only, struct discover_match *ret,
 			 struct error *err);
 
 /* Choose as many pods of @s as @t->pick says. A different @salt gives a different choice. */
-void discover__pick(const struct snapshot *s, const struct target_selector *t, uint64_t seed,
+void discover__pick(const struct snapshot *s, const struct selector_query *t, uint64_t seed,
 		    const char *salt, struct discover_only *ret);
 
 /*
@@ -280,7 +280,7 @@ void discover__pick(const struct snapshot *s, const struct target_selector *t, u
  * uses the machine's own network, and @t forbids that. Later such pods are left out without an
  * error.
  */
-int discover__check_pods(const struct snapshot *s, const struct target_selector *t,
+int discover__check_pods(const struct snapshot *s, const struct selector_query *t,
 			 struct error *err);
 
 /* NAMESPACE/NAME; a podman pod's namespace is `default`. */

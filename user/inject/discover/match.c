@@ -107,14 +107,14 @@ static void chosen__init(const struct snapshot *s, struct chosen *c)
 	c->netns = xcalloc(s->n_netns + 1, sizeof(bool));
 }
 
-static int choose(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+static int choose(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		  struct error *err)
 {
 	static choose_fn *const by_kind[] = {
-		[TARGET_PROCESS] = choose__processes, [TARGET_CGROUP] = choose__cgroup,
-		[TARGET_UNIT] = choose__unit,	      [TARGET_CONTAINER] = choose__container,
-		[TARGET_PODS] = choose__pods,	      [TARGET_NETNS] = choose__netns,
-		[TARGET_CIDR] = choose__cidr,	      [TARGET_INTERFACE] = choose__interface,
+		[SELECTOR_PROCESS] = choose__processes, [SELECTOR_CGROUP] = choose__cgroup,
+		[SELECTOR_UNIT] = choose__unit,		[SELECTOR_CONTAINER] = choose__container,
+		[SELECTOR_PODS] = choose__pods,		[SELECTOR_NETNS] = choose__netns,
+		[SELECTOR_CIDR] = choose__cidr,		[SELECTOR_INTERFACE] = choose__interface,
 	};
 
 	return by_kind[t->kind](s, t, c, err);
@@ -123,7 +123,7 @@ static int choose(const struct snapshot *s, const struct target_selector *t, str
 /* ---- the result ---- */
 
 /* Remove what the excludes match. It is no error if they match nothing. */
-static int exclude(const struct snapshot *s, const struct target_selector *t, struct chosen *c,
+static int exclude(const struct snapshot *s, const struct selector_query *t, struct chosen *c,
 		   struct error *err)
 {
 	for (size_t k = 0; k < t->n_excludes; k++) {
@@ -221,13 +221,13 @@ static void collect(const struct snapshot *s, struct chosen *c, struct discover_
 	m->cgroups_exact = are_exact(s, c->process);
 }
 
-int discover__match(const struct snapshot *s, const struct target_selector *t,
+int discover__match(const struct snapshot *s, const struct selector_query *t,
 		    struct discover_match *ret, struct error *err)
 {
 	return discover__match_only(s, t, NULL, ret, err);
 }
 
-int discover__match_only(const struct snapshot *s, const struct target_selector *t,
+int discover__match_only(const struct snapshot *s, const struct selector_query *t,
 			 const struct discover_only *only, struct discover_match *ret,
 			 struct error *err)
 {

@@ -225,7 +225,7 @@ struct flow_table {
 
 /* Show only rows with an end in @m, which is the match of @t. */
 struct flow_filter {
-	const struct target_selector *t;
+	const struct selector_query *t;
 	const struct discover_match *m;
 };
 

@@ -139,7 +139,7 @@ static bool wanted(const struct making *m, const struct flow *f)
 	for (int i = FLOW_TO; i <= FLOW_BACK; i++) {
 		const struct flow_party *p = &f->party[i];
 
-		if (m->filter->t->kind == TARGET_CIDR) {
+		if (m->filter->t->kind == SELECTOR_CIDR) {
 			if (in_range(m->filter, &p->addr))
 				return true;
 		} else if (p->process != DISCOVER_NONE
@@ -320,7 +320,7 @@ static void take_filter(struct making *m)
 		m->process[d->processes[i]] = true;
 	/* All of a namespace is wanted only if the selector chose the namespace itself. */
 	for (size_t i = 0; i < d->n_netns; i++)
-		m->netns[d->netns[i]] = m->filter->t->kind >= TARGET_NETNS;
+		m->netns[d->netns[i]] = m->filter->t->kind >= SELECTOR_NETNS;
 }
 
 static void making__reset(struct making *m)

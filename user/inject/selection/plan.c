@@ -162,8 +162,8 @@ static bool is_known_here(const struct plan *p, struct end from)
 		const struct endpoint *ep = &p->e->endpoints[from.v[i]];
 
 		for (size_t k = 0; k < ep->n_selectors; k++)
-			if (ep->selectors[k].target &&
-			    target_selector__is_part(ep->selectors[k].target))
+			if (ep->selectors[k].query &&
+			    selector_query__is_partial(ep->selectors[k].query))
 				return true;
 	}
 	return false;

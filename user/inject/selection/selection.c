@@ -62,7 +62,7 @@ static bool selector__wants_snapshot(const struct selector *s)
 	case SELECTOR_PODS:
 		return true;
 	case SELECTOR_NETNS:
-		return s->target->n_excludes;
+		return s->query->n_excludes;
 	default:
 		return false;
 	}
@@ -161,9 +161,9 @@ void selection__close_unused(struct selection *sel)
 
 /* ---- from matching processes to namespaces and sockets ---- */
 
-bool selection__needs_links(const struct target_selector *t)
+bool selection__needs_links(const struct selector_query *t)
 {
-	bool needs = t->kind == TARGET_INTERFACE || t->kind == TARGET_CIDR;
+	bool needs = t->kind == SELECTOR_INTERFACE || t->kind == SELECTOR_CIDR;
 
 	for (size_t i = 0; i < t->n_excludes; i++)
 		needs |= selection__needs_links(&t->excludes[i]);
@@ -204,20 +204,20 @@ bool process__is_ancestor(const struct snapshot *s, const struct discover_proces
  * to its containers. Any other namespace belongs to the processes that were alone there at first.
  * The containers of a pod share their namespace, in whatever order they start.
  */
-static bool is_stranger(const struct snapshot *s, const struct target_selector *t,
+static bool is_stranger(const struct snapshot *s, const struct selector_query *t,
 			const struct discover_process *p, enum picked_before before)
 {
 	bool contained = process__container(s, p);
 
 	if (t->n_excludes || before == PICKED_SOCKETS)
 		return false;
-	if (t->kind == TARGET_CONTAINER || t->kind == TARGET_PODS)
+	if (t->kind == SELECTOR_CONTAINER || t->kind == SELECTOR_PODS)
 		return !contained;
 	return before == PICKED_WHOLE && !contained;
 }
 
 /* For each namespace of @s: is there a process that does not belong to the match? */
-static bool *shared_netns(const struct snapshot *s, const struct target_selector *t,
+static bool *shared_netns(const struct snapshot *s, const struct selector_query *t,
 			  const struct discover_match *m, const enum picked_before *before)
 {
 	_cleanup_free_ bool *in = xcalloc(s->n_processes + 1, sizeof(*in));
@@ -244,18 +244,18 @@ static bool *shared_netns(const struct snapshot *s, const struct target_selector
 }
 
 /* Does it choose the place where processes run, not the processes themselves? */
-static bool by_place(enum target_kind kind)
+static bool by_place(enum selector_kind kind)
 {
-	return kind == TARGET_CGROUP || kind == TARGET_UNIT || kind == TARGET_CONTAINER ||
-	       kind == TARGET_PODS;
+	return kind == SELECTOR_CGROUP || kind == SELECTOR_UNIT || kind == SELECTOR_CONTAINER ||
+	       kind == SELECTOR_PODS;
 }
 
-static bool is_whole(const struct discover_netns *ns, const struct target_selector *t, bool shared,
+static bool is_whole(const struct discover_netns *ns, const struct selector_query *t, bool shared,
 		     bool allow_host)
 {
-	if (t->kind == TARGET_PROCESS || target_selector__is_part(t))
+	if (t->kind == SELECTOR_PROCESS || selector_query__is_partial(t))
 		return false;
-	if (t->kind == TARGET_NETNS && !t->n_excludes)
+	if (t->kind == SELECTOR_NETNS && !t->n_excludes)
 		return true;
 	return !shared && (by_place(t->kind) ? !ns->host : true) && (!ns->self || allow_host);
 }
@@ -281,7 +281,7 @@ static void pick_cgroups(const struct snapshot *s, const struct discover_match *
 }
 
 /* The processes in namespaces that are chosen @by_socket. @ret_has: these namespaces. */
-static void pick_processes(const struct snapshot *s, const struct target_selector *t,
+static void pick_processes(const struct snapshot *s, const struct selector_query *t,
 			   const struct discover_match *m, const bool *by_socket, bool *ret_has,
 			   struct dp_member *ret)
 {
@@ -292,7 +292,8 @@ static void pick_processes(const struct snapshot *s, const struct target_selecto
 			continue;
 		ret_has[p->netns] = true;
 		*ARRAY_ADD(ret->processes, ret->n_processes) = (struct dp_process){
-			.pid = p->pid, .inherit = t->kind != TARGET_PROCESS || !t->pid || t->tree};
+			.pid = p->pid,
+			.inherit = t->kind != SELECTOR_PROCESS || !t->pid || t->tree};
 	}
 	if (ret->n_processes)
 		qsort(ret->processes, ret->n_processes, sizeof(*ret->processes), by_pid);
@@ -305,7 +306,7 @@ static void pick_processes(const struct snapshot *s, const struct target_selecto
  * namespace that chaos runs in is meant, and @allow_host is not set.
  */
 static int select__pick(struct selection *sel, const struct snapshot *s,
-			const struct target_selector *t, const struct discover_match *m,
+			const struct selector_query *t, const struct discover_match *m,
 			const enum picked_before *before, bool allow_host, const char *label,
 			struct dp_member *ret)
 {
@@ -364,13 +365,13 @@ bool selection__only_ancestors(const struct snapshot *s, const struct discover_m
 static int find_cidr(const struct selector *s, struct dp_member *m, struct error *err)
 {
 	_cleanup_(prefixes__reset) struct prefixes left = {0};
-	const struct target_selector *t = s->target;
+	const struct selector_query *t = s->query;
 
 	prefixes__add(&left, prefix__make(t->family, t->addr, t->prefixlen));
 	for (size_t i = 0; i < t->n_excludes; i++) {
-		const struct target_selector *x = &t->excludes[i];
+		const struct selector_query *x = &t->excludes[i];
 
-		if (x->kind != TARGET_CIDR)
+		if (x->kind != SELECTOR_CIDR)
 			return err__set(err, -EINVAL,
 					"`not`: of addresses only other addresses can be left out");
 		prefixes__subtract(&left, prefix__make(x->family, x->addr, x->prefixlen));
@@ -473,12 +474,12 @@ static int nothing_to_pick(const struct snapshot *s, const struct discover_match
 /* A device carries the packets of all sockets in its namespace: it cannot choose some of them. */
 static int check_device(const struct selector *sr, const struct dp_member *m, struct error *err)
 {
-	for (size_t i = 0; i < m->n_places && sr->target->device; i++)
+	for (size_t i = 0; i < m->n_places && sr->query->device; i++)
 		if (m->places[i].by_socket)
 			return err__set(
 				err, -EINVAL,
 				"`%s`: it shares its network with others, whose packets pass device `%s` as well",
-				sr->value, sr->target->device);
+				sr->value, sr->query->device);
 	return 0;
 }
 
@@ -506,14 +507,14 @@ static int find_target(struct selection *sel, const struct selection_member *x,
 {
 	_cleanup_free_ enum picked_before *before = picked_before(sel, x, s);
 	const struct selector *sr = x->selector;
-	struct target_selector t = *sr->target;
+	struct selector_query t = *sr->query;
 	int r;
 
 	t.no_host_network &= !sel->e->allow_host;
 	r = discover__match_only(s, &t, x->picked ? &x->only : NULL, &ret->match, err);
 	if (r)
 		return r;
-	if (start && !sel->e->allow_host && t.kind != TARGET_NETNS &&
+	if (start && !sel->e->allow_host && t.kind != SELECTOR_NETNS &&
 	    selection__only_ancestors(s, &ret->match))
 		return err__set(
 			err, -EINVAL,
@@ -589,19 +590,18 @@ static int add_pod(struct selection *sel, const struct snapshot *s, const struct
 }
 
 /* Only one container of the pod, or the processes of one name. There may be none now. */
-static int add_part(struct selection *sel, const struct snapshot *s,
-		    const struct target_selector *t, const struct member_pod *pod,
-		    struct dp_member *m)
+static int add_part(struct selection *sel, const struct snapshot *s, const struct selector_query *t,
+		    const struct member_pod *pod, struct dp_member *m)
 {
 	_cleanup_(discover_match__reset) struct discover_match match = {0};
 	const char *id = t->container
 				 ? json_string_value(json_object_get(pod->containers, t->container))
 				 : NULL;
-	const struct target_selector part = {.kind = TARGET_PODS,
-					     .name = (char *)pod->uid,
-					     .container = (char *)id,
-					     .comm = t->comm,
-					     .no_host_network = true};
+	const struct selector_query part = {.kind = SELECTOR_PODS,
+					    .name = (char *)pod->uid,
+					    .container = (char *)id,
+					    .comm = t->comm,
+					    .no_host_network = true};
 	struct error err = {0};
 	int r;
 
@@ -624,8 +624,8 @@ static int find_pods(struct selection *sel, const struct selection_member *x,
 		     const struct snapshot *s, struct dp_member *ret, struct error *err)
 {
 	_cleanup_free_ uint32_t *processes = pod_processes(s);
-	const struct target_selector *t = x->selector->target;
-	const bool part = target_selector__is_part(t);
+	const struct selector_query *t = x->selector->query;
+	const bool part = selector_query__is_partial(t);
 	const struct member_pod *v;
 	size_t n;
 	int r = 0;
@@ -680,7 +680,7 @@ static int find(struct selection *sel, const struct selection_member *x, const s
 static int check_target_device(const struct selector *sr, const struct dp_member *m,
 			       struct error *err)
 {
-	const char *device = sr->target ? sr->target->device : NULL;
+	const char *device = sr->query ? sr->query->device : NULL;
 	int r = 0;
 
 	if (!device || !m->n_places)
@@ -884,7 +884,7 @@ static void make_member(struct selection *sel, struct selection_member *x)
 {
 	const struct selector *s = x->selector;
 	const struct selection_member *node = same_node(sel, x);
-	const char *device = s->target ? s->target->device : NULL;
+	const char *device = s->query ? s->query->device : NULL;
 	struct dp_member *m;
 
 	if (node) {
@@ -908,7 +908,7 @@ static void make_member(struct selection *sel, struct selection_member *x)
  */
 static void note_needs(struct selection *sel, const struct selector *s)
 {
-	const struct target_selector *t = s->target;
+	const struct selector_query *t = s->query;
 	bool lab = s->kind == SELECTOR_INTERFACE && s->netns && select__is_lab_node(sel, s->netns);
 
 	if (s->kind == SELECTOR_NODE || s->kind == SELECTOR_CIDR || lab)
@@ -919,7 +919,7 @@ static void note_needs(struct selection *sel, const struct selector *s)
 	sel->needs_snapshot = true;
 	if (sel->members && s->kind == SELECTOR_PODS) {
 		sel->dp->growing = true;
-		sel->dp->by_socket |= target_selector__is_part(t);
+		sel->dp->by_socket |= selector_query__is_partial(t);
 		return;
 	}
 	sel->dp->by_socket = true;
@@ -1098,11 +1098,11 @@ static void swap_in(struct selection *sel, struct fresh *fresh, struct snapshot 
 static int choose_pods(struct selection *sel, struct selection_member *x, struct error *err)
 {
 	const struct selector *s = x->selector;
-	struct target_selector t;
+	struct selector_query t;
 
 	if (s->kind != SELECTOR_PODS || sel->members)
 		return 0;
-	t = *s->target;
+	t = *s->query;
 	t.no_host_network &= !sel->e->allow_host;
 	if (discover__check_pods(&sel->snapshot, &t, err)) {
 		err__prefix(err, "%s:%d:%d", sel->e->file, s->pos.line, s->pos.col);
@@ -1239,7 +1239,7 @@ static struct kinds kinds_of(const struct selection *sel)
 
 	for (size_t i = 0; i < sel->n; i++) {
 		const struct selector *s = sel->v[i].selector;
-		const struct target_selector *t = s->target;
+		const struct selector_query *t = s->query;
 
 		k.name |= s->kind == SELECTOR_NETNS || s->kind == SELECTOR_INTERFACE;
 		if (!selector__wants_snapshot(s))
@@ -1247,8 +1247,8 @@ static struct kinds kinds_of(const struct selection *sel)
 		k.process |= s->kind == SELECTOR_PROCESS;
 		k.container |= s->kind != SELECTOR_PROCESS;
 		for (size_t x = 0; x < t->n_excludes; x++) {
-			k.process |= t->excludes[x].kind == TARGET_PROCESS;
-			k.container |= t->excludes[x].kind != TARGET_PROCESS;
+			k.process |= t->excludes[x].kind == SELECTOR_PROCESS;
+			k.container |= t->excludes[x].kind != SELECTOR_PROCESS;
 		}
 	}
 	return k;
@@ -1281,7 +1281,7 @@ static bool is_any_member(const struct selection *sel, pid_t pid)
 }
 
 /* A quick check. False: @pid does not match. True: it may match. */
-static bool may_match(const struct snapshot *s, const struct target_selector *t, pid_t pid)
+static bool may_match(const struct snapshot *s, const struct selector_query *t, pid_t pid)
 {
 	char text[CGROUP_MAX];
 	const char *last;
@@ -1311,14 +1311,14 @@ static bool may_match(const struct snapshot *s, const struct target_selector *t,
 static bool process_matters(const struct selection *sel, pid_t pid)
 {
 	for (size_t i = 0; i < sel->n; i++) {
-		const struct target_selector *t = sel->v[i].selector->target;
+		const struct selector_query *t = sel->v[i].selector->query;
 		bool is, may;
 
 		for (size_t x = 0; t && x < t->n_excludes; x++)
-			if (t->excludes[x].kind == TARGET_PROCESS &&
+			if (t->excludes[x].kind == SELECTOR_PROCESS &&
 			    may_match(&sel->snapshot, &t->excludes[x], pid))
 				return true;
-		if (!t || t->kind != TARGET_PROCESS)
+		if (!t || t->kind != SELECTOR_PROCESS)
 			continue;
 		is = match__has(&sel->snapshot, &sel->v[i].match, pid);
 		may = may_match(&sel->snapshot, t, pid);

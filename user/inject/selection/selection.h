@@ -34,7 +34,7 @@ bool process__is_ancestor(const struct snapshot *s, const struct discover_proces
 bool selection__only_ancestors(const struct snapshot *s, const struct discover_match *m);
 
 /* Does matching @t need the devices and addresses of namespaces? */
-bool selection__needs_links(const struct target_selector *t);
+bool selection__needs_links(const struct selector_query *t);
 
 /* ---- select.c: the members, kept up to date ---- */
 

@@ -63,27 +63,28 @@ static bool is_same(const char *item, const void *what)
 	return !strcmp(item, what);
 }
 
-/* @item is a network that contains the whole of @what, a struct target_selector. */
+/* @item is a network that contains the whole of @what, a struct selector_query. */
 static bool contains(const char *item, const void *what)
 {
-	const struct target_selector *t = what;
+	const struct selector_query *t = what;
 	struct chaos_addr inner = addr__from(t->family, t->addr), outer;
-	struct target_selector net = {0};
+	struct selector_query net = {0};
 	char form[300];
 	bool in;
 
 	snprintf(form, sizeof(form), "cidr:%s", item);
-	if (target_selector__parse(form, &net, NULL))
+	if (selector_query__parse(form, &net, NULL))
 		return false;
 	outer = addr__from(net.family, net.addr);
-	in = net.kind == TARGET_CIDR && net.family == t->family && net.prefixlen <= t->prefixlen &&
+	in = net.kind == SELECTOR_CIDR && net.family == t->family &&
+	     net.prefixlen <= t->prefixlen &&
 	     addr__in(&inner, &outer, net.prefixlen + (net.family == AF_INET ? 96 : 0));
-	target_selector__reset(&net);
+	selector_query__reset(&net);
 	return in;
 }
 
 /* The @i-th namespace that @t names: @ret_len bytes without a NUL (0: none). NULL: no more. */
-static const char *named(const struct target_selector *t, size_t i, size_t *ret_len)
+static const char *named(const struct selector_query *t, size_t i, size_t *ret_len)
 {
 	static const char field[] = "metadata.namespace=";
 	const char *s;
@@ -113,7 +114,7 @@ static bool names(const struct experiment *e, const char *ns)
 			size_t len;
 
 			for (size_t x = 0;
-			     s->kind == SELECTOR_PODS && (name = named(s->target, x, &len)); x++)
+			     s->kind == SELECTOR_PODS && (name = named(s->query, x, &len)); x++)
 				if (len == strlen(ns) && !strncmp(name, ns, len))
 					return true;
 		}
@@ -164,7 +165,7 @@ static int check_namespace(const struct access *a, const char *path, const char 
 		path, a->from, name, a->from);
 }
 
-static int check_pods(const struct access *a, const char *path, const struct target_selector *t,
+static int check_pods(const struct access *a, const char *path, const struct selector_query *t,
 		      struct error *err)
 {
 	const char *ns;
@@ -181,7 +182,7 @@ static int check_network(const struct access *a, const char *path, const struct 
 			 struct error *err)
 {
 	if (s->kind == SELECTOR_HOST ? grants(a, a->from, NETWORKS, is_same, s->value)
-				     : grants(a, a->from, NETWORKS, contains, s->target))
+				     : grants(a, a->from, NETWORKS, contains, s->query))
 		return 0;
 	if (!pods__grants(a->pods))
 		return unknown(path, err);
@@ -204,7 +205,7 @@ static int check(const struct access *a, const struct cluster_object *o, bool po
 			const char *path = resolve__path(ep, s);
 
 			if (s->kind == SELECTOR_PODS && pods)
-				r = check_pods(a, path, s->target, err);
+				r = check_pods(a, path, s->query, err);
 			else if (s->kind == SELECTOR_CIDR || s->kind == SELECTOR_HOST)
 				r = check_network(a, path, s, err);
 		}

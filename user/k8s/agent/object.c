@@ -161,7 +161,7 @@ static int make_text(const json_t *obj, const struct cluster_object *o, char **r
 
 static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 {
-	struct experiment_mode mode = {.place = EXPERIMENT_CLUSTER, .paths = true};
+	struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .paths = true};
 	_cleanup_free_ char *text = NULL, *file = NULL;
 	uint64_t seed;
 	int r = read_head(obj, o, err) ?: make_text(obj, o, &text, err);
@@ -169,7 +169,7 @@ static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 	if (r)
 		return r;
 	mode.ns = o->ns;
-	seed = target_pick__rank(0, "seed", o->uid) >> 32; /* as short as a random one */
+	seed = pod_pick__rank(0, "seed", o->uid) >> 32; /* as short as a random one */
 	file = xasprintf("%s %s/%s", o->kind->kind, o->ns, o->name);
 	r = experiment__parse_as(file, text, strlen(text), seed, NULL, &mode, &o->e, err)
 		    ?: expressions__check(o->e, true, err);

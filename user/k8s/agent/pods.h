@@ -7,7 +7,7 @@
 #ifndef CHAOS_AGENT_PODS_H
 #define CHAOS_AGENT_PODS_H
 
-#include "spec/selector/target.h"
+#include "spec/selector/selector.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -42,7 +42,7 @@ const struct pod *pods__at(const struct pods *p, size_t i);
 /* NULL: there is none. */
 const struct pod *pods__by_name(const struct pods *p, const char *ns, const char *name);
 
-/* In the order of target_phases. */
+/* In the order of pod_phase_names. */
 enum pod_phase {
 	POD_PENDING,
 	POD_RUNNING,
@@ -67,8 +67,8 @@ const char *pod__container(const struct pods *p, const struct pod *pod, size_t i
 /* True if the pod has an address and has not ended. */
 bool pod__lives(const struct pod *pod);
 
-/* True if @t (of kind TARGET_PODS) selects the pod. Excludes and `pick` are not considered. */
-bool pod__matches(const struct pods *p, const struct pod *pod, const struct target_selector *t);
+/* True if @t (of kind SELECTOR_PODS) selects the pod. Excludes and `pick` are not considered. */
+bool pod__matches(const struct pods *p, const struct pod *pod, const struct selector_query *t);
 /* Label @i of a pod as "key=value"; NULL past the last. */
 const char *pod__label(const struct pods *p, const struct pod *pod, size_t i);
 

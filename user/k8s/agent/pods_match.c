@@ -73,18 +73,18 @@ static bool has_labels(const struct pods *p, const uint32_t *labels, size_t n_la
 }
 
 /* Test @x on the label with its key. A pod has at most one such label. */
-static bool holds(const struct pods *p, const struct pod *pod, const struct target_expression *x)
+static bool holds(const struct pods *p, const struct pod *pod, const struct label_requirement *x)
 {
 	size_t len = strlen(x->key);
 	const char *label;
 
 	for (size_t i = 0; (label = pod__label(p, pod, i)) != NULL; i++)
 		if (!strncmp(label, x->key, len) && label[len] == '=')
-			return target_expression__holds(x, &label, 1);
-	return target_expression__holds(x, NULL, 0);
+			return label_requirement__matches(x, &label, 1);
+	return label_requirement__matches(x, NULL, 0);
 }
 
-static bool has_annotations(const struct pod *pod, const struct target_selector *t)
+static bool has_annotations(const struct pod *pod, const struct selector_query *t)
 {
 	for (size_t i = 0; i < t->n_annotations; i++) {
 		uint64_t hash = hash__string(t->annotations[i]);
@@ -99,7 +99,7 @@ static bool has_annotations(const struct pod *pod, const struct target_selector 
 }
 
 /* On one of the named nodes, or on a node with the labels: Chaos Mesh joins both lists. */
-static bool is_on(const struct pods *p, const struct pod *pod, const struct target_selector *t)
+static bool is_on(const struct pods *p, const struct pod *pod, const struct selector_query *t)
 {
 	const struct node *node;
 
@@ -129,20 +129,20 @@ static bool has_ip(const struct pod *pod, const char *text)
 static bool has_field(const struct pods *p, const struct pod *pod, const char *field)
 {
 	const char *value = strchr(field, '=') + 1;
-	const char *const values[ARRAY_SIZE(target_fields)] = {
+	const char *const values[ARRAY_SIZE(pod_field_names)] = {
 		[FIELD_NAME] = pod__name(pod),
 		[FIELD_NAMESPACE] = texts__get(&p->namespaces, pod->ns),
 		[FIELD_NODE] = texts__get(&p->nodes_named, pod->node),
-		[FIELD_PHASE] = target_phases[pod->phase],
+		[FIELD_PHASE] = pod_phase_names[pod->phase],
 	};
 
 	for (size_t i = 0; i < FIELD_IP; i++)
-		if (!strncmp(field, target_fields[i], (size_t)(value - 1 - field)))
+		if (!strncmp(field, pod_field_names[i], (size_t)(value - 1 - field)))
 			return !strcmp(value, values[i]);
 	return has_ip(pod, value);
 }
 
-static bool is_listed(const struct pods *p, const struct pod *pod, const struct target_selector *t)
+static bool is_listed(const struct pods *p, const struct pod *pod, const struct selector_query *t)
 {
 	const char *ns = texts__get(&p->namespaces, pod->ns);
 	size_t len = strlen(ns);
@@ -154,7 +154,7 @@ static bool is_listed(const struct pods *p, const struct pod *pod, const struct 
 	return !t->n_pods;
 }
 
-bool pod__matches(const struct pods *p, const struct pod *pod, const struct target_selector *t)
+bool pod__matches(const struct pods *p, const struct pod *pod, const struct selector_query *t)
 {
 	const char *ns = texts__get(&p->namespaces, pod->ns);
 
@@ -166,7 +166,7 @@ bool pod__matches(const struct pods *p, const struct pod *pod, const struct targ
 		return false;
 	if (t->node && strcmp(t->node, texts__get(&p->nodes_named, pod->node)) != 0)
 		return false;
-	if (t->n_phases && !is_one_of(target_phases[pod->phase], t->phases, t->n_phases))
+	if (t->n_phases && !is_one_of(pod_phase_names[pod->phase], t->phases, t->n_phases))
 		return false;
 	if (!is_listed(p, pod, t) || !is_on(p, pod, t) || !has_annotations(pod, t) ||
 	    !has_labels(p, pod__labels(pod), pod->n_labels, t->labels, t->n_labels))

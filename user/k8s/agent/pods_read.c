@@ -119,8 +119,8 @@ static void read_phase(const json_t *status, struct parts *ret, bool *bad)
 	const char *phase = get_text(status, "phase", 32, bad);
 
 	ret->phase = phase && *phase ? POD_UNKNOWN : POD_PENDING;
-	for (size_t i = 0; phase && i < ARRAY_SIZE(target_phases); i++)
-		if (!strcmp(phase, target_phases[i]))
+	for (size_t i = 0; phase && i < ARRAY_SIZE(pod_phase_names); i++)
+		if (!strcmp(phase, pod_phase_names[i]))
 			ret->phase = (uint8_t)i;
 }
 

@@ -57,7 +57,7 @@ static size_t pods_of(const json_t *members, const char *endpoint)
 }
 
 /* Each of these asks each pod of its endpoints by a probe of its own. */
-static unsigned long count_probes(const json_t *members, const struct role_watch *v, size_t n)
+static unsigned long count_probes(const json_t *members, const struct probe_spec *v, size_t n)
 {
 	unsigned long sum = 0;
 

@@ -48,8 +48,7 @@ struct resolver {
 
 /* --- which pods match ------------------------------------------------------------------------- */
 
-static bool is_excluded(const struct pods *p, const struct pod *pod,
-			const struct target_selector *t)
+static bool is_excluded(const struct pods *p, const struct pod *pod, const struct selector_query *t)
 {
 	for (size_t i = 0; i < t->n_excludes; i++)
 		if (pod__matches(p, pod, &t->excludes[i]))
@@ -86,7 +85,7 @@ static bool is_there(const struct resolver *r, const struct pod *pod)
 }
 
 /* Running pods that match, by name. @ret_host: one that is left out for its node's network. */
-static void find(const struct resolver *r, const struct target_selector *t, struct choices *ret,
+static void find(const struct resolver *r, const struct selector_query *t, struct choices *ret,
 		 const struct pod **ret_host)
 {
 	const struct pod *pod;
@@ -163,7 +162,7 @@ static int check_containers(const struct resolver *r, const struct endpoint *ep,
 			    const struct selector *s, const struct choices *c)
 {
 	const char *path = resolve__path(ep, s);
-	int e = s->target->container ? check_container(r, path, c, s->target->container) : 0;
+	int e = s->query->container ? check_container(r, path, c, s->query->container) : 0;
 
 	for (size_t i = 0; i < r->o->e->n_faults && !e; i++) {
 		const struct fault *f = &r->o->e->faults[i];
@@ -188,7 +187,7 @@ static int check_start(struct resolver *r, const struct endpoint *ep, const stru
 	}
 	if (!c->n)
 		return resolve__nothing(&r->may, ep, s, r->err);
-	if (s->target->pick.mode == PICK_ALL && !r->o->e->max_endpoints && is_everything(r, c))
+	if (s->query->pick.mode == PICK_ALL && !r->o->e->max_endpoints && is_everything(r, c))
 		return err__set(
 			r->err, -EINVAL,
 			"%s: the selector matches all %zu pods of the cluster; to allow that, set %s",
@@ -216,14 +215,14 @@ static int pick_now(struct resolver *r, const struct endpoint *ep, const struct 
 	for (size_t i = 0; i < n; i++) {
 		_cleanup_free_ char *name =
 			xasprintf("%s/%s", c->v[i].facts.ns, c->v[i].facts.name);
-		c->v[i].rank = target_pick__rank(seed, key, name);
+		c->v[i].rank = pod_pick__rank(seed, key, name);
 		c->v[i].chosen = r->chosen[c->v[i].at];
 	}
 	if (!n)
 		return err__set(r->err, -ENOENT, "%s: all pods that match are terminating",
 				resolve__path(ep, s));
 	qsort(c->v, n, sizeof(*c->v), by_rank);
-	c->n = target_pick__count(&s->target->pick, n, seed, key);
+	c->n = pod_pick__count(&s->query->pick, n, seed, key);
 	qsort(c->v, c->n, sizeof(*c->v), by_name);
 	list = json_array();
 	for (size_t i = 0; i < c->n; i++)
@@ -274,7 +273,7 @@ static int pick(struct resolver *r, const struct endpoint *ep, size_t index, str
 	const struct selector *s = &ep->selectors[index];
 	_cleanup_free_ char *key = xasprintf("%s/%zu", ep->name, index);
 
-	if (s->target->pick.mode == PICK_ALL)
+	if (s->query->pick.mode == PICK_ALL)
 		return 0;
 	if (!r->picked)
 		return pick_now(r, ep, s, key, c);
@@ -301,7 +300,7 @@ static bool needs_containers(const struct experiment *e, const struct endpoint *
 	for (size_t i = 0; i < e->n_faults; i++)
 		any |= fault__is_process(&e->faults[i]);
 	for (size_t i = 0; i < ep->n_selectors; i++)
-		any |= ep->selectors[i].target && ep->selectors[i].target->container;
+		any |= ep->selectors[i].query && ep->selectors[i].query->container;
 	return any;
 }
 
@@ -356,7 +355,7 @@ static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_
 	const struct pod *host;
 	int e = 0;
 
-	find(r, s->target, &c, &host);
+	find(r, s->query, &c, &host);
 	if (!r->picked)
 		e = check_start(r, ep, s, &c, host);
 	e = e ?: pick(r, ep, index, &c);

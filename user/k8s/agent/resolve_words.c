@@ -14,7 +14,7 @@ const char *resolve__path(const struct endpoint *ep, const struct selector *s)
 
 /* --- places ----------------------------------------------------------------------------------- */
 
-const char *resolve__only_namespace(const struct target_selector *t, size_t *ret_len)
+const char *resolve__only_namespace(const struct selector_query *t, size_t *ret_len)
 {
 	const char *ns = t->pod_namespace;
 
@@ -35,7 +35,7 @@ const char *resolve__only_namespace(const struct target_selector *t, size_t *ret
 	return ns;
 }
 
-static bool names_one(const struct target_selector *t)
+static bool names_one(const struct selector_query *t)
 {
 	size_t len;
 
@@ -53,7 +53,7 @@ static bool has_one_namespace(const struct endpoint *ep)
 
 		if (ep->selectors[i].kind != SELECTOR_PODS)
 			continue;
-		ns = resolve__only_namespace(ep->selectors[i].target, &len);
+		ns = resolve__only_namespace(ep->selectors[i].query, &len);
 		if (!ns || (first && (len != first_len || strncmp(ns, first, len) != 0)))
 			return false;
 		first = ns;
@@ -64,7 +64,7 @@ static bool has_one_namespace(const struct endpoint *ep)
 
 char *resolve__place(const struct endpoint *ep, const char *ns, const char *name)
 {
-	if (ep->n_selectors == 1 && names_one(ep->selectors[0].target))
+	if (ep->n_selectors == 1 && names_one(ep->selectors[0].query))
 		return xstrdup(ep->name);
 	if (has_one_namespace(ep))
 		return xasprintf("%s/%s", ep->name, name);
@@ -128,7 +128,7 @@ static bool say_namespace(struct text *w, const struct access *a, const char *ns
 	return say_nobody(w, a, "in namespace", offsetof(struct pod_facts, ns), ns);
 }
 
-static bool say_namespaces(struct text *w, const struct access *a, const struct target_selector *t)
+static bool say_namespaces(struct text *w, const struct access *a, const struct selector_query *t)
 {
 	if (t->pod_namespace)
 		return say_namespace(w, a, t->pod_namespace);
@@ -141,26 +141,26 @@ static bool say_namespaces(struct text *w, const struct access *a, const struct 
 	return t->n_namespaces;
 }
 
-static bool say_nodes(struct text *w, const struct access *a, const struct target_selector *t)
+static bool say_nodes(struct text *w, const struct access *a, const struct selector_query *t)
 {
 	const char *name = t->node ? t->node : t->n_nodes == 1 ? t->nodes[0] : NULL;
 
 	return name && say_nobody(w, a, "on node", offsetof(struct pod_facts, node), name);
 }
 
-static struct target_selector anywhere(const struct target_selector *t)
+static struct selector_query anywhere(const struct selector_query *t)
 {
-	return (struct target_selector){.kind = TARGET_PODS,
-					.pod_namespace = t->pod_namespace,
-					.namespaces = t->namespaces,
-					.n_namespaces = t->n_namespaces};
+	return (struct selector_query){.kind = SELECTOR_PODS,
+				       .pod_namespace = t->pod_namespace,
+				       .namespaces = t->namespaces,
+				       .n_namespaces = t->n_namespaces};
 }
 
-static bool say_name(struct text *w, const struct access *a, const struct target_selector *t)
+static bool say_name(struct text *w, const struct access *a, const struct selector_query *t)
 {
 	const char *slash = t->n_pods == 1 ? strchr(t->pods[0], '/') : NULL;
 	const char *name = t->name ? t->name : slash ? slash + 1 : NULL;
-	struct target_selector all = anywhere(t);
+	struct selector_query all = anywhere(t);
 	const char *known[KNOWN_MAX];
 	const struct pod *pod;
 	size_t n = 0;
@@ -176,7 +176,7 @@ static bool say_name(struct text *w, const struct access *a, const struct target
 		if (!strcmp(f.name, name)) {
 			text__add(
 				w, "pod `%s/%s` is %s and has %s", f.ns, f.name,
-				target_phases[f.phase],
+				pod_phase_names[f.phase],
 				f.n_ips ? "an address, but another condition of the selector does not match"
 					: "no address");
 			return true;
@@ -189,7 +189,7 @@ static bool say_name(struct text *w, const struct access *a, const struct target
 }
 
 /* List some values of label @key among the pods of @all. */
-static void say_values(struct text *w, const struct access *a, const struct target_selector *all,
+static void say_values(struct text *w, const struct access *a, const struct selector_query *all,
 		       const char *key, size_t len)
 {
 	const char *seen[8];
@@ -217,12 +217,12 @@ static void say_values(struct text *w, const struct access *a, const struct targ
 }
 
 /* Report the first label of @t that no pod in its namespaces has. */
-static bool say_label(struct text *w, const struct access *a, const struct target_selector *t)
+static bool say_label(struct text *w, const struct access *a, const struct selector_query *t)
 {
-	struct target_selector all = anywhere(t);
+	struct selector_query all = anywhere(t);
 
 	for (size_t i = 0; i < t->n_labels; i++) {
-		struct target_selector one = all;
+		struct selector_query one = all;
 		const struct pod *pod;
 		size_t n = 0, met = 0;
 
@@ -241,7 +241,7 @@ static bool say_label(struct text *w, const struct access *a, const struct targe
 	return false;
 }
 
-static void say_rest(struct text *w, const struct access *a, const struct target_selector *t)
+static void say_rest(struct text *w, const struct access *a, const struct selector_query *t)
 {
 	const struct pod *pod;
 	size_t n = 0, idle = 0;
@@ -266,11 +266,11 @@ int resolve__nothing(const struct access *a, const struct endpoint *ep, const st
 	char what[256], buf[600];
 	struct text w = text__in(buf, sizeof(buf));
 
-	target_selector__describe(s->target, what, sizeof(what));
-	if (!say_namespaces(&w, a, s->target) && !say_nodes(&w, a, s->target) &&
-	    !say_name(&w, a, s->target) && !say_label(&w, a, s->target)) {
+	selector_query__describe(s->query, what, sizeof(what));
+	if (!say_namespaces(&w, a, s->query) && !say_nodes(&w, a, s->query) &&
+	    !say_name(&w, a, s->query) && !say_label(&w, a, s->query)) {
 		w.n = 0;
-		say_rest(&w, a, s->target);
+		say_rest(&w, a, s->query);
 	}
 	return err__set(err, -ENOENT, "%s: nothing matches %s: %s", resolve__path(ep, s), what,
 			buf);

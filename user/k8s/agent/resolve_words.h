@@ -22,7 +22,7 @@ size_t resolve__know(const char **known, size_t n, size_t max, const char *name)
 void resolve__say_near(struct text *w, const char *word, const char *const *known, size_t n);
 
 /* The only namespace in which @t can match: @ret_len bytes. NULL: there may be several. */
-const char *resolve__only_namespace(const struct target_selector *t, size_t *ret_len);
+const char *resolve__only_namespace(const struct selector_query *t, size_t *ret_len);
 
 /* The name of a pod of @ep in counters and reports. The caller frees it. */
 char *resolve__place(const struct endpoint *ep, const char *ns, const char *name);

@@ -91,7 +91,7 @@ void agent_run__resolve(struct agent_run *r)
 		agent_run__write_members(r, json_incref(res.members));
 }
 
-static void add_want(struct runs_want *w, const struct target_selector *t)
+static void add_want(struct runs_want *w, const struct selector_query *t)
 {
 	size_t len = 0;
 	const char *ns = resolve__only_namespace(t, &len) ?: "";
@@ -109,7 +109,7 @@ static void add_want(struct runs_want *w, const struct target_selector *t)
 
 static void agent_run__want(const struct agent_run *r, struct runs_want *w)
 {
-	const struct target_selector own = {.pod_namespace = r->ns};
+	const struct selector_query own = {.pod_namespace = r->ns};
 	const struct experiment *e = r->o.e;
 
 	if (!r->loaded || r->refused || r->over || r->gone)
@@ -118,8 +118,8 @@ static void agent_run__want(const struct agent_run *r, struct runs_want *w)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
 			const struct selector *s = &e->endpoints[i].selectors[k];
 
-			if (s->kind == SELECTOR_PODS && s->target)
-				add_want(w, s->target);
+			if (s->kind == SELECTOR_PODS && s->query)
+				add_want(w, s->query);
 		}
 	for (size_t i = 0; i < e->n_steps; i++)
 		if (e->steps[i].kind == STEP_TASK)

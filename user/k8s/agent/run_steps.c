@@ -41,14 +41,14 @@ struct shown {
 static bool planned(const struct experiment *e, size_t i, int64_t t, struct shown *ret)
 {
 	const struct fault *f = i < e->n_faults ? &e->faults[i] : NULL;
-	const struct role_watch *p = &e->probes[i - (f ? i : e->n_faults)];
+	const struct probe_spec *p = &e->probes[i - (f ? i : e->n_faults)];
 	int64_t n;
 
 	if (i >= e->n_faults + e->n_probes)
 		return false;
 	if (!f) {
-		*ret = (struct shown){p->resource, p->question.at_ns,
-				      p->question.at_ns + p->question.for_ns};
+		*ret = (struct shown){p->resource, p->health.at_ns,
+				      p->health.at_ns + p->health.for_ns};
 		return true;
 	}
 	*ret = (struct shown){f->name, f->at_ns, f->for_ns < 0 ? e->duration_ns : f->for_ns};
@@ -69,12 +69,12 @@ static bool planned(const struct experiment *e, size_t i, int64_t t, struct show
 static bool timed(const struct experiment *e, size_t i, const struct step_time *times,
 		  struct shown *ret)
 {
-	const struct step *s = &e->steps[i];
+	const struct experiment_step *s = &e->steps[i];
 	/* The parts of a task begin when its container has ended. */
-	int64_t end = s->size > 1 ? times[i + 1].begin_ns : times[i].end_ns;
+	int64_t end = s->size > 1 ? times[i + 1].start_ns : times[i].end_ns;
 
-	*ret = (struct shown){s->name, times[i].begin_ns, end};
-	if (times[i].left_out || s->kind == STEP_SERIAL || s->kind == STEP_PARALLEL)
+	*ret = (struct shown){s->name, times[i].start_ns, end};
+	if (times[i].skipped || s->kind == STEP_SERIAL || s->kind == STEP_PARALLEL)
 		ret->end_ns = ret->at_ns = 0;
 	return true;
 }
@@ -140,8 +140,8 @@ void agent_run__follow_steps(struct agent_run *r)
 			agent_run__send_result(r, name, json_pack("{s:O}", "passed", passed));
 	times = times_at(r, t);
 	for (size_t i = 0; i < r->o.e->n_steps && !r->result.busy; i++)
-		if (r->o.e->steps[i].kind == STEP_TASK && !times[i].left_out &&
-		    t >= times[i].begin_ns && t < times[i].limit_ns &&
+		if (r->o.e->steps[i].kind == STEP_TASK && !times[i].skipped &&
+		    t >= times[i].start_ns && t < times[i].deadline_ns &&
 		    !json_object_get(known, r->o.e->steps[i].name))
-			agent_run__follow_task(r, i, times[i].limit_ns - t);
+			agent_run__follow_task(r, i, times[i].deadline_ns - t);
 }

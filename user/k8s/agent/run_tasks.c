@@ -8,7 +8,7 @@
 
 #include "k8s/agent/coordinate.h"
 #include "k8s/agent/pods.h"
-#include "spec/chaosmesh/condition.h"
+#include "spec/experiment/condition.h"
 #include "k8s/client/json.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -115,7 +115,7 @@ static void read_log(struct api_call *c, const struct kube_answer *a)
 	struct agent_run *r = c->owner;
 	const struct experiment *e = r->loaded ? r->o.e : NULL;
 	_cleanup_free_ char *output = NULL;
-	struct condition_facts f = {.exit_code = r->exit_code};
+	struct task_result f = {.exit_code = r->exit_code};
 	json_t *next = json_array();
 
 	/* 400: the container has never run. */

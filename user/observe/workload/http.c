@@ -84,7 +84,7 @@ bool http__end(struct loop *lp, struct loop_client *lc)
 
 static void judge(struct loop *lp, struct loop_client *lc, CURLcode code)
 {
-	const struct http_load *h = &lp->load->cfg.w.http;
+	const struct http_workload *h = &lp->load->cfg.w.http;
 	struct answer *a = &lc->op.answer;
 	int r = http__errno(lc->easy, code);
 	bool sent = http__end(lp, lc) || lc->tries > 1;
@@ -161,7 +161,7 @@ void http__begin(struct loop *lp, struct loop_client *lc)
 static void prepare(struct loop *lp, struct loop_client *lc)
 {
 	const struct load_config *cfg = &lp->load->cfg;
-	const struct http_load *h = &cfg->w.http;
+	const struct http_workload *h = &cfg->w.http;
 	CURL *e = curl_easy_init();
 
 	lc->easy = e;
@@ -177,7 +177,7 @@ static void prepare(struct loop *lp, struct loop_client *lc)
 			 (long)(cfg->w.timeout_ns / NS_PER_MS) + 1000);
 	/* Do not wait for name resolution, which ends by itself after the limits of resolv.conf. */
 	curl_easy_setopt(e, CURLOPT_QUICK_EXIT, 1L);
-	if (cfg->w.connect_anew) {
+	if (cfg->w.connection_per_attempt) {
 		curl_easy_setopt(e, CURLOPT_FRESH_CONNECT, 1L);
 		curl_easy_setopt(e, CURLOPT_FORBID_REUSE, 1L);
 	}

@@ -74,12 +74,12 @@ static const char *const schedule_types[] = {"NetworkChaos", "PodChaos", "DNSCha
 					     "HTTPChaos",    "Workflow", NULL};
 static const char *const policies[] = {"Forbid", "Allow", NULL};
 
-static const struct option schedule_options[] = {
+static const struct option_def schedule_options[] = {
 	FIELD("schedule", CUSTOM, schedule, every_ns, .required = true, .parse = read_every,
 	      .like = OPTION_STRING, .help = "When: the five fields of cron, or `@every 10m`."),
 	FIELD("type", CUSTOM, schedule, type, .required = true, .parse = mesh__read_type,
 	      .words = schedule_types, .help = "The kind of object that is made each time."),
-	FIELD("concurrencyPolicy", WORD, schedule, policy, .words = policies,
+	FIELD("concurrencyPolicy", ENUM, schedule, policy, .words = policies,
 	      .unit = "concurrency policy",
 	      .help = "Whether a new one may begin while the previous one is still active. "
 		      "Default: Forbid."),
@@ -198,7 +198,7 @@ static void read_annotations(struct reader *r, const struct yaml_node *n, void *
 		} else if (!strcmp(key->text, "netchaos.dev/skip-unsupported")) {
 			r->ctx->skips = yaml__is(value, "true");
 		} else if (!strcmp(key->text, "experiment.chaos-mesh.org/pause") &&
-			   r->ctx->place == EXPERIMENT_HERE && yaml__is(value, "true")) {
+			   r->ctx->place == EXPERIMENT_LOCAL && yaml__is(value, "true")) {
 			reader__error(r, value->pos, "it is paused: there is nothing to run");
 		}
 		reader__leave(r, path);
@@ -206,22 +206,22 @@ static void read_annotations(struct reader *r, const struct yaml_node *n, void *
 }
 
 /* ObjectMeta of Kubernetes. The API server uses the fields that are ignored here. */
-static const struct option metadata_options[] = {
+static const struct option_def metadata_options[] = {
 	FIELD("name", STRING, mesh_chaos, name),
 	FIELD("namespace", STRING, mesh_chaos, ns),
 	OPTION("annotations", CUSTOM, .parse = read_annotations),
-	OPTION("labels", HANDLED),
-	OPTION("generateName", HANDLED),
-	OPTION("uid", HANDLED),
-	OPTION("resourceVersion", HANDLED),
-	OPTION("generation", HANDLED),
-	OPTION("creationTimestamp", HANDLED),
-	OPTION("deletionTimestamp", HANDLED),
-	OPTION("deletionGracePeriodSeconds", HANDLED),
-	OPTION("ownerReferences", HANDLED),
-	OPTION("finalizers", HANDLED),
-	OPTION("managedFields", HANDLED),
-	OPTION("selfLink", HANDLED),
+	OPTION("labels", MANUAL),
+	OPTION("generateName", MANUAL),
+	OPTION("uid", MANUAL),
+	OPTION("resourceVersion", MANUAL),
+	OPTION("generation", MANUAL),
+	OPTION("creationTimestamp", MANUAL),
+	OPTION("deletionTimestamp", MANUAL),
+	OPTION("deletionGracePeriodSeconds", MANUAL),
+	OPTION("ownerReferences", MANUAL),
+	OPTION("finalizers", MANUAL),
+	OPTION("managedFields", MANUAL),
+	OPTION("selfLink", MANUAL),
 };
 static const struct option_table metadata_table = KEYS("metadata", NULL, metadata_options);
 
@@ -246,12 +246,12 @@ struct all {
 	size_t n;
 };
 
-static const struct option object_options[] = {
-	OPTION("apiVersion", HANDLED, .required = true),
-	OPTION("kind", HANDLED, .required = true),
-	OPTION("metadata", HANDLED, .required = true),
-	OPTION("spec", HANDLED, .required = true),
-	OPTION("status", HANDLED),
+static const struct option_def object_options[] = {
+	OPTION("apiVersion", MANUAL, .required = true),
+	OPTION("kind", MANUAL, .required = true),
+	OPTION("metadata", MANUAL, .required = true),
+	OPTION("spec", MANUAL, .required = true),
+	OPTION("status", MANUAL),
 };
 static const struct option_table object_table = KEYS("an object", NULL, object_options);
 
@@ -398,7 +398,7 @@ struct yaml_node *chaosmesh__translate(struct reader *r, struct yaml *y)
 	em.probes->pos = em.guards->pos = em.namespaces->pos = y->root->pos;
 	if (!yaml__is_null(y->root))
 		read_document(r, y->root, &em, &all);
-	for (size_t i = 0; i < y->n_more; i++)
+	for (size_t i = 0; i < y->n_extra_docs; i++)
 		if (!yaml__is_null(y->more[i]))
 			read_document(r, y->more[i], &em, &all);
 	r->tells_path = false;

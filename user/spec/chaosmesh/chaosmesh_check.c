@@ -53,7 +53,7 @@ static void check_status(struct reader *r, const struct yaml_node *n, void *obj)
 	snprintf(c->status, sizeof(c->status), got == 2 ? "%u..%u" : "%u", lo, hi);
 }
 
-static const struct option criteria_options[] = {
+static const struct option_def criteria_options[] = {
 	OPTION("statusCode", CUSTOM, .required = true, .parse = check_status, .like = OPTION_TEXT,
 	       .pattern = "^[1-5][0-9][0-9](-[1-5][0-9][0-9])?$",
 	       .help = "Statuses that are a success, as 200 or 200-299."),
@@ -61,19 +61,19 @@ static const struct option criteria_options[] = {
 static const struct option_table criteria_table =
 	KEYS("criteria", "Which answers are good.", criteria_options);
 
-static const struct option http_options[] = {
+static const struct option_def http_options[] = {
 	FIELD("url", STRING, mesh_check, url, .required = true,
 	      .example = "http://web.shop.svc:8080/health", .help = "What is requested."),
 	FIELD("method", STRING, mesh_check, method, .def = "GET", .help = "GET or POST."),
-	OPTION("headers", HANDLED),
+	OPTION("headers", MANUAL),
 	FIELD("body", STRING, mesh_check, body, .help = "Body of the request."),
 	OPTION("criteria", TABLE, .required = true, .sub = &criteria_table),
 };
 static const struct option_table http_table =
 	KEYS("an HTTP check", "The request of a check.", http_options);
 
-static const struct option check_options[] = {
-	FIELD("mode", WORD, mesh_check, mode, .words = modes, .def = "Continuous",
+static const struct option_def check_options[] = {
+	FIELD("mode", ENUM, mesh_check, mode, .words = modes, .def = "Continuous",
 	      .help = "Synchronous ends with enough good answers; Continuous asks to its end."),
 	OPTION("type", CUSTOM, .parse = check_type, .words = types, .def = "HTTP",
 	       .help = "How it asks."),
@@ -88,7 +88,7 @@ static const struct option check_options[] = {
 	      .help = "The check has failed after this many bad answers in a row."),
 	FIELD("successThreshold", UINT, mesh_check, successes, .lo = 1, .hi = 1000000, .def = "1",
 	      .help = "With mode Synchronous: the check has passed after this many good answers in a row."),
-	OPTION("recordsHistoryLimit", HANDLED, .like = OPTION_UINT),
+	OPTION("recordsHistoryLimit", MANUAL, .like = OPTION_UINT),
 	OPTION("http", TABLE, .required = true, .sub = &http_table),
 };
 const struct option_table mesh_check_table =
@@ -143,7 +143,7 @@ void mesh_check__emit(struct emission *em, const struct mesh_check *c, const cha
 	/* A step may run several times. */
 	emit__new_name(em->probes, name, own);
 	json_object_set_new(probe, "name", json_string_nocheck(own));
-	if (em->r->ctx->place != EXPERIMENT_HERE)
+	if (em->r->ctx->place != EXPERIMENT_LOCAL)
 		json_object_set_new(probe, "endpoints", json_string(ASKER));
 	http = json_pack("{s:s,s:s*,s:s*,s:o*,s:s}", "url", c->url, "method", c->method, "body",
 			 c->body, "headers", headers(c->headers), "status", c->status);
@@ -181,7 +181,7 @@ static void add_namespace(struct emission *em, struct pos pos, const char *name,
 
 void mesh_check__note_pods(struct emission *em, const struct mesh_chaos *c)
 {
-	const struct target_selector *t = &c->source.pods;
+	const struct selector_query *t = &c->source.pods;
 	const char *own = c->ns ? c->ns : "default";
 
 	for (size_t i = 0; i < t->n_pods; i++)
@@ -198,7 +198,7 @@ void mesh_check__add_asker(struct emission *em)
 	const struct pos pos = em->probes->pos;
 	struct yaml_node *selector, *pods;
 
-	if (!em->probes->n || em->r->ctx->place == EXPERIMENT_HERE)
+	if (!em->probes->n || em->r->ctx->place == EXPERIMENT_LOCAL)
 		return;
 	selector = emit__node(em->y, pos, json_pack("{s:{},s:s}", "pods", "pick", "one"));
 	pods = yaml__get(selector, "pods");

@@ -71,8 +71,8 @@ int64_t mesh__span(const struct mesh_chaos *c)
 
 static const char *const pod_actions[] = {"pod-kill", "pod-failure", "container-kill", NULL};
 
-static const struct option pod_options[] = {
-	FIELD("action", WORD, mesh_chaos, pod.action, .required = true, .words = pod_actions),
+static const struct option_def pod_options[] = {
+	FIELD("action", ENUM, mesh_chaos, pod.action, .required = true, .words = pod_actions),
 	MESH_SELECTION,
 	FIELD("containerNames", CUSTOM, mesh_chaos, pod.containers, .parse = netchaos__read_texts,
 	      .unit = "names of containers"),
@@ -144,8 +144,8 @@ static void all_containers(struct reader *r, const struct yaml_node *n, void *ob
 
 static const char *const dns_actions[] = {"error", "random", NULL};
 
-static const struct option dns_options[] = {
-	FIELD("action", WORD, mesh_chaos, dns.action, .required = true, .words = dns_actions),
+static const struct option_def dns_options[] = {
+	FIELD("action", ENUM, mesh_chaos, dns.action, .required = true, .words = dns_actions),
 	MESH_SELECTION,
 	FIELD("patterns", CUSTOM, mesh_chaos, dns.patterns, .parse = netchaos__read_texts,
 	      .unit = "names that are asked for"),
@@ -200,7 +200,7 @@ static void read_headers(struct reader *r, const struct yaml_node *n, void *fiel
 #define NO_CHANGE "`abort` or `delay`: what is in a request or an answer is not changed"
 #define NO_ANSWER "`path`, `method` and `request_headers`: requests are told apart, answers are not"
 
-static const struct option http_options[] = {
+static const struct option_def http_options[] = {
 	OPTION("target", CUSTOM, .required = true, .parse = http_target),
 	MESH_SELECTION,
 	FIELD("port", PORT, mesh_chaos, http.port, .required = true),
@@ -210,11 +210,12 @@ static const struct option http_options[] = {
 	FIELD("method", STRING, mesh_chaos, http.method, .unit = "a method, as GET"),
 	FIELD("request_headers", CUSTOM, mesh_chaos, http.header, .parse = read_headers,
 	      .unit = "headers, as {name: value}"),
-	OPTION("replace", LATER, .instead = NO_CHANGE),
-	OPTION("patch", LATER, .instead = NO_CHANGE),
-	OPTION("code", LATER, .instead = NO_ANSWER),
-	OPTION("response_headers", LATER, .instead = NO_ANSWER),
-	OPTION("tls", LATER, .instead = "cleartext HTTP/1.1: what is encrypted cannot be read"),
+	OPTION("replace", UNSUPPORTED, .instead = NO_CHANGE),
+	OPTION("patch", UNSUPPORTED, .instead = NO_CHANGE),
+	OPTION("code", UNSUPPORTED, .instead = NO_ANSWER),
+	OPTION("response_headers", UNSUPPORTED, .instead = NO_ANSWER),
+	OPTION("tls", UNSUPPORTED,
+	       .instead = "cleartext HTTP/1.1: what is encrypted cannot be read"),
 };
 static const struct option_table http_table = KEYS("an HTTPChaos", NULL, http_options);
 

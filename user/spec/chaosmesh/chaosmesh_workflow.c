@@ -71,7 +71,7 @@ struct workflow {
 
 	struct emission *em;
 	/* In the order of steps.h. Names are not set, and conditions are borrowed. */
-	struct step *steps;
+	struct experiment_step *steps;
 	size_t n_steps;
 	struct template **of; /* of each step */
 	bool waits;	      /* for a check or a task: its times are not known */
@@ -83,7 +83,7 @@ struct workflow {
 /* What a step of this type does that is not supported where the run will be; NULL: nothing. */
 static const char *unsupported(const struct reader *r, const char *type)
 {
-	if (!strcmp(type, type_name(TYPE_TASK)) && r->ctx->place == EXPERIMENT_HERE)
+	if (!strcmp(type, type_name(TYPE_TASK)) && r->ctx->place == EXPERIMENT_LOCAL)
 		return "a container that only a cluster starts";
 	return mesh__unsupported(type);
 }
@@ -133,7 +133,7 @@ static void branch_when(struct reader *r, const struct yaml_node *n, void *field
 		parse_check_condition(r, n->pos, *when);
 }
 
-static const struct option branch_options[] = {
+static const struct option_def branch_options[] = {
 	FIELD("target", STRING, branch, target, .required = true, .help = "A template."),
 	FIELD("expression", CUSTOM, branch, when, .parse = branch_when, .like = OPTION_TEXT,
 	      .example = "exitCode == 0",
@@ -155,18 +155,18 @@ static void read_aborts(struct reader *r, const struct yaml_node *n, void *abort
 }
 
 /* The agents pass all of it to the API server as it is. */
-static const struct option task_options[] = {
-	OPTION("container", HANDLED, .required = true, .help = "As in a pod. It runs once."),
-	OPTION("volumes", HANDLED, .help = "As in a pod."),
-	OPTION("serviceAccountName", HANDLED, .like = OPTION_STRING, .help = "As in a pod."),
-	OPTION("nodeSelector", HANDLED, .help = "As in a pod."),
-	OPTION("tolerations", HANDLED, .help = "As in a pod."),
-	OPTION("imagePullSecrets", HANDLED, .help = "As in a pod."),
+static const struct option_def task_options[] = {
+	OPTION("container", MANUAL, .required = true, .help = "As in a pod. It runs once."),
+	OPTION("volumes", MANUAL, .help = "As in a pod."),
+	OPTION("serviceAccountName", MANUAL, .like = OPTION_STRING, .help = "As in a pod."),
+	OPTION("nodeSelector", MANUAL, .help = "As in a pod."),
+	OPTION("tolerations", MANUAL, .help = "As in a pod."),
+	OPTION("imagePullSecrets", MANUAL, .help = "As in a pod."),
 };
 static const struct option_table task_table =
 	KEYS("a task", "A pod with one container.", task_options);
 
-static const struct option template_options[] = {
+static const struct option_def template_options[] = {
 	FIELD("name", STRING, template, name, .required = true, .help = "Its name for `children`."),
 	OPTION("templateType", CUSTOM, .required = true, .parse = template_type,
 	       .like = OPTION_STRING, .help = "What the step does."),
@@ -175,11 +175,11 @@ static const struct option template_options[] = {
 	      .help = "How long the step lasts at most."),
 	OPTION("children", CUSTOM, .parse = template_children, .like = OPTION_STRING,
 	       .forms = FORM_LIST | FORM_NULL, .help = "Templates that Serial and Parallel run."),
-	OPTION("schedule", HANDLED, .help = "The spec of a Schedule."),
-	OPTION("task", HANDLED, .sub = &task_table),
-	EACH("conditionalBranches", "branches", template, branches, n_branches, read_branch,
-	     .sub = &branch_table, .forms = FORM_LIST | FORM_NULL),
-	OPTION("statusCheck", HANDLED, .sub = &mesh_check_table),
+	OPTION("schedule", MANUAL, .help = "The spec of a Schedule."),
+	OPTION("task", MANUAL, .sub = &task_table),
+	ARRAY_FIELD("conditionalBranches", "branches", template, branches, n_branches, read_branch,
+		    .sub = &branch_table, .forms = FORM_LIST | FORM_NULL),
+	OPTION("statusCheck", MANUAL, .sub = &mesh_check_table),
 	FIELD("abortWithStatusCheck", CUSTOM, template, aborts, .parse = read_aborts,
 	      .like = OPTION_BOOL, .forms = FORM_SCALAR | FORM_NULL, .def = "false",
 	      .help = "Of a StatusCheck: whether the Workflow ends when it has failed."),
@@ -252,11 +252,11 @@ static void read_template(struct reader *r, const struct yaml_node *n, void *tem
 		check_template(r, n, t);
 }
 
-static const struct option workflow_options[] = {
+static const struct option_def workflow_options[] = {
 	FIELD("entry", STRING, workflow, entry, .required = true,
 	      .help = "The template that runs first."),
-	EACH("templates", "templates", workflow, v, n, read_template, .required = true,
-	     .sub = &template_table, .forms = FORM_LIST),
+	ARRAY_FIELD("templates", "templates", workflow, v, n, read_template, .required = true,
+		    .sub = &template_table, .forms = FORM_LIST),
 };
 const struct option_table chaosmesh_workflow_table =
 	KEYS("a Workflow", "Faults one after the other, and beside each other.", workflow_options);
@@ -314,7 +314,7 @@ static void walk(struct workflow *w, struct template *t, const char *when, unsig
 {
 	const size_t i = w->n_steps;
 	struct reader *r = w->em->r;
-	struct step *s;
+	struct experiment_step *s;
 
 	if (r->n_errors)
 		return;
@@ -326,7 +326,8 @@ static void walk(struct workflow *w, struct template *t, const char *when, unsig
 		return;
 	}
 	s = ARRAY_ADD(w->steps, w->n_steps);
-	*s = (struct step){.kind = kind_of(t), .for_ns = length_of(t), .when = (char *)when};
+	*s = (struct experiment_step){
+		.kind = kind_of(t), .for_ns = length_of(t), .when = (char *)when};
 	s->must_pass = s->kind == STEP_CHECK && t->aborts;
 	w->of[i] = t;
 	w->waits |= s->kind == STEP_CHECK || s->kind == STEP_TASK;
@@ -384,7 +385,7 @@ static void emit_action(struct workflow *w, struct template *t, const struct mes
 static void emit_step(struct workflow *w, size_t i, const char *in, char name[64])
 {
 	const struct template *t = w->of[i];
-	const struct step *s = &w->steps[i];
+	const struct experiment_step *s = &w->steps[i];
 	json_t *o = json_object();
 
 	/* A template may have several steps. */
@@ -406,14 +407,15 @@ static void emit(struct workflow *w, size_t i, const struct step_time *known, co
 	struct mesh_times on = {.for_ns = w->steps[i].for_ns};
 	char name[64] = "";
 
-	if (w->em->r->n_errors || (t->begin_ns != STEP_NOT_YET && t->begin_ns >= t->limit_ns))
+	if (w->em->r->n_errors ||
+	    (t->start_ns != STEP_TIME_UNKNOWN && t->start_ns >= t->deadline_ns))
 		return;
 	if (w->waits) {
 		emit_step(w, i, in, name);
 		on.step = name;
 	} else {
-		on.at_ns = t->begin_ns;
-		on.for_ns = t->limit_ns - t->begin_ns;
+		on.at_ns = t->start_ns;
+		on.for_ns = t->deadline_ns - t->start_ns;
 	}
 	emit_action(w, w->of[i], &on);
 	for (size_t k = i + 1; k < i + w->steps[i].size; k += w->steps[k].size)
@@ -449,7 +451,7 @@ static void run(struct reader *r, struct workflow *w, struct pos pos)
 	emit(w, 0, known, NULL);
 	if (!r->n_errors && !w->acts)
 		reader__error(r, entry->pos, "no step of it is a fault");
-	steps__times(w->steps, w->n_steps, NULL, STEP_NOT_YET, known);
+	steps__times(w->steps, w->n_steps, NULL, STEP_TIME_UNKNOWN, known);
 	if (w->em->end_ns < known[0].end_ns)
 		w->em->end_ns = known[0].end_ns;
 }

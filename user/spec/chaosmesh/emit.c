@@ -38,7 +38,7 @@ static struct yaml_node *make(struct yaml *y, struct pos pos, const json_t *valu
 		json_array_foreach(value, i, x)
 			yaml__add(n, make(y, pos, x));
 	} else if (text) {
-		n = is_plain(text) ? yaml__new_scalar(y, text) : yaml__new_text(y, text);
+		n = is_plain(text) ? yaml__new_scalar(y, text) : yaml__new_string(y, text);
 	} else {
 		_cleanup_free_ char *plain = json_dumps(value, JSON_ENCODE_ANY);
 

@@ -37,7 +37,7 @@ struct netchaos_texts {
 struct netchaos_peer {
 	const struct yaml_node *at;	  /* NULL: not given; so in the other parts below */
 	const struct yaml_node *selector; /* some of its parts are used as they are */
-	struct target_selector pods;	  /* namespaces, names, device, pick */
+	struct selector_query pods;	  /* namespaces, names, device, pick */
 	struct netchaos_texts nodes;
 };
 /* The value of @key in the selector. NULL: it has none, or an empty one. */
@@ -79,15 +79,15 @@ extern const char *const mesh_kinds[MESH_KINDS];
 /* The keys under which a Schedule or a template has the spec of each kind. */
 extern const char *const mesh_keys[MESH_KINDS];
 /* These keys for a table of options, and the keys of unsupported kinds. */
-#define MESH_KEYS                                                                             \
-	OPTION("networkChaos", HANDLED, .sub = &netchaos_table), OPTION("podChaos", HANDLED), \
-		OPTION("dnsChaos", HANDLED), OPTION("httpChaos", HANDLED),                    \
-		OPTION("stressChaos", HANDLED), OPTION("ioChaos", HANDLED),                   \
-		OPTION("timeChaos", HANDLED), OPTION("kernelChaos", HANDLED),                 \
-		OPTION("jvmChaos", HANDLED), OPTION("blockChaos", HANDLED),                   \
-		OPTION("awsChaos", HANDLED), OPTION("azureChaos", HANDLED),                   \
-		OPTION("gcpChaos", HANDLED), OPTION("cloudStackVMChaos", HANDLED),            \
-		OPTION("physicalmachineChaos", HANDLED)
+#define MESH_KEYS                                                           \
+	OPTION("networkChaos", MANUAL, .sub = &chaosmesh_network_table),    \
+		OPTION("podChaos", MANUAL), OPTION("dnsChaos", MANUAL),     \
+		OPTION("httpChaos", MANUAL), OPTION("stressChaos", MANUAL), \
+		OPTION("ioChaos", MANUAL), OPTION("timeChaos", MANUAL),     \
+		OPTION("kernelChaos", MANUAL), OPTION("jvmChaos", MANUAL),  \
+		OPTION("blockChaos", MANUAL), OPTION("awsChaos", MANUAL),   \
+		OPTION("azureChaos", MANUAL), OPTION("gcpChaos", MANUAL),   \
+		OPTION("cloudStackVMChaos", MANUAL), OPTION("physicalmachineChaos", MANUAL)
 
 enum pod_action { POD_KILL, POD_FAILURE, POD_CONTAINER_KILL };
 
@@ -146,7 +146,7 @@ void netchaos__read_spec(struct reader *r, const struct yaml_node *n, struct mes
 #define MESH_PODS(to)                                                                            \
 	OPTION("selector", CUSTOM, .offset = (to), .required = true,                             \
 	       .parse = netchaos__read_selector, .sub = &netchaos_selector_table),               \
-		OPTION("mode", WORD,                                                             \
+		OPTION("mode", ENUM,                                                             \
 		       .offset = (to) + offsetof(struct netchaos_peer, pods.pick.mode),          \
 		       .required = true, .words = pick_words,                                    \
 		       .help = "How many of the selected pods."),                                \

@@ -41,7 +41,7 @@ static void check_peer(struct reader *r, const struct netchaos_peer *p, const ch
 	size_t path = key ? reader__enter(r, key, 0) : strlen(r->path);
 	size_t selector = reader__enter(r, "selector", 0);
 
-	if (r->ctx->place != EXPERIMENT_HERE)
+	if (r->ctx->place != EXPERIMENT_LOCAL)
 		check_system(r, p);
 	else
 		check_local(r, p);

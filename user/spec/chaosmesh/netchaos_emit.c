@@ -28,8 +28,8 @@ static struct yaml_node *add_peer(struct emission *em, const struct mesh_chaos *
 		{"labelSelectors", "labels"},	 {"expressionSelectors", "expressions"},
 		{"nodeSelectors", "nodeLabels"}, {"annotationSelectors", "annotations"},
 		{"fieldSelectors", "fields"},	 {"podPhaseSelectors", "phases"}};
-	const size_t n_parts = ARRAY_SIZE(parts) - (em->r->ctx->place == EXPERIMENT_HERE ? 2 : 0);
-	const struct target_selector *t = &p->pods;
+	const size_t n_parts = ARRAY_SIZE(parts) - (em->r->ctx->place == EXPERIMENT_LOCAL ? 2 : 0);
+	const struct selector_query *t = &p->pods;
 	const struct pos pos = p->at->pos;
 	const bool one_node = p->nodes.n == 1 && !netchaos__part(p, "nodeSelectors");
 	struct yaml_node *selector = emit__node(em->y, pos, json_object()), *pods;

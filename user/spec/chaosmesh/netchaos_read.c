@@ -30,7 +30,7 @@ const char *const netchaos_actions[NETCHAOS_ACTIONS + 1] = {
 static void read_go_duration(struct reader *r, const struct yaml_node *n, int64_t lo, int64_t *ret)
 {
 	int64_t ns = 0;
-	int err = yaml__is_text(n) ? units__go_duration(n->text, &ns) : -EINVAL;
+	int err = yaml__is_string(n) ? units__go_duration(n->text, &ns) : -EINVAL;
 
 	if (!err && ns >= lo && ns <= DURATION_MAX_NS) {
 		*ret = ns;
@@ -59,7 +59,7 @@ static void read_latency(struct reader *r, const struct yaml_node *n, void *ns)
 static void read_percent(struct reader *r, const struct yaml_node *n, void *field)
 {
 	double x = 0;
-	int err = yaml__is_text(n) ? units__number(n->text, &x) : -EINVAL;
+	int err = yaml__is_string(n) ? units__number(n->text, &x) : -EINVAL;
 
 	if (!err && x <= 100) {
 		*(double *)field = x;
@@ -75,7 +75,7 @@ static void read_percent(struct reader *r, const struct yaml_node *n, void *fiel
 
 /* --- delay ------------------------------------------------------------------------------------ */
 
-static const struct option reorder_options[] = {
+static const struct option_def reorder_options[] = {
 	FIELD("reorder", CUSTOM, netchaos_delay, reorder.percent, .required = true, PERCENT,
 	      .help = "How many packets overtake the delayed ones, in percent."),
 	FIELD("correlation", CUSTOM, netchaos_delay, reorder.correlation, PERCENT, CORRELATION),
@@ -85,7 +85,7 @@ static const struct option reorder_options[] = {
 static const struct option_table reorder_table =
 	KEYS("a reordering", "Packets that are not delayed, and so overtake.", reorder_options);
 
-static const struct option delay_options[] = {
+static const struct option_def delay_options[] = {
 	FIELD("latency", CUSTOM, netchaos_delay, latency_ns, .required = true, GO_TIME,
 	      .help = "How long each packet is held."),
 	FIELD("jitter", CUSTOM, netchaos_delay, jitter_ns, GO_TIME,
@@ -100,7 +100,7 @@ static const struct option_table delay_table =
 
 /* The percentage has the same key as the part itself: {loss: {loss: "25"}}. */
 #define CHANCE(name, what, text)                                                                  \
-	static const struct option name##_options[] = {                                           \
+	static const struct option_def name##_options[] = {                                       \
 		FIELD(#name, CUSTOM, netchaos_chance, percent, .required = true, PERCENT,         \
 		      .help = "How many packets, in percent."),                                   \
 		FIELD("correlation", CUSTOM, netchaos_chance, correlation, PERCENT, CORRELATION), \
@@ -117,7 +117,7 @@ static void read_rate(struct reader *r, const struct yaml_node *n, void *field)
 	char **rate = field;
 	double x;
 
-	if (yaml__is_text(n) && !units__bandwidth(n->text, &x)) {
+	if (yaml__is_string(n) && !units__bandwidth(n->text, &x)) {
 		*rate = xstrdup(n->text);
 		for (char *s = *rate; *s; s++)
 			*s = (char)tolower((unsigned char)*s);
@@ -136,7 +136,7 @@ static void read_rate(struct reader *r, const struct yaml_node *n, void *field)
 		      "mbit, gbit "                                                          \
 		      "bits a second.")
 
-static const struct option rate_options[] = {RATE};
+static const struct option_def rate_options[] = {RATE};
 static const struct option_table rate_table =
 	KEYS("a rate", "A limit of the bandwidth beside other faults.", rate_options);
 
@@ -146,7 +146,7 @@ static void read_peak(struct reader *r, const struct yaml_node *n, void *bits)
 	reader__u64(r, n, 0, INT64_MAX, bits);
 }
 
-static const struct option bandwidth_options[] = {
+static const struct option_def bandwidth_options[] = {
 	RATE,
 	FIELD("limit", UINT, netchaos_rate, limit, .required = true, .lo = 1, .hi = UINT32_MAX,
 	      .help = "Bytes that may wait."),
@@ -165,7 +165,7 @@ static const struct option_table bandwidth_table =
 
 void mesh_spec__value(struct reader *r, const struct yaml_node *n, void *field)
 {
-	struct target_pick *pick = field;
+	struct pod_pick *pick = field;
 	bool percent = pick->mode >= PICK_FIXED_PERCENT;
 	uint64_t value = 0;
 
@@ -181,7 +181,7 @@ void mesh_spec__value(struct reader *r, const struct yaml_node *n, void *field)
 
 const char *const mesh_no_words[] = {"", NULL};
 
-static const struct option peer_options[] = {MESH_PODS(0)};
+static const struct option_def peer_options[] = {MESH_PODS(0)};
 static const struct option_table peer_table =
 	KEYS("a target", "The pods at the other end.", peer_options);
 
@@ -223,7 +223,7 @@ static void read_direction(struct reader *r, const struct yaml_node *n, void *fi
 static void read_device(struct reader *r, const struct yaml_node *n, void *pods)
 {
 	if (n->kind != YAML_SCALAR || *n->text)
-		parse_target_key(r, n, TARGET_KEY_POD_DEVICE, pods);
+		parse_target_key(r, n, SELECTOR_KEY_POD_DEVICE, pods);
 }
 
 static const char *const behavior_words[] = {"drop", "reject", NULL};
@@ -243,22 +243,22 @@ void mesh_spec__remote(struct reader *r, const struct yaml_node *n, void *obj)
 	"the kind Schedule, with `schedule: \"@every 10m\"`, `type: NetworkChaos`, and this " \
 	"spec as `networkChaos`"
 
-static const struct option spec_options[] = {
-	FIELD("action", WORD, mesh_chaos, action, .required = true, .words = netchaos_actions,
+static const struct option_def spec_options[] = {
+	FIELD("action", ENUM, mesh_chaos, action, .required = true, .words = netchaos_actions,
 	      .help = "What happens to packets."),
 	MESH_SELECTION,
 	FIELD("target", CUSTOM, mesh_chaos, target, .parse = read_target, .sub = &peer_table),
 	FIELD("direction", CUSTOM, mesh_chaos, direction, .parse = read_direction,
 	      .words = direction_words,
 	      .help = "Packets to the target, from it, or both. Default: to."),
-	EACH("externalTargets", "addresses", mesh_chaos, externals, n_externals,
-	     netchaos__read_external, .like = OPTION_STRING, .forms = FORM_LIST | FORM_NULL,
-	     .help = "Addresses, networks and host names outside the cluster."),
+	ARRAY_FIELD("externalTargets", "addresses", mesh_chaos, externals, n_externals,
+		    netchaos__read_external, .like = OPTION_STRING, .forms = FORM_LIST | FORM_NULL,
+		    .help = "Addresses, networks and host names outside the cluster."),
 	FIELD("device", CUSTOM, mesh_chaos, source.pods, .parse = read_device, .like = OPTION_TEXT,
 	      .help = "Only packets of this device of the pods."),
 	FIELD("targetDevice", CUSTOM, mesh_chaos, target.pods, .parse = read_device,
 	      .like = OPTION_TEXT, .help = "The same for the target."),
-	FIELD("partitionBehavior", WORD, mesh_chaos, behavior, .words = behavior_words,
+	FIELD("partitionBehavior", ENUM, mesh_chaos, behavior, .words = behavior_words,
 	      .unit = "behavior of a partition",
 	      .help = "Whether packets vanish, or the sender is told."),
 	FIELD("delay", TABLE, mesh_chaos, delay, .sub = &delay_table),
@@ -267,11 +267,11 @@ static const struct option spec_options[] = {
 	FIELD("corrupt", TABLE, mesh_chaos, corrupt, .sub = &corrupt_table),
 	FIELD("rate", TABLE, mesh_chaos, rate, .sub = &rate_table),
 	FIELD("bandwidth", TABLE, mesh_chaos, bandwidth, .sub = &bandwidth_table),
-	OPTION("scheduler", LATER, .instead = REPETITION),
-	OPTION("schedule", LATER, .instead = REPETITION),
-	OPTION("cron", LATER, .instead = REPETITION),
+	OPTION("scheduler", UNSUPPORTED, .instead = REPETITION),
+	OPTION("schedule", UNSUPPORTED, .instead = REPETITION),
+	OPTION("cron", UNSUPPORTED, .instead = REPETITION),
 };
-const struct option_table netchaos_table =
+const struct option_table chaosmesh_network_table =
 	KEYS("a NetworkChaos", "A fault of the network between pods.", spec_options);
 
 /* Report that @key of @n does not belong to the action. */
@@ -318,7 +318,7 @@ void netchaos__read_spec(struct reader *r, const struct yaml_node *n, struct mes
 	size_t before = reader__errors(r);
 
 	/* compare values only if each of them is valid */
-	if (!reader__table(r, n, &netchaos_table, c) || reader__errors(r) != before)
+	if (!reader__table(r, n, &chaosmesh_network_table, c) || reader__errors(r) != before)
 		return;
 	c->delay.at = yaml__get(n, "delay");
 	c->delay.reorder.at = yaml__get(c->delay.at, "reorder");
@@ -342,7 +342,7 @@ static void free_texts(struct netchaos_texts *t)
 
 static void free_peer(struct netchaos_peer *p)
 {
-	target_selector__reset(&p->pods);
+	selector_query__reset(&p->pods);
 	free_texts(&p->nodes);
 }
 

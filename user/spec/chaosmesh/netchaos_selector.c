@@ -59,7 +59,7 @@ static void read_namespaces(struct reader *r, const struct yaml_node *n, void *p
 	size_t count = is_empty(n) ? 0 : reader__list(r, n, "namespaces");
 
 	for (size_t i = 0; i < count; i++)
-		parse_target_key(r, reader__item(n, i), TARGET_KEY_POD_NAMESPACES, pods);
+		parse_target_key(r, reader__item(n, i), SELECTOR_KEY_POD_NAMESPACES, pods);
 }
 
 static void read_labels(struct reader *r, const struct yaml_node *n, void *pods)
@@ -79,20 +79,20 @@ static void read_fields(struct reader *r, const struct yaml_node *n, void *obj)
 	struct netchaos_peer *p = obj;
 	size_t count;
 
-	if (r->ctx->place != EXPERIMENT_HERE)
+	if (r->ctx->place != EXPERIMENT_LOCAL)
 		return netchaos__check_pairs(r, n, obj);
 	/* On one machine, only these fields of a pod are known. */
 	count = is_empty(n) ? 0 : reader__pairs(r, n, r->option->unit);
 	for (size_t i = 0; i < count; i++) {
 		const struct yaml_node *value = n->items[2 * i + 1];
 		int word = reader__word(r, n->items[2 * i], "field of pods that is known here",
-					target_fields, FIELD_NODE + 1);
+					pod_field_names, FIELD_NODE + 1);
 		_cleanup_free_ char *node = NULL;
 
 		if (word == FIELD_NAME)
-			parse_target_key(r, value, TARGET_KEY_POD, &p->pods);
+			parse_target_key(r, value, SELECTOR_KEY_POD, &p->pods);
 		else if (word == FIELD_NAMESPACE)
-			parse_target_key(r, value, TARGET_KEY_POD_NAMESPACE, &p->pods);
+			parse_target_key(r, value, SELECTOR_KEY_POD_NAMESPACE, &p->pods);
 		else if (word == FIELD_NODE &&
 			 reader__string(r, value, "the name of a node", &node))
 			add_text(n->pos, &p->nodes, node);
@@ -103,12 +103,12 @@ static void read_fields(struct reader *r, const struct yaml_node *n, void *obj)
 static void read_phases(struct reader *r, const struct yaml_node *n, void *unused)
 {
 	size_t count = is_empty(n) ? 0 : reader__list(r, n, "phases of pods");
-	bool running = !count || r->ctx->place != EXPERIMENT_HERE;
+	bool running = !count || r->ctx->place != EXPERIMENT_LOCAL;
 
 	(void)unused;
 	for (size_t i = 0; i < count; i++) {
-		int phase = reader__word(r, reader__item(n, i), "phase of a pod", target_phases,
-					 ARRAY_SIZE(target_phases));
+		int phase = reader__word(r, reader__item(n, i), "phase of a pod", pod_phase_names,
+					 ARRAY_SIZE(pod_phase_names));
 
 		running |= phase == 1 || phase < 0;
 	}
@@ -117,7 +117,7 @@ static void read_phases(struct reader *r, const struct yaml_node *n, void *unuse
 }
 
 static void add_pod(struct reader *r, const struct yaml_node *ns, const struct yaml_node *n,
-		    struct target_selector *t)
+		    struct selector_query *t)
 {
 	_cleanup_free_ char *name = NULL, *path = NULL;
 	struct error err = {0};
@@ -126,7 +126,7 @@ static void add_pod(struct reader *r, const struct yaml_node *ns, const struct y
 	if (!reader__string(r, n, "the name of a pod", &name))
 		return;
 	path = xasprintf("%s/%s", ns->text, name);
-	e = target_selector__set(t, TARGET_KEY_PODS, path, &err);
+	e = selector_query__set(t, SELECTOR_KEY_PODS, path, &err);
 	if (e)
 		reader__error(r, n->pos, "%s", err.msg);
 }
@@ -147,7 +147,7 @@ static void read_pods(struct reader *r, const struct yaml_node *n, void *pods)
 #define PAIRS .like = OPTION_TEXT, .forms = FORM_NAMED
 #define TEXTS .like = OPTION_STRING, .forms = FORM_LIST | FORM_NULL
 
-static const struct option selector_options[] = {
+static const struct option_def selector_options[] = {
 	FIELD("namespaces", CUSTOM, netchaos_peer, pods, .parse = read_namespaces, TEXTS,
 	      .help = "Pods of these namespaces. Default: that of the object."),
 	FIELD("labelSelectors", CUSTOM, netchaos_peer, pods, .parse = read_labels, PAIRS,

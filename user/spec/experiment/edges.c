@@ -46,7 +46,7 @@ static void cleanup_indices(struct indices *s)
 	free(s->v);
 }
 
-static struct indices get_indices(const struct experiment *e, const struct name_set *set)
+static struct indices get_indices(const struct experiment *e, const struct endpoint_set *set)
 {
 	struct indices s = {xcalloc(set->n + 1, sizeof(*s.v)), set->n};
 
@@ -56,8 +56,8 @@ static struct indices get_indices(const struct experiment *e, const struct name_
 }
 
 /* Add an edge for every pair of the two sets. An empty set is EDGE_ANY. */
-static void add_product(const struct experiment *e, const struct name_set *from,
-			const struct name_set *to, bool both, struct edges *edges)
+static void add_product(const struct experiment *e, const struct endpoint_set *from,
+			const struct endpoint_set *to, bool both, struct edges *edges)
 {
 	_cleanup_(cleanup_indices) struct indices a = get_indices(e, from), b = get_indices(e, to);
 
@@ -107,7 +107,7 @@ static void ring_edges(const struct experiment *e, const struct partition *p, st
 static void partition_edges(const struct experiment *e, const struct partition *p,
 			    struct edges *edges)
 {
-	static const struct name_set any;
+	static const struct endpoint_set any;
 
 	switch (p->kind) {
 	case PARTITION_ISOLATE:
@@ -148,7 +148,7 @@ static void set_edges(const struct experiment *e, const struct fault *f, struct 
 	const bool ends = f->match.existing && f->types == CHAOS_BIT_RESET;
 	const enum direction direction = ends ? DIRECTION_BOTH : f->direction;
 
-	if (fault__is_among(f)) {
+	if (fault__is_intra_endpoint(f)) {
 		const struct endpoint *among = experiment__endpoint(e, f->to.names[0]);
 
 		push(edges, (size_t)(among - e->endpoints), (size_t)(among - e->endpoints));
@@ -231,7 +231,7 @@ static void spread_sides(const struct experiment *e, const int *named, int *side
 	}
 }
 
-static void put(const struct experiment *e, const struct name_set *set, int first, int step,
+static void put(const struct experiment *e, const struct endpoint_set *set, int first, int step,
 		int *side)
 {
 	for (size_t i = 0; i < set->n; i++)

@@ -22,7 +22,7 @@ static void read_seed(struct reader *r, const struct yaml_node *n, void *obj)
 	struct experiment *e = obj;
 
 	if (reader__u64(r, n, 0, EXPERIMENT_SEED_MAX, &e->seed))
-		e->seed_drawn = false;
+		e->seed_generated = false;
 }
 
 static void read_run_duration(struct reader *r, const struct yaml_node *n, void *obj)
@@ -37,15 +37,15 @@ static void read_run_duration(struct reader *r, const struct yaml_node *n, void 
 	reader__duration(r, n, 1, DURATION_MAX_NS, &e->duration_ns);
 }
 
-static const struct option metadata_options[] = {
+static const struct option_def metadata_options[] = {
 	FIELD("name", STRING, experiment, name, .hi = NAME_MAX_LEN, .pattern = NAME_PATTERN,
 	      .help = "Name of the experiment. Without it, the name of the file."),
 	FIELD("description", STRING, experiment, description,
 	      .help = "What the experiment shows. Reports print it."),
-	OPTION("namespace", HANDLED, .like = OPTION_STRING, .example = "shop",
+	OPTION("namespace", MANUAL, .like = OPTION_STRING, .example = "shop",
 	       .help = "In a cluster: the namespace of the object."),
-	OPTION("labels", HANDLED, .help = "In a cluster: as of any object."),
-	OPTION("annotations", HANDLED, .help = "In a cluster: as of any object."),
+	OPTION("labels", MANUAL, .help = "In a cluster: as of any object."),
+	OPTION("annotations", MANUAL, .help = "In a cluster: as of any object."),
 };
 static const struct option_table metadata_table =
 	KEYS("metadata", "Name and description.", metadata_options);
@@ -61,7 +61,7 @@ static void read_metadata(struct reader *r, const struct yaml_node *n, void *obj
 static const char *const run_durations[] = {"until-stopped", NULL};
 
 /* In this order, because later sections refer to earlier ones. */
-static const struct option spec_options[] = {
+static const struct option_def spec_options[] = {
 	OPTION("seed", CUSTOM, .parse = read_seed, .like = OPTION_UINT, .hi = INT64_MAX,
 	       .pattern = "^[0-9]{1,19}$",
 	       .help = "Seed of all random choices: the same seed gives the same faults. Without it, one is drawn and recorded."),
@@ -76,34 +76,38 @@ static const struct option spec_options[] = {
 	OPTION("endpoints", CUSTOM, .parse = parse_endpoints, .sub = &selector_table,
 	       .forms = FORM_NAMED | FORM_MAP | FORM_LIST,
 	       .help = "Names for what faults act on. Each is a selector or a list of selectors."),
-	EACH("systems", "a list of systems", experiment, systems, n_systems, parse_system,
-	     .sub = &system_table, .forms = FORM_LIST | FORM_FILE, .example = "mine.yaml",
-	     .help = "Systems that chaos does not know: how to ask for their role and how to use them."),
+	ARRAY_FIELD(
+		"systems", "a list of systems", experiment, systems, n_systems, parse_system,
+		.sub = &system_table, .forms = FORM_LIST | FORM_FILE, .example = "mine.yaml",
+		.help = "Systems that chaos does not know: how to ask for their role and how to use them."),
 	OPTION("steps", CUSTOM, .parse = parse_steps, .sub = &step_table, .forms = FORM_LIST,
 	       .items_max = STEPS_MAX),
 	OPTION("faults", CUSTOM, .parse = parse_faults, .sub = &fault_table, .forms = FORM_LIST,
 	       .items_max = FAULTS_MAX, .help = "What is done to packets, and when."),
 	OPTION("observe", TABLE, .sub = &observe_table),
-	EACH("guard", "a list of guards", experiment, guards, n_guards, parse_guard,
-	     .sub = &guard_table, .forms = FORM_LIST, .help = "Conditions that end the run early."),
-	EACH("expect", "a list of expectations", experiment, expect, n_expect, parse_expectation,
-	     .like = OPTION_STRING, .unit = "an expectation, as in writes.lost == 0",
-	     .forms = FORM_LIST, .example = "[writes.lost == 0]",
-	     .help = "What must hold at the end. The run passes only if all of it holds."),
-	EACH("allow", "a list of what may happen", experiment, allow, n_allow, parse_expectation,
-	     .like = OPTION_STRING, .unit = "what may happen, as in split_brain",
-	     .forms = FORM_LIST, .example = "[split_brain]",
-	     .help = "What would fail a run by default, but is allowed in this one."),
+	ARRAY_FIELD("guard", "a list of guards", experiment, guards, n_guards, parse_guard,
+		    .sub = &guard_table, .forms = FORM_LIST,
+		    .help = "Conditions that end the run early."),
+	ARRAY_FIELD("expect", "a list of expectations", experiment, expect, n_expect,
+		    parse_expectation, .like = OPTION_STRING,
+		    .unit = "an expectation, as in writes.lost == 0", .forms = FORM_LIST,
+		    .example = "[writes.lost == 0]",
+		    .help = "What must hold at the end. The run passes only if all of it holds."),
+	ARRAY_FIELD("allow", "a list of what may happen", experiment, allow, n_allow,
+		    parse_expectation, .like = OPTION_STRING,
+		    .unit = "what may happen, as in split_brain", .forms = FORM_LIST,
+		    .example = "[split_brain]",
+		    .help = "What would fail a run by default, but is allowed in this one."),
 };
 
 const struct option_table spec_table = KEYS("spec", "The experiment.", spec_options);
 
 static const char *const api_versions[] = {API_VERSION, NULL};
 static const char *const kinds[] = {"Experiment", NULL};
-static const struct option root_options[] = {
-	OPTION("apiVersion", HANDLED, .required = true, .words = api_versions,
+static const struct option_def root_options[] = {
+	OPTION("apiVersion", MANUAL, .required = true, .words = api_versions,
 	       .help = "Version of the format."),
-	OPTION("kind", HANDLED, .required = true, .words = kinds, .help = "What the file is."),
+	OPTION("kind", MANUAL, .required = true, .words = kinds, .help = "What the file is."),
 	OPTION("metadata", CUSTOM, .parse = read_metadata, .sub = &metadata_table),
 	OPTION("spec", TABLE, .required = true, .sub = &spec_table),
 };
@@ -182,7 +186,7 @@ static void resolve(struct yaml *y, struct experiment *e)
 	char seed[24];
 
 	snprintf(seed, sizeof(seed), "%" PRIu64, e->seed);
-	if (e->seed_drawn)
+	if (e->seed_generated)
 		yaml__prepend(y, spec, "seed", yaml__new_scalar(y, seed));
 	if (!meta) {
 		meta = yaml__new_mapping(y);
@@ -202,7 +206,7 @@ static bool is_foreign(const struct yaml *y)
 {
 	const struct yaml_node *first = y->root;
 
-	for (size_t i = 0; i < y->n_more && yaml__is_null(first); i++)
+	for (size_t i = 0; i < y->n_extra_docs && yaml__is_null(first); i++)
 		first = y->more[i];
 	return chaosmesh__is(first);
 }
@@ -212,7 +216,7 @@ static bool is_foreign(const struct yaml *y)
 struct endpoint *parse_new_endpoint(struct reader *r, const struct yaml_node *name)
 {
 	struct endpoint *ep = ARRAY_ADD(r->e->endpoints, r->e->n_endpoints);
-	struct endpoint_names *names = r->endpoints;
+	struct endpoint_scope *names = r->endpoints;
 	size_t n = names->n;
 
 	ep->name = xstrdup(name->text);
@@ -293,7 +297,7 @@ static struct experiment *new_experiment(const char *file, uint64_t draw_seed)
 
 	e->file = xstrdup(file);
 	e->seed = draw_seed;
-	e->seed_drawn = true;
+	e->seed_generated = true;
 	e->traffic_bin_ns = 100 * NS_PER_MS;
 	e->capture.snaplen = 256;
 	e->capture.max = (struct ramp){.from = 64 << 20, .to = 64 << 20};
@@ -320,7 +324,7 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 			 const struct experiment_source *source, const struct experiment_mode *mode,
 			 struct experiment **ret, struct error *err)
 {
-	static const struct experiment_mode here = {.place = EXPERIMENT_HERE};
+	static const struct experiment_mode here = {.scope = EXPERIMENT_LOCAL};
 	_cleanup_(cleanup_experiment) struct experiment *e = new_experiment(file, draw_seed);
 	_cleanup_(yaml__reset) struct yaml y = {0};
 	_cleanup_(cleanup_context) struct parse_context ctx = {0};
@@ -330,7 +334,7 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 	int r;
 
 	mode = mode ? mode : &here;
-	ctx.place = mode->place;
+	ctx.place = mode->scope;
 	ctx.ns = mode->ns;
 	ctx.members = mode->members;
 	r = yaml__parse(text, len, &y, &pos, &why);
@@ -344,21 +348,21 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 		if (r)
 			return r;
 		y.root = root;
-	} else if (y.n_more) {
+	} else if (y.n_extra_docs) {
 		reader__error(
 			&reader, y.more[0]->pos,
 			"a second document; expected one in a file, or manifests of Chaos Mesh");
 	}
 	if (!reader.n_errors && check_kind(&reader, y.root)) {
 		parse_include_systems(&reader, &y, len, source);
-		if (mode->place == EXPERIMENT_CLUSTER)
+		if (mode->scope == EXPERIMENT_CLUSTER)
 			parse_cluster_namespaces(&reader, &y);
 		if (parse_expand_members(&reader, &y) && parse_expand_faults(&reader, &y)) {
 			reader__table(&reader, y.root, &experiment_table, e);
 			parse_check_only_if(&reader);
 			parse_check_after(&reader);
 		}
-		if (mode->place == EXPERIMENT_CLUSTER)
+		if (mode->scope == EXPERIMENT_CLUSTER)
 			parse_cluster_check(&reader, &y);
 		if (reader.root)
 			note_paths(reader.root, e);

@@ -10,7 +10,7 @@
 #include "spec/experiment/steps.h"
 #include "spec/faults/fault.h"
 #include "systems/role.h"
-#include "spec/selector/target.h"
+#include "spec/selector/selector.h"
 #include "lib/error.h"
 
 struct option_table;
@@ -21,39 +21,6 @@ struct option_table;
 
 /* A seed is written to JSON, and integers there and in Kubernetes are int64_t. */
 #define EXPERIMENT_SEED_MAX ((uint64_t)INT64_MAX)
-
-enum selector_kind {
-	SELECTOR_NODE,	    /* a lab node, by name */
-	SELECTOR_NETNS,	    /* a network namespace: name in /run/netns, path, or pid */
-	SELECTOR_CIDR,	    /* addresses, wherever they are; value is canonical a.b.c.d/len */
-	SELECTOR_HOST,	    /* a DNS name */
-	SELECTOR_INTERFACE, /* the packets of this device in namespace `netns` */
-	SELECTOR_PROCESS,   /* the packets of processes' sockets */
-	SELECTOR_CGROUP,
-	SELECTOR_UNIT,
-	SELECTOR_CONTAINER,
-	SELECTOR_PODS,
-};
-
-struct selector {
-	enum selector_kind kind;
-	/*
-	 * As the user wrote it, for messages: the name, path or network. For processes and pods,
-	 * what they are chosen by: "comm:etcd user:postgres", "shop/app=web".
-	 */
-	char *value;
-	char *netns; /* SELECTOR_INTERFACE only; NULL = the caller's namespace */
-	/*
-	 * What discover__match() looks for, with the excludes of `not:`. NULL for nodes, hosts, and
-	 * an interface in the namespace of a lab node: these cannot have `not:`.
-	 */
-	struct target_selector *target;
-	/* Only packets of this protocol, on these ports of the endpoint's own side. */
-	uint8_t proto; /* IPPROTO_*, 0 = any */
-	struct port_list ports;
-	struct pos pos;
-	char *path; /* the field in an API object, as "spec.endpoints.web"; else NULL */
-};
 
 /* A name for the union of its selectors. Each lab node is an endpoint of the same name. */
 struct endpoint {
@@ -105,27 +72,27 @@ struct lab_node {
 /* --- observation ------------------------------------------------------------------------------ */
 
 /* What a probe of `observe: probes:` asks. The answer is good or bad; it tells no role. */
-struct question {
+struct health_probe {
 	struct custom_exchange exchange;
 	int64_t at_ns, for_ns; /* when it is asked; for_ns 0: to the end of the run */
 	char *step; /* it is asked while this step lasts; NULL: @at_ns and @for_ns say when */
 };
 
-struct role_watch {
+struct probe_spec {
 	char *resource;
 	char *system; /* a name from systems/system.h, or the name of a custom_system */
 	char **endpoints;
 	size_t n_endpoints;
 	struct probe_config config;	/* the options; url and identity are templates */
 	char *password_ref, *token_ref; /* "SECRET/KEY" of Secrets that have them */
-	struct question question;	/* of `probes`, where @resource is the name */
+	struct health_probe health;	/* of `probes`, where @resource is the name */
 	struct pos pos;
 };
 
 /* True if @w is one of `probes`. These have no system and no leader. */
-static inline bool role_watch__is_plain(const struct role_watch *w)
+static inline bool probe_spec__is_health(const struct probe_spec *w)
 {
-	return w->question.exchange.text;
+	return w->health.exchange.text;
 }
 
 enum load_mode {
@@ -157,7 +124,7 @@ struct http_header {
 };
 
 /* The request of an HTTP client. Texts are templates, also with ${key}. */
-struct http_load {
+struct http_workload {
 	char *url, *method, *body; /* method: default GET, with a body POST; body may be NULL */
 	struct http_header *headers;
 	size_t n_headers;
@@ -168,7 +135,7 @@ struct http_load {
 
 struct workload {
 	char *name;
-	char *system; /* as in role_watch */
+	char *system; /* as in probe_spec */
 	struct workload_login login;
 	char *check; /* set | register | cas | counter | queue | lock | none */
 	char **endpoints;
@@ -187,8 +154,9 @@ struct workload {
 	struct retry retry;
 	bool ordered; /* queue: values must come out in the order they were pushed */
 	unsigned int
-		connect_anew; /* 1: a new connection for each attempt; 0: each client keeps one */
-	struct http_load http;
+		/* 1: a new connection for each attempt; 0: each client keeps one */
+		connection_per_attempt;
+	struct http_workload http;
 	struct pos pos;
 };
 
@@ -212,7 +180,7 @@ struct experiment {
 	char *description; /* metadata.description; may be NULL */
 	char *file;	   /* as given, for messages */
 	uint64_t seed;
-	bool seed_drawn; /* the file had no seed, so one was drawn */
+	bool seed_generated; /* the file had no seed, so one was drawn */
 	int64_t duration_ns;
 	/* `duration: until-stopped`: faults are always on, and duration_ns is only a limit. */
 	bool until_stopped;
@@ -224,7 +192,7 @@ struct experiment {
 	size_t n_nodes;
 	struct endpoint *endpoints; /* lab nodes first, then the named ones */
 	size_t n_endpoints;
-	struct step *steps; /* none: all times are known before the run */
+	struct experiment_step *steps; /* none: all times are known before the run */
 	size_t n_steps;
 	struct fault *faults;
 	size_t n_faults;
@@ -232,9 +200,9 @@ struct experiment {
 	size_t n_systems;
 	int64_t traffic_bin_ns; /* default 100 ms, 10 ms ... 10 s */
 	struct capture_options capture;
-	struct role_watch *roles;
+	struct probe_spec *roles;
 	size_t n_roles;
-	struct role_watch *probes; /* a probe without endpoints runs where chaos runs */
+	struct probe_spec *probes; /* a probe without endpoints runs where chaos runs */
 	size_t n_probes;
 	struct workload *workloads;
 	size_t n_workloads;
@@ -278,32 +246,32 @@ int experiment__parse(const char *file, const char *text, size_t len, uint64_t d
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref);
 
 /* Where an experiment will run. This decides what it may contain. */
-enum experiment_place {
-	EXPERIMENT_HERE,    /* on this machine alone */
+enum experiment_scope {
+	EXPERIMENT_LOCAL,   /* on this machine alone */
 	EXPERIMENT_CLUSTER, /* in a cluster: the API server knows the pods */
 	/*
 	 * One node's part of a run in a cluster. The text is `resolved` of the whole experiment;
 	 * members.json says which pods are meant.
 	 */
-	EXPERIMENT_MEMBERS,
+	EXPERIMENT_AGENT,
 };
 
 /*
  * Finds the members that @t selects now: {"NAME": selector as in the file}, a new reference.
  * Returns a negative errno with a message on failure, also if there is only one member.
  */
-typedef int experiment_members_fn(const struct target_selector *t, json_t **ret, struct error *err);
+typedef int experiment_members_fn(const struct selector_query *t, json_t **ret, struct error *err);
 
 struct experiment_mode {
-	enum experiment_place place;
+	enum experiment_scope scope;
 	/* For an API object: errors name the field, as "spec.faults[0].at", not the line. */
 	bool paths;
 	/* EXPERIMENT_CLUSTER: */
 	const char *ns;			/* namespace of the object, and of pods that name none */
-	experiment_members_fn *members; /* EXPERIMENT_HERE: members cannot be named without it */
+	experiment_members_fn *members; /* EXPERIMENT_LOCAL: members cannot be named without it */
 };
 
-/* @source and @mode may be NULL: no files, EXPERIMENT_HERE. */
+/* @source and @mode may be NULL: no files, EXPERIMENT_LOCAL. */
 int experiment__parse_as(const char *file, const char *text, size_t len, uint64_t draw_seed,
 			 const struct experiment_source *source, const struct experiment_mode *mode,
 			 struct experiment **ret, struct error *err);
@@ -311,7 +279,8 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 /* All keys of an experiment file, and of its `spec` alone. */
 extern const struct option_table experiment_table, spec_table;
 /* The same for the kinds of Chaos Mesh. */
-extern const struct option_table netchaos_table, chaosmesh_schedule_table, chaosmesh_workflow_table;
+extern const struct option_table chaosmesh_network_table, chaosmesh_schedule_table,
+	chaosmesh_workflow_table;
 
 #define EXPERIMENT_MAX_BYTES (1024 * 1024) /* including the files that it names */
 #define EXPERIMENT_MAX_FILES 16
@@ -330,18 +299,5 @@ static inline void cleanup_experiment(struct experiment **e)
 }
 
 const struct endpoint *experiment__endpoint(const struct experiment *e, const char *name);
-
-/*
- * Parse a selector of the command line: one of target_selector__parse(), or host:NAME. It may end
- * with #PORT[,PORT...][/PROTO]; a # in the value is written ##. Returns -EINVAL with a message.
- */
-int selector__parse_short(const char *s, struct selector *ret, struct error *err);
-void selector__reset(struct selector *s); /* free what it owns and zero it */
-
-/* A total order. 0: both choose the same packets in the same words, whatever their positions. */
-int selector__compare(const struct selector *a, const struct selector *b);
-
-/* "comm:etcd but not user:postgres, port 80,8000-8100 tcp". Writes @buf, cut at @size. */
-const char *selector__describe(const struct selector *s, char *buf, size_t size);
 
 #endif

@@ -36,20 +36,20 @@ static void free_endpoint(struct endpoint *ep)
 	free(ep->name);
 }
 
-static void free_watch(struct role_watch *w)
+static void free_watch(struct probe_spec *w)
 {
 	const struct probe_config *c = &w->config;
 	const char *const texts[] = {
-		w->resource,	  w->system,	  w->password_ref, w->token_ref,
-		w->question.step, c->master_name, c->vip,	   c->url,
-		c->ca_file,	  c->token_file,  c->token,	   c->user,
-		c->password,	  c->database,	  c->lease,	   c->identity,
+		w->resource,	w->system,	w->password_ref, w->token_ref,
+		w->health.step, c->master_name, c->vip,		 c->url,
+		c->ca_file,	c->token_file,	c->token,	 c->user,
+		c->password,	c->database,	c->lease,	 c->identity,
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
 		free((char *)texts[i]);
 	free_strings(w->endpoints, w->n_endpoints);
-	custom_exchange__reset(&w->question.exchange);
+	custom_exchange__reset(&w->health.exchange);
 }
 
 static void free_expectations(struct expectation *v, size_t n)

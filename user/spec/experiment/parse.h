@@ -8,14 +8,14 @@
 #define CHAOS_PARSE_H
 
 #include "spec/experiment/experiment.h"
-#include "spec/faults/sets.h"
+#include "spec/faults/endpoint_set.h"
 #include "spec/options/reader.h"
 
 /* State that the parsers share: reader.ctx. */
 struct parse_context {
-	enum experiment_place place;
+	enum experiment_scope place;
 	const char *ns;			 /* namespace of the object, in a cluster */
-	struct endpoint_names endpoints; /* those that were read so far */
+	struct endpoint_scope endpoints; /* those that were read so far */
 	experiment_members_fn *members;
 	bool skips; /* unsupported steps of a Workflow are left out */
 };
@@ -82,23 +82,23 @@ void parse_expectation(struct reader *r, const struct yaml_node *n, void *expect
 
 /* Read a selector of @kind (not a node or host) into @t. False after an error was reported. */
 bool parse_target(struct reader *r, const struct yaml_node *n, enum selector_kind kind,
-		  struct target_selector *t);
+		  struct selector_query *t);
 /* Read one key of such a selector. */
-bool parse_target_key(struct reader *r, const struct yaml_node *n, enum target_key key,
-		      struct target_selector *t);
+bool parse_target_key(struct reader *r, const struct yaml_node *n, enum selector_key key,
+		      struct selector_query *t);
 
 /* Read a mapping whose HANDLED options are keys of target.h (.id). False: an error was reported. */
 bool parse_target_keys(struct reader *r, const struct yaml_node *n, const struct option_table *keys,
-		       struct target_selector *t);
-bool parse_pods(struct reader *r, const struct yaml_node *n, struct target_selector *t);
+		       struct selector_query *t);
+bool parse_pods(struct reader *r, const struct yaml_node *n, struct selector_query *t);
 /* Read {key: value, ...}, and add each pair to key @to of @t. Errors show @what and @example. */
-void parse_pod_pairs(struct reader *r, const struct yaml_node *n, enum target_key to,
-		     const char *what, const char *example, struct target_selector *t);
+void parse_pod_pairs(struct reader *r, const struct yaml_node *n, enum selector_key to,
+		     const char *what, const char *example, struct selector_query *t);
 void parse_pod_labels(struct reader *r, const struct yaml_node *n, void *obj);
 void parse_pod_expressions(struct reader *r, const struct yaml_node *n, void *obj);
 extern const char *const pick_words[];
 /* Read how many of the pods are chosen: {mode: fixed, value: 2}, or `one`. */
-void parse_pick(struct reader *r, const struct yaml_node *n, struct target_selector *t);
+void parse_pick(struct reader *r, const struct yaml_node *n, struct selector_query *t);
 
 /*
  * Rules for experiments in a cluster (parse_cluster.c). Pods without a namespace get that of the
@@ -110,11 +110,6 @@ void parse_pick(struct reader *r, const struct yaml_node *n, struct target_selec
 	"[kube-system]`"
 void parse_cluster_namespaces(struct reader *r, struct yaml *y);
 void parse_cluster_check(struct reader *r, const struct yaml *y);
-
-/* Is @s a DNS name? */
-bool selector__is_host(const char *s);
-/* Set @s->value and @s->netns from @s->target. */
-void selector__fill(struct selector *s);
 
 void parse_selector(struct reader *r, const struct yaml_node *n, struct selector *s);
 /* Replace names that mean the members of an endpoint. False: an error was reported. */

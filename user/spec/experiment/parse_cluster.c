@@ -20,7 +20,7 @@ static bool names_namespace(const struct yaml_node *pods)
 	const struct yaml_node *fields = yaml__get(pods, "fields");
 
 	return yaml__get(pods, "namespace") || yaml__get(pods, "namespaces") ||
-	       yaml__get(pods, "names") || yaml__get(fields, target_fields[FIELD_NAMESPACE]);
+	       yaml__get(pods, "names") || yaml__get(fields, pod_field_names[FIELD_NAMESPACE]);
 }
 
 static void fill_namespace(struct reader *r, struct yaml *y, const struct yaml_node *selector)
@@ -139,7 +139,7 @@ static void check_selector(struct reader *r, const struct selector *s)
 		[SELECTOR_CGROUP] = "cgroup",	    [SELECTOR_UNIT] = "unit",
 		[SELECTOR_CONTAINER] = "container",
 	};
-	const struct target_selector *t = s->target;
+	const struct selector_query *t = s->query;
 
 	if (s->kind != SELECTOR_PODS && s->kind != SELECTOR_CIDR && s->kind != SELECTOR_HOST) {
 		reader__error(
@@ -160,8 +160,8 @@ static bool is_part(const struct experiment *e, size_t endpoint)
 	bool any = false;
 
 	for (size_t i = 0; endpoint != EDGE_ANY && i < e->endpoints[endpoint].n_selectors; i++)
-		any |= e->endpoints[endpoint].selectors[i].target &&
-		       target_selector__is_part(e->endpoints[endpoint].selectors[i].target);
+		any |= e->endpoints[endpoint].selectors[i].query &&
+		       selector_query__is_partial(e->endpoints[endpoint].selectors[i].query);
 	return any;
 }
 
@@ -242,7 +242,7 @@ void parse_cluster_check(struct reader *r, const struct yaml *y)
 	for (size_t i = 0; i < e->n_systems; i++)
 		check_system(r, &e->systems[i]);
 	for (size_t i = 0; i < e->n_probes; i++) {
-		if (e->probes[i].question.exchange.via == VIA_COMMAND)
+		if (e->probes[i].health.exchange.via == VIA_COMMAND)
 			reader__error(r, e->probes[i].pos, NO_COMMAND);
 		if (!e->probes[i].n_endpoints)
 			reader__error(

@@ -101,7 +101,7 @@ static void exchange_status(struct reader *r, const struct yaml_node *n, void *o
 	parse_status(r, n, &x->status_lo, &x->status_hi);
 }
 
-static const struct option http_options[] = {
+static const struct option_def http_options[] = {
 	FIELD("url", CUSTOM, custom_exchange, text, .required = true, .parse = exchange_url,
 	      .like = OPTION_STRING, .example = "http://${ip}:8080/kv/${key}",
 	      .help = "What is requested."),
@@ -131,13 +131,13 @@ static void exchange_send(struct reader *r, const struct yaml_node *n, void *obj
 	read_send(r, n, &x->text);
 }
 
-#define PATTERN(k, h)                             \
-	OPTION(k, HANDLED, .like = OPTION_STRING, \
+#define PATTERN(k, h)                            \
+	OPTION(k, MANUAL, .like = OPTION_STRING, \
 	       .help = "A line that matches this regular expression means: " h)
 
-static const struct option exchange_options[] = {
-	OPTION("command", HANDLED, .like = OPTION_STRING, .help = "A command that does it."),
-	OPTION("sh", HANDLED, .like = OPTION_BOOL, .def = "false",
+static const struct option_def exchange_options[] = {
+	OPTION("command", MANUAL, .like = OPTION_STRING, .help = "A command that does it."),
+	OPTION("sh", MANUAL, .like = OPTION_BOOL, .def = "false",
 	       .help = "Run the command by /bin/sh -c."),
 	OPTION("http", CUSTOM, .parse = exchange_http, .sub = &exchange_http_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
@@ -240,34 +240,34 @@ static void parse_exchange(struct reader *r, const struct yaml_node *n, const st
 				   "to nothing; expected `session` or `tcp` in the workload");
 }
 
-#define OPERATION(k, h, ...) OPTION(k, HANDLED, .sub = &exchange_table, .help = (h), __VA_ARGS__)
+#define OPERATION(k, h, ...) OPTION(k, MANUAL, .sub = &exchange_table, .help = (h), __VA_ARGS__)
 
-static const struct option set_options[] = {
+static const struct option_def set_options[] = {
 	OPERATION("add", "Add ${value}.", .required = true),
 	OPERATION("read", "Look for ${value}.", .required = true),
 	OPERATION("list", "All values, at the end.", .required = true),
 };
-static const struct option register_options[] = {
+static const struct option_def register_options[] = {
 	OPERATION("read", "The value of ${key}.", .required = true),
 	OPERATION("write", "Set ${key} to ${value}.", .required = true),
 };
-static const struct option cas_options[] = {
+static const struct option_def cas_options[] = {
 	OPERATION("read", "The value of ${key}.", .required = true),
 	OPERATION("cas", "Set ${key} to ${value} if it is ${expect}.", .required = true),
 	OPERATION("create", "Set ${key} to ${value} if it has none."),
 };
-static const struct option counter_options[] = {
+static const struct option_def counter_options[] = {
 	OPERATION("read", "The count.", .required = true),
 	OPERATION("inc", "Add 1.", .required = true),
 };
-static const struct option queue_options[] = {
+static const struct option_def queue_options[] = {
 	OPERATION("push", "Add ${value} at the end.", .required = true),
 	OPERATION("pop", "Take the first value.", .required = true),
 	OPERATION(
 		"list",
 		"All values that are left, at the end. Without it, `pop` takes them until there is none."),
 };
-static const struct option lock_options[] = {
+static const struct option_def lock_options[] = {
 	OPERATION("acquire", "Take the lock for ${lease_ms}. The value is the fencing token.",
 		  .required = true),
 	OPERATION("release", "Give it back.", .required = true),
@@ -282,7 +282,7 @@ CHECK(counter, "Operations of check counter.");
 CHECK(queue, "Operations of check queue.");
 CHECK(lock, "Operations of check lock.");
 
-static void parse_check(struct reader *r, const struct yaml_node *n, const struct option *o,
+static void parse_check(struct reader *r, const struct yaml_node *n, const struct option_def *o,
 			struct custom_workload *w)
 {
 	const char *check = o->key;
@@ -299,20 +299,20 @@ static void parse_check(struct reader *r, const struct yaml_node *n, const struc
 
 /* --- the workload ----------------------------------------------------------------------------- */
 
-#define COMMAND(h) OPTION("command", HANDLED, .required = true, .like = OPTION_STRING, .help = (h))
-#define SH                                                         \
-	OPTION("sh", HANDLED, .like = OPTION_BOOL, .def = "false", \
+#define COMMAND(h) OPTION("command", MANUAL, .required = true, .like = OPTION_STRING, .help = (h))
+#define SH                                                        \
+	OPTION("sh", MANUAL, .like = OPTION_BOOL, .def = "false", \
 	       .help = "Run the command by /bin/sh -c.")
 #define HELLO                                                                                      \
-	OPTION("send", HANDLED, .like = OPTION_STRING, .help = "Text to send first."),             \
-		OPTION("ready", HANDLED, .like = OPTION_STRING,                                    \
+	OPTION("send", MANUAL, .like = OPTION_STRING, .help = "Text to send first."),              \
+		OPTION("ready", MANUAL, .like = OPTION_STRING,                                     \
 		       .help = "Regular expression: a line that says that it takes operations. A " \
 			       "program that is slow "                                             \
 			       "to start needs it.")
 
-static const struct option setup_options[] = {COMMAND("The command."), SH};
-static const struct option session_options[] = {COMMAND("The program."), SH, HELLO};
-static const struct option tcp_options[] = {
+static const struct option_def setup_options[] = {COMMAND("The command."), SH};
+static const struct option_def session_options[] = {COMMAND("The program."), SH, HELLO};
+static const struct option_def tcp_options[] = {
 	FIELD("port", PORT, custom_workload, port, .required = true, .help = "Port to connect to."),
 	HELLO,
 };
@@ -378,19 +378,19 @@ static void workload_tcp(struct reader *r, const struct yaml_node *n, void *obj)
 		read_hello(r, n, obj);
 }
 
-static const struct option workload_options[] = {
+static const struct option_def workload_options[] = {
 	OPTION("setup", CUSTOM, .parse = workload_setup, .sub = &setup_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
 	OPTION("session", CUSTOM, .parse = workload_session, .sub = &session_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
 	OPTION("tcp", CUSTOM, .parse = workload_tcp, .sub = &tcp_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
-	OPTION("set", HANDLED, .sub = &set_table),
-	OPTION("register", HANDLED, .sub = &register_table),
-	OPTION("cas", HANDLED, .sub = &cas_table),
-	OPTION("counter", HANDLED, .sub = &counter_table),
-	OPTION("queue", HANDLED, .sub = &queue_table),
-	OPTION("lock", HANDLED, .sub = &lock_table),
+	OPTION("set", MANUAL, .sub = &set_table),
+	OPTION("register", MANUAL, .sub = &register_table),
+	OPTION("cas", MANUAL, .sub = &cas_table),
+	OPTION("counter", MANUAL, .sub = &counter_table),
+	OPTION("queue", MANUAL, .sub = &queue_table),
+	OPTION("lock", MANUAL, .sub = &lock_table),
 };
 /* The options of checks follow after setup, session and tcp. */
 enum { FIRST_CHECK = 3 };

@@ -311,7 +311,7 @@ void parse_check_after(struct reader *r)
 				!strcmp(e->roles[k].resource, a->leader_change);
 		/* Only earlier faults count, so that no two faults wait for each other. */
 		for (size_t k = 0; k < i && a->fault && !found; k++)
-			found = e->faults[k].name && fault__is_called(&e->faults[k], a->fault);
+			found = e->faults[k].name && fault__has_name(&e->faults[k], a->fault);
 		if (a->set && !a->step && r->ctx->place == EXPERIMENT_CLUSTER)
 			reader__error(r, e->faults[i].pos,
 				      "a fault after an event: not in a cluster");

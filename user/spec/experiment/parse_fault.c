@@ -3,7 +3,7 @@
 #include "spec/faults/after.h"
 #include "spec/faults/fault_type.h"
 #include "spec/faults/match.h"
-#include "spec/faults/sets.h"
+#include "spec/faults/endpoint_set.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/units.h"
@@ -25,11 +25,11 @@ static void read_flap(struct reader *r, const struct yaml_node *n, void *field)
 	reader__duration_range(r, n, FLAP_MIN_NS, max, &t->lo_ns, &t->hi_ns);
 }
 
-#define FLAP_TIME                                                                         \
-	.required = true, .parse = read_flap, .like = OPTION_SPAN, .example = "0.5s..2s", \
+#define FLAP_TIME                                                                                  \
+	.required = true, .parse = read_flap, .like = OPTION_DURATION_RAMP, .example = "0.5s..2s", \
 	.pattern = "^ *" TIME_PATTERN "(\\.\\." TIME_PATTERN ")? *$"
 
-static const struct option flap_options[] = {
+static const struct option_def flap_options[] = {
 	FIELD("down", CUSTOM, flap, down, FLAP_TIME,
 	      .help = "How long the fault is active each time: a time, or a range from which a random time is drawn."),
 	FIELD("up", CUSTOM, flap, up, FLAP_TIME,
@@ -90,14 +90,14 @@ static void check_times(struct reader *r, const struct yaml_node *n, const struc
 
 static void fault_to(struct reader *r, const struct yaml_node *n, void *obj)
 {
-	struct endpoint_names *names = r->endpoints;
+	struct endpoint_scope *names = r->endpoints;
 	struct fault *f = obj;
 
 	/* a random `to` is drawn from the endpoints that are not in `from` */
 	for (size_t i = 0; n->kind == YAML_MAPPING && i < names->n; i++)
 		for (size_t j = 0; j < f->from.n; j++)
 			names->used[i] |= !strcmp(names->v[i], f->from.names[j]);
-	name_set__parse(r, n, false, &f->to);
+	endpoint_set__parse(r, n, false, &f->to);
 	for (size_t i = 0; i < names->n; i++)
 		names->used[i] = 0;
 }
@@ -188,17 +188,17 @@ static void check_edges(struct reader *r, const struct yaml_node *n, const struc
 	if (!yaml__get(n, "from") && !yaml__get(n, "to"))
 		reader__error(r, n->pos, "between whom? expected `from`, `to` or both");
 	/* For any other endpoint, the fault is between its members. */
-	if (fault__is_among(f) && parse_find_node(r->e, f->to.names[0]))
+	if (fault__is_intra_endpoint(f) && parse_find_node(r->e, f->to.names[0]))
 		reader__error(r, yaml__get(n, "to")->pos, "`%s` to itself", f->to.names[0]);
 }
 
 /* --- a fault ---------------------------------------------------------------------------------- */
 
-static const struct option only_if_options[] = {
+static const struct option_def only_if_options[] = {
 	FIELD("endpoint", STRING, only_if, endpoint, .required = true, .example = "n1",
 	      .help = "The server that must have the role."),
-	FIELD("role", WORD, only_if, role, .required = true, .words = role_words, .unit = "role",
-	      .help = "The role."),
+	FIELD("role", ENUM, only_if, role, .required = true, .words = fault_role_names,
+	      .unit = "role", .help = "The role."),
 	FIELD("resource", STRING, only_if, resource, .required = true, .example = "redis-main",
 	      .help = "The resource of `observe: roles:` in which it must have the role."),
 	FIELD("follow", BOOL, only_if, follow, .def = "false",
@@ -211,17 +211,19 @@ static const struct option_table only_if_table =
 #define TIME_MAX (INT64_MAX / 4)
 
 /* Order matters: `to` needs `from`, and random choices come in the same order on every machine. */
-static const struct option fault_options[] = {
+static const struct option_def fault_options[] = {
 	FIELD("name", STRING, fault, name, .hi = NAME_MAX_LEN, .pattern = NAME_PATTERN,
 	      .example = "cut", .help = "Its name in reports."),
-	FIELD("from", CUSTOM, fault, from, .parse = name_set__read, .sub = &name_set__options,
-	      .forms = NAME_SET_FORMS, .help = "Endpoints that send; without it, everyone."),
-	OPTION("to", CUSTOM, .parse = fault_to, .sub = &name_set__options, .forms = NAME_SET_FORMS,
+	FIELD("from", CUSTOM, fault, from, .parse = endpoint_set__read,
+	      .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
+	      .help = "Endpoints that send; without it, everyone."),
+	OPTION("to", CUSTOM, .parse = fault_to, .sub = &endpoint_set__options,
+	       .forms = ENDPOINT_SET_FORMS,
 	       .help = "Endpoints that receive; without it, everyone."),
-	FIELD("direction", WORD, fault, direction, .words = directions, .def = "to",
+	FIELD("direction", ENUM, fault, direction, .words = directions, .def = "to",
 	      .help = "Which way: packets to `to`, packets from there, or both."),
-	FIELD("except", CUSTOM, fault, except, .parse = name_set__read, .sub = &name_set__options,
-	      .forms = NAME_SET_FORMS,
+	FIELD("except", CUSTOM, fault, except, .parse = endpoint_set__read,
+	      .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
 	      .help = "Endpoints that the fault spares: packets from and to them."),
 	FIELD("at", DURATION, fault, at_ns, .required = true, .unless = "after", .hi = TIME_MAX,
 	      .help = "When it begins, from the start of the run. With `after`, when it begins to wait for the event."),
@@ -239,7 +241,7 @@ static const struct option fault_options[] = {
 	      .help = "How long values written as A..B take from A to B; without it, as long as `for`."),
 /* read by fault_type__parse() */
 #define X(NAME, key, ...) \
-	OPTION(#key, HANDLED, .sub = &fault_type__##key.options, .forms = FORM_MAP | FORM_SCALAR),
+	OPTION(#key, MANUAL, .sub = &fault_type__##key.options, .forms = FORM_MAP | FORM_SCALAR),
 	CHAOS_FAULTS(X) PROCESS_FAULTS(X)
 #undef X
 };
@@ -283,7 +285,7 @@ static void check_ramp(struct reader *r, const struct yaml_node *n, struct fault
 
 static void parse_fault(struct reader *r, const struct yaml_node *n, size_t index)
 {
-	struct endpoint_names *names = r->endpoints;
+	struct endpoint_scope *names = r->endpoints;
 	struct fault *f = &r->e->faults[index];
 	size_t errors = reader__errors(r);
 

@@ -59,7 +59,7 @@ static struct yaml_node *read_tree(struct include *in, const struct yaml_node *n
 		reader__error(r, name->pos, "an experiment with its files of more than 1 MiB");
 		return NULL;
 	}
-	err = yaml__parse_more(in->y, path, text, len, &root, &pos, &why);
+	err = yaml__parse_included(in->y, path, text, len, &root, &pos, &why);
 	if (err)
 		reader__error(r, pos, "%s%s", why.msg,
 			      err == -ENODATA ? "; expected a list of systems" : "");
@@ -83,7 +83,7 @@ static void include_file(struct include *in, const struct yaml_node *name)
 
 static bool is_file(const struct yaml_node *n)
 {
-	return yaml__is_text(n) && *n->text;
+	return yaml__is_string(n) && *n->text;
 }
 
 static bool names_files(const struct yaml_node *systems)

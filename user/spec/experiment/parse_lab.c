@@ -145,7 +145,7 @@ static void node_needs(struct reader *r, const struct yaml_node *n, void *obj)
 	}
 }
 
-static const struct option ready_options[] = {
+static const struct option_def ready_options[] = {
 	FIELD("tcp", PORT, ready, port, .help = "Ready when this port accepts connections."),
 	FIELD("http", STRING, ready, url, .example = "http://${ip}:8080/health",
 	      .help = "Ready when this URL answers with a status 2xx."),
@@ -189,7 +189,7 @@ static void node_ready(struct reader *r, const struct yaml_node *n, void *field)
 				"http://${ip}:8080/health");
 }
 
-static const struct option node_options[] = {
+static const struct option_def node_options[] = {
 	OPTION("files", CUSTOM, .parse = node_files, .like = OPTION_TEXT, .forms = FORM_NAMED,
 	       .example = "{redis.conf: \"port 6379\"}",
 	       .help = "Files to write into the node's directory, by name, with their text."),
@@ -270,7 +270,7 @@ static void lab_nodes(struct reader *r, const struct yaml_node *n, void *obj)
 	}
 }
 
-static const struct option lab_options[] = {
+static const struct option_def lab_options[] = {
 	OPTION("nodes", CUSTOM, .required = true, .parse = lab_nodes, .sub = &node_table,
 	       .forms = FORM_NAMED | FORM_MAP | FORM_NULL,
 	       .help = "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name."),

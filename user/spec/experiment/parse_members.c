@@ -36,7 +36,7 @@ static void add_endpoints(struct expansion *m, const struct yaml_node *found, st
 			  struct yaml_node *ret)
 {
 	for (size_t i = 0; i < found->n; i += 2) {
-		struct yaml_node *name = yaml__new_text(m->y, found->items[i]->text);
+		struct yaml_node *name = yaml__new_string(m->y, found->items[i]->text);
 
 		name->pos = pos;
 		yaml__add(ret, name);
@@ -61,8 +61,8 @@ static bool choose(struct expansion *m, const struct yaml_node *n, struct yaml_n
 	else if (!endpoint || endpoint->kind != YAML_MAPPING)
 		reader__error(m->r, n->pos, "`%s`: no `%s` in `endpoints` that has one selector",
 			      n->text, name);
-	else if (parse_selector(m->r, endpoint, &s), s.target && !reader__errors(m->r)) {
-		r = m->r->ctx->members(s.target, &found, &err);
+	else if (parse_selector(m->r, endpoint, &s), s.query && !reader__errors(m->r)) {
+		r = m->r->ctx->members(s.query, &found, &err);
 		if (r)
 			reader__error(m->r, n->pos, "`%s`: %s", n->text, err.msg);
 	} else if (!reader__errors(m->r)) {
@@ -72,7 +72,7 @@ static bool choose(struct expansion *m, const struct yaml_node *n, struct yaml_n
 	text = found ? json_dumps(found, 0) : NULL;
 	if (!text)
 		return false;
-	return !yaml__parse_more(m->y, "members", text, strlen(text), ret, &pos, &err);
+	return !yaml__parse_included(m->y, "members", text, strlen(text), ret, &pos, &err);
 }
 
 /* The names of the members that @n means, in a list; empty after an error. */

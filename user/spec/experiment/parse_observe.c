@@ -31,7 +31,7 @@ void parse_enterables(struct reader *r, const struct yaml_node *n, void *field)
 
 	for (size_t i = 0; i < count; i++) {
 		const struct yaml_node *item = reader__item(n, i);
-		size_t index = endpoint_names__find(r, item);
+		size_t index = endpoint_scope__find(r, item);
 
 		if (index == SIZE_MAX)
 			continue;
@@ -40,7 +40,7 @@ void parse_enterables(struct reader *r, const struct yaml_node *n, void *field)
 				r, item->pos,
 				"`%s` is not a network namespace that could be entered; expected %s",
 				item->text,
-				r->ctx->place == EXPERIMENT_HERE
+				r->ctx->place == EXPERIMENT_LOCAL
 					? "a lab node, a netns, pods or a container"
 					: "pods");
 			continue;
@@ -57,7 +57,7 @@ void parse_enterables(struct reader *r, const struct yaml_node *n, void *field)
 
 /* --- observe ---------------------------------------------------------------------------------- */
 
-static const struct option traffic_options[] = {
+static const struct option_def traffic_options[] = {
 	FIELD("bin", DURATION, experiment, traffic_bin_ns, .lo = 10 * NS_PER_MS,
 	      .hi = 10 * NS_PER_S, .def = "100ms",
 	      .help = "Width of the intervals that are counted."),
@@ -65,7 +65,7 @@ static const struct option traffic_options[] = {
 static const struct option_table traffic_table =
 	KEYS("traffic", "Counts of packets and bytes for each service.", traffic_options);
 
-static const struct option capture_options[] = {
+static const struct option_def capture_options[] = {
 	FIELD("snaplen", UINT, capture_options, snaplen, .lo = 64, .hi = 2048, .def = "256",
 	      .unit = "bytes", .help = "How much of each packet is written."),
 	FIELD("max", SIZE, capture_options, max, .lo = 64 << 10, .hi = 4LL << 30, .def = "64mb",
@@ -87,18 +87,20 @@ static void read_capture(struct reader *r, const struct yaml_node *n, void *capt
 		reader__error(r, n->pos, "`max` cannot be a ramp; expected one size");
 }
 
-static const struct option observe_options[] = {
+static const struct option_def observe_options[] = {
 	FIELD("capture", CUSTOM, experiment, capture, .parse = read_capture, .sub = &capture_table),
 	OPTION("traffic", TABLE, .sub = &traffic_table),
-	EACH("roles", "a list of roles", experiment, roles, n_roles, parse_role, .sub = &role_table,
-	     .forms = FORM_LIST,
-	     .help = "Systems whose nodes are asked, again and again, which role they have."),
-	EACH("probes", "a list of probes", experiment, probes, n_probes, parse_probe,
-	     .sub = &probe_table, .forms = FORM_LIST,
-	     .help = "Questions that have a good answer or none."),
-	EACH("workloads", "a list of workloads", experiment, workloads, n_workloads, parse_workload,
-	     .sub = &workload_table, .forms = FORM_LIST,
-	     .help = "Clients that use a system during the run, and whose record is checked."),
+	ARRAY_FIELD(
+		"roles", "a list of roles", experiment, roles, n_roles, parse_role,
+		.sub = &role_table, .forms = FORM_LIST,
+		.help = "Systems whose nodes are asked, again and again, which role they have."),
+	ARRAY_FIELD("probes", "a list of probes", experiment, probes, n_probes, parse_probe,
+		    .sub = &probe_table, .forms = FORM_LIST,
+		    .help = "Questions that have a good answer or none."),
+	ARRAY_FIELD(
+		"workloads", "a list of workloads", experiment, workloads, n_workloads,
+		parse_workload, .sub = &workload_table, .forms = FORM_LIST,
+		.help = "Clients that use a system during the run, and whose record is checked."),
 };
 const struct option_table observe_table =
 	KEYS("observe", "What is recorded during the run.", observe_options);
@@ -114,7 +116,7 @@ static void guard_then(struct reader *r, const struct yaml_node *n, void *obj)
 
 static const char *const guard_actions[] = {"abort", NULL};
 
-static const struct option guard_options[] = {
+static const struct option_def guard_options[] = {
 	OPTION("when", CUSTOM, .required = true, .parse = parse_expectation, .like = OPTION_STRING,
 	       .unit = "text", .example = "writes.failed > 1000",
 	       .help = "Condition, written as those of `expect`."),

@@ -16,7 +16,7 @@ struct promql {
 	char *url, *query;
 };
 
-static const struct option promql_options[] = {
+static const struct option_def promql_options[] = {
 	FIELD("url", STRING, promql, url, .required = true,
 	      .example = "http://prometheus.monitoring:9090", .help = "The server."),
 	FIELD("query", STRING, promql, query, .required = true,
@@ -58,42 +58,42 @@ static void probe_promql(struct reader *r, const struct yaml_node *n, void *exch
 
 #define TIME_MAX (30LL * 24 * 3600 * NS_PER_S)
 
-static const struct option probe_options[] = {
-	FIELD("name", STRING, role_watch, resource, .required = true, .hi = NAME_MAX_LEN,
+static const struct option_def probe_options[] = {
+	FIELD("name", STRING, probe_spec, resource, .required = true, .hi = NAME_MAX_LEN,
 	      .pattern = NAME_PATTERN, .example = "shop", .help = "Its name in reports."),
 	ENTERABLES(
-		role_watch, .example = "[web]",
+		probe_spec, .example = "[web]",
 		.help = "Endpoints in which it asks. Without it, it asks from where chaos runs."),
-	FIELD("http", CUSTOM, role_watch, question.exchange, .parse = exchange_http,
+	FIELD("http", CUSTOM, probe_spec, health.exchange, .parse = exchange_http,
 	      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR),
-	OPTION("command", HANDLED, .like = OPTION_STRING, .example = "pg_isready -h ${ip}",
+	OPTION("command", MANUAL, .like = OPTION_STRING, .example = "pg_isready -h ${ip}",
 	       .help = "A command. Its exit status 0 is a good answer. Not in a cluster."),
-	OPTION("sh", HANDLED, .like = OPTION_BOOL, .def = "false",
+	OPTION("sh", MANUAL, .like = OPTION_BOOL, .def = "false",
 	       .help = "Run the command by /bin/sh -c."),
-	OPTION("ok", HANDLED, .like = OPTION_STRING,
+	OPTION("ok", MANUAL, .like = OPTION_STRING,
 	       .help = "Regular expression that a line of a good answer matches."),
-	FIELD("promql", CUSTOM, role_watch, question.exchange, .parse = probe_promql,
+	FIELD("promql", CUSTOM, probe_spec, health.exchange, .parse = probe_promql,
 	      .sub = &promql_table),
-	FIELD("every", DURATION, role_watch, config.every_ns, .lo = 10 * NS_PER_MS,
+	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = 10 * NS_PER_MS,
 	      .hi = 3600 * NS_PER_S, .def = "1s", .help = "Time between two questions."),
-	FIELD("timeout", DURATION, role_watch, config.timeout_ns, .lo = NS_PER_MS,
+	FIELD("timeout", DURATION, probe_spec, config.timeout_ns, .lo = NS_PER_MS,
 	      .hi = 600 * NS_PER_S, .def = "1s", .help = "How long it waits for an answer."),
-	FIELD("at", DURATION, role_watch, question.at_ns, .lo = 0, .hi = TIME_MAX, .def = "0s",
+	FIELD("at", DURATION, probe_spec, health.at_ns, .lo = 0, .hi = TIME_MAX, .def = "0s",
 	      .help = "When it begins to ask, from the start of the run."),
-	FIELD("for", DURATION, role_watch, question.for_ns, .lo = 1, .hi = TIME_MAX,
+	FIELD("for", DURATION, probe_spec, health.for_ns, .lo = 1, .hi = TIME_MAX,
 	      .help = "How long it asks. Without it, to the end of the run."),
-	FIELD("step", STRING, role_watch, question.step, .example = "ready",
+	FIELD("step", STRING, probe_spec, health.step, .example = "ready",
 	      .help = "It asks while this step of `steps` lasts, instead of `at` and `for`."),
-	FIELD("failures", UINT, role_watch, config.failures, .lo = 1, .hi = 1000000, .def = "3",
+	FIELD("failures", UINT, probe_spec, config.failures, .lo = 1, .hi = 1000000, .def = "3",
 	      .help = "The probe has failed after this many bad answers in a row."),
-	FIELD("successes", UINT, role_watch, config.successes, .lo = 1, .hi = 1000000,
+	FIELD("successes", UINT, probe_spec, config.successes, .lo = 1, .hi = 1000000,
 	      .help = "The probe has passed after this many good answers in a row, and then stops. "
 		      "If its time ends before that, it has failed."),
 };
 const struct option_table probe_table =
 	KEYS("a probe", "A question that has a good answer or none.", probe_options);
 
-static void check_name(struct reader *r, struct pos pos, const struct role_watch *w)
+static void check_name(struct reader *r, struct pos pos, const struct probe_spec *w)
 {
 	const struct experiment *e = r->e;
 	const size_t index = (size_t)(w - e->probes);
@@ -106,7 +106,7 @@ static void check_name(struct reader *r, struct pos pos, const struct role_watch
 
 void parse_probe(struct reader *r, const struct yaml_node *n, void *watch)
 {
-	struct role_watch *w = watch;
+	struct probe_spec *w = watch;
 	const int kinds = (yaml__get(n, "http") != NULL) + (yaml__get(n, "command") != NULL) +
 			  (yaml__get(n, "promql") != NULL);
 
@@ -121,7 +121,7 @@ void parse_probe(struct reader *r, const struct yaml_node *n, void *watch)
 		reader__error(r, yaml__get(n, "ok")->pos,
 			      "`ok` with a query; the comparison in the query says what is good");
 	else
-		parse_question(r, n, &w->question.exchange);
+		parse_question(r, n, &w->health.exchange);
 	if (w->resource)
 		check_name(r, yaml__get(n, "name")->pos, w);
 }

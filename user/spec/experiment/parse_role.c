@@ -24,7 +24,7 @@ static void list_systems(const char *option, struct text *ret)
 
 static void role_system(struct reader *r, const struct yaml_node *n, void *obj)
 {
-	struct role_watch *w = obj;
+	struct probe_spec *w = obj;
 	struct experiment *e = r->e;
 	_cleanup_free_ const char **names = xcalloc(n_systems + e->n_systems, sizeof(*names));
 	const struct custom_system *custom;
@@ -101,60 +101,60 @@ static void role_lease(struct reader *r, const struct yaml_node *n, void *field)
 
 static void role_token(struct reader *r, const struct yaml_node *n, void *obj)
 {
-	struct role_watch *w = obj;
+	struct probe_spec *w = obj;
 
 	parse_secret(r, n, (char **)&w->config.token, &w->token_ref);
 }
 
 static void role_password(struct reader *r, const struct yaml_node *n, void *obj)
 {
-	struct role_watch *w = obj;
+	struct probe_spec *w = obj;
 
 	parse_secret(r, n, (char **)&w->config.password, &w->password_ref);
 }
 
-static const struct option role_options[] = {
-	FIELD("resource", STRING, role_watch, resource, .required = true, .example = "redis-main",
+static const struct option_def role_options[] = {
+	FIELD("resource", STRING, probe_spec, resource, .required = true, .example = "redis-main",
 	      .help = "A name for what only one node may lead."),
 	OPTION("system", CUSTOM, .required = true, .parse = role_system, .like = OPTION_STRING,
 	       .example = "etcd",
 	       .help = "The system: one of `systems`, or one that `chaos help system` lists."),
-	ENTERABLES(role_watch, .required = true, .example = "[n1, n2, n3]",
+	ENTERABLES(probe_spec, .required = true, .example = "[n1, n2, n3]",
 		   .help = "Endpoints whose nodes are asked."),
-	FIELD("port", PORT, role_watch, config.port,
+	FIELD("port", PORT, probe_spec, config.port,
 	      .help = "Port of the system. Without it, its usual one."),
-	FIELD("master_name", STRING, role_watch, config.master_name, .def = "mymaster",
+	FIELD("master_name", STRING, probe_spec, config.master_name, .def = "mymaster",
 	      .help = "With sentinel: the name of the master."),
-	FIELD("vip", CUSTOM, role_watch, config.vip, .parse = role_vip, .like = OPTION_STRING,
+	FIELD("vip", CUSTOM, probe_spec, config.vip, .parse = role_vip, .like = OPTION_STRING,
 	      .help = "With vrrp: the virtual address."),
-	FIELD("url", CUSTOM, role_watch, config.url, .parse = role_url, .like = OPTION_STRING,
+	FIELD("url", CUSTOM, probe_spec, config.url, .parse = role_url, .like = OPTION_STRING,
 	      .example = "https://${node}:2379",
 	      .help = "Where to ask, in place of the node's address and port."),
-	FIELD("ca_file", STRING, role_watch, config.ca_file,
+	FIELD("ca_file", STRING, probe_spec, config.ca_file,
 	      .help = "File with the certificates that a server is checked by."),
-	FIELD("token_file", STRING, role_watch, config.token_file,
+	FIELD("token_file", STRING, probe_spec, config.token_file,
 	      .help = "File with the token to log in with."),
-	FIELD("user", STRING, role_watch, config.user, .help = "User to log in as."),
+	FIELD("user", STRING, probe_spec, config.user, .help = "User to log in as."),
 	OPTION("token", CUSTOM, .parse = role_token, .like = OPTION_STRING, .sub = &secret_table,
 	       .forms = FORM_MAP | FORM_SCALAR, .help = "The token to log in with."),
 	OPTION("password", CUSTOM, .parse = role_password, .like = OPTION_STRING,
 	       .sub = &secret_table, .forms = FORM_MAP | FORM_SCALAR,
 	       .help = "Password of the user."),
-	FIELD("database", STRING, role_watch, config.database, .help = "Database to log in to."),
-	FIELD("identity", CUSTOM, role_watch, config.identity, .parse = role_identity,
+	FIELD("database", STRING, probe_spec, config.database, .help = "Database to log in to."),
+	FIELD("identity", CUSTOM, probe_spec, config.identity, .parse = role_identity,
 	      .like = OPTION_STRING, .example = "\"${node}\"",
 	      .help = "With lease and kafka: what the system calls the node."),
-	FIELD("lease", CUSTOM, role_watch, config.lease, .parse = role_lease, .like = OPTION_STRING,
+	FIELD("lease", CUSTOM, probe_spec, config.lease, .parse = role_lease, .like = OPTION_STRING,
 	      .example = "kube-system/kube-scheduler",
 	      .help = "With lease: the Lease object, as NAMESPACE/NAME."),
-	FIELD("slot", UINT, role_watch, config.slot, .lo = 0, .hi = 16383, .def = "0",
+	FIELD("slot", UINT, probe_spec, config.slot, .lo = 0, .hi = 16383, .def = "0",
 	      .help = "With redis-cluster: the hash slot whose master is looked for."),
-	FIELD("every", DURATION, role_watch, config.every_ns, .lo = NS_PER_MS, .hi = 60 * NS_PER_S,
+	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = NS_PER_MS, .hi = 60 * NS_PER_S,
 	      .def = "20ms", .help = "Time between two questions."),
 };
 const struct option_table role_table = KEYS("a role", "Which node has a role.", role_options);
 
-static void check_role(struct reader *r, const struct yaml_node *n, const struct role_watch *w)
+static void check_role(struct reader *r, const struct yaml_node *n, const struct probe_spec *w)
 {
 	const struct custom_system *custom = parse_find_system(r->e, w->system);
 	const struct system *s = system__find(w->system);
@@ -187,7 +187,7 @@ static void check_role(struct reader *r, const struct yaml_node *n, const struct
 
 void parse_role(struct reader *r, const struct yaml_node *n, void *watch)
 {
-	struct role_watch *w = watch;
+	struct probe_spec *w = watch;
 	const struct yaml_node *name = yaml__get(n, "resource");
 	const size_t index = (size_t)(w - r->e->roles);
 	size_t twin;

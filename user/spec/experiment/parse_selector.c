@@ -17,7 +17,7 @@ bool parse_is_address(const char *s)
 /* The options that are kinds come first in selector_options. */
 #define N_KINDS 9
 
-static const struct option selector_options[];
+static const struct option_def selector_options[];
 /* `not` has only these keys. */
 static const struct option_table exclude_table = {
 	.what = "a selector",
@@ -26,33 +26,33 @@ static const struct option_table exclude_table = {
 	.n = N_KINDS,
 };
 
-static const struct option selector_options[] = {
-	OPTION("netns", HANDLED, .id = SELECTOR_NETNS, .like = OPTION_UINT, .hi = INT32_MAX,
+static const struct option_def selector_options[] = {
+	OPTION("netns", MANUAL, .id = SELECTOR_NETNS, .like = OPTION_UINT, .hi = INT32_MAX,
 	       .pattern = "^.+$", .example = "db",
 	       .help = "A network namespace: a name, a path or a pid. With `interface`, where that is. Not in a cluster."),
-	OPTION("cidr", HANDLED, .id = SELECTOR_CIDR, .like = OPTION_STRING, .example = "10.0.0.0/8",
+	OPTION("cidr", MANUAL, .id = SELECTOR_CIDR, .like = OPTION_STRING, .example = "10.0.0.0/8",
 	       .help = "Addresses, wherever they are."),
-	OPTION("host", HANDLED, .id = SELECTOR_HOST, .like = OPTION_STRING,
+	OPTION("host", MANUAL, .id = SELECTOR_HOST, .like = OPTION_STRING,
 	       .example = "db.example.org",
 	       .help = "The addresses of a DNS name, which is resolved again during the run."),
-	OPTION("interface", HANDLED, .id = SELECTOR_INTERFACE, .like = OPTION_STRING,
+	OPTION("interface", MANUAL, .id = SELECTOR_INTERFACE, .like = OPTION_STRING,
 	       .example = "eth0", .help = "What passes this network device. Not in a cluster."),
-	OPTION("process", HANDLED, .id = SELECTOR_PROCESS, .sub = &process_table,
+	OPTION("process", MANUAL, .id = SELECTOR_PROCESS, .sub = &process_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
-	OPTION("cgroup", HANDLED, .id = SELECTOR_CGROUP, .sub = &cgroup_table,
+	OPTION("cgroup", MANUAL, .id = SELECTOR_CGROUP, .sub = &cgroup_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
-	OPTION("unit", HANDLED, .id = SELECTOR_UNIT, .like = OPTION_STRING,
+	OPTION("unit", MANUAL, .id = SELECTOR_UNIT, .like = OPTION_STRING,
 	       .example = "nginx.service",
 	       .help = "Processes of a systemd unit, by name or as a glob. Not in a cluster."),
-	OPTION("container", HANDLED, .id = SELECTOR_CONTAINER, .sub = &container_table,
+	OPTION("container", MANUAL, .id = SELECTOR_CONTAINER, .sub = &container_table,
 	       .forms = FORM_MAP | FORM_SCALAR),
-	OPTION("pods", HANDLED, .id = SELECTOR_PODS, .sub = &pods_table),
-	OPTION("ports", HANDLED, PORTS_VALUE, .example = "[6379, 8000-8100]",
+	OPTION("pods", MANUAL, .id = SELECTOR_PODS, .sub = &pods_table),
+	OPTION("ports", MANUAL, PORTS_VALUE, .example = "[6379, 8000-8100]",
 	       .help = "Only packets on these ports of its own."),
-	OPTION("proto", HANDLED, PROTO_VALUE,
+	OPTION("proto", MANUAL, PROTO_VALUE,
 	       .help = "Only packets of this protocol: " PARSE_PROTOS "."),
-	OPTION("not", HANDLED, .sub = &exclude_table, .forms = FORM_MAP | FORM_LIST),
-	OPTION("pick", HANDLED, .sub = &pick_table, .forms = FORM_MAP | FORM_SCALAR),
+	OPTION("not", MANUAL, .sub = &exclude_table, .forms = FORM_MAP | FORM_LIST),
+	OPTION("pick", MANUAL, .sub = &pick_table, .forms = FORM_MAP | FORM_SCALAR),
 };
 const struct option_table selector_table =
 	KEYS("a selector", "What faults act on. One of " KINDS_TEXT ".", selector_options);
@@ -60,9 +60,9 @@ const struct option_table selector_table =
 /* --- one selector ----------------------------------------------------------------------------- */
 
 /* The option of @n that gives the selector's kind, or NULL after an error was reported. */
-static const struct option *find_kind(struct reader *r, const struct yaml_node *n, bool quiet)
+static const struct option_def *find_kind(struct reader *r, const struct yaml_node *n, bool quiet)
 {
-	const struct option *kind = NULL;
+	const struct option_def *kind = NULL;
 
 	/* with `interface`, netns only says in which namespace it is */
 	for (size_t i = N_KINDS; i-- > 0;) {
@@ -92,7 +92,7 @@ static bool parse_host(struct reader *r, const struct yaml_node *n, struct selec
 }
 
 /* Read @s->target. It stays NULL for kinds that are not looked up on the machine. */
-static bool parse_kind(struct reader *r, const struct yaml_node *n, const struct option *kind,
+static bool parse_kind(struct reader *r, const struct yaml_node *n, const struct option_def *kind,
 		       struct selector *s)
 {
 	const struct yaml_node *netns = yaml__get(n, "netns"), *pick = yaml__get(n, "pick");
@@ -101,22 +101,22 @@ static bool parse_kind(struct reader *r, const struct yaml_node *n, const struct
 	s->kind = (enum selector_kind)kind->id;
 	if (s->kind == SELECTOR_HOST)
 		return parse_host(r, yaml__get(n, kind->key), s);
-	s->target = xcalloc(1, sizeof(*s->target));
-	if (!parse_target(r, yaml__get(n, kind->key), s->kind, s->target))
+	s->query = xcalloc(1, sizeof(*s->query));
+	if (!parse_target(r, yaml__get(n, kind->key), s->kind, s->query))
 		return false;
 	if (pick && s->kind == SELECTOR_PODS)
-		parse_pick(r, pick, s->target);
+		parse_pick(r, pick, s->query);
 	else if (pick)
 		reader__error(r, pick->pos, "`pick` with `%s`; expected it with `pods`", kind->key);
 	if (s->kind == SELECTOR_INTERFACE && netns &&
-	    !parse_target_key(r, netns, TARGET_KEY_DEVICE_NETNS, s->target))
+	    !parse_target_key(r, netns, SELECTOR_KEY_DEVICE_NETNS, s->query))
 		return false;
 	selector__fill(s);
 	lab = s->kind == SELECTOR_NETNS ? s->value : s->netns;
 	if (lab && parse_find_node(r->e, lab)) {
-		target_selector__reset(s->target);
-		free(s->target);
-		s->target = NULL;
+		selector_query__reset(s->query);
+		free(s->query);
+		s->query = NULL;
 		s->kind = s->kind == SELECTOR_NETNS ? SELECTOR_NODE : s->kind;
 	}
 	return true;
@@ -173,7 +173,7 @@ static void refuse_twins(struct reader *r, const struct selector *v, size_t n)
 static void parse_exclude(struct reader *r, const struct yaml_node *n, struct selector *s)
 {
 	static const char *const refused[] = {"ports", "proto", "not", "pick"};
-	const struct option *kind;
+	const struct option_def *kind;
 	size_t before = r->n_errors;
 
 	s->pos = n->pos;
@@ -183,7 +183,7 @@ static void parse_exclude(struct reader *r, const struct yaml_node *n, struct se
 		reader__refuse_key(r, n, refused[i],
 				   "inside `not`; expected a selector without it");
 	kind = find_kind(r, n, r->n_errors != before);
-	if (!kind || !parse_kind(r, n, kind, s) || s->target)
+	if (!kind || !parse_kind(r, n, kind, s) || s->query)
 		return;
 	reader__error(
 		r, n->pos,
@@ -196,20 +196,20 @@ static void parse_exclude(struct reader *r, const struct yaml_node *n, struct se
 /* Move the excludes @v to the target of @s. All of them are valid. */
 static void keep_excludes(struct reader *r, struct selector *s, struct selector *v, size_t n)
 {
-	const struct target_selector bare = *s->target; /* without excludes */
+	const struct selector_query bare = *s->query; /* without excludes */
 
 	for (size_t i = 0; i < n; i++) {
-		struct target_selector *x;
+		struct selector_query *x;
 
-		if (!v[i].target)
+		if (!v[i].query)
 			continue;
-		if (!target_selector__compare(v[i].target, &bare)) {
+		if (!selector_query__compare(v[i].query, &bare)) {
 			reader__error(r, v[i].pos, "`not` excludes all that the selector chooses");
 			continue;
 		}
-		x = ARRAY_ADD(s->target->excludes, s->target->n_excludes);
-		*x = *v[i].target;
-		*v[i].target = (struct target_selector){0};
+		x = ARRAY_ADD(s->query->excludes, s->query->n_excludes);
+		*x = *v[i].query;
+		*v[i].query = (struct selector_query){0};
 	}
 }
 
@@ -218,7 +218,7 @@ static void parse_not(struct reader *r, const struct yaml_node *n, struct select
 	size_t count, n_excludes = 0;
 	struct selector *v = NULL;
 
-	if (!s->target) {
+	if (!s->query) {
 		reader__error(
 			r, n->pos,
 			"`not` with %s; expected it with a selector of something on this machine",
@@ -241,7 +241,7 @@ static void parse_not(struct reader *r, const struct yaml_node *n, struct select
 void parse_selector(struct reader *r, const struct yaml_node *n, struct selector *s)
 {
 	const struct yaml_node *not = yaml__get(n, "not");
-	const struct option *kind;
+	const struct option_def *kind;
 	size_t before = r->n_errors;
 
 	s->pos = n->pos;

@@ -2,7 +2,7 @@
 /*
  * parse_steps.c: reads `steps`, which a Workflow of Chaos Mesh becomes if its times are not known.
  */
-#include "spec/chaosmesh/condition.h"
+#include "spec/experiment/condition.h"
 #include "spec/experiment/parse.h"
 #include "lib/clock.h"
 
@@ -12,16 +12,16 @@
 #define DEPTH_MAX 64
 
 struct row {
-	struct step step;
+	struct experiment_step step;
 	char *in;
 };
 
 const char *const step_kinds[] = {"serial", "parallel", "wait", "check", "task", NULL};
 
-static const struct option step_options[] = {
+static const struct option_def step_options[] = {
 	FIELD("name", STRING, row, step.name, .required = true, .hi = NAME_MAX_LEN,
 	      .pattern = NAME_PATTERN, .example = "ready", .help = "Its name."),
-	FIELD("run", WORD, row, step.kind, .required = true, .words = step_kinds, .unit = "step",
+	FIELD("run", ENUM, row, step.kind, .required = true, .words = step_kinds, .unit = "step",
 	      .help = "`serial` and `parallel` run their parts. `wait` lasts for its time, and `check` until the probe with its name has passed or failed. `task` is only in a Workflow."),
 	FIELD("in", STRING, row, in, .example = "all",
 	      .help = "The step that it is a part of. All but the first step are parts."),
@@ -40,7 +40,7 @@ const struct option_table step_table = KEYS(
 
 void parse_check_condition(struct reader *r, struct pos pos, const char *text)
 {
-	const struct condition_facts none = {0, ""};
+	const struct task_result none = {0, ""};
 	struct error err = {0};
 	bool ignored;
 
@@ -54,7 +54,7 @@ void parse_check_condition(struct reader *r, struct pos pos, const char *text)
  */
 static bool enter(struct reader *r, size_t index, const char *in, size_t *open, size_t *depth)
 {
-	struct step *v = r->e->steps;
+	struct experiment_step *v = r->e->steps;
 	size_t d = *depth;
 
 	while (d && (!in || strcmp(v[open[d - 1]].name, in) != 0 ||
@@ -85,7 +85,7 @@ void parse_steps(struct reader *r, const struct yaml_node *n, void *obj)
 	for (size_t i = 0; i < count && ok; i++) {
 		const struct yaml_node *item = reader__item(n, i);
 		struct row row = {.step = {.size = 1, .pos = item->pos}};
-		struct step *s = ARRAY_ADD(e->steps, e->n_steps);
+		struct experiment_step *s = ARRAY_ADD(e->steps, e->n_steps);
 
 		ok = reader__table(r, item, &step_table, &row) && row.step.name;
 		*s = row.step;
@@ -95,7 +95,7 @@ void parse_steps(struct reader *r, const struct yaml_node *n, void *obj)
 		free(row.in);
 		if (s->when)
 			parse_check_condition(r, yaml__get(item, "when")->pos, s->when);
-		if (s->kind == STEP_TASK && (r->ctx->place == EXPERIMENT_HERE || !s->template))
+		if (s->kind == STEP_TASK && (r->ctx->place == EXPERIMENT_LOCAL || !s->template))
 			reader__error(
 				r, item->pos,
 				"`%s` is a container that a cluster starts; expected a Workflow there",

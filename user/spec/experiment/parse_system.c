@@ -52,7 +52,7 @@ static void read_send(struct reader *r, const struct yaml_node *n, void *field)
 			      "bad escape; expected \\n \\r \\t \\\\ \\\" or \\xHH, not \\x00");
 }
 
-static const struct option tcp_options[] = {
+static const struct option_def tcp_options[] = {
 	FIELD("port", PORT, custom_system, port, .required = true, .help = "Port to connect to."),
 	FIELD("send", CUSTOM, custom_system, send, .parse = read_send, .like = OPTION_STRING,
 	      .example = "\"role\\\\n\"",
@@ -77,7 +77,7 @@ static void read_command(struct reader *r, const struct yaml_node *n, void *fiel
 		parse_check_command(r, n->pos, *command);
 }
 
-static const struct option session_options[] = {
+static const struct option_def session_options[] = {
 	FIELD("command", CUSTOM, custom_system, command, .required = true, .parse = read_command,
 	      .like = OPTION_STRING, .help = "The program, in the node's network."),
 	FIELD("send", CUSTOM, custom_system, send, .required = true, .parse = read_send,
@@ -123,7 +123,7 @@ static void by_http(struct reader *r, const struct yaml_node *n, void *obj)
 		parse_check_url(r, n->pos, s->url, "http://${ip}:8080/status");
 }
 
-static const struct option system_options[] = {
+static const struct option_def system_options[] = {
 	FIELD("name", STRING, custom_system, name, .required = true, .hi = NAME_MAX_LEN,
 	      .pattern = NAME_PATTERN, .help = "Name for `system` of roles and workloads."),
 	OPTION("command", CUSTOM, .parse = by_command, .like = OPTION_STRING,
@@ -163,15 +163,15 @@ static void check_name(struct reader *r, struct pos pos, const struct custom_sys
 
 void parse_system(struct reader *r, const struct yaml_node *n, void *system)
 {
-	static const struct option exchanges[] = {OPTION("command", HANDLED),
-						  OPTION("http", HANDLED), OPTION("tcp", HANDLED),
-						  OPTION("session", HANDLED)};
+	static const struct option_def exchanges[] = {OPTION("command", MANUAL),
+						      OPTION("http", MANUAL), OPTION("tcp", MANUAL),
+						      OPTION("session", MANUAL)};
 	const size_t kinds = reader__count(n, exchanges, ARRAY_SIZE(exchanges));
 	struct custom_system *s = system;
 
 	s->pos = n->pos;
 	/* A file that could not be read was reported already. */
-	if ((yaml__is_text(n) && *n->text) || !reader__table(r, n, &system_table, s))
+	if ((yaml__is_string(n) && *n->text) || !reader__table(r, n, &system_table, s))
 		return;
 	s->has_probe = kinds || yaml__get(n, "leader") || yaml__get(n, "epoch");
 	if (kinds != 1 && (s->has_probe || !s->workload))

@@ -5,37 +5,37 @@
 
 #include <string.h>
 
-bool parse_target_key(struct reader *r, const struct yaml_node *n, enum target_key key,
-		      struct target_selector *t)
+bool parse_target_key(struct reader *r, const struct yaml_node *n, enum selector_key key,
+		      struct selector_query *t)
 {
-	static const char *const expected[N_TARGET_KEYS] = {
-		[TARGET_KEY_PID] = "a process id",
-		[TARGET_KEY_COMM] = "the name of a process, as etcd",
-		[TARGET_KEY_EXE] = "a program, as /usr/bin/etcd or etcd",
-		[TARGET_KEY_ARGS] = "a glob over the arguments, as \"*--name n1*\"",
-		[TARGET_KEY_USER] = "a user, by name or number",
-		[TARGET_KEY_CGROUP] = "a path, as /system.slice/nginx.service",
-		[TARGET_KEY_UNIT] = "a unit or a glob, as nginx.service",
-		[TARGET_KEY_CONTAINER] = "a name or the beginning of an id",
-		[TARGET_KEY_CONTAINER_COMPOSE] = "a service, as PROJECT/SERVICE",
-		[TARGET_KEY_CONTAINER_ID] = "the beginning of an id",
-		[TARGET_KEY_CONTAINER_POD] = "the name of a pod",
-		[TARGET_KEY_POD] = "the name of a pod",
-		[TARGET_KEY_POD_NAMESPACE] = "a namespace of pods",
-		[TARGET_KEY_POD_NODE] = "the name of a node",
-		[TARGET_KEY_POD_NAMESPACES] = "a namespace of pods",
-		[TARGET_KEY_PODS] = "a pod as NAMESPACE/NAME",
-		[TARGET_KEY_POD_DEVICE] = "an interface, as eth0",
-		[TARGET_KEY_POD_CONTAINER] = "the name of a container",
-		[TARGET_KEY_POD_ANNOTATION] = "an annotation as KEY=VALUE",
-		[TARGET_KEY_POD_NODES] = "the name of a node",
-		[TARGET_KEY_POD_NODE_LABEL] = "a label as KEY=VALUE",
-		[TARGET_KEY_POD_PHASE] = "a phase of pods, as Running",
-		[TARGET_KEY_POD_FIELD] = "a field as KEY=VALUE",
-		[TARGET_KEY_NETNS] = "a network namespace: a name, a path or a pid",
-		[TARGET_KEY_CIDR] = "a network, as 10.0.0.0/8",
-		[TARGET_KEY_DEVICE] = "an interface, as eth0",
-		[TARGET_KEY_DEVICE_NETNS] = "a network namespace: a name, a path or a pid",
+	static const char *const expected[N_SELECTOR_KEYS] = {
+		[SELECTOR_KEY_PID] = "a process id",
+		[SELECTOR_KEY_COMM] = "the name of a process, as etcd",
+		[SELECTOR_KEY_EXE] = "a program, as /usr/bin/etcd or etcd",
+		[SELECTOR_KEY_ARGS] = "a glob over the arguments, as \"*--name n1*\"",
+		[SELECTOR_KEY_USER] = "a user, by name or number",
+		[SELECTOR_KEY_CGROUP] = "a path, as /system.slice/nginx.service",
+		[SELECTOR_KEY_UNIT] = "a unit or a glob, as nginx.service",
+		[SELECTOR_KEY_CONTAINER] = "a name or the beginning of an id",
+		[SELECTOR_KEY_CONTAINER_COMPOSE] = "a service, as PROJECT/SERVICE",
+		[SELECTOR_KEY_CONTAINER_ID] = "the beginning of an id",
+		[SELECTOR_KEY_CONTAINER_POD] = "the name of a pod",
+		[SELECTOR_KEY_POD] = "the name of a pod",
+		[SELECTOR_KEY_POD_NAMESPACE] = "a namespace of pods",
+		[SELECTOR_KEY_POD_NODE] = "the name of a node",
+		[SELECTOR_KEY_POD_NAMESPACES] = "a namespace of pods",
+		[SELECTOR_KEY_PODS] = "a pod as NAMESPACE/NAME",
+		[SELECTOR_KEY_POD_DEVICE] = "an interface, as eth0",
+		[SELECTOR_KEY_POD_CONTAINER] = "the name of a container",
+		[SELECTOR_KEY_POD_ANNOTATION] = "an annotation as KEY=VALUE",
+		[SELECTOR_KEY_POD_NODES] = "the name of a node",
+		[SELECTOR_KEY_POD_NODE_LABEL] = "a label as KEY=VALUE",
+		[SELECTOR_KEY_POD_PHASE] = "a phase of pods, as Running",
+		[SELECTOR_KEY_POD_FIELD] = "a field as KEY=VALUE",
+		[SELECTOR_KEY_NETNS] = "a network namespace: a name, a path or a pid",
+		[SELECTOR_KEY_CIDR] = "a network, as 10.0.0.0/8",
+		[SELECTOR_KEY_DEVICE] = "an interface, as eth0",
+		[SELECTOR_KEY_DEVICE_NETNS] = "a network namespace: a name, a path or a pid",
 	};
 	_cleanup_free_ char *text = NULL;
 	struct error err = {0};
@@ -43,14 +43,14 @@ bool parse_target_key(struct reader *r, const struct yaml_node *n, enum target_k
 
 	if (!reader__string(r, n, expected[key], &text))
 		return false;
-	e = target_selector__set(t, key, text, &err);
+	e = selector_query__set(t, key, text, &err);
 	if (e)
 		reader__error(r, n->pos, "%s", err.msg);
 	return !e;
 }
 
 bool parse_target_keys(struct reader *r, const struct yaml_node *n, const struct option_table *keys,
-		       struct target_selector *t)
+		       struct selector_query *t)
 {
 	size_t before = reader__errors(r);
 
@@ -59,45 +59,45 @@ bool parse_target_keys(struct reader *r, const struct yaml_node *n, const struct
 	for (size_t i = 0; i < keys->n; i++) {
 		const struct yaml_node *value = yaml__get(n, keys->v[i].key);
 
-		if (value && keys->v[i].type == OPTION_HANDLED)
-			parse_target_key(r, value, (enum target_key)keys->v[i].id, t);
+		if (value && keys->v[i].type == OPTION_MANUAL)
+			parse_target_key(r, value, (enum selector_key)keys->v[i].id, t);
 	}
 	return reader__errors(r) == before;
 }
 
 /* --- processes -------------------------------------------------------------------------------- */
 
-static const struct option process_options[] = {
-	OPTION("comm", HANDLED, .id = TARGET_KEY_COMM, .like = OPTION_STRING, .example = "etcd",
+static const struct option_def process_options[] = {
+	OPTION("comm", MANUAL, .id = SELECTOR_KEY_COMM, .like = OPTION_STRING, .example = "etcd",
 	       .help = "Name of the process, of at most 15 bytes."),
-	OPTION("pid", HANDLED, .id = TARGET_KEY_PID, .like = OPTION_UINT, .lo = 1, .hi = INT32_MAX,
+	OPTION("pid", MANUAL, .id = SELECTOR_KEY_PID, .like = OPTION_UINT, .lo = 1, .hi = INT32_MAX,
 	       .pattern = "^[0-9]+$", .help = "Process id."),
-	OPTION("exe", HANDLED, .id = TARGET_KEY_EXE, .like = OPTION_STRING,
+	OPTION("exe", MANUAL, .id = SELECTOR_KEY_EXE, .like = OPTION_STRING,
 	       .example = "/usr/bin/etcd", .help = "Program: its path, or the last part of it."),
-	OPTION("args", HANDLED, .id = TARGET_KEY_ARGS, .like = OPTION_STRING,
+	OPTION("args", MANUAL, .id = SELECTOR_KEY_ARGS, .like = OPTION_STRING,
 	       .example = "\"*--name n1*\"",
 	       .help = "Arguments, joined by blanks, as a glob: `*` is any text, `?` one character."),
-	OPTION("user", HANDLED, .id = TARGET_KEY_USER, .like = OPTION_UINT, .hi = UINT32_MAX,
+	OPTION("user", MANUAL, .id = SELECTOR_KEY_USER, .like = OPTION_UINT, .hi = UINT32_MAX,
 	       .pattern = "^.+$", .example = "postgres", .help = "User, by name or number."),
-	FIELD("tree", BOOL, target_selector, tree, .def = "false",
+	FIELD("tree", BOOL, selector_query, tree, .def = "false",
 	      .help = "All descendants of the process too."),
 };
 const struct option_table process_table =
 	KEYS("a process", "What the sockets of processes send and receive. Not in a cluster.",
 	     process_options);
 
-static bool parse_process(struct reader *r, const struct yaml_node *n, struct target_selector *t)
+static bool parse_process(struct reader *r, const struct yaml_node *n, struct selector_query *t)
 {
-	t->kind = TARGET_PROCESS;
-	if (yaml__is_text(n) && n->plain && *n->text &&
+	t->kind = SELECTOR_PROCESS;
+	if (yaml__is_string(n) && n->plain && *n->text &&
 	    strspn(n->text, "0123456789") == strlen(n->text)) {
 		reader__error(r, n->pos,
 			      "`%.32s` is a number; expected {pid: %.32s}, or a name in quotes",
 			      n->text, n->text);
 		return false;
 	}
-	if (yaml__is_text(n))
-		return parse_target_key(r, n, TARGET_KEY_COMM, t);
+	if (yaml__is_string(n))
+		return parse_target_key(r, n, SELECTOR_KEY_COMM, t);
 	if (!parse_target_keys(r, n, &process_table, t))
 		return false;
 	if (t->pid || t->comm || t->exe || t->args || t->user)
@@ -110,15 +110,15 @@ static bool parse_process(struct reader *r, const struct yaml_node *n, struct ta
 
 static void cgroup_subtree(struct reader *r, const struct yaml_node *n, void *obj)
 {
-	struct target_selector *t = obj;
+	struct selector_query *t = obj;
 	bool subtree = true;
 
 	reader__bool(r, n, &subtree);
 	t->exact = !subtree;
 }
 
-static const struct option cgroup_options[] = {
-	OPTION("path", HANDLED, .id = TARGET_KEY_CGROUP, .required = true, .like = OPTION_STRING,
+static const struct option_def cgroup_options[] = {
+	OPTION("path", MANUAL, .id = SELECTOR_KEY_CGROUP, .required = true, .like = OPTION_STRING,
 	       .example = "/system.slice/nginx.service",
 	       .help = "Path from the root of the cgroup tree."),
 	OPTION("subtree", CUSTOM, .parse = cgroup_subtree, .like = OPTION_BOOL, .def = "true",
@@ -127,34 +127,34 @@ static const struct option cgroup_options[] = {
 const struct option_table cgroup_table =
 	KEYS("a cgroup", "Processes of a cgroup. Not in a cluster.", cgroup_options);
 
-static bool parse_cgroup(struct reader *r, const struct yaml_node *n, struct target_selector *t)
+static bool parse_cgroup(struct reader *r, const struct yaml_node *n, struct selector_query *t)
 {
-	t->kind = TARGET_CGROUP;
-	return yaml__is_text(n) ? parse_target_key(r, n, TARGET_KEY_CGROUP, t)
-				: parse_target_keys(r, n, &cgroup_table, t);
+	t->kind = SELECTOR_CGROUP;
+	return yaml__is_string(n) ? parse_target_key(r, n, SELECTOR_KEY_CGROUP, t)
+				  : parse_target_keys(r, n, &cgroup_table, t);
 }
 
-static const struct option container_options[] = {
-	OPTION("name", HANDLED, .id = TARGET_KEY_CONTAINER, .like = OPTION_STRING,
+static const struct option_def container_options[] = {
+	OPTION("name", MANUAL, .id = SELECTOR_KEY_CONTAINER, .like = OPTION_STRING,
 	       .help = "Name of the container, a glob as \"web-*\", a label as KEY=VALUE, or the beginning of its id."),
-	OPTION("compose", HANDLED, .id = TARGET_KEY_CONTAINER_COMPOSE, .like = OPTION_STRING,
+	OPTION("compose", MANUAL, .id = SELECTOR_KEY_CONTAINER_COMPOSE, .like = OPTION_STRING,
 	       .example = "shop/web",
 	       .help = "Service of Compose as PROJECT/SERVICE: all its containers."),
-	OPTION("id", HANDLED, .id = TARGET_KEY_CONTAINER_ID, .like = OPTION_STRING,
+	OPTION("id", MANUAL, .id = SELECTOR_KEY_CONTAINER_ID, .like = OPTION_STRING,
 	       .help = "The beginning of its id."),
-	OPTION("pod", HANDLED, .id = TARGET_KEY_CONTAINER_POD, .like = OPTION_STRING,
+	OPTION("pod", MANUAL, .id = SELECTOR_KEY_CONTAINER_POD, .like = OPTION_STRING,
 	       .help = "Its pod."),
-	OPTION("namespace", HANDLED, .id = TARGET_KEY_POD_NAMESPACE, .like = OPTION_STRING,
+	OPTION("namespace", MANUAL, .id = SELECTOR_KEY_POD_NAMESPACE, .like = OPTION_STRING,
 	       .help = "The namespace of its pod."),
 };
 const struct option_table container_table =
 	KEYS("a container", "A container. Not in a cluster.", container_options);
 
-static bool parse_container(struct reader *r, const struct yaml_node *n, struct target_selector *t)
+static bool parse_container(struct reader *r, const struct yaml_node *n, struct selector_query *t)
 {
-	t->kind = TARGET_CONTAINER;
-	if (yaml__is_text(n))
-		return parse_target_key(r, n, TARGET_KEY_CONTAINER, t);
+	t->kind = SELECTOR_CONTAINER;
+	if (yaml__is_string(n))
+		return parse_target_key(r, n, SELECTOR_KEY_CONTAINER, t);
 	if (!parse_target_keys(r, n, &container_table, t))
 		return false;
 	if (!!yaml__get(n, "name") + !!yaml__get(n, "id") + !!yaml__get(n, "compose") == 1)
@@ -165,8 +165,8 @@ static bool parse_container(struct reader *r, const struct yaml_node *n, struct 
 	return false;
 }
 
-void parse_pod_pairs(struct reader *r, const struct yaml_node *n, enum target_key to,
-		     const char *what, const char *example, struct target_selector *t)
+void parse_pod_pairs(struct reader *r, const struct yaml_node *n, enum selector_key to,
+		     const char *what, const char *example, struct selector_query *t)
 {
 	char found[FOUND_SIZE], expected[96];
 	size_t n_pairs;
@@ -181,13 +181,13 @@ void parse_pod_pairs(struct reader *r, const struct yaml_node *n, enum target_ke
 		struct error err = {0};
 		int e;
 
-		if (!yaml__is_text(value) || strchr(key->text, '=')) {
+		if (!yaml__is_string(value) || strchr(key->text, '=')) {
 			reader__error(r, value->pos, "found %s; expected the value of %s `%.64s`",
 				      reader__found(value, found), what, key->text);
 			continue;
 		}
 		label = xasprintf("%s=%s", key->text, value->text);
-		e = target_selector__set(t, to, label, &err);
+		e = selector_query__set(t, to, label, &err);
 		if (e)
 			reader__error(r, key->pos, "%s", err.msg);
 	}
@@ -195,13 +195,13 @@ void parse_pod_pairs(struct reader *r, const struct yaml_node *n, enum target_ke
 
 void parse_pod_labels(struct reader *r, const struct yaml_node *n, void *obj)
 {
-	parse_pod_pairs(r, n, TARGET_KEY_POD_LABEL, "label", "app: web", obj);
+	parse_pod_pairs(r, n, SELECTOR_KEY_POD_LABEL, "label", "app: web", obj);
 }
 
 /* --- kinds ------------------------------------------------------------------------------------ */
 
 bool parse_target(struct reader *r, const struct yaml_node *n, enum selector_kind kind,
-		  struct target_selector *t)
+		  struct selector_query *t)
 {
 	switch (kind) {
 	case SELECTOR_PROCESS:
@@ -209,21 +209,21 @@ bool parse_target(struct reader *r, const struct yaml_node *n, enum selector_kin
 	case SELECTOR_CGROUP:
 		return parse_cgroup(r, n, t);
 	case SELECTOR_UNIT:
-		t->kind = TARGET_UNIT;
-		return parse_target_key(r, n, TARGET_KEY_UNIT, t);
+		t->kind = SELECTOR_UNIT;
+		return parse_target_key(r, n, SELECTOR_KEY_UNIT, t);
 	case SELECTOR_CONTAINER:
 		return parse_container(r, n, t);
 	case SELECTOR_PODS:
 		return parse_pods(r, n, t);
 	case SELECTOR_NETNS:
-		t->kind = TARGET_NETNS;
-		return parse_target_key(r, n, TARGET_KEY_NETNS, t);
+		t->kind = SELECTOR_NETNS;
+		return parse_target_key(r, n, SELECTOR_KEY_NETNS, t);
 	case SELECTOR_CIDR:
-		t->kind = TARGET_CIDR;
-		return parse_target_key(r, n, TARGET_KEY_CIDR, t);
+		t->kind = SELECTOR_CIDR;
+		return parse_target_key(r, n, SELECTOR_KEY_CIDR, t);
 	case SELECTOR_INTERFACE:
-		t->kind = TARGET_INTERFACE;
-		return parse_target_key(r, n, TARGET_KEY_DEVICE, t);
+		t->kind = SELECTOR_INTERFACE;
+		return parse_target_key(r, n, SELECTOR_KEY_DEVICE, t);
 	case SELECTOR_NODE:
 	case SELECTOR_HOST:
 		break;

@@ -28,8 +28,8 @@ static const char *const connection_words[] = {"keep", "new", NULL};
 
 /* --- retries ---------------------------------------------------------------------------------- */
 
-static const struct option retry_options[] = {
-	FIELD("policy", WORD, retry, policy, .required = true, .words = retry_policies,
+static const struct option_def retry_options[] = {
+	FIELD("policy", ENUM, retry, policy, .required = true, .words = retry_policies,
 	      .unit = "retry policy", .help = "How long to wait before the next attempt."),
 	FIELD("delay", DURATION, retry, delay_ns, .lo = 0, .hi = 3600 * NS_PER_S, .def = "1s",
 	      .help = "With fixed: the time between two attempts."),
@@ -126,7 +126,7 @@ static void read_body(struct reader *r, const struct yaml_node *n, void *text)
 
 static void read_headers(struct reader *r, const struct yaml_node *n, void *http)
 {
-	struct http_load *h = http;
+	struct http_workload *h = http;
 	size_t n_pairs = reader__pairs(r, n, "names of headers with their values");
 
 	for (size_t i = 0; i < n_pairs; i++) {
@@ -171,7 +171,7 @@ void parse_status(struct reader *r, const struct yaml_node *n, unsigned int *ret
 
 static void read_status(struct reader *r, const struct yaml_node *n, void *http)
 {
-	struct http_load *h = http;
+	struct http_workload *h = http;
 
 	parse_status(r, n, &h->status_lo, &h->status_hi);
 }
@@ -188,11 +188,11 @@ static void read_zipf(struct reader *r, const struct yaml_node *n, void *zipf)
 	*(double *)zipf = x;
 }
 
-static const struct option keys_options[] = {
-	FIELD("count", UINT, http_load, keys, .required = true, .lo = 1, .hi = KEYS_MAX,
+static const struct option_def keys_options[] = {
+	FIELD("count", UINT, http_workload, keys, .required = true, .lo = 1, .hi = KEYS_MAX,
 	      .help = "${key} is a number from 0 to one less than this."),
-	FIELD("zipf", CUSTOM, http_load, zipf, .parse = read_zipf, .like = OPTION_NUMBER, .hi = 10,
-	      .pattern = "^ *[0-9]+(\\.[0-9]+)? *$", .def = "0",
+	FIELD("zipf", CUSTOM, http_workload, zipf, .parse = read_zipf, .like = OPTION_NUMBER,
+	      .hi = 10, .pattern = "^ *[0-9]+(\\.[0-9]+)? *$", .def = "0",
 	      .help = "Exponent of Zipf's law for how often each key is used; 0: all equally often."),
 };
 static const struct option_table keys_table =
@@ -262,7 +262,7 @@ static const char *const check_words[] = {
 static void read_endpoint(struct reader *r, const struct yaml_node *n, void *name)
 {
 	if (reader__string(r, n, "an endpoint", name))
-		endpoint_names__find(r, n);
+		endpoint_scope__find(r, n);
 }
 
 static void workload_password(struct reader *r, const struct yaml_node *n, void *login)
@@ -306,7 +306,7 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 		w->check = xstrdup("none");
 }
 
-static const struct option workload_options[] = {
+static const struct option_def workload_options[] = {
 	FIELD("name", STRING, workload, name, .required = true, .hi = NAME_MAX_LEN,
 	      .pattern = NAME_PATTERN, .help = "Its name in reports."),
 	OPTION("system", CUSTOM, .required = true, .parse = workload_system, .like = OPTION_STRING,
@@ -337,11 +337,11 @@ static const struct option workload_options[] = {
 	      .help = "With rabbitmq: the type of the queue."),
 	FIELD("clients", UINT, workload, clients, .lo = 1, .hi = 10000,
 	      .help = "Number of clients. Without it, one for each endpoint."),
-	FIELD("mode", WORD, workload, mode, .words = load_modes, .def = "open",
+	FIELD("mode", ENUM, workload, mode, .words = load_modes, .def = "open",
 	      .help = "Whether operations are due at a fixed rate (open), or a client waits for its answer first (closed)."),
 	FIELD("rate", RATE, workload, rate_per_s, .hi = 100000,
 	      .help = "With mode open: operations of all clients together."),
-	FIELD("arrival", WORD, workload, poisson, .words = arrivals, .def = "even",
+	FIELD("arrival", ENUM, workload, poisson, .words = arrivals, .def = "even",
 	      .help = "With mode open: whether the time between two operations is even or random."),
 	FIELD("think", DURATION, workload, think_ns, .lo = 0, .hi = 3600 * NS_PER_S, .def = "1s",
 	      .help = "With mode closed: mean time that a client waits after an answer."),
@@ -350,7 +350,7 @@ static const struct option workload_options[] = {
 	      .def = "1s", .help = "How long an attempt waits for its answer."),
 	FIELD("retry", CUSTOM, workload, retry, .parse = read_retry, .sub = &retry_table,
 	      .forms = FORM_MAP | FORM_SCALAR),
-	FIELD("connections", WORD, workload, connect_anew, .words = connection_words,
+	FIELD("connections", ENUM, workload, connection_per_attempt, .words = connection_words,
 	      .unit = "kind of connections", .def = "keep",
 	      .help = "With http: whether a client keeps its connection, or makes a new one for each attempt."),
 	FIELD("url", CUSTOM, workload, http.url, .parse = read_url, .like = OPTION_STRING,

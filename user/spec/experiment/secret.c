@@ -9,21 +9,21 @@
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 
-static const struct option ref_options[] = {
-	OPTION("name", HANDLED, .like = OPTION_STRING, .required = true, .example = "db",
+static const struct option_def ref_options[] = {
+	OPTION("name", MANUAL, .like = OPTION_STRING, .required = true, .example = "db",
 	       .help = "Name of the Secret, in the object's namespace."),
-	OPTION("key", HANDLED, .like = OPTION_STRING, .required = true, .example = "password",
+	OPTION("key", MANUAL, .like = OPTION_STRING, .required = true, .example = "password",
 	       .help = "Key in the Secret."),
 };
 static const struct option_table ref_table =
 	KEYS("a key of a Secret", "Where the value is.", ref_options);
 
-static const struct option secret_options[] = {
-	OPTION("secretKeyRef", HANDLED, .sub = &ref_table,
+static const struct option_def secret_options[] = {
+	OPTION("secretKeyRef", MANUAL, .sub = &ref_table,
 	       .help = "In a cluster: the key of a Secret that has it."),
-	OPTION("file", HANDLED, .like = OPTION_STRING, .example = "/run/secrets/db",
+	OPTION("file", MANUAL, .like = OPTION_STRING, .example = "/run/secrets/db",
 	       .help = "On this machine: the file that has it, in its first line."),
-	OPTION("env", HANDLED, .like = OPTION_STRING, .example = "DB_PASSWORD",
+	OPTION("env", MANUAL, .like = OPTION_STRING, .example = "DB_PASSWORD",
 	       .help = "On this machine: the environment variable that has it."),
 };
 const struct option_table secret_table =
@@ -35,7 +35,7 @@ static void parse_local(struct reader *r, const struct yaml_node *n, const char 
 {
 	_cleanup_free_ char *value = NULL;
 
-	if (r->ctx->place != EXPERIMENT_HERE)
+	if (r->ctx->place != EXPERIMENT_LOCAL)
 		reader__error(r, n->pos,
 			      "in a cluster a secret is in a Secret; expected secretKeyRef");
 	else if (reader__string(r, n, "text", &value))
@@ -65,7 +65,7 @@ void parse_secret(struct reader *r, const struct yaml_node *n, char **ret_text, 
 	if (ref && reader__table(r, ref, &ref_table, NULL) && yaml__get(ref, "name") &&
 	    yaml__get(ref, "key") && reader__string(r, yaml__get(ref, "name"), "a name", &name) &&
 	    reader__string(r, yaml__get(ref, "key"), "a key", &key)) {
-		if (r->ctx->place == EXPERIMENT_HERE)
+		if (r->ctx->place == EXPERIMENT_LOCAL)
 			reader__error(r, n->pos,
 				      "Secrets are of a cluster; expected text, file or env");
 		else if (strpbrk(name, "/:?#%") || *name == '.')
@@ -80,7 +80,7 @@ void parse_secret(struct reader *r, const struct yaml_node *n, char **ret_text, 
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref)
 {
 	for (size_t k = 0; k < e->n_roles; k++) {
-		struct role_watch *w = &e->roles[k];
+		struct probe_spec *w = &e->roles[k];
 
 		if (w->password_ref && !i--)
 			return *ret_ref = w->password_ref, (char **)&w->config.password;

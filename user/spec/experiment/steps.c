@@ -7,7 +7,7 @@
 #include <string.h>
 
 struct timing {
-	const struct step *v;
+	const struct experiment_step *v;
 	const json_t *said;
 	int64_t now;
 	struct step_time *ret;
@@ -35,10 +35,10 @@ static int64_t result_at(const struct timing *x, size_t i, int64_t begin, int64_
 	int64_t ms = later(0, earlier(json_integer_value(at), INT64_MAX / NS_PER_MS));
 
 	if (x->v[i].must_pass && !json_is_true(json_object_get(result, "passed")))
-		return x->now == STEP_NOT_YET ? limit : STEP_NOT_YET;
+		return x->now == STEP_TIME_UNKNOWN ? limit : STEP_TIME_UNKNOWN;
 	if (json_is_integer(at))
 		return earlier(later(begin, ms * NS_PER_MS), limit);
-	return limit <= x->now ? limit : STEP_NOT_YET;
+	return limit <= x->now ? limit : STEP_TIME_UNKNOWN;
 }
 
 /* Does part @part of task @task run? */
@@ -50,7 +50,7 @@ static bool is_chosen(const struct timing *x, size_t task, size_t part)
 	json_array_foreach(next, i, name)
 		if (json_is_string(name) && !strcmp(json_string_value(name), x->v[part].name))
 			return true;
-	return x->now == STEP_NOT_YET;
+	return x->now == STEP_TIME_UNKNOWN;
 }
 
 static void leave_out(const struct timing *x, size_t i, int64_t at)
@@ -62,13 +62,13 @@ static void leave_out(const struct timing *x, size_t i, int64_t at)
 /* Set the times of step @i and of its parts. Returns its end. */
 static int64_t time_step(const struct timing *x, size_t i, int64_t begin, int64_t limit)
 {
-	const struct step *s = &x->v[i];
+	const struct experiment_step *s = &x->v[i];
 	int64_t end = begin;
 
-	if (begin != STEP_NOT_YET && s->for_ns)
+	if (begin != STEP_TIME_UNKNOWN && s->for_ns)
 		limit = earlier(limit, begin + s->for_ns);
-	if (begin == STEP_NOT_YET)
-		end = STEP_NOT_YET;
+	if (begin == STEP_TIME_UNKNOWN)
+		end = STEP_TIME_UNKNOWN;
 	else if (s->kind == STEP_WAIT)
 		end = limit;
 	else if (s->kind == STEP_CHECK)
@@ -78,7 +78,7 @@ static int64_t time_step(const struct timing *x, size_t i, int64_t begin, int64_
 	x->ret[i] = (struct step_time){begin, end, limit, false};
 	begin = end;
 	for (size_t k = i + 1; k < i + s->size; k += x->v[k].size) {
-		if (s->kind == STEP_TASK && begin != STEP_NOT_YET && !is_chosen(x, i, k))
+		if (s->kind == STEP_TASK && begin != STEP_TIME_UNKNOWN && !is_chosen(x, i, k))
 			leave_out(x, k, begin);
 		else if (s->kind == STEP_SERIAL)
 			end = time_step(x, k, end, limit);
@@ -86,21 +86,21 @@ static int64_t time_step(const struct timing *x, size_t i, int64_t begin, int64_
 			end = later(end, time_step(x, k, begin, limit));
 	}
 	/* Its time is over, whatever its parts wait for. */
-	if (end != STEP_NOT_YET || (s->size > 1 && limit <= x->now))
+	if (end != STEP_TIME_UNKNOWN || (s->size > 1 && limit <= x->now))
 		end = earlier(end, limit);
 	return x->ret[i].end_ns = end;
 }
 
-void steps__times(const struct step *v, size_t n, const json_t *said, int64_t now,
+void steps__times(const struct experiment_step *v, size_t n, const json_t *said, int64_t now,
 		  struct step_time *ret)
 {
 	const struct timing x = {v, said, now, ret};
 
 	if (n)
-		time_step(&x, 0, 0, STEP_NOT_YET / 4);
+		time_step(&x, 0, 0, STEP_TIME_UNKNOWN / 4);
 }
 
-size_t steps__find(const struct step *v, size_t n, const char *name)
+size_t steps__find(const struct experiment_step *v, size_t n, const char *name)
 {
 	size_t i = 0;
 
@@ -109,7 +109,7 @@ size_t steps__find(const struct step *v, size_t n, const char *name)
 	return i;
 }
 
-void steps__free(struct step *v, size_t n)
+void steps__free(struct experiment_step *v, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
 		free(v[i].name);

@@ -26,7 +26,7 @@ extern const char *const step_kinds[]; /* their names; NULL at the end */
 
 #define STEPS_MAX 1000
 
-struct step {
+struct experiment_step {
 	char *name;
 	enum step_kind kind;
 	size_t size;	/* in the array, it is followed by its parts: size - 1 steps */
@@ -40,30 +40,30 @@ struct step {
 /* A task without `for` ends after this time at the latest. Its parts begin then. */
 #define STEP_TASK_NS (3600 * 1000000000LL)
 
-#define STEP_NOT_YET INT64_MAX
+#define STEP_TIME_UNKNOWN INT64_MAX
 
 /* In run time. A step that is left out has no length. */
 struct step_time {
-	int64_t begin_ns, end_ns; /* STEP_NOT_YET: not known */
-	int64_t limit_ns;	  /* when it ends at the latest, if its beginning is known */
-	bool left_out;		  /* its condition does not hold */
+	int64_t start_ns, end_ns; /* STEP_TIME_UNKNOWN: not known */
+	int64_t deadline_ns;	  /* when it ends at the latest, if its beginning is known */
+	bool skipped;		  /* its condition does not hold */
 };
 
 /*
  * The times of the @n steps @v, as they are known at run time @now. @said has the results of checks
  * and tasks:
  *
- *	{"NAME": {"atMs": 4000, "passed": true}, "NAME": {"atMs": 9000, "next": ["NAME"]}}
+ * 	{"NAME": {"atMs": 4000, "passed": true}, "NAME": {"atMs": 9000, "next": ["NAME"]}}
  *
- * atMs is run time in ms. `next` lists the parts of a task that run. With @now == STEP_NOT_YET, the
- * latest possible times.
+ * atMs is run time in ms. `next` lists the parts of a task that run. With @now ==
+ * STEP_TIME_UNKNOWN, the latest possible times.
  */
-void steps__times(const struct step *v, size_t n, const json_t *said, int64_t now,
+void steps__times(const struct experiment_step *v, size_t n, const json_t *said, int64_t now,
 		  struct step_time *ret);
 
 /* The index of the step called @name; @n: there is none. */
-size_t steps__find(const struct step *v, size_t n, const char *name);
+size_t steps__find(const struct experiment_step *v, size_t n, const char *name);
 
-void steps__free(struct step *v, size_t n);
+void steps__free(struct experiment_step *v, size_t n);
 
 #endif

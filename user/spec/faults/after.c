@@ -21,7 +21,7 @@ static void after_match(struct reader *r, const struct yaml_node *n, void *match
 			"an event of packets goes by what each packet is; expected `match` without connections, requests, http, after, nth and first");
 }
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("leader_change", STRING, after, leader_change, .example = "redis-main",
 	      .help = "Another node leads this resource of `observe: roles:`."),
 	FIELD("writes", UINT, after, writes, .lo = 1, .hi = UINT32_MAX, .example = "1000",
@@ -32,9 +32,9 @@ static const struct option options[] = {
 	      .help = "With `packets`: only these."),
 	FIELD("fault", STRING, after, fault, .example = "cut",
 	      .help = "Another fault, which stands before this one, has ended."),
-	FIELD("ends", DURATION, after, ends_ns, .hi = TIME_MAX, .example = "2s",
+	FIELD("ends", DURATION, after, after_end_ns, .hi = TIME_MAX, .example = "2s",
 	      .help = "With `fault`: how long after its end."),
-	FIELD("begins", DURATION, after, begins_ns, .hi = TIME_MAX, .example = "2s",
+	FIELD("begins", DURATION, after, after_start_ns, .hi = TIME_MAX, .example = "2s",
 	      .help = "With `fault`: how long after its beginning, instead of its end."),
 	FIELD("step", STRING, after, step, .example = "cut",
 	      .help = "This step of `steps` has begun. The fault ends with it."),
@@ -50,7 +50,7 @@ void after__parse(struct reader *r, const struct yaml_node *n, void *after)
 {
 	struct after *a = after;
 
-	*a = (struct after){.begins_ns = -1, .ends_ns = -1, .match = MATCH_ALL};
+	*a = (struct after){.after_start_ns = -1, .after_end_ns = -1, .match = MATCH_ALL};
 	if (!reader__table(r, n, &after__options, a))
 		return;
 	a->set = true;
@@ -97,7 +97,9 @@ int after__compile(const struct fault *f, struct chaos_trigger *ret, struct erro
 
 int64_t after__delay(const struct after *a)
 {
-	return a->begins_ns >= 0 ? a->begins_ns : a->ends_ns >= 0 ? a->ends_ns : a->wait_ns;
+	return a->after_start_ns >= 0 ? a->after_start_ns
+	       : a->after_end_ns >= 0 ? a->after_end_ns
+				      : a->wait_ns;
 }
 
 const char *fault__event(const struct fault *f, char *buf, size_t size)
@@ -111,7 +113,8 @@ const char *fault__event(const struct fault *f, char *buf, size_t size)
 	if (a->leader_change)
 		text__add(&t, "another leader of %s", a->leader_change);
 	else if (a->fault)
-		text__add(&t, "the %s of %s", a->begins_ns >= 0 ? "beginning" : "end", a->fault);
+		text__add(&t, "the %s of %s", a->after_start_ns >= 0 ? "beginning" : "end",
+			  a->fault);
 	else if (a->step)
 		text__add(&t, "the beginning of step %s", a->step);
 	else if (a->writes)

@@ -4,7 +4,7 @@
 
 #define AHEAD_MAX (100LL * 365 * 24 * 3600 * 1000000000)
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("ahead", DURATION, clock_fault, ahead_ns, .lo = 1, .hi = AHEAD_MAX, .example = "1h",
 	      .help = "How far the clock jumps ahead."),
 	FIELD("behind", DURATION, clock_fault, behind_ns, .lo = 1, .hi = AHEAD_MAX,

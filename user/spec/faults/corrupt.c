@@ -3,12 +3,12 @@
 
 static const char *const kinds[] = {"detected", "silent", NULL};
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, corrupt, probability.p, .required = true,
 	      .help = "Share of the packets in which a bit is changed."),
 	FIELD("correlation", FRACTION, corrupt, probability.correlation, .def = "0%",
 	      .help = "Correlation with the packet before it."),
-	FIELD("kind", WORD, corrupt, kind, .words = kinds, .unit = "kind of corruption",
+	FIELD("kind", ENUM, corrupt, kind, .words = kinds, .unit = "kind of corruption",
 	      .def = "detected",
 	      .help = "Whether the checksum shows it (detected) or applications see it (silent)."),
 };
@@ -35,7 +35,7 @@ const struct fault_type fault_type__corrupt = {
 	.compile = compile,
 	.forms = {{NULL, NULL, "P [CORRELATION]", {"probability", "correlation"}}},
 	.flags = {"correlation", "kind"},
-	.old_flags = {{"silent", "kind", "silent"}},
+	.legacy_flags = {{"silent", "kind", "silent"}},
 	.examples = {{"one bit; the checksum finds it", "corrupt 0.1% --from netns:a --to netns:b"},
 		     {"the checksum is corrected; the application gets the wrong byte",
 		      "corrupt 0.1% --kind silent --from netns:a --to netns:b"}},

@@ -24,20 +24,20 @@ static const char *const distributions[] = {
 };
 static const char *const orders[] = {"free", "keep", NULL};
 
-static const struct option options[] = {
-	FIELD("latency", SPAN, delay, latency_ns, .hi = HORIZON_NS,
+static const struct option_def options[] = {
+	FIELD("latency", DURATION_RAMP, delay, latency_ns, .hi = HORIZON_NS,
 	      .help = "How long a packet is held."),
-	FIELD("jitter", SPAN, delay, jitter_ns, .hi = HORIZON_NS, .def = "0s",
+	FIELD("jitter", DURATION_RAMP, delay, jitter_ns, .hi = HORIZON_NS, .def = "0s",
 	      .help = "Spread around the latency."),
 	FIELD("correlation", FRACTION, delay, correlation, .def = "0%",
 	      .help = "Correlation with the packet before it."),
-	FIELD("distribution", WORD, delay, distribution, .words = distributions, .def = "uniform",
+	FIELD("distribution", ENUM, delay, distribution, .words = distributions, .def = "uniform",
 	      .help = "Distribution of the jitter."),
 	FIELD("table", STRING, delay, table_file, .example = "wan.dist",
 	      .help = "File with a distribution in netem's .dist format."),
-	FIELD("order", WORD, delay, order, .words = orders, .def = "free",
+	FIELD("order", ENUM, delay, order, .words = orders, .def = "free",
 	      .help = "Whether jitter may reorder packets (free) or not (keep)."),
-	OPTION("matrix", HANDLED, .forms = FORM_NAMED | FORM_MAP,
+	OPTION("matrix", MANUAL, .forms = FORM_NAMED | FORM_MAP,
 	       .example = "{eu: {us: 90ms, ap: 160ms}, us: {ap: 120ms}}",
 	       .help = "Instead of `latency`, `from` and `to`: the latency from each endpoint to each other one. If only one direction is given, it applies to both. A latency from an endpoint to itself applies between its members."),
 };

@@ -4,8 +4,8 @@
 
 static const char *const states[] = {"full", "errors", NULL};
 
-static const struct option options[] = {
-	OPTION("state", WORD, .words = states, .unit = "state", .required = true,
+static const struct option_def options[] = {
+	OPTION("state", ENUM, .words = states, .unit = "state", .required = true,
 	       .help = "What is wrong with the disk. `full`: it has no free space. `errors`: nothing can be saved, fsync() fails with EIO."),
 };
 

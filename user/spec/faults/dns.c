@@ -69,7 +69,7 @@ static void read_answer(struct reader *r, const struct yaml_node *n, void *obj)
 		reader__hint(r, text, answer_words, ARRAY_SIZE(codes), hint));
 }
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	OPTION("name", CUSTOM, .parse = read_name, .like = OPTION_STRING, .required = true,
 	       .example = "\"*.example.org\"",
 	       .help = "The name that is asked for; `*` stands for any text. With search domains, `db` is asked for as db.example.org first. Queries in TLS or HTTPS are not seen."),
@@ -139,10 +139,10 @@ const struct fault_type fault_type__dns = {
 	.compile = compile,
 	.forms = {{NULL, NULL, "timeout|nxdomain|servfail|refused|ADDRESS", {"answer"}}},
 	.flags = {"name", "answer"},
-	.old_flags = {{"timeout", "answer", "timeout"},
-		      {"nxdomain", "answer", "nxdomain"},
-		      {"servfail", "answer", "servfail"},
-		      {"refused", "answer", "refused"}},
+	.legacy_flags = {{"timeout", "answer", "timeout"},
+			 {"nxdomain", "answer", "nxdomain"},
+			 {"servfail", "answer", "servfail"},
+			 {"refused", "answer", "refused"}},
 	.examples = {{"queries for a name get an error, no answer (`timeout`) or an address",
 		      "dns nxdomain --name '*.example.org' --from netns:a"},
 		     {"a late answer", "dns delay 2s --name '*.example.org' --from netns:a"}},

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, duplicate, probability.p, .required = true,
 	      .help = "Share of the packets that are sent twice."),
 	FIELD("correlation", FRACTION, duplicate, probability.correlation, .def = "0%",

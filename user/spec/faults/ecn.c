@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, ecn, probability.p, .def = "100%",
 	      .help = "Share of the ECN-capable packets that are marked."),
 };

@@ -3,7 +3,7 @@
 #include "spec/faults/after.h"
 #include "spec/faults/fault_type.h"
 #include "spec/faults/match.h"
-#include "spec/faults/sets.h"
+#include "spec/faults/endpoint_set.h"
 #include "lib/cleanup.h"
 #include "lib/units.h"
 
@@ -40,11 +40,11 @@ const char *fault__list(char *buf, size_t size)
 void fault__reset(struct fault *f)
 {
 	for (size_t i = 0; i < f->partition.n_groups; i++)
-		name_set__reset(&f->partition.groups[i]);
+		endpoint_set__reset(&f->partition.groups[i]);
 	free(f->partition.groups);
-	name_set__reset(&f->from);
-	name_set__reset(&f->to);
-	name_set__reset(&f->except);
+	endpoint_set__reset(&f->from);
+	endpoint_set__reset(&f->to);
+	endpoint_set__reset(&f->except);
 	match__reset(&f->match);
 	after__reset(&f->after);
 	free(f->only_if.resource);
@@ -58,7 +58,7 @@ void fault__reset(struct fault *f)
 	*f = (struct fault){0};
 }
 
-bool fault__is_called(const struct fault *f, const char *name)
+bool fault__has_name(const struct fault *f, const char *name)
 {
 	const size_t n = strlen(name);
 

@@ -32,7 +32,7 @@ struct probability {
 };
 
 /* A set of endpoints: given by name, or chosen at random with the seed of the experiment. */
-struct name_set {
+struct endpoint_set {
 	char **names;
 	size_t n;
 };
@@ -48,7 +48,7 @@ enum partition_kind {
 
 struct partition {
 	enum partition_kind kind;
-	struct name_set *groups;
+	struct endpoint_set *groups;
 	size_t n_groups;
 	bool l2; /* ARP and neighbour discovery too, as with a cable that is pulled out */
 };
@@ -231,8 +231,8 @@ struct fault {
 	/* instead of every_ns: on and off in turn, for random times in the ranges */
 	struct flap flap;
 
-	struct name_set from, to; /* empty = everyone; not with a partition */
-	struct name_set except;	  /* packets from or to these are not touched */
+	struct endpoint_set from, to; /* empty = everyone; not with a partition */
+	struct endpoint_set except;   /* packets from or to these are not touched */
 	enum direction direction;
 	struct match match;
 
@@ -249,9 +249,10 @@ struct fault {
 		unsigned int writes;
 		unsigned int packets; /* packets that match, on the fault's edges */
 		struct match match;
-		char *step;			     /* of `steps` */
-		char *fault;			     /* as fault__is_called() */
-		int64_t begins_ns, ends_ns, wait_ns; /* how long after it; -1: not given */
+		char *step;  /* of `steps` */
+		char *fault; /* as fault__has_name() */
+		int64_t after_start_ns, after_end_ns,
+			wait_ns;   /* how long after it; -1: not given */
 		int64_t within_ns; /* time from at_ns in which the event must come; 0: any time */
 	} after;		   /* the fault begins after this event */
 
@@ -284,7 +285,7 @@ void fault__reset(struct fault *f); /* free what it owns and zero it */
  * True if @name is the name of @f in the experiment file. A fault for a role becomes several
  * faults, which are called NAME-ENDPOINT.
  */
-bool fault__is_called(const struct fault *f, const char *name);
+bool fault__has_name(const struct fault *f, const char *name);
 
 /* The keys of the types: those of enum chaos_fault_type, then of enum process_fault_type. */
 extern const char *const fault_keys[FAULT_TYPES];
@@ -307,7 +308,7 @@ json_t *fault__types_json(const struct fault *f);
 bool match__is_any(const struct match *m);
 
 /* True if the fault is from one endpoint to itself: between its members. */
-static inline bool fault__is_among(const struct fault *f)
+static inline bool fault__is_intra_endpoint(const struct fault *f)
 {
 	return f->from.n == 1 && f->to.n == 1 && f->from.names[0] && f->to.names[0] &&
 	       !strcmp(f->from.names[0], f->to.names[0]);

@@ -15,7 +15,7 @@ enum {
 	FAULT_VALUES_MAX = 5,
 	FAULT_FORMS_MAX = 4,
 	FAULT_FLAGS_MAX = 6,
-	FAULT_OLD_FLAGS_MAX = 4,
+	FAULT_LEGACY_FLAGS_MAX = 4,
 	FAULT_EXAMPLES_MAX = 7
 };
 
@@ -27,18 +27,18 @@ struct fault_form {
 	const char *usage;		      /* of the values: "P [CORRELATION]" */
 	const char *values[FAULT_VALUES_MAX]; /* options that they set */
 	/*
-	 * As in netem, these values (one bit for each) are written as 1 - x. With @second_follows,
-	 * a missing second value is 1 - the first one.
+	 * As in netem, these values (one bit for each) are written as 1 - x. With
+	 * @complement_second, a missing second value is 1 - the first one.
 	 */
 	unsigned int complements;
-	bool second_follows;
+	bool complement_second;
 };
 
 /*
  * An older name of --option. It is accepted, but not documented. With a value, it can also stand
  * after the fault's name: "dns nxdomain".
  */
-struct fault_old_flag {
+struct fault_legacy_flag {
 	const char *flag, *option;
 	const char *value; /* what the flag stands for; NULL: the flag takes a value */
 };
@@ -83,10 +83,10 @@ struct fault_type {
 
 	struct fault_form forms[FAULT_FORMS_MAX];
 	const char *flags[FAULT_FLAGS_MAX]; /* options that are --flags too */
-	struct fault_old_flag old_flags[FAULT_OLD_FLAGS_MAX];
+	struct fault_legacy_flag legacy_flags[FAULT_LEGACY_FLAGS_MAX];
 	struct fault_example examples[FAULT_EXAMPLES_MAX];
 	/* a type that it needs (chaos_fault_bit); it also gets that type's flags */
-	unsigned int brings;
+	unsigned int implies;
 };
 
 #define X(NAME, key, ...) extern const struct fault_type fault_type__##key;

@@ -67,7 +67,7 @@ static void read_header(struct reader *r, const struct yaml_node *n, void *obj)
 		"is not a valid header; expected its name, or `Name: value` with one `*` at most, at the end");
 }
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	OPTION("method", CUSTOM, .parse = read_method, .like = OPTION_STRING, .example = "GET",
 	       .help = "The method."),
 	OPTION("path", CUSTOM, .parse = read_path, .like = OPTION_STRING, .example = "\"/api/*\"",
@@ -101,7 +101,7 @@ void http__parse(struct reader *r, const struct yaml_node *n, void *match)
 	const char *text = n->text;
 
 	h->set = true;
-	if (!yaml__is_text(n)) {
+	if (!yaml__is_string(n)) {
 		reader__table(r, n, &http__options, h);
 		return;
 	}

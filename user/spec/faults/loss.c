@@ -11,36 +11,36 @@
 /* --- options ---------------------------------------------------------------------------------- */
 
 /* h and k have defaults, so that p and r alone are Gilbert's model. */
-static const struct option gemodel_options[] = {
+static const struct option_def gemodel_options[] = {
 	FIELD("p", PROBABILITY, loss, p, .required = true,
 	      .help = "Probability to go from the good state to the bad one, for each packet."),
 	FIELD("r", PROBABILITY, loss, r, .required = true,
 	      .help = "Probability to go from the bad state to the good one, for each packet."),
-	FIELD("h", SHARE, loss, h, .def = "0%",
+	FIELD("h", RATIO, loss, h, .def = "0%",
 	      .help = "Share of the packets that are delivered in the bad state."),
-	FIELD("k", SHARE, loss, k, .def = "100%",
+	FIELD("k", RATIO, loss, k, .def = "100%",
 	      .help = "Share of the packets that are delivered in the good state."),
 };
 static const struct option_table gemodel =
 	KEYS("a Gilbert-Elliott model",
 	     "Losses by a Gilbert-Elliott model with a good and a bad state.", gemodel_options);
 
-static const struct option state_options[] = {
-	FIELD("p13", SHARE, loss, p13, .required = true,
+static const struct option_def state_options[] = {
+	FIELD("p13", RATIO, loss, p13, .required = true,
 	      .help = "From state 1 (delivered) to state 3 (a burst of losses)."),
-	FIELD("p31", SHARE, loss, p31, .required = true,
+	FIELD("p31", RATIO, loss, p31, .required = true,
 	      .help = "From state 3 (a burst of losses) to state 1 (delivered)."),
-	FIELD("p32", SHARE, loss, p32, .def = "0%",
+	FIELD("p32", RATIO, loss, p32, .def = "0%",
 	      .help = "From state 3 (a burst of losses) to state 2 (delivered in a burst)."),
-	FIELD("p23", SHARE, loss, p23, .def = "100%",
+	FIELD("p23", RATIO, loss, p23, .def = "100%",
 	      .help = "From state 2 (delivered in a burst) to state 3 (a burst of losses)."),
-	FIELD("p14", SHARE, loss, p14, .def = "0%",
+	FIELD("p14", RATIO, loss, p14, .def = "0%",
 	      .help = "From state 1 (delivered) to state 4 (one packet lost)."),
 };
 static const struct option_table state =
 	KEYS("a model of four states", "Losses by netem's model of four states.", state_options);
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, loss, probability.p,
 	      .help = "Share of the packets that are lost."),
 	FIELD("correlation", FRACTION, loss, probability.correlation, .def = "0%",
@@ -50,8 +50,8 @@ static const struct option options[] = {
 	OPTION("gemodel", TABLE, .sub = &gemodel),
 	FIELD("p", PROBABILITY, loss, p, .help = "The same as gemodel.p."),
 	FIELD("r", PROBABILITY, loss, r, .help = "The same as gemodel.r."),
-	FIELD("h", SHARE, loss, h, .help = "The same as gemodel.h."),
-	FIELD("k", SHARE, loss, k, .help = "The same as gemodel.k."),
+	FIELD("h", RATIO, loss, h, .help = "The same as gemodel.h."),
+	FIELD("k", RATIO, loss, k, .help = "The same as gemodel.k."),
 	OPTION("state", TABLE, .sub = &state),
 	FIELD("every", UINT, loss, every, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
 	      .help = "Every Nth packet of an edge is lost."),
@@ -337,7 +337,7 @@ const struct fault_type fault_type__loss = {
 		   true}},
 	.flags = {"correlation", "burst"},
 	/* --nth and --first of the match do the same */
-	.old_flags = {{"every", "every"}, {"first-n", "first"}},
+	.legacy_flags = {{"every", "every"}, {"first-n", "first"}},
 	.examples = {{"packets are lost at random", "loss 1% --from netns:a --to netns:b"},
 		     {"each loss makes the next more probable",
 		      "loss 1% 25% --from netns:a --to netns:b"},

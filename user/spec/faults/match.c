@@ -132,7 +132,7 @@ static void match_state(struct reader *r, const struct yaml_node *n, void *state
 /* Read a share of @what. The choice is made once for each of them. */
 static void match_share(struct reader *r, const struct yaml_node *n, const char *what, double *ret)
 {
-	const struct option share = OPTION(what, PROBABILITY);
+	const struct option_def share = OPTION(what, PROBABILITY);
 	struct ramp m;
 
 	if (!reader__ramp(r, n, &share, &m))
@@ -175,7 +175,7 @@ static void match_requests(struct reader *r, const struct yaml_node *n, void *ma
 	match_share(r, n, "requests", &http->share);
 }
 
-static const struct option not_options[] = {
+static const struct option_def not_options[] = {
 	FIELD("ports", CUSTOM, match, not_ports, .parse = parse_ports, PORTS_VALUE,
 	      .example = "[22, 8080]", .help = "Ports of services, on either side."),
 };
@@ -183,7 +183,7 @@ static const struct option_table not_table = KEYS(
 	"a `not`", "All packets except those on these ports. Packets without ports are included.",
 	not_options);
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("proto", CUSTOM, match, proto, .parse = parse_proto, PROTO_VALUE,
 	      .help = "Protocol: " PARSE_PROTOS "."),
 	FIELD("ports", CUSTOM, match, ports, .parse = parse_ports, PORTS_VALUE,

@@ -5,7 +5,7 @@
 #define MTU_MIN 68
 #define MTU_MAX 65535
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("size", SIZE, mtu, bytes, .required = true, .lo = MTU_MIN, .hi = MTU_MAX,
 	      .example = "1400", .help = "Length of the longest IP packet that passes."),
 	FIELD("icmp", BOOL, mtu, icmp, .def = "false",

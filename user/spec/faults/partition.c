@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
-#include "spec/faults/sets.h"
+#include "spec/faults/endpoint_set.h"
 #include "lib/cleanup.h"
 
 #include <string.h>
@@ -12,7 +12,7 @@ static void add_group(struct reader *r, const struct yaml_node *n, void *partiti
 {
 	struct partition *p = partition;
 
-	name_set__parse(r, n, true, ARRAY_ADD(p->groups, p->n_groups));
+	endpoint_set__parse(r, n, true, ARRAY_ADD(p->groups, p->n_groups));
 }
 
 /* A list of sets, at least two and at most @max. */
@@ -49,15 +49,15 @@ static void read_many(struct reader *r, const struct yaml_node *n, void *partiti
 static void fill_bridge(struct reader *r, const struct yaml_node *n, struct partition *p)
 {
 	const struct yaml_node *of = yaml__get(n, "of");
-	struct name_set rest = {0};
+	struct endpoint_set rest = {0};
 	size_t findings = reader__errors(r);
 
 	if (of) {
-		name_set__parse(r, of, true, &rest);
+		endpoint_set__parse(r, of, true, &rest);
 	} else {
 		for (size_t i = 0; i < r->endpoints->n_default; i++) {
 			if (!r->endpoints->used[i])
-				name_set__add(r, &rest, i);
+				endpoint_set__add(r, &rest, i);
 		}
 	}
 	if (rest.n < 2 && reader__errors(r) == findings)
@@ -65,53 +65,53 @@ static void fill_bridge(struct reader *r, const struct yaml_node *n, struct part
 			      "a bridge between %zu other endpoints; expected at least two",
 			      rest.n);
 	for (size_t half = 0; half < 2; half++) {
-		struct name_set *group = ARRAY_ADD(p->groups, p->n_groups);
+		struct endpoint_set *group = ARRAY_ADD(p->groups, p->n_groups);
 		size_t from = half ? rest.n / 2 : 0, to = half ? rest.n : rest.n / 2;
 
 		for (size_t i = from; i < to; i++)
 			*ARRAY_ADD(group->names, group->n) = TAKE_PTR(rest.names[i]);
 	}
-	name_set__reset(&rest);
+	endpoint_set__reset(&rest);
 }
 
 static void read_ring(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct partition *p = obj;
-	struct name_set *group = ARRAY_ADD(p->groups, p->n_groups);
+	struct endpoint_set *group = ARRAY_ADD(p->groups, p->n_groups);
 	size_t findings = reader__errors(r);
 
 	if (yaml__is(n, "all")) {
 		for (size_t i = 0; i < r->endpoints->n_default; i++)
-			name_set__add(r, group, i);
+			endpoint_set__add(r, group, i);
 	} else {
-		name_set__parse(r, n, true, group);
+		endpoint_set__parse(r, n, true, group);
 	}
 	if (group->n < RING_MIN && reader__errors(r) == findings)
 		reader__error(r, n->pos, "a ring of %zu; expected at least %d endpoints", group->n,
 			      RING_MIN);
 }
 
-static const struct option simplex_options[] = {
-	OPTION("from", CUSTOM, .required = true, .parse = add_group, .sub = &name_set__options,
-	       .forms = NAME_SET_FORMS, .help = "Endpoints whose packets are dropped."),
-	OPTION("to", CUSTOM, .required = true, .parse = add_group, .sub = &name_set__options,
-	       .forms = NAME_SET_FORMS, .help = "Endpoints that do not get these packets."),
+static const struct option_def simplex_options[] = {
+	OPTION("from", CUSTOM, .required = true, .parse = add_group, .sub = &endpoint_set__options,
+	       .forms = ENDPOINT_SET_FORMS, .help = "Endpoints whose packets are dropped."),
+	OPTION("to", CUSTOM, .required = true, .parse = add_group, .sub = &endpoint_set__options,
+	       .forms = ENDPOINT_SET_FORMS, .help = "Endpoints that do not get these packets."),
 };
 static const struct option_table simplex =
 	KEYS("a simplex", "One way is cut, the way back is open.", simplex_options);
 
-#define SET(k, h, ...)                                                                     \
-	OPTION(k, CUSTOM, .sub = &name_set__options, .forms = NAME_SET_FORMS, .help = (h), \
+#define SET(k, h, ...)                                                                             \
+	OPTION(k, CUSTOM, .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS, .help = (h), \
 	       __VA_ARGS__)
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	SET("isolate", "These endpoints reach nobody else.", .parse = add_group),
-	OPTION("halves", CUSTOM, .parse = read_halves, .sub = &name_set__options,
-	       .forms = NAME_SET_FORMS | FORM_EACH, .items_min = 2, .items_max = 2,
+	OPTION("halves", CUSTOM, .parse = read_halves, .sub = &endpoint_set__options,
+	       .forms = ENDPOINT_SET_FORMS | FORM_EACH, .items_min = 2, .items_max = 2,
 	       .example = "[[a], [b, c]]", .help = "Two sets that do not reach each other."),
-	OPTION("groups", CUSTOM, .parse = read_many, .sub = &name_set__options,
-	       .forms = NAME_SET_FORMS | FORM_EACH, .items_min = 2, .example = "[[a], [b], [c]]",
-	       .help = "Sets that do not reach each other."),
+	OPTION("groups", CUSTOM, .parse = read_many, .sub = &endpoint_set__options,
+	       .forms = ENDPOINT_SET_FORMS | FORM_EACH, .items_min = 2,
+	       .example = "[[a], [b], [c]]", .help = "Sets that do not reach each other."),
 	SET("bridge",
 	    "These endpoints reach all others. The others form two halves that do not reach each other.",
 	    .parse = add_group),
@@ -119,7 +119,7 @@ static const struct option options[] = {
 	    "Each of these endpoints reaches a majority, but no two reach the same majority.",
 	    .parse = read_ring),
 	OPTION("simplex", TABLE, .sub = &simplex),
-	OPTION("of", HANDLED, .sub = &name_set__options, .forms = NAME_SET_FORMS,
+	OPTION("of", MANUAL, .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
 	       .help = "With `bridge`: the endpoints that it divides."),
 	FIELD("l2", BOOL, partition, l2, .def = "false",
 	      .help = "Drop ARP and neighbour discovery too, as if a cable was pulled out."),

@@ -11,8 +11,8 @@
 		FIELD("container", STRING, process_fault, container, .hi = 63, .example = "app", \
 		      .help = "Only processes of this container of a pod. Without it, of all.")
 
-static const struct option options[] = {WHOSE};
-static const struct option kill_options[] = {
+static const struct option_def options[] = {WHOSE};
+static const struct option_def kill_options[] = {
 	WHOSE,
 	FIELD("delete", BOOL, process_fault, delete_pods, .def = "false",
 	      .help = "In a cluster: delete the pods, as `kubectl delete pod` does. Their controllers make new ones."),

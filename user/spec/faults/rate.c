@@ -38,7 +38,7 @@ static void read_queue(struct reader *r, const struct yaml_node *n, void *obj)
 		"is not a valid queue; expected bytes, as in 64kb, or the time that the rate takes for them, as in 50ms");
 }
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("bandwidth", BANDWIDTH, rate_limit, bytes_per_s, .required = true,
 	      .help = "Bits a second that pass."),
 	FIELD("burst", CUSTOM, rate_limit, burst_bytes, .parse = read_burst, .like = OPTION_SIZE,

@@ -3,10 +3,10 @@
 
 static const char *const kinds[] = {"port", "host", "net", "prohibited", NULL};
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, reject, probability.p, .def = "100%",
 	      .help = "Share of the packets that are rejected."),
-	FIELD("with", WORD, reject, kind, .words = kinds, .unit = "reason of a rejection",
+	FIELD("with", ENUM, reject, kind, .words = kinds, .unit = "reason of a rejection",
 	      .def = "port", .help = "What the ICMP error calls unreachable."),
 };
 

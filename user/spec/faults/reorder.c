@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, reorder, probability.p, .required = true,
 	      .help = "Share of the packets that are not delayed."),
 	FIELD("correlation", FRACTION, reorder, probability.correlation, .def = "0%",
@@ -45,7 +45,7 @@ const struct fault_type fault_type__reorder = {
 	.compile = compile,
 	.forms = {{NULL, NULL, "P [CORRELATION]", {"probability", "correlation"}}},
 	.flags = {"correlation", "gap"},
-	.brings = CHAOS_BIT_DELAY,
+	.implies = CHAOS_BIT_DELAY,
 	.examples = {{"some packets are not delayed",
 		      "reorder 25% 50% --gap 5 --latency 10ms --from netns:a --to netns:b"}},
 };

@@ -6,12 +6,12 @@
 static const char *const ends[] = {"both", "sender", "receiver", NULL};
 static const char *const per[] = {"connection", "packet", NULL};
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, reset, probability.p, .def = "100%",
 	      .help = "Share of the TCP connections that are reset."),
-	FIELD("ends", WORD, reset, ends, .words = ends, .unit = "end of a connection",
+	FIELD("ends", ENUM, reset, ends, .words = ends, .unit = "end of a connection",
 	      .def = "both", .help = "Which ends of the connection get the reset."),
-	FIELD("per", WORD, reset, per, .words = per, .unit = "thing to draw", .def = "connection",
+	FIELD("per", ENUM, reset, per, .words = per, .unit = "thing to draw", .def = "connection",
 	      .help = "Whether the probability is drawn once for each connection, or for each packet."),
 };
 

@@ -5,7 +5,7 @@ struct ttl {
 	struct ramp hops;
 };
 
-static const struct option options[] = {
+static const struct option_def options[] = {
 	FIELD("hops", NUMBER, ttl, hops, .required = true, .lo = 1, .hi = 255, .unit = "hops",
 	      .example = "5", .help = "The TTL that packets get: how many hops they still go."),
 };

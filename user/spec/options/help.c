@@ -12,7 +12,7 @@ enum { COLUMNS = 80 };
 /* --- which keys there are --------------------------------------------------------------------- */
 
 struct key {
-	const struct option *o;
+	const struct option_def *o;
 	char path[160];
 };
 
@@ -30,7 +30,7 @@ static struct key *list_keys(const struct option_table *t, size_t *ret_n)
 		snprintf(prefix, sizeof(prefix), "%s%s", path, *path ? "." : "");
 		keys = xreallocarray(keys, n + t->n, sizeof(*keys));
 		for (size_t i = 0; i < t->n; i++) {
-			if (t->v[i].type == OPTION_LATER)
+			if (t->v[i].type == OPTION_UNSUPPORTED)
 				continue;
 			keys[n].o = &t->v[i];
 			if (snprintf(keys[n].path, sizeof(keys[n].path), "%s%s", prefix,
@@ -73,21 +73,21 @@ static const struct {
 	[OPTION_UINT] = {" A number", format_integer},
 	[OPTION_PORT] = {" A port"},
 	[OPTION_DURATION] = {" A time", units__format_duration},
-	[OPTION_SPAN] = {" A time", units__format_duration, ", or a ramp as 0ms..100ms"},
+	[OPTION_DURATION_RAMP] = {" A time", units__format_duration, ", or a ramp as 0ms..100ms"},
 	[OPTION_PROBABILITY] = {" A probability as 5%, or a ramp as 1%..5%"},
-	[OPTION_SHARE] = {" A probability as 5%, or a ramp as 1%..5%"},
+	[OPTION_RATIO] = {" A probability as 5%, or a ramp as 1%..5%"},
 	[OPTION_FRACTION] = {" A share from 0% to below 100%"},
 	[OPTION_BANDWIDTH] =
 		{" Bits a second as 10mbit, bytes a second as 1mbps, or a ramp as 10mbit..1mbit"},
 	[OPTION_SIZE] = {" Bytes", format_bytes},
 	[OPTION_NUMBER] = {" A number", format_integer, ", or a ramp as 2..10"},
 	[OPTION_RATE] = {" A rate as 100/s"},
-	[OPTION_LATER] = {NULL},
+	[OPTION_UNSUPPORTED] = {NULL},
 };
 
-static void put_value(struct text *t, const struct option *o)
+static void put_value(struct text *t, const struct option_def *o)
 {
-	const enum option_type type = option__looks(o);
+	const enum option_type type = option__value_type(o);
 	char lo[32], hi[32];
 
 	/* the help text says what a value of several forms may be */
@@ -109,13 +109,13 @@ static void put_value(struct text *t, const struct option *o)
 	text__add(t, ".");
 }
 
-static const char *help_of(const struct option *o)
+static const char *help_of(const struct option_def *o)
 {
 	return o->help ? o->help : o->sub && o->sub->help ? o->sub->help : "";
 }
 
 /* All that is known of @o in one paragraph, to be freed by the caller. */
-static char *paragraph(const struct option *o)
+static char *paragraph(const struct option_def *o)
 {
 	struct text t = {0};
 
@@ -157,14 +157,14 @@ static void print_keys(FILE *f, const struct option_table *t, bool all)
 	size_t width = 0;
 
 	for (size_t i = 0; i < t->n; i++)
-		if (t->v[i].type != OPTION_LATER && strlen(t->v[i].key) > width)
+		if (t->v[i].type != OPTION_UNSUPPORTED && strlen(t->v[i].key) > width)
 			width = strlen(t->v[i].key);
 	for (size_t i = 0; i < t->n; i++) {
-		const struct option *o = &t->v[i];
+		const struct option_def *o = &t->v[i];
 		_cleanup_free_ char *text = all ? paragraph(o) : xstrdup(help_of(o));
 		char head[80];
 
-		if (o->type == OPTION_LATER)
+		if (o->type == OPTION_UNSUPPORTED)
 			continue;
 		snprintf(head, sizeof(head), "  %s", o->key);
 		help__print_text(f, head, (int)width + 4, text);
@@ -277,11 +277,11 @@ static void print_man(FILE *f, const struct option_table *t, const char *path,
 {
 	fputs(".Bl -tag -width Ds\n", f);
 	for (size_t i = 0; i < t->n; i++) {
-		const struct option *o = &t->v[i];
+		const struct option_def *o = &t->v[i];
 		_cleanup_free_ char *text = paragraph(o);
 		size_t k = 0;
 
-		if (o->type == OPTION_LATER)
+		if (o->type == OPTION_UNSUPPORTED)
 			continue;
 		fprintf(f, ".It Cm %s\n", o->key);
 		if (*text)

@@ -26,14 +26,15 @@ struct input_error {
 /* Data of the parsers of one kind of document. This room only passes it on. */
 struct experiment;
 struct parse_context;
-struct endpoint_names;
+struct endpoint_scope;
 
 struct reader {
 	const char *file;
 	struct experiment *e; /* what was read so far: later sections refer to earlier ones */
 	struct parse_context *ctx;
-	struct endpoint_names *endpoints; /* endpoints that may be named here (spec/faults/sets.h) */
-	const struct option *option;	  /* the one whose parse() was called last */
+	struct endpoint_scope
+		*endpoints; /* endpoints that may be named here (spec/faults/endpoint_set.h) */
+	const struct option_def *option; /* the one whose parse() was called last */
 	/* with a root, an error is at "spec.faults[0].delay"; without, at file:line:column */
 	const struct yaml_node *root;
 	struct input_error errors[ERRORS_MAX];
@@ -83,33 +84,33 @@ bool reader__refuse(struct reader *r, const struct yaml_node *n, const char *fmt
 bool reader__expected(struct reader *r, const struct yaml_node *n, const char *what);
 
 enum option_type {
-	OPTION_ANY,	    /* not described; see `like` */
-	OPTION_STRING,	    /* char *, not empty */
-	OPTION_TEXT,	    /* only `like`: any text */
-	OPTION_BOOL,	    /* bool */
-	OPTION_UINT,	    /* unsigned int, lo..hi */
-	OPTION_PORT,	    /* uint16_t, 1..65535 */
-	OPTION_DURATION,    /* int64_t, lo..hi nanoseconds */
-	OPTION_PROBABILITY, /* struct ramp in [0,1], not 0 at both ends */
-	OPTION_SHARE,	    /* struct ramp in [0,1] */
-	OPTION_SPAN,	    /* struct ramp, lo..hi nanoseconds */
-	OPTION_BANDWIDTH,   /* struct ramp, bytes a second, > 0 */
-	OPTION_SIZE,	    /* struct ramp, lo..hi bytes */
-	OPTION_NUMBER,	    /* struct ramp, lo..hi, with a fraction */
-	OPTION_FRACTION,    /* double in [0,1) */
-	OPTION_RATE,	    /* double, > 0 a second and at most hi */
-	OPTION_WORD,	    /* an enum: the index in `words` */
-	OPTION_TABLE,	    /* the struct that `sub` describes */
-	OPTION_CUSTOM,	    /* parse() */
-	OPTION_EACH,	    /* an array, of which parse() reads one element; see EACH() */
-	OPTION_HANDLED,	    /* the table's user reads it with yaml__get() */
-	OPTION_LATER,	    /* named in the documentation, not in this version */
+	OPTION_ANY,	      /* not described; see `like` */
+	OPTION_STRING,	      /* char *, not empty */
+	OPTION_TEXT,	      /* only `like`: any text */
+	OPTION_BOOL,	      /* bool */
+	OPTION_UINT,	      /* unsigned int, lo..hi */
+	OPTION_PORT,	      /* uint16_t, 1..65535 */
+	OPTION_DURATION,      /* int64_t, lo..hi nanoseconds */
+	OPTION_PROBABILITY,   /* struct ramp in [0,1], not 0 at both ends */
+	OPTION_RATIO,	      /* struct ramp in [0,1] */
+	OPTION_DURATION_RAMP, /* struct ramp, lo..hi nanoseconds */
+	OPTION_BANDWIDTH,     /* struct ramp, bytes a second, > 0 */
+	OPTION_SIZE,	      /* struct ramp, lo..hi bytes */
+	OPTION_NUMBER,	      /* struct ramp, lo..hi, with a fraction */
+	OPTION_FRACTION,      /* double in [0,1) */
+	OPTION_RATE,	      /* double, > 0 a second and at most hi */
+	OPTION_ENUM,	      /* an enum: the index in `words` */
+	OPTION_TABLE,	      /* the struct that `sub` describes */
+	OPTION_CUSTOM,	      /* parse() */
+	OPTION_ARRAY,	      /* an array, of which parse() reads one element; see EACH() */
+	OPTION_MANUAL,	      /* the table's user reads it with yaml__get() */
+	OPTION_UNSUPPORTED,   /* named in the documentation, not in this version */
 };
 
 struct option_table {
 	const char *what; /* in messages: "a fault" */
 	const char *help; /* one sentence, for options with this table that have none */
-	const struct option *v;
+	const struct option_def *v;
 	size_t n;
 	bool or_true; /* FORM_SCALAR: `true` means all defaults */
 	/* FORM_SCALAR: a pattern of that text; NULL: as the value of the first key */
@@ -128,7 +129,7 @@ enum option_form {
 	FORM_EACH = 64,	 /* a list, of which each element has one of the other forms */
 };
 
-struct option {
+struct option_def {
 	const char *key;
 	enum option_type type;
 	size_t offset;
@@ -136,11 +137,11 @@ struct option {
 	const char *unless;  /* required only without this other key */
 	int id;		     /* for the table's user */
 	int64_t lo, hi;	     /* of OPTION_STRING, the longest text is `hi` bytes */
-	const char *instead; /* OPTION_LATER: what to use now; NULL: the table's keys */
+	const char *instead; /* OPTION_UNSUPPORTED: what to use now; NULL: the table's keys */
 	/* @field is at `offset` of the struct that the table describes */
 	void (*parse)(struct reader *r, const struct yaml_node *value, void *field);
 	size_t count; /* of an array: offset of the number of elements; see option__length() */
-	/* OPTION_EACH: */
+	/* OPTION_ARRAY: */
 	size_t size;	  /* of an element */
 	const char *list; /* what the value is, for messages: "a list of faults" */
 
@@ -162,15 +163,15 @@ struct option {
 };
 
 /* The number of elements of the array at @field. */
-static inline size_t *option__length(const struct option *o, void *field)
+static inline size_t *option__length(const struct option_def *o, void *field)
 {
 	return (size_t *)((char *)field - o->offset + o->count);
 }
 
 /* The type that a value of @o seems to have in the file. */
-static inline enum option_type option__looks(const struct option *o)
+static inline enum option_type option__value_type(const struct option_def *o)
 {
-	return o->type == OPTION_CUSTOM || o->type == OPTION_HANDLED || o->type == OPTION_EACH
+	return o->type == OPTION_CUSTOM || o->type == OPTION_MANUAL || o->type == OPTION_ARRAY
 		       ? o->like
 		       : o->type;
 }
@@ -206,9 +207,9 @@ static inline bool option_table__has_scalar(const struct option_table *t)
 /*
  * A list: @parse_one reads an item into a new element of the array @field with @n_field elements.
  */
-#define EACH(k, what, obj, field, n_field, parse_one, ...)                                     \
+#define ARRAY_FIELD(k, what, obj, field, n_field, parse_one, ...)                              \
 	{                                                                                      \
-		.key = (k), .type = OPTION_EACH, .list = (what),                               \
+		.key = (k), .type = OPTION_ARRAY, .list = (what),                              \
 		.offset = offsetof(struct obj, field), .count = offsetof(struct obj, n_field), \
 		.size = sizeof(*((struct obj *)0)->field), .parse = (parse_one), __VA_ARGS__   \
 	}
@@ -233,7 +234,7 @@ bool reader__duration_range(struct reader *r, const struct yaml_node *n, int64_t
 /* In [0,1). */
 bool reader__fraction(struct reader *r, const struct yaml_node *n, double *ret);
 /* One value, or a ramp A..B. @o has the type (one that fills a struct ramp) and the bounds. */
-bool reader__ramp(struct reader *r, const struct yaml_node *n, const struct option *o,
+bool reader__ramp(struct reader *r, const struct yaml_node *n, const struct option_def *o,
 		  struct ramp *ret);
 /* A number of bytes, lo..hi. */
 bool reader__size(struct reader *r, const struct yaml_node *n, uint64_t lo, uint64_t hi,
@@ -258,6 +259,6 @@ bool reader__check_name(struct reader *r, struct pos pos, const char *name);
 void reader__refuse_key(struct reader *r, const struct yaml_node *map, const char *key,
 			const char *why);
 /* How many of the first @n options of a table @map has. */
-size_t reader__count(const struct yaml_node *map, const struct option *options, size_t n);
+size_t reader__count(const struct yaml_node *map, const struct option_def *options, size_t n);
 
 #endif

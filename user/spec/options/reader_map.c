@@ -100,7 +100,7 @@ void reader__refuse_key(struct reader *r, const struct yaml_node *map, const cha
 		reader__error(r, value->pos, "`%s` %s", key, why);
 }
 
-size_t reader__count(const struct yaml_node *map, const struct option *options, size_t n)
+size_t reader__count(const struct yaml_node *map, const struct option_def *options, size_t n)
 {
 	size_t found = 0;
 
@@ -119,7 +119,7 @@ static const char *key_list(const struct option_table *t, char buf[KEYS_SIZE])
 	struct text list = text__in(buf, KEYS_SIZE);
 
 	for (size_t i = 0; i < t->n; i++)
-		if (t->v[i].type != OPTION_LATER)
+		if (t->v[i].type != OPTION_UNSUPPORTED)
 			text__add(&list, "%s%s", list.n ? ", " : "", t->v[i].key);
 	return buf;
 }
@@ -140,7 +140,7 @@ static void unknown_key(struct reader *r, const struct yaml_node *map, const str
 		      *hint ? hint : "; expected ", *hint ? "" : key_list(t, list));
 }
 
-static const struct option *find_option(const struct option_table *t, const char *key)
+static const struct option_def *find_option(const struct option_table *t, const char *key)
 {
 	for (size_t i = 0; i < t->n; i++)
 		if (!strcmp(t->v[i].key, key))
@@ -148,7 +148,7 @@ static const struct option *find_option(const struct option_table *t, const char
 	return NULL;
 }
 
-static void read_each(struct reader *r, const struct option *o, const struct yaml_node *value,
+static void read_each(struct reader *r, const struct option_def *o, const struct yaml_node *value,
 		      void *array)
 {
 	const bool none = yaml__is_null(value) || (value->kind == YAML_SEQUENCE && !value->n);
@@ -164,7 +164,7 @@ static void read_each(struct reader *r, const struct option *o, const struct yam
 	}
 }
 
-static void read_option(struct reader *r, const struct option *o, const struct yaml_node *value,
+static void read_option(struct reader *r, const struct option_def *o, const struct yaml_node *value,
 			void *obj)
 {
 	/* Without @obj, the caller handles all values itself. */
@@ -195,8 +195,8 @@ static void read_option(struct reader *r, const struct option *o, const struct y
 		reader__fraction(r, value, field);
 		break;
 	case OPTION_PROBABILITY:
-	case OPTION_SHARE:
-	case OPTION_SPAN:
+	case OPTION_RATIO:
+	case OPTION_DURATION_RAMP:
 	case OPTION_BANDWIDTH:
 	case OPTION_SIZE:
 	case OPTION_NUMBER:
@@ -205,7 +205,7 @@ static void read_option(struct reader *r, const struct option *o, const struct y
 	case OPTION_RATE:
 		reader__rate(r, value, o->hi, field);
 		break;
-	case OPTION_WORD:
+	case OPTION_ENUM:
 		while (o->words[n])
 			n++;
 		word = reader__word(r, value, o->unit ?: o->key, o->words, n);
@@ -219,13 +219,13 @@ static void read_option(struct reader *r, const struct option *o, const struct y
 		r->option = o;
 		o->parse(r, value, field);
 		break;
-	case OPTION_EACH:
+	case OPTION_ARRAY:
 		read_each(r, o, value, field);
 		break;
 	case OPTION_ANY:
 	case OPTION_TEXT:
-	case OPTION_HANDLED:
-	case OPTION_LATER:
+	case OPTION_MANUAL:
+	case OPTION_UNSUPPORTED:
 		break;
 	}
 }
@@ -243,15 +243,15 @@ bool reader__table(struct reader *r, const struct yaml_node *n, const struct opt
 	if (n->n && !reader__pairs(r, n, t->what))
 		return false;
 	for (size_t i = 0; i < n->n; i += 2) {
-		const struct option *o = find_option(t, n->items[i]->text);
+		const struct option_def *o = find_option(t, n->items[i]->text);
 
 		if (!o)
 			unknown_key(r, n, n->items[i], t);
-		else if (o->type == OPTION_LATER)
+		else if (o->type == OPTION_UNSUPPORTED)
 			reader__error(r, n->items[i]->pos, "`%s` is not in this version; it has %s",
 				      o->key, o->instead ?: key_list(t, list));
 	}
-	for (const struct option *o = t->v; o < t->v + t->n; o++) {
+	for (const struct option_def *o = t->v; o < t->v + t->n; o++) {
 		const struct yaml_node *value = yaml__get(n, o->key);
 		size_t path = reader__enter(r, o->key, 0);
 
@@ -267,7 +267,7 @@ bool reader__table(struct reader *r, const struct yaml_node *n, const struct opt
 bool reader__short(struct reader *r, const struct yaml_node *n, const struct option_table *t,
 		   void *obj)
 {
-	if (!yaml__is_text(n))
+	if (!yaml__is_string(n))
 		return reader__table(r, n, t, obj);
 	read_option(r, &t->v[0], n, obj);
 	return true;

@@ -37,7 +37,7 @@ bool reader__expected(struct reader *r, const struct yaml_node *n, const char *w
 
 bool reader__string(struct reader *r, const struct yaml_node *n, const char *what, char **ret)
 {
-	if (!yaml__is_text(n))
+	if (!yaml__is_string(n))
 		return reader__expected(r, n, what);
 	if (!*n->text) {
 		reader__error(r, n->pos, "empty text; expected %s", what);
@@ -215,9 +215,9 @@ static int one_value(const char *s, enum option_type type, double *ret)
 
 	switch (type) {
 	case OPTION_PROBABILITY:
-	case OPTION_SHARE:
+	case OPTION_RATIO:
 		return units__probability(s, ret);
-	case OPTION_SPAN:
+	case OPTION_DURATION_RAMP:
 		err = units__duration(s, &ns);
 		*ret = (double)ns;
 		return err;
@@ -242,14 +242,14 @@ static int scan_ramp(const char *s, enum option_type type, struct ramp *ret)
 	return one_value(first, type, &ret->from) ?: one_value(dots ? dots + 2 : s, type, &ret->to);
 }
 
-static bool fits(const struct ramp *m, const struct option *o)
+static bool fits(const struct ramp *m, const struct option_def *o)
 {
 	double lo = m->from < m->to ? m->from : m->to, hi = m->from < m->to ? m->to : m->from;
 
 	switch (o->type) {
 	case OPTION_PROBABILITY:
 		return hi > 0;
-	case OPTION_SHARE:
+	case OPTION_RATIO:
 		return true;
 	case OPTION_BANDWIDTH:
 		return hi <= BANDWIDTH_MAX;
@@ -265,9 +265,9 @@ static const struct {
 } ramps[] = {
 	[OPTION_PROBABILITY] = {"probability", "one as in 1% or 0.01, or 1%..5% in a ramp",
 				"more than 0% and at most 100%"},
-	[OPTION_SHARE] = {"probability", "one as in 1% or 0.01, or 1%..5% in a ramp", "0% to 100%"},
-	[OPTION_SPAN] = {"duration",
-			 "a number with ns us ms s m h, as in 100ms, or 0ms..100ms in a ramp"},
+	[OPTION_RATIO] = {"probability", "one as in 1% or 0.01, or 1%..5% in a ramp", "0% to 100%"},
+	[OPTION_DURATION_RAMP] =
+		{"duration", "a number with ns us ms s m h, as in 100ms, or 0ms..100ms in a ramp"},
 	[OPTION_BANDWIDTH] =
 		{"bandwidth",
 		 "a number with bit kbit mbit gbit tbit (bits a second) or bps kbps mbps gbps tbps (bytes a second), as in 10mbit, or 10mbit..1mbit in a ramp",
@@ -276,7 +276,7 @@ static const struct {
 	[OPTION_NUMBER] = {"number", "one as in 5 or 2.5"},
 };
 
-bool reader__ramp(struct reader *r, const struct yaml_node *n, const struct option *o,
+bool reader__ramp(struct reader *r, const struct yaml_node *n, const struct option_def *o,
 		  struct ramp *ret)
 {
 	struct ramp m = {0};
@@ -295,7 +295,7 @@ bool reader__ramp(struct reader *r, const struct yaml_node *n, const struct opti
 	}
 	if (ramps[o->type].range)
 		return reader__refuse(r, n, "is out of range; expected %s", ramps[o->type].range);
-	if (o->type == OPTION_SPAN)
+	if (o->type == OPTION_DURATION_RAMP)
 		return out_of_time(r, n, o->lo, o->hi);
 	return reader__refuse(r, n, "is out of range; expected %lld to %lld", (long long)o->lo,
 			      (long long)o->hi);

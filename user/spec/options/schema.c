@@ -26,7 +26,7 @@ static const char *const type_names[] = {"string", "integer", "number", "boolean
 /* --- single values ---------------------------------------------------------------------------- */
 
 #define NUMBER "[0-9]+(\\.[0-9]+)?"
-#define SHARE NUMBER " ?%?"
+#define RATIO NUMBER " ?%?"
 #define BANDWIDTH NUMBER " ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])"
 #define BYTES NUMBER " ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)"
 #define ONE(x) "^ *" x " *$"
@@ -45,15 +45,15 @@ static const struct {
 	[OPTION_UINT] = {IS_INTEGER},
 	[OPTION_PORT] = {IS_INTEGER, .min = 1, .max = UINT16_MAX},
 	[OPTION_DURATION] = {IS_STRING | IS_INTEGER, ONE(TIME_PATTERN), .zero = true},
-	[OPTION_PROBABILITY] = {IS_STRING | IS_NUMBER, RAMP(SHARE), .max = 1},
-	[OPTION_SHARE] = {IS_STRING | IS_NUMBER, RAMP(SHARE), .max = 1},
-	[OPTION_SPAN] = {IS_STRING | IS_INTEGER, RAMP(TIME_PATTERN), .zero = true},
+	[OPTION_PROBABILITY] = {IS_STRING | IS_NUMBER, RAMP(RATIO), .max = 1},
+	[OPTION_RATIO] = {IS_STRING | IS_NUMBER, RAMP(RATIO), .max = 1},
+	[OPTION_DURATION_RAMP] = {IS_STRING | IS_INTEGER, RAMP(TIME_PATTERN), .zero = true},
 	[OPTION_BANDWIDTH] = {IS_STRING, RAMP(BANDWIDTH)},
 	[OPTION_SIZE] = {IS_STRING | IS_INTEGER, RAMP(BYTES)},
 	[OPTION_NUMBER] = {IS_STRING | IS_NUMBER, RAMP(NUMBER)},
-	[OPTION_FRACTION] = {IS_STRING | IS_NUMBER, ONE(SHARE), .max = 1},
+	[OPTION_FRACTION] = {IS_STRING | IS_NUMBER, ONE(RATIO), .max = 1},
 	[OPTION_RATE] = {IS_STRING | IS_NUMBER, ONE(NUMBER " ?(/[smh])?")},
-	[OPTION_LATER] = {0},
+	[OPTION_UNSUPPORTED] = {0},
 };
 
 static void set(json_t *s, const char *key, json_t *value)
@@ -73,9 +73,9 @@ static json_t *words_pattern(const char *const *words, const char *pattern)
 }
 
 /* The bounds of one value of @o in @s; returns its types, 0 for any. */
-static unsigned int add_scalar(json_t *s, const struct option *o)
+static unsigned int add_scalar(json_t *s, const struct option_def *o)
 {
-	const enum option_type type = option__looks(o);
+	const enum option_type type = option__value_type(o);
 	unsigned int types = scalars[type].types;
 	const char *pattern = scalars[type].pattern;
 
@@ -104,16 +104,16 @@ static unsigned int add_scalar(json_t *s, const struct option *o)
 
 /* --- values of several forms ------------------------------------------------------------------ */
 
-static json_t *of_option(const struct option *o, unsigned int forms, enum schema_dialect d);
+static json_t *of_option(const struct option_def *o, unsigned int forms, enum schema_dialect d);
 
 static unsigned int add_keys(json_t *s, const struct option_table *t, enum schema_dialect d)
 {
 	json_t *properties = json_object(), *required = json_array();
 
 	for (size_t i = 0; i < t->n; i++) {
-		const struct option *o = &t->v[i];
+		const struct option_def *o = &t->v[i];
 
-		if (o->type == OPTION_LATER)
+		if (o->type == OPTION_UNSUPPORTED)
 			continue;
 		set(properties, o->key, of_option(o, o->forms, d));
 		if (o->required && o->unless)
@@ -155,7 +155,7 @@ static void name_types(json_t *s, unsigned int types, enum schema_dialect d)
 }
 
 /* Use an enum if possible: editors offer its words, but not those of a pattern. */
-static json_t *offer_words(json_t *s, const struct option *o, unsigned int types,
+static json_t *offer_words(json_t *s, const struct option_def *o, unsigned int types,
 			   enum schema_dialect d)
 {
 	json_t *words = json_array();
@@ -173,7 +173,7 @@ static json_t *offer_words(json_t *s, const struct option *o, unsigned int types
 }
 
 /* A value of @o in one of @forms, without its description. */
-static json_t *of_forms(const struct option *o, unsigned int forms, enum schema_dialect d)
+static json_t *of_forms(const struct option_def *o, unsigned int forms, enum schema_dialect d)
 {
 	const struct option_table *t = o->sub;
 	const unsigned int marks = FORM_NULL | FORM_FILE; /* these are added to other forms */
@@ -227,7 +227,7 @@ static json_t *of_forms(const struct option *o, unsigned int forms, enum schema_
 	return s;
 }
 
-static json_t *of_option(const struct option *o, unsigned int forms, enum schema_dialect d)
+static json_t *of_option(const struct option_def *o, unsigned int forms, enum schema_dialect d)
 {
 	const char *help = o->help ? o->help : o->sub ? o->sub->help : NULL;
 	json_t *s = of_forms(o, forms, d);
@@ -239,9 +239,9 @@ static json_t *of_option(const struct option *o, unsigned int forms, enum schema
 	return s;
 }
 
-json_t *schema__make(const struct option_table *t, enum schema_dialect dialect)
+json_t *schema__build(const struct option_table *t, enum schema_dialect dialect)
 {
-	const struct option o = {.sub = t, .help = t->help};
+	const struct option_def o = {.sub = t, .help = t->help};
 
 	return of_option(&o, FORM_MAP, dialect);
 }

@@ -9,10 +9,11 @@ struct option_table;
 
 enum schema_dialect {
 	SCHEMA_JSON, /* JSON Schema 2020-12 */
-	SCHEMA_KUBERNETES, /* a structural schema of a CustomResourceDefinition, Kubernetes 1.20 and later */
+	/* a structural schema of a CustomResourceDefinition, Kubernetes 1.20 and later */
+	SCHEMA_KUBERNETES,
 };
 
 /* The schema of a mapping with the keys of @t. */
-json_t *schema__make(const struct option_table *t, enum schema_dialect dialect);
+json_t *schema__build(const struct option_table *t, enum schema_dialect dialect);
 
 #endif

@@ -206,7 +206,7 @@ static int build_document(struct builder *b, struct fy_event *ev)
 	int r = build_node(b, ev, 0, &root);
 
 	if (!r && b->y->root)
-		*ARRAY_ADD(b->y->more, b->y->n_more) = root;
+		*ARRAY_ADD(b->y->more, b->y->n_extra_docs) = root;
 	else if (!r)
 		b->y->root = root;
 	return r;
@@ -216,7 +216,7 @@ static int build_document(struct builder *b, struct fy_event *ev)
 static int begin_document(struct builder *b)
 {
 	forget_anchors(b);
-	return b->y->n_more + 1 < YAML_DOCUMENTS_MAX
+	return b->y->n_extra_docs + 1 < YAML_DOCUMENTS_MAX
 		       ? 0
 		       : err__set(b->err, -EINVAL, "more than %d documents", YAML_DOCUMENTS_MAX);
 }
@@ -293,14 +293,14 @@ int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_
 	return 0;
 }
 
-int yaml__parse_more(struct yaml *y, const char *file, const char *text, size_t len,
-		     struct yaml_node **ret_root, struct pos *ret_pos, struct error *err)
+int yaml__parse_included(struct yaml *y, const char *file, const char *text, size_t len,
+			 struct yaml_node **ret_root, struct pos *ret_pos, struct error *err)
 {
 	struct yaml more = {0};
 	struct yaml_node *last = NULL;
 	int r = yaml__parse(text, len, &more, ret_pos, err);
 
-	if (!r && more.n_more) {
+	if (!r && more.n_extra_docs) {
 		*ret_pos = more.more[0]->pos;
 		yaml__reset(&more);
 		r = err__set(err, -EINVAL, "a second document; expected one in a file");
@@ -357,7 +357,7 @@ bool yaml__is_null(const struct yaml_node *n)
 		!strcmp(n->text, "Null") || !strcmp(n->text, "NULL"));
 }
 
-bool yaml__is_text(const struct yaml_node *n)
+bool yaml__is_string(const struct yaml_node *n)
 {
 	return n->kind == YAML_SCALAR && !yaml__is_null(n);
 }
@@ -386,7 +386,7 @@ struct yaml_node *yaml__new_sequence(struct yaml *y)
 	return new_node(y, YAML_SEQUENCE, (struct pos){0});
 }
 
-struct yaml_node *yaml__new_text(struct yaml *y, const char *text)
+struct yaml_node *yaml__new_string(struct yaml *y, const char *text)
 {
 	struct yaml_node *n = yaml__new_scalar(y, text);
 
@@ -421,7 +421,7 @@ void yaml__set(struct yaml *y, struct yaml_node *map, const char *key, struct ya
 		yaml__put(y, map, key, value);
 }
 
-void yaml__drop(struct yaml_node *map, const char *key)
+void yaml__remove(struct yaml_node *map, const char *key)
 {
 	size_t i = find(map, key);
 

@@ -31,7 +31,7 @@ enum { YAML_DOCUMENTS_MAX = 100 };
 struct yaml {
 	struct yaml_node *root;	 /* of the first document */
 	struct yaml_node **more; /* of the other documents */
-	size_t n_more;
+	size_t n_extra_docs;
 	struct yaml_node *nodes;
 };
 
@@ -39,14 +39,15 @@ struct yaml {
 #define YAML_WEIGHT_MAX 200000
 
 /*
- * Read the documents of @text, at most YAML_DOCUMENTS_MAX. Aliases are shared nodes, so the tree may be a graph without cycles.
- * -EINVAL with @ret_pos and a message without position, -ENODATA if there is none.
+ * Read the documents of @text, at most YAML_DOCUMENTS_MAX. Aliases are shared nodes, so the tree
+ * may be a graph without cycles. -EINVAL with @ret_pos and a message without position, -ENODATA if
+ * there is none.
  */
 int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_pos,
 		struct error *err);
 /* The same for another file, whose nodes @y then owns too. @ret_root is the root of its text. */
-int yaml__parse_more(struct yaml *y, const char *file, const char *text, size_t len,
-		     struct yaml_node **ret_root, struct pos *ret_pos, struct error *err);
+int yaml__parse_included(struct yaml *y, const char *file, const char *text, size_t len,
+			 struct yaml_node **ret_root, struct pos *ret_pos, struct error *err);
 void yaml__reset(struct yaml *y);
 
 /* The value of @key in a mapping, NULL if it has none. */
@@ -55,7 +56,7 @@ struct yaml_node *yaml__get(const struct yaml_node *map, const char *key);
 /* `~`, `null` or nothing at all. */
 bool yaml__is_null(const struct yaml_node *n);
 /* A scalar that is not null. */
-bool yaml__is_text(const struct yaml_node *n);
+bool yaml__is_string(const struct yaml_node *n);
 /* Is @n, which may be NULL, the scalar @text? */
 bool yaml__is(const struct yaml_node *n, const char *text);
 
@@ -64,7 +65,7 @@ struct yaml_node *yaml__new_scalar(struct yaml *y, const char *text);
 struct yaml_node *yaml__new_mapping(struct yaml *y);
 struct yaml_node *yaml__new_sequence(struct yaml *y);
 /* A scalar that is always text, even if it looks like a number. */
-struct yaml_node *yaml__new_text(struct yaml *y, const char *text);
+struct yaml_node *yaml__new_string(struct yaml *y, const char *text);
 /* Put key: value last in @map; add @value to @list. */
 void yaml__put(struct yaml *y, struct yaml_node *map, const char *key, struct yaml_node *value);
 void yaml__add(struct yaml_node *list, struct yaml_node *value);
@@ -73,7 +74,7 @@ void yaml__replace(struct yaml_node *map, const char *key, struct yaml_node *val
 /* Replace the value of @key, or add the key. */
 void yaml__set(struct yaml *y, struct yaml_node *map, const char *key, struct yaml_node *value);
 /* Take @key out of @map, if it is there. */
-void yaml__drop(struct yaml_node *map, const char *key);
+void yaml__remove(struct yaml_node *map, const char *key);
 /* Put key: value first in @map. Takes over nothing: @y owns all nodes. */
 void yaml__prepend(struct yaml *y, struct yaml_node *map, const char *key, struct yaml_node *value);
 

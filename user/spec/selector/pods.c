@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* pods.c: conditions on labels, and how many of the matching pods are chosen. */
-#include "spec/selector/target.h"
+#include "spec/selector/selector.h"
 
 #include "lib/hash.h"
 #include "lib/rng.h"
 
 #include <string.h>
 
-const char *const target_operators[4] = {"In", "NotIn", "Exists", "DoesNotExist"};
+const char *const label_operator_names[4] = {"In", "NotIn", "Exists", "DoesNotExist"};
 const char *const pick_modes[5] = {"all", "one", "fixed", "fixed-percent", "random-max-percent"};
-const char *const target_fields[5] = {"metadata.name", "metadata.namespace", "spec.nodeName",
-				      "status.phase", "status.podIP"};
-const char *const target_phases[5] = {"Pending", "Running", "Succeeded", "Failed", "Unknown"};
+const char *const pod_field_names[5] = {"metadata.name", "metadata.namespace", "spec.nodeName",
+					"status.phase", "status.podIP"};
+const char *const pod_phase_names[5] = {"Pending", "Running", "Succeeded", "Failed", "Unknown"};
 
 /* --- labels ----------------------------------------------------------------------------------- */
 
-bool target_expression__holds(const struct target_expression *x, const char *const *labels,
-			      size_t n_labels)
+bool label_requirement__matches(const struct label_requirement *x, const char *const *labels,
+				size_t n_labels)
 {
 	size_t len = strlen(x->key);
 	const char *value = NULL;
@@ -50,7 +50,7 @@ static uint64_t hash(uint64_t seed, const char *a, const char *b)
 	return rng__next(&rng);
 }
 
-uint64_t target_pick__rank(uint64_t seed, const char *salt, const char *pod)
+uint64_t pod_pick__rank(uint64_t seed, const char *salt, const char *pod)
 {
 	return hash(seed, salt, pod);
 }
@@ -60,7 +60,7 @@ static size_t percent_of(size_t n, uint64_t percent)
 	return (n * percent + 99) / 100;
 }
 
-size_t target_pick__count(const struct target_pick *p, size_t n, uint64_t seed, const char *salt)
+size_t pod_pick__count(const struct pod_pick *p, size_t n, uint64_t seed, const char *salt)
 {
 	struct rng rng = {.state = hash(seed, salt, "")};
 	size_t count = n;

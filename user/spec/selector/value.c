@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* value.c: checks the values of a selector and sets them. */
-#include "spec/selector/target.h"
+#include "spec/selector/selector.h"
 
 #include "lib/array.h"
 #include "lib/bound.h"
@@ -181,8 +181,8 @@ static bool is_pod_path(const char *s)
 
 static bool is_phase(const char *s)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(target_phases); i++)
-		if (!strcmp(s, target_phases[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(pod_phase_names); i++)
+		if (!strcmp(s, pod_phase_names[i]))
 			return true;
 	return false;
 }
@@ -227,12 +227,12 @@ static bool is_annotation(const char *s)
 	return is_pair(s, 256 * 1024);
 }
 
-int target_selector__add_expression(struct target_selector *t, const char *key,
-				    enum target_operator op, const char *const *values,
-				    size_t n_values, struct error *err)
+int selector_query__add_expression(struct selector_query *t, const char *key,
+				   enum label_operator op, const char *const *values,
+				   size_t n_values, struct error *err)
 {
 	bool listed = op == OPERATOR_IN || op == OPERATOR_NOT_IN;
-	struct target_expression *x;
+	struct label_requirement *x;
 
 	if (!*key || strlen(key) > 2 * NAME_MAX_LEN || has_control(key) || strpbrk(key, " ="))
 		return no_such(key, "key of a label", "one as app or app.kubernetes.io/name", err);
@@ -240,9 +240,9 @@ int target_selector__add_expression(struct target_selector *t, const char *key,
 		return err__set(err, -EINVAL,
 				listed ? "%s needs values; expected some, as [web, db]"
 				       : "%s takes no values; expected none, or In or NotIn",
-				target_operators[op]);
+				label_operator_names[op]);
 	x = ARRAY_ADD(t->expressions, t->n_expressions);
-	*x = (struct target_expression){.op = op, .key = xstrdup(key)};
+	*x = (struct label_requirement){.op = op, .key = xstrdup(key)};
 	for (size_t i = 0; i < n_values; i++)
 		add_text(&x->values, &x->n_values, values[i]);
 	return 0;
@@ -283,7 +283,7 @@ static bool mask_host_bits(uint8_t *addr, size_t size, unsigned int len)
 }
 
 /* An address without a length is a network of one address. */
-static int set_cidr(struct target_selector *t, const char *s, struct error *err)
+static int set_cidr(struct selector_query *t, const char *s, struct error *err)
 {
 	char text[INET6_ADDRSTRLEN];
 	const char *slash = strchr(s, '/');
@@ -369,7 +369,8 @@ static int bad_field(const char *s, struct error *err)
 	size_t key = strcspn(s, "=");
 
 	for (size_t i = 0; i < ARRAY_SIZE(formats); i++)
-		if (s[key] && strlen(target_fields[i]) == key && !strncmp(s, target_fields[i], key))
+		if (s[key] && strlen(pod_field_names[i]) == key &&
+		    !strncmp(s, pod_field_names[i], key))
 			return check(formats[i], s + key + 1, err);
 	return no_such(
 		s, "field of pods that is known here",
@@ -377,7 +378,7 @@ static int bad_field(const char *s, struct error *err)
 		err);
 }
 
-static int set_pid(struct target_selector *t, const char *s, struct error *err)
+static int set_pid(struct selector_query *t, const char *s, struct error *err)
 {
 	uint64_t pid;
 
@@ -402,48 +403,48 @@ static int add(const struct format *f, char ***list, size_t *n, const char *s, s
 }
 
 /* A member that is a string, or a list of strings. */
-#define TEXT(member) offsetof(struct target_selector, member), 0, NULL
+#define TEXT(member) offsetof(struct selector_query, member), 0, NULL
 #define LIST(member) \
-	offsetof(struct target_selector, member), offsetof(struct target_selector, n_##member), NULL
+	offsetof(struct selector_query, member), offsetof(struct selector_query, n_##member), NULL
 #define SET(function) NULL, 0, 0, function
 
 static const struct {
 	const struct format *format;
 	size_t at, n; /* of the member, and of its length if it is a list */
-	int (*set)(struct target_selector *t, const char *s, struct error *err);
-} keys[N_TARGET_KEYS] = {
-	[TARGET_KEY_PID] = {SET(set_pid)},
-	[TARGET_KEY_COMM] = {&comm, TEXT(comm)},
-	[TARGET_KEY_EXE] = {&exe, TEXT(exe)},
-	[TARGET_KEY_ARGS] = {&args, TEXT(args)},
-	[TARGET_KEY_USER] = {&user, TEXT(user)},
-	[TARGET_KEY_CGROUP] = {&cgroup, TEXT(name)},
-	[TARGET_KEY_UNIT] = {&unit, TEXT(name)},
-	[TARGET_KEY_CONTAINER] = {&container, TEXT(name)},
-	[TARGET_KEY_CONTAINER_COMPOSE] = {&compose, TEXT(name)},
-	[TARGET_KEY_CONTAINER_ID] = {&container_id, TEXT(name)},
-	[TARGET_KEY_CONTAINER_POD] = {&pod, TEXT(pod)},
-	[TARGET_KEY_POD] = {&pod, TEXT(name)},
-	[TARGET_KEY_POD_NAMESPACE] = {&pod_namespace, TEXT(pod_namespace)},
-	[TARGET_KEY_POD_NODE] = {&node, TEXT(node)},
-	[TARGET_KEY_POD_LABEL] = {&label, LIST(labels)},
-	[TARGET_KEY_POD_NAMESPACES] = {&pod_namespace, LIST(namespaces)},
-	[TARGET_KEY_PODS] = {&pod_path, LIST(pods)},
-	[TARGET_KEY_POD_DEVICE] = {&device, TEXT(device)},
-	[TARGET_KEY_POD_CONTAINER] = {&pod_container, TEXT(container)},
-	[TARGET_KEY_POD_ANNOTATION] = {&annotation, LIST(annotations)},
-	[TARGET_KEY_POD_NODES] = {&node, LIST(nodes)},
-	[TARGET_KEY_POD_NODE_LABEL] = {&label, LIST(node_labels)},
-	[TARGET_KEY_POD_PHASE] = {&phase, LIST(phases)},
-	[TARGET_KEY_POD_FIELD] = {&field, LIST(fields)},
-	[TARGET_KEY_NETNS] = {&netns, TEXT(name)},
-	[TARGET_KEY_CIDR] = {SET(set_cidr)},
-	[TARGET_KEY_DEVICE] = {&device, TEXT(name)},
-	[TARGET_KEY_DEVICE_NETNS] = {&netns, TEXT(netns)},
+	int (*set)(struct selector_query *t, const char *s, struct error *err);
+} keys[N_SELECTOR_KEYS] = {
+	[SELECTOR_KEY_PID] = {SET(set_pid)},
+	[SELECTOR_KEY_COMM] = {&comm, TEXT(comm)},
+	[SELECTOR_KEY_EXE] = {&exe, TEXT(exe)},
+	[SELECTOR_KEY_ARGS] = {&args, TEXT(args)},
+	[SELECTOR_KEY_USER] = {&user, TEXT(user)},
+	[SELECTOR_KEY_CGROUP] = {&cgroup, TEXT(name)},
+	[SELECTOR_KEY_UNIT] = {&unit, TEXT(name)},
+	[SELECTOR_KEY_CONTAINER] = {&container, TEXT(name)},
+	[SELECTOR_KEY_CONTAINER_COMPOSE] = {&compose, TEXT(name)},
+	[SELECTOR_KEY_CONTAINER_ID] = {&container_id, TEXT(name)},
+	[SELECTOR_KEY_CONTAINER_POD] = {&pod, TEXT(pod)},
+	[SELECTOR_KEY_POD] = {&pod, TEXT(name)},
+	[SELECTOR_KEY_POD_NAMESPACE] = {&pod_namespace, TEXT(pod_namespace)},
+	[SELECTOR_KEY_POD_NODE] = {&node, TEXT(node)},
+	[SELECTOR_KEY_POD_LABEL] = {&label, LIST(labels)},
+	[SELECTOR_KEY_POD_NAMESPACES] = {&pod_namespace, LIST(namespaces)},
+	[SELECTOR_KEY_PODS] = {&pod_path, LIST(pods)},
+	[SELECTOR_KEY_POD_DEVICE] = {&device, TEXT(device)},
+	[SELECTOR_KEY_POD_CONTAINER] = {&pod_container, TEXT(container)},
+	[SELECTOR_KEY_POD_ANNOTATION] = {&annotation, LIST(annotations)},
+	[SELECTOR_KEY_POD_NODES] = {&node, LIST(nodes)},
+	[SELECTOR_KEY_POD_NODE_LABEL] = {&label, LIST(node_labels)},
+	[SELECTOR_KEY_POD_PHASE] = {&phase, LIST(phases)},
+	[SELECTOR_KEY_POD_FIELD] = {&field, LIST(fields)},
+	[SELECTOR_KEY_NETNS] = {&netns, TEXT(name)},
+	[SELECTOR_KEY_CIDR] = {SET(set_cidr)},
+	[SELECTOR_KEY_DEVICE] = {&device, TEXT(name)},
+	[SELECTOR_KEY_DEVICE_NETNS] = {&netns, TEXT(netns)},
 };
 
-int target_selector__set(struct target_selector *t, enum target_key key, const char *value,
-			 struct error *err)
+int selector_query__set(struct selector_query *t, enum selector_key key, const char *value,
+			struct error *err)
 {
 	char *member = (char *)t + keys[key].at, **text = (char **)member;
 	int r;
@@ -459,8 +460,8 @@ int target_selector__set(struct target_selector *t, enum target_key key, const c
 	free(*text);
 	*text = xstrdup(value);
 	/* `/a/` is `/a` */
-	if (key == TARGET_KEY_CGROUP && (*text)[1] && (*text)[strlen(value) - 1] == '/')
+	if (key == SELECTOR_KEY_CGROUP && (*text)[1] && (*text)[strlen(value) - 1] == '/')
 		(*text)[strlen(value) - 1] = '\0';
-	t->by_id |= key == TARGET_KEY_CONTAINER_ID;
+	t->by_id |= key == SELECTOR_KEY_CONTAINER_ID;
 	return 0;
 }

@@ -4,7 +4,10 @@
 
 #include "lib/clock.h"
 
-/* 1 init; 10 nginx with children 11 and 12, 12 with 13; 20 redis; 30 and 31 in a container of a pod. */
+/*
+ * 1 init; 10 nginx with children 11 and 12, 12 with 13; 20 redis; 30 and 31 in a container of a
+ * pod.
+ */
 static struct snapshot machine(struct fake *f)
 {
 	fake__add(f, .pid = 1, .comm = "init", .exe = "/sbin/init", .cgroup = "0::/init.scope\n");
@@ -37,12 +40,12 @@ static struct snapshot machine(struct fake *f)
 static int match(const struct snapshot *s, const char *text, struct discover_match *m,
 		 struct error *err)
 {
-	struct target_selector t = {0};
-	int r = target_selector__parse(text, &t, err);
+	struct selector_query t = {0};
+	int r = selector_query__parse(text, &t, err);
 
 	if (!r)
 		r = discover__match(s, &t, m, err);
-	target_selector__reset(&t);
+	selector_query__reset(&t);
 	return r;
 }
 
@@ -192,28 +195,28 @@ static void ambiguous_ids(void **state)
 static void parts_of_pods(void **state)
 {
 	static const struct {
-		enum target_key key;
+		enum selector_key key;
 		const char *value;
 		size_t n;
 	} cases[] = {
-		{TARGET_KEY_POD_CONTAINER, "etcd", 2},
-		{TARGET_KEY_POD_CONTAINER, "aaaaaaaaaaaa", 2}, /* of its id */
-		{TARGET_KEY_POD_CONTAINER, "aa",
+		{SELECTOR_KEY_POD_CONTAINER, "etcd", 2},
+		{SELECTOR_KEY_POD_CONTAINER, "aaaaaaaaaaaa", 2}, /* of its id */
+		{SELECTOR_KEY_POD_CONTAINER, "aa",
 		 0}, /* the name of another one, which does not run now */
-		{TARGET_KEY_COMM, "sh", 1},
-		{TARGET_KEY_COMM, "redis-server", 0}, /* is in no pod */
+		{SELECTOR_KEY_COMM, "sh", 1},
+		{SELECTOR_KEY_COMM, "redis-server", 0}, /* is in no pod */
 	};
 	struct snapshot s = machine(*state);
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		_cleanup_(discover_match__reset) struct discover_match m = {0};
-		struct target_selector t = {.kind = TARGET_PODS};
+		struct selector_query t = {.kind = SELECTOR_PODS};
 		struct error err = {0};
 
-		assert_int_equal(target_selector__set(&t, cases[i].key, cases[i].value, &err), 0);
+		assert_int_equal(selector_query__set(&t, cases[i].key, cases[i].value, &err), 0);
 		assert_int_equal(discover__match(&s, &t, &m, &err), cases[i].n ? 0 : -ENOENT);
 		assert_int_equal(m.n_processes, cases[i].n);
-		target_selector__reset(&t);
+		selector_query__reset(&t);
 	}
 	snapshot__reset(&s);
 }
@@ -223,15 +226,15 @@ static void not_takes_away(void **state)
 	struct snapshot s = machine(*state);
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
 	char lua[] = "lua", nobody[] = "nobody", nginx[] = "nginx", root[] = "/";
-	struct target_selector out[2] = {{.comm = lua}, {.comm = nobody}};
-	struct target_selector t = {
-		.kind = TARGET_UNIT, .name = nginx, .excludes = out, .n_excludes = 2};
+	struct selector_query out[2] = {{.comm = lua}, {.comm = nobody}};
+	struct selector_query t = {
+		.kind = SELECTOR_UNIT, .name = nginx, .excludes = out, .n_excludes = 2};
 	struct error err = {0};
 
 	assert_int_equal(discover__match(&s, &t, &m, &err), 0);
 	assert_int_equal(m.n_processes, 3);
 	assert_int_equal(m.n_netns, 2);
-	out[1] = (struct target_selector){.kind = TARGET_CGROUP, .name = root};
+	out[1] = (struct selector_query){.kind = SELECTOR_CGROUP, .name = root};
 	discover_match__reset(&m);
 	assert_int_equal(discover__match(&s, &t, &m, &err), -ENOENT);
 	assert_non_null(strstr(err.msg, "excludes"));
@@ -245,14 +248,14 @@ static void ids_and_nodes(void **state)
 	struct snapshot s = machine(f);
 	char etcd[] = "etcd", id[] = "aaaa", here[] = "Worker-1", there[] = "worker-2";
 	const struct {
-		struct target_selector t;
+		struct selector_query t;
 		int r;
 		const char *words;
 	} cases[] = {
-		{{.kind = TARGET_CONTAINER, .name = id, .by_id = true}, 0, ""},
-		{{.kind = TARGET_CONTAINER, .name = etcd, .by_id = true}, -ENOENT, "no running"},
-		{{.kind = TARGET_PODS, .node = here}, 0, ""},
-		{{.kind = TARGET_PODS, .node = there},
+		{{.kind = SELECTOR_CONTAINER, .name = id, .by_id = true}, 0, ""},
+		{{.kind = SELECTOR_CONTAINER, .name = etcd, .by_id = true}, -ENOENT, "no running"},
+		{{.kind = SELECTOR_PODS, .node = here}, 0, ""},
+		{{.kind = SELECTOR_PODS, .node = there},
 		 -ENOENT,
 		 "this machine is node `worker-1`, not `worker-2`"},
 	};
@@ -338,7 +341,7 @@ static void thousands_of_processes(void **state)
 		.path = "/", .container = DISCOVER_NONE, .pod = DISCOVER_NONE, .id = 1};
 	struct discover_netns n = {.n_processes = N};
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
-	struct target_selector t = {.pid = 1, .tree = true};
+	struct selector_query t = {.pid = 1, .tree = true};
 	struct error err = {0};
 	int64_t start = clock__now();
 

@@ -6,7 +6,10 @@
 
 static const char *const names[] = {"a", "b", "c", "d", "e"};
 
-/* Pods shop/a to shop/e of CRI-O, c in another namespace, d in the machine's network, e without labels. */
+/*
+ * Pods shop/a to shop/e of CRI-O, c in another namespace, d in the machine's network, e without
+ * labels.
+ */
 static struct snapshot machine(struct fake *f)
 {
 	for (int i = 0; i < 5; i++) {
@@ -37,7 +40,7 @@ static struct snapshot machine(struct fake *f)
 }
 
 /* The names of what @t chooses, or how it fails. */
-static const char *chosen(const struct snapshot *s, const struct target_selector *t,
+static const char *chosen(const struct snapshot *s, const struct selector_query *t,
 			  const struct discover_only *only)
 {
 	static char text[64];
@@ -54,39 +57,39 @@ static const char *chosen(const struct snapshot *s, const struct target_selector
 	return text;
 }
 
-static void set(struct target_selector *t, enum target_key key, const char *value)
+static void set(struct selector_query *t, enum selector_key key, const char *value)
 {
 	struct error err = {0};
 
-	if (target_selector__set(t, key, value, &err))
+	if (selector_query__set(t, key, value, &err))
 		fail_msg("%s", err.msg);
 }
 
 static void lists(void **state)
 {
 	struct snapshot s = machine(*state);
-	struct target_selector t = {.kind = TARGET_PODS};
+	struct selector_query t = {.kind = SELECTOR_PODS};
 	struct error err = {0};
 
 	assert_string_equal(chosen(&s, &t, NULL), "abcde");
-	set(&t, TARGET_KEY_POD_NAMESPACES, "shop");
+	set(&t, SELECTOR_KEY_POD_NAMESPACES, "shop");
 	assert_string_equal(chosen(&s, &t, NULL), "abde");
-	set(&t, TARGET_KEY_POD_NAMESPACES, "other");
+	set(&t, SELECTOR_KEY_POD_NAMESPACES, "other");
 	assert_string_equal(chosen(&s, &t, NULL), "abcde");
-	set(&t, TARGET_KEY_PODS, "shop/b");
-	set(&t, TARGET_KEY_PODS, "other/c");
-	set(&t, TARGET_KEY_PODS, "shop/b");
+	set(&t, SELECTOR_KEY_PODS, "shop/b");
+	set(&t, SELECTOR_KEY_PODS, "other/c");
+	set(&t, SELECTOR_KEY_PODS, "shop/b");
 	assert_int_equal(t.n_pods, 2);
 	assert_string_equal(chosen(&s, &t, NULL), "bc");
 	assert_int_equal(discover__check_pods(&s, &t, &err), 0);
-	set(&t, TARGET_KEY_PODS, "shop/c");
+	set(&t, SELECTOR_KEY_PODS, "shop/c");
 	assert_string_equal(chosen(&s, &t, NULL), "bc");
 	assert_int_equal(discover__check_pods(&s, &t, &err), -ENOENT);
 	assert_string_equal(err.msg, "no running pod `shop/c`");
-	assert_int_equal(target_selector__set(&t, TARGET_KEY_PODS, "c", &err), -EINVAL);
-	assert_int_equal(target_selector__set(&t, TARGET_KEY_PODS, "/c", &err), -EINVAL);
-	assert_int_equal(target_selector__set(&t, TARGET_KEY_PODS, "a/b/c", &err), -EINVAL);
-	target_selector__reset(&t);
+	assert_int_equal(selector_query__set(&t, SELECTOR_KEY_PODS, "c", &err), -EINVAL);
+	assert_int_equal(selector_query__set(&t, SELECTOR_KEY_PODS, "/c", &err), -EINVAL);
+	assert_int_equal(selector_query__set(&t, SELECTOR_KEY_PODS, "a/b/c", &err), -EINVAL);
+	selector_query__reset(&t);
 	snapshot__reset(&s);
 }
 
@@ -95,7 +98,7 @@ static void expressions(void **state)
 	struct snapshot s = machine(*state);
 	static const struct {
 		const char *key;
-		enum target_operator op;
+		enum label_operator op;
 		const char *values[3];
 		const char *expected;
 	} cases[] = {
@@ -111,17 +114,17 @@ static void expressions(void **state)
 	};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		struct target_selector t = {.kind = TARGET_PODS};
+		struct selector_query t = {.kind = SELECTOR_PODS};
 		struct error err = {0};
 		size_t n = 0;
 
 		while (n < 3 && cases[i].values[n])
 			n++;
-		assert_int_equal(target_selector__add_expression(&t, cases[i].key, cases[i].op,
-								 cases[i].values, n, &err),
+		assert_int_equal(selector_query__add_expression(&t, cases[i].key, cases[i].op,
+								cases[i].values, n, &err),
 				 0);
 		assert_string_equal(chosen(&s, &t, NULL), cases[i].expected);
-		target_selector__reset(&t);
+		selector_query__reset(&t);
 	}
 	snapshot__reset(&s);
 }
@@ -129,41 +132,41 @@ static void expressions(void **state)
 static void bad_expressions(void **state)
 {
 	static const char *const values[] = {"a"};
-	struct target_selector t = {.kind = TARGET_PODS};
+	struct selector_query t = {.kind = SELECTOR_PODS};
 	struct error err = {0};
 
-	assert_int_equal(target_selector__add_expression(&t, "k", OPERATOR_IN, NULL, 0, &err),
+	assert_int_equal(selector_query__add_expression(&t, "k", OPERATOR_IN, NULL, 0, &err),
 			 -EINVAL);
 	assert_string_equal(err.msg, "In needs values; expected some, as [web, db]");
-	assert_int_equal(target_selector__add_expression(&t, "k", OPERATOR_EXISTS, values, 1, &err),
+	assert_int_equal(selector_query__add_expression(&t, "k", OPERATOR_EXISTS, values, 1, &err),
 			 -EINVAL);
-	assert_int_equal(target_selector__add_expression(&t, "", OPERATOR_IN, values, 1, &err),
+	assert_int_equal(selector_query__add_expression(&t, "", OPERATOR_IN, values, 1, &err),
 			 -EINVAL);
-	assert_int_equal(target_selector__add_expression(&t, "a b", OPERATOR_IN, values, 1, &err),
+	assert_int_equal(selector_query__add_expression(&t, "a b", OPERATOR_IN, values, 1, &err),
 			 -EINVAL);
 	assert_int_equal(t.n_expressions, 0);
-	target_selector__reset(&t);
+	selector_query__reset(&t);
 }
 
 static void host_network(void **state)
 {
 	struct snapshot s = machine(*state);
-	struct target_selector t = {.kind = TARGET_PODS, .no_host_network = true};
+	struct selector_query t = {.kind = SELECTOR_PODS, .no_host_network = true};
 	struct error err = {0};
 
 	assert_int_equal(discover__check_pods(&s, &t, &err), -EINVAL);
 	assert_non_null(strstr(err.msg, "pod `shop/d` is in the machine's own network"));
 	assert_string_equal(chosen(&s, &t, NULL), "abce");
-	set(&t, TARGET_KEY_POD_NAMESPACES, "other");
+	set(&t, SELECTOR_KEY_POD_NAMESPACES, "other");
 	assert_int_equal(discover__check_pods(&s, &t, &err), 0);
-	target_selector__reset(&t);
+	selector_query__reset(&t);
 	snapshot__reset(&s);
 }
 
 static void counts(void **state)
 {
 	static const struct {
-		struct target_pick pick;
+		struct pod_pick pick;
 		size_t n, expected;
 	} cases[] = {
 		{{PICK_ALL, 0}, 7, 7},
@@ -183,12 +186,12 @@ static void counts(void **state)
 	bool seen[11] = {false};
 
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++)
-		assert_int_equal(target_pick__count(&cases[i].pick, cases[i].n, 1, "x"),
+		assert_int_equal(pod_pick__count(&cases[i].pick, cases[i].n, 1, "x"),
 				 cases[i].expected);
 	for (uint64_t seed = 0; seed < 500; seed++) {
-		const struct target_pick p = {PICK_RANDOM_PERCENT, 40};
+		const struct pod_pick p = {PICK_RANDOM_PERCENT, 40};
 
-		seen[target_pick__count(&p, 10, seed, "x")] = true;
+		seen[pod_pick__count(&p, 10, seed, "x")] = true;
 	}
 	for (size_t i = 0; i < sizeof(seen); i++)
 		assert_int_equal(seen[i], i >= 1 && i <= 4);
@@ -197,7 +200,7 @@ static void counts(void **state)
 static void picks(void **state)
 {
 	struct snapshot s = machine(*state);
-	struct target_selector t = {.kind = TARGET_PODS, .pick = {PICK_ONE, 0}};
+	struct selector_query t = {.kind = SELECTOR_PODS, .pick = {PICK_ONE, 0}};
 	unsigned int times[5] = {0};
 
 	for (uint64_t seed = 0; seed < 500; seed++) {
@@ -210,19 +213,19 @@ static void picks(void **state)
 		assert_int_equal(strlen(first), 1);
 		times[*first - 'a']++;
 		/* more picked from the same pods have the fewer among them */
-		t.pick = (struct target_pick){PICK_FIXED, 2};
+		t.pick = (struct pod_pick){PICK_FIXED, 2};
 		discover__pick(&s, &t, seed, "x", &two);
 		assert_int_equal(two.n_pods, 2);
 		assert_string_equal(two.pods[0], one.pods[0]);
-		t.pick = (struct target_pick){PICK_ONE, 0};
+		t.pick = (struct pod_pick){PICK_ONE, 0};
 		discover_only__reset(&one);
 		discover_only__reset(&two);
 	}
 	/* 500 draws of 1/5: standard deviation 9; six of them either way */
 	for (int i = 0; i < 5; i++)
 		assert_in_range(times[i], 46, 154);
-	assert_true(target_pick__rank(1, "x", "shop/a") != target_pick__rank(1, "y", "shop/a"));
-	assert_true(target_pick__rank(1, "x", "shop/a") != target_pick__rank(2, "x", "shop/a"));
+	assert_true(pod_pick__rank(1, "x", "shop/a") != pod_pick__rank(1, "y", "shop/a"));
+	assert_true(pod_pick__rank(1, "x", "shop/a") != pod_pick__rank(2, "x", "shop/a"));
 	snapshot__reset(&s);
 }
 

@@ -239,15 +239,15 @@ static void only_what_was_chosen(void **state)
 	uint32_t client[] = {P_CLIENT}, netns[] = {A};
 	struct discover_match m = {
 		.processes = client, .n_processes = 1, .netns = netns, .n_netns = 1};
-	struct target_selector t = {.kind = TARGET_PROCESS};
+	struct selector_query t = {.kind = SELECTOR_PROCESS};
 	struct flow_filter f = {&t, &m};
 
 	fill(w);
 	assert_int_equal(world__table(w, 1.0, &f)->n_rows, 2);
 	client[0] = P_SERVER;
 	assert_int_equal(world__table(w, 1.0, &f)->n_rows, 3);
-	t = (struct target_selector){
-		.kind = TARGET_CIDR, .family = AF_INET, .addr = {192, 0, 2, 0}, .prefixlen = 24};
+	t = (struct selector_query){
+		.kind = SELECTOR_CIDR, .family = AF_INET, .addr = {192, 0, 2, 0}, .prefixlen = 24};
 	world__table(w, 1.0, &f);
 	assert_int_equal(w->t.n_rows, 1);
 	assert_string_equal(w->t.rows[0].from.name, "sh");

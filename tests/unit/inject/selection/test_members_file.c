@@ -56,7 +56,7 @@ struct one {
 	struct experiment e;
 	struct endpoint ep[2];
 	struct selector web[2], gate;
-	struct target_selector t, range;
+	struct selector_query t, range;
 	struct dp_plan dp;
 	struct selection *sel;
 	struct error err;
@@ -82,14 +82,14 @@ static int one__open(struct one *o, const struct fake *f, const char *text)
 		.root = f->root, .open_netns = open_nothing, .members = o->path};
 
 	for (int i = 0; i < 2; i++)
-		o->web[i] = (struct selector){.kind = SELECTOR_PODS, .target = &o->t};
-	assert_int_equal(target_selector__parse("cidr:10.9.0.0/24", &o->range, &o->err), 0);
-	o->gate = (struct selector){.kind = SELECTOR_CIDR, .target = &o->range};
+		o->web[i] = (struct selector){.kind = SELECTOR_PODS, .query = &o->t};
+	assert_int_equal(selector_query__parse("cidr:10.9.0.0/24", &o->range, &o->err), 0);
+	o->gate = (struct selector){.kind = SELECTOR_CIDR, .query = &o->range};
 	o->ep[0] = (struct endpoint){
 		.name = (char *)(uintptr_t) "web", .selectors = o->web, .n_selectors = 2};
 	o->ep[1] = (struct endpoint){
 		.name = (char *)(uintptr_t) "gate", .selectors = &o->gate, .n_selectors = 1};
-	o->t = (struct target_selector){.kind = TARGET_PODS};
+	o->t = (struct selector_query){.kind = SELECTOR_PODS};
 	o->e.file = (char *)(uintptr_t) "x.yaml";
 	o->e.endpoints = o->ep;
 	o->e.n_endpoints = 2;
@@ -104,7 +104,7 @@ static void one__close(struct one *o)
 	free(o->dp.exempts);
 	o->dp.exempts = NULL;
 	o->dp.n_exempts = 0;
-	target_selector__reset(&o->range);
+	selector_query__reset(&o->range);
 	dp_plan__reset(&o->dp);
 	*o = (struct one){0};
 }

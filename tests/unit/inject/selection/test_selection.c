@@ -69,7 +69,7 @@ struct one {
 	struct experiment e;
 	struct endpoint ep;
 	struct selector s;
-	struct target_selector t, not ;
+	struct selector_query t, not ;
 	struct dp_plan dp;
 	struct selection *sel;
 	struct error err;
@@ -79,25 +79,17 @@ struct one {
 static int one__open(struct one *o, const struct fake *f, const char *text, const char * not,
 		     bool allow_host)
 {
-	static const enum selector_kind kinds[] = {
-		[TARGET_PROCESS] = SELECTOR_PROCESS, [TARGET_CGROUP] = SELECTOR_CGROUP,
-		[TARGET_UNIT] = SELECTOR_UNIT,	     [TARGET_CONTAINER] = SELECTOR_CONTAINER,
-		[TARGET_PODS] = SELECTOR_PODS,	     [TARGET_NETNS] = SELECTOR_NETNS,
-		[TARGET_CIDR] = SELECTOR_CIDR,	     [TARGET_INTERFACE] = SELECTOR_INTERFACE,
-	};
 	struct selection_options opts = {.root = f->root};
 
 	opts.open_netns = o->sel || !o->news[0] ? open_nothing : open_gone;
-	assert_int_equal(target_selector__parse(text, &o->t, &o->err), 0);
+	assert_int_equal(selector_query__parse(text, &o->t, &o->err), 0);
 	if (not ) {
-		assert_int_equal(target_selector__parse(not, &o->not, &o->err), 0);
+		assert_int_equal(selector_query__parse(not, &o->not, &o->err), 0);
 		o->t.excludes = &o->not ;
 		o->t.n_excludes = 1;
 	}
-	o->s = (struct selector){.kind = kinds[o->t.kind],
-				 .value = (char *)(uintptr_t)text,
-				 .target = &o->t,
-				 .pos = {3, 5}};
+	o->s = (struct selector){
+		.kind = o->t.kind, .value = (char *)(uintptr_t)text, .query = &o->t, .pos = {3, 5}};
 	o->ep = (struct endpoint){
 		.name = (char *)(uintptr_t) "web", .selectors = &o->s, .n_selectors = 1};
 	o->e.file = (char *)(uintptr_t) "x.yaml";
@@ -113,8 +105,8 @@ static void one__close(struct one *o)
 	dp_plan__reset(&o->dp);
 	o->t.excludes = NULL;
 	o->t.n_excludes = 0;
-	target_selector__reset(&o->t);
-	target_selector__reset(&o->not );
+	selector_query__reset(&o->t);
+	selector_query__reset(&o->not );
 	*o = (struct one){0};
 }
 

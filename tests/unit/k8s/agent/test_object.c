@@ -40,7 +40,7 @@ static void same_selectors(const struct experiment *a, const struct experiment *
 
 static struct cluster_object load(const char *text)
 {
-	const struct experiment_mode members = {.place = EXPERIMENT_MEMBERS};
+	const struct experiment_mode members = {.scope = EXPERIMENT_AGENT};
 	json_t *j = json("%s", text);
 	struct experiment *again = NULL;
 	struct cluster_object o = {0};

@@ -89,7 +89,10 @@ static void test_put(void **state)
 	assert_false(pod__lives(by_uid(p, "u1")));
 	assert_string_equal(pod__ip(by_uid(p, "u1"), 0, buf), "10.1.0.6");
 
-	/* another pod of the same name takes the place; that the first is gone does not take it away */
+	/*
+	 * another pod of the same name takes the place; that the first is gone does not take it
+	 * away
+	 */
 	json_object_set_new(json_object_get(bare, "metadata"), "uid", json("'u3'"));
 	assert_int_equal(pods__put(p, bare), 1);
 	assert_int_equal(pods__count(p), 2);
@@ -226,10 +229,10 @@ static void test_nodes(void **state)
 
 /* --- selectors -------------------------------------------------------------------------------------------- */
 
-static struct target_selector selector(const char *yaml)
+static struct selector_query selector(const char *yaml)
 {
-	const struct experiment_mode mode = {.place = EXPERIMENT_MEMBERS};
-	struct target_selector t;
+	const struct experiment_mode mode = {.scope = EXPERIMENT_AGENT};
+	struct selector_query t;
 	struct experiment *e = NULL;
 	struct error err = {0};
 	char text[1024];
@@ -241,8 +244,8 @@ static struct target_selector selector(const char *yaml)
 		 yaml);
 	if (experiment__parse_as("f", text, strlen(text), 1, NULL, &mode, &e, &err))
 		fail_msg("%s", err.msg);
-	t = *e->endpoints[0].selectors[0].target;
-	*e->endpoints[0].selectors[0].target = (struct target_selector){0};
+	t = *e->endpoints[0].selectors[0].query;
+	*e->endpoints[0].selectors[0].query = (struct selector_query){0};
 	experiment__free(e);
 	return t;
 }
@@ -308,11 +311,11 @@ static void test_matches(void **state)
 	/* labels that some pod has, so that none is unknown by chance */
 	put(p, make_pod("a/b", "n2", "'app': 'db', 'tier': 'back'", "10.1.0.6"));
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		struct target_selector t = selector(cases[i].selector);
+		struct selector_query t = selector(cases[i].selector);
 
 		if (pod__matches(p, by_uid(p, "u1"), &t) != cases[i].matches)
 			fail_msg("%s", cases[i].selector);
-		target_selector__reset(&t);
+		selector_query__reset(&t);
 	}
 }
 
@@ -348,7 +351,10 @@ static void test_many(void **state)
 	first = bytes_of(p);
 	print_message("%d pods: %zu bytes each\n", N, first / N);
 	assert_true(first / N < 400);
-	/* Some replaced, taken away and put back: all are found, and memory has only a few free places more. */
+	/*
+	 * Some replaced, taken away and put back: all are found, and memory has only a few free
+	 * places more.
+	 */
 	for (int i = 0; i < SOME; i++)
 		assert_int_equal(put(p, make_many(i, 1)), 1);
 	for (int i = 0; i < SOME; i++) {

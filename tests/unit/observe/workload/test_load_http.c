@@ -171,7 +171,7 @@ static void test_connect_anew(void **state)
 	size_t i;
 
 	(void)state;
-	client.cfg.w.connect_anew = true;
+	client.cfg.w.connection_per_attempt = true;
 	all = ask(&w, 20);
 	json_array_foreach(all, i, o)
 		assert_true(json_is_true(json_object_get(o, "conn")));
@@ -256,7 +256,7 @@ static void test_garbage(void **state)
 		json_t *all;
 
 		client.cfg.w.think_ns = MS;
-		client.cfg.w.connect_anew = true;
+		client.cfg.w.connection_per_attempt = true;
 		all = ask(&w, 3);
 		all_are(all, cases[i].outcome, cases[i].error);
 		json_decref(all);

@@ -206,7 +206,7 @@ static void test_selectors(void **state)
 		snprintf(text, sizeof(text), META "spec: {action: partition, %s}\n", cases[i].spec);
 		e = parse(text);
 		assert_string_equal(e->endpoints[0].name, "selected");
-		assert_true(e->endpoints[0].selectors[0].target->no_host_network);
+		assert_true(e->endpoints[0].selectors[0].query->no_host_network);
 		selector__describe(&e->endpoints[0].selectors[0], words, sizeof(words));
 		if (strcmp(words, cases[i].words) != 0)
 			fail_msg("%s\nfound:    %s\nexpected: %s", cases[i].spec, words,
@@ -269,7 +269,7 @@ static void test_times(void **state)
 		  "spec: {action: partition, mode: all, selector: {}}\n"
 		  "status: {conditions: []}\n");
 	assert_int_equal(e->seed, INT64_MAX);
-	assert_false(e->seed_drawn);
+	assert_false(e->seed_generated);
 	assert_int_equal(e->duration_ns, 60 * S);
 	assert_string_equal(e->name, "x");
 	assert_string_equal(e->endpoints[0].selectors[0].value, "of shop");

@@ -37,7 +37,9 @@ static void test_workflow(void **state)
 	", intervalSeconds: 2, http: {url: 'http://web/', headers: {Accept: [text/html]}, "   \
 	"criteria: {statusCode: '200-204'}}}}\n"
 
-/* It becomes a probe; only one that may abort has a guard. What follows begins when it has passed. */
+/*
+ * It becomes a probe; only one that may abort has a guard. What follows begins when it has passed.
+ */
 static void test_status_check(void **state)
 {
 	static const char text[] = WORKFLOW
@@ -46,15 +48,15 @@ static void test_status_check(void **state)
 			CHECK("beside", "deadline: 9s", "Continuous")
 				CHAOS("cut", "deadline: 20s, ");
 	const struct experiment_mode cluster = {
-		.place = EXPERIMENT_CLUSTER, .paths = true, .ns = "shop"};
+		.scope = EXPERIMENT_CLUSTER, .paths = true, .ns = "shop"};
 	struct experiment *e = parse(text);
-	const struct target_selector *t;
-	const struct question *q;
+	const struct selector_query *t;
+	const struct health_probe *q;
 	struct error err = {0};
 
 	(void)state;
 	assert_int_equal(e->n_probes, 2);
-	q = &e->probes[0].question;
+	q = &e->probes[0].health;
 	assert_string_equal(e->probes[0].resource, "before");
 	assert_int_equal(e->probes[0].n_endpoints, 0);
 	assert_int_equal(e->probes[0].config.every_ns, 2 * S);
@@ -67,7 +69,7 @@ static void test_status_check(void **state)
 	assert_string_equal(q->exchange.headers[0], "Accept: text/html");
 	assert_string_equal(e->faults[0].after.step, "cut");
 	assert_int_equal(e->faults[0].for_ns, 20 * S);
-	assert_string_equal(e->probes[1].question.step, "beside");
+	assert_string_equal(e->probes[1].health.step, "beside");
 	assert_int_equal(e->duration_ns, 34 * S);
 	assert_int_equal(e->probes[1].config.successes, 0);
 	assert_int_equal(e->n_guards, 1);
@@ -77,10 +79,10 @@ static void test_status_check(void **state)
 	/* In a cluster a pod asks, by the name that the Service has there. */
 	if (experiment__parse_as("f.yaml", text, strlen(text), 1, NULL, &cluster, &e, &err))
 		fail_msg("%s", err.msg);
-	assert_string_equal(e->probes[0].question.exchange.text, "http://web.shop.svc/");
+	assert_string_equal(e->probes[0].health.exchange.text, "http://web.shop.svc/");
 	assert_string_equal(e->probes[0].endpoints[0], "checks");
 	assert_string_equal(e->endpoints[e->n_endpoints - 1].name, "checks");
-	t = e->endpoints[e->n_endpoints - 1].selectors[0].target;
+	t = e->endpoints[e->n_endpoints - 1].selectors[0].query;
 	assert_int_equal(t->pick.mode, PICK_ONE);
 	assert_string_equal(t->namespaces[0], "shop");
 	experiment__free(e);
@@ -107,7 +109,7 @@ static void test_task(void **state)
 			{"pause", NULL, STEP_WAIT, 1},
 			{"cut-2", NULL, STEP_WAIT, 1}};
 	const struct experiment_mode cluster = {
-		.place = EXPERIMENT_CLUSTER, .paths = true, .ns = "shop"};
+		.scope = EXPERIMENT_CLUSTER, .paths = true, .ns = "shop"};
 	struct experiment *e = NULL;
 	struct error err = {0};
 
@@ -145,7 +147,10 @@ static void test_repeated_check(void **state)
 	experiment__free(e);
 }
 
-/* A tree of templates that doubles at each level, and one that is deep: neither time nor stack without end. */
+/*
+ * A tree of templates that doubles at each level, and one that is deep: neither time nor stack
+ * without end.
+ */
 static void test_hostile_workflow(void **state)
 {
 	char text[16384] = WORKFLOW;
@@ -163,7 +168,10 @@ static void test_hostile_workflow(void **state)
 	assert_non_null(strstr(err.msg, "comes too often"));
 }
 
-/* Each of 900 steps has 900 names: in each agent that would be 810,000 faults, and more than a gigabyte. */
+/*
+ * Each of 900 steps has 900 names: in each agent that would be 810,000 faults, and more than a
+ * gigabyte.
+ */
 static void test_steps_with_many_names(void **state)
 {
 	static const char *const lists[][3] = {

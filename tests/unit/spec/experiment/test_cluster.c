@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* An experiment for a cluster: as a file, findings have their place; as an object, the path of the field. */
+/*
+ * An experiment for a cluster: as a file, findings have their place; as an object, the path of the
+ * field.
+ */
 #include "spec/experiment/experiment.h"
 
 #include <errno.h>
@@ -31,7 +34,7 @@ static int parse(const struct experiment_mode *mode, struct experiment **ret, st
 
 static void test_places(void **state)
 {
-	struct experiment_mode mode = {.place = EXPERIMENT_CLUSTER, .ns = "shop"};
+	struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .ns = "shop"};
 	struct experiment *e = NULL, *child = NULL;
 	struct error err = {0};
 
@@ -58,7 +61,7 @@ static void test_places(void **state)
 	assert_string_equal(e->endpoints[0].selectors[0].path, "spec.endpoints.web");
 	assert_string_equal(e->endpoints[1].selectors[1].path, "spec.endpoints.db[1]");
 	/* its copy is what a node is given */
-	mode = (struct experiment_mode){.place = EXPERIMENT_MEMBERS};
+	mode = (struct experiment_mode){.scope = EXPERIMENT_AGENT};
 	assert_int_equal(experiment__parse_as("g", e->resolved, strlen(e->resolved), 1, NULL, &mode,
 					      &child, &err),
 			 0);
@@ -85,7 +88,7 @@ static void test_services(void **state)
 		{"http://[::1]:80/", "http://[::1]:80/"},
 		{"http://10.0.0.1/a", "http://10.0.0.1/a"},
 	};
-	const struct experiment_mode mode = {.place = EXPERIMENT_CLUSTER, .ns = "shop"};
+	const struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .ns = "shop"};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(urls) / sizeof(*urls); i++) {

@@ -212,7 +212,7 @@ static void check_example(const struct experiment *e)
 	assert_string_equal(e->name, "redis-split-brain");
 	assert_string_equal(e->description, "what: it # shows");
 	assert_int_equal(e->seed, 42);
-	assert_false(e->seed_drawn);
+	assert_false(e->seed_generated);
 	assert_int_equal(e->duration_ns, 45 * S);
 	assert_true(e->allow_host);
 	assert_int_equal(e->max_endpoints, 10);
@@ -260,15 +260,15 @@ static void test_filled_in(void **state)
 	bool differs = false;
 
 	(void)state;
-	assert_true(e->seed_drawn);
+	assert_true(e->seed_generated);
 	assert_int_equal(e->seed, 4711);
 	assert_string_equal(e->name, "my-test");
-	assert_false(again->seed_drawn);
+	assert_false(again->seed_generated);
 	assert_int_equal(again->seed, 4711);
 	assert_string_equal(again->name, "my-test");
 	for (size_t i = 0; i < 2; i++) {
-		const struct name_set *a = e->faults[i].partition.groups;
-		const struct name_set *b = again->faults[i].partition.groups;
+		const struct endpoint_set *a = e->faults[i].partition.groups;
+		const struct endpoint_set *b = again->faults[i].partition.groups;
 
 		assert_int_equal(a->n, 2);
 		for (size_t j = 0; j < 2; j++)

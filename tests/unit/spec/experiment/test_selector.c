@@ -83,14 +83,14 @@ static void test_good(void **state)
 		assert_string_equal(selector__describe(&s, words, sizeof(words)), cases[i].words);
 		/* with the container's pod left out */
 		assert_string_equal(s.value, cases[i].value);
-		assert_int_equal(!s.target, s.kind == SELECTOR_HOST);
+		assert_int_equal(!s.query, s.kind == SELECTOR_HOST);
 		if (cases[i].netns)
 			assert_string_equal(s.netns, cases[i].netns);
 		else
 			assert_null(s.netns);
 		selector__reset(&s);
 		assert_null(s.value);
-		assert_null(s.target);
+		assert_null(s.query);
 		assert_int_equal(s.ports.n, 0);
 	}
 }

@@ -35,7 +35,7 @@ enum { ALL, READY, VERIFY, GOOD, BAD, BAD_1, BAD_2, CUT, N };
 static struct experiment *parse(const char *s, struct error *err)
 {
 	const struct experiment_mode cluster = {
-		.place = EXPERIMENT_CLUSTER, .paths = true, .ns = "shop"};
+		.scope = EXPERIMENT_CLUSTER, .paths = true, .ns = "shop"};
 	struct experiment *e = NULL;
 
 	experiment__parse_as("f", s, strlen(s), 1, NULL, &cluster, &e, err);
@@ -66,14 +66,15 @@ static void test_waits(void **state)
 	const struct step_time *t = times("{}", 2 * S);
 
 	(void)state;
-	assert_int_equal(t[READY].begin_ns, 0);
-	assert_int_equal(t[READY].limit_ns, 30 * S);
-	assert_true(t[VERIFY].begin_ns == STEP_NOT_YET && t[CUT].begin_ns == STEP_NOT_YET);
+	assert_int_equal(t[READY].start_ns, 0);
+	assert_int_equal(t[READY].deadline_ns, 30 * S);
+	assert_true(t[VERIFY].start_ns == STEP_TIME_UNKNOWN &&
+		    t[CUT].start_ns == STEP_TIME_UNKNOWN);
 	/* It had to pass: nothing follows it, even after its time. */
 	t = times("{}", 40 * S);
-	assert_true(t[VERIFY].begin_ns == STEP_NOT_YET);
+	assert_true(t[VERIFY].start_ns == STEP_TIME_UNKNOWN);
 	t = times("{\"ready\": {\"atMs\": 4000, \"passed\": false}}", 5 * S);
-	assert_true(t[VERIFY].begin_ns == STEP_NOT_YET);
+	assert_true(t[VERIFY].start_ns == STEP_TIME_UNKNOWN);
 }
 
 static void test_goes_on(void **state)
@@ -81,32 +82,32 @@ static void test_goes_on(void **state)
 	const struct step_time *t = times("{" PASSED "}", 5 * S);
 
 	(void)state;
-	assert_int_equal(t[VERIFY].begin_ns, 4 * S);
-	assert_true(t[CUT].begin_ns == STEP_NOT_YET);
+	assert_int_equal(t[VERIFY].start_ns, 4 * S);
+	assert_true(t[CUT].start_ns == STEP_TIME_UNKNOWN);
 
 	t = times("{" PASSED ", \"verify\": {\"atMs\": 9000, \"next\": [\"bad\"]}}", 9 * S);
-	assert_true(t[GOOD].left_out && !t[BAD].left_out);
-	assert_int_equal(t[BAD_2].begin_ns, 9 * S);
+	assert_true(t[GOOD].skipped && !t[BAD].skipped);
+	assert_int_equal(t[BAD_2].start_ns, 9 * S);
 	assert_int_equal(t[BAD_2].end_ns, 12 * S);
 	assert_int_equal(t[VERIFY].end_ns, 12 * S);
-	assert_int_equal(t[CUT].begin_ns, 12 * S);
+	assert_int_equal(t[CUT].start_ns, 12 * S);
 	assert_int_equal(t[ALL].end_ns, 22 * S);
 
 	/* Nothing of it runs, or it comes too late: the next step follows. */
 	t = times("{" PASSED ", \"verify\": {\"atMs\": 9000, \"next\": []}}", 9 * S);
-	assert_int_equal(t[CUT].begin_ns, 9 * S);
+	assert_int_equal(t[CUT].start_ns, 9 * S);
 	t = times("{" PASSED ", \"verify\": {\"atMs\": 88000, \"next\": [\"good\"]}}", 88 * S);
 	assert_int_equal(t[GOOD].end_ns, 90 * S);
 	assert_int_equal(t[ALL].end_ns, 90 * S);
-	assert_int_equal(t[CUT].limit_ns - t[CUT].begin_ns, 0);
+	assert_int_equal(t[CUT].deadline_ns - t[CUT].start_ns, 0);
 }
 
 static void test_latest(void **state)
 {
-	const struct step_time *t = times("{}", STEP_NOT_YET);
+	const struct step_time *t = times("{}", STEP_TIME_UNKNOWN);
 
 	(void)state;
-	assert_int_equal(t[VERIFY].begin_ns, 30 * S);
+	assert_int_equal(t[VERIFY].start_ns, 30 * S);
 	assert_int_equal(t[ALL].end_ns, 90 * S);
 }
 

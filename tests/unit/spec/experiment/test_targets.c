@@ -177,8 +177,8 @@ static void test_good(void **state)
 		assert_int_equal(s->kind, good[i].kind);
 		assert_string_equal(s->value, good[i].value);
 		assert_string_equal(selector__describe(s, words, sizeof(words)), good[i].words);
-		assert_int_equal(!s->target, s->kind == SELECTOR_HOST || s->kind == SELECTOR_NODE ||
-						     (s->netns && !strcmp(s->netns, "n1")));
+		assert_int_equal(!s->query, s->kind == SELECTOR_HOST || s->kind == SELECTOR_NODE ||
+						    (s->netns && !strcmp(s->netns, "n1")));
 		check_replays(e, good[i].text);
 		experiment__free(e);
 	}
@@ -226,7 +226,7 @@ static unsigned int draw(unsigned int n)
 /* A selector as text and as what that must become. */
 struct pair {
 	FILE *f;
-	struct target_selector *t;
+	struct selector_query *t;
 };
 
 static void quote(FILE *f, const char *s)
@@ -240,12 +240,12 @@ static void quote(FILE *f, const char *s)
 	fputc('"', f);
 }
 
-static void put(struct pair *p, const char *before, const char *name, enum target_key key,
+static void put(struct pair *p, const char *before, const char *name, enum selector_key key,
 		const char *value)
 {
 	struct error err = {0};
 
-	if (target_selector__set(p->t, key, value, &err))
+	if (selector_query__set(p->t, key, value, &err))
 		fail_msg("%s", err.msg);
 	fprintf(p->f, "%s%s: ", before, name);
 	quote(p->f, value);
@@ -265,17 +265,17 @@ static void some_process(struct pair *p)
 {
 	static const struct {
 		const char *name;
-		enum target_key key;
+		enum selector_key key;
 	} keys[] = {
-		{"comm", TARGET_KEY_COMM},
-		{"args", TARGET_KEY_ARGS},
-		{"exe", TARGET_KEY_EXE},
-		{"user", TARGET_KEY_USER},
+		{"comm", SELECTOR_KEY_COMM},
+		{"args", SELECTOR_KEY_ARGS},
+		{"exe", SELECTOR_KEY_EXE},
+		{"user", SELECTOR_KEY_USER},
 	};
 	unsigned int mask = draw(15) + 1;
 	char path[64];
 
-	p->t->kind = TARGET_PROCESS;
+	p->t->kind = SELECTOR_PROCESS;
 	fprintf(p->f, "process: {");
 	if (draw(4) == 0) {
 		p->t->pid = (pid_t)draw(4194303) + 1;
@@ -286,10 +286,10 @@ static void some_process(struct pair *p)
 
 		if (!(mask & 1U << i))
 			continue;
-		if (keys[i].key == TARGET_KEY_EXE) {
+		if (keys[i].key == SELECTOR_KEY_EXE) {
 			snprintf(path, sizeof(path), "/opt/%s", value);
 			value = path;
-		} else if (keys[i].key == TARGET_KEY_USER) {
+		} else if (keys[i].key == SELECTOR_KEY_USER) {
 			value = draw(2) ? "postgres" : "106";
 		}
 		put(p, "", keys[i].name, keys[i].key, value);
@@ -301,15 +301,15 @@ static void some_process(struct pair *p)
 
 static void some_container(struct pair *p)
 {
-	p->t->kind = TARGET_CONTAINER;
+	p->t->kind = SELECTOR_CONTAINER;
 	if (draw(2))
-		put(p, "container: {", "name", TARGET_KEY_CONTAINER, any_name());
+		put(p, "container: {", "name", SELECTOR_KEY_CONTAINER, any_name());
 	else
-		put(p, "container: {", "id", TARGET_KEY_CONTAINER_ID, "deadbeef");
+		put(p, "container: {", "id", SELECTOR_KEY_CONTAINER_ID, "deadbeef");
 	if (draw(2))
-		put(p, ", ", "pod", TARGET_KEY_CONTAINER_POD, any_name());
+		put(p, ", ", "pod", SELECTOR_KEY_CONTAINER_POD, any_name());
 	if (draw(2))
-		put(p, ", ", "namespace", TARGET_KEY_POD_NAMESPACE, any_name());
+		put(p, ", ", "namespace", SELECTOR_KEY_POD_NAMESPACE, any_name());
 	fputc('}', p->f);
 }
 
@@ -319,12 +319,12 @@ static void some_pods(struct pair *p)
 	unsigned int mask = draw(8);
 	const char *before = "";
 
-	p->t->kind = TARGET_PODS;
-	put(p, "pods: {", "namespace", TARGET_KEY_POD_NAMESPACE, any_name());
+	p->t->kind = SELECTOR_PODS;
+	put(p, "pods: {", "namespace", SELECTOR_KEY_POD_NAMESPACE, any_name());
 	if (draw(2))
-		put(p, ", ", "name", TARGET_KEY_POD, any_name());
+		put(p, ", ", "name", SELECTOR_KEY_POD, any_name());
 	if (draw(2))
-		put(p, ", ", "node", TARGET_KEY_POD_NODE, any_name());
+		put(p, ", ", "node", SELECTOR_KEY_POD_NODE, any_name());
 	if (mask)
 		fprintf(p->f, ", labels: {");
 	for (size_t i = 0; i < 3; i++) {
@@ -333,7 +333,7 @@ static void some_pods(struct pair *p)
 		if (!(mask & 1U << i))
 			continue;
 		snprintf(label, sizeof(label), "%s=%s", labels[i][0], labels[i][1]);
-		assert_int_equal(target_selector__set(p->t, TARGET_KEY_POD_LABEL, label, NULL), 0);
+		assert_int_equal(selector_query__set(p->t, SELECTOR_KEY_POD_LABEL, label, NULL), 0);
 		fprintf(p->f, "%s%s: \"%s\"", before, labels[i][0], labels[i][1]);
 		before = ", ";
 	}
@@ -349,14 +349,14 @@ static enum selector_kind some_target(struct pair *p)
 		some_process(p);
 		return SELECTOR_PROCESS;
 	case 1:
-		p->t->kind = TARGET_CGROUP;
-		put(p, "cgroup: {", "path", TARGET_KEY_CGROUP, draw(2) ? "/a b/ c" : "/");
+		p->t->kind = SELECTOR_CGROUP;
+		put(p, "cgroup: {", "path", SELECTOR_KEY_CGROUP, draw(2) ? "/a b/ c" : "/");
 		p->t->exact = draw(2);
 		fprintf(p->f, ", subtree: %s}", p->t->exact ? "false" : "true");
 		return SELECTOR_CGROUP;
 	case 2:
-		p->t->kind = TARGET_UNIT;
-		put(p, "", "unit", TARGET_KEY_UNIT, draw(2) ? "a@*.service" : "b\\x2dc");
+		p->t->kind = SELECTOR_UNIT;
+		put(p, "", "unit", SELECTOR_KEY_UNIT, draw(2) ? "a@*.service" : "b\\x2dc");
 		return SELECTOR_UNIT;
 	case 3:
 		some_container(p);
@@ -365,18 +365,18 @@ static enum selector_kind some_target(struct pair *p)
 		some_pods(p);
 		return SELECTOR_PODS;
 	case 5:
-		p->t->kind = TARGET_NETNS;
-		put(p, "", "netns", TARGET_KEY_NETNS, any_name());
+		p->t->kind = SELECTOR_NETNS;
+		put(p, "", "netns", SELECTOR_KEY_NETNS, any_name());
 		return SELECTOR_NETNS;
 	case 6:
-		p->t->kind = TARGET_CIDR;
-		put(p, "", "cidr", TARGET_KEY_CIDR, networks[draw(4)]);
+		p->t->kind = SELECTOR_CIDR;
+		put(p, "", "cidr", SELECTOR_KEY_CIDR, networks[draw(4)]);
 		return SELECTOR_CIDR;
 	default:
-		p->t->kind = TARGET_INTERFACE;
-		put(p, "", "interface", TARGET_KEY_DEVICE, draw(2) ? "eth0" : "{☃}");
+		p->t->kind = SELECTOR_INTERFACE;
+		put(p, "", "interface", SELECTOR_KEY_DEVICE, draw(2) ? "eth0" : "{☃}");
 		if (draw(2))
-			put(p, ", ", "netns", TARGET_KEY_DEVICE_NETNS, any_name());
+			put(p, ", ", "netns", SELECTOR_KEY_DEVICE_NETNS, any_name());
 		return SELECTOR_INTERFACE;
 	}
 }
@@ -385,11 +385,11 @@ static void some_excludes(FILE *f, struct selector *s)
 {
 	size_t n = draw(3);
 
-	s->target->excludes = calloc(n + 1, sizeof(*s->target->excludes));
-	assert_non_null(s->target->excludes);
+	s->query->excludes = calloc(n + 1, sizeof(*s->query->excludes));
+	assert_non_null(s->query->excludes);
 	fputs(n ? ", not: [" : "", f);
 	for (size_t i = 0; i < n; i++) {
-		struct pair p = {f, &s->target->excludes[s->target->n_excludes++]};
+		struct pair p = {f, &s->query->excludes[s->query->n_excludes++]};
 
 		fputs(i ? ", {" : "{", f);
 		some_target(&p);
@@ -401,11 +401,11 @@ static void some_excludes(FILE *f, struct selector *s)
 static void some_selector(FILE *f, struct selector *s)
 {
 	static const uint8_t protos[] = {0, 6, 17, 132, 1, 58, 47};
-	struct pair p = {f, calloc(1, sizeof(*s->target))};
+	struct pair p = {f, calloc(1, sizeof(*s->query))};
 	char proto[8];
 
 	assert_non_null(p.t);
-	s->target = p.t;
+	s->query = p.t;
 	fputc('{', f);
 	s->kind = some_target(&p);
 	selector__fill(s);
@@ -427,13 +427,13 @@ static void some_selector(FILE *f, struct selector *s)
 /* Whether a finding is due: an exclude stands twice, or excludes everything. */
 static bool is_contradictory(const struct selector *s)
 {
-	const struct target_selector *x = s->target->excludes;
-	struct target_selector bare = *s->target;
+	const struct selector_query *x = s->query->excludes;
+	struct selector_query bare = *s->query;
 
 	bare.n_excludes = 0;
-	for (size_t i = 0; i < s->target->n_excludes; i++) {
-		if (!target_selector__compare(&x[i], &bare) ||
-		    (i && !target_selector__compare(&x[i], &x[i - 1])))
+	for (size_t i = 0; i < s->query->n_excludes; i++) {
+		if (!selector_query__compare(&x[i], &bare) ||
+		    (i && !selector_query__compare(&x[i], &x[i - 1])))
 			return true;
 	}
 	return false;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Workloads: what their options become, and what stands where there are none. Errors are in test_errors.c. */
+/*
+ * Workloads: what their options become, and what stands where there are none. Errors are in
+ * test_errors.c.
+ */
 #include "spec/experiment/experiment.h"
 #include "lib/clock.h"
 
@@ -43,7 +46,7 @@ static void test_defaults(void **state)
 	assert_int_equal(w->timeout_ns, NS_PER_S);
 	assert_int_equal(w->clients, 2);
 	assert_int_equal(w->retry.policy, RETRY_NONE);
-	assert_false(w->connect_anew);
+	assert_false(w->connection_per_attempt);
 	assert_null(w->target);
 	assert_null(w->http.method);
 	assert_null(w->http.body);
@@ -79,7 +82,7 @@ static void test_http(void **state)
 	assert_int_equal(w->think_ns, 5400 * NS_PER_MS);
 	assert_int_equal(w->clients, 600);
 	assert_string_equal(w->target, "s");
-	assert_true(w->connect_anew);
+	assert_true(w->connection_per_attempt);
 	assert_string_equal(w->http.url, "http://${s.ip}:8080/item/${key}?twice=${key}");
 	assert_string_equal(w->http.method, "PUT");
 	assert_string_equal(w->http.body, "v=${key}");

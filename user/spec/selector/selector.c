@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* selector.c: parses selectors of the command line, compares and describes selectors. */
-#include "spec/experiment/parse.h"
+#include "spec/selector/selector.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
@@ -15,9 +16,9 @@
 
 void selector__reset(struct selector *s)
 {
-	if (s->target)
-		target_selector__reset(s->target);
-	free(s->target);
+	if (s->query)
+		selector_query__reset(s->query);
+	free(s->query);
 	free(s->value);
 	free(s->path);
 	free(s->netns);
@@ -48,15 +49,15 @@ bool selector__is_host(const char *s)
 
 void selector__fill(struct selector *s)
 {
-	const struct target_selector *t = s->target;
+	const struct selector_query *t = s->query;
 	char words[WORDS_SIZE], *colon;
 	const char *value = t->name;
 
-	if (t->kind == TARGET_PROCESS || t->kind == TARGET_PODS || t->kind == TARGET_CIDR) {
-		value = target_selector__describe(t, words, sizeof(words));
+	if (t->kind == SELECTOR_PROCESS || t->kind == SELECTOR_PODS || t->kind == SELECTOR_CIDR) {
+		value = selector_query__describe(t, words, sizeof(words));
 		/* Cut off the kind in "pods:shop/app=web". In "comm:etcd" there is none. */
 		colon = strchr(words, ':');
-		if (colon && t->kind != TARGET_PROCESS)
+		if (colon && t->kind != SELECTOR_PROCESS)
 			value = colon + 1;
 	}
 	s->value = xstrdup(value);
@@ -132,8 +133,8 @@ static bool is_kind(const char *word, struct error *err)
 	const char *words[32], *near;
 	size_t n = 0;
 
-	for (; n < n_target_forms; n++)
-		words[n] = target_forms[n];
+	for (; n < n_selector_prefixes; n++)
+		words[n] = selector_prefixes[n];
 	words[n++] = "host";
 	for (size_t i = 0; i < n; i++)
 		if (!strcmp(word, words[i]))
@@ -152,19 +153,13 @@ static bool is_kind(const char *word, struct error *err)
 
 static int short_target(const char *s, struct selector *sel, struct error *err)
 {
-	static const enum selector_kind kinds[] = {
-		[TARGET_PROCESS] = SELECTOR_PROCESS, [TARGET_CGROUP] = SELECTOR_CGROUP,
-		[TARGET_UNIT] = SELECTOR_UNIT,	     [TARGET_CONTAINER] = SELECTOR_CONTAINER,
-		[TARGET_PODS] = SELECTOR_PODS,	     [TARGET_NETNS] = SELECTOR_NETNS,
-		[TARGET_CIDR] = SELECTOR_CIDR,	     [TARGET_INTERFACE] = SELECTOR_INTERFACE,
-	};
 	int r;
 
-	sel->target = xcalloc(1, sizeof(*sel->target));
-	r = target_selector__parse(s, sel->target, err);
+	sel->query = xcalloc(1, sizeof(*sel->query));
+	r = selector_query__parse(s, sel->query, err);
 	if (r)
 		return r;
-	sel->kind = kinds[sel->target->kind];
+	sel->kind = sel->query->kind;
 	selector__fill(sel);
 	return 0;
 }
@@ -257,9 +252,9 @@ int selector__compare(const struct selector *a, const struct selector *b)
 			?: CMP(a->proto, b->proto)
 			?: compare_ports(&a->ports, &b->ports);
 
-	if (c || !a->target || !b->target)
-		return c ? c : CMP(!!a->target, !!b->target);
-	return target_selector__compare(a->target, b->target);
+	if (c || !a->query || !b->query)
+		return c ? c : CMP(!!a->query, !!b->query);
+	return selector_query__compare(a->query, b->query);
 }
 
 const char *selector__describe(const struct selector *s, char *buf, size_t size)
@@ -269,8 +264,8 @@ const char *selector__describe(const struct selector *s, char *buf, size_t size)
 
 	if (!size)
 		return buf;
-	if (s->target)
-		target_selector__describe(s->target, buf, size);
+	if (s->query)
+		selector_query__describe(s->query, buf, size);
 	else if (s->kind == SELECTOR_INTERFACE)
 		snprintf(buf, size, "interface:%s/%s", s->netns, s->value);
 	else

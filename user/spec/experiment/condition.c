@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "spec/chaosmesh/condition.h"
+#include "spec/experiment/condition.h"
 
 #include "lib/cleanup.h"
 #include "lib/pattern.h"
@@ -17,7 +17,7 @@ struct value {
 
 struct parser {
 	const char *at;
-	const struct condition_facts *f;
+	const struct task_result *f;
 	unsigned int depth;
 	struct error *err;
 };
@@ -226,7 +226,7 @@ static int read_or(struct parser *p, struct value *ret)
 	return read_several(p, "||", "or", read_and, ret);
 }
 
-int condition__eval(const char *text, const struct condition_facts *f, bool *ret, struct error *err)
+int condition__eval(const char *text, const struct task_result *f, bool *ret, struct error *err)
 {
 	struct parser p = {.at = text, .f = f, .err = err};
 	struct value v = {0};

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Conditions of a Task: what holds, and what is refused with which words. */
-#include "spec/chaosmesh/condition.h"
+#include "spec/experiment/condition.h"
 
 #include <errno.h>
 #include <setjmp.h>
@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-static const struct condition_facts facts = {3, "all is well\nready: 7"};
+static const struct task_result facts = {3, "all is well\nready: 7"};
 
 /* clang-format off */
 static const struct {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "spec/faults/sets.h"
+#include "spec/faults/endpoint_set.h"
 #include "lib/cleanup.h"
 #include "lib/text.h"
 
@@ -8,7 +8,7 @@
 /* List the known names if there are at most this many. */
 #define LISTED_MAX 8
 
-static const char *expected_names(const struct endpoint_names *names, char *buf, size_t size)
+static const char *expected_names(const struct endpoint_scope *names, char *buf, size_t size)
 {
 	struct text t = text__in(buf, size);
 
@@ -22,12 +22,12 @@ static const char *expected_names(const struct endpoint_names *names, char *buf,
 	return buf;
 }
 
-size_t endpoint_names__find(struct reader *r, const struct yaml_node *n)
+size_t endpoint_scope__find(struct reader *r, const struct yaml_node *n)
 {
-	const struct endpoint_names *names = r->endpoints;
+	const struct endpoint_scope *names = r->endpoints;
 	char found[FOUND_SIZE], hint[HINT_SIZE], list[256];
 
-	if (!yaml__is_text(n)) {
+	if (!yaml__is_string(n)) {
 		reader__expected(r, n, "an endpoint's name");
 		return SIZE_MAX;
 	}
@@ -40,23 +40,23 @@ size_t endpoint_names__find(struct reader *r, const struct yaml_node *n)
 	return SIZE_MAX;
 }
 
-void name_set__add(const struct reader *r, struct name_set *set, size_t i)
+void endpoint_set__add(const struct reader *r, struct endpoint_set *set, size_t i)
 {
 	*ARRAY_ADD(set->names, set->n) = xstrdup(r->endpoints->v[i]);
 }
 
-void name_set__reset(struct name_set *set)
+void endpoint_set__reset(struct endpoint_set *set)
 {
 	for (size_t i = 0; i < set->n; i++)
 		free(set->names[i]);
 	free(set->names);
-	*set = (struct name_set){0};
+	*set = (struct endpoint_set){0};
 }
 
 static void add_named(struct reader *r, const struct yaml_node *n, bool exclusive,
-		      struct name_set *ret)
+		      struct endpoint_set *ret)
 {
-	size_t i = endpoint_names__find(r, n);
+	size_t i = endpoint_scope__find(r, n);
 
 	if (i == SIZE_MAX)
 		return;
@@ -70,7 +70,7 @@ static void add_named(struct reader *r, const struct yaml_node *n, bool exclusiv
 		reader__error(r, n->pos, "`%s` is in two sets of this partition", n->text);
 		return;
 	}
-	name_set__add(r, ret, i);
+	endpoint_set__add(r, ret, i);
 	r->endpoints->used[i] |= exclusive;
 }
 
@@ -83,7 +83,7 @@ static size_t *candidates(struct reader *r, const struct yaml_node *of, size_t *
 	if (of && !listed)
 		return NULL;
 	for (size_t i = 0; i < listed; i++) {
-		size_t index = endpoint_names__find(r, reader__item(of, i));
+		size_t index = endpoint_scope__find(r, reader__item(of, i));
 
 		if (index == SIZE_MAX)
 			return NULL;
@@ -105,35 +105,36 @@ static size_t *candidates(struct reader *r, const struct yaml_node *of, size_t *
 	return TAKE_PTR(v);
 }
 
-const char *const role_words[] = {"leader", "holder", "follower", NULL};
+const char *const fault_role_names[] = {"leader", "holder", "follower", NULL};
 
-static const struct option random_options[] = {
-	OPTION("random", HANDLED, .like = OPTION_UINT, .lo = 1, .hi = LIST_MAX, .example = "1",
+static const struct option_def random_options[] = {
+	OPTION("random", MANUAL, .like = OPTION_UINT, .lo = 1, .hi = LIST_MAX, .example = "1",
 	       .help = "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."),
-	OPTION("of", HANDLED, .like = OPTION_STRING, .forms = FORM_SCALAR | FORM_LIST,
+	OPTION("of", MANUAL, .like = OPTION_STRING, .forms = FORM_SCALAR | FORM_LIST,
 	       .example = "[a, b, c]", .help = "Which endpoints to draw from."),
-	OPTION("role", HANDLED, .like = OPTION_STRING, .words = role_words, .example = "leader",
+	OPTION("role", MANUAL, .like = OPTION_STRING, .words = fault_role_names,
+	       .example = "leader",
 	       .help = "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."),
-	OPTION("resource", HANDLED, .like = OPTION_STRING, .example = "redis-main",
+	OPTION("resource", MANUAL, .like = OPTION_STRING, .example = "redis-main",
 	       .help = "With `role`: the resource in which an endpoint has the role. Needed if several are observed."),
-	OPTION("follow", HANDLED, .like = OPTION_BOOL, .def = "false",
+	OPTION("follow", MANUAL, .like = OPTION_BOOL, .def = "false",
 	       .help = "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint."),
 };
-const struct option_table name_set__options =
+const struct option_table endpoint_set__options =
 	KEYS("a random set",
 	     "An endpoint's name, a list of names, a random choice, or a choice by role.",
 	     random_options, .scalar = NAME_PATTERN);
 
 /* A draw without replacement: the first N of a shuffle (Fisher, Yates). */
 static void add_random(struct reader *r, const struct yaml_node *n, bool exclusive,
-		       struct name_set *ret)
+		       struct endpoint_set *ret)
 {
 	_cleanup_free_ size_t *v = NULL;
 	const struct yaml_node *count = yaml__get(n, "random");
 	size_t n_v = 0;
 	uint64_t wanted;
 
-	if (!reader__table(r, n, &name_set__options, ret))
+	if (!reader__table(r, n, &endpoint_set__options, ret))
 		return;
 	if (!count)
 		reader__error(r, n->pos, "a random set needs `random`");
@@ -155,18 +156,18 @@ static void add_random(struct reader *r, const struct yaml_node *n, bool exclusi
 
 		v[j] = v[i];
 		v[i] = drawn;
-		name_set__add(r, ret, drawn);
+		endpoint_set__add(r, ret, drawn);
 		r->endpoints->used[drawn] |= exclusive;
 	}
 }
 
-void name_set__read(struct reader *r, const struct yaml_node *n, void *set)
+void endpoint_set__read(struct reader *r, const struct yaml_node *n, void *set)
 {
-	name_set__parse(r, n, false, set);
+	endpoint_set__parse(r, n, false, set);
 }
 
-void name_set__parse(struct reader *r, const struct yaml_node *n, bool exclusive,
-		     struct name_set *ret)
+void endpoint_set__parse(struct reader *r, const struct yaml_node *n, bool exclusive,
+			 struct endpoint_set *ret)
 {
 	size_t count;
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* target.c: selectors from the short form of the command line, and back to text. */
-#include "spec/selector/target.h"
+/* query.c: selectors from the short form of the command line, and back to text. */
+#include "spec/selector/selector.h"
 
 #include "lib/cleanup.h"
 #include "lib/compare.h"
@@ -35,18 +35,18 @@ enum form {
 #undef X
 };
 
-const char *const target_forms[] = {
+const char *const selector_prefixes[] = {
 #define X(name, kind, key) #name,
 	FORMS(X)
 #undef X
 };
-const size_t n_target_forms = ARRAY_SIZE(target_forms);
+const size_t n_selector_prefixes = ARRAY_SIZE(selector_prefixes);
 
 static const struct {
-	enum target_kind kind;
-	enum target_key key;
+	enum selector_kind kind;
+	enum selector_key key;
 } forms[] = {
-#define X(name, kind, key) {TARGET_##kind, TARGET_KEY_##key},
+#define X(name, kind, key) {SELECTOR_##kind, SELECTOR_KEY_##key},
 	FORMS(X)
 #undef X
 };
@@ -54,36 +54,36 @@ static const struct {
 /* --- from text -------------------------------------------------------------------------------- */
 
 /* Set @key to the text before @slash, and *@text to the text after it. */
-static int split(struct target_selector *t, enum target_key key, char **text, char *slash,
+static int split(struct selector_query *t, enum selector_key key, char **text, char *slash,
 		 struct error *err)
 {
 	char *before = *text;
 
 	*slash = '\0';
 	*text = slash + 1;
-	return target_selector__set(t, key, before, err);
+	return selector_query__set(t, key, before, err);
 }
 
 /* [[NAMESPACE/]POD/]NAME, or a label as KEY=VALUE */
-static int parse_container(char *value, struct target_selector *t, struct error *err)
+static int parse_container(char *value, struct selector_query *t, struct error *err)
 {
 	char *last = strrchr(value, '/'), *first = strchr(value, '/');
 	int r = 0;
 
 	if (strchr(value, '='))
-		return target_selector__set(t, TARGET_KEY_CONTAINER, value, err);
+		return selector_query__set(t, SELECTOR_KEY_CONTAINER, value, err);
 	if (first && first != last)
-		r = split(t, TARGET_KEY_POD_NAMESPACE, &value, first, err);
+		r = split(t, SELECTOR_KEY_POD_NAMESPACE, &value, first, err);
 	if (!r && last)
-		r = split(t, TARGET_KEY_CONTAINER_POD, &value, last, err);
-	return r ? r : target_selector__set(t, TARGET_KEY_CONTAINER, value, err);
+		r = split(t, SELECTOR_KEY_CONTAINER_POD, &value, last, err);
+	return r ? r : selector_query__set(t, SELECTOR_KEY_CONTAINER, value, err);
 }
 
 /* KEY=VALUE[,KEY=VALUE...] */
-static int parse_labels(char *value, struct target_selector *t, struct error *err)
+static int parse_labels(char *value, struct selector_query *t, struct error *err)
 {
 	for (char *one; (one = strsep(&value, ",")) != NULL;) {
-		int r = target_selector__set(t, TARGET_KEY_POD_LABEL, one, err);
+		int r = selector_query__set(t, SELECTOR_KEY_POD_LABEL, one, err);
 
 		if (r)
 			return r;
@@ -92,7 +92,7 @@ static int parse_labels(char *value, struct target_selector *t, struct error *er
 }
 
 /* @one: [NAMESPACE/]NAME. Else NAMESPACE, or [NAMESPACE/]KEY=VALUE[,...]. */
-static int parse_pod(char *value, bool one, struct target_selector *t, struct error *err)
+static int parse_pod(char *value, bool one, struct selector_query *t, struct error *err)
 {
 	/* a label's key may have a slash: app.kubernetes.io/name=web */
 	char *end = one ? value + strlen(value) : value + strcspn(value, "="), *slash;
@@ -105,27 +105,27 @@ static int parse_pod(char *value, bool one, struct target_selector *t, struct er
 				    : "`%.64s`: NAMESPACE/KEY=VALUE is expected",
 				value);
 	if (!one && !slash && !*end)
-		return target_selector__set(t, TARGET_KEY_POD_NAMESPACE, value, err);
+		return selector_query__set(t, SELECTOR_KEY_POD_NAMESPACE, value, err);
 	if (slash) {
-		r = split(t, TARGET_KEY_POD_NAMESPACE, &value, slash, err);
+		r = split(t, SELECTOR_KEY_POD_NAMESPACE, &value, slash, err);
 		if (r)
 			return r;
 	}
-	return one ? target_selector__set(t, TARGET_KEY_POD, value, err)
+	return one ? selector_query__set(t, SELECTOR_KEY_POD, value, err)
 		   : parse_labels(value, t, err);
 }
 
 /* [NETNS/]DEVICE: a namespace may be a path, the device is after the last slash. */
-static int parse_interface(char *value, struct target_selector *t, struct error *err)
+static int parse_interface(char *value, struct selector_query *t, struct error *err)
 {
 	char *slash = strrchr(value, '/');
-	int r = slash ? split(t, TARGET_KEY_DEVICE_NETNS, &value, slash, err) : 0;
+	int r = slash ? split(t, SELECTOR_KEY_DEVICE_NETNS, &value, slash, err) : 0;
 
-	return r ? r : target_selector__set(t, TARGET_KEY_DEVICE, value, err);
+	return r ? r : selector_query__set(t, SELECTOR_KEY_DEVICE, value, err);
 }
 
 /* Changes @value. */
-static int parse_value(enum form form, char *value, struct target_selector *t, struct error *err)
+static int parse_value(enum form form, char *value, struct selector_query *t, struct error *err)
 {
 	t->kind = forms[form].kind;
 	t->tree = form == FORM_tree;
@@ -138,7 +138,7 @@ static int parse_value(enum form form, char *value, struct target_selector *t, s
 	case FORM_interface:
 		return parse_interface(value, t, err);
 	default:
-		return target_selector__set(t, forms[form].key, value, err);
+		return selector_query__set(t, forms[form].key, value, err);
 	}
 }
 
@@ -146,22 +146,22 @@ static int find_form(const char *word, enum form *ret, struct error *err)
 {
 	const char *near;
 
-	for (size_t i = 0; i < n_target_forms; i++) {
-		if (strcmp(target_forms[i], word))
+	for (size_t i = 0; i < n_selector_prefixes; i++) {
+		if (strcmp(selector_prefixes[i], word))
 			continue;
 		*ret = (enum form)i;
 		return 0;
 	}
-	near = nearest__word(word, target_forms, n_target_forms);
+	near = nearest__word(word, selector_prefixes, n_selector_prefixes);
 	if (near)
 		return err__set(err, -EINVAL, "no selector `%.64s:`; did you mean `%s:`?", word,
 				near);
 	return err__set(err, -EINVAL, "no selector `%.64s:` for what lives on this machine", word);
 }
 
-int target_selector__parse(const char *text, struct target_selector *ret, struct error *err)
+int selector_query__parse(const char *text, struct selector_query *ret, struct error *err)
 {
-	_cleanup_(target_selector__reset) struct target_selector t = {0};
+	_cleanup_(selector_query__reset) struct selector_query t = {0};
 	_cleanup_free_ char *word = xstrdup(text);
 	char *colon = strchr(word, ':');
 	enum form form = FORM_pid;
@@ -181,18 +181,17 @@ int target_selector__parse(const char *text, struct target_selector *ret, struct
 	if (r)
 		return r;
 	*ret = t;
-	t = (struct target_selector){0};
+	t = (struct selector_query){0};
 	return 0;
 }
 
 /* --- memory and order ------------------------------------------------------------------------- */
 
 /* The members of a selector that are strings, and those that are lists of strings. */
-#define TEXT(field) offsetof(struct target_selector, field)
-#define LIST(field)                                                 \
-	{                                                           \
-		offsetof(struct target_selector, field),            \
-			offsetof(struct target_selector, n_##field) \
+#define TEXT(field) offsetof(struct selector_query, field)
+#define LIST(field)                                                                                \
+	{                                                                                          \
+		offsetof(struct selector_query, field), offsetof(struct selector_query, n_##field) \
 	}
 
 static const size_t texts[] = {
@@ -207,12 +206,12 @@ static const struct {
 	LIST(nodes),  LIST(node_labels), LIST(phases), LIST(fields),
 };
 
-static char *text_at(const struct target_selector *t, size_t i)
+static char *text_at(const struct selector_query *t, size_t i)
 {
 	return *(char *const *)((const char *)t + texts[i]);
 }
 
-static char **list_at(const struct target_selector *t, size_t i, size_t *ret_n)
+static char **list_at(const struct selector_query *t, size_t i, size_t *ret_n)
 {
 	*ret_n = *(const size_t *)((const char *)t + lists[i].n);
 	return *(char **const *)((const char *)t + lists[i].v);
@@ -225,7 +224,7 @@ static void free_list(char **v, size_t n)
 	free(v);
 }
 
-void target_selector__reset(struct target_selector *t)
+void selector_query__reset(struct selector_query *t)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
 		free(text_at(t, i));
@@ -241,9 +240,9 @@ void target_selector__reset(struct target_selector *t)
 	}
 	free(t->expressions);
 	for (size_t i = 0; i < t->n_excludes; i++)
-		target_selector__reset(&t->excludes[i]);
+		selector_query__reset(&t->excludes[i]);
 	free(t->excludes);
-	*t = (struct target_selector){0};
+	*t = (struct selector_query){0};
 }
 
 static int compare_list(char *const *a, size_t n_a, char *const *b, size_t n_b)
@@ -255,12 +254,12 @@ static int compare_list(char *const *a, size_t n_a, char *const *b, size_t n_b)
 	return c;
 }
 
-static int compare_expressions(const struct target_selector *a, const struct target_selector *b)
+static int compare_expressions(const struct selector_query *a, const struct selector_query *b)
 {
 	int c = CMP(a->n_expressions, b->n_expressions);
 
 	for (size_t i = 0; !c && i < a->n_expressions; i++) {
-		const struct target_expression *x = &a->expressions[i], *y = &b->expressions[i];
+		const struct label_requirement *x = &a->expressions[i], *y = &b->expressions[i];
 
 		c = strcmp(x->key, y->key)
 			    ?: COMPARE_1(op)
@@ -269,7 +268,7 @@ static int compare_expressions(const struct target_selector *a, const struct tar
 	return c;
 }
 
-int target_selector__compare(const struct target_selector *x, const struct target_selector *y)
+int selector_query__compare(const struct selector_query *x, const struct selector_query *y)
 {
 	int c = COMPARE_7(kind, pid, tree, exact, by_id, no_host_network, pick.mode)
 			?: COMPARE_3(pick.value, family, prefixlen)
@@ -289,13 +288,13 @@ int target_selector__compare(const struct target_selector *x, const struct targe
 	c = c ?: compare_expressions(x, y) ?: COMPARE_1(n_excludes);
 	/* Excludes have no excludes. */
 	for (size_t i = 0; !c && i < x->n_excludes; i++)
-		c = target_selector__compare(&x->excludes[i], &y->excludes[i]);
+		c = selector_query__compare(&x->excludes[i], &y->excludes[i]);
 	return c;
 }
 
 /* --- to text ---------------------------------------------------------------------------------- */
 
-static void say_process(struct text *w, const struct target_selector *t)
+static void say_process(struct text *w, const struct selector_query *t)
 {
 	const char *const values[] = {t->comm, t->exe, t->args, t->user};
 	static const char *const names[] = {"comm", "exe", "args", "user"};
@@ -321,14 +320,14 @@ static void say_list(struct text *w, const char *first, char *const *v, size_t n
 		text__add(w, "%s%s%s", i ? "," : w->n ? " " : "", i ? "" : first, v[i]);
 }
 
-static void say_conditions(struct text *w, const struct target_selector *t)
+static void say_conditions(struct text *w, const struct selector_query *t)
 {
 	say_list(w, "of ", t->namespaces, t->n_namespaces);
 	say_list(w, "", t->pods, t->n_pods);
 	for (size_t i = 0; i < t->n_expressions; i++) {
-		const struct target_expression *x = &t->expressions[i];
+		const struct label_requirement *x = &t->expressions[i];
 
-		text__add(w, "%s%s %s", w->n ? " " : "", x->key, target_operators[x->op]);
+		text__add(w, "%s%s %s", w->n ? " " : "", x->key, label_operator_names[x->op]);
 		say_list(w, "(", x->values, x->n_values);
 		if (x->n_values)
 			text__add(w, ")");
@@ -351,7 +350,7 @@ static void say_conditions(struct text *w, const struct target_selector *t)
 		text__add(w, "%s(%s %u)", w->n ? " " : "", pick_modes[t->pick.mode], t->pick.value);
 }
 
-static void say_pods(struct text *w, const struct target_selector *t)
+static void say_pods(struct text *w, const struct selector_query *t)
 {
 	char more[256];
 	struct text conditions = text__in(more, sizeof(more));
@@ -372,9 +371,9 @@ static void say_pods(struct text *w, const struct target_selector *t)
 		text__add(w, " (node %s)", t->node);
 }
 
-static void say_container(struct text *w, const struct target_selector *t)
+static void say_container(struct text *w, const struct selector_query *t)
 {
-	text__add(w, target_selector__is_compose(t) ? "compose:" : "container:");
+	text__add(w, selector_query__is_compose(t) ? "compose:" : "container:");
 	if (t->pod_namespace)
 		text__add(w, "%s/%s", t->pod_namespace, t->pod ? "" : "*/");
 	if (t->pod)
@@ -382,40 +381,43 @@ static void say_container(struct text *w, const struct target_selector *t)
 	text__add(w, t->by_id ? "%s (id)" : "%s", t->name);
 }
 
-static void say_one(struct text *w, const struct target_selector *t)
+static void say_one(struct text *w, const struct selector_query *t)
 {
 	char addr[INET6_ADDRSTRLEN] = "";
 
 	switch (t->kind) {
-	case TARGET_PROCESS:
+	case SELECTOR_PROCESS:
 		say_process(w, t);
 		break;
-	case TARGET_CGROUP:
+	case SELECTOR_CGROUP:
 		text__add(w, t->exact ? "cgroup:%s (not below)" : "cgroup:%s", t->name);
 		break;
-	case TARGET_UNIT:
+	case SELECTOR_UNIT:
 		text__add(w, "unit:%s", t->name);
 		break;
-	case TARGET_CONTAINER:
+	case SELECTOR_CONTAINER:
 		say_container(w, t);
 		break;
-	case TARGET_PODS:
+	case SELECTOR_PODS:
 		say_pods(w, t);
 		break;
-	case TARGET_NETNS:
+	case SELECTOR_NETNS:
 		text__add(w, "netns:%s", t->name);
 		break;
-	case TARGET_CIDR:
+	case SELECTOR_CIDR:
 		inet_ntop(t->family, t->addr, addr, sizeof(addr));
 		text__add(w, "cidr:%s/%u", addr, t->prefixlen);
 		break;
-	case TARGET_INTERFACE:
+	case SELECTOR_INTERFACE:
 		text__add(w, "interface:%s%s%s", t->netns ?: "", t->netns ? "/" : "", t->name);
+		break;
+	case SELECTOR_NODE:
+	case SELECTOR_HOST:
 		break;
 	}
 }
 
-const char *target_selector__describe(const struct target_selector *t, char *buf, size_t size)
+const char *selector_query__describe(const struct selector_query *t, char *buf, size_t size)
 {
 	struct text w;
 

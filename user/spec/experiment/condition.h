@@ -12,16 +12,15 @@
 #include <stdbool.h>
 
 /* The result of a task. */
-struct condition_facts {
+struct task_result {
 	int exit_code;
 	const char *output; /* without blanks at both ends */
 };
 
 /*
- * -EINVAL with a message that says what was expected: @text is no condition. This does not depend on
- * @f, so any facts show whether @text is valid.
+ * -EINVAL with a message that says what was expected: @text is no condition. This does not depend
+ * on @f, so any facts show whether @text is valid.
  */
-int condition__eval(const char *text, const struct condition_facts *f, bool *ret,
-		    struct error *err);
+int condition__eval(const char *text, const struct task_result *f, bool *ret, struct error *err);
 
 #endif

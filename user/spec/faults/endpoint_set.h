@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* endpoint_set.h: sets of endpoints, given by name or chosen at random with the seed. */
+#ifndef CHAOS_ENDPOINT_SET_H
+#define CHAOS_ENDPOINT_SET_H
+
+#include "spec/faults/fault.h"
+#include "lib/rng.h"
+#include "spec/options/reader.h"
+
+/* The endpoints that a set may name: reader.endpoints. */
+struct endpoint_scope {
+	const char **v;
+	size_t n;
+	size_t n_default; /* without names, a set means the first so many */
+	/* for the fault that is being read: */
+	struct rng rng;
+	bool *used; /* for each endpoint: it is in an earlier exclusive set */
+};
+
+/* Keys of a random set, and the forms that a set has, for struct option. */
+extern const char *const fault_role_names[];
+extern const struct option_table endpoint_set__options;
+#define ENDPOINT_SET_FORMS (FORM_MAP | FORM_LIST | FORM_SCALAR)
+
+/*
+ * Read a set: a name, a list of names, or {random: N, of: [...]}. With @exclusive, names in an
+ * earlier exclusive set of this fault are refused, and never drawn.
+ */
+void endpoint_set__parse(struct reader *r, const struct yaml_node *n, bool exclusive,
+			 struct endpoint_set *ret);
+/* The same, not exclusive, for a table of options. @set: a struct endpoint_set. */
+void endpoint_set__read(struct reader *r, const struct yaml_node *n, void *set);
+/* Add endpoint @i. */
+void endpoint_set__add(const struct reader *r, struct endpoint_set *set, size_t i);
+void endpoint_set__reset(struct endpoint_set *set);
+
+/* The index of the endpoint that @n names, or SIZE_MAX after an error was reported. */
+size_t endpoint_scope__find(struct reader *r, const struct yaml_node *n);
+
+#endif
