@@ -28,4 +28,5 @@ is "the same objects" '' "$(diff "$work/kubectl" "$work/helm" | cut -c1-300)"
 chart --set image=example.org/x:2,chaosmesh=false >"$work/other"
 is "another image" 1 "$(grep -c 'image: example.org/x:2' "$work/other")"
 is "beside Chaos Mesh" "1 0" "$(grep -c -- '- --no-chaosmesh' "$work/other") $(grep -c 'name: networkchaos' "$work/other")"
+is "rcu_expedited on request" 1 "$(chart --set rcuExpedited=true | grep -c -- '- --rcu-expedited=on')"
 finish

@@ -85,6 +85,8 @@ error_t cli__take(int key, char *arg, struct argp_state *state)
 		[DP_ATTACH_AUTO] = "auto", [DP_ATTACH_TCX] = "tcx", [DP_ATTACH_CLSACT] = "clsact"};
 	static const char *const hold[] = {
 		[DP_HOLD_AUTO] = "auto", [DP_HOLD_FQ] = "fq", [DP_HOLD_TAP] = "tap"};
+	static const char *const rcu[] = {
+		[DP_RCU_AUTO] = "auto", [DP_RCU_ON] = "on", [DP_RCU_OFF] = "off"};
 	void *member = (char *)state->input + (key & 0xffff);
 
 	switch (key & ~0xffff) {
@@ -99,6 +101,9 @@ error_t cli__take(int key, char *arg, struct argp_state *state)
 		return 0;
 	case CLI_ATTACH:
 		*(enum dp_attach_mode *)member = read_mode(state, "--attach", attach, arg);
+		return 0;
+	case CLI_RCU:
+		*(enum dp_rcu_mode *)member = read_mode(state, "--rcu-expedited", rcu, arg);
 		return 0;
 	case CLI_HOLD:
 		*(enum dp_hold_mode *)member = read_mode(state, "--hold", hold, arg);

@@ -108,6 +108,7 @@ void cli__print_json(const json_t *j);
 		 const char *: CLI_TEXT,       \
 		 uint64_t: CLI_SEED,           \
 		 enum dp_attach_mode: CLI_ATTACH, \
+		 enum dp_rcu_mode: CLI_RCU,    \
 		 enum dp_hold_mode: CLI_HOLD) + \
 	 (int)offsetof(type, member))
 enum {
@@ -116,6 +117,7 @@ enum {
 	CLI_SEED = 0x30000,
 	CLI_ATTACH = 0x40000,
 	CLI_HOLD = 0x50000,
+	CLI_RCU = 0x60000,
 };
 error_t cli__take(int key, char *arg, struct argp_state *state);
 /* The same for a command that takes one argument at most: a const char *, the first member. */

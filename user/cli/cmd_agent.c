@@ -23,6 +23,7 @@ struct agent_args {
 	struct agent_options opts;
 	const char *kubeconfig, *context;
 	bool archive;
+	enum dp_rcu_mode rcu;
 	struct archive_limits keep;
 };
 
@@ -33,6 +34,8 @@ static const struct argp_option options[] = {
 	 "directory for the runs of this node (default: /var/lib/chaos)"},
 	{"pins", CLI_INTO(struct agent_args, opts.pins), "DIR", 0,
 	 "directory on a bpffs: faults stay on while the agent is replaced"},
+	{"rcu-expedited", CLI_INTO(struct agent_args, rcu), "MODE", 0,
+	 "expedite RCU grace periods host-wide while attaching to many devices: auto (default, off here), on or off. Off costs about 30 ms per device; on interrupts all CPUs"},
 	{"lead", KEY_LEAD, "TIME", 0,
 	 "time between the decision to start a run and its start (default: 2s)"},
 	{"listen", KEY_LISTEN, "ADDR:PORT", 0,
@@ -130,6 +133,7 @@ static int command(int argc, char **argv)
 	a.opts.pod = getenv("POD_NAME");
 	a.keep.bucket = getenv("CHAOS_BUCKET");
 	cli__parse(&argp, argc, argv, &a);
+	a.opts.expedite_rcu = a.rcu == DP_RCU_ON;
 	if (!a.opts.node || !*a.opts.node) {
 		gethostname(host, sizeof(host) - 1);
 		a.opts.node = host;

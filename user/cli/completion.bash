@@ -125,6 +125,7 @@ _chaos_value()
 	case $prev in
 	--from | --to | --isolate | --not) _chaos_selector "$word" ;;
 	--hold) _chaos_words "auto fq tap" ;;
+	--rcu-expedited) _chaos_words "auto on off" ;;
 	--attach) _chaos_words "auto tcx clsact" ;;
 	--tcp-flags) _chaos_words "fin syn rst psh ack urg" ;;
 	--dscp) _chaos_words "ef af11 af12 af13 af21 af22 af23 af31 af32 af33 af41 af42 af43 cs0 cs1 cs2 cs3 cs4 cs5 cs6 cs7" ;;

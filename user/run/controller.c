@@ -97,6 +97,13 @@ static void on_progress(void *arg, const char *what, size_t done, size_t of)
 		ui->step(ui->arg, what, done, of);
 }
 
+static void on_notice(void *arg, const char *message)
+{
+	struct run *run = arg;
+
+	run__say(run, run->dp ? run__time(run) : 0, "%s", message);
+}
+
 static void on_ready(const char *node, void *arg)
 {
 	struct run *run = arg;
@@ -343,7 +350,10 @@ static int prepare(struct run *run, struct error *err)
 	dp->traffic_bin_ns = run->dir ? (uint64_t)run->e->traffic_bin_ns : 0;
 	dp->keep = run->opts->keep;
 	dp->progress = on_progress;
+	dp->notify = on_notice;
 	dp->progress_arg = run;
+	dp->expedite_rcu =
+		run->opts->rcu == DP_RCU_ON || (run->opts->rcu == DP_RCU_AUTO && !run->opts->node);
 	translated__look(run);
 	/* Attached before the first server starts. Faults have no effect before they are armed. */
 	r = dataplane__open(dp, &run->dp, err);

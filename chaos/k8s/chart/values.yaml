@@ -7,5 +7,9 @@ image: chaos:0.1.0
 # objects.
 chaosmesh: true
 
+# Let the agents set the node-wide /sys/kernel/rcu_expedited while they attach to many pods. Runs start and end faster, but RCU
+# interrupts all CPUs meanwhile. See "What it costs a node" in chaos/docs/kubernetes.md.
+rcuExpedited: false
+
 # More options of `chaos agent`.
 args: []

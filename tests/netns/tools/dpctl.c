@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * dpctl: a data plane by hand, for the scripts in tests/netns. It says `ready MECHANISM` once faults
- * are armed, then does what it reads: one command a line, each answered by lines that end with `.`:
+ * dpctl: a data plane by hand, for the scripts in tests/netns. It says `ready MECHANISM` once
+ * faults are armed, then does what it reads: one command a line, each answered by lines that end
+ * with `.`:
  *
- *	hits			FAULT FROM TO matched dropped matched_bytes
- *	effects			FAULT FROM TO delayed reordered duplicated corrupted shaped overflowed reset rejected marked
- *	line			MECHANISM held overflowed no_line
- *	traffic NODE		rx_packets rx_bytes tx_packets tx_bytes rx_syn tx_syn dropped
- *	attached		NODE IFNAME
- *	processes NODE PID...	the member's processes are these now
- *	window START END	seconds from now; of all faults
- *	without N		from now on without capability number N
- *	disarm | arm | quit
+ * 	hits			FAULT FROM TO matched dropped matched_bytes
+ *         effects                 FAULT FROM TO delayed reordered duplicated corrupted shaped
+ *            overflowed reset rejected marked
+ * 	line			MECHANISM held overflowed no_line
+ * 	traffic NODE		rx_packets rx_bytes tx_packets tx_bytes rx_syn tx_syn dropped
+ * 	attached		NODE IFNAME
+ * 	processes NODE PID...	the member's processes are these now
+ * 	window START END	seconds from now; of all faults
+ * 	without N		from now on without capability number N
+ * 	disarm | arm | quit
  *
  * Churn is followed meanwhile. It ends, clean, with its input.
  */
@@ -306,7 +308,7 @@ static void add_effects(struct ctl *c, char *arg)
 	add_edge(c, f, from, to);
 }
 
-enum { KEY_FROM = 256, KEY_TO, KEY_NEIGHBOUR, KEY_MODE, KEY_TRAFFIC, KEY_HOLD };
+enum { KEY_FROM = 256, KEY_TO, KEY_NEIGHBOUR, KEY_MODE, KEY_TRAFFIC, KEY_HOLD, KEY_EXPEDITE };
 
 static const struct argp_option options[] = {
 	{"member", 'm', "NAME=netns:NS|NAME=dev:NS:IF|NAME=cidr:PREFIX|NAME=sock:NS:PID,...", 0,
@@ -316,6 +318,7 @@ static const struct argp_option options[] = {
 	{"loss", 'l', "FROM,TO,P", 0, "lose one way", 0},
 	{"fault", 'f', "FROM,TO,KEY[=VALUE]...", 0, "other faults, one way", 0},
 	{"hold", KEY_HOLD, "auto|fq|tap", 0, "what holds delayed packets", 0},
+	{"rcu-expedited", KEY_EXPEDITE, NULL, 0, "allow setting /sys/kernel/rcu_expedited", 0},
 	{"start", KEY_FROM, "S", 0, "begin of the window, seconds after arming (0)", 0},
 	{"end", KEY_TO, "S", 0, "end of the window (60)", 0},
 	{"neighbour", KEY_NEIGHBOUR, NULL, 0, "ARP and ND too", 0},
@@ -348,6 +351,9 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 		c->plan.hold = !strcmp(arg, "fq")    ? DP_HOLD_FQ
 			       : !strcmp(arg, "tap") ? DP_HOLD_TAP
 						     : DP_HOLD_AUTO;
+		return 0;
+	case KEY_EXPEDITE:
+		c->plan.expedite_rcu = true;
 		return 0;
 	case KEY_FROM:
 		c->from_s = atof(arg);

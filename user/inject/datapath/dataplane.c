@@ -161,7 +161,8 @@ int dataplane__open(const struct dp_plan *plan, struct dataplane **ret, struct e
 	dp->hook_progs = (struct attach_progs){{-1, -1}};
 	memset(dp->line_progs, -1, sizeof(dp->line_progs));
 	bpf_log__begin();
-	grace__restore();
+	if (plan->expedite_rcu)
+		grace__restore();
 	dp->constants.have_set_tstamp =
 		delay_line__needs(plan).any &&
 		libbpf_probe_bpf_helper(BPF_PROG_TYPE_SCHED_CLS, BPF_FUNC_skb_set_tstamp, NULL) > 0;

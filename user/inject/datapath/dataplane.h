@@ -121,6 +121,9 @@ enum dp_attach_mode { DP_ATTACH_AUTO, DP_ATTACH_TCX, DP_ATTACH_CLSACT };
 /* What holds delayed packets. */
 enum dp_hold_mode { DP_HOLD_AUTO, DP_HOLD_FQ, DP_HOLD_TAP };
 
+/* The values of --rcu-expedited. AUTO means on, except in the runs of a cluster's agent. */
+enum dp_rcu_mode { DP_RCU_AUTO, DP_RCU_ON, DP_RCU_OFF };
+
 struct dp_plan {
 	struct dp_member *members;
 	size_t n_members;
@@ -150,7 +153,11 @@ struct dp_plan {
 	enum dp_hold_mode hold; /* AUTO: fq where the kernel has it, else a process behind a TAP */
 	/* Called by dataplane__open() for each device that has got its hooks. NULL is fine. */
 	void (*progress)(void *arg, const char *what, size_t done, size_t of);
-	void *progress_arg;
+	/* Reports a change to a host-wide setting to the user. May be NULL. */
+	void (*notify)(void *arg, const char *message);
+	void *progress_arg; /* passed to both callbacks */
+	/* Allows setting the host-wide /sys/kernel/rcu_expedited while many hooks change. */
+	bool expedite_rcu;
 	/*
 	 * A directory of this run on a bpffs. If this process is killed, armed faults then stay
 	 * until their windows end, or until the next process of the run calls

@@ -267,8 +267,13 @@ int dataplane__attach_all(struct dataplane *dp, bool all, struct error *err)
 		    dp->n_attached > dp->now.n_hooks + MANY_DEVICES;
 	int r;
 
-	if (many && !dp->grace)
+	if (many && dp->plan->expedite_rcu && !dp->grace) {
 		dp->grace = grace__open();
+		if (dp->grace && dp->plan->notify)
+			dp->plan->notify(
+				dp->plan->progress_arg,
+				"setting the host-wide /sys/kernel/rcu_expedited while attaching and detaching (disable with --rcu-expedited off)");
+	}
 	if (many)
 		grace__shorten(dp->grace, true);
 	r = attach_all(dp, all, err);

@@ -342,6 +342,7 @@ static int open_all(struct agent *a, struct error *err)
 		.agent = a->o->pod,
 		.dir = a->o->dir,
 		.pins = a->pins = find_pins(a->o),
+		.expedite_rcu = a->o->expedite_rcu,
 		.exe = "/proc/self/exe",
 		.lead_ns = a->o->lead_ns,
 		.ops = &agent_ops,

@@ -22,6 +22,7 @@ struct agent_options {
 	const char *listen; /* "ADDR:PORT" or ":PORT"; NULL: no metrics and health */
 	const char *ns;	    /* only this namespace's objects and pods; NULL: all */
 	bool no_chaosmesh;
+	bool expedite_rcu; /* as in struct dp_plan */
 	int64_t lead_ns;
 	const volatile int *stop; /* set by signal handlers */
 	int wake_fd;		  /* readable when *stop was set */

@@ -138,6 +138,8 @@ int child__start(const struct child_spec *s, struct child **ret, struct error *e
 			argv[n++] = "--pins";
 			argv[n++] = s->pins;
 		}
+		if (s->expedite_rcu)
+			argv[n++] = "--rcu-expedited=on";
 		if (secrets >= 0) {
 			argv[n++] = "--secrets";
 			argv[n++] = secrets_fd;

@@ -47,6 +47,7 @@ struct child_spec {
 	const char *node;
 	/* where its faults are pinned, to stay on if it is killed (dp_plan.keep); NULL: they end */
 	const char *pins;
+	bool expedite_rcu;     /* as in struct dp_plan */
 	unsigned int segment;  /* from 1; its directory must not be there */
 	int64_t start_at_ns;   /* CLOCK_REALTIME; 0: it will be written to members.json */
 	const json_t *secrets; /* {"SECRET/KEY": value}; only the process gets them, in memory */

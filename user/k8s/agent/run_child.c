@@ -212,6 +212,7 @@ static void start_child(struct agent_run *r)
 	struct child_spec s = {
 		.exe = r->runs->c.exe,
 		.node = r->runs->c.node,
+		.expedite_rcu = r->runs->c.expedite_rcu,
 		.segment = r->segments + 1,
 		.start_at_ns = r->start_at_ns,
 	};

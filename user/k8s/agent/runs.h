@@ -37,8 +37,9 @@ struct runs_config {
 	const char *dir;
 	/* directory on a bpffs where faults stay on without a process; NULL: they end */
 	const char *pins;
-	const char *exe; /* the program of the children */
-	int64_t lead_ns; /* from setting the start time to the start */
+	bool expedite_rcu; /* as in struct dp_plan */
+	const char *exe;   /* the program of the children */
+	int64_t lead_ns;   /* from setting the start time to the start */
 	const struct runs_ops *ops;
 	void *arg;
 };

@@ -12,6 +12,7 @@
 {{- $container := index $agent.spec.template.spec.containers 0 }}
 {{- $args := concat $container.args .Values.args }}
 {{- if not .Values.chaosmesh }}{{ $args = append $args "--no-chaosmesh" }}{{ end }}
+{{- if .Values.rcuExpedited }}{{ $args = append $args "--rcu-expedited=on" }}{{ end }}
 {{- $_ := set $container "image" .Values.image }}
 {{- $_ := set $container "args" $args }}
 {{ toYaml $agent }}
