@@ -24,21 +24,21 @@ enum chaos_match_flags {
 	CHAOS_MATCH_NOT_PORT = 1 << 3, /* neither port may be in port[] */
 	CHAOS_MATCH_PORTLESS =
 		1 << 4, /* also packets without ports, though there are lists of ports */
-	CHAOS_MATCH_EXISTING = 1 << 5, /* only connections that are in the map `existing` */
-	CHAOS_MATCH_DNS = 1 << 6,      /* only DNS queries whose name fits chaos_rule.text */
+	CHAOS_MATCH_ESTABLISHED = 1 << 5, /* only connections that are in the map `existing` */
+	CHAOS_MATCH_DNS = 1 << 6,	  /* only DNS queries whose name fits chaos_rule.text */
 	/* Only what follows an HTTP request that fits chaos_rule.http, until the next one. */
 	CHAOS_MATCH_HTTP = 1 << 7,
 };
 
 /* FIN, PSH, CWR. When a GSO packet is cut, only its first or its last packet has these flags. */
-#define CHAOS_TCP_OF_ONE 0x89
+#define CHAOS_TCP_UNREPLICATED 0x89
 
 /*
  * The packets of the pair that a rule applies to. An empty list of ports matches all packets. Any
  * other list matches no packet without ports: later fragments, ICMP.
  *
  * @share is the part of all connections that the rule applies to (2^32 = 1; 0: all). A hash of
- * addresses, ports and @share_seed chooses them. It is the same for each packet, in both
+ * addresses, ports and @conn_seed chooses them. It is the same for each packet, in both
  * directions.
  */
 struct chaos_match {
@@ -62,8 +62,8 @@ struct chaos_match {
 	 */
 	__u32 nth;
 	__u32 first;
-	__u32 share;
-	__u32 share_seed;
+	__u32 ratio;
+	__u32 conn_seed;
 	/* 1: applies to no packet, only reads HTTP requests for the other direction. */
 	__u32 watches;
 	/* Only packets after the connection has sent this many bytes in their direction; 0: all. */
@@ -184,16 +184,16 @@ struct chaos_corrupt {
 };
 _Static_assert(sizeof(struct chaos_corrupt) == 32, "ABI");
 
-enum { CHAOS_TEXT_MAX = 256 }; /* a power of two: it is used as a mask */
+enum { CHAOS_PATTERN_MAX = 256 }; /* a power of two: it is used as a mask */
 
 /* A pattern with at most one `*`. */
-struct chaos_text {
-	__u8 text[CHAOS_TEXT_MAX]; /* what is before the `*`, then what is after it */
+struct chaos_pattern {
+	__u8 text[CHAOS_PATTERN_MAX]; /* what is before the `*`, then what is after it */
 	__u16 n_head;
 	__u16 n_tail;
 	__u32 whole; /* 1: there is no `*` */
 };
-_Static_assert(sizeof(struct chaos_text) == 264, "ABI");
+_Static_assert(sizeof(struct chaos_pattern) == 264, "ABI");
 
 enum { CHAOS_HEADER_MAX = 128 }; /* a power of two: it is used as a mask */
 
@@ -204,7 +204,7 @@ struct chaos_http {
 	__u32 n_header;	  /* 0: any */
 	__u32 n_name;	  /* length up to the colon, included; blanks after it are ignored */
 	__u32 any_method; /* 1: text is the path alone */
-	__u32 share;	  /* of the requests, 2^32 = 1; 0: all */
+	__u32 ratio;	  /* of the requests, 2^32 = 1; 0: all */
 };
 _Static_assert(sizeof(struct chaos_http) == 144, "ABI");
 
@@ -245,7 +245,7 @@ struct chaos_rule {
 	__u32 types; /* CHAOS_BIT_* of its faults */
 	__u64 seed;  /* of its random draws (lib/rng.h) */
 	struct chaos_match match;
-	struct chaos_text text;
+	struct chaos_pattern text;
 	struct chaos_http http;
 	struct chaos_trigger trigger;
 	__u64 ramp_step_ns; /* 1/65536 of the ramp's time; 0: no ramp */

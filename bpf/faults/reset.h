@@ -13,7 +13,7 @@ static __always_inline bool reset__happens(struct fault_ctx *f, const struct cha
 {
 	/* Another seed than for match.share: otherwise both would choose the same connections. */
 	if (r->by_connection)
-		return connection__draw(f->pkt, f->rule->match.share_seed + 1ULL) <
+		return connection__draw(f->pkt, f->rule->match.conn_seed + 1ULL) <
 		       fault__value(f, &r->probability.p);
 	return fault__happens(f, &r->probability, CHAOS_BIT_RESET);
 }
@@ -26,7 +26,7 @@ static __always_inline bool reset__decide(struct fault_ctx *f)
 		return false;
 	if (f->pkt->tcp_flags & TCP_FLAG_RST) {
 		/* User space ends the connections that exist. This RST tells the other end. */
-		if (f->rule->match.flags & CHAOS_MATCH_EXISTING)
+		if (f->rule->match.flags & CHAOS_MATCH_ESTABLISHED)
 			fault__hit(f, &f->counts->reset);
 		return false;
 	}

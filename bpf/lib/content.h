@@ -83,7 +83,7 @@ __checked_once int content__dns_name(__u32 copy)
 		return 0;
 	label = &p->text_label;
 	*label = 0;
-	for (i = 0; i < CHAOS_TEXT_MAX; i++) {
+	for (i = 0; i < CHAOS_PATTERN_MAX; i++) {
 		__u8 c = p->text[i];
 
 		if (i != *label) {
@@ -105,8 +105,8 @@ static __always_inline __u16 content__dns_type(const struct scratch *p)
 {
 	__u32 at = p->text_len + 1;
 
-	return (__u16)(p->text[at & (CHAOS_TEXT_MAX - 1)] << 8 |
-		       p->text[(at + 1) & (CHAOS_TEXT_MAX - 1)]);
+	return (__u16)(p->text[at & (CHAOS_PATTERN_MAX - 1)] << 8 |
+		       p->text[(at + 1) & (CHAOS_PATTERN_MAX - 1)]);
 }
 
 /*
@@ -114,7 +114,7 @@ static __always_inline __u16 content__dns_type(const struct scratch *p)
  * filled with zeros. Returns how many bytes were copied, or 0.
  */
 static __always_inline __u32 content__copy(struct __sk_buff *skb, const struct packet *pkt,
-					   __u32 at, __u8 text[CHAOS_TEXT_MAX], const __u32 max)
+					   __u32 at, __u8 text[CHAOS_PATTERN_MAX], const __u32 max)
 {
 	__u32 len = packet__payload_len(pkt);
 	__u64 last;
@@ -144,7 +144,7 @@ __checked_once int content__read(struct __sk_buff *skb, __u32 copy)
 	if (!p || !packet__is_dns(skb, &p->pkt))
 		return 0;
 	len = content__copy(skb, &p->pkt, packet__dns_at(&p->pkt) + DNS_HEADER_LEN, p->text,
-			    CHAOS_TEXT_MAX);
+			    CHAOS_PATTERN_MAX);
 	if (!len)
 		return 0;
 	p->text_len = content__dns_name(copy);
@@ -162,7 +162,7 @@ __checked_once int text__fits(__u32 rule_id, __u32 copy, __u32 from)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
 	struct scratch *p = scratch__get(copy & 1);
-	const volatile struct chaos_text *t;
+	const volatile struct chaos_pattern *t;
 	__u32 i, len, n;
 
 	if (!rule || !p || p->text_len < from)
@@ -176,14 +176,14 @@ __checked_once int text__fits(__u32 rule_id, __u32 copy, __u32 from)
 	 * n_head and n_tail are read in each step. Otherwise, the verifier would remember the
 	 * result of each comparison, and follow too many paths.
 	 */
-	for (i = 0; i < CHAOS_TEXT_MAX; i++) {
+	for (i = 0; i < CHAOS_PATTERN_MAX; i++) {
 		__u32 at = from + i;
 
 		if (i >= (__u32)t->n_head + t->n_tail)
 			break;
 		if (i >= t->n_head)
 			at += len - n;
-		if (p->text[at & (CHAOS_TEXT_MAX - 1)] != t->text[i])
+		if (p->text[at & (CHAOS_PATTERN_MAX - 1)] != t->text[i])
 			return 0;
 	}
 	return 1;

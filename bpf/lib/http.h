@@ -40,16 +40,16 @@ __checked_once int http__line(void)
 	if (!i || i == HTTP_METHOD_MAX)
 		return 0;
 	*path = i + 1;
-	for (i = 0; i < CHAOS_TEXT_MAX - HTTP_METHOD_MAX; i++) {
-		__u8 c = p->text[(*path + i) & (CHAOS_TEXT_MAX - 1)];
+	for (i = 0; i < CHAOS_PATTERN_MAX - HTTP_METHOD_MAX; i++) {
+		__u8 c = p->text[(*path + i) & (CHAOS_PATTERN_MAX - 1)];
 
 		if (c <= ' ' || c == '?')
 			break;
 	}
 	p->text_len = *path + i;
 	/* In a request to a proxy, the path begins with http:// */
-	return p->text[*path & (CHAOS_TEXT_MAX - 1)] == '/' ||
-	       p->text[*path & (CHAOS_TEXT_MAX - 1)] == 'h';
+	return p->text[*path & (CHAOS_PATTERN_MAX - 1)] == '/' ||
+	       p->text[*path & (CHAOS_PATTERN_MAX - 1)] == 'h';
 }
 
 /*
@@ -70,7 +70,7 @@ __checked_once int http__look(struct __sk_buff *skb)
 	if (headers__load(skb, p->pkt.base, p->pkt.payload, &first, sizeof(first)) ||
 	    (__u8)(first - 'A') > 'Z' - 'A')
 		return 0;
-	if (!content__copy(skb, &p->pkt, 0, p->text, CHAOS_TEXT_MAX) || !http__line())
+	if (!content__copy(skb, &p->pkt, 0, p->text, CHAOS_PATTERN_MAX) || !http__line())
 		p->text_len = 0;
 	return 0;
 }
@@ -142,11 +142,11 @@ __checked_once int http__keep_for(struct __sk_buff *skb, __u32 rule_id)
 
 	if (!rule || !p || !(rule->match.flags & CHAOS_MATCH_HTTP))
 		return 0;
-	key = packet__connection(&p->pkt, rule->match.share_seed);
+	key = packet__connection(&p->pkt, rule->match.conn_seed);
 	if (p->text_len) {
 		if (!text__fits(rule_id, 0, rule->http.any_method ? p->text_label : 0) ||
-		    (rule->http.share &&
-		     rng__mix(key + p->pkt.seq * RNG_STEP) >> 32 >= rule->http.share))
+		    (rule->http.ratio &&
+		     rng__mix(key + p->pkt.seq * RNG_STEP) >> 32 >= rule->http.ratio))
 			is = HTTP_NOT_THERE;
 	} else if (p->pkt.tcp_flags & TCP_FLAG_SYN) {
 		is = HTTP_NOT_THERE; /* an older connection may have had the same ports */

@@ -138,7 +138,7 @@ static __always_inline struct known *known__look_up(const struct chaos_hook *hoo
 static __always_inline bool match__is_all(const struct chaos_match *m)
 {
 	return !(m->proto | (m->flags & ~(CHAOS_MATCH_NEIGHBOUR | CHAOS_MATCH_PORTLESS)) |
-		 m->tcp_mask | m->n_sport | m->n_dport | m->n_port | m->nth | m->first | m->share |
+		 m->tcp_mask | m->n_sport | m->n_dport | m->n_port | m->nth | m->first | m->ratio |
 		 m->watches | m->after);
 }
 

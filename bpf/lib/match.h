@@ -57,13 +57,13 @@ static __always_inline bool match__connection(const struct chaos_match *m, const
 {
 	__u64 key;
 
-	if (!m->share && !(m->flags & CHAOS_MATCH_EXISTING))
+	if (!m->ratio && !(m->flags & CHAOS_MATCH_ESTABLISHED))
 		return true;
 	if (!(pkt->flags & PACKET_PORTS))
 		return false;
-	if (!(m->flags & CHAOS_MATCH_EXISTING))
-		return connection__draw(pkt, m->share_seed) < m->share;
-	key = packet__connection(pkt, m->share_seed);
+	if (!(m->flags & CHAOS_MATCH_ESTABLISHED))
+		return connection__draw(pkt, m->conn_seed) < m->ratio;
+	key = packet__connection(pkt, m->conn_seed);
 	return bpf_map_lookup_elem(&existing, &key);
 }
 
@@ -81,7 +81,7 @@ static __always_inline bool match__after(const struct chaos_match *m, const stru
 		return true;
 	if (!(pkt->flags & PACKET_TCP_FLAGS))
 		return false;
-	key = connection__one_way(&pkt->src, pkt->sport, &pkt->dst, pkt->dport, m->share_seed);
+	key = connection__one_way(&pkt->src, pkt->sport, &pkt->dst, pkt->dport, m->conn_seed);
 	s = bpf_map_lookup_elem(&streams, &key);
 	if (!s || (pkt->tcp_flags & TCP_FLAG_SYN)) {
 		new.start += !!(pkt->tcp_flags & TCP_FLAG_SYN);
@@ -106,7 +106,7 @@ static __always_inline bool match__request(const struct chaos_match *m, const st
 		return true;
 	if (m->watches || !(pkt->flags & PACKET_TCP_FLAGS))
 		return false;
-	key = packet__connection(pkt, m->share_seed);
+	key = packet__connection(pkt, m->conn_seed);
 	found = bpf_map_lookup_elem(&requests, &key);
 	return found && *found == HTTP_FITS;
 }
@@ -145,7 +145,7 @@ __checked_once int match__takes(__u32 rule_id, __u64 run_ns, __u32 how)
 		return false;
 	m = how & MATCH_TRIGGER ? &rule->trigger.match : &rule->match;
 	pkt = &p->pkt;
-	tcp_mask = m->tcp_mask & (whole ? ~CHAOS_TCP_OF_ONE : ~0);
+	tcp_mask = m->tcp_mask & (whole ? ~CHAOS_TCP_UNREPLICATED : ~0);
 	if ((pkt->flags & PACKET_NEIGHBOUR) && !(m->flags & CHAOS_MATCH_NEIGHBOUR))
 		return false;
 	if (m->proto && m->proto != pkt->proto)

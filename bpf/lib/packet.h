@@ -137,7 +137,7 @@ struct scratch {
 	struct outcome out;
 	__u8 quote[QUOTE_MAX];
 	/* What rules with CHAOS_MATCH_DNS look at (content.h). */
-	__u8 text[CHAOS_TEXT_MAX];
+	__u8 text[CHAOS_PATTERN_MAX];
 	__u32 text_len;
 	__u32 text_label;
 	__u8 reply[REPLY_MAX + REPLY_SPARE]; /* faults/dns.h */

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * arm [OPTION...] NETNS...: a data plane with one fault, from endpoints to the namespaces. It says
- * `ready` and stays until its input ends; with --time it opens and closes as often as asked for, and prints
- * how many ms each stage took.
+ * `ready` and stays until its input ends; with --time it opens and closes as often as asked for,
+ * and prints how many ms each stage took.
  *
- * Stages are told apart by wrapping functions of the data plane at link time (bench.mk), so that the
- * code measured is the code that is used.
+ * Stages are told apart by wrapping functions of the data plane at link time (bench.mk), so that
+ * the code measured is the code that is used.
  */
 #include "inject/datapath/compile.h"
 #include "inject/datapath/dataplane.h"
@@ -114,10 +114,10 @@ static void plan__namespaces(struct arm *a, char **names, size_t n)
 		struct dp_member *m = &a->plan.members[a->plan.n_members++];
 
 		m->name = strdup(names[i]);
-		m->places = zeroes(1, sizeof(*m->places));
-		m->n_places = 1;
-		m->places[0].netns_fd = netns__open(names[i], &err);
-		if (m->places[0].netns_fd < 0)
+		m->instances = zeroes(1, sizeof(*m->instances));
+		m->n_instances = 1;
+		m->instances[0].netns_fd = netns__open(names[i], &err);
+		if (m->instances[0].netns_fd < 0)
 			die(names[i], err.msg);
 	}
 }

@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * whose [-r ROUNDS] [-p PACKETS] 'GROUP|ROW|HOW|SOCKETS|FROM NETNS|TO NETNS|ADDRESS'...: ns per UDP packet and per
- * byte that goes there and back by TCP (groups GROUP-udp and GROUP-tcp), from a process in FROM to itself in TO.
- * A row's data plane is armed with a fault that does not concern that traffic, and selects HOW:
+ * whose [-r ROUNDS] [-p PACKETS] 'GROUP|ROW|HOW|SOCKETS|FROM NETNS|TO NETNS|ADDRESS'...: ns per UDP
+ * packet and per byte that goes there and back by TCP (groups GROUP-udp and GROUP-tcp), from a
+ * process in FROM to itself in TO. A row's data plane is armed with a fault that does not concern
+ * that traffic, and selects HOW:
  *
- *	none	no data plane
- *	netns	both namespaces
- *	other	by its sockets another process, which holds SOCKETS of them in FROM
- *	own	by their sockets that one and the process that is measured; the peer is no target
+ * 	none	no data plane
+ * 	netns	both namespaces
+ * 	other	by its sockets another process, which holds SOCKETS of them in FROM
+ * 	own	by their sockets that one and the process that is measured; the peer is no target
  *
- * One thread does both ends, so nothing waits for anybody to wake up: each packet has gone all its way when the
- * call that sends it returns. Rows take turns, one slice each in a round.
+ * One thread does both ends, so nothing waits for anybody to wake up: each packet has gone all its
+ * way when the call that sends it returns. Rows take turns, one slice each in a round.
  */
 #include "inject/datapath/dataplane.h"
 #include "lib/netns.h"
@@ -173,7 +174,10 @@ static double timed(void (*work)(const struct ends *e, unsigned int n), const st
 	return (double)(sample__clock(by->clock) - start) / packets;
 }
 
-/* Of this thread, where that has the softirqs on its back in it: see blast.c. One for all rows, so that they compare. */
+/*
+ * Of this thread, where that has the softirqs on its back in it: see blast.c. One for all rows, so
+ * that they compare.
+ */
 static void choose_clock(const struct ends *e)
 {
 	for (int i = 0; i < CLOCK_TRIES && by->unknown; i++) {
@@ -246,7 +250,10 @@ static struct child child__start(const struct row *row,
 	if (c.pid < 0)
 		die("fork", strerror(errno));
 	if (!c.pid) {
-		/* Those that came later hold the pipes of those before: an end of input may not come. */
+		/*
+		 * Those that came later hold the pipes of those before: an end of input may not
+		 * come.
+		 */
 		prctl(PR_SET_PDEATHSIG, SIGKILL);
 		close(to[TO_CHILD]);
 		close(from[FROM_CHILD]);
@@ -287,10 +294,10 @@ static void row__member(struct row *row, const char *name, const char *netns, bo
 	struct dp_member *m = &row->plan.members[row->plan.n_members++];
 
 	m->name = strdup(name);
-	m->places = zeroes(1, sizeof(*m->places));
-	m->n_places = 1;
-	m->places[0].netns_fd = namespace(netns);
-	m->places[0].by_socket = by_socket;
+	m->instances = zeroes(1, sizeof(*m->instances));
+	m->n_instances = 1;
+	m->instances[0].netns_fd = namespace(netns);
+	m->instances[0].by_socket = by_socket;
 	if (!by_socket)
 		return;
 	m->processes = zeroes(2, sizeof(*m->processes));
@@ -375,8 +382,8 @@ static void row__close(struct row *row)
 {
 	dataplane__close(row->dp);
 	for (size_t i = 0; i < row->plan.n_members; i++)
-		if (row->plan.members[i].n_places)
-			close(row->plan.members[i].places[0].netns_fd);
+		if (row->plan.members[i].n_instances)
+			close(row->plan.members[i].instances[0].netns_fd);
 	dp_plan__reset(&row->plan);
 	child__end(&row->talker);
 	child__end(&row->holder);

@@ -225,7 +225,7 @@ static void test_reset_connections(void **state)
 {
 	enum { CONNECTIONS = 2000 };
 	struct chaos_rule rule = {.types = CHAOS_BIT_RESET,
-				  .match = {.share_seed = 9},
+				  .match = {.conn_seed = 9},
 				  .reset = {chance_of(0.1), CHAOS_RESET_SENDER, 1}};
 	double n = 0;
 	_bench_ struct bench b;
@@ -388,7 +388,10 @@ static void test_no_error_about(void **state)
 	assert_int_equal(edge(&b).rejected, 0);
 }
 
-/* Nor is one with its VLAN tag in the frame. (A test run makes no skb that the device would have taken the tag out of.) */
+/*
+ * Nor is one with its VLAN tag in the frame. (A test run makes no skb that the device would have
+ * taken the tag out of.)
+ */
 static void test_no_error_about_tagged(void **state)
 {
 	struct frame f;

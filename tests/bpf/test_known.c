@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The short path (lib/known.h) decides as all steps do. Two benches have the same rules. One may take the short path, and each packet
- * passes it three times, so that it is known.
+ * The short path (lib/known.h) decides as all steps do. Two benches have the same rules. One may
+ * take the short path, and each packet passes it three times, so that it is known.
  */
 #include "harness.h"
 
@@ -83,7 +83,7 @@ static struct chaos_match some_match(void)
 		{.n_port = 1, .port = {{80, 80}}, .flags = CHAOS_MATCH_NOT_PORT},
 		{.n_sport = 1, .sport = {{80, 80}}, .flags = CHAOS_MATCH_PORTLESS},
 		{.tcp_mask = TCP_SYN, .tcp_flags = TCP_SYN},
-		{.share = 1U << 31, .share_seed = 7},
+		{.ratio = 1U << 31, .conn_seed = 7},
 		{.watches = 1},
 		{.flags = CHAOS_MATCH_LENGTH, .length_lo = 1, .length_hi = 40},
 	};

@@ -14,7 +14,7 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-#define RUN DP_KEPT_DIR "/run"
+#define RUN DP_PIN_DIR "/run"
 
 /* A bpffs of our own, where every user may write. */
 static bool mount_bpffs(void)
@@ -34,7 +34,7 @@ static int begin(struct pins **ret)
 	int programs = entry__programs(&(struct attach_progs){{prog, prog}});
 
 	assert_true(programs >= 0);
-	assert_int_equal(dataplane__can_keep(DP_KEPT_DIR), 0);
+	assert_int_equal(dataplane__prepare_pin_dir(DP_PIN_DIR), 0);
 	assert_int_equal(pins__open(RUN, ret, NULL), 0);
 	assert_int_equal(pins__add(*ret, "programs", programs), 0);
 	close(prog);
@@ -72,7 +72,7 @@ static void test_two_processes(void **state)
 	assert_true(is_on(of_new));
 	pins__close(new);
 	assert_false(is_on(of_new));
-	assert_int_equal(rmdir(DP_KEPT_DIR), 0);
+	assert_int_equal(rmdir(DP_PIN_DIR), 0);
 	close(of_old);
 	close(of_new);
 }
@@ -91,11 +91,11 @@ static void test_clear(void **state)
 	}
 	assert_int_equal(waitpid(pid, &status, 0), pid);
 	assert_int_equal(status, 0);
-	assert_int_equal(dataplane__clear_kept(), 1);
+	assert_int_equal(dataplane__clear_pins(), 1);
 	assert_true(is_on(programs));
 	pins__close(p);
 	close(programs);
-	assert_int_equal(rmdir(DP_KEPT_DIR), 0);
+	assert_int_equal(rmdir(DP_PIN_DIR), 0);
 }
 
 /* Another user has made the directory, and leads us to files that only root may remove. */
@@ -114,19 +114,19 @@ static void test_dir_of_others(void **state)
 	fclose(f);
 
 	assert_int_equal(seteuid(65534), 0);
-	assert_int_equal(mkdir(DP_KEPT_DIR, 0755), 0);
+	assert_int_equal(mkdir(DP_PIN_DIR, 0755), 0);
 	assert_int_equal(symlink(elsewhere, RUN), 0);
 	assert_int_equal(seteuid(0), 0);
 
-	assert_int_equal(dataplane__clear_kept(), 0);
+	assert_int_equal(dataplane__clear_pins(), 0);
 	assert_int_equal(access(file, F_OK), 0);
-	assert_int_equal(dataplane__can_keep(DP_KEPT_DIR), -EPERM);
+	assert_int_equal(dataplane__prepare_pin_dir(DP_PIN_DIR), -EPERM);
 
 	assert_int_equal(unlink(file), 0);
 	assert_int_equal(rmdir(directory), 0);
 	assert_int_equal(rmdir(elsewhere), 0);
 	assert_int_equal(unlink(RUN), 0);
-	assert_int_equal(rmdir(DP_KEPT_DIR), 0);
+	assert_int_equal(rmdir(DP_PIN_DIR), 0);
 }
 
 int main(void)

@@ -103,7 +103,7 @@ static void test_all_ports_but(void **state)
 static void test_share(void **state)
 {
 	enum { CONNECTIONS = 2000 };
-	struct chaos_match m = {.share = (__u32)(0.3 * 0x1p32), .share_seed = 7};
+	struct chaos_match m = {.ratio = (__u32)(0.3 * 0x1p32), .conn_seed = 7};
 	_bench_ struct bench b;
 	int n = 0;
 
@@ -195,8 +195,8 @@ static void test_verdicts(void **state)
 }
 
 /*
- * A full pair: rule i is of fault i and takes port i or more. The first that takes a packet drops it, the
- * ones before it are not counted, nor those behind it.
+ * A full pair: rule i is of fault i and takes port i or more. The first that takes a packet drops
+ * it, the ones before it are not counted, nor those behind it.
  */
 static void test_order(void **state)
 {
@@ -225,7 +225,9 @@ static void test_order(void **state)
 				 CHAOS_RULES_PER_PAIR - i);
 }
 
-/* A rule that is off does not hide the next, nor does one that takes other packets or does nothing. */
+/*
+ * A rule that is off does not hide the next, nor does one that takes other packets or does nothing.
+ */
 static void test_goes_on(void **state)
 {
 	struct chaos_rule off = {.fault = 1, .types = CHAOS_BIT_PARTITION},

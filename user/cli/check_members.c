@@ -34,7 +34,7 @@ static bool has_text(const json_t *list, const char *text)
 }
 
 /* Names of the devices that would get our programs. lo is one only with packets told by socket. */
-static void add_devices(const struct dp_member *m, const struct dp_place *p,
+static void add_devices(const struct dp_member *m, const struct dp_instance *p,
 			const struct netns_scan *scan, json_t *to)
 {
 	for (size_t i = 0; i < scan->n_links; i++) {
@@ -88,7 +88,7 @@ static const struct discover_netns *known(const struct selection *sel, int fd)
 	return NULL;
 }
 
-static json_t *place_json(const struct selection *sel, const struct dp_place *p)
+static json_t *place_json(const struct selection *sel, const struct dp_instance *p)
 {
 	const struct discover_netns *n = known(sel, p->netns_fd);
 	struct netns_id id = {0};
@@ -158,8 +158,8 @@ static struct way {
 			"network namespaces and sockets of processes here",
 			"all packets of the namespaces that are selected as a whole; elsewhere, packets of the processes' sockets"};
 	if (whole)
-		return (struct way){m->n_places > 1 ? "network namespaces here"
-						    : "a network namespace here",
+		return (struct way){m->n_instances > 1 ? "network namespaces here"
+						       : "a network namespace here",
 				    "all packets of the namespace"};
 	if (!sockets)
 		return (struct way){
@@ -184,14 +184,14 @@ static json_t *member_json(const struct plan *p, const struct selection_member *
 	add_prefixes(m, addresses);
 	if (s->kind == SELECTOR_NODE)
 		json_array_append_new(devices, json_string("eth0"));
-	for (size_t i = 0; i < m->n_places; i++) {
+	for (size_t i = 0; i < m->n_instances; i++) {
 		struct netns_scan scan = {0};
 
-		json_array_append_new(namespaces, place_json(p->selection, &m->places[i]));
-		if (netns__scan(m->places[i].netns_fd, &scan) < 0)
+		json_array_append_new(namespaces, place_json(p->selection, &m->instances[i]));
+		if (netns__scan(m->instances[i].netns_fd, &scan) < 0)
 			continue;
-		add_devices(m, &m->places[i], &scan, devices);
-		if (!m->places[i].by_socket)
+		add_devices(m, &m->instances[i], &scan, devices);
+		if (!m->instances[i].by_socket)
 			add_addresses(m, &scan, addresses);
 		netns_scan__reset(&scan);
 	}

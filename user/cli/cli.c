@@ -84,7 +84,7 @@ error_t cli__take(int key, char *arg, struct argp_state *state)
 	static const char *const attach[] = {
 		[DP_ATTACH_AUTO] = "auto", [DP_ATTACH_TCX] = "tcx", [DP_ATTACH_CLSACT] = "clsact"};
 	static const char *const hold[] = {
-		[DP_HOLD_AUTO] = "auto", [DP_HOLD_FQ] = "fq", [DP_HOLD_TAP] = "tap"};
+		[DP_QUEUE_AUTO] = "auto", [DP_QUEUE_FQ] = "fq", [DP_QUEUE_TAP] = "tap"};
 	static const char *const rcu[] = {
 		[DP_RCU_AUTO] = "auto", [DP_RCU_ON] = "on", [DP_RCU_OFF] = "off"};
 	void *member = (char *)state->input + (key & 0xffff);
@@ -106,7 +106,7 @@ error_t cli__take(int key, char *arg, struct argp_state *state)
 		*(enum dp_rcu_mode *)member = read_mode(state, "--rcu-expedited", rcu, arg);
 		return 0;
 	case CLI_HOLD:
-		*(enum dp_hold_mode *)member = read_mode(state, "--hold", hold, arg);
+		*(enum dp_queue_mode *)member = read_mode(state, "--hold", hold, arg);
 		return 0;
 	default:
 		return ARGP_ERR_UNKNOWN;
@@ -278,7 +278,7 @@ static size_t count_places(const struct dp_plan *dp)
 	size_t n = 0;
 
 	for (size_t i = 0; i < dp->n_members; i++)
-		n += dp->members[i].n_places;
+		n += dp->members[i].n_instances;
 	return n;
 }
 

@@ -109,7 +109,7 @@ void cli__print_json(const json_t *j);
 		 uint64_t: CLI_SEED,           \
 		 enum dp_attach_mode: CLI_ATTACH, \
 		 enum dp_rcu_mode: CLI_RCU,    \
-		 enum dp_hold_mode: CLI_HOLD) + \
+		 enum dp_queue_mode: CLI_HOLD) + \
 	 (int)offsetof(type, member))
 enum {
 	CLI_BOOL = 0x10000,

@@ -103,7 +103,7 @@ static int command(int argc, char **argv)
 		if (!list[i].alive)
 			registry__remove_stale(&list[i]);
 	registry__free_list(list, n);
-	directories += dataplane__clear_kept();
+	directories += dataplane__clear_pins();
 	if (dataplane__clear_stale(&filters, &err) < 0)
 		status = cli__fail(EXIT_RUNTIME, &err);
 	printf("ended %u run%s; removed the rest of %u crashed one%s and %u filter%s\n", runs,

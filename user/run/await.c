@@ -62,7 +62,7 @@ static int64_t event_came(struct run *run, struct fault_state *fs, int64_t now)
 
 	/* The kernel counts the packets, and begins the fault itself. */
 	if (a->packets) {
-		int64_t start = dataplane__began(run->dp, fs->i);
+		int64_t start = dataplane__triggered_at(run->dp, fs->i);
 
 		return start < 0 ? -1 : start - a->wait_ns;
 	}

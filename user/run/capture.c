@@ -139,7 +139,7 @@ int capture__open(struct run *run, struct error *err)
 			  run->id);
 	c->run = run;
 	c->realtime_ns = clock__realtime() - clock__now();
-	r = dp_capture__open(run->dp, take, c, &c->ring, err)
+	r = dataplane__open_capture(run->dp, take, c, &c->ring, err)
 		    ?: pcapng__open(path, (uint64_t)run->e->capture.max.from, "chaos", words,
 				    &c->file, err);
 	if (r) {

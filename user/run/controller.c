@@ -344,11 +344,11 @@ static int prepare(struct run *run, struct error *err)
 	run_places__open(run);
 	dp = &run->plan->dp;
 	dp->mode = run->opts->mode;
-	dp->hold = run->opts->hold;
+	dp->queue = run->opts->hold;
 	/* Count traffic only if it is recorded: counting costs time for each packet. */
 	dp->count_traffic = run->dir;
 	dp->traffic_bin_ns = run->dir ? (uint64_t)run->e->traffic_bin_ns : 0;
-	dp->keep = run->opts->keep;
+	dp->pin_dir = run->opts->keep;
 	dp->progress = on_progress;
 	dp->notify = on_notice;
 	dp->progress_arg = run;

@@ -31,8 +31,8 @@ static int tell(struct run *run, struct fault_state *fs, const struct snapshot *
 			    state == TCP_SYN_SENT || state == TCP_TIME_WAIT)
 				continue;
 			key = ARRAY_ADD(fs->existing, fs->n_existing);
-			*key = dp_fault__connection(&run->plan->dp.faults[fs->i], &c);
-			r = dataplane__existing(run->dp, *key, true);
+			*key = dp_fault__connection_key(&run->plan->dp.faults[fs->i], &c);
+			r = dataplane__set_established(run->dp, *key, true);
 			if (r)
 				return r;
 		}
@@ -99,7 +99,7 @@ void existing__begin(struct run *run, struct fault_state *fs)
 void existing__end(struct run *run, struct fault_state *fs)
 {
 	for (size_t i = 0; i < fs->n_existing; i++)
-		dataplane__existing(run->dp, fs->existing[i], false);
+		dataplane__set_established(run->dp, fs->existing[i], false);
 	free(fs->existing);
 	fs->existing = NULL;
 	fs->n_existing = 0;

@@ -240,7 +240,7 @@ void follow__say_gap(const struct follow *f)
 	for (const struct fault_state *fs = run->faults; fs->f; fs++)
 		if (has_window(fs->windows, from, to) &&
 		    (!stayed || fault__is_process(fs->f) ||
-		     !dataplane__fault_outlives_us(run->dp, fs->i)))
+		     !dataplane__fault_outlives_process(run->dp, fs->i)))
 			text__add(&off, "%s%s", off.n ? ", " : "", fs->f->name);
 	if (off.n)
 		run__note(run, "warning",

@@ -155,7 +155,7 @@ struct run {
 	bool stop_asked;
 	const char *end_status;
 	char end_reason[512];
-	bool room_is_free; /* a fault has ended: see dataplane__waits() */
+	bool room_is_free; /* a fault has ended: see dataplane__has_deferred_rules() */
 	bool line_failed;  /* the process that holds delayed packets has died */
 };
 
@@ -379,7 +379,7 @@ int hold__begin(const pid_t *pids, size_t n, struct hold **ret);
 /* Let the processes continue. NULL is fine. */
 void hold__end(struct hold *h);
 
-/* translated.c: update dp_plan.translated, but only as often as is cheap. True: it has changed. */
+/* translated.c: update dp_plan.dnat_addrs, but only as often as is cheap. True: it has changed. */
 bool translated__look(struct run *run);
 /* The same during the run. It also updates the data plane. */
 void translated__tick(struct run *run);

@@ -153,7 +153,7 @@ json_t *meta__run_event(const struct run *run)
 	json_t *o = json_object(), *nodes = json_array(), *expect = json_array();
 	json_t *allow = json_array();
 	json_t *exempt = json_array();
-	const char *hold = run->dp ? dataplane__hold_mechanism(run->dp) : NULL;
+	const char *hold = run->dp ? dataplane__queue_mechanism(run->dp) : NULL;
 	char mechanism[64], kernel[256];
 	struct utsname u = {0};
 

@@ -80,8 +80,8 @@ static void find_namespaces(const struct selection *sel, const struct selection_
 	int own = dp_member__netns(m);
 
 	for (int others = 0; others < 2; others++)
-		for (size_t i = 0; i < m->n_places; i++) {
-			const struct dp_place *p = &m->places[i];
+		for (size_t i = 0; i < m->n_instances; i++) {
+			const struct dp_instance *p = &m->instances[i];
 			struct found f = {.label = p->label, .fd = p->netns_fd};
 
 			if ((p->netns_fd != own) != others || netns__id(p->netns_fd, &f.netns) ||

@@ -87,7 +87,7 @@ struct run_options {
 	const char *live; /* file for the live state of the run; NULL: none */
 	const char *node; /* of the cluster, for the record; NULL: none */
 	enum dp_attach_mode mode;
-	enum dp_hold_mode hold;
+	enum dp_queue_mode hold;
 	enum dp_rcu_mode rcu;
 	const volatile int *stop; /* set by signal handlers: 0 = go on, else the signal */
 	int wake_fd;		  /* readable when *stop was set */

@@ -240,8 +240,8 @@ static bool has_attachment(const struct run *run, const char *place)
 static int netns_of(const struct dp_plan *plan, const char *place)
 {
 	for (size_t i = 0; i < plan->n_members; i++)
-		for (size_t k = 0; k < plan->members[i].n_places; k++) {
-			const struct dp_place *p = &plan->members[i].places[k];
+		for (size_t k = 0; k < plan->members[i].n_instances; k++) {
+			const struct dp_instance *p = &plan->members[i].instances[k];
 
 			if (p->label && !strcmp(p->label, place))
 				return p->netns_fd;
@@ -258,8 +258,8 @@ static bool is_attached(const struct run *run, const char *place)
 	if (has_attachment(run, place))
 		return true;
 	for (size_t i = 0; i < plan->n_members && netns >= 0; i++)
-		for (size_t k = 0; k < plan->members[i].n_places; k++) {
-			const struct dp_place *p = &plan->members[i].places[k];
+		for (size_t k = 0; k < plan->members[i].n_instances; k++) {
+			const struct dp_instance *p = &plan->members[i].instances[k];
 
 			if (p->netns_fd == netns && p->label && has_attachment(run, p->label))
 				return true;

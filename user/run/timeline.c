@@ -62,8 +62,8 @@ static void move_ends(struct run *run)
 		size_t last = fs->next + (fs->f->only_if.resource ? fs->active : CHAOS_WINDOWS);
 
 		for (size_t k = fs->next; !fs->waiting && k < fs->windows->n && k < last; k++)
-			dataplane__move_end(run->dp, fs->i, k % CHAOS_WINDOWS,
-					    kernel_end(run, &fs->windows->v[k]));
+			dataplane__set_window_end(run->dp, fs->i, k % CHAOS_WINDOWS,
+						  kernel_end(run, &fs->windows->v[k]));
 	}
 }
 
@@ -95,7 +95,7 @@ void timeline__renew(struct run *run, int64_t now)
 
 void timeline__prime(struct run *run, int64_t now)
 {
-	run->leased = run->e->until_stopped || dataplane__outlives_us(run->dp);
+	run->leased = run->e->until_stopped || dataplane__outlives_process(run->dp);
 	run->lease_end_ns = now + run__lease_ns(run);
 	run->room_is_free = run->joined_ns > 0;
 	run_steps__tick(run, now);
@@ -270,7 +270,7 @@ static void follow_role(struct run *run, struct fault_state *fs)
 	if (!o->follow || !fs->active || !observe__lost_role(run, o))
 		return;
 	now = run__time(run); /* to pause processes takes time */
-	dataplane__move_end(run->dp, fs->i, fs->next % CHAOS_WINDOWS, (uint64_t)now);
+	dataplane__set_window_end(run->dp, fs->i, fs->next % CHAOS_WINDOWS, (uint64_t)now);
 	clear(run, fs, now);
 }
 
@@ -313,7 +313,7 @@ void timeline__tick(struct run *run, int64_t now)
 			fs->has_role = observe__has_role(run, &fs->f->only_if);
 	for (struct fault_state *fs = run->faults; fs->f; fs++)
 		tick_fault(run, fs, now);
-	if (run->room_is_free && dataplane__waits(run->dp))
+	if (run->room_is_free && dataplane__has_deferred_rules(run->dp))
 		run__resync(run, true);
 	run->room_is_free = false;
 }

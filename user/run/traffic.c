@@ -20,8 +20,8 @@ struct run_traffic {
 	struct listen_monitor *listens;
 	uint64_t next_bin; /* the first bin that was not read yet */
 	int64_t next_reasons_ns, reasons_from_ns;
-	struct dp_reason *reasons[DP_N_WHY]; /* the last ones that were recorded */
-	size_t n_reasons[DP_N_WHY];
+	struct dp_reason *reasons[DP_N_REASON_KINDS]; /* the last ones that were recorded */
+	size_t n_reasons[DP_N_REASON_KINDS];
 };
 
 /* Look at the listening sockets of all places. An error is that of the last place that has one. */
@@ -72,7 +72,7 @@ void traffic__free(struct run *run)
 	if (!run->bins)
 		return;
 	listen_monitor__free(run->bins->listens);
-	for (size_t i = 0; i < DP_N_WHY; i++)
+	for (size_t i = 0; i < DP_N_REASON_KINDS; i++)
 		free(run->bins->reasons[i]);
 	free(run->bins);
 	run->bins = NULL;
@@ -115,7 +115,7 @@ static void take_bins(struct run *run, int64_t now, uint64_t end, uint64_t per)
 		uint64_t to = t->next_bin + per < end ? t->next_bin + per : end;
 		struct batch b = {run, now, (int64_t)t->next_bin * bin_ns, bin_ns};
 
-		if (dataplane__take_bins(run->dp, t->next_bin, to, record_bins, &b))
+		if (dataplane__drain_bins(run->dp, t->next_bin, to, record_bins, &b))
 			return;
 		t->next_bin = to;
 	}
@@ -137,7 +137,7 @@ static void record_listen(const struct listen_sample *s, void *arg)
 
 /* --- reasons ---------------------------------------------------------------------------------- */
 
-static void record_why(struct run *run, enum dp_why why, const char *event, int64_t now)
+static void record_why(struct run *run, enum dp_reason_kind why, const char *event, int64_t now)
 {
 	struct run_traffic *t = run->bins;
 	json_auto_t *events = NULL;
@@ -157,8 +157,8 @@ static void record_why(struct run *run, enum dp_why why, const char *event, int6
 
 static void record_reasons(struct run *run, int64_t now)
 {
-	record_why(run, DP_WHY_DROPPED, "drops", now);
-	record_why(run, DP_WHY_RESET, "resets", now);
+	record_why(run, DP_REASON_DROP, "drops", now);
+	record_why(run, DP_REASON_RESET, "resets", now);
 	run->bins->reasons_from_ns = now;
 }
 
@@ -194,7 +194,7 @@ void traffic__end(struct run *run, int64_t now)
 	record_reasons(run, now);
 	take_bins(run, now, (uint64_t)(now / run->e->traffic_bin_ns) + 1,
 		  bins_per_event(run->e->traffic_bin_ns));
-	run->unnamed_flows = dataplane__bins_refused(run->dp);
+	run->unnamed_flows = dataplane__series_overflows(run->dp);
 	if (run->unnamed_flows)
 		run__note(
 			run, "warning",

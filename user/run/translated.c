@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * translated.c: finds servers that clients reach by another address, which this machine translates
- * (dp_plan.translated). It reads the connections that the kernel tracks. Without this, a fault
+ * (dp_plan.dnat_addrs). It reads the connections that the kernel tracks. Without this, a fault
  * would act only on packets from the clients.
  */
 #include "run/internal.h"
@@ -65,10 +65,10 @@ bool translated__look(struct run *run)
 	run->next_look_ns = began + LOOK_COSTS * (clock__now() - began);
 	if (run->next_look_ns < began + LOOK_MS * NS_PER_MS)
 		run->next_look_ns = began + LOOK_MS * NS_PER_MS;
-	changed = n != dp->n_translated || (n && memcmp(v, dp->translated, n * sizeof(*v)));
-	free(dp->translated);
-	dp->translated = v;
-	dp->n_translated = n;
+	changed = n != dp->n_dnat_addrs || (n && memcmp(v, dp->dnat_addrs, n * sizeof(*v)));
+	free(dp->dnat_addrs);
+	dp->dnat_addrs = v;
+	dp->n_dnat_addrs = n;
 	return changed;
 }
 

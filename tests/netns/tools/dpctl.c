@@ -120,12 +120,12 @@ static void add_member(struct ctl *c, char *arg)
 	} else {
 		die(what, NULL);
 	}
-	m->places = more(NULL, 0, sizeof(*m->places));
-	m->places[0].netns_fd = netns__open(what, &err);
-	if (m->places[0].netns_fd < 0)
+	m->instances = more(NULL, 0, sizeof(*m->instances));
+	m->instances[0].netns_fd = netns__open(what, &err);
+	if (m->instances[0].netns_fd < 0)
 		die(what, &err);
-	m->places[0].by_socket = by_socket;
-	m->n_places = 1;
+	m->instances[0].by_socket = by_socket;
+	m->n_instances = 1;
 }
 
 /* NAME[+NAME...] or any, each with :PORT */
@@ -348,9 +348,9 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 		add_effects(c, arg);
 		return 0;
 	case KEY_HOLD:
-		c->plan.hold = !strcmp(arg, "fq")    ? DP_HOLD_FQ
-			       : !strcmp(arg, "tap") ? DP_HOLD_TAP
-						     : DP_HOLD_AUTO;
+		c->plan.queue = !strcmp(arg, "fq")    ? DP_QUEUE_FQ
+				: !strcmp(arg, "tap") ? DP_QUEUE_TAP
+						      : DP_QUEUE_AUTO;
 		return 0;
 	case KEY_EXPEDITE:
 		c->plan.expedite_rcu = true;
@@ -424,8 +424,8 @@ static void print_line(struct dataplane *dp)
 	if (dataplane__line_stats(dp, &s))
 		printf("none\n");
 	else
-		printf("%s %llu %llu %llu\n", dataplane__hold_mechanism(dp),
-		       (unsigned long long)s.held, (unsigned long long)s.overflowed,
+		printf("%s %llu %llu %llu\n", dataplane__queue_mechanism(dp),
+		       (unsigned long long)s.queued, (unsigned long long)s.overflowed,
 		       (unsigned long long)s.no_line);
 }
 

@@ -16,7 +16,7 @@ enum {
 
 uint32_t dataplane__series_max(const struct dataplane *dp)
 {
-	size_t n = dp->plan->growing ? SERIES_GROWING + SERIES_PER_POD * dp->now.n_endpoints
+	size_t n = dp->plan->dynamic ? SERIES_GROWING + SERIES_PER_POD * dp->now.n_endpoints
 				     : SERIES_MIN + SERIES_PER_ENDPOINT * dp->now.n_endpoints;
 
 	if (!dp->plan->traffic_bin_ns)
@@ -143,8 +143,8 @@ static bool take(struct chaos_bin *from, struct chaos_bin *to)
 	return true;
 }
 
-int dataplane__take_bins(struct dataplane *dp, uint64_t from, uint64_t to, dp_bins_fn *fn,
-			 void *arg)
+int dataplane__drain_bins(struct dataplane *dp, uint64_t from, uint64_t to, dp_bins_fn *fn,
+			  void *arg)
 {
 	struct chaos_bin v[CHAOS_BINS];
 	uint32_t n;
@@ -178,7 +178,7 @@ int dataplane__take_bins(struct dataplane *dp, uint64_t from, uint64_t to, dp_bi
 	return 0;
 }
 
-uint64_t dataplane__bins_refused(const struct dataplane *dp)
+uint64_t dataplane__series_overflows(const struct dataplane *dp)
 {
 	return dp->recording ? __atomic_load_n(&dp->recording->refused, __ATOMIC_RELAXED) : 0;
 }

@@ -31,8 +31,8 @@ static int take(void *arg, void *data, size_t size)
 	return c->fn(c->arg, x, endpoint, ifname);
 }
 
-int dp_capture__open(struct dataplane *dp, dp_packet_fn fn, void *arg, struct dp_capture **ret,
-		     struct error *err)
+int dataplane__open_capture(struct dataplane *dp, dp_packet_fn fn, void *arg,
+			    struct dp_capture **ret, struct error *err)
 {
 	struct dp_capture *c;
 

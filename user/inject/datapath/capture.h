@@ -14,8 +14,8 @@ typedef int (*dp_packet_fn)(void *arg, const struct chaos_captured *packet, cons
 struct dp_capture;
 
 /* -ENODATA for a plan without capture_snaplen. @dp is borrowed. */
-int dp_capture__open(struct dataplane *dp, dp_packet_fn fn, void *arg, struct dp_capture **ret,
-		     struct error *err);
+int dataplane__open_capture(struct dataplane *dp, dp_packet_fn fn, void *arg,
+			    struct dp_capture **ret, struct error *err);
 /* Call @fn for all packets in the ring. Returns what @fn returned if not 0, or negative errno. */
 int dp_capture__drain(struct dp_capture *c);
 /* Packets that found no room in the ring so far. */

@@ -22,7 +22,7 @@ static void cleanup_numbers(struct compile_numbers *n)
 /* A member that may get a namespace later. Those of networks and hosts have addresses. */
 static bool is_to_come(const struct dp_member *m)
 {
-	return !m->n_places && !m->n_prefixes;
+	return !m->n_instances && !m->n_prefixes;
 }
 
 int dataplane__check(const struct dp_plan *plan, struct error *err)

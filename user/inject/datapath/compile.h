@@ -9,7 +9,7 @@
  *
  * A rule for packets from group S to group D is at the ingress of D if D has a hook of ours, else
  * at the egress of S, never at both. (Faults with CHAOS_AT_SENDER: the other way round.) If another
- * machine's hooks guard the address (dp_prefix.elsewhere), that machine has the rule. A namespace
+ * machine's hooks guard the address (dp_prefix.remote), that machine has the rule. A namespace
  * that forwards also sees packets between others, which meet their rules elsewhere. So it has a
  * scope of pairs of its own, only with the rules of its own addresses.
  *
@@ -36,7 +36,7 @@ struct compile_place {
 	uint32_t member;
 	uint32_t netns;
 	bool by_socket;
-	const char *label; /* dp_place.label */
+	const char *label; /* dp_instance.label */
 };
 
 /* A namespace that some members are in. */

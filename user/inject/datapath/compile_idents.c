@@ -83,16 +83,15 @@ static int given_entries(struct compiler *c)
 			if (p->len > 128)
 				return err__set(c->err, -EINVAL, "`%s`: a prefix of %d bits",
 						m->name, p->len);
-			add_entry(c,
-				  (struct entry){
-					  .addr = p->addr,
-					  .len = p->len,
-					  .netns = p->elsewhere ? -1 : (int32_t)c->member_netns[i],
-					  .member = (uint32_t)i,
-					  .endpoint = p->label ? compiler__endpoint(c, p->label)
-							       : c->member_endpoint[i],
-					  .elsewhere = p->elsewhere,
-				  });
+			add_entry(c, (struct entry){
+					     .addr = p->addr,
+					     .len = p->len,
+					     .netns = p->remote ? -1 : (int32_t)c->member_netns[i],
+					     .member = (uint32_t)i,
+					     .endpoint = p->label ? compiler__endpoint(c, p->label)
+								  : c->member_endpoint[i],
+					     .elsewhere = p->remote,
+				     });
 			around |= contains(&c->entries[c->n_entries - 1], &all);
 		}
 	}
@@ -352,9 +351,9 @@ static int by_addr(const void *a, const void *b)
 /* idents[] are in the order of their addresses. */
 static void mark_translated(struct compiler *c)
 {
-	for (size_t i = 0; i < c->plan->n_translated; i++) {
+	for (size_t i = 0; i < c->plan->n_dnat_addrs; i++) {
 		const struct compiled_ident *found =
-			bsearch(&c->plan->translated[i], c->out->idents, c->out->n_idents,
+			bsearch(&c->plan->dnat_addrs[i], c->out->idents, c->out->n_idents,
 				sizeof(*found), by_addr);
 
 		if (found)

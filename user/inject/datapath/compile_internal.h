@@ -40,7 +40,7 @@ struct csr {
 struct compiled_group {
 	uint32_t endpoint; /* one endpoint that is in it, for messages */
 	bool of_address;   /* it has addresses, not only sockets of an owner */
-	bool translated;   /* one of dp_plan.translated is in it */
+	bool translated;   /* one of dp_plan.dnat_addrs is in it */
 };
 
 /* An address of a namespace, with the group that it has there. */

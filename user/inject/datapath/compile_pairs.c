@@ -188,7 +188,7 @@ static bool has_others(const struct compiler *c, const struct cedge *e)
 static int check_edge(struct compiler *c, const struct csr *set_groups, const struct cedge *e)
 {
 	const struct dp_fault *f = &c->plan->faults[e->fault];
-	const bool nobody_here = !c->in->again && !c->plan->growing && !set_here(c, e->from) &&
+	const bool nobody_here = !c->in->again && !c->plan->dynamic && !set_here(c, e->from) &&
 				 !set_here(c, e->to),
 		   any = e->from == SET_ANY || e->to == SET_ANY;
 	char from[128], to[128], text[64];
@@ -206,7 +206,7 @@ static int check_edge(struct compiler *c, const struct csr *set_groups, const st
 			"fault `%s`: neither %s nor %s is on this machine: faults act in the network namespace of at least one side",
 			f->name, side_name(c, e->from, from, sizeof(from)),
 			side_name(c, e->to, to, sizeof(to)));
-	if (!(f->rule.types & CHAOS_BIT_PARTITION) || any || e->from == e->to || c->plan->growing ||
+	if (!(f->rule.types & CHAOS_BIT_PARTITION) || any || e->from == e->to || c->plan->dynamic ||
 	    has_others(c, e))
 		return 0;
 	/* Only a group on both sides can have such an address. */
@@ -379,7 +379,7 @@ static void emit_rules(struct compiler *c)
 		rule->match.watches = key.watches;
 		rule->seed = rule_seed(f, &key.box);
 		if (f->table)
-			rule->delay.table = dp_plan__table_at(c->plan, key.fault);
+			rule->delay.table = dp_plan__table_offset(c->plan, key.fault);
 		put_ports(&key.box.sport, rule->match.sport, &rule->match.n_sport);
 		put_ports(&key.box.dport, rule->match.dport, &rule->match.n_dport);
 	}

@@ -217,7 +217,7 @@ static int make_spared(struct compiler *c)
 	for (size_t i = 0; i < c->plan->n_faults && !r; i++) {
 		const struct dp_fault *f = &c->plan->faults[i];
 		const struct dp_side side = {
-			.members = f->spared, .n_members = f->n_spared, .any = !f->n_spared};
+			.members = f->excluded, .n_members = f->n_excluded, .any = !f->n_excluded};
 
 		r = side_set(c, f, &side, &c->sets, &c->spared[i]);
 	}

@@ -118,7 +118,7 @@ static int open_owners(struct dataplane *dp, struct error *err)
 static bool may_stay(const struct dp_plan *plan)
 {
 	/* Nobody would note the owners of new sockets. The faults could hit the wrong ones. */
-	if (!plan->keep || plan->by_socket)
+	if (!plan->pin_dir || plan->by_socket)
 		return false;
 	/* The packet that begins such a fault may come hours later. */
 	for (size_t i = 0; i < plan->n_faults; i++)
@@ -134,9 +134,9 @@ static int start(struct dataplane *dp, struct error *err)
 
 	if (r)
 		return r;
-	raise_file_limit(dp->places.n, dp->plan->growing);
+	raise_file_limit(dp->places.n, dp->plan->dynamic);
 	if (may_stay(dp->plan))
-		r = pins__open(dp->plan->keep, &dp->pins, err);
+		r = pins__open(dp->plan->pin_dir, &dp->pins, err);
 	return r ?: dataplane__hook_programs(dp, err)
 			    ?: dataplane__note_here(dp, err)
 			    ?: map_memory(dp, err)
@@ -240,7 +240,7 @@ void dataplane__set_window(struct dataplane *dp, size_t fault, unsigned int slot
 
 	/* The kernel has already begun the fault. It must stay on without a gap. */
 	if (dp->plan->faults[fault].rule.trigger.packets && w->end_ns && w->start_ns == start_ns) {
-		dataplane__move_end(dp, fault, slot, end_ns);
+		dataplane__set_window_end(dp, fault, slot, end_ns);
 		return;
 	}
 	/* A packet must not see the new start with the old end. */
@@ -250,7 +250,7 @@ void dataplane__set_window(struct dataplane *dp, size_t fault, unsigned int slot
 	__atomic_store_n(&w->end_ns, end_ns, __ATOMIC_RELEASE);
 }
 
-int64_t dataplane__began(const struct dataplane *dp, size_t fault)
+int64_t dataplane__triggered_at(const struct dataplane *dp, size_t fault)
 {
 	const struct chaos_window *w = &dp->windows[fault].slot[0];
 
@@ -259,7 +259,8 @@ int64_t dataplane__began(const struct dataplane *dp, size_t fault)
 		       : -1;
 }
 
-void dataplane__move_end(struct dataplane *dp, size_t fault, unsigned int slot, uint64_t end_ns)
+void dataplane__set_window_end(struct dataplane *dp, size_t fault, unsigned int slot,
+			       uint64_t end_ns)
 {
 	__atomic_store_n(&dp->windows[fault].slot[slot].end_ns, end_ns, __ATOMIC_RELEASE);
 }
@@ -295,9 +296,9 @@ static uint64_t hash(const struct dp_connection *c, uint64_t seed)
 	return connection__hash(&c->addr[0], c->port[0], &c->addr[1], c->port[1], seed);
 }
 
-uint64_t dp_fault__connection(const struct dp_fault *f, const struct dp_connection *c)
+uint64_t dp_fault__connection_key(const struct dp_fault *f, const struct dp_connection *c)
 {
-	return hash(c, f->rule.match.share_seed);
+	return hash(c, f->rule.match.conn_seed);
 }
 
 bool dp_fault__resets(const struct dp_fault *f, const struct dp_connection *c)
@@ -310,10 +311,10 @@ bool dp_fault__resets(const struct dp_fault *f, const struct dp_connection *c)
 	       !(m->flags &
 		 (CHAOS_MATCH_DSCP | CHAOS_MATCH_LENGTH | CHAOS_MATCH_DNS | CHAOS_MATCH_HTTP)) &&
 	       m->nth <= 1 && !m->first && !m->after &&
-	       hash(c, m->share_seed + 1ULL) >> 32 < r->probability.p.from;
+	       hash(c, m->conn_seed + 1ULL) >> 32 < r->probability.p.from;
 }
 
-int dataplane__existing(struct dataplane *dp, uint64_t key, bool add)
+int dataplane__set_established(struct dataplane *dp, uint64_t key, bool add)
 {
 	__u8 one = 1;
 
@@ -321,7 +322,7 @@ int dataplane__existing(struct dataplane *dp, uint64_t key, bool add)
 		   : bpf_map_delete_elem(dp->map[DP_MAP_existing], &key);
 }
 
-bool dataplane__waits(const struct dataplane *dp)
+bool dataplane__has_deferred_rules(const struct dataplane *dp)
 {
 	return dp->now.waiting;
 }
@@ -331,12 +332,12 @@ const char *dataplane__mechanism(const struct dataplane *dp)
 	return dp->tcx ? "tcx" : "clsact";
 }
 
-bool dataplane__outlives_us(const struct dataplane *dp)
+bool dataplane__outlives_process(const struct dataplane *dp)
 {
 	return !dp->tcx || dp->pins;
 }
 
-bool dataplane__fault_outlives_us(const struct dataplane *dp, size_t fault)
+bool dataplane__fault_outlives_process(const struct dataplane *dp, size_t fault)
 {
 	const uint32_t types = dp->plan->faults[fault].rule.types;
 
@@ -359,7 +360,7 @@ void dataplane__fault_mechanism(const struct dataplane *dp, size_t fault, char *
 					 : ", EDT with fq");
 }
 
-const char *dataplane__hold_mechanism(const struct dataplane *dp)
+const char *dataplane__queue_mechanism(const struct dataplane *dp)
 {
 	if (!dp->line || !dp->line->needs.held)
 		return NULL;

@@ -26,13 +26,13 @@ struct dp_prefix {
 	struct chaos_addr addr; /* ::ffff:a.b.c.d for IPv4 */
 	uint8_t len;		/* of 128 bits */
 	/* Another machine has hooks for this address, and the rules for packets to it. */
-	bool elsewhere;
+	bool remote;
 	/* Its name in reports, borrowed as long as the plan lives; NULL: the member's. */
 	const char *label;
 };
 
 /* A network namespace on this machine that a member is in. */
-struct dp_place {
+struct dp_instance {
 	int netns_fd; /* borrowed */
 	/* The member is only the sockets of its processes and cgroups, not the whole namespace. */
 	bool by_socket;
@@ -50,10 +50,10 @@ struct dp_process {
  * it, then call dataplane__resync() with @changed.
  */
 struct dp_member {
-	char *name;		 /* in reports; members with the same name are one endpoint */
-	char *ifname;		 /* only packets of this device; NULL: of the whole namespace */
-	struct dp_place *places; /* none: not on this machine, or only known by addresses */
-	size_t n_places;
+	char *name;   /* in reports; members with the same name are one endpoint */
+	char *ifname; /* only packets of this device; NULL: of the whole namespace */
+	struct dp_instance *instances; /* none: not on this machine, or only known by addresses */
+	size_t n_instances;
 	struct dp_process *processes; /* of the places by_socket */
 	size_t n_processes;
 	/* ids of cgroups v2: processes that start in them belong to the member */
@@ -94,12 +94,12 @@ struct dp_fault {
 	int16_t *table;
 	struct dp_edge *edges;
 	size_t n_edges;
-	size_t *spared; /* members: packets from or to them are not touched */
-	size_t n_spared;
+	size_t *excluded; /* members: packets from or to them are not touched */
+	size_t n_excluded;
 	/*
 	 * When the fault is on; borrowed; NULL: always. next_window is the first window that is not
-	 * over. If it changes while dataplane__waits() is true, call dataplane__resync() with
-	 * @changed.
+	 * over. If it changes while dataplane__has_deferred_rules() is true, call
+	 * dataplane__resync() with @changed.
 	 */
 	const struct windows *windows;
 	size_t next_window;
@@ -119,7 +119,7 @@ struct dp_exempt {
 enum dp_attach_mode { DP_ATTACH_AUTO, DP_ATTACH_TCX, DP_ATTACH_CLSACT };
 
 /* What holds delayed packets. */
-enum dp_hold_mode { DP_HOLD_AUTO, DP_HOLD_FQ, DP_HOLD_TAP };
+enum dp_queue_mode { DP_QUEUE_AUTO, DP_QUEUE_FQ, DP_QUEUE_TAP };
 
 /* The values of --rcu-expedited. AUTO means on, except in the runs of a cluster's agent. */
 enum dp_rcu_mode { DP_RCU_AUTO, DP_RCU_ON, DP_RCU_OFF };
@@ -136,11 +136,11 @@ struct dp_plan {
 	 * device sees only that other address, so packets from the server meet their rules at the
 	 * server's device. Sorted by their bytes; may change like the members.
 	 */
-	struct chaos_addr *translated;
-	size_t n_translated;
+	struct chaos_addr *dnat_addrs;
+	size_t n_dnat_addrs;
 	bool by_socket; /* some members are, or may become, sockets of processes */
 	/* Hundreds of places and addresses may come later. At first there may be none here. */
-	bool growing;
+	bool dynamic;
 	/* With by_socket: processes whose sockets no fault touches, nor those of later children. */
 	const pid_t *exempt_pids;
 	size_t n_exempt_pids;
@@ -150,7 +150,8 @@ struct dp_plan {
 	uint64_t traffic_bin_ns;
 	uint32_t capture_snaplen; /* bytes of each packet to capture (capture.h); 0: no capture */
 	enum dp_attach_mode mode; /* AUTO: tcx where the kernel has it, else clsact */
-	enum dp_hold_mode hold; /* AUTO: fq where the kernel has it, else a process behind a TAP */
+	enum dp_queue_mode
+		queue; /* AUTO: fq where the kernel has it, else a process behind a TAP */
 	/* Called by dataplane__open() for each device that has got its hooks. NULL is fine. */
 	void (*progress)(void *arg, const char *what, size_t done, size_t of);
 	/* Reports a change to a host-wide setting to the user. May be NULL. */
@@ -163,13 +164,13 @@ struct dp_plan {
 	 * until their windows end, or until the next process of the run calls
 	 * dataplane__take_over(). NULL, or with by_socket or a trigger: they end with the process.
 	 */
-	const char *keep;
+	const char *pin_dir;
 };
 
 void dp_plan__reset(struct dp_plan *p); /* frees what it owns; not the namespace fds */
 
 /* Where the table of @fault is in the map tables: they follow the built-in ones, in this order. */
-uint32_t dp_plan__table_at(const struct dp_plan *plan, size_t fault);
+uint32_t dp_plan__table_offset(const struct dp_plan *plan, size_t fault);
 
 struct dataplane;
 
@@ -197,9 +198,9 @@ static inline void cleanup_dataplane(struct dataplane **dp)
  */
 void dataplane__arm(struct dataplane *dp, int64_t t0_ns);
 /*
- * After dataplane__arm(): end the faults that a killed process of this run has left (dp_plan.keep),
- * and add its counters to ours. Returns true if there were some. Packets that they delay still
- * arrive.
+ * After dataplane__arm(): end the faults that a killed process of this run has left
+ * (dp_plan.pin_dir), and add its counters to ours. Returns true if there were some. Packets that
+ * they delay still arrive.
  */
 bool dataplane__take_over(struct dataplane *dp);
 /* Turn off all faults with one store. */
@@ -209,9 +210,10 @@ void dataplane__disarm(struct dataplane *dp);
 void dataplane__set_window(struct dataplane *dp, size_t fault, unsigned int slot, uint64_t start_ns,
 			   uint64_t end_ns);
 /* When a packet has begun @fault in the kernel (chaos_rule.trigger), in run time; -1: not yet. */
-int64_t dataplane__began(const struct dataplane *dp, size_t fault);
+int64_t dataplane__triggered_at(const struct dataplane *dp, size_t fault);
 /* Change only the end of a window; the fault stays on meanwhile. */
-void dataplane__move_end(struct dataplane *dp, size_t fault, unsigned int slot, uint64_t end_ns);
+void dataplane__set_window_end(struct dataplane *dp, size_t fault, unsigned int slot,
+			       uint64_t end_ns);
 
 /* Add or remove an exempt flow during the run, such as a probe's own socket. */
 int dataplane__exempt(struct dataplane *dp, const struct dp_exempt *x, bool add);
@@ -222,11 +224,11 @@ struct dp_connection {
 };
 
 /* The key under which the rules of @fault find the connection. */
-uint64_t dp_fault__connection(const struct dp_fault *f, const struct dp_connection *c);
+uint64_t dp_fault__connection_key(const struct dp_fault *f, const struct dp_connection *c);
 /* Does the fault reset this connection, whatever its packets are? */
 bool dp_fault__resets(const struct dp_fault *f, const struct dp_connection *c);
 /* Add or remove a connection that existed when its fault began. -E2BIG: there is no more room. */
-int dataplane__existing(struct dataplane *dp, uint64_t key, bool add);
+int dataplane__set_established(struct dataplane *dp, uint64_t key, bool add);
 
 /* --- what it did ------------------------------------------------------------------------------ */
 
@@ -258,15 +260,15 @@ typedef void dp_bins_fn(const struct dp_bins *b, void *arg);
  * run time i * traffic_bin_ns. Ask for each bin once, in order, some time after its end, and for at
  * most CHAOS_BINS. -ENOENT: the plan records none.
  */
-int dataplane__take_bins(struct dataplane *dp, uint64_t from, uint64_t to, dp_bins_fn *fn,
-			 void *arg);
+int dataplane__drain_bins(struct dataplane *dp, uint64_t from, uint64_t to, dp_bins_fn *fn,
+			  void *arg);
 /* Packets and connections that were only counted in sums, as there were too many series. */
-uint64_t dataplane__bins_refused(const struct dataplane *dp);
+uint64_t dataplane__series_overflows(const struct dataplane *dp);
 /* Tell that a server listens at this TCP port of a member, so that the other side is the client. */
 void dataplane__add_service(struct dataplane *dp, uint16_t port);
 
 /* The kernel says why it drops packets (Linux 5.17), and why its TCP sends RSTs (Linux 6.10). */
-enum dp_why { DP_WHY_DROPPED, DP_WHY_RESET, DP_N_WHY };
+enum dp_reason_kind { DP_REASON_DROP, DP_REASON_RESET, DP_N_REASON_KINDS };
 
 /* How often there was a reason, since the start of the run. */
 struct dp_reason {
@@ -277,7 +279,7 @@ struct dp_reason {
 	uint64_t packets;
 };
 /* Caller frees *ret. -ENOENT if the kernel gives no reasons. */
-int dataplane__reasons(struct dataplane *dp, enum dp_why why, struct dp_reason **ret,
+int dataplane__reasons(struct dataplane *dp, enum dp_reason_kind why, struct dp_reason **ret,
 		       size_t *ret_n);
 /* Why some counts of the bins are missing; NULL: none is. */
 const char *dataplane__bins_missing(const struct dataplane *dp);
@@ -285,16 +287,16 @@ const char *dataplane__bins_missing(const struct dataplane *dp);
 /* How the programs are attached: "tcx" or "clsact". */
 const char *dataplane__mechanism(const struct dataplane *dp);
 /* Do the programs stay when this process dies? Then windows should be short, and be renewed. */
-bool dataplane__outlives_us(const struct dataplane *dp);
+bool dataplane__outlives_process(const struct dataplane *dp);
 /* The same for one fault. If the delay line ends with the process, faults that need it end too. */
-bool dataplane__fault_outlives_us(const struct dataplane *dp, size_t fault);
+bool dataplane__fault_outlives_process(const struct dataplane *dp, size_t fault);
 /* For people: how @fault acts, as "tcx, BPF drop". */
 void dataplane__fault_mechanism(const struct dataplane *dp, size_t fault, char *buf, size_t size);
 /* "fq", "tap"; NULL when no fault of the plan holds packets. */
-const char *dataplane__hold_mechanism(const struct dataplane *dp);
+const char *dataplane__queue_mechanism(const struct dataplane *dp);
 
 struct dp_line_stats {
-	uint64_t held; /* packets on the delay line now */
+	uint64_t queued; /* packets on the delay line now */
 	/* Packets that were dropped because a queue was full: an unwanted loss. */
 	uint64_t overflowed;
 	/* Packets that passed without their fault, as they could not enter the delay line. */
@@ -325,7 +327,7 @@ int dataplane__event_fd(const struct dataplane *dp);
 int dataplane__resync(struct dataplane *dp, bool changed, struct error *err);
 
 /* Do some faults wait for room in the kernel until others have ended? */
-bool dataplane__waits(const struct dataplane *dp);
+bool dataplane__has_deferred_rules(const struct dataplane *dp);
 
 /*
  * Would dataplane__open() accept the plan? Loads nothing, and changes nothing on the machine. A
@@ -335,14 +337,14 @@ bool dataplane__waits(const struct dataplane *dp);
 int dataplane__check(const struct dp_plan *plan, struct error *err);
 
 /* Makes @dir if it is missing. -ENOTSUP: not on a bpffs. -EPERM: others can write there. */
-int dataplane__can_keep(const char *dir);
+int dataplane__prepare_pin_dir(const char *dir);
 /* End the faults kept in the directory @dir of a run, and remove it. False: there were none. */
-bool dataplane__end_kept(const char *dir);
+bool dataplane__unpin(const char *dir);
 
 /* The directory where the agents of a cluster keep their faults (chaos/k8s/daemonset.yaml). */
-#define DP_KEPT_DIR "/sys/fs/bpf/chaos"
+#define DP_PIN_DIR "/sys/fs/bpf/chaos"
 /* End the faults that dead processes have left there. Returns the number of these processes. */
-unsigned int dataplane__clear_kept(void);
+unsigned int dataplane__clear_pins(void);
 
 /* --- without a run ---------------------------------------------------------------------------- */
 

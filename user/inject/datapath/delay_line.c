@@ -76,8 +76,9 @@ static unsigned int rule_needs(const struct chaos_rule *r)
 	CHAOS_FAULTS(X)
 #undef X
 	/* A constant delay is the same for a GSO packet and for each packet that it is cut into. */
-	if (n && (is_set(&r->delay.jitter_ns) || r->match.nth || r->match.first || r->match.after ||
-		  (r->match.flags & CHAOS_MATCH_LENGTH) || (r->match.tcp_mask & CHAOS_TCP_OF_ONE)))
+	if (n &&
+	    (is_set(&r->delay.jitter_ns) || r->match.nth || r->match.first || r->match.after ||
+	     (r->match.flags & CHAOS_MATCH_LENGTH) || (r->match.tcp_mask & CHAOS_TCP_UNREPLICATED)))
 		n |= CHAOS_NEEDS_WIRE;
 	return n;
 }
@@ -114,10 +115,10 @@ static int try_fq(int netns)
 
 static int choose_hold(struct delay_line *l, struct error *err)
 {
-	enum dp_hold_mode mode = l->dp->plan->hold;
-	int r = mode == DP_HOLD_TAP ? -ENOENT : try_fq(l->netns);
+	enum dp_queue_mode mode = l->dp->plan->queue;
+	int r = mode == DP_QUEUE_TAP ? -ENOENT : try_fq(l->netns);
 
-	if (r && mode == DP_HOLD_FQ)
+	if (r && mode == DP_QUEUE_FQ)
 		return err__set(err, r, "this kernel has no fq qdisc (CONFIG_NET_SCH_FQ): %m");
 	l->tap = r;
 	return 0;
@@ -404,13 +405,13 @@ int delay_line__stats(struct delay_line *l, struct dp_line_stats *ret)
 
 	if (r)
 		return r;
-	s = (struct dp_line_stats){.held = q.packets, .overflowed = q.drops};
+	s = (struct dp_line_stats){.queued = q.packets, .overflowed = q.drops};
 	for (size_t i = 0; i < l->dp->places.n; i++)
 		s.overflowed += near_dropped(l, i);
 	if (l->hold) {
 		const struct tapq_stats *h = l->hold->stats;
 
-		s.held += h->held;
+		s.queued += h->held;
 		s.overflowed += h->overflowed + h->failed + h->malformed;
 	}
 	*ret = s;
@@ -425,7 +426,7 @@ void delay_line__drain(struct delay_line *l, int64_t limit_ns)
 
 	do
 		poll(NULL, 0, LINE_DRAIN_POLL_MS);
-	while (!delay_line__stats(l, &s) && s.held && clock__now() < end);
+	while (!delay_line__stats(l, &s) && s.queued && clock__now() < end);
 	/* The process can release packets that are due later. A qdisc would drop them. */
 	if (l->hold)
 		tapq__flush(l->hold, limit_ns);

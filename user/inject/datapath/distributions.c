@@ -21,7 +21,7 @@ static bool has_jitter(const struct dp_plan *plan)
 
 size_t distributions__size(const struct dp_plan *plan)
 {
-	return has_jitter(plan) ? dp_plan__table_at(plan, plan->n_faults) : 1;
+	return has_jitter(plan) ? dp_plan__table_offset(plan, plan->n_faults) : 1;
 }
 
 /* All at once: single updates would take longer than the rest of the start. */
@@ -68,7 +68,7 @@ int distributions__write(const struct dp_plan *plan, int fd)
 		const struct dp_fault *f = &plan->faults[i];
 
 		if (f->table)
-			r = write_table(fd, dp_plan__table_at(plan, i), f->table,
+			r = write_table(fd, dp_plan__table_offset(plan, i), f->table,
 					f->rule.delay.table_len);
 	}
 	return r;

@@ -268,7 +268,7 @@ static int hold_one(struct dataplane *dp, const struct crossing *c, int64_t *ret
 struct probe {
 	struct chaos_rule rule;
 	enum dp_attach_mode mode;
-	enum dp_hold_mode hold;
+	enum dp_queue_mode hold;
 	int64_t took_ns; /* of a delay */
 };
 
@@ -276,9 +276,9 @@ struct probe {
 static int try_fault(const struct testnet *s, struct probe *p, struct error *err)
 {
 	char a[] = "a", b[] = "b", name[] = "probe";
-	struct dp_place at_a = {.netns_fd = s->netns[0]}, at_b = {.netns_fd = s->netns[1]};
-	struct dp_member members[2] = {{.name = a, .places = &at_a, .n_places = 1},
-				       {.name = b, .places = &at_b, .n_places = 1}};
+	struct dp_instance at_a = {.netns_fd = s->netns[0]}, at_b = {.netns_fd = s->netns[1]};
+	struct dp_member members[2] = {{.name = a, .instances = &at_a, .n_instances = 1},
+				       {.name = b, .instances = &at_b, .n_instances = 1}};
 	size_t zero = 0, one = 1;
 	struct dp_edge edge = {.from = {.members = &zero, .n_members = 1},
 			       .to = {.members = &one, .n_members = 1}};
@@ -288,7 +288,7 @@ static int try_fault(const struct testnet *s, struct probe *p, struct error *err
 				     .faults = &fault,
 				     .n_faults = 1,
 				     .mode = p->mode,
-				     .hold = p->hold};
+				     .queue = p->hold};
 	_cleanup_(cleanup_dataplane) struct dataplane *dp = NULL;
 	_cleanup_(crossing__close) struct crossing c = {
 		.tx = testnet__socket(s, 0),
@@ -335,9 +335,9 @@ static void probe_faults(struct features *f, const struct testnet *s)
 	probe_fault(f, s, "tcx", (struct probe){cut, .mode = DP_ATTACH_TCX}, "");
 	probe_fault(f, s, "clsact", (struct probe){cut, .mode = DP_ATTACH_CLSACT}, "");
 	probe_fault(f, s, "line", (struct probe){loss}, "");
-	probe_fault(f, s, "fq", (struct probe){delay, .hold = DP_HOLD_FQ},
+	probe_fault(f, s, "fq", (struct probe){delay, .hold = DP_QUEUE_FQ},
 		    "; delays and rates use a TAP device instead, which costs more CPU time");
-	probe_fault(f, s, "tap", (struct probe){delay, .hold = DP_HOLD_TAP},
+	probe_fault(f, s, "tap", (struct probe){delay, .hold = DP_QUEUE_TAP},
 		    "; only needed without fq; modprobe tun (CONFIG_TUN)");
 }
 

@@ -76,7 +76,7 @@ int dataplane__note_here(struct dataplane *dp, struct error *err)
 		if (dp->endpoint_here[id])
 			continue;
 		dp->endpoint_here[id] = true;
-		if (dp->plan->growing && count_traffic_of(dp, id))
+		if (dp->plan->dynamic && count_traffic_of(dp, id))
 			return err__set(err, -ENOMEM, "no room to count the traffic of %s", name);
 	}
 	return 0;

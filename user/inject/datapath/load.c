@@ -101,10 +101,10 @@ static size_t rows_needed(const struct dataplane *dp, bool of_links)
 		for (size_t k = 0; k < c->n_rules && of_links; k++)
 			rules += c->rules[k].fault == i;
 		/* While no member is on this machine, there are no rules. */
-		if (!rules && dp->plan->growing)
+		if (!rules && dp->plan->dynamic)
 			rules = 1;
 		n += rules * joined(&dp->plan->faults[i], c->n_endpoints);
-		if (dp->plan->growing)
+		if (dp->plan->dynamic)
 			n += rules * GROWTH_PEERS * GROWTH;
 	}
 	return n < EDGES_MAX ? SPARE(n) : EDGES_MAX;
@@ -173,7 +173,7 @@ static int grow_slowly(const struct dp_plan *plan, enum dp_map which, struct bpf
 {
 	int r = 0;
 
-	if (!plan->growing)
+	if (!plan->dynamic)
 		return 0;
 	if (which == DP_MAP_ports)
 		r = bpf_map__set_type(map, BPF_MAP_TYPE_HASH);
@@ -190,7 +190,7 @@ static int grow_slowly(const struct dp_plan *plan, enum dp_map which, struct bpf
 static int size_map(const struct dataplane *dp, enum dp_map which, struct bpf_map *map)
 {
 	const struct compiled *c = &dp->now;
-	const size_t more = dp->plan->growing ? GROWTH : 0;
+	const size_t more = dp->plan->dynamic ? GROWTH : 0;
 	const struct delay_line_needs needs = delay_line__needs(dp->plan);
 	const unsigned int flags = match_flags(dp->plan);
 	const bool traced = dp->plan->traffic_bin_ns;
@@ -216,7 +216,7 @@ static int size_map(const struct dataplane *dp, enum dp_map which, struct bpf_ma
 				 : more	    ? places_needed()
 					    : 0,
 		[DP_MAP_exempt] = SPARE(2 * dp->plan->n_exempts), /* CHAOS_EXEMPT_SOME */
-		[DP_MAP_existing] = flags & CHAOS_MATCH_EXISTING ? EXISTING_MAX : 1,
+		[DP_MAP_existing] = flags & CHAOS_MATCH_ESTABLISHED ? EXISTING_MAX : 1,
 		[DP_MAP_streams] = has_after(dp->plan) ? CHAOS_CONNS_MAX : 1,
 		[DP_MAP_places] = needs.any ? places_needed() : 1,
 		[DP_MAP_requests] = flags & CHAOS_MATCH_HTTP ? CHAOS_CONNS_MAX : 1,
@@ -296,7 +296,7 @@ static void choose_masks(struct dataplane *dp)
 	for (size_t i = 0; i < dp->now.n_prefixes; i++)
 		has[dp->now.prefixes[i].key.prefixlen] = true;
 	/* New prefixes of any length may come. */
-	if (dp->plan->growing || has[0])
+	if (dp->plan->dynamic || has[0])
 		return;
 	for (uint32_t len = 128; len; len--) {
 		if (!has[len])

@@ -103,7 +103,7 @@ static int check_dir(const char *dir)
 		       : -EPERM;
 }
 
-int dataplane__can_keep(const char *dir)
+int dataplane__prepare_pin_dir(const char *dir)
 {
 	if (mkdir(dir, 0700) < 0 && errno != EEXIST)
 		return -errno;
@@ -123,7 +123,7 @@ static bool end_kept(const char *dir, unsigned int last)
 	return next > 0;
 }
 
-bool dataplane__end_kept(const char *dir)
+bool dataplane__unpin(const char *dir)
 {
 	return end_kept(dir, UINT_MAX);
 }
@@ -139,16 +139,16 @@ static void remove_dead(void *arg, unsigned int number, const char *path)
 	++*(unsigned int *)arg;
 }
 
-unsigned int dataplane__clear_kept(void)
+unsigned int dataplane__clear_pins(void)
 {
-	_cleanup_closedir_ DIR *d = check_dir(DP_KEPT_DIR) ? NULL : opendir(DP_KEPT_DIR);
+	_cleanup_closedir_ DIR *d = check_dir(DP_PIN_DIR) ? NULL : opendir(DP_PIN_DIR);
 	char dir[PATH_MAX];
 	unsigned int n = 0;
 
 	for (const struct dirent *e; d && (e = readdir(d));) {
 		if (e->d_name[0] == '.')
 			continue;
-		snprintf(dir, sizeof(dir), DP_KEPT_DIR "/%s", e->d_name);
+		snprintf(dir, sizeof(dir), DP_PIN_DIR "/%s", e->d_name);
 		for_each_dir(dir, remove_dead, &n);
 		rmdir(dir);
 	}
@@ -164,7 +164,7 @@ int pins__open(const char *dir, struct pins **ret, struct error *err)
 	p->number = 1;
 	p->lock = -1;
 	r = snprintf(p->dir, sizeof(p->dir), "%s", dir) < (int)sizeof(p->dir)
-		    ? dataplane__can_keep(dir)
+		    ? dataplane__prepare_pin_dir(dir)
 		    : -ENAMETOOLONG;
 	if (!r) {
 		for_each_dir(dir, count_up, &p->number);

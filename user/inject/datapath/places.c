@@ -124,7 +124,7 @@ struct known {
 };
 
 /* The number of the namespace of @place, which may be new. */
-static ssize_t number_of(struct places *p, struct known *known, const struct dp_place *place)
+static ssize_t number_of(struct places *p, struct known *known, const struct dp_instance *place)
 {
 	struct netns_id id;
 	ssize_t at;
@@ -158,13 +158,13 @@ static int find_members(struct places *p, const struct dp_plan *plan, bool all, 
 	for (size_t i = 0; i < plan->n_members && !r; i++) {
 		const struct dp_member *m = &plan->members[i];
 
-		for (size_t j = 0; j < m->n_places && !r; j++) {
-			ssize_t at = number_of(p, &known, &m->places[j]);
+		for (size_t j = 0; j < m->n_instances && !r; j++) {
+			ssize_t at = number_of(p, &known, &m->instances[j]);
 
 			if (at >= 0) {
 				*ARRAY_ADD(v, n) = (struct compile_place){(uint32_t)i, (uint32_t)at,
-									  m->places[j].by_socket,
-									  m->places[j].label};
+									  m->instances[j].by_socket,
+									  m->instances[j].label};
 				p->v[at].left = false;
 				continue;
 			}

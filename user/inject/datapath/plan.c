@@ -11,9 +11,9 @@ static void side__reset(struct dp_side *s)
 
 int dp_member__netns(const struct dp_member *m)
 {
-	for (size_t i = 0; i < m->n_places; i++)
-		if (!m->places[i].by_socket)
-			return m->places[i].netns_fd;
+	for (size_t i = 0; i < m->n_instances; i++)
+		if (!m->instances[i].by_socket)
+			return m->instances[i].netns_fd;
 	return -1;
 }
 
@@ -27,7 +27,7 @@ enum chaos_fault_side dp_rule__side(const struct chaos_rule *r)
 	return r->types & at_sender ? CHAOS_AT_SENDER : CHAOS_AT_RECEIVER;
 }
 
-uint32_t dp_plan__table_at(const struct dp_plan *plan, size_t fault)
+uint32_t dp_plan__table_offset(const struct dp_plan *plan, size_t fault)
 {
 	uint32_t at = CHAOS_TABLES_OWN;
 
@@ -43,7 +43,7 @@ void dp_plan__reset(struct dp_plan *p)
 		free(p->members[i].name);
 		free(p->members[i].ifname);
 		free(p->members[i].prefixes);
-		free(p->members[i].places);
+		free(p->members[i].instances);
 		free(p->members[i].processes);
 		free(p->members[i].cgroups);
 	}
@@ -55,13 +55,13 @@ void dp_plan__reset(struct dp_plan *p)
 			side__reset(&f->edges[j].to);
 		}
 		free(f->edges);
-		free(f->spared);
+		free(f->excluded);
 		free(f->table);
 		free(f->name);
 	}
 	free(p->members);
 	free(p->faults);
 	free(p->exempts);
-	free(p->translated);
+	free(p->dnat_addrs);
 	*p = (struct dp_plan){0};
 }

@@ -15,8 +15,8 @@ struct kind {
 };
 
 static const struct kind kinds[] = {
-	[DP_WHY_DROPPED] = {"skb_drop_reason", "SKB_DROP_REASON_", DP_MAP_drops},
-	[DP_WHY_RESET] = {"sk_rst_reason", "SK_RST_REASON_", DP_MAP_resets},
+	[DP_REASON_DROP] = {"skb_drop_reason", "SKB_DROP_REASON_", DP_MAP_drops},
+	[DP_REASON_RESET] = {"sk_rst_reason", "SK_RST_REASON_", DP_MAP_resets},
 };
 
 struct reason {
@@ -30,7 +30,7 @@ static struct {
 	size_t n;
 } reasons[ARRAY_SIZE(kinds)];
 
-static void read_enum(const struct btf *btf, enum dp_why why)
+static void read_enum(const struct btf *btf, enum dp_reason_kind why)
 {
 	const char *prefix = kinds[why].prefix;
 	int id = btf__find_by_name_kind(btf, kinds[why].type, BTF_KIND_ENUM);
@@ -54,13 +54,13 @@ static void read_reasons(void)
 	struct btf *btf = done ? NULL : btf__load_vmlinux_btf();
 
 	done = true;
-	for (enum dp_why why = 0; btf && why < DP_N_WHY; why++)
+	for (enum dp_reason_kind why = 0; btf && why < DP_N_REASON_KINDS; why++)
 		read_enum(btf, why);
 	btf__free(btf);
 }
 
 /* NULL: it has none. */
-static const char *reason_name(enum dp_why why, uint32_t code)
+static const char *reason_name(enum dp_reason_kind why, uint32_t code)
 {
 	for (size_t i = 0; i < reasons[why].n; i++)
 		if (reasons[why].v[i].code == code)
@@ -68,9 +68,10 @@ static const char *reason_name(enum dp_why why, uint32_t code)
 	return NULL;
 }
 
-int dataplane__reasons(struct dataplane *dp, enum dp_why why, struct dp_reason **ret, size_t *ret_n)
+int dataplane__reasons(struct dataplane *dp, enum dp_reason_kind why, struct dp_reason **ret,
+		       size_t *ret_n)
 {
-	const bool given = why == DP_WHY_DROPPED ? dp->tracing.drops : dp->tracing.resets;
+	const bool given = why == DP_REASON_DROP ? dp->tracing.drops : dp->tracing.resets;
 	_cleanup_free_ struct dp_reason *v = NULL;
 	struct chaos_reason_key key, next;
 	const void *from = NULL;

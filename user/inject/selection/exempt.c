@@ -23,7 +23,7 @@ static bool is_in_plan(const struct dp_plan *plan, const struct chaos_addr *addr
 		for (size_t j = 0; j < plan->members[i].n_prefixes; j++) {
 			const struct dp_prefix *p = &plan->members[i].prefixes[j];
 
-			if (prefix__contains(p, &x) && (alone ? p->len == 128 : !p->elsewhere))
+			if (prefix__contains(p, &x) && (alone ? p->len == 128 : !p->remote))
 				return true;
 		}
 	return false;

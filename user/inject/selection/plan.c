@@ -225,7 +225,7 @@ static void add_spared(const struct plan *p, const struct fault *f, struct dp_fa
 	for (size_t i = 0; i < p->selection->n; i++)
 		if (names__contain(f->except.names, f->except.n,
 				   p->e->endpoints[p->selection->v[i].endpoint].name))
-			*ARRAY_ADD(df->spared, df->n_spared) = p->selection->v[i].member;
+			*ARRAY_ADD(df->excluded, df->n_excluded) = p->selection->v[i].member;
 }
 
 static int make_fault(struct plan *p, size_t i, struct error *err)

@@ -33,8 +33,8 @@ static json_t *member_json(const struct dp_member *m)
 		json_array_append_new(prefixes, json_pack("{s:s,s:i}", "address", text, "length",
 							  m->prefixes[i].len));
 	}
-	for (size_t i = 0; i < m->n_places; i++)
-		if (!m->places[i].by_socket && !netns__id(m->places[i].netns_fd, &id))
+	for (size_t i = 0; i < m->n_instances; i++)
+		if (!m->instances[i].by_socket && !netns__id(m->instances[i].netns_fd, &id))
 			json_array_append_new(netns, json_integer((json_int_t)id.ino));
 	for (size_t i = 0; i < m->n_processes; i++)
 		json_array_append_new(processes, json_integer(m->processes[i].pid));
@@ -156,8 +156,8 @@ static json_t *fault_json(const struct dp_plan *p, const struct dp_fault *f, con
 	json_t *spared = json_array();
 	char words[256];
 
-	for (size_t i = 0; i < f->n_spared; i++)
-		json_array_append_new(spared, json_integer((json_int_t)f->spared[i]));
+	for (size_t i = 0; i < f->n_excluded; i++)
+		json_array_append_new(spared, json_integer((json_int_t)f->excluded[i]));
 	return json_pack("{s:s,s:s,s:i,s:o,s:o,s:o,s:b,s:o,s:{s:o}}", "name", f->name, "does",
 			 fault__describe(of, words, sizeof(words)), "proto", m->proto, "sports",
 			 ranges_json(m->sport, m->n_sport), "dports",

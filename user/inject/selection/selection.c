@@ -44,7 +44,7 @@ static bool select__is_lab_node(const struct selection *sel, const char *name)
 /* Free everything but the names. */
 static void fresh__empty(struct dp_member *m)
 {
-	free(m->places);
+	free(m->instances);
 	free(m->processes);
 	free(m->cgroups);
 	free(m->prefixes);
@@ -149,8 +149,9 @@ void selection__close_unused(struct selection *sel)
 		bool used = false;
 
 		for (size_t k = 0; k < sel->dp->n_members && !used; k++)
-			for (size_t p = 0; p < sel->dp->members[k].n_places && !used; p++)
-				used = sel->dp->members[k].places[p].netns_fd == sel->netns[i].fd;
+			for (size_t p = 0; p < sel->dp->members[k].n_instances && !used; p++)
+				used = sel->dp->members[k].instances[p].netns_fd ==
+				       sel->netns[i].fd;
 		if (used)
 			sel->netns[n++] = sel->netns[i];
 		else
@@ -339,7 +340,7 @@ static int select__pick(struct selection *sel, const struct snapshot *s,
 		sockets |= by_socket[k];
 		fd = select__netns_fd(sel, s, k);
 		if (fd >= 0)
-			*ARRAY_ADD(ret->places, ret->n_places) = (struct dp_place){
+			*ARRAY_ADD(ret->instances, ret->n_instances) = (struct dp_instance){
 				.netns_fd = fd, .by_socket = by_socket[k], .label = label};
 		else if (fd != -ENOENT) /* it has ended since the snapshot */
 			return fd;
@@ -453,7 +454,7 @@ static int find_named(struct selection *sel, const struct selector *s, bool star
 		return fd;
 	r = start ? check_named(sel, s, ns, fd, err) : 0;
 	if (!r)
-		ARRAY_ADD(m->places, m->n_places)->netns_fd = fd;
+		ARRAY_ADD(m->instances, m->n_instances)->netns_fd = fd;
 	return r;
 }
 
@@ -474,8 +475,8 @@ static int nothing_to_pick(const struct snapshot *s, const struct discover_match
 /* A device carries the packets of all sockets in its namespace: it cannot choose some of them. */
 static int check_device(const struct selector *sr, const struct dp_member *m, struct error *err)
 {
-	for (size_t i = 0; i < m->n_places && sr->query->device; i++)
-		if (m->places[i].by_socket)
+	for (size_t i = 0; i < m->n_instances && sr->query->device; i++)
+		if (m->instances[i].by_socket)
 			return err__set(
 				err, -EINVAL,
 				"`%s`: it shares its network with others, whose packets pass device `%s` as well",
@@ -490,14 +491,14 @@ static enum picked_before *picked_before(const struct selection *sel,
 	const struct dp_member *m = &sel->dp->members[x->member];
 	enum picked_before *v = xcalloc(s->n_netns + 1, sizeof(*v));
 
-	for (size_t i = 0; i < m->n_places; i++)
+	for (size_t i = 0; i < m->n_instances; i++)
 		for (size_t k = 0; k < sel->n_netns; k++) {
-			if (sel->netns[k].fd != m->places[i].netns_fd)
+			if (sel->netns[k].fd != m->instances[i].netns_fd)
 				continue;
 			for (size_t n = 0; n < s->n_netns; n++)
 				if (netns_id__equal(&s->netns[n].id, &sel->netns[k].id))
-					v[n] = m->places[i].by_socket ? PICKED_SOCKETS
-								      : PICKED_WHOLE;
+					v[n] = m->instances[i].by_socket ? PICKED_SOCKETS
+									 : PICKED_WHOLE;
 		}
 	return v;
 }
@@ -585,7 +586,8 @@ static int add_pod(struct selection *sel, const struct snapshot *s, const struct
 	fd = select__netns_fd(sel, s, p->netns);
 	if (fd < 0)
 		return fd == -ENOENT ? 0 : fd; /* -ENOENT: it has ended since the snapshot */
-	*ARRAY_ADD(m->places, m->n_places) = (struct dp_place){.netns_fd = fd, .label = pod->place};
+	*ARRAY_ADD(m->instances, m->n_instances) =
+		(struct dp_instance){.netns_fd = fd, .label = pod->place};
 	return 0;
 }
 
@@ -617,7 +619,7 @@ static void add_addresses(const struct member_pod *pod, struct dp_member *m)
 {
 	for (size_t i = 0; i < pod->n_ips; i++)
 		*ARRAY_ADD(m->prefixes, m->n_prefixes) = (struct dp_prefix){
-			.addr = pod->ips[i], .len = 128, .elsewhere = true, .label = pod->place};
+			.addr = pod->ips[i], .len = 128, .remote = true, .label = pod->place};
 }
 
 static int find_pods(struct selection *sel, const struct selection_member *x,
@@ -661,7 +663,7 @@ static int find(struct selection *sel, const struct selection_member *x, const s
 
 	if (sr->kind == SELECTOR_NODE) {
 		if (sel->lab)
-			ARRAY_ADD(ret->m.places, ret->m.n_places)->netns_fd =
+			ARRAY_ADD(ret->m.instances, ret->m.n_instances)->netns_fd =
 				lab__netns(sel->lab, sr->value);
 		return 0;
 	}
@@ -683,10 +685,10 @@ static int check_target_device(const struct selector *sr, const struct dp_member
 	const char *device = sr->query ? sr->query->device : NULL;
 	int r = 0;
 
-	if (!device || !m->n_places)
+	if (!device || !m->n_instances)
 		return 0;
-	for (size_t i = 0; i < m->n_places; i++)
-		if (has_device(m->places[i].netns_fd, device, &r) || r)
+	for (size_t i = 0; i < m->n_instances; i++)
+		if (has_device(m->instances[i].netns_fd, device, &r) || r)
 			return 0;
 	return err__set(err, -EINVAL, "`%s`: none has a device `%s`", sr->value, device);
 }
@@ -789,11 +791,11 @@ static void compare_processes(const struct selection *sel, const struct selectio
 	}
 }
 
-static bool has_place(const struct dp_member *m, const struct dp_place *p)
+static bool has_place(const struct dp_member *m, const struct dp_instance *p)
 {
-	for (size_t i = 0; i < m->n_places; i++)
-		if (m->places[i].netns_fd == p->netns_fd && m->places[i].label == p->label &&
-		    m->places[i].by_socket == p->by_socket)
+	for (size_t i = 0; i < m->n_instances; i++)
+		if (m->instances[i].netns_fd == p->netns_fd && m->instances[i].label == p->label &&
+		    m->instances[i].by_socket == p->by_socket)
 			return true;
 	return false;
 }
@@ -805,8 +807,8 @@ static bool has_place(const struct dp_member *m, const struct dp_place *p)
 static void compare_places(const struct selection *sel, const struct dp_member *a,
 			   const struct dp_member *b, bool joined, struct teller *t)
 {
-	for (size_t i = 0; i < a->n_places; i++) {
-		const struct dp_place *p = &a->places[i];
+	for (size_t i = 0; i < a->n_instances; i++) {
+		const struct dp_instance *p = &a->instances[i];
 
 		if (has_place(b, p))
 			continue;
@@ -918,7 +920,7 @@ static void note_needs(struct selection *sel, const struct selector *s)
 		return;
 	sel->needs_snapshot = true;
 	if (sel->members && s->kind == SELECTOR_PODS) {
-		sel->dp->growing = true;
+		sel->dp->dynamic = true;
 		sel->dp->by_socket |= selector_query__is_partial(t);
 		return;
 	}
@@ -999,8 +1001,8 @@ static size_t count_one(const struct selection *sel, const struct selection_memb
 		members_file__pods(sel->members, x->endpoint, x->index, &n);
 		return n;
 	}
-	for (size_t i = 0; i < m->n_places; i++)
-		n += !m->places[i].by_socket;
+	for (size_t i = 0; i < m->n_instances; i++)
+		n += !m->instances[i].by_socket;
 	return n;
 }
 
@@ -1048,8 +1050,8 @@ static void note_host(struct selection *sel)
 
 	sel->host_is_target = false;
 	for (size_t i = 0; i < sel->dp->n_members && self >= 0; i++)
-		for (size_t k = 0; k < sel->dp->members[i].n_places; k++) {
-			const struct dp_place *p = &sel->dp->members[i].places[k];
+		for (size_t k = 0; k < sel->dp->members[i].n_instances; k++) {
+			const struct dp_instance *p = &sel->dp->members[i].instances[k];
 
 			if (!p->by_socket && netns__same(p->netns_fd, self))
 				sel->host_is_target = true;

@@ -327,7 +327,7 @@ static void ask_again(void *arg)
 
 static const char *find_pins(const struct agent_options *o)
 {
-	int r = o->pins ? dataplane__can_keep(o->pins) : 0;
+	int r = o->pins ? dataplane__prepare_pin_dir(o->pins) : 0;
 
 	if (r)
 		log_info("%s: %s: faults end while the agent is replaced", o->pins,

@@ -45,7 +45,9 @@ struct child_spec {
 	const char *exe;       /* "/proc/self/exe" */
 	const char *directory; /* has experiment.yaml and members.json */
 	const char *node;
-	/* where its faults are pinned, to stay on if it is killed (dp_plan.keep); NULL: they end */
+	/*
+	 * where its faults are pinned, to stay on if it is killed (dp_plan.pin_dir); NULL: they end
+	 */
 	const char *pins;
 	bool expedite_rcu;     /* as in struct dp_plan */
 	unsigned int segment;  /* from 1; its directory must not be there */

@@ -187,7 +187,7 @@ void agent_run__end_kept(struct agent_run *r)
 	_cleanup_free_ char *path = r->kept_ended ? NULL : pins_of(r);
 
 	r->kept_ended = true;
-	if (path && dataplane__end_kept(path))
+	if (path && dataplane__unpin(path))
 		log_info("%s/%s: the faults that had stayed on are off", r->ns, r->name);
 }
 

@@ -163,7 +163,7 @@ static void end_unknown(const struct runs_config *c)
 				    *path = run_dir__path(c->pins, e->d_name);
 
 		if (e->d_name[0] != '.' && access(directory, F_OK) < 0)
-			dataplane__end_kept(path);
+			dataplane__unpin(path);
 	}
 }
 

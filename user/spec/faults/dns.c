@@ -8,7 +8,7 @@
 #include <ctype.h>
 #include <netinet/in.h>
 
-/* A longer name and the type of its query are more than CHAOS_TEXT_MAX (bpf/lib/content.h). */
+/* A longer name and the type of its query are more than CHAOS_PATTERN_MAX (bpf/lib/content.h). */
 #define NAME_LONGEST 250
 #define DELAY_MAX (60 * NS_PER_S)
 

@@ -219,7 +219,7 @@ struct chaos_param fault_rule__param(const struct ramp *r)
 	return (struct chaos_param){(__u64)llround(r->from), (__u64)llround(r->to)};
 }
 
-void fault_rule__text(struct chaos_text *t, const char *start, const char *pattern)
+void fault_rule__text(struct chaos_pattern *t, const char *start, const char *pattern)
 {
 	const size_t before = strcspn(pattern, "*");
 	const char *behind = pattern + before + (pattern[before] == '*');
@@ -256,9 +256,9 @@ int fault__compile(const struct fault *f, uint64_t seed, const char *file, struc
 	r = after__compile(f, &ret->trigger, err);
 	if (r)
 		return at(file, f->pos, r, err);
-	if (ret->match.share || ret->match.after || f->match.existing || f->match.http.set ||
+	if (ret->match.ratio || ret->match.after || f->match.existing || f->match.http.set ||
 	    f->types & CHAOS_BIT_RESET)
-		ret->match.share_seed = (__u32)(seed ^ seed >> 32);
+		ret->match.conn_seed = (__u32)(seed ^ seed >> 32);
 	/* The kernel divides the time by this: a ramp has at most 65,536 steps. */
 	ret->ramp_step_ns = f->ramp_ns ? (__u64)f->ramp_ns / 65536 + 1 : 0;
 	ret->types = f->types & ((1U << CHAOS_FAULT_TYPES) - 1);

@@ -118,7 +118,7 @@ const char *fault_text__duration(double ns, char *buf, size_t size);
 /* Convert a probability for the kernel: 2^32 means 1. */
 struct chaos_probability fault_rule__probability(const struct probability *c);
 /* Write @start and @pattern, which has at most one `*`, to @t. The caller knows that both fit. */
-void fault_rule__text(struct chaos_text *t, const char *start, const char *pattern);
+void fault_rule__text(struct chaos_pattern *t, const char *start, const char *pattern);
 struct chaos_param fault_rule__param(const struct ramp *r);
 
 #endif

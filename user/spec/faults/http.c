@@ -156,7 +156,7 @@ void http__compile(const struct http_match *h, struct chaos_rule *ret)
 	snprintf(method, sizeof(method), "%s%s", h->method, *h->method ? " " : "");
 	fault_rule__text(&ret->text, method, *h->path ? h->path : "*");
 	ret->http.any_method = !*h->method;
-	ret->http.share = match__share(h->share);
+	ret->http.ratio = match__share(h->share);
 	if (*h->header)
 		compile_header(h->header, &ret->http);
 }

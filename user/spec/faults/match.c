@@ -420,9 +420,9 @@ int match__compile(const struct match *m, struct chaos_match *ret, struct error 
 		ret->proto = IPPROTO_TCP;
 	if (m->existing) {
 		ret->proto = IPPROTO_TCP;
-		ret->flags |= CHAOS_MATCH_EXISTING;
+		ret->flags |= CHAOS_MATCH_ESTABLISHED;
 	}
-	ret->share = match__share(m->connections);
+	ret->ratio = match__share(m->connections);
 	if (m->not_ports.n) {
 		ret->flags |= CHAOS_MATCH_NOT_PORT | CHAOS_MATCH_PORTLESS;
 		compile_ports(ret->port, &ret->n_port, &m->not_ports);

@@ -203,8 +203,8 @@ static int compile(const struct fault *f, struct compilation *c)
 
 	if (f->partition.l2)
 		m->flags |= CHAOS_MATCH_NEIGHBOUR;
-	if (!(m->flags & CHAOS_MATCH_LENGTH) && !(m->tcp_mask & CHAOS_TCP_OF_ONE) && !m->nth &&
-	    !m->first && !m->after)
+	if (!(m->flags & CHAOS_MATCH_LENGTH) && !(m->tcp_mask & CHAOS_TCP_UNREPLICATED) &&
+	    !m->nth && !m->first && !m->after)
 		return 0;
 	c->rule->types = CHAOS_BIT_LOSS;
 	c->rule->loss.probability.p = (struct chaos_param){1ULL << 32, 1ULL << 32};

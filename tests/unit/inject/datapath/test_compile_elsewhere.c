@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_compile_elsewhere.c: addresses that another machine's hooks guard, and places with names of their own. */
+/*
+ * test_compile_elsewhere.c: addresses that another machine's hooks guard, and places with names of
+ * their own.
+ */
 #include "world.h"
 
 static void label_place(struct world *w, size_t place, const char *label)
@@ -14,7 +17,7 @@ static void far(struct world *w, size_t member, const char *ip, const char *labe
 
 	world__prefix(w, member, ip);
 	p = &w->plan.members[member].prefixes[w->plan.members[member].n_prefixes - 1];
-	p->elsewhere = true;
+	p->remote = true;
 	p->label = label;
 }
 
@@ -33,7 +36,7 @@ static struct world *two_machines(void **state)
 	size_t web = world__here(w, "web", "10.0.1.1");
 	size_t db = world__here(w, "db", "10.0.1.2");
 
-	w->plan.growing = true;
+	w->plan.dynamic = true;
 	far(w, web, "10.0.2.1", "web/b");
 	far(w, db, "10.0.2.2", "db/b");
 	label_place(w, 0, "web/a");
@@ -109,7 +112,10 @@ static void elsewhere_wins_among_given_ones(void **state)
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.1.1", "10.0.2.2"), 0);
 }
 
-/* Word of its having moved here comes after it is here, or it goes: what is on a device of ours counts. */
+/*
+ * Word of its having moved here comes after it is here, or it goes: what is on a device of ours
+ * counts.
+ */
 static void found_wins_over_elsewhere(void **state)
 {
 	struct world *w = two_machines(state);
@@ -131,7 +137,7 @@ static void nobody_need_be_here_at_first(void **state)
 	world__edge(f, world__side(0), world__side(1));
 	assert_int_equal(world__compile(w), -EINVAL);
 	assert_non_null(strstr(w->err.msg, "is on this machine"));
-	w->plan.growing = true;
+	w->plan.dynamic = true;
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(w->out.n_pairs, 0);
 }

@@ -67,15 +67,15 @@ static void spared_members(void **state)
 
 	world__edge(f, world__side(0), world__any());
 	world__edge(f, world__any(), world__side(0));
-	f->spared = &spared;
-	f->n_spared = 1;
+	f->excluded = &spared;
+	f->n_excluded = 1;
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.0.1", "10.0.0.2"), 1);
 	assert_int_equal(world__hits_at(w, 2, IN, "10.0.0.1", "10.0.0.3"), 0);
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.0.3", "10.0.0.1"), 0);
 	assert_int_equal(world__hits_at(w, 0, IN, "192.0.2.1", "10.0.0.1"), 1);
-	f->n_spared = 0;
-	f->spared = NULL;
+	f->n_excluded = 0;
+	f->excluded = NULL;
 }
 
 static void an_address_on_both_sides_of_a_cut(void **state)

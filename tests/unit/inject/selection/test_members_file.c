@@ -117,20 +117,20 @@ static const char *shown(const struct one *o, size_t member)
 	size_t n = 0;
 
 	text[0] = 0;
-	for (size_t i = 0; i < m->n_places; i++) {
+	for (size_t i = 0; i < m->n_instances; i++) {
 		unsigned long ino = 0;
 
 		for (size_t k = 0; k < o->sel->n_netns; k++)
-			if (o->sel->netns[k].fd == m->places[i].netns_fd)
+			if (o->sel->netns[k].fd == m->instances[i].netns_fd)
 				ino = o->sel->netns[k].id.ino;
-		assert_false(m->places[i].by_socket);
+		assert_false(m->instances[i].by_socket);
 		n += (size_t)snprintf(text + n, sizeof(text) - n, "%s%lu=%s", n ? " " : "",
-				      ino % 10, m->places[i].label);
+				      ino % 10, m->instances[i].label);
 	}
 	for (size_t i = 0; i < m->n_prefixes; i++) {
 		char ip[46];
 
-		assert_true(m->prefixes[i].elsewhere);
+		assert_true(m->prefixes[i].remote);
 		assert_int_equal(m->prefixes[i].len, 128);
 		n += (size_t)snprintf(text + n, sizeof(text) - n, "%s%s=%s", n ? " " : "",
 				      addr__format(&m->prefixes[i].addr, ip, sizeof(ip)),
@@ -160,7 +160,7 @@ static void here_and_elsewhere(void **state)
 	assert_string_equal(shown(&o, 0), "1=web/a 10.0.1.5=web/b fd66::5=web/b");
 	assert_string_equal(shown(&o, 1), "2=web/c");
 	assert_true(o.sel->follows);
-	assert_true(o.dp.growing);
+	assert_true(o.dp.dynamic);
 	assert_false(o.dp.by_socket);
 	one__close(&o);
 }
@@ -211,7 +211,7 @@ static void followed(void **state)
 
 	machine(f);
 	assert_int_equal(one__open(&o, f, FILE_OF(OF("0", POD(1, "web/a", "true", "")))), 0);
-	label = o.dp.members[0].places[0].label;
+	label = o.dp.members[0].instances[0].label;
 	assert_string_equal(news(&o, FILE_OF(OF("0", POD(1, "web/a", "true", "")))), "");
 	assert_string_equal(news(&o, FILE_OF(OF("0", POD(1, "web/a", "true",
 							 "") "," POD(2, "web/b", "true", "")))),

@@ -121,14 +121,14 @@ static const char *shown(const struct one *o)
 	size_t n = 0;
 
 	text[0] = 0;
-	for (size_t i = 0; i < m->n_places; i++) {
+	for (size_t i = 0; i < m->n_instances; i++) {
 		unsigned long ino = 0;
 
 		for (size_t k = 0; k < o->sel->n_netns; k++)
-			if (o->sel->netns[k].fd == m->places[i].netns_fd)
+			if (o->sel->netns[k].fd == m->instances[i].netns_fd)
 				ino = o->sel->netns[k].id.ino;
 		n += (size_t)snprintf(text + n, sizeof(text) - n, "%s:%lu ",
-				      m->places[i].by_socket ? "sockets" : "whole", ino % 10);
+				      m->instances[i].by_socket ? "sockets" : "whole", ino % 10);
 	}
 	n += (size_t)snprintf(text + n, sizeof(text) - n, "|");
 	for (size_t i = 0; i < m->n_processes; i++)
@@ -187,7 +187,7 @@ static void networks(void **state)
 	machine(*state);
 	assert_int_equal(one__open(&o, *state, "cidr:10.0.0.0/30", "cidr:10.0.0.2", false), 0);
 	assert_int_equal(o.dp.members[0].n_prefixes, 2);
-	assert_int_equal(o.dp.members[0].n_places, 0);
+	assert_int_equal(o.dp.members[0].n_instances, 0);
 	assert_false(o.sel->follows);
 	one__close(&o);
 	refused(*state, "cidr:10.0.0.0/30", "cidr:10.0.0.0/8", "`not` leaves nothing");

@@ -118,16 +118,16 @@ static void share_of_connections(void **state)
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
 
 	(void)state;
-	assert_int_equal(made(&f).rule.match.share, 0);
+	assert_int_equal(made(&f).rule.match.ratio, 0);
 	f.match.connections = 0.25;
-	assert_int_equal(made(&f).rule.match.share, ONE / 4);
-	assert_int_equal(made(&f).rule.match.share_seed, 42);
+	assert_int_equal(made(&f).rule.match.ratio, ONE / 4);
+	assert_int_equal(made(&f).rule.match.conn_seed, 42);
 	f.match.connections = 1e-12; /* 0 would be all */
-	assert_int_equal(made(&f).rule.match.share, 1);
+	assert_int_equal(made(&f).rule.match.ratio, 1);
 	f.match.connections = 1;
-	assert_int_equal(made(&f).rule.match.share, 0);
+	assert_int_equal(made(&f).rule.match.ratio, 0);
 	f.match.existing = true;
-	assert_int_equal(made(&f).rule.match.flags, CHAOS_MATCH_EXISTING);
+	assert_int_equal(made(&f).rule.match.flags, CHAOS_MATCH_ESTABLISHED);
 	assert_int_equal(made(&f).rule.match.proto, IPPROTO_TCP);
 }
 
@@ -143,10 +143,13 @@ static void after_so_many_bytes(void **state)
 	assert_int_equal(rule.types, CHAOS_BIT_LOSS);
 	assert_int_equal(rule.match.after, 65536);
 	assert_int_equal(rule.match.proto, IPPROTO_TCP);
-	assert_int_equal(rule.match.share_seed, 42);
+	assert_int_equal(rule.match.conn_seed, 42);
 }
 
-/* What the kernel compares: in one text the method and the path, in the other the header in small letters. */
+/*
+ * What the kernel compares: in one text the method and the path, in the other the header in small
+ * letters.
+ */
 static void http_requests(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_PARTITION);
@@ -159,7 +162,7 @@ static void http_requests(void **state)
 	assert_int_equal(rule.types, CHAOS_BIT_PARTITION);
 	assert_int_equal(rule.match.proto, IPPROTO_TCP);
 	assert_int_equal(rule.match.flags, CHAOS_MATCH_HTTP);
-	assert_int_equal(rule.match.share_seed, 42);
+	assert_int_equal(rule.match.conn_seed, 42);
 	assert_string_equal(rule.text.text, "GET /api/.js");
 	assert_int_equal(rule.text.n_head, 9);
 	assert_int_equal(rule.text.n_tail, 3);
@@ -174,7 +177,7 @@ static void http_requests(void **state)
 	assert_int_equal(rule.text.n_head + rule.text.n_tail, 0);
 	assert_int_equal(rule.text.whole, 0);
 	assert_string_equal(rule.http.header, "\nx-tenant:a");
-	assert_int_equal(rule.http.share, 1U << 31);
+	assert_int_equal(rule.http.ratio, 1U << 31);
 }
 
 /* New: with SYN alone, as an ACK beside it answers the other side; established: without SYN. */
