@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* fuzz_expect.c: any text as an expectation: refused with a column, or evaluated. */
-#include "judge/analysis/expect.h"
+#include "judge/verdict/expect.h"
 
 #include <stdint.h>
 #include <stdlib.h>
@@ -27,7 +27,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (expect__parse(text, &e, &err) == 0) {
 		v = expect__value(e, summary, &err);
 		if (v)
-			expect__holds(e, v);
+			expect__is_met(e, v);
 		else if (!err.msg[0])
 			abort();
 	} else if (!strstr(err.msg, "column ")) {

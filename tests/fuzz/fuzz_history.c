@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* fuzz_history.c: any bytes as events.jsonl: refused with words, or rendered whole. */
-#include "judge/analysis/analysis.h"
+#include "judge/judge.h"
+#include "report/report.h"
 #include "record/reader/history.h"
 
 #include <stdlib.h>
@@ -27,7 +28,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			abort();
 		return 0;
 	}
-	s = analysis__summary(h);
+	s = judge__summary(h);
 	if (!s || !json_is_array(json_object_get(s, "findings")) ||
 	    json_array_size(json_object_get(s, "expectations")) != h->expect.n)
 		abort();

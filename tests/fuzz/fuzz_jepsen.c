@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* fuzz_jepsen.c: any bytes as a history of another program: refused with words, or checked. */
 #include "judge/check/jepsen.h"
+#include "judge/check/check.h"
 
 #include <stdlib.h>
 

@@ -4,7 +4,8 @@
  * and nothing is left, or become one record. The order in which they are named changes nothing, and
  * what can be read alone can be read merged.
  */
-#include "judge/analysis/analysis.h"
+#include "judge/judge.h"
+#include "report/report.h"
 #include "record/reader/history.h"
 #include "record/merge/merge.h"
 #include "fuzz.h"
@@ -94,7 +95,7 @@ static void look_at(const char *file, bool whole)
 		fprintf(stderr, "%s\n", err.msg);
 	MUST(!r || !whole);
 	if (!r) {
-		json_t *s = analysis__summary(h), *lanes = s ? report__lanes(h, s) : NULL;
+		json_t *s = judge__summary(h), *lanes = s ? report__lanes(h, s) : NULL;
 
 		MUST(lanes);
 		json_decref(lanes);

@@ -2,6 +2,7 @@
 /* cli.c: functions that several commands share. */
 #include "cli/cli.h"
 
+#include "judge/verdict/expect.h"
 #include "lab/lab.h"
 #include "lib/secret.h"
 #include "systems/system.h"
@@ -247,7 +248,7 @@ static void warn_of_useless_guards(const struct experiment *e)
 	for (size_t i = 0; i < e->n_guards; i++) {
 		const struct expectation *g = &e->guards[i];
 
-		if (expect__only_final(g->text))
+		if (expect__needs_final_reads(g->text))
 			fprintf(stderr,
 				"chaos: %s:%d:%d: warning: this number is only known after the run, from the final reads: the guard never acts\n",
 				e->file, g->pos.line, g->pos.col + g->quoted);

@@ -3,7 +3,6 @@
 #ifndef CHAOS_CLI_H
 #define CHAOS_CLI_H
 
-#include "judge/analysis/analysis.h"
 #include "spec/experiment/experiment.h"
 #include "lib/privilege.h"
 #include "lib/cleanup.h"

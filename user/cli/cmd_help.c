@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* cmd_help.c: what the option tables say, for people (`help`) and for editors (`schema`). */
-#include "judge/analysis/analysis.h"
-#include "judge/analysis/expect.h"
+#include "judge/verdict/metrics.h"
+#include "judge/verdict/verdict.h"
+#include "judge/verdict/expect.h"
 #include "cli/cli.h"
 #include "cli/help_tables.h"
 #include "spec/options/help.h"
@@ -81,12 +82,12 @@ static int print_help(int argc, char **argv)
 		return 0;
 	}
 	if (help__print_key(stdout, &spec_table, argv[1], &err) &&
-	    !expect__print_names(stdout, argv[1]))
+	    !metric__print_all(stdout, argv[1]))
 		return cli__fail(EXIT_USAGE, &err);
 	faults_help__print_examples(stdout, argv[1]);
 	if (!strcmp(argv[1], "expect") || !strcmp(argv[1], "guard")) {
 		puts("\nNames, and their units:");
-		expect__print_names(stdout, "");
+		metric__print_all(stdout, "");
 	}
 	return 0;
 }

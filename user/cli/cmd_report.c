@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
+#include "judge/verdict/verdict.h"
 #include "lib/confine.h"
 
 #include "cli/report.h"

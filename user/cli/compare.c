@@ -3,7 +3,9 @@
 #include "cli/cli.h"
 #include "cli/report.h"
 
-#include "judge/analysis/compare.h"
+#include "judge/judge.h"
+#include "record/reader/history.h"
+#include "judge/verdict/compare.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/units.h"
@@ -43,7 +45,7 @@ static int side__load(const char *dirs, struct side *s, struct error *err)
 		r = history__load(dir, &s->h[s->n], err);
 		if (r)
 			return r;
-		s->summary[s->n] = analysis__summary(s->h[s->n]);
+		s->summary[s->n] = judge__summary(s->h[s->n]);
 		s->n++;
 	}
 	return s->n ? 0 : err__set(err, -EINVAL, "no run directory in `%s`", dirs);

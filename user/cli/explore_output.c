@@ -7,6 +7,7 @@
 
 #include "cli/cli.h"
 #include "cli/explore.h"
+#include "judge/verdict/verdict.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 

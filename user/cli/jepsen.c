@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/report.h"
+#include "judge/analysis/workload/checks.h"
+#include "judge/check/check.h"
+#include "judge/verdict/verdict.h"
+#include "record/reader/history.h"
 #include "lib/compare.h"
 
 #include "judge/check/jepsen.h"
@@ -54,8 +58,8 @@ static const char *value_name(const void *ctx, int64_t value)
 	const struct intern *values = &((const struct names *)ctx)->history->values;
 	size_t len;
 
-	return value >= JEPSEN_WORD && value - JEPSEN_WORD < (int64_t)values->n
-		       ? intern__get(values, (uint32_t)(value - JEPSEN_WORD), &len)
+	return value >= JEPSEN_INTERNED && value - JEPSEN_INTERNED < (int64_t)values->n
+		       ? intern__get(values, (uint32_t)(value - JEPSEN_INTERNED), &len)
 		       : NULL;
 }
 
@@ -106,7 +110,7 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 
 	if (res->verdict == CHECK_PASS) {
 		text__add(&t, "There is an order that explains all answers, of ");
-	} else if (res->verdict == CHECK_OPEN) {
+	} else if (res->verdict == CHECK_INCONCLUSIVE) {
 		text__add(&t, "Not decided: %s, for ", res->reason);
 	} else {
 		text__several(&t, res->violations, "violation", "violations");
@@ -121,7 +125,7 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 		text__several(&t, (int64_t)h->n_begun, "operation", "operations");
 		if (res->keys > 1)
 			text__add(&t, " on %zu keys", res->keys);
-		if (res->verdict == CHECK_OPEN && res->decided_ns > 0)
+		if (res->verdict == CHECK_INCONCLUSIVE && res->decided_ns > 0)
 			text__add(&t, "; all answers until %.3f s can be explained",
 				  (double)res->decided_ns / NS_PER_S);
 		text__add(&t, ".");
@@ -211,10 +215,10 @@ int jepsen__export(const char *dir, const char *workload, const char *file)
 	FILE *out;
 	int r = history__load(dir, &h, &err);
 
-	if (r || analysis__checked(h, workload, &w, &err))
+	if (r || checks__find_workload(h, workload, &w, &err))
 		return cli__fail(EXIT_USAGE, &err);
 	out = fopen(file, "we");
-	r = out ? analysis__export(h, w, !dot || strcmp(dot, ".edn") != 0, out) : -errno;
+	r = out ? checks__export(h, w, !dot || strcmp(dot, ".edn") != 0, out) : -errno;
 	if (out && fclose(out) && !r)
 		r = -errno;
 	if (!r)

@@ -2,6 +2,7 @@
 /* submit.c: creates an object in a cluster, follows it, downloads its record and deletes it. */
 #include "cli/submit.h"
 
+#include "judge/verdict/verdict.h"
 #include "k8s/agent/coordinate.h"
 #include "k8s/client/json.h"
 #include "lib/clock.h"

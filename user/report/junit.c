@@ -10,7 +10,12 @@
  * because all are evaluated from the same record. GitLab shows only the test cases of a suite, so
  * failed cases contain the findings too.
  */
-#include "judge/analysis/internal.h"
+#include "judge/analysis/analysis.h"
+#include "judge/verdict/verdict.h"
+#include "report/report.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/text.h"
 #include "lib/json.h"
 #include "lib/utf8.h"
 

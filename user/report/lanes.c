@@ -17,6 +17,10 @@
  *   notes [{at_us, level, text}]: notes, and nodes that ended; at most LANES_NOTES_MAX
  */
 #include "report/lanes_internal.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/timing.h"
+#include "report/report.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -89,14 +93,14 @@ static json_t *run__lane(const struct history *h)
 	if (h->start_realtime_ns != HISTORY_NONE && gmtime_r(&s, &tm))
 		strftime(start, sizeof(start), "%Y-%m-%d %H:%M:%S UTC", &tm);
 	return json_pack("{s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:o, s:s, s:o, s:o}", "name",
-			 json_words(h->name), "description", json_words(h->description), "run_id",
-			 json_words(h->run_id), "seed",
+			 json_utf8(h->name), "description", json_utf8(h->description), "run_id",
+			 json_utf8(h->run_id), "seed",
 			 seed && !json_is_null(h->seed) ? json_string(seed) : json_null(), "kernel",
-			 json_words(h->kernel), "tool", json_words(h->tool), "mechanism",
-			 json_words(h->mechanism), "start",
+			 json_utf8(h->kernel), "tool", json_utf8(h->tool), "mechanism",
+			 json_utf8(h->mechanism), "start",
 			 *start ? json_string(start) : json_null(), "duration_us",
 			 lanes__us(h->duration_ns), "status", h->end.status, "reason",
-			 json_words(h->end.reason), "restored",
+			 json_utf8(h->end.reason), "restored",
 			 h->end.present ? json_boolean(h->end.restored) : json_null());
 }
 
@@ -105,7 +109,7 @@ static json_t *names(const struct history *h, const struct history_nodes *nodes)
 	json_t *a = json_array();
 
 	for (size_t i = 0; i < nodes->n; i++)
-		json_array_append_new(a, json_words(history__node(h, nodes->v[i])));
+		json_array_append_new(a, json_utf8(history__node(h, nodes->v[i])));
 	return a;
 }
 
@@ -184,7 +188,7 @@ static json_t *faults(const struct history *h, const struct lanes_axis *a)
 		json_array_append_new(
 			out, json_pack("{s:s, s:o, s:o, s:o, s:o, s:o}", "name", fault->name,
 				       "parts", json_names(&fault->types), "mechanism",
-				       json_words(fault->mechanism), "sides", sides, "dropped",
+				       json_utf8(fault->mechanism), "sides", sides, "dropped",
 				       counted ? json_integer(t->hits[HIT_dropped]) : json_null(),
 				       "windows", windows(h, a, f)));
 	}
@@ -318,7 +322,7 @@ json_t *report__lanes(const struct history *h, const json_t *summary)
 	_cleanup_(analysis__free) struct analysis an = {.h = h};
 	struct lanes_axis a, t;
 
-	analysis__begin(h, &an);
+	analysis__start(h, &an);
 	axis__init(&a, h);
 	t = a;
 	axis__align(&t, h->traffic_bin_ns);
@@ -335,6 +339,6 @@ void report__add_phase_plot(const struct history *h, const json_t *summary, json
 {
 	_cleanup_(analysis__free) struct analysis an = {.h = h};
 
-	timing__make(h, &an.timing);
+	timing__compute(h, &an.timing);
 	json_object_set_new(lanes, "phase", lanes__phase(&an, summary));
 }

@@ -18,6 +18,8 @@
  * its own row.
  */
 #include "report/lanes_internal.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/traffic.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -119,8 +121,8 @@ static void attempts(const struct history *h, const struct lanes_axis *a, json_t
 
 /* ---- services ---- */
 
-static void service__label(const struct history *h, const struct service *s, char *buf, size_t size,
-			   const char **ret_sub)
+static void service__label(const struct history *h, const struct service_bins *s, char *buf,
+			   size_t size, const char **ret_sub)
 {
 	const struct history_bins *b = &h->bins[s->first];
 	static const char *const protos[] = {[1] = "icmp", [6] = "tcp", [17] = "udp"};
@@ -137,7 +139,7 @@ static void service__label(const struct history *h, const struct service *s, cha
 }
 
 /* Add the counts @what of the service to @v. */
-static void service__sum(const struct history *h, const struct service *s,
+static void service__sum(const struct history *h, const struct service_bins *s,
 			 const struct lanes_axis *a, enum bins_count what, int64_t *v)
 {
 	for (size_t i = s->first; what < BINS_COUNT && i < s->last; i++) {
@@ -155,7 +157,7 @@ struct series {
 };
 
 /* False: nothing was counted. Then a row of means does not get the series. */
-static bool series__add(const struct history *h, const struct service *s,
+static bool series__add(const struct history *h, const struct service_bins *s,
 			const struct lanes_axis *a, const struct series *x, bool means, json_t *row)
 {
 	int64_t *v = values__new(a);
@@ -205,7 +207,7 @@ static const struct {
 
 static void services(const struct history *h, const struct lanes_axis *axis, json_t *out)
 {
-	_cleanup_free_ struct service *v = NULL;
+	_cleanup_free_ struct service_bins *v = NULL;
 	size_t n = services__find(h, BINS_BACK_PACKETS, LANES_ROWS_MAX, &v);
 	struct lanes_axis a = *axis;
 

@@ -6,7 +6,13 @@
 #ifndef CHAOS_ANALYSIS_LANES_INTERNAL_H
 #define CHAOS_ANALYSIS_LANES_INTERNAL_H
 
-#include "judge/analysis/internal.h"
+#include "judge/analysis/analysis.h"
+#include "lib/array.h"
+#include "lib/bound.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/text.h"
 
 enum {
 	LANES_BINS = 600,	 /* bins in the planned duration: 3 px each in a wide plot */

@@ -10,7 +10,10 @@
  * from) mod period) / period). There are at most as many sectors as the record has bins in a
  * period, because narrower ones could be empty only for that reason.
  */
-#include "judge/analysis/herd_internal.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/traffic.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "report/lanes_internal.h"
 #include "lib/json.h"
 
@@ -40,7 +43,7 @@ static void phase__add(struct phase *p, int64_t t_ns, int64_t n)
 static bool is_of(const struct history *h, const struct history_bins *b, const json_t *m)
 {
 	const char *service = json__text(m, "service", NULL);
-	_cleanup_free_ char *name = service ? herd__service(h, b) : NULL;
+	_cleanup_free_ char *name = service ? bins__service_name(h, b) : NULL;
 
 	return !service || !strcmp(service, name);
 }

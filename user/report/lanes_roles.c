@@ -13,7 +13,9 @@
  *       time. Possible overlaps are listed only if they contain no certain one.
  */
 #include "report/lanes_internal.h"
-#include "judge/analysis/vrrp.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
+#include "judge/analysis/leadership/vrrp.h"
 
 /* ---- the samples ---- */
 
@@ -131,10 +133,10 @@ static json_t *gaps(const struct analysis *an, size_t resource, int node)
 	const struct history *h = an->h;
 	json_t *out = json_array();
 
-	for (size_t i = 0; cs->leads && i < cs->n_unseen; i++)
-		if (cs->unseen[i].node == node)
-			json_array_append_new(
-				out, window(cs->unseen[i].w.start_ns, cs->unseen[i].w.end_ns));
+	for (size_t i = 0; cs->leads && i < cs->n_gaps; i++)
+		if (cs->gaps[i].node == node)
+			json_array_append_new(out,
+					      window(cs->gaps[i].w.start_ns, cs->gaps[i].w.end_ns));
 	for (size_t i = 0; !cs->leads && i < h->n_gaps; i++)
 		if (h->gaps[i].resource == (int)resource && h->gaps[i].node == node)
 			json_array_append_new(out, window(h->gaps[i].from_ns, h->gaps[i].to_ns));

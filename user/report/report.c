@@ -10,7 +10,8 @@
  */
 #include "report/report.h"
 
-#include "judge/analysis/analysis.h"
+#include "judge/judge.h"
+#include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "links_code.h"
 #include "links_head.h"
@@ -162,7 +163,7 @@ int report__summary(const char *dir, json_t **ret_summary, struct error *err)
 	int r = history__load(dir, &h, err);
 
 	if (!r)
-		*ret_summary = analysis__summary(h);
+		*ret_summary = judge__summary(h);
 	return r;
 }
 
@@ -187,7 +188,7 @@ static json_t *analyse(const struct history *h, json_t **ret_lanes)
 	pthread_t thread;
 	bool apart = !pthread_create(&thread, NULL, draw, &d);
 
-	summary = analysis__summary(h);
+	summary = judge__summary(h);
 	if (apart)
 		pthread_join(thread, NULL);
 	else

@@ -28,4 +28,13 @@ int report__search(const char *dir, json_t *map, struct error *err);
 /* Make only the summary; new reference. Nothing is written, so @dir may be read-only. */
 int report__summary(const char *dir, json_t **ret_summary, struct error *err);
 
+/* Make series.csv and junit.xml, as text that the caller frees. */
+char *report__series_csv(const struct history *h);
+char *report__junit(const struct history *h, const json_t *summary);
+
+/* The data for the charts of report.html (new reference); see report/report.h. */
+json_t *report__lanes(const struct history *h, const json_t *summary);
+/* report__lanes() with a @summary of NULL leaves out the parts that need it. This adds them. */
+void report__add_phase_plot(const struct history *h, const json_t *summary, json_t *lanes);
+
 #endif

@@ -6,7 +6,12 @@
  * proto, port and their counts. They are empty in the rows of nodes. Then come rows that have only
  * these columns, one for each bin with traffic, service by service.
  */
-#include "judge/analysis/internal.h"
+#include "judge/analysis/analysis.h"
+#include "report/report.h"
+#include "lib/bound.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/text.h"
 
 #include <string.h>
 

@@ -11,6 +11,9 @@
  */
 #include "run/internal.h"
 
+#include "judge/judge.h"
+#include "judge/verdict/verdict.h"
+#include "record/reader/history.h"
 #include "lib/job.h"
 #include "lib/log.h"
 #include "lib/worker.h"
@@ -61,11 +64,11 @@ static int first_that_fires(const struct analyst *a, const json_t *hits)
 		log_warn("guards not evaluated: %s", err.msg);
 		return -1;
 	}
-	summary = analysis__summary(h);
+	summary = judge__summary(h);
 	json_array_foreach(json_object_get(summary, "faults"), i, f)
 		json_object_update(f, json_array_get(hits, i));
 	for (i = 0; i < e->n_guards; i++)
-		if (analysis__holds(h, summary, e->guards[i].text, &err) == 1)
+		if (verdict__evaluate(h, summary, e->guards[i].text, &err) == 1)
 			return (int)i;
 	return -1;
 }
@@ -114,7 +117,7 @@ static json_t *report(struct analyst *a)
 		return json_object();
 	if (history_reader__finish(a->reader, &h, &err) < 0 ||
 	    report__write(a->run->dir, h, &summary, &err) < 0)
-		summary = h ? analysis__summary(h) : NULL;
+		summary = h ? judge__summary(h) : NULL;
 	return json_pack("{s:o*,s:i,s:s}", "summary", summary, "code", err.code, "error", err.msg);
 }
 

@@ -2,6 +2,7 @@
 /* controller.c: a run from its preparation to its report. */
 #include "run/internal.h"
 
+#include "judge/verdict/verdict.h"
 #include "lib/log.h"
 #include "lib/confine.h"
 #include "lib/privilege.h"

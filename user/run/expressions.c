@@ -2,7 +2,8 @@
 /* expressions.c: checks what the experiment expects before it runs. */
 #include "run/run.h"
 
-#include "judge/analysis/analysis.h"
+#include "judge/verdict/defaults.h"
+#include "judge/verdict/expect.h"
 #include "lib/cleanup.h"
 
 #include <string.h>

@@ -7,7 +7,6 @@
 #ifndef CHAOS_RUN_H
 #define CHAOS_RUN_H
 
-#include "judge/analysis/analysis.h"
 #include "inject/datapath/dataplane.h"
 #include "spec/experiment/experiment.h"
 #include "lib/error.h"

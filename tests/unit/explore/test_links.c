@@ -5,7 +5,6 @@
  */
 #include "explore/links/links.h"
 
-#include "judge/analysis/analysis.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"

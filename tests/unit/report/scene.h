@@ -4,6 +4,7 @@
 #define CHAOS_TESTS_SCENE_H
 
 #include "record/merge/merge.h"
+#include "record/reader/history.h"
 #include "unit/judge/analysis/events.h"
 
 #include <sys/stat.h>

@@ -4,11 +4,14 @@
  * the run looks like.
  */
 #include "unit/judge/analysis/events.h"
+#include "judge/judge.h"
+#include "record/reader/history.h"
+#include "report/report.h"
 
 static json_t *lanes_of(struct events *e)
 {
 	_cleanup_(cleanup_history) struct history *h = ev__history(e);
-	_cleanup_json_ json_t *s = analysis__summary(h);
+	_cleanup_json_ json_t *s = judge__summary(h);
 	json_t *l = report__lanes(h, s);
 
 	assert_non_null(l);

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_lanes_groups.c: what services, attempts, queues and the kernel did is in its lane, once. */
 #include "unit/judge/analysis/events.h"
+#include "record/reader/history.h"
+#include "report/report.h"
 
 static json_t *lanes_with(struct events *e, const json_t *summary)
 {

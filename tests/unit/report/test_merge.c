@@ -4,6 +4,9 @@
  * doubled.
  */
 #include "lib/rng.h"
+#include "judge/judge.h"
+#include "record/reader/history.h"
+#include "report/report.h"
 #include "unit/report/scene.h"
 
 /* Hits are sums, the first hit is the first of all, edges are united, phases told once. */
@@ -43,7 +46,7 @@ static void faults_are_summed(void **state)
 	assert_string_equal(h->phases[3].phase, "end");
 	assert_string_equal(h->end.status, "complete");
 	assert_int_equal(h->end.lost_events, 1);
-	sum = analysis__summary(h);
+	sum = judge__summary(h);
 	assert_number(sum, "faults.0.hits.dropped", 12);
 	assert_true(json_is_null(at(sum, "faults.0.hits.delayed")));
 	assert_number(sum, "faults.0.first_hit_at_s", 10.1);
@@ -148,7 +151,7 @@ static void dealt_and_merged_is_the_same(void **state)
 	for (int i = 0; i < 3; i++)
 		scene__take(&s, &d.of[i]);
 	h = scene__merge(&s);
-	x = analysis__summary(h);
+	x = judge__summary(h);
 	y = ev__summary(&d.all);
 	same_numbers(x, y);
 	assert_int_equal(h->n_hosts, 3);
@@ -189,7 +192,7 @@ static void cut_anywhere(void **state)
 		scene__bytes(&s, d.of[0].text, d.of[0].len);
 		scene__bytes(&s, d.of[1].text, len);
 		h = scene__merge(&s);
-		sum = analysis__summary(h);
+		sum = judge__summary(h);
 		assert_word_at(sum, "status", "failed");
 		note = note_with(h, "b: its record ends at");
 		assert_non_null(note);
@@ -280,7 +283,7 @@ static void pods_are_where_their_endpoint_is(void **state)
 	ev__end(&e, 30200, "complete", 0);
 	scene__take(&s, &e);
 	h = scene__merge(&s);
-	sum = analysis__summary(h);
+	sum = judge__summary(h);
 	assert_number(sum, "writes.lost", 3);
 	assert_number(sum, "writes.lost_by_side.n1/x", 3);
 	assert_word_at(sum, "availability.sides.0.side", "n1/x");

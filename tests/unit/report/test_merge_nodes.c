@@ -4,6 +4,8 @@
  * are missing.
  */
 #include "unit/report/scene.h"
+#include "judge/judge.h"
+#include "record/reader/history.h"
 
 static bool says(const json_t *summary, const char *words)
 {
@@ -50,7 +52,7 @@ static void claims_of_two_clocks(void **state)
 				scene__take(&s, &e[i]);
 			}
 			h = scene__merge(&s);
-			sum = analysis__summary(h);
+			sum = judge__summary(h);
 			must = json_number_value(at(sum, "split_brain.resources.0.must_overlap_s"));
 			may = json_number_value(at(sum, "split_brain.resources.0.may_overlap_s"));
 			if (known)
@@ -93,7 +95,7 @@ static void a_clock_of_another_century(void **state)
 			scene__take(&s, &e);
 		}
 		h = scene__merge(&s);
-		sum = analysis__summary(h);
+		sum = judge__summary(h);
 		assert_int_equal(h->hosts[1].epsilon_ns == HISTORY_NONE, unknown);
 		assert_int_equal(
 			json_number_value(at(sum, "split_brain.resources.0.must_overlap_s")) > 0,
@@ -133,7 +135,7 @@ static void killed_and_started_again(void **state)
 	scene__take(&s, &e);
 	scene__bytes(&s, "{\"t_ns\":0,\"type\":\"ru", 20); /* killed before it wrote a line */
 	h = scene__merge(&s);
-	sum = analysis__summary(h);
+	sum = judge__summary(h);
 	assert_word_at(sum, "status", "complete");
 	assert_number(sum, "faults.0.hits.dropped", 4);
 	assert_number(sum, "faults.0.occurrences", 1);
@@ -170,7 +172,7 @@ static void killed_and_taken_over(void **state)
 	ev__end(&e, 30000, "complete", 0);
 	scene__take(&s, &e);
 	h = scene__merge(&s);
-	sum = analysis__summary(h);
+	sum = judge__summary(h);
 	assert_number(sum, "faults.0.hits.dropped", 7);
 	assert_true(
 		says(sum, "a recorded nothing between +12.0 s and +14.0 s; its faults stayed on"));
@@ -198,7 +200,7 @@ static void what_was_armed_ends_with_its_process(void **state)
 		scene__take(&s, &e);
 	}
 	h = scene__merge(&s);
-	sum = analysis__summary(h);
+	sum = judge__summary(h);
 	assert_number(sum, "faults.0.cleared_at_s", 12);
 	assert_null_at(sum, "faults.0.hits.dropped");
 	assert_word_at(sum, "status", "failed");
@@ -230,7 +232,7 @@ static void a_node_is_missing(void **state)
 		part.file = s.paths[0];
 		assert_int_equal(record__merge(&part, 1, missing, s.out, &s.err), 0);
 		assert_int_equal(history__load(s.dir, &h, &s.err), 0);
-		sum = analysis__summary(h);
+		sum = judge__summary(h);
 		assert_word_at(sum, "status", "failed");
 		assert_string_equal(
 			h->end.reason,

@@ -3,6 +3,9 @@
  * test_summary.c: sides, availability, traffic, findings, series.csv and junit.xml.
  */
 #include "unit/judge/analysis/events.h"
+#include "judge/judge.h"
+#include "record/reader/history.h"
+#include "report/report.h"
 
 static void names_and_units(void **state)
 {
@@ -483,7 +486,7 @@ static void junit(void **state)
 	ev__phase(&e, 30000, "final");
 	ev__end(&e, 30000, "complete", 0);
 	h = ev__history(&e);
-	s = analysis__summary(h);
+	s = judge__summary(h);
 	xml = report__junit(h, s);
 	assert_non_null(strstr(
 		xml, "tests=\"4\" failures=\"1\" errors=\"2\" skipped=\"0\" time=\"30.000\""));
@@ -508,7 +511,7 @@ static void junit_without_expectations(void **state)
 	ev__cleared(&e, "cut", 20000, 0);
 	ev__end(&e, 30000, "complete", 0);
 	h = ev__history(&e);
-	s = analysis__summary(h);
+	s = judge__summary(h);
 	xml = report__junit(h, s);
 	assert_non_null(strstr(xml, "tests=\"1\" failures=\"0\" errors=\"1\""));
 	assert_non_null(strstr(xml, "unknown: fault `cut` hit no packet"));

@@ -4,25 +4,34 @@
  * found.
  */
 #include "unit/judge/analysis/events.h"
+#include "judge/analysis/analysis.h"
+#include "judge/judge.h"
+#include "judge/verdict/verdict.h"
+#include "record/reader/history.h"
+#include "report/report.h"
 
-static json_t *find(struct events *e, void (*say)(const struct analysis *, json_t *), int *ret_same)
+static const char *const about_epochs[] = {"The epochs of", NULL};
+static const char *const about_wire[] = {"VRRP", "MAC address", NULL};
+
+/* Returns the findings that contain one of the strings @about. */
+static json_t *find(struct events *e, const char *const *about, int *ret_same)
 {
 	struct history *h = ev__history(e);
-	json_t *out = json_array();
+	json_t *out = json_array(), *summary = judge__summary(h), *finding;
 	struct analysis a = {0};
+	size_t i;
 
-	analysis__make(h, &a);
-	say(&a, out);
+	json_array_foreach(json_object_get(summary, "findings"), i, finding)
+		for (size_t k = 0; about[k]; k++)
+			if (strstr(json_string_value(finding), about[k]))
+				json_array_append(out, finding);
+	analysis__run(h, &a);
 	if (ret_same)
 		*ret_same = a.split.v[0].same_epoch;
 	analysis__free(&a);
+	json_decref(summary);
 	history__free(h);
 	return out;
-}
-
-static void say_epochs(const struct analysis *a, json_t *out)
-{
-	findings__epochs(a, 0, out);
 }
 
 static void start(struct events *e)
@@ -57,7 +66,7 @@ static void an_epoch_that_goes_back(void **state)
 	claims(&e, "n1", 0, 7);
 	claims(&e, "n1", 1000, 5);
 	claims(&e, "n2", 1000, 5);
-	expect(find(&e, say_epochs, &same), 1, "it claimed in epoch 7 and then in 5 at +1");
+	expect(find(&e, about_epochs, &same), 1, "it claimed in epoch 7 and then in 5 at +1");
 	/* it overlaps, and is not taken for two leaders of one epoch */
 	assert_int_equal(same, 0);
 }
@@ -72,7 +81,7 @@ static void an_absurd_epoch(void **state)
 	claims(&e, "n1", 0, 7);
 	claims(&e, "n1", 1000, INT64_MAX);
 	claims(&e, "n2", 1000, INT64_MAX);
-	expect(find(&e, say_epochs, &same), 1, "9223372036854775807");
+	expect(find(&e, about_epochs, &same), 1, "9223372036854775807");
 	assert_int_equal(same, 0);
 }
 
@@ -86,13 +95,13 @@ static void epochs_that_are_right(void **state)
 	claims(&e, "n1", 0, 7);
 	claims(&e, "n1", 1000, 9);
 	claims(&e, "n2", 1000, 9);
-	expect(find(&e, say_epochs, &same), 0, "");
+	expect(find(&e, about_epochs, &same), 0, "");
 	assert_int_equal(same, 1);
 	/* a timestamp is an epoch, too */
 	start(&e);
 	claims(&e, "n1", 0, 1700000000000000000);
 	claims(&e, "n1", 1000, 1700000001000000000);
-	expect(find(&e, say_epochs, NULL), 0, "");
+	expect(find(&e, about_epochs, NULL), 0, "");
 }
 
 static void sender(struct events *e, const char *node, const char *who, int from_ms, int to_ms,
@@ -117,19 +126,19 @@ static void two_vrrp_senders(void **state)
 	sender(&e, "n1", "10.0.0.1", 0, 20000, true);
 	sender(&e, "n2", "10.0.0.1", 0, 20000, true); /* the same, seen twice */
 	sender(&e, "n2", "10.0.0.2", 12000, 18000, true);
-	expect(find(&e, findings__wire, NULL), 1,
+	expect(find(&e, about_wire, NULL), 1,
 	       "Two senders of VRRP router 51 (db) were on the wire at once for 6.0 s");
 	/* a handover */
 	start(&e);
 	sender(&e, "n1", "10.0.0.1", 0, 12500, true);
 	sender(&e, "n2", "10.0.0.2", 12000, 18000, true);
-	expect(find(&e, findings__wire, NULL), 0, "");
+	expect(find(&e, about_wire, NULL), 0, "");
 	/* the record ends while both send */
 	start(&e);
 	sender(&e, "n1", "10.0.0.1", 0, 0, false);
 	sender(&e, "n2", "10.0.0.2", 12000, 12000, false);
 	ev__phase(&e, 20000, "recovery");
-	expect(find(&e, findings__wire, NULL), 1, "for 8.0 s");
+	expect(find(&e, about_wire, NULL), 1, "for 8.0 s");
 }
 
 static void garp(struct events *e, int ms, const char *node, const char *mac, const char *was)
@@ -147,17 +156,17 @@ static void an_address_that_moves(void **state)
 	(void)state;
 	start(&e);
 	garp(&e, 0, "n1", "a", NULL);
-	expect(find(&e, findings__wire, NULL), 0, "");
+	expect(find(&e, about_wire, NULL), 0, "");
 	start(&e);
 	garp(&e, 0, "n1", "a", NULL);
 	garp(&e, 1000, "n1", "b", "a");
 	garp(&e, 1000, "n2", "b", NULL);
-	expect(find(&e, findings__wire, NULL), 1,
+	expect(find(&e, about_wire, NULL), 1,
 	       "MAC address 1 time (seen by n1, the last time at +1.0 s), and never back");
 	start(&e);
 	garp(&e, 1000, "n1", "b", "a");
 	garp(&e, 2000, "n1", "a", "b");
-	expect(find(&e, findings__wire, NULL), 1,
+	expect(find(&e, about_wire, NULL), 1,
 	       "2 times (seen by n1, the last time at +2.0 s), also from one that had lost it");
 }
 
@@ -181,11 +190,11 @@ static void numbers_and_lanes(void **state)
 	garp(&e, 18000, "n1", "a", "b");
 	ev__end(&e, 31000, "complete", 0);
 	h = ev__history(&e);
-	s = analysis__summary(h);
+	s = judge__summary(h);
 	for (i = 0; i < sizeof(holds) / sizeof(holds[0]); i++) {
 		struct error err = {0};
 
-		if (analysis__holds(h, s, holds[i], &err) != 1)
+		if (verdict__evaluate(h, s, holds[i], &err) != 1)
 			fail_msg("%s: %s", holds[i], err.msg);
 	}
 	lanes = report__lanes(h, s);
@@ -219,9 +228,10 @@ static void nothing_on_the_wire(void **state)
 	start(&e);
 	ev__end(&e, 31000, "complete", 0);
 	h = ev__history(&e);
-	s = analysis__summary(h);
+	s = judge__summary(h);
 	assert_true(json_is_null(json_object_get(s, "wire")));
-	assert_int_equal(analysis__holds(h, s, "wire.garp[192.0.2.1].moves == 0", &err), -ENODATA);
+	assert_int_equal(verdict__evaluate(h, s, "wire.garp[192.0.2.1].moves == 0", &err),
+			 -ENODATA);
 }
 
 int main(void)

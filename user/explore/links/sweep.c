@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* sweep.c: disturbs each link between services alone, and prints what users noticed. */
-#include "judge/analysis/analysis.h"
 #include "lib/cleanup.h"
 #include "explore/explore.h"
 

@@ -2,8 +2,8 @@
 /* verdict.c: findings about links in sentences, and the verdict. */
 #include "explore/links/links.h"
 
-#include "judge/analysis/analysis.h"
-#include "judge/analysis/expect.h"
+#include "judge/verdict/verdict.h"
+#include "judge/verdict/expect.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
 
@@ -125,7 +125,7 @@ static json_t *judge(const json_t *summary, const char *text)
 	if (!expect__parse(text, &e, &why))
 		value = expect__value(e, summary, &why);
 	if (value)
-		v = expect__holds(e, value) ? VERDICT_PASS : VERDICT_FAIL;
+		v = expect__is_met(e, value) ? VERDICT_PASS : VERDICT_FAIL;
 	o = json_pack("{s:s,s:s,s:O}", "expr", text, "verdict", verdict__name(v), "value",
 		      value ? (json_t *)value : json_null());
 	if (!value)

@@ -3,7 +3,12 @@
  * arrivals.c: the times of many events, sorted. Up to a million times are exact. Above that, they
  * are counted in bins of 10 ms, so that a run of any length takes some megabytes.
  */
-#include "judge/analysis/internal.h"
+#include "judge/analysis/arrivals.h"
+#include "lib/bound.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
 #include "lib/order.h"
 
 #define EXACT_MAX 1000000
@@ -17,7 +22,7 @@ void arrivals__sort(struct arrivals *a)
 	order__nearly(a->v, a->n, sizeof(*a->v), by_time);
 }
 
-static void exact(const struct moments *m, size_t n, struct arrivals *ret)
+static void exact(const struct time_source *m, size_t n, struct arrivals *ret)
 {
 	int64_t t;
 
@@ -28,7 +33,7 @@ static void exact(const struct moments *m, size_t n, struct arrivals *ret)
 	arrivals__sort(ret);
 }
 
-static void binned(const struct moments *m, int64_t first, int64_t last, struct arrivals *ret)
+static void binned(const struct time_source *m, int64_t first, int64_t last, struct arrivals *ret)
 {
 	int64_t t, width = BIN_NS;
 	_cleanup_free_ uint32_t *counts = NULL;
@@ -49,7 +54,7 @@ static void binned(const struct moments *m, int64_t first, int64_t last, struct 
 				(struct arrival){first + (int64_t)i * width + width / 2, counts[i]};
 }
 
-void arrivals__make(const struct moments *m, struct arrivals *ret)
+void arrivals__collect(const struct time_source *m, struct arrivals *ret)
 {
 	int64_t first = INT64_MAX, last = INT64_MIN, t;
 	size_t n = 0;

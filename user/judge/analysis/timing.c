@@ -1,7 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* timing.c: when faults were active, as recorded, and which nodes could reach each other then. */
-#include "judge/analysis/internal.h"
+#include "judge/analysis/timing.h"
+#include "judge/analysis/intervals.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/memory.h"
+#include "lib/text.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -121,7 +126,7 @@ static void sides(const struct history *h, struct timing *t)
 	name_sides(h, t, parted);
 }
 
-void timing__make(const struct history *h, struct timing *ret)
+void timing__compute(const struct history *h, struct timing *ret)
 {
 	ret->end_ns = timeline_end(h);
 	for (size_t i = 0; i < h->n_faults; i++)

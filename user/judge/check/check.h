@@ -71,13 +71,13 @@ enum check_kind {
 	CHECK_WRITE,
 	CHECK_CAS, /* changed arg, which may be NIL, to value */
 	CHECK_ADD, /* set: value. counter: arg was added; value: the new total, NIL if not told */
-	CHECK_CONTAINS, /* value; arg: 1 it was there, 0 it was not */
-	CHECK_PUSH,	/* value */
-	CHECK_POP,	/* value; NIL: it was empty, or with an unknown outcome: any value */
-	CHECK_ACQUIRE,	/* value: unique for this hold; or the token */
-	CHECK_RELEASE,	/* value: the hold that it ended */
-	CHECK_EXPIRE,	/* value: the hold; ends it unless it has ended already */
-	CHECK_OTHER,	/* a refused compare-and-set: the value was not arg, which may be NIL */
+	CHECK_CONTAINS,	    /* value; arg: 1 it was there, 0 it was not */
+	CHECK_PUSH,	    /* value */
+	CHECK_POP,	    /* value; NIL: it was empty, or with an unknown outcome: any value */
+	CHECK_ACQUIRE,	    /* value: unique for this hold; or the token */
+	CHECK_RELEASE,	    /* value: the hold that it ended */
+	CHECK_EXPIRE,	    /* value: the hold; ends it unless it has ended already */
+	CHECK_CAS_MISMATCH, /* a refused compare-and-set: the value was not arg, which may be NIL */
 };
 
 enum check_outcome { CHECK_OK, CHECK_FAIL, CHECK_UNKNOWN };
@@ -98,7 +98,9 @@ static inline int64_t check_op__found(const struct check_op *o)
 	return o->kind == CHECK_CAS ? o->arg : o->value;
 }
 
-/* Beyond these limits, the result is CHECK_OPEN. 0: the default, some seconds for one key. */
+/*
+ * Beyond these limits, the result is CHECK_INCONCLUSIVE. 0: the default, some seconds for one key.
+ */
 #define CHECK_CONFIGS 200000ULL /* configurations held at one time */
 #define CHECK_STEPS 20000000ULL /* configurations looked at for one key */
 #define CHECK_STEPS_EACH 100	/* and for each of its operations */
@@ -109,7 +111,7 @@ struct check_limits {
 enum check_verdict {
 	CHECK_PASS, /* linearizable; for token, fence, agree: holds */
 	CHECK_VIOLATION,
-	CHECK_OPEN, /* the search was given up */
+	CHECK_INCONCLUSIVE, /* the search was given up */
 };
 const char *check_verdict__name(enum check_verdict v);
 

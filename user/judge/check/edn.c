@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "judge/check/edn.h"
 #include "lib/cleanup.h"
+#include "lib/memory.h"
 
 #include <ctype.h>
 #include <errno.h>
 #include <math.h>
+#include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define DEPTH_MAX 100
@@ -17,7 +20,7 @@ size_t edn__line(const char *from, size_t line, const char *at)
 	return line;
 }
 
-int edn__bad(const struct edn *r, const char *at, const char *fmt, ...)
+int edn__error(const struct edn *r, const char *at, const char *fmt, ...)
 {
 	const char *begin = memrchr(r->text, '\n', (size_t)(at - r->text));
 	char what[512];
@@ -57,7 +60,7 @@ static int put(json_t *v, json_t **ret)
 static int put_text(struct edn *r, const char *at, size_t n, json_t **ret)
 {
 	*ret = json_stringn(at, n);
-	return *ret ? 0 : edn__bad(r, at, "the text is not valid UTF-8");
+	return *ret ? 0 : edn__error(r, at, "the text is not valid UTF-8");
 }
 
 static int read_string(struct edn *r, json_t **ret)
@@ -68,7 +71,7 @@ static int read_string(struct edn *r, json_t **ret)
 		if (*r->at == '\\' && r->at + 1 < r->end)
 			r->at++;
 	if (r->at == r->end)
-		return edn__bad(r, begin, "a string without its closing quote");
+		return edn__error(r, begin, "a string without its closing quote");
 	r->at++;
 	return put_text(r, begin + 1, (size_t)(r->at - begin) - 2, ret);
 }
@@ -126,7 +129,7 @@ static int read_list(struct edn *r, char close, int depth, json_t **ret)
 	if (e)
 		return e;
 	if (r->at == r->end)
-		return edn__bad(r, begin, "`%c` without its `%c`", *begin, close);
+		return edn__error(r, begin, "`%c` without its `%c`", *begin, close);
 	r->at++;
 	return put(TAKE_PTR(list), ret);
 }
@@ -147,7 +150,7 @@ static int read_map(struct edn *r, int depth, json_t **ret)
 		if (*at == '"' && edn__more(r) && *r->at == ':') /* JSON */
 			r->at++;
 		if (!edn__more(r) || *r->at == '}')
-			return edn__bad(r, at, "a key without a value");
+			return edn__error(r, at, "a key without a value");
 		e = read_value(r, depth, &value);
 		if (e)
 			return e;
@@ -156,7 +159,7 @@ static int read_map(struct edn *r, int depth, json_t **ret)
 		json_object_set_nocheck(map, text, value);
 	}
 	if (r->at == r->end)
-		return edn__bad(r, begin, "`{` without its `}`");
+		return edn__error(r, begin, "`{` without its `}`");
 	r->at++;
 	return put(TAKE_PTR(map), ret);
 }
@@ -171,19 +174,19 @@ static int read_tagged(struct edn *r, int depth, json_t **ret)
 	if (r->at < r->end && *r->at == '{')
 		return read_list(r, '}', depth, ret);
 	if (r->at == r->end || !isalpha((unsigned char)*r->at))
-		return edn__bad(r, begin, "expected #{ or the name of a tag");
+		return edn__error(r, begin, "expected #{ or the name of a tag");
 	e = read_word(r, &tag);
 	if (e)
 		return e;
 	if (!edn__more(r))
-		return edn__bad(r, begin, "a tag without a value");
+		return edn__error(r, begin, "a tag without a value");
 	return read_value(r, depth, ret);
 }
 
 static int read_value(struct edn *r, int depth, json_t **ret)
 {
 	if (depth >= DEPTH_MAX)
-		return edn__bad(r, r->at, "more than %d levels", DEPTH_MAX);
+		return edn__error(r, r->at, "more than %d levels", DEPTH_MAX);
 	switch (*r->at) {
 	case '{':
 		return read_map(r, depth + 1, ret);
@@ -198,7 +201,7 @@ static int read_value(struct edn *r, int depth, json_t **ret)
 	case ']':
 	case ')':
 	case '}':
-		return edn__bad(r, r->at, "`%c` closes nothing", *r->at);
+		return edn__error(r, r->at, "`%c` closes nothing", *r->at);
 	default:
 		return read_word(r, ret);
 	}

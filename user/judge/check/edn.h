@@ -11,6 +11,7 @@
 
 #include <jansson.h>
 #include <stdbool.h>
+#include <stddef.h>
 
 struct edn {
 	const char *name; /* of the file, for messages */
@@ -25,7 +26,7 @@ bool edn__more(struct edn *r);
 int edn__read(struct edn *r, json_t **ret);
 
 /* -EINVAL with "FILE:LINE:COLUMN: what" for the place @at in the text. */
-int edn__bad(const struct edn *r, const char *at, const char *fmt, ...)
+int edn__error(const struct edn *r, const char *at, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 
 /* The line number of @at, from 1. @from is a place before it, on line @line. */

@@ -23,12 +23,16 @@
 #define CHAOS_CHECK_JEPSEN_H
 
 #include "judge/check/check.h"
+#include "lib/error.h"
 #include "lib/intern.h"
 
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
 #include <stdio.h>
 
-/* Values that are no numbers are in @ops as JEPSEN_WORD + their index in @values. */
-#define JEPSEN_WORD (INT64_MAX / 2)
+/* Values that are no numbers are in @ops as JEPSEN_INTERNED + their index in @values. */
+#define JEPSEN_INTERNED (INT64_MAX / 2)
 
 struct jepsen {
 	struct check_op *ops;
@@ -37,7 +41,7 @@ struct jepsen {
 	size_t n_lines;
 	size_t n_begun;	      /* operations in the file; a read of all values is several in @ops */
 	struct intern keys;   /* names of the keys, by number; empty: the history has one object */
-	struct intern values; /* texts, for values >= JEPSEN_WORD */
+	struct intern values; /* texts, for values >= JEPSEN_INTERNED */
 	bool timed;	      /* the events have times; if not, they are 1 ms apart */
 };
 

@@ -1,15 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* jepsen_write.c: writes histories in the form of Jepsen (jepsen.h). */
-#include "judge/check/internal.h"
+#include "judge/check/check.h"
 #include "judge/check/jepsen.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
 #include "lib/intern.h"
+#include "lib/memory.h"
 #include "lib/text.h"
 
 #include <errno.h>
 #include <inttypes.h>
-#include <string.h>
+#include <stdio.h>
+#include <stdlib.h>
 
 struct event {
 	int64_t t_ns;
@@ -143,7 +146,7 @@ static void put_value(struct text *t, const struct writing *w, const struct even
 
 	if (w->keyed)
 		text__add(t, "[%u, ", o->key);
-	if (o->kind == CHECK_CAS || o->kind == CHECK_OTHER || tells_total(w, o)) {
+	if (o->kind == CHECK_CAS || o->kind == CHECK_CAS_MISMATCH || tells_total(w, o)) {
 		text__add(t, "[");
 		put_number(t, w, o->arg);
 		text__add(t, ", ");
@@ -161,12 +164,12 @@ static void put_value(struct text *t, const struct writing *w, const struct even
 static const char *verb(const struct writing *w, const struct event *e)
 {
 	static const char *const verbs[] = {
-		[CHECK_READ] = "read",	     [CHECK_WRITE] = "write",
-		[CHECK_CAS] = "cas",	     [CHECK_ADD] = "add",
-		[CHECK_CONTAINS] = "read",   [CHECK_PUSH] = "enqueue",
-		[CHECK_POP] = "dequeue",     [CHECK_ACQUIRE] = "acquire",
-		[CHECK_RELEASE] = "release", [CHECK_EXPIRE] = "release",
-		[CHECK_OTHER] = "cas",
+		[CHECK_READ] = "read",	      [CHECK_WRITE] = "write",
+		[CHECK_CAS] = "cas",	      [CHECK_ADD] = "add",
+		[CHECK_CONTAINS] = "read",    [CHECK_PUSH] = "enqueue",
+		[CHECK_POP] = "dequeue",      [CHECK_ACQUIRE] = "acquire",
+		[CHECK_RELEASE] = "release",  [CHECK_EXPIRE] = "release",
+		[CHECK_CAS_MISMATCH] = "cas",
 	};
 
 	if (e->op == w->n)
@@ -182,7 +185,7 @@ static const char *type(const struct writing *w, const struct event *e)
 		return "invoke";
 	if (e->op == w->n)
 		return "ok";
-	if (o->kind == CHECK_OTHER || o->outcome == CHECK_FAIL)
+	if (o->kind == CHECK_CAS_MISMATCH || o->outcome == CHECK_FAIL)
 		return "fail";
 	return o->outcome == CHECK_OK ? "ok" : "info";
 }

@@ -17,9 +17,13 @@
  *   set            an add of each element found
  *   others         nothing
  */
-#include "judge/check/internal.h"
+#include "judge/check/relax.h"
+#include "judge/check/check.h"
+#include "judge/check/checkers/ops.h"
 #include "lib/bound.h"
 #include "lib/memory.h"
+
+#include <stdlib.h>
 
 /* May an operation of kind @k explain @o, if it is about the value that @o needs? */
 static bool explains(enum check_kind k, const struct check_op *o)
@@ -27,7 +31,7 @@ static bool explains(enum check_kind k, const struct check_op *o)
 	switch ((enum check_kind)o->kind) {
 	case CHECK_READ:
 	case CHECK_CAS:
-	case CHECK_OTHER:
+	case CHECK_CAS_MISMATCH:
 		return k == CHECK_WRITE || k == CHECK_CAS;
 	case CHECK_RELEASE:
 		return k == CHECK_ACQUIRE;
@@ -76,7 +80,7 @@ static bool loosen(enum checker c, const struct check_op *o, struct check_op *re
 		return true;
 	case CHECK_READ:
 	case CHECK_CONTAINS:
-	case CHECK_OTHER:
+	case CHECK_CAS_MISMATCH:
 		break;
 	}
 	return false;
@@ -95,16 +99,16 @@ void relax__init(struct relax *x, enum checker c, const struct check_op *ops, si
 	x->by_value = xcalloc(n + 1, sizeof(*x->by_value));
 	x->out = xcalloc(n + 1, sizeof(*x->out));
 	x->from = xcalloc(n + 1, sizeof(*x->from));
-	x->taken = xcalloc(n + 1, sizeof(*x->taken));
-	x->looked = xcalloc(n + 1, sizeof(*x->looked));
-	x->looked_for = xcalloc(n + 1, sizeof(*x->looked_for));
+	x->added = xcalloc(n + 1, sizeof(*x->added));
+	x->searched = xcalloc(n + 1, sizeof(*x->searched));
+	x->searched_kinds = xcalloc(n + 1, sizeof(*x->searched_kinds));
 	for (size_t i = 0; i < n; i++) {
 		struct check_op o;
 
 		if (loosen(c, &ops[i], &o))
 			x->by_value[x->n_by_value++] = i;
 	}
-	qsort_r(x->by_value, x->n_by_value, sizeof(*x->by_value), by_value, (void *)ops);
+	qsort_r(x->by_value, x->n_by_value, sizeof(*x->by_value), ops__by_value, (void *)ops);
 }
 
 void relax__reset(struct relax *x)
@@ -112,17 +116,17 @@ void relax__reset(struct relax *x)
 	free(x->by_value);
 	free(x->out);
 	free(x->from);
-	free(x->taken);
-	free(x->looked);
-	free(x->looked_for);
+	free(x->added);
+	free(x->searched);
+	free(x->searched_kinds);
 	*x = (struct relax){0};
 }
 
 static size_t take(struct relax *x, size_t n, size_t i)
 {
-	if (x->taken[i] == x->time)
+	if (x->added[i] == x->round)
 		return n;
-	x->taken[i] = x->time;
+	x->added[i] = x->round;
 	x->from[n] = i;
 	return n + 1;
 }
@@ -144,13 +148,13 @@ static size_t take_for(struct relax *x, size_t n, const struct check_op *o)
 	int64_t found = check_op__found(o);
 	size_t at = LOWER_BOUND(x->n_by_value, i, x->ops[x->by_value[i]].value < found);
 
-	if (o->kind == CHECK_OTHER)
+	if (o->kind == CHECK_CAS_MISMATCH)
 		return take_others(x, n, o->arg);
-	if (x->looked[at] != x->time) {
-		x->looked[at] = x->time;
-		x->looked_for[at] = 0;
+	if (x->searched[at] != x->round) {
+		x->searched[at] = x->round;
+		x->searched_kinds[at] = 0;
 	}
-	if (x->looked_for[at] >> o->kind & 1)
+	if (x->searched_kinds[at] >> o->kind & 1)
 		return n;
 	for (size_t k = at; k < x->n_by_value; k++) {
 		const struct check_op *y = &x->ops[x->by_value[k]];
@@ -158,19 +162,19 @@ static size_t take_for(struct relax *x, size_t n, const struct check_op *o)
 		if (y->value != found)
 			break;
 		/* mark @at only if it has this value */
-		x->looked_for[at] |= (uint16_t)(1u << o->kind);
+		x->searched_kinds[at] |= (uint16_t)(1u << o->kind);
 		if (explains(y->kind, o))
 			n = take(x, n, x->by_value[k]);
 	}
 	return n;
 }
 
-size_t relax__make(struct relax *x, const size_t *kept, size_t n_kept)
+size_t relax__build(struct relax *x, const size_t *kept, size_t n_kept)
 {
 	bool alone = x->c == CHECKER_COUNTER || x->c == CHECKER_QUEUE || x->c == CHECKER_FIFO;
 	size_t n = 0;
 
-	x->time++;
+	x->round++;
 	for (size_t i = 0; i < n_kept; i++)
 		n = take(x, n, kept[i]);
 	for (size_t i = 0; i < n_kept; i++)

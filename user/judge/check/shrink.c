@@ -4,9 +4,16 @@
  * Hildebrandt 2002). The checker itself judges each relaxed history. The work is limited to about a
  * second, so the result may not be the smallest.
  */
-#include "judge/check/internal.h"
+#include "judge/check/shrink.h"
+#include "judge/check/check.h"
+#include "judge/check/checkers/checker.h"
+#include "judge/check/checkers/key_result.h"
+#include "judge/check/relax.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 /* Operations looked at in all, over all tries. */
@@ -37,7 +44,7 @@ static void cleanup_shrink(struct shrink *s)
 /* Is it a violation if only @kept is known? */
 static bool still(struct shrink *s, const size_t *kept, size_t n_kept)
 {
-	_cleanup_(cleanup_finding) struct finding f = {0};
+	_cleanup_(cleanup_key_result) struct key_result f = {0};
 	struct check_limits l = s->limits;
 	size_t n;
 
@@ -45,15 +52,15 @@ static bool still(struct shrink *s, const size_t *kept, size_t n_kept)
 		s->spent = true;
 		return false;
 	}
-	n = relax__make(&s->relax, kept, n_kept);
+	n = relax__build(&s->relax, kept, n_kept);
 	/* Even a small try has to make tables. The checker of counters looks at all operations. */
 	s->work += n + 50 + (s->relax.c == CHECKER_COUNTER ? s->relax.n : 0);
 	l.steps = SEARCH_STEPS + SEARCH_STEPS_EACH * n;
 	if (s->limits.steps && s->limits.steps < l.steps)
 		l.steps = s->limits.steps;
-	key__check(s->relax.c, s->relax.out, n, &l, &f);
+	checker__run(s->relax.c, s->relax.out, n, &l, &f);
 	s->work += STEP_WORK * f.steps;
-	s->unsure |= f.verdict == CHECK_OPEN;
+	s->unsure |= f.verdict == CHECK_INCONCLUSIVE;
 	return f.count > 0;
 }
 
@@ -98,7 +105,7 @@ static void reduce(struct shrink *s)
 ORDER_VALUES(by_index, size_t);
 
 void shrink__core(enum checker c, const struct check_op *ops, size_t n,
-		  const struct check_limits *l, struct finding *f, bool *ret_whole)
+		  const struct check_limits *l, struct key_result *f, bool *ret_whole)
 {
 	_cleanup_(cleanup_shrink) struct shrink s = {0};
 	bool shown;

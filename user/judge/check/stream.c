@@ -21,11 +21,13 @@
  * piece: so a wrong order is found in the piece where it happened.
  */
 #include "judge/check/stream.h"
-
-#include "judge/check/internal.h"
+#include "judge/check/checkers/ops.h"
 #include "lib/array.h"
 #include "lib/bound.h"
 #include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/error.h"
+#include "lib/memory.h"
 #include "lib/order.h"
 
 #include <stdlib.h>
@@ -92,13 +94,13 @@ void check_stream__free(struct check_stream *s)
 /* Does it change the object? */
 static bool sets(const struct check_op *o)
 {
-	return o->kind != CHECK_READ && o->kind != CHECK_OTHER;
+	return o->kind != CHECK_READ && o->kind != CHECK_CAS_MISMATCH;
 }
 
 /* Is the value of the object known after it? */
 static bool tells(const struct check_op *o)
 {
-	return o->kind != CHECK_OTHER && (o->kind != CHECK_ADD || o->value != CHECK_NIL);
+	return o->kind != CHECK_CAS_MISMATCH && (o->kind != CHECK_ADD || o->value != CHECK_NIL);
 }
 
 ORDER_BY(by_begin, struct check_op, invoke_ns, complete_ns);
@@ -177,7 +179,7 @@ static void add_seen(struct piece *p, struct check_op **ops, size_t *n)
 		int64_t v = check_op__found(o);
 		size_t k = p->n_open;
 
-		if (o->kind == CHECK_WRITE || o->kind == CHECK_OTHER || v == CHECK_NIL ||
+		if (o->kind == CHECK_WRITE || o->kind == CHECK_CAS_MISMATCH || v == CHECK_NIL ||
 		    has(known, n_known, v))
 			continue;
 		while (k && p->open[k - 1].value != v)
@@ -279,7 +281,7 @@ static bool take_queued(struct check_stream *s, struct piece *p, size_t n)
 	size_t n_ops, n_all, left = 0, len;
 	int64_t end;
 	_cleanup_free_ struct check_op *ops = copy(p, n, n + p->n_open, &n_ops, &end);
-	_cleanup_free_ size_t *order = sorted(ops, n_ops, NULL, by_value, &n_all);
+	_cleanup_free_ size_t *order = ops__sorted(ops, n_ops, NULL, ops__by_value, &n_all);
 
 	for (size_t i = 0; i < p->n_open; i++)
 		if (p->open[i].invoke_ns > end)
@@ -362,7 +364,7 @@ static bool take_piece(struct check_stream *s, struct piece *p, size_t n)
 		return take_queued(s, p, n);
 	/* as take_key() in check.c, but the write without an answer may be in an earlier piece */
 	for (size_t i = 0; i < n; i++)
-		if (p->ops[i].kind != CHECK_OTHER || p->ops[i].complete_ns < p->open_ns)
+		if (p->ops[i].kind != CHECK_CAS_MISMATCH || p->ops[i].complete_ns < p->open_ns)
 			*ARRAY_ADD(ops, n_ops) = p->ops[i];
 	add_seen(p, &ops, &n_ops);
 	ok = passes(s, ops, n_ops, 0) ||
@@ -390,7 +392,7 @@ static struct piece *piece_of(struct check_stream *s, uint32_t key)
 	return &s->v[s->at[key] - 1];
 }
 
-void check_stream__foresee(struct check_stream *s, const struct check_op *op)
+void check_stream__prescan(struct check_stream *s, const struct check_op *op)
 {
 	/* An open pop may take any value that is left, so no piece can be judged alone. */
 	s->failed |= s->c == CHECKER_FIFO && op->kind == CHECK_POP && op->outcome == CHECK_UNKNOWN;
@@ -447,9 +449,9 @@ bool check_stream__passes(struct check_stream *s, size_t *ret_keys)
 	return !s->failed;
 }
 
-struct wrong_piece check_stream__wrong(const struct check_stream *s)
+struct check_segment check_stream__failure(const struct check_stream *s)
 {
-	struct wrong_piece w = {s->wrong, s->n_wrong, s->offset, INT64_MAX};
+	struct check_segment w = {s->wrong, s->n_wrong, s->offset, INT64_MAX};
 
 	for (size_t i = 0; i < s->n_wrong; i++)
 		w.decided_ns =

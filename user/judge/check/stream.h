@@ -9,6 +9,10 @@
 
 #include "judge/check/check.h"
 
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
 struct check_stream;
 
 /*
@@ -22,7 +26,7 @@ void check_stream__free(struct check_stream *s);
  * For queues, call this for every operation before the first check_stream__add(). Two keys must not
  * have the same value.
  */
-void check_stream__foresee(struct check_stream *s, const struct check_op *op);
+void check_stream__prescan(struct check_stream *s, const struct check_op *op);
 
 /* Add the next operation. Answered operations must come in the order in which they completed. */
 void check_stream__add(struct check_stream *s, const struct check_op *op);
@@ -37,13 +41,13 @@ bool check_stream__passes(struct check_stream *s, size_t *ret_keys);
 #define CHECK_BEFORE INT32_MIN
 #define CHECK_AFTER (INT32_MIN + 1)
 
-struct wrong_piece {
+struct check_segment {
 	const struct check_op *ops; /* valid as long as the stream */
 	size_t n;		    /* 0: the history could not be checked piece by piece */
 	int64_t offset;		    /* was subtracted from the values of a counter */
 	int64_t decided_ns;	    /* all answers until then can be explained */
 };
 /* The piece that did not pass. */
-struct wrong_piece check_stream__wrong(const struct check_stream *s);
+struct check_segment check_stream__failure(const struct check_stream *s);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "k8s/agent/child.h"
 #include "k8s/agent/record.h"
-#include "judge/analysis/analysis.h"
+#include "judge/verdict/verdict.h"
 #include "lib/array.h"
 #include "lib/base64.h"
 #include "lib/cleanup.h"

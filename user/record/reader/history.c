@@ -4,7 +4,6 @@
  * the last line may be incomplete: it is ignored, with a note. Any other invalid line is an error,
  * because results from half a record would look like complete ones.
  */
-#include "judge/analysis/analysis.h"
 #include "record/reader/history_reader.h"
 #include "lib/compare.h"
 

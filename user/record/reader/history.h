@@ -458,6 +458,39 @@ struct history {
 	json_t *strings; /* owner of every string above: the keys of an object */
 };
 
+/*
+ * Read DIR/events.jsonl. A truncated last line is ignored, with a note. Any other line that is not
+ * a valid event gives -EINVAL with file:line. -ENOENT: the message names the missing file. Needs
+ * about 50 bytes of memory for each operation.
+ */
+int history__load(const char *dir, struct history **ret, struct error *err);
+void history__free(struct history *h);
+static inline void cleanup_history(struct history **h)
+{
+	history__free(*h);
+}
+
+/*
+ * Reads DIR/events.jsonl while it is written, so that little is left to read at the end of a long
+ * run. An error is kept until history_reader__finish(), which reads the rest and returns what
+ * history__load() would. No other function but history_reader__free() may follow.
+ */
+struct history_reader;
+int history_reader__open(const char *dir, struct history_reader **ret, struct error *err);
+void history_reader__more(struct history_reader *r, size_t lines); /* at most @lines */
+int history_reader__finish(struct history_reader *r, struct history **ret, struct error *err);
+/*
+ * Call this first in a forked process (lib/job.h), which has a copy of @r: its
+ * history_reader__finish() then returns the history until now, and the parent's reader is not
+ * disturbed.
+ */
+int history_reader__forked(struct history_reader *r, struct error *err);
+void history_reader__free(struct history_reader *r);
+static inline void cleanup_history_reader(struct history_reader **r)
+{
+	history_reader__free(*r);
+}
+
 /* The same as history__load(), but from @f, which messages call @name. Reads to the end of @f. */
 int history__read(FILE *f, const char *name, struct history **ret, struct error *err);
 

@@ -6,7 +6,12 @@
 #ifndef CHAOS_TESTS_EVENTS_H
 #define CHAOS_TESTS_EVENTS_H
 
-#include "judge/analysis/internal.h"
+#include "judge/analysis/analysis.h"
+#include "judge/judge.h"
+#include "lib/array.h"
+#include "lib/bound.h"
+#include "lib/compare.h"
+#include "lib/text.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
@@ -204,7 +209,7 @@ static inline struct history *ev__history(struct events *e)
 static inline json_t *ev__summary(struct events *e)
 {
 	_cleanup_(cleanup_history) struct history *h = ev__history(e);
-	json_t *s = analysis__summary(h);
+	json_t *s = judge__summary(h);
 
 	assert_non_null(s);
 	return s;
@@ -287,7 +292,7 @@ struct made {
 static inline void make(struct events *e, struct made *m)
 {
 	*m = (struct made){.h = ev__history(e)};
-	analysis__make(m->h, &m->a);
+	analysis__run(m->h, &m->a);
 }
 
 static inline void unmake(struct made *m)

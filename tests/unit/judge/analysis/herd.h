@@ -3,7 +3,13 @@
 #ifndef CHAOS_TESTS_HERD_H
 #define CHAOS_TESTS_HERD_H
 
-#include "judge/analysis/herd_internal.h"
+#include "judge/analysis/analysis.h"
+#include "lib/array.h"
+#include "lib/bound.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/text.h"
 #include "unit/judge/analysis/events.h"
 
 #define HTTP                                                                                  \

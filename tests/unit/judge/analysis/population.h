@@ -18,7 +18,13 @@
 #ifndef CHAOS_TESTS_POPULATION_H
 #define CHAOS_TESTS_POPULATION_H
 
-#include "judge/analysis/internal.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/arrivals.h"
+#include "lib/array.h"
+#include "lib/bound.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/text.h"
 #include "lib/clock.h"
 #include "lib/heap.h"
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_attempts.c: attempts merged into operations; bins, listen and drops read, or refused. */
 #include "unit/judge/analysis/herd.h"
+#include "record/reader/history.h"
 
 static void attempts_are_one_operation(void **state)
 {

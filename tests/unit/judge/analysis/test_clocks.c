@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_clocks.c: what is certain of several hosts, each by its own clock, is true by the clock that none of them
- * has; and what one host saw by its own clock stays certain.
+ * test_clocks.c: what is certain of several hosts, each by its own clock, is true by the clock that
+ * none of them has; and what one host saw by its own clock stays certain.
  */
 #include "unit/judge/analysis/events.h"
 
@@ -121,7 +121,7 @@ static void check(const struct truth *w, const struct split_resource *s, int rou
 
 	for (int n = 0; n < NODES; n++)
 		acked += w->acked_by[n];
-	if (s->same_epoch == 1 && s->apart_epoch == HISTORY_NONE && !w->shared)
+	if (s->same_epoch == 1 && s->reused_epoch == HISTORY_NONE && !w->shared)
 		fail_msg("round %d: two in one epoch, and there were none", round);
 	if (s->must_ns && !w->overlap)
 		fail_msg("round %d: %.0f ms of two leaders, and there were none", round,
@@ -159,7 +159,9 @@ static void what_is_certain_is_true(void **state)
 	assert_true(found > 100 && shared > 10 && served > 10);
 }
 
-/* Both are watched from a, by its own clock; what b served meanwhile is, beyond the errors of both. */
+/*
+ * Both are watched from a, by its own clock; what b served meanwhile is, beyond the errors of both.
+ */
 static void served_by_another_host(void **state)
 {
 	static const int epsilon[HOSTS] = {100, 100};
@@ -181,7 +183,10 @@ static void served_by_another_host(void **state)
 	}
 }
 
-/* One that moved is asked by another clock: its claim may have lasted until the latest that may have been. */
+/*
+ * One that moved is asked by another clock: its claim may have lasted until the latest that may
+ * have been.
+ */
 static void a_claim_ends_at_another_host(void **state)
 {
 	static const int epsilon[HOSTS] = {100, 100};

@@ -17,7 +17,7 @@
  * the table in amplification, 50 % in PBR, 55 % in the Fano factor (both rest on the highest bins
  * of one run there), 0.1 in R, 1.6 s (three windows of 0.5 s) in the time to settle.
  */
-#include "judge/analysis/herd_internal.h"
+#include "judge/analysis/analysis.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "unit/judge/analysis/events.h"
@@ -37,7 +37,7 @@ struct outcome {
 	double v[NUMBERS];
 	enum herd_kind kind;
 	double period_s; /* -1: none */
-	double attempts_per_intent;
+	double attempts_per_op;
 };
 
 static struct outcome outcomes[POLICIES][SEEDS];
@@ -72,7 +72,7 @@ static struct outcome run(enum policy policy, uint64_t seed)
 	struct outcome o;
 
 	population__run(&clients, policy, seed, &h);
-	herd__make(&h, &t, &x);
+	herd__compute(&h, &t, &x);
 	assert_int_equal(x.n, 1);
 	a.v = calloc(h.n_attempts, sizeof(*a.v));
 	for (size_t i = 0; i < h.n_attempts; i++)
@@ -85,7 +85,7 @@ static struct outcome run(enum policy policy, uint64_t seed)
 		      seconds(x.v[0].settled_ns)},
 		.kind = x.kind,
 		.period_s = seconds(x.v[0].synchrony.period_ns),
-		.attempts_per_intent = x.v[0].attempts_per_intent,
+		.attempts_per_op = x.v[0].attempts_per_op,
 	};
 	herd__free(&x);
 	history_ops__free(&h.ops);
@@ -173,8 +173,8 @@ static void each_is_named(void **state)
 		assert_true(fixed->period_s > 2.8 && fixed->period_s < 3.2);
 		assert_true(outcomes[FULL_JITTER][s].period_s < 0);
 		/* they try once a second for 9 s, every 3 s, more and more seldom */
-		assert_true(outcomes[IMMEDIATE][s].attempts_per_intent > 9);
-		assert_true(fixed->attempts_per_intent > 3.5 && fixed->attempts_per_intent < 5);
+		assert_true(outcomes[IMMEDIATE][s].attempts_per_op > 9);
+		assert_true(fixed->attempts_per_op > 3.5 && fixed->attempts_per_op < 5);
 	}
 }
 

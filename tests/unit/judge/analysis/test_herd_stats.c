@@ -4,7 +4,10 @@
  * are drawn from fixed seeds: a test that holds, holds always; the bounds say how far from the
  * definition a right implementation may be.
  */
-#include "judge/analysis/herd_internal.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/arrivals.h"
+#include "judge/analysis/herd/synchrony.h"
+#include "lib/compare.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "unit/judge/analysis/events.h"

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_history.c: what is an event and what is not. */
 #include "unit/judge/analysis/events.h"
+#include "judge/judge.h"
+#include "record/reader/history.h"
 
 #include <errno.h>
 #include <sys/stat.h>
@@ -181,7 +183,7 @@ static void every_cut_of_a_record_reads_or_says_why(void **state)
 		assert_int_equal(r == 0, h != NULL);
 		assert_true(r == 0 || (r == -EINVAL && *err.msg));
 		if (h)
-			json_decref(analysis__summary(h));
+			json_decref(judge__summary(h));
 		history__free(h);
 	}
 	free(e.text);

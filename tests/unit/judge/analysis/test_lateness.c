@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* What the clients say of their own lateness: added up over the workloads, or refused. */
 #include "judge/analysis/analysis.h"
+#include "judge/judge.h"
+#include "lib/cleanup.h"
 #include "events.h"
 
 #include <math.h>
@@ -48,7 +50,7 @@ static void test_sum(void **state)
 		     "30,1780,"
 		     "10]}");
 	h = read_events(&e, 0);
-	s = analysis__summary(h);
+	s = judge__summary(h);
 	l = json_object_get(json_object_get(s, "latency"), "lateness_ms");
 	assert_true(fabs(ms_of(l, "p50") - 100e-6) < 1e-9);
 	assert_true(fabs(ms_of(l, "p90") - 100e-6) < 1e-9);
@@ -70,7 +72,7 @@ static void test_none(void **state)
 	begin(&e);
 	ev__line(&e, "{\"t_ns\":1,\"type\":\"load\",\"workload\":\"set\"}");
 	h = read_events(&e, 0);
-	s = analysis__summary(h);
+	s = judge__summary(h);
 	assert_true(json_is_null(json_object_get(
 		json_object_get(json_object_get(s, "latency"), "lateness_ms"), "p50")));
 	json_decref(s);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_ops.c: what is stored of an operation is the whole operation. */
 #include "unit/judge/analysis/events.h"
+#include "record/reader/history.h"
 
 #include <limits.h>
 #include <sys/wait.h>

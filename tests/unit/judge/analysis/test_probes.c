@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Plain probes: when one has passed or failed. */
 #include "events.h"
+#include "judge/analysis/probes.h"
+#include "record/reader/history.h"
 
 #define PROBE(failures, successes)                                                      \
 	",\"probes\":[{\"name\":\"p\",\"nodes\":[\"n1\",\"n2\"],\"failures\":" failures \
 	",\"successes\":" successes ",\"until_ns\":20000" MS_JSON "}]"
 
 /*
- * Answers, one each second: `+` a good one of n1, `-` a bad one; `g` and `b` the same of n2. The record goes on to 30 s only
- * after an `e`.
+ * Answers, one each second: `+` a good one of n1, `-` a bad one; `g` and `b` the same of n2. The
+ * record goes on to 30 s only after an `e`.
  */
 static const struct {
 	const char *answers, *probe;

@@ -2,6 +2,8 @@
 /* test_split.c: claims from samples, overlaps against brute force, and every level planted. */
 #include "unit/judge/analysis/events.h"
 
+#include "judge/analysis/intervals.h"
+#include "judge/verdict/summary.h"
 #include "lib/rng.h"
 
 #define MS(x) ((x)*NS_PER_MS)
@@ -72,12 +74,12 @@ static void errors_for_longer_than_a_gap_split_a_claim(void **state)
 	assert_int_equal(m.a.claims[0].n, 2);
 	assert_int_equal(c[0].inner.end_ns, MS(580));
 	assert_int_equal(c[0].outer.end_ns, MS(2001));
-	assert_int_equal(c[0].end, CLAIM_UNSEEN);
+	assert_int_equal(c[0].end, CLAIM_GAP);
 	assert_int_equal(c[1].inner.start_ns, MS(2001));
 	assert_int_equal(c[1].outer.start_ns, MS(580));
-	assert_int_equal(m.a.claims[0].n_unseen, 2);
-	assert_int_equal(m.a.claims[0].unseen[0].w.start_ns, MS(280));
-	assert_int_equal(m.a.claims[0].unseen[0].w.end_ns, MS(501));
+	assert_int_equal(m.a.claims[0].n_gaps, 2);
+	assert_int_equal(m.a.claims[0].gaps[0].w.start_ns, MS(280));
+	assert_int_equal(m.a.claims[0].gaps[0].w.end_ns, MS(501));
 }
 
 static void a_node_that_never_answers_is_unseen_throughout(void **state)
@@ -90,9 +92,9 @@ static void a_node_that_never_answers_is_unseen_throughout(void **state)
 	ev__roles(&e, "n1", 0, 1000, -1, -1);
 	ev__phase(&e, 1000, "final");
 	make(&e, &m);
-	assert_int_equal(m.a.claims[0].n_unseen, 2);
+	assert_int_equal(m.a.claims[0].n_gaps, 2);
 	assert_false(m.a.claims[0].sampled);
-	assert_int_equal(m.a.claims[0].unseen[0].w.end_ns, MS(1000));
+	assert_int_equal(m.a.claims[0].gaps[0].w.end_ns, MS(1000));
 	assert_int_equal(m.a.split.level, -1);
 }
 

@@ -71,7 +71,7 @@ static inline bool object__do(enum checker c, struct object *x, const struct che
 			return false;
 		x->value = o->value;
 		return true;
-	case CHECK_OTHER:
+	case CHECK_CAS_MISMATCH:
 		return x->value != o->arg;
 	case CHECK_ADD:
 		if (c == CHECKER_COUNTER) {

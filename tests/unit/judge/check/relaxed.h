@@ -3,7 +3,9 @@
 #ifndef CHAOS_TEST_RELAXED_H
 #define CHAOS_TEST_RELAXED_H
 
-#include "judge/check/internal.h"
+#include "judge/check/checkers/checker.h"
+#include "judge/check/checkers/ops.h"
+#include "judge/check/relax.h"
 #include "lib/cleanup.h"
 
 /* Limit the times to the range that check__history() accepts. */
@@ -17,8 +19,8 @@ static inline struct check_op outside(struct check_op o)
 }
 
 /*
- * Make the history in which only the operations with @keep[i] are known. All operations must have the
- * same key. @ret has room for @n; returns the number that are used.
+ * Make the history in which only the operations with @keep[i] are known. All operations must have
+ * the same key. @ret has room for @n; returns the number that are used.
  */
 static inline size_t check__relax(enum checker c, const struct check_op *ops, size_t n,
 				  const bool *keep, struct check_op *ret)
@@ -29,14 +31,14 @@ static inline size_t check__relax(enum checker c, const struct check_op *ops, si
 	size_t n_kept = 0, n_own = 0, m;
 
 	for (size_t i = 0; i < n; i++) {
-		if (!op__normal(&ops[i], &own[n_own]))
+		if (!op__normalize(&ops[i], &own[n_own]))
 			continue;
 		if (keep[i])
 			kept[n_kept++] = n_own;
 		n_own++;
 	}
 	relax__init(&x, c, own, n_own);
-	m = relax__make(&x, kept, n_kept);
+	m = relax__build(&x, kept, n_kept);
 	for (size_t i = 0; i < m; i++)
 		ret[i] = outside(x.out[i]);
 	return m;

@@ -191,15 +191,15 @@ static void test_bounds(void **state)
 	ops[n++] = (struct check_op)OP(READ, 2, 3, 1LL << 40);
 	forget(NULL);
 	assert_int_equal(0, check__history(CHECKER_COUNTER, ops, n, &few, NULL, &res, &err));
-	assert_int_equal(CHECK_OPEN, res.verdict);
+	assert_int_equal(CHECK_INCONCLUSIVE, res.verdict);
 	assert_string_equal("bound reached: too many configurations to hold", res.reason);
 	forget(NULL);
 	assert_int_equal(0, check__history(CHECKER_COUNTER, ops, n, &quick, NULL, &res, &err));
-	assert_int_equal(CHECK_OPEN, res.verdict);
+	assert_int_equal(CHECK_INCONCLUSIVE, res.verdict);
 	assert_string_equal("bound reached: too many orders to try", res.reason);
 	ops[n - 1] = ops[0];
 	ops[MANY - 1] = (struct check_op)OP(READ, 2, 3, 1);
-	assert_int_equal(CHECK_OPEN, verdict(CHECKER_COUNTER, ops, MANY));
+	assert_int_equal(CHECK_INCONCLUSIVE, verdict(CHECKER_COUNTER, ops, MANY));
 	assert_string_equal("bound reached: too many operations open at one time", res.reason);
 }
 
@@ -208,7 +208,7 @@ static void test_pushed_twice(void **state)
 	const struct check_op ops[] = {OP(PUSH, 0, 1, 1), OP(PUSH, 2, 3, 1), OP(POP, 4, 5, 1)};
 
 	(void)state;
-	assert_int_equal(CHECK_OPEN, VERDICT(FIFO, ops));
+	assert_int_equal(CHECK_INCONCLUSIVE, VERDICT(FIFO, ops));
 	assert_non_null(res.reason);
 }
 

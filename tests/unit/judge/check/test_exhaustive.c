@@ -8,6 +8,7 @@
  * CHAOS_CHECK_SEED.
  */
 #include "lib/rng.h"
+#include "judge/check/check.h"
 #include "unit/judge/check/exhaustive.h"
 #include "unit/judge/check/relaxed.h"
 

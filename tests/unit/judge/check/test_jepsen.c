@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Histories in the form of Jepsen. Most have the structure of one that is published with its verdict: in
- * the tests of Knossos, Porcupine and Jepsen's own checkers.
+ * Histories in the form of Jepsen. Most have the structure of one that is published with its
+ * verdict: in the tests of Knossos, Porcupine and Jepsen's own checkers.
  */
 #include "judge/check/jepsen.h"
+#include "judge/check/check.h"
 #include "lib/cleanup.h"
 #include "unit/like.h"
 

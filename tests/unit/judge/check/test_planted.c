@@ -5,6 +5,7 @@
  * the witness is the least.
  */
 #include "judge/check/stream.h"
+#include "judge/check/check.h"
 #include "lib/cleanup.h"
 #include "lib/order.h"
 #include "lib/rng.h"
@@ -126,7 +127,7 @@ static void answer(struct sim *s, struct check_op *o)
 		*v = CHECK_NIL;
 		break;
 	case CHECK_EXPIRE:
-	case CHECK_OTHER:
+	case CHECK_CAS_MISMATCH:
 		break;
 	}
 }
@@ -336,12 +337,12 @@ static bool streams(const struct sim *s)
 	memcpy(ops, s->ops, s->n * sizeof(*ops));
 	order__nearly(ops, s->n, sizeof(*ops), by_end);
 	for (size_t i = 0; i < s->n; i++)
-		check_stream__foresee(stream, &ops[i]);
+		check_stream__prescan(stream, &ops[i]);
 	for (size_t i = 0; i < s->n; i++)
 		check_stream__add(stream, &ops[i]);
 	pass = check_stream__passes(stream, &keys);
 	assert_true(!pass || keys == KEYS);
-	in_piece = check_stream__wrong(stream).n;
+	in_piece = check_stream__failure(stream).n;
 	assert_false(pass && in_piece);
 	check_stream__free(stream);
 	free(ops);

@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* test_defaults.c: runs that do harm though their files expect nothing, and those that do none. */
+#include "unit/judge/verdict/defaults.h"
+#include "judge/verdict/defaults.h"
+#include "judge/verdict/expect.h"
+
+/* ---- writes, roles ---- */
+
+/* Two leaders that both take writes for 9 s, and of the writes of n1 nothing is left. */
+static json_t *split_and_lost(const char *expect, const char *more)
+{
+	struct events e;
+
+	ev__run(&e, (struct run){.expect = expect, .more = more});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	ev__roles(&e, "n1", 0, 19000, 1, 1);
+	ev__roles(&e, "n1", 19000, 30000, 0, 2);
+	ev__roles(&e, "n2", 0, 11000, 0, 1);
+	ev__roles(&e, "n2", 11000, 30000, 1, 2);
+	for (int i = 0; i < 60; i++)
+		ev__add(&e, i % 2 ? "n1" : "n2", i, i * 500, i * 500 + 5, "ok");
+	ev__phase(&e, 30000, "final");
+	ev__final(&e, "n1", 1, 30100, true, "[0,22],[24,24],[26,26],[28,59]");
+	ev__final(&e, "n2", 1, 30100, true, "[0,22],[24,24],[26,26],[28,59]");
+	return ev__complete(&e, 31000);
+}
+
+static void harm_fails_a_run_that_expects_nothing(void **state)
+{
+	_cleanup_json_ json_t *s = split_and_lost(NULL, NULL);
+
+	(void)state;
+	assert_word_at(s, "verdict", "fail");
+	assert_default(s, "writes.lost == 0", "fail");
+	assert_default(s, "split_brain.level <= L2", "fail");
+	assert_default(s, "writes.unexpected == 0", "pass");
+	assert_non_null(strstr(json_string_value(at(s, "verdict_reasons.0")), "writes.lost == 0"));
+}
+
+static void what_is_allowed_does_not(void **state)
+{
+	_cleanup_json_ json_t *one = split_and_lost(NULL, ",\"allow\":[\"split_brain\"]");
+	_cleanup_json_ json_t *both =
+		split_and_lost(NULL, ",\"allow\":[\"split_brain\",\"writes.lost\"]");
+
+	(void)state;
+	assert_word_at(one, "verdict", "fail");
+	assert_default(one, "split_brain.level <= L2", "pass");
+	assert_non_null(
+		strstr(json_string_value(at(by_default(one, "split_brain.level <= L2"), "reason")),
+		       "allows"));
+	assert_word_at(both, "verdict", "pass");
+}
+
+static void an_expectation_replaces_its_default(void **state)
+{
+	_cleanup_json_ json_t *one = split_and_lost("\"writes.lost <= 5\"", NULL);
+	_cleanup_json_ json_t *both =
+		split_and_lost("\"writes.lost <= 5\",\"split_brain.level <= L4\"", NULL);
+
+	(void)state;
+	/* it says nothing of the two leaders */
+	assert_word_at(one, "expectations.0.verdict", "pass");
+	assert_word_at(one, "verdict", "fail");
+	assert_null(by_default(one, "writes.lost == 0"));
+	assert_word_at(both, "verdict", "pass");
+}
+
+static void a_violated_check(void **state)
+{
+	struct events e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	ev__run(&e, (struct run){.faults = "",
+				 .resources = "",
+				 .workloads = "{\"name\":\"r\",\"system\":\"etcd\",\"check\":"
+					      "\"register\",\"nodes\":[\"n1\"]}"});
+	for (int i = 1; i <= 2; i++)
+		ev__line(&e,
+			 "{\"t_ns\":%d,\"type\":\"op\",\"workload\":\"r\",\"client\":0,\"node\":"
+			 "\"n1\","
+			 "\"op\":\"write\",\"value\":%d,\"intended_ns\":%d,\"invoke_ns\":%d,"
+			 "\"return_ns\":%d,\"outcome\":\"ok\"}",
+			 i * 100 + 10, i, i * 100, i * 100, i * 100 + 10);
+	ev__line(&e,
+		 "{\"t_ns\":400,\"type\":\"op\",\"workload\":\"r\",\"client\":1,\"node\":\"n1\","
+		 "\"op\":\"read\",\"value\":1,\"intended_ns\":300,\"invoke_ns\":300,"
+		 "\"return_ns\":400,\"outcome\":\"ok\"}");
+	s = ev__complete(&e, 31000);
+	assert_word_at(s, "verdict", "fail");
+	assert_default(s, "checks[r].violations == 0", "fail");
+}
+
+/* ---- servers ---- */
+
+static void a_server_that_ends(void **state)
+{
+	static const struct {
+		const char *how, *verdict;
+	} cases[] = {
+		{"\"signal\":\"SIGSEGV\"", "fail"},
+		{"\"status\":1", "fail"},
+		{"\"status\":0", "pass"}, /* it has done its work */
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		bool fails = !strcmp(cases[i].verdict, "fail");
+		_cleanup_json_ json_t *s = NULL;
+		struct events e;
+
+		ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = ""});
+		ev__line(&e,
+			 "{\"t_ns\":-5,\"type\":\"node\",\"node\":\"n1\",\"event\":\"started\"}");
+		ev__line(&e,
+			 "{\"t_ns\":12300000000,\"type\":\"server_exit\",\"node\":\"n2\","
+			 "\"command\":\"redis-server\",\"last\":\"bye\\nout of memory\",%s}",
+			 cases[i].how);
+		s = ev__complete(&e, 31000);
+		assert_word_at(s, "verdict", cases[i].verdict);
+		assert_int_equal(ev__says(s, "redis-server ended by itself on n2 at +12.3 s: "),
+				 fails);
+		assert_int_equal(ev__says(s, "; it wrote last: out of memory"), fails);
+	}
+}
+
+/* It ended with status 0, and its clients were still there. */
+static void a_server_that_is_missed(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	for (int i = 0; i < 300; i++)
+		ev__add(&e, "n1", i, i * 100, i * 100 + 5, i < 230 ? "ok" : "fail");
+	ev__line(&e, "{\"t_ns\":23000000000,\"type\":\"server_exit\",\"node\":\"n1\","
+		     "\"command\":\"redis-server\",\"last\":\"bye\",\"status\":0}");
+	ev__phase(&e, 30000, "final");
+	s = ev__complete(&e, 31000);
+	assert_word_at(s, "verdict", "fail");
+	assert_true(ev__says(s, "redis-server ended by itself on n1 at +23.0 s: exit status 0"));
+}
+
+/* Older records have no "server_exit": whether a server crashed is then unknown, never a pass. */
+static void a_server_that_ends_in_an_old_record(void **state)
+{
+	static const struct {
+		const char *status, *verdict;
+	} cases[] = {
+		{"killed by Segmentation fault", "unknown"},
+		{"exit status 1", "unknown"},
+		{"exit status 0", "pass"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct events e;
+
+		ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = ""});
+		ev__line(&e,
+			 "{\"t_ns\":12300000000,\"type\":\"node\",\"node\":\"n2\","
+			 "\"event\":\"exited\",\"command\":\"redis-server\",\"status\":\"%s\"}",
+			 cases[i].status);
+		s = ev__complete(&e, 31000);
+		assert_word_at(s, "defaults.0.verdict", cases[i].verdict);
+	}
+}
+
+/* ---- faults, cuts ---- */
+
+static void why_a_fault_hit_nothing(void **state)
+{
+	static const char *const bins[] = {
+		"\"client\":\"n1\",\"server\":\"n2\",\"proto\":\"tcp\",\"port\":6379",
+		"\"client\":\"n2\",\"server\":\"n3\",\"proto\":\"tcp\",\"port\":6379",
+	};
+	static const char *const why[] = {
+		"for example to port 6379: does the fault match another port or protocol?",
+		"its endpoints exchanged no packets in that time"};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(bins); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct events e;
+
+		ev__run(&e, (struct run){.resources = "", .workloads = ""});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 20000, 0);
+		ev__line(&e,
+			 "{\"t_ns\":12000000000,\"type\":\"bins\",%s,\"start_ns\":11000000000,"
+			 "\"bin_ns\":100000000,\"n\":2,\"packets\":[3,4]}",
+			 bins[i]);
+		s = ev__complete(&e, 31000);
+		assert_word_at(s, "verdict", "unknown");
+		assert_true(ev__says(s, why[i]));
+	}
+}
+
+/* n1 and n2 are cut off from each other; n3 reaches both. */
+static void a_partial_cut_has_no_minority(void **state)
+{
+	static const char *const beside_n2[] = {"", ",\"n3\""};
+
+	(void)state;
+	for (int isolated = 0; isolated < 2; isolated++) {
+		_cleanup_json_ json_t *s = NULL;
+		char faults[400];
+		struct events e;
+
+		snprintf(faults, sizeof(faults),
+			 "{\"name\":\"cut\",\"parts\":[\"partition\"],\"windows\":[],\"edges\":"
+			 "[[\"n1\",\"n2\"]],\"sides\":[[\"n1\"],[\"n2\"%s]]}",
+			 beside_n2[isolated]);
+		ev__run(&e, (struct run){.resources = "", .faults = faults});
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 20000, 5);
+		for (int i = 0; i < 30; i++)
+			ev__add(&e, "n1", i, i * 1000, i * 1000 + 5, "ok");
+		s = ev__complete(&e, 31000);
+		assert_int_equal(ev__says(s, "n1, a minority, acknowledged 10 writes"), isolated);
+		assert_int_equal(
+			ev__says(s, "n1 and n2 could not reach each other during the cut, but "
+				    "other nodes could reach both"),
+			!isolated);
+	}
+}
+
+/* Nobody else took over: n2 was elected again, in another term. */
+static void it_led_before(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.workloads = ""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	ev__roles(&e, "n1", 0, 30000, 0, 1);
+	ev__roles(&e, "n2", 0, 12000, 1, 1);
+	ev__roles(&e, "n2", 12000, 26800, 0, 1);
+	ev__roles(&e, "n2", 26800, 30000, 1, 2);
+	s = ev__complete(&e, 30000);
+	assert_false(ev__says(s, "took over"));
+	assert_true(ev__says(s, "n2 led db again 16.8 s after the cut"));
+}
+
+/* A guard ended the run 2 s into its fault. */
+static void goodput_until_the_abort(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.resources = ""});
+	ev__armed(&e, "cut", 10000);
+	for (int i = 0; i < 1100; i++)
+		ev__add(&e, "n1", i, i * 10 + (i > 1000 ? (i - 1000) * 10 : 0),
+			i * 10 + (i > 1000 ? (i - 1000) * 10 : 0) + 5, "ok");
+	ev__cleared(&e, "cut", 12000, 5);
+	ev__end(&e, 12000, "aborted", 0);
+	s = ev__summary(&e);
+	assert_number(s, "recovery.goodput_baseline_per_s", 100);
+	assert_number(s, "recovery.goodput_after_per_s", 50);
+}
+
+static void nothing_was_watched(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = ""});
+	s = ev__complete(&e, 31000);
+	assert_word_at(s, "verdict", "pass");
+	assert_int_equal(json_array_size(at(s, "defaults")), 0);
+	assert_true(ev__says(s, "Nothing was judged"));
+}
+
+static void silent_before_the_start(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = ""});
+	ev__line(&e,
+		 "{\"t_ns\":-5,\"type\":\"note\",\"level\":\"warning\",\"text\":\"n1 is silent\"}");
+	ev__line(&e,
+		 "{\"t_ns\":5,\"type\":\"note\",\"level\":\"warning\",\"text\":\"n2 is silent\"}");
+	s = ev__complete(&e, 31000);
+	assert_true(ev__says(s, "Before the start: n1 is silent."));
+	assert_false(ev__says(s, "n2 is silent"));
+}
+
+static void names_that_may_be_allowed(void **state)
+{
+	static const char *const workloads[] = {"queue"};
+	const struct expect_names names = {.workloads = workloads, .n_workloads = 1};
+	static const char *const good[] = {
+		"split_brain",	       "split_brain.level", "writes.lost", "writes",
+		"requests.failed",     "requests",	    "checks",	   "checks[queue]",
+		"checks[queue-final]", "servers",	    "availability"};
+	static const char *const bad[] = {"",	  "split",  "writes.los", "checks[other]",
+					  "herd", "checks["};
+	struct error err = {0};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(good); i++)
+		if (allow__check(good[i], &names, &err))
+			fail_msg("%s: %s", good[i], err.msg);
+	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
+		assert_int_equal(allow__check(bad[i], &names, &err), -EINVAL);
+	allow__check("writes.los", &names, &err);
+	assert_non_null(strstr(err.msg, "did you mean `writes.lost`?"));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(harm_fails_a_run_that_expects_nothing),
+		cmocka_unit_test(what_is_allowed_does_not),
+		cmocka_unit_test(an_expectation_replaces_its_default),
+		cmocka_unit_test(a_violated_check),
+		cmocka_unit_test(a_server_that_ends),
+		cmocka_unit_test(a_server_that_is_missed),
+		cmocka_unit_test(a_server_that_ends_in_an_old_record),
+		cmocka_unit_test(why_a_fault_hit_nothing),
+		cmocka_unit_test(a_partial_cut_has_no_minority),
+		cmocka_unit_test(it_led_before),
+		cmocka_unit_test(goodput_until_the_abort),
+		cmocka_unit_test(nothing_was_watched),
+		cmocka_unit_test(silent_before_the_start),
+		cmocka_unit_test(names_that_may_be_allowed),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

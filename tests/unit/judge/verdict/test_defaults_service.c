@@ -1,0 +1,418 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * test_defaults_service.c: clients that get no answers, slow ones or errors, in runs that expect
+ * nothing.
+ */
+#include "unit/judge/verdict/defaults.h"
+
+/* Writes at n1 every 100 ms, but for [@from_ms, @to_ms). */
+static json_t *silent_but(const char *expect, const char *faults, int64_t from_ms, int64_t to_ms)
+{
+	struct events e;
+
+	ev__run(&e,
+		(struct run){
+			.faults = faults, .resources = "", .workloads = AT_N1, .expect = expect});
+	if (!faults) {
+		ev__armed(&e, "cut", 10000);
+		ev__cleared(&e, "cut", 19000, 5);
+	}
+	for (int i = 0; i < 300; i++)
+		ev__add(&e, "n1", i, i * 100, i * 100 + 5,
+			i * 100 >= from_ms && i * 100 < to_ms ? "fail" : "ok");
+	ev__phase(&e, 30000, "final");
+	for (int i = 1; i < 4; i++) {
+		char node[] = "n1", runs[100];
+
+		node[1] = (char)('0' + i);
+		snprintf(runs, sizeof(runs), "[0,%lld]%s[%lld,299]", (long long)from_ms / 100 - 1,
+			 ",", (long long)to_ms / 100);
+		ev__final(&e, node, 1, 30100, true, to_ms < 30000 ? runs : "[0,99]");
+	}
+	return ev__complete(&e, 31000);
+}
+
+static json_t *silent(const char *faults, int64_t from_ms, int64_t to_ms)
+{
+	return silent_but(NULL, faults, from_ms, to_ms);
+}
+
+static void a_fast_recovery_accepts_no_outage(void **state)
+{
+	_cleanup_json_ json_t *s = silent_but("\"recovery.time <= 2s\"", NULL, 23000, 29900);
+	_cleanup_json_ json_t *slow = silent_but("\"recovery.time <= 15s\"", NULL, 10000, 30000);
+
+	(void)state;
+	assert_word_at(s, "expectations.0.verdict", "pass");
+	assert_default(s, "availability.outage <= 10s", "pass");
+	assert_default(s, "availability.missing_at_end <= 50%", "fail");
+	assert_word_at(s, "verdict", "fail");
+	assert_null(by_default(slow, "availability.outage <= 10s"));
+}
+
+static void an_outage_without_a_fault(void **state)
+{
+	_cleanup_json_ json_t *s = silent("", 12000, 24600);
+
+	(void)state;
+	assert_number(s, "availability.outage_s", 12.7);
+	assert_default(s, "availability.outage <= 10s", "fail");
+	assert_word_at(s, "verdict", "fail");
+	assert_true(ev__says(s, "No client of set was answered for 12.7 s from +11.9 s"));
+}
+
+/*
+ * Slow answers are judged while no fault is active. How slow they may be in a fault says nothing of
+ * that.
+ */
+static void slow_answers_in_a_fault_are_another_thing(void **state)
+{
+	_cleanup_json_ json_t *in =
+		silent_but("\"latency.service.p99 in fault <= 5s\"", NULL, 23000, 23100);
+	_cleanup_json_ json_t *all =
+		silent_but("\"latency.service.p99 <= 5s\"", NULL, 23000, 23100);
+
+	(void)state;
+	assert_default(in, "availability.slow <= 10s", "pass");
+	assert_null(by_default(all, "availability.slow <= 10s"));
+}
+
+/*
+ * Ten answers a second, each after 5 ms; from second 5 on, for @seconds, after @ms. Then, too, a
+ * fault lasts @fault seconds.
+ */
+static json_t *slower(int seconds, int ms, int fault)
+{
+	struct events e;
+
+	ev__run(&e, (struct run){.faults = fault ? NULL : "", .resources = "", .workloads = AT_N1});
+	if (fault) {
+		ev__armed(&e, "cut", 5000);
+		ev__cleared(&e, "cut", 5000 + 1000 * fault, 5);
+	}
+	for (int i = 0; i < 300; i++)
+		ev__add(&e, "n1", i, i * 100, i * 100 + (i >= 50 && i < 50 + 10 * seconds ? ms : 5),
+			"ok");
+	ev__phase(&e, 30000, "final");
+	for (int i = 1; i < 4; i++)
+		ev__final(&e, (const char *[]){"n1", "n2", "n3"}[i - 1], 1, 30500, true, "[0,299]");
+	return ev__complete(&e, 31000);
+}
+
+static void answers_that_become_slow(void **state)
+{
+	static const struct {
+		int seconds, ms, fault;
+		const char *verdict;
+		bool said;
+	} cases[] = {
+		{12, 400, 0, "fail", true},
+		{8, 400, 0, "pass", true},
+		{12, 90, 0, "pass", false}, /* as on a busy machine */
+		{12, 400, 12, "pass", false},
+		{13, 400, 1, "pass", true}, /* the first 5 s after the fault are its effect */
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = slower(cases[i].seconds, cases[i].ms, cases[i].fault);
+
+		assert_default(s, "availability.slow <= 10s", cases[i].verdict);
+		assert_int_equal(cases[i].said,
+				 ev__says(s, "The median answer to set rose from 5 ms to 0.40 s"));
+	}
+}
+
+/*
+ * @clients wait 3 s for each answer, from second 5 to 25; with @fault they get none from then on
+ * until second 20.
+ */
+static json_t *stuck(int clients, bool fault)
+{
+	struct events e;
+	int n = 0;
+
+	ev__run(&e, (struct run){.faults = fault ? NULL : "", .resources = "", .workloads = AT_N1});
+	if (fault) {
+		ev__armed(&e, "cut", 6100);
+		ev__cleared(&e, "cut", 13000, 5);
+	}
+	for (int ms = 0; ms < 30000; n++) {
+		bool slow = fault ? (ms >= 5000 && ms < 5500) || (ms >= 20000 && ms < 22000)
+				  : ms >= 5000 && ms < 25000;
+
+		ev__add(&e, "n1", n, ms, ms + (!slow ? 5 : fault ? 400 : 3000), "ok");
+		ms += slow && !fault ? 3000 / clients : 10;
+		ms = fault && ms >= 5500 && ms < 20000 ? 20000 : ms;
+	}
+	ev__phase(&e, 30000, "final");
+	return ev__complete(&e, 31000);
+}
+
+/* Clients that wait longer get fewer answers, which is no reason to miss that. */
+static void few_answers_that_are_slow(void **state)
+{
+	_cleanup_json_ json_t *four = stuck(4, false), *one = stuck(1, false);
+	_cleanup_json_ json_t *cut = stuck(4, true);
+
+	(void)state;
+	assert_default(four, "availability.slow <= 10s", "fail");
+	/* one client is again and again without an answer */
+	assert_default(one, "availability.interrupted <= 10%", "fail");
+	/* before and after a fault are two times, not one */
+	assert_default(cut, "availability.slow <= 10s", "pass");
+}
+
+/* Nine of ten operations are fast reads. From second 5 on, for 12 s, each write takes 2 s. */
+static void slow_writes_beside_fast_reads(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	for (int i = 0; i < 3000; i++) {
+		int ms = 10 * i;
+
+		if (i % 10)
+			ev__read(&e, "n1", i / 10 * 10, ms, ms + 1, "ok", true);
+		else
+			ev__add(&e, "n1", i, ms, ms + (ms >= 5000 && ms < 17000 ? 2000 : 5), "ok");
+	}
+	ev__phase(&e, 30000, "final");
+	s = ev__complete(&e, 31000);
+	assert_default(s, "availability.slow <= 10s", "fail");
+}
+
+/* One write in 20 operations, so one in 1.2 s: the time between two of them is no interruption. */
+static void few_writes_among_reads(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	for (int i = 0; i < 500; i++)
+		if (i % 20)
+			ev__read(&e, "n1", i / 20 * 20, 60 * i, 60 * i + 1, "ok", true);
+		else
+			ev__add(&e, "n1", i, 60 * i, 60 * i + 5, "ok");
+	ev__phase(&e, 30000, "final");
+	s = ev__complete(&e, 31000);
+	assert_default(s, "availability.interrupted <= 10%", "pass");
+}
+
+/* What they do not send says nothing of the server. */
+static void clients_that_are_late(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	for (int i = 0; i < 300; i++)
+		if (i < 100 || (i >= 250 && i < 260))
+			ev__add(&e, "n1", i, i * 100, i * 100 + 5, "ok");
+		else
+			ev__line(&e,
+				 "{\"t_ns\":%d" MS_JSON ",\"type\":\"op\",\"workload\":\"set\","
+				 "\"client\":0,\"node\":\"n1\",\"op\":\"add\",\"value\":%d,"
+				 "\"intended_ns\":%d" MS_JSON
+				 ",\"invoke_ns\":null,\"return_ns\":%d" MS_JSON
+				 ",\"outcome\":\"fail\",\"error\":\"not sent\"}",
+				 i * 100 + 5, i, i * 100, i * 100 + 5);
+	ev__phase(&e, 30000, "final");
+	for (int i = 1; i < 4; i++)
+		ev__final(&e, (char[]){'n', (char)('0' + i), 0}, 1, 30100, true,
+			  "[0,99],[250,259]");
+	s = ev__complete(&e, 31000);
+	assert_default(s, "availability.outage <= 10s", "pass");
+	assert_default(s, "availability.missing_at_end <= 50%", "pass");
+	assert_word_at(s, "verdict", "pass");
+	assert_true(ev__says(
+		s, "The clients of set sent nothing for 15.1 s from +9.9 s: this machine was "
+		   "too slow for their rate."));
+}
+
+static void an_outage_and_its_fault(void **state)
+{
+	_cleanup_json_ json_t *with = silent(NULL, 10000, 21000);
+	_cleanup_json_ json_t *after = silent(NULL, 10000, 30000);
+
+	(void)state;
+	assert_default(with, "availability.outage <= 10s", "pass");
+	assert_word_at(with, "verdict", "pass");
+	assert_number(with, "availability.outage_s", 2.005);
+	/* it never came back */
+	assert_number(after, "availability.outage_s", 11);
+	assert_word_at(after, "verdict", "fail");
+}
+
+/* An outage that is short, because the run ended. */
+static void an_outage_until_the_end(void **state)
+{
+	_cleanup_json_ json_t *s = silent("", 23000, 30000);
+	_cleanup_json_ json_t *after = silent(NULL, 10000, 25000);
+	_cleanup_json_ json_t *later = silent(NULL, 21000, 27000);
+
+	(void)state;
+	assert_default(s, "availability.outage <= 10s", "pass");
+	assert_default(s, "availability.missing_at_end <= 50%", "fail");
+	assert_word_at(s, "verdict", "fail");
+	assert_true(ev__says(s, "The clients of set got no answer in the last 5 s of the run"));
+	assert_default(after, "availability.missing_at_end <= 50%", "pass");
+	/* the longest time without an answer counts, also if it has nothing to do with the fault */
+	assert_number(later, "availability.gap_s", 6.1);
+	assert_word_at(after, "verdict", "pass");
+}
+
+/* For 1.5 s of each 5 s, nothing is answered. @times: how often. */
+static json_t *crashing(int times)
+{
+	struct events e;
+
+	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	for (int i = 0; i < 300; i++)
+		ev__add(&e, "n1", i, i * 100, i * 100 + 5,
+			i % 50 >= 20 && i % 50 < 35 && i / 50 < times ? "fail" : "ok");
+	ev__phase(&e, 30000, "final");
+	return ev__complete(&e, 31000);
+}
+
+static void a_server_that_keeps_crashing(void **state)
+{
+	_cleanup_json_ json_t *s = crashing(6), *once = crashing(1);
+
+	(void)state;
+	assert_default(s, "availability.interrupted <= 10%", "fail");
+	assert_true(ev__says(
+		s, "While no fault was in force, the clients of set repeatedly got no answer"));
+	assert_default(once, "availability.interrupted <= 10%", "pass");
+}
+
+/* n1 leads until 8 s and from @again_ms on. */
+static json_t *leaderless(int64_t again_ms)
+{
+	struct events e;
+
+	ev__run(&e, (struct run){.faults = "", .workloads = ""});
+	ev__roles(&e, "n1", 0, 8000, 1, 1);
+	ev__roles(&e, "n1", 8000, again_ms, 0, 1);
+	ev__roles(&e, "n1", again_ms, 30000, 1, 2);
+	ev__roles(&e, "n2", 0, 30000, 0, 1);
+	ev__roles(&e, "n3", 0, 30000, 0, 1);
+	ev__phase(&e, 30000, "final");
+	return ev__complete(&e, 31000);
+}
+
+static void nobody_leads_without_a_fault(void **state)
+{
+	_cleanup_json_ json_t *s = leaderless(30000), *brief = leaderless(12000);
+
+	(void)state;
+	assert_default(s, "availability.leaderless <= 10s", "fail");
+	assert_true(ev__says(s, "Nobody led db for 22.0 s from +8.0 s until the end"));
+	assert_default(brief, "availability.leaderless <= 10s", "pass");
+	assert_true(ev__says(brief, "Nobody led db for 4.0 s from +8.0 s"));
+}
+
+/* The leader is frozen from second 8 on, and nobody takes over. */
+static void a_frozen_leader_leads_nobody(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.faults = "", .workloads = ""});
+	ev__roles(&e, "n1", 0, 8000, 1, 5);
+	for (int ms = 8000; ms < 30000; ms += 100)
+		ev__line(&e,
+			 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
+			 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
+			 ",\"role\":\"error\",\"claim\":false,\"epoch\":null,\"leader\":null,"
+			 "\"error\":\"no answer within the timeout\"}",
+			 ms + 90, ms, ms + 90);
+	ev__roles(&e, "n2", 0, 30000, 0, 5);
+	s = ev__complete(&e, 30000);
+	assert_default(s, "availability.leaderless <= 10s", "fail");
+	assert_word_at(s, "verdict", "fail");
+}
+
+static void half_of_all_answers_are_errors(void **state)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	(void)state;
+	ev__run(&e, (struct run){.resources = "", .workloads = WEB});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	for (int i = 0; i < 300; i++)
+		request(&e, i % 3 ? "n1" : "n2", i * 100, i % 2 ? 200 : 500);
+	ev__phase(&e, 31000, "final");
+	s = ev__complete(&e, 32000);
+	assert_word_at(s, "verdict", "fail");
+	assert_number(s, "requests.sent", 300);
+	assert_number(s, "requests.failed", 150);
+	assert_number(s, "requests.failed_ratio", 0.5);
+	assert_number(s, "requests.failed_by_status.500", 150);
+	assert_number(s, "requests.endpoints.0.sent", 200);
+	assert_default(s, "requests.failed_excess <= 1%", "fail");
+	assert_true(ev__says(s, "150 of 300 requests failed (50.0 %), most with status 500"));
+}
+
+static void requests_in(int during, int after, const char *verdict)
+{
+	_cleanup_json_ json_t *s = NULL;
+	struct events e;
+
+	ev__run(&e, (struct run){.resources = "",
+				 .workloads = WEB,
+				 .expect = "\"requests.failed in baseline == 1\","
+					   "\"requests.failed_by_status[503] in baseline == 0\""});
+	ev__armed(&e, "cut", 10000);
+	ev__cleared(&e, "cut", 20000, 5);
+	for (int i = 0; i < 300; i++)
+		request(&e, "n1", i * 100,
+			i == 7	  ? 500
+			: i < 100 ? 200
+			: i < 200 ? during
+			: i % 5	  ? 200
+				  : after);
+	ev__phase(&e, 31000, "final");
+	s = ev__complete(&e, 32000);
+	assert_word_at(s, "expectations.0.verdict", "pass");
+	assert_word_at(s, "expectations.1.verdict", "pass");
+	assert_word_at(s, "verdict", verdict);
+}
+
+static void requests_against_their_baseline(void **state)
+{
+	(void)state;
+	requests_in(0, 200, "pass"); /* a cut leaves them without an answer: the fault does that */
+	requests_in(503, 200, "fail");
+	requests_in(0, 500, "fail");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_fast_recovery_accepts_no_outage),
+		cmocka_unit_test(an_outage_without_a_fault),
+		cmocka_unit_test(answers_that_become_slow),
+		cmocka_unit_test(slow_answers_in_a_fault_are_another_thing),
+		cmocka_unit_test(few_answers_that_are_slow),
+		cmocka_unit_test(slow_writes_beside_fast_reads),
+		cmocka_unit_test(few_writes_among_reads),
+		cmocka_unit_test(clients_that_are_late),
+		cmocka_unit_test(an_outage_and_its_fault),
+		cmocka_unit_test(an_outage_until_the_end),
+		cmocka_unit_test(a_server_that_keeps_crashing),
+		cmocka_unit_test(nobody_leads_without_a_fault),
+		cmocka_unit_test(a_frozen_leader_leads_nobody),
+		cmocka_unit_test(half_of_all_answers_are_errors),
+		cmocka_unit_test(requests_against_their_baseline),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

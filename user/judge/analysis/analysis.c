@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* analysis.c: the order in which the analyzers run. */
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/herd/herd.h"
+#include "judge/analysis/leadership/claims.h"
+#include "judge/analysis/leadership/split_brain.h"
+#include "judge/analysis/timing.h"
+#include "judge/analysis/workload/availability.h"
+#include "judge/analysis/workload/clients.h"
+#include "judge/analysis/workload/goodput.h"
+#include "judge/analysis/workload/writes.h"
+#include "record/reader/history.h"
+
+void analysis__start(const struct history *h, struct analysis *a)
+{
+	a->h = h;
+	timing__compute(h, &a->timing);
+	claims__compute(h, &a->timing, &a->claims);
+	writes__compute(h, &a->timing, a->claims, &a->writes);
+	split__compute(h, &a->timing, a->claims, &a->writes, false, &a->split);
+}
+
+void analysis__finish(struct analysis *a)
+{
+	split__compute(a->h, &a->timing, a->claims, &a->writes, true, &a->worst);
+	availability__compute(a->h, &a->timing, a->claims, &a->availability);
+	goodput__compute(a->h, &a->timing, &a->writes, &a->goodput);
+	clients__compute(a->h, &a->timing, a->claims, &a->clients);
+	herd__compute(a->h, &a->timing, &a->herd);
+}
+
+void analysis__run(const struct history *h, struct analysis *a)
+{
+	analysis__start(h, a);
+	analysis__finish(a);
+}
+
+void analysis__free(struct analysis *a)
+{
+	herd__free(&a->herd);
+	availability__free(&a->availability);
+	split__free(&a->worst, a->h->n_resources);
+	split__free(&a->split, a->h->n_resources);
+	writes__free(&a->writes);
+	claims__free(a->claims, a->h->n_resources);
+	timing__free(&a->timing);
+}

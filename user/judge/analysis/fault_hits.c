@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* fault_hits.c: did a fault hit a packet, and why may it have hit none? */
+#include "judge/analysis/fault_hits.h"
+#include "record/reader/history.h"
+#include "lib/hits.h"
+#include "lib/memory.h"
+
+bool fault__hit_nothing(const struct history *h, size_t fault)
+{
+	for (size_t i = 0; i < h->n_fault_events; i++) {
+		const struct history_fault_event *e = &h->fault_events[i];
+
+		if (e->fault != (int)fault)
+			continue;
+		if (e->event == FAULT_FIRST_HIT)
+			return false;
+		for (size_t k = 0; k < HITS; k++)
+			if (e->hits[k] > 0)
+				return false;
+		for (size_t k = 0; k < e->n_edges; k++)
+			if (e->edges[k].matched > 0)
+				return false;
+	}
+	return true;
+}
+
+static bool is_between(const struct history_bins *b, const struct history_edge *e)
+{
+	return (b->client == e->from && b->server == e->to) ||
+	       (b->client == e->to && b->server == e->from);
+}
+
+/* Guess why fault @f hit no packet, from the traffic between its endpoints while it was active. */
+char *fault__likely_reason(const struct history *h, const struct history_fault *f)
+{
+	int64_t packets = 0, all = 0;
+	int port = 0;
+
+	for (size_t i = 0; i < h->n_bins; i++) {
+		const struct history_bins *b = &h->bins[i];
+		bool between = false;
+
+		for (size_t k = 0; k < f->n_edges && !between; k++)
+			between = is_between(b, &f->edges[k]);
+		for (size_t k = 0; b->counts[BINS_PACKETS] && k < b->n; k++) {
+			int64_t at = b->start_ns + (int64_t)k * b->bin_ns,
+				n = b->counts[BINS_PACKETS][k];
+
+			if (n <= 0 || at + b->bin_ns < f->actual.v[0].start_ns ||
+			    at > f->actual.v[f->actual.n - 1].end_ns)
+				continue;
+			all += n;
+			packets += between ? n : 0;
+			port = between && b->port ? b->port : port;
+		}
+	}
+	if (packets && port)
+		return xasprintf(
+			", although its endpoints exchanged %lld packets, for example to port %d: does the fault match another port or protocol?",
+			(long long)packets, port);
+	if (packets)
+		return xasprintf(", although its endpoints exchanged %lld packets",
+				 (long long)packets);
+	return xstrdup(
+		all ? ": its endpoints exchanged no packets in that time"
+		: h->n_bins
+			? ": no traffic was seen in that time; does the traffic use another interface?"
+			: "");
+}

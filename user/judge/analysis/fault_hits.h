@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* fault_hits.h: whether a fault hit any packet, and the likely reason if it did not. */
+#ifndef CHAOS_ANALYSIS_FAULT_HITS_H
+#define CHAOS_ANALYSIS_FAULT_HITS_H
+
+#include "record/reader/history.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+bool fault__hit_nothing(const struct history *h, size_t fault);
+/*
+ * Returns a clause with the likely reason, if the traffic between the fault's endpoints suggests
+ * one, or else "". The caller frees it.
+ */
+char *fault__likely_reason(const struct history *h, const struct history_fault *f);
+
+#endif

@@ -1,0 +1,614 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * herd.c: finds out whether many clients acted at the same time. For each service it uses the
+ * connection attempts and bytes that the kernel counted, for each workload the attempts of its
+ * clients.
+ *
+ * It covers the planned duration of the run. After that, clients start nothing new, which must not
+ * look like a drop of the load.
+ *
+ * Windows: baseline: until the first fault (or the end of the run, if there was none), without its
+ * first fifth (at most 2 s), in which all clients connect. fault: from there until the last fault
+ * is cleared. recovery: from there to the end. heal: the first part of the recovery, half as long
+ * as the fault was, at least 5 s.
+ *
+ *   peak to baseline (PBR)  highest bin of 0.1 s since the first fault / mean of the baseline
+ *   amplification           rate of attempts in the fault / rate in the baseline: the same
+ *                           clients without a fault
+ *   attempts per intent     attempts of the operations that were due in the fault / operations
+ *   Fano factor             of the heal window, the worst part of a herd; if there was no heal,
+ *                           of the time since the first fault
+ *   synchrony               from the start of a fault to the start of the next, or to the end of
+ *                           the heal window; the highest of these
+ *   settled                 first of 5 windows of 500 ms after the last clear in which the
+ *                           attempts are within 30 % of the baseline (or within 3 standard
+ *                           deviations of Poisson arrivals, if that is more); a higher load is
+ *                           not settled either
+ *   recovery                of answers, as in goodput.c
+ *   metastable              the faults are cleared, but the answers in the last fifth of the
+ *                           recovery (at least 5 s) are below 0.9 of the baseline and never
+ *                           recovered, while the attempts there are at least 0.9 of the
+ *                           baseline: the system does not handle a load that it handled before
+ */
+#include "judge/analysis/herd/herd.h"
+#include "judge/analysis/arrivals.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/herd/classify.h"
+#include "judge/analysis/herd/synchrony.h"
+#include "judge/analysis/intervals.h"
+#include "judge/analysis/timing.h"
+#include "judge/analysis/traffic.h"
+#include "judge/analysis/workload/goodput.h"
+#include "record/reader/history.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
+#include "lib/window.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define START_NS (2 * NS_PER_S)
+#define BINS_MAX 2000000 /* in a run; longer runs have wider bins */
+#define SETTLED_NS (500 * NS_PER_MS)
+#define SETTLED_IN_A_ROW 5
+#define SETTLED_WINDOWS 1000000 /* more windows than this are not checked: six days */
+#define SERVICES_MAX 32		/* only those with the most packets */
+#define STRETCHES_MAX 8
+
+/* ---- windows ---- */
+
+static int64_t min_ns(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static void windows(const struct history *h, const struct timing *t, struct herd *x)
+{
+	int64_t first = t->first_fault_ns, clear = t->last_clear_ns, end = t->end_ns, half;
+
+	if (h->duration_ns > 0)
+		end = min_ns(end, h->duration_ns);
+	if (first == HISTORY_NONE || first > end)
+		first = end;
+	first = first > 0 ? first : 0;
+	x->baseline = (struct window){min_ns(first / 5, START_NS), first};
+	x->fault = x->recovery = x->heal = (struct window){end, end};
+	x->fault.start_ns = first;
+	if (clear == HISTORY_NONE || clear > end || clear < first)
+		return;
+	half = (clear - first) / 2;
+	x->fault.end_ns = x->recovery.start_ns = x->heal.start_ns = clear;
+	x->heal.end_ns = min_ns(end, clear + (half > HERD_HEAL_NS ? half : HERD_HEAL_NS));
+}
+
+static double ratio(double a, double b)
+{
+	return a >= 0 && b > 0 ? a / b : -1;
+}
+
+/* ---- counts of a window ---- */
+
+struct herd_rate herd__rate(const struct arrivals *a, struct window w, int64_t width_ns)
+{
+	int64_t bins = (w.end_ns - w.start_ns) / width_ns, known = 0;
+	int64_t end = w.start_ns + bins * width_ns;
+	double sum = 0, squares = 0, peak = 0, width_s = (double)width_ns / NS_PER_S;
+	struct herd_rate r = {-1, -1, -1};
+
+	for (size_t i = arrivals__from(a, w.start_ns); i < a->n && a->v[i].t_ns < end;) {
+		int64_t bin = (a->v[i].t_ns - w.start_ns) / width_ns;
+		int64_t bin_end = w.start_ns + (bin + 1) * width_ns;
+		double x = 0;
+
+		for (; i < a->n && a->v[i].t_ns < bin_end; i++)
+			x += (double)a->v[i].n;
+		sum += x;
+		squares += x * x;
+		peak = fmax(peak, x);
+		known++;
+	}
+	if (a->partial)
+		bins = known;
+	if (bins <= 0)
+		return r;
+	r.per_s = sum / ((double)bins * width_s);
+	r.peak_per_s = peak / width_s;
+	if (sum > 0)
+		r.fano = fmax(0, squares - sum * sum / (double)bins) / sum;
+	return r;
+}
+
+/* ---- synchrony of arrivals after one fault ---- */
+
+ORDER_BY(by_start, struct window, start_ns);
+
+/* The longest first. */
+static int by_length(const void *a, const void *b)
+{
+	const struct window *x = a, *y = b;
+
+	return CMP(window__length(*y), window__length(*x)) ?: by_start(a, b);
+}
+
+/*
+ * The longest times from a start of a fault to the next. They are analysed separately, because a
+ * fault that comes every 8 s causes bursts every 8 s, which are no retry period.
+ */
+static struct windows stretches(const struct history *h, const struct timing *t,
+				const struct herd *x)
+{
+	int64_t last = window__exists(x->heal) ? x->heal.end_ns : t->end_ns;
+	struct windows w = {0};
+	size_t n = 0;
+
+	for (size_t i = 0; i < h->n_faults; i++)
+		for (size_t k = 0; k < h->faults[i].actual.n; k++) {
+			int64_t start = h->faults[i].actual.v[k].start_ns;
+
+			*ARRAY_ADD(w.v, w.n) = (struct window){start > 0 ? start : 0, last};
+		}
+	if (!w.n)
+		*ARRAY_ADD(w.v, w.n) = (struct window){0, last};
+	qsort(w.v, w.n, sizeof(*w.v), by_start);
+	for (size_t i = 0; i + 1 < w.n; i++)
+		w.v[i].end_ns = min_ns(w.v[i + 1].start_ns, last);
+	qsort(w.v, w.n, sizeof(*w.v), by_length);
+	while (n < w.n && n < STRETCHES_MAX && window__exists(w.v[n]))
+		n++;
+	w.n = n;
+	return w;
+}
+
+static void find_synchrony(const struct history *h, const struct timing *t, const struct herd *x,
+			   const struct arrivals *a, struct synchrony *ret)
+{
+	_cleanup_(cleanup_windows) struct windows w = stretches(h, t, x);
+	struct synchrony best = {HISTORY_NONE, -1, -1};
+
+	for (size_t i = 0; i < w.n; i++) {
+		struct synchrony s;
+
+		synchrony__find(a, w.v[i], &s);
+		s.p = s.p < 0 ? s.p : fmin(1, s.p * (double)w.n);
+		if (s.p >= SYNCHRONY_P)
+			s.period_ns = HISTORY_NONE;
+		if ((s.period_ns == HISTORY_NONE) == (best.period_ns == HISTORY_NONE)
+			    ? s.r > best.r
+			    : s.period_ns != HISTORY_NONE)
+			best = s;
+	}
+	*ret = best;
+}
+
+/* ---- one metric ---- */
+
+static int64_t settled(const struct arrivals *a, struct window w, double per_s)
+{
+	double mean = per_s * SETTLED_NS / NS_PER_S, off;
+	int64_t row = 0;
+
+	/* with a low mean, 3 standard deviations would reach below 0 */
+	if (mean < 10)
+		return HISTORY_NONE;
+	off = fmax(0.3 * mean, 3 * sqrt(mean));
+	if (w.end_ns > w.start_ns + SETTLED_WINDOWS * SETTLED_NS)
+		w.end_ns = w.start_ns + SETTLED_WINDOWS * SETTLED_NS;
+	for (int64_t t = w.start_ns; t + SETTLED_NS <= w.end_ns; t += SETTLED_NS) {
+		struct window one = {t, t + SETTLED_NS};
+
+		row = fabs((double)arrivals__count(a, one) - mean) <= off ? row + 1 : 0;
+		if (row == SETTLED_IN_A_ROW)
+			return t + SETTLED_NS - row * SETTLED_NS - w.start_ns;
+	}
+	return HISTORY_NONE;
+}
+
+/* Computes the numbers that need only arrivals. With @events, also searches for a period. */
+static void herd__measure(const struct history *h, const struct timing *t, const struct herd *x,
+			  const struct arrivals *a, bool events, struct herd_metric *m)
+{
+	int64_t width = a->bin_ns > HERD_BIN_NS ? a->bin_ns : HERD_BIN_NS;
+	struct window later = {x->fault.start_ns, t->end_ns};
+
+	if (t->end_ns / width > BINS_MAX)
+		width = t->end_ns / BINS_MAX;
+	m->baseline = herd__rate(a, x->baseline, width);
+	m->fault = herd__rate(a, x->fault, width);
+	m->recovery = herd__rate(a, x->recovery, width);
+	m->heal = herd__rate(a, x->heal, width);
+	m->later = herd__rate(a, window__exists(later) ? later : x->baseline, width);
+	m->pbr = window__exists(later) ? ratio(m->later.peak_per_s, m->baseline.per_s) : -1;
+	m->fault_pbr = ratio(m->fault.peak_per_s, m->baseline.per_s);
+	m->recovery_pbr = ratio(m->recovery.peak_per_s, m->baseline.per_s);
+	m->amplification = ratio(m->fault.per_s, m->baseline.per_s);
+	m->settled_ns = window__exists(x->recovery) && !a->partial
+				? settled(a, x->recovery, m->baseline.per_s)
+				: HISTORY_NONE;
+	m->synchrony = (struct synchrony){HISTORY_NONE, -1, -1};
+	if (events)
+		find_synchrony(h, t, x, a, &m->synchrony);
+}
+
+/* Adds a metric without a service or workload. The pointer is valid until the next call. */
+static struct herd_metric *herd__more(struct herd *x)
+{
+	struct herd_metric *m = ARRAY_ADD(x->v, x->n);
+
+	*m = (struct herd_metric){
+		.workload = -1,
+		.attempts_per_op = -1,
+		.offered = {-1, -1, -1, -1},
+		.goodput = {-1, -1, -1, -1},
+		.load = {-1, -1, -1, -1},
+		.first_byte_ns = HISTORY_NONE,
+		.recovery_ns = HISTORY_NONE,
+		.metastable = -1,
+	};
+	return m;
+}
+
+/* ---- all nodes together ---- */
+
+static void nodes_syn(const struct history *h, const struct timing *t, struct herd *x)
+{
+	_cleanup_(arrivals__free) struct arrivals a = {.partial = true};
+	struct herd_metric *m;
+
+	if (!h->n_traffic)
+		return;
+	a.v = xcalloc(h->n_traffic, sizeof(*a.v));
+	m = herd__more(x);
+	m->metric = "syn";
+	for (size_t i = 0; i < h->n_traffic; i++) {
+		const struct history_traffic *v = &h->traffic[i];
+
+		if (v->bin_ns <= 0 || v->t_ns - v->bin_ns < 0)
+			continue;
+		a.v[a.n++] = (struct arrival){v->t_ns - v->bin_ns / 2, v->counts[TRAFFIC_TX_SYN]};
+		a.bin_ns = v->bin_ns > a.bin_ns ? v->bin_ns : a.bin_ns;
+	}
+	arrivals__sort(&a);
+	herd__measure(h, t, x, &a, true, m);
+}
+
+/* ---- services ---- */
+
+static void collect(const struct history *h, const struct service_bins *s, enum bins_count c,
+		    struct arrivals *ret)
+{
+	size_t n = 0;
+
+	for (size_t i = s->first; i < s->last; i++)
+		n += h->bins[i].counts[c] ? h->bins[i].n : 0;
+	ret->v = xcalloc(n + 1, sizeof(*ret->v));
+	for (size_t i = s->first; i < s->last; i++) {
+		const struct history_bins *b = &h->bins[i];
+
+		ret->bin_ns = b->bin_ns > ret->bin_ns ? b->bin_ns : ret->bin_ns;
+		for (size_t k = 0; b->counts[c] && k < b->n; k++)
+			if (b->counts[c][k])
+				ret->v[ret->n++] =
+					(struct arrival){bins__middle(b, k), b->counts[c][k]};
+	}
+	arrivals__sort(ret);
+}
+
+/* The mean time to the first byte of an answer, since the first fault. */
+static int64_t mean_answer(const struct history *h, const struct service_bins *s,
+			   const struct herd *x)
+{
+	double us = 0, n = 0;
+
+	for (size_t i = s->first; i < s->last; i++) {
+		const struct history_bins *b = &h->bins[i];
+
+		if (!b->counts[BINS_FIRST_BYTE_US] || !b->counts[BINS_FIRST_BYTE_N])
+			continue;
+		for (size_t k = 0; k < b->n; k++) {
+			if (b->start_ns + (int64_t)k * b->bin_ns < x->fault.start_ns)
+				continue;
+			us += (double)b->counts[BINS_FIRST_BYTE_US][k];
+			n += (double)b->counts[BINS_FIRST_BYTE_N][k];
+		}
+	}
+	return n > 0 ? (int64_t)fmin(us / n * NS_PER_US, 9e18) : HISTORY_NONE;
+}
+
+static void service_metric(const struct history *h, const struct timing *t,
+			   const struct service_bins *s, enum bins_count c, const char *name,
+			   struct herd *x)
+{
+	_cleanup_(arrivals__free) struct arrivals a = {0};
+	struct herd_metric *m;
+
+	collect(h, s, c, &a);
+	if (!a.n)
+		return;
+	m = herd__more(x);
+	m->metric = name;
+	m->connects = c == BINS_SYN;
+	m->first_bins = (int)s->first;
+	m->last_bins = (int)s->last;
+	m->service = bins__service_name(h, &h->bins[s->first]);
+	m->first_byte_ns = mean_answer(h, s, x);
+	herd__measure(h, t, x, &a, c != BINS_BYTES, m);
+}
+
+static void all_services(const struct history *h, const struct timing *t, struct herd *x)
+{
+	_cleanup_free_ struct service_bins *v = NULL;
+	size_t n = services__find(h, BINS_SYN, SERVICES_MAX, &v);
+
+	for (size_t i = 0; i < n; i++) {
+		bool tcp = h->bins[v[i].first].proto == 6;
+
+		service_metric(h, t, &v[i], tcp ? BINS_SYN : BINS_PACKETS, tcp ? "syn" : "packets",
+			       x);
+		service_metric(h, t, &v[i], BINS_BYTES, "bytes", x);
+	}
+}
+
+/* ---- workloads ---- */
+
+/* The times of the attempts of a workload, of those that made a connection ... */
+
+static bool was_sent(const struct time_source *m, size_t i, int64_t *ret)
+{
+	struct history_op a;
+
+	if (!history__attempt(m->h, i, &a))
+		return false;
+	*ret = a.invoke_ns;
+	return a.workload == m->workload;
+}
+
+static bool connected(const struct time_source *m, size_t i, int64_t *ret)
+{
+	struct history_op a;
+
+	if (!history__attempt(m->h, i, &a))
+		return false;
+	*ret = a.invoke_ns;
+	return a.workload == m->workload && a.new_conn;
+}
+
+/* ... and of its operations: when they were due, and when they were answered. */
+
+static bool was_due(const struct time_source *m, size_t i, int64_t *ret)
+{
+	const struct history_op o = history__op(m->h, i);
+
+	*ret = o.intended_ns;
+	return o.workload == m->workload;
+}
+
+static bool was_answered(const struct time_source *m, size_t i, int64_t *ret)
+{
+	const struct history_op o = history__op(m->h, i);
+
+	*ret = o.return_ns;
+	return o.workload == m->workload && o.outcome == OP_OK;
+}
+
+/* Leave out operations that were never sent. */
+static double per_intent(const struct history *h, int w, const struct herd *x)
+{
+	struct window in = window__exists(x->fault) ? x->fault : x->baseline;
+	double attempts = 0, intents = 0;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op op = history__op(h, i), *o = &op;
+
+		if (o->workload != w || o->intended_ns < in.start_ns ||
+		    o->intended_ns >= in.end_ns || !o->attempts)
+			continue;
+		intents++;
+		attempts += o->attempts;
+	}
+	return intents > 0 ? attempts / intents : -1;
+}
+
+/* As defined in herd.c. Not known if the record ends within 5 s, or the baseline is too low. */
+static int is_metastable(const struct herd *x, const struct herd_metric *m)
+{
+	if (!window__exists(x->recovery) || !m->recovery_known || m->goodput.baseline <= 0)
+		return -1;
+	if (m->recovery_ns != HISTORY_NONE && m->goodput.end >= 0.9 * m->goodput.baseline)
+		return 0;
+	if (x->recovery.end_ns - x->recovery.start_ns < HERD_HEAL_NS)
+		return -1;
+	return m->recovery_ns == HISTORY_NONE && m->goodput.end < 0.9 * m->goodput.baseline &&
+	       m->load.end >= 0.9 * m->load.baseline;
+}
+
+static struct herd_load rates(const struct arrivals *a, const struct herd *x)
+{
+	struct window end = x->recovery;
+
+	if (window__exists(end)) {
+		int64_t fifth = (end.end_ns - end.start_ns) / 5;
+
+		fifth = fifth > HERD_HEAL_NS ? fifth : HERD_HEAL_NS;
+		if (end.end_ns - fifth > end.start_ns)
+			end.start_ns = end.end_ns - fifth;
+	}
+	return (struct herd_load){
+		.baseline = arrivals__per_s(a, x->baseline),
+		.fault = arrivals__per_s(a, x->fault),
+		.recovery = arrivals__per_s(a, x->recovery),
+		.end = arrivals__per_s(a, end),
+	};
+}
+
+static void measure_ops(const struct history *h, const struct timing *t, int w,
+			const struct herd *x, struct herd_metric *m)
+{
+	_cleanup_(arrivals__free) struct arrivals offered = {0}, good = {0};
+	struct time_source ops = {.n = h->n_ops, .at = was_due, .h = h, .workload = w};
+
+	arrivals__collect(&ops, &offered);
+	m->offered = rates(&offered, x);
+	arrivals__free(&offered);
+	offered.v = NULL;
+	ops.at = was_answered;
+	arrivals__collect(&ops, &good);
+	m->goodput = rates(&good, x);
+	m->recovery_ns = goodput__recovery(&good, t, &m->recovery_known);
+}
+
+static int64_t all_of(const struct arrivals *a)
+{
+	return arrivals__count(a, (struct window){INT64_MIN, INT64_MAX});
+}
+
+static void herd__workload(const struct history *h, const struct timing *t, int w, struct herd *x)
+{
+	_cleanup_(arrivals__free) struct arrivals attempts = {0}, connects = {0};
+	struct time_source all = {.n = h->n_attempts, .at = was_sent, .h = h, .workload = w};
+	struct herd_metric *m;
+	bool any = false;
+
+	for (size_t i = 0; i < h->n_ops && !any; i++)
+		any = history__op(h, i).workload == w;
+	if (!any)
+		return;
+	m = herd__more(x);
+	m->metric = "attempts";
+	m->workload = w;
+	m->attempts_per_op = per_intent(h, w, x);
+	measure_ops(h, t, w, x, m);
+	arrivals__collect(&all, &attempts);
+	m->load = rates(&attempts, x);
+	m->metastable = is_metastable(x, m);
+	herd__measure(h, t, x, &attempts, true, m);
+	all.at = connected;
+	arrivals__collect(&all, &connects);
+	m->connects = connects.n && all_of(&connects) == all_of(&attempts);
+	if (!connects.n || m->connects)
+		return;
+	m = herd__more(x);
+	m->metric = "connections";
+	m->connects = true;
+	m->workload = w;
+	herd__measure(h, t, x, &connects, true, m);
+}
+
+void herd__compute(const struct history *h, const struct timing *t, struct herd *ret)
+{
+	windows(h, t, ret);
+	nodes_syn(h, t, ret);
+	all_services(h, t, ret);
+	for (size_t w = 0; w < h->n_workloads; w++)
+		herd__workload(h, t, (int)w, ret);
+	herd__classify(h, t, ret);
+}
+
+void herd__free(struct herd *x)
+{
+	for (size_t i = 0; i < x->n; i++)
+		free(x->v[i].service);
+	for (size_t i = 0; i < x->n_evidence; i++)
+		free(x->evidence[i].text);
+	free(x->v);
+	free(x->evidence);
+}
+
+/* ---- summary.json ---- */
+
+/*
+ * herd_json.c: the members herd and traffic of summary.json.
+ *
+ * herd.kind: "none" if there was no herd, null if neither services nor workloads were recorded.
+ *
+ * herd.metrics[]: metric is "syn" (new connection attempts), "packets" or "bytes" of a service, or
+ * "attempts" or "connections" (attempts that made a new connection) of a workload. Without service
+ * and workload, it is for all nodes together. baseline_, fault_ and recovery_ are for the windows
+ * in herd.windows (run time); fano is for the heal window (herd.c).
+ */
+
+static json_t *window(struct window w)
+{
+	return window__exists(w) ? json_window(w) : json_null();
+}
+
+static void rate(json_t *o, const char *prefix, const struct herd_rate *r)
+{
+	char name[40];
+
+	snprintf(name, sizeof(name), "%s_per_s", prefix);
+	json_object_set_new(o, name, json_rate(r->per_s));
+	snprintf(name, sizeof(name), "%s_peak_per_s", prefix);
+	json_object_set_new(o, name, json_rate(r->peak_per_s));
+	snprintf(name, sizeof(name), "%s_fano", prefix);
+	json_object_set_new(o, name, json_rate(r->fano));
+}
+
+static void of_workload(json_t *o, const struct herd_metric *m)
+{
+	json_object_set_new(o, "attempts_per_intent", json_rate(m->attempts_per_op));
+	json_object_set_new(o, "offered_baseline_per_s", json_rate(m->offered.baseline));
+	json_object_set_new(o, "offered_fault_per_s", json_rate(m->offered.fault));
+	json_object_set_new(o, "offered_recovery_per_s", json_rate(m->offered.recovery));
+	json_object_set_new(o, "goodput_baseline_per_s", json_rate(m->goodput.baseline));
+	json_object_set_new(o, "goodput_fault_per_s", json_rate(m->goodput.fault));
+	json_object_set_new(o, "goodput_recovery_per_s", json_rate(m->goodput.recovery));
+	json_object_set_new(o, "goodput_end_per_s", json_rate(m->goodput.end));
+	json_object_set_new(o, "attempts_end_per_s", json_rate(m->load.end));
+	json_object_set_new(o, "recovery_s", json_seconds(m->recovery_ns));
+	json_object_set_new(o, "metastable", json_maybe(m->metastable));
+}
+
+static json_t *metric(const struct history *h, const struct herd_metric *m)
+{
+	const struct herd_rate *main = m->heal.fano >= 0 ? &m->heal : &m->later;
+	json_t *o = json_object();
+
+	json_object_set_new(o, "metric", json_string(m->metric));
+	if (m->service)
+		json_object_set_new(o, "service", json_utf8(m->service));
+	if (m->workload >= 0)
+		json_object_set_new(o, "workload", json_utf8(h->workloads[m->workload].name));
+	rate(o, "baseline", &m->baseline);
+	json_object_set_new(o, "peak_per_s", json_rate(m->later.peak_per_s));
+	json_object_set_new(o, "pbr", json_rate(m->pbr));
+	json_object_set_new(o, "fano", json_rate(main->fano));
+	json_object_set_new(o, "synchrony_period_s", json_seconds(m->synchrony.period_ns));
+	json_object_set_new(o, "synchrony_r", json_rate(m->synchrony.r));
+	json_object_set_new(o, "synchrony_p", json_rate(m->synchrony.p));
+	json_object_set_new(o, "amplification", json_rate(m->amplification));
+	rate(o, "fault", &m->fault);
+	json_object_set_new(o, "fault_pbr", json_rate(m->fault_pbr));
+	rate(o, "recovery", &m->recovery);
+	json_object_set_new(o, "recovery_pbr", json_rate(m->recovery_pbr));
+	json_object_set_new(o, "settled_s", json_seconds(m->settled_ns));
+	if (!strcmp(m->metric, "attempts"))
+		of_workload(o, m);
+	return o;
+}
+
+json_t *herd__json(const struct history *h, const struct herd *x)
+{
+	json_t *metrics = json_array(), *evidence = json_array();
+	const char *kind = herd_kind__name(x->kind);
+
+	for (size_t i = 0; i < x->n; i++) {
+		json_array_append_new(metrics, metric(h, &x->v[i]));
+		/* traffic was recorded, but there was no herd */
+		if (!kind && (x->v[i].service || x->v[i].workload >= 0))
+			kind = "none";
+	}
+	for (size_t i = 0; i < x->n_evidence; i++)
+		json_array_append_new(evidence, json_pack("{s:s,s:o}", "kind",
+							  herd_kind__name(x->evidence[i].kind),
+							  "words", json_utf8(x->evidence[i].text)));
+	return json_pack("{s:o,s:o,s:o,s:o,s:{s:o,s:o,s:o,s:o}}", "kind", json_utf8(kind),
+			 "metrics", metrics, "metastable", json_maybe(x->metastable), "evidence",
+			 evidence, "windows", "baseline_s", window(x->baseline), "fault_s",
+			 window(x->fault), "recovery_s", window(x->recovery), "heal_s",
+			 window(x->heal));
+}

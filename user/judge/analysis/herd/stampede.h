@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* stampede.h: detects a cache stampede. */
+#ifndef CHAOS_ANALYSIS_STAMPEDE_H
+#define CHAOS_ANALYSIS_STAMPEDE_H
+
+#include "judge/analysis/herd/herd.h"
+#include "judge/analysis/timing.h"
+#include "record/reader/history.h"
+#include "lib/text.h"
+
+/* Describes in @ret the evidence, if any, that a cache sent concurrent fetches for one key. */
+void stampede__find(const struct history *h, const struct timing *t, const struct herd *x,
+		    struct text *ret);
+
+#endif

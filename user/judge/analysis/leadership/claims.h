@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* claims.h: when each node claimed to be the leader, and when it was not sampled. */
+#ifndef CHAOS_ANALYSIS_CLAIMS_H
+#define CHAOS_ANALYSIS_CLAIMS_H
+
+#include "judge/analysis/timing.h"
+#include "record/reader/history.h"
+#include "lib/clock.h"
+#include "lib/window.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* Why a claim ended. */
+enum claim_end {
+	CLAIM_DENIED, /* a sample reports another role */
+	CLAIM_EPOCH,  /* the next claim of the node has another epoch */
+	CLAIM_GAP,    /* a sampling gap, after which the node claims the same epoch */
+	CLAIM_RECORD, /* the record ends */
+};
+
+struct claim {
+	int node;
+	int host; /* whose clock the times are from, or HISTORY_NO_HOST */
+	int64_t epoch;
+	/*
+	 * When the node certainly claimed. A claim from a single sample has start > end: the node
+	 * claimed at some point between the two.
+	 */
+	struct window inner;
+	struct window outer; /* when it may have claimed */
+	enum claim_end end;
+};
+
+/*
+ * A sampling gap cannot hide anything that lasts longer than the gap. A gap up to this length is
+ * only mentioned in the findings and does not make the verdict unknown: a node that claims the same
+ * epoch before and after it counts as claiming throughout.
+ */
+#define GAP_TOLERATED_NS NS_PER_S
+#define GAP_TOLERATED_SAMPLES 10 /* or this many sampling intervals, if that is longer */
+
+/* A period without a valid sample, during which the node may have claimed anything. */
+struct sampling_gap {
+	int node;
+	struct window w;
+	bool unresponsive; /* it responded to no probe or client, so it did not act as a leader */
+};
+
+/* The claims on one resource. */
+struct claims {
+	bool leads;	      /* its nodes can lead; false for Sentinel, which only monitors */
+	bool sampled;	      /* there is at least one valid sample */
+	int64_t gap_ns;	      /* a longer time without a valid sample is a sampling gap */
+	int64_t tolerated_ns; /* a longer gap makes the verdict unknown */
+	struct claim *v;      /* sorted by node, then time */
+	size_t n;
+	struct sampling_gap *gaps; /* sorted by node, then time */
+	size_t n_gaps;
+};
+
+/* @ret has one element for each resource. */
+void claims__compute(const struct history *h, const struct timing *t, struct claims **ret);
+void claims__free(struct claims *c, size_t n);
+/* Returns the longest sampling gap in which a node may have been the leader, or NULL. */
+const struct sampling_gap *claims__longest_gap(const struct claims *c);
+/*
+ * Finds the longest time in [@start, @end) in which no node can have been the leader. Returns false
+ * if it is too short to report.
+ */
+bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, struct window *ret);
+
+/* Returns whether workload @w uses the system of resource @r. */
+bool resource__serves(const struct history *h, size_t w, size_t r);
+
+#endif

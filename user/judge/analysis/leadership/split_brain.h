@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* split_brain.h: overlapping claims, and the level of the split brain (L0 to L5). */
+#ifndef CHAOS_ANALYSIS_SPLIT_BRAIN_H
+#define CHAOS_ANALYSIS_SPLIT_BRAIN_H
+
+#include "judge/analysis/leadership/claims.h"
+#include "judge/analysis/timing.h"
+#include "judge/analysis/workload/writes.h"
+#include "record/reader/history.h"
+#include "lib/window.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct split_resource {
+	int level;		 /* -1 if no role was sampled */
+	struct windows must;	 /* the certain overlaps */
+	int64_t must_ns, may_ns; /* total length of the certain and of the possible overlaps */
+	int64_t outlived_ns;  /* overlap after the heal; HISTORY_NONE if no partition was healed */
+	int same_epoch;	      /* two nodes led in the same epoch: 0, 1, or -1 without epochs */
+	int64_t reused_epoch; /* in which two nodes led one after the other, or HISTORY_NONE */
+	int reused_by[2];     /* those two nodes */
+	int *nodes;	      /* the nodes of the certain overlaps */
+	size_t n_nodes;
+};
+
+struct split {
+	int level;		  /* -1 if no role was sampled */
+	struct split_resource *v; /* by resource */
+};
+
+/* With @worst_case, a node counts as claiming during each sampling gap that is not tolerated. */
+void split__compute(const struct history *h, const struct timing *t, const struct claims *claims,
+		    const struct writes *w, bool worst_case, struct split *ret);
+void split__free(struct split *s, size_t n_resources);
+
+#endif

@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* probes.h: the results of health probes. Role probes are analyzed in leadership/. */
+#ifndef CHAOS_ANALYSIS_PROBES_H
+#define CHAOS_ANALYSIS_PROBES_H
+
+#include "record/reader/history.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct probe_totals {
+	int64_t samples, failures;
+	int64_t consecutive; /* the most consecutive failures at one node */
+	bool failed;
+	bool pending;	   /* some node has neither passed nor failed */
+	const char *error; /* of the last failure */
+};
+
+struct probe_totals probes__totals(const struct history *h, size_t probe);
+/* Returns the member "probes" of summary.json (new reference). */
+json_t *probes__json(const struct history *h);
+
+#endif

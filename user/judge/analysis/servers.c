@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * servers.c: a server has crashed if it exited on its own, by a signal or with a non-zero status.
+ */
+#include "judge/analysis/servers.h"
+#include "judge/analysis/format.h"
+#include "record/reader/history.h"
+
+#include <string.h>
+
+bool servers__crashed(const struct history_node_event *e)
+{
+	return !strcmp(e->event, "server_exit") && !e->fault &&
+	       strcmp(e->status, "exit status 0") != 0;
+}
+
+/* Older records have only "node" events, also for commands that prepared the lab and ended. */
+static bool may_have_crashed(const struct history *h)
+{
+	for (size_t i = 0; h->no_server_exits && i < h->n_node_events; i++) {
+		const struct history_node_event *e = &h->node_events[i];
+
+		if (!strcmp(e->event, "exited") && e->status && strcmp(e->status, "exit status 0"))
+			return true;
+	}
+	return false;
+}
+
+json_t *servers__json(const struct history *h)
+{
+	json_t *exits = json_array();
+	int64_t crashed = h->n_node_events && !may_have_crashed(h) ? 0 : HISTORY_NONE;
+
+	for (size_t i = 0; i < h->n_node_events; i++) {
+		const struct history_node_event *e = &h->node_events[i];
+
+		if (strcmp(e->event, "server_exit") != 0)
+			continue;
+		if (crashed != HISTORY_NONE)
+			crashed += servers__crashed(e);
+		json_array_append_new(
+			exits,
+			json_pack("{s:s,s:o,s:o,s:o,s:o}", "node", history__node(h, e->node),
+				  "command", json_utf8(e->command), "status", json_utf8(e->status),
+				  "at_s", json_seconds(e->t_ns), "fault", json_utf8(e->fault)));
+	}
+	return json_pack("{s:o,s:o}", "crashed", json_count(crashed), "exits", exits);
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* servers.h: the servers of the lab that exited during the run. */
+#ifndef CHAOS_ANALYSIS_SERVERS_H
+#define CHAOS_ANALYSIS_SERVERS_H
+
+#include "record/reader/history.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+
+/* Returns whether a server exited on its own, by a signal or with a non-zero status. */
+bool servers__crashed(const struct history_node_event *e);
+/* Returns the member "servers" of summary.json (new reference). */
+json_t *servers__json(const struct history *h);
+
+#endif

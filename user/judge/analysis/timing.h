@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* timing.h: when faults were active, and which nodes could reach each other meanwhile. */
+#ifndef CHAOS_ANALYSIS_TIMING_H
+#define CHAOS_ANALYSIS_TIMING_H
+
+#include "record/reader/history.h"
+#include "lib/window.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+struct timing {
+	int64_t end_ns;			       /* end of the timeline; the final reads come later */
+	struct windows faults;		       /* when any fault was active */
+	int64_t first_fault_ns, last_clear_ns; /* start and end of @faults */
+	/*
+	 * The cut is the time in which a partition was active, or any fault if the run had no
+	 * partition. cut_ns is the start of its first window, and heal_ns is the end of its last
+	 * one (HISTORY_NONE if it never ended).
+	 */
+	bool partitioned;
+	struct windows cut;
+	int64_t cut_ns, heal_ns;
+	/*
+	 * A side is a set of nodes that no partition separated. In a run without a partition, each
+	 * node is a side of its own.
+	 */
+	int *side_of;	   /* by node */
+	char **side_names; /* the node names, separated by commas */
+	size_t *side_size;
+	size_t n_sides;
+};
+
+void timing__compute(const struct history *h, struct timing *ret);
+void timing__free(struct timing *t);
+
+#endif

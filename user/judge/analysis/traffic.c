@@ -1,0 +1,181 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* services.c: the services that the kernel counted traffic for, and sums of their counts. */
+#include "judge/analysis/traffic.h"
+#include "judge/analysis/format.h"
+#include "record/reader/history.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
+#include "lib/text.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+bool bins__same_service(const struct history_bins *a, const struct history_bins *b)
+{
+	return a->server == b->server && a->port == b->port && a->proto == b->proto;
+}
+
+double bins__sum(const struct history_bins *b, enum bins_count c)
+{
+	double sum = 0;
+
+	for (size_t i = 0; b->counts[c] && i < b->n; i++)
+		sum += (double)b->counts[c][i];
+	return sum;
+}
+
+void bins__add(const struct history_bins *b, enum bins_count c, int64_t width_ns, int64_t *to,
+	       size_t n)
+{
+	for (size_t i = 0; b->counts[c] && i < b->n; i++) {
+		int64_t t = bins__middle(b, i);
+
+		if (t >= 0 && (size_t)(t / width_ns) < n)
+			to[t / width_ns] += b->counts[c][i];
+	}
+}
+
+static int by_packets(const void *a, const void *b)
+{
+	const struct service_bins *x = a, *y = b;
+
+	return CMP(y->packets, x->packets) ?: CMP(x->first, y->first);
+}
+
+ORDER_BY(by_first, struct service_bins, first);
+
+size_t services__find(const struct history *h, enum bins_count extra, size_t max,
+		      struct service_bins **ret)
+{
+	struct service_bins *v = xcalloc(h->n_bins + 1, sizeof(*v));
+	size_t n = 0;
+
+	for (size_t i = 0; i < h->n_bins; i++) {
+		const struct history_bins *b = &h->bins[i];
+
+		if (!i || !bins__same_service(b, b - 1))
+			v[n++].first = i;
+		v[n - 1].last = i + 1;
+		v[n - 1].packets += bins__sum(b, BINS_PACKETS) + bins__sum(b, extra);
+	}
+	qsort(v, n, sizeof(*v), by_packets);
+	n = n < max ? n : max;
+	qsort(v, n, sizeof(*v), by_first);
+	*ret = v;
+	return n;
+}
+
+char *bins__service_name(const struct history *h, const struct history_bins *b)
+{
+	struct text t = {0};
+
+	text__add(&t, "%s", history__node(h, b->server));
+	if (b->port)
+		text__add(&t, ":%d", b->port);
+	if (b->proto == 17)
+		text__add(&t, "/udp");
+	else if (b->proto != 6)
+		text__add(&t, "/%d", b->proto);
+	return text__take(&t);
+}
+
+/* ---- traffic ---- */
+
+static json_t *mean_ms(double us, double n)
+{
+	return n > 0 ? json_real(us / n / 1000) : json_null();
+}
+
+static void listening(const struct history *h, const struct history_bins *b, json_t *o)
+{
+	const struct history_listen *longest = NULL;
+	int64_t over = HISTORY_NONE;
+
+	for (size_t i = 0; i < h->n_listens; i++) {
+		const struct history_listen *l = &h->listens[i];
+
+		if (l->node != b->server || l->port != b->port)
+			continue;
+		longest = !longest || l->queue > longest->queue ? l : longest;
+		over = l->overflows > over ? l->overflows : over;
+	}
+	json_object_set_new(o, "accept_queue_max",
+			    json_count(longest ? longest->queue : HISTORY_NONE));
+	json_object_set_new(o, "backlog", json_count(longest ? longest->backlog : HISTORY_NONE));
+	json_object_set_new(o, "overflows", json_count(over));
+}
+
+static json_t *service(const struct history *h, const struct service_bins *s)
+{
+	const struct history_bins *b = &h->bins[s->first];
+	_cleanup_free_ char *name = bins__service_name(h, b);
+	double sum[BINS_COUNT] = {0};
+	json_t *o = json_object();
+
+	for (size_t i = s->first; i < s->last; i++)
+		for (size_t c = 0; c < BINS_COUNT; c++)
+			sum[c] += bins__sum(&h->bins[i], c);
+	json_object_set_new(o, "service", json_utf8(name));
+	json_object_set_new(o, "node", json_utf8(history__node(h, b->server)));
+	json_object_set_new(o, "port", json_integer(b->port));
+	json_object_set_new(o, "proto",
+			    b->proto == 6    ? json_string("tcp")
+			    : b->proto == 17 ? json_string("udp")
+					     : json_integer(b->proto));
+	/* the counts for these are sums of latencies, so only their means are useful */
+	for (size_t c = 0; c <= BINS_DROPPED; c++)
+		json_object_set_new(o, history_bins_names[c],
+				    json_integer((json_int_t)fmin(sum[c], 9e18)));
+	json_object_set_new(o, "connect_ms", mean_ms(sum[BINS_CONNECT_US], sum[BINS_CONNECT_N]));
+	json_object_set_new(o, "first_byte_ms",
+			    mean_ms(sum[BINS_FIRST_BYTE_US], sum[BINS_FIRST_BYTE_N]));
+	json_object_set_new(o, "rtt_ms", mean_ms(sum[BINS_RTT_US], sum[BINS_RTT_N]));
+	listening(h, b, o);
+	return o;
+}
+
+/* By node and reason. HISTORY_OTHER: the node is not known. */
+static int by_reason(const void *a, const void *b)
+{
+	const struct history_reason_count *x = a, *y = b;
+
+	return CMP(x->node, y->node) ?: strcmp(x->reason, y->reason);
+}
+
+static json_t *reasons(const struct history *h, const struct history_reason_count *of, size_t n_of)
+{
+	_cleanup_free_ struct history_reason_count *v = xcalloc(n_of + 1, sizeof(*v));
+	json_t *a = json_array();
+
+	if (n_of)
+		memcpy(v, of, n_of * sizeof(*v));
+	qsort(v, n_of, sizeof(*v), by_reason);
+	for (size_t i = 0, next; i < n_of; i = next) {
+		double n = 0;
+
+		for (next = i; next < n_of && !by_reason(&v[i], &v[next]); next++)
+			n += (double)v[next].packets;
+		json_array_append_new(a, json_pack("{s:o,s:o,s:I}", "node",
+						   v[i].node < 0
+							   ? json_null()
+							   : json_utf8(history__node(h, v[i].node)),
+						   "reason", json_utf8(v[i].reason), "packets",
+						   (json_int_t)fmin(n, 9e18)));
+	}
+	return a;
+}
+
+json_t *traffic__json(const struct history *h)
+{
+	_cleanup_free_ struct service_bins *v = NULL;
+	size_t n = services__find(h, BINS_SYN, SIZE_MAX, &v);
+	json_t *services = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(services, service(h, &v[i]));
+	return json_pack("{s:o,s:o,s:o}", "services", services, "drops",
+			 reasons(h, h->drops, h->n_drops), "resets",
+			 reasons(h, h->resets, h->n_resets));
+}

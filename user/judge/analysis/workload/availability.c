@@ -1,0 +1,270 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * availability.c: service and leadership around the cut and the heal.
+ *
+ *   longest gap     for each side: the longest time between two acknowledged writes of its
+ *                   clients that overlaps the cut. If there is no earlier or later one, the gap
+ *                   begins at the first cut or ends with the run. Without a fault: over the
+ *                   whole run, from the first acknowledgement on
+ *   t_stepdown      from the cut to the possible end of the claim that existed at the cut
+ *   t_elect         from the cut to the certain beginning of the next claim by another node or
+ *                   in another epoch
+ *   heal tail       the longest of these: from the heal to the possible end of the claim that
+ *                   existed at the cut; from the heal to the first acknowledgement, on the
+ *                   slowest side that gets acknowledgements again
+ *   replicas equal  from the heal to the first final reads that agree; known only if earlier
+ *                   ones differed
+ */
+#include "judge/analysis/workload/availability.h"
+#include "judge/analysis/intervals.h"
+#include "judge/analysis/workload/writes.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
+
+#include <stdlib.h>
+
+static int64_t max_ns(int64_t a, int64_t b)
+{
+	return a > b ? a : b; /* NONE is the lowest value */
+}
+
+/* ---- gaps ---- */
+
+static bool overlaps_cut(const struct timing *t, int64_t from, int64_t to)
+{
+	size_t i = windows__after(&t->cut, from);
+
+	if (!t->cut.n)
+		return from != HISTORY_NONE;
+	return i < t->cut.n && t->cut.v[i].start_ns < to;
+}
+
+/* The longest gaps, from the acknowledgements since @from_ns. */
+static void gaps(const struct history *h, const struct timing *t, int64_t from_ns, int64_t *ret)
+{
+	_cleanup_free_ int64_t *last = xcalloc(t->n_sides + 1, sizeof(*last));
+	_cleanup_free_ bool *clients = xcalloc(t->n_sides + 1, sizeof(*clients));
+
+	for (size_t w = 0; w < h->n_workloads; w++)
+		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
+			clients[t->side_of[h->workloads[w].nodes.v[i]]] = true;
+	for (size_t s = 0; s < t->n_sides; s++) {
+		ret[s] = HISTORY_NONE;
+		/* without an earlier acknowledgement, the first gap begins at the cut */
+		last[s] = t->cut.n ? t->cut.v[0].start_ns : HISTORY_NONE;
+	}
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op op = history__op(h, i), *o = &op;
+		int s = t->side_of[o->node];
+
+		if (o->kind == OP_READ || o->outcome != OP_OK || o->return_ns < from_ns ||
+		    o->return_ns > t->end_ns)
+			continue;
+		if (overlaps_cut(t, last[s], o->return_ns))
+			ret[s] = max_ns(ret[s], o->return_ns - last[s]);
+		last[s] = o->return_ns;
+	}
+	for (size_t s = 0; s < t->n_sides; s++) {
+		if (overlaps_cut(t, last[s], t->end_ns))
+			ret[s] = max_ns(ret[s], t->end_ns - last[s]);
+		if (!clients[s])
+			ret[s] = HISTORY_NONE;
+	}
+}
+
+void availability__gaps(const struct history *h, const struct timing *t, const struct window *w,
+			int64_t *ret)
+{
+	struct window only = *w;
+	struct timing part = *t;
+
+	if (w->start_ns >= w->end_ns) {
+		for (size_t i = 0; i < t->n_sides; i++)
+			ret[i] = HISTORY_NONE;
+		return;
+	}
+	part.cut = (struct windows){&only, 1};
+	part.end_ns = w->end_ns;
+	gaps(h, &part, w->start_ns, ret);
+}
+
+/* ---- claims around the cut ---- */
+
+/* The claim at instant @at_ns: a certain one, else a possible one. */
+static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
+{
+	const struct claim *possible = NULL;
+
+	for (size_t i = 0; i < c->n; i++) {
+		const struct claim *x = &c->v[i];
+
+		if (x->inner.start_ns <= at_ns && at_ns <= x->inner.end_ns)
+			return x;
+		if (!possible && x->outer.start_ns <= at_ns && at_ns <= x->outer.end_ns)
+			possible = x;
+	}
+	return possible;
+}
+
+/*
+ * The end of the claim. It includes times without samples if the claim goes on after them. NONE if
+ * it lasts to the end of the record.
+ */
+static int64_t end_of(const struct claims *c, const struct claim *x)
+{
+	while (x->end == CLAIM_GAP && x + 1 < c->v + c->n && x[1].node == x->node)
+		x++;
+	return x->end == CLAIM_DENIED || x->end == CLAIM_EPOCH ? x->outer.end_ns : HISTORY_NONE;
+}
+
+/*
+ * If the first valid sample of a node is after the cut and claims to lead, the node led already at
+ * the cut. Returns this claim.
+ */
+static const struct claim *first_seen(const struct history *h, const struct claims *c, size_t r,
+				      int64_t cut_ns)
+{
+	int node = -1;
+
+	for (size_t i = 0; i < h->n_roles; i++) {
+		const struct history_role *s = &h->roles[i];
+
+		if ((size_t)s->resource != r || s->node == node || s->role == ROLE_ERROR)
+			continue;
+		node = s->node;
+		if (s->claim && s->send_ns >= cut_ns)
+			return claim_at(c, s->recv_ns);
+	}
+	return NULL;
+}
+
+static void one_resource(const struct history *h, const struct timing *t, const struct claims *c,
+			 size_t r, struct failover *ret)
+{
+	const struct claim *old = claim_at(c, t->cut_ns), *next = NULL;
+	int64_t end;
+
+	old = old ? old : first_seen(h, c, r, t->cut_ns);
+	end = old ? end_of(c, old) : HISTORY_NONE;
+	if (old)
+		ret->old = old->node;
+	if (end != HISTORY_NONE && end >= t->cut_ns) {
+		ret->stepdown_ns = end - t->cut_ns;
+		if (t->heal_ns != HISTORY_NONE)
+			ret->old_end_ns = end - t->heal_ns;
+	}
+	for (size_t i = 0; i < c->n; i++) {
+		const struct claim *x = &c->v[i];
+		bool other = !old || x->node != old->node ||
+			     (x->epoch != HISTORY_NONE && x->epoch != old->epoch);
+
+		if (other && x->inner.start_ns > t->cut_ns &&
+		    (!next || x->inner.start_ns < next->inner.start_ns))
+			next = x;
+	}
+	if (next) {
+		ret->elect_ns = next->inner.start_ns - t->cut_ns;
+		ret->elected = next->node;
+		end = end_of(c, next);
+		if (end != HISTORY_NONE && t->heal_ns != HISTORY_NONE && end >= t->heal_ns)
+			ret->elected_end_ns = end - t->heal_ns;
+	}
+}
+
+/* ---- after the heal ---- */
+
+static void first_acks(const struct history *h, const struct timing *t, struct availability *a)
+{
+	_cleanup_free_ bool *seen = xcalloc(t->n_sides + 1, sizeof(*seen));
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op op = history__op(h, i), *o = &op;
+		int s = t->side_of[o->node];
+
+		if (o->kind == OP_READ || o->outcome != OP_OK || o->return_ns < t->heal_ns ||
+		    seen[s])
+			continue;
+		seen[s] = true;
+		a->first_ack_everywhere_ns =
+			max_ns(a->first_ack_everywhere_ns, o->return_ns - t->heal_ns);
+	}
+}
+
+/*
+ * The attempts of a workload are next to each other in the record. The nodes of each attempt are
+ * compared with its first node.
+ */
+static int64_t equal_at(const struct history *h, int workload)
+{
+	const struct history_final *first = NULL;
+	int64_t differed_ns = HISTORY_NONE, last_ns = HISTORY_NONE;
+	bool agree = true;
+
+	for (size_t i = 0; i < h->n_finals; i++) {
+		const struct history_final *f = &h->finals[i];
+
+		if (f->workload != workload)
+			continue;
+		if (first && first->attempt == f->attempt) {
+			agree &= finals__agree(first, f);
+			last_ns = f->t_ns;
+			continue;
+		}
+		if (first && agree)
+			break;
+		if (first)
+			differed_ns = last_ns;
+		first = f;
+		agree = f->ok;
+		last_ns = f->t_ns;
+	}
+	return agree && differed_ns != HISTORY_NONE ? last_ns : HISTORY_NONE;
+}
+
+static void after_heal(const struct history *h, const struct timing *t, struct availability *a)
+{
+	first_acks(h, t, a);
+	for (size_t w = 0; w < h->n_workloads; w++) {
+		int64_t at = equal_at(h, (int)w);
+
+		if (at != HISTORY_NONE)
+			a->replicas_equal_ns = max_ns(a->replicas_equal_ns, at - t->heal_ns);
+	}
+	if (a->old_end_after_heal_ns > 0)
+		a->heal_tail_ns = a->old_end_after_heal_ns;
+	a->heal_tail_ns = max_ns(a->heal_tail_ns, a->first_ack_everywhere_ns);
+	/* The claims were sampled, and the old one had ended before the heal. */
+	if (a->heal_tail_ns == HISTORY_NONE && a->old_end_after_heal_ns != HISTORY_NONE)
+		a->heal_tail_ns = 0;
+}
+
+void availability__compute(const struct history *h, const struct timing *t,
+			   const struct claims *claims, struct availability *ret)
+{
+	size_t n = h->n_resources;
+
+	ret->stepdown_ns = ret->elect_ns = ret->old_end_after_heal_ns = ret->heal_tail_ns =
+		ret->first_ack_everywhere_ns = ret->replicas_equal_ns = HISTORY_NONE;
+	ret->side_gap = xcalloc(t->n_sides + 1, sizeof(*ret->side_gap));
+	ret->failover = xcalloc(n + 1, sizeof(*ret->failover));
+	for (size_t i = 0; i < n; i++) {
+		struct failover *s = &ret->failover[i];
+
+		*s = (struct failover){-1,	     -1,	   HISTORY_NONE,
+				       HISTORY_NONE, HISTORY_NONE, HISTORY_NONE};
+		if (t->cut_ns != HISTORY_NONE)
+			one_resource(h, t, &claims[i], i, s);
+		ret->stepdown_ns = max_ns(ret->stepdown_ns, s->stepdown_ns);
+		ret->elect_ns = max_ns(ret->elect_ns, s->elect_ns);
+		ret->old_end_after_heal_ns = max_ns(ret->old_end_after_heal_ns, s->old_end_ns);
+	}
+	gaps(h, t, 0, ret->side_gap);
+	if (t->heal_ns != HISTORY_NONE)
+		after_heal(h, t, ret);
+}
+
+void availability__free(struct availability *a)
+{
+	free(a->side_gap);
+	free(a->failover);
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* availability.h: write availability and failover times around the cut and the heal. */
+#ifndef CHAOS_ANALYSIS_AVAILABILITY_H
+#define CHAOS_ANALYSIS_AVAILABILITY_H
+
+#include "judge/analysis/leadership/claims.h"
+#include "judge/analysis/timing.h"
+#include "record/reader/history.h"
+#include "lib/window.h"
+
+#include <stdint.h>
+
+struct failover {
+	int old, elected;		    /* the leader at the cut and the next leader, or -1 */
+	int64_t stepdown_ns, elect_ns;	    /* measured from the cut */
+	int64_t old_end_ns, elected_end_ns; /* from the heal until their claims ended */
+};
+
+struct availability {
+	int64_t *side_gap; /* longest gap by side; HISTORY_NONE for a side without clients */
+	struct failover *failover; /* by resource */
+	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_everywhere_ns,
+		replicas_equal_ns, heal_tail_ns;
+};
+
+void availability__compute(const struct history *h, const struct timing *t,
+			   const struct claims *claims, struct availability *ret);
+void availability__free(struct availability *a);
+/*
+ * Computes for each side the longest time in @w without an acknowledgement, or HISTORY_NONE if the
+ * side has no clients.
+ */
+void availability__gaps(const struct history *h, const struct timing *t, const struct window *w,
+			int64_t *ret);
+
+#endif

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * goodput.c: goodput and latencies.
+ *
+ * Goodput counts answered requests, and acknowledged writes that were not lost later. The baseline
+ * is its mean before the first fault. The recovery time begins when the last fault is cleared. It
+ * ends at the first of 5 consecutive windows of 500 ms that each reach 0.9 of the baseline. If the
+ * windows of the baseline vary more than that, the limit is the baseline minus two of their
+ * standard deviations (at 30 writes a second, many windows of a healthy system are below 0.9). The
+ * recovery is not known if the baseline is so low that a window could be empty by chance.
+ *
+ * Latencies are those of successful operations. They are exact order statistics (nearest rank);
+ * above a million operations they are exact within 0.4 % (lib/hist.h). Intended: from the time at
+ * which the operation was due, so it includes the wait for an earlier operation of the same client.
+ * Service: only the attempt that was answered.
+ */
+#include "judge/analysis/workload/goodput.h"
+#include "judge/analysis/arrivals.h"
+#include "judge/analysis/timing.h"
+#include "judge/analysis/workload/writes.h"
+#include "record/reader/history.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/hist.h"
+#include "lib/memory.h"
+#include "lib/window.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#define EXACT_MAX 1000000
+#define WINDOW_NS (500 * NS_PER_MS)
+#define WINDOWS_IN_A_ROW 5
+
+ORDER_VALUES(by_int, int64_t);
+
+/* Was it a write or request that counts, and when was it answered? */
+static bool is_good(const struct time_source *m, size_t i, int64_t *ret)
+{
+	const struct history_op o = history__op(m->h, i);
+
+	*ret = o.return_ns;
+	return o.kind != OP_READ && o.outcome == OP_OK && !m->writes->op_lost[i];
+}
+
+/* The count that a window must reach to be recovered. Not positive: not known. */
+static double enough(const struct arrivals *a, int64_t cut)
+{
+	int64_t windows = cut / WINDOW_NS;
+	int64_t start = cut - windows * WINDOW_NS;
+	double all = 0, squares = 0, mean, sd;
+
+	if (windows < 1)
+		return 0;
+	for (size_t i = arrivals__from(a, start); i < a->n && a->v[i].t_ns < cut;) {
+		int64_t k = (a->v[i].t_ns - start) / WINDOW_NS;
+		struct window w = {start + k * WINDOW_NS, start + (k + 1) * WINDOW_NS};
+		double x = (double)arrivals__count(a, w);
+
+		all += x;
+		squares += x * x;
+		i = arrivals__from(a, w.end_ns);
+	}
+	mean = all / (double)windows;
+	sd = sqrt(fmax(0, squares / (double)windows - mean * mean));
+	return fmin(0.9 * mean, mean - 2 * sd);
+}
+
+static int64_t recovery(const struct arrivals *a, int64_t heal, int64_t end, double need)
+{
+	int64_t row = 0, k = 0;
+
+	while (heal + (k + 1) * WINDOW_NS <= end) {
+		struct window w = {heal + k * WINDOW_NS, heal + (k + 1) * WINDOW_NS};
+		size_t next = arrivals__from(a, w.end_ns);
+
+		if ((double)arrivals__count(a, w) >= need) {
+			k++;
+			if (++row == WINDOWS_IN_A_ROW)
+				return (k - row) * WINDOW_NS;
+			continue;
+		}
+		row = 0;
+		if (next == a->n)
+			break;
+		/* go on with the next acknowledgement: empty windows are not enough */
+		k = (a->v[next].t_ns - heal) / WINDOW_NS;
+	}
+	return HISTORY_NONE;
+}
+
+int64_t goodput__recovery(const struct arrivals *a, const struct timing *t, bool *ret_known)
+{
+	int64_t heal = t->last_clear_ns;
+	double need;
+
+	*ret_known = false;
+	if (heal == HISTORY_NONE || heal >= t->end_ns)
+		return HISTORY_NONE;
+	need = enough(a, t->first_fault_ns);
+	*ret_known = need > 0;
+	return need > 0 ? recovery(a, heal, t->end_ns, need) : HISTORY_NONE;
+}
+
+/* The rate in the last fifth of the time from @start to @end. */
+static double per_s_at_end(const struct arrivals *a, int64_t start, int64_t end)
+{
+	return arrivals__per_s(a, (struct window){end - (end - start) / 5, end});
+}
+
+static void recover(const struct history *h, const struct timing *t, const struct writes *w,
+		    struct goodput *g)
+{
+	struct time_source good = {.n = h->n_ops, .at = is_good, .h = h, .writes = w};
+	_cleanup_(arrivals__free) struct arrivals a = {0};
+	int64_t cut = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
+	int64_t heal = t->last_clear_ns;
+	bool known;
+
+	arrivals__collect(&good, &a);
+	g->baseline_per_s = g->after_per_s = -1;
+	g->recovery_ns = HISTORY_NONE;
+	if (!w->attempted && !w->requests)
+		return;
+	g->baseline_per_s = arrivals__per_s(&a, (struct window){0, cut});
+	if (cut < t->end_ns && (heal == HISTORY_NONE || heal >= t->end_ns)) {
+		/* the run ended together with the fault: use what was measured until then */
+		g->after_per_s = per_s_at_end(&a, cut, t->end_ns);
+		return;
+	}
+	if (heal == HISTORY_NONE || heal >= t->end_ns)
+		return;
+	g->after_per_s = per_s_at_end(&a, heal, t->end_ns);
+	g->recovery_ns = goodput__recovery(&a, t, &known);
+}
+
+/* ---- latency ---- */
+
+static int64_t rank(const int64_t *v, size_t n, double p)
+{
+	size_t i = (size_t)ceil(p * (double)n);
+
+	return v[i ? i - 1 : 0];
+}
+
+static const struct quantiles none = {HISTORY_NONE, HISTORY_NONE, HISTORY_NONE, HISTORY_NONE,
+				      HISTORY_NONE};
+
+static struct quantiles of_values(int64_t *v, size_t n)
+{
+	if (!n)
+		return none;
+	qsort(v, n, sizeof(*v), by_int);
+	return (struct quantiles){
+		.p50 = rank(v, n, 0.5),
+		.p90 = rank(v, n, 0.9),
+		.p99 = rank(v, n, 0.99),
+		.p999 = rank(v, n, 0.999),
+		.max = v[n - 1],
+	};
+}
+
+static struct quantiles of_hist(const struct hist *h)
+{
+	if (!h || !h->n)
+		return none;
+	return (struct quantiles){
+		.p50 = hist__quantile(h, 0.5),
+		.p90 = hist__quantile(h, 0.9),
+		.p99 = hist__quantile(h, 0.99),
+		.p999 = hist__quantile(h, 0.999),
+		.max = h->max,
+	};
+}
+
+static void latency(const struct history *h, struct goodput *g)
+{
+	const bool exact = h->n_ops <= EXACT_MAX; /* to sort more would take too long */
+	_cleanup_free_ int64_t *response = xcalloc(exact ? h->n_ops + 1 : 1, sizeof(*response));
+	_cleanup_free_ int64_t *service = xcalloc(exact ? h->n_ops + 1 : 1, sizeof(*service));
+	_cleanup_free_ struct hist *hists = xcalloc(2, sizeof(*hists)); /* instead of these */
+	size_t n = 0;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.outcome != OP_OK)
+			continue;
+		if (exact) {
+			response[n] = o.return_ns - o.intended_ns;
+			service[n++] = o.service_ns;
+		} else {
+			hist__add(&hists[0], o.return_ns - o.intended_ns);
+			hist__add(&hists[1], o.service_ns);
+		}
+	}
+	g->response = exact ? of_values(response, n) : of_hist(&hists[0]);
+	g->service = exact ? of_values(service, n) : of_hist(&hists[1]);
+	g->lateness = of_hist(h->lateness);
+}
+
+void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
+		      struct goodput *ret)
+{
+	recover(h, t, w, ret);
+	latency(h, ret);
+}

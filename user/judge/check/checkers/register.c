@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * register.c: checks a register in which every value is written once (Gibbons and Korach, "Testing
+ * shared memories", 1997).
+ *
+ * A write and the reads of its value are a cluster. f is the time when its first operation
+ * completes, s the time when its last operation is invoked. If A.f < B.s, an operation of A
+ * completed before one of B was invoked: then all of cluster A must come before B. A register is
+ * linearizable if every value was read only after its write was invoked, and if no two clusters
+ * must each come before the other. Longer cycles always contain such a pair.
+ *
+ * The zone of a cluster is [f, s] (forward) if f < s, else [s, f] (backward). Two clusters must
+ * each come before the other if both zones are forward and overlap, or if a forward zone contains a
+ * backward one. The initial value, NIL, counts as written at T_BEGIN.
+ */
+#include "judge/check/check.h"
+#include "judge/check/checkers/checker.h"
+#include "judge/check/checkers/key_result.h"
+#include "judge/check/checkers/ops.h"
+#include "lib/bound.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
+
+#include <stdlib.h>
+
+struct zone {
+	int64_t f, s;
+	size_t f_op, write; /* write is NONE for the initial value */
+	const size_t *ops;  /* all of the cluster, by invocation */
+	size_t n;
+};
+
+struct zones {
+	struct zone *v;
+	size_t n;
+};
+
+static void cleanup_zones(struct zones *z)
+{
+	free(z->v);
+}
+
+static void stretch(struct zone *z, const struct check_op *ops, size_t i)
+{
+	if (ops[i].complete_ns < z->f || (z->f_op == NO_OP && z->f == T_INF)) {
+		z->f = ops[i].complete_ns;
+		z->f_op = i;
+	}
+	if (ops[i].invoke_ns > z->s)
+		z->s = ops[i].invoke_ns;
+}
+
+/* Report a read of a value that nobody wrote, or that was written later. */
+static void odd_read(const struct check_op *ops, const struct zone *z, size_t read,
+		     struct key_result *ret)
+{
+	size_t core[] = {read, z->write};
+
+	if (z->write == NO_OP)
+		key_result__add(ret, ops[read].complete_ns, core, 1);
+	else if (op__before(&ops[read], &ops[z->write]))
+		key_result__add(ret, ops[read].complete_ns, core, 2);
+}
+
+/*
+ * Make the cluster of the operations order[0..n). False: ignore it, since it is only a write
+ * without an answer that nobody read.
+ */
+static bool cluster(const struct check_op *ops, const size_t *order, size_t n, struct zone *ret,
+		    struct key_result *f)
+{
+	struct zone z = {.f = T_INF, .s = INT64_MIN, .f_op = NO_OP, .write = NO_OP};
+	bool initial = ops[order[0]].value == CHECK_NIL, read = false;
+
+	z.ops = order;
+	z.n = n;
+	if (initial)
+		z.f = T_BEGIN;
+	for (size_t i = 0; i < n; i++) {
+		if (ops[order[i]].kind == CHECK_WRITE)
+			z.write = order[i];
+		else
+			read = true;
+		stretch(&z, ops, order[i]);
+	}
+	for (size_t i = 0; i < n && !initial; i++)
+		if (ops[order[i]].kind == CHECK_READ)
+			odd_read(ops, &z, order[i], f);
+	*ret = z;
+	return read || (z.write != NO_OP && ops[z.write].complete_ns != T_INF);
+}
+
+static size_t add_op(size_t *core, size_t n, size_t op)
+{
+	for (size_t i = 0; i < n; i++)
+		if (core[i] == op)
+			return n;
+	if (op != NO_OP)
+		core[n++] = op;
+	return n;
+}
+
+/* The first of @z that was invoked after @t; there is one. */
+static size_t first_after(const struct check_op *ops, const struct zone *z, int64_t t)
+{
+	size_t at = LOWER_BOUND(z->n - 1, i, ops[z->ops[i]].invoke_ns <= t);
+
+	return z->ops[at];
+}
+
+static void clash(const struct check_op *ops, const struct zone *a, const struct zone *b,
+		  struct key_result *ret)
+{
+	const size_t all[] = {a->write, a->f_op, first_after(ops, a, b->f),
+			      b->write, b->f_op, first_after(ops, b, a->f)};
+	int64_t at = INT64_MIN;
+	size_t core[6], n = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(all); i++)
+		n = add_op(core, n, all[i]);
+	for (size_t i = 0; i < n; i++) {
+		int64_t t = ops[core[i]].complete_ns;
+
+		at = t != T_INF && t > at ? t : at;
+	}
+	key_result__add(ret, at, core, n);
+}
+
+ORDER_BY(by_f, struct zone, f, s);
+
+/* The last forward zone whose f is below @t, or NULL. */
+static const struct zone *last_below(const struct zones *forward, int64_t t)
+{
+	size_t at = LOWER_BOUND(forward->n, i, forward->v[i].f < t);
+
+	return at ? &forward->v[at - 1] : NULL;
+}
+
+static void compare(const struct check_op *ops, struct zones *forward, const struct zones *backward,
+		    struct key_result *ret)
+{
+	/* One stale read makes one wide zone that overlaps many others. Count it once. */
+	const struct zone *widest = NULL, *counted = NULL;
+
+	if (forward->n)
+		qsort(forward->v, forward->n, sizeof(*forward->v), by_f);
+	for (size_t i = 0; i < forward->n; i++) {
+		const struct zone *z = &forward->v[i];
+
+		if (widest && z->f < widest->s) {
+			clash(ops, widest, z, ret);
+			ret->count -= widest == counted;
+			counted = widest;
+		}
+		if (!widest || z->s > widest->s)
+			widest = z;
+	}
+	/* If no forward zones overlap, only the last one that begins before @z can contain it. */
+	for (size_t i = 0; i < backward->n; i++) {
+		const struct zone *z = &backward->v[i], *in = last_below(forward, z->s);
+
+		if (in && z->f < in->s) {
+			clash(ops, in, z, ret);
+			ret->count -= in == counted;
+			counted = in;
+		}
+	}
+}
+
+static bool written_twice(const struct check_op *ops, const size_t *order, size_t n)
+{
+	const struct check_op *last = NULL; /* write */
+
+	for (size_t i = 0; i < n; i++) {
+		const struct check_op *o = &ops[order[i]];
+
+		if (o->kind == CHECK_WRITE && last && last->value == o->value)
+			return true;
+		last = o->kind == CHECK_WRITE ? o : last;
+	}
+	return false;
+}
+
+void register__check(const struct check_op *ops, size_t n, const struct check_limits *l,
+		     struct key_result *ret)
+{
+	_cleanup_(cleanup_zones) struct zones forward = {0}, backward = {0};
+	size_t len;
+	_cleanup_free_ size_t *order = ops__sorted(ops, n, NULL, ops__by_value, &len);
+
+	if (written_twice(ops, order, n))
+		return search__check(CHECKER_CAS, ops, n, l, ret);
+	forward.v = xcalloc(n + 1, sizeof(*forward.v));
+	backward.v = xcalloc(n + 1, sizeof(*backward.v));
+	for (size_t i = 0; i < n; i += len) {
+		struct zone z;
+
+		len = ops__same_value(ops, order + i, n - i);
+		if (!cluster(ops, order + i, len, &z, ret))
+			continue;
+		if (z.f < z.s)
+			forward.v[forward.n++] = z;
+		else
+			backward.v[backward.n++] = z;
+	}
+	compare(ops, &forward, &backward, ret);
+}

@@ -1,0 +1,474 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * describe.c: describes a violation in one sentence, from the operations that show it. Frequent
+ * forms have a sentence of their own; for all others, the operations are listed.
+ */
+#include "judge/check/describe.h"
+#include "judge/check/checkers/ops.h"
+#include "lib/clock.h"
+#include "lib/text.h"
+
+#include <inttypes.h>
+#include <stdarg.h>
+#include <string.h>
+
+struct telling {
+	struct text *out;
+	enum checker c;
+	const struct check_op *ops; /* of the key */
+	size_t n;
+	const size_t *witness; /* by invocation */
+	size_t n_witness;
+	const struct check_names *names;
+};
+
+#define TOLD_MAX 8 /* more operations are only counted */
+
+/* ---- pieces ---- */
+
+static void put_client(const struct telling *t, const struct check_op *o)
+{
+	if (t->names && t->names->process)
+		text__add(t->out, "%s", t->names->process(t->names->ctx, o->process));
+	else
+		text__add(t->out, "c%d", o->process);
+}
+
+static void put_key(const struct telling *t, const struct check_op *o)
+{
+	if (t->names && t->names->key)
+		text__add(t->out, "%s", t->names->key(t->names->ctx, o->key));
+	else
+		text__add(t->out, "key %u", o->key);
+}
+
+static void put_value(const struct telling *t, int64_t v)
+{
+	const char *name = t->names && t->names->value ? t->names->value(t->names->ctx, v) : NULL;
+
+	if (name)
+		text__add(t->out, "%s", name);
+	else if (v == CHECK_NIL)
+		text__add(t->out, "nothing");
+	else
+		text__add(t->out, "%" PRId64, v);
+}
+
+static void put_op(const struct telling *t, const struct check_op *o);
+
+/*
+ * Write a part of the sentence. @fmt may have, for an operation: %c its client, %k its key, %t its
+ * time, %o all of it; for a number: %v as a value, %d as it is, %s as a time in seconds.
+ */
+static void tell(const struct telling *t, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	for (const char *mark; (mark = strchr(fmt, '%')); fmt = mark + 2) {
+		const struct check_op *o =
+			strchr("ckto", mark[1]) ? va_arg(ap, const void *) : NULL;
+		int64_t n = o ? 0 : va_arg(ap, int64_t);
+
+		text__put(t->out, fmt, (size_t)(mark - fmt));
+		if (mark[1] == 'c')
+			put_client(t, o);
+		else if (mark[1] == 'k')
+			put_key(t, o);
+		else if (mark[1] == 'o')
+			put_op(t, o);
+		else if (mark[1] == 'v')
+			put_value(t, n);
+		else if (mark[1] == 'd')
+			text__add(t->out, "%" PRId64, n);
+		else if (mark[1] == 's')
+			text__add(t->out, "%.3f s", (double)n / NS_PER_S);
+		else
+			tell(t, "%s", o->complete_ns == T_INF ? o->invoke_ns : o->complete_ns);
+	}
+	va_end(ap);
+	text__add(t->out, "%s", fmt);
+}
+
+static void put_op(const struct telling *t, const struct check_op *o)
+{
+	static const char *const forms[] = {
+		[CHECK_READ] = "%c read %v",
+		[CHECK_WRITE] = "%c wrote %v",
+		[CHECK_PUSH] = "%c pushed %v",
+		[CHECK_POP] = "%c popped %v",
+		[CHECK_ACQUIRE] = "%c acquired it (%d)",
+		[CHECK_RELEASE] = "%c released it (%d)",
+		[CHECK_EXPIRE] = "%c's hold (%d) ran out",
+	};
+
+	if (o->kind == CHECK_CAS)
+		tell(t, "%c changed %v to %v", o, o->arg, o->value);
+	else if (o->kind == CHECK_CAS_MISMATCH)
+		tell(t, "%c was told that the value was not %v", o, o->arg);
+	else if (o->kind == CHECK_ADD)
+		tell(t, "%c added %v", o, t->c == CHECKER_COUNTER ? o->arg : o->value);
+	else if (o->kind == CHECK_CONTAINS)
+		tell(t, o->arg ? "%c found %v" : "%c did not find %v", o, o->value);
+	else
+		tell(t, forms[o->kind], o, o->value);
+	if (o->kind == CHECK_ADD && t->c == CHECKER_COUNTER && o->value != CHECK_NIL)
+		tell(t, " and was told %d", o->value);
+	tell(t, o->complete_ns == T_INF ? " at %t (no answer)" : " at %t", o);
+}
+
+static const struct check_op *nth(const struct telling *t, size_t i)
+{
+	return &t->ops[t->witness[i]];
+}
+
+/* The operation of @kind in the witness that completed last; NULL: none. */
+static const struct check_op *last_of(const struct telling *t, enum check_kind kind)
+{
+	const struct check_op *last = NULL;
+
+	for (size_t i = 0; i < t->n_witness; i++) {
+		const struct check_op *o = nth(t, i);
+
+		if (o->kind == kind && o->complete_ns != T_INF &&
+		    (!last || o->complete_ns > last->complete_ns))
+			last = o;
+	}
+	return last;
+}
+
+static bool sets(const struct check_op *o, int64_t v)
+{
+	return (o->kind == CHECK_WRITE || o->kind == CHECK_CAS || o->kind == CHECK_PUSH ||
+		o->kind == CHECK_ADD) &&
+	       o->value == v;
+}
+
+/* The first operation that set the value @v; NULL: none. */
+static const struct check_op *maker(const struct telling *t, int64_t v)
+{
+	const struct check_op *first = NULL;
+
+	for (size_t i = 0; i < t->n; i++)
+		if (sets(&t->ops[i], v) && (!first || t->ops[i].invoke_ns < first->invoke_ns))
+			first = &t->ops[i];
+	return first;
+}
+
+static void read_returned(const struct telling *t, const struct check_op *r)
+{
+	tell(t, "read of %k by %c at %t returned %v", r, r, r, r->value);
+}
+
+/* ---- register, cas ---- */
+
+/* An operation before @r that shows another value: an acknowledged write, or else a read. */
+static const struct check_op *known_before(const struct telling *t, const struct check_op *r)
+{
+	const struct check_op *best = NULL;
+
+	for (size_t i = 0; i < t->n_witness; i++) {
+		const struct check_op *o = nth(t, i);
+
+		if (o->value == r->value || !op__before(o, r))
+			continue;
+		if (!best || (best->kind == CHECK_READ && o->kind != CHECK_READ) ||
+		    (best->kind == o->kind && o->complete_ns > best->complete_ns))
+			best = o;
+	}
+	return best;
+}
+
+/* Did all operations that set @v complete before @o was invoked? */
+static bool all_before(const struct telling *t, int64_t v, const struct check_op *o)
+{
+	for (size_t i = 0; i < t->n; i++)
+		if (sets(&t->ops[i], v) && !op__before(&t->ops[i], o))
+			return false;
+	return true;
+}
+
+static bool two_swaps(const struct telling *t)
+{
+	const struct check_op *a = NULL;
+
+	for (size_t i = 0; i < t->n_witness; i++) {
+		const struct check_op *b = nth(t, i);
+
+		if (b->kind != CHECK_CAS || b->complete_ns == T_INF)
+			continue;
+		if (!a || a->arg != b->arg) {
+			a = b;
+			continue;
+		}
+		tell(t,
+		     "two compare-and-sets of %k from %v succeeded, although it had this value only once: %o, %o",
+		     a, a->arg, a, b);
+		return true;
+	}
+	return false;
+}
+
+static bool stale(const struct telling *t)
+{
+	const struct check_op *r = last_of(t, CHECK_READ), *other, *made;
+
+	if (!r)
+		return false;
+	made = maker(t, r->value);
+	other = known_before(t, r);
+	if (r->value != CHECK_NIL && (!made || op__before(r, made))) {
+		read_returned(t, r);
+		if (made)
+			tell(t, ", which was not written before %s", made->invoke_ns);
+		else
+			tell(t, ", which nothing had written");
+		return true;
+	}
+	if (!other)
+		return false;
+	read_returned(t, r);
+	if (other->kind == CHECK_READ)
+		tell(t, ", but %v had been read by %c at %t", other->value, other, other);
+	else
+		tell(t, ", but %v had been acknowledged at %t", other->value, other);
+	if (r->value != CHECK_NIL)
+		tell(t,
+		     all_before(t, r->value, other) ? " and nothing wrote %v after it"
+						    : " and nothing wrote %v again in between",
+		     r->value);
+	return true;
+}
+
+/* ---- counter ---- */
+
+/* Two operations returned the value of the counter, and the second value is too low. */
+static bool went_back(const struct telling *t)
+{
+	const struct check_op *a = nth(t, 0), *b;
+
+	if (t->n_witness != 2)
+		return false;
+	b = nth(t, 1);
+	if (!op__before(a, b) || a->value == CHECK_NIL || b->value == CHECK_NIL)
+		return false;
+	tell(t, "%k went back: %o, then %o", a, a, b);
+	return true;
+}
+
+/*
+ * One read has a value that does not fit the number of adds: it is lower than the number that had
+ * been acknowledged before, or higher than the number that had begun (an add took effect several
+ * times).
+ */
+static bool miscounted(const struct telling *t)
+{
+	const struct check_op *r = NULL;
+	int64_t adds = 0, before = 0, begun = 0;
+
+	for (size_t i = 0; i < t->n_witness; i++) {
+		const struct check_op *o = nth(t, i);
+
+		adds += o->kind == CHECK_ADD;
+		if (o->kind == CHECK_READ && r)
+			return false;
+		r = o->kind == CHECK_READ ? o : r;
+	}
+	if (!r)
+		return false;
+	for (size_t i = 0; i < t->n; i++) {
+		before += t->ops[i].kind == CHECK_ADD && op__before(&t->ops[i], r);
+		begun += t->ops[i].kind == CHECK_ADD && !op__before(r, &t->ops[i]);
+	}
+	if (before > r->value && adds) {
+		read_returned(t, r);
+		tell(t, ", but %d adds had been acknowledged before it began", before);
+		return true;
+	}
+	if (r->value == CHECK_NIL || r->value <= begun)
+		return false;
+	read_returned(t, r);
+	tell(t,
+	     begun == 1 ? ", but only %d add had begun when it ended"
+			: ", but only %d adds had begun when it ended",
+	     begun);
+	return true;
+}
+
+/* ---- queue ---- */
+
+static bool of_queue(const struct telling *t)
+{
+	const struct check_op *pushes[2] = {NULL}, *pops[2] = {NULL}, *empty = NULL, *o;
+	size_t n_pushes = 0, n_pops = 0;
+
+	for (size_t i = 0; i < t->n_witness; i++) {
+		o = nth(t, i);
+		if (o->complete_ns == T_INF)
+			return false;
+		if (o->kind == CHECK_PUSH && n_pushes++ < 2)
+			pushes[n_pushes - 1] = o;
+		else if (o->kind == CHECK_POP && o->value == CHECK_NIL)
+			empty = o;
+		else if (o->kind == CHECK_POP && n_pops++ < 2)
+			pops[n_pops - 1] = o;
+	}
+	if (n_pops == 2 && !n_pushes && pops[0]->value == pops[1]->value)
+		tell(t, "%v came out twice: %o, %o", pops[0]->value, pops[0], pops[1]);
+	else if (n_pops == 1 && n_pushes <= 1 && !empty)
+		tell(t, n_pushes ? "%o, before it was pushed" : "%o, which nobody had pushed",
+		     pops[0]);
+	else if (n_pushes == 1 && !n_pops && empty)
+		tell(t, "%v was lost: %o, nobody popped it, and %o", pushes[0]->value, pushes[0],
+		     empty);
+	else if (n_pushes == 1 && n_pops == 1 && empty)
+		tell(t, "%o, though %v was in the queue: %o, %o", empty, pushes[0]->value,
+		     pushes[0], pops[0]);
+	else if (n_pushes == 2 && n_pops == 2 && !empty)
+		tell(t, "out of order: %o and %o, but %o, and %o", pushes[0], pushes[1], pops[0],
+		     pops[1]);
+	else if (n_pushes == 2 && n_pops && !empty)
+		tell(t, "out of order: %o and %o, but %o, and nobody popped %v", pushes[0],
+		     pushes[1], pops[0], pushes[0]->value);
+	else
+		return false;
+	return true;
+}
+
+/* ---- the others ---- */
+
+static bool of_set(const struct telling *t)
+{
+	const struct check_op *r = last_of(t, CHECK_CONTAINS), *add = last_of(t, CHECK_ADD);
+
+	if (!r)
+		return false;
+	tell(t, "%o in %k", r, r);
+	if (!r->arg && add)
+		tell(t, ", but its add had been acknowledged at %t", add);
+	else if (!r->arg)
+		tell(t, ", but it had been found before: %o", nth(t, 0));
+	else
+		tell(t, t->n_witness > 1 ? ", before it was added" : ", which nobody had added");
+	return true;
+}
+
+/* Only the release of a second hold is known, and it was during the first hold. */
+static bool released_meanwhile(const struct telling *t, const struct check_op *acquire)
+{
+	const struct check_op *own = NULL, *other = NULL;
+
+	for (size_t i = 0; i < t->n_witness; i++) {
+		const struct check_op *o = nth(t, i);
+
+		if (o->kind != CHECK_RELEASE && o->kind != CHECK_EXPIRE)
+			continue;
+		if (o->value == acquire->value)
+			own = o;
+		else
+			other = o;
+	}
+	if (!own || !other || other->kind != CHECK_RELEASE || other->complete_ns == T_INF)
+		return false;
+	tell(t, "two clients held %k at the same time: %o, while %c had it (%d) from %s to %s",
+	     acquire, other, acquire, acquire->value, acquire->complete_ns, own->invoke_ns);
+	return true;
+}
+
+static bool of_lock(const struct telling *t)
+{
+	const struct check_op *a = NULL, *b = last_of(t, CHECK_ACQUIRE);
+
+	if (!b)
+		return false;
+	for (size_t i = 0; i < t->n_witness; i++)
+		if (nth(t, i)->kind == CHECK_ACQUIRE && nth(t, i) != b)
+			a = nth(t, i);
+	if (!a)
+		return released_meanwhile(t, b);
+	tell(t, "two clients held %k at the same time: %o and %o", a, a, b);
+	for (size_t i = 0; i < t->n_witness; i++) {
+		const struct check_op *o = nth(t, i);
+
+		if ((o->kind != CHECK_RELEASE && o->kind != CHECK_EXPIRE) || o->value != a->value)
+			continue;
+		tell(t,
+		     o->kind == CHECK_RELEASE ? ", but the first was not released before %s"
+					      : ", but the first did not expire before %s",
+		     o->invoke_ns);
+		return true;
+	}
+	tell(t, ", and the first was not released");
+	return true;
+}
+
+static bool of_tokens(const struct telling *t)
+{
+	const struct check_op *a, *b;
+	bool swapped;
+
+	if (t->n_witness != 2)
+		return false;
+	/* the lower token may have been sent first */
+	swapped = nth(t, 0)->value < nth(t, 1)->value;
+	a = nth(t, swapped);
+	b = nth(t, !swapped);
+	tell(t,
+	     t->c == CHECKER_FENCE
+		     ? "token %d was accepted from %c at %t after %d had been accepted from %c at %t"
+		     : "token %d was given to %c at %t after %d had been given to %c at %t",
+	     b->value, b, b, a->value, a, a);
+	return true;
+}
+
+static bool of_readers(const struct telling *t)
+{
+	if (t->n_witness != 2)
+		return false;
+	tell(t, "%k has different values in the final reads: %o, %o", nth(t, 0), nth(t, 0),
+	     nth(t, 1));
+	return true;
+}
+
+static bool swaps_or_stale(const struct telling *t)
+{
+	return two_swaps(t) || stale(t);
+}
+
+static bool of_counter(const struct telling *t)
+{
+	return miscounted(t) || went_back(t);
+}
+
+/* Write the sentence for a frequent violation. False: it is none, and nothing was written. */
+static bool (*const sentences[CHECKER_COUNT])(const struct telling *t) = {
+	[CHECKER_REGISTER] = stale,	[CHECKER_CAS] = swaps_or_stale,
+	[CHECKER_COUNTER] = of_counter, [CHECKER_QUEUE] = of_queue,
+	[CHECKER_FIFO] = of_queue,	[CHECKER_SET] = of_set,
+	[CHECKER_LOCK] = of_lock,	[CHECKER_TOKEN] = of_tokens,
+	[CHECKER_FENCE] = of_tokens,	[CHECKER_AGREE] = of_readers,
+};
+
+/* ---- the sentence ---- */
+
+static void one_by_one(const struct telling *t)
+{
+	size_t told = t->n_witness < TOLD_MAX ? t->n_witness : TOLD_MAX;
+
+	tell(t, "no order of the operations explains the answers about %k: ", nth(t, 0));
+	for (size_t i = 0; i < told; i++)
+		tell(t, i ? ", %o" : "%o", nth(t, i));
+	if (told < t->n_witness)
+		tell(t, ", and %d more", t->n_witness - told);
+}
+
+char *describe__violation(enum checker c, const struct check_op *ops, size_t n,
+			  const size_t *witness, size_t n_witness, const struct check_names *names)
+{
+	struct text text = {0};
+	const struct telling t = {&text, c, ops, n, witness, n_witness, names};
+
+	if (n_witness && !sentences[c](&t))
+		one_by_one(&t);
+	return text__take(&text);
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* describe.h: describes a violation in one sentence. */
+#ifndef CHAOS_CHECK_DESCRIBE_H
+#define CHAOS_CHECK_DESCRIBE_H
+
+#include "judge/check/check.h"
+
+#include <stddef.h>
+
+/* @witness are indexes into @ops, which are all of one key. The caller frees the result. */
+char *describe__violation(enum checker c, const struct check_op *ops, size_t n,
+			  const size_t *witness, size_t n_witness, const struct check_names *names);
+
+#endif

@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* judge.c: the path from a history to its summary: analyzers, checkers, verdict, findings. */
+#include "judge/judge.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/leadership/vrrp.h"
+#include "judge/analysis/workload/checks.h"
+#include "judge/verdict/findings.h"
+#include "judge/verdict/summary.h"
+#include "judge/verdict/verdict.h"
+#include "record/reader/history.h"
+#include "lib/cleanup.h"
+
+json_t *judge__summary(const struct history *h)
+{
+	_cleanup_(analysis__free) struct analysis a = {.h = h};
+	json_auto_t *doubts = NULL;
+	json_t *o;
+
+	analysis__run(h, &a);
+	o = summary__numbers(&a);
+	json_object_set_new(o, "checks", checks__json(h, a.claims));
+	json_object_set_new(o, "wire", vrrp__json(h));
+	doubts = verdict__decide(&a, o);
+	json_object_set_new(o, "findings",
+			    findings__build(&a, doubts, json_object_get(o, "checks")));
+	return o;
+}

@@ -1,0 +1,628 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* compare.c: compares each number of two groups of runs, and decides whether it has changed. */
+#include "judge/verdict/compare.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/timing.h"
+#include "judge/verdict/metrics.h"
+#include "record/reader/history.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
+#include "lib/rng.h"
+#include "lib/text.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- between runs ---- */
+
+double compare__rank_test(const double *a, size_t n, const double *b, size_t m)
+{
+	double v[2 * COMPARE_RUNS_MAX], rank[2 * COMPARE_RUNS_MAX], seen = 0, middle;
+	size_t all = n + m;
+	uint64_t total = 0, as_far = 0;
+
+	for (size_t i = 0; i < all; i++)
+		v[i] = i < n ? a[i] : b[i - n];
+	for (size_t i = 0; i < all; i++) {
+		double below = 0, same = 0;
+
+		for (size_t k = 0; k < all; k++) {
+			below += v[k] < v[i];
+			same += v[k] == v[i];
+		}
+		rank[i] = below + (same + 1) / 2;
+		seen += i < n ? rank[i] : 0;
+	}
+	middle = (double)n * (double)(all + 1) / 2;
+	/* loop over all subsets of n elements, in the order of their bits (Gosper's hack) */
+	for (uint32_t set = (1U << n) - 1; set && set < 1U << all;) {
+		uint32_t low = set & -set, up = set + low;
+		double sum = 0;
+
+		for (size_t i = 0; i < all; i++)
+			sum += set >> i & 1 ? rank[i] : 0;
+		total++;
+		as_far += fabs(sum - middle) >= fabs(seen - middle) - 1e-9;
+		set = ((up ^ set) >> 2) / low | up;
+	}
+	return total ? (double)as_far / (double)total : 1;
+}
+
+/* ---- within a run ---- */
+
+#define DRAWS 400
+#define WITHIN 0.99
+#define BLOCKS_MAX 100
+#define BLOCK_NS NS_PER_S
+#define STRATA 3
+/* Latencies are counted in classes that are 2 % wide, from 1 us to 20 minutes. */
+#define CLASSES 1060
+#define CLASS_WIDTH 1.02
+
+enum stat { STAT_INTENDED, STAT_SERVICE, STAT_COUNT };
+
+struct what {
+	enum stat stat;
+	double quantile;
+	enum op_kind kind;
+	enum op_outcome outcome;
+	int only; /* the only phase that counts, or -1 */
+	bool per_s;
+};
+
+static bool find_statistic(const char *path, struct what *ret)
+{
+	static const struct {
+		const char *path;
+		struct what what;
+	} table[] = {
+		{"latency.intended_ms.p50", {STAT_INTENDED, 0.5, 0, OP_OK, -1, false}},
+		{"latency.intended_ms.p90", {STAT_INTENDED, 0.9, 0, OP_OK, -1, false}},
+		{"latency.intended_ms.p99", {STAT_INTENDED, 0.99, 0, OP_OK, -1, false}},
+		{"latency.intended_ms.p999", {STAT_INTENDED, 0.999, 0, OP_OK, -1, false}},
+		{"latency.service_ms.p50", {STAT_SERVICE, 0.5, 0, OP_OK, -1, false}},
+		{"latency.service_ms.p90", {STAT_SERVICE, 0.9, 0, OP_OK, -1, false}},
+		{"latency.service_ms.p99", {STAT_SERVICE, 0.99, 0, OP_OK, -1, false}},
+		{"latency.service_ms.p999", {STAT_SERVICE, 0.999, 0, OP_OK, -1, false}},
+		{"writes.acked", {STAT_COUNT, 0, OP_ADD, OP_OK, -1, false}},
+		{"writes.failed", {STAT_COUNT, 0, OP_ADD, OP_FAIL, -1, false}},
+		{"writes.unknown", {STAT_COUNT, 0, OP_ADD, OP_UNKNOWN, -1, false}},
+		{"reads.ok", {STAT_COUNT, 0, OP_READ, OP_OK, -1, false}},
+		{"recovery.goodput_baseline_per_s", {STAT_COUNT, 0, OP_ADD, OP_OK, 0, true}},
+		{"recovery.goodput_after_per_s", {STAT_COUNT, 0, OP_ADD, OP_OK, 2, true}},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(table); i++)
+		if (!strcmp(path, table[i].path)) {
+			*ret = table[i].what;
+			return true;
+		}
+	return false;
+}
+
+/* A run, divided into blocks of time. Blocks of the same phase are next to each other. */
+struct blocks {
+	int64_t start_ns[STRATA], end_ns[STRATA], width_ns;
+	size_t first[STRATA], n[STRATA], all;
+	int64_t length_ns; /* of all blocks */
+	size_t lo, hi;	   /* the lowest and the highest class that occur */
+	uint32_t *count;   /* by block */
+	uint32_t *classes; /* by block, then class; NULL for STAT_COUNT */
+};
+
+static void cleanup_blocks(struct blocks *b)
+{
+	free(b->count);
+	free(b->classes);
+}
+
+static void lay_out(const struct timing *t, const struct what *w, struct blocks *b)
+{
+	int64_t first = t->first_fault_ns, clear = t->last_clear_ns;
+	int64_t tail;
+
+	first = first == HISTORY_NONE || first > t->end_ns ? t->end_ns : first > 0 ? first : 0;
+	clear = clear == HISTORY_NONE || clear > t->end_ns ? t->end_ns : clear;
+	clear = clear < first ? first : clear;
+	/* the value after the faults is from the last fifth of the recovery, see goodput.c */
+	tail = w->per_s && w->only == 2 ? t->end_ns - (t->end_ns - clear) / 5 : clear;
+	b->width_ns = t->end_ns / BLOCKS_MAX > BLOCK_NS ? t->end_ns / BLOCKS_MAX : BLOCK_NS;
+	/* the last fifth is short: use shorter blocks, so that there are enough to draw from */
+	if (tail != clear)
+		b->width_ns /= 2;
+	b->end_ns[0] = b->start_ns[1] = first;
+	b->end_ns[1] = clear;
+	b->start_ns[2] = tail;
+	b->end_ns[2] = t->end_ns;
+	for (size_t s = 0; s < STRATA; s++) {
+		b->first[s] = b->all;
+		if (w->only >= 0 && w->only != (int)s)
+			continue;
+		b->n[s] = (size_t)((b->end_ns[s] - b->start_ns[s] + b->width_ns - 1) / b->width_ns);
+		b->length_ns += b->end_ns[s] - b->start_ns[s];
+		b->all += b->n[s];
+	}
+}
+
+static bool place(const struct blocks *b, int64_t t, size_t *ret)
+{
+	for (size_t s = 0; s < STRATA; s++)
+		if (b->n[s] && t >= b->start_ns[s] && t < b->end_ns[s]) {
+			*ret = b->first[s] + (size_t)((t - b->start_ns[s]) / b->width_ns);
+			return true;
+		}
+	return false;
+}
+
+static size_t class_of(int64_t ns)
+{
+	double c = ns > NS_PER_US ? log((double)ns / NS_PER_US) / log(CLASS_WIDTH) : 0;
+
+	return c < CLASSES - 1 ? (size_t)c : CLASSES - 1;
+}
+
+static void put(struct blocks *b, size_t at, size_t c)
+{
+	b->classes[at * CLASSES + c]++;
+	b->lo = c < b->lo ? c : b->lo;
+	b->hi = c > b->hi ? c : b->hi;
+}
+
+/* False: there are no blocks to draw from. */
+static bool fill(const struct history *h, const struct what *w, struct blocks *b)
+{
+	struct timing t = {0};
+	size_t at;
+
+	timing__compute(h, &t);
+	lay_out(&t, w, b);
+	timing__free(&t);
+	if (b->all < 5)
+		return false;
+	b->lo = CLASSES - 1;
+	b->count = xcalloc(b->all, sizeof(*b->count));
+	if (w->stat != STAT_COUNT)
+		b->classes = xcalloc(b->all * CLASSES, sizeof(*b->classes));
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op op = history__op(h, i), *o = &op;
+		int64_t since = w->stat == STAT_INTENDED ? o->intended_ns : o->invoke_ns;
+
+		if (o->outcome != w->outcome || (w->stat == STAT_COUNT && o->kind != w->kind) ||
+		    !place(b, o->return_ns, &at))
+			continue;
+		b->count[at]++;
+		if (b->classes && since != HISTORY_NONE)
+			put(b, at, class_of(o->return_ns - since));
+	}
+	return true;
+}
+
+/* What @n operations are in a number that is no latency. */
+static double amount(const struct blocks *b, const struct what *w, double n)
+{
+	return w->per_s ? n * NS_PER_S / (double)b->length_ns : n;
+}
+
+static double draw(const struct blocks *b, const struct what *w, struct rng *rng)
+{
+	uint64_t sums[CLASSES] = {0}, n = 0, below = 0;
+	size_t c = 0;
+
+	for (size_t s = 0; s < STRATA; s++)
+		for (size_t i = 0; i < b->n[s]; i++) {
+			size_t at = b->first[s] + (size_t)rng__below(rng, b->n[s]);
+
+			n += b->count[at];
+			for (size_t k = b->lo; b->classes && k <= b->hi; k++)
+				sums[k] += b->classes[at * CLASSES + k];
+		}
+	if (w->stat == STAT_COUNT)
+		return amount(b, w, (double)n);
+	while (c + 1 < CLASSES && (double)(below + sums[c]) < w->quantile * (double)n)
+		below += sums[c++];
+	return pow(CLASS_WIDTH, (double)c + 0.5) * NS_PER_US / NS_PER_MS;
+}
+
+ORDER_VALUES(by_value, double);
+
+double compare__noise_within(const struct history *a, const struct history *b, const char *path)
+{
+	_cleanup_(cleanup_blocks) struct blocks x = {0}, y = {0};
+	struct rng rng =
+		rng__fork(1, 0); /* a fixed seed: repeating the report gives the same result */
+	double d[DRAWS], mean = 0;
+	struct what w;
+
+	if (!find_statistic(path, &w) || !fill(a, &w, &x) || !fill(b, &w, &y))
+		return -1;
+	for (size_t i = 0; i < DRAWS; i++) {
+		d[i] = draw(&y, &w, &rng) - draw(&x, &w, &rng);
+		mean += d[i] / DRAWS;
+	}
+	for (size_t i = 0; i < DRAWS; i++)
+		d[i] = fabs(d[i] - mean);
+	qsort(d, DRAWS, sizeof(*d), by_value);
+	/* a count is uncertain by one operation, which may be on either side of a boundary */
+	return fmax(d[(size_t)(WITHIN * DRAWS)], w.stat == STAT_COUNT ? amount(&x, &w, 1) : 0);
+}
+
+#define ALPHA 0.05
+
+/* ---- which way is better ---- */
+
+enum better { NEITHER, LOWER, HIGHER };
+
+static enum better better(const char *path)
+{
+	static const struct {
+		const char *begins, *ends;
+		enum better better;
+	} table[] = {
+		{"writes.acked", "", HIGHER},
+		{"writes.failed", "", LOWER},
+		{"writes.unknown", "", LOWER},
+		{"writes.lost_window", "", NEITHER},
+		{"writes.lost", "", LOWER},
+		{"writes.unexpected", "", LOWER},
+		{"writes.diverged", "", LOWER},
+		{"reads.ok", "", HIGHER},
+		{"reads.", "", LOWER},
+		{"split_brain.", "claims", NEITHER},
+		{"split_brain.", "", LOWER},
+		{"checks[", ".violations", LOWER},
+		{"availability.", "", LOWER},
+		{"recovery.time_s", "", LOWER},
+		{"recovery.goodput", "", HIGHER},
+		{"latency.", "", LOWER},
+		{"herd.", "baseline_per_s", NEITHER},
+		{"herd.", "synchrony_period_s", NEITHER},
+		{"herd.", "", LOWER},
+		{"recorder.lost_events", "", LOWER},
+		{"recorder.probe_gaps", "", LOWER},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(table); i++)
+		if (!strncmp(path, table[i].begins, strlen(table[i].begins)) &&
+		    strstr(path, table[i].ends))
+			return table[i].better;
+	return NEITHER;
+}
+
+/* ---- the numbers of a summary, by path ---- */
+
+static bool is_compared(const struct metric *s)
+{
+	/* leave out values that are no measurements, instants, and parts of arrays without names */
+	return metric__type(s) != TYPE_STRING && !strchr(s->path, '#') &&
+	       !strstr(s->path, "_at_s") && strcmp(s->path, "seed") != 0 &&
+	       strcmp(s->path, "traffic.services[service].port") != 0 &&
+	       strcmp(s->path, "recorder.events") != 0;
+}
+
+static double number(const json_t *v)
+{
+	const char *level = json_string_value(v);
+
+	if (json_is_boolean(v))
+		return json_is_true(v);
+	if (level)
+		return *level == 'L' ? level[1] - '0' : NAN;
+	return json_is_number(v) ? json_number_value(v) : NAN;
+}
+
+/* A path that exists in at least one run. */
+struct row {
+	char *path;
+	const struct metric *metric;
+	double *v; /* by run, first "before", then "after"; NAN: not measured */
+};
+
+struct rows {
+	struct row *v;
+	size_t n, runs;
+	json_t *index; /* path -> position */
+};
+
+static void cleanup_rows(struct rows *r)
+{
+	for (size_t i = 0; i < r->n; i++) {
+		free(r->v[i].path);
+		free(r->v[i].v);
+	}
+	free(r->v);
+	json_decref(r->index);
+}
+
+static struct row *row_of(struct rows *r, const char *path, const struct metric *s)
+{
+	const json_t *at = json_object_get(r->index, path);
+	struct row *row;
+
+	if (at)
+		return &r->v[json_integer_value(at)];
+	json_object_set_new(r->index, path, json_integer((json_int_t)r->n));
+	row = ARRAY_ADD(r->v, r->n);
+	*row = (struct row){xstrdup(path), s, xcalloc(r->runs, sizeof(*row->v))};
+	for (size_t i = 0; i < r->runs; i++)
+		row->v[i] = NAN;
+	return row;
+}
+
+/* The way through a summary to the numbers of a path. */
+struct walk {
+	struct rows *rows;
+	size_t run;
+	const struct metric *metric;
+	struct metric_step steps[METRIC_STEPS_MAX];
+	size_t n;
+};
+
+static void walk(const struct walk *w, size_t step, const json_t *v, const char *path);
+
+/* @x is the element [index] or [index>other] of the array or object at @path. */
+static void walk_into(const struct walk *w, size_t step, const json_t *x, const char *path,
+		      const char *index, const char *other)
+{
+	_cleanup_free_ char *sub =
+		xasprintf("%s[%s%s%s]", path, index, other ? ">" : "", other ?: "");
+
+	walk(w, step + 1, x, sub);
+}
+
+static void walk_elements(const struct walk *w, size_t step, const json_t *v, const char *path)
+{
+	const char *key = w->steps[step].key, *to = strchr(key, '>');
+	size_t len = to ? (size_t)(to - key) : strlen(key), i;
+	const json_t *x;
+
+	json_array_foreach(v, i, x) {
+		const char *name = json_string_value(json_object_getn(x, key, len));
+		const char *other = to ? json_string_value(json_object_get(x, to + 1)) : NULL;
+
+		if (name && (!to || other))
+			walk_into(w, step, x, path, name, other);
+	}
+}
+
+static void walk(const struct walk *w, size_t step, const json_t *v, const char *path)
+{
+	const struct metric_step *s = &w->steps[step];
+	_cleanup_free_ char *sub = NULL;
+	const char *key;
+	json_t *x;
+
+	if (step == w->n) {
+		row_of(w->rows, path, w->metric)->v[w->run] = number(v);
+		return;
+	}
+	sub = xasprintf("%s%s%s", path, *path ? "." : "", s->name);
+	v = json_object_get(v, s->name);
+	if (s->mark == '[')
+		walk_elements(w, step, v, sub);
+	else if (s->mark == '{')
+		json_object_foreach((json_t *)v, key, x)
+			walk_into(w, step, x, sub, key, NULL);
+	else if (v)
+		walk(w, step + 1, v, sub);
+}
+
+static void read_summary(struct rows *r, size_t run, const json_t *summary)
+{
+	for (size_t i = 0; i < metric_table_size; i++) {
+		struct walk w = {.rows = r, .run = run, .metric = &metric_table[i]};
+
+		w.n = metric__steps(w.metric, w.steps);
+		if (is_compared(w.metric))
+			walk(&w, 0, summary, "");
+	}
+}
+
+/* ---- the decision ---- */
+
+struct called {
+	double before, after; /* medians of the measured values; NAN: none */
+	double noise, p;      /* NAN: not known */
+	const char *call;
+	char reason[160];
+};
+
+/* Copy the measured values of @v to @ret, sorted. */
+static size_t measured(const double *v, size_t n, double *ret)
+{
+	size_t m = 0;
+
+	for (size_t i = 0; i < n; i++)
+		if (!isnan(v[i]))
+			ret[m++] = v[i];
+	qsort(ret, m, sizeof(*ret), by_value);
+	return m;
+}
+
+static double median(const double *v, size_t n)
+{
+	return !n ? NAN : n % 2 ? v[n / 2] : (v[n / 2 - 1] + v[n / 2]) / 2;
+}
+
+static const char *direction(const char *path, double change)
+{
+	switch (better(path)) {
+	case LOWER:
+		return change > 0 ? "regression" : "improvement";
+	case HIGHER:
+		return change < 0 ? "regression" : "improvement";
+	case NEITHER:
+		break;
+	}
+	return "changed";
+}
+
+static double ways(size_t n, size_t m)
+{
+	double c = 1;
+
+	for (size_t i = 1; i <= m; i++)
+		c = c * (double)(n + i) / (double)i;
+	return c;
+}
+
+static void call_several(const struct row *row, const double *a, size_t n, const double *b,
+			 size_t m, struct called *c)
+{
+	/* the lowest p that is possible: all values of one side are below all of the other */
+	double least = fmin(1, 2 / ways(n, m)), change = c->after - c->before;
+
+	c->p = compare__rank_test(a, n, b, m);
+	c->noise = fmax(a[n - 1] - a[0], b[m - 1] - b[0]);
+	if (least > ALPHA) {
+		c->call = "unknown";
+		snprintf(
+			c->reason, sizeof(c->reason),
+			"%zu and %zu runs are too few: p is at least %.2g; 4 and 4 runs are enough",
+			n, m, least);
+		return;
+	}
+	c->call = c->p <= ALPHA && fabs(change) > c->noise ? direction(row->path, change) : "noise";
+}
+
+static void call_one(const struct row *row, const struct history *a, const struct history *b,
+		     struct called *c)
+{
+	double noise = compare__noise_within(a, b, row->path), change = c->after - c->before;
+
+	c->call = "unknown";
+	if (noise < 0) {
+		snprintf(c->reason, sizeof(c->reason),
+			 "one run on each side does not show the noise");
+		return;
+	}
+	c->noise = noise;
+	c->call = fabs(change) > noise ? direction(row->path, change) : "noise";
+}
+
+static struct called call(const struct row *row, const struct compare_side *before,
+			  const struct compare_side *after)
+{
+	double a[COMPARE_RUNS_MAX], b[COMPARE_RUNS_MAX];
+	size_t n = measured(row->v, before->n, a), m = measured(row->v + before->n, after->n, b);
+	struct called c = {.before = median(a, n), .after = median(b, m), .noise = NAN, .p = NAN};
+
+	c.call = "unknown";
+	/* measured in no run, or equal in all */
+	if ((!n && !m) || (n == before->n && m == after->n && a[0] == a[n - 1] &&
+			   b[0] == b[m - 1] && a[0] == b[0])) {
+		c.call = "equal";
+	} else if (n < before->n || m < after->n) {
+		snprintf(c.reason, sizeof(c.reason),
+			 "measured in %zu of %zu runs before, in %zu of %zu after", n, before->n, m,
+			 after->n);
+	} else if (n == 1 && m == 1) {
+		call_one(row, before->h[0], after->h[0], &c);
+	} else {
+		call_several(row, a, n, b, m, &c);
+	}
+	return c;
+}
+
+/* ---- as JSON ---- */
+
+static json_t *real(double x)
+{
+	return isfinite(x) ? json_real(x) : json_null();
+}
+
+static json_t *reals(const double *v, size_t n)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(a, real(v[i]));
+	return a;
+}
+
+static json_t *row_json(const struct row *row, const struct compare_side *before,
+			const struct compare_side *after, const struct called *c)
+{
+	static const char *const kinds[] = {
+		[TYPE_COUNT] = "count", [TYPE_SECONDS] = "s",	[TYPE_MS] = "ms",
+		[TYPE_US] = "us",	[TYPE_PER_S] = "per_s", [TYPE_BYTES] = "bytes",
+		[TYPE_RATIO] = "ratio", [TYPE_LEVEL] = "level", [TYPE_BOOL] = "bool",
+	};
+	static const char *const ways_better[] = {
+		[NEITHER] = NULL, [LOWER] = "lower", [HIGHER] = "higher"};
+
+	return json_pack("{s:o,s:s,s:s?,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:s,s:s?}", "path",
+			 json_utf8(row->path), "kind", kinds[metric__type(row->metric)], "better",
+			 ways_better[better(row->path)], "before", reals(row->v, before->n),
+			 "after", reals(row->v + before->n, after->n), "before_median",
+			 real(c->before), "after_median", real(c->after), "change",
+			 real(c->after - c->before), "noise", real(c->noise), "p", real(c->p),
+			 "call", c->call, "reason", *c->reason ? c->reason : NULL);
+}
+
+static json_t *names(const struct compare_side *s)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < s->n; i++)
+		json_array_append_new(a, json_utf8(s->h[i]->name));
+	return a;
+}
+
+static void warn_once(json_t *out, struct text *t)
+{
+	_cleanup_free_ char *words = text__take(t);
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(out, i, x)
+		if (!strcmp(json_string_value(x), words))
+			return;
+	if (*words)
+		json_array_append_new(out, json_utf8(words));
+}
+
+static void warn(json_t *out, const struct compare_side *a, const struct compare_side *b)
+{
+	const struct history *first = a->h[0];
+
+	for (size_t i = 0; i < a->n + b->n; i++) {
+		const struct history *h = i < a->n ? a->h[i] : b->h[i - a->n];
+		struct text t = {0};
+
+		if (strcmp(h->name, first->name) != 0)
+			text__add(&t, "different experiments: %s and %s", first->name, h->name);
+		else if (h->duration_ns != first->duration_ns)
+			text__add(&t, "the runs of %s have different planned lengths", h->name);
+		else if (strcmp(h->end.status, "complete") != 0)
+			text__add(&t, "a run of %s did not complete: %s", h->name, h->end.status);
+		warn_once(out, &t);
+	}
+}
+
+json_t *compare__runs(const struct compare_side *before, const struct compare_side *after)
+{
+	_cleanup_(cleanup_rows) struct rows rows = {.runs = before->n + after->n,
+						    .index = json_object()};
+	json_t *numbers = json_array(), *warnings = json_array();
+	int worse = 0, improved = 0;
+
+	for (size_t i = 0; i < rows.runs; i++)
+		read_summary(&rows, i,
+			     i < before->n ? before->summary[i] : after->summary[i - before->n]);
+	for (size_t i = 0; i < rows.n; i++) {
+		struct called c = call(&rows.v[i], before, after);
+
+		worse += !strcmp(c.call, "regression");
+		improved += !strcmp(c.call, "improvement");
+		json_array_append_new(numbers, row_json(&rows.v[i], before, after, &c));
+	}
+	warn(warnings, before, after);
+	return json_pack("{s:o,s:o,s:o,s:i,s:i,s:o}", "before", names(before), "after",
+			 names(after), "warnings", warnings, "regressions", worse, "improvements",
+			 improved, "numbers", numbers);
+}

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* windowed.h: the summary of a part of the run, for expectations with `in WINDOW`. */
+#ifndef CHAOS_VERDICT_WINDOWED_H
+#define CHAOS_VERDICT_WINDOWED_H
+
+#include "lib/error.h"
+
+#include <jansson.h>
+
+struct analysis;
+struct expect;
+
+/*
+ * Returns the summaries in which the path of @e is looked up (new references): the normal one, and
+ * the worst case, in which every node claims during its sampling gaps. Returns -ENOENT, with the
+ * reason in @why, if the run has no such window.
+ */
+int windowed__summary(const struct analysis *a, const struct expect *e, json_t **ret,
+		      json_t **ret_worst, struct error *why);
+
+#endif
