@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as the body of an answer by HTTP: etcd's status, ranges and errors, Consul's entries, keys, sessions and
- * errors; and as what a command, a TCP or an HTTP exchange of the user's own answers. HTTP itself is libcurl's.
+ * Any bytes as the body of an answer by HTTP: etcd's status, ranges and errors, Consul's entries,
+ * keys, sessions and errors; and as what a command, a TCP or an HTTP exchange of the user's own
+ * answers. HTTP itself is libcurl's.
  */
 #include "lib/base64.h"
-#include "systems/pure.h"
-#include "systems/http.h"
+#include "systems/parsers.h"
+#include "systems/transport/http.h"
 #include "systems/store.h"
 #include "systems/role.h"
 #include "fuzz.h"
@@ -33,14 +34,14 @@ static void try_range(const char *body, size_t size)
 	if (!r && *last)
 		etcd__key_after(last, next);
 	http__u64(o, "count", &count);
-	json_decref(values__runs(&values));
+	json_decref(values__ranges(&values));
 	values__reset(&values);
 	json_decref(o);
 }
 
 static void try_error(const char *body, size_t size)
 {
-	struct answer a = {0};
+	struct response a = {0};
 
 	etcd__error(500, body, size, &a);
 	MUST(*a.error && memchr(a.error, 0, sizeof(a.error)) && a.outcome != OUTCOME_OK);
@@ -55,7 +56,7 @@ static void try_consul(const char *body, size_t size)
 	char id[40] = "";
 
 	MUST(consul__outcome(500, body, size) != OUTCOME_OK);
-	MUST(consul__entry(o, "chaos/w/3", &e) ? !e.there : e.there && e.value >= 0 && e.index);
+	MUST(consul__entry(o, "chaos/w/3", &e) ? !e.exists : e.exists && e.value >= 0 && e.index);
 	consul__keys(o, "chaos/w/", &values);
 	MUST(!consul__session(o, id, sizeof(id)) == (id[0] != 0) && memchr(id, 0, sizeof(id)));
 	MUST(!consul__lock_index(o, "chaos/w/3", &token) == (token > 0));

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what is received from netlink: dumps of links, addresses, qdiscs, filters, sockets, and
- * events of the proc connector. The kernel sends none of this malformed, but whoever is root in a
- * container can send to our port from inside its namespace.
+ * Any bytes as what is received from netlink: dumps of links, addresses, qdiscs, filters, sockets,
+ * and events of the proc connector. The kernel sends none of this malformed, but whoever is root in
+ * a container can send to our port from inside its namespace.
  */
 #include "lib/netns.h"
 #include "inject/datapath/tc.h"
 #include "inject/discover/internal.h"
 #include "lib/netlink.h"
 #include "lib/rtnl.h"
-#include "systems/pure.h"
+#include "systems/parsers.h"
 #include "fuzz.h"
 
 #include <libmnl/libmnl.h>

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what a Redis or a Sentinel sends, in one piece and in two: the protocol, and every answer
- * as that to each command that probes and loads send.
+ * Any bytes as what a Redis or a Sentinel sends, in one piece and in two: the protocol, and every
+ * answer as that to each command that probes and loads send.
  */
-#include "systems/pure.h"
+#include "systems/parsers.h"
 #include "systems/store.h"
 #include "systems/role.h"
-#include "systems/resp.h"
+#include "systems/transport/resp.h"
 #include "fuzz.h"
 
 #include <errno.h>
@@ -25,7 +25,7 @@ static void read_answer(const redisReply *reply)
 {
 	struct sample s = {.epoch = -1};
 	struct values values = {0};
-	struct answer a = {0};
+	struct response a = {0};
 	char cursor[24] = "0";
 	int r;
 
@@ -43,7 +43,7 @@ static void read_answer(const redisReply *reply)
 	MUST(values__max(&values) <= VALUE_MAX);
 	values__reset(&values);
 	if (reply->type == REDIS_REPLY_ERROR) {
-		answer__error(&a, redis__error_outcome(reply->str, reply->len), "%s", reply->str);
+		response__error(&a, redis__error_outcome(reply->str, reply->len), "%s", reply->str);
 		MUST(memchr(a.error, 0, sizeof(a.error)));
 	}
 }

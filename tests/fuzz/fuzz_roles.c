@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what each system says about its role: HTTP bodies, ZooKeeper's text, columns and variables of SQL, answers of
- * Kafka's wire protocol; and as answers and errors that clients of NATS and of a Redis Cluster get. Others: fuzz_http, fuzz_resp.
+ * Any bytes as what each system says about its role: HTTP bodies, ZooKeeper's text, columns and
+ * variables of SQL, answers of Kafka's wire protocol; and as answers and errors that clients of
+ * NATS and of a Redis Cluster get. Others: fuzz_http, fuzz_resp.
  */
 #include "fuzz.h"
-#include "systems/pure.h"
+#include "systems/parsers.h"
 #include "systems/values.h"
 
 #include <hiredis/hiredis.h>
@@ -47,7 +48,7 @@ static void try_lease(const char *body, size_t size)
 	struct lease_watch w = {0};
 	struct lease_view v;
 
-	TRY(if (lease__parse(body, size, &v, &s)) lease__judge(&v, &w, "a", 1, &s));
+	TRY(if (lease__parse(body, size, &v, &s)) lease__evaluate(&v, &w, "a", 1, &s));
 }
 
 static void try_text(const char *text)
@@ -88,7 +89,7 @@ static void try_nats(const char *body, size_t size)
 	uint64_t sequence = 0;
 	int64_t value = 0, n = 0, total = 0;
 	json_t *o = nats__json(body, size);
-	struct answer a = {0};
+	struct response a = {0};
 
 	nats__error(o, OUTCOME_FAIL, &a);
 	nats__message(o, &value, &sequence);

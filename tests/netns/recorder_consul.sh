@@ -117,7 +117,7 @@ for w in register cas counter lock; do
 done
 # Ten clients wait at c1 during the cut. Half of all operations are writes: one run in 1,000 has none among them.
 check "writes whose answer got lost are unknown" test "$(ops register '.op == "write" and .outcome == "unknown"')" -gt 0
-check "one was refused because of another" test "$(ops cas '.error // "" | test("another one|in between")')" -gt 0
+check "one was refused because of another" test "$(ops cas '.error // "" | test("not the expected one|concurrently")')" -gt 0
 check "the lock was had by turns" test "$(ops lock '.op == "acquire" and .outcome == "ok"')" -gt 20
 is "nothing was asked for that is less than linearizable, no session longer than it must be" "" \
 	"$(cat "$tmp/consul.log" "$tmp"/e/nodes/s/*.log)"

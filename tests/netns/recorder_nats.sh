@@ -36,7 +36,7 @@ runs()
 	rec_down
 	is "orderly end" 0 $?
 	is "nothing failed that was not refused" "" "$(rec '.[] | select(.type == "op" and .outcome != "ok" and .invoke_ns != null
-		and .error != "the value was another one") | "\(.op) \(.outcome): \(.error)"')"
+		and .error != "the current value is not the expected one") | "\(.op) \(.outcome): \(.error)"')"
 }
 
 # The server confirms an acknowledgement, and has on disk later that the message is gone: a stream whose only server was

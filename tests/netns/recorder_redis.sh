@@ -158,7 +158,7 @@ is "orderly end" 0 $?
 check "the accounts are right" accounts
 n=$(rec '[.[] | select(.type == "op" and .outcome == "unknown")] | length')
 check "what was in flight is unknown ($n)" test "$n" -ge 8
-is "for want of an answer" "no answer within the timeout" \
+is "for want of an answer" "no response within the timeout" \
 	"$(rec '[.[] | select(.type == "op" and .outcome == "unknown").error] | unique | join(", ")')"
 n=$(rec '[.[] | select(.type == "op" and .invoke_ns == null)] | length')
 check "what could not be sent in time is recorded ($n)" test "$n" -ge 100

@@ -23,7 +23,7 @@ void systems_help__print(FILE *f)
 		struct error err = {0};
 
 		fprintf(f, "\n  %s\n", s->name);
-		if (s->role.ask) {
+		if (s->role.query) {
 			print_options(f, "role", s->role.port, s->role.options);
 			help__print_text(f, "", 14, s->role.help);
 		}
@@ -45,7 +45,7 @@ void systems_help__print_man(FILE *f)
 	for (size_t i = 0; i < n_systems; i++) {
 		const struct role_ops *role = &systems[i]->role;
 
-		if (!role->ask)
+		if (!role->query)
 			continue;
 		fprintf(f, ".It Cm %s\n", systems[i]->name);
 		help__print_mdoc(f, role->help);

@@ -4,8 +4,8 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/wait.h"
-#include "systems/http.h"
-#include "systems/sock.h"
+#include "systems/transport/http.h"
+#include "systems/transport/sock.h"
 
 #include <fcntl.h>
 #include <string.h>

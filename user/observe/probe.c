@@ -189,7 +189,7 @@ static void probe_run(void *arg)
 		struct sample s = {.send_ns = clock__now(), .epoch = -1};
 		const int64_t held_up_ns = s.send_ns - due; /* asking may set send_ns anew */
 
-		p->ops->ask(p->role, s.send_ns + p->limit_ns, &s);
+		p->ops->query(p->role, s.send_ns + p->limit_ns, &s);
 		if (!s.recv_ns)
 			s.recv_ns = clock__now();
 		record(p, &s, held_up_ns);
@@ -224,7 +224,7 @@ static void prepare(struct probe *p, const struct probe_config *cfg)
 	p->state->epoch = -1;
 	p->resource = xstrdup(cfg->resource ?: "");
 	p->node = xstrdup(cfg->node ?: "");
-	p->limit_ns = cfg->timeout_ns ?: probe__limit_ns(cfg->every_ns);
+	p->limit_ns = cfg->timeout_ns ?: probe__timeout_ns(cfg->every_ns);
 	p->config = *cfg;
 	p->config.ip = cfg->ip ?: "127.0.0.1";
 	p->config.master_name = cfg->master_name ?: "mymaster";
@@ -258,7 +258,7 @@ int probe__start(const struct probe_config *cfg, struct recorder *r, struct prob
 	struct probe *p;
 	int e;
 
-	if (!cfg->exchange && (!sys || !sys->role.ask))
+	if (!cfg->exchange && (!sys || !sys->role.query))
 		return err__set(err, -EINVAL, "no such system to probe: `%s`",
 				cfg->system ? cfg->system : "");
 	if (cfg->every_ns < EVERY_MIN_NS || cfg->every_ns > EVERY_MAX_NS)
@@ -266,7 +266,7 @@ int probe__start(const struct probe_config *cfg, struct recorder *r, struct prob
 	p = xcalloc(1, sizeof(*p));
 	p->recorder = r;
 	p->plain = cfg->exchange;
-	p->ops = p->plain ? &role_question : &sys->role;
+	p->ops = p->plain ? &health_probe_ops : &sys->role;
 	prepare(p, cfg);
 	e = worker__start(&p->worker,
 			  &(struct worker_job){

@@ -54,7 +54,7 @@ struct run_load {
 	 * For each place. All nodes of a cluster have them in the same order. Places that join
 	 * later have no clients.
 	 */
-	struct load_place *places;
+	struct load_instance *places;
 	struct run_seat *seats; /* more about the same places */
 	size_t n_places;
 	const struct place *target, *resource; /* or NULL */

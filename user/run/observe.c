@@ -244,7 +244,7 @@ int observe__first_answers(struct run *run, struct error *err)
 			"%s at %s has not said its role within %d s; the run starts without it: %s",
 			rp->watch->resource, rp->place->name, FIRST_ANSWERS_S, st.error);
 	for (size_t i = 0; i < run->n_loads && !r && !run->halt; i++) {
-		place = load__silent(run->loads[i].load, &why);
+		place = load__unresponsive(run->loads[i].load, &why);
 		if (place)
 			run__note(
 				run, "warning",

@@ -14,7 +14,7 @@
 
 enum { FINAL_LIMIT_S = 10 }; /* replicas that do not agree after this time have diverged */
 
-static void free_load_place(struct load_place *p, size_t n_headers)
+static void free_load_place(struct load_instance *p, size_t n_headers)
 {
 	free((char *)p->url);
 	free((char *)p->body);
@@ -47,7 +47,7 @@ static char *expand_keyed(const struct run *run, const struct place *p, const ch
 
 /* The request of the clients at @lp to the server at @server. */
 static int expand_http(const struct run *run, const struct http_workload *h,
-		       const struct place *server, struct load_place *lp, struct error *err)
+		       const struct place *server, struct load_instance *lp, struct error *err)
 {
 	struct http_header *headers = xcalloc(h->n_headers + 1, sizeof(*headers));
 
@@ -75,10 +75,10 @@ static int describe_place(const struct run *run, struct run_load *rl, size_t i, 
 	seat->names = observe__names(run, server);
 	seat->generation = p->generation;
 	seat->away = p->netns_fd < 0;
-	rl->places[i] = (struct load_place){
+	rl->places[i] = (struct load_instance){
 		.node = p->name,
 		.netns_fd = p->netns_fd,
-		.elsewhere = p->elsewhere,
+		.remote = p->elsewhere,
 		.ip = server->ip,
 		.lookup = observe__lookup,
 		.lookup_arg = &seat->names,
@@ -153,11 +153,11 @@ static int open_load(struct run *run, struct run_load *rl, int64_t answers_by_ns
 	cfg = (struct load_config){
 		.w = *w,
 		.custom = system ? system->workload : NULL,
-		.places = rl->places,
-		.n_places = rl->n_places,
+		.instances = rl->places,
+		.n_instances = rl->n_places,
 		.resource_ip = rl->resource ? rl->resource_ip : NULL,
 		.seed = run->e->seed,
-		.answers_by_ns = answers_by_ns,
+		.ready_by_ns = answers_by_ns,
 		.stop = &run->halt,
 	};
 	if (run->start_realtime_ns && run->opts->node) {
@@ -182,10 +182,10 @@ static void come_back(struct run *run, struct run_load *rl, size_t i)
 	struct error err = {0};
 	int r;
 
-	load__settle(rl->load, i);
+	load__join(rl->load, i);
 	r = describe_place(run, rl, i, &err);
 	r = r ? r
-	      : load__return(rl->load, i, &rl->places[i], rl->resource ? rl->resource_ip : NULL,
+	      : load__resume(rl->load, i, &rl->places[i], rl->resource ? rl->resource_ip : NULL,
 			     &err);
 	if (r)
 		run__note(run, "warning", "workload %s: no clients at %s: %s", rl->workload->name,
@@ -204,7 +204,7 @@ static void follow_load(struct run *run, struct run_load *rl)
 		bool gone = p->netns_fd < 0, other = p->generation != rl->seats[i].generation;
 
 		if (!rl->seats[i].away && (gone || other || moved))
-			load__leave(rl->load, i, p->elsewhere);
+			load__suspend(rl->load, i, p->elsewhere);
 		if (gone && !rl->seats[i].away)
 			go_away(run, rl, i);
 	}
@@ -290,7 +290,7 @@ int observe__begin_loads(struct run *run, struct error *err)
 	int r = 0;
 
 	for (size_t i = 0; !r && i < run->n_loads; i++)
-		r = load__begin(run->loads[i].load, run->rec, err);
+		r = load__start(run->loads[i].load, run->rec, err);
 	run->loading = !r;
 	return r;
 }
@@ -305,7 +305,7 @@ void observe__stop_loads(struct run *run)
 bool observe__has_final(const struct run *run)
 {
 	for (size_t i = 0; i < run->n_loads; i++)
-		if (load__is_kept(run->loads[i].load))
+		if (load__has_state(run->loads[i].load))
 			return true;
 	return false;
 }
@@ -313,7 +313,7 @@ bool observe__has_final(const struct run *run)
 void observe__final(struct run *run)
 {
 	for (size_t i = 0; i < run->n_loads; i++)
-		load__final(run->loads[i].load, FINAL_LIMIT_S * NS_PER_S, &run->halt);
+		load__final_read(run->loads[i].load, FINAL_LIMIT_S * NS_PER_S, &run->halt);
 }
 
 void loads__free(struct run *run)

@@ -12,8 +12,8 @@ static int load(struct library *l, struct error *err)
 	if (!handle && l->any_version)
 		handle = dlopen(l->any_version, RTLD_NOW | RTLD_LOCAL);
 	if (!handle)
-		return err__set(err, -ENOENT, "%s is not there; install the package %s", l->soname,
-				l->package);
+		return err__set(err, -ENOENT, "%s is not installed; install the package %s",
+				l->soname, l->package);
 	for (size_t i = 0; i < l->n; i++) {
 		void *f = dlsym(handle, l->names[i]);
 
@@ -38,7 +38,7 @@ int library__load(struct library *l, struct error *err)
 	return r;
 }
 
-void library__words(const char *message, char *buf, size_t size)
+void library__copy_message(const char *message, char *buf, size_t size)
 {
 	int len = (int)strcspn(message, "\r\n");
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * library.h: loads a client library when a workload needs it. So chaos starts on machines that do
+ * library.h: loads a client library on demand with dlopen(3), so that chaos starts on hosts that do
  * not have it.
  */
 #ifndef CHAOS_SYSTEMS_LIBRARY_H
@@ -15,11 +15,11 @@
 struct library {
 	const char *soname; /* "libpq.so.5" */
 	/*
-	 * For a library whose soname changes with each release: its name without a version, which
-	 * the -dev package installs. Else NULL.
+	 * The unversioned name that the -dev package installs, as a fallback for a library whose
+	 * soname changes with each release. May be NULL.
 	 */
 	const char *any_version;
-	const char *package; /* Debian package that has it */
+	const char *package; /* the Debian package that provides it */
 	const char *const *names;
 	size_t n;
 	void **functions; /* n of them, in the order of the names */
@@ -27,11 +27,11 @@ struct library {
 	bool loaded;
 };
 
-/* Load it once for the process. -ENOENT, with the package to install in @err. */
+/* Load @l, once for each process. Returns 0, or -ENOENT with a message that names the package. */
 int library__load(struct library *l, struct error *err);
 
-/* Copy the first line of a library's error message. If it is empty, @buf stays as it is. */
-void library__words(const char *message, char *buf, size_t size);
+/* Copy the first line of a library's error message. If it is empty, @buf is left unchanged. */
+void library__copy_message(const char *message, char *buf, size_t size);
 
 /*
  * Code that uses a library includes the library's own header. The library itself is loaded when it

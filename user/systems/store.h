@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * store.h: what a workload can do to a system. A store is one client's connection. It belongs to
- * one thread, which is in the network namespace of the client. It connects when it needs to; that
- * time is part of the operation.
+ * store.h: the driver interface for workloads. A store is one client's connection to a system. It
+ * belongs to one thread, which is in the network namespace of the client. It connects on demand,
+ * and the connect time counts as part of the operation.
  */
 #ifndef CHAOS_SYSTEMS_STORE_H
 #define CHAOS_SYSTEMS_STORE_H
 
-#include "systems/description.h"
+#include "systems/custom/description.h"
 #include "systems/values.h"
 
 #include <hiredis/hiredis.h>
@@ -17,12 +17,12 @@
 
 enum outcome {
 	OUTCOME_OK,
-	OUTCOME_FAIL,	 /* it certainly was not done */
-	OUTCOME_UNKNOWN, /* it may have been done */
+	OUTCOME_FAIL,	 /* it certainly did not take effect */
+	OUTCOME_UNKNOWN, /* it may have taken effect (Jepsen's :info) */
 };
 extern const char *const outcome_names[];
 
-/* The objects that a workload can use. Each has the name of its check. */
+/* The data types that a workload can use. Each is named after its check. */
 enum object {
 	OBJECT_SET,
 	OBJECT_REGISTER, /* some keys; each value is written only once */
@@ -35,19 +35,19 @@ enum object {
 extern const char *const object_names[OBJECT_COUNT];
 
 enum action {
-	ACTION_ADD,	/* set */
-	ACTION_FIND,	/* set: is the value there? */
+	ACTION_ADD,	/* set: add a value */
+	ACTION_FIND,	/* set: test for membership */
 	ACTION_READ,	/* register, cas, counter */
 	ACTION_WRITE,	/* register */
 	ACTION_CAS,	/* expect -> value */
 	ACTION_INC,	/* counter: by 1 */
 	ACTION_PUSH,	/* queue */
 	ACTION_POP,	/* queue */
-	ACTION_ACQUIRE, /* lock: value is unique to this acquisition */
+	ACTION_ACQUIRE, /* lock: the value is unique to this acquisition */
 	ACTION_RELEASE,
 	ACTION_USE, /* write to the resource that the lock protects: value is the token */
 };
-extern const char *const action_names[]; /* as in records: "read" also for ACTION_FIND */
+extern const char *const action_names[]; /* as recorded; ACTION_FIND is "read" too */
 
 #define NOTHING (-1) /* no value: the key does not exist, or the queue is empty */
 
@@ -57,73 +57,74 @@ struct request {
 	unsigned int key;
 	int64_t value, expect;
 	int64_t lease_ns; /* ACTION_ACQUIRE */
-	bool fenced;	  /* ACTION_USE: refuse a token that is lower than an earlier one */
+	bool fenced;	  /* ACTION_USE: reject a token that is lower than an earlier one */
 };
 
-struct answer {
+struct response {
 	enum outcome outcome;
 	bool found;    /* ACTION_FIND */
 	int64_t value; /* result of ACTION_READ, INC and POP if OK; may be NOTHING */
 	int64_t token; /* ACTION_ACQUIRE: the token; ACTION_USE: the number of this use, from 1 */
-	bool refused;  /* the server understood and refused: do not try again */
-	bool declined; /* this server refused; another one, such as the leader, may accept */
+	bool refused;  /* a precondition failed, so a retry is pointless */
+	bool declined; /* this server rejected it; another, such as the leader, may accept it */
 	char error[128];
 };
 
-/* Set @a from the negative errno @r. If anything was @sent, the outcome is unknown. */
-void answer__errno(struct answer *a, int r, bool sent);
-void answer__error(struct answer *a, enum outcome outcome, const char *fmt, ...)
+/* Set @a from the negative errno @r. The outcome is unknown if anything was @sent, else fail. */
+void response__errno(struct response *a, int r, bool sent);
+void response__error(struct response *a, enum outcome outcome, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
-/* The server understood the operation, and refused it because of @why. */
-void answer__refuse(struct answer *a, const char *why);
+/* Mark @a as a definite failure, with the message @why, that must not be retried. */
+void response__refuse(struct response *a, const char *why);
 
-/* The server of a store and its user. Borrowed; valid as long as the load. */
+/* The server and the client of a store. The pointers are borrowed for the life of the workload. */
 struct store_spec {
 	const char *ip;
 	uint16_t port;
-	const char *name; /* of the workload, a colon, and a number in hex */
+	/* the workload's name, then a colon and a run id in hex except for sets */
+	const char *name;
 	enum object object;
 	int client; /* -1: the store belongs to no client */
 	const struct workload_login *login;
 	const struct custom_workload *custom; /* store_custom */
-	/* Looks up names of the lab for templates; see load_place. */
+	/* Returns the values of template variables; see struct load_instance. */
 	const char *(*lookup)(const char *name, void *arg);
 	void *lookup_arg;
 };
 
-/* The store of each system begins with this. */
+/* The first member of each driver's store. */
 struct store {
 	const struct store_ops *ops;
 	struct store_spec spec;
-	int64_t deadline_ns; /* the current operation must end before it (CLOCK_MONOTONIC) */
+	int64_t deadline_ns; /* of the current operation (CLOCK_MONOTONIC) */
 };
 
 struct store_ops {
-	const char *checks;  /* checks that it supports, as "set register"; NULL: all */
-	const char *options; /* options of a workload that this system uses, as "user password" */
-	bool no_reads;	     /* cannot read single values while clients write */
-	bool only_requests;  /* http: stores nothing; the other members are not used */
+	const char *checks;  /* the supported checks, as "set register"; NULL: all */
+	const char *options; /* the keys of a workload that this driver uses, as "user password" */
+	bool no_reads;	     /* it cannot read single values, only list all at the end */
+	bool only_requests;  /* http: it stores nothing, and the other members are unused */
 	uint16_t port;	     /* default */
 	int64_t lease_ns;    /* of a lock; 0: LOAD_LEASE_NS */
-	/* Load the client library; later calls do nothing. NULL: none is needed. */
+	/* Load the client library; this is idempotent. NULL if the driver needs none. */
 	int (*load)(struct error *err);
-	size_t size; /* of a store */
-	/* Prepare the zeroed members after struct store, without using the network. May be NULL. */
+	size_t size; /* of the driver's store */
+	/* Initialize the zeroed members after struct store, without any I/O. May be NULL. */
 	void (*open)(void *store);
-	void (*close)(void *store); /* end the connection; the caller frees @store */
-	/* @ret is OK and has no value at first. */
-	void (*act)(void *store, const struct request *rq, struct answer *ret);
+	void (*close)(void *store); /* close the connection; the caller frees @store */
+	/* Execute one operation. On entry @ret has the outcome OK and no value. */
+	void (*execute)(void *store, const struct request *rq, struct response *ret);
 	/*
-	 * Read all values of a set or queue, in any order. Skip those that no workload has written.
-	 * After each page of a long list, values__deadline() gives the new deadline.
+	 * Read all values of a set or queue, in any order, skipping those that no workload wrote.
+	 * After each page of a long list, values__deadline() returns the new deadline.
 	 */
-	void (*list)(void *store, struct values *ret, struct answer *a);
+	void (*list)(void *store, struct values *ret, struct response *a);
 };
 
 struct store *store__open(const struct store_ops *ops, const struct store_spec *spec);
-void store__close(struct store *s); /* NULL is fine */
-struct answer store__act(struct store *s, const struct request *rq, int64_t deadline_ns);
-struct answer store__list(struct store *s, int64_t deadline_ns, struct values *ret);
+void store__close(struct store *s); /* accepts NULL */
+struct response store__execute(struct store *s, const struct request *rq, int64_t deadline_ns);
+struct response store__list(struct store *s, int64_t deadline_ns, struct values *ret);
 
 /* Run the `setup` of a custom system in the namespace @netns_fd. Takes up to 30 s. */
 int custom__setup(const struct store_spec *spec, int netns_fd, struct error *err);

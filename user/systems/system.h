@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * system.h: the systems that chaos knows by name. Each has a file NAME.c that ends with its struct
- * system: all that the parser, the probes and the workloads know about it. To add a system, write
- * such a file and add its name to SYSTEMS.
+ * system.h: the registry of built-in systems. Each has a file drivers/NAME.c that ends with its
+ * struct system, which is all that the parser, the probes and the workloads know about it. To add a
+ * system, write such a file and add its name to SYSTEMS.
  */
 #ifndef CHAOS_SYSTEMS_SYSTEM_H
 #define CHAOS_SYSTEMS_SYSTEM_H
@@ -12,7 +12,7 @@
 
 #include <stdio.h>
 
-/* In the order in which messages list them. */
+/* Help and error messages list the systems in this order. */
 #define SYSTEMS(X)       \
 	X(redis)         \
 	X(sentinel)      \
@@ -35,11 +35,11 @@
 
 struct system {
 	const char *name;	       /* its name in `system:` */
-	struct role_ops role;	       /* `observe: roles:`; without ask(): not for roles */
-	const struct store_ops *store; /* `observe: workloads:`; NULL: not for workloads */
+	struct role_ops role;	       /* for `observe: roles:`; unsupported if query() is NULL */
+	const struct store_ops *store; /* for `observe: workloads:`; NULL if unsupported */
 };
 
-/* A store with much code has a file of its own, NAME_workload.c. */
+/* A large workload driver has a file of its own, drivers/NAME_workload.c. */
 #define DECLARE_SYSTEM(name)                      \
 	extern const struct system system_##name; \
 	extern const struct store_ops store_##name;
@@ -50,9 +50,12 @@ extern const struct system *const systems[];
 extern const size_t n_systems;
 
 const struct system *system__find(const char *name); /* NULL: no built-in system */
-/* Is @name one of the words in @list? They are separated by spaces. @list may be NULL. */
+/* Return whether the space-separated @list contains @name. @list may be NULL. */
 bool system__has(const char *list, const char *name);
-/* Load the client library of a workload on @name. 0, or -ENOENT with the package to install. */
+/*
+ * Load the client library that workloads on system @name need. Returns 0, or -ENOENT with a message
+ * that names the package to install.
+ */
 int system__load(const char *name, struct error *err);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* systems.c: the list of systems, and functions that all of them use. */
+/* systems.c: the registry of systems, and the functions that all drivers share. */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "systems/system.h"
@@ -41,7 +41,7 @@ const char *const probe_role_names[] = {
 	[PROBE_LEADER] = "leader", [PROBE_ERROR] = "error",
 };
 
-/* ---- the answer of a probe ---- */
+/* ---- probe samples ---- */
 
 void sample__error(struct sample *s, const char *fmt, ...)
 {
@@ -56,19 +56,20 @@ void sample__error(struct sample *s, const char *fmt, ...)
 	s->leader[0] = s->detail[0] = '\0';
 }
 
+/* These messages are recorded, and sample__error_is_no_response() must recognize old ones too. */
 static const char *errno_text(int r)
 {
 	switch (r) {
 	case -ETIMEDOUT:
-		return "no answer within the timeout";
+		return "no response within the timeout";
 	case -ECONNRESET:
 		return "the server closed the connection";
 	case -EPROTO:
-		return "the answer is not in the system's protocol";
+		return "malformed response";
 	case -EKEYREJECTED:
 		return "the server's certificate is not trusted";
 	case -EMSGSIZE:
-		return "the answer is too long";
+		return "the response is too large";
 	default:
 		return strerror(-r);
 	}
@@ -79,7 +80,16 @@ void sample__errno(struct sample *s, int r)
 	sample__error(s, "%s", errno_text(r));
 }
 
-int64_t probe__limit_ns(int64_t every_ns)
+bool sample__error_is_no_response(const char *error)
+{
+	/* Version 0.1.0 recorded a timeout in these words. */
+	static const char old_timeout[] = "no answer within the time limit";
+
+	return !strcmp(error, errno_text(-ETIMEDOUT)) || !strcmp(error, errno_text(-ECONNRESET)) ||
+	       !strcmp(error, errno_text(-ECONNREFUSED)) || !strcmp(error, old_timeout);
+}
+
+int64_t probe__timeout_ns(int64_t every_ns)
 {
 	int64_t limit = 10 * every_ns;
 
@@ -110,7 +120,7 @@ void role__close(struct role_probe *r)
 	free(r);
 }
 
-/* ---- the answer of a store ---- */
+/* ---- responses of stores ---- */
 
 const char *const object_names[OBJECT_COUNT] = {
 	[OBJECT_SET] = "set",	      [OBJECT_REGISTER] = "register", [OBJECT_CAS] = "cas",
@@ -130,7 +140,7 @@ const char *const outcome_names[] = {
 	[OUTCOME_UNKNOWN] = "unknown",
 };
 
-void answer__error(struct answer *a, enum outcome outcome, const char *fmt, ...)
+void response__error(struct response *a, enum outcome outcome, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -140,14 +150,14 @@ void answer__error(struct answer *a, enum outcome outcome, const char *fmt, ...)
 	va_end(ap);
 }
 
-void answer__errno(struct answer *a, int r, bool sent)
+void response__errno(struct response *a, int r, bool sent)
 {
-	answer__error(a, sent ? OUTCOME_UNKNOWN : OUTCOME_FAIL, "%s", errno_text(r));
+	response__error(a, sent ? OUTCOME_UNKNOWN : OUTCOME_FAIL, "%s", errno_text(r));
 }
 
-void answer__refuse(struct answer *a, const char *why)
+void response__refuse(struct response *a, const char *why)
 {
-	answer__error(a, OUTCOME_FAIL, "%s", why);
+	response__error(a, OUTCOME_FAIL, "%s", why);
 	a->refused = true;
 }
 
@@ -171,18 +181,18 @@ void store__close(struct store *s)
 	free(s);
 }
 
-struct answer store__act(struct store *s, const struct request *rq, int64_t deadline_ns)
+struct response store__execute(struct store *s, const struct request *rq, int64_t deadline_ns)
 {
-	struct answer a = {.value = NOTHING};
+	struct response a = {.value = NOTHING};
 
 	s->deadline_ns = deadline_ns;
-	s->ops->act(s, rq, &a);
+	s->ops->execute(s, rq, &a);
 	return a;
 }
 
-struct answer store__list(struct store *s, int64_t deadline_ns, struct values *ret)
+struct response store__list(struct store *s, int64_t deadline_ns, struct values *ret)
 {
-	struct answer a = {.value = NOTHING};
+	struct response a = {.value = NOTHING};
 
 	s->deadline_ns = deadline_ns;
 	s->ops->list(s, ret, &a);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * values.c: one bit for each value, in chunks of 65,536 values that are allocated when needed. The
- * values of a workload are dense, so 30 million of them take 4 MB.
+ * values.c: a bitmap in chunks of 65,536 values that are allocated on demand. The values of a
+ * workload are dense, so 30 million of them take 4 MB.
  */
 #include "systems/values.h"
 #include "lib/base64.h"
@@ -22,11 +22,11 @@ struct values_chunk {
 
 int64_t values__deadline(const struct values *s, size_t before, int64_t deadline_ns, int64_t now)
 {
-	return s->silence_ns && s->n > before ? now + s->silence_ns : deadline_ns;
+	return s->idle_timeout_ns && s->n > before ? now + s->idle_timeout_ns : deadline_ns;
 }
 
 /* The index of chunk @number, or the index at which to insert it. */
-static size_t place_of(const struct values *s, int64_t number)
+static size_t chunk_index(const struct values *s, int64_t number)
 {
 	return LOWER_BOUND(s->n_chunks, i, s->chunks[i]->number < number);
 }
@@ -57,7 +57,7 @@ static int insert(struct values *s, size_t at, int64_t number)
 int values__add(struct values *s, int64_t value)
 {
 	int64_t number = value >> CHUNK_SHIFT;
-	size_t word = (size_t)value % (1 << CHUNK_SHIFT) / 64, at = place_of(s, number);
+	size_t word = (size_t)value % (1 << CHUNK_SHIFT) / 64, at = chunk_index(s, number);
 	uint64_t bit = 1ULL << (value % 64);
 	int r = is_at(s, at, number) ? 0 : insert(s, at, number);
 
@@ -70,17 +70,17 @@ int values__add(struct values *s, int64_t value)
 
 bool values__has(const struct values *s, int64_t value)
 {
-	size_t at = place_of(s, value >> CHUNK_SHIFT);
+	size_t at = chunk_index(s, value >> CHUNK_SHIFT);
 
 	return is_at(s, at, value >> CHUNK_SHIFT) &&
 	       s->chunks[at]->bits[(size_t)value % (1 << CHUNK_SHIFT) / 64] >> (value % 64) & 1;
 }
 
-/* The smallest value from @from on; -1: there is none. */
+/* Return the smallest value that is not below @from, or -1. */
 static int64_t next(const struct values *s, int64_t from)
 {
 	size_t word = (size_t)from % (1 << CHUNK_SHIFT) / 64;
-	size_t at = place_of(s, from >> CHUNK_SHIFT);
+	size_t at = chunk_index(s, from >> CHUNK_SHIFT);
 	uint64_t mask = ~0ULL << (from % 64);
 
 	if (!is_at(s, at, from >> CHUNK_SHIFT)) {
@@ -129,7 +129,7 @@ int64_t values__max(const struct values *s)
 
 int values__drop_below(struct values *s, int64_t value)
 {
-	struct values kept = {.silence_ns = s->silence_ns};
+	struct values kept = {.idle_timeout_ns = s->idle_timeout_ns};
 	int r = 0;
 
 	if (next(s, 0) < 0 || next(s, 0) >= value)
@@ -151,7 +151,7 @@ uint64_t values__digest(const struct values *s)
 	return hash;
 }
 
-json_t *values__runs(const struct values *s)
+json_t *values__ranges(const struct values *s)
 {
 	json_t *runs = json_array();
 

@@ -8,7 +8,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* 256 MB. If a server lists more values, they are not from a workload. */
+/* This limits a set to 256 MB. No workload writes more values than fit in it. */
 #define VALUES_CHUNKS_MAX 32768
 /* The highest value that we write. Every JSON parser can read it exactly. */
 #define VALUE_MAX 1000000000000000LL
@@ -18,13 +18,16 @@ struct values {
 	size_t n_chunks, cap;
 	size_t n; /* of values */
 	/*
-	 * For a long list: the longest time without a new value. Each page with new values moves
-	 * the deadline. 0: one deadline for the whole list.
+	 * The idle timeout of a long list: each page with new values extends the deadline by this
+	 * much. 0 means one deadline for the whole list.
 	 */
-	int64_t silence_ns;
+	int64_t idle_timeout_ns;
 };
 
-/* The deadline for the next page of a list. @before: how many values there were before the last. */
+/*
+ * Return the deadline for the next page of a list. @before is the size of the set before the last
+ * page.
+ */
 int64_t values__deadline(const struct values *s, size_t before, int64_t deadline_ns, int64_t now);
 int values__add(struct values *s, int64_t value); /* 0, -EMSGSIZE above VALUES_CHUNKS_MAX */
 /* Write all values to the file @fd, or add all values from it. 0 or a negative errno. */
@@ -34,7 +37,7 @@ bool values__has(const struct values *s, int64_t value);
 int64_t values__max(const struct values *s); /* -1: it is empty */
 int values__drop_below(struct values *s, int64_t value);
 uint64_t values__digest(const struct values *s); /* a hash of the set */
-json_t *values__runs(const struct values *s);	 /* [[first,last], ...], inclusive */
+json_t *values__ranges(const struct values *s);	 /* [[first,last], ...], inclusive */
 void values__reset(struct values *s);
 
 /* Parse decimal digits without sign, blank or leading zero, at most VALUE_MAX. */

@@ -130,20 +130,20 @@ static int start_probe(char *text, const struct options *o, int netns, struct re
 static int start_load(char *text, const struct options *o, int netns, struct recorder *r,
 		      struct load **ret, struct error *err)
 {
-	static struct load_place places[PLACES_MAX];
+	static struct load_instance places[PLACES_MAX];
 	static char names[PLACES_MAX][8];
 	struct load_config cfg = o->load;
 
 	cfg.w.system = word(&text);
 	cfg.w.port = (uint16_t)atoi(word(&text));
-	cfg.places = places;
-	while (text && cfg.n_places < PLACES_MAX) {
-		snprintf(names[cfg.n_places], sizeof(names[0]), "n%zu", cfg.n_places + 1);
-		places[cfg.n_places] = (struct load_place){
-			.node = names[cfg.n_places], .netns_fd = netns, .ip = word(&text)};
-		cfg.n_places++;
+	cfg.instances = places;
+	while (text && cfg.n_instances < PLACES_MAX) {
+		snprintf(names[cfg.n_instances], sizeof(names[0]), "n%zu", cfg.n_instances + 1);
+		places[cfg.n_instances] = (struct load_instance){
+			.node = names[cfg.n_instances], .netns_fd = netns, .ip = word(&text)};
+		cfg.n_instances++;
 	}
-	return load__start(&cfg, r, ret, err);
+	return open_and_start(&cfg, r, ret, err);
 }
 
 static int64_t cpu_ns(void)
@@ -190,7 +190,7 @@ static void obey(struct load *load, const struct recorder *r, const struct optio
 			printf("now %lld\n", (long long)(clock__now() - recorder__t0(r)));
 		if (!strcmp(line, "final\n") && load) {
 			load__stop(load);
-			printf("final %d\n", load__final(load, o->final_ns, NULL));
+			printf("final %d\n", load__final_read(load, o->final_ns, NULL));
 		}
 	}
 }

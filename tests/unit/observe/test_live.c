@@ -126,7 +126,7 @@ static void test_session_that_says_nothing_of_use(void **state)
 				      .follower_re = (char *)"^follows"},
 	       3, &st);
 	assert_int_equal(st.samples, st.errors);
-	assert_string_equal(st.error, "the program has ended: no such server");
+	assert_string_equal(st.error, "the program exited: no such server");
 }
 
 static void test_command_epochs(void **state)

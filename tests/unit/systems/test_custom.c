@@ -52,7 +52,7 @@ static void close_world(struct world *o)
 	store__close(o->store);
 }
 
-static struct answer act(struct world *o, enum action action, int64_t value, int64_t limit_ns)
+static struct response act(struct world *o, enum action action, int64_t value, int64_t limit_ns)
 {
 	struct request rq = {.action = action,
 			     .object = OBJECT_REGISTER,
@@ -60,11 +60,11 @@ static struct answer act(struct world *o, enum action action, int64_t value, int
 			     .value = value,
 			     .expect = NOTHING};
 
-	return store__act(o->store, &rq, clock__now() + limit_ns);
+	return store__execute(o->store, &rq, clock__now() + limit_ns);
 }
 
 /* One command as a write. */
-static struct answer command(const char *line, const char *ok, const char *fail, int64_t limit_ns)
+static struct response command(const char *line, const char *ok, const char *fail, int64_t limit_ns)
 {
 	struct world o = {.x = {{.check = "register",
 				 .action = "write",
@@ -72,7 +72,7 @@ static struct answer command(const char *line, const char *ok, const char *fail,
 				 .text = P(line),
 				 .sh = true,
 				 .patterns = {[CUSTOM_OK] = P(ok), [CUSTOM_FAIL] = P(fail)}}}};
-	struct answer a;
+	struct response a;
 
 	open_world(&o);
 	a = act(&o, ACTION_WRITE, 5, limit_ns);
@@ -82,7 +82,7 @@ static struct answer command(const char *line, const char *ok, const char *fail,
 
 static void test_commands(void **state)
 {
-	struct answer a;
+	struct response a;
 
 	(void)state;
 	assert_int_equal(OUTCOME_OK, command("true", NULL, NULL, LIMIT_NS).outcome);
@@ -103,7 +103,7 @@ static void test_commands(void **state)
 	assert_string_equal(a.error, "read-only");
 	a = command("sleep 100", NULL, NULL, SHORT_NS);
 	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
-	assert_string_equal(a.error, "no answer within the timeout");
+	assert_string_equal(a.error, "no response within the timeout");
 	/* a template that is wrong sends nothing */
 	assert_int_equal(OUTCOME_FAIL, command("echo ${nobody}", NULL, NULL, LIMIT_NS).outcome);
 }
@@ -173,7 +173,7 @@ static struct world session(const char *write)
 static void test_session(void **state)
 {
 	struct world o = session("set ${value}\\n");
-	struct answer a;
+	struct response a;
 
 	(void)state;
 	open_world(&o);
@@ -189,14 +189,14 @@ static void test_session(void **state)
 static void test_session_that_hangs(void **state)
 {
 	struct world o = session("hang ${value}\\n");
-	struct answer a;
+	struct response a;
 
 	(void)state;
 	open_world(&o);
 	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, LIMIT_NS).outcome);
 	a = act(&o, ACTION_WRITE, 5, SHORT_NS);
 	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
-	assert_string_equal(a.error, "no answer within the timeout");
+	assert_string_equal(a.error, "no response within the timeout");
 	/* begun anew */
 	a = act(&o, ACTION_READ, NOTHING, LIMIT_NS);
 	assert_int_equal(OUTCOME_OK, a.outcome);
@@ -207,7 +207,7 @@ static void test_session_that_hangs(void **state)
 static void test_session_that_ends(void **state)
 {
 	struct world o = session("exit\\n");
-	struct answer a;
+	struct response a;
 
 	(void)state;
 	open_world(&o);
@@ -237,7 +237,7 @@ static void test_session_that_starts_slowly(void **state)
 	char dir[] = "/tmp/test_custom-XXXXXX";
 	struct world o = session("set ${value}\\n");
 	_cleanup_free_ char *program = NULL, *go = NULL, *started = NULL;
-	struct answer a;
+	struct response a;
 
 	(void)state;
 	assert_non_null(mkdtemp(dir));
@@ -268,14 +268,14 @@ static void test_session_that_starts_slowly(void **state)
 static void test_answer_that_fits_nothing(void **state)
 {
 	struct world o = session("none\\n");
-	struct answer a;
+	struct response a;
 
 	(void)state;
 	open_world(&o);
 	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, LIMIT_NS).outcome);
 	a = act(&o, ACTION_WRITE, 5, NS_PER_S);
 	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
-	assert_string_equal(a.error, "its answer fits no pattern: nothing");
+	assert_string_equal(a.error, "the response matches no pattern: nothing");
 	close_world(&o);
 }
 
@@ -303,7 +303,7 @@ static void test_queue_without_list(void **state)
 	close_world(&o);
 }
 
-static struct answer by_tcp(struct fake *f, int64_t limit_ns)
+static struct response by_tcp(struct fake *f, int64_t limit_ns)
 {
 	struct world o = {
 		.w = {.port = f->port},
@@ -312,7 +312,7 @@ static struct answer by_tcp(struct fake *f, int64_t limit_ns)
 		       .via = VIA_SEND,
 		       .text = P("set ${value}\\r\\n"),
 		       .patterns = {[CUSTOM_OK] = P("^\\+OK"), [CUSTOM_FAIL] = P("^-READONLY")}}}};
-	struct answer a;
+	struct response a;
 
 	open_world(&o);
 	a = act(&o, ACTION_WRITE, 5, limit_ns);
@@ -344,7 +344,7 @@ static void test_tcp(void **state)
 		struct fake f = {.serve = cases[i].serve,
 				 .answer = cases[i].answer,
 				 .answer_len = strlen(cases[i].answer)};
-		struct answer a;
+		struct response a;
 
 		assert_int_equal(0, fake__start(&f));
 		a = by_tcp(&f, cases[i].outcome == OUTCOME_UNKNOWN ? SHORT_NS : LIMIT_NS);

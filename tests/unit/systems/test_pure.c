@@ -2,8 +2,8 @@
 /* The parts that do no I/O: encodings, sets, cadence, and what an answer means. */
 #include "lib/clock.h"
 #include "lib/base64.h"
-#include "systems/pure.h"
-#include "systems/http.h"
+#include "systems/parsers.h"
+#include "systems/transport/http.h"
 #include "lib/worker.h"
 #include "systems/store.h"
 #include "systems/role.h"
@@ -58,7 +58,7 @@ static void check_runs(const int64_t *v, size_t n, const char *want)
 
 	for (size_t i = 0; i < n; i++)
 		assert_int_equal(0, values__add(&s, v[i]));
-	runs = values__runs(&s);
+	runs = values__ranges(&s);
 	text = json_dumps(runs, JSON_COMPACT);
 	assert_string_equal(text, want);
 	free(text);
@@ -137,9 +137,9 @@ static void test_cadence(void **state)
 		due = cadence__next(due, 7, due + i % 30);
 	assert_int_equal((due - 1000) % 7, 0);
 
-	assert_int_equal(100 * NS_PER_MS, probe__limit_ns(NS_PER_MS));
-	assert_int_equal(200 * NS_PER_MS, probe__limit_ns(20 * NS_PER_MS));
-	assert_int_equal(NS_PER_S, probe__limit_ns(60 * NS_PER_S));
+	assert_int_equal(100 * NS_PER_MS, probe__timeout_ns(NS_PER_MS));
+	assert_int_equal(200 * NS_PER_MS, probe__timeout_ns(20 * NS_PER_MS));
+	assert_int_equal(NS_PER_S, probe__timeout_ns(60 * NS_PER_S));
 }
 
 /* --- answers ---------------------------------------------------------------------------------- */
@@ -300,7 +300,7 @@ static void test_etcd_term(void **state)
 				   .epoch = samples[i].said,
 				   .role = samples[i].claim ? PROBE_LEADER : PROBE_FOLLOWER};
 
-		etcd__doubt_term(&term, &s);
+		etcd__drop_stale_term(&term, &s);
 		assert_int_equal(s.epoch, samples[i].epoch);
 	}
 }
@@ -346,16 +346,16 @@ static void test_etcd_outcome(void **state)
 
 static void test_errno_outcome(void **state)
 {
-	struct answer a = {0};
+	struct response a = {0};
 
 	(void)state;
-	answer__errno(&a, -ECONNREFUSED, false);
+	response__errno(&a, -ECONNREFUSED, false);
 	assert_int_equal(a.outcome, OUTCOME_FAIL);
-	answer__errno(&a, -ETIMEDOUT, false);
+	response__errno(&a, -ETIMEDOUT, false);
 	assert_int_equal(a.outcome, OUTCOME_FAIL);
-	answer__errno(&a, -ETIMEDOUT, true);
+	response__errno(&a, -ETIMEDOUT, true);
 	assert_int_equal(a.outcome, OUTCOME_UNKNOWN);
-	answer__errno(&a, -ECONNREFUSED, true);
+	response__errno(&a, -ECONNREFUSED, true);
 	assert_int_equal(a.outcome, OUTCOME_UNKNOWN);
 	assert_true(a.error[0]);
 }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* What an answer of each system means, for the answers that real servers gave, and for bad ones. */
+#include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "systems/pure.h"
+#include "systems/parsers.h"
 #include "systems/role.h"
 #include "systems/system.h"
 
@@ -349,7 +350,7 @@ static struct sample lease(const char *body, struct lease_watch *w, const char *
 	struct lease_view v;
 
 	if (lease__parse(body, strlen(body), &v, &s))
-		lease__judge(&v, w, identity, now_ns, &s);
+		lease__evaluate(&v, w, identity, now_ns, &s);
 	return s;
 }
 
@@ -400,13 +401,13 @@ static void test_kafka(void **state)
 	uint8_t request[KAFKA_REQUEST_MAX], copy[sizeof(quorum)];
 	struct sample s = FRESH;
 	bool has = false;
-	size_t n = kafka__ask_quorum(request, 7);
+	size_t n = kafka__quorum_request(request, 7);
 
 	(void)state;
 	assert_int_equal(n, 4 + request[3]);
 	assert_int_equal(request[5], 55);
 	assert_int_equal(request[11], 7);
-	n = kafka__ask_versions(request, 1);
+	n = kafka__versions_request(request, 1);
 	assert_int_equal(n, 4 + request[3]);
 	assert_int_equal(0, kafka__versions(versions, sizeof(versions), 3, &has));
 	assert_true(has);
@@ -466,22 +467,44 @@ static void test_vrrp(void **state)
 
 	(void)state;
 	assert_int_equal(role__open(&system_vrrp.role, &config, &probe, NULL), 0);
-	system_vrrp.role.ask(probe, clock__now() - 1, &late);
+	system_vrrp.role.query(probe, clock__now() - 1, &late);
 	is(&late, PROBE_ERROR, -1, "");
-	system_vrrp.role.ask(probe, clock__now() + NS_PER_S, &s);
+	system_vrrp.role.query(probe, clock__now() + NS_PER_S, &s);
 	is(&s, PROBE_LEADER, -1, "");
 	role__close(probe);
+}
+
+static void errors_that_mean_no_response(void **state)
+{
+	static const int errors[] = {-ETIMEDOUT, -ECONNRESET, -ECONNREFUSED, -EPROTO};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(errors); i++) {
+		struct sample s = {0};
+
+		sample__errno(&s, errors[i]);
+		assert_int_equal(sample__error_is_no_response(s.error), errors[i] != -EPROTO);
+	}
+	/* Run directories of version 0.1.0 have this message. */
+	assert_true(sample__error_is_no_response("no answer within the time limit"));
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_zookeeper), cmocka_unit_test(test_redis_cluster),
-		cmocka_unit_test(test_patroni),	  cmocka_unit_test(test_postgres),
-		cmocka_unit_test(test_galera),	  cmocka_unit_test(test_rabbitmq),
-		cmocka_unit_test(test_nats),	  cmocka_unit_test(test_vault),
-		cmocka_unit_test(test_consul),	  cmocka_unit_test(test_lease),
-		cmocka_unit_test(test_kafka),	  cmocka_unit_test(test_vrrp),
+		cmocka_unit_test(errors_that_mean_no_response),
+		cmocka_unit_test(test_zookeeper),
+		cmocka_unit_test(test_redis_cluster),
+		cmocka_unit_test(test_patroni),
+		cmocka_unit_test(test_postgres),
+		cmocka_unit_test(test_galera),
+		cmocka_unit_test(test_rabbitmq),
+		cmocka_unit_test(test_nats),
+		cmocka_unit_test(test_vault),
+		cmocka_unit_test(test_consul),
+		cmocka_unit_test(test_lease),
+		cmocka_unit_test(test_kafka),
+		cmocka_unit_test(test_vrrp),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

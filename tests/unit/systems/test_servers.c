@@ -117,7 +117,7 @@ static struct sample ask(struct role_probe *p)
 	struct sample s = {.send_ns = start, .epoch = -1};
 	int64_t took;
 
-	p->ops->ask(p, start + LIMIT_NS, &s);
+	p->ops->query(p, start + LIMIT_NS, &s);
 	took = clock__now() - start;
 	if (took >= LIMIT_NS + LATE_NS)
 		fail_msg("port %u: it took %lld ms of %lld", p->ops->port, took / NS_PER_MS,
@@ -133,11 +133,11 @@ static struct store *open_store(const struct store_ops *ops, uint16_t port)
 }
 
 /* Add @value to the set, or look for it. */
-static struct answer act(struct store *s, enum action action, int64_t value, int64_t limit_ns)
+static struct response act(struct store *s, enum action action, int64_t value, int64_t limit_ns)
 {
 	const struct request rq = {.action = action, .object = OBJECT_SET, .value = value};
 
-	return store__act(s, &rq, clock__now() + limit_ns);
+	return store__execute(s, &rq, clock__now() + limit_ns);
 }
 
 static void test_probes_bad(void **state)
@@ -153,7 +153,7 @@ static void test_probes_bad(void **state)
 			struct role_probe *p;
 			struct sample s;
 
-			if (!role->ask || !role->port)
+			if (!role->query || !role->port)
 				continue;
 			p = open_probe(role, f.port);
 			s = ask(p);
@@ -223,7 +223,7 @@ static void test_stores_bad(void **state)
 		assert_int_equal(0, fake__start(&f));
 		for (size_t k = 0; k < n_systems; k++) {
 			const struct store_ops *store = systems[k]->store;
-			struct answer a, r, l;
+			struct response a, r, l;
 			struct values v = {0};
 			int64_t start = clock__now();
 			struct store *s;
@@ -270,7 +270,7 @@ static void slow_pages(struct fake *f, int fd)
 
 static void test_long_list(void **state)
 {
-	struct values v = {.silence_ns = 20 * NS_PER_S};
+	struct values v = {.idle_timeout_ns = 20 * NS_PER_S};
 	struct fake f = {.serve = slow_pages};
 	struct store *s;
 
@@ -289,7 +289,7 @@ static enum outcome add_to(const struct store_ops *ops, void (*serve)(struct fak
 			   const char *answer, size_t len)
 {
 	struct fake f = {.serve = serve, .answer = answer, .answer_len = len};
-	struct answer a;
+	struct response a;
 	struct store *s;
 
 	assert_int_equal(0, fake__start(&f));
@@ -359,7 +359,7 @@ static void is_not_sent_twice(const struct store_ops *ops, const char *body)
 {
 	struct fake f = {.serve = lose_the_second};
 	char text[128];
-	struct answer b;
+	struct response b;
 	struct store *s;
 
 	snprintf(text, sizeof(text), "HTTP/1.1 200 OK\r\nContent-Length: %zu\r\n\r\n%s",
@@ -429,7 +429,7 @@ static void test_consul_absent(void **state)
 		struct fake f = {.serve = fake__answer,
 				 .answer = cases[i].answer,
 				 .answer_len = strlen(cases[i].answer)};
-		struct answer a;
+		struct response a;
 		struct store *s;
 
 		assert_int_equal(0, fake__start(&f));
@@ -452,7 +452,7 @@ static void test_refused(void **state)
 	fake__end(&f); /* now nobody listens on its port */
 	for (size_t k = 0; k < ARRAY_SIZE(all); k++) {
 		struct store *s = open_store(all[k], f.port);
-		struct answer a = act(s, ACTION_ADD, 1, NS_PER_S);
+		struct response a = act(s, ACTION_ADD, 1, NS_PER_S);
 
 		assert_int_equal(a.outcome, OUTCOME_FAIL);
 		assert_non_null(strstr(a.error, "refused"));
@@ -487,7 +487,7 @@ static void test_closed_between(void **state)
 		assert_int_equal(0, fake__start(&f));
 		s = open_store(cases[k].ops, f.port);
 		for (int i = 0; i < 5; i++) {
-			struct answer a = act(s, ACTION_ADD, i, NS_PER_S);
+			struct response a = act(s, ACTION_ADD, i, NS_PER_S);
 
 			assert_string_equal(a.error, "");
 			assert_int_equal(a.outcome, OUTCOME_OK);
@@ -519,7 +519,7 @@ static void test_late_answer(void **state)
 {
 	struct fake f = {.serve = late_answer};
 	struct store *s;
-	struct answer b;
+	struct response b;
 
 	(void)state;
 	assert_int_equal(0, fake__start(&f));

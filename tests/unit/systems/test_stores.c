@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* The pure parts of stores: what errors and answers mean, statements, redirections. */
 #include "lib/cleanup.h"
-#include "systems/pure.h"
-#include "systems/rules.h"
-#include "systems/sql.h"
+#include "systems/parsers.h"
+#include "systems/custom/matcher.h"
+#include "systems/transport/sql.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -74,8 +74,11 @@ static void test_kafka(void **state)
 	/* A delivery report's status, as librdkafka has it. */
 	enum { NOT_PERSISTED, POSSIBLY, PERSISTED };
 	static const int refused[] = {2, 10, 17, 18, 19, 21, 29, 31, 32, 35, 43, 44, 76, 87};
-	/* Of these librdkafka says of most that the message is not persisted; a leader gives them after it has
-	 * appended, too: unknown, unknown topic, not leader, storage; timed out, not enough after append. */
+	/*
+	 * Of these librdkafka says of most that the message is not persisted; a leader gives them
+	 * after it has appended, too: unknown, unknown topic, not leader, storage; timed out, not
+	 * enough after append.
+	 */
 	static const int doubtful[] = {-1, 3, 5, 6, 7, 20, 56, 9999};
 
 	(void)state;
@@ -188,11 +191,11 @@ static void test_consul_entry(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
 		assert_int_equal(-EPROTO, entry_of(bad[i], &e));
-	assert_false(e.there);
+	assert_false(e.exists);
 	assert_int_equal(0, entry_of("[{\"LockIndex\":0,\"Key\":\"chaos/w/3\",\"Flags\":0,"
 				     "\"Value\":\"NDE=\",\"CreateIndex\":5,\"ModifyIndex\":9}]",
 				     &e));
-	assert_true(e.there && e.value == 41 && e.index == 9);
+	assert_true(e.exists && e.value == 41 && e.index == 9);
 }
 
 static void test_consul_keys(void **state)
@@ -306,7 +309,7 @@ static void test_nats_acknowledgements(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct answer a = {.outcome = OUTCOME_OK};
+		struct response a = {.outcome = OUTCOME_OK};
 
 		assert_int_equal(nats__acknowledged(cases[i].body, strlen(cases[i].body), "s", &a),
 				 cases[i].result);
@@ -448,16 +451,16 @@ static void test_statements(void **state)
 
 /* --- patterns --------------------------------------------------------------------------------- */
 
-static struct rules make(char *unknown, char *fail, char *none, char *ok, char *value)
+static struct matcher make(char *unknown, char *fail, char *none, char *ok, char *value)
 {
 	char *patterns[CUSTOM_PATTERNS] = {[CUSTOM_UNKNOWN] = unknown,
 					   [CUSTOM_FAIL] = fail,
 					   [CUSTOM_NONE] = none,
 					   [CUSTOM_OK] = ok,
 					   [CUSTOM_VALUE] = value};
-	struct rules ru;
+	struct matcher ru;
 
-	assert_int_equal(0, rules__init(&ru, patterns, &err));
+	assert_int_equal(0, matcher__init(&ru, patterns, &err));
 	return ru;
 }
 
@@ -466,58 +469,58 @@ static struct rules make(char *unknown, char *fail, char *none, char *ok, char *
 
 static void test_first_line_decides(void **state)
 {
-	struct rules ru = make(P("^lost"), P("^ERROR"), P("^none$"), P("^value ([0-9]+)$"), NULL);
-	struct reading rd = {0};
+	struct matcher ru = make(P("^lost"), P("^ERROR"), P("^none$"), P("^value ([0-9]+)$"), NULL);
+	struct match_result rd = {0};
 
 	(void)state;
-	rules__line(&ru, TEXT("hello value 3"), &rd);
+	matcher__match_line(&ru, TEXT("hello value 3"), &rd);
 	assert_false(rd.decided);
 	assert_string_equal(rd.line, "hello value 3");
-	rules__line(&ru, TEXT("value 41\r"), &rd);
+	matcher__match_line(&ru, TEXT("value 41\r"), &rd);
 	assert_true(rd.decided && rd.by == CUSTOM_OK && rd.has_value);
 	assert_int_equal(rd.value, 41);
-	rd = (struct reading){0};
-	rules__line(&ru, TEXT("ERROR: value 41"), &rd);
+	rd = (struct match_result){0};
+	matcher__match_line(&ru, TEXT("ERROR: value 41"), &rd);
 	assert_true(rd.decided && rd.by == CUSTOM_FAIL && !rd.has_value);
 	assert_string_equal(rd.line, "ERROR: value 41");
-	rd = (struct reading){0};
-	rules__line(&ru, TEXT("none"), &rd);
+	rd = (struct match_result){0};
+	matcher__match_line(&ru, TEXT("none"), &rd);
 	assert_true(rd.decided && rd.by == CUSTOM_NONE);
 	/* too big to be ours */
-	rd = (struct reading){0};
-	rules__line(&ru, TEXT("value 99999999999999999999"), &rd);
+	rd = (struct match_result){0};
+	matcher__match_line(&ru, TEXT("value 99999999999999999999"), &rd);
 	assert_true(rd.decided && rd.bad_value && !rd.has_value);
-	rules__reset(&ru);
+	matcher__reset(&ru);
 }
 
 static void test_worst_word_counts(void **state)
 {
-	struct rules ru = make(P("timeout"), P("refused"), NULL, P("^HTTP 200$"), NULL);
-	struct reading rd = {0};
+	struct matcher ru = make(P("timeout"), P("refused"), NULL, P("^HTTP 200$"), NULL);
+	struct match_result rd = {0};
 
 	(void)state;
-	rules__text(&ru, TEXT("HTTP 200\n{\"error\":\n\"refused\"}\n"), &rd);
+	matcher__match_all(&ru, TEXT("HTTP 200\n{\"error\":\n\"refused\"}\n"), &rd);
 	assert_true(rd.decided && rd.by == CUSTOM_FAIL);
-	rd = (struct reading){0};
-	rules__text(&ru, TEXT("HTTP 200\nrefused after a timeout"), &rd);
+	rd = (struct match_result){0};
+	matcher__match_all(&ru, TEXT("HTTP 200\nrefused after a timeout"), &rd);
 	assert_true(rd.decided && rd.by == CUSTOM_UNKNOWN);
-	rd = (struct reading){0};
-	rules__text(&ru, TEXT("HTTP 200\n{}"), &rd);
+	rd = (struct match_result){0};
+	matcher__match_all(&ru, TEXT("HTTP 200\n{}"), &rd);
 	assert_true(rd.decided && rd.by == CUSTOM_OK);
-	rd = (struct reading){0};
-	rules__text(&ru, TEXT("HTTP 500\n\n"), &rd);
+	rd = (struct match_result){0};
+	matcher__match_all(&ru, TEXT("HTTP 500\n\n"), &rd);
 	assert_false(rd.decided);
-	rules__text(&ru, "", 0, &rd);
+	matcher__match_all(&ru, "", 0, &rd);
 	assert_false(rd.decided);
-	rules__reset(&ru);
+	matcher__reset(&ru);
 }
 
 /* All values of a line that is longer than what is looked at at once; none of them is cut. */
 static void test_values_of_a_long_line(void **state)
 {
-	struct rules ru = make(NULL, NULL, NULL, P("^\\["), P("([0-9]+)"));
+	struct matcher ru = make(NULL, NULL, NULL, P("^\\["), P("([0-9]+)"));
 	struct values v = {0};
-	struct reading rd = {.all = &v};
+	struct match_result rd = {.all = &v};
 	char *text = NULL;
 	size_t len = 0;
 	FILE *f = open_memstream(&text, &len);
@@ -528,35 +531,35 @@ static void test_values_of_a_long_line(void **state)
 		fprintf(f, "%s%d", i ? "," : "[", 100000 + i);
 	fputs("]\n", f);
 	fclose(f);
-	rules__text(&ru, text, len, &rd);
+	matcher__match_all(&ru, text, len, &rd);
 	assert_true(rd.decided && rd.by == CUSTOM_OK);
 	assert_int_equal(v.n, 5000);
 	assert_true(values__has(&v, 100000));
 	assert_true(values__has(&v, 104999));
 	values__reset(&v);
 	free(text);
-	rules__reset(&ru);
+	matcher__reset(&ru);
 }
 
 /* Bytes that are no text, empty matches, a pattern that is none. */
 static void test_hostile(void **state)
 {
-	struct rules ru = make(NULL, P("x*"), NULL, NULL, P("(y*)"));
+	struct matcher ru = make(NULL, P("x*"), NULL, NULL, P("(y*)"));
 	char *patterns[CUSTOM_PATTERNS] = {[CUSTOM_OK] = P("(")};
 	struct values v = {0};
-	struct reading rd = {.all = &v};
+	struct match_result rd = {.all = &v};
 	char junk[9000];
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(junk); i++)
 		junk[i] = (char)(i * 31 + i / 256);
 	junk[sizeof(junk) - 1] = '\0';
-	rules__text(&ru, junk, sizeof(junk), &rd);
+	matcher__match_all(&ru, junk, sizeof(junk), &rd);
 	assert_int_equal(v.n, 0);
-	rules__line(&ru, junk, sizeof(junk), &rd);
+	matcher__match_line(&ru, junk, sizeof(junk), &rd);
 	values__reset(&v);
-	rules__reset(&ru);
-	assert_int_equal(-EINVAL, rules__init(&ru, patterns, &err));
+	matcher__reset(&ru);
+	assert_int_equal(-EINVAL, matcher__init(&ru, patterns, &err));
 }
 
 int main(void)

@@ -2,7 +2,7 @@
 #include "k8s/agent/bucket.h"
 
 #include "lib/cleanup.h"
-#include "systems/http.h"
+#include "systems/transport/http.h"
 
 #include <string.h>
 

@@ -13,7 +13,7 @@
 #include "lib/environment.h"
 #include "lib/json.h"
 #include "lib/secret.h"
-#include "systems/program.h"
+#include "systems/transport/program.h"
 
 #include <string.h>
 #include <sys/wait.h>
@@ -82,12 +82,12 @@ static int run(const struct kube_exec *x, char **env, int64_t end_ns, char *text
 	for (size_t i = 0; x->args && x->args[i]; i++)
 		*ARRAY_ADD(argv, n) = x->args[i];
 	ARRAY_ADD(argv, n);
-	r = program__start_near(argv, env, &p);
+	r = program__start_foreground(argv, env, &p);
 	if (r)
 		return err__set(err, -EINVAL, "exec: %s: %s%s%s", x->command, strerror(-r),
 				semicolon, hint);
 	r = program__collect(&p, end_ns, text, size, ret_len);
-	status = program__end(&p);
+	status = program__kill(&p);
 	if (r)
 		return err__set(err, -EINVAL, "exec: %s: %s", x->command, strerror(-r));
 	if (!WIFEXITED(status) || WEXITSTATUS(status))

@@ -6,7 +6,7 @@
 #include "lib/file.h"
 #include "lib/json.h"
 #include "lib/secret.h"
-#include "systems/http.h"
+#include "systems/transport/http.h"
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>

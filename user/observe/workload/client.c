@@ -1,36 +1,36 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* client.c: clients that use a store. Each is a thread that waits for its answers. */
+/* client.c: the clients of a store. Each is a thread that blocks on its operations. */
 #include "observe/workload/state.h"
 
 #include <string.h>
 
 static void *client_run(void *arg)
 {
-	struct client *c = arg;
+	struct load_client *c = arg;
 	struct load *l = c->load;
 
 	for (;;) {
 		int64_t now = clock__now(), due;
 		struct operation op;
-		uint64_t intent;
+		uint64_t id;
 
 		if (now < l->pacing.start_ns)
 			now = l->pacing.start_ns;
-		due = pace__next(&c->pace, &l->pacing, (unsigned int)c->index, now, &intent);
-		if (halt__until(&c->place->worker.halt, due))
+		due = pace__next(&c->pace, &l->pacing, (unsigned int)c->index, now, &id);
+		if (halt__until(&c->owner->worker.halt, due))
 			return NULL;
-		operation__begin(c, &op, intent, due);
+		operation__begin(c, &op, id, due);
 		object__perform(c, &op, now);
 	}
 }
 
-void clients__run(struct load *l, struct client_place *p)
+void clients__run(struct load *l, struct load_worker *p)
 {
 	const unsigned int first = load__first_client(l, p), n = l->cfg.w.clients;
-	const size_t step = l->n_places;
+	const size_t step = l->n_instances;
 
 	for (size_t i = first; i < n; i += step) {
-		struct client *c = &l->clients[i];
+		struct load_client *c = &l->clients[i];
 		struct store_spec spec = load__spec(l, p, c->index);
 
 		c->store = store__open(l->ops, &spec);
@@ -42,7 +42,7 @@ void clients__run(struct load *l, struct client_place *p)
 		int r = pthread_create(&l->clients[i].thread, NULL, client_run, &l->clients[i]);
 
 		if (r)
-			worker__fail("client %zu on %s: %s", i, p->at.node, strerror(r));
+			worker__fail("client %zu on %s: %s", i, p->instance.node, strerror(r));
 	}
 	for (size_t i = first; i < n; i += step)
 		pthread_join(l->clients[i].thread, NULL);

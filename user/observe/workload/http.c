@@ -10,7 +10,7 @@
  */
 #include "lib/cleanup.h"
 #include "lib/text.h"
-#include "systems/http.h"
+#include "systems/transport/http.h"
 #include "observe/workload/loop.h"
 
 #include <inttypes.h>
@@ -38,7 +38,7 @@ static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 
 static int on_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void *known)
 {
-	struct loop *lp = arg;
+	struct http_loop *lp = arg;
 	struct epoll_event ev = {.data.u64 = (uint64_t)fd};
 
 	(void)easy;
@@ -50,7 +50,7 @@ static int on_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void *kn
 		ev.events |= EPOLLIN;
 	if (what & CURL_POLL_OUT)
 		ev.events |= EPOLLOUT;
-	/* if the number of a closed descriptor is reused, epoll does not have it any more */
+	/* epoll forgets a descriptor that was closed, even if its number is reused. */
 	if (!known || (epoll_ctl(lp->epoll_fd, EPOLL_CTL_MOD, fd, &ev) < 0 && errno == ENOENT))
 		epoll_ctl(lp->epoll_fd, EPOLL_CTL_ADD, fd, &ev);
 	curl_multi_assign(lp->multi, fd, lp);
@@ -59,7 +59,7 @@ static int on_socket(CURL *easy, curl_socket_t fd, int what, void *arg, void *kn
 
 static int on_timeout(CURLM *multi, long ms, void *arg)
 {
-	struct loop *lp = arg;
+	struct http_loop *lp = arg;
 
 	(void)multi;
 	if (ms < 0)
@@ -69,7 +69,7 @@ static int on_timeout(CURLM *multi, long ms, void *arg)
 	return 0;
 }
 
-bool http__end(struct loop *lp, struct loop_client *lc)
+bool http__end(struct http_loop *lp, struct loop_client *lc)
 {
 	long connects = 0, sent = 0;
 
@@ -82,22 +82,22 @@ bool http__end(struct loop *lp, struct loop_client *lc)
 	return sent > 0;
 }
 
-static void judge(struct loop *lp, struct loop_client *lc, CURLcode code)
+static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code)
 {
 	const struct http_workload *h = &lp->load->cfg.w.http;
-	struct answer *a = &lc->op.answer;
+	struct response *a = &lc->op.response;
 	int r = http__errno(lc->easy, code);
 	bool sent = http__end(lp, lc) || lc->tries > 1;
 
 	if (code == CURLE_COULDNT_RESOLVE_HOST)
-		answer__error(a, OUTCOME_FAIL, "the name in the URL has no address");
+		response__error(a, OUTCOME_FAIL, "the host name in the URL does not resolve");
 	else if (r)
-		answer__errno(a, r, sent);
+		response__errno(a, r, sent);
 	else if (lc->status < (long)h->status_lo || lc->status > (long)h->status_hi)
-		answer__error(a, OUTCOME_FAIL, "status %ld", lc->status);
+		response__error(a, OUTCOME_FAIL, "status %ld", lc->status);
 }
 
-static void act(struct loop *lp, curl_socket_t fd, int what)
+static void act(struct http_loop *lp, curl_socket_t fd, int what)
 {
 	struct loop_client *lc;
 	int running, left;
@@ -110,19 +110,19 @@ static void act(struct loop *lp, curl_socket_t fd, int what)
 		if (m->msg != CURLMSG_DONE)
 			continue;
 		curl_easy_getinfo(m->easy_handle, CURLINFO_PRIVATE, (char **)&lc);
-		judge(lp, lc, code); /* frees @m */
-		loop__answered(lp, lc);
+		classify(lp, lc, code); /* frees @m */
+		loop__complete(lp, lc);
 	}
 }
 
-void http__ready(struct loop *lp, curl_socket_t fd, uint32_t events)
+void http__ready(struct http_loop *lp, curl_socket_t fd, uint32_t events)
 {
 	act(lp, fd,
 	    (events & EPOLLIN ? CURL_CSELECT_IN : 0) | (events & EPOLLOUT ? CURL_CSELECT_OUT : 0) |
 		    (events & (EPOLLERR | EPOLLHUP) ? CURL_CSELECT_ERR : 0));
 }
 
-/* libcurl calls this before it sends the request. Only the first time is allowed. */
+/* libcurl calls this before it sends the request. A resend is aborted. */
 static int on_request(void *arg, char *ip, char *local_ip, int port, int local_port)
 {
 	struct loop_client *lc = arg;
@@ -133,14 +133,14 @@ static int on_request(void *arg, char *ip, char *local_ip, int port, int local_p
 
 /* --- an attempt ------------------------------------------------------------------------------- */
 
-void http__begin(struct loop *lp, struct loop_client *lc)
+void http__begin(struct http_loop *lp, struct loop_client *lc)
 {
-	const struct load_place *at = &lp->place->at;
+	const struct load_instance *instance = &lp->owner->instance;
 
 	free(lc->url);
 	free(lc->body);
-	lc->url = load__with_key(at->url, lc->key);
-	lc->body = at->body ? load__with_key(at->body, lc->key) : NULL;
+	lc->url = load__with_key(instance->url, lc->key);
+	lc->body = instance->body ? load__with_key(instance->body, lc->key) : NULL;
 	lc->tries = 0;
 	curl_easy_setopt(lc->easy, CURLOPT_URL, lc->url);
 	if (lc->body) {
@@ -148,17 +148,17 @@ void http__begin(struct loop *lp, struct loop_client *lc)
 		curl_easy_setopt(lc->easy, CURLOPT_POSTFIELDS, lc->body);
 	}
 	if (curl_multi_add_handle(lp->multi, lc->easy) != CURLM_OK) {
-		answer__errno(&lc->op.answer, -ELIBACC, false);
-		loop__answered(lp, lc);
+		response__errno(&lc->op.response, -ELIBACC, false);
+		loop__complete(lp, lc);
 		return;
 	}
-	/* start it now, before other clients whose timers are due */
+	/* Start the transfer now, ahead of other clients whose timers are due. */
 	act(lp, CURL_SOCKET_TIMEOUT, 0);
 }
 
-/* --- its life --------------------------------------------------------------------------------- */
+/* --- setup and teardown ----------------------------------------------------------------------- */
 
-static void prepare(struct loop *lp, struct loop_client *lc)
+static void prepare(struct http_loop *lp, struct loop_client *lc)
 {
 	const struct load_config *cfg = &lp->load->cfg;
 	const struct http_workload *h = &cfg->w.http;
@@ -172,7 +172,7 @@ static void prepare(struct loop *lp, struct loop_client *lc)
 	curl_easy_setopt(e, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(e, CURLOPT_PREREQFUNCTION, on_request);
 	curl_easy_setopt(e, CURLOPT_PREREQDATA, lc);
-	/* only a fallback: the loop's own timeout comes first and is exact */
+	/* This is only a fallback: the loop's own timeout comes first and is exact. */
 	curl_easy_setopt(e, CURLOPT_CONNECTTIMEOUT_MS,
 			 (long)(cfg->w.timeout_ns / NS_PER_MS) + 1000);
 	/* Do not wait for name resolution, which ends by itself after the limits of resolv.conf. */
@@ -182,10 +182,10 @@ static void prepare(struct loop *lp, struct loop_client *lc)
 		curl_easy_setopt(e, CURLOPT_FORBID_REUSE, 1L);
 	}
 	http__prepare(e, h->method);
-	/* No "Expect: 100-continue": libcurl would wait for an answer before it sends the body. */
+	/* No "Expect: 100-continue": libcurl would wait for a response before it sends the body. */
 	lc->headers = curl_slist_append(NULL, "Expect:");
 	for (size_t i = 0; i < h->n_headers; i++) {
-		const struct http_header *x = &lp->place->at.headers[i];
+		const struct http_header *x = &lp->owner->instance.headers[i];
 		_cleanup_free_ char *line = xasprintf("%s: %s", x->name, x->value);
 
 		lc->headers = curl_slist_append(lc->headers, line);
@@ -193,7 +193,7 @@ static void prepare(struct loop *lp, struct loop_client *lc)
 	curl_easy_setopt(e, CURLOPT_HTTPHEADER, lc->headers);
 }
 
-void http__close(struct loop *lp)
+void http__close(struct http_loop *lp)
 {
 	for (size_t i = 0; i < lp->n; i++) {
 		struct loop_client *lc = &lp->clients[i];
@@ -207,7 +207,7 @@ void http__close(struct loop *lp)
 	curl_multi_cleanup(lp->multi);
 }
 
-void http__open(struct loop *lp)
+void http__open(struct http_loop *lp)
 {
 	lp->multi = curl_multi_init();
 	curl_multi_setopt(lp->multi, CURLMOPT_SOCKETFUNCTION, on_socket);

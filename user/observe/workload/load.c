@@ -17,17 +17,20 @@
 
 #define CLIENTS_MAX 10000
 #define NAME_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
-/* How long clients may take to stop on a busy machine, beside the timeout of their attempts. */
+/*
+ * How long clients may take to stop on a busy host, in addition to the timeout of their attempts.
+ */
 #define STOP_NS (10 * NS_PER_S)
 /* How often clients check whether the start time is set. */
-#define START_LOOK_NS (10 * NS_PER_MS)
+#define START_POLL_NS (10 * NS_PER_MS)
 
-/* Purpose number of the clients' random sequences; objects.c and plan.c have others. */
-#define PURPOSE_CLIENT (1ULL << 43)
+/* The stream id of the clients' random numbers; objects.c and plan.c use others. */
+#define STREAM_CLIENT (1ULL << 43)
 
-/* --- pure parts ------------------------------------------------------------------------------- */
-
-/* At random: if every tenth operation were a read, one client of ten could do them all. */
+/*
+ * Reads are drawn at random: if every tenth operation were a read, one client of ten could get them
+ * all.
+ */
 bool load__is_read(uint64_t seed, uint64_t i, double reads)
 {
 	struct rng r = rng__fork(seed, i);
@@ -35,27 +38,27 @@ bool load__is_read(uint64_t seed, uint64_t i, double reads)
 	return draw__unit(&r) < reads;
 }
 
-struct store_spec load__spec(const struct load *l, const struct client_place *p, int client)
+struct store_spec load__spec(const struct load *l, const struct load_worker *p, int client)
 {
 	return (struct store_spec){
-		.ip = p->at.ip,
+		.ip = p->instance.ip,
 		.port = l->cfg.w.port,
-		.name = l->stem,
+		.name = l->key_prefix,
 		.object = l->object,
 		.client = client,
 		.login = &l->cfg.w.login,
 		.custom = l->cfg.custom,
-		.lookup = p->at.lookup,
-		.lookup_arg = p->at.lookup_arg,
+		.lookup = p->instance.lookup,
+		.lookup_arg = p->instance.lookup_arg,
 	};
 }
 
-unsigned int load__first_client(const struct load *l, const struct client_place *p)
+unsigned int load__first_client(const struct load *l, const struct load_worker *p)
 {
-	return (unsigned int)(p - l->places);
+	return (unsigned int)(p - l->instances);
 }
 
-/* --- its life --------------------------------------------------------------------------------- */
+/* --- setup and teardown ----------------------------------------------------------------------- */
 
 static int find_object(const char *check, const struct system *sys, enum object *ret,
 		       struct error *err)
@@ -71,16 +74,18 @@ static int find_object(const char *check, const struct system *sys, enum object 
 	return err__set(err, -EINVAL, "no such check: `%s`", check);
 }
 
-static int check_config(const struct load_config *cfg, const struct store_ops *ops,
-			struct error *err)
+static int check_config(const struct load_config *cfg, const struct system *sys,
+			enum object *ret_object, struct error *err)
 {
+	const struct store_ops *ops = sys->store;
+
 	/* The name becomes a part of keys, paths and statements. */
 	if (!cfg->w.name || strlen(cfg->w.name) > NAME_MAX_LEN ||
 	    cfg->w.name[strspn(cfg->w.name, NAME_LETTERS)])
 		return err__set(err, -EINVAL,
 				"expected a name of at most %d letters, digits and - _ .",
 				NAME_MAX_LEN);
-	if (!cfg->n_places || !cfg->w.clients || cfg->w.clients > CLIENTS_MAX)
+	if (!cfg->n_instances || !cfg->w.clients || cfg->w.clients > CLIENTS_MAX)
 		return err__set(err, -EINVAL, "expected endpoints, and 1 to %d clients",
 				CLIENTS_MAX);
 	if ((cfg->w.mode == LOAD_OPEN &&
@@ -90,52 +95,56 @@ static int check_config(const struct load_config *cfg, const struct store_ops *o
 			err, -EINVAL,
 			"expected a rate above 0, reads in [0,1), a timeout of 1 ms or more");
 	if (cfg->w.think_ns < 0 || (ops->only_requests && !cfg->w.http.keys))
-		return err__set(err, -EINVAL, "expected a time to think, and what to ask for");
-	return 0;
+		return err__set(err, -EINVAL,
+				"expected a think time of 0 or more, and at least one key");
+	return ops->only_requests ? 0 : find_object(cfg->w.check ?: "set", sys, ret_object, err);
 }
 
-static struct load_place place_at(const struct load_place *from)
+static struct load_instance with_defaults(const struct load_instance *from)
 {
-	struct load_place p = *from;
+	struct load_instance p = *from;
 
 	p.node = from->node ?: "";
 	p.ip = from->ip ?: "127.0.0.1";
 	return p;
 }
 
-static void make_places(struct load *l)
+static void init_workers(struct load *l)
 {
 	const struct load_config *cfg = &l->cfg;
 
-	l->n_places = cfg->n_places;
-	l->places = xcalloc(l->n_places, sizeof(*l->places));
-	l->counts = shared__new(l->n_places * sizeof(*l->counts));
-	for (size_t i = 0; i < l->n_places; i++)
-		l->places[i] = (struct client_place){
-			.load = l, .at = place_at(&cfg->places[i]), .counts = &l->counts[i]};
+	l->n_instances = cfg->n_instances;
+	l->instances = xcalloc(l->n_instances, sizeof(*l->instances));
+	l->counts = shared__new(l->n_instances * sizeof(*l->counts));
+	for (size_t i = 0; i < l->n_instances; i++)
+		l->instances[i] =
+			(struct load_worker){.load = l,
+					     .instance = with_defaults(&cfg->instances[i]),
+					     .counts = &l->counts[i]};
 	/*
-	 * Avoid values that an earlier run left, since no client of this run wrote them. Sets begin
-	 * above such values; other objects use new keys. So do several processes: values of the
-	 * others could be taken for values of an earlier run.
+	 * Values that an earlier run left must be avoided, since no client of this run wrote them.
+	 * Sets start above such values, and other objects use new keys. A distributed workload uses
+	 * new keys too, because it could mistake the values of other nodes for those of an earlier
+	 * run.
 	 */
 	if (l->object == OBJECT_SET && !cfg->shared)
-		l->stem = xstrdup(cfg->w.name);
+		l->key_prefix = xstrdup(cfg->w.name);
 	else
-		l->stem = xasprintf("%s:%" PRIx64, cfg->w.name,
-				    cfg->shared ?: (uint64_t)clock__now());
+		l->key_prefix = xasprintf("%s:%" PRIx64, cfg->w.name,
+					  cfg->shared ?: (uint64_t)clock__now());
 }
 
-/* Make all clients before the first operation is due. */
-static void make_clients(struct load *l)
+/* All clients are allocated before the first operation is due. */
+static void init_clients(struct load *l)
 {
 	l->clients = shared__new(l->cfg.w.clients * sizeof(*l->clients));
 	for (unsigned int i = 0; i < l->cfg.w.clients; i++) {
-		struct client *c = &l->clients[i];
+		struct load_client *c = &l->clients[i];
 
 		c->load = l;
 		c->index = (int)i;
-		c->place = &l->places[i % l->n_places];
-		c->rng = rng__fork(l->cfg.seed, PURPOSE_CLIENT + i);
+		c->owner = &l->instances[i % l->n_instances];
+		c->rng = rng__fork(l->cfg.seed, STREAM_CLIENT + i);
 		pace__init(&c->pace, l->cfg.seed, i);
 		c->hold = NOTHING;
 		for (size_t k = 0; k < LOAD_KEYS; k++)
@@ -143,7 +152,7 @@ static void make_clients(struct load *l)
 	}
 }
 
-static void make_common(struct load *l)
+static void init_shared(struct load *l)
 {
 	pthread_mutexattr_t a;
 
@@ -174,42 +183,47 @@ static uint64_t member_number(const struct load_config *cfg)
 
 static int set_up(struct load *l, struct error *err)
 {
-	const struct client_place *p = l->places;
+	const struct load_worker *p = l->instances;
 	int r = l->ops->load ? l->ops->load(err) : 0;
 	struct store_spec spec;
 
-	while (p < l->places + l->n_places - 1 && p->at.netns_fd < 0)
+	if (r)
+		return r;
+	while (p < l->instances + l->n_instances - 1 && p->instance.netns_fd < 0)
 		p++;
 	spec = load__spec(l, p, -1);
-	return r || !l->cfg.custom || p->at.netns_fd < 0
-		       ? r
-		       : custom__setup(&spec, p->at.netns_fd, err);
+	if (!l->cfg.custom || p->instance.netns_fd < 0)
+		return 0;
+	return custom__setup(&spec, p->instance.netns_fd, err);
 }
 
-const char *load__silent(const struct load *l, const char **ret_why)
+const char *load__unresponsive(const struct load *l, const char **ret_why)
 {
-	*ret_why = l->silent_why;
-	return l->silent ? l->silent->at.node : NULL;
+	*ret_why = l->unresponsive_why;
+	return l->unresponsive ? l->unresponsive->instance.node : NULL;
 }
 
-static void skip_past(struct load *l, const struct client_place *p)
+static void skip_past(struct load *l, const struct load_worker *p)
 {
-	for (size_t i = load__first_client(l, p); i < l->cfg.w.clients; i += l->n_places)
-		pace__skip(&l->clients[i].pace, &l->pacing, (unsigned int)i, p->back_ns);
+	for (size_t i = load__first_client(l, p); i < l->cfg.w.clients; i += l->n_instances)
+		pace__skip(&l->clients[i].pace, &l->pacing, (unsigned int)i, p->resumed_ns);
 }
 
-/* To start 60 places takes seconds on a busy machine. False: the run has ended before. */
-static bool await_start(struct load *l, const struct client_place *p)
+/*
+ * Wait for the start time, since starting 60 workers takes seconds on a busy host. Returns false if
+ * the run ended first.
+ */
+static bool await_start(struct load *l, const struct load_worker *p)
 {
 	while (!(l->pacing.start_ns = l->common->start_ns))
-		if (halt__until(&p->worker.halt, clock__now() + START_LOOK_NS))
+		if (halt__until(&p->worker.halt, clock__now() + START_POLL_NS))
 			return false;
 	return true;
 }
 
 static void run_clients(void *arg)
 {
-	struct client_place *p = arg;
+	struct load_worker *p = arg;
 
 	if (!await_start(p->load, p))
 		return;
@@ -221,10 +235,10 @@ static void run_clients(void *arg)
 		loop__serve(p->load, p);
 }
 
-static int start_at(struct load *l, struct client_place *p, struct error *err)
+static int start_at(struct load *l, struct load_worker *p, struct error *err)
 {
 	const struct worker_job job = {
-		.netns_fd = p->at.netns_fd,
+		.netns_fd = p->instance.netns_fd,
 		.keep_fds = {recorder__fd(l->recorder)},
 		.runs_commands = l->cfg.custom && custom__runs_commands(l->cfg.custom),
 		.run = run_clients,
@@ -234,21 +248,25 @@ static int start_at(struct load *l, struct client_place *p, struct error *err)
 
 	p->counts->ended = false;
 	r = worker__start(&p->worker, &job, err);
-	return r ? err__prefix(err, "clients on %s", p->at.node), r : 0;
+	if (r)
+		err__prefix(err, "clients on %s", p->instance.node);
+	return r;
 }
 
-int load__begin(struct load *l, struct recorder *r, struct error *err)
+int load__start(struct load *l, struct recorder *r, struct error *err)
 {
-	int e = 0;
-
 	l->recorder = r;
-	for (size_t i = 0; i < l->n_places && !e; i++)
-		if (l->places[i].at.netns_fd >= 0)
-			e = start_at(l, &l->places[i], err);
-	if (e)
-		return err__prefix(err, "workload %s", l->cfg.w.name), e;
+	for (size_t i = 0; i < l->n_instances; i++) {
+		int e = l->instances[i].instance.netns_fd >= 0 ? start_at(l, &l->instances[i], err)
+							       : 0;
+
+		if (e) {
+			err__prefix(err, "workload %s", l->cfg.w.name);
+			return e;
+		}
+	}
 	l->common->start_ns =
-		clock__now() + START_LOOK_NS + (int64_t)l->cfg.w.clients * 100 * NS_PER_US;
+		clock__now() + START_POLL_NS + (int64_t)l->cfg.w.clients * 100 * NS_PER_US;
 	l->started = true;
 	return 0;
 }
@@ -261,14 +279,14 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 	int e;
 
 	if (!sys || !sys->store)
-		return err__set(err, -EINVAL, "workload %s: no such system to write to: `%s`",
+		return err__set(err, -EINVAL, "workload %s: no such workload system: `%s`",
 				cfg->w.name ? cfg->w.name : "?",
 				cfg->w.system ? cfg->w.system : "");
-	e = check_config(cfg, sys->store, err);
-	if (!e && !sys->store->only_requests)
-		e = find_object(cfg->w.check ?: "set", sys, &object, err);
-	if (e)
-		return err__prefix(err, "workload %s", cfg->w.name ? cfg->w.name : "?"), e;
+	e = check_config(cfg, sys, &object, err);
+	if (e) {
+		err__prefix(err, "workload %s", cfg->w.name ?: "?");
+		return e;
+	}
 	l = xcalloc(1, sizeof(*l));
 	l->ops = sys->store->only_requests ? NULL : sys->store;
 	l->object = object;
@@ -284,24 +302,24 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 		.first = cfg->shared ? member_number(cfg) << MEMBER_SHIFT : 0,
 	};
 	keyspace__init(&l->keys, cfg->w.http.keys, cfg->w.http.zipf);
-	make_places(l);
-	make_clients(l);
-	make_common(l);
+	init_workers(l);
+	init_clients(l);
+	init_shared(l);
 	e = l->ops ? set_up(l, err) : 0;
 	if (e) {
 		err__prefix(err, "workload %s", cfg->w.name);
 		load__free(l);
 		return e;
 	}
-	if (!cfg->shared && (cfg->answers_by_ns || (l->ops && l->object == OBJECT_SET)))
-		load__first_answers(l, cfg->answers_by_ns, cfg->stop);
+	if (!cfg->shared && (cfg->ready_by_ns || (l->ops && l->object == OBJECT_SET)))
+		load__initial_read(l, cfg->ready_by_ns, cfg->stop);
 	*ret = l;
 	return 0;
 }
 
-void load__counts(const struct load *l, size_t place, struct load_counts *ret)
+void load__counts(const struct load *l, size_t index, struct load_counts *ret)
 {
-	const struct place_counts *p = &l->counts[place];
+	const struct instance_counts *p = &l->counts[index];
 
 	*ret = (struct load_counts){.attempted = p->attempted,
 				    .acked = p->acked,
@@ -363,7 +381,7 @@ static void record_stats(struct load *l)
 	l->recorded = true;
 	o = json_object();
 	fields__string(o, "workload", l->cfg.w.name);
-	fields__int(o, "intents", (int64_t)s->intents);
+	fields__int(o, "intents", (int64_t)s->operations);
 	fields__int(o, "attempts", (int64_t)s->attempts);
 	fields__int(o, "late", (int64_t)s->late);
 	fields__int(o, "over_budget", (int64_t)s->over_budget);
@@ -375,41 +393,41 @@ static void record_stats(struct load *l)
 	recorder__event(l->recorder, "load", clock__now(), o);
 }
 
-void load__leave(struct load *l, size_t place, bool elsewhere)
+void load__suspend(struct load *l, size_t index, bool remote)
 {
-	worker__signal_stop(&l->places[place].worker);
-	l->places[place].at.netns_fd = -1; /* the caller may close it now */
-	l->places[place].at.elsewhere = elsewhere;
+	worker__signal_stop(&l->instances[index].worker);
+	l->instances[index].instance.netns_fd = -1; /* the caller may close it now */
+	l->instances[index].instance.remote = remote;
 }
 
-void load__settle(struct load *l, size_t place)
+void load__join(struct load *l, size_t index)
 {
-	struct client_place *p = &l->places[place];
+	struct load_worker *p = &l->instances[index];
 
 	if (!worker__join(&p->worker, clock__now() + l->cfg.w.timeout_ns + STOP_NS) &&
 	    !p->counts->ended)
-		l->unrecorded = p->at.node;
+		l->unrecorded = p->instance.node;
 }
 
 const char *load__has_failed(const struct load *l, char *buf, size_t size)
 {
-	for (size_t i = 0; i < l->n_places; i++)
-		if (worker__has_failed(&l->places[i].worker, buf, size))
-			return l->places[i].at.node;
-	snprintf(buf, size, "not all that they did is recorded");
+	for (size_t i = 0; i < l->n_instances; i++)
+		if (worker__has_failed(&l->instances[i].worker, buf, size))
+			return l->instances[i].instance.node;
+	snprintf(buf, size, "some of their operations were not recorded");
 	return l->unrecorded;
 }
 
-int load__return(struct load *l, size_t place, const struct load_place *from,
+int load__resume(struct load *l, size_t index, const struct load_instance *from,
 		 const char *resource_ip, struct error *err)
 {
-	struct client_place *p = &l->places[place];
+	struct load_worker *p = &l->instances[index];
 
-	load__settle(l, place);
-	p->skips = p->at.elsewhere;
-	p->back_ns = clock__now();
-	p->at = place_at(from);
-	p->at.elsewhere = false;
+	load__join(l, index);
+	p->skips = p->instance.remote;
+	p->resumed_ns = clock__now();
+	p->instance = with_defaults(from);
+	p->instance.remote = false;
 	if (resource_ip && l->cfg.resource_ip)
 		l->cfg.resource_ip = resource_ip;
 	return start_at(l, p, err);
@@ -417,10 +435,10 @@ int load__return(struct load *l, size_t place, const struct load_place *from,
 
 void load__stop(struct load *l)
 {
-	for (size_t i = 0; i < l->n_places; i++)
-		worker__signal_stop(&l->places[i].worker);
-	for (size_t i = 0; i < l->n_places; i++)
-		load__settle(l, i);
+	for (size_t i = 0; i < l->n_instances; i++)
+		worker__signal_stop(&l->instances[i].worker);
+	for (size_t i = 0; i < l->n_instances; i++)
+		load__join(l, i);
 	if (l->started)
 		record_stats(l);
 }
@@ -432,9 +450,9 @@ void load__free(struct load *l)
 	load__stop(l);
 	keyspace__reset(&l->keys);
 	shared__free(l->common, sizeof(*l->common));
-	shared__free(l->counts, l->n_places * sizeof(*l->counts));
+	shared__free(l->counts, l->n_instances * sizeof(*l->counts));
 	shared__free(l->clients, l->cfg.w.clients * sizeof(*l->clients));
-	free(l->places);
-	free(l->stem);
+	free(l->instances);
+	free(l->key_prefix);
 	free(l);
 }

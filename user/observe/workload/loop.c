@@ -12,12 +12,12 @@
 /* epoll data of the descriptor that ends the loop; all others are sockets */
 #define LOOP_STOP UINT64_MAX
 
-static size_t index_of(const struct loop *lp, const struct loop_client *lc)
+static size_t index_of(const struct http_loop *lp, const struct loop_client *lc)
 {
 	return (size_t)(lc - lp->clients);
 }
 
-static void wait_until(struct loop *lp, struct loop_client *lc, int64_t due_ns)
+static void wait_until(struct http_loop *lp, struct loop_client *lc, int64_t due_ns)
 {
 	lc->state = LOOP_WAITING;
 	lc->due_ns = due_ns;
@@ -25,28 +25,28 @@ static void wait_until(struct loop *lp, struct loop_client *lc, int64_t due_ns)
 }
 
 /* Plan the client's next operation. */
-static void plan(struct loop *lp, struct loop_client *lc, int64_t now)
+static void plan(struct http_loop *lp, struct loop_client *lc, int64_t now)
 {
-	const struct pacing *how = &lp->load->pacing;
-	struct client *c = lc->c;
-	uint64_t intent;
+	const struct pacing *pacing = &lp->load->pacing;
+	struct load_client *c = lc->c;
+	uint64_t id;
 	int64_t due;
 
 	lc->state = LOOP_IDLE;
 	if (lp->stopping)
 		return;
-	if (now < how->start_ns)
-		now = how->start_ns;
-	due = pace__next(&c->pace, how, (unsigned int)c->index, now, &intent);
-	operation__begin(c, &lc->op, intent, due);
+	if (now < pacing->start_ns)
+		now = pacing->start_ns;
+	due = pace__next(&c->pace, pacing, (unsigned int)c->index, now, &id);
+	operation__begin(c, &lc->op, id, due);
 	lc->op.verb = "request";
-	lc->op.again = true;
+	lc->op.idempotent = true;
 	lc->key = keyspace__draw(&lp->load->keys, &c->rng);
 	wait_until(lp, lc, due > now ? due : now);
 	lc->due_ns = due > now ? due : now;
 }
 
-static void done(struct loop *lp, struct loop_client *lc)
+static void done(struct http_loop *lp, struct loop_client *lc)
 {
 	struct operation *op = &lc->op;
 	int64_t due;
@@ -61,20 +61,20 @@ static void done(struct loop *lp, struct loop_client *lc)
 	operation__done(lc->c, op, lc->due_ns);
 	if (lp->stopping)
 		lc->state = LOOP_IDLE;
-	else if (operation__again(lc->c, op, &due))
+	else if (operation__retry(lc->c, op, &due))
 		wait_until(lp, lc, due);
 	else
 		plan(lp, lc, op->return_ns);
 }
 
-void loop__answered(struct loop *lp, struct loop_client *lc)
+void loop__complete(struct http_loop *lp, struct loop_client *lc)
 {
 	lc->op.return_ns = clock__now();
 	lp->in_flight--;
 	done(lp, lc);
 }
 
-static void begin(struct loop *lp, struct loop_client *lc)
+static void begin(struct http_loop *lp, struct loop_client *lc)
 {
 	int64_t now = clock__now();
 
@@ -91,7 +91,7 @@ static void begin(struct loop *lp, struct loop_client *lc)
 	http__begin(lp, lc);
 }
 
-static void on_timer(struct loop *lp, size_t owner)
+static void on_timer(struct http_loop *lp, size_t owner)
 {
 	struct loop_client *lc = &lp->clients[owner];
 
@@ -101,13 +101,13 @@ static void on_timer(struct loop *lp, size_t owner)
 		if (!lp->stopping)
 			begin(lp, lc);
 	} else if (lc->state == LOOP_IN_FLIGHT) {
-		answer__errno(&lc->op.answer, -ETIMEDOUT, http__end(lp, lc));
-		loop__answered(lp, lc);
+		response__errno(&lc->op.response, -ETIMEDOUT, http__end(lp, lc));
+		loop__complete(lp, lc);
 	}
 }
 
 /* Sleep until a descriptor is ready or a timer is due. */
-static void pause_loop(struct loop *lp)
+static void wait_for_events(struct http_loop *lp)
 {
 	struct pollfd p = {.fd = lp->epoll_fd, .events = POLLIN};
 	int64_t next = heap__next(&lp->timers), left = next - clock__now();
@@ -117,10 +117,11 @@ static void pause_loop(struct loop *lp)
 }
 
 /*
- * Handle answers before timers: an answer that came in time is no time-out, even if the loop is
- * late. Timers that become due meanwhile wait for the next turn, so neither can block the other.
+ * Responses are handled before timers, so that one that arrived in time is not a timeout even if
+ * the loop is late. Timers that expire meanwhile wait for the next iteration, so neither can starve
+ * the other.
  */
-static void turn(struct loop *lp)
+static void dispatch(struct http_loop *lp)
 {
 	struct epoll_event ev[EVENTS];
 	int n = epoll_wait(lp->epoll_fd, ev, EVENTS, 0);
@@ -133,7 +134,7 @@ static void turn(struct loop *lp)
 			continue;
 		}
 		lp->stopping = true;
-		epoll_ctl(lp->epoll_fd, EPOLL_CTL_DEL, lp->place->worker.halt.fd, NULL);
+		epoll_ctl(lp->epoll_fd, EPOLL_CTL_DEL, lp->owner->worker.halt.fd, NULL);
 	}
 	now = clock__now();
 	for (size_t i = 0; i <= lp->n; i++) {
@@ -144,24 +145,24 @@ static void turn(struct loop *lp)
 	}
 }
 
-static void loop__init(struct loop *lp)
+static void loop__init(struct http_loop *lp)
 {
 	struct epoll_event ev = {.events = EPOLLIN, .data.u64 = LOOP_STOP};
 	struct load *l = lp->load;
 
 	lp->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
 	lp->clients = xcalloc(l->cfg.w.clients + 1, sizeof(*lp->clients));
-	for (size_t i = load__first_client(l, lp->place); i < l->cfg.w.clients; i += l->n_places)
+	for (size_t i = load__first_client(l, lp->owner); i < l->cfg.w.clients; i += l->n_instances)
 		lp->clients[lp->n++].c = &l->clients[i];
 	heap__init(&lp->timers, lp->n + 1);
-	if (epoll_ctl(lp->epoll_fd, EPOLL_CTL_ADD, lp->place->worker.halt.fd, &ev) < 0)
-		worker__fail("clients on %s: %s", lp->place->at.node, strerror(errno));
+	if (epoll_ctl(lp->epoll_fd, EPOLL_CTL_ADD, lp->owner->worker.halt.fd, &ev) < 0)
+		worker__fail("clients on %s: %s", lp->owner->instance.node, strerror(errno));
 	http__open(lp);
 }
 
-void loop__serve(struct load *l, struct client_place *p)
+void loop__serve(struct load *l, struct load_worker *p)
 {
-	struct loop lp = {.load = l, .place = p};
+	struct http_loop lp = {.load = l, .owner = p};
 	int64_t now;
 
 	loop__init(&lp);
@@ -169,8 +170,9 @@ void loop__serve(struct load *l, struct client_place *p)
 	for (size_t i = 0; i < lp.n; i++)
 		plan(&lp, &lp.clients[i], now);
 	while (!lp.stopping || lp.in_flight) {
-		pause_loop(&lp);
-		turn(&lp); /* last: nothing may wake a loop that has stopped */
+		wait_for_events(&lp);
+		/* This comes last, because nothing would wake a loop that has stopped. */
+		dispatch(&lp);
 	}
 	p->counts->ended = true;
 	http__close(&lp);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* objects.c: what clients do with the objects of a store. */
+/* objects.c: generates and performs the operations on each data type of a store. */
 #include "lib/clock.h"
 #include "lib/rng.h"
 #include "record/fields.h"
@@ -8,28 +8,28 @@
 #include <errno.h>
 #include <string.h>
 
-/* Purpose numbers of random sequences; plan.c and load.c have others. */
-#define PURPOSE_KEY (1ULL << 40)
-#define PURPOSE_POP (1ULL << 41)
+/* The stream ids of random numbers; plan.c and load.c use others. */
+#define STREAM_KEY (1ULL << 40)
+#define STREAM_POP (1ULL << 41)
 
 static unsigned int key_of(const struct load *l, uint64_t i)
 {
-	struct rng r = rng__fork(l->cfg.seed, PURPOSE_KEY + i);
+	struct rng r = rng__fork(l->cfg.seed, STREAM_KEY + i);
 
 	return l->object == OBJECT_REGISTER || l->object == OBJECT_CAS
 		       ? (unsigned int)rng__below(&r, LOAD_KEYS)
 		       : 0;
 }
 
-/* A new value. No other client writes the same one. */
-static int64_t new_value(struct client *c)
+/* Return a value that no other operation writes. */
+static int64_t new_value(struct load_client *c)
 {
 	if (!c->load->cfg.shared)
 		return c->load->common->next_value++;
 	return (int64_t)pacing__number(&c->load->pacing, c->values++, (unsigned int)c->index);
 }
 
-static void choose(struct client *c, uint64_t i, int64_t now, struct request *rq)
+static void choose(struct load_client *c, uint64_t i, int64_t now, struct request *rq)
 {
 	struct load *l = c->load;
 	bool read = load__is_read(l->cfg.seed, i, l->cfg.w.reads);
@@ -54,7 +54,7 @@ static void choose(struct client *c, uint64_t i, int64_t now, struct request *rq
 		break;
 	case OBJECT_QUEUE:
 		rq->action =
-			load__is_read(l->cfg.seed, PURPOSE_POP + i, 0.5) ? ACTION_POP : ACTION_PUSH;
+			load__is_read(l->cfg.seed, STREAM_POP + i, 0.5) ? ACTION_POP : ACTION_PUSH;
 		break;
 	case OBJECT_LOCK:
 		/* The lease may have expired: then the client does not hold the lock any more. */
@@ -77,10 +77,10 @@ static void choose(struct client *c, uint64_t i, int64_t now, struct request *rq
 		rq->value = new_value(c);
 }
 
-/* Remember what the client has learned from the answer. */
-static void learn(struct client *c, const struct request *rq, const struct operation *op)
+/* Update the client's view of the objects from the response. */
+static void update_view(struct load_client *c, const struct request *rq, const struct operation *op)
 {
-	const struct answer *a = &op->answer;
+	const struct response *a = &op->response;
 	bool ok = a->outcome == OUTCOME_OK;
 
 	switch (rq->action) {
@@ -118,7 +118,7 @@ static void learn(struct client *c, const struct request *rq, const struct opera
 
 static void describe(const struct request *rq, struct operation *op)
 {
-	bool ok = op->answer.outcome == OUTCOME_OK;
+	bool ok = op->response.outcome == OUTCOME_OK;
 
 	op->verb = action_names[rq->action];
 	op->is_read = rq->action == ACTION_READ || rq->action == ACTION_FIND;
@@ -126,8 +126,8 @@ static void describe(const struct request *rq, struct operation *op)
 	if (rq->object == OBJECT_SET)
 		return;
 	if (rq->action == ACTION_READ || rq->action == ACTION_INC || rq->action == ACTION_POP)
-		op->value = ok ? op->answer.value : NOTHING;
-	op->answer.found = op->value != NOTHING;
+		op->value = ok ? op->response.value : NOTHING;
+	op->response.found = op->value != NOTHING;
 	op->more = json_object();
 	if (rq->object == OBJECT_REGISTER || rq->object == OBJECT_CAS)
 		fields__int(op->more, "key", rq->key);
@@ -136,60 +136,62 @@ static void describe(const struct request *rq, struct operation *op)
 	else if (rq->action == ACTION_CAS)
 		fields__int(op->more, "expect", rq->expect);
 	if (rq->action == ACTION_USE && ok)
-		fields__int(op->more, "place", op->answer.token);
+		fields__int(op->more, "place", op->response.token);
 	if (rq->action != ACTION_ACQUIRE)
 		return;
 	fields__int(op->more, "lease_ns", rq->lease_ns);
 	if (ok)
-		fields__int(op->more, "token", op->answer.token);
+		fields__int(op->more, "token", op->response.token);
 }
 
-/* One attempt. */
-static void act(struct client *c, struct operation *op, const struct request *rq)
+/* Perform one attempt. */
+static void act(struct load_client *c, struct operation *op, const struct request *rq)
 {
 	struct load *l = c->load;
 	struct store *s = rq->action == ACTION_USE ? c->resource : c->store;
-	/* A read begins after the acknowledgement of its value: choose() was before this. */
+	/*
+	 * A read starts after the acknowledgement of its value, because choose() ran before this.
+	 */
 	int64_t now = clock__now();
 
 	if (!operation__is_late(c, op, now)) {
 		op->invoke_ns = now;
-		op->answer = store__act(s, rq, now + l->cfg.w.timeout_ns);
+		op->response = store__execute(s, rq, now + l->cfg.w.timeout_ns);
 		op->return_ns = clock__now();
-		learn(c, rq, op);
+		update_view(c, rq, op);
 	}
 	describe(rq, op);
 }
 
-void object__perform(struct client *c, struct operation *op, int64_t free_ns)
+void object__perform(struct load_client *c, struct operation *op, int64_t free_ns)
 {
 	int64_t due = op->intended_ns > free_ns ? op->intended_ns : free_ns;
 	struct request rq;
 
-	choose(c, op->intent, clock__now(), &rq);
-	op->again = rq.action == ACTION_READ || rq.object == OBJECT_SET;
+	choose(c, op->id, clock__now(), &rq);
+	op->idempotent = rq.action == ACTION_READ || rq.object == OBJECT_SET;
 	do {
 		act(c, op, &rq);
 		operation__done(c, op, due);
-	} while (operation__again(c, op, &due) && !halt__until(&c->place->worker.halt, due));
+	} while (operation__retry(c, op, &due) && !halt__until(&c->owner->worker.halt, due));
 }
 
-struct answer object__list(const struct load *l, struct store *s, int64_t deadline_ns,
-			   struct values *ret)
+struct response object__list(const struct load *l, struct store *s, int64_t deadline_ns,
+			     struct values *ret)
 {
 	struct request rq = {.action = ACTION_READ, .object = l->object};
 	unsigned int keys = l->object == OBJECT_COUNTER ? 1 : LOAD_KEYS;
-	struct answer a = {0};
+	struct response a = {0};
 
 	if (l->object == OBJECT_SET || l->object == OBJECT_QUEUE)
 		return store__list(s, deadline_ns, ret);
 	for (; rq.key < keys && a.outcome == OUTCOME_OK; rq.key++) {
-		a = store__act(s, &rq, deadline_ns);
+		a = store__execute(s, &rq, deadline_ns);
 		/* a counter that does not exist has the value 0 */
 		if (a.value == NOTHING && l->object == OBJECT_COUNTER)
 			a.value = 0;
 		if (a.outcome == OUTCOME_OK && a.value != NOTHING && values__add(ret, a.value))
-			answer__errno(&a, -EMSGSIZE, true);
+			response__errno(&a, -EMSGSIZE, true);
 	}
 	return a;
 }

@@ -9,8 +9,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-/* Purpose number of the random sequences here; objects.c has others. */
-#define PURPOSE_PACE (1ULL << 42)
+/* The stream id of the random numbers here; objects.c and load.c use others. */
+#define STREAM_PACE (1ULL << 42)
 
 /* Upper limit of a delay, some 31 years: far from overflow. */
 #define WAIT_MAX_NS 1e18
@@ -32,41 +32,41 @@ int64_t load__due_ns(uint64_t i, double rate_per_s)
 
 void pace__init(struct pace *p, uint64_t seed, unsigned int client)
 {
-	*p = (struct pace){.rng = rng__fork(seed, PURPOSE_PACE + client)};
+	*p = (struct pace){.rng = rng__fork(seed, STREAM_PACE + client)};
 }
 
-uint64_t pacing__number(const struct pacing *how, uint64_t n, unsigned int client)
+uint64_t pacing__number(const struct pacing *pacing, uint64_t n, unsigned int client)
 {
-	return (how->first + n) * how->clients + client;
+	return (pacing->first + n) * pacing->clients + client;
 }
 
-void pace__skip(struct pace *p, const struct pacing *how, unsigned int client, int64_t now_ns)
+void pace__skip(struct pace *p, const struct pacing *pacing, unsigned int client, int64_t now_ns)
 {
-	double ahead = (double)(now_ns - how->start_ns) / NS_PER_S * how->rate_per_s;
+	double ahead = (double)(now_ns - pacing->start_ns) / NS_PER_S * pacing->rate_per_s;
 
-	if (how->mode == LOAD_CLOSED || ahead <= client)
+	if (pacing->mode == LOAD_CLOSED || ahead <= client)
 		return;
-	if (how->poisson) {
-		/* a Poisson process has no memory: it can begin anew now */
-		p->at = (double)(now_ns - how->start_ns);
+	if (pacing->poisson) {
+		/* A Poisson process is memoryless, so it can restart now. */
+		p->at_ns = (double)(now_ns - pacing->start_ns);
 		return;
 	}
-	p->n = (uint64_t)((ahead - client) / how->clients) + 1;
+	p->n = (uint64_t)((ahead - client) / pacing->clients) + 1;
 }
 
-int64_t pace__next(struct pace *p, const struct pacing *how, unsigned int client, int64_t now_ns,
-		   uint64_t *ret_intent)
+int64_t pace__next(struct pace *p, const struct pacing *pacing, unsigned int client, int64_t now_ns,
+		   uint64_t *ret_id)
 {
-	uint64_t i = p->n++ * how->clients + client;
+	uint64_t i = p->n++ * pacing->clients + client;
 
-	*ret_intent = pacing__number(how, p->n - 1, client);
-	if (how->mode == LOAD_CLOSED)
-		return now_ns + draw__exponential(&p->rng, (double)how->think_ns);
-	if (!how->poisson)
-		return how->start_ns + load__due_ns(i, how->rate_per_s);
-	p->at += (double)draw__exponential(&p->rng,
-					   (double)NS_PER_S * how->clients / how->rate_per_s);
-	return how->start_ns + (int64_t)fmin(p->at, WAIT_MAX_NS);
+	*ret_id = pacing__number(pacing, p->n - 1, client);
+	if (pacing->mode == LOAD_CLOSED)
+		return now_ns + draw__exponential(&p->rng, (double)pacing->think_ns);
+	if (!pacing->poisson)
+		return pacing->start_ns + load__due_ns(i, pacing->rate_per_s);
+	p->at_ns += (double)draw__exponential(&p->rng, (double)NS_PER_S * pacing->clients /
+							       pacing->rate_per_s);
+	return pacing->start_ns + (int64_t)fmin(p->at_ns, WAIT_MAX_NS);
 }
 
 int64_t retry__delay_ns(const struct retry *r, unsigned int attempt, struct rng *rng)
@@ -91,9 +91,9 @@ int64_t retry__delay_ns(const struct retry *r, unsigned int attempt, struct rng 
 
 #define TOKEN 1000000
 
-void budget__deposit(struct retry_budget *b, double share)
+void budget__deposit(struct retry_budget *b, double ratio)
 {
-	int64_t part = (int64_t)(share * TOKEN), was = b->millionths, now;
+	int64_t part = (int64_t)(ratio * TOKEN), was = b->millionths, now;
 
 	do {
 		now = was + part < (int64_t)BUDGET_TOKENS * TOKEN ? was + part
@@ -101,11 +101,11 @@ void budget__deposit(struct retry_budget *b, double share)
 	} while (!atomic_compare_exchange_weak(&b->millionths, &was, now));
 }
 
-bool budget__take(struct retry_budget *b, double share)
+bool budget__withdraw(struct retry_budget *b, double ratio)
 {
 	int64_t was = b->millionths;
 
-	if (share <= 0)
+	if (ratio <= 0)
 		return true;
 	do {
 		if (was < TOKEN)
@@ -121,14 +121,14 @@ void keyspace__init(struct keyspace *k, unsigned int n, double zipf)
 	*k = (struct keyspace){.n = n};
 	if (zipf <= 0)
 		return;
-	k->up_to = xcalloc(n, sizeof(*k->up_to));
+	k->cdf = xcalloc(n, sizeof(*k->cdf));
 	for (unsigned int i = 0; i < n; i++)
-		k->up_to[i] = sum += pow(i + 1.0, -zipf);
+		k->cdf[i] = sum += pow(i + 1.0, -zipf);
 }
 
 void keyspace__reset(struct keyspace *k)
 {
-	free(k->up_to);
+	free(k->cdf);
 	*k = (struct keyspace){0};
 }
 
@@ -136,8 +136,8 @@ unsigned int keyspace__draw(const struct keyspace *k, struct rng *r)
 {
 	double x;
 
-	if (!k->up_to)
+	if (!k->cdf)
 		return (unsigned int)rng__below(r, k->n);
-	x = draw__unit(r) * k->up_to[k->n - 1];
-	return (unsigned int)LOWER_BOUND(k->n - 1, i, k->up_to[i] <= x);
+	x = draw__unit(r) * k->cdf[k->n - 1];
+	return (unsigned int)LOWER_BOUND(k->n - 1, i, k->cdf[i] <= x);
 }

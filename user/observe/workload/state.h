@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * state.h: internal to this directory: a running workload. The clients at one place are one process
- * without rights (lib/worker.h), with a copy of struct load from the time of its start. What all
- * processes of a workload write is in shared memory: struct load_common, struct place_counts and
- * struct client.
+ * state.h: the state of a running workload, as the controller and its workers share it. Each worker
+ * (lib/worker.h) has a copy of struct load from the time of its fork. Whatever the workers write is
+ * in shared memory: struct load_shared, struct instance_counts and struct load_client.
  */
 #ifndef CHAOS_WORKLOAD_STATE_H
 #define CHAOS_WORKLOAD_STATE_H
@@ -18,44 +17,44 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
-struct place_counts {
+struct instance_counts {
 	_Atomic uint64_t attempted, acked, failed, unknown, reads;
-	_Atomic bool ended; /* the clients have recorded all that they did */
+	_Atomic bool ended; /* the clients have recorded all their operations */
 };
 
-/* A place with clients. */
-struct client_place {
+/* The worker process that runs the clients of one instance. */
+struct load_worker {
 	struct load *load;
-	struct load_place at; /* the namespace, and the server that they ask */
-	struct worker worker; /* has its clients */
-	int64_t back_ns;      /* when its clients started again; 0: they never stopped */
-	bool skips;	      /* they skip operations that were due before back_ns */
-	struct place_counts *counts;
+	struct load_instance instance; /* the namespace, and the server to use */
+	struct worker worker;
+	int64_t resumed_ns; /* when its clients were resumed; 0: they were never suspended */
+	bool skips;	    /* they skip operations that were due before back_ns */
+	struct instance_counts *counts;
 };
 
-/* Keys of checks register and cas: few, so that clients use the same ones. */
+/* The checks register and cas use few keys, so that clients contend for them. */
 #define LOAD_KEYS 5
 /* Lease of a lock. Several operations fit into it, but it can expire during a partition. */
 #define LOAD_LEASE_NS (3 * NS_PER_S)
 
-/* After the first worker has started, the caller does not read this: workers are not trusted. */
-struct client {
+/* Workers are not trusted, so the controller does not read this once the first has started. */
+struct load_client {
 	struct load *load;
-	struct client_place *place;
+	struct load_worker *owner;
 	int index;
 	struct pace pace;
-	uint64_t values;  /* number of values it made, in a shared workload */
+	uint64_t values;  /* how many values it has generated, in a distributed workload */
 	struct rng rng;	  /* for the delays of its retries */
-	pthread_t thread; /* stores */
+	pthread_t thread; /* only for clients of stores */
 	struct store *store;
-	/* what the client knows about the objects */
-	int64_t seen[LOAD_KEYS]; /* last value read or set, NOTHING, or UNSEEN */
-	int64_t hold;		 /* value of the lock while it holds it, or NOTHING */
-	int64_t hold_until_ns;	 /* the lease lasts at least until then */
-	int64_t token;		 /* fencing token of that lock */
-	bool used;		 /* it has written to the resource with that token */
-	struct store *resource;	 /* connection to the resource, or NULL */
-	int64_t left_out_ns;	 /* since when it leaves out late operations; 0: it does not */
+	/* This is what the client knows about the objects. */
+	int64_t seen[LOAD_KEYS];   /* last value read or set, NOTHING, or UNSEEN */
+	int64_t hold;		   /* value of the lock while it holds it, or NOTHING */
+	int64_t hold_until_ns;	   /* the lease lasts at least until then */
+	int64_t token;		   /* fencing token of that lock */
+	bool used;		   /* it has written to the resource with that token */
+	struct store *resource;	   /* connection to the resource, or NULL */
+	int64_t skipping_since_ns; /* since when it has skipped overdue operations; 0: it has not */
 };
 #define UNSEEN (-2)
 
@@ -65,17 +64,17 @@ struct operation {
 	bool is_read;
 	int64_t value;				   /* NOTHING is recorded as null */
 	int64_t intended_ns, invoke_ns, return_ns; /* invoke 0: never sent */
-	uint64_t intent;
+	uint64_t id;
 	unsigned int attempt;
-	bool again; /* if the outcome is unknown, a retry does no harm */
-	struct answer answer;
+	bool idempotent; /* it may be retried after an unknown outcome */
+	struct response response;
 	json_t *more; /* further fields, or NULL */
 };
 
 /* Statistics of the workload, for its "load" event and the live display. */
 struct load_stats {
-	uint64_t intents, attempts, late, over_budget, exhausted;
-	struct hist lateness; /* of attempts: from when they could be sent until they were sent */
+	uint64_t operations, attempts, late, over_budget, exhausted;
+	struct hist lateness;	       /* scheduling delay of attempts, from due to sent */
 	struct hist intended, service; /* of attempts that succeeded */
 	struct load_second {
 		int64_t second; /* of CLOCK_MONOTONIC */
@@ -83,13 +82,12 @@ struct load_stats {
 	} recent[2]; /* the current and the previous second, by parity of their number */
 };
 
-struct load_common {
+struct load_shared {
 	pthread_mutex_t
-		lock; /* guards stats among the workers; the caller must not wait for them */
+		lock; /* protects stats among the workers; the controller must never take it */
 	struct load_stats stats;
 	struct retry_budget budget;
-	_Atomic int64_t
-		start_ns; /* when all clients begin; 0: not all of their processes have started */
+	_Atomic int64_t start_ns; /* when all clients start; 0 until all workers are running */
 	_Atomic int64_t next_value;
 	_Atomic int64_t last_acked; /* value that was acknowledged last; -1 = none yet */
 };
@@ -99,61 +97,68 @@ struct load {
 	struct recorder *recorder;
 	const struct store_ops *ops; /* NULL: the clients use no store */
 	enum object object;
-	char *stem; /* prefix of its keys: the name; except for sets, also an id of this run */
-	struct client_place *places;
-	size_t n_places;
+	/* prefix of its keys: the name; except for sets, also an id of this run */
+	char *key_prefix;
+	struct load_worker *instances;
+	size_t n_instances;
 	struct pacing pacing;
 	struct keyspace keys;
 
-	struct client *clients; /* number I is at place I modulo n_places */
+	struct load_client *clients; /* number I is in instance I modulo n_places */
 
-	struct load_common *common;
-	struct place_counts *counts; /* for each place */
+	struct load_shared *common;
+	struct instance_counts *counts; /* for each instance */
 	bool started, recorded;
-	const char *unrecorded; /* its clients ended without recording everything; NULL: none */
+	/* an instance whose clients exited with unrecorded operations, or NULL */
+	const char *unrecorded;
 
-	int64_t base;			   /* lower values are from an earlier run */
-	const struct client_place *silent; /* it has not answered before the start; NULL: none */
-	char silent_why[128];
+	int64_t base; /* lower values are from an earlier run */
+	/* its server did not respond before the start, or NULL */
+	const struct load_worker *unresponsive;
+	char unresponsive_why[128];
 };
 
 /* The number of the first client at @p. */
-unsigned int load__first_client(const struct load *l, const struct client_place *p);
+unsigned int load__first_client(const struct load *l, const struct load_worker *p);
 
 /* Replace ${key} in the text of a request. */
 char *load__with_key(const char *template, int64_t key);
 
 /* The store for client @client (-1: for none of them) at @p. */
-struct store_spec load__spec(const struct load *l, const struct client_place *p, int client);
+struct store_spec load__spec(const struct load *l, const struct load_worker *p, int client);
 
 /* --- operation.c: one operation --------------------------------------------------------------- */
 
-/* Is the operation too late to be sent? Then @op holds the result to record. */
-bool operation__is_late(struct client *c, struct operation *op, int64_t now);
-/* Count and record an attempt that has ended. It could be sent from @due_ns on. */
-void operation__done(struct client *c, struct operation *op, int64_t due_ns);
-/* Does the operation need another attempt? Then prepare @op for it; @ret_due_ns is its time. */
-bool operation__again(struct client *c, struct operation *op, int64_t *ret_due_ns);
+/* Return whether the operation is too late to be sent. If so, @op holds the result to record. */
+bool operation__is_late(struct load_client *c, struct operation *op, int64_t now);
+/* Count and record a completed attempt, which was due at @due_ns. */
+void operation__done(struct load_client *c, struct operation *op, int64_t due_ns);
+/*
+ * Return whether the operation is to be retried. If so, prepare @op, and set @ret_due_ns to the
+ * time of the retry.
+ */
+bool operation__retry(struct load_client *c, struct operation *op, int64_t *ret_due_ns);
 /* Prepare @op for a new operation. */
-void operation__begin(struct client *c, struct operation *op, uint64_t intent, int64_t intended_ns);
+void operation__begin(struct load_client *c, struct operation *op, uint64_t id,
+		      int64_t intended_ns);
 
 /* --- client.c: clients of stores --------------------------------------------------------- */
 
-/* The clients at place @p, until its worker must stop. */
-void clients__run(struct load *l, struct client_place *p);
+/* Run the clients of @p until it is told to stop. */
+void clients__run(struct load *l, struct load_worker *p);
 
 /* --- objects.c --------------------------------------------------------------------------- */
 
-/* Do operation @op, and try it again as often as needed. The client is free since @free_ns. */
-void object__perform(struct client *c, struct operation *op, int64_t free_ns);
+/* Perform operation @op with its retries. The client has been idle since @free_ns. */
+void object__perform(struct load_client *c, struct operation *op, int64_t free_ns);
 /* Read all values of the object. */
-struct answer object__list(const struct load *l, struct store *s, int64_t deadline_ns,
-			   struct values *ret);
+struct response object__list(const struct load *l, struct store *s, int64_t deadline_ns,
+			     struct values *ret);
 
 /*
- * Read the values of every place until all have answered, at most until @until_ns, but at least
- * once. New values of a set begin above those of an earlier run.
+ * Read the values through every instance, at least once, until all servers have responded or
+ * @until_ns has come. New values of a set start above those of an earlier run.
  */
-void load__first_answers(struct load *l, int64_t until_ns, const volatile int *stop);
+void load__initial_read(struct load *l, int64_t until_ns, const volatile int *stop);
 
 #endif

@@ -10,7 +10,7 @@
 
 static bool has_role(const struct system *s)
 {
-	return s && s->role.ask;
+	return s && s->role.query;
 }
 
 /* Names of the systems that can be asked for their role; with @option, of those that have it. */

@@ -87,7 +87,10 @@ static void stale_register(void **state)
 	assert_null_at(s, "reads.max_staleness_s");
 }
 
-/* A read 300 ms after a write was acknowledged elsewhere does not see it, with clocks of two machines. */
+/*
+ * A read 300 ms after a write was acknowledged elsewhere does not see it, with clocks of two
+ * machines.
+ */
 static json_t *read_elsewhere(const char *clocks)
 {
 	char nodes[256];
@@ -275,7 +278,10 @@ static void each_attempt_may_take_effect(void **state)
 	op(&e, 2, 4000, 4100, "read", "5", "ok", ",\"key\":1,\"found\":true" TRY(3, 0));
 	late = finish(&e);
 	assert_word_at(late, "checks.0.verdict", "pass");
-	/* The attempt that was answered did not take effect: its write is lost, whatever the first did. */
+	/*
+	 * The attempt that was answered did not take effect: its write is lost, whatever the first
+	 * did.
+	 */
 	start(&e, WORKLOAD("register"), NULL);
 	op(&e, 1, 1000, 2000, "write", "5", "unknown", ",\"key\":1" TRY(1, 0));
 	op(&e, 2, 2100, 2200, "write", "6", "ok", ",\"key\":1" TRY(2, 0));
@@ -307,7 +313,7 @@ static void a_refused_attempt_starts_no_lease(void **state)
 	(void)state;
 	start(&e, WORKLOAD("lock"), NULL);
 	op(&e, 1, 10000, 10010, "acquire", "1", "fail",
-	   ",\"lease_ns\":3000000000,\"error\":\"somebody else has the lock\"" TRY(1, 0));
+	   ",\"lease_ns\":3000000000,\"error\":\"another client holds the lock\"" TRY(1, 0));
 	op(&e, 1, 11000, 11010, "acquire", "1", "ok", ",\"lease_ns\":3000000000" TRY(1, 1));
 	op(&e, 2, 13000, 13100, "acquire", "2", "ok", ",\"lease_ns\":3000000000" TRY(2, 0));
 	s = finish(&e);
@@ -330,7 +336,7 @@ static void final_reads_and_refusals(void **state)
 	start(&e, WORKLOAD("cas"), NULL);
 	op(&e, 1, 1000, 1001, "write", "5", "ok", ",\"key\":1");
 	op(&e, 1, 2000, 2001, "cas", "6", "fail",
-	   ",\"key\":1,\"expect\":5,\"error\":\"the value was another one\"");
+	   ",\"key\":1,\"expect\":5,\"error\":\"the current value is not the expected one\"");
 	refused = finish(&e);
 	assert_word_at(refused, "checks.0.verdict", "fail");
 	/* an operation without an answer may have made it another one */
@@ -338,7 +344,7 @@ static void final_reads_and_refusals(void **state)
 	op(&e, 1, 1000, 1001, "write", "5", "ok", ",\"key\":1");
 	op(&e, 2, 1100, 1600, "write", "9", "unknown", ",\"key\":1");
 	op(&e, 1, 2000, 2001, "cas", "6", "fail",
-	   ",\"key\":1,\"expect\":5,\"error\":\"the value was another one\"");
+	   ",\"key\":1,\"expect\":5,\"error\":\"the current value is not the expected one\"");
 	open = finish(&e);
 	assert_word_at(open, "checks.0.verdict", "pass");
 }
@@ -485,7 +491,10 @@ struct odd_op {
 	const char *outcome;
 };
 
-/* A history that is long enough to be checked in pieces: all writes or pushes of new values, but those of @odd. */
+/*
+ * A history that is long enough to be checked in pieces: all writes or pushes of new values, but
+ * those of @odd.
+ */
 static json_t *long_history(const char *workload, const char *verb, const struct odd_op *odd)
 {
 	struct events e;

@@ -274,7 +274,7 @@ static void a_frozen_server_claims_nothing(void **state)
 				 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
 				 ",\"role\":\"error\",\"claim\":false,"
 				 "\"epoch\":null,\"leader\":null,"
-				 "\"error\":\"no answer within the timeout\"}",
+				 "\"error\":\"no response within the timeout\"}",
 				 ms + 90, ms, ms + 90);
 		if (way < 2)
 			ev__roles(&e, "n1", 3000, 5000, 0, 6);

@@ -330,7 +330,7 @@ static void a_frozen_leader_leads_nobody(void **state)
 			 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\","
 			 "\"node\":\"n1\",\"send_ns\":%d" MS_JSON ",\"recv_ns\":%d" MS_JSON
 			 ",\"role\":\"error\",\"claim\":false,\"epoch\":null,\"leader\":null,"
-			 "\"error\":\"no answer within the timeout\"}",
+			 "\"error\":\"no response within the timeout\"}",
 			 ms + 90, ms, ms + 90);
 	ev__roles(&e, "n2", 0, 30000, 0, 5);
 	s = ev__complete(&e, 30000);

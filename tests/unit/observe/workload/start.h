@@ -5,13 +5,13 @@
 #include "observe/workload/load.h"
 
 /* Prepare a workload, and start its clients. */
-static inline int load__start(const struct load_config *cfg, struct recorder *r, struct load **ret,
-			      struct error *err)
+static inline int open_and_start(const struct load_config *cfg, struct recorder *r,
+				 struct load **ret, struct error *err)
 {
 	struct load *l = NULL;
 	int e = load__open(cfg, &l, err);
 
-	e = e ? e : load__begin(l, r, err);
+	e = e ? e : load__start(l, r, err);
 	if (e)
 		load__free(l);
 	else

@@ -49,7 +49,7 @@ static void run_load(struct load_config *cfg, int64_t for_ns, struct load_counts
 	cfg->w.system = (char *)"redis";
 	if (!cfg->w.check)
 		cfg->w.check = (char *)"set";
-	assert_int_equal(0, load__start(cfg, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(cfg, env.r, &l, &env.err));
 	clock__sleep_until(clock__now() + for_ns);
 	load__stop(l);
 	load__counts(l, 0, ret);
@@ -58,12 +58,12 @@ static void run_load(struct load_config *cfg, int64_t for_ns, struct load_counts
 
 static void test_load_bad_config(void **state)
 {
-	struct load_place place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
 	struct load_config load = {.w.name = (char *)"w",
 				   .w.system = (char *)"redis",
 				   .w.check = (char *)"set",
-				   .places = &place,
-				   .n_places = 1,
+				   .instances = &place,
+				   .n_instances = 1,
 				   .w.clients = 1,
 				   .w.rate_per_s = 10,
 				   .w.timeout_ns = NS_PER_S};
@@ -71,30 +71,30 @@ static void test_load_bad_config(void **state)
 
 	(void)state;
 	load.w.name = (char *)"a?cas=1"; /* a name becomes a part of paths and statements */
-	assert_int_equal(-EINVAL, load__start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EINVAL, open_and_start(&load, env.r, &l, &env.err));
 	load.w.name = (char *)"w";
 	load.w.check = (char *)"lock"; /* MySQL has none */
 	load.w.system = (char *)"mysql";
-	assert_int_equal(-EINVAL, load__start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EINVAL, open_and_start(&load, env.r, &l, &env.err));
 	load.w.check = (char *)"set";
 	load.w.system = (char *)"nosuch";
-	assert_int_equal(-EINVAL, load__start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EINVAL, open_and_start(&load, env.r, &l, &env.err));
 	load.w.system = (char *)"redis";
 	load.w.rate_per_s = 0;
-	assert_int_equal(-EINVAL, load__start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EINVAL, open_and_start(&load, env.r, &l, &env.err));
 	load.w.rate_per_s = 10;
 	place.netns_fd = 1 << 20; /* nobody's */
-	assert_int_equal(-EBADF, load__start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EBADF, open_and_start(&load, env.r, &l, &env.err));
 	assert_null(l);
 	place.netns_fd = -1; /* its pod may come yet */
-	assert_int_equal(0, load__start(&load, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(&load, env.r, &l, &env.err));
 	load__free(l);
 }
 
 /* Nobody listens: every operation fails at once, at the rate that was asked for. */
 static void test_load_refused(void **state)
 {
-	struct load_place place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
 	struct fake f = {.serve = fake__close};
 	struct load_counts c;
 	struct tally t;
@@ -103,8 +103,8 @@ static void test_load_refused(void **state)
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
 	fake__end(&f);
-	struct load_config cfg = {.places = &place,
-				  .n_places = 1,
+	struct load_config cfg = {.instances = &place,
+				  .n_instances = 1,
 				  .w.port = f.port,
 				  .w.clients = 3,
 				  .w.rate_per_s = 500,
@@ -125,15 +125,15 @@ static void test_load_refused(void **state)
 /* A server that never answers: what could not be sent in time is recorded, and the rate stays. */
 static void test_load_hangs(void **state)
 {
-	struct load_place place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
 	struct fake f = {.serve = fake__silent};
 	struct load_counts c;
 	struct tally t;
 
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
-	struct load_config cfg = {.places = &place,
-				  .n_places = 1,
+	struct load_config cfg = {.instances = &place,
+				  .n_instances = 1,
 				  .w.port = f.port,
 				  .w.clients = 1,
 				  .w.rate_per_s = 200,
@@ -151,11 +151,12 @@ static void test_load_hangs(void **state)
 
 /*
  * The server closes the connection after each request: what became of it nobody knows, and the same
- * value is sent again, as often as the policy says. Closed loop: the client waits for the last attempt.
+ * value is sent again, as often as the policy says. Closed loop: the client waits for the last
+ * attempt.
  */
 static void test_load_retries(void **state)
 {
-	struct load_place place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
 	struct fake f = {.serve = fake__hang_up};
 	json_int_t attempt = 0, last = 0, value = -1;
 	struct load_counts c;
@@ -165,8 +166,8 @@ static void test_load_retries(void **state)
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
 	struct load_config cfg = {
-		.places = &place,
-		.n_places = 1,
+		.instances = &place,
+		.n_instances = 1,
 		.w.port = f.port,
 		.w.clients = 1,
 		.w.mode = LOAD_CLOSED,
@@ -199,7 +200,7 @@ static void test_load_retries(void **state)
 /* To count up again what may have been counted would count twice. */
 static void test_load_harm(void **state)
 {
-	struct load_place place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
 	struct fake f = {.serve = fake__hang_up};
 	struct load_counts c;
 	json_t *all, *o;
@@ -208,8 +209,8 @@ static void test_load_harm(void **state)
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
 	struct load_config cfg = {.w.check = (char *)"counter",
-				  .places = &place,
-				  .n_places = 1,
+				  .instances = &place,
+				  .n_instances = 1,
 				  .w.port = f.port,
 				  .w.clients = 1,
 				  .w.mode = LOAD_CLOSED,

@@ -11,7 +11,7 @@
 
 static struct {
 	char url[128];
-	struct load_place place;
+	struct load_instance place;
 	struct load_config cfg;
 } client;
 
@@ -20,7 +20,8 @@ static int setup_client(void **state)
 	memset(&client, 0, sizeof(client));
 	if (setup(state))
 		return -1;
-	client.place = (struct load_place){.node = "n1", .url = client.url, .netns_fd = env.netns};
+	client.place =
+		(struct load_instance){.node = "n1", .url = client.url, .netns_fd = env.netns};
 	client.cfg = (struct load_config){
 		.w = {.name = (char *)"web",
 		      .system = (char *)"http",
@@ -32,8 +33,8 @@ static int setup_client(void **state)
 				.cap_ns = 20 * MS,
 				.attempts = 4},
 		      .http = {.status_lo = 200, .status_hi = 299, .keys = 1}},
-		.places = &client.place,
-		.n_places = 1,
+		.instances = &client.place,
+		.n_instances = 1,
 		.seed = 42,
 	};
 	return 0;
@@ -51,7 +52,7 @@ static json_t *run(uint64_t attempts)
 	struct load_counts c = {0};
 	struct load *l = NULL;
 
-	if (load__start(&client.cfg, env.r, &l, &env.err))
+	if (open_and_start(&client.cfg, env.r, &l, &env.err))
 		fail_msg("%s", env.err.msg);
 	while (c.attempted < attempts && clock__now() < end) {
 		usleep(1000);
@@ -239,12 +240,10 @@ static void test_garbage(void **state)
 		enum manner manner;
 		const char *answer, *outcome, *error;
 	} cases[] = {
-		{WEB_ANSWER, "\x01\x02 garbage \r\n\r\n\xff\xfe", "unknown",
-		 "the answer is not in the system's protocol"},
-		{WEB_ANSWER, "HTTP/1.1 banana\r\n\r\n", "unknown",
-		 "the answer is not in the system's protocol"},
+		{WEB_ANSWER, "\x01\x02 garbage \r\n\r\n\xff\xfe", "unknown", "malformed response"},
+		{WEB_ANSWER, "HTTP/1.1 banana\r\n\r\n", "unknown", "malformed response"},
 		{WEB_ANSWER, "HTTP/1.1 200 OK\r\nContent-Length: -7\r\n\r\n", "unknown",
-		 "the answer is not in the system's protocol"},
+		 "malformed response"},
 		{WEB_HANG_UP, NULL, "unknown", "the server closed the connection"},
 		{WEB_ONE_EACH, "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nab", "unknown",
 		 "the server closed the connection"},
@@ -287,7 +286,7 @@ static void test_limits(void **state)
 		client.cfg.w.clients = 5;
 		client.cfg.w.timeout_ns = 30 * MS;
 		all = ask(&w, 10);
-		all_are(all, "unknown", "no answer within the timeout");
+		all_are(all, "unknown", "no response within the timeout");
 		json_array_foreach(all, k, o)
 			assert_true(num(o, "return_ns") - num(o, "invoke_ns") >= 30 * MS);
 		json_decref(all);
@@ -328,7 +327,7 @@ static void test_stop(void **state)
 	client.cfg.w.timeout_ns = 100 * MS;
 	client.cfg.w.retry.policy = RETRY_FIXED;
 	client.cfg.w.retry.delay_ns = 3600 * NS_PER_S; /* they would wait an hour */
-	assert_int_equal(0, load__start(&client.cfg, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(&client.cfg, env.r, &l, &env.err));
 	while (w.accepted < 20)
 		usleep(1000);
 	before = clock__now();
@@ -351,7 +350,7 @@ static void test_killed(void **state)
 	(void)state;
 	web__start(&w);
 	to(&w, "/");
-	assert_int_equal(0, load__start(&client.cfg, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(&client.cfg, env.r, &l, &env.err));
 	while (!w.accepted)
 		usleep(1000);
 	assert_null(load__has_failed(l, how, sizeof(how)));
@@ -360,7 +359,7 @@ static void test_killed(void **state)
 	load__stop(l);
 	assert_string_equal(load__has_failed(l, how, sizeof(how)), "n1");
 	load__free(l);
-	assert_int_equal(0, load__start(&client.cfg, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(&client.cfg, env.r, &l, &env.err));
 	load__stop(l);
 	assert_null(load__has_failed(l, how, sizeof(how)));
 	load__free(l);
@@ -374,7 +373,7 @@ static void test_killed(void **state)
 static void test_begin_together(void **state)
 {
 	struct web w = {.answer = OK_ANSWER};
-	struct load_place places[31];
+	struct load_instance places[31];
 	struct load *l = NULL;
 
 	(void)state;
@@ -383,9 +382,9 @@ static void test_begin_together(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(places); i++)
 		places[i] = client.place;
 	places[30].netns_fd = 99999;
-	client.cfg.places = places;
-	client.cfg.n_places = client.cfg.w.clients = ARRAY_SIZE(places);
-	assert_int_equal(-EBADF, load__start(&client.cfg, env.r, &l, &env.err));
+	client.cfg.instances = places;
+	client.cfg.n_instances = client.cfg.w.clients = ARRAY_SIZE(places);
+	assert_int_equal(-EBADF, open_and_start(&client.cfg, env.r, &l, &env.err));
 	web__end(&w);
 	assert_int_equal(w.accepted, 0);
 }

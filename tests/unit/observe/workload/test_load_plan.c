@@ -81,7 +81,10 @@ static void test_poisson(void **state)
 	}
 	mean = sum / (double)bins;
 	fano = (squares / (double)bins - mean * mean) / mean;
-	/* 300 bins of 50: the mean has a standard error of 0.4, the Fano factor one of sqrt(2/300) = 0.08 */
+	/*
+	 * 300 bins of 50: the mean has a standard error of 0.4, the Fano factor one of sqrt(2/300)
+	 * = 0.08
+	 */
 	assert_true(fabs(mean - 50) < 2);
 	assert_true(fabs(fano - 1) < 0.33);
 	free(v);
@@ -105,7 +108,10 @@ static void test_think(void **state)
 		squares += (double)t / NS_PER_S * (double)t / NS_PER_S;
 	}
 	mean = sum / N;
-	/* standard error of the mean: 5.4 / sqrt(20000) = 0.038; the standard deviation is the mean's */
+	/*
+	 * standard error of the mean: 5.4 / sqrt(20000) = 0.038; the standard deviation is the
+	 * mean's
+	 */
 	assert_true(fabs(mean - 5.4) < 4 * 0.038);
 	assert_true(fabs(sqrt(squares / N - mean * mean) - 5.4) < 0.3);
 	how.think_ns = 0;
@@ -191,24 +197,24 @@ static void test_budget(void **state)
 	int operations = 0, retries = 0, burst = 0;
 
 	(void)state;
-	assert_false(budget__take(&b, 0.1));
+	assert_false(budget__withdraw(&b, 0.1));
 	for (int i = 0; i < N; i++) {
 		operations++;
 		budget__deposit(&b, 0.1);
 		for (uint64_t k = rng__below(&r, 3); k; k--)
-			retries += budget__take(&b, 0.1);
+			retries += budget__withdraw(&b, 0.1);
 		assert_true(retries <= operations / 10);
 	}
 	/* all of it was used */
 	assert_true(retries >= N / 10 - BUDGET_TOKENS);
 	for (int i = 0; i < 1000; i++)
 		budget__deposit(&b, 0.1);
-	while (budget__take(&b, 0.1))
+	while (budget__withdraw(&b, 0.1))
 		burst++;
 	assert_int_equal(burst, BUDGET_TOKENS);
 	/* no bound */
 	for (int i = 0; i < 100; i++)
-		assert_true(budget__take(&b, 0));
+		assert_true(budget__withdraw(&b, 0));
 }
 
 static void test_keys(void **state)
@@ -237,7 +243,10 @@ static void test_keys(void **state)
 	keyspace__reset(&k);
 }
 
-/* Processes that share a workload number alike by client; who begins late begins with what is due then. */
+/*
+ * Processes that share a workload number alike by client; who begins late begins with what is due
+ * then.
+ */
 static void numbers_of_a_shared_workload(void **state)
 {
 	struct pacing how = {.mode = LOAD_OPEN,
@@ -299,8 +308,8 @@ static void test_schedule(void **state)
 static void test_late_clients_send_some(void **state)
 {
 	struct load l = {.cfg.w.timeout_ns = NS_PER_S, .pacing = {.mode = LOAD_OPEN}};
-	struct client_place place = {0};
-	struct client c = {.load = &l, .place = &place};
+	struct load_worker worker = {0};
+	struct load_client c = {.load = &l, .owner = &worker};
 	int sent = 0;
 
 	(void)state;

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Every kind of mistake in what an experiment observes, guards against and expects: systems, roles, workloads. */
+/*
+ * Every kind of mistake in what an experiment observes, guards against and expects: systems, roles,
+ * workloads.
+ */
 #include "errors.h"
 
 /* clang-format off */
@@ -72,7 +75,7 @@ static const struct mistake cases[] = {
 	{LAB "  observe: {roles: [{resource: r, system: mongodb, endpoints: n1}]}\n",
 	 "f.yaml:7:43: unknown system `mongodb`; expected redis, sentinel, <...>"},
 	{LAB "  observe: {roles: [{resource: r, system: vrrp, endpoints: n1}]}\n",
-	 "f.yaml:7:21: system vrrp needs `vip`, the address that moves"},
+	 "f.yaml:7:21: system vrrp needs `vip`, the virtual IP address"},
 	{LAB "  observe: {roles: [{resource: r, system: vrrp, vip: 10.0.0.1/24, endpoints: n1}]}\n",
 	 "f.yaml:7:54: `10.0.0.1/24` is not a valid address; expected one as 10.99.0.100, without length"},
 	{LAB "  observe: {roles: [{resource: r, system: redis, vip: 10.0.0.1, endpoints: n1}]}\n",

@@ -25,6 +25,7 @@
 #include "lib/clock.h"
 #include "lib/memory.h"
 #include "lib/window.h"
+#include "systems/role.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -57,17 +58,9 @@ bool resource__serves(const struct history *h, size_t w, size_t r)
 /* A client waits at most this long before it gives up an attempt. */
 #define IN_VAIN_NS (10 * NS_PER_S)
 
-/* Errors of a probe that got no answer; see sample__errno(). */
 static bool got_no_answer(const struct history_role *s)
 {
-	static const char *const errors[] = {"no answer within the timeout",
-					     "the server closed the connection",
-					     "Connection refused"};
-
-	for (size_t i = 0; s->role == ROLE_ERROR && s->error && i < ARRAY_SIZE(errors); i++)
-		if (!strcmp(s->error, errors[i]))
-			return true;
-	return false;
+	return s->role == ROLE_ERROR && s->error && sample__error_is_no_response(s->error);
 }
 
 /* Did no client get an answer from @node in @w? */

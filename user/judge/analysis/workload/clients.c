@@ -101,8 +101,8 @@ static void until_answer(const struct windows *faults, int workload, int64_t fro
 
 static bool is_answered(const struct history_op *o)
 {
-	static const char *const refusals[] = {"somebody else has the lock",
-					       "the value was another one"};
+	static const char *const refusals[] = {"another client holds the lock",
+					       "the current value is not the expected one"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(refusals) && o->error; i++)
 		if (!strcmp(o->error, refusals[i]))

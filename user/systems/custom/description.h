@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * description.h: a custom system, which the user describes under `systems:`. Its strings are
+ * templates (lib/template.h). Those of a workload also have the variables value, expect, key,
+ * client, workload, lease_ms and id, which is unique to each operation.
+ */
+#ifndef CHAOS_SYSTEMS_DESCRIPTION_H
+#define CHAOS_SYSTEMS_DESCRIPTION_H
+
+#include "lib/error.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum custom_via {
+	VIA_COMMAND, /* one process for each operation */
+	VIA_HTTP,
+	VIA_SEND, /* a request on the client's persistent session or connection */
+};
+
+enum custom_pattern {
+	/* Patterns, in the order in which they are tried. */
+	CUSTOM_UNKNOWN, /* the operation may have taken effect */
+	CUSTOM_FAIL,	/* the operation certainly did not take effect */
+	CUSTOM_NONE,	/* a read or pop succeeded and found no value */
+	CUSTOM_OK,
+	CUSTOM_VALUE, /* extracts the values; by default the first group of `ok` does */
+	CUSTOM_PATTERNS
+};
+extern const char *const custom_pattern_names[CUSTOM_PATTERNS];
+
+struct custom_exchange {
+	const char *check;  /* "set" ...: static */
+	const char *action; /* "add" ...: static */
+	enum custom_via via;
+	char *text; /* the command line, URL or request, with C escapes unresolved */
+	bool sh;    /* VIA_COMMAND: run it with /bin/sh -c instead of splitting it into argv */
+	char *method, *body;
+	char **headers; /* "Name: value" */
+	size_t n_headers;
+	unsigned int status_lo, status_hi; /* VIA_HTTP: statuses that are a success; 0: 200..299 */
+	char *patterns[CUSTOM_PATTERNS];   /* POSIX extended; NULL = none */
+	struct pos pos;
+};
+
+struct custom_workload {
+	char *setup;   /* command line, run once before the run; NULL = none */
+	char *session; /* command line of a program that runs as long as its client; NULL = none */
+	bool setup_sh, session_sh;
+	uint16_t port; /* port of a connection that lives as long as its client; 0 = none */
+	char *hello;   /* sent first in each session or connection */
+	char *ready;   /* pattern of the line that says that the server is ready for operations */
+	struct custom_exchange *exchanges;
+	size_t n_exchanges;
+	struct pos pos;
+};
+
+/* The exchange of @w for @action (NULL: any) of @check, or NULL. */
+const struct custom_exchange *custom__find(const struct custom_workload *w, const char *check,
+					   const char *action);
+/* Return whether the queue of @w must be drained to be read, for lack of a `list` exchange. */
+bool custom__drains(const struct custom_workload *w);
+/* Return whether the clients of @w execute commands, which decides their sandbox. */
+bool custom__runs_commands(const struct custom_workload *w);
+void custom__free(struct custom_workload *w);
+void custom_exchange__reset(struct custom_exchange *x);
+
+/* Resolve \n \r \t \\ \" \xHH in place. Returns false for any other escape, and for a NUL. */
+bool custom__unescape(char *s);
+
+/* How the role probe of a custom system queries a node. */
+enum exchange_kind {
+	EXCHANGE_COMMAND,
+	EXCHANGE_HTTP,
+	EXCHANGE_TCP,
+	EXCHANGE_SESSION, /* the request is written to a long-running program */
+};
+
+struct custom_system {
+	char *name;
+	enum exchange_kind kind;
+	char *command;	 /* template; for EXCHANGE_SESSION, the program */
+	bool no_sh;	 /* run the command without a shell */
+	char *url;	 /* template */
+	uint16_t port;	 /* TCP */
+	char *send;	 /* what to send by TCP or to the program, C escapes already resolved */
+	char *leader_re; /* POSIX extended; a match is a claim of leadership */
+	/* the roles to try if leader_re does not match; the first match counts; NULL = none */
+	char *candidate_re, *follower_re;
+	char *epoch_re; /* its first group is the epoch; NULL = none */
+	bool has_probe; /* has the fields above; else the system is for workloads only */
+	struct custom_workload *workload; /* NULL = the system is for role probes only */
+	struct pos pos;
+};
+
+/* The credentials of a client. A member is NULL if the file does not set it. */
+struct workload_login {
+	char *user, *password, *database;
+	char *password_ref; /* "SECRET/KEY": where a Kubernetes Secret has the password */
+	char *queue_type;   /* rabbitmq: classic | quorum */
+};
+
+#endif

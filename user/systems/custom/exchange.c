@@ -1,0 +1,468 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * exchange.c: one exchange of a custom workload: a command, an HTTP request, or a request on
+ * the client's persistent session or TCP connection. Patterns classify the response.
+ */
+#include "systems/custom/exchange.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+#include "lib/template.h"
+#include "lib/words.h"
+#include "systems/transport/sock.h"
+
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+
+/* Limit on the output of a command or the response of a server, for one operation. */
+#define RESPONSE_MAX (4U << 20)
+
+/* --- templates -------------------------------------------------------------------------------- */
+
+static const char *look_up(const char *name, void *arg)
+{
+	struct custom_store *s = arg;
+	const struct {
+		const char *name, *text;
+	} own[] = {{"value", s->value},
+		   {"expect", s->expect},
+		   {"key", s->key},
+		   {"client", s->client},
+		   {"id", s->id},
+		   {"lease_ms", s->lease_ms},
+		   {"workload", s->store.spec.name}};
+
+	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
+		if (!strcmp(own[i].name, name))
+			return own[i].text;
+	if (s->store.spec.lookup)
+		return s->store.spec.lookup(name, s->store.spec.lookup_arg);
+	return strcmp(name, "ip") ? NULL : s->store.spec.ip;
+}
+
+/* Expand @template for the current operation. Returns NULL with the error in @a. */
+static char *expand(struct custom_store *s, const char *template, struct response *a)
+{
+	struct error err = {0};
+	char *text = template__expand(template, look_up, s, &err);
+
+	if (!text)
+		response__error(a, OUTCOME_FAIL, "%s", err.msg);
+	return text;
+}
+
+static void free_argv(char **argv)
+{
+	for (size_t i = 0; argv && argv[i]; i++)
+		free(argv[i]);
+	free(argv);
+}
+
+/*
+ * Split a command line into argv, or wrap it in /bin/sh -c. Returns NULL with the error in @a. Free
+ * the result with free_argv().
+ */
+static char **build_argv(struct custom_store *s, const char *command, bool sh, struct response *a)
+{
+	_cleanup_free_ char **words = NULL;
+	int n = sh ? 3 : words__split(command, &words);
+	char **argv;
+
+	if (n <= 0) {
+		response__errno(a, -EINVAL, false);
+		return NULL;
+	}
+	argv = xcalloc((size_t)n + 1, sizeof(*argv));
+	/* The line is split before it is expanded, because a value may contain a space. */
+	for (int i = 0; i < n; i++) {
+		argv[i] = sh && i < 2 ? xstrdup(i ? "-c" : "/bin/sh")
+				      : expand(s, sh ? command : words[i], a);
+		if (!argv[i]) {
+			free_argv(argv);
+			return NULL;
+		}
+	}
+	return argv;
+}
+
+/* Set @a from the patterns that matched. Returns false if none decided the outcome. */
+static bool classify(const struct match_result *match, struct response *a)
+{
+	if (match->error) {
+		response__error(a, OUTCOME_UNKNOWN, "more values than a workload has");
+		return true;
+	}
+	if (!match->decided)
+		return false;
+	if (match->by == CUSTOM_OK || match->by == CUSTOM_NONE)
+		a->outcome = OUTCOME_OK;
+	else
+		response__error(a, match->by == CUSTOM_FAIL ? OUTCOME_FAIL : OUTCOME_UNKNOWN, "%s",
+				match->line);
+	a->declined = match->by == CUSTOM_FAIL;
+	return true;
+}
+
+static void set_no_match_error(const struct match_result *match, struct response *a)
+{
+	response__error(a, OUTCOME_UNKNOWN, "the response matches no pattern: %.80s", match->line);
+}
+
+/* --- the client's persistent session or connection -------------------------------------------- */
+
+/*
+ * A response is all lines up to the first that matches a pattern. Stale output is discarded before
+ * each operation, and the program is killed after a timeout, so a response is never attributed to a
+ * later operation.
+ */
+
+#define LINE_MAX_BYTES (4U << 20)
+#define CHUNK 16384
+/* Timeout until a program is ready. */
+#define START_TIMEOUT_NS (30 * NS_PER_S)
+
+void custom__close_stream(struct custom_store *s)
+{
+	program__kill(&s->session);
+	s->started_ns = 0;
+	s->fd = safe_close(s->fd);
+	s->len = 0;
+}
+
+static ssize_t receive(struct custom_store *s)
+{
+	ssize_t n;
+
+	if (s->cap - s->len < CHUNK + 1) {
+		s->cap += s->cap / 2 + CHUNK + 1;
+		s->buf = xreallocarray(s->buf, s->cap, 1);
+	}
+	n = sock__recv(s->fd >= 0 ? s->fd : s->session.out, s->buf + s->len, CHUNK,
+		       s->store.deadline_ns);
+	s->buf[n > 0 ? s->len + (size_t)n : s->len] = '\0';
+	return n;
+}
+
+static int transmit(struct custom_store *s, const char *text, size_t *ret_sent)
+{
+	return sock__send(s->fd >= 0 ? s->fd : s->session.in, text, strlen(text),
+			  s->store.deadline_ns, ret_sent);
+}
+
+/* Apply the patterns to all complete lines; keep the rest. */
+static void use_lines(struct custom_store *s, const struct matcher *matcher,
+		      struct match_result *match)
+{
+	size_t at = 0;
+
+	while (!match->decided && at < s->len) {
+		const char *nl = memchr(s->buf + at, '\n', s->len - at);
+
+		if (!nl)
+			break;
+		matcher__match_line(matcher, s->buf + at, (size_t)(nl - s->buf) - at, match);
+		at = (size_t)(nl - s->buf) + 1;
+	}
+	s->len -= at;
+	if (at)
+		memmove(s->buf, s->buf + at, s->len);
+}
+
+/* Read lines until one decides. 0, -ETIMEDOUT, -ECONNRESET at the end, -EMSGSIZE. */
+static int read_lines(struct custom_store *s, const struct matcher *matcher,
+		      struct match_result *match)
+{
+	for (;;) {
+		ssize_t n;
+
+		use_lines(s, matcher, match);
+		if (match->decided || match->error)
+			return match->error;
+		if (s->len > LINE_MAX_BYTES)
+			return -EMSGSIZE;
+		n = receive(s);
+		if (n < 0)
+			return (int)n;
+		if (!n)
+			return -ECONNRESET;
+		s->len += (size_t)n;
+	}
+}
+
+/* Discard old output. False if the program or the connection has ended. */
+static bool is_alive(struct custom_store *s)
+{
+	s->len = 0;
+	return sock__drain(s->fd >= 0 ? s->fd : s->session.out);
+}
+
+static int send_hello(struct custom_store *s, struct response *a)
+{
+	const char *template = s->store.spec.custom->hello;
+	_cleanup_free_ char *hello = template ? expand(s, template, a) : NULL;
+
+	if (a->outcome != OUTCOME_OK || (hello && !custom__unescape(hello)))
+		return -EINVAL;
+	return hello ? transmit(s, hello, NULL) : 0;
+}
+
+/* Wait for the line that matches the pattern `ready`. */
+static int await_ready(struct custom_store *s, struct response *a)
+{
+	const struct custom_workload *w = s->store.spec.custom;
+	_cleanup_free_ char *ready =
+		w->ready && strstr(w->ready, "${") ? expand(s, w->ready, a) : NULL;
+	char *patterns[CUSTOM_PATTERNS] = {[CUSTOM_OK] = ready ? ready : w->ready};
+	struct match_result match = {0};
+	struct error err = {0};
+	struct matcher matcher;
+	int r;
+
+	if (!w->ready)
+		return 0;
+	if (a->outcome != OUTCOME_OK)
+		return -EINVAL;
+	r = matcher__init(&matcher, patterns, &err);
+	if (r)
+		return r;
+	r = read_lines(s, &matcher, &match);
+	matcher__reset(&matcher);
+	if (r && match.line[0])
+		response__error(a, OUTCOME_FAIL, "%s", match.line);
+	return r;
+}
+
+static int begin_session(struct custom_store *s, struct response *a)
+{
+	char **argv =
+		build_argv(s, s->store.spec.custom->session, s->store.spec.custom->session_sh, a);
+	int r = argv ? program__start(argv, PROGRAM_STDIN | PROGRAM_STDERR, &s->session) : -EINVAL;
+
+	free_argv(argv);
+	s->started_ns = clock__now();
+	return r;
+}
+
+static int reconnect(struct custom_store *s, struct response *a)
+{
+	int r = 0;
+
+	custom__close_stream(s);
+	if (s->store.spec.custom->session) {
+		r = begin_session(s, a);
+	} else {
+		s->fd = sock__connect(s->store.spec.ip, s->store.spec.custom->port,
+				      s->store.deadline_ns);
+		r = s->fd < 0 ? s->fd : 0;
+	}
+	if (r)
+		return r;
+	return send_hello(s, a);
+}
+
+static int connect_and_wait(struct custom_store *s, struct response *a)
+{
+	if (!s->started_ns) {
+		int r = reconnect(s, a);
+
+		if (r)
+			return r;
+	}
+	return await_ready(s, a);
+}
+
+/* Connect if necessary. Nothing has been sent yet, so a failure here is a definite one. */
+static bool ensure_connected(struct custom_store *s, struct response *a)
+{
+	int r;
+
+	if (!s->started_ns && is_alive(s))
+		return true;
+	a->outcome = OUTCOME_OK;
+	r = connect_and_wait(s, a);
+	if (!r) {
+		s->started_ns = 0;
+		return true;
+	}
+	/* A program that starts slowly is given time: the next operation waits for it too. */
+	if (r != -ETIMEDOUT || !s->started_ns || clock__now() - s->started_ns > START_TIMEOUT_NS)
+		custom__close_stream(s);
+	if (a->outcome == OUTCOME_OK)
+		response__errno(a, r, false);
+	return false;
+}
+
+/* Perform an exchange over the client's session or connection. */
+static void exchange_stream(struct custom_store *s, const char *text, const struct matcher *matcher,
+			    struct match_result *match, struct response *a)
+{
+	size_t sent = 0;
+	int r;
+
+	if (!ensure_connected(s, a))
+		return;
+	r = transmit(s, text, &sent);
+	if (r) {
+		custom__close_stream(s);
+		return response__errno(a, r, sent > 0);
+	}
+	r = read_lines(s, matcher, match);
+	if (!r && classify(match, a))
+		return;
+	custom__close_stream(s);
+	if (r == -ECONNRESET && match->line[0])
+		response__error(a, OUTCOME_UNKNOWN, "%s", match->line);
+	else if (r == -ETIMEDOUT && match->line[0])
+		set_no_match_error(match, a);
+	else
+		response__errno(a, r, sent > 0);
+}
+
+/* --- exchanges -------------------------------------------------------------------------------- */
+
+static void set_status_error(int status, const struct match_result *match, struct response *a)
+{
+	if (WIFSIGNALED(status))
+		response__error(a, OUTCOME_UNKNOWN, "the command was killed by signal %d",
+				WTERMSIG(status));
+	else if (WEXITSTATUS(status))
+		response__error(a, OUTCOME_UNKNOWN, "exit status %d: %.90s", WEXITSTATUS(status),
+				match->line);
+	else
+		set_no_match_error(match, a);
+}
+
+static void exchange_command(struct custom_store *s, const struct custom_exchange *x,
+			     const struct matcher *matcher, struct match_result *match,
+			     struct response *a)
+{
+	char **argv = build_argv(s, x->text, x->sh, a);
+	struct program p = PROGRAM_NONE;
+	_cleanup_free_ char *text = NULL;
+	size_t len = 0;
+	int r, status;
+
+	if (!argv)
+		return;
+	r = program__start(argv, PROGRAM_STDERR, &p);
+	free_argv(argv);
+	if (r)
+		return response__errno(a, r, false);
+	text = xmalloc(RESPONSE_MAX);
+	r = program__collect(&p, s->store.deadline_ns, text, RESPONSE_MAX, &len);
+	status = program__kill(&p);
+	if (r)
+		return response__errno(a, r, true);
+	matcher__match_all(matcher, text, len, match);
+	/* Its output says `ok`, but its exit status is an error: the outcome is unknown. */
+	if (status && match->decided && match->by >= CUSTOM_NONE && !match->error)
+		return set_status_error(status, match, a);
+	if (classify(match, a))
+		return;
+	if (!status && !matcher->v[CUSTOM_OK])
+		a->outcome = OUTCOME_OK;
+	else
+		set_status_error(status, match, a);
+}
+
+static struct curl_slist *build_headers(struct custom_store *s, const struct custom_exchange *x,
+					struct response *a)
+{
+	/* No "Expect: 100-continue": libcurl would wait for a response before it sends the body. */
+	struct curl_slist *list = curl_slist_append(NULL, "Expect:");
+
+	for (size_t i = 0; i < x->n_headers; i++) {
+		_cleanup_free_ char *line = expand(s, x->headers[i], a);
+
+		if (line)
+			list = curl_slist_append(list, line);
+	}
+	return list;
+}
+
+static void exchange_http(struct custom_store *s, const struct custom_exchange *x,
+			  const struct matcher *matcher, struct match_result *match,
+			  struct response *a)
+{
+	_cleanup_free_ char *url = expand(s, x->text, a);
+	_cleanup_free_ char *body = x->body ? expand(s, x->body, a) : NULL;
+	struct http_request rq = {.url = url, .method = x->method, .body = body};
+	_cleanup_free_ char *text = NULL;
+	struct http *h = &s->http;
+	size_t len;
+	bool expected;
+	int r = 0;
+
+	rq.headers = build_headers(s, x, a);
+	if (a->outcome == OUTCOME_OK) {
+		if (!s->has_http)
+			http__init(h, RESPONSE_MAX);
+		s->has_http = true;
+		h->once = true; /* resending the request could apply it twice */
+		r = http__send(h, &rq, s->store.deadline_ns);
+		if (!r && h->truncated)
+			r = -EMSGSIZE;
+		if (r)
+			response__errno(a, r, h->sent);
+	}
+	curl_slist_free_all(rq.headers);
+	if (a->outcome != OUTCOME_OK)
+		return;
+	/* The response as text: "HTTP STATUS" on a line of its own, then the body. */
+	text = xmalloc(h->len + 33);
+	len = (size_t)snprintf(text, 32, "HTTP %ld\n", h->status);
+	memcpy(text + len, h->body, h->len + 1);
+	expected = x->status_lo ? h->status >= x->status_lo && h->status <= x->status_hi
+				: h->status / 100 == 2;
+	matcher__match_all(matcher, text, len + h->len, match);
+	if ((expected || !x->status_lo) && classify(match, a))
+		return;
+	if (matcher->v[CUSTOM_OK] || !expected)
+		response__error(a, OUTCOME_UNKNOWN, "HTTP %ld: %.90s", h->status, match->line);
+}
+
+static int compile_patterns(struct custom_store *s, const struct custom_exchange *x,
+			    struct matcher *matcher, struct response *a)
+{
+	char *patterns[CUSTOM_PATTERNS] = {0};
+	char *own[CUSTOM_PATTERNS] = {0};
+	struct error err = {0};
+	int r = 0;
+
+	for (size_t i = 0; !r && i < CUSTOM_PATTERNS; i++) {
+		patterns[i] = x->patterns[i];
+		if (!patterns[i] || !strstr(patterns[i], "${"))
+			continue;
+		patterns[i] = own[i] = expand(s, x->patterns[i], a);
+		r = own[i] ? 0 : -EINVAL;
+	}
+	if (!r) {
+		r = matcher__init(matcher, patterns, &err);
+		if (r)
+			response__error(a, OUTCOME_FAIL, "%s", err.msg);
+	}
+	for (size_t i = 0; i < CUSTOM_PATTERNS; i++)
+		free(own[i]);
+	return r;
+}
+
+void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
+		      struct match_result *match, struct response *a)
+{
+	_cleanup_free_ char *text = NULL;
+	struct matcher matcher;
+
+	if (compile_patterns(s, x, &matcher, a))
+		return;
+	if (x->via == VIA_COMMAND) {
+		exchange_command(s, x, &matcher, match, a);
+	} else if (x->via == VIA_HTTP) {
+		exchange_http(s, x, &matcher, match, a);
+	} else {
+		text = expand(s, x->text, a);
+		if (text && custom__unescape(text))
+			exchange_stream(s, text, &matcher, match, a);
+	}
+	matcher__reset(&matcher);
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* exchange.h: one request of a client to a custom system, and its response. */
+#ifndef CHAOS_SYSTEMS_CUSTOM_EXCHANGE_H
+#define CHAOS_SYSTEMS_CUSTOM_EXCHANGE_H
+
+#include "systems/transport/http.h"
+#include "systems/transport/program.h"
+#include "systems/custom/matcher.h"
+#include "systems/store.h"
+
+struct custom_store {
+	struct store store;
+	struct program session;
+	int64_t started_ns; /* start time of a program that is not ready yet; else 0 */
+	int fd;		    /* the connection; -1 = none */
+	struct http http;
+	bool has_http;
+	/* received data that is not used yet; for commands and HTTP, the whole response */
+	char *buf;
+	size_t len, cap;
+
+	/* values for the templates of the current operation */
+	char value[24], expect[24], key[24], client[24], id[64], lease_ms[24];
+};
+
+/*
+ * Perform one exchange before the deadline of the store. @a->outcome is OK if `ok` or `none`
+ * matched, or if no pattern is required; otherwise @a holds the error.
+ */
+void custom__exchange(struct custom_store *s, const struct custom_exchange *x,
+		      struct match_result *match, struct response *a);
+
+/* Close the client's persistent session or connection. */
+void custom__close_stream(struct custom_store *s);
+
+#endif

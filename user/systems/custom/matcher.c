@@ -1,0 +1,134 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "systems/custom/matcher.h"
+
+#include <string.h>
+
+void matcher__reset(struct matcher *matcher)
+{
+	for (size_t i = 0; i < CUSTOM_PATTERNS; i++)
+		pattern__free(matcher->v[i]);
+	*matcher = (struct matcher){0};
+}
+
+int matcher__init(struct matcher *matcher, char *const patterns[CUSTOM_PATTERNS], struct error *err)
+{
+	*matcher = (struct matcher){0};
+	for (size_t i = 0; i < CUSTOM_PATTERNS; i++) {
+		int r = patterns[i] ? pattern__compile(patterns[i], &matcher->v[i], err) : 0;
+
+		if (r) {
+			matcher__reset(matcher);
+			err__prefix(err, "pattern `%s`", patterns[i]);
+			return r;
+		}
+	}
+	return 0;
+}
+
+static void parse_value(const char *line, const struct span m[2], struct match_result *match)
+{
+	int64_t v;
+
+	if (m[1].to == m[1].from)
+		return;
+	if (!value__parse(line + m[1].from, m[1].to - m[1].from, &v)) {
+		match->bad_value = match->bad_value || !match->has_value;
+		return;
+	}
+	if (!match->has_value)
+		match->value = v;
+	match->has_value = true;
+	if (match->all && !match->error)
+		match->error = values__add(match->all, v);
+}
+
+static void extract_values(const struct matcher *matcher, const char *line, size_t len,
+			   struct match_result *match)
+{
+	struct span m[2];
+	size_t at = 0;
+
+	if (!matcher->v[CUSTOM_VALUE] || (!match->all && match->has_value))
+		return;
+	while (at <= len && pattern__find(matcher->v[CUSTOM_VALUE], line, len, at, m)) {
+		parse_value(line, m, match);
+		if (!match->all || match->error)
+			return;
+		/* Advance by one byte after an empty match, or the loop would not end. */
+		at = m[0].to + (m[0].to == m[0].from);
+	}
+}
+
+static void save_line(const char *line, size_t len, struct match_result *match)
+{
+	size_t n = len < sizeof(match->line) - 1 ? len : sizeof(match->line) - 1;
+
+	memcpy(match->line, line, n);
+	match->line[n] = '\0';
+	for (size_t i = 0; i < n; i++)
+		if ((unsigned char)match->line[i] < ' ')
+			match->line[i] = ' ';
+}
+
+static bool decide(const struct matcher *matcher, enum custom_pattern p, const char *line,
+		   size_t len, struct match_result *match)
+{
+	struct span m[2];
+
+	if (!pattern__find(matcher->v[p], line, len, 0, m))
+		return false;
+	match->decided = true;
+	match->by = p;
+	save_line(line, len, match);
+	if (p == CUSTOM_OK && !matcher->v[CUSTOM_VALUE])
+		parse_value(line, m, match);
+	return true;
+}
+
+static size_t without_cr(const char *line, size_t len)
+{
+	return len && line[len - 1] == '\r' ? len - 1 : len;
+}
+
+void matcher__match_line(const struct matcher *matcher, const char *line, size_t len,
+			 struct match_result *match)
+{
+	len = without_cr(line, len);
+	if (len)
+		save_line(line, len, match);
+	for (int p = CUSTOM_UNKNOWN; p <= CUSTOM_OK; p++)
+		if (decide(matcher, (enum custom_pattern)p, line, len, match))
+			break;
+	extract_values(matcher, line, len, match);
+}
+
+/* Return the end of the line that starts at @at, in a buffer that ends at @end. */
+static const char *line_end(const char *at, const char *end)
+{
+	const char *nl = memchr(at, '\n', (size_t)(end - at));
+
+	return nl ? nl : end;
+}
+
+void matcher__match_all(const struct matcher *matcher, const char *text, size_t len,
+			struct match_result *match)
+{
+	const char *end = text + len, *eol;
+
+	for (const char *at = text; at < end; at = eol + 1) {
+		size_t n;
+
+		eol = line_end(at, end);
+		n = without_cr(at, (size_t)(eol - at));
+		if (n)
+			save_line(at, n, match);
+		extract_values(matcher, at, n, match);
+	}
+	for (int p = CUSTOM_UNKNOWN; p <= CUSTOM_OK; p++)
+		for (const char *at = text; at < end; at = eol + 1) {
+			eol = line_end(at, end);
+			if (decide(matcher, (enum custom_pattern)p, at,
+				   without_cr(at, (size_t)(eol - at)), match))
+				return;
+		}
+}

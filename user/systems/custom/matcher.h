@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * matcher.h: classifies a response by the patterns that the user gave for an exchange. Patterns are
+ * applied to one line at a time, without its trailing carriage return. No I/O.
+ */
+#ifndef CHAOS_SYSTEMS_MATCHER_H
+#define CHAOS_SYSTEMS_MATCHER_H
+
+#include "lib/pattern.h"
+#include "systems/custom/description.h"
+#include "systems/values.h"
+
+struct matcher {
+	struct pattern *v[CUSTOM_PATTERNS]; /* NULL: there is none */
+};
+
+/* What the patterns found in a response. */
+struct match_result {
+	bool decided;
+	enum custom_pattern by; /* CUSTOM_UNKNOWN ... CUSTOM_OK */
+	bool has_value;		/* a value was found */
+	bool bad_value;		/* a value was found, but it is not a valid number */
+	int64_t value;
+	struct values *all; /* collects all values; NULL = only the first one is needed */
+	int error;	    /* from adding to @all: -EMSGSIZE */
+	char line[128];	    /* the line that decided, or the last one that is not empty */
+};
+
+/* Compile @patterns, skipping those that are NULL. Returns 0, or -EINVAL with a message. */
+int matcher__init(struct matcher *matcher, char *const patterns[CUSTOM_PATTERNS],
+		  struct error *err);
+void matcher__reset(struct matcher *matcher);
+
+/*
+ * Apply the patterns to one line of a streamed response. The first line that matches decides the
+ * outcome. @line must lie within a NUL-terminated buffer.
+ */
+void matcher__match_line(const struct matcher *matcher, const char *line, size_t len,
+			 struct match_result *match);
+/* Apply the patterns to a complete response. Their precedence is unknown, fail, none, ok. */
+void matcher__match_all(const struct matcher *matcher, const char *text, size_t len,
+			struct match_result *match);
+
+#endif

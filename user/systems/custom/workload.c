@@ -1,0 +1,200 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * workload.c: the workload driver of custom systems. Each operation is one exchange
+ * (exchange.c), whose response this file interprets.
+ */
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+#include "lib/worker.h"
+#include "systems/custom/exchange.h"
+#include "systems/system.h"
+
+#include <inttypes.h>
+#include <string.h>
+#include <unistd.h>
+
+#define SETUP_TIMEOUT_NS (30 * NS_PER_S)
+
+/* --- the store -------------------------------------------------------------------------------- */
+
+static void custom_close(void *store)
+{
+	struct custom_store *s = store;
+
+	custom__close_stream(s);
+	if (s->has_http)
+		http__reset(&s->http);
+	free(s->buf);
+}
+
+static void custom_open(void *store)
+{
+	struct custom_store *s = store;
+	int client = s->store.spec.client;
+
+	s->session = PROGRAM_NONE;
+	s->fd = -1;
+	snprintf(s->client, sizeof(s->client), "%d", client < 0 ? 0 : client);
+}
+
+static void number(char *buf, size_t size, int64_t v)
+{
+	*buf = '\0';
+	if (v != NOTHING)
+		snprintf(buf, size, "%" PRId64, v);
+}
+
+/* Set the template variables for @rq, and return its exchange, or NULL with the error in @a. */
+static const struct custom_exchange *prepare(struct custom_store *s, const struct request *rq,
+					     const char *verb, struct response *a)
+{
+	const char *check = object_names[s->store.spec.object];
+	const struct custom_exchange *x = NULL;
+
+	number(s->value, sizeof(s->value), rq->value);
+	number(s->expect, sizeof(s->expect), rq->expect);
+	number(s->key, sizeof(s->key), rq->key);
+	number(s->lease_ms, sizeof(s->lease_ms), rq->lease_ns / NS_PER_MS);
+	/*
+	 * The client number alone is not unique: final reads have none, and clients are restarted.
+	 */
+	snprintf(s->id, sizeof(s->id), "%s-%d-%" PRIx64, s->client, getpid(), clock__now());
+	if (!strcmp(verb, "cas") && rq->expect == NOTHING)
+		x = custom__find(s->store.spec.custom, check, "create");
+	x = x ? x : custom__find(s->store.spec.custom, check, verb);
+	if (!x)
+		response__error(a, OUTCOME_FAIL, "the system has no %s of %s", verb, check);
+	return x;
+}
+
+/* Return whether the patterns of @x extract a value. */
+static bool extracts_value(const struct custom_exchange *x)
+{
+	return x->patterns[CUSTOM_VALUE] ||
+	       (x->patterns[CUSTOM_OK] && strchr(x->patterns[CUSTOM_OK], '('));
+}
+
+static void custom_execute(void *store, const struct request *rq, struct response *a)
+{
+	const struct custom_exchange *x = prepare(store, rq, action_names[rq->action], a);
+	struct match_result match = {0};
+	bool none, reads;
+
+	if (!x)
+		return;
+	custom__exchange(store, x, &match, a);
+	if (a->outcome != OUTCOME_OK)
+		return;
+	none = match.decided && match.by == CUSTOM_NONE;
+	reads = rq->action == ACTION_READ || rq->action == ACTION_POP || rq->action == ACTION_FIND;
+	if (none && !reads) {
+		response__refuse(a, match.line);
+		a->refused = rq->action != ACTION_ADD;
+	} else if (rq->object == OBJECT_SET) {
+		a->found = !none &&
+			   (!extracts_value(x) || (match.has_value && match.value == rq->value));
+	} else if (!none && extracts_value(x) && match.bad_value && !match.has_value) {
+		response__error(a, OUTCOME_UNKNOWN, "its value is not a number: %.80s", match.line);
+	} else if (!none && match.has_value) {
+		a->value = a->token = match.value;
+	} else if (rq->action == ACTION_ACQUIRE) {
+		response__error(a, OUTCOME_UNKNOWN, "no fencing token: %.80s", match.line);
+	}
+}
+
+/* Read all values of a queue by popping them. */
+static void drain(struct custom_store *s, struct values *ret, struct response *a)
+{
+	const struct request rq = {
+		.action = ACTION_POP, .object = OBJECT_QUEUE, .value = NOTHING, .expect = NOTHING};
+
+	for (;;) {
+		size_t before = ret->n;
+
+		a->value = NOTHING;
+		custom_execute(s, &rq, a);
+		if (a->outcome != OUTCOME_OK || a->value == NOTHING)
+			return;
+		if (values__add(ret, a->value))
+			return response__errno(a, -EMSGSIZE, false);
+		s->store.deadline_ns =
+			values__deadline(ret, before, s->store.deadline_ns, clock__now());
+	}
+}
+
+static void custom_list(void *store, struct values *ret, struct response *a)
+{
+	const struct request rq = {.value = NOTHING, .expect = NOTHING};
+	struct custom_store *s = store;
+	struct match_result match = {.all = ret};
+	const struct custom_exchange *x;
+
+	if (s->store.spec.object == OBJECT_QUEUE && custom__drains(s->store.spec.custom))
+		return drain(s, ret, a);
+	x = prepare(s, &rq, "list", a);
+	if (x)
+		custom__exchange(s, x, &match, a);
+}
+
+/* --- set-up ----------------------------------------------------------------------------------- */
+
+struct setup_job {
+	struct custom_store *store;
+	struct response *response; /* shared with the worker */
+};
+
+static void run_setup(void *arg)
+{
+	struct setup_job *su = arg;
+	const struct custom_workload *w = su->store->store.spec.custom;
+	struct custom_exchange x = {.via = VIA_COMMAND, .text = w->setup, .sh = w->setup_sh};
+	struct match_result match = {0};
+
+	su->store->store.deadline_ns = clock__now() + SETUP_TIMEOUT_NS;
+	custom__exchange(su->store, &x, &match, su->response);
+}
+
+static int set_up(struct setup_job *su, int netns_fd, struct error *err)
+{
+	const struct worker_job job = {
+		.netns_fd = netns_fd,
+		.runs_commands = true,
+		.run = run_setup,
+		.arg = su,
+	};
+	struct worker w;
+	int r = worker__start(&w, &job, err);
+
+	if (r)
+		return r;
+	if (!worker__join(&w, clock__now() + 2 * SETUP_TIMEOUT_NS))
+		return err__set(err, -EIO, "setup: its process has died");
+	if (su->response->outcome != OUTCOME_OK)
+		return err__set(err, -EIO, "setup: %.*s", (int)sizeof(su->response->error),
+				su->response->error);
+	return 0;
+}
+
+int custom__setup(const struct store_spec *spec, int netns_fd, struct error *err)
+{
+	struct setup_job su = {0};
+	int r;
+
+	if (!spec->custom->setup)
+		return 0;
+	su.response = shared__new(sizeof(*su.response));
+	su.store = (struct custom_store *)store__open(&store_custom, spec);
+	r = set_up(&su, netns_fd, err);
+	store__close(&su.store->store);
+	shared__free(su.response, sizeof(*su.response));
+	return r;
+}
+
+const struct store_ops store_custom = {
+	.size = sizeof(struct custom_store),
+	.open = custom_open,
+	.close = custom_close,
+	.execute = custom_execute,
+	.list = custom_list,
+};

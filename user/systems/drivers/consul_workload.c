@@ -1,0 +1,401 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * consul_workload.c: workloads in the KV store of Consul, under the prefix chaos/NAME/. Value V of
+ * a set is the key chaos/NAME/V, any other object K is chaos/NAME/K.
+ *
+ * A write has succeeded when the response is true: the leader has committed it, and a majority has
+ * it on disk. It has failed if the agent knows no leader, because nothing was proposed yet, or if
+ * the status is 4xx. After any other error the outcome is unknown: the write may be in a log, or
+ * its response was lost between the servers.
+ *
+ * Reads use ?consistent: the leader then checks first that it still leads. In the default mode, two
+ * servers may think that they lead, and one may respond with old data.
+ *
+ * If a connection breaks, the request is not resent: a second compare-and-set would fail after the
+ * success of the first.
+ *
+ * A compare-and-set reads the key with its ModifyIndex, then writes it with ?cas=INDEX. It tries
+ * once: if another client has changed a counter in between, the operation fails.
+ *
+ * A lock is a key that is held by a session. The session expires after 10 s or later. It has no
+ * health checks that could end it earlier, and no lock delay (Consul's default is 15 s before the
+ * next client may have the lock). The key remains, so LockIndex, which counts the acquisitions,
+ * only grows: it is the fencing token.
+ */
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "systems/transport/http.h"
+#include "systems/parsers.h"
+#include "systems/system.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <string.h>
+
+#define KEY_MAX 320
+#define PATH_MAX_SIZE (KEY_MAX + 96)
+#define SESSION_MAX 64
+
+struct consul {
+	struct store store;
+	struct http http;
+	char base[96];
+	char prefix[KEY_MAX - 24]; /* chaos/NAME/ */
+	char session[SESSION_MAX]; /* session of the lock that this client holds; "": none */
+};
+
+/* All keys come in one response, with some 30 bytes each. */
+#define RESPONSE_MAX (16 * 1024 * 1024)
+
+/* --- parsers----------------------------------------------------------------------------------- */
+
+enum outcome consul__outcome(long status, const char *text, size_t len)
+{
+	static const char no_leader[] = "No cluster leader";
+	const size_t n = sizeof(no_leader) - 1;
+
+	switch (status) {
+	case 400: /* not understood */
+	case 403: /* access control */
+	case 404: /* no such endpoint */
+	case 405:
+	case 409: /* the transaction was rolled back */
+	case 413: /* too large */
+	case 429: /* too many requests */
+		return OUTCOME_FAIL;
+	default:
+		break;
+	}
+	while (len && isspace((unsigned char)text[len - 1]))
+		len--;
+	/* An error forwarded from another server has the prefix "rpc error making call: ". */
+	if (status >= 500 && len >= n && !memcmp(text + len - n, no_leader, n) &&
+	    (len == n || text[len - n - 1] == ' '))
+		return OUTCOME_FAIL;
+	return OUTCOME_UNKNOWN;
+}
+
+int consul__entry(const json_t *list, const char *key, struct consul_entry *ret)
+{
+	const json_t *e = json_array_get(list, 0);
+	struct consul_entry entry = {.exists = true};
+
+	if (json_array_size(list) != 1 || strcmp(json__text(e, "Key", ""), key) != 0 ||
+	    !value__decode(json_object_get(e, "Value"), &entry.value) ||
+	    http__u64(e, "ModifyIndex", &entry.index) || !entry.index)
+		return -EPROTO;
+	*ret = entry;
+	return 0;
+}
+
+int consul__keys(const json_t *list, const char *prefix, struct values *ret)
+{
+	size_t i, n = strlen(prefix);
+	const json_t *item;
+
+	if (!json_is_array(list))
+		return -EPROTO;
+	json_array_foreach(list, i, item) {
+		const char *key = json_string_value(item);
+		int64_t value;
+		int r = 0;
+
+		if (!key || strncmp(key, prefix, n) != 0)
+			return -EPROTO;
+		/* Skip keys that are not ours. */
+		if (value__parse(key + n, strlen(key + n), &value))
+			r = values__add(ret, value);
+		if (r)
+			return r;
+	}
+	return 0;
+}
+
+int consul__session(const json_t *o, char *ret, size_t size)
+{
+	const char *id = json_string_value(json_object_get(o, "ID"));
+	size_t n = id ? strlen(id) : 0;
+
+	/* A UUID. It is checked because it becomes a part of a path and of JSON. */
+	if (!n || n >= size)
+		return -EPROTO;
+	for (size_t i = 0; i < n; i++)
+		if (!isxdigit((unsigned char)id[i]) && id[i] != '-')
+			return -EPROTO;
+	memcpy(ret, id, n + 1);
+	return 0;
+}
+
+int consul__lock_index(const json_t *o, const char *key, int64_t *ret)
+{
+	const json_t *results = json_object_get(o, "Results");
+	const json_t *kv = json_object_get(json_array_get(results, 0), "KV");
+	uint64_t index = 0;
+
+	if (json_array_size(results) != 1 || strcmp(json__text(kv, "Key", ""), key) != 0 ||
+	    http__u64(kv, "LockIndex", &index) || !index || index > VALUE_MAX)
+		return -EPROTO;
+	*ret = (int64_t)index;
+	return 0;
+}
+
+/* --- exchanges -------------------------------------------------------------------------------- */
+
+/*
+ * Send a request to /v1/@path. Returns true for a complete response, whatever its status, or false
+ * with the error in @a.
+ */
+static bool exchange(struct consul *s, const char *method, const char *path, const char *body,
+		     struct response *a)
+{
+	char url[PATH_MAX_SIZE + 96];
+	struct http_request rq = {
+		.url = url, .method = method, .body = body, .headers = s->http.headers};
+	int r;
+
+	snprintf(url, sizeof(url), "%s/v1/%s", s->base, path);
+	r = http__send(&s->http, &rq, s->store.deadline_ns);
+	if (!r && s->http.truncated)
+		r = -EMSGSIZE;
+	if (r)
+		response__errno(a, r, s->http.sent);
+	return !r;
+}
+
+/* The last response as JSON, if its status is 200. */
+static json_t *parse(const struct consul *s)
+{
+	return s->http.status == 200 ? json_loadb(s->http.body, s->http.len, JSON_DECODE_ANY, NULL)
+				     : NULL;
+}
+
+/* Set @a to the error in the last response. */
+static void set_error(const struct consul *s, struct response *a)
+{
+	enum outcome outcome = consul__outcome(s->http.status, s->http.body, s->http.len);
+	int len = (int)strcspn(s->http.body, "\r\n");
+
+	if (s->http.status == 200)
+		return response__errno(a, -EPROTO, true);
+	response__error(a, outcome, "HTTP status %ld%s%.*s", s->http.status, len ? ": " : "", len,
+			s->http.body);
+}
+
+/*
+ * Write a key. Consul responds with true or false; false fails the operation with the message @why.
+ */
+static void put(struct consul *s, const char *path, const char *body, const char *why,
+		struct response *a)
+{
+	json_auto_t *o = NULL;
+
+	if (!exchange(s, "PUT", path, body, a))
+		return;
+	o = parse(s);
+	if (json_is_false(o))
+		response__refuse(a, why);
+	else if (!json_is_true(o))
+		set_error(s, a);
+}
+
+/*
+ * GET @path into @ret_list, which is NULL if the key does not exist. Only a 404 with the index
+ * header comes from Consul's store and means that.
+ */
+static bool get(struct consul *s, const char *path, json_t **ret_list, struct response *a)
+{
+	bool known;
+
+	if (!exchange(s, "GET", path, NULL, a))
+		return false;
+	known = http__has_header(&s->http, "X-Consul-Index");
+	*ret_list = known ? parse(s) : NULL;
+	if (*ret_list || (known && s->http.status == 404))
+		return true;
+	set_error(s, a);
+	return false;
+}
+
+/* Read a key from the leader (linearizable). Returns false with the error in @a. */
+static bool read_key(struct consul *s, const char *key, struct consul_entry *ret,
+		     struct response *a)
+{
+	json_auto_t *list = NULL;
+	char path[PATH_MAX_SIZE];
+	int r = 0;
+
+	snprintf(path, sizeof(path), "kv/%s?consistent", key);
+	if (!get(s, path, &list, a))
+		return false;
+	*ret = (struct consul_entry){.value = NOTHING};
+	if (list)
+		r = consul__entry(list, key, ret);
+	if (r)
+		response__errno(a, r, true);
+	return !r;
+}
+
+static void consul_list(void *store, struct values *ret, struct response *a)
+{
+	struct consul *s = store;
+	json_auto_t *list = NULL;
+	char path[PATH_MAX_SIZE];
+	int r = 0;
+
+	snprintf(path, sizeof(path), "kv/%s?keys&consistent", s->prefix);
+	if (get(s, path, &list, a) && list)
+		r = consul__keys(list, s->prefix, ret);
+	if (r)
+		response__errno(a, r, true);
+}
+
+/* Compare-and-set, or add 1. */
+static void change(struct consul *s, const char *key, const struct request *rq, struct response *a)
+{
+	char path[PATH_MAX_SIZE], text[24];
+	struct consul_entry e;
+
+	if (!read_key(s, key, &e, a)) {
+		/* Only a read has failed: nothing was changed. */
+		a->outcome = OUTCOME_FAIL;
+		return;
+	}
+	if (rq->action == ACTION_CAS && e.value != rq->expect)
+		return response__refuse(a, "the current value is not the expected one");
+	if (rq->action == ACTION_CAS)
+		a->value = rq->value;
+	else
+		a->value = e.exists ? e.value + 1 : 1;
+	/* Index 0: only if the key still does not exist. */
+	snprintf(path, sizeof(path), "kv/%s?cas=%" PRIu64, key, e.index);
+	snprintf(text, sizeof(text), "%" PRId64, a->value);
+	put(s, path, text, "another client changed the key concurrently", a);
+}
+
+/* --- locks ------------------------------------------------------------------------------------ */
+
+/* No other client can see a session, so a failure to create one is a definite failure. */
+static bool create_session(struct consul *s, int64_t lease_ns, struct response *a)
+{
+	json_auto_t *o = NULL;
+	char body[192];
+
+	snprintf(body, sizeof(body),
+		 "{\"Name\":\"chaos\",\"TTL\":\"%llds\",\"Behavior\":\"release\","
+		 "\"LockDelay\":\"1ms\",\"Checks\":[],\"NodeChecks\":[]}",
+		 lease_ns / NS_PER_S);
+	if (exchange(s, "PUT", "session/create", body, a)) {
+		o = parse(s);
+		if (!consul__session(o, s->session, sizeof(s->session)))
+			return true;
+		set_error(s, a);
+	}
+	a->outcome = OUTCOME_FAIL;
+	return false;
+}
+
+/* An unused session would otherwise remain until it expires. */
+static void destroy_session(struct consul *s)
+{
+	struct response ignored = {0};
+	char path[128];
+
+	snprintf(path, sizeof(path), "session/destroy/%s", s->session);
+	s->session[0] = '\0';
+	exchange(s, "PUT", path, NULL, &ignored);
+}
+
+/* The lock is acquired in a transaction, because only that response has the LockIndex. */
+static void acquire(struct consul *s, const char *key, int64_t lease_ns, struct response *a)
+{
+	char body[KEY_MAX + SESSION_MAX + 192];
+
+	s->session[0] = '\0';
+	if (!create_session(s, lease_ns, a))
+		return;
+	snprintf(body, sizeof(body),
+		 "[{\"KV\":{\"Verb\":\"lock\",\"Key\":\"%s\",\"Value\":\"\",\"Session\":\"%s\"}}]",
+		 key, s->session);
+	if (exchange(s, "PUT", "txn", body, a)) {
+		json_auto_t *o = parse(s);
+
+		if (s->http.status == 409)
+			response__refuse(a, "another client holds the lock");
+		else if (consul__lock_index(o, key, &a->token))
+			set_error(s, a);
+	}
+	if (a->outcome == OUTCOME_FAIL)
+		destroy_session(s);
+}
+
+static void release(struct consul *s, const char *key, struct response *a)
+{
+	static const char gone[] = "the lock was no longer held by this client";
+	char path[PATH_MAX_SIZE];
+
+	if (!s->session[0])
+		return response__refuse(a, gone);
+	snprintf(path, sizeof(path), "kv/%s?release=%s", key, s->session);
+	put(s, path, "", gone, a);
+	if (a->outcome != OUTCOME_UNKNOWN)
+		destroy_session(s);
+}
+
+/* --- the store -------------------------------------------------------------------------------- */
+
+static void consul_execute(void *store, const struct request *rq, struct response *a)
+{
+	char key[KEY_MAX], path[PATH_MAX_SIZE], text[24];
+	struct consul *s = store;
+	struct consul_entry e;
+
+	snprintf(key, sizeof(key), "%s%" PRId64, s->prefix,
+		 rq->object == OBJECT_SET ? rq->value : rq->key);
+	if (rq->action == ACTION_CAS || rq->action == ACTION_INC) {
+		change(s, key, rq, a);
+	} else if (rq->action == ACTION_ACQUIRE) {
+		acquire(s, key, rq->lease_ns, a);
+	} else if (rq->action == ACTION_RELEASE) {
+		release(s, key, a);
+	} else if (rq->action == ACTION_ADD || rq->action == ACTION_WRITE) {
+		snprintf(path, sizeof(path), "kv/%s", key);
+		snprintf(text, sizeof(text), "%" PRId64, rq->value);
+		put(s, path, text, "the write was refused", a);
+	} else if (read_key(s, key, &e, a)) {
+		a->found = e.exists;
+		a->value = e.value;
+	}
+}
+
+static void consul_open(void *store)
+{
+	struct consul *s = store;
+	const struct store_spec *spec = &s->store.spec;
+
+	http__init(&s->http, RESPONSE_MAX);
+	s->http.once = true;
+	http__base(s->base, sizeof(s->base), spec->ip, spec->port);
+	snprintf(s->prefix, sizeof(s->prefix), "chaos/%s/", spec->name);
+	/* The newest Consul allows letters, digits and ,-_./ in keys. Names have no comma. */
+	for (char *c = s->prefix; (c = strchr(c, ':'));)
+		*c = ',';
+}
+
+static void consul_close(void *store)
+{
+	struct consul *s = store;
+
+	http__reset(&s->http);
+}
+
+const struct store_ops store_consul = {
+	.port = 8500,
+	.lease_ns = 10 * NS_PER_S, /* the shortest that Consul allows */
+	.size = sizeof(struct consul),
+	.open = consul_open,
+	.close = consul_close,
+	.execute = consul_execute,
+	.list = consul_list,
+	.checks = "set register cas counter lock",
+};

@@ -1,0 +1,381 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * etcd_workload.c: workloads of etcd, through its JSON gateway, under the prefix chaos/NAME/. Value
+ * V of a set is the key chaos/NAME/V, any other object K is chaos/NAME/K. Reads are linearizable,
+ * which is etcd's default. A compare-and-set is a transaction. A counter is the version of a key,
+ * which etcd increases at each put. A lock is a key with a lease that is put only if it does not
+ * exist; its fencing token is the revision of that put. etcd's own locks work in the same way.
+ */
+#include "lib/base64.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "systems/transport/http.h"
+#include "systems/parsers.h"
+#include "systems/system.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define PREFIX_MAX 320
+#define KEY_MAX (PREFIX_MAX + 24)
+#define KEY64 BASE64_SIZE(KEY_MAX)
+#define VALUE64 BASE64_SIZE(24)
+/* Size of a transaction, which contains the key twice. */
+#define JSON_MAX (3 * (KEY64) + 1024)
+
+#define PAGE 1000		       /* keys */
+#define RESPONSE_MAX (2 * 1024 * 1024) /* a key takes some 300 bytes of a page */
+
+struct etcd {
+	struct store store;
+	struct http http;
+	char base[96];
+	char prefix[PREFIX_MAX]; /* chaos/NAME/ */
+	size_t prefix_len;
+	int64_t lease; /* of the lock that this client holds; 0: none */
+};
+
+enum outcome etcd__error_outcome(long status, const char *message)
+{
+	/* These errors occur before a request is proposed, or applied by the state machine. */
+	static const char *const before[] = {
+		"etcdserver: no leader",
+		"etcdserver: too many requests",
+		"etcdserver: request is too large",
+		"etcdserver: mvcc: database space exceeded",
+		"etcdserver: not capable",
+		"etcdserver: permission denied",
+		"etcdserver: user name is empty",
+		"etcdserver: invalid auth token",
+		"etcdserver: rpc not supported for learner",
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(before); i++)
+		if (!strcmp(message, before[i]))
+			return OUTCOME_FAIL;
+	/* Wrong endpoint, method or syntax: the request was not executed. */
+	if (status == 400 || status == 404 || status == 405)
+		return OUTCOME_FAIL;
+	return OUTCOME_UNKNOWN;
+}
+
+/* Read {"error": text, "message": text, "code": n}; from version 3.5 on, only "message". */
+void etcd__error(long status, const char *body, size_t len, struct response *a)
+{
+	json_auto_t *o = json_loadb(body, len, 0, NULL);
+	const char *text = json__text(o, "message", json__text(o, "error", NULL));
+	char plain[32];
+
+	snprintf(plain, sizeof(plain), "HTTP status %ld", status);
+	if (!text)
+		text = plain;
+	response__error(a, etcd__error_outcome(status, text), "%s", text);
+}
+
+/* POST @json to @path. Returns the response as an object, or NULL with the error in @a. */
+static json_t *post(struct etcd *s, const char *path, const char *json, struct response *a)
+{
+	json_auto_t *o = NULL;
+	char url[128];
+	int r;
+
+	snprintf(url, sizeof(url), "%s%s", s->base, path);
+	r = http__request(&s->http, url, json, s->store.deadline_ns);
+	if (r) {
+		response__errno(a, r, s->http.sent);
+		return NULL;
+	}
+	if (s->http.status != 200) {
+		etcd__error(s->http.status, s->http.body, s->http.len, a);
+		return NULL;
+	}
+	o = json_loadb(s->http.body, s->http.len, 0, NULL);
+	/*
+	 * Every response of etcd has a header. Without it, a status of 200 is from another server.
+	 */
+	if (json_is_object(json_object_get(o, "header")))
+		return TAKE_PTR(o);
+	response__errno(a, s->http.truncated ? -EMSGSIZE : -EPROTO, true);
+	return NULL;
+}
+
+/* @prefix and @number in base64, written to @buf. */
+static const char *number64(const char *prefix, int64_t number, char *buf)
+{
+	char text[KEY_MAX];
+	int n = snprintf(text, sizeof(text), "%s%" PRId64, prefix, number);
+
+	return base64__encode(buf, text, (size_t)n);
+}
+
+/* --- the whole set ---------------------------------------------------------------------------- */
+
+static int add_key(const char *key64, size_t len, size_t prefix_len, struct values *ret)
+{
+	char key[KEY_MAX + 32];
+	ssize_t n = base64__decode(key, sizeof(key), key64, len);
+	int64_t value;
+
+	if (n < 0 || (size_t)n < prefix_len)
+		return -EPROTO;
+	if (!value__parse(key + prefix_len, (size_t)n - prefix_len, &value))
+		return 0; /* not our key */
+	return values__add(ret, value);
+}
+
+int etcd__page(const json_t *o, size_t prefix_len, struct values *ret, bool *ret_more,
+	       char *ret_last, size_t last_size)
+{
+	const json_t *kvs = json_object_get(o, "kvs"), *kv;
+	const char *last = "";
+	size_t i;
+
+	if (kvs && !json_is_array(kvs))
+		return -EPROTO;
+	json_array_foreach(kvs, i, kv) {
+		const json_t *key = json_object_get(kv, "key");
+		int r;
+
+		last = json_string_value(key);
+		r = last ? add_key(last, json_string_length(key), prefix_len, ret) : -EPROTO;
+		if (r)
+			return r;
+	}
+	if (strlen(last) >= last_size)
+		return -EPROTO;
+	*ret_more = json_is_true(json_object_get(o, "more"));
+	memcpy(ret_last, last, strlen(last) + 1);
+	return 0;
+}
+
+_Static_assert(ETCD_KEY_SIZE >= BASE64_SIZE(KEY_MAX + 32), "any key that is read");
+
+int etcd__key_after(const char *last, char ret_key64[ETCD_KEY_SIZE])
+{
+	char key[KEY_MAX + 32];
+	ssize_t n = base64__decode(key, sizeof(key) - 1, last, strlen(last));
+
+	if (n <= 0)
+		return -EPROTO;
+	key[n] = '\0';
+	base64__encode(ret_key64, key, (size_t)n + 1);
+	return 0;
+}
+
+/* Read one page of keys from @from64 on. Returns true, and advances @from64, if there are more. */
+static bool list_page(struct etcd *s, char *from64, const char *end64, struct values *ret,
+		      struct response *a)
+{
+	char json[2048], last[ETCD_KEY_SIZE];
+	json_auto_t *o = NULL;
+	bool more = false;
+	int r;
+
+	snprintf(json, sizeof(json),
+		 "{\"key\":\"%s\",\"range_end\":\"%s\",\"limit\":%d,\"keys_only\":true}", from64,
+		 end64, PAGE);
+	o = post(s, "/v3/kv/range", json, a);
+	if (!o)
+		return false;
+	r = etcd__page(o, s->prefix_len, ret, &more, last, sizeof(last));
+	/* Without a last key, "more" would make us request the same page forever. */
+	if (!r && more)
+		r = *last ? etcd__key_after(last, from64) : -EPROTO;
+	if (r)
+		response__errno(a, r, true);
+	return !r && more;
+}
+
+static void etcd_list(void *store, struct values *ret, struct response *a)
+{
+	char from[ETCD_KEY_SIZE], end[KEY64], after[PREFIX_MAX];
+	struct etcd *s = store;
+	size_t before;
+	bool more;
+
+	/* All keys with the prefix: the range ends at the prefix with its last byte plus one. */
+	memcpy(after, s->prefix, s->prefix_len);
+	after[s->prefix_len - 1]++;
+	base64__encode(from, s->prefix, s->prefix_len);
+	base64__encode(end, after, s->prefix_len);
+	do {
+		before = ret->n;
+		more = list_page(s, from, end, ret, a);
+		s->store.deadline_ns =
+			values__deadline(ret, before, s->store.deadline_ns, clock__now());
+	} while (more);
+}
+
+/* --- operations ------------------------------------------------------------------------------- */
+
+static int version_of(const json_t *kv, int64_t *ret)
+{
+	uint64_t version = 0;
+	int r = http__u64(kv, "version", &version);
+
+	if (r || version > VALUE_MAX)
+		return -EPROTO;
+	*ret = (int64_t)version;
+	return 0;
+}
+
+static void read_key(struct etcd *s, const char *key, struct response *a)
+{
+	bool counts = s->store.spec.object == OBJECT_COUNTER;
+	json_auto_t *o = NULL;
+	const json_t *kvs, *kv;
+	char json[JSON_MAX];
+
+	snprintf(json, sizeof(json), "{\"key\":\"%s\"}", key);
+	o = post(s, "/v3/kv/range", json, a);
+	kvs = json_object_get(o, "kvs");
+	kv = json_array_get(kvs, 0);
+	a->found = kv;
+	if ((kvs && !json_is_array(kvs)) ||
+	    (kv && (counts ? version_of(kv, &a->value)
+			   : !value__decode(json_object_get(kv, "value"), &a->value))))
+		response__errno(a, -EPROTO, true);
+}
+
+static void put(struct etcd *s, const char *key, const char *value, struct response *a)
+{
+	json_auto_t *o = NULL;
+	const json_t *before;
+	char json[JSON_MAX];
+
+	snprintf(json, sizeof(json), "{\"key\":\"%s\",\"value\":\"%s\"%s}", key, value,
+		 s->store.spec.object == OBJECT_COUNTER ? ",\"prev_kv\":true" : "");
+	o = post(s, "/v3/kv/put", json, a);
+	before = json_object_get(o, "prev_kv");
+	a->value = 0;
+	if (before && version_of(before, &a->value))
+		response__errno(a, -EPROTO, true);
+	a->value++;
+}
+
+/* As the condition of a transaction: the key does not exist. */
+static const char absent[] = "\"target\":\"CREATE\",\"create_revision\":\"0\"";
+
+/* Put @value if @condition is true; otherwise fail the operation with the message @why. */
+static void transact(struct etcd *s, const char *key, const char *condition, const char *value,
+		     const char *why, struct response *a)
+{
+	json_auto_t *o = NULL;
+	uint64_t revision = 0;
+	char json[JSON_MAX];
+
+	snprintf(
+		json, sizeof(json),
+		"{\"compare\":[{\"key\":\"%s\",\"result\":\"EQUAL\",%s}],\"success\":[{\"request_put\":{\"key\":\"%s\",\"value\":\"%s\",\"lease\":\"%" PRId64
+		"\"}}]}",
+		key, condition, key, value, s->lease);
+	o = post(s, "/v3/kv/txn", json, a);
+	if (!o)
+		return;
+	if (http__u64(json_object_get(o, "header"), "revision", &revision) || revision > VALUE_MAX)
+		response__errno(a, -EPROTO, true);
+	/* JSON from the gateway leaves out members that are false */
+	else if (!json_is_true(json_object_get(o, "succeeded")))
+		response__refuse(a, why);
+	a->token = (int64_t)revision;
+}
+
+static void swap(struct etcd *s, const char *key, const char *value, int64_t expect,
+		 struct response *a)
+{
+	char is[2 * VALUE64], expect64[VALUE64];
+
+	snprintf(is, sizeof(is), "\"target\":\"VALUE\",\"value\":\"%s\"",
+		 number64("", expect, expect64));
+	transact(s, key, expect == NOTHING ? absent : is, value,
+		 "the current value is not the expected one", a);
+}
+
+/* Revoking a lease deletes the keys that were put with it. */
+static void revoke_lease(struct etcd *s, struct response *a)
+{
+	char json[64];
+
+	snprintf(json, sizeof(json), "{\"ID\":\"%" PRId64 "\"}", s->lease);
+	s->lease = 0;
+	json_decref(post(s, "/v3/lease/revoke", json, a));
+}
+
+static void acquire(struct etcd *s, const char *key, const char *value, int64_t lease_ns,
+		    struct response *a)
+{
+	struct response ignored = {0};
+	json_auto_t *o = NULL;
+	uint64_t id = 0;
+	char json[64];
+
+	snprintf(json, sizeof(json), "{\"TTL\":%lld}", lease_ns / NS_PER_S);
+	s->lease = 0;
+	o = post(s, "/v3/lease/grant", json, a);
+	if (!o) {
+		/* No other client can see a lease, so nothing has happened. */
+		a->outcome = OUTCOME_FAIL;
+		return;
+	}
+	if (http__u64(o, "ID", &id) || !id || id > INT64_MAX)
+		return response__refuse(a, "the lease grant has no valid ID");
+	s->lease = (int64_t)id;
+	transact(s, key, absent, value, "another client holds the lock", a);
+	/* The lock was not acquired, so the lease is not needed. */
+	if (a->outcome == OUTCOME_FAIL)
+		revoke_lease(s, &ignored);
+}
+
+static void etcd_execute(void *store, const struct request *rq, struct response *a)
+{
+	struct etcd *s = store;
+	char key[KEY64], value[VALUE64];
+
+	number64(s->prefix, rq->object == OBJECT_SET ? rq->value : rq->key, key);
+	number64("", rq->value, value);
+	if (rq->action == ACTION_READ || rq->action == ACTION_FIND)
+		read_key(s, key, a);
+	else if (rq->action == ACTION_CAS)
+		swap(s, key, value, rq->expect, a);
+	else if (rq->action == ACTION_ACQUIRE)
+		acquire(s, key, value, rq->lease_ns, a);
+	else if (rq->action != ACTION_RELEASE)
+		put(s, key, value, a);
+	else if (s->lease)
+		revoke_lease(s, a);
+	else
+		response__refuse(a, "the lock was no longer held by this client");
+}
+
+/* --- the store -------------------------------------------------------------------------------- */
+
+static void etcd_open(void *store)
+{
+	struct etcd *s = store;
+	const struct store_spec *spec = &s->store.spec;
+
+	http__init(&s->http, RESPONSE_MAX);
+	/* A repeated compare-and-set would fail after the success of the first one. */
+	s->http.once = true;
+	http__base(s->base, sizeof(s->base), spec->ip, spec->port);
+	snprintf(s->prefix, sizeof(s->prefix), "chaos/%s/", spec->name);
+	s->prefix_len = strlen(s->prefix);
+}
+
+static void etcd_close(void *store)
+{
+	struct etcd *s = store;
+
+	http__reset(&s->http);
+}
+
+const struct store_ops store_etcd = {
+	.port = 2379,
+	.size = sizeof(struct etcd),
+	.open = etcd_open,
+	.close = etcd_close,
+	.execute = etcd_execute,
+	.list = etcd_list,
+	.checks = "set register cas counter lock",
+};

@@ -1,0 +1,329 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * kafka.c: queries the KRaft quorum in Kafka's wire protocol: DescribeQuorum (key 55, version 0),
+ * after ApiVersions (key 18, version 0) has shown that the server supports it. Kafka's command line
+ * tool would start a JVM for each sample, which takes a second.
+ *
+ * On a controller listener only the leader responds successfully; the others return
+ * NOT_LEADER_OR_FOLLOWER. A broker listener forwards the request, so there the key `identity`, the
+ * node's own id, is needed to decide whether the node is the leader. The epoch is LeaderEpoch.
+ *
+ * See https://kafka.apache.org/protocol. Every length in a response is checked against the bytes
+ * that remain.
+ */
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "systems/parsers.h"
+#include "systems/transport/sock.h"
+#include "systems/system.h"
+
+#include <arpa/inet.h>
+#include <inttypes.h>
+#include <string.h>
+
+#define RESPONSE_MAX (256 * 1024) /* DescribeQuorum: about 40 bytes for each voter and observer */
+
+enum { DESCRIBE_QUORUM = 55 };
+enum { NOT_LEADER_OR_FOLLOWER = 6 };
+
+static const char topic[] = "__cluster_metadata";
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+/* Length, key, version 0, correlation id (set by build_request()), client id. */
+static const char versions_request[] = "\0\0\0\x0f\0\x12\0\0\0\0\0\0\0\5chaos";
+/*
+ * The same and no tagged fields, then one topic and its only partition. Compact arrays and strings
+ * begin with their length plus one. Each struct ends with the number of its tagged fields, here 0.
+ */
+static const char quorum_request[] = "\0\0\0\x2c\0\x37\0\0\0\0\0\0\0\5chaos\0"
+				     "\2\x13__cluster_metadata\2\0\0\0\0\0\0\0";
+
+static size_t build_request(uint8_t *buf, const char *request, size_t size, int32_t id)
+{
+	const uint32_t number = htonl((uint32_t)id);
+
+	memcpy(buf, request, size);
+	memcpy(buf + 8, &number, sizeof(number));
+	return size;
+}
+
+size_t kafka__versions_request(uint8_t *buf, int32_t id)
+{
+	return build_request(buf, versions_request, sizeof(versions_request) - 1, id);
+}
+
+size_t kafka__quorum_request(uint8_t *buf, int32_t id)
+{
+	return build_request(buf, quorum_request, sizeof(quorum_request) - 1, id);
+}
+
+/* --- responses ---------------------------------------------------------------------------------- */
+
+/* The unread part of a response. `bad` is set by the first read beyond its end. */
+struct kafka_reader {
+	const uint8_t *at;
+	size_t left;
+	bool bad;
+};
+
+static const uint8_t *consume(struct kafka_reader *in, size_t n)
+{
+	const uint8_t *at = in->at;
+
+	if (in->bad || n > in->left) {
+		in->bad = true;
+		return NULL;
+	}
+	in->at += n;
+	in->left -= n;
+	return at;
+}
+
+static int16_t get16(struct kafka_reader *in)
+{
+	const uint8_t *p = consume(in, 2);
+
+	return p ? (int16_t)(p[0] << 8 | p[1]) : 0;
+}
+
+static int32_t get32(struct kafka_reader *in)
+{
+	const uint8_t *p = consume(in, 4);
+
+	return p ? (int32_t)((uint32_t)p[0] << 24 | (uint32_t)p[1] << 16 | (uint32_t)p[2] << 8 |
+			     p[3])
+		 : 0;
+}
+
+/* A varint: seven bits in each byte, lowest first; at most 32 bits. */
+static uint32_t get_varint(struct kafka_reader *in)
+{
+	uint64_t v = 0;
+
+	for (unsigned int shift = 0; shift < 35; shift += 7) {
+		const uint8_t *p = consume(in, 1);
+
+		if (!p)
+			return 0;
+		v |= (uint64_t)(*p & 0x7f) << shift;
+		if (!(*p & 0x80)) {
+			if (v > UINT32_MAX)
+				break;
+			return (uint32_t)v;
+		}
+	}
+	in->bad = true;
+	return 0;
+}
+
+static void skip_tags(struct kafka_reader *in)
+{
+	uint32_t n = get_varint(in);
+
+	/* each field takes at least two bytes, so `left` limits the loop */
+	while (n-- && !in->bad) {
+		get_varint(in);
+		consume(in, get_varint(in));
+	}
+}
+
+int kafka__versions(const uint8_t *p, size_t len, int32_t id, bool *ret_has_quorum)
+{
+	struct kafka_reader in = {.at = p, .left = len};
+	int32_t got = get32(&in), n;
+	int16_t error = get16(&in);
+	bool has = false;
+
+	n = get32(&in);
+	if (in.bad || got != id || error || n < 0 || (size_t)n > in.left / 6)
+		return -EPROTO;
+	while (n--) {
+		int16_t key = get16(&in), lo = get16(&in);
+
+		get16(&in);
+		has |= key == DESCRIBE_QUORUM && lo == 0;
+	}
+	*ret_has_quorum = has;
+	return 0;
+}
+
+static void set_error_code(struct sample *s, int16_t code)
+{
+	/* The node is not the leader, or knows none yet. */
+	if (code == NOT_LEADER_OR_FOLLOWER)
+		s->role = PROBE_FOLLOWER;
+	else
+		sample__error(s, "Kafka error code %d", code);
+}
+
+/* Skip to the fields of the first partition of the first topic. */
+static bool find_partition(struct kafka_reader *in)
+{
+	const uint8_t *name = NULL;
+	uint32_t n = get_varint(in), len;
+
+	if (n < 2)
+		return false;
+	len = get_varint(in);
+	if (len == sizeof(topic))
+		name = consume(in, len - 1);
+	return name && !memcmp(name, topic, sizeof(topic) - 1) && get_varint(in) >= 2;
+}
+
+void kafka__quorum(const uint8_t *p, size_t len, int32_t id, int64_t identity, struct sample *s)
+{
+	static const char what[] = "malformed DescribeQuorum response";
+	struct kafka_reader in = {.at = p, .left = len};
+	int32_t got = get32(&in), leader, epoch;
+	int16_t error;
+
+	skip_tags(&in);
+	error = get16(&in);
+	if (in.bad || got != id)
+		return sample__error(s, what);
+	if (error)
+		return set_error_code(s, error);
+	if (!find_partition(&in) || get32(&in) != 0 || in.bad)
+		return sample__error(s, what);
+	error = get16(&in);
+	leader = get32(&in);
+	epoch = get32(&in);
+	if (in.bad)
+		return sample__error(s, what);
+	if (error)
+		return set_error_code(s, error);
+	s->epoch = epoch >= 0 ? epoch : -1;
+	if (leader >= 0)
+		snprintf(s->leader, sizeof(s->leader), "%" PRId32, leader);
+	s->claim = leader >= 0 && (identity < 0 || identity == leader);
+	s->role = s->claim ? PROBE_LEADER : leader >= 0 ? PROBE_FOLLOWER : PROBE_CANDIDATE;
+}
+
+/* --- the probe -------------------------------------------------------------------------------- */
+
+struct kafka_probe {
+	struct role_probe role;
+	int64_t identity; /* -1 = none */
+	int fd;		  /* -1 = none */
+	int32_t id;
+	uint8_t response[RESPONSE_MAX];
+};
+
+static void kafka_close(void *state)
+{
+	struct kafka_probe *p = state;
+
+	p->fd = safe_close(p->fd);
+}
+
+static int kafka_open(void *state, struct error *err)
+{
+	struct kafka_probe *p = state;
+	const char *identity = p->role.config->identity;
+
+	p->fd = p->identity = -1;
+	if (identity &&
+	    (!value__parse(identity, strlen(identity), &p->identity) || p->identity > INT32_MAX))
+		return err__set(err, -EINVAL, "identity `%s` is not a node.id of Kafka", identity);
+	return 0;
+}
+
+static int receive(const struct kafka_probe *p, void *buf, size_t len, int64_t deadline_ns)
+{
+	while (len > 0) {
+		ssize_t n = sock__recv(p->fd, buf, len, deadline_ns);
+
+		if (n <= 0)
+			return n < 0 ? (int)n : -ECONNRESET;
+		buf = (uint8_t *)buf + n;
+		len -= (size_t)n;
+	}
+	return 0;
+}
+
+static int exchange(struct kafka_probe *p, const uint8_t *request, size_t len, int64_t deadline_ns,
+		    size_t *ret_len)
+{
+	int r = sock__send(p->fd, request, len, deadline_ns, NULL);
+	uint32_t n;
+
+	if (r)
+		return r;
+	r = receive(p, &n, sizeof(n), deadline_ns);
+	if (r)
+		return r;
+	n = ntohl(n);
+	if (n < 4 || n > INT32_MAX)
+		return -EPROTO;
+	if (n > sizeof(p->response))
+		return -EMSGSIZE;
+	*ret_len = n;
+	return receive(p, p->response, n, deadline_ns);
+}
+
+/* Connect if necessary. @ret_has says whether the server supports DescribeQuorum. */
+static int ensure_connected(struct kafka_probe *p, int64_t deadline_ns, bool *ret_has)
+{
+	const struct probe_config *c = p->role.config;
+	uint8_t request[KAFKA_REQUEST_MAX];
+	size_t len;
+	int r;
+
+	*ret_has = true;
+	if (sock__is_idle(p->fd))
+		return 0;
+	kafka_close(p);
+	p->fd = sock__connect(c->ip, c->port, deadline_ns);
+	if (p->fd < 0)
+		return p->fd;
+	p->id++;
+	r = exchange(p, request, kafka__versions_request(request, p->id), deadline_ns, &len);
+	if (r)
+		return r;
+	return kafka__versions(p->response, len, p->id, ret_has);
+}
+
+static void kafka_query(void *state, int64_t deadline_ns, struct sample *s)
+{
+	uint8_t request[KAFKA_REQUEST_MAX];
+	struct kafka_probe *p = state;
+	bool has;
+	size_t len;
+	int r;
+
+	/* Each request has a different id. It wraps before it would be negative. */
+	p->id &= INT32_MAX >> 1;
+	r = ensure_connected(p, deadline_ns, &has);
+	if (!r && has) {
+		s->send_ns = clock__now();
+		p->id++;
+		r = exchange(p, request, kafka__quorum_request(request, p->id), deadline_ns, &len);
+	}
+	s->recv_ns = clock__now();
+	if (r)
+		sample__errno(s, r);
+	else if (!has)
+		sample__error(
+			s,
+			"the server has no DescribeQuorum: it is not a KRaft node of 3.3 or later");
+	else
+		kafka__quorum(p->response, len, p->id, p->identity, s);
+	/* Close after an error, so that a late response is not mistaken for the next one. */
+	if (s->role == PROBE_ERROR)
+		kafka_close(p);
+}
+
+const struct system system_kafka = {
+	.name = "kafka",
+	.role.help =
+		"The leader is the active KRaft controller; the epoch is the leader epoch. Probe the controller listener, or a broker with `identity` set to its node.id.",
+	.role.port = 9093,
+	.role.size = sizeof(struct kafka_probe),
+	.role.open = kafka_open,
+	.role.query = kafka_query,
+	.role.queries_server = true,
+	.role.close = kafka_close,
+	.role.options = "port identity",
+	.store = &store_kafka,
+};

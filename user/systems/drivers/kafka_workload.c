@@ -1,0 +1,565 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * kafka_workload.c: a set in Kafka, through librdkafka, which is loaded on demand: the messages in
+ * partition 0 of the topic chaos-NAME. The topic is created if it does not exist.
+ *
+ * An add is one message to the leader of the partition, acknowledged by all in-sync replicas. It
+ * has succeeded when the leader says so. It has failed if no request with it was sent (we count the
+ * requests), or if the only request was refused with an error that brokers return before they
+ * append. librdkafka itself reports "not persisted" in more cases. Example: a leader that waits for
+ * its followers loses the leadership. It has appended the message, but responds that it is not the
+ * leader, and librdkafka sends the message again to the next leader. In all such cases the outcome
+ * here is unknown. The set is read from the start of the partition to the high watermark at the
+ * start of the read.
+ *
+ * librdkafka starts threads, which are in the network namespace of the thread that creates the
+ * handle. poll() calls its callbacks in our thread, except those for sent requests and for its log.
+ */
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "systems/library.h"
+#include "systems/parsers.h"
+#include "systems/transport/sock.h"
+#include "systems/system.h"
+
+#include <ctype.h>
+#include <inttypes.h>
+#include <stdatomic.h>
+#include <librdkafka/rdkafka.h>
+#include <string.h>
+#include <sys/types.h>
+
+#define FUNCTIONS(X)                                   \
+	X(rd_kafka_conf_new)                           \
+	X(rd_kafka_conf_destroy)                       \
+	X(rd_kafka_conf_set)                           \
+	X(rd_kafka_conf_set_opaque)                    \
+	X(rd_kafka_conf_set_dr_msg_cb)                 \
+	X(rd_kafka_conf_set_error_cb)                  \
+	X(rd_kafka_conf_set_log_cb)                    \
+	X(rd_kafka_conf_interceptor_add_on_new)        \
+	X(rd_kafka_interceptor_add_on_request_sent)    \
+	X(rd_kafka_new)                                \
+	X(rd_kafka_destroy_flags)                      \
+	X(rd_kafka_poll)                               \
+	X(rd_kafka_purge)                              \
+	X(rd_kafka_err2str)                            \
+	X(rd_kafka_last_error)                         \
+	X(rd_kafka_topic_new)                          \
+	X(rd_kafka_topic_destroy)                      \
+	X(rd_kafka_produce)                            \
+	X(rd_kafka_message_status)                     \
+	X(rd_kafka_metadata)                           \
+	X(rd_kafka_metadata_destroy)                   \
+	X(rd_kafka_NewTopic_new)                       \
+	X(rd_kafka_NewTopic_set_config)                \
+	X(rd_kafka_NewTopic_destroy)                   \
+	X(rd_kafka_AdminOptions_new)                   \
+	X(rd_kafka_AdminOptions_set_request_timeout)   \
+	X(rd_kafka_AdminOptions_set_operation_timeout) \
+	X(rd_kafka_AdminOptions_destroy)               \
+	X(rd_kafka_CreateTopics)                       \
+	X(rd_kafka_queue_new)                          \
+	X(rd_kafka_queue_poll)                         \
+	X(rd_kafka_queue_destroy)                      \
+	X(rd_kafka_event_error)                        \
+	X(rd_kafka_event_CreateTopics_result)          \
+	X(rd_kafka_event_destroy)                      \
+	X(rd_kafka_CreateTopics_result_topics)         \
+	X(rd_kafka_topic_result_error)                 \
+	X(rd_kafka_query_watermark_offsets)            \
+	X(rd_kafka_consume_start)                      \
+	X(rd_kafka_consume_stop)                       \
+	X(rd_kafka_consume)                            \
+	X(rd_kafka_message_destroy)
+
+LIBRARY_DECLARE(rd, FUNCTIONS)
+LIBRARY_DEFINE(rd, FUNCTIONS, .soname = "librdkafka.so.1", .package = "librdkafka1")
+
+#define API_PRODUCE 0 /* of Kafka's protocol */
+
+#define MESSAGE_SIZE 128
+/* The message is purged this long before the deadline, to leave time for its delivery report. */
+#define GIVE_UP_NS (20 * NS_PER_MS)
+#define POLL_INTERVAL_NS (20 * NS_PER_MS)
+
+struct kafka {
+	struct store store;
+	char bootstrap[SOCK_ADDRESS_SIZE], topic_name[KAFKA_TOPIC_SIZE];
+	rd_kafka_t *rk; /* the producer; NULL = none */
+	rd_kafka_topic_t *topic;
+	bool has_topic;
+	char why[MESSAGE_SIZE]; /* librdkafka's last message about its connections */
+	atomic_uint sent;	/* Produce requests since the operation started */
+	/* The message of this operation. Reports about earlier ones come late and are ignored. */
+	uintptr_t number;
+	bool reported;
+	int error, status;
+};
+
+/* --- callbacks -------------------------------------------------------------------------------- */
+
+static void log_nothing(const rd_kafka_t *rk, int level, const char *facility, const char *text)
+{
+	(void)rk, (void)level, (void)facility, (void)text;
+}
+
+static void on_error(rd_kafka_t *rk, int error, const char *reason, void *arg)
+{
+	struct kafka *k = arg;
+
+	(void)rk;
+	/* this error only summarizes those of the single brokers */
+	if (error != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN)
+		library__copy_message(reason, k->why, sizeof(k->why));
+}
+
+static void on_delivery(rd_kafka_t *rk, const rd_kafka_message_t *m, void *arg)
+{
+	struct kafka *k = arg;
+
+	(void)rk;
+	if ((uintptr_t)m->_private != k->number)
+		return;
+	k->reported = true;
+	k->error = m->err;
+	k->status = rd.rd_kafka_message_status(m);
+}
+
+/* Called in a thread of librdkafka, when all bytes of a request were given to the kernel. */
+static int count_sent(rd_kafka_t *rk, int fd, const char *broker, int32_t id, int16_t key,
+		      int16_t version, int32_t correlation, size_t size, void *arg)
+{
+	struct kafka *k = arg;
+
+	(void)rk, (void)fd, (void)broker, (void)id, (void)version, (void)correlation, (void)size;
+	if (key == API_PRODUCE)
+		atomic_fetch_add(&k->sent, 1);
+	return 0;
+}
+
+static int intercept(rd_kafka_t *rk, const rd_kafka_conf_t *conf, void *arg, char *why, size_t size)
+{
+	(void)conf, (void)why, (void)size;
+	return rd.rd_kafka_interceptor_add_on_request_sent(rk, "chaos", count_sent, arg);
+}
+
+/* --- handles ---------------------------------------------------------------------------------- */
+
+/* Milliseconds until @deadline_ns; at least 1, because 0 would not wait at all. */
+static int left_ms(int64_t deadline_ns)
+{
+	int64_t ms = (deadline_ns - clock__now()) / NS_PER_MS;
+
+	if (ms < 1)
+		return 1;
+	return ms < 600000 ? (int)ms : 600000;
+}
+
+static int64_t give_up_ns(int64_t deadline_ns)
+{
+	int64_t quarter = (deadline_ns - clock__now()) / 4;
+
+	return deadline_ns - (quarter < GIVE_UP_NS ? quarter : GIVE_UP_NS);
+}
+
+struct kafka_setting {
+	const char *key, *value;
+};
+
+static const struct kafka_setting common[] = {
+	{"client.id", "chaos"},
+	{"allow.auto.create.topics", "false"},
+	{"socket.nagle.disable", "true"},
+	{"socket.connection.setup.timeout.ms", "1000"},
+	{"reconnect.backoff.ms", "50"},
+	{"reconnect.backoff.max.ms", "500"},
+	/* notice a new leader soon */
+	{"topic.metadata.refresh.interval.ms", "1000"},
+	{"topic.metadata.refresh.fast.interval.ms", "100"},
+	/* we wait for a new topic ourselves */
+	{"topic.metadata.propagation.max.ms", "1000"},
+};
+static const struct kafka_setting producer[] = {
+	{"acks", "all"},
+	{"enable.idempotence", "false"},
+	{"message.send.max.retries", "0"},
+	{"linger.ms", "0"},
+};
+static const struct kafka_setting consumer[] = {
+	{"isolation.level", "read_uncommitted"},
+	{"enable.partition.eof", "true"},
+	{"auto.offset.reset", "error"},
+	{"check.crcs", "true"},
+	{"fetch.wait.max.ms", "20"},
+	{"fetch.error.backoff.ms", "50"},
+};
+
+static int set_all(rd_kafka_conf_t *conf, const struct kafka_setting *s, size_t n, char *why)
+{
+	for (size_t i = 0; i < n; i++)
+		if (rd.rd_kafka_conf_set(conf, s[i].key, s[i].value, why, MESSAGE_SIZE))
+			return -EINVAL;
+	return 0;
+}
+
+/* Set the timeouts for one operation, also for the broker's part of it. */
+static int set_timeouts(rd_kafka_conf_t *conf, bool produces, int ms, char *why)
+{
+	char times[16], socket[16];
+	struct kafka_setting s[] = {{"socket.timeout.ms", socket},
+				    {"message.timeout.ms", times},
+				    {"request.timeout.ms", times}};
+
+	snprintf(times, sizeof(times), "%d", ms);
+	/* a consumer needs at least 1 s more than fetch.wait.max.ms */
+	snprintf(socket, sizeof(socket), "%d", ms < 1100 ? 1100 : ms < 300000 ? ms : 300000);
+	return set_all(conf, s, produces ? ARRAY_SIZE(s) : 1, why);
+}
+
+/* Create a producer or a consumer. Returns NULL with the error in k->why. */
+static rd_kafka_t *create_handle(struct kafka *k, int type, int64_t deadline_ns)
+{
+	struct kafka_setting where = {"bootstrap.servers", k->bootstrap};
+	bool produces = type == RD_KAFKA_PRODUCER;
+	rd_kafka_conf_t *conf = rd.rd_kafka_conf_new();
+	rd_kafka_t *rk = NULL;
+
+	rd.rd_kafka_conf_set_log_cb(conf, log_nothing);
+	rd.rd_kafka_conf_set_error_cb(conf, on_error);
+	rd.rd_kafka_conf_set_opaque(conf, k);
+	if (produces) {
+		rd.rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
+		rd.rd_kafka_conf_interceptor_add_on_new(conf, "chaos", intercept, k);
+	}
+	if (!set_all(conf, &where, 1, k->why) &&
+	    !set_all(conf, common, ARRAY_SIZE(common), k->why) &&
+	    !set_all(conf, produces ? producer : consumer,
+		     produces ? ARRAY_SIZE(producer) : ARRAY_SIZE(consumer), k->why) &&
+	    !set_timeouts(conf, produces, left_ms(deadline_ns), k->why))
+		rk = rd.rd_kafka_new(type, conf, k->why, sizeof(k->why));
+	/* conf_set() may write into it even on success. */
+	if (rk)
+		*k->why = '\0';
+	else
+		rd.rd_kafka_conf_destroy(conf);
+	return rk;
+}
+
+static void destroy_handle(rd_kafka_t *rk, rd_kafka_topic_t *topic)
+{
+	if (topic)
+		rd.rd_kafka_topic_destroy(topic);
+	if (rk)
+		rd.rd_kafka_destroy_flags(rk, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE);
+}
+
+/*
+ * Describe @error. For librdkafka's own errors, its last message about the connection is more
+ * specific, if there is one.
+ */
+static const char *describe_error(struct kafka *k, rd_kafka_t *rk, int error)
+{
+	if (rk)
+		rd.rd_kafka_poll(rk, 0);
+	if (error <= 0 && *k->why)
+		return k->why;
+	if (error == RD_KAFKA_RESP_ERR__PURGE_QUEUE)
+		return "not sent: no connection to the partition's leader within the timeout";
+	return rd.rd_kafka_err2str(error);
+}
+
+/* Set @a to a failure, because nothing of the operation was sent. Returns false. */
+static bool not_sent(struct kafka *k, int error, struct response *a)
+{
+	response__error(a, OUTCOME_FAIL, "%s", describe_error(k, k->rk, error));
+	return false;
+}
+
+/* --- the topic -------------------------------------------------------------------------------- */
+
+/* The error of the request or of the topic. 0: the topic was created. */
+static int created(rd_kafka_event_t *e)
+{
+	const rd_kafka_topic_result_t **results;
+	const void *all;
+	size_t n = 0;
+	int error = rd.rd_kafka_event_error(e);
+
+	if (error)
+		return error;
+	all = rd.rd_kafka_event_CreateTopics_result(e);
+	results = all ? rd.rd_kafka_CreateTopics_result_topics(all, &n) : NULL;
+	return n ? rd.rd_kafka_topic_result_error(results[0]) : RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC;
+}
+
+static int request_topic(struct kafka *k, rd_kafka_NewTopic_t *topic, int64_t deadline_ns)
+{
+	rd_kafka_queue_t *queue = rd.rd_kafka_queue_new(k->rk);
+	rd_kafka_AdminOptions_t *options =
+		rd.rd_kafka_AdminOptions_new(k->rk, RD_KAFKA_ADMIN_OP_CREATETOPICS);
+	int ms = left_ms(deadline_ns), error = RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC;
+	rd_kafka_event_t *e;
+
+	rd.rd_kafka_AdminOptions_set_request_timeout(options, ms, NULL, 0);
+	rd.rd_kafka_AdminOptions_set_operation_timeout(options, ms, NULL, 0);
+	rd.rd_kafka_CreateTopics(k->rk, &topic, 1, options, queue);
+	e = rd.rd_kafka_queue_poll(queue, ms);
+	if (e) {
+		error = created(e);
+		rd.rd_kafka_event_destroy(e);
+	}
+	rd.rd_kafka_AdminOptions_destroy(options);
+	rd.rd_kafka_queue_destroy(queue);
+	return error;
+}
+
+/*
+ * The replication factor is the current number of brokers, at most 3; with 3, min.insync.replicas
+ * is 2.
+ */
+static bool create_topic(struct kafka *k, int brokers, int64_t deadline_ns, struct response *a)
+{
+	int replicas = kafka__replicas(brokers), error;
+	char why[MESSAGE_SIZE];
+	rd_kafka_NewTopic_t *topic =
+		rd.rd_kafka_NewTopic_new(k->topic_name, 1, replicas, why, sizeof(why));
+
+	if (!topic) {
+		response__error(a, OUTCOME_FAIL, "%s", why);
+		return false;
+	}
+	if (replicas == KAFKA_REPLICAS_MAX)
+		rd.rd_kafka_NewTopic_set_config(topic, "min.insync.replicas", "2");
+	error = request_topic(k, topic, deadline_ns);
+	rd.rd_kafka_NewTopic_destroy(topic);
+	return !error || error == RD_KAFKA_RESP_ERR_TOPIC_ALREADY_EXISTS || not_sent(k, error, a);
+}
+
+/*
+ * Fetch the metadata of the topic and the number of brokers, which also refreshes librdkafka's
+ * cache.
+ */
+static int fetch_metadata(struct kafka *k, int64_t deadline_ns, int *ret_brokers, int *ret_topic)
+{
+	const struct rd_kafka_metadata *md;
+	int error = rd.rd_kafka_metadata(k->rk, 0, k->topic, &md, left_ms(deadline_ns));
+
+	if (error)
+		return error;
+	*k->why = '\0';
+	*ret_brokers = md->broker_cnt;
+	*ret_topic = md->topic_cnt == 1 ? md->topics[0].err : RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC;
+	rd.rd_kafka_metadata_destroy(md);
+	return 0;
+}
+
+/* It takes a moment until all servers know a new topic. */
+static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *a)
+{
+	bool made = false;
+
+	for (;;) {
+		int brokers, topic;
+		int64_t now = clock__now();
+		int error = fetch_metadata(k, deadline_ns, &brokers, &topic);
+
+		if (error)
+			return not_sent(k, error, a);
+		k->has_topic = !topic;
+		if (!topic)
+			return true;
+		if ((topic != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && !made) ||
+		    now > deadline_ns)
+			return not_sent(k, topic, a);
+		if (!made && !create_topic(k, brokers, deadline_ns, a))
+			return false;
+		if (made)
+			clock__sleep_until(now + POLL_INTERVAL_NS);
+		made = true;
+	}
+}
+
+/* --- an add ----------------------------------------------------------------------------------- */
+
+/* If a step fails here, nothing of the operation was sent. */
+static bool ensure_producer(struct kafka *k, int64_t deadline_ns, struct response *a)
+{
+	if (!k->rk) {
+		k->rk = create_handle(k, RD_KAFKA_PRODUCER, deadline_ns);
+		if (k->rk)
+			k->topic = rd.rd_kafka_topic_new(k->rk, k->topic_name, NULL);
+	}
+	if (!k->topic) {
+		destroy_handle(k->rk, NULL);
+		k->rk = NULL;
+		return not_sent(k, 0, a);
+	}
+	return k->has_topic || find_topic(k, give_up_ns(deadline_ns), a);
+}
+
+/* Wait for the delivery report. Near the deadline, purge the message, which triggers its report. */
+static bool await_report(struct kafka *k, int64_t deadline_ns)
+{
+	int64_t give_up = give_up_ns(deadline_ns);
+
+	while (!k->reported && clock__now() < give_up)
+		rd.rd_kafka_poll(k->rk, left_ms(give_up));
+	if (!k->reported)
+		rd.rd_kafka_purge(k->rk, RD_KAFKA_PURGE_F_QUEUE | RD_KAFKA_PURGE_F_INFLIGHT |
+						 RD_KAFKA_PURGE_F_NON_BLOCKING);
+	while (!k->reported && clock__now() < deadline_ns)
+		rd.rd_kafka_poll(k->rk, left_ms(deadline_ns));
+	return k->reported;
+}
+
+/* The set has only this operation: a log has no read of a single value. */
+static void kafka_add(void *store, const struct request *rq, struct response *a)
+{
+	struct kafka *k = store;
+	int64_t deadline_ns = k->store.deadline_ns;
+	enum outcome outcome;
+	char body[24];
+	int len = snprintf(body, sizeof(body), "%" PRId64, rq->value);
+	void *number;
+
+	if (!ensure_producer(k, deadline_ns, a))
+		return;
+	k->number++;
+	k->reported = false;
+	atomic_store(&k->sent, 0);
+	/* NOLINTNEXTLINE(performance-no-int-to-ptr): a number that the report returns to us */
+	number = (void *)k->number;
+	if (rd.rd_kafka_produce(k->topic, 0, RD_KAFKA_MSG_F_COPY, body, (size_t)len, NULL, 0,
+				number)) {
+		k->has_topic = false;
+		not_sent(k, rd.rd_kafka_last_error(), a);
+		return;
+	}
+	if (!await_report(k, deadline_ns)) /* it may still be sent */
+		return response__errno(a, -ETIMEDOUT, true);
+	outcome = kafka__outcome(k->error, k->status, atomic_load(&k->sent));
+	if (k->error == RD_KAFKA_RESP_ERR__UNKNOWN_TOPIC ||
+	    k->error == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART)
+		k->has_topic = false;
+	if (outcome == OUTCOME_OK)
+		*k->why = '\0';
+	else if (outcome == OUTCOME_FAIL && k->error < 0)
+		not_sent(k, k->error, a);
+	else if (k->error == RD_KAFKA_RESP_ERR__PURGE_QUEUE ||
+		 k->error == RD_KAFKA_RESP_ERR__PURGE_INFLIGHT)
+		response__errno(a, -ETIMEDOUT, true);
+	else
+		response__error(a, outcome, "%s", rd.rd_kafka_err2str(k->error));
+}
+
+/* --- the list --------------------------------------------------------------------------------- */
+
+/*
+ * Add the value of a message. Returns 1 if there are more, 0 for the last before @end, or -EIO with
+ * @error set.
+ */
+static int add_message(const rd_kafka_message_t *m, int64_t end, struct values *ret, int *error)
+{
+	int64_t v;
+
+	*error = m->err;
+	if (m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF &&
+	    m->offset >= end) /* offsets may also belong to other records than messages */
+		return 0;
+	if (m->err)
+		return -EIO;
+	if (m->offset < end && value__parse(m->payload, m->len, &v))
+		if (values__add(ret, v))
+			return -EMSGSIZE;
+	return m->offset + 1 < end;
+}
+
+static int consume_all(rd_kafka_topic_t *topic, int64_t end, int64_t deadline_ns,
+		       struct values *ret, int *error)
+{
+	size_t before;
+	int r = 1;
+
+	while (r > 0) {
+		rd_kafka_message_t *m = NULL;
+
+		if (clock__now() < deadline_ns)
+			m = rd.rd_kafka_consume(topic, 0, left_ms(deadline_ns));
+		if (!m)
+			return -ETIMEDOUT;
+		before = ret->n;
+		r = add_message(m, end, ret, error);
+		deadline_ns = values__deadline(ret, before, deadline_ns, clock__now());
+		rd.rd_kafka_message_destroy(m);
+	}
+	return r;
+}
+
+static int consume(rd_kafka_t *rk, rd_kafka_topic_t *topic, const char *name, int64_t deadline_ns,
+		   struct values *ret, int *error)
+{
+	int64_t begin = 0, end = 0;
+	int r;
+
+	*error = rd.rd_kafka_query_watermark_offsets(rk, name, 0, &begin, &end,
+						     left_ms(deadline_ns));
+	if (*error)
+		return -EIO;
+	if (begin >= end)
+		return 0;
+	if (rd.rd_kafka_consume_start(topic, 0, begin)) {
+		*error = rd.rd_kafka_last_error();
+		return -EIO;
+	}
+	r = consume_all(topic, end, deadline_ns, ret, error);
+	rd.rd_kafka_consume_stop(topic, 0);
+	return r;
+}
+
+static void kafka_list(void *store, struct values *ret, struct response *a)
+{
+	struct kafka *k = store;
+	int64_t deadline_ns = k->store.deadline_ns;
+	rd_kafka_t *rk = create_handle(k, RD_KAFKA_CONSUMER, deadline_ns);
+	rd_kafka_topic_t *topic = rk ? rd.rd_kafka_topic_new(rk, k->topic_name, NULL) : NULL;
+	int error = 0, r = -EIO;
+
+	if (topic)
+		r = consume(rk, topic, k->topic_name, deadline_ns, ret, &error);
+	if (r == -EIO)
+		response__error(a, OUTCOME_FAIL, "%s", describe_error(k, rk, error));
+	else if (r)
+		response__errno(a, r, false);
+	destroy_handle(rk, topic);
+}
+
+/* --- the store -------------------------------------------------------------------------------- */
+
+static void kafka_open(void *store)
+{
+	struct kafka *k = store;
+	const struct store_spec *spec = &k->store.spec;
+
+	sock__address(spec->ip, spec->port, k->bootstrap);
+	kafka__topic(spec->name, k->topic_name, sizeof(k->topic_name));
+}
+
+static void kafka_close(void *store)
+{
+	struct kafka *k = store;
+
+	destroy_handle(k->rk, k->topic);
+}
+
+const struct store_ops store_kafka = {
+	.port = 9092,
+	.load = rd__load,
+	.size = sizeof(struct kafka),
+	.open = kafka_open,
+	.close = kafka_close,
+	.execute = kafka_add,
+	.list = kafka_list,
+	.checks = "set",
+	.no_reads = true,
+};

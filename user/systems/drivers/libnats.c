@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "systems/drivers/libnats.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+#include "systems/transport/sock.h"
+
+#include <string.h>
+
+LIBRARY_DEFINE(nats, NATS_FUNCTIONS, .soname = "libnats.so.3.4", .any_version = "libnats.so",
+	       .package = "libnats3.4 (Debian 12) or libnats-dev")
+
+/* --- the connection --------------------------------------------------------------------------- */
+
+static int64_t left_ms(const struct nats_store *n)
+{
+	return (n->store.deadline_ns - clock__now()) / NS_PER_MS;
+}
+
+void nats__disconnect(void *store)
+{
+	struct nats_store *n = store;
+
+	if (n->conn)
+		nats.natsConnection_Destroy(n->conn);
+	n->conn = NULL;
+	n->has_stream = n->has_consumer = false;
+}
+
+static int set_options(const struct nats_store *n, natsOptions *o, int64_t ms)
+{
+	const struct workload_login *l = n->store.spec.login;
+	char address[SOCK_ADDRESS_SIZE], url[96];
+	int s;
+
+	snprintf(url, sizeof(url), "nats://%s",
+		 sock__address(n->store.spec.ip, n->store.spec.port, address));
+	s = nats.natsOptions_SetURL(o, url);
+	if (s)
+		return s;
+	s = nats.natsOptions_SetTimeout(o, ms);
+	if (s)
+		return s;
+	/* Each request fits into the socket's buffer. If the buffer is full, the server is gone. */
+	s = nats.natsOptions_SetWriteDeadline(o, 100);
+	if (s)
+		return s;
+	s = nats.natsOptions_SetAllowReconnect(o, false);
+	if (s)
+		return s;
+	return l->user ? nats.natsOptions_SetUserInfo(o, l->user, l->password ?: "") : NATS_OK;
+}
+
+static void cleanup_options(natsOptions **o)
+{
+	if (*o)
+		nats.natsOptions_Destroy(*o);
+}
+
+static int open_connection(struct nats_store *n, int64_t ms)
+{
+	_cleanup_(cleanup_options) natsOptions *o = NULL;
+	int s = nats.natsOptions_Create(&o);
+
+	if (s)
+		return s;
+	s = set_options(n, o, ms);
+	if (s)
+		return s;
+	return nats.natsConnection_Connect(&n->conn, o);
+}
+
+static void set_status_error(int status, enum outcome outcome, struct response *a)
+{
+	if (status == NATS_TIMEOUT)
+		response__errno(a, -ETIMEDOUT, outcome != OUTCOME_FAIL);
+	else
+		response__error(a, outcome, "%s", nats.natsStatus_GetText(status));
+}
+
+bool nats__connect(struct nats_store *n, struct response *a)
+{
+	int64_t ms = left_ms(n);
+	int s;
+
+	if (n->conn && !nats.natsConnection_IsClosed(n->conn))
+		return true;
+	nats__disconnect(n);
+	if (ms < 1) {
+		response__errno(a, -ETIMEDOUT, false);
+		return false;
+	}
+	s = open_connection(n, ms);
+	if (!s)
+		return true;
+	n->conn = NULL;
+	set_status_error(s, OUTCOME_FAIL, a);
+	return false;
+}
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+void nats__reset_reply(struct nats_reply *r)
+{
+	free(r->body);
+	*r = (struct nats_reply){0};
+}
+
+static int copy_reply(natsMsg *m, struct nats_reply *ret)
+{
+	const char *data = nats.natsMsg_GetData(m), *reply = nats.natsMsg_GetReply(m), *status;
+	int len = nats.natsMsg_GetDataLength(m);
+
+	*ret = (struct nats_reply){.len = len > 0 ? (size_t)len : 0};
+	if (!nats.natsMsgHeader_Get(m, "Status", &status) && status)
+		ret->status = atoi(status);
+	if (reply && strlen(reply) >= sizeof(ret->reply))
+		return -EPROTO;
+	snprintf(ret->reply, sizeof(ret->reply), "%s", reply ? reply : "");
+	ret->body = xmalloc(ret->len + 1);
+	if (ret->len)
+		memcpy(ret->body, data, ret->len);
+	ret->body[ret->len] = '\0';
+	return 0;
+}
+
+static natsMsg *make_request(const char *subject, const char *body, const char *sequence)
+{
+	natsMsg *m = NULL;
+
+	if (nats.natsMsg_Create(&m, subject, NULL, body, (int)strlen(body)))
+		return NULL;
+	if (!sequence ||
+	    !nats.natsMsgHeader_Set(m, "Nats-Expected-Last-Subject-Sequence", sequence))
+		return m;
+	nats.natsMsg_Destroy(m);
+	return NULL;
+}
+
+enum nats_result nats__request(struct nats_store *n, const char *subject, const char *body,
+			       const char *sequence, enum outcome lost, struct nats_reply *ret,
+			       struct response *a)
+{
+	int64_t ms = left_ms(n);
+	natsMsg *rq = ms >= 1 ? make_request(subject, body, sequence) : NULL, *m = NULL;
+	int s, r;
+
+	if (!rq) {
+		response__errno(a, ms >= 1 ? -ENOMEM : -ETIMEDOUT, false);
+		return NATS_NO_REPLY;
+	}
+	s = nats.natsConnection_RequestMsg(&m, n->conn, rq, ms);
+	nats.natsMsg_Destroy(rq);
+	if (s == NATS_NO_RESPONDERS) {
+		response__error(a, OUTCOME_FAIL,
+				"no responders: no stream, or a stream without a leader (503)");
+		return NATS_UNHANDLED;
+	}
+	if (s) {
+		set_status_error(s, lost, a);
+		nats__disconnect(n);
+		return NATS_NO_REPLY;
+	}
+	r = copy_reply(m, ret);
+	nats.natsMsg_Destroy(m);
+	if (!r)
+		return NATS_REPLIED;
+	response__errno(a, r, lost != OUTCOME_FAIL);
+	return NATS_NO_REPLY;
+}
+
+json_t *nats__api(struct nats_store *n, const char *what, const char *more, const char *body,
+		  enum outcome lost, struct response *a)
+{
+	_cleanup_nats_reply_ struct nats_reply reply = {0};
+	char subject[NATS_SUBJECT_SIZE];
+	json_t *o;
+
+	snprintf(subject, sizeof(subject), "$JS.API.%s.%s%s%s", what, n->stream, more ? "." : "",
+		 more ? more : "");
+	if (nats__request(n, subject, body, NULL, lost, &reply, a) != NATS_REPLIED)
+		return NULL;
+	o = nats__json(reply.body, reply.len);
+	if (!o)
+		response__errno(a, -EPROTO, lost != OUTCOME_FAIL);
+	return o;
+}

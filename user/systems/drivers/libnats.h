@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * libnats.h: a connection to NATS, and requests to JetStream. It uses the C client of NATS, which
+ * is loaded on demand.
+ */
+#ifndef CHAOS_SYSTEMS_LIBNATS_H
+#define CHAOS_SYSTEMS_LIBNATS_H
+
+#include "lib/cleanup.h"
+#include "systems/library.h"
+#include "systems/parsers.h"
+#include "systems/store.h"
+
+#include <nats/nats.h>
+
+#define NATS_FUNCTIONS(X)                \
+	X(natsOptions_Create)            \
+	X(natsOptions_Destroy)           \
+	X(natsOptions_SetURL)            \
+	X(natsOptions_SetUserInfo)       \
+	X(natsOptions_SetTimeout)        \
+	X(natsOptions_SetWriteDeadline)  \
+	X(natsOptions_SetAllowReconnect) \
+	X(natsConnection_Connect)        \
+	X(natsConnection_IsClosed)       \
+	X(natsConnection_Destroy)        \
+	X(natsConnection_RequestMsg)     \
+	X(natsMsg_Create)                \
+	X(natsMsg_Destroy)               \
+	X(natsMsg_GetReply)              \
+	X(natsMsg_GetData)               \
+	X(natsMsg_GetDataLength)         \
+	X(natsMsgHeader_Set)             \
+	X(natsMsgHeader_Get)             \
+	X(natsStatus_GetText)
+
+LIBRARY_DECLARE(nats, NATS_FUNCTIONS)
+
+#define NATS_SUBJECT_SIZE 256
+
+struct nats_store {
+	struct store store;
+	natsConnection *conn; /* NULL = none */
+	char stream[NATS_STREAM_SIZE];
+	/* checked once for each connection */
+	bool has_stream, has_consumer;
+};
+
+struct nats_reply {
+	int status;	 /* status code in the header, such as 404; 0: none */
+	char reply[256]; /* subject for a reply; "" = none */
+	char *body;	 /* of @len bytes */
+	size_t len;
+};
+
+#define _cleanup_nats_reply_ _cleanup_(nats__reset_reply)
+
+enum nats_result {
+	NATS_REPLIED,	/* a reply was received */
+	NATS_UNHANDLED, /* no server handles the subject, so nothing was executed */
+	NATS_NO_REPLY	/* @a is set */
+};
+
+/* Connect if necessary. Returns false with the error in @a. */
+bool nats__connect(struct nats_store *n, struct response *a);
+void nats__disconnect(void *store);
+
+/*
+ * Send one request and wait for its reply. Without a reply the outcome is @lost, and the connection
+ * is closed, because a late reply would be mistaken for the next one. @sequence is the expected
+ * sequence number of the subject's last message, or NULL for any.
+ */
+enum nats_result nats__request(struct nats_store *n, const char *subject, const char *body,
+			       const char *sequence, enum outcome lost, struct nats_reply *ret,
+			       struct response *a);
+void nats__reset_reply(struct nats_reply *r);
+
+/*
+ * Send a request about the stream to JetStream's API: $JS.API.@what.STREAM[.@more]. Returns the
+ * reply, or NULL with the error in @a.
+ */
+json_t *nats__api(struct nats_store *n, const char *what, const char *more, const char *body,
+		  enum outcome lost, struct response *a);
+
+#endif

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * memcached.c: workloads of memcached, in its text protocol. Register K of workload NAME is the key
+ * chaos:NAME:K, a counter is chaos:NAME:0. A compare-and-set reads a key with its unique number
+ * ("gets"), and writes it only if that number is unchanged ("cas"). Servers have no roles, because
+ * nothing is replicated.
+ */
+#include "lib/cleanup.h"
+#include "systems/transport/sock.h"
+#include "systems/system.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#define KEY_MAX 250 /* longer keys are refused */
+#define RESPONSE_SIZE 512
+
+struct memcached {
+	struct store store;
+	int fd; /* -1 = none */
+	char response[RESPONSE_SIZE];
+};
+
+struct memcached_item {
+	bool exists;
+	int64_t value;
+	uint64_t unique;
+};
+
+static void memcached_close(void *store)
+{
+	struct memcached *m = store;
+
+	m->fd = safe_close(m->fd);
+}
+
+/* A response is one line. If it begins with VALUE, it goes on until END. */
+static bool is_complete(const char *response, size_t len)
+{
+	static const char end[] = "END\r\n";
+
+	if (len < 2 || memcmp(response + len - 2, "\r\n", 2) != 0)
+		return false;
+	return strncmp(response, "VALUE ", 6) != 0 ||
+	       (len > strlen(end) && !strcmp(response + len - strlen(end), end));
+}
+
+static int round_trip(struct memcached *m, const char *command, size_t *ret_sent)
+{
+	int64_t deadline_ns = m->store.deadline_ns;
+	size_t len = 0;
+	int r;
+
+	if (!sock__is_idle(m->fd)) {
+		memcached_close(m);
+		m->fd = sock__connect(m->store.spec.ip, m->store.spec.port, deadline_ns);
+		if (m->fd < 0)
+			return m->fd;
+	}
+	r = sock__send(m->fd, command, strlen(command), deadline_ns, ret_sent);
+	if (r)
+		return r;
+	while (!is_complete(m->response, len)) {
+		size_t space = RESPONSE_SIZE - 1 - len;
+		ssize_t n = space ? sock__recv(m->fd, m->response + len, space, deadline_ns)
+				  : -EMSGSIZE;
+
+		if (n <= 0)
+			return n ? (int)n : -ECONNRESET;
+		len += (size_t)n;
+		m->response[len] = '\0';
+	}
+	return 0;
+}
+
+/* Send a command and read its response. On error, set @a, close the connection and return false. */
+static bool exchange(struct memcached *m, const char *command, struct response *a)
+{
+	size_t sent = 0;
+	int r = round_trip(m, command, &sent);
+
+	if (r) {
+		response__errno(a, r, sent > 0);
+		memcached_close(m);
+	}
+	return !r;
+}
+
+/* Set @a to the error in the response. The server reports errors before it changes anything. */
+static void set_error(const struct memcached *m, struct response *a)
+{
+	response__error(a, strstr(m->response, "ERROR") ? OUTCOME_FAIL : OUTCOME_UNKNOWN, "%.*s",
+			(int)strcspn(m->response, "\r\n"), m->response);
+}
+
+static bool read_key(struct memcached *m, const char *key, struct memcached_item *ret,
+		     struct response *a)
+{
+	char command[KEY_MAX + 16];
+	int at = 0;
+
+	*ret = (struct memcached_item){.value = NOTHING};
+	snprintf(command, sizeof(command), "gets %s\r\n", key);
+	if (!exchange(m, command, a))
+		return false;
+	if (!strcmp(m->response, "END\r\n"))
+		return true;
+	if (sscanf(m->response, "VALUE %*s %*u %*u %" SCNu64 "\r\n%n", &ret->unique, &at) == 1 &&
+	    at && value__parse(m->response + at, strcspn(m->response + at, " \r\n"), &ret->value)) {
+		ret->exists = true;
+		return true;
+	}
+	set_error(m, a);
+	return false;
+}
+
+/* Write by "set", "add" (if the key does not exist) or "cas" (if its number is still @was). */
+static void write_key(struct memcached *m, const char *verb, const char *key, int64_t value,
+		      const struct memcached_item *was, struct response *a)
+{
+	char command[KEY_MAX + 128], number[24], unique[24] = "";
+
+	snprintf(number, sizeof(number), "%" PRId64, value);
+	if (was)
+		snprintf(unique, sizeof(unique), " %" PRIu64, was->unique);
+	snprintf(command, sizeof(command), "%s %s 0 0 %zu%s\r\n%s\r\n", verb, key, strlen(number),
+		 unique, number);
+	if (!exchange(m, command, a) || !strcmp(m->response, "STORED\r\n"))
+		return;
+	if (strstr(m->response, "ERROR"))
+		set_error(m, a);
+	else
+		response__refuse(a, "the current value is not the expected one");
+}
+
+static void cas(struct memcached *m, const char *key, const struct request *rq, struct response *a)
+{
+	struct memcached_item now;
+
+	if (!read_key(m, key, &now, a))
+		a->outcome = OUTCOME_FAIL; /* only the read has failed: nothing was written */
+	else if (now.value != rq->expect)
+		response__refuse(a, "the current value is not the expected one");
+	else if (now.exists)
+		write_key(m, "cas", key, rq->value, &now, a);
+	else
+		write_key(m, "add", key, rq->value, NULL, a);
+}
+
+/*
+ * Increment the counter, or create it with the value 1. If another client creates it first,
+ * increment that.
+ */
+static void increment(struct memcached *m, const char *key, struct response *a)
+{
+	char command[KEY_MAX + 16];
+
+	snprintf(command, sizeof(command), "incr %s 1\r\n", key);
+	for (int tries = 0; tries < 2; tries++) {
+		*a = (struct response){.value = NOTHING};
+		if (!exchange(m, command, a) ||
+		    value__parse(m->response, strcspn(m->response, " \r\n"), &a->value))
+			return;
+		if (strcmp(m->response, "NOT_FOUND\r\n") != 0)
+			return set_error(m, a);
+		write_key(m, "add", key, 1, NULL, a);
+		a->value = 1;
+		if (!a->refused)
+			return;
+	}
+	response__refuse(a, "the counter was evicted repeatedly");
+}
+
+/* --- the store -------------------------------------------------------------------------------- */
+
+static void memcached_open(void *store)
+{
+	struct memcached *m = store;
+
+	m->fd = -1;
+}
+
+static void memcached_execute(void *store, const struct request *rq, struct response *a)
+{
+	struct memcached *m = store;
+	char key[KEY_MAX + 1];
+	struct memcached_item e;
+
+	snprintf(key, sizeof(key), "chaos:%.200s:%u", m->store.spec.name, rq->key);
+	if (rq->action == ACTION_CAS)
+		cas(m, key, rq, a);
+	else if (rq->action == ACTION_INC)
+		increment(m, key, a);
+	else if (rq->action == ACTION_WRITE)
+		write_key(m, "set", key, rq->value, NULL, a);
+	else if (read_key(m, key, &e, a))
+		a->value = e.value;
+}
+
+const struct store_ops store_memcached = {
+	.port = 11211,
+	.size = sizeof(struct memcached),
+	.open = memcached_open,
+	.close = memcached_close,
+	.execute = memcached_execute,
+	.checks = "register cas counter",
+};
+
+const struct system system_memcached = {
+	.name = "memcached",
+	.store = &store_memcached,
+};

@@ -1,0 +1,370 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * mysql.c: MariaDB, MySQL and Galera Cluster, through libmariadb, which is loaded on demand. It
+ * uses the library's non-blocking calls. Each statement of a workload is its own transaction.
+ *
+ * The role of a Galera node is queried with SHOW STATUS LIKE 'wsrep_%'. Every node of a Primary
+ * component accepts writes, so there must be only one such component. The node that it lists first
+ * (wsrep_local_index 0) counts as its leader. Two leaders at once mean two Primary components. The
+ * epoch is wsrep_cluster_conf_id, which counts the changes of membership.
+ */
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/wait.h"
+#include "systems/library.h"
+#include "systems/parsers.h"
+#include "systems/transport/sock.h"
+#include "systems/transport/sql.h"
+#include "systems/system.h"
+
+#include <mariadb/mysql.h>
+#include <poll.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#define MARIADB_FUNCTIONS(X)        \
+	X(mysql_init)               \
+	X(mysql_options)            \
+	X(mysql_real_connect_start) \
+	X(mysql_real_connect_cont)  \
+	X(mysql_real_query_start)   \
+	X(mysql_real_query_cont)    \
+	X(mysql_store_result_start) \
+	X(mysql_store_result_cont)  \
+	X(mysql_fetch_row)          \
+	X(mysql_num_fields)         \
+	X(mysql_free_result)        \
+	X(mysql_affected_rows)      \
+	X(mysql_get_socket)         \
+	X(mysql_errno)              \
+	X(mysql_error)              \
+	X(mysql_close)
+
+LIBRARY_DECLARE(maria, MARIADB_FUNCTIONS)
+LIBRARY_DEFINE(maria, MARIADB_FUNCTIONS, .soname = "libmariadb.so.3", .package = "libmariadb3")
+
+/* --- the connection: each step has a deadline ------------------------------------------------- */
+
+/* Wait for the events @want of the library. @ret: those that have come. */
+static int wait_for(MYSQL *m, int want, int64_t deadline_ns, int *ret)
+{
+	int events = (want & MYSQL_WAIT_READ ? POLLIN : 0) |
+		     (want & MYSQL_WAIT_WRITE ? POLLOUT : 0) |
+		     (want & MYSQL_WAIT_EXCEPT ? POLLPRI : 0);
+	/* Check the deadline here too, in case the server sends without a pause. */
+	int r = clock__now() < deadline_ns
+			? wait__for(maria.mysql_get_socket(m), (short)events, deadline_ns)
+			: -ETIMEDOUT;
+
+	if (r < 0)
+		return r;
+	*ret = (r & POLLIN ? MYSQL_WAIT_READ : 0) | (r & POLLOUT ? MYSQL_WAIT_WRITE : 0) |
+	       (r & POLLPRI ? MYSQL_WAIT_EXCEPT : 0);
+	/* after an error or the end of the stream, the next read or write reports it */
+	if (!*ret)
+		*ret = want & (MYSQL_WAIT_READ | MYSQL_WAIT_WRITE);
+	return 0;
+}
+
+/*
+ * mysql_close() sends a last command, and would block on a full send buffer or on the rest of an
+ * abandoned exchange. It does not block if the socket was shut down before.
+ */
+static void close_connection(MYSQL **m)
+{
+	if (!*m)
+		return;
+	shutdown(maria.mysql_get_socket(*m), SHUT_RDWR);
+	maria.mysql_close(*m);
+	*m = NULL;
+}
+
+/* Connect. Returns NULL with a definite failure in @a, since nothing was sent. */
+static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns,
+			      struct response *a)
+{
+	MYSQL *m = maria.mysql_init(NULL), *done = NULL;
+	int want, got, r = 0;
+
+	maria.mysql_options(m, MYSQL_OPT_NONBLOCK, NULL);
+	/* Some versions of the library send a server any local file that it requests. */
+	maria.mysql_options(m, MYSQL_OPT_LOCAL_INFILE, &(unsigned int){0});
+	want = maria.mysql_real_connect_start(&done, m, login->host,
+					      login->user ? login->user : "root", login->password,
+					      login->database, login->port, NULL, 0);
+	while (!r && want) {
+		r = wait_for(m, want, deadline_ns, &got);
+		if (!r)
+			want = maria.mysql_real_connect_cont(&done, m, got);
+	}
+	if (!r && done)
+		return m;
+	response__errno(a, r ? r : -ECONNREFUSED, false);
+	if (!r)
+		library__copy_message(maria.mysql_error(m), a->error, sizeof(a->error));
+	close_connection(&m);
+	return NULL;
+}
+
+/*
+ * Run @query. @ret is its stored result (NULL if it has none). Returns false with the error in @a:
+ * close the connection, unless the server refused the query (mysql_errno()) and the caller expects
+ * that.
+ */
+static bool query(MYSQL *m, const char *text, int64_t deadline_ns, MYSQL_RES **ret,
+		  struct response *a)
+{
+	MYSQL_RES *res = NULL;
+	int failed = 0, want, got = 0, r = 0;
+	unsigned int error;
+
+	want = maria.mysql_real_query_start(&failed, m, text, strlen(text));
+	while (!r && want) {
+		r = wait_for(m, want, deadline_ns, &got);
+		if (!r)
+			want = maria.mysql_real_query_cont(&failed, m, got);
+	}
+	if (!r && !failed) {
+		want = maria.mysql_store_result_start(&res, m);
+		while (!r && want) {
+			r = wait_for(m, want, deadline_ns, &got);
+			if (!r)
+				want = maria.mysql_store_result_cont(&res, m, got);
+		}
+	}
+	error = !r && (failed || !res) ? maria.mysql_errno(m) : 0;
+	/* 2000 to 2999 are errors of the library itself: the connection broke. */
+	if (r || (error >= 2000 && error < 3000)) {
+		response__errno(a, r ? r : -ECONNRESET, true);
+		return false;
+	}
+	if (failed || error) {
+		a->outcome = mysql__outcome(error);
+		library__copy_message(maria.mysql_error(m), a->error, sizeof(a->error));
+		return false;
+	}
+	*ret = res;
+	return true;
+}
+
+/* --- Galera: the role ------------------------------------------------------------------------- */
+
+struct galera_probe {
+	struct role_probe role;
+	MYSQL *conn; /* NULL = none */
+};
+
+static void galera_close(void *state)
+{
+	struct galera_probe *p = state;
+
+	close_connection(&p->conn);
+}
+
+static int galera_open(void *state, struct error *err)
+{
+	(void)state;
+	return maria__load(err);
+}
+
+void galera__variable(const char *name, const char *value, struct galera_status *g)
+{
+	const struct {
+		const char *name;
+		char *to;
+		size_t size;
+	} vars[] = {
+		{"wsrep_cluster_status", g->cluster_status, sizeof(g->cluster_status)},
+		{"wsrep_ready", g->ready, sizeof(g->ready)},
+		{"wsrep_cluster_conf_id", g->conf_id, sizeof(g->conf_id)},
+		{"wsrep_local_index", g->local_index, sizeof(g->local_index)},
+		{"wsrep_cluster_state_uuid", g->state_uuid, sizeof(g->state_uuid)},
+		{"wsrep_local_state_comment", g->state_comment, sizeof(g->state_comment)},
+	};
+
+	for (size_t i = 0; name && value && i < ARRAY_SIZE(vars); i++) {
+		if (strcmp(name, vars[i].name) != 0)
+			continue;
+		snprintf(vars[i].to, vars[i].size, "%s", value);
+		g->any = true;
+	}
+}
+
+/* Outside a Primary component the value is 18446744073709551615, which is no epoch. */
+static int64_t number(const char *s)
+{
+	int64_t v = -1;
+
+	value__parse(s, strlen(s), &v);
+	return v;
+}
+
+void galera__status(const struct galera_status *g, struct sample *s)
+{
+	if (!g->any || !*g->cluster_status)
+		return sample__error(s, "the server has no wsrep_ status: it is not a Galera node");
+	/* not synchronized with the component yet, or in none */
+	if ((!strcmp(g->cluster_status, "Primary") && strcmp(g->ready, "ON") != 0) ||
+	    !strcmp(g->cluster_status, "Disconnected")) {
+		s->role = PROBE_NONE;
+	} else if (!strcmp(g->cluster_status, "Primary")) {
+		s->claim = number(g->local_index) == 0;
+		s->role = s->claim ? PROBE_LEADER : PROBE_FOLLOWER;
+		s->epoch = number(g->conf_id);
+	} else if (!strcasecmp(g->cluster_status, "non-Primary")) {
+		s->role = PROBE_CANDIDATE; /* It has no quorum, and rejects queries. */
+	} else {
+		return sample__error(s, "an unknown wsrep_cluster_status `%s`", g->cluster_status);
+	}
+	snprintf(s->detail, sizeof(s->detail), "%.36s %.30s", g->state_uuid, g->state_comment);
+}
+
+static void galera_query(void *state, int64_t deadline_ns, struct sample *s)
+{
+	struct galera_probe *p = state;
+	struct sql_login login = sql__probe_login(p->role.config);
+	struct galera_status g = {0};
+	MYSQL_RES *res = NULL;
+	struct response a;
+	MYSQL_ROW row;
+	bool ok;
+
+	if (!p->conn)
+		p->conn = open_connection(&login, deadline_ns, &a);
+	if (!p->conn)
+		return sample__error(s, "%s", a.error);
+	s->send_ns = clock__now();
+	ok = query(p->conn, "SHOW STATUS LIKE 'wsrep\\_%'", deadline_ns, &res, &a);
+	s->recv_ns = clock__now();
+	if (!ok) {
+		galera_close(p);
+		return sample__error(s, "%s", a.error);
+	}
+	while (res && maria.mysql_num_fields(res) >= 2 && (row = maria.mysql_fetch_row(res)))
+		galera__variable(row[0], row[1], &g);
+	if (res)
+		maria.mysql_free_result(res);
+	galera__status(&g, s);
+}
+
+const struct system system_galera = {
+	.name = "galera",
+	.role.help =
+		"The leader is the first node of each Primary component, so two leaders mean two Primary components. The epoch is wsrep_cluster_conf_id.",
+	.role.port = 3306,
+	.role.size = sizeof(struct galera_probe),
+	.role.open = galera_open,
+	.role.query = galera_query,
+	.role.queries_server = true,
+	.role.close = galera_close,
+	.role.options = "port user password database",
+};
+
+/* --- workloads -------------------------------------------------------------------------------- */
+
+enum { ER_NO_SUCH_TABLE = 1146 };
+
+struct mysql {
+	struct sql_store sql;
+	MYSQL *conn; /* NULL = none */
+};
+
+enum outcome mysql__outcome(unsigned int error)
+{
+	/*
+	 * Errors from before a statement began, or after which it was rolled back. After any other
+	 * error it may have been committed, as with 1180 (error during commit), 1317 (interrupted),
+	 * 1927 (killed) and 1053 (shutdown).
+	 */
+	static const unsigned int before[] = {
+		1020, /* the row has changed since the last read */
+		1040, /* too many connections */
+		1044, /* access denied */
+		1045, /* access denied */
+		1046, /* no database */
+		1047, /* Galera: the node is not ready for application use */
+		1049, /* unknown database */
+		1054, /* unknown column */
+		1062, /* duplicate key */
+		1064, /* syntax */
+		1129, /* the host is blocked */
+		1130, /* the host may not connect */
+		1142, /* command denied */
+		1146, /* no such table */
+		1203, /* too many connections of the user */
+		1205, /* lock wait timeout */
+		1213, /* deadlock; Galera: the certification failed */
+		1226, /* the user has exceeded a resource */
+		1290, /* --read-only */
+		1792, /* a read-only transaction */
+		1836, /* read-only mode */
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(before); i++)
+		if (before[i] == error)
+			return OUTCOME_FAIL;
+	return OUTCOME_UNKNOWN;
+}
+
+static void disconnect(void *store)
+{
+	struct mysql *m = store;
+
+	close_connection(&m->conn);
+}
+
+static bool ensure_connected(struct mysql *m, struct response *a)
+{
+	struct sql_login login = sql__client_login(&m->sql.store.spec);
+
+	if (m->conn && sock__is_idle(maria.mysql_get_socket(m->conn)))
+		return true;
+	disconnect(m);
+	login.database = login.database ? login.database : "test";
+	m->conn = open_connection(&login, m->sql.store.deadline_ns, a);
+	return m->conn;
+}
+
+static void run(struct sql_store *s, const char *text, struct sql_result *ret, struct response *a)
+{
+	struct mysql *m = (struct mysql *)s;
+	MYSQL_RES *res = NULL;
+	MYSQL_ROW row;
+
+	if (!ensure_connected(m, a))
+		return;
+	if (!query(m->conn, text, s->store.deadline_ns, &res, a)) {
+		ret->no_table = a->outcome == OUTCOME_FAIL &&
+				maria.mysql_errno(m->conn) == ER_NO_SUCH_TABLE;
+		if (!ret->no_table)
+			disconnect(m);
+	} else if (res) {
+		while ((row = maria.mysql_fetch_row(res)))
+			sql__add_row(row[0], ret, a);
+		maria.mysql_free_result(res);
+	} else {
+		ret->changed = (int64_t)maria.mysql_affected_rows(m->conn);
+	}
+}
+
+static void mysql_open(void *store)
+{
+	struct mysql *m = store;
+
+	m->sql.dialect = SQL_MYSQL;
+	m->sql.run = run;
+}
+
+const struct store_ops store_mysql = {
+	.port = 3306,
+	.load = maria__load,
+	.size = sizeof(struct mysql),
+	.open = mysql_open,
+	.close = disconnect,
+	SQL_STORE_OPS,
+};
+
+const struct system system_mysql = {
+	.name = "mysql",
+	.store = &store_mysql,
+};

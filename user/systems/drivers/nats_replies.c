@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* nats_replies.c: parses the replies of NATS JetStream for nats_workload.c. No I/O. */
+#include "lib/json.h"
+#include "systems/parsers.h"
+
+#include <errno.h>
+#include <string.h>
+
+/* Error codes of a publish, from errors.json of the server. */
+enum {
+	NOT_ENABLED_FOR_ACCOUNT = 10039,
+	TOO_LARGE = 10054,
+	OTHER_STREAM = 10060,
+	WRONG_SEQUENCE = 10063,
+	WRONG_ID = 10070,
+	WRONG_SUBJECT_SEQUENCE = 10071,
+	NOT_ENABLED = 10076,
+	SEALED = 10109,
+};
+
+enum outcome nats__outcome(int code)
+{
+	switch (code) {
+	case NOT_ENABLED_FOR_ACCOUNT:
+	case NOT_ENABLED:
+	case TOO_LARGE:
+	case OTHER_STREAM:
+	case WRONG_SEQUENCE:
+	case WRONG_ID:
+	case WRONG_SUBJECT_SEQUENCE:
+	case SEALED:
+		/* Every replica refuses the message. */
+		return OUTCOME_FAIL;
+	default:
+		/*
+		 * Other errors may be local to the leader, and a follower may have stored the
+		 * message.
+		 */
+		return OUTCOME_UNKNOWN;
+	}
+}
+
+void nats__stream_name(enum object object, const char *name, char buf[NATS_STREAM_SIZE])
+{
+	static const char safe[] =
+		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_";
+
+	snprintf(buf, NATS_STREAM_SIZE, "chaos-%s-%s", object_names[object], name);
+	/* A dot separates the tokens of a subject, and the server uses the name for a directory. */
+	for (char *c = buf + strspn(buf, safe); *c; c += strspn(c, safe))
+		*c = '_';
+}
+
+json_t *nats__json(const char *body, size_t len)
+{
+	json_t *o = body ? json_loadb(body, len, JSON_REJECT_DUPLICATES, NULL) : NULL;
+
+	if (json_is_object(o))
+		return o;
+	json_decref(o);
+	return NULL;
+}
+
+int nats__error(const json_t *o, enum outcome outcome, struct response *a)
+{
+	const json_t *e = json_object_get(o, "error");
+	int64_t code = json__integer(e, "err_code", -1);
+
+	if (!e)
+		return 0;
+	response__error(a, outcome, "%s",
+			json__text(e, "description", "an error without a description"));
+	return code > 0 && code < 100000 ? (int)code : -1;
+}
+
+int nats__acknowledged(const char *body, size_t len, const char *stream, struct response *a)
+{
+	json_auto_t *o = nats__json(body, len);
+	int code = nats__error(o, OUTCOME_UNKNOWN, a);
+
+	if (code) {
+		a->outcome = nats__outcome(code);
+		return code;
+	}
+	if (strcmp(json__text(o, "stream", ""), stream) != 0 || json__integer(o, "seq", 0) <= 0) {
+		response__errno(a, -EPROTO, true);
+		return -1;
+	}
+	a->outcome = OUTCOME_OK;
+	return 0;
+}
+
+int nats__message(const json_t *o, int64_t *ret_value, uint64_t *ret_sequence)
+{
+	const json_t *m = json_object_get(o, "message");
+	int64_t seq = json__integer(m, "seq", 0);
+
+	if (seq <= 0 || !value__decode(json_object_get(m, "data"), ret_value))
+		return -EPROTO;
+	*ret_sequence = (uint64_t)seq;
+	return 0;
+}
+
+int nats__page(json_t *o, const char *stream, struct values *ret, int64_t *ret_n,
+	       int64_t *ret_total)
+{
+	json_t *subjects = json_object_get(json_object_get(o, "state"), "subjects");
+	size_t len = strlen(stream);
+	const char *subject;
+	json_t *count;
+
+	if (!json_is_object(json_object_get(o, "state")))
+		return -EPROTO;
+	*ret_n = (int64_t)json_object_size(subjects);
+	*ret_total = json__integer(o, "total", *ret_n);
+	json_object_foreach(subjects, subject, count) {
+		int64_t v;
+		int r;
+
+		if (strncmp(subject, stream, len) != 0 || subject[len] != '.' ||
+		    !value__parse(subject + len + 1, strlen(subject + len + 1), &v))
+			continue;
+		r = values__add(ret, v);
+		if (r)
+			return r;
+	}
+	return 0;
+}

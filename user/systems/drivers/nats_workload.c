@@ -1,0 +1,416 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * nats_workload.c: workloads of NATS JetStream, through its C client (libnats.c). A workload has a
+ * stream chaos-CHECK-NAME, stored in files. It has three replicas, or one if the server is in no
+ * cluster. The first client that writes creates the stream. Value V of a set or queue has the
+ * subject STREAM.V. Key K of other objects has STREAM.K, which keeps only its last message.
+ *
+ * A write has succeeded when the stream acknowledges it: a majority has the message, but maybe not
+ * on disk yet. Status 503 is a certain failure: there are no responders, because the stream has no
+ * leader. Reads go to the leader of the stream. A compare-and-set gives the sequence number of the
+ * message that it read before.
+ */
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "systems/drivers/libnats.h"
+#include "systems/system.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* Error codes of the API. */
+enum {
+	NO_MESSAGE = 10037,
+	NAME_IN_USE = 10058,
+	NO_STREAM = 10059,
+	WRONG_LAST_SEQUENCE = 10071,
+	NO_REPLICAS = 10074
+};
+
+/* --- the stream ------------------------------------------------------------------------------- */
+
+static bool has_keys(const struct nats_store *n)
+{
+	return n->store.spec.object != OBJECT_SET && n->store.spec.object != OBJECT_QUEUE;
+}
+
+static int create(struct nats_store *n, int replicas, struct response *a)
+{
+	bool queue = n->store.spec.object == OBJECT_QUEUE;
+	json_auto_t *o = NULL;
+	char body[2 * NATS_STREAM_SIZE + 256];
+
+	snprintf(
+		body, sizeof(body),
+		"{\"name\":\"%s\",\"subjects\":[\"%s.*\"],\"storage\":\"file\",\"num_replicas\":%d,"
+		"\"retention\":\"%s\",\"max_msgs_per_subject\":%d}",
+		n->stream, n->stream, replicas, queue ? "workqueue" : "limits",
+		has_keys(n) ? 1 : -1);
+	o = nats__api(n, "STREAM.CREATE", NULL, body, OUTCOME_FAIL, a);
+	return o ? nats__error(o, OUTCOME_FAIL, a) : -1;
+}
+
+/* Create the stream if it does not exist. Returns false with the error in @a. */
+static bool ensure_stream(struct nats_store *n, struct response *a)
+{
+	int code;
+
+	if (n->has_stream)
+		return true;
+	code = create(n, 3, a);
+	if (code == NO_REPLICAS)
+		code = create(n, 1, a);
+	/* Another client may have created it. */
+	n->has_stream = !code || code == NAME_IN_USE;
+	return n->has_stream;
+}
+
+/*
+ * Publish to STREAM.@token. The outcome is OK only if the stream acknowledges it. Returns the
+ * error's code, 0: none.
+ */
+static int publish(struct nats_store *n, int64_t token, int64_t value, const char *sequence,
+		   struct response *a)
+{
+	_cleanup_nats_reply_ struct nats_reply reply = {0};
+	char subject[NATS_SUBJECT_SIZE], body[24];
+	const bool may_be_new = !n->has_stream;
+	enum nats_result r;
+
+	snprintf(subject, sizeof(subject), "%s.%" PRId64, n->stream, token);
+	snprintf(body, sizeof(body), "%" PRId64, value);
+	r = nats__request(n, subject, body, sequence, OUTCOME_UNKNOWN, &reply, a);
+	/* It is tried twice, because another client may just be creating the stream. */
+	for (int i = 0; i < 2 && r == NATS_UNHANDLED && may_be_new && ensure_stream(n, a); i++) {
+		int64_t wait = i ? clock__now() + 50 * NS_PER_MS : 0;
+
+		if (wait >= n->store.deadline_ns)
+			break;
+		clock__sleep_until(wait);
+		r = nats__request(n, subject, body, sequence, OUTCOME_UNKNOWN, &reply, a);
+	}
+	return r == NATS_REPLIED ? nats__acknowledged(reply.body, reply.len, n->stream, a) : -1;
+}
+
+/* Read the message of STREAM.@token: 1; 0 if there is none; -EIO with the error in @a. */
+static int get_message(struct nats_store *n, int64_t token, enum outcome lost, struct response *a,
+		       json_t **ret)
+{
+	json_auto_t *o = NULL;
+	char body[NATS_SUBJECT_SIZE];
+	int code;
+
+	/*
+	 * There is at most one message, so the first is also the last. nats-server 2.9.10 crashes
+	 * on a request for the last one while it is being replaced.
+	 */
+	snprintf(body, sizeof(body), "{\"seq\":1,\"next_by_subj\":\"%s.%" PRId64 "\"}", n->stream,
+		 token);
+	o = nats__api(n, "STREAM.MSG.GET", NULL, body, lost, a);
+	if (!o)
+		return -EIO;
+	code = nats__error(o, OUTCOME_FAIL, a);
+	if (code == NO_MESSAGE || code == NO_STREAM) {
+		a->outcome = OUTCOME_OK;
+		return 0;
+	}
+	if (code)
+		return -EIO;
+	*ret = TAKE_PTR(o);
+	return 1;
+}
+
+/* --- the queue -------------------------------------------------------------------------------- */
+
+/*
+ * A queue is a work-queue stream with one consumer that all clients share. A pop fetches a message
+ * and acknowledges it; it has succeeded when the consumer confirms the acknowledgement. A message
+ * that was fetched but not acknowledged is redelivered after ACK_WAIT_NS; until then the queue
+ * does not count as empty. The confirmation does not mean that the change is on disk: if a single
+ * server is killed, popped messages may be in the stream again.
+ */
+
+#define CONSUMER "chaos"
+#define ACK_WAIT_NS (20 * NS_PER_S)
+/* Acknowledge within this time: later, another client may get the same message. */
+#define ACK_TIMEOUT_NS (ACK_WAIT_NS / 2)
+#define POLL_INTERVAL_NS (10 * NS_PER_MS)
+
+enum { NO_MESSAGES = 404, NO_CONSUMER = 10014 };
+
+/*
+ * Read the state of the consumer. Returns NULL with the error in @a: it does not exist, or an
+ * error.
+ */
+static json_t *info(struct nats_store *n, bool *ret_missing, struct response *a)
+{
+	json_t *o = nats__api(n, "CONSUMER.INFO", CONSUMER, "", OUTCOME_FAIL, a);
+	int code = nats__error(o, OUTCOME_FAIL, a);
+
+	*ret_missing = code == NO_CONSUMER || code == NO_STREAM;
+	if (!code)
+		return o;
+	json_decref(o);
+	return NULL;
+}
+
+static bool create_consumer(struct nats_store *n, struct response *a)
+{
+	json_auto_t *o = NULL;
+	char body[NATS_STREAM_SIZE + 256];
+
+	if (!ensure_stream(n, a))
+		return false;
+	snprintf(body, sizeof(body),
+		 "{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"" CONSUMER
+		 "\",\"deliver_policy\":\"all\",\"ack_policy\":\"explicit\",\"ack_wait\":%" PRId64
+		 ",\"max_deliver\":-1,\"max_ack_pending\":-1}}",
+		 n->stream, (int64_t)ACK_WAIT_NS);
+	o = nats__api(n, "CONSUMER.DURABLE.CREATE", CONSUMER, body, OUTCOME_FAIL, a);
+	return o && !nats__error(o, OUTCOME_FAIL, a);
+}
+
+/* Once for each connection: a fetch from a missing consumer gets no reply, not even 503. */
+static bool ensure_consumer(struct nats_store *n, struct response *a)
+{
+	json_auto_t *o = NULL;
+	bool missing;
+
+	if (n->has_consumer)
+		return true;
+	o = info(n, &missing, a);
+	n->has_consumer = o || (missing && create_consumer(n, a));
+	return n->has_consumer;
+}
+
+/*
+ * Fetch one message, or a status that says why there is none. Without an acknowledgement the
+ * message stays in the stream.
+ */
+static bool fetch(struct nats_store *n, struct nats_reply *ret, struct response *a)
+{
+	static const char request[] = "{\"batch\":1,\"no_wait\":true}";
+	char subject[NATS_SUBJECT_SIZE];
+
+	snprintf(subject, sizeof(subject), "$JS.API.CONSUMER.MSG.NEXT.%s." CONSUMER, n->stream);
+	return nats__request(n, subject, request, NULL, OUTCOME_FAIL, ret, a) == NATS_REPLIED;
+}
+
+/*
+ * The number of messages that were fetched but not acknowledged. Returns -1 with the error in @a.
+ */
+static int64_t unacknowledged(struct nats_store *n, struct response *a)
+{
+	bool missing;
+	json_auto_t *o = info(n, &missing, a);
+	int64_t held = json__integer(o, "num_ack_pending", -1);
+
+	if (o && held < 0)
+		response__errno(a, -EPROTO, false);
+	return held;
+}
+
+static void acknowledge(struct nats_store *n, const struct nats_reply *m, struct response *a)
+{
+	_cleanup_nats_reply_ struct nats_reply done = {0};
+	int64_t value;
+
+	if (!*m->reply || !value__parse(m->body, m->len, &value))
+		return response__errno(a, -EPROTO, false);
+	if (nats__request(n, m->reply, "+ACK", NULL, OUTCOME_UNKNOWN, &done, a) != NATS_REPLIED)
+		return;
+	a->outcome = OUTCOME_OK;
+	a->value = value;
+}
+
+/*
+ * Back off while other clients hold the remaining messages. Returns false at the deadline, with the
+ * error in @a.
+ */
+static bool wait_for_others(const struct nats_store *n, struct response *a)
+{
+	int64_t again = clock__now() + POLL_INTERVAL_NS;
+
+	if (again < n->store.deadline_ns) {
+		clock__sleep_until(again);
+		return true;
+	}
+	response__error(a, OUTCOME_FAIL,
+			"other clients got the remaining messages and have not acknowledged them");
+	return false;
+}
+
+static void pop(struct nats_store *n, struct response *a)
+{
+	int64_t held;
+
+	if (!ensure_consumer(n, a))
+		return;
+	do {
+		_cleanup_nats_reply_ struct nats_reply m = {0};
+		int64_t limit = clock__now() + ACK_TIMEOUT_NS;
+
+		if (!fetch(n, &m, a))
+			return;
+		if (!m.status) {
+			if (limit < n->store.deadline_ns)
+				n->store.deadline_ns = limit;
+			return acknowledge(n, &m, a);
+		}
+		if (m.status != NO_MESSAGES)
+			return response__error(a, OUTCOME_FAIL, "the fetch failed with status %d",
+					       m.status);
+		held = unacknowledged(n, a);
+		if (!held)
+			a->outcome = OUTCOME_OK;
+	} while (held > 0 && wait_for_others(n, a));
+}
+
+/* --- operations ------------------------------------------------------------------------------- */
+
+/* Read the value of the key. Without one, it is NOTHING with sequence 0. */
+static bool get(struct nats_store *n, unsigned int key, enum outcome lost, uint64_t *ret_sequence,
+		struct response *a)
+{
+	json_auto_t *o = NULL;
+	int r = get_message(n, key, lost, a, &o);
+
+	*ret_sequence = 0;
+	if (r > 0) {
+		r = nats__message(o, &a->value, ret_sequence);
+		if (r)
+			response__errno(a, r, lost != OUTCOME_FAIL);
+	}
+	return !r;
+}
+
+/* Write the key if its last message still has number @sequence. 0 or the error's code. */
+static int replace(struct nats_store *n, unsigned int key, int64_t value, uint64_t sequence,
+		   struct response *a)
+{
+	char text[24];
+
+	snprintf(text, sizeof(text), "%" PRIu64, sequence);
+	return publish(n, key, value, text, a);
+}
+
+static void cas(struct nats_store *n, const struct request *rq, struct response *a)
+{
+	uint64_t sequence = 0;
+
+	/* Only the read has failed: nothing was written. */
+	if (rq->expect != NOTHING && !get(n, rq->key, OUTCOME_FAIL, &sequence, a))
+		return;
+	if (a->value != rq->expect ||
+	    replace(n, rq->key, rq->value, sequence, a) == WRONG_LAST_SEQUENCE)
+		response__refuse(a, "the current value is not the expected one");
+}
+
+static void increment(struct nats_store *n, unsigned int key, struct response *a)
+{
+	uint64_t sequence;
+	int code;
+
+	do {
+		a->value = NOTHING;
+		if (!get(n, key, OUTCOME_FAIL, &sequence, a))
+			return;
+		a->value = a->value == NOTHING ? 1 : a->value + 1;
+		code = replace(n, key, a->value, sequence, a);
+	} while (code == WRONG_LAST_SEQUENCE && clock__now() < n->store.deadline_ns);
+}
+
+static void nats_execute(void *store, const struct request *rq, struct response *a)
+{
+	struct nats_store *n = store;
+	json_auto_t *found = NULL;
+	uint64_t sequence;
+
+	if (!nats__connect(n, a))
+		return;
+	if (rq->action == ACTION_FIND)
+		a->found = get_message(n, rq->value, OUTCOME_UNKNOWN, a, &found) > 0;
+	else if (rq->action == ACTION_READ)
+		get(n, rq->key, OUTCOME_UNKNOWN, &sequence, a);
+	else if (rq->action == ACTION_WRITE)
+		publish(n, rq->key, rq->value, NULL, a);
+	else if (rq->action == ACTION_CAS)
+		cas(n, rq, a);
+	else if (rq->action == ACTION_INC)
+		increment(n, rq->key, a);
+	else if (rq->action == ACTION_POP)
+		pop(n, a);
+	else
+		publish(n, rq->value, rq->value, NULL, a);
+}
+
+/* Read one page of the stream's subjects from its leader. Returns false with the error in @a. */
+static bool list_page(struct nats_store *n, int64_t offset, struct values *ret, int64_t *ret_n,
+		      int64_t *ret_total, struct response *a)
+{
+	json_auto_t *o = NULL;
+	char body[96];
+	int code, r;
+
+	*ret_n = *ret_total = 0;
+	snprintf(body, sizeof(body), "{\"subjects_filter\":\">\",\"offset\":%" PRId64 "}", offset);
+	o = nats__api(n, "STREAM.INFO", NULL, body, OUTCOME_FAIL, a);
+	if (!o)
+		return false;
+	code = nats__error(o, OUTCOME_FAIL, a);
+	if (code == NO_STREAM)
+		a->outcome = OUTCOME_OK;
+	if (code)
+		return code == NO_STREAM;
+	r = nats__page(o, n->stream, ret, ret_n, ret_total);
+	if (r)
+		response__errno(a, r, false);
+	return !r;
+}
+
+/*
+ * Pages are sorted. A subject that is added during the reading only moves others to later pages, so
+ * none is missed. If subjects are removed, some could be missed: that is an error.
+ */
+static void nats_list(void *store, struct values *ret, struct response *a)
+{
+	int64_t offset = 0, count, total = 0, before;
+	struct nats_store *n = store;
+
+	do {
+		size_t had = ret->n;
+
+		before = total;
+		if (!nats__connect(n, a) || !list_page(n, offset, ret, &count, &total, a))
+			return;
+		offset += count;
+		n->store.deadline_ns =
+			values__deadline(ret, had, n->store.deadline_ns, clock__now());
+		if (total < before)
+			return response__error(a, OUTCOME_FAIL,
+					       "values disappeared while the list was read");
+	} while (count && offset < total);
+	if (offset < total)
+		response__errno(a, -EPROTO, false);
+}
+
+/* --- the store -------------------------------------------------------------------------------- */
+
+static void nats_open(void *store)
+{
+	struct nats_store *n = store;
+
+	nats__stream_name(n->store.spec.object, n->store.spec.name, n->stream);
+}
+
+const struct store_ops store_nats = {
+	.port = 4222,
+	.load = nats__load,
+	.size = sizeof(struct nats_store),
+	.open = nats_open,
+	.close = nats__disconnect,
+	.execute = nats_execute,
+	.list = nats_list,
+	.checks = "set register cas counter queue",
+	.options = "user password database",
+};

@@ -1,0 +1,392 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * rabbitmq_workload.c: a durable queue in RabbitMQ, through librabbitmq (AMQP 0-9-1), which is
+ * loaded on demand.
+ *
+ * A push is persistent and mandatory, and succeeds with the publisher confirm. A pop gets a message
+ * and acknowledges it. The broker does not reply to an acknowledgement, and redelivers the message
+ * if that is lost. So the client follows it with a passive queue.declare, and the pop succeeds with
+ * the reply to that. Each new connection declares the queue.
+ */
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "systems/system.h"
+#include "systems/library.h"
+#include "systems/transport/sock.h"
+
+#include <amqp.h>
+#include <amqp_tcp_socket.h>
+#include <inttypes.h>
+#include <pthread.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/time.h>
+
+#define FUNCTIONS(X)                      \
+	X(amqp_new_connection)            \
+	X(amqp_destroy_connection)        \
+	X(amqp_tcp_socket_new)            \
+	X(amqp_socket_open_noblock)       \
+	X(amqp_get_sockfd)                \
+	X(amqp_set_handshake_timeout)     \
+	X(amqp_set_rpc_timeout)           \
+	X(amqp_login)                     \
+	X(amqp_channel_open)              \
+	X(amqp_confirm_select)            \
+	X(amqp_queue_declare)             \
+	X(amqp_get_rpc_reply)             \
+	X(amqp_basic_publish)             \
+	X(amqp_basic_get)                 \
+	X(amqp_basic_ack)                 \
+	X(amqp_basic_nack)                \
+	X(amqp_simple_wait_frame_noblock) \
+	X(amqp_maybe_release_buffers)     \
+	X(amqp_error_string2)
+
+LIBRARY_DECLARE(amqp, FUNCTIONS)
+LIBRARY_DEFINE(amqp, FUNCTIONS, .soname = "librabbitmq.so.4", .package = "librabbitmq4")
+
+#define FRAME_MAX 131072
+#define CHANNEL 1
+#define BODY_MAX 64
+
+struct rabbit {
+	struct store store;
+	amqp_connection_state_t conn; /* NULL = none */
+	uint64_t published;
+};
+
+/* --- helpers ---------------------------------------------------------------------------------- */
+
+/* The time until the deadline. */
+static struct timeval left(const struct rabbit *q)
+{
+	int64_t ns = q->store.deadline_ns - clock__now();
+
+	/* 0 would mean no timeout. */
+	ns = ns > NS_PER_MS ? ns : NS_PER_MS;
+	return (struct timeval){.tv_sec = ns / NS_PER_S, .tv_usec = ns % NS_PER_S / NS_PER_US};
+}
+
+static amqp_bytes_t bytes(const char *text)
+{
+	return (amqp_bytes_t){strlen(text), (void *)text};
+}
+
+static void disconnect(void *store)
+{
+	struct rabbit *q = store;
+
+	if (!q->conn)
+		return;
+	/* Else the library would wait for a reply to its close command. */
+	shutdown(amqp.amqp_get_sockfd(q->conn), SHUT_RDWR);
+	amqp.amqp_destroy_connection(q->conn);
+	q->conn = NULL;
+}
+
+static void set_close_error(const amqp_method_t *m, enum outcome outcome, struct response *a)
+{
+	amqp_bytes_t text = {0};
+
+	if (m->id == AMQP_CONNECTION_CLOSE_METHOD)
+		text = ((const amqp_connection_close_t *)m->decoded)->reply_text;
+	else if (m->id == AMQP_CHANNEL_CLOSE_METHOD)
+		text = ((const amqp_channel_close_t *)m->decoded)->reply_text;
+	if (text.bytes)
+		response__error(a, outcome, "%.*s", (int)text.len, (const char *)text.bytes);
+	else
+		response__errno(a, -EPROTO, outcome != OUTCOME_FAIL);
+}
+
+static void set_status_error(int status, enum outcome outcome, struct response *a)
+{
+	if (status == AMQP_STATUS_TIMEOUT)
+		response__errno(a, -ETIMEDOUT, outcome != OUTCOME_FAIL);
+	else
+		response__error(a, outcome, "%s", amqp.amqp_error_string2(status));
+}
+
+/* Return whether @r is the expected reply. If not, set @a and close the connection. */
+static bool is_normal(struct rabbit *q, amqp_rpc_reply_t r, enum outcome outcome,
+		      struct response *a)
+{
+	if (r.reply_type == AMQP_RESPONSE_NORMAL)
+		return true;
+	if (r.reply_type == AMQP_RESPONSE_SERVER_EXCEPTION)
+		set_close_error(&r.reply, outcome, a);
+	else if (r.reply_type == AMQP_RESPONSE_LIBRARY_EXCEPTION)
+		set_status_error(r.library_error, outcome, a);
+	else
+		response__errno(a, -ECONNRESET, outcome != OUTCOME_FAIL);
+	disconnect(q);
+	return false;
+}
+
+/* --- the connection --------------------------------------------------------------------------- */
+
+/*
+ * Declare the queue; with @passive, only check that it exists. Its reply comes after the server
+ * has handled everything sent before.
+ */
+static bool declare(struct rabbit *q, bool passive, enum outcome outcome, struct response *a)
+{
+	const char *type =
+		q->store.spec.login->queue_type ? q->store.spec.login->queue_type : "classic";
+	amqp_table_entry_t entry = {bytes("x-queue-type"),
+				    {.kind = AMQP_FIELD_KIND_UTF8, .value.bytes = bytes(type)}};
+	amqp_table_t table = {passive ? 0 : 1, passive ? NULL : &entry};
+	struct timeval tv = left(q);
+
+	amqp.amqp_set_rpc_timeout(q->conn, &tv);
+	amqp.amqp_queue_declare(q->conn, CHANNEL, bytes(q->store.spec.name), passive, 1, 0, 0,
+				table);
+	return is_normal(q, amqp.amqp_get_rpc_reply(q->conn), outcome, a);
+}
+
+static bool login(struct rabbit *q, struct response *a)
+{
+	const struct workload_login *l = q->store.spec.login;
+	struct timeval tv = left(q);
+	amqp_rpc_reply_t r;
+
+	amqp.amqp_set_handshake_timeout(q->conn, &tv);
+	r = amqp.amqp_login(q->conn, "/", 0, FRAME_MAX, 0, AMQP_SASL_METHOD_PLAIN,
+			    l->user ? l->user : "guest", l->password ? l->password : "guest");
+	if (!is_normal(q, r, OUTCOME_FAIL, a))
+		return false;
+	tv = left(q);
+	amqp.amqp_set_rpc_timeout(q->conn, &tv);
+	amqp.amqp_channel_open(q->conn, CHANNEL);
+	if (!is_normal(q, amqp.amqp_get_rpc_reply(q->conn), OUTCOME_FAIL, a))
+		return false;
+	amqp.amqp_confirm_select(q->conn, CHANNEL);
+	return is_normal(q, amqp.amqp_get_rpc_reply(q->conn), OUTCOME_FAIL, a) &&
+	       declare(q, false, OUTCOME_FAIL, a);
+}
+
+/* If a step fails here, nothing of the operation was sent. */
+static bool ensure_connected(struct rabbit *q, struct response *a)
+{
+	struct timeval tv = left(q);
+	amqp_socket_t *socket;
+	int r;
+
+	if (q->conn && sock__is_idle(amqp.amqp_get_sockfd(q->conn)))
+		return true;
+	disconnect(q);
+	q->published = 0;
+	q->conn = amqp.amqp_new_connection();
+	socket = amqp.amqp_tcp_socket_new(q->conn);
+	r = amqp.amqp_socket_open_noblock(socket, q->store.spec.ip, q->store.spec.port, &tv);
+	if (!r)
+		return login(q, a);
+	set_status_error(r, OUTCOME_FAIL, a);
+	disconnect(q);
+	return false;
+}
+
+static int next_frame(struct rabbit *q, amqp_frame_t *f)
+{
+	struct timeval tv = left(q);
+
+	return clock__now() < q->store.deadline_ns
+		       ? amqp.amqp_simple_wait_frame_noblock(q->conn, f, &tv)
+		       : AMQP_STATUS_TIMEOUT;
+}
+
+/* --- push ------------------------------------------------------------------------------------- */
+
+static void wait_confirm(struct rabbit *q, struct response *a)
+{
+	bool is_returned = false;
+
+	for (;;) {
+		amqp_frame_t f;
+		int r = next_frame(q, &f);
+
+		if (r) {
+			set_status_error(r, OUTCOME_UNKNOWN, a);
+			return disconnect(q);
+		}
+		if (f.frame_type != AMQP_FRAME_METHOD)
+			continue; /* part of the returned message */
+		if (f.payload.method.id == AMQP_BASIC_RETURN_METHOD) {
+			is_returned = true;
+		} else if (f.payload.method.id == AMQP_BASIC_ACK_METHOD) {
+			const amqp_basic_ack_t *ack = f.payload.method.decoded;
+
+			if (!ack || ack->delivery_tag < q->published)
+				continue;
+			if (is_returned)
+				response__error(a, OUTCOME_FAIL,
+						"the message could not be routed to a queue");
+			return;
+		} else {
+			/* After a negative confirm, some replicas may still have the message. */
+			if (f.payload.method.id == AMQP_BASIC_NACK_METHOD)
+				response__error(a, OUTCOME_UNKNOWN,
+						"the broker sent a negative publisher confirm");
+			else
+				set_close_error(&f.payload.method, OUTCOME_UNKNOWN, a);
+			return disconnect(q);
+		}
+	}
+}
+
+static void push(struct rabbit *q, int64_t value, struct response *a)
+{
+	amqp_basic_properties_t p = {._flags = AMQP_BASIC_DELIVERY_MODE_FLAG,
+				     .delivery_mode = AMQP_DELIVERY_PERSISTENT};
+	char body[BODY_MAX];
+	int r;
+
+	snprintf(body, sizeof(body), "%" PRId64, value);
+	r = amqp.amqp_basic_publish(q->conn, CHANNEL, bytes(""), bytes(q->store.spec.name), 1, 0,
+				    &p, bytes(body));
+	if (r) {
+		set_status_error(r, OUTCOME_UNKNOWN, a);
+		return disconnect(q);
+	}
+	q->published++;
+	wait_confirm(q, a);
+}
+
+/* --- pop -------------------------------------------------------------------------------------- */
+
+/* Read the body of the message that was just received. */
+static int read_body(struct rabbit *q, char *buf, size_t *ret_len)
+{
+	uint64_t want = 0, got = 0;
+	bool header = false;
+
+	do {
+		amqp_frame_t f;
+		int r = next_frame(q, &f);
+
+		if (r)
+			return r == AMQP_STATUS_TIMEOUT ? -ETIMEDOUT : -ECONNRESET;
+		if (f.frame_type == AMQP_FRAME_HEADER) {
+			header = true;
+			want = f.payload.properties.body_size;
+		} else if (f.frame_type == AMQP_FRAME_BODY && header) {
+			for (size_t i = 0; i < f.payload.body_fragment.len && got + i < BODY_MAX;
+			     i++)
+				buf[got + i] = ((const char *)f.payload.body_fragment.bytes)[i];
+			got += f.payload.body_fragment.len;
+		} else {
+			return -EPROTO;
+		}
+	} while (got < want);
+	*ret_len = got < BODY_MAX ? got : BODY_MAX;
+	return 0;
+}
+
+/* Get a message without acknowledging it: 1, 0 if the queue is empty, -EIO with the error in @a. */
+static int get(struct rabbit *q, uint64_t *ret_tag, int64_t *ret_value, struct response *a)
+{
+	struct timeval tv = left(q);
+	char body[BODY_MAX];
+	amqp_rpc_reply_t r;
+	size_t len;
+	int e;
+
+	amqp.amqp_set_rpc_timeout(q->conn, &tv);
+	r = amqp.amqp_basic_get(q->conn, CHANNEL, bytes(q->store.spec.name), 0);
+	/* Without an acknowledgement the message stays in the queue. */
+	if (!is_normal(q, r, OUTCOME_FAIL, a))
+		return -EIO;
+	if (r.reply.id != AMQP_BASIC_GET_OK_METHOD)
+		return 0;
+	*ret_tag = ((const amqp_basic_ack_t *)r.reply.decoded)->delivery_tag;
+	e = read_body(q, body, &len);
+	amqp.amqp_maybe_release_buffers(q->conn);
+	if (!e && !value__parse(body, len, ret_value))
+		e = -EPROTO;
+	if (!e)
+		return 1;
+	response__errno(a, e, false);
+	disconnect(q);
+	return -EIO;
+}
+
+static void pop(struct rabbit *q, struct response *a)
+{
+	uint64_t tag = 0;
+	int64_t value = NOTHING;
+	int r = get(q, &tag, &value, a);
+
+	if (r <= 0)
+		return;
+	r = amqp.amqp_basic_ack(q->conn, CHANNEL, tag, 0);
+	if (r) {
+		set_status_error(r, OUTCOME_UNKNOWN, a);
+		return disconnect(q);
+	}
+	if (declare(q, true, OUTCOME_UNKNOWN, a))
+		a->value = value;
+}
+
+/* --- the store -------------------------------------------------------------------------------- */
+
+static void rabbit_execute(void *store, const struct request *rq, struct response *a)
+{
+	struct rabbit *q = store;
+
+	if (!ensure_connected(q, a))
+		return;
+	if (rq->action == ACTION_PUSH)
+		push(q, rq->value, a);
+	else
+		pop(q, a);
+	if (q->conn)
+		amqp.amqp_maybe_release_buffers(q->conn);
+}
+
+/* Get all messages, then requeue them. */
+static bool read_all(struct rabbit *q, struct values *ret, struct response *a)
+{
+	uint64_t tag = 0;
+	int64_t value;
+	int r;
+
+	while ((r = get(q, &tag, &value, a)) > 0) {
+		if (values__add(ret, value)) {
+			response__errno(a, -EMSGSIZE, false);
+			return false;
+		}
+		q->store.deadline_ns =
+			values__deadline(ret, ret->n - 1, q->store.deadline_ns, clock__now());
+	}
+	if (!r && tag && amqp.amqp_basic_nack(q->conn, CHANNEL, 0, 1, 1)) {
+		response__error(a, OUTCOME_FAIL, "the connection is lost");
+		return false;
+	}
+	return !r && declare(q, true, OUTCOME_FAIL, a);
+}
+
+static void rabbit_list(void *store, struct values *ret, struct response *a)
+{
+	/* Another reader would not see the messages meanwhile, so only one may read at a time. */
+	static pthread_mutex_t one = PTHREAD_MUTEX_INITIALIZER;
+	struct rabbit *q = store;
+	struct timespec until = ns_timespec(q->store.deadline_ns);
+
+	if (pthread_mutex_clocklock(&one, CLOCK_MONOTONIC, &until))
+		return response__error(a, OUTCOME_FAIL, "another reader has the messages");
+	/* Unacknowledged messages are requeued when the connection closes. */
+	if (!ensure_connected(q, a) || !read_all(q, ret, a))
+		disconnect(q);
+	pthread_mutex_unlock(&one);
+}
+
+const struct store_ops store_rabbitmq = {
+	.port = 5672,
+	.load = amqp__load,
+	.size = sizeof(struct rabbit),
+	.close = disconnect,
+	.execute = rabbit_execute,
+	.list = rabbit_list,
+	.checks = "queue",
+	.options = "user password database queue_type",
+};

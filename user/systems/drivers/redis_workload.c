@@ -1,0 +1,445 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* redis_workload.c: workloads of Redis and Redis Cluster. */
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "systems/parsers.h"
+#include "systems/transport/resp.h"
+#include "systems/system.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/*
+ * Redis Cluster gets the same commands, sent to the node that owns the key's slot. The client
+ * learns that node from the errors MOVED and ASK, which imply that nothing was executed. If a node
+ * is unreachable, the client returns to its seed node. All keys have the hash tag {chaos:NAME}, so
+ * that the keys of a script are in one slot.
+ */
+
+#define REDIRECTIONS_MAX 8
+#define KEY_SIZE 512
+
+struct redis_store {
+	struct store store;
+	struct resp conn;
+	char key[KEY_SIZE]; /* the key of its only object, and the prefix of other keys */
+
+	/* for Redis Cluster */
+	bool cluster;
+	char node[REDIS_IP_SIZE]; /* address of the node that the connection goes to */
+	bool asked;		  /* use that node for one command only (error ASK) */
+	unsigned int redirections;
+};
+
+bool redis__redirection(const char *text, size_t len, char ret_ip[REDIS_IP_SIZE],
+			uint16_t *ret_port, bool *ret_ask)
+{
+	/* "MOVED 3999 127.0.0.1:6381". An empty address means the node that sent it. */
+	bool ask = len > 4 && !memcmp(text, "ASK ", 4);
+	char buf[REDIS_IP_SIZE + 32], *ip, *port, *end;
+	unsigned long n;
+
+	if ((!ask && (len <= 6 || memcmp(text, "MOVED ", 6) != 0)) || len >= sizeof(buf))
+		return false;
+	memcpy(buf, text, len);
+	buf[len] = '\0';
+	ip = strrchr(buf, ' ');
+	port = strrchr(buf, ':');
+	if (!port || ip <= buf + 5 || port < ip || port - ip - 1 >= REDIS_IP_SIZE)
+		return false;
+	n = strtoul(port + 1, &end, 10);
+	if (port[1] < '0' || port[1] > '9' || *end || !n || n > 65535)
+		return false;
+	*port = '\0';
+	snprintf(ret_ip, REDIS_IP_SIZE, "%s", ip + 1);
+	*ret_port = (uint16_t)n;
+	*ret_ask = ask;
+	return true;
+}
+
+static void redirect_to(struct redis_store *s, const char *ip, uint16_t port)
+{
+	if (*ip)
+		snprintf(s->node, sizeof(s->node), "%s", ip);
+	resp__reset(&s->conn);
+	s->conn.port = port;
+}
+
+/* Redis Cluster: reconnect to the seed node. */
+static void connect_to_seed(struct redis_store *s)
+{
+	if (s->cluster)
+		redirect_to(s, s->store.spec.ip, s->store.spec.port);
+	s->asked = false;
+}
+
+/* Follow @text if it is a redirection, at most REDIRECTIONS_MAX times for one command. */
+static bool follow(struct redis_store *s, const char *text, size_t len, bool *ret_ask)
+{
+	char ip[REDIS_IP_SIZE];
+	uint16_t port;
+
+	if (!s->cluster || !redis__redirection(text, len, ip, &port, ret_ask) ||
+	    ++s->redirections > REDIRECTIONS_MAX)
+		return false;
+	/* ASK is valid for this command only. */
+	s->asked = *ret_ask;
+	redirect_to(s, ip, port);
+	return true;
+}
+
+enum outcome redis__error_outcome(const char *text, size_t len)
+{
+	/* These errors occur before a command is executed. After others, the outcome is unknown. */
+	static const char *const before[] = {
+		"READONLY",
+		"NOREPLICAS",
+		"LOADING",
+		"MASTERDOWN",
+		"NOAUTH",
+		"NOPERM",
+		"WRONGTYPE",
+		"OOM",
+		"MISCONF",
+		"BUSY",
+		"MOVED",
+		"ASK",
+		"CLUSTERDOWN",
+		"TRYAGAIN",
+		"CROSSSLOT",
+		"DENIED",
+		"ERR unknown command",
+		"ERR wrong number of arguments",
+		"ERR max number of clients reached",
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(before); i++) {
+		size_t n = strlen(before[i]);
+
+		if (len >= n && !memcmp(text, before[i], n) &&
+		    (len == n || text[n] == ' ' || strchr(before[i], ' ')))
+			return OUTCOME_FAIL;
+	}
+	return OUTCOME_UNKNOWN;
+}
+
+/* @asking: send ASKING first, for a slot that is being moved to this node. */
+static int round_trip(struct redis_store *s, bool asking, const char **argv, redisReply **ret,
+		      bool *ret_sent)
+{
+	static const char *ask[] = {"ASKING", NULL};
+	_cleanup_reply_ redisReply *allowed = NULL;
+	int64_t deadline_ns = s->store.deadline_ns;
+	int r = resp__open(&s->conn, deadline_ns);
+
+	if (r)
+		return r;
+	if (asking) {
+		r = resp__send(&s->conn, ask, deadline_ns, NULL);
+		if (r)
+			return r;
+		r = resp__receive(&s->conn, deadline_ns, &allowed);
+		if (r)
+			return r;
+	}
+	r = resp__send(&s->conn, argv, deadline_ns, ret_sent);
+	if (r)
+		return r;
+	return resp__receive(&s->conn, deadline_ns, ret);
+}
+
+static redisReply *exchange(struct redis_store *s, bool asking, const char **argv,
+			    struct response *a)
+{
+	_cleanup_reply_ redisReply *reply = NULL;
+	bool sent = false;
+	int r = round_trip(s, asking, argv, &reply, &sent);
+
+	if (!r)
+		return TAKE_PTR(reply);
+	response__errno(a, r, sent);
+	/* Another node may have the slot now. */
+	connect_to_seed(s);
+	return NULL;
+}
+
+/*
+ * Send a command and return its reply. Returns NULL with the error in @a if there is none or it is
+ * an error.
+ */
+static redisReply *command(struct redis_store *s, const char **argv, struct response *a)
+{
+	bool asking = false;
+
+	if (s->asked)
+		connect_to_seed(s);
+	s->redirections = 0;
+	for (;;) {
+		_cleanup_reply_ redisReply *reply = exchange(s, asking, argv, a);
+
+		if (!reply || reply->type != REDIS_REPLY_ERROR)
+			return TAKE_PTR(reply);
+		if (follow(s, reply->str, reply->len, &asking))
+			continue;
+		response__error(a, redis__error_outcome(reply->str, reply->len), "%s", reply->str);
+		return NULL;
+	}
+}
+
+/* --- a set ------------------------------------------------------------------------------------ */
+
+/*
+ * The key is chaos:NAME. A large set has more keys, chaos:NAME#1 to chaos:NAME#63: Redis lists many
+ * sets of 50,000 values more than twice as fast as one set of millions.
+ */
+
+/* Redis needs about 20 ms to list so many values, and responds no other client in that time. */
+#define SCAN_COUNT "50000"
+
+#define PARTS 64
+#define PART_SIZE 4096 /* neighbouring values are in one part, so they are close in memory */
+
+/* The key of part @part of a set. */
+static const char *part_key(const struct redis_store *s, int64_t part, char buf[KEY_SIZE])
+{
+	if (!part)
+		return s->key;
+	snprintf(buf, KEY_SIZE, "%.*s#%d", KEY_SIZE - 8, s->key, (int)part);
+	return buf;
+}
+
+static const char *set_key(const struct redis_store *s, int64_t value, char buf[KEY_SIZE])
+{
+	return part_key(s, value / PART_SIZE % PARTS, buf);
+}
+
+int redis__page(const redisReply *r, char *cursor, size_t size, struct values *ret)
+{
+	const redisReply *next, *members;
+
+	if (r->type != REDIS_REPLY_ARRAY || r->elements != 2)
+		return -EPROTO;
+	next = r->element[0];
+	members = r->element[1];
+	if (!reply__is_text(next) || !next->len || next->len >= size ||
+	    strspn(next->str, "0123456789") != next->len || members->type != REDIS_REPLY_ARRAY)
+		return -EPROTO;
+	for (size_t i = 0; i < members->elements; i++) {
+		const redisReply *m = members->element[i];
+		int64_t value;
+		int e;
+
+		if (!m)
+			continue; /* take_member() has it */
+		if (!reply__is_text(m))
+			return -EPROTO;
+		if (!value__parse(m->str, m->len, &value))
+			continue;
+		e = values__add(ret, value);
+		if (e)
+			return e;
+	}
+	memcpy(cursor, next->str, next->len + 1);
+	return 0;
+}
+
+static bool add_member(void *values, const char *text, size_t len)
+{
+	int64_t value;
+
+	return !value__parse(text, len, &value) || !values__add(values, value);
+}
+
+/* Read one part of a set, in pages. */
+static void list_part(struct redis_store *s, const char *key, struct values *ret,
+		      struct response *a)
+{
+	char cursor[24] = "0";
+	const char *argv[] = {"SSCAN", key, cursor, "COUNT", SCAN_COUNT, NULL};
+
+	do {
+		size_t before = ret->n;
+		_cleanup_reply_ redisReply *reply = command(s, argv, a);
+		int r = reply ? redis__page(reply, cursor, sizeof(cursor), ret) : 0;
+
+		if (r)
+			response__errno(a, r, true);
+		s->store.deadline_ns =
+			values__deadline(ret, before, s->store.deadline_ns, clock__now());
+	} while (a->outcome == OUTCOME_OK && strcmp(cursor, "0") != 0);
+}
+
+/* Return whether the set has parts besides the first. */
+static bool has_parts(struct redis_store *s, struct response *a)
+{
+	_cleanup_free_ char(*keys)[KEY_SIZE] = xcalloc(PARTS, sizeof(*keys));
+	_cleanup_reply_ redisReply *reply = NULL;
+	const char *argv[PARTS + 1] = {"EXISTS"};
+
+	for (int i = 1; i < PARTS; i++)
+		argv[i] = part_key(s, i, keys[i]);
+	reply = command(s, argv, a);
+	if (reply && reply->type != REDIS_REPLY_INTEGER)
+		response__errno(a, -EPROTO, true);
+	return reply && reply->integer > 0;
+}
+
+static void list_set(struct redis_store *s, struct values *ret, struct response *a)
+{
+	char key[KEY_SIZE];
+
+	s->conn.on_string = add_member;
+	s->conn.on_string_arg = ret;
+	list_part(s, s->key, ret, a);
+	if (a->outcome == OUTCOME_OK && has_parts(s, a))
+		for (int i = 1; a->outcome == OUTCOME_OK && i < PARTS; i++)
+			list_part(s, part_key(s, i, key), ret, a);
+	s->conn.on_string = NULL;
+	if (a->outcome != OUTCOME_OK)
+		resp__reset(&s->conn);
+}
+
+/* --- operations ------------------------------------------------------------------------------- */
+
+/*
+ * Registers, counters, queues and locks in Redis. Register K of workload NAME is the key
+ * chaos:NAME:K, any other object is chaos:NAME. A compare-and-set is a script, which Redis runs as
+ * one command. A lock is SET NX PX with a value that only its holder knows, as in the documentation
+ * of Redis. Its fencing token is a counter in a second key.
+ */
+
+static const char cas_script[] =
+	"local v = redis.call('GET', KEYS[1]) if (v or '') ~= ARGV[1] then return 0 end redis.call('SET', KEYS[1], ARGV[2]) return 1";
+static const char acquire_script[] =
+	"if not redis.call('SET', KEYS[1], ARGV[1], 'NX', 'PX', ARGV[2]) then return 0 end return redis.call('INCR', KEYS[2])";
+static const char release_script[] =
+	"if redis.call('GET', KEYS[1]) ~= ARGV[1] then return 0 end return redis.call('DEL', KEYS[1])";
+
+/*
+ * This is the resource that a lock protects. If ARGV[2] is 1, it rejects a fencing token that is
+ * lower than the last one.
+ */
+static const char use_script[] =
+	"if ARGV[2] == '1' and tonumber(ARGV[1]) < tonumber(redis.call('GET', KEYS[1]) or '0') then return 0 end redis.call('SET', KEYS[1], ARGV[1]) return redis.call('INCR', KEYS[2])";
+
+/* The error message for a reply of 0. */
+static const char *const refusals[] = {
+	[ACTION_CAS] = "the current value is not the expected one",
+	[ACTION_INC] = "unexpected reply 0",
+	[ACTION_PUSH] = "unexpected reply 0",
+	[ACTION_ACQUIRE] = "another client holds the lock",
+	[ACTION_RELEASE] = "the lock was no longer held by this client",
+	[ACTION_USE] = "a newer holder of the lock has already used the resource",
+};
+
+/* Parse the reply. False: it has the wrong type. */
+static bool parse_reply(enum action action, const redisReply *r, struct response *a)
+{
+	if (action == ACTION_WRITE)
+		return reply__is_text(r);
+	if (action == ACTION_READ || action == ACTION_POP)
+		return r->type == REDIS_REPLY_NIL ||
+		       (reply__is_text(r) && value__parse(r->str, r->len, &a->value));
+	if (r->type != REDIS_REPLY_INTEGER || r->integer < 0 || r->integer > VALUE_MAX)
+		return false;
+	a->found = r->integer;
+	a->value = a->token = r->integer;
+	/* Adding a value that is already a member is a success. */
+	if (!r->integer && action != ACTION_ADD && action != ACTION_FIND)
+		response__refuse(a, refusals[action]);
+	return true;
+}
+
+static void redis_execute(void *store, const struct request *rq, struct response *a)
+{
+	struct redis_store *s = store;
+	const bool is_set = rq->object == OBJECT_SET, uses = rq->action == ACTION_USE;
+	char own[KEY_SIZE + 16], part[KEY_SIZE], second[KEY_SIZE + 16];
+	char value[24], expect[24] = "", lease[24];
+	const char *key = is_set ? set_key(s, rq->value, part) : own;
+	const char *commands[][8] = {
+		[ACTION_ADD] = {"SADD", key, value},
+		[ACTION_FIND] = {"SISMEMBER", key, value},
+		[ACTION_READ] = {"GET", key},
+		[ACTION_WRITE] = {"SET", key, value},
+		[ACTION_CAS] = {"EVAL", cas_script, "1", key, expect, value},
+		[ACTION_INC] = {"INCR", key},
+		[ACTION_PUSH] = {"LPUSH", key, value},
+		[ACTION_POP] = {"RPOP", key},
+		[ACTION_ACQUIRE] = {"EVAL", acquire_script, "2", key, second, value, lease},
+		[ACTION_RELEASE] = {"EVAL", release_script, "1", key, value},
+		[ACTION_USE] = {"EVAL", use_script, "2", key, second, value,
+				rq->fenced ? "1" : "0"},
+	};
+	_cleanup_reply_ redisReply *reply = NULL;
+
+	if (rq->object == OBJECT_REGISTER || rq->object == OBJECT_CAS)
+		snprintf(own, sizeof(own), "%s:%u", s->key, rq->key);
+	else
+		snprintf(own, sizeof(own), "%s%s", s->key, uses ? ":used" : "");
+	snprintf(second, sizeof(second), "%s:%s", s->key, uses ? "uses" : "token");
+	snprintf(value, sizeof(value), "%" PRId64, rq->value);
+	if (rq->expect != NOTHING)
+		snprintf(expect, sizeof(expect), "%" PRId64, rq->expect);
+	snprintf(lease, sizeof(lease), "%lld", rq->lease_ns / NS_PER_MS);
+	reply = command(s, commands[rq->action], a);
+	if (!reply || parse_reply(rq->action, reply, a))
+		return;
+	resp__reset(&s->conn);
+	response__errno(a, -EPROTO, true);
+}
+
+static void list_queue(struct redis_store *s, struct values *ret, struct response *a)
+{
+	const char *argv[] = {"LRANGE", s->key, "0", "-1", NULL};
+	_cleanup_reply_ redisReply *reply = command(s, argv, a);
+
+	if (!reply || reply->type != REDIS_REPLY_ARRAY)
+		return;
+	for (size_t i = 0; i < reply->elements; i++) {
+		const redisReply *m = reply->element[i];
+		int64_t value;
+
+		if (reply__is_text(m) && value__parse(m->str, m->len, &value) &&
+		    values__add(ret, value))
+			return response__errno(a, -EMSGSIZE, true);
+	}
+}
+
+static void redis_list(void *store, struct values *ret, struct response *a)
+{
+	struct redis_store *s = store;
+
+	if (s->store.spec.object == OBJECT_QUEUE)
+		list_queue(s, ret, a);
+	else
+		list_set(s, ret, a);
+}
+
+/* A small set comes in one reply, whatever COUNT says. */
+#define RESPONSE_MAX (4 * 1024 * 1024)
+
+static void redis_open(void *store)
+{
+	struct redis_store *s = store;
+	const struct store_spec *spec = &s->store.spec;
+
+	s->cluster = s->store.ops == &store_redis_cluster;
+	snprintf(s->key, sizeof(s->key), s->cluster ? "{chaos:%s}" : "chaos:%s", spec->name);
+	snprintf(s->node, sizeof(s->node), "%s", spec->ip);
+	resp__init(&s->conn, s->node, spec->port, RESPONSE_MAX);
+}
+
+static void redis_close(void *store)
+{
+	struct redis_store *s = store;
+
+	resp__reset(&s->conn);
+}
+
+#define COMMON                                                                \
+	.port = 6379, .size = sizeof(struct redis_store), .open = redis_open, \
+	.close = redis_close, .execute = redis_execute, .list = redis_list
+
+const struct store_ops store_redis_cluster = {COMMON};
+const struct store_ops store_redis = {COMMON, .options = "resource fenced"};

@@ -1,0 +1,174 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * parsers.h: the response parsers of all drivers. They do no I/O, and are exported so that unit
+ * tests and fuzzers can call them.
+ */
+#ifndef CHAOS_SYSTEMS_PARSERS_H
+#define CHAOS_SYSTEMS_PARSERS_H
+
+#include "lib/pattern.h"
+#include "systems/role.h"
+#include "systems/store.h"
+
+#include <hiredis/hiredis.h>
+
+/* --- roles ------------------------------------------------------------------------------------ */
+
+struct redisReply;
+void redis__role(const struct redisReply *reply, struct sample *s);
+void sentinel__master(const struct redisReply *reply, struct sample *s);
+void redis__replication_id(const struct redisReply *r, struct sample *s);
+void etcd__status(const char *body, size_t len, struct sample *s);
+/*
+ * A new leader first reports the term of its predecessor; remove such a term from @s. @term is the
+ * last term in which this member was not the leader, and is updated.
+ */
+void etcd__drop_stale_term(int64_t *term, struct sample *s);
+/* Parse the replies to CLUSTER INFO and CLUSTER NODES. The leader is the node that serves @slot. */
+void redis_cluster__view(const struct redisReply *info, const struct redisReply *nodes,
+			 unsigned int slot, struct sample *s);
+void zookeeper__srvr(const char *response, struct sample *s);
+/* @has_lock: GET /primary returned 200. */
+void patroni__status(const char *body, size_t len, bool has_lock, struct sample *s);
+/* The columns of the query. NULL: the value is SQL's NULL. */
+void postgres__row(const char *in_recovery, const char *timeline, const char *upstream,
+		   struct sample *s);
+/* Parse the response to GET /api/nodes, which is the cluster as node @self sees it. */
+void rabbitmq__nodes(const char *body, size_t len, const char *self, struct sample *s);
+/* Copy the node's name from the response to GET /api/overview. Returns false if it has none. */
+bool rabbitmq__self(const char *body, size_t len, char *buf, size_t size);
+/* The wsrep_ variables that describe the membership. */
+struct galera_status {
+	char cluster_status[24], ready[8], conf_id[24], local_index[16], state_uuid[40],
+		state_comment[40];
+	bool any;
+};
+void galera__variable(const char *name, const char *value, struct galera_status *g);
+void galera__status(const struct galera_status *g, struct sample *s);
+/*
+ * @jsz and @raftz are response bodies; @raftz is NULL for older servers. @self is the server's
+ * name.
+ */
+void nats__meta(const char *jsz, const char *raftz, const char *self, struct sample *s);
+bool nats__self(const char *body, size_t len, char *buf, size_t size);
+void vault__leader(const char *body, size_t len, long health, struct sample *s);
+void consul__self(const char *body, size_t len, struct sample *s);
+/*
+ * Parse the response to GET /v1/status/leader, the fallback if ACLs deny agent/self. @ip is the
+ * node's address.
+ */
+void consul__leader(const char *body, size_t len, const char *ip, struct sample *s);
+/* The contents of a Lease. lease__evaluate() decides whether it has expired. */
+struct lease_view {
+	char holder[128], renew[40];
+	int64_t transitions, duration_ns; /* -1 if the field is absent */
+};
+bool lease__parse(const char *body, size_t len, struct lease_view *v, struct sample *s);
+struct lease_watch {
+	char renew[40];
+	int64_t seen_ns; /* when we last saw a renewal, by our own clock */
+};
+void lease__evaluate(const struct lease_view *v, struct lease_watch *w, const char *identity,
+		     int64_t now_ns, struct sample *s);
+
+/* Write a request of Kafka's protocol into @buf (KAFKA_REQUEST_MAX bytes); return its length. */
+#define KAFKA_REQUEST_MAX 128
+size_t kafka__versions_request(uint8_t *buf, int32_t id);
+size_t kafka__quorum_request(uint8_t *buf, int32_t id);
+/*
+ * Parse the ApiVersions response @p, without its length prefix. @ret_has_quorum says whether the
+ * server supports DescribeQuorum version 0. Returns 0 or -EPROTO.
+ */
+int kafka__versions(const uint8_t *p, size_t len, int32_t id, bool *ret_has_quorum);
+/*
+ * Parse a DescribeQuorum response. @identity is the id of this node, or -1 if only the leader
+ * responds successfully, as on a controller listener.
+ */
+void kafka__quorum(const uint8_t *p, size_t len, int32_t id, int64_t identity, struct sample *s);
+
+/* Callback for libmnl: compares one address of a netlink dump with a struct vrrp_address. */
+struct vrrp_address {
+	uint8_t family, addr[16];
+	bool held;
+};
+struct nlmsghdr;
+int vrrp__on_address(const struct nlmsghdr *h, void *data);
+
+/*
+ * Turn @response into one C string for pattern matching, in place, without NULs and carriage
+ * returns. The buffer must have @len + 1 bytes. Returns the new length.
+ */
+size_t custom__clean(char *response, size_t len);
+/* The first group of the match, or the whole match, as a number. -1: none, or too large. */
+int64_t custom__epoch(const struct pattern *pattern, const char *response);
+
+/* --- workloads -------------------------------------------------------------------------------- */
+
+enum outcome redis__error_outcome(const char *text, size_t len);
+enum outcome etcd__error_outcome(long status, const char *message);
+/* Outcome of an error with this severity and SQLSTATE. NULL: the error is not from the server. */
+enum outcome postgres__outcome(const char *severity, const char *state);
+enum outcome mysql__outcome(unsigned int error); /* @error: the server's error number */
+enum outcome zookeeper__outcome(int rc);	 /* @rc: return code of a completion */
+/* Parse a page of a scan, [cursor, [member ...]]. @ret_cursor: the next. 0, -EPROTO, -EMSGSIZE. */
+int redis__page(const redisReply *r, char *ret_cursor, size_t size, struct values *ret);
+/* Set @a to the error in a response whose HTTP status is not 200. */
+void etcd__error(long status, const char *body, size_t len, struct response *a);
+/*
+ * etcd__key_after() computes the successor of the key @last by appending a zero byte. Both are in
+ * base64.
+ */
+#define ETCD_KEY_SIZE 512
+int etcd__key_after(const char *last, char ret_key64[ETCD_KEY_SIZE]); /* 0 or -EPROTO */
+/* Parse one page of a range. @ret_last is its last key (base64), "" if it has none. */
+int etcd__page(const json_t *o, size_t prefix_len, struct values *ret, bool *ret_more,
+	       char *ret_last, size_t last_size);
+/* The outcome of an unsuccessful Consul response, from its HTTP status and body. */
+enum outcome consul__outcome(long status, const char *text, size_t len);
+struct consul_entry {
+	bool exists;
+	int64_t value;
+	uint64_t index; /* ModifyIndex; 0: the key does not exist */
+};
+/*
+ * Parse the only entry of a response, which must have the key @key. These functions return 0 or
+ * -EPROTO, consul__keys() also -EMSGSIZE.
+ */
+int consul__entry(const json_t *list, const char *key, struct consul_entry *ret);
+int consul__keys(const json_t *list, const char *prefix, struct values *ret);
+int consul__session(const json_t *o, char *ret, size_t size);
+/* The LockIndex in the response to a transaction that has locked @key. */
+int consul__lock_index(const json_t *o, const char *key, int64_t *ret);
+/*
+ * Parse the address in a MOVED or ASK error; an empty @ret_ip means the same host. Returns false
+ * for any other error.
+ */
+#define REDIS_IP_SIZE 64
+bool redis__redirection(const char *text, size_t len, char ret_ip[REDIS_IP_SIZE],
+			uint16_t *ret_port, bool *ret_ask);
+/*
+ * The outcome of a produced message. @error and @status are from librdkafka's delivery report;
+ * @sent counts the requests that carried the message.
+ */
+enum outcome kafka__outcome(int error, int status, unsigned int sent);
+/* The topic of workload @name, of at most 249 characters that Kafka allows. */
+#define KAFKA_TOPIC_SIZE 250
+void kafka__topic(const char *name, char *buf, size_t size);
+/* Replicas for a new topic, in a cluster of @brokers brokers. */
+#define KAFKA_REPLICAS_MAX 3
+int kafka__replicas(int brokers);
+#define NATS_STREAM_SIZE 160
+enum outcome nats__outcome(int code); /* @code: the error in the response to a publish */
+void nats__stream_name(enum object object, const char *name, char buf[NATS_STREAM_SIZE]);
+json_t *nats__json(const char *body, size_t len); /* the object in a response, or NULL */
+/* The error code in a response, with its text in @a. 0: none, @a is unchanged. -1: unknown. */
+int nats__error(const json_t *o, enum outcome outcome, struct response *a);
+/* Parse the response to a publish: 0 with outcome OK, or the error's code, or -1. */
+int nats__acknowledged(const char *body, size_t len, const char *stream, struct response *a);
+/* Parse the message in a response: 0 or -EPROTO. */
+int nats__message(const json_t *o, int64_t *ret_value, uint64_t *ret_sequence);
+/* Parse one page of a stream's subjects: it has @ret_n of @ret_total. 0, -EPROTO, -EMSGSIZE. */
+int nats__page(json_t *o, const char *stream, struct values *ret, int64_t *ret_n,
+	       int64_t *ret_total);
+
+#endif

@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "systems/transport/http.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/file.h"
+#include "lib/memory.h"
+#include "systems/transport/sock.h"
+#include "systems/system.h"
+
+#include <fcntl.h>
+#include <string.h>
+
+enum { CA_MAX = 4 << 20 }; /* a file with all public CAs has about 200 KiB */
+
+static size_t on_body(const char *data, size_t one, size_t n, void *arg)
+{
+	struct http *h = arg;
+	size_t want = n < h->max - h->len ? n : h->max - h->len;
+
+	if (h->len + want + 1 > h->cap) {
+		h->cap = h->cap * 2 > h->len + want + 1 ? h->cap * 2 : h->len + want + 1;
+		h->body = xreallocarray(h->body, h->cap, 1);
+	}
+	memcpy(h->body + h->len, data, want);
+	h->len += want;
+	h->body[h->len] = '\0';
+	if (want == n)
+		return n * one;
+	h->truncated = true;
+	return 0; /* This aborts the transfer. */
+}
+
+/*
+ * Record that part of the request was sent. If a reused connection turns out to be dead, libcurl
+ * resends the request, and its own statistics cover only the second attempt.
+ */
+static int on_debug(CURL *easy, curl_infotype type, char *data, size_t size, void *arg)
+{
+	struct http *h = arg;
+
+	(void)easy, (void)data, (void)size;
+	if (type == CURLINFO_HEADER_OUT || type == CURLINFO_DATA_OUT)
+		h->sent = true;
+	return 0;
+}
+
+/* libcurl calls this before each attempt to send the request. */
+static int on_request(void *arg, char *ip, char *local_ip, int port, int local_port)
+{
+	const struct http *h = arg;
+
+	(void)ip, (void)local_ip, (void)port, (void)local_port;
+	return h->once && h->sent ? CURL_PREREQFUNC_ABORT : CURL_PREREQFUNC_OK;
+}
+
+void http__init(struct http *h, size_t max)
+{
+	*h = (struct http){.easy = curl_easy_init(), .max = max, .cap = 4096};
+	h->body = xcalloc(1, h->cap);
+	/* No "Expect: 100-continue": libcurl would wait for a response before it sends the body. */
+	h->headers = curl_slist_append(NULL, "Expect:");
+	h->headers = curl_slist_append(h->headers, "Content-Type: application/json");
+}
+
+void http__reset(struct http *h)
+{
+	curl_easy_cleanup(h->easy);
+	curl_slist_free_all(h->headers);
+	curl_slist_free_all(h->own_headers);
+	free(h->login);
+	free(h->ca.data);
+	free(h->body);
+	*h = (struct http){0};
+}
+
+int http__authorize(struct http *h, const char *user, const char *password, const char *header,
+		    const char *ca_file, struct error *err)
+{
+	int r;
+
+	if (user)
+		h->login = xasprintf("%s:%s", user, password ? password : "");
+	if (header)
+		h->own_headers = curl_slist_append(NULL, header);
+	if (!ca_file)
+		return 0;
+	r = file__read_at(AT_FDCWD, ca_file, CA_MAX, false, (char **)&h->ca.data, &h->ca.len);
+	return r ? err__set(err, r, "%s: %s", ca_file, strerror(-r)) : 0;
+}
+
+/* Apply the options of http__authorize(). */
+static void authorize(struct http *h)
+{
+	if (h->login)
+		curl_easy_setopt(h->easy, CURLOPT_USERPWD, h->login);
+	if (h->own_headers)
+		curl_easy_setopt(h->easy, CURLOPT_HTTPHEADER, h->own_headers);
+	if (h->ca.data)
+		curl_easy_setopt(h->easy, CURLOPT_CAINFO_BLOB, &h->ca);
+}
+
+int http__errno(CURL *easy, CURLcode code)
+{
+	long os = 0, asked = 0;
+
+	switch (code) {
+	case CURLE_OK:
+		return 0;
+	case CURLE_OPERATION_TIMEDOUT:
+		return -ETIMEDOUT;
+	case CURLE_COULDNT_CONNECT:
+		curl_easy_getinfo(easy, CURLINFO_OS_ERRNO, &os);
+		return os > 0 ? -(int)os : -ECONNREFUSED;
+	case CURLE_GOT_NOTHING:
+	case CURLE_SEND_ERROR:
+	case CURLE_RECV_ERROR:
+	case CURLE_PARTIAL_FILE:
+	case CURLE_ABORTED_BY_CALLBACK: /* on_request() */
+		return -ECONNRESET;
+	case CURLE_UNSUPPORTED_PROTOCOL:
+		/*
+		 * This also covers a response without a status line, which libcurl treats as
+		 * HTTP/0.9.
+		 */
+		curl_easy_getinfo(easy, CURLINFO_REQUEST_SIZE, &asked);
+		return asked > 0 ? -EPROTO : -EINVAL;
+	case CURLE_URL_MALFORMAT:
+	case CURLE_COULDNT_RESOLVE_HOST:
+		return -EINVAL;
+	case CURLE_PEER_FAILED_VERIFICATION:
+	case CURLE_SSL_CACERT_BADFILE:
+		return -EKEYREJECTED;
+	case CURLE_FAILED_INIT:
+		return -ELIBACC;
+	default:
+		return -EPROTO;
+	}
+}
+
+int http__request(struct http *h, const char *url, const char *json, int64_t deadline_ns)
+{
+	struct http_request rq = {.url = url, .body = json, .headers = json ? h->headers : NULL};
+
+	return http__send(h, &rq, deadline_ns);
+}
+
+void http__prepare(CURL *easy, const char *method)
+{
+	curl_easy_setopt(easy, CURLOPT_PROTOCOLS_STR, "http,https");
+	curl_easy_setopt(easy, CURLOPT_PROXY, ""); /* ignore proxies in the environment */
+	curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
+	curl_easy_setopt(easy, CURLOPT_HTTP_VERSION, CURL_HTTP_VERSION_1_1);
+	curl_easy_setopt(easy, CURLOPT_MAXCONNECTS, 1L);
+	if (method && !strcmp(method, "HEAD"))
+		curl_easy_setopt(easy, CURLOPT_NOBODY, 1L);
+	else if (method)
+		curl_easy_setopt(easy, CURLOPT_CUSTOMREQUEST, method);
+}
+
+int http__send(struct http *h, const struct http_request *rq, int64_t deadline_ns)
+{
+	int64_t left = deadline_ns - clock__now();
+	CURL *c = h->easy;
+	CURLcode code;
+
+	h->len = 0;
+	h->body[0] = '\0';
+	h->status = 0;
+	h->sent = h->truncated = false;
+	if (left < NS_PER_MS)
+		return -ETIMEDOUT;
+	curl_easy_reset(c); /* This keeps the connection cache. */
+	curl_easy_setopt(c, CURLOPT_URL, rq->url);
+	curl_easy_setopt(c, CURLOPT_TIMEOUT_MS, (long)(left / NS_PER_MS));
+	curl_easy_setopt(c, CURLOPT_WRITEFUNCTION, on_body);
+	curl_easy_setopt(c, CURLOPT_WRITEDATA, h);
+	curl_easy_setopt(c, CURLOPT_DEBUGFUNCTION, on_debug);
+	curl_easy_setopt(c, CURLOPT_DEBUGDATA, h);
+	curl_easy_setopt(c, CURLOPT_VERBOSE, 1L); /* on_debug() needs it */
+	curl_easy_setopt(c, CURLOPT_PREREQFUNCTION, on_request);
+	curl_easy_setopt(c, CURLOPT_PREREQDATA, h);
+	if (h->any_certificate) {
+		curl_easy_setopt(c, CURLOPT_SSL_VERIFYPEER, 0L);
+		curl_easy_setopt(c, CURLOPT_SSL_VERIFYHOST, 0L);
+	}
+	authorize(h);
+	if (rq->headers)
+		curl_easy_setopt(c, CURLOPT_HTTPHEADER, rq->headers);
+	if (rq->body)
+		curl_easy_setopt(c, CURLOPT_POSTFIELDS, rq->body);
+	http__prepare(c, rq->method);
+	code = curl_easy_perform(c);
+	curl_easy_getinfo(c, CURLINFO_RESPONSE_CODE, &h->status);
+	/* The reconnect failed, but the request had been sent on the first connection. */
+	if (h->once && h->sent && code == CURLE_COULDNT_CONNECT)
+		return -ECONNRESET;
+	return code == CURLE_WRITE_ERROR && h->truncated ? 0 : http__errno(c, code);
+}
+
+bool http__has_header(const struct http *h, const char *name)
+{
+	struct curl_header *header;
+
+	return !curl_easy_header(h->easy, name, 0, CURLH_HEADER, -1, &header);
+}
+
+void http__base(char *buf, size_t size, const char *ip, uint16_t port)
+{
+	char address[SOCK_ADDRESS_SIZE];
+
+	snprintf(buf, size, "http://%s", sock__address(ip, port, address));
+}
+
+int http__u64(const json_t *object, const char *key, uint64_t *ret)
+{
+	const json_t *v = json_object_get(object, key);
+	const char *s = json_string_value(v);
+	char *end;
+
+	if (!v || json_is_null(v) || (json_is_integer(v) && json_integer_value(v) >= 0)) {
+		*ret = (uint64_t)json_integer_value(v);
+		return 0;
+	}
+	if (!s || *s < '0' || *s > '9')
+		return -EPROTO;
+	errno = 0;
+	*ret = strtoull(s, &end, 10);
+	return *end || errno ? -EPROTO : 0;
+}
+
+/*
+ * There is no store: clients of this system only send requests, see user/observe/workload/http.c.
+ */
+static const struct store_ops requests = {.only_requests = true};
+
+const struct system system_http = {
+	.name = "http",
+	.store = &requests,
+};

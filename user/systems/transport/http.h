@@ -1,0 +1,85 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * http.h: a blocking HTTP client (libcurl) with one keep-alive connection, a deadline, and a limit
+ * on the response size.
+ */
+#ifndef CHAOS_SYSTEMS_HTTP_H
+#define CHAOS_SYSTEMS_HTTP_H
+
+#include "lib/error.h"
+
+#include <curl/curl.h>
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct http {
+	CURL *easy;
+	struct curl_slist *headers;
+	char *body; /* of the last response, NUL-terminated */
+	size_t len, cap, max;
+	long status;
+	bool sent; /* at least a part of the last request was sent, perhaps on a dead connection */
+	bool truncated; /* the response exceeded the limit, and body holds its start */
+	/*
+	 * Set by the caller. If a reused connection turns out to be dead, libcurl normally resends
+	 * the request on a new one. With this flag it does not, once any part was sent, and the
+	 * request fails with -ECONNRESET.
+	 */
+	bool once;
+	bool any_certificate; /* set by the caller: skip TLS verification */
+
+	/* These are set by http__authorize(). */
+	char *login;
+	struct curl_blob ca;		/* from malloc(); no data: none */
+	struct curl_slist *own_headers; /* extra headers of a GET */
+};
+
+/* Set the options that all our requests have. @method NULL: GET, or POST if there is a body. */
+void http__prepare(CURL *easy, const char *method);
+/* Translate the result of a transfer to the return value of http__request(). */
+int http__errno(CURL *easy, CURLcode code);
+
+/*
+ * Initialize a client that keeps at most @max bytes of a response. If libcurl cannot be loaded, all
+ * requests fail with -ELIBACC.
+ */
+void http__init(struct http *h, size_t max);
+void http__reset(struct http *h);
+
+/*
+ * For all later requests: log in as @user, send the header @header, trust the certificates in
+ * @ca_file, which is read now. Each may be NULL.
+ */
+int http__authorize(struct http *h, const char *user, const char *password, const char *header,
+		    const char *ca_file, struct error *err);
+
+/*
+ * GET @url, or POST @json to it. Returns 0 for any response, whatever its status; otherwise
+ * -ECONNREFUSED, -ETIMEDOUT, -ECONNRESET, -EPROTO or the like. @h holds the response until the next
+ * request.
+ */
+int http__request(struct http *h, const char *url, const char *json, int64_t deadline_ns);
+
+struct http_request {
+	const char *url;
+	const char *method; /* NULL: GET, or POST if there is a body */
+	const char *body;   /* NULL = none */
+	struct curl_slist *headers;
+};
+/* As http__request(), for any method. */
+int http__send(struct http *h, const struct http_request *rq, int64_t deadline_ns);
+
+/* Return whether the last response has the header @name. */
+bool http__has_header(const struct http *h, const char *name);
+
+/* "http://IP:PORT", with brackets around an IPv6 address. */
+void http__base(char *buf, size_t size, const char *ip, uint16_t port);
+
+/*
+ * Read a uint64 from gRPC's JSON gateway, which may encode it as a string. An absent member is 0.
+ * Returns 0 or -EPROTO.
+ */
+int http__u64(const json_t *object, const char *key, uint64_t *ret);
+
+#endif

@@ -1,0 +1,101 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "systems/transport/http_probe.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/file.h"
+#include "lib/memory.h"
+
+#include <string.h>
+
+#define RESPONSE_MAX (256 * 1024)
+#define TOKEN_MAX 8192 /* the token of a service account has about 1 KiB */
+
+/* Build a header from the prefix @before and the first line of @file. */
+static int read_token(const char *file, const char *before, char **ret, struct error *err)
+{
+	_cleanup_free_ char *token = NULL;
+	size_t len;
+	int r = file__read(file, TOKEN_MAX, &token, &len);
+
+	if (r)
+		return err__set(err, r, "%s: %s", file, strerror(-r));
+	token[strcspn(token, "\r\n")] = '\0';
+	if (!*token)
+		return err__set(err, -EINVAL, "%s: no token in the first line", file);
+	*ret = xasprintf("%s%s", before, token);
+	return 0;
+}
+
+int http_probe__open(void *state, struct error *err)
+{
+	struct http_probe *p = state;
+	const struct probe_config *c = p->role.config;
+	const char *before = p->role.ops->token_header;
+	_cleanup_free_ char *header = NULL;
+	char base[96];
+	int r = 0;
+
+	http__init(&p->http, RESPONSE_MAX);
+	http__base(base, sizeof(base), c->ip, c->port);
+	p->base = xstrdup(c->url ? c->url : base);
+	for (size_t n = strlen(p->base); n && p->base[n - 1] == '/'; n--)
+		p->base[n - 1] = '\0';
+	if (before && c->token)
+		header = xasprintf("%s%s", before, c->token);
+	else if (before && c->token_file)
+		r = read_token(c->token_file, before, &header, err);
+	if (r)
+		return r;
+	return http__authorize(&p->http, c->user, c->password, header, c->ca_file, err);
+}
+
+void http_probe__close(void *state)
+{
+	struct http_probe *p = state;
+
+	http__reset(&p->http);
+	free(p->base);
+}
+
+long http_probe__request(struct http_probe *p, const char *path, const char *json,
+			 int64_t deadline_ns, struct sample *s)
+{
+	_cleanup_free_ char *url = xasprintf("%s%s", p->base, path);
+	int r = http__request(&p->http, url, json, deadline_ns);
+	if (!r && p->http.truncated)
+		r = -EMSGSIZE;
+	s->recv_ns = clock__now();
+	if (!r)
+		return p->http.status;
+	sample__errno(s, r);
+	return 0;
+}
+
+bool http_probe__get(struct http_probe *p, const char *path, const char *json, int64_t deadline_ns,
+		     struct sample *s)
+{
+	long status = http_probe__request(p, path, json, deadline_ns, s);
+
+	if (status && status != 200)
+		sample__error(s, "HTTP status %ld", status);
+	return status == 200;
+}
+
+json_t *response__parse_json(const char *body, size_t len)
+{
+	return body ? json_loadb(body, len, JSON_REJECT_DUPLICATES, NULL) : NULL;
+}
+
+bool response__copy_string(const json_t *text, char *buf, size_t size)
+{
+	const char *s = json_string_value(text);
+	size_t n = s ? strlen(s) : 0;
+
+	if (!s || n >= size || n != json_string_length(text))
+		return false;
+	for (size_t i = 0; i < n; i++)
+		if ((unsigned char)s[i] < ' ' || s[i] == 0x7f)
+			return false;
+	memcpy(buf, s, n + 1);
+	return true;
+}

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "systems/transport/program.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/environment.h"
+#include "lib/inherit.h"
+#include "lib/wait.h"
+#include "systems/transport/sock.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <sys/pidfd.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+
+/* Runs in the child of a threaded process: only system calls, and glibc's execvp(), are safe. */
+static _Noreturn void child(char *const *argv, char **env, int in, int out, int err, int report,
+			    pid_t parent)
+{
+	int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC), e = ESRCH;
+
+	if (err != STDERR_FILENO)
+		setpgid(0, 0);
+	/* If the controller dies, a program that hangs must die too. */
+	prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
+	if (getppid() == parent && nowhere >= 0 && dup2(in < 0 ? nowhere : in, 0) >= 0 &&
+	    dup2(out, 1) >= 0 && dup2(err < 0 ? nowhere : err, 2) >= 0) {
+		inherit__no_signals();
+		environ = env;
+		execvp(argv[0], argv);
+		e = errno;
+	}
+	if (write(report, &e, sizeof(e)) < 0)
+		_exit(126);
+	_exit(127);
+}
+
+/* The child's errno. If it could execute the program, the pipe closes with nothing in it. */
+static int hear(int fd)
+{
+	int e = 0;
+
+	return TEMP_FAILURE_RETRY(read(fd, &e, sizeof(e))) == sizeof(e) ? -e : 0;
+}
+
+static int open_pipe(int *ret_read, int *ret_write)
+{
+	int p[2];
+
+	if (pipe2(p, O_CLOEXEC) < 0)
+		return -errno;
+	*ret_read = p[0];
+	*ret_write = p[1];
+	return 0;
+}
+
+/* @err: -1: /dev/null; STDERR_FILENO: see program__start_foreground(). */
+static int start(char *const *argv, char **env, unsigned int pipes, int err, struct program *ret)
+{
+	_cleanup_close_ int in_r = -1, in_w = -1, out_r = -1, out_w = -1, rep_r = -1, rep_w = -1;
+	struct program p = PROGRAM_NONE;
+	pid_t self = getpid();
+	int r = open_pipe(&out_r, &out_w);
+
+	r = r ? r : open_pipe(&rep_r, &rep_w);
+	if (!r && pipes & PROGRAM_STDIN)
+		r = open_pipe(&in_r, &in_w);
+	if (r)
+		return r;
+	p.pid = fork();
+	if (p.pid < 0)
+		return -errno;
+	if (!p.pid)
+		child(argv, env, in_r, out_w, pipes & PROGRAM_STDERR ? out_w : err, rep_w, self);
+	/* Parent and child both do this, because kill() may come at any moment. */
+	if (err != STDERR_FILENO)
+		setpgid(p.pid, p.pid);
+	rep_w = safe_close(rep_w);
+	p.pidfd = pidfd_open(p.pid, 0);
+	r = p.pidfd < 0 ? -errno : hear(rep_r);
+	if (r) {
+		program__kill(&p);
+		return r;
+	}
+	p.out = TAKE_FD(out_r);
+	p.in = TAKE_FD(in_w);
+	fcntl(p.out, F_SETFL, O_NONBLOCK);
+	if (p.in >= 0)
+		fcntl(p.in, F_SETFL, O_NONBLOCK);
+	*ret = p;
+	return 0;
+}
+
+int program__start(char *const *argv, unsigned int pipes, struct program *ret)
+{
+	return start(argv, environment__caller(), pipes, -1, ret);
+}
+
+int program__start_foreground(char *const *argv, char **env, struct program *ret)
+{
+	return start(argv, env, 0, STDERR_FILENO, ret);
+}
+
+int program__kill(struct program *p)
+{
+	int status = 0;
+
+	if (p->pid > 0) {
+		/* The process was not reaped yet, so its pid still belongs to it. */
+		kill(-p->pid, SIGKILL);
+		kill(p->pid, SIGKILL);
+		TEMP_FAILURE_RETRY(waitpid(p->pid, &status, 0));
+	}
+	safe_close(p->pidfd);
+	safe_close(p->in);
+	safe_close(p->out);
+	*p = PROGRAM_NONE;
+	return status;
+}
+
+/* Read all data that is there now. False at the end of the stream. */
+static bool drain(int fd, char *buf, size_t size, size_t *len, int64_t deadline_ns)
+{
+	char sink[4096];
+
+	while (clock__now() < deadline_ns) {
+		bool keep = *len + 1 < size;
+		ssize_t n =
+			read(fd, keep ? buf + *len : sink, keep ? size - 1 - *len : sizeof(sink));
+
+		if (n < 0 && errno == EINTR)
+			continue;
+		if (n <= 0)
+			return n < 0 && errno == EAGAIN;
+		if (keep)
+			*len += (size_t)n;
+	}
+	return true;
+}
+
+int program__collect(const struct program *p, int64_t deadline_ns, char *buf, size_t size,
+		     size_t *ret_len)
+{
+	struct pollfd fds[] = {{.fd = p->pidfd, .events = POLLIN},
+			       {.fd = p->out, .events = POLLIN}};
+	size_t len = 0;
+
+	for (;;) {
+		int64_t left = deadline_ns - clock__now();
+		struct timespec ts = ns_timespec(left > 0 ? left : 0);
+		int n = ppoll(fds, 2, &ts, NULL);
+
+		if (n < 0 && errno != EINTR)
+			return -errno;
+		if (n <= 0 && left <= 0)
+			return -ETIMEDOUT;
+		if (n > 0 && fds[1].revents && !drain(p->out, buf, size, &len, deadline_ns))
+			fds[1].fd = -1;
+		/* Its own children may still have the pipe: do not wait for them. */
+		if (n > 0 && fds[0].revents) {
+			if (fds[1].fd >= 0)
+				drain(p->out, buf, size, &len, deadline_ns);
+			buf[len] = '\0';
+			*ret_len = len;
+			return 0;
+		}
+	}
+}

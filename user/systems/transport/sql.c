@@ -1,0 +1,155 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "systems/transport/sql.h"
+#include "lib/cleanup.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+/* The syntax that differs between SQL dialects. */
+static const struct dialect {
+	const char *tables[2];
+	const char *create, *unless;	     /* INSERT a row, unless the key exists */
+	const char *replace;		     /* INSERT a row, or change the one that exists */
+	const char *more;		     /* the old value + 1 */
+	const char *returning;		     /* the new value */
+	const char *first_where, *first_end; /* of the first row of a queue */
+} dialects[] = {
+	[SQL_POSTGRES] =
+		{
+			.tables =
+				{"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), k bigint, v bigint, PRIMARY KEY (workload, k))",
+				 "CREATE TABLE IF NOT EXISTS chaos_queue (id bigserial PRIMARY KEY, workload varchar(200), v bigint)"},
+			.create = "INSERT INTO",
+			.unless = " ON CONFLICT DO NOTHING",
+			.replace = "ON CONFLICT (workload, k) DO UPDATE SET",
+			.more = "chaos_data.v + 1",
+			.returning = " RETURNING v",
+			.first_where = "id = (SELECT id FROM chaos_queue WHERE ",
+			.first_end = " FOR UPDATE SKIP LOCKED)",
+		},
+	[SQL_MYSQL] =
+		{
+			.tables =
+				{"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), k bigint, v bigint, PRIMARY KEY (workload, k)) ENGINE=InnoDB",
+				 "CREATE TABLE IF NOT EXISTS chaos_queue (id bigint AUTO_INCREMENT PRIMARY KEY, workload varchar(200), v bigint) ENGINE=InnoDB"},
+			.create = "INSERT IGNORE INTO",
+			.unless = "",
+			.replace = "ON DUPLICATE KEY UPDATE",
+			.more = "v + 1",
+			.returning = "",
+			.first_where = "",
+			.first_end = "",
+		},
+};
+
+/* Make @name safe for a string in SQL. Names of workloads have only letters, digits and - _ . : */
+static const char *quoted(const char *name, char buf[201])
+{
+	snprintf(buf, 201, "%s", name);
+	for (char *c = buf; (c = strpbrk(c, "'\\"));)
+		*c = '_';
+	return buf;
+}
+
+void sql__statement(enum sql_dialect dialect, const char *workload, const struct request *rq,
+		    char ret[SQL_TEXT])
+{
+	const struct dialect *d = &dialects[dialect];
+	const bool is_set = rq->action == ACTION_ADD || rq->action == ACTION_FIND;
+	const int64_t key = is_set ? rq->value : rq->key, value = rq->value;
+	char name[201];
+
+	quoted(workload, name);
+	if (rq->action == ACTION_ADD || (rq->action == ACTION_CAS && rq->expect == NOTHING))
+		snprintf(ret, SQL_TEXT,
+			 "%s chaos_data (workload, k, v) VALUES ('%s', %" PRId64 ", %" PRId64 ")%s",
+			 d->create, name, key, value, d->unless);
+	else if (rq->action == ACTION_CAS)
+		snprintf(ret, SQL_TEXT,
+			 "UPDATE chaos_data SET v = %" PRId64
+			 " WHERE workload = '%s' AND k = %" PRId64 " AND v = %" PRId64,
+			 value, name, key, rq->expect);
+	else if (rq->action == ACTION_WRITE)
+		snprintf(ret, SQL_TEXT,
+			 "INSERT INTO chaos_data (workload, k, v) VALUES ('%s', %" PRId64
+			 ", %" PRId64 ") %s v = %" PRId64,
+			 name, key, value, d->replace, value);
+	else if (rq->action == ACTION_INC)
+		snprintf(ret, SQL_TEXT,
+			 "INSERT INTO chaos_data (workload, k, v) VALUES ('%s', 0, 1) %s v = %s%s",
+			 name, d->replace, d->more, d->returning);
+	else if (rq->action == ACTION_PUSH)
+		snprintf(ret, SQL_TEXT,
+			 "INSERT INTO chaos_queue (workload, v) VALUES ('%s', %" PRId64 ")", name,
+			 value);
+	else if (rq->action == ACTION_POP)
+		snprintf(
+			ret, SQL_TEXT,
+			"DELETE FROM chaos_queue WHERE %sworkload = '%s' ORDER BY id LIMIT 1%s RETURNING v",
+			d->first_where, name, d->first_end);
+	else
+		snprintf(ret, SQL_TEXT,
+			 "SELECT v FROM chaos_data WHERE workload = '%s' AND k = %" PRId64, name,
+			 key);
+}
+
+void sql__add_row(const char *text, struct sql_result *res, struct response *a)
+{
+	int64_t v;
+
+	if (!text || !value__parse(text, strlen(text), &v))
+		return;
+	a->found = true;
+	a->value = v;
+	if (res->all && values__add(res->all, v))
+		response__errno(a, -EMSGSIZE, true);
+}
+
+void sql__execute(void *store, const struct request *rq, struct response *a)
+{
+	struct sql_store *s = store;
+	struct sql_result res = {0};
+	char sql[SQL_TEXT];
+
+	sql__statement(s->dialect, s->store.spec.name, rq, sql);
+	s->run(s, sql, &res, a);
+	if (res.no_table) {
+		/*
+		 * The statement had no effect, so create the tables and retry it. If two clients
+		 * race to create them, they exist by the time that one fails.
+		 */
+		for (size_t i = 0; i < ARRAY_SIZE(dialects->tables); i++)
+			s->run(s, dialects[s->dialect].tables[i], &res, a);
+		res = (struct sql_result){0};
+		*a = (struct response){.value = NOTHING};
+		s->run(s, sql, &res, a);
+	}
+	if (rq->action == ACTION_CAS && a->outcome == OUTCOME_OK && !res.changed)
+		response__refuse(a, "the current value is not the expected one");
+}
+
+void sql__list(void *store, struct values *ret, struct response *a)
+{
+	struct sql_store *s = store;
+	struct sql_result res = {.all = ret};
+	char sql[SQL_TEXT], name[201];
+
+	snprintf(sql, sizeof(sql), "SELECT v FROM chaos_%s WHERE workload = '%s'",
+		 s->store.spec.object == OBJECT_QUEUE ? "queue" : "data",
+		 quoted(s->store.spec.name, name));
+	s->run(s, sql, &res, a);
+	if (res.no_table)
+		a->outcome = OUTCOME_OK;
+}
+
+struct sql_login sql__probe_login(const struct probe_config *c)
+{
+	return (struct sql_login){c->ip, c->port, c->user, c->password, c->database};
+}
+
+struct sql_login sql__client_login(const struct store_spec *spec)
+{
+	const struct workload_login *l = spec->login;
+
+	return (struct sql_login){spec->ip, spec->port, l->user, l->password, l->database};
+}

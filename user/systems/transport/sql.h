@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * sql.h: how workloads use tables, for systems that speak SQL. All objects except queues are rows
+ * of `chaos_data (workload, k, v)`: each value of a set is a key, register K has key K, a counter
+ * has key 0. Queues are rows of `chaos_queue`, in the order of their ids. Each statement is its own
+ * transaction.
+ */
+#ifndef CHAOS_SYSTEMS_SQL_H
+#define CHAOS_SYSTEMS_SQL_H
+
+#include "systems/role.h"
+#include "systems/store.h"
+
+#define SQL_TEXT 512
+
+struct sql_result {
+	bool no_table;	    /* a table does not exist, so the statement certainly did nothing */
+	int64_t changed;    /* number of changed rows */
+	struct values *all; /* collects the values of all rows; NULL = not needed */
+};
+
+/* Add a row with the value @text to a->found, a->value and res->all. */
+void sql__add_row(const char *text, struct sql_result *res, struct response *a);
+
+enum sql_dialect { SQL_POSTGRES, SQL_MYSQL };
+
+/* The first member of the store of each SQL driver. */
+struct sql_store {
+	struct store store;
+	enum sql_dialect dialect;
+	/* Run one statement; connect first if necessary. */
+	void (*run)(struct sql_store *s, const char *sql, struct sql_result *ret,
+		    struct response *a);
+};
+
+/* These members of store_ops are common to all SQL drivers. */
+void sql__execute(void *store, const struct request *rq, struct response *a);
+void sql__list(void *store, struct values *ret, struct response *a);
+#define SQL_STORE_OPS                                                                           \
+	.execute = sql__execute, .list = sql__list, .checks = "set register cas counter queue", \
+	.options = "user password database"
+
+/* Where to connect, and as whom. */
+struct sql_login {
+	const char *host; /* an address */
+	uint16_t port;
+	const char *user, *password, *database; /* each may be NULL: the library's default */
+};
+
+/* The login of a probe; valid as long as @c. */
+struct sql_login sql__probe_login(const struct probe_config *c);
+/* The login of a workload client; valid as long as @spec. */
+struct sql_login sql__client_login(const struct store_spec *spec);
+
+/* Write the statement for @rq of @workload. No I/O. */
+void sql__statement(enum sql_dialect dialect, const char *workload, const struct request *rq,
+		    char ret[SQL_TEXT]);
+
+#endif
