@@ -220,7 +220,6 @@ demo: deps-demo ## install, build, and record a split brain of Redis with its Se
 # ---- care ----
 
 TIDY_SRCS   := $(foreach r,$(MODULES),$(call srcs,$(r)))
-SCRIPTS	    := $(shell grep -rlE '^\#!.*(bash|/sh)|^\# shellcheck shell' .ci chaos user/cli tests vmlinux 2>/dev/null)
 C_FILES	     = $(wildcard $(foreach d,bpf user tests,$(patsubst %,$(d)/%.[ch],* */* */*/* */*/*/*)))
 
 # A file is looked at again when its object is newer: its own text or a header has changed.
@@ -231,18 +230,11 @@ $(O)/lint/%.tidy: user/%.c $(O)/user/%.o .clang-tidy
 		{ grep -vE '^[0-9]+ warnings? (generated|treated)|^Suppressed|^Use -' || :; } > $@.tmp
 	$(Q)if grep -qE '(warning|error):' $@.tmp; then cat $@.tmp; exit 1; fi; mv $@.tmp $@
 
-lint: deps-lint ## clang-tidy, clang-format, shellcheck, mandoc
-	+$(Q)$(REMAKE) lint-c lint-format $(O)/chaos.1
-	$(call msg,LINT,shell scripts)
-	$(Q)shellcheck -x $(SCRIPTS)
-	$(call msg,LINT,chaos.1)
-	$(Q)mandoc -Tlint -Wwarning $(O)/chaos.1
+lint: deps-lint ## clang-tidy, and tests/lint: clang-format, shellcheck, mandoc, structure
+	+$(Q)$(REMAKE) all check-layers lint-c
+	$(Q)$(TEST_RUN) $(LINT_TESTS)
 
 lint-c: $(patsubst user/%.c,$(O)/lint/%.tidy,$(TIDY_SRCS))
-
-lint-format:
-	$(call msg,LINT,format of C)
-	$(Q)clang-format --dry-run -Werror $(C_FILES)
 
 # Files with parts that the program prints; see the script.
 GENERATED   := chaos/docs/faults.md chaos/k8s/crd-experiment.yaml chaos/k8s/chaosmesh/crds.yaml
@@ -277,6 +269,6 @@ uninstall: ## take all of that away again
 clean: ## remove everything built
 	rm -rf $(O)
 
-.PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-image demo lint lint-c lint-format generate format vmlinux install uninstall clean FORCE
+.PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-image demo lint lint-c generate format vmlinux install uninstall clean FORCE
 .DELETE_ON_ERROR:
 FORCE:

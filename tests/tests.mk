@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# What is tested, from the bottom up. tests/run runs it all and adds up.
+# The tests, from the bottom up. tests/run runs them and adds up the results.
 #
+#   tests/lint/*.sh              format, shellcheck, mandoc, and the structure of user/; no root
 #   tests/unit/MODULE/**/test_*.c  links only MODULE and the modules that it may call; no root
 #   tests/fuzz/fuzz_*.c          every parser of outside data on hostile input; no root
 #   tests/bpf/test_*.c           the BPF programs on crafted packets (BPF_PROG_TEST_RUN); root
@@ -18,7 +19,7 @@
 unit_tests   = $(sort $(wildcard $(patsubst %,tests/unit/$(1)/%$(2),test_* */test_* */*/test_*)))
 UNIT_SRCS   := $(call unit_tests,*,.c)
 UNIT_BINS   := $(patsubst tests/unit/%.c,$(O)/unit/%,$(UNIT_SRCS))
-UNIT_SAN    := -fsanitize=address,undefined -fno-omit-frame-pointer -fno-sanitize-recover=all
+UNIT_SAN    := $(if $(SANITIZE),,-fsanitize=address,undefined -fno-omit-frame-pointer -fno-sanitize-recover=all)
 # Without optimization, sanitized code compiles in half the time.
 UNIT_OPT     = $(patsubst -O2,-O0,$(patsubst -g,-g1,$(ALL_CFLAGS))) $(UNIT_SAN)
 UNIT_CFLAGS  = $(UNIT_OPT) -Itests -MF $@.d -MT $@
@@ -91,6 +92,7 @@ include tests/explore/explore.mk
 # What fuzzes.
 include tests/fuzz/fuzz.mk
 
+LINT_TESTS	 := $(sort $(wildcard tests/lint/test_*.sh))
 UNIT_TESTS	 := $(UNIT_BINS) $(call unit_tests,*,.sh)
 BPF_TESTS	 := $(BPF_TEST_BINS) $(wildcard tests/bpf/*.sh)
 NETNS_TESTS	 := $(sort $(wildcard tests/netns/*.sh))
@@ -103,20 +105,27 @@ QUICK_TESTS	 := $(patsubst %,tests/netns/%.sh,datapath_cut datapath_loss datapat
 include tests/vm/vm.mk
 include tests/kube/kube.mk
 
-# tests/run starts as many tests at a time as there are CPUs for.
-TEST_RUN     = O=$(abspath $(O)) CHAOS=$(abspath $(O)/chaos) tests/run -l $(O)/test-logs -j $(JOBS)
+# ALLOWED_SKIPS=FILE makes every skip a failure that FILE does not allow; see tests/run.
+TEST_RUN     = O=$(abspath $(O)) CHAOS=$(abspath $(O)/chaos) tests/run -l $(O)/test-logs -j $(JOBS) \
+	       $(if $(ALLOWED_SKIPS),-s $(ALLOWED_SKIPS))
+MAIN_TESTS   = $(LINT_TESTS) $(UNIT_TESTS) $(FUZZ_TESTS) $(BPF_TESTS) $(NETNS_TESTS) $(SAFETY_TESTS) $(EXPERIMENT_TESTS) $(VM_TESTS)
 ALL_TOOLS    = $(O)/chaos $(BPF_TEST_BINS) $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES) $(CRAFTED)
 
 test-tools: $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES)
 
-compile: all check-layers $(UNIT_BINS) $(ALL_TOOLS) bench-tools $(O)/bench/check_history ## the program, its tests and its benchmarks
+compile: all check-layers $(UNIT_BINS) $(ALL_TOOLS) bench-tools ## build the program, its tests and its benchmarks
 
-# The servers are installed while all is built.
-test: deps-unit ## install, build, and run all tests (as root)
-	+$(Q)$(MAKE) deps-test & $(REMAKE) all $(UNIT_BINS) $(FUZZ_BINS) $(ALL_TOOLS); built=$$?; wait $$! && exit $$built
+# The servers are installed while everything is built.
+test-setup: deps-unit
+	+$(Q)$(MAKE) deps-test & $(REMAKE) compile $(FUZZ_BINS); built=$$?; wait $$! && exit $$built
 	$(Q)tests/run --self-test > /dev/null || { tests/run --self-test; exit 1; }
-	$(Q)$(TEST_RUN) $(UNIT_TESTS) $(FUZZ_TESTS) $(BPF_TESTS) $(NETNS_TESTS) $(SAFETY_TESTS) $(EXPERIMENT_TESTS) \
-		$(KUBE_SMOKE) $(VM_TESTS)
+
+test: test-setup ## install, build everything, and run the tests that CI runs (as root)
+	$(Q)KERNELS="$(or $(KERNELS),7.3 5.10)" $(TEST_RUN) $(MAIN_TESTS) $(KUBE_SMOKE)
+
+test-all: test-setup deps-image ## the same with clang-tidy, ThreadSanitizer, all kernels, all cluster tests and the image
+	+$(Q)$(MAKE) lint check-long check-tsan
+	$(Q)$(TEST_RUN) $(MAIN_TESTS) $(KUBE_TESTS) tests/kube/image.sh
 
 test-quick: deps-test ## a selection: unit tests, BPF programs, the main tests in network namespaces (as root)
 	+$(Q)$(REMAKE) $(UNIT_BINS) $(ALL_TOOLS)
@@ -147,8 +156,29 @@ soak: deps-test ## a fault that comes and goes for an hour, its controller kille
 	+$(Q)$(REMAKE) $(O)/chaos
 	$(Q)tests/safety/soak.sh
 
+# The scripts that exercise threads: the control thread, ptrace stops, DNS lookups, parallel attach, and workload clients.
+TSAN_TESTS := $(patsubst %,tests/netns/%.sh,cli inject processes select_hosts lab_servers probes recorder_memcached roles_faults)
+
+check-tsan: deps-test ## the threaded parts under ThreadSanitizer
+	+$(Q)$(REMAKE) O=$(O)/tsan SANITIZE=thread CFLAGS='-O1 -g1' run-tsan
+
+run-tsan: $(O)/chaos $(NETNS_TOOLS) $(METER)
+	$(Q)O=$(abspath $(O)) tests/tools/tsan $(TSAN_TESTS)
+
+# Counters are mapped from their files, so that sandboxed, killed and _exit()ing processes are counted too.
+COVERAGE_CC = $(CLANG) -fprofile-instr-generate=$(abspath $(O))/coverage/profiles/%c%m.profraw -fcoverage-mapping \
+	      -mllvm -runtime-counter-relocation -Qunused-arguments
+
+coverage: deps-test ## line and function coverage of user/ by module (as root; TESTS=... to select)
+	+$(Q)$(REMAKE) O=$(O)/coverage CC='$(COVERAGE_CC)' UNIT_SAN= CFLAGS=-O0 run-coverage
+
+run-coverage: all $(UNIT_BINS) $(ALL_TOOLS)
+	$(Q)O=$(abspath $(O)) tests/tools/coverage -j $(JOBS) \
+		$(or $(TESTS),$(UNIT_TESTS) $(BPF_TESTS) $(NETNS_TESTS) $(SAFETY_TESTS) $(EXPERIMENT_TESTS))
+
 check-experiments: deps-test ## the shipped experiments have their documented outcomes
 	+$(Q)$(REMAKE) $(O)/chaos $(STORE) $(STRATEGIES)
 	$(Q)$(TEST_RUN) $(EXPERIMENT_TESTS)
 
-.PHONY: compile test-tools test test-quick unit check check-long check-bpf check-netns check-safety soak check-experiments
+.PHONY: compile test-tools test-setup test test-all check-tsan run-tsan coverage run-coverage \
+	test-quick unit check check-long check-bpf check-netns check-safety soak check-experiments

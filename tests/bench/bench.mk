@@ -47,7 +47,7 @@ bench-recorder: $(O)/chaos $(O)/bench/pace ## what recording costs at 100,000 pa
 bench-agents: deps-test $(O)/chaos ## what a run on 20 nodes with 500 pods costs the agents and the API server (as root, NODES=20 EACH=25)
 	$(Q)O=$(abspath $(O)) tests/bench/agents.sh
 
-bench-tools: $(BENCH_TOOLS) $(O)/bench/pace $(O)/chaos $(METER)
+bench-tools: $(BENCH_TOOLS) $(O)/bench/check_history $(O)/bench/pace $(O)/chaos $(METER)
 
 bench: deps-bench ## what chaos costs, beside nftables, iptables and netem (as root, ten minutes)
 	+$(Q)$(REMAKE) bench-tools

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 # cpus: 1
-# timed
 #
 # memcached is cut off: each request goes to the origin, or three fetches a second from behind a second cache.
 . "$(dirname "$0")/lib.sh"

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 # cpus: 0.4
-# timed
 #
 # etcd's registers, transactions, versions and leased keys are linearizable, its leader isolated or not (Jepsen).
 . "$(dirname "$0")/lib.sh"

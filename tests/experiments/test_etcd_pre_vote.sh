@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 # cpus: 0.4
-# timed
 #
 # etcd 3.4 with --pre-vote, the leader isolated from 10 to 22 s: as without it, but no election at the heal.
 . "$(dirname "$0")/lib.sh"

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 360
 # cpus: 1
-# timed
 #
 # Galera 26.4 in MariaDB 10.11. Two to one, from 8 to 23 s: the minority leaves Primary after 5 to 15 s. Two nodes with
 # pc.ignore_sb=true: two Primary components, for good.

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
 # cpus: 1
-# timed
 #
 # Plain etcd, Redis, PostgreSQL and nginx, to which nothing is done: the verdict is pass, and no finding speaks of harm.
 # RUNS=100 makes more runs than one of each, SIDE=2 fewer at a time.

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 # cpus: 1
-# timed
 #
 # A service asks a slow issuer for each token of a key that it does not know, or once for all of them.
 . "$(dirname "$0")/lib.sh"

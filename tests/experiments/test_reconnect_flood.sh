@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # cpus: 2
-# timed
 #
 # The shipped reconnect flood with three retry policies: what the kernel counted of the service must tell them apart. Measured
 # before, of 600 such clients and a cut of 10 s (as tests/unit/judge/analysis/test_herd_calibration.c):

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
 # cpus: 0.4
-# timed
 #
 # As test_redis_sentinel.sh, with min-replicas-to-write 1 and min-replicas-max-lag 10, isolated from 10 to 30 s. Replicas
 # report each second; the master counts the lag in whole seconds of a cached clock and looks at it each second. So it

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
 # cpus: 0.4
-# timed
 #
 # Redis 7 and Sentinel, the master isolated from 10 to 25 s: acknowledged writes are lost (Jepsen: 56 %; measured before:
 # 32-40 %), a dual master from some 2.5 s after the cut until some 10 s after the heal.

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # cpus: 2
-# timed
 #
 # Retries through haproxy, with and without a budget (Bronson et al., HotOS'21): without one the load
 # settles at twice what is offered and nobody is served, after a cut of 10 s; with 10 % it recovers.

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 # cpus: 1
-# timed
 #
 # Events whose answers are lost are delivered again; with a key for each they take effect once.
 . "$(dirname "$0")/lib.sh"

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
-# timed
 #
 # The search finds a known bug of the test store, makes the fault small, and the file repeats it. In the store without bugs the
 # same trials find nothing.

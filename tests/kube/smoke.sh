@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 1800
 # cpus: 1
-# timed
 #
-# smoke.sh: of suite.sh what is in every `make test`: the cluster comes up, the agents are deployed, a partition cuts.
+# smoke.sh: the part of suite.sh that `make test` runs: the cluster comes up, the agents are deployed, a partition
+# takes effect, and the tests that chaos/docs/security.md cites pass.
 here=$(cd "$(dirname "$0")" && pwd)
-exec "$here/suite.sh" "$here/test_partition.sh"
+exec "$here/suite.sh" "$here"/test_{partition,rbac,reach,tenant}.sh

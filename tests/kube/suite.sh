@@ -115,6 +115,7 @@ for s in "${scripts[@]}"; do
 			[ -z "${BASH_REMATCH[1]}" ] || tap_bad=$((tap_bad + 1))
 			echo "${BASH_REMATCH[1]}ok $tap_n - ${name#test_}: ${BASH_REMATCH[2]}"
 			;;
+		"1..0 # SKIP"*) skip "${name#test_}" "${line#*SKIP }" ;;
 		1..*) ;;
 		"# "*) echo "$line" ;;
 		*) diag "$line" ;;

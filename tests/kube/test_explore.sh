@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
-# timed
 #
 # test_explore.sh: `chaos explore --kubeconfig`: a search whose trials are pods, in an image that has the servers and nothing else:
 # no shell, no libraries.

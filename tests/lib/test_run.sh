@@ -149,25 +149,51 @@ check "the failures stand at the end, with what to run again" \
 	"  $dir/a;    not ok 1 - x;    # expected: 1;    repeat: tests/run $dir/a" \
 	"$(sed -n '/^Failed:/,$p' <<<"$out" | grep -A 3 "^  $dir/a" | paste -sd ';')"
 
-# One that fails the first time only.
-printf '#!/bin/bash\n# timed\necho 1..1; mkdir "%s/been" 2>/dev/null && echo "not ok 1 - late" || echo "ok 1 - x"\n' "$dir" >"$dir/f1"
-sed '/^# timed/d; s/been/been2/' "$dir/f1" >"$dir/f2"
-printf '#!/bin/bash\n# timed\necho 1..1; echo "not ok 1 - x"\n' >"$dir/f3"
-chmod +x "$dir"/f[123]
-out=$("$run" -l "$dir/logs" "$dir/f1" "$dir/b" 2>&1; echo "status $?")
-check "what depends on time is run once more" "2 passed, 0 failed;status 0" "$(tail -n 2 <<<"$out" | paste -sd ';')"
-printf '#!/bin/bash\n# timed\n# background\necho 1..1; mkdir "%s/been3" 2>/dev/null && echo "not ok 1 - late" || { sleep 0.3; echo "ok 1 - x"; }\n' \
-	"$dir" >"$dir/f4"
-chmod +x "$dir/f4"
-check "one in the background too" "1 passed, 0 failed" "$("$run" -l "$dir/logs" -j 1 "$dir/f4" 2>&1 | tail -n 1)"
-check "its first run is shown, and named" "1 1" \
-	"$(grep -c '| not ok 1 - late' <<<"$out") $(sed -n '/^Run again:/,$p' <<<"$out" | grep -cx "  $dir/f1")"
-out=$("$run" -l "$dir/logs" "$dir/f2" "$dir/b" 2>&1; echo "status $?")
-check "what does not is not" "1 passed, 1 failed;status 1" "$(tail -n 2 <<<"$out" | paste -sd ';')"
-check "beside others it has one attempt more" "1 passed, 1 failed 2" \
-	"$("$run" -l "$dir/logs" -j 1 "$dir/f3" "$dir/b" 2>&1 | awk '/will run again/ { n++ } { last = $0 } END { print last, n }')"
-out=$("$run" -l "$dir/logs" "$dir/f3" "$dir/b" 2>&1; echo "status $?")
-check "what fails twice has failed, once" "1 passed, 1 failed;status 1" "$(tail -n 2 <<<"$out" | paste -sd ';')"
+# flaky NAME FAILURES HEADER: a script that fails its first FAILURES attempts, and counts them in NAME.attempts.
+flaky()
+{
+	cat >"$dir/$1" <<-END
+	#!/bin/bash
+	$3
+	echo >>"\$0.attempts"
+	echo 1..1
+	[ "\$(wc -l <"\$0.attempts")" -gt $2 ] && echo "ok 1 - x" || echo "not ok 1 - late"
+	END
+	chmod +x "$dir/$1"
+}
+
+# retried NAME EXPECTED FAILURES HEADER [OPTION...]: the last two lines, the exit status and the number of attempts.
+retried()
+{
+	rm -f "$dir/f.attempts"
+	flaky f "$3" "$4"
+	out=$("$run" -l "$dir/logs" "${@:5}" "$dir/f" "$dir/b" 2>&1; echo "status $?")
+	check "$1" "$2" "$(tail -n 3 <<<"$out" | paste -sd ';');$(wc -l <"$dir/f.attempts")"
+}
+retried "without a reason there is no retry" "0 flaky;1 passed, 1 failed;status 1;1" 1 ""
+retried "nor with an empty reason" "0 flaky;1 passed, 1 failed;status 1;1" 1 "# retry:"
+retried "a test that passes at once is not flaky" "0 flaky;2 passed, 0 failed;status 0;1" 0 "# retry: why"
+retried "there is one retry" "0 flaky;1 passed, 1 failed;status 1;2" 2 "# retry: why"
+retried "and only one in parallel too" "0 flaky;1 passed, 1 failed;status 1;2" 2 "# retry: why" -j 2
+retried "a background test is retried" "1 flaky;2 passed, 0 failed;status 0;2" 1 $'# retry: why\n# background' -j 1
+retried "a test that needs its retry is flaky" "1 flaky;2 passed, 0 failed;status 0;2" 1 "# retry: why"
+check "it is listed with its reason and with what failed" "  $dir/f: why;    not ok 1 - late" \
+	"$(grep -A 2 '^Flaky' <<<"$out" | tail -n 2 | paste -sd ';')"
+
+# skips NAME EXPECTED TAP ALLOWED
+skips()
+{
+	printf '#!/bin/bash\nprintf "%s"\n' "$3" >"$dir/s"
+	chmod +x "$dir/s"
+	printf '# A comment and an empty line allow nothing.\n\n%s\n' "$4" >"$dir/allowed"
+	out=$("$run" -l "$dir/logs" -s "$dir/allowed" "$dir/s" "$dir/b" 2>&1; echo "status $?")
+	check "$1" "$2" "$(tail -n 2 <<<"$out" | paste -sd ';')"
+}
+skips "an allowed skip" "1 passed, 0 failed, 1 skipped;status 0" '1..1\nok 1 - a # SKIP no fq\n' '/s: .*no fq'
+skips "another reason fails" "1 passed, 1 failed, 1 skipped;status 1" '1..1\nok 1 - a # SKIP no jq\n' '/s: .*no fq'
+skips "another program fails" "1 passed, 1 failed, 1 skipped;status 1" '1..1\nok 1 - a # SKIP no fq\n' '/t: .*no fq'
+skips "a skipped script fails" "1 passed, 1 failed, 1 skipped;status 1" '1..0 # SKIP no jq\n' ''
+skips "a skip of cmocka fails" "1 passed, 1 failed, 1 skipped;status 1" '1..1\nnot ok 1 # SKIP test_a\n' ''
 
 echo "1..$n"
 exit $bad

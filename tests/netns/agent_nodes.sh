@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
-# timed
 #
 # agent_nodes.sh: agents of two nodes. Whatever happens to one of them, the status says it, and the network is as before in
 # the end: an agent that hangs, a run's process that is killed, an agent that is killed, a node that is back too late.

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
-# timed
 #
 # agent_scale.sh: 30 pods on six nodes, and an agent on each, with one API server: all pods are cut off from the agreed start
 # on, for as long as asked for; the number of requests to the API server has a limit.

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
-# timed
 #
 # agent_stays.sh: faults stay on while an agent is replaced: killed, or ended with the pods of its DaemonSet. They end by
 # themselves if no agent comes back, and at once when the agents are uninstalled.

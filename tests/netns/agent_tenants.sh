@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
-# timed
 #
 # agent_tenants.sh: eight runs of four namespaces in one agent, with the memory that chaos/k8s/daemonset.yaml gives it. One
 # namespace is hostile: it asks for five times what it may, each object as expensive as its quota allows. The runs of the

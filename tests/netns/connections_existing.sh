@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
-# timed
 #
 # Faults on the connections that exist when they begin, idle ones included, and on no others.
 # shellcheck source=../lib/tap.sh disable=SC2016

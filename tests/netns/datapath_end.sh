@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # alone
-# timed
 #
 # datapath_end.sh: however the owner of the faults ends, the network is free again.
 # shellcheck source=tests/netns/tools/dp.sh

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# timed
 #
 # datapath_many.sh: a fault at a hundred targets: the programs are loaded once, and when its owner is killed, all targets
 # are open at once, even if the filters are still there.

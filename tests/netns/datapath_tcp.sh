@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # cpus: 1
-# timed
 #
 # datapath_tcp.sh: TCP behind a cut behaves as behind an unplugged cable: SYNs and data are sent
 # again at the same times, within 10 %, as with the receiver's interface down. Dropped at the
@@ -96,12 +95,6 @@ for mode in tcx clsact; do
 	for where in receiver sender; do
 		name=$mode-at-the-$where
 		cut $mode $where
-		for _ in 1 2; do
-			! { alike $name data && alike $name syn; } >/dev/null || break
-			diag "$name: once more"
-			cable
-			cut $mode $where
-		done
 		for what in data syn; do
 			if words=$(alike $name $what); then pass "$name: $what"; else fail "$name: $what"; fi
 			diag "$words"

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
-# timed
 #
 # delay_links.sh: 250 links, each delayed by 20 ms, carry 100 Mbit/s in sum. No packet is lost or early, and half of them are
 # less than a millisecond late. `make bench` compares this with other tools.

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
-# timed
 #
 # The fault dns: real clients and a real server.
 # shellcheck source=../lib/tap.sh

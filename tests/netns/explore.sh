@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
-# timed
 #
 # The search finds that a server without a disk forgets what it has acknowledged, and goes on where it was stopped.
 . "$(dirname "$0")/../lib/tap.sh"

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
-# timed
 #
 # The sweep of links on a Compose project that runs: the services of chaos/explore/shop.yaml, each in a container.
 . "$(dirname "$0")/../lib/tap.sh"

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # cpus: 1
-# timed
 #
 # The sweep of links on five small services: the call without a timeout and the one that is repeated are found and
 # named, and nothing is said of the others.

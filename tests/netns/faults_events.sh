@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# timed
 #
 # Faults begin after events: another leader, so many writes, the end of another fault. A leader that was killed claims nothing.
 . "$(dirname "$0")/../lib/tap.sh"

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
-# timed
 # cpus: 1
 #
 # A fault hits the packets that its user means, and no others: between namespaces, and inside one.

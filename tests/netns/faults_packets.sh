@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
-# timed
 #
 # A fault begins behind the Nth packet of a kind: it is there before the next one, however soon that comes.
 # shellcheck source=../lib/tap.sh

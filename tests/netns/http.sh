@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 200
-# timed
 #
 # Faults on some HTTP requests: nginx and curl.
 # shellcheck source=../lib/tap.sh

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
-# timed
 #
 # inject.sh: `chaos inject` as people type it. A fault that meets no packet fails, and says why and what to choose instead.
 # shellcheck source=../safety/lib.sh

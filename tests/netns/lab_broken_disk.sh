@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# timed
 #
 # `disk: errors`: fsync() fails in the fault, for static programs too; who ends for that reason is started again. An etcd server, which is
 # written in Go, stops and loses nothing.

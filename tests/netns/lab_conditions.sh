@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
-# timed
 # shellcheck disable=SC2016 # $2 and the like are for awk
 #
 # The wall clock and the disk of a lab's node: others do not see the fault, it ends, and what cannot be reached is said.

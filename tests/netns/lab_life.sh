@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 # cpus: 1
-# timed
 #
 # A lab's network, its processes, its logs, its end.
 # shellcheck disable=SC2016 # ${ip} is for labctl

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 # cpus: 1
-# timed
 #
 # HTTP clients of an experiment against a real server that stalls: what was offered and when, whatever the answers;
 # what latencies say of the stall; policies, budget and thinking by what was recorded.

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# timed
 #
 # Faults that depend on what connections carry.
 # shellcheck source=../lib/tap.sh

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
-# timed
 #
 # A table of delays between groups, and in a group among itself.
 # shellcheck source=../lib/tap.sh

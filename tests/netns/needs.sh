@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
-# timed
 # cpus: 1
 #
 # needs.sh: what people want to do to a network, each with its command and its effect on real servers: nginx, Redis and

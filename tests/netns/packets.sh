@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# timed
 #
 # packets.sh: packets of unusual size, shape and origin meet their faults as all others do.
 # shellcheck source=tests/netns/tools/dp.sh

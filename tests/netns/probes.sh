@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
-# timed
 #
 # Plain probes, before, during and after a fault: by HTTP, by a command, by a query to a real Prometheus. A guard ends a run by
 # one that has failed.

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
-# timed
 #
 # Processes are paused, killed and started again, and go on when chaos is killed.
 . "$(dirname "$0")/../lib/tap.sh"

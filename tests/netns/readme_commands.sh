@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
-# timed
 #
 # readme_commands.sh: every command in a code block of README.md is run by a test. This script runs the experiment of
 # README.md and the commands that need nothing else. The table says which test runs each of the others.

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
-# timed
 #
 # Workloads on Consul: a server that answers as its documentation says (tests/tools/documented_consul.py) is killed and
 # comes back, has no leader, loses its leadership or the connection in the middle of a write, and forgets.

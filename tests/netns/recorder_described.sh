@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# timed
 #
 # The experiment of chaos/docs/experiments.md whose systems are described in the file: by a program, by TCP, by commands.
 . "$(dirname "$0")/../lib/tap.sh"

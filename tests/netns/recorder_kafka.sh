@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
-# timed
 #
 # A workload on librdkafka's mock of a Kafka cluster, which refuses, is late and goes away as it is told. It keeps
 # nothing when it is killed, so that acknowledged writes survive is not tested here. It makes no topics either: that is

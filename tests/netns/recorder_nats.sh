@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # cpus: 1
-# timed
 #
 # Workloads on a real JetStream: one server that is killed and comes back, then three, of which the stream's leader is.
 . "$(dirname "$0")/../lib/tap.sh"

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 # cpus: 1
-# timed
 #
 # Probes and a workload on real Redis servers and a real Sentinel.
 . "$(dirname "$0")/../lib/tap.sh"

@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
-# timed
 #
 # A fault for whoever leads when it begins, not when the run does.
 . "$(dirname "$0")/../lib/tap.sh"

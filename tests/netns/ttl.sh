@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
-# timed
 #
 # The fault ttl: real packets, by `chaos inject` and from a file.
 # shellcheck source=../lib/tap.sh

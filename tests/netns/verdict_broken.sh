@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
-# timed
 #
 # Little servers that are broken on purpose, in runs whose files expect nothing: the verdict is that of an expert all
 # the same. Each run is one line of the table below.

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 # alone
-# timed
 #
 # test_caps.sh: chaos as a user who is not root and has just the capabilities that it says it needs: what works, what is
 # refused without one of them, what every thread and process still has while faults are on; and what such a user cannot

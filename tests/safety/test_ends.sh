@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # alone
-# timed
 #
 # test_ends.sh: ends of a run that nobody planned: stopped past its deadline, a full disk, a server that dies, a
 # namespace that vanishes, the terminal gone.

@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 # alone
-# timed
 #
 # test_refusals.sh: what is refused, in words that help, with nothing touched; and the way in that stays open.
 . "$(dirname "$0")/lib.sh"

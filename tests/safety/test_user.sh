@@ -1,7 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
-# timed
 #
 # test_user.sh: the program has file capabilities, as on a host that many people share. An ordinary user tries to become
 # root through it, or to harm others.

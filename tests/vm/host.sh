@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 # cpus: 1
-# timed
 #
 # host.sh: what matrix.sh does on other kernels, on the one that runs here.
 KERNELS=host exec "$(dirname "$0")/matrix.sh"

@@ -2,14 +2,11 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 3600
 # background
-# timed
 #
 # matrix.sh: the BPF programs and every fault on each kernel of the matrix: those of Debian's releases and
 # backports under qemu, several at a time. host.sh does it on this one.
 #
-# An emulated kernel has a clock of its own, which does not care what else the machine does: see run. A program that failed
-# is run once more, with the real clock, two CPUs and no other kernel beside it, and has to fail again; both runs are
-# shown.
+# An emulated kernel has a virtual clock, so its results do not depend on the load of the host: see run.
 #
 #   KERNELS="6.1 7.3" tests/vm/matrix.sh
 . "$(dirname "$0")/../lib/tap.sh"
@@ -25,17 +22,14 @@ work=$(mktemp -d)
 trap 'kill $(jobs -p) 2>/dev/null; wait; rm -rf "$work"' EXIT
 trap 'exit 1' INT TERM HUP
 
-# start KERNEL [PROGRAM...]: in the background: suite.sh with these programs, or with all. Its output is in
-# $work/KERNEL, its own words in $work/KERNEL.err.
+# start KERNEL: runs suite.sh in the background, with stdout in $work/KERNEL and stderr in $work/KERNEL.err.
 start()
 {
 	local kernel=$1 env=()
 
-	shift
 	if [ "$kernel" = host ]; then
 		# check-bpf has run the crafted packets here.
-		[ $# -gt 0 ] || set -- "$here/inside.sh" "$here/faults.sh"
-		SHARED_HOST=1 "$here/suite.sh" "$@" >"$work/$kernel" 2>"$work/$kernel.err" &
+		SHARED_HOST=1 "$here/suite.sh" "$here/inside.sh" "$here/faults.sh" >"$work/$kernel" 2>"$work/$kernel.err" &
 	else
 		# Beside others once, on a kernel with tcx, fq and fq_codel: it takes two minutes. The clock is set on the
 		# oldest kernel and the newest.
@@ -43,7 +37,7 @@ start()
 		6.12) env=(env WITH_COEXIST=1) ;;
 		5.10 | 7.3) env=(env WITH_CLOCK=1) ;;
 		esac
-		"$here/run" -t $limit -l "$O/vm/$kernel.log" "$kernel" "${env[@]}" tests/vm/suite.sh "$@" \
+		"$here/run" -t $limit -l "$O/vm/$kernel.log" "$kernel" "${env[@]}" tests/vm/suite.sh \
 			>"$work/$kernel" 2>"$work/$kernel.err" &
 	fi
 	kernel_of[$!]=$kernel
@@ -94,16 +88,10 @@ report()
 	[ $bad -eq 0 ] || diag "$(tail -n 60 "$work/lines")"
 }
 
-# complains STATUS: what is in $work/lines is no success.
-complains()
-{
-	[ "$1" -ne 0 ] || ! grep -q '^1\.\.[0-9]' "$work/lines" || grep '^not ok' "$work/lines" | grep -qv '# SKIP'
-}
-
-# group KERNEL STATUS: what one kernel's suite has said. The first time, a program that failed is put into `again`.
+# group KERNEL STATUS: reports the results of the suite on one kernel.
 group()
 {
-	local kernel=$1 program='' path took='' line complaints words
+	local kernel=$1 program='' took='' line complaints words
 
 	if [ "$2" -eq 3 ]; then
 		skip "$kernel" "$(tail -n 1 "$work/$kernel.err")"
@@ -114,16 +102,10 @@ group()
 		"== status "*)
 			read -ra words <<<"$line"
 			took+="$program ${words[3]} s, "
-			if complains "${words[2]}" && [ -z "${second[$kernel]-}" ]; then
-				again[$kernel]+="$path "
-				diag "first try, $kernel: $program: exit status ${words[2]}" \
-					"$(grep -A 12 '^not ok' "$work/lines" || tail -n 12 "$work/lines")"
-			else
-				report "${words[2]}"
-			fi
+			report "${words[2]}"
 			;;
 		"== kernel" | "== end") ;;
-		"== "*) path=${line#== } program=${line##*/} && : >"$work/lines" ;;
+		"== "*) program=${line##*/} && : >"$work/lines" ;;
 		*) echo "$line" >>"$work/lines" ;;
 		esac
 	done <"$work/$kernel"
@@ -132,17 +114,11 @@ group()
 	# The host's are not ours alone.
 	[ "$kernel" = host ] || is "$kernel: the kernel complains of nothing" "" "$complaints"
 	if [ "$2" -ne 0 ] || ! grep -q '^== end' "$work/$kernel"; then
-		if [ -z "${second[$kernel]-}" ]; then
-			# Some have not run: all once more.
-			again[$kernel]=' '
-			diag "first try, $kernel: exit status $2: $(cat "$work/$kernel.err")"
-		else
-			fail "$kernel: to the end" "exit status $2: $(cat "$work/$kernel.err")"
-		fi
+		fail "$kernel: the suite runs to its end" "exit status $2: $(cat "$work/$kernel.err")"
 	fi
 }
 
-declare -A kernel_of=() again=() second=()
+declare -A kernel_of=()
 # one_ends: waits for one kernel's suite.
 one_ends()
 {
@@ -160,12 +136,6 @@ for kernel in $KERNELS; do
 	start "$kernel"
 done
 while [ ${#kernel_of[@]} -gt 0 ]; do
-	one_ends
-done
-for kernel in "${!again[@]}"; do
-	second[$kernel]=yes
-	# shellcheck disable=SC2086 # without programs all are run
-	VM_CLOCK=real start "$kernel" ${again[$kernel]}
 	one_ends
 done
 finish

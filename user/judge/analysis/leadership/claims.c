@@ -67,7 +67,7 @@ static bool got_no_answer(const struct history_role *s)
 static bool clients_agree(const struct history *h, size_t resource, int node, struct window w)
 {
 	const struct system *system = system__find(h->resources[resource].system);
-	bool tried = system && system->role.asks_server;
+	bool tried = system && system->role.queries_server;
 
 	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
 	     i < h->n_ops; i++) {
