@@ -32,12 +32,12 @@ static int search(next_fn next, enum bug bug, uint64_t seed, int limit, bool sho
 {
 	static char names[SERVERS][4];
 	struct trial_server nodes[SERVERS];
-	const struct servers servers = {.v = nodes,
-					.n = (size_t)servers_for(bug),
-					.n_members = (size_t)servers_for(bug),
-					.n_classes = 1,
-					.resource = (char *)"store"};
-	static struct tried tried[TRIALS];
+	const struct trial_servers servers = {.v = nodes,
+					      .n = (size_t)servers_for(bug),
+					      .n_members = (size_t)servers_for(bug),
+					      .n_classes = 1,
+					      .resource = (char *)"store"};
+	static struct trial_entry tried[TRIALS];
 	struct strategy s = {
 		.servers = &servers, .actions = (1u << TRIAL_DISK) - 1, .seed = seed, .v = tried};
 
@@ -46,19 +46,19 @@ static int search(next_fn next, enum bug bug, uint64_t seed, int limit, bool sho
 		nodes[i] = (struct trial_server){.name = names[i], .member = true};
 	}
 	for (s.n = 0; s.n < (size_t)limit;) {
-		struct tried *t = &tried[s.n];
+		struct trial_entry *t = &tried[s.n];
 		_cleanup_(cleanup_text) struct text words = {0};
 
 		if (!next(&s, &t->trial))
 			break;
-		virtual__trial(&t->trial, bug, servers_for(bug), seed * 1000 + s.n, &t->seen);
+		virtual__trial(&t->trial, bug, servers_for(bug), seed * 1000 + s.n, &t->result);
 		s.n++;
 		if (show) {
 			trial__describe(&t->trial, &servers, &words);
-			printf("  %zu %s %s: %s\n", s.n, seen_words[t->seen.verdict], t->seen.broke,
-			       words.v);
+			printf("  %zu %s %s: %s\n", s.n, trial_verdict_names[t->result.verdict],
+			       t->result.reason, words.v);
 		}
-		if (t->seen.verdict == SEEN_BREAKS)
+		if (t->result.verdict == RESULT_FAIL)
 			return (int)s.n;
 	}
 	return limit + 1;

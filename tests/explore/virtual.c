@@ -61,7 +61,7 @@ struct node {
 /* One fault: whom it hits is decided when it begins. */
 struct active {
 	int64_t begin, end; /* 0: not yet */
-	bool who[SERVERS], peer[SERVERS];
+	bool target[SERVERS], peer[SERVERS];
 	int64_t changes; /* of leader, when it began */
 };
 
@@ -82,7 +82,7 @@ static struct world {
 	int64_t changes, elected, last_change;
 	int led[4096]; /* by term: the node + 1 */
 	bool stale, unknown, lost, overlap, same_term;
-	uint64_t behaviour;
+	uint64_t fingerprint;
 } w;
 
 int64_t host__now(void)
@@ -100,12 +100,12 @@ static bool below(int64_t share, int64_t of)
 static bool is_between(const struct trial_fault *f, const struct active *a, int from, int to)
 {
 	const int minority = (w.n - 1) / 2;
-	bool out = a->who[from] && (f->peer == WHO_NOBODY || a->peer[to]);
-	bool in = a->who[to] && (f->peer == WHO_NOBODY || a->peer[from]);
+	bool out = a->target[from] && (f->peer == VICTIM_NONE || a->peer[to]);
+	bool in = a->target[to] && (f->peer == VICTIM_NONE || a->peer[from]);
 
-	if (f->action == TRIAL_CUT && f->who == WHO_MEMBERS)
+	if (f->action == TRIAL_PARTITION && f->target == VICTIM_MEMBERS)
 		return (from < minority) != (to < minority);
-	return (out && f->way != WAY_IN) || (in && f->way != WAY_OUT);
+	return (out && f->direction != TRIAL_DIR_IN) || (in && f->direction != TRIAL_DIR_OUT);
 }
 
 void host__post(int to, const struct message *m, size_t size)
@@ -120,7 +120,7 @@ void host__post(int to, const struct message *m, size_t size)
 
 		if (!a->begin || w.now >= a->end || !is_between(f, a, me->self, to))
 			continue;
-		if (f->action == TRIAL_CUT || (f->action == TRIAL_LOSS && below(30, 100)))
+		if (f->action == TRIAL_PARTITION || (f->action == TRIAL_LOSS && below(30, 100)))
 			return;
 		if (f->action == TRIAL_DELAY)
 			at += 500 * MS;
@@ -244,18 +244,20 @@ static void use_clients(struct node *n)
 
 /* ---- faults ---- */
 
-static void choose(enum who who, bool *ret)
+static void choose(enum victim target, bool *ret)
 {
 	int n = 0, left = w.n;
 
 	for (int i = 0; i < w.n; i++) {
 		bool leads = w.nodes[i].server.role == LEADER;
 
-		ret[i] = who == WHO_MEMBERS || (who == WHO_LEADER ? leads : !leads);
+		ret[i] = target == VICTIM_MEMBERS || (target == VICTIM_LEADER ? leads : !leads);
 		n += ret[i];
 	}
-	if (who == WHO_FOLLOWER || who == WHO_MINORITY || who == WHO_MAJORITY)
-		left = who == WHO_FOLLOWER ? 1 : who == WHO_MINORITY ? (w.n - 1) / 2 : w.n / 2 + 1;
+	if (target == VICTIM_FOLLOWER || target == VICTIM_MINORITY || target == VICTIM_MAJORITY)
+		left = target == VICTIM_FOLLOWER   ? 1
+		       : target == VICTIM_MINORITY ? (w.n - 1) / 2
+						   : w.n / 2 + 1;
 	for (int i = 0; i < w.n; i++) {
 		if (!ret[i])
 			continue;
@@ -284,7 +286,7 @@ static void change(const struct trial_fault *f, const struct active *a, int by)
 	for (int i = 0; i < w.n; i++) {
 		struct node *n = &w.nodes[i];
 
-		if (!a->who[i])
+		if (!a->target[i])
 			continue;
 		if (f->action == TRIAL_PAUSE)
 			n->paused += by;
@@ -303,13 +305,13 @@ static int64_t begin_of(size_t i)
 	const struct trial_fault *f = &w.trial->v[i];
 	const struct active *before = i ? &w.faults[i - 1] : NULL;
 
-	if (f->moment == MOMENT_START || !i)
+	if (f->trigger == TRIGGER_START || !i)
 		return f->wait_ns;
 	if (!before->begin)
 		return INT64_MAX;
-	if (f->moment == MOMENT_LEADER)
+	if (f->trigger == TRIGGER_LEADER)
 		return w.changes > before->changes ? w.last_change + f->wait_ns : INT64_MAX;
-	return (f->moment == MOMENT_ENDS ? before->end : before->begin) + f->wait_ns;
+	return (f->trigger == TRIGGER_FAULT_END ? before->end : before->begin) + f->wait_ns;
 }
 
 /* True: all faults are over. */
@@ -322,7 +324,7 @@ static bool use_faults(void)
 		struct active *a = &w.faults[i];
 
 		if (!a->begin && w.now >= begin_of(i)) {
-			choose(f->who, a->who);
+			choose(f->target, a->target);
 			choose(f->peer, a->peer);
 			a->begin = w.now;
 			a->end = w.now + f->for_ns;
@@ -355,7 +357,7 @@ static void probe(void)
 		*led = i + 1;
 		if (!w.place[i])
 			w.place[i] = ++w.n_places;
-		w.behaviour = hash__more(w.behaviour, &w.place[i], sizeof(int));
+		w.fingerprint = hash__more(w.fingerprint, &w.place[i], sizeof(int));
 		if (w.leader >= 0 && w.leader != i) {
 			w.changes++;
 			w.last_change = w.now;
@@ -443,7 +445,7 @@ static void prepare(const struct trial *t, enum bug bug, int servers, uint64_t s
 	w.n = servers;
 	w.trial = t;
 	w.leader = -1;
-	w.behaviour = HASH_START;
+	w.fingerprint = HASH_START;
 	w.rng = rng__fork(seed, 1);
 	srand((unsigned int)rng__next(&w.rng));
 	w.bug = bug;
@@ -468,7 +470,7 @@ static void prepare(const struct trial *t, enum bug bug, int servers, uint64_t s
 }
 
 void virtual__trial(const struct trial *t, enum bug bug, int servers, uint64_t seed,
-		    struct seen *ret)
+		    struct trial_result *ret)
 {
 	int64_t limit = trial__duration(t, 10 * NS_PER_S), over = 0;
 
@@ -478,7 +480,7 @@ void virtual__trial(const struct trial *t, enum bug bug, int servers, uint64_t s
 			over = w.now;
 		step();
 	}
-	*ret = (struct seen){.verdict = SEEN_UNKNOWN};
+	*ret = (struct trial_result){.verdict = RESULT_UNKNOWN};
 	for (int64_t end = w.now + WAIT_MAX; !leader() && w.now < end;)
 		step();
 	if (!over || !leader())
@@ -491,10 +493,10 @@ void virtual__trial(const struct trial *t, enum bug bug, int servers, uint64_t s
 	for (int i = 0; i < w.n; i++)
 		if (w.nodes[i].gap > ret->gap_ns)
 			ret->gap_ns = w.nodes[i].gap;
-	w.behaviour = hash__more(w.behaviour, &ret->level, sizeof(ret->level));
-	w.behaviour = hash__more(w.behaviour, &w.unknown, sizeof(w.unknown));
-	ret->behaviour = w.behaviour;
-	ret->verdict = w.lost || w.stale || w.same_term ? SEEN_BREAKS : SEEN_HOLDS;
-	snprintf(ret->broke, sizeof(ret->broke), "%s%s%s", w.lost ? "lost " : "",
+	w.fingerprint = hash__more(w.fingerprint, &ret->level, sizeof(ret->level));
+	w.fingerprint = hash__more(w.fingerprint, &w.unknown, sizeof(w.unknown));
+	ret->fingerprint = w.fingerprint;
+	ret->verdict = w.lost || w.stale || w.same_term ? RESULT_FAIL : RESULT_PASS;
+	snprintf(ret->reason, sizeof(ret->reason), "%s%s%s", w.lost ? "lost " : "",
 		 w.stale ? "stale " : "", w.same_term ? "same term" : "");
 }

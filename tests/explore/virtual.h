@@ -12,6 +12,6 @@
 
 /* @bug: BUGS for none. Equal arguments give equal results. */
 void virtual__trial(const struct trial *t, enum bug bug, int servers, uint64_t seed,
-		    struct seen *ret);
+		    struct trial_result *ret);
 
 #endif

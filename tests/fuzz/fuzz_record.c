@@ -71,7 +71,7 @@ static json_t *encoded(const uint8_t *data, size_t n)
 	return s;
 }
 
-static void unpack_parcel(json_t *parcel)
+static void unpack_parcel(json_t *archive)
 {
 	struct pool_result res = {0};
 	struct error err = {0};
@@ -79,11 +79,11 @@ static void unpack_parcel(json_t *parcel)
 	int r;
 
 	snprintf(run, sizeof(run), "%s/run", dir);
-	r = parcel__unpack(parcel, run, &res, &err);
+	r = archive__unpack(archive, run, &res, &err);
 	MUST(r == 0 || err.msg[0]);
 	MUST(entries() <= 1);
 	json_decref(res.summary);
-	json_decref(parcel);
+	json_decref(archive);
 	remove_all();
 }
 

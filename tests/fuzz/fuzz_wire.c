@@ -18,7 +18,7 @@ static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
 {
 	(void)arg;
 	(void)now_ns;
-	MUST(m->is_first || memcmp(m->what.mac, m->was, sizeof(m->what.mac)) != 0);
+	MUST(m->is_first || memcmp(m->frame.mac, m->previous_mac, sizeof(m->frame.mac)) != 0);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -82,7 +82,7 @@ is "without the right to read logs there is no search" 2 "$status"
 like "and it says so" '^chaos: no pod can run trials: its result cannot be read: HTTP 403' "$out"
 explore quota '"POST:/jobs=status:403"'
 is "nor without Jobs" 2 "$status"
-like "with the reason" '^chaos: no Job can be made in namespace shop: HTTP 403' "$out"
+like "with the reason" '^chaos: cannot create a Job in namespace shop: HTTP 403' "$out"
 
 like "what runs already is none of a cluster" "expected servers that a pod can start" \
 	"$("$CHAOS" explore --links --kubeconfig "$tmp/config" --image store:1 --out "$tmp/links" "$tmp/running.yaml" 2>&1)"

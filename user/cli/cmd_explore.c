@@ -114,10 +114,10 @@ static unsigned int read_actions(struct argp_state *state, const char *arg)
 		_cleanup_free_ char *word = xstrndup(s, strcspn(s, ","));
 		size_t i = 0;
 
-		while (word && i < TRIAL_ACTIONS && strcmp(word, trial_action_words[i]) != 0)
+		while (word && i < TRIAL_ACTIONS && strcmp(word, trial_action_names[i]) != 0)
 			i++;
 		if (i == TRIAL_ACTIONS) {
-			const char *near = nearest__word(word, trial_action_words, TRIAL_ACTIONS);
+			const char *near = nearest__word(word, trial_action_names, TRIAL_ACTIONS);
 
 			argp_error(state, "--faults: no `%s`; %s%s%s", word ?: "",
 				   near ? "did you mean `" : "expected some of " ACTIONS_HELP,

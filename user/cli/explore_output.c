@@ -47,12 +47,12 @@ static void draw_status(const struct search_progress *p)
 	fflush(stdout);
 }
 
-static void print_trial(size_t id, const struct seen *s, const char *faults)
+static void print_trial(size_t id, const struct trial_result *s, const char *faults)
 {
-	static const char *const codes[] = {[SEEN_BREAKS] = "\033[1;31m",
-					    [SEEN_HOLDS] = "\033[32m",
-					    [SEEN_UNKNOWN] = "\033[33m",
-					    [SEEN_DISTURBED] = "\033[2m"};
+	static const char *const codes[] = {[RESULT_FAIL] = "\033[1;31m",
+					    [RESULT_PASS] = "\033[32m",
+					    [RESULT_UNKNOWN] = "\033[33m",
+					    [RESULT_INVALID] = "\033[2m"};
 	const bool colour = cli__colour();
 
 	if (cli_quiet)
@@ -61,10 +61,10 @@ static void print_trial(size_t id, const struct seen *s, const char *faults)
 	printf("%4zu  ", id);
 	if (colour)
 		cli__print_frame(codes[s->verdict], strlen(codes[s->verdict]));
-	printf("%-9s", seen_words[s->verdict]);
+	printf("%-9s", trial_verdict_names[s->verdict]);
 	if (colour)
 		cli__print_frame("\033[0m", 4);
-	printf("  %s%s%s\n", faults, *s->broke ? ": " : "", s->broke);
+	printf("  %s%s%s\n", faults, *s->reason ? ": " : "", s->reason);
 	fflush(stdout);
 }
 
@@ -83,7 +83,7 @@ static void print_overloaded(void)
 
 static void print_finding(const struct search_result *r, const char *dir)
 {
-	printf("\nFound: %s\n", r->failure.broke);
+	printf("\nFound: %s\n", r->failure.reason);
 	printf("  breaks in %zu of %zu runs: %s (%s/trials/%zu)\n", r->failing.n, r->failing.runs,
 	       r->failing.faults, dir, r->failing.id);
 	if (r->passing.faults)
@@ -130,9 +130,9 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 		return cli__error(
 			EXIT_USAGE,
 			"%s without any fault, so there is nothing to search for: %s; see %s/trials/0",
-			result.failure.verdict == SEEN_BREAKS ? "this experiment fails"
+			result.failure.verdict == RESULT_FAIL ? "this experiment fails"
 							      : "this experiment is inconclusive",
-			result.failure.broke, o->out);
+			result.failure.reason, o->out);
 	if (result.outcome == SEARCH_FOUND) {
 		print_finding(&result, o->out);
 		return EXIT_EXPECTATION;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* explore_services.c: makes an experiment without faults for services that run already. */
+/* explore_services.c: builds a fault-free experiment for services that are already running. */
 #include "cli/explore.h"
 #include "cli/inject.h"
 
@@ -13,7 +13,7 @@
 #define PROJECT_LABEL "com.docker.compose.project="
 enum { NAME_MAX_LENGTH = 40 };
 
-/* Name an endpoint after the last part of @text, with a number if another one has this name. */
+/* Name an endpoint after the last component of @text; append a number if that name is taken. */
 static void name_for(const json_t *endpoints, const char *text, char ret[NAME_MAX_LENGTH + 8])
 {
 	const char *from = text, *slash;
@@ -22,12 +22,12 @@ static void name_for(const json_t *endpoints, const char *text, char ret[NAME_MA
 
 	while (isalpha((unsigned char)*from))
 		from++;
-	/* fd00::1 has no kind before its colon: use the whole text. */
+	/* An address such as fd00::1 has no selector type before its colon, so use all of it. */
 	from = *from == ':' ? from + 1 : text;
 	slash = strrchr(from, '/');
 	for (from = slash && slash[1] ? slash + 1 : from;
 	     *from && *from != '#' && n < NAME_MAX_LENGTH; from++)
-		/* A name begins with a letter or a digit. */
+		/* A name must start with a letter or a digit. */
 		if (n || isalnum((unsigned char)*from))
 			base[n++] = isalnum((unsigned char)*from) ? *from : '-';
 	base[n] = '\0';
@@ -44,7 +44,7 @@ static const char *label(const struct discover_container *c, const char *key)
 	return NULL;
 }
 
-/* A selector for the container, or for its Compose service. NULL: @c has no name. */
+/* Return a selector for the container, or for its Compose service. NULL if @c has no name. */
 static json_t *service_of(const struct discover_container *c, const char **ret_name)
 {
 	const char *service = label(c, SERVICE_LABEL), *project = label(c, PROJECT_LABEL);
@@ -133,7 +133,7 @@ static int add_selector(json_t *endpoints, const struct snapshot *s, const char 
 int explore_services__experiment(const struct explore_services *x, uint64_t seed,
 				 struct experiment **ret, struct error *err)
 {
-	/* The report also uses the name EXPLORE_USER for the place of the users. */
+	/* The report also relies on the name EXPLORE_USER for the users' endpoint. */
 	json_auto_t *endpoints = json_object(), *doc = NULL;
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
 	const struct inject_side from = {.text = x->from};

@@ -29,7 +29,7 @@ struct search_ui {
 	void (*resumed)(const char *dir, size_t n_trials);
 	/* Called at least once a second while the search waits for a trial. */
 	void (*progress)(const struct search_progress *p);
-	void (*trial_done)(size_t id, const struct seen *result, const char *faults);
+	void (*trial_done)(size_t id, const struct trial_result *result, const char *faults);
 	/* Availability is poor even without faults, so only safety violations count from now on. */
 	void (*overloaded)(void);
 };
@@ -59,7 +59,7 @@ struct search_result {
 	enum { SEARCH_NOTHING, SEARCH_FOUND, SEARCH_CONTROL_FAILED } outcome;
 	size_t n_trials; /* completed trials with faults */
 	/* The failing trial's result, or that of the control run if it did not pass. */
-	struct seen failure;
+	struct trial_result failure;
 	struct search_example failing;
 	struct search_example passing; /* the same faults with a shorter duration */
 	bool shrink_incomplete;	       /* the time budget ran out during shrinking */

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* probe.c: the process of a probe: when it asks, and what it records. Questions: systems/. */
+/*
+ * probe.c: the schedule of a probe, and the events that it records. The protocols are in systems/.
+ */
 #include "observe/probe.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -13,11 +15,13 @@
 
 #define EVERY_MIN_NS NS_PER_MS
 #define EVERY_MAX_NS (3600 * NS_PER_S)
-/* How long a probe may take to stop on a busy machine, beside its timeout. */
+/* How long a probe may take to stop on an overloaded host, in addition to its timeout. */
 #define STOP_NS (5 * NS_PER_S)
 
-/* The probe's process writes this, its caller reads it. An epoch is written before its claim. */
-struct shared_state {
+/*
+ * The probe's process writes this, and its parent reads it. An epoch is written before its claim.
+ */
+struct probe_shared {
 	_Atomic int role, verdict;
 	_Atomic bool claim;
 	_Atomic int64_t epoch;
@@ -29,37 +33,37 @@ struct shared_state {
 struct probe {
 	struct recorder *recorder;
 	const struct role_ops *ops;
-	struct probe_config config; /* its texts are valid in the probe's own process only */
-	int64_t limit_ns;	    /* timeout of one exchange */
+	struct probe_config config; /* its strings are valid only in the probe's process */
+	int64_t timeout_ns;	    /* of one request */
 	char *resource, *node;
 
 	struct worker worker;
-	struct worker wire; /* vrrp: watches who sends advertisements; else there is none */
-	struct shared_state *state;
+	struct worker vrrp; /* the VRRP monitor; started only for the system vrrp */
+	struct probe_shared *state;
 
-	bool plain;	    /* the question is not about the role (probe_config.exchange) */
-	int64_t stopped_ns; /* 0: nobody has told it to stop */
+	bool is_health;	    /* a health probe, not a role probe */
+	int64_t stopped_ns; /* when it was signalled to stop; 0: not yet */
 
-	/* of the probe's own process */
+	/* Used only in the probe's process. */
 	struct role_probe *role;
-	unsigned int good, bad; /* answers in a row */
+	unsigned int successes, failures; /* consecutive */
 	enum probe_role last_role;
 	int64_t last_recv_ns; /* 0 = no sample yet */
 };
 
-/* --- what is recorded ------------------------------------------------------------------------- */
+/* ---- events ---- */
 
 static json_t *event_head(const struct probe *p)
 {
 	json_t *o = json_object();
 
-	fields__string(o, p->plain ? "probe" : "resource", p->resource);
+	fields__string(o, p->is_health ? "probe" : "resource", p->resource);
 	if (*p->node)
 		fields__string(o, "node", p->node);
 	return o;
 }
 
-static void record_answer(const struct probe *p, const struct sample *s)
+static void record_health(const struct probe *p, const struct sample *s)
 {
 	int64_t t0 = recorder__t0(p->recorder);
 	json_t *o = event_head(p);
@@ -107,7 +111,7 @@ static void record_change(const struct probe *p, const struct sample *s)
 	recorder__event(p->recorder, "role_change", s->recv_ns, o);
 }
 
-/* A time without any question. An exchange that hangs is a sample, not a gap. */
+/* A gap is a time without any request. A request that hangs is a sample, not a gap. */
 static bool is_gap(const struct probe *p, const struct sample *s)
 {
 	return p->last_recv_ns &&
@@ -126,11 +130,11 @@ static void record_gap(const struct probe *p, const struct sample *s)
 
 static void record(struct probe *p, const struct sample *s, int64_t held_up_ns)
 {
-	struct shared_state *st = p->state;
-	bool gap = !p->plain && is_gap(p, s);
+	struct probe_shared *st = p->state;
+	bool gap = !p->is_health && is_gap(p, s);
 
-	if (p->plain && p->recorder) {
-		record_answer(p, s);
+	if (p->is_health && p->recorder) {
+		record_health(p, s);
 	} else if (p->recorder) {
 		if (gap)
 			record_gap(p, s);
@@ -148,20 +152,20 @@ static void record(struct probe *p, const struct sample *s, int64_t held_up_ns)
 	st->gaps += gap;
 	if (held_up_ns > st->held_up_ns)
 		st->held_up_ns = held_up_ns;
-	st->claim = p->plain ? s->role == PROBE_ERROR : s->claim;
+	st->claim = p->is_health ? s->role == PROBE_ERROR : s->claim;
 	st->role = s->role;
 	st->samples++;
 }
 
-/* --- its process ------------------------------------------------------------------------------ */
+/* ---- the probe's process ---- */
 
 /*
  * Give the probe the lowest real-time priority, which is above all ordinary programs. Otherwise a
- * probe on a busy machine would wait for a CPU, and the record would have a gap. A probe
- * mostly sleeps, and the programs and threads that it starts do not inherit the priority. Without
- * CAP_SYS_NICE, the probe runs like any other program.
+ * probe on an overloaded host would wait for a CPU, and the record would have a gap. A probe mostly
+ * sleeps, and the processes and threads that it starts do not inherit the priority. Without
+ * CAP_SYS_NICE, the probe keeps its normal priority.
  */
-static void go_first(void)
+static void set_realtime_priority(void)
 {
 	const struct sched_param lowest = {.sched_priority = sched_get_priority_min(SCHED_RR)};
 
@@ -172,8 +176,8 @@ static int probe_open(void *arg, struct error *err)
 {
 	struct probe *p = arg;
 
-	if (!p->plain)
-		go_first();
+	if (!p->is_health)
+		set_realtime_priority();
 	return role__open(p->ops, &p->config, &p->role, err);
 }
 
@@ -187,28 +191,31 @@ static void probe_run(void *arg)
 		due = c->from_ns;
 	while (due < c->until_ns && !halt__until(&p->worker.halt, due)) {
 		struct sample s = {.send_ns = clock__now(), .epoch = -1};
-		const int64_t held_up_ns = s.send_ns - due; /* asking may set send_ns anew */
+		const int64_t held_up_ns = s.send_ns - due; /* the request may update send_ns */
 
-		p->ops->query(p->role, s.send_ns + p->limit_ns, &s);
+		p->ops->query(p->role, s.send_ns + p->timeout_ns, &s);
 		if (!s.recv_ns)
 			s.recv_ns = clock__now();
 		record(p, &s, held_up_ns);
-		p->good = s.role == PROBE_ERROR ? 0 : p->good + 1;
-		p->bad = s.role == PROBE_ERROR ? p->bad + 1 : 0;
-		if (c->failures && p->bad >= c->failures)
+		p->successes = s.role == PROBE_ERROR ? 0 : p->successes + 1;
+		p->failures = s.role == PROBE_ERROR ? p->failures + 1 : 0;
+		if (c->failures && p->failures >= c->failures)
 			p->state->verdict = -1;
-		if (c->successes && p->good >= c->successes)
+		if (c->successes && p->successes >= c->successes)
 			p->state->verdict = 1;
 		if (p->state->verdict > 0 || (c->once && p->state->verdict))
 			break;
-		/* If recording took long, the next question is late, and counts as such. */
+		/*
+		 * If recording was slow, the next request is late, and that counts as scheduling
+		 * delay.
+		 */
 		due = cadence__next(due, c->every_ns, s.recv_ns);
 	}
-	/* A program that it has started ends with all its children. */
+	/* This terminates a command that the probe has started, with all its children. */
 	role__close(p->role);
 }
 
-/* --- its life --------------------------------------------------------------------------------- */
+/* ---- lifecycle, in the parent ---- */
 
 static void destroy(struct probe *p)
 {
@@ -224,7 +231,7 @@ static void prepare(struct probe *p, const struct probe_config *cfg)
 	p->state->epoch = -1;
 	p->resource = xstrdup(cfg->resource ?: "");
 	p->node = xstrdup(cfg->node ?: "");
-	p->limit_ns = cfg->timeout_ns ?: probe__timeout_ns(cfg->every_ns);
+	p->timeout_ns = cfg->timeout_ns ?: probe__timeout_ns(cfg->every_ns);
 	p->config = *cfg;
 	p->config.ip = cfg->ip ?: "127.0.0.1";
 	p->config.master_name = cfg->master_name ?: "mymaster";
@@ -233,19 +240,19 @@ static void prepare(struct probe *p, const struct probe_config *cfg)
 	p->config.until_ns = cfg->until_ns ?: INT64_MAX;
 }
 
-/* Watching the wire is optional: if it fails, the probe runs without it. */
-static void watch_wire(struct probe *p, int netns_fd)
+/* The VRRP monitor is optional: if it fails to start, the probe runs without it. */
+static void start_vrrp_monitor(struct probe *p, int netns_fd)
 {
-	struct error why = {0};
+	struct error err = {0};
 	json_t *o;
 
 	if (!p->ops->is_seen_on_wire || !p->recorder ||
-	    !vrrp_monitor__start(p->resource, p->node, netns_fd, p->recorder, &p->wire, &why))
+	    !vrrp_monitor__start(p->resource, p->node, netns_fd, p->recorder, &p->vrrp, &err))
 		return;
-	err__prefix(&why, "VRRP and ARP are not watched on %s", p->node);
+	err__prefix(&err, "VRRP and ARP are not monitored on %s", p->node);
 	o = json_object();
 	fields__string(o, "level", "warning");
-	fields__redacted(o, "text", why.msg);
+	fields__redacted(o, "text", err.msg);
 	recorder__event(p->recorder, "note", clock__now(), o);
 }
 
@@ -262,18 +269,19 @@ int probe__start(const struct probe_config *cfg, struct recorder *r, struct prob
 		return err__set(err, -EINVAL, "no such system to probe: `%s`",
 				cfg->system ? cfg->system : "");
 	if (cfg->every_ns < EVERY_MIN_NS || cfg->every_ns > EVERY_MAX_NS)
-		return err__set(err, -EINVAL, "a probe's interval is 1 ms to 1 h");
+		return err__set(err, -EINVAL, "a probe's interval must be between 1 ms and 1 h");
 	p = xcalloc(1, sizeof(*p));
 	p->recorder = r;
-	p->plain = cfg->exchange;
-	p->ops = p->plain ? &health_probe_ops : &sys->role;
+	p->is_health = cfg->exchange;
+	p->ops = p->is_health ? &health_probe_ops : &sys->role;
 	prepare(p, cfg);
 	e = worker__start(&p->worker,
 			  &(struct worker_job){
 				  .netns_fd = cfg->netns_fd,
 				  .keep_fds = {recorder__fd(r)},
-				  .runs_commands = p->plain ? cfg->exchange->via == VIA_COMMAND
-							    : cfg->custom && cfg->custom->command,
+				  .runs_commands = p->is_health
+							   ? cfg->exchange->via == VIA_COMMAND
+							   : cfg->custom && cfg->custom->command,
 				  .open = probe_open,
 				  .run = probe_run,
 				  .arg = p,
@@ -284,19 +292,19 @@ int probe__start(const struct probe_config *cfg, struct recorder *r, struct prob
 		destroy(p);
 		return e;
 	}
-	watch_wire(p, cfg->netns_fd);
+	start_vrrp_monitor(p, cfg->netns_fd);
 	*ret = p;
 	return 0;
 }
 
 void probe__state(const struct probe *p, struct probe_state *ret)
 {
-	const struct shared_state *st = p->state;
+	const struct probe_shared *st = p->state;
 	uint64_t samples = st->samples;
 	bool claim = st->claim;
 	int role = st->role, verdict = st->verdict;
 
-	/* The number comes from a process that is not trusted. */
+	/* The values come from an untrusted process. */
 	*ret = (struct probe_state){
 		.role = !samples				    ? ""
 			: role >= PROBE_NONE && role <= PROBE_ERROR ? probe_role_names[role]
@@ -317,12 +325,12 @@ void probe__signal_stop(struct probe *p)
 	if (!p->stopped_ns)
 		p->stopped_ns = clock__now();
 	worker__signal_stop(&p->worker);
-	worker__signal_stop(&p->wire);
+	worker__signal_stop(&p->vrrp);
 }
 
 bool probe__has_failed(const struct probe *p, char *buf, size_t size)
 {
-	return worker__has_failed(&p->worker, buf, size) || worker__has_failed(&p->wire, buf, size);
+	return worker__has_failed(&p->worker, buf, size) || worker__has_failed(&p->vrrp, buf, size);
 }
 
 void probe__join(struct probe *p)
@@ -330,9 +338,9 @@ void probe__join(struct probe *p)
 	if (!p)
 		return;
 	probe__signal_stop(p);
-	worker__join(&p->wire, clock__now() + STOP_NS);
-	/* Questions that are not about the role may wait for minutes: nobody needs this answer. */
-	worker__join(&p->worker,
-		     p->plain ? p->stopped_ns + NS_PER_S : clock__now() + p->limit_ns + STOP_NS);
+	worker__join(&p->vrrp, clock__now() + STOP_NS);
+	/* A health probe may wait for minutes, and its pending response is no longer needed. */
+	worker__join(&p->worker, p->is_health ? p->stopped_ns + NS_PER_S
+					      : clock__now() + p->timeout_ns + STOP_NS);
 	destroy(p);
 }

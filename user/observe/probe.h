@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * probe.h: asks each node who leads. The question is sent inside the node's own network namespace,
+ * probe.h: polls a node for its role. The request is sent inside the node's own network namespace,
  * to its loopback or its own address, so no fault between nodes affects it. Each pair of resource
- * and node has a process without rights (lib/worker.h). It has real-time priority, if that is
- * allowed. A probe ends at most one timeout (1 s or less) after it is told to stop. Other
- * questions (observe.probes) are asked in the same way, without the priority.
+ * and node has an unprivileged process (lib/worker.h), with real-time priority if that is
+ * permitted. A probe exits at most one timeout (1 s or less) after it is signalled to stop. Health
+ * probes (observe.probes) work in the same way, without the priority.
  */
-#ifndef CHAOS_RECORD_PROBE_H
-#define CHAOS_RECORD_PROBE_H
+#ifndef CHAOS_OBSERVE_PROBE_H
+#define CHAOS_OBSERVE_PROBE_H
 
 #include "record/recorder.h"
 #include "systems/role.h"
@@ -19,21 +19,25 @@ struct probe_state {
 	const char *role; /* of probe_role_names; "" before the first sample */
 	bool claim;
 	int64_t epoch; /* -1 = none */
-	/* of a question: 1: enough good answers came in a row, -1: bad ones; 0: neither */
+	/*
+	 * of a health probe: 1: success threshold reached, -1: failure threshold reached, 0:
+	 * neither
+	 */
 	int verdict;
 	uint64_t samples, errors, gaps;
-	char error[160];    /* the last error; "": no question has failed */
-	int64_t held_up_ns; /* longest time from when a question was due until it was sent */
+	char error[160]; /* the last error; "": no request has failed */
+	/* longest scheduling delay, from when a request was due until it was sent */
+	int64_t held_up_ns;
 };
 
 struct probe;
-/* @r may be NULL: then nothing is recorded. */
+/* If @r is NULL, nothing is recorded. */
 int probe__start(const struct probe_config *cfg, struct recorder *r, struct probe **ret,
 		 struct error *err);
 void probe__state(const struct probe *p, struct probe_state *ret);
-/* Has its process died? Then @buf says how, as "SIGSEGV". */
+/* True if its process has died. Then @buf has the cause, such as "SIGSEGV". */
 bool probe__has_failed(const struct probe *p, char *buf, size_t size);
-void probe__signal_stop(struct probe *p); /* returns at once; then join */
-void probe__join(struct probe *p);	  /* waits, frees; NULL is fine */
+void probe__signal_stop(struct probe *p); /* does not wait; call probe__join() next */
+void probe__join(struct probe *p);	  /* waits and frees; accepts NULL */
 
 #endif

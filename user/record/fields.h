@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* fields.h: adds members to an event. Keys are constants; text may come from anywhere. */
+/* fields.h: adds fields to an event. Keys are constants; string values may be untrusted. */
 #ifndef CHAOS_RECORD_FIELDS_H
 #define CHAOS_RECORD_FIELDS_H
 
@@ -26,8 +26,8 @@ static inline void fields__null(json_t *o, const char *key)
 void fields__string(json_t *o, const char *key, const char *text);
 
 /*
- * As fields__string(), for text from servers and libraries: secrets are removed (lib/secret.h). Not
- * for names: they must stay as they are, even if a password is the same word.
+ * Like fields__string(), but also redacts secrets (lib/secret.h), for strings from servers and
+ * libraries. Do not use it for names, which must stay intact even if a password equals one.
  */
 void fields__redacted(json_t *o, const char *key, const char *text);
 

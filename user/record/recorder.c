@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * recorder.c: writes each event by one write(2) at the end of the file. The kernel does such writes
- * one after the other, so threads and processes need no lock.
+ * recorder.c: writes each event with a single write(2) to a file opened with O_APPEND. The kernel
+ * serializes such writes, so threads and processes need no lock.
  */
 #include "record/recorder.h"
 #include "lib/cleanup.h"
@@ -21,8 +21,8 @@
 #define LINE_HEAD 128 /* {"t_ns":...,"type":"..." */
 
 /* Shared by all processes that write events (lib/worker.h). */
-struct shared {
-	_Atomic int64_t t0_ns; /* 0: the record has not begun */
+struct recorder_shared {
+	_Atomic int64_t t0_ns; /* 0: recording has not started */
 	_Atomic uint64_t events, lost;
 	_Atomic int failed; /* the first negative errno */
 };
@@ -30,17 +30,17 @@ struct shared {
 struct recorder {
 	int fd;
 	char *path;
-	struct shared *shared;
+	struct recorder_shared *shared;
 	pid_t owner; /* the process that will call recorder__close() */
 
 	/*
-	 * For a full disk: a file without a name that reserves space. The last events of the run
-	 * are kept in `rest`, and written when this space is free again.
+	 * For a full disk: an O_TMPFILE that reserves space. The last events of the run are
+	 * buffered in `backlog`, and written after this space has been released.
 	 */
 	int reserve_fd;
 	_Atomic bool full;
-	pthread_mutex_t lock; /* guards rest */
-	struct text rest;
+	pthread_mutex_t lock; /* protects backlog */
+	struct text backlog;
 };
 
 static int reserve(const char *dir)
@@ -81,8 +81,8 @@ int64_t recorder__t0(const struct recorder *r)
 	return r->shared->t0_ns;
 }
 
-/* Remove an incomplete last line, perhaps also one that another process is writing. */
-static int mend(const struct recorder *r)
+/* Truncate an incomplete last line, possibly one that another process is still writing. */
+static int truncate_partial_line(const struct recorder *r)
 {
 	off_t end = lseek(r->fd, 0, SEEK_END), at = end;
 	char buf[4096];
@@ -106,7 +106,7 @@ static int append(const struct recorder *r, const char *line, size_t len)
 	int e = file__write_all(r->fd, line, len);
 
 	if (e)
-		mend(r);
+		truncate_partial_line(r);
 	return e;
 }
 
@@ -121,8 +121,11 @@ static bool is_frequent(const char *type)
 	return false;
 }
 
-/* The disk is full. Keep rare events, which tell how the run ended, until recorder__close(). */
-static int keep(struct recorder *r, const char *type, const char *line, size_t len)
+/*
+ * The disk is full. Buffer the rare events, which explain the end of the run, until
+ * recorder__close().
+ */
+static int buffer_event(struct recorder *r, const char *type, const char *line, size_t len)
 {
 	int none = 0, e = -ENOSPC;
 
@@ -131,15 +134,15 @@ static int keep(struct recorder *r, const char *type, const char *line, size_t l
 	r->full = true;
 	atomic_compare_exchange_strong(&r->shared->failed, &none, e);
 	pthread_mutex_lock(&r->lock);
-	if (!is_frequent(type) && r->rest.n + len <= RESERVE / 2) {
-		text__put(&r->rest, line, len);
+	if (!is_frequent(type) && r->backlog.n + len <= RESERVE / 2) {
+		text__put(&r->backlog, line, len);
 		e = 0;
 	}
 	pthread_mutex_unlock(&r->lock);
 	return e;
 }
 
-static int lose(struct recorder *r, int e)
+static int count_lost(struct recorder *r, int e)
 {
 	int none = 0;
 
@@ -148,8 +151,12 @@ static int lose(struct recorder *r, int e)
 	return e;
 }
 
-/* Returns the length with the newline. More than @size: the text is cut. 0: no valid JSON. */
-static size_t format(char *buf, size_t size, const char *type, int64_t t_ns, const json_t *fields)
+/*
+ * Returns the length including the newline, which exceeds @size if the line was truncated, or 0 if
+ * @fields cannot be serialized.
+ */
+static size_t format_line(char *buf, size_t size, const char *type, int64_t t_ns,
+			  const json_t *fields)
 {
 	int n = snprintf(buf, size, "{\"t_ns\":%lld,\"type\":\"%s\"", (long long)t_ns, type);
 	size_t head = (size_t)n, body = 1;
@@ -182,19 +189,19 @@ int recorder__event(struct recorder *r, const char *type, int64_t mono_ns, json_
 		return 0;
 	}
 	if (strlen(type) < LINE_HEAD / 2)
-		len = format(stack, sizeof(stack), type, t_ns, fields);
+		len = format_line(stack, sizeof(stack), type, t_ns, fields);
 	if (len > sizeof(stack)) {
 		line = heap = xmalloc(len);
-		len = format(heap, len, type, t_ns, fields);
+		len = format_line(heap, len, type, t_ns, fields);
 	}
 	json_decref(fields);
 	if (!len)
-		return lose(r, e);
+		return count_lost(r, e);
 	e = r->full ? -ENOSPC : append(r, line, len);
 	if (e == -ENOSPC || e == -EDQUOT)
-		e = keep(r, type, line, len);
+		e = buffer_event(r, type, line, len);
 	if (e)
-		return lose(r, e);
+		return count_lost(r, e);
 	r->shared->events++;
 	return 0;
 }
@@ -226,10 +233,10 @@ void recorder__close(struct recorder *r)
 	if (!r)
 		return;
 	safe_close(r->reserve_fd);
-	mend(r); /* a process may have been killed while it wrote */
-	if (r->rest.n && append(r, r->rest.v, r->rest.n))
-		lose(r, -ENOSPC);
-	cleanup_text(&r->rest);
+	truncate_partial_line(r); /* a process may have been killed during a write */
+	if (r->backlog.n && append(r, r->backlog.v, r->backlog.n))
+		count_lost(r, -ENOSPC);
+	cleanup_text(&r->backlog);
 	fsync(r->fd);
 	safe_close(r->fd);
 	pthread_mutex_destroy(&r->lock);

@@ -172,11 +172,11 @@ void capture__close(struct run *run)
 	r = pcapng__close(c->file, lost, clock__now() + c->realtime_ns);
 	if (r)
 		run__note(run, "error", "capture.pcapng ends early: %s", strerror(-r));
-	if (n.no_room)
+	if (n.omitted)
 		run__note(
 			run, "warning",
 			"capture.pcapng is full: %llu packets are written, %llu after them are not",
-			(unsigned long long)n.packets, (unsigned long long)n.no_room);
+			(unsigned long long)n.packets, (unsigned long long)n.omitted);
 	if (lost)
 		run__note(run, "warning",
 			  "%llu packets are missing in capture.pcapng: they came too fast",

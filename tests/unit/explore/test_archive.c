@@ -55,11 +55,11 @@ static void write_text(const char *name, const char *text)
 static void test_there_and_back(void **state)
 {
 	/* The last character was cut. */
-	const struct pool_result res = {.status = 1, .said = "words \xe2\x80"};
+	const struct pool_result res = {.status = 1, .message = "words \xe2\x80"};
 	struct pool_result got = {0};
 	struct error err = {0};
 	struct stat st;
-	json_t *parcel;
+	json_t *archive;
 
 	(void)state;
 	assert_int_equal(mkdir(in("a"), 0777) | mkdir(in("a/nodes"), 0777), 0);
@@ -67,14 +67,14 @@ static void test_there_and_back(void **state)
 	write_noise("a/nodes/n1.log", 4000000);
 	write_noise("a/events.jsonl", 4000000);
 	write_text("a/empty", "");
-	parcel = parcel__pack(&res, in("a"));
-	assert_non_null(parcel);
-	assert_int_equal(json_array_size(json_object_get(parcel, "left_out")), 1);
-	if (parcel__unpack(parcel, in("b"), &got, &err))
+	archive = archive__pack(&res, in("a"));
+	assert_non_null(archive);
+	assert_int_equal(json_array_size(json_object_get(archive, "left_out")), 1);
+	if (archive__unpack(archive, in("b"), &got, &err))
 		fail_msg("%s", err.msg);
-	json_decref(parcel);
+	json_decref(archive);
 	assert_int_equal(got.status, 1);
-	assert_int_equal(strncmp(got.said, "words ", 6), 0);
+	assert_int_equal(strncmp(got.message, "words ", 6), 0);
 	assert_string_equal(json_string_value(json_object_get(got.summary, "verdict")), "pass");
 	json_decref(got.summary);
 	assert_int_equal(stat(in("b/empty"), &st), 0);
@@ -92,14 +92,14 @@ static void test_stays_inside(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
 		struct pool_result got = {0};
-		json_t *parcel = json_pack("{s:i,s:{s:[i,s]}}", "status", 0, "files", names[i], 1,
-					   "eJyrAAAAeQB5");
+		json_t *archive = json_pack("{s:i,s:{s:[i,s]}}", "status", 0, "files", names[i], 1,
+					    "eJyrAAAAeQB5");
 		char dir[20];
 
 		snprintf(dir, sizeof(dir), "c%zu", i);
-		if (parcel__unpack(parcel, in(dir), &got, &err) != -EBADMSG)
+		if (archive__unpack(archive, in(dir), &got, &err) != -EBADMSG)
 			fail_msg("`%s` was taken", names[i]);
-		json_decref(parcel);
+		json_decref(archive);
 	}
 	assert_int_equal(access(in("x"), F_OK), -1);
 }

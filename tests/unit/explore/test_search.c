@@ -23,14 +23,15 @@ static struct trial_server nodes[] = {{(char *)"n1", 0, true},	{(char *)"n2", 0,
 				      {(char *)"n3", 0, true},	{(char *)"n4", 0, true},
 				      {(char *)"n5", 0, true},	{(char *)"p1", 1, false},
 				      {(char *)"p2", 1, false}, {(char *)"q", 2, false}};
-static const struct servers replicas = {.v = nodes,
-					.n = 8,
-					.n_classes = 3,
-					.n_members = 5,
-					.resource = (char *)"r",
-					.several = true,
-					.outside = true},
-			    servers = {.v = nodes + 5, .n = 3, .n_classes = 3, .outside = false};
+static const struct trial_servers replicas = {.v = nodes,
+					      .n = 8,
+					      .n_classes = 3,
+					      .n_members = 5,
+					      .resource = (char *)"r",
+					      .several = true,
+					      .outside = true},
+				  servers = {
+					  .v = nodes + 5, .n = 3, .n_classes = 3, .outside = false};
 
 static const char source[] =
 	"# My file\n"
@@ -47,7 +48,7 @@ static const char source[] =
 	"      - {resource: r, system: redis, endpoints: [n1, n2, n3, n4, n5]}\n"
 	"      - {resource: s, system: sentinel, endpoints: [n1, n2, n3, n4, n5]}\n";
 
-static char *write_file(const struct trial *t, const struct servers *p, const char *text)
+static char *write_file(const struct trial *t, const struct trial_servers *p, const char *text)
 {
 	struct experiment *e = NULL;
 	struct error err = {0};
@@ -62,7 +63,7 @@ static char *write_file(const struct trial *t, const struct servers *p, const ch
 	if (experiment__parse("x.yaml", source, strlen(source), 1, &e, &err))
 		fail_msg("%s", err.msg);
 	m.resolved = e->resolved;
-	file = minimal__write(&m);
+	file = minimal__generate(&m);
 	experiment__free(e);
 	assert_non_null(file);
 	if (experiment__parse("minimal.yaml", file, strlen(file), 1, &e, &err))
@@ -76,7 +77,7 @@ static char *write_file(const struct trial *t, const struct servers *p, const ch
 /* Every kind of fault, first and second, after every event, is a file that `chaos run` takes. */
 static void test_files(void **state)
 {
-	const struct servers *const all[] = {&replicas, &servers};
+	const struct trial_servers *const all[] = {&replicas, &servers};
 
 	(void)state;
 	for (size_t k = 0; k < ARRAY_SIZE(all); k++) {
@@ -90,8 +91,8 @@ static void test_files(void **state)
 
 			t.v[0].wait_ns = 3 * S;
 			t.v[0].for_ns = t.v[1].for_ns = 4 * S;
-			t.v[1].moment =
-				all[k]->resource ? MOMENT_LEADER + i % 3 : MOMENT_BEGINS + i % 2;
+			t.v[1].trigger = all[k]->resource ? TRIGGER_LEADER + i % 3
+							  : TRIGGER_FAULT_START + i % 2;
 			free(write_file(&t, all[k], source));
 		}
 		free(kinds);
@@ -102,7 +103,8 @@ static void test_text_is_kept(void **state)
 {
 	static const char old[] = "  faults:\n    - {at: 1s, for: 1s, partition: {isolate: n1}}\n";
 	const struct trial t = {
-		.n = 1, .v = {{.who = WHO_LEADER, .wait_ns = 3 * S, .for_ns = 3500 * NS_PER_MS}}};
+		.n = 1,
+		.v = {{.target = VICTIM_LEADER, .wait_ns = 3 * S, .for_ns = 3500 * NS_PER_MS}}};
 	_cleanup_free_ char *file = write_file(&t, &replicas, source), *again = NULL, *had = NULL;
 	const char *spec = strstr(source, "spec:"), *observe = strstr(source, "  # Who leads");
 
@@ -126,14 +128,14 @@ static void test_json(void **state)
 	const struct trial t = {
 		.n = 2,
 		.tail_ns = 5,
-		.v = {{.action = TRIAL_LOSS, .who = WHO_MINORITY, .wait_ns = 1, .for_ns = 2},
-		      {.action = TRIAL_CUT,
-		       .who = WHO_NODE,
+		.v = {{.action = TRIAL_LOSS, .target = VICTIM_MINORITY, .wait_ns = 1, .for_ns = 2},
+		      {.action = TRIAL_PARTITION,
+		       .target = VICTIM_NODE,
 		       .class = 2,
-		       .peer = WHO_NODE,
+		       .peer = VICTIM_NODE,
 		       .peer_class = 1,
-		       .way = WAY_IN,
-		       .moment = MOMENT_ENDS,
+		       .direction = TRIAL_DIR_IN,
+		       .trigger = TRIGGER_FAULT_END,
 		       .span = SPAN_EDGE,
 		       .wait_ns = 3,
 		       .for_ns = 4}}};
@@ -148,30 +150,31 @@ static void test_json(void **state)
 
 /* ---- the order ---- */
 
-static struct tried tried[400];
+static struct trial_entry tried[400];
 
 /*
  * Ask for @n trials. A leader that is disturbed for more than 2 s is replaced by another one after
  * 2 s.
  */
-static void run(const struct servers *p, uint64_t seed, size_t n)
+static void run(const struct trial_servers *p, uint64_t seed, size_t n)
 {
 	struct strategy s = {.servers = p, .actions = ALL, .seed = seed, .v = tried};
 
 	memset(tried, 0, sizeof(tried));
 	for (s.n = 0; s.n < n; s.n++) {
-		struct tried *t = &tried[s.n];
+		struct trial_entry *t = &tried[s.n];
 
 		if (!strategy__next(&s, &t->trial))
 			fail_msg("nothing left after %zu trials", s.n);
-		t->seen.verdict = SEEN_HOLDS;
+		t->result.verdict = RESULT_PASS;
 		/* It saves nothing. */
 		for (size_t i = 0; i < t->trial.n; i++)
 			if (t->trial.v[i].action == TRIAL_DISK)
-				t->seen.verdict = SEEN_UNKNOWN;
-		t->seen.changes = t->trial.v[0].who == WHO_LEADER && t->trial.v[0].for_ns > 2 * S;
-		t->seen.elect_ns = t->seen.changes ? 2 * S : 0;
-		t->seen.behaviour = t->seen.changes;
+				t->result.verdict = RESULT_UNKNOWN;
+		t->result.changes =
+			t->trial.v[0].target == VICTIM_LEADER && t->trial.v[0].for_ns > 2 * S;
+		t->result.elect_ns = t->result.changes ? 2 * S : 0;
+		t->result.fingerprint = t->result.changes;
 	}
 }
 
@@ -208,8 +211,9 @@ static void test_the_leader_first(void **state)
 		for (size_t i = 0; i < 40; i++) {
 			const struct trial *t = &tried[i].trial;
 
-			cut |= i < 10 && t->v[0].who == WHO_LEADER && t->v[0].action == TRIAL_CUT;
-			next_leader |= t->n == 2 && t->v[1].moment == MOMENT_LEADER;
+			cut |= i < 10 && t->v[0].target == VICTIM_LEADER &&
+			       t->v[0].action == TRIAL_PARTITION;
+			next_leader |= t->n == 2 && t->v[1].trigger == TRIGGER_LEADER;
 		}
 		assert_true(cut && next_leader);
 	}
@@ -218,22 +222,22 @@ static void test_the_leader_first(void **state)
 static void test_lengths(void **state)
 {
 	struct strategy s = {.servers = &replicas, .v = tried};
-	struct limits l;
+	struct strategy_timing l;
 
 	(void)state;
-	strategy__limits(&s, &l);
+	strategy__timing(&s, &l);
 	assert_int_equal(l.long_ns, 10 * S);
 	s.scale_ns = 4 * S;
-	strategy__limits(&s, &l);
+	strategy__timing(&s, &l);
 	assert_int_equal(l.long_ns, 4 * S);
 	run(&replicas, 1, 30);
 	s.n = 30;
-	strategy__limits(&s, &l);
+	strategy__timing(&s, &l);
 	assert_int_equal(l.elect_ns, 2 * S);
 	assert_int_equal(l.long_ns, 6 * S);
 	/* Longer than an election, just as long, and shorter. */
 	run(&replicas, 1, 200);
-	for (enum span span = 0; span < SPANS; span++) {
+	for (enum trial_span span = 0; span < SPANS; span++) {
 		int64_t wanted[] = {6 * S, 1 * S, 2200 * NS_PER_MS};
 		bool found = false;
 
@@ -250,33 +254,33 @@ static void test_simpler(void **state)
 {
 	struct trial t = {.n = 2,
 			  .v = {{.action = TRIAL_KILL,
-				 .who = WHO_FOLLOWER,
+				 .target = VICTIM_FOLLOWER,
 				 .wait_ns = 3 * S,
 				 .for_ns = S},
-				{.action = TRIAL_CUT,
-				 .who = WHO_LEADER,
-				 .peer = WHO_FOLLOWER,
-				 .way = WAY_OUT,
-				 .moment = MOMENT_ENDS,
+				{.action = TRIAL_PARTITION,
+				 .target = VICTIM_LEADER,
+				 .peer = VICTIM_FOLLOWER,
+				 .direction = TRIAL_DIR_OUT,
+				 .trigger = TRIGGER_FAULT_END,
 				 .wait_ns = S,
 				 .for_ns = S}}},
 		     next;
 	size_t n = 0;
 
 	(void)state;
-	assert_true(shrink__simpler(&t, &replicas, 0, &next));
+	assert_true(shrink__candidate(&t, &replicas, 0, &next));
 	assert_int_equal(next.n, 1);
-	assert_int_equal(next.v[0].action, TRIAL_CUT);
-	assert_int_equal(next.v[0].moment, MOMENT_START);
+	assert_int_equal(next.v[0].action, TRIAL_PARTITION);
+	assert_int_equal(next.v[0].trigger, TRIGGER_START);
 	assert_int_equal(next.v[0].wait_ns, 3 * S);
 	/* Whatever is accepted, it ends. */
-	while (shrink__simpler(&t, &replicas, 0, &next)) {
+	while (shrink__candidate(&t, &replicas, 0, &next)) {
 		t = next;
 		assert_true(++n < 10);
 	}
 	assert_int_equal(t.n, 1);
-	assert_int_equal(t.v[0].peer, WHO_NOBODY);
-	assert_int_equal(t.v[0].way, WAY_BOTH);
+	assert_int_equal(t.v[0].peer, VICTIM_NONE);
+	assert_int_equal(t.v[0].direction, TRIAL_DIR_BOTH);
 }
 
 static void test_shorter(void **state)
@@ -286,12 +290,12 @@ static void test_shorter(void **state)
 	size_t n = 0;
 
 	(void)state;
-	while ((next = shrink__between(passes, breaks))) {
+	while ((next = shrink__bisect(passes, breaks))) {
 		*(next < limit ? &passes : &breaks) = next;
 		assert_true(++n < 12);
 	}
 	assert_true(passes < limit && breaks >= limit && breaks <= 5 * S);
-	assert_int_equal(shrink__between(0, 100 * NS_PER_MS), 0);
+	assert_int_equal(shrink__bisect(0, 100 * NS_PER_MS), 0);
 }
 
 /* ---- what was seen ---- */
@@ -311,47 +315,48 @@ static void test_seen(void **state)
 			   "\"from_s\": 5, \"ended\": false}]}]}}",
 			   0, NULL);
 	char reason[301] = "";
-	struct seen s;
+	struct trial_result s;
 	json_t *j;
 
 	(void)state;
 	assert_non_null(summary);
-	seen__read(summary, 1, &s);
-	assert_int_equal(s.verdict, SEEN_BREAKS);
-	assert_string_equal(s.broke, "writes.lost == 0, found 7");
-	assert_false(s.service);
+	trial_result__from_summary(summary, 1, &s);
+	assert_int_equal(s.verdict, RESULT_FAIL);
+	assert_string_equal(s.reason, "writes.lost == 0, found 7");
+	assert_false(s.availability_only);
 	assert_int_equal(s.elect_ns, 2 * S);
 	assert_int_equal(s.changes, 1);
 	assert_int_equal(s.level, 4);
-	assert_false(s.unserved);
+	assert_false(s.no_baseline);
 	json_object_set_new(summary, "recovery", json_pack("{s:f}", "goodput_baseline_per_s", 0.0));
-	seen__read(summary, 1, &s);
-	assert_true(s.unserved);
+	trial_result__from_summary(summary, 1, &s);
+	assert_true(s.no_baseline);
 	json_object_del(summary, "defaults");
-	seen__read(summary, 1, &s);
-	assert_true(s.service);
+	trial_result__from_summary(summary, 1, &s);
+	assert_true(s.availability_only);
 	json_object_set_new(json_object_get(summary, "recorder"), "held_up_ms", json_integer(900));
-	seen__read(summary, 1, &s);
-	assert_int_equal(s.verdict, SEEN_DISTURBED);
-	assert_string_equal(s.broke, "the machine was busy: chaos itself waited 900 ms for a CPU");
+	trial_result__from_summary(summary, 1, &s);
+	assert_int_equal(s.verdict, RESULT_INVALID);
+	assert_string_equal(s.reason,
+			    "the host was overloaded: chaos itself waited 900 ms for a CPU");
 	json_object_set_new(json_object_get(summary, "recorder"), "held_up_ms", json_integer(3));
 	/* A fault that began too late did nothing. */
 	json_object_set_new(json_array_get(json_object_get(summary, "faults"), 0), "cleared_at_s",
 			    json_null());
-	seen__read(summary, 1, &s);
-	assert_int_equal(s.verdict, SEEN_DISTURBED);
+	trial_result__from_summary(summary, 1, &s);
+	assert_int_equal(s.verdict, RESULT_INVALID);
 	/* A long reason is cut, here in the middle of a character. */
 	for (size_t i = 0; i < 300; i++)
 		reason[i] = "\xe2\x82\xac"[i % 3];
 	json_object_set_new(summary, "status", json_string("failed"));
 	json_object_set_new(summary, "findings", json_pack("[s]", reason));
-	seen__read(summary, 1, &s);
-	assert_int_equal(strlen(s.broke), 198);
-	j = seen__to_json(&s);
+	trial_result__from_summary(summary, 1, &s);
+	assert_int_equal(strlen(s.reason), 198);
+	j = trial_result__to_json(&s);
 	assert_non_null(j);
 	json_decref(j);
-	seen__read(NULL, 3, &s);
-	assert_int_equal(s.verdict, SEEN_DISTURBED);
+	trial_result__from_summary(NULL, 3, &s);
+	assert_int_equal(s.verdict, RESULT_INVALID);
 }
 
 int main(void)

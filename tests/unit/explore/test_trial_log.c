@@ -20,12 +20,12 @@
 static char dir[] = "/tmp/record-XXXXXX";
 
 /* Open it, and expect so many trials of the search before. */
-static struct record open_as(uint64_t hash, uint64_t seed, uint64_t seed_then, size_t n)
+static struct trial_log open_as(uint64_t hash, uint64_t seed, uint64_t seed_then, size_t n)
 {
-	struct record r;
+	struct trial_log r;
 	struct error err = {0};
 
-	if (record__open(dir, hash, &seed, &r, &err))
+	if (trial_log__open(dir, hash, &seed, &r, &err))
 		fail_msg("%s", err.msg);
 	assert_int_equal(r.resumed, n > 0);
 	assert_int_equal(r.n, n);
@@ -35,36 +35,38 @@ static struct record open_as(uint64_t hash, uint64_t seed, uint64_t seed_then, s
 
 static void test_resume(void **state)
 {
-	const struct trial none = {0}, cut = {.n = 1, .v = {{.who = WHO_LEADER, .for_ns = 5}}};
-	const struct seen holds = {.verdict = SEEN_HOLDS}, breaks = {.verdict = SEEN_BREAKS};
-	struct record r = open_as(7, 1, 1, 0), other;
+	const struct trial none = {0},
+			   cut = {.n = 1, .v = {{.target = VICTIM_LEADER, .for_ns = 5}}};
+	const struct trial_result holds = {.verdict = RESULT_PASS},
+				  breaks = {.verdict = RESULT_FAIL};
+	struct trial_log r = open_as(7, 1, 1, 0), other;
 	uint64_t seed = 1;
 	char path[64];
 
 	(void)state;
-	record__close(&r);
+	trial_log__close(&r);
 	/* It was stopped in its first run. */
 	r = open_as(7, 2, 2, 0);
-	assert_int_equal(record__open(dir, 7, &seed, &other, NULL), -EBUSY);
-	assert_int_equal(record__begin(&r, &none), 0);
-	assert_int_equal(record__end(&r, 0, &holds, "without faults"), 0);
-	assert_int_equal(record__begin(&r, &cut), 1);
-	assert_int_equal(record__begin(&r, &cut), 2);
-	assert_int_equal(record__end(&r, 2, &breaks, "cut"), 0);
-	record__close(&r);
+	assert_int_equal(trial_log__open(dir, 7, &seed, &other, NULL), -EBUSY);
+	assert_int_equal(trial_log__add(&r, &none), 0);
+	assert_int_equal(trial_log__complete(&r, 0, &holds, "without faults"), 0);
+	assert_int_equal(trial_log__add(&r, &cut), 1);
+	assert_int_equal(trial_log__add(&r, &cut), 2);
+	assert_int_equal(trial_log__complete(&r, 2, &breaks, "cut"), 0);
+	trial_log__close(&r);
 	r = open_as(7, 3, 2, 3);
-	assert_int_equal(r.v[0].seen.verdict, SEEN_HOLDS);
-	assert_int_equal(r.v[1].seen.verdict, SEEN_DISTURBED); /* it was running */
-	assert_int_equal(r.v[2].seen.verdict, SEEN_BREAKS);
+	assert_int_equal(r.v[0].result.verdict, RESULT_PASS);
+	assert_int_equal(r.v[1].result.verdict, RESULT_INVALID); /* it was running */
+	assert_int_equal(r.v[2].result.verdict, RESULT_FAIL);
 	assert_int_equal(trial__hash(&r.v[2].trial), trial__hash(&cut));
-	assert_int_equal(record__finish(&r, "found"), 0);
-	record__close(&r);
+	assert_int_equal(trial_log__finish(&r, "found"), 0);
+	trial_log__close(&r);
 	r = open_as(7, 4, 4, 0);
-	assert_int_equal(record__begin(&r, &none), 0);
-	assert_int_equal(record__end(&r, 0, &holds, ""), 0);
-	record__close(&r);
+	assert_int_equal(trial_log__add(&r, &none), 0);
+	assert_int_equal(trial_log__complete(&r, 0, &holds, ""), 0);
+	trial_log__close(&r);
 	r = open_as(8, 5, 5, 0);
-	record__close(&r);
+	trial_log__close(&r);
 	snprintf(path, sizeof(path), "%s/trials.jsonl", dir);
 	unlink(path);
 }

@@ -126,7 +126,7 @@ static void bounded(void **state)
 		full += pcapng__packet(p, &(struct pcapng_packet){
 						  .wire_len = 100, .len = 100, .data = data}) == 1;
 	assert_true(full > 100 && full < 200);
-	assert_int_equal(pcapng__counts(p).no_room, full);
+	assert_int_equal(pcapng__counts(p).omitted, full);
 	assert_int_equal(pcapng__counts(p).packets, 200 - full);
 	assert_int_equal(pcapng__close(p, 0, 1), 0);
 	read_file(&f);

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * impact.c: what the clients of a trial saw of each fault, and which services called others
- * more often than usual.
- */
+/* impact.c: measures the impact of each fault of a trial on users, and retry amplification. */
 #include "explore/links/links.h"
 
 #include "record/reader/history.h"
@@ -14,92 +11,95 @@
 
 #include <string.h>
 
-/* Answers are slower if they take this much longer, and more than twice the usual time. */
+/* Responses are slower if their median exceeds twice the baseline by this much. */
 #define SLOWER_NS (100 * NS_PER_MS)
-/* With less than half of the usual answers in the last second, users have not recovered. */
+/* Users have not recovered if goodput in this last interval is below half of the baseline. */
 #define LAST_NS NS_PER_S
-/* With fewer calls it is not a retry storm. */
+/* Fewer calls than this are not a retry storm. */
 #define CALLS_MIN 10
 
-const char *const link_users[USER_UNKNOWN + 1] = {"unaffected", "slower",	   "errors",
-						  "hangs",	"never came back", "unknown"};
+const char *const link_impact_names[IMPACT_UNKNOWN + 1] = {
+	"unaffected", "slower", "errors", "hangs", "never came back", "unknown"};
 
 /* ---- requests ---- */
 
-/* -1: there are no values. */
+/* Returns -1 if @h is empty. */
 static int64_t median(const struct hist *h)
 {
 	return hist__quantile(h, 0.5);
 }
 
-/* One fault of a trial, with the time after it until the next fault (@end_ns). */
-struct episode {
+/* One fault of a trial, and its recovery period up to the next fault (@end_ns). */
+struct link_episode {
 	const struct history *h;
 	struct window w;
 	int64_t before_ns; /* start of the first fault */
 	int64_t end_ns;
 	/* requests */
-	struct hist usual, ok, failed; /* how long they took */
-	size_t asked, failed_before, waited, last;
-	int64_t until_ns; /* when the last waiting request had its answer */
+	struct hist baseline, ok, failed; /* latencies */
+	size_t requests, failed_before, pending, last;
+	int64_t until_ns; /* when the last pending request completed */
 };
 
-static void take(struct episode *x, const struct history_op *o)
+static void count_request(struct link_episode *x, const struct history_op *o)
 {
-	const int64_t took = o->return_ns - o->invoke_ns;
+	const int64_t latency = o->return_ns - o->invoke_ns;
 	const bool ok = o->outcome == OP_OK;
 
 	if (ok && o->return_ns > x->end_ns - LAST_NS && o->return_ns <= x->end_ns)
 		x->last++;
 	if (o->return_ns < x->before_ns && ok)
-		hist__add(&x->usual, took);
+		hist__add(&x->baseline, latency);
 	x->failed_before += o->return_ns < x->before_ns && !ok;
 	if (o->invoke_ns >= x->w.end_ns ||
 	    (o->invoke_ns < x->w.start_ns && o->return_ns <= x->w.end_ns))
 		return;
-	x->asked++;
-	/* For requests that began later, a timeout of the service would not be visible. */
+	x->requests++;
+	/*
+	 * For a request that started later in the fault, a timeout of the service would not be
+	 * visible.
+	 */
 	if (o->return_ns > x->w.end_ns &&
 	    o->invoke_ns - x->w.start_ns < (x->w.end_ns - x->w.start_ns) / 3) {
-		x->waited++;
+		x->pending++;
 		x->until_ns = o->return_ns > x->until_ns ? o->return_ns : x->until_ns;
 	} else if (ok) {
-		hist__add(&x->ok, took);
+		hist__add(&x->ok, latency);
 	} else {
-		hist__add(&x->failed, took);
+		hist__add(&x->failed, latency);
 	}
 }
 
-static void read_requests(struct episode *x)
+static void read_requests(struct link_episode *x)
 {
 	for (size_t i = 0; i < x->h->n_ops; i++) {
 		const struct history_op o = history__op(x->h, i);
 
 		if (o.invoke_ns != HISTORY_NONE)
-			take(x, &o);
+			count_request(x, &o);
 	}
 }
 
-static enum link_user judge(struct episode *x)
+static enum link_impact classify(struct link_episode *x)
 {
-	const double expected = (double)x->usual.n * LAST_NS / (double)x->before_ns;
-	const int64_t usual = median(&x->usual), now = median(&x->ok);
-	const double failed = (double)x->failed_before / (double)(x->usual.n + x->failed_before);
+	const double expected = (double)x->baseline.n * LAST_NS / (double)x->before_ns;
+	const int64_t baseline = median(&x->baseline), now = median(&x->ok);
+	const double failed = (double)x->failed_before / (double)(x->baseline.n + x->failed_before);
 
-	if (!x->asked || !x->usual.n)
-		return USER_UNKNOWN;
+	if (!x->requests || !x->baseline.n)
+		return IMPACT_UNKNOWN;
 	if ((double)x->last < expected / 2)
-		return USER_GONE;
-	if (x->waited * 50 > x->asked)
-		return USER_HANGS;
-	if (x->failed.n > 1 && (double)x->failed.n > (failed + 0.02) * (double)x->asked)
-		return USER_ERRORS;
-	return now > 2 * usual + SLOWER_NS ? USER_SLOWER : USER_UNAFFECTED;
+		return IMPACT_NO_RECOVERY;
+	if (x->pending * 50 > x->requests)
+		return IMPACT_HANGS;
+	if (x->failed.n > 1 && (double)x->failed.n > (failed + 0.02) * (double)x->requests)
+		return IMPACT_ERRORS;
+	return now > 2 * baseline + SLOWER_NS ? IMPACT_SLOWER : IMPACT_NONE;
 }
 
 /* ---- calls between services ---- */
 
-struct calls {
+struct link_calls {
 	double packets, connections, in_fault;
 };
 
@@ -109,7 +109,7 @@ static bool same(const struct history_bins *a, const struct history_bins *b)
 	       a->proto == b->proto;
 }
 
-static void count(const struct episode *x, const struct history_bins *b, struct calls *c)
+static void count(const struct link_episode *x, const struct history_bins *b, struct link_calls *c)
 {
 	for (size_t i = 0; i < b->n; i++) {
 		const int64_t middle = b->start_ns + (int64_t)i * b->bin_ns + b->bin_ns / 2;
@@ -126,79 +126,80 @@ static void count(const struct episode *x, const struct history_bins *b, struct 
 }
 
 /*
- * How many times as often as usual a service is called for each request of a user. A call is a new
- * connection, because failed calls need one. If connections are kept, each packet on them counts as
- * a call. Then the real factor can be higher.
+ * Return the retry amplification: calls to a service per user request, relative to the baseline.
+ * During the fault, each new connection is a call, because a failed call needs one. If the baseline
+ * uses keep-alive connections, each packet on them counts as a call, so the true factor can be
+ * higher.
  */
-static double factor(const struct episode *x, const struct calls *c)
+static double amplification(const struct link_episode *x, const struct link_calls *c)
 {
-	const double before = (double)(x->usual.n + x->failed_before);
-	const double kept = c->packets - 6 * c->connections;
-	const double usual = c->connections > kept ? c->connections : kept;
+	const double before = (double)(x->baseline.n + x->failed_before);
+	const double keepalive = c->packets - 6 * c->connections;
+	const double baseline = c->connections > keepalive ? c->connections : keepalive;
 
-	if (usual <= 0 || c->in_fault < CALLS_MIN || !x->asked)
+	if (baseline <= 0 || c->in_fault < CALLS_MIN || !x->requests)
 		return 0;
-	return c->in_fault / (double)x->asked / (usual / before);
+	return c->in_fault / (double)x->requests / (baseline / before);
 }
 
-/* The factor of the link whose calls have risen most, at least 1. @ret_of points into @x->h. */
-static double most_retried(const struct episode *x, const struct history_bins **ret_of)
+/* Return the highest amplification of any link, at least 1. @ret_of points into @x->h. */
+static double most_retried(const struct link_episode *x, const struct history_bins **ret_of)
 {
-	double most = 1;
+	double highest = 1;
 
 	for (size_t i = 0; i < x->h->n_bins; i++) {
 		const struct history_bins *first = &x->h->bins[i];
-		bool seen = first->client == HISTORY_OTHER || first->server == HISTORY_OTHER;
-		struct calls c = {0};
+		bool duplicate = first->client == HISTORY_OTHER || first->server == HISTORY_OTHER;
+		struct link_calls c = {0};
 		double f;
 
-		for (size_t k = 0; k < i && !seen; k++)
-			seen = same(&x->h->bins[k], first);
-		if (seen)
+		for (size_t k = 0; k < i && !duplicate; k++)
+			duplicate = same(&x->h->bins[k], first);
+		if (duplicate)
 			continue;
 		for (size_t k = i; k < x->h->n_bins; k++)
 			if (same(&x->h->bins[k], first))
 				count(x, &x->h->bins[k], &c);
-		f = factor(x, &c);
-		if (f > most) {
-			most = f;
+		f = amplification(x, &c);
+		if (f > highest) {
+			highest = f;
 			*ret_of = first;
 		}
 	}
-	return most;
+	return highest;
 }
 
-/* ---- in words ---- */
+/* ---- description ---- */
 
-static void say(struct episode *x, enum link_user user, struct text *t)
+static void describe_impact(struct link_episode *x, enum link_impact impact, struct text *t)
 {
-	switch (user) {
-	case USER_SLOWER:
+	switch (impact) {
+	case IMPACT_SLOWER:
 		text__add(t, "slower: ");
 		text__seconds(t, median(&x->ok));
 		text__add(t, " instead of ");
-		text__seconds(t, median(&x->usual));
+		text__seconds(t, median(&x->baseline));
 		break;
-	case USER_ERRORS:
-		if (median(&x->failed) <= 2 * median(&x->usual) + SLOWER_NS) {
-			text__add(t, "errors at once");
+	case IMPACT_ERRORS:
+		if (median(&x->failed) <= 2 * median(&x->baseline) + SLOWER_NS) {
+			text__add(t, "immediate errors");
 			break;
 		}
 		text__add(t, "errors after ");
 		text__seconds(t, median(&x->failed));
 		break;
-	case USER_HANGS:
+	case IMPACT_HANGS:
 		text__add(t, "hangs until ");
 		text__seconds(t, x->until_ns - x->w.end_ns);
 		text__add(t, " after it");
 		break;
-	case USER_GONE:
-		text__add(t, "not back ");
+	case IMPACT_NO_RECOVERY:
+		text__add(t, "not recovered ");
 		text__seconds(t, x->end_ns - x->w.end_ns);
 		text__add(t, " after it");
 		break;
 	default:
-		text__add(t, "%s", link_users[user]);
+		text__add(t, "%s", link_impact_names[impact]);
 	}
 }
 
@@ -215,31 +216,31 @@ static bool has_hit(const struct history *h, size_t fault)
 	return false;
 }
 
-static json_t *describe(struct episode *x, size_t fault)
+static json_t *describe(struct link_episode *x, size_t fault)
 {
 	const bool hit = has_hit(x->h, fault);
-	const enum link_user user = hit ? judge(x) : USER_UNKNOWN;
+	const enum link_impact impact = hit ? classify(x) : IMPACT_UNKNOWN;
 	const struct history_bins *retried = NULL;
 	const double retries = most_retried(x, &retried);
-	struct text says = {0};
-	_cleanup_free_ char *words = NULL;
+	struct text phrase = {0};
+	_cleanup_free_ char *description = NULL;
 	json_t *o;
 
 	if (hit)
-		say(x, user, &says);
+		describe_impact(x, impact, &phrase);
 	else
-		text__add(&says, "nothing was called meanwhile");
-	words = text__take(&says);
+		text__add(&phrase, "no calls during the fault");
+	description = text__take(&phrase);
 	o = json_pack("{s:s,s:s,s:s,s:I,s:I,s:I,s:f}", "fault", x->h->faults[fault].name, "user",
-		      link_users[user], "says", words, "asked", (json_int_t)x->asked, "failed",
-		      (json_int_t)x->failed.n, "waited", (json_int_t)x->waited, "retries",
-		      (double)(int)(retries * 10 + 0.5) / 10);
-	if (x->usual.n)
+		      link_impact_names[impact], "says", description, "asked",
+		      (json_int_t)x->requests, "failed", (json_int_t)x->failed.n, "waited",
+		      (json_int_t)x->pending, "retries", (double)(int)(retries * 10 + 0.5) / 10);
+	if (x->baseline.n)
 		json_object_set_new(o, "usual_ms",
-				    json_real((double)median(&x->usual) / NS_PER_MS));
+				    json_real((double)median(&x->baseline) / NS_PER_MS));
 	if (x->ok.n)
 		json_object_set_new(o, "median_ms", json_real((double)median(&x->ok) / NS_PER_MS));
-	if (x->waited)
+	if (x->pending)
 		json_object_set_new(o, "until_s",
 				    json_real((double)(x->until_ns - x->w.end_ns) / NS_PER_S));
 	if (retried)
@@ -259,9 +260,9 @@ int link__judge(json_t *link, const struct history *h, const char *run, bool las
 		return 0;
 
 	for (size_t i = 0; i < h->n_faults; i++) {
-		struct episode x = {.h = h,
-				    .before_ns = h->faults[0].actual.v[0].start_ns,
-				    .end_ns = h->duration_ns};
+		struct link_episode x = {.h = h,
+					 .before_ns = h->faults[0].actual.v[0].start_ns,
+					 .end_ns = h->duration_ns};
 
 		if (!h->faults[i].actual.n)
 			break;
@@ -270,9 +271,9 @@ int link__judge(json_t *link, const struct history *h, const char *run, bool las
 			x.end_ns = h->faults[i + 1].actual.v[0].start_ns;
 		read_requests(&x);
 		o = describe(&x, i);
-		/* Both results may be due to a slow machine. */
-		again = !strcmp(json__text(o, "user", ""), link_users[USER_UNKNOWN]) ||
-			!strcmp(json__text(o, "user", ""), link_users[USER_GONE]);
+		/* An overloaded host can cause both results. */
+		again = !strcmp(json__text(o, "user", ""), link_impact_names[IMPACT_UNKNOWN]) ||
+			!strcmp(json__text(o, "user", ""), link_impact_names[IMPACT_NO_RECOVERY]);
 		if (again && !last) {
 			json_decref(o);
 			break;

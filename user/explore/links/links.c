@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* links.c: finds the links in a record, and writes the faults to test them. */
+/* links.c: finds the links in a history, and generates the faults that test them. */
 #include "explore/links/links.h"
 
 #include "record/reader/history.h"
@@ -13,12 +13,12 @@
 
 /* ---- the experiment ---- */
 
-int links__text(const char *resolved, int64_t patience_ns, char **ret, struct error *err)
+int links__experiment(const char *resolved, int64_t timeout_ns, char **ret, struct error *err)
 {
 	static const char *const judged[] = {"expect", "allow", "guard"};
 	_cleanup_(yaml__reset) struct yaml y = {0};
 	struct yaml_node *spec, *loads;
-	char patience[32];
+	char timeout[32];
 	struct pos pos;
 	int r = yaml__parse(resolved, strlen(resolved), &y, &pos, err);
 
@@ -26,9 +26,9 @@ int links__text(const char *resolved, int64_t patience_ns, char **ret, struct er
 		return r;
 	spec = yaml__get(y.root, "spec");
 	loads = yaml__get(yaml__get(spec, "observe"), "workloads");
-	snprintf(patience, sizeof(patience), "%lldms", (long long)(patience_ns / NS_PER_MS));
+	snprintf(timeout, sizeof(timeout), "%lldms", (long long)(timeout_ns / NS_PER_MS));
 	for (size_t i = 0; loads && i < loads->n; i++)
-		yaml__set(&y, loads->items[i], "timeout", yaml__new_scalar(&y, patience));
+		yaml__set(&y, loads->items[i], "timeout", yaml__new_scalar(&y, timeout));
 	for (size_t i = 0; i < ARRAY_SIZE(judged); i++)
 		yaml__remove(spec, judged[i]);
 	*ret = yaml__emit(y.root);
@@ -45,7 +45,7 @@ static bool listens(const struct history *h, int endpoint)
 	return false;
 }
 
-/* Are only clients of the experiment there, or is it @user? Its calls are no links. */
+/* True if @endpoint is @user, or runs only clients of the experiment. Its calls are not links. */
 static bool is_user(const struct history *h, int endpoint, const char *user)
 {
 	for (size_t i = 0; i < h->n_workloads; i++)
@@ -107,7 +107,7 @@ json_t *links__find(const struct history *h, const char *user)
 		if (b->client == HISTORY_OTHER || b->server == HISTORY_OTHER || !b->port ||
 		    h->endpoint_of[b->client] == h->endpoint_of[b->server])
 			continue;
-		/* The users' machine is no service, even if its DNS server answers. */
+		/* The users' host is not a service, even if it runs a DNS server. */
 		if (user && !strcmp(h->nodes.v[h->endpoint_of[b->server]], user))
 			continue;
 		key = is_user(h, h->endpoint_of[b->client], user) ? "users" : "links";
@@ -118,15 +118,16 @@ json_t *links__find(const struct history *h, const char *user)
 
 /* ---- the faults ---- */
 
-/* How long healthy users are watched before the first fault. */
-#define BEFORE_NS (2 * NS_PER_S)
-/* After a cut, TCP may try again only when as much time has passed as the cut was long. */
-#define AFTER_NS(hold_ns) ((hold_ns) + 2 * NS_PER_S)
+/* Duration of the baseline before the first fault. */
+#define BASELINE_NS (2 * NS_PER_S)
+/* With exponential backoff, TCP may retransmit only after as long again as the partition lasted. */
+#define RECOVERY_NS(hold_ns) ((hold_ns) + 2 * NS_PER_S)
 #define DELAY "200ms"
 
 /*
- * The faults in order: those that heal at once come first. They act only on packets from the caller
- * to the service, because other packets may belong to calls in the other direction.
+ * Return fault number @i. Those from which connections recover at once come first. They affect only
+ * packets from the caller to the callee, because other packets may belong to calls in the opposite
+ * direction.
  */
 static json_t *fault(const json_t *link, size_t i)
 {
@@ -151,7 +152,7 @@ static json_t *fault(const json_t *link, size_t i)
 char *link__faults(const json_t *link, size_t first, int64_t hold_ns, int64_t *ret_duration_ns)
 {
 	json_auto_t *list = json_array();
-	int64_t at = BEFORE_NS;
+	int64_t at = BASELINE_NS;
 	json_t *f;
 
 	for (size_t i = first; (f = fault(link, i)); i++) {
@@ -161,13 +162,13 @@ char *link__faults(const json_t *link, size_t first, int64_t hold_ns, int64_t *r
 		json_object_set_new(f, "match",
 				    json_pack("{s:O}", "dports", json_object_get(link, "ports")));
 		json_array_append_new(list, f);
-		at += hold_ns + AFTER_NS(hold_ns);
+		at += hold_ns + RECOVERY_NS(hold_ns);
 	}
 	*ret_duration_ns = at;
 	return json_array_size(list) ? json_dumps(list, JSON_COMPACT) : NULL;
 }
 
-int64_t link__patience(int64_t hold_ns)
+int64_t link__timeout(int64_t hold_ns)
 {
-	return hold_ns + AFTER_NS(hold_ns);
+	return hold_ns + RECOVERY_NS(hold_ns);
 }

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* sweep.c: disturbs each link between services alone, and prints what users noticed. */
+/* sweep.c: discovers the links in a control run, then runs the trials of each link. */
 #include "lib/cleanup.h"
 #include "explore/explore.h"
 
 #include "record/reader/history.h"
 #include "explore/links/links.h"
 #include "explore/runner/pool.h"
-#include "explore/search/minimal.h"
+#include "explore/variant.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/text.h"
@@ -16,28 +16,28 @@
 #include <sys/stat.h>
 
 #define TICK_NS (500 * NS_PER_MS)
-#define WATCH_NS (4 * NS_PER_S)
-/* Repetitions of a trial without a result, or with bad service even before the fault. */
+#define CONTROL_NS (4 * NS_PER_S)
+/* Maximum repetitions of a trial that is inconclusive, or unhealthy even before the fault. */
 enum { REPEATS = 2 };
 
 struct sweep {
 	const struct experiment *e;
 	const struct explore_options *o;
 	struct pool *pool;
-	char *text; /* of the experiment, for all runs */
+	char *yaml; /* the experiment as YAML, shared by all runs */
 	struct history *control;
 	json_t *links, *summary;
 	struct link_progress {
-		size_t first; /* fault of the next trial */
-		int tries;
-		bool done;
-	} * trials; /* one for each link */
+		size_t first; /* index of the first fault of the next trial */
+		int attempts;
+
+	} * trials; /* one per link */
 };
 
 static void sweep__reset(struct sweep *s)
 {
 	pool__free(s->pool);
-	free(s->text);
+	free(s->yaml);
 	free(s->trials);
 	json_decref(s->summary);
 	history__free(s->control);
@@ -48,18 +48,18 @@ static char *path_of(const struct sweep *s, const char *name)
 	return xasprintf("%s/runs/%s", s->o->out, name);
 }
 
-static int start(struct sweep *s, const char *name, const struct variant *v, size_t id,
-		 struct error *err)
+static int start_run(struct sweep *s, const char *name, const struct variant *v, size_t id,
+		     struct error *err)
 {
-	_cleanup_free_ char *text = NULL, *path = path_of(s, name);
-	int r = variant__write(s->text, v, &text, err);
+	_cleanup_free_ char *yaml = NULL, *path = path_of(s, name);
+	int r = variant__generate(s->yaml, v, &yaml, err);
 
 	if (r)
 		return r;
-	return pool__start(s->pool, path, text, id, err);
+	return pool__start(s->pool, path, yaml, id, err);
 }
 
-/* Wait for the end of any run. -EINTR: the user has stopped us. */
+/* Wait until any run ends. Returns -EINTR if the user has interrupted the sweep. */
 static int wait_any(struct sweep *s, struct pool_result *ret)
 {
 	int r = -EAGAIN;
@@ -69,32 +69,33 @@ static int wait_any(struct sweep *s, struct pool_result *ret)
 	return r == -EAGAIN ? -EINTR : r;
 }
 
-static int load(struct sweep *s, const char *name, const struct pool_result *res,
-		struct history **ret, struct error *err)
+static int load_history(struct sweep *s, const char *name, const struct pool_result *res,
+			struct history **ret, struct error *err)
 {
 	_cleanup_free_ char *path = path_of(s, name);
 
-	if (!res->summary && !res->said[0])
+	if (!res->summary && !res->message[0])
 		return err__set(err, -EIO,
 				"a run ended with status %d and without a message; see %s.log",
 				res->status, path);
-	return res->summary ? history__load(path, ret, err) : err__set(err, -EIO, "%s", res->said);
+	return res->summary ? history__load(path, ret, err)
+			    : err__set(err, -EIO, "%s", res->message);
 }
 
-/* ---- who calls whom ---- */
+/* ---- link discovery ---- */
 
-static int watch(struct sweep *s, struct error *err)
+static int discover_links(struct sweep *s, struct error *err)
 {
-	const struct variant v = {.duration_ns = WATCH_NS, .seed = s->o->seed};
+	const struct variant v = {.duration_ns = CONTROL_NS, .seed = s->o->seed};
 	struct pool_result res = {0};
-	int r = start(s, "control", &v, 0, err);
+	int r = start_run(s, "control", &v, 0, err);
 
 	if (r)
 		return r;
 	r = wait_any(s, &res);
 	if (r)
 		return r;
-	r = load(s, "control", &res, &s->control, err);
+	r = load_history(s, "control", &res, &s->control, err);
 	json_decref(res.summary);
 	if (r)
 		return r;
@@ -105,7 +106,7 @@ static int watch(struct sweep *s, struct error *err)
 		return err__set(
 			err, -ENODATA,
 			"%s: no service called another one in %lld s; do the requests of the clients reach them?",
-			s->e->file, WATCH_NS / NS_PER_S);
+			s->e->file, CONTROL_NS / NS_PER_S);
 	return 0;
 }
 
@@ -117,15 +118,15 @@ static const char *name_of(const struct sweep *s, size_t i, char *buf, size_t si
 	const struct link_progress *t = &s->trials[i];
 	struct text name = text__in(buf, size);
 
-	/* Names may have a `-` too: the number tells a-b > c from a > b-c. */
+	/* Names may contain `-` too, so the number distinguishes a-b > c from a > b-c. */
 	text__add(&name, "%zu-%s-%s", i + 1, json__text(link, "from", ""),
 		  json__text(link, "to", ""));
-	if (t->first || t->tries)
-		text__add(&name, ".%zu", t->first + (size_t)t->tries);
+	if (t->first || t->attempts)
+		text__add(&name, ".%zu", t->first + (size_t)t->attempts);
 	return buf;
 }
 
-static int begin(struct sweep *s, size_t i, struct error *err)
+static int start_trial(struct sweep *s, size_t i, struct error *err)
 {
 	struct variant v = {.seed = s->o->seed};
 	_cleanup_free_ char *faults = link__faults(json_array_get(s->links, i), s->trials[i].first,
@@ -133,11 +134,11 @@ static int begin(struct sweep *s, size_t i, struct error *err)
 	char name[200];
 
 	v.faults = faults;
-	return start(s, name_of(s, i, name, sizeof(name)), &v, i, err);
+	return start_run(s, name_of(s, i, name, sizeof(name)), &v, i, err);
 }
 
-/* Take the result of a trial. 1: the link needs another one. */
-static int take(struct sweep *s, const struct pool_result *res, struct error *err)
+/* Process the result of a trial. Returns 1 if the link needs another trial. */
+static int process_trial(struct sweep *s, const struct pool_result *res, struct error *err)
 {
 	json_t *link = json_array_get(s->links, res->id);
 	_cleanup_(cleanup_history) struct history *h = NULL;
@@ -145,22 +146,22 @@ static int take(struct sweep *s, const struct pool_result *res, struct error *er
 	int64_t duration_ns;
 	_cleanup_free_ char *more = NULL;
 	char name[200];
-	int r = load(s, name_of(s, res->id, name, sizeof(name)), res, &h, err);
+	int r = load_history(s, name_of(s, res->id, name, sizeof(name)), res, &h, err);
 
-	if (!r)
-		r = link__judge(link, h, name, t->tries == REPEATS);
-	if (r <= 0 && ++t->tries <= REPEATS)
+	/* A run that failed is repeated like an inconclusive one. */
+	if (r)
+		return ++t->attempts <= REPEATS ? 1 : r;
+	r = link__judge(link, h, name, t->attempts == REPEATS);
+	if (!r && ++t->attempts <= REPEATS)
 		return 1;
-	if (r < 0)
-		return r;
 	if (!r)
 		return err__set(err, -EIO, "runs/%s: no request succeeded before the first fault",
 				name);
 	t->first += (size_t)r;
-	t->tries = 0;
+	t->attempts = 0;
 	more = link__faults(link, t->first, s->o->hold_ns, &duration_ns);
 	if (!more)
-		link__sum(link);
+		link__aggregate(link);
 	return more != NULL;
 }
 
@@ -174,15 +175,15 @@ static int test_links(struct sweep *s, link_done_fn *link_done, struct error *er
 	while (done < n) {
 		struct pool_result res = {0};
 
-		while (next < n && pool__has_room(s->pool)) {
-			r = begin(s, next++, err);
+		while (next < n && pool__has_slot(s->pool)) {
+			r = start_trial(s, next++, err);
 			if (r)
 				return r;
 		}
 		r = wait_any(s, &res);
 		if (r)
 			return r;
-		r = take(s, &res, err);
+		r = process_trial(s, &res, err);
 		json_decref(res.summary);
 		if (r < 0)
 			return r;
@@ -192,7 +193,7 @@ static int test_links(struct sweep *s, link_done_fn *link_done, struct error *er
 				link_done(json_array_get(s->links, res.id), done, n);
 			continue;
 		}
-		r = begin(s, res.id, err);
+		r = start_trial(s, res.id, err);
 		if (r)
 			return r;
 	}
@@ -201,7 +202,7 @@ static int test_links(struct sweep *s, link_done_fn *link_done, struct error *er
 
 /* ---- the result ---- */
 
-static json_t *expected(const struct experiment *e)
+static json_t *link_expectations(const struct experiment *e)
 {
 	json_t *list = json_array();
 
@@ -217,15 +218,15 @@ int explore__links(const struct experiment *e, const struct explore_options *o,
 	_cleanup_(sweep__reset) struct sweep s = {.e = e, .o = o};
 	/* Without a lab there is only one copy of the services, so trials cannot overlap. */
 	const size_t jobs = e->has_lab ? o->jobs : 1;
-	json_auto_t *expect = expected(e);
+	json_auto_t *expect = link_expectations(e);
 	int r = explore__pool(o, jobs, &s.pool, err);
 
 	if (r)
 		return r;
-	r = links__text(e->resolved, link__patience(o->hold_ns), &s.text, err);
+	r = links__experiment(e->resolved, link__timeout(o->hold_ns), &s.yaml, err);
 	if (r)
 		return r;
-	r = watch(&s, err);
+	r = discover_links(&s, err);
 	if (r)
 		return r;
 	r = test_links(&s, link_done, err);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* verdict.c: findings about links in sentences, and the verdict. */
+/* verdict.c: derives the findings and the verdict from the results of all links. */
 #include "explore/links/links.h"
 
 #include "judge/verdict/verdict.h"
@@ -9,42 +9,42 @@
 
 #include <string.h>
 
-/* Each link must meet these, unless the file has an expectation for the same value of it. */
+/* Each link must meet these, unless the experiment has its own expectation for the same value. */
 static const struct {
-	const char *key, *holds;
+	const char *key, *condition;
 } defaults[] = {
 	{"hangs", "== false"},
 	{"recovers", "== true"},
 	{"retries", "< 3"},
 };
 
-static enum link_user user_of(const json_t *fault)
+static enum link_impact impact_of(const json_t *fault)
 {
-	const char *word = json__text(fault, "user", "");
+	const char *name = json__text(fault, "user", "");
 
-	for (int i = 0; i < USER_UNKNOWN; i++)
-		if (!strcmp(word, link_users[i]))
-			return (enum link_user)i;
-	return USER_UNKNOWN;
+	for (int i = 0; i < IMPACT_UNKNOWN; i++)
+		if (!strcmp(name, link_impact_names[i]))
+			return (enum link_impact)i;
+	return IMPACT_UNKNOWN;
 }
 
-void link__sum(json_t *link)
+void link__aggregate(json_t *link)
 {
-	bool known = false, hangs = false, gone = false, survives = true;
+	bool known = false, hangs = false, no_recovery = false, survives = true;
 	double retries = 0;
 	const json_t *f;
 	size_t i;
 
 	json_array_foreach(json_object_get(link, "faults"), i, f) {
-		const enum link_user user = user_of(f);
+		const enum link_impact impact = impact_of(f);
 
 		json_object_set(link, json__text(f, "fault", ""), json_object_get(f, "user"));
-		if (user == USER_UNKNOWN)
+		if (impact == IMPACT_UNKNOWN)
 			continue;
 		known = true;
-		hangs |= user == USER_HANGS;
-		gone |= user == USER_GONE;
-		survives &= user <= USER_SLOWER;
+		hangs |= impact == IMPACT_HANGS;
+		no_recovery |= impact == IMPACT_NO_RECOVERY;
+		survives &= impact <= IMPACT_SLOWER;
 		if (json__number(f, "retries", 0) > retries)
 			retries = json__number(f, "retries", 0);
 	}
@@ -52,19 +52,19 @@ void link__sum(json_t *link)
 		return;
 	json_object_set_new(link, "survives", json_boolean(survives));
 	json_object_set_new(link, "hangs", json_boolean(hangs));
-	json_object_set_new(link, "recovers", json_boolean(!gone));
+	json_object_set_new(link, "recovers", json_boolean(!no_recovery));
 	json_object_set_new(link, "retries", json_real(retries));
 }
 
 /* ---- findings ---- */
 
-static const json_t *worst(const json_t *link, enum link_user user)
+static const json_t *fault_with(const json_t *link, enum link_impact impact)
 {
 	const json_t *f;
 	size_t i;
 
 	json_array_foreach(json_object_get(link, "faults"), i, f)
-		if (user_of(f) == user)
+		if (impact_of(f) == impact)
 			return f;
 	return NULL;
 }
@@ -80,23 +80,23 @@ static const json_t *most_retried(const json_t *link)
 	return most;
 }
 
-static void find(json_t *findings, const json_t *link)
+static void add_findings(json_t *findings, const json_t *link)
 {
 	const char *from = json__text(link, "from", ""), *to = json__text(link, "to", "");
-	const json_t *f = worst(link, USER_GONE);
+	const json_t *f = fault_with(link, IMPACT_NO_RECOVERY);
 
 	if (f)
 		json_array_append_new(
 			findings,
 			json_sprintf(
-				"Never came back: after a %s between %s and %s, users were still without service when the trial ended.",
+				"No recovery: after a %s between %s and %s, the service was still unavailable when the trial ended.",
 				json__text(f, "fault", ""), from, to));
-	f = worst(link, USER_HANGS);
+	f = fault_with(link, IMPACT_HANGS);
 	if (f)
 		json_array_append_new(
 			findings,
 			json_sprintf(
-				"No timeout: %s waits for %s as long as the %s lasts, and users wait with it. The last user got an answer %.1f s after the end of the fault.",
+				"No timeout: %s waits for %s as long as the %s lasts, and users wait with it. The last response came %.1f s after the end of the fault.",
 				from, to, json__text(f, "fault", ""),
 				json__number(f, "until_s", 0)));
 	f = most_retried(link);
@@ -106,7 +106,7 @@ static void find(json_t *findings, const json_t *link)
 		json_array_append_new(
 			findings,
 			json_sprintf(
-				"Retry storm: in a %s between %s and %s, %.*s calls %s %.0f times as often for each request.",
+				"Retry storm: in a %s between %s and %s, %.*s calls %s %.0f times as often per request.",
 				json__text(f, "fault", ""), from, to, at ? (int)(at - calls) : 0,
 				calls, at ? at + 1 : "", json__number(f, "retries", 0)));
 	}
@@ -114,7 +114,7 @@ static void find(json_t *findings, const json_t *link)
 
 /* ---- expectations ---- */
 
-static json_t *judge(const json_t *summary, const char *text)
+static json_t *evaluate(const json_t *summary, const char *text)
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error why = {0};
@@ -133,35 +133,35 @@ static json_t *judge(const json_t *summary, const char *text)
 	return o;
 }
 
-/* True if the file has its own expectation for `links[NAME].KEY`, which is @begin. */
-static bool replaced(const json_t *expect, const char *begin)
+/* True if the experiment has its own expectation for @path, which is `links[NAME].KEY`. */
+static bool is_overridden(const json_t *expect, const char *path)
 {
 	const json_t *x;
 	size_t i;
 
 	json_array_foreach(expect, i, x)
-		if (!strncmp(json_string_value(x), begin, strlen(begin)))
+		if (!strncmp(json_string_value(x), path, strlen(path)))
 			return true;
 	return false;
 }
 
-/* Only failed defaults are listed: the others are too many. */
-static void judge_defaults(json_t *list, const json_t *summary, const json_t *expect)
+/* Only the defaults that do not pass are listed, because there are too many others. */
+static void evaluate_defaults(json_t *list, const json_t *summary, const json_t *expect)
 {
 	const json_t *links = json_object_get(summary, "links"), *link;
-	char begin[200], text[240];
+	char path[200], text[240];
 	json_t *x;
 	size_t i;
 
 	json_array_foreach(links, i, link)
 		for (size_t k = 0; k < sizeof(defaults) / sizeof(*defaults); k++) {
-			snprintf(begin, sizeof(begin), "links[%s>%s].%s",
+			snprintf(path, sizeof(path), "links[%s>%s].%s",
 				 json__text(link, "from", ""), json__text(link, "to", ""),
 				 defaults[k].key);
-			snprintf(text, sizeof(text), "%s %s", begin, defaults[k].holds);
-			if (replaced(expect, begin))
+			snprintf(text, sizeof(text), "%s %s", path, defaults[k].condition);
+			if (is_overridden(expect, path))
 				continue;
-			x = judge(summary, text);
+			x = evaluate(summary, text);
 			if (strcmp(json__text(x, "verdict", ""), verdict__name(VERDICT_PASS)) != 0)
 				json_array_append(list, x);
 			json_decref(x);
@@ -202,10 +202,10 @@ void links__decide(json_t *summary, const json_t *expect)
 	size_t i;
 
 	json_array_foreach(json_object_get(summary, "links"), i, x)
-		find(findings, x);
+		add_findings(findings, x);
 	json_array_foreach(expect, i, x)
-		json_array_append_new(own, judge(summary, json_string_value(x)));
-	judge_defaults(standard, summary, expect);
+		json_array_append_new(own, evaluate(summary, json_string_value(x)));
+	evaluate_defaults(standard, summary, expect);
 	json_object_set_new(summary, "verdict",
 			    json_string(verdict__name(verdict_of(lists, reasons))));
 	json_object_set_new(summary, "verdict_reasons", reasons);

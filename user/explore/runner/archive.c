@@ -15,12 +15,12 @@
 #include <sys/stat.h>
 #include <zlib.h>
 
-#define FILE_MAX (256 * 1024 * 1024) /* bytes, unpacked */
+#define FILE_MAX (256 * 1024 * 1024) /* bytes, uncompressed */
 
 /* ---- in the pod ---- */
 
-/* Returns [SIZE, BASE64]. NULL: the file cannot be read, or does not fit into @room. */
-static json_t *pack_file(const char *path, size_t room)
+/* Returns [SIZE, BASE64], or NULL if the file cannot be read or does not fit into @space. */
+static json_t *pack_file(const char *path, size_t space)
 {
 	_cleanup_free_ char *raw = NULL, *text = NULL;
 	_cleanup_free_ Bytef *packed = NULL;
@@ -31,28 +31,28 @@ static json_t *pack_file(const char *path, size_t room)
 		return NULL;
 	n = compressBound(len);
 	packed = xmalloc(n);
-	if (compress(packed, &n, (const Bytef *)raw, len) != Z_OK || BASE64_SIZE(n) > room)
+	if (compress(packed, &n, (const Bytef *)raw, len) != Z_OK || BASE64_SIZE(n) > space)
 		return NULL;
 	text = xmalloc(BASE64_SIZE(n));
 	return json_pack("[I,s]", (json_int_t)len, base64__encode(text, packed, n));
 }
 
-static off_t weight(const FTSENT *f)
+static off_t sort_key(const FTSENT *f)
 {
 	return f->fts_info == FTS_F ? f->fts_statp->st_size : INT64_MAX;
 }
 
-/* Short files come first and directories last, so that the summary fits in any case. */
-static int by_weight(const FTSENT **a, const FTSENT **b)
+/* Small files come first and directories last, so that the summary always fits. */
+static int by_size(const FTSENT **a, const FTSENT **b)
 {
-	return (weight(*a) > weight(*b)) - (weight(*a) < weight(*b));
+	return (sort_key(*a) > sort_key(*b)) - (sort_key(*a) < sort_key(*b));
 }
 
-static void pack_dir(const char *dir, json_t *files, json_t *left_out)
+static void pack_dir(const char *dir, json_t *files, json_t *omitted)
 {
 	char *const roots[] = {(char *)dir, NULL};
-	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, by_weight);
-	size_t room = PARCEL_MAX;
+	FTS *tree = fts_open(roots, FTS_PHYSICAL | FTS_NOCHDIR, by_size);
+	size_t space = ARCHIVE_MAX;
 	FTSENT *f;
 
 	while (tree && (f = fts_read(tree))) {
@@ -61,34 +61,37 @@ static void pack_dir(const char *dir, json_t *files, json_t *left_out)
 
 		if (f->fts_info != FTS_F)
 			continue;
-		file = pack_file(f->fts_path, room);
+		file = pack_file(f->fts_path, space);
 		if (!file) {
-			json_array_append_new(left_out, json_string(name));
+			json_array_append_new(omitted, json_string(name));
 			continue;
 		}
-		room -= json_string_length(json_array_get(file, 1));
+		space -= json_string_length(json_array_get(file, 1));
 		json_object_set_new(files, name, file);
 	}
 	if (tree)
 		fts_close(tree);
 }
 
-json_t *parcel__pack(const struct pool_result *res, const char *dir)
+json_t *archive__pack(const struct pool_result *res, const char *dir)
 {
-	json_t *files = json_object(), *left_out = json_array();
-	_cleanup_(cleanup_text) struct text said = {0};
+	json_t *files = json_object(), *omitted = json_array();
+	_cleanup_(cleanup_text) struct text message = {0};
 
-	/* A server may have said it, and its last character may be cut: JSON needs valid UTF-8. */
-	escape__string(res->said, &said);
-	pack_dir(dir, files, left_out);
-	return json_pack("{s:i,s:s,s:o,s:o}", "status", res->status, "said", said.v ? said.v : "",
-			 "files", files, "left_out", left_out);
+	/* The message may quote a server and may be truncated, but JSON needs valid UTF-8. */
+	escape__string(res->message, &message);
+	pack_dir(dir, files, omitted);
+	return json_pack("{s:i,s:s,s:o,s:o}", "status", res->status, "said",
+			 message.v ? message.v : "", "files", files, "left_out", omitted);
 }
 
-/* ---- here ---- */
+/* ---- in the search ---- */
 
-/* Make the directories for the file @path below @dir; file__stays_below() has checked its name. */
-static int make_dirs(char *path, size_t dir_len)
+/*
+ * Create the parent directories of @path below its first @dir_len bytes. file__stays_below() has
+ * validated the name.
+ */
+static int create_parents(char *path, size_t dir_len)
 {
 	for (char *s = path + dir_len, *end; (end = strchr(s + 1, '/')); s = end) {
 		*end = '\0';
@@ -120,7 +123,7 @@ static int write_file(const char *dir, const char *name, const json_t *file)
 	packed_len = base64__decode(packed, len + 1, text, len);
 	if (packed_len < 0 || uncompress(raw, &n, packed, (uLong)packed_len) != Z_OK)
 		return -EBADMSG;
-	r = make_dirs(path, strlen(dir));
+	r = create_parents(path, strlen(dir));
 	if (r)
 		return r;
 	fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0666);
@@ -129,31 +132,31 @@ static int write_file(const char *dir, const char *name, const json_t *file)
 	return file__write_all(fd, raw, n);
 }
 
-int parcel__unpack(const json_t *parcel, const char *dir, struct pool_result *ret,
-		   struct error *err)
+int archive__unpack(const json_t *archive, const char *dir, struct pool_result *ret,
+		    struct error *err)
 {
-	json_t *files = json_object_get(parcel, "files"), *file;
+	json_t *files = json_object_get(archive, "files"), *file;
 	_cleanup_free_ char *summary = NULL;
 	const json_t *name;
 	const char *key;
 	size_t i;
 
-	if (!json_is_object(files) || !json_is_integer(json_object_get(parcel, "status")))
-		return err__set(err, -EBADMSG, "this is no result of a run");
+	if (!json_is_object(files) || !json_is_integer(json_object_get(archive, "status")))
+		return err__set(err, -EBADMSG, "not the result archive of a run");
 	if (json_object_size(files) && mkdir(dir, 0777) < 0)
-		return err__set(err, -errno, "cannot make %s: %s", dir, strerror(errno));
+		return err__set(err, -errno, "cannot create %s: %s", dir, strerror(errno));
 	json_object_foreach(files, key, file) {
 		int r = write_file(dir, key, file);
 
 		if (r)
 			return err__set(err, r, "cannot write %s/%s: %s", dir, key, strerror(-r));
 	}
-	json_array_foreach(json_object_get(parcel, "left_out"), i, name)
-		log_warn("%s: %s was left out, it is too long for the log of a pod", dir,
+	json_array_foreach(json_object_get(archive, "left_out"), i, name)
+		log_warn("%s: %s was omitted: it is too large for the log of a pod", dir,
 			 json_string_value(name));
 	summary = xasprintf("%s/summary.json", dir);
-	ret->status = (int)json__integer(parcel, "status", 0);
+	ret->status = (int)json__integer(archive, "status", 0);
 	ret->summary = json_load_file(summary, 0, NULL);
-	snprintf(ret->said, sizeof(ret->said), "%s", json__text(parcel, "said", ""));
+	snprintf(ret->message, sizeof(ret->message), "%s", json__text(archive, "said", ""));
 	return 0;
 }

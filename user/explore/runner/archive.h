@@ -1,26 +1,27 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * archive.h: the result of a run in a pod, as one JSON text in its container's log:
+ * archive.h: the result of a run in a pod, as one JSON document in its container's log:
  *   {"status": 1, "said": "", "files": {"summary.json": [SIZE, "zlib, in base64"], ...},
  *   "left_out": ["..."]}
- * A pod without special rights can return data only by its log.
+ * The log is the only way for a pod to return data without further permissions.
  */
-#ifndef CHAOS_PARCEL_H
-#define CHAOS_PARCEL_H
+#ifndef CHAOS_EXPLORE_ARCHIVE_H
+#define CHAOS_EXPLORE_ARCHIVE_H
 
 #include "explore/runner/pool.h"
 
-/* The kubelet keeps 10 MiB of a log. The longest files are left out if they do not fit. */
-#define PARCEL_MAX (7 * 1024 * 1024) /* bytes of all files, compressed */
+/* The kubelet keeps 10 MiB of a log. The largest files are omitted if they do not fit. */
+#define ARCHIVE_MAX (7 * 1024 * 1024) /* bytes of all files, compressed */
 
 /* Pack @res and the run directory @dir, which may be missing. */
-json_t *parcel__pack(const struct pool_result *res, const char *dir);
+json_t *archive__pack(const struct pool_result *res, const char *dir);
 
 /*
- * Write the files to the run directory @dir, which must not exist, and fill @ret except for its id.
- * -EBADMSG: @parcel is not a result; -EFBIG: a file is too large; or the error of writing a file.
+ * Extract the files into the run directory @dir, which must not exist, and fill in @ret except for
+ * its id. Returns -EBADMSG if @archive is malformed, -EFBIG if a file is too large, or the error of
+ * a write.
  */
-int parcel__unpack(const json_t *parcel, const char *dir, struct pool_result *ret,
-		   struct error *err);
+int archive__unpack(const json_t *archive, const char *dir, struct pool_result *ret,
+		    struct error *err);
 
 #endif

@@ -3,11 +3,11 @@
 
 #include "explore/runner/cluster.h"
 
-#define KEEP_S 600 /* the cluster deletes a finished Job after this time, if chaos did not */
-#define LONGEST_S (6 * 3600) /* the cluster ends a Job after this time */
-#define GONE_S 30	     /* how long a pod stays on a node that does not answer */
+#define TTL_S 600 /* the cluster deletes a finished Job after this time, if chaos did not */
+#define DEADLINE_S (6 * 3600) /* the cluster terminates a Job after this time */
+#define TOLERATION_S 30	      /* how long a pod stays on an unreachable node */
 
-/* Copies chaos with its libraries: the image of the servers may have other ones, or none. */
+/* Copies chaos with its libraries, because the servers' image may have other versions, or none. */
 static json_t *init_container(const char *image)
 {
 	return json_pack("{s:s,s:s,s:[s,s,s],s:[{s:s,s:s}]}", "name", "chaos", "image", image,
@@ -16,8 +16,8 @@ static json_t *init_container(const char *image)
 }
 
 /*
- * Network namespaces, BPF programs and mounts need NET_ADMIN and SYS_ADMIN; to find processes needs
- * SYS_PTRACE. The default capabilities stay, because servers may change their user.
+ * Network namespaces, BPF programs and mounts need NET_ADMIN and SYS_ADMIN; finding processes needs
+ * SYS_PTRACE. The default capabilities stay, because servers may switch to another user.
  */
 static json_t *trial_container(const char *image)
 {
@@ -27,35 +27,35 @@ static json_t *trial_container(const char *image)
 	json_t *mounts = json_pack("[{s:s,s:s},{s:s,s:s},{s:s,s:s}]", "name", "chaos", "mountPath",
 				   CLUSTER_CHAOS, "name", "trials", "mountPath", CLUSTER_TRIALS,
 				   "name", "tun", "mountPath", "/dev/net");
-	json_t *rights = json_pack("{s:{s:[s,s,s]}}", "capabilities", "add", "NET_ADMIN",
-				   "SYS_ADMIN", "SYS_PTRACE");
+	json_t *security = json_pack("{s:{s:[s,s,s]}}", "capabilities", "add", "NET_ADMIN",
+				     "SYS_ADMIN", "SYS_PTRACE");
 
-	/* As on one machine: two trials for each CPU, and 1 GiB for each. */
+	/* The same budget as for local runs: two trials per CPU, and 1 GiB per trial. */
 	return json_pack("{s:s,s:s,s:o,s:o,s:o,s:{s:{s:s,s:s}}}", "name", JOB_CONTAINER, "image",
 			 image, "command", command, "volumeMounts", mounts, "securityContext",
-			 rights, "resources", "requests", "cpu", "500m", "memory", "1Gi");
+			 security, "resources", "requests", "cpu", "500m", "memory", "1Gi");
 }
 
 static json_t *volumes(const char *name)
 {
-	/* /dev/net: without the fq qdisc, a process behind a TAP device holds delayed packets. */
+	/* /dev/net: without the fq qdisc, a process behind a TAP device queues delayed packets. */
 	return json_pack("[{s:s,s:{}},{s:s,s:{s:s}},{s:s,s:{s:s,s:s}}]", "name", "chaos",
 			 "emptyDir", "name", "trials", "configMap", "name", name, "name", "tun",
 			 "hostPath", "path", "/dev/net", "type", "DirectoryOrCreate");
 }
 
-/* The default is 5 minutes. */
+/* Evict sooner than after the default of 5 minutes. */
 static json_t *tolerations(void)
 {
 	return json_pack("[{s:s,s:s,s:s,s:i},{s:s,s:s,s:s,s:i}]", "key",
 			 "node.kubernetes.io/not-ready", "operator", "Exists", "effect",
-			 "NoExecute", "tolerationSeconds", GONE_S, "key",
+			 "NoExecute", "tolerationSeconds", TOLERATION_S, "key",
 			 "node.kubernetes.io/unreachable", "operator", "Exists", "effect",
-			 "NoExecute", "tolerationSeconds", GONE_S);
+			 "NoExecute", "tolerationSeconds", TOLERATION_S);
 }
 
-json_t *job__make(const char *name, const char *search, unsigned int n, const char *image,
-		  const char *chaos_image)
+json_t *job__build(const char *name, const char *search, unsigned int n, const char *image,
+		   const char *chaos_image)
 {
 	json_t *pod = json_pack("{s:s,s:b,s:b,s:i,s:{s:i},s:o,s:[o],s:[o],s:o}", "restartPolicy",
 				"Never", "automountServiceAccountToken", 0, "enableServiceLinks", 0,
@@ -63,24 +63,24 @@ json_t *job__make(const char *name, const char *search, unsigned int n, const ch
 				0, "tolerations", tolerations(), "initContainers",
 				init_container(chaos_image), "containers", trial_container(image),
 				"volumes", volumes(name));
-	/* AppArmor's default for containers forbids mounts. */
+	/* The default AppArmor profile of containers forbids mounts. */
 	json_t *meta = json_pack("{s:{s:s},s:{s:s}}", "labels", JOB_LABEL, search, "annotations",
 				 "container.apparmor.security.beta.kubernetes.io/" JOB_CONTAINER,
 				 "unconfined");
 	/* No retries by the Job (backoffLimitPerIndex): the search repeats failed runs itself. */
 	json_t *spec = json_pack(
 		"{s:s,s:i,s:i,s:i,s:i,s:i,s:{s:o,s:o}}", "completionMode", "Indexed", "completions",
-		n, "parallelism", n, "backoffLimitPerIndex", 0, "ttlSecondsAfterFinished", KEEP_S,
-		"activeDeadlineSeconds", LONGEST_S, "template", "metadata", meta, "spec", pod);
+		n, "parallelism", n, "backoffLimitPerIndex", 0, "ttlSecondsAfterFinished", TTL_S,
+		"activeDeadlineSeconds", DEADLINE_S, "template", "metadata", meta, "spec", pod);
 
 	return json_pack("{s:s,s:s,s:{s:s,s:{s:s}},s:o}", "apiVersion", "batch/v1", "kind", "Job",
 			 "metadata", "name", name, "labels", JOB_LABEL, search, "spec", spec);
 }
 
-json_t *job__texts(const char *name, const char *uid, json_t *texts)
+json_t *job__config_map(const char *name, const char *uid, json_t *experiments)
 {
 	return json_pack("{s:s,s:s,s:b,s:{s:s,s:[{s:s,s:s,s:s,s:s}]},s:O}", "apiVersion", "v1",
 			 "kind", "ConfigMap", "immutable", 1, "metadata", "name", name,
 			 "ownerReferences", "apiVersion", "batch/v1", "kind", "Job", "name", name,
-			 "uid", uid ? uid : "", "data", texts);
+			 "uid", uid ? uid : "", "data", experiments);
 }

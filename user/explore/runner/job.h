@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* job.h: the objects that run trials in a cluster. Pure. */
+/* job.h: builds the Kubernetes objects that run trials in a cluster. Pure. */
 #ifndef CHAOS_EXPLORE_JOB_H
 #define CHAOS_EXPLORE_JOB_H
 
@@ -7,12 +7,12 @@
 
 #define JOB_LABEL "netchaos.dev/search"
 #define JOB_CONTAINER "trial"
-#define JOB_TEXTS_MAX (800 * 1024) /* bytes; a ConfigMap takes 1 MiB */
+#define JOB_EXPERIMENTS_MAX (800 * 1024) /* bytes; a ConfigMap is limited to 1 MiB */
 
-/* An indexed Job with @n pods and the label @search. @image has the servers. */
-json_t *job__make(const char *name, const char *search, unsigned int n, const char *image,
-		  const char *chaos_image);
-/* The ConfigMap of Job @name, whose UID is @uid, with the experiments by index. Borrows @texts. */
-json_t *job__texts(const char *name, const char *uid, json_t *texts);
+/* Return an indexed Job with @n pods and the label @search. @image contains the servers. */
+json_t *job__build(const char *name, const char *search, unsigned int n, const char *image,
+		   const char *chaos_image);
+/* Return the ConfigMap of Job @name with UID @uid. It has the @experiments (borrowed) by index. */
+json_t *job__config_map(const char *name, const char *uid, json_t *experiments);
 
 #endif

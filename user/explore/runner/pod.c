@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* pod.c: copies chaos into the pod of a trial; runs the trial and prints its result. */
 #include "explore/runner/pod.h"
 #include "lib/cleanup.h"
 #include "spec/experiment/experiment.h"
@@ -16,13 +15,13 @@
 #include <sys/sendfile.h>
 #include <sys/stat.h>
 
-/* An experiment loads these when it needs them. If one is missing, the trial reports it. */
+/* Experiments load these on demand. If one is missing, the trial that needs it reports that. */
 static const char *const client_libraries[] = {
 	"libcurl.so.4",		"libpq.so.5",	   "libmariadb.so.3", "librabbitmq.so.4",
 	"libzookeeper_mt.so.2", "librdkafka.so.1", "libnats.so.3.4",
 };
 
-struct install {
+struct pod_install {
 	const char *dir;
 	struct error *err;
 };
@@ -46,17 +45,17 @@ static int copy(const char *from, const char *dir, const char *name, struct erro
 /* Copy a loaded library. The program itself and the kernel's vDSO have no path: skip them. */
 static int copy_library(struct dl_phdr_info *info, size_t size, void *arg)
 {
-	const struct install *i = arg;
+	const struct pod_install *i = arg;
 	const char *name = strrchr(info->dlpi_name, '/');
 
 	(void)size;
 	return name ? copy(info->dlpi_name, i->dir, name + 1, i->err) : 0;
 }
 
-/* Copy the dynamic loader, under the name that the program asks for. */
+/* Copy the dynamic loader that the executable names in PT_INTERP. */
 static int copy_loader(struct dl_phdr_info *info, size_t size, void *arg)
 {
-	const struct install *i = arg;
+	const struct pod_install *i = arg;
 
 	(void)size;
 	for (size_t k = 0; k < info->dlpi_phnum; k++)
@@ -68,7 +67,7 @@ static int copy_loader(struct dl_phdr_info *info, size_t size, void *arg)
 
 int pod__install(const char *dir, struct error *err)
 {
-	struct install i = {dir, err};
+	struct pod_install i = {dir, err};
 	int r;
 
 	for (size_t k = 0; k < ARRAY_SIZE(client_libraries); k++)
@@ -85,22 +84,22 @@ int pod__install(const char *dir, struct error *err)
 int pod__run_trial(const char *file, const volatile int *stop, int wake_fd, json_t **ret,
 		   struct error *err)
 {
-	/* The loader of this image does not find the libraries of chaos by itself. */
+	/* The image's own loader would not find the libraries of chaos. */
 	static const char *const chaos[] = {CLUSTER_LOADER, "--library-path", CLUSTER_CHAOS,
 					    CLUSTER_CHAOS "/chaos", NULL};
 	static const char dir[] = CLUSTER_CHAOS "/run";
 	_cleanup_(cleanup_pool) struct pool *pool = pool__new(chaos, 1);
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *yaml = NULL;
 	struct pool_result res = {0};
 	size_t len;
-	int r = file__read_at(AT_FDCWD, file, EXPERIMENT_MAX_BYTES, false, &text, &len);
+	int r = file__read_at(AT_FDCWD, file, EXPERIMENT_MAX_BYTES, false, &yaml, &len);
 
-	/* The image may have nothing but its server. */
+	/* The image may contain nothing but its server. */
 	mkdir("/run", 0755);
 	mkdir("/tmp", 01777);
 	if (r)
 		return err__set(err, r, "cannot read %s: %s", file, strerror(-r));
-	r = pool__start(pool, dir, text, 0, err);
+	r = pool__start(pool, dir, yaml, 0, err);
 	if (r)
 		return r;
 	do
@@ -109,7 +108,7 @@ int pod__run_trial(const char *file, const volatile int *stop, int wake_fd, json
 	if (*stop)
 		r = -EINTR;
 	if (!r)
-		*ret = parcel__pack(&res, dir);
+		*ret = archive__pack(&res, dir);
 	json_decref(res.summary);
 	return r;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * pool.c: each run is a process, `chaos run`. Its output is in DIR.log, which is deleted if the run
- * has a summary.
+ * pool.c: the local pool, in which each run is a `chaos run` process. Its output goes to DIR.log,
+ * which is deleted if the run wrote a summary.
  */
 #include "explore/runner/pool.h"
 
@@ -18,7 +18,7 @@
 #define COMMAND_WORDS 8
 
 struct child {
-	pid_t pid; /* 0: free */
+	pid_t pid; /* 0: the slot is free */
 	int fd;	   /* pidfd */
 	size_t id;
 	char *dir;
@@ -124,7 +124,7 @@ static void finish(struct child *j, int wait_status, struct pool_result *ret)
 	_cleanup_free_ char *summary = xasprintf("%s/summary.json", j->dir),
 			    *file = xasprintf("%s.yaml", j->dir),
 			    *log = xasprintf("%s.log", j->dir);
-	char line[sizeof(ret->said)];
+	char line[sizeof(ret->message)];
 
 	*ret = (struct pool_result){.id = j->id,
 				    .status = WIFEXITED(wait_status) ? WEXITSTATUS(wait_status)
@@ -135,9 +135,9 @@ static void finish(struct child *j, int wait_status, struct pool_result *ret)
 		unlink(file);
 		unlink(log);
 	} else {
-		/* The caller adds the name of the program again. */
+		/* The caller adds the program name again. */
 		file__last_line(log, line, sizeof(line));
-		snprintf(ret->said, sizeof(ret->said), "%s",
+		snprintf(ret->message, sizeof(ret->message), "%s",
 			 strncmp(line, "chaos: ", 7) ? line : line + 7);
 	}
 	child__reset(j);
@@ -153,7 +153,7 @@ static int here__wait(struct pool *p, int64_t limit_ns, int wake_fd, struct pool
 		fds[i] = (struct pollfd){.fd = h->jobs[i].pid ? h->jobs[i].fd : -1,
 					 .events = POLLIN};
 	fds[p->jobs] = (struct pollfd){.fd = wake_fd, .events = POLLIN};
-	/* Ignore the result: a run without a pidfd may have ended too. */
+	/* Ignore the result, because a run without a pidfd may have ended too. */
 	poll(fds, p->jobs + 1, (int)(limit_ns / NS_PER_MS));
 	for (size_t i = 0; i < p->jobs; i++) {
 		if (!h->jobs[i].pid || waitpid(h->jobs[i].pid, &status, WNOHANG) <= 0)

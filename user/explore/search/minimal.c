@@ -2,6 +2,7 @@
 #include "explore/search/minimal.h"
 
 #include "explore/search/trial.h"
+#include "explore/variant.h"
 #include "lib/cleanup.h"
 #include "lib/units.h"
 #include "spec/options/yaml.h"
@@ -9,34 +10,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-int variant__write(const char *resolved, const struct variant *v, char **ret, struct error *err)
-{
-	_cleanup_(yaml__reset) struct yaml y = {0};
-	struct yaml_node *spec, *faults = NULL;
-	char duration[32], seed[32];
-	struct pos pos;
-	int r = yaml__parse(resolved, strlen(resolved), &y, &pos, err);
-
-	if (!r && v->faults)
-		r = yaml__parse_included(&y, "faults", v->faults, strlen(v->faults), &faults, &pos,
-					 err);
-	if (r)
-		return r;
-	spec = yaml__get(y.root, "spec");
-	if (!spec)
-		return err__set(err, -EINVAL, "no `spec`");
-	snprintf(duration, sizeof(duration), "%" PRId64 "ms", v->duration_ns / 1000000);
-	snprintf(seed, sizeof(seed), "%" PRIu64, v->seed);
-	yaml__remove(spec, "faults");
-	if (faults)
-		yaml__set(&y, spec, "faults", faults);
-	yaml__set(&y, spec, "duration", yaml__new_scalar(&y, duration));
-	yaml__set(&y, spec, "seed", yaml__new_scalar(&y, seed));
-	*ret = yaml__emit(y.root);
-	return 0;
-}
-
-/* The start of line number @line in @s (from 1); the end of @s if it has fewer lines. */
+/* Return the start of line @line (from 1) in @s, or the end of @s if it has fewer lines. */
 static const char *line_of(const char *s, int line)
 {
 	while (line-- > 1 && *s) {
@@ -46,7 +20,7 @@ static const char *line_of(const char *s, int line)
 	return s;
 }
 
-/* The key @key of @spec; NULL: it is missing, or not at the beginning of its line. */
+/* Return the key @key of @spec, or NULL if it is missing or not at the start of its line. */
 static const struct yaml_node *block_key(const char *source, const struct yaml_node *spec,
 					 const char *key, size_t *ret_i)
 {
@@ -63,8 +37,8 @@ static const struct yaml_node *block_key(const char *source, const struct yaml_n
 	return NULL;
 }
 
-/* The start of the comment lines directly above line @at; @at if there are none. */
-static const char *above(const char *source, const char *at)
+/* Return the start of the comment lines directly above the line @at, or @at if there are none. */
+static const char *comments_above(const char *source, const char *at)
 {
 	while (at > source) {
 		const char *before = at - 1;
@@ -87,7 +61,7 @@ static bool has_includes(const struct yaml_node *systems)
 	return any;
 }
 
-/* A copy of the source. If it has faults, then without its description, which is about them. */
+/* Copy the source. If it has faults, drop its description, which is about those faults. */
 static char *without_description(const char *source)
 {
 	_cleanup_(yaml__reset) struct yaml y = {0};
@@ -109,11 +83,11 @@ static char *without_description(const char *source)
 	if (!next)
 		return xstrdup(source);
 	from = line_of(source, key->pos.line);
-	to = above(source, line_of(source, next->pos.line));
+	to = comments_above(source, line_of(source, next->pos.line));
 	return xasprintf("%.*s%s", (int)(from - source), source, to);
 }
 
-/* Write the source with the new faults and duration. False: its form does not allow it. */
+/* Write the source with the new faults and duration. Returns false if its layout prevents that. */
 static bool edit(const struct minimal *m, const struct yaml_node *spec, struct text *out)
 {
 	size_t i_observe, i_duration, i_faults = 0;
@@ -128,14 +102,15 @@ static bool edit(const struct minimal *m, const struct yaml_node *spec, struct t
 		return false;
 	value = spec->items[i_duration + 1];
 	at_duration = line_of(m->source, value->pos.line) + value->pos.col - 1;
-	at_observe = above(m->source, line_of(m->source, observe->pos.line));
+	at_observe = comments_above(m->source, line_of(m->source, observe->pos.line));
 	if (strncmp(at_duration, value->text, strlen(value->text)) != 0 || at_duration > at_observe)
 		return false;
 	if (faults) {
-		skip_from = above(m->source, line_of(m->source, faults->pos.line));
+		skip_from = comments_above(m->source, line_of(m->source, faults->pos.line));
 		skip_to = i_faults + 2 < spec->n
-				  ? above(m->source,
-					  line_of(m->source, spec->items[i_faults + 2]->pos.line))
+				  ? comments_above(
+					    m->source,
+					    line_of(m->source, spec->items[i_faults + 2]->pos.line))
 				  : NULL;
 		if (!skip_to || skip_from < at_duration || skip_to > at_observe)
 			return false;
@@ -155,7 +130,7 @@ static bool edit(const struct minimal *m, const struct yaml_node *spec, struct t
 	return true;
 }
 
-char *minimal__write(const struct minimal *m)
+char *minimal__generate(const struct minimal *m)
 {
 	_cleanup_(cleanup_text) struct text out = {0}, faults = {0};
 	_cleanup_(yaml__reset) struct yaml y = {0};
@@ -178,7 +153,7 @@ char *minimal__write(const struct minimal *m)
 	out.n = comment;
 	trial__write_faults(m->trial, m->servers, "", &faults);
 	v.faults = faults.v;
-	variant__write(m->resolved, &v, &plain, NULL);
+	variant__generate(m->resolved, &v, &plain, NULL);
 	text__add(&out, "%s", plain);
 	return text__take(&out);
 }

@@ -1,37 +1,26 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* minimal.h: writes the experiments of a search. Pure. */
-#ifndef CHAOS_MINIMAL_H
-#define CHAOS_MINIMAL_H
-
-#include "lib/error.h"
+/* minimal.h: generates minimal.yaml. Pure. */
+#ifndef CHAOS_EXPLORE_MINIMAL_H
+#define CHAOS_EXPLORE_MINIMAL_H
 
 #include <stdint.h>
 
-struct servers;
+struct trial_servers;
 struct trial;
 
-struct variant {
-	const char *faults;  /* YAML: a list of faults, as for `faults:`; NULL: none */
-	int64_t duration_ns; /* of the run */
-	uint64_t seed;
-};
-
-/* Change experiment.resolved. 0: the caller frees @ret; -EINVAL: a text is not valid YAML. */
-int variant__write(const char *resolved, const struct variant *v, char **ret, struct error *err);
-
-/* The experiment that repeats what a search has found, in a form that is easy to read. */
+/* The input for minimal.yaml, a readable experiment that reproduces the finding of a search. */
 struct minimal {
 	const char *source; /* the user's file; its text, comments and anchors are kept */
-	/* experiment.resolved, if @source cannot be edited, or includes others */
+	/* experiment.resolved; used if @source cannot be edited, or includes other files */
 	const char *resolved;
-	const char *comment; /* lines for its beginning, each with `# ` */
+	const char *comment; /* header lines, each starting with `# ` */
 	const struct trial *trial;
-	const struct servers *servers;
+	const struct trial_servers *servers;
 	int64_t duration_ns;
 	uint64_t seed;
 };
 
-/* The text, to be freed by the caller. */
-char *minimal__write(const struct minimal *m);
+/* Return the YAML. The caller frees it. */
+char *minimal__generate(const struct minimal *m);
 
 #endif

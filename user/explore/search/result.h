@@ -1,48 +1,48 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* result.h: the result of a trial, from the summary of its run. Pure. */
-#ifndef CHAOS_SEEN_H
-#define CHAOS_SEEN_H
+/* result.h: the result of a trial, extracted from the summary of its run. Pure. */
+#ifndef CHAOS_EXPLORE_RESULT_H
+#define CHAOS_EXPLORE_RESULT_H
 
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 
-enum seen_verdict {
-	SEEN_RUNNING, /* nothing yet */
-	SEEN_HOLDS,
-	SEEN_BREAKS,
-	SEEN_UNKNOWN,	/* could not be measured, as when an event never came */
-	SEEN_DISTURBED, /* by a busy machine: repeat the trial */
+enum trial_verdict {
+	RESULT_RUNNING, /* no result yet */
+	RESULT_PASS,
+	RESULT_FAIL,
+	RESULT_UNKNOWN, /* inconclusive, as when an awaited event never came */
+	RESULT_INVALID, /* invalidated, for example by host load: repeat the trial */
 };
-extern const char *const seen_words[]; /* by enum seen_verdict; NULL at the end */
+extern const char *const trial_verdict_names[]; /* indexed by enum trial_verdict; NULL-terminated */
 
-struct seen {
-	enum seen_verdict verdict;
+struct trial_result {
+	enum trial_verdict verdict;
 	/*
-	 * The first expectation that failed, and the value found. Lost or wrong data comes before
-	 * bad service. If there is no clear result: the reason.
+	 * The first expectation that failed, with the measured value; safety violations take
+	 * precedence over availability. For an inconclusive trial, the reason.
 	 */
-	char broke[200];
+	char reason[200];
 	/*
-	 * Only the service was bad: answers were late or missing. A busy machine can cause that
-	 * too, but it never makes a correct system lose a write.
+	 * Only availability suffered: responses were late or missing. An overloaded host can cause
+	 * that too, but it never makes a correct system lose a write.
 	 */
-	bool service;
-	unsigned int level;   /* of the split brain, 0 ... 5 */
-	unsigned int changes; /* how often another node became leader */
-	int64_t elect_ns;     /* from the start of a fault to another leader; 0: there was none */
-	int64_t gap_ns;	      /* longest time that a client was without an answer */
-	int64_t tail_ns;      /* how long roles still changed after the last fault */
-	bool unserved;	      /* no client was served before the first fault */
-	bool unsettled;	      /* at the end there were two leaders, or none */
-	uint64_t behaviour;   /* equal if the system behaved in the same way, apart from times */
+	bool availability_only;
+	unsigned int level;   /* split-brain level, 0 to 5 */
+	unsigned int changes; /* number of leader changes */
+	int64_t elect_ns;     /* from the start of a fault to a new leader; 0: there was none */
+	int64_t gap_ns;	      /* longest outage of a client */
+	int64_t tail_ns;      /* how long roles kept changing after the last fault */
+	bool no_baseline;     /* no request succeeded before the first fault */
+	bool unconverged;     /* at the end there were two leaders, or none */
+	uint64_t fingerprint; /* equal if the system behaved in the same way, apart from timing */
 };
 
-/* @summary: NULL if the run has none. @status: its exit status. */
-void seen__read(const json_t *summary, int status, struct seen *ret);
+/* @summary is NULL if the run wrote none. @status is its exit status. */
+void trial_result__from_summary(const json_t *summary, int status, struct trial_result *ret);
 
-json_t *seen__to_json(const struct seen *s);
+json_t *trial_result__to_json(const struct trial_result *s);
 /* Missing values become 0. */
-void seen__from_json(const json_t *j, struct seen *ret);
+void trial_result__from_json(const json_t *j, struct trial_result *ret);
 
 #endif

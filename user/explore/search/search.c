@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* search.c: runs trials until one breaks the system, and looks for its simplest form. */
+/* search.c: runs trials until one fails reproducibly, then shrinks it. */
 #include "explore/search/corpus.h"
 #include "lib/cleanup.h"
 #include "explore/search/trials.h"
@@ -13,37 +13,37 @@
 #include <string.h>
 
 enum {
-	REPEATS = 5, /* of a trial that has broken the system, and of the result */
-	TRIES = 3,   /* of each simpler form */
+	REPEATS = 5, /* runs to confirm a failing trial, and the final result */
+	TRIES = 3,   /* runs of each shrink candidate */
 };
 
-struct found {
+struct search_finding {
 	struct trial trial;
-	struct trial passes; /* a shorter fault, which does not break it; .n == 0: none is known */
+	struct trial passes; /* a shorter fault that passes; .n == 0: none is known */
 };
 
-/* Run without faults. 0: healthy; 1: it fails, and a message was printed; or a negative errno. */
+/* Run without faults. Returns 0 if the search can proceed, 1 if not, or a negative errno. */
 static int control(struct trials *t, struct error *err)
 {
 	static const struct trial none;
-	const struct seen *seen;
-	struct repeated all;
+	const struct trial_result *result;
+	struct trial_tally all;
 	int r = trials__repeat(t, &none, 1, false, &all, err);
 
 	if (r)
 		return r;
-	seen = &t->record.v[0].seen;
-	t->only_harm = seen->verdict == SEEN_BREAKS && seen->service;
-	if (t->only_harm)
+	result = &t->log.v[0].result;
+	t->safety_only = result->verdict == RESULT_FAIL && result->availability_only;
+	if (t->safety_only)
 		t->ui->overloaded();
-	return !t->only_harm && seen->verdict != SEEN_HOLDS;
+	return !t->safety_only && result->verdict != RESULT_PASS;
 }
 
-static int read_places(struct trials *t, struct error *err)
+static int find_servers(struct trials *t, struct error *err)
 {
-	char dir[RECORD_DIR_SIZE];
+	char dir[TRIAL_PATH_SIZE];
 	_cleanup_free_ char *path = xasprintf("%s/%s/summary.json", t->o->out,
-					      record__dir(&t->record.v[0], 0, dir, sizeof(dir)));
+					      trial_log__dir(&t->log.v[0], 0, dir, sizeof(dir)));
 	json_auto_t *summary = json_load_file(path, 0, NULL);
 
 	if (!summary)
@@ -52,105 +52,110 @@ static int read_places(struct trials *t, struct error *err)
 	return 0;
 }
 
-/* Does @trial break the system in most runs? 1: yes, 0: no, -EAGAIN: more runs are needed. */
-static int judge(const struct trials *t, const struct trial *trial)
+/* Returns 1 if @trial fails in most runs, 0 if it does not, -EAGAIN if more runs are needed. */
+static int fails_mostly(const struct trials *t, const struct trial *trial)
 {
-	struct repeated all;
+	struct trial_tally all;
 
 	trials__count(t, trial, &all);
-	if (all.ended <= REPEATS && all.breaks <= (REPEATS + 1) / 2 &&
-	    all.runs - all.breaks < (REPEATS + 1) / 2)
+	if (all.ended <= REPEATS && all.failures <= (REPEATS + 1) / 2 &&
+	    all.runs - all.failures < (REPEATS + 1) / 2)
 		return -EAGAIN;
-	return all.breaks > all.runs / 2;
+	return all.failures > all.runs / 2;
 }
 
-/* The simplest trial that broke the system, without those that do it rarely. SIZE_MAX: none. */
-static size_t find_broken(const struct trials *t)
+/* Return the id of the simplest failing trial that is not known to be flaky, or SIZE_MAX. */
+static size_t find_failing(const struct trials *t)
 {
 	size_t found = SIZE_MAX;
 
-	for (size_t i = 1; i < t->record.n; i++) {
-		const struct tried *x = &t->record.v[i];
+	for (size_t i = 1; i < t->log.n; i++) {
+		const struct trial_entry *x = &t->log.v[i];
 
-		if (x->trial.n && trials__breaks(t, x) && judge(t, &x->trial) &&
+		if (x->trial.n && trials__is_failure(t, x) && fails_mostly(t, &x->trial) &&
 		    (found == SIZE_MAX ||
 		     strategy__cost(&x->trial, &t->servers) <
-			     strategy__cost(&t->record.v[found].trial, &t->servers)))
+			     strategy__cost(&t->log.v[found].trial, &t->servers)))
 			found = i;
 	}
 	return found;
 }
 
-/* Start the next trial. 1: it was started; 0: there is none, or no room for it now. */
+/* Start the next trial. Returns 1 if it did, 0 if none is left or the pool is full. */
 static int start_next(struct trials *t, size_t n_before, struct error *err)
 {
 	const struct strategy s = {.servers = &t->servers,
 				   .actions = t->o->actions,
 				   .seed = t->seed,
 				   .scale_ns = t->e->duration_ns,
-				   .v = t->record.v,
-				   .n = t->record.n};
+				   .v = t->log.v,
+				   .n = t->log.n};
 	struct trial next;
 	int r;
 
-	if (!pool__has_room(t->pool) || trials__is_over(t) ||
-	    (t->o->trials && t->record.n - n_before >= t->o->trials) ||
+	if (!pool__has_slot(t->pool) || trials__out_of_time(t) ||
+	    (t->o->trials && t->log.n - n_before >= t->o->trials) ||
 	    !(t->o->random ? strategy__draw : strategy__next)(&s, &next))
 		return 0;
 	r = trials__start(t, &next, err);
 	return r ? r : 1;
 }
 
-/* Repeat trial @id. 1: it breaks the system in most runs. 0: it does not, or wait for more. */
-static int repeat(struct trials *t, size_t id, bool *calm, struct error *err)
+/* Repeat trial @id. Returns 1 if it fails in most runs, 0 if it does not or is undecided. */
+static int repeat(struct trials *t, size_t id, bool *host_checked, struct error *err)
 {
-	const struct trial trial = t->record.v[id].trial;
-	const bool service = t->record.v[id].seen.service;
-	struct repeated again;
+	const struct trial trial = t->log.v[id].trial;
+	const bool availability_only = t->log.v[id].result.availability_only;
+	struct trial_tally repeated;
 	int r;
 
-	t->doing = "repeating";
-	if (service && !*calm) {
-		r = trials__check_calm(t, trials__duration(t, &trial), err);
-		*calm = !t->only_harm;
-		if (!r && t->only_harm)
+	t->phase = "repeating";
+	if (availability_only && !*host_checked) {
+		r = trials__check_host(t, trials__duration(t, &trial), err);
+		*host_checked = !t->safety_only;
+		if (!r && t->safety_only)
 			t->ui->overloaded();
 		return r;
 	}
-	r = trials__repeat(t, &trial, REPEATS + 1, true, &again, err);
-	if (r || judge(t, &trial) <= 0)
+	r = trials__repeat(t, &trial, REPEATS + 1, true, &repeated, err);
+	if (r || fails_mostly(t, &trial) <= 0)
 		return r;
-	/* After lost or damaged data, bad service is not enough for a simpler form. */
-	t->only_harm |= !service;
-	return judge(t, &trial) > 0;
+	/*
+	 * After a safety violation, a shrink candidate that only hurts availability does not count.
+	 */
+	t->safety_only |= !availability_only;
+	return fails_mostly(t, &trial) > 0;
 }
 
-/* Run trials until one breaks the system in most runs. 1: @ret is this trial; 0: none did. */
+/*
+ * Replay the corpus, then run trials until one fails in most runs. Returns 1 with that trial in
+ * @ret, or 0 if none did.
+ */
 static int search(struct trials *t, struct trial *ret, struct error *err)
 {
-	bool calm = false;
+	bool host_checked = false;
 	size_t n_before, id;
 	int r = corpus__replay(t, err);
 
 	if (r)
 		return r;
-	n_before = t->record.n;
+	n_before = t->log.n;
 
 	while (r >= 0) {
-		id = find_broken(t);
-		/* Trials that still run may break it too, with a simpler fault. */
+		id = find_failing(t);
+		/* A trial that is still running may fail too, with a simpler fault. */
 		if (id != SIZE_MAX && pool__running(t->pool)) {
 			r = trials__wait(t, &id, err);
 			continue;
 		}
 		if (id != SIZE_MAX) {
-			*ret = t->record.v[id].trial;
-			r = repeat(t, id, &calm, err);
+			*ret = t->log.v[id].trial;
+			r = repeat(t, id, &host_checked, err);
 			if (r > 0)
 				return 1;
 			continue;
 		}
-		t->doing = "searching";
+		t->phase = "searching";
 		r = start_next(t, n_before, err);
 		if (!r)
 			r = trials__wait(t, &id, err);
@@ -158,41 +163,41 @@ static int search(struct trials *t, struct trial *ret, struct error *err)
 	return r == -ECHILD ? 0 : r;
 }
 
-/* The trial that broke the system most often, more than once, but not in most runs. */
-static bool find_rare(const struct trials *t, struct trial *ret)
+/* Find the flaky trial that failed most often, and at least twice. */
+static bool find_flaky(const struct trials *t, struct trial *ret)
 {
-	struct repeated all;
+	struct trial_tally all;
 	size_t most = 1;
 
-	for (size_t i = 1; i < t->record.n; i++) {
-		trials__count(t, &t->record.v[i].trial, &all);
-		if (!t->record.v[i].trial.n || all.breaks <= most)
+	for (size_t i = 1; i < t->log.n; i++) {
+		trials__count(t, &t->log.v[i].trial, &all);
+		if (!t->log.v[i].trial.n || all.failures <= most)
 			continue;
-		most = all.breaks;
-		*ret = t->record.v[i].trial;
+		most = all.failures;
+		*ret = t->log.v[i].trial;
 	}
 	return most > 1;
 }
 
-/* Does @trial still break the system in most of its runs? */
-static int still_breaks(struct trials *t, const struct trial *trial, struct error *err)
+/* Returns 1 if @trial fails in most of its runs, 0 if not, or a negative errno. */
+static int still_fails(struct trials *t, const struct trial *trial, struct error *err)
 {
-	struct repeated again;
-	int r = trials__repeat(t, trial, TRIES, true, &again, err);
+	struct trial_tally repeated;
+	int r = trials__repeat(t, trial, TRIES, true, &repeated, err);
 
 	if (r)
 		return r;
-	return again.breaks > again.runs / 2;
+	return repeated.failures > repeated.runs / 2;
 }
 
-static int simplify(struct trials *t, struct found *f, struct error *err)
+static int simplify(struct trials *t, struct search_finding *f, struct error *err)
 {
 	struct trial simpler;
 	int r;
 
 	for (size_t i = 0;
-	     !trials__is_over(t) && shrink__simpler(&f->trial, &t->servers, i, &simpler);) {
-		r = still_breaks(t, &simpler, err);
+	     !trials__out_of_time(t) && shrink__candidate(&f->trial, &t->servers, i, &simpler);) {
+		r = still_fails(t, &simpler, err);
 		if (r < 0)
 			return r;
 		if (r)
@@ -202,16 +207,16 @@ static int simplify(struct trials *t, struct found *f, struct error *err)
 	return 0;
 }
 
-static int shorten(struct trials *t, struct found *f, size_t i, struct error *err)
+static int shorten(struct trials *t, struct search_finding *f, size_t i, struct error *err)
 {
 	int64_t passes = 0, next;
 	int r;
 
-	while (!trials__is_over(t) && (next = shrink__between(passes, f->trial.v[i].for_ns))) {
+	while (!trials__out_of_time(t) && (next = shrink__bisect(passes, f->trial.v[i].for_ns))) {
 		struct trial shorter = f->trial;
 
 		shorter.v[i].for_ns = next;
-		r = still_breaks(t, &shorter, err);
+		r = still_fails(t, &shorter, err);
 		if (r < 0)
 			return r;
 		if (r) {
@@ -226,106 +231,108 @@ static int shorten(struct trials *t, struct found *f, size_t i, struct error *er
 
 /* ---- the result ---- */
 
-static int write_minimal(struct trials *t, const struct found *f, const struct repeated *all,
-			 struct error *err)
+static int write_minimal(struct trials *t, const struct search_finding *f,
+			 const struct trial_tally *all, struct error *err)
 {
-	_cleanup_free_ char *words = trials__words(t, &f->trial), *source = NULL, *text = NULL;
-	_cleanup_free_ char *passes = trials__words(t, &f->passes);
+	_cleanup_free_ char *description = trials__describe(t, &f->trial), *source = NULL,
+			    *yaml = NULL;
+	_cleanup_free_ char *passes = trials__describe(t, &f->passes);
 	_cleanup_free_ char *path = xasprintf("%s/minimal.yaml", t->o->out);
 	_cleanup_(cleanup_text) struct text comment = {0};
-	struct limits l;
-	const struct strategy s = {.v = t->record.v, .n = t->record.n};
-	const struct trial late = trials__late(t, &f->trial);
+	struct strategy_timing l;
+	const struct strategy s = {.v = t->log.v, .n = t->log.n};
+	const struct trial postponed = trials__postpone(t, &f->trial);
 	struct minimal m = {.resolved = t->e->resolved,
-			    .trial = &late,
+			    .trial = &postponed,
 			    .servers = &t->servers,
 			    .seed = t->seed};
 	size_t len;
 	int r;
 
-	text__add(&comment, "# Found by `chaos explore`: %s.\n# %s, in %zu of %zu runs.\n", words,
-		  t->record.v[all->broke].seen.broke, all->breaks, all->runs);
+	text__add(&comment, "# Found by `chaos explore`: %s.\n# %s, in %zu of %zu runs.\n",
+		  description, t->log.v[all->last_failed].result.reason, all->failures, all->runs);
 	if (f->passes.n)
 		text__add(&comment, "# It passes with: %s.\n", passes);
-	strategy__limits(&s, &l);
-	m.duration_ns = trial__duration(&late, l.elect_ns * 3 / 2);
+	strategy__timing(&s, &l);
+	m.duration_ns = trial__duration(&postponed, l.elect_ns * 3 / 2);
 	m.comment = comment.v;
 	r = file__read_at(AT_FDCWD, t->e->file, EXPERIMENT_MAX_BYTES, false, &source, &len);
 	if (r < 0)
 		return err__set(err, r, "cannot read %s: %s", t->e->file, strerror(-r));
 	m.source = source;
-	text = minimal__write(&m);
+	yaml = minimal__generate(&m);
 	unlink(path);
-	r = file__create(AT_FDCWD, path, text);
+	r = file__create(AT_FDCWD, path, yaml);
 	return r < 0 ? err__set(err, r, "cannot write %s: %s", path, strerror(-r)) : 0;
 }
 
-/* A trial for the map: one that breaks the system, or one that passes. */
-static json_t *tell(const struct trials *t, const struct trial *trial, bool breaks)
+/* Describe @trial for explore.html, as the failing or as the passing example. */
+static json_t *example_json(const struct trials *t, const struct trial *trial, bool failed)
 {
-	_cleanup_free_ char *words = trials__words(t, trial);
-	struct repeated all;
-	char dir[RECORD_DIR_SIZE];
+	_cleanup_free_ char *description = trials__describe(t, trial);
+	struct trial_tally all;
+	char dir[TRIAL_PATH_SIZE];
 	size_t id;
 
 	trials__count(t, trial, &all);
-	id = breaks ? all.broke : all.passed;
+	id = failed ? all.last_failed : all.last_passed;
 	if (!trial->n || id == SIZE_MAX)
 		return NULL;
-	return json_pack("{s:s,s:s,s:I,s:I}", "words", words, "dir",
-			 record__dir(&t->record.v[id], id, dir, sizeof(dir)), "n",
-			 (json_int_t)(breaks ? all.breaks : all.runs - all.breaks), "runs",
+	return json_pack("{s:s,s:s,s:I,s:I}", "words", description, "dir",
+			 trial_log__dir(&t->log.v[id], id, dir, sizeof(dir)), "n",
+			 (json_int_t)(failed ? all.failures : all.runs - all.failures), "runs",
 			 (json_int_t)all.runs);
 }
 
-/* Write explore.html. @f: NULL if nothing was found. */
-static int write_map(const struct trials *t, const struct found *f, struct error *err)
+/* Write explore.html. @f is NULL if nothing was found. */
+static int write_coverage(const struct trials *t, const struct search_finding *f, struct error *err)
 {
 	_cleanup_(cleanup_text) struct text faults = {0};
-	json_auto_t *found = NULL, *map = NULL;
-	struct repeated all;
+	json_auto_t *found = NULL, *coverage = NULL;
+	struct trial_tally all;
 
 	if (f) {
 		trials__count(t, &f->trial, &all);
 		trial__write_faults(&f->trial, &t->servers, "", &faults);
-		found = json_pack("{s:s,s:s,s:o*,s:o*}", "broke", t->record.v[all.broke].seen.broke,
-				  "faults", faults.v, "breaks", tell(t, &f->trial, true), "passes",
-				  tell(t, &f->passes, false));
+		found = json_pack("{s:s,s:s,s:o*,s:o*}", "broke",
+				  t->log.v[all.last_failed].result.reason, "faults", faults.v,
+				  "breaks", example_json(t, &f->trial, true), "passes",
+				  example_json(t, &f->passes, false));
 	}
-	map = map__make(t->e->name, &t->record, &t->servers, t->o->actions, found);
-	return report__search(t->o->out, map, err);
+	coverage = coverage__build(t->e->name, &t->log, &t->servers, t->o->actions, found);
+	return report__search(t->o->out, coverage, err);
 }
 
-/* Could a length between the one that passes and the one that breaks still be tried? */
-static bool is_between(const struct found *f)
+/* True if a duration between the passing and the failing one is still worth a trial. */
+static bool can_bisect(const struct search_finding *f)
 {
 	for (size_t i = 0; i < f->trial.n; i++)
 		if (f->passes.v[i].for_ns < f->trial.v[i].for_ns &&
-		    shrink__between(f->passes.v[i].for_ns, f->trial.v[i].for_ns))
+		    shrink__bisect(f->passes.v[i].for_ns, f->trial.v[i].for_ns))
 			return true;
 	return false;
 }
 
-static void describe_finding(const struct trials *t, const struct found *f,
-			     const struct repeated *all, struct search_result *ret)
+static void describe_finding(const struct trials *t, const struct search_finding *f,
+			     const struct trial_tally *all, struct search_result *ret)
 {
-	struct repeated shorter;
+	struct trial_tally shorter;
 
 	ret->outcome = SEARCH_FOUND;
-	ret->failure = t->record.v[all->broke].seen;
-	ret->failing = (struct search_example){trials__words(t, &f->trial), all->breaks, all->runs,
-					       all->broke};
+	ret->failure = t->log.v[all->last_failed].result;
+	ret->failing = (struct search_example){trials__describe(t, &f->trial), all->failures,
+					       all->runs, all->last_failed};
 	if (!f->passes.n)
 		return;
 	trials__count(t, &f->passes, &shorter);
-	ret->passing =
-		(struct search_example){trials__words(t, &f->passes), shorter.runs - shorter.breaks,
-					shorter.runs, shorter.passed};
-	ret->shrink_incomplete = trials__is_over(t) && is_between(f);
+	ret->passing = (struct search_example){trials__describe(t, &f->passes),
+					       shorter.runs - shorter.failures, shorter.runs,
+					       shorter.last_passed};
+	ret->shrink_incomplete = trials__out_of_time(t) && can_bisect(f);
 }
 
 /* Minimize the finding: simplify its faults, then shorten each of them. */
-static int shrink(struct trials *t, struct found *f, struct error *err)
+static int shrink(struct trials *t, struct search_finding *f, struct error *err)
 {
 	int r = simplify(t, f, err);
 
@@ -340,20 +347,20 @@ static int shrink(struct trials *t, struct found *f, struct error *err)
 }
 
 /* Confirm the finding by repeating it, and write the result files. */
-static int confirm(struct trials *t, const struct found *f, struct search_result *ret,
+static int confirm(struct trials *t, const struct search_finding *f, struct search_result *ret,
 		   struct error *err)
 {
-	struct repeated all;
+	struct trial_tally all;
 	int r = trials__repeat(t, &f->trial, REPEATS, false, &all, err);
 
 	if (r)
 		return r;
-	if (all.broke == SIZE_MAX)
+	if (all.last_failed == SIZE_MAX)
 		return err__set(err, -ENODATA, "the failure could not be reproduced");
 	r = write_minimal(t, f, &all, err);
 	if (r)
 		return r;
-	r = write_map(t, f, err);
+	r = write_coverage(t, f, err);
 	if (r)
 		return r;
 	r = corpus__add(t, &f->trial);
@@ -363,16 +370,17 @@ static int confirm(struct trials *t, const struct found *f, struct search_result
 	return 0;
 }
 
-/* Trials with faults that have ended; with @measured only those with a clear outcome. */
-static size_t count_trials(const struct trials *t, bool measured)
+/* Count the completed trials with faults; with @conclusive, only those that passed or failed. */
+static size_t count_trials(const struct trials *t, bool conclusive)
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < t->record.n; i++) {
-		const struct tried *x = &t->record.v[i];
+	for (size_t i = 0; i < t->log.n; i++) {
+		const struct trial_entry *x = &t->log.v[i];
 
-		n += x->trial.n && x->seen.verdict != SEEN_RUNNING &&
-		     (!measured || x->seen.verdict == SEEN_HOLDS || x->seen.verdict == SEEN_BREAKS);
+		n += x->trial.n && x->result.verdict != RESULT_RUNNING &&
+		     (!conclusive || x->result.verdict == RESULT_PASS ||
+		      x->result.verdict == RESULT_FAIL);
 	}
 	return n;
 }
@@ -380,7 +388,7 @@ static size_t count_trials(const struct trials *t, bool measured)
 /* The phases of a search in order: control run, corpus, search, shrinking, confirmation. */
 static int run_phases(struct trials *t, struct search_result *ret, struct error *err)
 {
-	struct found found = {0};
+	struct search_finding found = {0};
 	bool reproducible;
 	int r = control(t, err);
 
@@ -388,26 +396,26 @@ static int run_phases(struct trials *t, struct search_result *ret, struct error 
 		return r;
 	if (r) {
 		ret->outcome = SEARCH_CONTROL_FAILED;
-		ret->failure = t->record.v[0].seen;
+		ret->failure = t->log.v[0].result;
 		return 0;
 	}
-	r = read_places(t, err);
+	r = find_servers(t, err);
 	if (r)
 		return r;
 	r = search(t, &found.trial, err);
 	if (r == -EINTR)
-		write_map(t, NULL, NULL);
+		write_coverage(t, NULL, NULL);
 	if (r < 0)
 		return r;
 	reproducible = r;
-	if (reproducible || find_rare(t, &found.trial)) {
-		t->doing = "shrinking";
+	if (reproducible || find_flaky(t, &found.trial)) {
+		t->phase = "shrinking";
 		r = reproducible && !corpus__has(t, &found.trial) ? shrink(t, &found, err) : 0;
 		if (r)
 			return r;
 		return confirm(t, &found, ret, err);
 	}
-	r = write_map(t, NULL, err);
+	r = write_coverage(t, NULL, err);
 	if (r)
 		return r;
 	if (!count_trials(t, true))
@@ -424,19 +432,19 @@ int explore__search(const struct experiment *e, const struct explore_options *o,
 	static const char *const outcome_names[] = {[SEARCH_NOTHING] = "nothing",
 						    [SEARCH_FOUND] = "found",
 						    [SEARCH_CONTROL_FAILED] = "control"};
-	_cleanup_(trials__close) struct trials t = {.record.fd = -1};
+	_cleanup_(trials__close) struct trials t = {.log.fd = -1};
 	struct search_result result = {0};
 	int r = trials__open(&t, e, o, ui, err);
 
 	if (r)
 		return r;
-	if (t.record.resumed)
+	if (t.log.resumed)
 		ui->resumed(o->out, count_trials(&t, false));
 	r = run_phases(&t, &result, err);
 	if (r)
 		return r;
 	/* A failed control run also finishes the log, so that the next search repeats it. */
-	record__finish(&t.record, outcome_names[result.outcome]);
+	trial_log__finish(&t.log, outcome_names[result.outcome]);
 	result.n_trials = count_trials(&t, false);
 	*ret = result;
 	return 0;

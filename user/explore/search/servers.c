@@ -6,13 +6,13 @@
 
 #include <string.h>
 
-void servers__reset(struct servers *p)
+void servers__reset(struct trial_servers *p)
 {
 	for (size_t i = 0; i < p->n; i++)
 		free(p->v[i].name);
 	free(p->v);
 	free(p->resource);
-	*p = (struct servers){0};
+	*p = (struct trial_servers){0};
 }
 
 /* True if @a and @b run the same programs. Their arguments may differ. */
@@ -29,7 +29,7 @@ static bool runs_same(const struct lab_node *a, const struct lab_node *b)
 }
 
 /* True if @resource had a leader. */
-static bool was_led(const json_t *control, const char *resource)
+static bool had_leader(const json_t *control, const char *resource)
 {
 	const json_t *r;
 	size_t i;
@@ -41,13 +41,15 @@ static bool was_led(const json_t *control, const char *resource)
 	return false;
 }
 
-/* The resource with the most servers among those that had a leader; of equal ones, the first. */
+/*
+ * Find the resource with the most servers among those that had a leader. The first one wins a tie.
+ */
 static const struct probe_spec *find_resource(const struct experiment *e, const json_t *control)
 {
 	const struct probe_spec *found = NULL;
 
 	for (size_t i = 0; i < e->n_roles; i++)
-		if (was_led(control, e->roles[i].resource) && e->roles[i].n_endpoints > 1 &&
+		if (had_leader(control, e->roles[i].resource) && e->roles[i].n_endpoints > 1 &&
 		    (!found || e->roles[i].n_endpoints > found->n_endpoints))
 			found = &e->roles[i];
 	return found;
@@ -61,12 +63,12 @@ static bool is_member(const struct probe_spec *w, const char *node)
 	return false;
 }
 
-void servers__find(const struct experiment *e, const json_t *control, struct servers *ret)
+void servers__find(const struct experiment *e, const json_t *control, struct trial_servers *ret)
 {
 	const struct probe_spec *w = find_resource(e, control);
-	struct servers p = {.v = xcalloc(e->n_nodes + 1, sizeof(*p.v)),
-			    .resource = w ? xstrdup(w->resource) : NULL,
-			    .several = e->n_roles > 1};
+	struct trial_servers p = {.v = xcalloc(e->n_nodes + 1, sizeof(*p.v)),
+				  .resource = w ? xstrdup(w->resource) : NULL,
+				  .several = e->n_roles > 1};
 
 	for (size_t i = 0; i < e->n_nodes; i++) {
 		const struct lab_node *node = &e->nodes[i];
@@ -78,7 +80,7 @@ void servers__find(const struct experiment *e, const json_t *control, struct ser
 			continue;
 		while (!runs_same(&e->nodes[k], node))
 			k++;
-		/* The class of the first node that runs this, or a new one. */
+		/* Use the class of the first node that runs the same programs, or a new one. */
 		x->class = (unsigned int)p.n_classes;
 		for (size_t j = 0; j < p.n; j++)
 			if (!strcmp(p.v[j].name, e->nodes[k].name))

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #define SHORTEST_NS (100 * NS_PER_MS)
-/* Closer lengths give the same result, because the timeouts of servers have a jitter. */
-#define CLOSE 1.25
+/* Durations closer than this ratio cannot be told apart, because server timeouts have jitter. */
+#define MIN_RATIO 1.25
 
 static void drop_fault(struct trial *t, size_t i)
 {
@@ -18,39 +18,41 @@ static void drop_fault(struct trial *t, size_t i)
 	for (size_t k = i; k + 1 < t->n; k++)
 		t->v[k] = t->v[k + 1];
 	t->n--;
-	t->v[0].moment = MOMENT_START;
+	t->v[0].trigger = TRIGGER_START;
 	t->v[0].wait_ns = start;
 }
 
-enum simpler { CUT_OFF, FEWER_SERVERS, BOTH_WAYS, ISOLATED, SIMPLER };
+enum simplification { TO_PARTITION, FEWER_SERVERS, BOTH_DIRECTIONS, ISOLATED, SIMPLIFICATIONS };
 
-/* False: @f has this form already. */
-static bool simplify(struct trial_fault *f, enum simpler how, const struct servers *p)
+/* Returns false if the simplification does not change @f. */
+static bool simplify(struct trial_fault *f, enum simplification how, const struct trial_servers *p)
 {
-	const struct trial_fault was = *f;
+	const struct trial_fault before = *f;
 
 	switch (how) {
-	case CUT_OFF: /* simpler than a server that is slow or paused */
-		if (f->action != TRIAL_KILL && f->action != TRIAL_RESTART && f->who != WHO_MEMBERS)
-			f->action = TRIAL_CUT;
+	case TO_PARTITION: /* simpler than a slow or paused server */
+		if (f->action != TRIAL_KILL && f->action != TRIAL_RESTART &&
+		    f->target != VICTIM_MEMBERS)
+			f->action = TRIAL_PARTITION;
 		break;
 	case FEWER_SERVERS:
-		if (f->who == WHO_FOLLOWERS || f->who == WHO_MEMBERS)
-			f->who = f->who == WHO_MEMBERS ? WHO_LEADER : WHO_FOLLOWER;
+		if (f->target == VICTIM_FOLLOWERS || f->target == VICTIM_MEMBERS)
+			f->target = f->target == VICTIM_MEMBERS ? VICTIM_LEADER : VICTIM_FOLLOWER;
 		break;
-	case BOTH_WAYS:
-		if (f->way != WAY_BOTH && f->peer == WHO_FOLLOWERS && !p->outside)
-			f->peer = WHO_NOBODY;
-		f->way = WAY_BOTH;
+	case BOTH_DIRECTIONS:
+		if (f->direction != TRIAL_DIR_BOTH && f->peer == VICTIM_FOLLOWERS && !p->outside)
+			f->peer = VICTIM_NONE;
+		f->direction = TRIAL_DIR_BOTH;
 		break;
 	default:
-		if (f->way == WAY_BOTH)
-			f->peer = WHO_NOBODY;
+		if (f->direction == TRIAL_DIR_BOTH)
+			f->peer = VICTIM_NONE;
 	}
-	return memcmp(f, &was, sizeof(was)) != 0;
+	return memcmp(f, &before, sizeof(before)) != 0;
 }
 
-bool shrink__simpler(const struct trial *t, const struct servers *p, size_t i, struct trial *ret)
+bool shrink__candidate(const struct trial *t, const struct trial_servers *p, size_t i,
+		       struct trial *ret)
 {
 	*ret = *t;
 	if (t->n > 1 && i < t->n) {
@@ -59,7 +61,7 @@ bool shrink__simpler(const struct trial *t, const struct servers *p, size_t i, s
 	}
 	if (t->n > 1)
 		i -= t->n;
-	for (enum simpler how = 0; how < SIMPLER; how++)
+	for (enum simplification how = 0; how < SIMPLIFICATIONS; how++)
 		for (size_t f = 0; f < t->n; f++) {
 			if (simplify(&ret->v[f], how, p) && !i--)
 				return true;
@@ -68,16 +70,16 @@ bool shrink__simpler(const struct trial *t, const struct servers *p, size_t i, s
 	return false;
 }
 
-int64_t shrink__between(int64_t passes_ns, int64_t breaks_ns)
+int64_t shrink__bisect(int64_t passes_ns, int64_t fails_ns)
 {
-	double lo = (double)(passes_ns ? passes_ns : SHORTEST_NS), hi = (double)breaks_ns;
+	double lo = (double)(passes_ns ? passes_ns : SHORTEST_NS), hi = (double)fails_ns;
 	int64_t ns;
 
-	/* Try the shortest length first: perhaps any length breaks the system. */
+	/* Try the shortest duration first, because any duration may fail. */
 	if (!passes_ns)
-		return breaks_ns > SHORTEST_NS ? SHORTEST_NS : 0;
-	if (hi / lo < CLOSE)
+		return fails_ns > SHORTEST_NS ? SHORTEST_NS : 0;
+	if (hi / lo < MIN_RATIO)
 		return 0;
 	ns = strategy__round((int64_t)sqrt(lo * hi));
-	return ns > passes_ns && ns < breaks_ns ? ns : 0;
+	return ns > passes_ns && ns < fails_ns ? ns : 0;
 }

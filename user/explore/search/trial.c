@@ -8,20 +8,20 @@
 #include <errno.h>
 #include <string.h>
 
-const char *const trial_action_words[] = {"partition", "pause", "kill", "restart", "delay",
+const char *const trial_action_names[] = {"partition", "pause", "kill", "restart", "delay",
 					  "loss",      "reset", "disk", NULL};
 
-/* ---- times ---- */
+/* ---- timing ---- */
 
-static int64_t begin_of(const struct trial *t, size_t i, int64_t elect_ns)
+static int64_t start_of(const struct trial *t, size_t i, int64_t elect_ns)
 {
 	const struct trial_fault *f = &t->v[i];
-	int64_t before = i ? begin_of(t, i - 1, elect_ns) : 0;
+	int64_t before = i ? start_of(t, i - 1, elect_ns) : 0;
 
-	switch (f->moment) {
-	case MOMENT_LEADER:
+	switch (f->trigger) {
+	case TRIGGER_LEADER:
 		return before + elect_ns + f->wait_ns;
-	case MOMENT_ENDS:
+	case TRIGGER_FAULT_END:
 		return before + t->v[i - 1].for_ns + f->wait_ns;
 	default:
 		return before + f->wait_ns;
@@ -33,16 +33,16 @@ int64_t trial__duration(const struct trial *t, int64_t elect_ns)
 	int64_t end = 0;
 
 	for (size_t i = 0; i < t->n; i++) {
-		int64_t over = begin_of(t, i, elect_ns) + t->v[i].for_ns;
+		int64_t fault_end = start_of(t, i, elect_ns) + t->v[i].for_ns;
 
-		end = over > end ? over : end;
+		end = fault_end > end ? fault_end : end;
 	}
 	return end + t->tail_ns;
 }
 
-/* ---- the file ---- */
+/* ---- YAML ---- */
 
-static const char *node_of(const struct servers *p, unsigned int class, size_t nth)
+static const char *node_of(const struct trial_servers *p, unsigned int class, size_t nth)
 {
 	for (size_t i = 0; i < p->n; i++)
 		if (p->v[i].class == class && !p->v[i].member && !nth--)
@@ -50,8 +50,8 @@ static const char *node_of(const struct servers *p, unsigned int class, size_t n
 	return "?";
 }
 
-/* Write the members from number @from to before @to. */
-static void write_members(const struct servers *p, size_t from, size_t to, struct text *out)
+/* Write the members with an index in [@from, @to). */
+static void write_members(const struct trial_servers *p, size_t from, size_t to, struct text *out)
 {
 	bool any = false;
 	size_t n = 0;
@@ -66,33 +66,33 @@ static void write_members(const struct servers *p, size_t from, size_t to, struc
 	text__add(out, "]");
 }
 
-static void write_who(const struct trial_fault *f, bool peer, const struct servers *p,
-		      struct text *out)
+static void write_target(const struct trial_fault *f, bool peer, const struct trial_servers *p,
+			 struct text *out)
 {
-	const enum who who = peer ? f->peer : f->who;
-	const size_t random = who == WHO_FOLLOWER   ? 1
-			      : who == WHO_MINORITY ? (p->n_members - 1) / 2
-			      : who == WHO_MAJORITY ? p->n_members / 2 + 1
-						    : 0; /* all with this role */
+	const enum victim target = peer ? f->peer : f->target;
+	const size_t random = target == VICTIM_FOLLOWER	  ? 1
+			      : target == VICTIM_MINORITY ? (p->n_members - 1) / 2
+			      : target == VICTIM_MAJORITY ? p->n_members / 2 + 1
+							  : 0; /* all with this role */
 
-	if (who == WHO_MEMBERS)
+	if (target == VICTIM_MEMBERS)
 		return write_members(p, 0, p->n, out);
-	if (who == WHO_NODE || who == WHO_OTHER) {
+	if (target == VICTIM_NODE || target == VICTIM_OTHER) {
 		text__add(out, "%s",
-			  node_of(p, peer && who == WHO_NODE ? f->peer_class : f->class,
-				  who == WHO_OTHER));
+			  node_of(p, peer && target == VICTIM_NODE ? f->peer_class : f->class,
+				  target == VICTIM_OTHER));
 		return;
 	}
-	text__add(out, "{role: %s", who == WHO_LEADER ? "leader" : "follower");
+	text__add(out, "{role: %s", target == VICTIM_LEADER ? "leader" : "follower");
 	/* Name the resource only once in a fault. */
-	if (p->several && p->resource && (!peer || f->who == WHO_NODE))
+	if (p->several && p->resource && (!peer || f->target == VICTIM_NODE))
 		text__add(out, ", resource: %s", p->resource);
 	if (random)
 		text__add(out, ", random: %zu", random);
 	text__add(out, "}");
 }
 
-/* Its name is its action, with a number if an earlier fault has the same action. */
+/* A fault is named after its action, with a number if an earlier fault has the same action. */
 static void write_name(const struct trial *t, size_t i, struct text *out)
 {
 	unsigned int n = 1;
@@ -100,38 +100,41 @@ static void write_name(const struct trial *t, size_t i, struct text *out)
 	for (size_t k = 0; k < i; k++)
 		n += t->v[k].action == t->v[i].action;
 	text__add(out, "%s",
-		  t->v[i].action == TRIAL_CUT ? "cut" : trial_action_words[t->v[i].action]);
+		  t->v[i].action == TRIAL_PARTITION ? "cut" : trial_action_names[t->v[i].action]);
 	if (n > 1)
 		text__add(out, "-%u", n);
 }
 
-static void write_moment(const struct trial *t, size_t i, const struct servers *p, struct text *out)
+static void write_trigger(const struct trial *t, size_t i, const struct trial_servers *p,
+			  struct text *out)
 {
 	const struct trial_fault *f = &t->v[i];
 	char time[32];
 
 	units__format_duration(f->wait_ns, time, sizeof(time));
-	if (f->moment == MOMENT_START || !i) {
+	if (f->trigger == TRIGGER_START || !i) {
 		text__add(out, "at: %s", time);
 		return;
 	}
-	if (f->moment == MOMENT_LEADER) {
-		/* Counts only changes of leader that the fault before it has caused. */
+	if (f->trigger == TRIGGER_LEADER) {
+		/* This counts only leader changes that the previous fault has caused. */
 		text__add(out, "after: {leader_change: %s", p->resource);
 		if (f->wait_ns)
 			text__add(out, ", wait: %s", time);
 	} else {
 		text__add(out, "after: {fault: ");
 		write_name(t, i - 1, out);
-		text__add(out, ", %s: %s", f->moment == MOMENT_BEGINS ? "begins" : "ends", time);
+		text__add(out, ", %s: %s", f->trigger == TRIGGER_FAULT_START ? "begins" : "ends",
+			  time);
 	}
 	text__add(out, "}");
 }
 
-static void write_partition(const struct trial_fault *f, const struct servers *p, struct text *out)
+static void write_partition(const struct trial_fault *f, const struct trial_servers *p,
+			    struct text *out)
 {
 	text__add(out, "partition: {");
-	if (f->who == WHO_MEMBERS) {
+	if (f->target == VICTIM_MEMBERS) {
 		const size_t minority = (p->n_members - 1) / 2;
 
 		text__add(out, "halves: [");
@@ -139,34 +142,35 @@ static void write_partition(const struct trial_fault *f, const struct servers *p
 		text__add(out, ", ");
 		write_members(p, minority, p->n, out);
 		text__add(out, "]");
-	} else if (f->peer == WHO_NOBODY) {
+	} else if (f->peer == VICTIM_NONE) {
 		text__add(out, "isolate: ");
-		write_who(f, false, p, out);
-	} else if (f->way == WAY_BOTH) {
+		write_target(f, false, p, out);
+	} else if (f->direction == TRIAL_DIR_BOTH) {
 		text__add(out, "halves: [");
-		write_who(f, false, p, out);
+		write_target(f, false, p, out);
 		text__add(out, ", ");
-		write_who(f, true, p, out);
+		write_target(f, true, p, out);
 		text__add(out, "]");
 	} else {
 		text__add(out, "simplex: {from: ");
-		write_who(f, f->way == WAY_IN, p, out);
+		write_target(f, f->direction == TRIAL_DIR_IN, p, out);
 		text__add(out, ", to: ");
-		write_who(f, f->way == WAY_OUT, p, out);
+		write_target(f, f->direction == TRIAL_DIR_OUT, p, out);
 		text__add(out, "}");
 	}
 	text__add(out, "}");
 }
 
-static void write_packets(const struct trial_fault *f, const struct servers *p, struct text *out)
+static void write_packets(const struct trial_fault *f, const struct trial_servers *p,
+			  struct text *out)
 {
-	text__add(out, "%s: ", f->way == WAY_IN ? "to" : "from");
-	write_who(f, false, p, out);
-	if (f->peer != WHO_NOBODY) {
-		text__add(out, ", %s: ", f->way == WAY_IN ? "from" : "to");
-		write_who(f, true, p, out);
+	text__add(out, "%s: ", f->direction == TRIAL_DIR_IN ? "to" : "from");
+	write_target(f, false, p, out);
+	if (f->peer != VICTIM_NONE) {
+		text__add(out, ", %s: ", f->direction == TRIAL_DIR_IN ? "from" : "to");
+		write_target(f, true, p, out);
 	}
-	if (f->way == WAY_BOTH)
+	if (f->direction == TRIAL_DIR_BOTH)
 		text__add(out, ", direction: both");
 	text__add(out, ", %s",
 		  f->action == TRIAL_DELAY  ? "delay: 500ms"
@@ -174,7 +178,7 @@ static void write_packets(const struct trial_fault *f, const struct servers *p, 
 					    : "reset: true");
 }
 
-void trial__write_faults(const struct trial *t, const struct servers *p, const char *indent,
+void trial__write_faults(const struct trial *t, const struct trial_servers *p, const char *indent,
 			 struct text *out)
 {
 	for (size_t i = 0; i < t->n; i++) {
@@ -184,60 +188,63 @@ void trial__write_faults(const struct trial *t, const struct servers *p, const c
 		text__add(out, "%s- {name: ", indent);
 		write_name(t, i, out);
 		text__add(out, ", ");
-		write_moment(t, i, p, out);
+		write_trigger(t, i, p, out);
 		text__add(out, ", for: %s, ",
 			  units__format_duration(f->for_ns, time, sizeof(time)));
-		if (f->action == TRIAL_CUT) {
+		if (f->action == TRIAL_PARTITION) {
 			write_partition(f, p, out);
 		} else if (f->action >= TRIAL_DELAY && f->action <= TRIAL_RESET) {
 			write_packets(f, p, out);
 		} else {
 			text__add(out, "to: ");
-			write_who(f, false, p, out);
-			text__add(out, ", %s: %s", trial_action_words[f->action],
+			write_target(f, false, p, out);
+			text__add(out, ", %s: %s", trial_action_names[f->action],
 				  f->action == TRIAL_DISK ? "errors" : "true");
 		}
 		text__add(out, "}\n");
 	}
 }
 
-/* ---- in words ---- */
+/* ---- description ---- */
 
-static void say_who(const struct trial_fault *f, bool peer, const struct servers *p, bool again,
-		    struct text *out)
+static void describe_target(const struct trial_fault *f, bool peer, const struct trial_servers *p,
+			    bool is_new, struct text *out)
 {
-	static const char *const words[] = {[WHO_LEADER] = "leader",
-					    [WHO_FOLLOWER] = "one follower",
-					    [WHO_FOLLOWERS] = "all followers",
-					    [WHO_MINORITY] = "a minority of followers",
-					    [WHO_MAJORITY] = "a majority of followers",
-					    [WHO_MEMBERS] = "all servers"};
-	const enum who who = peer ? f->peer : f->who;
+	static const char *const names[] = {[VICTIM_LEADER] = "leader",
+					    [VICTIM_FOLLOWER] = "one follower",
+					    [VICTIM_FOLLOWERS] = "all followers",
+					    [VICTIM_MINORITY] = "a minority of followers",
+					    [VICTIM_MAJORITY] = "a majority of followers",
+					    [VICTIM_MEMBERS] = "all servers"};
+	const enum victim target = peer ? f->peer : f->target;
 
-	if (who < WHO_NODE)
-		text__add(out, "%s%s", again && who == WHO_LEADER ? "new " : "", words[who]);
+	if (target < VICTIM_NODE)
+		text__add(out, "%s%s", is_new && target == VICTIM_LEADER ? "new " : "",
+			  names[target]);
 	else
-		write_who(f, peer, p, out);
+		write_target(f, peer, p, out);
 }
 
-static void say_action(const struct trial_fault *f, const struct servers *p, struct text *out)
+static void describe_action(const struct trial_fault *f, const struct trial_servers *p,
+			    struct text *out)
 {
-	static const char *const done[] = {"cut off", "paused",	   "killed", "restarted",
-					   "delayed", "with loss", "reset",  "with disk errors"};
-	static const char *const ways[] = {"", ", only what it sends", ", only what it gets"};
+	static const char *const participles[] = {
+		"isolated", "paused",		"killed", "restarted",
+		"delayed",  "with packet loss", "reset",  "with disk errors"};
+	static const char *const directions[] = {"", ", egress only", ", ingress only"};
 
-	if (f->action == TRIAL_CUT && f->who == WHO_MEMBERS) {
-		text__add(out, " cut into two halves");
-	} else if (f->action == TRIAL_CUT && f->peer != WHO_NOBODY) {
-		text__add(out, " cut from ");
-		say_who(f, true, p, false, out);
+	if (f->action == TRIAL_PARTITION && f->target == VICTIM_MEMBERS) {
+		text__add(out, " partitioned into two halves");
+	} else if (f->action == TRIAL_PARTITION && f->peer != VICTIM_NONE) {
+		text__add(out, " partitioned from ");
+		describe_target(f, true, p, false, out);
 	} else {
-		text__add(out, " %s", done[f->action]);
+		text__add(out, " %s", participles[f->action]);
 	}
-	text__add(out, "%s", ways[f->way]);
+	text__add(out, "%s", directions[f->direction]);
 }
 
-void trial__describe(const struct trial *t, const struct servers *p, struct text *out)
+void trial__describe(const struct trial *t, const struct trial_servers *p, struct text *out)
 {
 	char time[32];
 
@@ -251,16 +258,16 @@ void trial__describe(const struct trial *t, const struct servers *p, struct text
 				  units__format_duration(f->wait_ns, time, sizeof(time)));
 		if (i)
 			text__add(out, "%s",
-				  f->moment == MOMENT_LEADER   ? "after the change of leader, "
-				  : f->moment == MOMENT_BEGINS ? "after its beginning, "
-							       : "after its end, ");
-		say_who(f, false, p, i && f->moment == MOMENT_LEADER, out);
-		say_action(f, p, out);
+				  f->trigger == TRIGGER_LEADER	      ? "after the leader change, "
+				  : f->trigger == TRIGGER_FAULT_START ? "after its start, "
+								      : "after its end, ");
+		describe_target(f, false, p, i && f->trigger == TRIGGER_LEADER, out);
+		describe_action(f, p, out);
 		text__add(out, " for %s", units__format_duration(f->for_ns, time, sizeof(time)));
 	}
 }
 
-/* ---- identity ---- */
+/* ---- hashes ---- */
 
 static uint64_t hash(const struct trial *t, bool exact)
 {
@@ -269,12 +276,12 @@ static uint64_t hash(const struct trial *t, bool exact)
 	for (size_t i = 0; i < t->n; i++) {
 		const struct trial_fault *f = &t->v[i];
 		const int64_t parts[] = {f->action,
-					 f->who,
-					 f->who == WHO_NODE ? f->class : 0,
+					 f->target,
+					 f->target == VICTIM_NODE ? f->class : 0,
 					 f->peer,
-					 f->peer == WHO_NODE ? f->peer_class : 0,
-					 f->way,
-					 f->moment,
+					 f->peer == VICTIM_NODE ? f->peer_class : 0,
+					 f->direction,
+					 f->trigger,
 					 exact ? f->wait_ns : 0,
 					 exact ? f->for_ns : f->span};
 
@@ -293,13 +300,14 @@ uint64_t trial__hash(const struct trial *t)
 	return hash(t, true);
 }
 
-/* ---- the record ---- */
+/* ---- JSON, for trials.jsonl and the corpus ---- */
 
-static const char *const who_words[] = {"",	    "leader",  "follower", "followers", "minority",
-					"majority", "members", "node",	   "other",	NULL};
-static const char *const way_words[] = {"both", "out", "in", NULL};
-static const char *const moment_words[] = {"start", "leader_change", "begins", "ends", NULL};
-static const char *const span_words[] = {"long", "short", "edge", NULL};
+static const char *const victim_names[] = {"",	       "leader",   "follower", "followers",
+					   "minority", "majority", "members",  "node",
+					   "other",    NULL};
+static const char *const direction_names[] = {"both", "out", "in", NULL};
+static const char *const trigger_names[] = {"start", "leader_change", "begins", "ends", NULL};
+static const char *const span_names[] = {"long", "short", "edge", NULL};
 
 json_t *trial__to_json(const struct trial *t)
 {
@@ -311,23 +319,24 @@ json_t *trial__to_json(const struct trial *t)
 		json_array_append_new(
 			list,
 			json_pack("{s:s,s:s,s:i,s:s,s:i,s:s,s:s,s:s,s:I,s:I}", "action",
-				  trial_action_words[f->action], "who", who_words[f->who], "class",
-				  (int)f->class, "peer", who_words[f->peer], "peer_class",
-				  (int)f->peer_class, "way", way_words[f->way], "moment",
-				  moment_words[f->moment], "span", span_words[f->span], "wait_ns",
+				  trial_action_names[f->action], "who", victim_names[f->target],
+				  "class", (int)f->class, "peer", victim_names[f->peer],
+				  "peer_class", (int)f->peer_class, "way",
+				  direction_names[f->direction], "moment",
+				  trigger_names[f->trigger], "span", span_names[f->span], "wait_ns",
 				  (json_int_t)f->wait_ns, "for_ns", (json_int_t)f->for_ns));
 	}
 	return json_pack("{s:o,s:I}", "faults", list, "tail_ns", (json_int_t)t->tail_ns);
 }
 
-/* Returns the index of the word at @key. If it is not one of @words, sets @failed to -EINVAL. */
-static unsigned int read_word(const json_t *j, const char *key, const char *const *words,
-			      int *failed)
+/* Returns the index in @names of the string at @key. If there is none, sets @failed to -EINVAL. */
+static unsigned int parse_enum(const json_t *j, const char *key, const char *const *names,
+			       int *failed)
 {
-	const char *word = json__text(j, key, "?");
+	const char *name = json__text(j, key, "?");
 
-	for (unsigned int i = 0; words[i]; i++)
-		if (!strcmp(words[i], word))
+	for (unsigned int i = 0; names[i]; i++)
+		if (!strcmp(names[i], name))
 			return i;
 	*failed = -EINVAL;
 	return 0;
@@ -345,12 +354,12 @@ int trial__from_json(const json_t *j, struct trial *ret)
 	json_array_foreach(list, i, x) {
 		struct trial_fault *f = &t.v[i];
 
-		f->action = (enum trial_action)read_word(x, "action", trial_action_words, &r);
-		f->who = (enum who)read_word(x, "who", who_words, &r);
-		f->peer = (enum who)read_word(x, "peer", who_words, &r);
-		f->way = (enum way)read_word(x, "way", way_words, &r);
-		f->moment = (enum moment)read_word(x, "moment", moment_words, &r);
-		f->span = (enum span)read_word(x, "span", span_words, &r);
+		f->action = (enum trial_action)parse_enum(x, "action", trial_action_names, &r);
+		f->target = (enum victim)parse_enum(x, "who", victim_names, &r);
+		f->peer = (enum victim)parse_enum(x, "peer", victim_names, &r);
+		f->direction = (enum trial_direction)parse_enum(x, "way", direction_names, &r);
+		f->trigger = (enum trial_trigger)parse_enum(x, "moment", trigger_names, &r);
+		f->span = (enum trial_span)parse_enum(x, "span", span_names, &r);
 		f->class = (unsigned int)json__integer(x, "class", 0);
 		f->peer_class = (unsigned int)json__integer(x, "peer_class", 0);
 		f->wait_ns = json__integer(x, "wait_ns", 0);

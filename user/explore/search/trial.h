@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * trial.h: the faults of a trial, one to three. Each hits a server by its role or class, at a
- * certain time or after an event that the fault before it has caused. Pure.
+ * trial.h: the one to three faults of a trial. Each targets a server by its role or class, and
+ * starts at a fixed time or after an event that the previous fault has caused. Pure.
  */
-#ifndef CHAOS_TRIAL_H
-#define CHAOS_TRIAL_H
+#ifndef CHAOS_EXPLORE_TRIAL_H
+#define CHAOS_EXPLORE_TRIAL_H
 
 #include "explore/search/servers.h"
 #include "lib/text.h"
@@ -15,53 +15,58 @@
 enum { TRIAL_FAULTS = 3 };
 
 enum trial_action {
-	TRIAL_CUT,
+	TRIAL_PARTITION,
 	TRIAL_PAUSE,
 	TRIAL_KILL,
 	TRIAL_RESTART,
 	TRIAL_DELAY,
 	TRIAL_LOSS,
 	TRIAL_RESET,
-	TRIAL_DISK, /* nothing can be saved */
+	TRIAL_DISK, /* disk writes fail */
 	TRIAL_ACTIONS,
 };
 extern const char
-	*const trial_action_words[TRIAL_ACTIONS + 1]; /* the words of --faults; NULL at the end */
+	*const trial_action_names[TRIAL_ACTIONS + 1]; /* as in --faults; NULL-terminated */
 
-enum who {
-	WHO_NOBODY, /* as a peer: everyone else */
-	WHO_LEADER,
-	WHO_FOLLOWER,  /* one follower */
-	WHO_FOLLOWERS, /* all followers */
-	WHO_MINORITY,  /* with five or more servers: as many followers as are a minority */
-	WHO_MAJORITY,  /* so many followers that only a minority is left with the leader */
-	WHO_MEMBERS,   /* leader and followers; a cut divides them into two halves */
-	WHO_NODE,      /* the first node of a class */
-	WHO_OTHER,     /* as a peer: the second node of the same class */
-	WHOS,
+enum victim {
+	VICTIM_NONE, /* as a peer: all other nodes */
+	VICTIM_LEADER,
+	VICTIM_FOLLOWER,  /* one follower */
+	VICTIM_FOLLOWERS, /* all followers */
+	VICTIM_MINORITY,  /* with five or more servers: the largest minority, all followers */
+	VICTIM_MAJORITY,  /* enough followers to leave the leader in a minority */
+	VICTIM_MEMBERS,	  /* leader and followers; a partition splits them into halves */
+	VICTIM_NODE,	  /* the first node of a class */
+	VICTIM_OTHER,	  /* as a peer: the second node of the same class */
+	VICTIMS,
 };
 
-enum way { WAY_BOTH, WAY_OUT, WAY_IN, WAYS }; /* which packets of @who */
+enum trial_direction {
+	TRIAL_DIR_BOTH,
+	TRIAL_DIR_OUT,
+	TRIAL_DIR_IN,
+	TRIAL_DIRS
+}; /* of the target's packets */
 
-enum moment {
-	MOMENT_START,  /* some time after the start of the run */
-	MOMENT_LEADER, /* another node leads */
-	MOMENT_BEGINS, /* after the beginning of the fault before it */
-	MOMENT_ENDS,   /* after its end */
-	MOMENTS,
+enum trial_trigger {
+	TRIGGER_START,	     /* the start of the run */
+	TRIGGER_LEADER,	     /* a leader change */
+	TRIGGER_FAULT_START, /* the start of the previous fault */
+	TRIGGER_FAULT_END,   /* the end of the previous fault */
+	TRIGGERS,
 };
 
-/* Its length: enough for all effects, half the time to a new leader, or just above that time. */
-enum span { SPAN_LONG, SPAN_SHORT, SPAN_EDGE, SPANS };
+/* A fault's duration: enough for all effects, half the election time, or just above it. */
+enum trial_span { SPAN_LONG, SPAN_SHORT, SPAN_EDGE, SPANS };
 
 struct trial_fault {
 	enum trial_action action;
-	enum who who, peer;
-	unsigned int class, peer_class; /* of WHO_NODE */
-	enum way way;
-	enum moment moment;
-	enum span span;
-	int64_t wait_ns; /* after the moment */
+	enum victim target, peer;
+	unsigned int class, peer_class; /* for VICTIM_NODE */
+	enum trial_direction direction;
+	enum trial_trigger trigger;
+	enum trial_span span;
+	int64_t wait_ns; /* after the trigger */
 	int64_t for_ns;
 };
 
@@ -71,22 +76,22 @@ struct trial {
 	int64_t tail_ns; /* from the end of the last fault to the end of the run */
 };
 
-/* The length of the run. @elect_ns: longest time until another node leads. */
+/* Return the duration of the run. @elect_ns is an upper bound for the election time. */
 int64_t trial__duration(const struct trial *t, int64_t elect_ns);
 
-/* Write the faults as the list for `faults:`, one fault in a line, each after @indent. */
-void trial__write_faults(const struct trial *t, const struct servers *p, const char *indent,
+/* Write the faults as the YAML list for `faults:`, one per line, each after @indent. */
+void trial__write_faults(const struct trial *t, const struct trial_servers *p, const char *indent,
 			 struct text *out);
-/* "leader cut off for 10 s; then the new leader killed for 2 s" */
-void trial__describe(const struct trial *t, const struct servers *p, struct text *out);
+/* "leader isolated for 10s; after the leader change, new leader killed for 2s" */
+void trial__describe(const struct trial *t, const struct trial_servers *p, struct text *out);
 
-/* Equal for trials with the same faults and spans, but perhaps other times. */
+/* A hash that is equal for trials with the same faults and spans, whatever their exact times. */
 uint64_t trial__kind(const struct trial *t);
 /* A hash that is equal only for trials with the same faults and times. */
 uint64_t trial__hash(const struct trial *t);
 
 json_t *trial__to_json(const struct trial *t);
-/* Returns 0, or -EINVAL: @j is not a trial. */
+/* Returns 0, or -EINVAL if @j is not a trial. */
 int trial__from_json(const json_t *j, struct trial *ret);
 
 #endif

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/file.h>
 
-#define RECORD_MAX (64 * 1024 * 1024) /* bytes */
+#define LOG_MAX (64 * 1024 * 1024) /* bytes */
 
 static int write_line(int fd, json_t *j)
 {
@@ -21,24 +21,24 @@ static int write_line(int fd, json_t *j)
 	return file__write(fd, line);
 }
 
-/* Read one line of an earlier search. A trial that had not ended has no line, and is repeated. */
-static void read_trial(struct record *r, const json_t *line)
+/* Parse one line of an earlier search. An unfinished trial has no line, and is repeated. */
+static void read_trial(struct trial_log *r, const json_t *line)
 {
 	const size_t id = (size_t)json__integer(line, "id", 0);
-	struct tried t = {0};
+	struct trial_entry t = {0};
 
 	if (!json_object_get(line, "id") || id > 1000000 ||
 	    trial__from_json(json_object_get(line, "trial"), &t.trial) < 0)
 		return;
-	seen__from_json(json_object_get(line, "seen"), &t.seen);
+	trial_result__from_json(json_object_get(line, "seen"), &t.result);
 	t.attempts = (unsigned int)json__integer(line, "attempts", 1);
 	while (r->n <= id)
-		ARRAY_ADD(r->v, r->n)->seen.verdict = SEEN_DISTURBED;
+		ARRAY_ADD(r->v, r->n)->result.verdict = RESULT_INVALID;
 	r->v[id] = t;
 }
 
-/* Read the whole record. False: there is no search to continue. */
-static bool read_all(struct record *r, const char *text, uint64_t hash, uint64_t *seed)
+/* Parse the whole log. Returns false if there is no search to resume. */
+static bool read_all(struct trial_log *r, const char *text, uint64_t hash, uint64_t *seed)
 {
 	char *end;
 	bool first = true;
@@ -59,16 +59,16 @@ static bool read_all(struct record *r, const char *text, uint64_t hash, uint64_t
 	return r->n;
 }
 
-int record__open(const char *out, uint64_t hash, uint64_t *seed, struct record *ret,
-		 struct error *err)
+int trial_log__open(const char *out, uint64_t hash, uint64_t *seed, struct trial_log *ret,
+		    struct error *err)
 {
 	_cleanup_free_ char *path = NULL, *text = NULL;
-	struct record r = {.fd = -1};
+	struct trial_log r = {.fd = -1};
 	uint64_t old = *seed;
 	size_t len;
 	int status = 0;
 
-	hash &= INT64_MAX; /* must fit into an integer of JSON */
+	hash &= INT64_MAX; /* must fit into a JSON integer */
 	path = xasprintf("%s/trials.jsonl", out);
 	r.fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0666);
 	if (r.fd < 0)
@@ -77,13 +77,14 @@ int record__open(const char *out, uint64_t hash, uint64_t *seed, struct record *
 	if (flock(r.fd, LOCK_EX | LOCK_NB) < 0) {
 		safe_close(r.fd);
 		return err__set(err, -EBUSY,
-				"another search uses %s; choose another directory with --out", out);
+				"another search is using %s; choose another directory with --out",
+				out);
 	}
-	if (!file__read_at(AT_FDCWD, path, RECORD_MAX, false, &text, &len))
+	if (!file__read_at(AT_FDCWD, path, LOG_MAX, false, &text, &len))
 		r.resumed = read_all(&r, text, hash, &old);
 	if (!r.resumed) {
 		free(r.v);
-		r = (struct record){.fd = r.fd};
+		r = (struct trial_log){.fd = r.fd};
 		status = ftruncate(r.fd, 0) < 0
 				 ? -errno
 				 : write_line(r.fd, json_pack("{s:{s:I,s:I}}", "search",
@@ -92,7 +93,7 @@ int record__open(const char *out, uint64_t hash, uint64_t *seed, struct record *
 	}
 	if (status < 0) {
 		err__set(err, status, "cannot write %s: %s", path, strerror(-status));
-		record__close(&r);
+		trial_log__close(&r);
 		return status;
 	}
 	*seed = r.resumed ? old : *seed;
@@ -100,20 +101,20 @@ int record__open(const char *out, uint64_t hash, uint64_t *seed, struct record *
 	return 0;
 }
 
-void record__close(struct record *r)
+void trial_log__close(struct trial_log *r)
 {
 	safe_close(r->fd);
 	free(r->v);
-	*r = (struct record){.fd = -1};
+	*r = (struct trial_log){.fd = -1};
 }
 
-size_t record__begin(struct record *r, const struct trial *t)
+size_t trial_log__add(struct trial_log *r, const struct trial *t)
 {
 	ARRAY_ADD(r->v, r->n)->trial = *t;
 	return r->n - 1;
 }
 
-const char *record__dir(const struct tried *t, size_t id, char *buf, size_t size)
+const char *trial_log__dir(const struct trial_entry *t, size_t id, char *buf, size_t size)
 {
 	if (t->attempts > 1)
 		snprintf(buf, size, "trials/%zu-%u", id, t->attempts);
@@ -122,19 +123,21 @@ const char *record__dir(const struct tried *t, size_t id, char *buf, size_t size
 	return buf;
 }
 
-int record__end(struct record *r, size_t id, const struct seen *seen, const char *words)
+int trial_log__complete(struct trial_log *r, size_t id, const struct trial_result *result,
+			const char *description)
 {
-	struct tried *t = &r->v[id];
-	char dir[RECORD_DIR_SIZE];
+	struct trial_entry *t = &r->v[id];
+	char dir[TRIAL_PATH_SIZE];
 
-	t->seen = *seen;
+	t->result = *result;
 	return write_line(r->fd, json_pack("{s:I,s:s,s:i,s:s,s:o,s:o}", "id", (json_int_t)id, "dir",
-					   record__dir(t, id, dir, sizeof(dir)), "attempts",
-					   (int)t->attempts, "words", words, "trial",
-					   trial__to_json(&t->trial), "seen", seen__to_json(seen)));
+					   trial_log__dir(t, id, dir, sizeof(dir)), "attempts",
+					   (int)t->attempts, "words", description, "trial",
+					   trial__to_json(&t->trial), "seen",
+					   trial_result__to_json(result)));
 }
 
-int record__finish(struct record *r, const char *how)
+int trial_log__finish(struct trial_log *r, const char *outcome)
 {
-	return write_line(r->fd, json_pack("{s:s}", "ended", how));
+	return write_line(r->fd, json_pack("{s:s}", "ended", outcome));
 }

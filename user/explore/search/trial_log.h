@@ -1,41 +1,42 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * trial_log.h: trials.jsonl in the result directory. It has one line for each trial that has ended,
- * with its faults and its result. A search that was stopped continues from it. Lines:
+ * trial_log.h: trials.jsonl in the result directory. It has one line per completed trial, with its
+ * faults and its result. An interrupted search resumes from it. Lines:
  *   {"search": {"experiment": HASH, "seed": N}}: the first line
- *   {"id": 7, "dir": "trials/7", "words": "...", "trial": {...}, "seen": {...}}
+ *   {"id": 7, "dir": "trials/7", "words": DESCRIPTION, "trial": {...}, "seen": RESULT}
  *   {"ended": "found"}: the search is complete: "found", "nothing", or "control" if the system
  *   fails without faults
  */
-#ifndef CHAOS_EXPLORE_RECORD_H
-#define CHAOS_EXPLORE_RECORD_H
+#ifndef CHAOS_EXPLORE_TRIAL_LOG_H
+#define CHAOS_EXPLORE_TRIAL_LOG_H
 
 #include "explore/search/strategy.h"
 #include "lib/error.h"
 
-struct record {
+struct trial_log {
 	int fd;
-	struct tried *v; /* by id */
+	struct trial_entry *v; /* indexed by id */
 	size_t n;
-	bool resumed; /* it continues an earlier search */
+	bool resumed; /* it resumes an earlier search */
 };
 
 /*
- * Open the record in the directory @out, or begin a new one. A record of another experiment
- * (@hash), or of a search that has ended, is replaced. @seed: the seed of the search; it is set to
- * that of the record if the search continues.
+ * Open the log in the directory @out, or start a new one. The log of another experiment (@hash), or
+ * of a finished search, is replaced. @seed is the seed of the search; when resuming, it is set to
+ * the seed in the log.
  */
-int record__open(const char *out, uint64_t hash, uint64_t *seed, struct record *ret,
-		 struct error *err);
-void record__close(struct record *r);
+int trial_log__open(const char *out, uint64_t hash, uint64_t *seed, struct trial_log *ret,
+		    struct error *err);
+void trial_log__close(struct trial_log *r);
 
 /* Add a new trial, which starts now. Returns its id. */
-size_t record__begin(struct record *r, const struct trial *t);
-/* Write the result of trial @id. @words: what its faults did. */
-int record__end(struct record *r, size_t id, const struct seen *seen, const char *words);
-/* The run directory of this attempt at trial @id, relative to the result directory, in @buf. */
-const char *record__dir(const struct tried *t, size_t id, char *buf, size_t size);
-enum { RECORD_DIR_SIZE = 48 };
-int record__finish(struct record *r, const char *how);
+size_t trial_log__add(struct trial_log *r, const struct trial *t);
+/* Write the result of trial @id, with the @description of its faults. */
+int trial_log__complete(struct trial_log *r, size_t id, const struct trial_result *result,
+			const char *description);
+/* Format the run directory of this attempt at trial @id, relative to the result directory. */
+const char *trial_log__dir(const struct trial_entry *t, size_t id, char *buf, size_t size);
+enum { TRIAL_PATH_SIZE = 48 };
+int trial_log__finish(struct trial_log *r, const char *outcome);
 
 #endif

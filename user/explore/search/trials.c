@@ -4,22 +4,22 @@
 #include "lib/cleanup.h"
 #include "run/run.h"
 
-#include "explore/search/minimal.h"
+#include "explore/variant.h"
 #include "lib/clock.h"
 #include "lib/hash.h"
 
 #include <string.h>
 #include <sys/stat.h>
 
-enum { ATTEMPTS = 3, CALM_RUNS = 3 };
+enum { ATTEMPTS = 3, HOST_CHECK_RUNS = 3 };
 #define TICK_NS NS_PER_S
-#define LATE_NS (4 * NS_PER_S)
-#define LATE_MAX_NS (12 * NS_PER_S)
+#define WARMUP_STEP_NS (4 * NS_PER_S)
+#define WARMUP_MAX_NS (12 * NS_PER_S)
 
 static void report_progress(const struct trials *t)
 {
-	t->ui->progress(&(struct search_progress){.phase = t->doing,
-						  .trial = t->record.n - 1,
+	t->ui->progress(&(struct search_progress){.phase = t->phase,
+						  .trial = t->log.n - 1,
 						  .running = pool__running(t->pool),
 						  .elapsed_ns = clock__now() - t->start_ns,
 						  .budget_ns = t->o->for_ns});
@@ -28,9 +28,11 @@ static void report_progress(const struct trials *t)
 int trials__open(struct trials *t, const struct experiment *e, const struct explore_options *o,
 		 const struct search_ui *ui, struct error *err)
 {
-	/* The text identifies the search: without a random seed, it is equal for equal files. */
+	/*
+	 * This YAML identifies the search. It has no random seed, so equal files give equal YAML.
+	 */
 	const struct variant plain = {.duration_ns = e->duration_ns};
-	_cleanup_free_ char *text = NULL;
+	_cleanup_free_ char *yaml = NULL;
 	char path[4096];
 	int r;
 
@@ -38,98 +40,99 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 			     .o = o,
 			     .ui = ui,
 			     .start_ns = clock__now(),
-			     .doing = "control",
+			     .phase = "control",
 			     .seed = o->seed};
-	t->record.fd = -1;
+	t->log.fd = -1;
 	if (mkdir(o->out, 0777) < 0 && errno != EEXIST)
-		return err__set(err, -errno, "cannot make %s: %s", o->out, strerror(errno));
+		return err__set(err, -errno, "cannot create %s: %s", o->out, strerror(errno));
 	snprintf(path, sizeof(path), "%s/trials", o->out);
 	mkdir(path, 0777);
 	r = explore__pool(o, o->jobs, &t->pool, err);
 	if (r)
 		return r;
-	r = variant__write(e->resolved, &plain, &text, err);
+	r = variant__generate(e->resolved, &plain, &yaml, err);
 	if (r)
 		return r;
-	return record__open(o->out, hash__string(text), &t->seed, &t->record, err);
+	return trial_log__open(o->out, hash__string(yaml), &t->seed, &t->log, err);
 }
 
 void trials__close(struct trials *t)
 {
 
 	pool__free(t->pool);
-	record__close(&t->record);
+	trial_log__close(&t->log);
 	servers__reset(&t->servers);
 }
 
 int64_t trials__duration(const struct trials *t, const struct trial *trial)
 {
-	const struct strategy s = {.v = t->record.v, .n = t->record.n};
-	struct limits l;
+	const struct strategy s = {.v = t->log.v, .n = t->log.n};
+	struct strategy_timing l;
 
-	strategy__limits(&s, &l);
-	/* The first run without faults has the length that the user has chosen. */
+	strategy__timing(&s, &l);
+	/* The control run has the duration that the user configured. */
 	return trial->n || trial->tail_ns ? trial__duration(trial, l.elect_ns * 3 / 2)
 					  : t->e->duration_ns;
 }
 
-char *trials__words(const struct trials *t, const struct trial *trial)
+char *trials__describe(const struct trials *t, const struct trial *trial)
 {
-	struct text words = {0};
+	struct text description = {0};
 
 	if (trial->n)
-		trial__describe(trial, &t->servers, &words);
+		trial__describe(trial, &t->servers, &description);
 	else
-		text__add(&words, "without faults");
-	return text__take(&words);
+		text__add(&description, "without faults");
+	return text__take(&description);
 }
 
-struct trial trials__late(const struct trials *t, const struct trial *trial)
+struct trial trials__postpone(const struct trials *t, const struct trial *trial)
 {
-	struct trial late = *trial;
+	struct trial postponed = *trial;
 
-	late.v[0].wait_ns += late.n ? t->late_ns : 0;
-	return late;
+	postponed.v[0].wait_ns += postponed.n ? t->warmup_ns : 0;
+	return postponed;
 }
 
-int trials__write(const struct trials *t, const struct trial *trial, size_t id, char **ret,
-		  struct error *err)
+int trials__generate(const struct trials *t, const struct trial *trial, size_t id, char **ret,
+		     struct error *err)
 {
-	const struct trial late = trials__late(t, trial);
+	const struct trial postponed = trials__postpone(t, trial);
 	_cleanup_(cleanup_text) struct text faults = {0};
-	struct variant v = {.duration_ns = trials__duration(t, &late), .seed = t->seed + id};
+	struct variant v = {.duration_ns = trials__duration(t, &postponed), .seed = t->seed + id};
 
-	trial__write_faults(&late, &t->servers, "", &faults);
+	trial__write_faults(&postponed, &t->servers, "", &faults);
 	v.faults = faults.v;
-	return variant__write(t->e->resolved, &v, ret, err);
+	return variant__generate(t->e->resolved, &v, ret, err);
 }
 
 static int run(struct trials *t, size_t id, struct error *err)
 {
-	struct tried *tried = &t->record.v[id];
-	_cleanup_free_ char *text = NULL;
-	char name[RECORD_DIR_SIZE], dir[4096];
-	int r = trials__write(t, &tried->trial, id, &text, err);
+	struct trial_entry *tried = &t->log.v[id];
+	_cleanup_free_ char *yaml = NULL;
+	char name[TRIAL_PATH_SIZE], dir[4096];
+	int r = trials__generate(t, &tried->trial, id, &yaml, err);
 
 	if (r)
 		return r;
 	tried->attempts++;
-	snprintf(dir, sizeof(dir), "%s/%s", t->o->out, record__dir(tried, id, name, sizeof(name)));
-	run_dir__remove(dir); /* of a trial that was interrupted */
-	return pool__start(t->pool, dir, text, id, err);
+	snprintf(dir, sizeof(dir), "%s/%s", t->o->out,
+		 trial_log__dir(tried, id, name, sizeof(name)));
+	run_dir__remove(dir); /* left behind by an interrupted trial */
+	return pool__start(t->pool, dir, yaml, id, err);
 }
 
 int trials__start(struct trials *t, const struct trial *trial, struct error *err)
 {
-	return run(t, record__begin(&t->record, trial), err);
+	return run(t, trial_log__add(&t->log, trial), err);
 }
 
 int trials__wait(struct trials *t, size_t *ret_id, struct error *err)
 {
-	_cleanup_free_ char *words = NULL;
+	_cleanup_free_ char *description = NULL;
 	struct pool_result res = {0};
-	struct seen seen;
-	bool again;
+	struct trial_result result;
+	bool retry;
 	int r;
 
 	for (;;) {
@@ -141,63 +144,64 @@ int trials__wait(struct trials *t, size_t *ret_id, struct error *err)
 			continue;
 		if (r)
 			return r;
-		seen__read(res.summary, res.status, &seen);
+		trial_result__from_summary(res.summary, res.status, &result);
 		json_decref(res.summary);
 		if (res.status == POOL_REFUSED)
-			return err__set(err, -EINVAL, "%s", res.said);
-		/* Without faults there is always a clear result, unless the machine is too busy. */
-		again = seen.verdict == SEEN_DISTURBED ||
-			(seen.verdict == SEEN_UNKNOWN && !t->record.v[res.id].trial.n);
-		/* No client was served before the fault: slow ones need more time. */
-		if (seen.verdict == SEEN_HOLDS && seen.unserved && t->late_ns < LATE_MAX_NS) {
-			t->late_ns += LATE_NS;
-			again = true;
+			return err__set(err, -EINVAL, "%s", res.message);
+		/* A run without faults is always conclusive, unless the host is overloaded. */
+		retry = result.verdict == RESULT_INVALID ||
+			(result.verdict == RESULT_UNKNOWN && !t->log.v[res.id].trial.n);
+		/* No request succeeded before the fault, so the clients need a longer warm-up. */
+		if (result.verdict == RESULT_PASS && result.no_baseline &&
+		    t->warmup_ns < WARMUP_MAX_NS) {
+			t->warmup_ns += WARMUP_STEP_NS;
+			retry = true;
 		}
-		if (!again || t->record.v[res.id].attempts >= ATTEMPTS)
+		if (!retry || t->log.v[res.id].attempts >= ATTEMPTS)
 			break;
 		r = run(t, res.id, err);
 		if (r)
 			return r;
 	}
-	words = trials__words(t, &t->record.v[res.id].trial);
-	r = record__end(&t->record, res.id, &seen, words);
-	t->ui->trial_done(res.id, &seen, words);
+	description = trials__describe(t, &t->log.v[res.id].trial);
+	r = trial_log__complete(&t->log, res.id, &result, description);
+	t->ui->trial_done(res.id, &result, description);
 	*ret_id = res.id;
 	return r < 0 ? err__set(err, r, "cannot write %s/trials.jsonl: %s", t->o->out, strerror(-r))
 		     : 0;
 }
 
-bool trials__breaks(const struct trials *t, const struct tried *x)
+bool trials__is_failure(const struct trials *t, const struct trial_entry *x)
 {
-	return x->seen.verdict == SEEN_BREAKS && !(t->only_harm && x->seen.service);
+	return x->result.verdict == RESULT_FAIL && !(t->safety_only && x->result.availability_only);
 }
 
-void trials__count(const struct trials *t, const struct trial *trial, struct repeated *ret)
+void trials__count(const struct trials *t, const struct trial *trial, struct trial_tally *ret)
 {
 	const uint64_t hash = trial__hash(trial);
 
-	*ret = (struct repeated){.broke = SIZE_MAX, .passed = SIZE_MAX};
-	for (size_t i = 0; i < t->record.n; i++) {
-		const struct tried *x = &t->record.v[i];
-		bool breaks;
+	*ret = (struct trial_tally){.last_failed = SIZE_MAX, .last_passed = SIZE_MAX};
+	for (size_t i = 0; i < t->log.n; i++) {
+		const struct trial_entry *x = &t->log.v[i];
+		bool failed;
 
-		if (trial__hash(&x->trial) != hash || x->seen.verdict == SEEN_RUNNING)
+		if (trial__hash(&x->trial) != hash || x->result.verdict == RESULT_RUNNING)
 			continue;
 		ret->ended++;
-		if (x->seen.verdict != SEEN_HOLDS && x->seen.verdict != SEEN_BREAKS)
+		if (x->result.verdict != RESULT_PASS && x->result.verdict != RESULT_FAIL)
 			continue;
-		breaks = trials__breaks(t, x);
+		failed = trials__is_failure(t, x);
 		ret->runs++;
-		ret->breaks += breaks;
-		if (breaks)
-			ret->broke = i;
+		ret->failures += failed;
+		if (failed)
+			ret->last_failed = i;
 		else
-			ret->passed = i;
+			ret->last_passed = i;
 	}
 }
 
 int trials__repeat(struct trials *t, const struct trial *trial, size_t n, bool majority,
-		   struct repeated *ret, struct error *err)
+		   struct trial_tally *ret, struct error *err)
 {
 	size_t started, id;
 	int r;
@@ -206,9 +210,9 @@ int trials__repeat(struct trials *t, const struct trial *trial, size_t n, bool m
 	started = ret->ended;
 	for (;;) {
 		const bool decided =
-			majority && (ret->breaks > n / 2 || ret->runs - ret->breaks > n / 2);
+			majority && (ret->failures > n / 2 || ret->runs - ret->failures > n / 2);
 
-		if (!decided && started < n && pool__has_room(t->pool)) {
+		if (!decided && started < n && pool__has_slot(t->pool)) {
 			r = trials__start(t, trial, err);
 			started++;
 		} else if (pool__running(t->pool)) {
@@ -225,27 +229,27 @@ int trials__repeat(struct trials *t, const struct trial *trial, size_t n, bool m
 	}
 }
 
-int trials__check_calm(struct trials *t, int64_t duration_ns, struct error *err)
+int trials__check_host(struct trials *t, int64_t duration_ns, struct error *err)
 {
 	const struct trial none = {.tail_ns = duration_ns};
-	const size_t from = t->record.n;
+	const size_t from = t->log.n;
 	size_t id;
 	int r;
 
-	while (t->record.n < from + CALM_RUNS || pool__running(t->pool)) {
-		if (t->record.n < from + CALM_RUNS && pool__has_room(t->pool))
+	while (t->log.n < from + HOST_CHECK_RUNS || pool__running(t->pool)) {
+		if (t->log.n < from + HOST_CHECK_RUNS && pool__has_slot(t->pool))
 			r = trials__start(t, &none, err);
 		else
 			r = trials__wait(t, &id, err);
 		if (r)
 			return r;
 	}
-	for (size_t i = from; i < t->record.n; i++)
-		t->only_harm |= t->record.v[i].seen.verdict != SEEN_HOLDS;
+	for (size_t i = from; i < t->log.n; i++)
+		t->safety_only |= t->log.v[i].result.verdict != RESULT_PASS;
 	return 0;
 }
 
-bool trials__is_over(const struct trials *t)
+bool trials__out_of_time(const struct trials *t)
 {
 	return clock__now() - t->start_ns > t->o->for_ns;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* trials.h: runs the trials of a search, several at a time, and prints their results. */
-#ifndef CHAOS_CLI_EXPLORE_TRIALS_H
-#define CHAOS_CLI_EXPLORE_TRIALS_H
+/* trials.h: the state of a search. Runs its trials concurrently and logs their results. */
+#ifndef CHAOS_EXPLORE_TRIALS_H
+#define CHAOS_EXPLORE_TRIALS_H
 
 #include "explore/explore.h"
 
@@ -12,58 +12,66 @@ struct trials {
 	const struct experiment *e;
 	const struct explore_options *o;
 	const struct search_ui *ui;
-	struct servers servers;
-	struct record record; /* trial 0 is the control run, without faults */
+	struct trial_servers servers;
+	struct trial_log log; /* trial 0 is the control run, without faults */
 	struct pool *pool;
 	uint64_t seed;
 	int64_t start_ns;
-	int64_t late_ns;   /* delay of all faults, if clients are not served from the start */
-	const char *doing; /* for the status line */
-	bool only_harm; /* ignore bad service: worse harm was found, or the machine is too busy */
+	int64_t warmup_ns; /* added to the start of all faults if clients are slow to start */
+	const char *phase; /* see struct search_progress */
+	/*
+	 * Ignore availability failures, because a safety violation was found or the host is
+	 * overloaded.
+	 */
+	bool safety_only;
 };
 
-/* All return 0 or a negative errno with a message; -EINTR: the user has stopped the search. */
+/*
+ * Functions that return int return 0 or a negative errno with a message. -EINTR means that the user
+ * has interrupted the search.
+ */
 int trials__open(struct trials *t, const struct experiment *e, const struct explore_options *o,
 		 const struct search_ui *ui, struct error *err);
 void trials__close(struct trials *t);
 
-/* How long a run with @trial takes. This depends on what the runs so far have shown. */
+/* Return the duration of a run with @trial, which depends on the election times measured so far. */
 int64_t trials__duration(const struct trials *t, const struct trial *trial);
 
-/* "leader cut off for 10 s"; the caller frees it. */
-char *trials__words(const struct trials *t, const struct trial *trial);
-/* @trial with its faults delayed by late_ns, so that clients are served before them. */
-struct trial trials__late(const struct trials *t, const struct trial *trial);
-/* Write the experiment of @trial, which is trial number @id. The caller frees @ret. */
-int trials__write(const struct trials *t, const struct trial *trial, size_t id, char **ret,
-		  struct error *err);
-/* Start @trial. There must be room in the pool. */
+/* Return a description such as "leader isolated for 10s". The caller frees it. */
+char *trials__describe(const struct trials *t, const struct trial *trial);
+/* Return @trial with its faults postponed by warmup_ns, so that requests succeed before them. */
+struct trial trials__postpone(const struct trials *t, const struct trial *trial);
+/* Generate the YAML of @trial, which is trial number @id. The caller frees @ret. */
+int trials__generate(const struct trials *t, const struct trial *trial, size_t id, char **ret,
+		     struct error *err);
+/* Start @trial. The pool must have a free slot. */
 int trials__start(struct trials *t, const struct trial *trial, struct error *err);
 /*
- * Wait until a trial has ended, and print it. A trial that was disturbed by the machine is run
- * again, at most three times in all. -ECHILD: no trial is running.
+ * Wait until a trial ends, and report it. A trial that host load has invalidated is run again, up
+ * to three runs in total. Returns -ECHILD if no trial is running.
  */
 int trials__wait(struct trials *t, size_t *ret_id, struct error *err);
 
 /*
- * Is the machine calm enough to judge the service in a run of this length? To find out, run the
- * system three times without faults. If one run is not healthy, bad service does not count from now
- * on. 0 or a negative errno.
+ * Check that the host is idle enough to judge availability in a run of this duration: run the
+ * system three times without faults. If any of these runs fails, availability failures are ignored
+ * from then on.
  */
-int trials__check_calm(struct trials *t, int64_t duration_ns, struct error *err);
+int trials__check_host(struct trials *t, int64_t duration_ns, struct error *err);
 
-struct repeated {
-	size_t ended;	      /* runs of this trial */
-	size_t breaks, runs;  /* of the runs with a clear result: broken ones, and all */
-	size_t broke, passed; /* ids of the last run that broke, and that passed; SIZE_MAX: none */
+struct trial_tally {
+	size_t ended;	       /* completed runs of this trial */
+	size_t failures, runs; /* conclusive runs: the failed ones, and all */
+	size_t last_failed,
+		last_passed; /* ids of the last failed and the last passed run, or SIZE_MAX */
 };
-/* Has @x broken the system in a way that counts? */
-bool trials__breaks(const struct trials *t, const struct tried *x);
-void trials__count(const struct trials *t, const struct trial *trial, struct repeated *ret);
-/* Run @trial until it has run @n times in all; with @majority, until the result is clear. */
+/* True if @x failed in a way that counts; see safety_only. */
+bool trials__is_failure(const struct trials *t, const struct trial_entry *x);
+void trials__count(const struct trials *t, const struct trial *trial, struct trial_tally *ret);
+/* Run @trial until it has @n runs in total, or with @majority until a majority of @n agrees. */
 int trials__repeat(struct trials *t, const struct trial *trial, size_t n, bool majority,
-		   struct repeated *ret, struct error *err);
+		   struct trial_tally *ret, struct error *err);
 
-bool trials__is_over(const struct trials *t); /* the time of --for */
+bool trials__out_of_time(const struct trials *t); /* the budget of --for */
 
 #endif

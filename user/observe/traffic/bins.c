@@ -5,8 +5,8 @@
 #include <netinet/in.h>
 #include <string.h>
 
-/* A member of struct chaos_bin and of the event. */
-struct column {
+/* A member of struct chaos_bin, which is also a field of the event. */
+struct bin_column {
 	const char *name;
 	size_t offset;
 	bool wide; /* 64 bits */
@@ -17,7 +17,7 @@ struct column {
 #f, offsetof(struct chaos_bin, f), sizeof(((struct chaos_bin *)NULL)->f) == 8 \
 	}
 
-static const struct column columns[] = {
+static const struct bin_column columns[] = {
 	COLUMN(packets),
 	COLUMN(bytes),
 	COLUMN(back_packets),
@@ -42,14 +42,14 @@ static const struct column columns[] = {
 	COLUMN(rtt_n),
 };
 
-static uint64_t value(const struct chaos_bin *b, const struct column *c)
+static uint64_t value(const struct chaos_bin *b, const struct bin_column *c)
 {
 	const void *at = (const char *)b + c->offset;
 
 	return c->wide ? *(const __u64 *)at : *(const __u32 *)at;
 }
 
-static json_t *array(const struct dp_bins *b, const struct column *c)
+static json_t *array(const struct dp_bins *b, const struct bin_column *c)
 {
 	json_t *a;
 	bool any = false;
@@ -92,7 +92,7 @@ json_t *bins__event(const struct dp_bins *b, int64_t start_ns, int64_t bin_ns)
 	return o;
 }
 
-/* --- reasons ---------------------------------------------------------------------------------- */
+/* ---- drop and reset reasons ---- */
 
 static bool same_node(const struct dp_reason *a, const struct dp_reason *b)
 {
@@ -108,18 +108,18 @@ static uint64_t packets_of(const struct dp_reason *v, size_t n, const struct dp_
 	return 0;
 }
 
-json_t *reasons__events(const struct dp_reason *was, size_t n_was, const struct dp_reason *now,
-			size_t n_now, int64_t from_ns)
+json_t *reasons__events(const struct dp_reason *before, size_t n_before,
+			const struct dp_reason *now, size_t n_now, int64_t from_ns)
 {
 	json_t *events = json_array();
 
 	for (size_t i = 0; i < n_now; i++) {
-		uint64_t more = now[i].packets - packets_of(was, n_was, &now[i]);
+		uint64_t delta = now[i].packets - packets_of(before, n_before, &now[i]);
 		json_t *event = NULL, *e;
 		char code[16];
 		size_t k;
 
-		if (!more)
+		if (!delta)
 			continue;
 		json_array_foreach(events, k, e) {
 			const char *name = json_string_value(json_object_get(e, "node"));
@@ -135,7 +135,7 @@ json_t *reasons__events(const struct dp_reason *was, size_t n_was, const struct 
 		snprintf(code, sizeof(code), "0x%x", now[i].code);
 		json_object_set_new(json_object_get(event, "reasons"),
 				    now[i].reason ? now[i].reason : code,
-				    json_integer((json_int_t)more));
+				    json_integer((json_int_t)delta));
 	}
 	return events;
 }

@@ -15,28 +15,28 @@
 #include <sys/socket.h>
 
 enum {
-	PORTS_MAX = 4096,    /* remembered for each namespace */
+	PORTS_MAX = 4096,    /* tracked per namespace */
 	NETSTAT_MAX = 16384, /* 5 KiB on Linux 6.18 */
 };
 
-struct port {
+struct listen_port {
 	uint16_t port;
 	uint32_t queue, backlog;
-	struct listen_sample told; /* the last one; node is NULL: none yet */
+	struct listen_sample reported; /* the last sample; .node is NULL before the first */
 };
 
-struct space {
+struct monitored_netns {
 	const char *node;
 	struct netns_id id;
 	struct mnl_socket *nl;
 	int netstat;
 	uint64_t overflows, drops; /* at the time of listen_monitor__add() */
-	struct port *ports;
+	struct listen_port *ports;
 	size_t n;
 };
 
 struct listen_monitor {
-	struct space *v;
+	struct monitored_netns *v;
 	size_t n, next;
 };
 
@@ -45,7 +45,7 @@ struct listen_monitor *listen_monitor__new(void)
 	return xcalloc(1, sizeof(struct listen_monitor));
 }
 
-static void space__reset(struct space *s)
+static void monitored_netns__reset(struct monitored_netns *s)
 {
 	if (s->nl)
 		mnl_socket_close(s->nl);
@@ -58,20 +58,20 @@ void listen_monitor__free(struct listen_monitor *l)
 	if (!l)
 		return;
 	for (size_t i = 0; i < l->n; i++)
-		space__reset(&l->v[i]);
+		monitored_netns__reset(&l->v[i]);
 	free(l->v);
 	free(l);
 }
 
-/* --- overflows -------------------------------------------------------------------------------- */
+/* ---- overflows ---- */
 
-static const char *next_word(const char *s)
+static const char *next_field(const char *s)
 {
 	s += strcspn(s, " \n");
 	return s + strspn(s, " ");
 }
 
-/* Two lines begin with TcpExt: the first has the names, the second the values in the same order. */
+/* Two lines start with TcpExt: the first has the names, the second the values in the same order. */
 int netstat__find(const char *text, const char *name, uint64_t *ret)
 {
 	const char *names = strstr(text, "TcpExt:");
@@ -84,8 +84,8 @@ int netstat__find(const char *text, const char *name, uint64_t *ret)
 		return -ENOENT;
 	values++;
 	do {
-		names = next_word(names);
-		values = next_word(values);
+		names = next_field(names);
+		values = next_field(values);
 	} while (*names != '\n' && (strncmp(names, name, len) || !strchr(" \n", names[len])));
 	value = strtoull(values, &end, 10);
 	if (*names == '\n' || !isdigit((unsigned char)*values) || !strchr(" \n", *end))
@@ -94,7 +94,8 @@ int netstat__find(const char *text, const char *name, uint64_t *ret)
 	return 0;
 }
 
-static void read_overflows(const struct space *s, uint64_t *ret_overflows, uint64_t *ret_drops)
+static void read_overflows(const struct monitored_netns *s, uint64_t *ret_overflows,
+			   uint64_t *ret_drops)
 {
 	char text[NETSTAT_MAX];
 	ssize_t n = pread(s->netstat, text, sizeof(text) - 1, 0);
@@ -108,11 +109,11 @@ static void read_overflows(const struct space *s, uint64_t *ret_overflows, uint6
 		*ret_drops = s->drops;
 }
 
-/* --- queues ----------------------------------------------------------------------------------- */
+/* ---- accept queues ---- */
 
-static struct port *port_of(struct space *s, uint16_t port)
+static struct listen_port *port_of(struct monitored_netns *s, uint16_t port)
 {
-	struct port *p;
+	struct listen_port *p;
 
 	for (size_t i = 0; i < s->n; i++)
 		if (s->ports[i].port == port)
@@ -127,7 +128,7 @@ static struct port *port_of(struct space *s, uint16_t port)
 static int on_listener(const struct nlmsghdr *h, void *arg)
 {
 	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(h);
-	struct port *p;
+	struct listen_port *p;
 
 	if (mnl_nlmsg_get_payload_len(h) < sizeof(*m) || m->idiag_state != TCP_LISTEN)
 		return MNL_CB_OK;
@@ -139,7 +140,7 @@ static int on_listener(const struct nlmsghdr *h, void *arg)
 	return MNL_CB_OK;
 }
 
-static int dump(struct space *s, int family)
+static int dump(struct monitored_netns *s, int family)
 {
 	char buf[256];
 	struct nlmsghdr *h = mnl_nlmsg_put_header(buf);
@@ -153,28 +154,28 @@ static int dump(struct space *s, int family)
 	q->sdiag_protocol = IPPROTO_TCP;
 	q->idiag_states = 1u << TCP_LISTEN;
 	r = netlink__ask(s->nl, h, on_listener, s);
-	/* -ENOENT: the kernel does not have this address family. */
+	/* -ENOENT means that the kernel does not support this address family. */
 	return r == -ENOENT || r == -EINTR ? 0 : r;
 }
 
-static void tell(const struct space *s, struct port *p, uint64_t overflows, uint64_t drops,
-		 listen_sample_fn *fn, void *arg)
+static void report_change(const struct monitored_netns *s, struct listen_port *p,
+			  uint64_t overflows, uint64_t drops, listen_sample_fn *fn, void *arg)
 {
-	const struct listen_sample *was = &p->told;
+	const struct listen_sample *last = &p->reported;
 
-	if (was->node && p->queue == was->queue && p->backlog == was->backlog &&
-	    overflows == was->overflows && drops == was->drops)
+	if (last->node && p->queue == last->queue && p->backlog == last->backlog &&
+	    overflows == last->overflows && drops == last->drops)
 		return;
-	p->told = (struct listen_sample){.node = s->node,
-					 .port = p->port,
-					 .queue = p->queue,
-					 .backlog = p->backlog,
-					 .overflows = overflows,
-					 .drops = drops};
-	fn(&p->told, arg);
+	p->reported = (struct listen_sample){.node = s->node,
+					     .port = p->port,
+					     .queue = p->queue,
+					     .backlog = p->backlog,
+					     .overflows = overflows,
+					     .drops = drops};
+	fn(&p->reported, arg);
 }
 
-static void sample(struct space *s, listen_sample_fn *fn, void *arg)
+static void sample(struct monitored_netns *s, listen_sample_fn *fn, void *arg)
 {
 	uint64_t overflows = 0, drops = 0;
 
@@ -184,7 +185,7 @@ static void sample(struct space *s, listen_sample_fn *fn, void *arg)
 		return;
 	read_overflows(s, &overflows, &drops);
 	for (size_t i = 0; i < s->n; i++)
-		tell(s, &s->ports[i], overflows - s->overflows, drops - s->drops, fn, arg);
+		report_change(s, &s->ports[i], overflows - s->overflows, drops - s->drops, fn, arg);
 }
 
 void listen_monitor__sample(struct listen_monitor *l, listen_sample_fn *fn, void *arg)
@@ -195,11 +196,16 @@ void listen_monitor__sample(struct listen_monitor *l, listen_sample_fn *fn, void
 	}
 }
 
-/* --- namespaces ------------------------------------------------------------------------------- */
+/* ---- namespaces ---- */
 
-/* Open the files of the current namespace. They can be read after leaving it. */
-static int open_here(struct space *s)
+/* Open the files of the namespace @netns_fd. They remain usable after leaving it. */
+static int open_files(struct monitored_netns *s, int netns_fd)
 {
+	_cleanup_(netns__leave) int old = -1;
+	int r = netns__enter(netns_fd, &old);
+
+	if (r)
+		return r;
 	s->netstat = open("/proc/thread-self/net/netstat", O_RDONLY | O_CLOEXEC);
 	if (s->netstat < 0)
 		return -errno;
@@ -207,20 +213,27 @@ static int open_here(struct space *s)
 	return netlink__open(NETLINK_SOCK_DIAG, &s->nl);
 }
 
+static int monitor_error(struct error *err, int r, const char *node)
+{
+	return err__set(err, r, "cannot monitor the listening sockets of `%s`: %s", node,
+			strerror(-r));
+}
+
 int listen_monitor__add(struct listen_monitor *l, const char *node, int netns_fd, struct error *err)
 {
-	struct space s = {.node = node, .netstat = -1};
-	_cleanup_(netns__leave) int old = -1;
+	struct monitored_netns s = {.node = node, .netstat = -1};
 	int r = netns__id(netns_fd, &s.id);
 
-	for (size_t i = 0; i < l->n && !r; i++)
+	if (r)
+		return monitor_error(err, r, node);
+
+	for (size_t i = 0; i < l->n; i++)
 		if (netns_id__equal(&l->v[i].id, &s.id))
 			return 0;
-	r = r ?: netns__enter(netns_fd, &old) ?: open_here(&s);
+	r = open_files(&s, netns_fd);
 	if (r) {
-		space__reset(&s);
-		return err__set(err, r, "cannot look at the listening sockets of `%s`: %s", node,
-				strerror(-r));
+		monitored_netns__reset(&s);
+		return monitor_error(err, r, node);
 	}
 	*ARRAY_ADD(l->v, l->n) = s;
 	return 0;

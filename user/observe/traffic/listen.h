@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * listen.h: reads, in the namespaces of a run, the queues of connections that wait to be accepted
- * (sock_diag), and how many connections were refused because a queue was full (/proc/net/netstat).
- * Not thread-safe.
+ * listen.h: samples the accept queues (sock_diag) in the namespaces of a run, and the number of
+ * connections that were dropped because a queue was full (/proc/net/netstat). Not thread-safe.
  */
-#ifndef CHAOS_RECORD_LISTEN_H
-#define CHAOS_RECORD_LISTEN_H
+#ifndef CHAOS_OBSERVE_LISTEN_H
+#define CHAOS_OBSERVE_LISTEN_H
 
 #include "lib/error.h"
 
@@ -24,24 +23,24 @@ struct listen_sample {
 typedef void listen_sample_fn(const struct listen_sample *s, void *arg);
 
 struct listen_monitor *listen_monitor__new(void);
-void listen_monitor__free(struct listen_monitor *l); /* NULL is fine */
+void listen_monitor__free(struct listen_monitor *l); /* accepts NULL */
 
 /*
- * Watch the namespace @netns_fd (borrowed until this returns) under the name @node (borrowed). A
- * namespace that is watched already keeps its first name. Negative errno with a message.
+ * Monitor the namespace @netns_fd (borrowed during the call) under the name @node (borrowed). A
+ * namespace that is already monitored keeps its first name. Returns 0 or a negative errno.
  */
 int listen_monitor__add(struct listen_monitor *l, const char *node, int netns_fd,
 			struct error *err);
 
 /*
- * Read the queues, and call @fn for each port that is new, has changed since its last call, or has
- * gone (then queue and backlog are 0). With many namespaces, each call reads only
- * LISTENS_PER_SAMPLE of them, in turn.
+ * Read the queues, and call @fn for each port that is new, has changed since it was last reported,
+ * or was closed (then queue and backlog are 0). Each call reads at most LISTENS_PER_SAMPLE
+ * namespaces, round-robin.
  */
 enum { LISTENS_PER_SAMPLE = 64 };
 void listen_monitor__sample(struct listen_monitor *l, listen_sample_fn *fn, void *arg);
 
-/* Find the counter @name of TcpExt in the text of /proc/net/netstat. -ENOENT: it is not there. */
+/* Find the TcpExt counter @name in the contents of /proc/net/netstat. Returns 0 or -ENOENT. */
 int netstat__find(const char *text, const char *name, uint64_t *ret);
 
 #endif

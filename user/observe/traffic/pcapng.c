@@ -10,14 +10,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum block {
+enum pcapng_block {
 	BLOCK_SECTION = 0x0a0d0d0a,
 	BLOCK_INTERFACE = 1,
 	BLOCK_STATISTICS = 5,
 	BLOCK_PACKET = 6,
 };
 
-enum option {
+enum pcapng_option {
 	OPTION_END = 0,
 	OPTION_COMMENT = 1,
 	OPTION_APPLICATION = 4, /* shb_userappl */
@@ -37,10 +37,10 @@ struct pcapng {
 	FILE *f;
 	uint64_t bytes, max_bytes;
 	struct pcapng_counts counts;
-	uint64_t *interfaces; /* packets of each */
+	uint64_t *interfaces; /* packet count of each */
 	size_t n_interfaces;
 	int failed;
-	struct text block; /* that is being built */
+	struct text block; /* the block under construction */
 };
 
 /* ---- one block ---- */
@@ -67,28 +67,28 @@ static void put_u32(struct pcapng *p, uint32_t v)
 	put(p, &v, sizeof(v));
 }
 
-static void put_option(struct pcapng *p, enum option code, const void *data, size_t n)
+static void put_option(struct pcapng *p, enum pcapng_option code, const void *data, size_t n)
 {
 	put_u16(p, (uint16_t)code, (uint16_t)n);
 	put(p, data, n);
 }
 
-static void put_text(struct pcapng *p, enum option code, const char *s)
+static void put_string(struct pcapng *p, enum pcapng_option code, const char *s)
 {
 	size_t n = strlen(s);
 
 	put_option(p, code, s, n < OPTION_LEN_MAX ? n : OPTION_LEN_MAX);
 }
 
-static void begin(struct pcapng *p, enum block type)
+static void start_block(struct pcapng *p, enum pcapng_block type)
 {
 	p->block.n = 0;
 	put_u32(p, type);
 	put_u32(p, 0); /* length: filled in later */
 }
 
-/* End and write the block. 1: the file would be larger than @room. */
-static int end(struct pcapng *p, uint64_t room)
+/* Finish and write the block. Returns 1 if the file would exceed @limit. */
+static int finish_block(struct pcapng *p, uint64_t limit)
 {
 	uint32_t len = (uint32_t)p->block.n + 4;
 
@@ -96,7 +96,7 @@ static int end(struct pcapng *p, uint64_t room)
 	if (p->failed)
 		return p->failed;
 	memcpy(p->block.v + 4, &len, sizeof(len));
-	if (p->bytes + len > room)
+	if (p->bytes + len > limit)
 		return 1;
 	if (fwrite(p->block.v, len, 1, p->f) != 1) {
 		p->failed = errno ? -errno : -EIO;
@@ -131,14 +131,14 @@ int pcapng__open(const char *path, uint64_t max_bytes, const char *application, 
 		pcapng__free(p);
 		return err__set(err, r, "%s: %s", path, strerror(-r));
 	}
-	begin(p, BLOCK_SECTION);
+	start_block(p, BLOCK_SECTION);
 	put_u32(p, BYTE_ORDER_MAGIC);
 	put_u16(p, 1, 0); /* version */
 	put(p, &unknown, sizeof(unknown));
-	put_text(p, OPTION_APPLICATION, application);
-	put_text(p, OPTION_COMMENT, comment);
+	put_string(p, OPTION_APPLICATION, application);
+	put_string(p, OPTION_COMMENT, comment);
 	put_option(p, OPTION_END, NULL, 0);
-	r = end(p, max_bytes);
+	r = finish_block(p, max_bytes);
 	if (r) {
 		pcapng__free(p);
 		return err__set(err, r < 0 ? r : -EFBIG, "%s: cannot be written", path);
@@ -153,14 +153,14 @@ int pcapng__interface(struct pcapng *p, const char *name, uint16_t link_type, ui
 	const uint8_t resolution = NANOSECONDS;
 	int r;
 
-	begin(p, BLOCK_INTERFACE);
+	start_block(p, BLOCK_INTERFACE);
 	put_u16(p, link_type, 0);
 	put_u32(p, snaplen);
-	put_text(p, OPTION_NAME, name);
+	put_string(p, OPTION_NAME, name);
 	put_option(p, OPTION_RESOLUTION, &resolution, sizeof(resolution));
 	put_option(p, OPTION_END, NULL, 0);
-	/* keep the interface even if its first packet does not fit any more */
-	r = end(p, UINT64_MAX);
+	/* Write the interface even if its first packet no longer fits. */
+	r = finish_block(p, UINT64_MAX);
 	if (r)
 		return r;
 	*ret = (uint32_t)p->n_interfaces;
@@ -175,7 +175,7 @@ int pcapng__packet(struct pcapng *p, const struct pcapng_packet *x)
 
 	if (p->failed)
 		return p->failed;
-	begin(p, BLOCK_PACKET);
+	start_block(p, BLOCK_PACKET);
 	put_u32(p, x->interface);
 	put_u32(p, (uint32_t)(t >> 32));
 	put_u32(p, (uint32_t)t);
@@ -184,11 +184,11 @@ int pcapng__packet(struct pcapng *p, const struct pcapng_packet *x)
 	put(p, x->data, x->len);
 	put_option(p, OPTION_FLAGS, &(uint32_t){x->inbound ? 1 : 2}, sizeof(uint32_t));
 	if (x->comment)
-		put_text(p, OPTION_COMMENT, x->comment);
+		put_string(p, OPTION_COMMENT, x->comment);
 	put_option(p, OPTION_END, NULL, 0);
-	r = end(p, p->max_bytes > STATISTICS_MAX ? p->max_bytes - STATISTICS_MAX : 0);
+	r = finish_block(p, p->max_bytes > STATISTICS_MAX ? p->max_bytes - STATISTICS_MAX : 0);
 	p->counts.packets += !r;
-	p->counts.no_room += r == 1;
+	p->counts.omitted += r == 1;
 	if (!r && x->interface < p->n_interfaces)
 		p->interfaces[x->interface]++;
 	return r;
@@ -199,25 +199,24 @@ struct pcapng_counts pcapng__counts(const struct pcapng *p)
 	return p->counts;
 }
 
-static void statistics(struct pcapng *p, uint64_t lost, int64_t realtime_ns)
+static void write_statistics(struct pcapng *p, uint64_t lost, int64_t realtime_ns)
 {
-	char words[160];
+	char comment[160];
 
-	snprintf(
-		words, sizeof(words),
-		"packets of the whole capture: %llu written, %llu without room in the file, %llu lost",
-		(unsigned long long)p->counts.packets, (unsigned long long)p->counts.no_room,
-		(unsigned long long)lost);
+	snprintf(comment, sizeof(comment),
+		 "packets of the whole capture: %llu written, %llu over the size limit, %llu lost",
+		 (unsigned long long)p->counts.packets, (unsigned long long)p->counts.omitted,
+		 (unsigned long long)lost);
 	for (uint32_t i = 0; i < p->n_interfaces && !p->failed; i++) {
-		begin(p, BLOCK_STATISTICS);
+		start_block(p, BLOCK_STATISTICS);
 		put_u32(p, i);
 		put_u32(p, (uint32_t)((uint64_t)realtime_ns >> 32));
 		put_u32(p, (uint32_t)realtime_ns);
 		put_option(p, OPTION_RECEIVED, &p->interfaces[i], sizeof(uint64_t));
 		if (!i)
-			put_text(p, OPTION_COMMENT, words);
+			put_string(p, OPTION_COMMENT, comment);
 		put_option(p, OPTION_END, NULL, 0);
-		end(p, p->max_bytes);
+		finish_block(p, p->max_bytes);
 	}
 }
 
@@ -227,7 +226,7 @@ int pcapng__close(struct pcapng *p, uint64_t lost, int64_t realtime_ns)
 
 	if (!p)
 		return 0;
-	statistics(p, lost, realtime_ns);
+	write_statistics(p, lost, realtime_ns);
 	r = p->failed;
 	if (fclose(p->f) && !r)
 		r = -errno;

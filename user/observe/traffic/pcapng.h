@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * pcapng.h: writes a capture file with comments (draft-ietf-opsawg-pcapng: section header,
- * interface description, enhanced packet and interface statistics blocks, in this machine's byte
- * order). The file has a size limit; packets above it are left out and counted.
+ * interface description, enhanced packet and interface statistics blocks, in host byte order). The
+ * file has a size limit; packets beyond it are omitted and counted.
  */
-#ifndef CHAOS_RECORD_PCAPNG_H
-#define CHAOS_RECORD_PCAPNG_H
+#ifndef CHAOS_OBSERVE_PCAPNG_H
+#define CHAOS_OBSERVE_PCAPNG_H
 
 #include "lib/error.h"
 
@@ -16,7 +16,7 @@ enum { PCAPNG_ETHERNET = 1, PCAPNG_RAW = 101 }; /* link types */
 
 struct pcapng;
 
-/* Create @path. @comment describes the file. @max_bytes: its largest size, at least 4096. */
+/* Create @path. @comment describes the file. @max_bytes is its size limit, at least 4096. */
 int pcapng__open(const char *path, uint64_t max_bytes, const char *application, const char *comment,
 		 struct pcapng **ret, struct error *err);
 
@@ -33,15 +33,21 @@ struct pcapng_packet {
 	const char *comment; /* or NULL */
 };
 
-/* 1: the file is full; the packet is counted. Negative errno: nothing more is written. */
+/*
+ * Returns 1 if the file is full; the packet is then only counted. After an error, nothing more is
+ * written.
+ */
 int pcapng__packet(struct pcapng *p, const struct pcapng_packet *x);
 
 struct pcapng_counts {
-	uint64_t packets, no_room;
+	uint64_t packets, omitted;
 };
 struct pcapng_counts pcapng__counts(const struct pcapng *p);
 
-/* Write the statistics and close. @lost: packets that the kernel dropped. 0 or the first error. */
+/*
+ * Write the statistics and close the file. @lost is the number of packets that the kernel dropped.
+ * Returns 0 or the first error.
+ */
 int pcapng__close(struct pcapng *p, uint64_t lost, int64_t realtime_ns);
 
 #endif

@@ -23,8 +23,8 @@ static unsigned int get16(const uint8_t *p)
 	return (unsigned int)p[0] << 8 | p[1];
 }
 
-/* RFC 3768 and 5798: version 2 counts seconds, version 3 hundredths. */
-static bool vrrp(const uint8_t *p, size_t len, struct vrrp_frame *f)
+/* RFC 3768 and 5798: the interval is in seconds in version 2, and in centiseconds in version 3. */
+static bool parse_vrrp(const uint8_t *p, size_t len, struct vrrp_frame *f)
 {
 	if (len < VRRP_LEN || (p[0] & 0x0f) != 1)
 		return false;
@@ -41,21 +41,23 @@ static bool vrrp(const uint8_t *p, size_t len, struct vrrp_frame *f)
 	return true;
 }
 
-static bool ip(const uint8_t *p, size_t len, struct vrrp_frame *f)
+static bool parse_ip(const uint8_t *p, size_t len, struct vrrp_frame *f)
 {
 	size_t head = len ? (size_t)(p[0] & 0x0f) * 4 : 0;
 
-	/* only the first fragment has the VRRP header */
+	/* Only the first fragment has the VRRP header. */
 	if (len < 20 || p[0] >> 4 != 4 || head < 20 || head > len || p[9] != PROTO_VRRP ||
 	    get16(p + 6) & 0x1fff)
 		return false;
 	f->family = AF_INET;
 	memcpy(f->addr, p + 12, 4);
-	return vrrp(p + head, len - head, f);
+	return parse_vrrp(p + head, len - head, f);
 }
 
-/* Unsolicited: not an answer. Without an option with the MAC, the sender of the frame counts. */
-static bool neighbour(const uint8_t *p, size_t len, struct vrrp_frame *f)
+/*
+ * An unsolicited neighbour advertisement. Without a link-layer address option, use the source MAC.
+ */
+static bool parse_neighbour_advert(const uint8_t *p, size_t len, struct vrrp_frame *f)
 {
 	if (len < NA_LEN || p[0] != NA_TYPE || p[1] || p[4] & NA_SOLICITED)
 		return false;
@@ -66,19 +68,19 @@ static bool neighbour(const uint8_t *p, size_t len, struct vrrp_frame *f)
 	return true;
 }
 
-static bool ip6(const uint8_t *p, size_t len, struct vrrp_frame *f)
+static bool parse_ip6(const uint8_t *p, size_t len, struct vrrp_frame *f)
 {
 	if (len < IP6_LEN || p[0] >> 4 != 6)
 		return false;
 	f->family = AF_INET6;
 	memcpy(f->addr, p + 8, 16);
 	if (p[6] == PROTO_VRRP)
-		return vrrp(p + IP6_LEN, len - IP6_LEN, f);
-	return p[6] == PROTO_ICMP6 && neighbour(p + IP6_LEN, len - IP6_LEN, f);
+		return parse_vrrp(p + IP6_LEN, len - IP6_LEN, f);
+	return p[6] == PROTO_ICMP6 && parse_neighbour_advert(p + IP6_LEN, len - IP6_LEN, f);
 }
 
-/* Gratuitous: a request or reply about the sender's own address (RFC 5227). */
-static bool arp(const uint8_t *p, size_t len, struct vrrp_frame *f)
+/* A gratuitous ARP is a request or reply about the sender's own address (RFC 5227). */
+static bool parse_arp(const uint8_t *p, size_t len, struct vrrp_frame *f)
 {
 	unsigned int op = len < ARP_LEN ? 0 : get16(p + 6);
 
@@ -106,13 +108,13 @@ bool vrrp__parse_frame(const uint8_t *frame, size_t len, struct vrrp_frame *ret)
 			at += VLAN_LEN;
 	switch (get16(frame + at)) {
 	case TYPE_IP:
-		ok = ip(frame + at + 2, len - at - 2, &f);
+		ok = parse_ip(frame + at + 2, len - at - 2, &f);
 		break;
 	case TYPE_IP6:
-		ok = ip6(frame + at + 2, len - at - 2, &f);
+		ok = parse_ip6(frame + at + 2, len - at - 2, &f);
 		break;
 	case TYPE_ARP:
-		ok = arp(frame + at + 2, len - at - 2, &f);
+		ok = parse_arp(frame + at + 2, len - at - 2, &f);
 		break;
 	}
 	if (ok)
@@ -123,9 +125,9 @@ bool vrrp__parse_frame(const uint8_t *frame, size_t len, struct vrrp_frame *ret)
 /* ---- tracking senders and addresses ---- */
 
 /* A backup takes over after three intervals and a skew time of at most one interval. */
-static int64_t patience(const struct vrrp_sender *s)
+static int64_t master_down_ns(const struct vrrp_sender *s)
 {
-	return s->what.interval_ns > 25 * NS_PER_MS ? 4 * s->what.interval_ns : 100 * NS_PER_MS;
+	return s->frame.interval_ns > 25 * NS_PER_MS ? 4 * s->frame.interval_ns : 100 * NS_PER_MS;
 }
 
 static void drop_sender(struct vrrp_tracker *w, size_t i)
@@ -145,17 +147,20 @@ static void on_vrrp(struct vrrp_tracker *w, const struct vrrp_frame *f, int64_t 
 {
 	size_t i = 0;
 
-	while (i < w->n_senders && !same_sender(&w->senders[i].what, f))
+	while (i < w->n_senders && !same_sender(&w->senders[i].frame, f))
 		i++;
 	if (!f->priority) {
-		/* priority 0 means "I stop being master": do not count it as an advertisement */
+		/*
+		 * Priority 0 means that the master resigns, so it is not counted as an
+		 * advertisement.
+		 */
 		if (i < w->n_senders)
 			drop_sender(w, i);
 		return;
 	}
 	if (i == VRRP_SENDERS_MAX)
 		return;
-	w->senders[i].what = *f;
+	w->senders[i].frame = *f;
 	w->senders[i].last_ns = now_ns;
 	if (i < w->n_senders) {
 		w->senders[i].adverts++;
@@ -167,7 +172,7 @@ static void on_vrrp(struct vrrp_tracker *w, const struct vrrp_frame *f, int64_t 
 	w->on_sender(w->arg, &w->senders[i], false);
 }
 
-static bool may_tell(struct vrrp_tracker *w, int64_t now_ns)
+static bool within_rate_limit(struct vrrp_tracker *w, int64_t now_ns)
 {
 	if (now_ns - w->second_ns >= NS_PER_S) {
 		w->second_ns = now_ns;
@@ -183,7 +188,7 @@ static bool may_tell(struct vrrp_tracker *w, int64_t now_ns)
 
 static void on_announce(struct vrrp_tracker *w, const struct vrrp_frame *f, int64_t now_ns)
 {
-	struct address_move m = {.what = *f};
+	struct address_move m = {.frame = *f};
 	size_t i = 0;
 
 	while (i < w->n_addresses && (w->addresses[i].family != f->family ||
@@ -194,10 +199,10 @@ static void on_announce(struct vrrp_tracker *w, const struct vrrp_frame *f, int6
 	m.is_first = i == w->n_addresses;
 	if (!m.is_first && !memcmp(w->addresses[i].mac, f->mac, sizeof(f->mac)))
 		return;
-	memcpy(m.was, w->addresses[i].mac, sizeof(m.was));
+	memcpy(m.previous_mac, w->addresses[i].mac, sizeof(m.previous_mac));
 	w->addresses[i] = *f;
 	w->n_addresses += m.is_first;
-	if (!may_tell(w, now_ns))
+	if (!within_rate_limit(w, now_ns))
 		return;
 	m.skipped = w->skipped;
 	w->skipped = 0;
@@ -215,7 +220,7 @@ void vrrp_tracker__frame(struct vrrp_tracker *w, const struct vrrp_frame *f, int
 void vrrp_tracker__tick(struct vrrp_tracker *w, int64_t now_ns)
 {
 	for (size_t i = w->n_senders; i-- > 0;)
-		if (now_ns - w->senders[i].last_ns > patience(&w->senders[i]))
+		if (now_ns - w->senders[i].last_ns > master_down_ns(&w->senders[i]))
 			drop_sender(w, i);
 }
 

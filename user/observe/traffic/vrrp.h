@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * vrrp.h: internal to wire*.c. It follows a sequence of frames: who sends advertisements,
- * from when to when, and which addresses move to another MAC. No clock and no I/O; memory is
- * bounded.
+ * vrrp.h: parses VRRP advertisements and address announcements, and tracks which routers advertise,
+ * from when to when, and which addresses move to another MAC. Pure; memory is bounded.
  */
-#ifndef CHAOS_RECORD_WIRE_WATCH_H
-#define CHAOS_RECORD_WIRE_WATCH_H
+#ifndef CHAOS_OBSERVE_VRRP_H
+#define CHAOS_OBSERVE_VRRP_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -19,14 +18,13 @@ struct vrrp_frame {
 	int family;	  /* AF_INET, AF_INET6 */
 	uint8_t addr[16]; /* VRRP: the source; announcement: the address */
 	uint8_t vrid, priority, version;
-	int64_t interval_ns; /* VRRP: time between advertisements, as the sender gives it */
+	int64_t interval_ns; /* VRRP: the sender's advertisement interval */
 };
 
 /*
- * wire_frame.c: find out from a frame who holds an address. It reads VRRP advertisements (IP
- * protocol 112, versions 2 and 3, over IPv4 and IPv6, multicast or unicast), gratuitous ARP and
- * unsolicited neighbour advertisements. @frame: an Ethernet frame of @len captured bytes. False: it
- * is none of these.
+ * Parse a VRRP advertisement (IP protocol 112, versions 2 and 3, over IPv4 and IPv6, multicast or
+ * unicast), a gratuitous ARP or an unsolicited neighbour advertisement. @frame is an Ethernet frame
+ * with @len captured bytes. Returns false if it is none of these.
  */
 bool vrrp__parse_frame(const uint8_t *frame, size_t len, struct vrrp_frame *ret);
 
@@ -35,16 +33,16 @@ bool vrrp__parse_frame(const uint8_t *frame, size_t len, struct vrrp_frame *ret)
 #define ADDRESS_MOVES_PER_S 20
 
 struct vrrp_sender {
-	struct vrrp_frame what; /* from its last advertisement */
+	struct vrrp_frame frame; /* its last advertisement */
 	int64_t first_ns, last_ns;
 	uint64_t adverts;
 };
 
 struct address_move {
-	struct vrrp_frame what;
-	uint8_t was[6];
-	bool is_first;	  /* the address was not seen before: `was` is not set */
-	uint64_t skipped; /* earlier moves that were not reported, because there were too many */
+	struct vrrp_frame frame;
+	uint8_t previous_mac[6];
+	bool is_first;	  /* the address is new, so previous_mac is not set */
+	uint64_t skipped; /* earlier moves that the rate limit suppressed */
 };
 
 struct vrrp_tracker {
@@ -52,7 +50,7 @@ struct vrrp_tracker {
 	size_t n_senders;
 	struct vrrp_frame addresses[VRRP_ADDRESSES_MAX]; /* the last announcement of each */
 	size_t n_addresses;
-	int64_t second_ns; /* start of the second in which `moves` were reported */
+	int64_t second_ns; /* start of the rate limit's current second */
 	unsigned int moves;
 	uint64_t skipped;
 
@@ -62,7 +60,7 @@ struct vrrp_tracker {
 };
 
 void vrrp_tracker__frame(struct vrrp_tracker *w, const struct vrrp_frame *f, int64_t now_ns);
-/* Report senders as stopped that were silent for so long that a backup would take over. */
+/* Report a sender as stopped once it has been silent long enough for a backup to take over. */
 void vrrp_tracker__tick(struct vrrp_tracker *w, int64_t now_ns);
 /* Report all senders as stopped. */
 void vrrp_tracker__end(struct vrrp_tracker *w);

@@ -14,25 +14,25 @@
 #include <string.h>
 #include <sys/socket.h>
 
-enum { FRAME_MAX = 256 }; /* bytes to read of a frame, with options and VLAN tags */
-enum { LOOK_MS = 100 };
+enum { FRAME_MAX = 256 }; /* snap length, enough for options and VLAN tags */
+enum { POLL_MS = 100 };
 
-/* Of the process that watches. */
-struct wire {
+/* The state of the monitor's process. */
+struct vrrp_monitor {
 	struct recorder *recorder;
 	const char *resource, *node;
 	const struct halt *halt;
 	int fd;
-	struct vrrp_tracker watch;
+	struct vrrp_tracker tracker;
 };
 
 #define MAC "%02x:%02x:%02x:%02x:%02x:%02x"
 #define MAC_ARGS(m) m[0], m[1], m[2], m[3], m[4], m[5]
 
-/* --- what is recorded ------------------------------------------------------------------------- */
+/* ---- events ---- */
 
-/* @key: of the frame's address */
-static json_t *event_head(const struct wire *w, const struct vrrp_frame *f, const char *key)
+/* @key is the field for the frame's address. */
+static json_t *event_head(const struct vrrp_monitor *w, const struct vrrp_frame *f, const char *key)
 {
 	json_t *o = json_object();
 	char text[INET6_ADDRSTRLEN], hex[18];
@@ -48,8 +48,8 @@ static json_t *event_head(const struct wire *w, const struct vrrp_frame *f, cons
 
 static void on_sender(void *arg, const struct vrrp_sender *s, bool stopped)
 {
-	const struct wire *w = arg;
-	const struct vrrp_frame *f = &s->what;
+	const struct vrrp_monitor *w = arg;
+	const struct vrrp_frame *f = &s->frame;
 	json_t *o = event_head(w, f, "source");
 	int64_t t0 = recorder__t0(w->recorder);
 
@@ -66,20 +66,20 @@ static void on_sender(void *arg, const struct vrrp_sender *s, bool stopped)
 
 static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
 {
-	const struct wire *w = arg;
-	json_t *o = event_head(w, &m->what, "address");
+	const struct vrrp_monitor *w = arg;
+	json_t *o = event_head(w, &m->frame, "address");
 	char hex[18];
 
-	snprintf(hex, sizeof(hex), MAC, MAC_ARGS(m->was));
+	snprintf(hex, sizeof(hex), MAC, MAC_ARGS(m->previous_mac));
 	fields__string(o, "was", m->is_first ? NULL : hex);
 	if (m->skipped)
 		fields__int(o, "skipped", (int64_t)m->skipped);
 	recorder__event(w->recorder, "garp", now_ns, o);
 }
 
-/* --- its process ------------------------------------------------------------------------------ */
+/* ---- the process ---- */
 
-/* Accept VRRP, ARP and neighbour advertisements. VLAN tags are removed before. */
+/* Accept VRRP, ARP and neighbour advertisements. VLAN tags are stripped before the filter runs. */
 static int attach_filter(int fd)
 {
 	struct sock_filter code[] = {
@@ -102,27 +102,27 @@ static int attach_filter(int fd)
 	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &prog, sizeof(prog)) ? -errno : 0;
 }
 
-static int wire_open(void *arg, struct error *err)
+static int monitor_open(void *arg, struct error *err)
 {
 	struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL)};
-	struct wire *w = arg;
+	struct vrrp_monitor *w = arg;
 	int r;
 
-	/* Protocol 0: the socket gets no packets until the filter is attached. */
+	/* With protocol 0, the socket receives no packets until the filter is attached. */
 	w->fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	r = w->fd < 0 ? -errno : attach_filter(w->fd);
 	if (!r && bind(w->fd, (struct sockaddr *)&all, sizeof(all)) < 0)
 		r = -errno;
-	return r ? err__set(err, r, "a packet socket: %s", strerror(-r)) : 0;
+	return r ? err__set(err, r, "cannot open a packet socket: %s", strerror(-r)) : 0;
 }
 
-static void receive(struct wire *w)
+static void receive(struct vrrp_monitor *w)
 {
 	uint8_t buf[FRAME_MAX];
 	struct sockaddr_ll from = {0};
 	struct vrrp_frame f;
 
-	/* the limit lets it stop during a flood */
+	/* The limit lets the process stop during a flood. */
 	for (int i = 0; i < 256; i++) {
 		socklen_t size = sizeof(from);
 		ssize_t n = recvfrom(w->fd, buf, sizeof(buf), 0, (struct sockaddr *)&from, &size);
@@ -130,39 +130,39 @@ static void receive(struct wire *w)
 		if (n < 0)
 			return;
 		if (from.sll_hatype == ARPHRD_ETHER && vrrp__parse_frame(buf, (size_t)n, &f))
-			vrrp_tracker__frame(&w->watch, &f, clock__now());
+			vrrp_tracker__frame(&w->tracker, &f, clock__now());
 	}
 }
 
-static void wire_run(void *arg)
+static void monitor_run(void *arg)
 {
-	struct wire *w = arg;
+	struct vrrp_monitor *w = arg;
 
 	while (!halt__is_set(w->halt)) {
 		struct pollfd p = {.fd = w->fd, .events = POLLIN};
 
-		/* reading clears an error, such as an interface that goes down */
-		if (poll(&p, 1, LOOK_MS) > 0)
+		/* Reading also clears a pending error, as when an interface goes down. */
+		if (poll(&p, 1, POLL_MS) > 0)
 			receive(w);
-		vrrp_tracker__tick(&w->watch, clock__now());
+		vrrp_tracker__tick(&w->tracker, clock__now());
 	}
-	vrrp_tracker__end(&w->watch);
+	vrrp_tracker__end(&w->tracker);
 }
 
 int vrrp_monitor__start(const char *resource, const char *node, int netns_fd, struct recorder *r,
 			struct worker *ret, struct error *err)
 {
-	struct wire w = {
+	struct vrrp_monitor w = {
 		.recorder = r,
 		.resource = resource,
 		.node = node,
 		.halt = &ret->halt,
-		.watch = {.on_sender = on_sender, .on_move = on_move, .arg = &w},
+		.tracker = {.on_sender = on_sender, .on_move = on_move, .arg = &w},
 	};
 	const struct worker_job job = {.netns_fd = netns_fd,
 				       .keep_fds = {recorder__fd(r)},
-				       .open = wire_open,
-				       .run = wire_run,
+				       .open = monitor_open,
+				       .run = monitor_run,
 				       .arg = &w};
 
 	return worker__start(ret, &job, err);

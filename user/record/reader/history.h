@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * history.h: a recorded run in plain arrays: the checked contents of events.jsonl
+ * history.h: a recorded run in plain arrays: the validated contents of events.jsonl
  * (record/recorder.h). Nothing is computed except the order: each array is sorted as its comment
  * says. The "run" event declares all names that appear.
  *
@@ -29,9 +29,9 @@
 #define HISTORY_N_MAX 1000000000000000LL    /* for counters, and for the absolute value of values */
 #define HISTORY_KEY_MAX 1000000		    /* the highest key of a workload */
 #define HISTORY_KEY_NONE (-1)		    /* an attempt without a key */
-#define HISTORY_BINS_MAX 1000000	    /* bins of one event */
-#define HISTORY_BIN_MAX 1000000000000LL	    /* highest count in a bin: sums cannot overflow */
-#define HISTORY_OTHER (-1)		    /* end of an edge that is no node: anyone else */
+#define HISTORY_BINS_MAX 1000000	    /* bins per event */
+#define HISTORY_BIN_MAX 1000000000000LL /* maximum count per bin, so that sums cannot overflow */
+#define HISTORY_OTHER (-1)		/* the end of an edge that is not a node: any other peer */
 
 struct history_names {
 	const char **v;
@@ -47,34 +47,39 @@ struct history_edge {
 	int from, to; /* node or HISTORY_OTHER */
 };
 
-/* A machine of a cluster that took part. A run on one machine has no hosts. */
+/* A cluster node that took part in the run. A single-host run has no hosts. */
 struct history_host {
 	const char *name;
 	const char *kernel, *mechanism; /* or NULL */
-	/* its clock minus the reference: offset +- epsilon; HISTORY_NONE: not known */
+	/* its clock minus the reference is offset +- epsilon; HISTORY_NONE: unknown */
 	int64_t offset_ns, epsilon_ns;
-	/* maximum error of its times by a clock in the middle of all hosts' clocks; 0: not known */
+	/*
+	 * bound on the error of its timestamps, relative to the midpoint of all clocks; 0: unknown
+	 */
 	int64_t error_ns;
 	struct history_segment {
 		int64_t from_ns, to_ns;
 		const char *status; /* NULL: the record has no end event */
-		bool took_over;	    /* the faults stayed on since the segment before */
+		bool took_over;	    /* the faults stayed active since the previous segment */
 	} * segments;
 	size_t n_segments;
 };
 #define HISTORY_NO_HOST (-1)
 
-/* A machine that took part, but whose record is missing. */
+/* A host that took part, but whose record is missing. */
 struct history_missing {
 	const char *node, *reason;
 };
 
-/* A part of an endpoint, as a pod. It has its own node, unless the endpoint has no other part. */
+/*
+ * One network namespace of an endpoint, such as a pod. It has its own node index, unless it is the
+ * endpoint's only instance.
+ */
 struct history_instance {
 	int node, endpoint;
 };
 
-/* A place appeared or disappeared at a host. Sorted by (node, t_ns). */
+/* An instance appeared or disappeared on a host. Sorted by (node, t_ns). */
 struct history_presence {
 	int64_t t_ns;
 	int node, host;
@@ -92,11 +97,11 @@ struct history_fault {
 	struct history_nodes *sides; /* of a partition */
 	size_t n_sides;
 	struct history_nodes processes_of; /* nodes whose processes the fault affects */
-	const char *waits_for;	/* the event after which it begins, in words; NULL: none */
-	const char *written_as; /* the fault of the file that it is part of; NULL: none */
+	const char *waits_for;		   /* description of the event that triggers it, or NULL */
+	const char *written_as; /* the fault in the experiment file that it is part of, or NULL */
 	struct windows actual;	/* as recorded; the last one may end with the record */
 	bool uncleared;		/* the last window was never cleared */
-	bool skipped;		/* its step did not run, because of the result of a task */
+	bool skipped;		/* a task's result caused its step to be skipped */
 };
 
 struct history_resource {
@@ -109,32 +114,33 @@ struct history_workload {
 	const char *name, *system, *check;
 	struct history_nodes nodes;
 	bool is_set;  /* the check is `set` */
-	bool ordered; /* a queue that must keep the order */
-	bool closed;  /* mode closed: a client waits for the answer and its think time */
+	bool ordered; /* a queue that must be FIFO */
+	bool closed;  /* closed loop: a client waits for the response, then for its think time */
 	int64_t clients, timeout_ns; /* HISTORY_NONE if not recorded */
 	double rate_per_s, reads;    /* -1 if not recorded */
 	const char *retry;	     /* the policy: "none", "immediate" ... or NULL */
-	/* the endpoint whose server all clients ask; HISTORY_OTHER: each asks its own */
+	/* the endpoint that all clients send to; HISTORY_OTHER: each client uses its own */
 	int target;
 };
 
-/* A request that is repeated to see whether a service works. */
+/* A health probe: a request that is repeated to check whether a service works. */
 struct history_probe {
 	const char *name;
-	struct history_nodes nodes; /* where it is asked; none: on the machine that runs chaos */
-	int64_t failures;	    /* it fails after this many bad answers in a row */
-	int64_t successes; /* it passes after this many good answers; 0: if it has not failed */
-	int64_t until_ns;  /* it is asked until then */
+	struct history_nodes nodes; /* where it runs; empty: on the host that runs chaos */
+	int64_t failures;	    /* failure threshold: consecutive failures */
+	int64_t successes;	    /* success threshold; 0: it passes unless it has failed */
+	int64_t until_ns;	    /* when it stops */
 };
 
 /* Sorted by (probe, node, t_ns). */
 struct history_probe_result {
 	int64_t t_ns;
-	int probe, node;   /* node: or HISTORY_OTHER: the machine that runs chaos */
-	const char *error; /* NULL: it was good */
+	int probe, node;   /* node: HISTORY_OTHER for the host that runs chaos */
+	const char *error; /* NULL: success */
 };
 
 enum role { ROLE_NONE, ROLE_FOLLOWER, ROLE_CANDIDATE, ROLE_LEADER, ROLE_ERROR };
+extern const char *const history_role_names[ROLE_ERROR + 1];
 const char *role__name(enum role r);
 
 /* Sorted by (resource, node, send_ns). */
@@ -144,18 +150,18 @@ struct history_role {
 	int64_t epoch;		  /* or HISTORY_NONE */
 	enum role role;
 	bool claim;	    /* never with ROLE_ERROR */
-	const char *leader; /* node that it names as the leader, or NULL */
+	const char *leader; /* the leader that this node reports, or NULL */
 	const char *error;  /* or NULL */
 };
 
 /*
- * OP_ADD: all operations that change something; the verb says what. OP_REQUEST: an HTTP request,
- * whose effect is not known. It counts as an answer, never as a write.
+ * OP_ADD covers all operations that modify state; the verb has the details. OP_REQUEST is an HTTP
+ * request with an unknown effect. It counts towards availability, never as a write.
  */
 enum op_kind { OP_ADD, OP_READ, OP_REQUEST };
 enum op_verb {
 	VERB_ADD,  /* to a set */
-	VERB_READ, /* sets: is the value there? other objects: read the value */
+	VERB_READ, /* of a set: a membership test; of other objects: their value */
 	VERB_WRITE,
 	VERB_CAS,
 	VERB_INC,
@@ -170,54 +176,56 @@ enum op_verb {
 enum op_outcome { OP_OK, OP_FAIL, OP_UNKNOWN };
 
 /*
- * One operation with all its attempts (history_intents.c), or one attempt. invoke_ns is when the
- * first attempt was sent, return_ns when the last one ended.
+ * One operation (a logical request) with all its attempts, or a single attempt; see attempts.h.
+ * invoke_ns is when the first attempt was sent, return_ns when the last one completed.
  */
 struct history_op {
 	int64_t intended_ns;
 	int64_t invoke_ns; /* HISTORY_NONE: never sent */
 	int64_t return_ns; /* >= invoke_ns */
-	/* of the attempt that gave the result, from when it was sent; HISTORY_NONE: never sent */
+	/* service time of the attempt that gave the result; HISTORY_NONE: never sent */
 	int64_t service_ns;
 	/* HISTORY_NONE: a read before anything was acknowledged, or no value */
 	int64_t value;
-	/* CAS: the expected value; ACQUIRE: the token; USE: its place among all; or HISTORY_NONE */
+	/*
+	 * CAS: the expected value; ACQUIRE: the token; USE: its sequence number; else HISTORY_NONE
+	 */
 	int64_t aux;
 	int64_t lease_ns;   /* VERB_ACQUIRE, or HISTORY_NONE */
-	int64_t request_id; /* unique in its workload; HISTORY_NONE: one attempt only */
+	int64_t request_id; /* unique in its workload; HISTORY_NONE: only one attempt */
 	const char *error;  /* or NULL */
 	int workload, client, node;
 	int host;     /* or HISTORY_NO_HOST */
 	int key;      /* from 0, or HISTORY_KEY_NONE */
 	int attempts; /* number of attempts that were sent */
-	int attempt;  /* an attempt: 0: the first one of its intent */
+	int attempt;  /* of an attempt: its number within the operation, from 0 */
 	int status;   /* HTTP status, or 0 */
 	enum op_kind kind;
 	enum op_verb verb;
 	enum op_outcome outcome;
-	bool found;    /* a read that is OP_OK: the value was there */
-	bool new_conn; /* an attempt: a new connection was made for it */
-	bool merged;   /* one operation made of several attempts, which are stored too */
+	bool found;    /* of a successful read: the value was present */
+	bool new_conn; /* of an attempt: it opened a new connection */
+	bool merged;   /* an operation merged from several attempts, which are stored too */
 };
 
-/* history_ops.c */
+/* Packed storage for operations; see history_ops.c. */
 struct history_ops {
 	struct packed_op *v;
-	struct history_op *forms;
-	struct hash_index index; /* of @forms */
-	size_t n, n_forms;
-	size_t room;	 /* operations that fit into @v */
-	const char *dir; /* directory for the file of many operations; NULL: no file */
+	struct history_op *templates;
+	struct hash_index index; /* of @templates */
+	size_t n, n_templates;
+	size_t capacity; /* of @v */
+	const char *dir; /* directory for the spill file; NULL: stay in memory */
 	int fd;
-	bool mapped; /* @v is in the file */
+	bool mapped; /* @v is mapped from the spill file */
 };
 
-/* Inclusive runs of values, sorted and disjoint. */
+/* An inclusive range of values. The ranges of a final read are sorted and disjoint. */
 struct history_range {
 	int64_t first, last;
 };
 
-/* In the order of the file. */
+/* A final read. In file order. */
 struct history_final {
 	int64_t t_ns;
 	int workload, node;
@@ -249,7 +257,7 @@ struct history_traffic {
 	int64_t counts[TRAFFIC_COUNT];
 };
 
-/* What is counted between a client and a service, and its name in the record. */
+/* The counters between a client and a service, with their names in events.jsonl. */
 #define HISTORY_BINS(X)                         \
 	X(PACKETS, "packets")                   \
 	X(BYTES, "bytes")                       \
@@ -290,17 +298,17 @@ struct history_bins {
 	int64_t *counts[BINS_COUNT]; /* n counts each; NULL: all 0 */
 };
 
-/* The queue of a listening socket. Sorted by (node, port, t_ns). */
+/* The accept queue of a listening socket. Sorted by (node, port, t_ns). */
 struct history_listen {
 	int64_t t_ns, queue, backlog; /* backlog: HISTORY_NONE if not recorded */
-	int64_t overflows, drops;     /* of the node's namespace since the start, or NONE */
+	int64_t overflows, drops;     /* of the node's namespace since the start, or HISTORY_NONE */
 	int node, port;
 };
 
-/* Packets that the kernel dropped by itself, or RSTs that it sent. In the order of the file. */
+/* Packets that the kernel itself dropped, or RSTs that it sent, for one reason. In file order. */
 struct history_reason_count {
 	int64_t t_ns, from_ns;
-	int node; /* or HISTORY_OTHER: not known */
+	int node; /* or HISTORY_OTHER: unknown */
 	const char *reason;
 	int64_t packets;
 };
@@ -313,25 +321,25 @@ struct history_edge_hits {
 
 enum fault_event { FAULT_ARMED, FAULT_FIRST_HIT, FAULT_CLEARED };
 
-/* In the order of time. */
+/* Sorted by time. */
 struct history_fault_event {
 	int64_t t_ns;
 	int fault;
 	int64_t occurrence;
 	enum fault_event event;
-	/* FAULT_CLEARED: totals since the start of the run; HISTORY_NONE: not of this fault */
+	/* FAULT_CLEARED: totals since the start of the run; HISTORY_NONE: not applicable */
 	int64_t hits[HITS];
 	struct history_edge_hits *edges;
 	size_t n_edges;
 };
 
-/* In the order of time. */
+/* Sorted by time. */
 struct history_gap {
 	int resource, node;
 	int64_t from_ns, to_ns; /* from <= to */
 };
 
-/* One node saw VRRP advertisements of one sender. In the order of the file. */
+/* One node saw VRRP advertisements from one sender. In file order. */
 struct history_sender {
 	int resource, node;
 	const char *source; /* "SOURCE (MAC)" */
@@ -340,12 +348,12 @@ struct history_sender {
 	bool stopped;		/* false: a later event with the same from_ns may have its end */
 };
 
-/* An address was announced with another MAC than before. In the order of the file. */
+/* An address was announced with a different MAC than before. In file order. */
 struct history_garp {
 	int resource, node;
 	int64_t t_ns;
 	const char *address, *mac;
-	const char *previous_mac; /* or NULL: the first time */
+	const char *previous_mac; /* NULL for the first announcement */
 };
 
 struct history_phase {
@@ -358,7 +366,8 @@ struct history_node_event {
 	int node;
 	const char *event, *command, *status; /* command, status: or NULL */
 	const char *output_tail;	      /* last lines of its output, or NULL */
-	const char *fault; /* "server_exit": the fault that ended it; NULL: it ended by itself */
+	/* "server_exit": the fault that terminated it; NULL: it exited by itself */
+	const char *fault;
 };
 
 struct history_note {
@@ -375,20 +384,21 @@ struct history_end {
 	bool restored;
 	int64_t events, lost_events, probe_gaps; /* HISTORY_NONE if not recorded */
 	int64_t late_bins, unnamed_flows;	 /* HISTORY_NONE if not recorded */
-	int64_t held_up_ns; /* longest delay of a probe; HISTORY_NONE if not recorded */
+	int64_t held_up_ns; /* longest scheduling delay of a probe; HISTORY_NONE if not recorded */
 };
 
 struct history {
 	/* the "run" event */
 	json_t *seed; /* integer as recorded, or null */
-	const char *name, *description, *run_id, *kernel, *tool, *mechanism; /* NULL if not said */
-	int64_t duration_ns;						     /* planned */
-	int64_t start_realtime_ns;					     /* or HISTORY_NONE */
-	int64_t start_monotonic_ns;					     /* or HISTORY_NONE */
-	int64_t traffic_bin_ns;						     /* > 0 */
-	/* endpoints, followed by the places that have their own names */
+	/* NULL if not recorded */
+	const char *name, *description, *run_id, *kernel, *tool, *mechanism;
+	int64_t duration_ns;	    /* planned */
+	int64_t start_realtime_ns;  /* or HISTORY_NONE */
+	int64_t start_monotonic_ns; /* or HISTORY_NONE */
+	int64_t traffic_bin_ns;	    /* > 0 */
+	/* endpoints, followed by the instances that have their own names */
 	struct history_names nodes;
-	/* for each node: its endpoint (or itself), and whether it has places */
+	/* for each node: its endpoint (or itself), and whether it has instances */
 	int *endpoint_of;
 	bool *has_instances;
 	struct history_instance *instances;
@@ -415,13 +425,13 @@ struct history {
 	struct history_probe_result *probe_results;
 	size_t n_probe_results;
 	/*
-	 * Operations 0 to n_ops - 1, sorted by return_ns; then come the attempts of those that
-	 * have several. n_attempts: all of these together.
+	 * Operations 0 to n_ops - 1 are sorted by return_ns. The attempts of retried operations
+	 * follow them. n_attempts counts both.
 	 */
 	struct history_ops ops;
 	size_t n_ops, n_attempts;
-	const uint32_t *ops_in, *attempts_in; /* indexes of the operations that count; NULL: all */
-	struct history_names keys; /* keys that are words; their numbers follow HISTORY_KEY_MAX */
+	const uint32_t *ops_in, *attempts_in; /* indexes of the selected operations; NULL: all */
+	struct history_names keys; /* string keys; their numbers start after HISTORY_KEY_MAX */
 	struct history_final *finals;
 	size_t n_finals;
 	struct history_bins *bins;
@@ -442,8 +452,9 @@ struct history {
 	size_t n_senders;
 	struct history_garp *garps;
 	size_t n_garps;
-	struct hist *lateness; /* delay before sending, over all workloads; NULL: not recorded */
-	/* in the order of time */
+	/* send delay of the load generator, over all workloads; NULL: not recorded */
+	struct hist *lateness;
+	/* sorted by time */
 	struct history_phase *phases;
 	size_t n_phases;
 	struct history_node_event *node_events;
@@ -455,7 +466,7 @@ struct history {
 	int64_t last_ns; /* the latest t_ns of all: where the record ends */
 	size_t n_events; /* lines */
 
-	json_t *strings; /* owner of every string above: the keys of an object */
+	json_t *strings; /* string pool: owns every string above, as the keys of an object */
 };
 
 /*
@@ -491,27 +502,25 @@ static inline void cleanup_history_reader(struct history_reader **r)
 	history_reader__free(*r);
 }
 
-/* The same as history__load(), but from @f, which messages call @name. Reads to the end of @f. */
+/* Like history__load(), but reads @f to its end. Messages call it @name. */
 int history__read(FILE *f, const char *name, struct history **ret, struct error *err);
 
 /* Store an operation. */
 void history__add(struct history *h, const struct history_op *op);
 int history_op__compare(const void *a, const void *b); /* for qsort() */
-/* Sort all operations. They must be nearly sorted: else it is slow. */
+/* Sort all operations. This is fast only if they are nearly sorted. */
 void history_ops__sort(struct history_ops *o);
-/* Merge two sorted parts: the operations before @first, and those from @first on. */
+/* Merge two sorted ranges: the operations before @first, and those from @first on. */
 void history_ops__merge(struct history_ops *o, size_t first);
 void history_ops__move(struct history_ops *o, size_t from, size_t to);
-/*
- * After fork(): copy the operations if they are in a file, because the parent still writes to it.
- */
+/* After fork(): copy the spill file, if there is one, because the parent still writes to it. */
 void history_ops__unshare(struct history_ops *o);
 void history_ops__free(struct history_ops *o);
 
-/* The largest possible clock difference between @host and another host. 0 if there is no other. */
+/* Return the clock error bound of @host (history_host.error_ns), or 0 if it is the only host. */
 int64_t history__clock_error(const struct history *h, int host);
 
-/* True if the record of a machine is missing, or has a part without an end event. */
+/* True if the record of a host is missing, or has a segment without an end event. */
 bool history__is_incomplete(const struct history *h);
 
 /* The name of a node, "other" for HISTORY_OTHER. */
@@ -528,8 +537,8 @@ const struct history_fault_event *history__totals(const struct history *h, size_
  */
 
 struct packed_op {
-	uint32_t back, took, waited, value, intent, more;
-	uint32_t form;
+	uint32_t return_ns, duration_ns, wait_ns, value, request_id, aux; /* low halves */
+	uint32_t template; /* index in history_ops.templates */
 	uint16_t client, key;
 };
 _Static_assert(sizeof(struct packed_op) == 32, "packed_op");
@@ -539,7 +548,7 @@ _Static_assert(sizeof(struct packed_op) == 32, "packed_op");
 /* Unmap the chunk before operation @i. */
 void history_ops__unmap_before(const struct history_ops *o, size_t i);
 
-/* Call this before each use of operation @i, in order. A new chunk unmaps the one before it. */
+/* Call this before each sequential access to operation @i. A new chunk unmaps the previous one. */
 static inline void history_ops__advance(const struct history_ops *o, size_t i)
 {
 	if (o->mapped && i >= HISTORY_CHUNK && i % HISTORY_CHUNK == 0)
@@ -555,17 +564,17 @@ static inline int64_t history__minus(int64_t a, int64_t b)
 static inline struct history_op history__unpack(const struct history_ops *o,
 						const struct packed_op *p)
 {
-	struct history_op op = o->forms[p->form];
-	int64_t took = op.invoke_ns | p->took;
+	struct history_op op = o->templates[p->template];
+	int64_t duration = op.invoke_ns | p->duration_ns;
 
-	op.return_ns |= p->back;
-	op.invoke_ns = history__minus(op.return_ns, took);
-	op.intended_ns = history__minus(op.invoke_ns, op.intended_ns | p->waited);
+	op.return_ns |= p->return_ns;
+	op.invoke_ns = history__minus(op.return_ns, duration);
+	op.intended_ns = history__minus(op.invoke_ns, op.intended_ns | p->wait_ns);
 	if (op.service_ns != HISTORY_NONE)
-		op.service_ns = (int64_t)((uint64_t)op.service_ns + (uint64_t)took);
+		op.service_ns = (int64_t)((uint64_t)op.service_ns + (uint64_t)duration);
 	op.value |= p->value;
-	op.request_id |= p->intent;
-	op.aux |= p->more;
+	op.request_id |= p->request_id;
+	op.aux |= p->aux;
 	op.client |= p->client;
 	op.key |= p->key;
 	return op;
@@ -581,9 +590,9 @@ static inline struct history_op history__op(const struct history *h, size_t i)
 }
 
 /*
- * Read attempt @i, 0 to n_attempts - 1. False: there is no attempt at @i, or it was never sent. An
- * attempt without an answer may take effect after its client gave up, and at the same time as a
- * later attempt.
+ * Read attempt @i, 0 to n_attempts - 1. Returns false if there is no attempt at @i, or it was never
+ * sent. An attempt without a response may take effect after its client gave up, and concurrently
+ * with a later attempt.
  */
 static inline bool history__attempt(const struct history *h, size_t i, struct history_op *ret)
 {

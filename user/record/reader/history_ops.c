@@ -2,12 +2,11 @@
 /*
  * history_ops.c: stores each operation in 32 bytes, because a long run has millions of them. An
  * operation stores only the low half of each number that differs between neighbours. The rest is
- * its form, which many operations share. Each kind of operation and each result needs a new form
- * every 4.3 s (2^32 ns). Times are stored as differences, which are short.
+ * its template, which many operations share. Each combination of operation type and result needs a
+ * new template every 4.3 s (2^32 ns). Times are stored as differences, which are small.
  *
- * More than SPILL_MIN operations are stored in a file without a name, in the directory of the
- * record. The file is mapped into memory. The analysis reads it from the first operation to the
- * last, several times, so the parts that were read are unmapped again.
+ * Beyond SPILL_MIN operations, the array spills to a memory-mapped O_TMPFILE in the run directory.
+ * The analysis makes several sequential passes over it, so chunks are unmapped once they are read.
  */
 #include "record/reader/history.h"
 #include "lib/array.h"
@@ -22,20 +21,20 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-#define HALF 0xffffffffULL
-#define QUARTER 0xffffU
+#define LOW32 0xffffffffULL
+#define LOW16 0xffffU
 
-/* ---- the file ---- */
+/* ---- the spill file ---- */
 
 #define SPILL_MIN (1U << 20) /* operations: 32 MB */
-#define SPARE 4		     /* use at most a quarter of the free disk space */
+#define DISK_FRACTION 4	     /* use at most a quarter of the free disk space */
 
 static size_t bytes(size_t ops)
 {
 	return ops * sizeof(struct packed_op);
 }
 
-/* Unmap @n operations from @first on: they stay in the file. */
+/* Drop the pages of @n operations from @first on. They remain in the file. */
 static void unmap(const struct history_ops *o, size_t first, size_t n)
 {
 	if (first + n <= o->n)
@@ -47,12 +46,12 @@ void history_ops__unmap_before(const struct history_ops *o, size_t i)
 	unmap(o, i - HISTORY_CHUNK, HISTORY_CHUNK);
 }
 
-/* Room for @n operations in the file; false: the disk has not enough. */
+/* Allocate file space for @n operations. Returns false if the disk has too little. */
 static bool reserve(int fd, size_t n)
 {
 	struct statvfs fs;
 
-	return fstatvfs(fd, &fs) == 0 && fs.f_bavail * fs.f_frsize / SPARE > bytes(n) &&
+	return fstatvfs(fd, &fs) == 0 && fs.f_bavail * fs.f_frsize / DISK_FRACTION > bytes(n) &&
 	       posix_fallocate(fd, 0, (off_t)bytes(n)) == 0;
 }
 
@@ -72,13 +71,13 @@ static bool grow_file(struct history_ops *o, size_t n)
 		return false;
 	}
 	if (o->mapped) {
-		munmap(o->v, bytes(o->room));
+		munmap(o->v, bytes(o->capacity));
 	} else if (o->n) {
 		memcpy(v, o->v, bytes(o->n));
 		free(o->v);
 	}
 	o->v = v;
-	o->room = n;
+	o->capacity = n;
 	o->mapped = true;
 	return true;
 }
@@ -89,86 +88,86 @@ static void grow_memory(struct history_ops *o, size_t n)
 
 	if (o->mapped) {
 		memcpy(v, o->v, bytes(o->n));
-		munmap(o->v, bytes(o->room));
+		munmap(o->v, bytes(o->capacity));
 		close(o->fd);
 		o->dir = NULL;
 	}
 	o->v = v;
-	o->room = n;
+	o->capacity = n;
 	o->mapped = false;
 }
 
 static void grow(struct history_ops *o)
 {
-	if (o->n < o->room)
+	if (o->n < o->capacity)
 		return;
-	if (o->room >= SPILL_MIN && grow_file(o, o->room + SPILL_MIN))
+	if (o->capacity >= SPILL_MIN && grow_file(o, o->capacity + SPILL_MIN))
 		return;
-	grow_memory(o, o->room ? 2 * o->room : 1024);
+	grow_memory(o, o->capacity ? 2 * o->capacity : 1024);
 }
 
 void history_ops__unshare(struct history_ops *o)
 {
-	struct history_ops theirs = *o;
+	struct history_ops shared = *o;
 
 	if (!o->mapped)
 		return;
 	o->v = NULL;
 	o->n = 0;
 	o->mapped = false;
-	if (!grow_file(o, theirs.room))
-		grow_memory(o, theirs.room);
-	while (o->n < theirs.n) {
+	if (!grow_file(o, shared.capacity))
+		grow_memory(o, shared.capacity);
+	while (o->n < shared.n) {
 		history_ops__advance(o, o->n);
-		history_ops__advance(&theirs, o->n);
-		o->v[o->n] = theirs.v[o->n];
+		history_ops__advance(&shared, o->n);
+		o->v[o->n] = shared.v[o->n];
 		o->n++;
 	}
-	munmap(theirs.v, bytes(theirs.room));
+	munmap(shared.v, bytes(shared.capacity));
 }
 
 /* Return the low half of @v, and clear it in @v. */
-static uint32_t take_half(int64_t *v)
+static uint32_t extract_low32(int64_t *v)
 {
 	uint32_t low = (uint32_t)*v;
 
-	*v = (int64_t)((uint64_t)*v & ~HALF);
+	*v = (int64_t)((uint64_t)*v & ~LOW32);
 	return low;
 }
 
-static uint16_t take_quarter(int *v)
+static uint16_t extract_low16(int *v)
 {
 	uint16_t low = (uint16_t)*v;
 
-	*v = (int)((unsigned int)*v & ~QUARTER);
+	*v = (int)((unsigned int)*v & ~LOW16);
 	return low;
 }
 
-/* ---- forms ---- */
+/* ---- templates ---- */
 
-static uint64_t hash(const struct history_op *form)
+static uint64_t hash(const struct history_op *template)
 {
 	uint64_t x = 0, word;
 
-	_Static_assert(sizeof(*form) % sizeof(word) == 0, "history_op");
-	for (size_t i = 0; i < sizeof(*form); i += sizeof(word)) {
-		memcpy(&word, (const char *)form + i, sizeof(word));
+	_Static_assert(sizeof(*template) % sizeof(word) == 0, "history_op");
+	for (size_t i = 0; i < sizeof(*template); i += sizeof(word)) {
+		memcpy(&word, (const char *)template + i, sizeof(word));
 		x = (x ^ word) * 0x9e3779b97f4a7c15ULL;
 		x ^= x >> 32;
 	}
 	return x;
 }
 
-static uint32_t find_form(struct history_ops *o, const struct history_op *form)
+static uint32_t find_template(struct history_ops *o, const struct history_op *template)
 {
-	uint64_t key = hash(form);
+	uint64_t key = hash(template);
 	uint32_t found;
 
 	for (size_t at = 0; (found = hash_index__find(&o->index, key, &at)) != HASH_NONE;)
-		if (!memcmp(&o->forms[found], form, sizeof(*form)))
+		if (!memcmp(&o->templates[found], template, sizeof(*template)))
 			return found;
-	found = (uint32_t)o->n_forms;
-	memcpy(ARRAY_ADD(o->forms, o->n_forms), form, sizeof(*form));
+	found = (uint32_t)o->n_templates;
+	memcpy(ARRAY_ADD(o->templates, o->n_templates), template, sizeof(*template));
 	hash_index__add(&o->index, key, found);
 	return found;
 }
@@ -178,22 +177,22 @@ static uint32_t find_form(struct history_ops *o, const struct history_op *form)
 static struct packed_op pack(struct history_ops *o, const struct history_op *op)
 {
 	struct packed_op p;
-	struct history_op form;
+	struct history_op template;
 
-	memcpy(&form, op, sizeof(form)); /* with its padding, which is compared too */
-	form.intended_ns = history__minus(op->invoke_ns, op->intended_ns);
-	form.invoke_ns = history__minus(op->return_ns, op->invoke_ns);
+	memcpy(&template, op, sizeof(template)); /* with its padding, which is compared too */
+	template.intended_ns = history__minus(op->invoke_ns, op->intended_ns);
+	template.invoke_ns = history__minus(op->return_ns, op->invoke_ns);
 	if (op->service_ns != HISTORY_NONE)
-		form.service_ns = history__minus(op->service_ns, form.invoke_ns);
-	p.back = take_half(&form.return_ns);
-	p.took = take_half(&form.invoke_ns);
-	p.waited = take_half(&form.intended_ns);
-	p.value = take_half(&form.value);
-	p.intent = take_half(&form.request_id);
-	p.more = take_half(&form.aux);
-	p.client = take_quarter(&form.client);
-	p.key = take_quarter(&form.key);
-	p.form = find_form(o, &form);
+		template.service_ns = history__minus(op->service_ns, template.invoke_ns);
+	p.return_ns = extract_low32(&template.return_ns);
+	p.duration_ns = extract_low32(&template.invoke_ns);
+	p.wait_ns = extract_low32(&template.intended_ns);
+	p.value = extract_low32(&template.value);
+	p.request_id = extract_low32(&template.request_id);
+	p.aux = extract_low32(&template.aux);
+	p.client = extract_low16(&template.client);
+	p.key = extract_low16(&template.key);
+	p.template = find_template(o, &template);
 	return p;
 }
 
@@ -210,16 +209,16 @@ void history__add(struct history *h, const struct history_op *op)
 void history_ops__free(struct history_ops *o)
 {
 	if (o->mapped) {
-		munmap(o->v, bytes(o->room));
+		munmap(o->v, bytes(o->capacity));
 		close(o->fd);
 	} else {
 		free(o->v);
 	}
-	free(o->forms);
+	free(o->templates);
 	hash_index__reset(&o->index);
 }
 
-/* ---- the order ---- */
+/* ---- sorting ---- */
 
 int history_op__compare(const void *a, const void *b)
 {
@@ -242,7 +241,7 @@ static int compare(const void *a, const void *b, void *ops)
 
 void history_ops__sort(struct history_ops *o)
 {
-	/* the recorder writes an operation when it ends, so few are out of place */
+	/* The recorder writes an operation when it completes, so few are out of order. */
 	order__nearly_r(o->v, o->n, sizeof(*o->v), compare, o);
 }
 

@@ -1,0 +1,1253 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * reader.c: reads events.jsonl into a history, with one parse_*() function per type of event. If
+ * the recorder crashed or the disk was full, the last line may be truncated; it is ignored, with a
+ * note. Any other invalid line is an error, because results from half a record would look complete.
+ */
+#include "judge/analysis/analysis.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "record/reader/attempts.h"
+#include "record/reader/event_parser.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#define INSTANCES_MAX 100000
+
+/* ---- the hosts of a cluster ---- */
+
+static int event_host(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct event_field m;
+
+	/* The host has no meaning in the unmerged record of a single node. */
+	if (!h->n_hosts)
+		return HISTORY_NO_HOST;
+	m = event__get(ep, o, "host");
+	return m.type == FIELD_NONE ? HISTORY_NO_HOST : event__lookup(ep, &ep->hosts, m.s);
+}
+
+static void parse_host(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_host *x = ARRAY_ADD(h->hosts, h->n_hosts);
+	const json_t *a, *s;
+	size_t i;
+
+	x->name = event__string(ep, o, "node", REQUIRED);
+	event__declare(ep, &ep->hosts, x->name);
+	x->kernel = event__string(ep, o, "kernel", OPTIONAL);
+	x->mechanism = event__string(ep, o, "mechanism", OPTIONAL);
+	x->offset_ns = event__time(ep, o, "clock_offset_ns", OPTIONAL);
+	x->epsilon_ns = event__count(ep, o, "clock_epsilon_ns", OPTIONAL);
+	a = event__array(ep, o, "segments", OPTIONAL);
+	json_array_foreach(a, i, s) {
+		struct history_segment *to = ARRAY_ADD(x->segments, x->n_segments);
+
+		event__check_element(ep, s, "segments", i);
+		to->from_ns = event__time(ep, s, "from_ns", REQUIRED);
+		to->to_ns = event__time(ep, s, "to_ns", REQUIRED);
+		to->status = event__string(ep, s, "status", OPTIONAL);
+		to->took_over = json_is_true(json_object_get(s, "took_over"));
+	}
+}
+
+/*
+ * Compute each host's error relative to the midpoint of all clocks. An offset that all hosts share
+ * does not matter. The recorded times are not changed.
+ */
+static void compute_clock_errors(struct history *h)
+{
+	int64_t lo = INT64_MAX, hi = INT64_MIN, middle;
+
+	for (size_t i = 0; i < h->n_hosts; i++) {
+		int64_t offset = h->hosts[i].offset_ns == HISTORY_NONE ? 0 : h->hosts[i].offset_ns;
+
+		lo = offset < lo ? offset : lo;
+		hi = offset > hi ? offset : hi;
+	}
+	middle = h->n_hosts ? lo + (hi - lo) / 2 : 0;
+	for (size_t i = 0; i < h->n_hosts; i++) {
+		struct history_host *x = &h->hosts[i];
+
+		if (h->n_hosts < 2 || x->epsilon_ns == HISTORY_NONE)
+			continue;
+		x->error_ns = x->epsilon_ns +
+			      llabs((x->offset_ns == HISTORY_NONE ? 0 : x->offset_ns) - middle);
+	}
+}
+
+static void parse_cluster(struct event_parser *ep, struct history *h, const json_t *run)
+{
+	const json_t *cluster = event__object(ep, run, "cluster"), *a, *x;
+	size_t i;
+
+	if (!json_is_object(cluster))
+		return;
+	a = event__array(ep, cluster, "nodes", REQUIRED);
+	json_array_foreach(a, i, x) {
+		event__check_element(ep, x, "cluster.nodes", i);
+		parse_host(ep, h, x);
+	}
+	compute_clock_errors(h);
+	a = event__array(ep, cluster, "missing", OPTIONAL);
+	json_array_foreach(a, i, x) {
+		struct history_missing *to = ARRAY_ADD(h->missing, h->n_missing);
+
+		event__check_element(ep, x, "cluster.missing", i);
+		to->node = event__string(ep, x, "node", REQUIRED);
+		to->reason = event__string(ep, x, "why", REQUIRED);
+	}
+}
+
+/* ---- the instances of endpoints ("places" in the file) ---- */
+
+/* Return the node index of the instance, which is declared on its first mention. */
+static int instance_of(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	int endpoint = event__name(ep, &ep->nodes, o, "endpoint");
+	const char *name = event__string(ep, o, "place", REQUIRED);
+	const json_t *known = json_object_get(ep->nodes.index, name);
+	int node = known ? (int)json_integer_value(known) : (int)h->nodes.n;
+
+	if (known && node == endpoint)
+		return node;
+	for (size_t i = 0; known && i < h->n_instances; i++)
+		if (h->instances[i].node == node && h->instances[i].endpoint == endpoint)
+			return node;
+	if (known)
+		event__error(ep, "place `%.60s` already belongs to another endpoint", name);
+	if (h->n_instances >= INSTANCES_MAX)
+		event__error(ep, "more than %d places", INSTANCES_MAX);
+	if (ep->err->code)
+		return 0;
+	event__declare(ep, &ep->nodes, name);
+	*ARRAY_ADD(h->nodes.v, h->nodes.n) = name;
+	*ARRAY_ADD(h->instances, h->n_instances) = (struct history_instance){node, endpoint};
+	return node;
+}
+
+static void parse_instances(struct event_parser *ep, struct history *h, const json_t *run)
+{
+	const json_t *a = event__array(ep, run, "places", OPTIONAL), *x;
+	size_t i;
+
+	json_array_foreach(a, i, x) {
+		event__check_element(ep, x, "places", i);
+		instance_of(ep, h, x);
+	}
+}
+
+static void parse_place(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	static const char *const events[] = {"left", "joined"};
+	int node = instance_of(ep, h, o),
+	    joined = event__enum(ep, o, "event", events, ARRAY_SIZE(events));
+	bool here = event__bool(ep, o, "here", OPTIONAL);
+	int host = event_host(ep, h, o);
+
+	/* An instance on another host is covered by the record of that host. */
+	if (here)
+		*ARRAY_ADD(h->presence, h->n_presence) =
+			(struct history_presence){ep->t_ns, node, host, joined};
+}
+
+ORDER_BY(by_node, struct history_presence, node, t_ns, joined);
+
+/* Replace each endpoint in @nodes by its instances, if they have their own names. */
+static void expand_endpoints(const struct history *h, struct history_nodes *nodes)
+{
+	_cleanup_free_ bool *in = xcalloc(h->nodes.n + 1, sizeof(*in));
+	int *v = xcalloc(nodes->n + h->n_instances + 1, sizeof(*v));
+	size_t n = 0;
+
+	for (size_t i = 0; i < nodes->n; i++) {
+		in[nodes->v[i]] = true;
+		if (!h->has_instances[nodes->v[i]])
+			v[n++] = nodes->v[i];
+	}
+	for (size_t i = 0; i < h->n_instances; i++) {
+		const struct history_instance *p = &h->instances[i];
+
+		if (in[p->endpoint] && !in[p->node])
+			v[n++] = p->node;
+	}
+	free(nodes->v);
+	nodes->v = v;
+	nodes->n = n;
+}
+
+static void finish_instances(struct history *h)
+{
+	h->endpoint_of = xcalloc(h->nodes.n + 1, sizeof(*h->endpoint_of));
+	h->has_instances = xcalloc(h->nodes.n + 1, sizeof(*h->has_instances));
+	for (size_t i = 0; i < h->nodes.n; i++)
+		h->endpoint_of[i] = (int)i;
+	for (size_t i = 0; i < h->n_instances; i++) {
+		h->endpoint_of[h->instances[i].node] = h->instances[i].endpoint;
+		h->has_instances[h->instances[i].endpoint] = true;
+	}
+	if (h->n_presence)
+		qsort(h->presence, h->n_presence, sizeof(*h->presence), by_node);
+	if (!h->n_instances)
+		return;
+	for (size_t i = 0; i < h->n_resources; i++)
+		expand_endpoints(h, &h->resources[i].nodes);
+	for (size_t i = 0; i < h->n_workloads; i++)
+		expand_endpoints(h, &h->workloads[i].nodes);
+}
+
+/* ---- the "run" event: the plan, and all names that later events may use ---- */
+
+#define WINDOW_MAX 1000000 /* per fault: enough for millisecond flapping over hours */
+
+static void parse_strings(struct event_parser *ep, const json_t *o, const char *key,
+			  struct history_names *ret)
+{
+	const json_t *a = event__array(ep, o, key, OPTIONAL), *s;
+	size_t i;
+
+	json_array_foreach(a, i, s) {
+		if (!json_is_string(s))
+			event__error(ep, "`%s`[%zu]: expected a string", key, i);
+		*ARRAY_ADD(ret->v, ret->n) = event__intern(ep, json_string_value(s));
+	}
+}
+
+static void parse_node_list(struct event_parser *ep, const json_t *a, struct history_nodes *ret)
+{
+	const json_t *s;
+	size_t i;
+
+	json_array_foreach(a, i, s)
+		*ARRAY_ADD(ret->v, ret->n) = event__lookup(ep, &ep->nodes, json_string_value(s));
+}
+
+static void parse_windows(struct event_parser *ep, const json_t *o, struct history_fault *f)
+{
+	const json_t *a = event__array(ep, o, "windows", OPTIONAL), *w;
+	size_t i;
+
+	if (json_array_size(a) > WINDOW_MAX)
+		event__error(ep, "`windows`: more than %d", WINDOW_MAX);
+	json_array_foreach(a, i, w) {
+		int64_t t[2];
+
+		if (!event__range(w, -HISTORY_T_MAX, HISTORY_T_MAX, t))
+			event__error(ep, "`windows`[%zu]: expected [start_ns, end_ns]", i);
+		*ARRAY_ADD(f->windows.v, f->windows.n) = (struct window){t[0], t[1]};
+	}
+}
+
+static void parse_edges(struct event_parser *ep, const json_t *o, struct history_fault *f)
+{
+	const json_t *a = event__array(ep, o, "edges", OPTIONAL), *e;
+	size_t i;
+
+	json_array_foreach(a, i, e) {
+		struct history_edge *edge = ARRAY_ADD(f->edges, f->n_edges);
+
+		if (json_array_size(e) != 2)
+			event__error(ep, "`edges`[%zu]: expected [from, to]", i);
+		edge->from = event__edge_end(ep, json_array_get(e, 0));
+		edge->to = event__edge_end(ep, json_array_get(e, 1));
+	}
+}
+
+static void parse_sides(struct event_parser *ep, const json_t *o, struct history_fault *f)
+{
+	const json_t *a = event__array(ep, o, "sides", OPTIONAL), *s;
+	size_t i;
+
+	json_array_foreach(a, i, s) {
+		if (!json_is_array(s))
+			event__error(ep, "`sides`[%zu]: expected an array", i);
+		parse_node_list(ep, s, ARRAY_ADD(f->sides, f->n_sides));
+	}
+}
+
+static void parse_fault_plan(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_fault *f = ARRAY_ADD(h->faults, h->n_faults);
+
+	f->name = event__string(ep, o, "name", REQUIRED);
+	event__declare(ep, &ep->faults, f->name);
+	f->mechanism = event__string(ep, o, "mechanism", OPTIONAL);
+	parse_strings(ep, o, "parts", &f->types);
+	parse_windows(ep, o, f);
+	parse_edges(ep, o, f);
+	parse_sides(ep, o, f);
+	f->waits_for = event__string(ep, o, "waits_for", OPTIONAL);
+	f->written_as = event__string(ep, o, "written_as", OPTIONAL);
+	parse_node_list(ep, json_object_get(o, "processes_of"), &f->processes_of);
+	for (size_t p = 0; p < f->types.n && !ep->err->code; p++)
+		f->partition |= !strcmp(f->types.v[p], "partition");
+}
+
+static void parse_resource(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_resource *x = ARRAY_ADD(h->resources, h->n_resources);
+
+	x->name = event__string(ep, o, "resource", REQUIRED);
+	event__declare(ep, &ep->resources, x->name);
+	x->system = event__string(ep, o, "system", REQUIRED);
+	parse_node_list(ep, event__array(ep, o, "nodes", REQUIRED), &x->nodes);
+	x->every_ns = event__int(ep, o, "every_ns", REQUIRED, 1, HISTORY_T_MAX / 10);
+}
+
+static void parse_workload(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_workload *x = ARRAY_ADD(h->workloads, h->n_workloads);
+	const char *mode;
+
+	x->name = event__string(ep, o, "name", REQUIRED);
+	event__declare(ep, &ep->workloads, x->name);
+	x->system = event__string(ep, o, "system", REQUIRED);
+	x->check = event__string(ep, o, "check", REQUIRED);
+	x->is_set = x->check && !strcmp(x->check, "set");
+	x->ordered = event__bool(ep, o, "ordered", OPTIONAL);
+	parse_node_list(ep, event__array(ep, o, "nodes", REQUIRED), &x->nodes);
+	x->clients = event__count(ep, o, "clients", OPTIONAL);
+	x->timeout_ns = event__time(ep, o, "timeout_ns", OPTIONAL);
+	x->rate_per_s = event__number(ep, o, "rate_per_s");
+	x->reads = event__number(ep, o, "reads");
+	mode = event__string(ep, o, "mode", OPTIONAL);
+	x->closed = mode && !strcmp(mode, "closed");
+	x->target = event__node(ep, o, "target");
+	x->retry = event__string(ep, event__object(ep, o, "retry"), "policy", OPTIONAL);
+}
+
+static void parse_probe(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_probe *x = ARRAY_ADD(h->probes, h->n_probes);
+
+	x->name = event__string(ep, o, "name", REQUIRED);
+	event__declare(ep, &ep->probes, x->name);
+	parse_node_list(ep, event__array(ep, o, "nodes", REQUIRED), &x->nodes);
+	x->failures = event__int(ep, o, "failures", REQUIRED, 1, HISTORY_N_MAX);
+	x->successes = event__int(ep, o, "successes", REQUIRED, 0, HISTORY_N_MAX);
+	x->until_ns = event__time(ep, o, "until_ns", REQUIRED);
+}
+
+/* Parse each object of the array @key with @one. */
+static void parse_list(struct event_parser *ep, struct history *h, const json_t *o, const char *key,
+		       void (*one)(struct event_parser *ep, struct history *h, const json_t *o))
+{
+	const json_t *a = event__array(ep, o, key, OPTIONAL), *x;
+	size_t i;
+
+	json_array_foreach(a, i, x) {
+		event__check_element(ep, x, key, i);
+		one(ep, h, x);
+	}
+}
+
+static void parse_run(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	const json_t *seed = json_object_get(o, "seed");
+	int64_t version = event__int(ep, o, "version", REQUIRED, 1, INT32_MAX);
+
+	if (version > 1)
+		event__error(
+			ep,
+			"the record has version %d, written by a newer chaos; this one reads version 1",
+			(int)version);
+	h->name = event__string(ep, o, "name", REQUIRED);
+	h->description = event__string(ep, o, "description", OPTIONAL);
+	h->run_id = event__string(ep, o, "run_id", OPTIONAL);
+	h->kernel = event__string(ep, o, "kernel", OPTIONAL);
+	h->tool = event__string(ep, o, "tool", OPTIONAL);
+	h->mechanism = event__string(ep, o, "mechanism", OPTIONAL);
+	h->duration_ns = event__int(ep, o, "duration_ns", REQUIRED, 0, HISTORY_T_MAX);
+	h->start_realtime_ns = event__int(ep, o, "start_realtime_ns", OPTIONAL, 0, INT64_MAX);
+	h->start_monotonic_ns =
+		event__int(ep, o, "start_monotonic_ns", OPTIONAL, -INT64_MAX, INT64_MAX);
+	h->traffic_bin_ns = event__int(ep, o, "traffic_bin_ns", REQUIRED, 1, HISTORY_T_MAX);
+	if (seed && !json_is_integer(seed) && !json_is_null(seed))
+		event__error(ep, "`seed`: expected an integer");
+	h->seed = seed ? json_incref((json_t *)seed) : json_null();
+	parse_strings(ep, o, "nodes", &h->nodes);
+	for (size_t i = 0; i < h->nodes.n; i++)
+		event__declare(ep, &ep->nodes, h->nodes.v[i]);
+	parse_instances(ep, h, o);
+	parse_cluster(ep, h, o);
+	parse_strings(ep, o, "expect", &h->expect);
+	parse_strings(ep, o, "allow", &h->allow);
+	h->no_server_exits = !json_object_get(o, "allow"); /* both were added in the same version */
+	parse_strings(ep, o, "exempt", &h->exempt);
+	parse_list(ep, h, o, "faults", parse_fault_plan);
+	parse_list(ep, h, o, "resources", parse_resource);
+	parse_list(ep, h, o, "probes", parse_probe);
+	parse_list(ep, h, o, "workloads", parse_workload);
+}
+
+/* ---- traffic counters ---- */
+
+static void parse_traffic(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_traffic *x = ARRAY_ADD(h->traffic, h->n_traffic);
+
+	x->t_ns = ep->t_ns;
+	x->node = event__name(ep, &ep->nodes, o, "node");
+	x->bin_ns = event__int(ep, o, "bin_ns", REQUIRED, 0, HISTORY_T_MAX);
+	for (size_t i = 0; i < TRAFFIC_COUNT; i++)
+		x->counts[i] = event__count(ep, o, history_traffic_names[i], REQUIRED);
+}
+
+static int parse_proto(struct event_parser *ep, const json_t *o)
+{
+	const char *s = json_string_value(json_object_get(o, "proto"));
+
+	if (!s)
+		return (int)event__int(ep, o, "proto", REQUIRED, 0, 255);
+	if (strcmp(s, "tcp") && strcmp(s, "udp"))
+		event__error(ep, "`proto`: unknown value `%.60s`", s);
+	return *s == 't' ? 6 : 17;
+}
+
+/* Parse an array with one count per bin. Returns NULL if it is absent, which means all zeros. */
+static int64_t *parse_counts(struct event_parser *ep, const json_t *o, const char *key, size_t n)
+{
+	const json_t *a = event__array(ep, o, key, OPTIONAL), *x;
+	int64_t *v;
+	size_t i;
+
+	if (!a)
+		return NULL;
+	if (json_array_size(a) != n) {
+		event__error(ep, "`%s`: expected %zu integers, found %zu", key, n,
+			     json_array_size(a));
+		return NULL;
+	}
+	v = xcalloc(n, sizeof(*v));
+	json_array_foreach(a, i, x) {
+		v[i] = json_integer_value(x);
+		if (!json_is_integer(x) || v[i] < 0 || v[i] > HISTORY_BIN_MAX)
+			event__error(ep, "`%s`[%zu]: expected an integer from 0 to %lld", key, i,
+				     HISTORY_BIN_MAX);
+	}
+	return v;
+}
+
+static void parse_bins(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_bins *b = ARRAY_ADD(h->bins, h->n_bins);
+
+	b->client = event__edge_end(ep, json_object_get(o, "client"));
+	b->server = event__edge_end(ep, json_object_get(o, "server"));
+	b->proto = parse_proto(ep, o);
+	b->port = event__int_or_zero(ep, o, "port", 65535);
+	b->start_ns = event__time(ep, o, "start_ns", REQUIRED);
+	b->bin_ns = event__int(ep, o, "bin_ns", REQUIRED, 1, HISTORY_T_MAX);
+	b->n = (size_t)event__int(ep, o, "n", REQUIRED, 1, HISTORY_BINS_MAX);
+	if (b->bin_ns > (HISTORY_T_MAX - (b->start_ns > 0 ? b->start_ns : 0)) / (int64_t)b->n)
+		event__error(ep, "the bins end later than any run");
+	for (size_t i = 0; i < BINS_COUNT; i++)
+		b->counts[i] = parse_counts(ep, o, history_bins_names[i], b->n);
+}
+
+static void parse_listen(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_listen *l = ARRAY_ADD(h->listens, h->n_listens);
+
+	l->t_ns = ep->t_ns;
+	l->node = event__name(ep, &ep->nodes, o, "node");
+	l->port = (int)event__int(ep, o, "port", REQUIRED, 0, 65535);
+	l->queue = event__count(ep, o, "queue", REQUIRED);
+	l->backlog = event__count(ep, o, "backlog", OPTIONAL);
+	l->overflows = event__count(ep, o, "overflows", OPTIONAL);
+	l->drops = event__count(ep, o, "drops", OPTIONAL);
+}
+
+static void parse_reasons(struct event_parser *ep, const json_t *o, struct history_reason_count **v,
+			  size_t *n)
+{
+	json_t *packets = json_object_get(o, "reasons"), *unused;
+	int64_t from_ns = event__time(ep, o, "from_ns", OPTIONAL);
+	const json_t *node = json_object_get(o, "node");
+	int at = !node || json_is_null(node) ? HISTORY_OTHER : event__edge_end(ep, node);
+	const char *name;
+
+	if (!json_is_object(packets))
+		event__error(ep, "`reasons`: expected an object");
+	json_object_foreach(packets, name, unused)
+		*ARRAY_ADD(*v, *n) = (struct history_reason_count){
+			.t_ns = ep->t_ns,
+			.from_ns = from_ns,
+			.node = at,
+			.reason = event__intern(ep, name),
+			.packets = event__count(ep, packets, name, REQUIRED),
+		};
+}
+
+static void parse_drops(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	parse_reasons(ep, o, &h->drops, &h->n_drops);
+}
+
+static void parse_resets(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	parse_reasons(ep, o, &h->resets, &h->n_resets);
+}
+
+/* ---- VRRP and gratuitous ARP ---- */
+
+static void parse_vrrp_sender(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	static const char *const events[] = {"appeared", "stopped"};
+	struct history_sender *x = ARRAY_ADD(h->senders, h->n_senders);
+	const char *source, *mac;
+	char sender[128];
+
+	x->resource = event__name(ep, &ep->resources, o, "resource");
+	x->node = event__name(ep, &ep->nodes, o, "node");
+	x->stopped = event__enum(ep, o, "event", events, ARRAY_SIZE(events));
+	source = event__string(ep, o, "source", REQUIRED);
+	mac = event__string(ep, o, "mac", REQUIRED);
+	snprintf(sender, sizeof(sender), "%.64s (%.32s)", source ?: "", mac ?: "");
+	x->source = event__intern(ep, sender);
+	x->vrid = event__int(ep, o, "vrid", REQUIRED, 0, 255);
+	x->family = event__int(ep, o, "family", REQUIRED, 4, 6);
+	x->interval_ns = event__int(ep, o, "interval_ns", REQUIRED, 0, HISTORY_T_MAX);
+	x->from_ns = event__time(ep, o, "from_ns", REQUIRED);
+	x->to_ns = event__time(ep, o, "to_ns", REQUIRED);
+	if (x->to_ns < x->from_ns)
+		event__error(ep, "`to_ns` is before `from_ns`");
+}
+
+static void parse_garp(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_garp *x = ARRAY_ADD(h->garps, h->n_garps);
+
+	x->t_ns = ep->t_ns;
+	x->resource = event__name(ep, &ep->resources, o, "resource");
+	x->node = event__name(ep, &ep->nodes, o, "node");
+	x->address = event__string(ep, o, "address", REQUIRED);
+	x->mac = event__string(ep, o, "mac", REQUIRED);
+	x->previous_mac = event__string(ep, o, "was", OPTIONAL);
+}
+
+/* ---- the other events ---- */
+
+static void parse_phase(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_phase *p = ARRAY_ADD(h->phases, h->n_phases);
+
+	p->t_ns = ep->t_ns;
+	p->phase = event__string(ep, o, "phase", REQUIRED);
+}
+
+static void parse_node(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_node_event *e = ARRAY_ADD(h->node_events, h->n_node_events);
+
+	e->t_ns = ep->t_ns;
+	e->node = event__name(ep, &ep->nodes, o, "node");
+	e->event = event__string(ep, o, "event", REQUIRED);
+	e->command = event__string(ep, o, "command", OPTIONAL);
+	e->status = event__string(ep, o, "status", OPTIONAL);
+}
+
+/* A server exited during the run. Its status is formatted as in the "node" event. */
+static void parse_server_exit(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_node_event *e = ARRAY_ADD(h->node_events, h->n_node_events);
+	char status[40];
+
+	e->t_ns = ep->t_ns;
+	e->event = "server_exit";
+	e->node = event__name(ep, &ep->nodes, o, "node");
+	e->command = event__string(ep, o, "command", OPTIONAL);
+	e->output_tail = event__string(ep, o, "last", OPTIONAL);
+	e->fault = event__string(ep, o, "fault", OPTIONAL);
+	e->status = event__string(ep, o, "signal", OPTIONAL);
+	snprintf(status, sizeof(status), "exit status %d",
+		 event__int_or_zero(ep, o, "status", 255));
+	if (!e->status)
+		e->status = event__intern(ep, status);
+}
+
+static void parse_cleared(struct event_parser *ep, const json_t *o, struct history_fault_event *e)
+{
+	const json_t *hits = event__object(ep, o, "hits"), *edges, *x;
+	size_t i;
+
+	for (i = 0; i < HITS; i++)
+		e->hits[i] = event__count(ep, hits, hit_names[i], OPTIONAL);
+	edges = event__array(ep, o, "edges", OPTIONAL);
+	json_array_foreach(edges, i, x) {
+		struct history_edge_hits *to = ARRAY_ADD(e->edges, e->n_edges);
+
+		if (!json_is_object(x))
+			event__error(ep, "`edges`: expected objects");
+		to->edge.from = event__edge_end(ep, json_object_get(x, "from"));
+		to->edge.to = event__edge_end(ep, json_object_get(x, "to"));
+		to->matched = event__count(ep, x, "matched", OPTIONAL);
+		to->matched_bytes = event__count(ep, x, "matched_bytes", OPTIONAL);
+		to->dropped = event__count(ep, x, "dropped", OPTIONAL);
+		to->first_hit_ns = event__time(ep, x, "first_hit_ns", OPTIONAL);
+		to->last_hit_ns = event__time(ep, x, "last_hit_ns", OPTIONAL);
+	}
+}
+
+static void parse_fault(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	static const char *const events[] = {
+		[FAULT_ARMED] = "armed",
+		[FAULT_FIRST_HIT] = "first_hit",
+		[FAULT_CLEARED] = "cleared",
+	};
+	struct history_fault_event *e = ARRAY_ADD(h->fault_events, h->n_fault_events);
+
+	e->t_ns = ep->t_ns;
+	for (size_t i = 0; i < HITS; i++)
+		e->hits[i] = HISTORY_NONE;
+	e->fault = event__name(ep, &ep->faults, o, "fault");
+	e->occurrence = event__count(ep, o, "occurrence", REQUIRED);
+	e->event = (enum fault_event)event__enum(ep, o, "event", events, ARRAY_SIZE(events));
+	if (e->event == FAULT_CLEARED)
+		parse_cleared(ep, o, e);
+}
+
+static void parse_role(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_role *x = ARRAY_ADD(h->roles, h->n_roles);
+
+	x->resource = event__name(ep, &ep->resources, o, "resource");
+	x->node = event__name(ep, &ep->nodes, o, "node");
+	x->host = event_host(ep, h, o);
+	x->role = (enum role)event__enum(ep, o, "role", history_role_names,
+					 ARRAY_SIZE(history_role_names));
+	x->send_ns = event__time(ep, o, "send_ns", REQUIRED);
+	x->recv_ns = event__time(ep, o, "recv_ns", REQUIRED);
+	x->claim = event__bool(ep, o, "claim", OPTIONAL) && x->role != ROLE_ERROR;
+	x->epoch = event__int(ep, o, "epoch", OPTIONAL, INT64_MIN + 1, INT64_MAX);
+	x->leader = event__string(ep, o, "leader", OPTIONAL);
+	x->error = event__string(ep, o, "error", OPTIONAL);
+	if (x->recv_ns < x->send_ns)
+		event__error(ep, "`recv_ns` is before `send_ns`");
+}
+
+/* Operations that always have a value, whatever their outcome. */
+static bool has_value(enum op_verb v)
+{
+	return v == VERB_ADD || v == VERB_WRITE || v == VERB_CAS || v == VERB_PUSH ||
+	       v == VERB_ACQUIRE || v == VERB_RELEASE || v == VERB_USE;
+}
+
+/* True if the check of @w allows @v. A register has no push, for example. */
+static bool is_allowed(const struct history_workload *w, enum op_verb v)
+{
+	static const struct {
+		const char *check;
+		unsigned int verbs;
+	} checks[] = {
+		{"set", 1u << VERB_ADD | 1u << VERB_READ},
+		{"register", 1u << VERB_WRITE | 1u << VERB_READ},
+		{"cas", 1u << VERB_CAS | 1u << VERB_WRITE | 1u << VERB_READ},
+		{"counter", 1u << VERB_INC | 1u << VERB_READ},
+		{"queue", 1u << VERB_PUSH | 1u << VERB_POP},
+		{"lock", 1u << VERB_ACQUIRE | 1u << VERB_RELEASE | 1u << VERB_USE},
+		{"none", 1u << VERB_REQUEST},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(checks); i++)
+		if (!strcmp(w->check, checks[i].check))
+			return checks[i].verbs >> v & 1;
+	/* A record from an earlier version. */
+	return v == VERB_ADD || v == VERB_READ;
+}
+
+static void parse_verb(struct event_parser *ep, struct history *h, const json_t *o,
+		       struct history_op *x)
+{
+	static const char *const verbs[VERB_COUNT] = {
+		[VERB_ADD] = "add",	    [VERB_READ] = "read",	[VERB_WRITE] = "write",
+		[VERB_CAS] = "cas",	    [VERB_INC] = "inc",		[VERB_PUSH] = "push",
+		[VERB_POP] = "pop",	    [VERB_ACQUIRE] = "acquire", [VERB_RELEASE] = "release",
+		[VERB_REQUEST] = "request", [VERB_USE] = "use",
+	};
+	static const char *const aux_keys[VERB_COUNT] = {
+		[VERB_CAS] = "expect", [VERB_USE] = "place"};
+
+	x->verb = (enum op_verb)event__enum(ep, o, "op", verbs, ARRAY_SIZE(verbs));
+	x->kind = x->verb == VERB_READ ? OP_READ : x->verb == VERB_REQUEST ? OP_REQUEST : OP_ADD;
+	if (!ep->err->code && !is_allowed(&h->workloads[x->workload], x->verb))
+		event__error(ep, "`op`: a %s has no %s", h->workloads[x->workload].check,
+			     verbs[x->verb]);
+	x->value = event__int(ep, o, "value", has_value(x->verb) ? REQUIRED : OPTIONAL,
+			      -HISTORY_N_MAX, HISTORY_N_MAX);
+	x->aux = event__int(ep, o, aux_keys[x->verb] ?: "token", OPTIONAL, -HISTORY_N_MAX,
+			    HISTORY_N_MAX);
+	x->lease_ns = event__int(ep, o, "lease_ns", OPTIONAL, 0, HISTORY_T_MAX / 2);
+}
+
+/* Return the number of a string key. Each distinct string gets its own. */
+static int key_number(struct event_parser *ep, struct history *h, const char *word)
+{
+	const json_t *known = json_object_get(ep->keys.index, word);
+	struct history_names *keys = &h->keys;
+
+	if (known)
+		return HISTORY_KEY_MAX + 1 + (int)json_integer_value(known);
+	if (keys->n >= INT_MAX - HISTORY_KEY_MAX - 1)
+		event__error(ep, "`key`: too many different ones");
+	event__declare(ep, &ep->keys, word);
+	*ARRAY_ADD(keys->v, keys->n) = event__intern(ep, word);
+	return HISTORY_KEY_MAX + (int)keys->n;
+}
+
+static int parse_key(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct event_field m = event__get(ep, o, "key");
+
+	if (m.type == FIELD_STRING)
+		return key_number(ep, h, m.s);
+	if (m.type == FIELD_NONE)
+		return HISTORY_KEY_NONE;
+	if (m.type != FIELD_INT)
+		event__error(ep, "`key`: expected an integer or a string");
+	return event__int_or_zero(ep, o, "key", HISTORY_KEY_MAX);
+}
+
+static void parse_attempt(struct event_parser *ep, struct history *h, const json_t *o,
+			  struct history_op *x)
+{
+	x->request_id = event__int(ep, o, "intent", OPTIONAL, -HISTORY_N_MAX, HISTORY_N_MAX);
+	x->attempt = event__int_or_zero(ep, o, "attempt", INT_MAX);
+	x->status = event__int_or_zero(ep, o, "status", 999);
+	x->new_conn = event__bool(ep, o, "conn", OPTIONAL);
+	x->key = parse_key(ep, h, o);
+	x->attempts = x->invoke_ns != HISTORY_NONE;
+	x->service_ns = x->attempts ? x->return_ns - x->invoke_ns : HISTORY_NONE;
+}
+
+static void parse_op(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	static const char *const outcomes[] = {
+		[OP_OK] = "ok", [OP_FAIL] = "fail", [OP_UNKNOWN] = "unknown"};
+	struct history_op x;
+
+	memset(&x, 0, sizeof(x)); /* including the padding; see history_ops.c */
+	x.workload = event__name(ep, &ep->workloads, o, "workload");
+	x.client = (int)event__int(ep, o, "client", REQUIRED, 0, INT_MAX);
+	x.node = event__name(ep, &ep->nodes, o, "node");
+	x.host = event_host(ep, h, o);
+	x.outcome = (enum op_outcome)event__enum(ep, o, "outcome", outcomes, ARRAY_SIZE(outcomes));
+	parse_verb(ep, h, o, &x);
+	x.intended_ns = event__time(ep, o, "intended_ns", REQUIRED);
+	x.invoke_ns = event__time(ep, o, "invoke_ns", OPTIONAL);
+	x.return_ns = event__time(ep, o, "return_ns", OPTIONAL);
+	x.found = event__bool(ep, o, "found", OPTIONAL);
+	x.error = event__string(ep, o, "error", OPTIONAL);
+	if (x.return_ns == HISTORY_NONE)
+		x.return_ns = ep->t_ns;
+	if (x.invoke_ns != HISTORY_NONE && x.return_ns < x.invoke_ns)
+		event__error(ep, "it returned before it was invoked");
+	if (x.outcome == OP_OK && x.invoke_ns == HISTORY_NONE)
+		event__error(ep, "it succeeded without having been sent");
+	parse_attempt(ep, h, o, &x);
+	history__add(h, &x);
+}
+
+ORDER_BY(by_first, struct history_range, first);
+
+/* Sort the ranges, and merge those that overlap or are adjacent. */
+static void merge_ranges(struct history_final *f)
+{
+	size_t n = 0;
+
+	qsort(f->ranges, f->n_ranges, sizeof(*f->ranges), by_first);
+	for (size_t i = 0; i < f->n_ranges; i++) {
+		struct history_range *last = n ? &f->ranges[n - 1] : NULL, x = f->ranges[i];
+
+		if (!last || x.first > last->last + 1)
+			f->ranges[n++] = x;
+		else if (x.last > last->last)
+			last->last = x.last;
+	}
+	f->n_ranges = n;
+}
+
+static void parse_final(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_final *f = ARRAY_ADD(h->finals, h->n_finals);
+	const json_t *values, *x;
+	size_t i;
+
+	f->t_ns = ep->t_ns;
+	f->workload = event__name(ep, &ep->workloads, o, "workload");
+	f->node = event__name(ep, &ep->nodes, o, "node");
+	f->ok = event__bool(ep, o, "ok", REQUIRED);
+	f->attempt = event__count(ep, o, "attempt", OPTIONAL);
+	f->attempt = f->attempt == HISTORY_NONE ? 0 : f->attempt;
+	f->error = event__string(ep, o, "error", OPTIONAL);
+	values = event__array(ep, o, "values", f->ok ? REQUIRED : OPTIONAL);
+	f->ranges = xcalloc(json_array_size(values) + 1, sizeof(*f->ranges));
+	json_array_foreach(values, i, x) {
+		int64_t range[2];
+
+		if (event__range(x, -HISTORY_N_MAX, HISTORY_N_MAX, range))
+			f->ranges[f->n_ranges++] = (struct history_range){range[0], range[1]};
+		else
+			event__error(ep, "`values`[%zu]: expected [first, last]", i);
+	}
+	merge_ranges(f);
+}
+
+static void parse_probe_gap(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_gap *g = ARRAY_ADD(h->gaps, h->n_gaps);
+
+	g->resource = event__name(ep, &ep->resources, o, "resource");
+	g->node = event__name(ep, &ep->nodes, o, "node");
+	g->from_ns = event__time(ep, o, "from_ns", REQUIRED);
+	g->to_ns = event__time(ep, o, "to_ns", REQUIRED);
+	if (g->to_ns < g->from_ns)
+		event__error(ep, "`to_ns` is before `from_ns`");
+}
+
+/* The send delay of a workload's clients, summed over all workloads. */
+static void parse_load(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	const json_t *counts;
+
+	event__name(ep, &ep->workloads, o, "workload");
+	counts = event__array(ep, o, "lateness_counts", OPTIONAL);
+	for (size_t i = 0; i + 1 < json_array_size(counts); i += 2) {
+		const json_t *bucket = json_array_get(counts, i),
+			     *count = json_array_get(counts, i + 1);
+		json_int_t b = json_integer_value(bucket), n = json_integer_value(count);
+
+		if (!json_is_integer(bucket) || !json_is_integer(count) || b < 0 ||
+		    b >= HIST_BUCKETS || n < 0 || n > HISTORY_N_MAX) {
+			event__error(ep, "`lateness_counts`[%zu]: expected a bucket and its count",
+				     i);
+			return;
+		}
+		if (!h->lateness)
+			h->lateness = xcalloc(1, sizeof(*h->lateness));
+		hist__add_many(h->lateness,
+			       hist__bucket_low((size_t)b) + hist__bucket_width((size_t)b) / 2,
+			       (uint64_t)n);
+	}
+}
+
+static void parse_note(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_note *x = ARRAY_ADD(h->notes, h->n_notes);
+	bool guard = !strcmp(ep->type, "guard");
+
+	x->t_ns = ep->t_ns;
+	x->level = guard ? "error" : event__string(ep, o, "level", REQUIRED);
+	x->text = event__string(ep, o, "text", REQUIRED);
+}
+
+/* A role change repeats two samples that are recorded too, so only its format is checked. */
+static void parse_role_change(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	(void)h;
+	event__name(ep, &ep->resources, o, "resource");
+	event__name(ep, &ep->nodes, o, "node");
+}
+
+static void parse_probe_result(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_probe_result *a = ARRAY_ADD(h->probe_results, h->n_probe_results);
+
+	a->t_ns = ep->t_ns;
+	a->probe = event__name(ep, &ep->probes, o, "probe");
+	a->node = event__node(ep, o, "node");
+	a->error = event__string(ep, o, "error",
+				 event__bool(ep, o, "good", REQUIRED) ? OPTIONAL : REQUIRED);
+}
+
+static void parse_left_out(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	int fault = event__name(ep, &ep->faults, o, "fault");
+
+	if (!ep->err->code)
+		h->faults[fault].skipped = true;
+}
+
+/* The end time of this probe was not known at the start of the run. */
+static void parse_probe_until(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	int probe = event__name(ep, &ep->probes, o, "probe");
+	int64_t until_ns = event__time(ep, o, "until_ns", REQUIRED);
+
+	if (!ep->err->code)
+		h->probes[probe].until_ns = until_ns;
+}
+
+static void parse_end(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_end *e = &h->end;
+	const json_t *rec;
+
+	e->present = true;
+	e->t_ns = ep->t_ns;
+	e->status = event__string(ep, o, "status", REQUIRED);
+	e->reason = event__string(ep, o, "reason", OPTIONAL);
+	e->restored = event__bool(ep, o, "restored", OPTIONAL);
+	rec = event__object(ep, o, "recorder");
+	e->events = event__count(ep, rec, "events", OPTIONAL);
+	e->lost_events = event__count(ep, rec, "lost_events", OPTIONAL);
+	e->probe_gaps = event__count(ep, rec, "probe_gaps", OPTIONAL);
+	e->late_bins = event__count(ep, rec, "late_bins", OPTIONAL);
+	e->unnamed_flows = event__count(ep, rec, "unnamed_flows", OPTIONAL);
+	e->held_up_ns = event__count(ep, rec, "held_up_ns", OPTIONAL);
+}
+
+/* These events are for people who read the file. Nothing is computed from them. */
+static void parse_member(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	static const char *const events[] = {"joined", "left"};
+
+	(void)h;
+	event__name(ep, &ep->nodes, o, "endpoint");
+	event__enum(ep, o, "event", events, ARRAY_SIZE(events));
+}
+
+static const struct {
+	const char *type;
+	void (*read)(struct event_parser *ep, struct history *h, const json_t *o);
+} event_types[] = {
+	/* most frequent first */
+	{"op", parse_op},
+	{"role", parse_role},
+	{"bins", parse_bins},
+	{"traffic", parse_traffic},
+	{"listen", parse_listen},
+	{"role_change", parse_role_change},
+	{"fault", parse_fault},
+	{"phase", parse_phase},
+	{"node", parse_node},
+	{"server_exit", parse_server_exit},
+	{"final", parse_final},
+	{"probe", parse_probe_result},
+	{"probe_gap", parse_probe_gap},
+	{"probe_until", parse_probe_until},
+	{"left_out", parse_left_out},
+	{"vrrp_sender", parse_vrrp_sender},
+	{"garp", parse_garp},
+	{"drops", parse_drops},
+	{"resets", parse_resets},
+	{"note", parse_note},
+	{"member", parse_member},
+	{"place", parse_place},
+	{"load", parse_load},
+	{"guard", parse_note},
+	{"end", parse_end},
+};
+
+static void parse_event(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(event_types); i++)
+		if (!strcmp(ep->type, event_types[i].type)) {
+			event_types[i].read(ep, h, o);
+			return;
+		}
+	event__error(ep, "no such event");
+}
+
+/* ---- lines, and the finished history ---- */
+
+ORDER_BY(cmp_role, struct history_role, resource, node, send_ns, recv_ns, claim, epoch);
+ORDER_BY(cmp_probe_result, struct history_probe_result, probe, node, t_ns);
+ORDER_BY(cmp_bins, struct history_bins, server, port, proto, start_ns, client);
+ORDER_BY(cmp_listen, struct history_listen, node, port, t_ns);
+ORDER_BY(cmp_traffic, struct history_traffic, node, t_ns, bin_ns);
+/* Simultaneous events of a fault keep their logical order: armed, hit, cleared, armed again. */
+ORDER_BY(cmp_fault_event, struct history_fault_event, t_ns, fault, occurrence, event);
+ORDER_BY(cmp_gap, struct history_gap, from_ns, to_ns, resource, node);
+ORDER_BY(cmp_phase, struct history_phase, t_ns);
+ORDER_BY(cmp_node_event, struct history_node_event, t_ns);
+ORDER_BY(cmp_note, struct history_note, t_ns);
+
+static void sort_if_needed(void *v, size_t n, size_t size, int (*cmp)(const void *, const void *))
+{
+	/* The array is nearly always sorted already, and then equal elements keep their order. */
+	for (size_t i = 1; i < n; i++)
+		if (cmp((char *)v + (i - 1) * size, (char *)v + i * size) > 0) {
+			qsort(v, n, size, cmp);
+			return;
+		}
+}
+
+static void sort_all(struct history *h)
+{
+	sort_if_needed(h->roles, h->n_roles, sizeof(*h->roles), cmp_role);
+	sort_if_needed(h->probe_results, h->n_probe_results, sizeof(*h->probe_results),
+		       cmp_probe_result);
+	sort_if_needed(h->bins, h->n_bins, sizeof(*h->bins), cmp_bins);
+	sort_if_needed(h->listens, h->n_listens, sizeof(*h->listens), cmp_listen);
+	sort_if_needed(h->traffic, h->n_traffic, sizeof(*h->traffic), cmp_traffic);
+	sort_if_needed(h->fault_events, h->n_fault_events, sizeof(*h->fault_events),
+		       cmp_fault_event);
+	sort_if_needed(h->gaps, h->n_gaps, sizeof(*h->gaps), cmp_gap);
+	sort_if_needed(h->phases, h->n_phases, sizeof(*h->phases), cmp_phase);
+	sort_if_needed(h->node_events, h->n_node_events, sizeof(*h->node_events), cmp_node_event);
+	sort_if_needed(h->notes, h->n_notes, sizeof(*h->notes), cmp_note);
+}
+
+/* Derive the windows in which each fault was active from its "armed" and "cleared" events. */
+static void derive_fault_windows(struct history *h)
+{
+	for (size_t i = 0; i < h->n_fault_events; i++) {
+		const struct history_fault_event *e = &h->fault_events[i];
+		struct history_fault *f = &h->faults[e->fault];
+
+		if (e->event == FAULT_CLEARED && f->uncleared) {
+			f->actual.v[f->actual.n - 1].end_ns = e->t_ns;
+			f->uncleared = false;
+		} else if (e->event == FAULT_ARMED && !f->uncleared) {
+			*ARRAY_ADD(f->actual.v, f->actual.n) = (struct window){
+				e->t_ns, e->t_ns > h->last_ns ? e->t_ns : h->last_ns};
+			f->uncleared = true;
+		}
+	}
+}
+
+/* Parse an event. If @o is NULL, its fields come from event__parse_flat(). */
+static int read_event(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	ep->type = NULL;
+	if (o && !json_is_object(o))
+		event__error(ep, "expected a JSON object");
+	ep->type = event__get(ep, o, "type").s;
+	if (!ep->type)
+		event__error(ep, "expected an event: `type` is missing");
+	ep->t_ns = event__time(ep, o, "t_ns", REQUIRED);
+	if (ep->type && !strcmp(ep->type, "run") != !h->n_events)
+		event__error(ep, h->n_events ? "there can be only one"
+					     : "expected the run event first");
+	if (h->end.present)
+		event__error(ep, "it comes after the end event");
+	if (ep->err->code)
+		return ep->err->code;
+	if (h->n_events)
+		parse_event(ep, h, o);
+	else
+		parse_run(ep, h, o);
+
+	h->n_events++;
+	if (ep->t_ns > h->last_ns)
+		h->last_ns = ep->t_ns;
+	return ep->err->code;
+}
+
+static void add_warning(struct history *h, const char *text)
+{
+	*ARRAY_ADD(h->notes, h->n_notes) = (struct history_note){h->last_ns, "warning", text};
+}
+
+/* Return the last event that starts inside @line, or NULL. */
+static char *last_event(char *line, size_t len)
+{
+	static const char prefix[] = "{\"t_ns\":";
+	char *end = line + len, *at = line, *last = NULL;
+
+	while ((at = memmem(at + 1, (size_t)(end - at - 1), prefix, strlen(prefix))))
+		last = at;
+	return last;
+}
+
+static int read_line(struct event_parser *ep, struct history *h, char *line, size_t len)
+{
+	json_auto_t *o = NULL;
+	json_error_t je;
+	char *next;
+	int r;
+
+	if (event__parse_flat(ep, line, len))
+		return read_event(ep, h, NULL);
+	o = json_loadb(line, len, JSON_REJECT_DUPLICATES, &je);
+	ep->type = NULL;
+	if (!o && (!len || line[len - 1] != '\n')) {
+		add_warning(h, "the last line of the record is truncated and was ignored");
+		return 0;
+	}
+	/* A process was killed in the middle of a write, and another one continued the line. */
+	if (!o && (next = last_event(line, len))) {
+		add_warning(h, "a line of the record is truncated and was ignored");
+		return read_line(ep, h, next, len - (size_t)(next - line));
+	}
+	if (!o)
+		event__error(ep, "column %d: not JSON: %.200s", je.column, je.text);
+	r = o ? read_event(ep, h, o) : ep->err->code;
+	ep->type = NULL; /* it pointed into @o */
+	return r;
+}
+
+/* ---- reading the file, which may still be growing ---- */
+
+struct history_reader {
+	struct event_parser parser;
+	struct error err;
+	struct history *h;
+	FILE *f;
+	off_t at; /* offset in @f of the first unread line */
+	char *name, *dir;
+};
+
+void history_reader__free(struct history_reader *r)
+{
+	if (!r)
+		return;
+	event_parser__reset(&r->parser);
+	history__free(r->h);
+	if (r->f)
+		fclose(r->f);
+	free(r->name);
+	free(r->dir);
+	free(r);
+}
+
+static struct history_reader *new_reader(const char *name)
+{
+	struct history_reader *r = xcalloc(1, sizeof(*r));
+
+	r->h = xcalloc(1, sizeof(*r->h));
+	r->name = xstrdup(name);
+	r->h->strings = json_object();
+	event_parser__init(&r->parser, r->name, r->h->strings, &r->err);
+	r->h->last_ns = -HISTORY_T_MAX;
+	r->h->end = (struct history_end){
+		.status = "crashed",
+		.events = HISTORY_NONE,
+		.lost_events = HISTORY_NONE,
+		.probe_gaps = HISTORY_NONE,
+		.late_bins = HISTORY_NONE,
+		.unnamed_flows = HISTORY_NONE,
+		.held_up_ns = HISTORY_NONE,
+	};
+	return r;
+}
+
+/* Read up to @max lines. With @last, the file is complete, so an unterminated line counts too. */
+static int read_lines(struct history_reader *x, size_t max, bool last)
+{
+	struct event_parser *ep = &x->parser;
+	_cleanup_free_ char *line = NULL;
+	size_t size = 0;
+	int r = ep->err->code;
+
+	for (; max && !r; max--) {
+		ssize_t n;
+
+		errno = 0;
+		n = getline(&line, &size, x->f);
+		if (n <= 0 && !feof(x->f)) {
+			r = errno ? -errno : -EIO;
+			return err__set(ep->err, r, "%s: %s", ep->name, strerror(-r));
+		}
+		/*
+		 * Seek back and drop the buffer, because the recorder may truncate an incomplete
+		 * line.
+		 */
+		if (n > 0 && !last && line[n - 1] != '\n' &&
+		    (fseeko(x->f, -n, SEEK_CUR) < 0 || fflush(x->f)))
+			return err__set(ep->err, -errno, "%s: %s", ep->name, strerror(errno));
+		if (n <= 0 || (!last && line[n - 1] != '\n')) {
+			clearerr(x->f); /* the file may grow */
+			return 0;
+		}
+		ep->line++;
+		x->at += n;
+		r = read_line(ep, x->h, line, (size_t)n);
+	}
+	return r;
+}
+
+void history_reader__more(struct history_reader *r, size_t lines)
+{
+	read_lines(r, lines, false);
+}
+
+int history_reader__forked(struct history_reader *r, struct error *err)
+{
+	/* The inherited descriptor shares its offset with the parent. */
+	r->f = fopen(r->name, "re");
+	if (!r->f || fseeko(r->f, r->at, SEEK_SET) < 0)
+		return err__set(err, -errno, "%s: %s", r->name, strerror(errno));
+	history_ops__unshare(&r->h->ops);
+	return 0;
+}
+
+int history_reader__finish(struct history_reader *x, struct history **ret, struct error *err)
+{
+	struct history *h = x->h;
+	int r = read_lines(x, SIZE_MAX, true);
+
+	if (r)
+		return err__set(err, r, "%s", x->err.msg);
+	if (!h->n_events)
+		return err__set(err, -EINVAL, "%s: no event was recorded", x->name);
+	attempts__merge(h);
+	finish_instances(h);
+	sort_all(h);
+	derive_fault_windows(h);
+	h->ops.dir = NULL; /* the reader frees this string, and no more operations are added */
+	*ret = TAKE_PTR(x->h);
+	return 0;
+}
+
+int history__read(FILE *f, const char *name, struct history **ret, struct error *err)
+{
+	_cleanup_(cleanup_history_reader) struct history_reader *x = new_reader(name);
+	int r;
+
+	x->f = f;
+	r = history_reader__finish(x, ret, err);
+	x->f = NULL; /* the caller closes it */
+	return r;
+}
+
+/* Explain why there is no events.jsonl in @dir. */
+static int explain_missing(const char *dir, struct error *err)
+{
+	_cleanup_free_ char *summary = NULL;
+	struct stat st;
+
+	if (stat(dir, &st) < 0)
+		return err__set(err, -ENOENT, "%s: %s; expected the directory of a run", dir,
+				strerror(errno));
+	if (!S_ISDIR(st.st_mode))
+		return err__set(
+			err, -ENOTDIR,
+			"%s: a file; expected the directory of a run, which holds events.jsonl",
+			dir);
+	summary = xasprintf("%s/summary.json", dir);
+	return err__set(err, -ENOENT,
+			"%s/events.jsonl: no such file; expected the directory of a run%s", dir,
+			stat(summary, &st) == 0 ? ": summary.json alone cannot be analysed again"
+						: "");
+}
+
+int history_reader__open(const char *dir, struct history_reader **ret, struct error *err)
+{
+	_cleanup_free_ char *path = xasprintf("%s/events.jsonl", dir);
+	_cleanup_(cleanup_history_reader) struct history_reader *x = new_reader(path);
+
+	x->f = fopen(path, "re");
+	if (!x->f && (errno == ENOENT || errno == ENOTDIR))
+		return explain_missing(dir, err);
+	if (!x->f)
+		return err__set(err, -errno, "%s: %s", path, strerror(errno));
+	x->dir = xstrdup(dir);
+	x->h->ops.dir = x->dir;
+	*ret = TAKE_PTR(x);
+	return 0;
+}
+
+int history__load(const char *dir, struct history **ret, struct error *err)
+{
+	_cleanup_(cleanup_history_reader) struct history_reader *x = NULL;
+	int r = history_reader__open(dir, &x, err);
+
+	return r ? r : history_reader__finish(x, ret, err);
+}
