@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 
-// Faults in Go tests: in force when fault() returns, lifted by the function that it returns, or at the end of the test.
-// Between the network namespaces of README.md.
+// Faults in Go tests: active once fault() returns, removed by the function that it returns, or at the end of the test.
+// Uses the network namespaces of README.md.
 package fault
 
 import (
@@ -11,10 +11,10 @@ import (
 	"testing"
 )
 
-func fault(t *testing.T, words ...string) (heal func()) {
+func fault(t *testing.T, spec ...string) (heal func()) {
 	t.Helper()
-	// If nobody stops it, as after a kill, it ends after --for.
-	args := append(append([]string{"inject"}, words...), "--for", "60s", "--detach")
+	// --for bounds the fault if the test is killed before it can stop it.
+	args := append(append([]string{"inject"}, spec...), "--for", "60s", "--detach")
 	out, err := exec.Command("chaos", args...).Output()
 	if err != nil {
 		t.Fatalf("chaos %s: %v", strings.Join(args, " "), err)
@@ -38,7 +38,7 @@ func reaches(address string) bool {
 func TestPartition(t *testing.T) {
 	heal := fault(t, "partition", "--from", "netns:a", "--to", "netns:b")
 	if reaches("192.0.2.2") {
-		t.Error("the partition does not cut")
+		t.Error("the partition has no effect")
 	}
 	heal()
 	if !reaches("192.0.2.2") {

@@ -4,9 +4,9 @@
 # of the two jobs. The cluster has the agents (kubectl apply -k chaos/k8s).
 #
 # The secret KUBECONFIG is a kubeconfig of a service account that may create, get, list, watch, patch and delete
-# experiments.netchaos.dev and get results.netchaos.dev in its namespace, and nothing else. EXPERIMENT is a file of your repository.
-# Where chaos comes from: set the repository variables CHAOS_REPOSITORY (OWNER/NAME of your copy of it) and CHAOS_REF
-# (the commit that you have looked at). The runner needs no root but for the packages.
+# experiments.netchaos.dev and get results.netchaos.dev in its namespace, and nothing else. EXPERIMENT is a file in your repository.
+# To build chaos, set the repository variables CHAOS_REPOSITORY (OWNER/NAME of your copy of it) and CHAOS_REF
+# (the commit that you have reviewed). The runner needs root only to install packages.
 name: chaos in the cluster
 on: [push, pull_request]
 permissions:
@@ -34,8 +34,8 @@ jobs:
         run: |
           sudo make -C chaos deps
           make -C chaos
-      # Exit status 0: every expectation holds; 1: one failed, or is unknown; 2: the file, or the agents refuse it.
-      # A run of the same name that an earlier job has left is ended first.
+      # Exit status 0: every expectation passed; 1: one failed, or is unknown; 2: the file is invalid, or the agents refused it.
+      # A run of the same name left by an earlier job is deleted first.
       - name: Run
         env:
           KUBECONFIG_TEXT: ${{ secrets.KUBECONFIG }}
@@ -70,7 +70,7 @@ jobs:
           kubectl wait --for=condition=Complete --timeout="$TIMEOUT" "experiment/$NAME"
           kubectl get "experiment/$NAME" -o jsonpath='{.status.conditions[?(@.type=="Complete")]}'
           kubectl wait --for=condition=Passed --timeout=1s "experiment/$NAME"
-      - name: Bring back the report
+      - name: Download the report
         if: always()
         run: |
           export KUBECONFIG="$RUNNER_TEMP/kubeconfig"

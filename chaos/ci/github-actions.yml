@@ -2,8 +2,8 @@
 #
 # Fault injection as a stage of GitHub Actions: copy it to .github/workflows/ of your repository.
 #
-# Where chaos comes from: set the repository variable CHAOS_REPOSITORY to OWNER/NAME of your copy of it, and
-# CHAOS_REF to the commit that you have looked at. EXPERIMENT is a file of your repository, PACKAGES has what it starts.
+# To build chaos, set the repository variable CHAOS_REPOSITORY to OWNER/NAME of your copy of it, and
+# CHAOS_REF to the commit that you have reviewed. EXPERIMENT is a file in your repository, PACKAGES lists the servers it needs.
 # A step needs root for the kernel (BPF, network namespaces): a hosted runner has sudo. The token of the job can only
 # read the repository.
 name: chaos
@@ -33,17 +33,17 @@ jobs:
           sudo make -C chaos deps
           make -C chaos
           sudo apt-get install -qy --no-install-recommends $PACKAGES
-      # What is wrong with the file is said here, before anything is touched.
+      # Validates the file before anything is changed.
       - name: Check
         run: sudo "$CHAOS" check "$EXPERIMENT"
-      # Exit status 0: every expectation holds; 1: one failed, or is unknown.
+      # Exit status 0: every expectation passed; 1: one failed, or is unknown.
       - name: Run
         run: sudo "$CHAOS" run --out chaos-run "$EXPERIMENT"
-      # Also of a run that failed: that is the one to look at. Root wrote the directory.
-      - name: Hand over the record
+      # Root owns the run directory. This also runs after a failure, when the report matters most.
+      - name: Take ownership of the run directory
         if: always()
         run: sudo chown -R "$(id -u)" chaos-run
-      # On the page of the workflow's run. Reporters for junit.xml show the same as test cases.
+      # Writes the job summary. JUnit reporters show the same as test cases.
       - name: Show the expectations
         if: always()
         run: |

@@ -2,9 +2,9 @@
 #
 # Fault injection as a stage of GitLab CI: `include` it, or copy it to .gitlab-ci.yml.
 #
-# Where chaos comes from: set the CI/CD variables CHAOS_URL (a Git address of your copy of it) and CHAOS_REF (the commit
-# that you have looked at). EXPERIMENT is a file of your repository, PACKAGES has what it starts.
-# It needs root and BPF on the runner's kernel. A runner of its own, tagged `chaos`, whose Docker executor has
+# To build chaos, set the CI/CD variables CHAOS_URL (the Git URL of your copy of it) and CHAOS_REF (the commit
+# that you have reviewed). EXPERIMENT is a file in your repository, PACKAGES lists the servers it needs.
+# It needs root and BPF on the runner's kernel. Use a dedicated runner, tagged `chaos`, whose Docker executor has
 # cap_add = ["BPF", "NET_ADMIN", "NET_RAW", "PERFMON", "SYS_ADMIN", "SYS_PTRACE", "SYS_RESOURCE"] and
 # security_opt = ["apparmor:unconfined", "seccomp:unconfined"]; or a shell executor in a virtual machine.
 # Merge requests show junit.xml by test case; the report is an artifact.

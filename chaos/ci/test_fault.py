@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
-"""Faults in pytest: in force within `with fault(...)`, lifted behind it. Between the network namespaces of README.md."""
+"""Faults in pytest: active inside `with fault(...)`, removed afterwards. Uses the network namespaces of README.md."""
 import contextlib
 import subprocess
 
 
 @contextlib.contextmanager
-def fault(*words):
-    # If nobody stops it, as after a kill, it ends after --for.
-    command = ["chaos", "inject", *words, "--for", "60s", "--detach"]
+def fault(*args):
+    # --for bounds the fault if the test is killed before it can stop it.
+    command = ["chaos", "inject", *args, "--for", "60s", "--detach"]
     run = subprocess.run(command, check=True, text=True, stdout=subprocess.PIPE).stdout.strip()
     try:
         yield

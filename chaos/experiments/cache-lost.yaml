@@ -4,10 +4,10 @@ kind: Experiment
 metadata:
   name: cache-lost
   description: >-
-    nginx takes three pages from memcached, and from the origin what memcached does not have. For 8 seconds memcached is
-    cut off: every request of 100 readers goes to the origin, which never saw one before. What fixes it: a small cache
-    in front of the origin, for a second and with one fetch for a page at a time (`proxy_cache_lock`,
-    `proxy_cache_use_stale updating`), as the second server has: a few fetches a second, however many readers.
+    nginx serves three pages from memcached, and falls back to the origin on a miss. memcached is isolated for 8
+    seconds, so every request of 100 clients goes to the origin, which had no load before. The fix, shown by the
+    second server: a one-second cache in front of the origin with one fetch per page at a time (`proxy_cache_lock`,
+    `proxy_cache_use_stale updating`), which means a few fetches per second for any number of clients.
 spec:
   duration: 24s
   lab:
@@ -16,7 +16,7 @@ spec:
         files:
           pages: "set /0 0 0 7\r\na page\n\r\nset /1 0 0 7\r\na page\n\r\nset /2 0 0 7\r\na page\n\r\nquit\r\n"
         run: ["memcached -u root -l ${ip} -p 11211"]
-        # ready when it has the pages
+        # Ready once the pages are cached.
         ready: {command: "sh -c 'nc ${ip} 11211 <${dir}/pages | grep -q STORED'", within: 30s}
         needs: {memcached: memcached, nc: netcat-openbsd}
       origin:

@@ -4,11 +4,11 @@ kind: Experiment
 metadata:
   name: cache-stampede
   description: >-
-    nginx caches three pages for 200 readers, and every 5 seconds there is a new edition, which no cache has yet. For 12
-    seconds the origin is far away, 1 second for a page: each reader who comes in the first second of an edition misses
-    and goes to the origin, dozens of fetches where three would do. What fixes it: `proxy_cache_lock on`, as in the
-    second cache: the first miss fetches, the others wait for it. (The lock is for keys that are new; of keys that
-    expire, it needs `proxy_cache_use_stale updating` too.)
+    nginx caches three pages for 200 clients, and every 5 seconds there is a new edition that no cache has yet. For
+    12 seconds the origin takes 1 second per page. Every request in the first second of an edition misses and goes
+    to the origin: dozens of fetches where three would do. The fix, shown by the second cache: with
+    `proxy_cache_lock on`, the first miss fetches and the others wait for it. (The lock covers new keys; expired
+    keys also need `proxy_cache_use_stale updating`.)
 spec:
   duration: 28s
   lab:
@@ -25,7 +25,7 @@ spec:
             http {
               access_log off;
               server {
-                # of the cache without a lock, and of the one with it
+                # for the cache without a lock, and for the one with it
                 listen ${ip}:8081;
                 listen ${ip}:8082;
                 location / { return 200 "a page\n"; }
@@ -49,7 +49,7 @@ spec:
               proxy_cache_path ${dir}/locked keys_zone=locked:1m;
               proxy_temp_path ${dir}/tmp;
               proxy_cache_valid 1m;
-              # a new one at each multiple of 5 s
+              # a new page every 5 s
               map $msec $edition {
                 ~^(?<tens>\d+)[0-4]\. "$tens 0";
                 ~^(?<tens>\d+)[5-9]\. "$tens 5";
@@ -77,7 +77,7 @@ spec:
       c1: {}
       c2: {}
   faults:
-    # To connect takes half a second, and the answer another half.
+    # Connecting takes half a second, and the response another half.
     - {name: far, at: 9s, for: 12s, from: origin, to: cache, delay: 500ms}
   observe:
     traffic: {bin: 50ms}

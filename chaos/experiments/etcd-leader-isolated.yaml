@@ -4,10 +4,10 @@ kind: Experiment
 metadata:
   name: etcd-leader-isolated
   description: >-
-    Three etcd servers; the leader's network is cut for 12 seconds. For up to a second two of them may
-    say that they lead, in different terms, and the old one cannot commit anything: no acknowledged
-    write is lost. When the network is back, the returning server's higher term deposes the
-    new leader and nobody leads for some seconds; --pre-vote prevents that.
+    Three etcd servers; the leader is isolated for 12 seconds. For up to a second, two of them may claim leadership
+    in different terms, but the old leader cannot commit, so no acknowledged write is lost. After the heal, the
+    returning server's higher term deposes the new leader, and there is no leader for some seconds; --pre-vote
+    prevents that.
 spec:
   duration: 40s
   lab:
@@ -20,7 +20,7 @@ spec:
             --listen-peer-urls http://${ip}:2380 --initial-advertise-peer-urls http://${ip}:2380
             --listen-client-urls http://${ip}:2379,http://127.0.0.1:2379 --advertise-client-urls http://${ip}:2379
             --initial-cluster n1=http://${n1.ip}:2380,n2=http://${n2.ip}:2380,n3=http://${n3.ip}:2380
-        # The fault is to hit the leader, so make n1 lead: ready when it does.
+        # The fault targets the leader, so n1 is made the leader before it counts as ready.
         ready:
           command: >-
             sh -c 'etcdctl --endpoints ${n1.ip}:2379,${n2.ip}:2379,${n3.ip}:2379 move-leader

@@ -4,10 +4,10 @@ kind: Experiment
 metadata:
   name: etcd-linearizable
   description: >-
-    Three etcd servers; the leader's network is cut for 12 seconds, while clients on both sides read and write
-    registers, change keys by transactions, count, and take a lock with a lease and a fencing token. There
-    is an order that explains every answer, nobody else gets the lock while it is held, and tokens only
-    grow: what it costs is that the minority is not served.
+    Three etcd servers; the leader is isolated for 12 seconds while clients on both sides read and write registers,
+    update keys in transactions, increment a counter, and acquire a lock with a lease and a fencing token. The
+    history is linearizable, the lock has one holder at a time, and tokens only increase. The price is that the
+    minority is unavailable.
 spec:
   duration: 40s
   lab:
@@ -20,7 +20,7 @@ spec:
             --listen-peer-urls http://${ip}:2380 --initial-advertise-peer-urls http://${ip}:2380
             --listen-client-urls http://${ip}:2379,http://127.0.0.1:2379 --advertise-client-urls http://${ip}:2379
             --initial-cluster n1=http://${n1.ip}:2380,n2=http://${n2.ip}:2380,n3=http://${n3.ip}:2380
-        # The fault is to hit the leader, so make n1 lead: ready when it does.
+        # The fault targets the leader, so n1 is made the leader before it counts as ready.
         ready:
           command: >-
             sh -c 'etcdctl --endpoints ${n1.ip}:2379,${n2.ip}:2379,${n3.ip}:2379 move-leader

@@ -4,10 +4,10 @@ kind: Experiment
 metadata:
   name: etcd-pre-vote
   description: >-
-    Three etcd servers with --pre-vote (default from 3.5 on); the leader's network is cut for 12
-    seconds. As without it, a new leader comes within two seconds and no acknowledged write is lost.
-    But while it was cut off the old leader did not raise its term, so when its network is back it
-    follows at once: no second election, nobody's writes stop. Compare etcd-leader-isolated.
+    Three etcd servers with --pre-vote (the default since 3.5); the leader is isolated for 12 seconds. As without
+    it, a new leader is elected within two seconds and no acknowledged write is lost. But the isolated leader does
+    not increase its term, so it follows immediately after the heal: there is no second election and no write stall.
+    Compare etcd-leader-isolated.
 spec:
   duration: 40s
   lab:
@@ -20,7 +20,7 @@ spec:
             --listen-peer-urls http://${ip}:2380 --initial-advertise-peer-urls http://${ip}:2380
             --listen-client-urls http://${ip}:2379,http://127.0.0.1:2379 --advertise-client-urls http://${ip}:2379
             --initial-cluster n1=http://${n1.ip}:2380,n2=http://${n2.ip}:2380,n3=http://${n3.ip}:2380
-        # The fault is to hit the leader, so make n1 lead: ready when it does.
+        # The fault targets the leader, so n1 is made the leader before it counts as ready.
         ready:
           command: >-
             sh -c 'etcdctl --endpoints ${n1.ip}:2379,${n2.ip}:2379,${n3.ip}:2379 move-leader

@@ -4,11 +4,10 @@ kind: Experiment
 metadata:
   name: galera-ignore-sb
   description: >-
-    Two MariaDB servers in a Galera cluster with pc.ignore_sb=true, as people set it to keep a
-    cluster of two alive; the network between them is cut for 15 seconds. Each declares itself the
-    Primary component and takes writes, and after the heal they stay two clusters of one: what one
-    was told the other never has. What prevents it: a third member (garbd), and not this option.
-    With three nodes it changes nothing: it is about a split into equal halves.
+    Two MariaDB servers in a Galera cluster with pc.ignore_sb=true, a setting used to keep a two-node cluster
+    available; they are partitioned for 15 seconds. Each declares itself the Primary component and accepts writes,
+    and after the heal they remain two diverged clusters of one. The fix is a third member (garbd) instead of this
+    option. With three nodes the option changes nothing, since it applies only to an even split.
 spec:
   duration: 35s
   lab:

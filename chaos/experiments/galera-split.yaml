@@ -4,10 +4,9 @@ kind: Experiment
 metadata:
   name: galera-split
   description: >-
-    Three MariaDB servers in a Galera cluster; one is cut off for 15 seconds. After
-    evs.suspect_timeout (5 s) the two others go on as the Primary component and the one refuses
-    everything until it is back; no acknowledged write is lost, and for those seconds nobody can
-    write. Compare galera-ignore-sb.
+    Three MariaDB servers in a Galera cluster; one is isolated for 15 seconds. After evs.suspect_timeout (5 s), the
+    other two continue as the Primary component, and the isolated one rejects all requests until it rejoins. No
+    acknowledged write is lost, but no node accepts writes during that timeout. Compare galera-ignore-sb.
 spec:
   duration: 35s
   lab:

@@ -4,18 +4,18 @@ kind: Experiment
 metadata:
   name: jwks-rotation
   description: >-
-    Two services check tokens with keys that an issuer publishes; every 5 seconds the issuer signs with a new key. For
-    12 seconds the issuer is slow, 1 second for an answer: each request with a token of the new key, which the service
-    does not know, asks the issuer once more until the first answer is there, and a rotation is a burst of dozens of
-    fetches where one would do. What fixes it: one fetch at a time (single flight), for which the others wait, as the
-    second service does it. Remembering for a while that a key is unknown does the same for tokens with made-up keys.
+    Two services verify tokens with keys that an issuer publishes; the issuer rotates its key every 5 seconds. For
+    12 seconds the issuer takes 1 second per response. Until the first response arrives, every request signed with
+    the new key triggers another fetch, so a rotation causes dozens of fetches where one would do. The fix, shown by
+    the second service: one fetch at a time (single flight), for which the other requests wait. Negative caching
+    does the same for tokens with made-up keys.
 spec:
   duration: 28s
   lab:
     nodes:
       issuer:
         files:
-          # The key's name is the start of the 5 seconds in which it signs.
+          # The key ID is the start of the 5 seconds in which the key is used for signing.
           issuer.py: |
             import asyncio, time
 
@@ -44,7 +44,7 @@ spec:
           service.py: |
             import asyncio
 
-            known = {}     # port -> names of keys
+            known = {}     # port -> key IDs
             fetching = {}  # port -> the fetch in flight
 
             async def fetch(port):
@@ -60,7 +60,7 @@ spec:
                 if port == 8081:
                     await fetch(port)
                 else:
-                    # single flight: who comes while a fetch is on its way waits for it
+                    # single flight: concurrent requests wait for the fetch in flight
                     if port not in fetching:
                         fetching[port] = asyncio.ensure_future(fetch(port))
                         fetching[port].add_done_callback(lambda done: fetching.pop(port))
@@ -92,7 +92,7 @@ spec:
         run: ["python3 ${dir}/service.py"]
         ready: {tcp: 8082, within: 30s}
         needs: {python3: python3}
-      # Signs in: who asks through it has a token of the newest key.
+      # The login proxy: it adds a token signed with the newest key to each request.
       gateway:
         files:
           nginx.conf: |
@@ -125,7 +125,7 @@ spec:
       c1: {}
       c2: {}
   faults:
-    # To connect takes half a second, and the answer another half.
+    # Connecting takes half a second, and the response another half.
     - {name: slow, at: 9s, for: 12s, from: issuer, to: service, delay: 500ms}
   observe:
     traffic: {bin: 50ms}

@@ -4,10 +4,10 @@ kind: Experiment
 metadata:
   name: keepalived-dual-vip
   description: >-
-    Two keepalived routers share one virtual address; for 8 seconds the VRRP advertisements between them are
-    dropped and nothing else. The backup hears no master and takes the address while the master keeps
-    it: two holders until the first advertisement after the heal, and no epoch says which of them is
-    right. What helps: a second path for the advertisements, or a quorum that grants the address.
+    Two keepalived routers share a virtual IP address; for 8 seconds, only the VRRP advertisements between them are
+    dropped. The backup takes over the address while the master keeps it. There are two holders until the first
+    advertisement after the heal, and no epoch to decide between them. What helps: a second path for the
+    advertisements, or a quorum that grants the address.
 spec:
   duration: 25s
   lab:

@@ -4,12 +4,11 @@ kind: Experiment
 metadata:
   name: patroni-primary-isolated
   description: >-
-    PostgreSQL with a standby on each of two other nodes, under Patroni, and an etcd; the primary's
-    network is cut for 20 seconds. Patroni on it cannot renew the leader lock and demotes PostgreSQL
-    before the lock (ttl 8 s) can run out, so there are never two primaries. But replication is
-    asynchronous: what the old primary acknowledged from the cut to its demotion is not on the new
-    one's timeline, and pg_rewind throws it away. What prevents the loss: synchronous_mode in
-    Patroni.
+    PostgreSQL with two standbys under Patroni, and one etcd; the primary is isolated for 20 seconds. Its Patroni
+    cannot renew the leader lock and demotes PostgreSQL before the lock (ttl 8 s) expires, so there are never two
+    primaries. But replication is asynchronous: writes that the old primary acknowledged between the partition and
+    its demotion are not on the new primary's timeline, and pg_rewind discards them. Patroni's synchronous_mode
+    prevents the loss.
 spec:
   duration: 45s
   lab:
@@ -47,13 +46,13 @@ spec:
       n2: &standby
         user: postgres
         files: *files
-        # n1 is to be the first primary.
+        # n1 must be the initial primary.
         run: "sh -c 'until curl -fso primary http://${n1.ip}:8008/primary; do sleep 0.2; done; exec patroni ${dir}/patroni.yml'"
         ready: {http: "http://${ip}:8008/replica", within: 60s}
         needs: *needs
       n3: *standby
-      # Not beside the primary, where it would be cut off with it and read all the same: chaos/docs/experiments.md says what happens then.
-      # Nothing here is about a crash, so nothing waits for the disk.
+      # On its own node: next to the primary it would be isolated too but still serve reads (see chaos/docs/experiments.md).
+      # This experiment involves no crash, so nothing needs to be synced to disk.
       dcs:
         run: >-
           etcd --name dcs --data-dir ${dir}/etcd --unsafe-no-fsync

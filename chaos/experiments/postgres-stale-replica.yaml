@@ -4,11 +4,10 @@ kind: Experiment
 metadata:
   name: postgres-stale-replica
   description: >-
-    A PostgreSQL primary and its streaming replica, to which everything is late by 0.6 seconds for 8
-    seconds. Clients that read from the replica miss what was acknowledged that long ago, and no
-    order of the operations explains their answers. What fixes it where it matters: reads at the
-    primary, synchronous_commit=remote_apply, or waiting for the replica to have replayed the
-    write's LSN.
+    A PostgreSQL primary and its streaming replica, whose inbound traffic is delayed by 0.6 seconds for 8 seconds.
+    Clients that read from the replica miss writes acknowledged within that time, so the history is not
+    linearizable. Where that matters, read from the primary, use synchronous_commit=remote_apply, or wait until the
+    replica has replayed the write's LSN.
 spec:
   duration: 30s
   lab:
@@ -58,7 +57,7 @@ spec:
     roles:
       - {resource: postgres, system: postgres, user: postgres, endpoints: [n1, n2], every: 100ms}
     workloads:
-      # Few writes: the age of what a read misses can be told up to the next one.
+      # Few writes, because staleness can be measured only up to the next write.
       - {name: set, system: postgres, user: postgres, check: set, endpoints: [n1, n2], clients: 2, rate: 100/s, reads: 0.97}
       - {name: register, system: postgres, user: postgres, check: register, endpoints: [n1, n2], clients: 2, rate: 40/s}
   expect:

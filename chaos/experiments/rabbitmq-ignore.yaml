@@ -4,11 +4,11 @@ kind: Experiment
 metadata:
   name: rabbitmq-ignore
   description: >-
-    Three RabbitMQ servers with a mirrored queue and cluster_partition_handling=ignore (the
-    default); one is cut off for 15 seconds. When they miss each other (net_ticktime, here 4 s; 60 s
-    by default) the queue has a leader on each side, both take and give out messages, so messages
-    come out twice, and the split stays after the heal until somebody restarts a side. What fixes
-    it: quorum queues (rabbitmq-quorum-queue); pause_minority limits it.
+    Three RabbitMQ servers with a mirrored queue and cluster_partition_handling=ignore (the default); one is
+    isolated for 15 seconds. Once they detect the partition (net_ticktime: here 4 s, by default 60 s), the queue has
+    a leader on each side. Both accept and deliver messages, so messages are delivered twice, and the split persists
+    after the heal until one side is restarted. Quorum queues fix it (rabbitmq-quorum-queue); pause_minority limits
+    it.
 spec:
   duration: 45s
   lab:

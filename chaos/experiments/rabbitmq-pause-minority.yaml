@@ -4,11 +4,11 @@ kind: Experiment
 metadata:
   name: rabbitmq-pause-minority
   description: >-
-    Three RabbitMQ servers with a mirrored queue and cluster_partition_handling=pause_minority; one
-    is cut off for 15 seconds. If it has the queue's leader it goes on giving out messages until it
-    notices (net_ticktime, here 4 s; 60 s by default) and may confirm a last one; then it pauses,
-    and joins again after the heal. What it gave out comes out again on the other side. No split
-    remains. What closes the window: a quorum queue (rabbitmq-quorum-queue).
+    Three RabbitMQ servers with a mirrored queue and cluster_partition_handling=pause_minority; one is isolated for
+    15 seconds. If it hosts the queue's leader, it keeps delivering messages until it detects the partition
+    (net_ticktime: here 4 s, by default 60 s), and may confirm a last one. It then pauses, and rejoins after the
+    heal. The messages it delivered are delivered again on the other side, but no split remains. A quorum queue
+    closes the window (rabbitmq-quorum-queue).
 spec:
   duration: 45s
   lab:

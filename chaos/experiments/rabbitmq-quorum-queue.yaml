@@ -4,11 +4,10 @@ kind: Experiment
 metadata:
   name: rabbitmq-quorum-queue
   description: >-
-    Three RabbitMQ servers with a quorum queue (Raft); one is cut off for 15 seconds. Only the
-    majority takes messages, with a leader that it elects if it has lost the old one: none that was
-    confirmed is lost. A message that was given out to a client whose acknowledgement did not reach
-    a majority comes out again, as from any queue that delivers at least once. What
-    cluster_partition_handling says does not matter to it.
+    Three RabbitMQ servers with a quorum queue (Raft); one is isolated for 15 seconds. Only the majority accepts
+    messages, after electing a new leader if necessary, and no confirmed message is lost. A message whose consumer
+    acknowledgement did not reach a majority is redelivered, as with any at-least-once queue.
+    cluster_partition_handling has no effect on it.
 spec:
   duration: 45s
   lab:

@@ -4,12 +4,12 @@ kind: Experiment
 metadata:
   name: reconnect-flood
   description: >-
-    600 clients ask a web server twice a second each, and wait 2 seconds before they try again. The server closes a
-    connection after ten requests, so that about 110 new ones a second are usual. A cut of 10 seconds makes all
-    clients fail within a moment of each other; from then on they wait the same time and come back together, every 3
-    seconds (1 until an attempt fails and 2 of waiting), and after the heal in one flood. With `retry: immediate`
-    it is larger still. What fixes it is a random wait: with `retry: {policy: full-jitter, base: 600ms, cap: 6500ms,
-    attempts: 1000}` the same clients come back evenly, at less than three times the usual rate.
+    600 clients each send two requests per second to a web server, and wait 2 seconds before a retry. The server
+    closes a connection after ten requests, so the baseline is about 110 new connections per second. A partition of
+    10 seconds makes all clients fail almost simultaneously. From then on they retry in step, every 3 seconds (1
+    until an attempt fails and 2 of backoff), and reconnect in one flood after the heal. With `retry: immediate` the
+    flood is larger still. The fix is jitter: with `retry: {policy: full-jitter, base: 600ms, cap: 6500ms, attempts:
+    1000}`, the same clients return evenly, at less than three times the baseline rate.
 spec:
   duration: 36s
   lab:

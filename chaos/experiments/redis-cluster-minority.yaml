@@ -4,12 +4,11 @@ kind: Experiment
 metadata:
   name: redis-cluster-minority
   description: >-
-    Redis Cluster, three masters with a replica each, cluster-node-timeout 4 s; one master is cut
-    off, with a client, for 2 and then for 12 seconds. From the short cut nothing is lost. In the
-    long one the master goes on acknowledging its client's writes until it has missed the majority
-    for the timeout, then says CLUSTERDOWN; its replica is promoted, and what was acknowledged until
-    then is thrown away. A smaller timeout makes the window smaller; WAIT after a write, or min-
-    replicas-to-write, makes the client see it.
+    Redis Cluster with three masters, one replica each, and cluster-node-timeout 4 s; one master is isolated
+    together with a client, first for 2 and then for 12 seconds. The short partition loses nothing. In the long one,
+    the master keeps acknowledging its client's writes until it has been without a majority for the timeout, and
+    then returns CLUSTERDOWN. Its replica is promoted, and those writes are discarded. A shorter timeout narrows the
+    window; WAIT after a write, or min-replicas-to-write, makes the failure visible to the client.
 spec:
   duration: 45s
   lab:
@@ -40,7 +39,7 @@ spec:
       n3: *node
       n4: *node
       n5: *node
-      # The last node makes the cluster: three masters, then n4 follows n1, n5 n2, n6 n3.
+      # The last node creates the cluster: three masters, then n4 follows n1, n5 n2, n6 n3.
       n6:
         files: *files
         run:

@@ -4,16 +4,15 @@ kind: Experiment
 metadata:
   name: redis-lock-unfenced
   description: >-
-    Two clients take turns with a lock in Redis (SET NX PX, lease 3 s) and write to a storage while
-    they hold it; for 12 seconds what the first one writes is under way for 4 seconds. The lock does
-    all that it promises, yet a write arrives after the lease has run out and the other client has
-    had its turn: two holders at work, the newer one's write is lost. What fixes it: the storage
-    refuses a fencing token that is lower than one it has seen, as it does for the second workload.
+    Two clients take turns holding a Redis lock (SET NX PX, lease 3 s), and write to a store while they hold it; for
+    12 seconds, the first client's writes are delayed by 4 seconds. The lock keeps its guarantees, yet a write
+    arrives after the lease has expired and the other client has had its turn, and overwrites the newer holder's
+    write. The fix, shown by the second workload: the store rejects a fencing token lower than one it has seen.
 spec:
   duration: 30s
   lab:
     nodes:
-      # The lock service, and two storages that those write to who hold a lock.
+      # The lock service, and two stores that lock holders write to.
       locks: &redis
         files:
           redis.conf: |
@@ -29,14 +28,14 @@ spec:
       c1: {}
       c2: {}
   faults:
-    # What c1 writes is under way for longer than its lease, 3 s: a full queue, a retransmission, a paused process.
+    # The writes of c1 are in flight for longer than its lease, 3 s: a full queue, a retransmission, a paused process.
     - {name: slow, at: 8s, for: 12s, from: c1, to: store, delay: 4s}
   observe:
     workloads:
-      # Two clients that want one lock; who has it writes its fencing token to the storage, and lets it go.
+      # Two clients compete for one lock. The holder writes its fencing token to the store and releases the lock.
       - {name: lock, system: redis, check: lock, target: locks, resource: store,
          endpoints: [c1, c2], clients: 2, rate: 20/s, timeout: 8s}
-      # The same, but the storage refuses a token that is lower than one it has seen.
+      # The same, but the store rejects a token that is lower than one it has seen.
       - {name: fenced, system: redis, check: lock, target: locks, resource: store, fenced: true,
          endpoints: [c1, c2], clients: 2, rate: 20/s, timeout: 8s}
   expect:

@@ -4,12 +4,11 @@ kind: Experiment
 metadata:
   name: redis-lost-update
   description: >-
-    Three Redis servers, each with a Sentinel; the master's network is cut for 15 seconds. Clients change
-    keys by compare-and-set, take a lock with a fencing token, and push to and pop from a queue, each at the
-    server of its own side. During the cut there are two masters: two compare-and-sets from one
-    value both succeed, two clients hold the lock at one time, a fencing token is given out twice,
-    and what was pushed is gone. A lock or a compare-and-set in Redis is no fence in a partition; use a
-    store that acknowledges only what a majority has.
+    Three Redis servers, each with a Sentinel; the master is isolated for 15 seconds. Clients use the server on
+    their own side for compare-and-set, a lock with a fencing token, and a queue. During the partition there are two
+    masters: two compare-and-sets from the same value both succeed, two clients hold the lock at once, a fencing
+    token is issued twice, and pushed values are lost. Locks and compare-and-set in Redis are not safe under
+    partitions; use a store that acknowledges a write only after a majority has it.
 spec:
   duration: 45s
   lab:

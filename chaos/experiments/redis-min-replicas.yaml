@@ -4,10 +4,10 @@ kind: Experiment
 metadata:
   name: redis-min-replicas
   description: >-
-    The same cluster and the same cut as redis-sentinel-split-brain, with the setting that Redis offers
-    against it: a master that has not heard of a replica for 10 seconds refuses writes. So it
-    stops about 11 seconds after the cut, and what it acknowledged until then is lost all the same. A shorter
-    min-replicas-max-lag makes the window smaller, and no setting closes it.
+    The same cluster and partition as redis-sentinel-split-brain, with the mitigation that Redis offers: a master
+    that has not heard from a replica for 10 seconds rejects writes. It therefore stops about 11 seconds into the
+    partition, but the writes it acknowledged until then are still lost. A shorter min-replicas-max-lag narrows the
+    window; no setting closes it.
 spec:
   duration: 50s
   lab:

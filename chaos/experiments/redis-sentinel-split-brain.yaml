@@ -4,11 +4,10 @@ kind: Experiment
 metadata:
   name: redis-sentinel-split-brain
   description: >-
-    Three Redis servers, each with a Sentinel; the master's network is cut for 15 seconds. The Sentinels
-    of the majority promote a new master while the old one goes on accepting writes from the clients
-    on its side; when it is demoted, some ten seconds after the network is back, it throws them away. What
-    limits the loss: min-replicas-to-write (see redis-min-replicas); what ends it: a store
-    that acknowledges a write only after a majority has it.
+    Three Redis servers, each with a Sentinel; the master is isolated for 15 seconds. The Sentinels of the majority
+    promote a new master while the old one keeps accepting writes from the clients on its side. When it is demoted,
+    about ten seconds after the heal, it discards them. min-replicas-to-write limits the loss (see
+    redis-min-replicas); only a store that acknowledges a write after a majority has it prevents the loss.
 spec:
   duration: 45s
   lab:

@@ -4,11 +4,10 @@ kind: Experiment
 metadata:
   name: redis-stale-register
   description: >-
-    A Redis master and its replica; the network between them is cut for 6 seconds. Clients beside each read
-    from their own server, as they would from a read replica. During the cut the replica goes on
-    answering with what it had: reads return values that were overwritten seconds before, and no order of the
-    operations explains them. Where that matters, read from the master, or from a store whose reads
-    are linearizable.
+    A Redis master and its replica are partitioned for 6 seconds. Clients next to each read from their local server,
+    as they would from a read replica. During the partition the replica keeps serving its old data: reads return
+    values that were overwritten seconds earlier, so the history is not linearizable. Where that matters, read from
+    the master, or use a store with linearizable reads.
 spec:
   duration: 20s
   lab:

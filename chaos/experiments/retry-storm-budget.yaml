@@ -4,9 +4,9 @@ kind: Experiment
 metadata:
   name: retry-storm-budget
   description: >-
-    retry-storm-haproxy with one change: clients may retry at most 10 % of their requests. The cut of 10 seconds is as
-    bad as there, but after it 33 requests a second come where 50 can be answered, so haproxy's queue gets shorter
-    and within seconds everybody is served again.
+    retry-storm-haproxy with one change: clients may retry at most 10 % of their requests. The partition of 10
+    seconds is just as bad, but afterwards 33 requests per second arrive at a capacity of 50, so haproxy's queue
+    drains and the service recovers within seconds.
 spec:
   duration: 36s
   lab:
@@ -14,7 +14,7 @@ spec:
       app:
         files:
           app.py: |
-            # Takes 160 ms for each answer, and no CPU.
+            # Takes 160 ms per response, and no CPU.
             import asyncio
 
             async def serve(reader, writer):
@@ -75,4 +75,4 @@ spec:
     - herd.kind != retry storm
     - herd.metastable == false
     - recovery.time <= 15s
-  allow: [requests.failed] # while the server is cut off, haproxy answers with 503
+  allow: [requests.failed] # while the server is isolated, haproxy responds with 503

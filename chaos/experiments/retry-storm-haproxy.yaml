@@ -4,11 +4,11 @@ kind: Experiment
 metadata:
   name: retry-storm-haproxy
   description: >-
-    30 requests a second, through haproxy, of a server that answers at most 50 a second; clients wait 1 second and then
-    ask once more. After a cut of 10 seconds haproxy's queue is longer than that wait: every answer is for somebody who
-    has left and asked again, twice the load keeps the queue full, and long after the cut is gone nobody is served.
-    What fixes it: a retry budget, as in retry-storm-budget, or haproxy's `option abortonclose`, which forgets requests
-    whose client has left.
+    Clients send 30 requests per second through haproxy to a server with a capacity of 50; they time out after 1
+    second and retry once. After a partition of 10 seconds, the wait in haproxy's queue exceeds that timeout: every
+    response is for a client that has already retried, the doubled load keeps the queue full, and no request
+    succeeds long after the heal. The fix is a retry budget, as in retry-storm-budget, or haproxy's `option
+    abortonclose`, which drops the requests of clients that have disconnected.
 spec:
   duration: 36s
   lab:
@@ -16,7 +16,7 @@ spec:
       app:
         files:
           app.py: |
-            # Takes 160 ms for each answer, and no CPU.
+            # Takes 160 ms per response, and no CPU.
             import asyncio
 
             async def serve(reader, writer):

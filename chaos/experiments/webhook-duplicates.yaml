@@ -4,10 +4,10 @@ kind: Experiment
 metadata:
   name: webhook-duplicates
   description: >-
-    curl delivers webhooks and, when no answer comes within a second, delivers them again, as every sender of webhooks
-    does. For 6 seconds the receiver's answers are lost on their way: each event has arrived and taken effect, yet comes
-    two or three times more, so the receiver counts far more events than there were. What fixes it: the sender gives
-    each event a key of its own, and the receiver lets a key take effect once, as it does for the second workload.
+    curl delivers webhooks and, like every webhook sender, retries them, here after a timeout of one second. For 6
+    seconds the receiver's responses are dropped: each event has taken effect, yet is delivered two or three more
+    times, so the receiver counts far too many events. The fix, shown by the second workload: the sender gives each
+    event an idempotency key, and the receiver applies each key once.
 spec:
   duration: 22s
   lab:
@@ -15,7 +15,7 @@ spec:
       receiver:
         files:
           receiver.py: |
-            # POST counts an event, GET tells the number.
+            # POST counts an event, GET returns the count.
             import asyncio
 
             events = 0   # at /naive
@@ -57,7 +57,7 @@ spec:
             ok: '^events'
           read: {http: 'http://${receiver.ip}:8080/${workload}', ok: '^events ([0-9]+)$'}
   faults:
-    # Answers are longer than 60 bytes; that a connection is there, and that a request has arrived, is said in less.
+    # Responses are longer than 60 bytes; handshakes and pure ACKs are not.
     - {name: lost-answers, at: 6s, for: 6s, from: receiver, to: sender, match: {proto: tcp, length: 61..}, loss: 100%}
   observe:
     traffic: {bin: 50ms}

@@ -4,11 +4,10 @@ kind: Experiment
 metadata:
   name: zookeeper-leader-isolated
   description: >-
-    Three ZooKeeper servers. First the leader's messages to one follower are late by 0.3 seconds:
-    what is read there is as old, for a follower answers from what it knows (a client that must not
-    see that calls sync first). Then the leader's network is cut for 12 seconds: the others elect a
-    new one when they have missed syncLimit ticks, the old one steps down about then, and as it can
-    commit nothing no write is accepted twice or lost.
+    Three ZooKeeper servers. First, the leader's messages to one follower are delayed by 0.3 seconds. Reads there
+    are stale by that much, because a follower serves its local state (a client that cannot accept that calls sync
+    first). Then the leader is isolated for 12 seconds. The others elect a new leader after syncLimit ticks, and the
+    old one steps down at about the same time. Since it cannot commit, no write is duplicated or lost.
 spec:
   duration: 40s
   lab:
@@ -43,7 +42,7 @@ spec:
         needs: *needs
       n3:
         files: {myid: "1", zoo.cfg: *cfg}
-        # n1 is to lead, and does if the first two to meet are n1 and n2: of those that know the same the highest id leads.
+        # n1 becomes the leader if n1 and n2 form the first quorum: with equal history, the highest id wins.
         run:
           - >-
             sh -c 'until printf srvr | nc -w 1 ${n1.ip} 2181 | grep -q leader; do sleep 0.2; done; exec
@@ -52,7 +51,7 @@ spec:
         ready: *ready
         needs: *needs
   faults:
-    # A follower that hears late, and after it the leader alone.
+    # First a lagging follower, then an isolated leader.
     - {name: late, at: 5s, for: 5s, from: n1, to: n3, delay: 300ms}
     - {name: cut, at: 15s, for: 12s, partition: {isolate: n1}}
   observe:
@@ -60,7 +59,7 @@ spec:
       - {resource: zookeeper, system: zookeeper, endpoints: [n1, n2, n3], every: 100ms}
     workloads:
       - {name: set, system: zookeeper, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 90/s, reads: 0.1}
-      # Few writes: the age of what a read misses can be told up to the next one.
+      # Few writes, because staleness can be measured only up to the next write.
       - {name: lag, system: zookeeper, check: set, endpoints: [n1, n3], clients: 6, rate: 60/s, reads: 0.93}
   expect:
     - writes.lost == 0

@@ -47,13 +47,13 @@ static void try_text(const char *s)
 	char *clean = malloc(size), small[24];
 
 	MUST(clean);
-	target_text__clean(s, false, clean, size);
+	printable__escape(s, false, clean, size);
 	for (const char *c = clean; *c; c++)
 		MUST((unsigned char)*c >= 0x20 && *c != 0x7f);
 	n = strlen(clean);
-	MUST(target_text__width(clean) <= 2 * n);
-	target_text__clean(s, true, clean, size);
-	target_text__clean(s, false, small, sizeof(small));
+	MUST(printable__width(clean) <= 2 * n);
+	printable__escape(s, true, clean, size);
+	printable__escape(s, false, small, sizeof(small));
 	cgroup__unescape(s, strlen(s), small, sizeof(small));
 	free(clean);
 }

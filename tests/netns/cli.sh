@@ -166,10 +166,10 @@ wait $inject
 
 usage_error "no address to listen at" '--listen: `foo`: expected ADDRESS:PORT' agent --node n --kubeconfig /dev/null --listen foo
 usage_error "no command" "Usage" 
-usage_error "unknown command" 'no command `rnu`; did you mean `run`' rnu
-usage_error "unknown option" 'no option `--jsn`' --jsn status
-usage_error "unknown fault" 'no fault `partion`; did you mean `partition`' inject partion --from netns:"$a"
-usage_error "nobody" "whose packets" inject partition
+usage_error "unknown command" 'unknown command `rnu`; did you mean `run`' rnu
+usage_error "unknown option" 'unknown option `--jsn`' --jsn status
+usage_error "unknown fault" 'unknown fault `partion`; did you mean `partition`' inject partion --from netns:"$a"
+usage_error "no target" "missing target" inject partition
 usage_error "unknown selector" 'netns' inject partition --from netnss:$a --to netns:"$b"
 usage_error "no such namespace" "no.*namespace" inject partition --from netns:nosuch$$ --to netns:"$b"
 usage_error "probability above 100 %" "chaos: loss: .101%. is out of range" inject loss 101% --from netns:"$a" --to netns:"$b"
@@ -177,7 +177,7 @@ usage_error "an error names its flag" "chaos: --jitter: .20. is not a valid dura
 usage_error "several errors" "chaos: --queue: .fast. is not a valid queue" inject delay 1 rate 1mbit --queue fast --from netns:"$a"
 usage_error "an error of the resolver names its flag" "chaos: --to: no network namespace" inject delay 1s --from netns:"$a" --to netns:nosuch$$
 usage_error "no such device" "chaos: --from: no interface .nosuch. in $a" inject mtu 1400 --from interface:"$a"/nosuch
-usage_error "a flag of another fault" "jitter goes with .*delay" inject loss 1% --jitter 5ms --from netns:"$a"
+usage_error "a flag of another fault" "jitter applies only to .*delay" inject loss 1% --jitter 5ms --from netns:"$a"
 usage_error "a reordering of nothing delayed" "overtake the delayed" inject reorder 25% --from netns:"$a"
 usage_error "jitter above its latency, in order" "cannot leave before it came" inject delay 1ms 2ms --order keep --from netns:"$a"
 usage_error "a delay beyond the horizon" "more than 1m" inject delay 1s 20s --from netns:"$a"
@@ -188,7 +188,7 @@ usage_error "a ramp of nothing" "chaos: --ramp: .*changes" inject loss 1% --ramp
 usage_error "time without a unit" "not a valid duration" inject delay 30 --from netns:"$a"
 usage_error "no time" "--for takes a time above 0" inject partition --isolate netns:"$a" --for 0
 usage_error "a name without its kind" "did you mean .netns:$a" inject partition --isolate "$a"
-usage_error "a target in the place of a fault" "write --from or --to before it" inject partition netns:"$a"
+usage_error "a target in the place of a fault" "put --from or --to before it" inject partition netns:"$a"
 usage_error "a cut of the caller" "allow-host" inject partition --isolate netns:$$ --for 1s
 usage_error "neither side is here" "here|on this machine" inject partition --from cidr:198.51.100.0/24 --to cidr:203.0.113.0/24 --for 1s
 usage_error "no such file" "nosuch.yaml" run "$tmp/nosuch.yaml"
@@ -357,7 +357,7 @@ EOF
 sed 's/faults\[cut\]/faults[cuts]/' "$file" >"$tmp/nosuch.yaml"
 sed 's/when: "[^"]*"/when: "writes.lost > 1000"/' "$tmp/nosuch.yaml" >"$tmp/late.yaml"
 echo '  observe: {workloads: [{name: set, system: redis, check: set, endpoints: [n1], clients: 1, rate: 1/s}]}' >>"$tmp/late.yaml"
-like "a guard on what only the final reads tell" ':16:19: warning: .* from the final reads: the guard never acts' \
+like "a guard on what only the final reads tell" ':16:19: warning: .* from the final reads: the guard never triggers' \
 	"$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
 usage_error "a guard on a fault that is not" ':16:26: no fault `cuts`; did you mean `cut`?' check "$tmp/nosuch.yaml"
 check "a run with a lab" eval '"$CHAOS" run -q "$file" --out "$tmp/together" >"$tmp/quiet" 2>&1'

@@ -163,7 +163,7 @@ killed()
 	wait_until 10 lines_are 1
 	lost "the other goes on" 0.3
 	out=$("$CHAOS" clear --crashed)
-	like "$how: clear --crashed takes the dead one" 'ended 0 runs; removed the rest of 1 crashed one' "$out"
+	like "$how: clear --crashed takes the dead one" 'ended 0 runs; cleaned up 1 crashed run' "$out"
 	lost "and leaves the other" 0.3
 	out=$("$CHAOS" status --json)
 	is "$how: one is left" 1 "$(jq '[.[] | select(.alive)] | length' <<<"$out")"

@@ -180,7 +180,7 @@ is "and is counted" true "$(json | jq '.skipped.malformed >= 1')"
 if setpriv --reuid=65534 --clear-groups test -x "$CHAOS"; then
 	setpriv --reuid=65534 --clear-groups "$CHAOS" targets >"$tmp/out" 2>&1
 	is "without root: what may be read" 0 $?
-	like "without root: what may not is said" "may not be read" "$(cat "$tmp/out")"
+	like "without root: what may not is said" "permission denied" "$(cat "$tmp/out")"
 else
 	skip "without root" "another user may not run $CHAOS"
 fi

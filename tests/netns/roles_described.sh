@@ -23,7 +23,7 @@ echo '</summary></pacemaker-result>'
 XML
 chmod +x "$tmp/crm_mon"
 # The example as it stands in the manual.
-example=$(sed -n '/^systems:$/,/^\.Ed$/p' "$tap_root/user/cli/chaos.1" | sed '/^\.Ed$/d; s/^/  /')
+example=$(sed -n '/^systems:$/,/^\.Ed$/p' "$tap_root/user/cli/chaos-experiment.5" | sed '/^\.Ed$/d; s/^/  /')
 like "the manual has the example" 'crm_mon -1' "$example"
 cat >"$tmp/x.yaml" <<YAML
 apiVersion: netchaos.dev/v1alpha1

@@ -196,7 +196,7 @@ old()
 	[ "$(now ".runs[] | select(.id == \"$run\") | .age_s > 5")" = true ]
 }
 check "a run that is stopped holds nobody up" wait_until 60 old
-like "and is said to be" "$run  does not answer" "$("$CHAOS" watch --once --every 300ms)"
+like "and is said to be" "$run  does not respond" "$("$CHAOS" watch --once --every 300ms)"
 kill -CONT "$inject"
 
 "$CHAOS" stop "$run" >/dev/null

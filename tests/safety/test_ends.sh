@@ -48,7 +48,7 @@ for mode in tcx clsact; do
 	check "$mode: a leased fault cuts" wait_until 10 silent a 192.0.2.2
 	kill -STOP "$pid"
 	check "$mode: stopped, its lease runs out" wait_until 7 answers a 192.0.2.2
-	like "$mode: status says that it does not answer" "does not answer" "$("$CHAOS" status)"
+	like "$mode: status says that it does not respond" "does not respond" "$("$CHAOS" status)"
 	check "$mode: clear ends it" "$CHAOS" clear
 	ends "$mode: the process is gone" 5
 	as_before "$mode: nothing is left of it" "$work/before" a b

@@ -14,15 +14,15 @@
 
 enum { SHOWN_MAX = 8 };
 
-/* ---- as JSON ---- */
+/* ---- members as JSON ---- */
 
-/* NULL for NULL: such members are left out. */
-static json_t *text_json(const char *s)
+/* Passes NULL through, so that json_pack() omits the key. */
+static json_t *string_json(const char *s)
 {
-	return s ? json__clean(s) : NULL;
+	return s ? printable__json(s) : NULL;
 }
 
-static bool has_text(const json_t *list, const char *text)
+static bool has_string(const json_t *list, const char *text)
 {
 	json_t *x;
 	size_t i;
@@ -33,7 +33,10 @@ static bool has_text(const json_t *list, const char *text)
 	return false;
 }
 
-/* Names of the devices that would get our programs. lo is one only with packets told by socket. */
+/*
+ * Add the devices that programs would be attached to. That includes lo only if packets are matched
+ * by socket.
+ */
 static void add_devices(const struct dp_member *m, const struct dp_instance *p,
 			const struct netns_scan *scan, json_t *to)
 {
@@ -42,13 +45,13 @@ static void add_devices(const struct dp_member *m, const struct dp_instance *p,
 
 		if (l->master || (l->loopback && !p->by_socket) ||
 		    (m->ifname && strcmp(m->ifname, l->name) != 0) ||
-		    delay_line__is_device(l->name) || has_text(to, l->name))
+		    delay_line__is_device(l->name) || has_string(to, l->name))
 			continue;
 		json_array_append_new(to, json_string(l->name));
 	}
 }
 
-/* The addresses of the namespace, if all of them belong to the member. */
+/* Add the addresses of the namespace, or of the selected device. */
 static void add_addresses(const struct dp_member *m, const struct netns_scan *scan, json_t *to)
 {
 	char buf[INET6_ADDRSTRLEN];
@@ -76,7 +79,7 @@ static void add_prefixes(const struct dp_member *m, json_t *to)
 	}
 }
 
-static const struct discover_netns *known(const struct selection *sel, int fd)
+static const struct discover_netns *find_netns(const struct selection *sel, int fd)
 {
 	struct netns_id id;
 
@@ -88,14 +91,14 @@ static const struct discover_netns *known(const struct selection *sel, int fd)
 	return NULL;
 }
 
-static json_t *place_json(const struct selection *sel, const struct dp_instance *p)
+static json_t *netns_json(const struct selection *sel, const struct dp_instance *p)
 {
-	const struct discover_netns *n = known(sel, p->netns_fd);
+	const struct discover_netns *n = find_netns(sel, p->netns_fd);
 	struct netns_id id = {0};
 
 	netns__id(p->netns_fd, &id);
 	return json_pack("{s:I,s:b,s:o*,s:o*}", "id", (json_int_t)id.ino, "whole", !p->by_socket,
-			 "name", n ? text_json(n->name) : NULL, "host",
+			 "name", n ? string_json(n->name) : NULL, "host",
 			 n ? json_boolean(n->host) : NULL);
 }
 
@@ -109,7 +112,7 @@ static json_t *processes_json(const struct selection *sel, const struct selectio
 
 		if (!p->kernel)
 			json_array_append_new(a, json_pack("{s:i,s:o}", "pid", (int)p->pid, "comm",
-							   text_json(p->comm)));
+							   string_json(p->comm)));
 	}
 	return a;
 }
@@ -133,40 +136,40 @@ static json_t *containers_json(const struct selection *sel, const struct selecti
 
 		if (has_container(sel, x, k))
 			json_array_append_new(
-				a, json_pack("{s:o,s:s,s:o*,s:o*}", "id", text_json(c->id),
+				a, json_pack("{s:o,s:s,s:o*,s:o*}", "id", string_json(c->id),
 					     "runtime", discover_runtime__name(c->runtime), "name",
-					     text_json(c->name), "pod", text_json(pod)));
+					     string_json(c->name), "pod", string_json(pod)));
 	}
 	return a;
 }
 
 /* Where packets are inspected, and how they are attributed to the member. */
-static struct way {
+static struct attribution {
 	const char *where, *mechanism;
-} way_of(const struct selector *s, const struct dp_member *m)
+} attribution_of(const struct selector *s, const struct dp_member *m)
 {
 	const bool whole = dp_member__netns(m) >= 0, sockets = m->n_processes > 0;
-	static const char node[] = "a node of the lab, made by the run";
+	static const char node[] = "a lab node, created by the run";
 
 	if (s->kind == SELECTOR_NODE)
-		return (struct way){node, "all packets of its network namespace"};
+		return (struct attribution){node, "all packets of its network namespace"};
 	if (s->kind == SELECTOR_INTERFACE)
-		return (struct way){whole ? "a network namespace here" : node,
-				    "packets that pass the device"};
+		return (struct attribution){whole ? "a local network namespace" : node,
+					    "packets that pass the device"};
 	if (whole && sockets)
-		return (struct way){
-			"network namespaces and sockets of processes here",
+		return (struct attribution){
+			"local network namespaces and process sockets",
 			"all packets of the namespaces that are selected as a whole; elsewhere, packets of the processes' sockets"};
 	if (whole)
-		return (struct way){m->n_instances > 1 ? "network namespaces here"
-						       : "a network namespace here",
-				    "all packets of the namespace"};
+		return (struct attribution){m->n_instances > 1 ? "local network namespaces"
+							       : "a local network namespace",
+					    "all packets of the namespace"};
 	if (!sockets)
-		return (struct way){
+		return (struct attribution){
 			"addresses",
-			"packets to and from these addresses that pass an endpoint on this machine"};
-	return (struct way){
-		"sockets of processes here",
+			"packets to and from these addresses that pass an endpoint on this host"};
+	return (struct attribution){
+		"local process sockets",
 		m->n_cgroups
 			? "packets of the processes' sockets; new processes in their cgroups are included at once"
 		: m->processes[0].inherit
@@ -179,7 +182,7 @@ static json_t *member_json(const struct plan *p, const struct selection_member *
 	const struct selector *s = x->selector;
 	const struct dp_member *m = &p->dp.members[x->member];
 	json_t *devices = json_array(), *addresses = json_array(), *namespaces = json_array();
-	const struct way way = way_of(s, m);
+	const struct attribution attribution = attribution_of(s, m);
 
 	add_prefixes(m, addresses);
 	if (s->kind == SELECTOR_NODE)
@@ -187,7 +190,7 @@ static json_t *member_json(const struct plan *p, const struct selection_member *
 	for (size_t i = 0; i < m->n_instances; i++) {
 		struct netns_scan scan = {0};
 
-		json_array_append_new(namespaces, place_json(p->selection, &m->instances[i]));
+		json_array_append_new(namespaces, netns_json(p->selection, &m->instances[i]));
 		if (netns__scan(m->instances[i].netns_fd, &scan) < 0)
 			continue;
 		add_devices(m, &m->instances[i], &scan, devices);
@@ -195,9 +198,9 @@ static json_t *member_json(const struct plan *p, const struct selection_member *
 			add_addresses(m, &scan, addresses);
 		netns_scan__reset(&scan);
 	}
-	return json_pack("{s:o,s:s,s:s,s:o,s:o,s:o,s:o,s:o,s:o*}", "match", text_json(s->value),
-			 "where", way.where, "mechanism", way.mechanism, "processes",
-			 processes_json(p->selection, x), "containers",
+	return json_pack("{s:o,s:s,s:s,s:o,s:o,s:o,s:o,s:o,s:o*}", "match", string_json(s->value),
+			 "where", attribution.where, "mechanism", attribution.mechanism,
+			 "processes", processes_json(p->selection, x), "containers",
 			 containers_json(p->selection, x), "namespaces", namespaces, "devices",
 			 devices, "addresses", addresses, "left_out_of_chaos_itself",
 			 x->match.n_self ? json_integer((json_int_t)x->match.n_self) : NULL);
@@ -213,13 +216,13 @@ json_t *check_members__json(const struct plan *p, size_t i)
 	return json_pack("{s:s,s:o}", "endpoint", p->e->endpoints[i].name, "members", members);
 }
 
-/* ---- as text ---- */
+/* ---- members as text ---- */
 
-static void print_text(const char *s)
+static void print_escaped(const char *s)
 {
 	char buf[512];
 
-	printf("%s", target_text__clean(s, false, buf, sizeof(buf)));
+	printf("%s", printable__escape(s, false, buf, sizeof(buf)));
 }
 
 static void print_item(const json_t *x)
@@ -228,21 +231,21 @@ static void print_item(const json_t *x)
 	const json_t *comm = json_object_get(x, "comm"), *pod = json_object_get(x, "pod");
 
 	if (json_is_string(x)) {
-		print_text(json_string_value(x));
+		print_escaped(json_string_value(x));
 	} else if (comm) {
 		printf("%lld ", (long long)json__integer(x, "pid", 0));
-		print_text(json_string_value(comm));
+		print_escaped(json_string_value(comm));
 	} else if (json_is_integer(id)) {
 		printf("%lld", (long long)json_integer_value(id));
 		if (name)
-			printf(" "), print_text(json_string_value(name));
-		printf("%s%s", json_is_true(json_object_get(x, "host")) ? " (the machine's)" : "",
+			printf(" "), print_escaped(json_string_value(name));
+		printf("%s%s", json_is_true(json_object_get(x, "host")) ? " (host)" : "",
 		       json_is_true(json_object_get(x, "whole")) ? "" : ", in part");
 	} else {
 		if (pod)
-			print_text(json_string_value(pod)), printf("/");
+			print_escaped(json_string_value(pod)), printf("/");
 		if (name)
-			print_text(json_string_value(name));
+			print_escaped(json_string_value(name));
 		else
 			printf("%.12s", json_string_value(id));
 		printf(" (%s)", json__text(x, "runtime", NULL));
@@ -272,13 +275,13 @@ static void print_member(const json_t *m)
 	json_int_t own = json__integer(m, "left_out_of_chaos_itself", 0);
 
 	printf("    ");
-	print_text(json__text(m, "match", NULL));
+	print_escaped(json__text(m, "match", NULL));
 	printf(": %s\n", json__text(m, "where", NULL));
 	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
 		print_list(lists[i], json_object_get(m, lists[i]));
 	if (own)
-		printf("      left out: %lld of chaos itself\n", (long long)own);
-	printf("      by: %s\n", json__text(m, "mechanism", NULL));
+		printf("      excluded: %lld of chaos's own processes\n", (long long)own);
+	printf("      matches: %s\n", json__text(m, "mechanism", NULL));
 }
 
 void check_members__print(const json_t *endpoints)

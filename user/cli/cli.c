@@ -18,11 +18,11 @@ bool cli_quiet;
 
 const char cli_exit_statuses[] =
 	"Exit status:\n"
-	"  0    all expectations hold\n"
-	"  1    an expectation failed or is unknown; `inject`: nothing was hit\n"
-	"  2    wrong usage or experiment file; nothing was touched\n"
-	"  3    the run failed; the network is as before\n"
-	"  130  interrupted; the network is as before\n";
+	"  0    all expectations passed\n"
+	"  1    an expectation failed or is unknown; `inject`: no packet was affected\n"
+	"  2    usage error or invalid experiment file; nothing was changed\n"
+	"  3    runtime error; the network has been restored\n"
+	"  130  interrupted; the network has been restored\n";
 
 static volatile int stop_signal;
 static int wake_fd = -1;
@@ -57,7 +57,7 @@ int cli__error(int status, const char *fmt, ...)
 	return cli__fail(status, &err);
 }
 
-static uint64_t read_seed(struct argp_state *state, const char *arg)
+static uint64_t parse_seed(struct argp_state *state, const char *arg)
 {
 	uint64_t seed;
 	char *end;
@@ -69,18 +69,18 @@ static uint64_t read_seed(struct argp_state *state, const char *arg)
 	return seed;
 }
 
-static unsigned int read_mode(struct argp_state *state, const char *option,
-			      const char *const words[3], const char *arg)
+static unsigned int parse_mode(struct argp_state *state, const char *option,
+			       const char *const names[3], const char *arg)
 {
 	for (unsigned int i = 0; i < 3; i++)
-		if (!strcmp(arg, words[i]))
+		if (!strcmp(arg, names[i]))
 			return i;
-	argp_error(state, "%s is %s, %s or %s, not `%s`", option, words[0], words[1], words[2],
+	argp_error(state, "%s is %s, %s or %s, not `%s`", option, names[0], names[1], names[2],
 		   arg);
 	return 0;
 }
 
-error_t cli__take(int key, char *arg, struct argp_state *state)
+error_t cli__parse_option(int key, char *arg, struct argp_state *state)
 {
 	static const char *const attach[] = {
 		[DP_ATTACH_AUTO] = "auto", [DP_ATTACH_TCX] = "tcx", [DP_ATTACH_CLSACT] = "clsact"};
@@ -94,46 +94,46 @@ error_t cli__take(int key, char *arg, struct argp_state *state)
 	case CLI_BOOL:
 		*(bool *)member = true;
 		return 0;
-	case CLI_TEXT:
+	case CLI_STRING:
 		*(const char **)member = arg;
 		return 0;
 	case CLI_SEED:
-		*(uint64_t *)member = read_seed(state, arg);
+		*(uint64_t *)member = parse_seed(state, arg);
 		return 0;
 	case CLI_ATTACH:
-		*(enum dp_attach_mode *)member = read_mode(state, "--attach", attach, arg);
+		*(enum dp_attach_mode *)member = parse_mode(state, "--attach", attach, arg);
 		return 0;
 	case CLI_RCU:
-		*(enum dp_rcu_mode *)member = read_mode(state, "--rcu-expedited", rcu, arg);
+		*(enum dp_rcu_mode *)member = parse_mode(state, "--rcu-expedited", rcu, arg);
 		return 0;
 	case CLI_HOLD:
-		*(enum dp_queue_mode *)member = read_mode(state, "--hold", hold, arg);
+		*(enum dp_queue_mode *)member = parse_mode(state, "--hold", hold, arg);
 		return 0;
 	default:
 		return ARGP_ERR_UNKNOWN;
 	}
 }
 
-error_t cli__take_one(int key, char *arg, struct argp_state *state)
+error_t cli__parse_operand(int key, char *arg, struct argp_state *state)
 {
 	const char **one = state->input;
 
 	if (key != ARGP_KEY_ARG)
-		return cli__take(key, arg, state);
+		return cli__parse_option(key, arg, state);
 	if (*one)
 		argp_error(state, "`%s` and `%s`; expected one of them", *one, arg);
 	*one = arg;
 	return 0;
 }
 
-error_t cli__take_files(int key, char *arg, struct argp_state *state)
+error_t cli__parse_files(int key, char *arg, struct argp_state *state)
 {
 	struct cli_files *files = state->input;
 
 	if (key == ARGP_KEY_NO_ARGS)
-		argp_error(state, "which experiment? Give a FILE");
+		argp_error(state, "missing experiment FILE");
 	if (key != ARGP_KEY_ARGS)
-		return cli__take(key, arg, state);
+		return cli__parse_option(key, arg, state);
 	files->v = (const char **)(state->argv + state->next);
 	files->n = (size_t)(state->argc - state->next);
 	state->next = state->argc;
@@ -153,17 +153,17 @@ int cli__list_runs(struct registry_entry **ret, size_t *ret_n)
 
 int cli__nothing_active(void)
 {
-	/* Root's directory is there only while root has runs. */
+	/* Root's state directory exists only while root has runs. */
 	if (geteuid() == 0 || access(REGISTRY_ROOT_PARENT "/" REGISTRY_NAME, F_OK) < 0) {
 		printf("nothing is active\n");
 		return 0;
 	}
 	return cli__error(
 		EXIT_USAGE,
-		"root has runs, which only root can see and end, as by `sudo chaos status`; this user has none");
+		"root has runs, which only root can see and stop (`sudo chaos status`); this user has none");
 }
 
-bool cli__is_screen(void)
+bool cli__is_terminal(void)
 {
 	const char *term = getenv("TERM");
 
@@ -172,27 +172,27 @@ bool cli__is_screen(void)
 
 bool cli__colour(void)
 {
-	return cli__is_screen() && !getenv("NO_COLOR");
+	return cli__is_terminal() && !getenv("NO_COLOR");
 }
 
-unsigned int cli__columns(unsigned int least, unsigned int otherwise)
+unsigned int cli__columns(unsigned int min, unsigned int fallback)
 {
 	struct winsize ws;
 
 	if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &ws) < 0)
-		return otherwise;
-	return ws.ws_col < least ? least : ws.ws_col;
+		return fallback;
+	return ws.ws_col < min ? min : ws.ws_col;
 }
 
 void cli__print_json(const json_t *j)
 {
-	/* 0.2, not 0.20000000000000001 */
+	/* Limit the precision to print 0.2 rather than 0.20000000000000001. */
 	json_dumpf(j, stdout, JSON_INDENT(2) | JSON_REAL_PRECISION(15));
 	putchar('\n');
-	fflush(stdout); /* before messages on stderr */
+	fflush(stdout); /* keeps the order with messages on stderr */
 }
 
-int64_t cli__count(struct argp_state *state, const char *option, const char *arg, int64_t max)
+int64_t cli__parse_count(struct argp_state *state, const char *option, const char *arg, int64_t max)
 {
 	long long n;
 	char *end;
@@ -205,7 +205,7 @@ int64_t cli__count(struct argp_state *state, const char *option, const char *arg
 	return n;
 }
 
-uint64_t cli__draw_seed(void)
+uint64_t cli__random_seed(void)
 {
 	uint32_t seed = 0;
 
@@ -222,7 +222,7 @@ static void on_signal(int sig)
 
 	stop_signal = sig;
 	if (write(wake_fd, &one, sizeof(one)) < 0) {
-		/* ignore it: the run also wakes up by its timeout */
+		/* Harmless: the run also wakes up on its poll timeout. */
 	}
 	errno = saved;
 }
@@ -242,20 +242,20 @@ const volatile int *cli__catch_signals(int *ret_fd)
 	return &stop_signal;
 }
 
-/* Guards are checked during the run, but some numbers are only known from the final reads. */
-static void warn_of_useless_guards(const struct experiment *e)
+/* Guards are evaluated during the run, but some metrics are known only from the final reads. */
+static void warn_ineffective_guards(const struct experiment *e)
 {
 	for (size_t i = 0; i < e->n_guards; i++) {
 		const struct expectation *g = &e->guards[i];
 
 		if (expect__needs_final_reads(g->text))
 			fprintf(stderr,
-				"chaos: %s:%d:%d: warning: this number is only known after the run, from the final reads: the guard never acts\n",
+				"chaos: %s:%d:%d: warning: this metric is only known after the run, from the final reads: the guard never triggers\n",
 				e->file, g->pos.line, g->pos.col + g->quoted);
 	}
 }
 
-/* Read the secrets in files and the environment. The agent reads those of a cluster. */
+/* Read secrets from files and the environment. Kubernetes Secrets are read by the agent. */
 static int read_secrets(const struct experiment *e, struct error *err)
 {
 	const char *ref;
@@ -268,13 +268,12 @@ static int read_secrets(const struct experiment *e, struct error *err)
 }
 
 /*
- * Before a run, chaos looks for reasons why a fault may meet no packet. With more namespaces than
- * this, that takes longer than all other checks. Then chaos looks only after the run, if a fault
- * has met no packet.
+ * Above this many network namespaces, diagnosing idle faults takes longer than all other checks
+ * together. It is then done only after the run, and only if a fault matched no packet.
  */
-#define IDLE_PLACES_MAX 32
+#define IDLE_NETNS_MAX 32
 
-static size_t count_places(const struct dp_plan *dp)
+static size_t count_netns(const struct dp_plan *dp)
 {
 	size_t n = 0;
 
@@ -290,7 +289,7 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 
 	if (expressions__check(e, false, err) < 0)
 		return EXIT_USAGE;
-	warn_of_useless_guards(e);
+	warn_ineffective_guards(e);
 	if (read_secrets(e, err))
 		return EXIT_USAGE;
 	if (e->has_lab && lab__check(e, err) < 0)
@@ -301,7 +300,7 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 					   e->workloads[i].pos.line, e->workloads[i].pos.col,
 					   e->workloads[i].name),
 			       EXIT_USAGE;
-	/* The run of an agent does this itself, at once. */
+	/* A run started by the agent builds its plan immediately anyway. */
 	if (members)
 		return 0;
 	if (plan__build(e, NULL, NULL, &plan, err) < 0)
@@ -309,8 +308,8 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 	/* Without a lab, the run itself checks this before it changes anything. */
 	if (e->has_lab && dataplane__check(&plan->dp, err) < 0)
 		return err__prefix(err, "%s", e->file), EXIT_USAGE;
-	/* Not for a lab, whose servers have not started yet. */
-	if (ret_idle && !e->has_lab && count_places(&plan->dp) <= IDLE_PLACES_MAX)
+	/* A lab cannot be diagnosed, because its servers have not started yet. */
+	if (ret_idle && !e->has_lab && count_netns(&plan->dp) <= IDLE_NETNS_MAX)
 		*ret_idle = cli__idle(plan, false);
 	return 0;
 }

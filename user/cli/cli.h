@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* cli.h: the commands. Only this directory prints; the others return messages. */
+/*
+ * cli.h: the command table, and helpers that commands share. Only this module prints; the others
+ * return error messages.
+ */
 #ifndef CHAOS_CLI_H
 #define CHAOS_CLI_H
 
@@ -12,13 +15,15 @@
 #include <argp.h>
 
 /*
- * A command. Its file cmd_NAME.c defines it as cmd_NAME, and COMMANDS lists it. `chaos --help` and
- * the completion read the table that main.c makes of COMMANDS. chaos.1 describes the command.
+ * A command. cmd_NAME.c defines it as cmd_NAME, and COMMANDS lists it. `chaos --help`, the shell
+ * completion and chaos(1) are all generated from these definitions.
  */
 struct command {
 	const char *name;
-	const char *args; /* for people: "FILE...", "[RUN]" */
-	const char *what; /* in one line */
+	const char *args;	 /* synopsis for `chaos --help`: "FILE...", "[RUN]" */
+	const char *summary;	 /* one line for `chaos --help` */
+	const struct argp *argp; /* options and description */
+	const struct argp *(*build_argp)(void); /* instead of @argp, if that is built at run time */
 	/* Returns an exit status as in run/run.h. argv[0] is "chaos NAME". */
 	int (*run)(int argc, char **argv);
 };
@@ -43,23 +48,29 @@ struct command {
 #define DECLARE_COMMAND(name) extern const struct command cmd_##name;
 COMMANDS(DECLARE_COMMAND)
 
-/* Parse with argp; usage errors exit with EXIT_USAGE. */
+/* For an array of all commands: {COMMANDS(COMMAND_ADDRESS)}. */
+#define COMMAND_ADDRESS(name) &cmd_##name,
+
+/* Parse the command line with argp. A usage error exits with EXIT_USAGE. */
 void cli__parse(const struct argp *argp, int argc, char **argv, void *input);
 
 /*
- * output.c: from now on, everything that is printed to stdout and stderr passes through
- * lib/escape.h, because it may contain names and error texts from outside.
+ * Filter all further output on stdout and stderr through lib/escape.h, because it may contain
+ * untrusted names and error messages.
  */
 void cli__filter_output(void);
-/* Write to the terminal without that filter: names must have passed target_text__clean(). */
+/* Write to the terminal, bypassing that filter. Names must have passed printable__escape(). */
 int cli__print_frame(const char *text, size_t n);
 
-/* Print "chaos: " and every line of @err to stderr; returns @status. */
+/* Print every line of @err to stderr with the prefix "chaos: ". Returns @status. */
 int cli__fail(int status, const struct error *err);
-/* The same with the message @fmt. */
+/* Like cli__fail(), with a format string. */
 int cli__error(int status, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
-/* 0 if the process has the capabilities @needed; else prints the missing ones: EXIT_USAGE. */
+/*
+ * Returns 0 if the process has the capabilities @needed; otherwise prints the missing ones and
+ * returns EXIT_USAGE.
+ */
 int cli__need_privileges(uint64_t needed);
 
 /* The kinds of selectors, for help texts. */
@@ -71,40 +82,39 @@ int cli__need_privileges(uint64_t needed);
 	"Ports and a protocol may follow, as in netns:db#6379/tcp. Write ## for a # in a name.\n" \
 	"`chaos targets` lists what can be selected."
 
-/* To enter all namespaces, and to find all BPF programs and the processes that hold them. */
+/*
+ * `chaos clear` enters all namespaces, and finds all BPF programs and the processes that own them.
+ */
 #define CAPS_CLEAR (CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_SYS_ADMIN) | CAP_BIT(CAP_SYS_PTRACE))
 
-/* privileges.c, for the doctor: the capabilities, and what is impossible without each. */
 void cli__print_privileges(void);
 json_t *cli__privileges_json(void);
 
-/*
- * All runs, as registry__list(); prints an error and returns EXIT_RUNTIME if they cannot be listed.
- */
+/* List all runs. On failure, prints an error and returns EXIT_RUNTIME. */
 struct registry_entry;
 int cli__list_runs(struct registry_entry **ret, size_t *ret_n);
 
 /* Print that no run is active, or that this user may not see root's. Returns the exit status. */
 int cli__nothing_active(void);
 
-/* Is stdout a terminal on which lines can be drawn again? */
-bool cli__is_screen(void);
-/* The same, and $NO_COLOR is not set. */
+/* True if stdout is a terminal that supports cursor movement. */
+bool cli__is_terminal(void);
+/* True if stdout is such a terminal and $NO_COLOR is not set. */
 bool cli__colour(void);
-/* The width of the terminal, at least @least; @otherwise if stdout is not a terminal. */
-unsigned int cli__columns(unsigned int least, unsigned int otherwise);
+/* The width of the terminal, at least @min; @fallback if stdout is not a terminal. */
+unsigned int cli__columns(unsigned int min, unsigned int fallback);
 
 void cli__print_json(const json_t *j);
 
 /*
- * The key of an option that only sets @member of the command's arguments (struct @type), by its
- * type. A uint64_t is a seed. cli__take() handles these keys, alone or as the default case of a
- * command's parser.
+ * The argp key of an option that only stores its argument in @member of the command's argument
+ * struct @type. The member's type selects the parser; a uint64_t is a seed. cli__parse_option()
+ * handles these keys, either as a command's whole parser or as its default case.
  */
 #define CLI_INTO(type, member) \
 	(_Generic(((type *)0)->member,         \
 		 bool: CLI_BOOL,               \
-		 const char *: CLI_TEXT,       \
+		 const char *: CLI_STRING,       \
 		 uint64_t: CLI_SEED,           \
 		 enum dp_attach_mode: CLI_ATTACH, \
 		 enum dp_rcu_mode: CLI_RCU,    \
@@ -112,71 +122,84 @@ void cli__print_json(const json_t *j);
 	 (int)offsetof(type, member))
 enum {
 	CLI_BOOL = 0x10000,
-	CLI_TEXT = 0x20000,
+	CLI_STRING = 0x20000,
 	CLI_SEED = 0x30000,
 	CLI_ATTACH = 0x40000,
 	CLI_HOLD = 0x50000,
 	CLI_RCU = 0x60000,
 };
-error_t cli__take(int key, char *arg, struct argp_state *state);
-/* The same for a command that takes one argument at most: a const char *, the first member. */
-error_t cli__take_one(int key, char *arg, struct argp_state *state);
-/* The same for a command that takes experiments, FILE...: the first member. */
+error_t cli__parse_option(int key, char *arg, struct argp_state *state);
+/* For a command with at most one operand, which is stored in the first member, a const char *. */
+error_t cli__parse_operand(int key, char *arg, struct argp_state *state);
+/*
+ * For a command whose operands are experiment files. The first member must be a struct cli_files.
+ */
 struct cli_files {
 	const char **v;
 	size_t n;
 };
-error_t cli__take_files(int key, char *arg, struct argp_state *state);
+error_t cli__parse_files(int key, char *arg, struct argp_state *state);
 
-/* The argument of @option, a whole number from 1 to @max. */
-int64_t cli__count(struct argp_state *state, const char *option, const char *arg, int64_t max);
+/* Parse the argument of @option as an integer from 1 to @max. */
+int64_t cli__parse_count(struct argp_state *state, const char *option, const char *arg,
+			 int64_t max);
 
-/* members.c: see experiment_members_fn. */
+/* Resolve the current members of a selector; see experiment_members_fn. */
 int cli__members(const struct selector_query *t, json_t **ret, struct error *err);
 
-uint64_t cli__draw_seed(void);
+uint64_t cli__random_seed(void);
 
-/* SIGINT, SIGTERM and SIGHUP set the result, which is 0 before, and make @ret_fd readable. */
+/* Catch SIGINT, SIGTERM and SIGHUP. A signal sets the returned flag and makes @ret_fd readable. */
 const volatile int *cli__catch_signals(int *ret_fd);
 
-/* Print the summary of a run: verdict, findings, expectations, and where the report is. */
+/* Print the summary of a run: verdict, findings, expectations, and the path of the report. */
 void cli__print_summary(const json_t *summary, const char *dir);
-/* With --quiet: only what does not hold, to stderr; nothing if the verdict is `pass`. */
+/* For --quiet: print the reasons for the verdict to stderr, unless it is `pass`. */
 void cli__print_failed(const json_t *summary);
 
 /*
- * Check all that is possible without a change of the system. @members: as run_options.members.
- * @ret_idle: as cli__idle(); NULL: not wanted. 0, or EXIT_USAGE with @err.
+ * Validate as much as is possible without changing the system. @members is run_options.members.
+ * @ret_idle, if not NULL, receives the result of cli__idle(). Returns 0, or EXIT_USAGE with @err.
  */
 int cli__precheck(const struct experiment *e, const char *members, json_t **ret_idle,
 		  struct error *err);
 
 /*
- * idle.c: why faults of @p meet no packet: {fault: reason}, with reasons from scope_fault__idle().
- * Faults without a known reason are left out. @over: the faults have been on.
+ * Diagnose why faults of @p are idle, that is, match no packet. Returns {fault: reason} with the
+ * reasons of scope_fault__idle(), omitting faults without a known reason. @over is true after the
+ * faults have run.
  */
 struct plan;
 json_t *cli__idle(const struct plan *p, bool over);
-/* The text of the reason, with what to choose instead. NULL: no reason is known. */
-const char *cli__idle_why(const json_t *idle, const char *fault);
-/* Has @fault (an element of run_result.faults) hit no packet and no process? */
+/* The reason as a message, with advice on what to select instead; NULL if none is known. */
+const char *cli__idle_reason(const json_t *idle, const char *fault);
+/* True if @fault, an element of run_result.faults, affected no packet and no process. */
 bool cli__hit_nothing(const json_t *fault);
 
-/* For run_options.ended: finds the reasons after a run, while the process has its privileges. */
-struct idle_question {
+/*
+ * The callback for run_options.ended. It diagnoses idle faults after the run, while the process
+ * still has its privileges.
+ */
+struct idle_diagnosis {
 	const struct experiment *e;
-	json_t *reasons; /* as cli__idle(), owned by the caller; NULL: none are known */
+	json_t *reasons; /* result of cli__idle(), owned by the caller; may be NULL */
 };
-void cli__ask_idle(void *arg, const json_t *faults);
+void cli__diagnose_idle(void *arg, const json_t *faults);
 
-/* Print "chaos: @what: REASON". @early, @late: cli__idle() before and after the run, or NULL. */
-void cli__say_idle(const char *what, const json_t *early, const json_t *late, const char *fault);
+/*
+ * Print "chaos: @what: REASON". @early and @late are the results of cli__idle() before and after
+ * the run; either may be NULL.
+ */
+void cli__report_idle(const char *what, const json_t *early, const json_t *late, const char *fault);
 
-/* progress.c: live display on a terminal, lines elsewhere. @quiet: nothing at all. */
+/*
+ * The progress display: redrawn in place on a terminal, plain lines elsewhere, and nothing if
+ * @quiet.
+ */
 struct progress;
 struct progress *progress__new(bool quiet);
 void progress__attach(struct progress *p, struct run_ui *ui);
-void progress__free(struct progress *p); /* leaves the terminal clean */
+void progress__free(struct progress *p); /* also erases the display */
 
 extern bool cli_quiet;
 extern const char cli_exit_statuses[];

@@ -11,7 +11,7 @@
 #include <string.h>
 
 enum {
-	KEY_LEAD = 0x1000, /* options without a letter */
+	KEY_LEAD = 0x1000, /* options without a short form */
 	KEY_LISTEN,
 	KEY_ARCHIVE,
 	KEY_KEEP_RUNS,
@@ -33,29 +33,29 @@ static const struct argp_option options[] = {
 	{"dir", CLI_INTO(struct agent_args, opts.dir), "DIR", 0,
 	 "directory for the runs of this node (default: /var/lib/chaos)"},
 	{"pins", CLI_INTO(struct agent_args, opts.pins), "DIR", 0,
-	 "directory on a bpffs: faults stay on while the agent is replaced"},
+	 "pin BPF objects in this bpffs directory, so that faults stay active while the agent is replaced"},
 	{"rcu-expedited", CLI_INTO(struct agent_args, rcu), "MODE", 0,
 	 "expedite RCU grace periods host-wide while attaching to many devices: auto (default, off here), on or off. Off costs about 30 ms per device; on interrupts all CPUs"},
 	{"lead", KEY_LEAD, "TIME", 0,
-	 "time between the decision to start a run and its start (default: 2s)"},
+	 "lead time between scheduling a run and its start (default: 2s)"},
 	{"listen", KEY_LISTEN, "ADDR:PORT", 0,
-	 "serve metrics and health by HTTP here, or `none` (default: :9797)"},
+	 "address of the HTTP metrics and health endpoints, or `none` (default: :9797)"},
 	{"namespace", CLI_INTO(struct agent_args, opts.ns), "NS", 0,
-	 "only objects and pods of this namespace"},
+	 "handle only objects and pods in this namespace"},
 	{"no-chaosmesh", CLI_INTO(struct agent_args, opts.no_chaosmesh), NULL, 0,
-	 "ignore the objects of Chaos Mesh"},
+	 "ignore Chaos Mesh objects; use this where Chaos Mesh itself is installed"},
 	{"kubeconfig", CLI_INTO(struct agent_args, kubeconfig), "FILE", 0,
-	 "how to reach the cluster from outside"},
+	 "kubeconfig for running outside the cluster"},
 	{"context", CLI_INTO(struct agent_args, context), "NAME", 0,
-	 "context of the kubeconfig (default: the current one)"},
+	 "kubeconfig context (default: the current context)"},
 	{"archive", KEY_ARCHIVE, "DIR", 0,
-	 "inject nothing: keep the reports of all runs here, and serve a page that lists them"},
+	 "instead of injecting faults, archive the reports of all runs in DIR and serve an index page"},
 	{"keep-runs", KEY_KEEP_RUNS, "N", 0,
-	 "with --archive: reports that are kept (default: 1000)"},
-	{"keep-age", KEY_KEEP_AGE, "TIME", 0, "with --archive: how long, such as 2160h"},
-	{"keep-size", KEY_KEEP_SIZE, "SIZE", 0, "with --archive: all of them, such as 4GiB"},
+	 "with --archive: maximum number of reports (default: 1000)"},
+	{"keep-age", KEY_KEEP_AGE, "TIME", 0, "with --archive: maximum age, such as 2160h"},
+	{"keep-size", KEY_KEEP_SIZE, "SIZE", 0, "with --archive: maximum total size, such as 4GiB"},
 	{"bucket", CLI_INTO(struct agent_args, keep.bucket), "URL", 0,
-	 "with --archive: copy each report to this bucket of S3, too (default: $CHAOS_BUCKET)"},
+	 "with --archive: also upload each report to this S3 bucket, such as https://s3.eu-central-1.amazonaws.com/BUCKET/PREFIX (default: $CHAOS_BUCKET)"},
 	{0},
 };
 
@@ -85,7 +85,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 		a->archive = true;
 		return 0;
 	case KEY_KEEP_RUNS:
-		a->keep.runs = (size_t)cli__count(state, "--keep-runs", arg, INT64_MAX);
+		a->keep.runs = (size_t)cli__parse_count(state, "--keep-runs", arg, INT64_MAX);
 		return 0;
 	case KEY_KEEP_AGE:
 		if (units__duration(arg, &a->keep.age_ns) < 0)
@@ -99,7 +99,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 		argp_error(state, "`%s`: the agent takes options only", arg);
 		return 0;
 	default:
-		return cli__take(key, arg, state);
+		return cli__parse_option(key, arg, state);
 	}
 }
 
@@ -115,13 +115,16 @@ static int find_cluster(struct agent_args *a, struct error *err)
 	return r;
 }
 
+static const struct argp argp = {
+	options,
+	parse,
+	"",
+	"Runs the Kubernetes node agent, which watches Experiments and Chaos Mesh objects and injects their faults on this node."
+	"\v`kubectl apply -k chaos/k8s` deploys it on all nodes. See the guides kubernetes.md and agent.md.",
+};
+
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, parse, "",
-		"Runs on each node of a Kubernetes cluster. It watches Experiments, and NetworkChaos, Schedule and Workflow of Chaos Mesh, and injects their faults on this node."
-		"\v`kubectl apply -k chaos/k8s` starts it on all nodes. "
-		"`man chaos`, KUBERNETES, explains it."};
 	struct agent_args a = {
 		.opts = {.dir = "/var/lib/chaos", .listen = ":9797", .lead_ns = 2 * NS_PER_S},
 		.keep = {.runs = 1000}};
@@ -157,5 +160,10 @@ static int command(int argc, char **argv)
 	return r < 0 ? cli__fail(EXIT_RUNTIME, &err) : 0;
 }
 
-const struct command cmd_agent = {"agent", "", "run faults on this node of a Kubernetes cluster",
-				  command};
+const struct command cmd_agent = {
+	.name = "agent",
+	.args = "",
+	.summary = "run the Kubernetes node agent",
+	.argp = &argp,
+	.run = command,
+};

@@ -16,11 +16,11 @@ static const struct argp_option options[] = {
 	{"allow-host", CLI_INTO(struct check_args, allow_host), NULL, 0,
 	 "allow faults in the network namespace of chaos itself"},
 	{"kubeconfig", CLI_INTO(struct check_args, in.kubeconfig), "FILE", 0,
-	 "look at the pods of the cluster of this kubeconfig", 1},
+	 "resolve the selectors in the cluster of this kubeconfig", 1},
 	{"context", CLI_INTO(struct check_args, in.context), "NAME", 0,
-	 "context of the kubeconfig (default: the current one)", 1},
+	 "kubeconfig context (default: the current context)", 1},
 	{"namespace", CLI_INTO(struct check_args, in.ns), "NAME", 0,
-	 "namespace of the object, if the file has none", 1},
+	 "Kubernetes namespace, if the file has none", 1},
 	{0},
 };
 
@@ -28,7 +28,7 @@ static json_t *fault_json(const struct plan *p, size_t i, const json_t *idle)
 {
 	const struct fault *f = &p->e->faults[i];
 	json_t *windows = json_array();
-	char words[512], event[128];
+	char description[512], event[128];
 
 	for (size_t j = 0; j < p->windows[i].n; j++)
 		json_array_append_new(windows,
@@ -36,12 +36,12 @@ static json_t *fault_json(const struct plan *p, size_t i, const json_t *idle)
 						(double)p->windows[i].v[j].end_ns / 1e9));
 	return json_pack("{s:s,s:s*,s:o,s:s,s:o,s:o,s:s*}", "fault", f->name, "after",
 			 fault__event(f, event, sizeof(event)), "parts", fault__types_json(f),
-			 "what", fault__describe(f, words, sizeof(words)), "windows_s", windows,
-			 "edges", plan__edges(p, i), "may_hit_nothing",
-			 cli__idle_why(idle, f->name));
+			 "what", fault__describe(f, description, sizeof(description)), "windows_s",
+			 windows, "edges", plan__edges(p, i), "may_hit_nothing",
+			 cli__idle_reason(idle, f->name));
 }
 
-/* @idle: the faults that would meet no packet, with the reason. */
+/* @idle is the result of cli__idle(). */
 static json_t *describe(const struct experiment *e, const struct plan *p, const json_t *idle)
 {
 	json_t *endpoints = json_array(), *faults = json_array(), *exempt = json_array();
@@ -58,15 +58,18 @@ static json_t *describe(const struct experiment *e, const struct plan *p, const 
 			 faults, "exempt", exempt);
 }
 
-/* Is element @i one of the first @most? At the next one, print how many are left out. */
-static bool is_shown(const json_t *list, size_t i, size_t most)
+/*
+ * True if element @i is among the first @max. At the first one that is not, prints how many are
+ * omitted.
+ */
+static bool is_shown(const json_t *list, size_t i, size_t max)
 {
-	if (i == most)
+	if (i == max)
 		printf(" and %zu more", json_array_size(list) - i);
-	return i < most;
+	return i < max;
 }
 
-/* In seconds, without an exponent, even for the longest run of 30 days. */
+/* Print in seconds, with enough digits that even a run of 30 days needs no exponent. */
 static void print_window(const json_t *w, bool until_stopped)
 {
 	if (until_stopped)
@@ -89,7 +92,7 @@ static void print_faults(const json_t *list, bool until_stopped)
 		       json__text(f, "what", NULL));
 		x = json_object_get(f, "after");
 		if (x)
-			printf(" after %s; if that came at once,", json_string_value(x));
+			printf(" after %s; if that happened immediately,", json_string_value(x));
 		json_array_foreach(windows, j, x)
 			if (is_shown(windows, j, 8))
 				print_window(x, until_stopped);
@@ -136,7 +139,7 @@ static int check_file(const char *path, const struct check_args *a, json_t *out)
 	struct error err = {0};
 	json_t *d;
 
-	if (experiment__load(path, cli__draw_seed(), &mode, &e, &err) < 0)
+	if (experiment__load(path, cli__random_seed(), &mode, &e, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	e->allow_host |= a->allow_host;
 	if (cli__precheck(e, NULL, &idle, &err) || plan__build(e, NULL, NULL, &p, &err) < 0 ||
@@ -152,11 +155,15 @@ static int check_file(const char *path, const struct check_args *a, json_t *out)
 	return 0;
 }
 
+static const struct argp argp = {
+	options,
+	cli__parse_files,
+	"FILE...",
+	"Validates experiment files and shows what each would affect, when, and by which mechanism, without changing anything.",
+};
+
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, cli__take_files, "FILE...",
-		"Checks experiment files, and shows what each would touch, when and how. Touches nothing."};
 	struct check_args a = {0};
 	json_t *out = json_array();
 	int status = 0;
@@ -175,4 +182,9 @@ static int command(int argc, char **argv)
 }
 
 const struct command cmd_check = {
-	"check", "FILE...", "check experiment files, and show what they would touch", command};
+	.name = "check",
+	.args = "FILE...",
+	.summary = "validate experiments and show what they would affect",
+	.argp = &argp,
+	.run = command,
+};

@@ -5,7 +5,7 @@
 #include "lib/clock.h"
 #include "run/registry.h"
 
-enum { STOP_LIMIT_S = 15, KILL_LIMIT_S = 3 };
+enum { STOP_TIMEOUT_S = 15, KILL_TIMEOUT_S = 3 };
 
 struct clear_args {
 	bool crashed, force;
@@ -13,14 +13,16 @@ struct clear_args {
 
 static const struct argp_option options[] = {
 	{"crashed", CLI_INTO(struct clear_args, crashed), NULL, 0,
-	 "remove only what crashed runs have left"},
+	 "only clean up after crashed runs; active runs continue"},
 	{"force", CLI_INTO(struct clear_args, force), NULL, 0,
-	 "also kill runs that write their report"},
+	 "also kill runs that are writing their report"},
 	{0},
 };
 
-/* Leave out runs that write their reports: their faults have ended, and they end by themselves. */
-static size_t leave_out_reporting(struct registry_entry *list, size_t n)
+/*
+ * Skip runs that are writing their reports: their faults have ended, and they exit by themselves.
+ */
+static size_t skip_reporting(struct registry_entry *list, size_t n)
 {
 	size_t kept = 0;
 
@@ -36,51 +38,57 @@ static size_t leave_out_reporting(struct registry_entry *list, size_t n)
 }
 
 /*
- * Ask all runs to stop, then wait for all of them together. A run that does not end (SIGSTOP, a
- * hanging disk) is killed, which also ends its faults and its lab. Returns how many are left; only
- * these stay alive in @list.
+ * Send all runs a stop request, then wait for them with one shared timeout. A run that does not
+ * exit (SIGSTOP, a hung disk) is killed, which also ends its faults and its lab. Returns how many
+ * remain; only those are still marked alive in @list.
  */
-static unsigned int end_runs(struct registry_entry *list, size_t n, bool force,
-			     unsigned int *ret_ended)
+static unsigned int stop_runs(struct registry_entry *list, size_t n, bool force,
+			      unsigned int *ret_ended)
 {
-	int64_t stop_end = clock__now() + STOP_LIMIT_S * NS_PER_S, kill_end;
-	_cleanup_free_ bool *asked = xcalloc(n + 1, sizeof(*asked));
-	unsigned int left = 0, ended = 0;
+	int64_t stop_deadline = clock__now() + STOP_TIMEOUT_S * NS_PER_S, kill_deadline;
+	_cleanup_free_ bool *requested = xcalloc(n + 1, sizeof(*requested));
+	unsigned int remaining = 0, ended = 0;
 	struct error err;
 
 	for (size_t i = 0; i < n; i++) {
-		json_t *answer = list[i].alive ? registry__request(&list[i], "stop", &err) : NULL;
+		json_t *response = list[i].alive ? registry__request(&list[i], "stop", &err) : NULL;
 
-		asked[i] = answer != NULL;
-		json_decref(answer);
+		requested[i] = response != NULL;
+		json_decref(response);
 	}
 	for (size_t i = 0; i < n; i++)
 		if (list[i].alive &&
-		    (!asked[i] || registry__wait_exit(&list[i], stop_end - clock__now()) < 0) &&
+		    (!requested[i] ||
+		     registry__wait_exit(&list[i], stop_deadline - clock__now()) < 0) &&
 		    (force || !registry__is_reporting(&list[i])))
 			registry__kill(&list[i]);
-	kill_end = clock__now() + KILL_LIMIT_S * NS_PER_S;
+	kill_deadline = clock__now() + KILL_TIMEOUT_S * NS_PER_S;
 	for (size_t i = 0; i < n; i++) {
 		if (!list[i].alive)
 			continue;
-		list[i].alive = registry__wait_exit(&list[i], kill_end - clock__now()) < 0;
+		list[i].alive = registry__wait_exit(&list[i], kill_deadline - clock__now()) < 0;
 		if (list[i].alive)
 			fprintf(stderr, "chaos: run `%s` of user %u %s\n", list[i].id,
 				(unsigned int)list[i].at.uid,
 				registry__is_reporting(&list[i])
-					? "has ended its faults, and still writes its report"
-					: "cannot be ended");
-		left += list[i].alive;
+					? "has ended its faults and is still writing its report"
+					: "cannot be killed");
+		remaining += list[i].alive;
 		ended += !list[i].alive;
 	}
 	*ret_ended = ended;
-	return left;
+	return remaining;
 }
+
+static const struct argp argp = {
+	options,
+	cli__parse_option,
+	"",
+	"Stops all runs, killing those that do not respond, and cleans up after crashed runs.",
+};
 
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, cli__take, "", "Ends every run, and removes what crashed runs have left."};
 	struct registry_entry *list = NULL;
 	unsigned int filters = 0, runs = 0, directories = 0;
 	struct error err = {0};
@@ -92,12 +100,13 @@ static int command(int argc, char **argv)
 	status = cli__need_privileges(CAPS_CLEAR);
 	if (status)
 		return status;
-	status = cli__list_runs(&list, &n); /* on error continue: filters can still be found */
+	/* continue on error: stale filters can still be removed */
+	status = cli__list_runs(&list, &n);
 	if (!a.force)
-		n = leave_out_reporting(list, n);
+		n = skip_reporting(list, n);
 	for (size_t i = 0; i < n; i++)
 		directories += !list[i].alive;
-	if (!a.crashed && end_runs(list, n, a.force, &runs))
+	if (!a.crashed && stop_runs(list, n, a.force, &runs))
 		status = EXIT_RUNTIME;
 	for (size_t i = 0; i < n; i++)
 		if (!list[i].alive)
@@ -106,11 +115,16 @@ static int command(int argc, char **argv)
 	directories += dataplane__clear_pins();
 	if (dataplane__clear_stale(&filters, &err) < 0)
 		status = cli__fail(EXIT_RUNTIME, &err);
-	printf("ended %u run%s; removed the rest of %u crashed one%s and %u filter%s\n", runs,
+	printf("ended %u run%s; cleaned up %u crashed run%s and %u filter%s\n", runs,
 	       runs == 1 ? "" : "s", directories, directories == 1 ? "" : "s", filters,
 	       filters == 1 ? "" : "s");
 	return status;
 }
 
-const struct command cmd_clear = {"clear", "",
-				  "end every run, and remove what crashed runs have left", command};
+const struct command cmd_clear = {
+	.name = "clear",
+	.args = "",
+	.summary = "stop all runs and clean up after crashed ones",
+	.argp = &argp,
+	.run = command,
+};

@@ -17,7 +17,7 @@ static const struct argp_option options[] = {
 	{0},
 };
 
-/* Servers that the shipped experiments and probes know, and their Debian packages. */
+/* The servers that the bundled experiments use, and their Debian packages. */
 static const struct {
 	const char *program, *package, *what;
 } programs[] = {
@@ -27,7 +27,7 @@ static const struct {
 	{"keepalived", "keepalived", "keepalived experiment"},
 };
 
-static bool has(const struct dp_feature *v, size_t n, const char *name)
+static bool has_feature(const struct dp_feature *v, size_t n, const char *name)
 {
 	for (size_t i = 0; i < n; i++)
 		if (!strcmp(v[i].name, name))
@@ -37,30 +37,33 @@ static bool has(const struct dp_feature *v, size_t n, const char *name)
 
 static const char *mechanism(const struct dp_feature *v, size_t n)
 {
-	if (has(v, n, "tcx"))
-		return "BPF program at the device (tcx)";
-	return has(v, n, "clsact") ? "BPF program at the device (clsact)" : NULL;
+	if (has_feature(v, n, "tcx"))
+		return "BPF program on the device (tcx)";
+	return has_feature(v, n, "clsact") ? "BPF program on the device (clsact)" : NULL;
 }
 
-/* How a fault type works here. NULL: it is not possible, and @ret_need says what is missing. */
-static const char *how_acts(const struct dp_feature *v, size_t n, unsigned int needs,
-			    const char **ret_need)
+/*
+ * Describe how a fault type is implemented on this host. Returns NULL if it is unsupported;
+ * @ret_need then names what is missing.
+ */
+static const char *fault_mechanism(const struct dp_feature *v, size_t n, unsigned int needs,
+				   const char **ret_need)
 {
 	const char *hook = mechanism(v, n);
 
 	*ret_need =
-		"BPF at tc (Linux 5.10, CONFIG_NET_CLS_ACT, CONFIG_BPF_SYSCALL) and the privileges above";
+		"tc BPF (Linux 5.10, CONFIG_NET_CLS_ACT, CONFIG_BPF_SYSCALL) and the privileges above";
 	if (!hook || needs == CHAOS_NEEDS_HOOK)
 		return hook;
-	if (!has(v, n, "line"))
+	if (!has_feature(v, n, "line"))
 		return NULL;
 	if ((needs & CHAOS_NEEDS_QUEUE) != CHAOS_NEEDS_QUEUE)
-		return "BPF program at a veth pair, for each packet on the wire";
-	if (has(v, n, "fq"))
-		return "BPF program at a veth pair, with a queue in the fq qdisc";
+		return "BPF program on a veth pair, after GSO segmentation";
+	if (has_feature(v, n, "fq"))
+		return "BPF program on a veth pair, queued in the fq qdisc";
 	*ret_need = "the fq qdisc (modprobe sch_fq) or TAP devices (modprobe tun)";
-	return has(v, n, "tap")
-		       ? "BPF program at a veth pair, with a queue in a process behind a TAP device"
+	return has_feature(v, n, "tap")
+		       ? "BPF program on a veth pair, queued in a process behind a TAP device"
 		       : NULL;
 }
 
@@ -70,7 +73,7 @@ static json_t *faults_json(const struct dp_feature *v, size_t n)
 	const char *need;
 
 	for (size_t i = 0; i < CHAOS_FAULT_TYPES; i++) {
-		const char *how = how_acts(v, n, fault_needs[i], &need);
+		const char *how = fault_mechanism(v, n, fault_needs[i], &need);
 
 		json_object_set_new(o, fault_keys[i], how ? json_string(how) : json_null());
 	}
@@ -94,7 +97,7 @@ static json_t *as_json(const struct dp_feature *v, size_t n, const char *kernel)
 			 "programs", progs);
 }
 
-static void print(const struct dp_feature *v, size_t n, const char *kernel)
+static void print_text(const struct dp_feature *v, size_t n, const char *kernel)
 {
 	const char *need;
 
@@ -106,7 +109,7 @@ static void print(const struct dp_feature *v, size_t n, const char *kernel)
 									      : v[i].detail);
 	printf("faults\n");
 	for (size_t i = 0; i < CHAOS_FAULT_TYPES; i++) {
-		const char *how = how_acts(v, n, fault_needs[i], &need);
+		const char *how = fault_mechanism(v, n, fault_needs[i], &need);
 
 		printf("  %-12s %s%s\n", fault_keys[i], how ?: "not possible here; needs ",
 		       how ? "" : need);
@@ -123,16 +126,20 @@ static void print(const struct dp_feature *v, size_t n, const char *kernel)
 	}
 }
 
+static const struct argp argp = {
+	options,
+	cli__parse_option,
+	"",
+	"Checks privileges, kernel features and installed servers, and shows the mechanism that each fault would use. "
+	"Features are tested in a temporary network namespace.\vThe exit status is 0 if faults can be injected.",
+};
+
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, cli__take, "",
-		"Shows what works here, by trying it in a network namespace of its own: privileges, kernel features, faults and how each is done, and installed servers. "
-		"Exit status 0: faults are possible."};
 	struct dp_feature *v = NULL;
 	struct utsname u = {0};
 	struct doctor_args a = {0};
-	bool able;
+	bool supported;
 	char kernel[200];
 	size_t n = 0;
 
@@ -145,12 +152,17 @@ static int command(int argc, char **argv)
 
 		cli__print_json(j);
 	} else {
-		print(v, n, kernel);
+		print_text(v, n, kernel);
 	}
-	able = mechanism(v, n) && has(v, n, "bpf") && has(v, n, "netns");
+	supported = mechanism(v, n) && has_feature(v, n, "bpf") && has_feature(v, n, "netns");
 	free(v);
-	return able ? 0 : EXIT_EXPECTATION;
+	return supported ? 0 : EXIT_EXPECTATION;
 }
 
-const struct command cmd_doctor = {"doctor", "",
-				   "show what this kernel can do, and what to install", command};
+const struct command cmd_doctor = {
+	.name = "doctor",
+	.args = "",
+	.summary = "check kernel features, privileges and installed servers",
+	.argp = &argp,
+	.run = command,
+};

@@ -13,7 +13,7 @@
 #include <sys/sysinfo.h>
 
 enum {
-	KEY_FOR = 0x1000, /* options without a letter */
+	KEY_FOR = 0x1000, /* options without a short form */
 	KEY_TRIALS,
 	KEY_JOBS,
 	KEY_FAULTS,
@@ -21,8 +21,8 @@ enum {
 	KEY_STRATEGY,
 };
 
-/* Each trial may need half a core while its servers start, and this much memory. */
-#define JOBS_PER_CORE 2
+/* A trial may need half a CPU while its servers start, and this much memory. */
+#define JOBS_PER_CPU 2
 #define MEMORY_PER_JOB (1ull << 30)
 #define JOBS_IN_CLUSTER 10
 #define CHAOS_IMAGE "chaos:" CHAOS_VERSION
@@ -38,35 +38,36 @@ struct explore_args {
 };
 
 static const struct argp_option options[] = {
-	{"for", KEY_FOR, "TIME", 0, "begin no new trial after this time (default: 30m)"},
-	{"trials", KEY_TRIALS, "N", 0, "at most so many trials"},
-	{"jobs", KEY_JOBS, "N", 0, "trials at a time (default: as cores and memory allow)"},
+	{"for", KEY_FOR, "TIME", 0, "start no new trial after this time (default: 30m)"},
+	{"trials", KEY_TRIALS, "N", 0, "maximum number of trials"},
+	{"jobs", KEY_JOBS, "N", 0,
+	 "parallel trials (default: as CPUs and memory allow; 10 in a cluster)"},
 	{"seed", CLI_INTO(struct explore_args, opts.seed), "N", 0, "seed of the search"},
 	{"out", 'o', "DIR", 0,
-	 "result directory (default: chaos-runs/explore-NAME); a search that was stopped goes on there"},
-	{"faults", KEY_FAULTS, "TYPE,...", 0, "only these: " ACTIONS_HELP, 0},
+	 "result directory (default: chaos-runs/explore-NAME); an interrupted search resumes there"},
+	{"faults", KEY_FAULTS, "TYPE,...", 0, "try only these faults: " ACTIONS_HELP, 0},
 	{"links", CLI_INTO(struct explore_args, links), NULL, 0,
-	 "disturb each connection between services, one by one"},
-	{"hold", KEY_HOLD, "TIME", 0, "with --links: how long each fault lasts (default: 3s)"},
+	 "inject faults into each link between services in turn"},
+	{"hold", KEY_HOLD, "TIME", 0, "with --links: duration of each fault (default: 3s)"},
 	{"url", CLI_INTO(struct explore_args, running.url), "URL", 0,
-	 "with --links, instead of FILE: users ask this address; each SELECTOR is a service that runs already"},
+	 "with --links, instead of FILE: send requests to this URL; each SELECTOR is a running service"},
 	{"from", CLI_INTO(struct explore_args, running.from), "SELECTOR", 0,
-	 "where these users are (default: here)"},
+	 "with --url: where the clients run (default: the current network namespace)"},
 	{"json", CLI_INTO(struct explore_args, json), NULL, 0,
 	 "with --links: print the result as JSON"},
 	{"strategy", KEY_STRATEGY, "guided|random", 0,
-	 "how trials are chosen (default: guided); random: without a plan, to compare"},
+	 "how trials are generated (default: guided); random is a baseline for comparison"},
 	{"kubeconfig", CLI_INTO(struct explore_args, opts.cluster.kubeconfig), "FILE", 0,
 	 "run the trials in the cluster of this kubeconfig, --jobs at a time", 1},
 	{"image", CLI_INTO(struct explore_args, opts.cluster.image), "NAME", 0,
 	 "image with the servers of the experiment", 1},
 	{"context", CLI_INTO(struct explore_args, opts.cluster.context), "NAME", 0,
-	 "context of the kubeconfig (default: the current one)", 1},
+	 "kubeconfig context (default: the current context)", 1},
 	{"namespace", CLI_INTO(struct explore_args, opts.cluster.ns), "NAME", 0,
 	 "Kubernetes namespace (default: that of the context)", 1},
 	{"chaos-image", CLI_INTO(struct explore_args, opts.cluster.chaos_image), "NAME", 0,
 	 "image with chaos (default: " CHAOS_IMAGE ")", 1},
-	/* In the pods of a cluster. */
+	/* Internal options, used in the trial pods of a cluster. */
 	{"install", CLI_INTO(struct explore_args, install), "DIR", OPTION_HIDDEN,
 	 "copy chaos with its libraries"},
 	{"in-pod", CLI_INTO(struct explore_args, in_pod), "FILE", OPTION_HIDDEN,
@@ -76,7 +77,7 @@ static const struct argp_option options[] = {
 
 #define COUNT_MAX 1000000
 
-static void check_what(struct argp_state *state, struct explore_args *a)
+static void validate_args(struct argp_state *state, struct explore_args *a)
 {
 	const struct explore_services *x = &a->running;
 	struct cluster_spec *c = &a->opts.cluster;
@@ -84,9 +85,9 @@ static void check_what(struct argp_state *state, struct explore_args *a)
 	if (a->install || a->in_pod)
 		return;
 	if (!c->image && (c->kubeconfig || c->context || c->ns || c->chaos_image))
-		argp_error(state, "which servers? Give an --image that has them");
+		argp_error(state, "a cluster needs an --image that contains the servers");
 	if (c->image && x->url)
-		argp_error(state, "--url is for services that run here, not for a cluster");
+		argp_error(state, "--url is for local services, not for a cluster");
 	if (!c->chaos_image)
 		c->chaos_image = CHAOS_IMAGE;
 	if (x->from && !x->url)
@@ -94,19 +95,21 @@ static void check_what(struct argp_state *state, struct explore_args *a)
 	if (x->url && !a->links)
 		argp_error(state, "--url needs --links");
 	if (!x->n_selectors)
-		argp_error(state, x->url ? "which services? Give a SELECTOR for each"
-					 : "which experiment? Give a FILE");
+		argp_error(state, x->url ? "missing SELECTOR; give one for each service"
+					 : "missing experiment FILE");
 	if (x->url)
 		return;
 	a->file = x->selectors[0];
 	if (a->links && strchr(a->file, ':') && access(a->file, F_OK) < 0)
-		argp_error(state, "what do users ask? Add --url URL to `%s`", a->file);
+		argp_error(state,
+			   "the selector `%s` needs --url URL, to which clients send requests",
+			   a->file);
 	if (x->n_selectors > 1)
 		argp_error(state, "one FILE at a time, not `%s` too", x->selectors[1]);
 }
 
-/* "partition,pause" */
-static unsigned int read_actions(struct argp_state *state, const char *arg)
+/* Parse a list such as "partition,pause" into a bit mask. */
+static unsigned int parse_actions(struct argp_state *state, const char *arg)
 {
 	unsigned int actions = 0;
 
@@ -138,16 +141,16 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 			argp_error(state, "--for takes a time, as in 30m, not `%s`", arg);
 		return 0;
 	case KEY_TRIALS:
-		a->opts.trials = (size_t)cli__count(state, "--trials", arg, COUNT_MAX);
+		a->opts.trials = (size_t)cli__parse_count(state, "--trials", arg, COUNT_MAX);
 		return 0;
 	case KEY_JOBS:
-		a->opts.jobs = (size_t)cli__count(state, "--jobs", arg, COUNT_MAX);
+		a->opts.jobs = (size_t)cli__parse_count(state, "--jobs", arg, COUNT_MAX);
 		return 0;
 	case 'o':
 		a->opts.out = arg;
 		return 0;
 	case KEY_FAULTS:
-		a->opts.actions = read_actions(state, arg);
+		a->opts.actions = parse_actions(state, arg);
 		return 0;
 	case KEY_HOLD:
 		if (units__duration(arg, &a->opts.hold_ns) < 0 || a->opts.hold_ns < NS_PER_S)
@@ -164,18 +167,18 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 		a->running.selectors[a->running.n_selectors++] = arg;
 		return 0;
 	case ARGP_KEY_END:
-		check_what(state, a);
+		validate_args(state, a);
 		return 0;
 	default:
-		return cli__take(key, arg, state);
+		return cli__parse_option(key, arg, state);
 	}
 }
 
-static size_t usual_jobs(void)
+static size_t default_jobs(void)
 {
 	struct sysinfo info = {0};
-	long cores = sysconf(_SC_NPROCESSORS_ONLN);
-	size_t jobs = cores > 0 ? (size_t)cores * JOBS_PER_CORE : 1, fit;
+	long cpus = sysconf(_SC_NPROCESSORS_ONLN);
+	size_t jobs = cpus > 0 ? (size_t)cpus * JOBS_PER_CPU : 1, fit;
 
 	if (sysinfo(&info) < 0)
 		return 1;
@@ -197,8 +200,8 @@ static int run_in_pod(const char *file, const struct explore_options *o)
 	return 0;
 }
 
-/* Can this machine run the trials? An exit status. */
-static int check_machine(const struct experiment *e)
+/* Check that this host can run the trials. Returns an exit status. */
+static int check_host(const struct experiment *e)
 {
 	struct error err = {0};
 	int status = cli__need_privileges(run__privileges(e));
@@ -206,13 +209,17 @@ static int check_machine(const struct experiment *e)
 	return !status && cli__precheck(e, NULL, NULL, &err) ? cli__fail(EXIT_USAGE, &err) : status;
 }
 
+static const struct argp argp = {
+	options,
+	parse,
+	"FILE\n--links --url URL SELECTOR...",
+	"Searches for a fault that breaks a system, and shrinks it to a minimal reproducer."
+	"\vFILE is an experiment with servers, clients and expectations; its faults are ignored. "
+	"Exit status: 0 nothing was found, 1 a failure was found, 2 the experiment fails without faults, 3 no trial was conclusive.",
+};
+
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, parse, "FILE\n--links --url URL SELECTOR...",
-		"Searches for the fault that breaks a system, and makes it small."
-		"\vFILE is an experiment without faults: servers, clients, and what must hold. "
-		"Exit status 1: something was found; 0: nothing was."};
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
 	_cleanup_free_ char *out = NULL;
 	const time_t now = time(NULL);
@@ -220,7 +227,7 @@ static int command(int argc, char **argv)
 	struct tm tm;
 	struct explore_args a = {.opts = {.for_ns = 30 * 60 * NS_PER_S,
 					  .hold_ns = 3 * NS_PER_S,
-					  .seed = cli__draw_seed()}};
+					  .seed = cli__random_seed()}};
 	struct error err = {0};
 	int status;
 
@@ -233,18 +240,18 @@ static int command(int argc, char **argv)
 	if (!a.opts.actions)
 		a.opts.actions = (1u << TRIAL_ACTIONS) - 1;
 	if (!a.opts.jobs)
-		a.opts.jobs = a.opts.cluster.image ? JOBS_IN_CLUSTER : usual_jobs();
+		a.opts.jobs = a.opts.cluster.image ? JOBS_IN_CLUSTER : default_jobs();
 	if ((a.file ? experiment__load(a.file, a.opts.seed, NULL, &e, &err)
 		    : explore_services__experiment(&a.running, a.opts.seed, &e, &err)) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	if (a.opts.cluster.image && !e->has_lab)
 		return cli__error(EXIT_USAGE, "%s: no `lab`; expected servers that a pod can start",
 				  e->file);
-	status = a.opts.cluster.image ? 0 : check_machine(e);
+	status = a.opts.cluster.image ? 0 : check_host(e);
 	if (status)
 		return status;
 	if (!a.opts.out) {
-		/* A search goes on where it was stopped; a sweep begins anew. */
+		/* A search resumes in its old directory; a link sweep always gets a new one. */
 		if (a.links)
 			strftime(stamp, sizeof(stamp), "-%Y%m%d-%H%M%S", localtime_r(&now, &tm));
 		out = xasprintf("chaos-runs/explore-%s%s", e->name, stamp);
@@ -255,4 +262,9 @@ static int command(int argc, char **argv)
 }
 
 const struct command cmd_explore = {
-	"explore", "FILE", "find the fault that breaks a system, and make it small", command};
+	.name = "explore",
+	.args = "FILE",
+	.summary = "search for the smallest fault that breaks a system",
+	.argp = &argp,
+	.run = command,
+};

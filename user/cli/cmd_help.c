@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* cmd_help.c: what the option tables say, for people (`help`) and for editors (`schema`). */
+/* cmd_help.c: help topics, generated from the tables of options, fault types and systems. */
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/verdict.h"
 #include "judge/verdict/expect.h"
 #include "cli/cli.h"
+#include "cli/man.h"
 #include "cli/help_tables.h"
 #include "spec/options/help.h"
-#include "spec/options/schema.h"
-#include "spec/options/yaml.h"
 
 #include <string.h>
 
 static const char usage[] =
-	"Usage: chaos help COMMAND    how a command is used\n"
-	"       chaos help KEY        what a key of an experiment means, as in\n"
+	"Usage: chaos help COMMAND    the usage of a command\n"
+	"       chaos help KEY        the meaning of an experiment key, as in\n"
 	"                             `chaos help delay` or `chaos help faults.delay.jitter`\n"
-	"       chaos help NAME       what a number in `expect` means, as in\n"
+	"       chaos help NAME       the meaning of a metric in `expect`, as in\n"
 	"                             `chaos help writes.lost`\n"
-	"       chaos help system     the systems that can be observed and used\n"
+	"       chaos help system     the systems with built-in probes and workloads\n"
 	"       chaos help verdict    how a run is judged\n"
-	"       chaos help selectors  how targets are chosen on the command line\n"
+	"       chaos help selectors  how to select targets on the command line\n"
 	"       chaos help exit       exit statuses\n"
 	"\n"
 	"Keys of `spec` in an experiment:\n";
@@ -39,31 +38,39 @@ static void print_keys(FILE *f)
 	help__print_names(f, &spec_table);
 }
 
-/* What is no key. The last two are for `make generate` and for the completion. */
+/* Topics other than keys and metrics. The last two are for `make generate` and shell completion. */
 static const struct {
 	const char *name;
 	void (*print)(FILE *f);
 } topics[] = {
 	{"verdict", verdict__print_rules},
-	{"system", systems_help__print},
+	{"system", print_systems},
 	{"selectors", print_selectors},
 	{"selector", print_selectors},
 	{"exit", print_exit},
-	{"--markdown", faults_help__print_markdown},
+	{"--markdown", print_fault_table},
 	{"--keys", print_keys},
 };
 
 static void print_man(const char *of)
 {
-	if (!strcmp(of, "faults"))
-		faults_help__print_man(stdout);
+	if (!strcmp(of, "commands"))
+		man__print_commands(stdout);
+	else if (!strcmp(of, "faults"))
+		man__print_faults(stdout);
 	else if (!strcmp(of, "systems"))
-		systems_help__print_man(stdout);
+		man__print_systems(stdout);
 	else
 		help__print_man(stdout, &spec_table);
 }
 
-static int print_help(int argc, char **argv)
+/* Only for the man page: command() parses the arguments itself. */
+static const struct argp argp = {
+	.args_doc = "[TOPIC]",
+	.doc = "Explains a command, an experiment key (`faults.delay`), a metric (`writes.lost`), or one of the topics `system`, `selectors`, `verdict` and `exit`.",
+};
+
+static int command(int argc, char **argv)
 {
 	struct error err = {0};
 
@@ -84,78 +91,18 @@ static int print_help(int argc, char **argv)
 	if (help__print_key(stdout, &spec_table, argv[1], &err) &&
 	    !metric__print_all(stdout, argv[1]))
 		return cli__fail(EXIT_USAGE, &err);
-	faults_help__print_examples(stdout, argv[1]);
+	print_fault_examples(stdout, argv[1]);
 	if (!strcmp(argv[1], "expect") || !strcmp(argv[1], "guard")) {
-		puts("\nNames, and their units:");
+		puts("\nMetrics and their units:");
 		metric__print_all(stdout, "");
 	}
 	return 0;
 }
 
-/* Is @s also text in YAML if it has no quotes? Not if it could be a boolean, a number or null. */
-static bool is_plain_text(const char *s)
-{
-	static const char *const others[] = {"true", "false", "null", "yes", "no",
-					     "on",   "off",   "y",    "n"};
-
-	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
-		if (!strcasecmp(s, others[i]))
-			return false;
-	return (*s >= 'a' && *s <= 'z') || (*s >= 'A' && *s <= 'Z');
-}
-
-static void print_yaml(const json_t *j)
-{
-	_cleanup_free_ char *json = json_dumps(j, 0), *text = NULL;
-	struct yaml y = {0};
-	struct pos pos;
-
-	yaml__parse(json, strlen(json), &y, &pos, NULL);
-	for (struct yaml_node *n = y.nodes; n; n = n->next)
-		if (n->kind == YAML_SCALAR && !n->plain)
-			n->plain = is_plain_text(n->text);
-	text = yaml__emit(y.root);
-	fputs(text, stdout);
-	yaml__reset(&y);
-}
-
-static int print_schema(int argc, char **argv)
-{
-	static const struct {
-		const char *kind;
-		const struct option_table *spec;
-	} kinds[] = {
-		{"Experiment", &spec_table},
-		{"NetworkChaos", &chaosmesh_network_table},
-		{"Schedule", &chaosmesh_schedule_table},
-		{"Workflow", &chaosmesh_workflow_table},
-	};
-	const bool kubernetes = argc > 1 && !strcmp(argv[1], "--kubernetes");
-	json_auto_t *schema = NULL;
-	size_t i = 0;
-
-	while (i < ARRAY_SIZE(kinds) && argc > 2 && strcmp(argv[2], kinds[i].kind) != 0)
-		i++;
-	if ((argc > 1 && !kubernetes) || i == ARRAY_SIZE(kinds)) {
-		puts("Usage: chaos schema [--kubernetes [KIND]]\n"
-		     "Prints the JSON Schema of experiment files. With it, editors complete and check them.\n"
-		     "With --kubernetes: the schema of `spec` in the CustomResourceDefinition of KIND: Experiment, NetworkChaos, Schedule or Workflow.");
-		return strcmp(argv[1], "--help") ? EXIT_USAGE : 0;
-	}
-	schema = kubernetes ? schema__build(kinds[i].spec, SCHEMA_KUBERNETES)
-			    : schema__build(&experiment_table, SCHEMA_JSON);
-	if (kubernetes) {
-		print_yaml(schema);
-	} else {
-		json_object_set_new(schema, "$schema",
-				    json_string("https://json-schema.org/draft/2020-12/schema"));
-		cli__print_json(schema);
-	}
-	return 0;
-}
-
-const struct command cmd_help = {"help", "[TOPIC]", "explain a command, or a key of an experiment",
-				 print_help};
-
-const struct command cmd_schema = {
-	"schema", "", "print the JSON Schema of experiment files, for editors", print_schema};
+const struct command cmd_help = {
+	.name = "help",
+	.args = "[TOPIC]",
+	.summary = "explain a command, an experiment key or a metric",
+	.argp = &argp,
+	.run = command,
+};

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* cmd_inject.c: the flags become an experiment, so that they mean what they mean in a file. */
+/*
+ * cmd_inject.c: translates the command line into an experiment and runs it, so that options mean
+ * exactly what the same keys mean in a file.
+ */
 #include "cli/cli.h"
 #include "cli/inject.h"
 
@@ -9,7 +12,7 @@
 
 #include <string.h>
 
-/* Options without a letter. The last two are the first of many. */
+/* Options without a short form. The last two are the bases of ranges. */
 enum {
 	KEY_FROM = 0x1000,
 	KEY_TO,
@@ -27,67 +30,67 @@ struct inject_args {
 	const struct argp_option *options;
 	struct run_options opts;
 	struct inject_line line;
-	struct inject_words *words; /* of the direction that is being described */
-	struct inject_side *side;   /* the last one that was given: --not narrows it */
-	char duration[64];	    /* of --for */
-	char *text;		    /* the experiment */
+	struct fault_args *faults;	  /* faults of the direction being parsed */
+	struct inject_selector *selector; /* the most recent selector, to which --not applies */
+	char duration[64];		  /* argument of --for, with a unit */
+	char *text;			  /* the generated experiment */
 	struct inject_run run;
 	bool detach, allow_host;
 };
 
 /* clang-format off */
 static const struct argp_option common_options[] = {
-	{NULL, 0, NULL, 0, "Whose packets:", 1},
-	{"from", KEY_FROM, "SELECTOR", 0, "who sends (default: anyone)", 1},
-	{"to", KEY_TO, "SELECTOR", 0, "who receives (default: anyone)", 1},
-	{"isolate", KEY_ISOLATE, "SELECTOR", 0, "all packets from it and to it; partition: cut it off", 1},
-	{"not", KEY_NOT, "SELECTOR", 0, "leave these out of the selector before it or, if that selector does not include them, out of the other side", 1},
-	{"direction", CLI_INTO(struct inject_args, line.direction), "to|from|both", 0, "packets to --to, packets from there, or both (default: both for a partition, else to)", 1},
-	{"back", KEY_BACK, NULL, 0, "what follows is for the other direction, as in `rate 20mbit --back 5mbit`", 1},
-	{NULL, 0, NULL, 0, "Which packets:", 2},
-	{NULL, 0, NULL, 0, "The run:", 4},
-	{"for", KEY_FOR, "TIME", 0, "how long, as 30s (default: until Ctrl-C)", 4},
+	{NULL, 0, NULL, 0, "Targets:", 1},
+	{"from", KEY_FROM, "SELECTOR", 0, "the senders; may be repeated (default: any)", 1},
+	{"to", KEY_TO, "SELECTOR", 0, "the receivers; may be repeated (default: any)", 1},
+	{"isolate", KEY_ISOLATE, "SELECTOR", 0, "all packets from and to this target; a partition isolates it", 1},
+	{"not", KEY_NOT, "SELECTOR", 0, "exclude these targets from the preceding selector or, if it does not match them, from the other side", 1},
+	{"direction", CLI_INTO(struct inject_args, line.direction), "to|from|both", 0, "affect packets to --to, from it, or both (default: both for a partition, otherwise to)", 1},
+	{"back", KEY_BACK, NULL, 0, "apply what follows to the reverse direction, as in `rate 20mbit --back 5mbit`", 1},
+	{NULL, 0, NULL, 0, "Packet matching:", 2},
+	{NULL, 0, NULL, 0, "Run control:", 4},
+	{"for", KEY_FOR, "TIME", 0, "duration, such as 30s (default: until Ctrl-C)", 4},
 	{"duration", KEY_FOR, "TIME", OPTION_HIDDEN, NULL, 4},
-	{"every", KEY_EVERY, "TIME", 0, "repeat the fault: time from one beginning to the next, as --every 4s --for 2s", 4},
-	{"times", CLI_INTO(struct inject_args, line.times), "N", 0, "with --every: how often (default: until Ctrl-C)", 4},
-	{"ramp", KEY_RAMP, "TIME", 0, "how long a value A..B takes from A to B (default: --for)", 4},
-	{"seed", CLI_INTO(struct inject_args, line.seed), "N", 0, "seed of all random choices", 4},
-	{"attach", CLI_INTO(struct inject_args, opts.mode), "MODE", 0, "auto (default), tcx or clsact", 4},
-	{"hold", CLI_INTO(struct inject_args, opts.hold), "MODE", 0, "what holds delayed packets: auto (default), fq or tap", 4},
+	{"every", KEY_EVERY, "TIME", 0, "repeat the fault with this period, as in --every 4s --for 2s", 4},
+	{"times", CLI_INTO(struct inject_args, line.times), "N", 0, "with --every: number of repetitions (default: until Ctrl-C)", 4},
+	{"ramp", KEY_RAMP, "TIME", 0, "time over which a value A..B changes from A to B (default: --for)", 4},
+	{"seed", CLI_INTO(struct inject_args, line.seed), "N", 0, "random seed", 4},
+	{"attach", CLI_INTO(struct inject_args, opts.mode), "MODE", 0, "how to attach BPF programs: auto (default), tcx or clsact", 4},
+	{"hold", CLI_INTO(struct inject_args, opts.hold), "MODE", 0, "what queues delayed packets: auto (default), fq or tap", 4},
 	{"rcu-expedited", CLI_INTO(struct inject_args, opts.rcu), "MODE", 0, "expedite RCU grace periods host-wide while attaching to many devices: auto (default, on here), on or off. Off costs about 30 ms per device; on interrupts all CPUs", 4},
 	{"allow-host", CLI_INTO(struct inject_args, allow_host), NULL, 0, "allow faults in the network namespace of chaos itself", 4},
-	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit status 0 also if no packet was hit", 4},
-	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return as soon as the fault is in force, and print its name for `chaos stop`", 4},
+	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit with status 0 even if no packet was affected", 4},
+	{"detach", CLI_INTO(struct inject_args, detach), NULL, 0, "return once the fault is active, and print the name of the run for `chaos stop`", 4},
 	{"out", 'o', "DIR", 0, "write a run directory with the record and the report", 4},
 	{"json", CLI_INTO(struct inject_args, run.json), NULL, 0, "print the counters of the faults as JSON", 4},
 	{0},
 };
 
-/* Flags that are a key of the file's `match`. */
+/* Options that map to a key of `match` in a file. */
 static const struct {
 	const char *name, *value, *help;
 	const char *key;
-	bool list; /* split at commas */
+	bool list; /* the argument is a comma-separated list */
 } match_flags[] = {
 	{"proto", "NAME", "only this protocol: tcp, udp, icmp, icmpv6, sctp, vrrp or a number", "proto"},
-	{"port", "P[,P...]", "only these ports of services; A-B is a range, !P means all others", "ports", true},
+	{"port", "P[,P...]", "only these service ports, in both directions; A-B is a range, !P means all others", "ports", true},
 	{"sport", "P[,P...]", "only these source ports", "sports", true},
 	{"dport", "P[,P...]", "only these destination ports", "dports", true},
-	{"tcp-flags", "FLAG[,FLAG...]", "only TCP packets with these flags, as syn,!ack", "tcp_flags", true},
-	{"state", "new|established", "only TCP packets that open a connection, from the side that opens it (new), or those of open ones (established)", "state"},
-	{"connections", "P|existing", "only this share of the connections, drawn once for each; or those that exist when the fault begins", "connections"},
-	{"http", "REQUEST", "only these requests in cleartext HTTP/1.1, with their answers: 'GET /api/*', 'POST', '/api/* X-Tenant: acme'", "http"},
-	{"requests", "P", "only this share of the HTTP requests, drawn once for each", "requests"},
-	{"after", "SIZE", "of each TCP connection, only what follows after so many bytes, as 64kb", "after"},
-	{"length", "N|A..B", "only IP packets of this length in bytes, as 1000.. or ..100", "length"},
-	{"dscp", "N|NAME", "only this DSCP, as 46, ef, af41 or cs6", "dscp"},
+	{"tcp-flags", "FLAG[,FLAG...]", "only TCP packets with these flags, such as syn,!ack", "tcp_flags", true},
+	{"state", "new|established", "only SYNs that open a TCP connection (new), or packets of open connections (established)", "state"},
+	{"connections", "P|existing", "only this percentage of the connections, or those that are established when the fault starts", "connections"},
+	{"http", "REQUEST", "only these cleartext HTTP/1.1 requests and their responses: 'GET /api/*', 'POST', '/api/* X-Tenant: acme'", "http"},
+	{"requests", "P", "only this percentage of the HTTP requests", "requests"},
+	{"after", "SIZE", "only the part of each TCP connection after this many bytes, such as 64kb", "after"},
+	{"length", "N|A..B", "only IP packets of this length in bytes, such as 1000.. or ..100", "length"},
+	{"dscp", "N|NAME", "only this DSCP, such as 46, ef, af41 or cs6", "dscp"},
 	{"nth", "N", "only every Nth packet that matches", "nth"},
 	{"first", "N", "only the first N packets that match", "first"},
 };
 /* clang-format on */
 
 /*
- * common_options, match_flags and the flags of all fault types. They live as long as the process.
+ * Combine common_options, match_flags and the flags of all fault types. The result is never freed.
  */
 static const struct argp_option *all_options(void)
 {
@@ -103,9 +106,11 @@ static const struct argp_option *all_options(void)
 					       .arg = match_flags[i].value,
 					       .doc = match_flags[i].help,
 					       .group = 2};
-	v[at++] = (struct argp_option){.doc = "Options of single faults:", .group = 3};
+	v[at++] = (struct argp_option){.doc = "Fault options:", .group = 3};
 	for (size_t i = 0; i < n; i++)
-		/* --every is also an old name of loss' --nth: parse_run() tells them apart */
+		/*
+		 * --every is also the old name of --nth for loss; parse_run() distinguishes them.
+		 */
 		if (strcmp(flags[i].name, "every") != 0)
 			v[at++] = (struct argp_option){.name = flags[i].name,
 						       .key = KEY_TYPES + (int)i,
@@ -118,7 +123,7 @@ static const struct argp_option *all_options(void)
 
 /* --- the command line ------------------------------------------------------------------------- */
 
-static json_t *text_or_exit(struct argp_state *state, const char *flag, const char *text)
+static json_t *string_or_exit(struct argp_state *state, const char *flag, const char *text)
 {
 	json_t *s = json_string(text);
 
@@ -127,8 +132,8 @@ static json_t *text_or_exit(struct argp_state *state, const char *flag, const ch
 	return s;
 }
 
-/* "4433/udp": cut off the protocol, and use it for the fault. */
-static void take_proto(struct argp_state *state, struct inject_args *a, char *word)
+/* Strip the protocol from a port such as "4433/udp", and apply it to the fault. */
+static void split_proto(struct argp_state *state, struct inject_args *a, char *word)
 {
 	char *slash = strchr(word, '/');
 	const char *was = json__text(a->line.match, "proto", NULL);
@@ -138,35 +143,35 @@ static void take_proto(struct argp_state *state, struct inject_args *a, char *wo
 	*slash++ = '\0';
 	if (was && strcmp(was, slash) != 0)
 		argp_error(state, "the protocol is %s already, not %s", was, slash);
-	json_object_set_new(a->line.match, "proto", text_or_exit(state, "--port", slash));
-	json_object_set_new(a->line.words.labels, "match/proto", json_string("--port"));
+	json_object_set_new(a->line.match, "proto", string_or_exit(state, "--port", slash));
+	json_object_set_new(a->line.faults.labels, "match/proto", json_string("--port"));
 }
 
-/* --port !P,P: the ports are in `match.not`. */
+/* Return `match.not`, which holds the ports of --port !P,P, creating it if necessary. */
 static json_t *match_not(struct inject_args *a, const char *flag)
 {
-	json_object_set_new(a->line.words.labels, "not/ports", json_string(flag));
+	json_object_set_new(a->line.faults.labels, "not/ports", json_string(flag));
 	if (!json_object_get(a->line.match, "not"))
 		json_object_set_new(a->line.match, "not", json_object());
 	return json_object_get(a->line.match, "not");
 }
 
-/* Flag @i of match_flags. If one with a list is given twice, the lists are joined. */
+/* Parse option @i of match_flags. Repeating a list option appends to the list. */
 static void match_flag(struct argp_state *state, struct inject_args *a, size_t i, char *arg)
 {
 	const char *key = match_flags[i].key;
-	const bool is_share = !strcmp(key, "connections") || !strcmp(key, "requests");
-	_cleanup_free_ char *share = is_share ? inject__percent(arg) : NULL;
+	const bool is_ratio = !strcmp(key, "connections") || !strcmp(key, "requests");
+	_cleanup_free_ char *percent = is_ratio ? inject__percent(arg) : NULL;
 	json_t *list, *in = a->line.match;
 	char flag[32], path[64];
 
 	snprintf(flag, sizeof(flag), "--%s", match_flags[i].name);
 	snprintf(path, sizeof(path), "match/%s", key);
-	json_object_set_new(a->line.words.labels, path, json_string(flag));
+	json_object_set_new(a->line.faults.labels, path, json_string(flag));
 	if (!match_flags[i].list) {
 		if (json_object_get(in, key))
-			argp_error(state, "%s stands twice", flag);
-		json_object_set_new(in, key, text_or_exit(state, flag, share ?: arg));
+			argp_error(state, "%s is given twice", flag);
+		json_object_set_new(in, key, string_or_exit(state, flag, percent ?: arg));
 		return;
 	}
 	if (!strcmp(key, "ports") && *arg == '!') {
@@ -178,8 +183,8 @@ static void match_flag(struct argp_state *state, struct inject_args *a, size_t i
 	list = json_object_get(in, key);
 	for (char *word; (word = strsep(&arg, ",")) != NULL;) {
 		if (strcmp(key, "tcp_flags") != 0)
-			take_proto(state, a, word);
-		json_array_append_new(list, text_or_exit(state, flag, word));
+			split_proto(state, a, word);
+		json_array_append_new(list, string_or_exit(state, flag, word));
 	}
 }
 
@@ -194,29 +199,29 @@ static void check_times(struct argp_state *state, const struct inject_line *l)
 				   "%s takes a time above 0 with its unit, as in 30s, not `%s`",
 				   times[i][0], times[i][1]);
 	if (l->every && !l->duration)
-		argp_error(state, "--every needs --for: how long the fault is on each time");
+		argp_error(state, "--every needs --for: the duration of each repetition");
 	if (l->times && !l->every)
-		argp_error(state, "--times goes with --every");
+		argp_error(state, "--times needs --every");
 }
 
-static void check_end(struct argp_state *state, struct inject_args *a)
+static void validate_args(struct argp_state *state, struct inject_args *a)
 {
 	struct inject_line *l = &a->line;
-	bool partition = l->words.named & CHAOS_BIT_PARTITION;
+	bool partition = l->faults.named & CHAOS_BIT_PARTITION;
 	struct error err = {0};
 
-	if (inject_words__end(&l->words, &err) ||
-	    (a->words == &l->back && inject_words__end(&l->back, &err)))
+	if (fault_args__finish(&l->faults, &err) ||
+	    (a->faults == &l->back && fault_args__finish(&l->back, &err)))
 		argp_error(state, "%s", err.msg);
 	if (l->isolate.n && (l->from.n || l->to.n))
-		argp_error(state, "--isolate goes without --from and --to");
+		argp_error(state, "--isolate cannot be combined with --from or --to");
 	if (!l->isolate.n && !l->from.n && !l->to.n)
-		argp_error(state, "whose packets? Give --from, --to or --isolate");
+		argp_error(state, "missing target; give --from, --to or --isolate");
 	if (l->back.named && (partition || l->direction))
-		argp_error(state, "--back goes without %s",
+		argp_error(state, "--back cannot be combined with %s",
 			   partition ? "a partition" : "--direction");
 	/* A kill needs no duration. */
-	if (l->words.named >> FAULT_KILL & 1 && !l->duration)
+	if (l->faults.named >> FAULT_KILL & 1 && !l->duration)
 		l->duration = "1s";
 	check_times(state, l);
 	if (l->direction && strcmp(l->direction, "to") && strcmp(l->direction, "from") &&
@@ -224,35 +229,38 @@ static void check_end(struct argp_state *state, struct inject_args *a)
 		argp_error(state, "--direction is to, from or both, not `%s`", l->direction);
 }
 
-static void add_side(struct argp_state *state, struct inject_args *a, struct inject_sides *sides,
-		     const char *text)
+static void add_selector(struct argp_state *state, struct inject_args *a, struct inject_side *side,
+			 const char *text)
 {
-	if (sides->n == INJECT_SIDE_MAX)
+	if (side->n == INJECT_SIDE_MAX)
 		argp_error(state, "no more than %d selectors on a side", INJECT_SIDE_MAX);
-	a->side = &sides->v[sides->n++];
-	a->side->text = text;
+	a->selector = &side->v[side->n++];
+	a->selector->text = text;
 }
 
-/* The words after --back are for the other direction. A value at first is of the last type. */
-static void begin_back(struct argp_state *state, struct inject_args *a)
+/*
+ * Arguments after --back describe the reverse direction. A leading value belongs to the last fault
+ * type before it.
+ */
+static void start_reverse(struct argp_state *state, struct inject_args *a)
 {
 	struct inject_line *l = &a->line;
 
-	if (a->words == &l->back || !l->words.named)
-		argp_error(state, "--back stands once, behind a fault");
-	a->words = &l->back;
-	l->back.like = l->words.type;
+	if (a->faults == &l->back || !l->faults.named)
+		argp_error(state, "--back must follow a fault, and may be given only once");
+	a->faults = &l->back;
+	l->back.default_type = l->faults.type;
 }
 
 static void add_exclude(struct argp_state *state, struct inject_args *a, const char *text)
 {
-	if (!a->side)
+	if (!a->selector)
 		argp_error(state,
-			   "--not stands behind the --from, --to or --isolate that it narrows");
-	else if (a->side->n_excludes == INJECT_NOT_MAX)
+			   "--not must follow the --from, --to or --isolate that it narrows");
+	else if (a->selector->n_excludes == INJECT_NOT_MAX)
 		argp_error(state, "--not more than %d times", INJECT_NOT_MAX);
 	else
-		a->side->excludes[a->side->n_excludes++] = text;
+		a->selector->excludes[a->selector->n_excludes++] = text;
 }
 
 static error_t parse_run(int key, char *arg, struct argp_state *state, struct inject_args *a)
@@ -261,13 +269,13 @@ static error_t parse_run(int key, char *arg, struct argp_state *state, struct in
 
 	switch (key) {
 	case KEY_FROM:
-		add_side(state, a, &a->line.from, arg);
+		add_selector(state, a, &a->line.from, arg);
 		return 0;
 	case KEY_TO:
-		add_side(state, a, &a->line.to, arg);
+		add_selector(state, a, &a->line.to, arg);
 		return 0;
 	case KEY_ISOLATE:
-		add_side(state, a, &a->line.isolate, arg);
+		add_selector(state, a, &a->line.isolate, arg);
 		return 0;
 	case KEY_NOT:
 		add_exclude(state, a, arg);
@@ -279,16 +287,16 @@ static error_t parse_run(int key, char *arg, struct argp_state *state, struct in
 		a->line.duration = a->duration;
 		return 0;
 	case KEY_BACK:
-		begin_back(state, a);
+		start_reverse(state, a);
 		return 0;
 	case KEY_EVERY:
 		if (arg[strspn(arg, "0123456789")])
 			a->line.every = arg;
-		else if (inject_words__flag(a->words, "every", arg, &err))
+		else if (fault_args__parse_flag(a->faults, "every", arg, &err))
 			argp_error(state, "%s", err.msg);
 		return 0;
 	case KEY_RAMP:
-		json_object_set_new(a->line.extra, "ramp", text_or_exit(state, "--ramp", arg));
+		json_object_set_new(a->line.extra, "ramp", string_or_exit(state, "--ramp", arg));
 		return 0;
 	case 'o':
 		a->opts.out = arg;
@@ -305,16 +313,16 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 	struct error err = {0};
 	int r = 0;
 
-	if (!cli__take(key, arg, state))
+	if (!cli__parse_option(key, arg, state))
 		return 0;
 	if (key == ARGP_KEY_ARG) {
-		r = inject_words__word(a->words, arg, &err);
+		r = fault_args__parse_arg(a->faults, arg, &err);
 	} else if (key == ARGP_KEY_END) {
-		check_end(state, a);
+		validate_args(state, a);
 	} else if (key >= KEY_TYPES && key < KEY_TYPES + 0x1000) {
 		while (o->key != key)
 			o++;
-		r = inject_words__flag(a->words, o->name, arg, &err);
+		r = fault_args__parse_flag(a->faults, o->name, arg, &err);
 	} else if (key >= KEY_MATCH && key < KEY_TYPES) {
 		match_flag(state, a, (size_t)(key - KEY_MATCH), arg);
 	} else {
@@ -325,31 +333,32 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 	return 0;
 }
 
-/* Lives as long as the process. */
+/* The result is never freed. */
 static const char *help_text(void)
 {
 	struct text t = {0};
 
 	text__add(
 		&t,
-		"Injects faults between two targets, until --for has passed, Ctrl-C or `chaos stop`."
+		"Injects faults between targets until --for has passed, or until Ctrl-C or `chaos stop`."
 		"\vFAULT is one of\n");
 	inject__forms(&t);
 	text__add(
 		&t,
-		"P is a share in per cent: 1%%, or 1 as in tc. Most values may change over time: `loss 0%%..10%% --ramp 30s`.\n\n"
+		"P is a percentage: 1%%, or 1 as in tc. Most values can be ramped: `loss 0%%..10%% --ramp 30s`.\n\n"
 		"SELECTOR is one of\n" SELECTORS_HELP "\n\n"
 		"Without --for, the fault ends at most 5 s after chaos was killed or stopped.");
 	return text__take(&t);
 }
 
-/* Make the experiment and check it. Returns the exit status; 0: it can run. */
+/* Build and validate the experiment. Returns an exit status, 0 if it can run. */
 static int prepare(struct inject_args *a, struct experiment **ret, json_t **ret_idle)
 {
 	struct error err = {0};
 	int status = 0;
 
-	if (!inject_line__settle(&a->line, &err) && !inject_line__text(&a->line, &a->text, &err) &&
+	if (!inject_line__assign_excludes(&a->line, &err) &&
+	    !inject_line__serialize(&a->line, &a->text, &err) &&
 	    !experiment__parse("inject", a->text, strlen(a->text), a->line.seed, ret, &err)) {
 		(*ret)->allow_host |= a->allow_host;
 		status = cli__need_privileges(run__privileges(*ret));
@@ -357,17 +366,17 @@ static int prepare(struct inject_args *a, struct experiment **ret, json_t **ret_
 			return status;
 	}
 	if (a->text)
-		inject__explain(a->text, a->line.words.labels, &err);
+		inject__translate_errors(a->text, a->line.faults.labels, &err);
 	return cli__fail(EXIT_USAGE, &err);
 }
 
-/* If the user named virtual addresses or published ports, add the targets behind them. */
-static int follow(struct inject_args *a, struct experiment **e, json_t **idle)
+/* If the user selected virtual addresses or published ports, add their DNAT backends. */
+static int add_backends(struct inject_args *a, struct experiment **e, json_t **idle)
 {
 	const char *fault = (*e)->faults[0].name;
 
-	if (!inject_line__follow(&a->line,
-				 json_object_get(json_object_get(*idle, fault), "instead")))
+	if (!inject_line__add_backends(&a->line,
+				       json_object_get(json_object_get(*idle, fault), "instead")))
 		return 0;
 	if (!cli_quiet)
 		fprintf(stderr, "chaos: %s; this fault includes it\n",
@@ -381,46 +390,60 @@ static int follow(struct inject_args *a, struct experiment **e, json_t **idle)
 	return prepare(a, e, idle);
 }
 
+static const struct argp *build_argp(void)
+{
+	static struct argp argp = {.parser = parse, .args_doc = "partition\nFAULT [FAULT...]"};
+
+	if (!argp.options) {
+		argp.options = all_options();
+		argp.doc = help_text();
+	}
+	return &argp;
+}
+
 static int command(int argc, char **argv)
 {
-	struct argp argp = {.options = all_options(),
-			    .parser = parse,
-			    .args_doc = "partition\nFAULT [FAULT...]",
-			    .doc = help_text()};
+	const struct argp *argp = build_argp();
 	_cleanup_(cleanup_experiment) struct experiment *e = NULL;
-	struct inject_args a = {
-		.options = argp.options,
-		.line = {.match = json_object(), .extra = json_object(), .seed = cli__draw_seed()}};
+	struct inject_args a = {.options = argp->options,
+				.line = {.match = json_object(),
+					 .extra = json_object(),
+					 .seed = cli__random_seed()}};
 	struct inject_line *l = &a.line;
 	json_auto_t *idle = NULL;
 	int status;
 
-	inject_words__init(&l->words);
-	inject_words__init(&l->back);
-	a.words = &l->words;
+	fault_args__init(&l->faults);
+	fault_args__init(&l->back);
+	a.faults = &l->faults;
 	argp_err_exit_status = EXIT_USAGE;
-	/* in order: a flag belongs to the fault before it */
-	argp_parse(&argp, argc, argv, ARGP_IN_ORDER, NULL, &a);
+	/* Parse in order, because a flag applies to the fault before it. */
+	argp_parse(argp, argc, argv, ARGP_IN_ORDER, NULL, &a);
 	status = prepare(&a, &e, &idle);
 	if (!status)
-		status = follow(&a, &e, &idle);
+		status = add_backends(&a, &e, &idle);
 	a.run.endless = !inject_line__duration(l);
 	a.run.text = a.text;
 	a.run.idle = idle;
-	a.run.labels = l->words.labels;
+	a.run.labels = l->faults.labels;
 	if (!status)
 		status = a.detach ? inject__detach(e, &a.opts, &a.run)
 				  : inject__run(e, &a.opts, &a.run);
-	inject_words__reset(&l->words);
-	inject_words__reset(&l->back);
+	fault_args__reset(&l->faults);
+	fault_args__reset(&l->back);
 	json_decref(l->match);
 	json_decref(l->extra);
-	json_decref(l->from.more);
-	json_decref(l->to.more);
-	json_decref(l->isolate.more);
+	json_decref(l->from.backends);
+	json_decref(l->to.backends);
+	json_decref(l->isolate.backends);
 	free(a.text);
 	return status;
 }
 
-const struct command cmd_inject = {"inject", "FAULT...",
-				   "inject faults now, until --for has passed or Ctrl-C", command};
+const struct command cmd_inject = {
+	.name = "inject",
+	.args = "FAULT...",
+	.summary = "inject faults now, until --for has passed or Ctrl-C",
+	.build_argp = build_argp,
+	.run = command,
+};

@@ -12,7 +12,7 @@
 #include <sys/prctl.h>
 
 enum {
-	KEY_START_AT = 0x1000, /* options without a letter */
+	KEY_START_AT = 0x1000, /* options without a short form */
 	KEY_SECRETS,
 	KEY_WITH_PARENT,
 };
@@ -23,31 +23,31 @@ struct run_args {
 	struct cli_files files;
 	struct run_options opts;
 	bool json, capture, allow_host;
-	uint64_t seed; /* NO_SEED: draw one for each file */
-	int secrets;   /* descriptor; 0: none */
-	pid_t parent;  /* end with this process; 0: don't */
+	uint64_t seed; /* NO_SEED: a random seed for each file */
+	int secrets;   /* file descriptor; 0 if none */
+	pid_t parent;  /* exit when this process does; 0 if none */
 	struct submit_options submit;
 };
 
 static const struct argp_option options[] = {
 	{"out", 'o', "DIR", 0, "run directory (default: chaos-runs/NAME-TIMESTAMP)"},
-	{"seed", CLI_INTO(struct run_args, seed), "N", 0, "seed, if the file has none"},
+	{"seed", CLI_INTO(struct run_args, seed), "N", 0, "random seed, if the file has none"},
 	{"attach", CLI_INTO(struct run_args, opts.mode), "MODE", 0,
-	 "auto (default), tcx or clsact"},
+	 "how to attach BPF programs: auto (default), tcx or clsact"},
 	{"hold", CLI_INTO(struct run_args, opts.hold), "MODE", 0,
-	 "what holds delayed packets: auto (default), fq or tap"},
+	 "what queues delayed packets: auto (default), fq or tap"},
 	{"rcu-expedited", CLI_INTO(struct run_args, opts.rcu), "MODE", 0,
 	 "expedite RCU grace periods host-wide while attaching to many devices: auto (default, on here), on or off. Off costs about 30 ms per device; on interrupts all CPUs"},
 	{"allow-host", CLI_INTO(struct run_args, allow_host), NULL, 0,
 	 "allow faults in the network namespace of chaos itself"},
 	{"capture", CLI_INTO(struct run_args, capture), NULL, 0,
-	 "write packets to capture.pcapng, with what faults did to them"},
+	 "write packets to capture.pcapng, annotated with the effects of faults"},
 	{"json", CLI_INTO(struct run_args, json), NULL, 0,
 	 "print summary.json instead of progress"},
 	{"kubeconfig", CLI_INTO(struct run_args, submit.kubeconfig), "FILE", 0,
-	 "run it in the cluster of this kubeconfig", 1},
+	 "run in the cluster of this kubeconfig", 1},
 	{"context", CLI_INTO(struct run_args, submit.context), "NAME", 0,
-	 "context of the kubeconfig (default: the current one)", 1},
+	 "kubeconfig context (default: the current context)", 1},
 	{"namespace", CLI_INTO(struct run_args, submit.ns), "NAME", 0,
 	 "Kubernetes namespace, if the file has none", 1},
 	{"replace", CLI_INTO(struct run_args, submit.replace), NULL, 0,
@@ -55,23 +55,25 @@ static const struct argp_option options[] = {
 	{"keep", CLI_INTO(struct run_args, submit.keep), NULL, 0,
 	 "keep the Experiment in the cluster at the end", 1},
 	/* Options that `chaos agent` uses for its runs. */
-	{"start-at", KEY_START_AT, "NS", OPTION_HIDDEN, "run time 0, ns of CLOCK_REALTIME"},
+	{"start-at", KEY_START_AT, "NS", OPTION_HIDDEN,
+	 "start of the run, in ns of CLOCK_REALTIME"},
 	{"members", CLI_INTO(struct run_args, opts.members), "FILE", OPTION_HIDDEN,
-	 "whom pods: selectors mean"},
+	 "the pods that `pods` selectors match"},
 	{"live", CLI_INTO(struct run_args, opts.live), "FILE", OPTION_HIDDEN,
-	 "say there how things stand"},
+	 "write the status to this file"},
 	{"node", CLI_INTO(struct run_args, opts.node), "NAME", OPTION_HIDDEN,
-	 "of the cluster, for the record"},
+	 "node name for the record"},
 	{"no-report", CLI_INTO(struct run_args, opts.no_report), NULL, OPTION_HIDDEN,
 	 "record only"},
 	{"pins", CLI_INTO(struct run_args, opts.keep), "DIR", OPTION_HIDDEN,
-	 "directory on a bpffs: faults stay there for the next process of this run"},
+	 "pin BPF objects in this bpffs directory for the next process of this run"},
 	{"secrets", KEY_SECRETS, "FD", OPTION_HIDDEN, "values of secretKeyRef, in JSON"},
-	{"with-parent", KEY_WITH_PARENT, "PID", OPTION_HIDDEN, "end when it does"},
+	{"with-parent", KEY_WITH_PARENT, "PID", OPTION_HIDDEN,
+	 "exit when this parent process exits"},
 	{0},
 };
 
-/* One of the options for runs in a cluster was given. */
+/* True if any of the cluster options was given. */
 static bool in_cluster(const struct submit_options *o)
 {
 	return o->kubeconfig || o->context || o->ns || o->replace || o->keep;
@@ -104,20 +106,21 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 	case KEY_START_AT:
 		a->opts.start_in_members = !strcmp(arg, "members");
 		if (!a->opts.start_in_members)
-			a->opts.start_realtime_ns = cli__count(state, "--start-at", arg, INT64_MAX);
+			a->opts.start_realtime_ns =
+				cli__parse_count(state, "--start-at", arg, INT64_MAX);
 		return 0;
 	case KEY_SECRETS:
-		a->secrets = (int)cli__count(state, "--secrets", arg, INT_MAX);
+		a->secrets = (int)cli__parse_count(state, "--secrets", arg, INT_MAX);
 		return 0;
 	case KEY_WITH_PARENT:
-		a->parent = (pid_t)cli__count(state, "--with-parent", arg, INT_MAX);
+		a->parent = (pid_t)cli__parse_count(state, "--with-parent", arg, INT_MAX);
 		return 0;
 	default:
-		return cli__take_files(key, arg, state);
+		return cli__parse_files(key, arg, state);
 	}
 }
 
-static void say_over(const struct experiment *e, int64_t ns)
+static void report_already_over(const struct experiment *e, int64_t ns)
 {
 	if (!cli_quiet)
 		printf("%s ended %.1f s ago: there is nothing to do\n", e->name,
@@ -125,18 +128,21 @@ static void say_over(const struct experiment *e, int64_t ns)
 }
 
 /*
- * Ask the kernel for a signal when the parent ends: SIGTERM, so that this run ends in order, or
- * SIGKILL if its faults must stay for the next process. False: the parent has already ended.
+ * Request a signal when the parent exits: SIGTERM for an orderly shutdown, or SIGKILL if the faults
+ * are pinned and must survive for the next process. Returns false if the parent has already exited.
  */
-static bool stay_with(pid_t parent, bool keep)
+static bool exit_with_parent(pid_t parent, bool keep)
 {
 	return !parent ||
 	       (!prctl(PR_SET_PDEATHSIG, keep ? SIGKILL : SIGTERM) && getppid() == parent);
 }
 
-/* Print which faults hit nothing, and why. The servers of a lab have ended: no reason is found. */
-static void say_idle(const struct experiment *e, const struct run_args *a, const json_t *faults,
-		     const json_t *reasons)
+/*
+ * Report the faults that hit nothing, and why. A lab is skipped: its servers are gone, so no reason
+ * can be found.
+ */
+static void report_idle_faults(const struct experiment *e, const struct run_args *a,
+			       const json_t *faults, const json_t *reasons)
 {
 	char what[128];
 	const json_t *f;
@@ -148,14 +154,14 @@ static void say_idle(const struct experiment *e, const struct run_args *a, const
 		if (e->has_lab || a->opts.members || !cli__hit_nothing(f))
 			continue;
 		snprintf(what, sizeof(what), "fault `%s` hit nothing", name);
-		cli__say_idle(what, NULL, reasons, name);
+		cli__report_idle(what, NULL, reasons, name);
 	}
 }
 
 static int run_one(const struct experiment *e, const struct run_args *a, bool last)
 {
 	struct run_options opts = a->opts;
-	struct idle_question idle = {.e = e};
+	struct idle_diagnosis idle = {.e = e};
 	struct run_result res = {0};
 	struct error err = {0};
 	struct progress *progress = progress__new(cli_quiet || a->json);
@@ -163,7 +169,7 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 
 	opts.last = last;
 	if (!e->has_lab && !opts.members) {
-		opts.ended = cli__ask_idle;
+		opts.ended = cli__diagnose_idle;
 		opts.ended_arg = &idle;
 	}
 	progress__attach(progress, &opts.ui);
@@ -172,7 +178,7 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 	if (err.msg[0])
 		cli__fail(status, &err);
 	if (res.over_ns)
-		say_over(e, res.over_ns);
+		report_already_over(e, res.over_ns);
 	if (a->json && res.summary)
 		cli__print_json(res.summary);
 	else if (!cli_quiet && res.summary)
@@ -180,22 +186,22 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 	else if (res.summary && !a->json)
 		cli__print_failed(res.summary);
 	if (status == EXIT_HOLDS || status == EXIT_EXPECTATION)
-		say_idle(e, a, res.faults, idle.reasons);
+		report_idle_faults(e, a, res.faults, idle.reasons);
 	/* Ctrl-C is the normal end of such a run. */
 	if (status == EXIT_INTERRUPTED && e->until_stopped)
 		status = EXIT_HOLDS;
 	if (status == EXIT_RUNTIME || status == EXIT_INTERRUPTED)
-		fprintf(stderr, "chaos: %s; the network is as it was before\n",
+		fprintf(stderr, "chaos: %s; the network has been restored\n",
 			status == EXIT_INTERRUPTED ? "interrupted"
-			: res.unwritten		   ? "the report is not complete"
-						   : "ended before its time");
+			: res.unwritten		   ? "the report is incomplete"
+						   : "ended early");
 	json_decref(idle.reasons);
 	run_result__reset(&res);
 	return status;
 }
 
-/* Put the secrets from the agent into the experiment, but not into its text for the record. */
-static int take_secrets(int fd, struct experiment *e)
+/* Store the secrets passed by the agent in the experiment, but not in the YAML that is recorded. */
+static int read_secrets(int fd, struct experiment *e)
 {
 	json_auto_t *values = json_loadfd(fd, 0, NULL);
 	const char *ref;
@@ -217,7 +223,7 @@ static int take_secrets(int fd, struct experiment *e)
 /* Parse and check all files before the first one runs. */
 static int load_all(const struct run_args *a, struct experiment **list)
 {
-	/* with a list of pods, selectors may use properties that are not known on this machine */
+	/* With a members file, selectors may use properties that only the API server knows. */
 	const struct experiment_mode mode = {.scope = a->opts.members ? EXPERIMENT_AGENT
 								      : EXPERIMENT_LOCAL,
 					     .members = cli__members};
@@ -226,8 +232,9 @@ static int load_all(const struct run_args *a, struct experiment **list)
 	for (size_t i = 0; i < a->files.n; i++) {
 		struct error err = {0};
 
-		if (experiment__load(a->files.v[i], a->seed == NO_SEED ? cli__draw_seed() : a->seed,
-				     &mode, &list[i], &err) < 0) {
+		if (experiment__load(a->files.v[i],
+				     a->seed == NO_SEED ? cli__random_seed() : a->seed, &mode,
+				     &list[i], &err) < 0) {
 			status = cli__fail(EXIT_USAGE, &err);
 			continue;
 		}
@@ -238,7 +245,7 @@ static int load_all(const struct run_args *a, struct experiment **list)
 				 a->files.v[i], (unsigned long long)list[i]->seed);
 	}
 	if (a->secrets && !status)
-		status = take_secrets(a->secrets, list[0]);
+		status = read_secrets(a->secrets, list[0]);
 	for (size_t i = 0; i < a->files.n && !status; i++)
 		status = cli__need_privileges(run__privileges(list[i]));
 	for (size_t i = 0; i < a->files.n && !status; i++) {
@@ -254,17 +261,21 @@ static int load_all(const struct run_args *a, struct experiment **list)
 			status = cli__fail(EXIT_USAGE, &err);
 		json_object_foreach(idle, fault, why)
 			fprintf(stderr, "chaos: %s: fault `%s` may hit nothing: %s\n",
-				list[i]->file, fault, cli__idle_why(idle, fault));
+				list[i]->file, fault, cli__idle_reason(idle, fault));
 	}
 	return status;
 }
 
+static const struct argp argp = {
+	options,
+	parse,
+	"FILE...",
+	"Runs experiments in sequence and records what happened. All files are validated before the first one starts."
+	"\vThe run directory has report.html, summary.json, junit.xml, events.jsonl, series.csv, chaos.log, and experiment.yaml, which repeats the run.",
+};
+
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, parse, "FILE...",
-		"Runs experiments, one after the other, and records what happened."
-		"\vThe run directory has report.html, summary.json, junit.xml, events.jsonl, series.csv, chaos.log, and experiment.yaml, which repeats the run."};
 	_cleanup_free_ struct experiment **list = NULL;
 	struct run_args a = {.seed = NO_SEED};
 	int status, worst = 0;
@@ -280,8 +291,8 @@ static int command(int argc, char **argv)
 	a.opts.stop = cli__catch_signals(&a.opts.wake_fd);
 	if (in_cluster(&a.submit))
 		return submit_all(&a);
-	if (!stay_with(a.parent, a.opts.keep))
-		return cli__error(EXIT_INTERRUPTED, "the parent process has ended");
+	if (!exit_with_parent(a.parent, a.opts.keep))
+		return cli__error(EXIT_INTERRUPTED, "the parent process has exited");
 	worst = load_all(&a, list);
 	for (size_t i = 0; i < a.files.n && worst < EXIT_USAGE; i++) {
 		status = run_one(list[i], &a, i + 1 == a.files.n);
@@ -294,4 +305,9 @@ static int command(int argc, char **argv)
 }
 
 const struct command cmd_run = {
-	"run", "FILE...", "run experiments, and write a run directory with the report", command};
+	.name = "run",
+	.args = "FILE...",
+	.summary = "run experiments and write their reports",
+	.argp = &argp,
+	.run = command,
+};

@@ -11,8 +11,10 @@ static const struct argp_option options[] = {
 	{0},
 };
 
-/* While a run writes its report, it does not answer, but has left its status in a file. */
-static json_t *ask(const struct registry_entry *s)
+/*
+ * A run that is writing its report does not respond to requests, but has left its status in a file.
+ */
+static json_t *query_status(const struct registry_entry *s)
 {
 	struct error err;
 
@@ -22,14 +24,18 @@ static json_t *ask(const struct registry_entry *s)
 					 : registry__request(s, "status", &err);
 }
 
-/* Of runs that have crashed, only so many are listed: living runs must not disappear among them. */
+/* List at most this many crashed runs, so that they do not hide the active ones. */
 #define CRASHED_LISTED 5
+
+static const struct argp argp = {
+	options,
+	cli__parse_option,
+	"",
+	"Shows active runs and how many packets each fault has hit.",
+};
 
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, cli__take, "",
-		"Shows active runs, and how many packets each fault has hit."};
 	struct registry_entry *list = NULL;
 	json_auto_t *out = json_array();
 	struct status_args a = {0};
@@ -40,7 +46,7 @@ static int command(int argc, char **argv)
 	if (cli__list_runs(&list, &n))
 		return EXIT_RUNTIME;
 	for (size_t i = 0; i < n; i++) {
-		json_auto_t *status = ask(&list[i]);
+		json_auto_t *status = query_status(&list[i]);
 
 		if (a.json)
 			json_array_append_new(
@@ -60,4 +66,10 @@ static int command(int argc, char **argv)
 	return r;
 }
 
-const struct command cmd_status = {"status", "", "show active runs and their faults", command};
+const struct command cmd_status = {
+	.name = "status",
+	.args = "",
+	.summary = "show active runs and their faults",
+	.argp = &argp,
+	.run = command,
+};

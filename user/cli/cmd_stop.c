@@ -8,7 +8,7 @@
 
 #include <string.h>
 
-enum { STOP_LIMIT_S = 15 }; /* a run's clean-up, lab included, takes 1-2 s */
+enum { STOP_TIMEOUT_S = 15 }; /* cleanup, including a lab, takes 1-2 s */
 
 struct stop_args {
 	const char *run;
@@ -16,11 +16,11 @@ struct stop_args {
 };
 
 static const struct argp_option options[] = {
-	{"all", CLI_INTO(struct stop_args, all), NULL, 0, "end every run"},
+	{"all", CLI_INTO(struct stop_args, all), NULL, 0, "stop all runs"},
 	{0},
 };
 
-/* "; loss: 12 packets were dropped": what each fault has hit, from the run's last status. */
+/* Print the hits of each fault from the run's last status: "; loss: 12 packets were dropped". */
 static void print_effects(const json_t *status)
 {
 	const json_t *f;
@@ -32,21 +32,21 @@ static void print_effects(const json_t *status)
 
 static int stop_one(const struct registry_entry *s)
 {
-	json_auto_t *answer = NULL;
+	json_auto_t *response = NULL;
 	struct error err = {0};
 
 	if (registry__is_reporting(s)) {
 		printf("%s: its faults have ended; it is writing its report\n", s->id);
 		return 0;
 	}
-	answer = registry__request(s, "stop", &err);
-	if (!answer)
+	response = registry__request(s, "stop", &err);
+	if (!response)
 		return cli__fail(EXIT_RUNTIME, &err);
-	if (registry__wait_exit(s, STOP_LIMIT_S * NS_PER_S) < 0)
+	if (registry__wait_exit(s, STOP_TIMEOUT_S * NS_PER_S) < 0)
 		return cli__error(EXIT_RUNTIME, "run `%s` has not ended within %d s", s->id,
-				  STOP_LIMIT_S);
+				  STOP_TIMEOUT_S);
 	printf("%s: ended", s->id);
-	print_effects(answer);
+	print_effects(response);
 	printf("\n");
 	return 0;
 }
@@ -61,7 +61,7 @@ static int no_such_run(const char *run, const struct registry_entry *list, size_
 			continue;
 		return cli__error(
 			EXIT_USAGE,
-			"run `%s` has crashed; its faults have ended; `chaos clear --crashed` removes the rest",
+			"run `%s` has crashed; its faults have ended; `chaos clear --crashed` cleans up",
 			run);
 	}
 	if (!n && geteuid() != 0)
@@ -72,11 +72,15 @@ static int no_such_run(const char *run, const struct registry_entry *list, size_
 			  nearest__hint(run, names, n, hint));
 }
 
+static const struct argp argp = {
+	options,
+	cli__parse_operand,
+	"[RUN]",
+	"Stops a run and waits until the network is restored. RUN is a name from `chaos status`; it may be omitted if only one run is active.",
+};
+
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, cli__take_one, "[RUN]",
-		"Ends a run, and waits until the network is as before. RUN is a name from `chaos status`; it may be left out if only one run is active."};
 	struct stop_args a = {0};
 	struct registry_entry *list = NULL;
 	size_t n = 0, alive = 0, hit = 0;
@@ -108,4 +112,10 @@ static int command(int argc, char **argv)
 	return status;
 }
 
-const struct command cmd_stop = {"stop", "[RUN]", "end a run", command};
+const struct command cmd_stop = {
+	.name = "stop",
+	.args = "[RUN]",
+	.summary = "stop a run",
+	.argp = &argp,
+	.run = command,
+};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* cmd_targets.c: lists what can be selected on this machine, with its selector. */
+/* cmd_targets.c: lists the targets on this host with their selectors. */
 #include "cli/cli.h"
 #include "cli/targets.h"
 
@@ -11,7 +11,7 @@ struct targets_args {
 };
 
 static const struct argp_option options[] = {
-	{"all", CLI_INTO(struct targets_args, all), NULL, 0, "do not shorten long lists"},
+	{"all", CLI_INTO(struct targets_args, all), NULL, 0, "do not truncate long lists"},
 	{"json", CLI_INTO(struct targets_args, json), NULL, 0, "print JSON"},
 	{0},
 };
@@ -21,7 +21,7 @@ static void show(const struct snapshot *s, const struct discover_match *m,
 {
 	_cleanup_(target_view__reset) struct target_view v = {0};
 
-	target_view__make(s, m, &v);
+	target_view__build(s, m, &v);
 	v.all = a->all || m;
 	if (a->json) {
 		json_auto_t *j = targets__json(&v);
@@ -32,11 +32,15 @@ static void show(const struct snapshot *s, const struct discover_match *m,
 	}
 }
 
+static const struct argp argp = {
+	options,
+	cli__parse_operand,
+	"[SELECTOR]",
+	"Lists the targets on this host as a tree: network namespaces with their devices; pods, containers, systemd units and cgroups; and processes with their listening ports and connections. Each heading is a selector.\vSELECTOR is one of pid:N tree:N comm:NAME exe:PATH args:GLOB user:NAME cgroup:PATH unit:NAME container:NAME compose:PROJECT/SERVICE pod:NS/NAME pods:NS/KEY=VALUE netns:NAME cidr:ADDRESS/LENGTH interface:[NETNS/]NAME.",
+};
+
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, cli__take_one, "[SELECTOR]",
-		"Lists what can be selected on this machine: network namespaces with their devices; in them pods, containers, systemd units and cgroups; in these the processes, with listening ports and connections.\vSELECTOR is one of pid:N tree:N comm:NAME exe:PATH args:GLOB user:NAME cgroup:PATH unit:NAME container:NAME compose:PROJECT/SERVICE pod:NS/NAME pods:NS/KEY=VALUE netns:NAME cidr:ADDRESS/LENGTH interface:[NETNS/]NAME."};
 	_cleanup_(selector_query__reset) struct selector_query t = {0};
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
@@ -57,5 +61,10 @@ static int command(int argc, char **argv)
 	return 0;
 }
 
-const struct command cmd_targets = {"targets", "[SELECTOR]",
-				    "list what can be selected on this machine", command};
+const struct command cmd_targets = {
+	.name = "targets",
+	.args = "[SELECTOR]",
+	.summary = "list the targets on this host",
+	.argp = &argp,
+	.run = command,
+};

@@ -13,13 +13,13 @@
 #include <string.h>
 
 enum {
-	KEY_INTERVAL = 0x1000, /* options without a letter */
+	KEY_INTERVAL = 0x1000, /* options without a short form */
 	KEY_SORT,
 	KEY_NETNS,
 };
 
-/* On a busy machine a sample takes almost this long. */
-#define LEAST_NS (100 * NS_PER_MS)
+/* The minimum interval. On a busy host, a sample takes almost this long. */
+#define INTERVAL_MIN_NS (100 * NS_PER_MS)
 
 struct watch_args {
 	char *selector;
@@ -29,11 +29,11 @@ struct watch_args {
 };
 
 static const struct argp_option options[] = {
-	{"every", KEY_INTERVAL, "TIME", 0, "time between two tables, at least 100ms (default: 1s)"},
-	{"once", CLI_INTO(struct watch_args, once), NULL, 0, "print one table as text, and end"},
-	{"json", CLI_INTO(struct watch_args, json), NULL, 0, "print JSON, one object a line"},
+	{"every", KEY_INTERVAL, "TIME", 0, "refresh interval, at least 100ms (default: 1s)"},
+	{"once", CLI_INTO(struct watch_args, once), NULL, 0, "print one table as text and exit"},
+	{"json", CLI_INTO(struct watch_args, json), NULL, 0, "print JSON, one object per line"},
 	{"sort", KEY_SORT, "ORDER", 0,
-	 "fault (default), rate, packets, retransmits, rtt, connections, new or name"},
+	 "sort by fault (default), rate, packets, retransmits, rtt, connections, new or name"},
 	{"devices", CLI_INTO(struct watch_args, devices), NULL, 0,
 	 "show devices instead of connections"},
 	{"netns", KEY_NETNS, "NAME", 0, "short for the selector netns:NAME"},
@@ -49,7 +49,7 @@ static void set_order(struct argp_state *state, struct watch_args *a, const char
 			a->order = (enum flow_order)i;
 			return;
 		}
-	argp_error(state, "no order `%s`%s", arg,
+	argp_error(state, "unknown sort order `%s`%s", arg,
 		   nearest__hint(arg, flow_orders, FLOW_N_ORDERS, hint));
 }
 
@@ -67,7 +67,7 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 
 	switch (key) {
 	case KEY_INTERVAL:
-		if (units__duration(arg, &a->every_ns) || a->every_ns < LEAST_NS)
+		if (units__duration(arg, &a->every_ns) || a->every_ns < INTERVAL_MIN_NS)
 			argp_error(state, "--every is a time of 100ms or more, not `%s`", arg);
 		return 0;
 	case KEY_SORT:
@@ -80,13 +80,13 @@ static error_t parse(int key, char *arg, struct argp_state *state)
 		set_selector(state, a, "", arg);
 		return 0;
 	default:
-		return cli__take(key, arg, state);
+		return cli__parse_option(key, arg, state);
 	}
 }
 
 /* ---- samples ---- */
 
-struct watching {
+struct watch_state {
 	const struct watch_args *a;
 	struct selector_query t;
 	struct snapshot s;
@@ -96,13 +96,13 @@ struct watching {
 	struct scopes scopes;
 	struct watch_view view;
 	struct watch_page page;
-	struct error note; /* why nothing matches now */
-	size_t room;	   /* rows on the page */
-	bool full;	   /* uses the whole terminal */
-	bool refused;	   /* the selector matches nothing, from the beginning */
+	struct error note; /* why the selector currently matches nothing */
+	size_t page_rows;  /* rows on the page */
+	bool full;	   /* full-screen mode */
+	bool no_match;	   /* the selector matched nothing at the start */
 };
 
-static void watching__reset(struct watching *w)
+static void watch_state__reset(struct watch_state *w)
 {
 	flow_table__reset(&w->table);
 	discover_match__reset(&w->m);
@@ -118,7 +118,7 @@ static void read_runs(struct scopes *scopes)
 	size_t n = 0;
 
 	scopes__begin(scopes);
-	/* Without the permission to see runs, connections can still be shown. */
+	/* Errors are ignored: connections can be shown without permission to list runs. */
 	registry__list(&list, &n);
 	for (size_t i = 0; i < n; i++) {
 		json_auto_t *scope = NULL, *live = NULL;
@@ -139,7 +139,7 @@ static void read_runs(struct scopes *scopes)
 	scopes__end(scopes);
 }
 
-static int take_sample(struct watching *w, struct error *err)
+static int take_sample(struct watch_state *w, struct error *err)
 {
 	int64_t start = clock__now(), was = w->view.now_ns;
 	struct flow_past *past = was ? flow_past__of(&w->s) : NULL;
@@ -161,7 +161,7 @@ static int take_sample(struct watching *w, struct error *err)
 	return 0;
 }
 
-static int make_table(struct watching *w, struct error *err)
+static int build_table(struct watch_state *w, struct error *err)
 {
 	struct flow_filter filter = {.t = &w->t, .m = &w->m};
 	int r;
@@ -171,10 +171,13 @@ static int make_table(struct watching *w, struct error *err)
 	w->note.msg[0] = 0;
 	if (w->a->selector) {
 		r = discover__match(&w->s, &w->t, &w->m, &w->note);
-		/* Later, it may match nothing for a while; at the start that is an error. */
+		/*
+		 * A selector may temporarily match nothing later, but at the start that is an
+		 * error.
+		 */
 		if (r && !w->view.s) {
 			*err = w->note;
-			w->refused = true;
+			w->no_match = true;
 			return r;
 		}
 	}
@@ -187,21 +190,21 @@ static int make_table(struct watching *w, struct error *err)
 	return 0;
 }
 
-/* ---- what is shown ---- */
+/* ---- output ---- */
 
-static int show_screen(struct watching *w)
+static int show_screen(struct watch_state *w)
 {
 	_cleanup_free_ char *text = NULL;
 	size_t size = 0;
 	FILE *f = open_memstream(&text, &size);
 
 	watch_screen__size(&w->page.width, &w->page.height);
-	w->room = watch_page__print(&w->page, &w->view, f);
+	w->page_rows = watch_page__print(&w->page, &w->view, f);
 	fclose(f);
 	return watch_screen__show(text);
 }
 
-static int show(struct watching *w)
+static int show(struct watch_state *w)
 {
 	flow_table__sort(&w->table, w->view.order, w->view.reverse);
 	if (w->full)
@@ -221,9 +224,9 @@ static int show(struct watching *w)
 
 /* ---- keys ---- */
 
-static void scroll(struct watching *w, int key)
+static void scroll(struct watch_state *w, int key)
 {
-	size_t *top = &w->view.top, step = key == KEY_UP || key == KEY_DOWN ? 1 : w->room;
+	size_t *top = &w->view.top, step = key == KEY_UP || key == KEY_DOWN ? 1 : w->page_rows;
 
 	switch (key) {
 	case KEY_UP:
@@ -232,7 +235,7 @@ static void scroll(struct watching *w, int key)
 		break;
 	case KEY_DOWN:
 	case KEY_PAGE_DOWN:
-		*top += step; /* watch_page__print() limits it to the table */
+		*top += step; /* watch_page__print() clamps it to the table */
 		break;
 	case KEY_HOME:
 		*top = 0;
@@ -243,10 +246,10 @@ static void scroll(struct watching *w, int key)
 	}
 }
 
-/* False: quit. */
-static bool press(struct watching *w, int key)
+/* Handle a key press. Returns false to quit. */
+static bool handle_key(struct watch_state *w, int key)
 {
-	static const char sort_keys[] = "frptlcna"; /* enum flow_order */
+	static const char sort_keys[] = "frptlcna"; /* indexed by enum flow_order */
 	const char *at;
 
 	if (key >= KEY_UP) {
@@ -286,8 +289,8 @@ static bool press(struct watching *w, int key)
 
 /* ---- the loop ---- */
 
-/* Wait until the next sample is due. False: quit. */
-static bool wait_next(struct watching *w, int64_t next_ns)
+/* Handle input until the next sample is due. Returns false to quit. */
+static bool wait_next(struct watch_state *w, int64_t next_ns)
 {
 	for (;;) {
 		int key;
@@ -301,7 +304,7 @@ static bool wait_next(struct watching *w, int64_t next_ns)
 		case WATCH_QUIT:
 			return false;
 		case WATCH_KEY:
-			if (!press(w, key))
+			if (!handle_key(w, key))
 				return false;
 			break;
 		case WATCH_SIZE:
@@ -312,18 +315,19 @@ static bool wait_next(struct watching *w, int64_t next_ns)
 	}
 }
 
-static int watch(struct watching *w, struct error *err)
+static int watch(struct watch_state *w, struct error *err)
 {
 	int64_t next = clock__now();
 
 	for (bool first = true;; first = false) {
 		int r = take_sample(w, err);
 
-		if (!r)
-			r = make_table(w, err);
 		if (r)
 			return r;
-		/* There are no rates before the second sample: only a screen shows one. */
+		r = build_table(w, err);
+		if (r)
+			return r;
+		/* The first sample has no rates yet, so only full-screen mode shows it. */
 		if (!first || w->full) {
 			r = show(w);
 			if (r)
@@ -340,13 +344,17 @@ static int watch(struct watching *w, struct error *err)
 	}
 }
 
+static const struct argp argp = {
+	options,
+	parse,
+	"[SELECTOR]",
+	"Shows live connections with their throughput, retransmissions, RTT and active faults. On a terminal, q quits, d shows devices, and f r p t l c n a sort.\vSELECTOR limits the table to connections from or to one of pid:N tree:N comm:NAME exe:PATH args:GLOB user:NAME cgroup:PATH unit:NAME container:NAME compose:PROJECT/SERVICE pod:NS/NAME pods:NS/KEY=VALUE netns:NAME cidr:ADDRESS/LENGTH interface:[NETNS/]NAME.",
+};
+
 static int command(int argc, char **argv)
 {
-	static const struct argp argp = {
-		options, parse, "[SELECTOR]",
-		"Shows who talks to whom, how fast, and under which fault. On a terminal, q quits, d shows devices, and f r p t l c n a sort.\vWith SELECTOR, only connections from or to it: pid:N tree:N comm:NAME exe:PATH args:GLOB user:NAME cgroup:PATH unit:NAME container:NAME compose:PROJECT/SERVICE pod:NS/NAME pods:NS/KEY=VALUE netns:NAME cidr:ADDRESS/LENGTH interface:[NETNS/]NAME."};
 	struct watch_args a = {.every_ns = NS_PER_S};
-	_cleanup_(watching__reset) struct watching w = {.a = &a};
+	_cleanup_(watch_state__reset) struct watch_state w = {.a = &a};
 	_cleanup_free_ char *selector = NULL;
 	struct error err = {0};
 	int r;
@@ -356,7 +364,7 @@ static int command(int argc, char **argv)
 	selector = a.selector;
 	if (selector && selector_query__parse(selector, &w.t, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
-	w.full = !a.json && !a.once && cli__is_screen();
+	w.full = !a.json && !a.once && cli__is_terminal();
 	w.view = (struct watch_view){.selector = selector,
 				     .every_ns = a.every_ns,
 				     .order = a.order,
@@ -372,9 +380,13 @@ static int command(int argc, char **argv)
 	watch_screen__close();
 	if (!r || r == -EPIPE || (w.full && r == -EIO))
 		return 0;
-	return cli__fail(w.refused ? EXIT_USAGE : EXIT_RUNTIME, &err);
+	return cli__fail(w.no_match ? EXIT_USAGE : EXIT_RUNTIME, &err);
 }
 
-const struct command cmd_watch = {"watch", "[SELECTOR]",
-				  "show live who talks to whom, how fast, and under which fault",
-				  command};
+const struct command cmd_watch = {
+	.name = "watch",
+	.args = "[SELECTOR]",
+	.summary = "show live connections with their rates and faults",
+	.argp = &argp,
+	.run = command,
+};

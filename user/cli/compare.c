@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* compare.c: `chaos report --compare`: a table of the numbers of runs, regressions first. */
+/* compare.c: `chaos report --compare` prints a table of metrics, regressions first. */
 #include "cli/cli.h"
 #include "cli/report.h"
 
@@ -13,16 +13,16 @@
 #include <math.h>
 #include <string.h>
 
-/* Columns: without a terminal, wide enough for all reasons. */
-enum { WIDTH_LEAST = 80, WIDTH = 160 };
+/* Table width in columns. Without a terminal, it is wide enough for all reasons. */
+enum { WIDTH_MIN = 80, WIDTH = 160 };
 
-struct side {
+struct run_set {
 	struct history *h[COMPARE_RUNS_MAX];
 	json_t *summary[COMPARE_RUNS_MAX];
 	size_t n;
 };
 
-static void cleanup_side(struct side *s)
+static void cleanup_run_set(struct run_set *s)
 {
 	for (size_t i = 0; i < COMPARE_RUNS_MAX; i++) {
 		history__free(s->h[i]);
@@ -30,8 +30,8 @@ static void cleanup_side(struct side *s)
 	}
 }
 
-/* @dirs: separated by commas. */
-static int side__load(const char *dirs, struct side *s, struct error *err)
+/* @dirs is a comma-separated list of run directories. */
+static int run_set__load(const char *dirs, struct run_set *s, struct error *err)
 {
 	_cleanup_free_ char *copy = xstrdup(dirs);
 	char *save = NULL;
@@ -84,7 +84,7 @@ static void format(const char *kind, double x, char *buf, size_t size)
 		snprintf(buf, size, x == floor(x) ? "%.0f" : "%.4g", x);
 }
 
-/* +12 %, or the absolute difference if the first value is 0. */
+/* Format the change as "+12 %", or as the absolute difference if the first value is 0. */
 static void format_change(const char *kind, double before, double change, char *buf, size_t size)
 {
 	double percent = change / fabs(before) * 100;
@@ -103,20 +103,22 @@ static void format_change(const char *kind, double before, double change, char *
 }
 
 /* In the order of the table. */
-static const struct call {
-	const char *name, *shown, *colour;
-} calls[] = {
+static const struct change_class {
+	const char *name, *label, *colour;
+} classes[] = {
 	{"regression", "REGRESSION", "\033[31m"}, {"improvement", "improvement", "\033[32m"},
 	{"changed", "changed", "\033[33m"},	  {"noise", "noise", ""},
-	{"unknown", "cannot tell", "\033[2m"},
+	{"unknown", "inconclusive", "\033[2m"},
 };
 
-static void print_row(const json_t *x, const struct call *call, unsigned int columns, bool colour)
+static void print_row(const json_t *x, const struct change_class *class, unsigned int columns,
+		      bool colour)
 {
 	char before[CELL], after[CELL], change[CELL], noise[CELL], tail[300] = "";
 	const char *kind = json__text(x, "kind", ""), *path = json__text(x, "path", "");
 	/* Four columns and their separators need 48; the rest is for the path and the reason. */
-	int wide = columns >= 120, room = (int)(wide ? 52 : columns - 48), len = (int)strlen(path);
+	int wide = columns >= 120, path_width = (int)(wide ? 52 : columns - 48),
+	    len = (int)strlen(path);
 
 	format(kind, json__number(x, "before_median", NAN), before, sizeof(before));
 	format(kind, json__number(x, "after_median", NAN), after, sizeof(after));
@@ -130,21 +132,23 @@ static void print_row(const json_t *x, const struct call *call, unsigned int col
 		snprintf(tail, sizeof(tail), "  p %.2g, spread %s", json__number(x, "p", NAN),
 			 noise);
 	else if (wide && !isnan(json__number(x, "noise", NAN)))
-		snprintf(tail, sizeof(tail), "  chance +-%s", noise);
-	/* cut the beginning: the end of a path is more specific */
-	printf("%s%-*s %11s %11s %10s  %s%s%s%s\n", len > room ? "~" : "", room - (len > room),
-	       len > room ? path + len - room + 1 : path, before, after, change,
-	       colour ? call->colour : "", call->shown, colour ? "\033[0m" : "", tail);
+		snprintf(tail, sizeof(tail), "  99 %% CI +-%s", noise);
+	/* Truncate the start of a long path, since its end is more specific. */
+	printf("%s%-*s %11s %11s %10s  %s%s%s%s\n", len > path_width ? "~" : "",
+	       path_width - (len > path_width),
+	       len > path_width ? path + len - path_width + 1 : path, before, after, change,
+	       colour ? class->colour : "", class->label, colour ? "\033[0m" : "", tail);
 }
 
-static size_t print_all(const json_t *c, const struct call *call, unsigned int columns, bool colour)
+static size_t print_all(const json_t *c, const struct change_class *class, unsigned int columns,
+			bool colour)
 {
 	const json_t *x;
 	size_t i, n = 0;
 
 	json_array_foreach(json_object_get(c, "numbers"), i, x)
-		if (!strcmp(json__text(x, "call", ""), call->name)) {
-			print_row(x, call, columns, colour);
+		if (!strcmp(json__text(x, "call", ""), class->name)) {
+			print_row(x, class, columns, colour);
 			n++;
 		}
 	return n;
@@ -170,13 +174,13 @@ static void print(const json_t *c, unsigned int columns, bool colour)
 {
 	size_t shown = 0, i, all = json_array_size(json_object_get(c, "numbers"));
 	const json_t *x;
-	int room = (int)(columns >= 120 ? 52 : columns - 48);
+	int path_width = (int)(columns >= 120 ? 52 : columns - 48);
 
 	json_array_foreach(json_object_get(c, "warnings"), i, x)
 		printf("Note: %s\n", json_string_value(x));
-	printf("%-*s %11s %11s %10s\n", room, "", "before", "after", "change");
-	for (i = 0; i < ARRAY_SIZE(calls); i++)
-		shown += print_all(c, &calls[i], columns, colour);
+	printf("%-*s %11s %11s %10s\n", path_width, "", "before", "after", "change");
+	for (i = 0; i < ARRAY_SIZE(classes); i++)
+		shown += print_all(c, &classes[i], columns, colour);
 	printf("\n%zu more are the same on both sides, or measured on neither.\n", all - shown);
 	print_legend(c);
 	printf("Regressions: %lld, improvements: %lld\n",
@@ -184,14 +188,14 @@ static void print(const json_t *c, unsigned int columns, bool colour)
 	       (long long)json__integer(c, "improvements", 0));
 }
 
-int compare__verb(const char *before, const char *after, bool json)
+int compare__command(const char *before, const char *after, bool json)
 {
-	_cleanup_(cleanup_side) struct side a = {0}, b = {0};
+	_cleanup_(cleanup_run_set) struct run_set a = {0}, b = {0};
 	struct compare_side x, y;
 	json_auto_t *c = NULL;
 	struct error err = {0};
 
-	if (side__load(before, &a, &err) < 0 || side__load(after, &b, &err) < 0)
+	if (run_set__load(before, &a, &err) < 0 || run_set__load(after, &b, &err) < 0)
 		return cli__fail(EXIT_USAGE, &err);
 	x = (struct compare_side){(const struct history *const *)a.h,
 				  (const json_t *const *)a.summary, a.n};
@@ -201,6 +205,6 @@ int compare__verb(const char *before, const char *after, bool json)
 	if (json)
 		cli__print_json(c);
 	else if (!cli_quiet)
-		print(c, cli__columns(WIDTH_LEAST, WIDTH), cli__colour());
+		print(c, cli__columns(WIDTH_MIN, WIDTH), cli__colour());
 	return json__integer(c, "regressions", 0) > 0 ? EXIT_EXPECTATION : EXIT_HOLDS;
 }

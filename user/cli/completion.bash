@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # shellcheck shell=bash disable=SC2207
 
-# _chaos_words WORDS: complete from these words.
+# _chaos_words WORDS: complete from this list.
 _chaos_words()
 {
 	COMPREPLY+=($(compgen -W "$1" -- "$cur"))
 }
 
-# Files with these endings, and directories.
+# Files with these extensions, and directories.
 _chaos_files()
 {
 	local f
@@ -21,7 +21,7 @@ _chaos_files()
 	compopt -o filenames
 }
 
-# KIND:NAME of what lives here, one a line, with the quotes and backslashes of JSON taken off.
+# The targets on this host as KIND:NAME, one per line, without JSON quoting.
 _chaos_targets()
 {
 	"${COMP_WORDS[0]}" targets --json 2>/dev/null |
@@ -29,7 +29,7 @@ _chaos_targets()
 		sed -E 's/\\(["\\])/\1/g' | grep -F -- "${1%%:*}:" | sort -u
 }
 
-# netns:NAME and so on: names where they can be listed.
+# Complete a selector, including its name where the names can be listed.
 _chaos_selector()
 {
 	local word=$1
@@ -59,7 +59,8 @@ _chaos_selector()
 	esac
 }
 
-# _chaos_after WORD CHOICES: complete WORD from lines; hand back only what is behind its last colon when colons break words.
+# _chaos_after WORD CHOICES: complete WORD from the lines of CHOICES. If bash splits words at colons, return only the
+# part after the last colon.
 _chaos_after()
 {
 	local choice prefix=
@@ -75,7 +76,7 @@ _chaos_after()
 	done <<<"$2"
 }
 
-# What `chaos VERB --help` prints; all words below that depend on the version come from there.
+# The output of `chaos COMMAND --help`, from which commands, options and faults are taken.
 _chaos_help()
 {
 	"${COMP_WORDS[0]}" "$@" --help 2>/dev/null
@@ -87,13 +88,13 @@ _chaos_commands()
 	_chaos_help | sed -nE 's/^  ([a-z]+) .*/\1/p'
 }
 
-# How each fault is written, one a line.
+# The syntax of each fault, one per line.
 _chaos_faults()
 {
 	_chaos_help inject | sed -n '/^FAULT is one of/,/^P is/s/^  //p'
 }
 
-# What may follow on the line of inject: faults that it does not name yet, or what only the last one takes.
+# The next argument of inject: a fault that has not been given yet, or a keyword of the last one.
 _chaos_fault_words()
 {
 	local faults names word left=
@@ -117,7 +118,7 @@ _chaos_fault_words()
 	_chaos_words "$left"
 }
 
-# What may follow the option $prev of VERB; 1 if it takes no value.
+# Complete the argument of option $prev of command $1. Returns 1 if it takes none.
 _chaos_value()
 {
 	local value
@@ -151,7 +152,7 @@ _chaos_value()
 
 _chaos()
 {
-	local cur prev word line verb='' i
+	local cur prev word line command='' i
 
 	COMPREPLY=()
 	cur=${COMP_WORDS[COMP_CWORD]}
@@ -164,22 +165,22 @@ _chaos()
 
 	for ((i = 1; i < COMP_CWORD; i++)); do
 		if [[ ${COMP_WORDS[i]} != -* ]]; then
-			verb=${COMP_WORDS[i]}
+			command=${COMP_WORDS[i]}
 			break
 		fi
 	done
-	if [[ -z $verb ]]; then
+	if [[ -z $command ]]; then
 		_chaos_words "$(_chaos_commands) --verbose --quiet --version --help"
 		return
 	fi
-	if _chaos_value "$verb"; then
+	if _chaos_value "$command"; then
 		return
 	fi
 	if [[ $cur == -* ]]; then
-		_chaos_words "$(_chaos_help "$verb" | grep -oE -- '--[a-z][a-z0-9-]*' | grep -vx -- --usage | sort -u)"
+		_chaos_words "$(_chaos_help "$command" | grep -oE -- '--[a-z][a-z0-9-]*' | grep -vx -- --usage | sort -u)"
 		return
 	fi
-	case $verb in
+	case $command in
 	run | check | explore) _chaos_files "yaml|yml|json" ;;
 	inject) _chaos_fault_words ;;
 	targets | watch) _chaos_selector "$word" ;;
@@ -197,7 +198,7 @@ if [[ ${BASH_SOURCE[0]} != "$0" ]]; then
 	return
 fi
 
-# As a program, for other shells (completion.zsh, completion.fish): the words that may end the line $1, one a line.
+# When executed by another shell (completion.zsh, completion.fish), print the completions of the line $1, one per line.
 files=
 compopt() { [[ $* != *filenames* ]] || files=yes; }
 COMP_WORDBREAKS=$' \t\n'

@@ -22,7 +22,7 @@ static int fail(int status, int r, struct error *err)
 
 static bool on_terminal(void)
 {
-	return !cli_quiet && cli__is_screen();
+	return !cli_quiet && cli__is_terminal();
 }
 
 static void clear_status(void)
@@ -207,7 +207,7 @@ int cli__explore_links(const struct experiment *e, const struct explore_options 
 		cli__print_summary(summary, o->out);
 	}
 	if (r == -EINTR)
-		return cli__error(EXIT_INTERRUPTED, "interrupted; the network is as it was before");
+		return cli__error(EXIT_INTERRUPTED, "interrupted; the network has been restored");
 	if (r)
 		return fail(EXIT_RUNTIME, r, &err);
 	return summary__verdict(summary) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;

@@ -105,13 +105,13 @@ static void add_containers(json_t *endpoints, const struct snapshot *s,
 static int add_selector(json_t *endpoints, const struct snapshot *s, const char *text,
 			struct error *err)
 {
-	const struct inject_side side = {.text = text};
+	const struct inject_selector selector = {.text = text};
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
 	_cleanup_(selector_query__reset) struct selector_query t = {0};
 	char name[NAME_MAX_LENGTH + 8];
 	struct error why = {0};
 	json_auto_t *o = NULL;
-	int r = inject_side__json(&side, "SELECTOR", &o, err);
+	int r = inject_selector__json(&selector, "SELECTOR", &o, err);
 
 	if (r)
 		return r;
@@ -136,7 +136,7 @@ int explore_services__experiment(const struct explore_services *x, uint64_t seed
 	/* The report also relies on the name EXPLORE_USER for the users' endpoint. */
 	json_auto_t *endpoints = json_object(), *doc = NULL;
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
-	const struct inject_side from = {.text = x->from};
+	const struct inject_selector from = {.text = x->from};
 	_cleanup_free_ char *text = NULL;
 	json_t *user = NULL;
 	int r = snapshot__take("", &s, err);
@@ -144,7 +144,7 @@ int explore_services__experiment(const struct explore_services *x, uint64_t seed
 	if (r)
 		return r;
 	if (x->from) {
-		r = inject_side__json(&from, "--from", &user, err);
+		r = inject_selector__json(&from, "--from", &user, err);
 		if (r)
 			return r;
 	} else {
@@ -162,6 +162,6 @@ int explore_services__experiment(const struct explore_services *x, uint64_t seed
 			"endpoints", endpoints, "observe", "workloads", "name", "visit", "system",
 			"http", "url", x->url, "endpoints", EXPLORE_USER, "clients", 10, "rate",
 			"10/s");
-	text = inject__text(doc);
+	text = inject__serialize(doc);
 	return experiment__parse("links", text, strlen(text), seed, ret, err);
 }

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# generate.awk: what a file has between `BEGIN chaos ARGUMENT...` and `END chaos` is what chaos prints for these
-# arguments. `make generate` brings such files up to date: awk -v chaos=PROGRAM -f generate.awk FILE
+# generate.awk: replaces the lines between `BEGIN chaos ARGUMENT...` and `END chaos` with the output of chaos for those
+# arguments. Used for the man pages and by `make generate`: awk -v chaos=PROGRAM -f generate.awk FILE
 /BEGIN chaos / {
 	print
 	indent = $0

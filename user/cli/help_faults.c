@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * help_faults.c: the fault types as commands: in the man page, in chaos/docs/faults.md, and in `chaos
- * help TYPE`.
+ * help_faults.c: the fault types as commands: in the man page, in chaos/docs/faults.md, and in
+ * `chaos help TYPE`.
  */
 #include "cli/help_tables.h"
+#include "cli/man.h"
 
 #include "spec/faults/fault_type.h"
 #include "spec/options/help.h"
@@ -11,7 +12,7 @@
 #include <ctype.h>
 #include <string.h>
 
-void faults_help__print_markdown(FILE *f)
+void print_fault_table(FILE *f)
 {
 	fputs("| fault | command |\n|---|---|\n", f);
 	for (size_t i = 0; i < FAULT_TYPES; i++) {
@@ -23,13 +24,13 @@ void faults_help__print_markdown(FILE *f)
 	}
 }
 
-void faults_help__print_man(FILE *f)
+void man__print_faults(FILE *f)
 {
 	fputs(".Bl -tag -width Ds\n", f);
 	for (size_t i = 0; i < FAULT_TYPES; i++) {
 		const struct fault_type *t = fault_types[i];
 
-		if (!t->forms[0].usage) /* not a command: only for the servers of a lab */
+		if (!t->forms[0].usage) /* only for lab servers; not available in `chaos inject` */
 			continue;
 		for (size_t k = 0; k < FAULT_FORMS_MAX && t->forms[k].usage; k++)
 			fprintf(f, ".It Cm %s%s%s%s%s\n", fault_keys[i],
@@ -40,7 +41,7 @@ void faults_help__print_man(FILE *f)
 			fprintf(f, "%s -%s", k ? " , Fl" : "Options:\n.Fl", t->flags[k]);
 		if (t->flags[0])
 			fputs(" .\n", f);
-		/* The sentence above explains the first example. */
+		/* The type's help text already explains the first example. */
 		for (size_t k = 0; k < FAULT_EXAMPLES_MAX && t->examples[k].what; k++) {
 			const struct fault_example *x = &t->examples[k];
 
@@ -53,7 +54,7 @@ void faults_help__print_man(FILE *f)
 	fputs(".El\n", f);
 }
 
-void faults_help__print_examples(FILE *f, const char *key)
+void print_fault_examples(FILE *f, const char *key)
 {
 	size_t i = 0;
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* help_systems.c: the systems that chaos knows: in `chaos help system` and in the man page. */
 #include "cli/help_tables.h"
+#include "cli/man.h"
 
 #include "spec/options/help.h"
 #include "systems/system.h"
@@ -11,13 +12,13 @@ static void print_options(FILE *f, const char *what, uint16_t port, const char *
 	if (port)
 		fprintf(f, "port %u", port);
 	if (options)
-		fprintf(f, "%stakes %s", port ? "; " : "", options);
+		fprintf(f, "%soptions: %s", port ? "; " : "", options);
 	fputc('\n', f);
 }
 
-void systems_help__print(FILE *f)
+void print_systems(FILE *f)
 {
-	fputs("Systems that chaos knows, for `system` of roles and workloads:\n", f);
+	fputs("Built-in systems, for `system` of roles and workloads:\n", f);
 	for (size_t i = 0; i < n_systems; i++) {
 		const struct system *s = systems[i];
 		struct error err = {0};
@@ -39,7 +40,7 @@ void systems_help__print(FILE *f)
 	}
 }
 
-void systems_help__print_man(FILE *f)
+void man__print_systems(FILE *f)
 {
 	fputs(".Bl -tag -width redis-cluster\n", f);
 	for (size_t i = 0; i < n_systems; i++) {
@@ -50,7 +51,7 @@ void systems_help__print_man(FILE *f)
 		fprintf(f, ".It Cm %s\n", systems[i]->name);
 		help__print_mdoc(f, role->help);
 		if (role->options)
-			fprintf(f, "Takes\n.Cm %s .\n", role->options);
+			fprintf(f, "Options:\n.Cm %s .\n", role->options);
 	}
 	fputs(".El\n", f);
 }

@@ -5,16 +5,13 @@
 
 #include <stdio.h>
 
-void faults_help__print_markdown(FILE *f);
-void faults_help__print_man(FILE *f);
+void print_fault_table(FILE *f);
 /*
  * Print the commands of the fault type @key, as "loss" or "faults.loss". Nothing if it is another
  * key.
  */
-void faults_help__print_examples(FILE *f, const char *key);
+void print_fault_examples(FILE *f, const char *key);
 
-void systems_help__print(FILE *f);
-/* Print how each system says who leads, for the man page. */
-void systems_help__print_man(FILE *f);
+void print_systems(FILE *f);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* idle.c: why the faults of a plan meet no packet (inject/flows/idle.c). */
+/* idle.c: explains why a fault matches no packet, using the diagnosis of inject/flows. */
 #include "cli/cli.h"
 
 #include "inject/flows/flows.h"
@@ -15,7 +15,7 @@ json_t *cli__idle(const struct plan *p, bool over)
 	json_t *reasons = json_object();
 	struct error err;
 
-	/* After an error, return no reasons: the fault works without them. */
+	/* Errors are ignored: the diagnosis is optional, and the fault works without it. */
 	if (!r || !scope || scope_run__scope(r, scope) || snapshot__take("", &s, &err))
 		return reasons;
 	snapshot__load(&s, SNAPSHOT_TRAFFIC);
@@ -34,7 +34,7 @@ json_t *cli__idle(const struct plan *p, bool over)
 	return reasons;
 }
 
-const char *cli__idle_why(const json_t *idle, const char *fault)
+const char *cli__idle_reason(const json_t *idle, const char *fault)
 {
 	return json__text(json_object_get(idle, fault), "why", NULL);
 }
@@ -44,9 +44,9 @@ bool cli__hit_nothing(const json_t *fault)
 	return !json__integer(fault, "matched", 0) && !json__integer(fault, "processes", 0);
 }
 
-void cli__ask_idle(void *arg, const json_t *faults)
+void cli__diagnose_idle(void *arg, const json_t *faults)
 {
-	struct idle_question *q = arg;
+	struct idle_diagnosis *q = arg;
 	_cleanup_(cleanup_plan) struct plan *plan = NULL;
 	struct error err;
 	const json_t *f;
@@ -55,15 +55,15 @@ void cli__ask_idle(void *arg, const json_t *faults)
 
 	json_array_foreach(faults, i, f)
 		any |= cli__hit_nothing(f);
-	/* If a target has ended, there is no plan, and so no reason. */
+	/* If a target has exited, no plan can be built, and there is no diagnosis. */
 	if (any && plan__build(q->e, NULL, NULL, &plan, &err) >= 0)
 		q->reasons = cli__idle(plan, true);
 }
 
-void cli__say_idle(const char *what, const json_t *early, const json_t *late, const char *fault)
+void cli__report_idle(const char *what, const json_t *early, const json_t *late, const char *fault)
 {
-	const char *why = cli__idle_why(early, fault);
+	const char *why = cli__idle_reason(early, fault);
 
-	why = why ?: cli__idle_why(late, fault);
+	why = why ?: cli__idle_reason(late, fault);
 	fprintf(stderr, "chaos: %s%s%s\n", what, why ? ": " : "", why ?: "");
 }

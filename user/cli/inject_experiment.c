@@ -10,9 +10,11 @@
 
 #include <string.h>
 
-/* The limits of a run that has no end: a month, and the number of pulses that one run can plan. */
-#define LONGEST_NS (720 * 3600 * NS_PER_S)
-enum { PULSES_MAX = 90000, NAME_SIZE = 64 };
+/*
+ * Limits of a run without a duration: 30 days, and the number of repetitions that a plan can hold.
+ */
+#define DURATION_MAX_NS (720 * 3600 * NS_PER_S)
+enum { REPETITIONS_MAX = 90000, NAME_SIZE = 64 };
 
 static int64_t duration_of(const char *text)
 {
@@ -30,21 +32,21 @@ int64_t inject_line__duration(const struct inject_line *l)
 	return times > 0 ? (times - 1) * duration_of(l->every) + duration_of(l->duration) : 0;
 }
 
-static int add_endpoint(json_t *endpoints, const char *name, const struct inject_sides *sides,
+static int add_endpoint(json_t *endpoints, const char *name, const struct inject_side *side,
 			const char *flag, struct error *err)
 {
 	json_auto_t *list = json_array();
 	json_t *s;
 
-	for (size_t i = 0; i < sides->n; i++) {
-		int r = inject_side__json(&sides->v[i], flag, &s, err);
+	for (size_t i = 0; i < side->n; i++) {
+		int r = inject_selector__json(&side->v[i], flag, &s, err);
 
 		if (r)
 			return r;
 		json_array_append_new(list, s);
 	}
-	json_array_extend(list, sides->more);
-	return sides->n ? json_object_set(endpoints, name, list) : 0;
+	json_array_extend(list, side->backends);
+	return side->n ? json_object_set(endpoints, name, list) : 0;
 }
 
 static bool is_address(const char *selector)
@@ -58,20 +60,23 @@ static bool is_address(const char *selector)
 	return is;
 }
 
-/* The side that has an address as its selector: only addresses can be virtual. */
-static struct inject_sides *addresses_of(struct inject_line *l)
+/* Find the side with an address selector, since only addresses can be virtual. */
+static struct inject_side *addresses_of(struct inject_line *l)
 {
-	struct inject_sides *const sides[] = {&l->to, &l->from, &l->isolate};
+	struct inject_side *const side[] = {&l->to, &l->from, &l->isolate};
 
-	for (size_t i = 0; i < ARRAY_SIZE(sides); i++)
-		for (size_t k = 0; k < sides[i]->n; k++)
-			if (is_address(sides[i]->v[k].text))
-				return sides[i];
+	for (size_t i = 0; i < ARRAY_SIZE(side); i++)
+		for (size_t k = 0; k < side[i]->n; k++)
+			if (is_address(side[i]->v[k].text))
+				return side[i];
 	return NULL;
 }
 
-/* The side that gets the address of @x: that of `beside`, else the one that has addresses. */
-static struct inject_sides *side_of(struct inject_line *l, const json_t *x)
+/*
+ * The side to which backend @x is added: the one that `beside` names, or else the one with an
+ * address selector.
+ */
+static struct inject_side *side_of(struct inject_line *l, const json_t *x)
 {
 	const char *beside = json__text(x, "beside", NULL);
 
@@ -80,7 +85,7 @@ static struct inject_sides *side_of(struct inject_line *l, const json_t *x)
 	return !strcmp(beside, "from") ? &l->from : !strcmp(beside, "to") ? &l->to : &l->isolate;
 }
 
-bool inject_line__follow(struct inject_line *l, const json_t *instead)
+bool inject_line__add_backends(struct inject_line *l, const json_t *instead)
 {
 	static const char *const ports[] = {"ports", "dports"};
 	bool added = false;
@@ -89,17 +94,17 @@ bool inject_line__follow(struct inject_line *l, const json_t *instead)
 
 	json_array_foreach(instead, i, x) {
 		const char *addr = json__text(x, "address", NULL);
-		struct inject_sides *sides = side_of(l, x);
+		struct inject_side *side = side_of(l, x);
 		char port[8];
 
 		snprintf(port, sizeof(port), "%d", (int)json__integer(x, "port", 0));
-		if (addr && !sides)
+		if (addr && !side)
 			continue;
-		if (addr && !sides->more)
-			sides->more = json_array();
+		if (addr && !side->backends)
+			side->backends = json_array();
 		if (addr)
-			json_array_append_new(
-				sides->more, json_pack("{s:s,s:[s]}", "cidr", addr, "ports", port));
+			json_array_append_new(side->backends, json_pack("{s:s,s:[s]}", "cidr", addr,
+									"ports", port));
 		for (size_t k = 0; k < ARRAY_SIZE(ports); k++)
 			json_array_append_new(json_object_get(l->match, ports[k]),
 					      json_string(port));
@@ -125,11 +130,11 @@ static json_t *partition_json(const struct inject_line *l)
 		p = json_pack("{s:{s:s,s:s}}", "simplex", "from", "from", "to", "to");
 	else
 		p = json_pack("{s:{s:s,s:s}}", "simplex", "from", "to", "to", "from");
-	json_object_update(p, json_object_get(l->words.types, fault_keys[CHAOS_FAULT_PARTITION]));
+	json_object_update(p, json_object_get(l->faults.types, fault_keys[CHAOS_FAULT_PARTITION]));
 	return p;
 }
 
-/* "delay-loss". Names of faults and runs have at most 63 characters. */
+/* Build a name such as "delay-loss". Names of faults and runs have at most 63 characters. */
 static void name_of(const json_t *types, const char *suffix, char buf[NAME_SIZE])
 {
 	struct text t = text__in(buf, NAME_SIZE);
@@ -141,7 +146,7 @@ static void name_of(const json_t *types, const char *suffix, char buf[NAME_SIZE]
 	text__add(&t, "%s", suffix);
 }
 
-/* @proto: instead of that of the command line; may be NULL. */
+/* @proto, if not NULL, overrides the protocol of the command line. */
 static json_t *fault_json(const struct inject_line *l, json_t *types, const char *suffix,
 			  const char *proto)
 {
@@ -158,11 +163,14 @@ static json_t *fault_json(const struct inject_line *l, json_t *types, const char
 		json_object_set_new(match, "proto", json_string(proto));
 	if (json_object_size(match))
 		json_object_set(f, "match", match);
-	if (l->spared.n_excludes)
+	if (l->except.n_excludes)
 		json_object_set_new(f, "except", json_string("spared"));
-	if (l->words.named & CHAOS_BIT_PARTITION) {
+	if (l->faults.named & CHAOS_BIT_PARTITION) {
 		json_object_set_new(f, "partition", partition_json(l));
-		/* A partition goes with no other type: the parser refuses the others. */
+		/*
+		 * A partition cannot be combined with other types; pass them on so that the parser
+		 * rejects them.
+		 */
 		json_object_update_missing(f, types);
 		return f;
 	}
@@ -177,25 +185,25 @@ static json_t *fault_json(const struct inject_line *l, json_t *types, const char
 	return f;
 }
 
-/* `reset reject` is two faults, as a host without the service answers: TCP resets, UDP by ICMP. */
+/* `reset reject` becomes two faults that imitate a closed port: RST for TCP, and ICMP for UDP. */
 static json_t *refusal_json(const struct inject_line *l, size_t type, const char *proto)
 {
 	const char *key = fault_keys[type];
-	json_auto_t *types = json_pack("{s:O}", key, json_object_get(l->words.types, key));
+	json_auto_t *types = json_pack("{s:O}", key, json_object_get(l->faults.types, key));
 
 	return fault_json(l, types, "", proto);
 }
 
-static json_t *faults_json(const struct inject_line *l)
+static json_t *fault_list_json(const struct inject_line *l)
 {
 	json_t *faults = json_array(), *f;
 
-	if (l->words.named == (CHAOS_BIT_RESET | CHAOS_BIT_REJECT) &&
+	if (l->faults.named == (CHAOS_BIT_RESET | CHAOS_BIT_REJECT) &&
 	    !json_object_get(l->match, "proto")) {
 		json_array_append_new(faults, refusal_json(l, CHAOS_FAULT_RESET, "tcp"));
 		json_array_append_new(faults, refusal_json(l, CHAOS_FAULT_REJECT, "udp"));
 	} else {
-		f = fault_json(l, l->words.types, "", NULL);
+		f = fault_json(l, l->faults.types, "", NULL);
 		if (l->back.named)
 			json_object_set_new(f, "direction", json_string("to"));
 		json_array_append_new(faults, f);
@@ -210,7 +218,7 @@ static json_t *faults_json(const struct inject_line *l)
 
 /* ---- the experiment ---- */
 
-static void label_rest(struct inject_line *l)
+static void add_common_labels(struct inject_line *l)
 {
 	static const char *const labels[][2] = {
 		{"isolated", "--isolate"},    {"from", "--from"},   {"to", "--to"},
@@ -221,36 +229,42 @@ static void label_rest(struct inject_line *l)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(labels); i++)
-		json_object_set_new(l->words.labels, labels[i][0], json_string(labels[i][1]));
-	json_object_update_missing(l->words.labels, l->back.labels);
+		json_object_set_new(l->faults.labels, labels[i][0], json_string(labels[i][1]));
+	json_object_update_missing(l->faults.labels, l->back.labels);
 }
 
-int inject_line__text(struct inject_line *l, char **ret, struct error *err)
+int inject_line__serialize(struct inject_line *l, char **ret, struct error *err)
 {
-	json_auto_t *endpoints = json_object(), *spared = json_array(), *doc = NULL;
+	json_auto_t *endpoints = json_object(), *except = json_array(), *doc = NULL;
 	int64_t ns = inject_line__duration(l);
 	char fault[NAME_SIZE], name[80], duration[32];
 	int r;
 
-	label_rest(l);
-	if (l->spared.n_excludes)
-		json_object_set(endpoints, "spared", spared);
-	r = inject__excludes_json(&l->spared, spared, err)
-		    ?: add_endpoint(endpoints, "isolated", &l->isolate, "--isolate", err)
-		    ?: add_endpoint(endpoints, "from", &l->from, "--from", err)
-		    ?: add_endpoint(endpoints, "to", &l->to, "--to", err);
+	add_common_labels(l);
+	if (l->except.n_excludes)
+		json_object_set(endpoints, "spared", except);
+	r = inject__excludes_json(&l->except, except, err);
 	if (r)
 		return r;
-	if (!ns && duration_of(l->every) < LONGEST_NS / PULSES_MAX)
-		ns = duration_of(l->every) * PULSES_MAX;
-	name_of(l->words.types, "", fault);
+	r = add_endpoint(endpoints, "isolated", &l->isolate, "--isolate", err);
+	if (r)
+		return r;
+	r = add_endpoint(endpoints, "from", &l->from, "--from", err);
+	if (r)
+		return r;
+	r = add_endpoint(endpoints, "to", &l->to, "--to", err);
+	if (r)
+		return r;
+	if (!ns && duration_of(l->every) < DURATION_MAX_NS / REPETITIONS_MAX)
+		ns = duration_of(l->every) * REPETITIONS_MAX;
+	name_of(l->faults.types, "", fault);
 	snprintf(name, sizeof(name), "inject-%.56s", fault);
-	snprintf(duration, sizeof(duration), "%lldns", (long long)(ns ?: LONGEST_NS));
+	snprintf(duration, sizeof(duration), "%lldns", (long long)(ns ?: DURATION_MAX_NS));
 	doc = json_pack("{s:s,s:s,s:{s:s},s:{s:I,s:s,s:O,s:o}}", "apiVersion",
 			"netchaos.dev/v1alpha1", "kind", "Experiment", "metadata", "name", name,
 			"spec", "seed", (json_int_t)l->seed, "duration",
 			l->duration ? duration : "until-stopped", "endpoints", endpoints, "faults",
-			faults_json(l));
-	*ret = inject__text(doc);
+			fault_list_json(l));
+	*ret = inject__serialize(doc);
 	return 0;
 }

@@ -38,14 +38,14 @@ bool inject_flag__find(size_t type, const char *name, struct inject_flag *ret)
 	return false;
 }
 
-bool inject_flag__is_share(size_t type, const char *option)
+bool inject_flag__is_ratio(size_t type, const char *option)
 {
 	enum option_type t = option_of(fault_types[type], option)->type;
 
 	return t == OPTION_PROBABILITY || t == OPTION_RATIO || t == OPTION_FRACTION;
 }
 
-/* What stands for the value in the help: "TIME", "both|sender|receiver". */
+/* The placeholder for the option's argument in the help: "TIME", "both|sender|receiver". */
 static char *value_name(const struct option_def *o)
 {
 	static const char *const names[] = {
@@ -69,16 +69,19 @@ static const char *help_of(const struct inject_flag *f)
 	return option_of(fault_types[f->type], f->option)->help;
 }
 
-/* "loss, delay: Correlation ...": the help of flag @name, once for types where it is the same. */
+/*
+ * Build the help of flag @name, grouping the types that share a text: "loss, delay: Correlation
+ * ...".
+ */
 static char *flag_help(const char *name)
 {
 	struct text t = {0};
-	unsigned int said = 0;
+	unsigned int listed = 0;
 
 	for (size_t i = 0; i < FAULT_TYPES; i++) {
 		struct inject_flag flag, other;
 
-		if (said >> i & 1 || !inject_flag__find(i, name, &flag))
+		if (listed >> i & 1 || !inject_flag__find(i, name, &flag))
 			continue;
 		text__add(&t, "%s%s", t.n ? " " : "", fault_keys[i]);
 		for (size_t k = i + 1; k < FAULT_TYPES; k++) {
@@ -86,7 +89,7 @@ static char *flag_help(const char *name)
 			    strcmp(help_of(&other), help_of(&flag)))
 				continue;
 			text__add(&t, ", %s", fault_keys[k]);
-			said |= 1U << k;
+			listed |= 1U << k;
 		}
 		text__add(&t, ": %s", help_of(&flag));
 	}

@@ -5,7 +5,7 @@
 #include "spec/experiment/experiment.h"
 #include "lib/cleanup.h"
 
-static bool same_start(const uint8_t *a, const uint8_t *b, unsigned int bits)
+static bool same_prefix(const uint8_t *a, const uint8_t *b, unsigned int bits)
 {
 	for (unsigned int i = 0; i < bits; i++)
 		if ((a[i / 8] ^ b[i / 8]) & (0x80 >> i % 8))
@@ -26,14 +26,14 @@ static bool any_common(const uint32_t *a, size_t n_a, const uint32_t *b, size_t 
 	return false;
 }
 
-static bool share_something(const struct snapshot *s, const struct selector_query *a,
-			    const struct selector_query *b)
+static bool matches_intersect(const struct snapshot *s, const struct selector_query *a,
+			      const struct selector_query *b)
 {
 	struct discover_match of_a = {0}, of_b = {0};
 	struct error err = {0};
 	bool found = true;
 
-	/* If @a itself is wrong, this is reported when the side is used. */
+	/* If @a itself is invalid, the error is reported when the side is resolved. */
 	if (!discover__match(s, a, &of_a, &err))
 		found = !discover__match(s, b, &of_b, &err) &&
 			(any_common(of_a.processes, of_a.n_processes, of_b.processes,
@@ -46,68 +46,69 @@ static bool share_something(const struct snapshot *s, const struct selector_quer
 }
 
 /*
- * Does @part choose some of the processes of @side, as user:root after unit:app? Then --not stays
- * with this side, even if there are no such processes now. Two names of programs do not narrow each
- * other.
+ * True if @part can select a subset of the processes of @selector, such as user:root after
+ * unit:app. The --not then stays with this side, even if no such process exists now. Two values of
+ * the same key, such as two program names, do not narrow each other.
  */
-static bool narrows(const struct selector_query *side, const struct selector_query *part)
+static bool narrows(const struct selector_query *selector, const struct selector_query *part)
 {
-	if (part->kind != SELECTOR_PROCESS || part->pid || side->kind == SELECTOR_CIDR)
+	if (part->kind != SELECTOR_PROCESS || part->pid || selector->kind == SELECTOR_CIDR)
 		return false;
-	if (side->kind != SELECTOR_PROCESS)
+	if (selector->kind != SELECTOR_PROCESS)
 		return true;
-	return !side->pid && !(side->comm && part->comm) && !(side->exe && part->exe) &&
-	       !(side->args && part->args) && !(side->user && part->user);
+	return !selector->pid && !(selector->comm && part->comm) && !(selector->exe && part->exe) &&
+	       !(selector->args && part->args) && !(selector->user && part->user);
 }
 
-/* Do @side and @part have targets in common? Also true if it is not known, as for DNS names. */
-static bool has(const struct snapshot *s, const char *side, const char *part)
+/* True if @selector and @part have targets in common, or if that is unknown, as for DNS names. */
+static bool overlaps(const struct snapshot *s, const char *selector, const char *part)
 {
 	struct selector a = {0}, b = {0};
 	struct error err = {0};
 	bool found = true;
 
-	if (!selector__parse_short(side, &a, &err) && !selector__parse_short(part, &b, &err) &&
+	if (!selector__parse_short(selector, &a, &err) && !selector__parse_short(part, &b, &err) &&
 	    a.query && b.query) {
 		const struct selector_query *x = a.query, *y = b.query;
 
 		if (x->kind == SELECTOR_CIDR && y->kind == SELECTOR_CIDR)
 			found = x->family == y->family &&
-				same_start(x->addr, y->addr,
-					   x->prefixlen < y->prefixlen ? x->prefixlen
-								       : y->prefixlen);
+				same_prefix(x->addr, y->addr,
+					    x->prefixlen < y->prefixlen ? x->prefixlen
+									: y->prefixlen);
 		else
-			found = narrows(x, y) || share_something(s, x, y);
+			found = narrows(x, y) || matches_intersect(s, x, y);
 	}
 	selector__reset(&a);
 	selector__reset(&b);
 	return found;
 }
 
-/* The selector in @sides that has targets in common with @text. NULL: none. */
-static struct inject_side *find_side(const struct snapshot *s, struct inject_sides *sides,
-				     const char *text)
+/* Find the selector in @side that overlaps @text, or return NULL. */
+static struct inject_selector *find_overlapping(const struct snapshot *s, struct inject_side *side,
+						const char *text)
 {
-	for (size_t i = 0; i < sides->n; i++)
-		if (has(s, sides->v[i].text, text))
-			return &sides->v[i];
+	for (size_t i = 0; i < side->n; i++)
+		if (overlaps(s, side->v[i].text, text))
+			return &side->v[i];
 	return NULL;
 }
 
-static int settle(struct inject_line *l, const struct snapshot *s, struct inject_sides *sides,
-		  struct inject_sides *other, struct error *err)
+static int assign_excludes(struct inject_line *l, const struct snapshot *s,
+			   struct inject_side *side, struct inject_side *other, struct error *err)
 {
-	for (size_t i = 0; i < sides->n; i++) {
-		struct inject_side *side = &sides->v[i], *to;
-		size_t n = side->n_excludes;
+	for (size_t i = 0; i < side->n; i++) {
+		struct inject_selector *selector = &side->v[i], *to;
+		size_t n = selector->n_excludes;
 
-		side->n_excludes = 0;
+		selector->n_excludes = 0;
 		for (size_t k = 0; k < n; k++) {
-			const char *text = side->excludes[k];
+			const char *text = selector->excludes[k];
 
-			to = has(s, side->text, text) ? side : find_side(s, sides, text);
+			to = overlaps(s, selector->text, text) ? selector
+							       : find_overlapping(s, side, text);
 			if (!to)
-				to = other->n ? find_side(s, other, text) : &l->spared;
+				to = other->n ? find_overlapping(s, other, text) : &l->except;
 			if (!to)
 				return err__set(
 					err, -EINVAL,
@@ -122,19 +123,19 @@ static int settle(struct inject_line *l, const struct snapshot *s, struct inject
 	return 0;
 }
 
-static size_t count_excludes(const struct inject_sides *sides)
+static size_t count_excludes(const struct inject_side *side)
 {
 	size_t n = 0;
 
-	for (size_t i = 0; i < sides->n; i++)
-		n += sides->v[i].n_excludes;
+	for (size_t i = 0; i < side->n; i++)
+		n += side->v[i].n_excludes;
 	return n;
 }
 
-int inject_line__settle(struct inject_line *l, struct error *err)
+int inject_line__assign_excludes(struct inject_line *l, struct error *err)
 {
 	_cleanup_(snapshot__reset) struct snapshot s = {0};
-	struct inject_sides nobody = {0};
+	struct inject_side none = {0};
 	int r;
 
 	if (!count_excludes(&l->isolate) && !count_excludes(&l->from) && !count_excludes(&l->to))
@@ -143,8 +144,11 @@ int inject_line__settle(struct inject_line *l, struct error *err)
 	if (r)
 		return r;
 	snapshot__load(&s, SNAPSHOT_LINKS);
-	r = settle(l, &s, &l->isolate, &nobody, err);
-	if (!r)
-		r = settle(l, &s, &l->from, &l->to, err);
-	return r ?: settle(l, &s, &l->to, &l->from, err);
+	r = assign_excludes(l, &s, &l->isolate, &none, err);
+	if (r)
+		return r;
+	r = assign_excludes(l, &s, &l->from, &l->to, err);
+	if (r)
+		return r;
+	return assign_excludes(l, &s, &l->to, &l->from, err);
 }

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/wait.h>
 
-/* "12 matched, 3 dropped", "12 matched, none hit": counters of @o, or of the hits in it. */
+/* Print the counters in @o or in its `hits`: "12 matched, 3 dropped", "12 matched, none hit". */
 static void print_counts(const json_t *o)
 {
 	const json_t *hits = json_object_get(o, "hits");
@@ -61,9 +61,9 @@ static bool hit_nothing(const json_t *faults)
 	return true;
 }
 
-static void warn(const struct experiment *e, const struct inject_run *how)
+static void warn_idle(const struct experiment *e, const struct inject_run *how)
 {
-	const char *why = cli__idle_why(how->idle, e->faults[0].name);
+	const char *why = cli__idle_reason(how->idle, e->faults[0].name);
 
 	if (why && !how->allow_idle && !cli_quiet)
 		fprintf(stderr, "chaos: this may hit nothing: %s\n", why);
@@ -72,20 +72,20 @@ static void warn(const struct experiment *e, const struct inject_run *how)
 static int execute(const struct experiment *e, struct run_options *opts,
 		   const struct inject_run *how)
 {
-	struct idle_question idle = {.e = e};
+	struct idle_diagnosis idle = {.e = e};
 	struct run_result res = {0};
 	struct error err = {0};
 	int status;
 
 	if (!how->allow_idle) {
-		opts->ended = cli__ask_idle;
+		opts->ended = cli__diagnose_idle;
 		opts->ended_arg = &idle;
 	}
 	opts->no_dir = !opts->out;
 	opts->last = true;
 	status = run__execute(e, opts, &res, &err);
 	if (err.msg[0]) {
-		inject__explain(how->text, how->labels, &err);
+		inject__translate_errors(how->text, how->labels, &err);
 		cli__fail(status, &err);
 	}
 	if (how->json && res.faults)
@@ -97,7 +97,7 @@ static int execute(const struct experiment *e, struct run_options *opts,
 	if (status == EXIT_EXPECTATION) /* the experiment has no expectations */
 		status = EXIT_HOLDS;
 	if (status == EXIT_HOLDS && !how->allow_idle && res.faults && hit_nothing(res.faults)) {
-		cli__say_idle("nothing was hit", how->idle, idle.reasons, e->faults[0].name);
+		cli__report_idle("nothing was hit", how->idle, idle.reasons, e->faults[0].name);
 		status = how->endless ? EXIT_HOLDS : EXIT_EXPECTATION;
 	}
 	json_decref(idle.reasons);
@@ -111,14 +111,17 @@ int inject__run(const struct experiment *e, struct run_options *opts, const stru
 	int status;
 
 	opts->stop = cli__catch_signals(&opts->wake_fd);
-	warn(e, how);
+	warn_idle(e, how);
 	progress__attach(progress, &opts->ui);
 	status = execute(e, opts, how);
 	progress__free(progress);
 	return status;
 }
 
-/* When the fault is on, send the name of the run to the waiting process, and leave the terminal. */
+/*
+ * Once the fault is active, send the name of the run to the waiting parent and detach from the
+ * terminal.
+ */
 static void on_tick(void *arg, const json_t *status)
 {
 	const json_t *fault = json_array_get(json_object_get(status, "faults"), 0);
@@ -145,7 +148,7 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 	ssize_t n;
 	pid_t pid;
 
-	warn(e, how);
+	warn_idle(e, how);
 	fflush(stdout);
 	if (pipe2(fds, O_CLOEXEC) < 0 || (pid = fork()) < 0)
 		return cli__error(EXIT_RUNTIME, "--detach: %s", strerror(errno));
@@ -163,7 +166,7 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 		printf("%.*s", (int)n, id);
 		return EXIT_HOLDS;
 	}
-	/* The run ended before its fault was on, and has printed why. */
+	/* The run ended before its fault became active, and has printed the reason. */
 	if (waitpid(pid, &status, 0) != pid || !WIFEXITED(status))
 		return EXIT_RUNTIME;
 	return WEXITSTATUS(status) ?: EXIT_RUNTIME;

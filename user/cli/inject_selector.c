@@ -20,7 +20,7 @@ static json_t *labels_json(const struct selector_query *t)
 	return o;
 }
 
-/* Members that are NULL are left out. */
+/* Fields that are NULL are omitted. */
 static json_t *kind_json(const struct selector *s)
 {
 	const struct selector_query *t = s->query;
@@ -98,11 +98,11 @@ static int short_json(const char *text, const char *flag, json_t **ret, struct e
 	return utf8 ? 0 : err__set(err, -EINVAL, "%s takes UTF-8 text", flag);
 }
 
-int inject__excludes_json(const struct inject_side *side, json_t *list, struct error *err)
+int inject__excludes_json(const struct inject_selector *selector, json_t *list, struct error *err)
 {
-	for (size_t i = 0; i < side->n_excludes; i++) {
+	for (size_t i = 0; i < selector->n_excludes; i++) {
 		json_t *o = NULL;
-		int r = short_json(side->excludes[i], "--not", &o, err);
+		int r = short_json(selector->excludes[i], "--not", &o, err);
 
 		if (r)
 			return r;
@@ -110,23 +110,27 @@ int inject__excludes_json(const struct inject_side *side, json_t *list, struct e
 			if (!json_equal(json_array_get(list, k), o))
 				continue;
 			json_decref(o);
-			return err__set(err, -EINVAL, "--not %.64s stands twice",
-					side->excludes[i]);
+			return err__set(err, -EINVAL, "--not %.64s is given twice",
+					selector->excludes[i]);
 		}
 		json_array_append_new(list, o);
 	}
 	return 0;
 }
 
-int inject_side__json(const struct inject_side *side, const char *flag, json_t **ret,
-		      struct error *err)
+int inject_selector__json(const struct inject_selector *selector, const char *flag, json_t **ret,
+			  struct error *err)
 {
 	json_auto_t *o = NULL, *list = json_array();
-	int r = short_json(side->text, flag, &o, err) ?: inject__excludes_json(side, list, err);
+	int r = short_json(selector->text, flag, &o, err);
 
-	if (!r && side->n_excludes)
+	if (r)
+		return r;
+	r = inject__excludes_json(selector, list, err);
+	if (r)
+		return r;
+	if (selector->n_excludes)
 		json_object_set(o, "not", list);
-	if (!r)
-		*ret = json_incref(o);
-	return r;
+	*ret = json_incref(o);
+	return 0;
 }

@@ -10,10 +10,10 @@
 #include <stdint.h>
 #include <string.h>
 
-/* Limit on the keys around a line. The deepest lines have spec, faults, [], part, model, value. */
+/* The maximum nesting depth. The deepest lines have spec, faults, [], type, model, value. */
 enum { DEPTH_MAX = 12, KEY_SIZE = 64 };
 
-char *inject__text(const json_t *doc)
+char *inject__serialize(const json_t *doc)
 {
 	return json_dumps(doc, JSON_INDENT(1));
 }
@@ -27,7 +27,7 @@ static const char *line_at(const char *text, unsigned long number)
 	return text;
 }
 
-/* The key at the beginning of @line, written ` "key": value`; empty if there is none. */
+/* Extract the key from a line of the form ` "key": value`; empty if there is none. */
 static void key_of(const char *line, char key[KEY_SIZE])
 {
 	const char *end;
@@ -41,7 +41,7 @@ static void key_of(const char *line, char key[KEY_SIZE])
 		snprintf(key, KEY_SIZE, "%.*s", (int)(end - line - 1), line + 1);
 }
 
-/* The key of line @number and the keys around it, innermost first. */
+/* Collect the key of line @number and the enclosing keys, innermost first. */
 static size_t keys_above(const char *text, unsigned long number, char keys[DEPTH_MAX][KEY_SIZE])
 {
 	size_t n = 0, indent = SIZE_MAX;
@@ -59,7 +59,7 @@ static size_t keys_above(const char *text, unsigned long number, char keys[DEPTH
 	return n;
 }
 
-/* The name on the command line of the innermost key that has one; NULL: none has. */
+/* The command-line name of the innermost key that has one, or NULL. */
 static const char *label_of(const char *text, unsigned long line, const json_t *labels)
 {
 	char keys[DEPTH_MAX][KEY_SIZE], path[2 * KEY_SIZE];
@@ -81,7 +81,7 @@ static const char *label_of(const char *text, unsigned long line, const json_t *
 }
 
 /* Skip "inject:LINE:COLUMN: " at the beginning of @message. */
-static const char *past_place(const char *message, unsigned long *ret_line)
+static const char *skip_location(const char *message, unsigned long *ret_line)
 {
 	static const char name[] = "inject:";
 	char *end;
@@ -95,7 +95,7 @@ static const char *past_place(const char *message, unsigned long *ret_line)
 	return strncmp(end, ": ", 2) ? NULL : end + 2;
 }
 
-void inject__explain(const char *text, const json_t *labels, struct error *err)
+void inject__translate_errors(const char *text, const json_t *labels, struct error *err)
 {
 	struct error out = {.code = err->code};
 	size_t used = 0;
@@ -103,7 +103,7 @@ void inject__explain(const char *text, const json_t *labels, struct error *err)
 	for (const char *line = err->msg; *line && used < sizeof(out.msg) - 1;) {
 		size_t len = strcspn(line, "\n");
 		unsigned long number = 0;
-		const char *rest = past_place(line, &number);
+		const char *rest = skip_location(line, &number);
 		const char *label = rest ? label_of(text, number, labels) : NULL;
 
 		rest = rest ?: line;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* inject_words.c: faults, values and flags of the command line as fault types of the file. */
+/* fault_args.c: faults, values and flags of the command line as fault types of the file. */
 #include "cli/inject.h"
 #include "spec/faults/fault_type.h"
 #include "lib/cleanup.h"
@@ -9,25 +9,25 @@
 
 #include <string.h>
 
-void inject_words__init(struct inject_words *w)
+void fault_args__init(struct fault_args *w)
 {
-	*w = (struct inject_words){.type = FAULT_TYPES,
-				   .like = FAULT_TYPES,
-				   .types = json_object(),
-				   .labels = json_object()};
+	*w = (struct fault_args){.type = FAULT_TYPES,
+				 .default_type = FAULT_TYPES,
+				 .types = json_object(),
+				 .labels = json_object()};
 }
 
-void inject_words__reset(struct inject_words *w)
+void fault_args__reset(struct fault_args *w)
 {
 	json_decref(w->types);
 	json_decref(w->labels);
-	*w = (struct inject_words){0};
+	*w = (struct fault_args){0};
 }
 
-/* --- values ----------------------------------------------------------------------------------- */
+/* --- values --- */
 
-/* types[type] or, with @inner, types[type][inner]; made if it is not there. */
-static json_t *object_of(struct inject_words *w, size_t type, const char *inner)
+/* Return types[type] or, with @inner, types[type][inner], creating it if necessary. */
+static json_t *object_of(struct fault_args *w, size_t type, const char *inner)
 {
 	const char *path[] = {fault_keys[type], inner};
 	json_t *o = w->types;
@@ -43,8 +43,8 @@ static json_t *object_of(struct inject_words *w, size_t type, const char *inner)
 }
 
 /* @label names the option in messages. */
-static int set(struct inject_words *w, size_t type, const char *inner, const char *name,
-	       const char *value, const char *label, struct error *err)
+static int set_option(struct fault_args *w, size_t type, const char *inner, const char *name,
+		      const char *value, const char *label, struct error *err)
 {
 	json_t *o = object_of(w, type, inner);
 	const char *old = json__text(o, name, NULL);
@@ -75,7 +75,9 @@ char *inject__percent(const char *text)
 			 second ? "%" : "");
 }
 
-/* 1 - @text, also for A..B. Text that is no probability stays: the parser refuses it. */
+/*
+ * Compute 1 - @text, also for A..B. An invalid probability is passed on for the parser to reject.
+ */
 static char *complement(const char *text)
 {
 	const char *dots = strstr(text, "..");
@@ -86,35 +88,35 @@ static char *complement(const char *text)
 	return dots ? xasprintf("%.12f..%.12f", 1 - a, 1 - b) : xasprintf("%.12f", 1 - a);
 }
 
-/* Set the option of @f: to the value that the flag stands for, or else to @value. */
-static int set_text(struct inject_words *w, const struct inject_flag *f, const char *value,
-		    const char *label, struct error *err)
+/* Set the option of @f to the flag's implied value, or else to @value. */
+static int set_flag_value(struct fault_args *w, const struct inject_flag *f, const char *value,
+			  const char *label, struct error *err)
 {
 	_cleanup_free_ char *text =
-		inject_flag__is_share(f->type, f->option) && value ? inject__percent(value) : NULL;
+		inject_flag__is_ratio(f->type, f->option) && value ? inject__percent(value) : NULL;
 
-	return set(w, f->type, NULL, f->option,
-		   f->value ? f->value
-		   : text   ? text
-			    : value,
-		   label, err);
+	return set_option(w, f->type, NULL, f->option,
+			  f->value ? f->value
+			  : text   ? text
+				   : value,
+			  label, err);
 }
 
-static int set_flag(struct inject_words *w, const struct inject_flag *f, const char *name,
+static int set_flag(struct fault_args *w, const struct inject_flag *f, const char *name,
 		    const char *value, struct error *err)
 {
 	char label[40];
 
 	snprintf(label, sizeof(label), "--%s", name);
-	return set_text(w, f, value, label, err);
+	return set_flag_value(w, f, value, label, err);
 }
 
-static int set_value(struct inject_words *w, size_t i, const char *value, bool inverted,
+static int set_value(struct fault_args *w, size_t i, const char *value, bool inverted,
 		     struct error *err)
 {
 	const struct fault_form *form = w->form;
-	/* all values of the models of loss are probabilities */
-	_cleanup_free_ char *own = form->inner || inject_flag__is_share(w->type, form->values[i])
+	/* All parameters of the loss models are probabilities. */
+	_cleanup_free_ char *own = form->inner || inject_flag__is_ratio(w->type, form->values[i])
 					   ? inject__percent(value)
 					   : xstrdup(value);
 	_cleanup_free_ char *text = inverted ? complement(own) : xstrdup(own);
@@ -122,13 +124,13 @@ static int set_value(struct inject_words *w, size_t i, const char *value, bool i
 
 	snprintf(label, sizeof(label), "%s%s%s", fault_keys[w->type], form->inner ? " " : "",
 		 form->inner ? form->inner : "");
-	return set(w, w->type, form->inner, form->values[i], text, label, err);
+	return set_option(w, w->type, form->inner, form->values[i], text, label, err);
 }
 
-/* --- words ------------------------------------------------------------------------------------ */
+/* --- arguments --- */
 
-/* The fault type for a name that other tools or people use. */
-static const char *other_name(const char *word)
+/* Map a name that other tools use to our fault type, for suggestions. */
+static const char *fault_alias(const char *word)
 {
 	static const char *const names[][2] = {
 		{"latency", "delay"},	 {"lag", "delay"},	    {"slow", "delay"},
@@ -147,23 +149,24 @@ static const char *other_name(const char *word)
 	return NULL;
 }
 
-static int no_fault(const char *word, struct error *err)
+static int unknown_fault(const char *word, struct error *err)
 {
-	const char *near = other_name(word) ?: nearest__word(word, fault_keys, FAULT_TYPES);
+	const char *near = fault_alias(word) ?: nearest__word(word, fault_keys, FAULT_TYPES);
 	char list[FAULT_LIST_SIZE];
 
 	if (strchr(word, ':'))
 		return err__set(
 			err, -EINVAL,
-			"`%.64s` is no fault; to choose who is hit, write --from or --to before it",
+			"`%.64s` is not a fault; to select a target, put --from or --to before it",
 			word);
 	if (near)
-		return err__set(err, -EINVAL, "no fault `%.64s`; did you mean `%s`?", word, near);
-	return err__set(err, -EINVAL, "no fault `%.64s`; expected %s", word,
+		return err__set(err, -EINVAL, "unknown fault `%.64s`; did you mean `%s`?", word,
+				near);
+	return err__set(err, -EINVAL, "unknown fault `%.64s`; expected %s", word,
 			fault__list(list, sizeof(list)));
 }
 
-static int one_value(struct inject_words *w, const char *word, struct error *err)
+static int parse_value(struct fault_args *w, const char *word, struct error *err)
 {
 	const struct fault_form *form = w->form;
 	size_t i = w->n_values;
@@ -177,8 +180,11 @@ static int one_value(struct inject_words *w, const char *word, struct error *err
 	return set_value(w, i, word, form->complements >> i & 1, err);
 }
 
-/* Does @word choose a form of the last fault's values, or name one of its options? */
-static int inner_word(struct inject_words *w, const char *word, bool *ret_known, struct error *err)
+/*
+ * Handle @word if it selects a syntax of the current fault or names one of its options; @ret_known
+ * says whether it did.
+ */
+static int parse_keyword(struct fault_args *w, const char *word, bool *ret_known, struct error *err)
 {
 	const struct fault_type *t = fault_types[w->type];
 	struct inject_flag flag;
@@ -194,13 +200,13 @@ static int inner_word(struct inject_words *w, const char *word, bool *ret_known,
 	if (!*ret_known)
 		return 0;
 	if (flag.value)
-		return set(w, flag.type, NULL, flag.option, flag.value, word, err);
+		return set_option(w, flag.type, NULL, flag.option, flag.value, word, err);
 	w->keyword = word;
 	return 0;
 }
 
-/* The last fault gets no more words. */
-static int finish(struct inject_words *w, struct error *err)
+/* Complete the current fault before the next one starts. */
+static int finish_fault(struct fault_args *w, struct error *err)
 {
 	const struct fault_form *form = w->form;
 	const char *first;
@@ -213,10 +219,10 @@ static int finish(struct inject_words *w, struct error *err)
 	return first ? set_value(w, 1, first, true, err) : 0;
 }
 
-static int begin(struct inject_words *w, size_t type, struct error *err)
+static int start_fault(struct fault_args *w, size_t type, struct error *err)
 {
 	size_t kept = 0;
-	int r = finish(w, err);
+	int r = finish_fault(w, err);
 
 	if (r)
 		return r;
@@ -227,19 +233,19 @@ static int begin(struct inject_words *w, size_t type, struct error *err)
 	w->form = &fault_types[type]->forms[0];
 	w->n_values = 0;
 	object_of(w, type, NULL);
-	for (size_t i = 0; i < w->n_early && !r; i++) {
+	for (size_t i = 0; i < w->n_pending && !r; i++) {
 		struct inject_flag flag;
 
-		if (inject_flag__find(type, w->early[i].name, &flag))
-			r = set_flag(w, &flag, w->early[i].name, w->early[i].value, err);
+		if (inject_flag__find(type, w->pending[i].name, &flag))
+			r = set_flag(w, &flag, w->pending[i].name, w->pending[i].value, err);
 		else
-			w->early[kept++] = w->early[i];
+			w->pending[kept++] = w->pending[i];
 	}
-	w->n_early = kept;
+	w->n_pending = kept;
 	return r;
 }
 
-int inject_words__word(struct inject_words *w, const char *word, struct error *err)
+int fault_args__parse_arg(struct fault_args *w, const char *word, struct error *err)
 {
 	const char *keyword = w->keyword;
 	struct inject_flag flag;
@@ -248,39 +254,39 @@ int inject_words__word(struct inject_words *w, const char *word, struct error *e
 
 	for (size_t i = 0; i < FAULT_TYPES; i++)
 		if (!strcmp(word, fault_keys[i]))
-			return begin(w, i, err);
+			return start_fault(w, i, err);
 	if (keyword) {
 		w->keyword = NULL;
 		inject_flag__find(w->type, keyword, &flag);
-		return set_text(w, &flag, word, keyword, err);
+		return set_flag_value(w, &flag, word, keyword, err);
 	}
 	if (w->named) {
-		r = inner_word(w, word, &known, err);
+		r = parse_keyword(w, word, &known, err);
 		if (r || known)
 			return r;
 	}
-	/* values begin with a digit */
+	/* Values start with a digit or a decimal point. */
 	if (!strchr("0123456789.", *word))
-		return no_fault(word, err);
-	if (!w->named && w->like < FAULT_TYPES) {
-		r = begin(w, w->like, err);
+		return unknown_fault(word, err);
+	if (!w->named && w->default_type < FAULT_TYPES) {
+		r = start_fault(w, w->default_type, err);
 		if (r)
 			return r;
 	}
 	if (!w->named)
-		return no_fault(word, err);
-	return one_value(w, word, err);
+		return unknown_fault(word, err);
+	return parse_value(w, word, err);
 }
 
-int inject_words__flag(struct inject_words *w, const char *name, const char *value,
-		       struct error *err)
+int fault_args__parse_flag(struct fault_args *w, const char *name, const char *value,
+			   struct error *err)
 {
 	struct inject_flag flag;
 	bool found = w->named && inject_flag__find(w->type, name, &flag);
 	const char *key;
 	json_t *o;
 
-	/* search the other types: the last one that has the flag gets it */
+	/* Otherwise the flag applies to the last earlier fault that has it. */
 	if (!found) {
 		json_object_foreach(w->types, key, o) {
 			for (size_t i = 0; i < FAULT_TYPES; i++)
@@ -290,29 +296,31 @@ int inject_words__flag(struct inject_words *w, const char *name, const char *val
 	}
 	if (found)
 		return set_flag(w, &flag, name, value, err);
-	if (w->n_early == INJECT_FLAGS_MAX)
+	if (w->n_pending == INJECT_FLAGS_MAX)
 		return err__set(err, -EINVAL,
 				"too many flags before the fault that they belong to");
-	w->early[w->n_early].name = name;
-	w->early[w->n_early++].value = value;
+	w->pending[w->n_pending].name = name;
+	w->pending[w->n_pending++].value = value;
 	return 0;
 }
 
-int inject_words__end(struct inject_words *w, struct error *err)
+int fault_args__finish(struct fault_args *w, struct error *err)
 {
 	char list[FAULT_LIST_SIZE];
 	struct text of = text__in(list, sizeof(list));
-	int r = finish(w, err);
+	int r = finish_fault(w, err);
 
 	if (r)
 		return r;
 	if (!w->named)
-		return err__set(err, -EINVAL, "which fault? %s", fault__list(list, sizeof(list)));
-	for (size_t i = 0; w->n_early && i < FAULT_TYPES; i++) {
+		return err__set(err, -EINVAL, "missing fault; expected %s",
+				fault__list(list, sizeof(list)));
+	for (size_t i = 0; w->n_pending && i < FAULT_TYPES; i++) {
 		struct inject_flag flag;
 
-		if (inject_flag__find(i, w->early[0].name, &flag))
+		if (inject_flag__find(i, w->pending[0].name, &flag))
 			text__add(&of, "%s%s", of.n ? " or " : "", fault_keys[i]);
 	}
-	return of.n ? err__set(err, -EINVAL, "--%s goes with %s", w->early[0].name, list) : 0;
+	return of.n ? err__set(err, -EINVAL, "--%s applies only to %s", w->pending[0].name, list)
+		    : 0;
 }

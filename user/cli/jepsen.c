@@ -13,7 +13,7 @@
 
 #include <string.h>
 
-#define LINES_TOLD 20
+#define LINES_LISTED 20
 
 enum checker jepsen__model(const char *name)
 {
@@ -24,7 +24,7 @@ enum checker jepsen__model(const char *name)
 	return c < CHECKER_TOKEN ? c : CHECKER_COUNT;
 }
 
-struct names {
+struct jepsen_names {
 	const struct jepsen *history;
 	enum checker model;
 	char process[32], key[128];
@@ -32,7 +32,7 @@ struct names {
 
 static const char *process_name(const void *ctx, int32_t process)
 {
-	struct names *n = (struct names *)ctx;
+	struct jepsen_names *n = (struct jepsen_names *)ctx;
 
 	if (process < 0)
 		return "the start";
@@ -42,7 +42,7 @@ static const char *process_name(const void *ctx, int32_t process)
 
 static const char *key_name(const void *ctx, uint32_t key)
 {
-	struct names *n = (struct names *)ctx;
+	struct jepsen_names *n = (struct jepsen_names *)ctx;
 	size_t len;
 	const char *name = intern__get(&n->history->keys, key, &len);
 
@@ -55,7 +55,7 @@ static const char *key_name(const void *ctx, uint32_t key)
 
 static const char *value_name(const void *ctx, int64_t value)
 {
-	const struct intern *values = &((const struct names *)ctx)->history->values;
+	const struct intern *values = &((const struct jepsen_names *)ctx)->history->values;
 	size_t len;
 
 	return value >= JEPSEN_INTERNED && value - JEPSEN_INTERNED < (int64_t)values->n
@@ -65,12 +65,15 @@ static const char *value_name(const void *ctx, int64_t value)
 
 ORDER_VALUES(by_line, uint32_t);
 
-/* "Lines 3, 8 and 9 show it." */
+/*
+ * Describe in @t the input lines of the operations that prove the violation, and return their
+ * numbers.
+ */
 static json_t *witness(const struct jepsen *h, const struct check_result *res, struct text *t)
 {
 	_cleanup_free_ uint32_t *lines = xcalloc(res->n_witness + 1, sizeof(*lines));
 	json_t *all = json_array();
-	size_t n = 0, told;
+	size_t n = 0, unique;
 
 	for (size_t i = 0; i < res->n_witness; i++)
 		if (h->lines[res->witness[i]])
@@ -78,23 +81,23 @@ static json_t *witness(const struct jepsen *h, const struct check_result *res, s
 	if (!n)
 		return all;
 	qsort(lines, n, sizeof(*lines), by_line);
-	told = 0;
+	unique = 0;
 	for (size_t i = 0; i < n; i++)
 		if (!i || lines[i] != lines[i - 1]) {
 			json_array_append_new(all, json_integer(lines[i]));
-			lines[told++] = lines[i];
+			lines[unique++] = lines[i];
 		}
-	n = told;
-	text__add(t, "The operations that show it begin in line%s ", n == 1 ? "" : "s");
-	for (size_t i = 0; i < n && i < LINES_TOLD; i++)
+	n = unique;
+	text__add(t, "The operations that prove it start on line%s ", n == 1 ? "" : "s");
+	for (size_t i = 0; i < n && i < LINES_LISTED; i++)
 		text__add(t, "%s%u", !i ? "" : i + 1 == n ? " and " : ", ", lines[i]);
-	if (n > LINES_TOLD)
-		text__add(t, " and %zu more", n - LINES_TOLD);
+	if (n > LINES_LISTED)
+		text__add(t, " and %zu more", n - LINES_LISTED);
 	text__add(t, ".");
 	return all;
 }
 
-static void say(json_t *findings, struct text *t)
+static void add_finding(json_t *findings, struct text *t)
 {
 	if (t->n)
 		json_array_append_new(findings, json_string(t->v));
@@ -109,38 +112,42 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 	struct text t = {0};
 
 	if (res->verdict == CHECK_PASS) {
-		text__add(&t, "There is an order that explains all answers, of ");
+		text__add(&t, "No violation was found in ");
 	} else if (res->verdict == CHECK_INCONCLUSIVE) {
-		text__add(&t, "Not decided: %s, for ", res->reason);
+		text__add(&t, "Inconclusive: %s, for ", res->reason);
 	} else {
 		text__several(&t, res->violations, "violation", "violations");
 		text__add(&t, "%s: %s.", res->violations == 1 ? "" : ", the first",
 			  res->words ? res->words : "");
-		say(findings, &t);
+		add_finding(findings, &t);
 		json_decref(lines);
 		lines = witness(h, res, &t);
-		say(findings, &t);
+		add_finding(findings, &t);
 	}
 	if (res->verdict != CHECK_VIOLATION) {
 		text__several(&t, (int64_t)h->n_begun, "operation", "operations");
 		if (res->keys > 1)
 			text__add(&t, " on %zu keys", res->keys);
 		if (res->verdict == CHECK_INCONCLUSIVE && res->decided_ns > 0)
-			text__add(&t, "; all answers until %.3f s can be explained",
+			text__add(&t, "; no violation until %.3f s",
 				  (double)res->decided_ns / NS_PER_S);
 		text__add(&t, ".");
-		say(findings, &t);
+		add_finding(findings, &t);
 	}
-	/* A read of a value that nobody wrote: it may be from before the history. */
+	/*
+	 * A witness of one operation is a read of a value that was never written, which may predate
+	 * the history.
+	 */
 	if (res->n_witness == 1 && initial == CHECK_NIL &&
 	    (model == CHECKER_REGISTER || model == CHECKER_CAS))
 		json_array_append_new(
 			findings,
-			json_string("If a register held a value before, --initial says which."));
+			json_string(
+				"If the register had an initial value, give it with --initial."));
 	if (!h->timed)
 		json_array_append_new(
 			findings,
-			json_string("The history has no times: each event counts as 1 ms."));
+			json_string("The history has no timestamps: each event counts as 1 ms."));
 	return json_pack("{s:s, s:s, s:I, s:I, s:I, s:o, s:o}", "verdict",
 			 check_verdict__name(res->verdict), "model", checker__name(model),
 			 "operations", (json_int_t)h->n_begun, "keys", (json_int_t)res->keys,
@@ -148,7 +155,7 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 			 lines);
 }
 
-/* The length of a pipe is not known, so read up to a NUL, which no text has. */
+/* The size of a pipe is unknown, so read up to a NUL, which a text file does not contain. */
 static int read_text(const char *file, char **ret, size_t *ret_len, struct error *err)
 {
 	FILE *f = fopen(file, "re");
@@ -163,7 +170,7 @@ static int read_text(const char *file, char **ret, size_t *ret_len, struct error
 	if (!f || (n < 0 && errno))
 		r = err__set(err, -EINVAL, "%s: cannot be read: %s", file, strerror(errno));
 	else if (!feof(f))
-		r = err__set(err, -EINVAL, "%s: is no text", file);
+		r = err__set(err, -EINVAL, "%s: not a text file", file);
 	if (f)
 		fclose(f);
 	*ret_len = n > 0 ? (size_t)n : 0;
@@ -176,11 +183,13 @@ static int check(const char *file, enum checker model, int64_t initial, json_t *
 	_cleanup_free_ char *text = NULL;
 	_cleanup_(jepsen__free) struct jepsen h = {0};
 	_cleanup_(check_result__free) struct check_result res = {0};
-	struct names names = {&h, model, "", ""};
+	struct jepsen_names names = {&h, model, "", ""};
 	size_t len = 0;
 	int r = read_text(file, &text, &len, err);
 
-	r = r ?: jepsen__read(model, file, text, len, initial, &h, err);
+	if (r)
+		return r;
+	r = jepsen__read(model, file, text, len, initial, &h, err);
 	if (r)
 		return r;
 	r = check__history(model, h.ops, h.n, NULL,
@@ -192,7 +201,7 @@ static int check(const char *file, enum checker model, int64_t initial, json_t *
 	return 0;
 }
 
-int jepsen__verb(const char *file, enum checker model, int64_t initial, bool json)
+int jepsen__check(const char *file, enum checker model, int64_t initial, bool json)
 {
 	json_auto_t *s = NULL;
 	struct error err = {0};

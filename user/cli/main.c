@@ -11,25 +11,24 @@
 #include <malloc.h>
 #include <string.h>
 
-#define COMMAND_OF(name) &cmd_##name,
-static const struct command *const commands[] = {COMMANDS(COMMAND_OF)};
+static const struct command *const commands[] = {COMMANDS(COMMAND_ADDRESS)};
 
 static void print_help(FILE *f)
 {
-	fprintf(f,
-		"Usage: chaos [-v|-q] COMMAND [ARGUMENT...]\n"
-		"Disturbs network traffic with eBPF, and records what that did to the software.\n\n");
+	fprintf(f, "Usage: chaos [-v|-q] COMMAND [ARGUMENT...]\n"
+		   "Injects network faults with eBPF and records their effect on software.\n\n");
 	for (size_t i = 0; i < ARRAY_SIZE(commands); i++) {
 		char head[40];
 
 		snprintf(head, sizeof(head), "%s %s", commands[i]->name, commands[i]->args);
-		fprintf(f, "  %-18s %s\n", head, commands[i]->what);
+		fprintf(f, "  %-18s %s\n", head, commands[i]->summary);
 	}
 	fprintf(f,
-		"\n  -v, --verbose      print more; twice: for debugging\n"
+		"\n  -v, --verbose      log more; twice for debug messages\n"
 		"  -q, --quiet        print only errors\n"
 		"      --version      print the version\n\n"
-		"`chaos help TOPIC` explains a command or a key, `man chaos` everything.\n\n"
+		"`chaos help TOPIC` explains a command, an experiment key or a metric.\n"
+		"See also `man chaos` and `man chaos-experiment`.\n\n"
 		"%s",
 		cli_exit_statuses);
 }
@@ -52,15 +51,15 @@ static int unknown_command(const char *name)
 	for (size_t i = 0; i < FAULT_TYPES; i++)
 		if (!strcmp(name, fault_keys[i]))
 			return cli__error(EXIT_USAGE,
-					  "no command `%s`; did you mean `chaos inject %s`?", name,
-					  name);
-	fprintf(stderr, "chaos: no %s `%s`%s\nTry `chaos --help`.\n",
+					  "unknown command `%s`; did you mean `chaos inject %s`?",
+					  name, name);
+	fprintf(stderr, "chaos: unknown %s `%s`%s\nTry `chaos --help`.\n",
 		name[0] == '-' ? "option" : "command", name,
 		nearest__hint(name, names, ARRAY_SIZE(commands), hint));
 	return EXIT_USAGE;
 }
 
-/* Else the next file would get the number 0, 1 or 2, and output would be written into it. */
+/* If descriptor 0, 1 or 2 is closed, the next file would reuse it and receive our output. */
 static void open_standard_streams(void)
 {
 	int fd;
@@ -77,17 +76,17 @@ static int flush_stdout(int status)
 	errno = 0;
 	if (!fflush(stdout) && !ferror(stdout))
 		return status;
-	if (!errno && write(STDOUT_FILENO, "\n", 1) ==
-			      1) /* stdio has lost the errno: write again to get it */
+	if (!errno &&
+	    write(STDOUT_FILENO, "\n", 1) == 1) /* stdio lost the errno; write again to get it */
 		errno = EIO;
 	if (errno == EPIPE) /* the reader has closed the pipe: not an error */
 		return status;
 	return cli__error(status == EXIT_HOLDS ? EXIT_RUNTIME : status,
-			  "cannot write to the standard output: %s", strerror(errno));
+			  "cannot write to standard output: %s", strerror(errno));
 }
 
-/* Take out -v and -q, which may stand anywhere before `--`. Returns how many arguments are left. */
-static int take_verbosity(int argc, char **argv, int *verbose)
+/* Consume -v and -q, which may appear anywhere before `--`. Returns the new argc. */
+static int parse_verbosity(int argc, char **argv, int *verbose)
 {
 	int n = 0, i = 0;
 
@@ -120,8 +119,8 @@ int main(int argc, char **argv)
 	if (getuid() != geteuid())
 		return cli__error(
 			EXIT_USAGE,
-			"it must not be setuid: its commands would run as another user; see `man chaos`, PRIVILEGES");
-	argc = take_verbosity(argc, argv, &verbose);
+			"the binary must not be setuid: its commands would run as another user; see `man chaos`, PRIVILEGES");
+	argc = parse_verbosity(argc, argv, &verbose);
 	for (i = 1; i < argc && argv[i][0] == '-'; i++) {
 		if (!strcmp(argv[i], "--version") || !strcmp(argv[i], "-V")) {
 			printf("chaos %s\n", CHAOS_VERSION);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* members.c: what a selector matches now: {"web-1": {"container": {"name": "web-1"}}}. */
+/*
+ * members.c: lists the current members of a selector: {"web-1": {"container": {"name": "web-1"}}}.
+ */
 #include "cli/cli.h"
 
 #include "inject/discover/discover.h"
@@ -7,7 +9,9 @@
 #include <ctype.h>
 #include <string.h>
 
-/* Add @selector, unless it is there. Its key is @text, changed to a valid name of an endpoint. */
+/*
+ * Add @selector unless it is a duplicate. Its key is @text, sanitized into a valid endpoint name.
+ */
 static void add(json_t *members, const char *text, json_t *selector)
 {
 	char name[56];
@@ -51,7 +55,9 @@ int cli__members(const struct selector_query *t, json_t **ret, struct error *err
 	json_auto_t *members = json_object();
 	int r = snapshot__take("", &s, err);
 
-	r = r ?: discover__match(&s, t, &m, err);
+	if (r)
+		return r;
+	r = discover__match(&s, t, &m, err);
 	if (r)
 		return r;
 	for (size_t i = 0; i < m.n_cgroups; i++)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* output.c: everything that is printed passes through escape__add(). */
+/* output.c: filters stdout and stderr, escaping control characters and redacting secrets. */
 #include "cli/cli.h"
 
 #include "lib/escape.h"
@@ -7,13 +7,13 @@
 
 #include <poll.h>
 
-struct output {
+struct output_filter {
 	int fd;
 	struct escape escape;
-	struct text held; /* not written yet: perhaps the beginning of a secret */
+	struct text pending; /* withheld because it may be the start of a secret */
 };
 
-static struct output out = {.fd = STDOUT_FILENO}, err = {.fd = STDERR_FILENO};
+static struct output_filter out = {.fd = STDOUT_FILENO}, err = {.fd = STDERR_FILENO};
 
 static int write_all(int fd, const char *s, size_t n)
 {
@@ -32,31 +32,31 @@ static int write_all(int fd, const char *s, size_t n)
 
 static ssize_t on_write(void *cookie, const char *s, size_t n)
 {
-	struct output *o = cookie;
-	_cleanup_(cleanup_text) struct text text = o->held;
-	size_t held = 0;
+	struct output_filter *o = cookie;
+	_cleanup_(cleanup_text) struct text text = o->pending;
+	size_t pending = 0;
 
-	o->held = (struct text){0};
+	o->pending = (struct text){0};
 	escape__add(&o->escape, s, n, &text);
 	if (text.n) {
 		secret__hide(text.v, text.n);
-		held = secret__begun(text.v, text.n);
+		pending = secret__begun(text.v, text.n);
 	}
-	if (held)
-		text__put(&o->held, text.v + text.n - held, held);
-	return write_all(o->fd, text.v, text.n - held) ? 0 : (ssize_t)n;
+	if (pending)
+		text__put(&o->pending, text.v + text.n - pending, pending);
+	return write_all(o->fd, text.v, text.n - pending) ? 0 : (ssize_t)n;
 }
 
-/* At the end, write what was held back: it was not a secret. */
-static void write_held(void)
+/* At exit, write the withheld bytes: they were not a secret after all. */
+static void write_pending(void)
 {
 	fflush(stdout);
-	write_all(out.fd, out.held.v, out.held.n);
-	write_all(err.fd, err.held.v, err.held.n);
-	out.held.n = err.held.n = 0;
+	write_all(out.fd, out.pending.v, out.pending.n);
+	write_all(err.fd, err.pending.v, err.pending.n);
+	out.pending.n = err.pending.n = 0;
 }
 
-static FILE *filter(struct output *o, int mode)
+static FILE *filter(struct output_filter *o, int mode)
 {
 	const cookie_io_functions_t io = {.write = on_write};
 	FILE *f = memory__check(fopencookie(o, "w", io));
@@ -70,7 +70,7 @@ void cli__filter_output(void)
 {
 	stdout = filter(&out, isatty(STDOUT_FILENO) ? _IOLBF : _IOFBF);
 	stderr = filter(&err, _IONBF);
-	atexit(write_held);
+	atexit(write_pending);
 }
 
 int cli__print_frame(const char *text, size_t n)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* print.c: prints a run's summary on a terminal. */
+/* print.c: prints the summary of a run. */
 #include "cli/cli.h"
 #include "lib/json.h"
 
@@ -13,7 +13,7 @@ static unsigned int columns(void)
 	return n < 40 || n > 100 ? 100 : n;
 }
 
-/* Print @text after @first, wrapped at blanks, with the same indent for all lines. */
+/* Print @text after the prefix @first, word-wrapped with a hanging indent. */
 static void print_wrapped(const char *first, const char *text)
 {
 	size_t indent = strlen(first), width = columns() - indent;
@@ -113,7 +113,7 @@ void cli__print_summary(const json_t *summary, const char *dir)
 		print_path("Report", dir, "report.html");
 		print_path("Record", dir, "events.jsonl");
 	}
-	fflush(stdout); /* before messages on stderr */
+	fflush(stdout); /* keeps the order with messages on stderr */
 }
 
 void cli__print_failed(const json_t *summary)

@@ -8,14 +8,14 @@ static const struct {
 } caps[] = {
 	{CAP_NET_ADMIN, "no faults: BPF programs cannot be attached"},
 	{CAP_SYS_ADMIN,
-	 "only partitions in this network namespace: no other one can be entered or made"},
+	 "only partitions in this network namespace: no other one can be entered or created"},
 	{CAP_BPF, "no faults: BPF programs cannot be loaded"},
 	{CAP_PERFMON, "no faults: the kernel refuses the BPF programs"},
 	{CAP_SYS_PTRACE,
 	 "processes of other users cannot be selected; `chaos clear` does not work"},
 	{CAP_DAC_READ_SEARCH, "some containers and pods are not known by name"},
 	{CAP_SYS_NICE,
-	 "on a busy machine, probes are late and, without the fq qdisc, delayed packets too"},
+	 "under load, probes are late and, without the fq qdisc, delayed packets too"},
 	{CAP_SYS_RESOURCE, "only needed before Linux 5.11, if `ulimit -l` is too low for BPF maps"},
 };
 
@@ -24,7 +24,7 @@ static const struct {
 #define CAPS_SEE (CAP_BIT(CAP_SYS_PTRACE) | CAP_BIT(CAP_DAC_READ_SEARCH))
 #define CAPS_TIME (CAP_BIT(CAP_SYS_NICE))
 
-/* In the order in which the doctor lists them. */
+/* In the order of the output. */
 static const struct {
 	const char *command;
 	uint64_t needed, useful;
@@ -44,7 +44,7 @@ int cli__need_privileges(uint64_t needed)
 	if (needed && privilege__in_user_namespace())
 		return cli__error(
 			EXIT_USAGE,
-			"this is a user namespace, as of a rootless container: no BPF program can be loaded here; run chaos outside of it");
+			"this is a user namespace, as in a rootless container: no BPF program can be loaded here; run chaos outside of it");
 	if (!missing)
 		return 0;
 	fprintf(stderr,

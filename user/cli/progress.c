@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * progress.c: shows a run while it goes on. On a terminal, a block of lines is redrawn in place
- * below the events. Elsewhere, events are lines, and a status line comes every five seconds.
+ * progress.c: displays a run in progress. On a terminal, a status block is redrawn in place below
+ * the events. Elsewhere, each event is a line, and a status line is printed every five seconds.
  */
 #include "cli/cli.h"
 #include "cli/targets.h"
@@ -16,16 +16,16 @@
 #include <langinfo.h>
 #include <string.h>
 
-/* The block must fit on a screen: what has scrolled away cannot be drawn again. */
+/* The block must fit on the screen, because lines that have scrolled off cannot be redrawn. */
 enum { FAULT_LINES = 6, NODE_LINES = 12 };
 enum { BAR_CELLS = 36, PLAIN_EVERY_S = 5, STEP_TTY_MS = 100, STEP_PLAIN_MS = 2000 };
 
 struct progress {
 	bool quiet, tty, colour, utf8;
 	unsigned int drawn;   /* lines of the block on the screen */
-	json_t *status;	      /* what the block shows; NULL: nothing yet */
-	double plain_next_s;  /* run time of the next line */
-	int64_t next_step_ns; /* 0: no step yet */
+	json_t *status;	      /* what the block shows; NULL before the first update */
+	double plain_next_s;  /* run time at which the next status line is due */
+	int64_t next_step_ns; /* earliest time for the next startup message; 0 before the first */
 	struct text out;      /* one frame, written at once to avoid flicker */
 };
 
@@ -35,7 +35,7 @@ struct progress *progress__new(bool quiet)
 
 	p->quiet = quiet;
 	p->plain_next_s = PLAIN_EVERY_S;
-	p->tty = cli__is_screen();
+	p->tty = cli__is_terminal();
 	p->colour = cli__colour();
 	setlocale(LC_CTYPE, "");
 	p->utf8 = !strcmp(nl_langinfo(CODESET), "UTF-8");
@@ -118,14 +118,14 @@ static void draw_fault(struct progress *p, const json_t *f, double t)
 	else if (start >= 0)
 		text__add(&p->out, "in %5.1f s          ", start - t);
 	else
-		text__add(&p->out, "%sover%s               ", DIM, OFF);
+		text__add(&p->out, "%sended%s              ", DIM, OFF);
 	if (!json_is_null(json_object_get(f, "matched")))
 		text__add(&p->out, "  %10lld matched,", (long long)json__integer(f, "matched", 0));
 	text__add(&p->out, " %s", json__text(f, "effects", ""));
 	end_line(p);
 }
 
-/* 0: it is on, 1: it will be, 2: it is over */
+/* Sort key: 0 for active, 1 for pending, 2 for finished. */
 static int fault_order(const json_t *f)
 {
 	if (json_is_true(json_object_get(f, "active")))
@@ -133,7 +133,7 @@ static int fault_order(const json_t *f)
 	return json__number(f, "start_s", -1) >= 0 ? 1 : 2;
 }
 
-/* The faults that are on, then those that come next, then those that are over, on FAULT_LINES. */
+/* Draw active, then pending, then finished faults, in at most FAULT_LINES lines. */
 static void draw_faults(struct progress *p, const json_t *faults, double t)
 {
 	size_t n = json_array_size(faults), left = n > FAULT_LINES ? FAULT_LINES - 1 : n;
@@ -154,7 +154,7 @@ static void draw_faults(struct progress *p, const json_t *faults, double t)
 			}
 		}
 	if (later + over) {
-		text__add(&p->out, "  %zu more faults: %zu to come, %zu over", later + over, later,
+		text__add(&p->out, "  %zu more faults: %zu pending, %zu ended", later + over, later,
 			  over);
 		end_line(p);
 	}
@@ -187,10 +187,10 @@ static void draw_node(struct progress *p, const json_t *n)
 	json_array_foreach(json_object_get(n, "roles"), i, role)
 		draw_role(p, role);
 	if (acks >= 0)
-		text__add(&p->out, "  %s%6.0f acks/s%s %s%6.0f failed/s%s", acks > 0 ? GREEN : DIM,
+		text__add(&p->out, "  %s%6.0f ok/s%s %s%6.0f failed/s%s", acks > 0 ? GREEN : DIM,
 			  acks, OFF, fails > 0 ? YELLOW : DIM, fails, OFF);
 	if (json_is_true(json_object_get(n, "exited")))
-		text__add(&p->out, "  %sa command has ended%s", RED, OFF);
+		text__add(&p->out, "  %sa command has exited%s", RED, OFF);
 	end_line(p);
 }
 
@@ -200,7 +200,7 @@ static const char *duration(const json_t *latency, const char *key, char *buf, s
 				      size);
 }
 
-static void draw_load(struct progress *p, const json_t *l)
+static void draw_workload(struct progress *p, const json_t *l)
 {
 	const json_t *intended = json_object_get(l, "intended_ms");
 	char p50[32], p99[32], service[32];
@@ -209,7 +209,7 @@ static void draw_load(struct progress *p, const json_t *l)
 	if (json_is_null(json_object_get(intended, "p50")))
 		text__add(&p->out, " %snothing succeeded in the last second%s", DIM, OFF);
 	else
-		text__add(&p->out, " latency p50 %s p99 %s, of service p99 %s",
+		text__add(&p->out, " response time p50 %s p99 %s, service time p99 %s",
 			  duration(intended, "p50", p50, sizeof(p50)),
 			  duration(intended, "p99", p99, sizeof(p99)),
 			  duration(json_object_get(l, "service_ms"), "p99", service,
@@ -232,11 +232,11 @@ static void plain_status(struct progress *p, const json_t *status)
 				text__add(&p->out, " %s leads %s;", name,
 					  json__text(r, "resource", ""));
 		if (json_is_number(json_object_get(n, "acks_per_s")))
-			text__add(&p->out, " %s %.0f acks/s %.0f failed/s;", name,
+			text__add(&p->out, " %s %.0f ok/s %.0f failed/s;", name,
 				  json__number(n, "acks_per_s", 0),
 				  json__number(n, "fails_per_s", 0));
 	}
-	/* what a fault has done is said when it ends */
+	/* Finished faults are skipped: their effects were reported when they ended. */
 	json_array_foreach(json_object_get(status, "faults"), i, f)
 		if (json_is_true(json_object_get(f, "active")))
 			text__add(&p->out, " %s: %s;", json__text(f, "name", ""),
@@ -251,7 +251,7 @@ static void draw(struct progress *p)
 	const json_t *x;
 	size_t i;
 
-	text__add(&p->out, "\033[?7l"); /* a narrow terminal cuts lines instead of wrapping them */
+	text__add(&p->out, "\033[?7l"); /* disable line wrap for narrow terminals */
 	draw_head(p, p->status);
 	draw_faults(p, json_object_get(p->status, "faults"), json__number(p->status, "t_s", 0));
 	json_array_foreach(json_object_get(p->status, "nodes"), i, x)
@@ -262,7 +262,7 @@ static void draw(struct progress *p)
 		end_line(p);
 	}
 	json_array_foreach(json_object_get(p->status, "workloads"), i, x)
-		draw_load(p, x);
+		draw_workload(p, x);
 	text__add(&p->out, "\033[?7h");
 }
 
@@ -295,7 +295,7 @@ static void on_event(void *arg, int64_t t_ns, const char *text)
 	if (p->tty)
 		erase(p);
 	text__add(&p->out, "%s%+8.1fs%s  %s", DIM, (double)t_ns / NS_PER_S, OFF,
-		  target_text__clean(text, false, clean, sizeof(clean)));
+		  printable__escape(text, false, clean, sizeof(clean)));
 	if (p->tty)
 		text__add(&p->out, "\033[K");
 	text__add(&p->out, "\n");
@@ -304,7 +304,7 @@ static void on_event(void *arg, int64_t t_ns, const char *text)
 	flush(p);
 }
 
-/* A large lab takes a while to start. */
+/* Show startup progress, since a large lab takes a while to start. */
 static void on_step(void *arg, const char *what, size_t done, size_t of)
 {
 	struct progress *p = arg;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* report.h: `chaos report` with --history, --export or --compare. All return an exit status. */
+/* report.h: `chaos report` with --history, --export or --compare. */
 #ifndef CHAOS_CLI_REPORT_H
 #define CHAOS_CLI_REPORT_H
 
@@ -7,20 +7,26 @@
 
 #include <stdbool.h>
 
-/* The model @name, or CHECKER_COUNT. */
+/* Look up the model @name. Returns CHECKER_COUNT if there is none. */
 enum checker jepsen__model(const char *name);
 #define JEPSEN_MODELS "register|cas|set|queue|fifo|counter|lock"
 
-/* Check the history in @file, and print the verdict. @initial: CHECK_NIL if there was no value. */
-int jepsen__verb(const char *file, enum checker model, int64_t initial, bool json);
+/*
+ * Check the history in @file and print the verdict. @initial is CHECK_NIL if registers start empty.
+ * Returns an exit status.
+ */
+int jepsen__check(const char *file, enum checker model, int64_t initial, bool json);
 
-/* Write the operations of a run to @file: as EDN if its name ends in .edn, else as JSON lines. */
+/*
+ * Write the operations of a run to @file: as EDN if its name ends in .edn, otherwise as JSON lines.
+ * Returns an exit status.
+ */
 int jepsen__export(const char *dir, const char *workload, const char *file);
 
 /*
- * Load the runs of both sides (directories separated by commas), and print what compare__runs()
- * says. EXIT_EXPECTATION: something became worse.
+ * Compare two comma-separated lists of run directories and print the result. Returns an exit
+ * status, EXIT_EXPECTATION if there is a regression.
  */
-int compare__verb(const char *before, const char *after, bool json);
+int compare__command(const char *before, const char *after, bool json);
 
 #endif

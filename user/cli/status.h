@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* status.h: shared by the files of `chaos status`. */
+/* status.h: the text output of `chaos status`. */
 #ifndef CHAOS_CLI_STATUS_H
 #define CHAOS_CLI_STATUS_H
 
@@ -7,7 +7,7 @@
 
 #include <stdio.h>
 
-/* Print run @s. @status is its answer; NULL: it did not answer. */
+/* Print run @s. @status is its response, which may be incomplete, or NULL if it did not respond. */
 void status__print(FILE *out, const struct registry_entry *s, const json_t *status);
 
 #endif

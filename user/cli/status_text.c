@@ -8,11 +8,11 @@
 #include <string.h>
 #include <unistd.h>
 
-static const char *text(const json_t *object, const char *key, char *buf, size_t size)
+static const char *escaped_field(const json_t *object, const char *key, char *buf, size_t size)
 {
 	const char *s = json__text(object, key, NULL);
 
-	return target_text__clean(s ?: "?", false, buf, size);
+	return printable__escape(s ?: "?", false, buf, size);
 }
 
 static void print_faults(FILE *out, const json_t *status)
@@ -22,16 +22,16 @@ static void print_faults(FILE *out, const json_t *status)
 	size_t i;
 
 	json_array_foreach(json_object_get(status, "faults"), i, f) {
-		fprintf(out, "  %-20s %-8s ", text(f, "name", name, sizeof(name)),
+		fprintf(out, "  %-20s %-8s ", escaped_field(f, "name", name, sizeof(name)),
 			json_is_true(json_object_get(f, "active")) ? "ACTIVE" : "off");
 		if (!json_is_null(json_object_get(f, "matched")))
 			fprintf(out, "%lld matched, ", (long long)json__integer(f, "matched", 0));
-		fprintf(out, "%s\n", text(f, "effects", effects, sizeof(effects)));
+		fprintf(out, "%s\n", escaped_field(f, "effects", effects, sizeof(effects)));
 	}
 }
 
-/* " (user 1000)" for runs of other users. */
-static const char *whose(const struct registry_entry *s, char *buf, size_t size)
+/* Format " (user 1000)" for a run of another user. */
+static const char *owner_suffix(const struct registry_entry *s, char *buf, size_t size)
 {
 	buf[0] = 0;
 	if (s->at.uid != geteuid())
@@ -45,22 +45,22 @@ void status__print(FILE *out, const struct registry_entry *s, const json_t *stat
 	int pid = (int)registry__pid(s->info);
 	char id[256], phase[64], user[32];
 
-	target_text__clean(s->id, false, id, sizeof(id));
-	whose(s, user, sizeof(user));
+	printable__escape(s->id, false, id, sizeof(id));
+	owner_suffix(s, user, sizeof(user));
 	if (!s->alive) {
-		/* clsact filters stay, without effect. */
+		/* Its clsact filters remain, but have no effect. */
 		fprintf(out,
-			"%s%s  crashed; its faults have ended; `chaos clear --crashed` removes the rest\n",
+			"%s%s  crashed; its faults have ended; `chaos clear --crashed` cleans up\n",
 			id, user);
 		return;
 	}
 	if (!status) {
 		fprintf(out,
-			"%s%s  pid %d  does not answer (stopped?); its faults end by their own deadlines\n",
+			"%s%s  pid %d  does not respond (stopped?); its faults end by their own deadlines\n",
 			id, user, pid);
 		return;
 	}
-	text(status, "phase", phase, sizeof(phase));
+	escaped_field(status, "phase", phase, sizeof(phase));
 	fprintf(out, "%s%s  pid %d  %s  %.1f s", id, user, pid,
 		!strcmp(phase, PHASE_REPORT) ? "writing its report" : phase,
 		json__number(status, "t_s", 0));

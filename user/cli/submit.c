@@ -469,7 +469,7 @@ int submit__verb(const char *file, const struct submit_options *opts)
 	int r, status;
 
 	f.screen.quiet = cli_quiet || opts->json;
-	f.screen.tty = cli__is_screen();
+	f.screen.tty = cli__is_terminal();
 	r = kube_config__load(opts->kubeconfig, opts->context, &c, &err);
 	if (!r)
 		r = submission__load(file, opts->ns, c.ns, &f.s, &err);

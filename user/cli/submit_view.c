@@ -27,7 +27,7 @@ static void add_clean(struct text *t, const char *s)
 {
 	char buf[2048];
 
-	text__add(t, "%s", target_text__clean(s, false, buf, sizeof(buf)));
+	text__add(t, "%s", printable__escape(s, false, buf, sizeof(buf)));
 }
 
 /* "Running: message" of @now if it differs from @before. */

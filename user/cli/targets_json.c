@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* targets_json.c: the list as JSON, never shortened. */
+/* targets_json.c: the targets as JSON, which is never truncated. */
 #include "cli/targets.h"
 
 #include "lib/cleanup.h"
@@ -12,7 +12,7 @@ static json_t *argv_json(const struct discover_process *p)
 	json_t *a = json_array();
 
 	for (size_t at = 0; at < p->argv_len; at += strlen(p->argv + at) + 1)
-		json_array_append_new(a, json__clean(p->argv + at));
+		json_array_append_new(a, printable__json(p->argv + at));
 	return a;
 }
 
@@ -40,14 +40,14 @@ static json_t *process_json(const struct snapshot *s, uint32_t i)
 	for (size_t k = 0; k < t.n_listens; k++)
 		json_array_append_new(listens, json_string(t.listens[k]));
 	j = json_pack("{s:i,s:i,s:o,s:o,s:o,s:o,s:I}", "pid", p->pid, "ppid", p->ppid, "comm",
-		      json__clean(p->comm), "exe", json__clean(*p->exe ? p->exe : NULL), "args",
-		      argv_json(p), "user", json__clean(p->user), "start_ticks",
+		      printable__json(p->comm), "exe", printable__json(*p->exe ? p->exe : NULL),
+		      "args", argv_json(p), "user", printable__json(p->user), "start_ticks",
 		      (json_int_t)p->start);
-	json_object_set_new(j, "cgroup", json__clean(c ? c->path : NULL));
-	json_object_set_new(j, "cgroup_v1", json__clean(c ? c->path_v1 : NULL));
+	json_object_set_new(j, "cgroup", printable__json(c ? c->path : NULL));
+	json_object_set_new(j, "cgroup_v1", printable__json(c ? c->path_v1 : NULL));
 	json_object_set_new(j, "cgroup_id",
 			    c && c->id ? json_integer((json_int_t)c->id) : json_null());
-	json_object_set_new(j, "unit", json__clean(c ? c->unit : NULL));
+	json_object_set_new(j, "unit", printable__json(c ? c->unit : NULL));
 	json_object_set_new(j, "listens", listens);
 	json_object_set_new(j, "peers", peers_json(&t));
 	return j;
@@ -57,8 +57,8 @@ static json_t *container_json(const struct discover_container *c)
 {
 	if (!c)
 		return json_null();
-	return json_pack("{s:s,s:o,s:o,s:s,s:b}", "id", c->id, "name", json__clean(c->name),
-			 "image", json__clean(c->image), "runtime",
+	return json_pack("{s:s,s:o,s:o,s:s,s:b}", "id", c->id, "name", printable__json(c->name),
+			 "image", printable__json(c->image), "runtime",
 			 discover_runtime__name(c->runtime), "infra", c->infra);
 }
 
@@ -70,9 +70,10 @@ static json_t *pod_json(const struct discover_pod *p)
 		return json_null();
 	labels = p->labels_known ? json_array() : json_null();
 	for (size_t k = 0; k < p->n_labels; k++)
-		json_array_append_new(labels, json__clean(p->labels[k]));
-	return json_pack("{s:s,s:o,s:o,s:b,s:o}", "uid", p->uid, "namespace", json__clean(p->ns),
-			 "name", json__clean(p->name), "podman", p->podman, "labels", labels);
+		json_array_append_new(labels, printable__json(p->labels[k]));
+	return json_pack("{s:s,s:o,s:o,s:b,s:o}", "uid", p->uid, "namespace",
+			 printable__json(p->ns), "name", printable__json(p->name), "podman",
+			 p->podman, "labels", labels);
 }
 
 static json_t *group_json(const struct snapshot *s, const struct target_group *g)
@@ -83,10 +84,10 @@ static json_t *group_json(const struct snapshot *s, const struct target_group *g
 	target_group__selector(s, g, selector, sizeof(selector));
 	for (size_t i = 0; i < g->n_processes; i++)
 		json_array_append_new(processes, process_json(s, g->processes[i]));
-	return json_pack("{s:o,s:o,s:o,s:o}", "selector", json__clean(*selector ? selector : NULL),
-			 "pod", pod_json(DISCOVER_AT(s->pods, g->pod)), "container",
-			 container_json(DISCOVER_AT(s->containers, g->container)), "processes",
-			 processes);
+	return json_pack(
+		"{s:o,s:o,s:o,s:o}", "selector", printable__json(*selector ? selector : NULL),
+		"pod", pod_json(DISCOVER_AT(s->pods, g->pod)), "container",
+		container_json(DISCOVER_AT(s->containers, g->container)), "processes", processes);
 }
 
 static json_t *addresses_json(const struct netns_scan *scan, int ifindex)
@@ -114,7 +115,7 @@ static json_t *devices_json(const struct discover_netns *n)
 		const struct link_info *l = &n->scan.links[i];
 
 		json_array_append_new(
-			a, json_pack("{s:o,s:s,s:b,s:o}", "name", json__clean(l->name), "kind",
+			a, json_pack("{s:o,s:s,s:b,s:o}", "name", printable__json(l->name), "kind",
 				     l->loopback ? "loopback" : l->kind, "up", l->up, "addresses",
 				     addresses_json(&n->scan, l->ifindex)));
 	}
@@ -131,8 +132,8 @@ static json_t *netns_json(const struct target_view *v, uint32_t i)
 		if (v->groups[g].netns == i)
 			json_array_append_new(groups, group_json(v->s, &v->groups[g]));
 	j = json_pack("{s:o,s:o,s:o,s:I,s:b,s:b,s:I,s:b,s:I,s:b}", "selector",
-		      json__clean(target_netns__selector(n, selector, sizeof(selector))), "name",
-		      json__clean(n->name), "path", json__clean(n->path), "inode",
+		      printable__json(target_netns__selector(n, selector, sizeof(selector))),
+		      "name", printable__json(n->name), "path", printable__json(n->path), "inode",
 		      (json_int_t)n->id.ino, "self", n->self, "host", n->host, "n_processes",
 		      (json_int_t)n->n_processes, "entered", n->loaded, "kernel_threads",
 		      (json_int_t)v->kernel_threads[i], "sockets_truncated", n->sockets_truncated);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* targets_text.c: makes names from outside safe for printing. */
+/* targets_text.c: makes untrusted strings safe to print. */
 #include "cli/targets.h"
 
 #include "lib/cleanup.h"
@@ -8,14 +8,14 @@
 #include <string.h>
 #include <wchar.h>
 
-/* C0, DEL, C1, and characters that change the direction of the text after them. */
+/* C0, DEL, C1, bidirectional controls, and line and paragraph separators. */
 static bool is_control(uint32_t c)
 {
 	return c < 0x20 || (c >= 0x7f && c < 0xa0) || (c >= 0x202a && c <= 0x202e) ||
 	       (c >= 0x2066 && c <= 0x2069) || c == 0x2028 || c == 0x2029;
 }
 
-const char *target_text__clean(const char *s, bool controls, char *buf, size_t size)
+const char *printable__escape(const char *s, bool controls, char *buf, size_t size)
 {
 	const unsigned char *p = (const unsigned char *)s;
 	size_t to = 0;
@@ -43,15 +43,15 @@ const char *target_text__clean(const char *s, bool controls, char *buf, size_t s
 	return buf;
 }
 
-json_t *json__clean(const char *s)
+json_t *printable__json(const char *s)
 {
 	const size_t size = s ? 4 * strlen(s) + 17 : 0;
 	_cleanup_free_ char *buf = s ? xmalloc(size) : NULL;
 
-	return s ? json_string(target_text__clean(s, true, buf, size)) : json_null();
+	return s ? json_string(printable__escape(s, true, buf, size)) : json_null();
 }
 
-size_t target_text__width(const char *s)
+size_t printable__width(const char *s)
 {
 	const unsigned char *p = (const unsigned char *)s;
 	size_t width = 0;
@@ -67,17 +67,17 @@ size_t target_text__width(const char *s)
 	return width;
 }
 
-const char *target_text__fit(const char *s, size_t columns, bool utf8, char *buf, size_t size)
+const char *printable__truncate(const char *s, size_t columns, bool utf8, char *buf, size_t size)
 {
 	const char *dots = utf8 ? "\u2026" : "~";
 	size_t n;
 
-	target_text__clean(s, false, buf, size - 4);
-	if (target_text__width(buf) <= columns)
+	printable__escape(s, false, buf, size - 4);
+	if (printable__width(buf) <= columns)
 		return buf;
 	n = strlen(buf);
-	while (n && target_text__width(buf) > columns - 1) {
-		/* Whole characters only. */
+	while (n && printable__width(buf) > columns - 1) {
+		/* Remove whole UTF-8 sequences. */
 		do
 			n--;
 		while (n && ((unsigned char)buf[n] & 0xc0) == 0x80);

@@ -10,8 +10,8 @@
 #include <string.h>
 
 enum {
-	MAX_ROWS = 6,  /* processes of a group, unless all are asked for */
-	MAX_PEERS = 4, /* of a process */
+	MAX_ROWS = 6,  /* processes per group, without --all */
+	MAX_PEERS = 4, /* per process */
 	MAX_LISTENS = 8,
 	COL_PID = 7,
 	COL_COMM = 16,
@@ -19,13 +19,13 @@ enum {
 	TRAFFIC_AT = 3 + COL_PID + 2 + COL_COMM + 1 + COL_USER + 1,
 };
 
-struct printer {
+struct tree_printer {
 	size_t width; /* 0: unlimited */
 	bool colour, utf8;
-	size_t at;	  /* column */
-	size_t hang;	  /* where a wrapped line continues */
-	const char *rail; /* drawn at the left of a wrapped line */
-	bool fresh;	  /* nothing follows the indent yet, so the next word needs no blank */
+	size_t at;	  /* current column */
+	size_t indent;	  /* indent of a wrapped line */
+	const char *rail; /* tree lines at the left of a wrapped line */
+	bool fresh;	  /* at the indent, so the next word needs no space */
 };
 
 #define BOLD "\033[1m"
@@ -33,46 +33,46 @@ struct printer {
 #define CYAN "\033[36m"
 #define GREEN "\033[32m"
 
-static const char *rail(const struct printer *p, bool last)
+static const char *rail(const struct tree_printer *p, bool last)
 {
 	return last ? "   " : p->utf8 ? "\u2502  " : "|  ";
 }
 
-static const char *branch(const struct printer *p, bool last)
+static const char *branch(const struct tree_printer *p, bool last)
 {
 	if (p->utf8)
 		return last ? "\u2514\u2500 " : "\u251c\u2500 ";
 	return last ? "`- " : "|- ";
 }
 
-static void put(struct printer *p, const char *style, const char *s)
+static void put(struct tree_printer *p, const char *style, const char *s)
 {
 	if (p->colour && style)
 		printf("%s%s\033[0m", style, s);
 	else
 		printf("%s", s);
-	p->at += target_text__width(s);
+	p->at += printable__width(s);
 }
 
-static void end_line(struct printer *p)
+static void end_line(struct tree_printer *p)
 {
 	printf("\n");
 	p->at = 0;
 }
 
-static void pad(struct printer *p, size_t column)
+static void pad(struct tree_printer *p, size_t column)
 {
 	while (p->at < column)
 		put(p, NULL, " ");
 }
 
-/* Print a word after a blank, or on the next line if it does not fit. */
-static void word(struct printer *p, const char *style, const char *s)
+/* Print a word after a space, or on the next line if it does not fit. */
+static void word(struct tree_printer *p, const char *style, const char *s)
 {
-	if (!p->fresh && p->width && p->at + 1 + target_text__width(s) > p->width) {
+	if (!p->fresh && p->width && p->at + 1 + printable__width(s) > p->width) {
 		end_line(p);
 		put(p, NULL, p->rail);
-		pad(p, p->hang);
+		pad(p, p->indent);
 		p->fresh = true;
 	}
 	if (!p->fresh)
@@ -81,7 +81,7 @@ static void word(struct printer *p, const char *style, const char *s)
 	put(p, style, s);
 }
 
-__attribute__((format(printf, 3, 4))) static void wordf(struct printer *p, const char *style,
+__attribute__((format(printf, 3, 4))) static void wordf(struct tree_printer *p, const char *style,
 							const char *fmt, ...)
 {
 	char buf[512];
@@ -95,7 +95,7 @@ __attribute__((format(printf, 3, 4))) static void wordf(struct printer *p, const
 
 /* ---- a process ---- */
 
-static void print_peers(struct printer *p, const struct target_traffic *t, bool all)
+static void print_peers(struct tree_printer *p, const struct target_traffic *t, bool all)
 {
 	const char *in = p->utf8 ? "\u2190" : "<-", *out = p->utf8 ? "\u2192" : "->";
 	const char *times = p->utf8 ? "\u00d7" : "x";
@@ -115,7 +115,7 @@ static void print_peers(struct printer *p, const struct target_traffic *t, bool 
 		wordf(p, DIM, "+%zu", left);
 }
 
-static void print_process(struct printer *p, const struct target_view *v, uint32_t i)
+static void print_process(struct tree_printer *p, const struct target_view *v, uint32_t i)
 {
 	_cleanup_(target_traffic__reset) struct target_traffic t = {0};
 	const struct discover_process *x = &v->s->processes[i];
@@ -125,13 +125,13 @@ static void print_process(struct printer *p, const struct target_view *v, uint32
 	snprintf(buf, sizeof(buf), "%*d", COL_PID, x->pid);
 	put(p, DIM, buf);
 	pad(p, 3 + COL_PID + 2);
-	put(p, NULL, target_text__fit(x->comm, COL_COMM, p->utf8, buf, sizeof(buf)));
+	put(p, NULL, printable__truncate(x->comm, COL_COMM, p->utf8, buf, sizeof(buf)));
 	pad(p, 3 + COL_PID + 2 + COL_COMM + 1);
-	put(p, DIM, target_text__fit(x->user, COL_USER, p->utf8, buf, sizeof(buf)));
+	put(p, DIM, printable__truncate(x->user, COL_USER, p->utf8, buf, sizeof(buf)));
 	target_traffic__of(v->s, i, &t);
 	if ((t.n_listens || t.n_peers)) {
 		pad(p, TRAFFIC_AT);
-		p->hang = TRAFFIC_AT;
+		p->indent = TRAFFIC_AT;
 		p->fresh = true;
 		for (size_t k = 0; k < t.n_listens && (k < MAX_LISTENS || v->all); k++)
 			word(p, GREEN, t.listens[k]);
@@ -152,21 +152,22 @@ static bool has_sockets(const struct snapshot *s, uint32_t i)
 	return n;
 }
 
-static void print_heading(struct printer *p, const struct snapshot *s, const struct target_group *g)
+static void print_heading(struct tree_printer *p, const struct snapshot *s,
+			  const struct target_group *g)
 {
 	const struct discover_container *c = DISCOVER_AT(s->containers, g->container);
 	char selector[512], clean[2048];
 
 	target_group__selector(s, g, selector, sizeof(selector));
 	p->fresh = true;
-	p->hang = 5;
+	p->indent = 5;
 	if (g->kind == GROUP_NONE) {
 		word(p, DIM, "in no unit or container");
 		return;
 	}
-	word(p, CYAN, target_text__clean(selector, false, clean, sizeof(clean)));
+	word(p, CYAN, printable__escape(selector, false, clean, sizeof(clean)));
 	if (g->kind == GROUP_POD && c) {
-		target_text__clean(c->name ? c->name : "", false, clean, sizeof(clean));
+		printable__escape(c->name ? c->name : "", false, clean, sizeof(clean));
 		if (*clean)
 			wordf(p, CYAN, "container:%s", clean);
 		else
@@ -177,30 +178,30 @@ static void print_heading(struct printer *p, const struct snapshot *s, const str
 	if (c && c->infra)
 		word(p, DIM, "(holds the pod's namespaces)");
 	if (c && c->image)
-		word(p, DIM, target_text__clean(c->image, false, clean, sizeof(clean)));
+		word(p, DIM, printable__escape(c->image, false, clean, sizeof(clean)));
 }
 
-/* If not all fit, processes with sockets come first. */
-static void print_group(struct printer *p, const struct target_view *v,
+/* If the list is truncated, processes with sockets take precedence. */
+static void print_group(struct tree_printer *p, const struct target_view *v,
 			const struct target_group *g, bool last)
 {
-	bool cut = !v->all && g->n_processes > MAX_ROWS;
+	bool truncated = !v->all && g->n_processes > MAX_ROWS;
 	size_t shown = 0;
 
 	put(p, NULL, branch(p, last));
 	p->rail = rail(p, last);
 	print_heading(p, v->s, g);
 	end_line(p);
-	for (int quiet = 0; quiet <= cut; quiet++)
+	for (int quiet = 0; quiet <= truncated; quiet++)
 		for (size_t i = 0; i < g->n_processes; i++) {
 			uint32_t k = g->processes[i];
 
-			if (cut && (shown >= MAX_ROWS || has_sockets(v->s, k) == (bool)quiet))
+			if (truncated && (shown >= MAX_ROWS || has_sockets(v->s, k) == (bool)quiet))
 				continue;
 			print_process(p, v, k);
 			shown++;
 		}
-	if (cut) {
+	if (truncated) {
 		put(p, NULL, p->rail);
 		pad(p, 3 + COL_PID + 2);
 		p->fresh = true;
@@ -211,7 +212,7 @@ static void print_group(struct printer *p, const struct target_view *v,
 
 /* ---- a namespace ---- */
 
-static void print_device(struct printer *p, const struct netns_scan *scan,
+static void print_device(struct tree_printer *p, const struct netns_scan *scan,
 			 const struct link_info *l, bool last)
 {
 	enum { NAME = 16, KIND = 9 };
@@ -219,12 +220,13 @@ static void print_device(struct printer *p, const struct netns_scan *scan,
 
 	p->rail = rail(p, last);
 	put(p, NULL, p->rail);
-	put(p, l->up ? NULL : DIM, target_text__fit(l->name, NAME, p->utf8, buf, sizeof(buf)));
+	put(p, l->up ? NULL : DIM, printable__truncate(l->name, NAME, p->utf8, buf, sizeof(buf)));
 	pad(p, 3 + NAME + 1);
 	put(p, DIM,
-	    l->loopback ? "loopback" : target_text__fit(l->kind, KIND, p->utf8, buf, sizeof(buf)));
+	    l->loopback ? "loopback"
+			: printable__truncate(l->kind, KIND, p->utf8, buf, sizeof(buf)));
 	pad(p, 3 + NAME + 1 + KIND + 1);
-	p->hang = 3 + NAME + 1 + KIND + 1;
+	p->indent = 3 + NAME + 1 + KIND + 1;
 	p->fresh = true;
 	if (!l->up)
 		word(p, DIM, "down");
@@ -237,29 +239,29 @@ static void print_device(struct printer *p, const struct netns_scan *scan,
 	end_line(p);
 }
 
-static void print_title(struct printer *p, const struct discover_netns *n)
+static void print_title(struct tree_printer *p, const struct discover_netns *n)
 {
 	char selector[4200], clean[4200];
 
 	p->rail = "";
-	p->hang = 3;
+	p->indent = 3;
 	p->fresh = true;
 	target_netns__selector(n, selector, sizeof(selector));
-	word(p, BOLD, target_text__clean(selector, false, clean, sizeof(clean)));
+	word(p, BOLD, printable__escape(selector, false, clean, sizeof(clean)));
 	if (n->path && !n->name && n->pid)
-		word(p, DIM, target_text__clean(n->path, false, clean, sizeof(clean)));
+		word(p, DIM, printable__escape(n->path, false, clean, sizeof(clean)));
 	if (n->host)
-		word(p, DIM, "(the machine's own)");
+		word(p, DIM, "(host)");
 	if (n->self)
 		word(p, DIM, "(chaos runs here)");
 	if (!n->n_processes)
 		word(p, DIM, "(no process)");
 	if (!n->loaded)
-		word(p, DIM, "(may not be entered)");
+		word(p, DIM, "(no permission to enter)");
 	end_line(p);
 }
 
-static void print_netns(struct printer *p, const struct target_view *v, uint32_t i, size_t *g)
+static void print_netns(struct tree_printer *p, const struct target_view *v, uint32_t i, size_t *g)
 {
 	const struct discover_netns *n = &v->s->netns[i];
 	size_t end = *g, threads = v->kernel_threads[i];
@@ -279,7 +281,7 @@ static void print_netns(struct printer *p, const struct target_view *v, uint32_t
 	}
 }
 
-static void print_unknown(struct printer *p, const struct target_view *v)
+static void print_unknown(struct tree_printer *p, const struct target_view *v)
 {
 	size_t first = v->n_groups;
 
@@ -288,7 +290,7 @@ static void print_unknown(struct printer *p, const struct target_view *v)
 	if (first == v->n_groups)
 		return;
 	end_line(p);
-	put(p, BOLD, "Of namespaces that may not be read");
+	put(p, BOLD, "Unknown namespace (permission denied)");
 	end_line(p);
 	for (size_t g = first; g < v->n_groups; g++)
 		print_group(p, v, &v->groups[g], g + 1 == v->n_groups);
@@ -296,7 +298,7 @@ static void print_unknown(struct printer *p, const struct target_view *v)
 
 void targets__print(const struct target_view *v, size_t width, bool colour)
 {
-	struct printer p = {
+	struct tree_printer p = {
 		.width = width,
 		.colour = colour,
 		.utf8 = strcmp(nl_langinfo(CODESET), "UTF-8") == 0,
@@ -319,10 +321,10 @@ void targets__print(const struct target_view *v, size_t width, bool colour)
 	print_unknown(&p, v);
 	if (k->denied) {
 		p.rail = "";
-		p.hang = 0;
+		p.indent = 0;
 		p.fresh = true;
 		end_line(&p);
-		wordf(&p, DIM, "%zu of /proc's files may not be read by this caller", k->denied);
+		wordf(&p, DIM, "permission denied for %zu files in /proc", k->denied);
 		end_line(&p);
 	}
 }

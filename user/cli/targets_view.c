@@ -46,7 +46,7 @@ static int by_group(const struct target_group *x, const struct target_group *y)
 		       ?: x->name && y->name ? strcmp(x->name, y->name) : 0;
 }
 
-static int by_place(const void *a, const void *b, void *data)
+static int by_group_and_pid(const void *a, const void *b, void *data)
 {
 	const uint32_t *x = a, *y = b;
 	const struct target_group gx = group_of(data, *x), gy = group_of(data, *y);
@@ -54,7 +54,7 @@ static int by_place(const void *a, const void *b, void *data)
 	return by_group(&gx, &gy) ?: CMP(*x, *y);
 }
 
-static void make_groups(struct target_view *v)
+static void build_groups(struct target_view *v)
 {
 	struct target_group *g = xcalloc(v->n_processes + 1, sizeof(*g));
 
@@ -70,8 +70,8 @@ static void make_groups(struct target_view *v)
 	}
 }
 
-/* Add process @i to the list. Leave out chaos itself; kernel threads are only counted. */
-static void take_process(struct target_view *v, uint32_t i)
+/* Add process @i to the list. chaos itself is skipped, and kernel threads are only counted. */
+static void add_process(struct target_view *v, uint32_t i)
 {
 	const struct discover_process *p = &v->s->processes[i];
 
@@ -81,8 +81,8 @@ static void take_process(struct target_view *v, uint32_t i)
 		v->processes[v->n_processes++] = i;
 }
 
-void target_view__make(const struct snapshot *s, const struct discover_match *m,
-		       struct target_view *ret)
+void target_view__build(const struct snapshot *s, const struct discover_match *m,
+			struct target_view *ret)
 {
 	struct target_view v = {.s = s};
 	size_t n = m ? m->n_processes : s->n_processes;
@@ -95,9 +95,9 @@ void target_view__make(const struct snapshot *s, const struct discover_match *m,
 	for (size_t i = 0; m && i < m->n_netns; i++)
 		v.netns[m->netns[i]] = true;
 	for (uint32_t i = 0; i < n; i++)
-		take_process(&v, m ? m->processes[i] : i);
-	qsort_r(v.processes, v.n_processes, sizeof(*v.processes), by_place, (void *)s);
-	make_groups(&v);
+		add_process(&v, m ? m->processes[i] : i);
+	qsort_r(v.processes, v.n_processes, sizeof(*v.processes), by_group_and_pid, (void *)s);
+	build_groups(&v);
 	*ret = v;
 }
 
@@ -152,7 +152,10 @@ const char *target_group__selector(const struct snapshot *s, const struct target
 
 /* ---- sockets ---- */
 
-/* An address with its port: IPv6 in brackets, IPv4-mapped as IPv4; without the port if it is 0. */
+/*
+ * Format an address and port: IPv6 in brackets, IPv4-mapped as IPv4, and without the port if it is
+ * 0.
+ */
 static void format_address(uint8_t family, const uint8_t *addr, uint16_t port, char *buf,
 			   size_t size)
 {

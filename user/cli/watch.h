@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* watch.h: shared by the files of `chaos watch`: what is shown, as text or as JSON. */
+/* watch.h: the model behind `chaos watch`, its output as text or JSON, and terminal handling. */
 #ifndef CHAOS_CLI_WATCH_H
 #define CHAOS_CLI_WATCH_H
 
@@ -15,19 +15,19 @@ struct watch_view {
 	int64_t now_ns; /* CLOCK_MONOTONIC, of the newest snapshot */
 	struct timespec wall;
 	double seconds;	      /* between the last two snapshots; 0: there is only one */
-	double cost_s;	      /* how long it took to make the newest snapshot */
-	const char *selector; /* NULL: everything */
+	double cost_s;	      /* time taken by the newest snapshot */
+	const char *selector; /* NULL for all connections */
 	const char *note;     /* a message for the page, or NULL */
 	int64_t every_ns;
 	enum flow_order order;
 	bool reverse, paused, devices;
-	size_t top; /* first row that is shown; watch_page__print() keeps it within the table */
+	size_t top; /* first visible row; watch_page__print() clamps it */
 };
 
 struct watch_page {
-	size_t width, height; /* 0: no limit */
+	size_t width, height; /* 0 for unlimited */
 	bool colour, utf8;
-	bool keys; /* list the keys at the bottom */
+	bool keys; /* show the key bindings at the bottom */
 };
 
 /* Print a page. Returns how many rows fit on it. */
@@ -35,27 +35,27 @@ size_t watch_page__print(const struct watch_page *p, struct watch_view *v, FILE 
 
 json_t *watch__json(const struct watch_view *v);
 
-/* Short forms: "987" "1.2k" "34M"; "340us" "1.2ms" "2.5s". Each returns @buf. */
+/* Compact formats: "987" "1.2k" "34M"; "340us" "1.2ms" "2.5s". Both return @buf. */
 const char *watch__count(double n, char *buf, size_t size);
 const char *watch__time(uint32_t us, char *buf, size_t size);
 
-/* ---- watch_screen.c: the terminal, signals, the clock ---- */
+/* ---- the terminal, signals and timers ---- */
 
 enum watch_event { WATCH_TIME, WATCH_SIZE, WATCH_QUIT, WATCH_KEY };
 
-/* Keys without a character. */
+/* Special keys, numbered above all characters. */
 enum { KEY_UP = 256, KEY_DOWN, KEY_PAGE_UP, KEY_PAGE_DOWN, KEY_HOME, KEY_END };
 
 /*
- * Take over signals and, with @full, the terminal. watch_screen__close() restores the terminal; it
- * is also restored if the process ends in another way, except by SIGKILL. 0 or a negative errno.
+ * Install signal handling and, with @full, enter full-screen mode. The terminal is restored by
+ * watch_screen__close(), and on any other exit except SIGKILL. Returns 0 or a negative errno.
  */
 int watch_screen__open(bool full);
 void watch_screen__close(void);
 void watch_screen__size(size_t *ret_width, size_t *ret_height);
-/* Replace the page on the screen by @text. Negative errno: the terminal is closed. */
+/* Redraw the screen with @text. Returns a negative errno if the terminal has been closed. */
 int watch_screen__show(const char *text);
-/* Wait until the CLOCK_MONOTONIC instant @until_ns or another event. */
+/* Wait for an event, or until @until_ns on CLOCK_MONOTONIC. */
 enum watch_event watch_screen__wait(int64_t until_ns, int *ret_key);
 
 #endif

@@ -39,7 +39,7 @@ static const char *count_if(bool known, double n, char *buf, size_t size)
 	return known ? watch__count(n, buf, size) : "-";
 }
 
-static const char *arrow(const struct page *g, const struct flow_row *r, uint64_t bit)
+static const char *arrow(const struct page_printer *g, const struct flow_row *r, uint64_t bit)
 {
 	bool to = r->faults[FLOW_TO] & bit, back = r->faults[FLOW_BACK] & bit;
 
@@ -48,7 +48,7 @@ static const char *arrow(const struct page *g, const struct flow_row *r, uint64_
 	return to && back ? "<>" : to ? ">" : "<";
 }
 
-static const char *list_faults(const struct page *g, const struct flow_row *r, char *buf,
+static const char *list_faults(const struct page_printer *g, const struct flow_row *r, char *buf,
 			       size_t size)
 {
 	struct text t = text__in(buf, size);
@@ -60,7 +60,8 @@ static const char *list_faults(const struct page *g, const struct flow_row *r, c
 	return buf;
 }
 
-static const char *flow_cell(const struct page *g, size_t row, enum cell c, char *buf, size_t size)
+static const char *flow_cell(const struct page_printer *g, size_t row, enum cell c, char *buf,
+			     size_t size)
 {
 	const struct flow_row *r = &g->v->t->rows[row];
 
@@ -111,9 +112,9 @@ static const struct column flow_columns[] = {
 	{"RTT", RIGHT, 5, 6, 6, CELL_RTT, false},
 	{"QUEUE", RIGHT, 5, 5, 1, CELL_QUEUE, false},
 };
-const struct columns watch_flows = {flow_columns, ARRAY_SIZE(flow_columns), flow_cell};
+const struct column_set watch_flows = {flow_columns, ARRAY_SIZE(flow_columns), flow_cell};
 
-static const char *device_cell(const struct page *g, size_t row, enum cell c, char *buf,
+static const char *device_cell(const struct page_printer *g, size_t row, enum cell c, char *buf,
 			       size_t size)
 {
 	const struct flow_device *d = &g->v->t->devices[row];
@@ -145,4 +146,4 @@ static const struct column device_columns[] = {
 	{"IN/s", RIGHT, 5, 5, 0, CELL_IN, false},
 	{"DROP/s", RIGHT, 6, 6, 0, CELL_LOST, false},
 };
-const struct columns watch_devices = {device_columns, ARRAY_SIZE(device_columns), device_cell};
+const struct column_set watch_devices = {device_columns, ARRAY_SIZE(device_columns), device_cell};

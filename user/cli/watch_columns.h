@@ -5,17 +5,17 @@
 
 #include "cli/watch.h"
 
-struct page {
+struct page_printer {
 	const struct watch_page *p;
 	struct watch_view *v;
-	const struct columns *columns;
+	const struct column_set *columns;
 	FILE *out;
 	size_t lines;
 };
 
 enum align { LEFT, RIGHT };
 
-/* FROM and TO are the namespace and the name of a device. */
+/* In the device table, FROM and TO are the namespace and the name of the device. */
 enum cell {
 	CELL_FAULT,
 	CELL_FROM,
@@ -35,18 +35,19 @@ enum cell {
 struct column {
 	const char *head;
 	enum align align;
-	size_t least; /* minimum width */
-	size_t most;
-	unsigned int rank; /* without room, the lowest is left out first; 0: never */
+	size_t min_width;
+	size_t max_width;
+	unsigned int rank; /* the lowest is dropped first when space runs out; 0: never */
 	enum cell cell;
-	bool names; /* its texts may be shortened */
+	bool names; /* holds names, which may be truncated */
 };
 
-/* Cells are computed each time that they are needed: a page has few of them. */
-extern const struct columns {
+/* Cells are formatted on demand and not cached, since a page has only a few. */
+extern const struct column_set {
 	const struct column *v;
 	size_t n;
-	const char *(*cell)(const struct page *g, size_t row, enum cell c, char *buf, size_t size);
+	const char *(*cell)(const struct page_printer *g, size_t row, enum cell c, char *buf,
+			    size_t size);
 } watch_flows, watch_devices;
 
 #endif

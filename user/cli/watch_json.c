@@ -10,40 +10,41 @@ static json_t *number(bool known, double x)
 	return known ? json_real(x) : json_null();
 }
 
-static json_t *party_json(const struct watch_view *v, const struct flow_party *p)
+static json_t *peer_json(const struct watch_view *v, const struct flow_party *p)
 {
 	json_t *o = json_object();
 	char addr[64];
 
-	json_object_set_new(o, "name", json__clean(p->name));
-	json_object_set_new(o, "address", json__clean(addr__format(&p->addr, addr, sizeof(addr))));
+	json_object_set_new(o, "name", printable__json(p->name));
+	json_object_set_new(o, "address",
+			    printable__json(addr__format(&p->addr, addr, sizeof(addr))));
 	if (p->netns != DISCOVER_NONE) {
 		const struct discover_netns *n = &v->s->netns[p->netns];
 
 		json_object_set_new(o, "netns", json_integer((json_int_t)n->id.ino));
-		json_object_set_new(o, "netns_name", json__clean(n->name));
+		json_object_set_new(o, "netns_name", printable__json(n->name));
 	}
 	if (p->process != DISCOVER_NONE) {
 		const struct discover_process *x = &v->s->processes[p->process];
 		const struct discover_cgroup *c = DISCOVER_AT(v->s->cgroups, x->cgroup);
 
 		json_object_set_new(o, "pid", json_integer(x->pid));
-		json_object_set_new(o, "comm", json__clean(x->comm));
-		json_object_set_new(o, "unit", json__clean(c ? c->unit : NULL));
+		json_object_set_new(o, "comm", printable__json(x->comm));
+		json_object_set_new(o, "unit", printable__json(c ? c->unit : NULL));
 		if (c && c->container != DISCOVER_NONE)
 			json_object_set_new(
 				o, "container",
-				json__clean(v->s->containers[c->container].name
-						    ?: v->s->containers[c->container].id));
+				printable__json(v->s->containers[c->container].name
+							?: v->s->containers[c->container].id));
 		if (c && c->pod != DISCOVER_NONE)
-			json_object_set_new(o, "pod", json__clean(v->s->pods[c->pod].name));
+			json_object_set_new(o, "pod", printable__json(v->s->pods[c->pod].name));
 	}
 	return o;
 }
 
 static json_t *faults_json(const struct flow_table *t, const struct flow_row *r)
 {
-	static const char *const words[] = {NULL, "to", "from", "both"};
+	static const char *const directions[] = {NULL, "to", "from", "both"};
 	json_t *a = json_array();
 
 	for (size_t i = 0; i < t->n_active; i++) {
@@ -51,11 +52,11 @@ static json_t *faults_json(const struct flow_table *t, const struct flow_row *r)
 									 << 1;
 
 		if (d)
-			json_array_append_new(a,
-					      json_pack("{s:o,s:o,s:s}", "run",
-							json__clean(t->active[i].run->id), "name",
-							json__clean(t->active[i].fault->name),
-							"direction", words[d]));
+			json_array_append_new(
+				a, json_pack("{s:o,s:o,s:s}", "run",
+					     printable__json(t->active[i].run->id), "name",
+					     printable__json(t->active[i].fault->name), "direction",
+					     directions[d]));
 	}
 	return a;
 }
@@ -63,8 +64,8 @@ static json_t *faults_json(const struct flow_table *t, const struct flow_row *r)
 static json_t *row_json(const struct watch_view *v, const struct flow_row *r)
 {
 	const struct flow_done *d = &r->done;
-	json_t *o = json_pack("{s:o,s:o,s:s,s:i,s:i,s:i}", "from", party_json(v, &r->from), "to",
-			      party_json(v, &r->to), "proto",
+	json_t *o = json_pack("{s:o,s:o,s:s,s:i,s:i,s:i}", "from", peer_json(v, &r->from), "to",
+			      peer_json(v, &r->to), "proto",
 			      r->proto == DISCOVER_TCP ? "tcp" : "udp", "port", r->port,
 			      "connections", (int)r->connections, "connecting", (int)r->connecting);
 
@@ -88,9 +89,9 @@ static json_t *fault_json(const struct watch_view *v, const struct scope_fault *
 		json_object_set_new(hits, hit_names[i], json_integer(f->hits[i]));
 		json_object_set_new(per_s, hit_names[i], number(f->per_s[i] >= 0, f->per_s[i]));
 	}
-	return json_pack("{s:o,s:o,s:b,s:o,s:o}", "name", json__clean(f->name), "does",
-			 json__clean(f->does), "active", scope_fault__active(f, v->now_ns), "hits",
-			 hits, "hits_per_s", per_s);
+	return json_pack("{s:o,s:o,s:b,s:o,s:o}", "name", printable__json(f->name), "does",
+			 printable__json(f->does), "active", scope_fault__active(f, v->now_ns),
+			 "hits", hits, "hits_per_s", per_s);
 }
 
 static json_t *run_json(const struct watch_view *v, const struct scope_run *r)
@@ -99,16 +100,16 @@ static json_t *run_json(const struct watch_view *v, const struct scope_run *r)
 
 	for (size_t i = 0; i < r->n_faults; i++)
 		json_array_append_new(faults, fault_json(v, &r->faults[i]));
-	return json_pack("{s:o,s:o,s:f,s:o,s:o}", "id", json__clean(r->id), "phase",
-			 json__clean(r->phase), "t_s", r->t_s, "age_s",
+	return json_pack("{s:o,s:o,s:f,s:o,s:o}", "id", printable__json(r->id), "phase",
+			 printable__json(r->phase), "t_s", r->t_s, "age_s",
 			 number(r->at_ns, (double)(v->now_ns - r->at_ns) / 1e9), "faults", faults);
 }
 
 static json_t *device_json(const struct flow_device *d)
 {
 	return json_pack(
-		"{s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "netns", json__clean(d->netns), "name",
-		json__clean(d->link->name), "in_bytes_per_s", number(d->known, d->rx_bytes),
+		"{s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "netns", printable__json(d->netns), "name",
+		printable__json(d->link->name), "in_bytes_per_s", number(d->known, d->rx_bytes),
 		"out_bytes_per_s", number(d->known, d->tx_bytes), "in_packets_per_s",
 		number(d->known, d->rx_packets), "out_packets_per_s",
 		number(d->known, d->tx_packets), "drops_per_s", number(d->known, d->drops));

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* watch_page.c: lays out a page. Without room for all, the most important columns come first. */
+/*
+ * watch_page.c: the columns of the connection and device tables, and the page layout. On a narrow
+ * terminal, the least important columns are dropped.
+ */
 #include "cli/watch_columns.h"
 
 #include "cli/targets.h"
@@ -18,22 +21,23 @@ enum { CELL = 256, MAX_COLUMNS = 16, STALE_S = 5 };
 
 /* ---- layout ---- */
 
-struct layout {
+struct column_layout {
 	const struct column *v[MAX_COLUMNS];
 	size_t width[MAX_COLUMNS];
 	size_t n;
 };
 
-static const char *clean_cell(const struct page *g, const struct column *c, size_t row, char *buf)
+static const char *escaped_cell(const struct page_printer *g, const struct column *c, size_t row,
+				char *buf)
 {
 	char raw[CELL];
 
-	/* Cleaning makes a text longer, but it is cut afterwards. */
-	return target_text__clean(g->columns->cell(g, row, c->cell, raw, sizeof(raw)), false, buf,
-				  4 * CELL);
+	/* Escaping can make a string four times as long; it is truncated later. */
+	return printable__escape(g->columns->cell(g, row, c->cell, raw, sizeof(raw)), false, buf,
+				 4 * CELL);
 }
 
-static size_t total(const struct layout *l)
+static size_t total(const struct column_layout *l)
 {
 	size_t n = l->n ? l->n - 1 : 0;
 
@@ -42,7 +46,7 @@ static size_t total(const struct layout *l)
 	return n;
 }
 
-static bool drop_column(struct layout *l)
+static bool drop_column(struct column_layout *l)
 {
 	size_t which = l->n;
 
@@ -58,24 +62,25 @@ static bool drop_column(struct layout *l)
 }
 
 /* The width that the rows of the page need, within the limits of the column. */
-static size_t natural(const struct page *g, const struct column *c, size_t from, size_t to)
+static size_t natural_width(const struct page_printer *g, const struct column *c, size_t from,
+			    size_t to)
 {
 	size_t w = strlen(c->head);
 	char buf[4 * CELL];
 
 	for (size_t i = from; i < to; i++) {
-		size_t n = target_text__width(clean_cell(g, c, i, buf));
+		size_t n = printable__width(escaped_cell(g, c, i, buf));
 
 		w = n > w ? n : w;
 	}
-	w = w < c->least ? c->least : w;
-	return w > c->most && g->p->width ? c->most : w;
+	w = w < c->min_width ? c->min_width : w;
+	return w > c->max_width && g->p->width ? c->max_width : w;
 }
 
-/* There is too little room: shorten the names, the longest first. */
-static void squeeze(struct layout *l, size_t width)
+/* Narrow the name columns, widest first, until the table fits. */
+static void squeeze(struct column_layout *l, size_t width)
 {
-	enum { LEAST = 3 };
+	enum { MIN_WIDTH = 3 };
 
 	while (total(l) > width) {
 		size_t which = 0;
@@ -84,37 +89,37 @@ static void squeeze(struct layout *l, size_t width)
 			if (l->v[i]->names &&
 			    (!l->v[which]->names || l->width[i] > l->width[which]))
 				which = i;
-		if (!l->v[which]->names || l->width[which] <= LEAST)
+		if (!l->v[which]->names || l->width[which] <= MIN_WIDTH)
 			return;
 		l->width[which]--;
 	}
 }
 
-static void lay_out(const struct page *g, size_t from, size_t to, struct layout *l)
+static void lay_out(const struct page_printer *g, size_t from, size_t to, struct column_layout *l)
 {
 	const struct column *columns = g->columns->v;
-	size_t want[MAX_COLUMNS], room;
+	size_t want[MAX_COLUMNS], capacity;
 
-	*l = (struct layout){0};
+	*l = (struct column_layout){0};
 	for (size_t i = 0; i < g->columns->n; i++) {
-		/* Leave out the columns of faults if there is none. */
+		/* Omit the fault column if no fault is active. */
 		if (columns[i].cell == CELL_FAULT && !g->v->t->n_active)
 			continue;
 		l->v[l->n] = &columns[i];
-		l->width[l->n++] =
-			columns[i].names ? columns[i].least : natural(g, &columns[i], from, to);
+		l->width[l->n++] = columns[i].names ? columns[i].min_width
+						    : natural_width(g, &columns[i], from, to);
 	}
 	while (g->p->width && total(l) > g->p->width && drop_column(l))
 		;
 	if (g->p->width)
 		squeeze(l, g->p->width);
 	for (size_t i = 0; i < l->n; i++)
-		want[i] = natural(g, l->v[i], from, to);
-	room = g->p->width ? g->p->width : SIZE_MAX;
-	/* Distribute the room one column at a time, so that short names get some, too. */
+		want[i] = natural_width(g, l->v[i], from, to);
+	capacity = g->p->width ? g->p->width : SIZE_MAX;
+	/* Distribute spare width round-robin, so that columns with short names get some too. */
 	for (bool grew = true; grew;) {
 		grew = false;
-		for (size_t i = 0; i < l->n && total(l) < room; i++)
+		for (size_t i = 0; i < l->n && total(l) < capacity; i++)
 			if (l->width[i] < want[i]) {
 				l->width[i]++;
 				grew = true;
@@ -122,7 +127,7 @@ static void lay_out(const struct page *g, size_t from, size_t to, struct layout 
 	}
 }
 
-static const char *style(const struct page *g, const char *code)
+static const char *style(const struct page_printer *g, const char *code)
 {
 	return g->p->colour ? code : "";
 }
@@ -132,14 +137,14 @@ static void spaces(FILE *out, size_t n)
 	fprintf(out, "%*s", (int)n, "");
 }
 
-static void print_cell(const struct page *g, const char *s, size_t width, enum align align,
+static void print_cell(const struct page_printer *g, const char *s, size_t width, enum align align,
 		       bool last)
 {
 	char buf[4 * CELL];
 	size_t w;
 
-	target_text__fit(s, width, g->p->utf8, buf, sizeof(buf));
-	w = target_text__width(buf);
+	printable__truncate(s, width, g->p->utf8, buf, sizeof(buf));
+	w = printable__width(buf);
 	if (align == RIGHT && w < width)
 		spaces(g->out, width - w);
 	fputs(buf, g->out);
@@ -147,7 +152,7 @@ static void print_cell(const struct page *g, const char *s, size_t width, enum a
 		spaces(g->out, width - w);
 }
 
-static void print_head(struct page *g, const struct layout *l)
+static void print_head(struct page_printer *g, const struct column_layout *l)
 {
 	size_t used = total(l);
 
@@ -163,11 +168,12 @@ static void print_head(struct page *g, const struct layout *l)
 	g->lines++;
 }
 
-static void print_row(struct page *g, const struct layout *l, size_t row, const char *code)
+static void print_row(struct page_printer *g, const struct column_layout *l, size_t row,
+		      const char *code)
 {
 	for (size_t i = 0; i < l->n; i++) {
 		char buf[4 * CELL];
-		const char *s = clean_cell(g, l->v[i], row, buf);
+		const char *s = escaped_cell(g, l->v[i], row, buf);
 		bool fault = l->v[i]->cell == CELL_FAULT && *s;
 
 		if (i)
@@ -183,14 +189,14 @@ static void print_row(struct page *g, const struct layout *l, size_t row, const 
 
 /* ---- above the table ---- */
 
-/* Print a line, cut at the width; @text is clean. */
-static void line(struct page *g, const char *code, const char *text)
+/* Print a line, truncated to the page width. */
+static void line(struct page_printer *g, const char *code, const char *text)
 {
 	char buf[4 * CELL];
 
 	fputs(style(g, code), g->out);
-	fputs(target_text__fit(text, g->p->width ? g->p->width : sizeof(buf), g->p->utf8, buf,
-			       sizeof(buf)),
+	fputs(printable__truncate(text, g->p->width ? g->p->width : sizeof(buf), g->p->utf8, buf,
+				  sizeof(buf)),
 	      g->out);
 	if (*code)
 		fputs(style(g, "\033[0m"), g->out);
@@ -198,7 +204,7 @@ static void line(struct page *g, const char *code, const char *text)
 	g->lines++;
 }
 
-static void print_title(struct page *g)
+static void print_title(struct page_printer *g)
 {
 	const struct watch_view *v = g->v;
 	char buf[4 * CELL], every[32], at[32], clean[CELL];
@@ -210,12 +216,12 @@ static void print_title(struct page *g)
 		 units__format_duration(v->every_ns, every, sizeof(every)), v->t->n_rows,
 		 v->t->n_rows == 1 ? "" : "s", v->t->n_connections,
 		 v->t->n_connections == 1 ? "" : "s", flow_orders[v->order],
-		 v->reverse ? ", the least first" : "", v->paused ? "  PAUSED" : "",
+		 v->reverse ? ", reversed" : "", v->paused ? "  PAUSED" : "",
 		 v->selector ? "  " : "",
-		 v->selector ? target_text__clean(v->selector, false, clean, sizeof(clean)) : "");
+		 v->selector ? printable__escape(v->selector, false, clean, sizeof(clean)) : "");
 	line(g, BOLD, buf);
 	if (v->note) {
-		target_text__clean(v->note, false, buf, sizeof(buf));
+		printable__escape(v->note, false, buf, sizeof(buf));
 		line(g, RED, buf);
 	}
 }
@@ -239,7 +245,7 @@ static const char *hits_text(const struct scope_fault *f, char *buf, size_t size
 	return buf;
 }
 
-static void print_fault(struct page *g, const struct scope_fault *f)
+static void print_fault(struct page_printer *g, const struct scope_fault *f)
 {
 	bool active = scope_fault__active(f, g->v->now_ns);
 	char raw[4 * CELL], buf[4 * CELL], hits[2 * CELL];
@@ -247,10 +253,10 @@ static void print_fault(struct page *g, const struct scope_fault *f)
 	hits_text(f, hits, sizeof(hits));
 	snprintf(raw, sizeof(raw), "  %s %s  %s  [%s]", f->name, active ? "ACTIVE" : "off", hits,
 		 f->does ? f->does : "");
-	line(g, active ? RED : DIM, target_text__clean(raw, false, buf, sizeof(buf)));
+	line(g, active ? RED : DIM, printable__escape(raw, false, buf, sizeof(buf)));
 }
 
-static void print_runs(struct page *g)
+static void print_runs(struct page_printer *g)
 {
 	const struct scopes *s = g->v->scopes;
 	size_t limit = g->p->height ? g->lines + g->p->height / 3 : SIZE_MAX;
@@ -267,12 +273,12 @@ static void print_runs(struct page *g)
 			snprintf(raw, sizeof(raw), "run %s  is starting", r->id);
 		else if (g->v->now_ns - r->at_ns > STALE_S * NS_PER_S)
 			snprintf(raw, sizeof(raw),
-				 "run %s  does not answer; its faults end by their own deadlines",
+				 "run %s  does not respond; its faults end by their own deadlines",
 				 r->id);
 		else
 			snprintf(raw, sizeof(raw), "run %s  %s  %.0f s", r->id,
 				 r->phase ? r->phase : "", r->t_s);
-		line(g, BOLD, target_text__clean(raw, false, buf, sizeof(buf)));
+		line(g, BOLD, printable__escape(raw, false, buf, sizeof(buf)));
 		for (size_t k = 0; r->at_ns && k < r->n_faults; k++) {
 			if (g->lines + 1 >= limit && k + 1 < r->n_faults)
 				return line(g, DIM, "  ...");
@@ -283,16 +289,16 @@ static void print_runs(struct page *g)
 
 /* ---- the page ---- */
 
-static void print_rows(struct page *g, size_t n, size_t room)
+static void print_rows(struct page_printer *g, size_t n, size_t capacity)
 {
 	size_t from = g->v->top, to;
-	struct layout l;
+	struct column_layout l;
 
-	if (room > n)
-		room = n;
-	if (from > n - room)
-		from = n - room;
-	to = from + room;
+	if (capacity > n)
+		capacity = n;
+	if (from > n - capacity)
+		from = n - capacity;
+	to = from + capacity;
 	g->v->top = from;
 	lay_out(g, from, to, &l);
 	print_head(g, &l);
@@ -305,37 +311,37 @@ static void print_rows(struct page *g, size_t n, size_t room)
 	}
 }
 
-static void print_keys(struct page *g, size_t n, size_t room)
+static void print_keys(struct page_printer *g, size_t n, size_t capacity)
 {
 	char buf[CELL], shown[64] = "";
 
-	if (n > room)
-		snprintf(shown, sizeof(shown), "%zu-%zu of %zu  ", g->v->top + 1, g->v->top + room,
-			 n);
+	if (n > capacity)
+		snprintf(shown, sizeof(shown), "%zu-%zu of %zu  ", g->v->top + 1,
+			 g->v->top + capacity, n);
 	snprintf(buf, sizeof(buf),
 		 "%sq quit  sort: f r p t l c n a  i invert  d devices  space pause  arrows scroll",
 		 shown);
-	target_text__fit(buf, g->p->width, g->p->utf8, buf, sizeof(buf));
+	printable__truncate(buf, g->p->width, g->p->utf8, buf, sizeof(buf));
 	fprintf(g->out, "%s%s%s", style(g, DIM), buf, style(g, "\033[0m"));
 }
 
 size_t watch_page__print(const struct watch_page *p, struct watch_view *v, FILE *out)
 {
-	struct page g = {
+	struct page_printer g = {
 		.p = p, .v = v, .columns = v->devices ? &watch_devices : &watch_flows, .out = out};
-	size_t n = v->devices ? v->t->n_devices : v->t->n_rows, room = SIZE_MAX, used;
+	size_t n = v->devices ? v->t->n_devices : v->t->n_rows, capacity = SIZE_MAX, used;
 
 	print_title(&g);
 	print_runs(&g);
 	if (p->height) {
 		used = g.lines + 1 + p->keys;
-		room = p->height > used ? p->height - used : 1;
+		capacity = p->height > used ? p->height - used : 1;
 	}
-	print_rows(&g, n, room);
+	print_rows(&g, n, capacity);
 	if (p->keys) {
 		for (; g.lines + 1 < p->height; g.lines++)
 			fputc('\n', out);
-		print_keys(&g, n, room);
+		print_keys(&g, n, capacity);
 	}
-	return room;
+	return capacity;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * watch_screen.c: controls the terminal by ANSI sequences: alternate screen, no cursor, unbuffered
- * keys. Signals are read as events, so they interrupt nothing. Only signals of a crash are caught,
- * to restore the terminal first.
+ * watch_screen.c: controls the terminal with ANSI sequences: alternate screen, hidden cursor,
+ * unbuffered input. Signals are read from a signalfd, so they interrupt nothing. Only crash signals
+ * have a handler, which restores the terminal.
  */
 #include "cli/cli.h"
 #include "cli/watch.h"
@@ -30,13 +30,13 @@ static struct {
 	size_t n_in;
 } screen = {.signals = -1};
 
-/* Called from a signal handler, too: only async-signal-safe functions. */
+/* Also called from a signal handler, so it must be async-signal-safe. */
 static void leave(void)
 {
 	if (!screen.full)
 		return;
 	if (write(STDOUT_FILENO, LEAVE, sizeof(LEAVE) - 1) < 0) {
-		/* the terminal is closed: nothing to restore */
+		/* The terminal is closed, so there is nothing to restore. */
 	}
 	if (screen.keys)
 		tcsetattr(STDIN_FILENO, TCSADRAIN, &screen.saved);
@@ -60,7 +60,7 @@ static int enter(void)
 static void on_crash(int sig)
 {
 	leave();
-	raise(sig); /* SA_RESETHAND: this one ends the process */
+	raise(sig); /* after SA_RESETHAND, this terminates the process */
 }
 
 int watch_screen__open(bool full)
@@ -128,7 +128,7 @@ int watch_screen__show(const char *text)
 	return cli__print_frame(frame.v, frame.n);
 }
 
-/* ---- what happens ---- */
+/* ---- events ---- */
 
 static void suspend(void)
 {
@@ -137,8 +137,8 @@ static void suspend(void)
 	enter();
 }
 
-/* WATCH_TIME: there was no key. */
-static enum watch_event take_signals(void)
+/* Read the pending signals. Returns WATCH_TIME if there were none. */
+static enum watch_event read_signals(void)
 {
 	enum watch_event event = WATCH_TIME;
 	struct signalfd_siginfo si;
@@ -153,7 +153,7 @@ static enum watch_event take_signals(void)
 	return event;
 }
 
-/* The key at the beginning of the input, and its length; 0: incomplete, or no key. */
+/* Decode the first key in the input, and store its length in bytes in @ret_len. */
 static int decode_key(const unsigned char *s, size_t n, size_t *ret_len)
 {
 	static const struct {
@@ -227,7 +227,7 @@ enum watch_event watch_screen__wait(int64_t until_ns, int *ret_key)
 			return WATCH_KEY;
 		if (ppoll(fds, ARRAY_SIZE(fds), &ts, NULL) < 0 && errno != EINTR)
 			return WATCH_QUIT;
-		event = fds[0].revents ? take_signals() : WATCH_TIME;
+		event = fds[0].revents ? read_signals() : WATCH_TIME;
 		if (event != WATCH_TIME)
 			return event;
 		if (fds[1].revents)

@@ -85,8 +85,8 @@ offers "keys of an experiment" "faults.delay.jitter" "chaos help faults.delay.j"
 offers "what an option takes" "both" "chaos inject reset --ends b"
 offers "orders" "rate retransmits rtt" "chaos watch --sort r"
 
-# Each option that a command has is in chaos(1).
-manual=$(cat "$tap_root/user/cli/chaos.1" <("$CHAOS" help --man faults) | grep -oE -- 'Fl -[a-z][a-z0-9-]+' | sed 's/^Fl /-/' | sort -u)
+# Every option of every command is documented in chaos(1).
+manual=$(awk -v chaos="$CHAOS" -f "$tap_root/user/cli/generate.awk" "$tap_root/user/cli/chaos.1" | grep -oE -- 'Fl -[a-z][a-z0-9-]+' | sed 's/^Fl /-/' | sort -u)
 for verb in $(_chaos_commands); do
 	options=$("$CHAOS" "$verb" --help | grep -oE -- '--[a-z][a-z0-9-]*' | grep -vxE -- '--(usage|help)' | sort -u)
 	is "options of $verb are in chaos(1)" "" "$(grep -vxFf <(echo "$manual") <<<"$options")"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# test_history.sh: `chaos report --history` judges the histories of others, and `--export` writes our own for them.
+# test_history.sh: `chaos report --history` checks Jepsen histories, and `--export` writes them.
 . "$(dirname "$0")/../../lib/tap.sh"
 
 [ -x "$CHAOS" ] || skip_all "no $CHAOS"
@@ -15,7 +15,7 @@ judge()
 
 	out=$(cd "$tmp" && "$CHAOS" report --history "$4" --model "${@:5}" 2>&1)
 	is "$name: exit status" "$status" "$?"
-	like "$name: what is said" "$ere" "$(tr -s '\n ' ' ' <<<"$out")"
+	like "$name: output" "$ere" "$(tr -s '\n ' ' ' <<<"$out")"
 }
 
 cat >"$tmp/stale.edn" <<END
@@ -27,10 +27,10 @@ cat >"$tmp/stale.edn" <<END
 {:type :invoke, :f :read, :value nil, :process 1, :time 5000000}
 {:type :ok, :f :read, :value 1, :process 1, :time 6000000}
 END
-judge 1 "a stale read" "Verdict: fail .*process 1 at 0.006 s returned 1, but 2 .* begin in lines 1, 3 and 6\." stale.edn register
+judge 1 "a stale read" "Verdict: fail .*process 1 at 0.006 s returned 1, but 2 .* start on lines 1, 3 and 6\." stale.edn register
 head -5 "$tmp/stale.edn" >"$tmp/good.edn"
-judge 0 "two writes" "Verdict: pass .* all answers, of 2 operations\." good.edn register
-judge 1 "a value from before" "If a register held a value before, --initial says which" /dev/stdin register <<END
+judge 0 "two writes" "Verdict: pass .* No violation was found in 2 operations\." good.edn register
+judge 1 "a value from before" "If the register had an initial value, give it with --initial" /dev/stdin register <<END
 {"type": "invoke", "f": "read", "process": 0}
 {"type": "ok", "f": "read", "process": 0, "value": 5}
 END
@@ -41,7 +41,7 @@ like "as JSON" '"verdict": "fail".*"lines": \[ 1, 3, 6 \]' \
 	"$("$CHAOS" report --history "$tmp/stale.edn" --model register --json | tr -s '\n ' ' ')"
 
 if command -v python3 >/dev/null; then
-	# 30 writes without an answer, of three values, and reads that see them in any order
+	# 30 writes without a response, of three values, and reads that see them in any order
 	python3 - >"$tmp/open.json" <<'END'
 import random
 random.seed(3)
@@ -51,7 +51,7 @@ for i in range(300):
     print('{"type": "invoke", "f": "read", "process": %d}' % (i % 5))
     print('{"type": "ok", "f": "read", "process": %d, "value": %d}' % (i % 5, random.randrange(3)))
 END
-	judge 1 "not decided: what was" "Verdict: unknown .* all answers until 0\.[0-9]+ s can be explained" open.json register
+	judge 1 "inconclusive: the verified prefix" "Verdict: unknown .* no violation until 0\.[0-9]+ s" open.json register
 	python3 "$tap_root/tests/lib/make_events.py" redis "$tmp/run"
 	for name in run.edn run.json; do
 		check "a run as $name" "$CHAOS" report "$tmp/run" --export "$tmp/$name"

@@ -21,19 +21,19 @@ static bool is_bare(const char *name)
 }
 
 /* @line must outlive @w. */
-static int feed(struct inject_words *w, char *line, struct error *err)
+static int feed(struct fault_args *w, char *line, struct error *err)
 {
 	char *save;
 	int r = 0;
 
-	inject_words__init(w);
+	fault_args__init(w);
 	for (char *word = strtok_r(line, " ", &save); word && !r; word = strtok_r(NULL, " ", &save))
 		r = strncmp(word, "--", 2)
-			    ? inject_words__word(w, word, err)
-			    : inject_words__flag(
+			    ? fault_args__parse_arg(w, word, err)
+			    : fault_args__parse_flag(
 				      w, word + 2,
 				      is_bare(word + 2) ? NULL : strtok_r(NULL, " ", &save), err);
-	return r ? r : inject_words__end(w, err);
+	return r ? r : fault_args__finish(w, err);
 }
 
 /* clang-format off */
@@ -67,7 +67,9 @@ static const struct {
 	{"rate 10mbit --burst 16kb --queue 50ms", "{\"rate\":{\"bandwidth\":\"10mbit\",\"burst\":\"16kb\",\"queue\":\"50ms\"}}"},
 	{"reset --ends sender ecn 10% mtu 1400 --icmp", "{\"reset\":{\"ends\":\"sender\"},\"ecn\":{\"probability\":\"10%\"},\"mtu\":{\"size\":\"1400\",\"icmp\":true}}"},
 	{"reject 50% --with net", "{\"reject\":{\"probability\":\"50%\",\"with\":\"net\"}}"},
-	/* a flag goes with the fault before it that has one, else with the first one behind */
+	/*
+	 * a flag applies only to the fault before it that has one, else with the first one behind
+	 */
 	{"loss 1% --burst 5 rate 1mbit --burst 16kb", "{\"loss\":{\"probability\":\"1%\",\"burst\":\"5\"},\"rate\":{\"bandwidth\":\"1mbit\",\"burst\":\"16kb\"}}"},
 	{"loss 1% rate 1mbit --correlation 25%", "{\"loss\":{\"probability\":\"1%\",\"correlation\":\"25%\"},\"rate\":{\"bandwidth\":\"1mbit\"}}"},
 	{"delay 1s 1ms loss 1% --correlation 25%", "{\"delay\":{\"latency\":\"1s\",\"jitter\":\"1ms\"},\"loss\":{\"probability\":\"1%\",\"correlation\":\"25%\"}}"},
@@ -77,25 +79,25 @@ static const struct {
 static const struct {
 	const char *line, *error;
 } bad[] = {
-	{"", "which fault? partition, <...>"},
-	{"los 1%", "no fault `los`; did you mean `loss`?"},
-	{"latency 1s", "no fault `latency`; did you mean `delay`?"},
-	{"1%", "no fault `1%`; expected partition, <...>"},
-	{"loss often", "no fault `often`; expected partition, <...>"},
-	{"loss 1% dely 1s", "no fault `dely`; did you mean `delay`?"},
+	{"", "missing fault; expected partition, <...>"},
+	{"los 1%", "unknown fault `los`; did you mean `loss`?"},
+	{"latency 1s", "unknown fault `latency`; did you mean `delay`?"},
+	{"1%", "unknown fault `1%`; expected partition, <...>"},
+	{"loss often", "unknown fault `often`; expected partition, <...>"},
+	{"loss 1% dely 1s", "unknown fault `dely`; did you mean `delay`?"},
 	{"loss 1% 2% 3%", "`3%` is one value too many; expected loss P [CORRELATION]"},
 	{"loss state 1% 1% 1% 1% 1% 1%", "`1%` is one value too many; expected loss state P13 [P31 [P32 [P23 [P14]]]]"},
 	{"partition 1%", "`1%` is one value too many; expected partition"},
 	{"loss 1% loss 2%", "`loss` twice; expected it once"},
 	{"delay 1s distribution", "`distribution` needs a value"},
 	{"delay 1s distribution loss 1%", "`distribution` needs a value"},
-	{"loss 1% distribution normal", "no fault `distribution`; expected partition, <...>"},
-	{"loss 1% --jitter 5ms", "--jitter goes with reorder or delay"},
-	{"delay 1s --burst 5", "--burst goes with loss or rate"},
+	{"loss 1% distribution normal", "unknown fault `distribution`; expected partition, <...>"},
+	{"loss 1% --jitter 5ms", "--jitter applies only to reorder or delay"},
+	{"delay 1s --burst 5", "--burst applies only to loss or rate"},
 	{"delay 1s 1ms --jitter 2ms", "--jitter: the jitter of `delay` is `1ms` already"},
 	{"--jitter 2ms delay 1s 1ms", "delay: the jitter of `delay` is `2ms` already"},
 	{"reorder 5% --latency 1ms delay 2ms", "delay: the latency of `delay` is `1ms` already"},
-	{"loss \xff", "no fault `\xff`; expected partition, <...>"},
+	{"loss \xff", "unknown fault `\xff`; expected partition, <...>"},
 	{"loss 1\xff", "loss: `1\xff` is not UTF-8 text"},
 };
 /* clang-format on */
@@ -105,7 +107,7 @@ static void test_good(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(good) / sizeof(good[0]); i++) {
 		char *line = strdup(good[i].line), *parts;
-		struct inject_words w;
+		struct fault_args w;
 		struct error err = {0};
 
 		if (feed(&w, line, &err))
@@ -116,7 +118,7 @@ static void test_good(void **state)
 				 good[i].parts);
 		free(parts);
 		free(line);
-		inject_words__reset(&w);
+		fault_args__reset(&w);
 	}
 }
 
@@ -125,30 +127,30 @@ static void test_bad(void **state)
 	(void)state;
 	for (size_t i = 0; i < sizeof(bad) / sizeof(bad[0]); i++) {
 		char *line = strdup(bad[i].line);
-		struct inject_words w;
+		struct fault_args w;
 		struct error err = {0};
 
 		if (feed(&w, line, &err) != -EINVAL || !is_like(err.msg, bad[i].error))
 			fail_msg("%s\nfound:    %s\nexpected: %s", bad[i].line, err.msg,
 				 bad[i].error);
 		free(line);
-		inject_words__reset(&w);
+		fault_args__reset(&w);
 	}
 }
 
 static void test_many_early_flags(void **state)
 {
-	struct inject_words w;
+	struct fault_args w;
 	struct error err = {0};
 	int r = 0;
 
 	(void)state;
-	inject_words__init(&w);
+	fault_args__init(&w);
 	for (int i = 0; i < INJECT_FLAGS_MAX; i++)
-		r = r ? r : inject_words__flag(&w, "jitter", "1ms", &err);
+		r = r ? r : fault_args__parse_flag(&w, "jitter", "1ms", &err);
 	assert_int_equal(r, 0);
-	assert_int_equal(inject_words__flag(&w, "jitter", "1ms", &err), -EINVAL);
-	inject_words__reset(&w);
+	assert_int_equal(fault_args__parse_flag(&w, "jitter", "1ms", &err), -EINVAL);
+	fault_args__reset(&w);
 }
 
 /* The line of an error is that of a value, whose name on the command line is told. */
@@ -176,14 +178,14 @@ static void test_explain(void **state)
 	json_t *j = json_loads(doc, 0, NULL);
 	json_t *labels = json_pack("{s:s,s:s,s:s,s:s}", "delay/jitter", "--jitter", "delay",
 				   "delay", "match/ports", "--port", "from", "--from");
-	char *text = inject__text(j);
+	char *text = inject__serialize(j);
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		struct error err = {.code = -EINVAL};
 
 		strcpy(err.msg, cases[i].message);
-		inject__explain(text, labels, &err);
+		inject__translate_errors(text, labels, &err);
 		if (strcmp(err.msg, cases[i].expected))
 			fail_msg("%s\nfound:    %s\nexpected: %s\n%s", cases[i].message, err.msg,
 				 cases[i].expected, text);

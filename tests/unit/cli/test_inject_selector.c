@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Short selectors of `chaos inject` mean in the file that they become what they mean by themselves. */
+/*
+ * Short selectors of `chaos inject` mean in the file that they become what they mean by themselves.
+ */
 #include "cli/inject.h"
 #include "spec/experiment/experiment.h"
 
@@ -20,7 +22,7 @@ static int read_back(json_t *o, struct experiment **ret, struct error *err)
 		json_pack("{s:s,s:s,s:{s:s,s:{s:o},s:[{s:s,s:{s:s}}]}}", "apiVersion",
 			  "netchaos.dev/v1alpha1", "kind", "Experiment", "spec", "duration", "1s",
 			  "endpoints", "a", o, "faults", "at", "0s", "partition", "isolate", "a");
-	char *text = inject__text(doc);
+	char *text = inject__serialize(doc);
 	int r = experiment__parse("inject", text, strlen(text), 1, ret, err);
 
 	free(text);
@@ -68,14 +70,14 @@ static void test_same_in_the_file(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		struct inject_side side = {.text = cases[i]};
+		struct inject_selector side = {.text = cases[i]};
 		struct experiment *e = NULL;
 		struct error err = {0};
 		struct selector s;
 		json_t *o;
 
 		if (selector__parse_short(cases[i], &s, &err) ||
-		    inject_side__json(&side, "--from", &o, &err) || read_back(o, &e, &err))
+		    inject_selector__json(&side, "--from", &o, &err) || read_back(o, &e, &err))
 			fail_msg("%s: %s", cases[i], err.msg);
 		if (selector__compare(&s, e->endpoints[0].selectors))
 			fail_msg("%s: %s", cases[i], e->resolved);
@@ -86,16 +88,16 @@ static void test_same_in_the_file(void **state)
 
 static void test_excludes(void **state)
 {
-	struct inject_side side = {.text = "unit:nginx#80",
-				   .excludes = {"user:root", "container:log", "netns:db"},
-				   .n_excludes = 3};
+	struct inject_selector side = {.text = "unit:nginx#80",
+				       .excludes = {"user:root", "container:log", "netns:db"},
+				       .n_excludes = 3};
 	struct experiment *e = NULL;
 	struct error err = {0};
 	char words[128];
 	json_t *o;
 
 	(void)state;
-	if (inject_side__json(&side, "--to", &o, &err) || read_back(o, &e, &err))
+	if (inject_selector__json(&side, "--to", &o, &err) || read_back(o, &e, &err))
 		fail_msg("%s", err.msg);
 	assert_string_equal(selector__describe(e->endpoints[0].selectors, words, sizeof(words)),
 			    "unit:nginx but not user:root, container:log, netns:db, port 80");
@@ -105,7 +107,7 @@ static void test_excludes(void **state)
 static void test_refused(void **state)
 {
 	static const struct {
-		struct inject_side side;
+		struct inject_selector side;
 		const char *message;
 	} cases[] = {
 		{{.text = "pid:0"},
@@ -116,7 +118,7 @@ static void test_refused(void **state)
 		{{.text = "pid:1", .excludes = {"usr:x"}, .n_excludes = 1},
 		 "--not: unknown selector `usr:`; did you mean `user:`?"},
 		{{.text = "pid:1", .excludes = {"comm:a", "comm:b", "comm:a"}, .n_excludes = 3},
-		 "--not comm:a stands twice"},
+		 "--not comm:a is given twice"},
 	};
 
 	(void)state;
@@ -124,7 +126,7 @@ static void test_refused(void **state)
 		struct error err = {0};
 		json_t *o;
 
-		assert_int_equal(inject_side__json(&cases[i].side, "--to", &o, &err), -EINVAL);
+		assert_int_equal(inject_selector__json(&cases[i].side, "--to", &o, &err), -EINVAL);
 		assert_string_equal(err.msg, cases[i].message);
 	}
 }

@@ -36,11 +36,11 @@ static void test_usual(void **state)
 		"r  pid 4321  run  1.2 s of 60 s\n"
 		"  cut                  ACTIVE   17 matched, 17 dropped\n");
 	assert_string_equal(printed("r", true, "{\"pid\":4321}", NULL),
-			    "r  pid 4321  does not answer (stopped?); its faults end by their own "
+			    "r  pid 4321  does not respond (stopped?); its faults end by their own "
 			    "deadlines\n");
 	assert_string_equal(printed("r", false, NULL, NULL),
 			    "r  crashed; its faults have ended; `chaos clear --crashed` "
-			    "removes the rest\n");
+			    "cleans up\n");
 }
 
 static void test_strange(void **state)

@@ -116,8 +116,8 @@ static size_t lines(const struct scene *c, size_t width)
 		assert_true(len < sizeof(line));
 		memcpy(line, s, len);
 		line[len] = 0;
-		if (target_text__width(line) > width)
-			fail_msg("%zu columns: %s", target_text__width(line), line);
+		if (printable__width(line) > width)
+			fail_msg("%zu columns: %s", printable__width(line), line);
 		n++;
 		s += len + (s[len] == '\n');
 	}
@@ -237,7 +237,7 @@ static void faults_and_hits_are_said(void **state)
 	assert_non_null(strstr(print(c), "<>slow"));
 	/* A run that has stopped telling. */
 	c->v.now_ns += 6000000000;
-	assert_non_null(strstr(print(c), "does not answer"));
+	assert_non_null(strstr(print(c), "does not respond"));
 }
 
 static void devices_have_a_page(void **state)
