@@ -30,7 +30,7 @@ wait_until 30 grep -q "ready: armed" "$tmp/fault"
 is "other packets do not count" 10 "$(answered 10)"
 # Request, answer, request: the second answer is the first packet that is cut.
 is "the third packet is the last one" 1 "$(answered 5 -s 300)"
-check "the run says so" wait_until 10 grep -q "cut: begins after 3 packets of icmp length 200..65535" "$tmp/fault"
+check "the run says so" wait_until 10 grep -q "cut: starts after 3 packets of icmp length 200..65535" "$tmp/fault"
 check "it ends" wait_until 10 grep -q "cut: cleared, [1-9][0-9]* packets were dropped" "$tmp/fault"
 is "then packets pass" 5 "$(answered 5 -s 300)"
 kill -INT "$fault"

@@ -186,7 +186,7 @@ bg+=($!)
 wait_gone 10 "$run"
 wait "$run"
 is "a second one is more than maxEndpoints allows: the run ends" 3 $?
-like "it is said why" "match 2 things and maxEndpoints allows 1" "$(cat "$tmp/out")"
+like "it is said why" "match 2 members and maxEndpoints allows 1" "$(cat "$tmp/out")"
 check "and the network is back" reach 7001
 
 sed -i '/maxEndpoints/d; s/60s/4s/' "$tmp/x.yaml"

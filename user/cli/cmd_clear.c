@@ -69,7 +69,7 @@ static unsigned int stop_runs(struct registry_entry *list, size_t n, bool force,
 		list[i].alive = registry__wait_exit(&list[i], kill_deadline - clock__now()) < 0;
 		if (list[i].alive)
 			fprintf(stderr, "chaos: run `%s` of user %u %s\n", list[i].id,
-				(unsigned int)list[i].at.uid,
+				(unsigned int)list[i].owner.uid,
 				registry__is_reporting(&list[i])
 					? "has ended its faults and is still writing its report"
 					: "cannot be killed");

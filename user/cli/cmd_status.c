@@ -49,10 +49,11 @@ static int command(int argc, char **argv)
 		json_auto_t *status = query_status(&list[i]);
 
 		if (a.json)
-			json_array_append_new(
-				out, json_pack("{s:s,s:I,s:b,s:O*,s:O*}", "id", list[i].id, "user",
-					       (json_int_t)list[i].at.uid, "alive", list[i].alive,
-					       "info", list[i].info, "status", status));
+			json_array_append_new(out,
+					      json_pack("{s:s,s:I,s:b,s:O*,s:O*}", "id", list[i].id,
+							"user", (json_int_t)list[i].owner.uid,
+							"alive", list[i].alive, "info",
+							list[i].info, "status", status));
 		else if (list[i].alive || ++crashed <= CRASHED_LISTED)
 			status__print(stdout, &list[i], status);
 	}

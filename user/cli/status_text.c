@@ -34,8 +34,8 @@ static void print_faults(FILE *out, const json_t *status)
 static const char *owner_suffix(const struct registry_entry *s, char *buf, size_t size)
 {
 	buf[0] = 0;
-	if (s->at.uid != geteuid())
-		snprintf(buf, size, " (user %u)", (unsigned int)s->at.uid);
+	if (s->owner.uid != geteuid())
+		snprintf(buf, size, " (user %u)", (unsigned int)s->owner.uid);
 	return buf;
 }
 

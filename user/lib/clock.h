@@ -57,4 +57,25 @@ static inline void clock__sleep_until(int64_t ns)
 		;
 }
 
+/*
+ * Converts a CLOCK_REALTIME timestamp to CLOCK_MONOTONIC, with the current offset between the two.
+ * CLOCK_REALTIME is read between two readings of CLOCK_MONOTONIC, several times; the tightest pair
+ * has the smallest error.
+ */
+static inline int64_t clock__from_realtime(int64_t realtime_ns)
+{
+	int64_t best = INT64_MAX, offset = 0;
+
+	for (int i = 0; i < 5; i++) {
+		int64_t before = clock__now(), real = clock__realtime(), took;
+
+		took = clock__now() - before;
+		if (took >= best)
+			continue;
+		best = took;
+		offset = real - (before + took / 2);
+	}
+	return realtime_ns - offset;
+}
+
 #endif

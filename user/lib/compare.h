@@ -5,6 +5,9 @@
 
 #define CMP(a, b) (((a) > (b)) - ((a) < (b)))
 
+/* Evaluates its arguments more than once. */
+#define CLAMP(n, min, max) ((n) < (min) ? (min) : (n) > (max) ? (max) : (n))
+
 /* Compare *x and *y by up to seven members, the most important one first. */
 #define COMPARE_1(m) CMP(x->m, y->m)
 #define COMPARE_2(m, ...) (COMPARE_1(m) ?: COMPARE_1(__VA_ARGS__))

@@ -33,4 +33,10 @@ static inline double json__number(const json_t *o, const char *key, double other
 	return json_is_number(x) ? json_number_value(x) : otherwise;
 }
 
+/* Converts @ns to a number of seconds, truncated to microseconds. */
+static inline json_t *json__seconds(int64_t ns)
+{
+	return json_real((double)(ns / 1000) / 1e6);
+}
+
 #endif

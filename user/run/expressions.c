@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* expressions.c: checks what the experiment expects before it runs. */
+/* expressions.c: validates the expressions of an experiment before it runs. */
 #include "run/run.h"
 
 #include "judge/verdict/defaults.h"
@@ -8,16 +8,19 @@
 
 #include <string.h>
 
-struct context {
+struct expression_checker {
 	const struct experiment *e;
 	struct expect_names *names;
 	bool by_field;
 	struct error *err;
 };
 
-/* @field: as "spec.expect[0]". @pos is the position of the quote if the text is @quoted. */
-static int check(const struct context *x, const char *field, const char *text, struct pos pos,
-		 bool quoted)
+/*
+ * @field is a path such as "spec.expect[0]". If the expression is @quoted, @pos is the position of
+ * the quote.
+ */
+static int check(const struct expression_checker *x, const char *field, const char *text,
+		 struct pos pos, bool quoted)
 {
 	int col = 1;
 
@@ -28,35 +31,42 @@ static int check(const struct context *x, const char *field, const char *text, s
 	return err__prefix(x->err, "%s:%d:%d", x->e->file, pos.line, pos.col + col - 1 + quoted);
 }
 
-static int check_all(const struct context *x)
+static int check_all(const struct expression_checker *x)
 {
 	const struct experiment *e = x->e;
 	char field[40];
-	int r = 0;
+	int r;
 
-	for (size_t i = 0; i < e->n_expect && !r; i++) {
+	for (size_t i = 0; i < e->n_expect; i++) {
 		snprintf(field, sizeof(field), "spec.expect[%zu]", i);
 		r = check(x, field, e->expect[i].text, e->expect[i].pos, e->expect[i].quoted);
+		if (r)
+			return r;
 	}
-	for (size_t i = 0; i < e->n_allow && !r; i++) {
+	for (size_t i = 0; i < e->n_allow; i++) {
 		struct pos pos = e->allow[i].pos;
 
 		if (!allow__check(e->allow[i].text, x->names, x->err))
 			continue;
-		r = x->by_field ? err__prefix(x->err, "spec.allow[%zu]", i)
-				: err__prefix(x->err, "%s:%d:%d", e->file, pos.line,
-					      pos.col + e->allow[i].quoted);
+		return x->by_field ? err__prefix(x->err, "spec.allow[%zu]", i)
+				   : err__prefix(x->err, "%s:%d:%d", e->file, pos.line,
+						 pos.col + e->allow[i].quoted);
 	}
 	x->names->guard = true;
-	for (size_t i = 0; i < e->n_guards && !r; i++) {
+	for (size_t i = 0; i < e->n_guards; i++) {
 		snprintf(field, sizeof(field), "spec.guard[%zu].when", i);
 		r = check(x, field, e->guards[i].text, e->guards[i].pos, e->guards[i].quoted);
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
-/* Are the names of all endpoints known now? Pods get their names only when they are created. */
-static bool are_named(const struct experiment *e)
+/*
+ * Returns true if the names of all endpoints are known in advance. Pods are named only when they
+ * are created.
+ */
+static bool endpoint_names_are_known(const struct experiment *e)
 {
 	for (size_t i = 0; i < e->n_endpoints; i++)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++)
@@ -66,8 +76,8 @@ static bool are_named(const struct experiment *e)
 }
 
 /*
- * The endpoints whose requests are counted: the target of each workload, or the places of its
- * clients.
+ * Finds the endpoints whose requests are counted: the target of each workload, or else the
+ * endpoints of its clients.
  */
 static size_t find_requested(const struct experiment *e, const char **ret)
 {
@@ -95,7 +105,7 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	_cleanup_free_ const char **checks = xcalloc(e->n_workloads + 1, sizeof(*checks));
 	_cleanup_free_ const char **endpoints = xcalloc(e->n_endpoints + 1, sizeof(*endpoints));
 	_cleanup_free_ const char **requested = NULL;
-	size_t most = e->n_workloads + 1;
+	size_t max_requested = e->n_workloads + 1;
 	struct expect_names names = {
 		.faults = faults,
 		.n_faults = e->n_faults,
@@ -111,8 +121,8 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	};
 
 	for (size_t i = 0; i < e->n_workloads; i++)
-		most += e->workloads[i].n_endpoints;
-	requested = xcalloc(most, sizeof(*requested));
+		max_requested += e->workloads[i].n_endpoints;
+	requested = xcalloc(max_requested, sizeof(*requested));
 	for (size_t i = 0; i < e->n_faults; i++)
 		faults[i] = e->faults[i].name;
 	for (size_t i = 0; i < e->n_probes; i++)
@@ -127,11 +137,11 @@ int expressions__check(const struct experiment *e, bool by_field, struct error *
 	}
 	for (size_t i = 0; i < e->n_endpoints; i++)
 		endpoints[i] = e->endpoints[i].name;
-	if (are_named(e)) {
+	if (endpoint_names_are_known(e)) {
 		names.endpoints = endpoints;
 		names.n_endpoints = e->n_endpoints;
 		names.requested = requested;
 		names.n_requested = find_requested(e, requested);
 	}
-	return check_all(&(struct context){e, &names, by_field, err});
+	return check_all(&(struct expression_checker){e, &names, by_field, err});
 }

@@ -1,19 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * privileges.c: the capabilities that a run needs, at its start and until its end. The man page has
- * the same list.
- */
-#include "run/internal.h"
-
+#include "run/privileges.h"
 #include "lib/privilege.h"
 
 #include <string.h>
+#include <unistd.h>
 
 /*
- * Does the run enter other network namespaces? The delay line, which every fault but a partition
- * needs, is in one.
+ * Returns true if the run enters other network namespaces. The delay line, which every fault except
+ * a partition needs, lives in one.
  */
-static bool enters_others(const struct experiment *e)
+static bool enters_other_netns(const struct experiment *e)
 {
 	if (e->has_lab)
 		return true;
@@ -37,7 +33,7 @@ static bool is_pid(const char *s)
 	return s && *s && strspn(s, "0123456789") == strlen(s);
 }
 
-/* Does the run read /proc/PID of other users' processes, again and again? */
+/* Returns true if the run keeps reading /proc/PID of other users' processes. */
 static bool selects_processes(const struct experiment *e)
 {
 	for (size_t i = 0; i < e->n_endpoints; i++)
@@ -62,17 +58,17 @@ static bool selects_processes(const struct experiment *e)
 }
 
 /*
- * Loading BPF programs takes CAP_BPF and CAP_PERFMON. The kernel accepts CAP_SYS_ADMIN instead of
- * either.
+ * Loading BPF programs requires CAP_BPF and CAP_PERFMON. The kernel accepts CAP_SYS_ADMIN in place
+ * of either.
  */
 uint64_t run__privileges(const struct experiment *e)
 {
-	if (enters_others(e))
+	if (enters_other_netns(e))
 		return CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_SYS_ADMIN);
 	return CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_BPF) | CAP_BIT(CAP_PERFMON);
 }
 
-/* The role in VRRP is known by its packets, which are read by a packet socket. */
+/* VRRP roles are derived from advertisements, which are read from a packet socket. */
 static bool reads_vrrp(const struct experiment *e)
 {
 	for (size_t i = 0; i < e->n_roles; i++)
@@ -82,8 +78,8 @@ static bool reads_vrrp(const struct experiment *e)
 }
 
 /*
- * Does the run execute programs of the user? They may start at any time, until after the last
- * fault.
+ * Returns true if the run executes the user's programs. They may start at any time, even after the
+ * last fault.
  */
 static bool runs_commands(const struct experiment *e)
 {
@@ -98,33 +94,34 @@ static bool runs_commands(const struct experiment *e)
 }
 
 /*
- * What the run still does later: attach programs to new devices, make links and veth pairs, enter
- * their namespaces, and take everything down.
+ * The run must still be able to attach programs to new devices, create links and veth pairs, enter
+ * their namespaces, and tear everything down.
  */
-int privileges__give_up(const struct run *run, struct error *err)
+int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanently,
+			 struct error *err)
 {
 	/* The run still loads entries (inject/datapath/entry.h), which do not need CAP_PERFMON. */
-	uint64_t keep = run__privileges(run->e) & ~CAP_BIT(CAP_PERFMON);
+	uint64_t keep = run__privileges(e) & ~CAP_BIT(CAP_PERFMON);
 	int r;
 
-	/* The caller has CAP_SYS_ADMIN instead of CAP_BPF or CAP_PERFMON. */
+	/* The caller has CAP_SYS_ADMIN in place of CAP_BPF or CAP_PERFMON. */
 	if (keep & ~privilege__held())
 		keep |= CAP_BIT(CAP_SYS_ADMIN);
-	if (selects_processes(run->e))
+	if (selects_processes(e))
 		keep |= CAP_BIT(CAP_SYS_PTRACE);
-	for (size_t i = 0; i < run->e->n_faults; i++)
-		if (fault__is_process(&run->e->faults[i]))
+	for (size_t i = 0; i < e->n_faults; i++)
+		if (fault__is_process(&e->faults[i]))
 			keep |= CAP_BIT(CAP_KILL) | CAP_BIT(CAP_SYS_PTRACE);
-	if (reads_vrrp(run->e))
+	if (reads_vrrp(e))
 		keep |= CAP_BIT(CAP_NET_RAW);
 	/* The run directory may belong to another user, and workers run as another user. */
-	if (run->dir && geteuid() == 0)
+	if (has_dir && geteuid() == 0)
 		keep |= CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) |
 			CAP_BIT(CAP_KILL);
-	/* With root, commands have all rights of root (lib/privilege.h). */
-	if (run->opts->last && runs_commands(run->e))
+	/* If chaos runs as root, commands keep all privileges of root (lib/privilege.h). */
+	if (permanently && runs_commands(e))
 		r = privilege__limit_runner(keep);
 	else
-		r = run->opts->last ? privilege__limit(keep) : privilege__put_aside(keep);
-	return r ? err__set(err, r, "cannot give up privileges: %s", strerror(-r)) : 0;
+		r = permanently ? privilege__limit(keep) : privilege__put_aside(keep);
+	return r ? err__set(err, r, "cannot drop privileges: %s", strerror(-r)) : 0;
 }

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * registry.c: the registry of runs. Root's directory is /run/chaos, and only root can write in
- * /run. Another user's directory is /run/user/UID/chaos. If there is no /run/user/UID, it is
- * /tmp/chaos-UID. Users can change their own directory at any moment, so root must not trust it:
- * each path is opened one component at a time from the directory above, without following links,
- * and checks use the descriptor that was opened.
+ * registry.c: the registry of runs, and their control sockets. Root's directory is /run/chaos, and
+ * only root can write to /run. Other users can change their own directories at any moment, so root
+ * must not trust them: each path is opened one component at a time relative to its parent, without
+ * following symbolic links, and all checks use the opened descriptor.
  */
 #include "run/registry.h"
 
@@ -28,48 +27,51 @@
 #include <sys/syscall.h>
 #include <sys/un.h>
 
-#define STATE_CONTROL "control"
-#define STATE_LOCK "lock"
-#define STATE_INFO "info.json"
+#define CONTROL_SOCKET "control"
+#define LOCK_FILE "lock"
+#define INFO_FILE "info.json"
 
 enum {
 	SAME_NAME_MAX = 1000,
-	OTHERS_MAX = 16,      /* runs to list of each other user, so that none can keep root busy */
+	OTHERS_MAX = 16,      /* runs listed per other user, so that no user can keep root busy */
 	INFO_MAX = 64 * 1024, /* bytes */
-	PUBLISHED_MAX = 32 << 20, /* the scope of a run with 100,000 members */
-	END_POLL_MS = 20,
+	PUBLISHED_MAX = 32 << 20, /* fits the scope of a run with 100,000 members */
+	EXIT_POLL_MS = 20,
 };
 
 /*
  * ---- directories ----
  *
- * Functions that open a directory return a descriptor or negative errno: -EPERM if users other than
- * @uid can write to it; -ELOOP and -EXDEV for symbolic links, and for mounts below the directory,
- * which are not followed.
+ * Functions that open a directory return a descriptor or a negative errno: -EPERM if users other
+ * than @uid can write to it, -ELOOP for a symbolic link, and -EXDEV for a mount below the
+ * directory.
  */
 
-struct location {
-	char above[32], name[32];
+struct registry_path {
+	char parent[32], name[32];
 };
 
-static struct location location_of(struct registry_owner at)
+static struct registry_path path_of(struct registry_owner owner)
 {
-	struct location p = {.above = REGISTRY_ROOT_PARENT, .name = REGISTRY_NAME};
+	struct registry_path p = {.parent = REGISTRY_ROOT_PARENT, .name = REGISTRY_NAME};
 
-	if (at.uid && at.shared) {
-		snprintf(p.above, sizeof(p.above), REGISTRY_TMP_PARENT);
-		snprintf(p.name, sizeof(p.name), REGISTRY_NAME "-%u", (unsigned int)at.uid);
-	} else if (at.uid) {
-		snprintf(p.above, sizeof(p.above), REGISTRY_USERS_PARENT "/%u",
-			 (unsigned int)at.uid);
+	if (owner.uid && owner.in_tmp) {
+		snprintf(p.parent, sizeof(p.parent), REGISTRY_TMP_PARENT);
+		snprintf(p.name, sizeof(p.name), REGISTRY_NAME "-%u", (unsigned int)owner.uid);
+	} else if (owner.uid) {
+		snprintf(p.parent, sizeof(p.parent), REGISTRY_USERS_PARENT "/%u",
+			 (unsigned int)owner.uid);
 	}
 	return p;
 }
 
-/* If several users can write there, the sticky bit must protect the files of each. */
-static int open_above(uid_t uid, const struct location *p)
+/*
+ * If several users can write to the parent, the sticky bit must protect their files from each
+ * other.
+ */
+static int open_parent(uid_t uid, const struct registry_path *p)
 {
-	_cleanup_close_ int fd = open(p->above, O_PATH | O_DIRECTORY | O_CLOEXEC);
+	_cleanup_close_ int fd = open(p->parent, O_PATH | O_DIRECTORY | O_CLOEXEC);
 	struct stat st;
 
 	if (fd < 0 || fstat(fd, &st) < 0)
@@ -82,8 +84,8 @@ static int open_above(uid_t uid, const struct location *p)
 }
 
 /*
- * Only root can mount below root's directory (@uid 0). Below a user's directory do not cross
- * mounts: a FUSE file system could block us for ever.
+ * Only root can mount below root's directory (@uid 0). Below a user's directory we do not cross
+ * mounts, because a FUSE file system could block us forever.
  */
 static int open_one(int dir, uid_t uid, const char *name, uint64_t flags)
 {
@@ -95,8 +97,11 @@ static int open_one(int dir, uid_t uid, const char *name, uint64_t flags)
 	return fd < 0 ? -errno : fd;
 }
 
-/* Returns @fd if @uid owns it, nobody else can write to it, and it has this type. */
-static int judge(int fd, uid_t uid, mode_t type)
+/*
+ * Returns @fd if it has this file type, @uid owns it, and nobody else can write to it. Otherwise
+ * closes it.
+ */
+static int verify_owner(int fd, uid_t uid, mode_t type)
 {
 	_cleanup_close_ int own = fd;
 	struct stat st;
@@ -113,71 +118,76 @@ static int judge(int fd, uid_t uid, mode_t type)
 	return TAKE_FD(own);
 }
 
-static int open_dir(struct registry_owner at)
+static int open_dir(struct registry_owner owner)
 {
-	const struct location p = location_of(at);
-	_cleanup_close_ int above = open_above(at.uid, &p);
+	const struct registry_path p = path_of(owner);
+	_cleanup_close_ int parent = open_parent(owner.uid, &p);
 
-	if (above < 0)
-		return above;
-	return judge(open_one(above, at.uid, p.name, O_RDONLY | O_DIRECTORY), at.uid, S_IFDIR);
+	if (parent < 0)
+		return parent;
+	return verify_owner(open_one(parent, owner.uid, p.name, O_RDONLY | O_DIRECTORY), owner.uid,
+			    S_IFDIR);
 }
 
-static int make_dir(struct registry_owner at)
+static int create_dir(struct registry_owner owner)
 {
-	const struct location p = location_of(at);
-	_cleanup_close_ int above = open_above(at.uid, &p);
+	const struct registry_path p = path_of(owner);
+	_cleanup_close_ int parent = open_parent(owner.uid, &p);
 
-	if (above < 0)
-		return above;
-	if (mkdirat(above, p.name, 0700) < 0 && errno != EEXIST)
+	if (parent < 0)
+		return parent;
+	if (mkdirat(parent, p.name, 0700) < 0 && errno != EEXIST)
 		return -errno;
-	return open_dir(at);
+	return open_dir(owner);
 }
 
 /* Where the caller's runs are registered. */
-static struct registry_owner own_place(void)
+static struct registry_owner own_directory(void)
 {
-	struct registry_owner at = {.uid = geteuid()};
-	const struct location p = location_of(at);
-	_cleanup_close_ int above = open_above(at.uid, &p);
+	struct registry_owner owner = {.uid = geteuid()};
+	const struct registry_path p = path_of(owner);
+	_cleanup_close_ int parent = open_parent(owner.uid, &p);
 
-	at.shared = at.uid && above < 0;
-	return at;
+	owner.in_tmp = owner.uid && parent < 0;
+	return owner;
 }
 
 static int open_run_dir(int dir, uid_t uid, const char *id)
 {
-	return judge(open_one(dir, uid, id, O_RDONLY | O_DIRECTORY), uid, S_IFDIR);
+	return verify_owner(open_one(dir, uid, id, O_RDONLY | O_DIRECTORY), uid, S_IFDIR);
 }
 
 static int open_run_file(int run, uid_t uid, const char *name, mode_t type)
 {
-	/* O_NONBLOCK: opening a fifo of that name must not block. */
-	return judge(open_one(run, uid, name, type == S_IFSOCK ? O_PATH : O_RDONLY | O_NONBLOCK),
-		     uid, type);
+	/* O_NONBLOCK keeps a FIFO of that name from blocking us. */
+	return verify_owner(
+		open_one(run, uid, name, type == S_IFSOCK ? O_PATH : O_RDONLY | O_NONBLOCK), uid,
+		type);
 }
 
-static void drop_empty_dir(struct registry_owner at)
+static void remove_empty_dir(struct registry_owner owner)
 {
-	const struct location p = location_of(at);
-	_cleanup_close_ int above = open_above(at.uid, &p);
+	const struct registry_path p = path_of(owner);
+	_cleanup_close_ int parent = open_parent(owner.uid, &p);
 
-	if (above >= 0)
-		unlinkat(above, p.name, AT_REMOVEDIR);
+	if (parent >= 0)
+		unlinkat(parent, p.name, AT_REMOVEDIR);
 }
 
 char *registry__dir(char *buf, size_t size)
 {
-	const struct location p = location_of(own_place());
+	const struct registry_path p = path_of(own_directory());
 
-	snprintf(buf, size, "%s/%s", p.above, p.name);
+	snprintf(buf, size, "%s/%s", p.parent, p.name);
 	return buf;
 }
 
-/* ---- runs, as other processes see them ---- */
+/* ---- the runs of other processes ---- */
 
-/* Could chaos have given this name? Users may write anything, also terminal escapes. */
+/*
+ * Returns true if chaos could have generated this name. Users can create any name, including one
+ * with terminal escapes.
+ */
 static bool is_id(const char *s)
 {
 	size_t n = strspn(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.");
@@ -187,9 +197,9 @@ static bool is_id(const char *s)
 
 static int open_run(const struct registry_entry *e)
 {
-	_cleanup_close_ int dir = open_dir(e->at);
+	_cleanup_close_ int dir = open_dir(e->owner);
 
-	return dir < 0 ? dir : open_run_dir(dir, e->at.uid, e->id);
+	return dir < 0 ? dir : open_run_dir(dir, e->owner.uid, e->id);
 }
 
 /* Opens the socket of a run with O_PATH. */
@@ -197,20 +207,20 @@ static int open_control(const struct registry_entry *e)
 {
 	_cleanup_close_ int run = open_run(e);
 
-	return run < 0 ? run : open_run_file(run, e->at.uid, STATE_CONTROL, S_IFSOCK);
+	return run < 0 ? run : open_run_file(run, e->owner.uid, CONTROL_SOCKET, S_IFSOCK);
 }
 
 static bool is_alive(const struct registry_entry *e, int run)
 {
-	_cleanup_close_ int fd = open_run_file(run, e->at.uid, STATE_LOCK, S_IFREG);
+	_cleanup_close_ int fd = open_run_file(run, e->owner.uid, LOCK_FILE, S_IFREG);
 
 	return fd >= 0 && flock(fd, LOCK_SH | LOCK_NB) < 0;
 }
 
-/* The owner may be writing: read() may return less than the whole file. */
+/* The owner may be writing concurrently, so read() may return only part of the file. */
 static json_t *read_json(const struct registry_entry *e, int run, const char *name, size_t max)
 {
-	_cleanup_close_ int fd = open_run_file(run, e->at.uid, name, S_IFREG);
+	_cleanup_close_ int fd = open_run_file(run, e->owner.uid, name, S_IFREG);
 	_cleanup_free_ char *text = fd < 0 ? NULL : xmalloc(max);
 	size_t len = 0;
 	ssize_t n = 1;
@@ -243,76 +253,78 @@ pid_t registry__pid(const json_t *info)
 	return pid > 1 && pid <= INT32_MAX ? (pid_t)pid : 0;
 }
 
-struct list {
+struct registry_entries {
 	struct registry_entry *v;
 	size_t n;
 };
 
-static void add(struct list *l, int dir, struct registry_owner at, const char *id)
+static void add_entry(struct registry_entries *l, int dir, struct registry_owner owner,
+		      const char *id)
 {
-	_cleanup_close_ int run = open_run_dir(dir, at.uid, id);
+	_cleanup_close_ int run = open_run_dir(dir, owner.uid, id);
 	struct registry_entry *e;
 
 	if (run < 0)
 		return;
 	e = ARRAY_ADD(l->v, l->n);
-	e->at = at;
+	e->owner = owner;
 	snprintf(e->id, sizeof(e->id), "%.127s", id); /* is_id() has checked the length */
 	e->alive = is_alive(e, run);
-	e->info = read_json(e, run, STATE_INFO, INFO_MAX);
+	e->info = read_json(e, run, INFO_FILE, INFO_MAX);
 }
 
-/* A directory that is missing has no runs. */
-static int add_place(struct list *l, struct registry_owner at)
+/* A missing directory is not an error; it has no runs. */
+static int add_directory(struct registry_entries *l, struct registry_owner owner)
 {
-	size_t max = at.uid == geteuid() ? SIZE_MAX : OTHERS_MAX, first = l->n;
-	int fd = open_dir(at);
+	size_t max = owner.uid == geteuid() ? SIZE_MAX : OTHERS_MAX, first = l->n;
+	int fd = open_dir(owner);
 	_cleanup_closedir_ DIR *d = fd < 0 ? NULL : fdopendir(fd);
 
 	for (struct dirent *e; d && l->n - first < max && (e = readdir(d));)
 		if (is_id(e->d_name))
-			add(l, dirfd(d), at, e->d_name);
+			add_entry(l, dirfd(d), owner, e->d_name);
 	return fd < 0 && fd != -ENOENT ? fd : 0;
 }
 
-/* Add the runs of other users, in directories of @above with names as @format. */
-static void add_others(struct list *l, const char *above, const char *format, bool shared)
+/* Adds the runs of other users, from the subdirectories of @parent whose names match @format. */
+static void add_others(struct registry_entries *l, const char *parent, const char *format,
+		       bool in_tmp)
 {
-	_cleanup_closedir_ DIR *d = opendir(above);
+	_cleanup_closedir_ DIR *d = opendir(parent);
 
 	for (struct dirent *e; d && (e = readdir(d));) {
-		struct registry_owner at = {.shared = shared};
+		struct registry_owner owner = {.in_tmp = in_tmp};
 		char name[32];
 
-		if (sscanf(e->d_name, format, &at.uid) != 1 || !at.uid)
+		if (sscanf(e->d_name, format, &owner.uid) != 1 || !owner.uid)
 			continue;
-		snprintf(name, sizeof(name), format, at.uid);
+		snprintf(name, sizeof(name), format, owner.uid);
 		if (!strcmp(name, e->d_name))
-			add_place(l, at);
+			add_directory(l, owner);
 	}
 }
 
 static int by_start(const void *a, const void *b)
 {
 	const struct registry_entry *x = a, *y = b;
-	int64_t at = json__integer(x->info, "started_realtime_ns", 0);
+	int64_t start = json__integer(x->info, "started_realtime_ns", 0);
 	int64_t other = json__integer(y->info, "started_realtime_ns", 0);
 
-	return CMP(at, other) ?: strcmp(x->id, y->id);
+	return CMP(start, other) ?: strcmp(x->id, y->id);
 }
 
 int registry__list(struct registry_entry **ret, size_t *ret_n)
 {
 	const uid_t uid = geteuid();
-	struct list l = {0};
-	int r = add_place(&l, (struct registry_owner){.uid = uid});
+	struct registry_entries l = {0};
+	int r = add_directory(&l, (struct registry_owner){.uid = uid});
 
 	if (uid) {
 		/*
-		 * If somebody else has made a directory of that name, no run of the caller is in
-		 * it.
+		 * If another user has created a directory of that name, it contains no run of the
+		 * caller.
 		 */
-		add_place(&l, (struct registry_owner){.uid = uid, .shared = true});
+		add_directory(&l, (struct registry_owner){.uid = uid, .in_tmp = true});
 	} else if (!r) {
 		add_others(&l, REGISTRY_USERS_PARENT, "%u", false);
 		add_others(&l, REGISTRY_TMP_PARENT, REGISTRY_NAME "-%u", true);
@@ -333,11 +345,11 @@ void registry__free_list(struct registry_entry *v, size_t n)
 	free(v);
 }
 
-/* ---- the end of a run ---- */
+/* ---- terminating and removing runs ---- */
 
-int registry__wait_exit(const struct registry_entry *e, int64_t limit_ns)
+int registry__wait_exit(const struct registry_entry *e, int64_t timeout_ns)
 {
-	int64_t end = clock__now() + limit_ns;
+	int64_t end = clock__now() + timeout_ns;
 
 	for (;;) {
 		_cleanup_close_ int run = open_run(e);
@@ -346,7 +358,7 @@ int registry__wait_exit(const struct registry_entry *e, int64_t limit_ns)
 			return 0;
 		if (clock__now() > end)
 			return -ETIME;
-		poll(NULL, 0, END_POLL_MS);
+		poll(NULL, 0, EXIT_POLL_MS);
 	}
 }
 
@@ -361,25 +373,25 @@ int registry__kill(const struct registry_entry *e)
 	if (fd < 0)
 		return -errno;
 	/*
-	 * The real user of the process could send it the signal too. Check this after the
-	 * descriptor is open: the pid may be used again, but not the descriptor.
+	 * Kill only a process that its real user could signal too. This is checked after the pidfd
+	 * is open, because a pid can be reused but a pidfd cannot.
 	 */
-	if (file__process_status(pid, "\nUid:") != e->at.uid)
+	if (file__process_status(pid, "\nUid:") != e->owner.uid)
 		return -EPERM;
 	return pidfd_send_signal(fd, SIGKILL, NULL, 0) < 0 ? -errno : 0;
 }
 
 int registry__remove_stale(const struct registry_entry *e)
 {
-	static const char *const files[] = {STATE_LOCK,
-					    STATE_CONTROL,
-					    STATE_INFO,
+	static const char *const files[] = {LOCK_FILE,
+					    CONTROL_SOCKET,
+					    INFO_FILE,
 					    REGISTRY_SCOPE,
 					    REGISTRY_LIVE,
 					    REGISTRY_SCOPE FILE_NEW,
 					    REGISTRY_LIVE FILE_NEW};
-	_cleanup_close_ int dir = open_dir(e->at);
-	_cleanup_close_ int run = dir < 0 ? -1 : open_run_dir(dir, e->at.uid, e->id);
+	_cleanup_close_ int dir = open_dir(e->owner);
+	_cleanup_close_ int run = dir < 0 ? -1 : open_run_dir(dir, e->owner.uid, e->id);
 
 	if (dir < 0)
 		return dir == -ENOENT ? 0 : dir;
@@ -387,16 +399,16 @@ int registry__remove_stale(const struct registry_entry *e)
 		unlinkat(run, files[i], 0);
 	if (unlinkat(dir, e->id, AT_REMOVEDIR) < 0 && errno != ENOENT)
 		return -errno;
-	drop_empty_dir(e->at); /* remove the user's directory with its last run */
+	remove_empty_dir(e->owner); /* remove the user's directory with its last run */
 	return 0;
 }
 
 /* ---- the control socket ---- */
 
 enum {
-	ANSWER_MAX = 1 << 20, /* bytes */
-	ANSWER_NS = 3 * NS_PER_S,
-	SERVE_NS = 100 * NS_PER_MS,
+	RESPONSE_MAX = 1 << 20, /* bytes */
+	RESPONSE_TIMEOUT_NS = 3 * NS_PER_S,
+	SERVE_TIMEOUT_NS = 100 * NS_PER_MS,
 };
 
 static void set_timeout(int fd, int64_t left_ns)
@@ -411,31 +423,31 @@ static void set_timeout(int fd, int64_t left_ns)
 static int connect_to(const struct registry_entry *e)
 {
 	struct sockaddr_un sa = {.sun_family = AF_UNIX};
-	_cleanup_close_ int at = open_control(e), fd = -1;
+	_cleanup_close_ int path_fd = open_control(e), fd = -1;
 
-	if (at < 0)
-		return at;
+	if (path_fd < 0)
+		return path_fd;
 	fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	if (fd < 0)
 		return -errno;
-	snprintf(sa.sun_path, sizeof(sa.sun_path), "/proc/self/fd/%d", at);
-	set_timeout(fd, ANSWER_NS);
+	snprintf(sa.sun_path, sizeof(sa.sun_path), "/proc/self/fd/%d", path_fd);
+	set_timeout(fd, RESPONSE_TIMEOUT_NS);
 	return connect(fd, (struct sockaddr *)&sa, sizeof(sa)) < 0 ? -errno : TAKE_FD(fd);
 }
 
-/* Read until the other end closes or @end has come. Returns the length. */
+/* Reads until the peer closes the connection or the deadline @end passes. Returns the length. */
 static size_t receive(int fd, char *text, int64_t end)
 {
 	size_t len = 0;
 	ssize_t n = 1;
 
-	while (len < ANSWER_MAX && n > 0) {
+	while (len < RESPONSE_MAX && n > 0) {
 		int64_t left = end - clock__now();
 
 		if (left <= 0)
 			break;
 		set_timeout(fd, left);
-		n = recv(fd, text + len, ANSWER_MAX - len, 0);
+		n = recv(fd, text + len, RESPONSE_MAX - len, 0);
 		len += n > 0 ? (size_t)n : 0;
 	}
 	return len;
@@ -443,26 +455,26 @@ static size_t receive(int fd, char *text, int64_t end)
 
 json_t *registry__request(const struct registry_entry *e, const char *request, struct error *err)
 {
-	int64_t end = clock__now() + ANSWER_NS;
-	_cleanup_free_ char *text = xmalloc(ANSWER_MAX);
+	int64_t end = clock__now() + RESPONSE_TIMEOUT_NS;
+	_cleanup_free_ char *text = xmalloc(RESPONSE_MAX);
 	_cleanup_close_ int fd = connect_to(e);
-	json_t *answer;
+	json_t *response;
 	int r = fd < 0 ? fd : 0;
 
 	if (!r && send(fd, request, strlen(request), MSG_NOSIGNAL) < 0)
 		r = -errno;
 	if (r) {
-		err__set(err, r, "run `%s` does not answer: %s", e->id, strerror(-r));
+		err__set(err, r, "run `%s` does not respond: %s", e->id, strerror(-r));
 		return NULL;
 	}
-	answer = json_loadb(text, receive(fd, text, end), 0, NULL);
-	if (!answer)
-		err__set(err, -EPROTO, "run `%s` gave no answer within 3 s (is it stopped?)",
+	response = json_loadb(text, receive(fd, text, end), 0, NULL);
+	if (!response)
+		err__set(err, -EPROTO, "run `%s` did not respond within 3 s (is it stopped?)",
 			 e->id);
-	return answer;
+	return response;
 }
 
-/* Bind through /proc/self/fd: the real path may be too long for a socket address. */
+/* Binds through /proc/self/fd, because the real path may be too long for a socket address. */
 static int listen_control(int run_fd)
 {
 	struct sockaddr_un sa = {.sun_family = AF_UNIX};
@@ -470,13 +482,13 @@ static int listen_control(int run_fd)
 
 	if (fd < 0)
 		return -errno;
-	snprintf(sa.sun_path, sizeof(sa.sun_path), "/proc/self/fd/%d/" STATE_CONTROL, run_fd);
+	snprintf(sa.sun_path, sizeof(sa.sun_path), "/proc/self/fd/%d/" CONTROL_SOCKET, run_fd);
 	if (bind(fd, (struct sockaddr *)&sa, sizeof(sa)) < 0 || listen(fd, 8) < 0)
 		return -errno;
 	return TAKE_FD(fd);
 }
 
-/* ---- the entry of this process ---- */
+/* ---- the registration of this process ---- */
 
 struct registration {
 	struct registry_entry self;
@@ -495,13 +507,13 @@ void registration__remove(struct registration *s)
 	free(s);
 }
 
-/* Make a directory for this run: @id, or @id-2 ... if that exists. */
-static int create_state_dir(struct registration *s, const char *id)
+/* Creates the directory of this run as @id, or as @id-2 and so on if that exists. */
+static int create_run_dir(struct registration *s, const char *id)
 {
 	char *own = s->self.id;
 
 	for (unsigned int i = 1; i < SAME_NAME_MAX; i++) {
-		_cleanup_close_ int dir = make_dir(s->self.at);
+		_cleanup_close_ int dir = create_dir(s->self.owner);
 
 		if (dir < 0)
 			return dir;
@@ -510,7 +522,7 @@ static int create_state_dir(struct registration *s, const char *id)
 			s->run_fd = open_run_dir(dir, geteuid(), own);
 			return s->run_fd < 0 ? s->run_fd : 0;
 		}
-		if (errno == ENOENT) /* another run ended and removed the directory above */
+		if (errno == ENOENT) /* another run has ended and removed the parent directory */
 			i--;
 		else if (errno != EEXIST)
 			return -errno;
@@ -518,15 +530,15 @@ static int create_state_dir(struct registration *s, const char *id)
 	return -EEXIST;
 }
 
-static int fill(struct registration *s, json_t *info)
+static int create_files(struct registration *s, json_t *info)
 {
 	_cleanup_close_ int fd = -1;
 	int r;
 
-	s->lock_fd = openat(s->run_fd, STATE_LOCK, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	s->lock_fd = openat(s->run_fd, LOCK_FILE, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (s->lock_fd < 0 || flock(s->lock_fd, LOCK_EX | LOCK_NB) < 0)
 		return -errno;
-	fd = openat(s->run_fd, STATE_INFO, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	fd = openat(s->run_fd, INFO_FILE, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return -errno;
 	json_object_set_new(info, "id", json_string(s->self.id));
@@ -537,16 +549,25 @@ static int fill(struct registration *s, json_t *info)
 	return s->socket_fd < 0 ? s->socket_fd : 0;
 }
 
+static int create_entry(struct registration *s, const char *id, json_t *info)
+{
+	int r = create_run_dir(s, id);
+
+	if (r)
+		return r;
+	return create_files(s, info);
+}
+
 int registration__create(const char *id, json_t *info, struct registration **ret, struct error *err)
 {
 	struct registration *s = xcalloc(1, sizeof(*s));
 	char dir[64];
 	int r;
 
-	s->self.at = own_place();
+	s->self.owner = own_directory();
 	s->run_fd = s->lock_fd = s->socket_fd = -1;
 	registry__dir(dir, sizeof(dir));
-	r = create_state_dir(s, id) ?: fill(s, info);
+	r = create_entry(s, id, info);
 	if (!r) {
 		*ret = s;
 		return 0;
@@ -555,7 +576,7 @@ int registration__create(const char *id, json_t *info, struct registration **ret
 	if (r == -EPERM || r == -ELOOP || r == -EXDEV || r == -ENOTDIR)
 		return err__set(
 			err, r,
-			"cannot register the run: %s is not a directory that this user alone may write to; remove it",
+			"cannot register the run: %s is not a directory that only this user can write to; remove it",
 			dir);
 	return err__set(err, r, "cannot register the run in %s: %s", dir, strerror(-r));
 }
@@ -584,7 +605,7 @@ void registration__serve(struct registration *s, const json_t *status, bool *ret
 
 	if (fd < 0)
 		return;
-	set_timeout(fd, SERVE_NS);
+	set_timeout(fd, SERVE_TIMEOUT_NS);
 	n = recv(fd, request, sizeof(request) - 1, 0);
 	if (n <= 0)
 		return;

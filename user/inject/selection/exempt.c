@@ -14,8 +14,11 @@
 #include <string.h>
 #include <sys/types.h>
 
-/* Is @addr in a network of the plan? @alone: only where it is given as a single address. */
-static bool is_in_plan(const struct dp_plan *plan, const struct chaos_addr *addr, bool alone)
+/*
+ * Returns true if @addr is in a network of the plan. With @exact, only where the plan has it as a
+ * single address.
+ */
+static bool is_in_plan(const struct dp_plan *plan, const struct chaos_addr *addr, bool exact)
 {
 	const struct dp_prefix x = {.addr = *addr, .len = 128};
 
@@ -23,7 +26,7 @@ static bool is_in_plan(const struct dp_plan *plan, const struct chaos_addr *addr
 		for (size_t j = 0; j < plan->members[i].n_prefixes; j++) {
 			const struct dp_prefix *p = &plan->members[i].prefixes[j];
 
-			if (prefix__contains(p, &x) && (alone ? p->len == 128 : !p->remote))
+			if (prefix__contains(p, &x) && (exact ? p->len == 128 : !p->remote))
 				return true;
 		}
 	return false;
@@ -42,7 +45,9 @@ static void append(struct dp_plan *plan, const struct dp_exempt *x)
 	*ARRAY_ADD(plan->exempts, plan->n_exempts) = *x;
 }
 
-/* Exempt @port of @addr, and its neighbour discovery, which a partition with l2 would cut. */
+/*
+ * Exempts @port of @addr, and also its neighbour discovery, which a partition with l2 would block.
+ */
 static void add(struct dp_plan *plan, const char *addr, unsigned int port, uint8_t proto,
 		const char *what)
 {
@@ -58,7 +63,7 @@ static void add(struct dp_plan *plan, const char *addr, unsigned int port, uint8
 	append(plan, &x);
 }
 
-/* The client of the SSH session in which process @pid was started, by its environment. */
+/* Reads the client of the SSH session in which process @pid was started from its environment. */
 static bool ssh_client(pid_t pid, char client[64], unsigned int *ret_port)
 {
 	_cleanup_free_ char *path = xasprintf("/proc/%d/environ", pid), *all = NULL;
@@ -72,7 +77,7 @@ static bool ssh_client(pid_t pid, char client[64], unsigned int *ret_port)
 	return false;
 }
 
-/* sudo drops SSH_CONNECTION, so look at the ancestors too. */
+/* sudo drops SSH_CONNECTION, so check the ancestors too. */
 static void add_ssh(struct dp_plan *plan)
 {
 	unsigned int port;
@@ -115,9 +120,9 @@ void exempt__find(struct dp_plan *plan, bool host)
 
 /* The protocols that a kubelet and its probes use. Each exemption is for one protocol. */
 static const uint8_t node_protocols[] = {IPPROTO_TCP,	 IPPROTO_UDP,  IPPROTO_ICMP,
-					 IPPROTO_ICMPV6, IPPROTO_SCTP, 0 /* neighbours */};
+					 IPPROTO_ICMPV6, IPPROTO_SCTP, 0 /* neighbour discovery */};
 
-static bool has(const struct chaos_addr *v, size_t n, const struct chaos_addr *a)
+static bool contains_addr(const struct chaos_addr *v, size_t n, const struct chaos_addr *a)
 {
 	for (size_t i = 0; i < n; i++)
 		if (addr__equal(&v[i], a))
@@ -125,7 +130,7 @@ static bool has(const struct chaos_addr *v, size_t n, const struct chaos_addr *a
 	return false;
 }
 
-static void forget(struct dp_plan *plan, const struct dp_exempt *x)
+static void remove_exempt(struct dp_plan *plan, const struct dp_exempt *x)
 {
 	size_t n = 0;
 
@@ -135,8 +140,8 @@ static void forget(struct dp_plan *plan, const struct dp_exempt *x)
 	plan->n_exempts = n;
 }
 
-static int change(struct dp_plan *plan, struct dataplane *dp, const struct chaos_addr *addr,
-		  bool add)
+static int set_node_exempt(struct dp_plan *plan, struct dataplane *dp,
+			   const struct chaos_addr *addr, bool add)
 {
 	char text[INET6_ADDRSTRLEN];
 	int r = 0;
@@ -149,33 +154,40 @@ static int change(struct dp_plan *plan, struct dataplane *dp, const struct chaos
 		if (add)
 			append(plan, &x);
 		else
-			forget(plan, &x);
+			remove_exempt(plan, &x);
 		if (dp)
 			r = dataplane__exempt(dp, &x, add);
 	}
 	return r;
 }
 
-int exempt__node(struct node_exempts *was, struct dp_plan *plan, struct dataplane *dp,
+int exempt__node(struct node_exempts *current, struct dp_plan *plan, struct dataplane *dp,
 		 const struct members_file *m)
 {
 	_cleanup_free_ struct chaos_addr *v = xcalloc(m->n_exempt + 1, sizeof(*v));
 	size_t n = 0;
-	int r = 0;
 
 	for (size_t i = 0; i < m->n_exempt; i++)
-		if (!is_in_plan(plan, &m->exempt[i], false) && !has(v, n, &m->exempt[i]))
+		if (!is_in_plan(plan, &m->exempt[i], false) && !contains_addr(v, n, &m->exempt[i]))
 			v[n++] = m->exempt[i];
-	for (size_t i = 0; i < n && !r; i++)
-		if (!has(was->v, was->n, &v[i]))
-			r = change(plan, dp, &v[i], true);
-	for (size_t i = 0; i < was->n && !r; i++)
-		if (!has(v, n, &was->v[i]))
-			r = change(plan, dp, &was->v[i], false);
-	if (r)
-		return r;
-	free(was->v);
-	was->v = TAKE_PTR(v);
-	was->n = n;
+	for (size_t i = 0; i < n; i++) {
+		int r = contains_addr(current->v, current->n, &v[i])
+				? 0
+				: set_node_exempt(plan, dp, &v[i], true);
+
+		if (r)
+			return r;
+	}
+	for (size_t i = 0; i < current->n; i++) {
+		int r = contains_addr(v, n, &current->v[i])
+				? 0
+				: set_node_exempt(plan, dp, &current->v[i], false);
+
+		if (r)
+			return r;
+	}
+	free(current->v);
+	current->v = TAKE_PTR(v);
+	current->n = n;
 	return 0;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * exempt.h: connections that faults never touch, so that the user is not locked out: the SSH
- * session that chaos was started from, the name servers, the Kubernetes API server, and the
+ * exempt.h: connections that faults never affect, so that the user is not locked out: the SSH
+ * session from which chaos was started, the name servers, the Kubernetes API server, and the
  * addresses of the node itself.
  */
 #ifndef CHAOS_EXEMPT_H
@@ -10,24 +10,27 @@
 #include "inject/datapath/dataplane.h"
 #include "lib/addr.h"
 
-/* @host: also the name servers and the API server, for faults on the caller's own namespace. */
+/*
+ * Adds the exemptions to @plan. @host adds the name servers and the API server, for faults on the
+ * caller's own namespace.
+ */
 void exempt__find(struct dp_plan *plan, bool host);
 
 struct members_file;
 struct dataplane;
 
-/* Addresses of the node itself that are exempt now. */
+/* The addresses of the node that are currently exempt. */
 struct node_exempts {
 	struct chaos_addr *v;
 	size_t n;
 };
 
 /*
- * Exempt the node's addresses that @m lists, except those that the experiment names as a target.
- * Call it again when @m or the targets have changed: it also removes exemptions. Changes @plan, and
- * @dp if it is not NULL. 0 or negative errno.
+ * Exempts the node's addresses that @m lists, except those that the experiment names as a target.
+ * Call it again when @m or the targets have changed; it also removes obsolete exemptions. Updates
+ * @current, @plan, and @dp unless that is NULL. Returns 0 or a negative errno.
  */
-int exempt__node(struct node_exempts *was, struct dp_plan *plan, struct dataplane *dp,
+int exempt__node(struct node_exempts *current, struct dp_plan *plan, struct dataplane *dp,
 		 const struct members_file *m);
 
 #endif

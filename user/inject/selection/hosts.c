@@ -12,30 +12,30 @@
 #include <string.h>
 #include <sys/socket.h>
 
-struct host {
+struct resolved_name {
 	char *name;
-	struct gaicb question;
-	bool asked; /* there is no answer to @question yet */
+	struct gaicb query;
+	bool pending; /* @query is in progress */
 	int64_t next_ns;
-	bool answered;
+	bool resolved;
 	int code; /* error of getaddrinfo(), if there is no address */
 	struct chaos_addr *v;
 	size_t n;
 };
 
 struct hosts {
-	struct host *v;
+	struct resolved_name *v;
 	size_t n;
 	bool changed;
 };
 
-static void ask(struct host *host)
+static void start_lookup(struct resolved_name *host)
 {
 	static const struct addrinfo stream = {.ai_socktype = SOCK_STREAM};
-	struct gaicb *question = &host->question;
+	struct gaicb *query = &host->query;
 
-	host->question = (struct gaicb){.ar_name = host->name, .ar_request = &stream};
-	host->asked = !getaddrinfo_a(GAI_NOWAIT, &question, 1, NULL);
+	host->query = (struct gaicb){.ar_name = host->name, .ar_request = &stream};
+	host->pending = !getaddrinfo_a(GAI_NOWAIT, &query, 1, NULL);
 	host->next_ns = clock__now() + HOSTS_EVERY_S * NS_PER_S;
 }
 
@@ -56,14 +56,14 @@ static struct chaos_addr *addresses(const struct addrinfo *list, size_t *ret_n)
 	return v;
 }
 
-/* True: the addresses have changed. */
-static bool take_answer(struct host *host, int code, const struct addrinfo *list)
+/* Returns true if the addresses have changed. */
+static bool apply_result(struct resolved_name *host, int code, const struct addrinfo *list)
 {
-	const bool first = !host->answered, is_gone = code == EAI_NONAME || code == EAI_NODATA;
+	const bool first = !host->resolved, is_gone = code == EAI_NONAME || code == EAI_NODATA;
 	struct chaos_addr *v;
 	size_t n;
 
-	host->answered = true;
+	host->resolved = true;
 	/* After other errors the name keeps its addresses. */
 	if (code && !is_gone && host->n)
 		return false;
@@ -79,20 +79,20 @@ static bool take_answer(struct host *host, int code, const struct addrinfo *list
 	return true;
 }
 
-static void look(struct hosts *h)
+static void poll_lookups(struct hosts *h)
 {
 	for (size_t i = 0; i < h->n; i++) {
-		struct host *host = &h->v[i];
-		int code = host->asked ? gai_error(&host->question) : EAI_INPROGRESS;
+		struct resolved_name *host = &h->v[i];
+		int code = host->pending ? gai_error(&host->query) : EAI_INPROGRESS;
 
 		if (code != EAI_INPROGRESS) {
-			host->asked = false;
-			h->changed |= take_answer(host, code, host->question.ar_result);
-			if (host->question.ar_result)
-				freeaddrinfo(host->question.ar_result);
+			host->pending = false;
+			h->changed |= apply_result(host, code, host->query.ar_result);
+			if (host->query.ar_result)
+				freeaddrinfo(host->query.ar_result);
 		}
-		if (!host->asked && clock__now() >= host->next_ns)
-			ask(host);
+		if (!host->pending && clock__now() >= host->next_ns)
+			start_lookup(host);
 	}
 }
 
@@ -104,19 +104,19 @@ struct hosts *hosts__open(const char *const *names, size_t n)
 	h->v = xcalloc(n, sizeof(*h->v));
 	for (; h->n < n; h->n++) {
 		h->v[h->n].name = xstrdup(names[h->n]);
-		ask(&h->v[h->n]);
+		start_lookup(&h->v[h->n]);
 	}
 	for (size_t i = 0; i < n; i++) {
-		const struct gaicb *question = &h->v[i].question;
+		const struct gaicb *query = &h->v[i].query;
 		int64_t left;
 
-		while ((left = end - clock__now()) > 0 && h->v[i].asked &&
-		       gai_suspend(&question, 1,
+		while ((left = end - clock__now()) > 0 && h->v[i].pending &&
+		       gai_suspend(&query, 1,
 				   &(struct timespec){left / NS_PER_S, left % NS_PER_S}) ==
 			       EAI_INTR)
 			;
 	}
-	look(h);
+	poll_lookups(h);
 	return h;
 }
 
@@ -124,14 +124,16 @@ bool hosts__have_changed(struct hosts *h)
 {
 	bool changed;
 
-	look(h);
+	poll_lookups(h);
 	changed = h->changed;
 	h->changed = false;
 	return changed;
 }
 
-/* Name the name servers that were asked: a target may use others, which know other names. */
-static const char *asked(char *buf, size_t size)
+/*
+ * Lists the name servers that were queried. A target may use other servers, which know other names.
+ */
+static const char *describe_servers(char *buf, size_t size)
 {
 	_cleanup_fclose_ FILE *f = fopen("/etc/resolv.conf", "re");
 	struct text t = text__in(buf, size);
@@ -139,7 +141,7 @@ static const char *asked(char *buf, size_t size)
 
 	while (f && fgets(line, sizeof(line), f))
 		if (sscanf(line, "nameserver %63s", server) == 1)
-			text__add(&t, "%s%s", t.n ? ", " : "; asked ", server);
+			text__add(&t, "%s%s", t.n ? ", " : "; queried ", server);
 	text__add(&t, "%s",
 		  t.n ? " of chaos' own /etc/resolv.conf"
 		      : "; /etc/resolv.conf has no name server");
@@ -149,16 +151,16 @@ static const char *asked(char *buf, size_t size)
 int hosts__get(const struct hosts *h, size_t i, struct chaos_addr **ret, size_t *ret_n,
 	       struct error *err)
 {
-	const struct host *host = &h->v[i];
-	char whom[256];
+	const struct resolved_name *host = &h->v[i];
+	char servers[256];
 
-	if (!host->answered)
+	if (!host->resolved)
 		return err__set(err, -EAGAIN, "host `%s` did not resolve within %d s%s", host->name,
-				HOSTS_FIRST_S, asked(whom, sizeof(whom)));
+				HOSTS_FIRST_S, describe_servers(servers, sizeof(servers)));
 	if (!host->n)
 		return err__set(err, -ENOENT, "host `%s` does not resolve: %s%s", host->name,
 				host->code ? gai_strerror(host->code) : "it has no address",
-				asked(whom, sizeof(whom)));
+				describe_servers(servers, sizeof(servers)));
 	*ret = xcalloc(host->n, sizeof(**ret));
 	memcpy(*ret, host->v, host->n * sizeof(**ret));
 	*ret_n = host->n;
@@ -170,13 +172,13 @@ void hosts__close(struct hosts *h)
 	bool blocked = false;
 
 	for (size_t i = 0; h && i < h->n; i++)
-		blocked |= h->v[i].asked && gai_cancel(&h->v[i].question) == EAI_NOTCANCELED;
-	/* Its answer will still be written there. */
+		blocked |= h->v[i].pending && gai_cancel(&h->v[i].query) == EAI_NOTCANCELED;
+	/* The resolver thread will still write its result there, so the memory must leak. */
 	if (!h || blocked)
 		return;
 	for (size_t i = 0; i < h->n; i++) {
-		if (h->v[i].asked && h->v[i].question.ar_result)
-			freeaddrinfo(h->v[i].question.ar_result);
+		if (h->v[i].pending && h->v[i].query.ar_result)
+			freeaddrinfo(h->v[i].query.ar_result);
 		free(h->v[i].name);
 		free(h->v[i].v);
 	}

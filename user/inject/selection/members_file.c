@@ -15,10 +15,10 @@
 #include <string.h>
 #include <sys/inotify.h>
 
-/* The contents of a file while it is read. They replace the members only if all of it is right. */
-struct reading {
+/* The state of parsing a file. The result replaces the members only if the whole file is valid. */
+struct members_parser {
 	struct members_file *m;
-	char where[64]; /* the JSON value that is being read: endpoints[0].pods[1] */
+	char where[64]; /* path of the JSON value being parsed: endpoints[0].pods[1] */
 	struct member_pod *pods;
 	size_t n_pods;
 	struct chaos_addr *exempt;
@@ -33,21 +33,21 @@ static void free_pods(struct member_pod *v, size_t n)
 	free(v);
 }
 
-static void reading__reset(struct reading *r)
+static void members_parser__reset(struct members_parser *parser)
 {
-	free_pods(r->pods, r->n_pods);
-	free(r->exempt);
+	free_pods(parser->pods, parser->n_pods);
+	free(parser->exempt);
 }
 
-static int wrong(const struct reading *r, const char *field, const char *expected)
+static int invalid(const struct members_parser *parser, const char *field, const char *expected)
 {
-	return err__set(r->err, -EINVAL, "%s: %s%s%s%sexpected %s", r->m->path, r->where,
-			*r->where && *field ? "." : "", field, *r->where || *field ? ": " : "",
-			expected);
+	return err__set(parser->err, -EINVAL, "%s: %s%s%s%sexpected %s", parser->m->path,
+			parser->where, *parser->where && *field ? "." : "", field,
+			*parser->where || *field ? ": " : "", expected);
 }
 
-/* The label @name; a new one is added. */
-static const char *label(struct members_file *m, const char *name)
+/* Returns the interned copy of @name. */
+static const char *intern_label(struct members_file *m, const char *name)
 {
 	uint32_t id = intern__put(&m->label_ids, name, strlen(name));
 
@@ -56,30 +56,31 @@ static const char *label(struct members_file *m, const char *name)
 	return m->labels[id];
 }
 
-static int read_addresses(const struct reading *r, const json_t *a, const char *field,
-			  struct chaos_addr **ret, size_t *ret_n)
+static int parse_addresses(const struct members_parser *parser, const json_t *a, const char *field,
+			   struct chaos_addr **ret, size_t *ret_n)
 {
 	_cleanup_free_ struct chaos_addr *v = xcalloc(json_array_size(a) + 1, sizeof(*v));
 	const json_t *s;
 	size_t i;
 
 	if (a && !json_is_array(a))
-		return wrong(r, field, "a list of addresses");
+		return invalid(parser, field, "a list of addresses");
 	json_array_foreach(a, i, s) {
-		char words[128];
+		char expected[128];
 
 		if (json_is_string(s) && !addr__parse(json_string_value(s), &v[i]))
 			continue;
-		snprintf(words, sizeof(words), "an address, not `%.64s`",
+		snprintf(expected, sizeof(expected), "an address, not `%.64s`",
 			 json_is_string(s) ? json_string_value(s) : "that");
-		return wrong(r, field, words);
+		return invalid(parser, field, expected);
 	}
 	*ret = TAKE_PTR(v);
 	*ret_n = json_array_size(a);
 	return 0;
 }
 
-static int read_pod(struct reading *r, const json_t *o, size_t endpoint, size_t selector)
+static int parse_pod(struct members_parser *parser, const json_t *o, size_t endpoint,
+		     size_t selector)
 {
 	struct member_pod p = {.endpoint = endpoint,
 			       .selector = selector,
@@ -87,31 +88,31 @@ static int read_pod(struct reading *r, const json_t *o, size_t endpoint, size_t 
 			       .name = json__text(o, "name", NULL),
 			       .uid = json__text(o, "uid", ""),
 			       .containers = json_object_get(o, "containers")};
-	const char *place = json__text(o, "place", "");
+	const char *instance = json__text(o, "place", "");
 	const json_t *here = json_object_get(o, "here");
-	int rc;
+	int r;
 
-	if (!*place || strlen(place) > MEMBERS_INSTANCE_MAX)
-		return wrong(r, "place", "a name");
+	if (!*instance || strlen(instance) > MEMBERS_INSTANCE_MAX)
+		return invalid(parser, "place", "a name");
 	if (!*p.uid)
-		return wrong(r, "uid", "the pod's UID");
+		return invalid(parser, "uid", "the pod's UID");
 	if (!p.ns || !p.name)
-		return wrong(r, p.ns ? "name" : "namespace", "a string");
+		return invalid(parser, p.ns ? "name" : "namespace", "a string");
 	if (!json_is_boolean(here))
-		return wrong(r, "here", "true or false");
+		return invalid(parser, "here", "true or false");
 	p.here = json_is_true(here);
-	p.place = label(r->m, place);
-	rc = read_addresses(r, json_object_get(o, "ips"), "ips", &p.ips, &p.n_ips);
-	if (!rc)
-		*ARRAY_ADD(r->pods, r->n_pods) = p;
-	return rc;
+	p.instance = intern_label(parser->m, instance);
+	r = parse_addresses(parser, json_object_get(o, "ips"), "ips", &p.ips, &p.n_ips);
+	if (!r)
+		*ARRAY_ADD(parser->pods, parser->n_pods) = p;
+	return r;
 }
 
-static int find_endpoint(const struct reading *r, const char *name, size_t *ret)
+static int find_endpoint(const struct members_parser *parser, const char *name, size_t *ret)
 {
-	const struct experiment *e = r->m->e;
+	const struct experiment *e = parser->m->e;
 	_cleanup_free_ const char **names = xcalloc(e->n_endpoints + 1, sizeof(*names));
-	char hint[HINT_SIZE], words[256];
+	char hint[HINT_SIZE], expected[256];
 
 	for (size_t i = 0; i < e->n_endpoints; i++) {
 		names[i] = e->endpoints[i].name;
@@ -120,38 +121,38 @@ static int find_endpoint(const struct reading *r, const char *name, size_t *ret)
 		*ret = i;
 		return 0;
 	}
-	snprintf(words, sizeof(words), "an endpoint of the experiment, not `%.64s`%s", name,
+	snprintf(expected, sizeof(expected), "an endpoint of the experiment, not `%.64s`%s", name,
 		 nearest__hint(name, names, e->n_endpoints, hint));
-	return wrong(r, "endpoint", words);
+	return invalid(parser, "endpoint", expected);
 }
 
-static int read_endpoint(struct reading *r, const json_t *o, size_t at)
+static int parse_endpoint(struct members_parser *parser, const json_t *o, size_t at)
 {
 	const char *name = json__text(o, "endpoint", NULL);
 	const json_t *n = json_object_get(o, "selector"), *pods = json_object_get(o, "pods"), *pod;
 	const struct endpoint *ep;
 	size_t endpoint = 0, i;
-	int rc;
+	int r;
 
-	snprintf(r->where, sizeof(r->where), "endpoints[%zu]", at);
+	snprintf(parser->where, sizeof(parser->where), "endpoints[%zu]", at);
 	if (!name)
-		return wrong(r, "endpoint", "a name");
-	rc = find_endpoint(r, name, &endpoint);
-	if (rc)
-		return rc;
-	ep = &r->m->e->endpoints[endpoint];
+		return invalid(parser, "endpoint", "a name");
+	r = find_endpoint(parser, name, &endpoint);
+	if (r)
+		return r;
+	ep = &parser->m->e->endpoints[endpoint];
 	if (!json_is_integer(n) || json_integer_value(n) < 0 ||
 	    (size_t)json_integer_value(n) >= ep->n_selectors)
-		return wrong(r, "selector", "the number of one of its selectors, from 0 on");
+		return invalid(parser, "selector", "the number of one of its selectors, from 0 on");
 	if (ep->selectors[json_integer_value(n)].kind != SELECTOR_PODS)
-		return wrong(r, "selector", "the number of a `pods:` selector");
+		return invalid(parser, "selector", "the number of a `pods:` selector");
 	if (!json_is_array(pods))
-		return wrong(r, "pods", "a list");
+		return invalid(parser, "pods", "a list");
 	json_array_foreach(pods, i, pod) {
-		snprintf(r->where, sizeof(r->where), "endpoints[%zu].pods[%zu]", at, i);
-		rc = read_pod(r, pod, endpoint, (size_t)json_integer_value(n));
-		if (rc)
-			return rc;
+		snprintf(parser->where, sizeof(parser->where), "endpoints[%zu].pods[%zu]", at, i);
+		r = parse_pod(parser, pod, endpoint, (size_t)json_integer_value(n));
+		if (r)
+			return r;
 	}
 	return 0;
 }
@@ -160,51 +161,52 @@ static int by_selector(const void *a, const void *b)
 {
 	const struct member_pod *x = a, *y = b;
 
-	return COMPARE_2(endpoint, selector) ?: strcmp(x->place, y->place) ?: strcmp(x->uid, y->uid);
+	return COMPARE_2(endpoint, selector) ?: strcmp(x->instance, y->instance) ?: strcmp(x->uid, y->uid);
 }
 
-static int read_root(struct reading *r, const json_t *root)
+static int parse_root(struct members_parser *parser, const json_t *root)
 {
 	const json_t *endpoints = json_object_get(root, "endpoints"), *o;
 	size_t i;
-	int rc = 0;
+	int r = 0;
 
 	if (!json_is_object(root))
-		return wrong(r, "", "an object");
+		return invalid(parser, "", "an object");
 	if (!json_is_array(endpoints))
-		return wrong(r, "endpoints", "a list");
+		return invalid(parser, "endpoints", "a list");
 	json_array_foreach(endpoints, i, o) {
-		rc = read_endpoint(r, o, i);
-		if (rc)
-			return rc;
+		r = parse_endpoint(parser, o, i);
+		if (r)
+			return r;
 	}
-	r->where[0] = 0;
-	rc = read_addresses(r, json_object_get(root, "exempt"), "exempt", &r->exempt, &r->n_exempt);
-	if (!rc && r->n_pods)
-		qsort(r->pods, r->n_pods, sizeof(*r->pods), by_selector);
-	return rc;
+	parser->where[0] = 0;
+	r = parse_addresses(parser, json_object_get(root, "exempt"), "exempt", &parser->exempt,
+			    &parser->n_exempt);
+	if (!r && parser->n_pods)
+		qsort(parser->pods, parser->n_pods, sizeof(*parser->pods), by_selector);
+	return r;
 }
 
-/* Make @root the members if it is right. */
-static int use(struct members_file *m, json_t *root, struct error *err)
+/* Replaces the members with those of @root if it is valid. */
+static int apply(struct members_file *m, json_t *root, struct error *err)
 {
-	_cleanup_(reading__reset) struct reading r = {.m = m, .err = err};
-	int rc = read_root(&r, root);
+	_cleanup_(members_parser__reset) struct members_parser parser = {.m = m, .err = err};
+	int r = parse_root(&parser, root);
 
-	if (rc)
-		return rc;
+	if (r)
+		return r;
 	free_pods(m->pods, m->n_pods);
 	free(m->exempt);
 	json_decref(m->root);
 	m->root = json_incref(root);
-	m->pods = TAKE_PTR(r.pods);
-	m->n_pods = r.n_pods;
-	m->exempt = TAKE_PTR(r.exempt);
-	m->n_exempt = r.n_exempt;
+	m->pods = TAKE_PTR(parser.pods);
+	m->n_pods = parser.n_pods;
+	m->exempt = TAKE_PTR(parser.exempt);
+	m->n_exempt = parser.n_exempt;
 	m->start_ns = json__integer(root, "start_ns", 0);
 	m->off_since_ns = json__integer(json_object_get(root, "off"), "since_ns", 0);
 	m->generation++;
-	r.n_pods = 0;
+	parser.n_pods = 0;
 	return 0;
 }
 
@@ -224,14 +226,14 @@ static int load(struct members_file *m, struct error *err)
 	if (!f)
 		return err__set(err, -errno, "cannot read `%s`: %s", m->path, strerror(errno));
 	TAKE_FD(fd);
-	/* Not json_loadfd(): it has a system call for each byte. */
+	/* json_loadfd() would make a system call for each byte. */
 	root = json_loadf(f, JSON_REJECT_DUPLICATES, &je);
 	if (!root)
 		return err__set(err, -EINVAL, "%s:%d:%d: %s", m->path, je.line, je.column, je.text);
-	return use(m, root, err);
+	return apply(m, root, err);
 }
 
-/* Watch the directory, because each change replaces the file. */
+/* Watches the directory, because each update replaces the file. */
 static int watch(const struct members_file *m)
 {
 	int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
@@ -286,14 +288,14 @@ bool members_file__drain(struct members_file *m)
 {
 	union {
 		struct inotify_event e;
-		char room[4096];
+		char bytes[4096];
 	} buf;
 	bool any = false;
 	ssize_t n;
 
 	while ((n = read(m->inotify, &buf, sizeof(buf))) > 0)
 		for (ssize_t at = 0; at < n;) {
-			const struct inotify_event *e = (const void *)(buf.room + at);
+			const struct inotify_event *e = (const void *)(buf.bytes + at);
 
 			any |= (e->mask & IN_Q_OVERFLOW) || (e->len && !strcmp(e->name, m->name));
 			at += (ssize_t)(sizeof(*e) + e->len);
@@ -312,7 +314,7 @@ int members_file__reload(struct members_file *m, struct error *err)
 	struct stat st;
 	int r;
 
-	/* If it is missing now, an event comes when it is back. */
+	/* If the file is missing now, there will be an event when it is back. */
 	if (stat(m->path, &st) < 0 || is_same(&st, &m->read))
 		return 0;
 	r = load(m, err);
@@ -323,7 +325,7 @@ const struct member_pod *members_file__pods(const struct members_file *m, size_t
 					    size_t selector, size_t *ret_n)
 {
 	const struct member_pod key = {
-		.endpoint = endpoint, .selector = selector, .place = "", .uid = ""};
+		.endpoint = endpoint, .selector = selector, .instance = "", .uid = ""};
 	size_t from = LOWER_BOUND(m->n_pods, i, by_selector(&m->pods[i], &key) < 0), to = from;
 
 	while (to < m->n_pods && m->pods[to].endpoint == endpoint &&

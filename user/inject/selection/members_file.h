@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * members_file.h: the pods that the `pods:` selectors of an experiment match, from a file. The
- * agent, which knows the whole cluster, writes it and replaces it whenever the pods change.
+ * members_file.h: the pods that the `pods:` selectors of an experiment match, read from a file. The
+ * agent, which knows the whole cluster, writes the file and replaces it whenever the pods change.
  *
- * 	{"node": "n1", "exempt": ["10.66.1.1"], "start_ns": 1800000000000000000,
- * 	 "endpoints": [{"endpoint": "web", "selector": 0,
- *                         "pods": [{"place": "web/web-1", "namespace": "shop", "name": "web-1",
- *                    "uid": "...", "node": "n1",
- *                                   "ips": ["10.66.1.5", "fd66::5"], "here": true, "containers":
- *                              {"app": "0123456789abcdef"}}]}]}
+ *   {"node": "n1", "exempt": ["10.66.1.1"], "start_ns": 1800000000000000000,
+ *    "endpoints": [{"endpoint": "web", "selector": 0, "pods": [
+ *        {"place": "web/web-1", "namespace": "shop", "name": "web-1", "uid": "...",
+ *         "node": "n1", "ips": ["10.66.1.5", "fd66::5"], "here": true,
+ *         "containers": {"app": "0123456789abcdef"}}]}]}
  *
- * "steps" has the results of checks and tasks, as steps__times() takes them. For a pod on this node
- * (here) faults are attached to its network namespace, which is found by its UID. Pods of other
- * nodes are known by their addresses. start_ns is run time 0 (CLOCK_REALTIME); it is added when all
- * nodes are ready. "off": {"since_ns": ..., "why": "its process was killed"} is there if an earlier
- * process of this run has ended too soon.
+ * "place" is the name of the instance. For a pod on this node ("here"), faults are attached to its
+ * network namespace, which is found by its UID. Pods on other nodes are identified by their
+ * addresses. "start_ns" is run time 0 in CLOCK_REALTIME, and is added when all nodes are ready.
+ * "steps" has the results of checks and tasks, in the form that steps__times() accepts. "off":
+ * {"since_ns": ..., "why": "its process was killed"} is present if an earlier process of this run
+ * exited prematurely.
  */
 #ifndef CHAOS_MEMBERS_H
 #define CHAOS_MEMBERS_H
@@ -28,11 +28,11 @@
 #include <sys/stat.h>
 
 struct member_pod {
-	size_t endpoint, selector;   /* indices into the experiment */
-	const char *place;	     /* one of the labels: equal names are the same pointer */
-	const char *ns, *name, *uid; /* borrowed from members.root */
+	size_t endpoint, selector; /* indices into the experiment */
+	const char *instance; /* interned in members_file.labels, so pointers can be compared */
+	const char *ns, *name, *uid; /* borrowed from members_file.root */
 	bool here;
-	/* {NAME: the first 16 digits of its id}, of members.root; NULL: not said */
+	/* {NAME: the first 16 digits of its ID}, borrowed from members_file.root; or NULL */
 	const json_t *containers;
 	struct chaos_addr *ips;
 	size_t n_ips;
@@ -40,43 +40,43 @@ struct member_pod {
 
 struct members_file {
 	const struct experiment *e; /* borrowed */
-	char *path, *name;	    /* the last component of @path */
+	char *path, *name;	    /* @name is the last component of @path */
 	/*
-	 * Readable when the file may have changed. -1: there is none; the file is then read once a
-	 * second.
+	 * Readable when the file may have changed. If it is -1, the file is polled once a second
+	 * instead.
 	 */
 	int inotify;
 	struct stat read;    /* the file that was read last */
-	uint64_t generation; /* counts the files that were read */
+	uint64_t generation; /* incremented for each file that is loaded */
 
 	json_t *root;
-	struct member_pod *pods; /* in order of endpoint and selector */
+	struct member_pod *pods; /* sorted by endpoint and selector */
 	size_t n_pods;
-	struct chaos_addr *exempt; /* of the node itself */
+	struct chaos_addr *exempt; /* addresses of the node itself */
 	size_t n_exempt;
-	int64_t start_ns;     /* 0: none yet */
-	int64_t off_since_ns; /* when an earlier process of this run ended; 0: there was none */
+	int64_t start_ns;     /* 0 until it is agreed */
+	int64_t off_since_ns; /* when an earlier process of this run exited, or 0 */
 
 	struct intern label_ids;
-	char **labels; /* places borrow them, so they are freed only with the members */
+	char **labels; /* the plan borrows them, so they are freed only on close */
 	size_t n_labels;
 };
 
-/* ENDPOINT/NAMESPACE/POD: 63, 63 and 253 bytes. */
+/* An instance name is ENDPOINT/NAMESPACE/POD, of up to 63, 63 and 253 bytes. */
 enum { MEMBERS_FILE_MAX = 64 << 20, MEMBERS_INSTANCE_MAX = 384 };
 
-/* Read @path. -EINVAL with a message that says where the file is wrong. */
+/* Loads @path. Returns -EINVAL with a message that locates the error if the file is invalid. */
 int members_file__open(const char *path, const struct experiment *e, struct members_file **ret,
 		       struct error *err);
-void members_file__close(struct members_file *m); /* NULL is fine */
+void members_file__close(struct members_file *m); /* accepts NULL */
 
-/* Read the events; true: the file has changed. */
+/* Consumes the inotify events, and returns true if the file has changed. */
 bool members_file__drain(struct members_file *m);
 
 /*
- * Read the file again if it has changed. 1: it was read; 0: no change. Negative errno with a
- * message: the new file is wrong, and the members stay as they were. A wrong file is reported once.
- * Then call selection__update().
+ * Loads the file again if it has changed. Returns 1 if it was loaded, after which the caller calls
+ * selection__update(), and 0 if it is unchanged. If the new file is invalid, the members stay as
+ * they were and the error is returned, only once for that file.
  */
 int members_file__reload(struct members_file *m, struct error *err);
 

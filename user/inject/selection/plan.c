@@ -50,7 +50,7 @@ void plan__free(struct plan *p)
 	free(p);
 }
 
-/* Do @a and @b have the same protocol and ports? */
+/* Returns true if @a and @b have the same protocol and ports. */
 static bool same_ports(const struct selector *a, const struct selector *b)
 {
 	return a->proto == b->proto && a->ports.n == b->ports.n &&
@@ -66,14 +66,15 @@ static struct chaos_port_range *dup_ports(const struct port_list *ports)
 	return v;
 }
 
-/* One end of an edge: several endpoints together, or none for everybody else. */
-struct end {
+/* The endpoints at one end of an edge. An empty list stands for everyone else. */
+struct edge_end {
 	const size_t *v;
 	size_t n;
 };
 
-/* The selectors of some endpoints, in order. */
-static const struct selection_member **chosen_of(const struct plan *p, struct end of, size_t *ret_n)
+/* The members of these endpoints, in order. */
+static const struct selection_member **members_of(const struct plan *p, struct edge_end of,
+						  size_t *ret_n)
 {
 	const struct selection_member *all = p->selection->v, **v = NULL;
 
@@ -87,47 +88,50 @@ static const struct selection_member **chosen_of(const struct plan *p, struct en
 	return v;
 }
 
-/* The first selector of group @nth; a group has equal ports and protocol. NULL: none. */
-static const struct selector *port_group(const struct selection_member **v, size_t n, size_t nth)
+/*
+ * Selectors with equal ports and protocol form a port class. Returns the first selector of class
+ * @nth, or NULL.
+ */
+static const struct selector *port_class(const struct selection_member **v, size_t n, size_t nth)
 {
-	size_t group = 0;
+	size_t index = 0;
 
 	for (size_t i = 0; i < n; i++) {
 		bool first = true;
 
 		for (size_t j = 0; j < i && first; j++)
 			first = !same_ports(v[i]->selector, v[j]->selector);
-		if (first && group++ == nth)
+		if (first && index++ == nth)
 			return v[i]->selector;
 	}
 	return NULL;
 }
 
 /*
- * Side number @nth of endpoints taken together (none: everybody else). Ports belong to a
- * selector, not to the endpoint, so there is one side for each group of selectors with equal ports.
- * False: there are fewer groups. @ret_proto: the protocol of all its packets, 0 = any.
+ * Builds side number @nth of the endpoints @of. Ports belong to a selector rather than to the
+ * endpoint, so there is one side for each port class. Returns false if there are fewer classes.
+ * @ret_proto is the protocol of the side, or 0 for any.
  */
-static bool make_side(const struct plan *p, struct end of, size_t nth, struct dp_side *ret,
-		      uint8_t *ret_proto)
+static bool build_side(const struct plan *p, struct edge_end of, size_t nth, struct dp_side *ret,
+		       uint8_t *ret_proto)
 {
 	_cleanup_free_ const struct selection_member **v = NULL;
-	const struct selector *like;
+	const struct selector *model;
 	size_t n;
 
 	*ret_proto = 0;
 	ret->any = !of.n;
 	if (ret->any)
 		return !nth;
-	v = chosen_of(p, of, &n);
-	like = port_group(v, n, nth);
-	if (!like)
+	v = members_of(p, of, &n);
+	model = port_class(v, n, nth);
+	if (!model)
 		return false;
-	*ret_proto = like->proto;
-	ret->ports = dup_ports(&like->ports);
-	ret->n_ports = like->ports.n;
+	*ret_proto = model->proto;
+	ret->ports = dup_ports(&model->ports);
+	ret->n_ports = model->ports.n;
 	for (size_t i = 0; i < n; i++)
-		if (same_ports(v[i]->selector, like))
+		if (same_ports(v[i]->selector, model))
 			*ARRAY_ADD(ret->members, ret->n_members) = v[i]->member;
 	return true;
 }
@@ -140,8 +144,8 @@ static void free_edge(struct dp_edge *e)
 	free(e->to.ports);
 }
 
-/* The fault's `match` and both sides may each name a protocol. -EPROTO: they differ. */
-static int agree_on_proto(const struct plan *p, struct dp_fault *f, uint8_t from, uint8_t to)
+/* The fault's `match` and both sides may each name a protocol. Returns -EPROTO if they conflict. */
+static int merge_proto(const struct plan *p, struct dp_fault *f, uint8_t from, uint8_t to)
 {
 	uint8_t own = p->e->faults[f - p->dp.faults].match.proto, of_edge = from ? from : to;
 
@@ -155,8 +159,11 @@ static int agree_on_proto(const struct plan *p, struct dp_fault *f, uint8_t from
 	return 0;
 }
 
-/* Is @from a part of a pod, as a container? Only the sender's node knows its packets. */
-static bool is_known_here(const struct plan *p, struct end from)
+/*
+ * Returns true if @from selects part of a pod, such as one container. Only the sender's node can
+ * identify its packets.
+ */
+static bool needs_sender_side(const struct plan *p, struct edge_end from)
 {
 	for (size_t i = 0; i < from.n && p->selection->members; i++) {
 		const struct endpoint *ep = &p->e->endpoints[from.v[i]];
@@ -169,17 +176,18 @@ static bool is_known_here(const struct plan *p, struct end from)
 	return false;
 }
 
-/* Add an edge for each pair of port groups of its two ends. */
-static int add_edge(const struct plan *p, struct dp_fault *f, struct end from, struct end to)
+/* Adds an edge for each pair of port classes of its two ends. */
+static int add_edge(const struct plan *p, struct dp_fault *f, struct edge_end from,
+		    struct edge_end to)
 {
 	uint8_t from_proto, to_proto;
 
 	for (size_t i = 0;; i++)
 		for (size_t j = 0;; j++) {
-			struct dp_edge e = {.at_sender = is_known_here(p, from)};
-			bool has_from = make_side(p, from, i, &e.from, &from_proto);
-			bool has_to = has_from && make_side(p, to, j, &e.to, &to_proto);
-			int r = has_to ? agree_on_proto(p, f, from_proto, to_proto) : 0;
+			struct dp_edge e = {.at_sender = needs_sender_side(p, from)};
+			bool has_from = build_side(p, from, i, &e.from, &from_proto);
+			bool has_to = has_from && build_side(p, to, j, &e.to, &to_proto);
+			int r = has_to ? merge_proto(p, f, from_proto, to_proto) : 0;
 
 			if (has_to && !r) {
 				*ARRAY_ADD(f->edges, f->n_edges) = e;
@@ -192,35 +200,42 @@ static int add_edge(const struct plan *p, struct dp_fault *f, struct end from, s
 		}
 }
 
-/* Isolated together, they reach each other: the other side is everybody outside all of them. */
+/*
+ * Endpoints that are isolated together still reach each other, so the other side is everyone
+ * outside the whole set.
+ */
 static int add_together(const struct plan *p, struct dp_fault *f, const struct edges *edges)
 {
 	_cleanup_free_ size_t *named = xcalloc(edges->n + 1, sizeof(*named));
-	struct end set = {.v = named}, any = {0};
+	struct edge_end set = {.v = named}, any = {0};
+	int r;
 
 	for (size_t i = 0; i < edges->n; i++)
 		if (edges->v[i].to == EDGE_ANY)
 			named[set.n++] = edges->v[i].from;
-	return add_edge(p, f, set, any) ?: add_edge(p, f, any, set);
+	r = add_edge(p, f, set, any);
+	if (r)
+		return r;
+	return add_edge(p, f, any, set);
 }
 
 static int add_edges(const struct plan *p, struct dp_fault *f, const struct edges *edges)
 {
-	int r = 0;
-
 	if (edges->together)
 		return add_together(p, f, edges);
-	for (size_t i = 0; !r && i < edges->n; i++) {
+	for (size_t i = 0; i < edges->n; i++) {
 		const struct edge *e = &edges->v[i];
+		int r = add_edge(p, f, (struct edge_end){&e->from, e->from != EDGE_ANY},
+				 (struct edge_end){&e->to, e->to != EDGE_ANY});
 
-		r = add_edge(p, f, (struct end){&e->from, e->from != EDGE_ANY},
-			     (struct end){&e->to, e->to != EDGE_ANY});
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
-/* The members of the endpoints that the fault spares. */
-static void add_spared(const struct plan *p, const struct fault *f, struct dp_fault *df)
+/* Adds the members of the endpoints that the fault excludes. */
+static void add_excluded(const struct plan *p, const struct fault *f, struct dp_fault *df)
 {
 	for (size_t i = 0; i < p->selection->n; i++)
 		if (names__contain(f->except.names, f->except.n,
@@ -228,7 +243,20 @@ static void add_spared(const struct plan *p, const struct fault *f, struct dp_fa
 			*ARRAY_ADD(df->excluded, df->n_excluded) = p->selection->v[i].member;
 }
 
-static int make_fault(struct plan *p, size_t i, struct error *err)
+static int add_windows_and_edges(struct plan *p, size_t i)
+{
+	int r;
+
+	r = schedule__windows(p->e, i, &p->windows[i]);
+	if (r)
+		return r;
+	r = schedule__edges(p->e, i, &p->edges[i]);
+	if (r)
+		return r;
+	return add_edges(p, &p->dp.faults[i], &p->edges[i]);
+}
+
+static int build_fault(struct plan *p, size_t i, struct error *err)
 {
 	const struct fault *f = &p->e->faults[i];
 	struct dp_fault *df = &p->dp.faults[i];
@@ -241,10 +269,9 @@ static int make_fault(struct plan *p, size_t i, struct error *err)
 	if (r)
 		return r;
 	df->side = dp_rule__side(&df->rule);
-	r = schedule__windows(p->e, i, &p->windows[i]);
 	df->windows = &p->windows[i];
-	r = r ?: schedule__edges(p->e, i, &p->edges[i]) ?: add_edges(p, df, &p->edges[i]);
-	add_spared(p, f, df);
+	r = add_windows_and_edges(p, i);
+	add_excluded(p, f, df);
 	if (r == -EPROTO)
 		return err__set(
 			err, -EINVAL,
@@ -271,10 +298,13 @@ int plan__build(const struct experiment *e, const struct lab *lab, const char *m
 
 	r = selection__open(e, lab, &(struct selection_options){.members = members}, &p->dp,
 			    &p->selection, err);
-	for (size_t i = 0; !r && i < e->n_faults; i++)
-		r = make_fault(p, i, err);
 	if (r)
 		return r;
+	for (size_t i = 0; i < e->n_faults; i++) {
+		r = build_fault(p, i, err);
+		if (r)
+			return r;
+	}
 	exempt__find(&p->dp, p->selection->host_is_target);
 	if (p->selection->members)
 		exempt__node(&p->node_exempts, &p->dp, NULL, p->selection->members);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * plan.h: finds the endpoints of an experiment on this machine, and makes a plan for the data plane
- * from the experiment and its schedule. It changes nothing: it only opens namespaces and looks up
+ * plan.h: finds the endpoints of an experiment on this host, and builds the plan for the data plane
+ * from the experiment and its schedule. It changes nothing; it only opens namespaces and resolves
  * names.
  */
 #ifndef CHAOS_PLAN_H
@@ -27,9 +27,9 @@ struct plan {
 };
 
 /*
- * @lab may be NULL, as for `chaos check`: then lab nodes have no namespace (netns_fd -1). @members:
- * as run_options.members. -EINVAL with file:line:col if a selector matches nothing or includes the
- * caller, or if there are more than maxEndpoints.
+ * @lab may be NULL, as for `chaos check`; lab nodes then have no namespace (netns_fd is -1).
+ * @members is the path of a members file, or NULL. Returns -EINVAL with file:line:col if a selector
+ * matches nothing or includes the caller, or if the selectors match more than maxEndpoints.
  */
 int plan__build(const struct experiment *e, const struct lab *lab, const char *members,
 		struct plan **ret, struct error *err);
@@ -39,14 +39,16 @@ static inline void cleanup_plan(struct plan **p)
 	plan__free(*p);
 }
 
-/* Is @name one of the @n names @v? */
+/* Returns true if @name is among the @n names @v. */
 bool names__contain(char *const *v, size_t n, const char *name);
 
-/* [[FROM, TO]]: the names of the endpoints of each edge of the fault; "other" is anyone else. */
+/*
+ * Returns [[FROM, TO]], the endpoint names of each edge of the fault. "other" stands for everyone
+ * else.
+ */
 json_t *plan__edges(const struct plan *p, size_t fault);
 
-/*
- * The contents of scope.json: which connections each fault applies to. flows/ reads them. */
+/* The contents of scope.json: which connections each fault applies to. inject/flows/ parses it. */
 json_t *plan__scope(const struct plan *p);
 
 #endif

@@ -20,7 +20,7 @@ void prefixes__add(struct prefixes *p, struct dp_prefix x)
 	*ARRAY_ADD(p->v, p->n) = x;
 }
 
-/* Set bit @i of the address; bit 0 is the first one. */
+/* Sets bit @i of the address, where bit 0 is the most significant. */
 static void set_bit(struct chaos_addr *a, unsigned int i, bool on)
 {
 	uint32_t bit = htonl(1U << (31 - i % 32));
@@ -62,7 +62,7 @@ bool prefix__contains(const struct dp_prefix *outer, const struct dp_prefix *inn
 	return outer->len <= inner->len && addr__in(&inner->addr, &outer->addr, outer->len);
 }
 
-/* Add all of @outer except @x, a part of it: one prefix for each additional bit. */
+/* Adds all of @outer except its subnet @x, which takes one prefix for each additional bit. */
 static void add_rest(struct prefixes *to, const struct dp_prefix *outer, const struct dp_prefix *x)
 {
 	for (unsigned int len = outer->len; len < x->len; len++) {

@@ -17,14 +17,14 @@ void prefixes__add(struct prefixes *p, struct dp_prefix x);
 
 /* IPv4 becomes ::ffff:a.b.c.d. Bits after the length are cleared. */
 struct dp_prefix prefix__make(int family, const uint8_t *addr, unsigned int len);
-/* For qsort(): by address, then by label. */
+/* Compares by address, then by label, for qsort(). */
 int prefix__order(const void *a, const void *b);
 bool prefix__contains(const struct dp_prefix *outer, const struct dp_prefix *inner);
 
-/* Remove @x from the set: at most 128 smaller prefixes replace one that contains it. */
+/* Removes @x from the set. A prefix that contains it is replaced by at most 128 longer ones. */
 void prefixes__subtract(struct prefixes *p, struct dp_prefix x);
 
-/* Sort addresses, and keep each once. Returns how many are left. */
+/* Sorts the addresses and removes duplicates. Returns the number that remain. */
 size_t addrs__sort(struct chaos_addr *v, size_t n);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * scope.c: scope.json in the run's state directory: which connections each fault applies to. `chaos
- * watch` reads it. It is written again when members have joined or left.
+ * scope.c: builds scope.json, which describes the connections that each fault applies to. A run
+ * publishes it in the registry for `chaos watch`, and again whenever members join or leave.
  */
 #include "inject/selection/plan.h"
 #include "lib/cleanup.h"
@@ -44,14 +44,14 @@ static json_t *member_json(const struct dp_member *m)
 
 /* ---- edges: a -> b, a -> c, d -> b and d -> c are written as {a, d} -> {b, c} ---- */
 
-/* One side, or the union of several with the same ports. It has one bit for each member. */
-struct side {
-	const struct dp_side *like; /* only for @any and the ports */
+/* One side, or the union of several with the same ports, as a bitmap of members. */
+struct side_bitmap {
+	const struct dp_side *model; /* supplies only @any and the ports */
 	uint64_t *members;
 };
 
 struct wide_edge {
-	struct side side[2]; /* from, to */
+	struct side_bitmap side[2]; /* from, to */
 };
 
 struct wide_edges {
@@ -68,21 +68,22 @@ static void wide_edges__reset(struct wide_edges *w)
 	free(w->v);
 }
 
-static void side_make(const struct dp_side *of, size_t words, struct side *ret)
+static void side_init(const struct dp_side *of, size_t words, struct side_bitmap *ret)
 {
-	ret->like = of;
+	ret->model = of;
 	ret->members = xcalloc(words, sizeof(*ret->members));
 	for (size_t i = 0; i < of->n_members; i++)
 		ret->members[of->members[i] / 64] |= 1ULL << of->members[i] % 64;
 }
 
 /*
- * Add what is equal in edges that can be merged on side @by: all but the members of the other side.
+ * Appends the key that edges share if they can be merged on side @by: everything except the members
+ * of the other side.
  */
 static void add_key(const struct wide_edge *e, int by, size_t words, struct text *t)
 {
 	for (int i = 0; i < 2; i++) {
-		const struct dp_side *s = e->side[i].like;
+		const struct dp_side *s = e->side[i].model;
 
 		text__add(t, "%d %zu ", s->any, s->n_ports);
 		if (s->n_ports)
@@ -91,7 +92,7 @@ static void add_key(const struct wide_edge *e, int by, size_t words, struct text
 	text__put(t, (const char *)e->side[by].members, words * sizeof(*e->side[by].members));
 }
 
-/* Merge the edges that are equal on side @by. The other side of the result is the union. */
+/* Merges the edges that are equal on side @by. The other side of the result is their union. */
 static void merge(struct wide_edges *w, int by)
 {
 	struct intern keys = {0};
@@ -117,18 +118,18 @@ static void merge(struct wide_edges *w, int by)
 	intern__reset(&keys);
 }
 
-static json_t *side_json(const struct side *s, size_t words)
+static json_t *side_json(const struct side_bitmap *s, size_t words)
 {
 	json_t *members;
 
-	if (s->like->any)
+	if (s->model->any)
 		return json_null();
 	members = json_array();
 	for (size_t i = 0; i < words * 64; i++)
 		if (s->members[i / 64] & 1ULL << i % 64)
 			json_array_append_new(members, json_integer((json_int_t)i));
 	return json_pack("{s:o,s:o}", "members", members, "ports",
-			 ranges_json(s->like->ports, s->like->n_ports));
+			 ranges_json(s->model->ports, s->model->n_ports));
 }
 
 static json_t *edges_json(const struct dp_plan *p, const struct dp_fault *f)
@@ -138,8 +139,8 @@ static json_t *edges_json(const struct dp_plan *p, const struct dp_fault *f)
 
 	w.v = xcalloc(f->n_edges + 1, sizeof(*w.v));
 	for (; w.n < f->n_edges; w.n++) {
-		side_make(&f->edges[w.n].from, w.words, &w.v[w.n].side[0]);
-		side_make(&f->edges[w.n].to, w.words, &w.v[w.n].side[1]);
+		side_init(&f->edges[w.n].from, w.words, &w.v[w.n].side[0]);
+		side_init(&f->edges[w.n].to, w.words, &w.v[w.n].side[1]);
 	}
 	merge(&w, 0);
 	merge(&w, 1);
@@ -153,18 +154,18 @@ static json_t *edges_json(const struct dp_plan *p, const struct dp_fault *f)
 static json_t *fault_json(const struct dp_plan *p, const struct dp_fault *f, const struct fault *of)
 {
 	const struct chaos_match *m = &f->rule.match;
-	json_t *spared = json_array();
-	char words[256];
+	json_t *excluded = json_array();
+	char description[256];
 
 	for (size_t i = 0; i < f->n_excluded; i++)
-		json_array_append_new(spared, json_integer((json_int_t)f->excluded[i]));
+		json_array_append_new(excluded, json_integer((json_int_t)f->excluded[i]));
 	return json_pack("{s:s,s:s,s:i,s:o,s:o,s:o,s:b,s:o,s:{s:o}}", "name", f->name, "does",
-			 fault__describe(of, words, sizeof(words)), "proto", m->proto, "sports",
-			 ranges_json(m->sport, m->n_sport), "dports",
+			 fault__describe(of, description, sizeof(description)), "proto", m->proto,
+			 "sports", ranges_json(m->sport, m->n_sport), "dports",
 			 ranges_json(m->dport, m->n_dport), "ports",
 			 ranges_json(m->port, m->n_port), "not_ports",
 			 m->flags & CHAOS_MATCH_NOT_PORT, "edges", edges_json(p, f), "except",
-			 "members", spared);
+			 "members", excluded);
 }
 
 static json_t *exempt_json(const struct dp_exempt *x)
@@ -183,7 +184,7 @@ json_t *plan__scope(const struct plan *plan)
 	for (size_t i = 0; i < p->n_members; i++) {
 		json_t *m = member_json(&p->members[i]);
 
-		/* A name may not be UTF-8. An empty member keeps the indices right. */
+		/* A name may be invalid UTF-8. An empty member keeps the indices correct. */
 		json_array_append_new(members, m ? m : json_object());
 	}
 	for (size_t i = 0; i < p->n_faults; i++)

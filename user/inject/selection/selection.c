@@ -16,24 +16,24 @@
 #include <string.h>
 
 /* What a selector matches at one moment: a member without its names. */
-struct fresh {
+struct match_result {
 	struct dp_member m;
 	struct discover_match match;
 };
 
 /*
- * How a namespace belonged to the member at the last matching: not at all, as a whole, or by
+ * How a namespace belonged to the member at the last match: not at all, as a whole, or through
  * sockets.
  */
 enum picked_before { PICKED_NOT, PICKED_WHOLE, PICKED_SOCKETS };
 
-/* Does the members' file say which pods @x matches? */
-static bool selected__is_in_file(const struct selection *sel, const struct selection_member *x)
+/* Returns true if the members file determines which pods @x matches. */
+static bool is_in_members_file(const struct selection *sel, const struct selection_member *x)
 {
 	return sel->members && x->selector->kind == SELECTOR_PODS;
 }
 
-static bool select__is_lab_node(const struct selection *sel, const char *name)
+static bool is_lab_node(const struct selection *sel, const char *name)
 {
 	for (size_t i = 0; i < sel->e->n_nodes; i++)
 		if (!strcmp(sel->e->nodes[i].name, name))
@@ -41,8 +41,8 @@ static bool select__is_lab_node(const struct selection *sel, const char *name)
 	return false;
 }
 
-/* Free everything but the names. */
-static void fresh__empty(struct dp_member *m)
+/* Frees everything except the names. */
+static void clear_member(struct dp_member *m)
 {
 	free(m->instances);
 	free(m->processes);
@@ -51,8 +51,8 @@ static void fresh__empty(struct dp_member *m)
 	*m = (struct dp_member){.name = m->name, .ifname = m->ifname};
 }
 
-/* Does matching @s need a snapshot of the machine's processes? */
-static bool selector__wants_snapshot(const struct selector *s)
+/* Returns true if matching @s requires a snapshot of the host's processes. */
+static bool selector_needs_snapshot(const struct selector *s)
 {
 	switch (s->kind) {
 	case SELECTOR_PROCESS:
@@ -68,9 +68,12 @@ static bool selector__wants_snapshot(const struct selector *s)
 	}
 }
 
-/* ---- namespaces: each is open once ---- */
+/* ---- namespaces, with one descriptor for each ---- */
 
-/* Open the namespace by its mount point, else by one of its processes, which may end. */
+/*
+ * Opens the namespace through its mount point, or else through one of its processes, any of which
+ * may have exited.
+ */
 static int open_netns(const struct snapshot *s, uint32_t netns)
 {
 	const struct discover_netns *n = &s->netns[netns];
@@ -101,36 +104,36 @@ static int find_fd(const struct selection *sel, const struct netns_id *id)
 	return -1;
 }
 
-static int keep(struct selection *sel, int fd, const struct netns_id *id)
+static int add_netns(struct selection *sel, int fd, const struct netns_id *id)
 {
 	*ARRAY_ADD(sel->netns, sel->n_netns) = (struct selection_netns){*id, fd};
 	return fd;
 }
 
 /*
- * Keep @fd open, or close it if there is one of the same namespace. Returns the descriptor of the
- * namespace.
+ * Takes ownership of @fd, and closes it if its namespace is open already. Returns the descriptor of
+ * the namespace.
  */
-static int select__keep_fd(struct selection *sel, int fd)
+static int adopt_netns_fd(struct selection *sel, int fd)
 {
 	struct netns_id id;
 	int r = netns__id(fd, &id), have = r ? -1 : find_fd(sel, &id);
 
 	if (!r && have < 0)
-		return keep(sel, fd, &id);
+		return add_netns(sel, fd, &id);
 	safe_close(fd);
 	return r ? r : have;
 }
 
-/* -ENOENT: the namespace has ended since the snapshot. */
-static int select__netns_fd(struct selection *sel, const struct snapshot *s, uint32_t netns)
+/* Returns -ENOENT if the namespace has been destroyed since the snapshot. */
+static int get_netns_fd(struct selection *sel, const struct snapshot *s, uint32_t netns)
 {
 	int fd = find_fd(sel, &s->netns[netns].id);
 
 	if (fd >= 0)
 		return fd;
 	fd = sel->open_netns(s, netns);
-	return fd < 0 ? fd : keep(sel, fd, &s->netns[netns].id);
+	return fd < 0 ? fd : add_netns(sel, fd, &s->netns[netns].id);
 }
 
 bool selection__lacks_pods(const struct selection *sel)
@@ -179,8 +182,8 @@ const struct discover_container *process__container(const struct snapshot *s,
 	return c ? DISCOVER_AT(s->containers, c->container) : NULL;
 }
 
-/* Is @p in the container that only keeps the namespaces of a pod? */
-static bool process__is_infra(const struct snapshot *s, const struct discover_process *p)
+/* Returns true if @p is in the infrastructure (pause) container of a pod. */
+static bool is_infra_process(const struct snapshot *s, const struct discover_process *p)
 {
 	const struct discover_container *c = process__container(s, p);
 
@@ -190,7 +193,7 @@ static bool process__is_infra(const struct snapshot *s, const struct discover_pr
 bool process__is_ancestor(const struct snapshot *s, const struct discover_process *up,
 			  const struct discover_process *p)
 {
-	/* The bound stops the loop if /proc reports a circle of parents. */
+	/* The bound ends the loop if /proc reports a cycle of parents. */
 	for (size_t steps = 0; up && p && steps <= s->n_processes; steps++) {
 		if (p == up)
 			return true;
@@ -200,12 +203,12 @@ bool process__is_ancestor(const struct snapshot *s, const struct discover_proces
 }
 
 /*
- * Has @p entered a namespace that belongs to the match, as with `ip netns exec` or nsenter? Then
- * the fault applies to it, as to everything in the namespace. The namespace of a container belongs
- * to its containers. Any other namespace belongs to the processes that were alone there at first.
- * The containers of a pod share their namespace, in whatever order they start.
+ * Returns true if @p has merely entered a namespace that belongs to the match, as with `ip netns
+ * exec` or nsenter. The fault then applies to it, as to everything in that namespace. The namespace
+ * of a container belongs to its containers, and those of a pod share it in whatever order they
+ * start. Any other namespace belongs to the processes that were alone in it at first.
  */
-static bool is_stranger(const struct snapshot *s, const struct selector_query *t,
+static bool has_entered(const struct snapshot *s, const struct selector_query *t,
 			const struct discover_process *p, enum picked_before before)
 {
 	bool contained = process__container(s, p);
@@ -217,7 +220,7 @@ static bool is_stranger(const struct snapshot *s, const struct selector_query *t
 	return before == PICKED_WHOLE && !contained;
 }
 
-/* For each namespace of @s: is there a process that does not belong to the match? */
+/* Returns for each namespace of @s whether it has a process that does not belong to the match. */
 static bool *shared_netns(const struct snapshot *s, const struct selector_query *t,
 			  const struct discover_match *m, const enum picked_before *before)
 {
@@ -233,19 +236,19 @@ static bool *shared_netns(const struct snapshot *s, const struct selector_query 
 	for (size_t i = 0; i < s->n_processes; i++) {
 		const struct discover_process *p = &s->processes[i];
 
-		/* Probes of chaos do not make a namespace shared. */
+		/* The probes of chaos do not make a namespace shared. */
 		if (in[i] || p->netns == DISCOVER_NONE || !candidate[p->netns] ||
-		    shared[p->netns] || p->kernel || process__is_infra(s, p) ||
+		    shared[p->netns] || p->kernel || is_infra_process(s, p) ||
 		    process__is_ancestor(s, self, p) ||
-		    is_stranger(s, t, p, before ? before[p->netns] : PICKED_NOT))
+		    has_entered(s, t, p, before ? before[p->netns] : PICKED_NOT))
 			continue;
 		shared[p->netns] = true;
 	}
 	return shared;
 }
 
-/* Does it choose the place where processes run, not the processes themselves? */
-static bool by_place(enum selector_kind kind)
+/* Returns true if @kind selects processes by their cgroup rather than individually. */
+static bool selects_by_cgroup(enum selector_kind kind)
 {
 	return kind == SELECTOR_CGROUP || kind == SELECTOR_UNIT || kind == SELECTOR_CONTAINER ||
 	       kind == SELECTOR_PODS;
@@ -258,7 +261,8 @@ static bool is_whole(const struct discover_netns *ns, const struct selector_quer
 		return false;
 	if (t->kind == SELECTOR_NETNS && !t->n_excludes)
 		return true;
-	return !shared && (by_place(t->kind) ? !ns->host : true) && (!ns->self || allow_host);
+	return !shared && (selects_by_cgroup(t->kind) ? !ns->host : true) &&
+	       (!ns->self || allow_host);
 }
 
 ORDER_VALUES(by_id, uint64_t);
@@ -274,14 +278,17 @@ static void pick_cgroups(const struct snapshot *s, const struct discover_match *
 			*ARRAY_ADD(ret->cgroups, ret->n_cgroups) = s->cgroups[m->cgroups[i]].id;
 	if (ret->n_cgroups)
 		qsort(ret->cgroups, ret->n_cgroups, sizeof(*ret->cgroups), by_id);
-	/* Several pairs of v1 and v2 paths may have one v2 cgroup. */
+	/* Several pairs of v1 and v2 paths may refer to the same v2 cgroup. */
 	for (size_t i = 0; i < ret->n_cgroups; i++)
 		if (!n || ret->cgroups[n - 1] != ret->cgroups[i])
 			ret->cgroups[n++] = ret->cgroups[i];
 	ret->n_cgroups = n;
 }
 
-/* The processes in namespaces that are chosen @by_socket. @ret_has: these namespaces. */
+/*
+ * Adds the processes in the namespaces that are selected @by_socket, and marks those namespaces in
+ * @ret_has.
+ */
 static void pick_processes(const struct snapshot *s, const struct selector_query *t,
 			   const struct discover_match *m, const bool *by_socket, bool *ret_has,
 			   struct dp_member *ret)
@@ -301,15 +308,17 @@ static void pick_processes(const struct snapshot *s, const struct selector_query
 }
 
 /*
- * Add the namespaces and sockets of @m, which @t has matched in @s, to @ret. @before: for each
- * namespace of @s; NULL: this is the first matching. @label: of the places, or NULL. Returns the
- * number of namespaces, also of those that have ended since the snapshot. -EPERM: the whole
- * namespace that chaos runs in is meant, and @allow_host is not set.
+ * Adds the namespaces and sockets of @m, which @t has matched in @s, to @ret. @before has an
+ * element for each namespace of @s, and is NULL for the first match. @label names the instance, and
+ * may be NULL.
+ *
+ * Returns the number of namespaces, including any that were destroyed since the snapshot. Returns
+ * -EPERM if the whole namespace of chaos is selected without @allow_host.
  */
-static int select__pick(struct selection *sel, const struct snapshot *s,
-			const struct selector_query *t, const struct discover_match *m,
-			const enum picked_before *before, bool allow_host, const char *label,
-			struct dp_member *ret)
+static int add_match(struct selection *sel, const struct snapshot *s,
+		     const struct selector_query *t, const struct discover_match *m,
+		     const enum picked_before *before, bool allow_host, const char *label,
+		     struct dp_member *ret)
 {
 	_cleanup_free_ bool *shared = shared_netns(s, t, m, before);
 	_cleanup_free_ bool *by_socket = xcalloc(s->n_netns + 1, sizeof(*by_socket));
@@ -321,8 +330,8 @@ static int select__pick(struct selection *sel, const struct snapshot *s,
 		uint32_t k = m->netns[i];
 
 		/*
-		 * Processes that have left may come back, and the fault must not apply to them
-		 * then.
+		 * Other processes that have left the namespace may come back, and the fault must
+		 * not apply to them then.
 		 */
 		by_socket[k] = !is_whole(&s->netns[k], t, shared[k], allow_host) ||
 			       (before && before[k] == PICKED_SOCKETS);
@@ -338,15 +347,18 @@ static int select__pick(struct selection *sel, const struct snapshot *s,
 			continue;
 		n++;
 		sockets |= by_socket[k];
-		fd = select__netns_fd(sel, s, k);
+		fd = get_netns_fd(sel, s, k);
 		if (fd >= 0)
 			*ARRAY_ADD(ret->instances, ret->n_instances) = (struct dp_instance){
 				.netns_fd = fd, .by_socket = by_socket[k], .label = label};
-		else if (fd != -ENOENT) /* it has ended since the snapshot */
+		else if (fd != -ENOENT) /* it was destroyed after the snapshot */
 			return fd;
 	}
-	/* All processes of these cgroups match, and so will later ones: cgroup ids are enough. */
-	if (sockets && by_place(t->kind) && !t->comm && !t->n_excludes && m->cgroups_exact)
+	/*
+	 * All processes of these cgroups match, and so will later ones, so the cgroup IDs are
+	 * sufficient.
+	 */
+	if (sockets && selects_by_cgroup(t->kind) && !t->comm && !t->n_excludes && m->cgroups_exact)
 		pick_cgroups(s, m, ret);
 	return n;
 }
@@ -374,7 +386,7 @@ static int find_cidr(const struct selector *s, struct dp_member *m, struct error
 
 		if (x->kind != SELECTOR_CIDR)
 			return err__set(err, -EINVAL,
-					"`not`: of addresses only other addresses can be left out");
+					"`not`: only addresses can be excluded from addresses");
 		prefixes__subtract(&left, prefix__make(x->family, x->addr, x->prefixlen));
 	}
 	if (!left.n)
@@ -413,7 +425,7 @@ static bool has_device(int fd, const char *ifname, int *ret_error)
 	return found;
 }
 
-/* Checked only at the start: later the device may disappear and come back. */
+/* This is checked only at the start; later the device may disappear and come back. */
 static int check_named(const struct selection *sel, const struct selector *s, const char *ns,
 		       int fd, struct error *err)
 {
@@ -424,7 +436,7 @@ static int check_named(const struct selection *sel, const struct selector *s, co
 	if (s->kind == SELECTOR_NETNS && !sel->e->allow_host && netns__same(fd, self))
 		return err__set(
 			err, -EINVAL,
-			"`%s` is the namespace that chaos itself runs in: a fault on it may cut you off; name an interface, or ask for it with `allowHost: true` or --allow-host",
+			"`%s` is the namespace that chaos itself runs in: a fault on it may cut you off; name an interface, or allow it with `allowHost: true` or --allow-host",
 			shown);
 	if (s->kind == SELECTOR_INTERFACE && !has_device(fd, s->value, &r) && !r)
 		return err__set(err, -EINVAL, "no interface `%s` in %s", s->value, shown);
@@ -433,15 +445,15 @@ static int check_named(const struct selection *sel, const struct selector *s, co
 		 : 0;
 }
 
-/* A whole namespace, or a device in one. */
+/* Finds a whole namespace, or a device in one. */
 static int find_named(struct selection *sel, const struct selector *s, bool start,
 		      struct dp_member *m, struct error *err)
 {
 	const char *ns = s->kind == SELECTOR_INTERFACE ? s->netns : s->value;
 	int fd, r;
 
-	if (ns && select__is_lab_node(sel, ns)) {
-		if (!sel->lab) /* `chaos check`: the lab is not made */
+	if (ns && is_lab_node(sel, ns)) {
+		if (!sel->lab) /* `chaos check` does not create the lab */
 			return 0;
 		fd = fcntl(lab__netns(sel->lab, ns), F_DUPFD_CLOEXEC, 3);
 	} else {
@@ -449,7 +461,7 @@ static int find_named(struct selection *sel, const struct selector *s, bool star
 	}
 	if (fd < 0)
 		return fd;
-	fd = select__keep_fd(sel, fd);
+	fd = adopt_netns_fd(sel, fd);
 	if (fd < 0)
 		return fd;
 	r = start ? check_named(sel, s, ns, fd, err) : 0;
@@ -458,21 +470,24 @@ static int find_named(struct selection *sel, const struct selector *s, bool star
 	return r;
 }
 
-/* ---- processes and what they are in ---- */
+/* ---- processes, cgroups and containers ---- */
 
-static int nothing_to_pick(const struct snapshot *s, const struct discover_match *m,
-			   struct error *err)
+static int explain_empty_match(const struct snapshot *s, const struct discover_match *m,
+			       struct error *err)
 {
 	for (size_t i = 0; i < m->n_processes; i++)
 		if (!s->processes[m->processes[i]].kernel)
 			return err__set(
 				err, -EINVAL,
-				"the network namespaces of what it matches may not be read");
+				"no permission to read the network namespaces of what it matches");
 	return err__set(err, -EINVAL,
 			"it matches kernel threads only, which have no sockets of their own");
 }
 
-/* A device carries the packets of all sockets in its namespace: it cannot choose some of them. */
+/*
+ * A device carries the packets of all sockets in its namespace, so it cannot be combined with a
+ * subset of them.
+ */
 static int check_device(const struct selector *sr, const struct dp_member *m, struct error *err)
 {
 	for (size_t i = 0; i < m->n_instances && sr->query->device; i++)
@@ -484,7 +499,7 @@ static int check_device(const struct selector *sr, const struct dp_member *m, st
 	return 0;
 }
 
-/* For each namespace of @s: how it belongs to the member until now. */
+/* Returns for each namespace of @s how it has belonged to the member so far. */
 static enum picked_before *picked_before(const struct selection *sel,
 					 const struct selection_member *x, const struct snapshot *s)
 {
@@ -504,7 +519,8 @@ static enum picked_before *picked_before(const struct selection *sel,
 }
 
 static int find_target(struct selection *sel, const struct selection_member *x,
-		       const struct snapshot *s, bool start, struct fresh *ret, struct error *err)
+		       const struct snapshot *s, bool start, struct match_result *ret,
+		       struct error *err)
 {
 	_cleanup_free_ enum picked_before *before = picked_before(sel, x, s);
 	const struct selector *sr = x->selector;
@@ -519,26 +535,24 @@ static int find_target(struct selection *sel, const struct selection_member *x,
 	    selection__only_ancestors(s, &ret->match))
 		return err__set(
 			err, -EINVAL,
-			"`%s` matches only processes that started chaos%s: a fault on it may cut you off; ask for it with `allowHost: true` or --allow-host",
+			"`%s` matches only processes that started chaos%s: a fault on it may cut you off; allow it with `allowHost: true` or --allow-host",
 			sr->value, ret->match.n_self ? ", and chaos itself" : "");
-	r = select__pick(sel, s, &t, &ret->match, before, sel->e->allow_host, NULL, &ret->m);
+	r = add_match(sel, s, &t, &ret->match, before, sel->e->allow_host, NULL, &ret->m);
 	if (r == -EPERM)
 		return err__set(err, -EINVAL, "`%s` is the namespace that chaos itself runs in",
 				sr->value);
 	if (r < 0)
 		return r;
-	return start && !r ? nothing_to_pick(s, &ret->match, err) : check_device(sr, &ret->m, err);
+	return start && !r ? explain_empty_match(s, &ret->match, err)
+			   : check_device(sr, &ret->m, err);
 }
 
-/*
- * ---- pods of the members' file: those of this node by their namespaces, others by their addresses
- * ----
- */
+/* ---- pods of the members file: local ones by namespace, remote ones by address ---- */
 
 /*
- * For each pod of the snapshot a process in its network namespace, or DISCOVER_NONE: one of the
- * infrastructure container, else the oldest, since containers may make namespaces of their own
- * below the pod's.
+ * Returns for each pod of the snapshot a process in its network namespace, or DISCOVER_NONE. It
+ * prefers the infrastructure container, then the oldest process, because containers may create
+ * nested namespaces of their own.
  */
 static uint32_t *pod_processes(const struct snapshot *s)
 {
@@ -555,8 +569,8 @@ static uint32_t *pod_processes(const struct snapshot *s)
 		if (pod == DISCOVER_NONE || p->netns == DISCOVER_NONE || p->kernel)
 			continue;
 		best = v[pod] == DISCOVER_NONE ? NULL : &s->processes[v[pod]];
-		infra = process__is_infra(s, p);
-		if (!best || (infra != process__is_infra(s, best) ? infra : p->start < best->start))
+		infra = is_infra_process(s, p);
+		if (!best || (infra != is_infra_process(s, best) ? infra : p->start < best->start))
 			v[pod] = i;
 	}
 	return v;
@@ -577,23 +591,24 @@ static int add_pod(struct selection *sel, const struct snapshot *s, const struct
 	const struct discover_netns *ns = &s->netns[p->netns];
 	int fd;
 
-	/*
-	 * hostNetwork: the network belongs to the machine, and a fault on the pod must not cut that
-	 * off.
-	 */
+	/* A hostNetwork pod uses the host's network, which a fault on the pod must not disrupt. */
 	if (ns->host || ns->self)
 		return 0;
-	fd = select__netns_fd(sel, s, p->netns);
+	fd = get_netns_fd(sel, s, p->netns);
 	if (fd < 0)
-		return fd == -ENOENT ? 0 : fd; /* -ENOENT: it has ended since the snapshot */
+		return fd == -ENOENT ? 0 : fd; /* it may have been destroyed after the snapshot */
 	*ARRAY_ADD(m->instances, m->n_instances) =
-		(struct dp_instance){.netns_fd = fd, .label = pod->place};
+		(struct dp_instance){.netns_fd = fd, .label = pod->instance};
 	return 0;
 }
 
-/* Only one container of the pod, or the processes of one name. There may be none now. */
-static int add_part(struct selection *sel, const struct snapshot *s, const struct selector_query *t,
-		    const struct member_pod *pod, struct dp_member *m)
+/*
+ * Adds only one container of the pod, or only the processes of one name. There may be none at the
+ * moment.
+ */
+static int add_partial_pod(struct selection *sel, const struct snapshot *s,
+			   const struct selector_query *t, const struct member_pod *pod,
+			   struct dp_member *m)
 {
 	_cleanup_(discover_match__reset) struct discover_match match = {0};
 	const char *id = t->container
@@ -611,7 +626,7 @@ static int add_part(struct selection *sel, const struct snapshot *s, const struc
 		return 0;
 	if (discover__match(s, &part, &match, &err))
 		return 0;
-	r = select__pick(sel, s, &part, &match, NULL, false, pod->place, m);
+	r = add_match(sel, s, &part, &match, NULL, false, pod->instance, m);
 	return r < 0 ? r : 0;
 }
 
@@ -619,7 +634,7 @@ static void add_addresses(const struct member_pod *pod, struct dp_member *m)
 {
 	for (size_t i = 0; i < pod->n_ips; i++)
 		*ARRAY_ADD(m->prefixes, m->n_prefixes) = (struct dp_prefix){
-			.addr = pod->ips[i], .len = 128, .remote = true, .label = pod->place};
+			.addr = pod->ips[i], .len = 128, .remote = true, .label = pod->instance};
 }
 
 static int find_pods(struct selection *sel, const struct selection_member *x,
@@ -640,9 +655,10 @@ static int find_pods(struct selection *sel, const struct selection_member *x,
 		sel->n_missing += v[i].here && !p;
 		if (p)
 			*ARRAY_ADD(sel->pods, sel->n_pods) = p->pid;
-		/* Only the pod's own node knows the packets of one container. */
+		/* Only the pod's own node can identify the packets of a single container. */
 		if (p)
-			r = part ? add_part(sel, s, t, &v[i], ret) : add_pod(sel, s, &v[i], p, ret);
+			r = part ? add_partial_pod(sel, s, t, &v[i], ret)
+				 : add_pod(sel, s, &v[i], p, ret);
 		else if (!v[i].here && !part)
 			add_addresses(&v[i], ret);
 		if (r)
@@ -656,8 +672,9 @@ static int find_pods(struct selection *sel, const struct selection_member *x,
 
 /* ---- all kinds of selectors ---- */
 
-static int find(struct selection *sel, const struct selection_member *x, const struct snapshot *s,
-		bool start, struct fresh *ret, struct error *err)
+static int find_by_kind(struct selection *sel, const struct selection_member *x,
+			const struct snapshot *s, bool start, struct match_result *ret,
+			struct error *err)
 {
 	const struct selector *sr = x->selector;
 
@@ -671,14 +688,14 @@ static int find(struct selection *sel, const struct selection_member *x, const s
 		return find_cidr(sr, &ret->m, err);
 	if (sr->kind == SELECTOR_HOST)
 		return find_host(sel, x, &ret->m, err);
-	if (selected__is_in_file(sel, x))
+	if (is_in_members_file(sel, x))
 		return find_pods(sel, x, s, &ret->m, err);
-	if (selector__wants_snapshot(sr))
+	if (selector_needs_snapshot(sr))
 		return find_target(sel, x, s, start, ret, err);
 	return find_named(sel, sr, start, &ret->m, err);
 }
 
-/* `device:` of containers and pods. It must be in one of their namespaces. */
+/* The `device:` of a container or pod selector must exist in one of their namespaces. */
 static int check_target_device(const struct selector *sr, const struct dp_member *m,
 			       struct error *err)
 {
@@ -693,9 +710,20 @@ static int check_target_device(const struct selector *sr, const struct dp_member
 	return err__set(err, -EINVAL, "`%s`: none has a device `%s`", sr->value, device);
 }
 
+static int find_and_check(struct selection *sel, const struct selection_member *x,
+			  const struct snapshot *s, bool start, struct match_result *ret,
+			  struct error *err)
+{
+	int r = find_by_kind(sel, x, s, start, ret, err);
+
+	if (r)
+		return r;
+	return start ? check_target_device(x->selector, &ret->m, err) : 0;
+}
+
 /*
- * Nothing was found, or nothing that may be chosen. Other errors: the machine could not be
- * examined.
+ * Returns true if @r means that nothing selectable was found. Other errors mean that the host could
+ * not be examined.
  */
 static bool is_empty(int r)
 {
@@ -703,56 +731,55 @@ static bool is_empty(int r)
 }
 
 /*
- * What @x matches in @s. At the @start a selector that matches nothing is -EINVAL with a message;
- * later its member is empty and may fill again. Other errors: the machine could not be examined.
+ * Finds what @x matches in @s. At the @start, a selector that matches nothing is -EINVAL; later its
+ * member is just empty and may fill again. Other errors mean that the host could not be examined.
  */
-static int fresh__find(struct selection *sel, const struct selection_member *x,
-		       const struct snapshot *s, bool start, struct fresh *ret, struct error *err)
+static int match_selector(struct selection *sel, const struct selection_member *x,
+			  const struct snapshot *s, bool start, struct match_result *ret,
+			  struct error *err)
 {
 	const struct selector *sr = x->selector;
-	int r = x->alias ? 0 : find(sel, x, s, start, ret, err);
+	int r = x->alias ? 0 : find_and_check(sel, x, s, start, ret, err);
 
-	if (!r && start)
-		r = check_target_device(sr, &ret->m, err);
 	if (!r)
 		return 0;
-	fresh__empty(&ret->m);
+	clear_member(&ret->m);
 	discover_match__reset(&ret->match);
 	if (!start)
 		return is_empty(r) ? 0 : r;
 	err__prefix(err, "%s:%d:%d", sel->e->file, sr->pos.line, sr->pos.col);
-	/* A selector that matches nothing is a wrong experiment. */
+	/* A selector that matches nothing makes the experiment invalid. */
 	return r == -ENOENT || r == -ESRCH || r == -EAGAIN ? -EINVAL : r;
 }
 
 /* ---- what has joined a member, and what has left it ---- */
 
-struct teller {
-	member_change_fn *tell; /* or NULL */
+struct change_reporter {
+	member_change_fn *notify; /* or NULL */
 	void *arg;
 	size_t endpoint;
 	bool any;
 };
 
-__attribute__((format(printf, 4, 5))) static void news(struct teller *t, bool joined, pid_t pid,
-						       const char *fmt, ...)
+__attribute__((format(printf, 4, 5))) static void
+report_change(struct change_reporter *t, bool joined, pid_t pid, const char *fmt, ...)
 {
 	struct member_change n = {.endpoint = t->endpoint, .joined = joined, .pid = pid};
 	va_list ap;
 
 	t->any = true;
-	if (!t->tell)
+	if (!t->notify)
 		return;
 	va_start(ap, fmt);
 	vsnprintf(n.what, sizeof(n.what), fmt, ap);
 	va_end(ap);
-	t->tell(t->arg, &n);
+	t->notify(t->arg, &n);
 }
 
 ORDER_VALUES(by_index, uint32_t);
 
-/* Whether process @pid of @s is in @m. */
-static bool match__has(const struct snapshot *s, const struct discover_match *m, pid_t pid)
+/* Returns true if process @pid of @s is in @m. */
+static bool match_contains(const struct snapshot *s, const struct discover_match *m, pid_t pid)
 {
 	const struct discover_process *p = snapshot__process(s, pid);
 	uint32_t at = p ? (uint32_t)(p - s->processes) : DISCOVER_NONE;
@@ -762,12 +789,13 @@ static bool match__has(const struct snapshot *s, const struct discover_match *m,
 }
 
 /*
- * Both lists are sorted by pid. If a pid was used again, the start time differs. Processes are
- * listed only if the member shares its namespace with others. So a process that is no longer
- * listed, but still matches, has not left.
+ * Both lists are sorted by pid, and a reused pid has a different start time. Processes are listed
+ * only if the member shares its namespace with others, so a process that is no longer listed but
+ * still matches has not left.
  */
 static void compare_processes(const struct selection *sel, const struct selection_member *x,
-			      const struct snapshot *s, const struct fresh *fresh, struct teller *t)
+			      const struct snapshot *s, const struct match_result *fresh,
+			      struct change_reporter *t)
 {
 	const struct dp_member *old = &sel->dp->members[x->member], *now = &fresh->m;
 	size_t i = 0, k = 0;
@@ -775,23 +803,23 @@ static void compare_processes(const struct selection *sel, const struct selectio
 	while (i < old->n_processes || k < now->n_processes) {
 		pid_t a = i < old->n_processes ? old->processes[i].pid : 0;
 		pid_t b = k < now->n_processes ? now->processes[k].pid : 0;
-		bool take_a = a && (!b || a <= b), take_b = b && (!a || b <= a);
+		bool advance_a = a && (!b || a <= b), advance_b = b && (!a || b <= a);
 		const struct discover_process *p = snapshot__process(&sel->snapshot, a);
 		const struct discover_process *q = snapshot__process(s, b);
 
-		i += take_a;
-		k += take_b;
+		i += advance_a;
+		k += advance_b;
 		if (a == b && (p ? p->start : 0) == (q ? q->start : 0))
 			continue;
 		t->any = true;
-		if (take_a && (a == b || !match__has(s, &fresh->match, a)))
-			news(t, false, a, "%s", p ? p->comm : "?");
-		if (take_b && (a == b || !match__has(&sel->snapshot, &x->match, b)))
-			news(t, true, b, "%s", q ? q->comm : "?");
+		if (advance_a && (a == b || !match_contains(s, &fresh->match, a)))
+			report_change(t, false, a, "%s", p ? p->comm : "?");
+		if (advance_b && (a == b || !match_contains(&sel->snapshot, &x->match, b)))
+			report_change(t, true, b, "%s", q ? q->comm : "?");
 	}
 }
 
-static bool has_place(const struct dp_member *m, const struct dp_instance *p)
+static bool has_instance(const struct dp_member *m, const struct dp_instance *p)
 {
 	for (size_t i = 0; i < m->n_instances; i++)
 		if (m->instances[i].netns_fd == p->netns_fd && m->instances[i].label == p->label &&
@@ -801,30 +829,30 @@ static bool has_place(const struct dp_member *m, const struct dp_instance *p)
 }
 
 /*
- * Report the namespaces that @a has and @b has not. Where @a has only sockets, its processes are
- * reported instead.
+ * Reports the namespaces that are in @a but not in @b. Where @a covers only sockets, its processes
+ * are reported instead.
  */
-static void compare_places(const struct selection *sel, const struct dp_member *a,
-			   const struct dp_member *b, bool joined, struct teller *t)
+static void compare_instances(const struct selection *sel, const struct dp_member *a,
+			      const struct dp_member *b, bool joined, struct change_reporter *t)
 {
 	for (size_t i = 0; i < a->n_instances; i++) {
 		const struct dp_instance *p = &a->instances[i];
 
-		if (has_place(b, p))
+		if (has_instance(b, p))
 			continue;
 		t->any = true;
 		if (p->label)
-			news(t, joined, 0, "%s", p->label);
+			report_change(t, joined, 0, "%s", p->label);
 		for (size_t k = 0; k < sel->n_netns && !p->by_socket && !p->label; k++)
 			if (sel->netns[k].fd == p->netns_fd)
-				news(t, joined, 0, "all of network namespace %lu",
-				     (unsigned long)sel->netns[k].id.ino);
+				report_change(t, joined, 0, "all of network namespace %lu",
+					      (unsigned long)sel->netns[k].id.ino);
 	}
 }
 
-/* Report the addresses that @a has and @b has not. Both are sorted by prefix__order(). */
+/* Reports the addresses that are in @a but not in @b. Both are sorted by prefix__order(). */
 static void compare_addresses(const struct dp_member *a, const struct dp_member *b, bool joined,
-			      struct teller *t)
+			      struct change_reporter *t)
 {
 	size_t k = 0;
 
@@ -839,19 +867,21 @@ static void compare_addresses(const struct dp_member *a, const struct dp_member 
 			continue;
 		addr__format(&p->addr, ip, sizeof(ip));
 		if (p->label)
-			news(t, joined, 0, "%.70s at %s", p->label, ip);
+			report_change(t, joined, 0, "%.70s at %s", p->label, ip);
 		else
-			news(t, joined, 0, "%s", ip);
+			report_change(t, joined, 0, "%s", ip);
 	}
 }
 
-/* Report how @now, found in @s, differs from the member of @x. False: not at all. */
-static bool fresh__compare(const struct selection *sel, const struct selection_member *x,
-			   const struct snapshot *s, const struct fresh *fresh,
-			   member_change_fn *tell, void *arg)
+/*
+ * Reports how @fresh, found in @s, differs from the member of @x. Returns false if they are equal.
+ */
+static bool compare_member(const struct selection *sel, const struct selection_member *x,
+			   const struct snapshot *s, const struct match_result *fresh,
+			   member_change_fn *notify, void *arg)
 {
 	const struct dp_member *old = &sel->dp->members[x->member], *now = &fresh->m;
-	struct teller t = {.tell = tell, .arg = arg, .endpoint = x->endpoint};
+	struct change_reporter t = {.notify = notify, .arg = arg, .endpoint = x->endpoint};
 
 	if (x->alias)
 		return false;
@@ -859,7 +889,7 @@ static bool fresh__compare(const struct selection *sel, const struct selection_m
 	for (int joined = 0; joined < 2; joined++) {
 		const struct dp_member *a = joined ? now : old, *b = joined ? old : now;
 
-		compare_places(sel, a, b, joined, &t);
+		compare_instances(sel, a, b, joined, &t);
 		/* The networks of a `cidr:` selector never change. */
 		if (x->selector->kind != SELECTOR_CIDR)
 			compare_addresses(a, b, joined, &t);
@@ -869,9 +899,9 @@ static bool fresh__compare(const struct selection *sel, const struct selection_m
 		memcmp(old->cgroups, now->cgroups, old->n_cgroups * sizeof(*old->cgroups)) != 0);
 }
 
-/* ---- the members, made once ---- */
+/* ---- creating the members ---- */
 
-/* An earlier selector that names the same lab node as @x; NULL: none. */
+/* An earlier selector that names the same lab node as @x, or NULL. */
 static const struct selection_member *same_node(const struct selection *sel,
 						const struct selection_member *x)
 {
@@ -882,7 +912,7 @@ static const struct selection_member *same_node(const struct selection *sel,
 	return NULL;
 }
 
-static void make_member(struct selection *sel, struct selection_member *x)
+static void create_member(struct selection *sel, struct selection_member *x)
 {
 	const struct selector *s = x->selector;
 	const struct selection_member *node = same_node(sel, x);
@@ -905,18 +935,18 @@ static void make_member(struct selection *sel, struct selection_member *x)
 }
 
 /*
- * Note what it takes to keep the member up to date: nothing for nodes and networks, which never
- * change.
+ * Determines what is needed to keep the member up to date. Lab nodes and networks never change, and
+ * need nothing.
  */
-static void note_needs(struct selection *sel, const struct selector *s)
+static void set_requirements(struct selection *sel, const struct selector *s)
 {
 	const struct selector_query *t = s->query;
-	bool lab = s->kind == SELECTOR_INTERFACE && s->netns && select__is_lab_node(sel, s->netns);
+	bool lab = s->kind == SELECTOR_INTERFACE && s->netns && is_lab_node(sel, s->netns);
 
 	if (s->kind == SELECTOR_NODE || s->kind == SELECTOR_CIDR || lab)
 		return;
-	sel->follows = true;
-	if (!selector__wants_snapshot(s))
+	sel->dynamic = true;
+	if (!selector_needs_snapshot(s))
 		return;
 	sel->needs_snapshot = true;
 	if (sel->members && s->kind == SELECTOR_PODS) {
@@ -928,7 +958,7 @@ static void note_needs(struct selection *sel, const struct selector *s)
 	sel->needs_links |= selection__needs_links(t);
 }
 
-static void make_members(struct selection *sel)
+static void create_members(struct selection *sel)
 {
 	const struct experiment *e = sel->e;
 	size_t n = 0;
@@ -945,8 +975,8 @@ static void make_members(struct selection *sel)
 						       .index = j,
 						       .selector = &e->endpoints[i].selectors[j],
 						       .host = -1};
-			note_needs(sel, x->selector);
-			make_member(sel, x);
+			set_requirements(sel, x->selector);
+			create_member(sel, x);
 		}
 }
 
@@ -974,7 +1004,7 @@ static void find_hosts(struct selection *sel)
 
 /* ---- maxEndpoints ---- */
 
-/* Count processes, but not the children of counted ones: a server's workers belong to it. */
+/* Counts processes, except the children of counted ones: a server and its workers count as one. */
 static size_t count_processes(const struct snapshot *s, const struct dp_member *m)
 {
 	size_t n = 0;
@@ -997,7 +1027,7 @@ static size_t count_one(const struct selection *sel, const struct selection_memb
 
 	if (kind == SELECTOR_CIDR || kind == SELECTOR_NODE || kind == SELECTOR_INTERFACE)
 		return 1;
-	if (selected__is_in_file(sel, x)) {
+	if (is_in_members_file(sel, x)) {
 		members_file__pods(sel->members, x->endpoint, x->index, &n);
 		return n;
 	}
@@ -1006,8 +1036,8 @@ static size_t count_one(const struct selection *sel, const struct selection_memb
 	return n;
 }
 
-static int check_bound(const struct selection *sel, const struct snapshot *s,
-		       const struct fresh *fresh, struct error *err)
+static int check_max_endpoints(const struct selection *sel, const struct snapshot *s,
+			       const struct match_result *fresh, struct error *err)
 {
 	size_t n = 0;
 
@@ -1017,34 +1047,37 @@ static int check_bound(const struct selection *sel, const struct snapshot *s,
 	if (!sel->e->max_endpoints || n <= sel->e->max_endpoints)
 		return 0;
 	return err__set(err, -EINVAL,
-			"%s: the endpoints match %zu things and maxEndpoints allows %u",
+			"%s: the endpoints match %zu members and maxEndpoints allows %u",
 			sel->e->file, n, sel->e->max_endpoints);
 }
 
-/* ---- finding and updating ---- */
+/* ---- matching and updating ---- */
 
 /* What each selector matches now. */
-struct fresh_list {
-	struct fresh *v;
+struct match_results {
+	struct match_result *v;
 	size_t n;
 };
 
-static struct fresh_list fresh_list__new(const struct selection *sel)
+static struct match_results match_results__new(const struct selection *sel)
 {
-	return (struct fresh_list){xcalloc(sel->n + 1, sizeof(struct fresh)), sel->n};
+	return (struct match_results){xcalloc(sel->n + 1, sizeof(struct match_result)), sel->n};
 }
 
-static void fresh_list__free(struct fresh_list *l)
+static void match_results__free(struct match_results *l)
 {
 	for (size_t i = 0; i < l->n; i++) {
-		fresh__empty(&l->v[i].m);
+		clear_member(&l->v[i].m);
 		discover_match__reset(&l->v[i].match);
 	}
 	free(l->v);
 }
 
-/* Is the namespace that chaos runs in a target, all of it or one device? */
-static void note_host(struct selection *sel)
+/*
+ * Determines whether the namespace that chaos runs in is a target, as a whole or through one
+ * device.
+ */
+static void update_host_is_target(struct selection *sel)
 {
 	_cleanup_close_ int self = netns__open_self();
 
@@ -1058,8 +1091,8 @@ static void note_host(struct selection *sel)
 		}
 }
 
-/* Exempt chaos itself, its probes and its clients. */
-static void exempt_us(struct selection *sel, const struct snapshot *s)
+/* Exempts chaos itself, its probes and its clients. */
+static void exempt_self(struct selection *sel, const struct snapshot *s)
 {
 	pid_t *pids = xcalloc(s->n_workers + 1, sizeof(*pids));
 
@@ -1072,8 +1105,8 @@ static void exempt_us(struct selection *sel, const struct snapshot *s)
 	sel->dp->n_exempt_pids = s->n_workers + 1;
 }
 
-/* Replace the members by @fresh. Then @fresh has the old ones, to be freed. */
-static void swap_in(struct selection *sel, struct fresh *fresh, struct snapshot *s)
+/* Swaps the members with @fresh, which afterwards has the old ones for the caller to free. */
+static void swap_in(struct selection *sel, struct match_result *fresh, struct snapshot *s)
 {
 	struct snapshot old = sel->snapshot;
 
@@ -1096,8 +1129,10 @@ static void swap_in(struct selection *sel, struct fresh *fresh, struct snapshot 
 	}
 }
 
-/* Check the pods that must run now, and choose among them if only some are meant. */
-static int choose_pods(struct selection *sel, struct selection_member *x, struct error *err)
+/*
+ * Checks the pods that must be running now, and picks among them if only some are to be selected.
+ */
+static int pick_pods(struct selection *sel, struct selection_member *x, struct error *err)
 {
 	const struct selector *s = x->selector;
 	struct selector_query t;
@@ -1117,81 +1152,100 @@ static int choose_pods(struct selection *sel, struct selection_member *x, struct
 	return 0;
 }
 
-static int find_first(struct selection *sel, const char *root, struct error *err)
+static int match_initially(struct selection *sel, const char *root, struct error *err)
 {
-	_cleanup_(fresh_list__free) struct fresh_list fresh = fresh_list__new(sel);
-	int r = 0;
+	_cleanup_(match_results__free) struct match_results fresh = match_results__new(sel);
+	int r;
 
-	if (sel->needs_snapshot)
-		r = selection__snapshot(sel, root ?: "", &sel->snapshot, err);
-	if (!r && sel->needs_links)
-		snapshot__load(&sel->snapshot, SNAPSHOT_LINKS);
-	for (size_t i = 0; !r && i < sel->n; i++)
-		r = choose_pods(sel, &sel->v[i], err);
-	for (size_t i = 0; !r && i < sel->n; i++)
-		r = fresh__find(sel, &sel->v[i], &sel->snapshot, true, &fresh.v[i], err);
-	r = r ?: check_bound(sel, &sel->snapshot, fresh.v, err);
+	r = sel->needs_snapshot ? selection__snapshot(sel, root ?: "", &sel->snapshot, err) : 0;
 	if (r)
 		return r;
-	exempt_us(sel, &sel->snapshot);
+	if (sel->needs_links)
+		snapshot__load(&sel->snapshot, SNAPSHOT_LINKS);
+	for (size_t i = 0; i < sel->n; i++) {
+		r = pick_pods(sel, &sel->v[i], err);
+		if (r)
+			return r;
+	}
+	for (size_t i = 0; i < sel->n; i++) {
+		r = match_selector(sel, &sel->v[i], &sel->snapshot, true, &fresh.v[i], err);
+		if (r)
+			return r;
+	}
+	r = check_max_endpoints(sel, &sel->snapshot, fresh.v, err);
+	if (r)
+		return r;
+	exempt_self(sel, &sel->snapshot);
 	swap_in(sel, fresh.v, NULL);
-	note_host(sel);
+	update_host_is_target(sel);
 	return 0;
+}
+
+static void cleanup_selection(struct selection **sel)
+{
+	selection__close(*sel);
 }
 
 int selection__open(const struct experiment *e, const struct lab *lab,
 		    const struct selection_options *opts, struct dp_plan *dp,
 		    struct selection **ret, struct error *err)
 {
-	struct selection *sel = xcalloc(1, sizeof(*sel));
+	_cleanup_(cleanup_selection) struct selection *sel = xcalloc(1, sizeof(*sel));
 	int r;
 
 	*sel = (struct selection){
 		.e = e, .lab = lab, .dp = dp, .open_netns = opts->open_netns ?: open_netns};
 	r = opts->members ? members_file__open(opts->members, e, &sel->members, err) : 0;
-	if (!r) {
-		make_members(sel);
-		find_hosts(sel);
-		sel->only_pods = sel->members && !dp->by_socket;
-		dp->as_of_ns = (uint64_t)clock__now();
-		r = find_first(sel, opts->root, err);
-	}
 	if (r)
-		selection__close(sel);
-	else
-		*ret = sel;
-	return r;
+		return r;
+	create_members(sel);
+	find_hosts(sel);
+	sel->only_pods = sel->members && !dp->by_socket;
+	dp->as_of_ns = (uint64_t)clock__now();
+	r = match_initially(sel, opts->root, err);
+	if (r)
+		return r;
+	*ret = TAKE_PTR(sel);
+	return 0;
 }
 
-int selection__update(struct selection *sel, struct snapshot *s, member_change_fn *tell, void *arg,
-		      bool *ret_changed, struct error *err)
+static int update_members(struct selection *sel, struct snapshot *s, member_change_fn *notify,
+			  void *arg, bool *ret_changed, struct error *err)
 {
-	_cleanup_(fresh_list__free) struct fresh_list fresh = fresh_list__new(sel);
+	_cleanup_(match_results__free) struct match_results fresh = match_results__new(sel);
 	const struct snapshot *in = s ?: &sel->snapshot;
-	int r = 0;
+	int r;
 
 	sel->n_missing = sel->n_pods = 0;
 	if (s)
 		snapshot__remember(s, &sel->snapshot);
 	if (s && sel->needs_links)
 		snapshot__load(s, SNAPSHOT_LINKS);
-	for (size_t i = 0; !r && i < sel->n; i++) {
+	for (size_t i = 0; i < sel->n; i++) {
 		struct error one = {0};
 
-		r = fresh__find(sel, &sel->v[i], in, false, &fresh.v[i], &one);
+		r = match_selector(sel, &sel->v[i], in, false, &fresh.v[i], &one);
 		if (r)
-			err__set(err, r, "`%s`: %s", sel->v[i].selector->value,
-				 one.msg[0] ? one.msg : strerror(-r));
+			return err__set(err, r, "`%s`: %s", sel->v[i].selector->value,
+					one.msg[0] ? one.msg : strerror(-r));
 	}
-	r = r ?: check_bound(sel, in, fresh.v, err);
-	if (!r) {
-		*ret_changed = false;
-		for (size_t i = 0; i < sel->n; i++)
-			*ret_changed |= fresh__compare(sel, &sel->v[i], in, &fresh.v[i], tell, arg);
-		exempt_us(sel, in);
-		swap_in(sel, fresh.v, s);
-		note_host(sel);
-	}
+	r = check_max_endpoints(sel, in, fresh.v, err);
+	if (r)
+		return r;
+	*ret_changed = false;
+	for (size_t i = 0; i < sel->n; i++)
+		*ret_changed |= compare_member(sel, &sel->v[i], in, &fresh.v[i], notify, arg);
+	exempt_self(sel, in);
+	swap_in(sel, fresh.v, s);
+	update_host_is_target(sel);
+	return 0;
+}
+
+int selection__update(struct selection *sel, struct snapshot *s, member_change_fn *notify,
+		      void *arg, bool *ret_changed, struct error *err)
+{
+	int r = update_members(sel, s, notify, arg, ret_changed, err);
+
 	if (s)
 		snapshot__reset(s);
 	return r;
@@ -1227,24 +1281,24 @@ void selection__close(struct selection *sel)
 
 enum {
 	CGROUP_MAX = 4096,  /* bytes of /proc/PID/cgroup */
-	PROCESSES_MAX = 64, /* events of more processes: a look at everything is cheaper */
+	PROCESSES_MAX = 64, /* with events of more processes, a full scan is cheaper */
 };
 
 /* What the selectors depend on: processes, their cgroups, or names of namespaces. */
-struct kinds {
+struct selector_dependencies {
 	bool process, container, name;
 };
 
-static struct kinds kinds_of(const struct selection *sel)
+static struct selector_dependencies dependencies_of(const struct selection *sel)
 {
-	struct kinds k = {0};
+	struct selector_dependencies k = {0};
 
 	for (size_t i = 0; i < sel->n; i++) {
 		const struct selector *s = sel->v[i].selector;
 		const struct selector_query *t = s->query;
 
 		k.name |= s->kind == SELECTOR_NETNS || s->kind == SELECTOR_INTERFACE;
-		if (!selector__wants_snapshot(s))
+		if (!selector_needs_snapshot(s))
 			continue;
 		k.process |= s->kind == SELECTOR_PROCESS;
 		k.container |= s->kind != SELECTOR_PROCESS;
@@ -1256,7 +1310,7 @@ static struct kinds kinds_of(const struct selection *sel)
 	return k;
 }
 
-/* The file or the link /proc/@pid/@name; its length, or -1. */
+/* Reads the file or symbolic link /proc/@pid/@name. Returns its length, or -1. */
 static ssize_t read_proc(const struct snapshot *s, pid_t pid, const char *name, char *buf,
 			 size_t size)
 {
@@ -1266,7 +1320,7 @@ static ssize_t read_proc(const struct snapshot *s, pid_t pid, const char *name, 
 
 	snprintf(path, sizeof(path), "%s/proc/%d/%s", s->root, pid, name);
 	n = readlink(path, buf, size - 1);
-	if (n < 0 && errno == EINVAL) { /* it is no link */
+	if (n < 0 && errno == EINVAL) { /* it is not a link */
 		fd = open(path, O_RDONLY | O_CLOEXEC);
 		n = fd < 0 ? -1 : read(fd, buf, size - 1);
 	}
@@ -1277,12 +1331,12 @@ static ssize_t read_proc(const struct snapshot *s, pid_t pid, const char *name, 
 static bool is_any_member(const struct selection *sel, pid_t pid)
 {
 	for (size_t i = 0; i < sel->n; i++)
-		if (match__has(&sel->snapshot, &sel->v[i].match, pid))
+		if (match_contains(&sel->snapshot, &sel->v[i].match, pid))
 			return true;
 	return false;
 }
 
-/* A quick check. False: @pid does not match. True: it may match. */
+/* A cheap prefilter. Returns false only if @pid certainly does not match. */
 static bool may_match(const struct snapshot *s, const struct selector_query *t, pid_t pid)
 {
 	char text[CGROUP_MAX];
@@ -1303,13 +1357,13 @@ static bool may_match(const struct snapshot *s, const struct selector_query *t, 
 		if (read_proc(s, pid, "exe", text, sizeof(text)) < 0)
 			return false;
 		last = strchr(t->exe, '/') ? NULL : strrchr(text, '/');
-		/* It may end in " (deleted)". */
+		/* The path may end in " (deleted)". */
 		return !strncmp(last ? last + 1 : text, t->exe, strlen(t->exe));
 	}
 	return true;
 }
 
-/* @pid has a new program or name. Can that make it match, or no longer match? */
+/* @pid has a new program or name. Returns true if that can change whether it matches. */
 static bool process_matters(const struct selection *sel, pid_t pid)
 {
 	for (size_t i = 0; i < sel->n; i++) {
@@ -1322,16 +1376,19 @@ static bool process_matters(const struct selection *sel, pid_t pid)
 				return true;
 		if (!t || t->kind != SELECTOR_PROCESS)
 			continue;
-		is = match__has(&sel->snapshot, &sel->v[i].match, pid);
+		is = match_contains(&sel->snapshot, &sel->v[i].match, pid);
 		may = may_match(&sel->snapshot, t, pid);
-		/* Users and arguments were not compared, and an exclude may no longer match. */
+		/*
+		 * may_match() does not compare users and arguments, and an exclusion may no longer
+		 * match.
+		 */
 		if (is != may || (may && (t->user || t->args)) || (!is && t->n_excludes && may))
 			return true;
 	}
 	return false;
 }
 
-/* Do /proc/@a/@name and /proc/@b/@name say the same? */
+/* Returns true if /proc/@a/@name and /proc/@b/@name have the same contents. */
 static bool is_same(const struct snapshot *s, pid_t a, pid_t b, const char *name)
 {
 	char x[CGROUP_MAX], y[CGROUP_MAX];
@@ -1340,7 +1397,7 @@ static bool is_same(const struct snapshot *s, pid_t a, pid_t b, const char *name
 	       read_proc(s, b, name, y, sizeof(y)) >= 0 && !strcmp(x, y);
 }
 
-static bool is_there(const struct snapshot *s, pid_t pid)
+static bool process_exists(const struct snapshot *s, pid_t pid)
 {
 	char comm[64];
 
@@ -1353,14 +1410,14 @@ static pid_t parent_of(const struct snapshot *s, pid_t pid)
 	const char *end;
 	int ppid = 0;
 
-	/* "PID (COMM) STATE PPID ...", and any byte may be in COMM. */
+	/* The format is "PID (COMM) STATE PPID ...", and COMM may contain any byte. */
 	if (read_proc(s, pid, "stat", stat, sizeof(stat)) < 0)
 		return 0;
 	end = strrchr(stat, ')');
 	return end && sscanf(end, ") %*c %d", &ppid) == 1 ? ppid : 0;
 }
 
-static bool change_matters(const struct selection *sel, const struct kinds *kinds,
+static bool change_matters(const struct selection *sel, const struct selector_dependencies *deps,
 			   const struct change *c)
 {
 	const struct snapshot *s = &sel->snapshot;
@@ -1374,34 +1431,35 @@ static bool change_matters(const struct selection *sel, const struct kinds *kind
 		 * A new process is in the cgroup and namespace of its parent, unless it was started
 		 * in another cgroup.
 		 */
-		return kinds->container && !is_same(s, c->pid, c->ppid, "cgroup") &&
-		       is_there(s, c->pid);
+		return deps->container && !is_same(s, c->pid, c->ppid, "cgroup") &&
+		       process_exists(s, c->pid);
 	case CHANGE_EXEC:
 	case CHANGE_RENAMED:
-		if (kinds->process && process_matters(sel, c->pid))
+		if (deps->process && process_matters(sel, c->pid))
 			return true;
-		if (c->kind == CHANGE_RENAMED || !kinds->container)
+		if (c->kind == CHANGE_RENAMED || !deps->container)
 			return false;
-		/* A process that enters a container or namespace runs a new program there. */
+		/* A process that enters a container or namespace executes a new program there. */
 		parent = parent_of(s, c->pid);
-		return is_there(s, c->pid) && (!parent || !is_same(s, c->pid, parent, "cgroup") ||
-					       !is_same(s, c->pid, parent, "ns/net"));
+		return process_exists(s, c->pid) &&
+		       (!parent || !is_same(s, c->pid, parent, "cgroup") ||
+			!is_same(s, c->pid, parent, "ns/net"));
 	}
 	return true;
 }
 
 bool selection__may_change(const struct selection *sel, const struct changes *c)
 {
-	struct kinds kinds = kinds_of(sel);
+	struct selector_dependencies deps = dependencies_of(sel);
 
-	if (c->all || (c->cgroups && kinds.container) || (c->netns && kinds.name))
+	if (c->all || (c->cgroups && deps.container) || (c->netns && deps.name))
 		return true;
-	if (!kinds.process && !kinds.container)
+	if (!deps.process && !deps.container)
 		return false;
 	if (c->n_processes > PROCESSES_MAX)
 		return true;
 	for (size_t i = 0; i < c->n_processes; i++)
-		if (change_matters(sel, &kinds, &c->processes[i]))
+		if (change_matters(sel, &deps, &c->processes[i]))
 			return true;
 	return false;
 }

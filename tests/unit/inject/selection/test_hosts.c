@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_hosts.c: names to addresses, by what /etc/hosts has everywhere and by addresses themselves.
- */
+/* test_hosts.c: resolving names that every /etc/hosts has, and literal addresses. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -15,7 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void an_address_is_itself(void **state)
+static void a_literal_address_resolves_to_itself(void **state)
 {
 	static const char *const names[] = {"192.0.2.7", "2001:db8::7"};
 	struct hosts *h = hosts__open(names, 2);
@@ -35,7 +33,7 @@ static void an_address_is_itself(void **state)
 	hosts__close(h);
 }
 
-static void localhost_is_here(void **state)
+static void localhost_resolves(void **state)
 {
 	static const char *const names[] = {"localhost"};
 	struct hosts *h = hosts__open(names, 1);
@@ -57,7 +55,7 @@ static void localhost_is_here(void **state)
 	hosts__close(h);
 }
 
-static void an_answer_is_news_once(void **state)
+static void a_change_is_reported_once(void **state)
 {
 	static const char *const names[] = {"192.0.2.7"};
 	struct hosts *h = hosts__open(names, 1);
@@ -72,9 +70,9 @@ static void an_answer_is_news_once(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(an_address_is_itself),
-		cmocka_unit_test(localhost_is_here),
-		cmocka_unit_test(an_answer_is_news_once),
+		cmocka_unit_test(a_literal_address_resolves_to_itself),
+		cmocka_unit_test(localhost_resolves),
+		cmocka_unit_test(a_change_is_reported_once),
 	};
 
 	return cmocka_run_group_tests_name("hosts", tests, NULL, NULL);

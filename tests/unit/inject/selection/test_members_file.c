@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_members_file.c: pods that a file names, on a made-up machine, and files that are not as they
- * should be.
- */
+/* test_members_file.c: the pods of a members file on a fake host, and invalid files. */
 #include "unit/inject/discover/fake.h"
 
 #include "lib/cleanup.h"
@@ -28,8 +25,8 @@ static void process(const struct fake *f, pid_t pid, pid_t ppid, const char *cgr
 }
 
 /*
- * Pod 1 has two containers and a namespace that one of them made; pod 2 one; pod 3 is in the
- * machine's own.
+ * Pod 1 has two containers, one of which has created a namespace of its own. Pod 2 has one
+ * container. Pod 3 is in the host namespace.
  */
 static void machine(const struct fake *f)
 {
@@ -51,8 +48,8 @@ static int open_nothing(const struct snapshot *s, uint32_t netns)
 	return memfd_create("netns", MFD_CLOEXEC);
 }
 
-/* Endpoint web of two pods: selectors, and gate, which is an address. */
-struct one {
+/* The endpoint web has two `pods:` selectors, and gate is an address. */
+struct members_fixture {
 	struct experiment e;
 	struct endpoint ep[2];
 	struct selector web[2], gate;
@@ -63,7 +60,7 @@ struct one {
 	char path[4200], news[1024];
 };
 
-static void write_members(const struct one *o, const char *text)
+static void write_members(const struct members_fixture *o, const char *text)
 {
 	char fresh[sizeof(o->path) + 8];
 	FILE *f;
@@ -76,7 +73,7 @@ static void write_members(const struct one *o, const char *text)
 	assert_int_equal(rename(fresh, o->path), 0);
 }
 
-static int one__open(struct one *o, const struct fake *f, const char *text)
+static int one__open(struct members_fixture *o, const struct fake *f, const char *text)
 {
 	struct selection_options opts = {
 		.root = f->root, .open_netns = open_nothing, .members = o->path};
@@ -98,7 +95,7 @@ static int one__open(struct one *o, const struct fake *f, const char *text)
 	return selection__open(&o->e, NULL, &opts, &o->dp, &o->sel, &o->err);
 }
 
-static void one__close(struct one *o)
+static void one__close(struct members_fixture *o)
 {
 	selection__close(o->sel);
 	free(o->dp.exempts);
@@ -106,11 +103,11 @@ static void one__close(struct one *o)
 	o->dp.n_exempts = 0;
 	selector_query__reset(&o->range);
 	dp_plan__reset(&o->dp);
-	*o = (struct one){0};
+	*o = (struct members_fixture){0};
 }
 
-/* "1=web/a 10.0.0.2=web/b": namespaces by their last digit, addresses. */
-static const char *shown(const struct one *o, size_t member)
+/* Formats a member as "1=web/a 10.0.0.2=web/b": namespaces by their last digit, then addresses. */
+static const char *shown(const struct members_fixture *o, size_t member)
 {
 	static char text[1024];
 	const struct dp_member *m = &o->dp.members[member];
@@ -145,9 +142,9 @@ static const char *shown(const struct one *o, size_t member)
 #define OF(selector, pods) "{\"endpoint\":\"web\",\"selector\":" selector ",\"pods\":[" pods "]}"
 #define FILE_OF(list) "{\"node\":\"n1\",\"endpoints\":[" list "]}"
 
-static void here_and_elsewhere(void **state)
+static void local_and_remote_pods(void **state)
 {
-	struct one o = {0};
+	struct members_fixture o = {0};
 
 	machine(*state);
 	assert_int_equal(
@@ -156,18 +153,18 @@ static void here_and_elsewhere(void **state)
 				  "0", POD(4, "web/b", "false", "\"fd66::5\",\"10.0.1.5\"") "," POD(
 					       1, "web/a", "true", "\"10.0.0.1\"")))),
 		0);
-	/* not what a container of it made for itself; what is here needs no addresses */
+	/* A container's nested namespace is not used, and local pods need no addresses. */
 	assert_string_equal(shown(&o, 0), "1=web/a 10.0.1.5=web/b fd66::5=web/b");
 	assert_string_equal(shown(&o, 1), "2=web/c");
-	assert_true(o.sel->follows);
+	assert_true(o.sel->dynamic);
 	assert_true(o.dp.dynamic);
 	assert_false(o.dp.by_socket);
 	one__close(&o);
 }
 
-static void nobody_and_the_machines_own(void **state)
+static void missing_and_host_network_pods(void **state)
 {
-	struct one o = {0};
+	struct members_fixture o = {0};
 
 	machine(*state);
 	assert_int_equal(one__open(&o, *state, FILE_OF("")), 0);
@@ -180,15 +177,15 @@ static void nobody_and_the_machines_own(void **state)
 
 static void take_news(void *arg, const struct member_change *news)
 {
-	struct one *o = arg;
+	struct members_fixture *o = arg;
 	size_t n = strlen(o->news);
 
 	snprintf(o->news + n, sizeof(o->news) - n, "%s%s %s", n ? ", " : "",
 		 news->joined ? "joined" : "left", news->what);
 }
 
-/* What is news by the file @text, in what was seen of the machine before. */
-static const char *news(struct one *o, const char *text)
+/* The changes that the file @text causes, matched against the previous snapshot. */
+static const char *news(struct members_fixture *o, const char *text)
 {
 	bool changed = false;
 
@@ -201,10 +198,10 @@ static const char *news(struct one *o, const char *text)
 	return o->news;
 }
 
-static void followed(void **state)
+static void changes_are_applied(void **state)
 {
 	const struct fake *f = *state;
-	struct one o = {0};
+	struct members_fixture o = {0};
 	struct snapshot s = {0};
 	const char *label;
 	bool changed;
@@ -217,7 +214,7 @@ static void followed(void **state)
 							 "") "," POD(2, "web/b", "true", "")))),
 			    "joined web/b");
 	assert_int_equal(o.sel->n_missing, 0);
-	/* from here to elsewhere under its name, and back */
+	/* A pod moves to another node under the same name, and back. */
 	assert_string_equal(
 		news(&o, FILE_OF(OF("0", POD(5, "web/a", "false",
 					     "\"10.0.1.1\"") "," POD(2, "web/b", "true", "")))),
@@ -230,7 +227,7 @@ static void followed(void **state)
 	assert_string_equal(news(&o, FILE_OF(OF("0", POD(1, "web/a", "true",
 							 "") "," POD(2, "web/b", "true", "")))),
 			    "left web/a at 10.0.1.2, joined web/a");
-	/* told of before it was seen */
+	/* The file lists a pod before it is in the snapshot. */
 	assert_string_equal(news(&o, FILE_OF(OF("0", POD(6, "web/d", "true", "")))),
 			    "left web/a, left web/b");
 	assert_int_equal(o.sel->n_missing, 1);
@@ -245,7 +242,7 @@ static void followed(void **state)
 static void a_bad_file_changes_nothing(void **state)
 {
 	static const char good[] = FILE_OF(OF("0", POD(1, "web/a", "true", "")));
-	struct one o = {0};
+	struct members_fixture o = {0};
 	bool changed = false;
 
 	machine(*state);
@@ -253,7 +250,7 @@ static void a_bad_file_changes_nothing(void **state)
 	write_members(&o, "{\"node\":\"n1\",\"endpoi");
 	assert_int_equal(members_file__reload(o.sel->members, &o.err), -EINVAL);
 	assert_non_null(strstr(o.err.msg, "members.json:1:"));
-	/* said once */
+	/* An error is reported only once. */
 	assert_int_equal(members_file__reload(o.sel->members, &o.err), 0);
 	assert_int_equal(selection__update(o.sel, NULL, NULL, NULL, &changed, &o.err), 0);
 	assert_false(changed);
@@ -264,7 +261,7 @@ static void a_bad_file_changes_nothing(void **state)
 	one__close(&o);
 }
 
-static void wrong_ones(void **state)
+static void invalid_files(void **state)
 {
 	static const struct {
 		const char *text, *words;
@@ -296,7 +293,7 @@ static void wrong_ones(void **state)
 
 	machine(*state);
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		struct one o = {0};
+		struct members_fixture o = {0};
 		int r = one__open(&o, *state, rows[i].text);
 
 		if (r != -EINVAL || !strstr(o.err.msg, rows[i].words))
@@ -305,9 +302,9 @@ static void wrong_ones(void **state)
 	}
 }
 
-static void the_bound_counts_pods(void **state)
+static void max_endpoints_counts_pods(void **state)
 {
-	struct one o = {0};
+	struct members_fixture o = {0};
 
 	machine(*state);
 	o.e.max_endpoints = 2;
@@ -325,7 +322,7 @@ static void the_bound_counts_pods(void **state)
 		assert_int_equal(selection__update(o.sel, NULL, NULL, NULL, &changed, &o.err),
 				 -EINVAL);
 	}
-	assert_non_null(strstr(o.err.msg, "match 3 things and maxEndpoints allows 2"));
+	assert_non_null(strstr(o.err.msg, "match 3 members and maxEndpoints allows 2"));
 	one__close(&o);
 }
 
@@ -342,13 +339,13 @@ static bool is_exempt(const struct dp_plan *p, const char *ip, uint8_t proto)
 }
 
 /*
- * The node's own are left alone but where the experiment names them; a pod's address elsewhere
- * names nothing.
+ * The node's addresses are exempt unless the experiment names them. The address of a remote pod
+ * does not count as naming one.
  */
 static void exempt_addresses(void **state)
 {
 	struct node_exempts now = {0};
-	struct one o = {0};
+	struct members_fixture o = {0};
 
 	machine(*state);
 	assert_int_equal(
@@ -375,9 +372,9 @@ static void exempt_addresses(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		fake_test(here_and_elsewhere), fake_test(nobody_and_the_machines_own),
-		fake_test(followed),	       fake_test(a_bad_file_changes_nothing),
-		fake_test(wrong_ones),	       fake_test(the_bound_counts_pods),
+		fake_test(local_and_remote_pods), fake_test(missing_and_host_network_pods),
+		fake_test(changes_are_applied),	  fake_test(a_bad_file_changes_nothing),
+		fake_test(invalid_files),	  fake_test(max_endpoints_counts_pods),
 		fake_test(exempt_addresses),
 	};
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_prefix.c: what is left of a network without others. */
+/* test_prefix.c: subtracting networks from a network. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -35,7 +35,7 @@ static int by_address(const void *a, const void *b)
 	return memcmp(a, b, sizeof(struct chaos_addr));
 }
 
-/* @expected: "10.0.0.0/9 ..." in order of addresses, "" for nothing. */
+/* @expected is "10.0.0.0/9 ..." in address order, or "" for the empty set. */
 static void leaves(const char *from, const char *const *without, const char *expected)
 {
 	struct prefixes p = {0};
@@ -74,7 +74,7 @@ static void halves_remain(void **state)
 	leaves("fd00::/126", WITHOUT("fd00::1/128"), "fd00::/128 fd00::2/127");
 }
 
-static void one_after_another(void **state)
+static void several_subtractions(void **state)
 {
 	(void)state;
 	leaves("10.0.0.0/30", WITHOUT("10.0.0.2/32", "10.0.0.0/32"), "10.0.0.1/32 10.0.0.3/32");
@@ -88,12 +88,15 @@ static void all_or_nothing(void **state)
 	leaves("10.1.0.0/16", WITHOUT("10.0.0.0/8"), "");
 	leaves("10.1.0.0/16", WITHOUT("10.2.0.0/16"), "10.1.0.0/16");
 	leaves("10.1.0.0/16", WITHOUT("fd00::/8"), "10.1.0.0/16");
-	/* not the IPv4 networks that look like it */
+	/* IPv4 networks with the same leading bits are not affected. */
 	leaves("a00::/8", WITHOUT("10.0.0.0/8"), "a00::/8");
 }
 
-/* Every address of a small network is in what is left, or in what was taken out, never in both. */
-static void exactly(void **state)
+/*
+ * Every address of a small network is either in the remainder or in what was subtracted, never in
+ * both.
+ */
+static void every_address_is_accounted_for(void **state)
 {
 	struct prefixes p = {0};
 	struct dp_prefix all = parse("192.0.2.0/24"), a = parse("192.0.2.37/32"),
@@ -128,9 +131,9 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(halves_remain),
-		cmocka_unit_test(one_after_another),
+		cmocka_unit_test(several_subtractions),
 		cmocka_unit_test(all_or_nothing),
-		cmocka_unit_test(exactly),
+		cmocka_unit_test(every_address_is_accounted_for),
 		cmocka_unit_test(bits_past_the_length_do_not_count),
 	};
 

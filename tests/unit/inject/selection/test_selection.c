@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_selection.c: from selectors to members, and what of them changes as a made-up machine does.
- */
+/* test_selection.c: turning selectors into members, and updating them as a fake host changes. */
 #include "unit/inject/discover/fake.h"
 
 #include "lib/cleanup.h"
@@ -32,8 +30,8 @@ static void end_process(const struct fake *f, pid_t pid)
 }
 
 /*
- * The machine's namespace has init, a kernel thread, nginx with two workers, and us with our shell;
- * container A has one of its own; containers B and C share another one.
+ * The host namespace has init, a kernel thread, nginx with two workers, and chaos with its shell.
+ * Container A has its own namespace, and containers B and C share another one.
  */
 static void machine(const struct fake *f)
 {
@@ -64,8 +62,8 @@ static int open_gone(const struct snapshot *s, uint32_t netns)
 	return -ENOENT;
 }
 
-/* An experiment of one endpoint, chosen by @text, without what @not chooses. */
-struct one {
+/* An experiment with one endpoint, selected by @text and excluding @not. */
+struct selection_fixture {
 	struct experiment e;
 	struct endpoint ep;
 	struct selector s;
@@ -76,8 +74,8 @@ struct one {
 	char news[1024];
 };
 
-static int one__open(struct one *o, const struct fake *f, const char *text, const char * not,
-		     bool allow_host)
+static int one__open(struct selection_fixture *o, const struct fake *f, const char *text,
+		     const char * not, bool allow_host)
 {
 	struct selection_options opts = {.root = f->root};
 
@@ -99,7 +97,7 @@ static int one__open(struct one *o, const struct fake *f, const char *text, cons
 	return selection__open(&o->e, NULL, &opts, &o->dp, &o->sel, &o->err);
 }
 
-static void one__close(struct one *o)
+static void one__close(struct selection_fixture *o)
 {
 	selection__close(o->sel);
 	dp_plan__reset(&o->dp);
@@ -107,14 +105,14 @@ static void one__close(struct one *o)
 	o->t.n_excludes = 0;
 	selector_query__reset(&o->t);
 	selector_query__reset(&o->not );
-	*o = (struct one){0};
+	*o = (struct selection_fixture){0};
 }
 
 /*
- * "whole:1 sockets:2 | 10 11 +" : places with the last digit of their namespace, processes,
+ * Formats a member as "whole:1 sockets:2 | 10 11 +": namespaces by their last digit, processes,
  * inherit, cgroups.
  */
-static const char *shown(const struct one *o)
+static const char *shown(const struct selection_fixture *o)
 {
 	static char text[512];
 	const struct dp_member *m = &o->dp.members[0];
@@ -141,7 +139,7 @@ static const char *shown(const struct one *o)
 
 static void becomes(const struct fake *f, const char *text, const char * not, const char *expected)
 {
-	struct one o = {0};
+	struct selection_fixture o = {0};
 
 	if (one__open(&o, f, text, not, false) < 0)
 		fail_msg("%s: %s", text, o.err.msg);
@@ -152,7 +150,7 @@ static void becomes(const struct fake *f, const char *text, const char * not, co
 
 static void refused(const struct fake *f, const char *text, const char * not, const char *words)
 {
-	struct one o = {0};
+	struct selection_fixture o = {0};
 	int r = one__open(&o, f, text, not, false);
 
 	if (r != -EINVAL || !strstr(o.err.msg, words) ||
@@ -161,7 +159,7 @@ static void refused(const struct fake *f, const char *text, const char * not, co
 	one__close(&o);
 }
 
-static void places_of_each_kind(void **state)
+static void namespaces_of_each_kind(void **state)
 {
 	const struct fake *f = *state;
 
@@ -169,7 +167,7 @@ static void places_of_each_kind(void **state)
 	becomes(f, "comm:nginx", NULL, "sockets:0 | 10+ 11+");
 	becomes(f, "pid:10", NULL, "sockets:0 | 10");
 	becomes(f, "tree:10", NULL, "sockets:0 | 10+ 11+");
-	/* even where nobody else is */
+	/* even in a namespace without other processes */
 	becomes(f, "comm:redis", NULL, "sockets:1 | 20+");
 	becomes(f, "unit:nginx", NULL, "sockets:0 | 10+ 11+");
 	becomes(f, "container:" ID_A, NULL, "whole:1 |");
@@ -182,19 +180,19 @@ static void places_of_each_kind(void **state)
 
 static void networks(void **state)
 {
-	struct one o = {0};
+	struct selection_fixture o = {0};
 
 	machine(*state);
 	assert_int_equal(one__open(&o, *state, "cidr:10.0.0.0/30", "cidr:10.0.0.2", false), 0);
 	assert_int_equal(o.dp.members[0].n_prefixes, 2);
 	assert_int_equal(o.dp.members[0].n_instances, 0);
-	assert_false(o.sel->follows);
+	assert_false(o.sel->dynamic);
 	one__close(&o);
 	refused(*state, "cidr:10.0.0.0/30", "cidr:10.0.0.0/8", "`not` leaves nothing");
-	refused(*state, "cidr:10.0.0.0/30", "comm:nginx", "only other addresses");
+	refused(*state, "cidr:10.0.0.0/30", "comm:nginx", "only addresses can be excluded");
 }
 
-static void what_is_refused(void **state)
+static void invalid_selectors_are_rejected(void **state)
 {
 	const struct fake *f = *state;
 
@@ -209,9 +207,9 @@ static void what_is_refused(void **state)
 	refused(f, "container:nosuch", NULL, "no running container");
 }
 
-static void our_own_shell_when_asked_for(void **state)
+static void our_own_shell_needs_allow_host(void **state)
 {
-	struct one o = {0};
+	struct selection_fixture o = {0};
 
 	machine(*state);
 	assert_int_equal(one__open(&o, *state, "comm:bash", NULL, true), 0);
@@ -219,7 +217,7 @@ static void our_own_shell_when_asked_for(void **state)
 	one__close(&o);
 }
 
-static void a_pause_container_is_nobody(void **state)
+static void a_pause_container_is_ignored(void **state)
 {
 	const struct fake *f = *state;
 
@@ -231,19 +229,19 @@ static void a_pause_container_is_nobody(void **state)
 	becomes(f, "container:" ID_A, NULL, "sockets:1 | 20+ 21+");
 }
 
-/* ---- as it comes and goes ---- */
+/* ---- members join and leave ---- */
 
 static void take_news(void *arg, const struct member_change *news)
 {
-	struct one *o = arg;
+	struct selection_fixture *o = arg;
 	size_t n = strlen(o->news);
 
 	snprintf(o->news + n, sizeof(o->news) - n, "%s%s %s %d", n ? ", " : "",
 		 news->joined ? "joined" : "left", news->what, news->pid);
 }
 
-/* What is news at the next look. */
-static const char *news(struct one *o, const struct fake *f)
+/* The changes that the next match reports. */
+static const char *news(struct selection_fixture *o, const struct fake *f)
 {
 	struct snapshot s = fake__take(f);
 	bool changed = false;
@@ -259,7 +257,7 @@ static const char *news(struct one *o, const struct fake *f)
 static void a_server_restarts(void **state)
 {
 	const struct fake *f = *state;
-	struct one o = {0};
+	struct selection_fixture o = {0};
 
 	machine(f);
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
@@ -284,11 +282,11 @@ static int open_too_many(const struct snapshot *s, uint32_t netns)
 	return -EMFILE;
 }
 
-/* A fault must not end because we could not look. */
-static void a_look_that_fails_changes_nothing(void **state)
+/* A fault must not end because the host could not be examined. */
+static void a_failed_scan_changes_nothing(void **state)
 {
 	const struct fake *f = *state;
-	struct one o = {0};
+	struct selection_fixture o = {0};
 	struct snapshot s;
 	bool changed = false;
 
@@ -305,10 +303,10 @@ static void a_look_that_fails_changes_nothing(void **state)
 	one__close(&o);
 }
 
-static void a_pid_that_is_given_again(void **state)
+static void pid_reuse(void **state)
 {
 	const struct fake *f = *state;
-	struct one o = {0};
+	struct selection_fixture o = {0};
 
 	machine(f);
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
@@ -319,13 +317,13 @@ static void a_pid_that_is_given_again(void **state)
 }
 
 /*
- * Neither who leaves a shared namespace nor who enters one of the target's own changes what is
- * under the fault.
+ * The scope of a fault does not change when a process leaves a shared namespace or enters the
+ * target's own.
  */
-static void a_namespace_stays_what_it_is(void **state)
+static void a_namespace_stays_whole_or_shared(void **state)
 {
 	const struct fake *f = *state;
-	struct one o = {0};
+	struct selection_fixture o = {0};
 
 	machine(f);
 	assert_int_equal(one__open(&o, f, "container:" ID_B, NULL, false), 0);
@@ -333,7 +331,7 @@ static void a_namespace_stays_what_it_is(void **state)
 	end_process(f, 31);
 	assert_string_equal(news(&o, f), "");
 	assert_string_equal(shown(&o), "sockets:2 | 30+");
-	/* a new namespace of it */
+	/* a new namespace of the target */
 	process(f, 33, 30, "etcd", CGROUP_B, NETNS(3));
 	assert_string_equal(news(&o, f), "joined all of network namespace 4026532003 0");
 	assert_string_equal(shown(&o), "sockets:2 whole:3 | 30+");
@@ -342,7 +340,7 @@ static void a_namespace_stays_what_it_is(void **state)
 	assert_string_equal(shown(&o), "sockets:2 whole:3 | 30+");
 	one__close(&o);
 	/*
-	 * A visitor that was there before does not matter either, but other processes of a service
+	 * A process that entered earlier does not matter either, but other processes of a service
 	 * do.
 	 */
 	process(f, 35, 1, "bash", "0::/user.slice\n", NETNS(APP));
@@ -361,11 +359,11 @@ static void a_namespace_stays_what_it_is(void **state)
 	one__close(&o);
 }
 
-/* What chaos itself runs in a container does not make it shared. */
-static void our_own_visitors(void **state)
+/* Processes that chaos itself runs in a container do not make it shared. */
+static void our_own_workers_are_ignored(void **state)
 {
 	const struct fake *f = *state;
-	struct one o = {0};
+	struct selection_fixture o = {0};
 
 	machine(f);
 	assert_int_equal(one__open(&o, f, "container:" ID_A, NULL, false), 0);
@@ -375,23 +373,23 @@ static void our_own_visitors(void **state)
 	one__close(&o);
 }
 
-static void more_than_is_allowed(void **state)
+static void max_endpoints_is_enforced(void **state)
 {
 	const struct fake *f = *state;
 	struct snapshot s;
-	struct one o = {0};
+	struct selection_fixture o = {0};
 	bool changed;
 
 	machine(f);
 	o.e.max_endpoints = 1;
 	process(f, 14, 1, "nginx", NULL, NETNS(HOST));
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), -EINVAL);
-	assert_non_null(strstr(o.err.msg, "match 2 things and maxEndpoints allows 1"));
+	assert_non_null(strstr(o.err.msg, "match 2 members and maxEndpoints allows 1"));
 	one__close(&o);
 
 	o.e.max_endpoints = 2;
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
-	/* a worker is not one more */
+	/* a worker does not count separately */
 	process(f, 12, 10, "nginx", NULL, NETNS(HOST));
 	assert_string_equal(news(&o, f), "joined nginx 12");
 	process(f, 15, 1, "nginx", NULL, NETNS(HOST));
@@ -403,7 +401,7 @@ static void more_than_is_allowed(void **state)
 
 static void a_namespace_that_ends_meanwhile(void **state)
 {
-	struct one o = {.news = "gone"};
+	struct selection_fixture o = {.news = "gone"};
 
 	machine(*state);
 	assert_int_equal(one__open(&o, *state, "container:" ID_A, NULL, false), 0);
@@ -411,9 +409,9 @@ static void a_namespace_that_ends_meanwhile(void **state)
 	one__close(&o);
 }
 
-/* ---- which events are worth a look ---- */
+/* ---- which events require a new match ---- */
 
-static bool matters(const struct one *o, enum change_kind kind, pid_t pid, pid_t ppid)
+static bool matters(const struct selection_fixture *o, enum change_kind kind, pid_t pid, pid_t ppid)
 {
 	struct change c = {.kind = kind, .pid = pid, .ppid = ppid};
 
@@ -423,16 +421,16 @@ static bool matters(const struct one *o, enum change_kind kind, pid_t pid, pid_t
 static void events_of_processes(void **state)
 {
 	const struct fake *f = *state;
-	struct one o = {0};
+	struct selection_fixture o = {0};
 
 	machine(f);
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
 	process(f, 12, 10, "nginx", NULL, NETNS(HOST));
 	process(f, 13, 10, "logger", NULL, NETNS(HOST));
-	assert_false(matters(&o, CHANGE_STARTED, 12, 10)); /* the kernel's business */
+	assert_false(matters(&o, CHANGE_STARTED, 12, 10)); /* the kernel follows forks */
 	assert_true(matters(&o, CHANGE_EXEC, 12, 0));
 	assert_false(matters(&o, CHANGE_EXEC, 13, 0));
-	assert_false(matters(&o, CHANGE_EXEC, 11, 0)); /* what it was */
+	assert_false(matters(&o, CHANGE_EXEC, 11, 0)); /* it still matches */
 	assert_true(matters(&o, CHANGE_ENDED, 11, 0));
 	assert_false(matters(&o, CHANGE_ENDED, 1, 0));
 	assert_false(matters(&o, CHANGE_EXEC, 99999, 0));
@@ -447,7 +445,7 @@ static void events_of_processes(void **state)
 static void events_of_containers(void **state)
 {
 	const struct fake *f = *state;
-	struct one o = {0};
+	struct selection_fixture o = {0};
 
 	machine(f);
 	assert_int_equal(one__open(&o, f, "container:" ID_A, NULL, false), 0);
@@ -456,7 +454,7 @@ static void events_of_containers(void **state)
 	process(f, 24, 20, "unshare", CGROUP_A, NETNS(5));
 	assert_false(matters(&o, CHANGE_STARTED, 22, 20));
 	assert_false(matters(&o, CHANGE_EXEC, 22, 0));
-	assert_true(matters(&o, CHANGE_STARTED, 23, 1)); /* born into another cgroup */
+	assert_true(matters(&o, CHANGE_STARTED, 23, 1)); /* created in another cgroup */
 	assert_true(matters(&o, CHANGE_EXEC, 23, 0));
 	assert_true(matters(&o, CHANGE_EXEC, 24, 0));
 	assert_true(selection__may_change(o.sel, &(struct changes){.cgroups = true}));
@@ -467,17 +465,17 @@ static void events_of_containers(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		fake_test(places_of_each_kind),
+		fake_test(namespaces_of_each_kind),
 		fake_test(networks),
-		fake_test(what_is_refused),
-		fake_test(our_own_shell_when_asked_for),
-		fake_test(a_pause_container_is_nobody),
+		fake_test(invalid_selectors_are_rejected),
+		fake_test(our_own_shell_needs_allow_host),
+		fake_test(a_pause_container_is_ignored),
 		fake_test(a_server_restarts),
-		fake_test(a_look_that_fails_changes_nothing),
-		fake_test(a_pid_that_is_given_again),
-		fake_test(a_namespace_stays_what_it_is),
-		fake_test(our_own_visitors),
-		fake_test(more_than_is_allowed),
+		fake_test(a_failed_scan_changes_nothing),
+		fake_test(pid_reuse),
+		fake_test(a_namespace_stays_whole_or_shared),
+		fake_test(our_own_workers_are_ignored),
+		fake_test(max_endpoints_is_enforced),
 		fake_test(a_namespace_that_ends_meanwhile),
 		fake_test(events_of_processes),
 		fake_test(events_of_containers),

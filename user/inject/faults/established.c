@@ -1,0 +1,128 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "inject/faults/established.h"
+#include "inject/flows/flows.h"
+#include "lib/addr.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+
+#include <netinet/tcp.h>
+#include <string.h>
+
+struct established {
+	const struct inject_context *ctx;
+	size_t fault;
+	uint64_t *keys; /* of the connections, in the data plane */
+	size_t n_keys;
+};
+
+static struct dp_connection connection_of(const struct discover_socket *k)
+{
+	return (struct dp_connection){
+		{addr__from(k->family, k->local), addr__from(k->family, k->remote)},
+		{k->local_port, k->remote_port}};
+}
+
+/* Registers all TCP connections of this host with the data plane, whose rules select among them. */
+static int register_connections(struct established *set, const struct snapshot *s)
+{
+	for (size_t i = 0; i < s->n_netns; i++)
+		for (size_t k = 0; k < s->netns[i].n_sockets; k++) {
+			const struct discover_socket *socket = &s->netns[i].sockets[k];
+			const uint8_t state = s->netns[i].traffic[k].state;
+			struct dp_connection c = connection_of(socket);
+			uint64_t *key;
+			int r;
+
+			if (socket->listening || socket->proto != DISCOVER_TCP ||
+			    state == TCP_SYN_SENT || state == TCP_TIME_WAIT)
+				continue;
+			key = ARRAY_ADD(set->keys, set->n_keys);
+			*key = dp_fault__connection_key(&set->ctx->plan->dp.faults[set->fault], &c);
+			r = dataplane__set_established(set->ctx->dp, *key, true);
+			if (r)
+				return r;
+		}
+	return 0;
+}
+
+static int snapshot_and_register(struct established *set, struct snapshot *s, struct error *err)
+{
+	int r = snapshot__take("", s, err);
+
+	if (r)
+		return r;
+	snapshot__load(s, SNAPSHOT_TRAFFIC);
+	return register_connections(set, s);
+}
+
+struct reset_scan {
+	const struct dp_fault *f;
+	const struct snapshot *s;
+	int error; /* the first error */
+};
+
+static void reset_connection(const struct discover_netns *n, size_t socket, void *arg)
+{
+	struct reset_scan *e = arg;
+	struct dp_connection c = connection_of(&n->sockets[socket]);
+	int r = dp_fault__resets(e->f, &c) ? snapshot__end_connection(e->s, n, socket) : 0;
+
+	if (!e->error)
+		e->error = r;
+}
+
+/*
+ * Resets the connections immediately. The data plane only responds to packets, and idle connections
+ * send none.
+ */
+static int reset_connections(const struct established *set, const struct snapshot *s)
+{
+	_cleanup_(json_decrefp) json_t *scope = plan__scope(set->ctx->plan);
+	_cleanup_(scopes__reset) struct scopes scopes = {0};
+	struct scope_run *r = scopes__run(&scopes, set->ctx->run_id);
+	struct reset_scan e = {.f = &set->ctx->plan->dp.faults[set->fault], .s = s};
+
+	if (scope_run__scope(r, scope))
+		return -EINVAL;
+	scope_fault__connections(r, &r->faults[set->fault], s, reset_connection, &e);
+	return e.error;
+}
+
+struct established *established__begin(const struct inject_context *ctx, size_t fault)
+{
+	const struct fault *f = &ctx->e->faults[fault];
+	struct established *set;
+	_cleanup_(snapshot__reset) struct snapshot s = {0};
+	struct error err = {0};
+	int r;
+
+	if (!f->match.existing)
+		return NULL;
+	set = xcalloc(1, sizeof(*set));
+	*set = (struct established){.ctx = ctx, .fault = fault};
+	r = snapshot_and_register(set, &s, &err);
+	if (r)
+		journal__note(ctx->journal, NOTE_WARNING,
+			      "%s: cannot list all established connections: %s", f->name,
+			      err.msg[0] ? err.msg : strerror(-r));
+	r = f->types & CHAOS_BIT_RESET ? reset_connections(set, &s) : 0;
+	if (r == -EOPNOTSUPP)
+		journal__note(
+			ctx->journal, NOTE_WARNING,
+			"%s: idle connections are reset when they send something: this kernel cannot abort them earlier (CONFIG_INET_DIAG_DESTROY)",
+			f->name);
+	else if (r)
+		journal__note(ctx->journal, NOTE_WARNING,
+			      "%s: not all idle connections were reset: %s", f->name, strerror(-r));
+	return set;
+}
+
+void established__end(struct established *set)
+{
+	if (!set)
+		return;
+	for (size_t i = 0; i < set->n_keys; i++)
+		dataplane__set_established(set->ctx->dp, set->keys[i], false);
+	free(set->keys);
+	free(set);
+}

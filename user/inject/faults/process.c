@@ -1,0 +1,378 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "inject/faults/process.h"
+#include "inject/faults/ptrace_stop.h"
+#include "inject/selection/members_file.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+
+#include <signal.h>
+#include <string.h>
+#include <sys/pidfd.h>
+
+struct process_fault_state {
+	const struct fault *f;
+	bool active;
+	int64_t start_ns;	     /* run time */
+	struct ptrace_stop *stopped; /* paused processes outside the lab, or NULL */
+};
+
+struct process_faults {
+	const struct inject_context *ctx;
+	struct process_fault_state *faults; /* for each fault; terminated by a zeroed element */
+	json_t *pods_to_delete;
+};
+
+struct process_list {
+	pid_t *v;
+	size_t n;
+	int n_pods; /* pods that the agent deletes */
+};
+
+static bool has_type(const struct fault *f, enum process_fault_type type)
+{
+	return f->types >> type & 1;
+}
+
+/*
+ * Adds @p if @f applies to it. A kill fault sends its signal here, through a pidfd, so that pid
+ * reuse cannot misdirect it.
+ */
+static void add_process(const struct snapshot *s, const struct discover_process *p,
+			const struct fault *f, struct process_list *ret)
+{
+	const char *comm = f->process.name;
+	_cleanup_close_ int fd = -1;
+
+	/* Faults must not affect the ancestors of chaos, such as a shell, sudo or init. */
+	if (p->kernel || (comm && strncmp(p->comm, comm, 15)) ||
+	    process__is_ancestor(s, p, snapshot__process(s, s->self)))
+		return;
+	fd = discover_process__open(p->pid, p->start);
+	if (fd < 0 || (has_type(f, FAULT_KILL) && pidfd_send_signal(fd, SIGKILL, NULL, 0)))
+		return;
+	*ARRAY_ADD(ret->v, ret->n) = p->pid;
+}
+
+static void add_matches(const struct snapshot *s, const struct selection_member *x,
+			const struct fault *f, struct process_list *ret)
+{
+	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	const char *name = f->process.container;
+	struct error err;
+
+	if (discover__match_only(s, x->selector->query, x->picked ? &x->only : NULL, &m, &err))
+		return;
+	for (size_t i = 0; i < m.n_processes; i++) {
+		const struct discover_process *p = &s->processes[m.processes[i]];
+		const struct discover_container *c = process__container(s, p);
+
+		/* Skip the pod's infrastructure (pause) container. */
+		if ((x->selector->kind == SELECTOR_PODS && c && c->infra) ||
+		    (name && (!c || !c->name || strcmp(c->name, name) != 0)))
+			continue;
+		add_process(s, p, f, ret);
+	}
+}
+
+/* ---- pods of the members file ---- */
+
+/* Returns true if @c is a container of @pod that both @f and the selector @t select. */
+static bool selects_container(const struct member_pod *pod, const struct discover_container *c,
+			      const struct fault *f, const struct selector_query *t)
+{
+	const json_t *id;
+	const char *name;
+
+	json_object_foreach((json_t *)pod->containers, name, id)
+		if (json_is_string(id) && c &&
+		    !strncmp(c->id, json_string_value(id), json_string_length(id)))
+			return (!f->process.container || !strcmp(f->process.container, name)) &&
+			       (!t->container || !strcmp(t->container, name));
+	return false;
+}
+
+static void add_pod(const struct snapshot *s, const struct member_pod *pod, const struct fault *f,
+		    const struct selector_query *t, struct process_list *ret)
+{
+	for (size_t i = 0; i < s->n_processes; i++) {
+		const struct discover_process *p = &s->processes[i];
+		uint32_t in =
+			p->cgroup == DISCOVER_NONE ? DISCOVER_NONE : s->cgroups[p->cgroup].pod;
+
+		if (in != DISCOVER_NONE && !strcmp(s->pods[in].uid, pod->uid) &&
+		    (!t->comm || !strcmp(p->comm, t->comm)) &&
+		    selects_container(pod, process__container(s, p), f, t))
+			add_process(s, p, f, ret);
+	}
+}
+
+/* The agent reads the list from the status of the run ("doomed"), and deletes these pods. */
+static void request_pod_deletion(struct process_faults *pf, const struct member_pod *pod,
+				 const struct fault *f)
+{
+	if (!pf->pods_to_delete)
+		pf->pods_to_delete = json_array();
+	json_array_append_new(pf->pods_to_delete,
+			      json_pack("{s:s,s:s,s:s,s:I}", "namespace", pod->ns, "name",
+					pod->name, "uid", pod->uid, "grace_s",
+					(json_int_t)(f->process.grace_ns / NS_PER_S)));
+}
+
+static void add_members(struct process_faults *pf, const struct snapshot *s,
+			const struct selection_member *x, const struct fault *f,
+			struct process_list *ret)
+{
+	size_t n;
+	const struct member_pod *v =
+		members_file__pods(pf->ctx->plan->selection->members, x->endpoint, x->index, &n);
+
+	for (size_t i = 0; i < n; i++) {
+		if (v[i].here && f->process.delete_pods) {
+			request_pod_deletion(pf, &v[i], f);
+			ret->n_pods++;
+		} else if (v[i].here) {
+			add_pod(s, &v[i], f, x->selector->query, ret);
+		}
+	}
+}
+
+/* Finds the processes outside the lab that @f applies to now. */
+static int find_outside_lab(struct process_faults *pf, const struct fault *f,
+			    struct process_list *ret)
+{
+	_cleanup_(snapshot__reset) struct snapshot s = {0};
+	const struct selection *sel = pf->ctx->plan->selection;
+	struct error err;
+
+	for (size_t i = 0; i < sel->n; i++) {
+		const struct selection_member *x = &sel->v[i];
+
+		if (!x->selector->query ||
+		    !names__contain(f->to.names, f->to.n, pf->ctx->e->endpoints[x->endpoint].name))
+			continue;
+		if (!s.processes) {
+			int r = snapshot__take("", &s, &err);
+
+			if (r)
+				return r;
+		}
+		if (sel->members && x->selector->kind == SELECTOR_PODS)
+			add_members(pf, &s, x, f, ret);
+		else
+			add_matches(&s, x, f, ret);
+	}
+	return 0;
+}
+
+/* Calls @fn for each lab node of the fault, and returns the sum of its positive results. */
+static int for_each_node(struct process_faults *pf, const struct process_fault_state *fs,
+			 int (*fn)(struct process_faults *pf, const struct process_fault_state *fs,
+				   const char *node))
+{
+	int sum = 0;
+
+	for (size_t i = 0; i < pf->ctx->e->n_nodes; i++) {
+		const char *node = pf->ctx->e->nodes[i].name;
+		int n = lab__is_target(pf->ctx->e, fs->f, node) ? fn(pf, fs, node) : 0;
+
+		sum += n > 0 ? n : 0;
+	}
+	return sum;
+}
+
+/*
+ * Returns true if the fault changes the node for as long as it is active. The others only terminate
+ * processes.
+ */
+static bool is_persistent(const struct fault *f)
+{
+	return has_type(f, FAULT_PAUSE) || has_type(f, FAULT_CLOCK) || has_type(f, FAULT_DISK);
+}
+
+static int set_clock(const struct process_faults *pf, const struct process_fault_state *fs,
+		     const char *node)
+{
+	const struct clock_fault *c = &fs->f->clock;
+
+	return lab__set_clock(pf->ctx->lab, node, c->ahead_ns - c->behind_ns, c->fast - c->slow,
+			      journal__t0(pf->ctx->journal) + fs->start_ns);
+}
+
+static bool fails_disk(const struct fault *f)
+{
+	return has_type(f, FAULT_DISK) && f->disk == DISK_ERRORS;
+}
+
+static int apply_to_node(struct process_faults *pf, const struct process_fault_state *fs,
+			 const char *node)
+{
+	const struct fault *f = fs->f;
+	int r;
+
+	if (has_type(f, FAULT_CLOCK) || has_type(f, FAULT_DISK)) {
+		r = has_type(f, FAULT_CLOCK) ? set_clock(pf, fs, node)
+		    : fails_disk(f)	     ? lab__fail_disk(pf->ctx->lab, node, f->name, NULL)
+					     : lab__fill_disk(pf->ctx->lab, node, true);
+		if (r)
+			journal__note(pf->ctx->journal, NOTE_ERROR, "%s: %s: %s", f->name, node,
+				      strerror(-r));
+		return r ? r : lab__kill(pf->ctx->lab, node, NULL, 0);
+	}
+	if (has_type(f, FAULT_PAUSE))
+		return lab__kill(pf->ctx->lab, node, f->process.name, SIGSTOP);
+	return lab__end(pf->ctx->lab, node, f->process.name,
+			has_type(f, FAULT_KILL) ? SIGKILL : SIGTERM, f->name);
+}
+
+bool process_fault__detects_hits(const struct fault *f)
+{
+	return has_type(f, FAULT_CLOCK) || fails_disk(f);
+}
+
+unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int64_t t_ns)
+{
+	struct process_fault_state *fs = &pf->faults[fault];
+	const struct fault *f = fs->f;
+	struct process_list outside = {0};
+	char description[256];
+	int n, r;
+
+	fs->active = true;
+	fs->start_ns = t_ns;
+	n = for_each_node(pf, fs, apply_to_node);
+	r = find_outside_lab(pf, f, &outside);
+	if (!r && outside.n)
+		r = has_type(f, FAULT_PAUSE)
+			    ? ptrace_stop__begin(outside.v, outside.n, &fs->stopped)
+			    : (int)outside.n;
+	free(outside.v);
+	if (r < 0)
+		journal__note(
+			pf->ctx->journal, NOTE_WARNING, "%s: %s", f->name,
+			r == -EPERM ? "not permitted to stop the processes; is a debugger attached?"
+				    : strerror(-r));
+	n += outside.n_pods + (r > 0 ? r : 0);
+	fault__describe(f, description, sizeof(description));
+	journal__log(pf->ctx->journal, t_ns, "%s: %s: %d %s%s", f->name, description, n,
+		     f->process.delete_pods ? "pod" : "process",
+		     n == 1		      ? ""
+		     : f->process.delete_pods ? "s"
+					      : "es");
+	return (unsigned int)n;
+}
+
+static int was_hit(struct process_faults *pf, const struct process_fault_state *fs,
+		   const char *node)
+{
+	return has_type(fs->f, FAULT_CLOCK) ? lab__has_asked_clock(pf->ctx->lab, node)
+					    : lab__has_failed_disk(pf->ctx->lab, node);
+}
+
+bool process_faults__was_hit(struct process_faults *pf, size_t fault)
+{
+	return for_each_node(pf, &pf->faults[fault], was_hit);
+}
+
+/* Returns true if another active fault pauses the processes that @f has paused on @node. */
+static bool stays_paused(const struct process_faults *pf, const struct fault *f, const char *node)
+{
+	for (const struct process_fault_state *o = pf->faults; o->f; o++) {
+		const char *name = o->f->process.name;
+
+		if (o->f != f && o->active && has_type(o->f, FAULT_PAUSE) &&
+		    (!name || (f->process.name && !strcmp(name, f->process.name))) &&
+		    lab__is_target(pf->ctx->e, o->f, node))
+			return true;
+	}
+	return false;
+}
+
+/* Restores the clock, or frees the space on the disk. */
+static void revert_clock_or_disk(struct process_faults *pf, const struct fault *f, const char *node)
+{
+	const bool clock_was_read = lab__has_asked_clock(pf->ctx->lab, node);
+	int r = has_type(f, FAULT_CLOCK) ? lab__set_clock(pf->ctx->lab, node, 0, 0, 0)
+					 : lab__fill_disk(pf->ctx->lab, node, false);
+
+	if (r)
+		journal__note(pf->ctx->journal, NOTE_ERROR,
+			      "%s: the effect on %s could not be undone: %s", f->name, node,
+			      strerror(-r));
+	else if (has_type(f, FAULT_CLOCK) && !clock_was_read)
+		journal__note(
+			pf->ctx->journal, NOTE_WARNING,
+			"%s: no process of %s used the changed clock: the fault cannot reach programs in Go and statically linked programs",
+			f->name, node);
+}
+
+static int revert_on_node(struct process_faults *pf, const struct process_fault_state *fs,
+			  const char *node)
+{
+	const struct fault *f = fs->f;
+	struct error err = {0};
+	int r;
+
+	if (has_type(f, FAULT_CLOCK) || (has_type(f, FAULT_DISK) && !fails_disk(f))) {
+		revert_clock_or_disk(pf, f, node);
+		return 0;
+	}
+	if (has_type(f, FAULT_PAUSE))
+		return stays_paused(pf, f, node)
+			       ? 0
+			       : lab__kill(pf->ctx->lab, node, f->process.name, SIGCONT);
+	r = fails_disk(f) ? lab__fail_disk(pf->ctx->lab, node, NULL, &err)
+			  : lab__start_again(pf->ctx->lab, node, f->process.name, &err);
+	if (r < 0) {
+		journal__note(pf->ctx->journal, NOTE_ERROR, "%s: not restarted: %s", f->name,
+			      err.msg);
+		return 0;
+	}
+	/* Servers may survive a failing disk, in which case none was restarted. */
+	if (fails_disk(f) && !r)
+		return 0;
+	journal__event(pf->ctx->journal, "node", journal__now(pf->ctx->journal),
+		       json_pack("{s:s,s:s}", "node", node, "event", "started"));
+	pf->ctx->hooks.node_restarted(pf->ctx->hooks.arg, node);
+	return 1;
+}
+
+void process_faults__end(struct process_faults *pf, size_t fault)
+{
+	struct process_fault_state *fs = &pf->faults[fault];
+
+	fs->active = false;
+	ptrace_stop__end(fs->stopped);
+	fs->stopped = NULL;
+	for_each_node(pf, fs, revert_on_node);
+	/*
+	 * Reapply the other active faults, because their processes may have been resumed or
+	 * restarted.
+	 */
+	for (const struct process_fault_state *o = pf->faults; o->f; o++)
+		if (o->active && is_persistent(o->f))
+			for_each_node(pf, o, apply_to_node);
+}
+
+struct process_faults *process_faults__new(const struct inject_context *ctx)
+{
+	struct process_faults *pf = xcalloc(1, sizeof(*pf));
+
+	pf->ctx = ctx;
+	pf->faults = xcalloc(ctx->e->n_faults + 1, sizeof(*pf->faults));
+	for (size_t i = 0; i < ctx->e->n_faults; i++)
+		pf->faults[i].f = &ctx->e->faults[i];
+	return pf;
+}
+
+void process_faults__free(struct process_faults *pf)
+{
+	json_decref(pf->pods_to_delete);
+	free(pf->faults);
+	free(pf);
+}
+
+json_t *process_faults__pods_to_delete(const struct process_faults *pf)
+{
+	return pf->pods_to_delete;
+}

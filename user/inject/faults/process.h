@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * process.h: faults that act on processes rather than packets: kill, stop, pause, clock and disk.
+ * The processes of a lab node are found by its network namespace, and the kernel kills them when
+ * the controller exits. Other processes are paused with ptrace_stop.h.
+ *
+ * @fault is the index of a process fault in the experiment.
+ */
+#ifndef CHAOS_INJECT_PROCESS_H
+#define CHAOS_INJECT_PROCESS_H
+
+#include "inject/context.h"
+
+struct process_faults;
+
+struct process_faults *process_faults__new(const struct inject_context *ctx);
+void process_faults__free(struct process_faults *pf);
+
+/*
+ * Applies the fault, which starts at run time @t_ns. Returns the number of affected processes or
+ * pods.
+ */
+unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int64_t t_ns);
+/* Reverts the fault, and restarts the commands of lab nodes that it terminated. */
+void process_faults__end(struct process_faults *pf, size_t fault);
+
+/*
+ * Returns true if we can detect when a process runs into @f. Other faults count as a hit when they
+ * start.
+ */
+bool process_fault__detects_hits(const struct fault *f);
+/* Returns true if a process has run into such a fault. */
+bool process_faults__was_hit(struct process_faults *pf, size_t fault);
+
+/*
+ * The pods that the agent is to delete, as a borrowed [{namespace, name, uid, grace_s}], or NULL.
+ */
+json_t *process_faults__pods_to_delete(const struct process_faults *pf);
+
+#endif

@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * timeline.h: moves each fault through its windows. The kernel switches packet faults on and off by
+ * its own clock; the timeline programs the active window and the next one, renews the lease, waits
+ * for the triggers of `after` and the roles of `only_if`, and records what happened. All times are
+ * run time.
+ */
+#ifndef CHAOS_INJECT_TIMELINE_H
+#define CHAOS_INJECT_TIMELINE_H
+
+#include "inject/context.h"
+
+/* The progress of one fault. Only the timeline changes it. */
+struct fault_state {
+	const struct fault *f;
+	size_t i; /* its index in the experiment and in the plan */
+	struct windows *windows;
+	size_t first; /* the first window that had not ended when this process joined */
+	size_t next;  /* the window that is active or comes next */
+	bool waiting; /* for its trigger, so its windows are not known yet */
+	bool active;
+	bool hit;			/* it has had an effect in this window */
+	int64_t started_ns, cleared_ns; /* when it last started and ended, or -1 */
+	struct chaos_edge_counts total;
+	uint64_t processes; /* the total number that a process fault has affected */
+
+	struct chaos_edge_counts before; /* @total at the start of this occurrence */
+	int has_role;			 /* the last result of injector_hooks.has_role */
+	bool skipped;	    /* in this window, because the endpoint lacks the role of only_if */
+	const char *leader; /* when it started to wait; NULL until one is known */
+	bool has_writes;
+	uint64_t writes; /* successful writes before it started to wait; valid if @has_writes */
+	struct established *established;
+};
+
+struct timeline;
+
+/* @lease_ns is how long faults last if the lease is not renewed. */
+struct timeline *timeline__new(const struct inject_context *ctx, int64_t lease_ns);
+void timeline__free(struct timeline *tl);
+
+/* Programs the first windows. Call it immediately before the faults are armed. */
+void timeline__prime(struct timeline *tl, int64_t now);
+/* Renews the lease if that is due. */
+void timeline__renew(struct timeline *tl, int64_t now);
+/* Records what has started and ended up to @now, and programs the next windows. */
+void timeline__tick(struct timeline *tl, int64_t now);
+/* The time of the next change, or INT64_MAX. */
+int64_t timeline__next(const struct timeline *tl, int64_t now);
+/* All faults were disarmed at @now. Records the end of those that were active. */
+void timeline__end(struct timeline *tl, int64_t now);
+
+/* The state of each fault, terminated by a zeroed element. */
+const struct fault_state *timeline__faults(const struct timeline *tl);
+/* Updates fault_state.total of fault number @fault from the kernel. */
+void timeline__read_counts(struct timeline *tl, size_t fault);
+/* The end of the lease, or INT64_MAX if the faults need none. */
+int64_t timeline__lease_end(const struct timeline *tl);
+/* As process_faults__pods_to_delete(). */
+json_t *timeline__pods_to_delete(const struct timeline *tl);
+
+/* The index of the first window that has not ended at @now. */
+size_t timeline__first(const struct windows *w, int64_t now);
+/*
+ * Describes the difference of two counts in @buf, as "12 packets were dropped, 3 packets were
+ * delayed". Returns @buf.
+ */
+const char *timeline__changes(const struct chaos_edge_counts *before,
+			      const struct chaos_edge_counts *now, char *buf, size_t size);
+/* {"dropped": n, "delayed": n, ...} */
+json_t *timeline__effects(const struct chaos_edge_counts *c);
+/* {"hits": timeline__effects(), "edges": [...]} of the fault so far */
+json_t *timeline__counts(const struct timeline *tl, const struct fault_state *fs);
+
+#endif

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * dnat.h: finds servers that clients reach through an address that this host translates (DNAT), by
+ * reading the conntrack tables. Without this, a fault would act only on the packets from the
+ * clients.
+ */
+#ifndef CHAOS_INJECT_DNAT_H
+#define CHAOS_INJECT_DNAT_H
+
+#include "inject/datapath/dataplane.h"
+
+/*
+ * Updates the translated addresses in @dp, and returns true if they have changed. To bound its
+ * cost, it does nothing before *@next_ns (CLOCK_MONOTONIC, initially 0), which it advances.
+ */
+bool dnat__scan(struct dp_plan *dp, int64_t *next_ns);
+
+#endif

@@ -1,0 +1,324 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "inject/selection/reconcile.h"
+#include "inject/selection/hosts.h"
+#include "inject/selection/members_file.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/escape.h"
+#include "lib/text.h"
+
+#include <string.h>
+
+enum {
+	CHANGE_EVENTS_MAX = 64, /* changes that are recorded per match */
+	CHANGE_NAMES_MAX = 4,	/* members that are named in a log line, per match and endpoint */
+	DEBOUNCE_MS = 20,	/* events come in bursts; one match covers all of them */
+	/*
+	 * The pause after a match is this multiple of the CPU time that it took, so that matching
+	 * uses at most a fifth of a CPU. No change waits longer than DEBOUNCE_MAX_MS, though.
+	 */
+	DEBOUNCE_COST_FACTOR = 4,
+	DEBOUNCE_MAX_MS = 300,
+	/*
+	 * Without an event, everything is matched after this interval, or after this multiple of
+	 * the CPU time of the last match. On a host with thousands of processes such changes are
+	 * found later, but cheaply.
+	 */
+	RESCAN_MS = 900,
+	RESCAN_COST_FACTOR = 20,
+};
+
+struct reconciler {
+	const struct inject_context *ctx;
+	struct selection *selection;
+	struct watch *watch; /* NULL with selection.only_pods */
+	/* These three are CLOCK_MONOTONIC. */
+	int64_t read_ns;   /* earliest time to read events */
+	int64_t match_ns;  /* earliest time to match, which bounds the cost */
+	int64_t rescan_ns; /* time to match even without an event */
+	int64_t retry_ns;  /* backoff while pods of the members file are missing */
+	bool dirty;	   /* an event may have changed what matches */
+	bool warned;	   /* the user was warned that matching fails */
+	bool scope_changed;
+	bool pending; /* the last change has not reached the data plane yet */
+};
+
+int reconciler__open(const struct inject_context *ctx, struct reconciler **ret, struct error *err)
+{
+	struct selection *sel = ctx->plan->selection;
+	struct reconciler *rc;
+	int r;
+
+	if (!sel->dynamic)
+		return 0;
+	rc = xcalloc(1, sizeof(*rc));
+	*rc = (struct reconciler){.ctx = ctx, .selection = sel, .dirty = true};
+	r = sel->only_pods ? 0 : watch__open(&sel->snapshot, &rc->watch);
+	if (r) {
+		free(rc);
+		return err__set(err, r, "cannot watch processes and cgroups: %s", strerror(-r));
+	}
+	*ret = rc;
+	return 0;
+}
+
+void reconciler__close(struct reconciler *rc)
+{
+	if (rc)
+		watch__close(rc->watch);
+	free(rc);
+}
+
+int reconciler__watch_fd(const struct reconciler *rc)
+{
+	return rc && rc->watch && clock__now() >= rc->read_ns ? watch__fd(rc->watch) : -1;
+}
+
+int reconciler__members_fd(const struct reconciler *rc)
+{
+	return rc && rc->selection->members ? rc->selection->members->inotify : -1;
+}
+
+int64_t reconciler__next(const struct reconciler *rc)
+{
+	int64_t next, now;
+
+	if (!rc)
+		return INT64_MAX;
+	now = clock__now();
+	next = rc->rescan_ns;
+	if (rc->dirty && rc->match_ns < next)
+		next = rc->match_ns;
+	if (rc->watch && rc->read_ns > now && rc->read_ns < next)
+		next = rc->read_ns;
+	return next;
+}
+
+/* ---- reporting changes ---- */
+
+struct change_log {
+	struct reconciler *rc;
+	size_t endpoint;
+	size_t events;
+	/* Index 0 is for members that left, index 1 for those that joined. */
+	size_t n[2];
+	char names[2][256];
+};
+
+static void log_endpoint(struct change_log *changes)
+{
+	const struct inject_context *ctx = changes->rc->ctx;
+
+	for (int joined = 0; joined <= 1; joined++) {
+		size_t n = changes->n[joined];
+		char more[32] = "";
+
+		if (!n)
+			continue;
+		if (n > CHANGE_NAMES_MAX)
+			snprintf(more, sizeof(more), " and %zu more", n - CHANGE_NAMES_MAX);
+		journal__log(ctx->journal, journal__now(ctx->journal), "%s: %s%s %s",
+			     ctx->e->endpoints[changes->endpoint].name, changes->names[joined],
+			     more, joined ? "joined" : "left");
+	}
+	changes->n[0] = changes->n[1] = 0;
+	changes->names[0][0] = changes->names[1][0] = 0;
+}
+
+static void report_change(void *arg, const struct member_change *change)
+{
+	struct change_log *changes = arg;
+	const struct inject_context *ctx = changes->rc->ctx;
+	char *names = changes->names[change->joined];
+	size_t *n = &changes->n[change->joined], len;
+	char what[2 * sizeof(change->what)];
+	struct text safe = text__in(what, sizeof(what));
+	json_t *event;
+
+	if (change->endpoint != changes->endpoint)
+		log_endpoint(changes);
+	changes->endpoint = change->endpoint;
+	escape__string(change->what, &safe);
+	for (char *c = what; (c = strchr(c, '\n'));)
+		*c = '?';
+	if ((*n)++ < CHANGE_NAMES_MAX) {
+		len = strlen(names);
+		snprintf(names + len, sizeof(changes->names[0]) - len,
+			 change->pid ? "%s%.40s %d" : "%s%.40s", *n > 1 ? ", " : "", what,
+			 change->pid);
+	}
+	if (changes->events++ >= CHANGE_EVENTS_MAX)
+		return;
+	event = json_pack("{s:s,s:s,s:s}", "endpoint", ctx->e->endpoints[change->endpoint].name,
+			  "event", change->joined ? "joined" : "left", "what", what);
+	if (change->pid)
+		json_object_set_new(event, "pid", json_integer(change->pid));
+	journal__event(ctx->journal, "member", journal__now(ctx->journal), event);
+}
+
+/* ---- matching again ---- */
+
+/* Passes on -EINVAL, which ends the run. Other errors of a match produce a single warning. */
+static int handle_match_error(struct reconciler *rc, int r, const struct error *err)
+{
+	if (r == -EINVAL)
+		return r;
+	if (r && !rc->warned)
+		journal__note(rc->ctx->journal, NOTE_WARNING,
+			      "cannot update what the selectors match: %s", err->msg);
+	rc->warned |= r != 0;
+	return 0;
+}
+
+/* Returns false if the file is unchanged or invalid. The old members then stay in effect. */
+static bool reload_members(struct reconciler *rc)
+{
+	struct error err = {0};
+	int r = rc->selection->members ? members_file__reload(rc->selection->members, &err) : 0;
+
+	if (r < 0)
+		journal__note(rc->ctx->journal, NOTE_WARNING,
+			      "%s; the targets of the faults do not change", err.msg);
+	return r > 0;
+}
+
+/* Matches against a new snapshot of the host if @fresh, otherwise against the last one. */
+static int match_again(struct reconciler *rc, bool fresh, bool *ret_changed, struct error *err)
+{
+	struct change_log changes = {.rc = rc};
+	struct snapshot s = {0};
+	int r;
+
+	fresh &= rc->selection->needs_snapshot;
+	if (fresh) {
+		rc->ctx->plan->dp.as_of_ns = (uint64_t)clock__now();
+		r = selection__snapshot(rc->selection, rc->selection->snapshot.root, &s, err);
+		if (r)
+			return r;
+	}
+	r = selection__update(rc->selection, fresh ? &s : NULL, report_change, &changes,
+			      ret_changed, err);
+	log_endpoint(&changes);
+	if (changes.events > CHANGE_EVENTS_MAX)
+		journal__note(rc->ctx->journal, NOTE_INFO, "%zu more joined or left",
+			      changes.events - CHANGE_EVENTS_MAX);
+	return r;
+}
+
+/* Namespaces without members are closed only after the data plane has detached from them. */
+static void update_data_plane(struct reconciler *rc)
+{
+	rc->pending = inject_context__resync(rc->ctx, true) < 0;
+	rc->scope_changed = true;
+	if (!rc->pending)
+		selection__close_unused(rc->selection);
+}
+
+/* Called when the members file or the addresses of DNS names may have changed. */
+static void exempt_node(struct reconciler *rc)
+{
+	struct plan *p = rc->ctx->plan;
+	int r = exempt__node(&p->node_exempts, &p->dp, rc->ctx->dp, rc->selection->members);
+
+	if (r)
+		journal__note(rc->ctx->journal, NOTE_WARNING,
+			      "cannot exempt this node's addresses: %s", strerror(-r));
+}
+
+static int match_all(struct reconciler *rc, struct error *err)
+{
+	int64_t cpu_start = clock__cpu(), cost, pause_ns, interval = RESCAN_MS * NS_PER_MS;
+	bool changed = false;
+	int r;
+
+	reload_members(rc);
+	r = match_again(rc, !rc->selection->only_pods || selection__lacks_pods(rc->selection),
+			&changed, err);
+	if (!r)
+		rc->warned = false;
+	r = handle_match_error(rc, r, err);
+	rc->ctx->hooks.members_matched(rc->ctx->hooks.arg, changed);
+	if (changed || rc->pending)
+		update_data_plane(rc);
+	if (rc->selection->members)
+		exempt_node(rc);
+	cost = clock__cpu() - cpu_start;
+	if (cost * RESCAN_COST_FACTOR > interval)
+		interval = cost * RESCAN_COST_FACTOR;
+	pause_ns = CLAMP(cost * DEBOUNCE_COST_FACTOR, DEBOUNCE_MS * NS_PER_MS,
+			 DEBOUNCE_MAX_MS * NS_PER_MS);
+	/* There are no events in this mode, so retry soon for a pod that has not started yet. */
+	rc->dirty = rc->selection->only_pods && rc->selection->n_missing;
+	if (rc->dirty && pause_ns < rc->retry_ns)
+		pause_ns = rc->retry_ns < interval ? rc->retry_ns : interval;
+	rc->retry_ns = 2 * pause_ns;
+	rc->match_ns = clock__now() + pause_ns;
+	rc->rescan_ns = clock__now() + interval;
+	return r;
+}
+
+/*
+ * A change of the members file takes effect immediately. It mostly concerns addresses, and pods
+ * that are already in the last snapshot; only other pods require a new one.
+ */
+static int read_members(struct reconciler *rc, struct error *err)
+{
+	bool changed = false;
+	int r;
+
+	if (!reload_members(rc))
+		return 0;
+	r = match_again(rc, false, &changed, err);
+	if (changed)
+		rc->ctx->hooks.members_matched(rc->ctx->hooks.arg, true);
+	if (changed || rc->pending)
+		update_data_plane(rc);
+	exempt_node(rc);
+	rc->dirty |= rc->selection->n_missing > 0;
+	rc->retry_ns = 0;
+	return handle_match_error(rc, r, err);
+}
+
+static void read_events(struct reconciler *rc, int64_t now)
+{
+	struct changes c = {0};
+
+	watch__read(rc->watch, &c);
+	rc->read_ns = now + DEBOUNCE_MS * NS_PER_MS;
+	if (!rc->dirty)
+		rc->dirty = selection__may_change(rc->selection, &c);
+	changes__reset(&c);
+}
+
+static int reconcile(struct reconciler *rc, struct error *err)
+{
+	int64_t now = clock__now();
+	int r;
+
+	if (rc->watch && now >= rc->read_ns)
+		read_events(rc, now);
+	if (rc->selection->hosts && hosts__have_changed(rc->selection->hosts))
+		rc->dirty = true;
+	if (rc->selection->members && members_file__drain(rc->selection->members)) {
+		r = read_members(rc, err);
+		if (r)
+			return r;
+	}
+	if ((rc->dirty && now >= rc->match_ns) || now >= rc->rescan_ns)
+		return match_all(rc, err);
+	return 0;
+}
+
+int reconciler__tick(struct reconciler *rc, bool *ret_scope_changed, struct error *err)
+{
+	int r;
+
+	*ret_scope_changed = false;
+	if (!rc)
+		return 0;
+	rc->scope_changed = false;
+	r = reconcile(rc, err);
+	*ret_scope_changed = rc->scope_changed;
+	return r;
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "observe/expand.h"
+#include "lib/cleanup.h"
+#include "lib/template.h"
+#include "lib/text.h"
+#include "lib/words.h"
+
+#include <string.h>
+
+const char *instance__lookup(const char *name, void *arg)
+{
+	const struct instance *p = arg;
+	const char *value = p->lab ? lab__lookup(p->lab, p->name, name) : NULL;
+
+	if (value)
+		return value;
+	if (!strcmp(name, "ip"))
+		return p->ip;
+	return !strcmp(name, "node") ? p->name : NULL;
+}
+
+const struct custom_system *custom_system__find(const struct experiment *e, const char *name)
+{
+	for (size_t i = 0; name && i < e->n_systems; i++)
+		if (!strcmp(e->systems[i].name, name))
+			return &e->systems[i];
+	return NULL;
+}
+
+char *instance__expand(const struct instance *p, const char *template, struct error *err)
+{
+	if (p->lab) /* its error message lists the known names */
+		return lab__expand(p->lab, p->name, template, err);
+	return template__expand(template, instance__lookup, (void *)p, err);
+}
+
+void expanded_system__reset(struct custom_system *s)
+{
+	free(s->command);
+	free(s->url);
+	free(s->send);
+	free(s->leader_re);
+	free(s->candidate_re);
+	free(s->follower_re);
+	free(s->epoch_re);
+}
+
+/*
+ * Quotes each argument for the shell. The command is split before expansion, because a value may
+ * contain spaces.
+ */
+static char *expand_command(const struct instance *p, const char *command, struct error *err)
+{
+	_cleanup_free_ char **argv = NULL;
+	_cleanup_(cleanup_text) struct text t = {0};
+
+	if (words__split(command, &argv) < 0)
+		return NULL;
+	text__add(&t, "exec");
+	for (char **w = argv; *w; w++) {
+		_cleanup_free_ char *arg = instance__expand(p, *w, err);
+
+		if (!arg)
+			return NULL;
+		text__add(&t, " '");
+		for (const char *c = arg; *c; c++)
+			text__add(&t, *c == '\'' ? "'\\''" : "%c", *c);
+		text__add(&t, "'");
+	}
+	return text__take(&t);
+}
+
+/*
+ * Expands a regular expression only if it contains `${...}`, because a plain `$` matches the end of
+ * a line.
+ */
+static char *expand_pattern(const struct instance *p, const char *pattern, struct error *err)
+{
+	return strstr(pattern, "${") ? instance__expand(p, pattern, err) : xstrdup(pattern);
+}
+
+int instance__expand_system(const struct instance *p, const struct custom_system *sys,
+			    struct custom_system *ret, struct error *err)
+{
+	const struct {
+		const char *from;
+		char **to;
+		char *(*expand)(const struct instance *p, const char *text, struct error *err);
+	} fields[] = {
+		{sys->command, &ret->command, sys->no_sh ? expand_command : instance__expand},
+		{sys->url, &ret->url, instance__expand},
+		{sys->send, &ret->send, instance__expand},
+		{sys->leader_re, &ret->leader_re, expand_pattern},
+		{sys->candidate_re, &ret->candidate_re, expand_pattern},
+		{sys->follower_re, &ret->follower_re, expand_pattern},
+		{sys->epoch_re, &ret->epoch_re, expand_pattern},
+	};
+
+	expanded_system__reset(ret);
+	*ret = *sys;
+	for (size_t i = 0; i < ARRAY_SIZE(fields); i++)
+		*fields[i].to = NULL;
+	for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
+		if (!fields[i].from)
+			continue;
+		*fields[i].to = fields[i].expand(p, fields[i].from, err);
+		if (!*fields[i].to)
+			return -EINVAL;
+	}
+	return 0;
+}

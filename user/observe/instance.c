@@ -1,0 +1,496 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "observe/instance.h"
+#include "inject/selection/members_file.h"
+#include "lib/addr.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+
+#include <arpa/inet.h>
+#include <fcntl.h>
+#include <string.h>
+
+struct instances {
+	const struct experiment *e;
+	const struct selection *selection;
+	struct journal *journal;
+	struct instance **v; /* sorted by endpoint, then by name */
+	size_t n;
+	bool *multiple; /* for each endpoint: its instances have names of their own */
+};
+
+/*
+ * Finds the first global address in a namespace, preferring IPv4. If there is none, returns false
+ * and sets @buf to 127.0.0.1.
+ */
+static bool first_address(int netns_fd, char *buf, size_t size)
+{
+	const struct addr_info *found = NULL;
+	struct netns_scan scan = {0};
+
+	snprintf(buf, size, "127.0.0.1");
+	if (netns__scan(netns_fd, &scan) < 0)
+		return false;
+	for (int v6 = 0; v6 < 2; v6++)
+		for (size_t i = 0; i < scan.n_addrs && !found; i++) {
+			const struct addr_info *a = &scan.addrs[i];
+			bool loopback = v6 ? !a->addr[0] : a->addr[0] == 127;
+			bool link_local = v6 && a->addr[0] == 0xfe;
+
+			if (a->family == (v6 ? AF_INET6 : AF_INET) && !loopback && !link_local)
+				found = a;
+		}
+	if (found)
+		inet_ntop(found->family, found->addr, buf, (socklen_t)size);
+	netns_scan__reset(&scan);
+	return found;
+}
+
+/* ---- what the selectors of an endpoint match now ---- */
+
+/* A network namespace of an endpoint, or a pod of the members file that has none on this host. */
+struct instance_match {
+	const char *label; /* the instance's name from the members file, or NULL */
+	const struct selector *selector;
+	struct netns_id netns;
+	int fd; /* borrowed; -1 if it is not on this host */
+	const struct member_pod *pod;
+};
+
+struct instance_matches {
+	struct instance_match *v;
+	size_t n;
+};
+
+static bool has_netns(const struct instance_matches *l, const struct netns_id *id)
+{
+	for (size_t i = 0; i < l->n; i++)
+		if (l->v[i].fd >= 0 && netns_id__equal(&l->v[i].netns, id))
+			return true;
+	return false;
+}
+
+static bool has_label(const struct instance_matches *l, const char *label)
+{
+	for (size_t i = 0; i < l->n; i++)
+		if (l->v[i].label && !strcmp(l->v[i].label, label))
+			return true;
+	return false;
+}
+
+/*
+ * Adds the namespace that the member has to itself first, then those in which it only has sockets.
+ */
+static void find_namespaces(const struct selection *sel, const struct selection_member *x,
+			    struct instance_matches *l)
+{
+	const struct dp_member *m = &sel->dp->members[x->member];
+	int own = dp_member__netns(m);
+
+	for (int others = 0; others < 2; others++)
+		for (size_t i = 0; i < m->n_instances; i++) {
+			const struct dp_instance *p = &m->instances[i];
+			struct instance_match f = {.label = p->label, .fd = p->netns_fd};
+
+			if ((p->netns_fd != own) != others || netns__id(p->netns_fd, &f.netns) ||
+			    has_netns(l, &f.netns))
+				continue;
+			f.selector = x->selector;
+			*ARRAY_ADD(l->v, l->n) = f;
+		}
+}
+
+static void find_remote_pods(const struct selection *sel, const struct selection_member *x,
+			     struct instance_matches *l)
+{
+	size_t n = 0;
+	const struct member_pod *v =
+		sel->members ? members_file__pods(sel->members, x->endpoint, x->index, &n) : NULL;
+
+	for (size_t i = 0; i < n; i++)
+		if (!has_label(l, v[i].instance))
+			*ARRAY_ADD(l->v, l->n) = (struct instance_match){
+				.label = v[i].instance, .fd = -1, .pod = &v[i]};
+}
+
+static struct instance_matches find_matches(const struct instances *set, size_t endpoint)
+{
+	const struct selection *sel = set->selection;
+	struct instance_matches l = {0};
+
+	for (size_t i = 0; i < sel->n; i++)
+		if (sel->v[i].endpoint == endpoint)
+			find_namespaces(sel, &sel->v[i], &l);
+	for (size_t i = 0; i < sel->n; i++)
+		if (sel->v[i].endpoint == endpoint)
+			find_remote_pods(sel, &sel->v[i], &l);
+	return l;
+}
+
+/* ---- names ---- */
+
+/* Returns true if the endpoint can have several instances, each of which then has its own name. */
+static bool may_be_multiple(const struct instances *set, size_t endpoint,
+			    const struct instance_matches *l)
+{
+	const struct endpoint *e = &set->e->endpoints[endpoint];
+
+	for (size_t i = 0; i < e->n_selectors; i++) {
+		const struct selector_query *t = e->selectors[i].query;
+
+		if (e->selectors[i].kind == SELECTOR_NODE)
+			return false;
+		if (e->selectors[i].kind == SELECTOR_PODS && t && !t->name && t->n_pods != 1)
+			return true;
+	}
+	return l->n > 1;
+}
+
+/* The name of a pod, container or namespace that has a process in @id, or NULL. */
+static const char *name_of_netns(const struct snapshot *s, const struct netns_id *id)
+{
+	const char *container = NULL, *name = NULL;
+
+	for (size_t i = 0; i < s->n_processes; i++) {
+		const struct discover_process *p = &s->processes[i];
+		const struct discover_cgroup *c = DISCOVER_AT(s->cgroups, p->cgroup);
+
+		if (p->netns == DISCOVER_NONE || !c || !netns_id__equal(&s->netns[p->netns].id, id))
+			continue;
+		if (c->pod != DISCOVER_NONE && s->pods[c->pod].name)
+			return s->pods[c->pod].name;
+		if (c->container != DISCOVER_NONE && !container)
+			container =
+				s->containers[c->container].name ?: s->containers[c->container].id;
+	}
+	for (size_t i = 0; i < s->n_netns && !container && !name; i++)
+		if (netns_id__equal(&s->netns[i].id, id))
+			name = s->netns[i].name;
+	return container ?: name;
+}
+
+static char *name_of(const struct instances *set, size_t endpoint, const struct instance_match *x)
+{
+	const char *e = set->e->endpoints[endpoint].name, *own, *slash;
+	char *name;
+
+	if (x->label)
+		return xstrdup(x->label);
+	own = x->selector->value;
+	slash = strrchr(own, '/');
+	if (x->selector->kind != SELECTOR_NETNS)
+		own = name_of_netns(&set->selection->snapshot, &x->netns);
+	else if (slash)
+		own = slash + 1;
+	name = own ? xasprintf("%s/%s", e, own)
+		   : xasprintf("%s/netns-%llu", e, (unsigned long long)x->netns.ino);
+	/* The files of container runtimes may contain arbitrary bytes. */
+	for (unsigned char *c = (unsigned char *)name; *c; c++)
+		if (*c < 0x20 || *c >= 0x7f)
+			*c = '?';
+	return name;
+}
+
+/* ---- the instances ---- */
+
+struct instance *instances__at(const struct instances *set, size_t i)
+{
+	return i < set->n ? set->v[i] : NULL;
+}
+
+struct instance *instances__next(const struct instances *set, const char *name,
+				 const struct instance *after)
+{
+	bool past = !after;
+
+	for (size_t i = 0; i < set->n; i++) {
+		struct instance *p = set->v[i];
+
+		if (past && !strcmp(set->e->endpoints[p->endpoint].name, name))
+			return p;
+		past |= p == after;
+	}
+	return NULL;
+}
+
+/* Takes ownership of @name. */
+static struct instance *add_instance(struct instances *set, size_t endpoint, char *name)
+{
+	struct instance *p = xcalloc(1, sizeof(*p));
+
+	*p = (struct instance){.name = name, .endpoint = endpoint, .netns_fd = -1};
+	*ARRAY_ADD(set->v, set->n) = p;
+	return p;
+}
+
+static struct instance *find_instance(const struct instances *set, size_t endpoint,
+				      const char *name)
+{
+	for (size_t i = 0; i < set->n; i++)
+		if (set->v[i]->endpoint == endpoint && !strcmp(set->v[i]->name, name))
+			return set->v[i];
+	return NULL;
+}
+
+static void record_change(struct instances *set, const struct instance *p, const char *event,
+			  bool here)
+{
+	journal__event(set->journal, "place", journal__now(set->journal),
+		       json_pack("{s:s,s:s,s:s,s:b,s:s*}", "place", p->name, "endpoint",
+				 set->e->endpoints[p->endpoint].name, "event", event, "here", here,
+				 "ip", *p->ip ? p->ip : NULL));
+}
+
+static void detach(struct instance *p)
+{
+	p->netns_fd = safe_close(p->netns_fd);
+	p->netns = (struct netns_id){0};
+	p->ip[0] = '\0';
+	p->addressless = false;
+	p->remote = false;
+}
+
+/*
+ * A namespace may exist, and be named, before it has an address. Returns true if it has just got
+ * one.
+ */
+static bool refresh_address(struct instance *p)
+{
+	char ip[sizeof(p->ip)];
+
+	if (!p->addressless || !first_address(p->netns_fd, ip, sizeof(ip)))
+		return false;
+	memcpy(p->ip, ip, sizeof(ip));
+	p->addressless = false;
+	p->generation++;
+	return true;
+}
+
+/* Updates @p to be @pod, which has no namespace on this host. Returns true if that is a change. */
+static bool move_to_remote(struct instance *p, const struct member_pod *pod)
+{
+	char ip[INET6_ADDRSTRLEN] = "";
+
+	/* A pod on this node that has not started yet has no address to connect to. */
+	if (!pod->here && pod->n_ips)
+		addr__format(&pod->ips[0], ip, sizeof(ip));
+	if (p->netns_fd < 0 && p->remote == !pod->here && !strcmp(p->ip, ip))
+		return false;
+	detach(p);
+	p->remote = !pod->here;
+	snprintf(p->ip, sizeof(p->ip), "%s", ip);
+	return true;
+}
+
+/* Updates @p to be in the namespace @x. Returns true if that is a change. */
+static bool move_to(struct instance *p, const struct instance_match *x)
+{
+	const char *ip = p->lab ? lab__ip(p->lab, p->name) : NULL;
+
+	if (p->netns_fd >= 0 && netns_id__equal(&p->netns, &x->netns))
+		return refresh_address(p);
+	detach(p);
+	p->netns = x->netns;
+	p->netns_fd = fcntl(x->fd, F_DUPFD_CLOEXEC, 3);
+	p->generation++;
+	if (ip)
+		snprintf(p->ip, sizeof(p->ip), "%s", ip);
+	else if (p->netns_fd >= 0)
+		p->addressless = !first_address(p->netns_fd, p->ip, sizeof(p->ip));
+	return true;
+}
+
+static bool move(struct instance *p, const struct instance_match *x)
+{
+	return x->fd < 0 ? move_to_remote(p, x->pod) : move_to(p, x);
+}
+
+/*
+ * The only instance of an endpoint stays in its namespace as long as the selectors match that one,
+ * whatever else they match.
+ */
+static bool update_single(struct instances *set, struct instance *p,
+			  const struct instance_matches *l, bool record)
+{
+	bool changed = l->n && (p->netns_fd >= 0 && has_netns(l, &p->netns) ? refresh_address(p)
+									    : move(p, &l->v[0]));
+
+	if (changed && record)
+		record_change(set, p, "joined", true);
+	return changed;
+}
+
+/* Updates one of several instances of an endpoint. */
+static bool update_instance(struct instances *set, struct instance *p,
+			    const struct instance_match *x, bool record)
+{
+	bool was_here = p->netns_fd >= 0, was_seen = p->seen;
+
+	p->seen = true;
+	/* If two matches have the same name, the first one wins. */
+	if (was_seen || !move(p, x))
+		return false;
+	if (record && was_here && p->netns_fd < 0)
+		record_change(set, p, "left", true);
+	if (record && (p->netns_fd >= 0 || p->remote))
+		record_change(set, p, "joined", p->netns_fd >= 0);
+	return true;
+}
+
+static bool update_multiple(struct instances *set, size_t endpoint,
+			    const struct instance_matches *l, bool record)
+{
+	bool changed = false;
+
+	for (size_t i = 0; i < set->n; i++)
+		set->v[i]->seen = set->v[i]->endpoint != endpoint;
+	for (size_t i = 0; i < l->n; i++) {
+		char *name = name_of(set, endpoint, &l->v[i]);
+		struct instance *p = find_instance(set, endpoint, name);
+
+		if (p)
+			free(name);
+		else
+			p = add_instance(set, endpoint, name);
+		changed |= update_instance(set, p, &l->v[i], record);
+	}
+	for (size_t i = 0; i < set->n; i++) {
+		struct instance *p = set->v[i];
+
+		if (p->seen || (p->netns_fd < 0 && !*p->ip && !p->remote))
+			continue;
+		changed = true;
+		if (record)
+			record_change(set, p, "left", p->netns_fd >= 0);
+		detach(p);
+	}
+	return changed;
+}
+
+/*
+ * Compares the instances of endpoint @i with what its selectors match now. With @record, changes
+ * are recorded.
+ */
+static bool update_endpoint(struct instances *set, size_t i, bool record)
+{
+	struct instance_matches l = find_matches(set, i);
+	struct instance *only =
+		set->multiple[i] ? NULL : instances__next(set, set->e->endpoints[i].name, NULL);
+	bool changed =
+		only ? update_single(set, only, &l, record) : update_multiple(set, i, &l, record);
+
+	free(l.v);
+	return changed;
+}
+
+static int by_name(const void *a, const void *b)
+{
+	const struct instance *x = *(const struct instance *const *)a;
+	const struct instance *y = *(const struct instance *const *)b;
+
+	return CMP(x->endpoint, y->endpoint) ?: strcmp(x->name, y->name);
+}
+
+/* Sorts the instances, so that all nodes of a cluster number their clients in the same way. */
+static void sort(struct instances *set)
+{
+	if (set->n)
+		qsort(set->v, set->n, sizeof(struct instance *), by_name);
+}
+
+struct instances *instances__new(const struct selection *sel, struct journal *journal)
+{
+	struct instances *set = xcalloc(1, sizeof(*set));
+	const struct experiment *e = sel->e;
+	const bool members = sel->members;
+
+	*set = (struct instances){.e = e, .selection = sel, .journal = journal};
+
+	set->multiple = xcalloc(e->n_endpoints + 1, sizeof(*set->multiple));
+	for (size_t i = 0; i < e->n_endpoints; i++) {
+		struct instance_matches l = find_matches(set, i);
+		bool only_pods = true;
+		struct instance *p;
+
+		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++)
+			only_pods &= e->endpoints[i].selectors[k].kind == SELECTOR_PODS;
+		/*
+		 * The members file names the instances of an endpoint that consists of pods, even
+		 * if there is only one.
+		 */
+		set->multiple[i] = (members && only_pods) || may_be_multiple(set, i, &l);
+		free(l.v);
+		if (!set->multiple[i]) {
+			p = add_instance(set, i, xstrdup(e->endpoints[i].name));
+			p->lab = sel->lab && lab__ip(sel->lab, p->name) ? sel->lab : NULL;
+		}
+		update_endpoint(set, i, false);
+	}
+	sort(set);
+	return set;
+}
+
+bool instances__update(struct instances *set)
+{
+	bool changed = false;
+
+	for (size_t i = 0; i < set->e->n_endpoints; i++)
+		changed |= update_endpoint(set, i, true);
+	if (changed)
+		sort(set);
+	return changed;
+}
+
+bool instances__lack_address(const struct instances *set)
+{
+	for (size_t i = 0; i < set->n; i++)
+		if (set->v[i]->addressless)
+			return true;
+	return false;
+}
+
+void instances__free(struct instances *set)
+{
+	for (size_t i = 0; i < set->n; i++) {
+		safe_close(set->v[i]->netns_fd);
+		free(set->v[i]->name);
+		free(set->v[i]);
+	}
+	free(set->v);
+	free(set->multiple);
+	free(set);
+}
+
+json_t *instances__json(const struct instances *set)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < set->n; i++) {
+		const struct instance *p = set->v[i];
+
+		json_array_append_new(a, json_pack("{s:s,s:s,s:b}", "place", p->name, "endpoint",
+						   set->e->endpoints[p->endpoint].name, "here",
+						   p->netns_fd >= 0));
+	}
+	return a;
+}
+
+const struct instance *instances__first_usable(const struct instances *set, const char *name,
+					       const struct pos *pos, struct error *err)
+{
+	const struct instance *first = instances__next(set, name, NULL);
+
+	for (const struct instance *p = first; p; p = instances__next(set, name, p))
+		if (p->netns_fd >= 0 || *p->ip)
+			return p;
+	err__set(err, -EINVAL, "%s:%d:%d: `%s` %s to observe from", set->e->file, pos->line,
+		 pos->col, name, first ? "has no network namespace here" : "has no instance here");
+	return NULL;
+}
+
+bool instances__may_be_absent(const struct instances *set, const char *endpoint)
+{
+	const struct endpoint *ep = experiment__endpoint(set->e, endpoint);
+
+	return ep && set->multiple[ep - set->e->endpoints];
+}

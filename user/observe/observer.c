@@ -1,0 +1,298 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "observe/observer.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "observe/capture.h"
+#include "observe/probe_set.h"
+#include "observe/sampler.h"
+#include "observe/workload_set.h"
+
+#include <string.h>
+
+enum { WARM_UP_S = 5 }; /* after this time the run starts even if a server has not responded */
+
+struct observer {
+	struct observer_config cfg;
+	struct instances *instances;
+	struct probe_set *probes;
+	struct workload_set *workloads;
+	struct sampler *sampler; /* NULL without a record */
+	struct capture *capture; /* NULL unless the experiment asks for one */
+};
+
+struct observer *observer__new(const struct observer_config *cfg)
+{
+	struct observer *o = xcalloc(1, sizeof(*o));
+
+	o->cfg = *cfg;
+	o->instances = instances__new(cfg->selection, cfg->journal);
+	o->probes = probe_set__new(&o->cfg, o->instances);
+	o->workloads = workload_set__new(&o->cfg, o->instances);
+	return o;
+}
+
+/* Moves the samples, probes and clients along with instances that have joined or left. */
+static void update_instances(struct observer *o)
+{
+	if (!instances__update(o->instances))
+		return;
+	sampler__update(o->sampler);
+	if (probe_set__is_started(o->probes))
+		probe_set__update(o->probes);
+	workload_set__update(o->workloads);
+}
+
+static void set_exited(struct observer *o, const char *node, bool exited)
+{
+	struct instance *p;
+
+	for (size_t i = 0; (p = instances__at(o->instances, i)); i++)
+		if (!strcmp(p->name, node))
+			p->exited = exited;
+}
+
+/* ---- hooks of the injector ---- */
+
+static int has_role(void *arg, const struct only_if *condition)
+{
+	const struct observer *o = arg;
+
+	return probe_set__has_role(o->probes, condition);
+}
+
+static bool lost_role(void *arg, const struct only_if *condition)
+{
+	const struct observer *o = arg;
+
+	return probe_set__lost_role(o->probes, condition);
+}
+
+static const char *leader(void *arg, const char *resource, const char *except)
+{
+	const struct observer *o = arg;
+
+	return probe_set__leader(o->probes, resource, except);
+}
+
+static uint64_t writes(void *arg)
+{
+	const struct observer *o = arg;
+
+	return workload_set__writes(o->workloads);
+}
+
+static void members_matched(void *arg, bool changed)
+{
+	struct observer *o = arg;
+
+	if (changed || instances__lack_address(o->instances))
+		update_instances(o);
+}
+
+static void node_restarted(void *arg, const char *node)
+{
+	set_exited(arg, node, false);
+}
+
+struct injector_hooks observer__hooks(struct observer *o)
+{
+	return (struct injector_hooks){
+		.has_role = has_role,
+		.lost_role = lost_role,
+		.leader = leader,
+		.writes = writes,
+		.members_matched = members_matched,
+		.node_restarted = node_restarted,
+		.arg = o,
+	};
+}
+
+/* ---- setup and teardown ---- */
+
+int observer__attach(struct observer *o, struct dataplane *dp, const char *run_id,
+		     struct error *err)
+{
+	int r;
+
+	if (!journal__dir(o->cfg.journal))
+		return 0;
+	r = sampler__open(&o->cfg, o->instances, dp, &o->sampler, err);
+	if (r)
+		return r;
+	if (!o->cfg.e->capture.on || !o->cfg.e->capture.snaplen)
+		return 0;
+	return capture__open(o->cfg.e, o->cfg.journal, dp, run_id, &o->capture, err);
+}
+
+static int await_responses(struct observer *o, struct error *err)
+{
+	const int64_t deadline_ns = clock__now() + WARM_UP_S * NS_PER_S;
+	int r;
+
+	r = probe_set__start(o->probes, err);
+	if (r)
+		return r;
+	r = workload_set__open(o->workloads, deadline_ns, err);
+	if (r)
+		return r;
+	probe_set__await_responses(o->probes, deadline_ns, WARM_UP_S);
+	workload_set__warn_unresponsive(o->workloads, WARM_UP_S);
+	return 0;
+}
+
+int observer__warm_up(struct observer *o, struct error *err)
+{
+	int r = await_responses(o, err);
+
+	/* The run starts fresh probes, which send their first request at run time 0. */
+	probe_set__stop(o->probes, true);
+	return r;
+}
+
+int observer__prepare_clients(struct observer *o, struct error *err)
+{
+	return workload_set__open(o->workloads, 0, err);
+}
+
+int observer__start_probes(struct observer *o, struct error *err)
+{
+	return probe_set__start(o->probes, err);
+}
+
+int observer__start_clients(struct observer *o, struct error *err)
+{
+	return workload_set__start(o->workloads, err);
+}
+
+void observer__finish_traffic(struct observer *o, int64_t now)
+{
+	sampler__finish(o->sampler, now);
+}
+
+void observer__stop_clients(struct observer *o)
+{
+	workload_set__stop(o->workloads);
+}
+
+bool observer__read_final(struct observer *o)
+{
+	if (!workload_set__stores_data(o->workloads))
+		return false;
+	journal__log(o->cfg.journal, journal__now(o->cfg.journal),
+		     "reading the final data of the servers");
+	workload_set__read_final(o->workloads);
+	return true;
+}
+
+struct sampling_losses observer__losses(const struct observer *o)
+{
+	struct sampling_losses losses = {0};
+
+	if (o) {
+		losses.probe_gaps = probe_set__gaps(o->probes, &losses.held_up_ns);
+		sampler__losses(o->sampler, &losses);
+	}
+	return losses;
+}
+
+void observer__detach(struct observer *o)
+{
+	if (!o)
+		return;
+	workload_set__stop(o->workloads);
+	probe_set__stop(o->probes, false);
+	capture__close(TAKE_PTR(o->capture));
+}
+
+void observer__free(struct observer *o)
+{
+	if (!o)
+		return;
+	observer__detach(o);
+	sampler__free(o->sampler);
+	workload_set__free(o->workloads);
+	probe_set__free(o->probes);
+	instances__free(o->instances);
+	free(o);
+}
+
+/* ---- the event loop ---- */
+
+void observer__start_sampling(struct observer *o, int64_t now)
+{
+	sampler__start(o->sampler, now);
+}
+
+void observer__sample(struct observer *o, int64_t now)
+{
+	capture__drain(o->capture);
+	sampler__record_counters(o->sampler, now);
+}
+
+int64_t observer__next_sample(const struct observer *o)
+{
+	return sampler__next(o->sampler);
+}
+
+void observer__tick(struct observer *o, int64_t now)
+{
+	workload_set__tick(o->workloads);
+	probe_set__log_claims(o->probes, now);
+	sampler__tick(o->sampler, now);
+}
+
+bool observer__check_failed(struct observer *o)
+{
+	return probe_set__check_failed(o->probes) || workload_set__check_failed(o->workloads);
+}
+
+void observer__steps_started(struct observer *o)
+{
+	probe_set__update(o->probes);
+}
+
+void observer__addresses_changed(struct observer *o)
+{
+	members_matched(o, false);
+}
+
+void observer__node_exited(struct observer *o, const char *node)
+{
+	set_exited(o, node, true);
+}
+
+/* ---- queries ---- */
+
+int observer__check_result(const struct observer *o, const char *step)
+{
+	return probe_set__check_result(o->probes, step);
+}
+
+static json_t *instance_status(const struct observer *o, const struct instance *p)
+{
+	return json_pack("{s:s,s:o,s:o,s:o,s:b}", "node", p->name, "roles",
+			 probe_set__roles(o->probes, p), "acks_per_s",
+			 workload_set__rate(o->workloads, p, p->rate.acked), "fails_per_s",
+			 workload_set__rate(o->workloads, p, p->rate.failed), "exited", p->exited);
+}
+
+void observer__add_status(const struct observer *o, json_t *status)
+{
+	json_t *nodes = json_array();
+	const struct instance *p;
+
+	for (size_t i = 0; (p = instances__at(o->instances, i)); i++)
+		json_array_append_new(nodes, instance_status(o, p));
+	json_object_set_new(status, "nodes", nodes);
+	json_object_set_new(status, "workloads", workload_set__status(o->workloads));
+}
+
+uint64_t observer__status_hash(const struct observer *o)
+{
+	return probe_set__status_hash(o->probes);
+}
+
+json_t *observer__instances(const struct observer *o)
+{
+	return o ? instances__json(o->instances) : json_array();
+}

@@ -1,0 +1,470 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "observe/probe_set.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "observe/expand.h"
+#include "observe/probe.h"
+
+#include <poll.h>
+#include <string.h>
+
+enum { RESPONSE_POLL_MS = 10 };
+
+/* The probe of one entry of `roles` or `probes` at one instance. */
+struct instance_probe {
+	const struct probe_spec *spec;
+	const struct instance *instance;
+	struct probe *probe;	     /* NULL while the instance has no namespace here */
+	struct probe *stopping;	     /* the probe in the previous namespace, until it has exited */
+	unsigned int generation;     /* of the instance when the probe was started */
+	struct custom_system custom; /* expanded for this instance; owns its strings */
+	uint64_t gaps;		     /* total of the probes that have exited */
+	int64_t held_up_ns;	     /* their maximum */
+	bool claimed;		     /* the last claim that was logged */
+	bool failed;		     /* it could not be started in this namespace */
+};
+
+struct probe_set {
+	const struct observer_config *cfg;
+	const struct instances *instances;
+	struct instance own; /* chaos' own namespace, for probes without endpoints */
+	struct instance_probe **probes;
+	size_t n_probes;
+	bool started;
+};
+
+struct probe_set *probe_set__new(const struct observer_config *cfg,
+				 const struct instances *instances)
+{
+	struct probe_set *ps = xcalloc(1, sizeof(*ps));
+
+	*ps = (struct probe_set){.cfg = cfg, .instances = instances, .own.netns_fd = -1};
+	return ps;
+}
+
+void probe_set__free(struct probe_set *ps)
+{
+	for (size_t i = 0; i < ps->n_probes; i++) {
+		expanded_system__reset(&ps->probes[i]->custom);
+		free(ps->probes[i]);
+	}
+	free(ps->probes);
+	safe_close(ps->own.netns_fd);
+	free(ps);
+}
+
+/* ---- starting and stopping ---- */
+
+static const struct step_time *step_time(const struct probe_set *ps, const char *name)
+{
+	return &ps->cfg->step_times[steps__find(ps->cfg->e->steps, ps->cfg->e->n_steps, name)];
+}
+
+/* Also returns true if @name is NULL. */
+static bool step_has_started(const struct probe_set *ps, const char *name)
+{
+	return !name || (journal__now(ps->cfg->journal) >= step_time(ps, name)->start_ns &&
+			 !step_time(ps, name)->skipped);
+}
+
+/* Entry @i of `roles` followed by `probes`, or NULL after the last one. */
+static const struct probe_spec *spec_at(const struct experiment *e, size_t i)
+{
+	if (i < e->n_roles)
+		return &e->roles[i];
+	return i - e->n_roles < e->n_probes ? &e->probes[i - e->n_roles] : NULL;
+}
+
+static void configure_request(const struct probe_set *ps, struct instance_probe *pr,
+			      struct probe_config *cfg)
+{
+	const struct health_probe *q = &pr->spec->health;
+
+	cfg->exchange = &q->exchange;
+	cfg->lookup = instance__lookup;
+	cfg->lookup_arg = (void *)pr->instance;
+	if (q->step) {
+		const struct step_time *t = step_time(ps, q->step);
+
+		cfg->from_ns = journal__t0(ps->cfg->journal) + t->start_ns;
+		cfg->until_ns = journal__t0(ps->cfg->journal) + t->deadline_ns;
+		cfg->once = cfg->successes > 0;
+		return;
+	}
+	cfg->from_ns = journal__t0(ps->cfg->journal) + q->at_ns;
+	cfg->until_ns = q->for_ns ? cfg->from_ns + q->for_ns : 0;
+}
+
+static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct error *err)
+{
+	const struct probe_spec *w = pr->spec;
+	const struct instance *p = pr->instance;
+	_cleanup_free_ char *url = NULL, *identity = NULL;
+	const struct custom_system *system = custom_system__find(ps->cfg->e, w->system);
+	struct probe_config cfg = w->config;
+
+	if ((cfg.url && !(url = instance__expand(p, cfg.url, err))) ||
+	    (cfg.identity && !(identity = instance__expand(p, cfg.identity, err))))
+		return -EINVAL;
+	cfg.resource = w->resource;
+	cfg.system = w->system;
+	cfg.node = p->name;
+	cfg.netns_fd = p->netns_fd;
+	cfg.ip = p->ip;
+	cfg.url = url;
+	cfg.identity = identity;
+	if (probe_spec__is_health(w))
+		configure_request(ps, pr, &cfg);
+	if (system) {
+		cfg.custom = &pr->custom;
+		if (instance__expand_system(p, system, &pr->custom, err))
+			return -EINVAL;
+	}
+	return probe__start(&cfg, journal__recorder(ps->cfg->journal), &pr->probe, err);
+}
+
+/* Does nothing if the probe exists already. */
+static void add_probe(struct probe_set *ps, const struct probe_spec *w, const struct instance *p)
+{
+	struct instance_probe *pr;
+
+	for (size_t i = 0; i < ps->n_probes; i++)
+		if (ps->probes[i]->spec == w && ps->probes[i]->instance == p)
+			return;
+	pr = xcalloc(1, sizeof(*pr));
+	*pr = (struct instance_probe){.spec = w, .instance = p};
+	*ARRAY_ADD(ps->probes, ps->n_probes) = pr;
+}
+
+/* Adds the probes of instances that have none yet. */
+static void add_all_probes(struct probe_set *ps)
+{
+	const struct probe_spec *w;
+
+	for (size_t i = 0; (w = spec_at(ps->cfg->e, i)); i++) {
+		if (!w->n_endpoints)
+			add_probe(ps, w, &ps->own);
+		for (size_t j = 0; j < w->n_endpoints; j++)
+			for (const struct instance *p =
+				     instances__next(ps->instances, w->endpoints[j], NULL);
+			     p; p = instances__next(ps->instances, w->endpoints[j], p))
+				add_probe(ps, w, p);
+	}
+}
+
+/* Adds the totals of @p, which may be NULL, to @n and @held. */
+static void add_gaps(const struct probe *p, uint64_t *n, int64_t *held)
+{
+	struct probe_state st = {0};
+
+	if (p)
+		probe__state(p, &st);
+	*n += st.gaps;
+	*held = st.held_up_ns > *held ? st.held_up_ns : *held;
+}
+
+static void join_stopping(struct instance_probe *pr)
+{
+	add_gaps(pr->stopping, &pr->gaps, &pr->held_up_ns);
+	probe__join(pr->stopping);
+	pr->stopping = NULL;
+}
+
+/* Stops the probe if its instance has left the namespace, and starts one in the new namespace. */
+static int update_probe(struct probe_set *ps, struct instance_probe *pr, struct error *err)
+{
+	const struct instance *p = pr->instance;
+	int r;
+
+	if (pr->probe && (p->netns_fd < 0 || p->generation != pr->generation)) {
+		probe__signal_stop(pr->probe);
+		join_stopping(pr); /* does not block: that probe was stopped long ago */
+		pr->stopping = pr->probe;
+		pr->probe = NULL;
+	}
+	if (pr->probe || p->netns_fd < 0 || (pr->failed && p->generation == pr->generation))
+		return 0;
+	/* Health probes start at run time 0. Only role probes start earlier. */
+	if (probe_spec__is_health(pr->spec) && (!journal__is_recording(ps->cfg->journal) ||
+						!step_has_started(ps, pr->spec->health.step)))
+		return 0;
+	join_stopping(pr);
+	r = start_probe(ps, pr, err);
+	pr->generation = p->generation;
+	pr->failed = r < 0;
+	return r;
+}
+
+int probe_set__start(struct probe_set *ps, struct error *err)
+{
+	const struct probe_spec *w;
+
+	for (size_t i = 0; (w = spec_at(ps->cfg->e, i)); i++)
+		for (size_t j = 0; j < w->n_endpoints; j++)
+			if (!instances__may_be_absent(ps->instances, w->endpoints[j]) &&
+			    !instances__first_usable(ps->instances, w->endpoints[j], &w->pos, err))
+				return -EINVAL;
+	if (ps->cfg->e->n_probes && ps->own.netns_fd < 0)
+		ps->own = (struct instance){
+			.name = (char *)"", .netns_fd = netns__open_self(), .ip = "127.0.0.1"};
+	add_all_probes(ps);
+	ps->started = true;
+	/* Starting a thousand probes takes a while, so give up if a signal arrives. */
+	for (size_t i = 0; i < ps->n_probes && !(ps->cfg->signal && *ps->cfg->signal); i++) {
+		int r = update_probe(ps, ps->probes[i], err);
+
+		if (r)
+			return r;
+	}
+	return 0;
+}
+
+bool probe_set__is_started(const struct probe_set *ps)
+{
+	return ps->started;
+}
+
+void probe_set__update(struct probe_set *ps)
+{
+	add_all_probes(ps);
+	for (size_t i = 0; i < ps->n_probes; i++) {
+		struct error err = {0};
+
+		if (update_probe(ps, ps->probes[i], &err))
+			journal__note(ps->cfg->journal, NOTE_WARNING, "%s: no probe at %s: %s",
+				      ps->probes[i]->spec->resource, ps->probes[i]->instance->name,
+				      err.msg);
+	}
+}
+
+/* The program of a session is slow to start. */
+static bool is_session(const struct instance_probe *pr)
+{
+	return pr->custom.kind == EXCHANGE_SESSION;
+}
+
+void probe_set__stop(struct probe_set *ps, bool keep_sessions)
+{
+	ps->started = false;
+	for (size_t i = 0; i < ps->n_probes; i++)
+		if (ps->probes[i]->probe && !(keep_sessions && is_session(ps->probes[i])))
+			probe__signal_stop(ps->probes[i]->probe);
+	for (size_t i = 0; i < ps->n_probes; i++) {
+		if (keep_sessions && is_session(ps->probes[i]))
+			continue;
+		probe__join(ps->probes[i]->probe);
+		ps->probes[i]->probe = NULL;
+		join_stopping(ps->probes[i]);
+	}
+}
+
+/* ---- results ---- */
+
+/*
+ * Returns the next running probe from index *@i on, with its state in @ret, and advances *@i.
+ * Returns NULL after the last one. If @resource is not NULL, only its probes are returned.
+ */
+static struct instance_probe *next_probe(const struct probe_set *ps, size_t *i,
+					 const char *resource, struct probe_state *ret)
+{
+	while (*i < ps->n_probes) {
+		struct instance_probe *pr = ps->probes[(*i)++];
+
+		if (!pr->probe || (resource && strcmp(pr->spec->resource, resource) != 0))
+			continue;
+		probe__state(pr->probe, ret);
+		return pr;
+	}
+	return NULL;
+}
+
+/* Returns a probe that has had no successful response yet, with its state in @ret, or NULL. */
+static const struct instance_probe *find_unresponsive(const struct probe_set *ps,
+						      struct probe_state *ret)
+{
+	const struct instance_probe *pr;
+
+	for (size_t i = 0; (pr = next_probe(ps, &i, NULL, ret));)
+		if (ret->samples == ret->errors)
+			return pr;
+	return NULL;
+}
+
+void probe_set__await_responses(struct probe_set *ps, int64_t deadline_ns, int timeout_s)
+{
+	const struct instance_probe *pr;
+	struct probe_state st;
+
+	while ((pr = find_unresponsive(ps, &st)) && !*ps->cfg->cancel && clock__now() < deadline_ns)
+		poll(NULL, 0, RESPONSE_POLL_MS);
+	if (pr && !*ps->cfg->cancel)
+		journal__note(
+			ps->cfg->journal, NOTE_WARNING,
+			"%s at %s has not reported its role within %d s; the run starts without it: %s",
+			pr->spec->resource, pr->instance->name, timeout_s, st.error);
+}
+
+void probe_set__log_claims(struct probe_set *ps, int64_t now)
+{
+	struct probe_state st;
+	struct instance_probe *pr;
+	char epoch[32];
+
+	for (size_t i = 0; (pr = next_probe(ps, &i, NULL, &st));) {
+		if (st.claim == pr->claimed)
+			continue;
+		pr->claimed = st.claim;
+		if (probe_spec__is_health(pr->spec)) {
+			journal__log(ps->cfg->journal, now, "probe %s%s%s: %s", pr->spec->resource,
+				     *pr->instance->name ? " at " : "", pr->instance->name,
+				     st.claim ? st.error : "responds again");
+			continue;
+		}
+		epoch[0] = 0;
+		if (st.epoch >= 0)
+			snprintf(epoch, sizeof(epoch), ", epoch %lld", (long long)st.epoch);
+		journal__log(ps->cfg->journal, now, "%s: %s %s to lead%s", pr->spec->resource,
+			     pr->instance->name, st.claim ? "claims" : "no longer claims",
+			     st.claim ? epoch : "");
+	}
+}
+
+bool probe_set__check_failed(struct probe_set *ps)
+{
+	char how[64];
+
+	for (size_t i = 0; i < ps->n_probes; i++) {
+		const struct instance_probe *pr = ps->probes[i];
+
+		if (pr->probe && probe__has_failed(pr->probe, how, sizeof(how))) {
+			journal__end(ps->cfg->journal, RUN_FAILED,
+				     "the probe of %s at %s has died: %s", pr->spec->resource,
+				     pr->instance->name, how);
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Returns true if @o names the endpoint of the probe. */
+static bool is_at_endpoint(const struct probe_set *ps, const struct instance_probe *pr,
+			   const struct only_if *o)
+{
+	return !strcmp(ps->cfg->e->endpoints[pr->instance->endpoint].name, o->endpoint);
+}
+
+int probe_set__has_role(const struct probe_set *ps, const struct only_if *o)
+{
+	struct probe_state st, found = {0};
+	const struct instance_probe *pr;
+	size_t n = 0;
+
+	for (size_t i = 0; (pr = next_probe(ps, &i, o->resource, &st));) {
+		if (!is_at_endpoint(ps, pr, o))
+			continue;
+		found = st;
+		n++;
+	}
+	/* The server has not responded yet. The program that probes it may still be starting. */
+	if (n && found.samples == found.errors)
+		return -EAGAIN;
+	/* If the endpoint has several servers, the condition is ambiguous. */
+	if (n != 1)
+		return 0;
+	return o->role == ONLY_FOLLOWER ? !strcmp(found.role, probe_role_names[PROBE_FOLLOWER])
+					: found.claim;
+}
+
+bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *o)
+{
+	const struct instance_probe *pr;
+	struct probe_state st;
+	bool others = false;
+
+	for (size_t i = 0; (pr = next_probe(ps, &i, o->resource, &st));)
+		if (!is_at_endpoint(ps, pr, o))
+			others |= st.claim;
+		else if (strcmp(st.role, probe_role_names[PROBE_ERROR]) != 0)
+			return probe_set__has_role(ps, o) <= 0;
+	return others && o->role != ONLY_FOLLOWER;
+}
+
+const char *probe_set__leader(const struct probe_set *ps, const char *resource, const char *except)
+{
+	const struct instance_probe *pr;
+	struct probe_state st;
+
+	for (size_t i = 0; (pr = next_probe(ps, &i, resource, &st));)
+		if (st.claim && (!except || strcmp(pr->instance->name, except) != 0))
+			return pr->instance->name;
+	return NULL;
+}
+
+int probe_set__check_result(const struct probe_set *ps, const char *name)
+{
+	const struct instance_probe *pr;
+	struct probe_state st;
+	int all = 0;
+
+	for (size_t i = 0; (pr = next_probe(ps, &i, NULL, &st));) {
+		const char *step = pr->spec->health.step;
+
+		if (!step || strcmp(step, name) != 0)
+			continue;
+		if (st.verdict <= 0)
+			return st.verdict;
+		all = 1;
+	}
+	return all;
+}
+
+uint64_t probe_set__status_hash(const struct probe_set *ps)
+{
+	uint64_t s = 0;
+
+	for (size_t i = 0; i < ps->n_probes; i++) {
+		struct probe_state st = {0};
+
+		if (ps->probes[i]->probe)
+			probe__state(ps->probes[i]->probe, &st);
+		s = s * 3 + (uint64_t)(st.verdict + 1);
+	}
+	return s;
+}
+
+json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < ps->n_probes; i++) {
+		const struct instance_probe *pr = ps->probes[i];
+		struct probe_state st;
+
+		if (pr->instance != p || !pr->probe || probe_spec__is_health(pr->spec))
+			continue;
+		probe__state(pr->probe, &st);
+		json_array_append_new(
+			a, json_pack("{s:s,s:s,s:b,s:o}", "resource", pr->spec->resource, "role",
+				     st.role, "claim", st.claim, "epoch",
+				     st.epoch < 0 ? json_null() : json_integer(st.epoch)));
+	}
+	return a;
+}
+
+uint64_t probe_set__gaps(const struct probe_set *ps, int64_t *ret_held_up_ns)
+{
+	uint64_t n = 0;
+
+	*ret_held_up_ns = 0;
+	for (size_t i = 0; i < ps->n_probes; i++) {
+		const struct instance_probe *pr = ps->probes[i];
+
+		n += pr->gaps;
+		if (pr->held_up_ns > *ret_held_up_ns)
+			*ret_held_up_ns = pr->held_up_ns;
+		add_gaps(pr->probe, &n, ret_held_up_ns);
+		add_gaps(pr->stopping, &n, ret_held_up_ns);
+	}
+	return n;
+}

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * probe_set.h: the probes of a run: one for each instance and each entry of `roles` or `probes`. A
+ * probe moves with its instance when that changes namespace.
+ */
+#ifndef CHAOS_OBSERVE_PROBE_SET_H
+#define CHAOS_OBSERVE_PROBE_SET_H
+
+#include "observe/instance.h"
+#include "observe/observer.h"
+
+struct probe_set;
+
+struct probe_set *probe_set__new(const struct observer_config *cfg,
+				 const struct instances *instances);
+void probe_set__free(struct probe_set *ps);
+
+/* Starts the probes that are due. Before the record has begun, those are only the role probes. */
+int probe_set__start(struct probe_set *ps, struct error *err);
+/* Returns true between probe_set__start() and probe_set__stop(). */
+bool probe_set__is_started(const struct probe_set *ps);
+/* Stops the probes of instances that have left, and starts those of new instances and steps. */
+void probe_set__update(struct probe_set *ps);
+/* With @keep_sessions, probes whose program is slow to start keep running. */
+void probe_set__stop(struct probe_set *ps, bool keep_sessions);
+/*
+ * Waits until each probe has had a response, at most until @deadline_ns (CLOCK_MONOTONIC), and
+ * warns if one has not. @timeout_s is only for the message.
+ */
+void probe_set__await_responses(struct probe_set *ps, int64_t deadline_ns, int timeout_s);
+/* Logs the leadership claims that have changed since the last call. */
+void probe_set__log_claims(struct probe_set *ps, int64_t now);
+/* As observer__check_failed(). */
+bool probe_set__check_failed(struct probe_set *ps);
+
+/* As the members of struct injector_hooks. */
+int probe_set__has_role(const struct probe_set *ps, const struct only_if *o);
+bool probe_set__lost_role(const struct probe_set *ps, const struct only_if *o);
+const char *probe_set__leader(const struct probe_set *ps, const char *resource, const char *except);
+
+/* As observer__check_result() and observer__status_hash(). */
+int probe_set__check_result(const struct probe_set *ps, const char *step);
+uint64_t probe_set__status_hash(const struct probe_set *ps);
+/* [{resource, role, claim, epoch}] of instance @p */
+json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p);
+/* Returns the number of sampling gaps, and the longest delay of a request in @ret_held_up_ns. */
+uint64_t probe_set__gaps(const struct probe_set *ps, int64_t *ret_held_up_ns);
+
+#endif

@@ -1,0 +1,500 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "observe/workload_set.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/text.h"
+#include "lib/units.h"
+#include "observe/expand.h"
+#include "observe/workload/load.h"
+
+#include <math.h>
+#include <string.h>
+
+enum { FINAL_TIMEOUT_S = 10 }; /* replicas that still disagree after this time have diverged */
+
+/* The clients of one workload at one instance. */
+struct instance_clients {
+	struct instance *instance;
+	unsigned int generation; /* of the instance when they were started */
+	bool suspended;		 /* they wait until the instance has a namespace again */
+};
+
+struct active_workload {
+	const struct workload *workload;
+	struct load *load; /* never NULL */
+	/*
+	 * One element for each instance, in the same order on all nodes of a cluster. Instances
+	 * that join later get no clients.
+	 */
+	struct instance_clients *clients;
+	struct load_instance *configs;
+	size_t n_instances;
+	const struct instance *target, *resource; /* or NULL */
+	char target_ip[46], resource_ip[46];	  /* the addresses that the clients use */
+	bool too_few; /* the user was warned that the clients cannot reach the rate */
+};
+
+struct workload_set {
+	const struct observer_config *cfg;
+	const struct instances *instances;
+	struct active_workload *v;
+	size_t n;
+	bool started;
+	unsigned int rate_pos; /* the latest slot of struct rate_samples */
+};
+
+struct workload_set *workload_set__new(const struct observer_config *cfg,
+				       const struct instances *instances)
+{
+	struct workload_set *ws = xcalloc(1, sizeof(*ws));
+
+	ws->cfg = cfg;
+	ws->instances = instances;
+	ws->v = xcalloc(cfg->e->n_workloads + 1, sizeof(*ws->v));
+	return ws;
+}
+
+static void free_config(struct load_instance *p, size_t n_headers)
+{
+	free((char *)p->url);
+	free((char *)p->body);
+	for (size_t i = 0; p->headers && i < n_headers; i++)
+		free(p->headers[i].value);
+	free((void *)p->headers);
+}
+
+/* Expands @template except for ${key}, which the clients substitute in each request. */
+static char *expand_keyed(const struct instance *p, const char *template, struct error *err)
+{
+	static const char key[] = "${key}";
+	_cleanup_(cleanup_text) struct text t = {0};
+
+	for (;;) {
+		const char *mark = strstr(template, key);
+		size_t n = mark ? (size_t)(mark - template) : strlen(template);
+		_cleanup_free_ char *part = xstrndup(template, n);
+		_cleanup_free_ char *done = instance__expand(p, part, err);
+
+		if (!done)
+			return NULL;
+		text__add(&t, "%s%s", done, mark ? key : "");
+		if (!mark)
+			return text__take(&t);
+		template = mark + strlen(key);
+	}
+}
+
+/* Builds the HTTP request that the clients of @config send to @server. */
+static int expand_http(const struct http_workload *h, const struct instance *server,
+		       struct load_instance *config, struct error *err)
+{
+	struct http_header *headers = xcalloc(h->n_headers + 1, sizeof(*headers));
+
+	config->headers = headers;
+	config->url = expand_keyed(server, h->url, err);
+	if (h->body)
+		config->body = expand_keyed(server, h->body, err);
+	for (size_t i = 0; i < h->n_headers; i++) {
+		headers[i].name = h->headers[i].name;
+		headers[i].value = expand_keyed(server, h->headers[i].value, err);
+		if (!headers[i].value)
+			return -EINVAL;
+	}
+	return !config->url || (h->body && !config->body) ? -EINVAL : 0;
+}
+
+/*
+ * Derives the configuration of the clients at instance @i from the current state of that instance
+ * and of their server.
+ */
+static int configure_clients(struct active_workload *aw, size_t i, struct error *err)
+{
+	struct instance_clients *clients = &aw->clients[i];
+	const struct instance *p = clients->instance, *server = aw->target ?: p;
+	const struct http_workload *h = &aw->workload->http;
+
+	free_config(&aw->configs[i], h->n_headers);
+	clients->generation = p->generation;
+	clients->suspended = p->netns_fd < 0;
+	aw->configs[i] = (struct load_instance){
+		.node = p->name,
+		.netns_fd = p->netns_fd,
+		.remote = p->remote,
+		.ip = server->ip,
+		.lookup = instance__lookup,
+		.lookup_arg = (void *)server,
+	};
+	return h->url ? expand_http(h, server, &aw->configs[i], err) : 0;
+}
+
+/* Lists the instances of all endpoints of the workload, in order. */
+static int list_instances(struct workload_set *ws, struct active_workload *aw, struct error *err)
+{
+	const struct workload *w = aw->workload;
+
+	for (size_t i = 0; i < w->n_endpoints; i++) {
+		const char *name = w->endpoints[i];
+
+		if (!instances__may_be_absent(ws->instances, name) &&
+		    !instances__first_usable(ws->instances, name, &w->pos, err))
+			return -EINVAL;
+		for (struct instance *p = instances__next(ws->instances, name, NULL); p;
+		     p = instances__next(ws->instances, name, p))
+			ARRAY_ADD(aw->clients, aw->n_instances)->instance = p;
+	}
+	aw->configs = xcalloc(aw->n_instances + 1, sizeof(*aw->configs));
+	return 0;
+}
+
+static void copy_addresses(struct active_workload *aw)
+{
+	snprintf(aw->target_ip, sizeof(aw->target_ip), "%s", aw->target ? aw->target->ip : "");
+	snprintf(aw->resource_ip, sizeof(aw->resource_ip), "%s",
+		 aw->resource ? aw->resource->ip : "");
+}
+
+/*
+ * The server of the clients is the first instance of endpoint @name, or NULL without a name.
+ * Returns -ENXIO if the endpoint has no instance now but may get one, and -EINVAL if it never will.
+ */
+static int find_server(const struct workload_set *ws, const struct workload *w, const char *name,
+		       const struct instance **ret, struct error *err)
+{
+	*ret = NULL;
+	if (!name)
+		return 0;
+	if (instances__may_be_absent(ws->instances, name) &&
+	    !instances__next(ws->instances, name, NULL))
+		return -ENXIO;
+	*ret = instances__first_usable(ws->instances, name, &w->pos, err);
+	return *ret ? 0 : -EINVAL;
+}
+
+static int find_servers(const struct workload_set *ws, struct active_workload *aw,
+			struct error *err)
+{
+	const struct workload *w = aw->workload;
+	int r;
+
+	r = find_server(ws, w, w->target, &aw->target, err);
+	if (r)
+		return r;
+	return find_server(ws, w, w->resource, &aw->resource, err);
+}
+
+/* Returns 1 if the run continues without this workload. */
+static int open_workload(struct workload_set *ws, struct active_workload *aw, int64_t deadline_ns,
+			 struct error *err)
+{
+	const struct workload *w = aw->workload;
+	const struct custom_system *system = custom_system__find(ws->cfg->e, w->system);
+	struct load_config cfg;
+	int r;
+
+	r = list_instances(ws, aw, err);
+	if (r)
+		return r;
+	r = aw->n_instances ? find_servers(ws, aw, err) : -ENXIO;
+	if (r == -ENXIO) {
+		journal__note(
+			ws->cfg->journal, NOTE_WARNING,
+			"workload %s: there is no pod for its clients to %s, so there are none",
+			w->name, aw->n_instances ? "connect to" : "run in");
+		return 1;
+	}
+	if (r)
+		return r;
+	for (size_t i = 0; i < aw->n_instances; i++) {
+		r = configure_clients(aw, i, err);
+		if (r)
+			return r;
+	}
+	copy_addresses(aw);
+	cfg = (struct load_config){
+		.w = *w,
+		.custom = system ? system->workload : NULL,
+		.instances = aw->configs,
+		.n_instances = aw->n_instances,
+		.resource_ip = aw->resource ? aw->resource_ip : NULL,
+		.seed = ws->cfg->e->seed,
+		.ready_by_ns = deadline_ns,
+		.stop = ws->cfg->cancel,
+	};
+	if (journal__start_realtime(ws->cfg->journal) && ws->cfg->node) {
+		cfg.shared = (uint64_t)journal__start_realtime(ws->cfg->journal);
+		cfg.member = ws->cfg->node;
+		cfg.joined_ns = journal__joined(ws->cfg->journal);
+	}
+	return load__open(&cfg, &aw->load, err);
+}
+
+static void suspend_clients(struct workload_set *ws, struct active_workload *aw, size_t i)
+{
+	aw->clients[i].suspended = true;
+	journal__note(
+		ws->cfg->journal, NOTE_INFO,
+		"workload %s: clients at %s wait until it is back; operations that are due before are not sent",
+		aw->workload->name, aw->clients[i].instance->name);
+}
+
+static int restart_clients(struct active_workload *aw, size_t i, struct error *err)
+{
+	int r;
+
+	load__join(aw->load, i);
+	r = configure_clients(aw, i, err);
+	if (r)
+		return r;
+	return load__resume(aw->load, i, &aw->configs[i], aw->resource ? aw->resource_ip : NULL,
+			    err);
+}
+
+static void resume_clients(struct workload_set *ws, struct active_workload *aw, size_t i)
+{
+	struct error err = {0};
+
+	if (restart_clients(aw, i, &err))
+		journal__note(ws->cfg->journal, NOTE_WARNING, "workload %s: no clients at %s: %s",
+			      aw->workload->name, aw->clients[i].instance->name, err.msg);
+}
+
+static void update_workload(struct workload_set *ws, struct active_workload *aw)
+{
+	bool moved =
+		(aw->target && *aw->target->ip && strcmp(aw->target_ip, aw->target->ip) != 0) ||
+		(aw->resource && *aw->resource->ip &&
+		 strcmp(aw->resource_ip, aw->resource->ip) != 0);
+
+	for (size_t i = 0; i < aw->n_instances; i++) {
+		const struct instance *p = aw->clients[i].instance;
+		bool gone = p->netns_fd < 0, other = p->generation != aw->clients[i].generation;
+
+		if (!aw->clients[i].suspended && (gone || other || moved))
+			load__suspend(aw->load, i, p->remote);
+		if (gone && !aw->clients[i].suspended)
+			suspend_clients(ws, aw, i);
+	}
+	if (moved)
+		copy_addresses(aw);
+	for (size_t i = 0; i < aw->n_instances; i++) {
+		const struct instance *p = aw->clients[i].instance;
+
+		if (p->netns_fd >= 0 && (aw->clients[i].suspended || moved ||
+					 p->generation != aw->clients[i].generation))
+			resume_clients(ws, aw, i);
+	}
+}
+
+void workload_set__update(struct workload_set *ws)
+{
+	for (size_t i = 0; i < ws->n && ws->started; i++)
+		update_workload(ws, &ws->v[i]);
+}
+
+/* Warns if there are too few clients for the rate. Each client has only one operation in flight. */
+static void check_rate(struct workload_set *ws, struct active_workload *aw)
+{
+	const struct workload *w = aw->workload;
+	struct load_latency t;
+	char service_time[32];
+	double max_rate;
+
+	if (aw->too_few || w->mode != LOAD_OPEN)
+		return;
+	load__latency(aw->load, &t);
+	if (t.service_p50_ns <= 0)
+		return;
+	max_rate = w->clients * (double)NS_PER_S / (double)t.service_p50_ns;
+	/* The factor 0.8 is a margin, because the median differs from the mean. */
+	if (max_rate > 0.8 * w->rate_per_s)
+		return;
+	aw->too_few = true;
+	journal__note(
+		ws->cfg->journal, NOTE_WARNING,
+		"workload %s: an operation takes %s, so %u client%s at most %.3g operations/s, not %.4g; the workload needs %.0f clients",
+		w->name,
+		units__format_duration(t.service_p50_ns, service_time, sizeof(service_time)),
+		w->clients, w->clients == 1 ? " does" : "s do", max_rate, w->rate_per_s,
+		ceil(w->clients * w->rate_per_s / max_rate));
+}
+
+static void sample_rates(struct workload_set *ws)
+{
+	unsigned int slot = ws->rate_pos = (ws->rate_pos + 1) % RATE_SLOTS;
+	struct load_counts c;
+	struct instance *p;
+
+	for (size_t i = 0; (p = instances__at(ws->instances, i)); i++)
+		p->rate.acked[slot] = p->rate.failed[slot] = 0;
+	for (size_t i = 0; i < ws->n; i++)
+		for (size_t j = 0; j < ws->v[i].n_instances; j++) {
+			struct rate_samples *rate = &ws->v[i].clients[j].instance->rate;
+
+			load__counts(ws->v[i].load, j, &c);
+			rate->acked[slot] += c.acked;
+			rate->failed[slot] += c.failed + c.unknown;
+		}
+}
+
+void workload_set__tick(struct workload_set *ws)
+{
+	sample_rates(ws);
+	for (size_t i = 0; i < ws->n && ws->started; i++)
+		check_rate(ws, &ws->v[i]);
+}
+
+static void free_workload(struct active_workload *aw)
+{
+	load__free(aw->load);
+	for (size_t i = 0; aw->configs && i < aw->n_instances; i++)
+		free_config(&aw->configs[i], aw->workload->http.n_headers);
+	free(aw->configs);
+	free(aw->clients);
+	*aw = (struct active_workload){0};
+}
+
+int workload_set__open(struct workload_set *ws, int64_t deadline_ns, struct error *err)
+{
+	for (size_t i = 0; i < ws->cfg->e->n_workloads; i++) {
+		struct active_workload *aw = &ws->v[ws->n];
+		int r;
+
+		aw->workload = &ws->cfg->e->workloads[i];
+		r = open_workload(ws, aw, deadline_ns, err);
+		if (r)
+			free_workload(aw);
+		else
+			ws->n++;
+		if (r < 0)
+			return r;
+	}
+	return 0;
+}
+
+int workload_set__start(struct workload_set *ws, struct error *err)
+{
+	for (size_t i = 0; i < ws->n; i++) {
+		int r = load__start(ws->v[i].load, journal__recorder(ws->cfg->journal), err);
+
+		if (r)
+			return r;
+	}
+	ws->started = true;
+	return 0;
+}
+
+void workload_set__stop(struct workload_set *ws)
+{
+	ws->started = false;
+	for (size_t i = 0; i < ws->n; i++)
+		load__stop(ws->v[i].load);
+}
+
+bool workload_set__stores_data(const struct workload_set *ws)
+{
+	for (size_t i = 0; i < ws->n; i++)
+		if (load__has_state(ws->v[i].load))
+			return true;
+	return false;
+}
+
+void workload_set__read_final(struct workload_set *ws)
+{
+	for (size_t i = 0; i < ws->n; i++)
+		load__final_read(ws->v[i].load, FINAL_TIMEOUT_S * NS_PER_S, ws->cfg->cancel);
+}
+
+void workload_set__free(struct workload_set *ws)
+{
+	for (size_t i = 0; i < ws->n; i++)
+		free_workload(&ws->v[i]);
+	free(ws->v);
+	free(ws);
+}
+
+void workload_set__warn_unresponsive(struct workload_set *ws, int timeout_s)
+{
+	for (size_t i = 0; i < ws->n && !*ws->cfg->cancel; i++) {
+		const char *reason, *instance = load__unresponsive(ws->v[i].load, &reason);
+
+		if (instance)
+			journal__note(
+				ws->cfg->journal, NOTE_WARNING,
+				"workload %s: the clients at %s got no response within %d s; the run starts regardless%s%s",
+				ws->v[i].workload->name, instance, timeout_s, *reason ? ": " : "",
+				reason);
+	}
+}
+
+bool workload_set__check_failed(struct workload_set *ws)
+{
+	char how[64];
+
+	for (size_t i = 0; i < ws->n; i++) {
+		const char *instance = load__has_failed(ws->v[i].load, how, sizeof(how));
+
+		if (instance) {
+			journal__end(ws->cfg->journal, RUN_FAILED,
+				     "workload %s: its clients at %s have died: %s",
+				     ws->v[i].workload->name, instance, how);
+			return true;
+		}
+	}
+	return false;
+}
+
+uint64_t workload_set__writes(const struct workload_set *ws)
+{
+	struct load_counts c;
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < ws->n; i++)
+		for (size_t k = 0; k < ws->v[i].n_instances; k++) {
+			load__counts(ws->v[i].load, k, &c);
+			n += c.acked;
+		}
+	return n;
+}
+
+static bool has_clients(const struct workload_set *ws, const struct instance *instance)
+{
+	for (size_t i = 0; i < ws->n; i++)
+		for (size_t j = 0; j < ws->v[i].n_instances; j++)
+			if (ws->v[i].clients[j].instance == instance && !instance->remote)
+				return true;
+	return false;
+}
+
+json_t *workload_set__rate(const struct workload_set *ws, const struct instance *p,
+			   const uint64_t *samples)
+{
+	unsigned int now = ws->rate_pos, then = (now + 1) % RATE_SLOTS;
+
+	return has_clients(ws, p) ? json_real((double)(samples[now] - samples[then])) : json_null();
+}
+
+static json_t *ms_or_null(int64_t ns)
+{
+	return ns < 0 ? json_null() : json_real((double)ns / NS_PER_MS);
+}
+
+static json_t *workload_json(const struct active_workload *l)
+{
+	struct load_latency t;
+
+	load__latency(l->load, &t);
+	return json_pack("{s:s,s:{s:o,s:o},s:{s:o,s:o}}", "workload", l->workload->name,
+			 "intended_ms", "p50", ms_or_null(t.intended_p50_ns), "p99",
+			 ms_or_null(t.intended_p99_ns), "service_ms", "p50",
+			 ms_or_null(t.service_p50_ns), "p99", ms_or_null(t.service_p99_ns));
+}
+
+json_t *workload_set__status(const struct workload_set *ws)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < ws->n; i++)
+		json_array_append_new(a, workload_json(&ws->v[i]));
+	return a;
+}

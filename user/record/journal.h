@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * journal.h: the account of a run in progress. It defines run time, and it receives the events,
+ * notes and log lines of all modules, the current phase, and the reason why the run ends.
+ *
+ * Events go to events.jsonl (recorder.h). Those that occur before run time 0 is known are buffered
+ * and written after the "run" event. A run without a directory has no record, and its events are
+ * discarded.
+ *
+ * Only the main thread of the run may change the journal.
+ */
+#ifndef CHAOS_RECORD_JOURNAL_H
+#define CHAOS_RECORD_JOURNAL_H
+
+#include "lib/error.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct journal;
+struct recorder;
+
+/* Receives a line for the user about something that happened at run time @t_ns. */
+typedef void journal_log_fn(void *arg, int64_t t_ns, const char *line);
+
+/* @log may be NULL. */
+struct journal *journal__new(journal_log_fn *log, void *arg);
+/* Closes the record if it is still open. Accepts NULL. */
+void journal__free(struct journal *j);
+
+/* ---- run time ---- */
+
+/* Makes the present moment run time 0. */
+void journal__start_now(struct journal *j);
+/*
+ * Makes @realtime_ns run time 0. Runs on several hosts agree on a start in CLOCK_REALTIME, which
+ * they share, but keep time by CLOCK_MONOTONIC, which cannot be set. The start is converted once,
+ * so later steps of CLOCK_REALTIME do not move the run.
+ */
+void journal__start_at(struct journal *j, int64_t realtime_ns);
+/* This process joins the run at run time @t_ns, after its start. */
+void journal__set_joined(struct journal *j, int64_t t_ns);
+
+/* The current run time in ns; negative before the start. */
+int64_t journal__now(const struct journal *j);
+/* Run time 0 in CLOCK_MONOTONIC. */
+int64_t journal__t0(const struct journal *j);
+/* The argument of journal__start_at(), or 0 after journal__start_now(). */
+int64_t journal__start_realtime(const struct journal *j);
+/* The run time at which this process joined, or 0 if it took part from the start. */
+int64_t journal__joined(const struct journal *j);
+
+/* ---- the record ---- */
+
+/* Sets the directory of the record, which is copied. NULL means that nothing is recorded. */
+void journal__set_dir(struct journal *j, const char *dir);
+const char *journal__dir(const struct journal *j);
+/*
+ * Creates events.jsonl ahead of journal__begin(), so that workers started now can write to it
+ * later.
+ */
+int journal__open(struct journal *j, struct error *err);
+/* Writes the "run" event and the buffered events. Takes ownership of @run_event. */
+int journal__begin(struct journal *j, json_t *run_event, struct error *err);
+/* True between journal__begin() and journal__finish(). */
+bool journal__is_recording(const struct journal *j);
+/*
+ * The handle through which worker processes (probes and clients) append to the record, or NULL if
+ * it is not open.
+ */
+struct recorder *journal__recorder(const struct journal *j);
+/* Ends the run as failed and returns true if a write has failed or the file was deleted. */
+bool journal__check_failed(struct journal *j);
+uint64_t journal__lost_events(const struct journal *j);
+
+/* What the observer missed, for the "end" event (recorder.h). */
+struct sampling_losses {
+	uint64_t probe_gaps, late_bins, unnamed_flows;
+	int64_t held_up_ns;
+};
+
+/* Writes the "end" event and closes the record. */
+void journal__finish(struct journal *j, const struct sampling_losses *losses);
+
+/* ---- events, notes and log lines ---- */
+
+/*
+ * Records an event at run time @t_ns; a buffered event gets the current time instead. Takes
+ * ownership of @fields.
+ */
+void journal__event(struct journal *j, const char *type, int64_t t_ns, json_t *fields);
+/* Shows a line to the user and writes it to chaos.log. It is not recorded. */
+void journal__log(struct journal *j, int64_t t_ns, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
+
+enum note_level { NOTE_INFO, NOTE_WARNING, NOTE_ERROR };
+
+/* Logs a line and records it as a "note" event. */
+void journal__note(struct journal *j, enum note_level level, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
+/* The most recent warnings and errors, as a borrowed array of strings. */
+json_t *journal__warnings(const struct journal *j);
+/* The number of warnings and errors since the start. */
+uint64_t journal__n_warnings(const struct journal *j);
+
+/* ---- phases ---- */
+
+/* The lab is starting, and there is no run time yet. */
+#define PHASE_LAB "lab"
+/* The run waits for a scheduled start. This phase is shown, but not recorded. */
+#define PHASE_ARMED "armed"
+
+/*
+ * Enters @phase, a static string, and records a "phase" event if it differs from the current one.
+ */
+void journal__enter_phase(struct journal *j, const char *phase);
+/* Sets the phase without recording it. */
+void journal__show_phase(struct journal *j, const char *phase);
+/* The empty string before the first phase. */
+const char *journal__phase(const struct journal *j);
+
+/* ---- the end of the run ---- */
+
+enum run_end { RUN_NOT_ENDED, RUN_COMPLETE, RUN_INTERRUPTED, RUN_FAILED, RUN_ABORTED };
+
+/* Sets how and why the run ends. Only the first line of the reason is kept. */
+void journal__end(struct journal *j, enum run_end end, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
+enum run_end journal__outcome(const struct journal *j);
+/* "complete", "interrupted", "failed" or "aborted". */
+const char *journal__outcome_name(const struct journal *j);
+const char *journal__reason(const struct journal *j);
+
+#endif

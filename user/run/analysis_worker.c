@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "run/analysis_worker.h"
+#include "judge/judge.h"
+#include "judge/verdict/verdict.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/job.h"
+#include "lib/log.h"
+#include "lib/worker.h"
+#include "record/reader/history.h"
+#include "report/report.h"
+
+#include <poll.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+
+enum {
+	POLL_MS = 100,
+	LINES_PER_POLL = 5000, /* takes a few milliseconds */
+};
+
+/* Memory shared with the worker. The controller must not trust its contents. */
+struct guard_results {
+	_Atomic uint64_t n;	    /* number of completed evaluations */
+	_Atomic int fired;	    /* index of the first guard whose condition is true, or -1 */
+	_Atomic int64_t elapsed_ns; /* duration of the last evaluation */
+};
+
+struct analysis_worker {
+	const struct experiment *e;
+	const char *dir;
+	bool no_report;
+	struct job *job; /* NULL while there is no process */
+	struct guard_results *results;
+	uint64_t n_requested;
+
+	/* Used only inside the process. */
+	struct history_reader *reader;
+	pid_t evaluator; /* the child that evaluates the guards, or 0 */
+};
+
+/* ---- in the worker process ---- */
+
+/* @hits has the counts so far of each active fault, and null for the others. */
+static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
+{
+	const struct experiment *e = a->e;
+	struct history *h = NULL;
+	struct error err = {0};
+	json_t *summary, *f;
+	size_t i;
+
+	if (history_reader__forked(a->reader, &err) < 0 ||
+	    history_reader__finish(a->reader, &h, &err) < 0) {
+		log_warn("guards not evaluated: %s", err.msg);
+		return -1;
+	}
+	summary = judge__summary(h);
+	json_array_foreach(json_object_get(summary, "faults"), i, f)
+		json_object_update(f, json_array_get(hits, i));
+	for (i = 0; i < e->n_guards; i++)
+		if (verdict__evaluate(h, summary, e->guards[i].text, &err) == 1)
+			return (int)i;
+	return -1;
+}
+
+static void evaluate(struct analysis_worker *a, const char *line)
+{
+	int64_t start = clock__now();
+	pid_t parent = getpid();
+	json_t *hits;
+
+	a->results->fired = -1;
+	a->evaluator = fork();
+	if (a->evaluator)
+		return;
+	/*
+	 * The confined parent may not kill it (lib/confine.h), so the kernel does when the parent
+	 * exits.
+	 */
+	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	if (getppid() != parent)
+		_exit(1);
+	if (nice(10) < 0)
+		log_debug("guards are evaluated at normal priority");
+	hits = json_loads(line, 0, NULL);
+	a->results->fired = first_that_fires(a, hits);
+	a->results->elapsed_ns = clock__now() - start;
+	_exit(0);
+}
+
+static void reap_evaluator(struct analysis_worker *a)
+{
+	int status = 0;
+
+	if (!a->evaluator || (a->evaluator > 0 && !waitpid(a->evaluator, &status, WNOHANG)))
+		return;
+	if (a->evaluator < 0 || status)
+		log_warn("guards not evaluated: their process has died");
+	a->evaluator = 0;
+	a->results->n++;
+}
+
+static json_t *write_report(struct analysis_worker *a)
+{
+	_cleanup_(cleanup_history) struct history *h = NULL;
+	json_t *summary = NULL;
+	struct error err = {0};
+
+	if (a->no_report)
+		return json_object();
+	if (history_reader__finish(a->reader, &h, &err) < 0 ||
+	    report__write(a->dir, h, &summary, &err) < 0)
+		summary = h ? judge__summary(h) : NULL;
+	return json_pack("{s:o*,s:i,s:s}", "summary", summary, "code", err.code, "error", err.msg);
+}
+
+static json_t *worker_main(void *arg, int input_fd)
+{
+	struct pollfd p = {.fd = input_fd, .events = POLLIN};
+	_cleanup_fclose_ FILE *f = fdopen(dup(input_fd), "r");
+	struct analysis_worker *a = arg;
+	_cleanup_free_ char *line = NULL;
+	struct error err;
+	size_t size = 0;
+
+	if (!f || history_reader__open(a->dir, &a->reader, &err))
+		return NULL;
+	for (;;) {
+		int n = poll(&p, 1, POLL_MS);
+
+		history_reader__more(a->reader, LINES_PER_POLL);
+		reap_evaluator(a);
+		if (n <= 0)
+			continue;
+		if (getline(&line, &size, f) <= 0)
+			break;
+		evaluate(a, line);
+	}
+	return write_report(a);
+}
+
+/* ---- in the controller ---- */
+
+struct analysis_worker *analysis_worker__new(const struct experiment *e, const char *dir,
+					     bool no_report)
+{
+	struct analysis_worker *a = xcalloc(1, sizeof(*a));
+
+	*a = (struct analysis_worker){.e = e, .dir = dir, .no_report = no_report};
+	return a;
+}
+
+void analysis_worker__free(struct analysis_worker *a)
+{
+	if (a)
+		analysis_worker__stop(a);
+	free(a);
+}
+
+int analysis_worker__start(struct analysis_worker *a)
+{
+	int r;
+
+	a->n_requested = 0;
+	a->results = shared__new(sizeof(*a->results));
+	r = job__start(worker_main, a, a->dir, 0, &a->job);
+	if (r)
+		analysis_worker__stop(a);
+	return r;
+}
+
+void analysis_worker__stop(struct analysis_worker *a)
+{
+	job__free(TAKE_PTR(a->job));
+	if (a->results)
+		shared__free(TAKE_PTR(a->results), sizeof(*a->results));
+}
+
+bool analysis_worker__is_running(const struct analysis_worker *a)
+{
+	return a->job;
+}
+
+int analysis_worker__evaluate(struct analysis_worker *a, const json_t *counts)
+{
+	a->n_requested++;
+	return job__tell(a->job, counts);
+}
+
+int analysis_worker__poll(struct analysis_worker *a, int *ret_guard, int64_t *ret_elapsed_ns)
+{
+	json_auto_t *unused = NULL;
+	int guard;
+
+	if (a->results->n < a->n_requested)
+		return job__poll(a->job, &unused) < 0 ? -EIO : 0;
+	guard = a->results->fired;
+	*ret_guard = guard >= 0 && (size_t)guard < a->e->n_guards ? guard : -1;
+	*ret_elapsed_ns = a->results->elapsed_ns;
+	return 1;
+}
+
+static json_t *await_report(struct analysis_worker *a)
+{
+	json_t *result = NULL;
+	int r;
+
+	job__hurry(a->job);
+	do {
+		poll(&(struct pollfd){.fd = job__fd(a->job), .events = POLLIN}, 1, -1);
+		r = job__poll(a->job, &result);
+	} while (!r);
+	analysis_worker__stop(a);
+	return result;
+}
+
+json_t *analysis_worker__report(struct analysis_worker *a)
+{
+	/* The OOM killer may have terminated the worker. A new one can read the record again. */
+	json_t *result = a->job ? await_report(a) : NULL;
+
+	if (result || analysis_worker__start(a))
+		return result;
+	return await_report(a);
+}

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * guards.h: a guard aborts the run when its condition is true for what has been recorded so far.
+ * Guards are evaluated by the same code as expectations, so the two never disagree. A condition on
+ * a value that is not known yet is false: lost writes, for instance, are known only after the final
+ * reads. In a long run an evaluation takes seconds, so it is asynchronous, in a child of the
+ * analysis worker.
+ */
+#ifndef CHAOS_RUN_GUARDS_H
+#define CHAOS_RUN_GUARDS_H
+
+#include "inject/injector.h"
+#include "run/analysis_worker.h"
+
+struct guards;
+
+/* The arguments are borrowed. */
+struct guards *guards__new(const struct experiment *e, struct journal *journal,
+			   struct analysis_worker *worker);
+/* Accepts NULL. */
+void guards__free(struct guards *g);
+
+/*
+ * Collects the last evaluation and requests the next one if it is due. Ends the run as aborted and
+ * returns true if a guard has fired.
+ */
+bool guards__tick(struct guards *g, const struct injector *injector, int64_t now);
+/* The run time at which the next evaluation is due. */
+int64_t guards__next(const struct guards *g);
+
+#endif

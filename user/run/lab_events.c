@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "run/lab_events.h"
+#include "lib/file.h"
+#include "record/fields.h"
+
+#include <string.h>
+#include <sys/wait.h>
+
+enum { READY_LINES = 10 }; /* for a larger lab, only the number of ready nodes is shown */
+
+struct lab_startup {
+	struct journal *journal;
+	size_t n_nodes, n_ready;
+	void (*progress)(void *arg, const char *what, size_t done, size_t of);
+	void *arg;
+};
+
+static void record_node(struct journal *j, const char *node, const char *event)
+{
+	journal__event(j, "node", journal__now(j),
+		       json_pack("{s:s,s:s}", "node", node, "event", event));
+}
+
+static void on_ready(const char *node, void *arg)
+{
+	struct lab_startup *s = arg;
+
+	record_node(s->journal, node, "ready");
+	if (s->n_nodes <= READY_LINES)
+		journal__log(s->journal, 0, "%s: ready", node);
+	else
+		s->progress(s->arg, "nodes are ready", ++s->n_ready, s->n_nodes);
+}
+
+int lab_events__start(struct lab *lab, const struct experiment *e, struct journal *j,
+		      const volatile int *cancel,
+		      void (*progress)(void *arg, const char *what, size_t done, size_t of),
+		      void *arg, struct error *err)
+{
+	struct lab_startup s = {
+		.journal = j, .n_nodes = e->n_nodes, .progress = progress, .arg = arg};
+	int r;
+
+	if (!lab)
+		return 0;
+	journal__event(j, "phase", journal__now(j), json_pack("{s:s}", "phase", PHASE_LAB));
+	for (size_t i = 0; i < e->n_nodes; i++)
+		record_node(j, e->nodes[i].name, "started");
+	r = lab__start(lab, err);
+	if (r)
+		return r;
+	return lab__wait_ready(lab, cancel, on_ready, &s, err);
+}
+
+/*
+ * Records a server that exited during the experiment, with the last lines of its log, for the
+ * verdict.
+ */
+static void record_server_exit(struct journal *j, const struct lab_exit *x)
+{
+	enum { LINES = 5 };
+	bool killed = WIFSIGNALED(x->status);
+	char last[1024], signal[32];
+	json_t *o;
+
+	file__tail(x->log, LINES, "\n", last, sizeof(last));
+	o = json_pack("{s:s,s:s,s:s*}", "node", x->node, "command", x->command, "fault", x->fault);
+	fields__string(o, "last", last + (*last == '\n'));
+	if (killed)
+		snprintf(signal, sizeof(signal), "SIG%s", sigabbrev_np(WTERMSIG(x->status)) ?: "?");
+	json_object_set_new(o, killed ? "signal" : "status",
+			    killed ? json_string(signal) : json_integer(WEXITSTATUS(x->status)));
+	journal__event(j, "server_exit", journal__now(j), o);
+}
+
+void lab_events__record_exits(struct lab *lab, struct journal *j, struct observer *observer)
+{
+	struct lab_exit x;
+	char how[64];
+
+	while (lab && lab__next_exit(lab, &x) == 1) {
+		exit__describe(x.status, how, sizeof(how));
+		journal__event(j, "node", journal__now(j),
+			       json_pack("{s:s,s:s,s:s,s:s}", "node", x.node, "event",
+					 x.fault ? "ended" : "exited", "command", x.command,
+					 "status", how));
+		if (x.before_ready)
+			continue;
+		record_server_exit(j, &x);
+		journal__log(j, journal__now(j), "%s: `%s` ended: %s", x.node, x.command, how);
+		if (!x.fault)
+			observer__node_exited(observer, x.node);
+	}
+}
+
+void lab_events__rotate_logs(struct lab *lab, struct journal *j)
+{
+	const char *node, *log;
+
+	if (!lab)
+		return;
+	lab__rotate_logs(lab);
+	while ((node = lab__next_rotated(lab, &log)))
+		journal__note(
+			j, NOTE_WARNING,
+			"%s: its log %s is larger than %d MiB; the first and the last part of it are kept, here and beside it in files that end in .first.log and .1.log",
+			node, log, LAB_LOG_MAX >> 20);
+}
+
+void lab_events__note_discarded_logs(struct lab *lab, struct journal *j)
+{
+	const char *node, *log;
+	off_t bytes;
+
+	while (lab && (node = lab__next_left_out(lab, &log, &bytes)))
+		journal__note(j, NOTE_WARNING,
+			      "%s: %.1f MiB in the middle of its log %s were not kept", node,
+			      (double)bytes / (1 << 20), log);
+}

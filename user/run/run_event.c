@@ -1,0 +1,220 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "run/run_event.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+
+#include <string.h>
+#include <sys/utsname.h>
+
+static json_t *names_json(char *const *v, size_t n)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(a, json_string(v[i]));
+	return a;
+}
+
+static json_t *fault_windows(const struct windows *w)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < w->n; i++)
+		json_array_append_new(a, json_pack("[I,I]", (json_int_t)w->v[i].start_ns,
+						   (json_int_t)w->v[i].end_ns));
+	return a;
+}
+
+static json_t *fault_sides(const struct experiment *e, size_t fault)
+{
+	_cleanup_free_ int *side = xcalloc(e->n_endpoints + 1, sizeof(*side));
+	json_t *a = json_array(), *one;
+	int n = schedule__sides(e, fault, side);
+
+	for (int s = 0; s < n; s++) {
+		one = json_array();
+		for (size_t i = 0; i < e->n_endpoints; i++)
+			if (side[i] == s)
+				json_array_append_new(one, json_string(e->endpoints[i].name));
+		json_array_append_new(a, one);
+	}
+	return a;
+}
+
+/*
+ * The name in the experiment file if that entry was expanded into several faults, otherwise NULL.
+ */
+static json_t *written_as(const struct fault *f)
+{
+	const char *endpoint = f->only_if.endpoint;
+	const size_t n = strlen(f->name), tail = endpoint ? strlen(endpoint) + 1 : 0;
+	json_t *name = endpoint && n > tail ? json_stringn(f->name, n - tail) : NULL;
+
+	if (name && fault__has_name(f, json_string_value(name)))
+		return name;
+	json_decref(name);
+	return NULL;
+}
+
+static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, size_t i)
+{
+	const struct experiment *e = plan->e;
+	const struct fault *f = &e->faults[i];
+	char mechanism[128] = "none", event[128];
+	json_t *o;
+
+	if (dp && !fault__is_process(f))
+		dataplane__fault_mechanism(dp, i, mechanism, sizeof(mechanism));
+	o = json_pack("{s:s,s:o,s:o,s:o,s:o,s:s,s:o*,s:s*}", "name", f->name, "parts",
+		      fault__types_json(f), "windows",
+		      f->after.set ? json_array() : fault_windows(&plan->windows[i]), "edges",
+		      plan__edges(plan, i), "sides", fault_sides(e, i), "mechanism",
+		      fault__is_process(f) ? "signals" : mechanism, "written_as", written_as(f),
+		      "waits_for", fault__event(f, event, sizeof(event)));
+	if (fault__is_process(f))
+		json_object_set_new(o, "processes_of", names_json(f->to.names, f->to.n));
+	return o;
+}
+
+static json_t *faults_json(const struct plan *plan, const struct dataplane *dp)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < plan->e->n_faults; i++)
+		json_array_append_new(a, fault_json(plan, dp, i));
+	return a;
+}
+
+static json_t *resources_json(const struct experiment *e)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < e->n_roles; i++)
+		json_array_append_new(
+			a, json_pack("{s:s,s:s,s:o,s:I}", "resource", e->roles[i].resource,
+				     "system", e->roles[i].system, "nodes",
+				     names_json(e->roles[i].endpoints, e->roles[i].n_endpoints),
+				     "every_ns", (json_int_t)e->roles[i].config.every_ns));
+	return a;
+}
+
+static json_t *probes_json(const struct experiment *e)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < e->n_probes; i++) {
+		const struct probe_spec *w = &e->probes[i];
+		const struct health_probe *q = &w->health;
+
+		json_array_append_new(
+			a,
+			json_pack("{s:s,s:o,s:i,s:i,s:I}", "name", w->resource, "nodes",
+				  names_json(w->endpoints, w->n_endpoints), "failures",
+				  (int)w->config.failures, "successes", (int)w->config.successes,
+				  "until_ns",
+				  (json_int_t)(q->for_ns ? q->at_ns + q->for_ns : e->duration_ns)));
+	}
+	return a;
+}
+
+static json_t *retry_json(const struct retry *t)
+{
+	return json_pack("{s:s,s:I,s:I,s:I,s:i,s:f}", "policy", retry_policies[t->policy],
+			 "delay_ns", (json_int_t)t->delay_ns, "base_ns", (json_int_t)t->base_ns,
+			 "cap_ns", (json_int_t)t->cap_ns, "attempts", (int)t->attempts, "budget",
+			 t->budget);
+}
+
+static json_t *workload_json(const struct workload *w)
+{
+	const bool closed = w->mode == LOAD_CLOSED;
+
+	return json_pack("{s:s,s:s,s:s,s:o,s:i,s:s,s:f,s:I,s:o,s:s,s:s?,s:b,s:o*,s:o*,s:s*}",
+			 "name", w->name, "system", w->system, "check", w->check, "nodes",
+			 names_json(w->endpoints, w->n_endpoints), "clients", (int)w->clients,
+			 "mode", closed ? "closed" : "open", "reads", w->reads, "timeout_ns",
+			 (json_int_t)w->timeout_ns, "retry", retry_json(&w->retry), "connections",
+			 w->connection_per_attempt ? "new" : "keep", "target", w->target, "ordered",
+			 w->ordered, "think_ns", closed ? json_integer(w->think_ns) : NULL,
+			 "rate_per_s", closed ? NULL : json_real(w->rate_per_s), "arrival",
+			 closed	      ? NULL
+			 : w->poisson ? "poisson"
+				      : "even");
+}
+
+static json_t *workloads_json(const struct experiment *e)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < e->n_workloads; i++)
+		json_array_append_new(a, workload_json(&e->workloads[i]));
+	return a;
+}
+
+json_t *run_event__build(const struct experiment *e, const char *run_id, const char *node,
+			 const struct journal *journal, const struct injector *injector,
+			 const struct observer *observer)
+{
+	const struct plan *plan = injector__plan(injector);
+	const struct dataplane *dp = injector__dataplane(injector);
+	json_t *o = json_object(), *nodes = json_array(), *expect = json_array();
+	json_t *allow = json_array();
+	json_t *exempt = json_array();
+	const char *queue = dp ? dataplane__queue_mechanism(dp) : NULL;
+	char mechanism[64], kernel[256];
+	struct utsname u = {0};
+
+	uname(&u);
+	snprintf(kernel, sizeof(kernel), "%.100s %.100s", u.release, u.machine);
+	snprintf(mechanism, sizeof(mechanism), "%s%s%s", dp ? dataplane__mechanism(dp) : "none",
+		 queue ? ", " : "", queue ? queue : "");
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		json_array_append_new(nodes, json_string(e->endpoints[i].name));
+	for (size_t i = 0; i < e->n_expect; i++)
+		json_array_append_new(expect, json_string(e->expect[i].text));
+	for (size_t i = 0; i < e->n_allow; i++)
+		json_array_append_new(allow, json_string(e->allow[i].text));
+	/*
+	 * The exemptions of one address for several protocols are adjacent. List the address once.
+	 */
+	for (size_t i = 0; plan && i < plan->dp.n_exempts; i++) {
+		const struct dp_exempt *x = &plan->dp.exempts[i];
+
+		if (!i || strcmp(x->what, x[-1].what) != 0)
+			json_array_append_new(exempt, json_string(x->what));
+	}
+
+	json_object_set_new(o, "version", json_integer(1));
+	json_object_set_new(o, "name", json_string(e->name));
+	json_object_set_new(o, "description",
+			    e->description ? json_string(e->description) : json_null());
+	json_object_set_new(o, "run_id", json_string(run_id));
+	json_object_set_new(o, "seed", json_integer((json_int_t)e->seed));
+	json_object_set_new(o, "kernel", json_string(kernel));
+	json_object_set_new(o, "tool", json_string("chaos " CHAOS_VERSION));
+	json_object_set_new(o, "duration_ns", json_integer(e->duration_ns));
+	json_object_set_new(o, "start_monotonic_ns", json_integer(journal__t0(journal)));
+	json_object_set_new(
+		o, "start_realtime_ns",
+		json_integer(journal__start_realtime(journal)
+				     ?: clock__realtime() - clock__now() + journal__t0(journal)));
+	json_object_set_new(o, "places", observer__instances(observer));
+	if (node)
+		json_object_set_new(o, "node", json_string(node));
+	if (journal__joined(journal))
+		json_object_set_new(o, "joined_ns", json_integer(journal__joined(journal)));
+	/* The faults stayed on, so their counts include those of the previous segment. */
+	if (injector__took_over(injector))
+		json_object_set_new(o, "took_over", json_true());
+	json_object_set_new(o, "traffic_bin_ns", json_integer(e->traffic_bin_ns));
+	json_object_set_new(o, "mechanism", json_string(mechanism));
+	json_object_set_new(o, "nodes", nodes);
+	json_object_set_new(o, "faults", plan ? faults_json(plan, dp) : json_array());
+	json_object_set_new(o, "resources", resources_json(e));
+	json_object_set_new(o, "probes", probes_json(e));
+	json_object_set_new(o, "workloads", workloads_json(e));
+	json_object_set_new(o, "expect", expect);
+	json_object_set_new(o, "allow", allow);
+	json_object_set_new(o, "exempt", exempt);
+	return o;
+}
