@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what the API server says: a stream of events, a page of a list, each in two pieces of which the first byte
- * says where; and as a kubeconfig and what its command writes.
+ * Any bytes as what the API server says: a stream of events, a page of a list, each in two pieces
+ * of which the first byte says where; and as a kubeconfig and what its command writes.
  */
-#include "k8s/client/internal.h"
+#include "k8s/client/exec.h"
 #include "k8s/client/object_cache.h"
 #include "fuzz_yaml.h"
 
@@ -21,8 +21,8 @@ static void on_tell(void *arg, enum kube_event ev, const json_t *obj, const char
 	const json_t *meta = json_object_get(obj, "metadata");
 
 	MUST(!words && json_is_string(json_object_get(meta, "name")));
-	MUST(ev == KUBE_PUT || ev == KUBE_GONE);
-	MUST(ev != KUBE_GONE || c->there > 0 || !json_object_size(c->cache.known));
+	MUST(ev == KUBE_UPDATED || ev == KUBE_DELETED);
+	MUST(ev != KUBE_DELETED || c->there > 0 || !json_object_size(c->cache.known));
 }
 
 static int on_event(void *arg, const char *text, size_t len)

@@ -4,8 +4,8 @@
  * that the child reads the same, and whose pods can be asked for. Lines after the first are pods
  * and nodes.
  */
-#include "k8s/agent/access.h"
-#include "k8s/agent/resolve.h"
+#include "k8s/pods/access.h"
+#include "k8s/pods/resolve.h"
 #include "fuzz_yaml.h"
 
 #include <errno.h>

@@ -4,7 +4,7 @@
  * the base64 itself. What is written stays below its directory, and goes again if the record is
  * broken. And as the log of a pod of `chaos explore`, whose first line is the name of a file.
  */
-#include "../unit/k8s/agent/unpack.h"
+#include "../unit/k8s/results/unpack.h"
 #include "explore/runner/archive.h"
 #include "lib/base64.h"
 #include "fuzz.h"

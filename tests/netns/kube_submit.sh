@@ -204,7 +204,7 @@ kill -INT "$pid"
 ends 30
 rules '[]'
 is "Ctrl-C ends it" 130 "$status"
-is "that it was not easy is said once" 1 "$(grep -c 'cannot be stopped: .*; trying again$' "$tmp/five.out")"
+is "that it was not easy is said once" 1 "$(grep -c 'cannot be stopped: .*; retrying$' "$tmp/five.out")"
 like "by the annotation" 'PATCH .*/experiments/cut$' "$(cat "$tmp/requests")"
 check "which the agents saw" wait_gone 20 "$agent"
 check "its record came back" test -s "$tmp/five/report.html"
@@ -226,7 +226,7 @@ kill -INT "$pid"
 ends 10
 rules '[]'
 is "Ctrl-C ends that, too" 130 "$status"
-like "which is said" 'interrupted while its record was fetched' "$(cat "$tmp/slow.out")"
+like "which is said" 'interrupted while downloading the record' "$(cat "$tmp/slow.out")"
 is "the record stays in the cluster" cut "$(there cut)"
 agents_end
 

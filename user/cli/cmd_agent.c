@@ -2,8 +2,8 @@
 #include "cli/cli.h"
 
 #include "k8s/agent/agent.h"
-#include "k8s/agent/archive.h"
-#include "k8s/agent/http.h"
+#include "k8s/agent/archive/archive.h"
+#include "k8s/agent/server/http.h"
 #include "lib/clock.h"
 #include "lib/units.h"
 

@@ -84,11 +84,10 @@ static int submit_all(struct run_args *a)
 	int worst = 0;
 
 	a->submit.out = a->opts.out;
-	a->submit.json = a->json;
 	a->submit.stop = a->opts.stop;
 	a->submit.wake_fd = a->opts.wake_fd;
 	for (size_t i = 0; i < a->files.n && worst < EXIT_USAGE; i++) {
-		int status = submit__verb(a->files.v[i], &a->submit);
+		int status = submit__command(a->files.v[i], &a->submit, a->json);
 
 		worst = status > worst ? status : worst;
 	}

@@ -5,8 +5,10 @@
  *   kubectlike --kubeconfig FILE [--context C] VERB ...
  *     request METHOD PATH [BODY [CONTENT-TYPE]]   prints status, what is wrong, and the body
  *     watch [-v] [-p PAGE] [-t TIMEOUT_S] PATH [SELECTOR]
- *                                 prints an event a line until stdin ends; -v: objects too, else SYNCED and LOST with counts
- *     clock PATH N                asks N times, prints the bounds of our clock minus the server's in ms
+ *                                 prints an event a line until stdin ends; -v: objects too, else
+ *                                   SYNCED and LOST with counts
+ *     clock PATH N                asks N times, prints the bounds of our clock minus the server's
+ *                                 in ms
  */
 #include "k8s/client/kube.h"
 #include "lib/cleanup.h"
@@ -26,14 +28,14 @@ static int verb_request(struct kube *k, char **argv, int argc)
 {
 	struct kube_request rq = {.method = argv[0], .path = argv[1]};
 	json_t *body = argc > 2 ? json_loads(argv[2], 0, NULL) : NULL, *got = NULL;
-	struct kube_answer a;
+	struct kube_response a;
 	int r;
 
 	rq.body = body;
 	rq.content_type = argc > 3 ? argv[3] : NULL;
 	rq.timeout_ns = 5 * NS_PER_S;
 	r = kube__call(k, &rq, -1, &a, &got);
-	printf("%d %s %s\n", a.status, r ? strerror(-r) : "ok", a.why);
+	printf("%d %s %s\n", a.status, r ? strerror(-r) : "ok", a.message);
 	if (got)
 		json_dumpf(got, stdout, JSON_COMPACT);
 	printf("\n");
@@ -55,8 +57,8 @@ static void on_event(void *arg, enum kube_event ev, const json_t *obj, const cha
 	struct seen *s = arg;
 	struct rusage use;
 
-	s->puts += ev == KUBE_PUT;
-	s->gones += ev == KUBE_GONE;
+	s->puts += ev == KUBE_UPDATED;
+	s->gones += ev == KUBE_DELETED;
 	if (obj && !s->verbose)
 		return;
 	printf("%s", names[ev]);
@@ -103,7 +105,7 @@ static int verb_watch(struct kube *k, char **argv, int argc)
 		if (p.revents)
 			break;
 	}
-	kube_watch__end(w);
+	kube_watch__stop(w);
 	return 0;
 }
 
@@ -111,7 +113,7 @@ static int verb_clock(struct kube *k, char **argv)
 {
 	struct kube_request rq = {.method = "GET", .path = argv[0]};
 	int64_t lo = 0, hi = 0;
-	struct kube_answer a;
+	struct kube_response a;
 
 	for (int i = atoi(argv[1]); i > 0; i--)
 		kube__call(k, &rq, -1, &a, NULL);

@@ -145,11 +145,11 @@ static void on_pod(void *arg, enum kube_event ev, const json_t *pod, const char 
 	struct cluster_pool *c = arg;
 	struct pod_run *r = pod ? find_run(c, pod) : NULL;
 
-	if (ev == KUBE_LOST)
+	if (ev == KUBE_DISCONNECTED)
 		log_warn("lost the connection to the cluster: %s", message);
 	if (!r)
 		return;
-	if (ev == KUBE_GONE)
+	if (ev == KUBE_DELETED)
 		mark_lost(r, false, "its pod was deleted", "");
 	else
 		read_pod(c, r, pod);
@@ -171,7 +171,7 @@ api_call(struct cluster_pool *c, const char *method, const json_t *body, int wak
 	 struct error *err, const char *path_format, ...)
 {
 	_cleanup_free_ char *path = NULL;
-	struct kube_answer a;
+	struct kube_response a;
 	va_list ap;
 	int r;
 
@@ -180,7 +180,7 @@ api_call(struct cluster_pool *c, const char *method, const json_t *body, int wak
 	va_end(ap);
 	r = kube__call(c->k, &(struct kube_request){.method = method, .path = path, .body = body},
 		       wake_fd, &a, ret);
-	return r ? err__set(err, r, "%s", a.why) : 0;
+	return r ? err__set(err, r, "%s", a.message) : 0;
 }
 
 static void delete_job(struct cluster_pool *c, unsigned int job)
@@ -398,7 +398,7 @@ static void cluster__free(struct pool *p)
 		if (sent && job_is_done(c, job))
 			delete_job(c, job);
 	}
-	kube_watch__end(c->watch);
+	kube_watch__stop(c->watch);
 	kube__close(c->k);
 	kube_config__reset(&c->config);
 	free(c);

@@ -1,18 +1,30 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* agent.c: the agent's main loop. */
-#include "k8s/agent/agent_internal.h"
+/* agent.c: the agent's event loop, its watches, and its metrics and health endpoints. */
+#include "k8s/agent/agent.h"
 
-#include "k8s/agent/access.h"
-#include "k8s/client/json.h"
 #include "inject/datapath/dataplane.h"
+#include "k8s/agent/events.h"
+#include "k8s/agent/run/runs.h"
+#include "k8s/agent/schedule/schedule.h"
+#include "k8s/agent/server/http.h"
+#include "k8s/agent/server/metrics.h"
+#include "k8s/agent/server/metrics_auth.h"
+#include "k8s/client/json.h"
+#include "k8s/pods/access.h"
+#include "k8s/pods/pods.h"
+#include "lib/addr.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/json.h"
 #include "lib/log.h"
+#include "lib/netns.h"
 
 #include <fcntl.h>
+#include <netinet/in.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/utsname.h>
 
 enum {
 	IDLE_S = 10,
@@ -22,14 +34,247 @@ enum {
 	END_LIMIT_S = 8, /* a pod has 30 s to end; children need some of them after SIGTERM */
 };
 
+enum { EXEMPT_EVERY_S = 10 };
+
+struct source {
+	struct agent *a;
+	const char *what; /* "networkchaos" */
+	struct kube_watch *watch;
+	bool lost;
+	char why[200]; /* why contact is lost */
+};
+
+struct agent {
+	struct agent_options *o;
+	const char *pins; /* from the options; NULL: faults end with the agent */
+	struct kube *kube;
+	struct runs *runs;
+	struct schedules *schedules;
+	struct events *events;
+	struct metrics *metrics;
+	struct http_server *http; /* NULL: not asked for */
+	struct readers *readers;
+	struct source kinds[RUN_KINDS], schedules_of[SCHEDULE_KINDS], pod, node, namespace;
+	json_t *grants; /* of all namespaces, for access.h */
+	bool grants_known;
+	bool uninstalled; /* the namespace of the agents is being deleted */
+	/* @coming is filled by a new watch, and replaces @pods when its list is complete. */
+	struct pods *pods, *coming;
+	struct runs_want scope;	 /* of the current watches of pods and nodes */
+	int64_t pods_changed_ns; /* 0: nothing new */
+	json_t *exempt;
+	int64_t exempt_at_ns;
+	int64_t counted_ns, contact_ns; /* contact: 0: none yet */
+	char bpf[256];			/* why BPF programs cannot be loaded; "": they can */
+};
+
+/* --- the API server and the clocks, for the other modules ------------------------------------- */
+
+static void agent__count_answer(void *arg, int status)
+{
+	struct agent *a = arg;
+	char code[12];
+
+	snprintf(code, sizeof(code), "%d", status);
+	metrics__add(a->metrics, METRIC_API_REQUESTS, LABELS(code), 1);
+	if (status)
+		a->contact_ns = clock__now();
+}
+
+static int do_request(void *arg, const struct kube_request *r)
+{
+	return kube__request(((struct agent *)arg)->kube, r);
+}
+
+static void do_cancel(void *arg, const void *who)
+{
+	kube__cancel(((struct agent *)arg)->kube, who);
+}
+
+static int64_t get_now(void *arg)
+{
+	(void)arg;
+	return clock__now();
+}
+
+static int64_t get_realtime(void *arg)
+{
+	(void)arg;
+	return clock__realtime();
+}
+
+static bool get_clock(void *arg, int64_t *ret_lo_ns, int64_t *ret_hi_ns)
+{
+	return kube__clock(((struct agent *)arg)->kube, ret_lo_ns, ret_hi_ns);
+}
+
+static json_t *own_addresses(void)
+{
+	_cleanup_close_ int fd = netns__open_self();
+	struct netns_scan scan = {0};
+	json_t *list;
+
+	if (fd < 0 || netns__scan(fd, &scan) < 0)
+		return NULL;
+	list = json_array();
+	for (size_t i = 0; i < scan.n_addrs; i++) {
+		struct chaos_addr addr = addr__from(scan.addrs[i].family, scan.addrs[i].addr);
+		char text[INET6_ADDRSTRLEN];
+
+		/* Loopback addresses are different in each pod. */
+		if (!addr__is_loopback(&addr))
+			json_array_append_new(list,
+					      json_string(addr__format(&addr, text, sizeof(text))));
+	}
+	netns_scan__reset(&scan);
+	return list;
+}
+
+/* The kubelet's probes come from these. With hostNetwork the node's namespace is ours. */
+static json_t *get_exempt(void *arg)
+{
+	struct agent *a = arg;
+	json_t *list;
+
+	if (!a->exempt || clock__now() >= a->exempt_at_ns + EXEMPT_EVERY_S * NS_PER_S) {
+		list = own_addresses();
+		a->exempt_at_ns = clock__now();
+		/* Without a list, the faults would hit the kubelet's probes. */
+		if (list) {
+			json_decref(a->exempt);
+			a->exempt = list;
+		}
+	}
+	return json_deep_copy(a->exempt);
+}
+
+static void tell(void *arg, const json_t *obj, bool warning, const char *reason, const char *words)
+{
+	struct agent *a = arg;
+
+	log__write(warning ? LOG_WARN : LOG_INFO, "%s %s/%s: %s: %s", json__text(obj, "kind", "?"),
+		   kube__meta(obj, "namespace") ?: "", kube__meta(obj, "name") ?: "?", reason,
+		   words ? words : "");
+	events__tell(a->events, obj, warning, reason, words ? words : reason);
+}
+
+static const struct api_ops api_ops = {
+	.request = do_request,
+	.cancel = do_cancel,
+	.now = get_now,
+	.realtime = get_realtime,
+};
+
+static const struct runs_ops agent_ops = {
+	.api = &api_ops,
+	.clock = get_clock,
+	.exempt = get_exempt,
+	.event = tell,
+};
+
+/* --- metrics and health endpoints ------------------------------------------------------------- */
+
+/* Load the BPF programs once without rules, to find errors that would also stop the children. */
+static void try_bpf(struct agent *a)
+{
+	const struct dp_plan empty = {.mode = DP_ATTACH_CLSACT};
+	_cleanup_(cleanup_dataplane) struct dataplane *dp = NULL;
+	struct error err = {0};
+
+	if (dataplane__open(&empty, &dp, &err) < 0) {
+		snprintf(a->bpf, sizeof(a->bpf), "%.255s",
+			 err.msg[0] ? err.msg : strerror(-err.code));
+		log_warn("BPF programs cannot be loaded: %s", a->bpf);
+	}
+}
+
+static void agent__begin_pages(struct agent *a)
+{
+	struct utsname u = {0};
+
+	uname(&u);
+	metrics__set(a->metrics, METRIC_BUILD_INFO, LABELS(CHAOS_VERSION, u.release), 1);
+	try_bpf(a);
+	log_info("metrics and health: port %u", http_server__port(a->http));
+}
+
+static void agent__count(struct agent *a)
+{
+	int64_t lo, hi;
+
+	a->counted_ns = clock__now();
+	metrics__begin_runs(a->metrics);
+	runs__each(a->runs, metrics__run, a->metrics);
+	metrics__set(a->metrics, METRIC_CHILDREN, NO_LABELS, (double)runs__children(a->runs));
+	metrics__follow(a->metrics, METRIC_EVENTS_DROPPED, NO_LABELS,
+			(double)events__dropped(a->events));
+	if (a->contact_ns)
+		metrics__set(a->metrics, METRIC_API_LAST_CONTACT, NO_LABELS,
+			     (double)(clock__now() - a->contact_ns) / NS_PER_S);
+	if (!kube__clock(a->kube, &lo, &hi))
+		return;
+	metrics__set(a->metrics, METRIC_CLOCK_OFFSET, NO_LABELS, (double)(lo + hi) / 2 / NS_PER_S);
+	metrics__set(a->metrics, METRIC_CLOCK_EPSILON, NO_LABELS, (double)(hi - lo) / 2 / NS_PER_S);
+}
+
+/*
+ * Ready: an Experiment that is applied now has its effect. Without contact to the API server, the
+ * agent continues with what it knows, and reports it here.
+ */
+static void ready(struct agent *a, struct http_page *p)
+{
+	const struct source *s = &a->kinds[RUN_EXPERIMENT];
+
+	if (a->bpf[0])
+		http_page__words(p, 503, "BPF programs cannot be loaded: %s", a->bpf);
+	else if (kube_watch__synced(s->watch))
+		http_page__words(p, 200, "ready");
+	else
+		http_page__words(p, 503, "%s: %s", s->what, s->why[0] ? s->why : "not listed yet");
+}
+
+/* Metrics show names of pods of all namespaces. False: @rq may not read them, or not yet. */
+static bool may_read(struct agent *a, const struct http_query *rq, struct http_page *ret)
+{
+	int r = rq->local ? 1 : rq->token ? readers__may(a->readers, rq->token) : 0;
+
+	if (r == -EAGAIN)
+		ret->status = HTTP_LATER;
+	else if (!r)
+		http_page__words(
+			ret, rq->token ? 403 : 401,
+			"metrics need the token of an account of this cluster that may `get` the path /metrics (ClusterRole chaos-metrics)");
+	return r == 1;
+}
+
+static void agent__page(void *arg, const struct http_query *rq, struct http_page *ret)
+{
+	const char *path = rq->path;
+	struct agent *a = arg;
+
+	if (!strcmp(path, "/metrics")) {
+		if (!may_read(a, rq, ret))
+			return;
+		agent__count(a);
+		ret->body = metrics__text(a->metrics, &ret->len);
+		ret->status = 200;
+		ret->type = "text/plain; version=0.0.4";
+	} else if (!strcmp(path, "/healthz") || !strcmp(path, "/livez")) {
+		/* An answer proves that the main loop is running. */
+		http_page__words(ret, 200, "ok");
+	} else if (!strcmp(path, "/readyz")) {
+		ready(a, ret);
+	}
+}
+
 /* --- watches ---------------------------------------------------------------------------------- */
 
 /* Log each outage of a watch once, and its end. */
 static void note_contact(struct source *s, enum kube_event ev, const char *words)
 {
-	if (ev != KUBE_LOST)
+	if (ev != KUBE_DISCONNECTED)
 		s->a->contact_ns = clock__now();
-	if (ev == KUBE_LOST) {
+	if (ev == KUBE_DISCONNECTED) {
 		log_warn("%s: %s", s->what, words ? words : "no contact");
 		snprintf(s->why, sizeof(s->why), "%s", words ? words : "no contact");
 		s->lost = true;
@@ -47,9 +292,9 @@ static void on_run(void *arg, enum kube_event ev, const json_t *obj, const char 
 	enum run_kind kind = (enum run_kind)(s - s->a->kinds);
 
 	note_contact(s, ev, words);
-	if (ev == KUBE_PUT)
+	if (ev == KUBE_UPDATED)
 		runs__put(s->a->runs, kind, obj);
-	else if (ev == KUBE_GONE)
+	else if (ev == KUBE_DELETED)
 		runs__gone(s->a->runs, obj);
 	else if (ev == KUBE_SYNCED)
 		runs__synced(s->a->runs, kind);
@@ -60,9 +305,9 @@ static void on_schedule(void *arg, enum kube_event ev, const json_t *obj, const 
 	struct source *s = arg;
 
 	note_contact(s, ev, words);
-	if (ev == KUBE_PUT)
+	if (ev == KUBE_UPDATED)
 		schedules__put(s->a->schedules, (enum schedule_kind)(s - s->a->schedules_of), obj);
-	else if (ev == KUBE_GONE)
+	else if (ev == KUBE_DELETED)
 		schedules__gone(s->a->schedules, obj);
 }
 
@@ -97,9 +342,9 @@ static void tell_trouble(struct source *s, enum kube_event ev)
 {
 	_cleanup_free_ char *text = NULL;
 
-	if (ev == KUBE_LOST)
+	if (ev == KUBE_DISCONNECTED)
 		text = xasprintf("%s are not known: %s", s->what, s->why);
-	if (ev == KUBE_LOST || ev == KUBE_SYNCED)
+	if (ev == KUBE_DISCONNECTED || ev == KUBE_SYNCED)
 		runs__set_trouble(s->a->runs, text);
 }
 
@@ -111,9 +356,9 @@ static void on_place(void *arg, enum kube_event ev, const json_t *obj, const cha
 
 	note_contact(s, ev, words);
 	tell_trouble(s, ev);
-	if (ev == KUBE_PUT)
+	if (ev == KUBE_UPDATED)
 		r = (node ? pods__put_node : pods__put)(store(s->a), obj);
-	else if (ev == KUBE_GONE)
+	else if (ev == KUBE_DELETED)
 		r = (node ? pods__remove_node : pods__remove)(store(s->a), obj);
 	else if (ev == KUBE_SYNCED)
 		take_coming(s->a);
@@ -132,11 +377,11 @@ static void on_namespace(void *arg, enum kube_event ev, const json_t *obj, const
 	note_contact(s, ev, words);
 	a->grants_known |= changed;
 	/* The agents are being uninstalled, and lose their rights within seconds. */
-	if (ev == KUBE_PUT && a->o->pod && !strcmp(kube__meta(obj, "name"), a->o->kube.ns) &&
+	if (ev == KUBE_UPDATED && a->o->pod && !strcmp(kube__meta(obj, "name"), a->o->kube.ns) &&
 	    kube__meta(obj, "deletionTimestamp"))
 		a->uninstalled = true;
-	if (ev == KUBE_PUT || ev == KUBE_GONE)
-		changed = access__learn(a->grants, obj, ev == KUBE_GONE) && a->grants_known;
+	if (ev == KUBE_UPDATED || ev == KUBE_DELETED)
+		changed = access__learn(a->grants, obj, ev == KUBE_DELETED) && a->grants_known;
 	if (!changed)
 		return;
 	if (a->pods)
@@ -182,7 +427,7 @@ static int watch_objects(struct agent *a)
 
 static void unwatch(struct source *s)
 {
-	kube_watch__end(s->watch);
+	kube_watch__stop(s->watch);
 	s->watch = NULL;
 }
 
@@ -281,7 +526,7 @@ static bool is_replaced(struct agent *a)
 	_cleanup_free_ char *path = NULL;
 	struct kube_request rq = {.method = "GET", .timeout_ns = SAY_LIMIT_S * NS_PER_S};
 	json_auto_t *set = NULL;
-	struct kube_answer answer;
+	struct kube_response answer;
 
 	if (a->uninstalled || !a->pins || !end)
 		return false;
@@ -359,7 +604,7 @@ static int open_all(struct agent *a, struct error *err)
 	if (r)
 		return r;
 	a->metrics = metrics__new();
-	kube__count_answers(a->kube, agent__count_answer, a);
+	kube__count_responses(a->kube, agent__count_answer, a);
 	a->grants = json_object();
 	a->readers = readers__new(agent_ops.api, a, a->o->node, ask_again);
 	a->events = events__new(a->o->node, a->o->pod, agent_ops.api, a);

@@ -5,8 +5,8 @@
  */
 #include "k8s/agent/events.h"
 
-#include "k8s/agent/status.h"
-
+#include "k8s/resource/status.h"
+#include "k8s/resource/timestamp.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
@@ -159,7 +159,7 @@ void events__tell(struct events *e, const json_t *obj, bool warning, const char 
 		x->type = warning ? "Warning" : "Normal";
 		snprintf(x->reason, sizeof(x->reason), "%s", reason);
 		x->involved = involved(obj, meta, ns);
-		x->words = collect__words(1024, "", words);
+		x->words = status__message(1024, "", words);
 		/* Events of objects without a namespace go there. */
 		x->ns = xstrdup(*ns ? ns : "default");
 		x->first_ns = api_call__realtime(&e->call);
@@ -177,21 +177,21 @@ static json_t *event_json(const struct events *e, const struct entry *x)
 {
 	char first[40], last[40];
 
-	instant__seconds(x->last_ns, last, sizeof(last));
+	timestamp__format_seconds(x->last_ns, last, sizeof(last));
 	if (x->created)
 		return json_pack("{s:I,s:s}", "count", x->count, "lastTimestamp", last);
-	return json_pack("{s:s,s:s,s:{s:s,s:s},s:O,s:s,s:O,s:s,s:{s:s,s:s},s:s,s:s,s:I,s:s,s:s}",
-			 "apiVersion", "v1", "kind", "Event", "metadata", "name", x->name,
-			 "namespace", x->ns, "involvedObject", x->involved, "reason", x->reason,
-			 "message", x->words, "type", x->type, "source", "component", "chaos-agent",
-			 "host", e->node, "firstTimestamp",
-			 instant__seconds(x->first_ns, first, sizeof(first)), "lastTimestamp", last,
-			 "count", x->count, "reportingComponent", "netchaos.dev/chaos-agent",
-			 "reportingInstance", e->agent ? e->agent : e->node);
+	return json_pack(
+		"{s:s,s:s,s:{s:s,s:s},s:O,s:s,s:O,s:s,s:{s:s,s:s},s:s,s:s,s:I,s:s,s:s}",
+		"apiVersion", "v1", "kind", "Event", "metadata", "name", x->name, "namespace",
+		x->ns, "involvedObject", x->involved, "reason", x->reason, "message", x->words,
+		"type", x->type, "source", "component", "chaos-agent", "host", e->node,
+		"firstTimestamp", timestamp__format_seconds(x->first_ns, first, sizeof(first)),
+		"lastTimestamp", last, "count", x->count, "reportingComponent",
+		"netchaos.dev/chaos-agent", "reportingInstance", e->agent ? e->agent : e->node);
 }
 
 /* True if nothing more must be sent for @x: the request succeeded, or would always fail. */
-static bool settled(struct events *e, struct entry *x, const struct kube_answer *a)
+static bool settled(struct events *e, struct entry *x, const struct kube_response *a)
 {
 	/* 409 on create: an earlier request has succeeded, but its answer was lost. */
 	if ((a->status >= 200 && a->status < 300) || (a->status == 409 && !x->created)) {
@@ -210,7 +210,7 @@ static bool settled(struct events *e, struct entry *x, const struct kube_answer 
 	return false;
 }
 
-static void sent(struct api_call *call, const struct kube_answer *a)
+static void sent(struct api_call *call, const struct kube_response *a)
 {
 	struct events *e = call->owner;
 	struct entry *x = e->sending;

@@ -14,7 +14,7 @@
 #ifndef CHAOS_AGENT_EVENTS_H
 #define CHAOS_AGENT_EVENTS_H
 
-#include "k8s/agent/collect.h"
+#include "k8s/client/api_call.h"
 
 enum {
 	EVENTS_MAX = 512,

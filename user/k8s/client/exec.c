@@ -4,7 +4,7 @@
  * client.authentication.k8s.io). The command has a timeout, an empty stdin, and our stderr for
  * its messages.
  */
-#include "k8s/client/internal.h"
+#include "k8s/client/exec.h"
 #include "k8s/client/json.h"
 
 #include "lib/array.h"

@@ -1,157 +1,87 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* kube.c: opens and closes the client, and its event loop. */
-#include "k8s/client/internal.h"
+/* kube.c: the client: its event loop, and single requests. */
+#include "k8s/client/kube.h"
 
+#include "k8s/client/watch.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 
 #include <string.h>
 #include <sys/random.h>
 
-#define LONGEST_NS (3600 * NS_PER_S)
-#define EXEC_EARLY_NS (30 * NS_PER_S) /* renew credentials this long before they expire */
-#define EXEC_EVERY_NS (10 * NS_PER_S)
+#define REQUEST_TIMEOUT_NS (30 * NS_PER_S)
+#define TEXT_MAX 4096
 
-int kube__credentials(struct kube *k, bool again, struct error *err)
-{
-	int64_t now = clock__now();
-	bool over = clock__realtime() > k->exec_until_ns - EXEC_EARLY_NS;
+/* A request in flight. A retry after Retry-After replaces its transfer. */
+struct pending_request {
+	struct pending_request *next;
+	struct kube *k;
+	struct transfer *t;
+	kube_done_fn *done;
+	void *arg;
+	int64_t deadline_ns; /* no attempt starts after it */
+};
 
-	if (!k->config->exec || !(over || again))
-		return 0;
-	/* The command ran a moment ago: use the credentials that we have. */
-	if (now < k->exec_next_ns)
-		return 0;
-	k->exec_next_ns = now + EXEC_EVERY_NS;
-	return kube_exec__run(k->config, KUBE_EXEC_LIMIT_NS, &k->exec_until_ns, err);
-}
-
-/* libcurl verifies the name in the URL: put tls-server-name there, and connect to the address. */
-static int rename_server(struct kube *k, CURLU *u)
-{
-	const char *name = k->config->tls_name;
-	char *host = NULL, *port = NULL;
-	int r = -EINVAL;
-
-	if (!curl_url_get(u, CURLUPART_HOST, &host, 0) &&
-	    !curl_url_get(u, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) &&
-	    !curl_url_set(u, CURLUPART_HOST, name, 0)) {
-		_cleanup_free_ char *to = xasprintf("%s:%s:%s:%s", name, port, host, port);
-
-		k->host = xasprintf("Host: %s:%s", host, port);
-		k->connect_to = curl_slist_append(NULL, to);
-		r = 0;
-	}
-	curl_free(host);
-	curl_free(port);
-	return r;
-}
-
-static int set_base(struct kube *k, struct error *err)
-{
-	const char *server = k->config->server;
-	CURLU *u = curl_url();
-	char *url = NULL;
-	int r = curl_url_set(u, CURLUPART_URL, server, 0) ? -EINVAL : 0;
-
-	if (!r && k->config->tls_name && !strncmp(server, "https://", 8))
-		r = rename_server(k, u);
-	if (!r && !curl_url_get(u, CURLUPART_URL, &url, 0)) {
-		size_t len = strlen(url);
-
-		/* libcurl adds a "/" to a URL without a path. */
-		while (len && url[len - 1] == '/')
-			len--;
-		k->base = xstrndup(url, len);
-	}
-	curl_free(url);
-	curl_url_cleanup(u);
-	return k->base ? 0 : err__set(err, -EINVAL, "`%s` is not a URL of a server", server);
-}
+struct kube {
+	struct kube_transport *transport;
+	struct pending_request *requests;
+	struct kube_watch *watches;
+	struct rng rng;
+	void (*on_response)(void *arg, int status); /* see kube__count_responses(); may be NULL */
+	void *on_response_arg;
+};
 
 int kube__open(struct kube_config *c, struct kube **ret, struct error *err)
 {
-	struct kube *k;
+	_cleanup_(cleanup_kube) struct kube *k = xcalloc(1, sizeof(*k));
 	int r;
 
-	if (!c->server ||
-	    (strncmp(c->server, "https://", 8) != 0 && strncmp(c->server, "http://", 7) != 0))
-		return err__set(err, -EINVAL, "`%s` is not an http(s) URL of a server",
-				c->server ? c->server : "");
-	k = xcalloc(1, sizeof(*k));
-	k->config = c;
-	k->multi = curl_multi_init();
 	if (getrandom(&k->rng.state, sizeof(k->rng.state), GRND_NONBLOCK) < 0)
-		r = err__set(err, -errno, "%s", strerror(errno));
-	else
-		r = set_base(k, err) ?: kube__credentials(k, false, err);
-	if (r) {
-		kube__close(k);
+		return err__set(err, -errno, "%s", strerror(errno));
+	r = kube_transport__open(c, &k->transport, err);
+	if (r)
 		return r;
-	}
-	*ret = k;
+	*ret = TAKE_PTR(k);
 	return 0;
+}
+
+static void pending_request__free(struct pending_request *p)
+{
+	struct pending_request **at = &p->k->requests;
+
+	while (*at != p)
+		at = &(*at)->next;
+	*at = p->next;
+	transfer__cancel(p->t);
+	free(p);
 }
 
 void kube__close(struct kube *k)
 {
 	if (!k)
 		return;
-	watches__free(k);
-	for (struct transfer *t = k->transfers; t; t = t->next)
-		transfer__forget(t);
-	transfers__begin(k, 0);
-	curl_multi_cleanup(k->multi);
-	curl_slist_free_all(k->connect_to);
-	free(k->base);
-	free(k->host);
+	watches__free(k->watches);
+	while (k->requests)
+		pending_request__free(k->requests);
+	kube_transport__close(k->transport);
 	free(k);
 }
 
-static void begin(struct kube *k)
+static void dispatch(struct kube *k)
 {
 	int64_t now = clock__now();
 
-	watches__begin(k, now);
-	transfers__begin(k, now);
-}
-
-/* The time until something is due here, in ms. libcurl has its own timers. */
-static int time_limit(const struct kube *k, int64_t until_ns)
-{
-	int64_t now = clock__now(), end = now + LONGEST_NS, due;
-
-	due = transfers__next(k, watches__next(k, until_ns < end ? until_ns : end));
-	return due <= now ? 0 : (int)((due - now + NS_PER_MS - 1) / NS_PER_MS);
-}
-
-static int wait_for(struct kube *k, struct pollfd *fds, size_t n_fds, int64_t until_ns)
-{
-	_cleanup_free_ struct curl_waitfd *extra = n_fds ? xcalloc(n_fds, sizeof(*extra)) : NULL;
-
-	for (size_t i = 0; i < n_fds; i++) {
-		extra[i].fd = fds[i].fd;
-		extra[i].events = (short)((fds[i].events & POLLIN ? CURL_WAIT_POLLIN : 0) |
-					  (fds[i].events & POLLPRI ? CURL_WAIT_POLLPRI : 0) |
-					  (fds[i].events & POLLOUT ? CURL_WAIT_POLLOUT : 0));
-	}
-	return curl_multi_poll(k->multi, extra, (unsigned int)n_fds, time_limit(k, until_ns), NULL)
-		       ? -EIO
-		       : 0;
+	watches__dispatch(&k->watches, now);
+	kube_transport__dispatch(k->transport, now);
 }
 
 int kube__wait(struct kube *k, struct pollfd *fds, size_t n_fds, int64_t until_ns)
 {
-	int running = 0, r;
+	int r;
 
-	begin(k);
-	r = wait_for(k, fds, n_fds, until_ns);
-	if (r)
-		return r;
-	k->inside = true;
-	r = curl_multi_perform(k->multi, &running) ? -EIO : 0;
-	k->inside = false;
-	transfers__reap(k);
-	begin(k);
+	dispatch(k);
+	r = kube_transport__poll(k->transport, fds, n_fds, watches__next(k->watches, until_ns));
+	dispatch(k);
 	if (r || !n_fds)
 		return r;
 	/* libcurl does not report POLLHUP and POLLERR. */
@@ -159,13 +89,190 @@ int kube__wait(struct kube *k, struct pollfd *fds, size_t n_fds, int64_t until_n
 	return r < 0 ? errno == EINTR ? 0 : -errno : r;
 }
 
+int kube__watch(struct kube *k, const struct kube_watch_spec *s, struct kube_watch **ret)
+{
+	return watches__add(&k->watches, k->transport, &k->rng, s, ret);
+}
+
 bool kube__clock(const struct kube *k, int64_t *ret_lo_ns, int64_t *ret_hi_ns)
 {
-	int64_t now = clock__now(), real = clock__realtime(), lo, hi;
+	return kube_transport__clock(k->transport, ret_lo_ns, ret_hi_ns);
+}
 
-	if (!skew__get(&k->skew, now, &lo, &hi))
+void kube__count_responses(struct kube *k, void (*fn)(void *arg, int status), void *arg)
+{
+	k->on_response = fn;
+	k->on_response_arg = arg;
+}
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+static void request_done(struct transfer *t, CURLcode code);
+
+static void start_attempt(struct pending_request *p, const struct transfer_call *call,
+			  int64_t due_ns)
+{
+	p->t = transfer__new(p->k->transport, call);
+	p->t->done = request_done;
+	p->t->owner = p;
+	p->t->due_ns = due_ns;
+}
+
+/* Retry a request that the server has not executed, if it has sent Retry-After. */
+static bool retry(struct pending_request *p, struct transfer *t)
+{
+	int64_t due = clock__now() + t->retry_after_ns;
+
+	if ((t->status != 429 && t->status != 503) || !t->retry_after_ns || due >= p->deadline_ns)
 		return false;
-	*ret_lo_ns = lo + (real - now);
-	*ret_hi_ns = hi + (real - now);
+	t->call.timeout_ns = p->deadline_ns - due;
+	start_attempt(p, &t->call, due);
+	t->call = (struct transfer_call){0};
 	return true;
+}
+
+static void request_done(struct transfer *t, CURLcode code)
+{
+	const struct pending_request p = *(struct pending_request *)t->owner;
+	struct kube_response a = {.status = t->status};
+	char text[TEXT_MAX + 1] = "";
+	json_auto_t *body = NULL;
+	struct error err = {0};
+
+	if (!code && retry(t->owner, t))
+		return;
+	/* Free it first, because the callback may cancel requests. */
+	pending_request__free(t->owner);
+	if (!t->status)
+		a.error = t->network_error;
+	/* The new credentials are for the next request. */
+	if (t->status == 401)
+		kube_transport__refresh_credentials(p.k->transport, true, &err);
+	transfer__result(t, code, &body, a.message, sizeof(a.message));
+	a.body = body;
+	if (!body && t->body.n) {
+		memcpy(text, t->body.v, t->body.n < TEXT_MAX ? t->body.n : TEXT_MAX);
+		a.text = text;
+	}
+	if (p.k->on_response)
+		p.k->on_response(p.k->on_response_arg, t->status);
+	p.done(p.arg, &a);
+}
+
+int kube__request(struct kube *k, const struct kube_request *r)
+{
+	struct transfer_call call = {0};
+	struct pending_request *p;
+	size_t len = strspn(r->method, "ABCDEFGHIJKLMNOPQRSTUVWXYZ");
+
+	if (!transfer__path_is_valid(r->path) || !len || r->method[len] ||
+	    len >= sizeof(call.method) || !r->done ||
+	    (r->content_type && strpbrk(r->content_type, "\r\n")))
+		return -EINVAL;
+	strcpy(call.method, r->method);
+	call.path = xstrdup(r->path);
+	call.content_type = r->content_type ? xstrdup(r->content_type) : NULL;
+	call.body = r->body ? json_dumps(r->body, JSON_COMPACT | JSON_ENCODE_ANY) : NULL;
+	call.timeout_ns = r->timeout_ns > 0 ? r->timeout_ns : REQUEST_TIMEOUT_NS;
+	p = xcalloc(1, sizeof(*p));
+	*p = (struct pending_request){.next = k->requests,
+				      .k = k,
+				      .done = r->done,
+				      .arg = r->arg,
+				      .deadline_ns = clock__now() + call.timeout_ns};
+	k->requests = p;
+	start_attempt(p, &call, 0);
+	return 0;
+}
+
+void kube__cancel(struct kube *k, const void *arg)
+{
+	for (struct pending_request *p = k->requests, *next; p; p = next) {
+		next = p->next;
+		if (p->arg == arg)
+			pending_request__free(p);
+	}
+}
+
+struct waiting {
+	struct kube_response *answer;
+	json_t *body;
+	bool done;
+};
+
+static void call_done(void *arg, const struct kube_response *a)
+{
+	struct waiting *w = arg;
+
+	*w->answer = *a;
+	w->answer->body = NULL;
+	w->answer->text = NULL;
+	w->body = json_incref((json_t *)a->body);
+	w->done = true;
+}
+
+static int call_errno(const struct kube_request *r, const struct kube_response *a,
+		      const json_t *body)
+{
+	if (a->status / 100 == 2)
+		return body ? 0 : -EPROTO;
+	switch (a->status) {
+	case 0:
+		return a->error;
+	case 401:
+	case 403:
+		return -EACCES;
+	case 404:
+		return -ENOENT;
+	case 409:
+		return strcmp(r->method, "POST") != 0 ? -ESTALE : -EEXIST;
+	case 410:
+		return -ESTALE;
+	default:
+		return a->status / 100 == 4 ? -EINVAL : -EPROTO;
+	}
+}
+
+/* Wait for the response. Returns -EINTR if @wake_fd becomes readable first. */
+static int send_and_wait(struct kube *k, const struct kube_request *rq, const struct waiting *w,
+			 int wake_fd)
+{
+	struct pollfd p = {.fd = wake_fd, .events = POLLIN};
+	int r = kube__request(k, rq);
+
+	if (r)
+		return r;
+	while (!w->done) {
+		p.revents = 0;
+		r = kube__wait(k, &p, wake_fd >= 0, INT64_MAX);
+		if (r < 0)
+			return r;
+		if (r > 0 && !w->done)
+			return -EINTR;
+	}
+	return 0;
+}
+
+int kube__call(struct kube *k, const struct kube_request *r, int wake_fd, struct kube_response *ret,
+	       json_t **ret_body)
+{
+	struct waiting w = {.answer = ret};
+	struct kube_request mine = *r;
+	int e;
+
+	*ret = (struct kube_response){0};
+	mine.done = call_done;
+	mine.arg = &w;
+	e = send_and_wait(k, &mine, &w, wake_fd);
+	if (e && !w.done) {
+		kube__cancel(k, &w);
+		snprintf(ret->message, sizeof(ret->message), "%s", strerror(-e));
+		return e;
+	}
+	e = call_errno(r, ret, w.body);
+	if (ret_body && !e)
+		*ret_body = w.body;
+	else
+		json_decref(w.body);
+	return e;
 }

@@ -9,7 +9,7 @@
  * kube__close(). JSON that they get is borrowed until they return; json_incref() keeps it.
  *
  * Limits against defective or hostile servers and proxies:
- *   one answer, one object of a list, one event of a watch  KUBE_ANSWER_MAX bytes
+ *   one answer, one object of a list, one event of a watch  KUBE_RESPONSE_MAX bytes
  *   one list, all pages together                            KUBE_LIST_MAX bytes
  *   depth of JSON                                           KUBE_DEPTH_MAX
  *   values in one answer or object                          KUBE_VALUES_MAX (100 bytes each)
@@ -28,7 +28,7 @@
 #include <stdint.h>
 
 enum {
-	KUBE_ANSWER_MAX = 8 * 1024 * 1024, /* etcd takes objects of 1.5 MiB */
+	KUBE_RESPONSE_MAX = 8 * 1024 * 1024, /* etcd takes objects of 1.5 MiB */
 	KUBE_LIST_MAX = 1024 * 1024 * 1024,
 	KUBE_DEPTH_MAX = 128,
 	KUBE_VALUES_MAX = 1000000,
@@ -95,8 +95,13 @@ int kube__open(struct kube_config *c, struct kube **ret, struct error *err);
 /* Ends all requests and watches without calling their functions. NULL is fine. */
 void kube__close(struct kube *k);
 
+static inline void cleanup_kube(struct kube **k)
+{
+	kube__close(*k);
+}
+
 /* Call @fn for each answer to a request, with the status of HTTP, or 0 if there is no answer. */
-void kube__count_answers(struct kube *k, void (*fn)(void *arg, int status), void *arg);
+void kube__count_responses(struct kube *k, void (*fn)(void *arg, int status), void *arg);
 
 /*
  * Wait for the network or for one of @fds, until the CLOCK_MONOTONIC instant @until_ns, then call
@@ -108,15 +113,15 @@ int kube__wait(struct kube *k, struct pollfd *fds, size_t n_fds, int64_t until_n
 
 /* --- one request ------------------------------------------------------------------------------ */
 
-struct kube_answer {
+struct kube_response {
 	int status;	    /* of HTTP; 0: no answer */
 	int error;	    /* why there is no answer: -ECONNREFUSED, -ETIMEDOUT...; else 0 */
 	const json_t *body; /* NULL: empty, not JSON, incomplete, or above the limits */
 	const char *text;   /* the first 4 KiB of an answer that is not JSON; else NULL */
-	char why[256];	    /* a message: Status.message or libcurl's; "" on success */
+	char message[256];  /* a message: Status.message or libcurl's; "" on success */
 };
 
-typedef void kube_done_fn(void *arg, const struct kube_answer *a);
+typedef void kube_done_fn(void *arg, const struct kube_response *a);
 
 struct kube_request {
 	const char *method; /* "GET", "POST", "PUT", "PATCH", "DELETE" */
@@ -151,7 +156,7 @@ void kube__cancel(struct kube *k, const void *arg);
  * other 4xx, its `error` without an answer, -EPROTO for all else. -EINTR: @wake_fd (-1: none) has
  * become readable.
  */
-int kube__call(struct kube *k, const struct kube_request *r, int wake_fd, struct kube_answer *ret,
+int kube__call(struct kube *k, const struct kube_request *r, int wake_fd, struct kube_response *ret,
 	       json_t **ret_body);
 
 /* --- watches ---------------------------------------------------------------------------------- */
@@ -159,10 +164,11 @@ int kube__call(struct kube *k, const struct kube_request *r, int wake_fd, struct
 struct kube_watch;
 
 enum kube_event {
-	KUBE_PUT,    /* @obj exists with this content; may be repeated without a change */
-	KUBE_GONE,   /* @obj was deleted; it may have only metadata.namespace, name and uid */
-	KUBE_SYNCED, /* all objects are known: after a list, and when contact is back */
-	KUBE_LOST,   /* no contact or no permission, with the reason in @words; it tries again */
+	KUBE_UPDATED, /* @obj exists with this content; may be repeated without a change */
+	KUBE_DELETED, /* @obj was deleted; it may have only metadata.namespace, name and uid */
+	KUBE_SYNCED,  /* all objects are known: after a list, and when contact is back */
+	/* no contact or no permission, with the reason in @words; it tries again */
+	KUBE_DISCONNECTED,
 };
 
 /* @obj is NULL except for PUT and GONE; @words is NULL except for LOST. */
@@ -200,7 +206,7 @@ struct kube_watch_spec {
  */
 int kube__watch(struct kube *k, const struct kube_watch_spec *s, struct kube_watch **ret);
 /* End the watch. Its function is not called any more, not even for data that is there. */
-void kube_watch__end(struct kube_watch *w);
+void kube_watch__stop(struct kube_watch *w);
 /* True after SYNCED until LOST. */
 bool kube_watch__synced(const struct kube_watch *w);
 

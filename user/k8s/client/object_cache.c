@@ -35,7 +35,7 @@ static void tell_gone(struct object_cache *t, const char *key, json_t *uid)
 		json_object_set_new(meta, "namespace", json_stringn(key, (size_t)(slash - key)));
 	if (json_is_string(uid))
 		json_object_set(meta, "uid", uid);
-	t->tell(t->arg, KUBE_GONE, obj, NULL);
+	t->tell(t->arg, KUBE_DELETED, obj, NULL);
 }
 
 static int put(struct object_cache *t, const json_t *obj)
@@ -54,7 +54,7 @@ static int put(struct object_cache *t, const json_t *obj)
 		json_object_set_new_nocheck(t->known, key, uid ? json_copy(uid) : json_null());
 	if (t->listed)
 		json_object_set_new_nocheck(t->listed, key, json_true());
-	t->tell(t->arg, KUBE_PUT, obj, NULL);
+	t->tell(t->arg, KUBE_UPDATED, obj, NULL);
 	return 0;
 }
 
@@ -65,7 +65,7 @@ static int gone(struct object_cache *t, const json_t *obj)
 	if (!key)
 		return -EPROTO;
 	if (!json_object_del(t->known, key))
-		t->tell(t->arg, KUBE_GONE, obj, NULL);
+		t->tell(t->arg, KUBE_DELETED, obj, NULL);
 	return 0;
 }
 

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "k8s/client/internal.h"
-#include "k8s/client/json.h"
+#include "k8s/client/transfer.h"
 
+#include "k8s/client/exec.h"
+#include "k8s/client/frame.h"
+#include "k8s/client/json.h"
+#include "k8s/client/skew.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/json.h"
@@ -22,7 +25,37 @@
 #define KEEP_COUNT 3
 #define UNANSWERED_MS 30000
 
-bool path_is_fine(const char *path)
+#define LONGEST_NS (3600 * NS_PER_S)
+#define EXEC_EARLY_NS (30 * NS_PER_S) /* renew credentials this long before they expire */
+#define EXEC_EVERY_NS (10 * NS_PER_S)
+
+struct kube_transport {
+	struct kube_config *config; /* borrowed */
+	int64_t exec_until_ns;	    /* CLOCK_REALTIME: when the plugin's credentials expire */
+	int64_t exec_next_ns;	    /* CLOCK_MONOTONIC: the earliest time to run the plugin again */
+	char *base;		    /* the prefix of all URLs */
+	char *host;		    /* the Host header if it differs from @base, else NULL */
+	struct curl_slist *connect_to; /* in that case, the real address of the server */
+	CURLM *multi;
+	struct transfer *transfers;
+	struct skew skew;
+};
+
+int kube_transport__refresh_credentials(struct kube_transport *tp, bool force, struct error *err)
+{
+	int64_t now = clock__now();
+	bool expiring = clock__realtime() > tp->exec_until_ns - EXEC_EARLY_NS;
+
+	if (!tp->config->exec || !(expiring || force))
+		return 0;
+	/* The command ran a moment ago: use the credentials that we have. */
+	if (now < tp->exec_next_ns)
+		return 0;
+	tp->exec_next_ns = now + EXEC_EVERY_NS;
+	return kube_exec__run(tp->config, KUBE_EXEC_LIMIT_NS, &tp->exec_until_ns, err);
+}
+
+bool transfer__path_is_valid(const char *path)
 {
 	if (!path || *path != '/')
 		return false;
@@ -33,14 +66,14 @@ bool path_is_fine(const char *path)
 	return true;
 }
 
-struct transfer *transfer__new(struct kube *k, const struct transfer_call *call)
+struct transfer *transfer__new(struct kube_transport *tp, const struct transfer_call *call)
 {
 	struct transfer *t = xcalloc(1, sizeof(*t)), **last;
 
-	t->k = k;
+	t->transport = tp;
 	t->call = *call;
 	/* Requests are sent in the order in which they were made. */
-	for (last = &k->transfers; *last; last = &(*last)->next)
+	for (last = &tp->transfers; *last; last = &(*last)->next)
 		;
 	*last = t;
 	return t;
@@ -49,7 +82,7 @@ struct transfer *transfer__new(struct kube *k, const struct transfer_call *call)
 static void end(struct transfer *t)
 {
 	if (t->easy) {
-		curl_multi_remove_handle(t->k->multi, t->easy);
+		curl_multi_remove_handle(t->transport->multi, t->easy);
 		curl_easy_cleanup(t->easy);
 	}
 	for (struct curl_slist *h = t->headers; h; h = h->next)
@@ -61,7 +94,7 @@ static void end(struct transfer *t)
 
 static void unlink_and_free(struct transfer *t)
 {
-	struct transfer **at = &t->k->transfers;
+	struct transfer **at = &t->transport->transfers;
 
 	while (*at != t)
 		at = &(*at)->next;
@@ -74,7 +107,7 @@ static void unlink_and_free(struct transfer *t)
 	free(t);
 }
 
-void transfer__forget(struct transfer *t)
+void transfer__cancel(struct transfer *t)
 {
 	if (t)
 		t->dead = true;
@@ -87,9 +120,9 @@ static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 	struct transfer *t = arg;
 
 	if (!t->dead)
-		t->error = t->took && t->status == 200
-				   ? t->took(t, data, one * n)
-				   : frame__keep(&t->body, KUBE_ANSWER_MAX, data, one * n);
+		t->error = t->on_data && t->status == 200
+				   ? t->on_data(t, data, one * n)
+				   : frame__keep(&t->body, KUBE_RESPONSE_MAX, data, one * n);
 	/* libcurl ends the transfer if less than all data is accepted. */
 	return t->dead || t->error ? 0 : one * n;
 }
@@ -108,7 +141,8 @@ static void take_date(const struct transfer *t)
 	/* The round trip begins after name lookup and handshakes. */
 	curl_easy_getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &before_us);
 	if (date_s > 0)
-		skew__add(&t->k->skew, t->sent_ns + before_us * NS_PER_US, clock__now(), date_s);
+		skew__add(&t->transport->skew, t->sent_ns + before_us * NS_PER_US, clock__now(),
+			  date_s);
 }
 
 static size_t on_header(const char *line, size_t one, size_t n, void *arg)
@@ -124,8 +158,8 @@ static size_t on_header(const char *line, size_t one, size_t n, void *arg)
 	if (status >= 200 && !t->status) {
 		t->status = (int)status;
 		take_date(t);
-		if (t->begins)
-			t->begins(t);
+		if (t->on_headers)
+			t->on_headers(t);
 	}
 	return t->dead ? 0 : n * one;
 }
@@ -162,7 +196,7 @@ static void add_header(struct transfer *t, const char *fmt, const char *value)
 /* The token file changes, so it is read each time. The `exec` command sets c->token. */
 static void add_token(struct transfer *t)
 {
-	const struct kube_config *c = t->k->config;
+	const struct kube_config *c = t->transport->config;
 	char *text = NULL;
 	size_t len;
 
@@ -182,8 +216,8 @@ static void add_headers(struct transfer *t)
 	add_header(t, "%s", "Accept: application/json");
 	/* Without "Expect: 100-continue", which would cost a round trip. */
 	add_header(t, "%s", "Expect:");
-	if (t->k->host)
-		add_header(t, "%s", t->k->host);
+	if (t->transport->host)
+		add_header(t, "%s", t->transport->host);
 	if (t->call.body)
 		add_header(t, "Content-Type: %s",
 			   t->call.content_type ? t->call.content_type : "application/json");
@@ -242,7 +276,7 @@ static void set_method(struct transfer *t)
 
 static void begin(struct transfer *t)
 {
-	_cleanup_free_ char *url = xasprintf("%s%s", t->k->base, t->call.path);
+	_cleanup_free_ char *url = xasprintf("%s%s", t->transport->base, t->call.path);
 	CURL *e = t->easy = curl_easy_init();
 
 	add_headers(t);
@@ -253,7 +287,7 @@ static void begin(struct transfer *t)
 	curl_easy_setopt(e, CURLOPT_NOSIGNAL, 1L);
 	curl_easy_setopt(e, CURLOPT_FOLLOWLOCATION, 0L);
 	curl_easy_setopt(e, CURLOPT_PRIVATE, t);
-	curl_easy_setopt(e, CURLOPT_ERRORBUFFER, t->words);
+	curl_easy_setopt(e, CURLOPT_ERRORBUFFER, t->curl_error);
 	curl_easy_setopt(e, CURLOPT_CONNECTTIMEOUT_MS, CONNECT_LIMIT_MS);
 	/* 0 would mean no limit. */
 	curl_easy_setopt(e, CURLOPT_TIMEOUT_MS, (long)(t->call.timeout_ns / NS_PER_MS) + 1);
@@ -267,11 +301,11 @@ static void begin(struct transfer *t)
 	curl_easy_setopt(e, CURLOPT_ACCEPT_ENCODING, "");
 	curl_easy_setopt(e, CURLOPT_USERAGENT, "chaos/" CHAOS_VERSION);
 	curl_easy_setopt(e, CURLOPT_HTTPHEADER, t->headers);
-	curl_easy_setopt(e, CURLOPT_CONNECT_TO, t->k->connect_to);
-	set_identity(e, t->k->config);
+	curl_easy_setopt(e, CURLOPT_CONNECT_TO, t->transport->connect_to);
+	set_identity(e, t->transport->config);
 	set_method(t);
 	t->sent_ns = clock__now();
-	curl_multi_add_handle(t->k->multi, e);
+	curl_multi_add_handle(t->transport->multi, e);
 }
 
 /* --- end -------------------------------------------------------------------------------------- */
@@ -284,7 +318,7 @@ static void tell(struct transfer *t, CURLcode code)
 	if (t->easy)
 		curl_easy_getinfo(t->easy, CURLINFO_RETRY_AFTER, &s);
 	/* The name of a server may be found later. */
-	t->no_answer =
+	t->network_error =
 		code == CURLE_COULDNT_RESOLVE_HOST ? -EHOSTUNREACH : http__errno(t->easy, code);
 	if (s > 0)
 		t->retry_after_ns =
@@ -299,13 +333,14 @@ static void tell(struct transfer *t, CURLcode code)
 
 static void fail(struct transfer *t, const char *words)
 {
-	snprintf(t->words, sizeof(t->words), "%.*s", CURL_ERROR_SIZE - 1, words);
+	snprintf(t->curl_error, sizeof(t->curl_error), "%.*s", CURL_ERROR_SIZE - 1, words);
 	tell(t, CURLE_OPERATION_TIMEDOUT);
 }
 
 static int64_t answer_by(const struct transfer *t)
 {
-	return t->call.answer_ns && !t->status ? t->sent_ns + t->call.answer_ns : INT64_MAX;
+	return t->call.header_timeout_ns && !t->status ? t->sent_ns + t->call.header_timeout_ns
+						       : INT64_MAX;
 }
 
 static void step(struct transfer *t, int64_t now_ns)
@@ -316,29 +351,29 @@ static void step(struct transfer *t, int64_t now_ns)
 		return fail(t, "there was no answer");
 	if (t->easy || t->due_ns > now_ns)
 		return;
-	if (kube__credentials(t->k, false, &err))
+	if (kube_transport__refresh_credentials(t->transport, false, &err))
 		return fail(t, err.msg);
 	begin(t);
 }
 
-void transfers__begin(struct kube *k, int64_t now_ns)
+void kube_transport__dispatch(struct kube_transport *tp, int64_t now_ns)
 {
 	struct transfer *t, *next;
 
-	for (t = k->transfers; t; t = t->next) {
+	for (t = tp->transfers; t; t = t->next) {
 		if (!t->dead)
 			step(t, now_ns);
 	}
-	for (t = k->transfers; t; t = next) {
+	for (t = tp->transfers; t; t = next) {
 		next = t->next;
 		if (t->dead)
 			unlink_and_free(t);
 	}
 }
 
-int64_t transfers__next(const struct kube *k, int64_t ns)
+static int64_t transfers__next(const struct kube_transport *tp, int64_t ns)
 {
-	for (const struct transfer *t = k->transfers; t; t = t->next) {
+	for (const struct transfer *t = tp->transfers; t; t = t->next) {
 		int64_t due = t->dead ? 0 : t->easy ? answer_by(t) : t->due_ns;
 
 		ns = due < ns ? due : ns;
@@ -346,12 +381,12 @@ int64_t transfers__next(const struct kube *k, int64_t ns)
 	return ns;
 }
 
-void transfers__reap(struct kube *k)
+static void transfers__reap(struct kube_transport *tp)
 {
 	CURLMsg *m;
 	int left;
 
-	while ((m = curl_multi_info_read(k->multi, &left))) {
+	while ((m = curl_multi_info_read(tp->multi, &left))) {
 		char *private = NULL;
 		CURLcode code = m->data.result;
 
@@ -385,8 +420,8 @@ static void printable(char *dst, size_t size, const char *text, size_t len, char
 	dst[n] = '\0';
 }
 
-void transfer__words(const struct transfer *t, CURLcode code, json_t **ret_body, char *buf,
-		     size_t size)
+void transfer__result(const struct transfer *t, CURLcode code, json_t **ret_body, char *buf,
+		      size_t size)
 {
 	const char *message;
 	char line[256];
@@ -398,9 +433,9 @@ void transfer__words(const struct transfer *t, CURLcode code, json_t **ret_body,
 		return;
 	}
 	if (code && t->error != -EPROTO) {
-		const char *words = *t->words ? t->words : curl_easy_strerror(code);
+		const char *words = *t->curl_error ? t->curl_error : curl_easy_strerror(code);
 
-		snprintf(buf, size, "%s: %s%s", t->k->config->server,
+		snprintf(buf, size, "%s: %s%s", t->transport->config->server,
 			 t->status ? "the answer is incomplete: " : "", words);
 		return;
 	}
@@ -412,7 +447,143 @@ void transfer__words(const struct transfer *t, CURLcode code, json_t **ret_body,
 		printable(line, sizeof(line), t->body.v, *ret_body ? 0 : t->body.n, '\0');
 	if (t->status < 200 || t->status > 299)
 		snprintf(buf, size, "HTTP %d%s%s", t->status, *line ? ": " : "", line);
-	else if (t->error || (!*ret_body && !t->took))
+	else if (t->error || (!*ret_body && !t->on_data))
 		snprintf(buf, size, "HTTP %d: the answer is not JSON%s%s", t->status,
 			 *line ? ": " : "", line);
+}
+
+/* --- the event loop --------------------------------------------------------------------------- */
+
+/* The time until something is due here, in ms. libcurl has its own timers. */
+static int poll_timeout_ms(const struct kube_transport *tp, int64_t until_ns)
+{
+	int64_t now = clock__now(), end = now + LONGEST_NS, due;
+
+	due = transfers__next(tp, until_ns < end ? until_ns : end);
+	return due <= now ? 0 : (int)((due - now + NS_PER_MS - 1) / NS_PER_MS);
+}
+
+static int wait_for(struct kube_transport *tp, struct pollfd *fds, size_t n_fds, int64_t until_ns)
+{
+	_cleanup_free_ struct curl_waitfd *extra = n_fds ? xcalloc(n_fds, sizeof(*extra)) : NULL;
+
+	for (size_t i = 0; i < n_fds; i++) {
+		extra[i].fd = fds[i].fd;
+		extra[i].events = (short)((fds[i].events & POLLIN ? CURL_WAIT_POLLIN : 0) |
+					  (fds[i].events & POLLPRI ? CURL_WAIT_POLLPRI : 0) |
+					  (fds[i].events & POLLOUT ? CURL_WAIT_POLLOUT : 0));
+	}
+	return curl_multi_poll(tp->multi, extra, (unsigned int)n_fds, poll_timeout_ms(tp, until_ns),
+			       NULL)
+		       ? -EIO
+		       : 0;
+}
+
+int kube_transport__poll(struct kube_transport *tp, struct pollfd *fds, size_t n_fds,
+			 int64_t until_ns)
+{
+	int running = 0, r;
+
+	r = wait_for(tp, fds, n_fds, until_ns);
+	if (r)
+		return r;
+	r = curl_multi_perform(tp->multi, &running) ? -EIO : 0;
+	transfers__reap(tp);
+	return r;
+}
+
+bool kube_transport__clock(const struct kube_transport *tp, int64_t *ret_lo_ns, int64_t *ret_hi_ns)
+{
+	int64_t now = clock__now(), real = clock__realtime(), lo, hi;
+
+	if (!skew__get(&tp->skew, now, &lo, &hi))
+		return false;
+	*ret_lo_ns = lo + (real - now);
+	*ret_hi_ns = hi + (real - now);
+	return true;
+}
+
+/* --- opening and closing ---------------------------------------------------------------------- */
+
+/* libcurl verifies the name in the URL: put tls-server-name there, and connect to the address. */
+static int rename_server(struct kube_transport *tp, CURLU *u)
+{
+	const char *name = tp->config->tls_name;
+	char *host = NULL, *port = NULL;
+	int r = -EINVAL;
+
+	if (!curl_url_get(u, CURLUPART_HOST, &host, 0) &&
+	    !curl_url_get(u, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) &&
+	    !curl_url_set(u, CURLUPART_HOST, name, 0)) {
+		_cleanup_free_ char *to = xasprintf("%s:%s:%s:%s", name, port, host, port);
+
+		tp->host = xasprintf("Host: %s:%s", host, port);
+		tp->connect_to = curl_slist_append(NULL, to);
+		r = 0;
+	}
+	curl_free(host);
+	curl_free(port);
+	return r;
+}
+
+static int set_base(struct kube_transport *tp, struct error *err)
+{
+	const char *server = tp->config->server;
+	const bool rename = tp->config->tls_name && !strncmp(server, "https://", 8);
+	CURLU *u = curl_url();
+	char *url = NULL;
+
+	if (!curl_url_set(u, CURLUPART_URL, server, 0) && !(rename && rename_server(tp, u)) &&
+	    !curl_url_get(u, CURLUPART_URL, &url, 0)) {
+		size_t len = strlen(url);
+
+		/* libcurl adds a "/" to a URL without a path. */
+		while (len && url[len - 1] == '/')
+			len--;
+		tp->base = xstrndup(url, len);
+	}
+	curl_free(url);
+	curl_url_cleanup(u);
+	return tp->base ? 0 : err__set(err, -EINVAL, "`%s` is not a URL of a server", server);
+}
+
+static void cleanup_transport(struct kube_transport **tp)
+{
+	kube_transport__close(*tp);
+}
+
+int kube_transport__open(struct kube_config *c, struct kube_transport **ret, struct error *err)
+{
+	_cleanup_(cleanup_transport) struct kube_transport *tp = NULL;
+	int r;
+
+	if (!c->server ||
+	    (strncmp(c->server, "https://", 8) != 0 && strncmp(c->server, "http://", 7) != 0))
+		return err__set(err, -EINVAL, "`%s` is not an http(s) URL of a server",
+				c->server ? c->server : "");
+	tp = xcalloc(1, sizeof(*tp));
+	tp->config = c;
+	tp->multi = curl_multi_init();
+	r = set_base(tp, err);
+	if (r)
+		return r;
+	r = kube_transport__refresh_credentials(tp, false, err);
+	if (r)
+		return r;
+	*ret = TAKE_PTR(tp);
+	return 0;
+}
+
+void kube_transport__close(struct kube_transport *tp)
+{
+	if (!tp)
+		return;
+	for (struct transfer *t = tp->transfers; t; t = t->next)
+		transfer__cancel(t);
+	kube_transport__dispatch(tp, 0);
+	curl_multi_cleanup(tp->multi);
+	curl_slist_free_all(tp->connect_to);
+	free(tp->base);
+	free(tp->host);
+	free(tp);
 }

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* watch.c: lists a collection, then watches it, and recovers after errors. */
-#include "k8s/client/internal.h"
-#include "k8s/client/object_cache.h"
+#include "k8s/client/watch.h"
 
+#include "k8s/client/object_cache.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 
 #include <ctype.h>
 #include <string.h>
@@ -20,7 +21,7 @@
 #define BAD_MAX 2 /* after so many invalid streams in a row, the list is read again */
 
 struct kube_watch {
-	struct kube *k;
+	struct kube_transport *transport;
 	struct kube_watch *next;
 	char *path, *selectors; /* selectors: "&fieldSelector=..." */
 	unsigned int page, timeout_s;
@@ -88,7 +89,7 @@ static void tell_lost(struct kube_watch *w, const char *words)
 	snprintf(w->words, sizeof(w->words), "%s", words);
 	w->lost = true;
 	w->synced = false;
-	tell(w, KUBE_LOST, NULL, w->words);
+	tell(w, KUBE_DISCONNECTED, NULL, w->words);
 }
 
 /* --- when to continue ------------------------------------------------------------------------- */
@@ -113,7 +114,7 @@ static void failed(struct kube_watch *w, const struct transfer *t, const char *w
 	int64_t delay = backoff__next(&w->backoff);
 
 	if (t->status == 401)
-		kube__credentials(w->k, true, &err);
+		kube_transport__refresh_credentials(w->transport, true, &err);
 	if (t->status == 401 || t->status == 403 || t->status == 404)
 		delay = backoff__between(&w->backoff, SLOW_MIN_NS, SLOW_MAX_NS);
 	if (t->retry_after_ns > delay)
@@ -157,7 +158,7 @@ static void page_done(struct transfer *t, CURLcode code)
 	bool had_more = w->more;
 
 	w->t = NULL;
-	transfer__words(t, code, &body, words, sizeof(words));
+	transfer__result(t, code, &body, words, sizeof(words));
 	json_decref(body);
 	if (!*words && t->status == 200) {
 		w->list_bytes += w->frame.bytes;
@@ -251,7 +252,7 @@ static void stream_done(struct transfer *t, CURLcode code)
 	w->t = NULL;
 	if (useful(w))
 		backoff__reset(&w->backoff);
-	transfer__words(t, code, &body, words, sizeof(words));
+	transfer__result(t, code, &body, words, sizeof(words));
 	json_decref(body);
 	snprintf(line, sizeof(line), "watch %s: %s", w->path,
 		 w->error_code ? w->error_words
@@ -289,9 +290,9 @@ static void begin(struct kube_watch *w, const struct transfer_call *call, enum f
 		  uint64_t bytes_max)
 {
 	frame__reset(&w->frame);
-	frame__init(&w->frame, kind, KUBE_ANSWER_MAX, bytes_max);
-	w->t = transfer__new(w->k, call);
-	w->t->took = took;
+	frame__init(&w->frame, kind, KUBE_RESPONSE_MAX, bytes_max);
+	w->t = transfer__new(w->transport, call);
+	w->t->on_data = took;
 	w->t->owner = w;
 }
 
@@ -320,14 +321,14 @@ static void begin_stream(struct kube_watch *w)
 		.method = "GET",
 		.path = add_query(path, "resourceVersion", w->version),
 		.timeout_ns = (int64_t)(timeout_s + STREAM_MARGIN_S) * NS_PER_S,
-		.answer_ns = ANSWER_LIMIT_NS,
+		.header_timeout_ns = ANSWER_LIMIT_NS,
 	};
 
 	w->events = 0;
 	w->error_code = 0;
 	w->began_ns = 0;
 	begin(w, &call, FRAME_STREAM, UINT64_MAX);
-	w->t->begins = stream_begins;
+	w->t->on_headers = stream_begins;
 	w->t->done = stream_done;
 }
 
@@ -341,9 +342,9 @@ static void watch__free(struct kube_watch *w)
 	free(w);
 }
 
-void watches__begin(struct kube *k, int64_t now_ns)
+void watches__dispatch(struct kube_watch **list, int64_t now_ns)
 {
-	struct kube_watch **at = &k->watches, *w;
+	struct kube_watch **at = list, *w;
 
 	while ((w = *at)) {
 		if (w->ended) {
@@ -357,9 +358,9 @@ void watches__begin(struct kube *k, int64_t now_ns)
 	}
 }
 
-int64_t watches__next(const struct kube *k, int64_t ns)
+int64_t watches__next(const struct kube_watch *list, int64_t ns)
 {
-	for (const struct kube_watch *w = k->watches; w; w = w->next) {
+	for (const struct kube_watch *w = list; w; w = w->next) {
 		int64_t due = w->ended ? 0 : w->t ? ns : w->due_ns;
 
 		ns = due < ns ? due : ns;
@@ -367,25 +368,24 @@ int64_t watches__next(const struct kube *k, int64_t ns)
 	return ns;
 }
 
-void kube_watch__end(struct kube_watch *w)
+void kube_watch__stop(struct kube_watch *w)
 {
 	if (!w || w->ended)
 		return;
 	w->ended = true;
-	transfer__forget(w->t);
+	transfer__cancel(w->t);
 	w->t = NULL;
 }
 
-void watches__free(struct kube *k)
+void watches__free(struct kube_watch *list)
 {
 	struct kube_watch *w, *next;
 
-	for (w = k->watches; w; w = next) {
+	for (w = list; w; w = next) {
 		next = w->next;
-		kube_watch__end(w);
+		kube_watch__stop(w);
 		watch__free(w);
 	}
-	k->watches = NULL;
 }
 
 bool kube_watch__synced(const struct kube_watch *w)
@@ -404,14 +404,15 @@ static char *make_selectors(const struct kube_watch_spec *s)
 	return q;
 }
 
-int kube__watch(struct kube *k, const struct kube_watch_spec *s, struct kube_watch **ret)
+int watches__add(struct kube_watch **list, struct kube_transport *tp, struct rng *rng,
+		 const struct kube_watch_spec *s, struct kube_watch **ret)
 {
 	struct kube_watch *w;
 
-	if (!path_is_fine(s->path) || strchr(s->path, '?') || !s->event)
+	if (!transfer__path_is_valid(s->path) || strchr(s->path, '?') || !s->event)
 		return -EINVAL;
 	w = xcalloc(1, sizeof(*w));
-	w->k = k;
+	w->transport = tp;
 	w->path = xstrdup(s->path);
 	w->selectors = make_selectors(s);
 	w->cache = (struct object_cache){.tell = tell, .arg = w};
@@ -419,9 +420,9 @@ int kube__watch(struct kube *k, const struct kube_watch_spec *s, struct kube_wat
 	w->timeout_s = s->timeout_s;
 	w->event = s->event;
 	w->arg = s->arg;
-	w->backoff.rng = rng__fork(rng__next(&k->rng), 1);
-	w->next = k->watches;
-	k->watches = w;
+	w->backoff.rng = rng__fork(rng__next(rng), 1);
+	w->next = *list;
+	*list = w;
 	*ret = w;
 	return 0;
 }

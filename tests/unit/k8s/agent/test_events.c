@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Events: what is said again is counted, what is too much is not sent, and an API that is away loses nothing that fits. */
+/*
+ * Events: what is said again is counted, what is too much is not sent, and an API that is away
+ * loses nothing that fits.
+ */
 #include "k8s/agent/events.h"
 #include "lib/json.h"
 
@@ -80,7 +83,7 @@ static int teardown(void **state)
 
 static void answer(void)
 {
-	struct kube_answer a = {.status = w.status};
+	struct kube_response a = {.status = w.status};
 
 	assert_true(w.busy);
 	w.busy = false;

@@ -8,7 +8,7 @@
 for f in alerts.yaml dashboard.json; do
 	is "metrics of $f that no agent has" '' "$(grep -oE '\bchaos_[a-z_]+' "$tap_root/chaos/k8s/monitoring/$f" | sort -u |
 		while read -r name; do
-			grep -q "\"$name\"" "$tap_root/user/k8s/agent/metrics.c" || echo "$name"
+			grep -q "\"$name\"" "$tap_root/user/k8s/agent/server/metrics.c" || echo "$name"
 		done)"
 done
 if command -v promtool >/dev/null && python3 -c 'import yaml' 2>/dev/null; then

@@ -17,7 +17,9 @@ static const char list[] =
 	"{\"metadata\":{\"resourceVersion\":\"5\"},\"items\":[{\"metadata\":{\"name\":\"a\","
 	"\"uid\":\"1\"}},{\"metadata\":{\"name\":\"b\",\"uid\":\"2\"}}]}";
 
-/* One answer for whatever is asked, one connection after the other, until the socket is shut down. */
+/*
+ * One answer for whatever is asked, one connection after the other, until the socket is shut down.
+ */
 struct server {
 	int fd;
 	const char *body, *headers; /* headers: NULL, or whole lines */
@@ -111,14 +113,14 @@ static int ask(struct seen *s, kube_done_fn *done, void *arg)
 	return kube__request(s->k, &rq);
 }
 
-static void never(void *arg, const struct kube_answer *a)
+static void never(void *arg, const struct kube_response *a)
 {
 	(void)a;
 	fail_msg("called after it was cancelled: %p", arg);
 }
 
 /* Cancels itself, what else there is, and asks again. */
-static void on_done(void *arg, const struct kube_answer *a)
+static void on_done(void *arg, const struct kube_response *a)
 {
 	struct seen *s = arg;
 
@@ -154,10 +156,10 @@ static void on_event(void *arg, enum kube_event ev, const json_t *obj, const cha
 	struct seen *s = arg;
 
 	(void)obj, (void)words;
-	s->puts += ev == KUBE_PUT;
+	s->puts += ev == KUBE_UPDATED;
 	s->synced += ev == KUBE_SYNCED;
 	if (s->puts == s->max)
-		kube_watch__end(s->watch);
+		kube_watch__stop(s->watch);
 }
 
 /* Ended by the first of two objects: the second is not told, nor anything else. */
@@ -189,7 +191,10 @@ static void test_end(void **state)
 	stop(&server, s.k);
 }
 
-/* A pipe that is readable, and one whose other end is closed: both wake at once and say what they are. */
+/*
+ * A pipe that is readable, and one whose other end is closed: both wake at once and say what they
+ * are.
+ */
 static void test_fds(void **state)
 {
 	struct kube_config c = {.server = (char *)"http://127.0.0.1:1"};
@@ -234,13 +239,13 @@ static void test_date(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct kube_request rq = {.method = "GET", .path = "/x"};
 		struct server server;
-		struct kube_answer a;
+		struct kube_response a;
 		int64_t lo, hi;
 		struct kube *k = start_as(&server, "{}", cases[i].headers, cases[i].name);
 		int r = kube__call(k, &rq, -1, &a, NULL);
 
 		if ((r == 0) != !cases[i].name || kube__clock(k, &lo, &hi) != cases[i].known)
-			fail_msg("%zu: %s", i, a.why);
+			fail_msg("%zu: %s", i, a.message);
 		stop(&server, k);
 	}
 }
@@ -260,12 +265,12 @@ static void test_words(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct server server;
-		struct kube_answer a;
+		struct kube_response a;
 		struct kube *k = start(&server, cases[i].body);
 
 		server.status = 403;
 		assert_int_equal(-EACCES, kube__call(k, &rq, -1, &a, NULL));
-		assert_string_equal(a.why, cases[i].want);
+		assert_string_equal(a.message, cases[i].want);
 		stop(&server, k);
 	}
 }
@@ -276,7 +281,7 @@ static void test_call_until(void **state)
 	struct server s = listening("", NULL);
 	struct kube_request rq = {.method = "GET", .path = "/x"};
 	struct kube *k = client(&s, NULL);
-	struct kube_answer a;
+	struct kube_response a;
 	int p[2];
 
 	assert_int_equal(0, pipe(p));

@@ -3,7 +3,7 @@
  * Where the server is and who we are: a kubeconfig, a pod's service account, a command's
  * credentials.
  */
-#include "k8s/client/internal.h"
+#include "k8s/client/exec.h"
 
 #include "lib/cleanup.h"
 #include "lib/clock.h"

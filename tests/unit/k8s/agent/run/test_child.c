@@ -1,0 +1,190 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* test_child.c: a run's directory and its process. */
+#include "unit/unit.h"
+
+#include "k8s/agent/run/child.h"
+#include "k8s/agent/run/run_dir.h"
+#include "lib/json.h"
+#include "run/run.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+/* Stands for `chaos run`: says how it stands, then waits for SIGTERM. */
+static const char script[] =
+	"#!/bin/sh\n"
+	"trap 'echo ended in order; exit 130' TERM\n"
+	"printf '%s' \"{\\\"args\\\":\\\"$*\\\"}\" > \"$9.new\" && mv \"$9.new\" \"$9\"\n"
+	"test -e crash && { echo; echo 'it broke: x'; exit 2; }\n"
+	"mkdir -p \"$3\"\n"
+	"sleep 100 & echo $! > \"$3/sleeper\"; wait $!\n";
+
+static char dir[] = "/tmp/chaos-test-child-XXXXXX";
+static char exe[100];
+
+static int setup(void **state)
+{
+	FILE *f;
+
+	if (!mkdtemp(dir) || chdir(dir) < 0)
+		return -1;
+	snprintf(exe, sizeof(exe), "%s/exe", dir);
+	f = fopen(exe, "we");
+	if (!f || fputs(script, f) < 0 || fchmod(fileno(f), 0700) < 0)
+		return -1;
+	return fclose(f);
+}
+
+static int teardown(void **state)
+{
+	run_dir__remove(dir);
+	return access(dir, F_OK) == 0 ? -1 : 0;
+}
+
+static void wait_end(struct child *c)
+{
+	struct pollfd p = {.fd = child__fd(c), .events = POLLIN};
+
+	assert_int_equal(poll(&p, 1, 20000), 1);
+}
+
+/* The script's sleep is not the child's, and outlives it. */
+static void kill_sleeper(const char *directory, unsigned int segment)
+{
+	char path[200];
+	FILE *f;
+	int pid;
+
+	snprintf(path, sizeof(path), "%s/segment-%u/sleeper", directory, segment);
+	f = fopen(path, "re");
+	if (f && fscanf(f, "%d", &pid) == 1)
+		kill(pid, SIGKILL);
+	if (f)
+		fclose(f);
+}
+
+static json_t *wait_live(struct child *c)
+{
+	for (int i = 0; i < 2000; i++) {
+		json_t *j = child__live(c);
+
+		if (j)
+			return j;
+		poll(&(struct pollfd){.fd = child__fd(c), .events = POLLIN}, 1, 10);
+	}
+	fail_msg("no live file within 20 s");
+	return NULL;
+}
+
+static void it_gets_its_options_and_ends_in_order(void **state)
+{
+	struct error err = {0};
+	struct child *c = NULL;
+	char *directory = NULL, words[100], expected[600];
+	struct child_spec s = {.exe = exe, .node = "n1", .segment = 1, .start_at_ns = 77};
+	json_t *live;
+	int status;
+
+	assert_int_equal(run_dir__make(dir, "u-1", &directory, &err), 0);
+	s.directory = directory;
+	assert_int_equal(child__start(&s, &c, &err), 0);
+	live = wait_live(c);
+	snprintf(expected, sizeof(expected),
+		 "run --out %s/segment-1 --start-at 77 --members %s/members.json --live "
+		 "%s/segment-1.json --node n1 --no-report --with-parent %d %s/experiment.yaml",
+		 directory, directory, directory, getpid(), directory);
+	assert_string_equal(json__text(live, "args", ""), expected);
+	json_decref(live);
+	assert_null(child__live(c)); /* not changed since */
+	assert_false(child__ended(c, &status));
+	while (run_dir__segments(directory) != 1)
+		usleep(10000);
+	child__end(c, false);
+	wait_end(c);
+	assert_true(child__ended(c, &status));
+	assert_int_equal(WEXITSTATUS(status), 130);
+	assert_string_equal(child__last_words(c, words, sizeof(words)), "ended in order");
+	kill_sleeper(directory, 1);
+	child__free(c);
+	free(directory);
+}
+
+static void a_crash_has_last_words(void **state)
+{
+	struct error err = {0};
+	struct child *c = NULL;
+	char *directory = NULL, words[100];
+	struct child_spec s = {.exe = exe, .node = "n1", .segment = 1};
+	int status;
+
+	close(open("crash", O_CREAT | O_WRONLY | O_CLOEXEC, 0600));
+	assert_int_equal(run_dir__make(dir, "u-2", &directory, &err), 0);
+	s.directory = directory;
+	assert_int_equal(child__start(&s, &c, &err), 0);
+	wait_end(c);
+	assert_true(child__ended(c, &status));
+	assert_int_equal(WEXITSTATUS(status), 2);
+	assert_string_equal(child__last_words(c, words, sizeof(words)), "it broke: x");
+	child__free(c);
+	free(directory);
+	unlink("crash");
+}
+
+static void what_another_agent_left_is_ended(void **state)
+{
+	struct error err = {0};
+	struct child *c = NULL;
+	char *directory = NULL;
+	struct child_spec s = {.exe = exe, .node = "n1", .segment = 3};
+	int status;
+
+	assert_int_equal(run_dir__make(dir, "u-3", &directory, &err), 0);
+	s.directory = directory;
+	assert_false(child__end_left_over(directory, false));
+	assert_int_equal(child__start(&s, &c, &err), 0);
+	json_decref(wait_live(c));
+	while (run_dir__segments(directory) != 3)
+		usleep(10000);
+	assert_true(child__end_left_over(directory, false));
+	wait_end(c);
+	assert_true(child__ended(c, &status));
+	assert_int_equal(WEXITSTATUS(status), 130);
+	assert_false(child__end_left_over(directory, false));
+	/* A pid that is someone else's by now: this process lives, but it began at another time. */
+	assert_int_equal(run_dir__write(directory, "pid", "1 7\n", &err), 0);
+	assert_false(child__end_left_over(directory, true));
+	kill_sleeper(directory, 3);
+	child__free(c);
+	free(directory);
+}
+
+static void names_that_lead_elsewhere_are_refused(void **state)
+{
+	struct error err = {0};
+	char *directory = NULL;
+
+	assert_int_equal(run_dir__make(dir, "..", &directory, &err), -EINVAL);
+	assert_int_equal(run_dir__make(dir, "a/b", &directory, &err), -EINVAL);
+	assert_int_equal(run_dir__make(dir, "", &directory, &err), -EINVAL);
+	assert_null(directory);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(it_gets_its_options_and_ends_in_order),
+		cmocka_unit_test(a_crash_has_last_words),
+		cmocka_unit_test(what_another_agent_left_is_ended),
+		cmocka_unit_test(names_that_lead_elsewhere_are_refused),
+	};
+
+	return cmocka_run_group_tests(tests, setup, teardown);
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * test_tasks.c: the pod of a Task of a Workflow: tried before the run, created once, and its
+ * result.
+ */
+#include "k8s/resource/timestamp.h"
+#include "world.h"
+
+#define FLOW "/apis/chaos-mesh.org/v1alpha1/namespaces/shop/workflows/flow"
+#define POD "flow-11111111-1"
+
+static void put_flow(struct world *w, const char *status)
+{
+	static const char spec[] =
+		"{'entry':'all','templates':["
+		"{'name':'all','templateType':'Serial','children':['verify','cut']},"
+		"{'name':'verify','templateType':'Task','deadline':'60s',"
+		"'task':{'container':{'name':'c','image':'busybox'},'serviceAccountName':'tester'},"
+		"'conditionalBranches':[{'target':'cut','expression':'exitCode == 0'},"
+		"{'target':'wait','expression':'stdout == ~no~'}]},"
+		"{'name':'wait','templateType':'Suspend','deadline':'3s'},"
+		"{'name':'cut','templateType':'NetworkChaos','deadline':'5s','networkChaos':"
+		"{'action':'partition','mode':'all','selector':{'labelSelectors':{'app':'web'}}}}]"
+		"}";
+	json_t *obj = json("{'metadata':{'name':'flow','namespace':'shop','uid':'" UID
+			   "','resourceVersion':'%u','generation':1},'spec':%s,'status':%s}",
+			   ++w->version, spec, status);
+
+	runs__put(w->runs, RUN_WORKFLOW, obj);
+	json_decref(obj);
+	settle(w);
+}
+
+static void it_is_tried_before_the_run(void **state)
+{
+	struct world *w = *state;
+	struct asked *a;
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_flow(w, "{}");
+	assert_null(find(w, "PATCH", FLOW, "selectedAt"));
+	answer(w, expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All", NULL), 201,
+	       json_object());
+	settle(w);
+	expect(w, "PATCH", FLOW "/status", "selectedAt");
+
+	put_flow(w, "{}");
+	a = find(w, "POST", "dryRun", NULL);
+	assert_null(a);
+}
+
+static void what_is_not_admitted_is_refused(void **state)
+{
+	struct world *w = *state;
+	json_t *status;
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	put_flow(w, "{}");
+	answer(w, expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All", NULL), 403, NULL);
+	pass(w, NS_PER_S);
+	pass(w, NS_PER_S);
+	status = json_object_get(expect(w, "PATCH", FLOW "/status", "phase")->body, "status");
+	assert_string_equal(json__text(status, "phase", ""), "Refused");
+	assert_string_equal(json__text(status, "message", ""),
+			    "spec.templates: a Task cannot run: because");
+}
+
+/* The status of a run that began 3 s ago on this node, with the results @steps. */
+static void begun(struct world *w, const char *steps)
+{
+	char at[40], text[600];
+
+	snprintf(text, sizeof(text),
+		 "{'phase':'Running','observedGeneration':1,'selectedAt':'2027-01-15T08:00:00Z',"
+		 "'startAt':'%s','nodes':{'n1':{'phase':'Running'}}%s}",
+		 timestamp__format(w->real - 3 * NS_PER_S, at, sizeof(at)), steps);
+	put_flow(w, text);
+}
+
+static void its_result_says_what_is_next(void **state)
+{
+	struct world *w = *state;
+	json_t *pod, *steps, *result;
+	struct kube_response log = {.status = 200, .text = "2027-01-15T08:00:01Z no\n"};
+	struct asked *a, copy;
+
+	put_pod(w, "web-1", "n1", "10.1.0.5");
+	begun(w, "");
+	a = expect(w, "POST", "/api/v1/namespaces/shop/pods", NULL);
+	pod = json_object_get(a->body, "spec");
+	assert_string_equal(json__text(pod, "restartPolicy", ""), "Never");
+	assert_string_equal(json__text(pod, "serviceAccountName", ""), "tester");
+	assert_int_equal(json__integer(pod, "activeDeadlineSeconds", 0), 57);
+	assert_int_equal(json_array_size(json_object_get(pod, "containers")), 1);
+	answer(w, a, 201, json_object());
+	settle(w);
+	assert_null(find(w, "POST", "/pods", NULL)); /* once */
+
+	pod = json_pack("{s:{s:s,s:s,s:s},s:{},s:{s:s}}", "metadata", "name", POD, "namespace",
+			"shop", "uid", "p", "spec", "status", "phase", "Failed");
+	assert_int_equal(pods__put(w->pods, pod), 1);
+	runs__set_pods(w->runs, w->pods);
+	json_decref(pod);
+	settle(w);
+	answer(w, expect(w, "GET", "/api/v1/namespaces/shop/pods/" POD, NULL), 200,
+	       json_pack("{s:{s:s},s:{s:[{s:{s:{s:i}}}]}}", "metadata", "name", POD, "status",
+			 "containerStatuses", "state", "terminated", "exitCode", 4));
+	a = expect(w, "GET", "/api/v1/namespaces/shop/pods/" POD "/log", NULL);
+	copy = *a;
+	drop(w, (size_t)(a - w->asked));
+	copy.done(copy.arg, &log);
+	a = expect(w, "PATCH", FLOW "/status", "steps");
+	steps = json_object_get(json_object_get(a->body, "status"), "steps");
+	result = json_object_get(steps, "verify");
+	assert_int_equal(json__integer(result, "exitCode", 0), 4);
+	assert_int_equal(json__integer(result, "atMs", 0), 4000);
+	assert_int_equal(json_array_size(json_object_get(result, "next")), 1);
+	assert_string_equal(json_string_value(json_array_get(json_object_get(result, "next"), 0)),
+			    "wait");
+
+	/* Another agent was first: nothing is asked again. */
+	answer(w, a, 409, NULL);
+	begun(w, ",'steps':{'verify':{'atMs':4000,'exitCode':4,'next':['wait']}}");
+	pass(w, 20 * NS_PER_S);
+	assert_null(find(w, "GET", "/pods/", NULL));
+	assert_null(find(w, "PATCH", FLOW, "steps"));
+}
+
+UNIT_TESTS(TEST(it_is_tried_before_the_run), TEST(what_is_not_admitted_is_refused),
+	   TEST(its_result_says_what_is_next))

@@ -1,0 +1,322 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * Who is meant: members of a selector as pods come and go, places, what is picked, and what is
+ * refused in which words.
+ */
+#include "resolve.h"
+
+static void test_members(void **state)
+{
+	PODS p = cluster();
+	OBJECT o =
+		object("'net': {'cidr': '10.0.0.0/8'}, 'one': {'pods': {'namespace': 'other', "
+		       "'name': 'web-1'}}, 'web': [{'cidr': '10.9.0.0/16'}, {'pods': {'labels': "
+		       "{'app': 'web'}},'not': {'pods': {'names': ['shop/web-2', 'shop/web-3']}}}]",
+		       "");
+	RESOLUTION r = {0};
+	struct error err = {0};
+	json_t *want =
+		json("{'node': 'n1', 'endpoints': [{'endpoint': 'one', 'selector': 0, 'pods': "
+		     "[{'place': 'one','namespace': 'other', 'name': 'web-1', 'uid': 'o', 'node': "
+		     "'n3', 'ips': ['10.1.0.99','fd00::99'], 'here': false}]}, {'endpoint': 'web', "
+		     "'selector': 1, 'pods': [{'place':'web/web-1', 'namespace': 'shop', 'name': "
+		     "'web-1', 'uid': 'uid-web-1', 'node': 'n1','ips': ['10.1.0.1'], 'here': "
+		     "true}, {'place': 'web/web-4', 'namespace': 'shop', 'name':'web-4', 'uid': "
+		     "'uid-web-4', 'node': 'n2', 'ips': ['10.1.0.4'], 'here': false}, "
+		     "{'place':'web/web-5', 'namespace': 'shop', 'name': 'web-5', 'uid': "
+		     "'uid-web-5', 'node': 'n1','ips': ['10.1.0.5'], 'here': true}]}]}");
+
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+	if (!json_equal(r.members, want))
+		fail_msg("%s", json_dumps(r.members, 0));
+	assert_int_equal(json_object_size(r.picked), 0);
+	assert_int_equal(r.n_all, 4);
+	assert_int_equal(r.n_here, 2);
+	json_decref(want);
+}
+
+/* They do not depend on who else is there. */
+static void test_places(void **state)
+{
+	static const struct {
+		const char *endpoint, *expected;
+	} cases[] = {
+		{"'e': {'pods': {'name': 'web-1'}}", "e/0: e"},
+		{"'e': {'pods': {'names': ['shop/web-1']}}", "e/0: e"},
+		{"'e': {'pods': {'names': ['shop/web-1', 'shop/db-0']}}", "e/0: [e/db-0] e/web-1"},
+		{"'e': {'pods': {'names': ['shop/web-1', 'other/web-1']}}",
+		 "e/0: [e/other.web-1] e/shop.web-1"},
+		{"'e': {'pods': {'namespaces': ['shop'], 'name': 'web-1'}}", "e/0: e"},
+		{"'e': {'pods': {'namespaces': ['shop', 'none'], 'name': 'web-1'}}",
+		 "e/0: e/shop.web-1"},
+		{"'e': [{'pods': {'name': 'web-1'}}, {'pods': {'name': 'db-0'}}]",
+		 "e/0: e/web-1; e/1: [e/db-0]"},
+		{"'e': [{'pods': {'name': 'web-1'}}, {'pods': {'namespace': 'other', 'name': "
+		 "'web-1'}}]",
+		 "e/0: e/shop.web-1; e/1: [e/other.web-1]"},
+		{"'e': {'pods': {'labels': {'app': 'db'}}}", "e/0: [e/db-0]"},
+	};
+	PODS p = cluster();
+
+	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
+		OBJECT o = object(cases[i].endpoint, "");
+
+		comes_to(p, &o, NULL, cases[i].expected);
+	}
+}
+
+/* A pod is a member from its address to its end; one told to end still talks. */
+static void test_churn(void **state)
+{
+	PODS p = cluster();
+	OBJECT o = object(WEB, "");
+	json_t *none = json_object();
+
+	comes_to(p, &o, NULL, "web/0: web/web-1 [web/web-2] web/web-3 [web/web-4] web/web-5");
+	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'web-6', 'uid': '6', 'labels': "
+		    "{'app':'web'}}, 'spec': {'nodeName': 'n1'}, 'status': {'phase': 'Pending'}}"));
+	put(p,
+	    json("{'metadata': {'namespace': 'shop', 'name': 'web-1', 'uid': 'uid-web-1', "
+		 "'labels':{'app': 'web'}, 'deletionTimestamp': '2026-01-01T00:00:00Z'}, 'spec': "
+		 "{'nodeName': 'n1'}, 'status': {'phase': 'Running', 'podIP': '10.1.0.1'}}"));
+	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'web-3', 'uid': 'uid-web-3', "
+		    "'labels':{'app': 'web'}}, 'status': {'phase': 'Succeeded', 'podIP': "
+		    "'10.1.0.3'}}"));
+	/* web-6 has no address yet, but is on this node */
+	comes_to(p, &o, none, "web/0: web/web-1 [web/web-2] [web/web-4] web/web-5 web/web-6");
+	put(p, make_pod("shop/web-6", "n1", "'app': 'web'", "10.1.0.6"));
+	/* moved: a new pod of the name on another node */
+	put(p, make_pod("shop/web-5", "n2", "'app': 'web'", "10.1.0.55"));
+	comes_to(p, &o, none, "web/0: web/web-1 [web/web-2] [web/web-4] [web/web-5] web/web-6");
+	for (int i = 1; i <= 6; i++) {
+		json_t *gone = json("{'metadata': {'namespace': 'shop', 'name': 'web-%d'}}", i);
+
+		pods__remove(p, gone);
+		json_decref(gone);
+	}
+	/* none is left: at the start that is an error, later it is not */
+	comes_to(p, &o, none, "web/0:");
+	json_decref(none);
+}
+
+/* A container that no pod has: the run waits, and says which ones there are. */
+static void test_container(void **state)
+{
+	struct pods *p = cluster();
+	json_t *pod = json("{'metadata': {'namespace': 'shop', 'name': 'app-1', 'uid': 'a', "
+			   "'labels': {'app': 'app'}}, 'spec': {'nodeName': 'n1'}, 'status': "
+			   "{'phase': 'Running', 'podIP': '10.1.0.80', 'containerStatuses': ["
+			   "{\"name\": \"server\", \"containerID\": \"c://0123456789abcdef01\"}, "
+			   "{\"name\": \"proxy\", \"containerID\": \"c://1123456789abcdef01\"}]}}");
+	OBJECT o = object("'e': {'pods': {'name': 'app-1', 'container': 'proxy'}}", "");
+
+	put(p, pod);
+	comes_to(p, &o, NULL, "e/0: e");
+	fails(p, "'e': {'pods': {'name': 'app-1', 'container': 'porxy'}}", "", -ENOENT,
+	      "spec.endpoints.e: no container `porxy` runs in the pod that matches; did you mean "
+	      "`proxy`?");
+	fails(p, "'e': {'pods': {'name': 'app-1'}}",
+	      ", 'faults': [{'at': '0s', 'to': 'e', 'kill': {'container': 'db'}}]", -ENOENT,
+	      "spec.endpoints.e: no container `db` runs in the pod that matches; expected server, "
+	      "proxy");
+	pods__free(p);
+}
+
+static size_t n_picked(const struct pods *p, const char *pick, uint32_t seed)
+{
+	char endpoints[256], more[64];
+	RESOLUTION r = {0};
+	struct error err = {0};
+	struct cluster_object o;
+	size_t n;
+
+	snprintf(endpoints, sizeof(endpoints),
+		 "'web': {'pods': {'labels': {'app': 'web'}}, 'pick': %s}", pick);
+	snprintf(more, sizeof(more), ", 'maxEndpoints': %u", 1000 + seed);
+	o = object(endpoints, more);
+	o.e->seed = seed;
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+	n = json_array_size(json_object_get(r.picked, "web/0"));
+	assert_int_equal(r.n_all, n);
+	cluster_object__reset(&o);
+	return n;
+}
+
+static void test_pick(void **state)
+{
+	PODS p = cluster();
+	OBJECT o = object("'web': {'pods': {'labels': {'app': 'web'}}, 'pick': {'mode': 'fixed', "
+			  "'value': 2}}",
+			  "");
+	RESOLUTION first = {0}, second = {0};
+	struct error err = {0};
+	json_t *picked = json("{'web/0': ['shop/web-2', 'shop/web-5', 7, 'shop'], 'x/0': []}");
+	json_t *strange = json("{'web/0': 5}");
+	bool seen[6] = {0};
+
+	assert_int_equal(n_picked(p, "'one'", 1), 1);
+	assert_int_equal(n_picked(p, "{'mode': 'fixed', 'value': 9}", 1), 5);
+	assert_int_equal(n_picked(p, "{'mode': 'fixed-percent', 'value': 41}", 1), 3);
+	for (uint32_t seed = 1; seed <= 100; seed++)
+		seen[n_picked(p, "{'mode': 'random-max-percent', 'value': 60}", seed)] = true;
+	assert_true(!seen[0] && seen[1] && seen[2] && seen[3] && !seen[4]);
+	/* all who see the same choose the same, wherever they are */
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &first, &err), 0);
+	assert_int_equal(resolve__pods(p, &o, "n2", NULL, &second, &err), 0);
+	assert_true(json_equal(first.picked, second.picked));
+	assert_int_equal(json_array_size(json_object_get(first.picked, "web/0")), 2);
+	/* what was picked stays: nobody joins, one that is replaced is still one of them */
+	comes_to(p, &o, picked, "web/0: [web/web-2] web/web-5");
+	put(p, make_pod("shop/web-0", "n1", "'app': 'web'", "10.1.0.9"));
+	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'web-2', 'uid': 'new'}, "
+		    "'spec':{'nodeName': 'n1'}, 'status': {'phase': 'Running', 'podIP': "
+		    "'10.1.0.22'}}"));
+	comes_to(p, &o, picked, "web/0: web/web-2 web/web-5");
+	comes_to(p, &o, strange, "web/0:");
+	resolution__reset(&second);
+	assert_int_equal(resolve__pods(p, &o, "n2", picked, &second, &err), 0);
+	assert_true(json_equal(json_object_get(second.picked, "web/0"),
+			       json_object_get(picked, "web/0")));
+	json_decref(picked);
+	json_decref(strange);
+}
+
+/* One that is about to end is not picked. */
+static void test_pick_ending(void **state)
+{
+	PODS p = pods__new();
+	OBJECT o = object("'web': {'pods': {'labels': {'app': 'web'}}, 'pick': 'one'}", "");
+	RESOLUTION r = {0};
+	struct error err = {0};
+
+	for (int i = 0; i < 5; i++)
+		put(p,
+		    json("{'metadata': {'namespace': 'shop', 'name': 'w%d', 'uid': '%d', "
+			 "'labels':{'app': 'web'}, 'deletionTimestamp': '2026-01-01T00:00:00Z'}, "
+			 "'status':{'phase': 'Running', 'podIP': '10.1.0.1'}}",
+			 i, i));
+	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), -ENOENT);
+	assert_string_equal(err.msg, "spec.endpoints.web: all pods that match are terminating");
+	put(p, make_pod("shop/w9", "n1", "'app': 'web'", "10.1.0.9"));
+	comes_to(p, &o, NULL, "web/0: web/w9");
+}
+
+static void test_nothing(void **state)
+{
+	PODS p = cluster();
+
+#define NOTHING(what) "spec.endpoints.e: nothing matches " what ": "
+	fails(p, "'e': {'pods': {'namespace': 'shpo'}}", "", -ENOENT,
+	      NOTHING("pods:shpo") "no pod is in namespace `shpo`; did you mean `shop`?");
+	fails(p, "'e': {'pods': {'namespaces': ['a', 'b']}}", "", -ENOENT,
+	      NOTHING("pods:of a,b") "no pod is in namespace `b`; expected shop, other, "
+				     "kube-system");
+	fails(p, "'e': {'pods': {'node': 'n4'}}", "", -ENOENT,
+	      NOTHING("pods:shop (node n4)") "no pod is on node `n4`; expected n1, n2, n3");
+	fails(p, "'e': {'pods': {'node': 'n3'}}", "", -ENOENT,
+	      NOTHING("pods:shop (node n3)") "each of its conditions is met by a pod, but no pod "
+					     "meets all");
+	fails(p, "'e': {'pods': {'name': 'wep-1'}}", "", -ENOENT,
+	      NOTHING("pod:shop/wep-1") "no pod is called `wep-1`; did you mean `web-1`?");
+	fails(p, "'e': {'pods': {'names': ['other/web-2']}}", "", -ENOENT,
+	      NOTHING("pods:other/web-2") "no pod is called `web-2`; did you mean `web-1`?");
+	fails(p, "'e': {'pods': {'labels': {'app': 'wep'}}}", "", -ENOENT,
+	      NOTHING("pods:shop/app=wep") "of 6 pods in its namespaces none has app=wep; there, "
+					   "`app` is web, db");
+	fails(p, "'e': {'pods': {'labels': {'ap': 'web'}}}", "", -ENOENT,
+	      NOTHING("pods:shop/ap=web") "of 6 pods in its namespaces none has ap=web; none has a "
+					  "label `ap`");
+	fails(p, "'e': {'pods': {'name': 'db-0'}, 'not': {'pods': {'labels': {'app': 'db'}}}}", "",
+	      -ENOENT,
+	      NOTHING("pod:shop/db-0 but not pods:shop/app=db") "pod `shop/db-0` is Running and "
+								"has an address, but another "
+								"condition of the selector does "
+								"not match");
+	fails(p, "'e': {'pods': {'labels': {'app': 'db'}}, 'not': {'pods': {'name': 'db-0'}}}", "",
+	      -ENOENT,
+	      NOTHING("pods:shop/app=db but not pod:shop/db-0") "`not` leaves none of the 1 "
+								"that match");
+	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'db-0', 'uid': '7', 'labels': "
+		    "{'app':'db'}}, 'status': {'phase': 'Pending'}}"));
+	fails(p, "'e': {'pods': {'labels': {'app': 'db'}}}", "", -ENOENT,
+	      NOTHING("pods:shop/app=db") "1 match, but none of them has an address and still "
+					  "runs");
+	fails(p, "'e': {'pods': {'name': 'db-0'}}", "", -ENOENT,
+	      NOTHING("pod:shop/db-0") "pod `shop/db-0` is Pending and has no address");
+}
+
+static void test_refused(void **state)
+{
+	PODS p = cluster();
+	OBJECT all = object("'a': {'pods': {'namespaces': ['shop', 'other', 'kube-system']}}", "");
+	OBJECT web = object(WEB, ", 'maxEndpoints': 5");
+	OBJECT most =
+		object("'a': {'pods': {'expressions': [{'key': 'app', 'operator': 'In', 'values': "
+		       "['web', 'agent']}]}, 'not': {'pods': {'names': ['shop/web-2', "
+		       "'shop/web-3', 'shop/web-4', 'shop/web-5', 'shop/web-6']}}}",
+		       "");
+	json_t *none = json_object();
+	RESOLUTION r = {0};
+	struct error err = {0};
+
+	fails(p, "'a': {'pods': {'namespaces': ['shop', 'other', 'kube-system']}}", "", -EINVAL,
+	      "spec.endpoints.a: the selector matches all 8 pods of the cluster; to allow that, "
+	      "set spec.maxEndpoints");
+	fails(p, WEB, ", 'maxEndpoints': 4", -EINVAL,
+	      "spec.maxEndpoints: the selectors choose 5 pods, 4 are allowed");
+	/* each pod counts once */
+	fails(p, WEB ", 'w': {'pods': {'namespace': 'shop'}}", ", 'maxEndpoints': 5", -EINVAL,
+	      "spec.maxEndpoints: the selectors choose 6 pods, 5 are allowed");
+	comes_to(p, &web, NULL, "web/0: web/web-1 [web/web-2] web/web-3 [web/web-4] web/web-5");
+	/* later one more is one too many */
+	put(p, make_pod("shop/web-6", "n1", "'app': 'web'", "10.1.0.6"));
+	assert_int_equal(resolve__pods(p, &web, "n1", none, &r, &err), -EINVAL);
+	/* all but one is not all; and it may become all later */
+	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'agent', 'uid': 'h', 'labels': "
+		    "{'app':'agent'}}, 'spec': {'nodeName': 'n1', 'hostNetwork': true}, "
+		    "'status':{'phase': 'Running', 'podIP': '192.168.0.1'}}"));
+	fails(p, "'a': {'pods': {'labels': {'app': 'agent'}}}", "", -EINVAL,
+	      "spec.endpoints.a: pod `shop/agent` is in its node's own network (hostNetwork): a "
+	      "fault on it would hit the node");
+	/* others match too: they are chosen, and it is said */
+	assert_int_equal(resolve__pods(p, &most, "n1", NULL, &r, &err), 0);
+	assert_string_equal(members(&r), "a/0: a/web-1");
+	assert_string_equal(r.left_out,
+			    "spec.endpoints.a: pod `shop/agent` is in its node's own network "
+			    "(hostNetwork): a fault on it would hit the node");
+	resolution__reset(&r);
+	assert_int_equal(resolve__pods(p, &all, "n1", none, &r, &err), 0);
+	assert_int_equal(r.n_all, 9);
+	json_decref(none);
+}
+
+/* `mode: one` twice on the same labels: one pod against another, under each seed. */
+static void test_one_against_another(void **state)
+{
+	PODS p = cluster();
+
+	for (int seed = 0; seed < 20; seed++) {
+		OBJECT o = object("'a': {'pods': {'labels': {'app': 'web'}}, 'pick': 'one'}, 'b': "
+				  "{'pods': {'labels': {'app': 'web'}}, 'pick': 'one'}",
+				  "");
+		RESOLUTION r = {0};
+		struct error err = {0};
+
+		o.e->seed = (uint64_t)seed;
+		assert_int_equal(resolve__pods(p, &o, "n1", NULL, &r, &err), 0);
+		assert_int_equal(r.n_all, 2);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_members),	    cmocka_unit_test(test_places),
+		cmocka_unit_test(test_churn),	    cmocka_unit_test(test_pick),
+		cmocka_unit_test(test_pick_ending), cmocka_unit_test(test_nothing),
+		cmocka_unit_test(test_refused),	    cmocka_unit_test(test_one_against_another),
+		cmocka_unit_test(test_container),
+	};
+
+	return cmocka_run_group_tests(tests, setup, teardown);
+}

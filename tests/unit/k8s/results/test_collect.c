@@ -1,0 +1,314 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The collector against an API of a few lines: one of the nodes makes the report, once, whatever
+ * goes wrong.
+ */
+#include "unit/k8s/results/collect_api.h"
+
+static void test_report(void **state)
+{
+	const json_t *map, *owner;
+	struct collector *c;
+	json_t *sum;
+
+	record("n1");
+	record("n2");
+	c = collector("n1");
+	drive(c, 100 * S);
+	assert_true(collector__done(c));
+	collector__free(c);
+	assert_word(status("verdict"), "unknown"); /* nobody looked for claims */
+	assert_word(json_object_get(status("summary"), "report"), "result/cut-chaos");
+	assert_word(json_object_get(status("collector"), "node"), "n1");
+	map = json_object_get(w.maps, "cut-chaos");
+	assert_non_null(json_object_get(json_object_get(map, "data"), "junit.xml"));
+	assert_non_null(json_object_get(json_object_get(map, "binaryData"), "report.html.gz"));
+	owner = json_array_get(json_object_get(json_object_get(map, "metadata"), "ownerReferences"),
+			       0);
+	assert_word(json_object_get(owner, "uid"), UID);
+	assert_true(json_is_false(json_object_get(owner, "blockOwnerDeletion")));
+	sum = summary_json("cut-chaos");
+	assert_int_equal(
+		json_array_size(json_object_get(json_object_get(sum, "cluster"), "missing")), 0);
+	assert_string_equal(json__text(sum, "status", ""), "complete");
+	json_decref(sum);
+}
+
+/* Both nodes try; one does it. The other takes over when the first dies in the middle. */
+static void test_one_does_it(void **state)
+{
+	struct collector *a, *b;
+
+	record("n1");
+	record("n2");
+	a = collector("n1");
+	b = collector("n2");
+	collector__step(a);
+	assert_true(answer_one()); /* n1 has claimed */
+	collector__put(b, w.obj);
+	drive(b, 30 * S);
+	assert_false(collector__done(b));
+	assert_word(json_object_get(status("collector"), "node"), "n1");
+	collector__free(a);
+	drive(b, 100 * S);
+	assert_true(collector__done(b));
+	assert_word(json_object_get(status("collector"), "node"), "n2");
+	assert_non_null(status("verdict"));
+	collector__free(b);
+}
+
+static void test_second_waits_for_first(void **state)
+{
+	struct collector *b;
+
+	record("n1");
+	record("n2");
+	b = collector("n2");
+	assert_int_equal(collector__step(b), w.now + 2 * S);
+	assert_null(w.first);
+	json_object_set_new(json_object_get(w.obj, "status"), "verdict", json_string("pass"));
+	set_version();
+	collector__put(b, w.obj);
+	assert_true(collector__done(b));
+	assert_int_equal(collector__fd(b), -1);
+	collector__free(b);
+}
+
+/* Answers fail, versions change under it: it comes to its end all the same. */
+static void test_trouble(void **state)
+{
+	struct collector *c;
+
+	record("n1");
+	w.fail = 5;
+	w.conflicts = 3;
+	c = collector("n1");
+	drive(c, 100 * S);
+	assert_true(collector__done(c));
+	assert_non_null(json_object_get(w.maps, "cut-chaos"));
+	collector__free(c);
+}
+
+static void test_missing(void **state)
+{
+	json_t *sum;
+	const json_t *missing;
+	struct collector *c;
+	int64_t began;
+	size_t i;
+	const json_t *x;
+
+	record("n1");
+	record("n2");
+	tell("n3", "Running", 0);
+	/* what n2 says it has is not there */
+	json_object_del(w.maps, "chaos-0b1c2d3e-n2-00");
+	c = collector_with("n1", "{\"n1\":true,\"n4\":true}");
+	began = w.now;
+	drive(c, 100 * S);
+	assert_true(collector__done(c));
+	assert_true(w.now >= began + 10 * S + COLLECT_WAIT_NS);
+	missing = json_object_get(status("summary"), "missing");
+	assert_int_equal(json_array_size(missing), 3);
+	assert_word(status("verdict"), "unknown");
+	sum = summary_json("cut-chaos");
+	assert_word(json_object_get(sum, "status"), "failed");
+	json_array_foreach(json_object_get(sum, "expectations"), i, x) {
+		const char *reason = json__text(x, "reason", "");
+
+		assert_string_not_equal(json__text(x, "verdict", ""), "pass");
+		assert_non_null(strstr(reason, "node n3 (it has not reported its end)"));
+		assert_non_null(strstr(reason, "node n4 (no agent has reported it)"));
+	}
+	assert_int_equal(i, 2);
+	json_decref(sum);
+	collector__free(c);
+}
+
+static void test_nothing_recorded(void **state)
+{
+	struct collector *c;
+
+	tell("n1", "Refused", 0);
+	c = collector("n1");
+	drive(c, 100 * S);
+	assert_true(collector__done(c));
+	assert_word(status("verdict"), "unknown");
+	assert_word(json_object_get(status("summary"), "message"),
+		    "there is no report: no node has a record of it");
+	assert_int_equal(json_object_size(w.maps), 0);
+	collector__free(c);
+}
+
+/* What claims to be a record and is not costs that node's part, not the report. */
+static void test_hostile_record(void **state)
+{
+	static const char *const bad[] = {"", "AAAA", "!!", "H4sIAAAAAAAA"};
+	struct collector *c;
+
+	record("n1");
+	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
+		char name[16], map[64];
+
+		snprintf(name, sizeof(name), "x%zu", i);
+		tell(name, "Done", 1);
+		json_object_set_new(w.maps, record__map_name(UID, name, 0, map, sizeof(map)),
+				    json_pack("{s:{s:{s:s}},s:{s:s}}", "metadata", "labels",
+					      RECORD_LABEL_RUN, UID, "binaryData", "chunk",
+					      bad[i]));
+	}
+	tell("../../x", "Done", 1);
+	tell("y", "Done", 1);
+	json_object_set_new(w.maps, "chaos-0b1c2d3e-y-00", json_pack("[]"));
+	c = collector("n1");
+	drive(c, 100 * S);
+	assert_true(collector__done(c));
+	assert_int_equal(json_array_size(json_object_get(status("summary"), "missing")), 6);
+	assert_non_null(json_object_get(w.maps, "cut-chaos"));
+	collector__free(c);
+}
+
+static void test_name_taken(void **state)
+{
+	struct collector *c;
+
+	record("n1");
+	json_object_set_new(w.maps, "cut-chaos",
+			    json_pack("{s:{s:[{s:s}]}}", "metadata", "ownerReferences", "kind",
+				      "NetworkChaos"));
+	c = collector("n1");
+	drive(c, 100 * S);
+	assert_true(collector__done(c));
+	assert_word(json_object_get(status("summary"), "report"), "result/cut-0b1c2d3e-chaos");
+	collector__free(c);
+
+	/* one of its own kind, of an object before it, is replaced */
+	json_object_set_new(
+		w.maps, "cut-chaos",
+		json_pack("{s:{s:[{s:s}]}}", "metadata", "ownerReferences", "kind", "Experiment"));
+	json_object_del(json_object_get(w.obj, "status"), "verdict");
+	set_version();
+	c = collector("n1");
+	drive(c, 100 * S);
+	assert_word(json_object_get(status("summary"), "report"), "result/cut-chaos");
+	collector__free(c);
+}
+
+/*
+ * Deleted and made anew with its name, which nobody has told the collector: the new one has no
+ * verdict yet.
+ */
+static void test_other_object(void **state)
+{
+	struct collector *c;
+
+	record("n1");
+	c = collector("n1");
+	for (;;) {
+		int64_t due = collector__step(c);
+		int fd = collector__fd(c);
+
+		if (w.first && json_object_get(json_object_get(w.first->body, "status"), "verdict"))
+			break;
+		if (fd >= 0)
+			poll(&(struct pollfd){.fd = fd, .events = POLLIN}, 1, -1);
+		else if (answer_one())
+			collector__put(c, w.obj);
+		else
+			w.now = due;
+	}
+	json_object_set_new(json_object_get(w.obj, "metadata"), "uid", json_string("another"));
+	json_object_clear(json_object_get(w.obj, "status"));
+	set_version();
+	answer_one();
+	assert_null(status("verdict"));
+	assert_false(collector__done(c));
+	collector__free(c);
+}
+
+static void test_judge(void **state)
+{
+	json_t *have = NULL, *missing = NULL, *odd;
+	int64_t at = 0;
+
+	/* nobody has told: wait, if need be for ever */
+	assert_int_equal(collect__judge(w.obj, NULL, INT64_MAX, 0, &at, &have, &missing),
+			 COLLECT_NOT_YET);
+	assert_true(at == INT64_MAX);
+	tell("n1", "Done", 65);
+	tell("n2", "Paused", 0);
+	assert_int_equal(collect__judge(w.obj, NULL, 10 * S, 40 * S - 1, &at, &have, &missing),
+			 COLLECT_NOT_YET);
+	assert_true(at == 40 * S);
+	assert_int_equal(collect__judge(w.obj, NULL, 10 * S, 40 * S, &at, &have, &missing),
+			 COLLECT_GO);
+	/* a record of 65 chunks is none */
+	assert_int_equal(json_array_size(have), 0);
+	assert_int_equal(json_array_size(missing), 2);
+	json_decref(have);
+	json_decref(missing);
+	odd = json_pack("{s:{s:[],s:i}}", "status", "nodes", "verdict", 1);
+	assert_int_equal(collect__judge(odd, odd, 0, COLLECT_WAIT_NS, &at, &have, &missing),
+			 COLLECT_GO);
+	json_decref(have);
+	json_decref(missing);
+	json_decref(odd);
+}
+
+static void test_short(void **state)
+{
+	json_t *sum = json_pack(
+		"{s:{s:s,s:[]},s:{s:i,s:n,s:i},s:{s:s},s:{s:n},s:[{s:s,s:s,s:s},{s:s,s:s,s:s}]}",
+		"split_brain", "level", "L2", "resources", "writes", "acked", 7, "lost",
+		"attempted", 9, "herd", "kind", "none", "recovery", "time_s", "expectations",
+		"expr", "a == 1", "verdict", "pass", "reason", "", "expr", "b == 1", "verdict",
+		"fail", "reason", "it is 2");
+	json_t *o = collect__short(sum), *want;
+
+	want = json_pack("{s:{s:s},s:{s:i},s:{s:s},s:{s:i,s:i,s:i},s:[{s:s,s:s,s:s}]}",
+			 "split_brain", "level", "L2", "writes", "acked", 7, "herd", "kind", "none",
+			 "expectations", "pass", 1, "fail", 1, "unknown", 0, "not_passed", "expr",
+			 "b == 1", "verdict", "fail", "reason", "it is 2");
+	assert_true(json_equal(o, want));
+	json_decref(o);
+	json_decref(want);
+	json_decref(sum);
+	o = collect__short(NULL);
+	assert_int_equal(json_object_size(o), 1);
+	json_decref(o);
+}
+
+static void test_words(void **state)
+{
+	char long_words[600];
+	json_t *o;
+
+	o = status__message(256, "a: ", "b");
+	assert_word(o, "a: b");
+	json_decref(o);
+	o = status__message(256, "", "\xff!");
+	assert_word(o, "?!");
+	json_decref(o);
+	/* every cut of characters of two bytes is UTF-8 */
+	for (size_t i = 0; i + 2 < sizeof(long_words); i += 2)
+		memcpy(long_words + i, "\xc3\xa4", 3);
+	o = status__message(256, "", long_words);
+	assert_null(strchr(json_string_value(o), '?'));
+	assert_true(json_string_length(o) >= 250 && json_string_length(o) <= 256);
+	json_decref(o);
+	o = status__message(256, "x", long_words);
+	assert_null(strchr(json_string_value(o), '?'));
+	json_decref(o);
+}
+
+UNIT_TESTS(cmocka_unit_test_setup_teardown(test_report, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_one_does_it, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_second_waits_for_first, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_trouble, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_missing, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_nothing_recorded, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_hostile_record, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_name_taken, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_other_object, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_judge, setup, teardown),
+	   cmocka_unit_test(test_short), cmocka_unit_test(test_words))

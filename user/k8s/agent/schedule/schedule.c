@@ -1,0 +1,481 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/agent/schedule/schedule.h"
+
+#include "k8s/agent/schedule/cron.h"
+#include "k8s/client/json.h"
+#include "k8s/resource/coordinate.h"
+#include "k8s/resource/object.h"
+#include "k8s/resource/status.h"
+#include "k8s/resource/timestamp.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/hash.h"
+#include "lib/json.h"
+#include "lib/log.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+struct schedule {
+	struct schedules *all;
+	struct schedule *next;
+	char *uid, *ns, *name;
+	json_t *obj;
+	json_int_t generation; /* of the spec that was read; -1: none */
+	struct cron cron;
+	char *refused;
+	bool refusal_told;
+	int64_t refusal_due_ns;
+	int64_t last_s; /* the last scheduled time that was handled, in seconds since 1970 */
+	int64_t making_s, due_ns;
+	struct api_call make, tidy, tell;
+};
+
+const struct run_kind_info schedule_kinds[SCHEDULE_KINDS] = {
+	[SCHEDULE_MESH] = {"Schedule", "chaos-mesh.org/v1alpha1", "schedules", NULL},
+	[SCHEDULE_EXPERIMENTS] = {"ExperimentSchedule", "netchaos.dev/v1alpha1",
+				  "experimentschedules", NULL},
+};
+
+static const struct run_kind_info *kind_of(const json_t *schedule)
+{
+	const struct run_kind_info *own = &schedule_kinds[SCHEDULE_EXPERIMENTS];
+
+	return strcmp(json__text(schedule, "kind", ""), own->kind) ? &schedule_kinds[SCHEDULE_MESH]
+								   : own;
+}
+
+struct schedules {
+	struct runs_config c;
+	struct schedule *first;
+};
+
+/* --- pure ------------------------------------------------------------------------------------- */
+
+int64_t schedule__latest(const struct cron *c, int64_t last_s, int64_t now_s)
+{
+	int64_t lo = last_s, hi = now_s, next;
+
+	if (c->every_s) {
+		int64_t n = (now_s - last_s) / c->every_s;
+
+		return now_s > last_s && n > 0 ? last_s + n * c->every_s : -1;
+	}
+	next = cron__next(c, lo);
+	if (next < 0 || next > now_s)
+		return -1;
+	/*
+	 * There can be millions of scheduled times (one each second), and a loop would block all
+	 * schedules. So search by halves: there is a scheduled time after @lo, and none after @hi.
+	 */
+	while (hi - lo > 1) {
+		int64_t mid = lo + (hi - lo) / 2;
+
+		next = cron__next(c, mid);
+		if (next < 0 || next > now_s)
+			hi = mid;
+		else
+			lo = mid;
+	}
+	return hi;
+}
+
+json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err)
+{
+	const json_t *spec = json_object_get(schedule, "spec"), *template;
+	const struct run_kind_info *own = kind_of(schedule), *k = run_kinds;
+	const char *type = own == &schedule_kinds[SCHEDULE_EXPERIMENTS]
+				   ? "Experiment"
+				   : json__text(spec, "type", ""),
+		   *name = kube__meta(schedule, "name"), *ns = kube__meta(schedule, "namespace"),
+		   *uid = kube__meta(schedule, "uid");
+	char made[254];
+
+	if (!name || !ns || !uid)
+		return err__set(err, -EINVAL, "metadata: no name, namespace or uid"), NULL;
+	while (k < run_kinds + RUN_KINDS &&
+	       (strcmp(type, k->kind) != 0 || strcmp(k->group_version, own->group_version) != 0))
+		k++;
+	if (k == run_kinds + RUN_KINDS) {
+		err__set(
+			err, -EINVAL,
+			"spec.type: `%.40s` is not supported; expected NetworkChaos, PodChaos, DNSChaos, HTTPChaos or Workflow",
+			type);
+		return NULL;
+	}
+	template = json_object_get(spec, k->template);
+	if (!json_is_object(template)) {
+		err__set(err, -EINVAL, "spec.%s: missing; type is %s", k->template, type);
+		return NULL;
+	}
+	snprintf(made, sizeof(made), "%.240s-%" PRId64, name, at_s);
+	return json_pack("{s:s,s:s,s:{s:s,s:s,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:O}",
+			 "apiVersion", k->group_version, "kind", k->kind, "metadata", "name", made,
+			 "namespace", ns, "labels", "managed-by", name, "ownerReferences",
+			 "apiVersion", own->group_version, "kind", own->kind, "name", name, "uid",
+			 uid, "controller", 1, "spec", template);
+}
+
+/* --- the objects that a schedule has created -------------------------------------------------- */
+
+struct made {
+	const char *uid; /* of the schedule */
+	size_t active, finished;
+	int64_t last_s, oldest_s;
+	json_t *oldest; /* the oldest finished object */
+};
+
+static bool owned_by(const json_t *obj, const char *uid)
+{
+	const json_t *list = json_object_get(json_object_get(obj, "metadata"), "ownerReferences"),
+		     *o;
+	size_t i;
+
+	json_array_foreach(list, i, o)
+		if (!strcmp(json__text(o, "uid", ""), uid))
+			return true;
+	return false;
+}
+
+static void count_made(void *arg, const json_t *obj, const json_t *live)
+{
+	const char *name = kube__meta(obj, "name"), *dash = name ? strrchr(name, '-') : NULL,
+		   *phase = json_string_value(kube__status(obj, "phase"));
+	struct made *m = arg;
+	int64_t at_s;
+
+	(void)live;
+	if (!dash || !owned_by(obj, m->uid))
+		return;
+	at_s = strtoll(dash + 1, NULL, 10);
+	if (at_s > m->last_s)
+		m->last_s = at_s;
+	if (!status__is_final(phase) && !(phase && !strcmp(phase, "Refused"))) {
+		m->active++;
+		return;
+	}
+	m->finished++;
+	if (!m->oldest || at_s < m->oldest_s) {
+		m->oldest_s = at_s;
+		m->oldest = (json_t *)obj;
+	}
+}
+
+/* --- requests --------------------------------------------------------------------------------- */
+
+static int64_t now_ns(const struct schedules *s)
+{
+	return s->c.ops->api->now(s->c.arg);
+}
+
+static void wake_at(struct schedule *x, int64_t mono_ns)
+{
+	if (mono_ns < x->due_ns)
+		x->due_ns = mono_ns;
+}
+
+static void ignore_answer(struct api_call *call, const struct kube_response *a)
+{
+	struct schedule *x = call->owner;
+
+	if (!api_call__answered(call, a) && a->status >= 400 && a->status != 404 &&
+	    a->status != 409)
+		log_warn("Schedule %s/%s: %d %s", x->ns, x->name, a->status, a->message);
+}
+
+static void patch_status(struct schedule *x, json_t *status)
+{
+	api_call__send(&x->tell, "PATCH", json_pack("{s:o}", "status", status), ignore_answer,
+		       "/apis/%s/namespaces/%s/%s/%s/status", kind_of(x->obj)->group_version, x->ns,
+		       kind_of(x->obj)->plural, x->name);
+}
+
+static void event(struct schedule *x, bool warning, const char *reason, const char *words)
+{
+	x->all->c.ops->event(x->all->c.arg, x->obj, warning, reason, words);
+}
+
+static void make_done(struct api_call *call, const struct kube_response *a)
+{
+	struct schedule *x = call->owner;
+	char at[40], words[400];
+
+	x->due_ns = 0;
+	if (api_call__answered(&x->make, a) || a->status == 409) {
+		x->last_s = x->making_s;
+		if (a->status == 409)
+			return;
+		timestamp__format(x->making_s * NS_PER_S, at, sizeof(at));
+		patch_status(x, json_pack("{s:s}", "time", at));
+		snprintf(words, sizeof(words), "%.200s-%" PRId64, x->name, x->making_s);
+		event(x, false, "Created", words);
+		return;
+	}
+	/* A refused object would be refused again. Without an answer, try again. */
+	if (a->status >= 400 && a->status < 500 && a->status != 429) {
+		x->last_s = x->making_s;
+		event(x, true, "NotCreated", a->message);
+		return;
+	}
+	api_call__back_off(&x->make, 0);
+	x->due_ns = x->make.not_before_ns;
+}
+
+static void make(struct schedule *x, int64_t at_s)
+{
+	const struct run_kind_info *k;
+	struct error err = {0};
+	json_t *obj = schedule__object(x->obj, at_s, &err);
+
+	if (!obj)
+		return;
+	k = run_kind__of(obj);
+	x->making_s = at_s;
+	api_call__send(&x->make, "POST", obj, make_done, "/apis/%s/namespaces/%s/%s",
+		       k->group_version, x->ns, k->plural);
+	wake_at(x, now_ns(x->all) + NS_PER_S);
+}
+
+static void tidy_done(struct api_call *call, const struct kube_response *a)
+{
+	struct schedule *x = call->owner;
+
+	ignore_answer(call, a);
+	x->due_ns = now_ns(x->all) + NS_PER_S;
+}
+
+/* As in Chaos Mesh, the limit counts all objects, but active ones are never deleted. */
+static void drop_oldest(struct schedule *x, const struct made *m)
+{
+	const json_t *limit = json_object_get(json_object_get(x->obj, "spec"), "historyLimit");
+	const bool own = kind_of(x->obj) == &schedule_kinds[SCHEDULE_EXPERIMENTS];
+	json_int_t keep = json_is_integer(limit) ? json_integer_value(limit) : own ? 3 : 1;
+	const struct run_kind_info *k = run_kind__of(m->oldest);
+
+	if (x->tidy.busy || !m->oldest || (json_int_t)(m->finished + m->active) <= keep)
+		return;
+	/* Send the uid, so that a new object with the same name is not deleted. */
+	api_call__send(&x->tidy, "DELETE",
+		       json_pack("{s:s,s:{s:s}}", "propagationPolicy", "Background",
+				 "preconditions", "uid", kube__meta(m->oldest, "uid")),
+		       tidy_done, "/apis/%s/namespaces/%s/%s/%s", k->group_version, x->ns,
+		       k->plural, kube__meta(m->oldest, "name"));
+}
+
+/* --- one schedule ----------------------------------------------------------------------------- */
+
+static void read_spec(struct schedule *x)
+{
+	const json_t *spec = json_object_get(x->obj, "spec");
+	const char *text = json__text(spec, "schedule", ""),
+		   *zone = json__text(spec, "timeZone", "");
+	_cleanup_free_ char *in_zone = NULL;
+	int64_t generation = json__integer(json_object_get(x->obj, "metadata"), "generation", 0);
+	struct cluster_object o = {0};
+	struct error err = {0};
+	json_t *obj;
+
+	if (x->generation == generation)
+		return;
+	x->generation = generation;
+	free(x->refused);
+	x->refused = NULL;
+	x->refusal_told = false;
+	x->refusal_due_ns = 0;
+	if (*zone)
+		in_zone = xasprintf("CRON_TZ=%s %s", zone, text);
+	if (cron__parse(in_zone ? in_zone : text, &x->cron, &err) < 0) {
+		err__prefix(&err, "spec.schedule");
+		x->refused = xstrdup(err.msg);
+		return;
+	}
+	/* An error in the template is reported now, not at the first scheduled time. */
+	obj = schedule__object(x->obj, 0, &err);
+	if (obj)
+		json_object_set_new(json_object_get(obj, "metadata"), "uid", json_string(x->uid));
+	if (!obj || object__load(obj, &o, &err) < 0)
+		x->refused = xstrdup(err.msg);
+	else
+		cluster_object__reset(&o);
+	json_decref(obj);
+}
+
+/* Spread over half a second, most agents see that another one has created the object. */
+static int64_t jitter_ns(const struct schedule *x)
+{
+	return (int64_t)(hash__string(x->all->c.node) % 500) * NS_PER_MS;
+}
+
+static void tell_refusal(struct schedule *x)
+{
+	const json_t *status = json_object_get(x->obj, "status");
+	bool refused = !strcmp(json__text(status, "phase", ""), "Refused");
+
+	if (x->refusal_told)
+		return;
+	/* Each agent waits for its turn, so that only one reports it. */
+	if (!x->refusal_due_ns)
+		x->refusal_due_ns = now_ns(x->all) + (x->refused ? jitter_ns(x) : 0);
+	if (now_ns(x->all) < x->refusal_due_ns) {
+		wake_at(x, x->refusal_due_ns);
+		return;
+	}
+	x->refusal_told = true;
+	if (x->refused &&
+	    (!refused || strcmp(json__text(status, "message", ""), x->refused) != 0)) {
+		patch_status(x, json_pack("{s:s,s:s}", "phase", "Refused", "message", x->refused));
+		event(x, true, "Refused", x->refused);
+	} else if (!x->refused && refused) {
+		patch_status(x, json_pack("{s:n,s:n}", "phase", "message"));
+	}
+}
+
+/* Only scheduled times after this one count. */
+static int64_t base_s(struct schedule *x, const struct made *m)
+{
+	int64_t created = timestamp__get(json_object_get(x->obj, "metadata"), "creationTimestamp"),
+		last = timestamp__get(json_object_get(x->obj, "status"), "time");
+	const int64_t times[] = {created / NS_PER_S, last / NS_PER_S, m->last_s};
+	int64_t base = x->last_s;
+
+	for (size_t i = 0; i < ARRAY_SIZE(times); i++)
+		base = times[i] > base ? times[i] : base;
+	return base;
+}
+
+static bool may_start(struct schedule *x, const struct made *m, int64_t at_s, int64_t now_s)
+{
+	const json_t *spec = json_object_get(x->obj, "spec"),
+		     *deadline = json_object_get(spec, "startingDeadlineSeconds");
+
+	if (json_is_integer(deadline) && now_s - at_s > json_integer_value(deadline)) {
+		event(x, true, "MissedSchedule",
+		      "the time has passed by more than spec.startingDeadlineSeconds");
+		return false;
+	}
+	return !m->active || !strcmp(json__text(spec, "concurrencyPolicy", ""), "Allow");
+}
+
+static void step(struct schedule *x, const struct runs *runs)
+{
+	struct made m = {.uid = x->uid};
+	int64_t real_ns = x->all->c.ops->api->realtime(x->all->c.arg), base, at_s, next;
+
+	x->due_ns = now_ns(x->all) + 60 * NS_PER_S;
+	read_spec(x);
+	tell_refusal(x);
+	if (x->refused || coordinate__paused(x->obj) || coordinate__stop(x->obj))
+		return;
+	runs__each(runs, count_made, &m);
+	drop_oldest(x, &m);
+	if (x->make.busy)
+		return;
+	base = base_s(x, &m);
+	at_s = schedule__latest(&x->cron, base, (real_ns - jitter_ns(x)) / NS_PER_S);
+	if (at_s >= 0 && may_start(x, &m, at_s, real_ns / NS_PER_S)) {
+		make(x, at_s);
+		return;
+	}
+	if (at_s >= 0)
+		x->last_s = base = at_s;
+	next = cron__next(&x->cron, base);
+	if (next >= 0)
+		wake_at(x, now_ns(x->all) + next * NS_PER_S + jitter_ns(x) - real_ns + NS_PER_MS);
+}
+
+/* --- all of them ------------------------------------------------------------------------------ */
+
+struct schedules *schedules__new(const struct runs_config *c)
+{
+	struct schedules *s = xcalloc(1, sizeof(*s));
+
+	s->c = *c;
+	return s;
+}
+
+static void schedule__free(struct schedule *x)
+{
+	api_call__cancel(&x->make);
+	api_call__cancel(&x->tidy);
+	api_call__cancel(&x->tell);
+	json_decref(x->obj);
+	free(x->refused);
+	free(x->uid);
+	free(x->ns);
+	free(x->name);
+	free(x);
+}
+
+void schedules__free(struct schedules *s)
+{
+	while (s && s->first) {
+		struct schedule *x = s->first;
+
+		s->first = x->next;
+		schedule__free(x);
+	}
+	free(s);
+}
+
+static struct schedule **find(struct schedules *s, const char *uid)
+{
+	struct schedule **at = &s->first;
+
+	while (*at && strcmp((*at)->uid, uid) != 0)
+		at = &(*at)->next;
+	return at;
+}
+
+void schedules__put(struct schedules *s, enum schedule_kind kind, const json_t *obj)
+{
+	const char *uid = kube__meta(obj, "uid"), *ns = kube__meta(obj, "namespace"),
+		   *name = kube__meta(obj, "name");
+	struct schedule **at, *x;
+	json_t *copy;
+
+	if (!uid || !ns || !name)
+		return;
+	at = find(s, uid);
+	x = *at;
+	if (!x) {
+		x = xcalloc(1, sizeof(*x));
+		*x = (struct schedule){.all = s, .generation = -1};
+		x->uid = xstrdup(uid);
+		x->ns = xstrdup(ns);
+		x->name = xstrdup(name);
+		api_call__init(&x->make, s->c.ops->api, s->c.arg, x, "make", s->c.node, uid);
+		api_call__init(&x->tidy, s->c.ops->api, s->c.arg, x, "tidy", s->c.node, uid);
+		api_call__init(&x->tell, s->c.ops->api, s->c.arg, x, "tell", s->c.node, uid);
+		*at = x;
+	}
+	copy = json_copy((json_t *)obj);
+	json_object_set_new(copy, "kind", json_string(schedule_kinds[kind].kind));
+	json_object_set_new(copy, "apiVersion", json_string(schedule_kinds[kind].group_version));
+	json_decref(x->obj);
+	x->obj = copy;
+	x->due_ns = 0;
+}
+
+void schedules__gone(struct schedules *s, const json_t *obj)
+{
+	const char *uid = kube__meta(obj, "uid");
+	struct schedule **at = uid ? find(s, uid) : NULL, *x = at ? *at : NULL;
+
+	if (!x)
+		return;
+	*at = x->next;
+	schedule__free(x);
+}
+
+int64_t schedules__step(struct schedules *s, const struct runs *runs)
+{
+	int64_t next = INT64_MAX;
+
+	for (struct schedule *x = s->first; x; x = x->next) {
+		if (x->due_ns <= now_ns(s))
+			step(x, runs);
+		if (x->due_ns < next)
+			next = x->due_ns;
+	}
+	return next;
+}

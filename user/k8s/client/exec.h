@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* exec.h: runs the credential plugin of a kubeconfig. */
+#ifndef CHAOS_K8S_CLIENT_EXEC_H
+#define CHAOS_K8S_CLIENT_EXEC_H
+
+#include "k8s/client/kube.h"
+#include "lib/clock.h"
+
+#define KUBE_EXEC_LIMIT_NS (60 * NS_PER_S)
+
+/*
+ * Run the command of @c->exec for at most @limit_ns, and store token, certificate and key in @c.
+ * @ret_expires_ns: CLOCK_REALTIME, INT64_MAX if it does not expire. Blocks. -EINVAL with a message.
+ */
+int kube_exec__run(struct kube_config *c, int64_t limit_ns, int64_t *ret_expires_ns,
+		   struct error *err);
+/* The same for what the command has printed: an ExecCredential. */
+int kube_exec__parse(const char *text, size_t len, struct kube_config *c, int64_t *ret_expires_ns,
+		     struct error *err);
+
+#endif

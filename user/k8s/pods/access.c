@@ -1,0 +1,224 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/pods/access.h"
+
+#include "k8s/pods/quota.h"
+#include "k8s/pods/resolve_errors.h"
+#include "k8s/client/json.h"
+#include "lib/addr.h"
+#include "lib/cleanup.h"
+
+#include <string.h>
+#include <sys/socket.h>
+
+#define FROM "netchaos.dev/allow-from"
+#define NETWORKS "netchaos.dev/allow-networks"
+#define BY_RIGHTS "@rights"
+
+bool access__learn(json_t *grants, const json_t *ns, bool gone)
+{
+	static const char *const keys[] = {FROM, NETWORKS, QUOTA_ANNOTATION};
+	const char *name = kube__meta(ns, "name");
+	json_auto_t *kept = NULL;
+	bool changed;
+
+	if (!name)
+		return false;
+	kept = json_object();
+	for (size_t i = 0; i < ARRAY_SIZE(keys) && !gone; i++)
+		if (kube__annotation(ns, keys[i]))
+			json_object_set_new(kept, keys[i],
+					    json_string(kube__annotation(ns, keys[i])));
+	if (!json_object_size(kept))
+		return !json_object_del(grants, name);
+	changed = !json_equal(kept, json_object_get(grants, name));
+	json_object_set(grants, name, kept);
+	return changed;
+}
+
+typedef bool covers_fn(const char *item, const void *what);
+
+/* True if an item of annotation @key of namespace @ns covers @what. `*` covers everything. */
+static bool grants(const struct access *a, const char *ns, const char *key, covers_fn *covers,
+		   const void *what)
+{
+	const json_t *kept = json_object_get(pods__grants(a->pods), ns);
+	const char *s = json_string_value(json_object_get(kept, key));
+
+	for (s = s ? s : ""; *(s += strspn(s, ", \t\n")); s += strcspn(s, ", \t\n")) {
+		char item[256];
+		size_t n = strcspn(s, ", \t\n");
+
+		if (n >= sizeof(item))
+			continue;
+		memcpy(item, s, n);
+		item[n] = '\0';
+		if (!strcmp(item, "*") || covers(item, what))
+			return true;
+	}
+	return false;
+}
+
+static bool is_same(const char *item, const void *what)
+{
+	return !strcmp(item, what);
+}
+
+/* @item is a network that contains the whole of @what, a struct selector_query. */
+static bool contains(const char *item, const void *what)
+{
+	const struct selector_query *t = what;
+	struct chaos_addr inner = addr__from(t->family, t->addr), outer;
+	struct selector_query net = {0};
+	char form[300];
+	bool in;
+
+	snprintf(form, sizeof(form), "cidr:%s", item);
+	if (selector_query__parse(form, &net, NULL))
+		return false;
+	outer = addr__from(net.family, net.addr);
+	in = net.kind == SELECTOR_CIDR && net.family == t->family &&
+	     net.prefixlen <= t->prefixlen &&
+	     addr__in(&inner, &outer, net.prefixlen + (net.family == AF_INET ? 96 : 0));
+	selector_query__reset(&net);
+	return in;
+}
+
+/* The @i-th namespace that @t names: @ret_len bytes without a NUL (0: none). NULL: no more. */
+static const char *named(const struct selector_query *t, size_t i, size_t *ret_len)
+{
+	static const char field[] = "metadata.namespace=";
+	const char *s;
+
+	if (!i--) {
+		s = t->pod_namespace ? t->pod_namespace : "";
+	} else if (i < t->n_namespaces) {
+		s = t->namespaces[i];
+	} else if ((i -= t->n_namespaces) < t->n_pods) {
+		s = t->pods[i];
+	} else if ((i -= t->n_pods) < t->n_fields) {
+		s = t->fields[i];
+		s = strncmp(s, field, strlen(field)) != 0 ? "" : s + strlen(field);
+	} else {
+		return NULL;
+	}
+	*ret_len = strcspn(s, "/");
+	return s;
+}
+
+static bool names(const struct experiment *e, const char *ns)
+{
+	for (size_t i = 0; e && i < e->n_endpoints; i++)
+		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
+			const struct selector *s = &e->endpoints[i].selectors[k];
+			const char *name;
+			size_t len;
+
+			for (size_t x = 0;
+			     s->kind == SELECTOR_PODS && (name = named(s->query, x, &len)); x++)
+				if (len == strlen(ns) && !strncmp(name, ns, len))
+					return true;
+		}
+	return false;
+}
+
+/* YAML may read 7 as a number: the rules of the API server, which compare strings, miss it. */
+static bool is_bare(const char *ns)
+{
+	return strspn(ns, "0123456789") == strlen(ns) || !strcmp(ns, "true") ||
+	       !strcmp(ns, "false");
+}
+
+/* `@rights` counts only for namespaces that the object names: the API server checked these. */
+static bool may_choose(const struct access *a, const char *ns)
+{
+	return !strcmp(ns, a->from) || grants(a, ns, FROM, is_same, a->from) ||
+	       (grants(a, ns, FROM, is_same, BY_RIGHTS) && !is_bare(ns) && names(a->e, ns));
+}
+
+const struct pod *access__next(const struct access *a, size_t *i)
+{
+	const struct pod *pod;
+
+	while ((pod = pods__at(a->pods, *i)) && !may_choose(a, pod__facts(a->pods, pod).ns))
+		++*i;
+	return pod;
+}
+
+static int unknown(const char *path, struct error *err)
+{
+	return err__set(err, -ENOENT, "%s: the annotations of namespaces are not known yet", path);
+}
+
+static int check_namespace(const struct access *a, const char *path, const char *ns, size_t len,
+			   struct error *err)
+{
+	_cleanup_free_ char *name = xstrndup(ns, len);
+
+	if (may_choose(a, name))
+		return 0;
+	if (!pods__grants(a->pods))
+		return unknown(path, err);
+	return err__set(
+		err, -EPERM,
+		"%s: an object of namespace `%s` may not choose pods of namespace `%s`; an administrator can allow it there by the annotation " FROM
+		": %s",
+		path, a->from, name, a->from);
+}
+
+static int check_pods(const struct access *a, const char *path, const struct selector_query *t,
+		      struct error *err)
+{
+	const char *ns;
+	size_t len;
+	int r = 0;
+
+	for (size_t i = 0; !r && (ns = named(t, i, &len)); i++)
+		if (len)
+			r = check_namespace(a, path, ns, len, err);
+	return r;
+}
+
+static int check_network(const struct access *a, const char *path, const struct selector *s,
+			 struct error *err)
+{
+	if (s->kind == SELECTOR_HOST ? grants(a, a->from, NETWORKS, is_same, s->value)
+				     : grants(a, a->from, NETWORKS, contains, s->query))
+		return 0;
+	if (!pods__grants(a->pods))
+		return unknown(path, err);
+	return err__set(
+		err, -EPERM,
+		"%s: an object of namespace `%s` may not choose `%s`; an administrator can allow it by the annotation " NETWORKS
+		": %s of that namespace",
+		path, a->from, s->value, s->value);
+}
+
+static int check(const struct access *a, const struct cluster_object *o, bool pods,
+		 struct error *err)
+{
+	int r = 0;
+
+	for (size_t i = 0; i < o->e->n_endpoints; i++)
+		for (size_t k = 0; k < o->e->endpoints[i].n_selectors && !r; k++) {
+			const struct endpoint *ep = &o->e->endpoints[i];
+			const struct selector *s = &ep->selectors[k];
+			const char *path = resolve__path(ep, s);
+
+			if (s->kind == SELECTOR_PODS && pods)
+				r = check_pods(a, path, s->query, err);
+			else if (s->kind == SELECTOR_CIDR || s->kind == SELECTOR_HOST)
+				r = check_network(a, path, s, err);
+		}
+	return r;
+}
+
+int access__check(const struct access *a, const struct cluster_object *o, struct error *err)
+{
+	return check(a, o, true, err);
+}
+
+int access__check_networks(const struct access *a, const struct cluster_object *o,
+			   struct error *err)
+{
+	return check(a, o, false, err);
+}

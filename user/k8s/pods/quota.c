@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/pods/quota.h"
+
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+
+#include <math.h>
+#include <string.h>
+
+static const struct {
+	const char *name, *where, *what;
+	unsigned long value;
+} quotas[] = {
+	/* Eight namespaces with this limit reach the limit of a node, RUNS_CHILDREN_MAX. */
+	[QUOTA_RUNS] = {"runs", "", "", 8},
+	[QUOTA_MEMORY] = {"memory", "", "", 200},
+	[QUOTA_DISK] = {"disk", "", "", 4000}, /* two records of RECORD_BYTES_MAX */
+	[QUOTA_FAULTS] = {"faults", "spec.faults", "faults", 100},
+	[QUOTA_PODS] = {"pods", "spec.endpoints", "pods", 500},
+	[QUOTA_PROBES] = {"probes", "spec.observe", "probes", 1000},
+	[QUOTA_CLIENTS] = {"clients", "spec.observe.workloads", "clients", 100},
+	[QUOTA_RATE] = {"rate", "spec.observe.workloads", "operations a second", 2000},
+};
+
+unsigned long quota__of(const struct pods *pods, const char *ns, enum quota q)
+{
+	const json_t *kept = pods ? json_object_get(pods__grants(pods), ns) : NULL;
+	const char *s = json_string_value(json_object_get(kept, QUOTA_ANNOTATION));
+	size_t len = strlen(quotas[q].name);
+
+	for (s = s ? s : ""; *(s += strspn(s, ", \t\n")); s += strcspn(s, ", \t\n"))
+		if (!strncmp(s, quotas[q].name, len) && s[len] == '=' && s[len + 1] >= '0' &&
+		    s[len + 1] <= '9')
+			return strtoul(s + len + 1, NULL, 10);
+	return quotas[q].value;
+}
+
+/* Operations per second. In mode `closed`, assume that one takes at least 0.1 ms. */
+static unsigned long rate_of(const struct workload *w)
+{
+	int64_t pause_ns = w->think_ns > NS_PER_MS / 10 ? w->think_ns : NS_PER_MS / 10;
+
+	return (unsigned long)ceil(w->mode == LOAD_CLOSED
+					   ? (double)w->clients * NS_PER_S / (double)pause_ns
+					   : w->rate_per_s);
+}
+
+static size_t pods_of(const json_t *members, const char *endpoint)
+{
+	const json_t *entry;
+	size_t i, n = 0;
+
+	json_array_foreach(json_object_get(members, "endpoints"), i, entry)
+		if (!strcmp(json_string_value(json_object_get(entry, "endpoint")), endpoint))
+			n += json_array_size(json_object_get(entry, "pods"));
+	return n;
+}
+
+/* Each of these asks each pod of its endpoints by a probe of its own. */
+static unsigned long count_probes(const json_t *members, const struct probe_spec *v, size_t n)
+{
+	unsigned long sum = 0;
+
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = 0; k < v[i].n_endpoints; k++)
+			sum += pods_of(members, v[i].endpoints[k]);
+	return sum;
+}
+
+int quota__check(const struct pods *pods, const struct cluster_object *o, size_t n_pods,
+		 const json_t *members, struct error *err)
+{
+	unsigned long asked[ARRAY_SIZE(quotas)] = {
+		[QUOTA_FAULTS] = o->e->n_faults, [QUOTA_PODS] = n_pods};
+
+	asked[QUOTA_PROBES] = count_probes(members, o->e->roles, o->e->n_roles) +
+			      count_probes(members, o->e->probes, o->e->n_probes);
+	for (size_t i = 0; i < o->e->n_workloads; i++) {
+		const struct workload *w = &o->e->workloads[i];
+
+		asked[QUOTA_CLIENTS] += w->clients;
+		asked[QUOTA_RATE] += rate_of(w);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(quotas); i++) {
+		unsigned long may = quota__of(pods, o->ns, (enum quota)i);
+
+		if (asked[i] <= may)
+			continue;
+		return err__set(
+			err, -EPERM,
+			"%s: %lu %s; an object of namespace `%s` may have %lu; an administrator can allow more by the annotation " QUOTA_ANNOTATION
+			": %s=%lu of that namespace",
+			quotas[i].where, asked[i], quotas[i].what, o->ns, may, quotas[i].name,
+			asked[i]);
+	}
+	return 0;
+}

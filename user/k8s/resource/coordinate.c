@@ -1,0 +1,132 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/resource/coordinate.h"
+
+#include "k8s/client/json.h"
+#include "k8s/resource/status.h"
+#include "k8s/resource/timestamp.h"
+#include "lib/clock.h"
+#include "lib/hash.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+json_t *coordinate__guarded(const json_t *obj, json_t *status)
+{
+	const char *v = kube__meta(obj, "resourceVersion");
+
+	if (!v) {
+		json_decref(status);
+		return NULL;
+	}
+	return json_pack("{s:{s:s},s:o}", "metadata", "resourceVersion", v, "status", status);
+}
+
+int64_t coordinate__start_at(const json_t *obj)
+{
+	return timestamp__get(json_object_get(obj, "status"), "startAt");
+}
+
+bool coordinate__has_begun(const json_t *obj)
+{
+	return timestamp__get(json_object_get(obj, "status"), "selectedAt") ||
+	       coordinate__start_at(obj);
+}
+
+json_t *coordinate__start(const json_t *obj, int64_t now_ns, int64_t lead_ns, json_t *missing)
+{
+	char at[40];
+
+	if (coordinate__start_at(obj)) {
+		json_decref(missing);
+		return NULL;
+	}
+	return coordinate__guarded(obj,
+				   json_pack("{s:s,s:o}", "startAt",
+					     timestamp__format(now_ns + lead_ns, at, sizeof(at)),
+					     "nodes", missing));
+}
+
+json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *picked)
+{
+	const json_t *generation = json_object_get(json_object_get(obj, "metadata"), "generation");
+	json_t *status;
+	char at[40];
+
+	if (coordinate__has_begun(obj))
+		return NULL;
+	status = json_pack("{s:s,s:s,s:n,s:n}", "selectedAt",
+			   timestamp__format(now_ns, at, sizeof(at)), "phase", "Pending", "message",
+			   "reason");
+	if (json_object_size(picked))
+		json_object_set_new(status, "picked", json_deep_copy(picked));
+	if (generation)
+		json_object_set_new(status, "observedGeneration", json_deep_copy(generation));
+	return coordinate__guarded(obj, status);
+}
+
+static bool annotated(const json_t *obj, const char *key)
+{
+	return !strcmp(kube__annotation(obj, key) ?: "", "true");
+}
+
+bool coordinate__stop(const json_t *obj)
+{
+	/* A finalizer may keep an object that is being deleted. */
+	return annotated(obj, "netchaos.dev/stop") || kube__meta(obj, "deletionTimestamp") ||
+	       json_is_object(kube__status(obj, "stopped"));
+}
+
+bool coordinate__paused(const json_t *obj)
+{
+	return annotated(obj, "netchaos.dev/pause") ||
+	       annotated(obj, "experiment.chaos-mesh.org/pause");
+}
+
+int64_t coordinate__before(const json_t *nodes, const char *node)
+{
+	const char *name;
+	const json_t *v;
+	int64_t n = 0;
+
+	json_object_foreach((json_t *)nodes, name, v)
+		n += strcmp(name, node) < 0;
+	return n;
+}
+
+int64_t coordinate__delay(const json_t *obj, const char *node)
+{
+	const json_t *nodes = kube__status(obj, "nodes");
+	int64_t before = coordinate__before(nodes, node);
+
+	if (json_object_get(nodes, node))
+		return (before < 10 ? before : 10) * NS_PER_S;
+	/* No node takes part yet: spread the nodes over half a second. */
+	if (!json_object_size(nodes))
+		return (int64_t)(hash__string(node) % 500) * NS_PER_MS;
+	return (int64_t)(5000 + hash__string(node) % 5000) * NS_PER_MS;
+}
+
+int64_t coordinate__turn(const json_t *nodes, const char *node)
+{
+	int64_t before = coordinate__before(nodes, node);
+
+	if (!json_object_get(nodes, node))
+		return (int64_t)(2000 + hash__string(node) % 5000) * NS_PER_MS;
+	return (before < 20 ? before : 20) * 100 * NS_PER_MS;
+}
+
+bool coordinate__older(const json_t *obj, const json_t *than)
+{
+	const char *a = kube__meta(obj, "resourceVersion"),
+		   *b = kube__meta(than, "resourceVersion");
+	unsigned long long x, y;
+	char *ax, *bx;
+
+	if (!a || !b || !*a || !*b)
+		return false;
+	errno = 0;
+	x = strtoull(a, &ax, 10);
+	y = strtoull(b, &bx, 10);
+	return !errno && !*ax && !*bx && x < y;
+}

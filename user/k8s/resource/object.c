@@ -1,0 +1,198 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/resource/object.h"
+
+#include "k8s/client/json.h"
+#include "k8s/resource/status.h"
+#include "k8s/resource/timestamp.h"
+#include "lib/cleanup.h"
+#include "lib/json.h"
+#include "lib/utf8.h"
+#include "run/run.h"
+
+#include <string.h>
+
+#define GROUP "netchaos.dev/v1alpha1"
+#define MESH_GROUP "chaos-mesh.org/v1alpha1"
+
+/* Every agent compares the selectors of each object with all pods: 1 MiB would take seconds. */
+enum { DEPTH_MAX = 32, NAME_MAX_LEN = 63, TEXT_MAX = 512, SPEC_MAX = 64 * 1024 };
+
+const struct run_kind_info run_kinds[RUN_KINDS] = {
+	[RUN_EXPERIMENT] = {"Experiment", GROUP, "experiments", "experiment"},
+	[RUN_NETWORKCHAOS] = {"NetworkChaos", MESH_GROUP, "networkchaos", "networkChaos"},
+	[RUN_PODCHAOS] = {"PodChaos", MESH_GROUP, "podchaos", "podChaos"},
+	[RUN_DNSCHAOS] = {"DNSChaos", MESH_GROUP, "dnschaos", "dnsChaos"},
+	[RUN_HTTPCHAOS] = {"HTTPChaos", MESH_GROUP, "httpchaos", "httpChaos"},
+	[RUN_WORKFLOW] = {"Workflow", MESH_GROUP, "workflows", "workflow"},
+};
+
+void cluster_object__reset(struct cluster_object *o)
+{
+	experiment__free(o->e);
+	json_decref(o->templates);
+	free(o->ns);
+	free(o->name);
+	free(o->uid);
+	*o = (struct cluster_object){0};
+}
+
+const struct run_kind_info *run_kind__of(const json_t *obj)
+{
+	for (const struct run_kind_info *k = run_kinds; k < run_kinds + RUN_KINDS; k++)
+		if (!strcmp(json__text(obj, "kind", ""), k->kind) &&
+		    !strcmp(json__text(obj, "apiVersion", ""), k->group_version))
+			return k;
+	return NULL;
+}
+
+static int copy_text(const json_t *meta, const char *key, char **ret, struct error *err)
+{
+	const char *s = json__text(meta, key, "");
+
+	if (!*s || strlen(s) > TEXT_MAX)
+		return err__set(err, -EINVAL, "metadata.%s: missing or invalid", key);
+	*ret = xstrdup(s);
+	return 0;
+}
+
+static int read_head(const json_t *obj, struct cluster_object *o, struct error *err)
+{
+	const json_t *meta = json_object_get(obj, "metadata"),
+		     *status = json_object_get(obj, "status"),
+		     *start = json_object_get(status, "startAt");
+	int r;
+
+	o->kind = run_kind__of(obj);
+	if (!o->kind)
+		return err__set(
+			err, -EINVAL,
+			"kind: `%.64s` of `%.64s`; expected Experiment of " GROUP
+			", NetworkChaos, PodChaos, DNSChaos, HTTPChaos or Workflow of " MESH_GROUP,
+			json__text(obj, "kind", "nothing"),
+			json__text(obj, "apiVersion", "nothing"));
+	r = copy_text(meta, "namespace", &o->ns, err) ?: copy_text(meta, "name", &o->name, err)
+		?: copy_text(meta, "uid", &o->uid, err);
+	if (!r && start && !json_is_null(start) && !timestamp__get(status, "startAt"))
+		r = err__set(
+			err, -EINVAL,
+			"status.startAt: not an instant; expected 2026-01-31T12:00:00.000000Z");
+	return r;
+}
+
+/* Format a number without an exponent: 1e-05 is not valid in experiment files, 0.00001 is. */
+static json_t *plain_number(double x)
+{
+	char text[400];
+	size_t n = (size_t)snprintf(text, sizeof(text), "%.15f", x);
+
+	while (n && text[n - 1] == '0')
+		n--;
+	if (n && text[n - 1] == '.')
+		n--;
+	return json_stringn(text, n);
+}
+
+/* A copy without nulls: null means the same as a missing key. *@deep: nested too deep. */
+static json_t *plain(const json_t *v, int depth, bool *deep)
+{
+	json_t *copy, *child;
+	const char *key;
+	size_t i;
+
+	*deep |= depth > DEPTH_MAX;
+	if (*deep)
+		return json_null();
+	if (json_is_real(v))
+		return plain_number(json_real_value(v));
+	if (!json_is_object(v) && !json_is_array(v))
+		return json_deep_copy(v);
+	copy = json_is_object(v) ? json_object() : json_array();
+	json_object_foreach((json_t *)v, key, child)
+		if (!json_is_null(child))
+			json_object_set_new(copy, key, plain(child, depth + 1, deep));
+	json_array_foreach(v, i, child)
+		json_array_append_new(copy, plain(child, depth + 1, deep));
+	return copy;
+}
+
+/* The metadata that experiments have too. Faults get the name of the object. */
+static json_t *plain_metadata(const json_t *obj, const struct cluster_object *o)
+{
+	static const char *const kept[] = {"netchaos.dev/seed", "netchaos.dev/duration",
+					   "netchaos.dev/max-endpoints",
+					   "netchaos.dev/skip-unsupported"};
+	const char *description = kube__annotation(obj, "netchaos.dev/description");
+	json_t *copy = json_object(), *annotations;
+
+	json_object_set_new(copy, "name", json_sprintf("%.*s", NAME_MAX_LEN, o->name));
+	if (o->kind == &run_kinds[RUN_EXPERIMENT]) {
+		if (description && *description)
+			json_object_set_new(copy, "description", json_string(description));
+		return copy;
+	}
+	annotations = json_object();
+	for (size_t i = 0; i < ARRAY_SIZE(kept); i++)
+		if (kube__annotation(obj, kept[i]))
+			json_object_set_new(annotations, kept[i],
+					    json_string(kube__annotation(obj, kept[i])));
+	json_object_set_new(copy, "namespace", json_string(o->ns));
+	json_object_set_new(copy, "annotations", annotations);
+	return copy;
+}
+
+static int make_text(const json_t *obj, const struct cluster_object *o, char **ret,
+		     struct error *err)
+{
+	const json_t *spec = json_object_get(obj, "spec");
+	json_auto_t *doc = json_pack("{s:s, s:s, s:o}", "apiVersion", o->kind->group_version,
+				     "kind", o->kind->kind, "metadata", plain_metadata(obj, o));
+	_cleanup_free_ char *text = NULL;
+	bool deep = false;
+
+	if (spec && !json_is_null(spec))
+		json_object_set_new(doc, "spec", plain(spec, 0, &deep));
+	if (deep)
+		return err__set(err, -EINVAL, "spec: nested deeper than %d levels", DEPTH_MAX);
+	text = json_dumps(doc, JSON_COMPACT | JSON_SORT_KEYS);
+	if (strlen(text) > SPEC_MAX)
+		return err__set(err, -EINVAL, "spec: the limit is 64 KiB");
+	*ret = TAKE_PTR(text);
+	return 0;
+}
+
+static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
+{
+	struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .paths = true};
+	_cleanup_free_ char *text = NULL, *file = NULL;
+	uint64_t seed;
+	int r = read_head(obj, o, err) ?: make_text(obj, o, &text, err);
+
+	if (r)
+		return r;
+	mode.ns = o->ns;
+	seed = pod_pick__rank(0, "seed", o->uid) >> 32; /* as short as a random one */
+	file = xasprintf("%s %s/%s", o->kind->kind, o->ns, o->name);
+	r = experiment__parse_as(file, text, strlen(text), seed, NULL, &mode, &o->e, err)
+		    ?: expressions__check(o->e, true, err);
+	if (!r && o->kind == &run_kinds[RUN_WORKFLOW])
+		o->templates =
+			json_incref(json_object_get(json_object_get(obj, "spec"), "templates"));
+	for (size_t i = 0; !r && i < o->e->n_steps && !o->templates; i++)
+		if (o->e->steps[i].kind == STEP_TASK)
+			r = err__set(err, -EINVAL, "spec.steps: a task runs only in a Workflow");
+	return r;
+}
+
+int object__load(const json_t *obj, struct cluster_object *ret, struct error *err)
+{
+	struct cluster_object o = {0};
+	int r = parse(obj, &o, err);
+
+	if (r) {
+		utf8__repair(err->msg); /* the API accepts only UTF-8 */
+		cluster_object__reset(&o);
+	} else {
+		*ret = o;
+	}
+	return r;
+}

@@ -1,0 +1,397 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* status.c: the phase and conditions of an object. All agents compute the same ones. */
+#include "k8s/resource/status.h"
+
+#include "k8s/client/json.h"
+#include "k8s/resource/timestamp.h"
+#include "lib/cleanup.h"
+#include "lib/json.h"
+#include "lib/utf8.h"
+
+#include <stdbool.h>
+#include <string.h>
+
+json_t *status__diff(const json_t *have, const json_t *want)
+{
+	json_t *d = json_object();
+	const json_t *v;
+	const char *key;
+
+	json_object_foreach((json_t *)want, key, v) {
+		const json_t *old = json_object_get(have, key);
+
+		if (old && json_equal(old, v))
+			continue;
+		if (json_is_object(v) && json_is_object(old))
+			json_object_set_new(d, key, status__diff(old, v));
+		else
+			json_object_set_new(d, key, json_deep_copy(v));
+	}
+	json_object_foreach((json_t *)have, key, v) {
+		if (!json_object_get(want, key))
+			json_object_set_new(d, key, json_null());
+	}
+	return d;
+}
+
+json_t *status__message(size_t most, const char *before, const char *s)
+{
+	char buf[STATUS_MESSAGE_MAX + 1];
+
+	if ((size_t)snprintf(buf, most + 1, "%s%s", before, s) > most)
+		utf8__trim(buf);
+	utf8__repair(buf);
+	return json_string(buf);
+}
+
+bool status__is_final(const char *phase)
+{
+	return phase && (!strcmp(phase, "Finished") || !strcmp(phase, "Failed") ||
+			 !strcmp(phase, "Stopped"));
+}
+
+bool status__is_over(const json_t *obj)
+{
+	return status__is_final(json_string_value(kube__status(obj, "phase")));
+}
+
+/* --- the nodes -------------------------------------------------------------------------------- */
+
+struct tally {
+	size_t n, running, done, failed, paused, interrupted;
+	size_t pods, injected;
+	const char *open_node; /* a node whose part is not over */
+	const char *lost_node; /* a node whose agent does not answer (any more) */
+	/* The node whose message is shown: a failure goes before a warning. */
+	const char *node, *reason, *message;
+};
+
+static bool is(const json_t *node, const char *phase)
+{
+	return !strcmp(json__text(node, "phase", ""), phase);
+}
+
+bool status__is_missing(const json_t *node)
+{
+	return is(node, "Missing");
+}
+
+int64_t status__ready_at(const json_t *obj, const json_t *nodes, json_t *ret_missing)
+{
+	int64_t selected = timestamp__get(json_object_get(obj, "status"), "selectedAt"), at = 0;
+	bool ready = !json_object_size(nodes);
+	const char *name;
+	const json_t *v;
+
+	json_object_foreach((json_t *)nodes, name, v) {
+		const json_t *node = json_object_get(kube__status(obj, "nodes"), name);
+		int64_t limit = selected + (node ? STATUS_READY_NS : STATUS_ANSWER_NS);
+
+		/* A paused run can start too: its run time continues. */
+		ready |= is(node, "Armed") || is(node, "Paused");
+		if (node && !is(node, "Waiting") && !is(node, "Interrupted"))
+			continue;
+		if (!node)
+			json_object_set_new(ret_missing, name,
+					    json_pack("{s:s,s:s,s:s}", "phase", "Missing", "reason",
+						      "NoAgent", "message",
+						      "no agent has answered there"));
+		at = limit > at ? limit : at;
+	}
+	return ready ? at : INT64_MAX;
+}
+
+/* Count the pods. Pods that no fault names are only observed, and do not count. */
+static void tally_pods(struct tally *t, const json_t *node)
+{
+	const json_t *pod;
+	const char *name;
+
+	json_object_foreach(json_object_get(node, "pods"), name, pod) {
+		t->pods += !is(pod, "Observed");
+		t->injected += is(pod, "Injected");
+	}
+}
+
+static void take_words(struct tally *t, const char *name, const json_t *node, bool failed)
+{
+	const char *message = json__text(node, "message", NULL);
+
+	if (t->node && !failed)
+		return;
+	if (!message && !failed)
+		return;
+	t->node = name;
+	t->reason = json__text(node, "reason", failed ? "NodeFailed" : "Warning");
+	t->message = message ? message : "failed";
+}
+
+static struct tally tally(const json_t *obj, const struct object_facts *f)
+{
+	const json_t *nodes = kube__status(obj, "nodes"), *node;
+	struct tally t = {0};
+	const char *name;
+
+	json_object_foreach((json_t *)nodes, name, node) {
+		bool acts = is(node, "Running") || is(node, "Armed"), done = is(node, "Done");
+		bool failed = is(node, "Failed") || is(node, "Refused") || is(node, "Missing");
+		int64_t seen = timestamp__get(node, "seenAt");
+
+		t.n++;
+		tally_pods(&t, node);
+		t.running += is(node, "Running");
+		t.paused += is(node, "Paused");
+		t.interrupted += is(node, "Interrupted");
+		t.done += done;
+		if (failed && !t.failed++)
+			take_words(&t, name, node, true);
+		if (!failed && !done)
+			t.open_node = name;
+		if (acts && seen && f->now_ns > seen + STATUS_LOST_NS)
+			t.lost_node = name;
+	}
+	json_object_foreach((json_t *)nodes, name, node)
+		take_words(&t, name, node, false);
+	json_object_foreach((json_t *)f->nodes, name, node) {
+		if (json_object_get(nodes, name))
+			continue;
+		t.n++;
+		t.open_node = name;
+		if (f->now_ns > f->nodes_since_ns + STATUS_ANSWER_NS)
+			t.lost_node = name;
+	}
+	return t;
+}
+
+static const char *phase_of(const json_t *obj, const struct object_facts *f, const struct tally *t)
+{
+	const char *was = json__text(json_object_get(obj, "status"), "phase", NULL);
+	bool stop = f->stop || json_is_object(kube__status(obj, "stopped")),
+	     all = t->done + t->failed == t->n;
+	bool over = f->end_ns && f->now_ns >= f->end_ns, given_up, failed;
+
+	if (f->refused)
+		return "Refused";
+	if (!f->start_at_ns)
+		return f->stop			   ? "Stopped"
+		       : t->n && t->failed == t->n ? "Failed"
+		       : f->paused		   ? "Paused"
+						   : "Pending";
+	given_up = (over && f->now_ns >= f->end_ns + STATUS_SILENT_NS) ||
+		   (stop && f->stop_seen_ns && f->now_ns >= f->stop_seen_ns + STATUS_SILENT_NS);
+	/* A final phase never changes, even after a later stop. */
+	if (status__is_final(was))
+		return was;
+	/* Before the start, more nodes may still join: do not fail yet. */
+	failed = all && t->n && t->failed == t->n && f->now_ns >= f->start_at_ns;
+	if (!over && !stop && !failed)
+		return f->paused			? "Paused"
+		       : f->now_ns < f->start_at_ns	? "Pending"
+		       : t->n && t->interrupted == t->n ? "Interrupted"
+							: "Running";
+	if (!all && !given_up)
+		return "Running";
+	if (t->failed)
+		return "Failed";
+	return stop && !over ? "Stopped" : "Finished";
+}
+
+/* A condition. Its transition time stays if its value has not changed. */
+static void add_condition(json_t *list, const json_t *obj, const struct object_facts *f,
+			  const char *type, const char *status, const char *reason)
+{
+	const char *since = NULL;
+	const json_t *was;
+	char at[40];
+	size_t i;
+
+	json_array_foreach(kube__status(obj, "conditions"), i, was) {
+		if (!strcmp(json__text(was, "type", ""), type) &&
+		    !strcmp(json__text(was, "status", ""), status))
+			since = json__text(was, "lastTransitionTime", NULL);
+	}
+	json_array_append_new(
+		list, json_pack("{s:s,s:s,s:s,s:s}", "type", type, "status", status, "reason",
+				reason, "lastTransitionTime",
+				since ?: timestamp__format_seconds(f->now_ns, at, sizeof(at))));
+}
+
+static const char *truth(bool b)
+{
+	return b ? "True" : "False";
+}
+
+/* The first expectation that does not hold, in words; NULL: there is none. */
+static json_t *unmet(const json_t *obj)
+{
+	const json_t *list = json_object_get(kube__status(obj, "summary"), "not_passed"),
+		     *x = json_array_get(list, 0);
+	const char *expr = json__text(x, "expr", NULL), *reason = json__text(x, "reason", NULL);
+	size_t n = json_array_size(list);
+
+	if (!expr)
+		return NULL;
+	return json_sprintf(n > 1 ? "%s: %s, and %zu more" : "%s: %s", expr,
+			    reason ? reason : json__text(x, "verdict", "unknown"), n - 1);
+}
+
+/* True if a node has a record, so a verdict will follow. */
+static bool has_record(const json_t *obj)
+{
+	const json_t *node;
+	const char *name;
+
+	json_object_foreach((json_t *)kube__status(obj, "nodes"), name, node)
+		if (json_integer_value(json_object_get(node, "segments")))
+			return true;
+	return false;
+}
+
+/* Add Passed and Complete. Complete: nothing more will happen; its reason is the result. */
+static void add_verdict(json_t *list, const json_t *obj, const struct object_facts *f,
+			const char *phase)
+{
+	static const struct {
+		const char *verdict, *passed, *reason;
+	} of[] = {
+		{"pass", "True", "Passed"},
+		{"fail", "False", "Failed"},
+		{NULL, "Unknown", "Inconclusive"},
+	};
+	const char *verdict = json_string_value(kube__status(obj, "verdict"));
+	bool final = status__is_final(phase) || f->refused, complete;
+	json_t *why = f->refused ? json_string(f->refused) : unmet(obj);
+	size_t i = 0;
+
+	while (of[i].verdict && verdict && strcmp(verdict, of[i].verdict) != 0)
+		i++;
+	complete = final && (verdict || f->refused || !has_record(obj));
+	if (verdict)
+		add_condition(list, obj, f, "Passed", of[i].passed, of[i].reason);
+	else
+		add_condition(list, obj, f, "Passed", "Unknown", "NoVerdictYet");
+	add_condition(list, obj, f, "Complete", truth(complete),
+		      complete && verdict ? of[i].reason : phase);
+	if (complete && why)
+		json_object_set(json_array_get(list, json_array_size(list) - 1), "message", why);
+	json_decref(why);
+}
+
+static json_t *conditions(const json_t *obj, const struct object_facts *f, const struct tally *t,
+			  const char *phase)
+{
+	bool started = f->start_at_ns && f->now_ns >= f->start_at_ns,
+	     final = status__is_final(phase) || !strcmp(phase, "Refused"), running;
+	json_t *list = json_array();
+
+	add_condition(list, obj, f, "Started", truth(started), phase);
+	add_condition(list, obj, f, "Finished", truth(final), phase);
+	add_verdict(list, obj, f, phase);
+	if (!f->chaosmesh)
+		return list;
+	running = !final && started && t->running == t->n && t->n;
+	add_condition(list, obj, f, "Selected", truth(f->begun), phase);
+	add_condition(list, obj, f, "AllInjected",
+		      truth(running && !t->lost_node && t->pods && t->injected == t->pods), phase);
+	/* As in Chaos Mesh: before the start nothing is injected and nothing has recovered. */
+	add_condition(list, obj, f, "AllRecovered",
+		      truth(started && (final || (t->n && !t->running && t->paused == t->n))),
+		      phase);
+	add_condition(list, obj, f, "Paused", truth(!final && f->paused), phase);
+	return list;
+}
+
+/* Why the object is in its phase: one word for a column of kubectl, and a sentence. */
+struct why {
+	const char *reason;
+	json_t *message; /* NULL: there is nothing to say */
+};
+
+static struct why why(const json_t *obj, const struct object_facts *f, const struct tally *t,
+		      const char *phase)
+{
+	const json_t *by = kube__status(obj, "stopped");
+	bool final = status__is_final(phase);
+
+	if (f->refused)
+		return (struct why){"Refused", json_string(f->refused)};
+	if (!strcmp(phase, "Pending") && f->pending && !f->begun)
+		return (struct why){"Waiting", json_string(f->pending)};
+	if (json_is_object(by))
+		return (struct why){json__text(by, "reason", "Aborted"),
+				    json_sprintf("node %s: %s", json__text(by, "by", "?"),
+						 json__text(by, "why", "stopped"))};
+	if (t->failed)
+		return (struct why){t->reason, json_sprintf("node %s: %s", t->node, t->message)};
+	if (final && t->open_node)
+		return (struct why){
+			"NodeSilent",
+			json_sprintf("node %s has not reported the end of its part", t->open_node)};
+	if (t->lost_node && !final)
+		return (struct why){
+			"NodeSilent",
+			json_sprintf(
+				"node %s does not confirm its faults: its agent does not answer",
+				t->lost_node)};
+	if (t->message)
+		return (struct why){t->reason, json_sprintf("node %s: %s", t->node, t->message)};
+	if (final && !t->n)
+		return (struct why){"NoAgent",
+				    json_string("no selected pod was on a node with an agent")};
+	return (struct why){0};
+}
+
+/* The part of @status that status__object() writes. */
+static json_t *own_part(const json_t *status)
+{
+	static const char *const keys[] = {
+		"phase", "reason", "message", "conditions", "observedGeneration", "step"};
+	const char *desired =
+		json__text(json_object_get(status, "experiment"), "desiredPhase", NULL);
+	json_t *o = json_object();
+
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		json_t *v = json_object_get(status, keys[i]);
+
+		if (v && !json_is_null(v))
+			json_object_set(o, keys[i], v);
+	}
+	if (desired)
+		json_object_set_new(o, "experiment", json_pack("{s:s}", "desiredPhase", desired));
+	return o;
+}
+
+json_t *status__object(const json_t *obj, const struct object_facts *f)
+{
+	const json_t *status = json_object_get(obj, "status");
+	const struct tally t = tally(obj, f);
+	const char *phase = phase_of(obj, f, &t);
+	json_t *want = json_object(), *have = own_part(status), *d, *observed;
+	struct why w;
+
+	json_object_set_new(want, "phase", json_string(phase));
+	json_object_set_new(want, "conditions", conditions(obj, f, &t, phase));
+	w = why(obj, f, &t, phase);
+	if (w.message) {
+		json_object_set_new(want, "reason", json_string(w.reason));
+		json_object_set_new(want, "message", w.message);
+	}
+	if (f->step && !strcmp(phase, "Running"))
+		json_object_set_new(want, "step", json_string(f->step));
+	/* A run that has begun keeps the generation whose spec it uses. */
+	observed = f->begun ? json_object_get(status, "observedGeneration")
+			    : json_object_get(json_object_get(obj, "metadata"), "generation");
+	if (observed)
+		json_object_set(want, "observedGeneration", observed);
+	if (f->chaosmesh)
+		json_object_set_new(
+			want, "experiment",
+			json_pack("{s:s}", "desiredPhase",
+				  !f->refused && !f->paused && !f->stop && !status__is_final(phase)
+					  ? "Run"
+					  : "Stop"));
+	d = status__diff(have, want);
+	json_decref(want);
+	json_decref(have);
+	return d;
+}

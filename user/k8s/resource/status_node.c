@@ -1,0 +1,240 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* status_node.c: this node's part of the status: status.nodes[NODE]. */
+#include "k8s/resource/status.h"
+
+#include "k8s/resource/timestamp.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+
+#include <math.h>
+#include <string.h>
+
+const char *const node_phases[] = {
+	[NODE_WAITING] = "Waiting", [NODE_ARMED] = "Armed",
+	[NODE_RUNNING] = "Running", [NODE_PAUSED] = "Paused",
+	[NODE_DONE] = "Done",	    [NODE_FAILED] = "Failed",
+	[NODE_REFUSED] = "Refused", [NODE_INTERRUPTED] = "Interrupted",
+};
+
+#define ATTACH_NS (5LL * NS_PER_S)
+
+/* Convert run time in seconds to a timestamp. False: @t is missing or not a valid run time. */
+static bool instant_at(int64_t start_ns, const json_t *t, char *buf, size_t size)
+{
+	double s = json_number_value(t);
+
+	if (!json_is_number(t) || !(fabs(s) < 1e9))
+		return false;
+	timestamp__format(start_ns + (int64_t)(s * (double)NS_PER_S), buf, size);
+	return true;
+}
+
+static void add_hits(json_t *hits, const json_t *edge)
+{
+	const json_t *v;
+	const char *key;
+
+	json_object_foreach((json_t *)edge, key, v) {
+		if (json_is_integer(v) && json_integer_value(v) > 0)
+			json_object_set_new(
+				hits, key,
+				json_integer(json_integer_value(v) + json__integer(hits, key, 0)));
+	}
+}
+
+struct pod_effect {
+	json_t *hits;
+	const json_t *first, *cleared; /* run times in seconds; NULL: none */
+	bool named;		       /* a fault names its endpoint */
+	bool active;
+	const char *mechanism;
+};
+
+/* True if the fault can act on the pod at @place, which is ENDPOINT or ENDPOINT/POD. */
+static bool names(const json_t *fault, const char *place)
+{
+	const json_t *list = json_object_get(fault, "endpoints"), *name;
+	size_t i, n = strcspn(place, "/");
+
+	json_array_foreach(list, i, name)
+		if (json_string_length(name) == n && !strncmp(json_string_value(name), place, n))
+			return true;
+	return false;
+}
+
+static void take_fault(struct pod_effect *x, const json_t *fault, const char *place)
+{
+	const json_t *cleared = json_object_get(fault, "cleared_at_s"), *edge;
+	const char *how = json__text(fault, "mechanism", NULL);
+	bool touched = false, named = names(fault, place);
+	size_t i;
+
+	x->named |= named;
+	json_array_foreach(json_object_get(fault, "edges"), i, edge) {
+		const json_t *first = json_object_get(edge, "first_hit_at_s");
+
+		if (strcmp(json__text(edge, "from", ""), place) != 0 &&
+		    strcmp(json__text(edge, "to", ""), place) != 0)
+			continue;
+		touched = true;
+		add_hits(x->hits, edge);
+		if (json_is_number(first) &&
+		    (!x->first || json_number_value(first) < json_number_value(x->first)))
+			x->first = first;
+	}
+	if (named && json_is_true(json_object_get(fault, "active"))) {
+		x->active = true;
+		x->mechanism = how ? how : x->mechanism;
+	}
+	if (!touched)
+		return;
+	if (json_is_number(cleared) &&
+	    (!x->cleared || json_number_value(cleared) > json_number_value(x->cleared)))
+		x->cleared = cleared;
+}
+
+bool status__place_is(const json_t *live, const char *place, const char *key)
+{
+	const json_t *p;
+	size_t i;
+
+	json_array_foreach(json_object_get(live, "places"), i, p)
+		if (!strcmp(json__text(p, "place", ""), place))
+			return json_is_true(json_object_get(p, key));
+	return false;
+}
+
+static const char *pod_phase(const struct node_facts *f, const struct pod_effect *x,
+			     const char *place)
+{
+	bool hit = json_object_size(x->hits) > 0, on = status__place_is(f->live, place, "attached");
+
+	if (!x->named && !hit && json_array_size(json_object_get(f->live, "faults")))
+		return "Observed";
+	if (f->ended || f->phase == NODE_PAUSED || f->phase == NODE_INTERRUPTED ||
+	    f->phase == NODE_DONE || f->phase == NODE_FAILED)
+		return on || hit ? "Recovered" : "NotInjected";
+	if (f->phase == NODE_WAITING || f->phase == NODE_REFUSED || !on)
+		return "Waiting";
+	if (x->active)
+		return f->phase == NODE_ARMED ? "Armed" : "Injected";
+	return x->cleared || hit ? "Recovered" : "Armed";
+}
+
+static json_t *pod_json(const struct node_facts *f, const char *place)
+{
+	struct pod_effect x = {.hits = json_object()};
+	json_t *o;
+	const json_t *fault;
+	char at[40];
+	size_t i;
+
+	json_array_foreach(json_object_get(f->live, "faults"), i, fault)
+		take_fault(&x, fault, place);
+	o = json_pack("{s:s,s:s,s:s*,s:o}", "place", place, "phase", pod_phase(f, &x, place),
+		      "mechanism", x.mechanism, "hits", x.hits);
+	if (x.first && instant_at(f->start_at_ns, x.first, at, sizeof(at)))
+		json_object_set_new(o, "firstHitAt", json_string(at));
+	if (x.cleared && !x.active && instant_at(f->start_at_ns, x.cleared, at, sizeof(at)))
+		json_object_set_new(o, "clearedAt", json_string(at));
+	return o;
+}
+
+static json_t *pods_json(const struct node_facts *f)
+{
+	const json_t *endpoint, *pod;
+	json_t *o = json_object();
+	size_t i, k;
+
+	json_array_foreach(json_object_get(f->members, "endpoints"), i, endpoint)
+		json_array_foreach(json_object_get(endpoint, "pods"), k, pod) {
+			const char *ns = json__text(pod, "namespace", NULL),
+				   *name = json__text(pod, "name", NULL),
+				   *place = json__text(pod, "place", NULL);
+			char key[512];
+
+			if (!ns || !name || !place || !json_is_true(json_object_get(pod, "here")))
+				continue;
+			snprintf(key, sizeof(key), "%s/%s", ns, name);
+			json_object_set_new(o, key, pod_json(f, place));
+		}
+	return o;
+}
+
+/* Milliseconds with three decimals: more precision would only cause more patches. */
+static json_t *ms(int64_t ns)
+{
+	return json_real((double)(ns / NS_PER_US) / 1000);
+}
+
+/* Does a fault that should act on this pod not do so, for longer than attaching takes? */
+static bool is_left_out(const struct node_facts *f, const json_t *pod)
+{
+	const char *phase = json__text(pod, "phase", NULL);
+	const json_t *fault;
+	size_t i;
+
+	if (!phase || !f->start_at_ns || f->now_ns < f->start_at_ns + ATTACH_NS)
+		return false;
+	if (f->ended)
+		return !strcmp(phase, "NotInjected");
+	if (f->phase != NODE_RUNNING || strcmp(phase, "Waiting") != 0)
+		return false;
+	json_array_foreach(json_object_get(f->live, "faults"), i, fault)
+		if (json_is_true(json_object_get(fault, "active")))
+			return true;
+	return false;
+}
+
+/* The agent's message, else the child's last warning, else that nothing is attached to a pod. */
+static void add_why(json_t *o, const struct node_facts *f, const json_t *pods)
+{
+	const json_t *warnings = json_object_get(f->live, "warnings"), *pod;
+	size_t n = json_array_size(warnings);
+	const char *last = n ? json_string_value(json_array_get(warnings, n - 1)) : NULL, *name;
+	const char *reason = f->reason ? f->reason : "Warning";
+	json_t *words = NULL;
+
+	if (f->message && f->message[0]) {
+		/* a message from a server may have been cut */
+		words = status__message(1024, "", f->message);
+	} else if (last && f->phase != NODE_PAUSED) {
+		words = status__message(500, "", last);
+	} else {
+		json_object_foreach((json_t *)pods, name, pod) {
+			if (!is_left_out(f, pod))
+				continue;
+			reason = "NotInjected";
+			words = json_sprintf(
+				"nothing is attached to pod %s: it was not found on this node",
+				name);
+			break;
+		}
+	}
+	if (!words)
+		return;
+	json_object_set_new(o, "reason", json_string(reason));
+	json_object_set_new(o, "message", words);
+}
+
+json_t *status__node(const struct node_facts *f)
+{
+	const char *how = json__text(f->live, "mechanism", NULL);
+	json_t *pods = pods_json(f);
+	json_t *o = json_pack("{s:s,s:i,s:o,s:s*,s:s*,s:s*}", "phase", node_phases[f->phase],
+			      "segments", (int)f->segments, "pods", pods, "mechanism", how, "agent",
+			      f->agent, "uid", f->uid);
+
+	add_why(o, f, pods);
+	if (f->clock_known)
+		json_object_set_new(o, "clock",
+				    json_pack("{s:o,s:o}", "offsetMs",
+					      ms((f->clock_lo_ns + f->clock_hi_ns) / 2),
+					      "epsilonMs",
+					      ms((f->clock_hi_ns - f->clock_lo_ns + 1) / 2)));
+	if (f->chunks)
+		json_object_set_new(o, "record",
+				    json_pack("{s:I,s:I}", "chunks", (json_int_t)f->chunks, "bytes",
+					      (json_int_t)f->bytes));
+	return o;
+}

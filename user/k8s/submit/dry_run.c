@@ -1,0 +1,160 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/submit/dry_run.h"
+
+#include "k8s/client/kube.h"
+#include "k8s/pods/access.h"
+#include "k8s/pods/resolve.h"
+#include "k8s/resource/object.h"
+#include "k8s/submit/manifest.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+
+#include <string.h>
+
+#define LIST_WAIT_NS (30 * NS_PER_S)
+
+struct cluster_snapshot {
+	struct pods *pods;
+	json_t *grants;
+};
+
+struct list_request {
+	struct cluster_snapshot *c;
+	int (*put)(struct pods *pods, const json_t *obj); /* NULL for a list of namespaces */
+	bool done;
+	char error[256]; /* why the objects cannot be listed, or "" */
+};
+
+static void on_event(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+{
+	struct list_request *l = arg;
+
+	if (ev == KUBE_UPDATED && l->put)
+		l->put(l->c->pods, obj);
+	else if (ev == KUBE_UPDATED)
+		access__learn(l->c->grants, obj, false);
+	l->done |= ev == KUBE_SYNCED || ev == KUBE_DISCONNECTED;
+	if (ev == KUBE_DISCONNECTED)
+		snprintf(l->error, sizeof(l->error), "%s", words ?: "no contact");
+}
+
+/* Read all objects of the API collection @path into l->c. */
+static int list(struct kube *k, const char *path, struct list_request *l, struct error *err)
+{
+	const struct kube_watch_spec spec = {.path = path, .event = on_event, .arg = l};
+	const int64_t end = clock__now() + LIST_WAIT_NS;
+	struct kube_watch *w;
+	int r = kube__watch(k, &spec, &w);
+
+	if (r)
+		return err__set(err, r, "%s: %s", path, strerror(-r));
+	while (!l->done && clock__now() < end)
+		kube__wait(k, NULL, 0, end);
+	kube_watch__stop(w);
+	return l->done ? 0 : err__set(err, -ETIMEDOUT, "%s: no response in 30 s", path);
+}
+
+static int list_cluster(struct kube *k, const char *ns, const struct dry_run_options *opts,
+			struct cluster_snapshot *c, struct error *err)
+{
+	struct list_request pods = {.c = c, .put = pods__put}, own = pods,
+			    nodes = {.c = c, .put = pods__put_node}, namespaces = {.c = c};
+	_cleanup_free_ char *path = xasprintf("/api/v1/namespaces/%s/pods", ns), *warning = NULL;
+	int r;
+
+	r = list(k, "/api/v1/pods", &pods, err);
+	if (r)
+		return r;
+	/* A user whose RBAC permissions cover only one namespace still gets the matches there. */
+	if (*pods.error) {
+		r = list(k, path, &own, err);
+		if (r)
+			return r;
+		if (*own.error)
+			return err__set(err, -EACCES, "pods cannot be listed: %s", own.error);
+	}
+	r = list(k, "/api/v1/nodes", &nodes, err);
+	if (r)
+		return r;
+	r = list(k, "/api/v1/namespaces", &namespaces, err);
+	if (r)
+		return r;
+	if (*namespaces.error) {
+		warning = xasprintf(
+			"namespaces cannot be listed (%s): what other namespaces allow is not known",
+			namespaces.error);
+		opts->warn(warning);
+	}
+	pods__set_grants(c->pods, c->grants);
+	return 0;
+}
+
+static json_t *endpoints_json(const struct cluster_object *o, const struct resolution *res)
+{
+	json_t *list = json_deep_copy(json_object_get(res->members, "endpoints")), *entry;
+	size_t i;
+
+	json_array_foreach(list, i, entry) {
+		const char *name = json__text(entry, "endpoint", NULL);
+		const struct endpoint *ep = experiment__endpoint(o->e, name);
+		size_t k = (size_t)json__integer(entry, "selector", 0);
+		char rule[512];
+
+		json_object_set_new(
+			entry, "rule",
+			json_string(selector__describe(&ep->selectors[k], rule, sizeof(rule))));
+	}
+	return list;
+}
+
+static json_t *describe(const char *file, const struct cluster_object *o,
+			const struct resolution *res)
+{
+	json_t *faults = json_array();
+	char words[512];
+
+	for (size_t i = 0; i < o->e->n_faults; i++)
+		json_array_append_new(
+			faults, json_pack("{s:s,s:s}", "fault", o->e->faults[i].name, "what",
+					  fault__describe(&o->e->faults[i], words, sizeof(words))));
+	return json_pack("{s:s,s:s,s:s,s:s,s:o,s:o,s:s*}", "file", file, "kind", o->kind->kind,
+			 "namespace", o->ns, "name", o->name, "endpoints", endpoints_json(o, res),
+			 "faults", faults, "left_out", res->left_out);
+}
+
+static void cleanup_cluster(struct cluster_snapshot *c)
+{
+	pods__free(c->pods);
+	json_decref(c->grants);
+}
+
+int dry_run__resolve(const char *file, const struct dry_run_options *opts, json_t **ret,
+		     struct error *err)
+{
+	_cleanup_(cleanup_cluster) struct cluster_snapshot c = {.pods = pods__new(),
+								.grants = json_object()};
+	_cleanup_(kube_config__reset) struct kube_config config = {0};
+	_cleanup_(submission__reset) struct submission s = {0};
+	_cleanup_(resolution__reset) struct resolution res = {0};
+	_cleanup_(cleanup_kube) struct kube *k = NULL;
+	int r;
+
+	r = kube_config__load(opts->kubeconfig, opts->context, &config, err);
+	if (r)
+		return r;
+	r = submission__load(file, opts->ns, config.ns, &s, err);
+	if (r)
+		return r;
+	r = kube__open(&config, &k, err);
+	if (r)
+		return r;
+	r = list_cluster(k, s.ns, opts, &c, err);
+	if (r)
+		return r;
+	r = resolve__pods(c.pods, &s.parsed, "", NULL, &res, err);
+	if (r)
+		return r;
+	*ret = describe(file, &s.parsed, &res);
+	return 0;
+}
