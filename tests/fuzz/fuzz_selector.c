@@ -3,7 +3,7 @@
  * Any string as a short selector of processes, as a glob, as part of a cgroup path, as a name to
  * print.
  */
-#include "cli/targets.h"
+#include "cli/printable.h"
 #include "inject/discover/internal.h"
 #include "fuzz.h"
 

@@ -140,6 +140,24 @@ error_t cli__parse_files(int key, char *arg, struct argp_state *state)
 	return 0;
 }
 
+int cli__need_privileges(uint64_t needed)
+{
+	uint64_t missing = privilege__missing(needed);
+	char names[256];
+
+	if (needed && privilege__in_user_namespace())
+		return cli__error(
+			EXIT_USAGE,
+			"this is a user namespace, as in a rootless container: no BPF program can be loaded here; run chaos outside of it");
+	if (!missing)
+		return 0;
+	fprintf(stderr,
+		"chaos: missing privileges: %s\n"
+		"chaos: run it as root, or as a user with them (`man chaos`, PRIVILEGES)\n",
+		privilege__names(missing, names, sizeof(names)));
+	return EXIT_USAGE;
+}
+
 int cli__list_runs(struct registry_entry **ret, size_t *ret_n)
 {
 	char dir[64];

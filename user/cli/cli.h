@@ -78,7 +78,7 @@ int cli__need_privileges(uint64_t needed);
 	"  pid:N tree:N comm:NAME exe:PATH args:GLOB user:NAME cgroup:PATH unit:NAME\n"           \
 	"  container:[[NS/]POD/]NAME container:KEY=VALUE compose:PROJECT/SERVICE\n"               \
 	"  pod:NS/NAME pods:NS/KEY=VALUE[,...] netns:NAME interface:[NETNS/]NAME\n"               \
-	"  cidr:10.0.0.0/8 host:NAME, or an address as 10.0.0.1:80\n"                             \
+	"  cidr:10.0.0.0/8 host:NAME, or an address such as 10.0.0.1:80\n"                        \
 	"Ports and a protocol may follow, as in netns:db#6379/tcp. Write ## for a # in a name.\n" \
 	"`chaos targets` lists what can be selected."
 
@@ -86,9 +86,6 @@ int cli__need_privileges(uint64_t needed);
  * `chaos clear` enters all namespaces, and finds all BPF programs and the processes that own them.
  */
 #define CAPS_CLEAR (CAP_BIT(CAP_NET_ADMIN) | CAP_BIT(CAP_SYS_ADMIN) | CAP_BIT(CAP_SYS_PTRACE))
-
-void cli__print_privileges(void);
-json_t *cli__privileges_json(void);
 
 /* List all runs. On failure, prints an error and returns EXIT_RUNTIME. */
 struct registry_entry;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "cli/check.h"
+#include "cli/check/check.h"
 #include "cli/cli.h"
 
 #include "inject/selection/plan.h"
@@ -167,14 +167,18 @@ static int command(int argc, char **argv)
 	struct check_args a = {0};
 	json_t *out = json_array();
 	int status = 0;
+	bool in_cluster;
 
 	cli__parse(&argp, argc, argv, &a);
 	a.in.json = a.json;
-	for (size_t i = 0; i < a.files.n; i++)
-		status = ((a.in.kubeconfig || a.in.context || a.in.ns)
-				  ? check_cluster__file(a.files.v[i], &a.in, out)
-				  : check_file(a.files.v[i], &a, out))
-				 ?: status;
+	in_cluster = a.in.kubeconfig || a.in.context || a.in.ns;
+	for (size_t i = 0; i < a.files.n; i++) {
+		int r = in_cluster ? check_cluster__file(a.files.v[i], &a.in, out)
+				   : check_file(a.files.v[i], &a, out);
+
+		if (r)
+			status = r;
+	}
 	if (a.json)
 		cli__print_json(out);
 	json_decref(out);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
-#include "cli/explore.h"
+#include "cli/explore/cmd_explore.h"
 #include "explore/runner/pod.h"
 
 #include "explore/search/trial.h"

@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* cmd_help.c: help topics, generated from the tables of options, fault types and systems. */
-#include "judge/verdict/metrics.h"
-#include "judge/verdict/verdict.h"
-#include "judge/verdict/expect.h"
 #include "cli/cli.h"
 #include "cli/man.h"
-#include "cli/help_tables.h"
+
+#include "judge/verdict/expect.h"
+#include "judge/verdict/metrics.h"
+#include "judge/verdict/verdict.h"
+#include "spec/faults/fault_type.h"
 #include "spec/options/help.h"
+#include "systems/system.h"
 
 #include <string.h>
 
@@ -22,6 +24,69 @@ static const char usage[] =
 	"       chaos help exit       exit statuses\n"
 	"\n"
 	"Keys of `spec` in an experiment:\n";
+
+/* Print the Markdown table of chaos/docs/faults.md. */
+static void print_fault_table(FILE *f)
+{
+	fputs("| fault | command |\n|---|---|\n", f);
+	for (size_t i = 0; i < FAULT_TYPES; i++) {
+		const struct fault_example *x = fault_types[i]->examples;
+
+		for (size_t k = 0; k < FAULT_EXAMPLES_MAX && x[k].what; k++)
+			fprintf(f, "| %s%s %s | `chaos inject %s` |\n", k ? "…" : fault_keys[i],
+				k ? "" : ":", x[k].what, x[k].args);
+	}
+}
+
+/* Print example commands if @key names a fault type, as "loss" or "faults.loss". */
+static void print_fault_examples(FILE *f, const char *key)
+{
+	size_t i = 0;
+
+	key = strncmp(key, "faults.", 7) ? key : key + 7;
+	while (i < FAULT_TYPES && strcmp(fault_keys[i], key) != 0)
+		i++;
+	if (i == FAULT_TYPES || !fault_types[i]->examples[0].what)
+		return;
+	fputs("\nOn the command line:\n", f);
+	for (const struct fault_example *x = fault_types[i]->examples;
+	     x < fault_types[i]->examples + FAULT_EXAMPLES_MAX && x->what; x++)
+		fprintf(f, "  # %s\n  chaos inject %s\n", x->what, x->args);
+}
+
+static void print_options(FILE *f, const char *what, uint16_t port, const char *options)
+{
+	fprintf(f, "    %-10s", what);
+	if (port)
+		fprintf(f, "port %u", port);
+	if (options)
+		fprintf(f, "%soptions: %s", port ? "; " : "", options);
+	fputc('\n', f);
+}
+
+static void print_systems(FILE *f)
+{
+	fputs("Built-in systems, for `system` of roles and workloads:\n", f);
+	for (size_t i = 0; i < n_systems; i++) {
+		const struct system *s = systems[i];
+		struct error err = {0};
+
+		fprintf(f, "\n  %s\n", s->name);
+		if (s->role.query) {
+			print_options(f, "role", s->role.port, s->role.options);
+			help__print_text(f, "", 14, s->role.help);
+		}
+		if (!s->store)
+			continue;
+		print_options(f, "workload", s->store->port, s->store->options);
+		fprintf(f, "              checks: %s\n",
+			s->store->only_requests ? "none (requests)"
+			: s->store->checks	? s->store->checks
+						: "all");
+		if (s->store->load && s->store->load(&err) < 0)
+			fprintf(f, "              %s\n", err.msg);
+	}
+}
 
 static void print_selectors(FILE *f)
 {

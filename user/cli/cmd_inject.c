@@ -4,7 +4,8 @@
  * exactly what the same keys mean in a file.
  */
 #include "cli/cli.h"
-#include "cli/inject.h"
+#include "cli/inject/experiment.h"
+#include "cli/inject/run.h"
 
 #include "lib/json.h"
 #include "lib/text.h"
@@ -95,8 +96,8 @@ static const struct {
 static const struct argp_option *all_options(void)
 {
 	const size_t common = ARRAY_SIZE(common_options) - 1;
-	const struct inject_help *flags;
-	size_t n = inject__flags(&flags), at = common;
+	const struct fault_flag_help *flags;
+	size_t n = fault_args__list_flags(&flags), at = common;
 	struct argp_option *v = xcalloc(common + ARRAY_SIZE(match_flags) + n + 2, sizeof(*v));
 
 	memcpy(v, common_options, common * sizeof(*v));
@@ -161,7 +162,7 @@ static void match_flag(struct argp_state *state, struct inject_args *a, size_t i
 {
 	const char *key = match_flags[i].key;
 	const bool is_ratio = !strcmp(key, "connections") || !strcmp(key, "requests");
-	_cleanup_free_ char *percent = is_ratio ? inject__percent(arg) : NULL;
+	_cleanup_free_ char *percent = is_ratio ? fault_args__percent(arg) : NULL;
 	json_t *list, *in = a->line.match;
 	char flag[32], path[64];
 
@@ -342,7 +343,7 @@ static const char *help_text(void)
 		&t,
 		"Injects faults between targets until --for has passed, or until Ctrl-C or `chaos stop`."
 		"\vFAULT is one of\n");
-	inject__forms(&t);
+	fault_args__usage(&t);
 	text__add(
 		&t,
 		"P is a percentage: 1%%, or 1 as in tc. Most values can be ramped: `loss 0%%..10%% --ramp 30s`.\n\n"

@@ -3,7 +3,7 @@
 #include "judge/verdict/verdict.h"
 #include "lib/confine.h"
 
-#include "cli/report.h"
+#include "cli/report/cmd_report.h"
 #include "report/report.h"
 
 #include <libgen.h>

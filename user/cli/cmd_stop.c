@@ -64,8 +64,10 @@ static int no_such_run(const char *run, const struct registry_entry *list, size_
 			"run `%s` has crashed; its faults have ended; `chaos clear --crashed` cleans up",
 			run);
 	}
-	if (!n && geteuid() != 0)
-		return cli__nothing_active() ?: EXIT_USAGE;
+	if (!n && geteuid() != 0) {
+		cli__nothing_active();
+		return EXIT_USAGE;
+	}
 	for (size_t i = 0; i < n; i++)
 		names[i] = list[i].id;
 	return cli__error(EXIT_USAGE, "no active run `%s`%s", run,

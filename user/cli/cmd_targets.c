@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* cmd_targets.c: lists the targets on this host with their selectors. */
 #include "cli/cli.h"
-#include "cli/targets.h"
+#include "cli/targets/targets.h"
 
 #include <locale.h>
 

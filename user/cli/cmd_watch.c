@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* cmd_watch.c: a table of connections with their rates and faults, updated every second. */
 #include "cli/cli.h"
-#include "cli/watch.h"
+#include "cli/watch/watch.h"
 
 #include "lib/clock.h"
 #include "lib/nearest.h"

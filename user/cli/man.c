@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/man.h"
+#include "cli/cli.h"
+
+#include "spec/faults/fault_type.h"
+#include "spec/options/help.h"
+#include "systems/system.h"
 
 #include <ctype.h>
 #include <string.h>
-
-#include "cli/cli.h"
-#include "spec/options/help.h"
 
 /* argp separates the alternative usages of a command by newlines. */
 static void print_usage(FILE *f, const char *name, const struct argp *argp)
@@ -64,7 +66,7 @@ static void print_options(FILE *f, const struct argp_option *options)
 
 	for (const struct argp_option *o = options; o->name || o->doc; o++)
 		last = o->group > last ? o->group : last;
-	fputs(".Bl -tag -width Ds\n", f);
+	fputs(".Pp\n.Bl -tag -width Ds -compact\n", f);
 	for (int group = 0; group <= last; group++)
 		for (const struct argp_option *o = options; o->name || o->doc; o++)
 			if (o->group == group && o->name && !(o->flags & OPTION_HIDDEN))
@@ -86,4 +88,50 @@ void man__print_commands(FILE *f)
 		if (argp->options)
 			print_options(f, argp->options);
 	}
+}
+
+void man__print_faults(FILE *f)
+{
+	fputs(".Bl -tag -width Ds\n", f);
+	for (size_t i = 0; i < FAULT_TYPES; i++) {
+		const struct fault_type *t = fault_types[i];
+
+		if (!t->forms[0].usage) /* only for lab servers; not available in `chaos inject` */
+			continue;
+		for (size_t k = 0; k < FAULT_FORMS_MAX && t->forms[k].usage; k++)
+			fprintf(f, ".It Cm %s%s%s%s%s\n", fault_keys[i],
+				t->forms[k].word ? " " : "", t->forms[k].word ?: "",
+				*t->forms[k].usage ? " Ar " : "", t->forms[k].usage);
+		help__print_mdoc(f, t->options.help);
+		for (size_t k = 0; k < FAULT_FLAGS_MAX && t->flags[k]; k++)
+			fprintf(f, "%s -%s", k ? " , Fl" : "Options:\n.Fl", t->flags[k]);
+		if (t->flags[0])
+			fputs(" .\n", f);
+		/* The type's help text already explains the first example. */
+		for (size_t k = 0; k < FAULT_EXAMPLES_MAX && t->examples[k].what; k++) {
+			const struct fault_example *x = &t->examples[k];
+
+			if (k)
+				fprintf(f, "%c%s:\n", toupper((unsigned char)*x->what),
+					x->what + 1);
+			fprintf(f, ".D1 chaos inject %s\n", x->args);
+		}
+	}
+	fputs(".El\n", f);
+}
+
+void man__print_systems(FILE *f)
+{
+	fputs(".Bl -tag -width redis-cluster\n", f);
+	for (size_t i = 0; i < n_systems; i++) {
+		const struct role_ops *role = &systems[i]->role;
+
+		if (!role->query)
+			continue;
+		fprintf(f, ".It Cm %s\n", systems[i]->name);
+		help__print_mdoc(f, role->help);
+		if (role->options)
+			fprintf(f, "Options:\n.Cm %s .\n", role->options);
+	}
+	fputs(".El\n", f);
 }

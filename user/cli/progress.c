@@ -4,7 +4,7 @@
  * the events. Elsewhere, each event is a line, and a status line is printed every five seconds.
  */
 #include "cli/cli.h"
-#include "cli/targets.h"
+#include "cli/printable.h"
 
 #include "lib/clock.h"
 #include "lib/json.h"

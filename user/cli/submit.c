@@ -5,7 +5,7 @@
 #include "cli/submit.h"
 
 #include "cli/cli.h"
-#include "cli/targets.h"
+#include "cli/printable.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/text.h"

@@ -14,7 +14,7 @@ touch one.yaml two.json three.txt
 
 [ -x "$CHAOS" ] || skip_all "no $CHAOS"
 
-# What lives here, as the program prints it; the rest is the program's own.
+# Stub `chaos targets` with fixed output; other commands run the real binary.
 chaos()
 {
 	if [ "$1" != targets ] || [ "$2" = --help ]; then
@@ -35,7 +35,7 @@ chaos()
 EOF
 }
 
-# offers NAME EXPECTED LINE: words offered at the end of LINE, sorted. Words break at blanks and colons, as in bash.
+# offers NAME EXPECTED LINE: words offered at the end of LINE, sorted. Words split at spaces and colons, as in bash.
 offers()
 {
 	local rest
@@ -66,7 +66,7 @@ offers "distributions" "pareto paretonormal" "chaos inject delay 10ms 1ms --dist
 offers "states" "new" "chaos inject reset --state n"
 offers "options of inject" "--from" "chaos inject partition --fr"
 offers "kinds of selectors" "args: cgroup: cidr: comm: compose: container: exe: host: interface: netns: pid: pod: pods: tree: unit: user:" "chaos inject loss 1% --from "
-offers "kinds behind --not" "pid: pod: pods:" "chaos inject loss 1% --from unit:a --not p"
+offers "kinds after --not" "pid: pod: pods:" "chaos inject loss 1% --from unit:a --not p"
 offers "units that run" "nginx.service" "chaos inject loss 1% --from unit:"
 offers "names of processes, with blanks" "my\\ \\\"app\\\" nginx" "chaos inject loss 1% --from comm:"
 offers "processes" "12 17" "chaos inject loss 1% --to pid:1"
@@ -75,7 +75,7 @@ offers "a cgroup that systemd has escaped" "/a\\\\x2db" "chaos targets cgroup:/"
 offers "users" "root" "chaos targets user:roo"
 offers "programs" "sub" "chaos targets exe:s"
 offers "no names for a network" "" "chaos targets cidr:"
-offers "a device, behind the colon" "lo" "chaos inject loss 1% --from interface:lo"
+offers "a device, after the colon" "lo" "chaos inject loss 1% --from interface:lo"
 offers "modes" "auto" "chaos inject partition --attach a"
 offers "no names for a time" "" "chaos inject partition --for "
 offers "targets" "netns:" "chaos targets n"
@@ -96,7 +96,7 @@ mkdir bin
 ln -s "$CHAOS" bin/chaos
 export PATH=$PWD/bin:$PATH CHAOS_COMPLETION=$tap_root/user/cli/completion.bash
 is "as a program" "reject reorder reset" "$(bash "$CHAOS_COMPLETION" "chaos inject re" | sort | paste -sd ' ')"
-is "a directory goes on" "sub/" "$(bash "$CHAOS_COMPLETION" "chaos run su")"
+is "a directory ends in a slash" "sub/" "$(bash "$CHAOS_COMPLETION" "chaos run su")"
 if command -v fish >/dev/null; then
 	is "fish" "reject reorder reset" \
 		"$(fish -c "source $tap_root/user/cli/completion.fish; complete -C 'chaos inject re'" | sort | paste -sd ' ')"

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# test_help.sh: `chaos help` and `chaos schema` say what the option tables say.
+# test_help.sh: `chaos help` and `chaos schema` reflect the option tables.
 . "$(dirname "$0")/../../lib/tap.sh"
 
 [ -x "$CHAOS" ] || skip_all "no $CHAOS"
@@ -20,8 +20,8 @@ says "its range and default" "A time from .* to .*Default: 10s" ready.within
 says "the systems, with their options" "^  etcd$" system
 says "and checks" "checks: register cas counter$" system
 says "what is inside a key" "^  snaplen +How much of each packet" observe.capture
-says "a number of expectations" "^      Acknowledged writes that are gone" writes.lost
-says "numbers of one kind" "^  latency.intended_ms.p99 .ms.$" latency.intended
+says "a metric" "^      Acknowledged writes that are gone" writes.lost
+says "a group of metrics" "^  latency.intended_ms.p99 .ms.$" latency.intended
 says "the nearest key" "did you mean \`maxEndpoints\`" maxEndpoint
 says "the nearest key by its whole name" "did you mean \`lab.nodes\`" lab.node
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* The words of `chaos inject` as parts of a fault, and errors in those words. */
-#include "cli/inject.h"
+/* Parsing the fault arguments of `chaos inject`, and the errors for invalid ones. */
+#include "cli/inject/experiment.h"
 
 #include <errno.h>
 #include <setjmp.h>
@@ -67,9 +67,7 @@ static const struct {
 	{"rate 10mbit --burst 16kb --queue 50ms", "{\"rate\":{\"bandwidth\":\"10mbit\",\"burst\":\"16kb\",\"queue\":\"50ms\"}}"},
 	{"reset --ends sender ecn 10% mtu 1400 --icmp", "{\"reset\":{\"ends\":\"sender\"},\"ecn\":{\"probability\":\"10%\"},\"mtu\":{\"size\":\"1400\",\"icmp\":true}}"},
 	{"reject 50% --with net", "{\"reject\":{\"probability\":\"50%\",\"with\":\"net\"}}"},
-	/*
-	 * a flag applies only to the fault before it that has one, else with the first one behind
-	 */
+	/* A flag applies to the nearest preceding fault that has it, or else to the next one. */
 	{"loss 1% --burst 5 rate 1mbit --burst 16kb", "{\"loss\":{\"probability\":\"1%\",\"burst\":\"5\"},\"rate\":{\"bandwidth\":\"1mbit\",\"burst\":\"16kb\"}}"},
 	{"loss 1% rate 1mbit --correlation 25%", "{\"loss\":{\"probability\":\"1%\",\"correlation\":\"25%\"},\"rate\":{\"bandwidth\":\"1mbit\"}}"},
 	{"delay 1s 1ms loss 1% --correlation 25%", "{\"delay\":{\"latency\":\"1s\",\"jitter\":\"1ms\"},\"loss\":{\"probability\":\"1%\",\"correlation\":\"25%\"}}"},
@@ -138,7 +136,7 @@ static void test_bad(void **state)
 	}
 }
 
-static void test_many_early_flags(void **state)
+static void test_many_pending_flags(void **state)
 {
 	struct fault_args w;
 	struct error err = {0};
@@ -153,8 +151,8 @@ static void test_many_early_flags(void **state)
 	fault_args__reset(&w);
 }
 
-/* The line of an error is that of a value, whose name on the command line is told. */
-static void test_explain(void **state)
+/* An error's line number is translated into the command-line name of the value on that line. */
+static void test_translate_errors(void **state)
 {
 	static const struct {
 		const char *message, *expected;
@@ -201,8 +199,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_good),
 		cmocka_unit_test(test_bad),
-		cmocka_unit_test(test_many_early_flags),
-		cmocka_unit_test(test_explain),
+		cmocka_unit_test(test_many_pending_flags),
+		cmocka_unit_test(test_translate_errors),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Short selectors of `chaos inject` mean in the file that they become what they mean by themselves.
- */
-#include "cli/inject.h"
+/* A short selector of `chaos inject` keeps its meaning when it is converted to file syntax. */
+#include "cli/inject/experiment.h"
 #include "spec/experiment/experiment.h"
 
 #include <errno.h>
@@ -15,7 +13,7 @@
 
 #include <cmocka.h>
 
-/* The experiment with endpoint @o, which it takes. */
+/* Parse an experiment with the endpoint @o. Takes ownership of @o. */
 static int read_back(json_t *o, struct experiment **ret, struct error *err)
 {
 	json_t *doc =

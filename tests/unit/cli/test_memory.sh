@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# Without memory the program says so and ends; it never crashes (lib/memory.h).
+# When memory runs out, the program reports it and exits; it never crashes (lib/memory.h).
 . "$(dirname "$0")/../../lib/tap.sh"
 
 tmp=$(mktemp -d)
@@ -23,6 +23,6 @@ for ((kib = 8 << 10; kib < 256 << 10; kib += 1 << 10)); do
 	[ "$status" -lt 128 ] || crashed+=" $kib"
 	[ "$status" = "$plain" ] && cmp -s "$tmp/out" "$tmp/plain" && break
 done
-check "it says that there is no memory" test "$said" -gt 0
+check "it reports out of memory" test "$said" -gt 0
 is "with any limit (KiB), it does not crash" "" "$crashed"
 finish

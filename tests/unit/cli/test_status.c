@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* `chaos status` about runs that say too little, too much, or the wrong thing. */
-#include "cli/status.h"
+/* `chaos status` with incomplete, oversized and malformed responses. */
+#include "cli/cmd_status.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-/* What is printed of a run called @id with these texts; NULL: none. */
+/* Return the output for run @id with this JSON; either string may be NULL. */
 static const char *printed(const char *id, bool alive, const char *info, const char *status)
 {
 	static char text[4096];
@@ -43,7 +43,7 @@ static void test_usual(void **state)
 			    "cleans up\n");
 }
 
-static void test_strange(void **state)
+static void test_malformed(void **state)
 {
 	(void)state;
 	assert_string_equal(printed("r", true, NULL, "{}"), "r  pid 0  ?  0.0 s\n");
@@ -55,7 +55,7 @@ static void test_strange(void **state)
 			    "a\\x1b[2Jb  pid 0  \\x1b[31m\\xe2\\x80\\xae  0.0 s\n");
 }
 
-/* What is killed is a run, never what a number too large is taken for. */
+/* An out-of-range pid must not be truncated to that of another process. */
 static void test_pid(void **state)
 {
 	static const struct {
@@ -90,7 +90,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_usual),
-		cmocka_unit_test(test_strange),
+		cmocka_unit_test(test_malformed),
 		cmocka_unit_test(test_pid),
 	};
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* A page of `chaos watch`: fits the terminal, whatever the names; numbers in few characters. */
-#include "cli/targets.h"
-#include "cli/watch.h"
+/* The page of `chaos watch` fits the terminal with any names, and formats numbers compactly. */
+#include "cli/printable.h"
+#include "cli/watch/watch.h"
 #include "lib/cleanup.h"
 
 #include <locale.h>
@@ -23,7 +23,7 @@ struct scene {
 	struct watch_view v;
 	struct watch_page p;
 	char *text;
-	size_t room;
+	size_t rows_shown;
 };
 
 static int setup(void **state)
@@ -98,12 +98,12 @@ static const char *print(struct scene *c)
 	c->text = NULL;
 	f = open_memstream(&c->text, &size);
 	assert_non_null(f);
-	c->room = watch_page__print(&c->p, &c->v, f);
+	c->rows_shown = watch_page__print(&c->p, &c->v, f);
 	assert_int_equal(fclose(f), 0);
 	return c->text;
 }
 
-/* Every line fits; returns how many there are. */
+/* Assert that every line fits, and return the number of lines. */
 static size_t lines(const struct scene *c, size_t width)
 {
 	const char *s = c->text;
@@ -144,14 +144,14 @@ static void it_fits_any_terminal(void **state)
 			print(c);
 			assert_int_equal(lines(c, widths[i]), h);
 		}
-	/* Wide enough, nothing is cut. */
+	/* On a wide terminal, nothing is truncated. */
 	assert_null(strstr(c->text, "…"));
 	assert_non_null(strstr(c->text, "namespace-of-some-length/redis-server"));
-	c->p.width = c->p.height = 10; /* smaller than is of use: only no harm */
+	c->p.width = c->p.height = 10; /* too small to be useful, but must not crash */
 	print(c);
 }
 
-static void what_tells_most_stays(void **state)
+static void important_columns_are_kept(void **state)
 {
 	struct scene *c = *state;
 
@@ -201,14 +201,14 @@ static void it_scrolls_to_the_end_and_no_further(void **state)
 	}
 	print(c);
 	assert_non_null(strstr(c->text, "row0 "));
-	assert_int_equal(c->room, 21); /* 24 but title, head and keys */
+	assert_int_equal(c->rows_shown, 21); /* 24 minus title, header and key bindings */
 	assert_non_null(strstr(c->text, "1-21 of 100"));
 	c->v.top = 1000;
 	print(c);
 	assert_int_equal(c->v.top, 79);
 	assert_non_null(strstr(c->text, "row99 "));
 	assert_null(strstr(c->text, "row78 "));
-	/* The table has become shorter meanwhile. */
+	/* The table shrinks while it is scrolled. */
 	c->t.n_rows = 5;
 	print(c);
 	assert_int_equal(c->v.top, 0);
@@ -217,7 +217,7 @@ static void it_scrolls_to_the_end_and_no_further(void **state)
 	print(c);
 }
 
-static void faults_and_hits_are_said(void **state)
+static void faults_and_hits_are_shown(void **state)
 {
 	struct scene *c = *state;
 
@@ -235,7 +235,7 @@ static void faults_and_hits_are_said(void **state)
 	assert_non_null(strstr(c->text, "↔slow"));
 	c->p.utf8 = false;
 	assert_non_null(strstr(print(c), "<>slow"));
-	/* A run that has stopped telling. */
+	/* The run stops publishing its status. */
 	c->v.now_ns += 6000000000;
 	assert_non_null(strstr(print(c), "does not respond"));
 }
@@ -296,9 +296,9 @@ static void numbers_are_short(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(it_fits_any_terminal),	     TEST(what_tells_most_stays),
+		TEST(it_fits_any_terminal),	     TEST(important_columns_are_kept),
 		TEST(names_cannot_move_the_cursor),  TEST(it_scrolls_to_the_end_and_no_further),
-		TEST(faults_and_hits_are_said),	     TEST(devices_have_a_page),
+		TEST(faults_and_hits_are_shown),     TEST(devices_have_a_page),
 		cmocka_unit_test(numbers_are_short),
 	};
 

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* cluster.c: prints which pods a manifest would select in a cluster. */
+#include "cli/check/check.h"
+
+#include "cli/cli.h"
+#include "k8s/submit/dry_run.h"
+#include "lib/json.h"
+
+static const char *text(const json_t *o, const char *key)
+{
+	return json__text(o, key, "");
+}
+
+static void print(const json_t *d)
+{
+	const json_t *entry, *pod, *fault;
+	size_t i, k;
+
+	printf("%s: %s %s/%s\nendpoints\n", text(d, "file"), text(d, "kind"), text(d, "namespace"),
+	       text(d, "name"));
+	json_array_foreach(json_object_get(d, "endpoints"), i, entry) {
+		const json_t *pods = json_object_get(entry, "pods");
+
+		printf("  %s: %s: %zu pod%s\n", text(entry, "endpoint"), text(entry, "rule"),
+		       json_array_size(pods), json_array_size(pods) == 1 ? "" : "s");
+		json_array_foreach(pods, k, pod)
+			printf("    %s/%s on %s\n", text(pod, "namespace"), text(pod, "name"),
+			       text(pod, "node"));
+	}
+	printf("faults\n");
+	json_array_foreach(json_object_get(d, "faults"), i, fault)
+		printf("  %s: %s\n", text(fault, "fault"), text(fault, "what"));
+	if (*text(d, "left_out"))
+		printf("left out\n  %s\n", text(d, "left_out"));
+	printf("Nothing was touched.\n");
+}
+
+static void warn(const char *message)
+{
+	cli__error(0, "%s", message);
+}
+
+int check_cluster__file(const char *file, const struct cluster_check *how, json_t *out)
+{
+	const struct dry_run_options opts = {.kubeconfig = how->kubeconfig,
+					     .context = how->context,
+					     .ns = how->ns,
+					     .warn = warn};
+	json_auto_t *result = NULL;
+	struct error err = {0};
+
+	if (dry_run__resolve(file, &opts, &result, &err))
+		return cli__fail(EXIT_USAGE, &err);
+	if (how->json)
+		json_array_append(out, result);
+	else
+		print(result);
+	return 0;
+}

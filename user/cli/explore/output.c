@@ -1,0 +1,214 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* output.c: prints the progress and the result of `chaos explore`. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "cli/cli.h"
+#include "cli/explore/cmd_explore.h"
+#include "judge/verdict/verdict.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+
+static int fail(int status, int r, struct error *err)
+{
+	if (!err->msg[0])
+		err__set(err, r, "%s", strerror(-r));
+	return cli__fail(status, err);
+}
+
+/* ---- the search: one line per trial, and on a terminal a status line below them ---- */
+
+static bool on_terminal(void)
+{
+	return !cli_quiet && cli__is_terminal();
+}
+
+static void clear_status(void)
+{
+	if (on_terminal())
+		cli__print_frame("\r\033[K", 4);
+}
+
+static void draw_status(const struct search_progress *p)
+{
+	const int elapsed_s = (int)(p->elapsed_ns / NS_PER_S),
+		  budget_s = (int)(p->budget_ns / NS_PER_S);
+	char line[160];
+	int n;
+
+	if (!on_terminal())
+		return;
+	n = snprintf(line, sizeof(line), "\r\033[K%s: trial %zu, %zu running, %d:%02d of %d:%02d",
+		     p->phase, p->trial, p->running, elapsed_s / 60, elapsed_s % 60, budget_s / 60,
+		     budget_s % 60);
+	cli__print_frame(line, (size_t)n);
+	fflush(stdout);
+}
+
+static void print_trial(size_t id, const struct trial_result *s, const char *faults)
+{
+	static const char *const codes[] = {[RESULT_FAIL] = "\033[1;31m",
+					    [RESULT_PASS] = "\033[32m",
+					    [RESULT_UNKNOWN] = "\033[33m",
+					    [RESULT_INVALID] = "\033[2m"};
+	const bool colour = cli__colour();
+
+	if (cli_quiet)
+		return;
+	clear_status();
+	printf("%4zu  ", id);
+	if (colour)
+		cli__print_frame(codes[s->verdict], strlen(codes[s->verdict]));
+	printf("%-9s", trial_verdict_names[s->verdict]);
+	if (colour)
+		cli__print_frame("\033[0m", 4);
+	printf("  %s%s%s\n", faults, *s->reason ? ": " : "", s->reason);
+	fflush(stdout);
+}
+
+static void print_resumed(const char *dir, size_t n_trials)
+{
+	printf("resuming the search in %s, after %zu trial%s\n", dir, n_trials,
+	       n_trials == 1 ? "" : "s");
+}
+
+static void print_overloaded(void)
+{
+	if (!cli_quiet)
+		printf("      Availability is poor even without faults: this host is overloaded. "
+		       "From now on only lost or wrong data count.\n");
+}
+
+static void print_finding(const struct search_result *r, const char *dir)
+{
+	printf("\nFound: %s\n", r->failure.reason);
+	printf("  breaks in %zu of %zu runs: %s (%s/trials/%zu)\n", r->failing.n, r->failing.runs,
+	       r->failing.faults, dir, r->failing.id);
+	if (r->passing.faults)
+		printf("  passes in %zu of %zu runs: %s (%s/trials/%zu)\n", r->passing.n,
+		       r->passing.runs, r->passing.faults, dir, r->passing.id);
+	if (r->shrink_incomplete)
+		printf("  The time budget (--for) ran out: a shorter fault may break the system too\n");
+	printf("Reproduce it: chaos run %s/minimal.yaml\nAll trials: %s/explore.html\n", dir, dir);
+}
+
+static bool has_servers(const struct experiment *e)
+{
+	for (size_t i = 0; i < e->n_nodes; i++)
+		if (e->nodes[i].n_run)
+			return true;
+	return false;
+}
+
+int cli__explore_search(const struct experiment *e, const struct explore_options *o)
+{
+	static const struct search_ui ui = {.resumed = print_resumed,
+					    .progress = draw_status,
+					    .trial_done = print_trial,
+					    .overloaded = print_overloaded};
+	_cleanup_(search_result__reset) struct search_result result = {0};
+	struct error err = {0};
+	int r;
+
+	if (!has_servers(e))
+		return cli__error(
+			EXIT_USAGE,
+			"%s: no servers in `lab`; the search starts fresh ones for each trial",
+			e->file);
+	if (e->n_faults && !cli_quiet)
+		printf("The faults of %s are ignored\n", e->file);
+
+	r = explore__search(e, o, &ui, &result, &err);
+	clear_status();
+	if (r == -EINTR)
+		return cli__error(EXIT_INTERRUPTED, "interrupted; run the same command to resume");
+	if (r)
+		return fail(r == -EINVAL ? EXIT_USAGE : EXIT_RUNTIME, r, &err);
+	if (result.outcome == SEARCH_CONTROL_FAILED)
+		return cli__error(
+			EXIT_USAGE,
+			"%s without any fault, so there is nothing to search for: %s; see %s/trials/0",
+			result.failure.verdict == RESULT_FAIL ? "this experiment fails"
+							      : "this experiment is inconclusive",
+			result.failure.reason, o->out);
+	if (result.outcome == SEARCH_FOUND) {
+		print_finding(&result, o->out);
+		return EXIT_EXPECTATION;
+	}
+	printf("Nothing found in %zu trial%s. All trials: %s/explore.html\n", result.n_trials,
+	       result.n_trials == 1 ? "" : "s", o->out);
+	return EXIT_HOLDS;
+}
+
+/* ---- links ---- */
+
+static void print_link(const json_t *link, size_t done, size_t total)
+{
+	const json_t *f;
+	size_t k;
+
+	if (cli_quiet)
+		return;
+	printf("  %zu of %zu  %s > %s", done, total, json__text(link, "from", ""),
+	       json__text(link, "to", ""));
+	json_array_foreach(json_object_get(link, "faults"), k, f)
+		printf("%s %s: %s", k ? ";" : ":", json__text(f, "fault", ""),
+		       json__text(f, "says", ""));
+	printf("\n");
+	fflush(stdout);
+}
+
+#define ROW "  %-30s %-16s %-16s %s"
+
+static void print_table(const json_t *links)
+{
+	const json_t *link;
+	size_t i;
+
+	printf("\n" ROW "\n", "link", "cut", "delay", "reset");
+	json_array_foreach(links, i, link) {
+		const double retries = json__number(link, "retries", 1);
+		char name[200];
+
+		snprintf(name, sizeof(name), "%s > %s", json__text(link, "from", ""),
+			 json__text(link, "to", ""));
+		printf(ROW, name, json__text(link, "cut", "-"), json__text(link, "delay", "-"),
+		       json__text(link, "reset", "-"));
+		if (retries >= 2)
+			printf(", calls %.0f-fold", retries);
+		printf("\n");
+	}
+}
+
+int cli__explore_links(const struct experiment *e, const struct explore_options *o, bool json)
+{
+
+	_cleanup_free_ char *runs = xasprintf("%s/runs", o->out);
+	json_auto_t *summary = NULL;
+	struct error err = {0};
+	int r;
+
+	if (!e->n_workloads)
+		return cli__error(
+			EXIT_USAGE,
+			"%s: no `workloads` in `observe`; expected clients that use the services as users do",
+			e->file);
+	mkdir(o->out, 0777);
+	if (mkdir(runs, 0777) < 0)
+		return cli__error(EXIT_USAGE, "%s: %s%s", runs, strerror(errno),
+				  errno == EEXIST ? "; choose another directory with --out" : "");
+	r = explore__links(e, o, json ? NULL : print_link, &summary, &err);
+	if (summary && json) {
+		cli__print_json(summary);
+	} else if (summary) {
+		print_table(json_object_get(summary, "links"));
+		cli__print_summary(summary, o->out);
+	}
+	if (r == -EINTR)
+		return cli__error(EXIT_INTERRUPTED, "interrupted; the network has been restored");
+	if (r)
+		return fail(EXIT_RUNTIME, r, &err);
+	return summary__verdict(summary) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;
+}

@@ -1,0 +1,167 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* services.c: builds a fault-free experiment for services that are already running. */
+#include "cli/explore/cmd_explore.h"
+#include "cli/inject/experiment.h"
+
+#include "inject/discover/discover.h"
+#include "lib/cleanup.h"
+
+#include <ctype.h>
+#include <string.h>
+
+#define SERVICE_LABEL "com.docker.compose.service="
+#define PROJECT_LABEL "com.docker.compose.project="
+enum { NAME_MAX_LENGTH = 40 };
+
+/* Name an endpoint after the last component of @text; append a number if that name is taken. */
+static void name_for(const json_t *endpoints, const char *text, char ret[NAME_MAX_LENGTH + 8])
+{
+	const char *from = text, *slash;
+	char base[NAME_MAX_LENGTH + 1];
+	size_t n = 0;
+
+	while (isalpha((unsigned char)*from))
+		from++;
+	/* An address such as fd00::1 has no selector type before its colon, so use all of it. */
+	from = *from == ':' ? from + 1 : text;
+	slash = strrchr(from, '/');
+	for (from = slash && slash[1] ? slash + 1 : from;
+	     *from && *from != '#' && n < NAME_MAX_LENGTH; from++)
+		/* A name must start with a letter or a digit. */
+		if (n || isalnum((unsigned char)*from))
+			base[n++] = isalnum((unsigned char)*from) ? *from : '-';
+	base[n] = '\0';
+	snprintf(ret, NAME_MAX_LENGTH + 8, "%s", n ? base : "service");
+	for (int i = 2; json_object_get(endpoints, ret); i++)
+		snprintf(ret, NAME_MAX_LENGTH + 8, "%s-%d", n ? base : "service", i);
+}
+
+static const char *label(const struct discover_container *c, const char *key)
+{
+	for (size_t i = 0; i < c->n_labels; i++)
+		if (!strncmp(c->labels[i], key, strlen(key)))
+			return c->labels[i] + strlen(key);
+	return NULL;
+}
+
+/* Return a selector for the container, or for its Compose service. NULL if @c has no name. */
+static json_t *service_of(const struct discover_container *c, const char **ret_name)
+{
+	const char *service = label(c, SERVICE_LABEL), *project = label(c, PROJECT_LABEL);
+
+	*ret_name = service ?: c->name;
+	if (service && project)
+		return json_pack("{s:{s:o}}", "container", "compose",
+				 json_sprintf("%s/%s", project, service));
+	return c->name ? json_pack("{s:{s:s}}", "container", "name", c->name) : NULL;
+}
+
+static bool has_several(const struct snapshot *s, const struct discover_match *m)
+{
+	const struct discover_container *first = NULL;
+
+	for (size_t i = 0; i < m->n_cgroups; i++) {
+		const struct discover_container *c =
+			DISCOVER_AT(s->containers, s->cgroups[m->cgroups[i]].container);
+
+		if (first && c && !c->infra && c != first)
+			return true;
+		if (!first && c && !c->infra)
+			first = c;
+	}
+	return false;
+}
+
+/* Add the containers in @m: one endpoint for each service. */
+static void add_containers(json_t *endpoints, const struct snapshot *s,
+			   const struct discover_match *m)
+{
+	json_auto_t *found = json_array();
+	char name[NAME_MAX_LENGTH + 8];
+	size_t i;
+	json_t *x;
+
+	for (i = 0; i < m->n_cgroups; i++) {
+		const struct discover_container *c =
+			DISCOVER_AT(s->containers, s->cgroups[m->cgroups[i]].container);
+		const char *text = NULL;
+		bool known = false;
+		size_t k;
+
+		x = c && !c->infra ? service_of(c, &text) : NULL;
+		for (k = 0; k < json_array_size(found) && x; k++)
+			known |= json_equal(json_array_get(found, k), x);
+		if (!x)
+			continue;
+		if (!known) {
+			json_array_append(found, x);
+			name_for(endpoints, text, name);
+			json_object_set(endpoints, name, x);
+		}
+		json_decref(x);
+	}
+}
+
+static int add_selector(json_t *endpoints, const struct snapshot *s, const char *text,
+			struct error *err)
+{
+	const struct inject_selector selector = {.text = text};
+	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	_cleanup_(selector_query__reset) struct selector_query t = {0};
+	char name[NAME_MAX_LENGTH + 8];
+	struct error why = {0};
+	json_auto_t *o = NULL;
+	int r = inject_selector__json(&selector, "SELECTOR", &o, err);
+
+	if (r)
+		return r;
+	/* Addresses and devices are not checked here: the run does that. */
+	if (!selector_query__parse(text, &t, &why) && t.kind != SELECTOR_CIDR &&
+	    t.kind != SELECTOR_INTERFACE)
+		r = discover__match(s, &t, &m, err);
+	if (r)
+		return r;
+	if (t.kind == SELECTOR_CONTAINER && has_several(s, &m)) {
+		add_containers(endpoints, s, &m);
+	} else {
+		name_for(endpoints, text, name);
+		json_object_set(endpoints, name, o);
+	}
+	return 0;
+}
+
+int explore_services__experiment(const struct explore_services *x, uint64_t seed,
+				 struct experiment **ret, struct error *err)
+{
+	/* The report also relies on the name EXPLORE_USER for the users' endpoint. */
+	json_auto_t *endpoints = json_object(), *doc = NULL;
+	_cleanup_(snapshot__reset) struct snapshot s = {0};
+	const struct inject_selector from = {.text = x->from};
+	_cleanup_free_ char *text = NULL;
+	json_t *user = NULL;
+	int r = snapshot__take("", &s, err);
+
+	if (r)
+		return r;
+	if (x->from) {
+		r = inject_selector__json(&from, "--from", &user, err);
+		if (r)
+			return r;
+	} else {
+		user = json_pack("{s:s}", "netns", "/proc/self/ns/net");
+	}
+	json_object_set_new(endpoints, EXPLORE_USER, user);
+	for (size_t i = 0; i < x->n_selectors; i++) {
+		r = add_selector(endpoints, &s, x->selectors[i], err);
+		if (r)
+			return r;
+	}
+	doc = json_pack("{s:s,s:s,s:{s:s},s:{s:s,s:b,s:O,s:{s:[{s:s,s:s,s:s,s:s,s:i,s:s}]}}}",
+			"apiVersion", "netchaos.dev/v1alpha1", "kind", "Experiment", "metadata",
+			"name", "links", "spec", "duration", "4s", "allowHost", !x->from,
+			"endpoints", endpoints, "observe", "workloads", "name", "visit", "system",
+			"http", "url", x->url, "endpoints", EXPLORE_USER, "clients", 10, "rate",
+			"10/s");
+	text = inject__serialize(doc);
+	return experiment__parse("links", text, strlen(text), seed, ret, err);
+}

@@ -1,0 +1,512 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "cli/inject/experiment.h"
+
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "lib/text.h"
+#include "lib/units.h"
+#include "spec/experiment/experiment.h"
+
+#include <ctype.h>
+#include <stdint.h>
+#include <string.h>
+
+/*
+ * Limits of a run without a duration: 30 days, and the number of repetitions that a plan can hold.
+ */
+#define DURATION_MAX_NS (720 * 3600 * NS_PER_S)
+enum { REPETITIONS_MAX = 90000, NAME_SIZE = 64 };
+
+/* ---- selectors in file syntax ---- */
+
+static json_t *labels_json(const struct selector_query *t)
+{
+	json_t *o = json_object();
+
+	for (size_t i = 0; i < t->n_labels; i++) {
+		_cleanup_free_ char *key = xstrdup(t->labels[i]);
+		char *value = strchr(key, '=');
+
+		*value++ = '\0';
+		json_object_set_new(o, key, json_string(value));
+	}
+	return o;
+}
+
+/* Fields that are NULL are omitted. */
+static json_t *kind_json(const struct selector *s)
+{
+	const struct selector_query *t = s->query;
+
+	switch (s->kind) {
+	case SELECTOR_PROCESS:
+		return json_pack("{s:{s:o*,s:s*,s:s*,s:s*,s:s*,s:o*}}", "process", "pid",
+				 t->pid ? json_integer(t->pid) : NULL, "comm", t->comm, "exe",
+				 t->exe, "args", t->args, "user", t->user, "tree",
+				 t->tree ? json_true() : NULL);
+	case SELECTOR_CGROUP:
+		return json_pack("{s:{s:s*,s:o*}}", "cgroup", "path", t->name, "subtree",
+				 t->exact ? json_false() : NULL);
+	case SELECTOR_CONTAINER:
+		return json_pack("{s:{s:s*,s:s*,s:s*}}", "container",
+				 t->by_id			 ? "id"
+				 : selector_query__is_compose(t) ? "compose"
+								 : "name",
+				 t->name, "pod", t->pod, "namespace", t->pod_namespace);
+	case SELECTOR_PODS:
+		return json_pack("{s:{s:s*,s:s*,s:s*,s:o*}}", "pods", "namespace", t->pod_namespace,
+				 "name", t->name, "node", t->node, "labels",
+				 t->n_labels ? labels_json(t) : NULL);
+	case SELECTOR_UNIT:
+		return json_pack("{s:s}", "unit", s->value);
+	case SELECTOR_CIDR:
+		return json_pack("{s:s}", "cidr", s->value);
+	case SELECTOR_HOST:
+		return json_pack("{s:s}", "host", s->value);
+	case SELECTOR_INTERFACE:
+		return json_pack("{s:s,s:s*}", "interface", s->value, "netns", s->netns);
+	case SELECTOR_NODE:
+	case SELECTOR_NETNS:
+		break;
+	}
+	return json_pack("{s:s}", "netns", s->value);
+}
+
+static json_t *selector_json(const struct selector *s)
+{
+	json_auto_t *ports = json_array();
+	json_t *o = kind_json(s);
+	char text[16];
+
+	for (size_t i = 0; i < s->ports.n; i++)
+		json_array_append_new(ports,
+				      json_sprintf("%u-%u", s->ports.v[i].lo, s->ports.v[i].hi));
+	if (s->ports.n)
+		json_object_set(o, "ports", ports);
+	if (s->proto)
+		json_object_set_new(o, "proto",
+				    json_string(proto__format(s->proto, text, sizeof(text))));
+	return o;
+}
+
+static int short_json(const char *text, const char *flag, json_t **ret, struct error *err)
+{
+	json_auto_t *utf8 = json_string(text);
+	struct selector s = {0};
+	int r = selector__parse_short(text, &s, err);
+
+	if (r && !strpbrk(text, ":/") && strlen(text) < 64) {
+		char path[80];
+
+		snprintf(path, sizeof(path), "/run/netns/%s", text);
+		if (!access(path, F_OK))
+			return err__set(err, r, "%s: `%s` has no kind; did you mean `netns:%s`?",
+					flag, text, text);
+	}
+	if (r)
+		return err__prefix(err, "%s", flag);
+	if (utf8)
+		*ret = selector_json(&s);
+	selector__reset(&s);
+	return utf8 ? 0 : err__set(err, -EINVAL, "%s takes UTF-8 text", flag);
+}
+
+static int excludes_json(const struct inject_selector *selector, json_t *list, struct error *err)
+{
+	for (size_t i = 0; i < selector->n_excludes; i++) {
+		json_t *o = NULL;
+		int r = short_json(selector->excludes[i], "--not", &o, err);
+
+		if (r)
+			return r;
+		for (size_t k = 0; k < i; k++) {
+			if (!json_equal(json_array_get(list, k), o))
+				continue;
+			json_decref(o);
+			return err__set(err, -EINVAL, "--not %.64s is given twice",
+					selector->excludes[i]);
+		}
+		json_array_append_new(list, o);
+	}
+	return 0;
+}
+
+int inject_selector__json(const struct inject_selector *selector, const char *flag, json_t **ret,
+			  struct error *err)
+{
+	json_auto_t *o = NULL, *list = json_array();
+	int r = short_json(selector->text, flag, &o, err);
+
+	if (r)
+		return r;
+	r = excludes_json(selector, list, err);
+	if (r)
+		return r;
+	if (selector->n_excludes)
+		json_object_set(o, "not", list);
+	*ret = json_incref(o);
+	return 0;
+}
+
+/* ---- endpoints ---- */
+
+static int64_t duration_of(const char *text)
+{
+	int64_t ns = 0;
+
+	return text && !units__duration(text, &ns) ? ns : 0;
+}
+
+int64_t inject_line__duration(const struct inject_line *l)
+{
+	int64_t times = l->times ? strtol(l->times, NULL, 10) : 0;
+
+	if (!l->every)
+		return duration_of(l->duration);
+	return times > 0 ? (times - 1) * duration_of(l->every) + duration_of(l->duration) : 0;
+}
+
+static int add_endpoint(json_t *endpoints, const char *name, const struct inject_side *side,
+			const char *flag, struct error *err)
+{
+	json_auto_t *list = json_array();
+	json_t *s;
+
+	for (size_t i = 0; i < side->n; i++) {
+		int r = inject_selector__json(&side->v[i], flag, &s, err);
+
+		if (r)
+			return r;
+		json_array_append_new(list, s);
+	}
+	json_array_extend(list, side->backends);
+	return side->n ? json_object_set(endpoints, name, list) : 0;
+}
+
+static bool is_address(const char *selector)
+{
+	struct selector s = {0};
+	struct error err;
+	bool is = !selector__parse_short(selector, &s, &err) &&
+		  (s.kind == SELECTOR_CIDR || s.kind == SELECTOR_HOST);
+
+	selector__reset(&s);
+	return is;
+}
+
+/* Find the side with an address selector, since only addresses can be virtual. */
+static struct inject_side *addresses_of(struct inject_line *l)
+{
+	struct inject_side *const side[] = {&l->to, &l->from, &l->isolate};
+
+	for (size_t i = 0; i < ARRAY_SIZE(side); i++)
+		for (size_t k = 0; k < side[i]->n; k++)
+			if (is_address(side[i]->v[k].text))
+				return side[i];
+	return NULL;
+}
+
+/*
+ * The side to which backend @x is added: the one that `beside` names, or else the one with an
+ * address selector.
+ */
+static struct inject_side *side_of(struct inject_line *l, const json_t *x)
+{
+	const char *beside = json__text(x, "beside", NULL);
+
+	if (!beside)
+		return addresses_of(l);
+	return !strcmp(beside, "from") ? &l->from : !strcmp(beside, "to") ? &l->to : &l->isolate;
+}
+
+bool inject_line__add_backends(struct inject_line *l, const json_t *instead)
+{
+	static const char *const ports[] = {"ports", "dports"};
+	bool added = false;
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(instead, i, x) {
+		const char *addr = json__text(x, "address", NULL);
+		struct inject_side *side = side_of(l, x);
+		char port[8];
+
+		snprintf(port, sizeof(port), "%d", (int)json__integer(x, "port", 0));
+		if (addr && !side)
+			continue;
+		if (addr && !side->backends)
+			side->backends = json_array();
+		if (addr)
+			json_array_append_new(side->backends, json_pack("{s:s,s:[s]}", "cidr", addr,
+									"ports", port));
+		for (size_t k = 0; k < ARRAY_SIZE(ports); k++)
+			json_array_append_new(json_object_get(l->match, ports[k]),
+					      json_string(port));
+		added = true;
+	}
+	return added;
+}
+
+/* ---- faults ---- */
+
+static json_t *partition_json(const struct inject_line *l)
+{
+	const char *direction = l->direction ? l->direction : "both";
+	json_t *p;
+
+	if (l->isolate.n)
+		p = json_pack("{s:s}", "isolate", "isolated");
+	else if (!l->from.n || !l->to.n)
+		p = json_pack("{s:s}", "isolate", l->from.n ? "from" : "to");
+	else if (!strcmp(direction, "both"))
+		p = json_pack("{s:[[s],[s]]}", "halves", "from", "to");
+	else if (!strcmp(direction, "to"))
+		p = json_pack("{s:{s:s,s:s}}", "simplex", "from", "from", "to", "to");
+	else
+		p = json_pack("{s:{s:s,s:s}}", "simplex", "from", "to", "to", "from");
+	json_object_update(p, json_object_get(l->faults.types, fault_keys[CHAOS_FAULT_PARTITION]));
+	return p;
+}
+
+/* Build a name such as "delay-loss". Names of faults and runs have at most 63 characters. */
+static void name_of(const json_t *types, const char *suffix, char buf[NAME_SIZE])
+{
+	struct text t = text__in(buf, NAME_SIZE);
+	const char *type;
+	json_t *values;
+
+	json_object_foreach((json_t *)types, type, values)
+		text__add(&t, "%s%s", t.n ? "-" : "", type);
+	text__add(&t, "%s", suffix);
+}
+
+/* @proto, if not NULL, overrides the protocol of the command line. */
+static json_t *fault_json(const struct inject_line *l, json_t *types, const char *suffix,
+			  const char *proto)
+{
+	json_auto_t *match = json_copy(l->match);
+	char name[NAME_SIZE];
+	json_t *f;
+
+	name_of(types, suffix, name);
+	f = json_pack("{s:s,s:s,s:s*,s:s*,s:o*}", "name", name, "at", "0s", "for", l->duration,
+		      "every", l->every, "times",
+		      l->times ? json_integer(strtol(l->times, NULL, 10)) : NULL);
+	json_object_update(f, l->extra);
+	if (proto)
+		json_object_set_new(match, "proto", json_string(proto));
+	if (json_object_size(match))
+		json_object_set(f, "match", match);
+	if (l->except.n_excludes)
+		json_object_set_new(f, "except", json_string("spared"));
+	if (l->faults.named & CHAOS_BIT_PARTITION) {
+		json_object_set_new(f, "partition", partition_json(l));
+		/*
+		 * A partition cannot be combined with other types; pass them on so that the parser
+		 * rejects them.
+		 */
+		json_object_update_missing(f, types);
+		return f;
+	}
+	json_object_update(f, types);
+	if (l->isolate.n || l->from.n)
+		json_object_set_new(f, "from", json_string(l->isolate.n ? "isolated" : "from"));
+	if (l->to.n)
+		json_object_set_new(f, "to", json_string("to"));
+	if (l->direction || l->isolate.n)
+		json_object_set_new(f, "direction",
+				    json_string(l->direction ? l->direction : "both"));
+	return f;
+}
+
+/* `reset reject` becomes two faults that imitate a closed port: RST for TCP, and ICMP for UDP. */
+static json_t *refusal_json(const struct inject_line *l, size_t type, const char *proto)
+{
+	const char *key = fault_keys[type];
+	json_auto_t *types = json_pack("{s:O}", key, json_object_get(l->faults.types, key));
+
+	return fault_json(l, types, "", proto);
+}
+
+static json_t *fault_list_json(const struct inject_line *l)
+{
+	json_t *faults = json_array(), *f;
+
+	if (l->faults.named == (CHAOS_BIT_RESET | CHAOS_BIT_REJECT) &&
+	    !json_object_get(l->match, "proto")) {
+		json_array_append_new(faults, refusal_json(l, CHAOS_FAULT_RESET, "tcp"));
+		json_array_append_new(faults, refusal_json(l, CHAOS_FAULT_REJECT, "udp"));
+	} else {
+		f = fault_json(l, l->faults.types, "", NULL);
+		if (l->back.named)
+			json_object_set_new(f, "direction", json_string("to"));
+		json_array_append_new(faults, f);
+	}
+	if (l->back.named) {
+		f = fault_json(l, l->back.types, "-back", NULL);
+		json_object_set_new(f, "direction", json_string("from"));
+		json_array_append_new(faults, f);
+	}
+	return faults;
+}
+
+/* ---- the experiment ---- */
+
+static void add_common_labels(struct inject_line *l)
+{
+	static const char *const labels[][2] = {
+		{"isolated", "--isolate"},    {"from", "--from"},   {"to", "--to"},
+		{"direction", "--direction"}, {"ramp", "--ramp"},   {"for", "--for"},
+		{"duration", "--for"},	      {"every", "--every"}, {"times", "--times"},
+		{"partition", "partition"},   {"seed", "--seed"},   {"not", "--not"},
+		{"spared", "--not"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(labels); i++)
+		json_object_set_new(l->faults.labels, labels[i][0], json_string(labels[i][1]));
+	json_object_update_missing(l->faults.labels, l->back.labels);
+}
+
+char *inject__serialize(const json_t *doc)
+{
+	return json_dumps(doc, JSON_INDENT(1));
+}
+
+int inject_line__serialize(struct inject_line *l, char **ret, struct error *err)
+{
+	json_auto_t *endpoints = json_object(), *except = json_array(), *doc = NULL;
+	int64_t ns = inject_line__duration(l);
+	char fault[NAME_SIZE], name[80], duration[32];
+	int r;
+
+	add_common_labels(l);
+	if (l->except.n_excludes)
+		json_object_set(endpoints, "spared", except);
+	r = excludes_json(&l->except, except, err);
+	if (r)
+		return r;
+	r = add_endpoint(endpoints, "isolated", &l->isolate, "--isolate", err);
+	if (r)
+		return r;
+	r = add_endpoint(endpoints, "from", &l->from, "--from", err);
+	if (r)
+		return r;
+	r = add_endpoint(endpoints, "to", &l->to, "--to", err);
+	if (r)
+		return r;
+	if (!ns && duration_of(l->every) < DURATION_MAX_NS / REPETITIONS_MAX)
+		ns = duration_of(l->every) * REPETITIONS_MAX;
+	name_of(l->faults.types, "", fault);
+	snprintf(name, sizeof(name), "inject-%.56s", fault);
+	snprintf(duration, sizeof(duration), "%lldns", (long long)(ns ?: DURATION_MAX_NS));
+	doc = json_pack("{s:s,s:s,s:{s:s},s:{s:I,s:s,s:O,s:o}}", "apiVersion",
+			"netchaos.dev/v1alpha1", "kind", "Experiment", "metadata", "name", name,
+			"spec", "seed", (json_int_t)l->seed, "duration",
+			l->duration ? duration : "until-stopped", "endpoints", endpoints, "faults",
+			fault_list_json(l));
+	*ret = inject__serialize(doc);
+	return 0;
+}
+
+/* ---- error messages: each value has its own line, so a line number identifies it ---- */
+
+/* The maximum nesting depth. The deepest lines have spec, faults, [], type, model, value. */
+enum { DEPTH_MAX = 12, KEY_SIZE = 64 };
+
+static const char *line_at(const char *text, unsigned long number)
+{
+	while (text && --number) {
+		text = strchr(text, '\n');
+		text = text ? text + 1 : NULL;
+	}
+	return text;
+}
+
+/* Extract the key from a line of the form ` "key": value`; empty if there is none. */
+static void key_of(const char *line, char key[KEY_SIZE])
+{
+	const char *end;
+
+	*key = '\0';
+	line += strspn(line, " ");
+	if (*line != '"')
+		return;
+	end = strchr(line + 1, '"');
+	if (end && end[1] == ':' && end - line < KEY_SIZE)
+		snprintf(key, KEY_SIZE, "%.*s", (int)(end - line - 1), line + 1);
+}
+
+/* Collect the key of line @number and the enclosing keys, innermost first. */
+static size_t keys_above(const char *text, unsigned long number, char keys[DEPTH_MAX][KEY_SIZE])
+{
+	size_t n = 0, indent = SIZE_MAX;
+
+	for (; number && n < DEPTH_MAX; number--) {
+		const char *line = line_at(text, number);
+		size_t own = line ? strspn(line, " ") : SIZE_MAX;
+
+		if (own >= indent)
+			continue;
+		indent = own;
+		key_of(line, keys[n]);
+		n += *keys[n] != '\0';
+	}
+	return n;
+}
+
+/* The command-line name of the innermost key that has one, or NULL. */
+static const char *label_of(const char *text, unsigned long line, const json_t *labels)
+{
+	char keys[DEPTH_MAX][KEY_SIZE], path[2 * KEY_SIZE];
+	size_t n = keys_above(text, line, keys);
+
+	for (size_t i = 0; i < n; i++) {
+		const char *label = NULL;
+
+		if (i + 1 < n) {
+			snprintf(path, sizeof(path), "%.63s/%.63s", keys[i + 1], keys[i]);
+			label = json__text(labels, path, NULL);
+		}
+		if (!label)
+			label = json__text(labels, keys[i], NULL);
+		if (label)
+			return label;
+	}
+	return NULL;
+}
+
+/* Skip "inject:LINE:COLUMN: " at the beginning of @message. */
+static const char *skip_location(const char *message, unsigned long *ret_line)
+{
+	static const char name[] = "inject:";
+	char *end;
+
+	if (strncmp(message, name, strlen(name)) || !isdigit((unsigned char)message[strlen(name)]))
+		return NULL;
+	*ret_line = strtoul(message + strlen(name), &end, 10);
+	if (*end != ':' || !isdigit((unsigned char)end[1]))
+		return NULL;
+	strtoul(end + 1, &end, 10);
+	return strncmp(end, ": ", 2) ? NULL : end + 2;
+}
+
+void inject__translate_errors(const char *text, const json_t *labels, struct error *err)
+{
+	struct error out = {.code = err->code};
+	size_t used = 0;
+
+	for (const char *line = err->msg; *line && used < sizeof(out.msg) - 1;) {
+		size_t len = strcspn(line, "\n");
+		unsigned long number = 0;
+		const char *rest = skip_location(line, &number);
+		const char *label = rest ? label_of(text, number, labels) : NULL;
+
+		rest = rest ?: line;
+		used += (size_t)snprintf(out.msg + used, sizeof(out.msg) - used, "%s%s%s%.*s",
+					 used ? "\n" : "", label ?: "", label ? ": " : "",
+					 (int)(len - (size_t)(rest - line)), rest);
+		line += len + (line[len] == '\n');
+	}
+	*err = out;
+}

@@ -1,0 +1,470 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "cli/inject/fault_args.h"
+
+#include "lib/cleanup.h"
+#include "lib/json.h"
+#include "lib/nearest.h"
+#include "lib/units.h"
+#include "spec/faults/fault_type.h"
+
+#include <string.h>
+
+/* ---- flags and their help ---- */
+
+struct inject_flag {
+	size_t type;	    /* fault type whose option it sets */
+	const char *option; /* key in an experiment file */
+	const char *value;  /* implied value of a flag without an argument; otherwise NULL */
+};
+
+static const struct option_def *option_of(const struct fault_type *t, const char *key)
+{
+	const struct option_def *o = t->options.v;
+
+	while (strcmp(o->key, key))
+		o++;
+	return o;
+}
+
+/* Find the flag --@name of fault type @type, or of a type that @type implies. */
+static bool find_flag(size_t type, const char *name, struct inject_flag *ret)
+{
+	const struct fault_type *t = fault_types[type];
+
+	for (size_t i = 0; i < FAULT_FLAGS_MAX && t->flags[i]; i++)
+		if (!strcmp(t->flags[i], name)) {
+			bool is_bool = option_of(t, name)->type == OPTION_BOOL;
+
+			*ret = (struct inject_flag){type, t->flags[i], is_bool ? "true" : NULL};
+			return true;
+		}
+	for (size_t i = 0; i < FAULT_LEGACY_FLAGS_MAX && t->legacy_flags[i].flag; i++)
+		if (!strcmp(t->legacy_flags[i].flag, name)) {
+			*ret = (struct inject_flag){type, t->legacy_flags[i].option,
+						    t->legacy_flags[i].value};
+			return true;
+		}
+	for (size_t i = 0; i < FAULT_TYPES; i++)
+		if (t->implies >> i & 1)
+			return find_flag(i, name, ret);
+	return false;
+}
+
+/* True if @option of @type is a ratio, so that a number without a unit is a percentage. */
+static bool is_ratio(size_t type, const char *option)
+{
+	enum option_type t = option_of(fault_types[type], option)->type;
+
+	return t == OPTION_PROBABILITY || t == OPTION_RATIO || t == OPTION_FRACTION;
+}
+
+/* The placeholder for the option's argument in the help: "TIME", "both|sender|receiver". */
+static char *value_name(const struct option_def *o)
+{
+	static const char *const names[] = {
+		[OPTION_STRING] = "FILE",   [OPTION_DURATION_RAMP] = "TIME",
+		[OPTION_PROBABILITY] = "P", [OPTION_RATIO] = "P",
+		[OPTION_FRACTION] = "P",    [OPTION_BANDWIDTH] = "BANDWIDTH",
+		[OPTION_CUSTOM] = "VALUE",
+	};
+	struct text t = {0};
+
+	for (size_t i = 0; o->words && o->words[i]; i++)
+		text__add(&t, "%s%s", i ? "|" : "", o->words[i]);
+	if (!o->words)
+		text__add(&t, "%s",
+			  o->type < ARRAY_SIZE(names) && names[o->type] ? names[o->type] : "N");
+	return text__take(&t);
+}
+
+static const char *help_of(const struct inject_flag *f)
+{
+	return option_of(fault_types[f->type], f->option)->help;
+}
+
+/*
+ * Build the help of flag @name, grouping the types that share a text: "loss, delay: Correlation
+ * ...".
+ */
+static char *flag_help(const char *name)
+{
+	struct text t = {0};
+	unsigned int listed = 0;
+
+	for (size_t i = 0; i < FAULT_TYPES; i++) {
+		struct inject_flag flag, other;
+
+		if (listed >> i & 1 || !find_flag(i, name, &flag))
+			continue;
+		text__add(&t, "%s%s", t.n ? " " : "", fault_keys[i]);
+		for (size_t k = i + 1; k < FAULT_TYPES; k++) {
+			if (!find_flag(k, name, &other) || strcmp(help_of(&other), help_of(&flag)))
+				continue;
+			text__add(&t, ", %s", fault_keys[k]);
+			listed |= 1U << k;
+		}
+		text__add(&t, ": %s", help_of(&flag));
+	}
+	return text__take(&t);
+}
+
+size_t fault_args__list_flags(const struct fault_flag_help **ret)
+{
+	static struct fault_flag_help v[FAULT_TYPES * (FAULT_FLAGS_MAX + FAULT_LEGACY_FLAGS_MAX)];
+	size_t n = 0;
+
+	for (size_t i = 0; i < FAULT_TYPES; i++) {
+		const struct fault_type *t = fault_types[i];
+
+		for (size_t k = 0; k < FAULT_FLAGS_MAX + FAULT_LEGACY_FLAGS_MAX; k++) {
+			bool old = k >= FAULT_FLAGS_MAX;
+			const char *name =
+				old ? t->legacy_flags[k - FAULT_FLAGS_MAX].flag : t->flags[k];
+			struct inject_flag flag;
+			size_t same = 0;
+
+			while (name && same < n && strcmp(v[same].name, name))
+				same++;
+			if (!name || same < n || !find_flag(i, name, &flag))
+				continue;
+			v[n] = (struct fault_flag_help){
+				.name = name, .text = flag_help(name), .old = old};
+			if (!flag.value)
+				v[n].value = value_name(option_of(t, flag.option));
+			n++;
+		}
+	}
+	*ret = v;
+	return n;
+}
+
+void fault_args__usage(struct text *t)
+{
+	for (size_t i = 0; i < FAULT_TYPES; i++)
+		for (size_t k = 0; k < FAULT_FORMS_MAX && fault_types[i]->forms[k].usage; k++) {
+			const struct fault_form *form = &fault_types[i]->forms[k];
+
+			if (!form->word || form->inner)
+				text__add(t, "  %s%s%s%s%s\n", fault_keys[i], form->word ? " " : "",
+					  form->word ? form->word : "", *form->usage ? " " : "",
+					  form->usage);
+		}
+}
+
+/* ---- the parser ---- */
+
+void fault_args__init(struct fault_args *w)
+{
+	*w = (struct fault_args){.type = FAULT_TYPES,
+				 .default_type = FAULT_TYPES,
+				 .types = json_object(),
+				 .labels = json_object()};
+}
+
+void fault_args__reset(struct fault_args *w)
+{
+	json_decref(w->types);
+	json_decref(w->labels);
+	*w = (struct fault_args){0};
+}
+
+/* ---- values ---- */
+
+/* Return types[type] or, with @inner, types[type][inner], creating it if necessary. */
+static json_t *object_of(struct fault_args *w, size_t type, const char *inner)
+{
+	const char *path[] = {fault_keys[type], inner};
+	json_t *o = w->types;
+
+	for (size_t i = 0; i < 2 && path[i]; i++) {
+		if (!json_object_get(o, path[i])) {
+			json_object_set_new(o, path[i], json_object());
+			json_object_set_new(w->labels, path[i], json_string(fault_keys[type]));
+		}
+		o = json_object_get(o, path[i]);
+	}
+	return o;
+}
+
+/* @label names the option in messages. */
+static int set_option(struct fault_args *w, size_t type, const char *inner, const char *name,
+		      const char *value, const char *label, struct error *err)
+{
+	json_t *o = object_of(w, type, inner);
+	const char *old = json__text(o, name, NULL);
+	const char *parent = inner ?: fault_keys[type];
+	char path[64];
+
+	if (old)
+		return err__set(err, -EINVAL, "%s: the %s of `%s` is `%s` already", label, name,
+				parent, old);
+	/* "true" must become a boolean, not a string */
+	if (!o ||
+	    json_object_set_new(o, name, strcmp(value, "true") ? json_string(value) : json_true()))
+		return err__set(err, -EINVAL, "%s: `%.64s` is not UTF-8 text", label, value);
+	snprintf(path, sizeof(path), "%s/%s", parent, name);
+	json_object_set_new(w->labels, path, json_string(label));
+	return 0;
+}
+
+char *fault_args__percent(const char *text)
+{
+	static const char digits[] = "0123456789.";
+	const char *dots = strstr(text, "..");
+	const size_t n = dots ? (size_t)(dots - text) : strlen(text);
+	const bool first = n && strspn(text, digits) >= n,
+		   second = dots && dots[2] && !dots[2 + strspn(dots + 2, digits)];
+
+	return xasprintf("%.*s%s%s%s", (int)n, text, first ? "%" : "", dots ?: "",
+			 second ? "%" : "");
+}
+
+/*
+ * Compute 1 - @text, also for A..B. An invalid probability is passed on for the parser to reject.
+ */
+static char *complement(const char *text)
+{
+	const char *dots = strstr(text, "..");
+	_cleanup_free_ char *first = dots ? xstrndup(text, (size_t)(dots - text)) : xstrdup(text);
+	double a = 0, b = 0;
+	if (units__probability(first, &a) || (dots && units__probability(dots + 2, &b)))
+		return xstrdup(text);
+	return dots ? xasprintf("%.12f..%.12f", 1 - a, 1 - b) : xasprintf("%.12f", 1 - a);
+}
+
+/* Set the option of @f to the flag's implied value, or else to @value. */
+static int set_flag_value(struct fault_args *w, const struct inject_flag *f, const char *value,
+			  const char *label, struct error *err)
+{
+	_cleanup_free_ char *text =
+		is_ratio(f->type, f->option) && value ? fault_args__percent(value) : NULL;
+
+	return set_option(w, f->type, NULL, f->option,
+			  f->value ? f->value
+			  : text   ? text
+				   : value,
+			  label, err);
+}
+
+static int set_flag(struct fault_args *w, const struct inject_flag *f, const char *name,
+		    const char *value, struct error *err)
+{
+	char label[40];
+
+	snprintf(label, sizeof(label), "--%s", name);
+	return set_flag_value(w, f, value, label, err);
+}
+
+static int set_value(struct fault_args *w, size_t i, const char *value, bool inverted,
+		     struct error *err)
+{
+	const struct fault_form *form = w->form;
+	/* All parameters of the loss models are probabilities. */
+	_cleanup_free_ char *own = form->inner || is_ratio(w->type, form->values[i])
+					   ? fault_args__percent(value)
+					   : xstrdup(value);
+	_cleanup_free_ char *text = inverted ? complement(own) : xstrdup(own);
+	char label[64];
+
+	snprintf(label, sizeof(label), "%s%s%s", fault_keys[w->type], form->inner ? " " : "",
+		 form->inner ? form->inner : "");
+	return set_option(w, w->type, form->inner, form->values[i], text, label, err);
+}
+
+/* ---- arguments ---- */
+
+/* Map a name that other tools use to our fault type, for suggestions. */
+static const char *fault_alias(const char *word)
+{
+	static const char *const names[][2] = {
+		{"latency", "delay"},	 {"lag", "delay"},	    {"slow", "delay"},
+		{"jitter", "delay"},	 {"drop", "loss"},	    {"packetloss", "loss"},
+		{"packet-loss", "loss"}, {"bandwidth", "rate"},	    {"throttle", "rate"},
+		{"limit", "rate"},	 {"dup", "duplicate"},	    {"isolate", "partition"},
+		{"cut", "partition"},	 {"block", "partition"},    {"blackhole", "partition"},
+		{"down", "partition"},	 {"disconnect", "reset"},   {"rst", "reset"},
+		{"refuse", "reject"},	 {"corruption", "corrupt"}, {"stop", "pause"},
+		{"freeze", "pause"},	 {"crash", "kill"},	    {"timeout", "partition"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		if (!strcmp(word, names[i][0]))
+			return names[i][1];
+	return NULL;
+}
+
+static int unknown_fault(const char *word, struct error *err)
+{
+	const char *near = fault_alias(word) ?: nearest__word(word, fault_keys, FAULT_TYPES);
+	char list[FAULT_LIST_SIZE];
+
+	if (strchr(word, ':'))
+		return err__set(
+			err, -EINVAL,
+			"`%.64s` is not a fault; to select a target, put --from or --to before it",
+			word);
+	if (near)
+		return err__set(err, -EINVAL, "unknown fault `%.64s`; did you mean `%s`?", word,
+				near);
+	return err__set(err, -EINVAL, "unknown fault `%.64s`; expected %s", word,
+			fault__list(list, sizeof(list)));
+}
+
+static int parse_value(struct fault_args *w, const char *word, struct error *err)
+{
+	const struct fault_form *form = w->form;
+	size_t i = w->n_values;
+
+	if (i == FAULT_VALUES_MAX || !form->values[i])
+		return err__set(err, -EINVAL, "`%.64s` is one value too many; expected %s%s%s%s%s",
+				word, fault_keys[w->type], form->word ? " " : "",
+				form->word ? form->word : "",
+				form->usage && *form->usage ? " " : "", form->usage ?: "");
+	w->n_values++;
+	return set_value(w, i, word, form->complements >> i & 1, err);
+}
+
+/*
+ * Handle @word if it selects a syntax of the current fault or names one of its options; @ret_known
+ * says whether it did.
+ */
+static int parse_keyword(struct fault_args *w, const char *word, bool *ret_known, struct error *err)
+{
+	const struct fault_type *t = fault_types[w->type];
+	struct inject_flag flag;
+
+	*ret_known = true;
+	for (size_t i = 1; !w->n_values && !w->form->word && i < FAULT_FORMS_MAX; i++)
+		if (t->forms[i].word && !strcmp(word, t->forms[i].word)) {
+			w->form = &t->forms[i];
+			object_of(w, w->type, w->form->inner);
+			return 0;
+		}
+	*ret_known = find_flag(w->type, word, &flag);
+	if (!*ret_known)
+		return 0;
+	if (flag.value)
+		return set_option(w, flag.type, NULL, flag.option, flag.value, word, err);
+	w->keyword = word;
+	return 0;
+}
+
+/* Complete the current fault before the next one starts. */
+static int finish_fault(struct fault_args *w, struct error *err)
+{
+	const struct fault_form *form = w->form;
+	const char *first;
+
+	if (w->keyword)
+		return err__set(err, -EINVAL, "`%s` needs a value", w->keyword);
+	if (!form || !form->complement_second || w->n_values != 1)
+		return 0;
+	first = json__text(object_of(w, w->type, form->inner), form->values[0], NULL);
+	return first ? set_value(w, 1, first, true, err) : 0;
+}
+
+static int start_fault(struct fault_args *w, size_t type, struct error *err)
+{
+	size_t kept = 0;
+	int r = finish_fault(w, err);
+
+	if (r)
+		return r;
+	if (w->named >> type & 1)
+		return err__set(err, -EINVAL, "`%s` twice; expected it once", fault_keys[type]);
+	w->named |= 1U << type;
+	w->type = type;
+	w->form = &fault_types[type]->forms[0];
+	w->n_values = 0;
+	object_of(w, type, NULL);
+	for (size_t i = 0; i < w->n_pending && !r; i++) {
+		struct inject_flag flag;
+
+		if (find_flag(type, w->pending[i].name, &flag))
+			r = set_flag(w, &flag, w->pending[i].name, w->pending[i].value, err);
+		else
+			w->pending[kept++] = w->pending[i];
+	}
+	w->n_pending = kept;
+	return r;
+}
+
+int fault_args__parse_arg(struct fault_args *w, const char *word, struct error *err)
+{
+	const char *keyword = w->keyword;
+	struct inject_flag flag;
+	bool known = false;
+	int r;
+
+	for (size_t i = 0; i < FAULT_TYPES; i++)
+		if (!strcmp(word, fault_keys[i]))
+			return start_fault(w, i, err);
+	if (keyword) {
+		w->keyword = NULL;
+		find_flag(w->type, keyword, &flag);
+		return set_flag_value(w, &flag, word, keyword, err);
+	}
+	if (w->named) {
+		r = parse_keyword(w, word, &known, err);
+		if (r || known)
+			return r;
+	}
+	/* Values start with a digit or a decimal point. */
+	if (!strchr("0123456789.", *word))
+		return unknown_fault(word, err);
+	if (!w->named && w->default_type < FAULT_TYPES) {
+		r = start_fault(w, w->default_type, err);
+		if (r)
+			return r;
+	}
+	if (!w->named)
+		return unknown_fault(word, err);
+	return parse_value(w, word, err);
+}
+
+int fault_args__parse_flag(struct fault_args *w, const char *name, const char *value,
+			   struct error *err)
+{
+	struct inject_flag flag;
+	bool found = w->named && find_flag(w->type, name, &flag);
+	const char *key;
+	json_t *o;
+
+	/* Otherwise the flag applies to the last earlier fault that has it. */
+	if (!found) {
+		json_object_foreach(w->types, key, o) {
+			for (size_t i = 0; i < FAULT_TYPES; i++)
+				if (!strcmp(key, fault_keys[i]))
+					found |= find_flag(i, name, &flag);
+		}
+	}
+	if (found)
+		return set_flag(w, &flag, name, value, err);
+	if (w->n_pending == INJECT_FLAGS_MAX)
+		return err__set(err, -EINVAL,
+				"too many flags before the fault that they belong to");
+	w->pending[w->n_pending].name = name;
+	w->pending[w->n_pending++].value = value;
+	return 0;
+}
+
+int fault_args__finish(struct fault_args *w, struct error *err)
+{
+	char list[FAULT_LIST_SIZE];
+	struct text of = text__in(list, sizeof(list));
+	int r = finish_fault(w, err);
+
+	if (r)
+		return r;
+	if (!w->named)
+		return err__set(err, -EINVAL, "missing fault; expected %s",
+				fault__list(list, sizeof(list)));
+	for (size_t i = 0; w->n_pending && i < FAULT_TYPES; i++) {
+		struct inject_flag flag;
+
+		if (find_flag(i, w->pending[0].name, &flag))
+			text__add(&of, "%s%s", of.n ? " or " : "", fault_keys[i]);
+	}
+	return of.n ? err__set(err, -EINVAL, "--%s applies only to %s", w->pending[0].name, list)
+		    : 0;
+}

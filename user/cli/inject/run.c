@@ -1,0 +1,173 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "cli/cli.h"
+#include "cli/inject/experiment.h"
+#include "cli/inject/run.h"
+#include "lib/hits.h"
+#include "lib/json.h"
+
+#include <fcntl.h>
+#include <string.h>
+#include <sys/wait.h>
+
+/* Print the counters in @o or in its `hits`: "12 matched, 3 dropped", "12 matched, none hit". */
+static void print_counts(const json_t *o)
+{
+	const json_t *hits = json_object_get(o, "hits");
+	json_int_t matched = json__integer(o, "matched", 0);
+	bool any = false;
+
+	printf("%lld matched", (long long)matched);
+	for (size_t i = 0; i < HITS; i++) {
+		json_int_t n = json__integer(hits ?: o, hit_names[i], 0);
+
+		if (n)
+			printf(", %lld %s", (long long)n, hit_names[i]);
+		any |= n != 0;
+	}
+	printf("%s\n", matched && !any ? ", none hit" : "");
+}
+
+static void print_hits(const json_t *faults)
+{
+	json_t *f, *e;
+	size_t i, j;
+
+	json_array_foreach(faults, i, f) {
+		json_int_t n = json__integer(f, "processes", 0);
+
+		printf("%s: ", json__text(f, "name", NULL));
+		if (json_object_get(f, "processes")) {
+			printf("%lld process%s\n", (long long)n, n == 1 ? "" : "es");
+			continue;
+		}
+		printf("packets: ");
+		print_counts(f);
+		json_array_foreach(json_object_get(f, "edges"), j, e) {
+			printf("  %s -> %s: ", json__text(e, "from", NULL),
+			       json__text(e, "to", NULL));
+			print_counts(e);
+		}
+	}
+}
+
+static bool hit_nothing(const json_t *faults)
+{
+	json_t *f;
+	size_t i;
+
+	json_array_foreach(faults, i, f)
+		if (!cli__hit_nothing(f))
+			return false;
+	return true;
+}
+
+static void warn_idle(const struct experiment *e, const struct inject_run *how)
+{
+	const char *why = cli__idle_reason(how->idle, e->faults[0].name);
+
+	if (why && !how->allow_idle && !cli_quiet)
+		fprintf(stderr, "chaos: this may hit nothing: %s\n", why);
+}
+
+static int execute(const struct experiment *e, struct run_options *opts,
+		   const struct inject_run *how)
+{
+	struct idle_diagnosis idle = {.e = e};
+	struct run_result res = {0};
+	struct error err = {0};
+	int status;
+
+	if (!how->allow_idle) {
+		opts->ended = cli__diagnose_idle;
+		opts->ended_arg = &idle;
+	}
+	opts->no_dir = !opts->out;
+	opts->last = true;
+	status = run__execute(e, opts, &res, &err);
+	if (err.msg[0]) {
+		inject__translate_errors(how->text, how->labels, &err);
+		cli__fail(status, &err);
+	}
+	if (how->json && res.faults)
+		cli__print_json(res.faults);
+	else if (res.faults && !cli_quiet)
+		print_hits(res.faults);
+	if (status == EXIT_INTERRUPTED && how->endless)
+		status = EXIT_HOLDS;
+	if (status == EXIT_EXPECTATION) /* the experiment has no expectations */
+		status = EXIT_HOLDS;
+	if (status == EXIT_HOLDS && !how->allow_idle && res.faults && hit_nothing(res.faults)) {
+		cli__report_idle("nothing was hit", how->idle, idle.reasons, e->faults[0].name);
+		status = how->endless ? EXIT_HOLDS : EXIT_EXPECTATION;
+	}
+	json_decref(idle.reasons);
+	run_result__reset(&res);
+	return status;
+}
+
+int inject__run(const struct experiment *e, struct run_options *opts, const struct inject_run *how)
+{
+	struct progress *progress = progress__new(cli_quiet || how->json);
+	int status;
+
+	opts->stop = cli__catch_signals(&opts->wake_fd);
+	warn_idle(e, how);
+	progress__attach(progress, &opts->ui);
+	status = execute(e, opts, how);
+	progress__free(progress);
+	return status;
+}
+
+/*
+ * Once the fault is active, send the name of the run to the waiting parent and detach from the
+ * terminal.
+ */
+static void on_tick(void *arg, const json_t *status)
+{
+	const json_t *fault = json_array_get(json_object_get(status, "faults"), 0);
+	const char *id = json__text(status, "id", NULL);
+	int *waiting = arg, null;
+
+	if (*waiting < 0 || !json_is_true(json_object_get(fault, "active")))
+		return;
+	dprintf(*waiting, "%s\n", id);
+	safe_close(*waiting);
+	*waiting = -1;
+	setsid();
+	null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	for (int fd = STDIN_FILENO; null >= 0 && fd <= STDERR_FILENO; fd++)
+		dup2(null, fd);
+	safe_close(null);
+}
+
+int inject__detach(const struct experiment *e, struct run_options *opts,
+		   const struct inject_run *how)
+{
+	char id[256];
+	int fds[2], status = 0;
+	ssize_t n;
+	pid_t pid;
+
+	warn_idle(e, how);
+	fflush(stdout);
+	if (pipe2(fds, O_CLOEXEC) < 0 || (pid = fork()) < 0)
+		return cli__error(EXIT_RUNTIME, "--detach: %s", strerror(errno));
+	if (!pid) {
+		safe_close(fds[0]);
+		opts->stop = cli__catch_signals(&opts->wake_fd);
+		cli_quiet = true;
+		opts->ui = (struct run_ui){.tick = on_tick, .arg = &fds[1]};
+		_exit(execute(e, opts, how));
+	}
+	safe_close(fds[1]);
+	n = read(fds[0], id, sizeof(id));
+	safe_close(fds[0]);
+	if (n > 0) {
+		printf("%.*s", (int)n, id);
+		return EXIT_HOLDS;
+	}
+	/* The run ended before its fault became active, and has printed the reason. */
+	if (waitpid(pid, &status, 0) != pid || !WIFEXITED(status))
+		return EXIT_RUNTIME;
+	return WEXITSTATUS(status) ?: EXIT_RUNTIME;
+}

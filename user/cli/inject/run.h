@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* run.h: runs the experiment of `chaos inject`, in the foreground or detached. */
+#ifndef CHAOS_CLI_INJECT_RUN_H
+#define CHAOS_CLI_INJECT_RUN_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+/* How a run of `chaos inject` is displayed, and how its exit status is determined. */
+struct inject_run {
+	bool json;	  /* print the counters as JSON */
+	bool allow_idle;  /* exit status 0 even if no packet was hit */
+	bool endless;	  /* no duration: Ctrl-C is the normal way to stop */
+	const char *text; /* the experiment; with @labels, for inject__translate_errors() */
+	const json_t *labels;
+	const json_t *idle; /* result of cli__idle() before the run; or NULL */
+};
+
+struct experiment;
+struct run_options;
+
+/* Returns the exit status. */
+int inject__run(const struct experiment *e, struct run_options *opts, const struct inject_run *how);
+/* Run in the background. Returns once the fault is active, and prints the name of the run. */
+int inject__detach(const struct experiment *e, struct run_options *opts,
+		   const struct inject_run *how);
+
+#endif

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* summary.c: prints the summary of a run. */
+#include "cli/cli.h"
+#include "lib/json.h"
+
+#include <limits.h>
+#include <string.h>
+
+static unsigned int columns(void)
+{
+	unsigned int n = cli__columns(0, 100);
+
+	return n < 40 || n > 100 ? 100 : n;
+}
+
+/* Print @text after the prefix @first, word-wrapped with a hanging indent. */
+static void print_wrapped(const char *first, const char *text)
+{
+	size_t indent = strlen(first), width = columns() - indent;
+	const char *p = text;
+
+	printf("%s", first);
+	while (strlen(p) > width) {
+		size_t n = width;
+
+		while (n && p[n] != ' ')
+			n--;
+		if (!n)
+			n = width;
+		printf("%.*s\n%*s", (int)n, p, (int)indent, "");
+		p += n;
+		while (*p == ' ')
+			p++;
+	}
+	printf("%s\n", p);
+}
+
+static const char *colour(const char *verdict, bool on)
+{
+	if (!on)
+		return "";
+	if (!strcmp(verdict, "pass"))
+		return "\033[1;32m";
+	return !strcmp(verdict, "fail") ? "\033[1;31m" : "\033[1;33m";
+}
+
+static void print_value(const json_t *v)
+{
+	_cleanup_free_ char *text = json_dumps(v, JSON_COMPACT | JSON_ENCODE_ANY);
+
+	if (json_is_string(v))
+		printf("%s", json_string_value(v));
+	else if (json_is_real(v))
+		printf("%.4g", json_real_value(v));
+	else
+		printf("%s", text ?: "null");
+}
+
+static void print_expectation(const json_t *x, bool tty)
+{
+	const char *verdict = json__text(x, "verdict", NULL);
+	const char *expr = json__text(x, "expr", NULL);
+	const char *reason = json__text(x, "reason", NULL);
+	const char *unit = json__text(x, "unit", NULL);
+
+	if (!verdict || !expr)
+		return;
+	printf("  %s%-7s%s %s, found ", colour(verdict, tty), verdict, tty ? "\033[0m" : "", expr);
+	print_value(json_object_get(x, "value"));
+	if (unit && json_is_number(json_object_get(x, "value")))
+		printf("%s", strcmp(unit, "per_s") == 0 ? "/s" : unit);
+	printf("\n");
+	if (reason && *reason && strcmp(verdict, "unknown") == 0)
+		print_wrapped("          ", reason);
+}
+
+static void print_expectations(const char *head, const json_t *list, bool tty)
+{
+	const json_t *x;
+	size_t i;
+
+	if (json_array_size(list))
+		printf("%s\n", head);
+	json_array_foreach(list, i, x)
+		print_expectation(x, tty);
+}
+
+/* Print the path of a file, if it exists. It may be missing after the disk was full. */
+static void print_path(const char *what, const char *dir, const char *file)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/%s", dir, file);
+	if (!access(path, F_OK))
+		printf("%s: %s\n", what, path);
+}
+
+void cli__print_summary(const json_t *summary, const char *dir)
+{
+	bool tty = cli__colour();
+	const char *verdict = json__text(summary, "verdict", NULL);
+	json_t *x;
+	size_t i;
+
+	printf("\nVerdict: %s%s%s\n", colour(verdict ?: "", tty), verdict ?: "?",
+	       tty ? "\033[0m" : "");
+	json_array_foreach(json_object_get(summary, "findings"), i, x)
+		if (json_is_string(x))
+			print_wrapped("  - ", json_string_value(x));
+	print_expectations("Expectations:", json_object_get(summary, "expectations"), tty);
+	print_expectations("By default:", json_object_get(summary, "defaults"), tty);
+	if (dir) {
+		print_path("Report", dir, "report.html");
+		print_path("Record", dir, "events.jsonl");
+	}
+	fflush(stdout); /* keeps the order with messages on stderr */
+}
+
+void cli__print_failed(const json_t *summary)
+{
+	const char *verdict = json__text(summary, "verdict", NULL);
+	const json_t *x;
+	size_t i;
+
+	if (!verdict || !strcmp(verdict, "pass"))
+		return;
+	fprintf(stderr, "chaos: %s: verdict: %s\n", json__text(summary, "name", NULL), verdict);
+	json_array_foreach(json_object_get(summary, "verdict_reasons"), i, x)
+		if (json_is_string(x))
+			fprintf(stderr, "  - %s\n", json_string_value(x));
+}
