@@ -23,7 +23,7 @@ holds "n2 lets go once" "$r.claims | map(select(.node == \"n2\" and .ended)) | l
 holds "both held it for 4-7 s" "$r.must_overlap_s | . >= 4 and . <= 7" "$r.must_overlap_s"
 holds "VRRP has no epoch" "$r.claims | all(.epoch == null)" "$r.claims"
 holds "two senders of one router are seen on the wire" \
-	'.findings | any(startswith("Two senders of VRRP router 51 (vip) were on the wire at once for "))' .findings
+	'.findings | any(startswith("Two masters advertised VRRP router 51 (vip) at the same time for "))' .findings
 holds "and the address announced from another MAC address" \
 	'.findings | any(startswith("The address 192.0.2.100 was announced from another MAC address "))' .findings
 check "n2 saw n1 send all along, though the fault drops it" jq -s -e '[.[] | select(.type == "vrrp_sender" and

@@ -17,7 +17,7 @@ holds "the register is violated" "$c\"register\") | .verdict == \"fail\" and .vi
 holds "a few operations show it, the last a read at the cut-off replica" \
 	"$c\"register\") | .witness | length <= 4 and (.[-1] | .op == \"read\" and .node == \"n2\")" .checks
 holds "it is said in words" "$c\"register\") | .words | test(\"read of register/[0-4] by client 1 on n2 at .* returned\")" .checks
-holds "and stands among the findings" '.findings | any(test("Check register fails"))' .findings
+holds "and stands among the findings" '.findings | any(test("Check register failed"))' .findings
 holds "after the heal all is the same again" "$c\"register-final\") | .verdict == \"pass\"" .checks
 check "the report has it" grep -q 'these operations show it' "$run/report.html"
 

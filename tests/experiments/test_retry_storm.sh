@@ -28,8 +28,8 @@ holds "the load settles at twice what is offered" \
 	"$(shop '.attempts_end_per_s > 1.8 * .offered_baseline_per_s and .attempts_end_per_s < 2.2 * .offered_baseline_per_s')" "$(shop .)"
 holds "next to nothing is served long after the heal" "$(shop '.goodput_end_per_s < 0.05 * .goodput_baseline_per_s')" "$(shop .)"
 holds "a retry storm" '.herd.kind == "retry storm"' .herd
-holds "a finding says so, first" '.findings[0] | test("^Retry storm.*(1\\.9|2\\.0) attempts for each operation")' .findings
-holds "another says that it stays" '.findings | any(test("^Metastable: .* 2\\.[01] times|^Metastable: .* 1\\.9 times"))' .findings
+holds "a finding says so, first" '.findings[0] | test("^Retry storm.*(1\\.9|2\\.0) attempts per operation")' .findings
+holds "another says that it stays" '.findings | any(test("^Metastable failure: .* 2\\.[01] times|^Metastable failure: .* 1\\.9 times"))' .findings
 
 run_experiment retry-storm-budget "$(shop '.goodput_baseline_per_s > 27')"
 is "with a budget of 10 %: its expectations hold" 0 "$status"

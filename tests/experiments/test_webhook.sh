@@ -23,7 +23,7 @@ check "without keys the receiver counts more than there were" test "$(counted na
 is "with keys it counts each once" "$(sent keyed)" "$(counted keyed)"
 holds "the checker finds it" '.checks[] | select(.name == "naive") | .verdict == "fail" and .violations > 0' .checks
 holds "and says it in words" \
-	'.checks[] | select(.name == "naive") | .words | test("returned [0-9]+, but only [0-9]+ adds had begun when it ended")' .checks
+	'.checks[] | select(.name == "naive") | .words | test("returned [0-9]+, but only [0-9]+ adds had been invoked when it completed")' .checks
 holds "with keys all is well" '.checks[] | select(.name == "keyed") | .verdict == "pass"' .checks
 holds "the sender retries: a storm, if a small one" '.herd.kind == "retry storm"' .herd
 

@@ -69,7 +69,7 @@ status=$?
 is "the run" 0 $status
 [ $status = 0 ] || diag "$out"
 
-like "the report says so" "Fault drift: clock had another wall clock at .3\.5 s, until .5\.5 s.*Fault full: disk had a full disk at .1\.0 s" \
+like "the report says so" "Fault drift: clock had clock skew at .3\.5 s, until .5\.5 s.*Fault full: disk had a full disk at .1\.0 s" \
 	"$(jq -c .findings "$tmp/run/summary.json")"
 
 # seen NODE AWK: what AWK prints of the lines of its clock, repetitions left out

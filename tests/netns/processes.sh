@@ -49,7 +49,7 @@ if command -v redis-server >/dev/null; then
 	check "they did after each fault" \
 		jq -es '[.[] | select(.type == "op" and .outcome == "ok").return_ns / 1e9 | floor] | contains([2, 4, 6])' "$tmp/run/events.jsonl"
 	like "a fault without a process is no success" "fault .nobody. reached no process" "$(summary '.verdict_reasons[]')"
-	like "nor is one whose event never came" "fault .never. was never armed: its event did not happen, 1000000 answered writes" \
+	like "nor is one whose event never came" "fault .never. was never armed: its trigger did not occur, 1000000 answered writes" \
 		"$(summary '.verdict_reasons[]')"
 else
 	skip "a server is paused, killed and restarted" "redis-server is not installed"

@@ -188,7 +188,7 @@ verdict crashes fail "availability.missing_at_end <= 50%, servers.crashed == 0"
 verdict stops fail "availability.outage <= 10s, availability.missing_at_end <= 50%"
 verdict slows fail "availability.slow <= 10s"
 verdict frozen pass ""
-like "frozen: it is said" "n1 answered nobody for" "$(jq -r '.findings[]' "$tmp/frozen/summary.json")"
+like "frozen: it is said" "n1 was unresponsive for" "$(jq -r '.findings[]' "$tmp/frozen/summary.json")"
 verdict forgets fail "writes.lost == 0"
 verdict two fail "split_brain.resources[db].same_epoch == false"
 verdict store fail "$(printf ', %s' 'writes.lost == 0' 'writes.unexpected == 0' \

@@ -174,8 +174,8 @@ static void killed_and_taken_over(void **state)
 	h = scene__merge(&s);
 	sum = judge__summary(h);
 	assert_number(sum, "faults.0.hits.dropped", 7);
-	assert_true(
-		says(sum, "a recorded nothing between +12.0 s and +14.0 s; its faults stayed on"));
+	assert_true(says(
+		sum, "a recorded nothing between +12.0 s and +14.0 s; its faults stayed active"));
 	scene__close(&s);
 }
 

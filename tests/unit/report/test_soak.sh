@@ -53,6 +53,6 @@ wrong=$(peak 300000 --check register --stale 270000)
 check "a history that is wrong needs no more" test "$wrong" -le $((right + right / 4))
 is "one stale read among 300,000 operations is found" "fail fail 1" \
 	"$(value '"\(.verdict) \(.checks[0].verdict) \(.checks[0].violations)"')"
-like "what was stale, and what was decided" "returned [0-9]+, but [0-9]+ had been acknowledged .* until \+[0-9.]+ s can be explained" \
+like "what was stale, and what was decided" "returned [0-9]+, but [0-9]+ had been acknowledged .* the history is valid up to \+[0-9.]+ s" \
 	"$(value '.checks[0].words')"
 finish

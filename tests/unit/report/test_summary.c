@@ -214,8 +214,9 @@ static void who_steps_down_and_who_takes_over(void **state)
 	assert_number(s, "availability.t_elect_s", 2.601);
 	assert_number(s, "availability.old_claim_end_after_heal_s", 4.001);
 	assert_number(s, "availability.heal_tail_s", 4.001);
-	assert_true(ev__says(s, "n2 took over db 2.6 s after the cut; n1 stopped claiming it 4.0 s "
-				"after the heal."));
+	assert_true(ev__says(
+		s, "n2 took over db 2.6 s after the partition began; n1 stopped claiming it 4.0 s "
+		   "after the heal."));
 	assert_true(ev__says(s, "Split brain (L5): n1 and n2 both claimed db for 11.4 s (certain), "
 				"11.4 s (possible); "
 				"it outlived the heal by 4.0 s."));
@@ -261,7 +262,7 @@ static void nobody_leads(void **state)
 	ev__roles(&e, "n2", 21000, 23900, 0, 2);
 	ev__roles(&e, "n2", 23900, 30000, 1, 13);
 	s = ev__until(&e, 30000, "final");
-	assert_true(ev__says(s, "Nobody led db from 1.0 s to 3.9 s after the heal."));
+	assert_true(ev__says(s, "No node led db from 1.0 s to 3.9 s after the heal."));
 	assert_true(ev__says(s, "No split brain: at no time did two nodes certainly claim db."));
 }
 
@@ -313,10 +314,11 @@ static void a_rival_that_yields(void **state)
 	s = ev__until(&e, 30000, "final");
 	assert_null_at(s, "availability.t_stepdown_s");
 	assert_number(s, "availability.t_elect_s", 3.001);
-	assert_true(ev__says(s,
-			     "n2 took over db 3.0 s after the cut and gave it up 0.40 s after the "
-			     "heal; n1 claimed it "
-			     "throughout."));
+	assert_true(ev__says(
+		s,
+		"n2 took over db 3.0 s after the partition began and gave it up 0.40 s after the "
+		"heal; n1 claimed it "
+		"throughout."));
 }
 
 static void clients_in_words(void **state)
@@ -338,7 +340,7 @@ static void clients_in_words(void **state)
 			     "Clients at n1 went without an acknowledgement for 12.0 s, those at "
 			     "n2,n3 for 8.5 s."));
 	assert_true(ev__says(s, "No acknowledged write was lost: all 4 are in the final reads."));
-	assert_true(ev__says(s, "1 write took effect, but its client got no answer."));
+	assert_true(ev__says(s, "1 write took effect, but its client got no response."));
 
 	ev__cut(&e);
 	ev__add(&e, "n2", 3, 9500, 9500, "ok");
@@ -361,12 +363,12 @@ static void minority_acks(void **state)
 	ev__add(&e, "n1", 1, 9990, 10010, "ok"); /* begun before the cut */
 	ev__add(&e, "n2", 2, 15000, 15010, "ok");
 	s = ev__summary(&e);
-	assert_true(ev__says(s, "No minority acknowledged a write during the cut."));
+	assert_true(ev__says(s, "No minority acknowledged a write during the partition."));
 
 	ev__cut(&e);
 	ev__add(&e, "n1", 1, 15000, 15010, "ok");
 	t = ev__summary(&e);
-	assert_true(ev__says(t, "n1, a minority, acknowledged 1 write during the cut."));
+	assert_true(ev__says(t, "n1, a minority, acknowledged 1 write during the partition."));
 }
 
 /* Two partitions: nodes are on one side if no partition parts them. */

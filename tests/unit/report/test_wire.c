@@ -66,7 +66,7 @@ static void an_epoch_that_goes_back(void **state)
 	claims(&e, "n1", 0, 7);
 	claims(&e, "n1", 1000, 5);
 	claims(&e, "n2", 1000, 5);
-	expect(find(&e, about_epochs, &same), 1, "it claimed in epoch 7 and then in 5 at +1");
+	expect(find(&e, about_epochs, &same), 1, "node claimed in epoch 7 and then in 5 at +1");
 	/* it overlaps, and is not taken for two leaders of one epoch */
 	assert_int_equal(same, 0);
 }
@@ -127,7 +127,7 @@ static void two_vrrp_senders(void **state)
 	sender(&e, "n2", "10.0.0.1", 0, 20000, true); /* the same, seen twice */
 	sender(&e, "n2", "10.0.0.2", 12000, 18000, true);
 	expect(find(&e, about_wire, NULL), 1,
-	       "Two senders of VRRP router 51 (db) were on the wire at once for 6.0 s");
+	       "Two masters advertised VRRP router 51 (db) at the same time for 6.0 s");
 	/* a handover */
 	start(&e);
 	sender(&e, "n1", "10.0.0.1", 0, 12500, true);
@@ -162,12 +162,12 @@ static void an_address_that_moves(void **state)
 	garp(&e, 1000, "n1", "b", "a");
 	garp(&e, 1000, "n2", "b", NULL);
 	expect(find(&e, about_wire, NULL), 1,
-	       "MAC address 1 time (seen by n1, the last time at +1.0 s), and never back");
+	       "MAC address 1 time (seen by n1, the last time at +1.0 s), and never moved back");
 	start(&e);
 	garp(&e, 1000, "n1", "b", "a");
 	garp(&e, 2000, "n1", "a", "b");
 	expect(find(&e, about_wire, NULL), 1,
-	       "2 times (seen by n1, the last time at +2.0 s), also from one that had lost it");
+	       "2 times (seen by n1, the last time at +2.0 s), and moved back to an earlier one");
 }
 
 /* All of it, as numbers that expectations can speak of, and as lanes. */

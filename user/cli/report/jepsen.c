@@ -118,7 +118,7 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 	} else {
 		text__several(&t, res->violations, "violation", "violations");
 		text__add(&t, "%s: %s.", res->violations == 1 ? "" : ", the first",
-			  res->words ? res->words : "");
+			  res->message ? res->message : "");
 		add_finding(findings, &t);
 		json_decref(lines);
 		lines = witness(h, res, &t);

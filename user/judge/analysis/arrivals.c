@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * arrivals.c: the times of many events, sorted. Up to a million times are exact. Above that, they
- * are counted in bins of 10 ms, so that a run of any length takes some megabytes.
+ * arrivals.c: up to a million timestamps are stored exactly. Above that, they are counted in bins
+ * of 10 ms, so that a run of any length needs only a few megabytes.
  */
 #include "judge/analysis/arrivals.h"
 #include "lib/bound.h"
@@ -22,7 +22,7 @@ void arrivals__sort(struct arrivals *a)
 	order__nearly(a->v, a->n, sizeof(*a->v), by_time);
 }
 
-static void exact(const struct time_source *m, size_t n, struct arrivals *ret)
+static void collect_exact(const struct time_source *m, size_t n, struct arrivals *ret)
 {
 	int64_t t;
 
@@ -33,7 +33,8 @@ static void exact(const struct time_source *m, size_t n, struct arrivals *ret)
 	arrivals__sort(ret);
 }
 
-static void binned(const struct time_source *m, int64_t first, int64_t last, struct arrivals *ret)
+static void collect_binned(const struct time_source *m, int64_t first, int64_t last,
+			   struct arrivals *ret)
 {
 	int64_t t, width = BIN_NS;
 	_cleanup_free_ uint32_t *counts = NULL;
@@ -66,11 +67,11 @@ void arrivals__collect(const struct time_source *m, struct arrivals *ret)
 			n++;
 		}
 	*ret = (struct arrivals){0};
-	/* bins begin at multiples of their width, as most windows do */
+	/* Bins start at multiples of their width, as most windows do. */
 	if (n > EXACT_MAX)
-		binned(m, first - (first % BIN_NS + BIN_NS) % BIN_NS, last, ret);
+		collect_binned(m, first - (first % BIN_NS + BIN_NS) % BIN_NS, last, ret);
 	else
-		exact(m, n, ret);
+		collect_exact(m, n, ret);
 }
 
 size_t arrivals__from(const struct arrivals *a, int64_t t)

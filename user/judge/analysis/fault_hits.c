@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* fault_hits.c: did a fault hit a packet, and why may it have hit none? */
+/* fault_hits.c: detects and explains faults that hit no packet. */
 #include "judge/analysis/fault_hits.h"
 #include "record/reader/history.h"
 #include "lib/hits.h"
@@ -30,7 +30,7 @@ static bool is_between(const struct history_bins *b, const struct history_edge *
 	       (b->client == e->to && b->server == e->from);
 }
 
-/* Guess why fault @f hit no packet, from the traffic between its endpoints while it was active. */
+/* The guess is based on the traffic between the endpoints while the fault was active. */
 char *fault__likely_reason(const struct history *h, const struct history_fault *f)
 {
 	int64_t packets = 0, all = 0;

@@ -94,7 +94,7 @@ json_t *json_utf8(const char *s)
 	json_t *o = s ? json_string(s) : json_null();
 	_cleanup_free_ char *plain = o ? NULL : xstrdup(s);
 
-	/* A message that was cut may end with an incomplete character. */
+	/* A truncated message may end in an incomplete character. */
 	for (char *p = plain; p && *p; p++)
 		if ((unsigned char)*p >= 0x80)
 			*p = '?';

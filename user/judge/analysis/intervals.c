@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* intervals.c: when spans of different nodes overlap, found in one pass over their ends. */
+/* intervals.c: overlaps of spans are found with a sweep line over their endpoints. */
 #include "judge/analysis/intervals.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
@@ -38,10 +38,10 @@ int64_t windows__length(const struct windows *w)
 
 struct boundary {
 	int64_t t;
-	int node, step; /* +1 begins, -1 ends */
+	int node, step; /* +1 at a start, -1 at an end */
 };
 
-/* At the same instant, ends come before beginnings. */
+/* At equal times, ends sort before starts. */
 ORDER_BY(by_time, struct boundary, t, step, node);
 
 struct windows overlap__sweep(const struct span *spans, size_t n, size_t n_nodes)
@@ -67,7 +67,7 @@ struct windows overlap__sweep(const struct span *spans, size_t n, size_t n_nodes
 			active -= !--depth[e[i].node];
 		if (before < 2 && active >= 2) {
 			if (k && w[k - 1].end_ns == e[i].t)
-				k--; /* the next window continues this one */
+				k--; /* extend the previous window */
 			else
 				w[k].start_ns = e[i].t;
 		} else if (before >= 2 && active < 2) {

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * probes.c: the results of probes. A probe has failed if it got enough bad answers in a row at one
- * node. If it needs good answers (`successes`), it has also failed if they did not come in time;
- * after them, it cannot fail any more.
+ * probes.c: a probe fails when it reaches its threshold of consecutive failures at one node. A
+ * probe with `successes` also fails if it does not get that many in time, and cannot fail once it
+ * has.
  */
 #include "judge/analysis/probes.h"
 
-/* Count the answers of one node, from index @i on. Returns the index after them. */
+/* Counts the results of one node, starting at index @i. Returns the index after them. */
 static size_t count_node(const struct history *h, const struct history_probe *p, size_t i,
-			 bool is_over, struct probe_totals *t)
+			 bool ended, struct probe_totals *t)
 {
 	const struct history_probe_result *first = &h->probe_results[i];
-	int64_t good = 0, bad = 0;
-	/* a probe passes only with at least one good answer */
+	int64_t successes = 0, failures = 0;
+	/* A probe needs at least one success to pass. */
 	const int64_t needed = p->successes ?: 1;
 	bool passed = false, failed = false;
 
@@ -24,13 +24,13 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 		t->samples++;
 		t->failures += a->error != NULL;
 		t->error = a->error ? a->error : t->error;
-		good = a->error ? 0 : good + 1;
-		bad = a->error ? bad + 1 : 0;
-		t->consecutive = bad > t->consecutive ? bad : t->consecutive;
-		passed |= good >= needed;
-		failed |= !(p->successes && passed) && bad >= p->failures;
+		successes = a->error ? 0 : successes + 1;
+		failures = a->error ? failures + 1 : 0;
+		t->consecutive = failures > t->consecutive ? failures : t->consecutive;
+		passed |= successes >= needed;
+		failed |= !(p->successes && passed) && failures >= p->failures;
 	}
-	failed |= p->successes && !passed && is_over;
+	failed |= p->successes && !passed && ended;
 	t->failed |= failed;
 	t->pending |= !passed && !failed;
 	return i;

@@ -14,7 +14,7 @@ bool servers__crashed(const struct history_node_event *e)
 	       strcmp(e->status, "exit status 0") != 0;
 }
 
-/* Older records have only "node" events, also for commands that prepared the lab and ended. */
+/* Older records have only "node" events, which the lab's setup commands also cause. */
 static bool may_have_crashed(const struct history *h)
 {
 	for (size_t i = 0; h->no_server_exits && i < h->n_node_events; i++) {

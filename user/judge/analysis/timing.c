@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* timing.c: when faults were active, as recorded, and which nodes could reach each other then. */
+/* timing.c: derives the fault windows and the sides of partitions from the record. */
 #include "judge/analysis/timing.h"
 #include "judge/analysis/intervals.h"
 #include "lib/array.h"
@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* When the final reads begin; without them, the end of the run, or of the record. */
+/* The timeline ends when the final reads start, or else with the run or the record. */
 static int64_t timeline_end(const struct history *h)
 {
 	static const char *const phases[] = {"final", "end"};
@@ -23,9 +23,12 @@ static int64_t timeline_end(const struct history *h)
 	return h->last_ns > 0 ? h->last_ns : 0;
 }
 
-/* When faults were active: all, or only partitions. @ret_end_ns: NONE if one never ended. */
-static struct windows active(const struct history *h, bool partitions, int64_t *ret_start_ns,
-			     int64_t *ret_end_ns)
+/*
+ * Returns when any fault, or any partition, was active. @ret_end_ns is HISTORY_NONE if one of them
+ * was never cleared.
+ */
+static struct windows active_windows(const struct history *h, bool partitions,
+				     int64_t *ret_start_ns, int64_t *ret_end_ns)
 {
 	struct windows w = {0};
 	bool ended = true;
@@ -51,9 +54,9 @@ struct node_side {
 
 ORDER_BY(by_side, struct node_side, side, part, node);
 
-/* Split the sides found so far by the sides of @f. Nodes that @f does not name stay together. */
-static void refine(const struct history *h, struct timing *t, struct node_side *p, size_t n,
-		   const struct history_fault *f)
+/* Splits the sides found so far by the sides of @f. Nodes that @f does not name stay together. */
+static void refine_sides(const struct history *h, struct timing *t, struct node_side *p, size_t n,
+			 const struct history_fault *f)
 {
 	int side = -1;
 
@@ -62,7 +65,7 @@ static void refine(const struct history *h, struct timing *t, struct node_side *
 	for (size_t s = 0; s < f->n_sides; s++)
 		for (size_t i = 0; i < f->sides[s].n; i++)
 			p[f->sides[s].v[i]].part = (int)s;
-	/* a pod is on the side of its endpoint */
+	/* A pod is on the side of its endpoint. */
 	for (size_t i = 0; i < n; i++)
 		if (p[i].part < 0)
 			p[i].part = p[h->endpoint_of[i]].part;
@@ -74,8 +77,8 @@ static void refine(const struct history *h, struct timing *t, struct node_side *
 	}
 }
 
-/* Number the sides by their first node, and make their names. */
-static void name_sides(const struct history *h, struct timing *t, bool parted)
+/* Numbers the sides by their first node, and builds their names. */
+static void name_sides(const struct history *h, struct timing *t, bool partitioned)
 {
 	size_t n = h->nodes.n;
 	_cleanup_free_ int *number = xmalloc((n + 1) * sizeof(*number));
@@ -90,7 +93,7 @@ static void name_sides(const struct history *h, struct timing *t, bool parted)
 		if (*as < 0)
 			*as = (int)t->n_sides++;
 		t->side_of[i] = *as;
-		/* for an endpoint with pods, count and name its pods instead */
+		/* An endpoint with pods is represented by its pods. */
 		t->side_size[*as] += !h->has_instances[i];
 	}
 	_cleanup_free_ struct text *names = xcalloc(t->n_sides + 1, sizeof(*names));
@@ -98,32 +101,32 @@ static void name_sides(const struct history *h, struct timing *t, bool parted)
 	for (size_t i = 0; i < n; i++) {
 		struct text *name = &names[t->side_of[i]];
 
-		if (!h->has_instances[i] || !parted)
+		if (!h->has_instances[i] || !partitioned)
 			text__add(name, "%s%s", name->n ? "," : "", h->nodes.v[i]);
 	}
 	for (size_t s = 0; s < t->n_sides; s++)
 		t->side_names[s] = text__take(&names[s]);
 }
 
-static void sides(const struct history *h, struct timing *t)
+static void find_sides(const struct history *h, struct timing *t)
 {
 	size_t n = h->nodes.n;
 	_cleanup_free_ struct node_side *p = xcalloc(n + 1, sizeof(*p));
-	bool parted = false;
+	bool partitioned = false;
 
 	t->side_of = xcalloc(n + 1, sizeof(*t->side_of));
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct history_fault *f = &h->faults[i];
 
-		/* a majorities-ring is a partition without sides */
+		/* A majorities ring is a partition without sides. */
 		if (!f->partition || !f->actual.n || !f->n_sides)
 			continue;
-		refine(h, t, p, n, f);
-		parted = true;
+		refine_sides(h, t, p, n, f);
+		partitioned = true;
 	}
-	for (size_t i = 0; i < n && !parted; i++)
+	for (size_t i = 0; i < n && !partitioned; i++)
 		t->side_of[i] = (int)i;
-	name_sides(h, t, parted);
+	name_sides(h, t, partitioned);
 }
 
 void timing__compute(const struct history *h, struct timing *ret)
@@ -131,9 +134,9 @@ void timing__compute(const struct history *h, struct timing *ret)
 	ret->end_ns = timeline_end(h);
 	for (size_t i = 0; i < h->n_faults; i++)
 		ret->partitioned |= h->faults[i].partition && h->faults[i].actual.n;
-	ret->faults = active(h, false, &ret->first_fault_ns, &ret->last_clear_ns);
-	ret->cut = active(h, ret->partitioned, &ret->cut_ns, &ret->heal_ns);
-	sides(h, ret);
+	ret->faults = active_windows(h, false, &ret->first_fault_ns, &ret->last_clear_ns);
+	ret->cut = active_windows(h, ret->partitioned, &ret->cut_ns, &ret->heal_ns);
+	find_sides(h, ret);
 }
 
 void timing__free(struct timing *t)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* services.c: the services that the kernel counted traffic for, and sums of their counts. */
+/* traffic.c: aggregates the kernel's traffic counters by service. */
 #include "judge/analysis/traffic.h"
 #include "judge/analysis/format.h"
 #include "record/reader/history.h"
@@ -81,14 +81,14 @@ char *bins__service_name(const struct history *h, const struct history_bins *b)
 	return text__take(&t);
 }
 
-/* ---- traffic ---- */
+/* ---- summary.json ---- */
 
 static json_t *mean_ms(double us, double n)
 {
 	return n > 0 ? json_real(us / n / 1000) : json_null();
 }
 
-static void listening(const struct history *h, const struct history_bins *b, json_t *o)
+static void add_accept_queue(const struct history *h, const struct history_bins *b, json_t *o)
 {
 	const struct history_listen *longest = NULL;
 	int64_t over = HISTORY_NONE;
@@ -107,7 +107,7 @@ static void listening(const struct history *h, const struct history_bins *b, jso
 	json_object_set_new(o, "overflows", json_count(over));
 }
 
-static json_t *service(const struct history *h, const struct service_bins *s)
+static json_t *service_json(const struct history *h, const struct service_bins *s)
 {
 	const struct history_bins *b = &h->bins[s->first];
 	_cleanup_free_ char *name = bins__service_name(h, b);
@@ -124,7 +124,7 @@ static json_t *service(const struct history *h, const struct service_bins *s)
 			    b->proto == 6    ? json_string("tcp")
 			    : b->proto == 17 ? json_string("udp")
 					     : json_integer(b->proto));
-	/* the counts for these are sums of latencies, so only their means are useful */
+	/* The remaining counters are sums of latencies, of which only the means are useful. */
 	for (size_t c = 0; c <= BINS_DROPPED; c++)
 		json_object_set_new(o, history_bins_names[c],
 				    json_integer((json_int_t)fmin(sum[c], 9e18)));
@@ -132,11 +132,11 @@ static json_t *service(const struct history *h, const struct service_bins *s)
 	json_object_set_new(o, "first_byte_ms",
 			    mean_ms(sum[BINS_FIRST_BYTE_US], sum[BINS_FIRST_BYTE_N]));
 	json_object_set_new(o, "rtt_ms", mean_ms(sum[BINS_RTT_US], sum[BINS_RTT_N]));
-	listening(h, b, o);
+	add_accept_queue(h, b, o);
 	return o;
 }
 
-/* By node and reason. HISTORY_OTHER: the node is not known. */
+/* Sorts by node and reason. The node is HISTORY_OTHER if it is unknown. */
 static int by_reason(const void *a, const void *b)
 {
 	const struct history_reason_count *x = a, *y = b;
@@ -144,7 +144,8 @@ static int by_reason(const void *a, const void *b)
 	return CMP(x->node, y->node) ?: strcmp(x->reason, y->reason);
 }
 
-static json_t *reasons(const struct history *h, const struct history_reason_count *of, size_t n_of)
+static json_t *reasons_json(const struct history *h, const struct history_reason_count *of,
+			    size_t n_of)
 {
 	_cleanup_free_ struct history_reason_count *v = xcalloc(n_of + 1, sizeof(*v));
 	json_t *a = json_array();
@@ -174,8 +175,8 @@ json_t *traffic__json(const struct history *h)
 	json_t *services = json_array();
 
 	for (size_t i = 0; i < n; i++)
-		json_array_append_new(services, service(h, &v[i]));
+		json_array_append_new(services, service_json(h, &v[i]));
 	return json_pack("{s:o,s:o,s:o}", "services", services, "drops",
-			 reasons(h, h->drops, h->n_drops), "resets",
-			 reasons(h, h->resets, h->n_resets));
+			 reasons_json(h, h->drops, h->n_drops), "resets",
+			 reasons_json(h, h->resets, h->n_resets));
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * describe.c: describes a violation in one sentence, from the operations that show it. Frequent
- * forms have a sentence of their own; for all others, the operations are listed.
+ * describe.c: describes a violation from its witness. Common anomalies have a sentence of their
+ * own; for all others, the operations are listed.
  */
 #include "judge/check/describe.h"
 #include "judge/check/checkers/ops.h"
@@ -12,7 +12,7 @@
 #include <stdarg.h>
 #include <string.h>
 
-struct telling {
+struct description {
 	struct text *out;
 	enum checker c;
 	const struct check_op *ops; /* of the key */
@@ -22,11 +22,11 @@ struct telling {
 	const struct check_names *names;
 };
 
-#define TOLD_MAX 8 /* more operations are only counted */
+#define LISTED_MAX 8 /* further operations are only counted */
 
-/* ---- pieces ---- */
+/* ---- formatting ---- */
 
-static void put_client(const struct telling *t, const struct check_op *o)
+static void put_client(const struct description *t, const struct check_op *o)
 {
 	if (t->names && t->names->process)
 		text__add(t->out, "%s", t->names->process(t->names->ctx, o->process));
@@ -34,7 +34,7 @@ static void put_client(const struct telling *t, const struct check_op *o)
 		text__add(t->out, "c%d", o->process);
 }
 
-static void put_key(const struct telling *t, const struct check_op *o)
+static void put_key(const struct description *t, const struct check_op *o)
 {
 	if (t->names && t->names->key)
 		text__add(t->out, "%s", t->names->key(t->names->ctx, o->key));
@@ -42,7 +42,7 @@ static void put_key(const struct telling *t, const struct check_op *o)
 		text__add(t->out, "key %u", o->key);
 }
 
-static void put_value(const struct telling *t, int64_t v)
+static void put_value(const struct description *t, int64_t v)
 {
 	const char *name = t->names && t->names->value ? t->names->value(t->names->ctx, v) : NULL;
 
@@ -54,13 +54,13 @@ static void put_value(const struct telling *t, int64_t v)
 		text__add(t->out, "%" PRId64, v);
 }
 
-static void put_op(const struct telling *t, const struct check_op *o);
+static void put_op(const struct description *t, const struct check_op *o);
 
 /*
- * Write a part of the sentence. @fmt may have, for an operation: %c its client, %k its key, %t its
- * time, %o all of it; for a number: %v as a value, %d as it is, %s as a time in seconds.
+ * Appends to the sentence. For an operation, @fmt may have %c (its client), %k (its key), %t (its
+ * time) and %o (all of it); for a number, %v (as a value), %d (as is) and %s (in seconds).
  */
-static void tell(const struct telling *t, const char *fmt, ...)
+static void put(const struct description *t, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -84,46 +84,46 @@ static void tell(const struct telling *t, const char *fmt, ...)
 		else if (mark[1] == 's')
 			text__add(t->out, "%.3f s", (double)n / NS_PER_S);
 		else
-			tell(t, "%s", o->complete_ns == T_INF ? o->invoke_ns : o->complete_ns);
+			put(t, "%s", o->complete_ns == T_INF ? o->invoke_ns : o->complete_ns);
 	}
 	va_end(ap);
 	text__add(t->out, "%s", fmt);
 }
 
-static void put_op(const struct telling *t, const struct check_op *o)
+static void put_op(const struct description *t, const struct check_op *o)
 {
-	static const char *const forms[] = {
+	static const char *const templates[] = {
 		[CHECK_READ] = "%c read %v",
 		[CHECK_WRITE] = "%c wrote %v",
 		[CHECK_PUSH] = "%c pushed %v",
 		[CHECK_POP] = "%c popped %v",
 		[CHECK_ACQUIRE] = "%c acquired it (%d)",
 		[CHECK_RELEASE] = "%c released it (%d)",
-		[CHECK_EXPIRE] = "%c's hold (%d) ran out",
+		[CHECK_EXPIRE] = "%c's lease (%d) expired",
 	};
 
 	if (o->kind == CHECK_CAS)
-		tell(t, "%c changed %v to %v", o, o->arg, o->value);
+		put(t, "%c changed %v to %v", o, o->arg, o->value);
 	else if (o->kind == CHECK_CAS_MISMATCH)
-		tell(t, "%c was told that the value was not %v", o, o->arg);
+		put(t, "%c's compare-and-set found a value other than %v", o, o->arg);
 	else if (o->kind == CHECK_ADD)
-		tell(t, "%c added %v", o, t->c == CHECKER_COUNTER ? o->arg : o->value);
+		put(t, "%c added %v", o, t->c == CHECKER_COUNTER ? o->arg : o->value);
 	else if (o->kind == CHECK_CONTAINS)
-		tell(t, o->arg ? "%c found %v" : "%c did not find %v", o, o->value);
+		put(t, o->arg ? "%c found %v" : "%c did not find %v", o, o->value);
 	else
-		tell(t, forms[o->kind], o, o->value);
+		put(t, templates[o->kind], o, o->value);
 	if (o->kind == CHECK_ADD && t->c == CHECKER_COUNTER && o->value != CHECK_NIL)
-		tell(t, " and was told %d", o->value);
-	tell(t, o->complete_ns == T_INF ? " at %t (no answer)" : " at %t", o);
+		put(t, " and got the total %d", o->value);
+	put(t, o->complete_ns == T_INF ? " at %t (no response)" : " at %t", o);
 }
 
-static const struct check_op *nth(const struct telling *t, size_t i)
+static const struct check_op *nth(const struct description *t, size_t i)
 {
 	return &t->ops[t->witness[i]];
 }
 
-/* The operation of @kind in the witness that completed last; NULL: none. */
-static const struct check_op *last_of(const struct telling *t, enum check_kind kind)
+/* Returns the operation of @kind in the witness that completed last, or NULL. */
+static const struct check_op *last_of(const struct description *t, enum check_kind kind)
 {
 	const struct check_op *last = NULL;
 
@@ -144,8 +144,8 @@ static bool sets(const struct check_op *o, int64_t v)
 	       o->value == v;
 }
 
-/* The first operation that set the value @v; NULL: none. */
-static const struct check_op *maker(const struct telling *t, int64_t v)
+/* Returns the first operation that set the value @v, or NULL. */
+static const struct check_op *first_write(const struct description *t, int64_t v)
 {
 	const struct check_op *first = NULL;
 
@@ -155,15 +155,15 @@ static const struct check_op *maker(const struct telling *t, int64_t v)
 	return first;
 }
 
-static void read_returned(const struct telling *t, const struct check_op *r)
+static void read_returned(const struct description *t, const struct check_op *r)
 {
-	tell(t, "read of %k by %c at %t returned %v", r, r, r, r->value);
+	put(t, "read of %k by %c at %t returned %v", r, r, r, r->value);
 }
 
 /* ---- register, cas ---- */
 
-/* An operation before @r that shows another value: an acknowledged write, or else a read. */
-static const struct check_op *known_before(const struct telling *t, const struct check_op *r)
+/* Returns an acknowledged write, or else a read, that precedes @r and has a different value. */
+static const struct check_op *known_before(const struct description *t, const struct check_op *r)
 {
 	const struct check_op *best = NULL;
 
@@ -179,8 +179,8 @@ static const struct check_op *known_before(const struct telling *t, const struct
 	return best;
 }
 
-/* Did all operations that set @v complete before @o was invoked? */
-static bool all_before(const struct telling *t, int64_t v, const struct check_op *o)
+/* Returns whether all operations that set @v completed before @o was invoked. */
+static bool all_before(const struct description *t, int64_t v, const struct check_op *o)
 {
 	for (size_t i = 0; i < t->n; i++)
 		if (sets(&t->ops[i], v) && !op__before(&t->ops[i], o))
@@ -188,7 +188,7 @@ static bool all_before(const struct telling *t, int64_t v, const struct check_op
 	return true;
 }
 
-static bool two_swaps(const struct telling *t)
+static bool double_cas(const struct description *t)
 {
 	const struct check_op *a = NULL;
 
@@ -201,49 +201,49 @@ static bool two_swaps(const struct telling *t)
 			a = b;
 			continue;
 		}
-		tell(t,
-		     "two compare-and-sets of %k from %v succeeded, although it had this value only once: %o, %o",
-		     a, a->arg, a, b);
+		put(t,
+		    "two compare-and-sets of %k from %v succeeded, although it had this value only once: %o, %o",
+		    a, a->arg, a, b);
 		return true;
 	}
 	return false;
 }
 
-static bool stale(const struct telling *t)
+static bool stale(const struct description *t)
 {
-	const struct check_op *r = last_of(t, CHECK_READ), *other, *made;
+	const struct check_op *r = last_of(t, CHECK_READ), *other, *write;
 
 	if (!r)
 		return false;
-	made = maker(t, r->value);
+	write = first_write(t, r->value);
 	other = known_before(t, r);
-	if (r->value != CHECK_NIL && (!made || op__before(r, made))) {
+	if (r->value != CHECK_NIL && (!write || op__before(r, write))) {
 		read_returned(t, r);
-		if (made)
-			tell(t, ", which was not written before %s", made->invoke_ns);
+		if (write)
+			put(t, ", which was not written before %s", write->invoke_ns);
 		else
-			tell(t, ", which nothing had written");
+			put(t, ", which was never written");
 		return true;
 	}
 	if (!other)
 		return false;
 	read_returned(t, r);
 	if (other->kind == CHECK_READ)
-		tell(t, ", but %v had been read by %c at %t", other->value, other, other);
+		put(t, ", but %v had been read by %c at %t", other->value, other, other);
 	else
-		tell(t, ", but %v had been acknowledged at %t", other->value, other);
+		put(t, ", but %v had been acknowledged at %t", other->value, other);
 	if (r->value != CHECK_NIL)
-		tell(t,
-		     all_before(t, r->value, other) ? " and nothing wrote %v after it"
-						    : " and nothing wrote %v again in between",
-		     r->value);
+		put(t,
+		    all_before(t, r->value, other) ? " and nothing wrote %v after it"
+						   : " and nothing wrote %v again in between",
+		    r->value);
 	return true;
 }
 
 /* ---- counter ---- */
 
 /* Two operations returned the value of the counter, and the second value is too low. */
-static bool went_back(const struct telling *t)
+static bool decreased(const struct description *t)
 {
 	const struct check_op *a = nth(t, 0), *b;
 
@@ -252,19 +252,18 @@ static bool went_back(const struct telling *t)
 	b = nth(t, 1);
 	if (!op__before(a, b) || a->value == CHECK_NIL || b->value == CHECK_NIL)
 		return false;
-	tell(t, "%k went back: %o, then %o", a, a, b);
+	put(t, "%k decreased: %o, then %o", a, a, b);
 	return true;
 }
 
 /*
- * One read has a value that does not fit the number of adds: it is lower than the number that had
- * been acknowledged before, or higher than the number that had begun (an add took effect several
- * times).
+ * One read does not match the number of adds: it is below the number that were acknowledged before
+ * it, or above the number that had been invoked (so an add took effect several times).
  */
-static bool miscounted(const struct telling *t)
+static bool miscounted(const struct description *t)
 {
 	const struct check_op *r = NULL;
-	int64_t adds = 0, before = 0, begun = 0;
+	int64_t adds = 0, before = 0, invoked = 0;
 
 	for (size_t i = 0; i < t->n_witness; i++) {
 		const struct check_op *o = nth(t, i);
@@ -278,26 +277,26 @@ static bool miscounted(const struct telling *t)
 		return false;
 	for (size_t i = 0; i < t->n; i++) {
 		before += t->ops[i].kind == CHECK_ADD && op__before(&t->ops[i], r);
-		begun += t->ops[i].kind == CHECK_ADD && !op__before(r, &t->ops[i]);
+		invoked += t->ops[i].kind == CHECK_ADD && !op__before(r, &t->ops[i]);
 	}
 	if (before > r->value && adds) {
 		read_returned(t, r);
-		tell(t, ", but %d adds had been acknowledged before it began", before);
+		put(t, ", but %d adds had been acknowledged before it was invoked", before);
 		return true;
 	}
-	if (r->value == CHECK_NIL || r->value <= begun)
+	if (r->value == CHECK_NIL || r->value <= invoked)
 		return false;
 	read_returned(t, r);
-	tell(t,
-	     begun == 1 ? ", but only %d add had begun when it ended"
-			: ", but only %d adds had begun when it ended",
-	     begun);
+	put(t,
+	    invoked == 1 ? ", but only %d add had been invoked when it completed"
+			 : ", but only %d adds had been invoked when it completed",
+	    invoked);
 	return true;
 }
 
 /* ---- queue ---- */
 
-static bool of_queue(const struct telling *t)
+static bool of_queue(const struct description *t)
 {
 	const struct check_op *pushes[2] = {NULL}, *pops[2] = {NULL}, *empty = NULL, *o;
 	size_t n_pushes = 0, n_pops = 0;
@@ -314,47 +313,47 @@ static bool of_queue(const struct telling *t)
 			pops[n_pops - 1] = o;
 	}
 	if (n_pops == 2 && !n_pushes && pops[0]->value == pops[1]->value)
-		tell(t, "%v came out twice: %o, %o", pops[0]->value, pops[0], pops[1]);
+		put(t, "%v was popped twice: %o, %o", pops[0]->value, pops[0], pops[1]);
 	else if (n_pops == 1 && n_pushes <= 1 && !empty)
-		tell(t, n_pushes ? "%o, before it was pushed" : "%o, which nobody had pushed",
-		     pops[0]);
+		put(t, n_pushes ? "%o, before it was pushed" : "%o, which was never pushed",
+		    pops[0]);
 	else if (n_pushes == 1 && !n_pops && empty)
-		tell(t, "%v was lost: %o, nobody popped it, and %o", pushes[0]->value, pushes[0],
-		     empty);
+		put(t, "%v was lost: %o, it was never popped, and %o", pushes[0]->value, pushes[0],
+		    empty);
 	else if (n_pushes == 1 && n_pops == 1 && empty)
-		tell(t, "%o, though %v was in the queue: %o, %o", empty, pushes[0]->value,
-		     pushes[0], pops[0]);
+		put(t, "%o, though %v was in the queue: %o, %o", empty, pushes[0]->value, pushes[0],
+		    pops[0]);
 	else if (n_pushes == 2 && n_pops == 2 && !empty)
-		tell(t, "out of order: %o and %o, but %o, and %o", pushes[0], pushes[1], pops[0],
-		     pops[1]);
+		put(t, "out of order: %o and %o, but %o, and %o", pushes[0], pushes[1], pops[0],
+		    pops[1]);
 	else if (n_pushes == 2 && n_pops && !empty)
-		tell(t, "out of order: %o and %o, but %o, and nobody popped %v", pushes[0],
-		     pushes[1], pops[0], pushes[0]->value);
+		put(t, "out of order: %o and %o, but %o, and %v was never popped", pushes[0],
+		    pushes[1], pops[0], pushes[0]->value);
 	else
 		return false;
 	return true;
 }
 
-/* ---- the others ---- */
+/* ---- set, lock, tokens and final reads ---- */
 
-static bool of_set(const struct telling *t)
+static bool of_set(const struct description *t)
 {
 	const struct check_op *r = last_of(t, CHECK_CONTAINS), *add = last_of(t, CHECK_ADD);
 
 	if (!r)
 		return false;
-	tell(t, "%o in %k", r, r);
+	put(t, "%o in %k", r, r);
 	if (!r->arg && add)
-		tell(t, ", but its add had been acknowledged at %t", add);
+		put(t, ", but its add had been acknowledged at %t", add);
 	else if (!r->arg)
-		tell(t, ", but it had been found before: %o", nth(t, 0));
+		put(t, ", but it had been found before: %o", nth(t, 0));
 	else
-		tell(t, t->n_witness > 1 ? ", before it was added" : ", which nobody had added");
+		put(t, t->n_witness > 1 ? ", before it was added" : ", which was never added");
 	return true;
 }
 
-/* Only the release of a second hold is known, and it was during the first hold. */
-static bool released_meanwhile(const struct telling *t, const struct check_op *acquire)
+/* Only the release of a second holder is known, and it happened while the first held the lock. */
+static bool released_meanwhile(const struct description *t, const struct check_op *acquire)
 {
 	const struct check_op *own = NULL, *other = NULL;
 
@@ -370,12 +369,12 @@ static bool released_meanwhile(const struct telling *t, const struct check_op *a
 	}
 	if (!own || !other || other->kind != CHECK_RELEASE || other->complete_ns == T_INF)
 		return false;
-	tell(t, "two clients held %k at the same time: %o, while %c had it (%d) from %s to %s",
-	     acquire, other, acquire, acquire->value, acquire->complete_ns, own->invoke_ns);
+	put(t, "two clients held %k at the same time: %o, while %c had it (%d) from %s to %s",
+	    acquire, other, acquire, acquire->value, acquire->complete_ns, own->invoke_ns);
 	return true;
 }
 
-static bool of_lock(const struct telling *t)
+static bool of_lock(const struct description *t)
 {
 	const struct check_op *a = NULL, *b = last_of(t, CHECK_ACQUIRE);
 
@@ -386,89 +385,88 @@ static bool of_lock(const struct telling *t)
 			a = nth(t, i);
 	if (!a)
 		return released_meanwhile(t, b);
-	tell(t, "two clients held %k at the same time: %o and %o", a, a, b);
+	put(t, "two clients held %k at the same time: %o and %o", a, a, b);
 	for (size_t i = 0; i < t->n_witness; i++) {
 		const struct check_op *o = nth(t, i);
 
 		if ((o->kind != CHECK_RELEASE && o->kind != CHECK_EXPIRE) || o->value != a->value)
 			continue;
-		tell(t,
-		     o->kind == CHECK_RELEASE ? ", but the first was not released before %s"
-					      : ", but the first did not expire before %s",
-		     o->invoke_ns);
+		put(t,
+		    o->kind == CHECK_RELEASE ? ", but the first was not released before %s"
+					     : ", but the first did not expire before %s",
+		    o->invoke_ns);
 		return true;
 	}
-	tell(t, ", and the first was not released");
+	put(t, ", and the first was not released");
 	return true;
 }
 
-static bool of_tokens(const struct telling *t)
+static bool of_tokens(const struct description *t)
 {
 	const struct check_op *a, *b;
 	bool swapped;
 
 	if (t->n_witness != 2)
 		return false;
-	/* the lower token may have been sent first */
+	/* The lower token may have been invoked first. */
 	swapped = nth(t, 0)->value < nth(t, 1)->value;
 	a = nth(t, swapped);
 	b = nth(t, !swapped);
-	tell(t,
-	     t->c == CHECKER_FENCE
-		     ? "token %d was accepted from %c at %t after %d had been accepted from %c at %t"
-		     : "token %d was given to %c at %t after %d had been given to %c at %t",
-	     b->value, b, b, a->value, a, a);
+	put(t,
+	    t->c == CHECKER_FENCE
+		    ? "token %d was accepted from %c at %t after %d had been accepted from %c at %t"
+		    : "token %d was granted to %c at %t after %d had been granted to %c at %t",
+	    b->value, b, b, a->value, a, a);
 	return true;
 }
 
-static bool of_readers(const struct telling *t)
+static bool of_readers(const struct description *t)
 {
 	if (t->n_witness != 2)
 		return false;
-	tell(t, "%k has different values in the final reads: %o, %o", nth(t, 0), nth(t, 0),
-	     nth(t, 1));
+	put(t, "%k has different values in the final reads: %o, %o", nth(t, 0), nth(t, 0),
+	    nth(t, 1));
 	return true;
 }
 
-static bool swaps_or_stale(const struct telling *t)
+static bool of_cas(const struct description *t)
 {
-	return two_swaps(t) || stale(t);
+	return double_cas(t) || stale(t);
 }
 
-static bool of_counter(const struct telling *t)
+static bool of_counter(const struct description *t)
 {
-	return miscounted(t) || went_back(t);
+	return miscounted(t) || decreased(t);
 }
 
-/* Write the sentence for a frequent violation. False: it is none, and nothing was written. */
-static bool (*const sentences[CHECKER_COUNT])(const struct telling *t) = {
-	[CHECKER_REGISTER] = stale,	[CHECKER_CAS] = swaps_or_stale,
-	[CHECKER_COUNTER] = of_counter, [CHECKER_QUEUE] = of_queue,
-	[CHECKER_FIFO] = of_queue,	[CHECKER_SET] = of_set,
-	[CHECKER_LOCK] = of_lock,	[CHECKER_TOKEN] = of_tokens,
-	[CHECKER_FENCE] = of_tokens,	[CHECKER_AGREE] = of_readers,
+/* Each describes a common anomaly, or returns false without writing anything. */
+static bool (*const describers[CHECKER_COUNT])(const struct description *t) = {
+	[CHECKER_REGISTER] = stale,   [CHECKER_CAS] = of_cas,	   [CHECKER_COUNTER] = of_counter,
+	[CHECKER_QUEUE] = of_queue,   [CHECKER_FIFO] = of_queue,   [CHECKER_SET] = of_set,
+	[CHECKER_LOCK] = of_lock,     [CHECKER_TOKEN] = of_tokens, [CHECKER_FENCE] = of_tokens,
+	[CHECKER_AGREE] = of_readers,
 };
 
 /* ---- the sentence ---- */
 
-static void one_by_one(const struct telling *t)
+static void list_ops(const struct description *t)
 {
-	size_t told = t->n_witness < TOLD_MAX ? t->n_witness : TOLD_MAX;
+	size_t listed = t->n_witness < LISTED_MAX ? t->n_witness : LISTED_MAX;
 
-	tell(t, "no order of the operations explains the answers about %k: ", nth(t, 0));
-	for (size_t i = 0; i < told; i++)
-		tell(t, i ? ", %o" : "%o", nth(t, i));
-	if (told < t->n_witness)
-		tell(t, ", and %d more", t->n_witness - told);
+	put(t, "no linearization explains the operations on %k: ", nth(t, 0));
+	for (size_t i = 0; i < listed; i++)
+		put(t, i ? ", %o" : "%o", nth(t, i));
+	if (listed < t->n_witness)
+		put(t, ", and %d more", t->n_witness - listed);
 }
 
 char *describe__violation(enum checker c, const struct check_op *ops, size_t n,
 			  const size_t *witness, size_t n_witness, const struct check_names *names)
 {
 	struct text text = {0};
-	const struct telling t = {&text, c, ops, n, witness, n_witness, names};
+	const struct description t = {&text, c, ops, n, witness, n_witness, names};
 
-	if (n_witness && !sentences[c](&t))
-		one_by_one(&t);
+	if (n_witness && !describers[c](&t))
+		list_ops(&t);
 	return text__take(&text);
 }

@@ -22,7 +22,7 @@ size_t edn__line(const char *from, size_t line, const char *at)
 
 int edn__error(const struct edn *r, const char *at, const char *fmt, ...)
 {
-	const char *begin = memrchr(r->text, '\n', (size_t)(at - r->text));
+	const char *start = memrchr(r->text, '\n', (size_t)(at - r->text));
 	char what[512];
 	va_list ap;
 
@@ -30,7 +30,7 @@ int edn__error(const struct edn *r, const char *at, const char *fmt, ...)
 	vsnprintf(what, sizeof(what), fmt, ap);
 	va_end(ap);
 	return err__set(r->err, -EINVAL, "%s:%zu:%zu: %s", r->name, edn__line(r->text, 1, at),
-			(size_t)(at - (begin ? begin + 1 : r->text)) + 1, what);
+			(size_t)(at - (start ? start + 1 : r->text)) + 1, what);
 }
 
 static bool is_blank(char c)
@@ -57,41 +57,41 @@ static int put(json_t *v, json_t **ret)
 	return 0;
 }
 
-static int put_text(struct edn *r, const char *at, size_t n, json_t **ret)
+static int put_string(struct edn *r, const char *at, size_t n, json_t **ret)
 {
 	*ret = json_stringn(at, n);
-	return *ret ? 0 : edn__error(r, at, "the text is not valid UTF-8");
+	return *ret ? 0 : edn__error(r, at, "the string is not valid UTF-8");
 }
 
 static int read_string(struct edn *r, json_t **ret)
 {
-	const char *begin = r->at++;
+	const char *start = r->at++;
 
 	for (; r->at < r->end && *r->at != '"'; r->at++)
 		if (*r->at == '\\' && r->at + 1 < r->end)
 			r->at++;
 	if (r->at == r->end)
-		return edn__error(r, begin, "a string without its closing quote");
+		return edn__error(r, start, "a string without a closing quote");
 	r->at++;
-	return put_text(r, begin + 1, (size_t)(r->at - begin) - 2, ret);
+	return put_string(r, start + 1, (size_t)(r->at - start) - 2, ret);
 }
 
-/* A number, a keyword, a symbol or a character. */
-static int read_word(struct edn *r, json_t **ret)
+/* Parses a number, a keyword, a symbol or a character. */
+static int read_token(struct edn *r, json_t **ret)
 {
-	const char *begin = r->at, *word = begin;
+	const char *start = r->at, *token = start;
 	char number[64];
 	size_t n;
 	char *end;
 
-	r->at += *begin == '\\' && r->at + 1 < r->end;
+	r->at += *start == '\\' && r->at + 1 < r->end;
 	do
 		r->at++;
 	while (r->at < r->end && !is_blank(*r->at) && !strchr("()[]{}\";", *r->at));
-	n = (size_t)(r->at - begin);
-	if (*begin == ':')
-		return put_text(r, word + 1, n - 1, ret);
-	snprintf(number, sizeof(number), "%.*s", (int)(n < sizeof(number) ? n : 0), word);
+	n = (size_t)(r->at - start);
+	if (*start == ':')
+		return put_string(r, token + 1, n - 1, ret);
+	snprintf(number, sizeof(number), "%.*s", (int)(n < sizeof(number) ? n : 0), token);
 	if (!strcmp(number, "nil") || !strcmp(number, "null"))
 		return put(json_null(), ret);
 	if (!strcmp(number, "true") || !strcmp(number, "false"))
@@ -108,28 +108,26 @@ static int read_word(struct edn *r, json_t **ret)
 		if (end > number && (!*end || !strcmp(end, "M")) && isfinite(x))
 			return put(json_real(x), ret);
 	}
-	return put_text(r, word, n, ret);
+	return put_string(r, token, n, ret);
 }
 
 static int read_value(struct edn *r, int depth, json_t **ret);
 
 static int read_list(struct edn *r, char close, int depth, json_t **ret)
 {
-	const char *begin = r->at++;
+	const char *start = r->at++;
 	json_auto_t *list = json_array();
-	int e = 0;
 
-	while (!e && edn__more(r) && *r->at != close) {
+	while (edn__more(r) && *r->at != close) {
 		json_t *v = NULL;
+		int e = read_value(r, depth, &v);
 
-		e = read_value(r, depth, &v);
-		if (!e)
-			json_array_append_new(list, v);
+		if (e)
+			return e;
+		json_array_append_new(list, v);
 	}
-	if (e)
-		return e;
 	if (r->at == r->end)
-		return edn__error(r, begin, "`%c` without its `%c`", *begin, close);
+		return edn__error(r, start, "`%c` without its `%c`", *start, close);
 	r->at++;
 	return put(TAKE_PTR(list), ret);
 }
@@ -137,7 +135,7 @@ static int read_list(struct edn *r, char close, int depth, json_t **ret)
 static int read_map(struct edn *r, int depth, json_t **ret)
 {
 	json_auto_t *list = NULL, *map = json_object();
-	const char *begin = r->at++;
+	const char *start = r->at++;
 
 	while (edn__more(r) && *r->at != '}') {
 		json_auto_t *key = NULL, *value = NULL;
@@ -159,27 +157,27 @@ static int read_map(struct edn *r, int depth, json_t **ret)
 		json_object_set_nocheck(map, text, value);
 	}
 	if (r->at == r->end)
-		return edn__error(r, begin, "`{` without its `}`");
+		return edn__error(r, start, "`{` without its `}`");
 	r->at++;
 	return put(TAKE_PTR(map), ret);
 }
 
-/* #{set}, or #tag and the value that it describes */
+/* Parses #{set}, or #tag and the value that follows it. */
 static int read_tagged(struct edn *r, int depth, json_t **ret)
 {
-	const char *begin = r->at++;
+	const char *start = r->at++;
 	json_auto_t *tag = NULL;
 	int e;
 
 	if (r->at < r->end && *r->at == '{')
 		return read_list(r, '}', depth, ret);
 	if (r->at == r->end || !isalpha((unsigned char)*r->at))
-		return edn__error(r, begin, "expected #{ or the name of a tag");
-	e = read_word(r, &tag);
+		return edn__error(r, start, "expected #{ or the name of a tag");
+	e = read_token(r, &tag);
 	if (e)
 		return e;
 	if (!edn__more(r))
-		return edn__error(r, begin, "a tag without a value");
+		return edn__error(r, start, "a tag without a value");
 	return read_value(r, depth, ret);
 }
 
@@ -201,9 +199,9 @@ static int read_value(struct edn *r, int depth, json_t **ret)
 	case ']':
 	case ')':
 	case '}':
-		return edn__error(r, r->at, "`%c` closes nothing", *r->at);
+		return edn__error(r, r->at, "unmatched `%c`", *r->at);
 	default:
-		return read_word(r, ret);
+		return read_token(r, ret);
 	}
 }
 

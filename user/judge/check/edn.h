@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * edn.h: reads EDN, the notation of Clojure, as JSON values: a keyword is a string without its
- * colon, a set or a list is an array, a tag is left out. JSON is read by the same rules. Strings
- * keep their escapes.
+ * edn.h: parses EDN, Clojure's data notation, into JSON values. A keyword becomes a string without
+ * its colon, a set or a list becomes an array, and tags are dropped. JSON is parsed by the same
+ * rules. Escapes in strings are not decoded.
  */
 #ifndef CHAOS_CHECK_EDN_H
 #define CHAOS_CHECK_EDN_H
@@ -19,17 +19,17 @@ struct edn {
 	struct error *err;
 };
 
-/* Skip blanks and comments. Is there something left? */
+/* Skips whitespace and comments, and returns whether any input is left. */
 bool edn__more(struct edn *r);
 
-/* The value at r->at, a new reference. 0, or -EINVAL with r->err set. */
+/* Parses the value at r->at (new reference). Returns 0, or -EINVAL with r->err set. */
 int edn__read(struct edn *r, json_t **ret);
 
-/* -EINVAL with "FILE:LINE:COLUMN: what" for the place @at in the text. */
+/* Returns -EINVAL with "FILE:LINE:COLUMN: message" for the position @at. */
 int edn__error(const struct edn *r, const char *at, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 
-/* The line number of @at, from 1. @from is a place before it, on line @line. */
+/* Returns the line number of @at, from 1. @from is an earlier position, on line @line. */
 size_t edn__line(const char *from, size_t line, const char *at);
 
 #endif

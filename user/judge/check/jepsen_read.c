@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* jepsen_read.c: reads histories in the form of Jepsen. jepsen_write.c writes them. */
+/* jepsen_read.c: parses histories in Jepsen's format (jepsen.h). */
 #include "judge/check/check.h"
 #include "judge/check/edn.h"
 #include "judge/check/jepsen.h"
@@ -22,7 +22,7 @@
 enum shape {
 	ONE, /* a value */
 	TWO, /* [arg value] */
-	ALL, /* [value ...]: everything that is there */
+	ALL, /* [value ...]: the entire contents */
 };
 
 static const struct verb {
@@ -30,7 +30,7 @@ static const struct verb {
 	const char *f;
 	enum check_kind kind;
 	enum shape shape;
-	bool told; /* only the answer has the value */
+	bool in_completion; /* only the completion has the value */
 } verbs[] = {
 	{CHECKER_REGISTER, "read", CHECK_READ, ONE, true},
 	{CHECKER_REGISTER, "write", CHECK_WRITE, ONE, false},
@@ -49,18 +49,18 @@ static const struct verb {
 	{CHECKER_LOCK, "release", CHECK_RELEASE, ONE, true},
 };
 
-/* The values that an operation of shape ALL found. */
-struct list {
+/* The values that an operation of shape ALL returned. */
+struct full_read {
 	size_t op;
-	json_t *values; /* NULL: no answer */
+	json_t *values; /* NULL without a response */
 };
 
-struct process {
-	const struct verb *verb; /* NULL: no operation is open */
+struct jepsen_process {
+	const struct verb *verb; /* NULL if no operation is pending */
 	size_t op;
 };
 
-struct reading {
+struct jepsen_reader {
 	enum checker c;
 	struct edn edn;
 	struct jepsen *j;
@@ -68,17 +68,17 @@ struct reading {
 	size_t line;
 	int64_t base, now;
 	struct intern names; /* of processes */
-	struct process *processes;
+	struct jepsen_process *processes;
 	size_t n_processes;
-	struct list *lists;
+	struct full_read *lists;
 	size_t n_lists;
 	struct intern holders; /* process and key */
-	int64_t *holds;	       /* by holder */
-	size_t n_holds;
-	bool tokens; /* the file numbers the holds */
+	int64_t *acquisitions; /* by holder: its last acquisition */
+	size_t n_acquisitions;
+	bool tokens; /* the file numbers the acquisitions */
 };
 
-static void cleanup_reading(struct reading *r)
+static void cleanup_reader(struct jepsen_reader *r)
 {
 	for (size_t i = 0; i < r->n_lists; i++)
 		json_decref(r->lists[i].values);
@@ -86,10 +86,10 @@ static void cleanup_reading(struct reading *r)
 	intern__reset(&r->holders);
 	free(r->processes);
 	free(r->lists);
-	free(r->holds);
+	free(r->acquisitions);
 }
 
-static void add(struct reading *r, size_t line, struct check_op op)
+static void add(struct jepsen_reader *r, size_t line, struct check_op op)
 {
 	*ARRAY_ADD(r->j->ops, r->j->n) = op;
 	*ARRAY_ADD(r->j->lines, r->j->n_lines) = (uint32_t)line;
@@ -97,15 +97,15 @@ static void add(struct reading *r, size_t line, struct check_op op)
 
 /* ---- values ---- */
 
-static uint32_t put_text(struct intern *names, const json_t *x)
+static uint32_t intern_value(struct intern *names, const json_t *x)
 {
 	_cleanup_free_ char *text = x ? json_dumps(x, JSON_ENCODE_ANY | JSON_COMPACT) : xstrdup("");
 
 	return intern__put(names, text, strlen(text) + 1);
 }
 
-/* A number stays as it is, nil becomes CHECK_NIL, and each other value gets its own number. */
-static int take(struct reading *r, const json_t *x, bool may_be_nil, int64_t *ret)
+/* An integer is unchanged, nil becomes CHECK_NIL, and any other value is interned. */
+static int parse_scalar(struct jepsen_reader *r, const json_t *x, bool may_be_nil, int64_t *ret)
 {
 	if (json_is_integer(x)) {
 		*ret = json_integer_value(x);
@@ -116,14 +116,14 @@ static int take(struct reading *r, const json_t *x, bool may_be_nil, int64_t *re
 		return may_be_nil ? 0 : edn__error(&r->edn, r->at, "expected a value, found none");
 	}
 	if (r->c == CHECKER_COUNTER)
-		return edn__error(&r->edn, r->at, "expected a whole number as the value");
-	*ret = JEPSEN_INTERNED + put_text(&r->j->values, x);
+		return edn__error(&r->edn, r->at, "expected an integer as the value");
+	*ret = JEPSEN_INTERNED + intern_value(&r->j->values, x);
 	return 0;
 }
 
-static int take_key(struct reading *r, const json_t *x, struct check_op *op)
+static int parse_key(struct jepsen_reader *r, const json_t *x, struct check_op *op)
 {
-	uint32_t key = put_text(&r->j->keys, x);
+	uint32_t key = intern_value(&r->j->keys, x);
 
 	if (key >= CHECK_KEYS)
 		return edn__error(&r->edn, r->at, "more than %u keys", CHECK_KEYS);
@@ -131,8 +131,9 @@ static int take_key(struct reading *r, const json_t *x, struct check_op *op)
 	return 0;
 }
 
-/* Set the number of the hold: from the file, or the next free one. */
-static void take_hold(struct reading *r, const json_t *x, bool answered, struct check_op *op)
+/* Sets the id of the acquisition: the one in the file, or else a new one. */
+static void parse_acquisition(struct jepsen_reader *r, const json_t *x, bool completed,
+			      struct check_op *op)
 {
 	struct {
 		int32_t process;
@@ -140,68 +141,75 @@ static void take_hold(struct reading *r, const json_t *x, bool answered, struct 
 	} who = {op->process, op->key};
 	uint32_t holder = intern__put(&r->holders, &who, sizeof(who));
 
-	if (holder == r->n_holds)
-		ARRAY_ADD(r->holds, r->n_holds);
+	if (holder == r->n_acquisitions)
+		ARRAY_ADD(r->acquisitions, r->n_acquisitions);
 	r->tokens |= json_is_integer(x);
 	if (json_is_integer(x))
 		op->value = json_integer_value(x);
 	else if (op->value == CHECK_NIL)
-		op->value = op->kind == CHECK_RELEASE && r->holds[holder] ? r->holds[holder]
-									  : -(int64_t)r->j->n - 1;
-	if (answered && op->kind == CHECK_ACQUIRE)
-		r->holds[holder] = op->value;
+		op->value = op->kind == CHECK_RELEASE && r->acquisitions[holder]
+				    ? r->acquisitions[holder]
+				    : -(int64_t)r->j->n - 1;
+	if (completed && op->kind == CHECK_ACQUIRE)
+		r->acquisitions[holder] = op->value;
 }
 
-/* Replace the values in @x by their numbers. */
-static int take_all(struct reading *r, json_t *x)
+/* Replaces the values in @x by their numbers. */
+static int parse_list(struct jepsen_reader *r, json_t *x)
 {
-	size_t n = json_array_size(x);
-	int64_t v = 0;
-	int e = json_is_array(x) ? 0
-				 : edn__error(&r->edn, r->at,
-					      "expected all values that are there, as [1 2 3]");
+	if (!json_is_array(x))
+		return edn__error(&r->edn, r->at, "expected a list of all values, such as [1 2 3]");
+	for (size_t i = 0; i < json_array_size(x); i++) {
+		int64_t v = 0;
+		int e = parse_scalar(r, json_array_get(x, i), false, &v);
 
-	for (size_t i = 0; i < n && !e; i++) {
-		e = take(r, json_array_get(x, i), false, &v);
+		if (e)
+			return e;
 		json_array_set_new(x, i, json_integer(v));
 	}
-	return e;
+	return 0;
 }
 
-/* @answered: the value is that of the answer. */
-static int take_value(struct reading *r, const struct verb *v, json_t *x, bool answered,
-		      struct check_op *op)
+/* With @completed, @x is the value of the completion rather than of the invocation. */
+static int parse_value(struct jepsen_reader *r, const struct verb *v, json_t *x, bool completed,
+		       struct check_op *op)
 {
 	json_t *second = json_array_get(x, 1);
 	bool keyed = json_array_size(x) == 2 && (v->shape == ONE || json_is_array(second));
-	int e = 0;
+	int e;
 
-	if (!v->told || !answered || keyed)
-		e = take_key(r, keyed ? json_array_get(x, 0) : NULL, op);
+	if (!v->in_completion || !completed || keyed) {
+		e = parse_key(r, keyed ? json_array_get(x, 0) : NULL, op);
+		if (e)
+			return e;
+	}
 	x = keyed ? second : x;
-	if (e)
-		return e;
-	if (r->c == CHECKER_LOCK)
-		return take_hold(r, x, answered, op), 0;
-	if (v->told && !answered)
+	if (r->c == CHECKER_LOCK) {
+		parse_acquisition(r, x, completed, op);
+		return 0;
+	}
+	if (v->in_completion && !completed)
 		return 0;
 	if (v->shape == ALL)
-		return take_all(r, x);
+		return parse_list(r, x);
 	if (v->shape == ONE)
-		return take(r, x, v->told,
-			    r->c == CHECKER_COUNTER && !v->told ? &op->arg : &op->value);
+		return parse_scalar(r, x, v->in_completion,
+				    r->c == CHECKER_COUNTER && !v->in_completion ? &op->arg
+										 : &op->value);
 	if (json_array_size(x) != 2)
 		return edn__error(&r->edn, r->at, "expected a value as [%s]",
 				  r->c == CHECKER_CAS ? "OLD NEW" : "ADDED TOTAL");
-	e = take(r, json_array_get(x, 0), r->c == CHECKER_CAS, &op->arg);
-	return e ? e : take(r, json_array_get(x, 1), false, &op->value);
+	e = parse_scalar(r, json_array_get(x, 0), r->c == CHECKER_CAS, &op->arg);
+	if (e)
+		return e;
+	return parse_scalar(r, json_array_get(x, 1), false, &op->value);
 }
 
 /* ---- events ---- */
 
-static int find_verb(struct reading *r, const json_t *o, const struct verb **ret)
+static int find_verb(struct jepsen_reader *r, const json_t *o, const struct verb **ret)
 {
-	const char *f = json__text(o, "f", NULL), *words[ARRAY_SIZE(verbs)];
+	const char *f = json__text(o, "f", NULL), *names[ARRAY_SIZE(verbs)];
 	enum checker c = r->c == CHECKER_FIFO ? CHECKER_QUEUE : r->c;
 	char all[128] = "", hint[HINT_SIZE];
 	size_t n = 0;
@@ -213,15 +221,16 @@ static int find_verb(struct reading *r, const json_t *o, const struct verb **ret
 			*ret = &verbs[i];
 			return 0;
 		}
-		words[n++] = verbs[i].f;
+		names[n++] = verbs[i].f;
 		snprintf(all + strlen(all), sizeof(all) - strlen(all), "%s%s", n > 1 ? ", " : "",
 			 verbs[i].f);
 	}
 	return edn__error(&r->edn, r->at, ":f is `%.40s`%s; expected one of %s for a %s", f ?: "",
-			  nearest__hint(f ?: "", words, n, hint), all, checker__name(r->c));
+			  nearest__hint(f ?: "", names, n, hint), all, checker__name(r->c));
 }
 
-static int begin(struct reading *r, const json_t *o, int32_t process, struct process *p)
+static int invoke(struct jepsen_reader *r, const json_t *o, int32_t process,
+		  struct jepsen_process *p)
 {
 	struct check_op op = {
 		.invoke_ns = r->now,
@@ -234,17 +243,18 @@ static int begin(struct reading *r, const json_t *o, int32_t process, struct pro
 	int e;
 
 	if (p->verb)
-		return edn__error(&r->edn, r->at,
-				  "process %d begins an operation, but that of line %u has no end",
-				  process, r->j->lines[p->op]);
+		return edn__error(
+			&r->edn, r->at,
+			"process %d invokes an operation, but the one on line %u has not completed",
+			process, r->j->lines[p->op]);
 	e = find_verb(r, o, &v);
 	if (e)
 		return e;
 	op.kind = v->kind;
-	e = take_value(r, v, json_object_get(o, "value"), false, &op);
+	e = parse_value(r, v, json_object_get(o, "value"), false, &op);
 	if (e)
 		return e;
-	*p = (struct process){v, r->j->n};
+	*p = (struct jepsen_process){v, r->j->n};
 	add(r, r->line, op);
 	r->j->n_begun++;
 	if (v->shape == ALL)
@@ -252,7 +262,8 @@ static int begin(struct reading *r, const json_t *o, int32_t process, struct pro
 	return 0;
 }
 
-static int end(struct reading *r, const json_t *o, enum check_outcome outcome, struct process *p)
+static int complete(struct jepsen_reader *r, const json_t *o, enum check_outcome outcome,
+		    struct jepsen_process *p)
 {
 	struct check_op *op = &r->j->ops[p->op];
 	json_t *value = json_object_get(o, "value"), *second = json_array_get(value, 1);
@@ -270,11 +281,11 @@ static int end(struct reading *r, const json_t *o, enum check_outcome outcome, s
 										     : value);
 			break;
 		}
-	return v->told ? take_value(r, v, value, true, op) : 0;
+	return v->in_completion ? parse_value(r, v, value, true, op) : 0;
 }
 
-/* Set the time of event @o. It always increases: events happened in the order of the file. */
-static void tick(struct reading *r, const json_t *o)
+/* Sets the time of event @o. Times are strictly increasing, to preserve the file's order. */
+static void advance_time(struct jepsen_reader *r, const json_t *o)
 {
 	const json_t *t = json_object_get(o, "time");
 	int64_t at = 0;
@@ -287,14 +298,14 @@ static void tick(struct reading *r, const json_t *o)
 		at = json_integer_value(t);
 	else if (json_real_value(t) > 0 && json_real_value(t) < 9e18)
 		at = (int64_t)json_real_value(t);
-	if (!r->j->timed && at > CHECK_T_MAX / 2) /* the times are since 1970 */
+	if (!r->j->timed && at > CHECK_T_MAX / 2) /* Unix timestamps */
 		r->base = at;
 	r->j->timed = true;
 	at -= at > r->base ? r->base : at;
 	r->now = at > r->now && at < CHECK_T_MAX / 2 ? at : r->now + 1;
 }
 
-static int event(struct reading *r, const json_t *o)
+static int parse_event(struct jepsen_reader *r, const json_t *o)
 {
 	static const char *const types[] = {"ok", "fail", "info",
 					    "invoke"}; /* enum check_outcome */
@@ -320,19 +331,19 @@ static int event(struct reading *r, const json_t *o)
 	id = intern__put(&r->names, &number, sizeof(number));
 	if (id == r->n_processes)
 		ARRAY_ADD(r->processes, r->n_processes);
-	tick(r, o);
+	advance_time(r, o);
 	if (i == ARRAY_SIZE(types) - 1)
-		return begin(r, o, number, &r->processes[id]);
+		return invoke(r, o, number, &r->processes[id]);
 	if (r->processes[id].verb)
-		return end(r, o, (enum check_outcome)i, &r->processes[id]);
+		return complete(r, o, (enum check_outcome)i, &r->processes[id]);
 	return i == CHECK_UNKNOWN
 		       ? 0
-		       : edn__error(&r->edn, r->at, "process %d has begun no operation", number);
+		       : edn__error(&r->edn, r->at, "process %d has no pending operation", number);
 }
 
-/* ---- reads of everything ---- */
+/* ---- reads of the entire contents ---- */
 
-static int drains(struct reading *r)
+static int drains(struct jepsen_reader *r)
 {
 	for (size_t i = 0; i < r->n_lists; i++) {
 		struct check_op op = r->j->ops[r->lists[i].op];
@@ -343,7 +354,7 @@ static int drains(struct reading *r)
 		if (op.outcome == CHECK_UNKNOWN)
 			return err__set(
 				r->edn.err, -EINVAL,
-				"%s:%u:1: nobody knows what this drain took out: such a history cannot be checked",
+				"%s:%u:1: this drain is indeterminate, so the history cannot be checked",
 				r->edn.name, line);
 		json_array_foreach(r->lists[i].values, k, v) {
 			op.value = json_integer_value(v);
@@ -354,32 +365,32 @@ static int drains(struct reading *r)
 }
 
 /*
- * A value of a set. Only two of its reads can show an error: the first one that found it, and the
- * last one that did not.
+ * An element of a set. Only two of its reads can show a violation: the first that found it, and the
+ * last that did not.
  */
-struct element {
+struct set_reads {
 	uint32_t key;
 	int64_t value;
 	size_t found, missed; /* operation + 1 */
 };
 
-ORDER_BY(by_element, struct element, key, value);
+ORDER_BY(by_element, struct set_reads, key, value);
 
-static void list_elements(struct reading *r, struct element **v, size_t *n)
+static void list_elements(struct jepsen_reader *r, struct set_reads **v, size_t *n)
 {
 	size_t m = 0;
 
 	for (size_t i = 0; i < r->j->n; i++)
 		if (r->j->ops[i].kind == CHECK_ADD)
 			*ARRAY_ADD(*v, *n) =
-				(struct element){r->j->ops[i].key, r->j->ops[i].value, 0, 0};
+				(struct set_reads){r->j->ops[i].key, r->j->ops[i].value, 0, 0};
 	for (size_t i = 0; i < r->n_lists; i++) {
 		json_t *x;
 		size_t k;
 
 		json_array_foreach(r->lists[i].values, k, x) {
-			*ARRAY_ADD(*v, *n) = (struct element){r->j->ops[r->lists[i].op].key,
-							      json_integer_value(x), 0, 0};
+			*ARRAY_ADD(*v, *n) = (struct set_reads){r->j->ops[r->lists[i].op].key,
+								json_integer_value(x), 0, 0};
 		}
 	}
 	if (*n)
@@ -390,7 +401,8 @@ static void list_elements(struct reading *r, struct element **v, size_t *n)
 	*n = m;
 }
 
-static void look(struct reading *r, const struct list *l, struct element *v, size_t n)
+static void apply_full_read(struct jepsen_reader *r, const struct full_read *l, struct set_reads *v,
+			    size_t n)
 {
 	const struct check_op *ops = r->j->ops, *read = &ops[l->op];
 	size_t first = LOWER_BOUND(n, at, v[at].key < read->key), k;
@@ -398,9 +410,9 @@ static void look(struct reading *r, const struct list *l, struct element *v, siz
 	json_t *x;
 
 	json_array_foreach(l->values, k, x) {
-		struct element e = {read->key, json_integer_value(x), 0, 0};
+		struct set_reads e = {read->key, json_integer_value(x), 0, 0};
 
-		found[(struct element *)bsearch(&e, v, n, sizeof(*v), by_element) - v] = true;
+		found[(struct set_reads *)bsearch(&e, v, n, sizeof(*v), by_element) - v] = true;
 	}
 	for (size_t i = first; i < n && v[i].key == read->key; i++) {
 		size_t *best = found[i] ? &v[i].found : &v[i].missed;
@@ -412,15 +424,15 @@ static void look(struct reading *r, const struct list *l, struct element *v, siz
 	}
 }
 
-static void set_reads(struct reading *r)
+static void set_reads(struct jepsen_reader *r)
 {
-	_cleanup_free_ struct element *v = NULL;
+	_cleanup_free_ struct set_reads *v = NULL;
 	size_t n = 0;
 
 	list_elements(r, &v, &n);
 	for (size_t i = 0; i < r->n_lists; i++)
 		if (r->lists[i].values)
-			look(r, &r->lists[i], v, n);
+			apply_full_read(r, &r->lists[i], v, n);
 	for (size_t i = 0; i < 2 * n; i++) {
 		size_t at = i % 2 ? v[i / 2].missed : v[i / 2].found;
 		struct check_op op;
@@ -432,18 +444,18 @@ static void set_reads(struct reading *r)
 		op.arg = i % 2 == 0;
 		add(r, r->j->lines[at - 1], op);
 	}
-	/* the reads of all values are replaced by the operations that were added */
+	/* The operations that were just added replace the reads of the whole set. */
 	for (size_t i = 0; i < r->n_lists; i++)
 		r->j->ops[r->lists[i].op].outcome = CHECK_FAIL;
 }
 
-/* ---- the whole ---- */
+/* ---- the whole history ---- */
 
-static int finish(struct reading *r, int64_t initial)
+static int finish(struct jepsen_reader *r, int64_t initial)
 {
 	struct jepsen *j = r->j;
 
-	/* "acquired it (3)" is better read than "(-3)" */
+	/* "acquired it (3)" reads better than "(-3)". */
 	for (size_t i = 0; r->c == CHECKER_LOCK && !r->tokens && i < j->n; i++)
 		j->ops[i].value = -j->ops[i].value;
 	for (uint32_t k = 0; initial != CHECK_NIL && k < j->keys.n; k++) {
@@ -458,40 +470,54 @@ static int finish(struct reading *r, int64_t initial)
 	return 0;
 }
 
+static int parse_events(struct jepsen_reader *r)
+{
+	char close = 0;
+
+	if (edn__more(&r->edn) && strchr("[(", *r->edn.at))
+		close = *r->edn.at++ == '[' ? ']' : ')';
+	while (edn__more(&r->edn) && *r->edn.at != close) {
+		json_auto_t *o = NULL;
+		int e;
+
+		r->line = edn__line(r->at, r->line, r->edn.at);
+		r->at = r->edn.at;
+		e = edn__read(&r->edn, &o);
+		if (e)
+			return e;
+		e = parse_event(r, o);
+		if (e)
+			return e;
+	}
+	if (close && r->edn.at == r->edn.end)
+		return edn__error(&r->edn, r->edn.end, "the history ends without its `%c`", close);
+	if (!r->j->n)
+		return edn__error(&r->edn, r->edn.text, "there is no operation in this history");
+	return 0;
+}
+
 int jepsen__read(enum checker c, const char *name, const char *text, size_t len, int64_t initial,
 		 struct jepsen *ret, struct error *err)
 {
-	struct jepsen j = {0};
-	_cleanup_(cleanup_reading) struct reading r = {
+	_cleanup_(jepsen__free) struct jepsen j = {0};
+	_cleanup_(cleanup_reader) struct jepsen_reader r = {
 		.c = c,
 		.edn = {name, text, text, text + len, err},
 		.j = &j,
 		.at = text,
 		.line = 1,
 	};
-	char close = 0;
-	int e = 0;
+	int e;
 
-	if (edn__more(&r.edn) && strchr("[(", *r.edn.at))
-		close = *r.edn.at++ == '[' ? ']' : ')';
-	while (!e && edn__more(&r.edn) && *r.edn.at != close) {
-		json_auto_t *o = NULL;
-
-		r.line = edn__line(r.at, r.line, r.edn.at);
-		r.at = r.edn.at;
-		e = edn__read(&r.edn, &o);
-		e = e ? e : event(&r, o);
-	}
-	if (!e && close && r.edn.at == r.edn.end)
-		e = edn__error(&r.edn, r.edn.end, "the history ends without its `%c`", close);
-	if (!e && !j.n)
-		e = edn__error(&r.edn, text, "there is no operation in this history");
-	e = e ? e : finish(&r, initial);
+	e = parse_events(&r);
 	if (e)
-		jepsen__free(&j);
-	else
-		*ret = j;
-	return e;
+		return e;
+	e = finish(&r, initial);
+	if (e)
+		return e;
+	*ret = j;
+	j = (struct jepsen){0};
+	return 0;
 }
 
 void jepsen__free(struct jepsen *j)

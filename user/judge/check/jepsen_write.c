@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* jepsen_write.c: writes histories in the form of Jepsen (jepsen.h). */
+/* jepsen_write.c: writes histories in Jepsen's format (jepsen.h). */
 #include "judge/check/check.h"
 #include "judge/check/jepsen.h"
 #include "lib/array.h"
@@ -14,33 +14,33 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-struct event {
+struct jepsen_event {
 	int64_t t_ns;
-	size_t op; /* index; n: the read of everything at the end */
-	bool answer;
+	size_t op; /* index, or n for the final read of the entire contents */
+	bool completion;
 };
 
-/* Jepsen gives a client a new process number after an operation without an answer. */
-struct client {
+/* Jepsen gives a client a new process number after an indeterminate operation. */
+struct jepsen_client {
 	int32_t process;
 	bool busy;
 };
 
-struct writing {
+struct jepsen_writer {
 	enum checker c;
 	const struct check_op *ops;
 	size_t n;
-	struct event *events;
+	struct jepsen_event *events;
 	size_t n_events;
 	int32_t *processes; /* by operation */
 	struct intern names;
-	struct client *clients;
+	struct jepsen_client *clients;
 	size_t n_clients;
 	int32_t next; /* the next unused process number */
 	bool keyed, json;
 };
 
-static void cleanup_writing(struct writing *w)
+static void cleanup_writer(struct jepsen_writer *w)
 {
 	intern__reset(&w->names);
 	free(w->events);
@@ -49,15 +49,15 @@ static void cleanup_writing(struct writing *w)
 }
 
 /* Final operations of a set or queue are written as one: a read of all values, or a drain. */
-static bool is_last(const struct check_op *o)
+static bool is_final(const struct check_op *o)
 {
 	return o->process < 0 && (o->kind == CHECK_CONTAINS || o->kind == CHECK_POP);
 }
 
-/* At equal times, operations are concurrent: they begin before any of them ends. */
-ORDER_BY(by_time, struct event, t_ns, answer, op);
+/* Operations with equal times are concurrent, so invocations sort before completions. */
+ORDER_BY(by_time, struct jepsen_event, t_ns, completion, op);
 
-static void list_events(struct writing *w)
+static void list_events(struct jepsen_writer *w)
 {
 	int64_t first = INT64_MAX, last = INT64_MIN;
 
@@ -68,29 +68,29 @@ static void list_events(struct writing *w)
 
 		w->next = o->process >= w->next ? o->process + 1 : w->next;
 		w->keyed |= o->key != w->ops[0].key;
-		if (is_last(o)) {
+		if (is_final(o)) {
 			first = o->invoke_ns < first ? o->invoke_ns : first;
 			last = o->complete_ns > last ? o->complete_ns : last;
 			continue;
 		}
-		w->events[w->n_events++] = (struct event){o->invoke_ns, i, false};
-		w->events[w->n_events++] = (struct event){o->complete_ns, i, true};
+		w->events[w->n_events++] = (struct jepsen_event){o->invoke_ns, i, false};
+		w->events[w->n_events++] = (struct jepsen_event){o->complete_ns, i, true};
 	}
 	if (first <= last) {
-		w->events[w->n_events++] = (struct event){first, w->n, false};
-		w->events[w->n_events++] = (struct event){last, w->n, true};
+		w->events[w->n_events++] = (struct jepsen_event){first, w->n, false};
+		w->events[w->n_events++] = (struct jepsen_event){last, w->n, true};
 	}
 	qsort(w->events, w->n_events, sizeof(*w->events), by_time);
 }
 
-static void name_process(struct writing *w, const struct event *e)
+static void name_process(struct jepsen_writer *w, const struct jepsen_event *e)
 {
 	const struct check_op *o = e->op < w->n ? &w->ops[e->op] : NULL;
-	struct client *client;
+	struct jepsen_client *client;
 	uint32_t id;
 
 	if (!o || o->process < 0 || o->kind == CHECK_EXPIRE) {
-		if (!e->answer)
+		if (!e->completion)
 			w->processes[e->op] = w->next++;
 		return;
 	}
@@ -98,7 +98,7 @@ static void name_process(struct writing *w, const struct event *e)
 	if (id == w->n_clients)
 		ARRAY_ADD(w->clients, w->n_clients)->process = o->process;
 	client = &w->clients[id];
-	if (!e->answer) {
+	if (!e->completion) {
 		w->processes[e->op] = client->busy ? w->next++ : client->process;
 		client->busy = true;
 	} else if (w->processes[e->op] == client->process) {
@@ -108,9 +108,9 @@ static void name_process(struct writing *w, const struct event *e)
 	}
 }
 
-/* ---- text ---- */
+/* ---- output ---- */
 
-static void put_number(struct text *t, const struct writing *w, int64_t v)
+static void put_number(struct text *t, const struct jepsen_writer *w, int64_t v)
 {
 	if (v == CHECK_NIL)
 		text__add(t, w->json ? "null" : "nil");
@@ -118,7 +118,7 @@ static void put_number(struct text *t, const struct writing *w, int64_t v)
 		text__add(t, "%" PRId64, v);
 }
 
-static void put_last(struct text *t, const struct writing *w)
+static void put_final(struct text *t, const struct jepsen_writer *w)
 {
 	const char *comma = "";
 
@@ -126,7 +126,7 @@ static void put_last(struct text *t, const struct writing *w)
 	for (size_t i = 0; i < w->n; i++) {
 		const struct check_op *o = &w->ops[i];
 
-		if (!is_last(o) || (o->kind == CHECK_CONTAINS ? !o->arg : o->value == CHECK_NIL))
+		if (!is_final(o) || (o->kind == CHECK_CONTAINS ? !o->arg : o->value == CHECK_NIL))
 			continue;
 		text__add(t, "%s%" PRId64, comma, o->value);
 		comma = ", ";
@@ -134,23 +134,23 @@ static void put_last(struct text *t, const struct writing *w)
 	text__add(t, "]");
 }
 
-static bool tells_total(const struct writing *w, const struct check_op *o)
+static bool returns_total(const struct jepsen_writer *w, const struct check_op *o)
 {
 	return w->c == CHECKER_COUNTER && o->kind == CHECK_ADD && o->value != CHECK_NIL;
 }
 
-static void put_value(struct text *t, const struct writing *w, const struct event *e)
+static void put_value(struct text *t, const struct jepsen_writer *w, const struct jepsen_event *e)
 {
 	const struct check_op *o = &w->ops[e->op];
-	bool known = e->answer && o->outcome == CHECK_OK;
+	bool known = e->completion && o->outcome == CHECK_OK;
 
 	if (w->keyed)
 		text__add(t, "[%u, ", o->key);
-	if (o->kind == CHECK_CAS || o->kind == CHECK_CAS_MISMATCH || tells_total(w, o)) {
+	if (o->kind == CHECK_CAS || o->kind == CHECK_CAS_MISMATCH || returns_total(w, o)) {
 		text__add(t, "[");
 		put_number(t, w, o->arg);
 		text__add(t, ", ");
-		put_number(t, w, known || !tells_total(w, o) ? o->value : CHECK_NIL);
+		put_number(t, w, known || !returns_total(w, o) ? o->value : CHECK_NIL);
 		text__add(t, "]");
 	} else if (o->kind == CHECK_READ || o->kind == CHECK_POP) {
 		put_number(t, w, known ? o->value : CHECK_NIL);
@@ -161,7 +161,7 @@ static void put_value(struct text *t, const struct writing *w, const struct even
 		text__add(t, "]");
 }
 
-static const char *verb(const struct writing *w, const struct event *e)
+static const char *verb(const struct jepsen_writer *w, const struct jepsen_event *e)
 {
 	static const char *const verbs[] = {
 		[CHECK_READ] = "read",	      [CHECK_WRITE] = "write",
@@ -174,14 +174,14 @@ static const char *verb(const struct writing *w, const struct event *e)
 
 	if (e->op == w->n)
 		return w->c == CHECKER_SET ? "read" : "drain";
-	return tells_total(w, &w->ops[e->op]) ? "add-and-get" : verbs[w->ops[e->op].kind];
+	return returns_total(w, &w->ops[e->op]) ? "add-and-get" : verbs[w->ops[e->op].kind];
 }
 
-static const char *type(const struct writing *w, const struct event *e)
+static const char *type(const struct jepsen_writer *w, const struct jepsen_event *e)
 {
 	const struct check_op *o = &w->ops[e->op];
 
-	if (!e->answer)
+	if (!e->completion)
 		return "invoke";
 	if (e->op == w->n)
 		return "ok";
@@ -192,23 +192,24 @@ static const char *type(const struct writing *w, const struct event *e)
 
 int jepsen__write(enum checker c, const struct check_op *ops, size_t n, bool json, FILE *out)
 {
-	_cleanup_(cleanup_writing) struct writing w = {.c = c, .ops = ops, .n = n, .json = json};
+	_cleanup_(cleanup_writer) struct jepsen_writer w = {
+		.c = c, .ops = ops, .n = n, .json = json};
 
 	list_events(&w);
 	for (size_t i = 0; i < w.n_events; i++) {
-		const struct event *e = &w.events[i];
+		const struct jepsen_event *e = &w.events[i];
 		_cleanup_(cleanup_text) struct text value = {0};
 
 		name_process(&w, e);
 		if (e->op < n)
 			put_value(&value, &w, e);
-		else if (e->answer)
-			put_last(&value, &w);
+		else if (e->completion)
+			put_final(&value, &w);
 		else
 			put_number(&value, &w, CHECK_NIL);
 		fprintf(out,
-			json ? "{\"index\": %zu, \"type\": \"%s\", \"process\": %d, \"f\": \"%s\", "
-			       "\"value\": %s, \"time\": %" PRId64 "}\n"
+			json ? "{\"index\": %zu, \"type\": \"%s\", \"process\": %d, \"f\": \"%s\", \"value\": %s, \"time\": %" PRId64
+			       "}\n"
 			     : "{:index %zu, :type :%s, :process %d, :f :%s, :value %s, :time %" PRId64
 			       "}\n",
 			i, type(&w, e), w.processes[e->op], verb(&w, e), value.v, e->t_ns);

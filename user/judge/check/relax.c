@@ -1,19 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * relax.c: makes a history in which only some operations are known. If the others were removed, a
- * correct history could become a violation: a read of 4 without the write of 4. So the others stay,
- * but they are free: each may take effect at any time, or never, and its answer does not count.
+ * relax.c: builds a history in which only some operations are constrained. Removing the others
+ * could turn a valid history into a violation, such as a read of 4 without the write of 4. So they
+ * stay, but are relaxed: each may take effect at any time or never, and its response is ignored.
  * Every order that is valid for the whole history is also valid for the relaxed one. So if the
- * relaxed history is a violation, the operations that were kept prove that the whole history is
- * one.
+ * relaxed history is a violation, the kept operations prove that the whole history is one.
  *
- * Only those free operations are needed that may explain the answer of a kept operation:
- *   register, cas  a write of each value that was read, or compared with; for a refused
+ * Only those relaxed operations are needed that may explain the response of a kept operation:
+ *
+ *   register, cas  a write of each value that was read or compared with; for a refused
  *                  compare-and-set, the writes of all other values
- *   lock           an acquire of each hold that was released, a release of each that was acquired
+ *   lock           the acquire of each release, and the release of each acquire
  *   counter        all adds
- *   queue, fifo    a push of each value popped, a pop of each value pushed; all pops with an
- *                  unknown outcome, because they may have taken any value
+ *   queue, fifo    a push of each value popped, a pop of each value pushed, and all indeterminate
+ *                  pops, because they may have removed any value
  *   set            an add of each element found
  *   others         nothing
  */
@@ -25,7 +25,7 @@
 
 #include <stdlib.h>
 
-/* May an operation of kind @k explain @o, if it is about the value that @o needs? */
+/* Returns whether an operation of kind @k, on the value that @o needs, can explain @o. */
 static bool explains(enum check_kind k, const struct check_op *o)
 {
 	switch ((enum check_kind)o->kind) {
@@ -51,8 +51,8 @@ static bool explains(enum check_kind k, const struct check_op *o)
 	return false;
 }
 
-/* Make @o free. False: it cannot explain anything, so leave it out. */
-static bool loosen(enum checker c, const struct check_op *o, struct check_op *ret)
+/* Relaxes @o. Returns false if it cannot explain anything and can be omitted. */
+static bool relax_op(enum checker c, const struct check_op *o, struct check_op *ret)
 {
 	*ret = *o;
 	ret->invoke_ns = T_BEGIN;
@@ -68,7 +68,7 @@ static bool loosen(enum checker c, const struct check_op *o, struct check_op *re
 			ret->value = CHECK_NIL;
 		return true;
 	case CHECK_POP:
-		/* a pop that found nothing did nothing */
+		/* A pop that returned nothing had no effect. */
 		return o->value != CHECK_NIL || o->complete_ns == T_INF;
 	case CHECK_PUSH:
 		return true;
@@ -86,8 +86,8 @@ static bool loosen(enum checker c, const struct check_op *o, struct check_op *re
 	return false;
 }
 
-/* Is @o always needed, whatever operations are kept? */
-static bool acts_alone(enum checker c, const struct check_op *o)
+/* Returns whether @o is needed regardless of which operations are kept. */
+static bool always_needed(enum checker c, const struct check_op *o)
 {
 	return (c == CHECKER_COUNTER && o->kind == CHECK_ADD) ||
 	       (o->kind == CHECK_POP && o->value == CHECK_NIL && o->complete_ns == T_INF);
@@ -105,7 +105,7 @@ void relax__init(struct relax *x, enum checker c, const struct check_op *ops, si
 	for (size_t i = 0; i < n; i++) {
 		struct check_op o;
 
-		if (loosen(c, &ops[i], &o))
+		if (relax_op(c, &ops[i], &o))
 			x->by_value[x->n_by_value++] = i;
 	}
 	qsort_r(x->by_value, x->n_by_value, sizeof(*x->by_value), ops__by_value, (void *)ops);
@@ -122,7 +122,7 @@ void relax__reset(struct relax *x)
 	*x = (struct relax){0};
 }
 
-static size_t take(struct relax *x, size_t n, size_t i)
+static size_t add_op(struct relax *x, size_t n, size_t i)
 {
 	if (x->added[i] == x->round)
 		return n;
@@ -131,25 +131,25 @@ static size_t take(struct relax *x, size_t n, size_t i)
 	return n + 1;
 }
 
-static size_t take_others(struct relax *x, size_t n, int64_t value)
+static size_t add_other_values(struct relax *x, size_t n, int64_t value)
 {
 	for (size_t k = 0; k < x->n_by_value; k++)
 		if (x->ops[x->by_value[k]].value != value)
-			n = take(x, n, x->by_value[k]);
+			n = add_op(x, n, x->by_value[k]);
 	return n;
 }
 
 /*
- * Add the operations that may explain @o: those with the value that it needs. For each kind of
- * operation, each value is searched only once.
+ * Adds the operations that may explain @o: those with the value that it needs. Each value is
+ * searched only once for each kind of operation.
  */
-static size_t take_for(struct relax *x, size_t n, const struct check_op *o)
+static size_t add_explanations(struct relax *x, size_t n, const struct check_op *o)
 {
 	int64_t found = check_op__found(o);
 	size_t at = LOWER_BOUND(x->n_by_value, i, x->ops[x->by_value[i]].value < found);
 
 	if (o->kind == CHECK_CAS_MISMATCH)
-		return take_others(x, n, o->arg);
+		return add_other_values(x, n, o->arg);
 	if (x->searched[at] != x->round) {
 		x->searched[at] = x->round;
 		x->searched_kinds[at] = 0;
@@ -161,10 +161,10 @@ static size_t take_for(struct relax *x, size_t n, const struct check_op *o)
 
 		if (y->value != found)
 			break;
-		/* mark @at only if it has this value */
+		/* Mark @at only if it has this value. */
 		x->searched_kinds[at] |= (uint16_t)(1u << o->kind);
 		if (explains(y->kind, o))
-			n = take(x, n, x->by_value[k]);
+			n = add_op(x, n, x->by_value[k]);
 	}
 	return n;
 }
@@ -176,16 +176,16 @@ size_t relax__build(struct relax *x, const size_t *kept, size_t n_kept)
 
 	x->round++;
 	for (size_t i = 0; i < n_kept; i++)
-		n = take(x, n, kept[i]);
+		n = add_op(x, n, kept[i]);
 	for (size_t i = 0; i < n_kept; i++)
-		n = take_for(x, n, &x->ops[kept[i]]);
+		n = add_explanations(x, n, &x->ops[kept[i]]);
 	for (size_t i = 0; alone && i < x->n; i++)
-		if (acts_alone(x->c, &x->ops[i]))
-			n = take(x, n, i);
+		if (always_needed(x->c, &x->ops[i]))
+			n = add_op(x, n, i);
 	for (size_t i = 0; i < n; i++) {
 		x->out[i] = x->ops[x->from[i]];
 		if (i >= n_kept)
-			loosen(x->c, &x->ops[x->from[i]], &x->out[i]);
+			relax_op(x->c, &x->ops[x->from[i]], &x->out[i]);
 	}
 	return n;
 }

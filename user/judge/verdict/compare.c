@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* compare.c: compares each number of two groups of runs, and decides whether it has changed. */
+/* compare.c: decides for each metric whether it changed between two groups of runs. */
 #include "judge/verdict/compare.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/timing.h"
@@ -18,13 +18,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- between runs ---- */
+/* ---- noise between runs: the Mann-Whitney test ---- */
 
 double compare__rank_test(const double *a, size_t n, const double *b, size_t m)
 {
-	double v[2 * COMPARE_RUNS_MAX], rank[2 * COMPARE_RUNS_MAX], seen = 0, middle;
+	double v[2 * COMPARE_RUNS_MAX], rank[2 * COMPARE_RUNS_MAX], observed = 0, middle;
 	size_t all = n + m;
-	uint64_t total = 0, as_far = 0;
+	uint64_t total = 0, as_extreme = 0;
 
 	for (size_t i = 0; i < all; i++)
 		v[i] = i < n ? a[i] : b[i - n];
@@ -36,10 +36,10 @@ double compare__rank_test(const double *a, size_t n, const double *b, size_t m)
 			same += v[k] == v[i];
 		}
 		rank[i] = below + (same + 1) / 2;
-		seen += i < n ? rank[i] : 0;
+		observed += i < n ? rank[i] : 0;
 	}
 	middle = (double)n * (double)(all + 1) / 2;
-	/* loop over all subsets of n elements, in the order of their bits (Gosper's hack) */
+	/* Enumerate all subsets of n elements with Gosper's hack. */
 	for (uint32_t set = (1U << n) - 1; set && set < 1U << all;) {
 		uint32_t low = set & -set, up = set + low;
 		double sum = 0;
@@ -47,26 +47,26 @@ double compare__rank_test(const double *a, size_t n, const double *b, size_t m)
 		for (size_t i = 0; i < all; i++)
 			sum += set >> i & 1 ? rank[i] : 0;
 		total++;
-		as_far += fabs(sum - middle) >= fabs(seen - middle) - 1e-9;
+		as_extreme += fabs(sum - middle) >= fabs(observed - middle) - 1e-9;
 		set = ((up ^ set) >> 2) / low | up;
 	}
-	return total ? (double)as_far / (double)total : 1;
+	return total ? (double)as_extreme / (double)total : 1;
 }
 
-/* ---- within a run ---- */
+/* ---- noise within a run: the block bootstrap ---- */
 
-#define DRAWS 400
-#define WITHIN 0.99
+#define RESAMPLES 400
+#define CONFIDENCE 0.99
 #define BLOCKS_MAX 100
 #define BLOCK_NS NS_PER_S
 #define STRATA 3
-/* Latencies are counted in classes that are 2 % wide, from 1 us to 20 minutes. */
-#define CLASSES 1060
-#define CLASS_WIDTH 1.02
+/* Latencies are counted in histogram buckets that are 2 % wide, from 1 us to 20 minutes. */
+#define BUCKETS 1060
+#define BUCKET_WIDTH 1.02
 
 enum stat { STAT_INTENDED, STAT_SERVICE, STAT_COUNT };
 
-struct what {
+struct statistic {
 	enum stat stat;
 	double quantile;
 	enum op_kind kind;
@@ -75,11 +75,11 @@ struct what {
 	bool per_s;
 };
 
-static bool find_statistic(const char *path, struct what *ret)
+static bool find_statistic(const char *path, struct statistic *ret)
 {
 	static const struct {
 		const char *path;
-		struct what what;
+		struct statistic statistic;
 	} table[] = {
 		{"latency.intended_ms.p50", {STAT_INTENDED, 0.5, 0, OP_OK, -1, false}},
 		{"latency.intended_ms.p90", {STAT_INTENDED, 0.9, 0, OP_OK, -1, false}},
@@ -99,29 +99,29 @@ static bool find_statistic(const char *path, struct what *ret)
 
 	for (size_t i = 0; i < ARRAY_SIZE(table); i++)
 		if (!strcmp(path, table[i].path)) {
-			*ret = table[i].what;
+			*ret = table[i].statistic;
 			return true;
 		}
 	return false;
 }
 
-/* A run, divided into blocks of time. Blocks of the same phase are next to each other. */
+/* A run, divided into blocks of time. The blocks of one phase are contiguous. */
 struct blocks {
 	int64_t start_ns[STRATA], end_ns[STRATA], width_ns;
 	size_t first[STRATA], n[STRATA], all;
 	int64_t length_ns; /* of all blocks */
-	size_t lo, hi;	   /* the lowest and the highest class that occur */
+	size_t lo, hi;	   /* the lowest and the highest bucket that occur */
 	uint32_t *count;   /* by block */
-	uint32_t *classes; /* by block, then class; NULL for STAT_COUNT */
+	uint32_t *buckets; /* by block, then bucket; NULL for STAT_COUNT */
 };
 
 static void cleanup_blocks(struct blocks *b)
 {
 	free(b->count);
-	free(b->classes);
+	free(b->buckets);
 }
 
-static void lay_out(const struct timing *t, const struct what *w, struct blocks *b)
+static void divide_run(const struct timing *t, const struct statistic *w, struct blocks *b)
 {
 	int64_t first = t->first_fault_ns, clear = t->last_clear_ns;
 	int64_t tail;
@@ -129,10 +129,10 @@ static void lay_out(const struct timing *t, const struct what *w, struct blocks 
 	first = first == HISTORY_NONE || first > t->end_ns ? t->end_ns : first > 0 ? first : 0;
 	clear = clear == HISTORY_NONE || clear > t->end_ns ? t->end_ns : clear;
 	clear = clear < first ? first : clear;
-	/* the value after the faults is from the last fifth of the recovery, see goodput.c */
+	/* Goodput after the faults is from the last fifth of the recovery; see goodput.c. */
 	tail = w->per_s && w->only == 2 ? t->end_ns - (t->end_ns - clear) / 5 : clear;
 	b->width_ns = t->end_ns / BLOCKS_MAX > BLOCK_NS ? t->end_ns / BLOCKS_MAX : BLOCK_NS;
-	/* the last fifth is short: use shorter blocks, so that there are enough to draw from */
+	/* The last fifth is short, so use shorter blocks to have enough for resampling. */
 	if (tail != clear)
 		b->width_ns /= 2;
 	b->end_ns[0] = b->start_ns[1] = first;
@@ -149,7 +149,7 @@ static void lay_out(const struct timing *t, const struct what *w, struct blocks 
 	}
 }
 
-static bool place(const struct blocks *b, int64_t t, size_t *ret)
+static bool block_at(const struct blocks *b, int64_t t, size_t *ret)
 {
 	for (size_t s = 0; s < STRATA; s++)
 		if (b->n[s] && t >= b->start_ns[s] && t < b->end_ns[s]) {
@@ -159,58 +159,58 @@ static bool place(const struct blocks *b, int64_t t, size_t *ret)
 	return false;
 }
 
-static size_t class_of(int64_t ns)
+static size_t bucket_of(int64_t ns)
 {
-	double c = ns > NS_PER_US ? log((double)ns / NS_PER_US) / log(CLASS_WIDTH) : 0;
+	double c = ns > NS_PER_US ? log((double)ns / NS_PER_US) / log(BUCKET_WIDTH) : 0;
 
-	return c < CLASSES - 1 ? (size_t)c : CLASSES - 1;
+	return c < BUCKETS - 1 ? (size_t)c : BUCKETS - 1;
 }
 
-static void put(struct blocks *b, size_t at, size_t c)
+static void add_latency(struct blocks *b, size_t at, size_t c)
 {
-	b->classes[at * CLASSES + c]++;
+	b->buckets[at * BUCKETS + c]++;
 	b->lo = c < b->lo ? c : b->lo;
 	b->hi = c > b->hi ? c : b->hi;
 }
 
-/* False: there are no blocks to draw from. */
-static bool fill(const struct history *h, const struct what *w, struct blocks *b)
+/* Returns false if there are too few blocks to resample. */
+static bool fill_blocks(const struct history *h, const struct statistic *w, struct blocks *b)
 {
 	struct timing t = {0};
 	size_t at;
 
 	timing__compute(h, &t);
-	lay_out(&t, w, b);
+	divide_run(&t, w, b);
 	timing__free(&t);
 	if (b->all < 5)
 		return false;
-	b->lo = CLASSES - 1;
+	b->lo = BUCKETS - 1;
 	b->count = xcalloc(b->all, sizeof(*b->count));
 	if (w->stat != STAT_COUNT)
-		b->classes = xcalloc(b->all * CLASSES, sizeof(*b->classes));
+		b->buckets = xcalloc(b->all * BUCKETS, sizeof(*b->buckets));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
 		int64_t since = w->stat == STAT_INTENDED ? o->intended_ns : o->invoke_ns;
 
 		if (o->outcome != w->outcome || (w->stat == STAT_COUNT && o->kind != w->kind) ||
-		    !place(b, o->return_ns, &at))
+		    !block_at(b, o->return_ns, &at))
 			continue;
 		b->count[at]++;
-		if (b->classes && since != HISTORY_NONE)
-			put(b, at, class_of(o->return_ns - since));
+		if (b->buckets && since != HISTORY_NONE)
+			add_latency(b, at, bucket_of(o->return_ns - since));
 	}
 	return true;
 }
 
-/* What @n operations are in a number that is no latency. */
-static double amount(const struct blocks *b, const struct what *w, double n)
+/* Converts @n operations to the unit of a count or a rate. */
+static double to_unit(const struct blocks *b, const struct statistic *w, double n)
 {
 	return w->per_s ? n * NS_PER_S / (double)b->length_ns : n;
 }
 
-static double draw(const struct blocks *b, const struct what *w, struct rng *rng)
+static double resample(const struct blocks *b, const struct statistic *w, struct rng *rng)
 {
-	uint64_t sums[CLASSES] = {0}, n = 0, below = 0;
+	uint64_t sums[BUCKETS] = {0}, n = 0, below = 0;
 	size_t c = 0;
 
 	for (size_t s = 0; s < STRATA; s++)
@@ -218,14 +218,14 @@ static double draw(const struct blocks *b, const struct what *w, struct rng *rng
 			size_t at = b->first[s] + (size_t)rng__below(rng, b->n[s]);
 
 			n += b->count[at];
-			for (size_t k = b->lo; b->classes && k <= b->hi; k++)
-				sums[k] += b->classes[at * CLASSES + k];
+			for (size_t k = b->lo; b->buckets && k <= b->hi; k++)
+				sums[k] += b->buckets[at * BUCKETS + k];
 		}
 	if (w->stat == STAT_COUNT)
-		return amount(b, w, (double)n);
-	while (c + 1 < CLASSES && (double)(below + sums[c]) < w->quantile * (double)n)
+		return to_unit(b, w, (double)n);
+	while (c + 1 < BUCKETS && (double)(below + sums[c]) < w->quantile * (double)n)
 		below += sums[c++];
-	return pow(CLASS_WIDTH, (double)c + 0.5) * NS_PER_US / NS_PER_MS;
+	return pow(BUCKET_WIDTH, (double)c + 0.5) * NS_PER_US / NS_PER_MS;
 }
 
 ORDER_VALUES(by_value, double);
@@ -233,34 +233,34 @@ ORDER_VALUES(by_value, double);
 double compare__noise_within(const struct history *a, const struct history *b, const char *path)
 {
 	_cleanup_(cleanup_blocks) struct blocks x = {0}, y = {0};
-	struct rng rng =
-		rng__fork(1, 0); /* a fixed seed: repeating the report gives the same result */
-	double d[DRAWS], mean = 0;
-	struct what w;
+	struct rng rng = rng__fork(1, 0); /* a fixed seed makes the report reproducible */
+	double d[RESAMPLES], mean = 0;
+	struct statistic w;
 
-	if (!find_statistic(path, &w) || !fill(a, &w, &x) || !fill(b, &w, &y))
+	if (!find_statistic(path, &w) || !fill_blocks(a, &w, &x) || !fill_blocks(b, &w, &y))
 		return -1;
-	for (size_t i = 0; i < DRAWS; i++) {
-		d[i] = draw(&y, &w, &rng) - draw(&x, &w, &rng);
-		mean += d[i] / DRAWS;
+	for (size_t i = 0; i < RESAMPLES; i++) {
+		d[i] = resample(&y, &w, &rng) - resample(&x, &w, &rng);
+		mean += d[i] / RESAMPLES;
 	}
-	for (size_t i = 0; i < DRAWS; i++)
+	for (size_t i = 0; i < RESAMPLES; i++)
 		d[i] = fabs(d[i] - mean);
-	qsort(d, DRAWS, sizeof(*d), by_value);
-	/* a count is uncertain by one operation, which may be on either side of a boundary */
-	return fmax(d[(size_t)(WITHIN * DRAWS)], w.stat == STAT_COUNT ? amount(&x, &w, 1) : 0);
+	qsort(d, RESAMPLES, sizeof(*d), by_value);
+	/* A count is uncertain by one operation, which may fall on either side of a boundary. */
+	return fmax(d[(size_t)(CONFIDENCE * RESAMPLES)],
+		    w.stat == STAT_COUNT ? to_unit(&x, &w, 1) : 0);
 }
 
 #define ALPHA 0.05
 
-/* ---- which way is better ---- */
+/* ---- which direction is better ---- */
 
 enum better { NEITHER, LOWER, HIGHER };
 
 static enum better better(const char *path)
 {
 	static const struct {
-		const char *begins, *ends;
+		const char *prefix, *infix;
 		enum better better;
 	} table[] = {
 		{"writes.acked", "", HIGHER},
@@ -287,8 +287,8 @@ static enum better better(const char *path)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(table); i++)
-		if (!strncmp(path, table[i].begins, strlen(table[i].begins)) &&
-		    strstr(path, table[i].ends))
+		if (!strncmp(path, table[i].prefix, strlen(table[i].prefix)) &&
+		    strstr(path, table[i].infix))
 			return table[i].better;
 	return NEITHER;
 }
@@ -297,7 +297,7 @@ static enum better better(const char *path)
 
 static bool is_compared(const struct metric *s)
 {
-	/* leave out values that are no measurements, instants, and parts of arrays without names */
+	/* Exclude timestamps, elements of unnamed arrays, and values that are not measurements. */
 	return metric__type(s) != TYPE_STRING && !strchr(s->path, '#') &&
 	       !strstr(s->path, "_at_s") && strcmp(s->path, "seed") != 0 &&
 	       strcmp(s->path, "traffic.services[service].port") != 0 &&
@@ -316,19 +316,19 @@ static double number(const json_t *v)
 }
 
 /* A path that exists in at least one run. */
-struct row {
+struct compare_row {
 	char *path;
 	const struct metric *metric;
-	double *v; /* by run, first "before", then "after"; NAN: not measured */
+	double *v; /* by run, first "before", then "after"; NAN if not measured */
 };
 
-struct rows {
-	struct row *v;
+struct compare_rows {
+	struct compare_row *v;
 	size_t n, runs;
 	json_t *index; /* path -> position */
 };
 
-static void cleanup_rows(struct rows *r)
+static void cleanup_rows(struct compare_rows *r)
 {
 	for (size_t i = 0; i < r->n; i++) {
 		free(r->v[i].path);
@@ -338,34 +338,34 @@ static void cleanup_rows(struct rows *r)
 	json_decref(r->index);
 }
 
-static struct row *row_of(struct rows *r, const char *path, const struct metric *s)
+static struct compare_row *row_of(struct compare_rows *r, const char *path, const struct metric *s)
 {
 	const json_t *at = json_object_get(r->index, path);
-	struct row *row;
+	struct compare_row *row;
 
 	if (at)
 		return &r->v[json_integer_value(at)];
 	json_object_set_new(r->index, path, json_integer((json_int_t)r->n));
 	row = ARRAY_ADD(r->v, r->n);
-	*row = (struct row){xstrdup(path), s, xcalloc(r->runs, sizeof(*row->v))};
+	*row = (struct compare_row){xstrdup(path), s, xcalloc(r->runs, sizeof(*row->v))};
 	for (size_t i = 0; i < r->runs; i++)
 		row->v[i] = NAN;
 	return row;
 }
 
-/* The way through a summary to the numbers of a path. */
-struct walk {
-	struct rows *rows;
+/* The state of a traversal of a summary, along the path of one metric. */
+struct summary_walk {
+	struct compare_rows *rows;
 	size_t run;
 	const struct metric *metric;
 	struct metric_step steps[METRIC_STEPS_MAX];
 	size_t n;
 };
 
-static void walk(const struct walk *w, size_t step, const json_t *v, const char *path);
+static void walk(const struct summary_walk *w, size_t step, const json_t *v, const char *path);
 
 /* @x is the element [index] or [index>other] of the array or object at @path. */
-static void walk_into(const struct walk *w, size_t step, const json_t *x, const char *path,
+static void walk_into(const struct summary_walk *w, size_t step, const json_t *x, const char *path,
 		      const char *index, const char *other)
 {
 	_cleanup_free_ char *sub =
@@ -374,7 +374,8 @@ static void walk_into(const struct walk *w, size_t step, const json_t *x, const 
 	walk(w, step + 1, x, sub);
 }
 
-static void walk_elements(const struct walk *w, size_t step, const json_t *v, const char *path)
+static void walk_elements(const struct summary_walk *w, size_t step, const json_t *v,
+			  const char *path)
 {
 	const char *key = w->steps[step].key, *to = strchr(key, '>');
 	size_t len = to ? (size_t)(to - key) : strlen(key), i;
@@ -389,7 +390,7 @@ static void walk_elements(const struct walk *w, size_t step, const json_t *v, co
 	}
 }
 
-static void walk(const struct walk *w, size_t step, const json_t *v, const char *path)
+static void walk(const struct summary_walk *w, size_t step, const json_t *v, const char *path)
 {
 	const struct metric_step *s = &w->steps[step];
 	_cleanup_free_ char *sub = NULL;
@@ -411,10 +412,10 @@ static void walk(const struct walk *w, size_t step, const json_t *v, const char 
 		walk(w, step + 1, v, sub);
 }
 
-static void read_summary(struct rows *r, size_t run, const json_t *summary)
+static void read_summary(struct compare_rows *r, size_t run, const json_t *summary)
 {
 	for (size_t i = 0; i < metric_table_size; i++) {
-		struct walk w = {.rows = r, .run = run, .metric = &metric_table[i]};
+		struct summary_walk w = {.rows = r, .run = run, .metric = &metric_table[i]};
 
 		w.n = metric__steps(w.metric, w.steps);
 		if (is_compared(w.metric))
@@ -424,14 +425,14 @@ static void read_summary(struct rows *r, size_t run, const json_t *summary)
 
 /* ---- the decision ---- */
 
-struct called {
-	double before, after; /* medians of the measured values; NAN: none */
-	double noise, p;      /* NAN: not known */
+struct comparison {
+	double before, after; /* medians of the measured values, or NAN */
+	double noise, p;      /* NAN if unknown */
 	const char *call;
 	char reason[160];
 };
 
-/* Copy the measured values of @v to @ret, sorted. */
+/* Copies the measured values of @v to @ret, sorted. */
 static size_t measured(const double *v, size_t n, double *ret)
 {
 	size_t m = 0;
@@ -461,7 +462,7 @@ static const char *direction(const char *path, double change)
 	return "changed";
 }
 
-static double ways(size_t n, size_t m)
+static double binomial(size_t n, size_t m)
 {
 	double c = 1;
 
@@ -470,49 +471,51 @@ static double ways(size_t n, size_t m)
 	return c;
 }
 
-static void call_several(const struct row *row, const double *a, size_t n, const double *b,
-			 size_t m, struct called *c)
+static void compare_groups(const struct compare_row *row, const double *a, size_t n,
+			   const double *b, size_t m, struct comparison *c)
 {
-	/* the lowest p that is possible: all values of one side are below all of the other */
-	double least = fmin(1, 2 / ways(n, m)), change = c->after - c->before;
+	/* The lowest possible p is reached when all values of one group are below all others. */
+	double min_p = fmin(1, 2 / binomial(n, m)), change = c->after - c->before;
 
 	c->p = compare__rank_test(a, n, b, m);
 	c->noise = fmax(a[n - 1] - a[0], b[m - 1] - b[0]);
-	if (least > ALPHA) {
+	if (min_p > ALPHA) {
 		c->call = "unknown";
 		snprintf(
 			c->reason, sizeof(c->reason),
 			"%zu and %zu runs are too few: p is at least %.2g; 4 and 4 runs are enough",
-			n, m, least);
+			n, m, min_p);
 		return;
 	}
 	c->call = c->p <= ALPHA && fabs(change) > c->noise ? direction(row->path, change) : "noise";
 }
 
-static void call_one(const struct row *row, const struct history *a, const struct history *b,
-		     struct called *c)
+static void compare_single(const struct compare_row *row, const struct history *a,
+			   const struct history *b, struct comparison *c)
 {
 	double noise = compare__noise_within(a, b, row->path), change = c->after - c->before;
 
 	c->call = "unknown";
 	if (noise < 0) {
 		snprintf(c->reason, sizeof(c->reason),
-			 "one run on each side does not show the noise");
+			 "one run on each side gives no estimate of the noise");
 		return;
 	}
 	c->noise = noise;
 	c->call = fabs(change) > noise ? direction(row->path, change) : "noise";
 }
 
-static struct called call(const struct row *row, const struct compare_side *before,
-			  const struct compare_side *after)
+static struct comparison compare_row(const struct compare_row *row,
+				     const struct compare_side *before,
+				     const struct compare_side *after)
 {
 	double a[COMPARE_RUNS_MAX], b[COMPARE_RUNS_MAX];
 	size_t n = measured(row->v, before->n, a), m = measured(row->v + before->n, after->n, b);
-	struct called c = {.before = median(a, n), .after = median(b, m), .noise = NAN, .p = NAN};
+	struct comparison c = {
+		.before = median(a, n), .after = median(b, m), .noise = NAN, .p = NAN};
 
 	c.call = "unknown";
-	/* measured in no run, or equal in all */
+	/* The value was measured in no run, or is equal in all. */
 	if ((!n && !m) || (n == before->n && m == after->n && a[0] == a[n - 1] &&
 			   b[0] == b[m - 1] && a[0] == b[0])) {
 		c.call = "equal";
@@ -521,9 +524,9 @@ static struct called call(const struct row *row, const struct compare_side *befo
 			 "measured in %zu of %zu runs before, in %zu of %zu after", n, before->n, m,
 			 after->n);
 	} else if (n == 1 && m == 1) {
-		call_one(row, before->h[0], after->h[0], &c);
+		compare_single(row, before->h[0], after->h[0], &c);
 	} else {
-		call_several(row, a, n, b, m, &c);
+		compare_groups(row, a, n, b, m, &c);
 	}
 	return c;
 }
@@ -544,24 +547,24 @@ static json_t *reals(const double *v, size_t n)
 	return a;
 }
 
-static json_t *row_json(const struct row *row, const struct compare_side *before,
-			const struct compare_side *after, const struct called *c)
+static json_t *row_json(const struct compare_row *row, const struct compare_side *before,
+			const struct compare_side *after, const struct comparison *c)
 {
 	static const char *const kinds[] = {
 		[TYPE_COUNT] = "count", [TYPE_SECONDS] = "s",	[TYPE_MS] = "ms",
 		[TYPE_US] = "us",	[TYPE_PER_S] = "per_s", [TYPE_BYTES] = "bytes",
 		[TYPE_RATIO] = "ratio", [TYPE_LEVEL] = "level", [TYPE_BOOL] = "bool",
 	};
-	static const char *const ways_better[] = {
+	static const char *const directions[] = {
 		[NEITHER] = NULL, [LOWER] = "lower", [HIGHER] = "higher"};
 
 	return json_pack("{s:o,s:s,s:s?,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:s,s:s?}", "path",
 			 json_utf8(row->path), "kind", kinds[metric__type(row->metric)], "better",
-			 ways_better[better(row->path)], "before", reals(row->v, before->n),
-			 "after", reals(row->v + before->n, after->n), "before_median",
-			 real(c->before), "after_median", real(c->after), "change",
-			 real(c->after - c->before), "noise", real(c->noise), "p", real(c->p),
-			 "call", c->call, "reason", *c->reason ? c->reason : NULL);
+			 directions[better(row->path)], "before", reals(row->v, before->n), "after",
+			 reals(row->v + before->n, after->n), "before_median", real(c->before),
+			 "after_median", real(c->after), "change", real(c->after - c->before),
+			 "noise", real(c->noise), "p", real(c->p), "call", c->call, "reason",
+			 *c->reason ? c->reason : NULL);
 }
 
 static json_t *names(const struct compare_side *s)
@@ -575,15 +578,15 @@ static json_t *names(const struct compare_side *s)
 
 static void warn_once(json_t *out, struct text *t)
 {
-	_cleanup_free_ char *words = text__take(t);
+	_cleanup_free_ char *message = text__take(t);
 	const json_t *x;
 	size_t i;
 
 	json_array_foreach(out, i, x)
-		if (!strcmp(json_string_value(x), words))
+		if (!strcmp(json_string_value(x), message))
 			return;
-	if (*words)
-		json_array_append_new(out, json_utf8(words));
+	if (*message)
+		json_array_append_new(out, json_utf8(message));
 }
 
 static void warn(json_t *out, const struct compare_side *a, const struct compare_side *b)
@@ -606,8 +609,8 @@ static void warn(json_t *out, const struct compare_side *a, const struct compare
 
 json_t *compare__runs(const struct compare_side *before, const struct compare_side *after)
 {
-	_cleanup_(cleanup_rows) struct rows rows = {.runs = before->n + after->n,
-						    .index = json_object()};
+	_cleanup_(cleanup_rows) struct compare_rows rows = {.runs = before->n + after->n,
+							    .index = json_object()};
 	json_t *numbers = json_array(), *warnings = json_array();
 	int worse = 0, improved = 0;
 
@@ -615,7 +618,7 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 		read_summary(&rows, i,
 			     i < before->n ? before->summary[i] : after->summary[i - before->n]);
 	for (size_t i = 0; i < rows.n; i++) {
-		struct called c = call(&rows.v[i], before, after);
+		struct comparison c = compare_row(&rows.v[i], before, after);
 
 		worse += !strcmp(c.call, "regression");
 		improved += !strcmp(c.call, "improvement");

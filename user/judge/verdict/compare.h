@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * compare.h: compares two groups of runs, number by number: is a change larger than the noise?
- * Pure.
+ * compare.h: compares two groups of runs metric by metric, to decide whether a change is larger
+ * than the noise. Pure.
  *
- * Several runs on each side: the exact two-sided Mann-Whitney test (Mann, Whitney, Ann. Math. Stat.
- * 18, 1947). It counts all ways to split the values, with their ties, into the two sides. A change
- * is reported if p <= 0.05 and the medians differ by more than the range of the wider side. The
- * second condition limits false alarms, since there are many numbers: test_compare.c counts them.
- * With fewer than four runs on each side, p <= 0.05 is impossible (3 and 3: 2/20), and the result
- * is "unknown".
+ * With several runs in each group, it uses the exact two-sided Mann-Whitney test (Mann, Whitney,
+ * Ann. Math. Stat. 18, 1947), which enumerates all ways to split the values, with their ties, into
+ * the two groups. A change is reported if p <= 0.05 and the medians differ by more than the range
+ * of the wider group. The second condition limits false positives, since there are many metrics;
+ * test_compare.c counts them. With fewer than four runs in each group, p <= 0.05 is impossible (3
+ * and 3: 2/20), and the result is "unknown".
  *
- * One run on each side: latencies and rates of operations vary within a run. The block bootstrap
- * (Kuensch, Ann. Statist. 17, 1989) measures how much: it draws blocks of time within each phase
- * (baseline, fault, recovery). A change is reported if it is larger than 99 % of the differences
- * that random draws give. This does not include the variation between runs, and the result says so.
- * For all other numbers, one run on each side gives "unknown".
+ * With one run in each group, the block bootstrap (Kuensch, Ann. Statist. 17, 1989) estimates how
+ * much latencies and operation rates vary within a run, by resampling blocks of time within each
+ * phase (baseline, fault, recovery). A change is reported if it lies outside the 99 % confidence
+ * interval. This does not include the variation between runs, and the result says so. All other
+ * metrics are "unknown".
  */
 #ifndef CHAOS_VERDICT_COMPARE_H
 #define CHAOS_VERDICT_COMPARE_H
@@ -22,7 +22,7 @@
 #include <jansson.h>
 #include <stddef.h>
 
-#define COMPARE_RUNS_MAX 10 /* on each side: there are 184,756 ways to split 20 */
+#define COMPARE_RUNS_MAX 10 /* per group: there are 184,756 ways to split 20 */
 
 struct history;
 
@@ -43,12 +43,12 @@ struct compare_side {
  */
 json_t *compare__runs(const struct compare_side *before, const struct compare_side *after);
 
-/* p of the exact two-sided test; n + m <= 2 * COMPARE_RUNS_MAX. */
+/* Returns the p-value of the exact two-sided test; n + m <= 2 * COMPARE_RUNS_MAX. */
 double compare__rank_test(const double *a, size_t n, const double *b, size_t m);
 
 /*
- * The size of a difference by chance between the two runs for the number @path, in its unit.
- * Negative if single runs do not tell it.
+ * Returns the half-width of the confidence interval for the difference of metric @path between the
+ * two runs, in its unit. It is negative if single runs cannot provide one.
  */
 double compare__noise_within(const struct history *a, const struct history *b, const char *path);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * defaults.c: the default expectations, by which every run is judged. They have the same form as
- * those of the file. A default is left out if nothing was observed that it could judge, or if the
- * file has its own expectation for the same quantity.
+ * defaults.c: the default expectations, which apply to every run. They have the same syntax as the
+ * experiment's own. A default is omitted if nothing was observed that it could judge, or if the
+ * experiment has its own expectation for the same quantity.
  */
 #include "judge/verdict/defaults.h"
 #include "judge/analysis/analysis.h"
@@ -24,10 +24,10 @@ static bool has_leaders(const struct analysis *a)
 	return false;
 }
 
-/* What must have been observed, so that a default can judge it. */
-enum needs { SETS, LEADERS, CLIENTS, END, ANSWERS, LED, REQUESTS, SERVERS };
+/* What must have been observed for a default to apply. */
+enum evidence { SETS, LEADERS, CLIENTS, END, SERVICE_TIMES, CLAIMS, REQUESTS, SERVERS };
 
-static bool observed(const struct analysis *a, enum needs what)
+static bool observed(const struct analysis *a, enum evidence what)
 {
 	const struct clients *c = &a->clients;
 	const bool is[] = {
@@ -35,8 +35,8 @@ static bool observed(const struct analysis *a, enum needs what)
 		[LEADERS] = has_leaders(a),
 		[CLIENTS] = c->outage_ns != HISTORY_NONE,
 		[END] = c->missing >= 0,
-		[ANSWERS] = c->slow_ns != HISTORY_NONE,
-		[LED] = c->leaderless_ns != HISTORY_NONE,
+		[SERVICE_TIMES] = c->slow_ns != HISTORY_NONE,
+		[CLAIMS] = c->leaderless_ns != HISTORY_NONE,
 		[REQUESTS] = c->excess >= 0,
 		[SERVERS] = a->h->n_node_events > 0,
 	};
@@ -46,9 +46,9 @@ static bool observed(const struct analysis *a, enum needs what)
 
 static const struct {
 	const char *text;
-	/* an expectation whose path contains one of these replaces the default */
+	/* An expectation whose path contains one of these replaces the default. */
 	const char *same[4];
-	enum needs needs;
+	enum evidence needs;
 } defaults[] = {
 	{"writes.lost == 0", {"writes.lost"}, SETS},
 	{"writes.unexpected == 0", {"writes.unexpected"}, SETS},
@@ -56,21 +56,21 @@ static const struct {
 	{"availability.outage <= 10s", {"availability.", "recovery."}, CLIENTS},
 	{"availability.interrupted <= 10%", {"availability."}, CLIENTS},
 	{"availability.missing_at_end <= 50%", {"availability."}, END},
-	{"availability.slow <= 10s", {"availability.", "latency."}, ANSWERS},
-	{"availability.leaderless <= 10s", {"availability.leaderless"}, LED},
+	{"availability.slow <= 10s", {"availability.", "latency."}, SERVICE_TIMES},
+	{"availability.leaderless <= 10s", {"availability.leaderless"}, CLAIMS},
 	{"requests.failed_excess <= 1%", {"requests."}, REQUESTS},
 	{"servers.crashed == 0", {"servers."}, SERVERS},
 };
 
 /*
- * Each check has its own default: checks[NAME].violations == 0. So has each resource with epochs:
- * split_brain.resources[NAME].same_epoch == false.
+ * Each check has its own default, checks[NAME].violations == 0, and so does each resource with
+ * epochs: split_brain.resources[NAME].same_epoch == false.
  */
 #define CHECKS "checks["
 
 /*
- * A short recovery is no reason to accept a long outage: `recovery.time <= 2s` says nothing about
- * an outage that comes later.
+ * Expecting a short recovery does not permit a long outage: `recovery.time <= 2s` says nothing
+ * about an outage that comes later.
  */
 #define OUTAGE_S 10
 
@@ -78,7 +78,7 @@ static bool replaces(const struct expect *e, const char *const *same, size_t n)
 {
 	if (!strncmp(e->metric->path, "recovery.", 9) && e->number <= OUTAGE_S)
 		return false;
-	/* an expectation about slow answers in a fault says nothing about the other times */
+	/* An expectation on latency during a fault says nothing about other times. */
 	if (!strncmp(e->metric->path, "latency.", 8) &&
 	    (e->window == WINDOW_FAULT || e->window == WINDOW_NAMED))
 		return false;
@@ -88,7 +88,10 @@ static bool replaces(const struct expect *e, const char *const *same, size_t n)
 	return false;
 }
 
-/* Does the file have an expectation for the same quantity? @check: for this check only, or NULL. */
+/*
+ * Returns whether the experiment has an expectation for the same quantity. If @check is not NULL,
+ * it must apply to that check.
+ */
 static bool replaced(const struct history *h, const char *const *same, size_t n, const char *check)
 {
 	for (size_t i = 0; i < h->expect.n; i++) {
@@ -122,7 +125,7 @@ json_t *defaults__list(const struct analysis *a, const json_t *checks)
 		const char *name = json_string_value(json_object_get(c, "name"));
 		const char *check = json_string_value(json_object_get(c, "check"));
 
-		/* for sets, writes.lost and writes.unexpected already cover this */
+		/* For sets, writes.lost and writes.unexpected already cover this. */
 		if (name && check && strcmp(check, "set") != 0 &&
 		    !replaced(a->h, of_checks, 1, name))
 			json_array_append_new(list,
@@ -173,6 +176,6 @@ int allow__check(const char *name, const struct expect_names *names, struct erro
 	}
 	return err__set(
 		err, -EINVAL,
-		"`%.60s` is nothing that fails a run by default%s; expected one of writes.lost, writes.unexpected, split_brain, availability, requests.failed, servers.crashed, checks, checks[NAME]",
+		"`%.60s` is not a default expectation%s; expected one of writes.lost, writes.unexpected, split_brain, availability, requests.failed, servers.crashed, checks, checks[NAME]",
 		name, nearest__hint(name, all, ARRAY_SIZE(all), hint));
 }

@@ -18,24 +18,24 @@
 
 #define EXPECT_TEXT_MAX 1000
 
-/* A copy of the text, cut into its parts. Their positions in it are the columns of messages. */
-struct parts {
+/* A copy of the expectation, split into tokens. Their offsets are the columns in messages. */
+struct expect_tokens {
 	char *text;
-	char *path, *window, *sign, *value; /* window: what follows `in`; NULL: there is none */
+	char *path, *window, *sign, *value; /* @window follows `in`, or is NULL */
 	enum expect_op op;
-	int bad_col; /* position of the error, from 1 */
+	int error_col; /* column of the error, from 1 */
 };
 
-static void cleanup_parts(struct parts *p)
+static void cleanup_tokens(struct expect_tokens *p)
 {
 	free(p->text);
 }
 
-/* ---- the three parts of the text ---- */
+/* ---- tokens ---- */
 
 /* Sets the position of the error; returns -EINVAL. */
-static __attribute__((format(printf, 4, 5))) int bad(struct parts *p, const char *at,
-						     struct error *err, const char *fmt, ...)
+static __attribute__((format(printf, 4, 5))) int
+syntax_error(struct expect_tokens *p, const char *at, struct error *err, const char *fmt, ...)
 {
 	char msg[sizeof(err->msg)];
 	va_list ap;
@@ -43,7 +43,7 @@ static __attribute__((format(printf, 4, 5))) int bad(struct parts *p, const char
 	va_start(ap, fmt);
 	vsnprintf(msg, sizeof(msg), fmt, ap);
 	va_end(ap);
-	p->bad_col = (int)(at - p->text) + 1;
+	p->error_col = (int)(at - p->text) + 1;
 	return err__set(err, -EINVAL, "%s", msg);
 }
 
@@ -51,7 +51,7 @@ static const struct {
 	const char *text;
 	enum expect_op op;
 } ops[] = {
-	/* longer operators first: `<` is also the beginning of `<=` */
+	/* Longer operators come first, because `<` is a prefix of `<=`. */
 	{"<=", EXPECT_LE}, {">=", EXPECT_GE}, {"==", EXPECT_EQ},
 	{"!=", EXPECT_NE}, {"<", EXPECT_LT},  {">", EXPECT_GT},
 };
@@ -68,7 +68,7 @@ static char *skip_blanks(const char *s)
 	return (char *)s;
 }
 
-/* End the string @s before @end, and before the blanks there. */
+/* Terminates the string @s at @end, and trims trailing blanks. */
 static void end_before(char *s, char *end)
 {
 	while (end > s && is_blank(end[-1]))
@@ -88,19 +88,20 @@ static size_t path_length(const char *s)
 	return n;
 }
 
-static int split(struct parts *p, struct error *err)
+static int tokenize(struct expect_tokens *p, struct error *err)
 {
 	char *s, *end;
 	bool equals;
 	size_t k = 0;
 
 	if (strlen(p->text) > EXPECT_TEXT_MAX)
-		return bad(p, p->text + EXPECT_TEXT_MAX - 1, err, "longer than %d bytes",
-			   EXPECT_TEXT_MAX);
+		return syntax_error(p, p->text + EXPECT_TEXT_MAX - 1, err, "longer than %d bytes",
+				    EXPECT_TEXT_MAX);
 	p->path = skip_blanks(p->text);
 	end = p->path + path_length(p->path);
 	if (end == p->path)
-		return bad(p, p->path, err, "expected `PATH OP VALUE`, such as `writes.lost == 0`");
+		return syntax_error(p, p->path, err,
+				    "expected `PATH OP VALUE`, such as `writes.lost == 0`");
 	s = skip_blanks(end);
 	if (!strncmp(s, "in", 2) && is_blank(s[2])) {
 		p->window = skip_blanks(s + 2);
@@ -114,51 +115,56 @@ static int split(struct parts *p, struct error *err)
 	if (p->window)
 		end_before(p->window, s);
 	if (k == ARRAY_SIZE(ops))
-		return bad(p, s, err, "expected one of <= < >= > == !=%s after `%.60s`%s",
-			   p->window && *p->window ? "" : ", or `in` and a window,", p->path,
-			   equals ? "; did you mean `==`?" : "");
+		return syntax_error(p, s, err, "expected one of <= < >= > == !=%s after `%.60s`%s",
+				    p->window && *p->window ? "" : ", or `in` and a window,",
+				    p->path, equals ? "; did you mean `==`?" : "");
 	p->op = ops[k].op;
 	p->value = skip_blanks(s + strlen(ops[k].text));
 	end_before(p->value, p->value + strlen(p->value));
-	return *p->value ? 0 : bad(p, p->value, err, "expected a value after `%s`", ops[k].text);
+	return *p->value
+		       ? 0
+		       : syntax_error(p, p->value, err, "expected a value after `%s`", ops[k].text);
 }
 
 /* ---- the path ---- */
 
-struct step {
+struct path_step {
 	char *name, *index; /* index may be NULL */
 };
 
-/* Split @path, a copy of p->path, in place. */
-static int cut(struct parts *p, char *path, struct step *steps, size_t *ret_n, struct error *err)
+/* Splits @path, a copy of p->path, in place. */
+static int split_path(struct expect_tokens *p, char *path, struct path_step *steps, size_t *ret_n,
+		      struct error *err)
 {
 	char *s = path;
 	size_t n = 0;
 
 	for (;;) {
-		struct step *x = &steps[n];
+		struct path_step *x = &steps[n];
 		size_t len = strcspn(s, ".[");
 		char end = s[len];
 
 		if (n == METRIC_STEPS_MAX)
-			return bad(p, p->path + (s - path), err, "the path has more than %d steps",
-				   METRIC_STEPS_MAX);
+			return syntax_error(p, p->path + (s - path), err,
+					    "the path has more than %d steps", METRIC_STEPS_MAX);
 		if (!len)
-			return bad(p, p->path + (s - path), err, "expected a name");
-		*x = (struct step){.name = s};
+			return syntax_error(p, p->path + (s - path), err, "expected a name");
+		*x = (struct path_step){.name = s};
 		s[len] = '\0';
 		s += len + (end != '\0');
 		if (end == '[') {
 			char *close = strchr(s, ']');
 
 			if (!close || close == s)
-				return bad(p, p->path + (s - path), err, "expected a name and `]`");
+				return syntax_error(p, p->path + (s - path), err,
+						    "expected a name and `]`");
 			x->index = s;
 			*close = '\0';
 			s = close + 1;
 			end = *s;
 			if (end && end != '.')
-				return bad(p, p->path + (s - path), err, "expected `.` after `]`");
+				return syntax_error(p, p->path + (s - path), err,
+						    "expected `.` after `]`");
 			s += end == '.';
 		}
 		n++;
@@ -179,12 +185,12 @@ static bool same_name(const char *name, const char *metric)
 }
 
 /*
- * Do the steps of the user match the path of @s? The user may leave out an array together with its
- * index. @ret: indexes, for each step of the schema. @ret_unit: the user wrote the unit of the
- * name.
+ * Returns whether the user's steps match the path of @s. The user may omit an array together with
+ * its index. @ret_index gets the index for each step of the metric, and @ret_unit whether the user
+ * wrote the unit suffix.
  */
-static bool matches(const struct metric *s, const struct step *steps, size_t n, char **ret_index,
-		    bool *ret_unit)
+static bool matches(const struct metric *s, const struct path_step *steps, size_t n,
+		    char **ret_index, bool *ret_unit)
 {
 	struct metric_step own[METRIC_STEPS_MAX];
 	size_t n_own = metric__steps(s, own), j = 0;
@@ -205,8 +211,8 @@ static bool matches(const struct metric *s, const struct step *steps, size_t n, 
 	return j == n;
 }
 
-/* Copy @path without indexes and the unit of the last step, to compare it. */
-static void plain(const char *path, char *ret, size_t size)
+/* Copies @path without its indexes and its unit suffix, for comparison. */
+static void bare_path(const char *path, char *ret, size_t size)
 {
 	metric__strip_indexes(path, ret, size);
 	ret[strlen(ret) - strlen(metric__unit_suffix(ret))] = '\0';
@@ -214,8 +220,8 @@ static void plain(const char *path, char *ret, size_t size)
 
 #define PLAIN_MAX 100
 
-/* Add the first parts of all paths, separated by commas. */
-static void tops(struct text *t)
+/* Appends the top-level names of all paths, separated by commas. */
+static void list_top_levels(struct text *t)
 {
 	for (size_t i = 0, last = 0; i < metric_table_size; i++) {
 		size_t len = strcspn(metric_table[i].path, ".[{");
@@ -227,44 +233,47 @@ static void tops(struct text *t)
 	}
 }
 
-static int unknown_path(struct parts *p, struct error *err)
+static int unknown_path(struct expect_tokens *p, struct error *err)
 {
 	_cleanup_free_ char(*names)[PLAIN_MAX] = xcalloc(metric_table_size + 1, PLAIN_MAX);
-	_cleanup_free_ const char **words = xcalloc(metric_table_size + 1, sizeof(*words));
+	_cleanup_free_ const char **choices = xcalloc(metric_table_size + 1, sizeof(*choices));
 	char own[PLAIN_MAX], some[400];
 	struct text t = text__in(some, sizeof(some));
-	const char *near;
+	const char *closest;
 	size_t len;
 
-	plain(p->path, own, sizeof(own));
+	bare_path(p->path, own, sizeof(own));
 	len = strlen(own);
 	for (size_t i = 0; i < metric_table_size; i++) {
-		plain(metric_table[i].path, names[i], PLAIN_MAX);
-		words[i] = names[i];
+		bare_path(metric_table[i].path, names[i], PLAIN_MAX);
+		choices[i] = names[i];
 		if (!strncmp(names[i], own, len) && names[i][len] == '.' &&
 		    t.n + strlen(names[i]) + 8 < sizeof(some))
 			text__add(&t, "%s`%s`", t.n ? ", " : "", names[i]);
 	}
 	if (t.n)
-		return bad(p, p->path, err, "`%.60s` is not one number; expected one of %s",
-			   p->path, some);
-	near = nearest__word(own, words, metric_table_size);
-	for (size_t i = 0; i < metric_table_size && near; i++)
-		if (near == words[i])
-			return bad(p, p->path, err, "unknown path `%.60s`; did you mean `%s`?",
-				   p->path, metric_table[i].path);
-	tops(&t);
-	return bad(p, p->path, err, "unknown path `%.60s`; expected one of %s", p->path, some);
+		return syntax_error(p, p->path, err,
+				    "`%.60s` is not a single metric; expected one of %s", p->path,
+				    some);
+	closest = nearest__word(own, choices, metric_table_size);
+	for (size_t i = 0; i < metric_table_size && closest; i++)
+		if (closest == choices[i])
+			return syntax_error(p, p->path, err,
+					    "unknown path `%.60s`; did you mean `%s`?", p->path,
+					    metric_table[i].path);
+	list_top_levels(&t);
+	return syntax_error(p, p->path, err, "unknown path `%.60s`; expected one of %s", p->path,
+			    some);
 }
 
-static int read_path(struct parts *p, struct expect *e, bool *ret_unit, struct error *err)
+static int parse_path(struct expect_tokens *p, struct expect *e, bool *ret_unit, struct error *err)
 {
-	struct step steps[METRIC_STEPS_MAX];
+	struct path_step steps[METRIC_STEPS_MAX];
 	size_t n = 0;
 	int r;
 
 	e->text = xstrdup(p->path);
-	r = cut(p, e->text, steps, &n, err);
+	r = split_path(p, e->text, steps, &n, err);
 	if (r)
 		return r;
 	for (size_t i = 0; i < metric_table_size; i++)
@@ -277,8 +286,11 @@ static int read_path(struct parts *p, struct expect *e, bool *ret_unit, struct e
 
 /* ---- the value ---- */
 
-/* The decimal number at the start of @s; @ret_rest: the text after it. No 0x10, no infinity. */
-static bool number(const char *s, double *ret, const char **ret_rest)
+/*
+ * Parses the decimal number at the start of @s; @ret_rest is what follows it. Hexadecimal numbers
+ * and infinity are rejected.
+ */
+static bool parse_number(const char *s, double *ret, const char **ret_rest)
 {
 	size_t n = strspn(s, "+-");
 	char *end;
@@ -291,7 +303,7 @@ static bool number(const char *s, double *ret, const char **ret_rest)
 	return isfinite(*ret);
 }
 
-static bool duration(const char *s, bool bare, double per_unit, double *ret)
+static bool parse_duration(const char *s, bool bare, double per_unit, double *ret)
 {
 	bool minus = *s == '-';
 	const char *rest;
@@ -301,8 +313,8 @@ static bool duration(const char *s, bool bare, double per_unit, double *ret)
 		*ret = (minus ? -1 : 1) * (double)ns / per_unit;
 		return true;
 	}
-	/* the path has the unit already */
-	return bare && number(s, ret, &rest) && !*skip_blanks(rest);
+	/* A bare number is accepted if the path has the unit. */
+	return bare && parse_number(s, ret, &rest) && !*skip_blanks(rest);
 }
 
 struct suffix {
@@ -310,12 +322,12 @@ struct suffix {
 	double factor;
 };
 
-static bool scaled(const char *s, const struct suffix *suffixes, double *ret)
+static bool parse_scaled(const char *s, const struct suffix *suffixes, double *ret)
 {
 	const char *rest;
 	double x;
 
-	if (!number(s, &x, &rest))
+	if (!parse_number(s, &x, &rest))
 		return false;
 	rest = skip_blanks(rest);
 	for (; suffixes->text; suffixes++)
@@ -326,7 +338,7 @@ static bool scaled(const char *s, const struct suffix *suffixes, double *ret)
 	return false;
 }
 
-static bool level(const char *s, double *ret)
+static bool parse_level(const char *s, double *ret)
 {
 	if ((s[0] != 'L' && s[0] != 'l') || s[1] < '0' || s[1] > '5' || s[2])
 		return false;
@@ -334,13 +346,13 @@ static bool level(const char *s, double *ret)
 	return true;
 }
 
-static bool truth(const char *s, double *ret)
+static bool parse_bool(const char *s, double *ret)
 {
 	*ret = !strcmp(s, "true");
 	return *ret || !strcmp(s, "false");
 }
 
-static int read_value(struct parts *p, struct expect *e, bool unit, struct error *err)
+static int parse_value(struct expect_tokens *p, struct expect *e, bool unit, struct error *err)
 {
 	static const struct suffix counts[] = {{"", 1}, {NULL}};
 	static const struct suffix ratios[] = {{"", 1}, {"%", 0.01}, {NULL}};
@@ -358,7 +370,7 @@ static int read_value(struct parts *p, struct expect *e, bool unit, struct error
 		[TYPE_RATIO] = "a number or a percentage, such as 1.5 or 20%",
 		[TYPE_LEVEL] = "a level, L0 to L5",
 		[TYPE_BOOL] = "true or false",
-		[TYPE_STRING] = "a word",
+		[TYPE_STRING] = "a string",
 	};
 	enum metric_type kind = metric__type(e->metric);
 	uint64_t bytes = 0;
@@ -367,47 +379,49 @@ static int read_value(struct parts *p, struct expect *e, bool unit, struct error
 	switch (kind) {
 	case TYPE_BY_SUFFIX:
 	case TYPE_COUNT:
-		ok = scaled(p->value, counts, &e->number);
+		ok = parse_scaled(p->value, counts, &e->number);
 		break;
 	case TYPE_SECONDS:
 	case TYPE_MS:
 	case TYPE_US:
-		ok = duration(p->value, unit, units[kind], &e->number);
+		ok = parse_duration(p->value, unit, units[kind], &e->number);
 		break;
 	case TYPE_BYTES:
 		ok = units__size(p->value, &bytes) == 0;
 		e->number = (double)bytes;
 		break;
 	case TYPE_PER_S:
-		ok = scaled(p->value, rates, &e->number);
+		ok = parse_scaled(p->value, rates, &e->number);
 		break;
 	case TYPE_RATIO:
-		ok = scaled(p->value, ratios, &e->number);
+		ok = parse_scaled(p->value, ratios, &e->number);
 		break;
 	case TYPE_LEVEL:
-		ok = level(p->value, &e->number);
+		ok = parse_level(p->value, &e->number);
 		break;
 	case TYPE_BOOL:
-		ok = truth(p->value, &e->number);
+		ok = parse_bool(p->value, &e->number);
 		break;
 	case TYPE_STRING:
 		e->word = xstrdup(p->value);
 		break;
 	}
 	if (!ok)
-		return bad(p, p->value, err, "`%.60s` does not fit `%.60s`; expected %s", p->value,
-			   p->path, wanted[kind]);
+		return syntax_error(p, p->value, err,
+				    "`%.60s` is not a valid value for `%.60s`; expected %s",
+				    p->value, p->path, wanted[kind]);
 	if ((kind == TYPE_BOOL || kind == TYPE_STRING) && e->op != EXPECT_EQ && e->op != EXPECT_NE)
-		return bad(p, p->sign, err, "`%.60s` has no order; expected == or !=", p->path);
+		return syntax_error(p, p->sign, err,
+				    "`%.60s` has no order; expected == or !=", p->path);
 	return 0;
 }
 
 /* ---- the window ---- */
 
-static int read_window_name(struct parts *p, struct expect *e, struct error *err)
+static int parse_window(struct expect_tokens *p, struct expect *e, struct error *err)
 {
-	static const char *const words[] = {"baseline", "fault", "recovery"};
-	const char *name, *near, *why;
+	static const char *const choices[] = {"baseline", "fault", "recovery"};
+	const char *name, *closest, *why;
 	char word[20];
 	size_t len;
 
@@ -416,39 +430,41 @@ static int read_window_name(struct parts *p, struct expect *e, struct error *err
 	len = strcspn(p->window, " \t");
 	name = skip_blanks(p->window + len);
 	snprintf(word, sizeof(word), "%.*s", len < sizeof(word) ? (int)len : 0, p->window);
-	for (size_t i = 0; i < ARRAY_SIZE(words) && !e->window; i++)
-		if (!strcmp(word, words[i]))
+	for (size_t i = 0; i < ARRAY_SIZE(choices) && !e->window; i++)
+		if (!strcmp(word, choices[i]))
 			e->window = WINDOW_BASELINE + i;
-	near = nearest__word(word, words, ARRAY_SIZE(words));
-	if (!e->window && near)
-		return bad(p, p->window, err, "unknown window `%.60s`; did you mean `%s`?",
-			   p->window, near);
+	closest = nearest__word(word, choices, ARRAY_SIZE(choices));
+	if (!e->window && closest)
+		return syntax_error(p, p->window, err, "unknown window `%.60s`; did you mean `%s`?",
+				    p->window, closest);
 	if (!e->window)
-		return bad(
+		return syntax_error(
 			p, p->window, err,
 			"unknown window `%.60s`; expected baseline, fault, fault NAME or recovery",
 			p->window);
 	if (*name && e->window != WINDOW_FAULT)
-		return bad(p, name, err, "`%.60s` behind `%s`; expected an operator", name, word);
+		return syntax_error(p, name, err,
+				    "unexpected `%.60s` after `%s`; expected an operator", name,
+				    word);
 	if (*name) {
 		e->window = WINDOW_NAMED;
 		e->fault = xstrdup(name);
 	}
 	why = metric__window_error(e->metric, e->window);
 	if (why)
-		return bad(p, p->window, err, "`%.60s` has no value `in %.60s`: %s", p->path,
-			   p->window, why);
+		return syntax_error(p, p->window, err, "`%.60s` has no value `in %.60s`: %s",
+				    p->path, p->window, why);
 	return 0;
 }
 
 /* ---- expectations that cannot be decided, or that test nothing ---- */
 
-static bool begins(const char *path, const char *with)
+static bool has_prefix(const char *path, const char *with)
 {
 	return !strncmp(path, with, strlen(with));
 }
 
-/* The kind of workload that the expectation needs but the file does not have, or NULL. */
+/* Returns which kind of workload the expectation needs but the experiment lacks, or NULL. */
 static const char *missing_check(const char *path, const struct expect_names *x)
 {
 	bool set = false, writes = false, requests = false;
@@ -460,12 +476,12 @@ static const char *missing_check(const char *path, const struct expect_names *x)
 	}
 	if (!x->checks)
 		return NULL;
-	if (!requests && begins(path, "requests."))
+	if (!requests && has_prefix(path, "requests."))
 		return "every workload has a check; `writes.failed` counts its errors";
-	if (!writes && (begins(path, "writes.") || begins(path, "reads.")))
+	if (!writes && (has_prefix(path, "writes.") || has_prefix(path, "reads.")))
 		return "no workload has a `check:`";
-	if (!set && (begins(path, "writes.lost") || begins(path, "writes.unexpected") ||
-		     begins(path, "writes.recovered") || begins(path, "reads.stale")))
+	if (!set && (has_prefix(path, "writes.lost") || has_prefix(path, "writes.unexpected") ||
+		     has_prefix(path, "writes.recovered") || has_prefix(path, "reads.stale")))
 		return "no workload has `check: set`";
 	return NULL;
 }
@@ -474,25 +490,25 @@ static const char *missing_check(const char *path, const struct expect_names *x)
  * Returns a message if the expectation is always true or always false, or else NULL. No count,
  * duration or ratio is negative, and no level is above L5.
  */
-static const char *expect__constant(const struct expect *e)
+static const char *constant_result(const struct expect *e)
 {
 	static const char *const tops[] = {"writes",  "reads",	 "requests", "checks",
 					   "latency", "servers", "probes"};
-	/* These may be unknown: `recovery.time >= 0s` asks whether there was a recovery. */
-	static const char *const never_less[] = {"recovery", "recorder",    "faults",
-						 "traffic",  "herd",	    "duration_s",
-						 "wire",     "availability"};
+	/* These may be unknown, so `recovery.time >= 0s` tests whether there was a recovery. */
+	static const char *const non_negative[] = {"recovery", "recorder",    "faults",
+						   "traffic",  "herd",	      "duration_s",
+						   "wire",     "availability"};
 	const char *path = e->metric->path;
-	bool level = e->metric->type == TYPE_LEVEL, share = begins(path, "requests.failed_"),
+	bool level = e->metric->type == TYPE_LEVEL, is_ratio = has_prefix(path, "requests.failed_"),
 	     counts = level, positive;
-	double most = level ? 5 : share && e->metric->type == TYPE_RATIO ? 1 : INFINITY;
+	double most = level ? 5 : is_ratio && e->metric->type == TYPE_RATIO ? 1 : INFINITY;
 	bool always, never;
 
 	for (size_t i = 0; i < ARRAY_SIZE(tops); i++)
 		counts |= expect__is_about(e, tops[i]);
 	positive = counts;
-	for (size_t i = 0; i < ARRAY_SIZE(never_less); i++)
-		positive |= expect__is_about(e, never_less[i]) && !strstr(path, "heal");
+	for (size_t i = 0; i < ARRAY_SIZE(non_negative); i++)
+		positive |= expect__is_about(e, non_negative[i]) && !strstr(path, "heal");
 	if (!positive || e->word || e->metric->type == TYPE_BOOL)
 		return NULL;
 	always = (e->op == EXPECT_GE && e->number <= 0) || (e->op == EXPECT_GT && e->number < 0) ||
@@ -502,11 +518,11 @@ static const char *expect__constant(const struct expect *e)
 		(e->op == EXPECT_GT && e->number >= most) ||
 		(e->op == EXPECT_GE && e->number > most) ||
 		(e->op == EXPECT_EQ && (e->number < 0 || e->number > most));
-	return always && counts ? "it holds whatever happens" : never ? "it can never hold" : NULL;
+	return always && counts ? "it is always true" : never ? "it can never be true" : NULL;
 }
 
 /* Returns what the expectation needs but the experiment lacks, or NULL. */
-static const char *expect__missing(const struct expect *e, const struct expect_names *x)
+static const char *missing_input(const struct expect *e, const struct expect_names *x)
 {
 	static const struct {
 		const char *top;
@@ -515,20 +531,20 @@ static const char *expect__missing(const struct expect *e, const struct expect_n
 		{"split_brain", true}, {"writes", false},   {"reads", false},	 {"checks", false},
 		{"latency", false},    {"requests", false}, {"recovery", false},
 	};
-	static const char *const led[] = {"availability.leaderless", "availability.t_",
-					  "availability.old_claim"};
+	static const char *const leadership[] = {"availability.leaderless", "availability.t_",
+						 "availability.old_claim"};
 	bool leaders = false;
 
 	if (x->guard)
 		return NULL;
 	if (!x->n_faults && (e->window == WINDOW_FAULT || e->window == WINDOW_RECOVERY))
-		return "there is no fault, so this window never comes";
-	if (!x->n_faults && begins(e->metric->path, "recovery.time"))
+		return "there is no fault, so the run has no such window";
+	if (!x->n_faults && has_prefix(e->metric->path, "recovery.time"))
 		return "there is no fault to recover from";
 	if (!x->n_probes && expect__is_about(e, "probes"))
 		return "nothing measures it: there are no probes in observe:";
 	if (x->no_lab && expect__is_about(e, "servers"))
-		return "there is no lab, so no server is watched";
+		return "there is no lab, so no server is monitored";
 	if (x->no_vrrp && expect__is_about(e, "wire"))
 		return "nothing measures it: no role in observe: has `system: vrrp`";
 	for (size_t i = 0; i < ARRAY_SIZE(needs); i++)
@@ -537,8 +553,8 @@ static const char *expect__missing(const struct expect *e, const struct expect_n
 			return needs[i].roles
 				       ? "nothing measures it: there are no roles in observe:"
 				       : "nothing measures it: there are no workloads in observe:";
-	for (size_t i = 0; i < ARRAY_SIZE(led); i++)
-		leaders |= begins(e->metric->path, led[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(leadership); i++)
+		leaders |= has_prefix(e->metric->path, leadership[i]);
 	if (leaders && !x->n_resources)
 		return "nothing measures it: there are no roles in observe:";
 	return missing_check(e->metric->path, x);
@@ -546,27 +562,27 @@ static const char *expect__missing(const struct expect *e, const struct expect_n
 
 /* ---- names that the experiment does not define ---- */
 
-#define ALL_SHOWN 5 /* of more names, only one is shown */
+#define NAMES_SHOWN_MAX 5 /* with more names than this, only one example is shown */
 
-struct list {
+struct name_list {
 	const char *what;
 	const char *const *v;
 	size_t n;
-	bool members; /* also ENDPOINT/MEMBER */
+	bool members; /* ENDPOINT/MEMBER is accepted too */
 };
 
-static int unknown(const struct list *l, const char *name, size_t len, struct error *err)
+static int unknown_name(const struct name_list *l, const char *name, size_t len, struct error *err)
 {
 	_cleanup_(cleanup_text) struct text t = {0};
 	_cleanup_free_ char *own = xstrndup(name, len);
-	const char *near = nearest__word(own, l->v, l->n);
+	const char *closest = nearest__word(own, l->v, l->n);
 
-	if (near)
+	if (closest)
 		return err__set(err, -EINVAL, "no %s `%.60s`; did you mean `%.60s`?", l->what, own,
-				near);
+				closest);
 	if (!l->n)
 		return err__set(err, -EINVAL, "no %s `%.60s`: there are none", l->what, own);
-	if (l->n > ALL_SHOWN)
+	if (l->n > NAMES_SHOWN_MAX)
 		return err__set(err, -EINVAL, "no %s `%.60s`; expected one of %zu, such as `%.60s`",
 				l->what, own, l->n, l->v[0]);
 	for (size_t i = 0; i < l->n; i++)
@@ -574,7 +590,7 @@ static int unknown(const struct list *l, const char *name, size_t len, struct er
 	return err__set(err, -EINVAL, "no %s `%.60s`; expected %s", l->what, own, t.v ? t.v : "?");
 }
 
-static int find(const struct list *l, const char *name, size_t len, struct error *err)
+static int find_name(const struct name_list *l, const char *name, size_t len, struct error *err)
 {
 	for (size_t i = 0; i < l->n; i++) {
 		size_t n = strlen(l->v[i]);
@@ -583,34 +599,36 @@ static int find(const struct list *l, const char *name, size_t len, struct error
 		    (len == n || (l->members && len > n && name[n] == '/')))
 			return 0;
 	}
-	return unknown(l, name, len, err);
+	return unknown_name(l, name, len, err);
 }
 
-/* Find several names, which are separated by @between. */
-static int find_each(const struct list *l, const char *names, const char *between,
+/* Looks up several names, which are separated by @between. */
+static int find_each(const struct name_list *l, const char *names, const char *between,
 		     const char **ret_at, struct error *err)
 {
-	int r = 0;
+	for (const char *s = names;; s += strcspn(s, between) + 1) {
+		size_t len = strcspn(s, between);
+		int r;
 
-	for (const char *s = names; !r; s += strcspn(s, between) + 1) {
 		*ret_at = s;
-		r = find(l, s, strcspn(s, between), err);
-		if (!s[strcspn(s, between)])
-			break;
+		r = find_name(l, s, len, err);
+		if (r)
+			return r;
+		if (!s[len])
+			return 0;
 	}
-	return r;
 }
 
 /* The name of a check is the name of its workload, sometimes with a suffix. */
 static int find_check(const struct expect_names *x, const char *name, struct error *err)
 {
-	static const char *const more[] = {"", "-tokens", "-fence", "-final"};
+	static const char *const suffixes[] = {"", "-tokens", "-fence", "-final"};
 
 	for (size_t i = 0; i < x->n_workloads; i++) {
 		size_t n = strlen(x->workloads[i]);
 
-		for (size_t k = 0; k < ARRAY_SIZE(more); k++) {
-			if (strncmp(name, x->workloads[i], n) || strcmp(name + n, more[k]))
+		for (size_t k = 0; k < ARRAY_SIZE(suffixes); k++) {
+			if (strncmp(name, x->workloads[i], n) || strcmp(name + n, suffixes[k]))
 				continue;
 			if (x->checks && !strcmp(x->checks[i], "none"))
 				return err__set(err, -EINVAL, "workload `%.60s` has no check",
@@ -618,8 +636,8 @@ static int find_check(const struct expect_names *x, const char *name, struct err
 			return 0;
 		}
 	}
-	return unknown(&(struct list){"workload", x->workloads, x->n_workloads}, name, strlen(name),
-		       err);
+	return unknown_name(&(struct name_list){"workload", x->workloads, x->n_workloads}, name,
+			    strlen(name), err);
 }
 
 static int find_status(const char *status, struct error *err)
@@ -630,7 +648,7 @@ static int find_status(const char *status, struct error *err)
 		return 0;
 	return err__set(
 		err, -EINVAL,
-		"no status `%.60s`; expected a number from 100 to 599, or `none` for no answer",
+		"no status `%.60s`; expected a number from 100 to 599, or `none` for no response",
 		status);
 }
 
@@ -638,31 +656,31 @@ static int check_index(const struct expect *e, const struct metric_step *step, c
 		       const struct expect_names *x, const char **ret_at, struct error *err)
 {
 	static const char *const metrics[] = {"attempts", "connections", "syn"};
-	const struct list faults = {"fault", x->faults, x->n_faults},
-			  resources = {"resource", x->resources, x->n_resources},
-			  probes = {"probe", x->probes, x->n_probes},
-			  requested = {"endpoint with requests", x->requested, x->n_requested,
-				       true},
-			  endpoints = {"endpoint", x->endpoints, x->n_endpoints, true},
-			  metric = {"metric", metrics, ARRAY_SIZE(metrics)};
+	const struct name_list faults = {"fault", x->faults, x->n_faults},
+			       resources = {"resource", x->resources, x->n_resources},
+			       probes = {"probe", x->probes, x->n_probes},
+			       requested = {"endpoint with requests", x->requested, x->n_requested,
+					    true},
+			       endpoints = {"endpoint", x->endpoints, x->n_endpoints, true},
+			       metric = {"metric", metrics, ARRAY_SIZE(metrics)};
 
 	*ret_at = index;
 	if (!strcmp(step->key, "status"))
 		return find_status(index, err);
 	if (step->mark == '#' || !index[strspn(index, "0123456789")])
-		return 0; /* a position, which cannot be checked here */
+		return 0; /* a numeric index, which cannot be validated here */
 	if (expect__is_about(e, "faults") && !strcmp(step->key, "name"))
-		return find(&faults, index, strlen(index), err);
+		return find_name(&faults, index, strlen(index), err);
 	if (expect__is_about(e, "probes"))
-		return find(&probes, index, strlen(index), err);
+		return find_name(&probes, index, strlen(index), err);
 	if (expect__is_about(e, "checks"))
 		return find_check(x, index, err);
 	if (!strcmp(step->key, "resource"))
-		return find(&resources, index, strlen(index), err);
+		return find_name(&resources, index, strlen(index), err);
 	if (!strcmp(step->key, "metric@"))
-		return find(&metric, index, strcspn(index, "@"), err);
+		return find_name(&metric, index, strcspn(index, "@"), err);
 	if (!strcmp(step->key, "endpoint") && x->requested)
-		return find(&requested, index, strlen(index), err);
+		return find_name(&requested, index, strlen(index), err);
 	if (!strcmp(step->key, "side") && x->endpoints)
 		return find_each(&endpoints, index, ",", ret_at, err);
 	if (!strcmp(step->key, "from>to") && x->endpoints)
@@ -670,15 +688,15 @@ static int check_index(const struct expect *e, const struct metric_step *step, c
 	return 0;
 }
 
-/* explore/links/links.h */
-#define LINK_USERS "unaffected", "slower", "errors", "hangs", "never came back"
+/* The results of a link sweep; see explore/links/links.h. */
+#define LINK_RESULTS "unaffected", "slower", "errors", "hangs", "never came back"
 
-/* Check a value that is a word, if its path has only certain words. */
-static int check_word(const struct expect *e, struct error *err)
+/* Validates a string value if its metric is an enumeration. */
+static int check_enum(const struct expect *e, struct error *err)
 {
 	static const struct {
 		const char *path;
-		const char *const words[11];
+		const char *const choices[11];
 	} known[] = {
 		{"checks[name].verdict", {"pass", "fail", "unknown"}},
 		{"probes[name].verdict", {"pass", "fail"}},
@@ -686,19 +704,19 @@ static int check_word(const struct expect *e, struct error *err)
 		 {"set", "register", "cas", "counter", "queue", "lock", "token", "fence", "agree"}},
 		{"herd.kind",
 		 {"none", "cache stampede", "reconnect flood", "connection storm", "retry storm"}},
-		{"links[from>to].cut", {LINK_USERS}},
-		{"links[from>to].delay", {LINK_USERS}},
-		{"links[from>to].reset", {LINK_USERS}},
+		{"links[from>to].cut", {LINK_RESULTS}},
+		{"links[from>to].delay", {LINK_RESULTS}},
+		{"links[from>to].reset", {LINK_RESULTS}},
 		{"status", {"complete", "interrupted", "aborted", "failed", "crashed"}},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
-		struct list words = {"such value", known[i].words};
+		struct name_list choices = {"such value", known[i].choices};
 
-		while (words.v[words.n])
-			words.n++;
+		while (choices.v[choices.n])
+			choices.n++;
 		if (!strcmp(known[i].path, e->metric->path))
-			return find(&words, e->word, strlen(e->word), err);
+			return find_name(&choices, e->word, strlen(e->word), err);
 	}
 	return 0;
 }
@@ -707,78 +725,101 @@ static int check_word(const struct expect *e, struct error *err)
  * Checks that the experiment defines the names in brackets, after `in` and in the value. If not,
  * returns -EINVAL, and @ret_at points to the wrong name in a string of @e.
  */
-static int expect__check_names(const struct expect *e, const struct expect_names *x,
-			       const char **ret_at, struct error *err)
+static int check_defined(const struct expect *e, const struct expect_names *x, const char **ret_at,
+			 struct error *err)
 {
-	const struct list faults = {"fault", x->faults, x->n_faults};
+	const struct name_list faults = {"fault", x->faults, x->n_faults};
 	struct metric_step steps[METRIC_STEPS_MAX];
 	size_t n = metric__steps(e->metric, steps);
-	int r = 0;
-
-	*ret_at = e->fault;
-	if (e->fault)
-		r = find(&faults, e->fault, strlen(e->fault), err);
-	for (size_t i = 0; i < n && !r; i++)
-		if (e->index[i])
-			r = check_index(e, &steps[i], e->index[i], x, ret_at, err);
-	if (r || !e->word)
-		return r;
-	*ret_at = e->word;
-	return check_word(e, err);
-}
-
-static int check_names(struct parts *p, const struct expect *e, const struct expect_names *x,
-		       struct error *err)
-{
-	const char *why = expect__missing(e, x), *at = e->text;
 	int r;
 
-	/* if the path has a name, the message about the name is better */
+	if (e->fault) {
+		*ret_at = e->fault;
+		r = find_name(&faults, e->fault, strlen(e->fault), err);
+		if (r)
+			return r;
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (!e->index[i])
+			continue;
+		r = check_index(e, &steps[i], e->index[i], x, ret_at, err);
+		if (r)
+			return r;
+	}
+	if (!e->word)
+		return 0;
+	*ret_at = e->word;
+	return check_enum(e, err);
+}
+
+static int check_names(struct expect_tokens *p, const struct expect *e,
+		       const struct expect_names *x, struct error *err)
+{
+	const char *why = missing_input(e, x), *at = e->text;
+	int r;
+
+	/* If the path has an index, the message about that name is more helpful. */
 	if (why && (!e->index[0] || expect__is_about(e, "wire")))
-		return bad(p, p->path, err, "`%.60s` can never be decided: %s", p->path, why);
-	why = x->guard ? NULL : expect__constant(e);
+		return syntax_error(p, p->path, err, "`%.60s` can never be decided: %s", p->path,
+				    why);
+	why = x->guard ? NULL : constant_result(e);
 	if (why)
-		return bad(p, p->path, err, "`%.60s` tests nothing: %s", p->path, why);
-	r = expect__check_names(e, x, &at, err);
+		return syntax_error(p, p->path, err, "`%.60s` tests nothing: %s", p->path, why);
+	r = check_defined(e, x, &at, err);
 	if (!r)
 		return 0;
 	if (at == e->fault)
 		at = p->window + strlen(p->window) - strlen(e->fault);
 	else
 		at = at == e->word ? p->value : p->path + (at - e->text);
-	p->bad_col = (int)(at - p->text) + 1;
+	p->error_col = (int)(at - p->text) + 1;
 	return r;
 }
 
-/* ---- all of it ---- */
+/* ---- entry points ---- */
 
-/*
- * @names: if it is not NULL, every name in the text must be there. @ret_col: the place of an error.
- */
-static int read_all(const char *text, const struct expect_names *names, struct expect **ret,
-		    int *ret_col, struct error *err)
+static int parse_tokens(struct expect_tokens *p, const struct expect_names *names, struct expect *e,
+			struct error *err)
+{
+	bool unit = false;
+	int r;
+
+	r = tokenize(p, err);
+	if (r)
+		return r;
+	e->op = p->op;
+	r = parse_path(p, e, &unit, err);
+	if (r)
+		return r;
+	r = parse_window(p, e, err);
+	if (r)
+		return r;
+	r = parse_value(p, e, unit, err);
+	if (r)
+		return r;
+	return names ? check_names(p, e, names, err) : 0;
+}
+
+/* Unless @names is NULL, it must contain every name in @text. @ret_col is the error's column. */
+static int parse(const char *text, const struct expect_names *names, struct expect **ret,
+		 int *ret_col, struct error *err)
 {
 	_cleanup_(cleanup_expect) struct expect *e = xcalloc(1, sizeof(*e));
-	_cleanup_(cleanup_parts) struct parts p = {.text = xstrdup(text)};
-	bool unit = false;
-	int r = split(&p, err);
+	_cleanup_(cleanup_tokens) struct expect_tokens p = {.text = xstrdup(text)};
+	int r;
 
-	e->op = p.op;
-	r = r ? r : read_path(&p, e, &unit, err);
-	r = r ? r : read_window_name(&p, e, err);
-	r = r ? r : read_value(&p, e, unit, err);
-	if (!r && names)
-		r = check_names(&p, e, names, err);
-	if (r)
-		*ret_col = p.bad_col;
-	else
-		*ret = TAKE_PTR(e);
-	return r;
+	r = parse_tokens(&p, names, e, err);
+	if (r) {
+		*ret_col = p.error_col;
+		return r;
+	}
+	*ret = TAKE_PTR(e);
+	return 0;
 }
 
 int expect__parse(const char *text, struct expect **ret, struct error *err)
 {
-	int col = 0, r = read_all(text, NULL, ret, &col, err);
+	int col = 0, r = parse(text, NULL, ret, &col, err);
 
 	return r == -EINVAL ? err__prefix(err, "column %d", col) : r;
 }
@@ -798,7 +839,7 @@ int expect__check(const char *text, const struct expect_names *names, int *ret_c
 {
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 
-	return read_all(text, names, &e, ret_col, err);
+	return parse(text, names, &e, ret_col, err);
 }
 
 bool expect__needs_final_reads(const char *text)
@@ -818,15 +859,15 @@ bool expect__is_about(const struct expect *e, const char *top)
 	return !strncmp(e->metric->path, top, n) && strchr(".[", e->metric->path[n]);
 }
 
-/* A Sentinel only watches and never leads. So a path without a name does not mean it. */
-static bool only_watches(const json_t *x)
+/* A Sentinel only monitors and never leads, so a path without an index does not refer to it. */
+static bool only_monitors(const json_t *x)
 {
 	const char *system = json_string_value(json_object_get(x, "system"));
 
 	return system && !strcmp(system, "sentinel");
 }
 
-static bool position(const char *s, size_t *ret)
+static bool parse_index(const char *s, size_t *ret)
 {
 	char *end;
 	unsigned long x;
@@ -839,7 +880,7 @@ static bool position(const char *s, size_t *ret)
 	return !errno && !*end;
 }
 
-/* Does @x have the name @index? The name is its member @key, or two members: `key>other`. */
+/* Returns whether @x has the name @index, in its member @key or in two members: `key>other`. */
 static bool is_named(const json_t *x, const char *key, const char *index)
 {
 	const char *to = strchr(key, '>');
@@ -854,7 +895,7 @@ static bool is_named(const json_t *x, const char *key, const char *index)
 	       !strcmp(to, index + n + 1);
 }
 
-/* The service or workload that @x belongs to, if any. */
+/* Returns the service, workload or node that @x belongs to, or NULL. */
 static const char *owner_of(const json_t *x)
 {
 	static const char *const names[] = {"service", "workload", "node"};
@@ -865,9 +906,12 @@ static const char *owner_of(const json_t *x)
 	return s;
 }
 
-/* Find `name@owner`; or the element of that name without an owner; or the only one of that name. */
-static const json_t *owned(const json_t *a, const struct metric_step *step, const char *index,
-			   struct error *why)
+/*
+ * Finds `name@owner`. Without an owner in @index, finds the element of that name that has no owner,
+ * or the only one of that name.
+ */
+static const json_t *owned_element(const json_t *a, const struct metric_step *step,
+				   const char *index, struct error *why)
 {
 	size_t i, n = strcspn(step->key, "@"), len = strcspn(index, "@"), found = 0;
 	const char *owner = index[len] ? index + len + 1 : NULL, *own, *some = NULL;
@@ -889,7 +933,7 @@ static const json_t *owned(const json_t *a, const struct metric_step *step, cons
 		return only;
 	if (found && !owner)
 		err__set(why, -ENOENT,
-			 "there are %zu of %s `%.60s`: say which one, as in %s[%.60s@%.60s]", found,
+			 "there are %zu of %s `%.60s`: specify one, as in %s[%.60s@%.60s]", found,
 			 step->name, index, step->name, index, some);
 	return NULL;
 }
@@ -902,21 +946,22 @@ static const json_t *element(const json_t *a, const struct metric_step *step, co
 
 	if (!index) {
 		json_array_foreach(a, i, x)
-			if (!only_watches(x)) {
+			if (!only_monitors(x)) {
 				only = x;
 				n++;
 			}
 		if (n == 1)
 			return only;
 		if (n)
-			err__set(why, -ENOENT, "there are %zu of %s: say which, as in %s[%.*s]", n,
-				 step->name, step->name, (int)strcspn(step->key, "@"), step->key);
+			err__set(why, -ENOENT, "there are %zu of %s: specify one, as in %s[%.*s]",
+				 n, step->name, step->name, (int)strcspn(step->key, "@"),
+				 step->key);
 		else
 			err__set(why, -ENOENT, "there are no %s", step->name);
 		return NULL;
 	}
 	if (strchr(step->key, '@')) {
-		x = owned(a, step, index, why);
+		x = owned_element(a, step, index, why);
 		if (x || (why && why->code))
 			return x;
 	} else {
@@ -925,15 +970,15 @@ static const json_t *element(const json_t *a, const struct metric_step *step, co
 				return x;
 		}
 	}
-	x = position(index, &i) ? json_array_get(a, i) : NULL;
+	x = parse_index(index, &i) ? json_array_get(a, i) : NULL;
 	if (!x)
 		err__set(why, -ENOENT, "no %.*s `%.60s` in %s", (int)strcspn(step->key, "@"),
 			 step->key, index, step->name);
 	return x;
 }
 
-static const json_t *named(const json_t *o, const struct metric_step *step, const char *index,
-			   struct error *why)
+static const json_t *named_member(const json_t *o, const struct metric_step *step,
+				  const char *index, struct error *why)
 {
 	void *only = json_object_iter((json_t *)o);
 	const json_t *x = NULL;
@@ -948,7 +993,7 @@ static const json_t *named(const json_t *o, const struct metric_step *step, cons
 	if (!x && index)
 		err__set(why, -ENOENT, "no %s `%.60s` in %s", step->key, index, step->name);
 	else if (!x)
-		err__set(why, -ENOENT, "there are %zu of %s: say which, as in %s[%s]",
+		err__set(why, -ENOENT, "there are %zu of %s: specify one, as in %s[%s]",
 			 json_object_size(o), step->name, step->name, step->key);
 	return x;
 }
@@ -957,10 +1002,10 @@ static const json_t *element_at(const json_t *a, const struct metric_step *step,
 				struct error *why)
 {
 	size_t i = 0;
-	const json_t *x = index && position(index, &i) ? json_array_get(a, i) : NULL;
+	const json_t *x = index && parse_index(index, &i) ? json_array_get(a, i) : NULL;
 
 	if (!x)
-		err__set(why, -ENOENT, "%s has the positions [0] to [%zu]", step->name,
+		err__set(why, -ENOENT, "%s has the indexes [0] to [%zu]", step->name,
 			 json_array_size(a) ? json_array_size(a) - 1 : 0);
 	return x;
 }
@@ -978,7 +1023,7 @@ const json_t *expect__value(const struct expect *e, const json_t *summary, struc
 		if (steps[i].mark == '[')
 			x = element(x, &steps[i], e->index[i], why);
 		else if (steps[i].mark == '{')
-			x = named(x, &steps[i], e->index[i], why);
+			x = named_member(x, &steps[i], e->index[i], why);
 		else if (steps[i].mark == '#')
 			x = element_at(x, &steps[i], e->index[i], why);
 		if (!x)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * metrics.h: internal to expect*.c: the list of all paths, with the type of their values.
+ * metrics.h: the table of metrics: every path of summary.json that an expectation can name, with
+ * its type and description.
  *
- * If you add a number to summary.json, add its row here: test_window.c fails for a number without
- * one.
+ * A number that is added to summary.json needs a row in metrics.c; test_window.c fails without it.
  */
 #ifndef CHAOS_VERDICT_METRICS_H
 #define CHAOS_VERDICT_METRICS_H
@@ -23,7 +23,7 @@ enum expect_window {
 };
 
 enum metric_type {
-	TYPE_BY_SUFFIX, /* the unit at the end of the name decides; without one it is a count */
+	TYPE_BY_SUFFIX, /* the unit suffix of the name decides; without one it is a count */
 	TYPE_COUNT,
 	TYPE_BYTES,
 	TYPE_SECONDS,
@@ -37,37 +37,43 @@ enum metric_type {
 };
 
 /*
- * What a window (`in fault`) does to a path. SCOPE_RUN: the path cannot have a window. SCOPE_ENDED:
- * only operations that ended in the window count (acknowledged writes: that were acknowledged in
- * it). SCOPE_DUE: only operations that were due in it. SCOPE_HERD: the herd numbers of that window.
+ * How a window (`in fault`) applies to a metric:
+ *
+ *   SCOPE_RUN        it cannot have a window
+ *   SCOPE_COMPLETED  only operations that completed in the window count
+ *   SCOPE_SCHEDULED  only operations that were scheduled in the window count
+ *   SCOPE_HERD       the herd numbers of that window are used
  */
-enum metric_scope { SCOPE_RUN, SCOPE_ENDED, SCOPE_DUE, SCOPE_HERD };
+enum metric_scope { SCOPE_RUN, SCOPE_COMPLETED, SCOPE_SCHEDULED, SCOPE_HERD };
 
 /*
- * Dots separate steps. `name[key]` is an array of objects, which differ in their member `key`.
- * `key>other`: two members, as in `[n1>n2]`. `key@a`: also the member a or b, if the user writes
- * it, as in `[syn@n1:6379]`. `name{what}` is an object whose member names depend on the run.
- * `name[#]` is an array with indexes.
+ * Dots separate the steps of a path. A step may have an index:
+ *
+ *   name[key]        an array of objects, which are identified by their member `key`
+ *   name[key>other]  the same with two members, as in `[n1>n2]`
+ *   name[key@]       the same with an optional owner, as in `[syn@n1:6379]`
+ *   name{what}       an object whose member names depend on the run
+ *   name[#]          an array with numeric indexes
  */
 struct metric {
 	const char *path;
-	const char *help; /* one plain sentence */
+	const char *help; /* one sentence */
 	enum metric_scope scope;
 	enum metric_type type;
-	bool final; /* needs the final reads: not known during a run */
+	bool final; /* needs the final reads, so it is unknown during the run */
 };
 
 extern const struct metric metric_table[];
 extern const size_t metric_table_size;
 
-/* The type of the value; never KIND_BY_NAME. */
+/* Returns the type of the value, never TYPE_BY_SUFFIX. */
 enum metric_type metric__type(const struct metric *s);
-/* "ms", "s", "us", "bytes", "per_s", or NULL. */
+/* Returns "ms", "s", "us", "bytes", "per_s", or NULL. */
 const char *metric__unit(const struct metric *s);
-/* The reason why the path cannot have a window; NULL if it can. */
+/* Returns why the metric cannot have window @w, or NULL if it can. */
 const char *metric__window_error(const struct metric *s, enum expect_window w);
 
-/* One step of a path in the schema. */
+/* One step of a metric's path. */
 struct metric_step {
 	char name[40];
 	char mark; /* 0, '[', '{' or '#' */
@@ -77,15 +83,15 @@ struct metric_step {
 /* Returns the number of steps, at most METRIC_STEPS_MAX. */
 size_t metric__steps(const struct metric *s, struct metric_step *ret);
 
-/* Copy @path without the text in brackets, cut at @size. */
+/* Copies @path without its bracketed indexes, truncated to @size. */
 void metric__strip_indexes(const char *path, char *ret, size_t size);
 
-/* "_s", "_ms", "_us", "_per_s" or "_bytes" at the end of @name, or "". */
+/* Returns the suffix "_s", "_ms", "_us", "_per_s" or "_bytes" of @name, or "". */
 const char *metric__unit_suffix(const char *name);
 
 /*
- * Print the names that expectations may use, with units and meanings: those that begin with @begin,
- * which may have no brackets. Returns their number.
+ * Prints the metrics whose path starts with @begin (indexes are ignored), with their units and
+ * descriptions. Returns their number.
  */
 size_t metric__print_all(FILE *f, const char *begin);
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * rules.c: the rules that lead to a verdict, for `chaos help verdict`. Each rule is one sentence,
- * with the test that proves it. tests/unit/judge/verdict/test_rules.sh fails if that test does not
- * exist.
+ * rules.c: the rules that lead to a verdict, for `chaos help verdict`. The comment before each rule
+ * names the unit test that proves it; tests/unit/judge/verdict/test_rules.sh fails if a rule has
+ * none, or if that test does not exist.
  */
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
@@ -11,111 +11,115 @@
 #include <string.h>
 
 static const struct {
-	const char *rule; /* NULL: a heading */
-	const char *test; /* or the heading */
+	const char *heading, *rule; /* one of them is NULL */
 } rules[] = {
-	{NULL, "The verdict"},
-	{"A run fails if an expectation or a default does not hold.",
-	 "harm_fails_a_run_that_expects_nothing"},
-	{"It is unknown if nothing failed, and an expectation could not be decided.",
-	 "vacuous_passes_are_unknown"},
-	{"A default that could not be decided makes a run unknown only if the file has no expectation.",
-	 "vacuous_passes_are_unknown"},
-	{"An expectation on the same quantity takes the place of its default.",
-	 "an_expectation_replaces_its_default"},
-	{"What `allow:` lists may fail to hold.", "what_is_allowed_does_not"},
-	{"A run that watched nothing passes, and says that nothing was judged.",
-	 "nothing_was_watched"},
-
-	{NULL, "Defaults"},
-	{"No acknowledged write of a set is lost, and no value is there that nobody wrote.",
-	 "harm_fails_a_run_that_expects_nothing"},
-	{"No check is violated.", "a_violated_check"},
-	{"Two nodes that lead at once do not both accept writes (below L3).",
-	 "harm_fails_a_run_that_expects_nothing"},
-	{"A term has one leader, however far apart two claims of it are.",
-	 "one_term_has_one_leader"},
-	{"While no fault is in force, no workload goes without an answer for more than 10 s.",
-	 "an_outage_without_a_fault"},
-	{"Clients that send nothing because this machine is too slow for them say nothing of a server.",
-	 "clients_that_are_late"},
-	{"While no fault is in force, a workload is not again and again without an answer, for more than 10 % of the time in all.",
-	 "a_server_that_keeps_crashing"},
-	{"In the last 5 s, every workload gets at least half of its usual answers, unless a fault was in force.",
-	 "an_outage_until_the_end"},
-	{"While no fault is in force, a resource that had a leader is not without one for more than 10 s.",
-	 "nobody_leads_without_a_fault"},
-	{"While no fault is in force, the median answer of a workload does not take ten times as long as usual, and 100 ms longer, for more than 10 s.",
-	 "answers_that_become_slow"},
-	{"Requests fail at most 1 % more often than before the first fault; those without an answer during a fault don't count.",
-	 "requests_against_their_baseline"},
-	{"No server of the lab ends by itself with a signal or another status than 0.",
-	 "a_server_that_ends"},
-
-	{NULL, "What makes a result unknown"},
-	{"The run did not complete, or events were lost.", "vacuous_passes_are_unknown"},
-	{"A fault was never armed, or hit no packet; the likely reason is told.",
-	 "why_a_fault_hit_nothing"},
-	{"No write, read or request succeeded.", "vacuous_passes_are_unknown"},
-	{"Several nodes claimed to lead for more than 1 s, without epochs, and no client wrote to one of them.",
-	 "two_leaders_without_a_client"},
-	{"There was no final read.", "vacuous_passes_are_unknown"},
-	{"A node that may have led was not sampled for more than 1 s, or 10 samples; the findings report shorter gaps.",
-	 "a_short_gap_is_a_bound"},
-	{"A server that answered nobody, for example because it was frozen or dead, is not counted as a leader.",
-	 "a_frozen_server_claims_nothing"},
-	{"Before the first fault, a node that follows in the same epoch before and after a gap did not lead in it.",
-	 "a_follower_of_one_epoch_did_not_lead"},
-	{"A checker reached its bound; it tells until when all answers can be explained.",
-	 "test_bounds"},
-	{"`chaos check` refuses an expectation that nothing in the file can decide.",
-	 "what_nothing_can_decide"},
-
-	{NULL, "Who leads"},
-	{"A sample holds at an instant between its question and its answer; a claim is certain from the answer of its first sample to the question of its last.",
-	 "must_and_may"},
-	{"One sample proves a claim at that instant.", "one_sample_is_proof"},
-	{"Two nodes that certainly claim at once are a split brain of L1; stale reads make it L2, writes on both sides L3, lost writes L4, more than a second after the heal L5.",
-	 "every_level"},
-
-	{NULL, "What clients were told"},
-	{"Run time begins when every server that is asked has answered once, or after 5 s; the findings name who was silent.",
-	 "silent_before_the_start"},
-	{"Each attempt that may have taken effect is an operation of its own to the checks.",
-	 "each_attempt_may_take_effect"},
-	{"A lease begins with the attempt that got the lock.", "a_refused_attempt_starts_no_lease"},
-	{"Final reads are operations after all others, also of values that nobody wrote.",
-	 "final_reads_and_refusals"},
-	{"A refused compare-and-set shows that the register had another value.",
-	 "final_reads_and_refusals"},
-	{"A queue gives each value once, in any order; `ordered: true` asks for the order.",
-	 "order_is_asked_for"},
+	{.heading = "The verdict"},
+	/* test: defaults_fail_a_run_without_expectations */
+	{.rule = "A run fails if an expectation or a default is not met."},
+	/* test: vacuous_passes_are_unknown */
+	{.rule = "It is unknown if nothing failed but an expectation is inconclusive."},
+	/* test: vacuous_passes_are_unknown */
+	{.rule = "An inconclusive default makes a run unknown only if the experiment has no expectations."},
+	/* test: an_expectation_replaces_its_default */
+	{.rule = "An expectation on the same quantity replaces the default."},
+	/* test: allowed_defaults_do_not_fail */
+	{.rule = "A default that is listed in `allow:` does not fail the run."},
+	/* test: nothing_was_observed */
+	{.rule = "A run that observed nothing passes, and reports that nothing was judged."},
+	{.heading = "Defaults"},
+	/* test: defaults_fail_a_run_without_expectations */
+	{.rule = "No acknowledged write to a set is lost, and the set contains no value that was never written."},
+	/* test: a_violated_check */
+	{.rule = "No check finds a violation."},
+	/* test: defaults_fail_a_run_without_expectations */
+	{.rule = "Two simultaneous leaders do not both accept writes (the level is below L3)."},
+	/* test: one_term_has_one_leader */
+	{.rule = "A term has at most one leader, no matter how far apart in time two claims are."},
+	/* test: an_outage_without_a_fault */
+	{.rule = "While no fault is active, no workload has an outage of more than 10 s."},
+	/* test: clients_that_are_late */
+	{.rule = "Time in which clients send nothing because this host is overloaded is not an outage."},
+	/* test: a_server_that_keeps_crashing */
+	{.rule = "While no fault is active, a workload spends at most 10 % of the time in repeated outages."},
+	/* test: an_outage_until_the_end */
+	{.rule = "In the last 5 s, every workload reaches at least half of its baseline success rate, unless a fault was active."},
+	/* test: nobody_leads_without_a_fault */
+	{.rule = "While no fault is active, a resource that had a leader is not without one for more than 10 s."},
+	/* test: responses_that_become_slow */
+	{.rule = "While no fault is active, the median service time of a workload is not both ten times and 100 ms above its baseline for more than 10 s."},
+	/* test: requests_against_their_baseline */
+	{.rule = "The error rate is at most 1 percentage point higher than before the first fault. Requests that get no response during a fault do not count."},
+	/* test: a_server_that_exits */
+	{.rule = "No server of the lab exits unexpectedly, by a signal or with a non-zero status."},
+	{.heading = "What makes a result unknown"},
+	/* test: vacuous_passes_are_unknown */
+	{.rule = "The run did not complete, or events were lost."},
+	/* test: why_a_fault_hit_nothing */
+	{.rule = "A fault was never armed, or hit no packet. The likely reason is reported."},
+	/* test: vacuous_passes_are_unknown */
+	{.rule = "No write, read or request succeeded."},
+	/* test: two_leaders_without_a_client */
+	{.rule = "Several nodes claimed leadership for more than 1 s, without epochs, and no client wrote to one of them."},
+	/* test: vacuous_passes_are_unknown */
+	{.rule = "There was no final read."},
+	/* test: a_short_gap_is_a_bound */
+	{.rule = "A node that may have been the leader has a sampling gap of more than 1 s, or 10 samples. Shorter gaps are reported in the findings."},
+	/* test: a_frozen_server_claims_nothing */
+	{.rule = "An unresponsive server, for example one that is paused or dead, is not counted as a leader."},
+	/* test: a_follower_of_one_epoch_did_not_lead */
+	{.rule = "Before the first fault, a node that is a follower in the same epoch before and after a gap was not the leader in it."},
+	/* test: test_bounds */
+	{.rule = "A checker reached its search limit. It reports up to when the history is valid."},
+	/* test: undecidable_expectations */
+	{.rule = "`chaos check` rejects an expectation that nothing in the experiment measures."},
+	{.heading = "Leadership"},
+	/* test: must_and_may */
+	{.rule = "A sample is true at some point between its request and its response. A claim is certain from the response of its first sample to the request of its last."},
+	/* test: one_sample_is_proof */
+	{.rule = "A single sample proves a claim at that point in time."},
+	/* test: every_level */
+	{.rule = "Two nodes that certainly claim at the same time are a split brain of level L1. Stale reads make it L2, writes on both sides L3, lost writes L4, and lasting more than a second after the heal L5."},
+	{.heading = "Client histories"},
+	/* test: silent_before_the_start */
+	{.rule = "Run time starts when every server that is probed or used has responded once, or after 5 s. The findings name those that did not."},
+	/* test: each_attempt_may_take_effect */
+	{.rule = "Each attempt that may have taken effect is checked as a separate operation."},
+	/* test: a_refused_attempt_starts_no_lease */
+	{.rule = "A lease starts with the attempt that acquired the lock."},
+	/* test: final_reads_and_refusals */
+	{.rule = "Final reads are checked as operations after all others, including values that were never written."},
+	/* test: final_reads_and_refusals */
+	{.rule = "A refused compare-and-set shows that the register had a different value."},
+	/* test: fifo_order_is_optional */
+	{.rule = "A queue delivers each value once, in any order. `ordered: true` also requires FIFO order."},
 };
+
+static void print_wrapped(FILE *f, const char *s)
+{
+	int col = 3;
+
+	fputs("  -", f);
+	while (*s) {
+		int n = (int)strcspn(s, " ");
+
+		if (col + n > 97) {
+			fputs("\n   ", f);
+			col = 3;
+		}
+		fprintf(f, " %.*s", n, s);
+		col += n + 1;
+		s += n + (s[n] == ' ');
+	}
+	fputc('\n', f);
+}
 
 void verdict__print_rules(FILE *f)
 {
-	fputs("How a run is judged. After each rule comes the test that proves it.\n", f);
+	fputs("How a run is judged.\n", f);
 	for (size_t i = 0; i < ARRAY_SIZE(rules); i++) {
-		const char *s = rules[i].rule;
-		int col = 2;
-
-		if (!s) {
-			fprintf(f, "\n%s\n", rules[i].test);
-			continue;
-		}
-		fputs("  ", f);
-		while (*s) {
-			int n = (int)strcspn(s, " ");
-
-			if (col + n > 98) {
-				fputs("\n  ", f);
-				col = 2;
-			}
-			fprintf(f, "%s%.*s", col > 2 ? " " : "", n, s);
-			col += n + 1;
-			s += n + (s[n] == ' ');
-		}
-		fprintf(f, "%s[%s]\n", col + strlen(rules[i].test) > 96 ? "\n    " : " ",
-			rules[i].test);
+		if (rules[i].heading)
+			fprintf(f, "\n%s\n", rules[i].heading);
+		else
+			print_wrapped(f, rules[i].rule);
 	}
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* summary.c: makes summary.json. Values that were not measured are null. */
+/* summary.c: builds summary.json. Values that were not measured are null. */
 #include "judge/verdict/summary.h"
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/format.h"
@@ -29,7 +29,7 @@ static int64_t first_hit(const struct history *h, int fault)
 	return HISTORY_NONE;
 }
 
-static json_t *hits(const struct history_fault_event *e)
+static json_t *hits_json(const struct history_fault_event *e)
 {
 	json_t *o = json_object();
 
@@ -38,7 +38,7 @@ static json_t *hits(const struct history_fault_event *e)
 	return o;
 }
 
-static json_t *edge(const struct history *h, const struct history_edge_hits *e)
+static json_t *edge_json(const struct history *h, const struct history_edge_hits *e)
 {
 	return json_pack("{s:s,s:s,s:o,s:o,s:o,s:o,s:o}", "from", history__node(h, e->edge.from),
 			 "to", history__node(h, e->edge.to), "matched", json_count(e->matched),
@@ -47,27 +47,27 @@ static json_t *edge(const struct history *h, const struct history_edge_hits *e)
 			 "last_hit_at_s", json_seconds(e->last_hit_ns));
 }
 
-/* The edges with their counts; without counts, the planned edges. */
-static json_t *edges(const struct history *h, const struct history_fault *f,
-		     const struct history_fault_event *e)
+/* Returns the edges with their counters or, without counters, the planned edges. */
+static json_t *edges_json(const struct history *h, const struct history_fault *f,
+			  const struct history_fault_event *e)
 {
 	json_t *a = json_array();
 
 	for (size_t i = 0; e && i < e->n_edges; i++)
-		json_array_append_new(a, edge(h, &e->edges[i]));
+		json_array_append_new(a, edge_json(h, &e->edges[i]));
 	for (size_t i = 0; !e && i < f->n_edges; i++)
-		json_array_append_new(a, edge(h, &(struct history_edge_hits){
-							 .edge = f->edges[i],
-							 .matched = HISTORY_NONE,
-							 .matched_bytes = HISTORY_NONE,
-							 .dropped = HISTORY_NONE,
-							 .first_hit_ns = HISTORY_NONE,
-							 .last_hit_ns = HISTORY_NONE,
-						 }));
+		json_array_append_new(a, edge_json(h, &(struct history_edge_hits){
+							      .edge = f->edges[i],
+							      .matched = HISTORY_NONE,
+							      .matched_bytes = HISTORY_NONE,
+							      .dropped = HISTORY_NONE,
+							      .first_hit_ns = HISTORY_NONE,
+							      .last_hit_ns = HISTORY_NONE,
+						      }));
 	return a;
 }
 
-static json_t *faults(const struct history *h)
+static json_t *faults_json(const struct history *h)
 {
 	json_t *a = json_array();
 
@@ -84,15 +84,15 @@ static json_t *faults(const struct history *h)
 				  "cleared_at_s",
 				  json_seconds(e && !f->uncleared ? e->t_ns : HISTORY_NONE),
 				  "mechanism", f->mechanism, "occurrences", (json_int_t)f->actual.n,
-				  "hits", hits(e), "edges", edges(h, f, e)));
+				  "hits", hits_json(e), "edges", edges_json(h, f, e)));
 	}
 	return a;
 }
 
 /* ---- split brain ---- */
 
-/* A claim from a single sample is certain for no time. It is shown at the time of that sample. */
-static json_t *claim(const struct history *h, const struct claim *c)
+/* A claim from a single sample has no certain duration; it is shown at that sample's time. */
+static json_t *claim_json(const struct history *h, const struct claim *c)
 {
 	int64_t end = c->inner.end_ns, start = c->inner.start_ns < end ? c->inner.start_ns : end;
 
@@ -113,7 +113,7 @@ static json_t *level_json(int level)
 	return json_string(text);
 }
 
-static json_t *windows(const struct windows *w)
+static json_t *windows_json(const struct windows *w)
 {
 	json_t *a = json_array();
 
@@ -133,14 +133,14 @@ json_t *summary__split(const struct analysis *a, const struct split *s)
 		json_t *claims = json_array();
 
 		for (size_t k = 0; k < a->claims[i].n; k++)
-			json_array_append_new(claims, claim(h, &a->claims[i].v[k]));
+			json_array_append_new(claims, claim_json(h, &a->claims[i].v[k]));
 		json_array_append_new(
 			resources,
 			json_pack("{s:s,s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "resource",
 				  h->resources[i].name, "system", h->resources[i].system, "level",
 				  level_json(r->level), "claims", claims, "must_overlap_s",
 				  json_seconds(r->must_ns), "may_overlap_s",
-				  json_seconds(r->may_ns), "overlaps_s", windows(&r->must),
+				  json_seconds(r->may_ns), "overlaps_s", windows_json(&r->must),
 				  "same_epoch", json_maybe(r->same_epoch), "outlived_heal_s",
 				  json_seconds(r->outlived_ns), "t_stepdown_s",
 				  json_seconds(v->stepdown_ns), "t_elect_s",
@@ -151,7 +151,7 @@ json_t *summary__split(const struct analysis *a, const struct split *s)
 
 /* ---- writes, reads ---- */
 
-/* For each side that has clients. */
+/* Lists each side that has clients. */
 static json_t *lost_by_side(const struct analysis *a)
 {
 	json_t *o = json_object();
@@ -166,7 +166,7 @@ static json_t *lost_by_side(const struct analysis *a)
 	return o;
 }
 
-static json_t *writes(const struct analysis *a)
+static json_t *writes_json(const struct analysis *a)
 {
 	const struct writes *w = &a->writes;
 	const struct workload_writes *sum = &w->all;
@@ -186,20 +186,20 @@ static json_t *writes(const struct analysis *a)
 		final ? lost_by_side(a) : json_null());
 }
 
-static json_t *reads(const struct writes *w)
+static json_t *reads_json(const struct writes *w)
 {
 	return json_pack("{s:o,s:o,s:o}", "ok", json_count(w->reads ? w->reads_ok : HISTORY_NONE),
 			 "stale", json_count(w->reads_set ? w->reads_stale : HISTORY_NONE),
 			 "max_staleness_s", json_seconds(w->max_staleness_ns));
 }
 
-/* ---- the rest ---- */
+/* ---- the other members ---- */
 
-static json_t *availability(const struct analysis *a)
+static json_t *availability_json(const struct analysis *a)
 {
 	const struct availability *v = &a->availability;
 	json_t *sides = json_array();
-	/* the gaps of the sides are those of the cut */
+	/* The gaps of the sides cover only the cut, so an outage may be longer. */
 	int64_t longest = a->clients.outage_ns > 0 ? a->clients.outage_ns : HISTORY_NONE;
 
 	for (size_t s = 0; s < a->timing.n_sides; s++)
@@ -226,13 +226,13 @@ static json_t *json_ms(int64_t ns)
 	return ns == HISTORY_NONE ? json_null() : json_real((double)ns / NS_PER_MS);
 }
 
-static json_t *quantiles(const struct quantiles *q)
+static json_t *quantiles_json(const struct quantiles *q)
 {
 	return json_pack("{s:o,s:o,s:o,s:o,s:o}", "p50", json_ms(q->p50), "p90", json_ms(q->p90),
 			 "p99", json_ms(q->p99), "p999", json_ms(q->p999), "max", json_ms(q->max));
 }
 
-static json_t *recorder(const struct history *h)
+static json_t *recorder_json(const struct history *h)
 {
 	const struct history_end *e = &h->end;
 
@@ -245,8 +245,8 @@ static json_t *recorder(const struct history *h)
 		json_count(e->unnamed_flows), "held_up_ms", json_ms(e->held_up_ns));
 }
 
-/* Null if one machine recorded the run. */
-static json_t *cluster(const struct history *h)
+/* Returns null if a single host recorded the run. */
+static json_t *cluster_json(const struct history *h)
 {
 	json_t *nodes = json_array(), *missing = json_array();
 	int64_t worst = 0;
@@ -284,23 +284,23 @@ json_t *summary__numbers(const struct analysis *a)
 	json_t *o = json_object();
 
 	json_object_set_new(o, "verdict",
-			    json_null()); /* this position is the first; the value is set last */
+			    json_null()); /* a placeholder, so that the verdict comes first */
 	json_object_set_new(o, "name", json_string(h->name));
 	json_object_set_new(o, "run_id", json_utf8(h->run_id));
 	json_object_set_new(o, "status", json_string(h->end.status));
 	json_object_set(o, "seed", h->seed);
 	json_object_set_new(o, "kernel", json_utf8(h->kernel));
-	json_object_set_new(o, "cluster", cluster(h));
+	json_object_set_new(o, "cluster", cluster_json(h));
 	json_object_set_new(o, "duration_s", json_seconds(a->timing.end_ns));
 	json_object_set_new(o, "findings", json_array());
 	json_object_set_new(o, "expectations", json_array());
-	json_object_set_new(o, "faults", faults(h));
+	json_object_set_new(o, "faults", faults_json(h));
 	json_object_set_new(o, "split_brain", summary__split(a, &a->split));
-	json_object_set_new(o, "writes", writes(a));
-	json_object_set_new(o, "reads", reads(&a->writes));
+	json_object_set_new(o, "writes", writes_json(a));
+	json_object_set_new(o, "reads", reads_json(&a->writes));
 	json_object_set_new(o, "checks", json_null()); /* only for the whole run */
 	json_object_set_new(o, "wire", json_null());   /* only for the whole run */
-	json_object_set_new(o, "availability", availability(a));
+	json_object_set_new(o, "availability", availability_json(a));
 	json_object_set_new(o, "requests", requests__json(h, &a->clients));
 	json_object_set_new(o, "servers", servers__json(h));
 	json_object_set_new(o, "probes", probes__json(h));
@@ -311,9 +311,9 @@ json_t *summary__numbers(const struct analysis *a)
 				      "goodput_baseline_per_s", json_rate(g->baseline_per_s),
 				      "goodput_after_per_s", json_rate(g->after_per_s)));
 	json_object_set_new(o, "latency",
-			    json_pack("{s:o,s:o,s:o}", "intended_ms", quantiles(&g->response),
-				      "service_ms", quantiles(&g->service), "lateness_ms",
-				      quantiles(&g->lateness)));
-	json_object_set_new(o, "recorder", recorder(h));
+			    json_pack("{s:o,s:o,s:o}", "intended_ms", quantiles_json(&g->response),
+				      "service_ms", quantiles_json(&g->service), "lateness_ms",
+				      quantiles_json(&g->lateness)));
+	json_object_set_new(o, "recorder", recorder_json(h));
 	return o;
 }

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * verdict.c: do the expectations hold, and was enough observed to say so?
+ * verdict.c: decides whether the expectations are met, and whether enough was observed to say so.
  *
- * An expectation that holds is nevertheless unknown in these cases: the run did not complete;
- * events were lost; a fault hit no packet or was never armed, or no operation of some type
- * succeeded (this concerns all values that faults or operations influence); the value was not
- * measured, for example because a final read is missing; and, for split_brain, if it would not hold
- * if the nodes had claimed whenever they were not sampled for longer than a probe gap. An
- * expectation that does not hold always fails.
+ * An expectation that is not met always fails. One that is met is nevertheless unknown if:
+ *
+ * - the run did not complete, or events were lost;
+ * - a fault hit no packet or was never armed, or no operation of some type succeeded (this affects
+ *   the values that faults or operations influence);
+ * - the value was not measured, for example because a final read is missing;
+ * - it is about split_brain, and would not be met had the nodes claimed during their sampling gaps.
  */
 #include "judge/verdict/verdict.h"
 #include "judge/analysis/analysis.h"
@@ -52,22 +53,22 @@ enum verdict summary__verdict(const json_t *summary)
 	return VERDICT_UNKNOWN;
 }
 
-/* ---- reasons why nothing can pass ---- */
+/* ---- reasons why a run is inconclusive ---- */
 
-struct doubts {
-	json_t *always;	 /* reasons that concern every value */
-	json_t *effects; /* reasons that concern only values that faults and operations influence */
+struct evidence_gaps {
+	json_t *always;	 /* reasons that affect every value */
+	json_t *effects; /* reasons that affect only values that faults and operations influence */
 };
 
-static void cleanup_doubts(struct doubts *d)
+static void cleanup_evidence_gaps(struct evidence_gaps *d)
 {
 	json_decref(d->always);
 	json_decref(d->effects);
 }
 
-/* Add a reason, and the error behind it, which may be "". */
-static __attribute__((format(printf, 3, 4))) void doubt(json_t *to, const char *error,
-							const char *fmt, ...)
+/* Adds a reason, followed by the underlying @error, which may be "". */
+static __attribute__((format(printf, 3, 4))) void add_reason(json_t *to, const char *error,
+							     const char *fmt, ...)
 {
 	_cleanup_free_ char *s = NULL;
 	struct text t = {0};
@@ -88,10 +89,10 @@ static bool had_effect(const struct history *h, size_t fault)
 }
 
 /*
- * A fault of the file may be recorded as several faults. Did another one of them have an effect?
- * With two leaders, the fault of one may have cut off the other already.
+ * One fault of the experiment may be recorded as several. Returns whether another of them had an
+ * effect: with two leaders, the fault on one may already have isolated the other.
  */
-static bool another_had(const struct history *h, const struct history_fault *f)
+static bool sibling_had_effect(const struct history *h, const struct history_fault *f)
 {
 	for (size_t i = 0; i < h->n_faults && f->written_as; i++)
 		if (h->faults[i].written_as && !strcmp(h->faults[i].written_as, f->written_as) &&
@@ -100,28 +101,28 @@ static bool another_had(const struct history *h, const struct history_fault *f)
 	return false;
 }
 
-static void doubt_faults(const struct history *h, struct doubts *d)
+static void check_faults(const struct history *h, struct evidence_gaps *d)
 {
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct history_fault *f = &h->faults[i];
 
-		if (f->skipped || had_effect(h, i) || another_had(h, f))
+		if (f->skipped || had_effect(h, i) || sibling_had_effect(h, f))
 			continue;
 		if (!f->actual.n)
-			doubt(d->effects, "", "fault `%s` was never armed%s%s", f->name,
-			      f->waits_for ? ": its event did not happen, " : "",
-			      f->waits_for ?: "");
+			add_reason(d->effects, "", "fault `%s` was never armed%s%s", f->name,
+				   f->waits_for ? ": its trigger did not occur, " : "",
+				   f->waits_for ?: "");
 		else if (f->processes_of.n)
-			doubt(d->effects, "", "fault `%s` reached no process", f->name);
+			add_reason(d->effects, "", "fault `%s` reached no process", f->name);
 		else {
 			_cleanup_free_ char *why = fault__likely_reason(h, f);
 
-			doubt(d->effects, "", "fault `%s` hit no packet%s", f->name, why);
+			add_reason(d->effects, "", "fault `%s` hit no packet%s", f->name, why);
 		}
 	}
 }
 
-/* The first error of an operation of @kind; "" if there was none. */
+/* Returns the first error of an operation of @kind, or "". */
 static const char *first_error(const struct history *h, enum op_kind kind)
 {
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -133,7 +134,7 @@ static const char *first_error(const struct history *h, enum op_kind kind)
 	return "";
 }
 
-/* The first error of a probe of @resource; "" if there was none. */
+/* Returns the first error of a role probe of @resource, or "". */
 static const char *first_role_error(const struct history *h, size_t resource)
 {
 	for (size_t i = 0; i < h->n_roles; i++)
@@ -142,7 +143,7 @@ static const char *first_role_error(const struct history *h, size_t resource)
 	return "";
 }
 
-/* The last error of a final read; "" if there was none. */
+/* Returns the last error of a final read, or "". */
 static const char *final_error(const struct history *h)
 {
 	for (size_t i = h->n_finals; i-- > 0;)
@@ -151,40 +152,40 @@ static const char *final_error(const struct history *h)
 	return "";
 }
 
-static void doubt_ops(const struct analysis *a, struct doubts *d)
+static void check_ops(const struct analysis *a, struct evidence_gaps *d)
 {
 	const struct writes *w = &a->writes;
 
 	if (a->h->n_workloads && !w->attempted && !w->requests)
-		doubt(d->effects, "", "no write was attempted");
+		add_reason(d->effects, "", "no write was attempted");
 	else if (w->requests && !w->requests_ok)
-		doubt(d->effects, first_error(a->h, OP_REQUEST),
-		      "no request was answered (of %lld)", (long long)w->requests);
+		add_reason(d->effects, first_error(a->h, OP_REQUEST),
+			   "no request succeeded (of %lld)", (long long)w->requests);
 	else if (w->attempted && !w->acked)
-		doubt(d->effects, first_error(a->h, OP_ADD), "no write succeeded (of %lld)",
-		      (long long)w->attempted);
+		add_reason(d->effects, first_error(a->h, OP_ADD), "no write succeeded (of %lld)",
+			   (long long)w->attempted);
 	if (w->reads && !w->reads_ok)
-		doubt(d->effects, first_error(a->h, OP_READ), "no read succeeded (of %lld)",
-		      (long long)w->reads);
+		add_reason(d->effects, first_error(a->h, OP_READ), "no read succeeded (of %lld)",
+			   (long long)w->reads);
 }
 
-static void find_doubts(const struct analysis *a, struct doubts *d)
+static void find_evidence_gaps(const struct analysis *a, struct evidence_gaps *d)
 {
 	const struct history_end *e = &a->h->end;
 	bool was = !strcmp(e->status, "interrupted") || !strcmp(e->status, "aborted");
 
 	if (strcmp(e->status, "complete") != 0)
-		doubt(d->always, "", "the run did not complete: it %s%s%s%s", was ? "was " : "",
-		      e->status, e->reason ? ", " : "", e->reason ?: "");
+		add_reason(d->always, "", "the run did not complete: it %s%s%s%s",
+			   was ? "was " : "", e->status, e->reason ? ", " : "", e->reason ?: "");
 	if (e->lost_events > 0)
-		doubt(d->always, "", "events lost by the recorder: %lld",
-		      (long long)e->lost_events);
-	doubt_faults(a->h, d);
-	doubt_ops(a, d);
+		add_reason(d->always, "", "events were lost by the recorder: %lld",
+			   (long long)e->lost_events);
+	check_faults(a->h, d);
+	check_ops(a, d);
 }
 
-/* The longest time in which a node that may lead was not sampled, in words. */
-static char *longest_unseen(const struct analysis *a)
+/* Describes the longest sampling gap of a node that may have been the leader. */
+static char *describe_longest_gap(const struct analysis *a)
 {
 	const struct sampling_gap *longest = NULL;
 	size_t resource = 0;
@@ -207,12 +208,12 @@ static char *longest_unseen(const struct analysis *a)
 
 /* ---- one expectation ---- */
 
-struct judged {
+struct evaluation {
 	enum verdict verdict;
 	json_t *value;	  /* a reference; NULL if there is none */
-	const char *unit; /* unit of the value, as text; NULL: none */
+	const char *unit; /* of the value, or NULL */
 	struct text reason;
-	json_t *doubts; /* of all expectations: each reason once, in order */
+	json_t *inconclusive; /* the distinct reasons of all expectations, in order */
 };
 
 static bool is_effect(const struct expect *e)
@@ -226,26 +227,26 @@ static bool is_effect(const struct expect *e)
 	return false;
 }
 
-static void unknown(struct judged *j, const char *why)
+static void mark_unknown(struct evaluation *j, const char *why)
 {
 	const json_t *x;
 	size_t i;
 
 	j->verdict = VERDICT_UNKNOWN;
 	text__add(&j->reason, "%s%s", j->reason.n ? "; " : "", why);
-	json_array_foreach(j->doubts, i, x)
+	json_array_foreach(j->inconclusive, i, x)
 		if (!strcmp(json_string_value(x), why))
 			return;
-	json_array_append_new(j->doubts, json_utf8(why));
+	json_array_append_new(j->inconclusive, json_utf8(why));
 }
 
-static void because_of(struct judged *j, const json_t *doubts)
+static void mark_unknown_for(struct evaluation *j, const json_t *inconclusive)
 {
 	const json_t *s;
 	size_t i;
 
-	json_array_foreach(doubts, i, s)
-		unknown(j, json_string_value(s));
+	json_array_foreach(inconclusive, i, s)
+		mark_unknown(j, json_string_value(s));
 }
 
 static const char *why_null(const struct analysis *a, const struct expect *e,
@@ -259,13 +260,13 @@ static const char *why_null(const struct analysis *a, const struct expect *e,
 		       : !a->writes.has_final ? "there was no final read"
 					      : why->msg;
 	if (expect__is_about(e, "split_brain") && a->split.level < 0)
-		return a->h->n_resources ? "nobody gave a valid answer about who leads"
-					 : "no role was watched";
+		return a->h->n_resources ? "no role probe returned a valid result"
+					 : "no role was probed";
 	return why->msg;
 }
 
-/* No write was acknowledged in the window. So "nothing was lost" has no meaning there. */
-static void because_idle(const struct expect *e, const json_t *summary, struct judged *j)
+/* "Nothing was lost" is vacuous in a window in which no write was acknowledged. */
+static void check_window_writes(const struct expect *e, const json_t *summary, struct evaluation *j)
 {
 	static const char *const about[] = {"writes.lost", "writes.recovered",
 					    "writes.lost_by_side"};
@@ -274,24 +275,24 @@ static void because_idle(const struct expect *e, const json_t *summary, struct j
 	for (size_t i = 0; i < ARRAY_SIZE(about); i++)
 		if (!strncmp(e->metric->path, about[i], strlen(about[i])) &&
 		    json_integer_value(json_object_get(w, "acked")) == 0) {
-			unknown(j, "no write succeeded in that window");
+			mark_unknown(j, "no write succeeded in that window");
 			return;
 		}
 }
 
-/* The summaries for an expectation: of the run, or of its window. */
-struct judges {
-	json_t *summary, *worst; /* @worst: as if all unsampled nodes had led */
+/* The summaries against which an expectation is evaluated: of the run, or of its window. */
+struct summaries {
+	json_t *summary, *worst; /* @worst: as if every node had claimed during its sampling gaps */
 };
 
-static void cleanup_judges(struct judges *x)
+static void cleanup_summaries(struct summaries *x)
 {
 	json_decref(x->summary);
 	json_decref(x->worst);
 }
 
-static int judges__find(const struct analysis *a, const struct expect *e, const struct judges *run,
-			struct judges *ret, struct error *why)
+static int summaries__find(const struct analysis *a, const struct expect *e,
+			   const struct summaries *run, struct summaries *ret, struct error *why)
 {
 	if (e->window != WINDOW_RUN)
 		return windowed__summary(a, e, &ret->summary, &ret->worst, why);
@@ -300,50 +301,51 @@ static int judges__find(const struct analysis *a, const struct expect *e, const 
 	return 0;
 }
 
-/* The judgement of a run. */
+/* The state of judging one run. */
 struct judgement {
 	const struct analysis *a;
-	const struct judges *run;
-	const struct doubts *d;
-	json_t *reasons; /* of the verdict */
-	json_t *doubts;	 /* reasons why expectations are unknown, each once */
+	const struct summaries *run;
+	const struct evidence_gaps *d;
+	json_t *reasons;      /* of the verdict */
+	json_t *inconclusive; /* the distinct reasons why expectations are unknown */
 	enum verdict verdict;
 };
 
-static void judge(const struct judgement *x, const char *text, struct judged *j)
+static void evaluate(const struct judgement *x, const char *text, struct evaluation *j)
 {
-	_cleanup_(cleanup_judges) struct judges by = {0};
+	_cleanup_(cleanup_summaries) struct summaries by = {0};
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error err = {0};
-	const json_t *then;
+	const json_t *worst_value;
 
 	if (expect__parse(text, &e, &err) < 0) {
-		unknown(j, err.msg);
+		mark_unknown(j, err.msg);
 		return;
 	}
 	j->unit = metric__unit(e->metric);
-	if (judges__find(x->a, e, x->run, &by, &err) == 0)
+	if (summaries__find(x->a, e, x->run, &by, &err) == 0)
 		j->value = json_incref((json_t *)expect__value(e, by.summary, &err));
 	if (j->value && !expect__is_met(e, j->value)) {
 		j->verdict = VERDICT_FAIL;
 		return;
 	}
 	if (!j->value)
-		unknown(j, why_null(x->a, e, &err));
-	because_of(j, x->d->always);
+		mark_unknown(j, why_null(x->a, e, &err));
+	mark_unknown_for(j, x->d->always);
 	if (is_effect(e))
-		because_of(j, x->d->effects);
+		mark_unknown_for(j, x->d->effects);
 	if (j->value && e->window != WINDOW_RUN)
-		because_idle(e, by.summary, j);
+		check_window_writes(e, by.summary, j);
 	if (!j->value || !expect__is_about(e, "split_brain"))
 		return;
-	then = expect__value(e, by.worst, &err);
-	if (!then || !expect__is_met(e, then)) {
-		_cleanup_free_ char *unseen = longest_unseen(x->a);
+	worst_value = expect__value(e, by.worst, &err);
+	if (!worst_value || !expect__is_met(e, worst_value)) {
+		_cleanup_free_ char *gap = describe_longest_gap(x->a);
 		_cleanup_free_ char *s = xasprintf(
-			"%s; if that node led in this time, the expectation does not hold", unseen);
+			"%s; the expectation fails if that node was the leader during this gap",
+			gap);
 
-		unknown(j, s);
+		mark_unknown(j, s);
 	}
 }
 
@@ -364,23 +366,23 @@ static enum verdict worse(enum verdict a, enum verdict b)
 }
 
 /*
- * Judge the run by the expectation @text, and add the result to @list. A default expectation can
- * make a run fail, but not unknown. If the file expects nothing, nothing_expected() reports what is
- * unknown.
+ * Evaluates the expectation @text and adds the result to @list. A default can make a run fail, but
+ * cannot make it unknown; for an experiment without expectations, check_evidence() does that.
  */
-static void judge_by(struct judgement *x, const char *text, bool by_default, json_t *list)
+static void apply_expectation(struct judgement *x, const char *text, bool by_default, json_t *list)
 {
-	json_auto_t *own_doubts = json_array(), *value = NULL;
-	struct judged j = {.verdict = VERDICT_PASS, .doubts = by_default ? own_doubts : x->doubts};
+	json_auto_t *own_reasons = json_array(), *value = NULL;
+	struct evaluation j = {.verdict = VERDICT_PASS,
+			       .inconclusive = by_default ? own_reasons : x->inconclusive};
 	bool allowed = by_default && defaults__allowed(x->a->h, text);
 	_cleanup_free_ char *reason = NULL, *found = NULL;
 	json_t *o;
 
-	judge(x, text, &j);
+	evaluate(x, text, &j);
 	value = j.value;
 	if (allowed && j.verdict == VERDICT_FAIL) {
 		j.verdict = VERDICT_PASS;
-		text__add(&j.reason, "it does not hold, but the file allows that");
+		text__add(&j.reason, "it is not met, but the experiment allows that");
 	}
 	reason = text__take(&j.reason);
 	o = json_pack("{s:o,s:s,s:O?,s:o,s:o}", "expr", json_utf8(text), "verdict",
@@ -393,10 +395,10 @@ static void judge_by(struct judgement *x, const char *text, bool by_default, jso
 		return;
 	x->verdict = worse(x->verdict, j.verdict);
 	found = j.verdict == VERDICT_FAIL ? value_text(value) : NULL;
-	doubt(x->reasons, "", "%s: %s%s", text, found ? "found " : "", found ?: reason);
+	add_reason(x->reasons, "", "%s: %s%s", text, found ? "found " : "", found ?: reason);
 }
 
-static void judge_all(struct judgement *x)
+static void apply_all(struct judgement *x)
 {
 	const struct history *h = x->a->h;
 	json_t *summary = x->run->summary, *own = json_object_get(summary, "expectations");
@@ -406,16 +408,16 @@ static void judge_all(struct judgement *x)
 
 	json_object_set_new(summary, "defaults", defaults);
 	for (i = 0; i < h->expect.n; i++)
-		judge_by(x, h->expect.v[i], false, own);
+		apply_expectation(x, h->expect.v[i], false, own);
 	json_array_foreach(texts, i, text)
-		judge_by(x, json_string_value(text), true, defaults);
+		apply_expectation(x, json_string_value(text), true, defaults);
 }
 
-/* An old leader that hears of the new one needs some time to give up. */
+/* An old leader needs some time to step down after it learns of the new one. */
 #define FAILOVER_NS NS_PER_S
 
-/* Do the clients of workload @w ask the server at @node? */
-static bool asks(const struct history *h, size_t w, int node)
+/* Returns whether the clients of workload @w send their requests to @node. */
+static bool targets(const struct history *h, size_t w, int node)
 {
 	const struct history_workload *x = &h->workloads[w];
 	bool at = false;
@@ -427,8 +429,8 @@ static bool asks(const struct history *h, size_t w, int node)
 	return at;
 }
 
-/* A node that claimed @resource with another one, and that no client wrote to; -1: none. */
-static int unwritten(const struct analysis *a, size_t resource)
+/* Returns a node of an overlapping claim on @resource that no client wrote to, or -1. */
+static int unwritten_claimant(const struct analysis *a, size_t resource)
 {
 	const struct split_resource *s = &a->split.v[resource];
 
@@ -436,16 +438,20 @@ static int unwritten(const struct analysis *a, size_t resource)
 		bool used = false;
 
 		for (size_t w = 0; w < a->h->n_workloads; w++)
-			used |= resource__serves(a->h, w, resource) && asks(a->h, w, s->nodes[i]);
+			used |= resource__serves(a->h, w, resource) &&
+				targets(a->h, w, s->nodes[i]);
 		if (!used)
 			return s->nodes[i];
 	}
 	return -1;
 }
 
-/* The file expects nothing. Was enough observed to say that no problem was found? */
-static void nothing_expected(const struct analysis *a, const json_t *summary,
-			     const struct doubts *d, json_t *reasons)
+/*
+ * For an experiment without expectations, adds the reasons why too little was observed to say that
+ * no problem was found.
+ */
+static void check_evidence(const struct analysis *a, const json_t *summary,
+			   const struct evidence_gaps *d, json_t *reasons)
 {
 	const json_t *c;
 	size_t i;
@@ -453,55 +459,56 @@ static void nothing_expected(const struct analysis *a, const json_t *summary,
 	json_array_extend(reasons, d->always);
 	json_array_extend(reasons, d->effects);
 	if (a->writes.n_sets && !a->writes.has_final)
-		doubt(reasons, final_error(a->h), "there was no final read");
+		add_reason(reasons, final_error(a->h), "there was no final read");
 	for (size_t r = 0; r < a->h->n_resources; r++)
 		if (!a->claims[r].sampled)
-			doubt(reasons, first_role_error(a->h, r),
-			      "%s gave no valid sample of who leads", a->h->resources[r].name);
+			add_reason(reasons, first_role_error(a->h, r),
+				   "%s returned no valid role sample", a->h->resources[r].name);
 	for (size_t r = 0; r < a->h->n_resources; r++) {
 		const struct split_resource *s = &a->split.v[r];
-		int node = unwritten(a, r);
+		int node = unwritten_claimant(a, r);
 
-		/* with epochs, the claim in the older epoch is known to be harmless */
+		/* With epochs, the claim in the older epoch is known to be harmless. */
 		if (s->level == 1 && s->same_epoch < 0 && node >= 0 && s->must_ns >= FAILOVER_NS)
-			doubt(reasons, "",
-			      "several nodes claimed %s at once, and no client wrote to %s: it is not known whether that node would have accepted writes",
-			      a->h->resources[r].name, history__node(a->h, node));
+			add_reason(
+				reasons, "",
+				"several nodes claimed %s at once, and no client wrote to %s: it is not known whether that node would have accepted writes",
+				a->h->resources[r].name, history__node(a->h, node));
 	}
 	json_array_foreach(json_object_get(summary, "checks"), i, c)
 		if (!strcmp(json__text(c, "verdict", ""), "unknown"))
-			doubt(reasons, "", "the check of %s was not decided: %s",
-			      json__text(c, "name", ""), json__text(c, "words", ""));
+			add_reason(reasons, "", "the check of %s was inconclusive: %s",
+				   json__text(c, "name", ""), json__text(c, "words", ""));
 	if (a->worst.level > a->split.level) {
-		_cleanup_free_ char *unseen = longest_unseen(a);
+		_cleanup_free_ char *gap = describe_longest_gap(a);
 
-		doubt(reasons, "", "%s", unseen);
+		add_reason(reasons, "", "%s", gap);
 	}
 }
 
 json_t *verdict__decide(const struct analysis *a, json_t *summary)
 {
-	_cleanup_(cleanup_doubts) struct doubts d = {json_array(), json_array()};
-	json_auto_t *worst = json_copy(summary), *open = json_array();
+	_cleanup_(cleanup_evidence_gaps) struct evidence_gaps d = {json_array(), json_array()};
+	json_auto_t *worst = json_copy(summary), *missing = json_array();
 	struct judgement x = {.a = a,
-			      .run = &(struct judges){summary, worst},
+			      .run = &(struct summaries){summary, worst},
 			      .d = &d,
 			      .reasons = json_array(),
-			      .doubts = json_array()};
+			      .inconclusive = json_array()};
 
-	find_doubts(a, &d);
+	find_evidence_gaps(a, &d);
 	json_object_set_new(worst, "split_brain", summary__split(a, &a->worst));
-	judge_all(&x);
+	apply_all(&x);
 	if (!a->h->expect.n) {
-		nothing_expected(a, summary, &d, open);
-		json_array_extend(x.doubts, open);
-		json_array_extend(x.reasons, open);
-		if (json_array_size(open))
+		check_evidence(a, summary, &d, missing);
+		json_array_extend(x.inconclusive, missing);
+		json_array_extend(x.reasons, missing);
+		if (json_array_size(missing))
 			x.verdict = worse(x.verdict, VERDICT_UNKNOWN);
 	}
 	json_object_set_new(summary, "verdict", json_string(verdict__name(x.verdict)));
 	json_object_set_new(summary, "verdict_reasons", x.reasons);
-	return x.doubts;
+	return x.inconclusive;
 }
 
 int verdict__evaluate(const struct history *h, const json_t *summary, const char *text,
@@ -509,14 +516,17 @@ int verdict__evaluate(const struct history *h, const json_t *summary, const char
 {
 	_cleanup_(analysis__free) struct analysis a = {.h = h};
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
-	_cleanup_(cleanup_judges) struct judges by = {0};
-	struct judges run = {(json_t *)summary, (json_t *)summary};
+	_cleanup_(cleanup_summaries) struct summaries by = {0};
+	struct summaries run = {(json_t *)summary, (json_t *)summary};
 	const json_t *value;
-	int r = expect__parse(text, &e, why);
+	int r;
 
-	if (!r && e->window != WINDOW_RUN)
+	r = expect__parse(text, &e, why);
+	if (r)
+		return r;
+	if (e->window != WINDOW_RUN)
 		analysis__run(h, &a);
-	r = r ? r : judges__find(&a, e, &run, &by, why);
+	r = summaries__find(&a, e, &run, &by, why);
 	if (r)
 		return r == -ENOENT ? -ENODATA : r;
 	value = expect__value(e, by.summary, why);

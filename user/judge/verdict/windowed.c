@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * windowed.c: the summary of a part of the run, for `PATH in WINDOW`.
+ * windowed.c: summarizes a part of the run, for `PATH in WINDOW`.
  *
  *   baseline    from 0 to the first fault (the whole run if there was none)
  *   fault       from when the first fault was armed to when the last one was cleared
- *   recovery    from there to the end of the timeline; unknown if a fault was never cleared
+ *   recovery    from then to the end of the timeline; unknown if a fault was never cleared
  *   fault NAME  all times in which that fault was active
  *
- * The same code makes this summary, from a history with only the part in the window: operations
- * that ended in it (for latencies: that were due in it, because the delay of a fault belongs to
- * that fault, whenever the operation ends), and claims, cut to it. A herd is searched in the whole
- * run, which also gives its numbers for each window; these are used. Final reads and the times of
- * the faults are not changed. So writes.lost in `fault` are writes that were acknowledged in the
- * fault and are missing in the final reads. A read is stale if it missed an earlier acknowledged
- * write, even one from before the window. Availability is the longest time without an
- * acknowledgement within the window; if the window has several parts, each part counts separately.
+ * The usual analyzers run on a slice of the history. It has the claims, clipped to the window, and
+ * the operations that completed in the window. For latency it has those that were scheduled in it,
+ * because the delay that a fault causes belongs to that fault no matter when the operation
+ * completes. Herd metrics come from the whole run, which already has them for each window.
+ *
+ * Final reads and fault times are unchanged. So `writes.lost in fault` counts the writes that were
+ * acknowledged during the fault and are missing from the final reads. A read is stale if it missed
+ * an acknowledged write, even one from before the window. Availability is the longest time without
+ * an acknowledgement within the window; each part of a window with several counts separately.
  */
 #include "judge/verdict/windowed.h"
 #include "judge/analysis/analysis.h"
@@ -41,7 +42,8 @@
 
 /* ---- the windows ---- */
 
-static int named(const struct history *h, const char *name, struct windows *ret, struct error *why)
+static int named_window(const struct history *h, const char *name, struct windows *ret,
+			struct error *why)
 {
 	for (size_t i = 0; i < h->n_faults; i++) {
 		const struct history_fault *f = &h->faults[i];
@@ -57,14 +59,14 @@ static int named(const struct history *h, const char *name, struct windows *ret,
 	return err__set(why, -ENOENT, "there is no fault `%.60s`", name);
 }
 
-static int find(const struct analysis *a, const struct expect *e, struct windows *ret,
-		struct error *why)
+static int find_window(const struct analysis *a, const struct expect *e, struct windows *ret,
+		       struct error *why)
 {
 	const struct timing *t = &a->timing;
 	int64_t start, end;
 
 	if (e->window == WINDOW_NAMED)
-		return named(a->h, e->fault, ret, why);
+		return named_window(a->h, e->fault, ret, why);
 	start = t->first_fault_ns;
 	end = t->last_clear_ns == HISTORY_NONE ? t->end_ns : t->last_clear_ns;
 	if (e->window == WINDOW_BASELINE) {
@@ -86,10 +88,10 @@ static int find(const struct analysis *a, const struct expect *e, struct windows
 }
 
 /*
- * Is @t in one of the windows? The end of a window does not belong to it, unless it is @end_ns, the
- * end of the timeline.
+ * Returns whether @t is in one of the windows. A window excludes its end, unless that is @end_ns,
+ * the end of the timeline.
  */
-static bool have(const struct windows *s, int64_t t, int64_t end_ns)
+static bool contains(const struct windows *s, int64_t t, int64_t end_ns)
 {
 	for (size_t i = 0; i < s->n; i++)
 		if (t >= s->v[i].start_ns &&
@@ -98,24 +100,25 @@ static bool have(const struct windows *s, int64_t t, int64_t end_ns)
 	return false;
 }
 
-/* ---- the part of the history in the window ---- */
+/* ---- the slice of the history ---- */
 
-struct part {
+struct history_slice {
 	struct history h; /* borrows everything except the members below */
-	struct history_probe_result *answers;
+	struct history_probe_result *probe_results;
 	uint32_t *ops, *attempts;
 	struct claims *claims;
 };
 
-static void cleanup_part(struct part *p)
+static void cleanup_slice(struct history_slice *p)
 {
-	free(p->answers);
+	free(p->probe_results);
 	free(p->ops);
 	free(p->attempts);
 	claims__free(p->claims, p->h.n_resources);
 }
 
-static void take_ops(const struct analysis *a, const struct windows *s, bool due, struct part *p)
+static void slice_ops(const struct analysis *a, const struct windows *s, bool by_schedule,
+		      struct history_slice *p)
 {
 	const struct history *h = a->h;
 	struct history_op o;
@@ -125,36 +128,37 @@ static void take_ops(const struct analysis *a, const struct windows *s, bool due
 	p->attempts = xcalloc(h->n_attempts + 1, sizeof(*p->attempts));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		o = history__op(h, i);
-		if (have(s, due ? o.intended_ns : o.return_ns, a->timing.end_ns))
+		if (contains(s, by_schedule ? o.intended_ns : o.return_ns, a->timing.end_ns))
 			p->ops[n++] = (uint32_t)i;
 	}
 	p->h.ops_in = p->ops;
 	p->h.n_ops = n;
 	n = 0;
 	for (size_t i = 0; i < h->n_attempts; i++)
-		if (history__attempt(h, i, &o) && have(s, o.return_ns, a->timing.end_ns))
+		if (history__attempt(h, i, &o) && contains(s, o.return_ns, a->timing.end_ns))
 			p->attempts[n++] = (uint32_t)i;
 	p->h.attempts_in = p->attempts;
 	p->h.n_attempts = n;
 }
 
-static void take_answers(const struct analysis *a, const struct windows *s, struct part *p)
+static void slice_probe_results(const struct analysis *a, const struct windows *s,
+				struct history_slice *p)
 {
-	p->answers = xcalloc(a->h->n_probe_results + 1, sizeof(*p->answers));
-	p->h.probe_results = p->answers;
+	p->probe_results = xcalloc(a->h->n_probe_results + 1, sizeof(*p->probe_results));
+	p->h.probe_results = p->probe_results;
 	p->h.n_probe_results = 0;
 	for (size_t i = 0; i < a->h->n_probe_results; i++)
-		if (have(s, a->h->probe_results[i].t_ns, a->timing.end_ns))
-			p->answers[p->h.n_probe_results++] = a->h->probe_results[i];
+		if (contains(s, a->h->probe_results[i].t_ns, a->timing.end_ns))
+			p->probe_results[p->h.n_probe_results++] = a->h->probe_results[i];
 }
 
-static struct window cut_to(const struct window *x, const struct window *w)
+static struct window clip(const struct window *x, const struct window *w)
 {
 	return (struct window){x->start_ns > w->start_ns ? x->start_ns : w->start_ns,
 			       x->end_ns < w->end_ns ? x->end_ns : w->end_ns};
 }
 
-static void take_claims_of(const struct claims *c, const struct windows *s, struct claims *ret)
+static void clip_claims(const struct claims *c, const struct windows *s, struct claims *ret)
 {
 	*ret = *c;
 	ret->n = ret->n_gaps = 0;
@@ -164,8 +168,8 @@ static void take_claims_of(const struct claims *c, const struct windows *s, stru
 		for (size_t k = 0; k < s->n; k++) {
 			struct claim x = c->v[i];
 
-			x.inner = cut_to(&x.inner, &s->v[k]);
-			x.outer = cut_to(&x.outer, &s->v[k]);
+			x.inner = clip(&x.inner, &s->v[k]);
+			x.outer = clip(&x.outer, &s->v[k]);
 			if (x.outer.start_ns < x.outer.end_ns)
 				ret->v[ret->n++] = x;
 		}
@@ -173,23 +177,23 @@ static void take_claims_of(const struct claims *c, const struct windows *s, stru
 		for (size_t k = 0; k < s->n; k++) {
 			struct sampling_gap x = c->gaps[i];
 
-			x.w = cut_to(&x.w, &s->v[k]);
+			x.w = clip(&x.w, &s->v[k]);
 			if (x.w.start_ns < x.w.end_ns)
 				ret->gaps[ret->n_gaps++] = x;
 		}
 }
 
-static void take_claims(const struct analysis *a, const struct windows *s, struct part *p)
+static void slice_claims(const struct analysis *a, const struct windows *s, struct history_slice *p)
 {
 	p->claims = xcalloc(a->h->n_resources + 1, sizeof(*p->claims));
 	for (size_t i = 0; i < a->h->n_resources; i++)
-		take_claims_of(&a->claims[i], s, &p->claims[i]);
+		clip_claims(&a->claims[i], s, &p->claims[i]);
 }
 
-/* ---- the analysis of that part ---- */
+/* ---- the analysis of the slice ---- */
 
-/* Reads are stale as in the whole run: the write that they missed may be from before the window. */
-static void set_stale(const struct writes *whole, const struct part *p, struct writes *w)
+/* Staleness comes from the whole run, because the missed write may precede the window. */
+static void set_stale(const struct writes *whole, const struct history_slice *p, struct writes *w)
 {
 	w->reads_stale = 0;
 	w->max_staleness_ns = w->reads_set ? 0 : HISTORY_NONE;
@@ -203,7 +207,7 @@ static void set_stale(const struct writes *whole, const struct part *p, struct w
 	}
 }
 
-static void gaps(struct analysis *a, const struct windows *s)
+static void set_side_gaps(struct analysis *a, const struct windows *s)
 {
 	_cleanup_free_ int64_t *v = xcalloc(a->timing.n_sides + 1, sizeof(*v));
 
@@ -217,31 +221,31 @@ static void gaps(struct analysis *a, const struct windows *s)
 	}
 }
 
-static void analyse(const struct analysis *whole, const struct windows *s, struct part *p,
+static void analyze(const struct analysis *whole, const struct windows *s, struct history_slice *p,
 		    struct analysis *a)
 {
 	a->h = &p->h;
 	a->claims = whole->claims;
 	timing__compute(&p->h, &a->timing);
-	/* The claims of the whole run decide which final reads count: the last leader matters. */
+	/* The claims of the whole run determine the last leader, whose final read counts. */
 	writes__compute(&p->h, &a->timing, whole->claims, &a->writes);
 	set_stale(&whole->writes, p, &a->writes);
 	a->claims = p->claims;
 	split__compute(&p->h, &a->timing, a->claims, &a->writes, false, &a->split);
 	analysis__finish(a);
-	gaps(a, s);
+	set_side_gaps(a, s);
 }
 
-static void summarise(const struct analysis *whole, const struct windows *s,
+static void summarize(const struct analysis *whole, const struct windows *s,
 		      enum metric_scope scope, json_t **ret, json_t **ret_worst)
 {
-	_cleanup_(cleanup_part) struct part p = {.h = *whole->h};
+	_cleanup_(cleanup_slice) struct history_slice p = {.h = *whole->h};
 	struct analysis a = {.h = &p.h};
 
-	take_ops(whole, s, scope == SCOPE_DUE, &p);
-	take_answers(whole, s, &p);
-	take_claims(whole, s, &p);
-	analyse(whole, s, &p, &a);
+	slice_ops(whole, s, scope == SCOPE_SCHEDULED, &p);
+	slice_probe_results(whole, s, &p);
+	slice_claims(whole, s, &p);
+	analyze(whole, s, &p, &a);
 	*ret = summary__numbers(&a);
 	*ret_worst = json_copy(*ret);
 	json_object_set_new(*ret_worst, "split_brain", summary__split(&a, &a.worst));
@@ -249,8 +253,8 @@ static void summarise(const struct analysis *whole, const struct windows *s,
 	analysis__free(&a);
 }
 
-/* Show the numbers of the window in herd.metrics[]: fault_peak_per_s becomes peak_per_s. */
-static void herd_in(enum expect_window w, json_t *summary)
+/* Substitutes the window's numbers in herd.metrics[]: fault_peak_per_s becomes peak_per_s. */
+static void select_herd_window(enum expect_window w, json_t *summary)
 {
 	static const char *const names[] = {"peak_per_s", "pbr", "fano"};
 	static const char *const windows[] = {
@@ -279,7 +283,7 @@ static int herd_summary(const struct analysis *a, enum expect_window w, json_t *
 	if (w == WINDOW_NAMED)
 		return err__set(why, -ENOENT, "herds are measured in baseline, fault and recovery");
 	*ret = summary__numbers(a);
-	herd_in(w, *ret);
+	select_herd_window(w, *ret);
 	*ret_worst = json_incref(*ret);
 	return 0;
 }
@@ -288,11 +292,13 @@ int windowed__summary(const struct analysis *a, const struct expect *e, json_t *
 		      json_t **ret_worst, struct error *why)
 {
 	_cleanup_(cleanup_windows) struct windows s = {0};
-	int r = find(a, e, &s, why);
+	int r;
 
-	if (!r && e->metric->scope == SCOPE_HERD)
-		r = herd_summary(a, e->window, ret, ret_worst, why);
-	else if (!r)
-		summarise(a, &s, e->metric->scope, ret, ret_worst);
-	return r;
+	r = find_window(a, e, &s, why);
+	if (r)
+		return r;
+	if (e->metric->scope == SCOPE_HERD)
+		return herd_summary(a, e->window, ret, ret_worst, why);
+	summarize(a, &s, e->metric->scope, ret, ret_worst);
+	return 0;
 }

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/*
- * events.h: events.jsonl written by hand, for the tests of this room. Times are given in
- * milliseconds.
- */
+/* events.h: builds an events.jsonl by hand, for the tests of this module. Times are in ms. */
 #ifndef CHAOS_TESTS_EVENTS_H
 #define CHAOS_TESTS_EVENTS_H
 
@@ -46,7 +43,7 @@ __attribute__((format(printf, 2, 3))) static inline void ev__line(struct events 
 	fputc('\n', e->f);
 }
 
-/* What a run event may have; each member is JSON, NULL for the usual. */
+/* The optional members of the run event, each as JSON; NULL selects the default. */
 struct run {
 	const char *faults, *resources, *workloads, *expect;
 	const char *more; /* further members, with a comma before the first */
@@ -59,7 +56,7 @@ struct run {
 	"]],\"edges\":[[\"n1\",\"n2\"],[\"n2\",\"n1\"]],\"sides\":[[\"n1\"],[\"n2\",\"n3\"]]," \
 	"\"mechanism\":\"tcx\"}"
 #define CUT CUT_OF("cut", "")
-/* One of several that stand for the fault @as of the file. */
+/* One of several recorded faults that stand for the experiment's fault @as. */
 #define CUT_AS(name, as) CUT_OF(name, "\"written_as\":\"" as "\",")
 #define ROLES                                                                              \
 	"{\"resource\":\"db\",\"system\":\"etcd\",\"nodes\":[\"n1\",\"n2\"],\"every_ns\":" \
@@ -110,7 +107,7 @@ static inline void ev__cleared(struct events *e, const char *fault, int64_t ms, 
 		 (long long)ms * 1000000, fault, dropped, dropped, dropped);
 }
 
-/* A sample sent at @ms and answered 1 ms later. @epoch < 0: none. @claim < 0: it failed. */
+/* A sample sent at @ms, with its response 1 ms later. @epoch < 0: none. @claim < 0: it failed. */
 static inline void ev__role_of(struct events *e, const char *resource, const char *node, int64_t ms,
 			       int claim, int64_t epoch)
 {
@@ -235,7 +232,7 @@ static inline void cleanup_json(json_t **j)
 }
 #define _cleanup_json_ _cleanup_(cleanup_json)
 
-/* A member by a path of names parted by dots; a number is a position. */
+/* Returns a member by its dotted path; a number is an array index. */
 static inline const json_t *at(const json_t *j, const char *path)
 {
 	_cleanup_free_ char *copy = strdup(path);
@@ -257,7 +254,7 @@ static inline void ev__cut(struct events *e)
 	ev__cleared(e, "cut", 20000, 5);
 }
 
-/* Is @what in one of the findings? */
+/* Returns whether one of the findings contains @what. */
 static inline bool ev__says(const json_t *summary, const char *what)
 {
 	const json_t *s;
@@ -284,18 +281,18 @@ static inline void assert_double_near(int line, const json_t *v, const char *pat
 #define assert_null_at(j, path) assert_true(json_is_null(at(j, path)))
 #define assert_word_at(j, path, s) assert_string_equal(json_string_value(at(j, path)), s)
 
-struct made {
+struct finished_record {
 	struct history *h;
 	struct analysis a;
 };
 
-static inline void make(struct events *e, struct made *m)
+static inline void make(struct events *e, struct finished_record *m)
 {
-	*m = (struct made){.h = ev__history(e)};
+	*m = (struct finished_record){.h = ev__history(e)};
 	analysis__run(m->h, &m->a);
 }
 
-static inline void unmake(struct made *m)
+static inline void unmake(struct finished_record *m)
 {
 	analysis__free(&m->a);
 	history__free(m->h);

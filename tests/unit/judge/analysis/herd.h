@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* herd.h: attempts and bins of a crowd, written by hand, and what is said of it. */
+/* herd.h: builds the attempts and traffic bins of a herd by hand, and searches its findings. */
 #ifndef CHAOS_TESTS_HERD_H
 #define CHAOS_TESTS_HERD_H
 
@@ -72,7 +72,7 @@ static inline bool says(const json_t *list, const char *member, const char *what
 	return false;
 }
 
-struct series {
+struct herd_series {
 	const char *client, *server;
 	int port;
 	int64_t bin_ms;
@@ -91,7 +91,7 @@ static inline void array(struct events *e, const char *name, int n, int (*of)(in
 	fprintf(e->f, "]");
 }
 
-static inline void bins(struct events *e, struct series s)
+static inline void bins(struct events *e, struct herd_series s)
 {
 	fprintf(e->f,
 		"{\"t_ns\":30000000000,\"type\":\"bins\",\"client\":\"%s\",\"server\":\"%s\","

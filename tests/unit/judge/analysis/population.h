@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * population.h: simulated clients of one server, for the calibration of the herd's numbers: the
- * attempts that they make, as a history.
+ * population.h: simulates the clients of one server and records their attempts as a history, to
+ * calibrate the herd metrics.
  *
- * The model. Each client has a session on the server, which lasts an exponential time (mean
- * think_s); then it connects anew, which is an attempt. The server serves attempts first come,
- * first served, per_s of them a second; one that it cannot serve within the 1 s that a client waits
- * fails then, and costs it nothing, for the client has hung up. From 20 s to 30 s the network is
- * cut. No session outlives that: each client learns it after a time uniform in [learn_min_s,
- * learn_max_s] (it is told by the next thing that it does, which fails after 1 s), and tries to
- * connect; in the cut that fails after 1 s. Then it tries again, until it succeeds:
+ * Each client has a session with an exponentially distributed duration (mean think_s); then it
+ * reconnects, which is an attempt. The server serves per_s attempts per second, first come, first
+ * served. An attempt that it cannot serve within the client's timeout of 1 s fails at no cost to
+ * the server, because the client has disconnected. The network is partitioned from 20 s to 30 s,
+ * which ends every session. Each client detects that after a time uniform in [learn_min_s,
+ * learn_max_s] (its next request times out after 1 s) and tries to connect, which during the
+ * partition times out after 1 s. It then retries until it succeeds:
  *
  *   immediate    at once
- *   fixed        after 2 s, give or take off_s: its own timer, and a machine with much to do
+ *   fixed        after 2 s, plus or minus off_s for timer and scheduling error
  *   full jitter  after a time uniform in [0, min(cap_s, base_s * 2^attempt)]
  */
 #ifndef CHAOS_TESTS_POPULATION_H
@@ -46,7 +46,7 @@ struct population {
 #define TIMEOUT_S 1.0
 #define ATTEMPTS_MAX 65536
 
-/* splitmix64 (Steele, Lea, Flood 2014): the same numbers everywhere */
+/* splitmix64 (Steele, Lea, Flood 2014), which is reproducible on every platform */
 static inline double draw(uint64_t *seed)
 {
 	uint64_t x = *seed += 0x9e3779b97f4a7c15;
@@ -76,9 +76,9 @@ static inline double synchrony__r(const struct arrivals *a, struct window w, int
 	return n > 0 ? cabs(sum) / n : -1;
 }
 
-struct client {
+struct simulated_client {
 	double at, intended; /* the next attempt */
-	double learns;	     /* that its session is gone, at the cut */
+	double learns;	     /* when it detects that the partition ended its session */
 	int attempt;
 	int64_t intent;
 };
@@ -88,8 +88,8 @@ struct crowd {
 	size_t n_ops, n_attempts;
 };
 
-static inline void population__attempt(struct crowd *h, const struct client *c, int client,
-				       double end, bool ok)
+static inline void population__attempt(struct crowd *h, const struct simulated_client *c,
+				       int client, double end, bool ok)
 {
 	assert_true(h->n_attempts < ATTEMPTS_MAX);
 	h->attempts[h->n_attempts++] = (struct history_op){
@@ -105,7 +105,8 @@ static inline void population__attempt(struct crowd *h, const struct client *c, 
 	};
 }
 
-static inline void population__op(struct crowd *h, const struct client *c, int client, double end)
+static inline void population__op(struct crowd *h, const struct simulated_client *c, int client,
+				  double end)
 {
 	assert_true(h->n_ops < ATTEMPTS_MAX);
 	h->ops[h->n_ops++] = (struct history_op){
@@ -131,9 +132,9 @@ static inline double wait_of(enum policy policy, const struct population *p, int
 	return draw(seed) * fmin(p->cap_s, p->base_s * pow(2, attempt));
 }
 
-/* A session that the cut finds ends with it. */
-static inline void client__connected(struct client *c, double now, const struct population *p,
-				     uint64_t *seed)
+/* The partition ends every open session. */
+static inline void client__connected(struct simulated_client *c, double now,
+				     const struct population *p, uint64_t *seed)
 {
 	c->at = now + exponential(seed, p->think_s);
 	if (now < CUT_S && c->at >= CUT_S)
@@ -156,11 +157,11 @@ static inline void crowd__store(struct crowd *x, struct history *h)
 	free(x->attempts);
 }
 
-/* @h: its operations are filled in, in the order of their return, and their attempts. */
+/* Fills @h with the operations, in order of completion, and their attempts. */
 static inline void population__run(const struct population *p, enum policy policy, uint64_t seed,
 				   struct history *h)
 {
-	struct client c[POPULATION] = {0};
+	struct simulated_client c[POPULATION] = {0};
 	struct heap heap = {0};
 	double free_at = 0;
 	int64_t intents = 0;
@@ -178,7 +179,7 @@ static inline void population__run(const struct population *p, enum policy polic
 	}
 	for (;;) {
 		size_t i = heap__pop(&heap, (int64_t)(END_S * NS_PER_S));
-		struct client *x;
+		struct simulated_client *x;
 		double end;
 		bool ok = false;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_attempts.c: attempts merged into operations; bins, listen and drops read, or refused. */
+/* test_attempts.c: merging attempts into operations; parsing of bins, listen and drops events. */
 #include "unit/judge/analysis/herd.h"
 #include "record/reader/history.h"
 
@@ -11,7 +11,7 @@ static void attempts_are_one_operation(void **state)
 
 	(void)state;
 	ev__run(&e, (struct run){.workloads = HTTP "," CLIENTS});
-	/* ok at the third attempt; another intent's attempts lie between */
+	/* succeeds at the third attempt, interleaved with the attempts of another request */
 	attempt(&e, "set", "add", 7, 0, "70", 100, 110, 200, "unknown", "");
 	attempt(&e, "set", "add", 8, 0, "80", 100, 120, 210, "fail", "");
 	attempt(&e, "set", "add", 7, 1, "70", 100, 220, 300, "fail", "");
@@ -19,7 +19,7 @@ static void attempts_are_one_operation(void **state)
 	/* unknown wins over fail, also if fail came last */
 	attempt(&e, "set", "add", 8, 1, "80", 100, 230, 320, "unknown", "");
 	attempt(&e, "set", "add", 8, 2, "80", 100, 330, 420, "fail", "");
-	/* the same number in another workload is another intent; one that was never sent */
+	/* the same id in another workload is a different request; this one was never sent */
 	request(&e, 7, 0, 100, -1, 500, "fail", "");
 	/* an operation of an earlier version has none */
 	ev__add(&e, "n2", 90, 500, 600, "ok");
@@ -71,12 +71,12 @@ static void writes_are_counted_once(void **state)
 	assert_number(s, "writes.failed", 1);
 	assert_number(s, "writes.unknown", 0);
 	assert_number(s, "writes.lost", 0);
-	/* from when it was due; of the attempt that was answered */
+	/* the response time, and the service time of the successful attempt */
 	assert_number(s, "latency.intended_ms.max", 200);
 	assert_number(s, "latency.service_ms.max", 90);
 }
 
-static void keys_are_numbers_or_words(void **state)
+static void keys_are_numbers_or_strings(void **state)
 {
 	struct events e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
@@ -124,7 +124,7 @@ static void refuses(const char *line, const char *what)
 	"{\"t_ns\":2,\"type\":\"op\",\"workload\":\"web\",\"client\":0,\"node\":\"n1\",\"op\":" \
 	"\"request\",\"intended_ns\":1,\"invoke_ns\":1,\"outcome\":\"ok\","
 
-static void what_is_not_theirs_is_refused(void **state)
+static void invalid_members_are_rejected(void **state)
 {
 	(void)state;
 	refuses(BINS_OF "\"proto\":\"tcp\",\"start_ns\":0,\"bin_ns\":1,\"n\":2,\"syn\":[1]}",
@@ -152,8 +152,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(attempts_are_one_operation),
 		cmocka_unit_test(writes_are_counted_once),
-		cmocka_unit_test(keys_are_numbers_or_words),
-		cmocka_unit_test(what_is_not_theirs_is_refused),
+		cmocka_unit_test(keys_are_numbers_or_strings),
+		cmocka_unit_test(invalid_members_are_rejected),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_checks.c: recorded operations as the checkers see them, and what is said of them. */
+/* test_checks.c: how recorded operations are passed to the checkers, and the resulting messages. */
 #include "unit/judge/analysis/events.h"
 
 #define WORKLOAD(check) \
@@ -80,17 +80,14 @@ static void stale_register(void **state)
 	assert_check(s, 1, "w-final", "pass", 0, "all final reads agree on 4 operations on 2 keys");
 	assert_word_at(s, "verdict", "fail");
 	assert_number(s, "expectations.0.value", 1);
-	/* a workload that is no set has no set's numbers */
+	/* a workload without a set has no set metrics */
 	assert_number(s, "writes.acked", 3);
 	assert_null_at(s, "writes.lost");
 	assert_null_at(s, "reads.stale");
 	assert_null_at(s, "reads.max_staleness_s");
 }
 
-/*
- * A read 300 ms after a write was acknowledged elsewhere does not see it, with clocks of two
- * machines.
- */
+/* A read misses a write that was acknowledged 300 ms earlier on a host with a different clock. */
 static json_t *read_elsewhere(const char *clocks)
 {
 	char nodes[256];
@@ -106,7 +103,7 @@ static json_t *read_elsewhere(const char *clocks)
 	return finish(&e);
 }
 
-static void clocks_of_two_machines(void **state)
+static void clocks_of_two_hosts(void **state)
 {
 	_cleanup_json_ json_t *sure = read_elsewhere("\"clock_epsilon_ns\":149000000");
 	_cleanup_json_ json_t *open = read_elsewhere("\"clock_epsilon_ns\":151000000");
@@ -115,11 +112,12 @@ static void clocks_of_two_machines(void **state)
 	assert_check(sure, 0, "w", "fail", 1,
 		     "read of w/3 by client 2 on n2 at 12.350 s returned 4, but 7 had been "
 		     "acknowledged at 12.049 s and nothing wrote 4 after it");
-	assert_check(open, 0, "w", "pass", 0,
-		     "there is an order that explains all answers, of 3 operations");
+	assert_check(open, 0, "w", "pass", 0, "the history is linearizable, with 3 operations");
 }
 
-/* Acknowledged, and overwritten by what was read before: only the final read tells. */
+/*
+ * The write is acknowledged and then overwritten by an older value; only the final read shows it.
+ */
 static void lost_update(void **state)
 {
 	struct events e;
@@ -161,13 +159,14 @@ static void lock_held_twice(void **state)
 	assert_int_equal(2, json_array_size(json_object_get(s, "checks")));
 	assert_string_equal("lock", json_string_value(at(s, "checks.0.check")));
 	assert_word_at(s, "checks.0.verdict", "fail");
-	assert_check(s, 1, "w-tokens", "fail", 1,
-		     "token 5 was given to client 2 on n2 at 12.001 s after 5 had been given to "
-		     "client 1 on n1 at 11.001 s");
+	assert_check(
+		s, 1, "w-tokens", "fail", 1,
+		"token 5 was granted to client 2 on n2 at 12.001 s after 5 had been granted to "
+		"client 1 on n1 at 11.001 s");
 }
 
-/* Late, and accepted after its successor's: only the server's count tells. */
-static void used_late(void **state)
+/* The late write is accepted after its successor's; only the server's order shows it. */
+static void stale_fencing_token(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL;
@@ -190,8 +189,8 @@ static void used_late(void **state)
 	assert_number(s, "expectations.0.value", 1);
 }
 
-/* After its lease a hold is over, released or not. */
-static void lock_ran_out(void **state)
+/* A lock is free after its lease has expired, whether or not it was released. */
+static void lease_expired(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL;
@@ -227,19 +226,19 @@ static void queue(const char *final, const char *verdict, int violations, const 
 static void queues(void **state)
 {
 	(void)state;
-	queue("[2,3]", "pass", 0, "there is an order that explains all answers, of 7 operations");
+	queue("[2,3]", "pass", 0, "the history is linearizable, with 7 operations");
 	queue("[2,2]", "fail", 1,
-	      "3 was lost: client 1 on n1 pushed 3 at 3.001 s, nobody popped it, and the final "
+	      "3 was lost: client 1 on n1 pushed 3 at 3.001 s, it was never popped, and the final "
 	      "read "
 	      "popped nothing at 4.001 s");
 	queue("[1,3]", "fail", 1,
-	      "1 came out twice: client 2 on n2 popped 1 at 4.001 s, the final read popped 1 at "
+	      "1 was popped twice: client 2 on n2 popped 1 at 4.001 s, the final read popped 1 at "
 	      "4.001 s");
 	queue(NULL, "unknown", -1, "there was no final read");
 }
 
-/* A table of which any row is taken gives each once, and not in order. */
-static void order_is_asked_for(void **state)
+/* A table used as a queue delivers each row once, but not in order. */
+static void fifo_order_is_optional(void **state)
 {
 	(void)state;
 	for (int ordered = 0; ordered < 2; ordered++) {
@@ -264,7 +263,7 @@ static void order_is_asked_for(void **state)
 
 #define TRY(intent, attempt) ",\"intent\":" #intent ",\"attempt\":" #attempt
 
-/* Its client gave up on the first attempt, which took effect after all, behind the write of 6. */
+/* The first attempt timed out, but took effect after the write of 6. */
 static void each_attempt_may_take_effect(void **state)
 {
 	struct events e;
@@ -279,7 +278,7 @@ static void each_attempt_may_take_effect(void **state)
 	late = finish(&e);
 	assert_word_at(late, "checks.0.verdict", "pass");
 	/*
-	 * The attempt that was answered did not take effect: its write is lost, whatever the first
+	 * The acknowledged attempt did not take effect, so the write is lost whatever the first
 	 * did.
 	 */
 	start(&e, WORKLOAD("register"), NULL);
@@ -289,7 +288,7 @@ static void each_attempt_may_take_effect(void **state)
 	op(&e, 2, 4000, 4100, "read", "6", "ok", ",\"key\":1,\"found\":true" TRY(3, 0));
 	lost = finish(&e);
 	assert_word_at(lost, "checks.0.verdict", "fail");
-	/* pushed twice, so it comes out twice, but not three times */
+	/* pushed twice, so it may be popped twice, but not three times */
 	for (int pops = 2; pops < 4; pops++) {
 		start(&e, WORKLOAD("queue"), NULL);
 		op(&e, 1, 1000, 2000, "push", "5", "unknown", TRY(1, 0));
@@ -304,7 +303,9 @@ static void each_attempt_may_take_effect(void **state)
 	}
 }
 
-/* A lease lasts from the attempt that was given it: two hold the lock from 13.0 to 13.9 s. */
+/*
+ * A lease starts with the attempt that acquired it: two clients hold the lock from 13.0 to 13.9 s.
+ */
 static void a_refused_attempt_starts_no_lease(void **state)
 {
 	struct events e;
@@ -332,14 +333,14 @@ static void final_reads_and_refusals(void **state)
 	last(&e, "n2", "[77,77]");
 	garbage = finish(&e);
 	assert_word_at(garbage, "checks.0.verdict", "fail");
-	/* nobody but this client wrote, and it is told that the value is another one */
+	/* only this client wrote, and yet its compare-and-set finds a different value */
 	start(&e, WORKLOAD("cas"), NULL);
 	op(&e, 1, 1000, 1001, "write", "5", "ok", ",\"key\":1");
 	op(&e, 1, 2000, 2001, "cas", "6", "fail",
 	   ",\"key\":1,\"expect\":5,\"error\":\"the current value is not the expected one\"");
 	refused = finish(&e);
 	assert_word_at(refused, "checks.0.verdict", "fail");
-	/* an operation without an answer may have made it another one */
+	/* an indeterminate write may have changed the value */
 	start(&e, WORKLOAD("cas"), NULL);
 	op(&e, 1, 1000, 1001, "write", "5", "ok", ",\"key\":1");
 	op(&e, 2, 1100, 1600, "write", "9", "unknown", ",\"key\":1");
@@ -377,7 +378,8 @@ static void set_beside_writes(void **state)
 	start(&e, WORKLOAD("set"), NULL);
 	op(&e, 1, 1000, 1001, "add", "1", "ok", "");
 	op(&e, 1, 2000, 2001, "add", "2", "ok", "");
-	op(&e, 2, 3000, 3001, "read", "2", "ok", ",\"found\":false"); /* stale: said elsewhere */
+	/* stale, which reads.stale reports */
+	op(&e, 2, 3000, 3001, "read", "2", "ok", ",\"found\":false");
 	last(&e, "n1", "[1,1],[5,5]");
 	last(&e, "n2", "[1,1],[5,5]");
 	s = finish(&e);
@@ -386,7 +388,7 @@ static void set_beside_writes(void **state)
 	assert_number(s, "reads.stale", 1);
 	assert_number(s, "checks.0.violations", 2);
 	assert_word_at(s, "checks.0.words",
-		       "the final read found 5 at 3.001 s in w, which nobody had added");
+		       "the final read found 5 at 3.001 s in w, which was never added");
 }
 
 static void refused(const char *check, const char *op_line, const char *words)
@@ -408,7 +410,7 @@ static void refused(const char *check, const char *op_line, const char *words)
 	free(e.text);
 }
 
-static void what_does_not_belong(void **state)
+static void unsupported_operations(void **state)
 {
 	(void)state;
 	refused(WORKLOAD("register"), "\"op\":\"push\",\"value\":1",
@@ -419,7 +421,7 @@ static void what_does_not_belong(void **state)
 		"e:4: event `op`: `value` is missing");
 }
 
-/* One that was never sent has no time that clocks could be off by. */
+/* An operation that was never sent has no invocation time to correct for clock error. */
 static void never_sent(struct events *e)
 {
 	ev__line(e, "{\"t_ns\":500000000,\"type\":\"op\",\"workload\":\"w\",\"client\":1,\"node\":"
@@ -427,7 +429,7 @@ static void never_sent(struct events *e)
 		    "\"invoke_ns\":null,\"return_ns\":500000000,\"outcome\":\"fail\",\"key\":3}");
 }
 
-/* The record of a machine whose agent was killed lacks what was on its way then. */
+/* The record of a host whose agent was killed lacks the operations that were in flight. */
 static void begin_with_hole(struct events *e, const char *workload)
 {
 	ev__run(e,
@@ -439,7 +441,7 @@ static void begin_with_hole(struct events *e, const char *workload)
 				"\"b\",\"clock_epsilon_ns\":1}]}"});
 }
 
-static void what_no_one_recorded_explains_itself(void **state)
+static void unrecorded_writes_explain_their_values(void **state)
 {
 	(void)state;
 	for (int lost = 0; lost < 2; lost++) {
@@ -467,7 +469,7 @@ static void what_no_one_recorded_explains_itself(void **state)
 	}
 }
 
-static void what_no_one_recorded_may_explain_a_lock(void **state)
+static void unrecorded_operations_may_explain_a_lock(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct events e;
@@ -480,7 +482,7 @@ static void what_no_one_recorded_may_explain_a_lock(void **state)
 	s = finish(&e);
 	assert_word_at(s, "checks.0.verdict", "unknown");
 	assert_null_at(s, "checks.0.violations");
-	/* a token that was given twice is one too many, whatever else was */
+	/* a duplicate token is a violation, whatever is missing */
 	assert_word_at(s, "checks.1.verdict", "fail");
 }
 
@@ -492,8 +494,8 @@ struct odd_op {
 };
 
 /*
- * A history that is long enough to be checked in pieces: all writes or pushes of new values, but
- * those of @odd.
+ * Builds a history that is long enough to be checked in segments. All operations except @odd write
+ * or push new values.
  */
 static json_t *long_history(const char *workload, const char *verb, const struct odd_op *odd)
 {
@@ -523,15 +525,17 @@ static json_t *long_history(const char *workload, const char *verb, const struct
 #define A 900001
 #define B 900002
 
-/* What shows that a piece is wrong, or right, may be in another piece. */
-static void harm_across_pieces(void **state)
+/* The evidence that a segment is valid or invalid may be in another segment. */
+static void violations_across_segments(void **state)
 {
-	/* A write without an answer was seen, and another value after it: it cannot come back. */
+	/*
+	 * An indeterminate write was observed and then overwritten, so its value cannot reappear.
+	 */
 	static const struct odd_op back[] = {{10, 0, "write", A, "unknown"},
 					     {11, 0, "read", A, "ok"},
 					     {80000, 0, "read", A, "ok"},
 					     {0}};
-	/* Both were sent twice, so they can. */
+	/* Both were retried, so their values can reappear. */
 	static const struct odd_op late[] = {{10, 0, "write", A, "unknown"},
 					     {11, 0, "write", A, "unknown"},
 					     {12, 0, "write", B, "unknown"},
@@ -558,22 +562,22 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(stale_register),
-		cmocka_unit_test(clocks_of_two_machines),
+		cmocka_unit_test(clocks_of_two_hosts),
 		cmocka_unit_test(lost_update),
-		cmocka_unit_test(what_no_one_recorded_explains_itself),
-		cmocka_unit_test(what_no_one_recorded_may_explain_a_lock),
+		cmocka_unit_test(unrecorded_writes_explain_their_values),
+		cmocka_unit_test(unrecorded_operations_may_explain_a_lock),
 		cmocka_unit_test(lock_held_twice),
-		cmocka_unit_test(used_late),
-		cmocka_unit_test(lock_ran_out),
+		cmocka_unit_test(stale_fencing_token),
+		cmocka_unit_test(lease_expired),
 		cmocka_unit_test(queues),
-		cmocka_unit_test(order_is_asked_for),
+		cmocka_unit_test(fifo_order_is_optional),
 		cmocka_unit_test(each_attempt_may_take_effect),
 		cmocka_unit_test(a_refused_attempt_starts_no_lease),
 		cmocka_unit_test(final_reads_and_refusals),
 		cmocka_unit_test(counter),
 		cmocka_unit_test(set_beside_writes),
-		cmocka_unit_test(what_does_not_belong),
-		cmocka_unit_test(harm_across_pieces),
+		cmocka_unit_test(unsupported_operations),
+		cmocka_unit_test(violations_across_segments),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

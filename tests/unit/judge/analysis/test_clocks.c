@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_clocks.c: what is certain of several hosts, each by its own clock, is true by the clock that
- * none of them has; and what one host saw by its own clock stays certain.
+ * test_clocks.c: what is certain across hosts with different clocks is true in real time, and what
+ * one host observed on its own clock stays certain.
  */
 #include "unit/judge/analysis/events.h"
 
@@ -35,7 +35,7 @@ static void imagine(struct truth *w, struct rng *r)
 	for (int n = 0; n < NODES; n++)
 		w->host_of[n] = below(r, HOSTS);
 	memset(w->epoch, -1, sizeof(w->epoch));
-	/* one after the other; now and then the next does not wait */
+	/* consecutive claims, which sometimes overlap */
 	for (int t = 0; t < T;) {
 		int node = below(r, NODES), epoch = 1 + below(r, 2),
 		    n = 30 + below(r, below(r, 2) ? 20 : 400);
@@ -58,7 +58,7 @@ static void imagine(struct truth *w, struct rng *r)
 
 static const char *const host_names[] = {"a", "b"};
 
-/* Sent and answered at once, at @t of the clock of @host. @epoch -1: it follows. */
+/* An instantaneous sample at @t on the clock of @host. An @epoch of -1 is a follower. */
 static void sample(struct events *e, int host, int node, int t, int epoch)
 {
 	ev__line(e,
@@ -145,7 +145,7 @@ static void what_is_certain_is_true(void **state)
 	for (int round = 0; round < 1000; round++) {
 		struct truth w;
 		struct events e;
-		_cleanup_made_ struct made m;
+		_cleanup_made_ struct finished_record m;
 
 		imagine(&w, &r);
 		write_down(&e, &w, &r);
@@ -155,12 +155,13 @@ static void what_is_certain_is_true(void **state)
 		shared += m.a.split.v[0].same_epoch == 1;
 		served += m.a.split.level >= 3;
 	}
-	/* it looked at something */
+	/* the test is not vacuous */
 	assert_true(found > 100 && shared > 10 && served > 10);
 }
 
 /*
- * Both are watched from a, by its own clock; what b served meanwhile is, beyond the errors of both.
+ * Both nodes are probed from a, on its clock. What b served counts if it is inside the overlap by
+ * more than both clock errors.
  */
 static void served_by_another_host(void **state)
 {
@@ -169,7 +170,7 @@ static void served_by_another_host(void **state)
 	(void)state;
 	for (int sure = 0; sure < 2; sure++) {
 		struct events e;
-		_cleanup_made_ struct made m;
+		_cleanup_made_ struct finished_record m;
 
 		begin(&e, epsilon);
 		for (int t = 20; t < 5000; t += 20)
@@ -184,14 +185,13 @@ static void served_by_another_host(void **state)
 }
 
 /*
- * One that moved is asked by another clock: its claim may have lasted until the latest that may
- * have been.
+ * A pod that moved is probed on another clock, so its claim may end as late as that error allows.
  */
 static void a_claim_ends_at_another_host(void **state)
 {
 	static const int epsilon[HOSTS] = {100, 100};
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 	const struct claim *c;
 
 	(void)state;
@@ -204,7 +204,7 @@ static void a_claim_ends_at_another_host(void **state)
 	make(&e, &m);
 	assert_int_equal(m.a.claims[0].n, 2);
 	c = m.a.claims[0].v;
-	/* the other half of what both may be off is split.c's, as it is of the claim's own clock */
+	/* split_brain.c adds the other half of the combined error, that of the claim's own clock */
 	assert_int_equal(c[0].outer.start_ns, 980 * NS_PER_MS);
 	assert_int_equal(c[0].outer.end_ns, (1040 + 100) * NS_PER_MS);
 	assert_int_equal(c[1].outer.start_ns, 1040 * NS_PER_MS);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_goodput.c: when goodput is back, whether it stays, and latencies. */
+/* test_goodput.c: when goodput recovers, whether it stays recovered, and latency percentiles. */
 #include "unit/judge/analysis/events.h"
 
 /* @per_s acknowledged writes from @from_ms to @to_ms, evenly. */
@@ -27,20 +27,20 @@ static void recovery(void **state)
 	assert_number(s, "recovery.goodput_baseline_per_s", 40);
 	assert_number(s, "recovery.time_s", 3.5);
 	assert_number(s, "recovery.goodput_after_per_s", 40);
-	assert_true(ev__says(s, "Goodput was back at its baseline of 40/s 3.5 s after the heal."));
+	assert_true(ev__says(s, "Goodput returned to its baseline of 40/s 3.5 s after the heal."));
 
-	/* it came back, and did not stay */
+	/* it recovered, and dropped again */
 	ev__cut(&e);
 	v = acks(&e, "n2", 0, 0, 10000, 40);
 	acks(&e, "n2", v, 20000, 26000, 40);
 	w = ev__until(&e, 30000, "final");
 	assert_number(w, "recovery.time_s", 0);
 	assert_number(w, "recovery.goodput_after_per_s", 0);
-	assert_true(ev__says(w,
-			     "Goodput was at its baseline of 40/s from the heal on, but it was 0/s "
-			     "at the end."));
+	assert_true(ev__says(
+		w, "Goodput was at its baseline of 40/s immediately after the heal, but it was 0/s "
+		   "at the end."));
 
-	/* acknowledged, but lost: no good */
+	/* lost writes are not goodput */
 	ev__cut(&e);
 	v = acks(&e, "n2", 0, 0, 10000, 40);
 	acks(&e, "n1", v, 20000, 30000, 40);
@@ -51,11 +51,10 @@ static void recovery(void **state)
 	assert_number(t, "writes.lost", 400);
 	assert_null_at(t, "recovery.time_s");
 	assert_number(t, "recovery.goodput_after_per_s", 0);
-	assert_true(ev__says(t,
-			     "Goodput did not come back in the 10.0 s after the heal: 0/s at the "
-			     "end, 40/s before the fault."));
+	assert_true(ev__says(t, "Goodput did not recover in the 10.0 s after the heal: 0/s at the "
+				"end, 40/s before the fault."));
 
-	/* two writes a second say nothing about windows of half a second */
+	/* 2 writes/s are too few for windows of half a second */
 	ev__cut(&e);
 	v = acks(&e, "n2", 0, 0, 10000, 1);
 	acks(&e, "n2", v, 20000, 30000, 1);
@@ -70,7 +69,7 @@ static void latencies_are_order_statistics(void **state)
 
 	(void)state;
 	ev__cut(&e);
-	/* 1 .. 1000 ms, in an order that is none; due 5 ms before they were sent */
+	/* 1 .. 1000 ms, shuffled; scheduled 5 ms before they were sent */
 	for (int i = 0; i < 1000; i++) {
 		int64_t ms = i * 7 % 1000 + 1, t = 2000 + i;
 

@@ -16,9 +16,9 @@ static void numbers_of_a_service(void **state)
 
 	(void)state;
 	a_cut(&e, NULL);
-	/* of two clients, one of which is nobody that is known */
-	bins(&e, (struct series){"n1", "n2", 80, 100, 300, flood_syn});
-	bins(&e, (struct series){"other", "n2", 80, 100, 300, flood_syn});
+	/* from two clients, one of which is unidentified */
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, flood_syn});
+	bins(&e, (struct herd_series){"other", "n2", 80, 100, 300, flood_syn});
 	s = ev__until(&e, 30000, "end");
 	m = metric(s, "syn", "service", "n2:80");
 	assert_number(m, "baseline_per_s", 20);
@@ -38,8 +38,7 @@ static void numbers_of_a_service(void **state)
 	assert_number(s, "herd.windows.fault_s.1", 20);
 	assert_number(s, "herd.windows.heal_s.1", 25);
 	assert_word_at(s, "herd.kind", "reconnect flood");
-	assert_true(
-		says(at(s, "herd.evidence"), "words", "n2:80 came at up to 1,200/s, 60.0 times"));
+	assert_true(says(at(s, "herd.evidence"), "words", "n2:80 peaked at 1,200/s, 60.0 times"));
 	assert_true(says(at(s, "findings"), NULL, "Reconnect flood"));
 	assert_number(s, "traffic.services.0.syn", 2.0 * (100 + 200 + 99 + 60));
 	assert_word_at(s, "traffic.services.0.service", "n2:80");
@@ -60,7 +59,7 @@ static int reopen(int i)
 	return i == 152 ? 100 : i % 2;
 }
 
-/* Without a fault: what closes at once comes back at once. */
+/* Without a fault: connections that close at once reconnect at once. */
 static void a_mass_close(void **state)
 {
 	struct events e;
@@ -68,11 +67,11 @@ static void a_mass_close(void **state)
 
 	(void)state;
 	ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
-	bins(&e, (struct series){"n1", "n2", 80, 100, 300, reopen, reopen, close_all});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, reopen, reopen, close_all});
 	s = ev__until(&e, 30000, "end");
 	assert_word_at(s, "herd.kind", "reconnect flood");
 	assert_true(
-		says(at(s, "herd.evidence"), "words", "100 connections ended at once at +15.0 s"));
+		says(at(s, "herd.evidence"), "words", "100 connections closed at once at +15.0 s"));
 }
 
 static int asked_twice(int i)
@@ -85,7 +84,7 @@ static int answered_twice(int i)
 	return i == 152 || i == 182 ? 100 : 0;
 }
 
-/* Those that end at once had come at once, for one answer each. */
+/* These connections close together because they opened together, for one response each. */
 static void short_ones_are_no_mass_close(void **state)
 {
 	struct events e;
@@ -93,20 +92,20 @@ static void short_ones_are_no_mass_close(void **state)
 
 	(void)state;
 	ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
-	bins(&e, (struct series){"n1", "n2", 80, 100, 300, asked_twice, asked_twice, answered_twice,
-				 NULL});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, asked_twice, asked_twice,
+				      answered_twice, NULL});
 	s = ev__until(&e, 30000, "end");
 	assert_word_at(s, "herd.kind", "none");
 }
 
-static void nothing_is_nothing(void **state)
+static void steady_traffic_is_no_herd(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
 	a_cut(&e, NULL);
-	bins(&e, (struct series){"n1", "n2", 80, 100, 300, steady, steady, steady});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, steady, steady, steady});
 	s = ev__until(&e, 30000, "end");
 	assert_word_at(s, "herd.kind", "none");
 	assert_int_equal(json_array_size(at(s, "herd.evidence")), 0);
@@ -130,7 +129,7 @@ static void a_connection_storm(void **state)
 
 	(void)state;
 	a_cut(&e, NULL);
-	bins(&e, (struct series){"n1", "n2", 80, 100, 300, steady, steady, steady});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, steady, steady, steady});
 	listen(&e, 100, 3, 0);
 	listen(&e, 20500, 129, 40);
 	listen(&e, 21000, 0, 40);
@@ -145,7 +144,7 @@ static void a_connection_storm(void **state)
 	s = ev__until(&e, 30000, "end");
 	assert_word_at(s, "herd.kind", "connection storm");
 	assert_true(says(at(s, "herd.evidence"), "words",
-			 "n2:80 was full: 129 connections waited at +20.5 s where its backlog is "
+			 "n2:80 was full: 129 connections waited at +20.5 s with a backlog of "
 			 "128, and 40 overflowed"));
 	assert_number(s, "traffic.services.0.accept_queue_max", 129);
 	assert_number(s, "traffic.services.0.overflows", 40);
@@ -159,8 +158,8 @@ static void a_connection_storm(void **state)
 }
 
 /*
- * An operation every 100 ms. In the cut each takes its three attempts, the third after it. With
- * @forever answers never come back, and every operation is tried three times until the end.
+ * One operation every 100 ms. During the partition each needs three attempts, the third after the
+ * heal. With @forever, the service never recovers, and every operation is attempted three times.
  */
 static void retried(struct events *e, bool forever)
 {
@@ -174,7 +173,7 @@ static void retried(struct events *e, bool forever)
 		for (int n = 0; n < 3; n++)
 			request(e, i, n, t, t + 30 * n, t + 30 * n + 20, "unknown", "");
 	}
-	/* the last answers are waited for: no load is due then */
+	/* the run waits for the last responses, and offers no load meanwhile */
 	ev__phase(e, 31500, "end");
 }
 
@@ -203,10 +202,10 @@ static void a_retry_storm(void **state)
 	assert_true(json_is_false(at(m, "metastable")));
 	assert_true(json_is_false(at(s, "herd.metastable")));
 	assert_number(m, "recovery_s", 0);
-	assert_true(says(at(s, "findings"), NULL, "sent 3.0 attempts for each operation"));
+	assert_true(says(at(s, "findings"), NULL, "sent 3.0 attempts per operation"));
 }
 
-/* A budget of 10 % is no storm, and who gives up and connects anew does not retry thereby. */
+/* A retry budget of 10 % is not a storm, and reconnecting after a timeout is not a retry. */
 static void a_few_retries_are_no_storm(void **state)
 {
 	struct events e;
@@ -214,7 +213,7 @@ static void a_few_retries_are_no_storm(void **state)
 
 	(void)state;
 	a_cut(&e, NULL);
-	bins(&e, (struct series){"n1", "n2", 80, 100, 300, anew});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, anew});
 	for (int i = 0; i < 290; i++) {
 		int64_t t = 100 * (int64_t)i;
 		bool cut = t >= 10000 && t < 20000;
@@ -229,15 +228,15 @@ static void a_few_retries_are_no_storm(void **state)
 	assert_word_at(s, "herd.kind", "none");
 }
 
-/* The same connections at a service that nobody names as his target: somebody between retries. */
-static void somebody_between_retries(void **state)
+/* The same connections to a service that no workload targets mean that an intermediary retries. */
+static void an_intermediary_retries(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
 	a_cut(&e, NULL);
-	bins(&e, (struct series){"n2", "n3", 80, 100, 300, anew});
+	bins(&e, (struct herd_series){"n2", "n3", 80, 100, 300, anew});
 	s = ev__until(&e, 30000, "end");
 	assert_word_at(s, "herd.kind", "retry storm");
 	assert_true(says(at(s, "herd.evidence"), "words", "n3:80 saw 30 new connections/s"));
@@ -256,12 +255,12 @@ static void a_metastable_failure(void **state)
 	assert_word_at(s, "herd.kind", "retry storm");
 	assert_true(says(
 		at(s, "findings"), NULL,
-		"Metastable: at the end of the run, no fault was active, but the clients of web"));
+		"Metastable failure: no fault was active at the end of the run, but the clients of web"));
 	assert_true(says(at(s, "findings"), NULL, "3.0 times as many as before the fault"));
 }
 
-/* Load that goes away is no metastable failure: the clients gave up. */
-static void who_stops_asking_is_not_metastable(void **state)
+/* It is not a metastable failure if the load disappears because the clients gave up. */
+static void vanished_load_is_not_metastable(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL;
@@ -275,7 +274,7 @@ static void who_stops_asking_is_not_metastable(void **state)
 	assert_true(json_is_false(at(s, "herd.metastable")));
 }
 
-/* A fault that comes every 2 s makes bursts every 2 s: no period of the clients'. */
+/* A fault that recurs every 2 s causes bursts every 2 s, which is not a retry period. */
 static int after_each(int i)
 {
 	return i >= 100 && i % 20 < 3 ? 30 : 1;
@@ -296,7 +295,7 @@ static void a_fault_that_repeats_is_no_retry_period(void **state)
 				 "\"event\":\"%s\"}",
 				 (10000 + 2000LL * i + 300 * end) * 1000000, i,
 				 end ? "cleared" : "armed");
-	bins(&e, (struct series){"n1", "n2", 80, 100, 300, after_each});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, after_each});
 	s = ev__until(&e, 30000, "end");
 	assert_null_at(metric(s, "syn", "service", "n2:80"), "synchrony_period_s");
 }
@@ -316,7 +315,7 @@ static int answered_in_3_ms(int i)
 	return each_400_ms(i) * 3000;
 }
 
-/* Twelve may be open at once, and each ends with its answer: no one waits before he tries again. */
+/* With a concurrency limit of twelve, each response triggers the next request, without a delay. */
 static void batches_are_no_retry_period(void **state)
 {
 	(void)state;
@@ -325,15 +324,14 @@ static void batches_are_no_retry_period(void **state)
 		_cleanup_json_ json_t *s = NULL;
 
 		a_cut(&e, NULL);
-		bins(&e, (struct series){"n1", "n2", 80, 50, 600, each_400_ms, NULL, NULL,
-					 fast ? answered_in_3_ms : answered_in_380_ms});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 50, 600, each_400_ms, NULL, NULL,
+					      fast ? answered_in_3_ms : answered_in_380_ms});
 		s = ev__until(&e, 30000, "end");
 		assert_float_equal(json_number_value(at(metric(s, "syn", "service", "n2:80"),
 							"synchrony_period_s")),
 				   0.4, 0.01);
-		assert_true(says(at(s, "findings"), NULL, "random waiting times") == fast);
-		assert_true(says(at(s, "findings"), NULL, "an answer takes about as long") ==
-			    !fast);
+		assert_true(says(at(s, "findings"), NULL, "same retry delay") == fast);
+		assert_true(says(at(s, "findings"), NULL, "about the response time") == !fast);
 	}
 }
 
@@ -343,13 +341,13 @@ int main(void)
 		cmocka_unit_test(numbers_of_a_service),
 		cmocka_unit_test(a_mass_close),
 		cmocka_unit_test(short_ones_are_no_mass_close),
-		cmocka_unit_test(nothing_is_nothing),
+		cmocka_unit_test(steady_traffic_is_no_herd),
 		cmocka_unit_test(a_connection_storm),
 		cmocka_unit_test(a_retry_storm),
 		cmocka_unit_test(a_few_retries_are_no_storm),
-		cmocka_unit_test(somebody_between_retries),
+		cmocka_unit_test(an_intermediary_retries),
 		cmocka_unit_test(a_metastable_failure),
-		cmocka_unit_test(who_stops_asking_is_not_metastable),
+		cmocka_unit_test(vanished_load_is_not_metastable),
 		cmocka_unit_test(a_fault_that_repeats_is_no_retry_period),
 		cmocka_unit_test(batches_are_no_retry_period),
 	};

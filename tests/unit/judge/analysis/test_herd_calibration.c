@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_herd_calibration.c: 600 clients and a cut of 10 s, with three retry policies: the herd's
- * numbers must tell them apart, and must be those that were measured of such clients:
+ * test_herd_calibration.c: 600 clients and a partition of 10 s, with three retry policies. The herd
+ * metrics must distinguish the policies, and match what was measured with real clients:
  *
  *                amplification  PBR at the heal  Fano   R(3 s)  settled
  *   immediate         5.4            10.2        49      0.01    1.5 s
  *   fixed 2 s         1.8             7.2        31      0.76    2.0 s
  *   full jitter       2.7             1.8         0.84   0.10    5.5 s
  *
- * That was one run each on a real machine. The model (population.h) has what made those numbers:
- * 600 / 5.6 = 107 attempts a second undisturbed; in the cut 600 every second at once, 600 every
- * 3 s, or 600 every 2 s or so. What cannot be known of that machine was chosen so that the table
- * comes out: when clients learn of the cut, 0.78 to 1.42 s after it (their spread is the width of
- * each burst, so it sets PBR and Fano factor), timers that are off by up to 0.2 s, a server for
- * 450 attempts a second, a jitter from 0.6 s up to 6.5 s. Means of 20 seeds are then within 10 % of
- * the table in amplification, 50 % in PBR, 55 % in the Fano factor (both rest on the highest bins
- * of one run there), 0.1 in R, 1.6 s (three windows of 0.5 s) in the time to settle.
+ * That was one run each on a real host. The model (population.h) has the same load: 600 / 5.6 = 107
+ * attempts/s at baseline and, during the partition, 600 every second, 600 every 3 s, or 600 about
+ * every 2 s. The unknown parameters were fitted to the table: clients detect the partition after
+ * 0.78 to 1.42 s (this spread is the width of each burst, so it determines PBR and Fano factor),
+ * timers err by up to 0.2 s, the server handles 450 attempts/s, and the jitter ranges from 0.6 s to
+ * 6.5 s. The means of 20 seeds are then within 10 % of the table in amplification, 50 % in PBR, 55
+ * % in the Fano factor (both depend on the highest bins of a single run), 0.1 in R, and 1.6 s
+ * (three windows of 0.5 s) in settling time.
  */
 #include "judge/analysis/analysis.h"
 #include "lib/cleanup.h"
@@ -33,21 +33,21 @@ static const double table[POLICIES][NUMBERS] = {
 	[FULL_JITTER] = {2.7, 1.8, 0.84, 0.10, 5.5},
 };
 
-struct outcome {
+struct policy_result {
 	double v[NUMBERS];
 	enum herd_kind kind;
 	double period_s; /* -1: none */
 	double attempts_per_op;
 };
 
-static struct outcome outcomes[POLICIES][SEEDS];
+static struct policy_result outcomes[POLICIES][SEEDS];
 
 static double seconds(int64_t ns)
 {
 	return ns == HISTORY_NONE ? -1 : (double)ns / NS_PER_S;
 }
 
-static struct outcome run(enum policy policy, uint64_t seed)
+static struct policy_result run(enum policy policy, uint64_t seed)
 {
 	static const struct population clients = {
 		.think_s = 5.6,
@@ -69,7 +69,7 @@ static struct outcome run(enum policy policy, uint64_t seed)
 	struct herd x = {0};
 	struct arrivals a = {0};
 	struct history_op one;
-	struct outcome o;
+	struct policy_result o;
 
 	population__run(&clients, policy, seed, &h);
 	herd__compute(&h, &t, &x);
@@ -78,7 +78,7 @@ static struct outcome run(enum policy policy, uint64_t seed)
 	for (size_t i = 0; i < h.n_attempts; i++)
 		if (history__attempt(&h, i, &one))
 			a.v[a.n++] = (struct arrival){one.invoke_ns, 1};
-	o = (struct outcome){
+	o = (struct policy_result){
 		.v = {x.v[0].amplification, x.v[0].heal.peak_per_s / x.v[0].baseline.per_s,
 		      x.v[0].heal.fano,
 		      synchrony__r(&a, (struct window){cut.start_ns, x.heal.end_ns}, 3 * NS_PER_S),
@@ -120,7 +120,7 @@ static double extreme(enum policy p, enum number n, int sign)
 	return x;
 }
 
-static void the_table_comes_out(void **state)
+static void matches_the_measurements(void **state)
 {
 	static const double relative[NUMBERS] = {0.10, 0.50, 0.55, 0, 0};
 	static const double absolute[NUMBERS] = {0, 0, 0, 0.1, 1.6};
@@ -136,7 +136,7 @@ static void the_table_comes_out(void **state)
 		}
 }
 
-/* Every seed of one policy is above every seed of the other: no run can be taken for another. */
+/* Every seed of one policy is above every seed of the other, so no run can be misclassified. */
 static void above(enum policy a, enum policy b, enum number n)
 {
 	if (!(extreme(a, n, -1) > extreme(b, n, 1)))
@@ -144,7 +144,7 @@ static void above(enum policy a, enum policy b, enum number n)
 			 b, extreme(b, n, 1));
 }
 
-static void no_policy_is_taken_for_another(void **state)
+static void policies_are_distinguishable(void **state)
 {
 	(void)state;
 	above(IMMEDIATE, FULL_JITTER, AMPLIFICATION);
@@ -160,19 +160,19 @@ static void no_policy_is_taken_for_another(void **state)
 	assert_true(mean(FIXED, SETTLED) > mean(IMMEDIATE, SETTLED) + 0.5);
 }
 
-/* What a reader is told: a flood unless the clients spread, in step every 3 s if they wait 2 s. */
-static void each_is_named(void **state)
+/* The findings report a flood unless there is jitter, and bursts every 3 s for a delay of 2 s. */
+static void each_policy_is_classified(void **state)
 {
 	(void)state;
 	for (int s = 0; s < SEEDS; s++) {
-		const struct outcome *fixed = &outcomes[FIXED][s];
+		const struct policy_result *fixed = &outcomes[FIXED][s];
 
 		assert_int_equal(outcomes[IMMEDIATE][s].kind, HERD_FLOOD);
 		assert_int_equal(fixed->kind, HERD_FLOOD);
 		assert_int_equal(outcomes[FULL_JITTER][s].kind, HERD_RETRIES);
 		assert_true(fixed->period_s > 2.8 && fixed->period_s < 3.2);
 		assert_true(outcomes[FULL_JITTER][s].period_s < 0);
-		/* they try once a second for 9 s, every 3 s, more and more seldom */
+		/* they retry every second for 9 s, every 3 s, or with exponential backoff */
 		assert_true(outcomes[IMMEDIATE][s].attempts_per_op > 9);
 		assert_true(fixed->attempts_per_op > 3.5 && fixed->attempts_per_op < 5);
 	}
@@ -181,9 +181,9 @@ static void each_is_named(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_table_comes_out),
-		cmocka_unit_test(no_policy_is_taken_for_another),
-		cmocka_unit_test(each_is_named),
+		cmocka_unit_test(matches_the_measurements),
+		cmocka_unit_test(policies_are_distinguishable),
+		cmocka_unit_test(each_policy_is_classified),
 	};
 
 	return cmocka_run_group_tests(tests, run_all, NULL);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_herd_stampede.c: what is fetched by many at once for want of a cache, and what only looks like it. */
+/* test_herd_stampede.c: cache stampedes, and traffic that only resembles one. */
 #include "unit/judge/analysis/herd.h"
 
 static int upstream(int i)
@@ -22,10 +22,10 @@ static void fetches(struct events *e, bool keys, int different)
 	char more[32] = "";
 
 	ev__run(e, (struct run){.faults = "", .workloads = HTTP});
-	bins(e, (struct series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream, NULL,
-				NULL});
-	bins(e, (struct series){"n2", "n3", 8080, 100, 300, upstream, upstream, upstream_end, NULL,
-				NULL});
+	bins(e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream,
+				     NULL, NULL});
+	bins(e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream, upstream_end,
+				     NULL, NULL});
 	for (int i = 0; i < 16; i++) {
 		if (keys)
 			snprintf(more, sizeof(more), ",\"key\":%d", i % different);
@@ -48,11 +48,11 @@ static void a_cache_stampede(void **state)
 		assert_true(says(at(s, "herd.evidence"), "words",
 				 "n2 had 12 connections to n3:8080 open at once at +15.0 s"));
 		assert_true(says(at(s, "herd.evidence"), "words",
-				 keys ? "asked for 1 key" : "usually "));
+				 keys ? "requested 1 key" : "usually "));
 	}
 }
 
-/* The members of an etcd: they connect to each other, and a heal makes them do it anew. */
+/* The members of an etcd cluster connect to each other, and reconnect after a heal. */
 static void members_of_a_cluster_are_no_caches(void **state)
 {
 	struct events e;
@@ -60,17 +60,17 @@ static void members_of_a_cluster_are_no_caches(void **state)
 
 	(void)state;
 	ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
-	bins(&e, (struct series){"n1", "n2", 2379, 100, 300, downstream, downstream, downstream,
-				 NULL, NULL});
-	bins(&e, (struct series){"n2", "n3", 2380, 100, 300, upstream, upstream, upstream_end, NULL,
-				 NULL});
-	bins(&e, (struct series){"n3", "n2", 2380, 100, 300, upstream, upstream, upstream_end, NULL,
-				 NULL});
+	bins(&e, (struct herd_series){"n1", "n2", 2379, 100, 300, downstream, downstream,
+				      downstream, NULL, NULL});
+	bins(&e, (struct herd_series){"n2", "n3", 2380, 100, 300, upstream, upstream, upstream_end,
+				      NULL, NULL});
+	bins(&e, (struct herd_series){"n3", "n2", 2380, 100, 300, upstream, upstream, upstream_end,
+				      NULL, NULL});
 	s = ev__until(&e, 30000, "end");
 	assert_word_at(s, "herd.kind", "none");
 }
 
-/* As many fetches as different keys: each key may have had one. */
+/* With as many fetches as distinct keys, each key may have had only one. */
 static void many_keys_are_no_stampede(void **state)
 {
 	struct events e;
@@ -87,7 +87,7 @@ static int filled(int i)
 	return i == 152 ? 30 : 0;
 }
 
-/* A pool that fills after a cut has more connections than the fetches, but they stay. */
+/* A pool that refills after a partition opens many connections, but they stay open. */
 static void a_pool_is_no_fetch(void **state)
 {
 	struct events e;
@@ -97,13 +97,13 @@ static void a_pool_is_no_fetch(void **state)
 		_cleanup_json_ json_t *x = NULL;
 
 		ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
-		bins(&e,
-		     (struct series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream});
-		bins(&e, (struct series){"n2", "n1", 11211, 100, 300, filled, filled, NULL, NULL,
-					 NULL});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream});
+		bins(&e, (struct herd_series){"n2", "n1", 11211, 100, 300, filled, filled, NULL,
+					      NULL, NULL});
 		if (!pool_only)
-			bins(&e, (struct series){"n2", "n3", 8080, 100, 300, upstream, upstream,
-						 upstream_end});
+			bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream,
+						      upstream, upstream_end});
 		x = ev__until(&e, 30000, "end");
 		assert_false(says(at(x, "herd.evidence"), "words", "11211 open at once"));
 		assert_true(says(at(x, "herd.evidence"), "words", "n3:8080 open at once") ==
@@ -123,8 +123,8 @@ static int one(int i)
 	return 1;
 }
 
-/* What is asked for each request, before the fault too, is no origin of a cache. */
-static void who_passes_all_on_is_no_cache(void **state)
+/* A backend that is called for every request, even before the fault, is not a cache's origin. */
+static void a_plain_proxy_is_no_cache(void **state)
 {
 	(void)state;
 	for (int all = 0; all < 2; all++) {
@@ -132,16 +132,16 @@ static void who_passes_all_on_is_no_cache(void **state)
 		_cleanup_json_ json_t *s = NULL;
 
 		a_cut(&e, NULL);
-		bins(&e, (struct series){"n1", "n2", 80, 100, 300, downstream, downstream,
-					 downstream, .packets = ten});
-		bins(&e, (struct series){"n2", "n3", 8080, 100, 300, upstream, upstream,
-					 upstream_end, .packets = all ? ten : one});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
+					      downstream, .packets = ten});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream,
+					      upstream_end, .packets = all ? ten : one});
 		s = ev__until(&e, 30000, "end");
 		assert_true(says(at(s, "herd.evidence"), "words", "n3:8080 open at once") == !all);
 	}
 }
 
-/* Connections are kept; those who wait make a few more. */
+/* Connections are persistent; waiting clients open a few more. */
 static int kept(int i)
 {
 	return i == 0 ? 20 : i == 150 ? 12 : 0;
@@ -157,8 +157,8 @@ static int all_at_once(int i)
 	return i == 150 ? 200000 : 1000;
 }
 
-/* What the clients ask is in their bytes then. If they asked for more, the cache is not to blame. */
-static void a_stampede_behind_kept_connections(void **state)
+/* The clients' load then shows in their bytes. If that load rose, the cache is not at fault. */
+static void a_stampede_behind_persistent_connections(void **state)
 {
 	(void)state;
 	for (int more = 0; more < 2; more++) {
@@ -166,17 +166,17 @@ static void a_stampede_behind_kept_connections(void **state)
 		_cleanup_json_ json_t *s = NULL;
 
 		ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
-		bins(&e, (struct series){"n1", "n2", 80, 100, 300, kept, kept, NULL, NULL,
-					 more ? all_at_once : evenly});
-		bins(&e,
-		     (struct series){"n2", "n3", 8080, 100, 300, upstream, upstream, upstream_end});
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, kept, kept, NULL, NULL,
+					      more ? all_at_once : evenly});
+		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream,
+					      upstream_end});
 		s = ev__until(&e, 30000, "end");
 		if (more) {
 			assert_word_at(s, "herd.kind", "none");
 			continue;
 		}
 		assert_word_at(s, "herd.kind", "cache stampede");
-		/* 13 in 1.1 s, where 5 in 28.9 s are the rest; see passed_on() */
+		/* 13 in 1.1 s, against 5 in the other 28.9 s; see forwarding_ratio() */
 		assert_true(says(at(s, "herd.evidence"), "words", "it fetched 63 times as often"));
 	}
 }
@@ -188,8 +188,8 @@ int main(void)
 		cmocka_unit_test(members_of_a_cluster_are_no_caches),
 		cmocka_unit_test(many_keys_are_no_stampede),
 		cmocka_unit_test(a_pool_is_no_fetch),
-		cmocka_unit_test(who_passes_all_on_is_no_cache),
-		cmocka_unit_test(a_stampede_behind_kept_connections),
+		cmocka_unit_test(a_plain_proxy_is_no_cache),
+		cmocka_unit_test(a_stampede_behind_persistent_connections),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_herd_stats.c: Fano factor, synchrony and rates against their definitions. Random arrivals
- * are drawn from fixed seeds: a test that holds, holds always; the bounds say how far from the
- * definition a right implementation may be.
+ * test_herd_stats.c: tests the Fano factor, synchrony and rates against their definitions. Random
+ * arrivals use fixed seeds, so the tests are deterministic; the bounds are the deviation that a
+ * correct implementation may have.
  */
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/arrivals.h"
@@ -121,7 +121,7 @@ static void r_by_definition(void **state)
 		push(&a, 0.3 + 2.0 * i, 1);
 	near(synchrony__r(&a, all, 2 * NS_PER_S), 1, 1e-6);
 	near(synchrony__r(&a, all, NS_PER_S), 1, 1e-6);
-	/* by turns at phase 0 and 1/2 */
+	/* alternating between phase 0 and 1/2 */
 	near(synchrony__r(&a, all, 4 * NS_PER_S), 0, 1e-6);
 	/* twice as much at one phase as at the opposite: (2 - 1) / 3 */
 	for (int i = 0; i < 5; i++)
@@ -157,8 +157,8 @@ static void a_planted_period_is_found(void **state)
 }
 
 /*
- * Poisson arrivals, 1,000 seeds. The p is an upper bound, so at most 1 in 100 is below 0.01: with
- * 3 standard deviations 20 of 1,000. A period also needs strength and cycles: none is found.
+ * Poisson arrivals, 1,000 seeds. The p-value is conservative, so at most 1 in 100 is below 0.01: 20
+ * of 1,000 with 3 standard deviations. A period also needs strength and cycles, so none is found.
  */
 static void no_period_in_poisson_arrivals(void **state)
 {
@@ -178,8 +178,8 @@ static void no_period_in_poisson_arrivals(void **state)
 	assert_true(below <= 20);
 }
 
-/* A burst, two bursts, a step and a slow decay are no period, however unlikely chance is. */
-static void what_comes_once_has_no_period(void **state)
+/* One burst, two bursts, a step and a slow decay are not periodic, however low the p-value. */
+static void a_single_burst_has_no_period(void **state)
 {
 	(void)state;
 	for (uint64_t k = 0; k < 10; k++) {
@@ -222,8 +222,8 @@ static void a_harmonic_is_not_the_period(void **state)
 	near(s.r, 1, 0.01);
 }
 
-/* Bins of 100 ms know as much of a period of 3 s as instants do; what bins weaken is put right. */
-static void bins_are_as_good_as_instants(void **state)
+/* Bins of 100 ms resolve a period of 3 s as well as timestamps do, after the sinc correction. */
+static void bins_are_as_good_as_timestamps(void **state)
 {
 	_cleanup_(arrivals__free) struct arrivals a = {0}, b = {.bin_ns = 100 * NS_PER_MS};
 	uint64_t seed = 6;
@@ -268,9 +268,9 @@ int main(void)
 		cmocka_unit_test(r_by_definition),
 		cmocka_unit_test(a_planted_period_is_found),
 		cmocka_unit_test(no_period_in_poisson_arrivals),
-		cmocka_unit_test(what_comes_once_has_no_period),
+		cmocka_unit_test(a_single_burst_has_no_period),
 		cmocka_unit_test(a_harmonic_is_not_the_period),
-		cmocka_unit_test(bins_are_as_good_as_instants),
+		cmocka_unit_test(bins_are_as_good_as_timestamps),
 		cmocka_unit_test(few_or_no_arrivals),
 	};
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_history.c: what is an event and what is not. */
+/* test_history.c: which lines of a record are valid events. */
 #include "unit/judge/analysis/events.h"
 #include "judge/judge.h"
 #include "record/reader/history.h"
@@ -15,7 +15,9 @@ static int read_text(const char *text, size_t len, struct history **ret, struct 
 	return history__read(f, "e.jsonl", ret, err);
 }
 
-/* The run event, then @line: it must be refused, saying @what, at line 2. */
+/*
+ * Asserts that @line, after the run event, is rejected at line 2 with a message containing @what.
+ */
 static void refused(const char *line, const char *what)
 {
 	struct events e;
@@ -153,7 +155,7 @@ static void a_line_may_begin_with_a_part_of_another(void **state)
 	history__free(h);
 	free(e.text);
 
-	/* However many there are, this takes neither long nor much of the stack. */
+	/* Any number of them needs little time and little stack. */
 	ev__run(&e, (struct run){0});
 	for (int i = 0; i < PARTS; i++)
 		fputs("{\"t_ns\":", e.f);
@@ -403,7 +405,7 @@ static void a_record_is_read_while_it_grows(void **state)
 	rmdir(dir);
 }
 
-/* What becomes of a record with one more line, which has @after behind it. */
+/* Returns the result of reading a record with one more line, followed by @after. */
 static void read_with(const char *line, const char *after, char *ret, size_t size)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
@@ -425,7 +427,7 @@ static void read_with(const char *line, const char *after, char *ret, size_t siz
 	free(e.text);
 }
 
-/* A space behind the line sends it to the JSON library. */
+/* A trailing space forces the line through the JSON library instead of the fast path. */
 static void both_ways_to_read_a_line_agree(void **state)
 {
 #define ROLE_LINE(rest)                                                                    \

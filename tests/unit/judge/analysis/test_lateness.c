@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What the clients say of their own lateness: added up over the workloads, or refused. */
+/* The lateness that clients report is summed over the workloads, or rejected if it is invalid. */
 #include "judge/analysis/analysis.h"
 #include "judge/judge.h"
 #include "lib/cleanup.h"
@@ -60,7 +60,7 @@ static void test_sum(void **state)
 	history__free(h);
 }
 
-/* Not measured is null; what is no bucket is refused. */
+/* It is null if it was not measured; an invalid bucket is rejected. */
 static void test_none(void **state)
 {
 	static const char *const bad[] = {"[4608,1]", "[-1,1]", "[0,-1]", "[\"x\",1]", "[1,null]"};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_ops.c: what is stored of an operation is the whole operation. */
+/* test_ops.c: operations are stored without loss. */
 #include "unit/judge/analysis/events.h"
 #include "record/reader/history.h"
 
@@ -82,7 +82,7 @@ static void nothing_of_an_operation_is_lost(void **state)
 	history_ops__free(&h.ops);
 }
 
-/* Clients write their operations in another order. */
+/* Clients record their operations out of order. */
 static void operations_are_in_the_order_of_their_return(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
@@ -120,7 +120,7 @@ static void expect_own_copy(struct history *h, size_t n)
 			fail_msg("operation %zu was moved", i);
 }
 
-/* More than a million operations are in a file, which has no name. */
+/* More than a million operations are stored in an unnamed file. */
 static void many_operations_leave_the_memory(void **state)
 {
 	static const size_t n = 1500000;
@@ -133,7 +133,7 @@ static void many_operations_leave_the_memory(void **state)
 	memset(&op, 0, sizeof(op));
 	for (size_t i = 0; i < n; i++) {
 		op.value = (int64_t)i;
-		op.return_ns = (int64_t)(i ^ 1) * NS_PER_MS; /* each second one is late */
+		op.return_ns = (int64_t)(i ^ 1) * NS_PER_MS; /* every other one is late */
 		history__add(&h, &op);
 	}
 	expect_own_copy(&h, n);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Plain probes: when one has passed or failed. */
+/* When a health probe passes or fails. */
 #include "events.h"
 #include "judge/analysis/probes.h"
 #include "record/reader/history.h"
@@ -9,8 +9,8 @@
 	",\"successes\":" successes ",\"until_ns\":20000" MS_JSON "}]"
 
 /*
- * Answers, one each second: `+` a good one of n1, `-` a bad one; `g` and `b` the same of n2. The
- * record goes on to 30 s only after an `e`.
+ * One result per second: `+` is a success at n1 and `-` a failure; `g` and `b` are the same at n2.
+ * The record continues to 30 s only after an `e`.
  */
 static const struct {
 	const char *answers, *probe;
@@ -21,14 +21,14 @@ static const struct {
 	{"++", PROBE("3", "0"), "pass", 0, 0},
 	{"--+--", PROBE("3", "0"), "pass", 4, 2},
 	{"+---+", PROBE("3", "0"), "fail", 3, 3},
-	{"--", PROBE("3", "0"), NULL, 2, 2},	   /* neither failed nor ever good */
-	{"+g-b-b", PROBE("3", "0"), "pass", 4, 2}, /* two nodes have two rows */
+	{"--", PROBE("3", "0"), NULL, 2, 2},	   /* it has neither failed nor ever succeeded */
+	{"+g-b-b", PROBE("3", "0"), "pass", 4, 2}, /* consecutive failures are counted per node */
 	{"gg---", PROBE("3", "0"), "fail", 3, 3},
 	{"+", PROBE("3", "2"), NULL, 0, 0},
 	{"-++", PROBE("3", "2"), "pass", 1, 1},
 	{"++---", PROBE("3", "2"), "pass", 3, 3}, /* it has passed before */
 	{"---++", PROBE("3", "2"), "fail", 3, 3},
-	{"-+-+e", PROBE("3", "2"), "fail", 2, 1}, /* its time is over */
+	{"-+-+e", PROBE("3", "2"), "fail", 2, 1}, /* its deadline has passed */
 	{"++g", PROBE("3", "2"), NULL, 0, 0},
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_split.c: claims from samples, overlaps against brute force, and every level planted. */
+/* test_split.c: claims from samples, overlaps against brute force, and an example of each level. */
 #include "unit/judge/analysis/events.h"
 
 #include "judge/analysis/intervals.h"
@@ -16,14 +16,14 @@ static void start(struct events *e)
 static void a_claim_between_its_samples(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 	const struct claim *c;
 
 	(void)state;
 	start(&e);
 	ev__role(&e, "n1", 0, 0, -1);
 	ev__role(&e, "n1", 20, 1, 5);
-	ev__role(&e, "n1", 40, -1, -1); /* an error says nothing */
+	ev__role(&e, "n1", 40, -1, -1); /* an error carries no information */
 	ev__role(&e, "n1", 60, 1, -1);	/* nor does a missing epoch */
 	ev__role(&e, "n1", 80, 1, 5);
 	ev__role(&e, "n1", 100, 0, -1);
@@ -51,11 +51,11 @@ static void a_claim_between_its_samples(void **state)
 	assert_int_equal(c[2].end, CLAIM_RECORD);
 }
 
-/* 20 ms between samples: a probe gap is 150 ms. Up to 1 s a claim goes on through it. */
+/* With samples every 20 ms, a sampling gap is over 150 ms. A claim continues through one of 1 s. */
 static void errors_for_longer_than_a_gap_split_a_claim(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 	const struct claim *c;
 
 	(void)state;
@@ -82,10 +82,10 @@ static void errors_for_longer_than_a_gap_split_a_claim(void **state)
 	assert_int_equal(m.a.claims[0].gaps[0].w.end_ns, MS(501));
 }
 
-static void a_node_that_never_answers_is_unseen_throughout(void **state)
+static void a_node_that_never_responds_is_one_long_gap(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -101,7 +101,7 @@ static void a_node_that_never_answers_is_unseen_throughout(void **state)
 static void must_and_may(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 	const struct split_resource *s;
 
 	(void)state;
@@ -125,7 +125,7 @@ static void must_and_may(void **state)
 static void a_clean_failover_is_l0(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -143,7 +143,7 @@ static void a_clean_failover_is_l0(void **state)
 static void two_leaders_in_one_epoch(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 	_cleanup_json_ json_t *j = NULL;
 
 	(void)state;
@@ -173,15 +173,16 @@ static void one_term_has_one_leader(void **state)
 	assert_true(json_is_true(at(s, "split_brain.resources.0.same_epoch")));
 	assert_word_at(s, "split_brain.level", "L0");
 	assert_word_at(s, "verdict", "fail");
-	assert_true(ev__says(s, "n1 and n2 both led db in term 5, which has one leader only"));
+	assert_true(ev__says(
+		s, "n1 and n2 both led db in term 5, although a term has at most one leader"));
 	assert_false(ev__says(s, "No split brain"));
 }
 
-/* etcd tells its new role at once, and its new term with the first entry of that term. */
-static void a_term_that_is_told_late(void **state)
+/* etcd reports its new role at once, but its new term only with the first entry of that term. */
+static void a_term_that_is_reported_late(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -198,7 +199,7 @@ static void a_term_that_is_told_late(void **state)
 static void one_sample_is_proof(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -213,11 +214,11 @@ static void one_sample_is_proof(void **state)
 	assert_int_equal(m.a.split.v[0].n_nodes, 2);
 }
 
-/* Probes go on during the final reads. */
+/* Probes continue during the final reads. */
 static void a_split_brain_ends_with_the_run(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -230,9 +231,7 @@ static void a_split_brain_ends_with_the_run(void **state)
 	assert_int_equal(m.a.split.v[0].may_ns, MS(1000 - 480));
 }
 
-/*
- * n2 was not asked for 0.24 s: a split brain may have been as long, which is said, and no longer.
- */
+/* n2 was not sampled for 0.24 s, so the finding rules out only a longer split brain. */
 static void a_short_gap_is_a_bound(void **state)
 {
 	struct events e;
@@ -241,27 +240,23 @@ static void a_short_gap_is_a_bound(void **state)
 	(void)state;
 	ev__run(&e, (struct run){.faults = "", .workloads = ""});
 	ev__roles(&e, "n1", 0, 3000, 1, -1);
-	ev__roles(&e, "n2", 700, 1020, 0, -1); /* its first answer came late */
+	ev__roles(&e, "n2", 700, 1020, 0, -1); /* its first response came late */
 	ev__roles(&e, "n2", 1240, 3000, 0, -1);
 	s = ev__complete(&e, 3000);
 	assert_word_at(s, "verdict", "pass");
-	assert_true(ev__says(s, "No split brain longer than 0.24 s, the longest time in which a "
-				"node was not sampled"));
+	assert_true(ev__says(s, "No split brain longer than 0.24 s, the longest sampling gap"));
 }
 
 /*
- * n1 leads, and is frozen for 2 s; n2 takes over. Nobody can have seen n1 lead meanwhile, unless a
- * client had an answer from it.
+ * The leader n1 is paused for 2 s, and n2 takes over. Nobody can have observed n1 as the leader
+ * meanwhile, unless a client got a response from it.
  */
 static void a_frozen_server_claims_nothing(void **state)
 {
 	struct events e;
 
 	(void)state;
-	/*
-	 * 0: it goes on; 1: a client had an answer; 2: its record ends; 3: it is frozen until the
-	 * end
-	 */
+	/* 0: it resumes; 1: a client got a response; 2: its record ends; 3: it stays paused */
 	for (int way = 0; way < 4; way++) {
 		bool answers = way == 1, known = way == 0 || way == 3;
 		_cleanup_json_ json_t *s = NULL;
@@ -284,15 +279,15 @@ static void a_frozen_server_claims_nothing(void **state)
 			ev__add(&e, "n1", 1, 2000, 2001, "ok");
 		s = ev__complete(&e, 5000);
 		assert_word_at(s, "verdict", known ? "pass" : "unknown");
-		assert_true(ev__says(s, way == 0   ? "n1 answered nobody for 2.0 s from +1.0 s"
+		assert_true(ev__says(s, way == 0   ? "n1 was unresponsive for 2.0 s from +1.0 s"
 					: way == 1 ? "db on n1 was not sampled for 2.0 s"
 					: way == 2 ? "db on n1 was not sampled for 4.0 s"
-						   : "n1 answered nobody for 4.0 s"));
+						   : "n1 was unresponsive for 4.0 s"));
 		assert_int_equal(answers, ev__says(s, "No split brain longer than 2.0 s"));
 	}
 }
 
-/* n2 was not asked for 2 s. Had it led meanwhile, its epoch would be another one. */
+/* n2 was not sampled for 2 s. Had it been the leader meanwhile, its epoch would have changed. */
 static void a_follower_of_one_epoch_did_not_lead(void **state)
 {
 	struct events e;
@@ -313,7 +308,7 @@ static void a_follower_of_one_epoch_did_not_lead(void **state)
 static void no_epochs_no_same_epoch(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -323,7 +318,7 @@ static void no_epochs_no_same_epoch(void **state)
 	assert_int_equal(m.a.split.v[0].same_epoch, -1);
 }
 
-/* Two Redis masters, and no client that could tell whether both accept writes. */
+/* Two Redis masters, and no client that could show whether both accept writes. */
 static void two_leaders_without_a_client(void **state)
 {
 	static const char at_n1[] =
@@ -356,7 +351,7 @@ static void two_leaders_without_a_client(void **state)
 static void a_sentinel_never_claims(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 	_cleanup_json_ json_t *j = NULL;
 
 	(void)state;
@@ -390,7 +385,7 @@ static void both_claim(struct events *e, int64_t until_ms)
 
 static int level(struct events *e)
 {
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 
 	ev__phase(e, 30000, "final");
 	ev__end(e, 31000, "complete", 0);
@@ -421,7 +416,7 @@ static void every_level(void **state)
 	ev__final(&e, "n2", 1, 30100, true, "[1,3]");
 	assert_int_equal(level(&e), 1);
 
-	/* L1: nor what went on when it was over */
+	/* L1: an operation that completes after the overlap does not count either */
 	both_claim(&e, 18000);
 	ev__add(&e, "n1", 2, 17900, 18500, "ok");
 	ev__add(&e, "n3", 3, 13000, 13010, "ok");
@@ -485,7 +480,7 @@ static void every_level(void **state)
 static void it_outlives_the_last_heal(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 
 	(void)state;
 	both_claim(&e, 23000);
@@ -496,10 +491,10 @@ static void it_outlives_the_last_heal(void **state)
 	assert_int_equal(m.a.split.v[0].must_ns, MS(22980 - 12001));
 }
 
-static void unwatched_time_may_hide_the_worst(void **state)
+static void a_sampling_gap_may_hide_the_worst(void **state)
 {
 	struct events e;
-	_cleanup_made_ struct made m;
+	_cleanup_made_ struct finished_record m;
 
 	(void)state;
 	start(&e);
@@ -557,12 +552,12 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_claim_between_its_samples),
 		cmocka_unit_test(errors_for_longer_than_a_gap_split_a_claim),
-		cmocka_unit_test(a_node_that_never_answers_is_unseen_throughout),
+		cmocka_unit_test(a_node_that_never_responds_is_one_long_gap),
 		cmocka_unit_test(must_and_may),
 		cmocka_unit_test(a_clean_failover_is_l0),
 		cmocka_unit_test(two_leaders_in_one_epoch),
 		cmocka_unit_test(one_term_has_one_leader),
-		cmocka_unit_test(a_term_that_is_told_late),
+		cmocka_unit_test(a_term_that_is_reported_late),
 		cmocka_unit_test(one_sample_is_proof),
 		cmocka_unit_test(a_split_brain_ends_with_the_run),
 		cmocka_unit_test(a_short_gap_is_a_bound),
@@ -573,7 +568,7 @@ int main(void)
 		cmocka_unit_test(a_sentinel_never_claims),
 		cmocka_unit_test(every_level),
 		cmocka_unit_test(it_outlives_the_last_heal),
-		cmocka_unit_test(unwatched_time_may_hide_the_worst),
+		cmocka_unit_test(a_sampling_gap_may_hide_the_worst),
 		cmocka_unit_test(sweep_as_brute_force),
 	};
 

@@ -22,7 +22,7 @@ static void planted_losses(void **state)
 	ev__add(&e, "n1", 2, 11000, 11010, "ok");      /* lost */
 	ev__add(&e, "n2", 3, 12000, 12010, "ok");      /* lost */
 	ev__add(&e, "n1", 4, 13000, 13010, "ok");      /* lost */
-	ev__add(&e, "n1", 5, 14000, 15000, "unknown"); /* not there: nobody was promised anything */
+	ev__add(&e, "n1", 5, 14000, 15000, "unknown"); /* missing, but never acknowledged */
 	ev__add(&e, "n1", 6, 14000, 15000, "unknown"); /* recovered */
 	ev__add(&e, "n1", 7, 14000, 15000, "fail");
 	ev__line(&e, "{\"t_ns\":16000000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,"
@@ -30,7 +30,7 @@ static void planted_losses(void **state)
 		     "\"op\":\"add\",\"value\":8,\"intended_ns\":15000000000,\"invoke_ns\":null,"
 		     "\"return_ns\":16000000000,\"outcome\":\"fail\",\"error\":\"late\"}");
 	ev__final(&e, "n1", 1, 30000, true,
-		  "[1,1],[6,6],[8,9]"); /* 8 was never sent, 9 never thought of */
+		  "[1,1],[6,6],[8,9]"); /* 8 was never sent, and 9 was never scheduled */
 	ev__final(&e, "n2", 1, 30000, true, "[1,1],[6,6],[8,9]");
 	s = ev__complete(&e, 31000);
 	assert_number(s, "writes.attempted", 8);
@@ -92,11 +92,11 @@ static void the_last_attempt_counts(void **state)
 	s = ev__summary(&e);
 	assert_number(s, "writes.lost", 0);
 	assert_true(json_is_false(at(s, "writes.diverged")));
-	/* they differed at first, so this was seen: 30.6 s, healed at 20 s */
+	/* they differed at first, so convergence was observed: at 30.6 s, healed at 20 s */
 	assert_number(s, "availability.replicas_equal_s", 10.6);
 }
 
-static void they_differ_then_the_only_leader_is_right(void **state)
+static void the_sole_leader_decides_among_diverged_replicas(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL, *t = NULL;
@@ -116,7 +116,7 @@ static void they_differ_then_the_only_leader_is_right(void **state)
 	assert_number(s, "writes.unexpected", 1);
 	assert_null_at(s, "availability.replicas_equal_s");
 
-	/* two leaders, or none: only what all have is safe */
+	/* with two leaders or none, the final set is the intersection */
 	start(&e);
 	ev__roles(&e, "n1", 29000, 30000, 1, 2);
 	ev__roles(&e, "n2", 29000, 30000, 1, 2);
@@ -133,7 +133,7 @@ static void they_differ_then_the_only_leader_is_right(void **state)
 	assert_true(ev__says(s, "1 of 2 acknowledged writes (50.0 %) was lost"));
 }
 
-static void one_node_did_not_answer(void **state)
+static void one_node_did_not_respond(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL;
@@ -168,7 +168,7 @@ static void stale_reads(void **state)
 	assert_number(s, "reads.max_staleness_s", 0.3);
 }
 
-/* Random histories: every set by its definition, on arrays of flags. */
+/* Compares random histories with the definition of each set, computed on arrays of flags. */
 static void as_brute_force(void **state)
 {
 	enum { VALUES = 24 };
@@ -225,8 +225,8 @@ int main(void)
 		cmocka_unit_test(planted_losses),
 		cmocka_unit_test(what_was_not_measured_is_null),
 		cmocka_unit_test(the_last_attempt_counts),
-		cmocka_unit_test(they_differ_then_the_only_leader_is_right),
-		cmocka_unit_test(one_node_did_not_answer),
+		cmocka_unit_test(the_sole_leader_decides_among_diverged_replicas),
+		cmocka_unit_test(one_node_did_not_respond),
 		cmocka_unit_test(stale_reads),
 		cmocka_unit_test(as_brute_force),
 	};

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * exhaustive.h: every order of a few operations, with the plainest model of each object: what the
- * checkers are compared with. Knows nothing of how they work.
+ * exhaustive.h: the oracle for the checkers. It tries every order of a few operations against the
+ * simplest model of each object, and shares no logic with them.
  */
 #ifndef CHAOS_TEST_EXHAUSTIVE_H
 #define CHAOS_TEST_EXHAUSTIVE_H
@@ -12,22 +12,22 @@
 
 #define OPS_MAX 24
 
-struct object {
-	int64_t value;		/* register, cas: what it is; lock: who holds; counter: how many;
-				   tokens: the last one */
+struct model_state {
+	/* register, cas: the value; lock: the holder; counter: the count; tokens: the last one */
+	int64_t value;
 	int64_t items[OPS_MAX]; /* queue in order, set */
 	size_t n;
 };
 
-static inline struct object object__new(enum checker c)
+static inline struct model_state object__new(enum checker c)
 {
-	struct object x = {.n = 0};
+	struct model_state x = {.n = 0};
 
 	x.value = c == CHECKER_COUNTER ? 0 : CHECK_NIL;
 	return x;
 }
 
-static inline size_t object__find(const struct object *x, int64_t v)
+static inline size_t object__find(const struct model_state *x, int64_t v)
 {
 	size_t i = 0;
 
@@ -36,17 +36,17 @@ static inline size_t object__find(const struct object *x, int64_t v)
 	return i;
 }
 
-static inline void object__take(struct object *x, size_t i)
+static inline void object__take(struct model_state *x, size_t i)
 {
 	memmove(&x->items[i], &x->items[i + 1], (x->n - i - 1) * sizeof(x->items[0]));
 	x->n--;
 }
 
 /*
- * Do @o to @x: false if its answer could not be. Where there is a choice (a pop without an answer
- * from a bag) @choice says which.
+ * Applies @o to @x, and returns false if its response is impossible. @choice selects the value that
+ * an indeterminate pop removes from an unordered queue.
  */
-static inline bool object__do(enum checker c, struct object *x, const struct check_op *o,
+static inline bool object__do(enum checker c, struct model_state *x, const struct check_op *o,
 			      size_t choice)
 {
 	bool answered = o->outcome == CHECK_OK;
@@ -115,9 +115,9 @@ static inline bool object__do(enum checker c, struct object *x, const struct che
 	return false;
 }
 
-/* Can @ops from here on, without those in @done, be put in an order? */
+/* Returns whether the operations of @ops that are not in @done can be linearized from here. */
 static inline bool exhaustive__from(enum checker c, const struct check_op *ops, size_t n,
-				    uint32_t done, const struct object *x)
+				    uint32_t done, const struct model_state *x)
 {
 	uint32_t due = 0;
 
@@ -134,7 +134,7 @@ static inline bool exhaustive__from(enum checker c, const struct check_op *ops, 
 		for (size_t k = 0; k < n && first; k++)
 			first = !(due >> k & 1) || ops[k].complete_ns >= ops[i].invoke_ns;
 		for (size_t choice = 0; first && choice < (choose ? x->n : 1); choice++) {
-			struct object y = *x;
+			struct model_state y = *x;
 
 			if (object__do(c, &y, &ops[i], choice) &&
 			    exhaustive__from(c, ops, n, done | 1u << i, &y))
@@ -146,7 +146,7 @@ static inline bool exhaustive__from(enum checker c, const struct check_op *ops, 
 
 static inline bool exhaustive__holds(enum checker c, const struct check_op *ops, size_t n)
 {
-	struct object x = object__new(c);
+	struct model_state x = object__new(c);
 
 	return exhaustive__from(c, ops, n, 0, &x);
 }

@@ -19,8 +19,8 @@ static inline struct check_op outside(struct check_op o)
 }
 
 /*
- * Make the history in which only the operations with @keep[i] are known. All operations must have
- * the same key. @ret has room for @n; returns the number that are used.
+ * Builds the history in which only the operations with @keep[i] are constrained. All must have the
+ * same key. @ret has capacity @n; returns the number used.
  */
 static inline size_t check__relax(enum checker c, const struct check_op *ops, size_t n,
 				  const bool *keep, struct check_op *ret)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What is no ordinary history: none, only open ends, equal instants, clocks that go back, values
- * and times at their limits, and more than the search is let hold. */
+/*
+ * Edge cases: empty histories, only indeterminate operations, equal times, clocks that go
+ * backwards, extreme values and times, and histories beyond the limits of the search.
+ */
 #include "judge/check/check.h"
 #include "lib/cleanup.h"
 #include "lib/rng.h"
@@ -47,11 +49,11 @@ static void test_empty(void **state)
 		assert_int_equal(CHECK_PASS, verdict(c, NULL, 0));
 		assert_int_equal(0, res.keys);
 		assert_int_equal(0, res.violations);
-		assert_null(res.words);
+		assert_null(res.message);
 	}
 }
 
-static void test_only_unanswered(void **state)
+static void test_only_indeterminate(void **state)
 {
 	const struct check_op reg[] = {OP(WRITE, 0, 1, 1, OPEN), OP(READ, 2, 3, 9, OPEN)};
 	const struct check_op cas[] = {OP(CAS, 0, 1, 1, .arg = 7, OPEN), OP(WRITE, 0, 1, 1, OPEN)};
@@ -70,7 +72,7 @@ static void test_only_unanswered(void **state)
 	assert_int_equal(CHECK_PASS, VERDICT(SET, set));
 }
 
-/* What happens at one instant may be in either order; one nanosecond settles it. */
+/* Operations at the same time are concurrent; one nanosecond orders them. */
 static void test_equal_instants(void **state)
 {
 	struct check_op ops[] = {OP(WRITE, 5, 5, 1), OP(READ, 5, 5, CHECK_NIL), OP(READ, 5, 5, 1)};
@@ -140,13 +142,13 @@ static void test_limits(void **state)
 	(void)state;
 	assert_int_equal(CHECK_PASS, VERDICT(REGISTER, reg));
 	assert_int_equal(CHECK_PASS, VERDICT(CAS, reg));
-	assert_int_equal(CHECK_PASS, VERDICT(COUNTER, count)); /* it wraps, as they do */
+	assert_int_equal(CHECK_PASS, VERDICT(COUNTER, count)); /* the counter wraps around */
 	assert_int_equal(CHECK_VIOLATION, VERDICT(COUNTER, low));
 	assert_int_equal(CHECK_VIOLATION, VERDICT(FIFO, queue));
 	assert_int_equal(2, res.violations);
 }
 
-/* Keys are apart: what would be a violation on one is none on two. */
+/* Keys are independent: a violation on one key is not one if spread over two. */
 static void test_keys(void **state)
 {
 	struct check_op ops[] = {OP(WRITE, 0, 1, 1, .key = 4), OP(WRITE, 2, 3, 2, .key = 9),
@@ -155,14 +157,14 @@ static void test_keys(void **state)
 	(void)state;
 	assert_int_equal(CHECK_VIOLATION, VERDICT(REGISTER, ops));
 	assert_int_equal(2, res.keys);
-	assert_int_equal(1, res.keys_bad);
+	assert_int_equal(1, res.keys_invalid);
 	assert_int_equal(1, res.n_witness);
 	assert_int_equal(3, res.witness[0]);
 	ops[3].value = 2;
 	assert_int_equal(CHECK_PASS, VERDICT(REGISTER, ops));
 }
 
-/* A value written twice is for the search; the answer is the same. */
+/* A value that is written twice falls back to the search, with the same result. */
 static void test_written_twice(void **state)
 {
 	struct check_op ops[] = {OP(WRITE, 0, 1, 1), OP(WRITE, 2, 3, 2), OP(WRITE, 4, 5, 1),
@@ -173,12 +175,14 @@ static void test_written_twice(void **state)
 	ops[3].value = 2;
 	assert_int_equal(CHECK_VIOLATION, VERDICT(REGISTER, ops));
 	assert_int_equal(3, res.n_witness);
-	assert_true(res.whole);
+	assert_true(res.minimal);
 }
 
 #define MANY 300
 
-/* Which sum of thirty different amounts it was: past any bound. It is never called a pass. */
+/*
+ * A subset sum over thirty distinct increments exceeds any limit, and is never reported as a pass.
+ */
 static void test_bounds(void **state)
 {
 	static struct check_op ops[MANY];
@@ -192,15 +196,15 @@ static void test_bounds(void **state)
 	forget(NULL);
 	assert_int_equal(0, check__history(CHECKER_COUNTER, ops, n, &few, NULL, &res, &err));
 	assert_int_equal(CHECK_INCONCLUSIVE, res.verdict);
-	assert_string_equal("bound reached: too many configurations to hold", res.reason);
+	assert_string_equal("limit reached: too many configurations to store", res.reason);
 	forget(NULL);
 	assert_int_equal(0, check__history(CHECKER_COUNTER, ops, n, &quick, NULL, &res, &err));
 	assert_int_equal(CHECK_INCONCLUSIVE, res.verdict);
-	assert_string_equal("bound reached: too many orders to try", res.reason);
+	assert_string_equal("limit reached: too many orders to try", res.reason);
 	ops[n - 1] = ops[0];
 	ops[MANY - 1] = (struct check_op)OP(READ, 2, 3, 1);
 	assert_int_equal(CHECK_INCONCLUSIVE, verdict(CHECKER_COUNTER, ops, MANY));
-	assert_string_equal("bound reached: too many operations open at one time", res.reason);
+	assert_string_equal("limit reached: too many concurrent operations", res.reason);
 }
 
 static void test_pushed_twice(void **state)
@@ -212,8 +216,8 @@ static void test_pushed_twice(void **state)
 	assert_non_null(res.reason);
 }
 
-/* Hundreds without an answer, as a cut leaves them, are no burden where nobody saw them. */
-static void test_many_unanswered(void **state)
+/* A partition leaves hundreds of indeterminate operations, which cost nothing if unobserved. */
+static void test_many_indeterminate(void **state)
 {
 	static struct check_op ops[4 * MANY];
 	size_t n = 0;
@@ -236,12 +240,12 @@ static void test_many_unanswered(void **state)
 static void says(enum checker c, const struct check_op *ops, size_t n, const char *words)
 {
 	assert_int_equal(CHECK_VIOLATION, verdict(c, ops, n));
-	assert_string_equal(words, res.words);
+	assert_string_equal(words, res.message);
 }
 
 #define SAYS(c, ops, words) says(CHECKER_##c, ops, ARRAY_SIZE(ops), words)
 
-static void test_words(void **state)
+static void test_messages(void **state)
 {
 	const struct check_op stale[] = {OP(WRITE, S, 2 * S, 4, .process = 1),
 					 OP(WRITE, 3 * S, 4 * S, 7, .process = 1),
@@ -265,7 +269,7 @@ static void test_words(void **state)
 
 	(void)state;
 	SAYS(COUNTER, twice,
-	     "read of key 0 by c1 at 4.000 s returned 2, but only 1 add had begun when it ended");
+	     "read of key 0 by c1 at 4.000 s returned 2, but only 1 add had been invoked when it completed");
 	SAYS(REGISTER, stale,
 	     "read of key 0 by c2 at 6.000 s returned 4, but 7 had been acknowledged at 4.000 s "
 	     "and "
@@ -275,7 +279,7 @@ static void test_words(void **state)
 	     "once: c1 "
 	     "changed 4 to 5 at 4.000 s, c2 changed 4 to 6 at 5.000 s");
 	SAYS(QUEUE, lost,
-	     "4 was lost: c0 pushed 4 at 2.000 s, nobody popped it, and c0 popped nothing at "
+	     "4 was lost: c0 pushed 4 at 2.000 s, it was never popped, and c0 popped nothing at "
 	     "4.000 s");
 	SAYS(FIFO, order,
 	     "out of order: c0 pushed 4 at 2.000 s and c0 pushed 5 at 4.000 s, but c0 popped 5 at "
@@ -292,8 +296,8 @@ static void test_words(void **state)
 	     "4.000 s");
 }
 
-/* The order is what the resource says, not what the times allow: against all pairs. */
-static void test_places(void **state)
+/* The order that the resource reports overrides the times; compared against all pairs. */
+static void test_reported_order(void **state)
 {
 	struct rng rng = rng__fork(7, 1);
 	struct check_op ops[8];
@@ -313,7 +317,7 @@ static void test_places(void **state)
 			for (size_t j = 0; j < i; j++)
 				bad |= token < ops[j].value;
 		}
-		/* Where they stand in the history means nothing. */
+		/* Their position in the history is irrelevant. */
 		for (size_t i = n; i > 1; i--) {
 			size_t j = (size_t)rng__below(&rng, i);
 			struct check_op o = ops[i - 1];
@@ -330,12 +334,12 @@ static void test_places(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_empty),	       cmocka_unit_test(test_only_unanswered),
+		cmocka_unit_test(test_empty),	       cmocka_unit_test(test_only_indeterminate),
 		cmocka_unit_test(test_equal_instants), cmocka_unit_test(test_refused),
 		cmocka_unit_test(test_limits),	       cmocka_unit_test(test_keys),
 		cmocka_unit_test(test_written_twice),  cmocka_unit_test(test_bounds),
-		cmocka_unit_test(test_pushed_twice),   cmocka_unit_test(test_many_unanswered),
-		cmocka_unit_test(test_words),	       cmocka_unit_test(test_places),
+		cmocka_unit_test(test_pushed_twice),   cmocka_unit_test(test_many_indeterminate),
+		cmocka_unit_test(test_messages),       cmocka_unit_test(test_reported_order),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, forget);

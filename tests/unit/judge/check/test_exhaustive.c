@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Every checker against every order of a few operations, on random histories: half of them from an
- * object that works, with one answer changed in half of those; the others with any answers. Of each
- * violation the witness is a violation, and none without any one of its operations.
+ * Compares every checker with an exhaustive search, on small random histories. Half of them come
+ * from a correct object, with one response changed in half of those; the others have random
+ * responses. The witness of each violation must itself be a violation, and minimal.
  *
- * CHAOS_CHECK_HISTORIES: how many for each checker (`make check-long`: 200,000); the seed is
- * CHAOS_CHECK_SEED.
+ * CHAOS_CHECK_HISTORIES is the number for each checker (`make check-long`: 200,000), and
+ * CHAOS_CHECK_SEED the seed.
  */
 #include "lib/rng.h"
 #include "judge/check/check.h"
@@ -40,7 +40,7 @@ static bool chance(struct rng *r, unsigned int percent)
 	return rng__below(r, 100) < percent;
 }
 
-/* An operation's kind and what it asks; answers are for later. @i is its number. */
+/* Generates the invocation of operation number @i; its response is set later. */
 static void ask(struct rng *r, enum checker c, size_t i, struct check_op *o)
 {
 	int64_t unique = 10 + (int64_t)i;
@@ -88,7 +88,7 @@ static void ask(struct rng *r, enum checker c, size_t i, struct check_op *o)
 	}
 }
 
-/* Any answer at all. */
+/* Sets a random response. */
 static void answer_anything(struct rng *r, enum checker c, size_t n, struct check_op *o)
 {
 	int64_t some = 10 + upto(r, n - 1);
@@ -115,8 +115,8 @@ static void answer_anything(struct rng *r, enum checker c, size_t n, struct chec
 	}
 }
 
-/* The answer that @x gives; what it refuses fails. */
-static void answer_truly(struct rng *r, enum checker c, struct object *x, struct check_op *o)
+/* Sets the response that @x gives; an operation that it refuses fails. */
+static void answer_truly(struct rng *r, enum checker c, struct model_state *x, struct check_op *o)
 {
 	switch ((enum check_kind)o->kind) {
 	case CHECK_READ:
@@ -140,7 +140,7 @@ static void answer_truly(struct rng *r, enum checker c, struct object *x, struct
 		o->outcome = CHECK_FAIL;
 }
 
-/* An answer that is not known is not recorded; a read without one is. */
+/* An unknown response is not recorded, but a read without one is. */
 static void lose_answer(enum checker c, struct check_op *o)
 {
 	o->outcome = CHECK_UNKNOWN;
@@ -153,7 +153,7 @@ static size_t make(struct rng *r, enum checker c, struct check_op *ops)
 	size_t n = 1 + rng__below(r, N_MAX), order[N_MAX];
 	int64_t span = 2 + upto(r, 12), at[N_MAX];
 	bool truly = chance(r, 50);
-	struct object x = object__new(c);
+	struct model_state x = object__new(c);
 
 	memset(ops, 0, n * sizeof(*ops));
 	for (size_t i = 0; i < n; i++) {
@@ -190,7 +190,7 @@ static size_t make(struct rng *r, enum checker c, struct check_op *ops)
 	return n;
 }
 
-/* Pops without an answer beside pops that found nothing: see check.h. */
+/* Indeterminate pops together with pops that returned nothing: see check.h. */
 static bool one_sided(enum checker c, const struct check_op *ops, size_t n)
 {
 	bool taker = false, empty = false;
@@ -213,7 +213,7 @@ static void show(enum checker c, const struct check_op *ops, size_t n, const cha
 			      ops[i].arg, ops[i].outcome);
 }
 
-/* A witness is a violation by itself, and is none without any one of its operations. */
+/* A witness is a violation by itself, and stops being one if any operation is removed. */
 static bool is_least(enum checker c, const struct check_op *ops, size_t n,
 		     const struct check_result *res)
 {
@@ -236,11 +236,11 @@ static bool is_least(enum checker c, const struct check_op *ops, size_t n,
 	return true;
 }
 
-struct tally {
+struct exhaustive_totals {
 	uint64_t pass, violation, missed;
 };
 
-static void one(struct rng *r, enum checker c, struct tally *t)
+static void one(struct rng *r, enum checker c, struct exhaustive_totals *t)
 {
 	struct check_op ops[N_MAX];
 	struct check_result res = {0};
@@ -258,11 +258,11 @@ static void one(struct rng *r, enum checker c, struct tally *t)
 		t->missed++;
 	} else if (res.verdict != (holds ? CHECK_PASS : CHECK_VIOLATION)) {
 		show(c, ops, n, holds ? "called a violation" : "called linearizable");
-		print_message("%s\n", res.words ? res.words : "");
+		print_message("%s\n", res.message ? res.message : "");
 		fail();
 	}
 	if (res.verdict == CHECK_VIOLATION &&
-	    (!res.whole || !res.words || !*res.words || !is_least(c, ops, n, &res))) {
+	    (!res.minimal || !res.message || !*res.message || !is_least(c, ops, n, &res))) {
 		show(c, ops, n, "its witness is not the least");
 		for (size_t i = 0; i < res.n_witness; i++)
 			print_message("  witness: %zu\n", res.witness[i]);
@@ -276,14 +276,14 @@ static void agrees(void **state)
 	enum checker c = *(enum checker *)*state;
 	uint64_t n = env("CHAOS_CHECK_HISTORIES", HISTORIES);
 	struct rng r = rng__fork(env("CHAOS_CHECK_SEED", 1), c);
-	struct tally t = {0};
+	struct exhaustive_totals t = {0};
 
 	for (uint64_t i = 0; i < n; i++)
 		one(&r, c, &t);
 	print_message("%s: %" PRIu64 " linearizable, %" PRIu64 " violations, %" PRIu64
 		      " not decided exactly\n",
 		      checker__name(c), t.pass, t.violation, t.missed);
-	/* else one side was not tested */
+	/* otherwise one of the outcomes was not tested */
 	assert_true(t.pass > n / 20);
 	assert_true(t.violation > n / 20);
 	assert_true(t.missed < n / 50);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Histories in the form of Jepsen. Most have the structure of one that is published with its
- * verdict: in the tests of Knossos, Porcupine and Jepsen's own checkers.
+ * Histories in Jepsen's format. Most have the structure of one that is published with its verdict,
+ * in the tests of Knossos, Porcupine or Jepsen's own checkers.
  */
 #include "judge/check/jepsen.h"
 #include "judge/check/check.h"
@@ -40,13 +40,13 @@ static const struct {
 	{"a read of a value whose write failed", CHECKER_CAS, CHECK_VIOLATION,
 	 "[" INVOKE(1, read, "nil") INVOKE(101, write, "3") FAIL(101, write, "3")
 		 OK(1, read, "3") "]"},
-	{"two reads out of nowhere, beside a write without an answer", CHECKER_CAS, CHECK_VIOLATION,
+	{"two reads out of nowhere, beside an indeterminate write", CHECKER_CAS, CHECK_VIOLATION,
 	 DONE(9, write, "0") INVOKE(19, read, "0") INVOKE(20, write, "1") OK(19, read, "0")
 		 INVOKE(22, read, "3") INVOKE(21, read, "2") OK(21, read, "2") OK(22, read, "3")},
 	{"back to the old value after a write was seen", CHECKER_CAS, CHECK_VIOLATION,
 	 DONE(1, write, "0") INVOKE(76, write, "2") INVOKE(77, cas, "[1 1]") READ(74, "0")
 		 OK(76, write, "2") INFO(77, cas, "[1 1]") READ(70, "0")},
-	{"a write without an answer is seen late", CHECKER_REGISTER, CHECK_PASS,
+	{"an indeterminate write is seen late", CHECKER_REGISTER, CHECK_PASS,
 	 DONE(0, write, "1") INVOKE(1, write, "2") INFO(1, write, ":timed-out") READ(0, "1")
 		 READ(0, "2")},
 	{"or never", CHECKER_REGISTER, CHECK_PASS, INVOKE(0, write, "1") INFO(0, write, "1")},
@@ -68,7 +68,7 @@ static const struct {
 		 FAIL(0, add, "2") READ(3, "#{0 1}")},
 	{"a lost element", CHECKER_SET, CHECK_VIOLATION,
 	 DONE(0, add, "0") DONE(0, add, "1") READ(3, "#{0}")},
-	{"an element that nobody added", CHECKER_SET, CHECK_VIOLATION,
+	{"an element that was never added", CHECKER_SET, CHECK_VIOLATION,
 	 DONE(0, add, "0") READ(3, "(0 5)")},
 	{"an element that came late", CHECKER_SET, CHECK_VIOLATION,
 	 DONE(0, add, "0") READ(3, "[]") READ(3, "[0]")},
@@ -96,7 +96,7 @@ static const struct {
 	 INVOKE(0, add, "1") READ(1, "0") READ(1, "1") OK(0, add, "1") READ(1, "1")},
 	{"a count without an increment", CHECKER_COUNTER, CHECK_VIOLATION,
 	 DONE(0, add, "1") DONE(0, add, "1") READ(1, "1")},
-	{"a total that was told twice", CHECKER_COUNTER, CHECK_VIOLATION,
+	{"a total that was returned twice", CHECKER_COUNTER, CHECK_VIOLATION,
 	 TOTAL(0, "1") TOTAL(1, "1")},
 	{"one after the other", CHECKER_LOCK, CHECK_PASS,
 	 DONE(0, acquire, "nil") INVOKE(1, acquire, "nil") FAIL(1, acquire, "nil")
@@ -185,20 +185,19 @@ static void test_bad_input(void **state)
 		 "h:1:1: :f is `cas`; expected one of read, write for a register"},
 		{CHECKER_CAS, INVOKE(0, cas, "5"), "h:1:1: expected a value as [OLD NEW]"},
 		{CHECKER_REGISTER, INVOKE(0, write, "nil"), "h:1:1: expected a value, found none"},
-		{CHECKER_COUNTER, INVOKE(0, add, ":x"),
-		 "h:1:1: expected a whole number as the value"},
+		{CHECKER_COUNTER, INVOKE(0, add, ":x"), "h:1:1: expected an integer as the value"},
 		{CHECKER_REGISTER, EVENT(done, 0, read, "nil"),
 		 "h:1:1: :type is `done`; expected one of invoke, ok, fail, info"},
-		{CHECKER_REGISTER, OK(3, read, "nil"), "h:1:1: process 3 has begun no operation"},
+		{CHECKER_REGISTER, OK(3, read, "nil"), "h:1:1: process 3 has no pending operation"},
 		{CHECKER_REGISTER, INVOKE(3, read, "nil") INVOKE(3, read, "nil"),
-		 "h:2:1: process 3 begins an operation, but that of line 1 has no end"},
+		 "h:2:1: process 3 invokes an operation, but the one on line 1 has not completed"},
 		{CHECKER_REGISTER, "[{:type :invoke", "h:1:2: `{` without its `}`"},
 		{CHECKER_REGISTER, "[" READ(0, "nil"), "h:3:1: the history ends without its `]`"},
-		{CHECKER_REGISTER, "{:type \"invoke}", "h:1:8: a string without its closing quote"},
+		{CHECKER_REGISTER, "{:type \"invoke}", "h:1:8: a string without a closing quote"},
 		{CHECKER_SET, INVOKE(0, read, "nil") OK(0, read, "4"),
-		 "h:2:1: expected all values that are there, as [1 2 3]"},
+		 "h:2:1: expected a list of all values, such as [1 2 3]"},
 		{CHECKER_QUEUE, INVOKE(0, enqueue, "1") INVOKE(1, drain, "nil"),
-		 "h:2:1: nobody knows what this drain took out<...>"},
+		 "h:2:1: this drain is indeterminate<...>"},
 	};
 
 	(void)state;
@@ -214,7 +213,9 @@ static void test_bad_input(void **state)
 	}
 }
 
-/* A client without an answer goes on as another process, and what is concurrent stays so. */
+/*
+ * After an indeterminate operation a client continues as a new process; concurrency is preserved.
+ */
 static void test_processes(void **state)
 {
 	static const struct check_op ops[] = {

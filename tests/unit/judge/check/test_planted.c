@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Histories of an object that works, with hundreds of operations of several clients on several
- * keys, pass. With one wrong answer planted they do not, the wrong answer is in the witness, and
- * the witness is the least.
+ * Histories of a correct object, with hundreds of operations by several clients on several keys,
+ * pass. With one wrong response injected they fail, that response is in the witness, and the
+ * witness is minimal.
  */
 #include "judge/check/stream.h"
 #include "judge/check/check.h"
@@ -23,7 +23,7 @@
 #define SEEDS 12
 #define PROCESSES 6
 #define KEYS 3
-#define ROOM (N + 8) /* what is planted comes on top */
+#define ROOM (N + 8) /* plus the injected operations */
 
 struct sim {
 	struct rng rng;
@@ -169,7 +169,10 @@ static void simulate(struct sim *s, enum checker c, uint64_t seed)
 		struct check_op *o = &s->ops[order[i]];
 
 		answer(s, o);
-		/* Locks would never be had again, and most values never be known. */
+		/*
+		 * Otherwise locks would never be acquired again, and most values would never be
+		 * known.
+		 */
 		if (o->outcome != CHECK_OK || c == CHECKER_LOCK || !chance(s, 2))
 			continue;
 		if (c == CHECKER_FIFO && o->kind == CHECK_POP && seed % 2)
@@ -180,7 +183,7 @@ static void simulate(struct sim *s, enum checker c, uint64_t seed)
 	}
 }
 
-/* ---- plants: each returns the index of the wrong answer ---- */
+/* ---- injected violations: each returns the index of the wrong response ---- */
 
 static size_t last(const struct sim *s, enum check_kind kind, uint32_t key)
 {
@@ -193,7 +196,7 @@ static size_t last(const struct sim *s, enum check_kind kind, uint32_t key)
 	return 0;
 }
 
-/* The first by completion that satisfies what plants need: a value to come back much later. */
+/* Finds the first operation, by completion, whose value can be made to reappear much later. */
 static size_t first(const struct sim *s, enum check_kind kind, uint32_t key)
 {
 	for (size_t i = 0; i < s->n; i++)
@@ -218,29 +221,29 @@ static size_t plant(struct sim *s)
 
 	switch (s->c) {
 	case CHECKER_REGISTER:
-	case CHECKER_CAS: /* what it was in the beginning */
+	case CHECKER_CAS: /* the initial value */
 		i = last(s, CHECK_READ, key);
 		k = first(s, s->c == CHECKER_CAS ? CHECK_CAS : CHECK_WRITE, key);
 		s->ops[i].value = s->ops[k].value;
 		break;
-	case CHECKER_COUNTER: /* more missing than can be on their way at one time */
+	case CHECKER_COUNTER: /* more are missing than can be in flight at one time */
 		i = last(s, CHECK_READ, key);
 		s->ops[i].value -= 3 * PROCESSES;
 		break;
-	case CHECKER_SET: /* one of those that are there */
+	case CHECKER_SET: /* one of the values that are present */
 		i = last(s, CHECK_CONTAINS, key);
 		s->ops[i].value = s->ops[first(s, CHECK_ADD, key)].value;
 		s->ops[i].arg = 0;
 		break;
 	case CHECKER_QUEUE:
-	case CHECKER_FIFO: /* a value once more */
+	case CHECKER_FIFO: /* a duplicate value */
 		k = first(s, CHECK_POP, key);
 		o.kind = CHECK_POP;
 		o.value = s->ops[k].value;
 		o.invoke_ns = o.complete_ns = s->ops[k].complete_ns + 200;
 		i = add(s, o);
 		break;
-	case CHECKER_LOCK: /* had and given back while somebody else has it */
+	case CHECKER_LOCK: /* acquired and released while another client holds it */
 		for (k = 0; k < N; k++) {
 			const struct check_op *a = &s->ops[k];
 			size_t r = 0;
@@ -322,9 +325,9 @@ static void assert_least(const struct sim *s, const struct check_result *res)
 
 ORDER_BY(by_end, struct check_op, complete_ns);
 
-static bool in_piece; /* the last history had a piece that is wrong */
+static bool in_piece; /* the last history had an invalid segment */
 
-/* Does it pass as a stream, in pieces of a few operations? */
+/* Returns whether the history passes the streaming checker, in segments of a few operations. */
 static bool streams(const struct sim *s)
 {
 
@@ -366,7 +369,7 @@ static void planted(void **state)
 		simulate(s, c, seed);
 		assert_int_equal(0, check__history(c, s->ops, s->n, NULL, NULL, &res, NULL));
 		if (res.verdict != CHECK_PASS)
-			print_message("seed %" PRIu64 ": %s\n", seed, res.words);
+			print_message("seed %" PRIu64 ": %s\n", seed, res.message);
 		assert_int_equal(CHECK_PASS, res.verdict);
 		assert_int_equal(KEYS, res.keys);
 		assert_int_equal(0, res.n_witness);
@@ -377,17 +380,17 @@ static void planted(void **state)
 		in_piece = false;
 		assert_int_equal(0, check__history(c, s->ops, s->n, NULL, NULL, &res, NULL));
 		assert_int_equal(CHECK_VIOLATION, res.verdict);
-		assert_int_equal(1, res.keys_bad);
-		assert_true(res.whole);
+		assert_int_equal(1, res.keys_invalid);
+		assert_true(res.minimal);
 		for (size_t i = 0; i < res.n_witness; i++)
 			in |= res.witness[i] == wrong;
 		if (!in)
-			print_message("seed %" PRIu64 ": %s\n", seed, res.words);
+			print_message("seed %" PRIu64 ": %s\n", seed, res.message);
 		assert_true(in);
 		assert_least(s, &res);
 		most = res.n_witness > most ? res.n_witness : most;
 		if (seed == SEEDS)
-			print_message("%s\n", res.words);
+			print_message("%s\n", res.message);
 		check_result__free(&res);
 	}
 	print_message("at most %zu operations show it, %zu of %d passed as streams\n", most,
@@ -396,7 +399,9 @@ static void planted(void **state)
 	free(s);
 }
 
-/* One read or pop has another answer, which may be possible. What the stream says is right. */
+/*
+ * One read or pop gets a different response, which may be valid. The stream's verdict is correct.
+ */
 static void a_stream_is_right(void **state)
 {
 	static const enum checker checkers[] = {CHECKER_REGISTER, CHECKER_CAS,	CHECKER_COUNTER,
@@ -441,13 +446,13 @@ static void a_stream_is_right(void **state)
 			      streamed[c]);
 		assert_true(wrong[c] > 15 && streamed[c] > 0);
 	}
-	print_message("%zu of %zu were found in one piece\n", found, all);
+	print_message("%zu of %zu were found in one segment\n", found, all);
 	assert_true(found > all * 3 / 4);
 	free(s);
 }
 
-/* The first time it had no answer, and was read before it was sent again. */
-static void a_write_is_sent_again(void **state)
+/* The first attempt was indeterminate, and its value was read before the retry. */
+static void a_write_is_retried(void **state)
 {
 	static const struct check_op ops[] = {
 		{.invoke_ns = 2, .complete_ns = 3, .value = 7, .kind = CHECK_READ},
@@ -492,7 +497,7 @@ int main(void)
 		CHECKER(FENCE),
 		CHECKER(AGREE),
 		cmocka_unit_test(a_stream_is_right),
-		cmocka_unit_test(a_write_is_sent_again),
+		cmocka_unit_test(a_write_is_retried),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

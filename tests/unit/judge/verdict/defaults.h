@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* defaults.h: requests of clients, and what a run is judged by without an `expect`. */
+/* defaults.h: helpers for client requests, and for the defaults of a run without `expect`. */
 #ifndef TEST_ANALYSIS_DEFAULTS_H
 #define TEST_ANALYSIS_DEFAULTS_H
 
@@ -15,7 +15,7 @@
 	"{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\"]," \
 	"\"clients\":2,\"rate_per_s\":10}"
 
-/* A request at @ms that is answered after 5 ms with @status; 0: not at all, known after 1 s. */
+/* A request at @ms that gets @status after 5 ms. With status 0, it times out after 1 s. */
 static inline void request(struct events *e, const char *node, int64_t ms, int status)
 {
 	int64_t end = ms + (status ? 5 : 1000);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_compare.c: what is called a regression, and how often chance alone is. */
+/* test_compare.c: what is reported as a regression, and the false positive rate. */
 #include "unit/judge/analysis/events.h"
 
 #include "judge/judge.h"
@@ -20,7 +20,7 @@ static void p_is(double expected, const double *a, size_t n, const double *b, si
 static void rank_test(void **state)
 {
 	(void)state;
-	/* all of one below all of the other: 2 of the ways to deal */
+	/* one group entirely below the other: 2 of all the splits */
 	p_is(2.0 / 70, (double[]){1, 2, 3, 4}, 4, (double[]){5, 6, 7, 8}, 4);
 	p_is(2.0 / 70, (double[]){5, 6, 7, 8}, 4, (double[]){1, 2, 3, 4}, 4);
 	p_is(2.0 / 20, (double[]){1, 2, 3}, 3, (double[]){4, 5, 6}, 3);
@@ -34,7 +34,7 @@ static void rank_test(void **state)
 
 /* ---- whole runs ---- */
 
-/* Writes each 10 ms apart, that take @ms; @lost of them are not there in the end. */
+/* Writes every 10 ms that each take @ms; @lost of them are missing from the final read. */
 static struct history *a_run(int ms, int lost)
 {
 	char all[40];
@@ -53,20 +53,20 @@ static struct history *a_run(int ms, int lost)
 	return ev__history(&e);
 }
 
-struct runs {
+struct compared_runs {
 	struct history *h[COMPARE_RUNS_MAX];
 	json_t *s[COMPARE_RUNS_MAX];
 	size_t n;
 };
 
-static void add(struct runs *r, int ms, int lost)
+static void add(struct compared_runs *r, int ms, int lost)
 {
 	r->h[r->n] = a_run(ms, lost);
 	r->s[r->n] = judge__summary(r->h[r->n]);
 	r->n++;
 }
 
-static void cleanup_runs(struct runs *r)
+static void cleanup_runs(struct compared_runs *r)
 {
 	for (size_t i = 0; i < r->n; i++) {
 		history__free(r->h[i]);
@@ -74,7 +74,7 @@ static void cleanup_runs(struct runs *r)
 	}
 }
 
-static json_t *compare(const struct runs *a, const struct runs *b)
+static json_t *compare(const struct compared_runs *a, const struct compared_runs *b)
 {
 	struct compare_side x = {(const struct history *const *)a->h, (const json_t *const *)a->s,
 				 a->n},
@@ -113,7 +113,7 @@ static void called(const json_t *c, const char *path, const char *call, const ch
 
 static void one_run_each(void **state)
 {
-	_cleanup_(cleanup_runs) struct runs a = {0}, b = {0}, slow = {0};
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0}, slow = {0};
 	_cleanup_json_ json_t *same = NULL, *worse = NULL, *back = NULL;
 
 	(void)state;
@@ -122,8 +122,9 @@ static void one_run_each(void **state)
 	add(&slow, 25, 0);
 	same = compare(&a, &b);
 	called(same, "latency.intended_ms.p99", "equal", NULL);
-	called(same, "writes.lost", "unknown", "one run on each side does not show the noise");
-	/* the lost ones are of the baseline: no good was done by acknowledging them */
+	called(same, "writes.lost", "unknown",
+	       "one run on each side gives no estimate of the noise");
+	/* the lost writes are in the baseline, and do not count as goodput */
 	called(same, "recovery.goodput_baseline_per_s", "regression", NULL);
 	assert_number(same, "regressions", 1);
 	worse = compare(&a, &slow);
@@ -136,7 +137,7 @@ static void one_run_each(void **state)
 
 static void several_runs(void **state)
 {
-	_cleanup_(cleanup_runs) struct runs a = {0}, b = {0}, few = {0};
+	_cleanup_(cleanup_runs) struct compared_runs a = {0}, b = {0}, few = {0};
 	_cleanup_json_ json_t *c = NULL, *d = NULL;
 
 	(void)state;
@@ -155,17 +156,17 @@ static void several_runs(void **state)
 	called(d, "writes.lost", "unknown", "3 and 3 runs are too few: p is at least 0.1");
 }
 
-/* ---- chance ---- */
+/* ---- false positives ---- */
 
 static json_t *summary_of(double x)
 {
 	return json_pack("{s:{s:f}}", "recovery", "time_s", x);
 }
 
-/* Runs of which nothing differs but by chance: how many of 2000 comparisons call something? */
-static void chance_alone_is_seldom_called(void **state)
+/* Counts the false positives in 2000 comparisons of runs that differ only by chance. */
+static void false_positives_are_rare(void **state)
 {
-	_cleanup_(cleanup_runs) struct runs run = {0};
+	_cleanup_(cleanup_runs) struct compared_runs run = {0};
 	struct rng rng = {.state = 7};
 	int calls = 0;
 
@@ -193,7 +194,7 @@ static void chance_alone_is_seldom_called(void **state)
 			json_decref(s[i]);
 	}
 	print_message("%d of 2000 called\n", calls);
-	/* about 1 %; the test alone would call 2.9 % */
+	/* about 1 %; the rank test alone would report 2.9 % */
 	assert_true(calls <= 32);
 }
 
@@ -203,7 +204,7 @@ int main(void)
 		cmocka_unit_test(rank_test),
 		cmocka_unit_test(one_run_each),
 		cmocka_unit_test(several_runs),
-		cmocka_unit_test(chance_alone_is_seldom_called),
+		cmocka_unit_test(false_positives_are_rare),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_defaults.c: runs that do harm though their files expect nothing, and those that do none. */
+/* test_defaults.c: runs without expectations that violate a default, and runs that do not. */
 #include "unit/judge/verdict/defaults.h"
 #include "judge/verdict/defaults.h"
 #include "judge/verdict/expect.h"
 
 /* ---- writes, roles ---- */
 
-/* Two leaders that both take writes for 9 s, and of the writes of n1 nothing is left. */
+/* Two leaders both accept writes for 9 s, and all writes of n1 are lost. */
 static json_t *split_and_lost(const char *expect, const char *more)
 {
 	struct events e;
@@ -26,7 +26,7 @@ static json_t *split_and_lost(const char *expect, const char *more)
 	return ev__complete(&e, 31000);
 }
 
-static void harm_fails_a_run_that_expects_nothing(void **state)
+static void defaults_fail_a_run_without_expectations(void **state)
 {
 	_cleanup_json_ json_t *s = split_and_lost(NULL, NULL);
 
@@ -38,7 +38,7 @@ static void harm_fails_a_run_that_expects_nothing(void **state)
 	assert_non_null(strstr(json_string_value(at(s, "verdict_reasons.0")), "writes.lost == 0"));
 }
 
-static void what_is_allowed_does_not(void **state)
+static void allowed_defaults_do_not_fail(void **state)
 {
 	_cleanup_json_ json_t *one = split_and_lost(NULL, ",\"allow\":[\"split_brain\"]");
 	_cleanup_json_ json_t *both =
@@ -95,14 +95,14 @@ static void a_violated_check(void **state)
 
 /* ---- servers ---- */
 
-static void a_server_that_ends(void **state)
+static void a_server_that_exits(void **state)
 {
 	static const struct {
 		const char *how, *verdict;
 	} cases[] = {
 		{"\"signal\":\"SIGSEGV\"", "fail"},
 		{"\"status\":1", "fail"},
-		{"\"status\":0", "pass"}, /* it has done its work */
+		{"\"status\":0", "pass"}, /* it has finished its work */
 	};
 
 	(void)state;
@@ -120,14 +120,14 @@ static void a_server_that_ends(void **state)
 			 cases[i].how);
 		s = ev__complete(&e, 31000);
 		assert_word_at(s, "verdict", cases[i].verdict);
-		assert_int_equal(ev__says(s, "redis-server ended by itself on n2 at +12.3 s: "),
+		assert_int_equal(ev__says(s, "redis-server exited unexpectedly on n2 at +12.3 s: "),
 				 fails);
-		assert_int_equal(ev__says(s, "; it wrote last: out of memory"), fails);
+		assert_int_equal(ev__says(s, "; its last output was: out of memory"), fails);
 	}
 }
 
-/* It ended with status 0, and its clients were still there. */
-static void a_server_that_is_missed(void **state)
+/* It exited with status 0 while its clients were still running. */
+static void a_server_that_exits_under_load(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct events e;
@@ -141,11 +141,12 @@ static void a_server_that_is_missed(void **state)
 	ev__phase(&e, 30000, "final");
 	s = ev__complete(&e, 31000);
 	assert_word_at(s, "verdict", "fail");
-	assert_true(ev__says(s, "redis-server ended by itself on n1 at +23.0 s: exit status 0"));
+	assert_true(
+		ev__says(s, "redis-server exited unexpectedly on n1 at +23.0 s: exit status 0"));
 }
 
 /* Older records have no "server_exit": whether a server crashed is then unknown, never a pass. */
-static void a_server_that_ends_in_an_old_record(void **state)
+static void a_server_that_exits_in_an_old_record(void **state)
 {
 	static const struct {
 		const char *status, *verdict;
@@ -223,13 +224,14 @@ static void a_partial_cut_has_no_minority(void **state)
 		s = ev__complete(&e, 31000);
 		assert_int_equal(ev__says(s, "n1, a minority, acknowledged 10 writes"), isolated);
 		assert_int_equal(
-			ev__says(s, "n1 and n2 could not reach each other during the cut, but "
-				    "other nodes could reach both"),
+			ev__says(s,
+				 "n1 and n2 could not reach each other during the partition, but "
+				 "other nodes could reach both"),
 			!isolated);
 	}
 }
 
-/* Nobody else took over: n2 was elected again, in another term. */
+/* No other node took over: n2 was re-elected in a new term. */
 static void it_led_before(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -245,7 +247,7 @@ static void it_led_before(void **state)
 	ev__roles(&e, "n2", 26800, 30000, 1, 2);
 	s = ev__complete(&e, 30000);
 	assert_false(ev__says(s, "took over"));
-	assert_true(ev__says(s, "n2 led db again 16.8 s after the cut"));
+	assert_true(ev__says(s, "n2 led db again 16.8 s after the partition began"));
 }
 
 /* A guard ended the run 2 s into its fault. */
@@ -267,7 +269,7 @@ static void goodput_until_the_abort(void **state)
 	assert_number(s, "recovery.goodput_after_per_s", 50);
 }
 
-static void nothing_was_watched(void **state)
+static void nothing_was_observed(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct events e;
@@ -321,18 +323,18 @@ static void names_that_may_be_allowed(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(harm_fails_a_run_that_expects_nothing),
-		cmocka_unit_test(what_is_allowed_does_not),
+		cmocka_unit_test(defaults_fail_a_run_without_expectations),
+		cmocka_unit_test(allowed_defaults_do_not_fail),
 		cmocka_unit_test(an_expectation_replaces_its_default),
 		cmocka_unit_test(a_violated_check),
-		cmocka_unit_test(a_server_that_ends),
-		cmocka_unit_test(a_server_that_is_missed),
-		cmocka_unit_test(a_server_that_ends_in_an_old_record),
+		cmocka_unit_test(a_server_that_exits),
+		cmocka_unit_test(a_server_that_exits_under_load),
+		cmocka_unit_test(a_server_that_exits_in_an_old_record),
 		cmocka_unit_test(why_a_fault_hit_nothing),
 		cmocka_unit_test(a_partial_cut_has_no_minority),
 		cmocka_unit_test(it_led_before),
 		cmocka_unit_test(goodput_until_the_abort),
-		cmocka_unit_test(nothing_was_watched),
+		cmocka_unit_test(nothing_was_observed),
 		cmocka_unit_test(silent_before_the_start),
 		cmocka_unit_test(names_that_may_be_allowed),
 	};

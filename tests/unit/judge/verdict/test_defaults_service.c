@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_defaults_service.c: clients that get no answers, slow ones or errors, in runs that expect
- * nothing.
- */
+/* test_defaults_service.c: outages, slowdowns and errors in runs without expectations. */
 #include "unit/judge/verdict/defaults.h"
 
-/* Writes at n1 every 100 ms, but for [@from_ms, @to_ms). */
+/* Writes at n1 every 100 ms, except during [@from_ms, @to_ms). */
 static json_t *silent_but(const char *expect, const char *faults, int64_t from_ms, int64_t to_ms)
 {
 	struct events e;
@@ -58,14 +55,14 @@ static void an_outage_without_a_fault(void **state)
 	assert_number(s, "availability.outage_s", 12.7);
 	assert_default(s, "availability.outage <= 10s", "fail");
 	assert_word_at(s, "verdict", "fail");
-	assert_true(ev__says(s, "No client of set was answered for 12.7 s from +11.9 s"));
+	assert_true(ev__says(s, "Workload set had an outage of 12.7 s from +11.9 s"));
 }
 
 /*
- * Slow answers are judged while no fault is active. How slow they may be in a fault says nothing of
- * that.
+ * Slowdowns are judged while no fault is active, so an expectation on latency during a fault does
+ * not replace that default.
  */
-static void slow_answers_in_a_fault_are_another_thing(void **state)
+static void latency_in_a_fault_replaces_no_default(void **state)
 {
 	_cleanup_json_ json_t *in =
 		silent_but("\"latency.service.p99 in fault <= 5s\"", NULL, 23000, 23100);
@@ -78,8 +75,8 @@ static void slow_answers_in_a_fault_are_another_thing(void **state)
 }
 
 /*
- * Ten answers a second, each after 5 ms; from second 5 on, for @seconds, after @ms. Then, too, a
- * fault lasts @fault seconds.
+ * Ten responses per second, each after 5 ms, but after @ms for @seconds from second 5 on. A fault
+ * starts at the same time and lasts @fault seconds.
  */
 static json_t *slower(int seconds, int ms, int fault)
 {
@@ -99,7 +96,7 @@ static json_t *slower(int seconds, int ms, int fault)
 	return ev__complete(&e, 31000);
 }
 
-static void answers_that_become_slow(void **state)
+static void responses_that_become_slow(void **state)
 {
 	static const struct {
 		int seconds, ms, fault;
@@ -108,7 +105,7 @@ static void answers_that_become_slow(void **state)
 	} cases[] = {
 		{12, 400, 0, "fail", true},
 		{8, 400, 0, "pass", true},
-		{12, 90, 0, "pass", false}, /* as on a busy machine */
+		{12, 90, 0, "pass", false}, /* as on a busy host */
 		{12, 400, 12, "pass", false},
 		{13, 400, 1, "pass", true}, /* the first 5 s after the fault are its effect */
 	};
@@ -118,15 +115,13 @@ static void answers_that_become_slow(void **state)
 		_cleanup_json_ json_t *s = slower(cases[i].seconds, cases[i].ms, cases[i].fault);
 
 		assert_default(s, "availability.slow <= 10s", cases[i].verdict);
-		assert_int_equal(cases[i].said,
-				 ev__says(s, "The median answer to set rose from 5 ms to 0.40 s"));
+		assert_int_equal(
+			cases[i].said,
+			ev__says(s, "The median service time of set rose from 5 ms to 0.40 s"));
 	}
 }
 
-/*
- * @clients wait 3 s for each answer, from second 5 to 25; with @fault they get none from then on
- * until second 20.
- */
+/* @clients wait 3 s for each response from second 5 to 25; with @fault they get none until 20. */
 static json_t *stuck(int clients, bool fault)
 {
 	struct events e;
@@ -149,17 +144,17 @@ static json_t *stuck(int clients, bool fault)
 	return ev__complete(&e, 31000);
 }
 
-/* Clients that wait longer get fewer answers, which is no reason to miss that. */
-static void few_answers_that_are_slow(void **state)
+/* Clients that wait longer get fewer responses, which must not hide the slowdown. */
+static void few_responses_that_are_slow(void **state)
 {
 	_cleanup_json_ json_t *four = stuck(4, false), *one = stuck(1, false);
 	_cleanup_json_ json_t *cut = stuck(4, true);
 
 	(void)state;
 	assert_default(four, "availability.slow <= 10s", "fail");
-	/* one client is again and again without an answer */
+	/* a single client has repeated outages */
 	assert_default(one, "availability.interrupted <= 10%", "fail");
-	/* before and after a fault are two times, not one */
+	/* the slowdowns before and after a fault are separate */
 	assert_default(cut, "availability.slow <= 10s", "pass");
 }
 
@@ -184,7 +179,7 @@ static void slow_writes_beside_fast_reads(void **state)
 	assert_default(s, "availability.slow <= 10s", "fail");
 }
 
-/* One write in 20 operations, so one in 1.2 s: the time between two of them is no interruption. */
+/* One operation in 20 is a write, so one every 1.2 s; the time between two is not an outage. */
 static void few_writes_among_reads(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -202,7 +197,7 @@ static void few_writes_among_reads(void **state)
 	assert_default(s, "availability.interrupted <= 10%", "pass");
 }
 
-/* What they do not send says nothing of the server. */
+/* Requests that were never sent carry no information about the server. */
 static void clients_that_are_late(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -230,8 +225,8 @@ static void clients_that_are_late(void **state)
 	assert_default(s, "availability.missing_at_end <= 50%", "pass");
 	assert_word_at(s, "verdict", "pass");
 	assert_true(ev__says(
-		s, "The clients of set sent nothing for 15.1 s from +9.9 s: this machine was "
-		   "too slow for their rate."));
+		s, "The clients of set sent nothing for 15.1 s from +9.9 s: this host could "
+		   "not sustain their request rate."));
 }
 
 static void an_outage_and_its_fault(void **state)
@@ -243,7 +238,7 @@ static void an_outage_and_its_fault(void **state)
 	assert_default(with, "availability.outage <= 10s", "pass");
 	assert_word_at(with, "verdict", "pass");
 	assert_number(with, "availability.outage_s", 2.005);
-	/* it never came back */
+	/* it never recovered */
 	assert_number(after, "availability.outage_s", 11);
 	assert_word_at(after, "verdict", "fail");
 }
@@ -259,14 +254,15 @@ static void an_outage_until_the_end(void **state)
 	assert_default(s, "availability.outage <= 10s", "pass");
 	assert_default(s, "availability.missing_at_end <= 50%", "fail");
 	assert_word_at(s, "verdict", "fail");
-	assert_true(ev__says(s, "The clients of set got no answer in the last 5 s of the run"));
+	assert_true(ev__says(
+		s, "The clients of set got no successful response in the last 5 s of the run"));
 	assert_default(after, "availability.missing_at_end <= 50%", "pass");
-	/* the longest time without an answer counts, also if it has nothing to do with the fault */
+	/* the longest gap counts even if it is unrelated to the fault */
 	assert_number(later, "availability.gap_s", 6.1);
 	assert_word_at(after, "verdict", "pass");
 }
 
-/* For 1.5 s of each 5 s, nothing is answered. @times: how often. */
+/* There is an outage of 1.5 s every 5 s, @times times. */
 static json_t *crashing(int times)
 {
 	struct events e;
@@ -285,8 +281,7 @@ static void a_server_that_keeps_crashing(void **state)
 
 	(void)state;
 	assert_default(s, "availability.interrupted <= 10%", "fail");
-	assert_true(ev__says(
-		s, "While no fault was in force, the clients of set repeatedly got no answer"));
+	assert_true(ev__says(s, "Workload set had repeated outages"));
 	assert_default(once, "availability.interrupted <= 10%", "pass");
 }
 
@@ -311,12 +306,12 @@ static void nobody_leads_without_a_fault(void **state)
 
 	(void)state;
 	assert_default(s, "availability.leaderless <= 10s", "fail");
-	assert_true(ev__says(s, "Nobody led db for 22.0 s from +8.0 s until the end"));
+	assert_true(ev__says(s, "No node led db for 22.0 s from +8.0 s until the end"));
 	assert_default(brief, "availability.leaderless <= 10s", "pass");
-	assert_true(ev__says(brief, "Nobody led db for 4.0 s from +8.0 s"));
+	assert_true(ev__says(brief, "No node led db for 4.0 s from +8.0 s"));
 }
 
-/* The leader is frozen from second 8 on, and nobody takes over. */
+/* The leader is paused from second 8 on, and no node takes over. */
 static void a_frozen_leader_leads_nobody(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
@@ -338,7 +333,7 @@ static void a_frozen_leader_leads_nobody(void **state)
 	assert_word_at(s, "verdict", "fail");
 }
 
-static void half_of_all_answers_are_errors(void **state)
+static void half_of_all_responses_are_errors(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct events e;
@@ -389,7 +384,7 @@ static void requests_in(int during, int after, const char *verdict)
 static void requests_against_their_baseline(void **state)
 {
 	(void)state;
-	requests_in(0, 200, "pass"); /* a cut leaves them without an answer: the fault does that */
+	requests_in(0, 200, "pass"); /* the partition explains the missing responses */
 	requests_in(503, 200, "fail");
 	requests_in(0, 500, "fail");
 }
@@ -399,9 +394,9 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_fast_recovery_accepts_no_outage),
 		cmocka_unit_test(an_outage_without_a_fault),
-		cmocka_unit_test(answers_that_become_slow),
-		cmocka_unit_test(slow_answers_in_a_fault_are_another_thing),
-		cmocka_unit_test(few_answers_that_are_slow),
+		cmocka_unit_test(responses_that_become_slow),
+		cmocka_unit_test(latency_in_a_fault_replaces_no_default),
+		cmocka_unit_test(few_responses_that_are_slow),
 		cmocka_unit_test(slow_writes_beside_fast_reads),
 		cmocka_unit_test(few_writes_among_reads),
 		cmocka_unit_test(clients_that_are_late),
@@ -410,7 +405,7 @@ int main(void)
 		cmocka_unit_test(a_server_that_keeps_crashing),
 		cmocka_unit_test(nobody_leads_without_a_fault),
 		cmocka_unit_test(a_frozen_leader_leads_nobody),
-		cmocka_unit_test(half_of_all_answers_are_errors),
+		cmocka_unit_test(half_of_all_responses_are_errors),
 		cmocka_unit_test(requests_against_their_baseline),
 	};
 

@@ -77,7 +77,8 @@ static void errors_say_where_and_what(void **state)
 	refuses("  recovery.tiem < 1s",
 		"column 3: unknown path `recovery.tiem`; did you mean `recovery.time_s`?");
 	refuses("availability.sides[n1].gap < 1s", "unknown path");
-	refuses("recovery < 1s", "`recovery` is not one number; expected one of `recovery.time`");
+	refuses("recovery < 1s",
+		"`recovery` is not a single metric; expected one of `recovery.time`");
 	refuses("frobnicate > 1", "expected one of split_brain, writes, reads");
 	refuses("verdict == pass", "unknown path");
 	refuses("writes[0].lost == 0", "unknown path");
@@ -88,7 +89,7 @@ static void errors_say_where_and_what(void **state)
 	refuses("faults[a]b == 0", "column 10: expected `.` after `]`");
 	refuses("a.b.c.d.e.f.g == 0", "more than 6 steps");
 	refuses("writes.lost == some",
-		"column 16: `some` does not fit `writes.lost`; expected a number");
+		"column 16: `some` is not a valid value for `writes.lost`; expected a number");
 	refuses("writes.lost == 0x10", "expected a number");
 	refuses("writes.lost == inf", "expected a number");
 	refuses("writes.lost == 1e999", "expected a number");
@@ -114,7 +115,7 @@ static void errors_say_where_and_what(void **state)
 	refuses("writes.\x80\xff\x01 == 1", "unknown path");
 }
 
-/* ---- what they find ---- */
+/* ---- evaluation ---- */
 
 static bool holds(const json_t *summary, const char *text)
 {
@@ -166,7 +167,7 @@ static void values(void **state)
 	assert_false(holds(s, "split_brain.level < L3"));
 	assert_true(holds(s, "split_brain.level > L2"));
 	assert_true(holds(s, "split_brain.level != L2"));
-	/* the sentinel is no rival */
+	/* the sentinel is not a candidate */
 	assert_true(holds(s, "split_brain.resources.must_overlap > 22s"));
 	assert_true(holds(s, "split_brain.must_overlap < 22.5s"));
 	assert_true(holds(s, "split_brain.resources[redis].must_overlap_s == 22.4"));
@@ -196,7 +197,7 @@ static void values(void **state)
 	finds_nothing(s, "split_brain.resources[x].must_overlap < 1s", "no resource `x`");
 	finds_nothing(s, "split_brain.resources[7].must_overlap < 1s", "no resource `7`");
 	finds_nothing(s, "availability.sides.longest_gap < 1s",
-		      "there are 2 of sides: say which, as in sides[side]");
+		      "there are 2 of sides: specify one, as in sides[side]");
 	finds_nothing(s, "writes.lost_by_side[x] == 0", "no side `x`");
 	finds_nothing(s, "writes.lost_by_side == 0", "there are 2 of lost_by_side");
 	finds_nothing(s, "writes.lost_window[2] < 1s", "[0] to [1]");
@@ -205,7 +206,7 @@ static void values(void **state)
 	finds_nothing(s, "reads.stale == 0", "not measured");
 }
 
-static void what_nothing_can_decide(void **state)
+static void undecidable_expectations(void **state)
 {
 	static const char *const one[] = {"x"}, *const set[] = {"set"}, *const none[] = {"none"},
 				 *const lock[] = {"lock"}, *const apple[] = {"apple"};
@@ -236,15 +237,15 @@ static void what_nothing_can_decide(void **state)
 		 {.workloads = one, .n_workloads = 1, .checks = set}},
 		{"recovery.time <= 2s", "no fault", {.workloads = one, .n_workloads = 1}},
 		{"availability.leaderless <= 2s", "no roles", {.workloads = one, .n_workloads = 1}},
-		{"writes.failed >= 0", "it holds whatever", {.workloads = one, .n_workloads = 1}},
+		{"writes.failed >= 0", "it is always true", {.workloads = one, .n_workloads = 1}},
 		{"writes.failed >= 1", NULL, {.workloads = one, .n_workloads = 1}},
 		{"requests.failed_ratio > 100%",
-		 "never hold",
+		 "never be true",
 		 {.workloads = one, .n_workloads = 1}},
 		{"split_brain.level <= L5",
-		 "it holds whatever",
+		 "it is always true",
 		 {.resources = one, .n_resources = 1}},
-		/* names that nothing has */
+		/* undefined names */
 		{"requests.endpoints[aple].failed == 0", "did you mean `apple`?", APPLE},
 		{"requests.endpoints[pear].failed == 0", "expected `apple`", APPLE},
 		{"requests.endpoints[apple/one].failed == 0", NULL, APPLE},
@@ -258,7 +259,7 @@ static void what_nothing_can_decide(void **state)
 		{"herd.metrics[attempt].pbr <= 2", "did you mean `attempts`?", APPLE},
 		{"herd.kind != stampede", "expected `none`, `cache stampede`", APPLE},
 		{"status == completed", "did you mean `complete`?", APPLE},
-		{"availability.outage < 0s", "it can never hold", APPLE},
+		{"availability.outage < 0s", "it can never be true", APPLE},
 		{"servers.crashed == 0",
 		 "there is no lab",
 		 {.workloads = one, .n_workloads = 1, .no_lab = true}},
@@ -278,14 +279,14 @@ static void what_nothing_can_decide(void **state)
 /* ---- verdicts ---- */
 
 /*
- * What is wrong with a run that is otherwise in order: two nodes, a cut that hits, writes and
+ * The defects of an otherwise good run: two nodes, a partition that hits packets, and writes and
  * reads that succeed.
  */
 struct flaw {
 	const char *expect; /* one expectation, or NULL */
 	const char *status;
 	int lost_events, dropped;
-	bool twice;    /* the cut stands for two, of which the second hits nothing */
+	bool twice;    /* the fault is recorded as two, of which the second hits nothing */
 	bool left_out; /* by the result of a task */
 	bool not_armed, no_final, no_acks, no_reads, no_roles, deaf, gap, no_clients;
 };
@@ -352,7 +353,7 @@ static void verdict(struct flaw f, const char *expected, const char *reason)
 		fail_msg("%s", reasons);
 	if (!reason)
 		assert_null(why);
-	/* what keeps it from being settled is said among the findings */
+	/* the findings say why it is inconclusive */
 	if (!strcmp(expected, "unknown")) {
 		_cleanup_free_ char *findings = json_dumps(json_object_get(s, "findings"), 0);
 
@@ -362,7 +363,7 @@ static void verdict(struct flaw f, const char *expected, const char *reason)
 
 #define GOOD .status = "complete", .dropped = 5
 
-static void a_run_in_order_passes(void **state)
+static void a_good_run_passes(void **state)
 {
 	static const char *const good[] = {
 		"writes.lost == 0",
@@ -401,11 +402,11 @@ static void vacuous_passes_are_unknown(void **state)
 	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .not_armed = true,
 			      .left_out = true},
 		"pass", NULL);
-	/* of two that led, one was cut off already */
+	/* one of the two leaders was already isolated */
 	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .twice = true}, "pass", NULL);
 	verdict((struct flaw){.status = "complete", .expect = "writes.lost == 0", .twice = true},
 		"unknown", "fault `cut-2` hit no packet");
-	/* a probe gap in which it may have been otherwise */
+	/* a sampling gap that may hide a violation */
 	verdict((struct flaw){GOOD, .expect = "split_brain.level == L0", .gap = true}, "unknown",
 		"db on n2 was not sampled for 4.0 s from +12.0 s");
 	verdict((struct flaw){GOOD, .expect = "split_brain.must_overlap <= 1s", .gap = true},
@@ -417,7 +418,7 @@ static void vacuous_passes_are_unknown(void **state)
 		"unknown", "there was no final read");
 	/* lost events */
 	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .lost_events = 3}, "unknown",
-		"events lost by the recorder: 3");
+		"events were lost by the recorder: 3");
 	/* a run that did not complete, or of which the end is missing */
 	verdict((struct flaw){.dropped = 5, .status = "interrupted", .expect = "writes.lost == 0"},
 		"unknown", "the run did not complete: it was interrupted");
@@ -426,7 +427,7 @@ static void vacuous_passes_are_unknown(void **state)
 	verdict((struct flaw){.dropped = 5, .expect = "writes.lost == 0"}, "unknown", "it crashed");
 	/* nothing measured */
 	verdict((struct flaw){GOOD, .expect = "split_brain.level == L0", .no_roles = true},
-		"unknown", "nobody gave a valid answer about who leads");
+		"unknown", "no role probe returned a valid result");
 	verdict((struct flaw){GOOD, .expect = "herd.metastable == false"}, "unknown",
 		"not measured");
 	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .no_clients = true}, "unknown",
@@ -434,7 +435,7 @@ static void vacuous_passes_are_unknown(void **state)
 	verdict((struct flaw){GOOD, .expect = "no such thing"}, "unknown", "column");
 }
 
-/* Any one of the three is proof enough. */
+/* Any one of the three proves a hit. */
 static void a_hit_is_a_hit(void **state)
 {
 	static const char *const proofs[] = {
@@ -464,7 +465,7 @@ static void a_hit_is_a_hit(void **state)
 static void gaps_that_cannot_matter_do_not(void **state)
 {
 	(void)state;
-	/* whatever n2 claimed meanwhile, no more than L1 came of it */
+	/* whatever n2 claimed in the gap, the level is at most L1 */
 	verdict((struct flaw){GOOD, .expect = "split_brain.level <= L1", .gap = true}, "pass",
 		NULL);
 	verdict((struct flaw){GOOD, .expect = "split_brain.must_overlap <= 5s", .gap = true},
@@ -472,7 +473,7 @@ static void gaps_that_cannot_matter_do_not(void **state)
 	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .gap = true}, "pass", NULL);
 	verdict((struct flaw){GOOD, .expect = "split_brain.level == L0", .no_final = true}, "pass",
 		NULL);
-	/* what a fault did is known, even if it did nothing */
+	/* a fault's counters are known even if they are 0 */
 	verdict((struct flaw){.status = "complete", .expect = "faults.hits.dropped == 0"}, "pass",
 		NULL);
 }
@@ -494,8 +495,8 @@ static void nothing_expected_but_not_enough_seen(void **state)
 	verdict((struct flaw){GOOD, .no_acks = true}, "unknown", "no write succeeded");
 	verdict((struct flaw){GOOD, .lost_events = 1}, "unknown", "lost by the recorder: 1");
 	verdict((struct flaw){GOOD, .gap = true}, "unknown", "not sampled");
-	verdict((struct flaw){GOOD, .no_roles = true}, "unknown", "no valid sample");
-	verdict((struct flaw){GOOD, .deaf = true}, "unknown", "no valid sample of who leads: deaf");
+	verdict((struct flaw){GOOD, .no_roles = true}, "unknown", "no valid role sample");
+	verdict((struct flaw){GOOD, .deaf = true}, "unknown", "no valid role sample: deaf");
 	verdict((struct flaw){.dropped = 5}, "unknown", "crashed");
 }
 
@@ -539,8 +540,8 @@ int main(void)
 		cmocka_unit_test(syntax),
 		cmocka_unit_test(errors_say_where_and_what),
 		cmocka_unit_test(values),
-		cmocka_unit_test(what_nothing_can_decide),
-		cmocka_unit_test(a_run_in_order_passes),
+		cmocka_unit_test(undecidable_expectations),
+		cmocka_unit_test(a_good_run_passes),
 		cmocka_unit_test(vacuous_passes_are_unknown),
 		cmocka_unit_test(a_hit_is_a_hit),
 		cmocka_unit_test(gaps_that_cannot_matter_do_not),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_window.c: expectations about a part of the run, and that every number can be spoken of. */
+/* test_window.c: expectations on a part of the run, and that every number has a metric. */
 #include "unit/judge/analysis/events.h"
 
 #include "judge/judge.h"
@@ -44,7 +44,7 @@ static struct history *a_run(const char *expect)
 	ev__add(&e, "n1", 3, 12000, 12050, "ok");
 	ev__add(&e, "n2", 4, 13000, 14000, "ok");
 	ev__add(&e, "n2", 5, 15000, 16000, "fail");
-	/* due in the fault, acknowledged after it */
+	/* scheduled during the fault, acknowledged after it */
 	ev__add(&e, "n2", 6, 19000, 21000, "ok");
 	ev__read(&e, "n2", 2, 22000, 22010, "ok", false);
 	ev__add(&e, "n1", 7, 24000, 24020, "ok");
@@ -81,7 +81,7 @@ static void each_window_has_its_own(void **state)
 		/* what it missed was written in the baseline, 12.99 s before */
 		"reads.stale in recovery == 1",
 		"reads.max_staleness in recovery == 12990ms",
-		/* by when it was due: the heal does not hide it */
+		/* by its scheduled time, so the heal does not hide it */
 		"latency.intended.max in fault == 2s",
 		"latency.intended.max in recovery <= 20ms",
 		"latency.service.p50 in baseline == 10ms",
@@ -128,7 +128,7 @@ static void says_why(const struct history *h, const char *text, const char *why)
 		fail_msg("%s: %s", text, err.msg);
 }
 
-static void a_window_that_was_not_is_unknown(void **state)
+static void a_missing_window_is_unknown(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL, *whole = a_run("");
 	struct events e;
@@ -227,7 +227,7 @@ static void a_value_has_the_unit_of_its_path(void **state)
 	assert_null(unit_of(s, 3));
 }
 
-/* ---- all of it ---- */
+/* ---- every number ---- */
 
 static bool is_one_of(const char *name, const char *const *words, size_t n)
 {
@@ -239,7 +239,7 @@ static bool is_one_of(const char *name, const char *const *words, size_t n)
 
 static void can_be_said(const char *path)
 {
-	/* whatever kind it is of, one of these fits */
+	/* one of these values fits any type */
 	static const char *const values[] = {"0", "true", "L0", "x"};
 	struct error err = {0};
 
@@ -258,7 +258,7 @@ static void can_be_said(const char *path)
 
 static void walk(const char *path, const json_t *v)
 {
-	/* texts, names, and what lists them */
+	/* strings, names, and lists of them */
 	static const char *const no_number[] = {
 		"verdict", "name",	   "run_id",	      "kernel",	  "findings",
 		"witness", "expectations", "verdict_reasons", "defaults", "exits",
@@ -293,7 +293,7 @@ static void walk(const char *path, const json_t *v)
 		    !(!strcmp(key, "verdict") && *path))
 			continue;
 		if (!strcmp(key, "cluster") && json_is_null(x))
-			continue; /* a run of one machine: the other test has one of several */
+			continue; /* a run on one host; the other test has a cluster */
 		assert_true(asprintf(&sub,
 				     by_run  ? "%s[%s]"
 				     : *path ? "%s.%s"
@@ -303,7 +303,7 @@ static void walk(const char *path, const json_t *v)
 	}
 }
 
-static void every_number_can_be_spoken_of(void **state)
+static void every_number_has_a_metric(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = a_run("");
 	_cleanup_json_ json_t *s = judge__summary(h);
@@ -332,11 +332,11 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(each_window_has_its_own),
-		cmocka_unit_test(a_window_that_was_not_is_unknown),
+		cmocka_unit_test(a_missing_window_is_unknown),
 		cmocka_unit_test(verdicts_of_windows),
 		cmocka_unit_test(bad_windows_and_names),
 		cmocka_unit_test(a_value_has_the_unit_of_its_path),
-		cmocka_unit_test(every_number_can_be_spoken_of),
+		cmocka_unit_test(every_number_has_a_metric),
 		cmocka_unit_test(every_number_of_a_cluster_too),
 	};
 

@@ -1,34 +1,35 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * herd.c: finds out whether many clients acted at the same time. For each service it uses the
- * connection attempts and bytes that the kernel counted, for each workload the attempts of its
- * clients.
+ * herd.c: detects many clients acting at the same time. For each service it uses the connection
+ * attempts and bytes that the kernel counted, and for each workload the attempts of its clients.
+ * Only the planned duration of the run is analyzed: after it the clients start no new operations,
+ * which must not be mistaken for a drop in load.
  *
- * It covers the planned duration of the run. After that, clients start nothing new, which must not
- * look like a drop of the load.
+ * The windows are:
  *
- * Windows: baseline: until the first fault (or the end of the run, if there was none), without its
- * first fifth (at most 2 s), in which all clients connect. fault: from there until the last fault
- * is cleared. recovery: from there to the end. heal: the first part of the recovery, half as long
- * as the fault was, at least 5 s.
+ *   baseline  until the first fault (or the end of a run without one), minus its first fifth (at
+ *             most 2 s), in which all clients connect
+ *   fault     from the first fault until the last one is cleared
+ *   recovery  from then to the end
+ *   heal      the start of the recovery: half as long as the fault window, and at least 5 s
+ *
+ * The numbers are:
  *
  *   peak to baseline (PBR)  highest bin of 0.1 s since the first fault / mean of the baseline
- *   amplification           rate of attempts in the fault / rate in the baseline: the same
- *                           clients without a fault
- *   attempts per intent     attempts of the operations that were due in the fault / operations
- *   Fano factor             of the heal window, the worst part of a herd; if there was no heal,
- *                           of the time since the first fault
- *   synchrony               from the start of a fault to the start of the next, or to the end of
- *                           the heal window; the highest of these
- *   settled                 first of 5 windows of 500 ms after the last clear in which the
- *                           attempts are within 30 % of the baseline (or within 3 standard
- *                           deviations of Poisson arrivals, if that is more); a higher load is
- *                           not settled either
- *   recovery                of answers, as in goodput.c
- *   metastable              the faults are cleared, but the answers in the last fifth of the
- *                           recovery (at least 5 s) are below 0.9 of the baseline and never
- *                           recovered, while the attempts there are at least 0.9 of the
- *                           baseline: the system does not handle a load that it handled before
+ *   amplification           attempt rate in the fault window / attempt rate in the baseline
+ *   attempts per operation  attempts / operations, for those scheduled in the fault window
+ *   Fano factor             of the heal window, where a herd is worst; without a heal, of the
+ *                           time since the first fault
+ *   synchrony               the highest over the periods from the start of a fault to the start
+ *                           of the next one, or to the end of the heal window
+ *   settled                 the first of 5 windows of 500 ms after the last clear in which the
+ *                           attempts are within 30 % of the baseline in either direction (or
+ *                           within 3 standard deviations of Poisson arrivals, if that is more)
+ *   recovery                the recovery time of successful operations, as in goodput.c
+ *   metastable              the faults are cleared, but goodput in the last fifth of the recovery
+ *                           (at least 5 s) is below 0.9 of the baseline and never recovered,
+ *                           while the attempt rate is at least 0.9 of the baseline: the system
+ *                           cannot handle a load that it handled before
  */
 #include "judge/analysis/herd/herd.h"
 #include "judge/analysis/arrivals.h"
@@ -53,12 +54,12 @@
 #include <string.h>
 
 #define START_NS (2 * NS_PER_S)
-#define BINS_MAX 2000000 /* in a run; longer runs have wider bins */
+#define BINS_MAX 2000000 /* per run; longer runs get wider bins */
 #define SETTLED_NS (500 * NS_PER_MS)
-#define SETTLED_IN_A_ROW 5
-#define SETTLED_WINDOWS 1000000 /* more windows than this are not checked: six days */
-#define SERVICES_MAX 32		/* only those with the most packets */
-#define STRETCHES_MAX 8
+#define SETTLED_CONSECUTIVE 5
+#define SETTLED_WINDOWS 1000000 /* six days; later windows are not checked */
+#define SERVICES_MAX 32		/* the busiest ones are analyzed */
+#define FAULT_PERIODS_MAX 8
 
 /* ---- windows ---- */
 
@@ -67,7 +68,7 @@ static int64_t min_ns(int64_t a, int64_t b)
 	return a < b ? a : b;
 }
 
-static void windows(const struct history *h, const struct timing *t, struct herd *x)
+static void find_windows(const struct history *h, const struct timing *t, struct herd *x)
 {
 	int64_t first = t->first_fault_ns, clear = t->last_clear_ns, end = t->end_ns, half;
 
@@ -91,7 +92,7 @@ static double ratio(double a, double b)
 	return a >= 0 && b > 0 ? a / b : -1;
 }
 
-/* ---- counts of a window ---- */
+/* ---- rates in a window ---- */
 
 struct herd_rate herd__rate(const struct arrivals *a, struct window w, int64_t width_ns)
 {
@@ -127,7 +128,7 @@ struct herd_rate herd__rate(const struct arrivals *a, struct window w, int64_t w
 
 ORDER_BY(by_start, struct window, start_ns);
 
-/* The longest first. */
+/* Sorts the longest first. */
 static int by_length(const void *a, const void *b)
 {
 	const struct window *x = a, *y = b;
@@ -136,11 +137,12 @@ static int by_length(const void *a, const void *b)
 }
 
 /*
- * The longest times from a start of a fault to the next. They are analysed separately, because a
- * fault that comes every 8 s causes bursts every 8 s, which are no retry period.
+ * Returns the longest periods from the start of one fault to the start of the next. They are
+ * analyzed separately, because a fault that recurs every 8 s causes bursts every 8 s, which is not
+ * a retry period.
  */
-static struct windows stretches(const struct history *h, const struct timing *t,
-				const struct herd *x)
+static struct windows fault_periods(const struct history *h, const struct timing *t,
+				    const struct herd *x)
 {
 	int64_t last = window__exists(x->heal) ? x->heal.end_ns : t->end_ns;
 	struct windows w = {0};
@@ -158,7 +160,7 @@ static struct windows stretches(const struct history *h, const struct timing *t,
 	for (size_t i = 0; i + 1 < w.n; i++)
 		w.v[i].end_ns = min_ns(w.v[i + 1].start_ns, last);
 	qsort(w.v, w.n, sizeof(*w.v), by_length);
-	while (n < w.n && n < STRETCHES_MAX && window__exists(w.v[n]))
+	while (n < w.n && n < FAULT_PERIODS_MAX && window__exists(w.v[n]))
 		n++;
 	w.n = n;
 	return w;
@@ -167,7 +169,7 @@ static struct windows stretches(const struct history *h, const struct timing *t,
 static void find_synchrony(const struct history *h, const struct timing *t, const struct herd *x,
 			   const struct arrivals *a, struct synchrony *ret)
 {
-	_cleanup_(cleanup_windows) struct windows w = stretches(h, t, x);
+	_cleanup_(cleanup_windows) struct windows w = fault_periods(h, t, x);
 	struct synchrony best = {HISTORY_NONE, -1, -1};
 
 	for (size_t i = 0; i < w.n; i++) {
@@ -187,12 +189,12 @@ static void find_synchrony(const struct history *h, const struct timing *t, cons
 
 /* ---- one metric ---- */
 
-static int64_t settled(const struct arrivals *a, struct window w, double per_s)
+static int64_t settling_time(const struct arrivals *a, struct window w, double per_s)
 {
 	double mean = per_s * SETTLED_NS / NS_PER_S, off;
-	int64_t row = 0;
+	int64_t consecutive = 0;
 
-	/* with a low mean, 3 standard deviations would reach below 0 */
+	/* With a low mean, 3 standard deviations would reach below 0. */
 	if (mean < 10)
 		return HISTORY_NONE;
 	off = fmax(0.3 * mean, 3 * sqrt(mean));
@@ -201,16 +203,17 @@ static int64_t settled(const struct arrivals *a, struct window w, double per_s)
 	for (int64_t t = w.start_ns; t + SETTLED_NS <= w.end_ns; t += SETTLED_NS) {
 		struct window one = {t, t + SETTLED_NS};
 
-		row = fabs((double)arrivals__count(a, one) - mean) <= off ? row + 1 : 0;
-		if (row == SETTLED_IN_A_ROW)
-			return t + SETTLED_NS - row * SETTLED_NS - w.start_ns;
+		consecutive =
+			fabs((double)arrivals__count(a, one) - mean) <= off ? consecutive + 1 : 0;
+		if (consecutive == SETTLED_CONSECUTIVE)
+			return t + SETTLED_NS - consecutive * SETTLED_NS - w.start_ns;
 	}
 	return HISTORY_NONE;
 }
 
 /* Computes the numbers that need only arrivals. With @events, also searches for a period. */
-static void herd__measure(const struct history *h, const struct timing *t, const struct herd *x,
-			  const struct arrivals *a, bool events, struct herd_metric *m)
+static void measure(const struct history *h, const struct timing *t, const struct herd *x,
+		    const struct arrivals *a, bool events, struct herd_metric *m)
 {
 	int64_t width = a->bin_ns > HERD_BIN_NS ? a->bin_ns : HERD_BIN_NS;
 	struct window later = {x->fault.start_ns, t->end_ns};
@@ -227,7 +230,7 @@ static void herd__measure(const struct history *h, const struct timing *t, const
 	m->recovery_pbr = ratio(m->recovery.peak_per_s, m->baseline.per_s);
 	m->amplification = ratio(m->fault.per_s, m->baseline.per_s);
 	m->settled_ns = window__exists(x->recovery) && !a->partial
-				? settled(a, x->recovery, m->baseline.per_s)
+				? settling_time(a, x->recovery, m->baseline.per_s)
 				: HISTORY_NONE;
 	m->synchrony = (struct synchrony){HISTORY_NONE, -1, -1};
 	if (events)
@@ -235,7 +238,7 @@ static void herd__measure(const struct history *h, const struct timing *t, const
 }
 
 /* Adds a metric without a service or workload. The pointer is valid until the next call. */
-static struct herd_metric *herd__more(struct herd *x)
+static struct herd_metric *add_metric(struct herd *x)
 {
 	struct herd_metric *m = ARRAY_ADD(x->v, x->n);
 
@@ -262,7 +265,7 @@ static void nodes_syn(const struct history *h, const struct timing *t, struct he
 	if (!h->n_traffic)
 		return;
 	a.v = xcalloc(h->n_traffic, sizeof(*a.v));
-	m = herd__more(x);
+	m = add_metric(x);
 	m->metric = "syn";
 	for (size_t i = 0; i < h->n_traffic; i++) {
 		const struct history_traffic *v = &h->traffic[i];
@@ -273,7 +276,7 @@ static void nodes_syn(const struct history *h, const struct timing *t, struct he
 		a.bin_ns = v->bin_ns > a.bin_ns ? v->bin_ns : a.bin_ns;
 	}
 	arrivals__sort(&a);
-	herd__measure(h, t, x, &a, true, m);
+	measure(h, t, x, &a, true, m);
 }
 
 /* ---- services ---- */
@@ -298,9 +301,9 @@ static void collect(const struct history *h, const struct service_bins *s, enum 
 	arrivals__sort(ret);
 }
 
-/* The mean time to the first byte of an answer, since the first fault. */
-static int64_t mean_answer(const struct history *h, const struct service_bins *s,
-			   const struct herd *x)
+/* Returns the mean time to first byte since the first fault. */
+static int64_t mean_first_byte(const struct history *h, const struct service_bins *s,
+			       const struct herd *x)
 {
 	double us = 0, n = 0;
 
@@ -329,14 +332,14 @@ static void service_metric(const struct history *h, const struct timing *t,
 	collect(h, s, c, &a);
 	if (!a.n)
 		return;
-	m = herd__more(x);
+	m = add_metric(x);
 	m->metric = name;
 	m->connects = c == BINS_SYN;
 	m->first_bins = (int)s->first;
 	m->last_bins = (int)s->last;
 	m->service = bins__service_name(h, &h->bins[s->first]);
-	m->first_byte_ns = mean_answer(h, s, x);
-	herd__measure(h, t, x, &a, c != BINS_BYTES, m);
+	m->first_byte_ns = mean_first_byte(h, s, x);
+	measure(h, t, x, &a, c != BINS_BYTES, m);
 }
 
 static void all_services(const struct history *h, const struct timing *t, struct herd *x)
@@ -355,7 +358,7 @@ static void all_services(const struct history *h, const struct timing *t, struct
 
 /* ---- workloads ---- */
 
-/* The times of the attempts of a workload, of those that made a connection ... */
+/* Time sources for the attempts of a workload, and for those that opened a connection. */
 
 static bool was_sent(const struct time_source *m, size_t i, int64_t *ret)
 {
@@ -377,9 +380,9 @@ static bool connected(const struct time_source *m, size_t i, int64_t *ret)
 	return a.workload == m->workload && a.new_conn;
 }
 
-/* ... and of its operations: when they were due, and when they were answered. */
+/* Time sources for its operations: when they were scheduled, and when they succeeded. */
 
-static bool was_due(const struct time_source *m, size_t i, int64_t *ret)
+static bool was_scheduled(const struct time_source *m, size_t i, int64_t *ret)
 {
 	const struct history_op o = history__op(m->h, i);
 
@@ -387,7 +390,7 @@ static bool was_due(const struct time_source *m, size_t i, int64_t *ret)
 	return o.workload == m->workload;
 }
 
-static bool was_answered(const struct time_source *m, size_t i, int64_t *ret)
+static bool succeeded(const struct time_source *m, size_t i, int64_t *ret)
 {
 	const struct history_op o = history__op(m->h, i);
 
@@ -395,11 +398,11 @@ static bool was_answered(const struct time_source *m, size_t i, int64_t *ret)
 	return o.workload == m->workload && o.outcome == OP_OK;
 }
 
-/* Leave out operations that were never sent. */
-static double per_intent(const struct history *h, int w, const struct herd *x)
+/* Operations that were never sent are excluded. */
+static double attempts_per_op(const struct history *h, int w, const struct herd *x)
 {
 	struct window in = window__exists(x->fault) ? x->fault : x->baseline;
-	double attempts = 0, intents = 0;
+	double attempts = 0, ops = 0;
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
@@ -407,13 +410,13 @@ static double per_intent(const struct history *h, int w, const struct herd *x)
 		if (o->workload != w || o->intended_ns < in.start_ns ||
 		    o->intended_ns >= in.end_ns || !o->attempts)
 			continue;
-		intents++;
+		ops++;
 		attempts += o->attempts;
 	}
-	return intents > 0 ? attempts / intents : -1;
+	return ops > 0 ? attempts / ops : -1;
 }
 
-/* As defined in herd.c. Not known if the record ends within 5 s, or the baseline is too low. */
+/* See the top of this file. Unknown if the recovery is under 5 s or the baseline is too low. */
 static int is_metastable(const struct herd *x, const struct herd_metric *m)
 {
 	if (!window__exists(x->recovery) || !m->recovery_known || m->goodput.baseline <= 0)
@@ -449,24 +452,24 @@ static void measure_ops(const struct history *h, const struct timing *t, int w,
 			const struct herd *x, struct herd_metric *m)
 {
 	_cleanup_(arrivals__free) struct arrivals offered = {0}, good = {0};
-	struct time_source ops = {.n = h->n_ops, .at = was_due, .h = h, .workload = w};
+	struct time_source ops = {.n = h->n_ops, .at = was_scheduled, .h = h, .workload = w};
 
 	arrivals__collect(&ops, &offered);
 	m->offered = rates(&offered, x);
 	arrivals__free(&offered);
 	offered.v = NULL;
-	ops.at = was_answered;
+	ops.at = succeeded;
 	arrivals__collect(&ops, &good);
 	m->goodput = rates(&good, x);
 	m->recovery_ns = goodput__recovery(&good, t, &m->recovery_known);
 }
 
-static int64_t all_of(const struct arrivals *a)
+static int64_t total(const struct arrivals *a)
 {
 	return arrivals__count(a, (struct window){INT64_MIN, INT64_MAX});
 }
 
-static void herd__workload(const struct history *h, const struct timing *t, int w, struct herd *x)
+static void add_workload(const struct history *h, const struct timing *t, int w, struct herd *x)
 {
 	_cleanup_(arrivals__free) struct arrivals attempts = {0}, connects = {0};
 	struct time_source all = {.n = h->n_attempts, .at = was_sent, .h = h, .workload = w};
@@ -477,34 +480,34 @@ static void herd__workload(const struct history *h, const struct timing *t, int 
 		any = history__op(h, i).workload == w;
 	if (!any)
 		return;
-	m = herd__more(x);
+	m = add_metric(x);
 	m->metric = "attempts";
 	m->workload = w;
-	m->attempts_per_op = per_intent(h, w, x);
+	m->attempts_per_op = attempts_per_op(h, w, x);
 	measure_ops(h, t, w, x, m);
 	arrivals__collect(&all, &attempts);
 	m->load = rates(&attempts, x);
 	m->metastable = is_metastable(x, m);
-	herd__measure(h, t, x, &attempts, true, m);
+	measure(h, t, x, &attempts, true, m);
 	all.at = connected;
 	arrivals__collect(&all, &connects);
-	m->connects = connects.n && all_of(&connects) == all_of(&attempts);
+	m->connects = connects.n && total(&connects) == total(&attempts);
 	if (!connects.n || m->connects)
 		return;
-	m = herd__more(x);
+	m = add_metric(x);
 	m->metric = "connections";
 	m->connects = true;
 	m->workload = w;
-	herd__measure(h, t, x, &connects, true, m);
+	measure(h, t, x, &connects, true, m);
 }
 
 void herd__compute(const struct history *h, const struct timing *t, struct herd *ret)
 {
-	windows(h, t, ret);
+	find_windows(h, t, ret);
 	nodes_syn(h, t, ret);
 	all_services(h, t, ret);
 	for (size_t w = 0; w < h->n_workloads; w++)
-		herd__workload(h, t, (int)w, ret);
+		add_workload(h, t, (int)w, ret);
 	herd__classify(h, t, ret);
 }
 
@@ -521,22 +524,21 @@ void herd__free(struct herd *x)
 /* ---- summary.json ---- */
 
 /*
- * herd_json.c: the members herd and traffic of summary.json.
+ * herd.kind is "none" if there was no herd, and null if neither services nor workloads were
+ * recorded.
  *
- * herd.kind: "none" if there was no herd, null if neither services nor workloads were recorded.
- *
- * herd.metrics[]: metric is "syn" (new connection attempts), "packets" or "bytes" of a service, or
- * "attempts" or "connections" (attempts that made a new connection) of a workload. Without service
- * and workload, it is for all nodes together. baseline_, fault_ and recovery_ are for the windows
- * in herd.windows (run time); fano is for the heal window (herd.c).
+ * In herd.metrics[], metric is "syn" (connection attempts), "packets" or "bytes" for a service, and
+ * "attempts" or "connections" (attempts that opened a connection) for a workload. An element
+ * without service and workload is the total of all nodes. The prefixes baseline_, fault_ and
+ * recovery_ refer to herd.windows (in run time); fano is that of the heal window.
  */
 
-static json_t *window(struct window w)
+static json_t *window_json(struct window w)
 {
 	return window__exists(w) ? json_window(w) : json_null();
 }
 
-static void rate(json_t *o, const char *prefix, const struct herd_rate *r)
+static void add_rate_json(json_t *o, const char *prefix, const struct herd_rate *r)
 {
 	char name[40];
 
@@ -548,7 +550,7 @@ static void rate(json_t *o, const char *prefix, const struct herd_rate *r)
 	json_object_set_new(o, name, json_rate(r->fano));
 }
 
-static void of_workload(json_t *o, const struct herd_metric *m)
+static void add_workload_json(json_t *o, const struct herd_metric *m)
 {
 	json_object_set_new(o, "attempts_per_intent", json_rate(m->attempts_per_op));
 	json_object_set_new(o, "offered_baseline_per_s", json_rate(m->offered.baseline));
@@ -563,7 +565,7 @@ static void of_workload(json_t *o, const struct herd_metric *m)
 	json_object_set_new(o, "metastable", json_maybe(m->metastable));
 }
 
-static json_t *metric(const struct history *h, const struct herd_metric *m)
+static json_t *metric_json(const struct history *h, const struct herd_metric *m)
 {
 	const struct herd_rate *main = m->heal.fano >= 0 ? &m->heal : &m->later;
 	json_t *o = json_object();
@@ -573,7 +575,7 @@ static json_t *metric(const struct history *h, const struct herd_metric *m)
 		json_object_set_new(o, "service", json_utf8(m->service));
 	if (m->workload >= 0)
 		json_object_set_new(o, "workload", json_utf8(h->workloads[m->workload].name));
-	rate(o, "baseline", &m->baseline);
+	add_rate_json(o, "baseline", &m->baseline);
 	json_object_set_new(o, "peak_per_s", json_rate(m->later.peak_per_s));
 	json_object_set_new(o, "pbr", json_rate(m->pbr));
 	json_object_set_new(o, "fano", json_rate(main->fano));
@@ -581,13 +583,13 @@ static json_t *metric(const struct history *h, const struct herd_metric *m)
 	json_object_set_new(o, "synchrony_r", json_rate(m->synchrony.r));
 	json_object_set_new(o, "synchrony_p", json_rate(m->synchrony.p));
 	json_object_set_new(o, "amplification", json_rate(m->amplification));
-	rate(o, "fault", &m->fault);
+	add_rate_json(o, "fault", &m->fault);
 	json_object_set_new(o, "fault_pbr", json_rate(m->fault_pbr));
-	rate(o, "recovery", &m->recovery);
+	add_rate_json(o, "recovery", &m->recovery);
 	json_object_set_new(o, "recovery_pbr", json_rate(m->recovery_pbr));
 	json_object_set_new(o, "settled_s", json_seconds(m->settled_ns));
 	if (!strcmp(m->metric, "attempts"))
-		of_workload(o, m);
+		add_workload_json(o, m);
 	return o;
 }
 
@@ -597,8 +599,8 @@ json_t *herd__json(const struct history *h, const struct herd *x)
 	const char *kind = herd_kind__name(x->kind);
 
 	for (size_t i = 0; i < x->n; i++) {
-		json_array_append_new(metrics, metric(h, &x->v[i]));
-		/* traffic was recorded, but there was no herd */
+		json_array_append_new(metrics, metric_json(h, &x->v[i]));
+		/* Traffic was recorded, but there was no herd. */
 		if (!kind && (x->v[i].service || x->v[i].workload >= 0))
 			kind = "none";
 	}
@@ -608,7 +610,7 @@ json_t *herd__json(const struct history *h, const struct herd *x)
 							  "words", json_utf8(x->evidence[i].text)));
 	return json_pack("{s:o,s:o,s:o,s:o,s:{s:o,s:o,s:o,s:o}}", "kind", json_utf8(kind),
 			 "metrics", metrics, "metastable", json_maybe(x->metastable), "evidence",
-			 evidence, "windows", "baseline_s", window(x->baseline), "fault_s",
-			 window(x->fault), "recovery_s", window(x->recovery), "heal_s",
-			 window(x->heal));
+			 evidence, "windows", "baseline_s", window_json(x->baseline), "fault_s",
+			 window_json(x->fault), "recovery_s", window_json(x->recovery), "heal_s",
+			 window_json(x->heal));
 }

@@ -1,25 +1,24 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * stampede.c: does a cache send more than one fetch for the same key to its origin?
+ * stampede.c: detects a cache that sends concurrent fetches for the same key to its origin.
  *
- * A cache is a node that is the server of one service (downstream) and a client of another one
- * (upstream). The number of open fetches is opened minus closed connections, from the bins of the
- * upstream service with the cache as client. If the clients downstream record their keys, counting
- * gives a proof: with more open fetches than different keys, at least one key has two fetches.
- * Without keys, the sign is a peak. At the peak, 5 times as many fetches are open as usual. In the
- * second around it, 5 times as many are opened as in the rest of the run, relative to what the
- * clients send: so the cache forwarded more, while the clients did not ask for more. The clients'
- * traffic is measured in bytes, because one connection may have many requests; or in connections,
- * if no bytes are recorded.
+ * A cache is a node that is the server of one service (downstream) and a client of another
+ * (upstream). The fetches in flight are the opened minus the closed connections from the cache to
+ * the upstream service. If the downstream clients record their keys, the pigeonhole principle gives
+ * a proof: with more fetches in flight than distinct keys, some key has two. Without keys, the
+ * evidence is a spike. At its peak, 5 times as many fetches are in flight as usual, and in the
+ * surrounding second 5 times as many are opened, relative to the downstream traffic, as in the rest
+ * of the run. So the cache forwarded more although its clients did not request more. Downstream
+ * traffic is measured in bytes, because one connection may carry many requests, or in connections
+ * if no bytes were recorded.
  *
- * A node that forwards most requests even before the fault is no cache, but a normal client of that
- * service. Members of a cluster are not caches of each other: a node is no cache of a server that
- * also connects to it, or that others ask for the same as the node.
+ * A node that forwards most requests even before the fault is an ordinary client, not a cache.
+ * Members of a cluster are not caches of each other either: a node is not a cache of a server that
+ * also connects to it, or that serves other clients on the same port as the node.
  *
- * A connection that stays open without a fetch would count as one. So the lowest number of open
- * connections before the peak is subtracted, and only connections that end again are fetches,
- * unlike those of a connection pool. If several services show a stampede, the one with the most
- * fetches is reported.
+ * An idle connection would count as a fetch. So the lowest number of open connections before the
+ * peak is subtracted, and only connections that close again count, which excludes connection pools.
+ * If several services show a stampede, the one with the most fetches is reported.
  */
 #include "judge/analysis/herd/stampede.h"
 #include "judge/analysis/format.h"
@@ -36,13 +35,13 @@
 #define SPIKE 5
 #define BINS_MAX 1000000
 
-struct flow {
+struct conn_series {
 	int64_t *opened, *closed, *bytes;
 	size_t n;
 	int64_t width_ns;
 };
 
-static void flow__free(struct flow *f)
+static void conn_series__free(struct conn_series *f)
 {
 	free(f->opened);
 	free(f->closed);
@@ -51,14 +50,14 @@ static void flow__free(struct flow *f)
 
 #define ALL_CLIENTS (HISTORY_OTHER - 1)
 
-static bool is_of(const struct history_bins *b, const struct history_bins *like, int client)
+static bool bins_match(const struct history_bins *b, const struct history_bins *like, int client)
 {
 	return bins__same_service(b, like) && (client == ALL_CLIENTS || b->client == client);
 }
 
-/* The connections of @client to service @like. */
-static void flow__make(const struct history *h, const struct timing *t,
-		       const struct history_bins *like, int client, struct flow *f)
+/* Collects the connections of @client to the service of @like. */
+static void conn_series__collect(const struct history *h, const struct timing *t,
+				 const struct history_bins *like, int client, struct conn_series *f)
 {
 	f->width_ns = like->bin_ns;
 	if (t->end_ns / f->width_ns >= BINS_MAX)
@@ -70,7 +69,7 @@ static void flow__make(const struct history *h, const struct timing *t,
 	for (size_t i = 0; i < h->n_bins; i++) {
 		const struct history_bins *b = &h->bins[i];
 
-		if (!is_of(b, like, client))
+		if (!bins_match(b, like, client))
 			continue;
 		bins__add(b, BINS_OPENED, f->width_ns, f->opened, f->n);
 		bins__add(b, BINS_CLOSED, f->width_ns, f->closed, f->n);
@@ -78,7 +77,7 @@ static void flow__make(const struct history *h, const struct timing *t,
 	}
 }
 
-/* The packets of @client to service @like in @w. */
+/* Counts the packets of @client to the service of @like in @w. */
 static double packets(const struct history *h, const struct history_bins *like, int client,
 		      struct window w)
 {
@@ -87,7 +86,7 @@ static double packets(const struct history *h, const struct history_bins *like, 
 	for (size_t i = 0; i < h->n_bins; i++) {
 		const struct history_bins *b = &h->bins[i];
 
-		if (!b->counts[BINS_PACKETS] || !is_of(b, like, client))
+		if (!b->counts[BINS_PACKETS] || !bins_match(b, like, client))
 			continue;
 		for (size_t k = 0; k < b->n; k++) {
 			int64_t t = b->start_ns + (int64_t)k * b->bin_ns;
@@ -100,12 +99,12 @@ static double packets(const struct history *h, const struct history_bins *like, 
 }
 
 /* True if the node sends more than one packet upstream for each two that it receives downstream. */
-static bool passes_all_on(const struct history *h, const struct herd *x,
+static bool forwards_most(const struct history *h, const struct herd *x,
 			  const struct history_bins *up, const struct history_bins *down)
 {
-	double asked = packets(h, down, ALL_CLIENTS, x->baseline);
+	double received = packets(h, down, ALL_CLIENTS, x->baseline);
 
-	return asked > 0 && 2 * packets(h, up, up->client, x->baseline) > asked;
+	return received > 0 && 2 * packets(h, up, up->client, x->baseline) > received;
 }
 
 static bool are_peers(const struct history *h, int cache, int origin,
@@ -122,26 +121,26 @@ static bool are_peers(const struct history *h, int cache, int origin,
 	return false;
 }
 
-struct crest {
-	int64_t open;  /* most at the same time */
-	int64_t usual; /* median over all bins */
-	int64_t least; /* lowest number before the peak */
+struct open_peak {
+	int64_t open;	/* the most that were open at the same time */
+	int64_t median; /* median over all bins */
+	int64_t min;	/* the minimum before the peak */
 	size_t bin;
 };
 
 ORDER_VALUES(by_int, int64_t);
 
-static void crest__make(const struct flow *f, struct crest *ret)
+static void find_peak(const struct conn_series *f, struct open_peak *ret)
 {
 	_cleanup_free_ int64_t *open = xcalloc(f->n + 1, sizeof(*open));
-	struct crest c = {0};
+	struct open_peak c = {0};
 	int64_t now = 0, lowest = 0;
 
 	for (size_t i = 0; i < f->n; i++) {
-		/* a connection that opens and closes in the same bin was open in it */
+		/* A connection that opens and closes in the same bin was open in it. */
 		open[i] = now + f->opened[i];
 		now = open[i] - f->closed[i];
-		/* more were closed than opened: these had been open before the record began */
+		/* A negative balance is connections that were open before the record started. */
 		lowest = now < lowest ? now : lowest;
 		if (open[i] > c.open) {
 			c.open = open[i];
@@ -149,23 +148,23 @@ static void crest__make(const struct flow *f, struct crest *ret)
 		}
 	}
 	c.open -= lowest;
-	c.least = c.open;
+	c.min = c.open;
 	for (size_t i = 0; i < c.bin; i++)
-		c.least = open[i] - lowest < c.least ? open[i] - lowest : c.least;
+		c.min = open[i] - lowest < c.min ? open[i] - lowest : c.min;
 	qsort(open, f->n, sizeof(*open), by_int);
-	c.usual = open[f->n / 2] - lowest;
+	c.median = open[f->n / 2] - lowest;
 	*ret = c;
 }
 
 /*
- * The number of different keys requested at any time in [@from, @to). -1: some requests have no
- * key. @server: count only workloads that use this server, or that do not name one.
+ * Counts the distinct keys requested during [@from, @to) by the workloads that target @server or
+ * have no target. Returns -1 if some requests have no key.
  */
-static int64_t keys_asked(const struct history *h, int server, int64_t from, int64_t to)
+static int64_t distinct_keys(const struct history *h, int server, int64_t from, int64_t to)
 {
 	_cleanup_free_ int64_t *keys = xcalloc(h->n_attempts + 1, sizeof(*keys));
 	size_t n = 0;
-	int64_t different = 0;
+	int64_t distinct = 0;
 
 	for (size_t i = 0; i < h->n_attempts; i++) {
 		struct history_op a;
@@ -184,8 +183,8 @@ static int64_t keys_asked(const struct history *h, int server, int64_t from, int
 		return -1;
 	qsort(keys, n, sizeof(*keys), by_int);
 	for (size_t i = 0; i < n; i++)
-		different += !i || keys[i] != keys[i - 1];
-	return different;
+		distinct += !i || keys[i] != keys[i - 1];
+	return distinct;
 }
 
 static int64_t sum(const int64_t *v, size_t from, size_t to, size_t n)
@@ -197,28 +196,29 @@ static int64_t sum(const int64_t *v, size_t from, size_t to, size_t n)
 	return x;
 }
 
-/* Split the sum of @v into the part in [@from, @to) and the rest. */
-static void split(const int64_t *v, size_t n, size_t from, size_t to, double *ret_in,
-		  double *ret_out)
+/* Splits the sum of @v into the part in [@from, @to) and the rest. */
+static void split_sum(const int64_t *v, size_t n, size_t from, size_t to, double *ret_in,
+		      double *ret_out)
 {
 	*ret_in = (double)sum(v, from, to, n);
 	*ret_out = (double)sum(v, 0, n, n) - *ret_in;
 }
 
 /*
- * Fetches relative to the clients' traffic: the second around the peak divided by the rest of the
- * run. -1: there is nothing to compare with.
+ * Returns the fetches per downstream traffic in the second around the peak, divided by the same in
+ * the rest of the run, or -1 if there is nothing to compare with.
  */
-static double passed_on(const struct flow *up, const struct flow *down, size_t bin)
+static double forwarding_ratio(const struct conn_series *up, const struct conn_series *down,
+			       size_t bin)
 {
 	size_t second = (size_t)(NS_PER_S / up->width_ns) + 1;
 	size_t from = bin > second / 2 ? bin - second / 2 : 0;
 	double up_in, up_out, down_in, down_out;
 
-	split(up->opened, up->n, from, from + second, &up_in, &up_out);
-	split(down->bytes, down->n, from, from + second, &down_in, &down_out);
+	split_sum(up->opened, up->n, from, from + second, &up_in, &up_out);
+	split_sum(down->bytes, down->n, from, from + second, &down_in, &down_out);
 	if (down_in + down_out <= 0)
-		split(down->opened, down->n, from, from + second, &down_in, &down_out);
+		split_sum(down->opened, down->n, from, from + second, &down_in, &down_out);
 	if (down_in <= 0 || down_out <= 0 || up_out <= 0)
 		return -1;
 	return up_in / down_in / (up_out / down_out);
@@ -226,64 +226,66 @@ static double passed_on(const struct flow *up, const struct flow *down, size_t b
 
 struct stampede {
 	int64_t fetches;
-	struct text words;
+	struct text text;
 };
 
 static void stampede__free(struct stampede *s)
 {
-	free(s->words.v);
+	free(s->text.v);
 }
 
-static void tell(const struct history *h, int cache, const char *origin, const struct crest *c,
-		 int64_t at, int64_t keys, double times, struct text *words)
+static void describe(const struct history *h, int cache, const char *origin,
+		     const struct open_peak *c, int64_t at, int64_t keys, double times,
+		     struct text *text)
 {
-	text__add(words, "%s had %lld connections to %s open at once at %s",
-		  history__node(h, cache), (long long)c->open, origin, as_time(at).v);
+	text__add(text, "%s had %lld connections to %s open at once at %s", history__node(h, cache),
+		  (long long)c->open, origin, as_time(at).v);
 	if (keys > 0)
-		text__add(words, ", while its clients asked for %lld %s", (long long)keys,
-			  keys == 1 ? "key" : "different keys");
-	else if (c->usual > 0)
-		text__add(words, ", usually %lld", (long long)c->usual);
+		text__add(text, ", while its clients requested %lld %s", (long long)keys,
+			  keys == 1 ? "key" : "distinct keys");
+	else if (c->median > 0)
+		text__add(text, ", usually %lld", (long long)c->median);
 	else
-		text__add(words, ", usually none");
+		text__add(text, ", usually none");
 	if (times >= SPIKE)
 		text__add(
-			words,
-			"; in that second, it fetched %.0f times as often for each client request as in the rest of the run",
+			text,
+			"; in that second, it fetched %.0f times as often per client request as in the rest of the run",
 			times);
 }
 
-static void judge(const struct history *h, const struct timing *t, const struct herd_metric *down,
-		  const struct history_bins *edge, const char *up_name, struct stampede *best)
+static void evaluate(const struct history *h, const struct timing *t,
+		     const struct herd_metric *down, const struct history_bins *edge,
+		     const char *up_name, struct stampede *best)
 {
-	_cleanup_(flow__free) struct flow up = {0}, in = {0};
+	_cleanup_(conn_series__free) struct conn_series up = {0}, in = {0};
 	const struct history_bins *service = &h->bins[down->first_bins];
-	struct crest c;
+	struct open_peak c;
 	double times;
 	int64_t keys, fetches, at;
 
-	flow__make(h, t, edge, edge->client, &up);
-	flow__make(h, t, service, ALL_CLIENTS, &in);
-	crest__make(&up, &c);
-	fetches = c.open - c.least;
+	conn_series__collect(h, t, edge, edge->client, &up);
+	conn_series__collect(h, t, service, ALL_CLIENTS, &in);
+	find_peak(&up, &c);
+	fetches = c.open - c.min;
 	if (fetches < FETCHES_MIN || fetches <= best->fetches ||
 	    2 * sum(up.closed, c.bin, up.n, up.n) < fetches)
 		return;
 	at = (int64_t)c.bin * up.width_ns;
-	keys = keys_asked(h, edge->client, at, at + up.width_ns);
-	times = passed_on(&up, &in, c.bin);
+	keys = distinct_keys(h, edge->client, at, at + up.width_ns);
+	times = forwarding_ratio(&up, &in, c.bin);
 	if (keys > 0 ? fetches < 2 * keys
-		     : c.open < SPIKE * (c.usual ? c.usual : 1) || (times >= 0 && times < SPIKE))
+		     : c.open < SPIKE * (c.median ? c.median : 1) || (times >= 0 && times < SPIKE))
 		return;
 	stampede__free(best);
 	*best = (struct stampede){.fetches = fetches};
-	tell(h, edge->client, up_name, &c, at, keys, times, &best->words);
+	describe(h, edge->client, up_name, &c, at, keys, times, &best->text);
 }
 
-/* Is the client of @edge, which uses service @up, a cache? Then it serves a service itself. */
-static void from_cache(const struct history *h, const struct timing *t, const struct herd *x,
-		       const struct herd_metric *up, const struct history_bins *edge,
-		       struct stampede *best)
+/* Evaluates the client of @edge, which uses service @up, if it is a cache for some service. */
+static void check_cache(const struct history *h, const struct timing *t, const struct herd *x,
+			const struct herd_metric *up, const struct history_bins *edge,
+			struct stampede *best)
 {
 	for (size_t d = 0; d < x->n; d++) {
 		const struct herd_metric *down = &x->v[d];
@@ -291,9 +293,9 @@ static void from_cache(const struct history *h, const struct timing *t, const st
 		if (down == up || !down->service || !down->connects ||
 		    h->bins[down->first_bins].server != edge->client ||
 		    are_peers(h, edge->client, edge->server, &h->bins[down->first_bins]) ||
-		    passes_all_on(h, x, edge, &h->bins[down->first_bins]))
+		    forwards_most(h, x, edge, &h->bins[down->first_bins]))
 			continue;
-		judge(h, t, down, edge, up->service, best);
+		evaluate(h, t, down, edge, up->service, best);
 	}
 }
 
@@ -313,9 +315,9 @@ void stampede__find(const struct history *h, const struct timing *t, const struc
 			if (edge->client < 0 || seen[edge->client])
 				continue;
 			seen[edge->client] = true;
-			from_cache(h, t, x, up, edge, &best);
+			check_cache(h, t, x, up, edge, &best);
 		}
 	}
-	*ret = best.words;
-	best.words = (struct text){0};
+	*ret = best.text;
+	best.text = (struct text){0};
 }

@@ -1,27 +1,27 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * synchrony.c: do arrivals come with a period, and which one?
+ * synchrony.c: tests whether arrivals are periodic, and finds the period.
  *
- * Method: the Rayleigh test of directional statistics (Mardia and Jupp, Directional Statistics,
- * 2000, 6.3), over many periods, as astronomers search for pulsars (Leahy et al., Astrophysical
- * Journal 272, 1983). With z = sum exp(2 pi i t / T) over n arrivals, R = |z| / n is 1 if all
- * arrivals have the same phase of T. For n independent uniform arrivals, n R^2 is exponential with
- * mean 1 (from about n = 10 on), so p = exp(-n R^2). For M periods, the best p is multiplied by M
- * (Bonferroni). Neighbouring periods are not independent, so this is on the safe side: it may miss
- * a period, but rarely reports a false one.
+ * The method is the Rayleigh test (Mardia and Jupp, Directional Statistics, 2000, 6.3), applied to
+ * many periods as in pulsar searches (Leahy et al., Astrophysical Journal 272, 1983). With z = sum
+ * exp(2 pi i t / T) over n arrivals, R = |z| / n is 1 if all arrivals have the same phase of T. For
+ * n independent uniform arrivals, n R^2 is exponential with mean 1 (from about n = 10), so p =
+ * exp(-n R^2). For M periods, the best p is multiplied by M (Bonferroni). Adjacent periods are not
+ * independent, so this is conservative: it may miss a period, but rarely reports a false one.
  *
- * The frequencies are k / (4 L), where L is the length of the window. That is four times finer than
- * independent frequencies, so a period between two of them loses at most 3 % of R. Periods go from
- * L / 3 (at least three cycles) down to four bins. Bins are 10 ms wide, or as wide as in the
- * record. A bin of width w weakens R by the factor sinc(w / T), at most 10 %, which is corrected.
- * The mean of the window is subtracted, else its edges would look like a long period. A fast
- * Fourier transform computes all frequencies at once: O(n log n).
+ * The frequencies are k / (4 L), where L is the length of the window. This oversamples the
+ * independent frequencies four times, so a period between two of them loses at most 3 % of R.
+ * Periods range from L / 3 (at least three cycles) down to four bins. Bins are 10 ms wide, or as
+ * wide as in the record. A bin of width w attenuates R by the factor sinc(w / T), at most 10 %,
+ * which is corrected. The mean of the window is subtracted, because its edges would otherwise
+ * appear as a long period. An FFT computes all frequencies at once, in O(n log n).
  *
- * A single burst has a wide spectrum and a high R for long periods. A burst every T also gives the
- * harmonics T/2, T/3 ... So a period counts only if its cycles agree: at least 3 cycles, and two
- * thirds of those between the first and the last of them, must have their arrivals in the half
- * cycle around the mean phase (by 3 standard deviations more than in the other half). Among all
- * such periods with an R of at least 0.8 of the highest, the longest is the fundamental.
+ * A single burst has a wide spectrum and a high R for long periods, and a burst every T also
+ * produces the harmonics T/2, T/3 and so on. So a period counts only if its cycles agree: at least
+ * 3 cycles, and two thirds of those between the first and the last of them, must have their
+ * arrivals in the half cycle around the mean phase (3 standard deviations more than in the other
+ * half). Among such periods with an R of at least 0.8 of the highest, the longest is the
+ * fundamental.
  */
 #include "judge/analysis/herd/synchrony.h"
 #include "judge/analysis/intervals.h"
@@ -57,8 +57,8 @@ static void spectrum__free(struct spectrum *s)
 	free(s->z);
 }
 
-/* In place; @n is a power of two. */
-static void transform(double complex *v, size_t n)
+/* An in-place FFT; @n is a power of two. */
+static void fft(double complex *v, size_t n)
 {
 	for (size_t i = 1, j = 0; i < n; i++) {
 		size_t bit = n >> 1;
@@ -75,10 +75,10 @@ static void transform(double complex *v, size_t n)
 	}
 	for (size_t len = 2; len <= n; len <<= 1)
 		for (size_t k = 0; k < len / 2; k++) {
-			double complex turn = cexp(2 * M_PI * I * (double)k / (double)len);
+			double complex twiddle = cexp(2 * M_PI * I * (double)k / (double)len);
 
 			for (size_t i = k; i < n; i += len) {
-				double complex x = v[i], y = v[i + len / 2] * turn;
+				double complex x = v[i], y = v[i + len / 2] * twiddle;
 
 				v[i] = x + y;
 				v[i + len / 2] = x - y;
@@ -86,7 +86,7 @@ static void transform(double complex *v, size_t n)
 		}
 }
 
-static void spectrum__make(struct spectrum *s)
+static void spectrum__compute(struct spectrum *s)
 {
 	int64_t length = window__length(s->w);
 	int64_t end;
@@ -107,7 +107,7 @@ static void spectrum__make(struct spectrum *s)
 	}
 	for (size_t i = 0; i < s->n_bins; i++)
 		s->z[i] = s->bins[i] - s->total / (double)s->n_bins;
-	transform(s->z, s->size);
+	fft(s->z, s->size);
 }
 
 static double r_at(const struct spectrum *s, size_t k)
@@ -115,23 +115,23 @@ static double r_at(const struct spectrum *s, size_t k)
 	return cabs(s->z[k]) / s->total;
 }
 
-/* The sum over all bins, without their mean, for a period of @bins bins. */
+/* Returns the Fourier sum of the bins, minus their mean, for a period of @bins bins. */
 static double complex sum_at(const struct spectrum *s, double bins)
 {
-	double complex sum = 0, turn = cexp(2 * M_PI * I / bins), at = 1;
+	double complex sum = 0, twiddle = cexp(2 * M_PI * I / bins), at = 1;
 	double mean = s->total / (double)s->n_bins;
 
 	for (size_t i = 0; i < s->n_bins; i++) {
-		/* recompute the angle from time to time, so that rounding errors do not add up */
+		/* Recompute the angle periodically, so that rounding errors do not accumulate. */
 		if (i % 256 == 0)
 			at = cexp(2 * M_PI * I * (double)i / bins);
 		sum += (s->bins[i] - mean) * at;
-		at *= turn;
+		at *= twiddle;
 	}
 	return sum;
 }
 
-/* The best period around frequency @k of the transform, in bins. */
+/* Returns the best period, in bins, near frequency @k of the transform. */
 static double refine(const struct spectrum *s, size_t k)
 {
 	double best = (double)s->size / (double)k, most = 0;
@@ -148,7 +148,7 @@ static double refine(const struct spectrum *s, size_t k)
 	return best;
 }
 
-/* Do enough single cycles agree with the period? See above. */
+/* Returns whether enough individual cycles agree with the period; see the top of this file. */
 static bool repeats(const struct spectrum *s, double bins)
 {
 	double middle = carg(sum_at(s, bins)) / (2 * M_PI) * bins;
@@ -183,9 +183,9 @@ static bool is_peak(const struct spectrum *s, size_t lo, size_t hi, size_t k)
 }
 
 /*
- * Find local maxima from frequency @lo to @hi. First the strongest, then those with the longest
- * periods that are strong enough: if all harmonics are equally strong, the fundamental is among
- * them.
+ * Finds the local maxima between the frequencies @lo and @hi: first the strongest, then those with
+ * the longest periods that are strong enough. If all harmonics are equally strong, the fundamental
+ * is among the latter.
  */
 static size_t peaks(const struct spectrum *s, size_t lo, size_t hi, size_t *ret)
 {
@@ -210,38 +210,38 @@ static size_t peaks(const struct spectrum *s, size_t lo, size_t hi, size_t *ret)
 	return n + longest;
 }
 
-static double corrected(const struct spectrum *s, double r, size_t tried)
+static double bonferroni_p(const struct spectrum *s, double r, size_t tested)
 {
-	return fmin(1, (double)tried * exp(-s->total * r * r));
+	return fmin(1, (double)tested * exp(-s->total * r * r));
 }
 
-static void choose(const struct spectrum *s, const size_t *candidates, size_t n, size_t tried,
-		   struct synchrony *ret)
+static void select_period(const struct spectrum *s, const size_t *candidates, size_t n,
+			  size_t tested, struct synchrony *ret)
 {
-	struct synchrony good[2 * CANDIDATES];
-	size_t n_good = 0;
+	struct synchrony valid[2 * CANDIDATES];
+	size_t n_valid = 0;
 	double best = 0;
 
 	for (size_t i = 0; i < n; i++) {
 		double r = r_at(s, candidates[i]), bins, width;
 
-		if (r < 0.9 * SYNCHRONY_R || corrected(s, r, tried) >= SYNCHRONY_P)
+		if (r < 0.9 * SYNCHRONY_R || bonferroni_p(s, r, tested) >= SYNCHRONY_P)
 			continue;
 		bins = refine(s, candidates[i]);
 		r = cabs(sum_at(s, bins)) / s->total;
 		width = M_PI / bins;
-		good[n_good] = (struct synchrony){
+		valid[n_valid] = (struct synchrony){
 			.period_ns = (int64_t)llround(bins * (double)s->bin_ns),
 			.r = fmin(1, r * width / sin(width)),
-			.p = corrected(s, r, tried),
+			.p = bonferroni_p(s, r, tested),
 		};
-		if (good[n_good].r < SYNCHRONY_R || !repeats(s, bins))
+		if (valid[n_valid].r < SYNCHRONY_R || !repeats(s, bins))
 			continue;
-		best = fmax(best, good[n_good++].r);
+		best = fmax(best, valid[n_valid++].r);
 	}
-	for (size_t i = 0; i < n_good; i++)
-		if (good[i].r >= 0.8 * best && good[i].period_ns > ret->period_ns)
-			*ret = good[i];
+	for (size_t i = 0; i < n_valid; i++)
+		if (valid[i].r >= 0.8 * best && valid[i].period_ns > ret->period_ns)
+			*ret = valid[i];
 }
 
 void synchrony__find(const struct arrivals *a, struct window w, struct synchrony *ret)
@@ -253,8 +253,8 @@ void synchrony__find(const struct arrivals *a, struct window w, struct synchrony
 	*ret = found;
 	if (window__length(w) < FINEST_NS * 12)
 		return;
-	spectrum__make(&s);
-	/* frequency k means a period of size/k bins: use a third of the window down to four bins */
+	spectrum__compute(&s);
+	/* Frequency k has a period of size/k bins. Test from a third of the window to four bins. */
 	hi = s.size / 4;
 	lo = s.n_bins ? (3 * s.size + s.n_bins - 1) / s.n_bins : hi + 1;
 	if (s.total < 10 || lo > hi)
@@ -263,7 +263,7 @@ void synchrony__find(const struct arrivals *a, struct window w, struct synchrony
 	if (!n)
 		return;
 	found.r = fmin(1, r_at(&s, candidates[0]));
-	found.p = corrected(&s, found.r, hi - lo + 1);
-	choose(&s, candidates, n, hi - lo + 1, &found);
+	found.p = bonferroni_p(&s, found.r, hi - lo + 1);
+	select_period(&s, candidates, n, hi - lo + 1, &found);
 	*ret = found;
 }

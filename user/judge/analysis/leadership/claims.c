@@ -1,18 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * claims.c: makes claims from samples. A sample is true at some instant in [send, recv]. So a claim
- * is certain from the recv of its first positive sample to the send of its last one. It is possible
- * from the send of the negative sample before to the recv of the negative sample after. Times are
- * from the clock of the probe's host; split.c combines the claims of several hosts.
+ * claims.c: builds leadership claims from role samples. A sample is true at some point in [send,
+ * recv]. A claim is therefore certain from the recv of its first positive sample to the send of its
+ * last one, and possible from the send of the preceding negative sample to the recv of the
+ * following one. Times are on the clock of the probe's host; split_brain.c combines the claims of
+ * several hosts.
  *
- * A sample with another epoch ends a claim and begins the next one; the boundary is between the two
- * samples. A failed sample gives no information. If there is no valid sample for longer than a
- * probe gap (5 intervals and 50 ms, as in the recorder), the node is unseen: any claim is possible,
- * and none is certain, unless the gap is short and the node claims before and after it. Before its
- * first answer a node is not unseen if that answer comes within 10 s and before the first fault:
- * the system was starting. A node that answered nobody made no claim that anybody saw (mute.c). A
- * pod that did not exist made no claims. Before the first fault, a node that follows in the same
- * epoch before and after a gap made none in it.
+ * A sample with a different epoch ends a claim and starts the next one; the boundary lies between
+ * the two samples. A failed sample carries no information. More than 5 intervals plus 50 ms without
+ * a valid sample (the recorder's threshold) is a sampling gap. In a gap any claim is possible and
+ * none is certain, unless the gap is short and the node claims both before and after it. The
+ * exceptions are:
+ *
+ * - The time before a node's first response is not a gap if that response arrives within 10 s and
+ *   before the first fault, because the system was still starting.
+ * - An unresponsive node makes no claim that anyone can observe.
+ * - A pod makes no claims while it does not exist.
+ * - Before the first fault, a node that is a follower in the same epoch before and after a gap made
+ *   no claim in it.
  */
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/intervals.h"
@@ -37,8 +42,8 @@ bool resource__serves(const struct history *h, size_t w, size_t r)
 	if (!strcmp(system, h->resources[r].system))
 		return true;
 	/*
-	 * Roles and data may belong to different systems, as with Patroni and PostgreSQL. Then the
-	 * workload belongs to the resource.
+	 * Roles and data may belong to different systems, as with Patroni and PostgreSQL. A
+	 * workload whose system has no resource of its own therefore counts for every resource.
 	 */
 	for (size_t i = 0; i < h->n_resources; i++)
 		if (!strcmp(system, h->resources[i].system))
@@ -49,21 +54,21 @@ bool resource__serves(const struct history *h, size_t w, size_t r)
 /* ---- unresponsive nodes ---- */
 
 /*
- * mute.c: finds out when a server answered nobody, because it was frozen or dead. Nobody can have
- * seen it lead in that time. All probes must have failed: no answer in time, or no connection. And
- * no client may have had an answer. Some probes ask another program than the server, or it is not
- * known what they ask. Then clients must also have tried, without success.
+ * A server that is paused or dead is unresponsive, and nobody can observe it acting as a leader.
+ * This requires that all probes failed with a timeout or a connection error, and that no client got
+ * a response. Some probes query a program other than the server, or an unknown one; in that case
+ * clients must also have tried and failed.
  */
 
-/* A client waits at most this long before it gives up an attempt. */
-#define IN_VAIN_NS (10 * NS_PER_S)
+/* The longest time that a client waits before it abandons an attempt. */
+#define ATTEMPT_MAX_NS (10 * NS_PER_S)
 
-static bool got_no_answer(const struct history_role *s)
+static bool got_no_response(const struct history_role *s)
 {
 	return s->role == ROLE_ERROR && s->error && sample__error_is_no_response(s->error);
 }
 
-/* Did no client get an answer from @node in @w? */
+/* Returns whether the clients confirm that @node was unresponsive during @w. */
 static bool clients_agree(const struct history *h, size_t resource, int node, struct window w)
 {
 	const struct system *system = system__find(h->resources[resource].system);
@@ -74,7 +79,7 @@ static bool clients_agree(const struct history *h, size_t resource, int node, st
 		const struct history_op o = history__op(h, i);
 		int target = h->workloads[o.workload].target;
 
-		if (o.return_ns > w.end_ns + (tried ? 0 : IN_VAIN_NS))
+		if (o.return_ns > w.end_ns + (tried ? 0 : ATTEMPT_MAX_NS))
 			break;
 		if ((target < 0 ? o.node : target) != node || o.invoke_ns == HISTORY_NONE ||
 		    !resource__serves(h, (size_t)o.workload, resource))
@@ -90,22 +95,23 @@ static bool clients_agree(const struct history *h, size_t resource, int node, st
  * Returns whether the node was unresponsive between its valid sample @last and @until_ns. All
  * samples between @last and @next have failed. @ret is the time in which it cannot have responded.
  */
-static bool samples__mute(const struct history *h, const struct history_role *last,
-			  const struct history_role *next, int64_t until_ns, int64_t limit_ns,
-			  struct window *ret)
+static bool was_unresponsive(const struct history *h, const struct history_role *last,
+			     const struct history_role *next, int64_t until_ns, int64_t limit_ns,
+			     struct window *ret)
 {
 	const struct history_role *first = last + 1, *end = next - 1;
-	int64_t asked = last->recv_ns;
+	int64_t probed_ns = last->recv_ns;
 
 	if (first == next)
 		return false;
 	for (const struct history_role *s = first; s < next; s++) {
-		if (!got_no_answer(s) || s->host != last->host || s->send_ns - asked > limit_ns)
+		if (!got_no_response(s) || s->host != last->host ||
+		    s->send_ns - probed_ns > limit_ns)
 			return false;
-		asked = s->recv_ns;
+		probed_ns = s->recv_ns;
 	}
-	/* If it was not mute then, it would have answered the first or the last question. */
-	if (until_ns - asked > limit_ns ||
+	/* A responsive node would have responded to the first or the last probe. */
+	if (until_ns - probed_ns > limit_ns ||
 	    !clients_agree(h, (size_t)last->resource, last->node,
 			   (struct window){first->send_ns + (first->recv_ns - first->send_ns) / 4,
 					   end->recv_ns - (end->recv_ns - end->send_ns) / 4}))
@@ -118,7 +124,7 @@ static bool samples__mute(const struct history *h, const struct history_role *la
 
 #define START_NS (10 * NS_PER_S)
 
-/* The first answer of a node may come until then. */
+/* Returns the deadline for the first response of a node. */
 static int64_t started_by(const struct timing *t)
 {
 	return t->first_fault_ns != HISTORY_NONE && t->first_fault_ns < START_NS ? t->first_fault_ns
@@ -130,14 +136,14 @@ static bool same_epoch(int64_t a, int64_t b)
 	return a == HISTORY_NONE || b == HISTORY_NONE || a == b;
 }
 
-struct builder {
+struct claim_builder {
 	const struct history *h;
 	struct claims *c;
-	bool unresponsive; /* for the times that are added now: the node answered nobody */
+	bool unresponsive; /* applies to the gaps that are added next */
 };
 
-/* Add [@from, @to) as unseen if it is not empty. */
-static void add_part(struct builder *b, int node, int64_t from, int64_t to)
+/* Adds [@from, @to) as a gap, unless it is empty. */
+static void append_gap(struct claim_builder *b, int node, int64_t from, int64_t to)
 {
 	if (from < to)
 		*ARRAY_ADD(b->c->gaps, b->c->n_gaps) =
@@ -157,33 +163,33 @@ static const struct history_presence *presence_of(const struct history *h, int n
 }
 
 /*
- * Add [@from, @to), except for times in which no pod of this name existed. When a pod moves, its
- * new host may record the start before the old host records the end, by two clocks. The pod is gone
- * when the last host says so.
+ * Adds [@from, @to) as a gap, except for the times in which no pod of this name existed. When a pod
+ * moves, its new host may record the start before the old host records the end, because their
+ * clocks differ. So only the host that the pod joined last can report that it is gone.
  */
-static void add_unseen(struct builder *b, int node, int64_t from, int64_t to)
+static void add_gap(struct claim_builder *b, int node, int64_t from, int64_t to)
 {
 	size_t n;
 	const struct history_presence *p = presence_of(b->h, node, &n);
-	bool there = !n || !p->joined;
+	bool present = !n || !p->joined;
 	int host = HISTORY_NO_HOST;
 
 	for (; n; n--, p++) {
 		if (p->joined) {
-			if (!there && p->t_ns > from)
+			if (!present && p->t_ns > from)
 				from = p->t_ns;
-			there = true;
+			present = true;
 			host = p->host;
-		} else if (there && (host == HISTORY_NO_HOST || host == p->host)) {
-			add_part(b, node, from, p->t_ns < to ? p->t_ns : to);
-			there = false;
+		} else if (present && (host == HISTORY_NO_HOST || host == p->host)) {
+			append_gap(b, node, from, p->t_ns < to ? p->t_ns : to);
+			present = false;
 		}
 	}
-	if (there)
-		add_part(b, node, from, to);
+	if (present)
+		append_gap(b, node, from, to);
 }
 
-/* The time after @t at which the pod was gone; or @before, if that is earlier. */
+/* Returns when the pod disappeared after @t, or @before if that is earlier. */
 static int64_t gone_by(const struct history *h, int node, int64_t t, int64_t before)
 {
 	size_t n;
@@ -195,8 +201,8 @@ static int64_t gone_by(const struct history *h, int node, int64_t t, int64_t bef
 	return before;
 }
 
-/* A claim that begins with @s. It is possible from @since on. */
-static void open_claim(struct builder *b, const struct history_role *s, int64_t since)
+/* Starts a claim with sample @s. It is possible from @since on. */
+static void start_claim(struct claim_builder *b, const struct history_role *s, int64_t since)
 {
 	struct claim *x = ARRAY_ADD(b->c->v, b->c->n);
 
@@ -210,23 +216,27 @@ static void open_claim(struct builder *b, const struct history_role *s, int64_t 
 	};
 }
 
-/* The latest end of claim @c: the time of the next sample @s, which may be from another clock. */
-static int64_t until(const struct history *h, const struct claim *c, const struct history_role *s)
+/* Returns the latest end of claim @c: the next sample @s, which may be on another host's clock. */
+static int64_t latest_end(const struct history *h, const struct claim *c,
+			  const struct history_role *s)
 {
 	int64_t error = c->host == s->host ? 0 : history__clock_error(h, s->host);
 
 	return gone_by(h, c->node, c->inner.end_ns, s->recv_ns + error);
 }
 
-static void close_claim(struct claim *c, int64_t at, enum claim_end why)
+static void end_claim(struct claim *c, int64_t at, enum claim_end why)
 {
 	c->outer.end_ns = at;
 	c->end = why;
 }
 
-/* The earliest start of a claim that begins with @s: the sample before, maybe by another clock. */
-static int64_t since(const struct history *h, const struct history_role *last,
-		     const struct history_role *s, const struct history_role *first)
+/*
+ * Returns the earliest start of a claim whose first sample is @s: the previous sample, which may be
+ * on another host's clock.
+ */
+static int64_t earliest_start(const struct history *h, const struct history_role *last,
+			      const struct history_role *s, const struct history_role *first)
 {
 	const struct history_presence *p;
 	int64_t t = first->send_ns;
@@ -235,7 +245,7 @@ static int64_t since(const struct history *h, const struct history_role *last,
 	if (last)
 		t = last->send_ns -
 		    (last->host == s->host ? 0 : history__clock_error(h, last->host));
-	/* a new pod cannot have claimed before it started */
+	/* A new pod cannot have claimed before it started. */
 	p = presence_of(h, s->node, &n);
 	for (; n && last; n--, p++)
 		if (p->joined && p->host == s->host && p->t_ns > t && p->t_ns <= s->send_ns)
@@ -244,81 +254,85 @@ static int64_t since(const struct history *h, const struct history_role *last,
 }
 
 /*
- * Each new leader gets a new epoch. So a node that follows in the same epoch before and after a gap
- * did not lead in the gap. After the first fault this is not assumed: the fault may have broken it.
+ * Each new leader gets a new epoch, so a node that is a follower in the same epoch before and after
+ * a gap did not lead in the gap. This is not assumed after the first fault, which may have broken
+ * that invariant.
  */
-static bool followed(const struct history_role *last, const struct history_role *s,
-		     const struct timing *t)
+static bool stayed_follower(const struct history_role *last, const struct history_role *s,
+			    const struct timing *t)
 {
 	return last && !last->claim && !s->claim && last->epoch != HISTORY_NONE &&
 	       last->epoch == s->epoch && last->host == s->host &&
 	       (t->first_fault_ns == HISTORY_NONE || s->recv_ns <= t->first_fault_ns);
 }
 
-/* The samples of one node, in order. There should be some from run time 0 to the end of @t. */
-static void scan(struct builder *b, const struct history_role *s, size_t n, const struct timing *t)
+/* Scans the samples of one node, in order. They should cover run time 0 to t->end_ns. */
+static void scan_samples(struct claim_builder *b, const struct history_role *s, size_t n,
+			 const struct timing *t)
 {
 	const int64_t limit = b->c->gap_ns;
-	const struct history_role *last = NULL; /* the last valid one */
-	struct window mute = {0, 0};
+	const struct history_role *last = NULL; /* the last valid sample */
+	struct window silence = {0, 0};
 	struct claim *open = NULL;
-	int64_t known_ns = 0; /* the last valid sample holds from then on */
+	int64_t known_ns = 0; /* the last valid sample is true from this time on */
 
 	for (size_t i = 0; i < n; i++) {
-		bool unseen;
+		bool gap;
 
 		if (s[i].role == ROLE_ERROR)
 			continue;
 		b->c->sampled = true;
-		unseen = last ? s[i].recv_ns - known_ns > limit
-			      : s[i].recv_ns > limit && s[i].recv_ns > started_by(t);
-		b->unresponsive = unseen && last &&
-				  samples__mute(b->h, last, &s[i], s[i].send_ns, limit, &mute);
+		gap = last ? s[i].recv_ns - known_ns > limit
+			   : s[i].recv_ns > limit && s[i].recv_ns > started_by(t);
+		b->unresponsive =
+			gap && last &&
+			was_unresponsive(b->h, last, &s[i], s[i].send_ns, limit, &silence);
 		if (b->unresponsive)
-			add_unseen(b, s[i].node, mute.start_ns, mute.end_ns);
-		else if (unseen && !followed(last, &s[i], t))
-			add_unseen(b, s[i].node, known_ns, s[i].recv_ns);
-		unseen &= !last || s[i].recv_ns - known_ns > b->c->tolerated_ns;
-		/* another host means another pod, and another clock */
-		unseen |= last && last->host != s[i].host;
-		if (open && s[i].claim && !unseen && same_epoch(open->epoch, s[i].epoch)) {
+			add_gap(b, s[i].node, silence.start_ns, silence.end_ns);
+		else if (gap && !stayed_follower(last, &s[i], t))
+			add_gap(b, s[i].node, known_ns, s[i].recv_ns);
+		gap &= !last || s[i].recv_ns - known_ns > b->c->tolerated_ns;
+		/* A different host means a different pod, and a different clock. */
+		gap |= last && last->host != s[i].host;
+		if (open && s[i].claim && !gap && same_epoch(open->epoch, s[i].epoch)) {
 			open->inner.end_ns = s[i].send_ns;
 			if (open->epoch == HISTORY_NONE)
 				open->epoch = s[i].epoch;
 		} else {
 			if (open)
-				close_claim(open,
-					    b->unresponsive ? mute.start_ns
-							    : until(b->h, open, &s[i]),
-					    !s[i].claim				  ? CLAIM_DENIED
-					    : same_epoch(open->epoch, s[i].epoch) ? CLAIM_GAP
-										  : CLAIM_EPOCH);
+				end_claim(open,
+					  b->unresponsive ? silence.start_ns
+							  : latest_end(b->h, open, &s[i]),
+					  !s[i].claim				? CLAIM_DENIED
+					  : same_epoch(open->epoch, s[i].epoch) ? CLAIM_GAP
+										: CLAIM_EPOCH);
 			if (s[i].claim)
-				open_claim(b, &s[i],
-					   b->unresponsive ? mute.end_ns
-							   : since(b->h, last, &s[i], &s[0]));
+				start_claim(b, &s[i],
+					    b->unresponsive
+						    ? silence.end_ns
+						    : earliest_start(b->h, last, &s[i], &s[0]));
 			open = s[i].claim ? &b->c->v[b->c->n - 1] : NULL;
 		}
 		last = &s[i];
-		/* A frozen server answers when it runs again: this holds from its arrival on. */
+		/* A paused server responds when it resumes, so the sample is true on arrival. */
 		known_ns = b->unresponsive ? last->recv_ns : last->send_ns;
 	}
 	b->unresponsive = last && s[n - 1].recv_ns - known_ns > limit &&
-			  samples__mute(b->h, last, &s[n], t->end_ns, limit, &mute);
+			  was_unresponsive(b->h, last, &s[n], t->end_ns, limit, &silence);
 	if (open && b->unresponsive)
-		close_claim(open, mute.start_ns, CLAIM_GAP);
+		end_claim(open, silence.start_ns, CLAIM_GAP);
 	else if (open)
-		close_claim(open, s[n - 1].recv_ns, CLAIM_RECORD);
+		end_claim(open, s[n - 1].recv_ns, CLAIM_RECORD);
 	if (last && t->end_ns - known_ns > limit)
-		add_unseen(b, last->node, b->unresponsive ? mute.start_ns : known_ns, t->end_ns);
+		add_gap(b, last->node, b->unresponsive ? silence.start_ns : known_ns, t->end_ns);
 }
 
 static void one_resource(const struct history *h, size_t resource, size_t *at,
 			 const struct timing *t, struct claims *ret)
 {
 	const struct history_resource *r = &h->resources[resource];
-	_cleanup_free_ bool *spoken = xcalloc(h->nodes.n + 1, sizeof(*spoken));
-	struct builder b = {.h = h, .c = ret};
+	_cleanup_free_ bool *responded = xcalloc(h->nodes.n + 1, sizeof(*responded));
+	struct claim_builder b = {.h = h, .c = ret};
 
 	ret->leads = strcmp(r->system, "sentinel") != 0;
 	ret->gap_ns = 5 * r->every_ns + 50 * NS_PER_MS;
@@ -333,17 +347,17 @@ static void one_resource(const struct history *h, size_t resource, size_t *at,
 			n++;
 		for (size_t i = 0; i < n; i++)
 			valid += s[i].role != ROLE_ERROR;
-		spoken[s->node] = valid > 0;
+		responded[s->node] = valid > 0;
 		if (ret->leads)
-			scan(&b, s, n, t);
+			scan_samples(&b, s, n, t);
 		else
 			ret->sampled |= valid > 0;
 		*at += n;
 	}
 	b.unresponsive = false;
 	for (size_t i = 0; i < r->nodes.n && ret->leads; i++)
-		if (!spoken[r->nodes.v[i]])
-			add_unseen(&b, r->nodes.v[i], 0, t->end_ns);
+		if (!responded[r->nodes.v[i]])
+			add_gap(&b, r->nodes.v[i], 0, t->end_ns);
 }
 
 void claims__compute(const struct history *h, const struct timing *t, struct claims **ret)
@@ -378,7 +392,7 @@ const struct sampling_gap *claims__longest_gap(const struct claims *c)
 	return longest;
 }
 
-/* A shorter time without a leader is not longer than the interval between samples. */
+/* A shorter time without a leader is within the resolution of the sampling. */
 #define LEADERLESS_NS (500 * NS_PER_MS)
 
 bool claims__leaderless(const struct claims *c, int64_t start, int64_t end, struct window *ret)

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * epochs.c: finds epochs that cannot be right: a node claims with a lower epoch than before, or
- * with one that is far too high. No protocol does that, so the probe or the server is wrong. Then
- * nothing is concluded from the epochs of this node.
+ * epochs.c: an epoch is implausible if it is lower than the one that the node claimed before, or
+ * far too high. No protocol behaves that way, so the probe or the server is wrong, and nothing is
+ * concluded from the epochs of that node.
  */
 #include "judge/analysis/leadership/epochs.h"
 
 /*
  * A term increases by one for each election. An epoch that is a timestamp is large from the start,
- * so it also grows by less than this factor.
+ * so it too grows by less than this factor.
  */
-static bool is_absurd(int64_t before, int64_t now)
+static bool is_too_high(int64_t before, int64_t now)
 {
 	return now < 0 || (before < INT64_MAX / 1000 - 1000 && now > (before + 1000) * 1000);
 }
@@ -27,7 +27,7 @@ bool epochs__implausible(const struct history *h, size_t resource, int node,
 		    s->epoch == HISTORY_NONE)
 			continue;
 		if (s->epoch < 0 || (before != HISTORY_NONE &&
-				     (s->epoch < before || is_absurd(before, s->epoch)))) {
+				     (s->epoch < before || is_too_high(before, s->epoch)))) {
 			*ret = (struct epoch_anomaly){s->recv_ns, before, s->epoch};
 			return true;
 		}

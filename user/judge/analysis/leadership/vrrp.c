@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * vrrp.c: what was seen on the wire: the senders of each virtual router, the times with two of
- * them, and addresses that moved to another MAC address.
+ * vrrp.c: analyzes what was captured on the wire: the senders of each virtual router, the times
+ * with two of them, and addresses that moved to another MAC address.
  */
 #include "judge/analysis/leadership/vrrp.h"
 #include "judge/analysis/format.h"
@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The index of @who among the first @n of @names. A new name is added. */
+/* Returns the index of @who among the first @n of @names, and adds it if it is new. */
 static size_t index_of(const char **names, size_t *n, const char *who)
 {
 	size_t i = 0;
@@ -29,8 +29,8 @@ static bool same_router(const struct history_sender *a, const struct history_sen
 	return a->resource == b->resource && a->vrid == b->vrid && a->family == b->family;
 }
 
-/* Is there a later event for the same sender and start time? That one has the end. */
-static bool told_again(const struct history *h, size_t i)
+/* Returns whether a later event for the same sender and start time supplies the end time. */
+static bool is_superseded(const struct history *h, size_t i)
 {
 	const struct history_sender *a = &h->senders[i];
 
@@ -44,8 +44,8 @@ static bool told_again(const struct history *h, size_t i)
 	return false;
 }
 
-/* Keep only overlaps that are longer than a normal handover. */
-static void keep_long(struct vrrp_router *r)
+/* Keeps only the overlaps that are longer than a normal handover. */
+static void drop_handovers(struct vrrp_router *r)
 {
 	size_t n = 0;
 
@@ -60,7 +60,7 @@ static void keep_long(struct vrrp_router *r)
 	r->both.n = n;
 }
 
-static void router(const struct history *h, size_t first, struct vrrp_router *r)
+static void build_router(const struct history *h, size_t first, struct vrrp_router *r)
 {
 	const struct history_sender *f = &h->senders[first];
 
@@ -70,7 +70,7 @@ static void router(const struct history *h, size_t first, struct vrrp_router *r)
 	for (size_t i = first; i < h->n_senders; i++) {
 		const struct history_sender *s = &h->senders[i];
 
-		if (!same_router(f, s) || told_again(h, i))
+		if (!same_router(f, s) || is_superseded(h, i))
 			continue;
 		r->spans[r->n_spans++] =
 			(struct span){(int)index_of(r->names, &r->n_names, s->source),
@@ -79,10 +79,10 @@ static void router(const struct history *h, size_t first, struct vrrp_router *r)
 			r->interval_ns = s->interval_ns;
 	}
 	r->both = overlap__sweep(r->spans, r->n_spans, r->n_names);
-	keep_long(r);
+	drop_handovers(r);
 }
 
-static void routers(const struct history *h, struct vrrp *v)
+static void find_routers(const struct history *h, struct vrrp *v)
 {
 	for (size_t i = 0; h->n_senders <= VRRP_EVENTS_MAX && i < h->n_senders; i++) {
 		bool seen = false;
@@ -91,12 +91,12 @@ static void routers(const struct history *h, struct vrrp *v)
 			seen = same_router(&h->senders[j], &h->senders[i]);
 		if (seen || v->n_routers == VRRP_ROUTERS_MAX)
 			continue;
-		router(h, i, &v->routers[v->n_routers++]);
+		build_router(h, i, &v->routers[v->n_routers++]);
 	}
 }
 
-/* Does event @i move the address back to a MAC that it had since event @first? */
-static bool is_back(const struct history *h, size_t first, size_t i)
+/* Returns whether event @i moves the address back to a MAC that it had since event @first. */
+static bool moves_back(const struct history *h, size_t first, size_t i)
 {
 	const struct history_garp *g = &h->garps[i];
 
@@ -112,7 +112,7 @@ static bool is_back(const struct history *h, size_t first, size_t i)
 	return false;
 }
 
-static void address(const struct history *h, size_t first, struct vrrp_moves *a)
+static void build_moves(const struct history *h, size_t first, struct vrrp_moves *a)
 {
 	const struct history_garp *f = &h->garps[first];
 
@@ -125,11 +125,11 @@ static void address(const struct history *h, size_t first, struct vrrp_moves *a)
 		    strcmp(g->address, f->address) != 0 || !g->previous_mac)
 			continue;
 		a->at[a->moves++] = g->t_ns;
-		a->back = a->back || is_back(h, first, i);
+		a->back = a->back || moves_back(h, first, i);
 	}
 }
 
-static void addresses(const struct history *h, struct vrrp *v)
+static void find_addresses(const struct history *h, struct vrrp *v)
 {
 	for (size_t i = 0; h->n_garps <= VRRP_EVENTS_MAX && i < h->n_garps; i++) {
 		bool seen = false;
@@ -138,14 +138,14 @@ static void addresses(const struct history *h, struct vrrp *v)
 			seen = !strcmp(h->garps[j].address, h->garps[i].address);
 		if (seen || v->n_addresses == VRRP_ROUTERS_MAX)
 			continue;
-		address(h, i, &v->addresses[v->n_addresses++]);
+		build_moves(h, i, &v->addresses[v->n_addresses++]);
 	}
 }
 
 void vrrp__find(const struct history *h, struct vrrp *v)
 {
-	routers(h, v);
-	addresses(h, v);
+	find_routers(h, v);
+	find_addresses(h, v);
 }
 
 void vrrp__reset(struct vrrp *v)
@@ -168,8 +168,8 @@ const char *vrrp__name(const struct history *h, const struct vrrp_router *r, cha
 }
 
 /*
- * The member wire {vrrp [{router "RESOURCE/VRID", senders [], overlap_s}], garp [{address,
- * moves}]}; null if nothing was seen.
+ * Returns the member "wire" of summary.json, or null if nothing was captured: {vrrp [{router
+ * "RESOURCE/VRID", senders [], overlap_s}], garp [{address, moves}]}.
  */
 json_t *vrrp__json(const struct history *h)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* vrrp.h: internal to this room: what the events "vrrp_sender" and "garp" mean together. */
+/* vrrp.h: combines the "vrrp_sender" and "garp" events of all nodes. */
 #ifndef CHAOS_ANALYSIS_VRRP_H
 #define CHAOS_ANALYSIS_VRRP_H
 
@@ -13,27 +13,28 @@
 #include <stdint.h>
 
 enum {
-	VRRP_ROUTERS_MAX = 32,	/* also for addresses */
-	VRRP_EVENTS_MAX = 2000, /* limit: the work grows with the square of the events */
+	VRRP_ROUTERS_MAX = 32,	/* also the limit for addresses */
+	VRRP_EVENTS_MAX = 2000, /* the analysis is quadratic in the number of events */
 };
 
 /* A virtual router and its senders (span.node is an index into names), as seen by all nodes. */
 struct vrrp_router {
 	int resource;
-	int64_t vrid, family, interval_ns; /* interval_ns: the longest one announced */
+	int64_t vrid, family, interval_ns; /* @interval_ns is the longest one advertised */
 	const char **names;
 	size_t n_names;
 	struct span *spans;
 	size_t n_spans;
 	/*
-	 * Times with two senders at once. A router that is replaced hears the new one within one
-	 * interval and stops. So a shorter overlap is a normal handover, and is not listed.
+	 * The times with two simultaneous senders. A master that is replaced receives the new
+	 * master's advertisement within one interval and stops, so a shorter overlap is a normal
+	 * handover and is not listed.
 	 */
 	struct windows both;
 	int64_t both_ns;
 };
 
-/* Moves of an address, from the node that saw it first. */
+/* The moves of an address, as seen by the node that saw it first. */
 struct vrrp_moves {
 	const char *address;
 	int node;
@@ -49,7 +50,7 @@ struct vrrp {
 	size_t n_addresses;
 };
 
-/* @v must be zeroed before. Reset it also after a failure. */
+/* @v must be zeroed; release it with vrrp__reset(). */
 void vrrp__find(const struct history *h, struct vrrp *v);
 void vrrp__reset(struct vrrp *v);
 /* Writes "RESOURCE/VRID" to @buf and returns it. */

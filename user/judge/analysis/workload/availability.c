@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * availability.c: service and leadership around the cut and the heal.
+ * availability.c: measures write availability and failover around the cut and the heal.
  *
- *   longest gap     for each side: the longest time between two acknowledged writes of its
- *                   clients that overlaps the cut. If there is no earlier or later one, the gap
- *                   begins at the first cut or ends with the run. Without a fault: over the
- *                   whole run, from the first acknowledgement on
+ *   longest gap     for each side, the longest time between two acknowledged writes of its
+ *                   clients that overlaps the cut. Without an earlier write the gap starts at the
+ *                   cut, and without a later one it ends with the run. In a run without faults
+ *                   it is measured from the first acknowledgement to the end
  *   t_stepdown      from the cut to the possible end of the claim that existed at the cut
- *   t_elect         from the cut to the certain beginning of the next claim by another node or
- *                   in another epoch
- *   heal tail       the longest of these: from the heal to the possible end of the claim that
- *                   existed at the cut; from the heal to the first acknowledgement, on the
- *                   slowest side that gets acknowledgements again
+ *   t_elect         from the cut to the certain start of the next claim by another node or in
+ *                   another epoch
+ *   heal tail       the longer of two times after the heal: until the possible end of the claim
+ *                   that existed at the cut, and until the first acknowledgement on the slowest
+ *                   side that gets one
  *   replicas equal  from the heal to the first final reads that agree; known only if earlier
  *                   ones differed
  */
@@ -25,7 +25,7 @@
 
 static int64_t max_ns(int64_t a, int64_t b)
 {
-	return a > b ? a : b; /* NONE is the lowest value */
+	return a > b ? a : b; /* HISTORY_NONE is the lowest value */
 }
 
 /* ---- gaps ---- */
@@ -39,8 +39,9 @@ static bool overlaps_cut(const struct timing *t, int64_t from, int64_t to)
 	return i < t->cut.n && t->cut.v[i].start_ns < to;
 }
 
-/* The longest gaps, from the acknowledgements since @from_ns. */
-static void gaps(const struct history *h, const struct timing *t, int64_t from_ns, int64_t *ret)
+/* Computes the longest gap of each side from the acknowledgements since @from_ns. */
+static void longest_gaps(const struct history *h, const struct timing *t, int64_t from_ns,
+			 int64_t *ret)
 {
 	_cleanup_free_ int64_t *last = xcalloc(t->n_sides + 1, sizeof(*last));
 	_cleanup_free_ bool *clients = xcalloc(t->n_sides + 1, sizeof(*clients));
@@ -50,7 +51,7 @@ static void gaps(const struct history *h, const struct timing *t, int64_t from_n
 			clients[t->side_of[h->workloads[w].nodes.v[i]]] = true;
 	for (size_t s = 0; s < t->n_sides; s++) {
 		ret[s] = HISTORY_NONE;
-		/* without an earlier acknowledgement, the first gap begins at the cut */
+		/* Without an earlier acknowledgement, the first gap starts at the cut. */
 		last[s] = t->cut.n ? t->cut.v[0].start_ns : HISTORY_NONE;
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -85,12 +86,12 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 	}
 	part.cut = (struct windows){&only, 1};
 	part.end_ns = w->end_ns;
-	gaps(h, &part, w->start_ns, ret);
+	longest_gaps(h, &part, w->start_ns, ret);
 }
 
 /* ---- claims around the cut ---- */
 
-/* The claim at instant @at_ns: a certain one, else a possible one. */
+/* Returns the claim at @at_ns: a certain one, or else a possible one. */
 static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
 {
 	const struct claim *possible = NULL;
@@ -107,8 +108,8 @@ static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
 }
 
 /*
- * The end of the claim. It includes times without samples if the claim goes on after them. NONE if
- * it lasts to the end of the record.
+ * Returns when the claim ended, bridging sampling gaps after which it continues, or HISTORY_NONE if
+ * it lasts until the end of the record.
  */
 static int64_t end_of(const struct claims *c, const struct claim *x)
 {
@@ -118,11 +119,11 @@ static int64_t end_of(const struct claims *c, const struct claim *x)
 }
 
 /*
- * If the first valid sample of a node is after the cut and claims to lead, the node led already at
- * the cut. Returns this claim.
+ * If the first valid sample of a node is a claim and comes after the cut, the node is assumed to
+ * have been the leader at the cut. Returns that claim.
  */
-static const struct claim *first_seen(const struct history *h, const struct claims *c, size_t r,
-				      int64_t cut_ns)
+static const struct claim *first_sampled_claim(const struct history *h, const struct claims *c,
+					       size_t r, int64_t cut_ns)
 {
 	int node = -1;
 
@@ -144,7 +145,7 @@ static void one_resource(const struct history *h, const struct timing *t, const 
 	const struct claim *old = claim_at(c, t->cut_ns), *next = NULL;
 	int64_t end;
 
-	old = old ? old : first_seen(h, c, r, t->cut_ns);
+	old = old ? old : first_sampled_claim(h, c, r, t->cut_ns);
 	end = old ? end_of(c, old) : HISTORY_NONE;
 	if (old)
 		ret->old = old->node;
@@ -191,10 +192,10 @@ static void first_acks(const struct history *h, const struct timing *t, struct a
 }
 
 /*
- * The attempts of a workload are next to each other in the record. The nodes of each attempt are
- * compared with its first node.
+ * Returns when the final reads first agreed after having differed. The reads of one attempt are
+ * contiguous in the record, and each is compared with the first of them.
  */
-static int64_t equal_at(const struct history *h, int workload)
+static int64_t converged_at(const struct history *h, int workload)
 {
 	const struct history_final *first = NULL;
 	int64_t differed_ns = HISTORY_NONE, last_ns = HISTORY_NONE;
@@ -225,7 +226,7 @@ static void after_heal(const struct history *h, const struct timing *t, struct a
 {
 	first_acks(h, t, a);
 	for (size_t w = 0; w < h->n_workloads; w++) {
-		int64_t at = equal_at(h, (int)w);
+		int64_t at = converged_at(h, (int)w);
 
 		if (at != HISTORY_NONE)
 			a->replicas_equal_ns = max_ns(a->replicas_equal_ns, at - t->heal_ns);
@@ -233,7 +234,7 @@ static void after_heal(const struct history *h, const struct timing *t, struct a
 	if (a->old_end_after_heal_ns > 0)
 		a->heal_tail_ns = a->old_end_after_heal_ns;
 	a->heal_tail_ns = max_ns(a->heal_tail_ns, a->first_ack_everywhere_ns);
-	/* The claims were sampled, and the old one had ended before the heal. */
+	/* The old claim was observed to end before the heal. */
 	if (a->heal_tail_ns == HISTORY_NONE && a->old_end_after_heal_ns != HISTORY_NONE)
 		a->heal_tail_ns = 0;
 }
@@ -258,7 +259,7 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->elect_ns = max_ns(ret->elect_ns, s->elect_ns);
 		ret->old_end_after_heal_ns = max_ns(ret->old_end_after_heal_ns, s->old_end_ns);
 	}
-	gaps(h, t, 0, ret->side_gap);
+	longest_gaps(h, t, 0, ret->side_gap);
 	if (t->heal_ns != HISTORY_NONE)
 		after_heal(h, t, ret);
 }

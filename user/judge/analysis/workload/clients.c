@@ -1,31 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * clients.c: the service that clients got over the whole run, with or without faults.
+ * clients.c: measures the service that clients got over the whole run, with or without faults.
  *
- *   outage      the longest time in which no client of a workload got a write or request
- *               answered while no fault was active. "Another client has the lock" counts as
- *               an answer. The time begins at an acknowledgement or at the end of a fault,
- *               and ends at the next acknowledgement, at the next fault or at the end. It
- *               counts only after the first acknowledgement of the workload, and only if ten
- *               writes or requests were due in it. Clients that sent nothing because they were late
- *               themselves say nothing of the server: that time is `unsent`.
- *   interrupted the share of the time without an active fault in which a workload got no answer
- *               for a second or longer, again and again: the longest of these times is left out,
- *               and so is what directly follows a fault. Of the workloads, the worst
- *   missing     of the writes and requests that were due from 5 s to 1 s before the end, the share
- *               that was not answered, compared with the time before the first fault. Of the
- *               workloads, the worst. Not known if a fault was active in the last 5 s
- *   slow        the longest time in which answers took far longer than usual: slow.c
- *   leaderless  the longest time in which no node can have led while no fault was active, from
- *               the first claim on
- *   requests    every attempt of the workloads without a check. A request has failed if its
- *               answer is an error, or if there is no answer.
- *   excess      the share of failed requests, minus the same share before the first fault.
- *               Requests without an answer during a fault, or up to GRACE_NS after it, are
- *               left out, because the fault explains them. If more than one request of twenty
- *               failed before any fault, that is no useful baseline: 0 is used instead.
- *   crashed     programs of the lab that ended by themselves, by a signal or with an exit
- *               status other than 0
+ *   outage       the longest time in which no write or request of a workload succeeded while no
+ *                fault was active. A refused lock or compare-and-set counts as a success. An
+ *                outage starts at a success or at the end of a fault, and ends at the next
+ *                success, the next fault or the end of the run. It counts only after the
+ *                workload's first success, and only if ten writes or requests were scheduled in
+ *                it. If the clients lagged behind their schedule and sent nothing, nothing is
+ *                known about the server, and the time counts as `unsent` instead
+ *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
+ *                outages of at least a second. The longest outage is excluded, and so are those
+ *                that directly follow a fault
+ *   missing      by how much the success rate of the worst workload, over the writes and requests
+ *                scheduled from 5 s to 1 s before the end, is below that before the first fault.
+ *                It is unknown if a fault was active in the last 5 s
+ *   slow         the longest slowdown; see below
+ *   leaderless   the longest time after the first claim in which no node can have been the leader
+ *                while no fault was active
+ *   requests     all attempts of the workloads without a check. A request has failed if it got an
+ *                error response or no response
+ *   excess       the error rate minus the error rate before the first fault. Requests that got no
+ *                response during a fault, or up to GRACE_NS after it, are excluded, because the
+ *                fault explains them. An error rate above 5 % before the first fault is not a
+ *                useful baseline, so 0 is used instead
  */
 #include "judge/analysis/workload/clients.h"
 #include "judge/analysis/format.h"
@@ -46,19 +44,19 @@
 
 #define GRACE_NS (5 * NS_PER_S)
 #define BASELINE_MAX 0.05
-#define DUE_IN_OUTAGE 10
+#define OUTAGE_MIN_OPS 10
 
 /* ---- outage ---- */
 
-struct silent {
-	int64_t least_ns; /* a shorter time without an answer means nothing */
+struct outage_state {
+	int64_t min_ns; /* a shorter time without a success is not an outage */
 	int64_t sum_ns, longest_ns;
-	int64_t late, tried; /* since the last answer: not sent; sent without success */
+	int64_t late, tried; /* operations since the last success: not sent; sent and failed */
 };
 
-/* There was no answer from @from to @to. Find the longest part of it without an active fault. */
-static void silence(const struct windows *faults, int workload, int64_t from, int64_t to,
-		    struct silent *x, struct clients *s)
+/* Accounts for the fault-free parts of [@from, @to), in which nothing succeeded. */
+static void add_outage(const struct windows *faults, int workload, int64_t from, int64_t to,
+		       struct outage_state *x, struct clients *s)
 {
 	bool healed = false;
 
@@ -66,12 +64,12 @@ static void silence(const struct windows *faults, int workload, int64_t from, in
 		bool fault = i < faults->n && faults->v[i].start_ns < to;
 		int64_t until = fault ? faults->v[i].start_ns : to;
 
-		if (until - from > s->outage_ns && until - from >= x->least_ns) {
+		if (until - from > s->outage_ns && until - from >= x->min_ns) {
 			s->outage_ns = until - from;
 			s->outage_from_ns = from;
 			s->outage_workload = workload;
 		}
-		if (until - from >= NS_PER_S && until - from >= x->least_ns && !healed) {
+		if (until - from >= NS_PER_S && until - from >= x->min_ns && !healed) {
 			x->sum_ns += until - from;
 			if (until - from > x->longest_ns)
 				x->longest_ns = until - from;
@@ -82,15 +80,14 @@ static void silence(const struct windows *faults, int workload, int64_t from, in
 }
 
 /*
- * No operation of @workload was answered between @from and @to. The one that was answered at @to
- * was sent at @sent. Count this time as an outage, or as `unsent` if the clients themselves were
- * late.
+ * No operation of @workload succeeded between @from and @to; the one that succeeded at @to was sent
+ * at @sent. Counts this time as an outage, or as `unsent` if the clients themselves lagged.
  */
-static void until_answer(const struct windows *faults, int workload, int64_t from, int64_t sent,
-			 int64_t to, struct silent *x, struct clients *s)
+static void add_success_gap(const struct windows *faults, int workload, int64_t from, int64_t sent,
+			    int64_t to, struct outage_state *x, struct clients *s)
 {
 	if (!x->late || x->tried || to - sent > (to - from) / 2) {
-		silence(faults, workload, from, to, x, s);
+		add_outage(faults, workload, from, to, x, s);
 	} else if (to - from > s->unsent_ns) {
 		s->unsent_ns = to - from;
 		s->unsent_from_ns = from;
@@ -99,7 +96,7 @@ static void until_answer(const struct windows *faults, int workload, int64_t fro
 	x->late = x->tried = 0;
 }
 
-static bool is_answered(const struct history_op *o)
+static bool was_served(const struct history_op *o)
 {
 	static const char *const refusals[] = {"another client holds the lock",
 					       "the current value is not the expected one"};
@@ -110,70 +107,70 @@ static bool is_answered(const struct history_op *o)
 	return o->kind != OP_READ && o->outcome == OP_OK;
 }
 
-static void outage(const struct history *h, const struct timing *t, struct clients *s)
+static void find_outages(const struct history *h, const struct timing *t, struct clients *s)
 {
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ int64_t *last = xcalloc(h->n_workloads + 1, sizeof(*last));
-	_cleanup_free_ struct silent *silent = xcalloc(h->n_workloads + 1, sizeof(*silent));
-	int64_t quiet_ns = t->end_ns - windows__length(faults);
+	_cleanup_free_ struct outage_state *state = xcalloc(h->n_workloads + 1, sizeof(*state));
+	int64_t fault_free_ns = t->end_ns - windows__length(faults);
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		silent[o.workload].least_ns += o.kind != OP_READ;
+		state[o.workload].min_ns += o.kind != OP_READ;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		last[w] = HISTORY_NONE;
-		silent[w].least_ns =
-			silent[w].least_ns ? DUE_IN_OUTAGE * (t->end_ns / silent[w].least_ns) : 0;
+		state[w].min_ns =
+			state[w].min_ns ? OUTAGE_MIN_OPS * (t->end_ns / state[w].min_ns) : 0;
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
 
-		if (!is_answered(o) || o->return_ns > t->end_ns) {
-			silent[o->workload].late += o->invoke_ns == HISTORY_NONE;
-			silent[o->workload].tried +=
+		if (!was_served(o) || o->return_ns > t->end_ns) {
+			state[o->workload].late += o->invoke_ns == HISTORY_NONE;
+			state[o->workload].tried +=
 				o->invoke_ns != HISTORY_NONE && o->outcome != OP_OK;
 			continue;
 		}
 		if (last[o->workload] == HISTORY_NONE)
 			s->outage_ns = s->outage_ns == HISTORY_NONE ? 0 : s->outage_ns;
 		else
-			until_answer(faults, o->workload, last[o->workload], o->invoke_ns,
-				     o->return_ns, &silent[o->workload], s);
+			add_success_gap(faults, o->workload, last[o->workload], o->invoke_ns,
+					o->return_ns, &state[o->workload], s);
 		last[o->workload] = o->return_ns;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
-		const struct silent *x = &silent[w];
+		const struct outage_state *x = &state[w];
 
 		if (last[w] == HISTORY_NONE)
 			continue;
-		until_answer(faults, (int)w, last[w], t->end_ns, t->end_ns, &silent[w], s);
-		if (quiet_ns <= 0 ||
-		    (double)(x->sum_ns - x->longest_ns) / (double)quiet_ns < s->interrupted)
+		add_success_gap(faults, (int)w, last[w], t->end_ns, t->end_ns, &state[w], s);
+		if (fault_free_ns <= 0 ||
+		    (double)(x->sum_ns - x->longest_ns) / (double)fault_free_ns < s->interrupted)
 			continue;
-		s->interrupted = (double)(x->sum_ns - x->longest_ns) / (double)quiet_ns;
+		s->interrupted = (double)(x->sum_ns - x->longest_ns) / (double)fault_free_ns;
 		s->interrupted_workload = (int)w;
 	}
 }
 
-/* ---- at the end ---- */
+/* ---- the end of the run ---- */
 
 #define AT_END_NS (5 * NS_PER_S)
-#define LEFT_OPEN_NS NS_PER_S /* what was due later may have been answered after the end */
-#define DUE_AT_END 10
+#define IN_FLIGHT_NS NS_PER_S /* operations scheduled later may complete after the end */
+#define AT_END_MIN_OPS 10
 
-struct due {
-	double n[2], answered[2]; /* before the first fault, and at the end */
-	bool tried;		  /* an operation at the end got no answer */
+struct success_counts {
+	double n[2], served[2]; /* before the first fault, and at the end */
+	bool tried;		/* an operation at the end was sent and failed */
 };
 
-static void missing(const struct history *h, const struct timing *t, struct clients *s)
+static void measure_end(const struct history *h, const struct timing *t, struct clients *s)
 {
 	const struct windows *faults = &t->faults;
-	_cleanup_free_ struct due *v = xcalloc(h->n_workloads + 1, sizeof(*v));
+	_cleanup_free_ struct success_counts *v = xcalloc(h->n_workloads + 1, sizeof(*v));
 	int64_t from = t->end_ns - AT_END_NS;
-	int64_t usual = faults->n ? faults->v[0].start_ns : from;
+	int64_t baseline = faults->n ? faults->v[0].start_ns : from;
 
 	if (faults->n && faults->v[faults->n - 1].end_ns > from)
 		return;
@@ -182,29 +179,29 @@ static void missing(const struct history *h, const struct timing *t, struct clie
 		bool late = o.intended_ns >= from;
 
 		v[o.workload].tried |= o.kind != OP_READ && o.invoke_ns != HISTORY_NONE &&
-				       o.return_ns >= from && !is_answered(&o);
-		if (o.kind == OP_READ || o.intended_ns >= t->end_ns - LEFT_OPEN_NS ||
-		    (!late && o.intended_ns >= usual))
+				       o.return_ns >= from && !was_served(&o);
+		if (o.kind == OP_READ || o.intended_ns >= t->end_ns - IN_FLIGHT_NS ||
+		    (!late && o.intended_ns >= baseline))
 			continue;
 		v[o.workload].n[late]++;
-		v[o.workload].answered[late] += is_answered(&o);
+		v[o.workload].served[late] += was_served(&o);
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
-		const struct due *d = &v[w];
-		double expected = d->n[0] ? d->n[1] * d->answered[0] / d->n[0] : 0;
-		double share = d->tried ? fmax(0, 1 - d->answered[1] / expected) : 0;
+		const struct success_counts *d = &v[w];
+		double expected = d->n[0] ? d->n[1] * d->served[0] / d->n[0] : 0;
+		double ratio = d->tried ? fmax(0, 1 - d->served[1] / expected) : 0;
 
-		if (expected < DUE_AT_END || share <= s->missing)
+		if (expected < AT_END_MIN_OPS || ratio <= s->missing)
 			continue;
-		s->missing = share;
+		s->missing = ratio;
 		s->missing_workload = (int)w;
 	}
 }
 
 /* ---- leaders ---- */
 
-static void leaderless(const struct history *h, const struct timing *t, const struct claims *claims,
-		       struct clients *s)
+static void find_leaderless(const struct history *h, const struct timing *t,
+			    const struct claims *claims, struct clients *s)
 {
 	const struct windows *faults = &t->faults;
 
@@ -230,17 +227,17 @@ static void leaderless(const struct history *h, const struct timing *t, const st
 
 /* ---- requests ---- */
 
-/* Did @a get no answer because of a fault that was active while it waited, or shortly before? */
-static bool explained(const struct windows *faults, const struct history_op *a)
+/* Returns whether @a got no response while a fault was active, or shortly after one. */
+static bool caused_by_fault(const struct windows *faults, const struct history_op *a)
 {
 	size_t i = windows__after(faults, a->invoke_ns - GRACE_NS);
 
 	return !a->status && i < faults->n && faults->v[i].start_ns < a->return_ns;
 }
 
-static void excess(const struct history *h, const struct timing *t, struct clients *s)
+static void measure_error_rate(const struct history *h, const struct timing *t, struct clients *s)
 {
-	double n[2] = {0}, failed[2] = {0}, usual; /* before the first fault, and from then on */
+	double n[2] = {0}, failed[2] = {0}, baseline; /* before the first fault, and from then on */
 
 	for (size_t i = 0; i < h->n_attempts; i++) {
 		struct history_op a;
@@ -253,7 +250,7 @@ static void excess(const struct history *h, const struct timing *t, struct clien
 		s->requests++;
 		s->failed += fails;
 		s->failed_by[a.status] += fails;
-		if (fails && later && explained(&t->faults, &a))
+		if (fails && later && caused_by_fault(&t->faults, &a))
 			continue;
 		n[later]++;
 		failed[later] += fails;
@@ -261,27 +258,27 @@ static void excess(const struct history *h, const struct timing *t, struct clien
 	s->excess = -1;
 	if (!n[0] && !n[1])
 		return;
-	usual = n[0] ? failed[0] / n[0] : 0;
-	if (usual > BASELINE_MAX) { /* it failed even before the faults */
+	baseline = n[0] ? failed[0] / n[0] : 0;
+	if (baseline > BASELINE_MAX) { /* requests failed even before the faults */
 		s->excess = (failed[0] + failed[1]) / (n[0] + n[1]);
 		return;
 	}
 	s->excess = 0;
-	/* smaller differences may be chance: require three standard deviations */
-	if (failed[1] > n[1] * usual + 3 * sqrt(n[1] * fmax(usual, 0.01)))
-		s->excess = failed[1] / n[1] - usual;
+	/* Require three standard deviations, since a smaller difference may be chance. */
+	if (failed[1] > n[1] * baseline + 3 * sqrt(n[1] * fmax(baseline, 0.01)))
+		s->excess = failed[1] / n[1] - baseline;
 }
 
-static json_t *share(int64_t failed, int64_t sent)
+static json_t *ratio(int64_t failed, int64_t sent)
 {
 	return sent ? json_real((double)failed / (double)sent) : json_null();
 }
 
-struct asked {
+struct request_counts {
 	int64_t sent, failed;
 };
 
-static json_t *endpoints(const struct history *h, const struct asked *v)
+static json_t *endpoints_json(const struct history *h, const struct request_counts *v)
 {
 	json_t *a = json_array();
 
@@ -291,11 +288,11 @@ static json_t *endpoints(const struct history *h, const struct asked *v)
 							   h->nodes.v[i], "sent",
 							   (json_int_t)v[i].sent, "failed",
 							   (json_int_t)v[i].failed, "failed_ratio",
-							   share(v[i].failed, v[i].sent)));
+							   ratio(v[i].failed, v[i].sent)));
 	return a;
 }
 
-/* Failed requests by status; `other` is the sum of all statuses that have no member. */
+/* Counts failed requests by status. `other` is the count for any status that is not listed. */
 static json_t *by_status(const int64_t *v)
 {
 	json_t *o = json_object();
@@ -312,7 +309,7 @@ static json_t *by_status(const int64_t *v)
 
 json_t *requests__json(const struct history *h, const struct clients *s)
 {
-	_cleanup_free_ struct asked *at = xcalloc(h->nodes.n + 1, sizeof(*at));
+	_cleanup_free_ struct request_counts *at = xcalloc(h->nodes.n + 1, sizeof(*at));
 
 	for (size_t i = 0; i < h->n_attempts; i++) {
 		struct history_op a;
@@ -328,122 +325,123 @@ json_t *requests__json(const struct history *h, const struct clients *s)
 	return json_pack(
 		"{s:o,s:o,s:o,s:o,s:o,s:o}", "sent", json_count(s->requests ?: HISTORY_NONE),
 		"failed", json_count(s->requests ? s->failed : HISTORY_NONE), "failed_ratio",
-		share(s->failed, s->requests), "failed_excess", json_rate(s->excess), "endpoints",
-		endpoints(h, at), "failed_by_status", by_status(s->failed_by));
+		ratio(s->failed, s->requests), "failed_excess", json_rate(s->excess), "endpoints",
+		endpoints_json(h, at), "failed_by_status", by_status(s->failed_by));
 }
 
 /* ---- slowdowns ---- */
 
 /*
- * slow.c: finds the longest time in which the answers to a workload took far longer than usual,
- * while no fault was active.
+ * A slowdown is a time in which a workload's service time was far above its baseline while no fault
+ * was active.
  *
- * The run is cut into parts of at least a second and at least ten answers. A part ends if no answer
- * comes for three times as long: that is an outage. The usual time is that of the fastest part
- * before the first fault, or of the whole run if there was no fault. Far longer means ten times as
- * long, and at least 100 ms longer: less than that is normal on a busy machine. All these times are
- * medians of successful attempts, from when they were sent. Reads and writes of a workload are
- * judged separately, because only writes may wait for a disk.
+ * The run is divided into buckets of at least one second and at least ten responses. A bucket also
+ * ends when no response arrives for three times its minimum length, which is an outage. The
+ * baseline is the fastest bucket before the first fault, or in the whole run if it has no fault. A
+ * bucket is slow if it is ten times and at least 100 ms above the baseline; anything less is normal
+ * on a busy host. All of these times are median service times of successful attempts. The reads and
+ * the writes of a workload are evaluated separately, because only writes may wait for a disk.
  */
 
-#define TIMES 10
-#define LONGER_NS (100 * NS_PER_MS)
-#define ANSWERS 10		/* for a useful median */
-#define SILENCE 3		/* times the least length of a part */
-#define AFTER_NS (5 * NS_PER_S) /* slow answers up to this long after a fault are its effect */
+#define SLOW_FACTOR 10
+#define SLOW_MARGIN_NS (100 * NS_PER_MS)
+#define BUCKET_SAMPLES 10	/* for a meaningful median */
+#define IDLE_FACTOR 3		/* times the minimum length of a bucket */
+#define AFTER_NS (5 * NS_PER_S) /* a slowdown up to this long after a fault is attributed to it */
 
-struct part {
+struct slow_bucket {
 	int64_t from_ns, to_ns, median_ns;
 };
 
-struct course {
-	int64_t width_ns;	  /* least length of a part */
-	int64_t from_ns, last_ns; /* of the current part: its start, and its last answer */
-	struct hist *hist;	  /* of the current part; NULL: the workload has no operations */
-	struct part *v;
+struct slow_series {
+	int64_t width_ns;	  /* minimum length of a bucket */
+	int64_t from_ns, last_ns; /* the start and the last response of the current bucket */
+	struct hist *hist;	  /* of the current bucket; NULL if there are no operations */
+	struct slow_bucket *v;
 	size_t n;
-	bool last; /* the end of the array */
+	bool last; /* marks the end of the array */
 };
 
-static void cleanup_courses(struct course **c)
+static void cleanup_series(struct slow_series **c)
 {
-	for (struct course *x = *c; x && !x->last; x++) {
+	for (struct slow_series *x = *c; x && !x->last; x++) {
 		free(x->hist);
 		free(x->v);
 	}
 	free(*c);
 }
 
-static void end_part(struct course *c, int64_t at)
+static void close_bucket(struct slow_series *c, int64_t at)
 {
-	if (c->hist->n >= ANSWERS)
-		c->v[c->n++] = (struct part){c->from_ns, at, hist__quantile(c->hist, 0.5)};
+	if (c->hist->n >= BUCKET_SAMPLES)
+		c->v[c->n++] = (struct slow_bucket){c->from_ns, at, hist__quantile(c->hist, 0.5)};
 	if (c->hist->n)
 		*c->hist = (struct hist){0};
 }
 
-static void add_answer(struct course *c, const struct history_op *o)
+static void add_sample(struct slow_series *c, const struct history_op *o)
 {
-	if (c->hist->n && o->return_ns - c->last_ns > SILENCE * c->width_ns)
-		end_part(c, c->last_ns);
-	else if (c->hist->n >= ANSWERS && o->return_ns - c->from_ns >= c->width_ns)
-		end_part(c, o->return_ns);
+	if (c->hist->n && o->return_ns - c->last_ns > IDLE_FACTOR * c->width_ns)
+		close_bucket(c, c->last_ns);
+	else if (c->hist->n >= BUCKET_SAMPLES && o->return_ns - c->from_ns >= c->width_ns)
+		close_bucket(c, o->return_ns);
 	if (!c->hist->n)
 		c->from_ns = o->return_ns;
 	c->last_ns = o->return_ns;
 	hist__add(c->hist, o->service_ns);
 }
 
-/* Each workload has two courses: one for writes, one for reads. */
-static size_t course_of(const struct history_op *o)
+/* Each workload has two series: one for writes and one for reads. */
+static size_t series_of(const struct history_op *o)
 {
 	return 2 * (size_t)o->workload + (o->kind == OP_READ);
 }
 
-static void open_courses(const struct history *h, const struct timing *t, struct course *c,
-			 size_t n_courses)
+static void init_series(const struct history *h, const struct timing *t, struct slow_series *c,
+			size_t n_series)
 {
-	_cleanup_free_ int64_t *n = xcalloc(n_courses + 1, sizeof(*n));
+	_cleanup_free_ int64_t *n = xcalloc(n_series + 1, sizeof(*n));
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		n[course_of(&o)]++;
+		n[series_of(&o)]++;
 	}
-	for (size_t w = 0; w < n_courses; w++) {
+	for (size_t w = 0; w < n_series; w++) {
 		if (!n[w])
 			continue;
-		c[w].width_ns = t->end_ns / (n[w] / (2 * ANSWERS) + 1);
+		c[w].width_ns = t->end_ns / (n[w] / (2 * BUCKET_SAMPLES) + 1);
 		c[w].width_ns = c[w].width_ns > NS_PER_S ? c[w].width_ns : NS_PER_S;
 		c[w].hist = xcalloc(1, sizeof(*c[w].hist));
-		/* each part has at least ANSWERS answers, which limits their number */
-		c[w].v = xcalloc((size_t)(n[w] / ANSWERS) + 1, sizeof(*c[w].v));
+		/* Each bucket has at least BUCKET_SAMPLES samples, which bounds their number. */
+		c[w].v = xcalloc((size_t)(n[w] / BUCKET_SAMPLES) + 1, sizeof(*c[w].v));
 	}
 }
 
-/* Was there no fault from @from to @to, or shortly before? */
-static bool is_quiet(const struct windows *faults, int64_t from, int64_t to)
+/* Returns whether no fault was active from shortly before @from until @to. */
+static bool is_fault_free(const struct windows *faults, int64_t from, int64_t to)
 {
 	size_t i = windows__after(faults, from - AFTER_NS);
 
 	return i == faults->n || faults->v[i].start_ns >= to;
 }
 
-static void find_slow(const struct course *c, int workload, const struct windows *faults,
+static void find_slow(const struct slow_series *c, int workload, const struct windows *faults,
 		      struct clients *s)
 {
 	int64_t first_fault = faults->n ? faults->v[0].start_ns : INT64_MAX;
-	int64_t usual = INT64_MAX, from = HISTORY_NONE, slowest = 0;
+	int64_t baseline = INT64_MAX, from = HISTORY_NONE, slowest = 0;
 
 	for (size_t i = 0; i < c->n && c->v[i].to_ns <= first_fault; i++)
-		usual = c->v[i].median_ns < usual ? c->v[i].median_ns : usual;
-	if (usual == INT64_MAX)
+		baseline = c->v[i].median_ns < baseline ? c->v[i].median_ns : baseline;
+	if (baseline == INT64_MAX)
 		return;
 	s->slow_ns = s->slow_ns < 0 ? 0 : s->slow_ns;
 	for (size_t i = 0; i < c->n; i++) {
-		const struct part *p = &c->v[i];
-		bool slow = p->median_ns >= TIMES * usual && p->median_ns >= usual + LONGER_NS &&
-			    is_quiet(faults, p->from_ns, p->to_ns);
+		const struct slow_bucket *p = &c->v[i];
+		bool slow = p->median_ns >= SLOW_FACTOR * baseline &&
+			    p->median_ns >= baseline + SLOW_MARGIN_NS &&
+			    is_fault_free(faults, p->from_ns, p->to_ns);
 
 		if (!slow || (i && p->from_ns != p[-1].to_ns)) {
 			from = HISTORY_NONE;
@@ -459,34 +457,34 @@ static void find_slow(const struct course *c, int workload, const struct windows
 		s->slow_from_ns = from;
 		s->slow_workload = workload;
 		s->slowest_ns = slowest;
-		s->baseline_ns = usual;
+		s->baseline_ns = baseline;
 	}
 }
 
-static void slow__find(const struct history *h, const struct timing *t, struct clients *ret)
+static void find_slowdowns(const struct history *h, const struct timing *t, struct clients *ret)
 {
 	const struct windows *faults = &t->faults;
 	const size_t n = 2 * h->n_workloads;
-	_cleanup_(cleanup_courses) struct course *c = xcalloc(n + 1, sizeof(*c));
+	_cleanup_(cleanup_series) struct slow_series *c = xcalloc(n + 1, sizeof(*c));
 	int64_t first_fault = faults->n ? faults->v[0].start_ns : INT64_MAX;
 
 	c[n].last = true;
-	open_courses(h, t, c, n);
+	init_series(h, t, c, n);
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
 		for (size_t w = 0; o.return_ns >= first_fault && w < n; w++)
 			if (c[w].hist)
-				end_part(&c[w], first_fault);
+				close_bucket(&c[w], first_fault);
 		if (o.return_ns >= first_fault)
 			first_fault = INT64_MAX;
 		if (o.outcome == OP_OK && o.return_ns >= 0 && o.return_ns <= t->end_ns)
-			add_answer(&c[course_of(&o)], &o);
+			add_sample(&c[series_of(&o)], &o);
 	}
 	for (size_t w = 0; w < n; w++) {
 		if (!c[w].hist)
 			continue;
-		end_part(&c[w], c[w].last_ns);
+		close_bucket(&c[w], c[w].last_ns);
 		find_slow(&c[w], (int)(w / 2), faults, ret);
 	}
 }
@@ -496,9 +494,9 @@ void clients__compute(const struct history *h, const struct timing *t, const str
 {
 	ret->outage_ns = ret->leaderless_ns = ret->slow_ns = HISTORY_NONE;
 	ret->missing = ret->interrupted = -1;
-	outage(h, t, ret);
-	missing(h, t, ret);
-	slow__find(h, t, ret);
-	leaderless(h, t, claims, ret);
-	excess(h, t, ret);
+	find_outages(h, t, ret);
+	measure_end(h, t, ret);
+	find_slowdowns(h, t, ret);
+	find_leaderless(h, t, claims, ret);
+	measure_error_rate(h, t, ret);
 }

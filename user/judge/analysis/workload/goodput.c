@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * goodput.c: goodput and latencies.
+ * goodput.c: computes goodput, recovery time and latency.
  *
- * Goodput counts answered requests, and acknowledged writes that were not lost later. The baseline
- * is its mean before the first fault. The recovery time begins when the last fault is cleared. It
- * ends at the first of 5 consecutive windows of 500 ms that each reach 0.9 of the baseline. If the
- * windows of the baseline vary more than that, the limit is the baseline minus two of their
- * standard deviations (at 30 writes a second, many windows of a healthy system are below 0.9). The
- * recovery is not known if the baseline is so low that a window could be empty by chance.
+ * Goodput counts successful requests, and acknowledged writes that were not lost later. Its
+ * baseline is the mean before the first fault. The recovery time runs from when the last fault is
+ * cleared to the first of 5 consecutive windows of 500 ms that each reach 0.9 of the baseline. If
+ * the baseline's windows vary more than that, the threshold is the baseline minus two standard
+ * deviations (at 30 writes/s, many windows of a healthy system are below 0.9). The recovery time is
+ * unknown if the baseline is so low that a window could be empty by chance.
  *
- * Latencies are those of successful operations. They are exact order statistics (nearest rank);
- * above a million operations they are exact within 0.4 % (lib/hist.h). Intended: from the time at
- * which the operation was due, so it includes the wait for an earlier operation of the same client.
- * Service: only the attempt that was answered.
+ * Latency is measured over successful operations. Percentiles are exact (nearest rank) up to a
+ * million operations, and within 0.4 % above that (lib/hist.h). The response time ("intended" in
+ * summary.json) starts when the operation was scheduled, so it includes the wait for the client's
+ * previous operation and avoids coordinated omission. The service time covers only the attempt that
+ * succeeded.
  */
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/arrivals.h"
@@ -31,12 +32,12 @@
 
 #define EXACT_MAX 1000000
 #define WINDOW_NS (500 * NS_PER_MS)
-#define WINDOWS_IN_A_ROW 5
+#define CONSECUTIVE_WINDOWS 5
 
 ORDER_VALUES(by_int, int64_t);
 
-/* Was it a write or request that counts, and when was it answered? */
-static bool is_good(const struct time_source *m, size_t i, int64_t *ret)
+/* Yields the completion times of the writes and requests that count as goodput. */
+static bool goodput_time(const struct time_source *m, size_t i, int64_t *ret)
 {
 	const struct history_op o = history__op(m->h, i);
 
@@ -44,8 +45,8 @@ static bool is_good(const struct time_source *m, size_t i, int64_t *ret)
 	return o.kind != OP_READ && o.outcome == OP_OK && !m->writes->op_lost[i];
 }
 
-/* The count that a window must reach to be recovered. Not positive: not known. */
-static double enough(const struct arrivals *a, int64_t cut)
+/* Returns the count at which a window has recovered; it is not positive if that is unknown. */
+static double recovery_threshold(const struct arrivals *a, int64_t cut)
 {
 	int64_t windows = cut / WINDOW_NS;
 	int64_t start = cut - windows * WINDOW_NS;
@@ -67,9 +68,9 @@ static double enough(const struct arrivals *a, int64_t cut)
 	return fmin(0.9 * mean, mean - 2 * sd);
 }
 
-static int64_t recovery(const struct arrivals *a, int64_t heal, int64_t end, double need)
+static int64_t find_recovery(const struct arrivals *a, int64_t heal, int64_t end, double need)
 {
-	int64_t row = 0, k = 0;
+	int64_t consecutive = 0, k = 0;
 
 	while (heal + (k + 1) * WINDOW_NS <= end) {
 		struct window w = {heal + k * WINDOW_NS, heal + (k + 1) * WINDOW_NS};
@@ -77,14 +78,14 @@ static int64_t recovery(const struct arrivals *a, int64_t heal, int64_t end, dou
 
 		if ((double)arrivals__count(a, w) >= need) {
 			k++;
-			if (++row == WINDOWS_IN_A_ROW)
-				return (k - row) * WINDOW_NS;
+			if (++consecutive == CONSECUTIVE_WINDOWS)
+				return (k - consecutive) * WINDOW_NS;
 			continue;
 		}
-		row = 0;
+		consecutive = 0;
 		if (next == a->n)
 			break;
-		/* go on with the next acknowledgement: empty windows are not enough */
+		/* Skip the empty windows up to the next success. */
 		k = (a->v[next].t_ns - heal) / WINDOW_NS;
 	}
 	return HISTORY_NONE;
@@ -98,21 +99,21 @@ int64_t goodput__recovery(const struct arrivals *a, const struct timing *t, bool
 	*ret_known = false;
 	if (heal == HISTORY_NONE || heal >= t->end_ns)
 		return HISTORY_NONE;
-	need = enough(a, t->first_fault_ns);
+	need = recovery_threshold(a, t->first_fault_ns);
 	*ret_known = need > 0;
-	return need > 0 ? recovery(a, heal, t->end_ns, need) : HISTORY_NONE;
+	return need > 0 ? find_recovery(a, heal, t->end_ns, need) : HISTORY_NONE;
 }
 
-/* The rate in the last fifth of the time from @start to @end. */
+/* Returns the rate in the last fifth of the time from @start to @end. */
 static double per_s_at_end(const struct arrivals *a, int64_t start, int64_t end)
 {
 	return arrivals__per_s(a, (struct window){end - (end - start) / 5, end});
 }
 
-static void recover(const struct history *h, const struct timing *t, const struct writes *w,
-		    struct goodput *g)
+static void measure_goodput(const struct history *h, const struct timing *t, const struct writes *w,
+			    struct goodput *g)
 {
-	struct time_source good = {.n = h->n_ops, .at = is_good, .h = h, .writes = w};
+	struct time_source good = {.n = h->n_ops, .at = goodput_time, .h = h, .writes = w};
 	_cleanup_(arrivals__free) struct arrivals a = {0};
 	int64_t cut = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
 	int64_t heal = t->last_clear_ns;
@@ -125,7 +126,7 @@ static void recover(const struct history *h, const struct timing *t, const struc
 		return;
 	g->baseline_per_s = arrivals__per_s(&a, (struct window){0, cut});
 	if (cut < t->end_ns && (heal == HISTORY_NONE || heal >= t->end_ns)) {
-		/* the run ended together with the fault: use what was measured until then */
+		/* The fault lasted until the end of the run, so use the end of the fault. */
 		g->after_per_s = per_s_at_end(&a, cut, t->end_ns);
 		return;
 	}
@@ -137,7 +138,7 @@ static void recover(const struct history *h, const struct timing *t, const struc
 
 /* ---- latency ---- */
 
-static int64_t rank(const int64_t *v, size_t n, double p)
+static int64_t nearest_rank(const int64_t *v, size_t n, double p)
 {
 	size_t i = (size_t)ceil(p * (double)n);
 
@@ -153,10 +154,10 @@ static struct quantiles of_values(int64_t *v, size_t n)
 		return none;
 	qsort(v, n, sizeof(*v), by_int);
 	return (struct quantiles){
-		.p50 = rank(v, n, 0.5),
-		.p90 = rank(v, n, 0.9),
-		.p99 = rank(v, n, 0.99),
-		.p999 = rank(v, n, 0.999),
+		.p50 = nearest_rank(v, n, 0.5),
+		.p90 = nearest_rank(v, n, 0.9),
+		.p99 = nearest_rank(v, n, 0.99),
+		.p999 = nearest_rank(v, n, 0.999),
 		.max = v[n - 1],
 	};
 }
@@ -174,12 +175,12 @@ static struct quantiles of_hist(const struct hist *h)
 	};
 }
 
-static void latency(const struct history *h, struct goodput *g)
+static void measure_latency(const struct history *h, struct goodput *g)
 {
-	const bool exact = h->n_ops <= EXACT_MAX; /* to sort more would take too long */
+	const bool exact = h->n_ops <= EXACT_MAX; /* sorting more would take too long */
 	_cleanup_free_ int64_t *response = xcalloc(exact ? h->n_ops + 1 : 1, sizeof(*response));
 	_cleanup_free_ int64_t *service = xcalloc(exact ? h->n_ops + 1 : 1, sizeof(*service));
-	_cleanup_free_ struct hist *hists = xcalloc(2, sizeof(*hists)); /* instead of these */
+	_cleanup_free_ struct hist *hists = xcalloc(2, sizeof(*hists)); /* if not exact */
 	size_t n = 0;
 
 	for (size_t i = 0; i < h->n_ops; i++) {
@@ -203,6 +204,6 @@ static void latency(const struct history *h, struct goodput *g)
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		      struct goodput *ret)
 {
-	recover(h, t, w, ret);
-	latency(h, ret);
+	measure_goodput(h, t, w, ret);
+	measure_latency(h, ret);
 }

@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * writes.c: the results of writes (Jepsen's set checker), and reads that missed a write.
+ * writes.c: classifies writes as Jepsen's set checker does, and finds stale reads.
  *
- *   lost        acknowledged - final                   a broken promise
- *   recovered   (final and attempted) - acknowledged   written, though no client was told
- *   unexpected  final - attempted                      nobody wrote it
+ *   lost        acknowledged - final                   violates durability
+ *   recovered   (final and attempted) - acknowledged   took effect without an acknowledgement
+ *   unexpected  final - attempted                      never written
  *
- * A write that failed or whose outcome is unknown is never lost. Each value counts once, even if it
+ * A write that failed or has an unknown outcome is never lost. Each value counts once, even if it
  * was written several times.
  *
- * The final set: for each node, the last attempt to read everything counts, if it succeeded. If all
- * of these agree, they are the final set. Else it is the set of the only node that leads at the end
- * of the record. If there is no such node, it is the intersection of all sets.
+ * The final set is based on the last final read of each node, if that succeeded. If these reads
+ * agree, they are the final set. Otherwise it is the set of the sole leader at the end of the
+ * record or, without one, the intersection of all of them.
  *
- * For workloads without sets, only the operations are counted here; checks.c does the rest.
+ * For workloads that do not use a set, operations are only counted here; checks.c checks them.
  *
- * A read is stale if it does not find a value whose write was acknowledged before the read began.
- * The staleness is the time between these two.
+ * A read is stale if it misses a value whose write was acknowledged before the read was invoked.
+ * The staleness is the time between the two.
  */
 #include "judge/analysis/workload/writes.h"
 #include "lib/array.h"
@@ -31,13 +31,13 @@
 
 /* ---- the final set ---- */
 
-struct set {
+struct range_set {
 	const struct history_range *v; /* sorted, disjoint, not adjacent */
 	size_t n;
 	struct history_range *own; /* set if it was allocated here */
 };
 
-static void cleanup_set(struct set *s)
+static void cleanup_set(struct range_set *s)
 {
 	free(s->own);
 }
@@ -55,8 +55,8 @@ const struct history_range *runs__find(const struct history_range *v, size_t n, 
 	return at < n && v[at].first <= value ? &v[at] : NULL;
 }
 
-/* Replace @s by its intersection with @f. */
-static void intersect(struct set *s, const struct history_final *f)
+/* Replaces @s by its intersection with @f. */
+static void intersect(struct range_set *s, const struct history_final *f)
 {
 	struct history_range *out = xcalloc(s->n + f->n_ranges + 1, sizeof(*out));
 	size_t n = 0, i = 0, j = 0;
@@ -92,10 +92,10 @@ const struct history_final **writes__last_finals(const struct history *h, size_t
 	return last;
 }
 
-/* The last final read of the only node that leads at the end of the record, or NULL. */
-static const struct history_final *leader(const struct history *h, size_t workload,
-					  const struct claims *claims,
-					  const struct history_final *const *last)
+/* Returns the last final read of the sole leader at the end of the record, or NULL. */
+static const struct history_final *leader_final(const struct history *h, size_t workload,
+						const struct claims *claims,
+						const struct history_final *const *last)
 {
 	const struct history_final *found = NULL;
 
@@ -116,10 +116,10 @@ static const struct history_final *leader(const struct history *h, size_t worklo
 }
 
 static void final_set(const struct history *h, size_t workload, const struct claims *claims,
-		      struct workload_writes *ret, struct set *set)
+		      struct workload_writes *ret, struct range_set *set)
 {
 	_cleanup_free_ const struct history_final **last = writes__last_finals(h, workload);
-	const struct history_final *any = NULL, *chosen;
+	const struct history_final *any = NULL, *selected;
 	bool all = true, agree = true;
 
 	for (size_t i = 0; i < h->workloads[workload].nodes.n; i++) {
@@ -137,11 +137,11 @@ static void final_set(const struct history *h, size_t workload, const struct cla
 	ret->diverged = !any || (agree && !all) ? -1 : !agree;
 	if (!any)
 		return;
-	chosen = agree ? any : leader(h, workload, claims, last);
-	ret->common = !chosen;
-	set->v = (chosen ? chosen : any)->ranges;
-	set->n = (chosen ? chosen : any)->n_ranges;
-	for (size_t i = 0; !chosen && i < h->nodes.n; i++)
+	selected = agree ? any : leader_final(h, workload, claims, last);
+	ret->common = !selected;
+	set->v = (selected ? selected : any)->ranges;
+	set->n = (selected ? selected : any)->n_ranges;
+	for (size_t i = 0; !selected && i < h->nodes.n; i++)
 		if (last[i] && last[i]->ok)
 			intersect(set, last[i]);
 }
@@ -149,7 +149,7 @@ static void final_set(const struct history *h, size_t workload, const struct cla
 bool writes__final(const struct history *h, size_t w, const struct claims *claims,
 		   struct history_range **ret, size_t *ret_n)
 {
-	_cleanup_(cleanup_set) struct set set = {0};
+	_cleanup_(cleanup_set) struct range_set set = {0};
 	struct workload_writes x = {0};
 
 	final_set(h, w, claims, &x, &set);
@@ -162,34 +162,37 @@ bool writes__final(const struct history *h, size_t w, const struct claims *claim
 
 /* ---- accounting ---- */
 
-/* The values written to a set, each once. Clients number them: 64 neighbours share an element. */
-struct word {
-	int64_t base; /* of the first of the 64 values: value / 64 */
+/*
+ * A sparse bitmap of the values written to a set. Clients write consecutive numbers, so one chunk
+ * covers 64 adjacent values.
+ */
+struct bitmap_chunk {
+	int64_t base; /* the first value, divided by 64 */
 	uint64_t sent, acked;
 };
 
-struct words {
-	struct word *v; /* sorted */
+struct value_bitmap {
+	struct bitmap_chunk *v; /* sorted */
 	size_t n;
 };
 
-static void cleanup_words(struct words *w)
+static void cleanup_value_bitmap(struct value_bitmap *w)
 {
 	free(w->v);
 }
 
-ORDER_BY(by_base, struct word, base);
+ORDER_BY(by_base, struct bitmap_chunk, base);
 
-/* The word of @base, if it is one of the last: several clients write at the same time. */
-static struct word *recent(struct words *ws, int64_t base)
+/* Searches the last few chunks for @base, because concurrent clients interleave their writes. */
+static struct bitmap_chunk *recent_chunk(struct value_bitmap *bitmap, int64_t base)
 {
-	for (size_t i = ws->n; i > 0 && ws->n - i < 4; i--)
-		if (ws->v[i - 1].base == base)
-			return &ws->v[i - 1];
+	for (size_t i = bitmap->n; i > 0 && bitmap->n - i < 4; i--)
+		if (bitmap->v[i - 1].base == base)
+			return &bitmap->v[i - 1];
 	return NULL;
 }
 
-static void collect(const struct history *h, int workload, struct words *ret)
+static void collect_writes(const struct history *h, int workload, struct value_bitmap *ret)
 {
 	size_t n = 0;
 
@@ -197,11 +200,11 @@ static void collect(const struct history *h, int workload, struct words *ret)
 		const struct history_op o = history__op(h, i);
 		int64_t base = (int64_t)((uint64_t)(o.value + HISTORY_N_MAX) / 64);
 		uint64_t bit = 1ULL << (uint64_t)(o.value + HISTORY_N_MAX) % 64;
-		struct word *w;
+		struct bitmap_chunk *w;
 
 		if (o.workload != workload || o.kind != OP_ADD || o.invoke_ns == HISTORY_NONE)
 			continue;
-		w = recent(ret, base);
+		w = recent_chunk(ret, base);
 		w = w ? w : ARRAY_ADD(ret->v, ret->n);
 		w->base = base;
 		w->sent |= bit;
@@ -209,7 +212,7 @@ static void collect(const struct history *h, int workload, struct words *ret)
 	}
 	order__nearly(ret->v, ret->n, sizeof(*ret->v), by_base);
 	for (size_t i = 0; i < ret->n; i++) {
-		struct word *last = n ? &ret->v[n - 1] : NULL, x = ret->v[i];
+		struct bitmap_chunk *last = n ? &ret->v[n - 1] : NULL, x = ret->v[i];
 
 		if (!last || last->base != x.base) {
 			ret->v[n++] = x;
@@ -221,53 +224,54 @@ static void collect(const struct history *h, int workload, struct words *ret)
 	ret->n = n;
 }
 
-static void account(const struct words *ws, const struct set *set, struct workload_writes *ret)
+static void account(const struct value_bitmap *bitmap, const struct range_set *set,
+		    struct workload_writes *ret)
 {
 	int64_t attempted = 0;
 
 	for (size_t i = 0; i < set->n; i++)
 		ret->final += set->v[i].last - set->v[i].first + 1;
-	for (size_t i = 0; i < ws->n; i++)
+	for (size_t i = 0; i < bitmap->n; i++)
 		for (int k = 0; k < 64; k++) {
-			const struct word *x = &ws->v[i];
-			bool there, acked = x->acked >> k & 1;
+			const struct bitmap_chunk *x = &bitmap->v[i];
+			bool present, acked = x->acked >> k & 1;
 
 			if (!(x->sent >> k & 1))
 				continue;
-			there = runs__find(set->v, set->n, x->base * 64 + k - HISTORY_N_MAX);
-			attempted += there;
-			ret->lost += !there && acked;
-			ret->recovered += there && !acked;
+			present = runs__find(set->v, set->n, x->base * 64 + k - HISTORY_N_MAX);
+			attempted += present;
+			ret->lost += !present && acked;
+			ret->recovered += present && !acked;
 		}
 	ret->unexpected = ret->final - attempted;
 }
 
-/* Values that are lost, or that a read did not find: when they were first acknowledged. */
-struct value {
-	int64_t value, acked_ns; /* NONE: never */
+/* A value that was lost or that a read missed, and when it was first acknowledged. */
+struct value_ack {
+	int64_t value, acked_ns; /* HISTORY_NONE if it never was */
 };
 
-struct values {
-	struct value *v; /* sorted */
+struct value_acks {
+	struct value_ack *v; /* sorted */
 	size_t n;
 };
 
-static void cleanup_values(struct values *vs)
+static void cleanup_value_acks(struct value_acks *vs)
 {
 	free(vs->v);
 }
 
-ORDER_BY(by_value, struct value, value);
+ORDER_BY(by_value, struct value_ack, value);
 
-static struct value *find(const struct values *vs, int64_t value)
+static struct value_ack *find_ack(const struct value_acks *vs, int64_t value)
 {
 	size_t at = LOWER_BOUND(vs->n, i, vs->v[i].value < value);
 
 	return at < vs->n && vs->v[at].value == value ? &vs->v[at] : NULL;
 }
 
-/* @set: NULL if it is not known. */
-static bool is_lost(const struct history_op *o, const struct set *set)
+/* @set is NULL if the final set is unknown. */
+static bool is_lost(const struct history_op *o, const struct range_set *set)
 {
 	return set && o->kind == OP_ADD && o->outcome == OP_OK &&
 	       !runs__find(set->v, set->n, o->value);
@@ -278,8 +282,8 @@ static bool is_missed(const struct history_op *o)
 	return o->kind == OP_READ && o->outcome == OP_OK && !o->found && o->value != HISTORY_NONE;
 }
 
-static void find_acks(const struct history *h, int workload, const struct set *set,
-		      struct values *ret)
+static void find_acks(const struct history *h, int workload, const struct range_set *set,
+		      struct value_acks *ret)
 {
 	size_t n = 0;
 
@@ -287,7 +291,7 @@ static void find_acks(const struct history *h, int workload, const struct set *s
 		const struct history_op o = history__op(h, i);
 
 		if (o.workload == workload && (is_lost(&o, set) || is_missed(&o)))
-			*ARRAY_ADD(ret->v, ret->n) = (struct value){o.value, HISTORY_NONE};
+			*ARRAY_ADD(ret->v, ret->n) = (struct value_ack){o.value, HISTORY_NONE};
 	}
 	order__nearly(ret->v, ret->n, sizeof(*ret->v), by_value);
 	for (size_t i = 0; i < ret->n; i++)
@@ -296,17 +300,18 @@ static void find_acks(const struct history *h, int workload, const struct set *s
 	ret->n = n;
 	for (size_t i = 0; n && i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		struct value *x = o.workload == workload && o.kind == OP_ADD && o.outcome == OP_OK
-					  ? find(ret, o.value)
-					  : NULL;
+		struct value_ack *x =
+			o.workload == workload && o.kind == OP_ADD && o.outcome == OP_OK
+				? find_ack(ret, o.value)
+				: NULL;
 
-		/* they are sorted by their return */
+		/* Operations are sorted by completion time. */
 		if (x && x->acked_ns == HISTORY_NONE)
 			x->acked_ns = o.return_ns;
 	}
 }
 
-static void count(const struct history *h, struct writes *w)
+static void count_ops(const struct history *h, struct writes *w)
 {
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
@@ -329,7 +334,7 @@ static void count(const struct history *h, struct writes *w)
 	}
 }
 
-static void mark_stale(size_t i, const struct history_op *o, const struct value *x,
+static void mark_stale(size_t i, const struct history_op *o, const struct value_ack *x,
 		       struct writes *w)
 {
 	int64_t by;
@@ -342,9 +347,9 @@ static void mark_stale(size_t i, const struct history_op *o, const struct value 
 	w->max_staleness_ns = by > w->max_staleness_ns ? by : w->max_staleness_ns;
 }
 
-/* The first operation of each value gives the time and the side. */
+/* The first acknowledgement of a value determines the time and the side. */
 static void mark_lost(const struct timing *t, size_t i, const struct history_op *o,
-		      const struct value *x, struct writes *w)
+		      const struct value_ack *x, struct writes *w)
 {
 	w->op_lost[i] = true;
 	if (o->return_ns != x->acked_ns)
@@ -357,19 +362,19 @@ static void mark_lost(const struct timing *t, size_t i, const struct history_op 
 static void one_workload(const struct history *h, const struct timing *t,
 			 const struct claims *claims, size_t i, struct writes *w)
 {
-	_cleanup_(cleanup_values) struct values vs = {0};
-	_cleanup_(cleanup_words) struct words all = {0};
-	_cleanup_(cleanup_set) struct set set = {0};
-	const struct set *known;
+	_cleanup_(cleanup_value_acks) struct value_acks vs = {0};
+	_cleanup_(cleanup_value_bitmap) struct value_bitmap all = {0};
+	_cleanup_(cleanup_set) struct range_set set = {0};
+	const struct range_set *known;
 
 	final_set(h, i, claims, &w->workloads[i], &set);
 	if (!h->workloads[i].is_set)
-		return; /* checks.c */
+		return; /* see checks.c */
 	w->n_sets++;
 	w->has_final &= w->workloads[i].has_final;
 	known = w->workloads[i].has_final ? &set : NULL;
 	if (known) {
-		collect(h, (int)i, &all);
+		collect_writes(h, (int)i, &all);
 		account(&all, known, &w->workloads[i]);
 	}
 	find_acks(h, (int)i, known, &vs);
@@ -379,13 +384,13 @@ static void one_workload(const struct history *h, const struct timing *t,
 		if (o.workload != (int)i)
 			continue;
 		if (is_missed(&o))
-			mark_stale(k, &o, find(&vs, o.value), w);
+			mark_stale(k, &o, find_ack(&vs, o.value), w);
 		if (is_lost(&o, known))
-			mark_lost(t, k, &o, find(&vs, o.value), w);
+			mark_lost(t, k, &o, find_ack(&vs, o.value), w);
 	}
 }
 
-/* If any workload diverged, all did; else it is unknown if that of one workload is unknown. */
+/* The total has diverged if any workload has; otherwise it is unknown if any workload's is. */
 static void add_up(const struct workload_writes *x, struct workload_writes *all)
 {
 	all->final += x->final;
@@ -408,7 +413,7 @@ void writes__compute(const struct history *h, const struct timing *t, const stru
 	ret->lost = (struct window){INT64_MAX, INT64_MIN};
 	ret->max_staleness_ns = HISTORY_NONE;
 	ret->has_final = true;
-	count(h, ret);
+	count_ops(h, ret);
 	ret->all.diverged = h->n_workloads ? 0 : -1;
 	for (size_t i = 0; i < h->n_workloads; i++) {
 		one_workload(h, t, claims, i, ret);

@@ -23,15 +23,15 @@ const char *checker__name(enum checker c)
 	return names[c];
 }
 
-/* Of the same value, the operation that was answered first comes first. */
+/* Among operations with the same value, the one that completed first sorts first. */
 static ORDER_OPS(by_complete_value, value, complete_ns, invoke_ns);
 
 /*
- * Copy @ops to @ret without repeated operations: those that had no answer, and set a value that
- * another operation sets too. They need not have happened, so if the others have a valid order, all
- * have one. And there are far fewer orders to try.
+ * Copies @ops to @ret without retries: indeterminate operations that set a value that another
+ * operation also sets. They need not have taken effect, so if the rest is linearizable, the whole
+ * history is, and there are far fewer orders to try.
  */
-static size_t without_repeats(const struct check_op *ops, size_t n, struct check_op *ret)
+static size_t without_retries(const struct check_op *ops, size_t n, struct check_op *ret)
 {
 	_cleanup_free_ size_t *order = NULL;
 	_cleanup_free_ bool *gone = xcalloc(n + 1, sizeof(*gone));
@@ -49,13 +49,13 @@ static size_t without_repeats(const struct check_op *ops, size_t n, struct check
 	return left;
 }
 
-/* Is there a valid order without the repeated operations? False: not known. */
-static bool fits_without(enum checker c, const struct check_op *ops, size_t n,
-			 const struct check_limits *l, uint64_t *steps)
+/* Returns true if the history is linearizable without its retries, and false if that is unknown. */
+static bool valid_without_retries(enum checker c, const struct check_op *ops, size_t n,
+				  const struct check_limits *l, uint64_t *steps)
 {
 	_cleanup_free_ struct check_op *less = xcalloc(n + 1, sizeof(*less));
 	_cleanup_(cleanup_key_result) struct key_result f = {0};
-	size_t m = without_repeats(ops, n, less);
+	size_t m = without_retries(ops, n, less);
 
 	if (m == n)
 		return false;
@@ -70,7 +70,8 @@ static bool fits_without(enum checker c, const struct check_op *ops, size_t n,
 void checker__run(enum checker c, const struct check_op *ops, size_t n,
 		  const struct check_limits *l, struct key_result *ret)
 {
-	if ((c == CHECKER_REGISTER || c == CHECKER_CAS) && fits_without(c, ops, n, l, &ret->steps))
+	if ((c == CHECKER_REGISTER || c == CHECKER_CAS) &&
+	    valid_without_retries(c, ops, n, l, &ret->steps))
 		return;
 	switch (c) {
 	case CHECKER_REGISTER:
@@ -95,14 +96,14 @@ void checker__run(enum checker c, const struct check_op *ops, size_t n,
 	}
 }
 
-/* ---- what may be checked at all ---- */
+/* ---- the operations that each checker accepts ---- */
 
 #define KIND(k) (1u << CHECK_##k)
 
 static const struct {
 	unsigned int kinds;
 	unsigned int may_be_nil; /* kinds whose value may be NIL */
-} taken[CHECKER_COUNT] = {
+} accepted[CHECKER_COUNT] = {
 	[CHECKER_REGISTER] = {KIND(READ) | KIND(WRITE), KIND(READ)},
 	[CHECKER_CAS] = {KIND(READ) | KIND(WRITE) | KIND(CAS) | KIND(CAS_MISMATCH),
 			 KIND(READ) | KIND(CAS_MISMATCH)},
@@ -118,11 +119,11 @@ static const struct {
 
 int checker__validate(enum checker c, const struct check_op *o, size_t i, struct error *err)
 {
-	if (o->outcome > CHECK_UNKNOWN || !(taken[c].kinds >> o->kind & 1))
+	if (o->outcome > CHECK_UNKNOWN || !(accepted[c].kinds >> o->kind & 1))
 		return err__set(err, -EINVAL, "operation %zu: a %s has no such operation", i,
 				checker__name(c));
 	if (o->value == CHECK_NIL && o->outcome != CHECK_FAIL &&
-	    !(taken[c].may_be_nil >> o->kind & 1))
+	    !(accepted[c].may_be_nil >> o->kind & 1))
 		return err__set(err, -EINVAL, "operation %zu: it has no value", i);
 	if (o->invoke_ns < -CHECK_T_MAX || o->complete_ns > CHECK_T_MAX)
 		return err__set(err, -EINVAL, "operation %zu: its time is out of range", i);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* config_set.c: a hash table that is cheap to clear, as search.c does at each event. */
+/* config_set.c: a hash table that is cheap to clear, because search.c clears it at each event. */
 #include "judge/check/checkers/config_set.h"
 #include "lib/memory.h"
 
@@ -25,7 +25,7 @@ static bool equal(const struct config *a, const struct config *b)
 	return a->state == b->state && !memcmp(a->done, b->done, sizeof(a->done));
 }
 
-/* The table entry of @c, or the free entry where it belongs. */
+/* Returns the table entry of @c, or the free entry where it belongs. */
 static uint32_t *find(const struct config_set *s, const struct config *c)
 {
 	size_t mask = 2 * s->size - 1, i = hash(c) & mask;

@@ -7,20 +7,20 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define SLOTS 256 /* operations open at one time; those without an answer stay open */
+#define SLOTS 256 /* concurrently pending operations; indeterminate ones stay pending */
 #define SLOT_WORDS (SLOTS / 64)
 
-/* A possible state of the object, and which of the open operations have taken effect in it. */
+/* A possible state of the object, and which of the pending operations have taken effect in it. */
 struct config {
 	int64_t state;
 	uint64_t done[SLOT_WORDS];
 };
 
-/* Different configurations, in the order in which they were added. Zero it before use. */
+/* Distinct configurations, in insertion order. It must be zeroed before use. */
 struct config_set {
 	struct config *v;
 	uint32_t *table; /* index + 1 into v, by hash; 0: free */
-	size_t n, size;	 /* the table has 2 * size */
+	size_t n, size;	 /* the table has 2 * size entries */
 };
 
 void config_set__add(struct config_set *s, const struct config *c);

@@ -31,8 +31,8 @@ static inline bool op__sets_value(const struct check_op *o)
 bool op__normalize(const struct check_op *o, struct check_op *ret);
 
 /*
- * Defines a comparison of operations by their indexes, for qsort_r(): by up to six members of
- * struct check_op, the most important one first, and then by the index.
+ * Defines a qsort_r() comparator of operation indexes. It compares up to six members of struct
+ * check_op, the most significant first, and then the indexes.
  */
 #define ORDER_OPS(name, ...)                                                              \
 	int name(const void *a, const void *b, void *ops)                                 \

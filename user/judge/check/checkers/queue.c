@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * queue.c: checks queues. If each value was pushed only once, a history is linearizable iff none of
- * these happened (Henzinger, Sezgin and Vafeiadis, "Aspect-oriented linearizability proofs",
- * 2013):
+ * these happened (Henzinger, Sezgin and Vafeiadis, "Aspect-oriented linearizability proofs", 2013):
+ *
  *   - a value was popped that was never pushed, or before it was pushed
  *   - a value was popped twice
- *   - a pop found nothing, although at each instant of it a value had to be in the queue: its push
- *     had completed, and its pop was not invoked yet. A lost value is found in this way if the
- *     queue is emptied at the end
+ *   - a pop returned nothing, although throughout it some value had to be in the queue: its push
+ *     had completed, and its pop was not yet invoked. This detects a lost value if the queue is
+ *     drained at the end
  *   - in a fifo: a was pushed before b, but popped after b, or never
  *
- * A pop with an unknown outcome may have taken any value that is missing. If some choice makes the
- * history valid, the checker takes it.
+ * An indeterminate pop may have removed any missing value. If some choice makes the history valid,
+ * the checker assumes it.
  */
 #include "judge/check/check.h"
 #include "judge/check/checkers/checker.h"
@@ -24,19 +24,20 @@
 
 #include <stdlib.h>
 
-struct item {
-	size_t push, pop;      /* NONE: none; pop: acknowledged */
-	int64_t in_ns, out_ns; /* certainly in the queue between these times; out: T_INF if never */
-	bool loose;	       /* a pop of it has an unknown outcome: it may be gone */
+struct queue_item {
+	size_t push, pop; /* or NO_OP; @pop is an acknowledged one */
+	/* certainly in the queue between these times; @out_ns may be T_INF */
+	int64_t in_ns, out_ns;
+	bool maybe_popped; /* an indeterminate pop may have removed it */
 };
 
 struct queue {
 	const struct check_op *ops;
-	struct item *items;
+	struct queue_item *items;
 	size_t n;
-	size_t *takers; /* pops with an unknown outcome and value, by invocation */
-	size_t n_takers;
-	size_t *core; /* room for the operations of a violation */
+	size_t *wildcards; /* indeterminate pops of an unknown value, by invocation */
+	size_t n_wildcards;
+	size_t *core; /* scratch space for a witness */
 	bool fifo;
 	struct key_result *ret;
 };
@@ -44,11 +45,11 @@ struct queue {
 static void cleanup_queue(struct queue *q)
 {
 	free(q->items);
-	free(q->takers);
+	free(q->wildcards);
 	free(q->core);
 }
 
-static bool is_taker(const struct check_op *o)
+static bool is_wildcard_pop(const struct check_op *o)
 {
 	return o->kind == CHECK_POP && o->complete_ns == T_INF && o->value == CHECK_NIL;
 }
@@ -64,20 +65,21 @@ static bool has_value(const struct check_op *o)
 }
 
 /* The push was acknowledged, but no pop is known. */
-static bool is_missing(const struct item *x)
+static bool is_missing(const struct queue_item *x)
 {
-	return x->pop == NO_OP && !x->loose && x->in_ns != T_INF;
+	return x->pop == NO_OP && !x->maybe_popped && x->in_ns != T_INF;
 }
 
-/* ---- values by themselves ---- */
+/* ---- individual values ---- */
 
 /*
- * Collect the operations of one value. A client that got no answer may have pushed it again, so it
- * may be in the queue several times.
+ * Collects the operations of one value. A client that got no response may have retried the push, so
+ * the value may be in the queue several times.
  */
-static struct item gather(const struct queue *q, const size_t *order, size_t n, bool *ret_twice)
+static struct queue_item gather(const struct queue *q, const size_t *order, size_t n,
+				bool *ret_twice)
 {
-	struct item x = {.push = NO_OP, .pop = NO_OP, .in_ns = T_INF, .out_ns = T_INF};
+	struct queue_item x = {.push = NO_OP, .pop = NO_OP, .in_ns = T_INF, .out_ns = T_INF};
 	size_t pushes = 0, pops = 0;
 
 	for (size_t i = 0; i < n; i++)
@@ -93,7 +95,7 @@ static struct item gather(const struct queue *q, const size_t *order, size_t n, 
 			if (o->complete_ns < x.in_ns)
 				x.in_ns = o->complete_ns;
 		} else if (o->complete_ns == T_INF) {
-			x.loose = true;
+			x.maybe_popped = true;
 			x.out_ns = o->invoke_ns < x.out_ns ? o->invoke_ns : x.out_ns;
 		} else if (x.pop == NO_OP || pops < pushes) {
 			if (x.pop == NO_OP)
@@ -113,12 +115,12 @@ static void collect(struct queue *q, size_t n, bool *ret_twice)
 	size_t m, len;
 
 	order = ops__sorted(q->ops, n, has_value, ops__by_value, &m);
-	q->takers = ops__sorted(q->ops, n, is_taker, ops__by_invoke, &q->n_takers);
+	q->wildcards = ops__sorted(q->ops, n, is_wildcard_pop, ops__by_invoke, &q->n_wildcards);
 	q->items = xcalloc(m + 1, sizeof(*q->items));
-	/* an item that overtook several others is listed for each of them */
+	/* An item that overtook several others is listed for each of them. */
 	q->core = xcalloc(3 * n + 4, sizeof(*q->core));
 	for (size_t i = 0; i < m; i += len) {
-		struct item x;
+		struct queue_item x;
 
 		len = ops__same_value(q->ops, order + i, m - i);
 		x = gather(q, order + i, len, ret_twice);
@@ -135,9 +137,9 @@ static void collect(struct queue *q, size_t n, bool *ret_twice)
 	}
 }
 
-/* ---- pops that found nothing ---- */
+/* ---- pops that returned nothing ---- */
 
-ORDER_BY(by_in, struct item, in_ns, out_ns);
+ORDER_BY(by_in, struct queue_item, in_ns, out_ns);
 
 ORDER_VALUES(by_end, int64_t);
 
@@ -146,13 +148,14 @@ static size_t below(const int64_t *v, size_t n, int64_t t)
 	return LOWER_BOUND(n, i, v[i] < t);
 }
 
-/* Are more values missing than the pops with an unknown outcome can have taken by then? */
-static bool lacks(struct queue *q, size_t pop, int64_t *missing, size_t n_missing, int64_t *takers)
+/* Reports @pop if more values are missing than indeterminate pops can have removed by then. */
+static bool too_many_missing(struct queue *q, size_t pop, int64_t *missing, size_t n_missing,
+			     int64_t *wildcards)
 {
 	size_t gone = below(missing, n_missing, q->ops[pop].invoke_ns), left = 0, n = 0;
-	size_t most = below(takers, q->n_takers, q->ops[pop].complete_ns);
+	size_t most = below(wildcards, q->n_wildcards, q->ops[pop].complete_ns);
 
-	while (most < q->n_takers && takers[most] == q->ops[pop].complete_ns)
+	while (most < q->n_wildcards && wildcards[most] == q->ops[pop].complete_ns)
 		most++;
 	if (gone <= most)
 		return false;
@@ -164,19 +167,19 @@ static bool lacks(struct queue *q, size_t pop, int64_t *missing, size_t n_missin
 			q->core[n++] = q->items[i].push;
 			left++;
 		}
-	for (size_t i = most; i < q->n_takers; i++)
-		q->core[n++] = q->takers[i];
+	for (size_t i = most; i < q->n_wildcards; i++)
+		q->core[n++] = q->wildcards[i];
 	key_result__add(q->ret, q->ops[pop].complete_ns, q->core, n);
 	return true;
 }
 
-/* A time in which the queue was never empty: the merged times of items that overlap. */
-struct stay {
+/* An interval in which the queue was never empty: the merged intervals of overlapping items. */
+struct busy_period {
 	int64_t from_ns, to_ns;
 	size_t first; /* index of the first item in it; items are sorted */
 };
 
-static const struct stay *stay_at(const struct stay *v, size_t n, int64_t t)
+static const struct busy_period *busy_period_at(const struct busy_period *v, size_t n, int64_t t)
 {
 	size_t at = LOWER_BOUND(n, i, v[i].from_ns < t);
 
@@ -184,8 +187,8 @@ static const struct stay *stay_at(const struct stay *v, size_t n, int64_t t)
 }
 
 /*
- * Report @pop, which found nothing, with a chain of values that covers its whole duration: each was
- * in the queue before the previous one was popped.
+ * Reports @pop, which returned nothing, with a chain of values that covers its whole duration: each
+ * was in the queue before the previous one was popped.
  */
 static void never_empty(struct queue *q, size_t pop, size_t i)
 {
@@ -197,13 +200,13 @@ static void never_empty(struct queue *q, size_t pop, size_t i)
 		return;
 	q->core[n++] = pop;
 	while (reach <= o->complete_ns) {
-		const struct item *best = NULL;
+		const struct queue_item *best = NULL;
 
 		for (; i < q->n && q->items[i].in_ns < reach; i++)
 			if (!best || q->items[i].out_ns > best->out_ns)
 				best = &q->items[i];
 		if (!best || best->out_ns <= reach)
-			break; /* impossible: the caller has merged these times */
+			break; /* unreachable: the caller has merged these intervals */
 		q->core[n++] = best->push;
 		if (best->pop != NO_OP)
 			q->core[n++] = best->pop;
@@ -212,68 +215,68 @@ static void never_empty(struct queue *q, size_t pop, size_t i)
 	key_result__add(q->ret, o->complete_ns, q->core, n);
 }
 
-static size_t merge(const struct queue *q, struct stay *stays)
+static size_t merge(const struct queue *q, struct busy_period *busy)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < q->n; i++) {
-		const struct item *x = &q->items[i];
+		const struct queue_item *x = &q->items[i];
 
 		if (x->in_ns >= x->out_ns)
 			continue;
-		if (n && x->in_ns < stays[n - 1].to_ns) {
-			if (x->out_ns > stays[n - 1].to_ns)
-				stays[n - 1].to_ns = x->out_ns;
+		if (n && x->in_ns < busy[n - 1].to_ns) {
+			if (x->out_ns > busy[n - 1].to_ns)
+				busy[n - 1].to_ns = x->out_ns;
 			continue;
 		}
-		stays[n++] = (struct stay){x->in_ns, x->out_ns, i};
+		busy[n++] = (struct busy_period){x->in_ns, x->out_ns, i};
 	}
 	return n;
 }
 
-struct emptied {
+struct empty_pops {
 	size_t *pops;
-	struct stay *stays;
-	int64_t *missing, *takers;
-	size_t n_pops, n_stays, n_missing;
+	struct busy_period *busy;
+	int64_t *missing, *wildcards;
+	size_t n_pops, n_busy, n_missing;
 };
 
-static void cleanup_emptied(struct emptied *e)
+static void cleanup_empty_pops(struct empty_pops *e)
 {
 	free(e->pops);
-	free(e->stays);
+	free(e->busy);
 	free(e->missing);
-	free(e->takers);
+	free(e->wildcards);
 }
 
 static void find_empty(struct queue *q, size_t n)
 {
-	_cleanup_(cleanup_emptied) struct emptied e = {0};
+	_cleanup_(cleanup_empty_pops) struct empty_pops e = {0};
 
 	e.pops = ops__sorted(q->ops, n, is_empty_pop, ops__by_invoke, &e.n_pops);
-	e.stays = xcalloc(q->n + 1, sizeof(*e.stays));
+	e.busy = xcalloc(q->n + 1, sizeof(*e.busy));
 	e.missing = xcalloc(q->n + 1, sizeof(*e.missing));
-	e.takers = xcalloc(q->n_takers + 1, sizeof(*e.takers));
-	for (size_t i = 0; i < q->n_takers; i++)
-		e.takers[i] = q->ops[q->takers[i]].invoke_ns;
+	e.wildcards = xcalloc(q->n_wildcards + 1, sizeof(*e.wildcards));
+	for (size_t i = 0; i < q->n_wildcards; i++)
+		e.wildcards[i] = q->ops[q->wildcards[i]].invoke_ns;
 	for (size_t i = 0; i < q->n; i++) {
-		struct item *x = &q->items[i];
+		struct queue_item *x = &q->items[i];
 
 		if (!is_missing(x))
 			continue;
 		e.missing[e.n_missing++] = x->in_ns;
-		/* the first pop with an unknown outcome may have taken any of them */
-		x->out_ns = q->n_takers ? e.takers[0] : T_INF;
+		/* The first indeterminate pop may have removed any of them. */
+		x->out_ns = q->n_wildcards ? e.wildcards[0] : T_INF;
 	}
 	qsort(e.missing, e.n_missing, sizeof(*e.missing), by_end);
 	if (q->n)
 		qsort(q->items, q->n, sizeof(*q->items), by_in);
-	e.n_stays = merge(q, e.stays);
+	e.n_busy = merge(q, e.busy);
 	for (size_t i = 0; i < e.n_pops; i++) {
 		const struct check_op *o = &q->ops[e.pops[i]];
-		const struct stay *s = stay_at(e.stays, e.n_stays, o->invoke_ns);
+		const struct busy_period *s = busy_period_at(e.busy, e.n_busy, o->invoke_ns);
 
-		if (lacks(q, e.pops[i], e.missing, e.n_missing, e.takers))
+		if (too_many_missing(q, e.pops[i], e.missing, e.n_missing, e.wildcards))
 			continue;
 		if (s && s->to_ns > o->complete_ns)
 			never_empty(q, e.pops[i], s->first);
@@ -284,20 +287,20 @@ static void find_empty(struct queue *q, size_t n)
 
 static int by_push(const void *a, const void *b, void *ops)
 {
-	const struct item *x = a, *y = b;
+	const struct queue_item *x = a, *y = b;
 	const struct check_op *o = ops;
 
 	return CMP(o[x->push].invoke_ns, o[y->push].invoke_ns);
 }
 
 struct overdue {
-	int64_t by_ns; /* if it was popped later, it was out of order */
-	const struct item *item, *over;
+	int64_t by_ns; /* a later pop is out of order */
+	const struct queue_item *item, *over;
 };
 
 ORDER_BY(by_due, struct overdue, by_ns);
 
-static void overtaken(struct queue *q, const struct item *a, const struct item *b)
+static void overtaken(struct queue *q, const struct queue_item *a, const struct queue_item *b)
 {
 	size_t core[4] = {a->push, b->push, b->pop, a->pop};
 	int64_t at = q->ops[b->pop].complete_ns;
@@ -307,8 +310,8 @@ static void overtaken(struct queue *q, const struct item *a, const struct item *
 	key_result__add(q->ret, at, core, a->pop == NO_OP ? 3 : 4);
 }
 
-/* The first k overdue values need k pops with an unknown outcome that were invoked by then. */
-static void not_taken(struct queue *q, struct overdue *v, size_t n)
+/* The first k overdue values need k indeterminate pops that were invoked by then. */
+static void check_overdue(struct queue *q, struct overdue *v, size_t n)
 {
 	size_t taken = 0;
 
@@ -317,12 +320,12 @@ static void not_taken(struct queue *q, struct overdue *v, size_t n)
 	for (size_t i = 0; i < n; i++) {
 		size_t len = 0;
 
-		while (taken < q->n_takers && taken <= i &&
-		       q->ops[q->takers[taken]].invoke_ns <= v[i].by_ns)
+		while (taken < q->n_wildcards && taken <= i &&
+		       q->ops[q->wildcards[taken]].invoke_ns <= v[i].by_ns)
 			taken++;
 		if (taken > i)
 			continue;
-		if (!q->n_takers) {
+		if (!q->n_wildcards) {
 			overtaken(q, v[i].item, v[i].over);
 			continue;
 		}
@@ -331,20 +334,20 @@ static void not_taken(struct queue *q, struct overdue *v, size_t n)
 			q->core[len++] = v[k].over->push;
 			q->core[len++] = v[k].over->pop;
 		}
-		for (size_t k = taken; k < q->n_takers; k++)
-			q->core[len++] = q->takers[k];
+		for (size_t k = taken; k < q->n_wildcards; k++)
+			q->core[len++] = q->wildcards[k];
 		key_result__add(q->ret, v[i].by_ns, q->core, len);
 		return;
 	}
 }
 
 /*
- * For each value x, find the first pop that completed of all values that were pushed after x. x
- * must have been popped by then.
+ * For each value x, finds the earliest completed pop among the values that were pushed after x. By
+ * then, x must have been popped.
  */
 static void find_order(struct queue *q)
 {
-	_cleanup_free_ const struct item **first = xcalloc(q->n + 1, sizeof(*first));
+	_cleanup_free_ const struct queue_item **first = xcalloc(q->n + 1, sizeof(*first));
 	_cleanup_free_ struct overdue *due = xcalloc(q->n + 1, sizeof(*due));
 	_cleanup_free_ int64_t *pushed = xcalloc(q->n + 1, sizeof(*pushed));
 	size_t n_due = 0;
@@ -352,7 +355,7 @@ static void find_order(struct queue *q)
 	if (q->n)
 		qsort_r(q->items, q->n, sizeof(*q->items), by_push, (void *)q->ops);
 	for (size_t i = q->n; i-- > 0;) {
-		const struct item *x = &q->items[i];
+		const struct queue_item *x = &q->items[i];
 
 		pushed[i] = q->ops[x->push].invoke_ns;
 		first[i] = first[i + 1];
@@ -361,10 +364,10 @@ static void find_order(struct queue *q)
 			first[i] = x;
 	}
 	for (size_t i = 0; i < q->n; i++) {
-		const struct item *x = &q->items[i], *over;
+		const struct queue_item *x = &q->items[i], *over;
 		size_t after;
 
-		if (x->in_ns == T_INF || x->loose)
+		if (x->in_ns == T_INF || x->maybe_popped)
 			continue;
 		after = below(pushed, q->n, x->in_ns + 1);
 		over = first[after];
@@ -375,7 +378,7 @@ static void find_order(struct queue *q)
 		if (x->pop == NO_OP)
 			due[n_due++] = (struct overdue){q->ops[over->pop].complete_ns, x, over};
 	}
-	not_taken(q, due, n_due);
+	check_overdue(q, due, n_due);
 }
 
 void queue__check(bool fifo, const struct check_op *ops, size_t n, struct key_result *ret)
@@ -386,7 +389,8 @@ void queue__check(bool fifo, const struct check_op *ops, size_t n, struct key_re
 	collect(&q, n, &twice);
 	if (twice) {
 		ret->verdict = CHECK_INCONCLUSIVE;
-		ret->reason = "a value was pushed twice, so it cannot be said which came out";
+		ret->reason =
+			"a value was pushed twice, so its pops cannot be matched to its pushes";
 		free(ret->core);
 		ret->core = NULL;
 		ret->n_core = 0;

@@ -3,15 +3,15 @@
  * register.c: checks a register in which every value is written once (Gibbons and Korach, "Testing
  * shared memories", 1997).
  *
- * A write and the reads of its value are a cluster. f is the time when its first operation
- * completes, s the time when its last operation is invoked. If A.f < B.s, an operation of A
- * completed before one of B was invoked: then all of cluster A must come before B. A register is
- * linearizable if every value was read only after its write was invoked, and if no two clusters
- * must each come before the other. Longer cycles always contain such a pair.
+ * A write and the reads of its value form a cluster. f is the earliest completion in it, and s the
+ * latest invocation. If A.f < B.s, an operation of A completed before one of B was invoked, so all
+ * of cluster A must precede B. A register is linearizable if every value was read only after its
+ * write was invoked, and no two clusters must each precede the other. Longer cycles always contain
+ * such a pair.
  *
- * The zone of a cluster is [f, s] (forward) if f < s, else [s, f] (backward). Two clusters must
- * each come before the other if both zones are forward and overlap, or if a forward zone contains a
- * backward one. The initial value, NIL, counts as written at T_BEGIN.
+ * The zone of a cluster is [f, s] (forward) if f < s, and [s, f] (backward) otherwise. Two clusters
+ * must each precede the other if both zones are forward and overlap, or if a forward zone contains
+ * a backward one. The initial value, NIL, counts as written at T_BEGIN.
  */
 #include "judge/check/check.h"
 #include "judge/check/checkers/checker.h"
@@ -26,7 +26,7 @@
 
 struct zone {
 	int64_t f, s;
-	size_t f_op, write; /* write is NONE for the initial value */
+	size_t f_op, write; /* @write is NO_OP for the initial value */
 	const size_t *ops;  /* all of the cluster, by invocation */
 	size_t n;
 };
@@ -41,7 +41,7 @@ static void cleanup_zones(struct zones *z)
 	free(z->v);
 }
 
-static void stretch(struct zone *z, const struct check_op *ops, size_t i)
+static void extend_zone(struct zone *z, const struct check_op *ops, size_t i)
 {
 	if (ops[i].complete_ns < z->f || (z->f_op == NO_OP && z->f == T_INF)) {
 		z->f = ops[i].complete_ns;
@@ -51,9 +51,9 @@ static void stretch(struct zone *z, const struct check_op *ops, size_t i)
 		z->s = ops[i].invoke_ns;
 }
 
-/* Report a read of a value that nobody wrote, or that was written later. */
-static void odd_read(const struct check_op *ops, const struct zone *z, size_t read,
-		     struct key_result *ret)
+/* Reports a read of a value that was never written, or was written later. */
+static void check_read(const struct check_op *ops, const struct zone *z, size_t read,
+		       struct key_result *ret)
 {
 	size_t core[] = {read, z->write};
 
@@ -64,8 +64,8 @@ static void odd_read(const struct check_op *ops, const struct zone *z, size_t re
 }
 
 /*
- * Make the cluster of the operations order[0..n). False: ignore it, since it is only a write
- * without an answer that nobody read.
+ * Builds the cluster of the operations order[0..n). Returns false if it can be ignored, because it
+ * is only an indeterminate write that was never read.
  */
 static bool cluster(const struct check_op *ops, const size_t *order, size_t n, struct zone *ret,
 		    struct key_result *f)
@@ -82,11 +82,11 @@ static bool cluster(const struct check_op *ops, const size_t *order, size_t n, s
 			z.write = order[i];
 		else
 			read = true;
-		stretch(&z, ops, order[i]);
+		extend_zone(&z, ops, order[i]);
 	}
 	for (size_t i = 0; i < n && !initial; i++)
 		if (ops[order[i]].kind == CHECK_READ)
-			odd_read(ops, &z, order[i], f);
+			check_read(ops, &z, order[i], f);
 	*ret = z;
 	return read || (z.write != NO_OP && ops[z.write].complete_ns != T_INF);
 }
@@ -101,7 +101,7 @@ static size_t add_op(size_t *core, size_t n, size_t op)
 	return n;
 }
 
-/* The first of @z that was invoked after @t; there is one. */
+/* Returns the first operation of @z that was invoked after @t, which must exist. */
 static size_t first_after(const struct check_op *ops, const struct zone *z, int64_t t)
 {
 	size_t at = LOWER_BOUND(z->n - 1, i, ops[z->ops[i]].invoke_ns <= t);
@@ -109,8 +109,8 @@ static size_t first_after(const struct check_op *ops, const struct zone *z, int6
 	return z->ops[at];
 }
 
-static void clash(const struct check_op *ops, const struct zone *a, const struct zone *b,
-		  struct key_result *ret)
+static void report_conflict(const struct check_op *ops, const struct zone *a, const struct zone *b,
+			    struct key_result *ret)
 {
 	const size_t all[] = {a->write, a->f_op, first_after(ops, a, b->f),
 			      b->write, b->f_op, first_after(ops, b, a->f)};
@@ -129,7 +129,7 @@ static void clash(const struct check_op *ops, const struct zone *a, const struct
 
 ORDER_BY(by_f, struct zone, f, s);
 
-/* The last forward zone whose f is below @t, or NULL. */
+/* Returns the last forward zone whose f is below @t, or NULL. */
 static const struct zone *last_below(const struct zones *forward, int64_t t)
 {
 	size_t at = LOWER_BOUND(forward->n, i, forward->v[i].f < t);
@@ -140,7 +140,7 @@ static const struct zone *last_below(const struct zones *forward, int64_t t)
 static void compare(const struct check_op *ops, struct zones *forward, const struct zones *backward,
 		    struct key_result *ret)
 {
-	/* One stale read makes one wide zone that overlaps many others. Count it once. */
+	/* One stale read creates one wide zone that overlaps many others, so count it once. */
 	const struct zone *widest = NULL, *counted = NULL;
 
 	if (forward->n)
@@ -149,19 +149,19 @@ static void compare(const struct check_op *ops, struct zones *forward, const str
 		const struct zone *z = &forward->v[i];
 
 		if (widest && z->f < widest->s) {
-			clash(ops, widest, z, ret);
+			report_conflict(ops, widest, z, ret);
 			ret->count -= widest == counted;
 			counted = widest;
 		}
 		if (!widest || z->s > widest->s)
 			widest = z;
 	}
-	/* If no forward zones overlap, only the last one that begins before @z can contain it. */
+	/* If no forward zones overlap, only the last one that starts before @z can contain it. */
 	for (size_t i = 0; i < backward->n; i++) {
 		const struct zone *z = &backward->v[i], *in = last_below(forward, z->s);
 
 		if (in && z->f < in->s) {
-			clash(ops, in, z, ret);
+			report_conflict(ops, in, z, ret);
 			ret->count -= in == counted;
 			counted = in;
 		}
@@ -170,7 +170,7 @@ static void compare(const struct check_op *ops, struct zones *forward, const str
 
 static bool written_twice(const struct check_op *ops, const size_t *order, size_t n)
 {
-	const struct check_op *last = NULL; /* write */
+	const struct check_op *last = NULL; /* the previous write */
 
 	for (size_t i = 0; i < n; i++) {
 		const struct check_op *o = &ops[order[i]];

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * search.c: checks objects for which no faster algorithm is known (Wing and Gong 1993), by
- * just-in-time linearization (Lowe, "Testing for linearizability", 2017). It goes through the
- * events in the order of time, and keeps the set of all possible configurations: the state of the
- * object, and which open operations have taken effect. When an operation completes, it must have
- * taken effect. So each configuration in which it has not is extended by every possible order of
- * open operations that ends with it. If no configuration is left, the history is not linearizable,
- * and this operation shows it.
+ * just-in-time linearization (Lowe, "Testing for linearizability", 2017). It processes the events
+ * in order of time and maintains the set of possible configurations: the state of the object, and
+ * which pending operations have taken effect. When an operation completes, it must have taken
+ * effect, so each configuration in which it has not is extended by every possible order of pending
+ * operations that ends with it. If no configuration is left, the history is not linearizable, and
+ * this operation shows it.
  *
- * Four rules keep the set small without changing the result:
- *   - an open read whose value is the state takes effect at once, because it changes nothing; so
+ * Four rules prune the set without changing the result:
+ *
+ *   - a pending read whose value is the state takes effect at once, because it changes nothing; so
  *     does a refused compare-and-set
- *   - an operation without an answer is ignored if nobody ever saw the value that it set
- *   - if somebody saw it, the operation took effect directly before the one that saw it
- *   - a release without an answer counts as done when its hold is over
+ *   - an indeterminate operation is ignored if the value that it set was never observed
+ *   - if it was observed, the operation took effect directly before the one that observed it
+ *   - an indeterminate release counts as done once its acquisition has ended
  */
 #include "judge/check/check.h"
 #include "judge/check/checkers/checker.h"
@@ -28,14 +29,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- what may be left out, and what belongs together ---- */
+/* ---- preprocessing ---- */
 
-static bool ends_hold(const struct check_op *o)
+static bool releases(const struct check_op *o)
 {
 	return o->kind == CHECK_RELEASE || o->kind == CHECK_EXPIRE;
 }
 
-static bool is_watched(const struct check_op *o)
+static bool observes(const struct check_op *o)
 {
 	return o->kind == CHECK_READ || o->kind == CHECK_CAS ||
 	       (o->kind == CHECK_RELEASE && o->complete_ns != T_INF);
@@ -53,14 +54,14 @@ static bool changes(const struct check_op *o)
 	return o->kind == CHECK_WRITE || o->kind == CHECK_CAS || o->kind == CHECK_ACQUIRE;
 }
 
-/* Leave out operations without an answer that set a value which nobody saw. @ret: the others. */
-static size_t leave_out(enum checker c, const struct check_op *ops, size_t n, size_t *ret)
+/* Omits indeterminate operations whose value was never observed. @ret gets the others. */
+static size_t prune(enum checker c, const struct check_op *ops, size_t n, size_t *ret)
 {
 	_cleanup_free_ int64_t *seen = xcalloc(n + 1, sizeof(*seen));
 	size_t n_seen = 0, m = 0;
 
 	for (size_t i = 0; i < n; i++)
-		if (is_watched(&ops[i]))
+		if (observes(&ops[i]))
 			seen[n_seen++] = check_op__found(&ops[i]);
 	qsort(seen, n_seen, sizeof(*seen), by_number);
 	for (size_t i = 0; i < n; i++) {
@@ -75,12 +76,12 @@ static size_t leave_out(enum checker c, const struct check_op *ops, size_t n, si
 }
 
 /*
- * For each release, find the index of the acquire of its hold. HOLD_NEVER: there is none.
- * NONE: there are several, or it is no release.
+ * Finds for each release the index of its acquire. That is NEVER_ACQUIRED if there is none, and
+ * NO_OP if there are several or the operation is not a release.
  */
-#define HOLD_NEVER (SIZE_MAX - 1)
+#define NEVER_ACQUIRED (SIZE_MAX - 1)
 
-static void find_holds(const struct check_op *ops, size_t n_ops, size_t *ret)
+static void find_acquires(const struct check_op *ops, size_t n_ops, size_t *ret)
 {
 	_cleanup_free_ size_t *acquires = NULL;
 	size_t n;
@@ -90,10 +91,10 @@ static void find_holds(const struct check_op *ops, size_t n_ops, size_t *ret)
 		size_t lo = LOWER_BOUND(n, k, ops[acquires[k]].value < ops[i].value);
 
 		ret[i] = NO_OP;
-		if (!ends_hold(&ops[i]))
+		if (!releases(&ops[i]))
 			continue;
 		if (lo == n || ops[acquires[lo]].value != ops[i].value)
-			ret[i] = HOLD_NEVER;
+			ret[i] = NEVER_ACQUIRED;
 		else if (lo + 1 == n || ops[acquires[lo + 1]].value != ops[i].value)
 			ret[i] = acquires[lo];
 	}
@@ -105,20 +106,20 @@ struct search {
 	enum checker c;
 	const struct check_op *ops;
 	size_t n;
-	size_t open[SLOTS]; /* operations by slot, NONE: free */
-	size_t n_slots;	    /* slots above are free */
-	size_t *slot;	    /* by operation, NONE: not open */
-	size_t *hold;	    /* by operation: from find_holds() */
+	size_t pending[SLOTS]; /* by slot: the pending operation, or NO_OP */
+	size_t n_slots;	       /* the slots from here on are free */
+	size_t *slot;	       /* by operation; NO_OP if it is not pending */
+	size_t *acquire;       /* by operation: from find_holds() */
 	struct config_set now, next, seen;
 	uint64_t steps, max_steps, max_configs;
-	int64_t at_ns;	    /* no violation until then */
-	const char *reason; /* a limit was reached, so the search ends; NULL: none was */
+	int64_t at_ns;	    /* there is no violation up to this time */
+	const char *reason; /* which limit ended the search, or NULL */
 };
 
 static void cleanup_search(struct search *s)
 {
 	free(s->slot);
-	free(s->hold);
+	free(s->acquire);
 	config_set__reset(&s->now);
 	config_set__reset(&s->next);
 	config_set__reset(&s->seen);
@@ -139,7 +140,7 @@ static void clear_done(struct config *c, size_t slot)
 	c->done[slot / 64] &= ~(1ULL << (slot % 64));
 }
 
-/* ---- the objects ---- */
+/* ---- the models ---- */
 
 static bool apply(const struct search *s, int64_t *state, const struct check_op *o)
 {
@@ -183,28 +184,28 @@ static bool apply(const struct search *s, int64_t *state, const struct check_op 
 	return false;
 }
 
-/* Is this a release without an answer, of a hold that is over or will never begin? */
-static bool is_moot(const struct search *s, const struct config *c, size_t op)
+/* Returns whether @op is an indeterminate release whose acquisition has ended or never happens. */
+static bool is_obsolete(const struct search *s, const struct config *c, size_t op)
 {
 	const struct check_op *o = &s->ops[op];
-	size_t hold = s->hold[op];
+	size_t acquire = s->acquire[op];
 
-	if (!ends_hold(o) || o->complete_ns != T_INF || c->state == o->value || hold == NO_OP)
+	if (!releases(o) || o->complete_ns != T_INF || c->state == o->value || acquire == NO_OP)
 		return false;
-	if (hold == HOLD_NEVER)
+	if (acquire == NEVER_ACQUIRED)
 		return true;
-	if (s->ops[hold].invoke_ns > o->invoke_ns)
+	if (s->ops[acquire].invoke_ns > o->invoke_ns)
 		return false;
-	return s->slot[hold] == NO_OP || is_done(c, s->slot[hold]);
+	return s->slot[acquire] == NO_OP || is_done(c, s->slot[acquire]);
 }
 
-/* Mark the open operations that take effect at once. True: one was a read. */
+/* Marks the pending operations that take effect at once. Returns whether one was a read. */
 static bool settle(const struct search *s, struct config *c)
 {
 	bool read = false;
 
 	for (size_t i = 0; i < s->n_slots; i++) {
-		size_t op = s->open[i];
+		size_t op = s->pending[i];
 		int64_t state = c->state;
 
 		if (op == NO_OP || is_done(c, i))
@@ -213,7 +214,7 @@ static bool settle(const struct search *s, struct config *c)
 		    apply(s, &state, &s->ops[op])) {
 			set_done(c, i);
 			read = true;
-		} else if (is_moot(s, c, op)) {
+		} else if (is_obsolete(s, c, op)) {
 			set_done(c, i);
 		}
 	}
@@ -225,7 +226,7 @@ static bool settle(const struct search *s, struct config *c)
 static void put(struct search *s, struct config_set *to, const struct config *c)
 {
 	if (to->n >= s->max_configs)
-		s->reason = "bound reached: too many configurations to hold";
+		s->reason = "limit reached: too many configurations to store";
 	else
 		config_set__add(to, c);
 }
@@ -240,11 +241,11 @@ static void swap(struct config_set *a, struct config_set *b)
 
 static void trim(struct search *s)
 {
-	while (s->n_slots && s->open[s->n_slots - 1] == NO_OP)
+	while (s->n_slots && s->pending[s->n_slots - 1] == NO_OP)
 		s->n_slots--;
 }
 
-/* Operations without an answer that are done in all configurations need no slot. */
+/* Frees the slots of indeterminate operations that are done in all configurations. */
 static void retire(struct search *s)
 {
 	uint64_t all[SLOT_WORDS];
@@ -254,12 +255,12 @@ static void retire(struct search *s)
 		for (size_t w = 0; w < SLOT_WORDS; w++)
 			all[w] &= s->now.v[i].done[w];
 	for (size_t k = 0; k < s->n_slots; k++) {
-		size_t op = s->open[k];
+		size_t op = s->pending[k];
 		uint64_t bit = 1ULL << (k % 64);
 
 		if (op != NO_OP && s->ops[op].complete_ns == T_INF && all[k / 64] & bit) {
 			s->slot[op] = NO_OP;
-			s->open[k] = NO_OP;
+			s->pending[k] = NO_OP;
 		} else {
 			all[k / 64] &= ~bit;
 		}
@@ -280,7 +281,7 @@ static size_t free_slot(const struct search *s)
 {
 	size_t i = 0;
 
-	while (i < s->n_slots && s->open[i] != NO_OP)
+	while (i < s->n_slots && s->pending[i] != NO_OP)
 		i++;
 	return i;
 }
@@ -288,7 +289,7 @@ static size_t free_slot(const struct search *s)
 static void spend_step(struct search *s)
 {
 	if (s->steps++ >= s->max_steps)
-		s->reason = "bound reached: too many orders to try";
+		s->reason = "limit reached: too many orders to try";
 }
 
 static void invoke(struct search *s, size_t op)
@@ -300,10 +301,10 @@ static void invoke(struct search *s, size_t op)
 		i = free_slot(s);
 	}
 	if (i == SLOTS) {
-		s->reason = "bound reached: too many operations open at one time";
+		s->reason = "limit reached: too many concurrent operations";
 		return;
 	}
-	s->open[i] = op;
+	s->pending[i] = op;
 	s->slot[op] = i;
 	if (i == s->n_slots)
 		s->n_slots++;
@@ -318,8 +319,8 @@ static void invoke(struct search *s, size_t op)
 	swap(&s->now, &s->next);
 }
 
-/* Add @c to the next configurations if @wanted has taken effect, else to those to go on with. */
-static void put_led(struct search *s, struct config *c, size_t wanted)
+/* Adds @c to the next configurations if @wanted has taken effect, and else to the work list. */
+static void enqueue(struct search *s, struct config *c, size_t wanted)
 {
 	if (!is_done(c, wanted))
 		return put(s, &s->seen, c);
@@ -327,59 +328,59 @@ static void put_led(struct search *s, struct config *c, size_t wanted)
 	put(s, &s->next, c);
 }
 
-/* Let the open operation in slot @i take effect in @c. False: it cannot. */
+/* Lets the pending operation in slot @i take effect in @c. Returns false if it cannot. */
 static bool take_effect(struct search *s, struct config *c, size_t i)
 {
 	spend_step(s);
-	if (s->reason || !apply(s, &c->state, &s->ops[s->open[i]]))
+	if (s->reason || !apply(s, &c->state, &s->ops[s->pending[i]]))
 		return false;
 	set_done(c, i);
 	return true;
 }
 
-/* Can @o take effect only if the state is @state? (settle() handles reads.) */
+/* Returns whether @o can take effect only in @state. Reads are handled by settle(). */
 static bool needs_state(const struct check_op *o, int64_t state)
 {
-	return (o->kind == CHECK_CAS && o->arg == state) || (ends_hold(o) && o->value == state) ||
+	return (o->kind == CHECK_CAS && o->arg == state) || (releases(o) && o->value == state) ||
 	       (o->kind == CHECK_ACQUIRE && state == CHECK_NIL);
 }
 
 /*
- * @c is the state after an operation without an answer. That operation matters only if another
- * operation saw its effect, and it can be placed directly before that one. So the next operation is
- * one of those that saw it.
+ * @c is the state after an indeterminate operation. That operation matters only if another one
+ * observed its effect, and it can be placed directly before that one. So the next operation must be
+ * one that observed it.
  */
-static void follow(struct search *s, const struct config *c, size_t wanted)
+static void extend_with_observer(struct search *s, const struct config *c, size_t wanted)
 {
 	struct config seen = *c;
 
 	if (settle(s, &seen))
-		put_led(s, &seen, wanted);
+		enqueue(s, &seen, wanted);
 	for (size_t i = 0; i < s->n_slots && !s->reason; i++) {
 		struct config to = *c;
 
-		if (s->open[i] == NO_OP || is_done(c, i) ||
-		    !needs_state(&s->ops[s->open[i]], c->state) || !take_effect(s, &to, i))
+		if (s->pending[i] == NO_OP || is_done(c, i) ||
+		    !needs_state(&s->ops[s->pending[i]], c->state) || !take_effect(s, &to, i))
 			continue;
 		settle(s, &to);
-		put_led(s, &to, wanted);
+		enqueue(s, &to, wanted);
 	}
 }
 
-/* Extend @c by one open operation, in every possible way. */
-static void lead(struct search *s, struct config c, size_t wanted)
+/* Extends @c by one pending operation, in every possible way. */
+static void extend(struct search *s, struct config c, size_t wanted)
 {
 	for (size_t i = 0; i < s->n_slots && !s->reason; i++) {
 		struct config to = c;
 
-		if (s->open[i] == NO_OP || is_done(&c, i) || !take_effect(s, &to, i))
+		if (s->pending[i] == NO_OP || is_done(&c, i) || !take_effect(s, &to, i))
 			continue;
-		if (s->ops[s->open[i]].complete_ns == T_INF && s->c != CHECKER_COUNTER) {
-			follow(s, &to, wanted);
+		if (s->ops[s->pending[i]].complete_ns == T_INF && s->c != CHECKER_COUNTER) {
+			extend_with_observer(s, &to, wanted);
 			continue;
 		}
 		settle(s, &to);
-		put_led(s, &to, wanted);
+		enqueue(s, &to, wanted);
 	}
 }
 
@@ -392,17 +393,17 @@ static void complete(struct search *s, size_t op)
 	for (size_t i = 0; i < s->now.n; i++) {
 		struct config c = s->now.v[i];
 
-		put_led(s, &c, slot);
+		enqueue(s, &c, slot);
 	}
 	for (size_t i = 0; i < s->seen.n && !s->reason; i++)
-		lead(s, s->seen.v[i], slot);
-	s->open[slot] = NO_OP;
+		extend(s, s->seen.v[i], slot);
+	s->pending[slot] = NO_OP;
 	s->slot[op] = NO_OP;
 	trim(s);
 	swap(&s->now, &s->next);
 }
 
-/* ---- all of it ---- */
+/* ---- entry points ---- */
 
 static void violation(struct search *s, size_t op, struct key_result *ret)
 {
@@ -415,7 +416,7 @@ static void violation(struct search *s, size_t op, struct key_result *ret)
 	key_result__add(ret, s->ops[op].complete_ns, core, n);
 }
 
-/* At the same instant, invocations come before completions: the operations are concurrent. */
+/* At equal times, invocations come before completions, because the operations are concurrent. */
 static void run(struct search *s, const size_t *in, size_t n, struct key_result *ret)
 {
 	_cleanup_free_ size_t *out = xcalloc(n + 1, sizeof(*out));
@@ -456,13 +457,13 @@ void search__check(enum checker c, const struct check_op *ops, size_t n,
 	size_t m;
 
 	s.slot = xcalloc(n + 1, sizeof(*s.slot));
-	s.hold = xcalloc(n + 1, sizeof(*s.hold));
+	s.acquire = xcalloc(n + 1, sizeof(*s.acquire));
 	for (size_t i = 0; i < SLOTS; i++)
-		s.open[i] = NO_OP;
+		s.pending[i] = NO_OP;
 	for (size_t i = 0; i < n; i++)
 		s.slot[i] = NO_OP;
-	m = leave_out(c, ops, n, in);
-	find_holds(ops, n, s.hold);
+	m = prune(c, ops, n, in);
+	find_acquires(ops, n, s.acquire);
 	put(&s, &s.now, &start);
 	qsort_r(in, m, sizeof(*in), ops__by_invoke, (void *)ops);
 	run(&s, in, m, ret);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * set.c: sets that only grow. Each element is checked alone. It appears at one instant: at the
- * earliest when its first add was invoked, and when the last read that missed it was invoked; at
- * the latest when the first add, or the first read that found it, completed.
+ * set.c: checks grow-only sets, one element at a time. An element appears at a single point in
+ * time. That is no earlier than the invocations of its first add and of the last read that missed
+ * it, and no later than the completion of its first add or of the first read that found it.
  */
 #include "judge/check/check.h"
 #include "judge/check/checkers/checker.h"
@@ -10,14 +10,14 @@
 #include "judge/check/checkers/ops.h"
 #include "lib/cleanup.h"
 
-struct element {
+struct set_element {
 	size_t first;	     /* the add that was invoked first */
 	size_t acked, found; /* the add and the read that completed first */
 };
 
-static struct element known(const struct check_op *ops, const size_t *order, size_t n)
+static struct set_element summarize(const struct check_op *ops, const size_t *order, size_t n)
 {
-	struct element e = {NO_OP, NO_OP, NO_OP};
+	struct set_element e = {NO_OP, NO_OP, NO_OP};
 
 	for (size_t i = 0; i < n; i++) {
 		const struct check_op *o = &ops[order[i]];
@@ -34,8 +34,8 @@ static struct element known(const struct check_op *ops, const size_t *order, siz
 	return e;
 }
 
-static void judge(const struct check_op *ops, const struct element *e, size_t read,
-		  struct key_result *ret)
+static void check_read(const struct check_op *ops, const struct set_element *e, size_t read,
+		       struct key_result *ret)
 {
 	const struct check_op *o = &ops[read];
 	const size_t core[] = {read, e->first};
@@ -56,12 +56,12 @@ void set__check(const struct check_op *ops, size_t n, struct key_result *ret)
 	_cleanup_free_ size_t *order = ops__sorted(ops, n, NULL, ops__by_value, &len);
 
 	for (size_t i = 0; i < n; i += len) {
-		struct element e;
+		struct set_element e;
 
 		len = ops__same_value(ops, order + i, n - i);
-		e = known(ops, order + i, len);
+		e = summarize(ops, order + i, len);
 		for (size_t k = i; k < i + len; k++)
 			if (ops[order[k]].kind == CHECK_CONTAINS)
-				judge(ops, &e, order[k], ret);
+				check_read(ops, &e, order[k], ret);
 	}
 }

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * token.c: fencing tokens (Kleppmann 2016), and readers that must agree.
+ * token.c: checks fencing tokens (Kleppmann 2016), and that final reads agree.
  *
- * Each token that a lock gives out must be greater than all tokens that it gave out before. A
- * resource may accept a token several times, but never a lower token after a higher one: that would
- * be a write by an old holder after a write by a newer one. Such writes can overlap in time. Then
- * only the resource knows which one it accepted first, so it must report the order.
+ * Each token that a lock grants must be greater than all that it granted before. A resource may
+ * accept a token several times, but never a lower token after a higher one, which would be a write
+ * by an old holder after a write by a newer one. Such writes can be concurrent. Only the resource
+ * then knows which it accepted first, so it must report the order.
  */
 #include "judge/check/check.h"
 #include "judge/check/checkers/checker.h"
@@ -18,8 +18,8 @@ static bool completes(const struct check_op *o)
 	return o->complete_ns != T_INF;
 }
 
-/* Equal tokens, whatever their order in time. */
-static void twice(const struct check_op *ops, size_t n, struct key_result *ret)
+/* Finds duplicate tokens, regardless of their order in time. */
+static void find_duplicates(const struct check_op *ops, size_t n, struct key_result *ret)
 {
 	size_t m;
 	_cleanup_free_ size_t *order = ops__sorted(ops, n, completes, ops__by_value, &m);
@@ -29,13 +29,13 @@ static void twice(const struct check_op *ops, size_t n, struct key_result *ret)
 			key_result__add_pair(ret, ops, order[i - 1], order[i]);
 }
 
-static ORDER_OPS(by_place, arg, invoke_ns, complete_ns);
+static ORDER_OPS(by_rank, arg, invoke_ns, complete_ns);
 
-/* Accepted tokens that are lower than an earlier one, in the order that the resource reported. */
-static void behind(const struct check_op *ops, size_t n, struct key_result *ret)
+/* Finds tokens that are lower than an earlier one, in the order that the resource reported. */
+static void find_out_of_order(const struct check_op *ops, size_t n, struct key_result *ret)
 {
 	size_t m, highest = 0;
-	_cleanup_free_ size_t *order = ops__sorted(ops, n, completes, by_place, &m);
+	_cleanup_free_ size_t *order = ops__sorted(ops, n, completes, by_rank, &m);
 
 	for (size_t i = 1; i < m; i++) {
 		if (ops[order[i]].value < ops[order[highest]].value)
@@ -45,16 +45,16 @@ static void behind(const struct check_op *ops, size_t n, struct key_result *ret)
 	}
 }
 
-static bool has_instances(const struct check_op *ops, size_t n)
+static bool has_ranks(const struct check_op *ops, size_t n)
 {
-	bool any_there = false;
+	bool any = false;
 
 	for (size_t i = 0; i < n; i++) {
 		if (completes(&ops[i]) && ops[i].arg <= 0)
 			return false;
-		any_there |= completes(&ops[i]);
+		any |= completes(&ops[i]);
 	}
-	return any_there;
+	return any;
 }
 
 void token__check(bool strict, const struct check_op *ops, size_t n, struct key_result *ret)
@@ -62,8 +62,8 @@ void token__check(bool strict, const struct check_op *ops, size_t n, struct key_
 	_cleanup_free_ size_t *in = NULL, *out = NULL;
 	size_t m, done = 0, highest = NO_OP;
 
-	if (!strict && has_instances(ops, n))
-		return behind(ops, n, ret);
+	if (!strict && has_ranks(ops, n))
+		return find_out_of_order(ops, n, ret);
 	in = ops__sorted(ops, n, completes, ops__by_invoke, &m);
 	out = ops__sorted(ops, n, completes, ops__by_complete, &m);
 	for (size_t i = 0; i < m; i++) {
@@ -74,7 +74,7 @@ void token__check(bool strict, const struct check_op *ops, size_t n, struct key_
 			key_result__add_pair(ret, ops, highest, in[i]);
 	}
 	if (strict)
-		twice(ops, n, ret);
+		find_duplicates(ops, n, ret);
 }
 
 void agree__check(const struct check_op *ops, size_t n, struct key_result *ret)
