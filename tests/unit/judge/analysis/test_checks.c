@@ -350,6 +350,34 @@ static void final_reads_and_refusals(void **state)
 	assert_word_at(open, "checks.0.verdict", "pass");
 }
 
+/* Records of version 0.1.0 have other errors for refusals. */
+static void refusals_in_old_records(void **state)
+{
+	static const char *const held[] = {",\"error\":\"another client holds the lock\"",
+					   ",\"error\":\"somebody else has the lock\""};
+	_cleanup_json_ json_t *cas = NULL;
+	struct events e;
+
+	(void)state;
+	start(&e, WORKLOAD("cas"), NULL);
+	op(&e, 1, 1000, 1001, "write", "5", "ok", ",\"key\":1");
+	op(&e, 1, 2000, 2001, "cas", "6", "fail",
+	   ",\"key\":1,\"expect\":5,\"error\":\"the value was another one\"");
+	cas = finish(&e);
+	assert_word_at(cas, "checks.0.verdict", "fail");
+	/* A server that refuses the lock is available. */
+	for (size_t i = 0; i < 2; i++) {
+		_cleanup_json_ json_t *s = NULL;
+
+		start(&e, WORKLOAD("lock"), NULL);
+		op(&e, 1, 0, 10, "acquire", "1", "ok", "");
+		for (int64_t ms = 100; ms < 30000; ms += 100)
+			op(&e, 2, ms, ms + 10, "acquire", "2", "fail", held[i]);
+		s = finish(&e);
+		assert_number(s, "availability.outage_s", 0);
+	}
+}
+
 static void counter(void **state)
 {
 	struct events e;
@@ -574,6 +602,7 @@ int main(void)
 		cmocka_unit_test(each_attempt_may_take_effect),
 		cmocka_unit_test(a_refused_attempt_starts_no_lease),
 		cmocka_unit_test(final_reads_and_refusals),
+		cmocka_unit_test(refusals_in_old_records),
 		cmocka_unit_test(counter),
 		cmocka_unit_test(set_beside_writes),
 		cmocka_unit_test(unsupported_operations),

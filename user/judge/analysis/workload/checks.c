@@ -16,6 +16,7 @@
 #include "judge/analysis/format.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
+#include "judge/analysis/workload/refusal.h"
 #include "judge/analysis/workload/writes.h"
 #include "judge/check/check.h"
 #include "judge/check/jepsen.h"
@@ -25,7 +26,6 @@
 #include "lib/bound.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
-#include "lib/error.h"
 #include "lib/memory.h"
 #include "lib/text.h"
 
@@ -200,9 +200,6 @@ static struct check_op to_check_op(const struct history *h, const struct history
 	};
 }
 
-/* The error that all systems report when a compare-and-set finds an unexpected value. */
-#define OTHER_VALUE "the value was another one"
-
 static void add_op(struct checks *c, size_t i, const struct history_op *o)
 {
 	static const enum check_kind kinds[VERB_COUNT] = {
@@ -217,8 +214,7 @@ static void add_op(struct checks *c, size_t i, const struct history_op *o)
 	op.kind = kinds[o->verb];
 	if (o->verb == VERB_INC)
 		op.arg = 1;
-	if (o->verb == VERB_CAS && o->outcome == OP_FAIL && o->error &&
-	    !strcmp(o->error, OTHER_VALUE)) {
+	if (o->verb == VERB_CAS && o->outcome == OP_FAIL && refusal__cas_mismatch(o)) {
 		op.kind = CHECK_CAS_MISMATCH;
 		op.outcome = CHECK_OK;
 		append_op(c, (int)i, op);

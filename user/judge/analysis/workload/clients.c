@@ -28,9 +28,7 @@
 #include "judge/analysis/workload/clients.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
-#include "judge/analysis/leadership/claims.h"
-#include "judge/analysis/timing.h"
-#include "record/reader/history.h"
+#include "judge/analysis/workload/refusal.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/hist.h"
@@ -40,7 +38,6 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
 #define GRACE_NS (5 * NS_PER_S)
 #define BASELINE_MAX 0.05
@@ -98,12 +95,8 @@ static void add_success_gap(const struct windows *faults, int workload, int64_t 
 
 static bool was_served(const struct history_op *o)
 {
-	static const char *const refusals[] = {"another client holds the lock",
-					       "the current value is not the expected one"};
-
-	for (size_t i = 0; i < ARRAY_SIZE(refusals) && o->error; i++)
-		if (!strcmp(o->error, refusals[i]))
-			return true;
+	if (refusal__cas_mismatch(o) || refusal__lock_held(o))
+		return true;
 	return o->kind != OP_READ && o->outcome == OP_OK;
 }
 
