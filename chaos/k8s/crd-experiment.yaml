@@ -46,19 +46,19 @@ spec:
                   pattern: "^[0-9]{1,19}$"
                   minimum: 0
                   x-kubernetes-int-or-string: true
-                  description: "Seed of all random choices: the same seed gives the same faults. Without it, one is drawn and recorded."
+                  description: "Seed for all random choices: the same seed gives the same faults. If omitted, one is generated and recorded."
                 duration:
                   pattern: "^(until-stopped| *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *)$"
                   type: string
-                  description: "How long the run lasts: a time, or until-stopped."
+                  description: "Duration of the run, or until-stopped."
                 allowHost:
                   type: boolean
-                  description: "Allow faults in the network namespace that chaos itself runs in. Not in a cluster. Default: false."
+                  description: "Allow faults in the network namespace that chaos itself runs in. Not available in a cluster. Default: false."
                 maxEndpoints:
                   minimum: 1
                   maximum: 1000000
                   type: integer
-                  description: "Refuse to run if the selectors find more processes, containers or pods than this."
+                  description: "Refuse to run if the selectors match more processes, containers or pods than this."
                 lab:
                   properties:
                     nodes:
@@ -67,7 +67,7 @@ spec:
                           files:
                             additionalProperties: {type: string}
                             type: object
-                            description: "Files to write into the node's directory, by name, with their text."
+                            description: "Files to create in the node's directory, as a map of names to contents."
                           run:
                             minItems: 1
                             maxItems: 4096
@@ -76,16 +76,16 @@ spec:
                             description: "Command lines to start, in this order."
                           sh:
                             type: boolean
-                            description: "Run each command by /bin/sh -c. Default: false."
+                            description: "Run each command with /bin/sh -c. Default: false."
                           user:
                             minLength: 1
                             type: string
-                            description: "User that runs the commands and owns the files. Without it, the one who runs chaos."
+                            description: User that runs the commands and owns the files. Defaults to the user who runs chaos.
                           disk:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
                             minimum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Size of a file system of its own at ${dir}/disk, which a fault can fill. It is in memory."
+                            description: "Size of a dedicated in-memory file system at ${dir}/disk, which a `disk` fault can fill."
                           ready:
                             properties:
                               tcp:
@@ -96,7 +96,7 @@ spec:
                               http:
                                 minLength: 1
                                 type: string
-                                description: Ready when this URL answers with a status 2xx.
+                                description: Ready when this URL returns a 2xx status.
                               command:
                                 minLength: 1
                                 type: string
@@ -106,9 +106,9 @@ spec:
                                 minimum: 0
                                 maximum: 0
                                 x-kubernetes-int-or-string: true
-                                description: "How long to wait for it. Default: 10s."
+                                description: "Timeout for becoming ready. Default: 10s."
                             type: object
-                            description: "When the node is ready. One of tcp, http and command."
+                            description: "Readiness probe. One of tcp, http and command."
                           needs:
                             additionalProperties: {type: string}
                             type: object
@@ -119,7 +119,7 @@ spec:
                       description: "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name."
                   required: [nodes]
                   type: object
-                  description: Servers that chaos starts on this machine for the run. Not in a cluster.
+                  description: Servers that chaos starts on this host for the run. Not available in a cluster.
                 endpoints:
                   additionalProperties:
                     minItems: 1
@@ -130,86 +130,100 @@ spec:
                         minimum: 0
                         maximum: 2147483647
                         x-kubernetes-int-or-string: true
-                        description: "A network namespace: a name, a path or a pid. With `interface`, where that is. Not in a cluster."
-                      cidr: {minLength: 1, type: string, description: "Addresses, wherever they are."}
+                        description: "Network namespace, by name, path or pid. With `interface`, the namespace of that device. Not available in a cluster."
+                      cidr:
+                        minLength: 1
+                        type: string
+                        description: "IP address range, local or remote."
                       host:
                         minLength: 1
                         type: string
-                        description: "The addresses of a DNS name, which is resolved again during the run."
+                        description: "Addresses of a DNS name, which is re-resolved during the run."
                       interface:
                         minLength: 1
                         type: string
-                        description: What passes this network device. Not in a cluster.
+                        description: Traffic on this network device. Not available in a cluster.
                       process:
                         properties:
                           comm:
                             minLength: 1
                             type: string
-                            description: "Name of the process, of at most 15 bytes."
+                            description: "Process name (comm), at most 15 bytes."
                           pid:
                             pattern: "^[0-9]+$"
                             minimum: 1
                             maximum: 2147483647
                             x-kubernetes-int-or-string: true
-                            description: Process id.
+                            description: Process ID.
                           exe:
                             minLength: 1
                             type: string
-                            description: "Program: its path, or the last part of it."
+                            description: Path or basename of the executable.
                           args:
                             minLength: 1
                             type: string
-                            description: "Arguments, joined by blanks, as a glob: `*` is any text, `?` one character."
+                            description: "Glob over the arguments joined by spaces: `*` matches any string, `?` one character."
                           user:
                             pattern: "^.+$"
                             minimum: 0
                             maximum: 4294967295
                             x-kubernetes-int-or-string: true
-                            description: "User, by name or number."
+                            description: User name or UID.
                           tree:
                             type: boolean
-                            description: "All descendants of the process too. Default: false."
+                            description: "Whether to include all descendants of the process. Default: false."
                         minLength: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: What the sockets of processes send and receive. Not in a cluster.
+                        description: Traffic on the sockets of matching processes. Not available in a cluster.
                       cgroup:
                         properties:
                           path:
                             minLength: 1
                             type: string
                             description: Path from the root of the cgroup tree.
-                          subtree: {type: boolean, description: "The cgroups below it too. Default: true."}
+                          subtree:
+                            type: boolean
+                            description: "Whether to include descendant cgroups. Default: true."
                         required: [path]
                         minLength: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Processes of a cgroup. Not in a cluster.
+                        description: Processes of a cgroup. Not available in a cluster.
                       unit:
                         minLength: 1
                         type: string
-                        description: "Processes of a systemd unit, by name or as a glob. Not in a cluster."
+                        description: "Processes of a systemd unit, by name or as a glob. Not available in a cluster."
                       container:
                         properties:
                           name:
                             minLength: 1
                             type: string
-                            description: "Name of the container, a glob as \"web-*\", a label as KEY=VALUE, or the beginning of its id."
+                            description: "Container name, a glob such as \"web-*\", a label as KEY=VALUE, or an ID prefix."
                           compose:
                             minLength: 1
                             type: string
-                            description: "Service of Compose as PROJECT/SERVICE: all its containers."
-                          id: {minLength: 1, type: string, description: The beginning of its id.}
-                          pod: {minLength: 1, type: string, description: Its pod.}
-                          namespace: {minLength: 1, type: string, description: The namespace of its pod.}
+                            description: "All containers of a Compose service, as PROJECT/SERVICE."
+                          id:
+                            minLength: 1
+                            type: string
+                            description: Prefix of the container ID.
+                          pod:
+                            minLength: 1
+                            type: string
+                            description: "Name of the container's pod."
+                          namespace:
+                            minLength: 1
+                            type: string
+                            description: "Namespace of the container's pod."
                         minLength: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: A container. Not in a cluster.
+                        description: A container. Not available in a cluster.
                       pods:
                         properties:
                           namespace:
                             minLength: 1
                             type: string
-                            description: "Pods of this namespace. In a cluster, without it, that of the Experiment."
-                          name: {minLength: 1, type: string, description: One pod.}
+                            description: "Pods in this namespace. In a cluster, defaults to the namespace of the Experiment."
+                          name: {minLength: 1, type: string, description: Name of a pod.}
                           labels:
                             additionalProperties: {type: string}
                             minProperties: 1
@@ -221,7 +235,7 @@ spec:
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Pods of these namespaces.
+                            description: Pods in these namespaces.
                           names:
                             minItems: 1
                             maxItems: 4096
@@ -233,36 +247,36 @@ spec:
                             maxItems: 4096
                             items:
                               properties:
-                                key: {minLength: 1, type: string, description: Key of a label.}
+                                key: {minLength: 1, type: string, description: Label key.}
                                 operator:
                                   type: string
                                   enum: [In, NotIn, Exists, DoesNotExist]
-                                  description: As in a label selector of Kubernetes.
+                                  description: "Operator, as in a Kubernetes label selector."
                                 values:
                                   maxItems: 4096
                                   items: {type: string}
                                   nullable: true
                                   type: array
-                                  description: "Values of the label, for In and NotIn."
+                                  description: "Label values, for In and NotIn."
                               required: [key, operator]
                               type: object
                             type: array
-                            description: Pods whose labels meet all these conditions.
+                            description: Pods whose labels satisfy all these requirements.
                           hostNetwork:
                             type: boolean
-                            description: "Whether pods that use the network of their node are chosen too. In a cluster, such pods are refused unless this is true."
+                            description: "Whether to include hostNetwork pods. In a cluster, such pods are rejected unless this is true."
                           device:
                             minLength: 1
                             type: string
-                            description: Only packets of this device of the pods.
+                            description: Restricts the selection to this network device of the pods.
                           container:
                             minLength: 1
                             type: string
-                            description: Only the sockets of this container of the pods.
+                            description: Restricts the selection to the sockets of this container.
                           process:
                             minLength: 1
                             type: string
-                            description: Only the sockets of processes of this name in the pods.
+                            description: Restricts the selection to the sockets of processes with this name.
                           annotations:
                             additionalProperties: {type: string}
                             minProperties: 1
@@ -291,7 +305,7 @@ spec:
                             type: object
                             description: Pods with all these fields. Only in a cluster.
                         type: object
-                        description: "Pods, also those that start later."
+                        description: "Kubernetes or podman pods, including those that start later."
                       ports:
                         minItems: 1
                         maxItems: 64
@@ -299,13 +313,13 @@ spec:
                         minimum: 1
                         maximum: 65535
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Only packets on these ports of its own.
+                        description: Restricts the selector to these local ports.
                       proto:
                         pattern: "^(tcp|udp|sctp|icmp|icmpv6|vrrp|[0-9]{1,3})$"
                         minimum: 1
                         maximum: 255
                         x-kubernetes-int-or-string: true
-                        description: "Only packets of this protocol: tcp, udp, sctp, icmp, icmpv6, vrrp or 1 to 255."
+                        description: "Restricts the selector to this protocol: tcp, udp, sctp, icmp, icmpv6, vrrp or 1 to 255."
                       not:
                         minItems: 1
                         maxItems: 4096
@@ -315,51 +329,51 @@ spec:
                             minimum: 0
                             maximum: 2147483647
                             x-kubernetes-int-or-string: true
-                            description: "A network namespace: a name, a path or a pid. With `interface`, where that is. Not in a cluster."
+                            description: "Network namespace, by name, path or pid. With `interface`, the namespace of that device. Not available in a cluster."
                           cidr:
                             minLength: 1
                             type: string
-                            description: "Addresses, wherever they are."
+                            description: "IP address range, local or remote."
                           host:
                             minLength: 1
                             type: string
-                            description: "The addresses of a DNS name, which is resolved again during the run."
+                            description: "Addresses of a DNS name, which is re-resolved during the run."
                           interface:
                             minLength: 1
                             type: string
-                            description: What passes this network device. Not in a cluster.
+                            description: Traffic on this network device. Not available in a cluster.
                           process:
                             properties:
                               comm:
                                 minLength: 1
                                 type: string
-                                description: "Name of the process, of at most 15 bytes."
+                                description: "Process name (comm), at most 15 bytes."
                               pid:
                                 pattern: "^[0-9]+$"
                                 minimum: 1
                                 maximum: 2147483647
                                 x-kubernetes-int-or-string: true
-                                description: Process id.
+                                description: Process ID.
                               exe:
                                 minLength: 1
                                 type: string
-                                description: "Program: its path, or the last part of it."
+                                description: Path or basename of the executable.
                               args:
                                 minLength: 1
                                 type: string
-                                description: "Arguments, joined by blanks, as a glob: `*` is any text, `?` one character."
+                                description: "Glob over the arguments joined by spaces: `*` matches any string, `?` one character."
                               user:
                                 pattern: "^.+$"
                                 minimum: 0
                                 maximum: 4294967295
                                 x-kubernetes-int-or-string: true
-                                description: "User, by name or number."
+                                description: User name or UID.
                               tree:
                                 type: boolean
-                                description: "All descendants of the process too. Default: false."
+                                description: "Whether to include all descendants of the process. Default: false."
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: What the sockets of processes send and receive. Not in a cluster.
+                            description: Traffic on the sockets of matching processes. Not available in a cluster.
                           cgroup:
                             properties:
                               path:
@@ -368,44 +382,47 @@ spec:
                                 description: Path from the root of the cgroup tree.
                               subtree:
                                 type: boolean
-                                description: "The cgroups below it too. Default: true."
+                                description: "Whether to include descendant cgroups. Default: true."
                             required: [path]
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Processes of a cgroup. Not in a cluster.
+                            description: Processes of a cgroup. Not available in a cluster.
                           unit:
                             minLength: 1
                             type: string
-                            description: "Processes of a systemd unit, by name or as a glob. Not in a cluster."
+                            description: "Processes of a systemd unit, by name or as a glob. Not available in a cluster."
                           container:
                             properties:
                               name:
                                 minLength: 1
                                 type: string
-                                description: "Name of the container, a glob as \"web-*\", a label as KEY=VALUE, or the beginning of its id."
+                                description: "Container name, a glob such as \"web-*\", a label as KEY=VALUE, or an ID prefix."
                               compose:
                                 minLength: 1
                                 type: string
-                                description: "Service of Compose as PROJECT/SERVICE: all its containers."
+                                description: "All containers of a Compose service, as PROJECT/SERVICE."
                               id:
                                 minLength: 1
                                 type: string
-                                description: The beginning of its id.
-                              pod: {minLength: 1, type: string, description: Its pod.}
+                                description: Prefix of the container ID.
+                              pod:
+                                minLength: 1
+                                type: string
+                                description: "Name of the container's pod."
                               namespace:
                                 minLength: 1
                                 type: string
-                                description: The namespace of its pod.
+                                description: "Namespace of the container's pod."
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: A container. Not in a cluster.
+                            description: A container. Not available in a cluster.
                           pods:
                             properties:
                               namespace:
                                 minLength: 1
                                 type: string
-                                description: "Pods of this namespace. In a cluster, without it, that of the Experiment."
-                              name: {minLength: 1, type: string, description: One pod.}
+                                description: "Pods in this namespace. In a cluster, defaults to the namespace of the Experiment."
+                              name: {minLength: 1, type: string, description: Name of a pod.}
                               labels:
                                 additionalProperties: {type: string}
                                 minProperties: 1
@@ -417,7 +434,7 @@ spec:
                                 maxItems: 4096
                                 minLength: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: Pods of these namespaces.
+                                description: Pods in these namespaces.
                               names:
                                 minItems: 1
                                 maxItems: 4096
@@ -429,36 +446,36 @@ spec:
                                 maxItems: 4096
                                 items:
                                   properties:
-                                    key: {minLength: 1, type: string, description: Key of a label.}
+                                    key: {minLength: 1, type: string, description: Label key.}
                                     operator:
                                       type: string
                                       enum: [In, NotIn, Exists, DoesNotExist]
-                                      description: As in a label selector of Kubernetes.
+                                      description: "Operator, as in a Kubernetes label selector."
                                     values:
                                       maxItems: 4096
                                       items: {type: string}
                                       nullable: true
                                       type: array
-                                      description: "Values of the label, for In and NotIn."
+                                      description: "Label values, for In and NotIn."
                                   required: [key, operator]
                                   type: object
                                 type: array
-                                description: Pods whose labels meet all these conditions.
+                                description: Pods whose labels satisfy all these requirements.
                               hostNetwork:
                                 type: boolean
-                                description: "Whether pods that use the network of their node are chosen too. In a cluster, such pods are refused unless this is true."
+                                description: "Whether to include hostNetwork pods. In a cluster, such pods are rejected unless this is true."
                               device:
                                 minLength: 1
                                 type: string
-                                description: Only packets of this device of the pods.
+                                description: Restricts the selection to this network device of the pods.
                               container:
                                 minLength: 1
                                 type: string
-                                description: Only the sockets of this container of the pods.
+                                description: Restricts the selection to the sockets of this container.
                               process:
                                 minLength: 1
                                 type: string
-                                description: Only the sockets of processes of this name in the pods.
+                                description: Restricts the selection to the sockets of processes with this name.
                               annotations:
                                 additionalProperties: {type: string}
                                 minProperties: 1
@@ -487,27 +504,27 @@ spec:
                                 type: object
                                 description: Pods with all these fields. Only in a cluster.
                             type: object
-                            description: "Pods, also those that start later."
+                            description: "Kubernetes or podman pods, including those that start later."
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Leave out what this selector, or one of a list, chooses."
+                        description: "Selector, or list of selectors, to exclude."
                       pick:
                         properties:
                           mode:
                             type: string
                             enum: [all, one, fixed, fixed-percent, random-max-percent]
-                            description: How to choose.
+                            description: Selection mode.
                           value:
                             minimum: 1
                             maximum: 1000000
                             type: integer
-                            description: "How many, for the last three modes."
+                            description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
                         required: [mode]
                         pattern: "^(all|one|fixed|fixed-percent|random-max-percent)$"
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "How many of the pods. They are chosen at the start; pods that come later are left out."
+                        description: "Selects a subset of the pods. It is sampled at the start, so pods that start later are excluded."
                     x-kubernetes-preserve-unknown-fields: true
                   type: object
-                  description: Names for what faults act on. Each is a selector or a list of selectors.
+                  description: "Named targets for faults, probes and workloads. Each is a selector or a list of selectors."
                 systems:
                   minItems: 1
                   maxItems: 4096
@@ -518,13 +535,18 @@ spec:
                         minLength: 1
                         maxLength: 63
                         type: string
-                        description: "Name for `system` of roles and workloads."
+                        description: "Name that roles and workloads use in `system`."
                       command:
                         minLength: 1
                         type: string
-                        description: "Ask for the role by this command, which runs in the node's network."
-                      sh: {type: boolean, description: "Run the command by /bin/sh -c. Default: true."}
-                      http: {minLength: 1, type: string, description: Ask by a request of this URL.}
+                        description: "Probe with this command, which runs in the node's network namespace."
+                      sh:
+                        type: boolean
+                        description: "Run the command with /bin/sh -c. Default: true."
+                      http:
+                        minLength: 1
+                        type: string
+                        description: Probe with an HTTP request to this URL.
                       tcp:
                         properties:
                           port:
@@ -535,66 +557,66 @@ spec:
                           send:
                             minLength: 1
                             type: string
-                            description: "Text to send first, with \\n, \\r, \\t, \\\\ and \\xHH."
+                            description: "Request to send after connecting. Supports the escapes \\n, \\r, \\t, \\\\ and \\xHH."
                         required: [port]
                         type: object
-                        description: Ask by a TCP connection.
+                        description: Probe over a TCP connection.
                       session:
                         properties:
                           command:
                             minLength: 1
                             type: string
-                            description: "The program, in the node's network."
+                            description: "Program to run in the node's network namespace."
                           send:
                             minLength: 1
                             type: string
-                            description: "The question, with \\n, \\r, \\t, \\\\ and \\xHH. The answer ends with the line that matches `leader`, `candidate` or `follower`."
+                            description: "Request to write. Supports the escapes \\n, \\r, \\t, \\\\ and \\xHH. The response ends with the line that matches `leader`, `candidate` or `follower`."
                         required: [command, send]
                         type: object
-                        description: Ask a program that is started once and kept.
+                        description: Probe through a long-running program.
                       leader:
                         minLength: 1
                         type: string
-                        description: A node whose answer matches this regular expression says that it leads.
+                        description: Regular expression that matches the response of a leader.
                       candidate:
                         minLength: 1
                         type: string
-                        description: The same for a node that wants to lead.
+                        description: Regular expression that matches the response of a candidate.
                       follower:
                         minLength: 1
                         type: string
-                        description: The same for a node that follows.
+                        description: Regular expression that matches the response of a follower.
                       epoch:
                         minLength: 1
                         type: string
-                        description: "Regular expression whose first group is the epoch, or term, of the answer."
+                        description: Regular expression whose first group captures the epoch or term in the response.
                       workload:
                         properties:
                           setup:
                             properties:
-                              command: {minLength: 1, type: string, description: The command.}
+                              command: {minLength: 1, type: string, description: Command to run.}
                               sh:
                                 type: boolean
-                                description: "Run the command by /bin/sh -c. Default: false."
+                                description: "Run the command with /bin/sh -c. Default: false."
                             required: [command]
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
                             description: "A command that runs once before the run, at the first endpoint."
                           session:
                             properties:
-                              command: {minLength: 1, type: string, description: The program.}
+                              command: {minLength: 1, type: string, description: Program to run.}
                               sh:
                                 type: boolean
-                                description: "Run the command by /bin/sh -c. Default: false."
-                              send: {minLength: 1, type: string, description: Text to send first.}
+                                description: "Run the command with /bin/sh -c. Default: false."
+                              send: {minLength: 1, type: string, description: Data to send first.}
                               ready:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression: a line that says that it takes operations. A program that is slow to start needs it."
+                                description: Regular expression for the line that signals readiness. Needed for a program that starts slowly.
                             required: [command]
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "A program that each client starts once and keeps, for `send`."
+                            description: "Long-running program of each client, for `send`."
                           tcp:
                             properties:
                               port:
@@ -602,16 +624,16 @@ spec:
                                 maximum: 65535
                                 type: integer
                                 description: Port to connect to.
-                              send: {minLength: 1, type: string, description: Text to send first.}
+                              send: {minLength: 1, type: string, description: Data to send first.}
                               ready:
                                 minLength: 1
                                 type: string
-                                description: "Regular expression: a line that says that it takes operations. A program that is slow to start needs it."
+                                description: Regular expression for the line that signals readiness. Needed for a program that starts slowly.
                             required: [port]
                             minimum: 1
                             maximum: 65535
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "A connection that each client keeps, for `send`."
+                            description: "Persistent connection of each client, for `send`."
                           set:
                             properties:
                               add:
@@ -619,190 +641,172 @@ spec:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Add ${value}."
+                                description: "Adds ${value}."
                               read:
                                 properties:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Look for ${value}."
+                                description: "Tests whether ${value} is present."
                               list:
                                 properties:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "All values, at the end."
+                                description: Lists all values at the end of the run.
                             required: [add, read, list]
                             type: object
                             description: Operations of check set.
@@ -813,127 +817,115 @@ spec:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "The value of ${key}."
+                                description: "Reads the value of ${key}."
                               write:
                                 properties:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Set ${key} to ${value}."
+                                description: "Sets ${key} to ${value}."
                             required: [read, write]
                             type: object
                             description: Operations of check register.
@@ -944,190 +936,172 @@ spec:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "The value of ${key}."
+                                description: "Reads the value of ${key}."
                               cas:
                                 properties:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Set ${key} to ${value} if it is ${expect}."
+                                description: "Sets ${key} to ${value} if its value is ${expect}."
                               create:
                                 properties:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Set ${key} to ${value} if it has none."
+                                description: "Sets ${key} to ${value} if it does not exist."
                             required: [read, cas]
                             type: object
                             description: Operations of check cas.
@@ -1138,127 +1112,115 @@ spec:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: The count.
+                                description: Reads the counter.
                               inc:
                                 properties:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: Add 1.
+                                description: Increments the counter.
                             required: [read, inc]
                             type: object
                             description: Operations of check counter.
@@ -1269,190 +1231,172 @@ spec:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Add ${value} at the end."
+                                description: "Enqueues ${value}."
                               pop:
                                 properties:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: Take the first value.
+                                description: Dequeues the first value.
                               list:
                                 properties:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "All values that are left, at the end. Without it, `pop` takes them until there is none."
+                                description: "Lists the remaining values at the end of the run. If omitted, the queue is drained with `pop`."
                             required: [push, pop]
                             type: object
                             description: Operations of check queue.
@@ -1463,136 +1407,124 @@ spec:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: "Take the lock for ${lease_ms}. The value is the fencing token."
+                                description: "Acquires the lock for ${lease_ms}. The returned value is the fencing token."
                               release:
                                 properties:
                                   command:
                                     minLength: 1
                                     type: string
-                                    description: A command that does it.
+                                    description: Command that performs the operation.
                                   sh:
                                     type: boolean
-                                    description: "Run the command by /bin/sh -c. Default: false."
+                                    description: "Run the command with /bin/sh -c. Default: false."
                                   http:
                                     properties:
-                                      url:
-                                        minLength: 1
-                                        type: string
-                                        description: What is requested.
+                                      url: {minLength: 1, type: string, description: Request URL.}
                                       method:
                                         type: string
                                         enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                        description: "The method. Default: GET."
+                                        description: "HTTP method. Default: GET."
                                       headers:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: Headers of the request.
-                                      body:
-                                        minLength: 1
-                                        type: string
-                                        description: Body of the request.
+                                        description: Request headers.
+                                      body: {minLength: 1, type: string, description: Request body.}
                                       status:
                                         pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                         minimum: 100
                                         maximum: 599
                                         x-kubernetes-int-or-string: true
-                                        description: "Statuses that are a success, one or a range. Default: 200..299."
+                                        description: "Status code, or range of codes, that counts as success. Default: 200..299."
                                     required: [url]
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: An HTTP request that does it.
+                                    description: HTTP request to send.
                                   send:
                                     minLength: 1
                                     type: string
-                                    description: Text to send to the session or connection that the client keeps.
+                                    description: "Request to send over the client's session or connection."
                                   ok:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done. Its first group is the value, if one is wanted."
+                                    description: "Regular expression for a response line that indicates success. Its first group captures the value, if the operation returns one."
                                   fail:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was certainly not done."
+                                    description: Regular expression for a response line that indicates a definite failure.
                                   unknown:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it may have been done."
+                                    description: Regular expression for a response line that indicates an indeterminate outcome.
                                   none:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: it was done, and there was nothing, or another value."
+                                    description: "Regular expression for a response line that indicates completion with no value, or with a different value than expected."
                                   value:
                                     minLength: 1
                                     type: string
-                                    description: "A line that matches this regular expression means: its first group is a value, if `ok` does not have it."
+                                    description: "Regular expression for a response line whose first group captures a value, if `ok` does not."
                                 type: object
-                                description: Give it back.
+                                description: Releases the lock.
                             required: [acquire, release]
                             type: object
                             description: Operations of check lock.
                         type: object
-                        description: "How clients use it: the operations of one or more checks."
+                        description: Client operations for one or more checks.
                     required: [name]
                     type: object
                   type: array
-                  description: "Systems that chaos does not know: how to ask for their role and how to use them."
+                  description: "User-defined systems, with their role probe and their workload operations."
                 steps:
                   minItems: 1
                   maxItems: 1000
@@ -1603,36 +1535,36 @@ spec:
                         minLength: 1
                         maxLength: 63
                         type: string
-                        description: Its name.
+                        description: Name of the step.
                       run:
                         type: string
                         enum: [serial, parallel, wait, check, task]
-                        description: "`serial` and `parallel` run their parts. `wait` lasts for its time, and `check` until the probe with its name has passed or failed. `task` is only in a Workflow."
+                        description: "Type of the step. `serial` and `parallel` run their children. `wait` lasts for its duration, and `check` until the probe of the same name passes or fails. `task` is only available in a Workflow."
                       in:
                         minLength: 1
                         type: string
-                        description: The step that it is a part of. All but the first step are parts.
+                        description: Parent step. Required for all steps but the first.
                       for:
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
-                        description: How long it lasts at most.
+                        description: Maximum duration.
                       must_pass:
                         type: boolean
-                        description: "Of a check: nothing follows it if it has failed. Default: false."
+                        description: "For a check: no further step runs if it fails. Default: false."
                       when:
                         minLength: 1
                         type: string
-                        description: "Of a part of a task: it runs only with this result."
+                        description: "For a child of a task: the condition on the task's result under which it runs."
                       template:
                         minLength: 1
                         type: string
-                        description: "Of a task: its template in the Workflow."
+                        description: "For a task: its template in the Workflow."
                     required: [name, run]
                     type: object
                   type: array
-                  description: "Steps whose times depend on what happens. Faults begin `after: {step: NAME}`."
+                  description: "Steps whose timing depends on results. A fault is attached to one with `after: {step: NAME}`."
                 faults:
                   minItems: 1
                   maxItems: 1000
@@ -1644,7 +1576,7 @@ spec:
                         minLength: 1
                         maxLength: 63
                         type: string
-                        description: Its name in reports.
+                        description: Name shown in reports.
                       from:
                         minItems: 1
                         maxItems: 4096
@@ -1653,28 +1585,28 @@ spec:
                             minimum: 1
                             maximum: 4096
                             type: integer
-                            description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                            description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                           of:
                             minItems: 1
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Which endpoints to draw from.
+                            description: Endpoints to sample from.
                           role:
                             minLength: 1
                             type: string
                             enum: [leader, holder, follower]
-                            description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                            description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                           resource:
                             minLength: 1
                             type: string
-                            description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                            description: "With `role`: the resource that the role refers to. Required if several are observed."
                           follow:
                             type: boolean
-                            description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                            description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                         pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Endpoints that send; without it, everyone."
+                        description: Source endpoints. Defaults to any source.
                       to:
                         minItems: 1
                         maxItems: 4096
@@ -1683,32 +1615,32 @@ spec:
                             minimum: 1
                             maximum: 4096
                             type: integer
-                            description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                            description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                           of:
                             minItems: 1
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Which endpoints to draw from.
+                            description: Endpoints to sample from.
                           role:
                             minLength: 1
                             type: string
                             enum: [leader, holder, follower]
-                            description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                            description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                           resource:
                             minLength: 1
                             type: string
-                            description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                            description: "With `role`: the resource that the role refers to. Required if several are observed."
                           follow:
                             type: boolean
-                            description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                            description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                         pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Endpoints that receive; without it, everyone."
+                        description: Destination endpoints. Defaults to any destination.
                       direction:
                         type: string
                         enum: [to, from, both]
-                        description: "Which way: packets to `to`, packets from there, or both. Default: to."
+                        description: "Whether the fault applies to packets sent to the `to` endpoints, from them, or both. Default: to."
                       except:
                         minItems: 1
                         maxItems: 4096
@@ -1717,50 +1649,50 @@ spec:
                             minimum: 1
                             maximum: 4096
                             type: integer
-                            description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                            description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                           of:
                             minItems: 1
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Which endpoints to draw from.
+                            description: Endpoints to sample from.
                           role:
                             minLength: 1
                             type: string
                             enum: [leader, holder, follower]
-                            description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                            description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                           resource:
                             minLength: 1
                             type: string
-                            description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                            description: "With `role`: the resource that the role refers to. Required if several are observed."
                           follow:
                             type: boolean
-                            description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                            description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                         pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Endpoints that the fault spares: packets from and to them."
+                        description: "Endpoints whose traffic is exempt, in both directions."
                       at:
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
-                        description: "When it begins, from the start of the run. With `after`, when it begins to wait for the event."
+                        description: "Start time, relative to the start of the run. With `after`, the time from which the event is awaited."
                       after:
                         properties:
                           leader_change:
                             minLength: 1
                             type: string
-                            description: "Another node leads this resource of `observe: roles:`."
+                            description: "Triggers when the leader of this resource in `observe.roles` changes."
                           writes:
                             minimum: 1
                             maximum: 4294967295
                             type: integer
-                            description: Clients have got answers to this many writes or requests.
+                            description: Triggers when clients have received responses to this many writes or requests.
                           packets:
                             minimum: 1
                             maximum: 4294967295
                             type: integer
-                            description: This many packets have passed between the endpoints of the fault. The fault already acts on the next packet.
+                            description: Triggers when this many packets have passed between the endpoints of the fault. The fault applies from the next packet on.
                           match:
                             properties:
                               proto:
@@ -1776,7 +1708,7 @@ spec:
                                 minimum: 1
                                 maximum: 65535
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Ports of services, on either side."
+                                description: "Server ports, in either direction."
                               not:
                                 properties:
                                   ports:
@@ -1786,9 +1718,9 @@ spec:
                                     minimum: 1
                                     maximum: 65535
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: "Ports of services, on either side."
+                                    description: "Server ports, in either direction."
                                 type: object
-                                description: All packets except those on these ports. Packets without ports are included.
+                                description: Excludes packets on these ports. Packets without ports still match.
                               sports:
                                 minItems: 1
                                 maxItems: 64
@@ -1810,7 +1742,7 @@ spec:
                                 maxItems: 4096
                                 minLength: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "TCP flags that are set, or clear with `!`: fin, syn, rst, psh, ack, urg."
+                                description: "TCP flags that must be set, or clear if prefixed with `!`: fin, syn, rst, psh, ack, urg."
                               length:
                                 pattern: "^[0-9]*(\\.\\.)?[0-9]*$"
                                 minimum: 0
@@ -1826,101 +1758,101 @@ spec:
                               state:
                                 type: string
                                 enum: [new, established]
-                                description: "TCP packets that open a connection, from the side that opens it (new), or those of open ones (established)."
+                                description: "TCP state: the initial SYN of a connection (new), or packets without SYN (established)."
                               connections:
                                 pattern: "^(existing|[0-9.]+ *%?)$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Only this share of the connections, drawn once for each; or `existing`: the TCP connections that are open when the fault begins."
+                                description: "Fraction of connections to match, sampled once per connection, or `existing` for the TCP connections that are open when the fault starts."
                               after:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
                                 minimum: 0
                                 x-kubernetes-int-or-string: true
-                                description: "Of each TCP connection, only what follows after this many bytes in this direction."
+                                description: Matches a TCP connection only after it has sent this many bytes in this direction.
                               http:
                                 properties:
-                                  method: {minLength: 1, type: string, description: The method.}
+                                  method: {minLength: 1, type: string, description: HTTP method.}
                                   path:
                                     minLength: 1
                                     type: string
-                                    description: "The path without its query; `*` stands for any text."
+                                    description: "Path without the query string; `*` matches any string."
                                   header:
                                     minLength: 1
                                     type: string
-                                    description: "A header by its name, or with its value; a `*` at the end stands for any text."
+                                    description: "Header name, optionally with a value; a trailing `*` matches any string."
                                 pattern: "^([A-Z]+|([A-Z]+ )?[/*h][^ ?#]*( .+)?)$"
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Cleartext HTTP/1.1: only the requests that fit, with their answers. In short \"GET /api/*\", and a header behind it."
+                                description: "Matches cleartext HTTP/1.1 requests and their responses. The shorthand is \"GET /api/*\", optionally followed by a header."
                               requests:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Only this share of the HTTP requests, drawn once for each."
+                                description: "Fraction of HTTP requests to match, sampled once per request."
                               nth:
                                 minimum: 1
                                 maximum: 4294967295
                                 type: integer
-                                description: "Of the packets that match, only each Nth."
+                                description: Selects every Nth matching packet.
                               first:
                                 minimum: 1
                                 maximum: 4294967295
                                 type: integer
-                                description: "Of the packets that match, only the first N when the fault begins."
+                                description: Selects the first N matching packets after the fault starts.
                             type: object
-                            description: "With `packets`: only these."
+                            description: "With `packets`: count only matching packets."
                           fault:
                             minLength: 1
                             type: string
-                            description: "Another fault, which stands before this one, has ended."
+                            description: Triggers when this fault ends. It must be listed earlier.
                           ends:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "With `fault`: how long after its end."
+                            description: "With `fault`: delay after its end."
                           begins:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "With `fault`: how long after its beginning, instead of its end."
+                            description: "With `fault`: delay after its start, instead of its end."
                           step:
                             minLength: 1
                             type: string
-                            description: "This step of `steps` has begun. The fault ends with it."
+                            description: Triggers when this step starts. The fault ends with the step.
                           wait:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "With the other events: how long after them."
+                            description: Delay after any other event.
                           within:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "The event counts only within this time from `at`. Without it, to the end of the run."
+                            description: "Timeout for the event, measured from `at`. Defaults to the rest of the run."
                         type: object
-                        description: "The fault begins after an event, which counts from `at` on."
+                        description: "Event that triggers the fault. Events before `at` are ignored."
                       for:
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
-                        description: "How long it lasts; without it, to the end of the run."
+                        description: Duration. Defaults to the rest of the run.
                       every:
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
-                        description: "Time from one beginning to the next, if it shall repeat."
+                        description: "Repeats the fault with this period, measured from start to start."
                       times:
                         minimum: 1
                         maximum: 100000
                         type: integer
-                        description: "How often it repeats; without it, to the end of the run."
+                        description: "Number of occurrences. By default, the fault repeats until the run ends."
                       flap:
                         properties:
                           down:
@@ -1928,16 +1860,16 @@ spec:
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "How long the fault is active each time: a time, or a range from which a random time is drawn."
+                            description: "Duration of each active period, or a range to sample it from."
                           up:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)))? *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "How long the fault is not active in between: a time or a range."
+                            description: "Duration of each inactive period, or a range to sample it from."
                         required: [down, up]
                         type: object
-                        description: The fault goes on and off at random times.
+                        description: Switches the fault on and off at random intervals.
                       match:
                         properties:
                           proto:
@@ -1953,7 +1885,7 @@ spec:
                             minimum: 1
                             maximum: 65535
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Ports of services, on either side."
+                            description: "Server ports, in either direction."
                           not:
                             properties:
                               ports:
@@ -1963,9 +1895,9 @@ spec:
                                 minimum: 1
                                 maximum: 65535
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Ports of services, on either side."
+                                description: "Server ports, in either direction."
                             type: object
-                            description: All packets except those on these ports. Packets without ports are included.
+                            description: Excludes packets on these ports. Packets without ports still match.
                           sports:
                             minItems: 1
                             maxItems: 64
@@ -1987,7 +1919,7 @@ spec:
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "TCP flags that are set, or clear with `!`: fin, syn, rst, psh, ack, urg."
+                            description: "TCP flags that must be set, or clear if prefixed with `!`: fin, syn, rst, psh, ack, urg."
                           length:
                             pattern: "^[0-9]*(\\.\\.)?[0-9]*$"
                             minimum: 0
@@ -2003,76 +1935,76 @@ spec:
                           state:
                             type: string
                             enum: [new, established]
-                            description: "TCP packets that open a connection, from the side that opens it (new), or those of open ones (established)."
+                            description: "TCP state: the initial SYN of a connection (new), or packets without SYN (established)."
                           connections:
                             pattern: "^(existing|[0-9.]+ *%?)$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Only this share of the connections, drawn once for each; or `existing`: the TCP connections that are open when the fault begins."
+                            description: "Fraction of connections to match, sampled once per connection, or `existing` for the TCP connections that are open when the fault starts."
                           after:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
                             minimum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Of each TCP connection, only what follows after this many bytes in this direction."
+                            description: Matches a TCP connection only after it has sent this many bytes in this direction.
                           http:
                             properties:
-                              method: {minLength: 1, type: string, description: The method.}
+                              method: {minLength: 1, type: string, description: HTTP method.}
                               path:
                                 minLength: 1
                                 type: string
-                                description: "The path without its query; `*` stands for any text."
+                                description: "Path without the query string; `*` matches any string."
                               header:
                                 minLength: 1
                                 type: string
-                                description: "A header by its name, or with its value; a `*` at the end stands for any text."
+                                description: "Header name, optionally with a value; a trailing `*` matches any string."
                             pattern: "^([A-Z]+|([A-Z]+ )?[/*h][^ ?#]*( .+)?)$"
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Cleartext HTTP/1.1: only the requests that fit, with their answers. In short \"GET /api/*\", and a header behind it."
+                            description: "Matches cleartext HTTP/1.1 requests and their responses. The shorthand is \"GET /api/*\", optionally followed by a header."
                           requests:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Only this share of the HTTP requests, drawn once for each."
+                            description: "Fraction of HTTP requests to match, sampled once per request."
                           nth:
                             minimum: 1
                             maximum: 4294967295
                             type: integer
-                            description: "Of the packets that match, only each Nth."
+                            description: Selects every Nth matching packet.
                           first:
                             minimum: 1
                             maximum: 4294967295
                             type: integer
-                            description: "Of the packets that match, only the first N when the fault begins."
+                            description: Selects the first N matching packets after the fault starts.
                         type: object
-                        description: "Which packets the fault touches; all if there is none."
+                        description: "Packet filter. By default, the fault applies to all packets."
                       only_if:
                         properties:
                           endpoint:
                             minLength: 1
                             type: string
-                            description: The server that must have the role.
+                            description: Endpoint that must have the role.
                           role:
                             type: string
                             enum: [leader, holder, follower]
-                            description: The role.
+                            description: Required role.
                           resource:
                             minLength: 1
                             type: string
-                            description: "The resource of `observe: roles:` in which it must have the role."
+                            description: "Resource in `observe.roles` that the role refers to."
                           follow:
                             type: boolean
-                            description: "Within its time, the fault is active whenever the endpoint has the role. Default: false."
+                            description: "During its window, the fault is active whenever the endpoint has the role. Default: false."
                         required: [endpoint, role, resource]
                         type: object
-                        description: The fault begins only if an endpoint has a role at that time.
+                        description: Starts the fault only if an endpoint has a role at that time.
                       ramp:
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-int-or-string: true
-                        description: "How long values written as A..B take from A to B; without it, as long as `for`."
+                        description: "Time over which values written as A..B change from A to B. Defaults to `for`."
                       partition:
                         properties:
                           isolate:
@@ -2083,28 +2015,28 @@ spec:
                                 minimum: 1
                                 maximum: 4096
                                 type: integer
-                                description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                                description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                               of:
                                 minItems: 1
                                 maxItems: 4096
                                 minLength: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: Which endpoints to draw from.
+                                description: Endpoints to sample from.
                               role:
                                 minLength: 1
                                 type: string
                                 enum: [leader, holder, follower]
-                                description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                                description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                               resource:
                                 minLength: 1
                                 type: string
-                                description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                                description: "With `role`: the resource that the role refers to. Required if several are observed."
                               follow:
                                 type: boolean
-                                description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                                description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                             pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                             x-kubernetes-preserve-unknown-fields: true
-                            description: These endpoints reach nobody else.
+                            description: Isolates these endpoints from all other peers.
                           halves:
                             minItems: 2
                             maxItems: 2
@@ -2116,29 +2048,29 @@ spec:
                                   minimum: 1
                                   maximum: 4096
                                   type: integer
-                                  description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                                  description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                                 of:
                                   minItems: 1
                                   maxItems: 4096
                                   minLength: 1
                                   x-kubernetes-preserve-unknown-fields: true
-                                  description: Which endpoints to draw from.
+                                  description: Endpoints to sample from.
                                 role:
                                   minLength: 1
                                   type: string
                                   enum: [leader, holder, follower]
-                                  description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                                  description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                                 resource:
                                   minLength: 1
                                   type: string
-                                  description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                                  description: "With `role`: the resource that the role refers to. Required if several are observed."
                                 follow:
                                   type: boolean
-                                  description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                                  description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                               pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
-                            description: Two sets that do not reach each other.
+                            description: Two sets that cannot reach each other.
                           groups:
                             minItems: 2
                             maxItems: 4096
@@ -2150,29 +2082,29 @@ spec:
                                   minimum: 1
                                   maximum: 4096
                                   type: integer
-                                  description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                                  description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                                 of:
                                   minItems: 1
                                   maxItems: 4096
                                   minLength: 1
                                   x-kubernetes-preserve-unknown-fields: true
-                                  description: Which endpoints to draw from.
+                                  description: Endpoints to sample from.
                                 role:
                                   minLength: 1
                                   type: string
                                   enum: [leader, holder, follower]
-                                  description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                                  description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                                 resource:
                                   minLength: 1
                                   type: string
-                                  description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                                  description: "With `role`: the resource that the role refers to. Required if several are observed."
                                 follow:
                                   type: boolean
-                                  description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                                  description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                               pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
-                            description: Sets that do not reach each other.
+                            description: Sets that cannot reach each other.
                           bridge:
                             minItems: 1
                             maxItems: 4096
@@ -2181,28 +2113,28 @@ spec:
                                 minimum: 1
                                 maximum: 4096
                                 type: integer
-                                description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                                description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                               of:
                                 minItems: 1
                                 maxItems: 4096
                                 minLength: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: Which endpoints to draw from.
+                                description: Endpoints to sample from.
                               role:
                                 minLength: 1
                                 type: string
                                 enum: [leader, holder, follower]
-                                description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                                description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                               resource:
                                 minLength: 1
                                 type: string
-                                description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                                description: "With `role`: the resource that the role refers to. Required if several are observed."
                               follow:
                                 type: boolean
-                                description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                                description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                             pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                             x-kubernetes-preserve-unknown-fields: true
-                            description: These endpoints reach all others. The others form two halves that do not reach each other.
+                            description: "These endpoints reach all others, which are split into two halves that cannot reach each other."
                           majorities_ring:
                             minItems: 1
                             maxItems: 4096
@@ -2211,25 +2143,25 @@ spec:
                                 minimum: 1
                                 maximum: 4096
                                 type: integer
-                                description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                                description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                               of:
                                 minItems: 1
                                 maxItems: 4096
                                 minLength: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: Which endpoints to draw from.
+                                description: Endpoints to sample from.
                               role:
                                 minLength: 1
                                 type: string
                                 enum: [leader, holder, follower]
-                                description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                                description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                               resource:
                                 minLength: 1
                                 type: string
-                                description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                                description: "With `role`: the resource that the role refers to. Required if several are observed."
                               follow:
                                 type: boolean
-                                description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                                description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                             pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                             x-kubernetes-preserve-unknown-fields: true
                             description: "Each of these endpoints reaches a majority, but no two reach the same majority."
@@ -2243,25 +2175,25 @@ spec:
                                     minimum: 1
                                     maximum: 4096
                                     type: integer
-                                    description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                                    description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                                   of:
                                     minItems: 1
                                     maxItems: 4096
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: Which endpoints to draw from.
+                                    description: Endpoints to sample from.
                                   role:
                                     minLength: 1
                                     type: string
                                     enum: [leader, holder, follower]
-                                    description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                                    description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                                   resource:
                                     minLength: 1
                                     type: string
-                                    description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                                    description: "With `role`: the resource that the role refers to. Required if several are observed."
                                   follow:
                                     type: boolean
-                                    description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                                    description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                                 pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                                 x-kubernetes-preserve-unknown-fields: true
                                 description: Endpoints whose packets are dropped.
@@ -2273,31 +2205,31 @@ spec:
                                     minimum: 1
                                     maximum: 4096
                                     type: integer
-                                    description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                                    description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                                   of:
                                     minItems: 1
                                     maxItems: 4096
                                     minLength: 1
                                     x-kubernetes-preserve-unknown-fields: true
-                                    description: Which endpoints to draw from.
+                                    description: Endpoints to sample from.
                                   role:
                                     minLength: 1
                                     type: string
                                     enum: [leader, holder, follower]
-                                    description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                                    description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                                   resource:
                                     minLength: 1
                                     type: string
-                                    description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                                    description: "With `role`: the resource that the role refers to. Required if several are observed."
                                   follow:
                                     type: boolean
-                                    description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                                    description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                                 pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: Endpoints that do not get these packets.
+                                description: Destinations of the dropped packets.
                             required: [from, to]
                             type: object
-                            description: "One way is cut, the way back is open."
+                            description: "One-way partition: the reverse direction stays open."
                           of:
                             minItems: 1
                             maxItems: 4096
@@ -2306,33 +2238,33 @@ spec:
                                 minimum: 1
                                 maximum: 4096
                                 type: integer
-                                description: "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."
+                                description: "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."
                               of:
                                 minItems: 1
                                 maxItems: 4096
                                 minLength: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: Which endpoints to draw from.
+                                description: Endpoints to sample from.
                               role:
                                 minLength: 1
                                 type: string
                                 enum: [leader, holder, follower]
-                                description: "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."
+                                description: "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."
                               resource:
                                 minLength: 1
                                 type: string
-                                description: "With `role`: the resource in which an endpoint has the role. Needed if several are observed."
+                                description: "With `role`: the resource that the role refers to. Required if several are observed."
                               follow:
                                 type: boolean
-                                description: "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint. Default: false."
+                                description: "With `role`: move the fault if another endpoint takes over the role while it is active. Default: false."
                             pattern: "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "With `bridge`: the endpoints that it divides."
+                            description: "With `bridge`: the endpoints to split into halves."
                           l2:
                             type: boolean
-                            description: "Drop ARP and neighbour discovery too, as if a cable was pulled out. Default: false."
+                            description: "Also drop ARP and neighbour discovery, like an unplugged cable. Default: false."
                         type: object
-                        description: Endpoints do not reach each other.
+                        description: Partitions the network between endpoints.
                       duplicate:
                         properties:
                           probability:
@@ -2340,19 +2272,19 @@ spec:
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Share of the packets that are sent twice.
+                            description: Probability that a packet is duplicated.
                           correlation:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Correlation with the packet before it. Default: 0%."
+                            description: "Correlation with the previous packet. Default: 0%."
                         required: [probability]
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Packets arrive twice.
+                        description: Duplicates packets.
                       reset:
                         properties:
                           probability:
@@ -2360,20 +2292,20 @@ spec:
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Share of the TCP connections that are reset. Default: 100%."
+                            description: "Probability that a TCP connection is reset. Default: 100%."
                           ends:
                             type: string
                             enum: [both, sender, receiver]
-                            description: "Which ends of the connection get the reset. Default: both."
+                            description: "Which ends of the connection receive the RST. Default: both."
                           per:
                             type: string
                             enum: [connection, packet]
-                            description: "Whether the probability is drawn once for each connection, or for each packet. Default: connection."
+                            description: "Whether the probability applies per connection or per packet. Default: connection."
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "TCP connections end with a reset (RST)."
+                        description: Resets TCP connections with an RST.
                       reject:
                         properties:
                           probability:
@@ -2381,16 +2313,16 @@ spec:
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Share of the packets that are rejected. Default: 100%."
+                            description: "Probability that a packet is rejected. Default: 100%."
                           with:
                             type: string
                             enum: [port, host, net, prohibited]
-                            description: "What the ICMP error calls unreachable. Default: port."
+                            description: "Code of the ICMP destination unreachable error. Default: port."
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Packets are dropped and answered with an ICMP error.
+                        description: Drops packets and responds with an ICMP error.
                       mtu:
                         properties:
                           size:
@@ -2398,16 +2330,16 @@ spec:
                             minimum: 68
                             maximum: 65535
                             x-kubernetes-int-or-string: true
-                            description: Length of the longest IP packet that passes.
+                            description: Maximum length of an IP packet.
                           icmp:
                             type: boolean
-                            description: "Tell the sender by ICMP; without it, long packets vanish (a black hole). Default: false."
+                            description: "Send ICMP \"fragmentation needed\" or \"packet too big\". Otherwise oversized packets are dropped silently (a PMTU black hole). Default: false."
                         required: [size]
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
                         minimum: 68
                         maximum: 65535
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Packets that are too long are dropped.
+                        description: Drops packets that exceed an MTU.
                       loss:
                         properties:
                           probability:
@@ -2415,19 +2347,19 @@ spec:
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Share of the packets that are lost.
+                            description: Probability that a packet is dropped.
                           correlation:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Correlation with the packet before it. Default: 0%."
+                            description: "Correlation with the previous packet. Default: 0%."
                           burst:
                             pattern: "^ *[0-9]+(\\.[0-9]+)?(\\.\\.[0-9]+(\\.[0-9]+)?)? *$"
                             minimum: 1
                             maximum: 1000000
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Mean length of the bursts in which packets are lost.
+                            description: Mean length of a loss burst.
                           gemodel:
                             properties:
                               p:
@@ -2435,28 +2367,28 @@ spec:
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Probability to go from the good state to the bad one, for each packet."
+                                description: Per-packet transition probability from the good state to the bad state.
                               r:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Probability to go from the bad state to the good one, for each packet."
+                                description: Per-packet transition probability from the bad state to the good state.
                               h:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Share of the packets that are delivered in the bad state. Default: 0%."
+                                description: "Delivery probability in the bad state. Default: 0%."
                               k:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Share of the packets that are delivered in the good state. Default: 100%."
+                                description: "Delivery probability in the good state. Default: 100%."
                             required: [p, r]
                             type: object
-                            description: Losses by a Gilbert-Elliott model with a good and a bad state.
+                            description: "Gilbert-Elliott loss model, with a good and a bad state."
                           p:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                             minimum: 0
@@ -2488,49 +2420,49 @@ spec:
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "From state 1 (delivered) to state 3 (a burst of losses)."
+                                description: "Transition probability from state 1 (good reception) to state 3 (burst loss)."
                               p31:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "From state 3 (a burst of losses) to state 1 (delivered)."
+                                description: "Transition probability from state 3 (burst loss) to state 1 (good reception)."
                               p32:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "From state 3 (a burst of losses) to state 2 (delivered in a burst). Default: 0%."
+                                description: "Transition probability from state 3 (burst loss) to state 2 (reception within a burst). Default: 0%."
                               p23:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "From state 2 (delivered in a burst) to state 3 (a burst of losses). Default: 100%."
+                                description: "Transition probability from state 2 (reception within a burst) to state 3 (burst loss). Default: 100%."
                               p14:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "From state 1 (delivered) to state 4 (one packet lost). Default: 0%."
+                                description: "Transition probability from state 1 (good reception) to state 4 (isolated loss). Default: 0%."
                             required: [p13, p31]
                             type: object
-                            description: "Losses by netem's model of four states."
+                            description: "Four-state Markov loss model, as in netem."
                           every:
                             minimum: 1
                             maximum: 4294967295
                             type: integer
-                            description: Every Nth packet of an edge is lost.
+                            description: Drops every Nth packet of an edge.
                           first:
                             minimum: 1
                             maximum: 4294967295
                             type: integer
-                            description: The first N packets of an edge are lost when the fault begins.
+                            description: Drops the first N packets of an edge after the fault starts.
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Packets are lost.
+                        description: Drops packets.
                       corrupt:
                         properties:
                           probability:
@@ -2538,23 +2470,23 @@ spec:
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Share of the packets in which a bit is changed.
+                            description: Probability that a bit of a packet is flipped.
                           correlation:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Correlation with the packet before it. Default: 0%."
+                            description: "Correlation with the previous packet. Default: 0%."
                           kind:
                             type: string
                             enum: [detected, silent]
-                            description: "Whether the checksum shows it (detected) or applications see it (silent). Default: detected."
+                            description: "Whether the checksum is left invalid (detected) or is fixed, so that the application receives the data (silent). Default: detected."
                         required: [probability]
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: A bit of a packet changes.
+                        description: Flips a bit in packets.
                       ecn:
                         properties:
                           probability:
@@ -2562,12 +2494,12 @@ spec:
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Share of the ECN-capable packets that are marked. Default: 100%."
+                            description: "Probability that an ECN-capable packet is marked. Default: 100%."
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: ECN-capable packets are marked as by a congested router.
+                        description: "Marks ECN-capable packets with CE, as a congested router does."
                       ttl:
                         properties:
                           hops:
@@ -2575,33 +2507,33 @@ spec:
                             minimum: 1
                             maximum: 255
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "The TTL that packets get: how many hops they still go."
+                            description: New TTL or hop limit.
                         required: [hops]
                         pattern: "^ *[0-9]+(\\.[0-9]+)?(\\.\\.[0-9]+(\\.[0-9]+)?)? *$"
                         minimum: 1
                         maximum: 255
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Packets get another TTL, or IPv6 hop limit."
+                        description: Rewrites the IPv4 TTL or IPv6 hop limit.
                       rate:
                         properties:
                           bandwidth:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])(\\.\\.[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS]))? *$"
                             type: string
-                            description: Bits a second that pass.
+                            description: Bandwidth limit.
                           burst:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
                             minimum: 0
                             x-kubernetes-int-or-string: true
-                            description: "How much may pass at once after a pause. Default: 0."
+                            description: "Size of the token bucket: the data that may be sent at once after an idle period. Default: 0."
                           queue:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?[a-zA-Z]* *$"
                             minimum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Size of the queue, in bytes or as the time that the rate needs for it. Default: 1s."
+                            description: "Queue limit, in bytes or as the maximum queueing delay. Default: 1s."
                         required: [bandwidth]
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS])(\\.\\.[0-9]+(\\.[0-9]+)? ?([kKmMgGtT][iI]?)?([bB][iI][tT]|[bB][pP][sS]))? *$"
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Packets wait for a link of limited bandwidth.
+                        description: "Limits the bandwidth, and queues excess packets."
                       reorder:
                         properties:
                           probability:
@@ -2609,24 +2541,24 @@ spec:
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Share of the packets that are not delayed.
+                            description: "Probability that a packet is sent immediately, ahead of the delayed ones."
                           correlation:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Correlation with the packet before it. Default: 0%."
+                            description: "Correlation with the previous packet. Default: 0%."
                           gap:
                             minimum: 1
                             maximum: 4294967295
                             type: integer
-                            description: "At most one packet in N overtakes. Default: 1."
+                            description: "At most one in N packets is reordered. Default: 1."
                         required: [probability]
                         pattern: "^ *[0-9]+(\\.[0-9]+)? ?%?(\\.\\.[0-9]+(\\.[0-9]+)? ?%?)? *$"
                         minimum: 0
                         maximum: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Some packets overtake the others, which are delayed."
+                        description: Reorders packets by exempting some from the delay.
                       delay:
                         properties:
                           latency:
@@ -2634,19 +2566,19 @@ spec:
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: How long a packet is held.
+                            description: Delay added to each packet.
                           jitter:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)))? *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Spread around the latency. Default: 0s."
+                            description: "Variation of the delay. Default: 0s."
                           correlation:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Correlation with the packet before it. Default: 0%."
+                            description: "Correlation with the previous packet. Default: 0%."
                           distribution:
                             type: string
                             enum: [uniform, normal, pareto, paretonormal, table]
@@ -2654,7 +2586,7 @@ spec:
                           table:
                             minLength: 1
                             type: string
-                            description: "File with a distribution in netem's .dist format."
+                            description: "Distribution table in netem's .dist format."
                           order:
                             type: string
                             enum: [free, keep]
@@ -2662,90 +2594,90 @@ spec:
                           matrix:
                             additionalProperties: {x-kubernetes-preserve-unknown-fields: true}
                             type: object
-                            description: "Instead of `latency`, `from` and `to`: the latency from each endpoint to each other one. If only one direction is given, it applies to both. A latency from an endpoint to itself applies between its members."
+                            description: "Latency for each pair of endpoints, instead of `latency`, `from` and `to`. If only one direction is given, it applies to both. A latency from an endpoint to itself applies between its members."
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))(\\.\\.(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)))? *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-preserve-unknown-fields: true
-                        description: Packets arrive later.
+                        description: Delays packets.
                       dns:
                         properties:
                           name:
                             minLength: 1
                             type: string
-                            description: "The name that is asked for; `*` stands for any text. With search domains, `db` is asked for as db.example.org first. Queries in TLS or HTTPS are not seen."
+                            description: "Query name; `*` matches any string. With search domains, `db` is first queried as db.example.org. DNS over TLS or HTTPS is not matched."
                           answer:
                             pattern: "^(timeout|nxdomain|servfail|refused|[0-9a-fA-F.:]+)$"
                             minLength: 1
                             type: string
-                            description: "What the client gets instead of the server's answer: nothing (timeout), an error, or an address."
+                            description: "Response that replaces the server's: none (timeout), an error code, or an address."
                           delay:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Delay of the answer. Without `answer`, the query is delayed by this time."
+                            description: "Delay of the response. Without `answer`, the query is delayed."
                         required: [name]
                         minLength: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "DNS queries for some names get a wrong, a late or no answer; all types of this fault apply to these queries only."
+                        description: "Forges, delays or drops the responses to matching DNS queries. All other types of the same fault apply only to these queries."
                       pause:
                         properties:
                           process:
                             minLength: 1
                             maxLength: 255
                             type: string
-                            description: "Only processes with this name. Without it, all."
+                            description: Restricts the fault to processes with this name.
                           container:
                             minLength: 1
                             maxLength: 63
                             type: string
-                            description: "Only processes of this container of a pod. Without it, of all."
+                            description: Restricts the fault to this container of a pod.
                         minLength: 1
                         maxLength: 255
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Processes are paused. They continue at the end, also when chaos is killed. A process that is being debugged cannot be paused."
+                        description: "Pauses processes. They resume when the fault ends, even if chaos is killed. A process that is being debugged cannot be paused."
                       kill:
                         properties:
                           process:
                             minLength: 1
                             maxLength: 255
                             type: string
-                            description: "Only processes with this name. Without it, all."
+                            description: Restricts the fault to processes with this name.
                           container:
                             minLength: 1
                             maxLength: 63
                             type: string
-                            description: "Only processes of this container of a pod. Without it, of all."
+                            description: Restricts the fault to this container of a pod.
                           delete:
                             type: boolean
-                            description: "In a cluster: delete the pods, as `kubectl delete pod` does. Their controllers make new ones. Default: false."
+                            description: "In a cluster: delete the pods, as `kubectl delete pod` does. Their controllers recreate them. Default: false."
                           grace:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "With `delete`: how long they may take to end. Default: 0s."
+                            description: "With `delete`: the termination grace period. Default: 0s."
                         minLength: 1
                         maxLength: 255
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Processes are killed (SIGKILL). At the end, a lab's node starts its command again, in its directory and with its data. Nothing else is started again by chaos."
+                        description: "Kills processes with SIGKILL. When the fault ends, a lab node is restarted with its directory and data. chaos does not restart any other process."
                       restart:
                         properties:
                           process:
                             minLength: 1
                             maxLength: 255
                             type: string
-                            description: "Only processes with this name. Without it, all."
+                            description: Restricts the fault to processes with this name.
                           container:
                             minLength: 1
                             maxLength: 63
                             type: string
-                            description: "Only processes of this container of a pod. Without it, of all."
+                            description: Restricts the fault to this container of a pod.
                         minLength: 1
                         maxLength: 255
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "A lab's node is asked to end (SIGTERM), and starts its command again at the end. Without `for`, that is after 1 s."
+                        description: "Stops a lab node with SIGTERM and restarts it when the fault ends. `for` defaults to 1s."
                       clock:
                         properties:
                           ahead:
@@ -2753,43 +2685,43 @@ spec:
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: How far the clock jumps ahead.
+                            description: Offset by which the clock is stepped forward.
                           behind:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: How far the clock jumps back.
+                            description: Offset by which the clock is stepped back.
                           fast:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: How much too fast the clock runs.
+                            description: Drift by which the clock runs fast.
                           slow:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: How much too slow the clock runs.
+                            description: Drift by which the clock runs slow.
                         pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                         minimum: 0
                         maximum: 0
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "The wall clock of a lab's node jumps or drifts. At the end it is right again. Programs in Go and those linked statically keep the machine's clock."
+                        description: "Steps or skews the wall clock of a lab node, and restores it at the end. Go programs and statically linked programs keep the host's clock."
                       disk:
                         properties:
                           state:
                             type: string
                             enum: [full, errors]
-                            description: "What is wrong with the disk. `full`: it has no free space. `errors`: nothing can be saved, fsync() fails with EIO."
+                            description: "Failure mode. `full`: there is no free space. `errors`: nothing can be persisted, and fsync() fails with EIO."
                         required: [state]
                         pattern: "^(full|errors)$"
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "The disk of a lab's node is full or broken, until the fault ends. `full` needs `disk: SIZE` at the node."
+                        description: "Fills or fails the disk of a lab node until the fault ends. `full` requires `disk: SIZE` on the node."
                     type: object
                   type: array
-                  description: "What is done to packets, and when."
+                  description: "Faults to inject, and their schedule."
                 observe:
                   properties:
                     capture:
@@ -2798,21 +2730,21 @@ spec:
                           minimum: 64
                           maximum: 2048
                           type: integer
-                          description: "How much of each packet is written. Default: 256."
+                          description: "Maximum length captured per packet. Default: 256."
                         max:
                           pattern: "^ *[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?)(\\.\\.[0-9]+(\\.[0-9]+)? ?(([kKmMgG][iI]?)?([bB]([iI][tT])?)?))? *$"
                           minimum: 65536
                           maximum: 4294967296
                           x-kubernetes-int-or-string: true
-                          description: "Largest size of the file. Default: 64mb."
+                          description: "Maximum size of the capture file. Default: 64mb."
                         endpoints:
                           minItems: 1
                           maxItems: 4096
                           minLength: 1
                           x-kubernetes-preserve-unknown-fields: true
-                          description: "Whose packets are written. Without it, those of all endpoints of the faults."
+                          description: Endpoints at which to capture. Defaults to all endpoints of the faults.
                       type: object
-                      description: "Write packets, with the faults that hit them, to capture.pcapng."
+                      description: "Captures packets to capture.pcapng, annotated with the faults applied to them."
                     traffic:
                       properties:
                         bin:
@@ -2820,9 +2752,9 @@ spec:
                           minimum: 0
                           maximum: 0
                           x-kubernetes-int-or-string: true
-                          description: "Width of the intervals that are counted. Default: 100ms."
+                          description: "Width of the time bins. Default: 100ms."
                       type: object
-                      description: Counts of packets and bytes for each service.
+                      description: Packet and byte counts per service.
                     roles:
                       minItems: 1
                       maxItems: 4096
@@ -2831,22 +2763,22 @@ spec:
                           resource:
                             minLength: 1
                             type: string
-                            description: A name for what only one node may lead.
+                            description: "Name of the resource, which must have at most one leader."
                           system:
                             minLength: 1
                             type: string
-                            description: "The system: one of `systems`, or one that `chaos help system` lists."
+                            description: "System to probe: a name in `systems`, or one that `chaos help system` lists."
                           endpoints:
                             minItems: 1
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Endpoints whose nodes are asked.
+                            description: Endpoints to probe.
                           port:
                             minimum: 1
                             maximum: 65535
                             type: integer
-                            description: "Port of the system. Without it, its usual one."
+                            description: "Server port. Defaults to the system's standard port."
                           master_name:
                             minLength: 1
                             type: string
@@ -2858,15 +2790,15 @@ spec:
                           url:
                             minLength: 1
                             type: string
-                            description: "Where to ask, in place of the node's address and port."
+                            description: "URL to probe, instead of the node's address and port."
                           ca_file:
                             minLength: 1
                             type: string
-                            description: File with the certificates that a server is checked by.
+                            description: File with the CA certificates for verifying the server.
                           token_file:
                             minLength: 1
                             type: string
-                            description: File with the token to log in with.
+                            description: File with the authentication token.
                           user: {minLength: 1, type: string, description: User to log in as.}
                           token:
                             properties:
@@ -2882,18 +2814,18 @@ spec:
                                     description: Key in the Secret.
                                 required: [name, key]
                                 type: object
-                                description: "In a cluster: the key of a Secret that has it."
+                                description: "In a cluster: the Secret key that holds the value."
                               file:
                                 minLength: 1
                                 type: string
-                                description: "On this machine: the file that has it, in its first line."
+                                description: "Outside a cluster: a file whose first line is the value."
                               env:
                                 minLength: 1
                                 type: string
-                                description: "On this machine: the environment variable that has it."
+                                description: "Outside a cluster: an environment variable that holds the value."
                             pattern: "."
                             x-kubernetes-preserve-unknown-fields: true
-                            description: The token to log in with.
+                            description: Authentication token.
                           password:
                             properties:
                               secretKeyRef:
@@ -2908,15 +2840,15 @@ spec:
                                     description: Key in the Secret.
                                 required: [name, key]
                                 type: object
-                                description: "In a cluster: the key of a Secret that has it."
+                                description: "In a cluster: the Secret key that holds the value."
                               file:
                                 minLength: 1
                                 type: string
-                                description: "On this machine: the file that has it, in its first line."
+                                description: "Outside a cluster: a file whose first line is the value."
                               env:
                                 minLength: 1
                                 type: string
-                                description: "On this machine: the environment variable that has it."
+                                description: "Outside a cluster: an environment variable that holds the value."
                             pattern: "."
                             x-kubernetes-preserve-unknown-fields: true
                             description: Password of the user.
@@ -2924,7 +2856,7 @@ spec:
                           identity:
                             minLength: 1
                             type: string
-                            description: "With lease and kafka: what the system calls the node."
+                            description: "With lease and kafka: the node's identity in the system."
                           lease:
                             minLength: 1
                             type: string
@@ -2933,17 +2865,17 @@ spec:
                             minimum: 0
                             maximum: 16383
                             type: integer
-                            description: "With redis-cluster: the hash slot whose master is looked for. Default: 0."
+                            description: "With redis-cluster: the hash slot whose master is tracked. Default: 0."
                           every:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Time between two questions. Default: 20ms."
+                            description: "Interval between requests. Default: 20ms."
                         required: [resource, system, endpoints]
                         type: object
                       type: array
-                      description: "Systems whose nodes are asked, again and again, which role they have."
+                      description: "Role probes, which poll the nodes of a system for their role."
                     probes:
                       minItems: 1
                       maxItems: 4096
@@ -2954,98 +2886,101 @@ spec:
                             minLength: 1
                             maxLength: 63
                             type: string
-                            description: Its name in reports.
+                            description: Name shown in reports.
                           endpoints:
                             minItems: 1
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "Endpoints in which it asks. Without it, it asks from where chaos runs."
+                            description: Endpoints from which the probe runs. Defaults to the network namespace of chaos.
                           http:
                             properties:
-                              url: {minLength: 1, type: string, description: What is requested.}
+                              url: {minLength: 1, type: string, description: Request URL.}
                               method:
                                 type: string
                                 enum: [GET, POST, PUT, DELETE, PATCH, HEAD]
-                                description: "The method. Default: GET."
+                                description: "HTTP method. Default: GET."
                               headers:
                                 additionalProperties: {type: string}
                                 type: object
-                                description: Headers of the request.
-                              body: {minLength: 1, type: string, description: Body of the request.}
+                                description: Request headers.
+                              body: {minLength: 1, type: string, description: Request body.}
                               status:
                                 pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                                 minimum: 100
                                 maximum: 599
                                 x-kubernetes-int-or-string: true
-                                description: "Statuses that are a success, one or a range. Default: 200..299."
+                                description: "Status code, or range of codes, that counts as success. Default: 200..299."
                             required: [url]
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: An HTTP request that does it.
+                            description: HTTP request to send.
                           command:
                             minLength: 1
                             type: string
-                            description: A command. Its exit status 0 is a good answer. Not in a cluster.
+                            description: "Command to run; exit status 0 is a success. Not available in a cluster."
                           sh:
                             type: boolean
-                            description: "Run the command by /bin/sh -c. Default: false."
+                            description: "Run the command with /bin/sh -c. Default: false."
                           ok:
                             minLength: 1
                             type: string
-                            description: Regular expression that a line of a good answer matches.
+                            description: Regular expression that a line of the response must match.
                           promql:
                             properties:
-                              url: {minLength: 1, type: string, description: The server.}
+                              url:
+                                minLength: 1
+                                type: string
+                                description: Base URL of the server.
                               query:
                                 minLength: 1
                                 type: string
-                                description: "A comparison: the answer is good if it holds for any series."
+                                description: PromQL comparison. The probe succeeds if it is true for any series.
                             required: [url, query]
                             type: object
-                            description: "A query to Prometheus, or to what has its API."
+                            description: Query to Prometheus or a compatible API.
                           every:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "Time between two questions. Default: 1s."
+                            description: "Interval between requests. Default: 1s."
                           timeout:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "How long it waits for an answer. Default: 1s."
+                            description: "Timeout per request. Default: 1s."
                           at:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "When it begins to ask, from the start of the run. Default: 0s."
+                            description: "Start time, relative to the start of the run. Default: 0s."
                           for:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "How long it asks. Without it, to the end of the run."
+                            description: Duration. Defaults to the rest of the run.
                           step:
                             minLength: 1
                             type: string
-                            description: "It asks while this step of `steps` lasts, instead of `at` and `for`."
+                            description: "Runs the probe during this step, instead of `at` and `for`."
                           failures:
                             minimum: 1
                             maximum: 1000000
                             type: integer
-                            description: "The probe has failed after this many bad answers in a row. Default: 3."
+                            description: "Number of consecutive failures after which the probe fails. Default: 3."
                           successes:
                             minimum: 1
                             maximum: 1000000
                             type: integer
-                            description: "The probe has passed after this many good answers in a row, and then stops. If its time ends before that, it has failed."
+                            description: Number of consecutive successes after which the probe passes and stops. It fails if its time ends first.
                         required: [name]
                         type: object
                       type: array
-                      description: Questions that have a good answer or none.
+                      description: "Health probes: periodic requests that succeed or fail."
                     workloads:
                       minItems: 1
                       maxItems: 4096
@@ -3056,15 +2991,15 @@ spec:
                             minLength: 1
                             maxLength: 63
                             type: string
-                            description: Its name in reports.
+                            description: Name shown in reports.
                           system:
                             minLength: 1
                             type: string
-                            description: "The system that the clients use: one of `systems`, or one that `chaos help system` lists."
+                            description: "System under test: a name in `systems`, or one that `chaos help system` lists."
                           check:
                             type: string
                             enum: [set, register, cas, counter, queue, lock, none]
-                            description: "What the clients do, and what must hold for the answers."
+                            description: "Data type that the clients operate on, and against which their history is checked."
                           endpoints:
                             minItems: 1
                             maxItems: 4096
@@ -3078,18 +3013,18 @@ spec:
                           resource:
                             minLength: 1
                             type: string
-                            description: "With lock: endpoint whose server the holder of the lock uses."
+                            description: "With lock: endpoint of the server that the lock protects."
                           fenced:
                             type: boolean
-                            description: "With lock: that server refuses a token lower than one that it has seen. Default: false."
+                            description: "With lock: that server rejects a fencing token lower than one it has seen. Default: false."
                           ordered:
                             type: boolean
-                            description: "With queue: values have to come out in the order in which they were pushed. Default: false."
+                            description: "With queue: require FIFO order. Default: false."
                           port:
                             minimum: 1
                             maximum: 65535
                             type: integer
-                            description: "Port of the system. Without it, its usual one."
+                            description: "Server port. Defaults to the system's standard port."
                           user: {minLength: 1, type: string, description: User to log in as.}
                           password:
                             properties:
@@ -3105,15 +3040,15 @@ spec:
                                     description: Key in the Secret.
                                 required: [name, key]
                                 type: object
-                                description: "In a cluster: the key of a Secret that has it."
+                                description: "In a cluster: the Secret key that holds the value."
                               file:
                                 minLength: 1
                                 type: string
-                                description: "On this machine: the file that has it, in its first line."
+                                description: "Outside a cluster: a file whose first line is the value."
                               env:
                                 minLength: 1
                                 type: string
-                                description: "On this machine: the environment variable that has it."
+                                description: "Outside a cluster: an environment variable that holds the value."
                             pattern: "."
                             x-kubernetes-preserve-unknown-fields: true
                             description: Password of the user.
@@ -3126,117 +3061,117 @@ spec:
                             minimum: 1
                             maximum: 10000
                             type: integer
-                            description: "Number of clients. Without it, one for each endpoint."
+                            description: Number of clients. Defaults to one per endpoint.
                           mode:
                             type: string
                             enum: [open, closed]
-                            description: "Whether operations are due at a fixed rate (open), or a client waits for its answer first (closed). Default: open."
+                            description: "Load model: operations start at a fixed rate (open), or each client waits for its previous response (closed). Default: open."
                           rate:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?(/[smh])? *$"
                             minimum: 0
                             maximum: 100000
                             x-kubernetes-preserve-unknown-fields: true
-                            description: "With mode open: operations of all clients together."
+                            description: "With mode open: total rate over all clients."
                           arrival:
                             type: string
                             enum: [even, poisson]
-                            description: "With mode open: whether the time between two operations is even or random. Default: even."
+                            description: "With mode open: constant intervals (even) or Poisson arrivals. Default: even."
                           think:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "With mode closed: mean time that a client waits after an answer. Default: 1s."
+                            description: "With mode closed: mean think time after a response. Default: 1s."
                           reads:
                             pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
                             minimum: 0
                             maximum: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Share of the operations that read.
+                            description: Fraction of operations that are reads.
                           timeout:
                             pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                             minimum: 0
                             maximum: 0
                             x-kubernetes-int-or-string: true
-                            description: "How long an attempt waits for its answer. Default: 1s."
+                            description: "Timeout per attempt. Default: 1s."
                           retry:
                             properties:
                               policy:
                                 type: string
                                 enum: [none, immediate, fixed, exponential, full-jitter]
-                                description: How long to wait before the next attempt.
+                                description: Backoff policy between attempts.
                               delay:
                                 pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                                 minimum: 0
                                 maximum: 0
                                 x-kubernetes-int-or-string: true
-                                description: "With fixed: the time between two attempts. Default: 1s."
+                                description: "With fixed: the delay between attempts. Default: 1s."
                               base:
                                 pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                                 minimum: 0
                                 maximum: 0
                                 x-kubernetes-int-or-string: true
-                                description: "With exponential and full-jitter: the first wait, which doubles each time. Default: 100ms."
+                                description: "With exponential and full-jitter: the initial backoff, which doubles with each attempt. Default: 100ms."
                               cap:
                                 pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
                                 minimum: 0
                                 maximum: 0
                                 x-kubernetes-int-or-string: true
-                                description: "With exponential and full-jitter: the longest wait. Default: 10s."
+                                description: "With exponential and full-jitter: the maximum backoff. Default: 10s."
                               attempts:
                                 minimum: 1
                                 maximum: 1000000
                                 type: integer
-                                description: "Attempts of one operation, the first included. Default: 10."
+                                description: "Maximum number of attempts per operation, including the first. Default: 10."
                               budget:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? ?%? *$"
                                 minimum: 0
                                 maximum: 1
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: Retries are at most this share of the operations.
+                                description: "Retry budget: the maximum ratio of retries to operations."
                             required: [policy]
                             pattern: "^(none|immediate|fixed|exponential|full-jitter)$"
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Whether an operation that failed is tried again.
+                            description: Retry policy for failed operations.
                           connections:
                             type: string
                             enum: [keep, new]
-                            description: "With http: whether a client keeps its connection, or makes a new one for each attempt. Default: keep."
+                            description: "With http: reuse the connection (keep) or open one per attempt (new). Default: keep."
                           url:
                             minLength: 1
                             type: string
-                            description: "With http: what is requested."
+                            description: "With http: the request URL."
                           method:
                             minLength: 1
                             type: string
-                            description: "With http: the method. Without it, GET, or POST if there is a body."
+                            description: "With http: the request method. Defaults to GET, or to POST if there is a body."
                           body:
                             minLength: 1
                             type: string
-                            description: "With http: the body of the request."
+                            description: "With http: the request body."
                           headers:
                             additionalProperties: {type: string}
                             type: object
-                            description: "With http: headers of the request."
+                            description: "With http: the request headers."
                           expect_status:
                             pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                             minimum: 100
                             maximum: 599
                             x-kubernetes-int-or-string: true
-                            description: "With http: statuses that are a success, one or a range. Default: 200..399."
+                            description: "With http: status code, or range of codes, that counts as success. Default: 200..399."
                           keys:
                             properties:
                               count:
                                 minimum: 1
                                 maximum: 1000000
                                 type: integer
-                                description: "${key} is a number from 0 to one less than this."
+                                description: "Number of keys. ${key} ranges from 0 to one less than this."
                               zipf:
                                 pattern: "^ *[0-9]+(\\.[0-9]+)? *$"
                                 minimum: 0
                                 maximum: 10
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: "Exponent of Zipf's law for how often each key is used; 0: all equally often. Default: 0."
+                                description: "Exponent of the Zipf distribution of keys; 0 is uniform. Default: 0."
                             required: [count]
                             minimum: 1
                             maximum: 1000000
@@ -3245,7 +3180,7 @@ spec:
                         required: [name, system, endpoints]
                         type: object
                       type: array
-                      description: "Clients that use a system during the run, and whose record is checked."
+                      description: "Client workloads, whose history of operations is recorded and checked."
                   type: object
                   description: What is recorded during the run.
                 guard:
@@ -3256,30 +3191,30 @@ spec:
                       when:
                         minLength: 1
                         type: string
-                        description: "Condition, written as those of `expect`."
+                        description: "Condition, in the syntax of `expect`."
                       then:
                         type: string
                         enum: [abort]
-                        description: "What happens then: the run ends and the network is restored. Default: abort."
+                        description: "Action: abort ends the run and removes the faults. Default: abort."
                     required: [when]
                     type: object
                   type: array
-                  description: Conditions that end the run early.
+                  description: Conditions that abort the run.
                 expect:
                   minItems: 1
                   maxItems: 4096
                   items: {minLength: 1, type: string}
                   type: array
-                  description: What must hold at the end. The run passes only if all of it holds.
+                  description: Assertions that are evaluated at the end. The run passes only if all of them are true.
                 allow:
                   minItems: 1
                   maxItems: 4096
                   items: {minLength: 1, type: string}
                   type: array
-                  description: "What would fail a run by default, but is allowed in this one."
+                  description: Default checks that may fail without failing the run.
               required: [duration]
               type: object
-              description: The experiment.
+              description: Specification of the experiment.
               # END chaos
             status:
               description: Written by the agents.

@@ -27,7 +27,7 @@ spec:
     - expression: "!variables.begun || object.spec == oldObject.spec"
       message: this run has begun, and a change of its spec would have no effect; delete the object and create it again
     - expression: object.kind != 'Experiment' || !has(object.spec.lab)
-      message: "spec.lab: a lab is made on one machine; here the pods are there already: expected endpoints"
+      message: "spec.lab: a lab is not available in a cluster; expected endpoints that select existing pods"
     - expression: >-
         variables.endpoints.all(name, (type(variables.endpoints[name]) == list
         ? variables.endpoints[name] : [variables.endpoints[name]]).all(s, has(s.pods) || has(s.cidr) || has(s.host)))

@@ -56,7 +56,7 @@ chaosmesh Workflow skips 'netchaos.dev/skip-unsupported: "true"' "entry: all, te
 check "a Workflow leaves out the step that chaos has not, and does the rest" wait_until 60 cuts 6
 check "it ends" wait_phase workflow/skips Finished
 chaosmesh Workflow burns "" "entry: burn, templates: [{name: burn, templateType: StressChaos, deadline: 2s, stressChaos: {}}]" 2>/dev/null
-check "without the annotation it is refused by one line" wait_until 30 says workflow/burns "StressChaos is load on CPUs and memory"
+check "without the annotation it is refused by one line" wait_until 30 says workflow/burns "StressChaos is CPU and memory stress"
 
 # ---- our own language
 

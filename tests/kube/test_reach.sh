@@ -61,7 +61,7 @@ refused()
 	experiment no-endpoint 8s
 	echo "  endpoints: {a: {pods: {name: a}}}"
 	echo "  observe: {probes: [{name: p, http: 'http://127.0.0.1:10249/healthz'}]}"
-} | refused no-endpoint 'from the network of a node'
+} | refused no-endpoint 'the probe would run in the node'
 {
 	experiment file 8s
 	echo "  endpoints: {a: {pods: {name: a}}}"

@@ -52,7 +52,7 @@ loss()
 like "a field that nobody knows" 'unknown field.*colour' "$(loss bad 5 'colour: red' | refused)"
 like "an action that is none" 'spec.action.*supported values' "$(loss bad 5 | sed 's/action: loss/action: explode/' | refused)"
 like "150 percent" 'spec.loss.loss' "$(loss bad 150 | refused)"
-like "kubectl explain" 'How long each packet is held' \
+like "kubectl explain" 'Delay added to each packet' \
 	"$(k explain networkchaos.spec.delay.latency --api-version=chaos-mesh.org/v1alpha1)"
 
 # --- the policy: Kubernetes 1.30 and later ---

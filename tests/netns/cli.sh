@@ -179,10 +179,10 @@ usage_error "an error of the resolver names its flag" "chaos: --to: no network n
 usage_error "no such device" "chaos: --from: no interface .nosuch. in $a" inject mtu 1400 --from interface:"$a"/nosuch
 usage_error "a flag of another fault" "jitter applies only to .*delay" inject loss 1% --jitter 5ms --from netns:"$a"
 usage_error "a reordering of nothing delayed" "overtake the delayed" inject reorder 25% --from netns:"$a"
-usage_error "jitter above its latency, in order" "cannot leave before it came" inject delay 1ms 2ms --order keep --from netns:"$a"
+usage_error "jitter above its latency, in order" "the delay cannot be negative" inject delay 1ms 2ms --order keep --from netns:"$a"
 usage_error "a delay beyond the horizon" "more than 1m" inject delay 1s 20s --from netns:"$a"
 usage_error "a rate of 0" "out of range" inject rate 0bit --from netns:"$a"
-usage_error "a fault beside a partition" "chaos: ttl: .ttl. beside .partition." inject partition ttl 3 --from netns:"$a" --to netns:"$b"
+usage_error "a fault beside a partition" "chaos: ttl: .ttl. cannot be combined with .partition." inject partition ttl 3 --from netns:"$a" --to netns:"$b"
 usage_error "reset and reject" "answered once" inject reset reject --proto tcp --from netns:"$a"
 usage_error "a ramp of nothing" "chaos: --ramp: .*changes" inject loss 1% --ramp 5s --from netns:"$a"
 usage_error "time without a unit" "not a valid duration" inject delay 30 --from netns:"$a"

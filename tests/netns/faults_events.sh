@@ -56,7 +56,7 @@ refused()
 	sed "s/after: {writes: 20}/$1/" "$tmp/x.yaml" >"$tmp/y.yaml"
 	like "refused: $1" "$2" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
 }
-refused "after: {fault: full}" "expected a fault that stands before this one"
+refused "after: {fault: full}" "expected a fault that is listed before this one"
 refused "after: {leader_change: redis}" "expected a resource of .observe: roles:."
 refused "after: {writes: 1, fault: cut}" "expected one of leader_change, writes, packets, fault"
 refused "every: 1s" "a fault needs .at."

@@ -42,5 +42,5 @@ is "it lasted as long as it should" 2 "$(jq '.faults[] | select(.name == "cut") 
 sed 's/length: 200../nth: 2/' "$tmp/x.yaml" >"$tmp/y.yaml"
 like "what such an event cannot be" "expected .match. without connections" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
 sed 's/partition:.*/pause: true, to: a}/; s/{netns: '"$A"'}/{process: {comm: none}}/' "$tmp/x.yaml" >"$tmp/y.yaml"
-like "not for processes" "the kernel, which knows no processes" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
+like "not for processes" "the kernel, which does not know about processes" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
 finish

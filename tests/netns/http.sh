@@ -91,6 +91,6 @@ got=$(ask $(printf '/%s ' {1..60}))
 n=$(grep -o 000 <<<"$got" | wc -l)
 diag "$n of 60 requests were reset"
 # About 20: curl asks again if a connection that it kept is reset.
-check "a share of the requests" test "$n" -ge 6 -a "$n" -le 48
+check "a fraction of the requests" test "$n" -ge 6 -a "$n" -le 48
 lift
 finish

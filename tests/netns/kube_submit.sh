@@ -390,7 +390,7 @@ wrong "a wrong kind" "^2 .*expected an Experiment .*did you mean .Experiment" 's
 wrong "no name" "^2 .*metadata.name is missing" 's/\{name: cut\}/{}/'
 wrong "another namespace" "^2 .*metadata.namespace" 's/\{name: cut\}/{name: cut, namespace: "A\/b"}/'
 wrong "no YAML" "^2 .*cut.yaml:[0-9]+:[0-9]+: " 's/duration: 60s/duration: [/'
-wrong "a lab is no pod" "^2 .*cut.yaml:6:8: a lab is made on one machine" 's/^  endpoints:/  lab: {nodes: {a: {}}}\n  endpoints:/'
+wrong "a lab is no pod" "^2 .*cut.yaml:6:8: a lab is not available in a cluster" 's/^  endpoints:/  lab: {nodes: {a: {}}}\n  endpoints:/'
 run one
 is "a directory that is there" 2 "$status"
 sed -i 's/current-context: a/current-context: b/' "$tmp/config"

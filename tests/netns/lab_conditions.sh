@@ -3,7 +3,7 @@
 # timeout: 90
 # shellcheck disable=SC2016 # $2 and the like are for awk
 #
-# The wall clock and the disk of a lab's node: others do not see the fault, it ends, and what cannot be reached is said.
+# The wall clock and the disk of a lab node: others do not see the fault, it ends, and what cannot be reached is said.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in jq python3; do
@@ -60,7 +60,7 @@ wrong()
 	sed "s/$2/$3/" "$tmp/lab.yaml" >"$tmp/wrong.yaml"
 	like "$1" "wrong.yaml:[0-9]+:[0-9]+: $4" "$("$CHAOS" check "$tmp/wrong.yaml" 2>&1)"
 }
-wrong "a clock that is right" 'clock: 1h' 'clock: {}' 'a clock without an error; expected .ahead., .behind., .fast. or .slow.'
+wrong "a clock that is right" 'clock: 1h' 'clock: {}' 'no clock offset or drift; expected .ahead., .behind., .fast. or .slow.'
 wrong "a full disk of a node without one" 'to: disk, disk' 'to: apart, disk' '.apart. has no disk of its own; expected .disk: 100mb.'
 
 # The caller has a library of his own in all programs.

@@ -49,7 +49,7 @@ if command -v redis-server >/dev/null; then
 	check "they did after each fault" \
 		jq -es '[.[] | select(.type == "op" and .outcome == "ok").return_ns / 1e9 | floor] | contains([2, 4, 6])' "$tmp/run/events.jsonl"
 	like "a fault without a process is no success" "fault .nobody. reached no process" "$(summary '.verdict_reasons[]')"
-	like "nor is one whose event never came" "fault .never. was never armed: its trigger did not occur, 1000000 answered writes" \
+	like "nor is one whose event never came" "fault .never. was never armed: its trigger did not occur, 1000000 completed writes" \
 		"$(summary '.verdict_reasons[]')"
 else
 	skip "a server is paused, killed and restarted" "redis-server is not installed"
@@ -86,7 +86,7 @@ spec:
 YAML
 "$CHAOS" run --out "$tmp/killed" "$tmp/y.yaml" >"$tmp/out" 2>&1 </dev/null &
 run=$!
-check "a lab's node is paused" wait_until 20 grep -q "pause on n1: 1 process" "$tmp/out"
+check "a lab node is paused" wait_until 20 grep -q "pause on n1: 1 process" "$tmp/out"
 kill -KILL $run
 none_left() { ! pgrep -f "^sleep 1000\.$$" >/dev/null; }
 check "and ends with chaos" wait_until 5 none_left
@@ -95,8 +95,8 @@ run=''
 
 # shellcheck disable=SC2086 # words
 refused() { like "refused: $1" "$2" "$("$CHAOS" inject $1 --for 1s 2>&1)"; }
-refused "pause --to cidr:10.0.0.0/8" "has no processes to choose"
-refused "restart --to pid:$$" "only a lab's node is started again"
+refused "pause --to cidr:10.0.0.0/8" "selects no processes"
+refused "restart --to pid:$$" "only lab nodes can be restarted"
 refused "pause loss 1% --to pid:$$" "expected a fault for each"
-refused "pause --to pid:$$ --port 80" "is about packets"
+refused "pause --to pid:$$ --port 80" "applies to packets"
 finish

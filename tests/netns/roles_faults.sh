@@ -67,5 +67,5 @@ check "a program that is slow to start knows the leader from the beginning" \
 	"$tmp/late/summary.json" || diag "$(cat "$tmp/out")"
 
 sed 's/observe:.*//' "$tmp/x.yaml" >"$tmp/y.yaml"
-like "without an observer it is refused" "y.yaml:10:.*nobody asks for roles" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
+like "without an observer it is refused" "y.yaml:10:.*there is no role probe" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
 finish

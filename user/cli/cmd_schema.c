@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "cli/cli.h"
+#include "spec/chaosmesh/chaosmesh.h"
 #include "spec/options/schema.h"
 #include "spec/options/yaml.h"
 

@@ -90,8 +90,8 @@ static void describe_faults(const struct experiment *e, const struct chaos_captu
 		if (x->flags & marks[i].flag)
 			append_item(t, &sep, marks[i].description);
 	for (size_t i = 0; i < CHAOS_FAULT_TYPES; i++)
-		if (x->types >> i & 1 && fault_types[i]->done)
-			append_item(t, &sep, fault_types[i]->done);
+		if (x->types >> i & 1 && fault_types[i]->capture_label)
+			append_item(t, &sep, fault_types[i]->capture_label);
 	if (x->flags & CHAOS_CAPTURED_DELAYED)
 		text__add(t, "%sdelayed by %.3f ms", sep, (double)x->delay_ns / NS_PER_MS);
 	if (t->n && x->segs > 1)

@@ -36,7 +36,7 @@ spec:
                 action:
                   type: string
                   enum: [netem, delay, loss, duplicate, corrupt, partition, bandwidth]
-                  description: What happens to packets.
+                  description: Type of the fault.
                 selector:
                   properties:
                     namespaces:
@@ -44,7 +44,7 @@ spec:
                       items: {minLength: 1, type: string}
                       nullable: true
                       type: array
-                      description: "Pods of these namespaces. Default: that of the object."
+                      description: Pods in these namespaces. Defaults to the namespace of the object.
                     labelSelectors:
                       additionalProperties: {type: string}
                       type: object
@@ -53,22 +53,22 @@ spec:
                       maxItems: 4096
                       items:
                         properties:
-                          key: {minLength: 1, type: string, description: Key of a label.}
+                          key: {minLength: 1, type: string, description: Label key.}
                           operator:
                             type: string
                             enum: [In, NotIn, Exists, DoesNotExist]
-                            description: As in a label selector of Kubernetes.
+                            description: "Operator, as in a Kubernetes label selector."
                           values:
                             maxItems: 4096
                             items: {type: string}
                             nullable: true
                             type: array
-                            description: "Values of the label, for In and NotIn."
+                            description: "Label values, for In and NotIn."
                         required: [key, operator]
                         type: object
                       nullable: true
                       type: array
-                      description: Pods whose labels meet all these conditions.
+                      description: Pods whose labels satisfy all these requirements.
                     annotationSelectors:
                       additionalProperties: {type: string}
                       type: object
@@ -76,7 +76,7 @@ spec:
                     fieldSelectors:
                       additionalProperties: {type: string}
                       type: object
-                      description: "Pods with all these fields, as metadata.name."
+                      description: "Pods with all these fields, e.g. metadata.name."
                     nodes:
                       maxItems: 4096
                       items: {minLength: 1, type: string}
@@ -90,7 +90,7 @@ spec:
                         items: {minLength: 1, type: string}
                         type: array
                       type: object
-                      description: "These pods: a list of names for each namespace."
+                      description: Pod names by namespace.
                     nodeSelectors:
                       additionalProperties: {type: string}
                       type: object
@@ -102,23 +102,20 @@ spec:
                       type: array
                       description: Pods in one of these phases.
                   type: object
-                  description: Pods that meet all of this.
+                  description: Selects the pods that match all criteria.
                 mode:
                   type: string
                   enum: [all, one, fixed, fixed-percent, random-max-percent]
-                  description: How many of the selected pods.
+                  description: How many of the matching pods are selected.
                 value:
                   pattern: "^[0-9]*$"
                   type: string
-                  description: "How many pods, or how many percent of them, for the last three modes."
+                  description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
                 duration:
                   pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                   type: string
-                  description: "How long it lasts. Without it: until the object is deleted."
-                remoteCluster:
-                  type: string
-                  enum: [""]
-                  description: Another cluster cannot be reached from here.
+                  description: "Duration of the fault. By default, it lasts until the object is deleted."
+                remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                 target:
                   properties:
                     selector:
@@ -128,7 +125,7 @@ spec:
                           items: {minLength: 1, type: string}
                           nullable: true
                           type: array
-                          description: "Pods of these namespaces. Default: that of the object."
+                          description: Pods in these namespaces. Defaults to the namespace of the object.
                         labelSelectors:
                           additionalProperties: {type: string}
                           type: object
@@ -137,22 +134,22 @@ spec:
                           maxItems: 4096
                           items:
                             properties:
-                              key: {minLength: 1, type: string, description: Key of a label.}
+                              key: {minLength: 1, type: string, description: Label key.}
                               operator:
                                 type: string
                                 enum: [In, NotIn, Exists, DoesNotExist]
-                                description: As in a label selector of Kubernetes.
+                                description: "Operator, as in a Kubernetes label selector."
                               values:
                                 maxItems: 4096
                                 items: {type: string}
                                 nullable: true
                                 type: array
-                                description: "Values of the label, for In and NotIn."
+                                description: "Label values, for In and NotIn."
                             required: [key, operator]
                             type: object
                           nullable: true
                           type: array
-                          description: Pods whose labels meet all these conditions.
+                          description: Pods whose labels satisfy all these requirements.
                         annotationSelectors:
                           additionalProperties: {type: string}
                           type: object
@@ -160,7 +157,7 @@ spec:
                         fieldSelectors:
                           additionalProperties: {type: string}
                           type: object
-                          description: "Pods with all these fields, as metadata.name."
+                          description: "Pods with all these fields, e.g. metadata.name."
                         nodes:
                           maxItems: 4096
                           items: {minLength: 1, type: string}
@@ -174,7 +171,7 @@ spec:
                             items: {minLength: 1, type: string}
                             type: array
                           type: object
-                          description: "These pods: a list of names for each namespace."
+                          description: Pod names by namespace.
                         nodeSelectors:
                           additionalProperties: {type: string}
                           type: object
@@ -186,18 +183,18 @@ spec:
                           type: array
                           description: Pods in one of these phases.
                       type: object
-                      description: Pods that meet all of this.
+                      description: Selects the pods that match all criteria.
                     mode:
                       type: string
                       enum: [all, one, fixed, fixed-percent, random-max-percent]
-                      description: How many of the selected pods.
+                      description: How many of the matching pods are selected.
                     value:
                       pattern: "^[0-9]*$"
                       type: string
-                      description: "How many pods, or how many percent of them, for the last three modes."
+                      description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
                   required: [selector, mode]
                   type: object
-                  description: The pods at the other end.
+                  description: Pods on the other side of the fault.
                 direction:
                   type: string
                   enum: [to, from, both, ""]
@@ -208,126 +205,128 @@ spec:
                   nullable: true
                   type: array
                   description: "Addresses, networks and host names outside the cluster."
-                device: {type: string, description: Only packets of this device of the pods.}
-                targetDevice: {type: string, description: The same for the target.}
+                device:
+                  type: string
+                  description: Restricts the selection to this network device of the pods.
+                targetDevice: {type: string, description: Restricts the target to this network device.}
                 partitionBehavior:
                   type: string
                   enum: [drop, reject]
-                  description: "Whether packets vanish, or the sender is told."
+                  description: Whether packets are dropped silently or rejected with an ICMP error.
                 delay:
                   properties:
                     latency:
                       pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       type: string
-                      description: How long each packet is held.
+                      description: Delay added to each packet.
                     jitter:
                       pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       type: string
-                      description: How much the latency varies.
+                      description: Variation of the delay.
                     correlation:
                       pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       type: string
-                      description: "Correlation with the packet before it, in percent."
+                      description: "Correlation with the previous packet, in percent."
                     reorder:
                       properties:
                         reorder:
                           pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           type: string
-                          description: "How many packets overtake the delayed ones, in percent."
+                          description: Percentage of packets that are sent ahead of the delayed ones.
                         correlation:
                           pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           type: string
-                          description: "Correlation with the packet before it, in percent."
+                          description: "Correlation with the previous packet, in percent."
                         gap:
                           minimum: 0
                           maximum: 4294967295
                           type: integer
-                          description: Only every Nth packet overtakes the delayed ones.
+                          description: Only every Nth packet is reordered.
                       required: [reorder]
                       type: object
-                      description: "Packets that are not delayed, and so overtake."
+                      description: Reorders packets by exempting some from the delay.
                   required: [latency]
                   type: object
-                  description: Packets arrive later.
+                  description: Delays packets.
                 loss:
                   properties:
                     loss:
                       pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       type: string
-                      description: "How many packets, in percent."
+                      description: Percentage of packets.
                     correlation:
                       pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       type: string
-                      description: "Correlation with the packet before it, in percent."
+                      description: "Correlation with the previous packet, in percent."
                   required: [loss]
                   type: object
-                  description: Packets are lost.
+                  description: Drops packets.
                 duplicate:
                   properties:
                     duplicate:
                       pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       type: string
-                      description: "How many packets, in percent."
+                      description: Percentage of packets.
                     correlation:
                       pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       type: string
-                      description: "Correlation with the packet before it, in percent."
+                      description: "Correlation with the previous packet, in percent."
                   required: [duplicate]
                   type: object
-                  description: Packets arrive twice.
+                  description: Duplicates packets.
                 corrupt:
                   properties:
                     corrupt:
                       pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       type: string
-                      description: "How many packets, in percent."
+                      description: Percentage of packets.
                     correlation:
                       pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                       type: string
-                      description: "Correlation with the packet before it, in percent."
+                      description: "Correlation with the previous packet, in percent."
                   required: [corrupt]
                   type: object
-                  description: A bit of a packet is changed.
+                  description: Flips a bit in packets.
                 rate:
                   properties:
                     rate:
                       pattern: "^[0-9]+(\\.[0-9]+)? ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
                       type: string
-                      description: "What may pass: bps, kbps, mbps, gbps are bytes a second; bit, kbit, mbit, gbit bits a second."
+                      description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
                   required: [rate]
                   type: object
-                  description: A limit of the bandwidth beside other faults.
+                  description: Bandwidth limit that can be combined with other netem faults.
                 bandwidth:
                   properties:
                     rate:
                       pattern: "^[0-9]+(\\.[0-9]+)? ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
                       type: string
-                      description: "What may pass: bps, kbps, mbps, gbps are bytes a second; bit, kbit, mbit, gbit bits a second."
+                      description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
                     limit:
                       minimum: 1
                       maximum: 4294967295
                       type: integer
-                      description: Bytes that may wait.
+                      description: Queue limit in bytes.
                     buffer:
                       minimum: 1
                       maximum: 4294967295
                       type: integer
-                      description: Bytes that may pass at once.
+                      description: Size of the token bucket in bytes.
                     peakrate:
                       minimum: 0
                       type: integer
-                      description: "Bits a second at most, also while the buffer is not used up."
+                      description: "Peak rate in bits per second, which also limits bursts."
                     minburst:
                       minimum: 0
                       maximum: 4294967295
                       type: integer
-                      description: Bytes that may pass at once in spite of the peak rate.
+                      description: Size of the peak-rate bucket in bytes.
                   required: [rate, limit, buffer]
                   type: object
-                  description: "A limit of the bandwidth, as tbf of tc."
+                  description: "Token bucket filter, as in tc-tbf(8)."
               required: [action, selector, mode]
               type: object
-              description: A fault of the network between pods.
+              description: A network fault between pods.
               # END chaos
             status: {type: object, x-kubernetes-map-type: atomic, x-kubernetes-preserve-unknown-fields: true}
 ---
@@ -363,29 +362,29 @@ spec:
                 schedule:
                   minLength: 1
                   type: string
-                  description: "When: the five fields of cron, or `@every 10m`."
+                  description: "Five-field cron expression, or `@every 10m`."
                 type:
                   type: string
                   enum: [NetworkChaos, PodChaos, DNSChaos, HTTPChaos, Workflow]
-                  description: The kind of object that is made each time.
+                  description: Kind of the object to create.
                 concurrencyPolicy:
                   type: string
                   enum: [Forbid, Allow]
-                  description: "Whether a new one may begin while the previous one is still active. Default: Forbid."
+                  description: "Whether a new object may start while the previous one is still active. Default: Forbid."
                 historyLimit:
                   minimum: 1
                   type: integer
-                  description: "How many finished objects are kept. Default: 1."
+                  description: "Number of finished objects to keep. Default: 1."
                 startingDeadlineSeconds:
                   minimum: 0
                   type: integer
-                  description: How late a missed one may still begin.
+                  description: Deadline in seconds for starting a missed occurrence.
                 networkChaos:
                   properties:
                     action:
                       type: string
                       enum: [netem, delay, loss, duplicate, corrupt, partition, bandwidth]
-                      description: What happens to packets.
+                      description: Type of the fault.
                     selector:
                       properties:
                         namespaces:
@@ -393,7 +392,7 @@ spec:
                           items: {minLength: 1, type: string}
                           nullable: true
                           type: array
-                          description: "Pods of these namespaces. Default: that of the object."
+                          description: Pods in these namespaces. Defaults to the namespace of the object.
                         labelSelectors:
                           additionalProperties: {type: string}
                           type: object
@@ -402,22 +401,22 @@ spec:
                           maxItems: 4096
                           items:
                             properties:
-                              key: {minLength: 1, type: string, description: Key of a label.}
+                              key: {minLength: 1, type: string, description: Label key.}
                               operator:
                                 type: string
                                 enum: [In, NotIn, Exists, DoesNotExist]
-                                description: As in a label selector of Kubernetes.
+                                description: "Operator, as in a Kubernetes label selector."
                               values:
                                 maxItems: 4096
                                 items: {type: string}
                                 nullable: true
                                 type: array
-                                description: "Values of the label, for In and NotIn."
+                                description: "Label values, for In and NotIn."
                             required: [key, operator]
                             type: object
                           nullable: true
                           type: array
-                          description: Pods whose labels meet all these conditions.
+                          description: Pods whose labels satisfy all these requirements.
                         annotationSelectors:
                           additionalProperties: {type: string}
                           type: object
@@ -425,7 +424,7 @@ spec:
                         fieldSelectors:
                           additionalProperties: {type: string}
                           type: object
-                          description: "Pods with all these fields, as metadata.name."
+                          description: "Pods with all these fields, e.g. metadata.name."
                         nodes:
                           maxItems: 4096
                           items: {minLength: 1, type: string}
@@ -439,7 +438,7 @@ spec:
                             items: {minLength: 1, type: string}
                             type: array
                           type: object
-                          description: "These pods: a list of names for each namespace."
+                          description: Pod names by namespace.
                         nodeSelectors:
                           additionalProperties: {type: string}
                           type: object
@@ -451,23 +450,20 @@ spec:
                           type: array
                           description: Pods in one of these phases.
                       type: object
-                      description: Pods that meet all of this.
+                      description: Selects the pods that match all criteria.
                     mode:
                       type: string
                       enum: [all, one, fixed, fixed-percent, random-max-percent]
-                      description: How many of the selected pods.
+                      description: How many of the matching pods are selected.
                     value:
                       pattern: "^[0-9]*$"
                       type: string
-                      description: "How many pods, or how many percent of them, for the last three modes."
+                      description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
                     duration:
                       pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                       type: string
-                      description: "How long it lasts. Without it: until the object is deleted."
-                    remoteCluster:
-                      type: string
-                      enum: [""]
-                      description: Another cluster cannot be reached from here.
+                      description: "Duration of the fault. By default, it lasts until the object is deleted."
+                    remoteCluster: {type: string, enum: [""], description: "Not supported; must be empty."}
                     target:
                       properties:
                         selector:
@@ -477,7 +473,7 @@ spec:
                               items: {minLength: 1, type: string}
                               nullable: true
                               type: array
-                              description: "Pods of these namespaces. Default: that of the object."
+                              description: Pods in these namespaces. Defaults to the namespace of the object.
                             labelSelectors:
                               additionalProperties: {type: string}
                               type: object
@@ -486,22 +482,22 @@ spec:
                               maxItems: 4096
                               items:
                                 properties:
-                                  key: {minLength: 1, type: string, description: Key of a label.}
+                                  key: {minLength: 1, type: string, description: Label key.}
                                   operator:
                                     type: string
                                     enum: [In, NotIn, Exists, DoesNotExist]
-                                    description: As in a label selector of Kubernetes.
+                                    description: "Operator, as in a Kubernetes label selector."
                                   values:
                                     maxItems: 4096
                                     items: {type: string}
                                     nullable: true
                                     type: array
-                                    description: "Values of the label, for In and NotIn."
+                                    description: "Label values, for In and NotIn."
                                 required: [key, operator]
                                 type: object
                               nullable: true
                               type: array
-                              description: Pods whose labels meet all these conditions.
+                              description: Pods whose labels satisfy all these requirements.
                             annotationSelectors:
                               additionalProperties: {type: string}
                               type: object
@@ -509,7 +505,7 @@ spec:
                             fieldSelectors:
                               additionalProperties: {type: string}
                               type: object
-                              description: "Pods with all these fields, as metadata.name."
+                              description: "Pods with all these fields, e.g. metadata.name."
                             nodes:
                               maxItems: 4096
                               items: {minLength: 1, type: string}
@@ -523,7 +519,7 @@ spec:
                                 items: {minLength: 1, type: string}
                                 type: array
                               type: object
-                              description: "These pods: a list of names for each namespace."
+                              description: Pod names by namespace.
                             nodeSelectors:
                               additionalProperties: {type: string}
                               type: object
@@ -535,18 +531,18 @@ spec:
                               type: array
                               description: Pods in one of these phases.
                           type: object
-                          description: Pods that meet all of this.
+                          description: Selects the pods that match all criteria.
                         mode:
                           type: string
                           enum: [all, one, fixed, fixed-percent, random-max-percent]
-                          description: How many of the selected pods.
+                          description: How many of the matching pods are selected.
                         value:
                           pattern: "^[0-9]*$"
                           type: string
-                          description: "How many pods, or how many percent of them, for the last three modes."
+                          description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
                       required: [selector, mode]
                       type: object
-                      description: The pods at the other end.
+                      description: Pods on the other side of the fault.
                     direction:
                       type: string
                       enum: [to, from, both, ""]
@@ -557,126 +553,128 @@ spec:
                       nullable: true
                       type: array
                       description: "Addresses, networks and host names outside the cluster."
-                    device: {type: string, description: Only packets of this device of the pods.}
-                    targetDevice: {type: string, description: The same for the target.}
+                    device:
+                      type: string
+                      description: Restricts the selection to this network device of the pods.
+                    targetDevice: {type: string, description: Restricts the target to this network device.}
                     partitionBehavior:
                       type: string
                       enum: [drop, reject]
-                      description: "Whether packets vanish, or the sender is told."
+                      description: Whether packets are dropped silently or rejected with an ICMP error.
                     delay:
                       properties:
                         latency:
                           pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                           type: string
-                          description: How long each packet is held.
+                          description: Delay added to each packet.
                         jitter:
                           pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                           type: string
-                          description: How much the latency varies.
+                          description: Variation of the delay.
                         correlation:
                           pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           type: string
-                          description: "Correlation with the packet before it, in percent."
+                          description: "Correlation with the previous packet, in percent."
                         reorder:
                           properties:
                             reorder:
                               pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                               type: string
-                              description: "How many packets overtake the delayed ones, in percent."
+                              description: Percentage of packets that are sent ahead of the delayed ones.
                             correlation:
                               pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                               type: string
-                              description: "Correlation with the packet before it, in percent."
+                              description: "Correlation with the previous packet, in percent."
                             gap:
                               minimum: 0
                               maximum: 4294967295
                               type: integer
-                              description: Only every Nth packet overtakes the delayed ones.
+                              description: Only every Nth packet is reordered.
                           required: [reorder]
                           type: object
-                          description: "Packets that are not delayed, and so overtake."
+                          description: Reorders packets by exempting some from the delay.
                       required: [latency]
                       type: object
-                      description: Packets arrive later.
+                      description: Delays packets.
                     loss:
                       properties:
                         loss:
                           pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           type: string
-                          description: "How many packets, in percent."
+                          description: Percentage of packets.
                         correlation:
                           pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           type: string
-                          description: "Correlation with the packet before it, in percent."
+                          description: "Correlation with the previous packet, in percent."
                       required: [loss]
                       type: object
-                      description: Packets are lost.
+                      description: Drops packets.
                     duplicate:
                       properties:
                         duplicate:
                           pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           type: string
-                          description: "How many packets, in percent."
+                          description: Percentage of packets.
                         correlation:
                           pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           type: string
-                          description: "Correlation with the packet before it, in percent."
+                          description: "Correlation with the previous packet, in percent."
                       required: [duplicate]
                       type: object
-                      description: Packets arrive twice.
+                      description: Duplicates packets.
                     corrupt:
                       properties:
                         corrupt:
                           pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           type: string
-                          description: "How many packets, in percent."
+                          description: Percentage of packets.
                         correlation:
                           pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                           type: string
-                          description: "Correlation with the packet before it, in percent."
+                          description: "Correlation with the previous packet, in percent."
                       required: [corrupt]
                       type: object
-                      description: A bit of a packet is changed.
+                      description: Flips a bit in packets.
                     rate:
                       properties:
                         rate:
                           pattern: "^[0-9]+(\\.[0-9]+)? ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
                           type: string
-                          description: "What may pass: bps, kbps, mbps, gbps are bytes a second; bit, kbit, mbit, gbit bits a second."
+                          description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
                       required: [rate]
                       type: object
-                      description: A limit of the bandwidth beside other faults.
+                      description: Bandwidth limit that can be combined with other netem faults.
                     bandwidth:
                       properties:
                         rate:
                           pattern: "^[0-9]+(\\.[0-9]+)? ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
                           type: string
-                          description: "What may pass: bps, kbps, mbps, gbps are bytes a second; bit, kbit, mbit, gbit bits a second."
+                          description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
                         limit:
                           minimum: 1
                           maximum: 4294967295
                           type: integer
-                          description: Bytes that may wait.
+                          description: Queue limit in bytes.
                         buffer:
                           minimum: 1
                           maximum: 4294967295
                           type: integer
-                          description: Bytes that may pass at once.
+                          description: Size of the token bucket in bytes.
                         peakrate:
                           minimum: 0
                           type: integer
-                          description: "Bits a second at most, also while the buffer is not used up."
+                          description: "Peak rate in bits per second, which also limits bursts."
                         minburst:
                           minimum: 0
                           maximum: 4294967295
                           type: integer
-                          description: Bytes that may pass at once in spite of the peak rate.
+                          description: Size of the peak-rate bucket in bytes.
                       required: [rate, limit, buffer]
                       type: object
-                      description: "A limit of the bandwidth, as tbf of tc."
+                      description: "Token bucket filter, as in tc-tbf(8)."
                   required: [action, selector, mode]
                   type: object
-                  description: A fault of the network between pods.
+                  description: A network fault between pods.
                 podChaos: {x-kubernetes-preserve-unknown-fields: true}
                 dnsChaos: {x-kubernetes-preserve-unknown-fields: true}
                 httpChaos: {x-kubernetes-preserve-unknown-fields: true}
@@ -699,12 +697,15 @@ spec:
                       maxItems: 4096
                       items:
                         properties:
-                          name: {minLength: 1, type: string, description: "Its name for `children`."}
-                          templateType: {minLength: 1, type: string, description: What the step does.}
+                          name:
+                            minLength: 1
+                            type: string
+                            description: "Name that `entry` and `children` refer to."
+                          templateType: {minLength: 1, type: string, description: Type of the step.}
                           deadline:
                             pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             type: string
-                            description: How long the step lasts at most.
+                            description: Maximum duration of the step.
                           children:
                             maxItems: 4096
                             items: {minLength: 1, type: string}
@@ -718,20 +719,20 @@ spec:
                             properties:
                               container:
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: As in a pod. It runs once.
+                                description: "Container, as in a pod spec. It runs once."
                               volumes:
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: As in a pod.
-                              serviceAccountName: {minLength: 1, type: string, description: As in a pod.}
+                                description: As in a pod spec.
+                              serviceAccountName: {minLength: 1, type: string, description: As in a pod spec.}
                               nodeSelector:
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: As in a pod.
+                                description: As in a pod spec.
                               tolerations:
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: As in a pod.
+                                description: As in a pod spec.
                               imagePullSecrets:
                                 x-kubernetes-preserve-unknown-fields: true
-                                description: As in a pod.
+                                description: As in a pod spec.
                             required: [container]
                             type: object
                             description: A pod with one container.
@@ -739,84 +740,81 @@ spec:
                             maxItems: 4096
                             items:
                               properties:
-                                target: {minLength: 1, type: string, description: A template.}
+                                target:
+                                  minLength: 1
+                                  type: string
+                                  description: Name of the template to run.
                                 expression:
                                   type: string
-                                  description: "It runs if this holds for `exitCode` and `stdout`. Default: always."
+                                  description: "Condition on `exitCode` and `stdout` under which the target runs. Default: always."
                               required: [target]
                               type: object
                             nullable: true
                             type: array
-                            description: What runs after a Task.
+                            description: Branch that runs after a Task.
                           statusCheck:
                             properties:
                               mode:
                                 type: string
                                 enum: [Continuous, Synchronous]
-                                description: "Synchronous ends with enough good answers; Continuous asks to its end. Default: Continuous."
+                                description: "Synchronous ends when it reaches successThreshold; Continuous runs for its whole duration. Default: Continuous."
                               type:
                                 type: string
                                 enum: [HTTP]
-                                description: "How it asks. Default: HTTP."
+                                description: "Protocol of the check. Default: HTTP."
                               duration:
                                 pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 type: string
-                                description: "How long it asks. Default: the step's deadline."
+                                description: "Duration of the check. Defaults to the step's deadline."
                               timeoutSeconds:
                                 minimum: 1
                                 maximum: 600
                                 type: integer
-                                description: "How long it waits for an answer. Default: 1."
+                                description: "Timeout per request. Default: 1."
                               intervalSeconds:
                                 minimum: 1
                                 maximum: 3600
                                 type: integer
-                                description: "Time between two questions. Default: 10."
+                                description: "Interval between requests. Default: 10."
                               failureThreshold:
                                 minimum: 1
                                 maximum: 1000000
                                 type: integer
-                                description: "The check has failed after this many bad answers in a row. Default: 3."
+                                description: "Number of consecutive failures after which the check fails. Default: 3."
                               successThreshold:
                                 minimum: 1
                                 maximum: 1000000
                                 type: integer
-                                description: "With mode Synchronous: the check has passed after this many good answers in a row. Default: 1."
+                                description: "With mode Synchronous: number of consecutive successes after which the check passes. Default: 1."
                               recordsHistoryLimit: {minimum: 0, type: integer}
                               http:
                                 properties:
-                                  url:
-                                    minLength: 1
-                                    type: string
-                                    description: What is requested.
+                                  url: {minLength: 1, type: string, description: Request URL.}
                                   method:
                                     minLength: 1
                                     type: string
                                     description: "GET or POST. Default: GET."
                                   headers: {x-kubernetes-preserve-unknown-fields: true}
-                                  body:
-                                    minLength: 1
-                                    type: string
-                                    description: Body of the request.
+                                  body: {minLength: 1, type: string, description: Request body.}
                                   criteria:
                                     properties:
                                       statusCode:
                                         pattern: "^[1-5][0-9][0-9](-[1-5][0-9][0-9])?$"
                                         type: string
-                                        description: "Statuses that are a success, as 200 or 200-299."
+                                        description: "Status code, or range of codes, that counts as success, e.g. 200 or 200-299."
                                     required: [statusCode]
                                     type: object
-                                    description: Which answers are good.
+                                    description: Success criteria.
                                 required: [url, criteria]
                                 type: object
-                                description: The request of a check.
+                                description: HTTP request of the check.
                             required: [http]
                             type: object
-                            description: "A question by HTTP, while the other steps run."
+                            description: HTTP health check that runs alongside the other steps.
                           abortWithStatusCheck:
                             nullable: true
                             type: boolean
-                            description: "Of a StatusCheck: whether the Workflow ends when it has failed. Default: false."
+                            description: "For a StatusCheck: whether a failure aborts the Workflow. Default: false."
                           networkChaos:
                             properties:
                               action:
@@ -829,7 +827,7 @@ spec:
                                   - corrupt
                                   - partition
                                   - bandwidth
-                                description: What happens to packets.
+                                description: Type of the fault.
                               selector:
                                 properties:
                                   namespaces:
@@ -837,7 +835,7 @@ spec:
                                     items: {minLength: 1, type: string}
                                     nullable: true
                                     type: array
-                                    description: "Pods of these namespaces. Default: that of the object."
+                                    description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
                                     type: object
@@ -846,25 +844,22 @@ spec:
                                     maxItems: 4096
                                     items:
                                       properties:
-                                        key:
-                                          minLength: 1
-                                          type: string
-                                          description: Key of a label.
+                                        key: {minLength: 1, type: string, description: Label key.}
                                         operator:
                                           type: string
                                           enum: [In, NotIn, Exists, DoesNotExist]
-                                          description: As in a label selector of Kubernetes.
+                                          description: "Operator, as in a Kubernetes label selector."
                                         values:
                                           maxItems: 4096
                                           items: {type: string}
                                           nullable: true
                                           type: array
-                                          description: "Values of the label, for In and NotIn."
+                                          description: "Label values, for In and NotIn."
                                       required: [key, operator]
                                       type: object
                                     nullable: true
                                     type: array
-                                    description: Pods whose labels meet all these conditions.
+                                    description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
                                     type: object
@@ -872,7 +867,7 @@ spec:
                                   fieldSelectors:
                                     additionalProperties: {type: string}
                                     type: object
-                                    description: "Pods with all these fields, as metadata.name."
+                                    description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
                                     maxItems: 4096
                                     items: {minLength: 1, type: string}
@@ -886,7 +881,7 @@ spec:
                                       items: {minLength: 1, type: string}
                                       type: array
                                     type: object
-                                    description: "These pods: a list of names for each namespace."
+                                    description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
                                     type: object
@@ -898,23 +893,23 @@ spec:
                                     type: array
                                     description: Pods in one of these phases.
                                 type: object
-                                description: Pods that meet all of this.
+                                description: Selects the pods that match all criteria.
                               mode:
                                 type: string
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
-                                description: How many of the selected pods.
+                                description: How many of the matching pods are selected.
                               value:
                                 pattern: "^[0-9]*$"
                                 type: string
-                                description: "How many pods, or how many percent of them, for the last three modes."
+                                description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
                               duration:
                                 pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 type: string
-                                description: "How long it lasts. Without it: until the object is deleted."
+                                description: "Duration of the fault. By default, it lasts until the object is deleted."
                               remoteCluster:
                                 type: string
                                 enum: [""]
-                                description: Another cluster cannot be reached from here.
+                                description: "Not supported; must be empty."
                               target:
                                 properties:
                                   selector:
@@ -924,7 +919,7 @@ spec:
                                         items: {minLength: 1, type: string}
                                         nullable: true
                                         type: array
-                                        description: "Pods of these namespaces. Default: that of the object."
+                                        description: Pods in these namespaces. Defaults to the namespace of the object.
                                       labelSelectors:
                                         additionalProperties: {type: string}
                                         type: object
@@ -936,22 +931,22 @@ spec:
                                             key:
                                               minLength: 1
                                               type: string
-                                              description: Key of a label.
+                                              description: Label key.
                                             operator:
                                               type: string
                                               enum: [In, NotIn, Exists, DoesNotExist]
-                                              description: As in a label selector of Kubernetes.
+                                              description: "Operator, as in a Kubernetes label selector."
                                             values:
                                               maxItems: 4096
                                               items: {type: string}
                                               nullable: true
                                               type: array
-                                              description: "Values of the label, for In and NotIn."
+                                              description: "Label values, for In and NotIn."
                                           required: [key, operator]
                                           type: object
                                         nullable: true
                                         type: array
-                                        description: Pods whose labels meet all these conditions.
+                                        description: Pods whose labels satisfy all these requirements.
                                       annotationSelectors:
                                         additionalProperties: {type: string}
                                         type: object
@@ -959,7 +954,7 @@ spec:
                                       fieldSelectors:
                                         additionalProperties: {type: string}
                                         type: object
-                                        description: "Pods with all these fields, as metadata.name."
+                                        description: "Pods with all these fields, e.g. metadata.name."
                                       nodes:
                                         maxItems: 4096
                                         items: {minLength: 1, type: string}
@@ -973,7 +968,7 @@ spec:
                                           items: {minLength: 1, type: string}
                                           type: array
                                         type: object
-                                        description: "These pods: a list of names for each namespace."
+                                        description: Pod names by namespace.
                                       nodeSelectors:
                                         additionalProperties: {type: string}
                                         type: object
@@ -985,18 +980,18 @@ spec:
                                         type: array
                                         description: Pods in one of these phases.
                                     type: object
-                                    description: Pods that meet all of this.
+                                    description: Selects the pods that match all criteria.
                                   mode:
                                     type: string
                                     enum: [all, one, fixed, fixed-percent, random-max-percent]
-                                    description: How many of the selected pods.
+                                    description: How many of the matching pods are selected.
                                   value:
                                     pattern: "^[0-9]*$"
                                     type: string
-                                    description: "How many pods, or how many percent of them, for the last three modes."
+                                    description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
                                 required: [selector, mode]
                                 type: object
-                                description: The pods at the other end.
+                                description: Pods on the other side of the fault.
                               direction:
                                 type: string
                                 enum: [to, from, both, ""]
@@ -1009,126 +1004,128 @@ spec:
                                 description: "Addresses, networks and host names outside the cluster."
                               device:
                                 type: string
-                                description: Only packets of this device of the pods.
-                              targetDevice: {type: string, description: The same for the target.}
+                                description: Restricts the selection to this network device of the pods.
+                              targetDevice:
+                                type: string
+                                description: Restricts the target to this network device.
                               partitionBehavior:
                                 type: string
                                 enum: [drop, reject]
-                                description: "Whether packets vanish, or the sender is told."
+                                description: Whether packets are dropped silently or rejected with an ICMP error.
                               delay:
                                 properties:
                                   latency:
                                     pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     type: string
-                                    description: How long each packet is held.
+                                    description: Delay added to each packet.
                                   jitter:
                                     pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                     type: string
-                                    description: How much the latency varies.
+                                    description: Variation of the delay.
                                   correlation:
                                     pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     type: string
-                                    description: "Correlation with the packet before it, in percent."
+                                    description: "Correlation with the previous packet, in percent."
                                   reorder:
                                     properties:
                                       reorder:
                                         pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         type: string
-                                        description: "How many packets overtake the delayed ones, in percent."
+                                        description: Percentage of packets that are sent ahead of the delayed ones.
                                       correlation:
                                         pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                         type: string
-                                        description: "Correlation with the packet before it, in percent."
+                                        description: "Correlation with the previous packet, in percent."
                                       gap:
                                         minimum: 0
                                         maximum: 4294967295
                                         type: integer
-                                        description: Only every Nth packet overtakes the delayed ones.
+                                        description: Only every Nth packet is reordered.
                                     required: [reorder]
                                     type: object
-                                    description: "Packets that are not delayed, and so overtake."
+                                    description: Reorders packets by exempting some from the delay.
                                 required: [latency]
                                 type: object
-                                description: Packets arrive later.
+                                description: Delays packets.
                               loss:
                                 properties:
                                   loss:
                                     pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     type: string
-                                    description: "How many packets, in percent."
+                                    description: Percentage of packets.
                                   correlation:
                                     pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     type: string
-                                    description: "Correlation with the packet before it, in percent."
+                                    description: "Correlation with the previous packet, in percent."
                                 required: [loss]
                                 type: object
-                                description: Packets are lost.
+                                description: Drops packets.
                               duplicate:
                                 properties:
                                   duplicate:
                                     pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     type: string
-                                    description: "How many packets, in percent."
+                                    description: Percentage of packets.
                                   correlation:
                                     pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     type: string
-                                    description: "Correlation with the packet before it, in percent."
+                                    description: "Correlation with the previous packet, in percent."
                                 required: [duplicate]
                                 type: object
-                                description: Packets arrive twice.
+                                description: Duplicates packets.
                               corrupt:
                                 properties:
                                   corrupt:
                                     pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     type: string
-                                    description: "How many packets, in percent."
+                                    description: Percentage of packets.
                                   correlation:
                                     pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     type: string
-                                    description: "Correlation with the packet before it, in percent."
+                                    description: "Correlation with the previous packet, in percent."
                                 required: [corrupt]
                                 type: object
-                                description: A bit of a packet is changed.
+                                description: Flips a bit in packets.
                               rate:
                                 properties:
                                   rate:
                                     pattern: "^[0-9]+(\\.[0-9]+)? ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
                                     type: string
-                                    description: "What may pass: bps, kbps, mbps, gbps are bytes a second; bit, kbit, mbit, gbit bits a second."
+                                    description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
                                 required: [rate]
                                 type: object
-                                description: A limit of the bandwidth beside other faults.
+                                description: Bandwidth limit that can be combined with other netem faults.
                               bandwidth:
                                 properties:
                                   rate:
                                     pattern: "^[0-9]+(\\.[0-9]+)? ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
                                     type: string
-                                    description: "What may pass: bps, kbps, mbps, gbps are bytes a second; bit, kbit, mbit, gbit bits a second."
+                                    description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
                                   limit:
                                     minimum: 1
                                     maximum: 4294967295
                                     type: integer
-                                    description: Bytes that may wait.
+                                    description: Queue limit in bytes.
                                   buffer:
                                     minimum: 1
                                     maximum: 4294967295
                                     type: integer
-                                    description: Bytes that may pass at once.
+                                    description: Size of the token bucket in bytes.
                                   peakrate:
                                     minimum: 0
                                     type: integer
-                                    description: "Bits a second at most, also while the buffer is not used up."
+                                    description: "Peak rate in bits per second, which also limits bursts."
                                   minburst:
                                     minimum: 0
                                     maximum: 4294967295
                                     type: integer
-                                    description: Bytes that may pass at once in spite of the peak rate.
+                                    description: Size of the peak-rate bucket in bytes.
                                 required: [rate, limit, buffer]
                                 type: object
-                                description: "A limit of the bandwidth, as tbf of tc."
+                                description: "Token bucket filter, as in tc-tbf(8)."
                             required: [action, selector, mode]
                             type: object
-                            description: A fault of the network between pods.
+                            description: A network fault between pods.
                           podChaos: {x-kubernetes-preserve-unknown-fields: true}
                           dnsChaos: {x-kubernetes-preserve-unknown-fields: true}
                           httpChaos: {x-kubernetes-preserve-unknown-fields: true}
@@ -1146,13 +1143,13 @@ spec:
                         required: [name, templateType]
                         type: object
                       type: array
-                      description: "A step that `entry` or `children` name."
+                      description: Definition of a step.
                   required: [entry, templates]
                   type: object
-                  description: "Faults one after the other, and beside each other."
+                  description: Runs faults in sequence and in parallel.
               required: [schedule, type]
               type: object
-              description: Makes a fault or a Workflow again and again.
+              description: Creates a fault or a Workflow on a schedule.
               # END chaos
             status: {type: object, x-kubernetes-map-type: atomic, x-kubernetes-preserve-unknown-fields: true}
 ---
@@ -1192,12 +1189,15 @@ spec:
                   maxItems: 4096
                   items:
                     properties:
-                      name: {minLength: 1, type: string, description: "Its name for `children`."}
-                      templateType: {minLength: 1, type: string, description: What the step does.}
+                      name:
+                        minLength: 1
+                        type: string
+                        description: "Name that `entry` and `children` refer to."
+                      templateType: {minLength: 1, type: string, description: Type of the step.}
                       deadline:
                         pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                         type: string
-                        description: How long the step lasts at most.
+                        description: Maximum duration of the step.
                       children:
                         maxItems: 4096
                         items: {minLength: 1, type: string}
@@ -1211,12 +1211,20 @@ spec:
                         properties:
                           container:
                             x-kubernetes-preserve-unknown-fields: true
-                            description: As in a pod. It runs once.
-                          volumes: {x-kubernetes-preserve-unknown-fields: true, description: As in a pod.}
-                          serviceAccountName: {minLength: 1, type: string, description: As in a pod.}
-                          nodeSelector: {x-kubernetes-preserve-unknown-fields: true, description: As in a pod.}
-                          tolerations: {x-kubernetes-preserve-unknown-fields: true, description: As in a pod.}
-                          imagePullSecrets: {x-kubernetes-preserve-unknown-fields: true, description: As in a pod.}
+                            description: "Container, as in a pod spec. It runs once."
+                          volumes:
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: As in a pod spec.
+                          serviceAccountName: {minLength: 1, type: string, description: As in a pod spec.}
+                          nodeSelector:
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: As in a pod spec.
+                          tolerations:
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: As in a pod spec.
+                          imagePullSecrets:
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: As in a pod spec.
                         required: [container]
                         type: object
                         description: A pod with one container.
@@ -1224,84 +1232,87 @@ spec:
                         maxItems: 4096
                         items:
                           properties:
-                            target: {minLength: 1, type: string, description: A template.}
+                            target:
+                              minLength: 1
+                              type: string
+                              description: Name of the template to run.
                             expression:
                               type: string
-                              description: "It runs if this holds for `exitCode` and `stdout`. Default: always."
+                              description: "Condition on `exitCode` and `stdout` under which the target runs. Default: always."
                           required: [target]
                           type: object
                         nullable: true
                         type: array
-                        description: What runs after a Task.
+                        description: Branch that runs after a Task.
                       statusCheck:
                         properties:
                           mode:
                             type: string
                             enum: [Continuous, Synchronous]
-                            description: "Synchronous ends with enough good answers; Continuous asks to its end. Default: Continuous."
+                            description: "Synchronous ends when it reaches successThreshold; Continuous runs for its whole duration. Default: Continuous."
                           type:
                             type: string
                             enum: [HTTP]
-                            description: "How it asks. Default: HTTP."
+                            description: "Protocol of the check. Default: HTTP."
                           duration:
                             pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             type: string
-                            description: "How long it asks. Default: the step's deadline."
+                            description: "Duration of the check. Defaults to the step's deadline."
                           timeoutSeconds:
                             minimum: 1
                             maximum: 600
                             type: integer
-                            description: "How long it waits for an answer. Default: 1."
+                            description: "Timeout per request. Default: 1."
                           intervalSeconds:
                             minimum: 1
                             maximum: 3600
                             type: integer
-                            description: "Time between two questions. Default: 10."
+                            description: "Interval between requests. Default: 10."
                           failureThreshold:
                             minimum: 1
                             maximum: 1000000
                             type: integer
-                            description: "The check has failed after this many bad answers in a row. Default: 3."
+                            description: "Number of consecutive failures after which the check fails. Default: 3."
                           successThreshold:
                             minimum: 1
                             maximum: 1000000
                             type: integer
-                            description: "With mode Synchronous: the check has passed after this many good answers in a row. Default: 1."
+                            description: "With mode Synchronous: number of consecutive successes after which the check passes. Default: 1."
                           recordsHistoryLimit: {minimum: 0, type: integer}
                           http:
                             properties:
-                              url: {minLength: 1, type: string, description: What is requested.}
+                              url: {minLength: 1, type: string, description: Request URL.}
                               method:
                                 minLength: 1
                                 type: string
                                 description: "GET or POST. Default: GET."
                               headers: {x-kubernetes-preserve-unknown-fields: true}
-                              body: {minLength: 1, type: string, description: Body of the request.}
+                              body: {minLength: 1, type: string, description: Request body.}
                               criteria:
                                 properties:
                                   statusCode:
                                     pattern: "^[1-5][0-9][0-9](-[1-5][0-9][0-9])?$"
                                     type: string
-                                    description: "Statuses that are a success, as 200 or 200-299."
+                                    description: "Status code, or range of codes, that counts as success, e.g. 200 or 200-299."
                                 required: [statusCode]
                                 type: object
-                                description: Which answers are good.
+                                description: Success criteria.
                             required: [url, criteria]
                             type: object
-                            description: The request of a check.
+                            description: HTTP request of the check.
                         required: [http]
                         type: object
-                        description: "A question by HTTP, while the other steps run."
+                        description: HTTP health check that runs alongside the other steps.
                       abortWithStatusCheck:
                         nullable: true
                         type: boolean
-                        description: "Of a StatusCheck: whether the Workflow ends when it has failed. Default: false."
+                        description: "For a StatusCheck: whether a failure aborts the Workflow. Default: false."
                       networkChaos:
                         properties:
                           action:
                             type: string
                             enum: [netem, delay, loss, duplicate, corrupt, partition, bandwidth]
-                            description: What happens to packets.
+                            description: Type of the fault.
                           selector:
                             properties:
                               namespaces:
@@ -1309,7 +1320,7 @@ spec:
                                 items: {minLength: 1, type: string}
                                 nullable: true
                                 type: array
-                                description: "Pods of these namespaces. Default: that of the object."
+                                description: Pods in these namespaces. Defaults to the namespace of the object.
                               labelSelectors:
                                 additionalProperties: {type: string}
                                 type: object
@@ -1318,22 +1329,22 @@ spec:
                                 maxItems: 4096
                                 items:
                                   properties:
-                                    key: {minLength: 1, type: string, description: Key of a label.}
+                                    key: {minLength: 1, type: string, description: Label key.}
                                     operator:
                                       type: string
                                       enum: [In, NotIn, Exists, DoesNotExist]
-                                      description: As in a label selector of Kubernetes.
+                                      description: "Operator, as in a Kubernetes label selector."
                                     values:
                                       maxItems: 4096
                                       items: {type: string}
                                       nullable: true
                                       type: array
-                                      description: "Values of the label, for In and NotIn."
+                                      description: "Label values, for In and NotIn."
                                   required: [key, operator]
                                   type: object
                                 nullable: true
                                 type: array
-                                description: Pods whose labels meet all these conditions.
+                                description: Pods whose labels satisfy all these requirements.
                               annotationSelectors:
                                 additionalProperties: {type: string}
                                 type: object
@@ -1341,7 +1352,7 @@ spec:
                               fieldSelectors:
                                 additionalProperties: {type: string}
                                 type: object
-                                description: "Pods with all these fields, as metadata.name."
+                                description: "Pods with all these fields, e.g. metadata.name."
                               nodes:
                                 maxItems: 4096
                                 items: {minLength: 1, type: string}
@@ -1355,7 +1366,7 @@ spec:
                                   items: {minLength: 1, type: string}
                                   type: array
                                 type: object
-                                description: "These pods: a list of names for each namespace."
+                                description: Pod names by namespace.
                               nodeSelectors:
                                 additionalProperties: {type: string}
                                 type: object
@@ -1367,23 +1378,23 @@ spec:
                                 type: array
                                 description: Pods in one of these phases.
                             type: object
-                            description: Pods that meet all of this.
+                            description: Selects the pods that match all criteria.
                           mode:
                             type: string
                             enum: [all, one, fixed, fixed-percent, random-max-percent]
-                            description: How many of the selected pods.
+                            description: How many of the matching pods are selected.
                           value:
                             pattern: "^[0-9]*$"
                             type: string
-                            description: "How many pods, or how many percent of them, for the last three modes."
+                            description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
                           duration:
                             pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                             type: string
-                            description: "How long it lasts. Without it: until the object is deleted."
+                            description: "Duration of the fault. By default, it lasts until the object is deleted."
                           remoteCluster:
                             type: string
                             enum: [""]
-                            description: Another cluster cannot be reached from here.
+                            description: "Not supported; must be empty."
                           target:
                             properties:
                               selector:
@@ -1393,7 +1404,7 @@ spec:
                                     items: {minLength: 1, type: string}
                                     nullable: true
                                     type: array
-                                    description: "Pods of these namespaces. Default: that of the object."
+                                    description: Pods in these namespaces. Defaults to the namespace of the object.
                                   labelSelectors:
                                     additionalProperties: {type: string}
                                     type: object
@@ -1402,25 +1413,22 @@ spec:
                                     maxItems: 4096
                                     items:
                                       properties:
-                                        key:
-                                          minLength: 1
-                                          type: string
-                                          description: Key of a label.
+                                        key: {minLength: 1, type: string, description: Label key.}
                                         operator:
                                           type: string
                                           enum: [In, NotIn, Exists, DoesNotExist]
-                                          description: As in a label selector of Kubernetes.
+                                          description: "Operator, as in a Kubernetes label selector."
                                         values:
                                           maxItems: 4096
                                           items: {type: string}
                                           nullable: true
                                           type: array
-                                          description: "Values of the label, for In and NotIn."
+                                          description: "Label values, for In and NotIn."
                                       required: [key, operator]
                                       type: object
                                     nullable: true
                                     type: array
-                                    description: Pods whose labels meet all these conditions.
+                                    description: Pods whose labels satisfy all these requirements.
                                   annotationSelectors:
                                     additionalProperties: {type: string}
                                     type: object
@@ -1428,7 +1436,7 @@ spec:
                                   fieldSelectors:
                                     additionalProperties: {type: string}
                                     type: object
-                                    description: "Pods with all these fields, as metadata.name."
+                                    description: "Pods with all these fields, e.g. metadata.name."
                                   nodes:
                                     maxItems: 4096
                                     items: {minLength: 1, type: string}
@@ -1442,7 +1450,7 @@ spec:
                                       items: {minLength: 1, type: string}
                                       type: array
                                     type: object
-                                    description: "These pods: a list of names for each namespace."
+                                    description: Pod names by namespace.
                                   nodeSelectors:
                                     additionalProperties: {type: string}
                                     type: object
@@ -1454,18 +1462,18 @@ spec:
                                     type: array
                                     description: Pods in one of these phases.
                                 type: object
-                                description: Pods that meet all of this.
+                                description: Selects the pods that match all criteria.
                               mode:
                                 type: string
                                 enum: [all, one, fixed, fixed-percent, random-max-percent]
-                                description: How many of the selected pods.
+                                description: How many of the matching pods are selected.
                               value:
                                 pattern: "^[0-9]*$"
                                 type: string
-                                description: "How many pods, or how many percent of them, for the last three modes."
+                                description: "Number or percentage of pods, for fixed, fixed-percent and random-max-percent."
                             required: [selector, mode]
                             type: object
-                            description: The pods at the other end.
+                            description: Pods on the other side of the fault.
                           direction:
                             type: string
                             enum: [to, from, both, ""]
@@ -1476,126 +1484,130 @@ spec:
                             nullable: true
                             type: array
                             description: "Addresses, networks and host names outside the cluster."
-                          device: {type: string, description: Only packets of this device of the pods.}
-                          targetDevice: {type: string, description: The same for the target.}
+                          device:
+                            type: string
+                            description: Restricts the selection to this network device of the pods.
+                          targetDevice:
+                            type: string
+                            description: Restricts the target to this network device.
                           partitionBehavior:
                             type: string
                             enum: [drop, reject]
-                            description: "Whether packets vanish, or the sender is told."
+                            description: Whether packets are dropped silently or rejected with an ICMP error.
                           delay:
                             properties:
                               latency:
                                 pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 type: string
-                                description: How long each packet is held.
+                                description: Delay added to each packet.
                               jitter:
                                 pattern: "^(0|([0-9]+(\\.[0-9]*)?(ns|us|µs|ms|s|m|h))+)$"
                                 type: string
-                                description: How much the latency varies.
+                                description: Variation of the delay.
                               correlation:
                                 pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 type: string
-                                description: "Correlation with the packet before it, in percent."
+                                description: "Correlation with the previous packet, in percent."
                               reorder:
                                 properties:
                                   reorder:
                                     pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     type: string
-                                    description: "How many packets overtake the delayed ones, in percent."
+                                    description: Percentage of packets that are sent ahead of the delayed ones.
                                   correlation:
                                     pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                     type: string
-                                    description: "Correlation with the packet before it, in percent."
+                                    description: "Correlation with the previous packet, in percent."
                                   gap:
                                     minimum: 0
                                     maximum: 4294967295
                                     type: integer
-                                    description: Only every Nth packet overtakes the delayed ones.
+                                    description: Only every Nth packet is reordered.
                                 required: [reorder]
                                 type: object
-                                description: "Packets that are not delayed, and so overtake."
+                                description: Reorders packets by exempting some from the delay.
                             required: [latency]
                             type: object
-                            description: Packets arrive later.
+                            description: Delays packets.
                           loss:
                             properties:
                               loss:
                                 pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 type: string
-                                description: "How many packets, in percent."
+                                description: Percentage of packets.
                               correlation:
                                 pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 type: string
-                                description: "Correlation with the packet before it, in percent."
+                                description: "Correlation with the previous packet, in percent."
                             required: [loss]
                             type: object
-                            description: Packets are lost.
+                            description: Drops packets.
                           duplicate:
                             properties:
                               duplicate:
                                 pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 type: string
-                                description: "How many packets, in percent."
+                                description: Percentage of packets.
                               correlation:
                                 pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 type: string
-                                description: "Correlation with the packet before it, in percent."
+                                description: "Correlation with the previous packet, in percent."
                             required: [duplicate]
                             type: object
-                            description: Packets arrive twice.
+                            description: Duplicates packets.
                           corrupt:
                             properties:
                               corrupt:
                                 pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 type: string
-                                description: "How many packets, in percent."
+                                description: Percentage of packets.
                               correlation:
                                 pattern: "^(100(\\.0*)?|[0-9]{1,2}(\\.[0-9]*)?)$"
                                 type: string
-                                description: "Correlation with the packet before it, in percent."
+                                description: "Correlation with the previous packet, in percent."
                             required: [corrupt]
                             type: object
-                            description: A bit of a packet is changed.
+                            description: Flips a bit in packets.
                           rate:
                             properties:
                               rate:
                                 pattern: "^[0-9]+(\\.[0-9]+)? ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
                                 type: string
-                                description: "What may pass: bps, kbps, mbps, gbps are bytes a second; bit, kbit, mbit, gbit bits a second."
+                                description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
                             required: [rate]
                             type: object
-                            description: A limit of the bandwidth beside other faults.
+                            description: Bandwidth limit that can be combined with other netem faults.
                           bandwidth:
                             properties:
                               rate:
                                 pattern: "^[0-9]+(\\.[0-9]+)? ?([kKmMgGtT]?([bB][pP][sS]|[bB][iI][tT]))$"
                                 type: string
-                                description: "What may pass: bps, kbps, mbps, gbps are bytes a second; bit, kbit, mbit, gbit bits a second."
+                                description: "Bandwidth limit. bps, kbps, mbps and gbps are bytes per second; bit, kbit, mbit and gbit are bits per second."
                               limit:
                                 minimum: 1
                                 maximum: 4294967295
                                 type: integer
-                                description: Bytes that may wait.
+                                description: Queue limit in bytes.
                               buffer:
                                 minimum: 1
                                 maximum: 4294967295
                                 type: integer
-                                description: Bytes that may pass at once.
+                                description: Size of the token bucket in bytes.
                               peakrate:
                                 minimum: 0
                                 type: integer
-                                description: "Bits a second at most, also while the buffer is not used up."
+                                description: "Peak rate in bits per second, which also limits bursts."
                               minburst:
                                 minimum: 0
                                 maximum: 4294967295
                                 type: integer
-                                description: Bytes that may pass at once in spite of the peak rate.
+                                description: Size of the peak-rate bucket in bytes.
                             required: [rate, limit, buffer]
                             type: object
-                            description: "A limit of the bandwidth, as tbf of tc."
+                            description: "Token bucket filter, as in tc-tbf(8)."
                         required: [action, selector, mode]
                         type: object
-                        description: A fault of the network between pods.
+                        description: A network fault between pods.
                       podChaos: {x-kubernetes-preserve-unknown-fields: true}
                       dnsChaos: {x-kubernetes-preserve-unknown-fields: true}
                       httpChaos: {x-kubernetes-preserve-unknown-fields: true}
@@ -1613,9 +1625,9 @@ spec:
                     required: [name, templateType]
                     type: object
                   type: array
-                  description: "A step that `entry` or `children` name."
+                  description: Definition of a step.
               required: [entry, templates]
               type: object
-              description: "Faults one after the other, and beside each other."
+              description: Runs faults in sequence and in parallel.
               # END chaos
             status: {type: object, x-kubernetes-map-type: atomic, x-kubernetes-preserve-unknown-fields: true}

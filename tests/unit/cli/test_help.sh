@@ -12,14 +12,14 @@ says()
 	like "$1" "$2" "$("$CHAOS" help ${3:+"$3"} 2>&1)"
 }
 
-says "the keys of spec" "^  faults +What is done to packets"
+says "the keys of spec" "^  faults +Faults to inject"
 says "a command" "^Usage: chaos run" run
 says "a key by its whole name" "^lab.nodes.ready.within$" lab.nodes.ready.within
 says "a key by the end of its name" "^lab.nodes.ready.within$" ready.within
 says "its range and default" "A time from .* to .*Default: 10s" ready.within
 says "the systems, with their options" "^  etcd$" system
 says "and checks" "checks: register cas counter$" system
-says "what is inside a key" "^  snaplen +How much of each packet" observe.capture
+says "what is inside a key" "^  snaplen +Maximum length captured per packet" observe.capture
 says "a metric" "^      Acknowledged writes that are missing" writes.lost
 says "a group of metrics" "^  latency.intended_ms.p99 .ms.$" latency.intended
 says "the nearest key" "did you mean \`maxEndpoints\`" maxEndpoint

@@ -25,7 +25,7 @@ refuses()
 }
 
 head="{apiVersion: netchaos.dev/v1alpha1, kind: Experiment, metadata: {name: a}"
-refuses "a list as a key" "^chaos: e.yaml:1:[0-9]+: a list as a key; expected text" <<<"$head, spec: {[a]: b}}"
+refuses "a list as a key" "^chaos: e.yaml:1:[0-9]+: a list as a key; expected a string" <<<"$head, spec: {[a]: b}}"
 refuses "a duration" "^chaos: e.yaml:1:[0-9]+: .x. is not a valid duration" <<<"$head, spec: {duration: x}}"
 refuses "a name" "metadata.name .A.: expected a-z" <<<"${head/: a\}/: A\}}, spec: {}}"
 refuses "no object" "expected an object with metadata" <<<"a"

@@ -69,9 +69,9 @@ static char *value_name(const struct option_def *o)
 	};
 	struct text t = {0};
 
-	for (size_t i = 0; o->words && o->words[i]; i++)
-		text__add(&t, "%s%s", i ? "|" : "", o->words[i]);
-	if (!o->words)
+	for (size_t i = 0; o->choices && o->choices[i]; i++)
+		text__add(&t, "%s%s", i ? "|" : "", o->choices[i]);
+	if (!o->choices)
 		text__add(&t, "%s",
 			  o->type < ARRAY_SIZE(names) && names[o->type] ? names[o->type] : "N");
 	return text__take(&t);

@@ -180,7 +180,7 @@ static int read_object(const char *file, struct submission *s, struct error *err
 	if (y.n_extra_docs)
 		return err__set(err, -EINVAL,
 				"%s:%d:%d: a second document; expected one object in a file", file,
-				y.more[0]->pos.line, y.more[0]->pos.col);
+				y.extra_docs[0]->pos.line, y.extra_docs[0]->pos.col);
 	s->obj = to_json(y.root);
 	if (!json_is_object(json_object_get(s->obj, "metadata")))
 		return err__set(err, -EINVAL, "%s: expected an object with metadata", file);

@@ -9,36 +9,41 @@
 
 enum { DEPTH_MAX = 32 };
 
-struct value {
-	enum { VALUE_TRUTH, VALUE_NUMBER, VALUE_TEXT } type;
-	double number; /* also of a truth: 0 or 1 */
+struct condition_value {
+	enum { VALUE_BOOL, VALUE_NUMBER, VALUE_STRING } type;
+	double number; /* also for a boolean: 0 or 1 */
 	char *text;    /* owned */
 };
 
-struct parser {
+struct condition_parser {
 	const char *at;
 	const struct task_result *f;
 	unsigned int depth;
 	struct error *err;
 };
 
-static const char *const type_names[] = {"a condition", "a number", "text"};
+static const char *const type_names[] = {"a condition", "a number", "a string"};
 
-static int expected(struct parser *p, const char *what)
+static int expected(struct condition_parser *p, const char *what)
 {
 	return err__set(p->err, -EINVAL, "expected %s at `%.40s`", what,
 			*p->at ? p->at : "the end");
 }
 
-static int read_or(struct parser *p, struct value *ret);
+static void cleanup_value(struct condition_value *v)
+{
+	free(v->text);
+}
+
+static int read_or(struct condition_parser *p, struct condition_value *ret);
 
 static bool is_in_word(char c)
 {
 	return isalnum((unsigned char)c) || c == '_';
 }
 
-/* Take @token if it is next. A word must end there. */
-static bool take(struct parser *p, const char *token)
+/* Consumes @token if it is next. A keyword must end at a word boundary. */
+static bool consume(struct condition_parser *p, const char *token)
 {
 	size_t n = strlen(token);
 
@@ -49,7 +54,7 @@ static bool take(struct parser *p, const char *token)
 	return true;
 }
 
-static int read_text(struct parser *p, struct value *ret)
+static int read_string(struct condition_parser *p, struct condition_value *ret)
 {
 	const char quote = *p->at, *s = p->at + 1;
 	char *out = ret->text = xmalloc(strlen(s) + 1);
@@ -61,44 +66,46 @@ static int read_text(struct parser *p, struct value *ret)
 	}
 	*out = '\0';
 	if (!*s)
-		return expected(p, "text with a quote at its end");
-	ret->type = VALUE_TEXT;
+		return expected(p, "a closing quote");
+	ret->type = VALUE_STRING;
 	p->at = s + 1;
 	return 0;
 }
 
-static int read_value(struct parser *p, struct value *ret)
+static int read_value(struct condition_parser *p, struct condition_value *ret)
 {
 	char *end;
 	int r;
 
-	if (take(p, "(")) {
+	if (consume(p, "(")) {
 		if (++p->depth > DEPTH_MAX)
 			return expected(p, "fewer parentheses");
 		r = read_or(p, ret);
 		p->depth--;
-		return r || take(p, ")") ? r : expected(p, "`)`");
+		if (r)
+			return r;
+		return consume(p, ")") ? 0 : expected(p, "`)`");
 	}
-	if (take(p, "exitCode")) {
-		*ret = (struct value){VALUE_NUMBER, p->f->exit_code, NULL};
-	} else if (take(p, "stdout")) {
-		*ret = (struct value){VALUE_TEXT, 0, xstrdup(p->f->output)};
-	} else if (take(p, "true")) {
-		*ret = (struct value){VALUE_TRUTH, 1, NULL};
-	} else if (take(p, "false")) {
-		*ret = (struct value){VALUE_TRUTH, 0, NULL};
+	if (consume(p, "exitCode")) {
+		*ret = (struct condition_value){VALUE_NUMBER, p->f->exit_code, NULL};
+	} else if (consume(p, "stdout")) {
+		*ret = (struct condition_value){VALUE_STRING, 0, xstrdup(p->f->output)};
+	} else if (consume(p, "true")) {
+		*ret = (struct condition_value){VALUE_BOOL, 1, NULL};
+	} else if (consume(p, "false")) {
+		*ret = (struct condition_value){VALUE_BOOL, 0, NULL};
 	} else if (*p->at == '"' || *p->at == '\'') {
-		return read_text(p, ret);
+		return read_string(p, ret);
 	} else {
-		*ret = (struct value){VALUE_NUMBER, strtod(p->at, &end), NULL};
+		*ret = (struct condition_value){VALUE_NUMBER, strtod(p->at, &end), NULL};
 		if (!isdigit((unsigned char)p->at[*p->at == '-']) || is_in_word(*end))
-			return expected(p, "exitCode, stdout, a number or text in quotes");
+			return expected(p, "exitCode, stdout, a number or a quoted string");
 		p->at = end;
 	}
 	return 0;
 }
 
-static int matches(struct parser *p, const char *text, const char *pattern, double *ret)
+static int matches(struct condition_parser *p, const char *text, const char *pattern, double *ret)
 {
 	struct pattern *compiled = NULL;
 	struct error why = {0};
@@ -110,13 +117,13 @@ static int matches(struct parser *p, const char *text, const char *pattern, doub
 	return 0;
 }
 
-/* `<=` is before `<`, which is its beginning. */
+/* `<=` must precede its prefix `<`. */
 enum operator{ EQUAL, UNEQUAL, AT_MOST, BELOW, AT_LEAST, ABOVE, CONTAINS, STARTS, ENDS, MATCHES };
 static const char *const operators[] = {
 	"==", "!=", "<=", "<", ">=", ">", "contains", "startsWith", "endsWith", "matches"};
 
-static int compare(struct parser *p, enum operator op, const struct value *a, const struct value *b,
-		   double *ret)
+static int compare(struct condition_parser *p, enum operator op, const struct condition_value *a,
+		   const struct condition_value *b, double *ret)
 {
 	const size_t n = a->text ? strlen(a->text) : 0, m = b->text ? strlen(b->text) : 0;
 	double order = a->text && b->text ? strcmp(a->text, b->text) : a->number - b->number;
@@ -155,88 +162,108 @@ static int compare(struct parser *p, enum operator op, const struct value *a, co
 	return -EINVAL;
 }
 
-static int read_comparison(struct parser *p, struct value *ret)
+static int read_comparison(struct condition_parser *p, struct condition_value *ret)
 {
-	struct value other = {0};
+	_cleanup_(cleanup_value) struct condition_value other = {0};
 	size_t op = 0;
-	int r = read_value(p, ret);
+	int r;
 
-	while (!r && op < ARRAY_SIZE(operators) && !take(p, operators[op]))
-		op++;
-	if (r || op == ARRAY_SIZE(operators))
+	r = read_value(p, ret);
+	if (r)
 		return r;
+	while (op < ARRAY_SIZE(operators) && !consume(p, operators[op]))
+		op++;
+	if (op == ARRAY_SIZE(operators))
+		return 0;
 	r = read_value(p, &other);
-	if (!r && (other.type != ret->type || (op >= CONTAINS && ret->type != VALUE_TEXT)))
-		r = err__set(p->err, -EINVAL, "`%s` between %s and %s", operators[op],
-			     type_names[ret->type], type_names[other.type]);
-	r = r ?: compare(p, (enum operator)op, ret, &other, &ret->number);
-	free(other.text);
+	if (r)
+		return r;
+	if (other.type != ret->type || (op >= CONTAINS && ret->type != VALUE_STRING))
+		return err__set(p->err, -EINVAL, "`%s` between %s and %s", operators[op],
+				type_names[ret->type], type_names[other.type]);
+	r = compare(p, (enum operator)op, ret, &other, &ret->number);
+	if (r)
+		return r;
 	free(TAKE_PTR(ret->text));
-	ret->type = VALUE_TRUTH;
-	return r;
+	ret->type = VALUE_BOOL;
+	return 0;
 }
 
-static int need_truth(struct parser *p, const struct value *v)
+static int require_bool(struct condition_parser *p, const struct condition_value *v)
 {
-	return v->type == VALUE_TRUTH
-		       ? 0
-		       : err__set(p->err, -EINVAL, "%s is no condition; expected `exitCode == 0`",
-				  type_names[v->type]);
+	return v->type == VALUE_BOOL ? 0
+				     : err__set(p->err, -EINVAL,
+						"%s is not a condition; expected `exitCode == 0`",
+						type_names[v->type]);
 }
 
-static int read_not(struct parser *p, struct value *ret)
+static int read_not(struct condition_parser *p, struct condition_value *ret)
 {
 	bool negate = false;
 	int r;
 
 	while (strncmp(p->at + strspn(p->at, " \t\n"), "!=", 2) != 0 &&
-	       (take(p, "!") || take(p, "not")))
+	       (consume(p, "!") || consume(p, "not")))
 		negate = !negate;
 	r = read_comparison(p, ret);
 	if (r || !negate)
 		return r;
 	ret->number = !ret->number;
-	return need_truth(p, ret);
+	return require_bool(p, ret);
 }
 
-/* Read several operands between @sign or @word. All are read, so that all are checked. */
-static int read_several(struct parser *p, const char *sign, const char *word,
-			int (*one)(struct parser *p, struct value *ret), struct value *ret)
+/* Parses operands joined by @symbol or @word. There is no short circuit, so all are validated. */
+static int read_operands(struct condition_parser *p, const char *symbol, const char *word,
+			 int (*one)(struct condition_parser *p, struct condition_value *ret),
+			 struct condition_value *ret)
 {
 	const bool all = !strcmp(word, "and");
 	int r = one(p, ret);
 
-	while (!r && (take(p, sign) || take(p, word))) {
-		struct value other = {0};
+	if (r)
+		return r;
+	while (consume(p, symbol) || consume(p, word)) {
+		_cleanup_(cleanup_value) struct condition_value other = {0};
 
-		r = need_truth(p, ret) ?: one(p, &other) ?: need_truth(p, &other);
+		r = require_bool(p, ret);
+		if (r)
+			return r;
+		r = one(p, &other);
+		if (r)
+			return r;
+		r = require_bool(p, &other);
+		if (r)
+			return r;
 		ret->number = all ? ret->number && other.number : ret->number || other.number;
-		free(other.text);
 	}
-	return r;
+	return 0;
 }
 
-static int read_and(struct parser *p, struct value *ret)
+static int read_and(struct condition_parser *p, struct condition_value *ret)
 {
-	return read_several(p, "&&", "and", read_not, ret);
+	return read_operands(p, "&&", "and", read_not, ret);
 }
 
-static int read_or(struct parser *p, struct value *ret)
+static int read_or(struct condition_parser *p, struct condition_value *ret)
 {
-	return read_several(p, "||", "or", read_and, ret);
+	return read_operands(p, "||", "or", read_and, ret);
 }
 
 int condition__eval(const char *text, const struct task_result *f, bool *ret, struct error *err)
 {
-	struct parser p = {.at = text, .f = f, .err = err};
-	struct value v = {0};
-	int r = read_or(&p, &v) ?: need_truth(&p, &v);
+	struct condition_parser p = {.at = text, .f = f, .err = err};
+	_cleanup_(cleanup_value) struct condition_value v = {0};
+	int r;
 
+	r = read_or(&p, &v);
+	if (r)
+		return r;
+	r = require_bool(&p, &v);
+	if (r)
+		return r;
 	p.at += strspn(p.at, " \t\n");
-	if (!r && *p.at)
-		r = expected(&p, "`&&`, `||` or the end");
-	if (!r)
-		*ret = v.number != 0;
-	free(v.text);
-	return r;
+	if (*p.at)
+		return expected(&p, "`&&`, `||` or the end");
+	*ret = v.number != 0;
+	return 0;
 }

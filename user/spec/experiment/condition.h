@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * condition.h: the conditions of a Task of Chaos Mesh, as `exitCode == 0 && stdout contains "ok"`.
- * They are written in the language of github.com/expr-lang/expr. Here it has comparisons,
- * `contains`, `startsWith`, `endsWith`, `matches`, and, or, not and parentheses. Pure.
+ * condition.h: the conditions of a task's branches, e.g. `exitCode == 0 && stdout contains "ok"`.
+ * As in Chaos Mesh, the language is that of github.com/expr-lang/expr. The supported subset has
+ * comparisons, `contains`, `startsWith`, `endsWith`, `matches`, and, or, not and parentheses. Pure.
  */
 #ifndef CHAOS_CONDITION_H
 #define CHAOS_CONDITION_H
@@ -11,15 +11,14 @@
 
 #include <stdbool.h>
 
-/* The result of a task. */
 struct task_result {
 	int exit_code;
-	const char *output; /* without blanks at both ends */
+	const char *output; /* stdout, with surrounding whitespace trimmed */
 };
 
 /*
- * -EINVAL with a message that says what was expected: @text is no condition. This does not depend
- * on @f, so any facts show whether @text is valid.
+ * Returns -EINVAL with a message if @text is not a valid condition. Validity does not depend on @f,
+ * so any result can be used to check the syntax.
  */
 int condition__eval(const char *text, const struct task_result *f, bool *ret, struct error *err);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * experiment.h: a checked experiment with its defaults filled in. Pure: everything here comes from
- * the text of the file alone, never from this machine. Durations are in ns, points in time in ns of
- * run time. The experiment owns all strings.
+ * experiment.h: a validated experiment with its defaults filled in. Pure: it depends only on the
+ * contents of the file, never on the host. Durations are in ns, and timestamps in ns since the
+ * start of the run. The experiment owns all strings.
  */
 #ifndef CHAOS_EXPERIMENT_H
 #define CHAOS_EXPERIMENT_H
@@ -40,7 +40,7 @@ struct lab_file {
 
 struct lab_need {
 	char *program;
-	char *package; /* Debian package that has it */
+	char *package; /* Debian package that provides it */
 };
 
 enum ready_kind { READY_NONE, READY_TCP, READY_HTTP, READY_COMMAND };
@@ -60,9 +60,9 @@ struct lab_node {
 	size_t n_files;
 	char **run; /* command lines, templates; started in order */
 	size_t n_run;
-	bool sh;	     /* run each by /bin/sh -c instead of splitting into words */
+	bool sh;	     /* run each with /bin/sh -c instead of splitting it into argv */
 	char *user;	     /* owner of its commands, files and directory; NULL = the caller */
-	uint64_t disk_bytes; /* of a file system of its own at ${dir}/disk; 0: none */
+	uint64_t disk_bytes; /* size of its own file system at ${dir}/disk; 0: none */
 	struct ready ready;
 	struct lab_need *needs;
 	size_t n_needs;
@@ -71,11 +71,11 @@ struct lab_node {
 
 /* --- observation ------------------------------------------------------------------------------ */
 
-/* What a probe of `observe: probes:` asks. The answer is good or bad; it tells no role. */
+/* The request of a health probe (`observe.probes`). It succeeds or fails, and reports no role. */
 struct health_probe {
 	struct custom_exchange exchange;
-	int64_t at_ns, for_ns; /* when it is asked; for_ns 0: to the end of the run */
-	char *step; /* it is asked while this step lasts; NULL: @at_ns and @for_ns say when */
+	int64_t at_ns, for_ns; /* when the probe runs; for_ns 0: until the end of the run */
+	char *step;	       /* if set, it runs during this step instead */
 };
 
 struct probe_spec {
@@ -84,20 +84,20 @@ struct probe_spec {
 	char **endpoints;
 	size_t n_endpoints;
 	struct probe_config config;	/* the options; url and identity are templates */
-	char *password_ref, *token_ref; /* "SECRET/KEY" of Secrets that have them */
-	struct health_probe health;	/* of `probes`, where @resource is the name */
+	char *password_ref, *token_ref; /* see experiment__secret() */
+	struct health_probe health;	/* health probes only; @resource is then the name */
 	struct pos pos;
 };
 
-/* True if @w is one of `probes`. These have no system and no leader. */
+/* True if @w is a health probe, not a role probe. It then has no system and no leader. */
 static inline bool probe_spec__is_health(const struct probe_spec *w)
 {
 	return w->health.exchange.text;
 }
 
 enum load_mode {
-	LOAD_OPEN,  /* operations start at a fixed rate, even if earlier ones have not ended */
-	LOAD_CLOSED /* each client waits after each operation, then does the next */
+	LOAD_OPEN,  /* open loop: operations start at a fixed rate, regardless of responses */
+	LOAD_CLOSED /* closed loop: a client completes an operation, waits, and starts the next */
 };
 
 enum retry_policy {
@@ -108,27 +108,27 @@ enum retry_policy {
 	RETRY_FULL_JITTER, /* uniform from 0 to the exponential delay */
 };
 #define RETRY_POLICIES (RETRY_FULL_JITTER + 1)
-extern const char *const retry_policies[RETRY_POLICIES + 1]; /* NULL at the end */
+extern const char *const retry_policies[RETRY_POLICIES + 1]; /* NULL-terminated */
 
-/* When an operation that failed is tried again. */
+/* How failed operations are retried. */
 struct retry {
 	enum retry_policy policy;
 	int64_t delay_ns;	 /* default 1 s */
 	int64_t base_ns, cap_ns; /* defaults 100 ms and 10 s */
 	unsigned int attempts;	 /* for one operation, including the first; default 10 */
-	double budget;		 /* retries are at most this share of operations; 0: none */
+	double budget;		 /* maximum ratio of retries to operations; 0: unlimited */
 };
 
 struct http_header {
 	char *name, *value;
 };
 
-/* The request of an HTTP client. Texts are templates, also with ${key}. */
+/* The request of an HTTP client. Its strings are templates, which may also use ${key}. */
 struct http_workload {
 	char *url, *method, *body; /* method: default GET, with a body POST; body may be NULL */
 	struct http_header *headers;
 	size_t n_headers;
-	unsigned int status_lo, status_hi; /* inclusive range that is a success; default 200..399 */
+	unsigned int status_lo, status_hi; /* inclusive range of success; default 200..399 */
 	unsigned int keys;		   /* ${key} is 0 to keys - 1; default 1 */
 	double zipf;			   /* exponent of the keys' popularity; 0: uniform */
 };
@@ -140,21 +140,21 @@ struct workload {
 	char *check; /* set | register | cas | counter | queue | lock | none */
 	char **endpoints;
 	size_t n_endpoints;
-	char *resource; /* lock: endpoint whose server the holders write to; NULL: none */
-	bool fenced;	/* that server refuses a token lower than one it has seen */
+	char *resource; /* lock: endpoint of the server that the lock protects; or NULL */
+	bool fenced;	/* that server rejects a fencing token lower than one it has seen */
 	char *target;	/* endpoint whose server all clients use; NULL: each uses its own */
 	uint16_t port;
 	unsigned int clients; /* total; client i runs inside endpoint i mod n */
 	enum load_mode mode;
-	double rate_per_s;    /* LOAD_OPEN: of all clients together */
-	unsigned int poisson; /* LOAD_OPEN: 1: arrivals are random instead of even */
+	double rate_per_s;    /* LOAD_OPEN: total over all clients */
+	unsigned int poisson; /* LOAD_OPEN: 1 for Poisson arrivals, 0 for constant intervals */
 	int64_t think_ns;     /* LOAD_CLOSED: mean, exponential; default 1 s */
 	double reads; /* fraction of operations that read, [0,1), default 0.1; register, cas: 0.5 */
-	int64_t timeout_ns; /* of one attempt, default 1 s */
+	int64_t timeout_ns; /* per attempt; default 1 s */
 	struct retry retry;
-	bool ordered; /* queue: values must come out in the order they were pushed */
+	bool ordered; /* queue: FIFO order is checked */
 	unsigned int
-		/* 1: a new connection for each attempt; 0: each client keeps one */
+		/* 0: each client reuses its connection */
 		connection_per_attempt;
 	struct http_workload http;
 	struct pos pos;
@@ -163,7 +163,7 @@ struct workload {
 struct expectation {
 	char *text;
 	struct pos pos;
-	bool quoted; /* quoted in the file: the text begins one column after @pos */
+	bool quoted; /* the text then starts one column after @pos */
 };
 
 /* capture.pcapng of the run directory. */
@@ -180,11 +180,11 @@ struct experiment {
 	char *description; /* metadata.description; may be NULL */
 	char *file;	   /* as given, for messages */
 	uint64_t seed;
-	bool seed_generated; /* the file had no seed, so one was drawn */
+	bool seed_generated; /* the file had no seed */
 	int64_t duration_ns;
-	/* `duration: until-stopped`: faults are always on, and duration_ns is only a limit. */
+	/* `duration: until-stopped`: faults are always active; duration_ns is only a limit. */
 	bool until_stopped;
-	bool allow_host; /* also by --allow-host: the caller's own namespace may be a target */
+	bool allow_host;	    /* or --allow-host: faults may target the caller's own netns */
 	unsigned int max_endpoints; /* 0 = no bound */
 
 	bool has_lab;
@@ -192,7 +192,7 @@ struct experiment {
 	size_t n_nodes;
 	struct endpoint *endpoints; /* lab nodes first, then the named ones */
 	size_t n_endpoints;
-	struct experiment_step *steps; /* none: all times are known before the run */
+	struct experiment_step *steps; /* none if all times are known in advance */
 	size_t n_steps;
 	struct fault *faults;
 	size_t n_faults;
@@ -208,21 +208,21 @@ struct experiment {
 	size_t n_workloads;
 	struct expectation *expect;
 	size_t n_expect;
-	struct expectation *allow; /* default checks that may fail, as split_brain */
+	struct expectation *allow; /* default checks that may fail, e.g. split_brain */
 	size_t n_allow;
-	struct expectation *guards; /* if one of them holds, the run ends */
+	struct expectation *guards; /* the run is aborted if one of them becomes true */
 	size_t n_guards;
 
-	char **system_files; /* as messages name them */
+	char **system_files; /* paths of the included files, for messages */
 	size_t n_system_files;
-	/* The file as YAML, with seed, name and included systems. Running it repeats the run. */
+	/* The file as YAML with seed, name and included systems. Running it reproduces the run. */
 	char *resolved;
-	char *recorded; /* the same for the record, without passwords; NULL: there are none */
+	char *recorded; /* the same with secrets redacted; NULL if it has none */
 };
 
 /*
- * Reads a file that the experiment names (`systems: FILE`). Returns 0 and @ret_text, which the
- * caller frees; or a negative errno, with the reason but without the path in @err.
+ * Reads a file that the experiment includes (`systems: FILE`). Returns 0 and @ret_text, which the
+ * caller frees, or a negative errno and a message that does not contain the path.
  */
 struct experiment_source {
 	int (*read)(const char *path, void *arg, char **ret_text, size_t *ret_len,
@@ -231,65 +231,62 @@ struct experiment_source {
 };
 
 /*
- * Parse @text (@len bytes; YAML 1.2 or JSON), which messages call @file. @draw_seed is used when
- * the file has no seed. On failure returns -EINVAL, and @err holds all errors, one a line, as
- * "file:line:col: what; expected ...; did you mean `x`?". Input may be hostile.
+ * Parses @len bytes of YAML 1.2 or JSON. @file is the name for messages. @default_seed is used if
+ * the file has no seed. On failure returns -EINVAL, and @err holds all errors, one per line, as
+ * "file:line:col: what; expected ...; did you mean `x`?". The input may be hostile.
  */
-int experiment__parse(const char *file, const char *text, size_t len, uint64_t draw_seed,
+int experiment__parse(const char *file, const char *text, size_t len, uint64_t default_seed,
 		      struct experiment **ret, struct error *err);
 
 /*
- * Password or token @i whose value is not in the file. Returns where to store the value, as a
- * string from malloc(). @ret_ref says where to read it: "SECRET/KEY" in a cluster, "file:PATH" or
- * "env:NAME" on this machine. NULL: there are no more.
+ * Iterates over the passwords and tokens that are given by reference. Returns where to store the
+ * value of number @i, as a string from malloc(), or NULL if there are no more. @ret_ref is its
+ * source: "SECRET/KEY" in a cluster, otherwise "file:PATH" or "env:NAME".
  */
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref);
 
-/* Where an experiment will run. This decides what it may contain. */
+/* Where an experiment will run, which determines what it may contain. */
 enum experiment_scope {
-	EXPERIMENT_LOCAL,   /* on this machine alone */
-	EXPERIMENT_CLUSTER, /* in a cluster: the API server knows the pods */
+	EXPERIMENT_LOCAL,   /* on this host only */
+	EXPERIMENT_CLUSTER, /* in a cluster, where the API server resolves pods */
 	/*
-	 * One node's part of a run in a cluster. The text is `resolved` of the whole experiment;
-	 * members.json says which pods are meant.
+	 * One node's part of a cluster run. The input is `resolved` of the whole experiment, and
+	 * members.json lists the selected pods.
 	 */
 	EXPERIMENT_AGENT,
 };
 
 /*
- * Finds the members that @t selects now: {"NAME": selector as in the file}, a new reference.
- * Returns a negative errno with a message on failure, also if there is only one member.
+ * Returns the members that @t currently matches as a new reference to {"NAME": selector}. Fails
+ * with a negative errno and a message, also if there is only one member.
  */
 typedef int experiment_members_fn(const struct selector_query *t, json_t **ret, struct error *err);
 
 struct experiment_mode {
 	enum experiment_scope scope;
-	/* For an API object: errors name the field, as "spec.faults[0].at", not the line. */
+	/* For an API object: locate errors by field path ("spec.faults[0].at"), not by line. */
 	bool paths;
 	/* EXPERIMENT_CLUSTER: */
-	const char *ns;			/* namespace of the object, and of pods that name none */
-	experiment_members_fn *members; /* EXPERIMENT_LOCAL: members cannot be named without it */
+	const char *ns;			/* namespace of the object, and the default for pods */
+	experiment_members_fn *members; /* EXPERIMENT_LOCAL: needed to expand members */
 };
 
-/* @source and @mode may be NULL: no files, EXPERIMENT_LOCAL. */
-int experiment__parse_as(const char *file, const char *text, size_t len, uint64_t draw_seed,
+/* @source may be NULL to disallow included files, and @mode for EXPERIMENT_LOCAL. */
+int experiment__parse_as(const char *file, const char *text, size_t len, uint64_t default_seed,
 			 const struct experiment_source *source, const struct experiment_mode *mode,
 			 struct experiment **ret, struct error *err);
 
 /* All keys of an experiment file, and of its `spec` alone. */
 extern const struct option_table experiment_table, spec_table;
-/* The same for the kinds of Chaos Mesh. */
-extern const struct option_table chaosmesh_network_table, chaosmesh_schedule_table,
-	chaosmesh_workflow_table;
 
-#define EXPERIMENT_MAX_BYTES (1024 * 1024) /* including the files that it names */
+#define EXPERIMENT_MAX_BYTES (1024 * 1024) /* including the included files */
 #define EXPERIMENT_MAX_FILES 16
 
 /*
- * Read and parse @path (at most 1 MiB) and the files that it names. Returns -ENOENT etc. with a
- * message when a file cannot be read.
+ * Reads and parses @path (at most 1 MiB) and the files that it includes. Returns -ENOENT etc. with
+ * a message if a file cannot be read.
  */
-int experiment__load(const char *path, uint64_t draw_seed, const struct experiment_mode *mode,
+int experiment__load(const char *path, uint64_t default_seed, const struct experiment_mode *mode,
 		     struct experiment **ret, struct error *err);
 
 void experiment__free(struct experiment *e);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * schedule.h: when each fault is on, and between which endpoints. Pure functions of the experiment
- * and its seed: the schedule is the same on every machine.
+ * schedule.h: when each fault is active, and between which endpoints. These are pure functions of
+ * the experiment and its seed, so every host computes the same schedule.
  */
 #ifndef CHAOS_SCHEDULE_H
 #define CHAOS_SCHEDULE_H
@@ -10,15 +10,14 @@
 #include "lib/window.h"
 
 /*
- * All windows of fault @fault, cut at the end of the run. With `flap`, `for` is the time of the
- * whole flapping and `times` counts the periods in which the link is down. Returns -E2BIG above
- * 100,000. The caller frees v.
+ * The windows of fault @fault, clipped to the run. With `flap`, `for` is the total duration and
+ * `times` counts the down periods. Returns -E2BIG above 100,000 windows. The caller frees v.
  */
 int schedule__windows(const struct experiment *e, size_t fault, struct windows *ret);
 
 /*
- * An ordered pair of endpoints: the fault applies to packets from one to the other. Values are
- * indices into e->endpoints. EDGE_ANY means everybody except the other side (see also `together`).
+ * An ordered pair of endpoints: the fault applies to packets from the first to the second. Values
+ * are indices into e->endpoints. EDGE_ANY is any peer except the other side (see `together`).
  */
 #define EDGE_ANY ((size_t)-1)
 struct edge {
@@ -29,8 +28,8 @@ struct edges {
 	struct edge *v; /* no duplicates; in order of the experiment's endpoints, EDGE_ANY last */
 	size_t n;
 	/*
-	 * isolate: the named endpoints form one side. EDGE_ANY is then everybody outside all of
-	 * them: n1 and n2, isolated together, still reach each other.
+	 * For isolate: the named endpoints form one side, and EDGE_ANY is any peer outside it. So
+	 * n1 and n2, isolated together, still reach each other.
 	 */
 	bool together;
 };

@@ -6,9 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct timing {
+const char *const step_kinds[] = {"serial", "parallel", "wait", "check", "task", NULL};
+
+struct step_timing {
 	const struct experiment_step *v;
-	const json_t *said;
+	const json_t *results;
 	int64_t now;
 	struct step_time *ret;
 };
@@ -23,13 +25,13 @@ static int64_t later(int64_t a, int64_t b)
 	return a > b ? a : b;
 }
 
-static const json_t *result_of(const struct timing *x, size_t i)
+static const json_t *result_of(const struct step_timing *x, size_t i)
 {
-	return json_object_get(x->said, x->v[i].name);
+	return json_object_get(x->results, x->v[i].name);
 }
 
-/* When the check or the container of step @i ends, which must be at @limit at the latest. */
-static int64_t result_at(const struct timing *x, size_t i, int64_t begin, int64_t limit)
+/* The time at which the check or container of step @i ends, at most @limit. */
+static int64_t result_at(const struct step_timing *x, size_t i, int64_t start, int64_t limit)
 {
 	const json_t *result = result_of(x, i), *at = json_object_get(result, "atMs");
 	int64_t ms = later(0, earlier(json_integer_value(at), INT64_MAX / NS_PER_MS));
@@ -37,12 +39,12 @@ static int64_t result_at(const struct timing *x, size_t i, int64_t begin, int64_
 	if (x->v[i].must_pass && !json_is_true(json_object_get(result, "passed")))
 		return x->now == STEP_TIME_UNKNOWN ? limit : STEP_TIME_UNKNOWN;
 	if (json_is_integer(at))
-		return earlier(later(begin, ms * NS_PER_MS), limit);
+		return earlier(later(start, ms * NS_PER_MS), limit);
 	return limit <= x->now ? limit : STEP_TIME_UNKNOWN;
 }
 
-/* Does part @part of task @task run? */
-static bool is_chosen(const struct timing *x, size_t task, size_t part)
+/* True if the child @part of @task runs. */
+static bool is_branch_taken(const struct step_timing *x, size_t task, size_t part)
 {
 	const json_t *next = json_object_get(result_of(x, task), "next"), *name;
 	size_t i;
@@ -53,48 +55,48 @@ static bool is_chosen(const struct timing *x, size_t task, size_t part)
 	return x->now == STEP_TIME_UNKNOWN;
 }
 
-static void leave_out(const struct timing *x, size_t i, int64_t at)
+static void skip_step(const struct step_timing *x, size_t i, int64_t at)
 {
 	for (size_t k = i; k < i + x->v[i].size; k++)
 		x->ret[k] = (struct step_time){at, at, at, true};
 }
 
-/* Set the times of step @i and of its parts. Returns its end. */
-static int64_t time_step(const struct timing *x, size_t i, int64_t begin, int64_t limit)
+/* Sets the times of step @i and its descendants. Returns its end. */
+static int64_t time_step(const struct step_timing *x, size_t i, int64_t start, int64_t limit)
 {
 	const struct experiment_step *s = &x->v[i];
-	int64_t end = begin;
+	int64_t end = start;
 
-	if (begin != STEP_TIME_UNKNOWN && s->for_ns)
-		limit = earlier(limit, begin + s->for_ns);
-	if (begin == STEP_TIME_UNKNOWN)
+	if (start != STEP_TIME_UNKNOWN && s->for_ns)
+		limit = earlier(limit, start + s->for_ns);
+	if (start == STEP_TIME_UNKNOWN)
 		end = STEP_TIME_UNKNOWN;
 	else if (s->kind == STEP_WAIT)
 		end = limit;
 	else if (s->kind == STEP_CHECK)
-		end = result_at(x, i, begin, limit);
+		end = result_at(x, i, start, limit);
 	else if (s->kind == STEP_TASK)
-		end = result_at(x, i, begin, earlier(limit, begin + STEP_TASK_NS));
-	x->ret[i] = (struct step_time){begin, end, limit, false};
-	begin = end;
+		end = result_at(x, i, start, earlier(limit, start + STEP_TASK_NS));
+	x->ret[i] = (struct step_time){start, end, limit, false};
+	start = end;
 	for (size_t k = i + 1; k < i + s->size; k += x->v[k].size) {
-		if (s->kind == STEP_TASK && begin != STEP_TIME_UNKNOWN && !is_chosen(x, i, k))
-			leave_out(x, k, begin);
+		if (s->kind == STEP_TASK && start != STEP_TIME_UNKNOWN && !is_branch_taken(x, i, k))
+			skip_step(x, k, start);
 		else if (s->kind == STEP_SERIAL)
 			end = time_step(x, k, end, limit);
 		else
-			end = later(end, time_step(x, k, begin, limit));
+			end = later(end, time_step(x, k, start, limit));
 	}
-	/* Its time is over, whatever its parts wait for. */
+	/* The step has timed out, even if its children are still waiting. */
 	if (end != STEP_TIME_UNKNOWN || (s->size > 1 && limit <= x->now))
 		end = earlier(end, limit);
 	return x->ret[i].end_ns = end;
 }
 
-void steps__times(const struct experiment_step *v, size_t n, const json_t *said, int64_t now,
+void steps__times(const struct experiment_step *v, size_t n, const json_t *results, int64_t now,
 		  struct step_time *ret)
 {
-	const struct timing x = {v, said, now, ret};
+	const struct step_timing x = {v, results, now, ret};
 
 	if (n)
 		time_step(&x, 0, 0, STEP_TIME_UNKNOWN / 4);

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * steps.h: the steps of a run whose times are not known before it: some end when a check has
- * passed, or when a task has ended. Each step is a part of another one, and the first one is the
- * whole run. Pure.
+ * steps.h: the steps of a run whose timing is not known in advance, because some steps wait for a
+ * check or a task. The steps form a tree, stored in pre-order, whose root is the whole run. Pure.
  */
 #ifndef CHAOS_STEPS_H
 #define CHAOS_STEPS_H
@@ -15,53 +14,53 @@
 #include <stdint.h>
 
 enum step_kind {
-	STEP_SERIAL,   /* its parts, one after the other */
-	STEP_PARALLEL, /* its parts, all at once */
-	STEP_WAIT,     /* for a time */
-	STEP_CHECK,    /* until the probe with its name has passed or failed */
-	STEP_TASK,     /* until a container has ended; then those parts whose condition holds */
+	STEP_SERIAL,   /* runs its children in sequence */
+	STEP_PARALLEL, /* runs its children concurrently */
+	STEP_WAIT,     /* waits for a fixed time */
+	STEP_CHECK,    /* waits until the probe of the same name passes or fails */
+	STEP_TASK,     /* waits for a container, then runs the children whose condition is true */
 };
 
-extern const char *const step_kinds[]; /* their names; NULL at the end */
+extern const char *const step_kinds[]; /* their names; NULL-terminated */
 
 #define STEPS_MAX 1000
 
 struct experiment_step {
 	char *name;
 	enum step_kind kind;
-	size_t size;	/* in the array, it is followed by its parts: size - 1 steps */
-	int64_t for_ns; /* it ends after this time at the latest; 0: no limit */
-	bool must_pass; /* nothing follows a check that has failed */
-	char *when;	/* of a part of a task: condition.h; NULL: always */
-	char *template; /* of a task: what the Workflow calls it */
+	size_t size;	/* of the subtree: its size - 1 descendants follow it */
+	int64_t for_ns; /* timeout; 0: none */
+	bool must_pass; /* no further step runs if this check fails */
+	char *when;	/* child of a task: see condition.h; NULL: always */
+	char *template; /* task: the name of its template in the Workflow */
 	struct pos pos;
 };
 
-/* A task without `for` ends after this time at the latest. Its parts begin then. */
+/* The timeout of a task without `for`. Its children start when it expires. */
 #define STEP_TASK_NS (3600 * 1000000000LL)
 
 #define STEP_TIME_UNKNOWN INT64_MAX
 
-/* In run time. A step that is left out has no length. */
+/* In ns since the start of the run. A skipped step has zero length. */
 struct step_time {
-	int64_t start_ns, end_ns; /* STEP_TIME_UNKNOWN: not known */
-	int64_t deadline_ns;	  /* when it ends at the latest, if its beginning is known */
-	bool skipped;		  /* its condition does not hold */
+	int64_t start_ns, end_ns; /* or STEP_TIME_UNKNOWN */
+	int64_t deadline_ns;	  /* the latest possible end, if the start is known */
+	bool skipped;		  /* its condition is false */
 };
 
 /*
- * The times of the @n steps @v, as they are known at run time @now. @said has the results of checks
- * and tasks:
+ * Computes the times of the @n steps @v as far as they are known at @now. @results has the results
+ * of checks and tasks:
  *
- * 	{"NAME": {"atMs": 4000, "passed": true}, "NAME": {"atMs": 9000, "next": ["NAME"]}}
+ *   {"NAME": {"atMs": 4000, "passed": true}, "NAME": {"atMs": 9000, "next": ["NAME"]}}
  *
- * atMs is run time in ms. `next` lists the parts of a task that run. With @now ==
- * STEP_TIME_UNKNOWN, the latest possible times.
+ * atMs is in ms since the start of the run. `next` lists the children of a task that run. With @now
+ * == STEP_TIME_UNKNOWN, the latest possible times are computed.
  */
-void steps__times(const struct experiment_step *v, size_t n, const json_t *said, int64_t now,
+void steps__times(const struct experiment_step *v, size_t n, const json_t *results, int64_t now,
 		  struct step_time *ret);
 
-/* The index of the step called @name; @n: there is none. */
+/* The index of the step @name, or @n if there is none. */
 size_t steps__find(const struct experiment_step *v, size_t n, const char *name);
 
 void steps__free(struct experiment_step *v, size_t n);

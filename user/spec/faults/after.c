@@ -8,7 +8,7 @@
 #define TIME_MAX (INT64_MAX / 4)
 
 /* The kernel ends the fault after this time, unless user space extends it. */
-#define NOTICED_NS (5 * NS_PER_S)
+#define TRIGGER_LEASE_NS (5 * NS_PER_S)
 
 static void after_match(struct reader *r, const struct yaml_node *n, void *match)
 {
@@ -18,33 +18,33 @@ static void after_match(struct reader *r, const struct yaml_node *n, void *match
 	if (m->connections > 0 || m->existing || m->after || m->nth || m->first || m->http.set)
 		reader__error(
 			r, n->pos,
-			"an event of packets goes by what each packet is; expected `match` without connections, requests, http, after, nth and first");
+			"a packet trigger only supports stateless matches; expected `match` without connections, requests, http, after, nth and first");
 }
 
 static const struct option_def options[] = {
 	FIELD("leader_change", STRING, after, leader_change, .example = "redis-main",
-	      .help = "Another node leads this resource of `observe: roles:`."),
+	      .help = "Triggers when the leader of this resource in `observe.roles` changes."),
 	FIELD("writes", UINT, after, writes, .lo = 1, .hi = UINT32_MAX, .example = "1000",
-	      .help = "Clients have got answers to this many writes or requests."),
+	      .help = "Triggers when clients have received responses to this many writes or requests."),
 	FIELD("packets", UINT, after, packets, .lo = 1, .hi = UINT32_MAX, .example = "3",
-	      .help = "This many packets have passed between the endpoints of the fault. The fault already acts on the next packet."),
+	      .help = "Triggers when this many packets have passed between the endpoints of the fault. The fault applies from the next packet on."),
 	FIELD("match", CUSTOM, after, match, .parse = after_match, .sub = &match__options,
-	      .help = "With `packets`: only these."),
+	      .help = "With `packets`: count only matching packets."),
 	FIELD("fault", STRING, after, fault, .example = "cut",
-	      .help = "Another fault, which stands before this one, has ended."),
+	      .help = "Triggers when this fault ends. It must be listed earlier."),
 	FIELD("ends", DURATION, after, after_end_ns, .hi = TIME_MAX, .example = "2s",
-	      .help = "With `fault`: how long after its end."),
+	      .help = "With `fault`: delay after its end."),
 	FIELD("begins", DURATION, after, after_start_ns, .hi = TIME_MAX, .example = "2s",
-	      .help = "With `fault`: how long after its beginning, instead of its end."),
+	      .help = "With `fault`: delay after its start, instead of its end."),
 	FIELD("step", STRING, after, step, .example = "cut",
-	      .help = "This step of `steps` has begun. The fault ends with it."),
+	      .help = "Triggers when this step starts. The fault ends with the step."),
 	FIELD("wait", DURATION, after, wait_ns, .hi = TIME_MAX, .example = "500ms",
-	      .help = "With the other events: how long after them."),
+	      .help = "Delay after any other event."),
 	FIELD("within", DURATION, after, within_ns, .lo = 1, .hi = TIME_MAX, .example = "20s",
-	      .help = "The event counts only within this time from `at`. Without it, to the end of the run."),
+	      .help = "Timeout for the event, measured from `at`. Defaults to the rest of the run."),
 };
 const struct option_table after__options =
-	KEYS("an event", "The fault begins after an event, which counts from `at` on.", options);
+	KEYS("an event", "Event that triggers the fault. Events before `at` are ignored.", options);
 
 void after__parse(struct reader *r, const struct yaml_node *n, void *after)
 {
@@ -59,11 +59,11 @@ void after__parse(struct reader *r, const struct yaml_node *n, void *after)
 	    1)
 		reader__error(
 			r, n->pos,
-			"after which event? expected one of leader_change, writes, packets, fault, step");
+			"`after` needs exactly one event; expected one of leader_change, writes, packets, fault, step");
 	else if (yaml__get(n, "match") && !a->packets)
-		reader__error(r, n->pos, "`match` goes with `packets`");
+		reader__error(r, n->pos, "`match` requires `packets`");
 	else if (!yaml__get(n, "fault") && (yaml__get(n, "ends") || yaml__get(n, "begins")))
-		reader__error(r, n->pos, "`ends` and `begins` go with `fault`; expected `wait`");
+		reader__error(r, n->pos, "`ends` and `begins` require `fault`; expected `wait`");
 	else if (yaml__get(n, "fault") &&
 		 (yaml__get(n, "wait") || (yaml__get(n, "ends") && yaml__get(n, "begins"))))
 		reader__error(r, n->pos, "expected either `ends` or `begins` with `fault`");
@@ -90,7 +90,8 @@ int after__compile(const struct fault *f, struct chaos_trigger *ret, struct erro
 		.until_ns = within ? (__u64)(at + within) : UINT64_MAX,
 		.wait_ns = (__u64)a->wait_ns,
 		.for_ns =
-			(__u64)(f->for_ns >= 0 && f->for_ns < NOTICED_NS ? f->for_ns : NOTICED_NS),
+			(__u64)(f->for_ns >= 0 && f->for_ns < TRIGGER_LEASE_NS ? f->for_ns
+									       : TRIGGER_LEASE_NS),
 	};
 	return match__compile(&a->match, &ret->match, err);
 }
@@ -111,14 +112,13 @@ const char *fault__event(const struct fault *f, char *buf, size_t size)
 	if (!a->set)
 		return NULL;
 	if (a->leader_change)
-		text__add(&t, "another leader of %s", a->leader_change);
+		text__add(&t, "a leader change of %s", a->leader_change);
 	else if (a->fault)
-		text__add(&t, "the %s of %s", a->after_start_ns >= 0 ? "beginning" : "end",
-			  a->fault);
+		text__add(&t, "the %s of %s", a->after_start_ns >= 0 ? "start" : "end", a->fault);
 	else if (a->step)
-		text__add(&t, "the beginning of step %s", a->step);
+		text__add(&t, "the start of step %s", a->step);
 	else if (a->writes)
-		text__add(&t, "%u answered writes", a->writes);
+		text__add(&t, "%u completed writes", a->writes);
 	else
 		text__add(&t, "%u packet%s", a->packets, a->packets == 1 ? "" : "s");
 	if (a->packets && !match__is_any(&a->match)) {

@@ -9,15 +9,15 @@
 #include <string.h>
 
 /*
- * The longest time that a packet is held. A longer time would need more memory for delayed packets,
- * and no sender waits longer for an answer.
+ * The maximum delay. More would need more memory for queued packets, and no sender waits longer for
+ * a response.
  */
 #define HORIZON_NS (60 * NS_PER_S)
 /*
- * Nearly all packets are later than the latency by at most so many times the jitter: with a normal
+ * Nearly all delays are at most the latency plus this many times the jitter: with a normal
  * distribution, all but 3 in 100,000.
  */
-#define JITTERS 4
+#define JITTER_FACTOR 4
 
 static const char *const distributions[] = {
 	"uniform", "normal", "pareto", "paretonormal", "table", NULL,
@@ -26,23 +26,23 @@ static const char *const orders[] = {"free", "keep", NULL};
 
 static const struct option_def options[] = {
 	FIELD("latency", DURATION_RAMP, delay, latency_ns, .hi = HORIZON_NS,
-	      .help = "How long a packet is held."),
+	      .help = "Delay added to each packet."),
 	FIELD("jitter", DURATION_RAMP, delay, jitter_ns, .hi = HORIZON_NS, .def = "0s",
-	      .help = "Spread around the latency."),
+	      .help = "Variation of the delay."),
 	FIELD("correlation", FRACTION, delay, correlation, .def = "0%",
-	      .help = "Correlation with the packet before it."),
-	FIELD("distribution", ENUM, delay, distribution, .words = distributions, .def = "uniform",
+	      .help = "Correlation with the previous packet."),
+	FIELD("distribution", ENUM, delay, distribution, .choices = distributions, .def = "uniform",
 	      .help = "Distribution of the jitter."),
 	FIELD("table", STRING, delay, table_file, .example = "wan.dist",
-	      .help = "File with a distribution in netem's .dist format."),
-	FIELD("order", ENUM, delay, order, .words = orders, .def = "free",
+	      .help = "Distribution table in netem's .dist format."),
+	FIELD("order", ENUM, delay, order, .choices = orders, .def = "free",
 	      .help = "Whether jitter may reorder packets (free) or not (keep)."),
 	OPTION("matrix", MANUAL, .forms = FORM_NAMED | FORM_MAP,
 	       .example = "{eu: {us: 90ms, ap: 160ms}, us: {ap: 120ms}}",
-	       .help = "Instead of `latency`, `from` and `to`: the latency from each endpoint to each other one. If only one direction is given, it applies to both. A latency from an endpoint to itself applies between its members."),
+	       .help = "Latency for each pair of endpoints, instead of `latency`, `from` and `to`. If only one direction is given, it applies to both. A latency from an endpoint to itself applies between its members."),
 };
 
-/* The distribution and its file; @n is a mapping. */
+/* Checks `distribution` and `table` in the mapping @n. */
 static void check_distribution(struct reader *r, const struct yaml_node *n, struct delay *d)
 {
 	static const char *const of_jitter[] = {"correlation", "distribution", "table"};
@@ -53,23 +53,23 @@ static void check_distribution(struct reader *r, const struct yaml_node *n, stru
 		const struct yaml_node *extra = yaml__get(n, of_jitter[i]);
 
 		if (extra) {
-			reader__error(r, extra->pos, "`%s` of what? expected a `jitter` too",
-				      of_jitter[i]);
+			reader__error(r, extra->pos, "`%s` requires `jitter`", of_jitter[i]);
 			return;
 		}
 	}
 	if (table && !distribution)
 		d->distribution = DISTRIBUTION_TABLE;
 	if (table && d->distribution != DISTRIBUTION_TABLE)
-		reader__error(r, table->pos,
-			      "`table` beside distribution `%s`; expected distribution `table`",
-			      distribution->text);
+		reader__error(
+			r, table->pos,
+			"`table` cannot be combined with distribution `%s`; expected distribution `table`",
+			distribution->text);
 	if (!table && d->distribution == DISTRIBUTION_TABLE)
 		reader__error(r, distribution->pos,
 			      "distribution `table` needs `table`: a file in netem's .dist format");
 }
 
-/* @n is a mapping, or the latency alone. */
+/* @n is a mapping, or only the latency. */
 static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 {
 	const struct yaml_node *jitter = yaml__get(n, "jitter");
@@ -80,7 +80,7 @@ static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 	bool some = false;
 
 	if (n->kind == YAML_MAPPING && !yaml__get(n, "latency")) {
-		/* In a list of faults, the matrix was replaced by latencies before. */
+		/* In a list of faults, a matrix has already been expanded. */
 		reader__error(r, n->pos, "%s",
 			      yaml__get(n, "matrix")
 				      ? "a matrix outside of a list; expected `faults: [...]`"
@@ -91,11 +91,12 @@ static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 		check_distribution(r, n, d);
 	for (size_t i = 0; i < 2; i++) {
 		some |= latency[i] > 0 || jitters[i] > 0;
-		if (latency[i] + JITTERS * jitters[i] > (double)HORIZON_NS) {
+		if (latency[i] + JITTER_FACTOR * jitters[i] > (double)HORIZON_NS) {
 			reader__error(
 				r, jitter ? jitter->pos : n->pos,
-				"latency %s and %d times jitter %s are more than %s, which is how long a packet is held at most",
-				units__format_duration((int64_t)latency[i], a, sizeof(a)), JITTERS,
+				"latency %s and %d times jitter %s are more than %s, the maximum delay",
+				units__format_duration((int64_t)latency[i], a, sizeof(a)),
+				JITTER_FACTOR,
 				units__format_duration((int64_t)jitters[i], b, sizeof(b)),
 				units__format_duration(HORIZON_NS, c, sizeof(c)));
 			return;
@@ -103,7 +104,7 @@ static void check(struct reader *r, const struct yaml_node *n, struct fault *f)
 		if (d->order == ORDER_KEEP && jitters[i] > latency[i]) {
 			reader__error(
 				r, jitter->pos,
-				"jitter %s above latency %s with `order: keep`: a packet cannot leave before it came; expected at most the latency, or `order: free`",
+				"jitter %s above latency %s with `order: keep`: the delay cannot be negative; expected at most the latency, or `order: free`",
 				units__format_duration((int64_t)jitters[i], a, sizeof(a)),
 				units__format_duration((int64_t)latency[i], b, sizeof(b)));
 			return;
@@ -138,7 +139,7 @@ char *fault__table_path(const char *file, const char *table)
 	return xasprintf("%.*s%s", (int)(slash - file + 1), file, table);
 }
 
-static int load_table(const char *table, struct compilation *c)
+static int load_table(const char *table, struct fault_compilation *c)
 {
 	_cleanup_free_ char *path = fault__table_path(c->file, table);
 	size_t n;
@@ -149,7 +150,7 @@ static int load_table(const char *table, struct compilation *c)
 	return r;
 }
 
-static int compile(const struct fault *f, struct compilation *c)
+static int compile(const struct fault *f, struct fault_compilation *c)
 {
 	static const __u32 tables[] = {
 		[DISTRIBUTION_NORMAL] = CHAOS_TABLE_NORMAL,
@@ -162,7 +163,8 @@ static int compile(const struct fault *f, struct compilation *c)
 	ret->latency_ns = fault_rule__param(&d->latency_ns);
 	ret->jitter_ns = fault_rule__param(&d->jitter_ns);
 	if (dist__weights(d->correlation, &ret->correlation, &ret->innovation))
-		return err__set(c->err, -EINVAL, "a correlation is from 0 to below 100%%");
+		return err__set(c->err, -EINVAL,
+				"a correlation must be at least 0 and below 100%%");
 	if (!d->correlation)
 		ret->correlation = 0;
 	ret->in_order = d->order == ORDER_KEEP;
@@ -176,7 +178,7 @@ static int compile(const struct fault *f, struct compilation *c)
 }
 
 const struct fault_type fault_type__delay = {
-	.options = KEYS("a delay", "Packets arrive later.", options),
+	.options = KEYS("a delay", "Delays packets.", options),
 	.offset = offsetof(struct fault, delay),
 	.check = check,
 	.describe = describe,
@@ -185,11 +187,11 @@ const struct fault_type fault_type__delay = {
 		{{NULL, NULL, "TIME [JITTER [CORRELATION]]", {"latency", "jitter", "correlation"}}},
 	.flags = {"latency", "jitter", "correlation", "distribution", "table", "order"},
 	.examples =
-		{{"packets arrive later", "delay 100ms --from netns:a --to netns:b"},
-		 {"with jitter, correlated, normally distributed",
+		{{"add a constant delay", "delay 100ms --from netns:a --to netns:b"},
+		 {"add correlated, normally distributed jitter",
 		  "delay 100ms 20ms 25% --distribution normal --from netns:a --to netns:b"},
-		 {"with jitter, but packets keep their order",
+		 {"add jitter without reordering",
 		  "delay 100ms 20ms --order keep --from netns:a --to netns:b"},
-		 {"distributed as in a table of netem",
+		 {"use a netem distribution table",
 		  "delay 100ms 20ms --table /usr/lib/x86_64-linux-gnu/tc/experimental.dist --from netns:a --to netns:b"}},
 };

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* disk.c: the disk of a lab node is full, or cannot save anything. */
+/* disk.c: the disk of a lab node is full, or fails with I/O errors. */
 #include "spec/faults/fault_type.h"
 
 static const char *const states[] = {"full", "errors", NULL};
 
 static const struct option_def options[] = {
-	OPTION("state", ENUM, .words = states, .unit = "state", .required = true,
-	       .help = "What is wrong with the disk. `full`: it has no free space. `errors`: nothing can be saved, fsync() fails with EIO."),
+	OPTION("state", ENUM, .choices = states, .unit = "state", .required = true,
+	       .help = "Failure mode. `full`: there is no free space. `errors`: nothing can be persisted, and fsync() fails with EIO."),
 };
 
 static void describe(const struct fault *f, struct text *t)
@@ -19,7 +19,7 @@ static void describe(const struct fault *f, struct text *t)
 const struct fault_type fault_type__disk = {
 	.options = KEYS(
 		"a disk",
-		"The disk of a lab's node is full or broken, until the fault ends. `full` needs `disk: SIZE` at the node.",
+		"Fills or fails the disk of a lab node until the fault ends. `full` requires `disk: SIZE` on the node.",
 		options),
 	.offset = offsetof(struct fault, disk),
 	.describe = describe,

@@ -8,19 +8,19 @@
 #include <ctype.h>
 #include <netinet/in.h>
 
-/* A longer name and the type of its query are more than CHAOS_PATTERN_MAX (bpf/lib/content.h). */
-#define NAME_LONGEST 250
+/* A longer name plus the query type would exceed CHAOS_PATTERN_MAX (bpf/lib/content.h). */
+#define DNS_NAME_MAX 250
 #define DELAY_MAX (60 * NS_PER_S)
 
 struct dns {
-	char name[NAME_LONGEST + 1]; /* in small letters; at most one `*` */
+	char name[DNS_NAME_MAX + 1]; /* lower case; at most one `*` */
 	char answer[INET6_ADDRSTRLEN];
 	struct chaos_dns kernel;
 	int64_t delay_ns;
 };
 
-static const char *const answer_words[] = {"timeout", "nxdomain", "servfail", "refused", NULL};
-static const __u32 codes[] = {0, 3, 2, 5}; /* RFC 1035 4.1.1; 0: no answer */
+static const char *const answer_names[] = {"timeout", "nxdomain", "servfail", "refused", NULL};
+static const __u32 codes[] = {0, 3, 2, 5}; /* RCODEs of RFC 1035 4.1.1; 0: no response */
 
 static void read_name(struct reader *r, const struct yaml_node *n, void *obj)
 {
@@ -28,7 +28,7 @@ static void read_name(struct reader *r, const struct yaml_node *n, void *obj)
 	size_t len = n->kind == YAML_SCALAR ? strlen(n->text) : 0, stars = 0;
 
 	len -= len > 1 && n->text[len - 1] == '.';
-	for (size_t i = 0; i < len && len <= NAME_LONGEST; i++) {
+	for (size_t i = 0; i < len && len <= DNS_NAME_MAX; i++) {
 		const unsigned char c = (unsigned char)n->text[i];
 
 		stars += c == '*';
@@ -36,10 +36,10 @@ static void read_name(struct reader *r, const struct yaml_node *n, void *obj)
 			stars = 2;
 		dns->name[i] = (char)tolower(c);
 	}
-	if (!len || len > NAME_LONGEST || stars > 1)
-		reader__refuse(
+	if (!len || len > DNS_NAME_MAX || stars > 1)
+		reader__invalid(
 			r, n,
-			"is not a valid name; expected a DNS name, with one `*` at most, as in *.example.org");
+			"is not a valid name; expected a DNS name, with at most one `*`, e.g. *.example.org");
 }
 
 static void read_answer(struct reader *r, const struct yaml_node *n, void *obj)
@@ -51,7 +51,7 @@ static void read_answer(struct reader *r, const struct yaml_node *n, void *obj)
 
 	snprintf(dns->answer, sizeof(dns->answer), "%s", text);
 	for (size_t i = 0; i < ARRAY_SIZE(codes); i++)
-		if (!strcmp(text, answer_words[i])) {
+		if (!strcmp(text, answer_names[i])) {
 			dns->kernel.answer = codes[i] ? CHAOS_DNS_CODE : CHAOS_DNS_TIMEOUT;
 			dns->kernel.code = codes[i];
 			return;
@@ -63,44 +63,48 @@ static void read_answer(struct reader *r, const struct yaml_node *n, void *obj)
 	}
 	if (inet_pton(AF_INET6, text, &dns->kernel.addr) == 1)
 		return;
-	reader__refuse(
+	reader__invalid(
 		r, n,
 		"is not a valid answer; expected timeout, nxdomain, servfail, refused or an address%s",
-		reader__hint(r, text, answer_words, ARRAY_SIZE(codes), hint));
+		reader__hint(r, text, answer_names, ARRAY_SIZE(codes), hint));
 }
 
 static const struct option_def options[] = {
-	OPTION("name", CUSTOM, .parse = read_name, .like = OPTION_STRING, .required = true,
+	OPTION("name", CUSTOM, .parse = read_name, .value_type = OPTION_STRING, .required = true,
 	       .example = "\"*.example.org\"",
-	       .help = "The name that is asked for; `*` stands for any text. With search domains, `db` is asked for as db.example.org first. Queries in TLS or HTTPS are not seen."),
-	OPTION("answer", CUSTOM, .parse = read_answer, .like = OPTION_STRING, .words = answer_words,
-	       .pattern = "[0-9a-fA-F.:]+", .example = "192.0.2.7",
-	       .help = "What the client gets instead of the server's answer: nothing (timeout), an error, or an address."),
+	       .help = "Query name; `*` matches any string. With search domains, `db` is first queried as db.example.org. DNS over TLS or HTTPS is not matched."),
+	OPTION("answer", CUSTOM, .parse = read_answer, .value_type = OPTION_STRING,
+	       .choices = answer_names, .pattern = "[0-9a-fA-F.:]+", .example = "192.0.2.7",
+	       .help = "Response that replaces the server's: none (timeout), an error code, or an address."),
 	FIELD("delay", DURATION, dns, delay_ns, .lo = 1, .hi = DELAY_MAX, .example = "2s",
-	      .help = "Delay of the answer. Without `answer`, the query is delayed by this time."),
+	      .help = "Delay of the response. Without `answer`, the query is delayed."),
 };
 
 static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
 {
-	const struct dns *dns = f->own[CHAOS_FAULT_DNS];
+	const struct dns *dns = f->private_options[CHAOS_FAULT_DNS];
 	const struct pos pos = f->type_pos[CHAOS_FAULT_DNS];
 
 	(void)fault;
 	if (!dns->kernel.answer && !dns->delay_ns && f->types == CHAOS_BIT_DNS)
 		reader__error(
 			r, pos,
-			"what shall happen to these queries? expected `answer`, `delay` or another fault beside `dns`");
+			"`dns` has no action; expected `answer`, `delay` or another fault type");
 	if (dns->delay_ns && f->types & CHAOS_BIT_DELAY)
-		reader__error(r, pos, "`delay` in `dns` and beside it; expected one of them");
+		reader__error(
+			r, pos,
+			"`delay` is given both in `dns` and in the fault; expected one of them");
 	if (f->match.http.set)
-		reader__error(r, pos, "`dns` beside `http` in `match`; expected one of them");
+		reader__error(
+			r, pos,
+			"`dns` cannot be combined with `http` in `match`; expected one of them");
 	else if (f->match.proto && f->match.proto != IPPROTO_UDP && f->match.proto != IPPROTO_TCP)
 		reader__error(r, pos, "`dns` needs udp or tcp, or no `proto` in `match`");
 }
 
 static void describe(const struct fault *f, struct text *t)
 {
-	const struct dns *dns = f->own[CHAOS_FAULT_DNS];
+	const struct dns *dns = f->private_options[CHAOS_FAULT_DNS];
 	char delay[40];
 
 	text__add(t, "dns %s", dns->name);
@@ -111,9 +115,9 @@ static void describe(const struct fault *f, struct text *t)
 			  units__format_duration(dns->delay_ns, delay, sizeof(delay)));
 }
 
-static int compile(const struct fault *f, struct compilation *c)
+static int compile(const struct fault *f, struct fault_compilation *c)
 {
-	const struct dns *dns = f->own[CHAOS_FAULT_DNS];
+	const struct dns *dns = f->private_options[CHAOS_FAULT_DNS];
 
 	c->rule->dns = dns->kernel;
 	c->rule->match.flags |= CHAOS_MATCH_DNS;
@@ -130,12 +134,12 @@ static int compile(const struct fault *f, struct compilation *c)
 const struct fault_type fault_type__dns = {
 	.options = KEYS(
 		"a dns fault",
-		"DNS queries for some names get a wrong, a late or no answer; all types of this fault apply to these queries only.",
+		"Forges, delays or drops the responses to matching DNS queries. All other types of the same fault apply only to these queries.",
 		options),
 	.size = sizeof(struct dns),
 	.check_others = check_others,
 	.describe = describe,
-	.done = "answered by chaos",
+	.capture_label = "answered by chaos",
 	.compile = compile,
 	.forms = {{NULL, NULL, "timeout|nxdomain|servfail|refused|ADDRESS", {"answer"}}},
 	.flags = {"name", "answer"},
@@ -143,7 +147,8 @@ const struct fault_type fault_type__dns = {
 			 {"nxdomain", "answer", "nxdomain"},
 			 {"servfail", "answer", "servfail"},
 			 {"refused", "answer", "refused"}},
-	.examples = {{"queries for a name get an error, no answer (`timeout`) or an address",
-		      "dns nxdomain --name '*.example.org' --from netns:a"},
-		     {"a late answer", "dns delay 2s --name '*.example.org' --from netns:a"}},
+	.examples =
+		{{"answer queries for a name with an error, an address or not at all (`timeout`)",
+		  "dns nxdomain --name '*.example.org' --from netns:a"},
+		 {"delay the response", "dns delay 2s --name '*.example.org' --from netns:a"}},
 };

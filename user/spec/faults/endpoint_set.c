@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-/* List the known names if there are at most this many. */
+/* Errors list the valid names if there are at most this many. */
 #define LISTED_MAX 8
 
 static const char *expected_names(const struct endpoint_scope *names, char *buf, size_t size)
@@ -25,7 +25,7 @@ static const char *expected_names(const struct endpoint_scope *names, char *buf,
 size_t endpoint_scope__find(struct reader *r, const struct yaml_node *n)
 {
 	const struct endpoint_scope *names = r->endpoints;
-	char found[FOUND_SIZE], hint[HINT_SIZE], list[256];
+	char found[DESCRIPTION_SIZE], hint[HINT_SIZE], list[256];
 
 	if (!yaml__is_string(n)) {
 		reader__expected(r, n, "an endpoint's name");
@@ -35,7 +35,7 @@ size_t endpoint_scope__find(struct reader *r, const struct yaml_node *n)
 		if (!strcmp(names->v[i], n->text))
 			return i;
 	reader__hint(r, n->text, names->v, names->n, hint);
-	reader__error(r, n->pos, "unknown endpoint %s%s", reader__found(n, found),
+	reader__error(r, n->pos, "unknown endpoint %s%s", reader__describe(n, found),
 		      *hint ? hint : expected_names(names, list, sizeof(list)));
 	return SIZE_MAX;
 }
@@ -74,11 +74,11 @@ static void add_named(struct reader *r, const struct yaml_node *n, bool exclusiv
 	r->endpoints->used[i] |= exclusive;
 }
 
-/* Indices of the endpoints to draw from: of `of`, or the default ones, except those in use. */
+/* The indices of the endpoints to sample from: `of` or the default set, without those in use. */
 static size_t *candidates(struct reader *r, const struct yaml_node *of, size_t *ret_n)
 {
 	_cleanup_free_ size_t *v = xcalloc(r->endpoints->n + 1, sizeof(*v));
-	size_t n = 0, listed = of ? reader__list(r, of, "names to draw from") : 0;
+	size_t n = 0, listed = of ? reader__list(r, of, "names to sample from") : 0;
 
 	if (of && !listed)
 		return NULL;
@@ -108,24 +108,23 @@ static size_t *candidates(struct reader *r, const struct yaml_node *of, size_t *
 const char *const fault_role_names[] = {"leader", "holder", "follower", NULL};
 
 static const struct option_def random_options[] = {
-	OPTION("random", MANUAL, .like = OPTION_UINT, .lo = 1, .hi = LIST_MAX, .example = "1",
-	       .help = "How many endpoints to draw, under the seed. With `role: follower`: how many of the followers."),
-	OPTION("of", MANUAL, .like = OPTION_STRING, .forms = FORM_SCALAR | FORM_LIST,
-	       .example = "[a, b, c]", .help = "Which endpoints to draw from."),
-	OPTION("role", MANUAL, .like = OPTION_STRING, .words = fault_role_names,
+	OPTION("random", MANUAL, .value_type = OPTION_UINT, .lo = 1, .hi = LIST_MAX, .example = "1",
+	       .help = "Number of endpoints to sample with the seed. With `role: follower`, the number of followers."),
+	OPTION("of", MANUAL, .value_type = OPTION_STRING, .forms = FORM_SCALAR | FORM_LIST,
+	       .example = "[a, b, c]", .help = "Endpoints to sample from."),
+	OPTION("role", MANUAL, .value_type = OPTION_STRING, .choices = fault_role_names,
 	       .example = "leader",
-	       .help = "Instead of a random choice: the endpoints that have this role when the fault begins. `observe: roles:` must include them."),
-	OPTION("resource", MANUAL, .like = OPTION_STRING, .example = "redis-main",
-	       .help = "With `role`: the resource in which an endpoint has the role. Needed if several are observed."),
-	OPTION("follow", MANUAL, .like = OPTION_BOOL, .def = "false",
-	       .help = "With `role`: if another endpoint gets the role during the fault, the fault moves to that endpoint."),
+	       .help = "Selects the endpoints that have this role when the fault starts. They must be listed in `observe.roles`."),
+	OPTION("resource", MANUAL, .value_type = OPTION_STRING, .example = "redis-main",
+	       .help = "With `role`: the resource that the role refers to. Required if several are observed."),
+	OPTION("follow", MANUAL, .value_type = OPTION_BOOL, .def = "false",
+	       .help = "With `role`: move the fault if another endpoint takes over the role while it is active."),
 };
 const struct option_table endpoint_set__options =
-	KEYS("a random set",
-	     "An endpoint's name, a list of names, a random choice, or a choice by role.",
+	KEYS("a random set", "An endpoint name, a list of names, a random sample, or a role.",
 	     random_options, .scalar = NAME_PATTERN);
 
-/* A draw without replacement: the first N of a shuffle (Fisher, Yates). */
+/* Samples without replacement, using a partial Fisher-Yates shuffle. */
 static void add_random(struct reader *r, const struct yaml_node *n, bool exclusive,
 		       struct endpoint_set *ret)
 {
@@ -139,14 +138,14 @@ static void add_random(struct reader *r, const struct yaml_node *n, bool exclusi
 	if (!count)
 		reader__error(r, n->pos, "a random set needs `random`");
 	else
-		reader__refuse_key(r, n, "follow", "goes with `role`");
+		reader__reject_key(r, n, "follow", "requires `role`");
 	if (!count || !reader__u64(r, count, 1, LIST_MAX, &wanted))
 		return;
 	v = candidates(r, yaml__get(n, "of"), &n_v);
 	if (!v)
 		return;
 	if (wanted > n_v) {
-		reader__error(r, count->pos, "random: %llu of %zu endpoints that are left",
+		reader__error(r, count->pos, "random: %llu of %zu remaining endpoints",
 			      (unsigned long long)wanted, n_v);
 		return;
 	}

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* fault.c: what is the same for all fault types. */
+/* fault.c: the code that is common to all fault types. */
 #include "spec/faults/after.h"
 #include "spec/faults/fault_type.h"
 #include "spec/faults/match.h"
@@ -53,7 +53,7 @@ void fault__reset(struct fault *f)
 	free(f->process.name);
 	free(f->process.container);
 	for (size_t i = 0; i < FAULT_TYPES; i++)
-		free(f->own[i]);
+		free(f->private_options[i]);
 	free(f->name);
 	*f = (struct fault){0};
 }
@@ -81,7 +81,7 @@ json_t *fault__types_json(const struct fault *f)
 	return a;
 }
 
-/* --- from a file ------------------------------------------------------------------------------ */
+/* --- parsing ---------------------------------------------------------------------------------- */
 
 bool ramp__is(const struct ramp *r, double x)
 {
@@ -96,19 +96,19 @@ static void parse_one(struct reader *r, const struct yaml_node *n, size_t type, 
 	char *options;
 
 	if (t->size)
-		f->own[type] = xcalloc(1, t->size);
-	options = t->size ? f->own[type] : (char *)f + t->offset;
+		f->private_options[type] = xcalloc(1, t->size);
+	options = t->size ? f->private_options[type] : (char *)f + t->offset;
 	f->types |= 1U << type;
 	f->type_pos[type] = n->pos;
 	if (t->defaults)
 		t->defaults(f);
-	if (t->always)
+	if (t->optional_probability)
 		*(struct ramp *)(options + o->v[0].offset) = (struct ramp){1, 1};
 	if (o->or_true && n->plain && yaml__is(n, "true"))
 		return;
 	if (t->read)
 		t->read(r, n, f);
-	else if (reader__short(r, n, o, options) && t->check && reader__errors(r) == errors)
+	else if (reader__shorthand(r, n, o, options) && t->check && reader__errors(r) == errors)
 		t->check(r, n, f);
 }
 
@@ -142,12 +142,12 @@ void fault_type__check_alone(struct reader *r, const struct yaml_node *fault,
 		if (other && i != by)
 			reader__error(
 				r, other->pos,
-				"`%s` beside `%s`, which leaves no packet for it; expected a fault of its own",
+				"`%s` cannot be combined with `%s`, which drops all packets; expected a separate fault",
 				fault_keys[i], fault_keys[by]);
 	}
 }
 
-/* --- in words --------------------------------------------------------------------------------- */
+/* --- formatting ------------------------------------------------------------------------------- */
 
 const char *fault_text__percent(double x, char *buf, size_t size)
 {
@@ -212,7 +212,7 @@ const char *fault__describe(const struct fault *f, char *buf, size_t size)
 	return buf;
 }
 
-/* --- for the kernel --------------------------------------------------------------------------- */
+/* --- compiling -------------------------------------------------------------------------------- */
 
 struct chaos_param fault_rule__param(const struct ramp *r)
 {
@@ -238,24 +238,27 @@ struct chaos_probability fault_rule__probability(const struct probability *c)
 		.correlation = (__u64)llround(c->correlation * 0x1p32)};
 }
 
-static int at(const char *file, struct pos pos, int r, struct error *err)
+/* Prefixes the message in @err with the position, and returns @r. */
+static int error_at(const char *file, struct pos pos, int r, struct error *err)
 {
-	return r ? err__prefix(err, "%s:%d:%d", file, pos.line, pos.col) ?: r : 0;
+	err__prefix(err, "%s:%d:%d", file, pos.line, pos.col);
+	return r;
 }
 
 int fault__compile(const struct fault *f, uint64_t seed, const char *file, struct chaos_rule *ret,
 		   int16_t **ret_table, struct error *err)
 {
-	struct compilation c = {.rule = ret, .file = file, .ret_table = ret_table, .err = err};
+	struct fault_compilation c = {
+		.rule = ret, .file = file, .ret_table = ret_table, .err = err};
 	int r = match__compile(&f->match, &ret->match, err);
 
 	if (r)
-		return at(file, f->pos, r, err);
+		return error_at(file, f->pos, r, err);
 	ret->seed = seed;
 	http__compile(&f->match.http, ret);
 	r = after__compile(f, &ret->trigger, err);
 	if (r)
-		return at(file, f->pos, r, err);
+		return error_at(file, f->pos, r, err);
 	if (ret->match.ratio || ret->match.after || f->match.existing || f->match.http.set ||
 	    f->types & CHAOS_BIT_RESET)
 		ret->match.conn_seed = (__u32)(seed ^ seed >> 32);
@@ -266,7 +269,7 @@ int fault__compile(const struct fault *f, uint64_t seed, const char *file, struc
 		if (f->types >> i & 1)
 			r = fault_types[i]->compile(f, &c);
 		if (r)
-			return at(file, f->type_pos[i], r, err);
+			return error_at(file, f->type_pos[i], r, err);
 	}
 	return 0;
 }

@@ -19,38 +19,38 @@ enum {
 	FAULT_EXAMPLES_MAX = 7
 };
 
-/* Values on the command line, in this order after the fault's name: "loss 1% 25%". */
+/* The positional arguments after the fault's name on the command line: "loss 1% 25%". */
 struct fault_form {
-	const char *word; /* before the values, as in "loss gemodel 1%"; NULL: none */
-	/* option with a table that the values belong to; NULL: the fault's own */
+	const char *word; /* keyword before the values: "loss gemodel 1%"; or NULL */
+	/* The option whose sub-table the values belong to; NULL: the fault's own table. */
 	const char *inner;
-	const char *usage;		      /* of the values: "P [CORRELATION]" */
-	const char *values[FAULT_VALUES_MAX]; /* options that they set */
+	const char *usage;		      /* e.g. "P [CORRELATION]" */
+	const char *values[FAULT_VALUES_MAX]; /* the options that the values set */
 	/*
-	 * As in netem, these values (one bit for each) are written as 1 - x. With
-	 * @complement_second, a missing second value is 1 - the first one.
+	 * A bit mask of the values that are written as 1 - x, as in netem. With @complement_second,
+	 * the second value defaults to 1 minus the first.
 	 */
 	unsigned int complements;
 	bool complement_second;
 };
 
 /*
- * An older name of --option. It is accepted, but not documented. With a value, it can also stand
- * after the fault's name: "dns nxdomain".
+ * A deprecated alias of --option, which is accepted but not documented. With a value, it is also
+ * accepted as a keyword after the fault's name: "dns nxdomain".
  */
 struct fault_legacy_flag {
 	const char *flag, *option;
-	const char *value; /* what the flag stands for; NULL: the flag takes a value */
+	const char *value; /* the value that the flag implies; NULL: it takes an argument */
 };
 
-/* A line of `chaos help`, the man page and chaos/docs/faults.md. */
+/* An example for `chaos help`, the man page and the documentation. */
 struct fault_example {
-	const char *what; /* without a capital letter and a full stop */
-	const char *args; /* of `chaos inject` */
+	const char *what; /* starts in lower case and has no full stop */
+	const char *args; /* arguments of `chaos inject` */
 };
 
-/* See fault__compile(). */
-struct compilation {
+/* The arguments of fault__compile(). */
+struct fault_compilation {
 	struct chaos_rule *rule;
 	const char *file;
 	int16_t **ret_table;
@@ -58,34 +58,35 @@ struct compilation {
 };
 
 struct fault_type {
-	/* keys of its mapping; .what: "a delay"; .help: what the fault does */
+	/* The keys of its mapping. .what is a noun ("a delay"), and .help describes the fault. */
 	struct option_table options;
 	size_t offset; /* where in struct fault the options are stored */
-	size_t size;   /* if not 0: size of the options, which are in fault.own[] instead */
+	size_t size;   /* if not 0: size of the options, which are then in private_options[] */
 
-	/* These functions may be NULL, except describe() and, for faults of packets, compile(). */
-	void (*defaults)(struct fault *f); /* called before the options are read */
-	/* The first option is a probability, 1 if not given: `true` and {} are allowed. */
-	bool always;
-	/* Reads the options, instead of reading them by their table. */
+	/* The callbacks are optional, except describe() and, for packet faults, compile(). */
+	void (*defaults)(struct fault *f); /* called before the options are parsed */
+	/* The first option is a probability that defaults to 1, so `true` and {} are valid. */
+	bool optional_probability;
+	/* Parses the options in place of the generic table-driven parser. */
 	void (*read)(struct reader *r, const struct yaml_node *n, struct fault *f);
-	/* Check options that are valid one by one. @n: the value of the fault's key. */
+	/* Checks the options against each other. @n is the value of the type's key. */
 	void (*check)(struct reader *r, const struct yaml_node *n, struct fault *f);
-	/* Check the type against the other keys of the fault, which is the mapping @fault. */
+	/* Checks the type against the other keys of the mapping @fault. */
 	void (*check_others)(struct reader *r, const struct yaml_node *fault,
 			     const struct fault *f);
 	/* True if no packet is left for other faults on the same edges. */
 	bool (*drops_all)(const struct fault *f);
 
 	void (*describe)(const struct fault *f, struct text *t);
-	const char *done; /* in a capture: what happened to a packet, as "corrupted" */
-	int (*compile)(const struct fault *f, struct compilation *c); /* NULL for processes */
+	const char *capture_label; /* for packet comments in a capture, e.g. "corrupted" */
+	/* NULL for process faults */
+	int (*compile)(const struct fault *f, struct fault_compilation *c);
 
 	struct fault_form forms[FAULT_FORMS_MAX];
-	const char *flags[FAULT_FLAGS_MAX]; /* options that are --flags too */
+	const char *flags[FAULT_FLAGS_MAX]; /* options that are also command-line flags */
 	struct fault_legacy_flag legacy_flags[FAULT_LEGACY_FLAGS_MAX];
 	struct fault_example examples[FAULT_EXAMPLES_MAX];
-	/* a type that it needs (chaos_fault_bit); it also gets that type's flags */
+	/* A type that this one requires (chaos_fault_bit), and whose flags it accepts too. */
 	unsigned int implies;
 };
 
@@ -96,17 +97,17 @@ PROCESS_FAULTS(X)
 
 /* In the order of fault_keys. */
 extern const struct fault_type *const fault_types[FAULT_TYPES];
-/* Read the types of the fault @n, a mapping whose other keys were read, and check them. */
+/* Parses and checks the fault types in the mapping @n, whose other keys are already parsed. */
 void fault_type__parse(struct reader *r, const struct yaml_node *n, struct fault *f);
 
-/* --- for the files of the types --------------------------------------------------------------- */
+/* --- helpers for the fault types -------------------------------------------------------------- */
 
-/* Report an error for each other type of the fault, because @by leaves no packet for it. */
+/* Reports an error for every other type of the fault, because @by drops all packets. */
 void fault_type__check_alone(struct reader *r, const struct yaml_node *fault,
 			     enum chaos_fault_type by);
 bool ramp__is(const struct ramp *r, double x);
 
-/* Add @before and @r with its unit; a ramp as "1% to 5%". */
+/* Appends @before and the formatted @r. A ramp is written as "1% to 5%". */
 void fault_text__ramp(struct text *t, const char *before, const struct ramp *r,
 		      const char *(*format)(double x, char *buf, size_t size));
 void fault_text__probability(struct text *t, const char *before, const struct probability *c);
@@ -115,9 +116,11 @@ const char *fault_text__percent(double x, char *buf, size_t size);
 const char *fault_text__number(double x, char *buf, size_t size);
 const char *fault_text__duration(double ns, char *buf, size_t size);
 
-/* Convert a probability for the kernel: 2^32 means 1. */
+/* Converts a probability to the kernel's fixed-point format, in which 2^32 is 1. */
 struct chaos_probability fault_rule__probability(const struct probability *c);
-/* Write @start and @pattern, which has at most one `*`, to @t. The caller knows that both fit. */
+/*
+ * Writes @start and @pattern, which has at most one `*`, to @t. The caller ensures that they fit.
+ */
 void fault_rule__text(struct chaos_pattern *t, const char *start, const char *pattern);
 struct chaos_param fault_rule__param(const struct ramp *r);
 

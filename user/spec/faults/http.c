@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* http.c: which HTTP requests a fault touches (bpf/lib/http.h). */
+/* http.c: `match.http`, which matches HTTP requests (bpf/lib/http.h). */
 #include "spec/faults/match.h"
 #include "lib/cleanup.h"
 
@@ -8,7 +8,7 @@
 #include <string.h>
 
 /* RFC 9110 5.6.2 */
-#define TOKEN_SIGNS "!#$%&'*+-.^_`|~"
+#define TOKEN_CHARS "!#$%&'*+-.^_`|~"
 
 static const char *const methods[] = {"GET",	 "HEAD",  "POST",    "PUT", "DELETE",
 				      "OPTIONS", "PATCH", "CONNECT", NULL};
@@ -27,8 +27,8 @@ static void read_method(struct reader *r, const struct yaml_node *n, void *obj)
 		memcpy(h->method, text, len + 1);
 		return;
 	}
-	reader__refuse(r, n, "is not a valid method; expected one in capitals, as GET%s",
-		       reader__hint(r, text, methods, ARRAY_SIZE(methods) - 1, hint));
+	reader__invalid(r, n, "is not a valid method; expected upper case, e.g. GET%s",
+			reader__hint(r, text, methods, ARRAY_SIZE(methods) - 1, hint));
 }
 
 static void read_path(struct reader *r, const struct yaml_node *n, void *obj)
@@ -39,9 +39,9 @@ static void read_path(struct reader *r, const struct yaml_node *n, void *obj)
 
 	if (!len || len >= sizeof(h->path) || (!strchr("/*", *text) && strncmp(text, "http", 4)) ||
 	    strpbrk(text, " ?#") || strchr(text, '*') != strrchr(text, '*')) {
-		reader__refuse(
+		reader__invalid(
 			r, n,
-			"is not a valid path; expected one from `/` on, without its query, with one `*` at most, as in /api/*");
+			"is not a valid path; expected an absolute path without a query string, with at most one `*`, e.g. /api/*");
 		return;
 	}
 	memcpy(h->path, text, len + 1);
@@ -55,33 +55,34 @@ static void read_header(struct reader *r, const struct yaml_node *n, void *obj)
 	size_t name = 0;
 
 	while (isalnum((unsigned char)text[name]) ||
-	       (text[name] && strchr(TOKEN_SIGNS, text[name])))
+	       (text[name] && strchr(TOKEN_CHARS, text[name])))
 		name++;
 	if (name && len < sizeof(h->header) && (!text[name] || text[name] == ':') &&
 	    !strpbrk(text, "\r\n") && (!star || (star > text + name && !star[1]))) {
 		memcpy(h->header, text, len + 1);
 		return;
 	}
-	reader__refuse(
+	reader__invalid(
 		r, n,
-		"is not a valid header; expected its name, or `Name: value` with one `*` at most, at the end");
+		"is not a valid header; expected its name, or `Name: value` with at most one `*`, at the end");
 }
 
 static const struct option_def options[] = {
-	OPTION("method", CUSTOM, .parse = read_method, .like = OPTION_STRING, .example = "GET",
-	       .help = "The method."),
-	OPTION("path", CUSTOM, .parse = read_path, .like = OPTION_STRING, .example = "\"/api/*\"",
-	       .help = "The path without its query; `*` stands for any text."),
-	OPTION("header", CUSTOM, .parse = read_header, .like = OPTION_STRING,
+	OPTION("method", CUSTOM, .parse = read_method, .value_type = OPTION_STRING,
+	       .example = "GET", .help = "HTTP method."),
+	OPTION("path", CUSTOM, .parse = read_path, .value_type = OPTION_STRING,
+	       .example = "\"/api/*\"",
+	       .help = "Path without the query string; `*` matches any string."),
+	OPTION("header", CUSTOM, .parse = read_header, .value_type = OPTION_STRING,
 	       .example = "\"X-Tenant: acme\"",
-	       .help = "A header by its name, or with its value; a `*` at the end stands for any text."),
+	       .help = "Header name, optionally with a value; a trailing `*` matches any string."),
 };
 const struct option_table http__options = KEYS(
 	"a request",
-	"Cleartext HTTP/1.1: only the requests that fit, with their answers. In short \"GET /api/*\", and a header behind it.",
+	"Matches cleartext HTTP/1.1 requests and their responses. The shorthand is \"GET /api/*\", optionally followed by a header.",
 	options, .scalar = "^([A-Z]+|([A-Z]+ )?[/*h][^ ?#]*( .+)?)$");
 
-/* Read one word of the short form at @text. Returns the beginning of the next word. */
+/* Parses one token of the shorthand at @text, and returns the start of the next. */
 static const char *read_word(struct reader *r, const struct yaml_node *n, const char *text,
 			     size_t len,
 			     void (*read)(struct reader *, const struct yaml_node *, void *),
@@ -156,7 +157,7 @@ void http__compile(const struct http_match *h, struct chaos_rule *ret)
 	snprintf(method, sizeof(method), "%s%s", h->method, *h->method ? " " : "");
 	fault_rule__text(&ret->text, method, *h->path ? h->path : "*");
 	ret->http.any_method = !*h->method;
-	ret->http.ratio = match__share(h->share);
+	ret->http.ratio = match__ratio(h->share);
 	if (*h->header)
 		compile_header(h->header, &ret->http);
 }

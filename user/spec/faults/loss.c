@@ -13,40 +13,39 @@
 /* h and k have defaults, so that p and r alone are Gilbert's model. */
 static const struct option_def gemodel_options[] = {
 	FIELD("p", PROBABILITY, loss, p, .required = true,
-	      .help = "Probability to go from the good state to the bad one, for each packet."),
+	      .help = "Per-packet transition probability from the good state to the bad state."),
 	FIELD("r", PROBABILITY, loss, r, .required = true,
-	      .help = "Probability to go from the bad state to the good one, for each packet."),
-	FIELD("h", RATIO, loss, h, .def = "0%",
-	      .help = "Share of the packets that are delivered in the bad state."),
+	      .help = "Per-packet transition probability from the bad state to the good state."),
+	FIELD("h", RATIO, loss, h, .def = "0%", .help = "Delivery probability in the bad state."),
 	FIELD("k", RATIO, loss, k, .def = "100%",
-	      .help = "Share of the packets that are delivered in the good state."),
+	      .help = "Delivery probability in the good state."),
 };
 static const struct option_table gemodel =
-	KEYS("a Gilbert-Elliott model",
-	     "Losses by a Gilbert-Elliott model with a good and a bad state.", gemodel_options);
+	KEYS("a Gilbert-Elliott model", "Gilbert-Elliott loss model, with a good and a bad state.",
+	     gemodel_options);
 
 static const struct option_def state_options[] = {
 	FIELD("p13", RATIO, loss, p13, .required = true,
-	      .help = "From state 1 (delivered) to state 3 (a burst of losses)."),
+	      .help = "Transition probability from state 1 (good reception) to state 3 (burst loss)."),
 	FIELD("p31", RATIO, loss, p31, .required = true,
-	      .help = "From state 3 (a burst of losses) to state 1 (delivered)."),
+	      .help = "Transition probability from state 3 (burst loss) to state 1 (good reception)."),
 	FIELD("p32", RATIO, loss, p32, .def = "0%",
-	      .help = "From state 3 (a burst of losses) to state 2 (delivered in a burst)."),
+	      .help = "Transition probability from state 3 (burst loss) to state 2 (reception within a burst)."),
 	FIELD("p23", RATIO, loss, p23, .def = "100%",
-	      .help = "From state 2 (delivered in a burst) to state 3 (a burst of losses)."),
+	      .help = "Transition probability from state 2 (reception within a burst) to state 3 (burst loss)."),
 	FIELD("p14", RATIO, loss, p14, .def = "0%",
-	      .help = "From state 1 (delivered) to state 4 (one packet lost)."),
+	      .help = "Transition probability from state 1 (good reception) to state 4 (isolated loss)."),
 };
 static const struct option_table state =
-	KEYS("a model of four states", "Losses by netem's model of four states.", state_options);
+	KEYS("a four-state model", "Four-state Markov loss model, as in netem.", state_options);
 
 static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, loss, probability.p,
-	      .help = "Share of the packets that are lost."),
+	      .help = "Probability that a packet is dropped."),
 	FIELD("correlation", FRACTION, loss, probability.correlation, .def = "0%",
-	      .help = "Correlation with the packet before it."),
+	      .help = "Correlation with the previous packet."),
 	FIELD("burst", NUMBER, loss, burst, .lo = 1, .hi = BURST_MAX, .unit = "packets",
-	      .help = "Mean length of the bursts in which packets are lost."),
+	      .help = "Mean length of a loss burst."),
 	OPTION("gemodel", TABLE, .sub = &gemodel),
 	FIELD("p", PROBABILITY, loss, p, .help = "The same as gemodel.p."),
 	FIELD("r", PROBABILITY, loss, r, .help = "The same as gemodel.r."),
@@ -54,14 +53,14 @@ static const struct option_def options[] = {
 	FIELD("k", RATIO, loss, k, .help = "The same as gemodel.k."),
 	OPTION("state", TABLE, .sub = &state),
 	FIELD("every", UINT, loss, every, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
-	      .help = "Every Nth packet of an edge is lost."),
+	      .help = "Drops every Nth packet of an edge."),
 	FIELD("first", UINT, loss, first, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
-	      .help = "The first N packets of an edge are lost when the fault begins."),
+	      .help = "Drops the first N packets of an edge after the fault starts."),
 };
 
-/* --- which model ------------------------------------------------------------------------------ */
+/* --- model selection -------------------------------------------------------------------------- */
 
-/* Choose the model. There must be exactly one, with only its own options. @n is a mapping. */
+/* Determines the model from the mapping @n. There must be exactly one, with only its options. */
 static void choose_model(struct reader *r, const struct yaml_node *n, struct fault *f)
 {
 	static const struct {
@@ -90,7 +89,7 @@ static void choose_model(struct reader *r, const struct yaml_node *n, struct fau
 		l->model = LOSS_GEMODEL;
 		models++;
 	}
-	/* `match: {nth: 10}, loss: {}`: `match` chooses the packets, and all of them are lost */
+	/* With `match: {nth: 10}, loss: {}`, all packets that match are dropped. */
 	if (!n->n && (f->match.nth || f->match.first)) {
 		l->probability.p = (struct ramp){1, 1};
 		return;
@@ -99,7 +98,7 @@ static void choose_model(struct reader *r, const struct yaml_node *n, struct fau
 		reader__error(
 			r, n->pos,
 			"%s; expected one of probability, gemodel (or p, r, h, k), state, every, first",
-			models ? "several models of loss" : "no value");
+			models ? "several loss models" : "no value");
 		return;
 	}
 	for (size_t i = 0; is_flat && i < 2; i++) {
@@ -107,22 +106,22 @@ static void choose_model(struct reader *r, const struct yaml_node *n, struct fau
 			reader__error(r, n->pos, "a Gilbert-Elliott model needs `%s`", flat[i]);
 	}
 	for (size_t i = 0; l->model != LOSS_RANDOM && i < ARRAY_SIZE(of_random); i++)
-		reader__refuse_key(r, n, of_random[i], "without `probability`");
+		reader__reject_key(r, n, of_random[i], "without `probability`");
 	if (l->model != LOSS_RANDOM || !burst)
 		return;
 	l->model = LOSS_BURST;
 	if (yaml__get(n, "correlation"))
 		reader__error(
 			r, burst->pos,
-			"`burst` beside `correlation`: both say how losses follow each other; expected one of them");
+			"`burst` cannot be combined with `correlation`: both define the loss pattern; expected one of them");
 }
 
-/* --- values that cannot be together ----------------------------------------------------------- */
+/* --- consistency checks ----------------------------------------------------------------------- */
 
 /*
- * If bursts have b packets on average, a burst ends after each packet with probability 1/b. To lose
- * the share p of all packets, a burst must begin after a delivered packet with probability p / (b
- * (1 - p)). This must not be more than 1.
+ * With a mean burst length of b packets, a burst ends after each packet with probability 1/b. For a
+ * loss ratio of p, a burst must start after a delivered packet with probability p / (b (1 - p)),
+ * which must not exceed 1.
  */
 static void check_burst(struct reader *r, const struct yaml_node *n, const struct loss *l)
 {
@@ -139,14 +138,14 @@ static void check_burst(struct reader *r, const struct yaml_node *n, const struc
 		if (ps[i] > bs[i] / (1 + bs[i])) {
 			reader__error(
 				r, p->pos,
-				"%.4g%% cannot be lost in bursts of %.4g: one packet delivered between two of them leaves %.4g%%; expected at most that, or longer bursts",
+				"%.4g%% cannot be lost in bursts of %.4g: with one packet delivered between bursts, the maximum is %.4g%%; expected at most that, or longer bursts",
 				100 * ps[i], bs[i], 100 * bs[i] / (1 + bs[i]));
 			return;
 		}
 	}
 }
 
-/* Check the sum of @a and @b: both are probabilities to leave the same state. */
+/* Checks the sum of @a and @b, which are transition probabilities out of the same state. */
 static void check_sum(struct reader *r, const struct yaml_node *map, const char *a, struct ramp va,
 		      const char *b, struct ramp vb)
 {
@@ -154,11 +153,11 @@ static void check_sum(struct reader *r, const struct yaml_node *map, const char 
 	double from = va.from + vb.from, to = va.to + vb.to;
 	double sum = from > to ? from : to;
 
-	/* 30% and 70% as binary fractions may be a little more than 1 */
+	/* In floating point, 30% + 70% may be slightly more than 1. */
 	if (sum > 1 + 1e-9)
 		reader__error(
 			r, at->pos,
-			"%s and %s are %.4g%% together; expected at most 100%%: both lead out of one state",
+			"%s and %s are %.4g%% together; expected at most 100%%: both are transitions from the same state",
 			a, b, 100 * sum);
 }
 
@@ -212,7 +211,7 @@ static void check_others(struct reader *r, const struct yaml_node *fault, const 
 		fault_type__check_alone(r, fault, CHAOS_FAULT_LOSS);
 }
 
-/* --- in words --------------------------------------------------------------------------------- */
+/* --- formatting ------------------------------------------------------------------------------- */
 
 static void describe(const struct fault *f, struct text *t)
 {
@@ -248,9 +247,9 @@ static void describe(const struct fault *f, struct text *t)
 	}
 }
 
-/* --- for the kernel --------------------------------------------------------------------------- */
+/* --- compiling -------------------------------------------------------------------------------- */
 
-/* The chain of the model with its parameters at one end of the ramp. */
+/* The Markov chain of the model, with the parameters at one end of the ramp. */
 static int chain_at(const struct loss *l, bool end, struct loss_chain *ret, struct error *err)
 {
 #define v(field) (end ? l->field.to : l->field.from)
@@ -293,7 +292,7 @@ static int compile_chain(const struct loss *l, struct chaos_loss *ret, struct er
 	return 0;
 }
 
-static int compile(const struct fault *f, struct compilation *c)
+static int compile(const struct fault *f, struct fault_compilation *c)
 {
 	const struct loss *l = &f->loss;
 
@@ -313,7 +312,7 @@ static int compile(const struct fault *f, struct compilation *c)
 }
 
 const struct fault_type fault_type__loss = {
-	.options = KEYS("a loss", "Packets are lost.", options),
+	.options = KEYS("a loss", "Drops packets.", options),
 	.offset = offsetof(struct fault, loss),
 	.defaults = defaults,
 	.check = check,
@@ -336,11 +335,10 @@ const struct fault_type fault_type__loss = {
 		   0,
 		   true}},
 	.flags = {"correlation", "burst"},
-	/* --nth and --first of the match do the same */
+	/* The match flags --nth and --first replace these. */
 	.legacy_flags = {{"every", "every"}, {"first-n", "first"}},
-	.examples = {{"packets are lost at random", "loss 1% --from netns:a --to netns:b"},
-		     {"each loss makes the next more probable",
-		      "loss 1% 25% --from netns:a --to netns:b"},
+	.examples = {{"drop packets at random", "loss 1% --from netns:a --to netns:b"},
+		     {"correlated loss", "loss 1% 25% --from netns:a --to netns:b"},
 		     {"in bursts of 5 packets on average",
 		      "loss 1% --burst 5 --from netns:a --to netns:b"},
 		     {"Gilbert-Elliott (P, R, 1-H, 1-K, as in netem)",

@@ -15,7 +15,7 @@
 static const char *const flag_names[] = {"fin", "syn", "rst", "psh", "ack", "urg"};
 static const uint8_t flag_bits[] = {TCP_FIN, TCP_SYN, TCP_RST, TCP_PSH, TCP_ACK, TCP_URG};
 
-/* One flag, "syn" or "!ack"; @word is trimmed. */
+/* Parses one flag, e.g. "syn" or "!ack". @word is already trimmed. */
 static void match_flag(struct reader *r, struct pos pos, const char *word, struct match *m)
 {
 	bool clear = *word == '!';
@@ -26,7 +26,7 @@ static void match_flag(struct reader *r, struct pos pos, const char *word, struc
 		if (strcmp(word, flag_names[i]))
 			continue;
 		if (m->tcp_mask & flag_bits[i])
-			reader__error(r, pos, "`%s` stands twice among the flags", word);
+			reader__error(r, pos, "`%s` is given twice", word);
 		m->tcp_mask |= flag_bits[i];
 		if (!clear)
 			m->tcp_flags |= flag_bits[i];
@@ -49,7 +49,7 @@ static void match_flags(struct reader *r, const struct yaml_node *n, void *obj)
 		char *rest = text, *word;
 
 		if (!text) {
-			reader__expected(r, item, "TCP flags, as in syn,!ack");
+			reader__expected(r, item, "TCP flags, e.g. syn,!ack");
 			continue;
 		}
 		while ((word = strsep(&rest, ",")) != NULL) {
@@ -82,9 +82,9 @@ static void match_length(struct reader *r, const struct yaml_node *n, void *obj)
 		m->length_hi = (uint32_t)hi_value;
 		return;
 	}
-	reader__refuse(
+	reader__invalid(
 		r, n,
-		"is not a valid length; expected bytes of the IP packet, 0 to 65535, as 512, 1000.., ..100 or 100..200");
+		"is not a valid length; expected bytes of the IP packet, 0 to 65535, e.g. 512, 1000.., ..100 or 100..200");
 }
 
 /* RFC 2474, 2597, 3246 */
@@ -114,23 +114,23 @@ static void match_dscp(struct reader *r, const struct yaml_node *n, void *obj)
 	}
 	if (n->kind == YAML_SCALAR)
 		reader__hint(r, n->text, dscp_names, ARRAY_SIZE(dscp_names), hint);
-	reader__refuse(r, n,
-		       "is not a valid DSCP; expected 0 to 63, ef, af11 to af43 or cs0 to cs7%s",
-		       hint);
+	reader__invalid(r, n,
+			"is not a valid DSCP; expected 0 to 63, ef, af11 to af43 or cs0 to cs7%s",
+			hint);
 }
 
 static const char *const states[] = {"new", "established", NULL};
 
 static void match_state(struct reader *r, const struct yaml_node *n, void *state)
 {
-	int i = reader__word(r, n, "state of a connection", states, ARRAY_SIZE(states) - 1);
+	int i = reader__enum(r, n, "connection state", states, ARRAY_SIZE(states) - 1);
 
 	if (i >= 0)
 		*(enum match_state *)state = MATCH_NEW + (unsigned int)i;
 }
 
-/* Read a share of @what. The choice is made once for each of them. */
-static void match_share(struct reader *r, const struct yaml_node *n, const char *what, double *ret)
+/* Parses the fraction of @what that matches. Each one is sampled once. */
+static void match_ratio(struct reader *r, const struct yaml_node *n, const char *what, double *ret)
 {
 	const struct option_def share = OPTION(what, PROBABILITY);
 	struct ramp m;
@@ -138,7 +138,7 @@ static void match_share(struct reader *r, const struct yaml_node *n, const char 
 	if (!reader__ramp(r, n, &share, &m))
 		return;
 	if (m.from != m.to)
-		reader__error(r, n->pos, "a share of the %s cannot move; expected one as in 30%%",
+		reader__error(r, n->pos, "the fraction of %s cannot be a ramp; expected e.g. 30%%",
 			      what);
 	*ret = m.from;
 }
@@ -153,13 +153,13 @@ static void match_connections(struct reader *r, const struct yaml_node *n, void 
 	if (n->kind == YAML_SCALAR && isalpha((unsigned char)*n->text)) {
 		match->existing = !strcmp(n->text, *existing);
 		if (!match->existing)
-			reader__refuse(
+			reader__invalid(
 				r, n,
-				"is not a valid choice of connections; expected existing, or a share as 30%%%s",
+				"is not a valid choice of connections; expected existing, or a percentage such as 30%%%s",
 				reader__hint(r, n->text, existing, 1, hint));
 		return;
 	}
-	match_share(r, n, "connections", &match->connections);
+	match_ratio(r, n, "connections", &match->connections);
 }
 
 static void match_after(struct reader *r, const struct yaml_node *n, void *bytes)
@@ -172,58 +172,58 @@ static void match_requests(struct reader *r, const struct yaml_node *n, void *ma
 	struct http_match *http = match;
 
 	http->set = true;
-	match_share(r, n, "requests", &http->share);
+	match_ratio(r, n, "requests", &http->share);
 }
 
 static const struct option_def not_options[] = {
 	FIELD("ports", CUSTOM, match, not_ports, .parse = parse_ports, PORTS_VALUE,
-	      .example = "[22, 8080]", .help = "Ports of services, on either side."),
+	      .example = "[22, 8080]", .help = "Server ports, in either direction."),
 };
-static const struct option_table not_table = KEYS(
-	"a `not`", "All packets except those on these ports. Packets without ports are included.",
-	not_options);
+static const struct option_table not_table =
+	KEYS("a `not`", "Excludes packets on these ports. Packets without ports still match.",
+	     not_options);
 
 static const struct option_def options[] = {
 	FIELD("proto", CUSTOM, match, proto, .parse = parse_proto, PROTO_VALUE,
 	      .help = "Protocol: " PARSE_PROTOS "."),
 	FIELD("ports", CUSTOM, match, ports, .parse = parse_ports, PORTS_VALUE,
-	      .example = "[6379, 8000-8100]", .help = "Ports of services, on either side."),
+	      .example = "[6379, 8000-8100]", .help = "Server ports, in either direction."),
 	OPTION("not", TABLE, .sub = &not_table),
 	FIELD("sports", CUSTOM, match, sports, .parse = parse_ports, PORTS_VALUE,
 	      .example = "[6379]", .help = "Source ports."),
 	FIELD("dports", CUSTOM, match, dports, .parse = parse_ports, PORTS_VALUE,
 	      .example = "[6379]", .help = "Destination ports."),
-	OPTION("tcp_flags", CUSTOM, .parse = match_flags, .like = OPTION_STRING,
+	OPTION("tcp_flags", CUSTOM, .parse = match_flags, .value_type = OPTION_STRING,
 	       .forms = FORM_SCALAR | FORM_LIST, .example = "syn,!ack",
-	       .help = "TCP flags that are set, or clear with `!`: fin, syn, rst, psh, ack, urg."),
-	OPTION("length", CUSTOM, .parse = match_length, .like = OPTION_UINT, .hi = UINT16_MAX,
+	       .help = "TCP flags that must be set, or clear if prefixed with `!`: fin, syn, rst, psh, ack, urg."),
+	OPTION("length", CUSTOM, .parse = match_length, .value_type = OPTION_UINT, .hi = UINT16_MAX,
 	       .pattern = "^[0-9]*(\\.\\.)?[0-9]*$", .example = "1000..",
 	       .help = "Length of the IP packet, as N, N.., ..N or N..M."),
-	OPTION("dscp", CUSTOM, .parse = match_dscp, .like = OPTION_UINT, .hi = 63,
+	OPTION("dscp", CUSTOM, .parse = match_dscp, .value_type = OPTION_UINT, .hi = 63,
 	       .pattern = "^([0-9]{1,2}|[eE][fF]|[aA][fF][1-4][1-3]|[cC][sS][0-7])$",
 	       .example = "ef", .help = "DSCP: 0 to 63, ef, af11 to af43, or cs0 to cs7."),
-	FIELD("state", CUSTOM, match, state, .parse = match_state, .words = states,
-	      .help = "TCP packets that open a connection, from the side that opens it (new), or those of open ones (established)."),
-	OPTION("connections", CUSTOM, .parse = match_connections, .like = OPTION_PROBABILITY,
-	       .words = existing, .pattern = "[0-9.]+ *%?", .example = "30%",
-	       .help = "Only this share of the connections, drawn once for each; or `existing`: the TCP connections that are open when the fault begins."),
-	FIELD("after", CUSTOM, match, after, .parse = match_after, .like = OPTION_SIZE,
+	FIELD("state", CUSTOM, match, state, .parse = match_state, .choices = states,
+	      .help = "TCP state: the initial SYN of a connection (new), or packets without SYN (established)."),
+	OPTION("connections", CUSTOM, .parse = match_connections, .value_type = OPTION_PROBABILITY,
+	       .choices = existing, .pattern = "[0-9.]+ *%?", .example = "30%",
+	       .help = "Fraction of connections to match, sampled once per connection, or `existing` for the TCP connections that are open when the fault starts."),
+	FIELD("after", CUSTOM, match, after, .parse = match_after, .value_type = OPTION_SIZE,
 	      .example = "64kb",
-	      .help = "Of each TCP connection, only what follows after this many bytes in this direction."),
+	      .help = "Matches a TCP connection only after it has sent this many bytes in this direction."),
 	FIELD("http", CUSTOM, match, http, .parse = http__parse, .sub = &http__options,
 	      .forms = FORM_MAP | FORM_SCALAR, .example = "GET /api/*"),
-	FIELD("requests", CUSTOM, match, http, .parse = match_requests, .like = OPTION_PROBABILITY,
-	      .example = "30%",
-	      .help = "Only this share of the HTTP requests, drawn once for each."),
+	FIELD("requests", CUSTOM, match, http, .parse = match_requests,
+	      .value_type = OPTION_PROBABILITY, .example = "30%",
+	      .help = "Fraction of HTTP requests to match, sampled once per request."),
 	FIELD("nth", UINT, match, nth, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
-	      .help = "Of the packets that match, only each Nth."),
+	      .help = "Selects every Nth matching packet."),
 	FIELD("first", UINT, match, first, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
-	      .help = "Of the packets that match, only the first N when the fault begins."),
+	      .help = "Selects the first N matching packets after the fault starts."),
 };
 const struct option_table match__options =
-	KEYS("a match", "Which packets the fault touches; all if there is none.", options);
+	KEYS("a match", "Packet filter. By default, the fault applies to all packets.", options);
 
-/* Some options are only for TCP. Flags and state must not contradict each other. */
+/* Some options imply TCP. Flags and state must not contradict each other. */
 static void check_tcp(struct reader *r, const struct yaml_node *n, struct match *m)
 {
 	const struct yaml_node *flags = yaml__get(n, "tcp_flags"), *state = yaml__get(n, "state");
@@ -243,7 +243,7 @@ static void check_tcp(struct reader *r, const struct yaml_node *n, struct match 
 			      yaml__get(n, "proto")->text,
 			      tcp == flags ? "TCP flags" : "connections");
 	if (m->state != MATCH_ANY && m->tcp_mask & TCP_SYN && syn != (m->state == MATCH_NEW))
-		reader__error(r, flags->pos, "flags that no packet has in state %s: that is `%s`",
+		reader__error(r, flags->pos, "these flags contradict state %s, which implies `%s`",
 			      state->text, m->state == MATCH_NEW ? "syn" : "!syn");
 	m->proto = IPPROTO_TCP;
 }
@@ -262,8 +262,9 @@ void match__parse(struct reader *r, const struct yaml_node *n, void *match)
 				      "%s has no ports; expected proto tcp, udp or sctp",
 				      yaml__get(n, "proto")->text);
 	if (m->ports.n && m->not_ports.n)
-		reader__error(r, yaml__get(n, "not")->pos,
-			      "`ports` beside `not: {ports: ...}`; expected one of them");
+		reader__error(
+			r, yaml__get(n, "not")->pos,
+			"`ports` cannot be combined with `not: {ports: ...}`; expected one of them");
 	check_tcp(r, n, m);
 }
 
@@ -284,7 +285,7 @@ void match__reset(struct match *m)
 	*m = (struct match){0};
 }
 
-/* --- in words --------------------------------------------------------------------------------- */
+/* --- formatting ------------------------------------------------------------------------------- */
 
 static void describe_ports(struct text *t, const char *name, const struct port_list *p)
 {
@@ -336,7 +337,7 @@ void match__describe(const struct match *m, struct text *t)
 		text__add(t, " the first %u", m->first);
 }
 
-/* --- for the kernel --------------------------------------------------------------------------- */
+/* --- compiling -------------------------------------------------------------------------------- */
 
 static void compile_ports(struct chaos_port_range *dst, __u8 *ret_n, const struct port_list *ports)
 {
@@ -344,7 +345,7 @@ static void compile_ports(struct chaos_port_range *dst, __u8 *ret_n, const struc
 		dst[i] = (struct chaos_port_range){ports->v[i].lo, ports->v[i].hi};
 }
 
-/* Find the first range of ports that is not in @p, from port @from on. */
+/* Finds the first port range at or after @from that is not in @p. */
 static bool next_gap(const struct port_list *p, uint32_t from, struct port_range *ret)
 {
 	uint32_t end = UINT16_MAX;
@@ -362,17 +363,17 @@ static bool next_gap(const struct port_list *p, uint32_t from, struct port_range
 }
 
 /*
- * `ports` are ports of services, but a packet does not show which of its two ports that is. The
- * client's port is usually in the range CLIENTS_LO to CLIENTS_HI. If @p has this whole range, it
- * would match every connection. Then match only packets that have no port in the gaps of @p.
+ * `ports` are server ports, but a packet does not show which of its two ports is the server's. The
+ * client's port is usually ephemeral. If @p covers the whole ephemeral range, it would match every
+ * connection, so in that case only packets with no port in the gaps of @p match.
  */
 static int compile_either(const struct port_list *p, struct chaos_match *ret)
 {
-	enum { CLIENTS_LO = 32768, CLIENTS_HI = 60999 }; /* net.ipv4.ip_local_port_range */
+	enum { EPHEMERAL_LO = 32768, EPHEMERAL_HI = 60999 }; /* net.ipv4.ip_local_port_range */
 	struct port_range gap;
 	uint32_t at = 1;
 
-	if (!p->n || (next_gap(p, CLIENTS_LO, &gap) && gap.lo <= CLIENTS_HI) ||
+	if (!p->n || (next_gap(p, EPHEMERAL_LO, &gap) && gap.lo <= EPHEMERAL_HI) ||
 	    !next_gap(p, at, &gap)) {
 		compile_ports(ret->port, &ret->n_port, p);
 		return 0;
@@ -397,7 +398,7 @@ int match__compile(const struct match *m, struct chaos_match *ret, struct error 
 		ret->flags |= CHAOS_MATCH_NEIGHBOUR;
 	ret->tcp_mask = m->tcp_mask;
 	ret->tcp_flags = m->tcp_flags;
-	/* A SYN with ACK is the answer to a new connection of the other side. */
+	/* A SYN-ACK belongs to a connection that the other side opened, so it is not `new`. */
 	if (m->state != MATCH_ANY) {
 		ret->proto = IPPROTO_TCP;
 		ret->tcp_mask |= m->state == MATCH_NEW ? TCP_SYN | TCP_ACK : TCP_SYN;
@@ -422,12 +423,12 @@ int match__compile(const struct match *m, struct chaos_match *ret, struct error 
 		ret->proto = IPPROTO_TCP;
 		ret->flags |= CHAOS_MATCH_ESTABLISHED;
 	}
-	ret->ratio = match__share(m->connections);
+	ret->ratio = match__ratio(m->connections);
 	if (m->not_ports.n) {
 		ret->flags |= CHAOS_MATCH_NOT_PORT | CHAOS_MATCH_PORTLESS;
 		compile_ports(ret->port, &ret->n_port, &m->not_ports);
 	} else if (compile_either(&m->ports, ret)) {
-		return err__set(err, -EINVAL, "the ports leave out more than %d ranges",
+		return err__set(err, -EINVAL, "the complement of the ports has more than %d ranges",
 				CHAOS_PORTS_PER_MATCH);
 	}
 	compile_ports(ret->sport, &ret->n_sport, &m->sports);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* match.h: which packets a fault touches. */
+/* match.h: `match`, the packet filter of a fault. */
 #ifndef CHAOS_MATCH_H
 #define CHAOS_MATCH_H
 
@@ -11,18 +11,18 @@
 
 extern const struct option_table match__options;
 
-/* For a struct match of all packets. */
+/* Matches all packets. */
 #define MATCH_ALL ((struct match){.length_hi = UINT16_MAX, .dscp = -1})
 
-/* Fill the struct match @match from the mapping @n. */
+/* Parses the mapping @n into the struct match @match. */
 void match__parse(struct reader *r, const struct yaml_node *n, void *match);
 void match__reset(struct match *m);
 
 /*
- * A share (0 ... 1) as the programs compare it: of 2^32, where 0 means all. So the smallest share
- * is 1, not 0.
+ * Converts a ratio in [0,1] to the BPF programs' threshold, in units of 2^-32. A threshold of 0
+ * means all, so the smallest ratio is rounded up to 1.
  */
-static inline __u32 match__share(double share)
+static inline __u32 match__ratio(double share)
 {
 	return share < 1 ? (__u32)ceil(share * UINT32_MAX) : 0;
 }
@@ -32,10 +32,10 @@ void http__parse(struct reader *r, const struct yaml_node *n, void *match);
 void http__describe(const struct http_match *h, struct text *t);
 void http__compile(const struct http_match *h, struct chaos_rule *ret);
 
-/* " new tcp port 6379": nothing for a match of all packets. */
+/* Appends e.g. " new tcp port 6379", or nothing if @m matches all packets. */
 void match__describe(const struct match *m, struct text *t);
 
-/* -EINVAL with @err for more port ranges than the kernel takes. */
+/* Returns -EINVAL if there are more port ranges than a kernel rule can hold. */
 int match__compile(const struct match *m, struct chaos_match *ret, struct error *err);
 
 #endif

@@ -15,12 +15,12 @@ static void add_group(struct reader *r, const struct yaml_node *n, void *partiti
 	endpoint_set__parse(r, n, true, ARRAY_ADD(p->groups, p->n_groups));
 }
 
-/* A list of sets, at least two and at most @max. */
+/* Parses a list of 2 to @max sets. */
 static void read_groups(struct reader *r, const struct yaml_node *n, struct partition *p,
 			size_t max)
 {
 	if (n->kind != YAML_SEQUENCE) {
-		reader__expected(r, n, "a list of sets, as in [[a], [b, c]]");
+		reader__expected(r, n, "a list of sets, e.g. [[a], [b, c]]");
 		return;
 	}
 	if (n->n < 2 || n->n > max) {
@@ -43,14 +43,14 @@ static void read_many(struct reader *r, const struct yaml_node *n, void *partiti
 }
 
 /*
- * Divide all other endpoints, or those of `of`, into two halves in their order. With an odd number,
- * the first half is the smaller one.
+ * Splits the remaining endpoints, or those in `of`, into two halves in order. If their number is
+ * odd, the first half is the smaller one.
  */
 static void fill_bridge(struct reader *r, const struct yaml_node *n, struct partition *p)
 {
 	const struct yaml_node *of = yaml__get(n, "of");
 	struct endpoint_set rest = {0};
-	size_t findings = reader__errors(r);
+	size_t errors = reader__errors(r);
 
 	if (of) {
 		endpoint_set__parse(r, of, true, &rest);
@@ -60,7 +60,7 @@ static void fill_bridge(struct reader *r, const struct yaml_node *n, struct part
 				endpoint_set__add(r, &rest, i);
 		}
 	}
-	if (rest.n < 2 && reader__errors(r) == findings)
+	if (rest.n < 2 && reader__errors(r) == errors)
 		reader__error(r, n->pos,
 			      "a bridge between %zu other endpoints; expected at least two",
 			      rest.n);
@@ -78,7 +78,7 @@ static void read_ring(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct partition *p = obj;
 	struct endpoint_set *group = ARRAY_ADD(p->groups, p->n_groups);
-	size_t findings = reader__errors(r);
+	size_t errors = reader__errors(r);
 
 	if (yaml__is(n, "all")) {
 		for (size_t i = 0; i < r->endpoints->n_default; i++)
@@ -86,7 +86,7 @@ static void read_ring(struct reader *r, const struct yaml_node *n, void *obj)
 	} else {
 		endpoint_set__parse(r, n, true, group);
 	}
-	if (group->n < RING_MIN && reader__errors(r) == findings)
+	if (group->n < RING_MIN && reader__errors(r) == errors)
 		reader__error(r, n->pos, "a ring of %zu; expected at least %d endpoints", group->n,
 			      RING_MIN);
 }
@@ -95,34 +95,34 @@ static const struct option_def simplex_options[] = {
 	OPTION("from", CUSTOM, .required = true, .parse = add_group, .sub = &endpoint_set__options,
 	       .forms = ENDPOINT_SET_FORMS, .help = "Endpoints whose packets are dropped."),
 	OPTION("to", CUSTOM, .required = true, .parse = add_group, .sub = &endpoint_set__options,
-	       .forms = ENDPOINT_SET_FORMS, .help = "Endpoints that do not get these packets."),
+	       .forms = ENDPOINT_SET_FORMS, .help = "Destinations of the dropped packets."),
 };
 static const struct option_table simplex =
-	KEYS("a simplex", "One way is cut, the way back is open.", simplex_options);
+	KEYS("a simplex", "One-way partition: the reverse direction stays open.", simplex_options);
 
 #define SET(k, h, ...)                                                                             \
 	OPTION(k, CUSTOM, .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS, .help = (h), \
 	       __VA_ARGS__)
 
 static const struct option_def options[] = {
-	SET("isolate", "These endpoints reach nobody else.", .parse = add_group),
+	SET("isolate", "Isolates these endpoints from all other peers.", .parse = add_group),
 	OPTION("halves", CUSTOM, .parse = read_halves, .sub = &endpoint_set__options,
 	       .forms = ENDPOINT_SET_FORMS | FORM_EACH, .items_min = 2, .items_max = 2,
-	       .example = "[[a], [b, c]]", .help = "Two sets that do not reach each other."),
+	       .example = "[[a], [b, c]]", .help = "Two sets that cannot reach each other."),
 	OPTION("groups", CUSTOM, .parse = read_many, .sub = &endpoint_set__options,
 	       .forms = ENDPOINT_SET_FORMS | FORM_EACH, .items_min = 2,
-	       .example = "[[a], [b], [c]]", .help = "Sets that do not reach each other."),
+	       .example = "[[a], [b], [c]]", .help = "Sets that cannot reach each other."),
 	SET("bridge",
-	    "These endpoints reach all others. The others form two halves that do not reach each other.",
+	    "These endpoints reach all others, which are split into two halves that cannot reach each other.",
 	    .parse = add_group),
 	SET("majorities_ring",
 	    "Each of these endpoints reaches a majority, but no two reach the same majority.",
 	    .parse = read_ring),
 	OPTION("simplex", TABLE, .sub = &simplex),
 	OPTION("of", MANUAL, .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
-	       .help = "With `bridge`: the endpoints that it divides."),
+	       .help = "With `bridge`: the endpoints to split into halves."),
 	FIELD("l2", BOOL, partition, l2, .def = "false",
-	      .help = "Drop ARP and neighbour discovery too, as if a cable was pulled out."),
+	      .help = "Also drop ARP and neighbour discovery, like an unplugged cable."),
 };
 
 /* The kinds of partition come first in options, in the order of enum partition_kind. */
@@ -131,7 +131,7 @@ static const struct option_def options[] = {
 static void read_partition(struct reader *r, const struct yaml_node *n, struct fault *f)
 {
 	struct partition *p = &f->partition;
-	const size_t kinds = reader__count(n, options, N_KINDS), findings = reader__errors(r);
+	const size_t kinds = reader__count(n, options, N_KINDS), errors = reader__errors(r);
 
 	for (size_t i = 0; i < N_KINDS; i++)
 		if (yaml__get(n, options[i].key))
@@ -145,14 +145,14 @@ static void read_partition(struct reader *r, const struct yaml_node *n, struct f
 	}
 	if (!reader__table(r, n, &fault_type__partition.options, p))
 		return;
-	if (!kinds && reader__errors(r) == findings)
+	if (!kinds && reader__errors(r) == errors)
 		reader__error(
 			r, n->pos,
 			"a partition needs one of isolate, halves, groups, bridge, majorities_ring, simplex");
 	if (kinds && !yaml__get(n, "bridge"))
-		reader__refuse_key(r, n, "of",
-				   "belongs to a bridge; {random: N, of: [...]} has its own");
-	if (yaml__get(n, "bridge") && reader__errors(r) == findings)
+		reader__reject_key(r, n, "of",
+				   "requires `bridge`; {random: N, of: [...]} has its own");
+	if (yaml__get(n, "bridge") && reader__errors(r) == errors)
 		fill_bridge(r, n, p);
 }
 
@@ -160,8 +160,8 @@ static void check_others(struct reader *r, const struct yaml_node *fault, const 
 {
 	fault_type__check_alone(r, fault, CHAOS_FAULT_PARTITION);
 	if (f->partition.l2 && !match__is_any(&f->match))
-		reader__refuse_key(r, fault, "match",
-				   "beside `l2: true`, which cuts what has no ports: ARP");
+		reader__reject_key(r, fault, "match",
+				   "cannot be combined with `l2: true`, because ARP has no ports");
 }
 
 static bool drops_all(const struct fault *f)
@@ -196,8 +196,8 @@ static void describe(const struct fault *f, struct text *t)
 		text__add(t, ", ARP and neighbour discovery too");
 }
 
-/* Only the delay line tells wire packets apart. There, a partition is a loss of 100 %. */
-static int compile(const struct fault *f, struct compilation *c)
+/* Only the delay line sees individual wire packets. There, a partition is 100% loss. */
+static int compile(const struct fault *f, struct fault_compilation *c)
 {
 	struct chaos_match *m = &c->rule->match;
 
@@ -212,7 +212,7 @@ static int compile(const struct fault *f, struct compilation *c)
 }
 
 const struct fault_type fault_type__partition = {
-	.options = KEYS("a partition", "Endpoints do not reach each other.", options),
+	.options = KEYS("a partition", "Partitions the network between endpoints.", options),
 	.offset = offsetof(struct fault, partition),
 	.read = read_partition,
 	.check_others = check_others,
@@ -221,6 +221,7 @@ const struct fault_type fault_type__partition = {
 	.compile = compile,
 	.forms = {{NULL, NULL, "", {NULL}}},
 	.flags = {"l2"},
-	.examples = {{"no packet passes", "partition --from netns:a --to netns:b"},
-		     {"one against all others", "partition --isolate netns:a"}},
+	.examples = {{"drop all packets between two endpoints",
+		      "partition --from netns:a --to netns:b"},
+		     {"isolate one endpoint", "partition --isolate netns:a"}},
 };

@@ -1,23 +1,23 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* process.c: what happens to processes: pause, kill and restart. run/processes.c does it. */
+/* process.c: the options of pause, kill and restart. */
 #include "spec/faults/fault_type.h"
 #include "lib/clock.h"
 
 #include <string.h>
 
-#define WHOSE                                                                                    \
+#define PROCESS_FILTER                                                                           \
 	FIELD("process", STRING, process_fault, name, .hi = 255, .example = "redis-sentinel",    \
-	      .help = "Only processes with this name. Without it, all."),                        \
+	      .help = "Restricts the fault to processes with this name."),                       \
 		FIELD("container", STRING, process_fault, container, .hi = 63, .example = "app", \
-		      .help = "Only processes of this container of a pod. Without it, of all.")
+		      .help = "Restricts the fault to this container of a pod.")
 
-static const struct option_def options[] = {WHOSE};
+static const struct option_def options[] = {PROCESS_FILTER};
 static const struct option_def kill_options[] = {
-	WHOSE,
+	PROCESS_FILTER,
 	FIELD("delete", BOOL, process_fault, delete_pods, .def = "false",
-	      .help = "In a cluster: delete the pods, as `kubectl delete pod` does. Their controllers make new ones."),
+	      .help = "In a cluster: delete the pods, as `kubectl delete pod` does. Their controllers recreate them."),
 	FIELD("grace", DURATION, process_fault, grace_ns, .def = "0s", .hi = 3600 * NS_PER_S,
-	      .help = "With `delete`: how long they may take to end."),
+	      .help = "With `delete`: the termination grace period."),
 };
 
 /* `pause: false` is a mistake: it does not mean a process with the name `false`. */
@@ -55,14 +55,13 @@ static void describe(const struct fault *f, struct text *t, const char *verb)
 						     __VA_ARGS__}
 
 TYPE(pause, options, "a pause",
-     "Processes are paused. They continue at the end, also when chaos is killed. A process that is being debugged cannot be paused.",
+     "Pauses processes. They resume when the fault ends, even if chaos is killed. A process that is being debugged cannot be paused.",
      .forms = {{NULL, NULL, "", {NULL}}},
-     .examples = {{"processes stand still, and go on at the end",
-		   "pause --to container:web --for 10s"}});
+     .examples = {
+	     {"pause processes and resume them at the end", "pause --to container:web --for 10s"}});
 TYPE(kill, kill_options, "a kill",
-     "Processes are killed (SIGKILL). At the end, a lab's node starts its command again, in its directory and with its data. Nothing else is started again by chaos.",
-     .forms = {{NULL, NULL, "", {NULL}}},
-     .examples = {{"processes are killed", "kill --to unit:redis"}});
-/* It has no form for the command line, where there is no lab. */
+     "Kills processes with SIGKILL. When the fault ends, a lab node is restarted with its directory and data. chaos does not restart any other process.",
+     .forms = {{NULL, NULL, "", {NULL}}}, .examples = {{"kill processes", "kill --to unit:redis"}});
+/* It has no command-line form, because `chaos inject` has no lab. */
 TYPE(restart, options, "a restart",
-     "A lab's node is asked to end (SIGTERM), and starts its command again at the end. Without `for`, that is after 1 s.");
+     "Stops a lab node with SIGTERM and restarts it when the fault ends. `for` defaults to 1s.");

@@ -5,7 +5,7 @@
 
 #include <errno.h>
 
-/* A smaller queue would drop each packet that does not leave at once. */
+/* A smaller queue would drop every full-size packet that cannot be sent immediately. */
 #define QUEUE_MIN_BYTES 1514
 #define QUEUE_MAX_BYTES (1ULL << 40)
 #define QUEUE_MAX_NS (60 * NS_PER_S)
@@ -15,7 +15,7 @@ static void read_burst(struct reader *r, const struct yaml_node *n, void *bytes)
 	reader__size(r, n, 1, QUEUE_MAX_BYTES, bytes);
 }
 
-/* The size of the queue: bytes, or the time that the rate needs for them. */
+/* The queue limit, in bytes or as the maximum queueing delay. */
 static void read_queue(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct rate_limit *rate = obj;
@@ -33,19 +33,20 @@ static void read_queue(struct reader *r, const struct yaml_node *n, void *obj)
 			rate->queue_ns = 0;
 		return;
 	}
-	reader__refuse(
+	reader__invalid(
 		r, n,
-		"is not a valid queue; expected bytes, as in 64kb, or the time that the rate takes for them, as in 50ms");
+		"is not a valid queue; expected bytes, e.g. 64kb, or a queueing delay, e.g. 50ms");
 }
 
 static const struct option_def options[] = {
 	FIELD("bandwidth", BANDWIDTH, rate_limit, bytes_per_s, .required = true,
-	      .help = "Bits a second that pass."),
-	FIELD("burst", CUSTOM, rate_limit, burst_bytes, .parse = read_burst, .like = OPTION_SIZE,
-	      .example = "16kb", .def = "0", .help = "How much may pass at once after a pause."),
-	OPTION("queue", CUSTOM, .parse = read_queue, .like = OPTION_SIZE,
+	      .help = "Bandwidth limit."),
+	FIELD("burst", CUSTOM, rate_limit, burst_bytes, .parse = read_burst,
+	      .value_type = OPTION_SIZE, .example = "16kb", .def = "0",
+	      .help = "Size of the token bucket: the data that may be sent at once after an idle period."),
+	OPTION("queue", CUSTOM, .parse = read_queue, .value_type = OPTION_SIZE,
 	       .pattern = "^ *[0-9]+(\\.[0-9]+)? ?[a-zA-Z]* *$", .example = "64kb", .def = "1s",
-	       .help = "Size of the queue, in bytes or as the time that the rate needs for it."),
+	       .help = "Queue limit, in bytes or as the maximum queueing delay."),
 };
 
 static void defaults(struct fault *f)
@@ -66,7 +67,7 @@ static void describe(const struct fault *f, struct text *t)
 				 : units__format_duration(r->queue_ns, buf, sizeof(buf)));
 }
 
-static int compile(const struct fault *f, struct compilation *c)
+static int compile(const struct fault *f, struct fault_compilation *c)
 {
 	const struct rate_limit *r = &f->rate;
 
@@ -78,13 +79,13 @@ static int compile(const struct fault *f, struct compilation *c)
 }
 
 const struct fault_type fault_type__rate = {
-	.options = KEYS("a rate", "Packets wait for a link of limited bandwidth.", options),
+	.options = KEYS("a rate", "Limits the bandwidth, and queues excess packets.", options),
 	.offset = offsetof(struct fault, rate),
 	.defaults = defaults,
 	.describe = describe,
 	.compile = compile,
 	.forms = {{NULL, NULL, "BANDWIDTH", {"bandwidth"}}},
 	.flags = {"burst", "queue"},
-	.examples = {{"bandwidth, with a queue in front",
+	.examples = {{"limit the bandwidth, with a bounded queue",
 		      "rate 10mbit --burst 16kb --queue 50ms --from netns:a --to netns:b"}},
 };

@@ -5,9 +5,9 @@ static const char *const kinds[] = {"port", "host", "net", "prohibited", NULL};
 
 static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, reject, probability.p, .def = "100%",
-	      .help = "Share of the packets that are rejected."),
-	FIELD("with", ENUM, reject, kind, .words = kinds, .unit = "reason of a rejection",
-	      .def = "port", .help = "What the ICMP error calls unreachable."),
+	      .help = "Probability that a packet is rejected."),
+	FIELD("with", ENUM, reject, kind, .choices = kinds, .unit = "ICMP code", .def = "port",
+	      .help = "Code of the ICMP destination unreachable error."),
 };
 
 static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
@@ -16,7 +16,7 @@ static void check_others(struct reader *r, const struct yaml_node *fault, const 
 	if (f->types & CHAOS_BIT_RESET)
 		reader__error(
 			r, f->type_pos[CHAOS_FAULT_REJECT],
-			"`reject` beside `reset`: a packet is answered once; expected one of them");
+			"`reject` cannot be combined with `reset`: a packet gets only one response; expected one of them");
 }
 
 static bool drops_all(const struct fault *f)
@@ -26,14 +26,14 @@ static bool drops_all(const struct fault *f)
 
 static void describe(const struct fault *f, struct text *t)
 {
-	static const char *const words[] = {"port unreachable", "host unreachable",
+	static const char *const names[] = {"port unreachable", "host unreachable",
 					    "net unreachable", "prohibited"};
 
 	fault_text__probability(t, "reject ", &f->reject.probability);
-	text__add(t, " with %s", words[f->reject.kind]);
+	text__add(t, " with %s", names[f->reject.kind]);
 }
 
-static int compile(const struct fault *f, struct compilation *c)
+static int compile(const struct fault *f, struct fault_compilation *c)
 {
 	/* RFC 792 and RFC 1812 5.2.7.1; RFC 4443 3.1. */
 	static const __u8 codes[][2] = {
@@ -50,14 +50,14 @@ static int compile(const struct fault *f, struct compilation *c)
 }
 
 const struct fault_type fault_type__reject = {
-	.options = KEYS("a rejection", "Packets are dropped and answered with an ICMP error.",
-			options, .or_true = true),
+	.options = KEYS("a rejection", "Drops packets and responds with an ICMP error.", options,
+			.or_true = true),
 	.offset = offsetof(struct fault, reject),
-	.always = true,
+	.optional_probability = true,
 	.check_others = check_others,
 	.drops_all = drops_all,
 	.describe = describe,
-	.done = "rejected by ICMP",
+	.capture_label = "rejected by ICMP",
 	.compile = compile,
 	.forms = {{NULL, NULL, "[P]", {"probability"}}},
 	.flags = {"with"},

@@ -3,11 +3,11 @@
 
 static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, reorder, probability.p, .required = true,
-	      .help = "Share of the packets that are not delayed."),
+	      .help = "Probability that a packet is sent immediately, ahead of the delayed ones."),
 	FIELD("correlation", FRACTION, reorder, probability.correlation, .def = "0%",
-	      .help = "Correlation with the packet before it."),
+	      .help = "Correlation with the previous packet."),
 	FIELD("gap", UINT, reorder, gap, .lo = 1, .hi = UINT32_MAX, .unit = "packets", .def = "1",
-	      .help = "At most one packet in N overtakes."),
+	      .help = "At most one in N packets is reordered."),
 };
 
 static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
@@ -15,10 +15,10 @@ static void check_others(struct reader *r, const struct yaml_node *fault, const 
 	if (!(f->types & CHAOS_BIT_DELAY))
 		reader__error(
 			r, f->type_pos[CHAOS_FAULT_REORDER],
-			"`reorder` without `delay`: those that are chosen overtake the delayed ones");
+			"`reorder` requires `delay`: reordered packets overtake the delayed ones");
 	else if (f->delay.order == ORDER_KEEP)
 		reader__error(r, f->type_pos[CHAOS_FAULT_REORDER],
-			      "`reorder` beside `order: keep`");
+			      "`reorder` cannot be combined with `order: keep`");
 	(void)fault;
 }
 
@@ -29,7 +29,7 @@ static void describe(const struct fault *f, struct text *t)
 		text__add(t, " gap %u", f->reorder.gap);
 }
 
-static int compile(const struct fault *f, struct compilation *c)
+static int compile(const struct fault *f, struct fault_compilation *c)
 {
 	c->rule->reorder.probability = fault_rule__probability(&f->reorder.probability);
 	c->rule->reorder.gap = f->reorder.gap;
@@ -37,8 +37,8 @@ static int compile(const struct fault *f, struct compilation *c)
 }
 
 const struct fault_type fault_type__reorder = {
-	.options = KEYS("a reordering", "Some packets overtake the others, which are delayed.",
-			options),
+	.options =
+		KEYS("a reordering", "Reorders packets by exempting some from the delay.", options),
 	.offset = offsetof(struct fault, reorder),
 	.check_others = check_others,
 	.describe = describe,
@@ -46,6 +46,6 @@ const struct fault_type fault_type__reorder = {
 	.forms = {{NULL, NULL, "P [CORRELATION]", {"probability", "correlation"}}},
 	.flags = {"correlation", "gap"},
 	.implies = CHAOS_BIT_DELAY,
-	.examples = {{"some packets are not delayed",
+	.examples = {{"send some packets ahead of the delayed ones",
 		      "reorder 25% 50% --gap 5 --latency 10ms --from netns:a --to netns:b"}},
 };

@@ -8,11 +8,11 @@ static const char *const per[] = {"connection", "packet", NULL};
 
 static const struct option_def options[] = {
 	FIELD("probability", PROBABILITY, reset, probability.p, .def = "100%",
-	      .help = "Share of the TCP connections that are reset."),
-	FIELD("ends", ENUM, reset, ends, .words = ends, .unit = "end of a connection",
-	      .def = "both", .help = "Which ends of the connection get the reset."),
-	FIELD("per", ENUM, reset, per, .words = per, .unit = "thing to draw", .def = "connection",
-	      .help = "Whether the probability is drawn once for each connection, or for each packet."),
+	      .help = "Probability that a TCP connection is reset."),
+	FIELD("ends", ENUM, reset, ends, .choices = ends, .unit = "connection end", .def = "both",
+	      .help = "Which ends of the connection receive the RST."),
+	FIELD("per", ENUM, reset, per, .choices = per, .unit = "sampling unit", .def = "connection",
+	      .help = "Whether the probability applies per connection or per packet."),
 };
 
 static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
@@ -20,7 +20,7 @@ static void check_others(struct reader *r, const struct yaml_node *fault, const 
 	(void)fault;
 	if (f->match.proto && f->match.proto != IPPROTO_TCP)
 		reader__error(r, f->type_pos[CHAOS_FAULT_RESET],
-			      "`reset` of packets that are not TCP; expected proto tcp in `match`");
+			      "`reset` only applies to TCP; expected proto tcp in `match`");
 }
 
 static void describe(const struct fault *f, struct text *t)
@@ -32,7 +32,7 @@ static void describe(const struct fault *f, struct text *t)
 		  who[f->reset.ends]);
 }
 
-static int compile(const struct fault *f, struct compilation *c)
+static int compile(const struct fault *f, struct fault_compilation *c)
 {
 	c->rule->reset.probability = fault_rule__probability(&f->reset.probability);
 	c->rule->reset.by_connection = f->reset.per == PER_CONNECTION;
@@ -44,16 +44,15 @@ static int compile(const struct fault *f, struct compilation *c)
 }
 
 const struct fault_type fault_type__reset = {
-	.options = KEYS("a reset", "TCP connections end with a reset (RST).", options,
-			.or_true = true),
+	.options = KEYS("a reset", "Resets TCP connections with an RST.", options, .or_true = true),
 	.offset = offsetof(struct fault, reset),
-	.always = true,
+	.optional_probability = true,
 	.check_others = check_others,
 	.describe = describe,
-	.done = "reset by RST",
+	.capture_label = "reset by RST",
 	.compile = compile,
 	.forms = {{NULL, NULL, "[P]", {"probability"}}},
 	.flags = {"ends", "per"},
-	.examples = {{"TCP connections end by RST",
+	.examples = {{"reset TCP connections",
 		      "reset --ends sender --state new --from netns:a --to netns:b"}},
 };

@@ -7,31 +7,31 @@ struct ttl {
 
 static const struct option_def options[] = {
 	FIELD("hops", NUMBER, ttl, hops, .required = true, .lo = 1, .hi = 255, .unit = "hops",
-	      .example = "5", .help = "The TTL that packets get: how many hops they still go."),
+	      .example = "5", .help = "New TTL or hop limit."),
 };
 
 static void describe(const struct fault *f, struct text *t)
 {
-	const struct ttl *ttl = f->own[CHAOS_FAULT_TTL];
+	const struct ttl *ttl = f->private_options[CHAOS_FAULT_TTL];
 
 	fault_text__ramp(t, "ttl ", &ttl->hops, fault_text__number);
 }
 
-static int compile(const struct fault *f, struct compilation *c)
+static int compile(const struct fault *f, struct fault_compilation *c)
 {
-	const struct ttl *ttl = f->own[CHAOS_FAULT_TTL];
+	const struct ttl *ttl = f->private_options[CHAOS_FAULT_TTL];
 
 	c->rule->ttl = fault_rule__param(&ttl->hops);
 	return 0;
 }
 
 const struct fault_type fault_type__ttl = {
-	.options = KEYS("a ttl", "Packets get another TTL, or IPv6 hop limit.", options),
+	.options = KEYS("a ttl", "Rewrites the IPv4 TTL or IPv6 hop limit.", options),
 	.size = sizeof(struct ttl),
 	.describe = describe,
-	.done = "with another TTL",
+	.capture_label = "TTL rewritten",
 	.compile = compile,
 	.forms = {{NULL, NULL, "HOPS", {"hops"}}},
-	.examples = {{"the TTL or hop limit is set, as after a long way",
+	.examples = {{"lower the TTL or hop limit, as a long path does",
 		      "ttl 5 --from netns:a --to netns:b"}},
 };

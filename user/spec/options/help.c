@@ -9,21 +9,21 @@
 
 enum { COLUMNS = 80 };
 
-/* --- which keys there are --------------------------------------------------------------------- */
+/* --- listing keys ----------------------------------------------------------------------------- */
 
-struct key {
+struct help_key {
 	const struct option_def *o;
 	char path[160];
 };
 
 /* All keys below @t. The keys of a table come before the keys inside them. */
-static struct key *list_keys(const struct option_table *t, size_t *ret_n)
+static struct help_key *list_keys(const struct option_table *t, size_t *ret_n)
 {
-	struct key *keys = NULL;
+	struct help_key *keys = NULL;
 	size_t n = 0, next = 0;
 	const char *path = "";
 
-	/* breadth first: `keys` is the queue of tables */
+	/* Breadth-first search, with `keys` as the queue. */
 	while (t) {
 		char prefix[sizeof(keys->path)];
 
@@ -63,7 +63,7 @@ static const char *format_bytes(int64_t x, char *buf, size_t size)
 	return units__format_size((uint64_t)x, buf, size);
 }
 
-/* " A time from 0s to 1m, or a ramp as 0ms..100ms" */
+/* The parts of a sentence such as " A duration from 0s to 1m, or a ramp such as 0ms..100ms". */
 static const struct {
 	const char *what;
 	const char *(*format)(int64_t x, char *buf, size_t size); /* of the bounds */
@@ -72,16 +72,17 @@ static const struct {
 	[OPTION_BOOL] = {" True or false"},
 	[OPTION_UINT] = {" A number", format_integer},
 	[OPTION_PORT] = {" A port"},
-	[OPTION_DURATION] = {" A time", units__format_duration},
-	[OPTION_DURATION_RAMP] = {" A time", units__format_duration, ", or a ramp as 0ms..100ms"},
-	[OPTION_PROBABILITY] = {" A probability as 5%, or a ramp as 1%..5%"},
-	[OPTION_RATIO] = {" A probability as 5%, or a ramp as 1%..5%"},
-	[OPTION_FRACTION] = {" A share from 0% to below 100%"},
+	[OPTION_DURATION] = {" A duration", units__format_duration},
+	[OPTION_DURATION_RAMP] = {" A duration", units__format_duration,
+				  ", or a ramp such as 0ms..100ms"},
+	[OPTION_PROBABILITY] = {" A probability such as 5%, or a ramp such as 1%..5%"},
+	[OPTION_RATIO] = {" A probability such as 5%, or a ramp such as 1%..5%"},
+	[OPTION_FRACTION] = {" A percentage from 0% to below 100%"},
 	[OPTION_BANDWIDTH] =
-		{" Bits a second as 10mbit, bytes a second as 1mbps, or a ramp as 10mbit..1mbit"},
-	[OPTION_SIZE] = {" Bytes", format_bytes},
-	[OPTION_NUMBER] = {" A number", format_integer, ", or a ramp as 2..10"},
-	[OPTION_RATE] = {" A rate as 100/s"},
+		{" A bit rate such as 10mbit, a byte rate such as 1mbps, or a ramp such as 10mbit..1mbit"},
+	[OPTION_SIZE] = {" A size", format_bytes},
+	[OPTION_NUMBER] = {" A number", format_integer, ", or a ramp such as 2..10"},
+	[OPTION_RATE] = {" A rate such as 100/s"},
 	[OPTION_UNSUPPORTED] = {NULL},
 };
 
@@ -90,13 +91,13 @@ static void put_value(struct text *t, const struct option_def *o)
 	const enum option_type type = option__value_type(o);
 	char lo[32], hi[32];
 
-	/* the help text says what a value of several forms may be */
-	if (o->pattern || (!values[type].what && !o->words))
+	/* A value with several forms is described by its help text. */
+	if (o->pattern || (!values[type].what && !o->choices))
 		return;
 	if (!values[type].what)
-		text__add(t, o->words[1] && o->words[2] ? " One of " : " ");
-	for (size_t i = 0; !values[type].what && o->words[i]; i++)
-		text__add(t, "%s%s", !i ? "" : o->words[i + 1] ? ", " : " or ", o->words[i]);
+		text__add(t, o->choices[1] && o->choices[2] ? " One of " : " ");
+	for (size_t i = 0; !values[type].what && o->choices[i]; i++)
+		text__add(t, "%s%s", !i ? "" : o->choices[i + 1] ? ", " : " or ", o->choices[i]);
 	text__add(t, "%s", values[type].what ?: "");
 	if (type == OPTION_RATE)
 		text__add(t, ", at most %lld/s", (long long)o->hi);
@@ -104,7 +105,7 @@ static void put_value(struct text *t, const struct option_def *o)
 		text__add(t, " from %s to %s", values[type].format(o->lo, lo, sizeof(lo)),
 			  values[type].format(o->hi, hi, sizeof(hi)));
 	text__add(t, "%s", values[type].ramp ?: "");
-	if (o->unit && !o->words)
+	if (o->unit && !o->choices)
 		text__add(t, ", in %s", o->unit);
 	text__add(t, ".");
 }
@@ -114,7 +115,7 @@ static const char *help_of(const struct option_def *o)
 	return o->help ? o->help : o->sub && o->sub->help ? o->sub->help : "";
 }
 
-/* All that is known of @o in one paragraph, to be freed by the caller. */
+/* The full description of @o as one paragraph. The caller frees it. */
 static char *paragraph(const struct option_def *o)
 {
 	struct text t = {0};
@@ -151,7 +152,7 @@ void help__print_text(FILE *f, const char *head, int indent, const char *text)
 	fputc('\n', f);
 }
 
-/* @all: with everything that is known about the keys, else only their help texts. */
+/* Prints the full descriptions with @all, and only the help texts otherwise. */
 static void print_keys(FILE *f, const struct option_table *t, bool all)
 {
 	size_t width = 0;
@@ -176,7 +177,7 @@ void help__print_table(FILE *f, const struct option_table *t)
 	print_keys(f, t, false);
 }
 
-static void print_key(FILE *f, const struct key *key)
+static void print_key(FILE *f, const struct help_key *key)
 {
 	const struct option_table *t = key->o->sub;
 	_cleanup_free_ char *text = paragraph(key->o);
@@ -192,7 +193,7 @@ static void print_key(FILE *f, const struct key *key)
 			key->o->key, t->v[0].key);
 }
 
-/* Whether @topic, as delay.jitter, is the end of @path, as faults.delay.jitter. */
+/* True if @topic (delay.jitter) is a suffix of @path (faults.delay.jitter). */
 static bool is_end_of(const char *topic, const char *path)
 {
 	size_t a = strlen(topic), b = strlen(path);
@@ -200,28 +201,29 @@ static bool is_end_of(const char *topic, const char *path)
 	return a <= b && !strcmp(path + b - a, topic) && (a == b || path[b - a - 1] == '.');
 }
 
-/* The key that was probably meant: by its whole path, or by the last part of it. */
-static int unknown_topic(const char *topic, const struct key *keys, size_t n, struct error *err)
+/* Suggests the nearest key, by full path or by last component. */
+static int unknown_topic(const char *topic, const struct help_key *keys, size_t n,
+			 struct error *err)
 {
-	_cleanup_free_ const char **words = xcalloc(2 * n + 1, sizeof(*words));
+	_cleanup_free_ const char **choices = xcalloc(2 * n + 1, sizeof(*choices));
 	char hint[HINT_SIZE];
 
 	for (size_t i = 0; i < n; i++) {
-		words[i] = keys[i].o->key;
-		words[n + i] = keys[i].path;
+		choices[i] = keys[i].o->key;
+		choices[n + i] = keys[i].path;
 	}
-	return err__set(err, -ENOENT, "no command and no key `%s`%s", topic,
-			nearest__hint(topic, words, 2 * n, hint));
+	return err__set(err, -ENOENT, "no command or key `%s`%s", topic,
+			nearest__hint(topic, choices, 2 * n, hint));
 }
 
-/* How many more keys with the same name are listed. */
+/* The maximum number of other keys with the same name that are listed. */
 #define ALSO_MAX 8
 
 int help__print_key(FILE *f, const struct option_table *t, const char *topic, struct error *err)
 {
 	size_t n, also = 0;
-	_cleanup_free_ struct key *keys = list_keys(t, &n);
-	const struct key *found = NULL;
+	_cleanup_free_ struct help_key *keys = list_keys(t, &n);
+	const struct help_key *found = NULL;
 
 	for (size_t i = 0; i < n; i++) {
 		if (!is_end_of(topic, keys[i].path))
@@ -241,7 +243,7 @@ int help__print_key(FILE *f, const struct option_table *t, const char *topic, st
 void help__print_names(FILE *f, const struct option_table *t)
 {
 	size_t n;
-	_cleanup_free_ struct key *keys = list_keys(t, &n);
+	_cleanup_free_ struct help_key *keys = list_keys(t, &n);
 
 	for (size_t i = 0; i < n; i++)
 		fprintf(f, "%s\n", keys[i].path);
@@ -257,15 +259,15 @@ void help__print_mdoc(FILE *f, const char *s)
 		if (*s == '\\')
 			fputs("\\e", f);
 		else if (*s == ' ' && s[-1] == '.')
-			fputc('\n', f); /* one sentence on each line */
+			fputc('\n', f); /* mdoc wants one sentence per line */
 		else
 			fputc(*s, f);
 	}
 	fputc('\n', f);
 }
 
-/* Tables that were printed already. If a table comes again, there is only a reference to it. */
-struct printed {
+/* A table that was already printed. Later uses only refer to it. */
+struct printed_table {
 	const struct option_table *t;
 	char path[160];
 };
@@ -273,7 +275,7 @@ struct printed {
 enum { TABLES_MAX = 100 };
 
 static void print_man(FILE *f, const struct option_table *t, const char *path,
-		      struct printed *printed, size_t *n)
+		      struct printed_table *printed, size_t *n)
 {
 	fputs(".Bl -tag -width Ds\n", f);
 	for (size_t i = 0; i < t->n; i++) {
@@ -305,7 +307,7 @@ static void print_man(FILE *f, const struct option_table *t, const char *path,
 
 void help__print_man(FILE *f, const struct option_table *t)
 {
-	_cleanup_free_ struct printed *printed = xcalloc(TABLES_MAX, sizeof(*printed));
+	_cleanup_free_ struct printed_table *printed = xcalloc(TABLES_MAX, sizeof(*printed));
 	size_t n = 0;
 
 	print_man(f, t, "", printed, &n);

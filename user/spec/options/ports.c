@@ -1,5 +1,4 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* ports.c: ports and protocols, of selectors and of what a fault matches. */
 #include "spec/options/ports.h"
 #include "spec/options/reader.h"
 #include "lib/array.h"
@@ -49,13 +48,13 @@ void parse_ports(struct reader *r, const struct yaml_node *n, void *field)
 		if (item->kind == YAML_SCALAR && parse_port_range(item->text, &range))
 			*ARRAY_ADD(ret->v, ret->n) = range;
 		else
-			reader__refuse(
+			reader__invalid(
 				r, item,
-				"is not a valid port; expected 1 to 65535 or a range as 8000-8100");
+				"is not a valid port; expected 1 to 65535 or a range such as 8000-8100");
 	}
 }
 
-const char *const proto_words[] = {"tcp", "udp", "sctp", "icmp", "icmpv6", "vrrp", NULL};
+const char *const proto_names[] = {"tcp", "udp", "sctp", "icmp", "icmpv6", "vrrp", NULL};
 static const uint8_t proto_values[] = {IPPROTO_TCP,  IPPROTO_UDP,    IPPROTO_SCTP,
 				       IPPROTO_ICMP, IPPROTO_ICMPV6, PROTO_VRRP};
 
@@ -64,7 +63,7 @@ bool parse_proto_name(const char *s, uint8_t *ret)
 	unsigned long number;
 
 	for (size_t i = 0; i < ARRAY_SIZE(proto_values); i++)
-		if (!strcmp(s, proto_words[i])) {
+		if (!strcmp(s, proto_names[i])) {
 			*ret = proto_values[i];
 			return true;
 		}
@@ -84,8 +83,8 @@ void parse_proto(struct reader *r, const struct yaml_node *n, void *field)
 	if (n->kind == YAML_SCALAR && parse_proto_name(n->text, field))
 		return;
 	if (n->kind == YAML_SCALAR)
-		reader__hint(r, n->text, proto_words, ARRAY_SIZE(proto_values), hint);
-	reader__refuse(r, n, "is not a valid protocol; expected " PARSE_PROTOS "%s", hint);
+		reader__hint(r, n->text, proto_names, ARRAY_SIZE(proto_values), hint);
+	reader__invalid(r, n, "is not a valid protocol; expected " PARSE_PROTOS "%s", hint);
 }
 
 bool parse_proto_has_ports(uint8_t proto)
@@ -98,6 +97,6 @@ const char *proto__format(uint8_t proto, char *buf, size_t size)
 	snprintf(buf, size, "%u", proto);
 	for (size_t i = 0; i < ARRAY_SIZE(proto_values); i++)
 		if (proto_values[i] == proto)
-			snprintf(buf, size, "%s", proto_words[i]);
+			snprintf(buf, size, "%s", proto_names[i]);
 	return buf;
 }

@@ -2,7 +2,10 @@
 #ifndef CHAOS_RAMP_H
 #define CHAOS_RAMP_H
 
-/* A value that goes from `from` to `to` while a fault is on. If both are equal, it is constant. */
+/*
+ * A value that changes from `from` to `to` while a fault is active. It is constant if both are
+ * equal.
+ */
 struct ramp {
 	double from, to;
 };

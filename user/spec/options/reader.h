@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * reader.h: reads a YAML tree into structs, by tables of typed options. It collects all errors of
- * the file: after an error, the value keeps its default and reading goes on. Pure.
+ * reader.h: parses a YAML tree into structs, driven by tables of typed options. All errors of a
+ * file are collected: after an error, the value keeps its default and parsing continues. Pure.
  */
 #ifndef CHAOS_READER_H
 #define CHAOS_READER_H
@@ -23,30 +23,27 @@ struct input_error {
 	char *text;
 };
 
-/* Data of the parsers of one kind of document. This room only passes it on. */
+/* State of the experiment parser. It is opaque here and only passed to callbacks. */
 struct experiment;
 struct parse_context;
 struct endpoint_scope;
 
 struct reader {
 	const char *file;
-	struct experiment *e; /* what was read so far: later sections refer to earlier ones */
+	struct experiment *e; /* the sections parsed so far, which later ones refer to */
 	struct parse_context *ctx;
-	struct endpoint_scope
-		*endpoints; /* endpoints that may be named here (spec/faults/endpoint_set.h) */
-	const struct option_def *option; /* the one whose parse() was called last */
-	/* with a root, an error is at "spec.faults[0].delay"; without, at file:line:column */
+	struct endpoint_scope *endpoints; /* the endpoints that may be referred to */
+	const struct option_def *option;  /* the option whose parse() was called last */
+	/* If set, errors are located by field path ("spec.faults[0].delay"), not by line. */
 	const struct yaml_node *root;
 	struct input_error errors[ERRORS_MAX];
 	size_t n_errors, n_dropped;
 
-	/*
-	 * the path that is being read, as spec.delay; texts of errors begin with it if tells_path
-	 */
-	bool tells_path;
+	/* The current field path, e.g. spec.delay. It is only tracked with prefix_with_path. */
+	bool prefix_with_path;
 	char path[160];
 
-	/* a value was a ramp since the caller cleared this, and the position of the first one: */
+	/* Whether a ramp was parsed since the caller cleared this, and where the first one is. */
 	bool has_ramp;
 	struct pos ramp_pos;
 };
@@ -57,36 +54,31 @@ static inline size_t reader__errors(const struct reader *r)
 {
 	return r->n_errors + r->n_dropped;
 }
-/* Go into @key, or into item @index if it is NULL. Returns what reader__leave() needs. */
+/* Appends @key, or [@index] if it is NULL, to the path. Pass the result to reader__leave(). */
 size_t reader__enter(struct reader *r, const char *key, size_t index);
 void reader__leave(struct reader *r, size_t path);
-/*
- * The path to what stands at @pos in @root, as "spec.faults[0].delay"; writes @buf and returns it.
- */
+/* Writes the path of the node at @pos, e.g. "spec.faults[0].delay", to @buf and returns @buf. */
 const char *reader__path_to(const struct yaml_node *root, struct pos pos, char *buf, size_t size);
-/* All errors in the order of the file as @err; 0 when there are none. Frees them. */
+/* Moves all errors to @err, sorted by position. Returns -EINVAL, or 0 if there are none. */
 int reader__finish(struct reader *r, struct error *err);
 
-/*
- * The value as a message shows it: "`10`", "a list", "a mapping", "nothing". Writes @buf, returns
- * it.
- */
-#define FOUND_SIZE 72
-const char *reader__found(const struct yaml_node *n, char *buf);
-/* As nearest__hint(). */
-const char *reader__hint(const struct reader *r, const char *word, const char *const *words,
+/* Describes @n for a message: "`10`", "a list", "a mapping" or "nothing". Returns @buf. */
+#define DESCRIPTION_SIZE 72
+const char *reader__describe(const struct yaml_node *n, char *buf);
+/* Like nearest__hint(). */
+const char *reader__hint(const struct reader *r, const char *word, const char *const *choices,
 			 size_t n, char buf[HINT_SIZE]);
 
-/* Record an error about a value: "`10` is out of range", if @fmt is "is out of range". False. */
-bool reader__refuse(struct reader *r, const struct yaml_node *n, const char *fmt, ...)
+/* Reports the value followed by @fmt, e.g. "`10` is out of range". Returns false. */
+bool reader__invalid(struct reader *r, const struct yaml_node *n, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
-/* The same: "found `10`; expected a list", if @what is "a list". */
+/* Reports "found `10`; expected @what". Returns false. */
 bool reader__expected(struct reader *r, const struct yaml_node *n, const char *what);
 
 enum option_type {
-	OPTION_ANY,	      /* not described; see `like` */
+	OPTION_ANY,	      /* unspecified; see `value_type` */
 	OPTION_STRING,	      /* char *, not empty */
-	OPTION_TEXT,	      /* only `like`: any text */
+	OPTION_TEXT,	      /* only as `value_type`: any string */
 	OPTION_BOOL,	      /* bool */
 	OPTION_UINT,	      /* unsigned int, lo..hi */
 	OPTION_PORT,	      /* uint16_t, 1..65535 */
@@ -94,39 +86,39 @@ enum option_type {
 	OPTION_PROBABILITY,   /* struct ramp in [0,1], not 0 at both ends */
 	OPTION_RATIO,	      /* struct ramp in [0,1] */
 	OPTION_DURATION_RAMP, /* struct ramp, lo..hi nanoseconds */
-	OPTION_BANDWIDTH,     /* struct ramp, bytes a second, > 0 */
+	OPTION_BANDWIDTH,     /* struct ramp, bytes per second, > 0 */
 	OPTION_SIZE,	      /* struct ramp, lo..hi bytes */
-	OPTION_NUMBER,	      /* struct ramp, lo..hi, with a fraction */
+	OPTION_NUMBER,	      /* struct ramp, lo..hi, not necessarily an integer */
 	OPTION_FRACTION,      /* double in [0,1) */
-	OPTION_RATE,	      /* double, > 0 a second and at most hi */
-	OPTION_ENUM,	      /* an enum: the index in `words` */
+	OPTION_RATE,	      /* double, per second, > 0 and at most hi */
+	OPTION_ENUM,	      /* an enum: the index in `choices` */
 	OPTION_TABLE,	      /* the struct that `sub` describes */
 	OPTION_CUSTOM,	      /* parse() */
-	OPTION_ARRAY,	      /* an array, of which parse() reads one element; see EACH() */
-	OPTION_MANUAL,	      /* the table's user reads it with yaml__get() */
-	OPTION_UNSUPPORTED,   /* named in the documentation, not in this version */
+	OPTION_ARRAY,	      /* an array whose elements parse() parses; see ARRAY_FIELD() */
+	OPTION_MANUAL,	      /* the caller gets it with yaml__get() */
+	OPTION_UNSUPPORTED,   /* recognized, but rejected with a specific message */
 };
 
 struct option_table {
-	const char *what; /* in messages: "a fault" */
-	const char *help; /* one sentence, for options with this table that have none */
+	const char *what; /* noun for messages, e.g. "a fault" */
+	const char *help; /* default help text of the options that use this table */
 	const struct option_def *v;
 	size_t n;
 	bool or_true; /* FORM_SCALAR: `true` means all defaults */
-	/* FORM_SCALAR: a pattern of that text; NULL: as the value of the first key */
+	/* FORM_SCALAR: regular expression for the scalar; NULL: it is the first key's value */
 	const char *scalar;
 };
 
-/* How a value may be written; the bits are alternatives. */
+/* The YAML forms that a value may have, as a bit mask. */
 enum option_form {
 	FORM_MAP = 1, /* {key: value} of `sub` */
-	/* A list of the other forms. Alone: of mappings, or of single values without `sub`. */
+	/* A list of the other forms. On its own: of mappings, or of scalars without `sub`. */
 	FORM_LIST = 2,
-	FORM_NAMED = 4,	 /* {NAME: one of the other forms}: the user chooses the names */
-	FORM_SCALAR = 8, /* a single value; with `sub`, that of its first key */
-	FORM_NULL = 16,	 /* nothing, or an empty list */
-	FORM_FILE = 32,	 /* the path of a file that has it; not in a cluster */
-	FORM_EACH = 64,	 /* a list, of which each element has one of the other forms */
+	FORM_NAMED = 4,	 /* {NAME: one of the other forms}, with user-defined names */
+	FORM_SCALAR = 8, /* a scalar; with `sub`, the value of its first key */
+	FORM_NULL = 16,	 /* null, or an empty list */
+	FORM_FILE = 32,	 /* the path of a file with the value; not in a cluster */
+	FORM_EACH = 64,	 /* a list in which each element has one of the other forms */
 };
 
 struct option_def {
@@ -134,28 +126,26 @@ struct option_def {
 	enum option_type type;
 	size_t offset;
 	bool required;
-	const char *unless;  /* required only without this other key */
-	int id;		     /* for the table's user */
-	int64_t lo, hi;	     /* of OPTION_STRING, the longest text is `hi` bytes */
-	const char *instead; /* OPTION_UNSUPPORTED: what to use now; NULL: the table's keys */
-	/* @field is at `offset` of the struct that the table describes */
+	const char *unless; /* not required if this other key is present */
+	int id;		    /* opaque value for the caller */
+	int64_t lo, hi;	    /* inclusive bounds; for OPTION_STRING, `hi` is the maximum length */
+	const char *alternative; /* OPTION_UNSUPPORTED: what to suggest; NULL: the table's keys */
+	/* @field points to `offset` in the struct that the table describes. */
 	void (*parse)(struct reader *r, const struct yaml_node *value, void *field);
-	size_t count; /* of an array: offset of the number of elements; see option__length() */
+	size_t count; /* arrays: offset of the element count; see option__length() */
 	/* OPTION_ARRAY: */
 	size_t size;	  /* of an element */
-	const char *list; /* what the value is, for messages: "a list of faults" */
+	const char *list; /* noun for messages, e.g. "a list of faults" */
 
 	/* For `chaos help`, the schemas and the man page: */
-	enum option_type like; /* type of a value that the table's user reads itself */
-	const char *help;      /* one plain sentence */
-	/*
-	 * the unit of a number: "packets"; or what a word or a text is: "reason", "a path, as /api"
-	 */
+	enum option_type value_type; /* for CUSTOM, MANUAL and ARRAY options */
+	const char *help;	     /* whole sentences */
+	/* The unit of a number ("packets"), or a noun for an enum or string ("retry policy"). */
 	const char *unit;
-	const char *def;	  /* the default as a user would write it; NULL: none */
-	const char *example;	  /* a value */
-	const char *const *words; /* all words allowed, NULL at the end */
-	/* of text, as a regular expression: beside `words`, or stricter than the type's */
+	const char *def;	    /* the default as a user would write it; NULL: none */
+	const char *example;	    /* an example value */
+	const char *const *choices; /* the allowed names; NULL-terminated */
+	/* A regular expression for strings, in addition to `choices` or stricter than the type. */
 	const char *pattern;
 	const struct option_table *sub; /* the keys, if the value is a mapping */
 	unsigned int forms; /* enum option_form; 0: FORM_MAP with `sub`, else FORM_SCALAR */
@@ -168,15 +158,15 @@ static inline size_t *option__length(const struct option_def *o, void *field)
 	return (size_t *)((char *)field - o->offset + o->count);
 }
 
-/* The type that a value of @o seems to have in the file. */
+/* The type that the value of @o has in the file. */
 static inline enum option_type option__value_type(const struct option_def *o)
 {
 	return o->type == OPTION_CUSTOM || o->type == OPTION_MANUAL || o->type == OPTION_ARRAY
-		       ? o->like
+		       ? o->value_type
 		       : o->type;
 }
 
-/* FORM_SCALAR means something only if the first key has a single value. */
+/* FORM_SCALAR only applies if the table has a pattern or its first key is a scalar. */
 static inline bool option_table__has_scalar(const struct option_table *t)
 {
 	return t->scalar || !t->v[0].sub;
@@ -188,14 +178,14 @@ static inline bool option_table__has_scalar(const struct option_table *t)
 		.n = sizeof(options) / sizeof((options)[0]), __VA_ARGS__ \
 	}
 
-/* A time without the blanks around it. */
+/* A duration, without surrounding whitespace. */
 #define TIME_PATTERN "(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h))"
 
-/* Text that is a name, of 1 to 63 bytes. */
+/* Names have 1 to 63 bytes. */
 #define NAME_MAX_LEN 63
 #define NAME_PATTERN "^[A-Za-z0-9][A-Za-z0-9_.-]*$"
 
-/* Rows of a table; further members may follow as .required = true, .lo = 1. */
+/* Table entries. Further initializers may follow, e.g. .required = true, .lo = 1. */
 #define OPTION(k, t, ...)                                   \
 	{                                                   \
 		.key = (k), .type = OPTION_##t, __VA_ARGS__ \
@@ -204,9 +194,7 @@ static inline bool option_table__has_scalar(const struct option_table *t)
 	{                                                                                          \
 		.key = (k), .type = OPTION_##t, .offset = offsetof(struct obj, field), __VA_ARGS__ \
 	}
-/*
- * A list: @parse_one reads an item into a new element of the array @field with @n_field elements.
- */
+/* A list: @parse_one parses each item into a new element of @field, whose length is @n_field. */
 #define ARRAY_FIELD(k, what, obj, field, n_field, parse_one, ...)                              \
 	{                                                                                      \
 		.key = (k), .type = OPTION_ARRAY, .list = (what),                              \
@@ -214,14 +202,14 @@ static inline bool option_table__has_scalar(const struct option_table *t)
 		.size = sizeof(*((struct obj *)0)->field), .parse = (parse_one), __VA_ARGS__   \
 	}
 
-/* Read mapping @n into @obj, in the order of the options of @t. False: it is no mapping. */
+/* Parses the mapping @n into @obj, in the order of @t. Returns false if @n is not a mapping. */
 bool reader__table(struct reader *r, const struct yaml_node *n, const struct option_table *t,
 		   void *obj);
-/* The same, or one value that stands for the first option: `delay: 100ms`. */
-bool reader__short(struct reader *r, const struct yaml_node *n, const struct option_table *t,
-		   void *obj);
+/* Like reader__table(), but a scalar is shorthand for the first option: `delay: 100ms`. */
+bool reader__shorthand(struct reader *r, const struct yaml_node *n, const struct option_table *t,
+		       void *obj);
 
-/* Single values; false after an error. */
+/* These parse a scalar. They return false after reporting an error. */
 bool reader__string(struct reader *r, const struct yaml_node *n, const char *what, char **ret);
 bool reader__bool(struct reader *r, const struct yaml_node *n, bool *ret);
 bool reader__u64(struct reader *r, const struct yaml_node *n, uint64_t lo, uint64_t hi,
@@ -231,34 +219,34 @@ bool reader__duration(struct reader *r, const struct yaml_node *n, int64_t lo, i
 bool reader__duration_range(struct reader *r, const struct yaml_node *n, int64_t lo, int64_t hi,
 			    int64_t *ret_lo, int64_t *ret_hi);
 
-/* In [0,1). */
+/* A number in [0,1). */
 bool reader__fraction(struct reader *r, const struct yaml_node *n, double *ret);
-/* One value, or a ramp A..B. @o has the type (one that fills a struct ramp) and the bounds. */
+/* A value or a ramp A..B. @o gives the bounds and the type, which must use a struct ramp. */
 bool reader__ramp(struct reader *r, const struct yaml_node *n, const struct option_def *o,
 		  struct ramp *ret);
 /* A number of bytes, lo..hi. */
 bool reader__size(struct reader *r, const struct yaml_node *n, uint64_t lo, uint64_t hi,
 		  uint64_t *ret);
-/* One of @words, called @what ("distribution"): its index, or -1 after an error. */
-int reader__word(struct reader *r, const struct yaml_node *n, const char *what,
-		 const char *const *words, size_t n_words);
-/* At most @hi a second. */
+/* Returns the index of @n in @choices, or -1 after an error. @what is a noun for the message. */
+int reader__enum(struct reader *r, const struct yaml_node *n, const char *what,
+		 const char *const *choices, size_t n_choices);
+/* A rate of at most @hi per second. */
 bool reader__rate(struct reader *r, const struct yaml_node *n, int64_t hi, double *ret);
 
-/* The number of items of a list; 1 for a single value; 0 after an error: empty or too long. */
+/* Returns the length of a list, 1 for a single value, or 0 after an error (empty or too long). */
 size_t reader__list(struct reader *r, const struct yaml_node *n, const char *what);
 const struct yaml_node *reader__item(const struct yaml_node *n, size_t i);
 
-/* The number of pairs, items[2 i] and items[2 i + 1]; 0 after an error. Keys are unique texts. */
+/* Returns the number of pairs of a mapping, or 0 after an error. Keys must be unique scalars. */
 size_t reader__pairs(struct reader *r, const struct yaml_node *n, const char *what);
 
-/* Check a name: letters, digits, `-`, `_`, `.`, at most 63 bytes. False after an error. */
+/* Checks that @name has only letters, digits, `-`, `_` and `.`, and at most 63 bytes. */
 bool reader__check_name(struct reader *r, struct pos pos, const char *name);
 
-/* If @map has @key, report "`KEY` " and @why at its value. */
-void reader__refuse_key(struct reader *r, const struct yaml_node *map, const char *key,
+/* If @map has @key, reports "`KEY` @why" at its value. */
+void reader__reject_key(struct reader *r, const struct yaml_node *map, const char *key,
 			const char *why);
-/* How many of the first @n options of a table @map has. */
+/* Counts how many of the first @n @options are present in @map. */
 size_t reader__count(const struct yaml_node *map, const struct option_def *options, size_t n);
 
 #endif

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * schema.c: each value becomes one object with the bounds of all forms that it may have. This works
- * because `pattern` applies only to text, `minimum` only to numbers, and `properties` only to
- * mappings. So both dialects get the same bounds, and differ only in how they name the types.
+ * schema.c: each value becomes one schema object with the constraints of all its forms. This works
+ * because `pattern` applies only to strings, `minimum` only to numbers, and `properties` only to
+ * mappings. Both dialects get the same constraints, and differ only in how they name types.
  */
 #include "spec/options/schema.h"
 #include "lib/cleanup.h"
@@ -23,7 +23,7 @@ enum json_types {
 static const char *const type_names[] = {"string", "integer", "number", "boolean",
 					 "array",  "object",  "null"};
 
-/* --- single values ---------------------------------------------------------------------------- */
+/* --- scalars ---------------------------------------------------------------------------------- */
 
 #define NUMBER "[0-9]+(\\.[0-9]+)?"
 #define RATIO NUMBER " ?%?"
@@ -32,7 +32,7 @@ static const char *const type_names[] = {"string", "integer", "number", "boolean
 #define ONE(x) "^ *" x " *$"
 #define RAMP(x) "^ *" x "(\\.\\." x ")? *$"
 
-/* The JSON types of each option type. A time without a unit can only be the number 0. */
+/* The JSON types of each option type. A duration without a unit can only be the number 0. */
 static const struct {
 	unsigned int types;
 	const char *pattern;
@@ -62,26 +62,26 @@ static void set(json_t *s, const char *key, json_t *value)
 }
 
 /* "^(a|b|PATTERN)$" */
-static json_t *words_pattern(const char *const *words, const char *pattern)
+static json_t *choices_pattern(const char *const *choices, const char *pattern)
 {
 	_cleanup_(cleanup_text) struct text t = {0};
 
-	for (size_t i = 0; words[i]; i++)
-		text__add(&t, "%s%s", i ? "|" : "^(", words[i]);
+	for (size_t i = 0; choices[i]; i++)
+		text__add(&t, "%s%s", i ? "|" : "^(", choices[i]);
 	text__add(&t, "%s%s)$", pattern ? "|" : "", pattern ?: "");
 	return json_string(t.v);
 }
 
-/* The bounds of one value of @o in @s; returns its types, 0 for any. */
+/* Adds the constraints of a scalar of @o to @s. Returns its JSON types, or 0 for any. */
 static unsigned int add_scalar(json_t *s, const struct option_def *o)
 {
 	const enum option_type type = option__value_type(o);
 	unsigned int types = scalars[type].types;
 	const char *pattern = scalars[type].pattern;
 
-	types |= o->words || o->pattern ? IS_STRING : 0;
-	if (o->words)
-		set(s, "pattern", words_pattern(o->words, o->pattern));
+	types |= o->choices || o->pattern ? IS_STRING : 0;
+	if (o->choices)
+		set(s, "pattern", choices_pattern(o->choices, o->pattern));
 	else if (o->pattern || pattern)
 		set(s, "pattern", json_string(o->pattern ? o->pattern : pattern));
 	if (type == OPTION_STRING) {
@@ -154,21 +154,21 @@ static void name_types(json_t *s, unsigned int types, enum schema_dialect d)
 	json_decref(names);
 }
 
-/* Use an enum if possible: editors offer its words, but not those of a pattern. */
-static json_t *offer_words(json_t *s, const struct option_def *o, unsigned int types,
-			   enum schema_dialect d)
+/* Uses an enum if possible, because editors complete enums but not patterns. */
+static json_t *add_enum(json_t *s, const struct option_def *o, unsigned int types,
+			enum schema_dialect d)
 {
-	json_t *words = json_array();
+	json_t *choices = json_array();
 
-	for (size_t i = 0; o->words[i]; i++)
-		json_array_append_new(words, json_string(o->words[i]));
+	for (size_t i = 0; o->choices[i]; i++)
+		json_array_append_new(choices, json_string(o->choices[i]));
 	if (types == IS_STRING && !o->pattern) {
 		json_object_del(s, "pattern");
-		json_object_set(s, "enum", words);
+		json_object_set(s, "enum", choices);
 	} else if (d == SCHEMA_JSON) {
-		s = json_pack("{s:[{s:O},o]}", "anyOf", "enum", words, s);
+		s = json_pack("{s:[{s:O},o]}", "anyOf", "enum", choices, s);
 	}
-	json_decref(words);
+	json_decref(choices);
 	return s;
 }
 
@@ -176,7 +176,7 @@ static json_t *offer_words(json_t *s, const struct option_def *o, unsigned int t
 static json_t *of_forms(const struct option_def *o, unsigned int forms, enum schema_dialect d)
 {
 	const struct option_table *t = o->sub;
-	const unsigned int marks = FORM_NULL | FORM_FILE; /* these are added to other forms */
+	const unsigned int marks = FORM_NULL | FORM_FILE; /* these only modify other forms */
 	unsigned int types = forms & FORM_NULL ? IS_NULL : 0;
 	json_t *s = json_object();
 
@@ -193,7 +193,7 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 		forms |= t ? FORM_MAP : FORM_SCALAR;
 	if (forms & (FORM_LIST | FORM_EACH)) {
 		const unsigned int list = forms & FORM_EACH ? FORM_EACH : FORM_LIST;
-		/* the bounds are those of the outer list */
+		/* The bounds apply to the outer list. */
 		const bool bounded = list == FORM_EACH || !(o->forms & FORM_EACH);
 
 		types |= IS_ARRAY;
@@ -201,7 +201,7 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 			set(s, "minItems",
 			    json_integer(bounded && o->items_min ? o->items_min : 1));
 		set(s, "maxItems", json_integer(bounded && o->items_max ? o->items_max : LIST_MAX));
-		/* a structural schema describes items only where nothing but a list is allowed */
+		/* A structural schema may only describe items if the value must be a list. */
 		if (d == SCHEMA_JSON || list == FORM_EACH || (forms & ~marks) == FORM_LIST)
 			set(s, "items", of_forms(o, forms & ~(list | FORM_NULL), d));
 		if (list == FORM_EACH)
@@ -222,8 +222,8 @@ static json_t *of_forms(const struct option_def *o, unsigned int forms, enum sch
 			types |= IS_BOOLEAN;
 	}
 	name_types(s, types, d);
-	if (forms & FORM_SCALAR && !t && o->words)
-		s = offer_words(s, o, types, d);
+	if (forms & FORM_SCALAR && !t && o->choices)
+		s = add_enum(s, o, types, d);
 	return s;
 }
 

@@ -4,30 +4,32 @@
 #include "lib/array.h"
 #include "lib/utf8.h"
 
+#include <ctype.h>
 #include <libfyaml.h>
 #include <stdint.h>
 #include <string.h>
+#include <strings.h>
 
 /* Limits against hostile input. No experiment needs more. */
 #define DEPTH_MAX 24
 #define TEXT_PER_WEIGHT 32 /* bytes of text that count as one node */
 
-struct anchor {
+struct yaml_anchor {
 	char *name;
 	struct yaml_node *node;
 };
 
-struct builder {
+struct yaml_builder {
 	struct yaml *y;
 	struct fy_parser *fyp;
 	struct pos pos; /* of the last event, then of the error */
 	struct error *err;
-	struct anchor *anchors;
+	struct yaml_anchor *anchors;
 	size_t n_anchors;
 	size_t weight;
 };
 
-/* YAML 1.2 is UTF-8 without control characters. libfyaml silently stops at some invalid ones. */
+/* YAML 1.2 is UTF-8 without control characters. libfyaml silently stops at some invalid bytes. */
 static int check_text(const char *text, size_t len, struct pos *ret_pos, struct error *err)
 {
 	const unsigned char *s = (const unsigned char *)text;
@@ -50,7 +52,7 @@ static int check_text(const char *text, size_t len, struct pos *ret_pos, struct 
 	return 0;
 }
 
-static void forget_anchors(struct builder *b)
+static void clear_anchors(struct yaml_builder *b)
 {
 	for (size_t i = 0; i < b->n_anchors; i++)
 		free(b->anchors[i].name);
@@ -77,7 +79,7 @@ void yaml__add(struct yaml_node *parent, struct yaml_node *child)
 	parent->weight += child->weight;
 }
 
-static int next_event(struct builder *b, struct fy_event **ret)
+static int next_event(struct yaml_builder *b, struct fy_event **ret)
 {
 	struct fy_event *ev = fy_parser_parse(b->fyp);
 	const struct fy_mark *mark;
@@ -91,16 +93,16 @@ static int next_event(struct builder *b, struct fy_event **ret)
 	return 0;
 }
 
-static void remember_anchor(struct builder *b, struct fy_event *ev, struct yaml_node *node)
+static void add_anchor(struct yaml_builder *b, struct fy_event *ev, struct yaml_node *node)
 {
 	struct fy_token *token = fy_event_get_anchor_token(ev);
 
 	if (token)
 		*ARRAY_ADD(b->anchors, b->n_anchors) =
-			(struct anchor){xstrdup(fy_token_get_text0(token)), node};
+			(struct yaml_anchor){xstrdup(fy_token_get_text0(token)), node};
 }
 
-static int resolve_alias(struct builder *b, struct fy_event *ev, struct yaml_node **ret)
+static int resolve_alias(struct yaml_builder *b, struct fy_event *ev, struct yaml_node **ret)
 {
 	const char *name = fy_token_get_text0(ev->alias.anchor);
 
@@ -113,7 +115,7 @@ static int resolve_alias(struct builder *b, struct fy_event *ev, struct yaml_nod
 			name, name);
 }
 
-static int build_scalar(struct builder *b, struct fy_event *ev, struct yaml_node **ret)
+static int build_scalar(struct yaml_builder *b, struct fy_event *ev, struct yaml_node **ret)
 {
 	struct yaml_node *n = new_node(b->y, YAML_SCALAR, b->pos);
 	struct fy_token *token = ev->scalar.value;
@@ -123,28 +125,28 @@ static int build_scalar(struct builder *b, struct fy_event *ev, struct yaml_node
 
 	n->plain = !token || style == FYNS_PLAIN;
 	n->literal = style == FYNS_LITERAL;
-	/* libfyaml gives the position after the quote */
+	/* libfyaml reports the position after the quote. */
 	if ((style == FYNS_SINGLE_QUOTED || style == FYNS_DOUBLE_QUOTED) && n->pos.col > 1)
 		n->pos.col--;
 	for (size_t i = 0, step; i < len; i += step) {
-		/* escapes can produce characters that the file itself must not contain */
+		/* Escapes can produce characters that are not allowed in the file itself. */
 		step = utf8__decode(text + i, len - i, NULL);
 		if (!step || !text[i])
 			return err__set(b->err, -EINVAL,
-					"an escape gives a NUL byte or no Unicode");
+					"an escape yields a NUL byte or invalid Unicode");
 	}
 	n->text = xstrndup(text, len);
 	n->weight += len / TEXT_PER_WEIGHT;
 	*ret = n;
-	remember_anchor(b, ev, n);
+	add_anchor(b, ev, n);
 	return 0;
 }
 
-static int build_node(struct builder *b, struct fy_event *ev, unsigned int depth,
+static int build_node(struct yaml_builder *b, struct fy_event *ev, unsigned int depth,
 		      struct yaml_node **ret);
 
 /* The anchor is added at the end, so that an alias cannot make a cycle. */
-static int build_collection(struct builder *b, struct fy_event *ev, unsigned int depth,
+static int build_collection(struct yaml_builder *b, struct fy_event *ev, unsigned int depth,
 			    struct yaml_node **ret)
 {
 	bool mapping = ev->type == FYET_MAPPING_START;
@@ -159,8 +161,10 @@ static int build_collection(struct builder *b, struct fy_event *ev, unsigned int
 		struct fy_event *item;
 
 		r = next_event(b, &item);
-		if (r || !item)
-			return r ?: -EBADMSG;
+		if (r)
+			return r;
+		if (!item)
+			return -EBADMSG;
 		more = item->type != end;
 		if (more)
 			r = build_node(b, item, depth + 1, &child);
@@ -169,11 +173,11 @@ static int build_collection(struct builder *b, struct fy_event *ev, unsigned int
 		fy_parser_event_free(b->fyp, item);
 	}
 	*ret = n;
-	remember_anchor(b, ev, n);
+	add_anchor(b, ev, n);
 	return r;
 }
 
-static int build_node(struct builder *b, struct fy_event *ev, unsigned int depth,
+static int build_node(struct yaml_builder *b, struct fy_event *ev, unsigned int depth,
 		      struct yaml_node **ret)
 {
 	int r;
@@ -195,33 +199,35 @@ static int build_node(struct builder *b, struct fy_event *ev, unsigned int depth
 		return r;
 	b->weight += (*ret)->weight;
 	if (b->weight > YAML_WEIGHT_MAX)
-		return err__set(b->err, -EINVAL, "more than %d values, aliases written out",
+		return err__set(b->err, -EINVAL, "more than %d values after expanding aliases",
 				YAML_WEIGHT_MAX);
 	return 0;
 }
 
-static int build_document(struct builder *b, struct fy_event *ev)
+static int build_document(struct yaml_builder *b, struct fy_event *ev)
 {
 	struct yaml_node *root = NULL;
 	int r = build_node(b, ev, 0, &root);
 
-	if (!r && b->y->root)
-		*ARRAY_ADD(b->y->more, b->y->n_extra_docs) = root;
-	else if (!r)
+	if (r)
+		return r;
+	if (b->y->root)
+		*ARRAY_ADD(b->y->extra_docs, b->y->n_extra_docs) = root;
+	else
 		b->y->root = root;
-	return r;
+	return 0;
 }
 
 /* Anchors are valid only in their own document. */
-static int begin_document(struct builder *b)
+static int start_document(struct yaml_builder *b)
 {
-	forget_anchors(b);
+	clear_anchors(b);
 	return b->y->n_extra_docs + 1 < YAML_DOCUMENTS_MAX
 		       ? 0
 		       : err__set(b->err, -EINVAL, "more than %d documents", YAML_DOCUMENTS_MAX);
 }
 
-static int build_stream(struct builder *b)
+static int build_stream(struct yaml_builder *b)
 {
 	struct fy_event *ev;
 	int r;
@@ -233,7 +239,7 @@ static int build_stream(struct builder *b)
 		case FYET_STREAM_END:
 			break;
 		case FYET_DOCUMENT_START:
-			r = begin_document(b);
+			r = start_document(b);
 			break;
 		default:
 			r = build_document(b, ev);
@@ -245,17 +251,17 @@ static int build_stream(struct builder *b)
 	return r;
 }
 
-/* Set the error that libfyaml has found, and its position. */
-static int syntax_error(struct builder *b, struct fy_diag *diag)
+/* Reports the error that libfyaml found, with its position. */
+static int syntax_error(struct yaml_builder *b, struct fy_diag *diag)
 {
 	void *iter = NULL;
 	struct fy_diag_error *e = fy_diag_errors_iterate(diag, &iter);
 
 	if (!e)
-		return err__set(b->err, -EINVAL, "this is not YAML 1.2 or JSON");
+		return err__set(b->err, -EINVAL, "invalid YAML 1.2 or JSON");
 	if (e->line > 0)
 		b->pos = (struct pos){e->line, e->column > 0 ? e->column : 1};
-	return err__set(b->err, -EINVAL, "this is not YAML 1.2 or JSON: %s", e->msg);
+	return err__set(b->err, -EINVAL, "invalid YAML 1.2 or JSON: %s", e->msg);
 }
 
 int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_pos,
@@ -265,7 +271,7 @@ int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_
 					    FYPCF_DISABLE_MMAP_OPT | FYPCF_JSON_NONE};
 	struct fy_diag_cfg diag_cfg;
 	struct yaml y = {0};
-	struct builder b = {.y = &y, .pos = {1, 1}, .err = err};
+	struct yaml_builder b = {.y = &y, .pos = {1, 1}, .err = err};
 	int r = check_text(text, len, ret_pos, err);
 
 	if (r)
@@ -281,7 +287,7 @@ int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_
 		r = syntax_error(&b, cfg.diag);
 	if (!r && !y.root)
 		r = err__set(err, -ENODATA, "the file is empty");
-	forget_anchors(&b);
+	clear_anchors(&b);
 	fy_parser_destroy(b.fyp);
 	fy_diag_destroy(cfg.diag);
 	if (r) {
@@ -296,25 +302,26 @@ int yaml__parse(const char *text, size_t len, struct yaml *ret, struct pos *ret_
 int yaml__parse_included(struct yaml *y, const char *file, const char *text, size_t len,
 			 struct yaml_node **ret_root, struct pos *ret_pos, struct error *err)
 {
-	struct yaml more = {0};
+	struct yaml included = {0};
 	struct yaml_node *last = NULL;
-	int r = yaml__parse(text, len, &more, ret_pos, err);
+	int r = yaml__parse(text, len, &included, ret_pos, err);
 
-	if (!r && more.n_extra_docs) {
-		*ret_pos = more.more[0]->pos;
-		yaml__reset(&more);
-		r = err__set(err, -EINVAL, "a second document; expected one in a file");
-	}
 	ret_pos->file = file;
 	if (r)
 		return r;
-	for (struct yaml_node *n = more.nodes; n; n = n->next) {
+	if (included.n_extra_docs) {
+		*ret_pos = included.extra_docs[0]->pos;
+		ret_pos->file = file;
+		yaml__reset(&included);
+		return err__set(err, -EINVAL, "a second document; expected one per file");
+	}
+	for (struct yaml_node *n = included.nodes; n; n = n->next) {
 		n->pos.file = file;
 		last = n;
 	}
 	last->next = y->nodes;
-	y->nodes = more.nodes;
-	*ret_root = more.root;
+	y->nodes = included.nodes;
+	*ret_root = included.root;
 	return 0;
 }
 
@@ -328,11 +335,11 @@ void yaml__reset(struct yaml *y)
 		free(n->items);
 		free(n);
 	}
-	free(y->more);
+	free(y->extra_docs);
 	*y = (struct yaml){0};
 }
 
-/* The index of @key in @map; map->n: it is not there. */
+/* The index of @key in @map, or map->n if it is missing. */
 static size_t find(const struct yaml_node *map, const char *key)
 {
 	size_t i = 0;
@@ -441,4 +448,58 @@ void yaml__prepend(struct yaml *y, struct yaml_node *map, const char *key, struc
 	memmove(map->items + 2, map->items, (map->n - 2) * sizeof(*map->items));
 	map->items[0] = k;
 	map->items[1] = value;
+}
+
+/* True if @s can be left unquoted. Strings such as `true` and `1` would change their type. */
+static bool is_plain(const char *s)
+{
+	static const char *const others[] = {"true", "false", "null", "yes", "no", "on", "off"};
+	const char last = *s ? s[strlen(s) - 1] : '\0';
+
+	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
+		if (!strcasecmp(s, others[i]))
+			return false;
+	return isalpha((unsigned char)*s) ||
+	       (isdigit((unsigned char)*s) && (isalpha((unsigned char)last) || last == '%'));
+}
+
+static struct yaml_node *from_json(struct yaml *y, struct pos pos, const json_t *value)
+{
+	const char *text = json_string_value(value), *key;
+	struct yaml_node *n;
+	json_t *x;
+	size_t i;
+
+	if (json_is_object(value)) {
+		n = yaml__new_mapping(y);
+		json_object_foreach((json_t *)value, key, x)
+			yaml__put(y, n, key, from_json(y, pos, x));
+	} else if (json_is_array(value)) {
+		n = yaml__new_sequence(y);
+		json_array_foreach(value, i, x)
+			yaml__add(n, from_json(y, pos, x));
+	} else if (text) {
+		n = is_plain(text) ? yaml__new_scalar(y, text) : yaml__new_string(y, text);
+	} else {
+		_cleanup_free_ char *plain = json_dumps(value, JSON_ENCODE_ANY);
+
+		n = yaml__new_scalar(y, plain);
+	}
+	n->pos = pos;
+	return n;
+}
+
+struct yaml_node *yaml__from_json(struct yaml *y, struct pos pos, json_t *value)
+{
+	struct yaml_node *n = from_json(y, pos, value);
+
+	json_decref(value);
+	return n;
+}
+
+void yaml__put_json(struct yaml *y, struct yaml_node *map, const char *key, struct pos pos,
+		    json_t *value)
+{
+	if (value)
+		yaml__put(y, map, key, yaml__from_json(y, pos, value));
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* yaml_emit.c: not by libfyaml 0.7.12, whose lists of mappings do not parse again. */
+/* yaml_emit.c: a YAML serializer. libfyaml 0.7.12 emits lists of mappings that do not parse. */
 #include "spec/options/yaml.h"
 #include "lib/cleanup.h"
 #include "lib/utf8.h"
@@ -11,7 +11,7 @@
 #define INDENT 2
 #define LINE_MAX_COL 96
 
-/* Decode the character at @s; returns its length. Text of a command line may not be valid UTF-8. */
+/* Decodes the character at @s and returns its length. Command-line input may be invalid UTF-8. */
 static size_t decode(const char *s, uint32_t *ret)
 {
 	size_t n = utf8__decode(s, 4, ret);
@@ -49,7 +49,7 @@ static void emit_quoted(FILE *f, const char *s)
 	fputc('"', f);
 }
 
-/* Safe without quotes in every context, block, flow and key. */
+/* True if @s needs no quotes in any context: block, flow or key. */
 static bool is_simple(const char *s)
 {
 	if (!isalnum((unsigned char)*s) && !strchr("/._~", *s) &&
@@ -69,7 +69,7 @@ static bool is_simple(const char *s)
 
 static void emit_scalar(FILE *f, const struct yaml_node *n)
 {
-	/* plain stays plain: in quotes, `42` would be a string to whoever reads the copy */
+	/* Plain scalars stay plain, because a quoted `42` would be a string to other parsers. */
 	if (n->plain && yaml__is_null(n))
 		fputs("null", f);
 	else if (n->plain && *n->text && is_simple(n->text))
@@ -78,7 +78,7 @@ static void emit_scalar(FILE *f, const struct yaml_node *n)
 		emit_quoted(f, n->text);
 }
 
-/* Text that a block scalar gives back byte for byte. */
+/* True if @n is a block scalar that round-trips byte for byte. */
 static bool is_block_text(const struct yaml_node *n)
 {
 	uint32_t c;
@@ -129,30 +129,30 @@ static void emit_flow(FILE *f, const struct yaml_node *n)
 	fputc(mapping ? '}' : ']', f);
 }
 
-/* Columns of @n in flow form, or more than @room when it does not fit. */
-static size_t flow_width(const struct yaml_node *n, size_t room)
+/* The width of @n in flow style, or more than @space if it does not fit. */
+static size_t flow_width(const struct yaml_node *n, size_t space)
 {
 	size_t w = 2;
 
 	if (n->kind == YAML_SCALAR && is_block_text(n))
-		return room + 1;
+		return space + 1;
 	if (n->kind == YAML_SCALAR)
 		return 2 + strlen(yaml__is_null(n) ? "null" : n->text);
-	for (size_t i = 0; i < n->n && w <= room; i++)
-		w += 2 + flow_width(n->items[i], room - w);
+	for (size_t i = 0; i < n->n && w <= space; i++)
+		w += 2 + flow_width(n->items[i], space - w);
 	return w;
 }
 
 static bool in_one_line(const struct yaml_node *n, unsigned int indent)
 {
-	size_t room = indent < LINE_MAX_COL / 2 ? LINE_MAX_COL - indent : LINE_MAX_COL / 2;
+	size_t space = indent < LINE_MAX_COL / 2 ? LINE_MAX_COL - indent : LINE_MAX_COL / 2;
 
-	return n->kind == YAML_SCALAR ? !is_block_text(n) : !n->n || flow_width(n, room) <= room;
+	return n->kind == YAML_SCALAR ? !is_block_text(n) : !n->n || flow_width(n, space) <= space;
 }
 
-static void emit_block(FILE *f, const struct yaml_node *n, unsigned int indent, bool here);
+static void emit_block(FILE *f, const struct yaml_node *n, unsigned int indent, bool indented);
 
-/* Write what follows `key:` or `-`: on the same line, or as an indented block. */
+/* Writes what follows `key:` or `-`, either on the same line or as an indented block. */
 static void emit_value(FILE *f, const struct yaml_node *n, unsigned int indent, bool item)
 {
 	if (in_one_line(n, indent + INDENT)) {
@@ -168,13 +168,13 @@ static void emit_value(FILE *f, const struct yaml_node *n, unsigned int indent, 
 	}
 }
 
-/* @here: the first line is already written up to @indent. */
-static void emit_block(FILE *f, const struct yaml_node *n, unsigned int indent, bool here)
+/* With @indented, the first line is already written up to column @indent. */
+static void emit_block(FILE *f, const struct yaml_node *n, unsigned int indent, bool indented)
 {
 	bool mapping = n->kind == YAML_MAPPING;
 
 	for (size_t i = 0; i < n->n; i += mapping ? 2 : 1) {
-		if (i || !here)
+		if (i || !indented)
 			fprintf(f, "%*s", (int)indent, "");
 		if (mapping) {
 			emit_flow(f, n->items[i]);

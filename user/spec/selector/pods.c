@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* pods.c: conditions on labels, and how many of the matching pods are chosen. */
+/* pods.c: label requirements, and the sampling of pods. */
 #include "spec/selector/selector.h"
 
 #include "lib/hash.h"
@@ -40,7 +40,7 @@ bool label_requirement__matches(const struct label_requirement *x, const char *c
 	return false;
 }
 
-/* --- how many --------------------------------------------------------------------------------- */
+/* --- sampling --------------------------------------------------------------------------------- */
 
 static uint64_t hash(uint64_t seed, const char *a, const char *b)
 {

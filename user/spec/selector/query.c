@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* query.c: selectors from the short form of the command line, and back to text. */
+/* query.c: parses, compares and formats a struct selector_query. */
 #include "spec/selector/selector.h"
 
 #include "lib/cleanup.h"
@@ -11,8 +11,8 @@
 #include <arpa/inet.h>
 #include <string.h>
 
-/* The short forms, with the kind of selector and the key that their value has. */
-#define FORMS(X)                                 \
+/* The prefixes of the command-line syntax, each with its selector kind and the key that it sets. */
+#define PREFIXES(X)                              \
 	X(pid, PROCESS, PID)                     \
 	X(tree, PROCESS, PID)                    \
 	X(comm, PROCESS, COMM)                   \
@@ -29,15 +29,15 @@
 	X(cidr, CIDR, CIDR)                      \
 	X(interface, INTERFACE, DEVICE)
 
-enum form {
-#define X(name, kind, key) FORM_##name,
-	FORMS(X)
+enum prefix {
+#define X(name, kind, key) PREFIX_##name,
+	PREFIXES(X)
 #undef X
 };
 
 const char *const selector_prefixes[] = {
 #define X(name, kind, key) #name,
-	FORMS(X)
+	PREFIXES(X)
 #undef X
 };
 const size_t n_selector_prefixes = ARRAY_SIZE(selector_prefixes);
@@ -45,15 +45,15 @@ const size_t n_selector_prefixes = ARRAY_SIZE(selector_prefixes);
 static const struct {
 	enum selector_kind kind;
 	enum selector_key key;
-} forms[] = {
+} prefixes[] = {
 #define X(name, kind, key) {SELECTOR_##kind, SELECTOR_KEY_##key},
-	FORMS(X)
+	PREFIXES(X)
 #undef X
 };
 
-/* --- from text -------------------------------------------------------------------------------- */
+/* --- parsing ---------------------------------------------------------------------------------- */
 
-/* Set @key to the text before @slash, and *@text to the text after it. */
+/* Sets @key to the part of *@text before @slash, and advances *@text past the slash. */
 static int split(struct selector_query *t, enum selector_key key, char **text, char *slash,
 		 struct error *err)
 {
@@ -68,15 +68,21 @@ static int split(struct selector_query *t, enum selector_key key, char **text, c
 static int parse_container(char *value, struct selector_query *t, struct error *err)
 {
 	char *last = strrchr(value, '/'), *first = strchr(value, '/');
-	int r = 0;
+	int r;
 
 	if (strchr(value, '='))
 		return selector_query__set(t, SELECTOR_KEY_CONTAINER, value, err);
-	if (first && first != last)
+	if (first && first != last) {
 		r = split(t, SELECTOR_KEY_POD_NAMESPACE, &value, first, err);
-	if (!r && last)
+		if (r)
+			return r;
+	}
+	if (last) {
 		r = split(t, SELECTOR_KEY_CONTAINER_POD, &value, last, err);
-	return r ? r : selector_query__set(t, SELECTOR_KEY_CONTAINER, value, err);
+		if (r)
+			return r;
+	}
+	return selector_query__set(t, SELECTOR_KEY_CONTAINER, value, err);
 }
 
 /* KEY=VALUE[,KEY=VALUE...] */
@@ -91,18 +97,18 @@ static int parse_labels(char *value, struct selector_query *t, struct error *err
 	return 0;
 }
 
-/* @one: [NAMESPACE/]NAME. Else NAMESPACE, or [NAMESPACE/]KEY=VALUE[,...]. */
+/* With @one, [NAMESPACE/]NAME. Otherwise NAMESPACE or [NAMESPACE/]KEY=VALUE[,...]. */
 static int parse_pod(char *value, bool one, struct selector_query *t, struct error *err)
 {
-	/* a label's key may have a slash: app.kubernetes.io/name=web */
+	/* A label key may contain a slash: app.kubernetes.io/name=web. */
 	char *end = one ? value + strlen(value) : value + strcspn(value, "="), *slash;
 	int r;
 
 	slash = memchr(value, '/', (size_t)(end - value));
 	if (slash == value || (slash && (!slash[1] || (one && strchr(slash + 1, '/')))))
 		return err__set(err, -EINVAL,
-				one ? "`%.64s`: NAMESPACE/NAME is expected"
-				    : "`%.64s`: NAMESPACE/KEY=VALUE is expected",
+				one ? "`%.64s`: expected NAMESPACE/NAME"
+				    : "`%.64s`: expected NAMESPACE/KEY=VALUE",
 				value);
 	if (!one && !slash && !*end)
 		return selector_query__set(t, SELECTOR_KEY_POD_NAMESPACE, value, err);
@@ -115,48 +121,50 @@ static int parse_pod(char *value, bool one, struct selector_query *t, struct err
 		   : parse_labels(value, t, err);
 }
 
-/* [NETNS/]DEVICE: a namespace may be a path, the device is after the last slash. */
+/* [NETNS/]DEVICE. The namespace may be a path, so the device follows the last slash. */
 static int parse_interface(char *value, struct selector_query *t, struct error *err)
 {
 	char *slash = strrchr(value, '/');
 	int r = slash ? split(t, SELECTOR_KEY_DEVICE_NETNS, &value, slash, err) : 0;
 
-	return r ? r : selector_query__set(t, SELECTOR_KEY_DEVICE, value, err);
+	if (r)
+		return r;
+	return selector_query__set(t, SELECTOR_KEY_DEVICE, value, err);
 }
 
-/* Changes @value. */
-static int parse_value(enum form form, char *value, struct selector_query *t, struct error *err)
+/* Modifies @value. */
+static int parse_value(enum prefix prefix, char *value, struct selector_query *t, struct error *err)
 {
-	t->kind = forms[form].kind;
-	t->tree = form == FORM_tree;
-	switch (form) {
-	case FORM_container:
+	t->kind = prefixes[prefix].kind;
+	t->tree = prefix == PREFIX_tree;
+	switch (prefix) {
+	case PREFIX_container:
 		return parse_container(value, t, err);
-	case FORM_pod:
-	case FORM_pods:
-		return parse_pod(value, form == FORM_pod, t, err);
-	case FORM_interface:
+	case PREFIX_pod:
+	case PREFIX_pods:
+		return parse_pod(value, prefix == PREFIX_pod, t, err);
+	case PREFIX_interface:
 		return parse_interface(value, t, err);
 	default:
-		return selector_query__set(t, forms[form].key, value, err);
+		return selector_query__set(t, prefixes[prefix].key, value, err);
 	}
 }
 
-static int find_form(const char *word, enum form *ret, struct error *err)
+static int find_prefix(const char *word, enum prefix *ret, struct error *err)
 {
-	const char *near;
+	const char *nearest;
 
 	for (size_t i = 0; i < n_selector_prefixes; i++) {
 		if (strcmp(selector_prefixes[i], word))
 			continue;
-		*ret = (enum form)i;
+		*ret = (enum prefix)i;
 		return 0;
 	}
-	near = nearest__word(word, selector_prefixes, n_selector_prefixes);
-	if (near)
+	nearest = nearest__word(word, selector_prefixes, n_selector_prefixes);
+	if (nearest)
 		return err__set(err, -EINVAL, "no selector `%.64s:`; did you mean `%s:`?", word,
-				near);
-	return err__set(err, -EINVAL, "no selector `%.64s:` for what lives on this machine", word);
+				nearest);
+	return err__set(err, -EINVAL, "no selector `%.64s:` for local targets", word);
 }
 
 int selector_query__parse(const char *text, struct selector_query *ret, struct error *err)
@@ -164,20 +172,21 @@ int selector_query__parse(const char *text, struct selector_query *ret, struct e
 	_cleanup_(selector_query__reset) struct selector_query t = {0};
 	_cleanup_free_ char *word = xstrdup(text);
 	char *colon = strchr(word, ':');
-	enum form form = FORM_pid;
+	enum prefix prefix = PREFIX_pid;
 	int r;
 
 	if (!colon)
 		return err__set(
 			err, -EINVAL,
-			"`%.64s` is not a valid selector; expected KIND:VALUE, as comm:etcd", text);
+			"`%.64s` is not a valid selector; expected KIND:VALUE, e.g. comm:etcd",
+			text);
 	*colon = '\0';
-	r = find_form(word, &form, err);
+	r = find_prefix(word, &prefix, err);
 	if (r)
 		return r;
 	if (!colon[1])
 		return err__set(err, -EINVAL, "`%s:` needs a value", word);
-	r = parse_value(form, colon + 1, &t, err);
+	r = parse_value(prefix, colon + 1, &t, err);
 	if (r)
 		return r;
 	*ret = t;
@@ -185,7 +194,7 @@ int selector_query__parse(const char *text, struct selector_query *ret, struct e
 	return 0;
 }
 
-/* --- memory and order ------------------------------------------------------------------------- */
+/* --- freeing and comparing -------------------------------------------------------------------- */
 
 /* The members of a selector that are strings, and those that are lists of strings. */
 #define TEXT(field) offsetof(struct selector_query, field)
@@ -194,7 +203,7 @@ int selector_query__parse(const char *text, struct selector_query *ret, struct e
 		offsetof(struct selector_query, field), offsetof(struct selector_query, n_##field) \
 	}
 
-static const size_t texts[] = {
+static const size_t strings[] = {
 	TEXT(comm),	     TEXT(exe), TEXT(args), TEXT(user),	  TEXT(name),	   TEXT(netns),
 	TEXT(pod_namespace), TEXT(pod), TEXT(node), TEXT(device), TEXT(container),
 };
@@ -206,9 +215,9 @@ static const struct {
 	LIST(nodes),  LIST(node_labels), LIST(phases), LIST(fields),
 };
 
-static char *text_at(const struct selector_query *t, size_t i)
+static char *string_at(const struct selector_query *t, size_t i)
 {
-	return *(char *const *)((const char *)t + texts[i]);
+	return *(char *const *)((const char *)t + strings[i]);
 }
 
 static char **list_at(const struct selector_query *t, size_t i, size_t *ret_n)
@@ -226,8 +235,8 @@ static void free_list(char **v, size_t n)
 
 void selector_query__reset(struct selector_query *t)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
-		free(text_at(t, i));
+	for (size_t i = 0; i < ARRAY_SIZE(strings); i++)
+		free(string_at(t, i));
 	for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
 		size_t n;
 		char **v = list_at(t, i, &n);
@@ -274,8 +283,8 @@ int selector_query__compare(const struct selector_query *x, const struct selecto
 			?: COMPARE_3(pick.value, family, prefixlen)
 			?: memcmp(x->addr, y->addr, sizeof(x->addr));
 
-	for (size_t i = 0; i < ARRAY_SIZE(texts) && !c; i++) {
-		const char *of_x = text_at(x, i), *of_y = text_at(y, i);
+	for (size_t i = 0; i < ARRAY_SIZE(strings) && !c; i++) {
+		const char *of_x = string_at(x, i), *of_y = string_at(y, i);
 
 		c = of_x && of_y ? strcmp(of_x, of_y) : CMP(!!of_x, !!of_y);
 	}
@@ -286,15 +295,15 @@ int selector_query__compare(const struct selector_query *x, const struct selecto
 		c = compare_list(of_x, n_x, of_y, n_y);
 	}
 	c = c ?: compare_expressions(x, y) ?: COMPARE_1(n_excludes);
-	/* Excludes have no excludes. */
+	/* Excludes are not nested, which bounds the recursion. */
 	for (size_t i = 0; !c && i < x->n_excludes; i++)
 		c = selector_query__compare(&x->excludes[i], &y->excludes[i]);
 	return c;
 }
 
-/* --- to text ---------------------------------------------------------------------------------- */
+/* --- formatting ------------------------------------------------------------------------------- */
 
-static void say_process(struct text *w, const struct selector_query *t)
+static void describe_process(struct text *w, const struct selector_query *t)
 {
 	const char *const values[] = {t->comm, t->exe, t->args, t->user};
 	static const char *const names[] = {"comm", "exe", "args", "user"};
@@ -313,31 +322,31 @@ static void say_process(struct text *w, const struct selector_query *t)
 		text__add(w, " (and descendants)");
 }
 
-/* " on nodes a,b", with a blank before it unless it comes first. */
-static void say_list(struct text *w, const char *first, char *const *v, size_t n)
+/* Appends e.g. "on nodes a,b", preceded by a space unless @w is empty. */
+static void describe_list(struct text *w, const char *first, char *const *v, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
 		text__add(w, "%s%s%s", i ? "," : w->n ? " " : "", i ? "" : first, v[i]);
 }
 
-static void say_conditions(struct text *w, const struct selector_query *t)
+static void describe_conditions(struct text *w, const struct selector_query *t)
 {
-	say_list(w, "of ", t->namespaces, t->n_namespaces);
-	say_list(w, "", t->pods, t->n_pods);
+	describe_list(w, "of ", t->namespaces, t->n_namespaces);
+	describe_list(w, "", t->pods, t->n_pods);
 	for (size_t i = 0; i < t->n_expressions; i++) {
 		const struct label_requirement *x = &t->expressions[i];
 
 		text__add(w, "%s%s %s", w->n ? " " : "", x->key, label_operator_names[x->op]);
-		say_list(w, "(", x->values, x->n_values);
+		describe_list(w, "(", x->values, x->n_values);
 		if (x->n_values)
 			text__add(w, ")");
 	}
-	say_list(w, "annotated ", t->annotations, t->n_annotations);
-	say_list(w, "on nodes ", t->nodes, t->n_nodes);
-	say_list(w, t->n_nodes ? "or labelled " : "on nodes labelled ", t->node_labels,
-		 t->n_node_labels);
-	say_list(w, "in phase ", t->phases, t->n_phases);
-	say_list(w, "with ", t->fields, t->n_fields);
+	describe_list(w, "annotated ", t->annotations, t->n_annotations);
+	describe_list(w, "on nodes ", t->nodes, t->n_nodes);
+	describe_list(w, t->n_nodes ? "or labelled " : "on nodes labelled ", t->node_labels,
+		      t->n_node_labels);
+	describe_list(w, "in phase ", t->phases, t->n_phases);
+	describe_list(w, "with ", t->fields, t->n_fields);
 	if (t->device)
 		text__add(w, "%son %s", w->n ? " " : "", t->device);
 	if (t->container)
@@ -350,7 +359,7 @@ static void say_conditions(struct text *w, const struct selector_query *t)
 		text__add(w, "%s(%s %u)", w->n ? " " : "", pick_modes[t->pick.mode], t->pick.value);
 }
 
-static void say_pods(struct text *w, const struct selector_query *t)
+static void describe_pods(struct text *w, const struct selector_query *t)
 {
 	char more[256];
 	struct text conditions = text__in(more, sizeof(more));
@@ -362,7 +371,7 @@ static void say_pods(struct text *w, const struct selector_query *t)
 		text__add(w, "%s%s", t->name, t->n_labels ? " " : "");
 	for (size_t i = 0; i < t->n_labels; i++)
 		text__add(w, "%s%s", i ? "," : "", t->labels[i]);
-	say_conditions(&conditions, t);
+	describe_conditions(&conditions, t);
 	if (!t->pod_namespace && !t->name && !t->n_labels && !*more)
 		text__add(w, "*");
 	text__add(w, "%s%s", *more && (t->pod_namespace || t->name || t->n_labels) ? " " : "",
@@ -371,7 +380,7 @@ static void say_pods(struct text *w, const struct selector_query *t)
 		text__add(w, " (node %s)", t->node);
 }
 
-static void say_container(struct text *w, const struct selector_query *t)
+static void describe_container(struct text *w, const struct selector_query *t)
 {
 	text__add(w, selector_query__is_compose(t) ? "compose:" : "container:");
 	if (t->pod_namespace)
@@ -381,13 +390,13 @@ static void say_container(struct text *w, const struct selector_query *t)
 	text__add(w, t->by_id ? "%s (id)" : "%s", t->name);
 }
 
-static void say_one(struct text *w, const struct selector_query *t)
+static void describe_one(struct text *w, const struct selector_query *t)
 {
 	char addr[INET6_ADDRSTRLEN] = "";
 
 	switch (t->kind) {
 	case SELECTOR_PROCESS:
-		say_process(w, t);
+		describe_process(w, t);
 		break;
 	case SELECTOR_CGROUP:
 		text__add(w, t->exact ? "cgroup:%s (not below)" : "cgroup:%s", t->name);
@@ -396,10 +405,10 @@ static void say_one(struct text *w, const struct selector_query *t)
 		text__add(w, "unit:%s", t->name);
 		break;
 	case SELECTOR_CONTAINER:
-		say_container(w, t);
+		describe_container(w, t);
 		break;
 	case SELECTOR_PODS:
-		say_pods(w, t);
+		describe_pods(w, t);
 		break;
 	case SELECTOR_NETNS:
 		text__add(w, "netns:%s", t->name);
@@ -424,10 +433,10 @@ const char *selector_query__describe(const struct selector_query *t, char *buf, 
 	if (!size)
 		return buf;
 	w = text__in(buf, size);
-	say_one(&w, t);
+	describe_one(&w, t);
 	for (size_t i = 0; i < t->n_excludes; i++) {
 		text__add(&w, i ? ", " : " but not ");
-		say_one(&w, &t->excludes[i]);
+		describe_one(&w, &t->excludes[i]);
 	}
 	if (w.n == size - 1)
 		utf8__trim(buf);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* selector.c: parses selectors of the command line, compares and describes selectors. */
+/* selector.c: parses, compares and formats a struct selector. */
 #include "spec/selector/selector.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -12,7 +12,7 @@
 #include <string.h>
 
 /* Size of a selector's description in messages. */
-#define WORDS_SIZE 256
+#define DESCRIPTION_MAX 256
 
 void selector__reset(struct selector *s)
 {
@@ -27,8 +27,8 @@ void selector__reset(struct selector *s)
 }
 
 /*
- * True for a DNS name: at most 253 characters, in labels of letters, digits, `-` and `_` (which is
- * in use, but not allowed by RFC 1123).
+ * A DNS name has at most 253 characters, in labels of letters, digits, `-` and `_`. RFC 1123 does
+ * not allow the underscore, but it is in use.
  */
 bool selector__is_host(const char *s)
 {
@@ -50,13 +50,16 @@ bool selector__is_host(const char *s)
 void selector__fill(struct selector *s)
 {
 	const struct selector_query *t = s->query;
-	char words[WORDS_SIZE], *colon;
+	char description[DESCRIPTION_MAX], *colon;
 	const char *value = t->name;
 
 	if (t->kind == SELECTOR_PROCESS || t->kind == SELECTOR_PODS || t->kind == SELECTOR_CIDR) {
-		value = selector_query__describe(t, words, sizeof(words));
-		/* Cut off the kind in "pods:shop/app=web". In "comm:etcd" there is none. */
-		colon = strchr(words, ':');
+		value = selector_query__describe(t, description, sizeof(description));
+		/*
+		 * Strip the prefix of "pods:shop/app=web". In "comm:etcd" it is part of the
+		 * criteria.
+		 */
+		colon = strchr(description, ':');
 		if (colon && t->kind != SELECTOR_PROCESS)
 			value = colon + 1;
 	}
@@ -65,10 +68,10 @@ void selector__fill(struct selector *s)
 		s->netns = xstrdup(t->netns);
 }
 
-/* --- on the command line ---------------------------------------------------------------------- */
+/* --- command-line syntax ---------------------------------------------------------------------- */
 
-/* The comma-separated ports at @list, which is cut up. */
-static int short_ports(char *list, struct port_list *ret, struct error *err)
+/* Parses comma-separated ports. Modifies @list. */
+static int parse_short_ports(char *list, struct port_list *ret, struct error *err)
 {
 	char *save = NULL;
 
@@ -81,7 +84,7 @@ static int short_ports(char *list, struct port_list *ret, struct error *err)
 		if (!parse_port_range(p, &range))
 			return err__set(
 				err, -EINVAL,
-				"`%.64s` is not a valid port; expected 1 to 65535 or a range as 8000-8100",
+				"`%.64s` is not a valid port; expected 1 to 65535 or a range such as 8000-8100",
 				p);
 		if (ret->n == PARSE_PORTS_MAX)
 			return err__set(err, -EINVAL, "more than %d ports and ranges",
@@ -91,8 +94,8 @@ static int short_ports(char *list, struct port_list *ret, struct error *err)
 	return 0;
 }
 
-/* PORT[,PORT...][/PROTO] or /PROTO at @s, which is cut up. */
-static int short_packets(char *s, struct selector *sel, struct error *err)
+/* Parses PORT[,PORT...][/PROTO] or /PROTO. Modifies @s. */
+static int parse_short_filter(char *s, struct selector *sel, struct error *err)
 {
 	char *slash = strchr(s, '/');
 
@@ -107,11 +110,11 @@ static int short_packets(char *s, struct selector *sel, struct error *err)
 				slash + 1);
 	if (slash)
 		*slash = '\0';
-	return short_ports(s, &sel->ports, err);
+	return parse_short_ports(s, &sel->ports, err);
 }
 
-/* Replace `##` in @s by `#`. Cut @s at a single `#`, and return the text after it, or NULL. */
-static char *cut_packets(char *s)
+/* Unescapes `##` in @s and splits it at a single `#`. Returns the part after it, or NULL. */
+static char *split_filter(char *s)
 {
 	char *to = s;
 
@@ -127,22 +130,22 @@ static char *cut_packets(char *s)
 	return NULL;
 }
 
-/* Is there such a kind? If not, @err suggests the most similar one. */
+/* True if @word is a selector prefix. Otherwise @err suggests the most similar one. */
 static bool is_kind(const char *word, struct error *err)
 {
-	const char *words[32], *near;
+	const char *names[32], *nearest;
 	size_t n = 0;
 
 	for (; n < n_selector_prefixes; n++)
-		words[n] = selector_prefixes[n];
-	words[n++] = "host";
+		names[n] = selector_prefixes[n];
+	names[n++] = "host";
 	for (size_t i = 0; i < n; i++)
-		if (!strcmp(word, words[i]))
+		if (!strcmp(word, names[i]))
 			return true;
-	near = nearest__word(word, words, n);
-	if (near)
+	nearest = nearest__word(word, names, n);
+	if (nearest)
 		err__set(err, -EINVAL, "unknown selector `%.64s:`; did you mean `%s:`?", word,
-			 near);
+			 nearest);
 	else
 		err__set(
 			err, -EINVAL,
@@ -151,7 +154,7 @@ static bool is_kind(const char *word, struct error *err)
 	return false;
 }
 
-static int short_target(const char *s, struct selector *sel, struct error *err)
+static int parse_short_query(const char *s, struct selector *sel, struct error *err)
 {
 	int r;
 
@@ -164,11 +167,11 @@ static int short_target(const char *s, struct selector *sel, struct error *err)
 	return 0;
 }
 
-static int short_host(const char *name, struct selector *sel, struct error *err)
+static int parse_short_host(const char *name, struct selector *sel, struct error *err)
 {
 	if (!selector__is_host(name))
 		return err__set(err, -EINVAL,
-				"`%.64s` is not a valid host name; expected one as db.example.org",
+				"`%.64s` is not a valid host name; expected e.g. db.example.org",
 				name);
 	sel->kind = SELECTOR_HOST;
 	sel->value = xstrdup(name);
@@ -176,14 +179,14 @@ static int short_host(const char *name, struct selector *sel, struct error *err)
 }
 
 /*
- * If @s is an address without a kind, as 10.0.0.1, 10.0.0.1:80, fd00::/8 or [fd00::1]:80, return it
- * with its kind: "cidr:10.0.0.1#80". The caller frees it. NULL: @s is not an address.
+ * Adds the prefix to a bare address such as 10.0.0.1, 10.0.0.1:80, fd00::/8 or [fd00::1]:80, giving
+ * e.g. "cidr:10.0.0.1#80". The caller frees it. Returns NULL if @s is not an address.
  */
-static char *address_alone(const char *s)
+static char *qualify_address(const char *s)
 {
 	const char *colon = strrchr(s, ':'), *v4 = strchr(s, '.');
 	const bool bracket = *s == '[';
-	/* without brackets, the text after the last colon of an IPv6 address is not a port */
+	/* Without brackets, the part after the last colon of an IPv6 address is not a port. */
 	const bool port = colon && (bracket ? colon[-1] == ']' : v4 && strchr(s, ':') == colon);
 	const size_t n = port ? (size_t)(colon - s) : strcspn(s, "#");
 	_cleanup_free_ char *host = xstrndup(s + bracket, n - 2 * bracket);
@@ -202,7 +205,7 @@ static char *address_alone(const char *s)
 
 int selector__parse_short(const char *s, struct selector *ret, struct error *err)
 {
-	_cleanup_free_ char *address = address_alone(s);
+	_cleanup_free_ char *address = qualify_address(s);
 	_cleanup_(selector__reset) struct selector sel = {0};
 	_cleanup_free_ char *text = xstrdup(s), *kind = xstrndup(s, strcspn(s, ":"));
 	char *packets;
@@ -211,26 +214,29 @@ int selector__parse_short(const char *s, struct selector *ret, struct error *err
 	if (address)
 		return selector__parse_short(address, ret, err);
 	if (!s[strlen(kind)])
-		return err__set(err, -EINVAL,
-				"`%.64s` is not a valid selector; expected KIND:VALUE, as netns:n1",
-				s);
+		return err__set(
+			err, -EINVAL,
+			"`%.64s` is not a valid selector; expected KIND:VALUE, e.g. netns:n1", s);
 	if (!is_kind(kind, err))
 		return -EINVAL;
-	packets = cut_packets(text);
-	r = !strcmp(kind, "host") ? short_host(strchr(text, ':') + 1, &sel, err)
-				  : short_target(text, &sel, err);
-	if (!r && packets)
-		r = short_packets(packets, &sel, err);
+	packets = split_filter(text);
+	r = !strcmp(kind, "host") ? parse_short_host(strchr(text, ':') + 1, &sel, err)
+				  : parse_short_query(text, &sel, err);
 	if (r)
 		return r;
+	if (packets) {
+		r = parse_short_filter(packets, &sel, err);
+		if (r)
+			return r;
+	}
 	*ret = sel;
 	sel = (struct selector){0};
 	return 0;
 }
 
-/* --- order, words ----------------------------------------------------------------------------- */
+/* --- comparing and formatting ----------------------------------------------------------------- */
 
-static int compare_text(const char *a, const char *b)
+static int compare_strings(const char *a, const char *b)
 {
 	return a && b ? strcmp(a, b) : CMP(!!a, !!b);
 }
@@ -247,8 +253,8 @@ static int compare_ports(const struct port_list *a, const struct port_list *b)
 int selector__compare(const struct selector *a, const struct selector *b)
 {
 	int c = CMP(a->kind, b->kind)
-			?: compare_text(a->value, b->value)
-			?: compare_text(a->netns, b->netns)
+			?: compare_strings(a->value, b->value)
+			?: compare_strings(a->netns, b->netns)
 			?: CMP(a->proto, b->proto)
 			?: compare_ports(&a->ports, &b->ports);
 
@@ -270,7 +276,7 @@ const char *selector__describe(const struct selector *s, char *buf, size_t size)
 		snprintf(buf, size, "interface:%s/%s", s->netns, s->value);
 	else
 		snprintf(buf, size, "%s:%s", s->kind == SELECTOR_HOST ? "host" : "netns", s->value);
-	/* The text was cut, maybe by 3 bytes more at an incomplete character: add nothing. */
+	/* Add nothing if the string was truncated, which may remove up to 3 more bytes. */
 	if (strlen(buf) + 4 >= size)
 		return buf;
 	for (size_t i = 0; i < s->ports.n; i++) {

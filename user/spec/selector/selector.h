@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * selector.h: a selector describes which processes, containers, pods, namespaces or networks the
- * user means. This room is pure: it does not look at the machine. inject/discover/discover.h finds
- * what a selector matches.
+ * selector.h: a selector is a query that the user wrote for processes, containers, pods, namespaces
+ * or networks. struct selector_query is the part that is looked up on the host, and struct selector
+ * adds ports and the source position. Pure: inject/discover does the lookup, and
+ * spec/parser/selector.c parses the YAML syntax.
  */
 #ifndef CHAOS_SELECTOR_H
 #define CHAOS_SELECTOR_H
@@ -30,7 +31,7 @@ enum selector_kind {
 	SELECTOR_HOST, /* a DNS name */
 };
 
-/* A condition on one label. IN and NOT_IN have values; a pod without the label meets NOT_IN. */
+/* A Kubernetes label selector requirement. A pod without the label satisfies NOT_IN. */
 enum label_operator { OPERATOR_IN, OPERATOR_NOT_IN, OPERATOR_EXISTS, OPERATOR_DOES_NOT_EXIST };
 extern const char *const label_operator_names[4];
 
@@ -42,15 +43,15 @@ struct label_requirement {
 };
 
 /*
- * How many of the matching pods are chosen. The choice is made once: pods that start later are not
- * in it.
+ * How many of the matching pods are selected. They are sampled once, so pods that start later are
+ * not included.
  */
 enum pick_mode {
 	PICK_ALL, /* all, also those that start later */
 	PICK_ONE,
 	PICK_FIXED,	     /* value pods, or all if there are fewer */
 	PICK_FIXED_PERCENT,  /* value % of them, rounded up */
-	PICK_RANDOM_PERCENT, /* 1 to value %, random, from the seed, rounded up */
+	PICK_RANDOM_PERCENT, /* a seeded random 1 to value %, rounded up */
 };
 extern const char *const pick_modes[5];
 
@@ -59,40 +60,44 @@ struct pod_pick {
 	unsigned int value;
 };
 
-/* What a field selector may name; phases of a pod. */
+/* The supported field selectors, and the pod phases. */
 enum pod_field { FIELD_NAME, FIELD_NAMESPACE, FIELD_NODE, FIELD_PHASE, FIELD_IP };
 extern const char *const pod_field_names[5];
 extern const char *const pod_phase_names[5];
 
-/* The selector owns all its strings; selector_query__reset() frees them. */
+/* A query owns all its strings; selector_query__reset() frees them. */
 struct selector_query {
 	enum selector_kind kind;
 
-	/* SELECTOR_PROCESS: all that is set must hold. */
+	/* SELECTOR_PROCESS: all criteria that are set must match. */
 	pid_t pid;  /* 0: any */
 	char *comm; /* exact */
-	char *exe;  /* path, exact; without a '/' the last component */
-	char *args; /* glob over the arguments joined by blanks */
+	char *exe;  /* exact path, or the basename if it has no '/' */
+	char *args; /* glob over the arguments joined by spaces */
 	char *user; /* name or number */
 	bool tree;  /* and all descendants */
 
-	/* SELECTOR_CGROUP: a path, with all below it unless @exact. */
+	/* SELECTOR_CGROUP: excludes descendant cgroups. */
 	bool exact;
 
-	/* SELECTOR_CONTAINER: @name is the beginning of an id, not a name. */
+	/* SELECTOR_CONTAINER: @name is an ID prefix, not a name. */
 	bool by_id;
 
 	/*
-	 * SELECTOR_CGROUP: path. SELECTOR_UNIT: name, without a suffix a .service; may be a glob.
-	 * SELECTOR_CONTAINER: name, else the beginning of an id. SELECTOR_NETNS: name, path or pid.
-	 * SELECTOR_INTERFACE: device name. SELECTOR_PODS: pod name, or podman pod id; NULL: any.
+	 * Depends on the kind:
+	 *   CGROUP     path
+	 *   UNIT       name or glob; the suffix defaults to .service
+	 *   CONTAINER  name, or else an ID prefix
+	 *   NETNS      name, path or pid
+	 *   INTERFACE  device name
+	 *   PODS       pod name or podman pod ID; NULL: any
 	 */
 	char *name;
 	char *netns; /* SELECTOR_INTERFACE: name, path or pid; NULL: the one chaos runs in */
 	char *pod_namespace; /* SELECTOR_PODS, SELECTOR_CONTAINER: of its pod; NULL: any */
 	char *pod;     /* SELECTOR_CONTAINER: name or podman id of its pod; NULL: any or none */
-	char *node;    /* SELECTOR_PODS: only on the machine of this name; NULL: any */
-	char **labels; /* SELECTOR_PODS: "key=value", all must hold */
+	char *node;    /* SELECTOR_PODS: only on this node; NULL: any */
+	char **labels; /* SELECTOR_PODS: "key=value"; all must match */
 	size_t n_labels;
 
 	/* SELECTOR_PODS: in one of @namespaces, and one of @pods (NAMESPACE/NAME); empty: any. */
@@ -100,22 +105,21 @@ struct selector_query {
 	size_t n_namespaces;
 	char **pods;
 	size_t n_pods;
-	struct label_requirement *expressions; /* all must hold */
+	struct label_requirement *expressions; /* all must match */
 	size_t n_expressions;
-	bool no_host_network; /* SELECTOR_PODS: not those in the machine's own network namespace */
+	bool no_host_network; /* SELECTOR_PODS: excludes hostNetwork pods */
 	char *device; /* SELECTOR_PODS: only packets on this device of the pods; NULL: all */
 	/*
-	 * SELECTOR_PODS: only the sockets of this container, by name or at least 12 digits of its
-	 * id; and of @comm
+	 * SELECTOR_PODS: only the sockets of this container, given by name or by at least 12 digits
+	 * of its ID. @comm restricts them further.
 	 */
 	char *container;
 	struct pod_pick pick; /* SELECTOR_PODS */
 
 	/*
-	 * SELECTOR_PODS, conditions that only the API server can check. @annotations: "key=value",
-	 * all must hold. @nodes, @node_labels: the pod is on one of the nodes, or on a node with
-	 * all the labels. @phases: it is in one of them. @fields: "status.podIP=10.0.0.1", all must
-	 * hold.
+	 * SELECTOR_PODS: criteria that only the API server can evaluate. All @annotations
+	 * ("key=value") and @fields ("status.podIP=10.0.0.1") must match. The pod must be in one of
+	 * @phases, and either on one of @nodes or on a node with all @node_labels.
 	 */
 	char **annotations, **nodes, **node_labels, **phases, **fields;
 	size_t n_annotations, n_nodes, n_node_labels, n_phases, n_fields;
@@ -123,24 +127,25 @@ struct selector_query {
 	/* SELECTOR_CIDR; no bit of @addr is set past @prefixlen. */
 	uint8_t family, addr[16], prefixlen;
 
-	struct selector_query
-		*excludes; /* what matches one of these does not match; they have no excludes */
+	struct selector_query *excludes; /* from `not:`; they cannot be nested */
 	size_t n_excludes;
 };
 
 /*
- * The short form: pid:N comm:NAME exe:PATH args:GLOB user:NAME tree:N cgroup:PATH unit:NAME
- * container:[[NS/]POD/]NAME pod:[NS/]NAME pods:NS pods:[NS/]KEY=VALUE[,...] netns:NAME
- * cidr:ADDRESS[/LENGTH] interface:[NETNS/]NAME. -EINVAL with a message.
+ * Parses the command-line syntax, or returns -EINVAL with a message:
+ *
+ *   pid:N  tree:N  comm:NAME  exe:PATH  args:GLOB  user:NAME  cgroup:PATH  unit:NAME
+ *   container:[[NS/]POD/]NAME  pod:[NS/]NAME  pods:NS  pods:[NS/]KEY=VALUE[,...]
+ *   netns:NAME  cidr:ADDRESS[/LENGTH]  interface:[NETNS/]NAME
  */
 int selector_query__parse(const char *text, struct selector_query *ret, struct error *err);
 void selector_query__reset(struct selector_query *t);
 
-/* The kinds of the short form, without colons. */
+/* The prefixes of that syntax, without the colon. */
 extern const char *const selector_prefixes[];
 extern const size_t n_selector_prefixes;
 
-/* The conditions that a selector can have. */
+/* The criteria that a query can have. */
 enum selector_key {
 	SELECTOR_KEY_PID,
 	SELECTOR_KEY_COMM,
@@ -149,19 +154,19 @@ enum selector_key {
 	SELECTOR_KEY_USER,
 	SELECTOR_KEY_CGROUP,
 	SELECTOR_KEY_UNIT,
-	SELECTOR_KEY_CONTAINER, /* a name, a glob, the beginning of an id, or KEY=VALUE: a label */
+	SELECTOR_KEY_CONTAINER,		/* a name, a glob, an ID prefix, or a label as KEY=VALUE */
 	SELECTOR_KEY_CONTAINER_COMPOSE, /* PROJECT/SERVICE */
 	SELECTOR_KEY_CONTAINER_ID,
 	SELECTOR_KEY_CONTAINER_POD,
 	SELECTOR_KEY_POD,
 	SELECTOR_KEY_POD_NAMESPACE,
 	SELECTOR_KEY_POD_NODE,
-	SELECTOR_KEY_POD_LABEL,	     /* KEY=VALUE; one more at each call */
-	SELECTOR_KEY_POD_NAMESPACES, /* one more at each call */
-	SELECTOR_KEY_PODS,	     /* NAMESPACE/NAME; one more at each call */
+	SELECTOR_KEY_POD_LABEL,	     /* KEY=VALUE; appends */
+	SELECTOR_KEY_POD_NAMESPACES, /* appends */
+	SELECTOR_KEY_PODS,	     /* NAMESPACE/NAME; appends */
 	SELECTOR_KEY_POD_DEVICE,
 	SELECTOR_KEY_POD_CONTAINER,
-	/* one more at each call: */
+	/* These five append: */
 	SELECTOR_KEY_POD_ANNOTATION, /* KEY=VALUE */
 	SELECTOR_KEY_POD_NODES,
 	SELECTOR_KEY_POD_NODE_LABEL, /* KEY=VALUE */
@@ -175,48 +180,46 @@ enum selector_key {
 };
 
 /*
- * Check @value, and set @key of @t to its canonical form. This replaces the old value, or adds one
- * to a list. @t->kind does not change. -EINVAL with a message that says what was expected.
+ * Validates @value and sets @key of @t to its canonical form, replacing the old value or appending
+ * to a list. @t->kind does not change. Returns -EINVAL with a message.
  */
 int selector_query__set(struct selector_query *t, enum selector_key key, const char *value,
 			struct error *err);
 
-/* One more expression; @values are copied. -EINVAL with what was expected. */
+/* Appends a label requirement and copies @values. Returns -EINVAL with a message. */
 int selector_query__add_expression(struct selector_query *t, const char *key,
 				   enum label_operator op, const char *const *values,
 				   size_t n_values, struct error *err);
 
-/* Do the @labels, "key=value", meet @x? */
+/* True if @labels, each "key=value", satisfy @x. */
 bool label_requirement__matches(const struct label_requirement *x, const char *const *labels,
 				size_t n_labels);
 
 /*
- * Count: how many of @n pods are chosen, at most @n. Rank: the pods are sorted by it, and the first
- * ones are chosen. Both depend only on the seed, @salt and the pods' names, so that all nodes that
- * see the same pods choose the same.
+ * To sample pods, sort them by rank and take the first count (at most @n). Both depend only on the
+ * seed, @salt and the pod names, so all nodes that see the same pods select the same ones.
  */
 size_t pod_pick__count(const struct pod_pick *p, size_t n, uint64_t seed, const char *salt);
 uint64_t pod_pick__rank(uint64_t seed, const char *salt, const char *pod);
 
-/* Does it choose only some processes of pods? */
+/* True if @t selects only some containers or processes of its pods. */
 static inline bool selector_query__is_partial(const struct selector_query *t)
 {
 	return t->kind == SELECTOR_PODS && (t->container || t->comm);
 }
 
-/* Is the container chosen by PROJECT/SERVICE? Names have no slash, and labels have a `=`. */
+/* True if the container is given as PROJECT/SERVICE. Names have no slash, and labels have a `=`. */
 static inline bool selector_query__is_compose(const struct selector_query *t)
 {
 	return strchr(t->name, '/') && !strchr(t->name, '=');
 }
 
-/* A total order; 0: they are equal, also in the order of their excludes. */
+/* A total order. Equal queries also have their excludes in the same order. */
 int selector_query__compare(const struct selector_query *x, const struct selector_query *y);
 
 /*
- * As text in the short form: "comm:etcd user:postgres", "cgroup:/a (not below)", "cidr:10.0.0.0/8
- * but not cidr:10.1.0.0/16". Writes @buf, cut after a whole character if @size is too small, and
- * returns it.
+ * Formats @t in the command-line syntax: "comm:etcd user:postgres", "cgroup:/a (not below)",
+ * "cidr:10.0.0.0/8 but not cidr:10.1.0.0/16". Returns @buf, truncated at a character boundary.
  */
 const char *selector_query__describe(const struct selector_query *t, char *buf, size_t size);
 
@@ -225,39 +228,39 @@ const char *selector_query__describe(const struct selector_query *t, char *buf, 
 struct selector {
 	enum selector_kind kind;
 	/*
-	 * As the user wrote it, for messages: the name, path or network. For processes and pods,
-	 * what they are chosen by: "comm:etcd user:postgres", "shop/app=web".
+	 * For messages: the name, path or network as the user wrote it. For processes and pods, the
+	 * criteria: "comm:etcd user:postgres", "shop/app=web".
 	 */
 	char *value;
 	char *netns; /* SELECTOR_INTERFACE only; NULL = the caller's namespace */
 	/*
-	 * What discover__match() looks for, with the excludes of `not:`. NULL for nodes, hosts, and
-	 * an interface in the namespace of a lab node: these cannot have `not:`.
+	 * The query for discover__match(), including the exclusions of `not:`. NULL for lab nodes,
+	 * host names and interfaces of a lab node, which therefore cannot have `not:`.
 	 */
 	struct selector_query *query;
-	/* Only packets of this protocol, on these ports of the endpoint's own side. */
+	/* Restricts the selector to this protocol and to these local ports. */
 	uint8_t proto; /* IPPROTO_*, 0 = any */
 	struct port_list ports;
 	struct pos pos;
-	char *path; /* the field in an API object, as "spec.endpoints.web"; else NULL */
+	char *path; /* field path in an API object, e.g. "spec.endpoints.web"; or NULL */
 };
 
 /*
- * Parse a selector of the command line: one of selector_query__parse(), or host:NAME. It may end
- * with #PORT[,PORT...][/PROTO]; a # in the value is written ##. Returns -EINVAL with a message.
+ * Parses a command-line selector: the syntax of selector_query__parse(), or host:NAME. It may end
+ * with #PORT[,PORT...][/PROTO]; a literal # is written ##. Returns -EINVAL with a message.
  */
 int selector__parse_short(const char *s, struct selector *ret, struct error *err);
-void selector__reset(struct selector *s); /* free what it owns and zero it */
+void selector__reset(struct selector *s); /* frees the members and zeroes the struct */
 
-/* A total order. 0: both choose the same packets in the same words, whatever their positions. */
+/* A total order. Returns 0 if both are the same apart from their position in the file. */
 int selector__compare(const struct selector *a, const struct selector *b);
 
-/* "comm:etcd but not user:postgres, port 80,8000-8100 tcp". Writes @buf, cut at @size. */
+/* Returns e.g. "comm:etcd but not user:postgres, port 80 tcp" in @buf, truncated to @size. */
 const char *selector__describe(const struct selector *s, char *buf, size_t size);
 
-/* Is @s a DNS name? */
+/* True if @s is a valid DNS name. */
 bool selector__is_host(const char *s);
-/* Set @s->value and @s->netns from @s->target. */
+/* Sets @s->value and @s->netns from @s->query. */
 void selector__fill(struct selector *s);
 
 #endif

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* value.c: checks the values of a selector and sets them. */
+/* value.c: validates and sets the criteria of a struct selector_query. */
 #include "spec/selector/selector.h"
 
 #include "lib/array.h"
@@ -21,13 +21,13 @@
 #define ARGS_MAX (16 * 1024)
 /* UNIT_NAME_MAX of systemd, with the NUL. */
 #define UNIT_MAX 256
-/* The longest DNS subdomain, which names of Kubernetes are. Others have no real limit. */
+/* The maximum length of a DNS subdomain, and so of Kubernetes names. Also used for other names. */
 #define NAME_MAX_LEN 253
 
-/* --- text ------------------------------------------------------------------------------------- */
+/* --- strings ---------------------------------------------------------------------------------- */
 
-/* The length of @s, at most @max bytes of whole characters. */
-static int cut(const char *s, size_t max)
+/* The length of @s when truncated to at most @max bytes at a character boundary. */
+static int truncated_len(const char *s, size_t max)
 {
 	size_t n = strnlen(s, max);
 
@@ -36,16 +36,17 @@ static int cut(const char *s, size_t max)
 	return (int)n;
 }
 
-/* What a message shows of @s. */
-static int shown(const char *s)
+/* The length of the prefix of @s that messages show. */
+static int shown_len(const char *s)
 {
-	return cut(s, 48);
+	return truncated_len(s, 48);
 }
 
-static int no_such(const char *value, const char *what, const char *expected, struct error *err)
+static int invalid_value(const char *value, const char *what, const char *expected,
+			 struct error *err)
 {
-	return err__set(err, -EINVAL, "`%.*s` is not a valid %s; expected %s", shown(value), value,
-			what, expected);
+	return err__set(err, -EINVAL, "`%.*s` is not a valid %s; expected %s", shown_len(value),
+			value, what, expected);
 }
 
 static bool has_control(const char *s)
@@ -56,25 +57,25 @@ static bool has_control(const char *s)
 	return false;
 }
 
-static bool is_text(const char *s)
+static bool is_nonempty(const char *s)
 {
 	return *s;
 }
 
 /* --- processes -------------------------------------------------------------------------------- */
 
-static int bad_comm(const char *s, struct error *err)
+static int check_comm(const char *s, struct error *err)
 {
 	if (strlen(s) <= COMM_MAX)
 		return 0;
 	return err__set(
 		err, -EINVAL,
-		"`%.*s` is longer than the %d bytes that the kernel keeps of a name; expected `%.*s`, or the program by exe",
-		shown(s), s, COMM_MAX, cut(s, COMM_MAX), s);
+		"`%.*s` is longer than the %d bytes that the kernel keeps of a process name; expected `%.*s`, or a match by exe",
+		shown_len(s), s, COMM_MAX, truncated_len(s, COMM_MAX), s);
 }
 
-/* Does @s have a component `.` or `..`, or an empty one that is not at the end? */
-static bool has_odd_component(const char *s)
+/* True if the path @s has a `.` or `..` component, or an empty one that is not the last. */
+static bool has_dot_component(const char *s)
 {
 	for (const char *p = s; *p;) {
 		size_t n;
@@ -93,14 +94,15 @@ static bool is_exe(const char *s)
 	size_t len = strlen(s);
 
 	return len && len < PATH_MAX && s[len - 1] != '/' && (*s == '/' || !strchr(s, '/')) &&
-	       !has_odd_component(s);
+	       !has_dot_component(s);
 }
 
-static int bad_args(const char *s, struct error *err)
+static int check_args(const char *s, struct error *err)
 {
 	if (*s && strlen(s) <= ARGS_MAX)
 		return 0;
-	return err__set(err, -EINVAL, "%s glob; expected one over the arguments, as *--name n1*",
+	return err__set(err, -EINVAL,
+			"%s glob; expected a pattern for the arguments, e.g. *--name n1*",
 			*s ? "too long a" : "an empty");
 }
 
@@ -108,7 +110,7 @@ static bool is_user(const char *s)
 {
 	uint64_t uid;
 
-	/* 2^32-1 stands for no user at all */
+	/* (uid_t)-1 is not a valid user ID. */
 	return *s && *s != '-' && strlen(s) <= NAME_MAX_LEN && !has_control(s) &&
 	       !strpbrk(s, ":/ ") &&
 	       (strspn(s, "0123456789") != strlen(s) || units__whole(s, UINT32_MAX - 1, &uid));
@@ -116,25 +118,27 @@ static bool is_user(const char *s)
 
 /* --- cgroups, units, containers, pods --------------------------------------------------------- */
 
-static int bad_cgroup(const char *s, struct error *err)
+static int check_cgroup(const char *s, struct error *err)
 {
 	return !*s || *s == '/'
 		       ? 0
 		       : err__set(
 				 err, -EINVAL,
 				 "`%.*s` is a relative path; expected `/%.*s`, from the root of the cgroup tree",
-				 shown(s), s, shown(s), s);
+				 shown_len(s), s, shown_len(s), s);
 }
 
 static bool is_cgroup(const char *s)
 {
-	return *s && strlen(s) < PATH_MAX && !has_odd_component(s) && !has_control(s);
+	return *s && strlen(s) < PATH_MAX && !has_dot_component(s) && !has_control(s);
 }
 
-static int bad_unit(const char *s, struct error *err)
+static int check_unit(const char *s, struct error *err)
 {
-	return strpbrk(s, "[]{}") ? no_such(s, "glob", "`*` for any letters and `?` for one", err)
-				  : 0;
+	return strpbrk(s, "[]{}")
+		       ? invalid_value(s, "glob", "`*` for any string and `?` for one character",
+				       err)
+		       : 0;
 }
 
 static bool is_unit(const char *s)
@@ -194,8 +198,8 @@ static bool is_ip(const char *s)
 	return inet_pton(AF_INET, s, addr) == 1 || inet_pton(AF_INET6, s, addr) == 1;
 }
 
-/* Add @s to the sorted list @list, unless it is there already. */
-static void add_text(char ***list, size_t *n, const char *s)
+/* Inserts @s into the sorted @list, unless it is already there. */
+static void add_sorted(char ***list, size_t *n, const char *s)
 {
 	size_t at = LOWER_BOUND(*n, i, strcmp((*list)[i], s) < 0);
 	char **v;
@@ -235,16 +239,16 @@ int selector_query__add_expression(struct selector_query *t, const char *key,
 	struct label_requirement *x;
 
 	if (!*key || strlen(key) > 2 * NAME_MAX_LEN || has_control(key) || strpbrk(key, " ="))
-		return no_such(key, "key of a label", "one as app or app.kubernetes.io/name", err);
+		return invalid_value(key, "label key", "e.g. app or app.kubernetes.io/name", err);
 	if (listed != (n_values > 0))
 		return err__set(err, -EINVAL,
-				listed ? "%s needs values; expected some, as [web, db]"
+				listed ? "%s needs values, e.g. [web, db]"
 				       : "%s takes no values; expected none, or In or NotIn",
 				label_operator_names[op]);
 	x = ARRAY_ADD(t->expressions, t->n_expressions);
 	*x = (struct label_requirement){.op = op, .key = xstrdup(key)};
 	for (size_t i = 0; i < n_values; i++)
-		add_text(&x->values, &x->n_values, values[i]);
+		add_sorted(&x->values, &x->n_values, values[i]);
 	return 0;
 }
 
@@ -267,7 +271,7 @@ static bool is_device(const char *s)
 	return ok;
 }
 
-/* Clear the bits of @addr (@size bytes) past the first @len; true if any was set. */
+/* Clears the bits of @addr (@size bytes) after the first @len. Returns true if any was set. */
 static bool mask_host_bits(uint8_t *addr, size_t size, unsigned int len)
 {
 	bool any = false;
@@ -282,7 +286,7 @@ static bool mask_host_bits(uint8_t *addr, size_t size, unsigned int len)
 	return any;
 }
 
-/* An address without a length is a network of one address. */
+/* An address without a prefix length is a /32 or /128. */
 static int set_cidr(struct selector_query *t, const char *s, struct error *err)
 {
 	char text[INET6_ADDRSTRLEN];
@@ -294,21 +298,21 @@ static int set_cidr(struct selector_query *t, const char *s, struct error *err)
 	int family;
 
 	if (n >= sizeof(text))
-		return no_such(s, "network", "one as 10.0.0.0/8 or fd00::/8", err);
+		return invalid_value(s, "network", "e.g. 10.0.0.0/8 or fd00::/8", err);
 	memcpy(text, s, n);
 	text[n] = '\0';
 	family = strchr(text, ':') ? AF_INET6 : AF_INET;
 	bits = family == AF_INET6 ? 128 : 32;
 	if (inet_pton(family, text, addr) != 1)
-		return no_such(s, "network", "one as 10.0.0.0/8 or fd00::/8", err);
+		return invalid_value(s, "network", "e.g. 10.0.0.0/8 or fd00::/8", err);
 	len = bits;
 	if (slash && !units__whole(slash + 1, bits, &len))
 		return err__set(err, -EINVAL, "`%.*s` has no prefix length; expected /0 to /%u",
-				shown(s), s, bits);
+				shown_len(s), s, bits);
 	if (mask_host_bits(addr, bits / 8, (unsigned int)len))
 		return err__set(err, -EINVAL,
 				"`%.*s` has bits set past its prefix; the network is `%s/%u`",
-				shown(s), s, inet_ntop(family, addr, text, sizeof(text)),
+				shown_len(s), s, inet_ntop(family, addr, text, sizeof(text)),
 				(unsigned int)len);
 	t->family = (uint8_t)family;
 	t->prefixlen = (uint8_t)len;
@@ -318,50 +322,52 @@ static int set_cidr(struct selector_query *t, const char *s, struct error *err)
 
 /* --- keys ------------------------------------------------------------------------------------- */
 
-/* What text is allowed. @bad is asked first, and has a message of its own. */
-struct format {
-	bool (*is)(const char *s);
+/* The valid strings for a key. @precheck runs first and has its own error message. */
+struct value_format {
+	bool (*is_valid)(const char *s);
 	const char *what, *expected;
-	int (*bad)(const char *s, struct error *err);
-	bool by_key; /* a KEY=VALUE; in a list, each key comes once */
+	int (*precheck)(const char *s, struct error *err);
+	bool by_key; /* KEY=VALUE, with unique keys in a list */
 };
 
-static int bad_field(const char *s, struct error *err);
+static int check_field(const char *s, struct error *err);
 
-static const struct format
-	comm = {is_text, "name of a process", "one as etcd", bad_comm},
+static const struct value_format
+	comm = {is_nonempty, "process name", "e.g. etcd", check_comm},
 	exe = {is_exe, "program", "an absolute path, or a name without `/`"},
-	args = {is_text, .bad = bad_args},
-	user = {is_user, "user", "a name or a number, as postgres or 106"},
-	cgroup = {is_cgroup, "cgroup", "a path as /system.slice/nginx.service", bad_cgroup},
-	unit = {is_unit, "unit", "a name or a glob, as nginx.service or web-*", bad_unit},
+	args = {is_nonempty, .precheck = check_args},
+	user = {is_user, "user", "a name or a number, e.g. postgres or 106"},
+	cgroup = {is_cgroup, "cgroup", "a path such as /system.slice/nginx.service", check_cgroup},
+	unit = {is_unit, "unit", "a name or a glob, e.g. nginx.service or web-*", check_unit},
 	container = {is_container, "container",
-		     "a name, a glob, the beginning of an id, or a label as KEY=VALUE"},
+		     "a name, a glob, an ID prefix, or a label as KEY=VALUE"},
 	compose = {is_compose, "compose service", "PROJECT/SERVICE, or PROJECT/* for all"},
-	container_id = {is_container_id, "id of a container", "1 to 64 of 0-9 and a-f"},
-	pod_container = {is_object_name, "container of a pod", "its name"},
-	pod = {is_object_name, "pod", "its name, as web-0"},
-	pod_path = {is_pod_path, "pod", "NAMESPACE/NAME, as shop/web-0"},
-	pod_namespace = {is_object_name, "namespace of pods", "its name, as shop"},
+	container_id = {is_container_id, "container ID", "1 to 64 of 0-9 and a-f"},
+	pod_container = {is_object_name, "container name", "its name"},
+	pod = {is_object_name, "pod", "its name, e.g. web-0"},
+	pod_path = {is_pod_path, "pod", "NAMESPACE/NAME, e.g. shop/web-0"},
+	pod_namespace = {is_object_name, "pod namespace", "its name, e.g. shop"},
 	label = {is_label, "label", "KEY=VALUE", .by_key = true},
 	annotation = {is_annotation, "annotation", "KEY=VALUE", .by_key = true},
-	field = {is_label, "field", "KEY=VALUE", bad_field, true},
+	field = {is_label, "field", "KEY=VALUE", check_field, true},
 	node = {is_object_name, "node", "its name"},
-	phase = {is_phase, "phase of a pod", "Pending, Running, Succeeded, Failed or Unknown"},
-	ip = {is_ip, "address of a pod", "one as 10.1.0.7"},
+	phase = {is_phase, "pod phase", "Pending, Running, Succeeded, Failed or Unknown"},
+	ip = {is_ip, "pod address", "e.g. 10.1.0.7"},
 	netns = {is_netns, "network namespace", "a name, a path or a pid"},
-	device = {is_device, "interface", "one as eth0, at most 15 letters"};
+	device = {is_device, "interface", "e.g. eth0, at most 15 characters"};
 
-static int check(const struct format *f, const char *s, struct error *err)
+static int check(const struct value_format *f, const char *s, struct error *err)
 {
-	int r = f->bad ? f->bad(s, err) : 0;
+	int r = f->precheck ? f->precheck(s, err) : 0;
 
-	return r ?: f->is(s) ? 0 : no_such(s, f->what, f->expected, err);
+	if (r)
+		return r;
+	return f->is_valid(s) ? 0 : invalid_value(s, f->what, f->expected, err);
 }
 
-static int bad_field(const char *s, struct error *err)
+static int check_field(const char *s, struct error *err)
 {
-	static const struct format *const formats[] = {
+	static const struct value_format *const formats[] = {
 		[FIELD_NAME] = &pod,  [FIELD_NAMESPACE] = &pod_namespace,
 		[FIELD_NODE] = &node, [FIELD_PHASE] = &phase,
 		[FIELD_IP] = &ip,
@@ -372,8 +378,8 @@ static int bad_field(const char *s, struct error *err)
 		if (s[key] && strlen(pod_field_names[i]) == key &&
 		    !strncmp(s, pod_field_names[i], key))
 			return check(formats[i], s + key + 1, err);
-	return no_such(
-		s, "field of pods that is known here",
+	return invalid_value(
+		s, "pod field",
 		"metadata.name, metadata.namespace, spec.nodeName, status.phase or status.podIP",
 		err);
 }
@@ -383,12 +389,13 @@ static int set_pid(struct selector_query *t, const char *s, struct error *err)
 	uint64_t pid;
 
 	if (!units__whole(s, PID_LIMIT - 1, &pid) || !pid)
-		return no_such(s, "process id", "a number from 1 to 4194303", err);
+		return invalid_value(s, "process id", "a number from 1 to 4194303", err);
 	t->pid = (pid_t)pid;
 	return 0;
 }
 
-static int add(const struct format *f, char ***list, size_t *n, const char *s, struct error *err)
+static int add(const struct value_format *f, char ***list, size_t *n, const char *s,
+	       struct error *err)
 {
 	size_t key = strcspn(s, "=");
 
@@ -396,9 +403,9 @@ static int add(const struct format *f, char ***list, size_t *n, const char *s, s
 		if (!strncmp((*list)[i], s, key + 1))
 			return err__set(
 				err, -EINVAL,
-				"%s `%.*s` has two values; expected one, since all must hold",
+				"%s `%.*s` has two values; expected one, since all must match",
 				f->what, (int)key, s);
-	add_text(list, n, s);
+	add_sorted(list, n, s);
 	return 0;
 }
 
@@ -409,8 +416,8 @@ static int add(const struct format *f, char ***list, size_t *n, const char *s, s
 #define SET(function) NULL, 0, 0, function
 
 static const struct {
-	const struct format *format;
-	size_t at, n; /* of the member, and of its length if it is a list */
+	const struct value_format *format;
+	size_t at, n; /* offsets of the member and, for a list, of its length */
 	int (*set)(struct selector_query *t, const char *s, struct error *err);
 } keys[N_SELECTOR_KEYS] = {
 	[SELECTOR_KEY_PID] = {SET(set_pid)},
@@ -459,7 +466,7 @@ int selector_query__set(struct selector_query *t, enum selector_key key, const c
 			   value, err);
 	free(*text);
 	*text = xstrdup(value);
-	/* `/a/` is `/a` */
+	/* Strip a trailing slash. */
 	if (key == SELECTOR_KEY_CGROUP && (*text)[1] && (*text)[strlen(value) - 1] == '/')
 		(*text)[strlen(value) - 1] = '\0';
 	t->by_id |= key == SELECTOR_KEY_CONTAINER_ID;

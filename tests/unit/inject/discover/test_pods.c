@@ -137,7 +137,7 @@ static void bad_expressions(void **state)
 
 	assert_int_equal(selector_query__add_expression(&t, "k", OPERATOR_IN, NULL, 0, &err),
 			 -EINVAL);
-	assert_string_equal(err.msg, "In needs values; expected some, as [web, db]");
+	assert_string_equal(err.msg, "In needs values, e.g. [web, db]");
 	assert_int_equal(selector_query__add_expression(&t, "k", OPERATOR_EXISTS, values, 1, &err),
 			 -EINVAL);
 	assert_int_equal(selector_query__add_expression(&t, "", OPERATOR_IN, values, 1, &err),

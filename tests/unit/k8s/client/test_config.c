@@ -185,7 +185,7 @@ static void test_wrong(void **state)
 	} bad[] = {
 		{"", NULL, "/etc/k/config:1:1: the file is empty"},
 		{"[]", NULL, "/etc/k/config:1:1: expected a mapping: this is not a kubeconfig"},
-		{"a: [", NULL, "/etc/k/config:2:1: this is not YAML"},
+		{"a: [", NULL, "/etc/k/config:2:1: invalid YAML"},
 		{"a: 1", NULL, "it has no current-context; name one with --context"},
 		{"current-context: ''", NULL, "it has no current-context"},
 		{"current-context: a", NULL, "/etc/k/config:1:18: no context `a`"},

@@ -169,15 +169,12 @@ static void refused(const char *text, const char *message)
 	json_decref(j);
 }
 
-#define KIND(what)                 \
-	"spec.endpoints.x: `" what \
-	"` works only on a single machine, not in a cluster; expected pods, cidr or host"
-#define COMMAND                                                                                \
-	"the program would run as root on the nodes, but users who can create this object do " \
-	"not always have that right; expected an exchange by http or tcp"
-#define A_FILE                                                                                     \
-	"this is a file of the node, but users who can create this object are not always allowed " \
-	"to read it"
+#define KIND(what) \
+	"spec.endpoints.x: `" what "` is not available in a cluster; expected pods, cidr or host"
+#define COMMAND \
+	"the program would run as root on the nodes, but users who can create this object may not have that privilege; expected an exchange by http or tcp"
+#define A_FILE \
+	"this is a file on the node, which users who can create this object may not have permission to read"
 
 static void test_refused(void **state)
 {
@@ -199,7 +196,7 @@ static void test_refused(void **state)
 		"status.startAt: not an instant; expected 2026-01-31T12:00:00.000000Z");
 	refused(EXPERIMENT("'duration': 5"),
 		"spec.duration: `5` is not a valid duration; expected a number with ns us ms s "
-		"m h, as in 100ms");
+		"m h, e.g. 100ms");
 	refused(ONE(WEB, ", 'faults': [{'at': '1s', 'from': 'web', 'los': {}},{'at': '1s', 'from': "
 			 "'wep', 'loss': {'probability': '200%'}}]"),
 		"spec.faults[0]: this fault has no type; expected <...>\n"
@@ -212,12 +209,10 @@ static void test_refused(void **state)
 #define LOGIN(password)                                                            \
 	ONE(WEB, ", 'observe': {'roles': [{'resource': 'r', 'system': 'patroni', " \
 		 "'endpoints': ['web'], 'password': {" password "}}]}")
-	refused(LOGIN("'file': '/run/secrets/a'"), "spec.observe.roles[0].password.file: in a "
-						   "cluster a secret is in a Secret; expected "
-						   "secretKeyRef");
+	refused(LOGIN("'file': '/run/secrets/a'"),
+		"spec.observe.roles[0].password.file: a cluster only supports Secrets; expected secretKeyRef");
 	refused(LOGIN("'secretKeyRef': {'name': 'file:', 'key': 'run/secrets/a'}"),
-		"spec.observe.roles[0].password.secretKeyRef: `file:` cannot be the name of a "
-		"Secret");
+		"spec.observe.roles[0].password.secretKeyRef: `file:` is not a valid Secret name");
 	refused(ONE("'x': {'netns': 'n'}", ""), KIND("netns"));
 	refused(ONE("'x': {'process': 'etcd'}", ""), KIND("process"));
 	refused(ONE("'x': {'cgroup': '/a'}", ""), KIND("cgroup"));
@@ -225,23 +220,15 @@ static void test_refused(void **state)
 	refused(ONE("'x': {'container': 'a'}", ""), KIND("container"));
 	refused(ONE("'x': {'interface': 'eth0'}", ""), KIND("interface"));
 	refused(ONE("'x': {'pods': {'labels': {'a': 'b'}}, 'not': {'cidr': '10.0.0.0/8'}}", ""),
-		"spec.endpoints.x: `not` of another kind; in a cluster pods are left out of pods, "
-		"and networks out of "
-		"networks");
+		"spec.endpoints.x: `not` of another kind; in a cluster, pods can only exclude pods, and networks only networks");
 	refused(ONE("'x': [{'pods': {'name': 'a'}}, {'pods': {'name': 'a'}}]", ""),
 		"spec.endpoints.x[1]: the same selector as spec.endpoints.x[0]");
 	refused(ONE("'x': {'pods': {'phases': ['Failed']}}", ""),
-		"spec.endpoints.x.pods.phases: pods that have ended have no network to disturb; "
-		"expected Running");
+		"spec.endpoints.x.pods.phases: terminated pods have no network; expected Running");
 	refused(ONE("'x': {'pods': {'fields': {'status.ip': '10.1.0.5'}}}", ""),
-		"spec.endpoints.x.pods.fields.status.ip: `status.ip=10.1.0.5` is not a valid field "
-		"of pods "
-		"that is known here; "
-		"expected metadata.name, metadata.namespace, spec.nodeName, status.phase or "
-		"status.podIP");
+		"spec.endpoints.x.pods.fields.status.ip: `status.ip=10.1.0.5` is not a valid pod field; expected metadata.name, metadata.namespace, spec.nodeName, status.phase or status.podIP");
 	refused(ONE(WEB, ", 'lab': {'nodes': {'n1': {}}}"),
-		"spec.lab: a lab is made on one machine; here the pods are there already: expected "
-		"endpoints");
+		"spec.lab: a lab is not available in a cluster; expected endpoints that select existing pods");
 	refused(ONE(WEB, ", 'allowHost': true"), "spec.allowHost: faults on a node's own network "
 						 "may cut it off; this agent does not permit it");
 	refused(ONE(WEB, ", 'observe': {'capture': {}}"),
@@ -251,8 +238,7 @@ static void test_refused(void **state)
 		    ", 'systems': [{'name': 's', 'command': 'cat /etc/shadow', 'leader': 'x'}]"),
 		"spec.systems[0]: " COMMAND);
 	refused(ONE(WEB, ", 'systems': '/etc/passwd'"),
-		"spec.systems: a file of systems; expected the systems: there is no directory for it "
-		"to be in");
+		"spec.systems: files cannot be included here; expected the systems inline");
 	refused(ONE(WEB,
 		    ", 'observe': {'roles': [{'resource': 'r', 'system': 'vault', 'endpoints': "
 		    "[\"web\"], \"url\": \"https://h:1\", \"ca_file\": \"/etc/x\"}]}"),
@@ -271,33 +257,28 @@ static void test_refused_mesh(void **state)
 		"spec.selector.labelSelector: unknown key `labelSelector`; did you mean "
 		"`labelSelectors`?");
 	refused(CHAOS("'selector': {'fieldSelectors': {'spec.serviceAccountName': 'x'}}"),
-		"spec.selector.fieldSelectors.spec.serviceAccountName: `spec.serviceAccountName=x` "
-		"is not a valid field of pods that is known here; expected metadata.name, "
-		"metadata.namespace, spec.nodeName, status.phase or status.podIP");
+		"spec.selector.fieldSelectors.spec.serviceAccountName: `spec.serviceAccountName=x` is not a valid pod field; expected metadata.name, metadata.namespace, spec.nodeName, status.phase or status.podIP");
 	refused(CHAOS("'selector': {}, 'delay': {'latency': '101'}, 'loss': {'loss': '200'}"),
 		"spec.delay.latency: `101` is not a valid duration; expected numbers with ns us ms "
 		"s m h, "
-		"as in 100ms or "
+		"e.g. 100ms or "
 		"1m30s\n"
 		"spec.loss.loss: `200` is out of range; expected 0 to 100");
 	refused(CHAOS("'selector': {}, 'remoteCluster': 'x'"),
-		"spec.remoteCluster: another cluster cannot be reached from here; apply it there");
+		"spec.remoteCluster: remote clusters are not supported; apply the object there");
 	refused(CHAOS("'selector': {'podPhaseSelectors': ['Succeeded']}"),
-		"spec.selector.podPhaseSelectors: pods that have ended have no network to disturb; "
-		"expected Running");
+		"spec.selector.podPhaseSelectors: terminated pods have no network; expected Running");
 	refused("{'apiVersion': 'chaos-mesh.org/v1alpha1', 'kind': 'NetworkChaos', " META
 		", 'spec': {'action': 'delay', 'mode': 'all', 'selector': {}, 'delay': {'latency': "
 		"'50s', 'jitter': '30s'}}}",
-		"spec.delay: latency and 4 times jitter are more than 60s, which is how long a "
-		"packet is held at most");
+		"spec.delay: latency and 4 times jitter are more than 60s, the maximum delay");
 	assert_int_equal(n_wrong, 0);
 }
 
 /* The cluster's own pods are nobody's default. */
 static void test_system(void **state)
 {
-	static const char words[] =
-		"the cluster's own pods are chosen only by naming the namespace; expected ";
+	static const char words[] = "system pods must be selected explicitly; expected ";
 	char message[300];
 
 #define SYSTEM "'metadata': {'name': 'x', 'namespace': 'kube-system', 'uid': '1'}"

@@ -165,7 +165,7 @@ static void test_hostile_workflow(void **state)
 			i + 1);
 	strcat(text, CHAOS("t30", "deadline: 1s, "));
 	assert_int_equal(experiment__parse("f", text, strlen(text), 1, &e, &err), -EINVAL);
-	assert_non_null(strstr(err.msg, "comes too often"));
+	assert_non_null(strstr(err.msg, "used too often"));
 }
 
 /*

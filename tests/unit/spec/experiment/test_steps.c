@@ -128,17 +128,15 @@ static void test_bad(void **state)
 {
 	static const char *const cases[][2] = {
 		{HEAD "    - {name: cut, run: wait, for: 1s}\n    - {name: x, run: wait}\n",
-		 "spec.steps[1]: `x` is in no step; expected `in` with the name of a serial, "
-		 "parallel or task step, whose parts follow it"},
+		 "spec.steps[1]: `x` has no parent; expected `in` with the name of an enclosing serial, parallel or task step"},
 		{HEAD "    - {name: a, run: serial}\n    - {name: a, in: a, run: wait}\n",
 		 "spec.steps[1]: a second step `a`"},
 		{HEAD "    - {name: ready, run: wait, for: 1s}\n",
-		 "spec.faults[0]: `after` waits for ever: expected a step of `steps`"},
+		 "spec.faults[0]: `after` can never trigger: expected a step of `steps`"},
 		{HEAD "    - {name: a, run: serial, when: exit == 1}\n",
-		 "spec.steps[0].when: `exit == 1`: expected exitCode, stdout, a number or text in "
-		 "quotes at `exit == 1`"},
-		{HEAD "    - {name: a, run: task}\n", "spec.steps[0]: `a` is a container that a "
-						      "cluster starts; expected a Workflow there"},
+		 "spec.steps[0].when: `exit == 1`: expected exitCode, stdout, a number or a quoted string at `exit == 1`"},
+		{HEAD "    - {name: a, run: task}\n",
+		 "spec.steps[0]: `a` is a task, which requires a Workflow in a cluster"},
 	};
 	int failed = 0;
 

@@ -189,7 +189,7 @@ static void a_correlation_of_one_is_refused(void **state)
 	(void)state;
 	f.type_pos[CHAOS_FAULT_DELAY] = (struct pos){3, 4};
 	f.delay.correlation = 1;
-	refused(&f, "e.yaml", "e.yaml:3:4: a correlation is from 0 to below 100%");
+	refused(&f, "e.yaml", "e.yaml:3:4: a correlation must be at least 0 and below 100%");
 }
 
 struct directory {

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * An experiment for a cluster: as a file, findings have their place; as an object, the path of the
+ * field.
+ */
+#include "spec/experiment/experiment.h"
+
+#include <errno.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+static char text[] =
+	"apiVersion: netchaos.dev/v1alpha1\n"
+	"kind: Experiment\n"
+	"spec:\n"
+	"  duration: 30s\n"
+	"  allowHost: true\n"
+	"  endpoints:\n"
+	"    web: {pods: {labels: {app: web}}}\n"
+	"    db: [{pods: {namespace: db, annotations: {team: a}}}, {cidr: 10.0.0.0/8}]\n"
+	"  observe:\n"
+	"    roles: [{resource: r, system: etcd, endpoints: web}]\n";
+
+static int parse(const struct experiment_mode *mode, struct experiment **ret, struct error *err)
+{
+	return experiment__parse_as("f", text, strlen(text), 7, NULL, mode, ret, err);
+}
+
+static void test_places(void **state)
+{
+	struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .ns = "shop"};
+	struct experiment *e = NULL, *child = NULL;
+	struct error err = {0};
+
+	(void)state;
+	/* nobody on this machine knows annotations */
+	assert_int_equal(parse(NULL, &e, &err), -EINVAL);
+	assert_string_equal(
+		err.msg,
+		"f:8:46: pod annotations are only available from the API server; expected `labels`");
+	assert_int_equal(parse(&mode, &e, &err), -EINVAL);
+	assert_string_equal(
+		err.msg,
+		"f:5:14: faults on a node's own network may cut it off; this agent does not "
+		"permit it");
+	mode.paths = true;
+	assert_int_equal(parse(&mode, &e, &err), -EINVAL);
+	assert_string_equal(
+		err.msg,
+		"spec.allowHost: faults on a node's own network may cut it off; this agent "
+		"does not permit it");
+	*strstr(text, "allowHost") = '#';
+	assert_int_equal(parse(&mode, &e, &err), 0);
+	assert_string_equal(e->endpoints[0].selectors[0].value, "shop/app=web");
+	assert_string_equal(e->endpoints[0].selectors[0].path, "spec.endpoints.web");
+	assert_string_equal(e->endpoints[1].selectors[1].path, "spec.endpoints.db[1]");
+	/* its copy is what a node is given */
+	mode = (struct experiment_mode){.scope = EXPERIMENT_AGENT};
+	assert_int_equal(experiment__parse_as("g", e->resolved, strlen(e->resolved), 1, NULL, &mode,
+					      &child, &err),
+			 0);
+	assert_int_equal(child->seed, 7);
+	assert_string_equal(child->endpoints[0].selectors[0].value, "shop/app=web");
+	assert_null(child->endpoints[0].selectors[0].path);
+	experiment__free(child);
+	experiment__free(e);
+}
+
+/* Services without a namespace are of the object's; all other names stay as they are. */
+static void test_services(void **state)
+{
+	static const struct {
+		const char *url, *expected;
+	} urls[] = {
+		{"http://dbs/", "http://dbs.shop.svc/"},
+		{"http://dbs", "http://dbs.shop.svc"},
+		{"https://a:b@dbs-1:8443/x@y?q=1", "https://a:b@dbs-1.shop.svc:8443/x@y?q=1"},
+		{"http://dbs?http://x/", "http://dbs.shop.svc?http://x/"},
+		{"http://dbs.other:80/", "http://dbs.other:80/"},
+		{"http://localhost:80/", "http://localhost:80/"},
+		{"http://${ip}:80/", "http://${ip}:80/"},
+		{"http://[::1]:80/", "http://[::1]:80/"},
+		{"http://10.0.0.1/a", "http://10.0.0.1/a"},
+	};
+	const struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .ns = "shop"};
+
+	(void)state;
+	for (size_t i = 0; i < sizeof(urls) / sizeof(*urls); i++) {
+		struct experiment *e = NULL;
+		struct error err = {0};
+		char file[1200];
+
+		snprintf(file, sizeof(file),
+			 "apiVersion: netchaos.dev/v1alpha1\n"
+			 "kind: Experiment\n"
+			 "spec:\n"
+			 "  duration: 30s\n"
+			 "  endpoints:\n"
+			 "    web: {pods: {labels: {host: dbs}}}\n"
+			 "    db: {host: dbs}\n"
+			 "    more: [{host: dbs2, ports: 80}, {host: db.example.org}]\n"
+			 "  systems: [{name: own, http: '%s', leader: a}]\n"
+			 "  observe:\n"
+			 "    workloads: [{name: w, system: http, endpoints: web, url: '%s',\n"
+			 "      headers: {url: 'http://dbs/'}}]\n",
+			 urls[i].url, urls[i].url);
+		if (experiment__parse_as("f", file, strlen(file), 7, NULL, &mode, &e, &err))
+			fail_msg("%s", err.msg);
+		assert_string_equal(e->workloads[0].http.url, urls[i].expected);
+		assert_string_equal(e->workloads[0].http.headers[0].value, "http://dbs/");
+		assert_string_equal(e->systems[0].url, urls[i].expected);
+		assert_string_equal(e->endpoints[0].selectors[0].value, "shop/host=dbs");
+		assert_string_equal(e->endpoints[1].selectors[0].value, "dbs.shop.svc");
+		assert_string_equal(e->endpoints[2].selectors[0].value, "dbs2.shop.svc");
+		assert_string_equal(e->endpoints[2].selectors[1].value, "db.example.org");
+		/* the node's copy has the whole names */
+		assert_non_null(strstr(e->resolved, "dbs2.shop.svc"));
+		assert_non_null(strstr(e->resolved, urls[i].expected));
+		experiment__free(e);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_places),
+					   cmocka_unit_test(test_services)};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

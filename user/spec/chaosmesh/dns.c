@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* dns.c: DNSChaos. */
+#include "spec/chaosmesh/emit.h"
+#include "spec/chaosmesh/fault.h"
+#include "spec/chaosmesh/value.h"
+#include "spec/options/reader.h"
+
+#include <jansson.h>
+#include <stdio.h>
+
+/* All containers of a pod share its network. */
+static void all_containers(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	(void)obj;
+	if (n->kind != YAML_SEQUENCE || n->n)
+		reader__error(
+			r, n->pos,
+			"the containers of a pod share a network namespace; expected no names");
+}
+
+static const char *const dns_actions[] = {"error", "random", NULL};
+
+static const struct option_def dns_options[] = {
+	FIELD("action", ENUM, chaosmesh_fault, dns.action, .required = true,
+	      .choices = dns_actions),
+	CHAOSMESH_COMMON_OPTIONS,
+	FIELD("patterns", CUSTOM, chaosmesh_fault, dns.patterns, .parse = chaosmesh_strings__read,
+	      .unit = "query names"),
+	OPTION("containerNames", CUSTOM, .parse = all_containers),
+};
+static const struct option_table dns_table = KEYS("a DNSChaos", NULL, dns_options);
+
+static void emit_dns(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
+		     const struct chaosmesh_endpoint_names *n, const struct chaosmesh_timing *t)
+{
+	const struct chaosmesh_strings *names = &c->dns.patterns;
+	/* No host has this address: it is reserved for documentation (RFC 5737). */
+	const char *answer = c->dns.action == DNS_RANDOM ? "192.0.2.1" : "servfail";
+	char suffix[16] = "";
+
+	for (size_t i = 0; i < (names->n ? names->n : 1); i++) {
+		json_t *f = chaosmesh_output__new_fault(out, c, suffix, t);
+
+		json_object_set_new(f, "from", json_string(n->source));
+		json_object_set_new(f, "dns",
+				    json_pack("{s:s,s:s}", "name", names->n ? names->v[i] : "*",
+					      "answer", answer));
+		chaosmesh_output__add_fault(out, c, f);
+		snprintf(suffix, sizeof(suffix), "-%zu", i + 2);
+	}
+}
+
+const struct chaosmesh_kind_ops chaosmesh_dns_ops = {
+	.table = &dns_table,
+	.emit = emit_dns,
+};

@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * fault.h: the kinds that inject a fault: NetworkChaos, PodChaos, DNSChaos and HTTPChaos. Each has
+ * one file, which defines its struct chaosmesh_kind_ops.
+ */
+#ifndef CHAOS_CHAOSMESH_FAULT_H
+#define CHAOS_CHAOSMESH_FAULT_H
+
+#include "spec/chaosmesh/chaosmesh.h"
+#include "spec/chaosmesh/emit.h"
+#include "spec/chaosmesh/selector.h"
+#include "spec/chaosmesh/value.h"
+#include "spec/faults/fault.h"
+#include "spec/options/reader.h"
+#include "lib/clock.h"
+
+enum chaosmesh_action {
+	ACTION_NETEM,
+	ACTION_DELAY,
+	ACTION_LOSS,
+	ACTION_DUPLICATE,
+	ACTION_CORRUPT,
+	ACTION_PARTITION,
+	ACTION_BANDWIDTH,
+};
+
+struct chaosmesh_external {
+	char *addr; /* a.b.c.d/len or IPv6, without host bits; NULL: use host */
+	char *host;
+	uint16_t port; /* of the external side; 0: all */
+	struct pos pos;
+};
+
+/* In percent, 0 to 100. */
+struct chaosmesh_probability {
+	const struct yaml_node *at;
+	double percent, correlation;
+};
+
+struct chaosmesh_delay {
+	const struct yaml_node *at;
+	int64_t latency_ns, jitter_ns;
+	double correlation;
+	struct chaosmesh_probability reorder;
+	unsigned int gap; /* 0: not given */
+};
+
+struct chaosmesh_rate {
+	const struct yaml_node *at;
+	char *rate;		    /* in tc's units: "bps" is bytes per second */
+	unsigned int limit, buffer; /* bytes; these and the next two are only for `bandwidth` */
+	uint64_t peak_bits;	    /* per second; 0: none */
+	unsigned int min_burst;	    /* bucket size for the peak rate, in bytes */
+};
+
+enum chaosmesh_kind { CHAOSMESH_NETWORK, CHAOSMESH_POD, CHAOSMESH_DNS, CHAOSMESH_HTTP };
+#define CHAOSMESH_KINDS (CHAOSMESH_HTTP + 1)
+extern const char *const chaosmesh_kinds[CHAOSMESH_KINDS];
+/* The keys under which a Schedule or a template embeds the spec of each kind. */
+extern const char *const chaosmesh_keys[CHAOSMESH_KINDS];
+/* These keys as options, followed by the keys of unsupported kinds. */
+#define CHAOSMESH_KIND_OPTIONS                                              \
+	OPTION("networkChaos", MANUAL, .sub = &chaosmesh_network_table),    \
+		OPTION("podChaos", MANUAL), OPTION("dnsChaos", MANUAL),     \
+		OPTION("httpChaos", MANUAL), OPTION("stressChaos", MANUAL), \
+		OPTION("ioChaos", MANUAL), OPTION("timeChaos", MANUAL),     \
+		OPTION("kernelChaos", MANUAL), OPTION("jvmChaos", MANUAL),  \
+		OPTION("blockChaos", MANUAL), OPTION("awsChaos", MANUAL),   \
+		OPTION("azureChaos", MANUAL), OPTION("gcpChaos", MANUAL),   \
+		OPTION("cloudStackVMChaos", MANUAL), OPTION("physicalmachineChaos", MANUAL)
+
+enum pod_action { POD_KILL, POD_FAILURE, POD_CONTAINER_KILL };
+
+struct chaosmesh_pod {
+	enum pod_action action;
+	struct chaosmesh_strings containers;
+	unsigned int grace_s;
+};
+
+struct chaosmesh_dns {
+	enum { DNS_ERROR, DNS_RANDOM } action; /* answer with an error, or with a wrong address */
+	struct chaosmesh_strings patterns;
+};
+
+struct chaosmesh_http {
+	bool abort;
+	int64_t delay_ns;
+	uint16_t port; /* of the server in the pod */
+	char *path, *method;
+	char *header; /* "name:value" */
+};
+
+struct chaosmesh_fault {
+	enum chaosmesh_kind kind;
+	char *name, *ns;
+	int64_t seed;		/* annotation netchaos.dev/seed; -1: none */
+	int64_t run_ns;		/* annotation netchaos.dev/duration; 0: none */
+	uint64_t max_endpoints; /* annotation netchaos.dev/max-endpoints; 0: none */
+	struct pos seed_pos;
+	enum chaosmesh_action action;
+	struct chaosmesh_side source, target;
+	enum direction direction;
+	struct chaosmesh_external *externals;
+	size_t n_externals;
+	int64_t duration_ns; /* 0: until stopped */
+	enum { PARTITION_DROPS, PARTITION_REJECTS } behavior;
+	struct chaosmesh_delay delay;
+	struct chaosmesh_probability loss, duplicate, corrupt;
+	struct chaosmesh_rate rate, bandwidth;
+	struct chaosmesh_pod pod;
+	struct chaosmesh_dns dns;
+	struct chaosmesh_http http;
+	struct pos pos;
+};
+
+void chaosmesh_fault__reset(struct chaosmesh_fault *c);
+
+/* The keys that the `spec` of every kind has. */
+#define CHAOSMESH_COMMON_OPTIONS                                                                           \
+	CHAOSMESH_SIDE_OPTIONS(offsetof(struct chaosmesh_fault, source)),                                  \
+		FIELD("duration", CUSTOM, chaosmesh_fault, duration_ns,                                    \
+		      .parse = chaosmesh__read_duration, .value_type = OPTION_TEXT,                        \
+		      .pattern = CHAOSMESH_DURATION_PATTERN,                                               \
+		      .help = "Duration of the fault. By default, it lasts until the object is deleted."), \
+		OPTION("remoteCluster", CUSTOM, .parse = chaosmesh__read_remote_cluster,                   \
+		       .choices = chaosmesh_empty_choice, .help = "Not supported; must be empty.")
+
+/* The duration of a kill. The signal is immediate, but its effects need time to be observed. */
+#define CHAOSMESH_KILL_NS (5 * NS_PER_S)
+
+/* The endpoints of one object. From the second object on, the names end in -2, -3 and so on. */
+struct chaosmesh_endpoint_names {
+	char source[24], target[24], external[24];
+};
+
+struct chaosmesh_kind_ops {
+	const struct option_table *table;
+	/* Checks the fields of the spec @n against each other, as Chaos Mesh does. Optional. */
+	void (*validate)(struct reader *r, const struct yaml_node *n, struct chaosmesh_fault *c);
+	/* Rejects valid objects that chaos cannot run. Optional. */
+	void (*check_supported)(struct reader *r, const struct chaosmesh_fault *c);
+	/* Adds the faults, and the endpoints other than @n->source. */
+	void (*emit)(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
+		     const struct chaosmesh_endpoint_names *n, const struct chaosmesh_timing *t);
+};
+
+extern const struct chaosmesh_kind_ops chaosmesh_network_ops, chaosmesh_pod_ops, chaosmesh_dns_ops,
+	chaosmesh_http_ops;
+
+/* Parses and checks the `spec` of an object of @kind. */
+void chaosmesh_fault__read(struct reader *r, const struct yaml_node *n, enum chaosmesh_kind kind,
+			   struct chaosmesh_fault *c);
+/* Returns the enum chaosmesh_kind for @name, or -1. */
+int chaosmesh__find_kind(const char *name);
+/* Parses the `type` of a Schedule into an int, which is -1 after an error. */
+void chaosmesh__read_type(struct reader *r, const struct yaml_node *n, void *type);
+/*
+ * Describes an unsupported kind for messages, e.g. "CPU and memory stress". Returns NULL if @kind
+ * is not a known unsupported kind.
+ */
+const char *chaosmesh__unsupported_kind(const char *kind);
+/* The duration of the fault in ns, or 0 if it lasts until it is stopped. */
+int64_t chaosmesh_fault__duration(const struct chaosmesh_fault *c);
+/* Adds the endpoints and faults of @c, or reports that there are too many. */
+void chaosmesh_fault__emit(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
+			   const struct chaosmesh_timing *t);
+
+#endif

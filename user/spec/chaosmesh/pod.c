@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* pod.c: PodChaos. */
+#include "spec/chaosmesh/emit.h"
+#include "spec/chaosmesh/fault.h"
+#include "spec/chaosmesh/value.h"
+#include "spec/options/reader.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+
+#include <jansson.h>
+#include <stdio.h>
+
+static const char *const pod_actions[] = {"pod-kill", "pod-failure", "container-kill", NULL};
+
+static const struct option_def pod_options[] = {
+	FIELD("action", ENUM, chaosmesh_fault, pod.action, .required = true,
+	      .choices = pod_actions),
+	CHAOSMESH_COMMON_OPTIONS,
+	FIELD("containerNames", CUSTOM, chaosmesh_fault, pod.containers,
+	      .parse = chaosmesh_strings__read, .unit = "names of containers"),
+	FIELD("gracePeriod", UINT, chaosmesh_fault, pod.grace_s, .hi = 3600),
+};
+static const struct option_table pod_table = KEYS("a PodChaos", NULL, pod_options);
+
+static void check_pod(struct reader *r, const struct yaml_node *n, struct chaosmesh_fault *c)
+{
+	if (c->pod.action == POD_CONTAINER_KILL && !c->pod.containers.n)
+		reader__error(r, n->pos, "action container-kill needs `containerNames`");
+}
+
+/*
+ * Adds one fault per named container, or one for the whole pod. It kills only once, even if the
+ * object lasts longer, so that a restarted agent does not kill the replacement pods.
+ */
+static void emit_kill(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
+		      const struct chaosmesh_endpoint_names *n, const struct chaosmesh_timing *t)
+{
+	const struct chaosmesh_strings *names = &c->pod.containers;
+	const bool whole = c->pod.action == POD_KILL;
+	struct chaosmesh_timing once = *t;
+	char suffix[16] = "";
+
+	if (!t->for_ns || t->for_ns > CHAOSMESH_KILL_NS)
+		once.for_ns = CHAOSMESH_KILL_NS;
+	for (size_t i = 0; i < (whole ? 1 : names->n); i++) {
+		json_t *f = chaosmesh_output__new_fault(out, c, suffix, &once);
+
+		json_object_set_new(f, "to", json_string(n->source));
+		json_object_set_new(
+			f, "kill",
+			whole ? json_pack("{s:b,s:o}", "delete", 1, "grace",
+					  chaosmesh__duration_json(c->pod.grace_s * NS_PER_S))
+			      : json_pack("{s:s}", "container", names->v[i]));
+		chaosmesh_output__add_fault(out, c, f);
+		snprintf(suffix, sizeof(suffix), "-%zu", i + 2);
+	}
+}
+
+/*
+ * A failed pod: its processes are paused, and connections to it are refused. Unlike in Chaos Mesh,
+ * the same processes continue afterwards.
+ */
+static void emit_failure(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
+			 const struct chaosmesh_endpoint_names *n, const struct chaosmesh_timing *t)
+{
+	static const char *const parts[][2] = {{"", "pause"}, {"-refused", "reject"}};
+
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+		json_t *f = chaosmesh_output__new_fault(out, c, parts[i][0], t);
+
+		json_object_set_new(f, "to", json_string(n->source));
+		json_object_set_new(f, parts[i][1], json_true());
+		chaosmesh_output__add_fault(out, c, f);
+	}
+}
+
+static void emit_pod(struct chaosmesh_output *out, const struct chaosmesh_fault *c,
+		     const struct chaosmesh_endpoint_names *n, const struct chaosmesh_timing *t)
+{
+	if (c->pod.action == POD_FAILURE)
+		emit_failure(out, c, n, t);
+	else
+		emit_kill(out, c, n, t);
+}
+
+const struct chaosmesh_kind_ops chaosmesh_pod_ops = {
+	.table = &pod_table,
+	.validate = check_pod,
+	.emit = emit_pod,
+};

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* schedule.c: translates a Schedule to a repeating fault. */
+#include "spec/chaosmesh/chaosmesh.h"
+#include "spec/chaosmesh/emit.h"
+#include "spec/chaosmesh/fault.h"
+#include "spec/chaosmesh/workflow.h"
+#include "spec/options/reader.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+#include "lib/units.h"
+
+#include <string.h>
+
+/* A Schedule has no end, so its run is bounded by the maximum duration or number of occurrences. */
+#define UNBOUNDED_NS (30 * 24 * 3600 * NS_PER_S)
+#define OCCURRENCES_MAX 100000
+
+struct chaosmesh_schedule {
+	int type; /* enum mesh_kind; -1: an error was reported */
+	int64_t every_ns;
+	enum { POLICY_FORBID, POLICY_ALLOW } policy; /* concurrencyPolicy */
+};
+
+static void read_every(struct reader *r, const struct yaml_node *n, void *every_ns)
+{
+	static const char every[] = "@every ";
+	char found[DESCRIPTION_SIZE];
+	int64_t ns = 0;
+
+	if (n->kind == YAML_SCALAR && !strncmp(n->text, every, strlen(every)) &&
+	    !units__go_duration(n->text + strlen(every), &ns) && ns >= NS_PER_S &&
+	    ns <= UNBOUNDED_NS) {
+		*(int64_t *)every_ns = ns / NS_PER_S * NS_PER_S;
+		return;
+	}
+	reader__error(
+		r, n->pos,
+		"%s: cron schedules require a cluster, because times in a run are relative to its start; expected `@every` and a time from 1s to 720h, e.g. \"@every 10m\"",
+		reader__describe(n, found));
+}
+
+/* `historyLimit` and `startingDeadlineSeconds`: checked, but not used here. */
+static void schedule_number(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	uint64_t ignored;
+
+	(void)obj;
+	if (!yaml__is_null(n))
+		reader__u64(r, n, 0, INT64_MAX, &ignored);
+}
+
+static void schedule_workflow(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	(void)obj;
+	reader__error(r, n->pos, "a Schedule of Workflows runs only in a cluster");
+}
+
+static const char *const schedule_types[] = {"NetworkChaos", "PodChaos", "DNSChaos",
+					     "HTTPChaos",    "Workflow", NULL};
+static const char *const policies[] = {"Forbid", "Allow", NULL};
+
+static const struct option_def schedule_options[] = {
+	FIELD("schedule", CUSTOM, chaosmesh_schedule, every_ns, .required = true,
+	      .parse = read_every, .value_type = OPTION_STRING,
+	      .help = "Five-field cron expression, or `@every 10m`."),
+	FIELD("type", CUSTOM, chaosmesh_schedule, type, .required = true,
+	      .parse = chaosmesh__read_type, .choices = schedule_types,
+	      .help = "Kind of the object to create."),
+	FIELD("concurrencyPolicy", ENUM, chaosmesh_schedule, policy, .choices = policies,
+	      .unit = "concurrency policy",
+	      .help = "Whether a new object may start while the previous one is still active. Default: Forbid."),
+	OPTION("historyLimit", CUSTOM, .parse = schedule_number, .value_type = OPTION_UINT, .lo = 1,
+	       .help = "Number of finished objects to keep. Default: 1."),
+	OPTION("startingDeadlineSeconds", CUSTOM, .parse = schedule_number,
+	       .value_type = OPTION_UINT,
+	       .help = "Deadline in seconds for starting a missed occurrence."),
+	CHAOSMESH_KIND_OPTIONS,
+	OPTION("workflow", CUSTOM, .parse = schedule_workflow, .sub = &chaosmesh_workflow_table),
+};
+const struct option_table chaosmesh_schedule_table =
+	KEYS("a Schedule", "Creates a fault or a Workflow on a schedule.", schedule_options);
+
+/* As with the cron library of Chaos Mesh, the first fault starts one period after the creation. */
+static void emit_schedule(struct chaosmesh_output *out, const struct yaml_node *n,
+			  const struct chaosmesh_schedule *s, const struct chaosmesh_fault *c,
+			  const struct chaosmesh_timing *on)
+{
+	const int64_t duration = chaosmesh_fault__duration(c);
+	struct chaosmesh_timing t = {
+		.at_ns = on->at_ns + s->every_ns, .for_ns = duration, .step = on->step};
+	int64_t every = s->every_ns, end;
+
+	if (!duration) {
+		reader__error(out->r, c->pos, "a scheduled fault needs its `duration`");
+		return;
+	}
+	if (duration > every && s->policy == POLICY_ALLOW) {
+		reader__error(
+			out->r, n->pos,
+			"the duration exceeds the interval, so with concurrencyPolicy Allow occurrences would overlap; expected Forbid");
+		return;
+	}
+	/* With Forbid, occurrences that are due while the previous one is active are skipped. */
+	every *= (duration + every - 1) / every;
+	t.every_ns = every;
+	if (on->for_ns) {
+		end = on->at_ns + on->for_ns;
+		/* Only occurrences that end before the Schedule does are kept. */
+		if (end - t.at_ns < duration)
+			return;
+		t.times = (unsigned int)((end - t.at_ns - duration) / every + 1);
+	} else {
+		end = every > UNBOUNDED_NS / OCCURRENCES_MAX ? UNBOUNDED_NS
+							     : every * (OCCURRENCES_MAX - 1);
+	}
+	if (out->end_ns < end)
+		out->end_ns = end;
+	chaosmesh_fault__emit(out, c, &t);
+}
+
+void chaosmesh__translate_schedule(struct reader *r, const struct yaml_node *n,
+				   const struct chaosmesh_fault *meta, struct chaosmesh_output *out,
+				   const struct chaosmesh_timing *t)
+{
+	_cleanup_(chaosmesh_fault__reset) struct chaosmesh_fault c = {0};
+	struct chaosmesh_schedule s = {.type = -1};
+	size_t before = reader__errors(r), path;
+	const struct yaml_node *spec;
+
+	if (!reader__table(r, n, &chaosmesh_schedule_table, &s) || s.type < 0)
+		return;
+	spec = yaml__get(n, chaosmesh_keys[s.type]);
+	if (!spec) {
+		reader__error(r, n->pos, "a Schedule of type %s needs `%s`",
+			      chaosmesh_kinds[s.type], chaosmesh_keys[s.type]);
+		return;
+	}
+	c.name = meta->name ? xstrdup(meta->name) : NULL;
+	c.ns = meta->ns ? xstrdup(meta->ns) : NULL;
+	path = reader__enter(r, chaosmesh_keys[s.type], 0);
+	chaosmesh_fault__read(r, spec, (enum chaosmesh_kind)s.type, &c);
+	if (reader__errors(r) == before)
+		emit_schedule(out, n, &s, &c, t);
+	reader__leave(r, path);
+}

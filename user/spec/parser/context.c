@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/parser/context.h"
+#include "spec/experiment/experiment.h"
+#include "spec/faults/endpoint_set.h"
+#include "spec/options/reader.h"
+#include "lib/array.h"
+#include "lib/memory.h"
+
+#include <string.h>
+
+struct endpoint *parse_new_endpoint(struct reader *r, const struct yaml_node *name)
+{
+	struct endpoint *ep = ARRAY_ADD(r->e->endpoints, r->e->n_endpoints);
+	struct endpoint_scope *names = r->endpoints;
+	size_t n = names->n;
+
+	ep->name = xstrdup(name->text);
+	ep->pos = name->pos;
+	*ARRAY_ADD(names->used, n) = false;
+	*ARRAY_ADD(names->v, names->n) = ep->name;
+	/* Lab nodes are the first endpoints. */
+	names->n_default = r->e->n_nodes ? r->e->n_nodes : names->n;
+	return ep;
+}
+
+size_t parse_count(const struct yaml_node *n)
+{
+	return !n ? 0 : n->kind == YAML_SEQUENCE ? n->n : 1;
+}
+
+const struct lab_node *parse_find_node(const struct experiment *e, const char *name)
+{
+	size_t i = INDEX_OF(e->nodes, e->n_nodes, name, name);
+
+	return i < e->n_nodes ? &e->nodes[i] : NULL;
+}
+
+const struct custom_system *parse_find_system(const struct experiment *e, const char *name)
+{
+	size_t i = INDEX_OF(e->systems, e->n_systems, name, name);
+
+	return i < e->n_systems ? &e->systems[i] : NULL;
+}
+
+void parse_report_duplicate(struct reader *r, struct pos pos, const char *what, const char *name,
+			    struct pos first)
+{
+	reader__error(r, pos, "a second %s `%s`; the first is on line %d%s%s", what, name,
+		      first.line, first.file ? " of " : "", first.file ? first.file : "");
+}
+
+/* True if the endpoint has a network namespace in which a probe or client can run. */
+static bool has_netns(const struct endpoint *ep)
+{
+	for (size_t i = 0; i < ep->n_selectors; i++)
+		switch (ep->selectors[i].kind) {
+		case SELECTOR_NODE:
+		case SELECTOR_NETNS:
+		case SELECTOR_PODS:
+		case SELECTOR_CONTAINER:
+			return true;
+		default:
+			break;
+		}
+	return false;
+}
+
+void parse_netns_endpoints(struct reader *r, const struct yaml_node *n, void *field)
+{
+	char ***names = field;
+	size_t *n_names = option__length(r->option, field);
+	size_t count = reader__list(r, n, "an endpoint or a list of them");
+
+	for (size_t i = 0; i < count; i++) {
+		const struct yaml_node *item = reader__item(n, i);
+		size_t index = endpoint_scope__find(r, item);
+
+		if (index == SIZE_MAX)
+			continue;
+		if (!has_netns(&r->e->endpoints[index])) {
+			reader__error(r, item->pos,
+				      "`%s` has no network namespace to run in; expected %s",
+				      item->text,
+				      r->ctx->scope == EXPERIMENT_LOCAL
+					      ? "a lab node, a netns, pods or a container"
+					      : "pods");
+			continue;
+		}
+		for (size_t j = 0; j < *n_names && index != SIZE_MAX; j++)
+			if (!strcmp((*names)[j], item->text))
+				index = SIZE_MAX;
+		if (index == SIZE_MAX)
+			reader__error(r, item->pos, "`%s` is in this list twice", item->text);
+		else
+			*ARRAY_ADD(*names, *n_names) = xstrdup(item->text);
+	}
+}

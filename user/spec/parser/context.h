@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* context.h: the state of one parse, and lookups in the sections that were already parsed. */
+#ifndef CHAOS_PARSER_CONTEXT_H
+#define CHAOS_PARSER_CONTEXT_H
+
+#include "spec/experiment/experiment.h"
+#include "spec/faults/endpoint_set.h"
+#include "spec/options/reader.h"
+
+#include <string.h>
+
+/* reader.ctx */
+struct parse_context {
+	enum experiment_scope scope;
+	const char *ns;			 /* in a cluster: the namespace of the object */
+	struct endpoint_scope endpoints; /* the endpoints defined so far */
+	experiment_members_fn *members;
+	bool skip_unsupported; /* unsupported steps of a Workflow are skipped */
+};
+
+#define FAULTS_MAX 1000
+/* Pods of this namespace are only selected if it is named explicitly. */
+#define PARSE_SYSTEM_NS "kube-system"
+
+/* The index of the first of the @n elements of @v whose @field equals @text, or @n. */
+#define INDEX_OF(v, n, field, text)                                                    \
+	({                                                                             \
+		size_t at_ = 0;                                                        \
+		while (at_ < (n) && (!(v)[at_].field || strcmp((v)[at_].field, text))) \
+			at_++;                                                         \
+		at_;                                                                   \
+	})
+
+/* Adds an endpoint, which later sections may refer to. */
+struct endpoint *parse_new_endpoint(struct reader *r, const struct yaml_node *name);
+/* These return NULL if @name is not defined. */
+const struct lab_node *parse_find_node(const struct experiment *e, const char *name);
+const struct custom_system *parse_find_system(const struct experiment *e, const char *name);
+/* The number of items in @n, or 0 if it is NULL. A single value counts as a list of one. */
+size_t parse_count(const struct yaml_node *n);
+/* Reports a duplicate @name, e.g. of a "fault name", whose first definition is at @first. */
+void parse_report_duplicate(struct reader *r, struct pos pos, const char *what, const char *name,
+			    struct pos first);
+
+/* The option `endpoints`: unique names of endpoints in whose netns a probe or client can run. */
+#define NETNS_ENDPOINTS(obj, ...)                                                              \
+	FIELD("endpoints", CUSTOM, obj, endpoints, .count = offsetof(struct obj, n_endpoints), \
+	      .parse = parse_netns_endpoints, .value_type = OPTION_STRING,                     \
+	      .forms = FORM_SCALAR | FORM_LIST, __VA_ARGS__)
+void parse_netns_endpoints(struct reader *r, const struct yaml_node *n, void *names);
+
+#endif

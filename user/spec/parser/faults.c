@@ -1,0 +1,505 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* faults.c: parses `faults`. The options of each fault type are in spec/faults. */
+#include "spec/experiment/experiment.h"
+#include "spec/experiment/schedule.h"
+#include "spec/experiment/steps.h"
+#include "spec/faults/after.h"
+#include "spec/faults/endpoint_set.h"
+#include "spec/faults/fault_type.h"
+#include "spec/faults/match.h"
+#include "spec/options/reader.h"
+#include "spec/parser/context.h"
+#include "spec/parser/sections.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+#include "lib/rng.h"
+#include "lib/units.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The limit of schedule__windows(). */
+#define OCCURRENCES_MAX 100000
+/* Faster flapping is the same as loss. This also limits the number of windows. */
+#define FLAP_MIN_NS NS_PER_MS
+
+/* --- timing ----------------------------------------------------------------------------------- */
+
+static void read_flap(struct reader *r, const struct yaml_node *n, void *field)
+{
+	const int64_t max = r->e->duration_ns ? r->e->duration_ns : INT64_MAX / 4;
+	struct flap_time *t = field;
+
+	reader__duration_range(r, n, FLAP_MIN_NS, max, &t->lo_ns, &t->hi_ns);
+}
+
+#define FLAP_TIME                                                                 \
+	.required = true, .parse = read_flap, .value_type = OPTION_DURATION_RAMP, \
+	.example = "0.5s..2s", .pattern = "^ *" TIME_PATTERN "(\\.\\." TIME_PATTERN ")? *$"
+
+static const struct option_def flap_options[] = {
+	FIELD("down", CUSTOM, flap, down, FLAP_TIME,
+	      .help = "Duration of each active period, or a range to sample it from."),
+	FIELD("up", CUSTOM, flap, up, FLAP_TIME,
+	      .help = "Duration of each inactive period, or a range to sample it from."),
+};
+static const struct option_table flap_table =
+	KEYS("a flap", "Switches the fault on and off at random intervals.", flap_options);
+
+/* Checks the times of the fault @n against each other and against the duration of the run. */
+static void check_times(struct reader *r, const struct yaml_node *n, const struct fault *f)
+{
+	const struct yaml_node *at = yaml__get(n, "at"), *span = yaml__get(n, "for");
+	const struct yaml_node *every = yaml__get(n, "every"), *times = yaml__get(n, "times");
+	const struct yaml_node *flap = yaml__get(n, "flap");
+	int64_t end = r->e->duration_ns;
+	char a[32], b[32];
+
+	if (every && flap)
+		reader__error(r, flap->pos,
+			      "`every` and `flap` in one fault; expected one of them");
+	if (r->e->until_stopped && (f->at_ns || f->after.set || span || every || flap))
+		reader__error(
+			r, n->pos,
+			"with `duration: until-stopped`, a fault is always active; expected `at: 0s` and no `for`, `every` or `flap`");
+	if (!every && !flap)
+		reader__reject_key(r, n, "times", "requires `every` or `flap`");
+	if (!span)
+		reader__reject_key(r, n, "every", "requires `for`, the duration of one occurrence");
+	if (!at || !end || (every && flap))
+		return;
+	if (f->at_ns >= end) {
+		reader__error(r, at->pos, "starts at %s, the run ends at %s",
+			      units__format_duration(f->at_ns, a, sizeof(a)),
+			      units__format_duration(end, b, sizeof(b)));
+		return;
+	}
+	if (!every && f->for_ns > end - f->at_ns)
+		reader__error(r, span->pos, "ends at %s, the run ends at %s",
+			      units__format_duration(f->at_ns + f->for_ns, a, sizeof(a)),
+			      units__format_duration(end, b, sizeof(b)));
+	if (!f->every_ns)
+		return;
+	if (f->every_ns < f->for_ns)
+		reader__error(r, every->pos, "occurrences overlap: every %s, each for %s",
+			      units__format_duration(f->every_ns, a, sizeof(a)),
+			      units__format_duration(f->for_ns, b, sizeof(b)));
+	if (times && f->times && (end - f->at_ns - 1) / f->every_ns < f->times - 1)
+		reader__error(r, times->pos,
+			      "only %lld of %u occurrences start before the run ends at %s",
+			      (long long)((end - f->at_ns - 1) / f->every_ns) + 1, f->times,
+			      units__format_duration(end, a, sizeof(a)));
+	else if (!f->times && (end - f->at_ns - 1) / f->every_ns >= OCCURRENCES_MAX)
+		reader__error(r, every->pos, "more than %d occurrences", OCCURRENCES_MAX);
+}
+
+/* --- sides ------------------------------------------------------------------------------------ */
+
+static void fault_to(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct endpoint_scope *names = r->endpoints;
+	struct fault *f = obj;
+
+	/* A random `to` is sampled from the endpoints that are not in `from`. */
+	for (size_t i = 0; n->kind == YAML_MAPPING && i < names->n; i++)
+		for (size_t j = 0; j < f->from.n; j++)
+			names->used[i] |= !strcmp(names->v[i], f->from.names[j]);
+	endpoint_set__parse(r, n, false, &f->to);
+	for (size_t i = 0; i < names->n; i++)
+		names->used[i] = 0;
+}
+
+static const char *const directions[] = {"to", "from", "both", NULL};
+
+/* True if @s selects processes that can be paused and killed. */
+static bool has_processes(const struct selector *s)
+{
+	switch (s->kind) {
+	case SELECTOR_NODE:
+	case SELECTOR_PROCESS:
+	case SELECTOR_CGROUP:
+	case SELECTOR_UNIT:
+	case SELECTOR_CONTAINER:
+	case SELECTOR_PODS:
+		return !s->proto && !s->ports.n;
+	default:
+		return false;
+	}
+}
+
+/* In a process fault, `to` selects the processes, and the options for packets are not allowed. */
+static void check_processes(struct reader *r, const struct yaml_node *n, const struct fault *f)
+{
+	static const char *const others[] = {"from", "direction", "except", "match"};
+	const int type = __builtin_ctz(f->types >> CHAOS_FAULT_TYPES) + CHAOS_FAULT_TYPES;
+	const char *what = fault_keys[type];
+
+	if (f->types & (f->types - 1))
+		reader__error(
+			r, f->type_pos[type],
+			"`%s` cannot be combined with other fault types; expected a fault for each",
+			what);
+	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
+		if (yaml__get(n, others[i]))
+			reader__error(
+				r, yaml__get(n, others[i])->pos,
+				"`%s` applies to packets, but `%s` to processes; expected `to` alone",
+				others[i], what);
+	if (!yaml__get(n, "to"))
+		reader__error(r, n->pos, "`%s` requires `to`, which selects the processes", what);
+	for (size_t i = 0; i < f->to.n; i++) {
+		const struct endpoint *ep = experiment__endpoint(r->e, f->to.names[i]);
+
+		for (size_t k = 0; ep && k < ep->n_selectors; k++) {
+			const struct selector *s = &ep->selectors[k];
+
+			if (!has_processes(s))
+				reader__error(
+					r, yaml__get(n, "to")->pos,
+					"`%s` of `%s`, which selects no processes; expected a lab node, or a process, cgroup, unit, container or pods, without ports",
+					what, s->value);
+			else if (type == FAULT_RESTART && s->kind != SELECTOR_NODE)
+				reader__error(
+					r, yaml__get(n, "to")->pos,
+					"`restart` of `%s`: only lab nodes can be restarted; expected `kill` if a supervisor restarts it",
+					s->value);
+			else if (type > FAULT_RESTART && s->kind != SELECTOR_NODE)
+				reader__error(
+					r, yaml__get(n, "to")->pos,
+					"`%s` of `%s`, which is not a lab node: only lab nodes have their own clock and disk",
+					what, s->value);
+			else if (type == FAULT_DISK && f->disk == DISK_FULL &&
+				 !parse_find_node(r->e, s->value)->disk_bytes)
+				reader__error(
+					r, yaml__get(n, "to")->pos,
+					"`%s` has no disk of its own; expected `disk: 100mb` there, and its data in ${dir}/disk",
+					s->value);
+		}
+	}
+}
+
+static void check_edges(struct reader *r, const struct yaml_node *n, const struct fault *f)
+{
+	static const char *const sides[] = {"from", "to", "direction"};
+
+	if (f->types & CHAOS_BIT_PARTITION) {
+		for (size_t i = 0; i < ARRAY_SIZE(sides); i++)
+			reader__reject_key(
+				r, n, sides[i],
+				"cannot be combined with a partition, which has its own sets");
+		return;
+	}
+	if (fault__is_process(f)) {
+		check_processes(r, n, f);
+		return;
+	}
+	if (!yaml__get(n, "from") && !yaml__get(n, "to"))
+		reader__error(r, n->pos,
+			      "the fault has no endpoints; expected `from`, `to` or both");
+	/* For any other endpoint, the fault is between its members. */
+	if (fault__is_intra_endpoint(f) && parse_find_node(r->e, f->to.names[0]))
+		reader__error(r, yaml__get(n, "to")->pos, "`%s` to itself", f->to.names[0]);
+}
+
+/* --- a fault ---------------------------------------------------------------------------------- */
+
+static const struct option_def only_if_options[] = {
+	FIELD("endpoint", STRING, only_if, endpoint, .required = true, .example = "n1",
+	      .help = "Endpoint that must have the role."),
+	FIELD("role", ENUM, only_if, role, .required = true, .choices = fault_role_names,
+	      .unit = "role", .help = "Required role."),
+	FIELD("resource", STRING, only_if, resource, .required = true, .example = "redis-main",
+	      .help = "Resource in `observe.roles` that the role refers to."),
+	FIELD("follow", BOOL, only_if, follow, .def = "false",
+	      .help = "During its window, the fault is active whenever the endpoint has the role."),
+};
+static const struct option_table only_if_table =
+	KEYS("a condition", "Starts the fault only if an endpoint has a role at that time.",
+	     only_if_options);
+
+#define TIME_MAX (INT64_MAX / 4)
+
+/* Order matters: `to` depends on `from`, and every host must sample in the same order. */
+static const struct option_def fault_options[] = {
+	FIELD("name", STRING, fault, name, .hi = NAME_MAX_LEN, .pattern = NAME_PATTERN,
+	      .example = "cut", .help = "Name shown in reports."),
+	FIELD("from", CUSTOM, fault, from, .parse = endpoint_set__read,
+	      .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
+	      .help = "Source endpoints. Defaults to any source."),
+	OPTION("to", CUSTOM, .parse = fault_to, .sub = &endpoint_set__options,
+	       .forms = ENDPOINT_SET_FORMS,
+	       .help = "Destination endpoints. Defaults to any destination."),
+	FIELD("direction", ENUM, fault, direction, .choices = directions, .def = "to",
+	      .help = "Whether the fault applies to packets sent to the `to` endpoints, from them, or both."),
+	FIELD("except", CUSTOM, fault, except, .parse = endpoint_set__read,
+	      .sub = &endpoint_set__options, .forms = ENDPOINT_SET_FORMS,
+	      .help = "Endpoints whose traffic is exempt, in both directions."),
+	FIELD("at", DURATION, fault, at_ns, .required = true, .unless = "after", .hi = TIME_MAX,
+	      .help = "Start time, relative to the start of the run. With `after`, the time from which the event is awaited."),
+	FIELD("after", CUSTOM, fault, after, .parse = after__parse, .sub = &after__options),
+	FIELD("for", DURATION, fault, for_ns, .lo = 1, .hi = TIME_MAX,
+	      .help = "Duration. Defaults to the rest of the run."),
+	FIELD("every", DURATION, fault, every_ns, .lo = 1, .hi = TIME_MAX,
+	      .help = "Repeats the fault with this period, measured from start to start."),
+	FIELD("times", UINT, fault, times, .lo = 1, .hi = OCCURRENCES_MAX,
+	      .help = "Number of occurrences. By default, the fault repeats until the run ends."),
+	FIELD("flap", TABLE, fault, flap, .sub = &flap_table),
+	FIELD("match", CUSTOM, fault, match, .parse = match__parse, .sub = &match__options),
+	FIELD("only_if", TABLE, fault, only_if, .sub = &only_if_table),
+	FIELD("ramp", DURATION, fault, ramp_ns, .lo = 1, .hi = TIME_MAX,
+	      .help = "Time over which values written as A..B change from A to B. Defaults to `for`."),
+/* These are parsed by fault_type__parse(). */
+#define X(NAME, key, ...) \
+	OPTION(#key, MANUAL, .sub = &fault_type__##key.options, .forms = FORM_MAP | FORM_SCALAR),
+	CHAOS_FAULTS(X) PROCESS_FAULTS(X)
+#undef X
+};
+const struct option_table fault_table = KEYS("a fault", "A fault.", fault_options);
+
+static void check_name(struct reader *r, const struct yaml_node *n, size_t index)
+{
+	struct fault *f = &r->e->faults[index];
+	const struct yaml_node *name = yaml__get(n, "name");
+	size_t duplicate_of;
+
+	if (!f->name) {
+		f->name = xasprintf("fault-%zu", index + 1);
+	} else if (name && !reader__check_name(r, name->pos, f->name)) {
+		return;
+	}
+	duplicate_of = INDEX_OF(r->e->faults, index, name, f->name);
+	if (duplicate_of < index)
+		parse_report_duplicate(r, name ? name->pos : n->pos, "fault called", f->name,
+				       r->e->faults[duplicate_of].pos);
+}
+
+/* Sets the default duration of ramps, or reports an error. */
+static void check_ramp(struct reader *r, const struct yaml_node *n, struct fault *f)
+{
+	const struct yaml_node *ramp = yaml__get(n, "ramp");
+
+	if (!r->has_ramp)
+		reader__reject_key(
+			r, n, "ramp",
+			"has no effect; expected a value that changes, e.g. latency: 0ms..100ms");
+	if (!r->has_ramp || ramp)
+		return;
+	if (f->for_ns < 0)
+		reader__error(r, r->ramp_pos, "the ramp has no duration; expected `ramp` or `for`");
+	else
+		f->ramp_ns = f->for_ns;
+}
+
+static void parse_fault(struct reader *r, const struct yaml_node *n, size_t index)
+{
+	struct endpoint_scope *names = r->endpoints;
+	struct fault *f = &r->e->faults[index];
+	size_t errors = reader__errors(r);
+
+	f->pos = n->pos;
+	f->for_ns = -1;
+	f->match = MATCH_ALL;
+	r->has_ramp = false;
+	names->rng = rng__fork(r->e->seed, index);
+	for (size_t i = 0; i < names->n; i++)
+		names->used[i] = 0;
+	if (!reader__table(r, n, &fault_table, f))
+		return;
+	check_name(r, n, index);
+	fault_type__parse(r, n, f);
+	/* Values are only checked against each other if each of them is valid. */
+	if (reader__errors(r) != errors)
+		return;
+	check_times(r, n, f);
+	check_edges(r, n, f);
+	check_ramp(r, n, f);
+	/* A restart without `for` lasts one second. */
+	if (f->types >> FAULT_RESTART & 1 && f->for_ns < 0)
+		f->for_ns = NS_PER_S;
+}
+
+/* --- conflicts -------------------------------------------------------------------------------- */
+
+/*
+ * A fault never applies if another one drops all packets on the same edges for its whole duration.
+ * Only definite conflicts are reported. Very large experiments are not checked, so that a hostile
+ * file cannot use much CPU time.
+ */
+enum { CONFLICT_FAULTS_MAX = 64, CONFLICT_ENDPOINTS_MAX = 64, CONFLICT_EDGES_MAX = 64 };
+
+/* Random choices depend on the seed, so a conflict between them is not the user's mistake. */
+static bool has_random_choice(const struct yaml_node *n)
+{
+	if (yaml__get(n, "random"))
+		return true;
+	for (size_t i = 0; n->kind != YAML_SCALAR && i < n->n; i++) {
+		if (has_random_choice(n->items[i]))
+			return true;
+	}
+	return false;
+}
+
+static bool is_once(const struct fault *f)
+{
+	return !f->every_ns && !f->flap.down.hi_ns && !f->after.set && !f->only_if.resource;
+}
+
+static bool drops_all(const struct fault *f)
+{
+	bool all = false;
+
+	for (size_t i = 0; i < CHAOS_FAULT_TYPES; i++)
+		if (f->types >> i & 1 && fault_types[i]->drops_all)
+			all |= fault_types[i]->drops_all(f);
+	return all && match__is_any(&f->match);
+}
+
+static int64_t end_of(const struct experiment *e, const struct fault *f)
+{
+	return f->for_ns < 0 ? e->duration_ns : f->at_ns + f->for_ns;
+}
+
+/* EDGE_ANY is any peer except the other side. */
+static bool covers(const struct edge *outer, const struct edge *inner)
+{
+	return (outer->from == inner->from || outer->from == EDGE_ANY) &&
+	       (outer->to == inner->to || outer->to == EDGE_ANY);
+}
+
+static bool is_within(const struct edges *inner, const struct edges *outer)
+{
+	/* Endpoints that are isolated together reach each other; a single one gives two edges. */
+	if (!inner->n || inner->n > CONFLICT_EDGES_MAX || outer->n > CONFLICT_EDGES_MAX ||
+	    (outer->together && outer->n > 2))
+		return false;
+	for (size_t i = 0; i < inner->n; i++) {
+		size_t j = 0;
+
+		while (j < outer->n && !covers(&outer->v[j], &inner->v[i]))
+			j++;
+		if (j == outer->n)
+			return false;
+	}
+	return true;
+}
+
+static void check_pair(struct reader *r, size_t inner, size_t outer)
+{
+	const struct experiment *e = r->e;
+	const struct fault *in = &e->faults[inner], *out = &e->faults[outer];
+	struct edges in_edges = {0}, out_edges = {0};
+
+	if (in->at_ns < out->at_ns || end_of(e, in) > end_of(e, out))
+		return;
+	if (!schedule__edges(e, inner, &in_edges) && !schedule__edges(e, outer, &out_edges) &&
+	    is_within(&in_edges, &out_edges))
+		reader__error(
+			r, in->pos,
+			"`%s` never applies: `%s` on line %d drops all packets on the same edges for its whole duration",
+			in->name, out->name, out->pos.line);
+	free(in_edges.v);
+	free(out_edges.v);
+}
+
+static void check_conflicts(struct reader *r, const struct yaml_node *faults)
+{
+	const struct experiment *e = r->e;
+
+	if (e->n_faults > CONFLICT_FAULTS_MAX || e->n_endpoints > CONFLICT_ENDPOINTS_MAX)
+		return;
+	for (size_t i = 0; i < e->n_faults; i++) {
+		const struct fault *out = &e->faults[i];
+
+		if (!is_once(out) || !drops_all(out) || has_random_choice(reader__item(faults, i)))
+			continue;
+		for (size_t j = 0; j < e->n_faults; j++) {
+			const struct fault *in = &e->faults[j];
+
+			if (j != i && is_once(in) && !drops_all(in) && in->types &&
+			    !(in->types & CHAOS_BIT_PARTITION) &&
+			    !has_random_choice(reader__item(faults, j)))
+				check_pair(r, j, i);
+		}
+	}
+}
+
+void parse_faults(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct experiment *e = obj;
+	size_t count = reader__list(r, n, "a list of faults");
+
+	if (count > FAULTS_MAX) {
+		reader__error(r, n->pos, "%zu faults; expected at most %d", count, FAULTS_MAX);
+		return;
+	}
+	for (size_t i = 0; i < count; i++) {
+		ARRAY_ADD(e->faults, e->n_faults);
+		parse_fault(r, reader__item(n, i), i);
+	}
+	if (!r->n_errors)
+		check_conflicts(r, n);
+}
+
+/* --- references to other sections ------------------------------------------------------------- */
+
+void parse_check_only_if(struct reader *r)
+{
+	const struct experiment *e = r->e;
+
+	for (size_t i = 0; i < e->n_faults; i++) {
+		const struct only_if *o = &e->faults[i].only_if;
+		bool probed = !o->resource || !o->endpoint;
+
+		for (size_t k = 0; k < e->n_roles && !probed; k++)
+			for (size_t j = 0; j < e->roles[k].n_endpoints && !probed; j++)
+				probed = !strcmp(e->roles[k].resource, o->resource) &&
+					 !strcmp(e->roles[k].endpoints[j], o->endpoint);
+		/* Each node knows only the roles of its own pods. */
+		if (o->resource && r->ctx->scope == EXPERIMENT_CLUSTER)
+			reader__error(
+				r, e->faults[i].pos,
+				"a fault cannot follow a role in a cluster, because each node knows only the roles of its own pods; expected pods, for example by a label that follows the leader");
+		else if (!probed)
+			reader__error(
+				r, e->faults[i].pos,
+				"there is no role probe of `%s` for resource `%s`; expected both in `observe.roles`",
+				o->endpoint, o->resource);
+	}
+}
+
+void parse_check_after(struct reader *r)
+{
+	const struct experiment *e = r->e;
+
+	for (size_t i = 0; i < e->n_faults && !reader__errors(r); i++) {
+		const struct after *a = &e->faults[i].after;
+		bool found = a->packets || (a->writes && e->n_workloads) ||
+			     (a->step && steps__find(e->steps, e->n_steps, a->step) < e->n_steps);
+
+		for (size_t k = 0; k < e->n_roles && a->leader_change && !found; k++)
+			found = e->roles[k].resource &&
+				!strcmp(e->roles[k].resource, a->leader_change);
+		/* Only earlier faults count, so that no two faults wait for each other. */
+		for (size_t k = 0; k < i && a->fault && !found; k++)
+			found = e->faults[k].name && fault__has_name(&e->faults[k], a->fault);
+		if (a->set && !a->step && r->ctx->scope == EXPERIMENT_CLUSTER)
+			reader__error(r, e->faults[i].pos,
+				      "`after` with this event is not available in a cluster");
+		else if (a->packets &&
+			 (e->faults[i].only_if.resource || fault__is_process(&e->faults[i])))
+			reader__error(
+				r, e->faults[i].pos,
+				"`after: {packets: ...}` triggers in the kernel, which does not know about %s; expected %s",
+				e->faults[i].only_if.resource ? "roles" : "processes",
+				e->faults[i].only_if.resource ? "endpoints by name"
+							      : "a packet fault");
+		else if (a->set && !found)
+			reader__error(r, e->faults[i].pos, "`after` can never trigger: %s",
+				      a->leader_change ? "expected a resource of `observe.roles`"
+				      : a->fault ? "expected a fault that is listed before this one"
+				      : a->step	 ? "expected a step of `steps`"
+						 : "expected `observe.workloads` too");
+	}
+}

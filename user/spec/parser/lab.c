@@ -1,0 +1,237 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* lab.c: parses `lab`, the servers that chaos starts for a run. */
+#include "spec/experiment/experiment.h"
+#include "spec/options/reader.h"
+#include "spec/parser/context.h"
+#include "spec/parser/sections.h"
+#include "spec/parser/value.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+
+#include <ctype.h>
+#include <string.h>
+
+/* 10.99.0.1 to 10.99.0.250, which leaves addresses for the bridge and a gateway. */
+#define NODES_MAX 250
+#define NODE_NAME_MAX 15
+#define READY_WITHIN_NS (10 * NS_PER_S)
+#define READY_WITHIN_MAX_NS (3600 * NS_PER_S)
+
+/* --- one node --------------------------------------------------------------------------------- */
+
+/* True if @path is relative to ${dir} and stays inside it. */
+static bool is_inside(const char *path)
+{
+	if (!*path || *path == '/' || strlen(path) > 255 || path[strlen(path) - 1] == '/')
+		return false;
+	for (const char *p = path; *p; p += *p == '/') {
+		size_t n = strcspn(p, "/");
+
+		if (!n || (n == 1 && *p == '.') || (n == 2 && !strncmp(p, "..", 2)))
+			return false;
+		for (size_t i = 0; i < n; i++) {
+			if (iscntrl((unsigned char)p[i]))
+				return false;
+		}
+		p += n;
+	}
+	return true;
+}
+
+static void node_files(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct lab_node *node = obj;
+	size_t n_pairs = reader__pairs(r, n, "file names with their contents");
+
+	for (size_t i = 0; i < n_pairs; i++) {
+		const struct yaml_node *key = n->items[2 * i], *value = n->items[2 * i + 1];
+		struct lab_file *file;
+
+		if (!is_inside(key->text)) {
+			reader__error(
+				r, key->pos,
+				"`%.64s` is not inside the node's directory; expected a relative path without `..`",
+				key->text);
+			continue;
+		}
+		if (value->kind != YAML_SCALAR) {
+			reader__expected(r, value, "the file's contents");
+			continue;
+		}
+		file = ARRAY_ADD(node->files, node->n_files);
+		file->name = xstrdup(key->text);
+		file->template = xstrdup(yaml__is_null(value) ? "" : value->text);
+		file->pos = key->pos;
+		parse_template(r, value);
+	}
+}
+
+static void node_run(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct lab_node *node = obj;
+	size_t count = reader__list(r, n, "a command line or a list of them");
+
+	for (size_t i = 0; i < count; i++) {
+		char **line = ARRAY_ADD(node->run, node->n_run);
+
+		if (reader__string(r, reader__item(n, i), "a command line", line))
+			parse_template(r, reader__item(n, i));
+		else
+			node->n_run--;
+	}
+}
+
+static void node_needs(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct lab_node *node = obj;
+	size_t n_pairs = reader__pairs(r, n, "programs with their Debian packages");
+
+	for (size_t i = 0; i < n_pairs; i++) {
+		struct lab_need *need = ARRAY_ADD(node->needs, node->n_needs);
+
+		need->program = xstrdup(n->items[2 * i]->text);
+		reader__string(r, n->items[2 * i + 1], "a Debian package", &need->package);
+	}
+}
+
+static const struct option_def ready_options[] = {
+	FIELD("tcp", PORT, ready, port, .help = "Ready when this port accepts connections."),
+	FIELD("http", STRING, ready, url, .example = "http://${ip}:8080/health",
+	      .help = "Ready when this URL returns a 2xx status."),
+	FIELD("command", STRING, ready, command, .example = "redis-cli -h ${ip} ping",
+	      .help = "Ready when this command exits with 0."),
+	FIELD("within", DURATION, ready, within_ns, .lo = 1, .hi = READY_WITHIN_MAX_NS,
+	      .def = "10s", .help = "Timeout for becoming ready."),
+};
+static const struct option_table ready_table =
+	KEYS("a readiness probe", "Readiness probe. One of tcp, http and command.", ready_options);
+
+static void node_disk(struct reader *r, const struct yaml_node *n, void *bytes)
+{
+	reader__size(r, n, 64 << 10, 64ULL << 30, bytes);
+}
+
+static void node_ready(struct reader *r, const struct yaml_node *n, void *field)
+{
+	struct ready *ready = field;
+	const size_t kinds = reader__count(n, ready_options, 3);
+
+	ready->pos = n->pos;
+	ready->within_ns = READY_WITHIN_NS;
+	if (!reader__table(r, n, &ready_table, ready))
+		return;
+	for (unsigned int i = 0; i < 3; i++) {
+		const struct yaml_node *value = yaml__get(n, ready_options[i].key);
+
+		if (!value)
+			continue;
+		ready->kind = READY_TCP + i;
+		if (ready->kind != READY_TCP)
+			parse_template(r, value);
+	}
+	if (kinds != 1)
+		reader__error(r, n->pos, "%zu kinds of probe; expected one of tcp, http, command",
+			      kinds);
+	else if (ready->kind == READY_HTTP && ready->url)
+		parse_check_url(r, yaml__get(n, "http")->pos, ready->url,
+				"http://${ip}:8080/health");
+}
+
+static const struct option_def node_options[] = {
+	OPTION("files", CUSTOM, .parse = node_files, .value_type = OPTION_TEXT, .forms = FORM_NAMED,
+	       .example = "{redis.conf: \"port 6379\"}",
+	       .help = "Files to create in the node's directory, as a map of names to contents."),
+	OPTION("run", CUSTOM, .parse = node_run, .value_type = OPTION_STRING,
+	       .forms = FORM_SCALAR | FORM_LIST, .example = "redis-server ${dir}/redis.conf",
+	       .help = "Command lines to start, in this order."),
+	FIELD("sh", BOOL, lab_node, sh, .def = "false",
+	      .help = "Run each command with /bin/sh -c."),
+	FIELD("user", STRING, lab_node, user, .example = "postgres",
+	      .help = "User that runs the commands and owns the files. Defaults to the user who runs chaos."),
+	FIELD("disk", CUSTOM, lab_node, disk_bytes, .parse = node_disk, .value_type = OPTION_SIZE,
+	      .example = "100mb",
+	      .help = "Size of a dedicated in-memory file system at ${dir}/disk, which a `disk` fault can fill."),
+	FIELD("ready", CUSTOM, lab_node, ready, .parse = node_ready, .sub = &ready_table),
+	OPTION("needs", CUSTOM, .parse = node_needs, .value_type = OPTION_TEXT, .forms = FORM_NAMED,
+	       .example = "{redis-server: redis-server}",
+	       .help = "Programs that must be installed, each with its Debian package."),
+};
+static const struct option_table node_table = KEYS("a node", "A lab node.", node_options);
+
+/* --- all nodes -------------------------------------------------------------------------------- */
+
+/* Node names are restricted because device and directory names are derived from them. */
+static bool node_name(struct reader *r, const struct yaml_node *key)
+{
+	const char *name = key->text;
+	bool ok = *name && strlen(name) <= NODE_NAME_MAX && *name != '-';
+
+	for (const char *p = name; *p && ok; p++)
+		ok = (*p >= 'a' && *p <= 'z') || isdigit((unsigned char)*p) || *p == '-';
+	if (!ok)
+		reader__error(
+			r, key->pos,
+			"`%.64s` is not a valid node name; expected a-z, 0-9 and `-`, at most %d, starting with a letter or digit",
+			name, NODE_NAME_MAX);
+	else if (!strcmp(name, "all") || !strcmp(name, "other"))
+		reader__error(r, key->pos, "`%s` is reserved; choose another name", name);
+	return ok;
+}
+
+/* Every node is also an endpoint of the same name. */
+static void add_node(struct reader *r, const struct yaml_node *key)
+{
+	struct lab_node *node = ARRAY_ADD(r->e->nodes, r->e->n_nodes);
+	struct endpoint *ep = parse_new_endpoint(r, key);
+	struct selector *s = ARRAY_ADD(ep->selectors, ep->n_selectors);
+
+	node->name = xstrdup(key->text);
+	node->pos = key->pos;
+	node->ready.within_ns = READY_WITHIN_NS;
+	s->kind = SELECTOR_NODE;
+	s->value = xstrdup(key->text);
+	s->pos = key->pos;
+}
+
+static void lab_nodes(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct experiment *e = obj;
+	size_t n_pairs = reader__pairs(r, n, "nodes by name");
+	_cleanup_free_ const struct yaml_node **values = xcalloc(n_pairs + 1, sizeof(*values));
+
+	if (n->kind == YAML_MAPPING && !n->n)
+		reader__error(r, n->pos, "a lab without nodes; expected at least one");
+	if (n_pairs > NODES_MAX) {
+		reader__error(r, n->pos, "%zu nodes; expected at most %d", n_pairs, NODES_MAX);
+		return;
+	}
+	/* Define all names first, because a node's files may use the address of another node. */
+	for (size_t i = 0; i < n_pairs; i++) {
+		if (!node_name(r, n->items[2 * i]))
+			continue;
+		add_node(r, n->items[2 * i]);
+		values[e->n_nodes - 1] = n->items[2 * i + 1];
+	}
+	for (size_t i = 0; i < e->n_nodes; i++) {
+		if (!yaml__is_null(values[i]))
+			reader__table(r, values[i], &node_table, &e->nodes[i]);
+	}
+}
+
+static const struct option_def lab_options[] = {
+	OPTION("nodes", CUSTOM, .required = true, .parse = lab_nodes, .sub = &node_table,
+	       .forms = FORM_NAMED | FORM_MAP | FORM_NULL,
+	       .help = "Nodes by name. Each is a network namespace with its own address, and an endpoint of the same name."),
+};
+const struct option_table lab_table = KEYS(
+	"a lab", "Servers that chaos starts on this host for the run. Not available in a cluster.",
+	lab_options);
+
+void parse_lab(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct experiment *e = obj;
+
+	e->has_lab = reader__table(r, n, &lab_table, e);
+}

@@ -1,0 +1,417 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * observe.c: parses `observe` (role probes, health probes, traffic, capture), `guard` and `expect`.
+ */
+#include "spec/experiment/experiment.h"
+#include "spec/options/reader.h"
+#include "spec/parser/context.h"
+#include "spec/parser/sections.h"
+#include "spec/parser/system.h"
+#include "spec/parser/value.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+#include "lib/text.h"
+#include "systems/system.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* --- role probes ------------------------------------------------------------------------------ */
+
+static bool has_role(const struct system *s)
+{
+	return s && s->role.query;
+}
+
+/* Lists the systems that have a role probe. With @option, only those that support it. */
+static void list_systems(const char *option, struct text *ret)
+{
+	for (size_t i = 0; i < n_systems; i++)
+		if (has_role(systems[i]) &&
+		    (!option || system__has(systems[i]->role.options, option)))
+			text__add(ret, "%s%s", ret->n ? ", " : "", systems[i]->name);
+}
+
+static void role_system(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct probe_spec *w = obj;
+	struct experiment *e = r->e;
+	_cleanup_free_ const char **names = xcalloc(n_systems + e->n_systems, sizeof(*names));
+	const struct custom_system *custom;
+	char hint[HINT_SIZE], buf[512];
+	struct text list = text__in(buf, sizeof(buf));
+	size_t n_names = 0;
+
+	list_systems(NULL, &list);
+	text__add(&list, " or a name of `systems`");
+	if (!reader__string(r, n, "a system", &w->system) || has_role(system__find(w->system)))
+		return;
+	custom = parse_find_system(e, w->system);
+	if (custom) {
+		if (!custom->has_probe)
+			reader__error(r, n->pos, "system `%s` has no role probe, only a workload",
+				      w->system);
+		return;
+	}
+	for (size_t i = 0; i < n_systems; i++)
+		if (has_role(systems[i]))
+			names[n_names++] = systems[i]->name;
+	for (size_t i = 0; i < e->n_systems; i++)
+		if (e->systems[i].name)
+			names[n_names++] = e->systems[i].name;
+	reader__hint(r, w->system, names, n_names, hint);
+	reader__error(r, n->pos, "unknown system `%.64s`%s%s", w->system,
+		      *hint ? hint : "; expected ", *hint ? "" : buf);
+	free(w->system);
+	w->system = NULL;
+}
+
+static void role_vip(struct reader *r, const struct yaml_node *n, void *field)
+{
+	char **vip = field;
+
+	if (reader__string(r, n, "an address", vip) && !parse_is_address(*vip))
+		reader__error(
+			r, n->pos,
+			"`%.64s` is not a valid address; expected e.g. 10.99.0.100, without a prefix length",
+			*vip);
+}
+
+static void role_url(struct reader *r, const struct yaml_node *n, void *field)
+{
+	char **url = field;
+
+	if (reader__string(r, n, "a URL, e.g. https://${ip}:8200", url) && parse_template(r, n))
+		parse_check_url(r, n->pos, *url, "https://${ip}:8200");
+}
+
+static void role_identity(struct reader *r, const struct yaml_node *n, void *text)
+{
+	if (reader__string(r, n, "the node's identity in the system, e.g. ${node}", text))
+		parse_template(r, n);
+}
+
+static void role_lease(struct reader *r, const struct yaml_node *n, void *field)
+{
+	char **lease = field;
+	const char *slash;
+
+	if (!reader__string(r, n, "a lease, e.g. kube-system/kube-scheduler", lease))
+		return;
+	slash = strchr(*lease, '/');
+	if (!slash || slash == *lease || !slash[1] || strchr(slash + 1, '/') ||
+	    (*lease)[strspn(*lease, "abcdefghijklmnopqrstuvwxyz0123456789-./")] ||
+	    strlen(*lease) > 240)
+		reader__error(
+			r, n->pos,
+			"`%.64s` is not a valid lease; expected NAMESPACE/NAME, e.g. kube-system/kube-scheduler",
+			*lease);
+}
+
+static void role_token(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct probe_spec *w = obj;
+
+	parse_secret(r, n, (char **)&w->config.token, &w->token_ref);
+}
+
+static void role_password(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct probe_spec *w = obj;
+
+	parse_secret(r, n, (char **)&w->config.password, &w->password_ref);
+}
+
+static const struct option_def role_options[] = {
+	FIELD("resource", STRING, probe_spec, resource, .required = true, .example = "redis-main",
+	      .help = "Name of the resource, which must have at most one leader."),
+	OPTION("system", CUSTOM, .required = true, .parse = role_system,
+	       .value_type = OPTION_STRING, .example = "etcd",
+	       .help = "System to probe: a name in `systems`, or one that `chaos help system` lists."),
+	NETNS_ENDPOINTS(probe_spec, .required = true, .example = "[n1, n2, n3]",
+			.help = "Endpoints to probe."),
+	FIELD("port", PORT, probe_spec, config.port,
+	      .help = "Server port. Defaults to the system's standard port."),
+	FIELD("master_name", STRING, probe_spec, config.master_name, .def = "mymaster",
+	      .help = "With sentinel: the name of the master."),
+	FIELD("vip", CUSTOM, probe_spec, config.vip, .parse = role_vip, .value_type = OPTION_STRING,
+	      .help = "With vrrp: the virtual address."),
+	FIELD("url", CUSTOM, probe_spec, config.url, .parse = role_url, .value_type = OPTION_STRING,
+	      .example = "https://${node}:2379",
+	      .help = "URL to probe, instead of the node's address and port."),
+	FIELD("ca_file", STRING, probe_spec, config.ca_file,
+	      .help = "File with the CA certificates for verifying the server."),
+	FIELD("token_file", STRING, probe_spec, config.token_file,
+	      .help = "File with the authentication token."),
+	FIELD("user", STRING, probe_spec, config.user, .help = "User to log in as."),
+	OPTION("token", CUSTOM, .parse = role_token, .value_type = OPTION_STRING,
+	       .sub = &secret_table, .forms = FORM_MAP | FORM_SCALAR,
+	       .help = "Authentication token."),
+	OPTION("password", CUSTOM, .parse = role_password, .value_type = OPTION_STRING,
+	       .sub = &secret_table, .forms = FORM_MAP | FORM_SCALAR,
+	       .help = "Password of the user."),
+	FIELD("database", STRING, probe_spec, config.database, .help = "Database to log in to."),
+	FIELD("identity", CUSTOM, probe_spec, config.identity, .parse = role_identity,
+	      .value_type = OPTION_STRING, .example = "\"${node}\"",
+	      .help = "With lease and kafka: the node's identity in the system."),
+	FIELD("lease", CUSTOM, probe_spec, config.lease, .parse = role_lease,
+	      .value_type = OPTION_STRING, .example = "kube-system/kube-scheduler",
+	      .help = "With lease: the Lease object, as NAMESPACE/NAME."),
+	FIELD("slot", UINT, probe_spec, config.slot, .lo = 0, .hi = 16383, .def = "0",
+	      .help = "With redis-cluster: the hash slot whose master is tracked."),
+	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = NS_PER_MS, .hi = 60 * NS_PER_S,
+	      .def = "20ms", .help = "Interval between requests."),
+};
+static const struct option_table role_table = KEYS("a role", "A role probe.", role_options);
+
+static void check_role(struct reader *r, const struct yaml_node *n, const struct probe_spec *w)
+{
+	const struct custom_system *custom = parse_find_system(r->e, w->system);
+	const struct system *s = system__find(w->system);
+	const char *options = custom && custom->kind == EXCHANGE_TCP ? "port" : "";
+
+	if (s)
+		options = s->role.options;
+	for (size_t i = 0; i < ARRAY_SIZE(role_options); i++) {
+		const char *key = role_options[i].key;
+		const struct yaml_node *option = yaml__get(n, key);
+		char buf[256];
+		struct text list = text__in(buf, sizeof(buf));
+
+		list_systems(key, &list);
+		/* An option that no system lists is valid for all of them. */
+		if (!option || !list.n || system__has(options, key))
+			continue;
+		if (!strcmp(key, "port"))
+			reader__error(r, option->pos, "system %s has no port", w->system);
+		else
+			reader__error(r, option->pos, "`%s` only applies to system %s, not to %s",
+				      key, buf, w->system);
+	}
+	if (s && s->role.needs && !yaml__get(n, s->role.needs))
+		reader__error(r, n->pos, "system %s needs `%s`, %s", s->name, s->role.needs,
+			      s->role.needs_meaning);
+	if (w->config.url && system__has(options, "url") && yaml__get(n, "port"))
+		reader__error(r, yaml__get(n, "port")->pos, "the port is in `url` already");
+}
+
+static void parse_role(struct reader *r, const struct yaml_node *n, void *probe)
+{
+	struct probe_spec *w = probe;
+	const struct yaml_node *name = yaml__get(n, "resource");
+	const size_t index = (size_t)(w - r->e->roles);
+	size_t duplicate_of;
+
+	w->pos = n->pos;
+	w->config.every_ns = 20 * NS_PER_MS;
+	if (!reader__table(r, n, &role_table, w))
+		return;
+	if (w->system)
+		check_role(r, n, w);
+	if (!w->resource || !reader__check_name(r, name->pos, w->resource))
+		return;
+	duplicate_of = INDEX_OF(r->e->roles, index, resource, w->resource);
+	if (duplicate_of < index)
+		parse_report_duplicate(r, name->pos, "role of resource", w->resource,
+				       r->e->roles[duplicate_of].pos);
+}
+
+/* --- Prometheus ------------------------------------------------------------------------------- */
+
+struct promql {
+	char *url, *query;
+};
+
+static const struct option_def promql_options[] = {
+	FIELD("url", STRING, promql, url, .required = true,
+	      .example = "http://prometheus.monitoring:9090", .help = "Base URL of the server."),
+	FIELD("query", STRING, promql, query, .required = true,
+	      .example = "rate(http_errors_total[1m]) < 5",
+	      .help = "PromQL comparison. The probe succeeds if it is true for any series."),
+};
+static const struct option_table promql_table =
+	KEYS("a query", "Query to Prometheus or a compatible API.", promql_options);
+
+static char *promql_url(const struct promql *q)
+{
+	struct text t = {0};
+	size_t n = strlen(q->url);
+
+	text__add(&t, "%.*s/api/v1/query?query=", (int)(n && q->url[n - 1] == '/' ? n - 1 : n),
+		  q->url);
+	for (const unsigned char *c = (const unsigned char *)q->query; *c; c++)
+		text__add(&t, isalnum(*c) ? "%c" : "%%%02X", *c);
+	return text__take(&t);
+}
+
+/* The response lists the series for which the comparison is true, each with its value. */
+static void probe_promql(struct reader *r, const struct yaml_node *n, void *exchange)
+{
+	struct custom_exchange *x = exchange;
+	struct promql q = {0};
+
+	x->via = VIA_HTTP;
+	if (reader__table(r, n, &promql_table, &q) && q.url && q.query) {
+		parse_check_url(r, yaml__get(n, "url")->pos, q.url, "http://prometheus:9090");
+		x->text = promql_url(&q);
+		x->patterns[CUSTOM_OK] = xstrdup("\"value\": *\\[");
+	}
+	free(q.url);
+	free(q.query);
+}
+
+/* --- health probes ---------------------------------------------------------------------------- */
+
+#define TIME_MAX (30LL * 24 * 3600 * NS_PER_S)
+
+static const struct option_def probe_options[] = {
+	FIELD("name", STRING, probe_spec, resource, .required = true, .hi = NAME_MAX_LEN,
+	      .pattern = NAME_PATTERN, .example = "shop", .help = "Name shown in reports."),
+	NETNS_ENDPOINTS(
+		probe_spec, .example = "[web]",
+		.help = "Endpoints from which the probe runs. Defaults to the network namespace of chaos."),
+	FIELD("http", CUSTOM, probe_spec, health.exchange, .parse = parse_http_exchange,
+	      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR),
+	OPTION("command", MANUAL, .value_type = OPTION_STRING, .example = "pg_isready -h ${ip}",
+	       .help = "Command to run; exit status 0 is a success. Not available in a cluster."),
+	OPTION("sh", MANUAL, .value_type = OPTION_BOOL, .def = "false",
+	       .help = "Run the command with /bin/sh -c."),
+	OPTION("ok", MANUAL, .value_type = OPTION_STRING,
+	       .help = "Regular expression that a line of the response must match."),
+	FIELD("promql", CUSTOM, probe_spec, health.exchange, .parse = probe_promql,
+	      .sub = &promql_table),
+	FIELD("every", DURATION, probe_spec, config.every_ns, .lo = 10 * NS_PER_MS,
+	      .hi = 3600 * NS_PER_S, .def = "1s", .help = "Interval between requests."),
+	FIELD("timeout", DURATION, probe_spec, config.timeout_ns, .lo = NS_PER_MS,
+	      .hi = 600 * NS_PER_S, .def = "1s", .help = "Timeout per request."),
+	FIELD("at", DURATION, probe_spec, health.at_ns, .lo = 0, .hi = TIME_MAX, .def = "0s",
+	      .help = "Start time, relative to the start of the run."),
+	FIELD("for", DURATION, probe_spec, health.for_ns, .lo = 1, .hi = TIME_MAX,
+	      .help = "Duration. Defaults to the rest of the run."),
+	FIELD("step", STRING, probe_spec, health.step, .example = "ready",
+	      .help = "Runs the probe during this step, instead of `at` and `for`."),
+	FIELD("failures", UINT, probe_spec, config.failures, .lo = 1, .hi = 1000000, .def = "3",
+	      .help = "Number of consecutive failures after which the probe fails."),
+	FIELD("successes", UINT, probe_spec, config.successes, .lo = 1, .hi = 1000000,
+	      .help = "Number of consecutive successes after which the probe passes and stops. It fails if its time ends first."),
+};
+static const struct option_table probe_table = KEYS("a probe", "A health probe.", probe_options);
+
+static void check_name(struct reader *r, struct pos pos, const struct probe_spec *w)
+{
+	const struct experiment *e = r->e;
+	const size_t index = (size_t)(w - e->probes);
+
+	if (reader__check_name(r, pos, w->resource) &&
+	    (INDEX_OF(e->probes, index, resource, w->resource) < index ||
+	     INDEX_OF(e->roles, e->n_roles, resource, w->resource) < e->n_roles))
+		reader__error(r, pos, "a second probe or role called `%s`", w->resource);
+}
+
+static void parse_probe(struct reader *r, const struct yaml_node *n, void *probe)
+{
+	struct probe_spec *w = probe;
+	const int kinds = (yaml__get(n, "http") != NULL) + (yaml__get(n, "command") != NULL) +
+			  (yaml__get(n, "promql") != NULL);
+
+	w->pos = n->pos;
+	w->config.every_ns = w->config.timeout_ns = NS_PER_S;
+	w->config.failures = 3;
+	if (!reader__table(r, n, &probe_table, w))
+		return;
+	if (kinds != 1)
+		reader__error(r, n->pos, "expected one of http, command, promql; found %d", kinds);
+	if (yaml__get(n, "promql") && yaml__get(n, "ok"))
+		reader__error(
+			r, yaml__get(n, "ok")->pos,
+			"`ok` cannot be combined with `promql`, whose comparison defines success");
+	else
+		parse_probe_request(r, n, &w->health.exchange);
+	if (w->resource)
+		check_name(r, yaml__get(n, "name")->pos, w);
+}
+
+/* --- observe ---------------------------------------------------------------------------------- */
+
+static const struct option_def traffic_options[] = {
+	FIELD("bin", DURATION, experiment, traffic_bin_ns, .lo = 10 * NS_PER_MS,
+	      .hi = 10 * NS_PER_S, .def = "100ms", .help = "Width of the time bins."),
+};
+static const struct option_table traffic_table =
+	KEYS("traffic", "Packet and byte counts per service.", traffic_options);
+
+static const struct option_def capture_options[] = {
+	FIELD("snaplen", UINT, capture_options, snaplen, .lo = 64, .hi = 2048, .def = "256",
+	      .unit = "bytes", .help = "Maximum length captured per packet."),
+	FIELD("max", SIZE, capture_options, max, .lo = 64 << 10, .hi = 4LL << 30, .def = "64mb",
+	      .help = "Maximum size of the capture file."),
+	NETNS_ENDPOINTS(
+		capture_options, .example = "[n1, n2]",
+		.help = "Endpoints at which to capture. Defaults to all endpoints of the faults."),
+};
+static const struct option_table capture_table = KEYS(
+	"capture", "Captures packets to capture.pcapng, annotated with the faults applied to them.",
+	capture_options);
+
+static void read_capture(struct reader *r, const struct yaml_node *n, void *capture)
+{
+	struct capture_options *c = capture;
+
+	c->on = reader__table(r, n, &capture_table, c);
+	if (c->max.from != c->max.to)
+		reader__error(r, n->pos, "`max` cannot be a ramp; expected one size");
+}
+
+static const struct option_def observe_options[] = {
+	FIELD("capture", CUSTOM, experiment, capture, .parse = read_capture, .sub = &capture_table),
+	OPTION("traffic", TABLE, .sub = &traffic_table),
+	ARRAY_FIELD("roles", "a list of roles", experiment, roles, n_roles, parse_role,
+		    .sub = &role_table, .forms = FORM_LIST,
+		    .help = "Role probes, which poll the nodes of a system for their role."),
+	ARRAY_FIELD("probes", "a list of probes", experiment, probes, n_probes, parse_probe,
+		    .sub = &probe_table, .forms = FORM_LIST,
+		    .help = "Health probes: periodic requests that succeed or fail."),
+	ARRAY_FIELD(
+		"workloads", "a list of workloads", experiment, workloads, n_workloads,
+		parse_workload, .sub = &workload_table, .forms = FORM_LIST,
+		.help = "Client workloads, whose history of operations is recorded and checked."),
+};
+const struct option_table observe_table =
+	KEYS("observe", "What is recorded during the run.", observe_options);
+
+/* --- guard and expect ------------------------------------------------------------------------- */
+
+static void guard_then(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	(void)obj;
+	if (!yaml__is(n, "abort"))
+		reader__invalid(r, n, "is not a valid guard action; expected abort");
+}
+
+static const char *const guard_actions[] = {"abort", NULL};
+
+static const struct option_def guard_options[] = {
+	OPTION("when", CUSTOM, .required = true, .parse = parse_expectation,
+	       .value_type = OPTION_STRING, .unit = "a string", .example = "writes.failed > 1000",
+	       .help = "Condition, in the syntax of `expect`."),
+	OPTION("then", CUSTOM, .parse = guard_then, .choices = guard_actions, .def = "abort",
+	       .help = "Action: abort ends the run and removes the faults."),
+};
+const struct option_table guard_table =
+	KEYS("a guard", "A condition that aborts the run.", guard_options);
+
+void parse_guard(struct reader *r, const struct yaml_node *n, void *guard)
+{
+	reader__table(r, n, &guard_table, guard);
+}
+
+void parse_expectation(struct reader *r, const struct yaml_node *n, void *expectation)
+{
+	struct expectation *x = expectation;
+
+	x->pos = n->pos;
+	x->quoted = !n->plain;
+	reader__string(r, n, r->option->unit, &x->text);
+}

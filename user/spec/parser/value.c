@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "spec/parser/value.h"
+#include "spec/experiment/condition.h"
+#include "spec/options/reader.h"
+#include "spec/parser/context.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
+#include "lib/pattern.h"
+#include "lib/template.h"
+#include "lib/words.h"
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* --- templates -------------------------------------------------------------------------------- */
+
+/*
+ * Returns a placeholder for ${@name}, or NULL if the variable is unknown. It is a number, so that a
+ * regular expression compiles now as it will during the run.
+ */
+static const char *lookup_variable(const char *name, void *experiment)
+{
+	static const char *const own[] = {"ip", "ip6", "node", "dir"};
+	const char *dot = strrchr(name, '.');
+	_cleanup_free_ char *node = NULL;
+
+	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
+		if (!strcmp(name, own[i]))
+			return "1";
+	if (!dot || (strcmp(dot, ".ip") && strcmp(dot, ".ip6")))
+		return NULL;
+	node = xstrndup(name, (size_t)(dot - name));
+	return parse_find_node(experiment, node) ? "1" : NULL;
+}
+
+/* The same for the variables of a client operation. */
+static const char *lookup_operation_variable(const char *name, void *experiment)
+{
+	static const char *const own[] = {"value", "expect",   "key",	  "client",
+					  "id",	   "lease_ms", "workload"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
+		if (!strcmp(name, own[i]))
+			return "1";
+	return lookup_variable(name, experiment);
+}
+
+char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool operation)
+{
+	struct error err = {0};
+	char *text = template__expand(
+		n->text, operation ? lookup_operation_variable : lookup_variable, r->e, &err);
+
+	if (!text)
+		reader__error(
+			r, n->pos, "%s; expected %s", err.msg,
+			operation
+				? "value, expect, key, client, workload, id, lease_ms, or ip, ip6, node, dir, NODE.ip, NODE.ip6 of the lab"
+				: "ip, ip6, node, dir, or NODE.ip, NODE.ip6 of a lab node");
+	return text;
+}
+
+bool parse_template(struct reader *r, const struct yaml_node *n)
+{
+	_cleanup_free_ char *text =
+		n->kind == YAML_SCALAR ? parse_expand_template(r, n, false) : NULL;
+
+	return text;
+}
+
+void parse_pattern(struct reader *r, const struct yaml_node *n, bool operation, size_t groups,
+		   const char *captures, char **ret)
+{
+	_cleanup_free_ char *text = NULL;
+	struct error err = {0};
+	struct pattern *p;
+
+	if (!reader__string(r, n, "a pattern, a POSIX extended regular expression", ret))
+		return;
+	/* Only `${` starts a variable. `$` alone matches the end of a line. */
+	text = strstr(*ret, "${") ? parse_expand_template(r, n, operation) : xstrdup(*ret);
+	if (!text)
+		return;
+	if (pattern__compile(text, &p, &err)) {
+		reader__error(r, n->pos, "`%.64s` %s", text, err.msg);
+		return;
+	}
+	if (pattern__groups(p) < groups)
+		reader__error(r, n->pos, "`%.64s` has no group; expected (...) around %s", text,
+			      captures);
+	pattern__free(p);
+}
+
+/* --- URLs, commands, addresses and HTTP statuses ---------------------------------------------- */
+
+void parse_check_url(struct reader *r, struct pos pos, const char *url, const char *example)
+{
+	if (strncmp(url, "http://", 7) != 0 && strncmp(url, "https://", 8) != 0)
+		reader__error(r, pos, "`%.64s` is not a valid URL; expected e.g. %s", url, example);
+}
+
+void parse_check_command(struct reader *r, struct pos pos, const char *command)
+{
+	_cleanup_free_ char **argv = NULL;
+
+	if (words__split(command, &argv) <= 0)
+		reader__error(r, pos, "`%.64s`: empty command or unterminated quote", command);
+}
+
+bool parse_is_address(const char *s)
+{
+	struct in6_addr a;
+
+	return inet_pton(AF_INET, s, &a) == 1 || inet_pton(AF_INET6, s, &a) == 1;
+}
+
+void parse_status(struct reader *r, const struct yaml_node *n, unsigned int *ret_lo,
+		  unsigned int *ret_hi)
+{
+	unsigned int lo = 0, hi = 0;
+	int end = -1;
+
+	if (n->kind == YAML_SCALAR) {
+		if (sscanf(n->text, "%3u..%3u%n", &lo, &hi, &end) < 2 || end < 0) {
+			end = -1;
+			if (sscanf(n->text, "%3u%n", &lo, &end) == 1)
+				hi = lo;
+		}
+	}
+	if (end < 0 || n->text[end] || lo < 100 || hi > 599 || lo > hi) {
+		reader__invalid(r, n,
+				"is not a valid status; expected 100 to 599, e.g. 200 or 200..299");
+		return;
+	}
+	*ret_lo = lo;
+	*ret_hi = hi;
+}
+
+void parse_check_condition(struct reader *r, struct pos pos, const char *text)
+{
+	const struct task_result none = {0, ""};
+	struct error err = {0};
+	bool ignored;
+
+	if (condition__eval(text, &none, &ignored, &err))
+		reader__error(r, pos, "`%.64s`: %s", text, err.msg);
+}
+
+/* --- secrets ---------------------------------------------------------------------------------- */
+
+static const struct option_def ref_options[] = {
+	OPTION("name", MANUAL, .value_type = OPTION_STRING, .required = true, .example = "db",
+	       .help = "Name of the Secret, in the object's namespace."),
+	OPTION("key", MANUAL, .value_type = OPTION_STRING, .required = true, .example = "password",
+	       .help = "Key in the Secret."),
+};
+static const struct option_table ref_table =
+	KEYS("a key of a Secret", "Reference to a key of a Secret.", ref_options);
+
+static const struct option_def secret_options[] = {
+	OPTION("secretKeyRef", MANUAL, .sub = &ref_table,
+	       .help = "In a cluster: the Secret key that holds the value."),
+	OPTION("file", MANUAL, .value_type = OPTION_STRING, .example = "/run/secrets/db",
+	       .help = "Outside a cluster: a file whose first line is the value."),
+	OPTION("env", MANUAL, .value_type = OPTION_STRING, .example = "DB_PASSWORD",
+	       .help = "Outside a cluster: an environment variable that holds the value."),
+};
+const struct option_table secret_table =
+	KEYS("a secret", "A literal value, or a reference to it.", secret_options, .scalar = ".");
+
+/* Converts {file: PATH} or {env: NAME} to "file:PATH" or "env:NAME". */
+static void parse_local(struct reader *r, const struct yaml_node *n, const char *kind,
+			char **ret_ref)
+{
+	_cleanup_free_ char *value = NULL;
+
+	if (r->ctx->scope != EXPERIMENT_LOCAL)
+		reader__error(r, n->pos, "a cluster only supports Secrets; expected secretKeyRef");
+	else if (reader__string(r, n, "a string", &value))
+		*ret_ref = xasprintf("%s:%s", kind, value);
+}
+
+void parse_secret(struct reader *r, const struct yaml_node *n, char **ret_text, char **ret_ref)
+{
+	const struct yaml_node *ref;
+	char *name = NULL, *key = NULL;
+
+	if (n->kind != YAML_MAPPING) {
+		reader__string(r, n, "a string", ret_text);
+		return;
+	}
+	if (!reader__table(r, n, &secret_table, NULL))
+		return;
+	if (n->n != 2) {
+		reader__error(r, n->pos, "expected one of secretKeyRef, file and env");
+		return;
+	}
+	if (yaml__get(n, "file"))
+		parse_local(r, yaml__get(n, "file"), "file", ret_ref);
+	if (yaml__get(n, "env"))
+		parse_local(r, yaml__get(n, "env"), "env", ret_ref);
+	ref = yaml__get(n, "secretKeyRef");
+	if (ref && reader__table(r, ref, &ref_table, NULL) && yaml__get(ref, "name") &&
+	    yaml__get(ref, "key") && reader__string(r, yaml__get(ref, "name"), "a name", &name) &&
+	    reader__string(r, yaml__get(ref, "key"), "a key", &key)) {
+		if (r->ctx->scope == EXPERIMENT_LOCAL)
+			reader__error(
+				r, n->pos,
+				"Secrets are only available in a cluster; expected a string, file or env");
+		else if (strpbrk(name, "/:?#%") || *name == '.')
+			reader__error(r, ref->pos, "`%.64s` is not a valid Secret name", name);
+		else
+			*ret_ref = xasprintf("%s/%s", name, key);
+	}
+	free(name);
+	free(key);
+}
