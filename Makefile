@@ -143,7 +143,7 @@ $(O)/user/%.o: user/%.c | $(O)/libraries
 $(call objs,inject): | $(SKELS)
 
 # The pages that people read, each in two byte arrays: what comes before the data, and the scripts, in the order in which they run.
-PAGE	   = $(patsubst %,$(O)/gen/%.h,page_head page_code links_head links_code map_head map_code)
+PAGE	   = $(patsubst %,$(O)/gen/%.h,page_head page_code links_head links_code search_head search_code)
 # $(1): the array, $(2): its files, $(3) and $(4): what stands around them
 define page_rule
 $(O)/gen/$(1).h: $(addprefix user/report/html/,$(2))
@@ -153,11 +153,11 @@ $(O)/gen/$(1).h: $(addprefix user/report/html/,$(2))
 		echo '}; static const unsigned int $(1)_len = sizeof($(1));') > $$@
 endef
 $(eval $(call page_rule,page_head,head.html style.css body.html))
-$(eval $(call page_rule,page_code,$(patsubst %,%.js,core terms head draw roles model timeline move phase tables),<script>,</script></body></html>))
+$(eval $(call page_rule,page_code,$(patsubst %,%.js,core glossary summary draw roles model timeline navigation phase tables),<script>,</script></body></html>))
 $(eval $(call page_rule,links_head,head.html style.css links.html))
 $(eval $(call page_rule,links_code,core.js links.js,<script>,</script></body></html>))
-$(eval $(call page_rule,map_head,head.html style.css map.html))
-$(eval $(call page_rule,map_code,core.js map.js,<script>,</script></body></html>))
+$(eval $(call page_rule,search_head,head.html style.css search.html))
+$(eval $(call page_rule,search_code,core.js search.js,<script>,</script></body></html>))
 
 $(call objs,report): | $(PAGE)
 

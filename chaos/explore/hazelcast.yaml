@@ -1,4 +1,4 @@
-# A queue of Hazelcast 3.8 on three servers, used by its REST interface. A server that is cut off keeps a queue of its own. The
+# A queue of Hazelcast 3.8 on three servers, used by its REST interface. An isolated server keeps a queue of its own. The
 # search finds messages that are delivered twice:
 #   mvn dependency:copy -Dartifact=com.hazelcast:hazelcast:3.8.3 -DoutputDirectory=.
 #   CLASSPATH=$PWD/hazelcast-3.8.3.jar chaos explore chaos/explore/hazelcast.yaml

@@ -1,5 +1,5 @@
-# Three MongoDB servers, and clients that write with the defaults of version 4.2: a write is acknowledged before the others have
-# it. The search finds writes that this loses:
+# Three MongoDB servers, and clients that write with the defaults of version 4.2: a write is acknowledged before it is
+# replicated. The search finds writes that are lost as a result:
 #   micromamba create -n mongodb -c conda-forge mongodb=4.2
 #   micromamba run -n mongodb chaos explore chaos/explore/mongodb.yaml
 apiVersion: netchaos.dev/v1alpha1
@@ -22,7 +22,7 @@ spec:
       n3: *other
   systems:
     - name: mongodb
-      session:                                # one shell for each server, kept: to start one takes a while
+      session:                                # one persistent shell per server, because it starts slowly
         command: mongo --quiet --host ${ip}
         send: 'is = db.isMaster(); print(is.ismaster ? "leads" : "follows", is.electionId)\n'
       leader: ^leads

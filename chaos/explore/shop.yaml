@@ -1,4 +1,4 @@
-# Five small services. One call has no timeout, and one is repeated at once, again and again.
+# Five small services. One call has no timeout, and one is retried without backoff.
 # `chaos explore --links chaos/explore/shop.yaml` finds both.
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -49,5 +49,5 @@ spec:
     workloads:
       - {name: visit, system: http, url: 'http://${web.ip}:8080/', endpoints: user, clients: 10, rate: 10/s}
   expect:
-    - links[web>ads].survives == true      # no advertisements are no reason for an error
+    - links[web>ads].survives == true      # missing advertisements must not cause an error
     - links[web>cart].cut == errors

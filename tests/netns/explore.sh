@@ -46,7 +46,7 @@ is "a pause loses nothing" 0 $? || diag "$(cat "$tmp/said")"
 "$CHAOS" explore --out "$tmp/out" --jobs 3 --faults kill "$tmp/x.yaml" >"$tmp/said" 2>&1 </dev/null &
 run=$!
 check "trials run" wait_until 120 has_trials || diag "$(cat "$tmp/said")"
-like "a second search in the same directory is refused" "another search uses" "$("$CHAOS" explore --out "$tmp/out" "$tmp/x.yaml" 2>&1 </dev/null)"
+like "a second search in the same directory is refused" "another search is using" "$("$CHAOS" explore --out "$tmp/out" "$tmp/x.yaml" 2>&1 </dev/null)"
 kill -INT $run
 wait $run
 is "it is stopped" 130 $?

@@ -47,7 +47,7 @@ dom()
 	browse dom "$1" "$tmp/dom" "${@:2}" && cat "$tmp/dom"
 }
 
-# attr NAME DOM: what the page says of itself
+# attr NAME DOM: a data attribute of the page
 attr()
 {
 	grep -o '<html[^>]*>' <<<"$2" | head -1 | sed -n "s/.* data-$1=\"\([^\"]*\)\".*/\1/p"
@@ -82,17 +82,17 @@ shape()
 
 # lanes: a fault each; a role, writes and traffic a node; two of latency
 shape redis 12 fail redis
-like "redis: one line says it all" 'class="lead">n1 and n2 both claimed redis for 22\.5&nbsp;s; 765 of 5,254 acknowledged writes were lost' "$page"
-like "redis: lost writes can be gone to" 'id="lost-words">765 lost writes' "$page"
-like "redis: lost writes stand beside the lane" '765 of them lost' "$page"
+like "redis: the one-line summary" 'class="lead">n1 and n2 both claimed redis for 22\.5&nbsp;s; 765 of 5,254 acknowledged writes were lost' "$page"
+like "redis: lost writes can be navigated" 'id="lost-words">765 lost writes' "$page"
+like "redis: lost writes are shown next to the lane" '765 of them lost' "$page"
 shape etcd 12 pass etcd
 like "etcd: nothing was lost, so there is nothing to go to" 'id="lost" hidden' "$page"
 shape nine-nodes 31 fail redis --nodes 9 --faults 2
 shape cluster 12 fail redis --cluster
-like "cluster: a lane names its machine" 'class="lab" title="n2, on worker-b">' "$page"
-like "cluster: what is missing is said before the findings" 'class="banner">The run is not complete: failed, no record came from node worker-d' "$page"
-like "cluster: and leads the machines" '<tbody><tr><td class="id">worker-d</td><td[^>]*><b class="lv-error">none: it has not reported' "$page"
-like "cluster: what the clocks may be off" 'Certain, with clocks that are off by up to 42&nbsp;ms' "$page"
+like "cluster: a lane names its host" 'class="lab" title="n2, on worker-b">' "$page"
+like "cluster: missing records are reported before the findings" 'class="banner">The run is not complete: failed, no record came from node worker-d' "$page"
+like "cluster: and come first in the table of nodes" '<tbody><tr><td class="id">worker-d</td><td[^>]*><b class="lv-error">none: it has not reported' "$page"
+like "cluster: the clock skew" 'Certain, with a clock skew of up to 42&nbsp;ms' "$page"
 shape no-roles 9 fail redis --no-roles
 shape no-workload 7 fail redis --no-workload
 shape bare 4 unknown etcd --no-workload --no-roles
@@ -150,14 +150,14 @@ for is in "first $whole" "+ 12100000,48400000" "+right 19360000,55660000" "++0 $
 	check "keys, mouse, fingers: $is" grep -qF "; $is; " <<<"; $(attr said "$page"); "
 done
 diag "$(attr said "$page")"
-like "a lost write that was gone to is said" 'id="lost-words">A write acknowledged beside n1 at 10\.[0-9]* s, lost later' "$page"
+like "the selected lost write is described" 'id="lost-words">A write acknowledged on n1 at 10\.[0-9]* s, lost later' "$page"
 is "none of it caused an error" 0 "$(attr errors "$page")"
 driven "document.querySelector('.g-writes .fold').click();"
 like "a lane folds" 'aria-expanded="false" aria-controls="g2"' "$page"
 driven "document.querySelector('.g-roles .whatis').click();"
-like "a lane says what it is" 'id="tip" role="note" style[^>]*><b>Who says it leads: redis</b><p>Each node was asked' "$page"
+like "a lane has a tooltip" 'id="tip" role="note" style[^>]*><b>Leadership claims: redis</b><p>A probe polled each node' "$page"
 driven "$(mouse pointermove .3)"
-like "the reading follows the mouse" 'at <b>18\.1' "$page"
+like "the readout follows the mouse" 'at <b>18\.1' "$page"
 driven "$(key ArrowRight true)"
 like "Shift and an arrow read it out" 'id="say"[^>]*>At 30\.25 seconds\. Faults: cut off' "$page"
 is "none of it caused an error" 0 "$(attr errors "$page")"
@@ -171,11 +171,11 @@ flood()
 }
 flood flood
 is "flood: lanes, errors" "22 0" "$(attr lanes "$page") $(attr errors "$page")$(attr error "$page")"
-for id in wire attempts connections resent times queues drops traffic; do
+for id in vrrp attempts connections retransmits timing queues drops traffic; do
 	like "flood: a lane of $id" "class=\"grp g-$id\"" "$page"
 done
-like "flood: arrivals around their period" 'class="wedge high"' "$page"
-like "flood: the kind in words" 'class="kind">Connections that had broken were opened again all at once' "$page"
+like "flood: the phase plot" 'class="wedge high"' "$page"
+like "flood: the kind of herd is explained" 'class="kind">Clients re-established their broken connections all at once' "$page"
 is "report says where the page is" "Report: $tmp/flood/report.html" "$(grep ^Report: "$tmp/flood.out")"
 flood hostile --server '<img src=x onerror=window.owned=1>'
 is "flood: a hostile server is text" "0 0" "$(grep -c '<img' <<<"$page") $(attr errors "$page")"

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * junit.c: junit.xml for CI, in the schema that Jenkins has (junit-10.xsd), and that GitLab and the
- * reporters of GitHub read: properties, test cases, system-out, in this order.
+ * junit.c: generates junit.xml in Jenkins' schema (junit-10.xsd), which GitLab and GitHub's test
+ * reporters also read: properties, test cases and system-out, in this order.
  *
- * Each expectation is a test case, and so is a default expectation that does not hold. The other
- * defaults are listed in system-out. A failed expectation is a <failure>. An unknown one is an
- * <error>, not <skipped>, because most readers do not stop at skipped tests. A run without test
- * cases gets one: its verdict. The time of the suite is that of the run. Test cases have no time,
+ * Each expectation is a test case, and so is each failed default expectation. The other defaults
+ * are listed in system-out. A failed expectation is a <failure>. An unknown one is an <error>, not
+ * <skipped>, because most CI systems do not fail on skipped tests. A run without test cases gets
+ * one for its verdict. The suite's time is the duration of the run. Test cases have no time,
  * because all are evaluated from the same record. GitLab shows only the test cases of a suite, so
  * failed cases contain the findings too.
  */
@@ -23,7 +23,7 @@
 #include <time.h>
 
 /* The length of the character at @s if XML 1.0 allows it, else 0. */
-static size_t character(const char *s)
+static size_t xml_char_len(const char *s)
 {
 	uint32_t c = 0;
 	size_t n = utf8__decode(s, 4, &c);
@@ -32,15 +32,15 @@ static size_t character(const char *s)
 											       : n;
 }
 
-/* Write @s as text or as the value of an attribute, without what XML does not allow. */
-static void put(struct text *t, const char *s)
+/* Write @s escaped, for content or an attribute value. Characters that XML forbids are dropped. */
+static void put_xml(struct text *t, const char *s)
 {
-	static const char *const written[] = {
+	static const char *const entities[] = {
 		['<'] = "&lt;",
 		['>'] = "&gt;",
 		['&'] = "&amp;",
 		['"'] = "&quot;",
-		/* a newline in an attribute would be read as a blank */
+		/* In an attribute, these would be normalized to spaces. */
 		['\t'] = "&#9;",
 		['\n'] = "&#10;",
 		['\r'] = "&#13;",
@@ -49,22 +49,22 @@ static void put(struct text *t, const char *s)
 	for (size_t n; *s; s += n ?: 1) {
 		unsigned char c = (unsigned char)*s;
 
-		n = character(s);
-		if (c < ARRAY_SIZE(written) && written[c])
-			text__add(t, "%s", written[c]);
+		n = xml_char_len(s);
+		if (c < ARRAY_SIZE(entities) && entities[c])
+			text__add(t, "%s", entities[c]);
 		else
 			text__put(t, s, n);
 	}
 }
 
-static void findings(struct text *t, const json_t *summary)
+static void put_findings(struct text *t, const json_t *summary)
 {
 	const json_t *s;
 	size_t i;
 
 	json_array_foreach(json_object_get(summary, "findings"), i, s)
 		if (json_is_string(s)) {
-			put(t, json_string_value(s));
+			put_xml(t, json_string_value(s));
 			text__add(t, "\n");
 		}
 }
@@ -73,30 +73,30 @@ static void test_case(struct text *t, const json_t *summary, const char *name, c
 		      const char *found, const char *reason)
 {
 	bool fail = !strcmp(verdict, "fail");
-	const char *is = fail ? "failure" : "error", *says = fail ? "found " : "unknown: ";
+	const char *element = fail ? "failure" : "error", *prefix = fail ? "found " : "unknown: ";
 
 	text__add(t, "    <testcase classname=\"");
-	put(t, json__text(summary, "name", ""));
+	put_xml(t, json__text(summary, "name", ""));
 	text__add(t, "\" name=\"");
-	put(t, name);
+	put_xml(t, name);
 	text__add(t, "\" time=\"0\"");
 	if (!strcmp(verdict, "pass")) {
 		text__add(t, "%s", found ? ">\n      <system-out>found " : "/>\n");
 		if (found) {
-			put(t, found);
+			put_xml(t, found);
 			text__add(t, "</system-out>\n    </testcase>\n");
 		}
 		return;
 	}
-	text__add(t, ">\n      <%s message=\"%s", is, says);
-	put(t, fail ? found ?: "" : reason);
+	text__add(t, ">\n      <%s message=\"%s", element, prefix);
+	put_xml(t, fail ? found ?: "" : reason);
 	text__add(t, "\" type=\"%s\">", fail ? "expectation" : "unknown");
-	put(t, name);
-	text__add(t, ": %s", says);
-	put(t, fail ? found ?: "" : reason);
+	put_xml(t, name);
+	text__add(t, ": %s", prefix);
+	put_xml(t, fail ? found ?: "" : reason);
 	text__add(t, "\n");
-	findings(t, summary);
-	text__add(t, "</%s>\n    </testcase>\n", is);
+	put_findings(t, summary);
+	text__add(t, "</%s>\n    </testcase>\n", element);
 }
 
 static void expectation(struct text *t, const json_t *summary, const json_t *x)
@@ -110,7 +110,7 @@ static void expectation(struct text *t, const json_t *summary, const json_t *x)
 		  found ? found : "null", json__text(x, "reason", "no reason was given"));
 }
 
-static void nothing_expected(struct text *t, const json_t *summary)
+static void verdict_case(struct text *t, const json_t *summary)
 {
 	const json_t *reasons = json_object_get(summary, "verdict_reasons"), *s;
 	struct text all = {0};
@@ -131,7 +131,7 @@ static void property(struct text *t, const char *name, const char *value)
 	if (!value)
 		return;
 	text__add(t, "      <property name=\"%s\" value=\"", name);
-	put(t, value);
+	put_xml(t, value);
 	text__add(t, "\"/>\n");
 }
 
@@ -150,29 +150,29 @@ static void properties(struct text *t, const struct history *h, const json_t *su
 	text__add(t, "    </properties>\n");
 }
 
-static void at_seconds(struct text *t, const json_t *fault, const char *key, const char *what)
+static void put_time(struct text *t, const json_t *fault, const char *key, const char *label)
 {
 	const json_t *x = json_object_get(fault, key);
 
 	if (json_is_number(x))
-		text__add(t, ", %s at +%.3f s", what, json_number_value(x));
+		text__add(t, ", %s at +%.3f s", label, json_number_value(x));
 }
 
-static void faults(struct text *t, const json_t *summary)
+static void put_faults(struct text *t, const json_t *summary)
 {
 	const json_t *f, *n;
-	const char *what;
+	const char *label;
 	size_t i;
 
 	json_array_foreach(json_object_get(summary, "faults"), i, f) {
 		text__add(t, "fault ");
-		put(t, json__text(f, "name", ""));
-		at_seconds(t, f, "armed_at_s", "armed");
-		at_seconds(t, f, "first_hit_at_s", "first packet hit");
-		at_seconds(t, f, "cleared_at_s", "cleared");
-		json_object_foreach(json_object_get(f, "hits"), what, n)
+		put_xml(t, json__text(f, "name", ""));
+		put_time(t, f, "armed_at_s", "armed");
+		put_time(t, f, "first_hit_at_s", "first packet hit");
+		put_time(t, f, "cleared_at_s", "cleared");
+		json_object_foreach(json_object_get(f, "hits"), label, n)
 			if (json_integer_value(n))
-				text__add(t, ", %s %lld", what, (long long)json_integer_value(n));
+				text__add(t, ", %s %lld", label, (long long)json_integer_value(n));
 		text__add(t, "\n");
 	}
 }
@@ -189,14 +189,14 @@ static void timestamp(struct text *t, int64_t realtime_ns)
 	text__add(t, " timestamp=\"%s\"", out);
 }
 
-static void listed(struct text *t, const json_t *defaults)
+static void put_defaults(struct text *t, const json_t *defaults)
 {
 	const json_t *x;
 	size_t i;
 
 	json_array_foreach(defaults, i, x) {
 		text__add(t, "%s by default: ", json__text(x, "verdict", "unknown"));
-		put(t, json__text(x, "expr", ""));
+		put_xml(t, json__text(x, "expr", ""));
 		text__add(t, "\n");
 	}
 }
@@ -217,20 +217,21 @@ char *report__junit(const struct history *h, const json_t *summary)
 	const json_t *defaults = json_object_get(summary, "defaults");
 	enum verdict verdict = summary__verdict(summary);
 	double seconds = json_number_value(json_object_get(summary, "duration_s"));
-	bool own = !json_array_size(list) && !count(defaults, "fail");
+	bool needs_verdict_case = !json_array_size(list) && !count(defaults, "fail");
 	size_t i;
 	struct text t = {0}, counts = {0};
 	_cleanup_free_ char *counted = NULL;
 
 	text__add(&counts, "tests=\"%zu\" failures=\"%zu\" errors=\"%zu\"",
-		  json_array_size(list) + count(defaults, "fail") + own,
-		  count(list, "fail") + count(defaults, "fail") + (own && verdict == VERDICT_FAIL),
-		  count(list, "unknown") + (own && verdict == VERDICT_UNKNOWN));
+		  json_array_size(list) + count(defaults, "fail") + needs_verdict_case,
+		  count(list, "fail") + count(defaults, "fail") +
+			  (needs_verdict_case && verdict == VERDICT_FAIL),
+		  count(list, "unknown") + (needs_verdict_case && verdict == VERDICT_UNKNOWN));
 	counted = text__take(&counts);
 	text__add(&t, "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites %s time=\"%.3f\">\n",
 		  counted, seconds);
 	text__add(&t, "  <testsuite name=\"");
-	put(&t, h->name);
+	put_xml(&t, h->name);
 	text__add(&t, "\" %s skipped=\"0\" time=\"%.3f\"", counted, seconds);
 	timestamp(&t, h->start_realtime_ns);
 	text__add(&t, ">\n");
@@ -240,12 +241,12 @@ char *report__junit(const struct history *h, const json_t *summary)
 	json_array_foreach(defaults, i, x)
 		if (!strcmp(json__text(x, "verdict", ""), "fail"))
 			expectation(&t, summary, x);
-	if (own)
-		nothing_expected(&t, summary);
+	if (needs_verdict_case)
+		verdict_case(&t, summary);
 	text__add(&t, "    <system-out>");
-	findings(&t, summary);
-	listed(&t, defaults);
-	faults(&t, summary);
+	put_findings(&t, summary);
+	put_defaults(&t, defaults);
+	put_faults(&t, summary);
 	text__add(&t, "</system-out>\n  </testsuite>\n</testsuites>\n");
 	return text__take(&t);
 }

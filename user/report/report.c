@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * report.c: writes the files that people read. Each file is written under a temporary name, synced
- * and renamed. So after a kill, or on a full disk, there is the old file or the new one, never a
- * part of it.
+ * report.c: writes the report files. Each is written under a temporary name, synced and renamed, so
+ * that a crash or a full disk leaves the old file or the new one, never a partial one.
  *
- * report.html is one file: head, data, scripts. Names in the data come from users and servers. So
- * the data is in a script element of type application/json, as pure ASCII, and all characters that
- * are special in HTML are escaped.
+ * report.html is self-contained: head, data, scripts. The data has untrusted strings from users and
+ * servers, so it goes into a script element of type application/json, as pure ASCII, with all
+ * characters that are special in HTML escaped.
  */
 #include "report/report.h"
 
@@ -15,8 +14,8 @@
 #include "lib/cleanup.h"
 #include "links_code.h"
 #include "links_head.h"
-#include "map_code.h"
-#include "map_head.h"
+#include "search_code.h"
+#include "search_head.h"
 #include "page_code.h"
 #include "page_head.h"
 
@@ -24,39 +23,39 @@
 #include <pthread.h>
 #include <string.h>
 
-struct directory {
+struct report_dir {
 	int fd;
 	const char *path;
 };
 
-static void name_new(const char *name, char ret[64])
+static void tmp_name(const char *name, char ret[64])
 {
 	snprintf(ret, 64, ".%s.%d.tmp", name, (int)getpid());
 }
 
-/* Open the file that will replace @name. NULL with errno. */
-static FILE *begin(const struct directory *d, const char *name)
+/* Open the temporary file that will replace @name. Returns NULL with errno set. */
+static FILE *open_tmp(const struct report_dir *d, const char *name)
 {
 	char tmp[64];
 	int fd;
 
-	name_new(name, tmp);
+	tmp_name(name, tmp);
 	/*
-	 * Not a file that is there: in the directory of a user, it may be another name of a file of
-	 * root's.
+	 * Never reuse an existing file: in a user's directory, it may be a hard link to a file of
+	 * root.
 	 */
 	unlinkat(d->fd, tmp, 0);
 	fd = openat(d->fd, tmp, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
 	return fd < 0 ? NULL : fdopen(fd, "w");
 }
 
-/* Close @f, the result of begin(), and replace @name by it. */
-static int replace(const struct directory *d, const char *name, FILE *f, struct error *err)
+/* Close @f, the result of open_tmp(), and rename it to @name. */
+static int commit_tmp(const struct report_dir *d, const char *name, FILE *f, struct error *err)
 {
 	char tmp[64];
 	int r = 0;
 
-	name_new(name, tmp);
+	tmp_name(name, tmp);
 	if (!f || ferror(f) || fflush(f) || fsync(fileno(f)) < 0)
 		r = errno ? -errno : -EIO;
 	if (f && fclose(f) && !r)
@@ -69,38 +68,41 @@ static int replace(const struct directory *d, const char *name, FILE *f, struct 
 	return err__set(err, r, "%s/%s: cannot be written: %s", d->path, name, strerror(-r));
 }
 
-/* Replace @name by @text, which is freed. */
-static int write_text(const struct directory *d, const char *name, char *text, struct error *err)
+/* Replace @name with @contents, which is freed. */
+static int write_string(const struct report_dir *d, const char *name, char *contents,
+			struct error *err)
 {
-	FILE *f = begin(d, name);
+	FILE *f = open_tmp(d, name);
 
 	if (f)
-		fputs(text, f);
-	free(text);
-	return replace(d, name, f, err);
+		fputs(contents, f);
+	free(contents);
+	return commit_tmp(d, name, f, err);
 }
 
-static int write_json(const struct directory *d, const json_t *summary, struct error *err)
+static int write_json(const struct report_dir *d, const json_t *summary, struct error *err)
 {
-	FILE *f = begin(d, "summary.json");
+	FILE *f = open_tmp(d, "summary.json");
 
 	if (f) {
 		json_dumpf(summary, f, JSON_INDENT(2) | JSON_REAL_PRECISION(15));
 		fputc('\n', f);
 	}
-	return replace(d, "summary.json", f, err);
+	return commit_tmp(d, "summary.json", f, err);
 }
 
 /* The parts of an HTML report before and after its data. */
-struct page {
+struct html_page {
 	const unsigned char *head, *code;
 	size_t n_head, n_code;
 };
 
-static const struct page run_page = {page_head, page_code, sizeof(page_head), sizeof(page_code)};
-static const struct page links_page = {links_head, links_code, sizeof(links_head),
-				       sizeof(links_code)};
-static const struct page map_page = {map_head, map_code, sizeof(map_head), sizeof(map_code)};
+static const struct html_page run_page = {page_head, page_code, sizeof(page_head),
+					  sizeof(page_code)};
+static const struct html_page links_page = {links_head, links_code, sizeof(links_head),
+					    sizeof(links_code)};
+static const struct html_page search_page = {search_head, search_code, sizeof(search_head),
+					     sizeof(search_code)};
 
 /* '<', '>' and '&' occur only in strings of the JSON, where \u003c means the same character. */
 static int put_for_html(const char *s, size_t n, void *f)
@@ -113,11 +115,11 @@ static int put_for_html(const char *s, size_t n, void *f)
 	return 0;
 }
 
-static int write_html(const struct directory *d, const char *name, const struct page *page,
+static int write_html(const struct report_dir *d, const char *name, const struct html_page *page,
 		      json_t *summary, json_t *lanes, struct error *err)
 {
 	json_auto_t *data = json_pack("{s:O, s:O*}", "summary", summary, "lanes", lanes);
-	FILE *f = begin(d, name);
+	FILE *f = open_tmp(d, name);
 
 	if (f) {
 		fwrite(page->head, 1, page->n_head, f);
@@ -126,35 +128,44 @@ static int write_html(const struct directory *d, const char *name, const struct 
 		fputs("</script>\n", f);
 		fwrite(page->code, 1, page->n_code, f);
 	}
-	return replace(d, name, f, err);
+	return commit_tmp(d, name, f, err);
 }
 
-static int open_dir(const char *dir, struct directory *ret, struct error *err)
+static int open_dir(const char *dir, struct report_dir *ret, struct error *err)
 {
-	*ret = (struct directory){open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC), dir};
+	*ret = (struct report_dir){open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC), dir};
 	return ret->fd < 0 ? err__set(err, -EIO, "%s: cannot be opened", dir) : 0;
 }
 
-static void cleanup_dir(const struct directory *d)
+static void cleanup_dir(const struct report_dir *d)
 {
 	safe_close(d->fd);
 }
 
 int report__links(const char *dir, const struct history *h, json_t *summary, struct error *err)
 {
-	_cleanup_(cleanup_dir) struct directory d;
+	_cleanup_(cleanup_dir) struct report_dir d;
+	int r = open_dir(dir, &d, err);
 
-	return open_dir(dir, &d, err)
-		       ?: write_json(&d, summary, err)
-		       ?: write_text(&d, "junit.xml", report__junit(h, summary), err)
-		       ?: write_html(&d, "report.html", &links_page, summary, NULL, err);
+	if (r)
+		return r;
+	r = write_json(&d, summary, err);
+	if (r)
+		return r;
+	r = write_string(&d, "junit.xml", report__junit(h, summary), err);
+	if (r)
+		return r;
+	return write_html(&d, "report.html", &links_page, summary, NULL, err);
 }
 
-int report__search(const char *dir, json_t *map, struct error *err)
+int report__search(const char *dir, json_t *coverage, struct error *err)
 {
-	_cleanup_(cleanup_dir) struct directory d;
+	_cleanup_(cleanup_dir) struct report_dir d;
+	int r = open_dir(dir, &d, err);
 
-	return open_dir(dir, &d, err) ?: write_html(&d, "explore.html", &map_page, map, NULL, err);
+	if (r)
+		return r;
+	return write_html(&d, "explore.html", &search_page, coverage, NULL, err);
 }
 
 int report__summary(const char *dir, json_t **ret_summary, struct error *err)
@@ -162,37 +173,40 @@ int report__summary(const char *dir, json_t **ret_summary, struct error *err)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	int r = history__load(dir, &h, err);
 
-	if (!r)
-		*ret_summary = judge__summary(h);
-	return r;
+	if (r)
+		return r;
+	*ret_summary = judge__summary(h);
+	return 0;
 }
 
-struct drawing {
+struct lanes_job {
 	const struct history *h;
 	json_t *lanes;
 };
 
-static void *draw(void *arg)
+static void *compute_lanes(void *arg)
 {
-	struct drawing *d = arg;
+	struct lanes_job *d = arg;
 
 	d->lanes = report__lanes(d->h, NULL);
 	return NULL;
 }
 
-/* Make the summary and the lanes at the same time: people wait for the verdict of a long run. */
+/*
+ * Compute the summary and the lanes in parallel, because users wait for the verdict of a long run.
+ */
 static json_t *analyse(const struct history *h, json_t **ret_lanes)
 {
-	struct drawing d = {.h = h};
+	struct lanes_job d = {.h = h};
 	json_t *summary;
 	pthread_t thread;
-	bool apart = !pthread_create(&thread, NULL, draw, &d);
+	bool threaded = !pthread_create(&thread, NULL, compute_lanes, &d);
 
 	summary = judge__summary(h);
-	if (apart)
+	if (threaded)
 		pthread_join(thread, NULL);
 	else
-		draw(&d);
+		compute_lanes(&d);
 	report__add_phase_plot(h, summary, d.lanes);
 	*ret_lanes = d.lanes;
 	return summary;
@@ -201,16 +215,25 @@ static json_t *analyse(const struct history *h, json_t **ret_lanes)
 int report__write(const char *dir, const struct history *h, json_t **ret_summary, struct error *err)
 {
 	json_auto_t *lanes = NULL, *summary = analyse(h, &lanes);
-	_cleanup_(cleanup_dir) struct directory d;
-	int r = open_dir(dir, &d, err)
-			?: write_json(&d, summary, err)
-			?: write_text(&d, "series.csv", report__series_csv(h), err)
-			?: write_text(&d, "junit.xml", report__junit(h, summary), err)
-			?: write_html(&d, "report.html", &run_page, summary, lanes, err);
+	_cleanup_(cleanup_dir) struct report_dir d;
+	int r = open_dir(dir, &d, err);
 
 	if (r)
 		return r;
-	fsync(d.fd); /* also sync the names; the contents are on disk already */
+	r = write_json(&d, summary, err);
+	if (r)
+		return r;
+	r = write_string(&d, "series.csv", report__series_csv(h), err);
+	if (r)
+		return r;
+	r = write_string(&d, "junit.xml", report__junit(h, summary), err);
+	if (r)
+		return r;
+	r = write_html(&d, "report.html", &run_page, summary, lanes, err);
+
+	if (r)
+		return r;
+	fsync(d.fd); /* for the renames; the contents are already synced */
 	if (ret_summary)
 		*ret_summary = TAKE_PTR(summary);
 	return 0;
@@ -221,5 +244,7 @@ int report__render(const char *dir, json_t **ret_summary, struct error *err)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	int r = history__load(dir, &h, err);
 
-	return r ?: report__write(dir, h, ret_summary, err);
+	if (r)
+		return r;
+	return report__write(dir, h, ret_summary, err);
 }

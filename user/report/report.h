@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * report.h: writes the files that people read into a run directory: summary.json, series.csv,
- * junit.xml and report.html. They are made from the recorded events alone, and replaced atomically.
- * The events are never changed.
+ * report.h: writes the report files of a run directory: summary.json, series.csv, junit.xml and
+ * report.html. They are generated from the recorded events alone, and replaced atomically. The
+ * events are never changed.
  */
 #ifndef CHAOS_REPORT_H
 #define CHAOS_REPORT_H
@@ -19,22 +19,24 @@ struct history;
 int report__write(const char *dir, const struct history *h, json_t **ret_summary,
 		  struct error *err);
 
-/* Write the files of `chaos explore --links` into @dir. @h is its run without faults. */
+/* Write the files of `chaos explore --links` into @dir. @h is its control run. */
 int report__links(const char *dir, const struct history *h, json_t *summary, struct error *err);
 
-/* Write explore.html of a search. @map is from map__make() (explore/search/coverage.h). */
-int report__search(const char *dir, json_t *map, struct error *err);
+/*
+ * Write explore.html of a search. @coverage is from coverage__build() (explore/search/coverage.h).
+ */
+int report__search(const char *dir, json_t *coverage, struct error *err);
 
-/* Make only the summary; new reference. Nothing is written, so @dir may be read-only. */
+/* Compute only the summary, a new reference. Nothing is written, so @dir may be read-only. */
 int report__summary(const char *dir, json_t **ret_summary, struct error *err);
 
-/* Make series.csv and junit.xml, as text that the caller frees. */
+/* Generate series.csv and junit.xml. The caller frees the string. */
 char *report__series_csv(const struct history *h);
 char *report__junit(const struct history *h, const json_t *summary);
 
-/* The data for the charts of report.html (new reference); see report/report.h. */
+/* The data for the charts of report.html (new reference); lanes.c describes it. */
 json_t *report__lanes(const struct history *h, const json_t *summary);
-/* report__lanes() with a @summary of NULL leaves out the parts that need it. This adds them. */
+/* report__lanes() with a @summary of NULL omits the phase plots. This adds them. */
 void report__add_phase_plot(const struct history *h, const json_t *summary, json_t *lanes);
 
 #endif

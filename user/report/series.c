@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * series.c: makes series.csv. It has a row for each node and bin in which anything happened, with
- * the packets that the node's devices counted, and the operations of its clients that returned in
- * that bin. If the record has bins of clients and services, there are more columns: client, server,
- * proto, port and their counts. They are empty in the rows of nodes. Then come rows that have only
- * these columns, one for each bin with traffic, service by service.
+ * series.c: generates series.csv. It has a row for each node and bin with any activity: the packets
+ * that the node's devices counted, and the operations of its clients that completed in that bin. If
+ * the record has per-service counters, there are more columns: client, server, proto, port and
+ * their counts. These are empty in the rows of nodes. They are followed by rows that have only
+ * these columns, one per bin with traffic, service by service.
  */
 #include "judge/analysis/analysis.h"
 #include "report/report.h"
@@ -15,10 +15,13 @@
 
 #include <string.h>
 
-/* The columns of a node: the counts of its traffic, then these of its operations. */
-enum column { ADD_OK = TRAFFIC_COUNT, ADD_FAIL, ADD_UNKNOWN, READ_OK, READ_FAIL, COLUMNS };
+/* The columns of a node: its traffic counters, followed by these for its operations. */
+enum series_column { ADD_OK = TRAFFIC_COUNT, ADD_FAIL, ADD_UNKNOWN, READ_OK, READ_FAIL, COLUMNS };
 
-/* The bin of @t_ns, which is (k bin, (k + 1) bin]: a bin is recorded at its end. */
+/*
+ * Return the bin k of @t_ns, which covers (k bin, (k + 1) bin], because a bin is recorded at its
+ * end.
+ */
 static int64_t bin_of(const struct history *h, int64_t t_ns)
 {
 	int64_t b = h->traffic_bin_ns, t = t_ns - 1;
@@ -26,7 +29,7 @@ static int64_t bin_of(const struct history *h, int64_t t_ns)
 	return t >= 0 ? t / b : -((-t + b - 1) / b);
 }
 
-static enum column column_of(const struct history_op *o)
+static enum series_column column_of(const struct history_op *o)
 {
 	if (o->kind == OP_READ)
 		return o->outcome == OP_OK ? READ_OK : READ_FAIL;
@@ -34,21 +37,21 @@ static enum column column_of(const struct history_op *o)
 }
 
 /* The rows of one bin. */
-struct rows {
+struct bin_rows {
 	int64_t (*sums)[COLUMNS]; /* by node */
 	bool *any;
-	size_t *at;	/* by node: the index of its next traffic */
-	size_t next_op; /* operations are sorted by their return */
+	size_t *at;	/* by node: the index of its next traffic sample */
+	size_t next_op; /* operations are sorted by return time */
 };
 
-static void cleanup_rows(struct rows *r)
+static void bin_rows__reset(struct bin_rows *r)
 {
 	free(r->sums);
 	free(r->any);
 	free(r->at);
 }
 
-static void rows__make(const struct history *h, struct rows *r)
+static void bin_rows__init(const struct history *h, struct bin_rows *r)
 {
 	r->sums = xcalloc(h->nodes.n + 1, sizeof(*r->sums));
 	r->any = xcalloc(h->nodes.n + 1, sizeof(*r->any));
@@ -57,13 +60,13 @@ static void rows__make(const struct history *h, struct rows *r)
 		r->at[n] = LOWER_BOUND(h->n_traffic, i, h->traffic[i].node < (int)n);
 }
 
-static bool more_traffic(const struct history *h, const struct rows *r, size_t n)
+static bool more_traffic(const struct history *h, const struct bin_rows *r, size_t n)
 {
 	return r->at[n] < h->n_traffic && h->traffic[r->at[n]].node == (int)n;
 }
 
-/* The first bin that is not done; INT64_MAX: there is none. */
-static int64_t next_bin(const struct history *h, const struct rows *r)
+/* Return the next bin with any data, or INT64_MAX. */
+static int64_t next_bin(const struct history *h, const struct bin_rows *r)
 {
 	int64_t bin =
 		r->next_op < h->n_ops ? bin_of(h, history__op(h, r->next_op).return_ns) : INT64_MAX;
@@ -74,7 +77,7 @@ static int64_t next_bin(const struct history *h, const struct rows *r)
 	return bin;
 }
 
-static void sum_up(const struct history *h, struct rows *r, int64_t bin)
+static void sum_bin(const struct history *h, struct bin_rows *r, int64_t bin)
 {
 	memset(r->sums, 0, h->nodes.n * sizeof(*r->sums));
 	memset(r->any, 0, h->nodes.n * sizeof(*r->any));
@@ -110,7 +113,7 @@ static void field(struct text *t, const char *s)
 
 /* ---- clients and services ---- */
 
-enum { WHO_COLUMNS = 4 }; /* client, server, proto, port */
+enum { KEY_COLUMNS = 4 }; /* client, server, proto, port */
 
 static void commas(struct text *t, size_t n)
 {
@@ -118,7 +121,7 @@ static void commas(struct text *t, size_t n)
 		text__put(t, ",", 1);
 }
 
-static void head(struct text *t, bool services)
+static void header_row(struct text *t, bool services)
 {
 	text__add(t, "t_s,node");
 	for (size_t c = 0; c < TRAFFIC_COUNT; c++)
@@ -162,19 +165,19 @@ static void node_row(struct text *t, const struct history *h, int64_t bin, size_
 	for (size_t c = 0; c < COLUMNS; c++)
 		text__add(t, ",%lld", (long long)sums[c]);
 	if (h->n_bins)
-		commas(t, WHO_COLUMNS + BINS_COUNT);
+		commas(t, KEY_COLUMNS + BINS_COUNT);
 	text__put(t, "\r\n", 2);
 }
 
 char *report__series_csv(const struct history *h)
 {
-	_cleanup_(cleanup_rows) struct rows r = {0};
+	_cleanup_(bin_rows__reset) struct bin_rows r = {0};
 	struct text t = {0};
 
-	rows__make(h, &r);
-	head(&t, h->n_bins);
+	bin_rows__init(h, &r);
+	header_row(&t, h->n_bins);
 	for (int64_t bin; (bin = next_bin(h, &r)) != INT64_MAX;) {
-		sum_up(h, &r, bin);
+		sum_bin(h, &r, bin);
 		for (size_t i = 0; i < h->nodes.n; i++)
 			if (r.any[i])
 				node_row(&t, h, bin, i, r.sums[i]);

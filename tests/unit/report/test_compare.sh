@@ -53,7 +53,7 @@ for w in "" "--compare a1"; do
 		refused 'plain: a file; expected the directory of a run' $w plain
 		refused 'gone: No such file or directory; expected the directory of a run' $w gone
 		refused 'garbage/events.jsonl:1: column 1: not JSON' $w garbage
-		refused 'newer/events.jsonl:1: event .run.: the record is of version 2, written by a newer chaos' $w newer
+		refused 'newer/events.jsonl:1: event .run.: the record has version 2, written by a newer chaos' $w newer
 		refused 'nothing/events.jsonl: no event was recorded' $w nothing
 	}
 done

@@ -76,11 +76,11 @@ static void services_add_up(void **state)
 	/* what lies beyond the record is in its last bin, not nowhere */
 	assert_word_at(rows, "1.label", "n2:443");
 	assert_number(rows, "1.series.0.total", 4);
-	rows = json_object_get(group(l, "resent"), "rows");
+	rows = json_object_get(group(l, "retransmits"), "rows");
 	assert_int_equal(json_array_size(rows), 1);
 	assert_number(rows, "0.series.1.total", 5);
 	/* (900 + 100) us in 4 connections, both in the last bin; where there were none, null */
-	rows = json_object_get(group(l, "times"), "rows");
+	rows = json_object_get(group(l, "timing"), "rows");
 	assert_int_equal(json_array_size(rows), 1);
 	assert_null_at(rows, "0.series.0.values.0");
 	assert_int_equal(json_integer_value(json_array_get(

@@ -335,9 +335,9 @@ static void bad_records(void **state)
 	refuses(HEAD "{\"t_ns\":1,\"type\":\"end\"}\n{\"t_ns\":1,\"type\":\"note\"}\n", NULL,
 		":3: event `note`: it comes after");
 	refuses(HEAD, "{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"y\"}\n",
-		"is of run `");
+		"is from run `");
 	refuses("{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"x\",\"cluster\":{}}\n", NULL,
-		"several nodes already");
+		"already merged");
 	refuses("{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"x\"}\n", NULL,
 		"expected `version` 1");
 	for (int i = 0; i < 4; i++) {

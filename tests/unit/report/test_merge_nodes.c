@@ -142,9 +142,9 @@ static void killed_and_started_again(void **state)
 	assert_number(sum, "faults.0.cleared_at_s", 20);
 	assert_number(sum, "cluster.nodes.0.segments", 3);
 	assert_int_equal(h->n_phases, 4); /* baseline, fault, recovery, end */
-	assert_non_null(note_with(h, "a: its record ends at 12.000 s, and goes on at 13.000 s"));
-	assert_non_null(note_with(h, "a: its record ends at 13.000 s, and goes on at 14.000 s"));
-	assert_non_null(note_with(h, "1 of the records hold no whole event"));
+	assert_non_null(note_with(h, "a: its record ends at 12.000 s, and resumes at 13.000 s"));
+	assert_non_null(note_with(h, "a: its record ends at 13.000 s, and resumes at 14.000 s"));
+	assert_non_null(note_with(h, "1 of the records contain no complete event"));
 	assert_null(h->hosts[0].segments[0].status);
 	assert_true(says(
 		sum, "a recorded nothing between +12.0 s and +13.0 s; no fault was active there"));

@@ -200,7 +200,7 @@ static void numbers_and_lanes(void **state)
 	lanes = report__lanes(h, s);
 	groups = json_object_get(lanes, "groups");
 	json_array_foreach(groups, i, v)
-		if (!strcmp(json_string_value(json_object_get(v, "id")), "wire"))
+		if (!strcmp(json_string_value(json_object_get(v, "id")), "vrrp"))
 			group = v;
 	rows = json_object_get(group, "rows");
 	assert_int_equal(json_array_size(rows), 2);

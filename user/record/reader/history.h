@@ -492,7 +492,7 @@ void history_reader__more(struct history_reader *r, size_t lines); /* at most @l
 int history_reader__finish(struct history_reader *r, struct history **ret, struct error *err);
 /*
  * Call this first in a forked process (lib/job.h), which has a copy of @r: its
- * history_reader__finish() then returns the history until now, and the parent's reader is not
+ * history_reader__finish() then returns the history so far, and the parent's reader is not
  * disturbed.
  */
 int history_reader__forked(struct history_reader *r, struct error *err);

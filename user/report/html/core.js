@@ -1,5 +1,5 @@
 'use strict';
-// Names and messages come from users: they reach the page through textContent and attributes of our own only.
+// Shared helpers. Names and messages are untrusted, so they reach the page only through textContent and fixed attributes.
 const R = { errors: [] };
 window.addEventListener('error', (e) => {
 	R.errors.push(String(e.message) + ' @' + e.lineno);
@@ -12,11 +12,11 @@ document.documentElement.dataset.errors = 0;
 	const data = JSON.parse(document.getElementById('data').textContent);
 	R.S = data.summary;
 	if (R.S && R.S.herd && R.S.herd.kind === 'none')
-		R.S.herd.kind = null; // watched, and nothing to tell
+		R.S.herd.kind = null; // measured, but no herd was found
 	R.L = data.lanes;
 
-	function add(node, kids) {
-		kids.forEach((k) => {
+	function add(node, children) {
+		children.forEach((k) => {
 			if (k === null || k === undefined || k === false)
 				return;
 			if (Array.isArray(k))
@@ -26,24 +26,24 @@ document.documentElement.dataset.errors = 0;
 		});
 		return node;
 	}
-	R.el = (tag, attrs, ...kids) => {
+	R.el = (tag, attrs, ...children) => {
 		const n = document.createElement(tag);
 		Object.keys(attrs || {}).forEach((a) => {
 			if (attrs[a] !== null && attrs[a] !== undefined)
 				n.setAttribute(a, attrs[a]);
 		});
-		return add(n, kids);
+		return add(n, children);
 	};
-	R.svg = (tag, attrs, ...kids) => {
+	R.svg = (tag, attrs, ...children) => {
 		const n = document.createElementNS('http://www.w3.org/2000/svg', tag);
 		Object.keys(attrs || {}).forEach((a) => {
 			if (attrs[a] !== null && attrs[a] !== undefined)
 				n.setAttribute(a, attrs[a]);
 		});
-		return add(n, kids);
+		return add(n, children);
 	};
 
-	// --- words for numbers ---
+	// --- number formatting ---
 	R.has = (v) => v !== null && v !== undefined && !Number.isNaN(v);
 	R.count = (n) => {
 		if (!R.has(n))
@@ -67,7 +67,7 @@ document.documentElement.dataset.errors = 0;
 			return sign + Math.floor(a / 60) + '\u00a0min ' + Math.round(a % 60) + '\u00a0s';
 		return sign + Math.floor(a / 3600) + '\u00a0h ' + Math.round(a % 3600 / 60) + '\u00a0min';
 	};
-	// An instant of the run, given the step between what is told apart.
+	// Formats a run time with enough decimals to resolve stepUs.
 	R.at = (us, stepUs) => {
 		const s = us / 1e6, d = stepUs >= 1e6 ? 0 : Math.min(6, Math.ceil(-Math.log10(stepUs / 1e6) - 1e-9));
 		if (R.L.to_us >= 6e8) {
@@ -116,26 +116,26 @@ document.documentElement.dataset.errors = 0;
 			}))));
 	};
 
-	R.card = (title, ...kids) => R.el('section', { class: 'card' }, R.el('h2', {}, title), ...kids);
+	R.card = (title, ...children) => R.el('section', { class: 'card' }, R.el('h2', {}, title), ...children);
 	R.facts = (list) => R.el('dl', { class: 'facts' }, list.filter(f => R.has(f[1]) && f[1] !== '').map(f => [R.el('dt', {}, f[0]), R.el('dd', {}, f[1])]));
-	R.metricWord = (m) => ({ syn: 'connection attempts', attempts: 'attempts', requests: 'requests', bytes: 'bytes', origin: 'origin fetches' })[m] || m;
+	R.metricLabel = (m) => ({ syn: 'connection attempts', attempts: 'attempts', requests: 'requests', bytes: 'bytes', origin: 'origin fetches' })[m] || m;
 
-	// --- theme: the system's until the reader chooses ---
+	// --- theme: follows the system until the reader selects one ---
 	const query = window.matchMedia('(prefers-color-scheme: dark)');
-	let chosen = null;
-	try { chosen = localStorage.getItem('chaos-theme'); } catch (e) { chosen = null; }
+	let selected = null;
+	try { selected = localStorage.getItem('chaos-theme'); } catch (e) { selected = null; }
 	if (location.hash === '#dark' || location.hash === '#light')
-		chosen = location.hash.slice(1);
+		selected = location.hash.slice(1);
 	function theme() {
-		const t = chosen === 'dark' || chosen === 'light' ? chosen : query.matches ? 'dark' : 'light';
+		const t = selected === 'dark' || selected === 'light' ? selected : query.matches ? 'dark' : 'light';
 		document.documentElement.dataset.theme = t;
 		document.getElementById('theme').textContent = t === 'dark' ? 'Light theme' : 'Dark theme';
 		if (R.tl)
 			R.tl.theme();
 	}
 	document.getElementById('theme').addEventListener('click', () => {
-		chosen = document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark';
-		try { localStorage.setItem('chaos-theme', chosen); } catch (e) { /* a file:// page may have no storage */ }
+		selected = document.documentElement.dataset.theme === 'dark' ? 'light' : 'dark';
+		try { localStorage.setItem('chaos-theme', selected); } catch (e) { /* a file:// page may have no storage */ }
 		theme();
 	});
 	if (query.addEventListener)

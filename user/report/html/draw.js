@@ -1,22 +1,22 @@
-// The plots: what is in view of a row, on its own canvas. What is drawn is bounded by bins and pixels, never by operations.
-// A row says in `kind` how its series are drawn; its series say in `look` what they mean. New data needs neither new.
+// Draws the visible part of each row on its own canvas. The work depends on bins and pixels, never on the number of operations.
+// A row's `kind` selects the chart type, and a series' `style` selects its colours, so new data usually needs no new code here.
 (() => {
 	const L = R.L;
-	// The part of the run in view, in microseconds, and the width of a plot in pixels.
+	// The visible time range, in microseconds, and the width of a plot in pixels.
 	const A = R.axis = { full: [L.from_us, Math.max(L.to_us, L.from_us + 1000)], view: null, W: 800, ratio: 1 };
 	A.view = A.full.slice();
 	const FONT = 'system-ui, -apple-system, "Segoe UI", Roboto, "Noto Sans", "Liberation Sans", Arial, sans-serif';
 
-	// --- what series mean: colours by name of a CSS variable; every meaning has a pattern or a place too ---
-	const LOOKS = {
+	// --- series styles: colours are names of CSS variables; each style also differs by pattern or position ---
+	const STYLES = {
 		acked: { fill: 'ack', line: 'ack-line' }, lost: { fill: 'bad', hatch: 'white' }, failed: { fill: 'fail' },
 		unknown: { fill: 'sunk', hatch: 'unk' }, packets: { fill: 'pkt', line: 'pkt-line' }, dropped: { fill: 'bad', hatch: 'white' },
-		syn: { fill: 'syn' }, again: { fill: 'card', hatch: 'syn', line: 'syn' }, rst: { fill: 'cand' }, resent: { fill: 'lat', line: 'lat' },
-		intents: { fill: 'ack', line: 'ack-line' }, attempts: { fill: 'warn', hatch: 'white' }, stale: { fill: 'syn' },
+		syn: { fill: 'syn' }, syn_retransmit: { fill: 'card', hatch: 'syn', line: 'syn' }, rst: { fill: 'cand' }, retransmit: { fill: 'lat', line: 'lat' },
+		first_attempt: { fill: 'ack', line: 'ack-line' }, retry: { fill: 'warn', hatch: 'white' }, stale: { fill: 'syn' },
 		gauge: { fill: 'may', line: 'lead' }, limit: { fill: 'bad' }, p50: { fill: 'lat' }, p99: { fill: 'lat-band' }, max: { fill: 'lat' },
 		one: { fill: 'lead' }, two: { fill: 'warn' }, three: { fill: 'ack-line' }, plain: { fill: 'pkt', line: 'pkt-line' }
 	};
-	R.look = name => LOOKS[name] || LOOKS.plain;
+	R.style = name => STYLES[name] || STYLES.plain;
 	let palette = {}, hatches = {};
 	R.recolour = () => {
 		palette = {};
@@ -26,7 +26,7 @@
 		return palette[name] || (palette[name] = name === 'white' ? 'rgba(255,255,255,.42)' :
 			getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim() || '#888');
 	}
-	// Stripes of a colour on nothing, at the canvas' own resolution.
+	// A hatch pattern on a transparent background, at the device's pixel ratio.
 	function hatch(c, name) {
 		if (!hatches[name]) {
 			const n = 6 * A.ratio, tile = document.createElement('canvas'), p = tile.getContext('2d');
@@ -50,20 +50,20 @@
 	const x = t => (t - A.view[0]) / (A.view[1] - A.view[0]) * A.W;
 	const clampX = t => Math.max(-8, Math.min(A.W + 8, x(t)));
 	const inView = (a, b) => b > A.view[0] && a < A.view[1];
-	function paint(c, look) {
-		c.fillStyle = colour(look.fill);
+	function paint(c, style) {
+		c.fillStyle = colour(style.fill);
 		c.fill();
-		if (look.hatch) {
-			c.fillStyle = hatch(c, look.hatch);
+		if (style.hatch) {
+			c.fillStyle = hatch(c, style.hatch);
 			c.fill();
 		}
-		if (look.line) {
-			c.strokeStyle = colour(look.line);
+		if (style.line) {
+			c.strokeStyle = colour(style.line);
 			c.lineWidth = 0.8;
 			c.stroke();
 		}
 	}
-	// A bar from instant a to b, at least a pixel wide. @o: fill, hatch, stroke (names of colours), dash, r (radius), line (width).
+	// A bar from time a to b, at least one pixel wide. @o: fill, hatch, stroke (names of colours), dash, r (radius), line (width).
 	function box(c, a, b, y, h, o) {
 		if (!inView(a, b))
 			return;
@@ -121,9 +121,9 @@
 		c.fillStyle = colour(o.fill);
 		c.fillText(s, px, y);
 	}
-	// The longest of @texts that fits between the instants a and b, at the visible start of the bar.
+	// Draws the longest of @texts that fits between the times a and b, at the visible start of the bar.
 	function inside(c, a, b, y, texts, o) {
-		const x0 = Math.max(0, x(a)) + 7, room = Math.min(A.W, x(b)) - x0 - 5, s = texts.find(t => textWidth(t) <= room);
+		const x0 = Math.max(0, x(a)) + 7, space = Math.min(A.W, x(b)) - x0 - 5, s = texts.find(t => textWidth(t) <= space);
 		if (s !== undefined)
 			text(c, s, x0, y, o);
 		return s !== undefined;
@@ -134,7 +134,7 @@
 	}
 
 	// --- bins ---
-	// Bins of at least 3 px: neighbours are merged, aligned to multiples so that panning does not shimmer.
+	// Merges neighbouring bins until they are at least 3 px wide. They are aligned, so that panning does not flicker.
 	function bins(binUs, n) {
 		const px = A.W * binUs / (A.view[1] - A.view[0]), k = Math.max(1, Math.ceil(3 / px));
 		const first = Math.max(0, Math.floor((A.view[0] - L.from_us) / binUs));
@@ -148,8 +148,8 @@
 		return s / (e - i);
 	}
 	const startX = (b, i) => clampX(L.from_us + i * b.bin), endX = (b, i) => clampX(L.from_us + Math.min(b.n, i + b.k) * b.bin);
-	// What a lane's height stands for: the highest bin; unless @whole (peaks are what a herd is about) a few bins that tower over
-	// all others are cut off.
+	// Returns the maximum of the y axis: the highest bin. A few outliers are clipped, unless @whole is set, as it is where
+	// peaks are the point of the chart.
 	function scale(b, lanes, whole) {
 		const v = [];
 		lanes.forEach(a => {
@@ -162,10 +162,10 @@
 		if (!v.length)
 			return 0;
 		v.sort((p, q) => p - q);
-		const top = v[v.length - 1], usual = v[Math.floor(v.length * 0.95)] * 1.5;
-		return !whole && v.length >= 20 && top > usual * 1.6 ? usual : top;
+		const top = v[v.length - 1], typical = v[Math.floor(v.length * 0.95)] * 1.5;
+		return !whole && v.length >= 20 && top > typical * 1.6 ? typical : top;
 	}
-	// A step area from y0 of at most h; dir -1 grows up, +1 down. @lift: what it stands on.
+	// A step area from y0 of at most h; dir -1 grows up, +1 down. @lift is the series that it is stacked on.
 	function steps(c, b, a, y0, dir, per, h, lift) {
 		let any = false;
 		c.beginPath();
@@ -179,7 +179,7 @@
 		}
 		return any;
 	}
-	// The outline of all that stands on y0.
+	// The outline of a series that starts at y0.
 	function outline(c, b, a, y0, dir, per, h, name) {
 		let open = false;
 		c.beginPath();
@@ -197,7 +197,7 @@
 		c.lineWidth = 0.9;
 		c.stroke();
 	}
-	// A notch where a bar is cut off.
+	// Marks each clipped bar with a notch.
 	function notches(c, b, a, y, per, h, dir) {
 		let any = false;
 		c.beginPath();
@@ -214,7 +214,7 @@
 		return any;
 	}
 
-	// Series of bins: those that grow up stack (or lie `over` the stack), those that go down stack below.
+	// Stacked bars above and below the zero line. A series with `over` is an overlay instead of a part of the stack.
 	function drawBars(c, row) {
 		const g = row.group, down = row.down, upH = g.hasDown ? Math.round(row.plot * (g.split || 0.62)) : row.plot, downH = row.plot - upH;
 		const b = bins(row.bin_us, row.bins), y0 = upH;
@@ -223,11 +223,11 @@
 		row.scaleText = [top ? row.amount(top) : '', low ? row.amount(low) : ''];
 		rule(c, 0);
 		row.series.forEach(s => {
-			const up = s.place !== 'down', key = up ? 'up' : 'down';
-			if (s.place === 'none')
+			const up = s.direction !== 'down', key = up ? 'up' : 'down';
+			if (s.direction === 'none')
 				return;
 			if (steps(c, b, s.values, y0, up ? -1 : 1, up ? per : perDown, up ? upH : downH, s.over ? null : lift[key])) {
-				const k = R.look(s.look);
+				const k = R.style(s.style);
 				paint(c, { fill: k.fill, hatch: k.hatch });
 				if (k.line && !lift[key])
 					outline(c, b, s.values, y0, up ? -1 : 1, up ? per : perDown, up ? upH : downH, k.line);
@@ -235,26 +235,26 @@
 			if (!s.over)
 				lift[key] = lift[key] ? lift[key].map((v, i) => v + s.values[i]) : s.values;
 		});
-		let cut = row.up ? notches(c, b, row.up, 0, per, upH, 1) : false;
-		cut = (down && notches(c, b, down, row.plot, perDown, downH, -1)) || cut;
-		row.cut = cut;
+		let clipped = row.up ? notches(c, b, row.up, 0, per, upH, 1) : false;
+		clipped = (down && notches(c, b, down, row.plot, perDown, downH, -1)) || clipped;
+		row.clipped = clipped;
 		rule(c, y0 - 0.5, 'mute');
 		drawPoints(c, row);
 	}
-	// Instants as ticks under the plot, one rug for each kind.
+	// A rug plot under the chart, with one line of ticks for each kind of event.
 	function drawPoints(c, row) {
 		let y = row.plot + 2;
 		(row.points || []).forEach(p => {
 			if (!p.at.length)
 				return;
-			const name = R.look(p.look).fill;
+			const name = R.style(p.style).fill;
 			c.beginPath();
 			c.fillStyle = colour(name);
 			p.at.forEach(q => {
 				if (!inView(q[0], q[0] + 1))
 					return;
 				const px = x(q[0]);
-				if (p.look === 'stale') {
+				if (p.style === 'stale') {
 					c.moveTo(px - 3, y + 3);
 					c.lineTo(px, y);
 					c.lineTo(px + 3, y + 3);
@@ -268,42 +268,42 @@
 		});
 	}
 
-	// Durations on a logarithmic scale, in microseconds: a band from the line to p99, dots, lines.
+	// Durations on a logarithmic scale, in microseconds: a band from p50 to p99, dots for the maximum, and lines.
 	function drawLog(c, row) {
 		const g = row.group, H = row.plot, b = bins(row.bin_us, row.bins), [e0, e1] = g.decades;
 		const yOf = v => H - (Math.log10(Math.max(1, v)) - e0) / (e1 - e0) * H;
 		for (let e = e0; e <= e1; e++)
 			rule(c, Math.min(H - 1, yOf(10 ** e)));
-		const p50 = row.series.find(s => s.look === 'p50');
+		const p50 = row.series.find(s => s.style === 'p50');
 		row.series.forEach(s => {
-			const name = R.look(s.look).fill, pts = [];
-			let was = false;
+			const name = R.style(s.style).fill, pts = [];
+			let connected = false;
 			c.fillStyle = colour(name);
 			for (let i = b.from; i < b.to; i += b.k) {
-				const [v, m] = pick(s.values, i, b, s.look);
+				const [v, m] = pick(s.values, i, b, s.style);
 				if (v === null) {
-					was = false;
+					connected = false;
 					continue;
 				}
 				const xa = startX(b, i), xb = endX(b, i);
-				if (s.look === 'p99') {
+				if (s.style === 'p99') {
 					const low = p50 ? pick(p50.values, i, b, 'p50')[0] : null;
 					c.fillRect(xa, yOf(m), xb - xa, Math.max(1, yOf(low === null ? m : low) - yOf(m)));
-				} else if (s.look === 'max') {
+				} else if (s.style === 'max') {
 					c.beginPath();
 					c.arc((xa + xb) / 2, Math.max(1.6, yOf(m)), 1.5, 0, 7);
 					c.fill();
 				} else {
-					pts.push({ move: !was, x: xa, y: yOf(v) }, { x: xb, y: yOf(v) });
-					was = true;
+					pts.push({ move: !connected, x: xa, y: yOf(v) }, { x: xb, y: yOf(v) });
+					connected = true;
 				}
 			}
 			if (pts.length)
-				line(c, pts, name, 1.8, s.look === 'two' ? [5, 2] : s.look === 'three' ? [2, 2] : null);
+				line(c, pts, name, 1.8, s.style === 'two' ? [5, 2] : s.style === 'three' ? [2, 2] : null);
 		});
 	}
-	// Of merged bins: the mean for a line, the largest for what must not be hidden.
-	function pick(a, i, b, look) {
+	// Aggregates merged bins: the mean for a line, and the maximum for p99 and max, so that no peak is hidden.
+	function pick(a, i, b, style) {
 		let n = 0, s = 0, m = 0;
 		for (let j = i; j < Math.min(b.n, i + b.k); j++) {
 			if (R.has(a[j])) {
@@ -312,10 +312,10 @@
 				m = Math.max(m, a[j]);
 			}
 		}
-		return n ? [look === 'p99' || look === 'max' ? m : s / n, m] : [null, 0];
+		return n ? [style === 'p99' || style === 'max' ? m : s / n, m] : [null, 0];
 	}
 
-	// A level that lasts until the next sample, under its limit.
+	// A gauge, which keeps its value until the next sample, and its limit.
 	function drawGauge(c, row) {
 		const H = row.plot, s = row.series[0], b = bins(row.bin_us, row.bins), top = Math.max(row.limit || 0, s.peak, 1);
 		const per = H * 0.94 / top;
@@ -335,5 +335,5 @@
 	}
 
 	R.kinds = { bars: drawBars, log: drawLog, gauge: drawGauge };
-	Object.assign(R, { x, clampX, inView, box, line, hline, inside, text, textWidth, colour, rule, paintLook: paint });
+	Object.assign(R, { x, clampX, inView, box, line, hline, inside, text, textWidth, colour, rule, paintStyle: paint });
 })();

@@ -1,5 +1,5 @@
-// The lanes on one time axis: built once, drawn for what is in view. Only rows on the screen are drawn at once; others when
-// they come into it.
+// The timeline: all lanes on one time axis. The DOM is built once. Rows in the viewport are drawn immediately, and the others
+// when they scroll into it.
 (() => {
 	const L = R.L, A = R.axis, { el, x } = R, body = document.getElementById('tlbody'), root = document.documentElement.dataset;
 	const T = R.tl = { cur: null, groups: [], printing: false };
@@ -9,11 +9,11 @@
 	// --- building the page once ---
 	const backdrop = el('canvas', { class: 'backdrop', 'aria-hidden': 'true' }), atBox = el('div', { class: 'at' });
 	const axis = T.axis = el('canvas', { class: 'plot axisplot', 'aria-hidden': 'true' });
-	const cursor = el('div', { class: 'cursor' }), where = el('i', {});
+	const cursor = el('div', { class: 'cursor' }), viewport = el('i', {});
 	T.brush = el('div', { class: 'brush' });
 
-	const seen = window.IntersectionObserver ? new IntersectionObserver(list => {
-		list.forEach(e => { e.target.row.seen = e.isIntersecting; });
+	const observer = window.IntersectionObserver ? new IntersectionObserver(list => {
+		list.forEach(e => { e.target.row.visible = e.isIntersecting; });
 		if (list.some(e => e.isIntersecting && e.target.row.drawn !== frame))
 			redraw(true);
 	}, { rootMargin: '300px' }) : null;
@@ -26,9 +26,9 @@
 		r.canvas = el('canvas', { class: 'plot', style: 'height:' + r.h + 'px', role: 'img' });
 		r.canvas.row = r;
 		r.out = el('div', { class: 'val' });
-		r.seen = !seen;
-		if (seen)
-			seen.observe(r.canvas);
+		r.visible = !observer;
+		if (observer)
+			observer.observe(r.canvas);
 		return el('div', { class: 'row3 lane k-' + r.kind + (r.h < 30 ? ' low' : ''), style: 'margin-bottom:' + r.gap + 'px;min-height:' + r.h + 'px' },
 			el('div', { class: 'lab', title: [r.label].concat(subs).join(', ') }, el('span', { class: 'nm' }, r.label), r.h > 30 ? subs.map(s => el('span', { class: 'sub' }, s)) : null, r.mark, r.foot, marks),
 			r.canvas, r.out);
@@ -37,7 +37,7 @@
 		const id = 'g' + i, rows = el('div', { class: 'rows', id }, g.rows.map(buildRow));
 		const fold = el('button', { type: 'button', class: 'fold', 'aria-expanded': String(!g.folded), 'aria-controls': id },
 			el('span', { class: 'chev', 'aria-hidden': 'true' }), g.title, g.folded ? el('span', { class: 'more' }, R.plural(g.rows.length, 'lane')) : null);
-		g.cut = el('span', { class: 'cutkey', hidden: '' }, 'a notched bar goes off the scale');
+		g.clipNote = el('span', { class: 'cutkey', hidden: '' }, 'notched bars are clipped');
 		fold.addEventListener('click', () => {
 			const open = fold.getAttribute('aria-expanded') !== 'true';
 			fold.setAttribute('aria-expanded', String(open));
@@ -45,19 +45,19 @@
 			redraw();
 		});
 		g.node = el('section', { class: 'grp g-' + g.id + (g.folded ? ' folded' : ''), 'aria-label': g.title },
-			el('header', {}, el('h3', {}, fold, R.whatIs(g.title, g.what || R.what[g.id])), el('div', { class: 'legend', 'aria-hidden': 'true' }, g.legend, g.cut)), rows);
+			el('header', {}, el('h3', {}, fold, R.helpButton(g.title, g.description || R.descriptions[g.id])), el('div', { class: 'legend', 'aria-hidden': 'true' }, g.legend, g.clipNote)), rows);
 		return g.node;
 	}
 	function build() {
 		body.append(backdrop, el('div', { class: 'axis' },
 			el('div', { class: 'row3' }, el('div', { class: 'name' }, L.to_us >= 6e8 ? 'run time, min:s' : 'run time, s'), axis, atBox),
-			el('div', { class: 'where' }, where)));
+			el('div', { class: 'where' }, viewport)));
 		T.groups = R.groups();
 		T.groups.forEach((g, i) => body.appendChild(buildGroup(g, i)));
 		body.append(cursor, T.brush);
 	}
 
-	// --- the axis, and what runs through all lanes ---
+	// --- the axis, and the annotations that span all lanes ---
 	function ticks() {
 		const want = (A.view[1] - A.view[0]) / Math.max(2, A.W / 95), p = 10 ** Math.floor(Math.log10(want));
 		let step = [1, 2, 5, 10].map(m => m * p).find(s => s >= want) || 10 * p;
@@ -68,16 +68,16 @@
 			out.push(t);
 		return { list: out, step };
 	}
-	// The instants of a cut are lines through all lanes; other faults are shaded, and named once.
+	// The start and the heal of a partition are lines through all lanes. Other faults are only shaded, and labelled once.
 	const edges = [].concat(...L.faults.map(f => {
-		const cut = f.parts.indexOf('partition') >= 0;
+		const partition = f.parts.indexOf('partition') >= 0;
 		return [].concat(...f.windows.filter(w => w.applied).map((w, i) => [
-			cut || !i ? { t: w.from_us, s: cut ? 'cut' : f.name, rank: cut ? 0 : 2, line: cut } : null,
-			cut && w.to_us < A.full[1] ? { t: w.to_us, s: 'heal', rank: 1, line: true } : null])).filter(Boolean);
+			partition || !i ? { t: w.from_us, s: partition ? 'partition' : f.name, rank: partition ? 0 : 2, line: partition } : null,
+			partition && w.to_us < A.full[1] ? { t: w.to_us, s: 'heal', rank: 1, line: true } : null])).filter(Boolean);
 	})).sort((a, b) => a.rank - b.rank || a.t - b.t);
 
-	// Shades, lines of the grid and of the cut: the same at every height.
-	function behind(c, h, tk) {
+	// Draws the background, which is the same for all lanes: fault shading, grid lines and partition lines.
+	function drawBackground(c, h, tk) {
 		L.faults.forEach(f => f.windows.forEach(w => {
 			if (w.applied)
 				R.box(c, w.from_us, w.to_us, 0, h, { fill: 'fault-band' });
@@ -95,21 +95,21 @@
 		});
 		c.globalAlpha = 1;
 	}
-	// A canvas of @h CSS pixels, cleared; one of a print is fine enough for paper.
-	function page(canvas, h) {
-		const c = canvas.getContext('2d'), w = Math.round(A.W * A.ratio), high = Math.max(1, Math.round(h * A.ratio));
-		if (canvas.width !== w || canvas.height !== high) {
+	// Returns the cleared context of a canvas that is @h CSS pixels high. For printing, A.ratio gives it a higher resolution.
+	function resetCanvas(canvas, h) {
+		const c = canvas.getContext('2d'), w = Math.round(A.W * A.ratio), height = Math.max(1, Math.round(h * A.ratio));
+		if (canvas.width !== w || canvas.height !== height) {
 			canvas.width = w;
-			canvas.height = high;
+			canvas.height = height;
 		}
 		c.setTransform(A.ratio, 0, 0, A.ratio, 0, 0);
 		c.clearRect(0, 0, A.W, h);
 		return c;
 	}
 	function drawAxis(tk) {
-		const c = page(axis, 42), taken = [];
+		const c = resetCanvas(axis, 42), taken = [];
 		if (T.printing)
-			behind(c, 42, tk);
+			drawBackground(c, 42, tk);
 		tk.list.forEach(t => {
 			const s = R.at(t, tk.step), w = R.textWidth(s) / 2;
 			R.text(c, s, Math.max(w, Math.min(A.W - w, x(t))), 36, { fill: 'mute', align: 'center', halo: 'card', bold: false });
@@ -125,9 +125,9 @@
 
 	// --- drawing ---
 	function drawRow(r, tk) {
-		const c = page(r.canvas, r.h);
+		const c = resetCanvas(r.canvas, r.h);
 		if (T.printing)
-			behind(c, r.h, tk);
+			drawBackground(c, r.h, tk);
 		R.kinds[r.kind](c, r);
 		r.drawn = frame;
 		const marks = r.scaleText || ['', ''];
@@ -136,7 +136,7 @@
 		if (r.foot.textContent !== marks[1])
 			r.foot.textContent = marks[1];
 	}
-	function place() {
+	function layout() {
 		const b = axis.getBoundingClientRect(), o = body.getBoundingClientRect();
 		T.left = b.left - o.left;
 		if (!T.printing) {
@@ -145,7 +145,7 @@
 			backdrop.style.width = A.W + 'px';
 		}
 	}
-	// @all: rows that are not on the screen too, at once.
+	// With @all, rows outside the viewport are drawn too.
 	function draw(all) {
 		queued = false;
 		const t0 = performance.now(), ratio = T.printing ? 3 : Math.min(3, window.devicePixelRatio || 1);
@@ -154,27 +154,27 @@
 			R.recolour();
 		}
 		frame++;
-		place();
-		const tk = ticks(), back = page(backdrop, 1);
+		layout();
+		const tk = ticks(), back = resetCanvas(backdrop, 1);
 		if (!T.printing)
-			behind(back, 1, tk);
+			drawBackground(back, 1, tk);
 		drawAxis(tk);
-		let lanes = 0, cut = 0;
+		let lanes = 0, clipped = false;
 		T.groups.forEach(g => {
 			const folded = g.node.classList.contains('folded') && !T.printing;
 			g.rows.forEach(r => {
 				lanes += r.kind !== 'overlap';
-				if (!folded && (r.seen || all === true || T.printing))
+				if (!folded && (r.visible || all === true || T.printing))
 					drawRow(r, tk);
 			});
-			cut = g.rows.some(r => r.cut);
-			if (g.cut.hidden === cut)
-				g.cut.hidden = !cut;
+			clipped = g.rows.some(r => r.clipped);
+			if (g.clipNote.hidden === clipped)
+				g.clipNote.hidden = !clipped;
 		});
 		const whole = A.view[0] <= A.full[0] && A.view[1] >= A.full[1], len = A.full[1] - A.full[0];
-		where.style.display = whole ? 'none' : 'block';
-		where.style.left = 100 * (A.view[0] - A.full[0]) / len + '%';
-		where.style.width = 100 * (A.view[1] - A.view[0]) / len + '%';
+		viewport.style.display = whole ? 'none' : 'block';
+		viewport.style.left = 100 * (A.view[0] - A.full[0]) / len + '%';
+		viewport.style.width = 100 * (A.view[1] - A.view[0]) / len + '%';
 		['z-all', 'z-out'].forEach(id => { document.getElementById(id).disabled = whole; });
 		read();
 		root.lanes = lanes;
@@ -188,7 +188,7 @@
 		}
 	}
 
-	// The reading: every lane's value at the cursor, or its total when there is none.
+	// Updates the readout: each lane's value at the cursor, or its total if there is no cursor.
 	function read() {
 		const on = T.cur !== null && T.cur >= A.view[0] && T.cur <= A.view[1] && !T.printing;
 		atBox.replaceChildren(on ? el('span', {}, 'at ', el('b', {}, R.at(T.cur, Math.max(1e3, (A.view[1] - A.view[0]) / 2000)) + (L.to_us >= 6e8 ? '' : ' s'))) : el('span', {}, 'whole run'));
@@ -196,7 +196,7 @@
 		if (on)
 			cursor.style.left = T.left + x(T.cur) + 'px';
 		T.groups.forEach(g => g.rows.forEach(r => {
-			const v = on ? r.at(T.cur) : r.rest(), text = v[0] + (v[1] ? ', ' + v[1] : '');
+			const v = on ? r.at(T.cur) : r.overall(), text = v[0] + (v[1] ? ', ' + v[1] : '');
 			if (text === r.text)
 				return;
 			const two = v[1] && r.h > 30, bad = v[2] === true;
@@ -208,7 +208,7 @@
 				r.out.appendChild(el('span', { class: 'sub' + (bad ? ' bad' : '') }, v[1]));
 		}));
 	}
-	T.say = () => {
+	T.announce = () => {
 		document.getElementById('say').textContent = 'At ' + R.at(T.cur, 1e4) + ' seconds. ' + T.groups.filter(g => !g.node.classList.contains('folded'))
 			.map(g => g.title + ': ' + g.rows.filter(r => r.label).map(r => r.label + ' ' + r.text).join('; ')).join('. ');
 	};
@@ -219,7 +219,7 @@
 		redraw();
 	};
 
-	// A print is about this wide, in the light theme, with every lane unfolded; the plots stretch to what the paper has.
+	// Printing uses the light theme, expands all groups and draws at PRINT_W; the plots then stretch to the width of the paper.
 	let theme = null;
 	window.addEventListener('beforeprint', () => {
 		theme = root.theme;
@@ -242,5 +242,5 @@
 		new ResizeObserver(redraw).observe(body);
 	else
 		window.addEventListener('resize', redraw);
-	R.draw = () => draw(true); // at once: tests need not wait for a frame
+	R.draw = () => draw(true); // synchronous, so that tests need not wait for a frame
 })();

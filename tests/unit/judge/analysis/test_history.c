@@ -151,7 +151,7 @@ static void a_line_may_begin_with_a_part_of_another(void **state)
 	assert_int_equal(read_text(e.text, e.len, &h, &err), 0);
 	assert_int_equal(h->n_phases, 1);
 	assert_int_equal(h->n_notes, 1);
-	assert_non_null(strstr(h->notes[0].text, "cut short"));
+	assert_non_null(strstr(h->notes[0].text, "truncated"));
 	history__free(h);
 	free(e.text);
 

@@ -1,7 +1,7 @@
-// Moving about: mouse, wheel, fingers, keys, and from one lost write to the next.
+// Navigation: zooming and panning with mouse, wheel, touch and keyboard, and stepping through the lost writes.
 (() => {
 	const A = R.axis, T = R.tl, $ = id => document.getElementById(id), body = $('tlbody');
-	const MIN_SPAN = 2000; // us: below it a bin of 10 ms is all there is to see
+	const MIN_SPAN = 2000; // us; zooming further would show only part of one 10 ms bin
 
 	function setView(a, b) {
 		const len = Math.max(MIN_SPAN, Math.min(A.full[1] - A.full[0], b - a));
@@ -33,7 +33,7 @@
 		T.read();
 	}
 
-	// --- one pointer marks or pans, two pinch ---
+	// --- one pointer selects a range or pans; two pointers pinch ---
 	const down = new Map();
 	let drag = null, pinch = null;
 	function startPinch() {
@@ -42,7 +42,7 @@
 		T.brush.style.display = 'none';
 		pinch = { view: A.view.slice(), a: p, b: q };
 	}
-	// What was under each finger stays under it.
+	// The time under each finger stays under that finger.
 	function movePinch() {
 		const r = T.axis.getBoundingClientRect(), v = pinch.view, [p, q] = [...down.values()];
 		const at = px => v[0] + (px - r.left) / r.width * (v[1] - v[0]), ta = at(pinch.a), tb = at(pinch.b);
@@ -115,7 +115,7 @@
 		if (onPlot(e) && !e.target.closest('button'))
 			all();
 	});
-	// A bare wheel scrolls the page, which is longer than the screen; with Ctrl (a trackpad's pinch too) it zooms, sideways it pans.
+	// The wheel alone scrolls the page. With Ctrl, which a trackpad's pinch also sends, it zooms; horizontally, it pans.
 	body.addEventListener('wheel', e => {
 		if (!onPlot(e))
 			return;
@@ -128,26 +128,26 @@
 		}
 	}, { passive: false });
 
-	// --- lost writes: one after the other ---
+	// --- stepping through lost writes ---
 	const lost = R.lost();
-	let which = -1;
+	let index = -1;
 	function jump(step) {
 		if (!lost.length)
 			return;
-		which = (which + step + lost.length) % lost.length;
-		if (which < 0)
-			which = 0;
-		const p = lost[which], len = Math.min(A.full[1] - A.full[0], Math.max(2e5, Math.min(A.view[1] - A.view[0], (A.full[1] - A.full[0]) / 12)));
+		index = (index + step + lost.length) % lost.length;
+		if (index < 0)
+			index = 0;
+		const p = lost[index], len = Math.min(A.full[1] - A.full[0], Math.max(2e5, Math.min(A.view[1] - A.view[0], (A.full[1] - A.full[0]) / 12)));
 		T.cur = p.at;
 		setView(p.at - len / 2, p.at + len / 2);
 		T.read();
 		const row = [].concat(...T.groups.filter(g => g.id === 'writes').map(g => g.rows)).find(r => r.label === p.node);
 		if (row)
 			row.canvas.scrollIntoView({ block: 'nearest', behavior: matchMedia('(prefers-reduced-motion: reduce)').matches ? 'auto' : 'smooth' });
-		const words = (p.n > 1 ? R.count(p.n) + ' writes' : 'A write') + ' acknowledged beside ' + p.node + ' at ' + R.at(p.at, 1e3) + (R.L.to_us >= 6e8 ? '' : ' s') + ', lost later';
-		$('lost-words').textContent = words;
-		$('say').textContent = words;
-		document.documentElement.dataset.lost = which;
+		const message = (p.n > 1 ? R.count(p.n) + ' writes' : 'A write') + ' acknowledged on ' + p.node + ' at ' + R.at(p.at, 1e3) + (R.L.to_us >= 6e8 ? '' : ' s') + ', lost later';
+		$('lost-words').textContent = message;
+		$('say').textContent = message;
+		document.documentElement.dataset.lost = index;
 	}
 	R.jumpLost = jump;
 	if (lost.length) {
@@ -170,7 +170,7 @@
 		if (step && e.shiftKey) {
 			T.cur = T.cur === null ? (A.view[0] + A.view[1]) / 2 : Math.max(A.view[0], Math.min(A.view[1], T.cur + step * (A.view[1] - A.view[0]) / 100));
 			T.read();
-			T.say();
+			T.announce();
 		} else if (KEYS[e.key]) {
 			KEYS[e.key]();
 		} else {
@@ -183,7 +183,7 @@
 	$('z-all').addEventListener('click', all);
 
 	document.documentElement.dataset.ready = 1;
-	const m = /^#t=([\d.]+),([\d.]+)$/.exec(location.hash); // link to a part of the run, in seconds
+	const m = /^#t=([\d.]+),([\d.]+)$/.exec(location.hash); // deep link to a time range, in seconds
 	if (m)
 		setView(m[1] * 1e6, m[2] * 1e6);
 })();

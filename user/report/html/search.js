@@ -1,14 +1,14 @@
-// The map of a search: a row for each kind of fault, a column for each moment, and in a cell the trials, by length and outcome.
+// The coverage of a search: a row per kind of fault, a column per trigger, and in each cell the trials by duration and result.
 (() => {
 	const S = R.S, { el, table, card } = R, page = document.getElementById('page');
-	const MOMENTS = [['alone', 'Alone'], ['leader', 'After a change of leader'], ['during', 'During another fault'], ['after', 'After another fault']];
+	const TRIGGERS = [['alone', 'Single fault'], ['leader', 'After a leader change'], ['during', 'During another fault'], ['after', 'After another fault']];
 	const MARKS = { holds: '\u2713', breaks: '\u2717', unknown: '?', disturbed: '\u2013' };
-	const WORDS = { holds: 'all holds', breaks: 'breaks', unknown: 'could not be measured', disturbed: 'disturbed by the machine' };
+	const VERDICT_LABELS = { holds: 'passed', breaks: 'failed', unknown: 'inconclusive', disturbed: 'invalid' };
 	const last = (t) => t.faults[t.faults.length - 1];
 	const length = (s) => String(+s.toPrecision(3)) + ' s';
-	const link = (t, look, text) => el('a', { href: t.dir + '/report.html', title: `${t.id}: ${t.words}: ${WORDS[t.verdict]}${t.broke ? ': ' + t.broke : ''}`, class: 'chip ' + look }, MARKS[t.verdict], ' ', text);
+	const link = (t, style, text) => el('a', { href: t.dir + '/report.html', title: `${t.id}: ${t.words}: ${VERDICT_LABELS[t.verdict]}${t.broke ? ': ' + t.broke : ''}`, class: 'chip ' + style }, MARKS[t.verdict], ' ', text);
 
-	// Repetitions are one mark: how many of them broke.
+	// Repetitions of a trial share one chip, which shows how many of them failed.
 	function chips(trials) {
 		const by = new Map();
 		trials.forEach((t) => by.set(t.words, (by.get(t.words) || []).concat(t)));
@@ -18,9 +18,9 @@
 		});
 	}
 
-	const rows = S.kinds.map((words, k) => [words, ...MOMENTS.map(([m]) => {
-		const here = S.trials.filter((t) => last(t).kind === k && last(t).moment === m);
-		return here.length ? chips(here) : el('span', { class: 'none' }, '\u2013');
+	const rows = S.kinds.map((label, k) => [label, ...TRIGGERS.map(([m]) => {
+		const cell = S.trials.filter((t) => last(t).kind === k && last(t).moment === m);
+		return cell.length ? chips(cell) : el('span', { class: 'none' }, '\u2013');
 	})]);
 	const tried = new Set(S.trials.map((t) => last(t).kind)), f = S.found, verdict = f ? 'fail' : 'pass';
 	const broke = S.trials.filter((t) => t.verdict === 'breaks').length;
@@ -33,9 +33,9 @@
 				el('li', {}, f.broke),
 				el('li', {}, el('a', { href: f.breaks.dir + '/report.html' }, f.breaks.words), ` breaks it in ${f.breaks.n} of ${f.breaks.runs} runs.`),
 				f.passes ? el('li', {}, el('a', { href: f.passes.dir + '/report.html' }, f.passes.words), ` passes in ${f.passes.n} of ${f.passes.runs} runs.`) : null] : [],
-			el('li', {}, `${R.plural(S.trials.length, 'trial')}; ${broke} broke the system${f || !broke ? '' : ', and did not when repeated'}. ${tried.size} of ${S.kinds.length} kinds of faults were tried.`)),
+			el('li', {}, `${R.plural(S.trials.length, 'trial')}; ${broke} broke the system${f || !broke ? '' : ', but not reproducibly'}. ${tried.size} of ${S.kinds.length} kinds of faults were tried.`)),
 			f ? el('pre', {}, f.faults) : null)),
-		card('What was tried', el('p', { class: 'hint' }, 'Each mark is a trial, with the length of its last fault. It leads to the report. A dash: not tried.'),
-			el('div', { class: 'map' }, table([['Fault'], ...MOMENTS.map((m) => [m[1]])], rows))),
+		card('Fault coverage', el('p', { class: 'hint' }, 'Each chip is a trial, with the duration of its last fault, and links to its report. A dash means not tried.'),
+			el('div', { class: 'map' }, table([['Fault'], ...TRIGGERS.map((m) => [m[1]])], rows))),
 	].forEach((x) => page.appendChild(x));
 })();
