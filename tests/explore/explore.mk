@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# store: a replicated store with mistakes that can be switched on, for `chaos explore` to find.
+# store: a replicated store with bugs that can be enabled, for `chaos explore` to find.
 
 STORE := $(O)/tools/store
 
@@ -20,7 +20,7 @@ $(STRATEGIES): $(STRATEGIES_SRCS) $(wildcard tests/explore/*.h) $(STRATEGIES_LIB
 	@mkdir -p $(@D)
 	$(Q)$(CC) -O2 $(filter-out -O0 -MMD -MP,$(ALL_CFLAGS)) -Itests $(ALL_LDFLAGS) -o $@ $(STRATEGIES_SRCS) $(STRATEGIES_LIBS) $(LIBS)
 
-bench-explore: $(STRATEGIES) ## how many trials the search needs for each bug of the test store, and how many without a plan
+bench-explore: $(STRATEGIES) ## how many trials the search needs for each bug of the test store, guided and at random
 	$(Q)$<
 
 .PHONY: bench-explore

@@ -181,7 +181,7 @@ static void lead(void)
 		me->next[i] = me->disk->last + 1;
 		me->match[i] = 0;
 		me->heard[i] =
-			host__now(); /* no read before the first commit, and that needs true answers */
+			host__now(); /* no read before the first commit, which needs real replies */
 	}
 	me->first_of_term = add(&(struct entry){.op = NOOP});
 	me->beat_at = host__now() + HEARTBEAT;
@@ -216,7 +216,7 @@ static int64_t majority(const int64_t *v, int64_t own)
 	return best;
 }
 
-/* Time since a majority has heard this leader. */
+/* Time since a majority last acknowledged this leader. */
 static int64_t silence(void)
 {
 	return me->bugs[LEASE_UNCHECKED] ? me->ticks * TICK
@@ -238,7 +238,7 @@ static void advance(void)
 	}
 }
 
-/* --- what the others say ---------------------------------------------------------------------- */
+/* ---- incoming messages ---- */
 
 static void on_vote(const struct message *m)
 {
@@ -271,13 +271,13 @@ static void on_append(const struct message *m)
 
 	if (m->index > me->disk->last || (m->index >= base && term_of(m->index) != m->index_term)) {
 		a.first = m->index > me->disk->last ? me->disk->last + 1
-						    : m->index; /* try from here */
+						    : m->index; /* retry from here */
 		return post(m->from, &a, 0);
 	}
 	for (int64_t i = 0; i < m->n; i++) {
 		if (++at <= base || (at <= me->disk->last && term_of(at) == m->entries[i].term))
 			continue;
-		if (at <= me->live->index) { /* with a bug only */
+		if (at <= me->live->index) { /* only with a bug */
 			copy_state(me->live, snapshot());
 			me->commit = me->live->index;
 		}
@@ -355,7 +355,10 @@ void server__hear(const struct message *m)
 	};
 	bool from_leader = m->type == APPEND || m->type == SNAPSHOT;
 
-	/* Who has heard a leader has promised it not to elect another for the time of its lease. */
+	/*
+	 * A follower that has heard from a leader promises not to vote for another during the
+	 * lease.
+	 */
 	if (m->type == VOTE && (host__now() < me->promised || has_lease()))
 		return;
 	if (m->term > me->disk->term ||
@@ -469,6 +472,6 @@ void server__start(void)
 	if (d->last < me->live->index)
 		d->last = me->live->index;
 	me->commit = me->live->index;
-	me->promised = host__now() + LEASE; /* what it may have promised before a restart */
+	me->promised = host__now() + LEASE; /* it may have made a promise before a restart */
 	later();
 }

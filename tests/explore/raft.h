@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * raft.h: one server of the test store, without any I/O: store.c runs it on a real network, virtual.c in virtual time.
+ * raft.h: one server of the test store, without any I/O: store.c runs it on a real network,
+ * virtual.c in virtual time.
  *
- * It is Raft with a leader's lease and snapshots: a leader needs a majority for each write, and a lease for each read.
+ * It is Raft with a leader's lease and snapshots: a leader needs a majority for each write, and a
+ * lease for each read.
  */
 #ifndef TESTS_EXPLORE_RAFT_H
 #define TESTS_EXPLORE_RAFT_H
@@ -21,18 +23,20 @@
 #define LOG 16384
 #define ITEMS 32768
 #define SNAPSHOT_EVERY 30
-#define BATCH 20 /* entries or items of one datagram: no fragments */
+#define BATCH 20 /* entries or items per datagram, to avoid fragmentation */
 
 enum bug {
-	LOST_UPDATE,	 /* the leader acknowledges a write before the others have it */
-	STALE_READ,	 /* a leader that has lost its majority goes on answering reads */
-	LEASE_UNCHECKED, /* the lease is counted in ticks of a timer, which stops with the process */
-	LOG_TRUNCATED, /* a server that rejoins with a short log can win, and the others truncate theirs */
-	VOTE_TWICE,    /* a vote that is sent again is counted again */
+	LOST_UPDATE, /* the leader acknowledges a write before it is replicated */
+	STALE_READ,  /* a leader that has lost its majority keeps serving reads */
+	/* the lease is counted in ticks of a timer, which stops with the process */
+	LEASE_UNCHECKED,
+	/* a server that rejoins with a short log can win, and the others truncate theirs */
+	LOG_TRUNCATED,
+	VOTE_TWICE,    /* a retransmitted vote is counted twice */
 	SNAPSHOT_TAIL, /* a snapshot lacks the entries since it was taken */
 	BUGS
 };
-extern const char *const bug_names[BUGS + 1]; /* NULL at the end */
+extern const char *const bug_names[BUGS + 1]; /* NULL-terminated */
 
 struct item {
 	char key[32];
@@ -51,7 +55,7 @@ struct state {
 	struct item items[ITEMS];
 };
 
-/* What a restart must not lose: a mapped file. `now` says which snapshot is valid. */
+/* Persistent state, in a mapped file. `now` selects the valid snapshot. */
 struct disk {
 	int64_t term, voted, last, now;
 	struct state snapshots[2];
@@ -73,7 +77,8 @@ struct server {
 	int self, n_servers;
 	bool bugs[BUGS];
 	struct disk *disk;
-	struct state *live, *incoming; /* as applied; a snapshot that arrives in parts */
+	/* the applied state; a snapshot that is arriving in chunks */
+	struct state *live, *incoming;
 	enum { FOLLOWER, CANDIDATE, LEADER } role;
 	int64_t commit, promised, election_at, beat_at, tick_at, ticks, first_of_term;
 	int64_t next[SERVERS], match[SERVERS], heard[SERVERS], votes;
@@ -81,18 +86,21 @@ struct server {
 	int64_t waits[CLIENTS]; /* the entry for which each client waits; 0: none */
 };
 
-/* Who is called. */
+/* The server that the functions below operate on. */
 extern struct server *me;
 
-/* What is on the disk is valid, or 0; the rest of the server is 0 but for what says who it is. */
+/*
+ * The persistent state must be valid or zeroed. The rest of the server is zeroed, except its
+ * identity.
+ */
 void server__start(void);
 void server__hear(const struct message *m);
-/* A line of a client; host__answer() follows, perhaps later. */
+/* Handle a client's request line. host__answer() follows, perhaps later. */
 void server__ask(int client, const char *line);
-/* At least every 10 ms. */
+/* Call this at least every 10 ms. */
 void server__tick(void);
 
-/* What the program around it does. */
+/* Provided by the host program. */
 int64_t host__now(void);
 void host__post(int to, const struct message *m, size_t size);
 void host__answer(int client, const char *text);

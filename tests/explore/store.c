@@ -5,13 +5,13 @@
  *
  * 	store SELF DIR BUGS IP...
  *
- * SELF is the place of this server in the list of addresses, from 0. DIR keeps its log. BUGS is
- * `none`, or names with commas between them: mistakes that real stores have made, see raft.h.
+ * SELF is the index of this server in the list of addresses, from 0. DIR keeps its log. BUGS is
+ * `none`, or names with commas between them: bugs that real stores have had, see raft.h.
  *
  * Clients send lines to TCP port 7000:
  * 	put KEY NUMBER, get KEY, cas KEY OLD NEW, keys PREFIX, status
- * The answer is a line: a number, `ok`, `none`, `differs`; `no` if it did not happen, `maybe` if it
- * may happen yet.
+ * The response is a line: a number, `ok`, `none`, `differs`; `no` if it did not happen, `maybe` if
+ * it may happen yet.
  */
 #include "explore/raft.h"
 
@@ -54,7 +54,7 @@ void host__answer(int client, const char *text)
 
 static void on_client(int i)
 {
-	/* A client sends a line and waits for the answer: it arrives at once. */
+	/* A client sends one line and waits for the response, so the line arrives in one piece. */
 	char line[128];
 	ssize_t n = recv(clients[i], line, sizeof(line) - 1, MSG_DONTWAIT);
 
@@ -124,7 +124,7 @@ static int bind_to(int type)
 	int fd = socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0), on = 1, room = 1 << 20;
 
 	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-	setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &room, sizeof(room)); /* a long list */
+	setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &room, sizeof(room)); /* for a long list of keys */
 	return bind(fd, (struct sockaddr *)&peers[server.self], sizeof(*peers)) ? -1 : fd;
 }
 

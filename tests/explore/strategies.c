@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * strategies.c: how many trials the search needs until it breaks the test store, for each of its
- * bugs, and how many the same faults need without a plan. Trials run in virtual time.
+ * bugs, and how many the same faults need at random. Trials run in virtual time.
  *
  * 	strategies [SEEDS [BUG]]	a table; with BUG, each trial too
  * 	strategies test			the same in short, as TAP
@@ -24,10 +24,10 @@ typedef bool (*next_fn)(const struct strategy *s, struct trial *ret);
 
 static int servers_for(enum bug bug)
 {
-	return bug == VOTE_TWICE ? 5 : 3; /* with three, each vote is a majority */
+	return bug == VOTE_TWICE ? 5 : 3; /* with three, any vote completes a majority */
 }
 
-/* Trials until the first that breaks; @limit + 1 if none did. */
+/* Return the number of trials up to the first failure, or @limit + 1 if none failed. */
 static int search(next_fn next, enum bug bug, uint64_t seed, int limit, bool show)
 {
 	static char names[SERVERS][4];
@@ -95,7 +95,7 @@ static void measure(enum bug bug, int seeds, bool show)
 	printf("\n");
 }
 
-/* Each bug is found soon, whatever the seed, and nothing where there is none. */
+/* Each bug is found quickly with every seed, and nothing is found without a bug. */
 static int test(void)
 {
 	enum { TEST_SEEDS = 3, SOON = 40 };

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# The search finds a known bug of the test store, makes the fault small, and the file repeats it. In the store without bugs the
+# The search finds a known bug of the test store, shrinks the fault, and minimal.yaml reproduces it. In the store without bugs the
 # same trials find nothing.
 # shellcheck source=lib.sh
 . "$(dirname "$0")/lib.sh"
@@ -22,9 +22,9 @@ store_file none 3 3 >"$tmp/sound.yaml"
 explore sound --trials 3 &
 explore bug --for 30s
 is "a bug is found" 1 "$(cat "$tmp/bug.status")" || diag "$(cat "$tmp/bug.said")"
-like "by a cut of the leader" 'partition: .*role: leader' "$(cat "$tmp/bug/minimal.yaml")"
+like "by isolating the leader" 'partition: .*role: leader' "$(cat "$tmp/bug/minimal.yaml")"
 "$CHAOS" run --out "$tmp/again" "$tmp/bug/minimal.yaml" >"$tmp/said" 2>&1 </dev/null
-is "the file repeats it" 1 $? || diag "$(cat "$tmp/said")"
+is "minimal.yaml reproduces it" 1 $? || diag "$(cat "$tmp/said")"
 wait
 is "nothing is found where there is none" 0 "$(cat "$tmp/sound.status")" || diag "$(cat "$tmp/sound.said")"
 finish

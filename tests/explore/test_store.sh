@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# The test store is sound without its bugs. Only its leader answers reads: a run waits neither at the start nor at the end for
-# what the others will never say.
+# The test store is sound without its bugs. Only its leader serves reads, so a run must not wait for responses from
+# the followers, at the start or at the end.
 # shellcheck source=lib.sh
 . "$(dirname "$0")/lib.sh"
 

@@ -3,7 +3,7 @@
 # cpus: 1
 # quiet
 #
-# Which trials the search makes, in virtual time: it finds each bug of the test store with few of them.
+# The search finds each bug of the test store within a few trials, in virtual time.
 . "$(dirname "$0")/../lib/tap.sh"
 
 exec "$O/tools/strategies" test

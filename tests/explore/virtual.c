@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* Each step is a millisecond, and a message needs one. */
+/* Each step is one millisecond, and a message takes one step. */
 #define STEP MS
 #define PROBE_EVERY (50 * MS)
 #define TIMEOUT (1000 * MS)   /* of a client */
@@ -33,8 +33,8 @@ struct link {
 };
 
 struct op {
-	int64_t begin, end, value; /* end INT64_MAX: nobody knows */
-	int key;		   /* -1: of the set */
+	int64_t begin, end, value; /* end is INT64_MAX if the outcome is unknown */
+	int key;		   /* -1: an operation on the set */
 	bool reads;
 };
 
@@ -53,16 +53,16 @@ struct node {
 		char line[64];
 	} requests[CLIENTS];
 	int n_requests;
-	int paused, down; /* by so many faults */
-	int64_t answered; /* last time */
+	int paused, down; /* number of active faults of each type */
+	int64_t answered; /* time of the last response */
 	int64_t gap;
 };
 
-/* One fault: whom it hits is decided when it begins. */
+/* One fault. Its targets are selected when it starts. */
 struct active {
 	int64_t begin, end; /* 0: not yet */
 	bool target[SERVERS], peer[SERVERS];
-	int64_t changes; /* of leader, when it began */
+	int64_t changes; /* number of leader changes at its start */
 };
 
 static struct world {
@@ -77,8 +77,8 @@ static struct world {
 	struct op *writes; /* acknowledged or unknown */
 	int n_writes;
 	int64_t values;
-	/* who has led, as probes see it */
-	int leader, place[SERVERS], n_places; /* place: by who led first, from 1 */
+	/* the leaders, as probes would see them */
+	int leader, place[SERVERS], n_places; /* place: the order of first leadership, from 1 */
 	int64_t changes, elected, last_change;
 	int led[4096]; /* by term: the node + 1 */
 	bool stale, unknown, lost, overlap, same_term;
@@ -132,7 +132,7 @@ void host__post(int to, const struct message *m, size_t size)
 	l->tail++;
 }
 
-/* Who is paused gets its packets when it goes on; who is down never does. */
+/* A paused server gets its packets when it resumes; a crashed one never does. */
 static void deliver(int from, int to)
 {
 	struct link *l = &w.links[from * SERVERS + to];
@@ -148,14 +148,14 @@ static void deliver(int from, int to)
 /* ---- clients ---- */
 
 /*
- * A read is stale if its value had been overwritten before it began: by a write that began when
- * that of the value had ended.
+ * A read is stale if its value was overwritten before the read started, by a write that started
+ * after the write of that value had completed.
  */
 static void check_read(const struct op *r)
 {
-	int64_t latest = 0; /* begin of a write that was over before the read */
+	int64_t latest = 0; /* start of a write that completed before the read */
 
-	/* They are in the order of their ends. */
+	/* They are sorted by completion time. */
 	for (int i = w.n_writes - 1; i >= 0; i--) {
 		const struct op *x = &w.writes[i];
 
@@ -299,7 +299,7 @@ static void change(const struct trial_fault *f, const struct active *a, int by)
 	}
 }
 
-/* When fault @i begins, as far as it is known. */
+/* Return the start time of fault @i, as far as it is known. */
 static int64_t begin_of(size_t i)
 {
 	const struct trial_fault *f = &w.trial->v[i];
@@ -314,7 +314,7 @@ static int64_t begin_of(size_t i)
 	return (f->trigger == TRIGGER_FAULT_END ? before->end : before->begin) + f->wait_ns;
 }
 
-/* True: all faults are over. */
+/* Returns true once all faults have ended. */
 static bool use_faults(void)
 {
 	bool over = true;
@@ -338,7 +338,7 @@ static bool use_faults(void)
 	return over;
 }
 
-/* ---- what is seen ---- */
+/* ---- the result ---- */
 
 static void probe(void)
 {
@@ -420,8 +420,8 @@ static void step(void)
 		server__tick();
 	}
 	/*
-	 * After the clients: a server that goes on after a pause answers them before it hears the
-	 * others.
+	 * This runs after the clients, so that a resumed server serves them before it hears from
+	 * its peers.
 	 */
 	for (int i = 0; i < w.n * w.n; i++)
 		deliver(i / w.n, i % w.n);

@@ -83,7 +83,7 @@ shape()
 # lanes: a fault each; a role, writes and traffic a node; two of latency
 shape redis 12 fail redis
 like "redis: the one-line summary" 'class="lead">n1 and n2 both claimed redis for 22\.5&nbsp;s; 765 of 5,254 acknowledged writes were lost' "$page"
-like "redis: lost writes can be navigated" 'id="lost-words">765 lost writes' "$page"
+like "redis: lost writes can be navigated" 'id="lost-label">765 lost writes' "$page"
 like "redis: lost writes are shown next to the lane" '765 of them lost' "$page"
 shape etcd 12 pass etcd
 like "etcd: nothing was lost, so there is nothing to go to" 'id="lost" hidden' "$page"
@@ -150,7 +150,7 @@ for is in "first $whole" "+ 12100000,48400000" "+right 19360000,55660000" "++0 $
 	check "keys, mouse, fingers: $is" grep -qF "; $is; " <<<"; $(attr said "$page"); "
 done
 diag "$(attr said "$page")"
-like "the selected lost write is described" 'id="lost-words">A write acknowledged on n1 at 10\.[0-9]* s, lost later' "$page"
+like "the selected lost write is described" 'id="lost-label">A write acknowledged on n1 at 10\.[0-9]* s, lost later' "$page"
 is "none of it caused an error" 0 "$(attr errors "$page")"
 driven "document.querySelector('.g-writes .fold').click();"
 like "a lane folds" 'aria-expanded="false" aria-controls="g2"' "$page"
@@ -159,7 +159,7 @@ like "a lane has a tooltip" 'id="tip" role="note" style[^>]*><b>Leadership claim
 driven "$(mouse pointermove .3)"
 like "the readout follows the mouse" 'at <b>18\.1' "$page"
 driven "$(key ArrowRight true)"
-like "Shift and an arrow read it out" 'id="say"[^>]*>At 30\.25 seconds\. Faults: cut off' "$page"
+like "Shift and an arrow read it out" 'id="announce"[^>]*>At 30\.25 seconds\. Faults: cut inactive' "$page"
 is "none of it caused an error" 0 "$(attr errors "$page")"
 
 # flood NAME ARGUMENTS...: a run with every kind of event, and its document in $page

@@ -4,7 +4,7 @@
  * Each event is one complete line, written by one write(2), so everything recorded before a crash
  * can be read after it. Thread-safe.
  *
- * Every event is an object that begins {"t_ns": run time, "type": ...}. Times are CLOCK_MONOTONIC
+ * Every event is an object that starts {"t_ns": run time, "type": ...}. Times are CLOCK_MONOTONIC
  * nanoseconds since run time 0 (negative while the lab starts). A value that was not measured is
  * null or absent.
  *
@@ -17,7 +17,7 @@
  *            mechanism, waits_for (a description of the event that triggers it; it then has no
  *            windows), processes_of [node] (only of a fault of processes), written_as (the name of
  *            the fault in the file, if several faults here stand for it: only those on nodes with
- *            the role begin)}],
+ *            the role start)}],
  *   resources [{resource, system, nodes, every_ns}],
  *   probes [{name, nodes, failures, successes, until_ns}] (health probes),
  *   workloads [{name, system, check, nodes, clients, mode "open" | "closed", rate_per_s (open),

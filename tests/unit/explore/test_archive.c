@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_archive.c: a run directory comes through the log of a pod as it was; what is too long for it
- * is left out, but never the summary.
+ * test_archive.c: a run directory survives the round trip through a pod's log. Files that are too
+ * large are omitted, but never the summary.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -52,9 +52,9 @@ static void write_text(const char *name, const char *text)
 	assert_int_equal(file__create(AT_FDCWD, in(name), text), 0);
 }
 
-static void test_there_and_back(void **state)
+static void test_round_trip(void **state)
 {
-	/* The last character was cut. */
+	/* The last character is truncated. */
 	const struct pool_result res = {.status = 1, .message = "words \xe2\x80"};
 	struct pool_result got = {0};
 	struct error err = {0};
@@ -84,7 +84,7 @@ static void test_there_and_back(void **state)
 	assert_int_equal(stat(in("b/nodes/n1.log"), &st), -1);
 }
 
-static void test_stays_inside(void **state)
+static void test_path_traversal(void **state)
 {
 	static const char *const names[] = {"../x", "/x", "a/../../x", "..", "a/..", ""};
 	struct error err = {0};
@@ -107,8 +107,8 @@ static void test_stays_inside(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_there_and_back),
-		cmocka_unit_test(test_stays_inside),
+		cmocka_unit_test(test_round_trip),
+		cmocka_unit_test(test_path_traversal),
 	};
 	char command[64];
 	int failed;

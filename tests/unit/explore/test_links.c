@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What users saw of a fault of 3 s, from records written by hand: ten requests a second, of which
- * each usually takes 20 ms.
+ * The user impact of a 3 s fault, from synthetic histories: ten requests per second, with a
+ * baseline latency of 20 ms.
  */
 #include "explore/links/links.h"
 
@@ -22,10 +22,10 @@ enum { BEGIN_MS = 2000, END_MS = 5000, OVER_MS = 9000 };
 
 struct saw {
 	const char *name;
-	int takes_ms; /* a request in the fault; 0: until 500 ms after its end */
+	int takes_ms; /* latency during the fault; 0: pending until 500 ms after its end */
 	const char *outcome;
-	int calls; /* of web to db, for each request in the fault */
-	bool gone; /* requests after the fault are like those in it */
+	int calls; /* from web to db, per request during the fault */
+	bool gone; /* requests do not recover after the fault */
 	const char *user;
 	double retries;
 };
@@ -90,7 +90,7 @@ static struct history *record(const struct saw *x)
 	return h;
 }
 
-static void users_are_understood(void **state)
+static void impact_is_classified(void **state)
 {
 	static const struct saw cases[] = {
 		{"as usual", 20, "ok", 1, false, "unaffected", 1},
@@ -117,7 +117,7 @@ static void users_are_understood(void **state)
 		    json__number(f, "retries", 0) != x->retries)
 			fail_msg("%s: %s, %g", x->name, json__text(f, "user", ""),
 				 json__number(f, "retries", 0));
-		/* What may be the machine's fault counts only at last. */
+		/* A result that host load may have caused counts only in the last attempt. */
 		assert_int_equal(link__judge(link, h, "run", false), !x->gone);
 	}
 }
@@ -133,7 +133,7 @@ static void links_are_found(void **state)
 	assert_int_equal(json_array_size(json_object_get(found, "links")), 1);
 	assert_string_equal(json__text(link, "from", ""), "web");
 	assert_string_equal(json__text(link, "to", ""), "db");
-	/* Where users are, there may be servers too, but no service to disturb. */
+	/* Servers on the users' host are not services under test. */
 	json_decref(found);
 	found = links__find(h, "db");
 	assert_int_equal(json_array_size(json_object_get(found, "links")), 0);
@@ -142,7 +142,7 @@ static void links_are_found(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(users_are_understood),
+		cmocka_unit_test(impact_is_classified),
 		cmocka_unit_test(links_are_found),
 	};
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_search.c: which trials come, what files they make, how they become smaller. */
+/* test_search.c: the selection of trials, their YAML, and shrinking. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -74,7 +74,10 @@ static char *write_file(const struct trial *t, const struct trial_servers *p, co
 	return file;
 }
 
-/* Every kind of fault, first and second, after every event, is a file that `chaos run` takes. */
+/*
+ * Every kind of fault, in first and second position and with every trigger, gives a valid
+ * experiment.
+ */
 static void test_files(void **state)
 {
 	const struct trial_servers *const all[] = {&replicas, &servers};
@@ -115,7 +118,7 @@ static void test_text_is_kept(void **state)
 	assert_non_null(
 		strstr(file, "q: *a}}\n  faults:\n    - {name: cut, at: 3s, for: 3.5s, partition: "
 			     "{isolate: {role: leader, resource: r}}}\n  # Who leads\n"));
-	/* Faults that the file had are replaced, and what it said about them is left out. */
+	/* The faults of the source file are replaced, and its description of them is dropped. */
 	assert_true(asprintf(&had, "%.*s  description: >-\n    One is cut off.\n%.*s%s%s",
 			     (int)(spec - source), source, (int)(observe - spec), spec, old,
 			     observe) > 0);
@@ -152,10 +155,7 @@ static void test_json(void **state)
 
 static struct trial_entry tried[400];
 
-/*
- * Ask for @n trials. A leader that is disturbed for more than 2 s is replaced by another one after
- * 2 s.
- */
+/* Select @n trials. A leader that is faulty for more than 2 s is replaced after 2 s. */
 static void run(const struct trial_servers *p, uint64_t seed, size_t n)
 {
 	struct strategy s = {.servers = p, .actions = ALL, .seed = seed, .v = tried};
@@ -167,7 +167,7 @@ static void run(const struct trial_servers *p, uint64_t seed, size_t n)
 		if (!strategy__next(&s, &t->trial))
 			fail_msg("nothing left after %zu trials", s.n);
 		t->result.verdict = RESULT_PASS;
-		/* It saves nothing. */
+		/* The system persists nothing. */
 		for (size_t i = 0; i < t->trial.n; i++)
 			if (t->trial.v[i].action == TRIAL_DISK)
 				t->result.verdict = RESULT_UNKNOWN;
@@ -187,7 +187,7 @@ static void test_each_kind_once(void **state)
 			assert_true(trial__kind(&tried[i].trial) != trial__kind(&tried[k].trial));
 }
 
-static void test_a_disk_that_nobody_uses(void **state)
+static void test_unused_disk(void **state)
 {
 	size_t n = 0;
 
@@ -200,7 +200,7 @@ static void test_a_disk_that_nobody_uses(void **state)
 	assert_int_equal(n, 3);
 }
 
-/* Loosely: the order is measured by tests/explore/strategies.c. */
+/* This is a loose check; tests/explore/strategies.c measures the order. */
 static void test_the_leader_first(void **state)
 {
 	(void)state;
@@ -219,7 +219,7 @@ static void test_the_leader_first(void **state)
 	}
 }
 
-static void test_lengths(void **state)
+static void test_durations(void **state)
 {
 	struct strategy s = {.servers = &replicas, .v = tried};
 	struct strategy_timing l;
@@ -273,7 +273,7 @@ static void test_simpler(void **state)
 	assert_int_equal(next.v[0].action, TRIAL_PARTITION);
 	assert_int_equal(next.v[0].trigger, TRIGGER_START);
 	assert_int_equal(next.v[0].wait_ns, 3 * S);
-	/* Whatever is accepted, it ends. */
+	/* Shrinking terminates, whichever candidates are accepted. */
 	while (shrink__candidate(&t, &replicas, 0, &next)) {
 		t = next;
 		assert_true(++n < 10);
@@ -298,9 +298,9 @@ static void test_shorter(void **state)
 	assert_int_equal(shrink__bisect(0, 100 * NS_PER_MS), 0);
 }
 
-/* ---- what was seen ---- */
+/* ---- results ---- */
 
-static void test_seen(void **state)
+static void test_result(void **state)
 {
 	json_auto_t *summary =
 		json_loads("{\"verdict\": \"fail\", \"status\": \"complete\", \"recorder\": "
@@ -340,12 +340,12 @@ static void test_seen(void **state)
 	assert_string_equal(s.reason,
 			    "the host was overloaded: chaos itself waited 900 ms for a CPU");
 	json_object_set_new(json_object_get(summary, "recorder"), "held_up_ms", json_integer(3));
-	/* A fault that began too late did nothing. */
+	/* A fault that started too late had no effect. */
 	json_object_set_new(json_array_get(json_object_get(summary, "faults"), 0), "cleared_at_s",
 			    json_null());
 	trial_result__from_summary(summary, 1, &s);
 	assert_int_equal(s.verdict, RESULT_INVALID);
-	/* A long reason is cut, here in the middle of a character. */
+	/* A long reason is truncated, here in the middle of a character. */
 	for (size_t i = 0; i < 300; i++)
 		reason[i] = "\xe2\x82\xac"[i % 3];
 	json_object_set_new(summary, "status", json_string("failed"));
@@ -362,16 +362,11 @@ static void test_seen(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_files),
-		cmocka_unit_test(test_text_is_kept),
-		cmocka_unit_test(test_json),
-		cmocka_unit_test(test_each_kind_once),
-		cmocka_unit_test(test_a_disk_that_nobody_uses),
-		cmocka_unit_test(test_the_leader_first),
-		cmocka_unit_test(test_lengths),
-		cmocka_unit_test(test_simpler),
-		cmocka_unit_test(test_shorter),
-		cmocka_unit_test(test_seen),
+		cmocka_unit_test(test_files),	    cmocka_unit_test(test_text_is_kept),
+		cmocka_unit_test(test_json),	    cmocka_unit_test(test_each_kind_once),
+		cmocka_unit_test(test_unused_disk), cmocka_unit_test(test_the_leader_first),
+		cmocka_unit_test(test_durations),   cmocka_unit_test(test_simpler),
+		cmocka_unit_test(test_shorter),	    cmocka_unit_test(test_result),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_trial_log.c: a search that was stopped goes on; another experiment or a complete search does
- * not.
+ * test_trial_log.c: an interrupted search is resumed, but not a finished one or that of another
+ * experiment.
  */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -19,7 +19,7 @@
 
 static char dir[] = "/tmp/record-XXXXXX";
 
-/* Open it, and expect so many trials of the search before. */
+/* Open the log, and check the number of trials from the earlier search. */
 static struct trial_log open_as(uint64_t hash, uint64_t seed, uint64_t seed_then, size_t n)
 {
 	struct trial_log r;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Events of what the kernel counted, and the text that its counters of full queues are in. */
+/* Events built from kernel counters, and the parser of /proc/net/netstat. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -56,7 +56,7 @@ static void test_all_columns(void **state)
 	assert_string_equal(json_string_value(json_object_get(o, "proto")), "udp");
 	json_object_foreach(o, key, a)
 		arrays += json_is_array(a);
-	/* All but the pad. */
+	/* All except the padding. */
 	assert_int_equal(arrays, 5 + 17);
 	json_decref(o);
 }
@@ -114,7 +114,7 @@ static void test_netstat(void **state)
 	assert_int_equal(netstat__find(text, "InNoRoutes", &v), -ENOENT);
 }
 
-/* Text that is cut short, or is something else. */
+/* Truncated or malformed input. */
 static void test_bad_netstat(void **state)
 {
 	static const char *const texts[] = {"",

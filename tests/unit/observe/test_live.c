@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Probes with their threads and their record, in the caller's own namespace. */
+/* Real probes with a recorder, in the caller's own namespace. */
 #include "live.h"
 #include "observe/probe.h"
 
 #define EVERY_NS (5 * NS_PER_MS)
 #define TEXT(s) s, sizeof(s) - 1
 
-/* Run a probe until it has taken @samples, then end it. */
+/* Run a probe until it has @samples, then stop it. */
 static void probe(struct probe_config *cfg, uint64_t samples, struct probe_state *ret)
 {
 	int64_t end = clock__now() + 20 * NS_PER_S;
@@ -19,7 +19,7 @@ static void probe(struct probe_config *cfg, uint64_t samples, struct probe_state
 	if (!cfg->every_ns)
 		cfg->every_ns = EVERY_NS;
 	if (!cfg->timeout_ns)
-		cfg->timeout_ns = 3 * NS_PER_S; /* more than a busy machine needs */
+		cfg->timeout_ns = 3 * NS_PER_S; /* enough for an overloaded host */
 	if (probe__start(cfg, env.r, &p, &env.err))
 		fail_msg("%s", env.err.msg);
 	do {
@@ -71,8 +71,7 @@ static void test_command(void **state)
 }
 
 /*
- * One program answers all questions. Its first line is a greeting, and its second answer comes
- * late.
+ * One process serves all requests. Its first line is a greeting, and its second response is late.
  */
 static void test_session(void **state)
 {
@@ -103,8 +102,8 @@ static void test_session(void **state)
 		}
 		assert_string_equal("leader", str(x, "role"));
 		/*
-		 * Each question has the answer to itself: the second one was too late for its own,
-		 * and is left out.
+		 * Each response is matched with its own request. The second one came too late, and
+		 * is discarded.
 		 */
 		assert_true(num(x, "epoch") > n);
 		assert_int_not_equal(2, num(x, "epoch"));
@@ -114,7 +113,7 @@ static void test_session(void **state)
 	json_decref(all);
 }
 
-static void test_session_that_says_nothing_of_use(void **state)
+static void test_session_without_match(void **state)
 {
 	struct probe_state st;
 
@@ -131,7 +130,7 @@ static void test_session_that_says_nothing_of_use(void **state)
 
 static void test_command_epochs(void **state)
 {
-	/* what is no number of ours is none */
+	/* an invalid number gives no epoch */
 	static const char *const bad[] = {"term=99999999999999999999", "term=", "term=x", "term=-3",
 					  "nothing"};
 	struct probe_state st;
@@ -175,8 +174,9 @@ static void test_command_fails(void **state)
 	assert_non_null(strstr(err.msg, "leader pattern"));
 }
 
-/* More than is kept, a process in the background that holds the pipe, NUL bytes: the beginning
- * counts. */
+/*
+ * Excess output, a background process that holds the pipe, and NUL bytes: only the start is used.
+ */
 static void test_command_long(void **state)
 {
 	struct probe_state st;
@@ -256,7 +256,7 @@ static void test_tcp(void **state)
 	assert_string_equal(st.role, "leader");
 	assert_int_equal(st.epoch, 77);
 	assert_int_equal(st.errors, 0);
-	/* one that does not close: a pause after a line is the end */
+	/* A server that does not close: a pause after a line ends the response. */
 	assert_int_equal(0, fake__start(&open_end));
 	custom((struct custom_system){.kind = EXCHANGE_TCP,
 				      .port = open_end.port,
@@ -286,21 +286,21 @@ static void test_http(void **state)
 	assert_int_equal(0, fake__start(&f));
 	snprintf(url, sizeof(url), "http://127.0.0.1:%u/primary", f.port);
 	custom(c, 3, &st);
-	assert_int_equal(1, f.accepted); /* kept */
+	assert_int_equal(1, f.accepted); /* the connection is reused */
 	fake__end(&f);
 	assert_string_equal(st.role, "none");
 	assert_int_equal(st.epoch, 12);
 	f = (struct fake){.serve = fake__flood, .answer = TEXT("HTTP/1.1 200 OK\r\n\r\nx leader")};
 	assert_int_equal(0, fake__start(&f));
 	snprintf(url, sizeof(url), "http://127.0.0.1:%u/primary", f.port);
-	custom(c, 1, &st); /* an endless body: its beginning counts */
+	custom(c, 1, &st); /* an endless body: only its start is used */
 	fake__end(&f);
 	assert_string_equal(st.role, "leader");
 }
 
 static void test_role_change(void **state)
 {
-	/* leads while the file is there; looks are 5 ms apart */
+	/* It is the leader while the file exists. Samples are 5 ms apart. */
 	_cleanup_free_ char *command = NULL;
 	struct probe_state st = {0};
 	struct custom_system c = {.kind = EXCHANGE_COMMAND, .leader_re = (char *)"yes"};
@@ -380,7 +380,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		with_env(test_command),	      with_env(test_command_epochs),
 		with_env(test_command_fails), with_env(test_command_long),
-		with_env(test_session),	      with_env(test_session_that_says_nothing_of_use),
+		with_env(test_session),	      with_env(test_session_without_match),
 		with_env(test_command_hangs), with_env(test_tcp),
 		with_env(test_http),	      with_env(test_role_change),
 		with_env(test_bad_config),    with_env(test_vrrp),

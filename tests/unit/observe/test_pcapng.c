@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_pcapng.c: every block by the draft's layout, and the bound of the file. */
+/* test_pcapng.c: the layout of each block according to the draft, and the size limit. */
 #include "observe/traffic/pcapng.h"
 
 #include <errno.h>
@@ -49,7 +49,9 @@ static struct pcapng *create(uint64_t max)
 	return p;
 }
 
-/* Blocks in order, each as long at its end as at its beginning; returns how many are of @type. */
+/*
+ * Check that the leading and trailing lengths of each block agree. Returns how many are of @type.
+ */
 static int blocks(const struct file *f, uint32_t type)
 {
 	int n = 0;
@@ -136,7 +138,7 @@ static void bounded(void **state)
 	free(f.v);
 }
 
-static void a_file_that_is_there_stays(void **state)
+static void existing_file_is_kept(void **state)
 {
 	struct pcapng *p = create(8192), *q = NULL;
 	struct error err = {0};
@@ -168,7 +170,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(layout),
 		cmocka_unit_test(bounded),
-		cmocka_unit_test(a_file_that_is_there_stays),
+		cmocka_unit_test(existing_file_is_kept),
 	};
 
 	return cmocka_run_group_tests(tests, set_up, tear_down);

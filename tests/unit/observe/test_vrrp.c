@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Frames, and what a sequence of them says. */
+/* Parsing frames, and tracking senders and addresses. */
 #include "lib/clock.h"
 #include "observe/traffic/vrrp.h"
 
@@ -28,7 +28,7 @@
 
 static struct vrrp_frame parse(const char *frame, size_t len)
 {
-	uint8_t *copy = malloc(len); /* of this size, so that a byte too far is seen */
+	uint8_t *copy = malloc(len); /* exactly this size, so that an overread is detected */
 	struct vrrp_frame f = {0};
 
 	memcpy(copy, frame, len);
@@ -79,7 +79,7 @@ static void test_other_frames(void **state)
 		assert_int_equal(parse(arp, i).kind, FRAME_OTHER);
 	for (size_t i = 1; i < 14 + 40 + 24; i++)
 		assert_int_equal(parse(na, i).kind, FRAME_OTHER);
-	/* asked for: no announcement */
+	/* solicited, so not an announcement */
 	memcpy(copy, na, sizeof(na));
 	copy[14 + 40 + 4] = 0x60;
 	assert_int_equal(parse(copy, sizeof(na) - 1).kind, FRAME_OTHER);
@@ -133,7 +133,7 @@ static void test_senders(void **state)
 	assert_int_equal(t.stopped, 1);
 	assert_int_equal(t.last.adverts, 5);
 	assert_int_equal(t.last.last_ns, 4 * NS_PER_S);
-	/* Read late, after others of another sender: what waits in the queue is no silence. */
+	/* Frames that are read late, behind those of another sender, do not count as silence. */
 	vrrp_tracker__frame(w, &a, 8 * NS_PER_S + 1);
 	assert_int_equal(t.appeared, 3);
 	vrrp_tracker__frame(w, &b, 20 * NS_PER_S);
@@ -145,7 +145,7 @@ static void test_senders(void **state)
 	b.priority = 0;
 	vrrp_tracker__frame(w, &b, 20 * NS_PER_S + 2);
 	assert_int_equal(t.stopped, 2);
-	/* more than there is room for */
+	/* more than the capacity */
 	b.priority = 1;
 	for (int i = 0; i < 300; i++) {
 		b.mac[4] = (uint8_t)(i >> 8);
@@ -171,7 +171,7 @@ static void test_moves(void **state)
 	assert_true(t.move.is_first);
 	vrrp_tracker__frame(w, &f, NS_PER_S);
 	assert_int_equal(t.moves, 1);
-	/* back and forth, faster than is told */
+	/* flapping faster than the rate limit */
 	for (int i = 0; i < 1000; i++) {
 		f.mac[5] = (uint8_t)(i & 1);
 		vrrp_tracker__frame(w, &f, NS_PER_S + i);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What was recorded is whole lines, whoever writes and whatever the disk does. */
+/* The record has only complete lines, even with concurrent writers or a full disk. */
 #include "unit/observe/live.h"
 #include "record/fields.h"
 
@@ -61,7 +61,7 @@ static void test_t0(void **state)
 	json_decref(all);
 }
 
-/* Around the size of the buffer on the stack, each length. */
+/* Try each length around the size of the stack buffer. */
 static void test_long_lines(void **state)
 {
 	char text[2200];
@@ -139,7 +139,7 @@ static void test_threads(void **state)
 	json_decref(all);
 }
 
-/* A limit on the file's size is a disk that is full in the middle of a line. */
+/* RLIMIT_FSIZE simulates a disk that fills up in the middle of a line. */
 static void test_full_disk(void **state)
 {
 	struct rlimit old, small;
@@ -164,14 +164,14 @@ static void test_full_disk(void **state)
 	assert_true(before > 5);
 	assert_int_equal(before, recorder__events(env.r));
 	json_decref(all);
-	/* Nothing longer fits, something shorter may; lines stay whole. */
+	/* A longer line does not fit, but a shorter one may. Lines stay complete. */
 	assert_int_equal(-EFBIG, recorder__event(env.r, "note", T0,
 						 text_fields("some thirty bytes of some text")));
 	assert_int_equal(recorder__lost(env.r), 2);
 	assert_int_equal(0, stat(env.path, &st));
 	assert_true(st.st_size <= 1000);
 
-	/* Room again: the record goes on, and the first error is not forgotten. */
+	/* With free space, recording resumes, and the first error is remembered. */
 	assert_int_equal(0, setrlimit(RLIMIT_FSIZE, &old));
 	assert_int_equal(0, recorder__event(env.r, "end", T0, text_fields("after")));
 	assert_int_equal(recorder__failed(env.r), -EFBIG);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* scene.h: a directory with the records of several nodes, and what they come to. */
+/* scene.h: a fixture with the records of several nodes, and their merged history. */
 #ifndef CHAOS_TESTS_SCENE_H
 #define CHAOS_TESTS_SCENE_H
 
@@ -38,7 +38,7 @@ static inline void scene__close(struct scene *s)
 	assert_int_equal(rmdir(s->dir), 0); /* nothing else was left there */
 }
 
-/* The first @len bytes of what was written become a file of its own. */
+/* Save the first @len bytes of the events as a separate file. */
 static inline void scene__bytes(struct scene *s, const char *text, size_t len)
 {
 	_cleanup_fclose_ FILE *f = NULL;
@@ -51,7 +51,7 @@ static inline void scene__bytes(struct scene *s, const char *text, size_t len)
 	s->n++;
 }
 
-/* What was written becomes a file, and ends. */
+/* Save the events as a file, and clear them. */
 static inline void scene__take(struct scene *s, struct events *e)
 {
 	fclose(e->f);
@@ -59,7 +59,9 @@ static inline void scene__take(struct scene *s, struct events *e)
 	free(e->text);
 }
 
-/* Merge the files, with nodes and clocks as in them. 0 or a negative errno, with s->err. */
+/*
+ * Merge the files without overriding nodes or clocks. Returns 0, or a negative errno with s->err.
+ */
 static inline int scene__try(struct scene *s)
 {
 	struct merge_input parts[FILES_MAX];
@@ -81,7 +83,7 @@ static inline struct history *scene__merge(struct scene *s)
 	return h;
 }
 
-/* The record of @node begins. @more: members of its run event, with a comma before the first. */
+/* Start the record of @node. @more has extra fields for its run event, with a leading comma. */
 static inline void run_of(struct events *e, const char *node, const char *more)
 {
 	ev__open(e);

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# test_compare.sh: report --compare as people and CI use it, and directories that are no run.
+# test_compare.sh: report --compare as people and CI use it, and invalid run directories.
 . "$(dirname "$0")/../../lib/tap.sh"
 
 dir=$(mktemp -d)

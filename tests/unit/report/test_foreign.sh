@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# test_foreign.sh: `chaos report` of what is no record, or half of one: refused with the file's name and line, and nothing is
-# written there; or read as far as it goes, which is said.
+# test_foreign.sh: `chaos report` rejects an invalid record with its file name and line, and writes nothing.
+# It reads a truncated record as far as it goes, and reports that.
 . "$(dirname "$0")/../../lib/tap.sh"
 
 dir=$(mktemp -d)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_lanes.c: what the report draws is what was recorded: nothing is lost in binning, whatever
- * the run looks like.
+ * test_lanes.c: the chart data matches the record, and binning loses nothing, for runs of any
+ * shape.
  */
 #include "unit/judge/analysis/events.h"
 #include "judge/judge.h"
@@ -75,7 +75,7 @@ static void bins_add_up(void **state)
 	assert_int_equal(json_array_size(at(l, "latency.p99_us")), bins(l, "latency"));
 }
 
-/* Reasons are counted, the most frequent first; reasons without end are counted together. */
+/* Errors are counted, most frequent first. Those beyond the limit are counted together. */
 static void reasons_are_counted(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -108,10 +108,7 @@ static void reasons_are_counted(void **state)
 	assert_int_equal(json_array_size(at(l, "ops.nodes.1.errors")), 0);
 }
 
-/*
- * p50 and p99 in the bin of the return, within 0.4 %, of what was answered; nothing answered is
- * null.
- */
+/* p50 and p99 of successful operations, by completion bin, within 0.4 %. An empty bin is null. */
 static void latency_of_each_bin(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -206,7 +203,7 @@ static void claims_are_intervals(void **state)
 	assert_number(l, "roles.0.nodes.1.claims.0.out_from_us", 11380000);
 	assert_number(l, "roles.0.nodes.1.claims.0.from_us", 11401000);
 
-	/* what it said: two spans, one after the other */
+	/* its roles: two consecutive spans */
 	assert_int_equal(json_array_size(at(l, "roles.0.nodes.0.spans")), 2);
 	assert_word_at(l, "roles.0.nodes.0.spans.0.2", "leader");
 	assert_number(l, "roles.0.nodes.0.spans.0.1", 12001000);
@@ -242,10 +239,7 @@ static void a_possible_overlap_is_marked(void **state)
 	assert_number(l, "roles.0.overlaps.0.to_us", 12001000);
 }
 
-/*
- * A probe that flaps between two answers for a whole run makes no more spans than can be seen;
- * silence is a gap.
- */
+/* A role that flaps for a whole run gives a bounded number of spans. Missing samples are a gap. */
 static void spans_are_bounded(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -261,7 +255,7 @@ static void spans_are_bounded(void **state)
 
 	assert_in_range(json_array_size(at(l, "roles.0.nodes.0.spans")), 500, 2002);
 	assert_int_equal(json_array_size(at(l, "roles.0.nodes.0.gaps")), 2);
-	/* n2 never answered */
+	/* n2 never responded */
 	assert_int_equal(json_array_size(at(l, "roles.0.nodes.1.spans")), 0);
 	assert_int_equal(json_array_size(at(l, "roles.0.nodes.1.gaps")), 1);
 }
@@ -284,7 +278,7 @@ static void traffic_adds_up(void **state)
 	ev__end(&e, 30000, "complete", 0);
 	l = lanes_of(&e);
 
-	/* drawn bins are whole recorded ones: all alike */
+	/* chart bins are multiples of recorded ones, so all are equal */
 	assert_number(l, "traffic.bin_us", 100000);
 	assert_word_at(l, "traffic.nodes.0.node", "n2");
 	assert_int_equal(sum(at(l, "traffic.nodes.0.packets")), 2100);
@@ -294,7 +288,7 @@ static void traffic_adds_up(void **state)
 	assert_number(l, "traffic.nodes.0.syn_total", 300);
 }
 
-/* What was applied is drawn as it was; what was only planned says so. */
+/* Applied windows are drawn as recorded, and those that were only planned are marked. */
 static void faults_as_they_happened(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -355,8 +349,8 @@ static void an_empty_run_has_empty_lanes(void **state)
 	assert_true(json_integer_value(at(l, "to_us")) > json_integer_value(at(l, "from_us")));
 }
 
-/* Whatever instants a record claims, the number of bins is bounded. */
-static void far_instants_make_no_more_bins(void **state)
+/* The number of bins is bounded, whatever timestamps a record has. */
+static void extreme_timestamps_are_bounded(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	struct events e;
@@ -385,7 +379,7 @@ int main(void)
 		cmocka_unit_test(traffic_adds_up),
 		cmocka_unit_test(faults_as_they_happened),
 		cmocka_unit_test(an_empty_run_has_empty_lanes),
-		cmocka_unit_test(far_instants_make_no_more_bins),
+		cmocka_unit_test(extreme_timestamps_are_bounded),
 	};
 
 	return cmocka_run_group_tests_name("lanes", tests, NULL, NULL);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_lanes_groups.c: what services, attempts, queues and the kernel did is in its lane, once. */
+/*
+ * test_lanes_groups.c: service counters, attempts, queues and kernel drops each appear once, in
+ * their lane.
+ */
 #include "unit/judge/analysis/events.h"
 #include "record/reader/history.h"
 #include "report/report.h"
@@ -66,14 +69,14 @@ static void services_add_up(void **state)
 	rows = json_object_get(group(l, "connections"), "rows");
 	assert_int_equal(json_array_size(rows), 2);
 	assert_word_at(rows, "0.label", "n2:80");
-	assert_word_at(rows, "0.series.0.look", "syn");
+	assert_word_at(rows, "0.series.0.style", "syn");
 	assert_number(rows, "0.series.0.total", 13);
 	assert_int_equal(sum(at(rows, "0.series.0.values")), 13);
 	assert_number(rows, "0.series.0.values.20", 13);
 	assert_number(rows, "0.series.1.total", 5);
 	assert_word_at(rows, "0.series.2.place", "down");
 	assert_number(rows, "0.series.2.total", 3);
-	/* what lies beyond the record is in its last bin, not nowhere */
+	/* counts beyond the end of the record go into its last bin */
 	assert_word_at(rows, "1.label", "n2:443");
 	assert_number(rows, "1.series.0.total", 4);
 	rows = json_object_get(group(l, "retransmits"), "rows");
@@ -89,7 +92,7 @@ static void services_add_up(void **state)
 			 250);
 }
 
-/* A run with hundreds of services is drawn in as many rows as can be read: the busiest. */
+/* Of hundreds of services, only the busiest get a row. */
 static void services_are_bounded(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -123,7 +126,7 @@ static void attempt(struct events *e, int intent, int number, int64_t ms, const 
 		 outcome);
 }
 
-static void retries_stand_on_first_attempts(void **state)
+static void retries_are_stacked(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *rows;
@@ -154,8 +157,8 @@ static void queue_at(struct events *e, int64_t ms, int queue, int overflows)
 		 (long long)ms, queue, overflows);
 }
 
-/* A level lasts until the next sample; overflows before the run are not its own. */
-static void queues_are_levels(void **state)
+/* A gauge keeps its value until the next sample. Overflows before the run do not count. */
+static void queues_are_gauges(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *rows;
@@ -213,10 +216,10 @@ static void drops_by_reason(void **state)
 }
 
 /*
- * Arrivals every 2 s from the first fault on stand in one sector; what is not in the window in
- * none.
+ * Arrivals every 2 s from the first fault on fall into one sector. Those outside the window are
+ * ignored.
  */
-static void arrivals_around_their_period(void **state)
+static void phase_plot(void **state)
 {
 	_cleanup_json_ json_t *summary =
 		json_pack("{s:{s:[{s:s, s:f, s:f}, {s:s, s:n, s:f}, {s:s, s:f, s:f}]}}", "herd",
@@ -261,7 +264,7 @@ static void arrivals_at_a_service_without_a_port(void **state)
 	assert_int_equal(sum(at(l, "phase.0.sectors")), 6);
 }
 
-/* Nothing of all this was recorded: no lane, and no word about it. */
+/* Without such events, there are no such lanes. */
 static void absent_is_absent(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
@@ -281,10 +284,10 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(services_add_up),
 		cmocka_unit_test(services_are_bounded),
-		cmocka_unit_test(retries_stand_on_first_attempts),
-		cmocka_unit_test(queues_are_levels),
+		cmocka_unit_test(retries_are_stacked),
+		cmocka_unit_test(queues_are_gauges),
 		cmocka_unit_test(drops_by_reason),
-		cmocka_unit_test(arrivals_around_their_period),
+		cmocka_unit_test(phase_plot),
 		cmocka_unit_test(arrivals_at_a_service_without_a_port),
 		cmocka_unit_test(absent_is_absent),
 	};

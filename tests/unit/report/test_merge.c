@@ -1,15 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_merge.c: what several nodes recorded of a run is one record, and no count of it is lost or
- * doubled.
- */
+/* test_merge.c: merging the records of several nodes neither loses nor duplicates any count. */
 #include "lib/rng.h"
 #include "judge/judge.h"
 #include "record/reader/history.h"
 #include "report/report.h"
 #include "unit/report/scene.h"
 
-/* Hits are sums, the first hit is the first of all, edges are united, phases told once. */
+/* Hits are summed, the first hit is the earliest, edges are united, and phases are written once. */
 static void faults_are_summed(void **state)
 {
 	static const char hit[] = "{\"t_ns\":%d" MS_JSON ",\"type\":\"fault\",\"fault\":\"cut\","
@@ -60,7 +57,7 @@ static void faults_are_summed(void **state)
 	scene__close(&s);
 }
 
-/* --- a record dealt to nodes ------------------------------------------------------------------ */
+/* ---- one record, distributed over nodes ---- */
 
 /* One line of the whole, and the node that has it. */
 struct deal {
@@ -83,7 +80,7 @@ static void deal__run(struct deal *d)
 		fn(&(d)->of[i], __VA_ARGS__); \
 	} while (0)
 
-/* What n1 (at a) and n2 (at b) claim and are asked to write; c does nothing but take part. */
+/* The claims and writes of n1 (on a) and n2 (on b). c only takes part. */
 static void deal__life(struct deal *d)
 {
 	for (int i = 0; i < 3; i++) {
@@ -117,7 +114,7 @@ static void deal__life(struct deal *d)
 	ev__end(&d->all, 30200, "complete", 0);
 }
 
-/* What differs by design is taken out, the rest must be the same. */
+/* Remove what differs by design. The rest must be equal. */
 static void same_numbers(const json_t *x, const json_t *y)
 {
 	static const char *const about[] = {"split_brain", "writes",   "reads",	  "availability",
@@ -137,7 +134,7 @@ static void same_numbers(const json_t *x, const json_t *y)
 	}
 }
 
-static void dealt_and_merged_is_the_same(void **state)
+static void split_and_merge_round_trip(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *x = NULL, *y = NULL, *lanes = NULL;
@@ -157,7 +154,7 @@ static void dealt_and_merged_is_the_same(void **state)
 	assert_int_equal(h->n_hosts, 3);
 	assert_word_at(x, "cluster.nodes.1.node", "b");
 	assert_word_at(x, "cluster.nodes.1.status", "complete");
-	assert_null_at(x, "cluster.clock_epsilon_ms"); /* nobody says */
+	assert_null_at(x, "cluster.clock_epsilon_ms"); /* not recorded */
 	lanes = report__lanes(h, x);
 	assert_word_at(lanes, "hosts.n1.0", "a");
 	assert_word_at(lanes, "hosts.n2.0", "b");
@@ -165,8 +162,8 @@ static void dealt_and_merged_is_the_same(void **state)
 	scene__close(&s);
 }
 
-/* Wherever a node's record is cut, the merged one is read, and says where it ends. */
-static void cut_anywhere(void **state)
+/* Wherever a node's record is truncated, the merged one is readable and reports where it ends. */
+static void truncated_anywhere(void **state)
 {
 	struct rng rng = rng__fork(7, 0);
 	struct deal d;
@@ -243,15 +240,15 @@ static void a_packet_between_nodes_is_counted_once(void **state)
 	assert_int_equal(packets, 7);
 	assert_int_equal(back, 5);
 	assert_int_equal(opened, 1);
-	assert_int_equal(dropped, 3); /* each of its own */
+	assert_int_equal(dropped, 3); /* each node counts its own */
 	scene__close(&s);
 }
 
-/* --- places ----------------------------------------------------------------------------------- */
+/* ---- instances ---- */
 
 /*
- * A pod is on the side of its endpoint; what it wrote and lost is that side's. It claims nothing
- * while it is gone.
+ * A pod is on the side of its endpoint, and so are its writes and losses. It has no claim while it
+ * is gone.
  */
 static void pods_are_where_their_endpoint_is(void **state)
 {
@@ -289,12 +286,12 @@ static void pods_are_where_their_endpoint_is(void **state)
 	assert_word_at(sum, "availability.sides.0.side", "n1/x");
 	assert_int_equal(json_array_size(at(sum, "availability.sides")), 2);
 	may = json_number_value(at(sum, "split_brain.resources.0.may_overlap_s"));
-	/* 12 s before it went, 5 s after; not the 3 s between */
+	/* 12 s before it left and 5 s after it returned, but not the 3 s in between */
 	assert_true(may > 16.9 && may < 17.1);
 	scene__close(&s);
 }
 
-/* --- what is refused -------------------------------------------------------------------------- */
+/* ---- invalid input ---- */
 
 static void refuses(const char *a, const char *b, const char *words)
 {
@@ -328,7 +325,7 @@ static void bad_records(void **state)
 	refuses(HEAD "{\"t_ns\":\"x\",\"type\":\"note\"}\n", NULL, ":2: expected an event");
 	refuses(HEAD "{\"t_ns\":9223372036854775807,\"type\":\"note\"}\n", NULL,
 		":2: `t_ns`: out of range");
-	/* more than 64 bits hold: what is left of it in them is a good time */
+	/* This overflows 64 bits, and would wrap to a valid time. */
 	refuses(HEAD "{\"t_ns\":9999999999999999999,\"type\":\"note\"}\n", NULL,
 		":2: column 27: not JSON: too big integer");
 	refuses(HEAD HEAD, NULL, ":2: event `run`: there can be only one");
@@ -354,8 +351,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(faults_are_summed),
-		cmocka_unit_test(dealt_and_merged_is_the_same),
-		cmocka_unit_test(cut_anywhere),
+		cmocka_unit_test(split_and_merge_round_trip),
+		cmocka_unit_test(truncated_anywhere),
 		cmocka_unit_test(a_packet_between_nodes_is_counted_once),
 		cmocka_unit_test(pods_are_where_their_endpoint_is),
 		cmocka_unit_test(bad_records),

@@ -20,7 +20,7 @@ static bool says(const json_t *summary, const char *words)
 
 /* --- clocks ----------------------------------------------------------------------------------- */
 
-/* Both claim from 12 s to 14 s, on machines whose clocks differ by at most 100 + 300 ms. */
+/* Both claim from 12 s to 14 s, on hosts whose clocks differ by at most 100 + 300 ms. */
 static void claims_of_two_clocks(void **state)
 {
 	static const char *const clock[] = {
@@ -42,7 +42,7 @@ static void claims_of_two_clocks(void **state)
 			}
 			ev__roles(&e[0], "n1", 0, 12000, 1, 1);
 			ev__roles(&e[same ? 0 : 1], "n2", 0, 12000, 0, 1);
-			/* the same: both are watched from one machine */
+			/* the same, but both are probed from one host */
 			ev__roles(&e[0], "n1", 12000, 14000, 1, 1);
 			ev__roles(&e[same ? 0 : 1], "n2", 12000, 14000, 1, 2);
 			ev__roles(&e[0], "n1", 14000, 20000, 0, 1);
@@ -58,7 +58,7 @@ static void claims_of_two_clocks(void **state)
 			if (known)
 				assert_number(sum, "cluster.clock_epsilon_ms", 300);
 			/*
-			 * from the first sample's answer, 12001, to the last one's sending, 13980
+			 * from the first sample's response, 12001, to the last one's request, 13980
 			 */
 			assert_true(must > (known && !same ? 1.578 : 1.978));
 			assert_true(must < (known && !same ? 1.580 : 1.980));
@@ -68,8 +68,8 @@ static void claims_of_two_clocks(void **state)
 		}
 }
 
-/* A clock that is off by more than is read makes nothing certain, and the record is read. */
-static void a_clock_of_another_century(void **state)
+/* A clock offset beyond the limit makes nothing certain, but the record is still readable. */
+static void extreme_clock_offset(void **state)
 {
 	static const char *const clock[] = {"\"clock_offset_ns\":9000000000000000000",
 					    "\"clock_epsilon_ns\":2000000000000000",
@@ -116,7 +116,7 @@ static void killed_and_started_again(void **state)
 
 	(void)state;
 	scene__open(&s);
-	/* the later one first: time puts them in order */
+	/* The later one comes first, and is sorted by time. */
 	run_of(&e, "a", "");
 	ev__phase(&e, 14000, "fault");
 	ev__armed(&e, "cut", 14000);
@@ -130,7 +130,7 @@ static void killed_and_started_again(void **state)
 	ev__armed(&e, "cut", 10000);
 	ev__role(&e, "n1", 11999, 1, 1);
 	scene__take(&s, &e);
-	/* killed again before it had anything to tell */
+	/* killed again before it recorded any event */
 	run_of(&e, "a", ",\"joined_ns\":13000" MS_JSON);
 	scene__take(&s, &e);
 	scene__bytes(&s, "{\"t_ns\":0,\"type\":\"ru", 20); /* killed before it wrote a line */
@@ -151,7 +151,7 @@ static void killed_and_started_again(void **state)
 	scene__close(&s);
 }
 
-/* The next process has taken the faults over, with their counts. */
+/* The next agent has taken over the faults, with their counts. */
 static void killed_and_taken_over(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
@@ -179,7 +179,7 @@ static void killed_and_taken_over(void **state)
 	scene__close(&s);
 }
 
-/* Armed and killed, and nobody else has it: it ended with its process. */
+/* The fault was armed on one node only, whose agent was killed, so it ended with that process. */
 static void what_was_armed_ends_with_its_process(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
@@ -208,7 +208,7 @@ static void what_was_armed_ends_with_its_process(void **state)
 	scene__close(&s);
 }
 
-/* A node of which nothing came is said first, and has ended nothing; nor have the others, here. */
+/* A missing node is reported first. It has no end event, and here neither have the others. */
 static void a_node_is_missing(void **state)
 {
 	_cleanup_json_ json_t *missing =
@@ -248,7 +248,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(claims_of_two_clocks),
-		cmocka_unit_test(a_clock_of_another_century),
+		cmocka_unit_test(extreme_clock_offset),
 		cmocka_unit_test(killed_and_started_again),
 		cmocka_unit_test(killed_and_taken_over),
 		cmocka_unit_test(what_was_armed_ends_with_its_process),

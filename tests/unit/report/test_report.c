@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_report.c: the files of a run directory: complete or untouched, and text is text whatever it
- * says.
+ * test_report.c: report files are either complete or untouched, and untrusted strings are escaped.
  */
 #include "report/report.h"
 #include "unit/judge/analysis/events.h"
@@ -23,7 +22,7 @@ static char *path(const char *name)
 	return s;
 }
 
-/* The text of a file, to be freed; NULL if there is none. */
+/* Return the contents of a file, which the caller frees, or NULL if it does not exist. */
 static char *slurp(const char *name)
 {
 	_cleanup_free_ char *p = path(name);
@@ -114,12 +113,12 @@ static void writes_all_four(void **state)
 	json = slurp("summary.json");
 	read = json_loads(json, 0, NULL);
 	assert_true(json_equal(read, summary));
-	/* again, over what is there */
+	/* again, over the existing files */
 	assert_int_equal(report__render(directory, NULL, &err), 0);
 	assert_int_equal(files(), 5);
 }
 
-/* The data of the page, as a browser would take it: up to the first "</script". */
+/* Extract the data of the page as a browser would: up to the first "</script". */
 static json_t *page_data(const char *html)
 {
 	static const char begin[] = "<script id=\"data\" type=\"application/json\">";
@@ -175,7 +174,7 @@ static void hostile_names_stay_text(void **state)
 	}
 }
 
-/* The page allows itself nothing from elsewhere, and asks for nothing. */
+/* The page's CSP forbids external resources, and the page references none. */
 static void page_needs_nothing(void **state)
 {
 	static const char *const banned[] = {
@@ -193,7 +192,7 @@ static void page_needs_nothing(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(banned); i++) {
 		const char *p = strstr(html, banned[i]);
 
-		/* the name of a namespace is no address */
+		/* an XML namespace is not fetched */
 		while (p && strncmp(p, "http://www.w3.org/2000/svg", 26) == 0)
 			p = strstr(p + 1, banned[i]);
 		if (p)
@@ -217,7 +216,7 @@ static void bad_records_touch_nothing(void **state)
 	assert_string_equal(old, "old");
 }
 
-static void says_what_is_missing(void **state)
+static void reports_missing_files(void **state)
 {
 	struct error err = {0};
 
@@ -229,10 +228,7 @@ static void says_what_is_missing(void **state)
 	assert_int_equal(files(), 0);
 }
 
-/*
- * A file that cannot grow any more, as on a full disk: the old page stays, and nothing half-written
- * beside it.
- */
+/* If a file cannot grow, as on a full disk, the old page stays and no temporary file is left. */
 static void a_full_disk_keeps_the_old_page(void **state)
 {
 	_cleanup_free_ char *before = NULL, *after = NULL;
@@ -260,7 +256,7 @@ static void a_full_disk_keeps_the_old_page(void **state)
 	assert_int_equal(files(), 5);
 }
 
-/* A link that somebody left in a shared directory is replaced, not followed. */
+/* A symlink that somebody planted in a shared directory is replaced, not followed. */
 static void links_are_not_followed(void **state)
 {
 	_cleanup_free_ char *link = path("report.html"), *victim = path("victim"), *text = NULL;
@@ -285,7 +281,7 @@ int main(void)
 		cmocka_unit_test_teardown(hostile_names_stay_text, empty_dir),
 		cmocka_unit_test_teardown(page_needs_nothing, empty_dir),
 		cmocka_unit_test_teardown(bad_records_touch_nothing, empty_dir),
-		cmocka_unit_test_teardown(says_what_is_missing, empty_dir),
+		cmocka_unit_test_teardown(reports_missing_files, empty_dir),
 		cmocka_unit_test_teardown(a_full_disk_keeps_the_old_page, empty_dir),
 		cmocka_unit_test_teardown(links_are_not_followed, empty_dir),
 	};

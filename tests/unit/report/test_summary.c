@@ -144,7 +144,7 @@ static void gaps_by_side(void **state)
 	assert_null_at(s, "availability.t_stepdown_s");
 }
 
-static void a_longer_gap_before_the_cut_is_not_its_work(void **state)
+static void gap_before_partition_is_ignored(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL;
@@ -190,7 +190,10 @@ static void a_side_without_any_ack(void **state)
 	ev__cut(&e);
 	ev__add(&e, "n2", 6, 9900, 9990, "ok");
 	s = ev__until(&e, 30000, "final");
-	/* it had no answer before the cut either: counted from the cut on */
+	/*
+	 * It had no response before the partition either, so the gap counts from the partition's
+	 * start.
+	 */
 	assert_number(s, "availability.sides.0.longest_gap_s", 20);
 	/* from the last acknowledgement to the end, which is not the run's fault */
 	assert_number(s, "availability.sides.1.longest_gap_s", 30 - 9.99);
@@ -238,7 +241,7 @@ static void an_old_leader_seen_again_has_not_stepped_down(void **state)
 	assert_null_at(s, "availability.t_elect_s");
 }
 
-static void who_leads_when_first_asked_has_not_taken_over(void **state)
+static void initial_leader_is_no_failover(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL;
@@ -297,7 +300,7 @@ static void syn_bins(void **state)
 }
 
 /*
- * Nothing tells two holders of an address apart; the newcomer yields when it hears the other
+ * Nothing distinguishes two holders of an address. The newcomer yields when it hears the other
  * again.
  */
 static void a_rival_that_yields(void **state)
@@ -321,7 +324,7 @@ static void a_rival_that_yields(void **state)
 		"throughout."));
 }
 
-static void clients_in_words(void **state)
+static void client_findings(void **state)
 {
 	struct events e;
 	_cleanup_json_ json_t *s = NULL, *t = NULL;
@@ -371,7 +374,7 @@ static void minority_acks(void **state)
 	assert_true(ev__says(t, "n1, a minority, acknowledged 1 write during the partition."));
 }
 
-/* Two partitions: nodes are on one side if no partition parts them. */
+/* With two partitions, nodes are on the same side if neither separates them. */
 static void sides_of_two_partitions(void **state)
 {
 	struct events e;
@@ -530,7 +533,7 @@ static bool has_finding(const json_t *s, const char *text)
 	return false;
 }
 
-static void many_faults_are_told_in_one_sentence(void **state)
+static void many_faults_share_one_finding(void **state)
 {
 	(void)state;
 	for (int n = 2; n <= 20; n += 18) {
@@ -562,16 +565,16 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(names_and_units),
 		cmocka_unit_test(gaps_by_side),
-		cmocka_unit_test(a_longer_gap_before_the_cut_is_not_its_work),
+		cmocka_unit_test(gap_before_partition_is_ignored),
 		cmocka_unit_test(an_earlier_leader_is_not_the_next_one),
 		cmocka_unit_test(a_side_without_any_ack),
 		cmocka_unit_test(who_steps_down_and_who_takes_over),
 		cmocka_unit_test(an_old_leader_seen_again_has_not_stepped_down),
-		cmocka_unit_test(who_leads_when_first_asked_has_not_taken_over),
+		cmocka_unit_test(initial_leader_is_no_failover),
 		cmocka_unit_test(nobody_leads),
 		cmocka_unit_test(syn_bins),
 		cmocka_unit_test(a_rival_that_yields),
-		cmocka_unit_test(clients_in_words),
+		cmocka_unit_test(client_findings),
 		cmocka_unit_test(minority_acks),
 		cmocka_unit_test(sides_of_two_partitions),
 		cmocka_unit_test(without_a_partition_every_node_is_a_side),
@@ -579,7 +582,7 @@ int main(void)
 		cmocka_unit_test(series),
 		cmocka_unit_test(junit),
 		cmocka_unit_test(junit_without_expectations),
-		cmocka_unit_test(many_faults_are_told_in_one_sentence),
+		cmocka_unit_test(many_faults_share_one_finding),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_wire.c: epochs that cannot be right, VRRP senders and addresses that move: found, and not
- * found.
- */
+/* test_wire.c: detection of implausible epochs, concurrent VRRP senders and moving addresses. */
 #include "unit/judge/analysis/events.h"
 #include "judge/analysis/analysis.h"
 #include "judge/judge.h"
@@ -170,7 +167,7 @@ static void an_address_that_moves(void **state)
 	       "2 times (seen by n1, the last time at +2.0 s), and moved back to an earlier one");
 }
 
-/* All of it, as numbers that expectations can speak of, and as lanes. */
+/* The same as metrics for expectations, and as lanes. */
 static void numbers_and_lanes(void **state)
 {
 	static const char *const holds[] = {
@@ -216,7 +213,7 @@ static void numbers_and_lanes(void **state)
 	assert_int_equal(json_integer_value(json_object_get(v, "total")), 2);
 }
 
-/* Without such events there is nothing to speak of. */
+/* Without such events, the metrics are null. */
 static void nothing_on_the_wire(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;

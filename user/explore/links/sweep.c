@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* sweep.c: discovers the links in a control run, then runs the trials of each link. */
-#include "lib/cleanup.h"
 #include "explore/explore.h"
-
-#include "record/reader/history.h"
 #include "explore/links/links.h"
 #include "explore/runner/pool.h"
 #include "explore/variant.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/text.h"
+#include "record/reader/history.h"
 #include "report/report.h"
 
 #include <string.h>

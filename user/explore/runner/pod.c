@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/runner/pod.h"
-#include "lib/cleanup.h"
-#include "spec/experiment/experiment.h"
 
-#include "explore/runner/cluster.h"
 #include "explore/runner/archive.h"
+#include "explore/runner/cluster.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/file.h"
+#include "spec/experiment/experiment.h"
 
 #include <dlfcn.h>
 #include <fcntl.h>
@@ -105,10 +105,11 @@ int pod__run_trial(const char *file, const volatile int *stop, int wake_fd, json
 	do
 		r = pool__wait(pool, NS_PER_S, wake_fd, &res);
 	while (r == -EAGAIN && !*stop);
-	if (*stop)
-		r = -EINTR;
-	if (!r)
-		*ret = archive__pack(&res, dir);
+	if (r)
+		return *stop ? -EINTR : r;
 	json_decref(res.summary);
-	return r;
+	if (*stop)
+		return -EINTR;
+	*ret = archive__pack(&res, dir);
+	return 0;
 }

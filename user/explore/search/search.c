@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* search.c: runs trials until one fails reproducibly, then shrinks it. */
 #include "explore/search/corpus.h"
-#include "lib/cleanup.h"
-#include "explore/search/trials.h"
-
 #include "explore/search/coverage.h"
 #include "explore/search/minimal.h"
 #include "explore/search/shrink.h"
+#include "explore/search/trials.h"
+#include "lib/cleanup.h"
 #include "lib/file.h"
 #include "report/report.h"
 
@@ -98,7 +97,9 @@ static int start_next(struct trials *t, size_t n_before, struct error *err)
 	    !(t->o->random ? strategy__draw : strategy__next)(&s, &next))
 		return 0;
 	r = trials__start(t, &next, err);
-	return r ? r : 1;
+	if (r)
+		return r;
+	return 1;
 }
 
 /* Repeat trial @id. Returns 1 if it fails in most runs, 0 if it does not or is undecided. */
@@ -239,7 +240,7 @@ static int write_minimal(struct trials *t, const struct search_finding *f,
 	_cleanup_free_ char *passes = trials__describe(t, &f->passes);
 	_cleanup_free_ char *path = xasprintf("%s/minimal.yaml", t->o->out);
 	_cleanup_(cleanup_text) struct text comment = {0};
-	struct strategy_timing l;
+	struct strategy_timing timing;
 	const struct strategy s = {.v = t->log.v, .n = t->log.n};
 	const struct trial postponed = trials__postpone(t, &f->trial);
 	struct minimal m = {.resolved = t->e->resolved,
@@ -253,8 +254,8 @@ static int write_minimal(struct trials *t, const struct search_finding *f,
 		  description, t->log.v[all->last_failed].result.reason, all->failures, all->runs);
 	if (f->passes.n)
 		text__add(&comment, "# It passes with: %s.\n", passes);
-	strategy__timing(&s, &l);
-	m.duration_ns = trial__duration(&postponed, l.elect_ns * 3 / 2);
+	strategy__timing(&s, &timing);
+	m.duration_ns = trial__duration(&postponed, timing.elect_ns * 3 / 2);
 	m.comment = comment.v;
 	r = file__read_at(AT_FDCWD, t->e->file, EXPERIMENT_MAX_BYTES, false, &source, &len);
 	if (r < 0)

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/trials.h"
 
-#include "lib/cleanup.h"
-#include "run/run.h"
-
 #include "explore/variant.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/hash.h"
+#include "run/run.h"
 
 #include <string.h>
 #include <sys/stat.h>
@@ -58,7 +57,6 @@ int trials__open(struct trials *t, const struct experiment *e, const struct expl
 
 void trials__close(struct trials *t)
 {
-
 	pool__free(t->pool);
 	trial_log__close(&t->log);
 	servers__reset(&t->servers);
@@ -67,11 +65,11 @@ void trials__close(struct trials *t)
 int64_t trials__duration(const struct trials *t, const struct trial *trial)
 {
 	const struct strategy s = {.v = t->log.v, .n = t->log.n};
-	struct strategy_timing l;
+	struct strategy_timing timing;
 
-	strategy__timing(&s, &l);
+	strategy__timing(&s, &timing);
 	/* The control run has the duration that the user configured. */
-	return trial->n || trial->tail_ns ? trial__duration(trial, l.elect_ns * 3 / 2)
+	return trial->n || trial->tail_ns ? trial__duration(trial, timing.elect_ns * 3 / 2)
 					  : t->e->duration_ns;
 }
 
@@ -108,16 +106,16 @@ int trials__generate(const struct trials *t, const struct trial *trial, size_t i
 
 static int run(struct trials *t, size_t id, struct error *err)
 {
-	struct trial_entry *tried = &t->log.v[id];
+	struct trial_entry *entry = &t->log.v[id];
 	_cleanup_free_ char *yaml = NULL;
 	char name[TRIAL_PATH_SIZE], dir[4096];
-	int r = trials__generate(t, &tried->trial, id, &yaml, err);
+	int r = trials__generate(t, &entry->trial, id, &yaml, err);
 
 	if (r)
 		return r;
-	tried->attempts++;
+	entry->attempts++;
 	snprintf(dir, sizeof(dir), "%s/%s", t->o->out,
-		 trial_log__dir(tried, id, name, sizeof(name)));
+		 trial_log__dir(entry, id, name, sizeof(name)));
 	run_dir__remove(dir); /* left behind by an interrupted trial */
 	return pool__start(t->pool, dir, yaml, id, err);
 }

@@ -4,7 +4,6 @@
 #define CHAOS_EXPLORE_TRIALS_H
 
 #include "explore/explore.h"
-
 #include "explore/runner/pool.h"
 #include "explore/search/trial_log.h"
 
@@ -60,10 +59,9 @@ int trials__wait(struct trials *t, size_t *ret_id, struct error *err);
 int trials__check_host(struct trials *t, int64_t duration_ns, struct error *err);
 
 struct trial_tally {
-	size_t ended;	       /* completed runs of this trial */
-	size_t failures, runs; /* conclusive runs: the failed ones, and all */
-	size_t last_failed,
-		last_passed; /* ids of the last failed and the last passed run, or SIZE_MAX */
+	size_t ended;			 /* completed runs of this trial */
+	size_t failures, runs;		 /* conclusive runs: the failed ones, and all */
+	size_t last_failed, last_passed; /* trial ids; SIZE_MAX: none */
 };
 /* True if @x failed in a way that counts; see safety_only. */
 bool trials__is_failure(const struct trials *t, const struct trial_entry *x);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "lib/clock.h"
 #include "observe/traffic/vrrp.h"
+
+#include "lib/clock.h"
 
 #include <string.h>
 #include <sys/socket.h>

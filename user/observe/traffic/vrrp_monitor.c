@@ -106,14 +106,13 @@ static int monitor_open(void *arg, struct error *err)
 {
 	struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL)};
 	struct vrrp_monitor *w = arg;
-	int r;
 
 	/* With protocol 0, the socket receives no packets until the filter is attached. */
 	w->fd = socket(AF_PACKET, SOCK_RAW | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	r = w->fd < 0 ? -errno : attach_filter(w->fd);
-	if (!r && bind(w->fd, (struct sockaddr *)&all, sizeof(all)) < 0)
-		r = -errno;
-	return r ? err__set(err, r, "cannot open a packet socket: %s", strerror(-r)) : 0;
+	if (w->fd < 0 || attach_filter(w->fd) ||
+	    bind(w->fd, (struct sockaddr *)&all, sizeof(all)) < 0)
+		return err__set(err, -errno, "cannot open a packet socket: %s", strerror(errno));
+	return 0;
 }
 
 static void receive(struct vrrp_monitor *w)

@@ -1011,7 +1011,9 @@ static int open_segment(struct merge *m, struct merge_segment *seg, const struct
 	if (!seg->f)
 		return err__set(m->err, -errno, "%s: %s", seg->file, strerror(errno));
 	r = segment__next(m, seg);
-	return r <= 0 ? r : parse_run_event(m, seg, from);
+	if (r <= 0)
+		return r;
+	return parse_run_event(m, seg, from);
 }
 
 static int format_host(struct merge *m, struct merge_segment *seg)

@@ -686,17 +686,17 @@ static void parse_verb(struct event_parser *ep, struct history *h, const json_t 
 }
 
 /* Return the number of a string key. Each distinct string gets its own. */
-static int key_number(struct event_parser *ep, struct history *h, const char *word)
+static int key_number(struct event_parser *ep, struct history *h, const char *key)
 {
-	const json_t *known = json_object_get(ep->keys.index, word);
+	const json_t *known = json_object_get(ep->keys.index, key);
 	struct history_names *keys = &h->keys;
 
 	if (known)
 		return HISTORY_KEY_MAX + 1 + (int)json_integer_value(known);
 	if (keys->n >= INT_MAX - HISTORY_KEY_MAX - 1)
 		event__error(ep, "`key`: too many different ones");
-	event__declare(ep, &ep->keys, word);
-	*ARRAY_ADD(keys->v, keys->n) = event__intern(ep, word);
+	event__declare(ep, &ep->keys, key);
+	*ARRAY_ADD(keys->v, keys->n) = event__intern(ep, key);
 	return HISTORY_KEY_MAX + (int)keys->n;
 }
 
@@ -1249,5 +1249,7 @@ int history__load(const char *dir, struct history **ret, struct error *err)
 	_cleanup_(cleanup_history_reader) struct history_reader *x = NULL;
 	int r = history_reader__open(dir, &x, err);
 
-	return r ? r : history_reader__finish(x, ret, err);
+	if (r)
+		return r;
+	return history_reader__finish(x, ret, err);
 }

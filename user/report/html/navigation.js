@@ -145,14 +145,14 @@
 		if (row)
 			row.canvas.scrollIntoView({ block: 'nearest', behavior: matchMedia('(prefers-reduced-motion: reduce)').matches ? 'auto' : 'smooth' });
 		const message = (p.n > 1 ? R.count(p.n) + ' writes' : 'A write') + ' acknowledged on ' + p.node + ' at ' + R.at(p.at, 1e3) + (R.L.to_us >= 6e8 ? '' : ' s') + ', lost later';
-		$('lost-words').textContent = message;
-		$('say').textContent = message;
+		$('lost-label').textContent = message;
+		$('announce').textContent = message;
 		document.documentElement.dataset.lost = index;
 	}
 	R.jumpLost = jump;
 	if (lost.length) {
 		$('lost').hidden = false;
-		$('lost-words').textContent = R.plural(lost.reduce((s, p) => s + p.n, 0), 'lost write');
+		$('lost-label').textContent = R.plural(lost.reduce((s, p) => s + p.n, 0), 'lost write');
 		$('lost-next').addEventListener('click', () => jump(1));
 		$('lost-prev').addEventListener('click', () => jump(-1));
 	}

@@ -209,7 +209,7 @@
 		}));
 	}
 	T.announce = () => {
-		document.getElementById('say').textContent = 'At ' + R.at(T.cur, 1e4) + ' seconds. ' + T.groups.filter(g => !g.node.classList.contains('folded'))
+		document.getElementById('announce').textContent = 'At ' + R.at(T.cur, 1e4) + ' seconds. ' + T.groups.filter(g => !g.node.classList.contains('folded'))
 			.map(g => g.title + ': ' + g.rows.filter(r => r.label).map(r => r.label + ' ' + r.text).join('; ')).join('. ');
 	};
 	T.read = read;
