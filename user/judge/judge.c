@@ -13,15 +13,15 @@
 json_t *judge__summary(const struct history *h)
 {
 	_cleanup_(analysis__free) struct analysis a = {.h = h};
-	json_auto_t *doubts = NULL;
+	json_auto_t *inconclusive = NULL;
 	json_t *o;
 
 	analysis__run(h, &a);
 	o = summary__numbers(&a);
 	json_object_set_new(o, "checks", checks__json(h, a.claims));
 	json_object_set_new(o, "wire", vrrp__json(h));
-	doubts = verdict__decide(&a, o);
+	inconclusive = verdict__decide(&a, o);
 	json_object_set_new(o, "findings",
-			    findings__build(&a, doubts, json_object_get(o, "checks")));
+			    findings__build(&a, inconclusive, json_object_get(o, "checks")));
 	return o;
 }

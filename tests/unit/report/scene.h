@@ -52,7 +52,7 @@ static inline void scene__bytes(struct scene *s, const char *text, size_t len)
 }
 
 /* Save the events as a file, and clear them. */
-static inline void scene__take(struct scene *s, struct events *e)
+static inline void scene__take(struct scene *s, struct ev_record *e)
 {
 	fclose(e->f);
 	scene__bytes(s, e->text, e->len);
@@ -84,7 +84,7 @@ static inline struct history *scene__merge(struct scene *s)
 }
 
 /* Start the record of @node. @more has extra fields for its run event, with a leading comma. */
-static inline void run_of(struct events *e, const char *node, const char *more)
+static inline void run_of(struct ev_record *e, const char *node, const char *more)
 {
 	ev__open(e);
 	ev__line(e,

@@ -8,7 +8,7 @@
 #include "record/reader/history.h"
 #include "report/report.h"
 
-static json_t *lanes_of(struct events *e)
+static json_t *lanes_of(struct ev_record *e)
 {
 	_cleanup_(cleanup_history) struct history *h = ev__history(e);
 	_cleanup_json_ json_t *s = judge__summary(h);
@@ -44,10 +44,10 @@ static void bins_add_up(void **state)
 {
 	static const char *const outcomes[] = {"ok", "fail", "unknown"};
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	for (int i = 0; i < 900; i++)
 		ev__add(&e, i % 2 ? "n2" : "n1", i, i * 33, i * 33 + (i % 7), outcomes[i % 3]);
 	ev__read(&e, "n1", 0, 40, 41, "ok", true);
@@ -80,11 +80,11 @@ static void reasons_are_counted(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *errors;
-	struct events e;
+	struct ev_record e;
 	int64_t n = 0;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	for (int i = 0; i < 50; i++)
 		ev__line(&e,
 			 "{\"t_ns\":%d000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,"
@@ -112,10 +112,10 @@ static void reasons_are_counted(void **state)
 static void latency_of_each_bin(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	for (int i = 1; i <= 10; i++)
 		ev__add(&e, "n1", i, 1010 - i, 1010, "ok");
 	ev__add(&e, "n1", 11, 10, 1011, "unknown");
@@ -131,10 +131,10 @@ static void latency_of_each_bin(void **state)
 static void lost_writes_are_points(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__add(&e, "n1", 0, 100, 101, "ok");
 	ev__add(&e, "n1", 1, 12000, 12001, "ok");
 	ev__add(&e, "n1", 2, 13000, 13001, "ok");
@@ -160,11 +160,11 @@ static void points_are_bounded(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *points;
-	struct events e;
+	struct ev_record e;
 	int64_t n = 0;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	for (int i = 0; i < 10000; i++)
 		ev__add(&e, "n1", i, i * 3, i * 3 + 1, "ok");
 	ev__final(&e, "n1", 1, 30000, true, "");
@@ -183,10 +183,10 @@ static void points_are_bounded(void **state)
 static void claims_are_intervals(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__roles(&e, "n1", 0, 12000, 1, 2);
 	ev__roles(&e, "n1", 12000, 30000, 0, 3);
 	ev__roles(&e, "n2", 0, 11400, 0, 2);
@@ -222,10 +222,10 @@ static void claims_are_intervals(void **state)
 static void a_possible_overlap_is_marked(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__roles(&e, "n1", 0, 12000, 1, 2);
 	ev__roles(&e, "n1", 12000, 30000, 0, 3);
 	ev__roles(&e, "n2", 0, 12000, 0, 2);
@@ -243,10 +243,10 @@ static void a_possible_overlap_is_marked(void **state)
 static void spans_are_bounded(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	for (int i = 0; i < 12000; i++)
 		ev__role(&e, "n1", 2 * i, i % 2 ? -1 : 0, -1);
 	ev__role(&e, "n1", 28000, 0, -1);
@@ -263,10 +263,10 @@ static void spans_are_bounded(void **state)
 static void traffic_adds_up(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	for (int i = 1; i <= 300; i++)
 		ev__line(&e,
 			 "{\"t_ns\":%d00000000,\"type\":\"traffic\",\"node\":\"n2\",\"bin_ns\":"
@@ -292,14 +292,15 @@ static void traffic_adds_up(void **state)
 static void faults_as_they_happened(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "{\"name\":\"cut\",\"parts\":[\"partition\"],"
-					   "\"windows\":[[10000000000,"
-					   "12000000000],[20000000000,22000000000]],\"edges\":[["
-					   "\"n1\",\"n2\"]],"
-					   "\"sides\":[[\"n1\"],[\"n2\"]],\"mechanism\":\"tcx\"}"});
+	ev__run(&e,
+		(struct ev_run){.faults = "{\"name\":\"cut\",\"parts\":[\"partition\"],"
+					  "\"windows\":[[10000000000,"
+					  "12000000000],[20000000000,22000000000]],\"edges\":[["
+					  "\"n1\",\"n2\"]],"
+					  "\"sides\":[[\"n1\"],[\"n2\"]],\"mechanism\":\"tcx\"}"});
 	ev__armed(&e, "cut", 10001);
 	ev__line(&e, "{\"t_ns\":10005000000,\"type\":\"fault\",\"fault\":\"cut\",\"occurrence\":0,"
 		     "\"event\":\"first_hit\"}");
@@ -327,7 +328,7 @@ static void an_empty_run_has_empty_lanes(void **state)
 {
 	static const char *const empty[] = {"faults", "roles", "edges", "notes", "phases"};
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	ev__open(&e);
@@ -353,10 +354,10 @@ static void an_empty_run_has_empty_lanes(void **state)
 static void extreme_timestamps_are_bounded(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__add(&e, "n1", 0, -900000, -899999, "ok");
 	ev__add(&e, "n1", 1, 900000000000, 900000000001, "ok");
 	l = lanes_of(&e);

@@ -7,7 +7,7 @@
 #include "record/reader/history.h"
 #include "report/report.h"
 
-static json_t *lanes_with(struct events *e, const json_t *summary)
+static json_t *lanes_with(struct ev_record *e, const json_t *summary)
 {
 	_cleanup_(cleanup_history) struct history *h = ev__history(e);
 	json_t *l = report__lanes(h, summary);
@@ -50,10 +50,10 @@ static void services_add_up(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *rows;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__line(&e, BINS("n1", 80, 1000,
 			  "\"packets\":[9,9,9,9],\"syn\":[3,0,1,2],\"syn_again\":[0,5,0,0],"
 			  "\"dropped\":[0,5,0,0]"));
@@ -97,10 +97,10 @@ static void services_are_bounded(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *rows;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	for (int port = 1; port <= 300; port++)
 		ev__line(&e,
 			 "{\"t_ns\":5000000000,\"type\":\"bins\",\"client\":\"n1\",\"server\":"
@@ -115,7 +115,7 @@ static void services_are_bounded(void **state)
 	assert_word_at(rows, "11.label", "n2:300");
 }
 
-static void attempt(struct events *e, int intent, int number, int64_t ms, const char *outcome)
+static void attempt(struct ev_record *e, int intent, int number, int64_t ms, const char *outcome)
 {
 	ev__line(e,
 		 "{\"t_ns\":%lld000000,\"type\":\"op\",\"workload\":\"set\",\"client\":0,\"node\":"
@@ -130,10 +130,10 @@ static void retries_are_stacked(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *rows;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	attempt(&e, 1, 0, 1000, "unknown");
 	attempt(&e, 1, 1, 1020, "unknown");
 	attempt(&e, 1, 2, 1500, "ok");
@@ -149,7 +149,7 @@ static void retries_are_stacked(void **state)
 	assert_number(rows, "0.series.1.values.30", 1);
 }
 
-static void queue_at(struct events *e, int64_t ms, int queue, int overflows)
+static void queue_at(struct ev_record *e, int64_t ms, int queue, int overflows)
 {
 	ev__line(e,
 		 "{\"t_ns\":%lld000000,\"type\":\"listen\",\"node\":\"n1\",\"port\":80,\"queue\":%"
@@ -162,10 +162,10 @@ static void queues_are_gauges(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *rows;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	queue_at(&e, 100, 0, 4);
 	queue_at(&e, 1000, 9, 4);
 	queue_at(&e, 1010, 5, 7);
@@ -188,10 +188,10 @@ static void drops_by_reason(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	const json_t *rows;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__line(&e, "{\"t_ns\":1100000000,\"type\":\"drops\",\"node\":\"n1\",\"from_ns\":"
 		     "1000000000,\"reasons\":{\"NO_SOCKET\":1,\"TCP_OVERFLOW\":7}}");
 	ev__line(&e, "{\"t_ns\":1200000000,\"type\":\"drops\",\"node\":null,\"from_ns\":1100000000,"
@@ -227,10 +227,10 @@ static void phase_plot(void **state)
 			  0.9, "metric", "syn", "synchrony_period_s", "synchrony_r", 0.1, "metric",
 			  "syn", "synchrony_period_s", 1e300, "synchrony_r", 0.9);
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = CUT});
+	ev__run(&e, (struct ev_run){.faults = CUT});
 	ev__armed(&e, "cut", 10000);
 	for (int i = 0; i < 10; i++)
 		attempt(&e, i, 0, 8500 + 2000 * i, "ok");
@@ -252,10 +252,10 @@ static void arrivals_at_a_service_without_a_port(void **state)
 		json_pack("{s:{s:[{s:s, s:s, s:f, s:f}]}}", "herd", "metrics", "metric", "syn",
 			  "service", "n2", "synchrony_period_s", 2.0, "synchrony_r", 0.9);
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__line(&e, BINS("n1", 0, 1000, "\"syn\":[3,0,1,2]"));
 	ev__line(&e, BINS("n1", 80, 1000, "\"syn\":[9,9,9,9]"));
 	ev__end(&e, 30000, "complete", 0);
@@ -268,10 +268,10 @@ static void arrivals_at_a_service_without_a_port(void **state)
 static void absent_is_absent(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__add(&e, "n1", 1, 10, 11, "ok");
 	ev__end(&e, 30000, "complete", 0);
 	l = lanes_with(&e, NULL);

@@ -14,7 +14,7 @@ static void faults_are_summed(void **state)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
 	struct scene s;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	scene__open(&s);
@@ -61,7 +61,7 @@ static void faults_are_summed(void **state)
 
 /* One line of the whole, and the node that has it. */
 struct deal {
-	struct events all, of[3];
+	struct ev_record all, of[3];
 };
 
 static void deal__run(struct deal *d)
@@ -208,7 +208,7 @@ static void a_packet_between_nodes_is_counted_once(void **state)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	int64_t packets = 0, back = 0, opened = 0, dropped = 0;
 	struct scene s;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	scene__open(&s);
@@ -257,7 +257,7 @@ static void pods_are_where_their_endpoint_is(void **state)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
 	struct scene s;
-	struct events e;
+	struct ev_record e;
 	double may;
 
 	(void)state;

@@ -32,7 +32,7 @@ static void claims_of_two_clocks(void **state)
 		for (int same = 0; same < 2; same++) {
 			_cleanup_(cleanup_history) struct history *h = NULL;
 			_cleanup_json_ json_t *sum = NULL;
-			struct events e[2];
+			struct ev_record e[2];
 			struct scene s;
 			double must, may, widened = !known ? 0 : same ? 0.2 : 0.4;
 
@@ -85,7 +85,7 @@ static void extreme_clock_offset(void **state)
 		scene__open(&s);
 		for (int i = 0; i < 2; i++) {
 			char more[128];
-			struct events e;
+			struct ev_record e;
 
 			snprintf(more, sizeof(more), ",%s",
 				 i ? clock[k] : "\"clock_epsilon_ns\":1000");
@@ -112,7 +112,7 @@ static void killed_and_started_again(void **state)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
 	struct scene s;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	scene__open(&s);
@@ -157,7 +157,7 @@ static void killed_and_taken_over(void **state)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
 	struct scene s;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	scene__open(&s);
@@ -185,7 +185,7 @@ static void what_was_armed_ends_with_its_process(void **state)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
 	struct scene s;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	scene__open(&s);
@@ -221,7 +221,7 @@ static void a_node_is_missing(void **state)
 		struct merge_input part = {.clock_offset_ns = RECORD_CLOCK_UNKNOWN,
 					   .clock_epsilon_ns = RECORD_CLOCK_UNKNOWN};
 		struct scene s;
-		struct events e;
+		struct ev_record e;
 
 		scene__open(&s);
 		run_of(&e, "a", "");

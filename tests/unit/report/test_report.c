@@ -72,7 +72,7 @@ static int empty_dir(void **state)
 
 static void small_run(const char *names)
 {
-	struct events e;
+	struct ev_record e;
 
 	ev__open(&e);
 	ev__line(&e,

@@ -85,7 +85,7 @@ static void names_and_units(void **state)
 		"recorder.lost_events",
 		"recorder.probe_gaps",
 	};
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -116,7 +116,7 @@ static void names_and_units(void **state)
 
 static void gaps_by_side(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -146,7 +146,7 @@ static void gaps_by_side(void **state)
 
 static void gap_before_partition_is_ignored(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -160,7 +160,7 @@ static void gap_before_partition_is_ignored(void **state)
 
 static void an_earlier_leader_is_not_the_next_one(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -183,7 +183,7 @@ static void an_earlier_leader_is_not_the_next_one(void **state)
 
 static void a_side_without_any_ack(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -201,7 +201,7 @@ static void a_side_without_any_ack(void **state)
 
 static void who_steps_down_and_who_takes_over(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -227,7 +227,7 @@ static void who_steps_down_and_who_takes_over(void **state)
 
 static void an_old_leader_seen_again_has_not_stepped_down(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -243,7 +243,7 @@ static void an_old_leader_seen_again_has_not_stepped_down(void **state)
 
 static void initial_leader_is_no_failover(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -255,7 +255,7 @@ static void initial_leader_is_no_failover(void **state)
 
 static void nobody_leads(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -271,7 +271,7 @@ static void nobody_leads(void **state)
 
 static void syn_bins(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -305,7 +305,7 @@ static void syn_bins(void **state)
  */
 static void a_rival_that_yields(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -326,7 +326,7 @@ static void a_rival_that_yields(void **state)
 
 static void client_findings(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL, *t = NULL;
 
 	(void)state;
@@ -358,7 +358,7 @@ static void client_findings(void **state)
 
 static void minority_acks(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL, *t = NULL;
 
 	(void)state;
@@ -377,12 +377,12 @@ static void minority_acks(void **state)
 /* With two partitions, nodes are on the same side if neither separates them. */
 static void sides_of_two_partitions(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
 	ev__run(&e,
-		(struct run){
+		(struct ev_run){
 			.faults = CUT
 			",{\"name\":\"two\",\"parts\":[\"partition\"],\"windows\":[[22000000000,"
 			"24000000000]],\"edges\":[],\"sides\":[[\"n1\",\"n2\"],[\"n3\"]]}",
@@ -401,12 +401,12 @@ static void sides_of_two_partitions(void **state)
 
 static void without_a_partition_every_node_is_a_side(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
 	ev__run(&e,
-		(struct run){
+		(struct ev_run){
 			.faults =
 				"{\"name\":\"loss\",\"parts\":[\"loss\"],\"windows\":[[10000000000,"
 				"20000000000]],\"edges\":[[\"n1\",\"other\"]],\"sides\":[]}"});
@@ -425,11 +425,11 @@ static void without_a_partition_every_node_is_a_side(void **state)
 
 static void a_crashed_run(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__armed(&e, "cut", 10000);
 	ev__add(&e, "n1", 1, 12000, 12300, "ok");
 	s = ev__summary(&e);
@@ -446,7 +446,7 @@ static void a_crashed_run(void **state)
 
 static void series(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_free_ char *csv = NULL;
 
@@ -475,14 +475,14 @@ static void series(void **state)
 
 static void junit(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_free_ char *xml = NULL;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
 	ev__run(&e,
-		(struct run){
+		(struct ev_run){
 			.expect = "\"writes.acked >= 1\",\"writes.lost == 0\",\"writes.acked < 1\","
 				  "\"bad <&\\\"'\\u0001\\uffff> path\""});
 	ev__armed(&e, "cut", 10000);
@@ -505,13 +505,13 @@ static void junit(void **state)
 
 static void junit_without_expectations(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_free_ char *xml = NULL;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.workloads = "", .resources = ""});
+	ev__run(&e, (struct ev_run){.workloads = "", .resources = ""});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 0);
 	ev__end(&e, 30000, "complete", 0);
@@ -538,7 +538,7 @@ static void many_faults_share_one_finding(void **state)
 	(void)state;
 	for (int n = 2; n <= 20; n += 18) {
 		_cleanup_(json_decrefp) json_t *s = NULL;
-		struct events e;
+		struct ev_record e;
 		char faults[20 * 80];
 		size_t len = 0;
 
@@ -547,7 +547,7 @@ static void many_faults_share_one_finding(void **state)
 						"%s{\"name\":\"f%d\",\"parts\":[\"delay\"],"
 						"\"windows\":[[%d" MS_JSON ",%d" MS_JSON "]]}",
 						i ? "," : "", i, 1000 * i + 1000, 1000 * i + 1500);
-		ev__run(&e, (struct run){.faults = faults});
+		ev__run(&e, (struct ev_run){.faults = faults});
 		for (int i = 0; i < n; i++)
 			ev__line(&e,
 				 "{\"t_ns\":%d" MS_JSON ",\"type\":\"fault\",\"fault\":\"f%d\","

@@ -11,7 +11,7 @@ static const char *const about_epochs[] = {"The epochs of", NULL};
 static const char *const about_wire[] = {"VRRP", "MAC address", NULL};
 
 /* Returns the findings that contain one of the strings @about. */
-static json_t *find(struct events *e, const char *const *about, int *ret_same)
+static json_t *find(struct ev_record *e, const char *const *about, int *ret_same)
 {
 	struct history *h = ev__history(e);
 	json_t *out = json_array(), *summary = judge__summary(h), *finding;
@@ -31,9 +31,9 @@ static json_t *find(struct events *e, const char *const *about, int *ret_same)
 	return out;
 }
 
-static void start(struct events *e)
+static void start(struct ev_record *e)
 {
-	ev__run(e, (struct run){0});
+	ev__run(e, (struct ev_run){0});
 }
 
 static void expect(json_t *out, size_t n, const char *text)
@@ -46,7 +46,7 @@ static void expect(json_t *out, size_t n, const char *text)
 	json_decref(out);
 }
 
-static void claims(struct events *e, const char *node, int64_t ms, int64_t epoch)
+static void claims(struct ev_record *e, const char *node, int64_t ms, int64_t epoch)
 {
 	for (int i = 0; i < 10; i++)
 		ev__role(e, node, ms + 20 * i, 1, epoch);
@@ -55,7 +55,7 @@ static void claims(struct events *e, const char *node, int64_t ms, int64_t epoch
 
 static void an_epoch_that_goes_back(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	int same;
 
 	(void)state;
@@ -70,7 +70,7 @@ static void an_epoch_that_goes_back(void **state)
 
 static void an_absurd_epoch(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	int same;
 
 	(void)state;
@@ -84,7 +84,7 @@ static void an_absurd_epoch(void **state)
 
 static void epochs_that_are_right(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	int same;
 
 	(void)state;
@@ -101,7 +101,7 @@ static void epochs_that_are_right(void **state)
 	expect(find(&e, about_epochs, NULL), 0, "");
 }
 
-static void sender(struct events *e, const char *node, const char *who, int from_ms, int to_ms,
+static void sender(struct ev_record *e, const char *node, const char *who, int from_ms, int to_ms,
 		   bool stopped)
 {
 	ev__line(e,
@@ -115,7 +115,7 @@ static void sender(struct events *e, const char *node, const char *who, int from
 
 static void two_vrrp_senders(void **state)
 {
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	start(&e);
@@ -138,7 +138,7 @@ static void two_vrrp_senders(void **state)
 	expect(find(&e, about_wire, NULL), 1, "for 8.0 s");
 }
 
-static void garp(struct events *e, int ms, const char *node, const char *mac, const char *was)
+static void garp(struct ev_record *e, int ms, const char *node, const char *mac, const char *was)
 {
 	ev__line(e,
 		 "{\"t_ns\":%lld,\"type\":\"garp\",\"resource\":\"db\",\"node\":\"%s\","
@@ -148,7 +148,7 @@ static void garp(struct events *e, int ms, const char *node, const char *mac, co
 
 static void an_address_that_moves(void **state)
 {
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	start(&e);
@@ -176,7 +176,7 @@ static void numbers_and_lanes(void **state)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *s = NULL, *lanes = NULL;
 	json_t *groups, *group = NULL, *v, *rows;
-	struct events e;
+	struct ev_record e;
 	size_t i, top = 0;
 
 	(void)state;
@@ -219,7 +219,7 @@ static void nothing_on_the_wire(void **state)
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *s = NULL;
 	struct error err = {0};
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	start(&e);

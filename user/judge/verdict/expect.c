@@ -403,7 +403,7 @@ static int parse_value(struct expect_tokens *p, struct expect *e, bool unit, str
 		ok = parse_bool(p->value, &e->number);
 		break;
 	case TYPE_STRING:
-		e->word = xstrdup(p->value);
+		e->string = xstrdup(p->value);
 		break;
 	}
 	if (!ok)
@@ -509,7 +509,7 @@ static const char *constant_result(const struct expect *e)
 	positive = counts;
 	for (size_t i = 0; i < ARRAY_SIZE(non_negative); i++)
 		positive |= expect__is_about(e, non_negative[i]) && !strstr(path, "heal");
-	if (!positive || e->word || e->metric->type == TYPE_BOOL)
+	if (!positive || e->string || e->metric->type == TYPE_BOOL)
 		return NULL;
 	always = (e->op == EXPECT_GE && e->number <= 0) || (e->op == EXPECT_GT && e->number < 0) ||
 		 (e->op == EXPECT_LE && e->number >= most) ||
@@ -716,7 +716,7 @@ static int check_enum(const struct expect *e, struct error *err)
 		while (choices.v[choices.n])
 			choices.n++;
 		if (!strcmp(known[i].path, e->metric->path))
-			return find_name(&choices, e->word, strlen(e->word), err);
+			return find_name(&choices, e->string, strlen(e->string), err);
 	}
 	return 0;
 }
@@ -746,9 +746,9 @@ static int check_defined(const struct expect *e, const struct expect_names *x, c
 		if (r)
 			return r;
 	}
-	if (!e->word)
+	if (!e->string)
 		return 0;
-	*ret_at = e->word;
+	*ret_at = e->string;
 	return check_enum(e, err);
 }
 
@@ -771,7 +771,7 @@ static int check_names(struct expect_tokens *p, const struct expect *e,
 	if (at == e->fault)
 		at = p->window + strlen(p->window) - strlen(e->fault);
 	else
-		at = at == e->word ? p->value : p->path + (at - e->text);
+		at = at == e->string ? p->value : p->path + (at - e->text);
 	p->error_col = (int)(at - p->text) + 1;
 	return r;
 }
@@ -830,7 +830,7 @@ void expect__free(struct expect *e)
 		return;
 	free(e->text);
 	free(e->fault);
-	free(e->word);
+	free(e->string);
 	free(e);
 }
 
@@ -1061,7 +1061,7 @@ bool expect__is_met(const struct expect *e, const json_t *value)
 
 	switch (metric__type(e->metric)) {
 	case TYPE_STRING:
-		return s && !strcmp(s, e->word) == (e->op == EXPECT_EQ);
+		return s && !strcmp(s, e->string) == (e->op == EXPECT_EQ);
 	case TYPE_LEVEL:
 		return s && *s == 'L' && compare(e->op, s[1] - '0', e->number);
 	case TYPE_BOOL:

@@ -25,7 +25,7 @@ struct expect {
 	char *fault; /* name of the fault, for WINDOW_NAMED */
 	enum expect_op op;
 	double number; /* a number in the unit of the metric, a level, or a boolean */
-	char *word;    /* a string value */
+	char *string;  /* a string value */
 };
 
 /* Returns 0, or -EINVAL with "column N: what; expected ...". */

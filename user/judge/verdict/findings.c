@@ -379,6 +379,7 @@ static void check_results(const json_t *checks, const char *verdict, json_t *out
 
 static void unavailability(const struct analysis *a, json_t *out)
 {
+	const char *success = a->writes.attempted ? "an acknowledgement" : "a successful response";
 	const struct timing *p = &a->timing;
 	_cleanup_free_ bool *served = xcalloc(p->n_sides + 1, sizeof(*served));
 	struct text t = {0};
@@ -400,11 +401,12 @@ static void unavailability(const struct analysis *a, json_t *out)
 			continue;
 		text__add(&t, "%s%s ", listed++ ? ", those at " : "Clients at ", p->side_names[s]);
 		if (!served[s]) {
-			text__add(&t, "never had an acknowledgement");
+			text__add(&t, "never had %s", success);
 			continue;
 		}
-		text__add(&t, "%sfor %s", described ? "" : "went without an acknowledgement ",
-			  as_seconds(a->availability.side_gap[s]).v);
+		if (!described)
+			text__add(&t, "went without %s ", success);
+		text__add(&t, "for %s", as_seconds(a->availability.side_gap[s]).v);
 		described = true;
 	}
 	add_text(out, &t);

@@ -380,12 +380,12 @@ void metric__strip_indexes(const char *path, char *ret, size_t size)
 	ret[n] = '\0';
 }
 
-size_t metric__print_all(FILE *f, const char *begin)
+size_t metric__print_all(FILE *f, const char *start)
 {
 	char prefix[160], path[160];
 	size_t n = 0;
 
-	metric__strip_indexes(begin, prefix, sizeof(prefix));
+	metric__strip_indexes(start, prefix, sizeof(prefix));
 	for (size_t i = 0; i < metric_table_size; i++) {
 		const struct metric *s = &metric_table[i];
 		const char *unit = metric__unit(s);

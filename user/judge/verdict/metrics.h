@@ -90,9 +90,9 @@ void metric__strip_indexes(const char *path, char *ret, size_t size);
 const char *metric__unit_suffix(const char *name);
 
 /*
- * Prints the metrics whose path starts with @begin (indexes are ignored), with their units and
+ * Prints the metrics whose path starts with @start (indexes are ignored), with their units and
  * descriptions. Returns their number.
  */
-size_t metric__print_all(FILE *f, const char *begin);
+size_t metric__print_all(FILE *f, const char *start);
 
 #endif

@@ -20,20 +20,20 @@
 
 #include <cmocka.h>
 
-struct events {
+struct ev_record {
 	FILE *f;
 	char *text;
 	size_t len;
 };
 
-static inline void ev__open(struct events *e)
+static inline void ev__open(struct ev_record *e)
 {
 	e->f = open_memstream(&e->text, &e->len);
 	assert_non_null(e->f);
 }
 
-__attribute__((format(printf, 2, 3))) static inline void ev__line(struct events *e, const char *fmt,
-								  ...)
+__attribute__((format(printf, 2, 3))) static inline void ev__line(struct ev_record *e,
+								  const char *fmt, ...)
 {
 	va_list ap;
 
@@ -44,7 +44,7 @@ __attribute__((format(printf, 2, 3))) static inline void ev__line(struct events 
 }
 
 /* The optional members of the run event, each as JSON; NULL selects the default. */
-struct run {
+struct ev_run {
 	const char *faults, *resources, *workloads, *expect;
 	const char *more; /* further members, with a comma before the first */
 };
@@ -66,7 +66,7 @@ struct run {
 	"\"clients\":2,\"rate_per_s\":100,\"reads\":0.1,\"timeout_ns\":1000" MS_JSON "}"
 
 /* The first event of a record. */
-static inline void ev__run(struct events *e, struct run r)
+static inline void ev__run(struct ev_record *e, struct ev_run r)
 {
 	ev__open(e);
 	ev__line(e,
@@ -81,13 +81,13 @@ static inline void ev__run(struct events *e, struct run r)
 		 r.more ? r.more : "");
 }
 
-static inline void ev__phase(struct events *e, int64_t ms, const char *phase)
+static inline void ev__phase(struct ev_record *e, int64_t ms, const char *phase)
 {
 	ev__line(e, "{\"t_ns\":%lld,\"type\":\"phase\",\"phase\":\"%s\"}", (long long)ms * 1000000,
 		 phase);
 }
 
-static inline void ev__armed(struct events *e, const char *fault, int64_t ms)
+static inline void ev__armed(struct ev_record *e, const char *fault, int64_t ms)
 {
 	ev__line(e,
 		 "{\"t_ns\":%lld,\"type\":\"fault\",\"fault\":\"%s\",\"occurrence\":0,\"event\":"
@@ -95,7 +95,7 @@ static inline void ev__armed(struct events *e, const char *fault, int64_t ms)
 		 (long long)ms * 1000000, fault);
 }
 
-static inline void ev__cleared(struct events *e, const char *fault, int64_t ms, int dropped)
+static inline void ev__cleared(struct ev_record *e, const char *fault, int64_t ms, int dropped)
 {
 	ev__line(e,
 		 "{\"t_ns\":%lld,\"type\":\"fault\",\"fault\":\"%s\",\"occurrence\":0,\"event\":"
@@ -108,8 +108,8 @@ static inline void ev__cleared(struct events *e, const char *fault, int64_t ms, 
 }
 
 /* A sample sent at @ms, with its response 1 ms later. @epoch < 0: none. @claim < 0: it failed. */
-static inline void ev__role_of(struct events *e, const char *resource, const char *node, int64_t ms,
-			       int claim, int64_t epoch)
+static inline void ev__role_of(struct ev_record *e, const char *resource, const char *node,
+			       int64_t ms, int claim, int64_t epoch)
 {
 	char number[32] = "null";
 
@@ -127,21 +127,21 @@ static inline void ev__role_of(struct events *e, const char *resource, const cha
 		 claim > 0 ? "true" : "false", number, claim < 0 ? ",\"error\":\"deaf\"" : "");
 }
 
-static inline void ev__role(struct events *e, const char *node, int64_t ms, int claim,
+static inline void ev__role(struct ev_record *e, const char *node, int64_t ms, int claim,
 			    int64_t epoch)
 {
 	ev__role_of(e, "db", node, ms, claim, epoch);
 }
 
 /* Samples every 20 ms in [@from_ms, @to_ms). */
-static inline void ev__roles(struct events *e, const char *node, int64_t from_ms, int64_t to_ms,
+static inline void ev__roles(struct ev_record *e, const char *node, int64_t from_ms, int64_t to_ms,
 			     int claim, int64_t epoch)
 {
 	for (int64_t t = from_ms; t < to_ms; t += 20)
 		ev__role(e, node, t, claim, epoch);
 }
 
-static inline void ev__add(struct events *e, const char *node, int64_t value, int64_t invoke_ms,
+static inline void ev__add(struct ev_record *e, const char *node, int64_t value, int64_t invoke_ms,
 			   int64_t return_ms, const char *outcome)
 {
 	ev__line(e,
@@ -155,7 +155,7 @@ static inline void ev__add(struct events *e, const char *node, int64_t value, in
 		 !strcmp(outcome, "fail") ? "\"full\"" : "null");
 }
 
-static inline void ev__read(struct events *e, const char *node, int64_t value, int64_t invoke_ms,
+static inline void ev__read(struct ev_record *e, const char *node, int64_t value, int64_t invoke_ms,
 			    int64_t return_ms, const char *outcome, bool found)
 {
 	ev__line(e,
@@ -169,8 +169,8 @@ static inline void ev__read(struct events *e, const char *node, int64_t value, i
 }
 
 /* @runs is JSON: "[0,9],[11,12]". */
-static inline void ev__final(struct events *e, const char *node, int attempt, int64_t ms, bool ok,
-			     const char *runs)
+static inline void ev__final(struct ev_record *e, const char *node, int attempt, int64_t ms,
+			     bool ok, const char *runs)
 {
 	ev__line(e,
 		 "{\"t_ns\":%lld,\"type\":\"final\",\"workload\":\"set\",\"node\":\"%s\",\"ok\":%s,"
@@ -179,7 +179,7 @@ static inline void ev__final(struct events *e, const char *node, int attempt, in
 		 ok ? runs : "null", ok ? "]" : "", attempt);
 }
 
-static inline void ev__end(struct events *e, int64_t ms, const char *status, int lost_events)
+static inline void ev__end(struct ev_record *e, int64_t ms, const char *status, int lost_events)
 {
 	ev__line(e,
 		 "{\"t_ns\":%lld,\"type\":\"end\",\"status\":\"%s\",\"reason\":null,\"restored\":"
@@ -188,7 +188,7 @@ static inline void ev__end(struct events *e, int64_t ms, const char *status, int
 		 (long long)ms * 1000000, status, lost_events);
 }
 
-static inline struct history *ev__history(struct events *e)
+static inline struct history *ev__history(struct ev_record *e)
 {
 	_cleanup_fclose_ FILE *f = NULL;
 	struct history *h = NULL;
@@ -203,7 +203,7 @@ static inline struct history *ev__history(struct events *e)
 	return h;
 }
 
-static inline json_t *ev__summary(struct events *e)
+static inline json_t *ev__summary(struct ev_record *e)
 {
 	_cleanup_(cleanup_history) struct history *h = ev__history(e);
 	json_t *s = judge__summary(h);
@@ -213,14 +213,14 @@ static inline json_t *ev__summary(struct events *e)
 }
 
 /* The summary of a run whose timeline ends at @ms, with @phase: "final" or "end". */
-static inline json_t *ev__until(struct events *e, int64_t ms, const char *phase)
+static inline json_t *ev__until(struct ev_record *e, int64_t ms, const char *phase)
 {
 	ev__phase(e, ms, phase);
 	return ev__summary(e);
 }
 
 /* The summary of a run that was complete at @ms. */
-static inline json_t *ev__complete(struct events *e, int64_t ms)
+static inline json_t *ev__complete(struct ev_record *e, int64_t ms)
 {
 	ev__end(e, ms, "complete", 0);
 	return ev__summary(e);
@@ -247,9 +247,9 @@ static inline const json_t *at(const json_t *j, const char *path)
 }
 
 /* A run with a fault `cut` from 10 to 20 s. */
-static inline void ev__cut(struct events *e)
+static inline void ev__cut(struct ev_record *e)
 {
-	ev__run(e, (struct run){0});
+	ev__run(e, (struct ev_run){0});
 	ev__armed(e, "cut", 10000);
 	ev__cleared(e, "cut", 20000, 5);
 }
@@ -286,7 +286,7 @@ struct finished_record {
 	struct analysis a;
 };
 
-static inline void make(struct events *e, struct finished_record *m)
+static inline void make(struct ev_record *e, struct finished_record *m)
 {
 	*m = (struct finished_record){.h = ev__history(e)};
 	analysis__run(m->h, &m->a);

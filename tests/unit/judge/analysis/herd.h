@@ -18,7 +18,7 @@
 	"1000" MS_JSON ",\"target\":\"n2\"}"
 
 /* One attempt; @more is JSON after a comma, or "". A time of -1: never sent. */
-static inline void attempt(struct events *e, const char *workload, const char *op, int intent,
+static inline void attempt(struct ev_record *e, const char *workload, const char *op, int intent,
 			   int n, const char *value, int64_t intended, int64_t invoke, int64_t back,
 			   const char *outcome, const char *more)
 {
@@ -35,7 +35,7 @@ static inline void attempt(struct events *e, const char *workload, const char *o
 		 strcmp(outcome, "ok") ? "\"late\"" : "null", more);
 }
 
-static inline void request(struct events *e, int intent, int n, int64_t intended, int64_t invoke,
+static inline void request(struct ev_record *e, int intent, int n, int64_t intended, int64_t invoke,
 			   int64_t back, const char *outcome, const char *more)
 {
 	attempt(e, "web", "request", intent, n, "null", intended, invoke, back, outcome, more);
@@ -81,7 +81,7 @@ struct herd_series {
 		(*packets)(int i);
 };
 
-static inline void array(struct events *e, const char *name, int n, int (*of)(int i))
+static inline void array(struct ev_record *e, const char *name, int n, int (*of)(int i))
 {
 	if (!of)
 		return;
@@ -91,7 +91,7 @@ static inline void array(struct events *e, const char *name, int n, int (*of)(in
 	fprintf(e->f, "]");
 }
 
-static inline void bins(struct events *e, struct herd_series s)
+static inline void bins(struct ev_record *e, struct herd_series s)
 {
 	fprintf(e->f,
 		"{\"t_ns\":30000000000,\"type\":\"bins\",\"client\":\"%s\",\"server\":\"%s\","
@@ -109,9 +109,9 @@ static inline void bins(struct events *e, struct herd_series s)
 	fprintf(e->f, "}\n");
 }
 
-static inline void a_cut(struct events *e, const char *workloads)
+static inline void a_cut(struct ev_record *e, const char *workloads)
 {
-	ev__run(e, (struct run){.workloads = workloads ? workloads : HTTP});
+	ev__run(e, (struct ev_run){.workloads = workloads ? workloads : HTTP});
 	ev__armed(e, "cut", 10000);
 	ev__cleared(e, "cut", 20000, 5);
 }

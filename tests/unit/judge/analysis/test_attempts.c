@@ -5,12 +5,12 @@
 
 static void attempts_are_one_operation(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	size_t n = 0;
 	_cleanup_(cleanup_history) struct history *h = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.workloads = HTTP "," CLIENTS});
+	ev__run(&e, (struct ev_run){.workloads = HTTP "," CLIENTS});
 	/* succeeds at the third attempt, interleaved with the attempts of another request */
 	attempt(&e, "set", "add", 7, 0, "70", 100, 110, 200, "unknown", "");
 	attempt(&e, "set", "add", 8, 0, "80", 100, 120, 210, "fail", "");
@@ -54,11 +54,11 @@ static void attempts_are_one_operation(void **state)
 
 static void writes_are_counted_once(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.workloads = HTTP "," CLIENTS});
+	ev__run(&e, (struct ev_run){.workloads = HTTP "," CLIENTS});
 	attempt(&e, "set", "add", 1, 0, "10", 100, 110, 200, "unknown", "");
 	attempt(&e, "set", "add", 1, 1, "10", 100, 210, 300, "ok", "");
 	attempt(&e, "set", "add", 2, 0, "20", 100, 110, 200, "fail", "");
@@ -78,11 +78,11 @@ static void writes_are_counted_once(void **state)
 
 static void keys_are_numbers_or_strings(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.workloads = HTTP});
+	ev__run(&e, (struct ev_run){.workloads = HTTP});
 	request(&e, 1, 0, 1, 1, 2, "ok", ",\"key\":\"a\",\"status\":200,\"conn\":true");
 	request(&e, 2, 0, 2, 2, 3, "ok", ",\"key\":\"b\"");
 	request(&e, 3, 0, 3, 3, 4, "fail", ",\"key\":\"a\",\"status\":503");
@@ -104,11 +104,11 @@ static void keys_are_numbers_or_strings(void **state)
 
 static void refuses(const char *line, const char *what)
 {
-	struct events e;
+	struct ev_record e;
 	struct history *h = NULL;
 	struct error err = {0};
 
-	ev__run(&e, (struct run){.workloads = HTTP});
+	ev__run(&e, (struct ev_run){.workloads = HTTP});
 	ev__line(&e, "%s", line);
 	fclose(e.f);
 	_cleanup_fclose_ FILE *f = fmemopen(e.text, e.len, "r");

@@ -5,15 +5,15 @@
 #define WORKLOAD(check) \
 	"{\"name\":\"w\",\"system\":\"redis\",\"check\":\"" check "\",\"nodes\":[\"n1\",\"n2\"]}"
 
-static void start(struct events *e, const char *workload, const char *expect)
+static void start(struct ev_record *e, const char *workload, const char *expect)
 {
-	ev__run(e, (struct run){.workloads = workload, .expect = expect});
+	ev__run(e, (struct ev_run){.workloads = workload, .expect = expect});
 	ev__armed(e, "cut", 10000);
 	ev__cleared(e, "cut", 20000, 5);
 }
 
 /* @more: further members, as JSON with a leading comma. */
-static void op(struct events *e, int client, int64_t from_ms, int64_t to_ms, const char *verb,
+static void op(struct ev_record *e, int client, int64_t from_ms, int64_t to_ms, const char *verb,
 	       const char *value, const char *outcome, const char *more)
 {
 	ev__line(e,
@@ -25,7 +25,7 @@ static void op(struct events *e, int client, int64_t from_ms, int64_t to_ms, con
 		 (long long)to_ms * 1000000, outcome, more);
 }
 
-static void last(struct events *e, const char *node, const char *runs)
+static void last(struct ev_record *e, const char *node, const char *runs)
 {
 	ev__line(e,
 		 "{\"t_ns\":25000000000,\"type\":\"final\",\"workload\":\"w\",\"node\":\"%s\","
@@ -33,7 +33,7 @@ static void last(struct events *e, const char *node, const char *runs)
 		 node, runs);
 }
 
-static json_t *finish(struct events *e)
+static json_t *finish(struct ev_record *e)
 {
 	return ev__complete(e, 30000);
 }
@@ -55,7 +55,7 @@ static void assert_check(const json_t *s, size_t i, const char *name, const char
 
 static void stale_register(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -91,12 +91,12 @@ static void stale_register(void **state)
 static json_t *read_elsewhere(const char *clocks)
 {
 	char nodes[256];
-	struct events e;
+	struct ev_record e;
 
 	snprintf(nodes, sizeof(nodes),
 		 ",\"cluster\":{\"nodes\":[{\"node\":\"a\",%s},{\"node\":\"b\",%s}]}", clocks,
 		 clocks);
-	ev__run(&e, (struct run){.workloads = WORKLOAD("register"), .more = nodes});
+	ev__run(&e, (struct ev_run){.workloads = WORKLOAD("register"), .more = nodes});
 	op(&e, 1, 1000, 1001, "write", "4", "ok", ",\"key\":3,\"host\":\"a\"");
 	op(&e, 1, 11899, 11900, "write", "7", "ok", ",\"key\":3,\"host\":\"a\"");
 	op(&e, 2, 12200, 12201, "read", "4", "ok", ",\"key\":3,\"found\":true,\"host\":\"b\"");
@@ -120,7 +120,7 @@ static void clocks_of_two_hosts(void **state)
  */
 static void lost_update(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -147,7 +147,7 @@ static void lost_update(void **state)
 
 static void lock_held_twice(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -168,7 +168,7 @@ static void lock_held_twice(void **state)
 /* The late write is accepted after its successor's; only the server's order shows it. */
 static void stale_fencing_token(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -192,7 +192,7 @@ static void stale_fencing_token(void **state)
 /* A lock is free after its lease has expired, whether or not it was released. */
 static void lease_expired(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -207,7 +207,7 @@ static void lease_expired(void **state)
 
 static void queue(const char *final, const char *verdict, int violations, const char *words)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	start(&e, WORKLOAD("queue"), NULL);
@@ -242,7 +242,7 @@ static void fifo_order_is_optional(void **state)
 {
 	(void)state;
 	for (int ordered = 0; ordered < 2; ordered++) {
-		struct events e;
+		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
 		start(&e,
@@ -266,7 +266,7 @@ static void fifo_order_is_optional(void **state)
 /* The first attempt timed out, but took effect after the write of 6. */
 static void each_attempt_may_take_effect(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *late = NULL, *lost = NULL, *twice = NULL;
 
 	(void)state;
@@ -308,7 +308,7 @@ static void each_attempt_may_take_effect(void **state)
  */
 static void a_refused_attempt_starts_no_lease(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -323,7 +323,7 @@ static void a_refused_attempt_starts_no_lease(void **state)
 
 static void final_reads_and_refusals(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *garbage = NULL, *refused = NULL, *open = NULL;
 
 	(void)state;
@@ -356,7 +356,7 @@ static void refusals_in_old_records(void **state)
 	static const char *const held[] = {",\"error\":\"another client holds the lock\"",
 					   ",\"error\":\"somebody else has the lock\""};
 	_cleanup_json_ json_t *cas = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	start(&e, WORKLOAD("cas"), NULL);
@@ -380,7 +380,7 @@ static void refusals_in_old_records(void **state)
 
 static void counter(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -399,7 +399,7 @@ static void counter(void **state)
 
 static void set_beside_writes(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -421,7 +421,7 @@ static void set_beside_writes(void **state)
 
 static void refused(const char *check, const char *op_line, const char *words)
 {
-	struct events e;
+	struct ev_record e;
 	struct history *h = NULL;
 	struct error err = {0};
 	_cleanup_fclose_ FILE *f = NULL;
@@ -450,7 +450,7 @@ static void unsupported_operations(void **state)
 }
 
 /* An operation that was never sent has no invocation time to correct for clock error. */
-static void never_sent(struct events *e)
+static void never_sent(struct ev_record *e)
 {
 	ev__line(e, "{\"t_ns\":500000000,\"type\":\"op\",\"workload\":\"w\",\"client\":1,\"node\":"
 		    "\"n1\",\"host\":\"a\",\"op\":\"read\",\"value\":null,\"intended_ns\":5,"
@@ -458,10 +458,10 @@ static void never_sent(struct events *e)
 }
 
 /* The record of a host whose agent was killed lacks the operations that were in flight. */
-static void begin_with_hole(struct events *e, const char *workload)
+static void begin_with_hole(struct ev_record *e, const char *workload)
 {
 	ev__run(e,
-		(struct run){
+		(struct ev_run){
 			.workloads = workload,
 			.more = ",\"cluster\":{\"nodes\":[{\"node\":\"a\",\"clock_epsilon_ns\":1,"
 				"\"segments\":[{\"from_ns\":0,\"to_ns\":9,\"status\":null},"
@@ -474,7 +474,7 @@ static void unrecorded_writes_explain_their_values(void **state)
 	(void)state;
 	for (int lost = 0; lost < 2; lost++) {
 		_cleanup_json_ json_t *set = NULL, *reg = NULL;
-		struct events e;
+		struct ev_record e;
 
 		begin_with_hole(&e, WORKLOAD("set"));
 		never_sent(&e);
@@ -500,7 +500,7 @@ static void unrecorded_writes_explain_their_values(void **state)
 static void unrecorded_operations_may_explain_a_lock(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	begin_with_hole(&e, WORKLOAD("lock"));
@@ -527,7 +527,7 @@ struct odd_op {
  */
 static json_t *long_history(const char *workload, const char *verb, const struct odd_op *odd)
 {
-	struct events e;
+	struct ev_record e;
 
 	start(&e, workload, NULL);
 	for (int i = 1; i <= 110000; i++) {

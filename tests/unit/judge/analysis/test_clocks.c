@@ -59,7 +59,7 @@ static void imagine(struct truth *w, struct rng *r)
 static const char *const host_names[] = {"a", "b"};
 
 /* An instantaneous sample at @t on the clock of @host. An @epoch of -1 is a follower. */
-static void sample(struct events *e, int host, int node, int t, int epoch)
+static void sample(struct ev_record *e, int host, int node, int t, int epoch)
 {
 	ev__line(e,
 		 "{\"t_ns\":%d" MS_JSON ",\"type\":\"role\",\"resource\":\"db\",\"node\":\"n%d\","
@@ -69,7 +69,7 @@ static void sample(struct events *e, int host, int node, int t, int epoch)
 		 epoch < 0 ? "false" : "true", epoch < 0 ? 0 : epoch);
 }
 
-static void acked(struct events *e, int host, int node, int value, int from, int to)
+static void acked(struct ev_record *e, int host, int node, int value, int from, int to)
 {
 	ev__line(e,
 		 "{\"t_ns\":%d" MS_JSON ",\"type\":\"op\",\"workload\":\"set\",\"client\":0,"
@@ -79,7 +79,7 @@ static void acked(struct events *e, int host, int node, int value, int from, int
 		 to, node + 1, host_names[host], value, from, from, to);
 }
 
-static void begin(struct events *e, const int epsilon_ms[HOSTS])
+static void begin(struct ev_record *e, const int epsilon_ms[HOSTS])
 {
 	char cluster[256];
 
@@ -87,11 +87,11 @@ static void begin(struct events *e, const int epsilon_ms[HOSTS])
 		 ",\"cluster\":{\"nodes\":[{\"node\":\"a\",\"clock_epsilon_ns\":%d" MS_JSON
 		 "},{\"node\":\"b\",\"clock_epsilon_ns\":%d" MS_JSON "}]}",
 		 epsilon_ms[0], epsilon_ms[1]);
-	ev__run(e, (struct run){.more = cluster});
+	ev__run(e, (struct ev_run){.more = cluster});
 }
 
 /* Writes that are acknowledged, by clients of either host. */
-static void writes(struct events *e, struct truth *w, struct rng *r)
+static void writes(struct ev_record *e, struct truth *w, struct rng *r)
 {
 	for (int i = 0; i < OPS; i++) {
 		int node = below(r, NODES), host = below(r, HOSTS), skew = 1000 + w->skew[host];
@@ -105,7 +105,7 @@ static void writes(struct events *e, struct truth *w, struct rng *r)
 	}
 }
 
-static void write_down(struct events *e, struct truth *w, struct rng *r)
+static void write_down(struct ev_record *e, struct truth *w, struct rng *r)
 {
 	begin(e, w->epsilon);
 	for (int n = 0; n < NODES; n++)
@@ -144,7 +144,7 @@ static void what_is_certain_is_true(void **state)
 	(void)state;
 	for (int round = 0; round < 1000; round++) {
 		struct truth w;
-		struct events e;
+		struct ev_record e;
 		_cleanup_made_ struct finished_record m;
 
 		imagine(&w, &r);
@@ -169,7 +169,7 @@ static void served_by_another_host(void **state)
 
 	(void)state;
 	for (int sure = 0; sure < 2; sure++) {
-		struct events e;
+		struct ev_record e;
 		_cleanup_made_ struct finished_record m;
 
 		begin(&e, epsilon);
@@ -190,7 +190,7 @@ static void served_by_another_host(void **state)
 static void a_claim_ends_at_another_host(void **state)
 {
 	static const int epsilon[HOSTS] = {100, 100};
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 	const struct claim *c;
 

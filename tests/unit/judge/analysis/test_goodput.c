@@ -3,7 +3,7 @@
 #include "unit/judge/analysis/events.h"
 
 /* @per_s acknowledged writes from @from_ms to @to_ms, evenly. */
-static int64_t acks(struct events *e, const char *node, int64_t value, int64_t from_ms,
+static int64_t acks(struct ev_record *e, const char *node, int64_t value, int64_t from_ms,
 		    int64_t to_ms, int per_s)
 {
 	for (int64_t t = from_ms; t < to_ms; t += 1000 / per_s)
@@ -13,7 +13,7 @@ static int64_t acks(struct events *e, const char *node, int64_t value, int64_t f
 
 static void recovery(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL, *t = NULL, *u = NULL, *w = NULL;
 	int64_t v;
 
@@ -64,7 +64,7 @@ static void recovery(void **state)
 
 static void latencies_are_order_statistics(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;

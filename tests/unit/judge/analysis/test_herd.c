@@ -10,7 +10,7 @@ static int flood_syn(int i)
 
 static void numbers_of_a_service(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 	const json_t *m;
 
@@ -62,11 +62,11 @@ static int reopen(int i)
 /* Without a fault: connections that close at once reconnect at once. */
 static void a_mass_close(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, reopen, reopen, close_all});
 	s = ev__until(&e, 30000, "end");
 	assert_word_at(s, "herd.kind", "reconnect flood");
@@ -87,11 +87,11 @@ static int answered_twice(int i)
 /* These connections close together because they opened together, for one response each. */
 static void short_ones_are_no_mass_close(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
 	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, asked_twice, asked_twice,
 				      answered_twice, NULL});
 	s = ev__until(&e, 30000, "end");
@@ -100,7 +100,7 @@ static void short_ones_are_no_mass_close(void **state)
 
 static void steady_traffic_is_no_herd(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -114,7 +114,7 @@ static void steady_traffic_is_no_herd(void **state)
 
 /* ---- the other kinds ---- */
 
-static void listen(struct events *e, int64_t ms, int queue, int overflows)
+static void listen(struct ev_record *e, int64_t ms, int queue, int overflows)
 {
 	ev__line(e,
 		 "{\"t_ns\":%lld,\"type\":\"listen\",\"node\":\"n2\",\"port\":80,\"queue\":%d,"
@@ -124,7 +124,7 @@ static void listen(struct events *e, int64_t ms, int queue, int overflows)
 
 static void a_connection_storm(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -161,7 +161,7 @@ static void a_connection_storm(void **state)
  * One operation every 100 ms. During the partition each needs three attempts, the third after the
  * heal. With @forever, the service never recovers, and every operation is attempted three times.
  */
-static void retried(struct events *e, bool forever)
+static void retried(struct ev_record *e, bool forever)
 {
 	for (int i = 0; i < 300; i++) {
 		int64_t t = 100 * (int64_t)i;
@@ -184,7 +184,7 @@ static int anew(int i)
 
 static void a_retry_storm(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 	const json_t *m;
 
@@ -208,7 +208,7 @@ static void a_retry_storm(void **state)
 /* A retry budget of 10 % is not a storm, and reconnecting after a timeout is not a retry. */
 static void a_few_retries_are_no_storm(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -231,7 +231,7 @@ static void a_few_retries_are_no_storm(void **state)
 /* The same connections to a service that no workload targets mean that an intermediary retries. */
 static void an_intermediary_retries(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -244,7 +244,7 @@ static void an_intermediary_retries(void **state)
 
 static void a_metastable_failure(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -262,7 +262,7 @@ static void a_metastable_failure(void **state)
 /* It is not a metastable failure if the load disappears because the clients gave up. */
 static void vanished_load_is_not_metastable(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -282,11 +282,11 @@ static int after_each(int i)
 
 static void a_fault_that_repeats_is_no_retry_period(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.workloads = HTTP});
+	ev__run(&e, (struct ev_run){.workloads = HTTP});
 	for (int i = 0; i < 10; i++)
 		for (int end = 0; end < 2; end++)
 			ev__line(&e,
@@ -320,7 +320,7 @@ static void batches_are_no_retry_period(void **state)
 {
 	(void)state;
 	for (int fast = 0; fast < 2; fast++) {
-		struct events e;
+		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
 		a_cut(&e, NULL);

@@ -17,11 +17,11 @@ static int downstream(int i)
 	return i % 2 ? 3 : 2;
 }
 
-static void fetches(struct events *e, bool keys, int different)
+static void fetches(struct ev_record *e, bool keys, int different)
 {
 	char more[32] = "";
 
-	ev__run(e, (struct run){.faults = "", .workloads = HTTP});
+	ev__run(e, (struct ev_run){.faults = "", .workloads = HTTP});
 	bins(e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream, downstream,
 				     NULL, NULL});
 	bins(e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream, upstream_end,
@@ -36,7 +36,7 @@ static void fetches(struct events *e, bool keys, int different)
 
 static void a_cache_stampede(void **state)
 {
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	for (int keys = 0; keys < 2; keys++) {
@@ -55,11 +55,11 @@ static void a_cache_stampede(void **state)
 /* The members of an etcd cluster connect to each other, and reconnect after a heal. */
 static void members_of_a_cluster_are_no_caches(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
 	bins(&e, (struct herd_series){"n1", "n2", 2379, 100, 300, downstream, downstream,
 				      downstream, NULL, NULL});
 	bins(&e, (struct herd_series){"n2", "n3", 2380, 100, 300, upstream, upstream, upstream_end,
@@ -73,7 +73,7 @@ static void members_of_a_cluster_are_no_caches(void **state)
 /* With as many fetches as distinct keys, each key may have had only one. */
 static void many_keys_are_no_stampede(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -90,13 +90,13 @@ static int filled(int i)
 /* A pool that refills after a partition opens many connections, but they stay open. */
 static void a_pool_is_no_fetch(void **state)
 {
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	for (int pool_only = 0; pool_only < 2; pool_only++) {
 		_cleanup_json_ json_t *x = NULL;
 
-		ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
 		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, downstream, downstream,
 					      downstream});
 		bins(&e, (struct herd_series){"n2", "n1", 11211, 100, 300, filled, filled, NULL,
@@ -128,7 +128,7 @@ static void a_plain_proxy_is_no_cache(void **state)
 {
 	(void)state;
 	for (int all = 0; all < 2; all++) {
-		struct events e;
+		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
 		a_cut(&e, NULL);
@@ -162,10 +162,10 @@ static void a_stampede_behind_persistent_connections(void **state)
 {
 	(void)state;
 	for (int more = 0; more < 2; more++) {
-		struct events e;
+		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
-		ev__run(&e, (struct run){.faults = "", .workloads = HTTP});
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = HTTP});
 		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, kept, kept, NULL, NULL,
 					      more ? all_at_once : evenly});
 		bins(&e, (struct herd_series){"n2", "n3", 8080, 100, 300, upstream, upstream,

@@ -20,12 +20,12 @@ static int read_text(const char *text, size_t len, struct history **ret, struct 
  */
 static void refused(const char *line, const char *what)
 {
-	struct events e;
+	struct ev_record e;
 	struct history *h = NULL;
 	struct error err = {0};
 	int r;
 
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__line(&e, "%s", line);
 	fclose(e.f);
 	r = read_text(e.text, e.len, &h, &err);
@@ -37,10 +37,10 @@ static void refused(const char *line, const char *what)
 
 static void reads_everything(void **state)
 {
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__phase(&e, -500, "lab");
 	ev__line(&e, "{\"t_ns\":-5,\"type\":\"node\",\"node\":\"n3\",\"event\":\"ready\"}");
 	ev__role(&e, "n2", 40, 1, 7);
@@ -105,22 +105,22 @@ static void reads_everything(void **state)
 
 static void a_run_may_have_begun_before_its_machine(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.more = ",\"start_monotonic_ns\":-3599449427398"});
+	ev__run(&e, (struct ev_run){.more = ",\"start_monotonic_ns\":-3599449427398"});
 	h = ev__history(&e);
 	assert_int_equal(h->start_monotonic_ns, -3599449427398);
 }
 
 static void a_last_line_cut_short_is_a_note(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__add(&e, "n1", 1, 10, 20, "ok");
 	ev__armed(&e, "cut", 10000);
 	fprintf(e.f, "{\"t_ns\":5,\"type\":\"op\",\"workl");
@@ -141,10 +141,10 @@ static void a_line_may_begin_with_a_part_of_another(void **state)
 	enum { PARTS = 100000 };
 	struct history *h = NULL;
 	struct error err = {0};
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	fputs("{\"t_ns\":4,\"type\":\"op\",\"workl", e.f);
 	ev__phase(&e, 5, "lab");
 	fclose(e.f);
@@ -156,7 +156,7 @@ static void a_line_may_begin_with_a_part_of_another(void **state)
 	free(e.text);
 
 	/* Any number of them needs little time and little stack. */
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	for (int i = 0; i < PARTS; i++)
 		fputs("{\"t_ns\":", e.f);
 	ev__phase(&e, 5, "lab");
@@ -169,10 +169,10 @@ static void a_line_may_begin_with_a_part_of_another(void **state)
 
 static void every_cut_of_a_record_reads_or_says_why(void **state)
 {
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__role(&e, "n1", 40, 1, 7);
 	ev__final(&e, "n1", 1, 31000, true, "[5,6]");
 	ev__end(&e, 31500, "complete", 0);
@@ -312,12 +312,12 @@ static void the_run_event_stands_first_and_alone(void **state)
 
 static void nothing_after_the_end(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	struct history *h = NULL;
 	struct error err = {0};
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__end(&e, 31500, "complete", 0);
 	ev__phase(&e, 1, "lab");
 	fclose(e.f);
@@ -329,7 +329,7 @@ static void nothing_after_the_end(void **state)
 static void loads_from_a_dir(void **state)
 {
 	char dir[] = "/tmp/chaos-history.XXXXXX", path[64];
-	struct events e;
+	struct ev_record e;
 	struct history *h = NULL;
 	struct error err = {0};
 	FILE *f;
@@ -343,7 +343,7 @@ static void loads_from_a_dir(void **state)
 	assert_int_equal(history__load(dir, &h, &err), -EISDIR);
 	assert_int_equal(rmdir(path), 0);
 
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	fclose(e.f);
 	f = fopen(path, "we");
 	assert_non_null(f);
@@ -365,12 +365,12 @@ static void a_record_is_read_while_it_grows(void **state)
 	struct history_reader *r = NULL;
 	struct history *h = NULL;
 	struct error err = {0};
-	struct events e;
+	struct ev_record e;
 	size_t first;
 	FILE *f;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__add(&e, "n1", 1, 10, 20, "ok");
 	fflush(e.f);
 	first = e.len;
@@ -411,9 +411,9 @@ static void read_with(const char *line, const char *after, char *ret, size_t siz
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_fclose_ FILE *f = NULL;
 	struct error err = {0};
-	struct events e;
+	struct ev_record e;
 
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	ev__line(&e, "%s%s", line, after);
 	fclose(e.f);
 	f = fmemopen(e.text, e.len, "r");

@@ -7,7 +7,7 @@
 
 #include <math.h>
 
-static struct history *read_events(struct events *e, int want)
+static struct history *read_events(struct ev_record *e, int want)
 {
 	struct history *h = NULL;
 	struct error err = {0};
@@ -23,9 +23,9 @@ static struct history *read_events(struct events *e, int want)
 	return h;
 }
 
-static void begin(struct events *e)
+static void begin(struct ev_record *e)
 {
-	ev__run(e, (struct run){0});
+	ev__run(e, (struct ev_run){0});
 }
 
 static double ms_of(const json_t *lateness, const char *q)
@@ -35,7 +35,7 @@ static double ms_of(const json_t *lateness, const char *q)
 
 static void test_sum(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	struct history *h;
 	json_t *s;
 	const json_t *l;
@@ -64,7 +64,7 @@ static void test_sum(void **state)
 static void test_none(void **state)
 {
 	static const char *const bad[] = {"[4608,1]", "[-1,1]", "[0,-1]", "[\"x\",1]", "[1,null]"};
-	struct events e;
+	struct ev_record e;
 	struct history *h;
 	json_t *s;
 

@@ -86,10 +86,10 @@ static void nothing_of_an_operation_is_lost(void **state)
 static void operations_are_in_the_order_of_their_return(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){0});
+	ev__run(&e, (struct ev_run){0});
 	for (int i = 0; i < 100; i++)
 		ev__add(&e, "n1", i, 10 * i, 10 * (i ^ 3) + 40, "ok");
 	h = ev__history(&e);

@@ -36,12 +36,12 @@ static void test_verdicts(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		struct events e;
+		struct ev_record e;
 		json_t *o, *p;
 		struct history *h;
 		const char *verdict;
 
-		ev__run(&e, (struct run){.more = cases[i].probe});
+		ev__run(&e, (struct ev_run){.more = cases[i].probe});
 		for (size_t k = 0; cases[i].answers[k]; k++) {
 			char c = cases[i].answers[k];
 			bool good = c == '+' || c == 'g';

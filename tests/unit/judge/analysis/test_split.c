@@ -8,14 +8,14 @@
 
 #define MS(x) ((x)*NS_PER_MS)
 
-static void start(struct events *e)
+static void start(struct ev_record *e)
 {
-	ev__run(e, (struct run){0});
+	ev__run(e, (struct ev_run){0});
 }
 
 static void a_claim_between_its_samples(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 	const struct claim *c;
 
@@ -54,7 +54,7 @@ static void a_claim_between_its_samples(void **state)
 /* With samples every 20 ms, a sampling gap is over 150 ms. A claim continues through one of 1 s. */
 static void errors_for_longer_than_a_gap_split_a_claim(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 	const struct claim *c;
 
@@ -84,7 +84,7 @@ static void errors_for_longer_than_a_gap_split_a_claim(void **state)
 
 static void a_node_that_never_responds_is_one_long_gap(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 
 	(void)state;
@@ -100,7 +100,7 @@ static void a_node_that_never_responds_is_one_long_gap(void **state)
 
 static void must_and_may(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 	const struct split_resource *s;
 
@@ -124,7 +124,7 @@ static void must_and_may(void **state)
 
 static void a_clean_failover_is_l0(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 
 	(void)state;
@@ -142,7 +142,7 @@ static void a_clean_failover_is_l0(void **state)
 
 static void two_leaders_in_one_epoch(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 	_cleanup_json_ json_t *j = NULL;
 
@@ -160,7 +160,7 @@ static void two_leaders_in_one_epoch(void **state)
 
 static void one_term_has_one_leader(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -181,7 +181,7 @@ static void one_term_has_one_leader(void **state)
 /* etcd reports its new role at once, but its new term only with the first entry of that term. */
 static void a_term_that_is_reported_late(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 
 	(void)state;
@@ -198,7 +198,7 @@ static void a_term_that_is_reported_late(void **state)
 
 static void one_sample_is_proof(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 
 	(void)state;
@@ -217,7 +217,7 @@ static void one_sample_is_proof(void **state)
 /* Probes continue during the final reads. */
 static void a_split_brain_ends_with_the_run(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 
 	(void)state;
@@ -234,11 +234,11 @@ static void a_split_brain_ends_with_the_run(void **state)
 /* n2 was not sampled for 0.24 s, so the finding rules out only a longer split brain. */
 static void a_short_gap_is_a_bound(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .workloads = ""});
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = ""});
 	ev__roles(&e, "n1", 0, 3000, 1, -1);
 	ev__roles(&e, "n2", 700, 1020, 0, -1); /* its first response came late */
 	ev__roles(&e, "n2", 1240, 3000, 0, -1);
@@ -253,7 +253,7 @@ static void a_short_gap_is_a_bound(void **state)
  */
 static void a_frozen_server_claims_nothing(void **state)
 {
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	/* 0: it resumes; 1: a client got a response; 2: its record ends; 3: it stays paused */
@@ -261,7 +261,7 @@ static void a_frozen_server_claims_nothing(void **state)
 		bool answers = way == 1, known = way == 0 || way == 3;
 		_cleanup_json_ json_t *s = NULL;
 
-		ev__run(&e, (struct run){.faults = "", .workloads = answers ? CLIENTS : ""});
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = answers ? CLIENTS : ""});
 		ev__roles(&e, "n1", 0, 1000, 1, 5);
 		for (int ms = 1000; ms < (way == 3 ? 5000 : 3000); ms += 100)
 			ev__line(&e,
@@ -290,13 +290,13 @@ static void a_frozen_server_claims_nothing(void **state)
 /* n2 was not sampled for 2 s. Had it been the leader meanwhile, its epoch would have changed. */
 static void a_follower_of_one_epoch_did_not_lead(void **state)
 {
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	for (int epoch = 5; epoch <= 6; epoch++) {
 		_cleanup_json_ json_t *s = NULL;
 
-		ev__run(&e, (struct run){.faults = "", .workloads = ""});
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = ""});
 		ev__roles(&e, "n1", 0, 5000, 1, 5);
 		ev__roles(&e, "n2", 0, 1000, 0, 5);
 		ev__roles(&e, "n2", 3000, 5000, 0, epoch);
@@ -307,7 +307,7 @@ static void a_follower_of_one_epoch_did_not_lead(void **state)
 
 static void no_epochs_no_same_epoch(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 
 	(void)state;
@@ -330,9 +330,9 @@ static void two_leaders_without_a_client(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		_cleanup_json_ json_t *s = NULL;
-		struct events e;
+		struct ev_record e;
 
-		ev__run(&e, (struct run){.faults = "", .workloads = cases[i].workloads});
+		ev__run(&e, (struct ev_run){.faults = "", .workloads = cases[i].workloads});
 		ev__roles(&e, "n1", 0, 5000, 1, -1);
 		ev__roles(&e, "n2", 0, 5000, 1, -1);
 		for (int k = 0; i && k < 50; k++)
@@ -350,13 +350,13 @@ static void two_leaders_without_a_client(void **state)
 
 static void a_sentinel_never_claims(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 	_cleanup_json_ json_t *j = NULL;
 
 	(void)state;
 	ev__run(&e,
-		(struct run){
+		(struct ev_run){
 			.resources =
 				"{\"resource\":\"db\",\"system\":\"sentinel\",\"nodes\":[\"n1\","
 				"\"n2\"],\"every_ns\":20000000}"});
@@ -372,7 +372,7 @@ static void a_sentinel_never_claims(void **state)
 }
 
 /* Both claim from 12 s to 18 s, n1 on one side, n2 and n3 on the other. Cut 10 .. 20 s. */
-static void both_claim(struct events *e, int64_t until_ms)
+static void both_claim(struct ev_record *e, int64_t until_ms)
 {
 	start(e);
 	ev__armed(e, "cut", 10000);
@@ -383,7 +383,7 @@ static void both_claim(struct events *e, int64_t until_ms)
 	ev__roles(e, "n2", 12000, 30000, 1, 2);
 }
 
-static int level(struct events *e)
+static int level(struct ev_record *e)
 {
 	_cleanup_made_ struct finished_record m;
 
@@ -395,7 +395,7 @@ static int level(struct events *e)
 
 static void every_level(void **state)
 {
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	/* L1: only the majority serves */
@@ -479,7 +479,7 @@ static void every_level(void **state)
 
 static void it_outlives_the_last_heal(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 
 	(void)state;
@@ -493,7 +493,7 @@ static void it_outlives_the_last_heal(void **state)
 
 static void a_sampling_gap_may_hide_the_worst(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_made_ struct finished_record m;
 
 	(void)state;

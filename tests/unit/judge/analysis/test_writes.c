@@ -4,16 +4,16 @@
 
 #include "lib/rng.h"
 
-static void start(struct events *e)
+static void start(struct ev_record *e)
 {
-	ev__run(e, (struct run){0});
+	ev__run(e, (struct ev_run){0});
 	ev__armed(e, "cut", 10000);
 	ev__cleared(e, "cut", 20000, 5);
 }
 
 static void planted_losses(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -54,11 +54,11 @@ static void planted_losses(void **state)
 
 static void what_was_not_measured_is_null(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL, *t = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.workloads = ""});
+	ev__run(&e, (struct ev_run){.workloads = ""});
 	s = ev__summary(&e);
 	assert_null_at(s, "writes.attempted");
 	assert_null_at(s, "writes.lost");
@@ -79,7 +79,7 @@ static void what_was_not_measured_is_null(void **state)
 
 static void the_last_attempt_counts(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -98,7 +98,7 @@ static void the_last_attempt_counts(void **state)
 
 static void the_sole_leader_decides_among_diverged_replicas(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL, *t = NULL;
 
 	(void)state;
@@ -135,7 +135,7 @@ static void the_sole_leader_decides_among_diverged_replicas(void **state)
 
 static void one_node_did_not_respond(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -150,7 +150,7 @@ static void one_node_did_not_respond(void **state)
 
 static void stale_reads(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
@@ -177,7 +177,7 @@ static void as_brute_force(void **state)
 
 	(void)state;
 	for (int round = 0; round < 200; round++) {
-		struct events e;
+		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 		bool acked[VALUES] = {0}, sent[VALUES] = {0}, final[VALUES] = {0};
 		int n = (int)rng__below(&r, 60), counts[3] = {0};

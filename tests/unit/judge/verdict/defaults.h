@@ -16,7 +16,7 @@
 	"\"clients\":2,\"rate_per_s\":10}"
 
 /* A request at @ms that gets @status after 5 ms. With status 0, it times out after 1 s. */
-static inline void request(struct events *e, const char *node, int64_t ms, int status)
+static inline void request(struct ev_record *e, const char *node, int64_t ms, int status)
 {
 	int64_t end = ms + (status ? 5 : 1000);
 

@@ -38,9 +38,9 @@ static void rank_test(void **state)
 static struct history *a_run(int ms, int lost)
 {
 	char all[40];
-	struct events e;
+	struct ev_record e;
 
-	ev__run(&e, (struct run){.resources = ""});
+	ev__run(&e, (struct ev_run){.resources = ""});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 5);
 	for (int i = 0; i < 900; i++)

@@ -9,9 +9,9 @@
 /* Two leaders both accept writes for 9 s, and all writes of n1 are lost. */
 static json_t *split_and_lost(const char *expect, const char *more)
 {
-	struct events e;
+	struct ev_record e;
 
-	ev__run(&e, (struct run){.expect = expect, .more = more});
+	ev__run(&e, (struct ev_run){.expect = expect, .more = more});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 5);
 	ev__roles(&e, "n1", 0, 19000, 1, 1);
@@ -69,14 +69,14 @@ static void an_expectation_replaces_its_default(void **state)
 
 static void a_violated_check(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "",
-				 .resources = "",
-				 .workloads = "{\"name\":\"r\",\"system\":\"etcd\",\"check\":"
-					      "\"register\",\"nodes\":[\"n1\"]}"});
+	ev__run(&e, (struct ev_run){.faults = "",
+				    .resources = "",
+				    .workloads = "{\"name\":\"r\",\"system\":\"etcd\",\"check\":"
+						 "\"register\",\"nodes\":[\"n1\"]}"});
 	for (int i = 1; i <= 2; i++)
 		ev__line(&e,
 			 "{\"t_ns\":%d,\"type\":\"op\",\"workload\":\"r\",\"client\":0,\"node\":"
@@ -109,9 +109,9 @@ static void a_server_that_exits(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		bool fails = !strcmp(cases[i].verdict, "fail");
 		_cleanup_json_ json_t *s = NULL;
-		struct events e;
+		struct ev_record e;
 
-		ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = ""});
+		ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = ""});
 		ev__line(&e,
 			 "{\"t_ns\":-5,\"type\":\"node\",\"node\":\"n1\",\"event\":\"started\"}");
 		ev__line(&e,
@@ -130,10 +130,10 @@ static void a_server_that_exits(void **state)
 static void a_server_that_exits_under_load(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = AT_N1});
 	for (int i = 0; i < 300; i++)
 		ev__add(&e, "n1", i, i * 100, i * 100 + 5, i < 230 ? "ok" : "fail");
 	ev__line(&e, "{\"t_ns\":23000000000,\"type\":\"server_exit\",\"node\":\"n1\","
@@ -159,9 +159,9 @@ static void a_server_that_exits_in_an_old_record(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		_cleanup_json_ json_t *s = NULL;
-		struct events e;
+		struct ev_record e;
 
-		ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = ""});
+		ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = ""});
 		ev__line(&e,
 			 "{\"t_ns\":12300000000,\"type\":\"node\",\"node\":\"n2\","
 			 "\"event\":\"exited\",\"command\":\"redis-server\",\"status\":\"%s\"}",
@@ -186,9 +186,9 @@ static void why_a_fault_hit_nothing(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(bins); i++) {
 		_cleanup_json_ json_t *s = NULL;
-		struct events e;
+		struct ev_record e;
 
-		ev__run(&e, (struct run){.resources = "", .workloads = ""});
+		ev__run(&e, (struct ev_run){.resources = "", .workloads = ""});
 		ev__armed(&e, "cut", 10000);
 		ev__cleared(&e, "cut", 20000, 0);
 		ev__line(&e,
@@ -210,13 +210,13 @@ static void a_partial_cut_has_no_minority(void **state)
 	for (int isolated = 0; isolated < 2; isolated++) {
 		_cleanup_json_ json_t *s = NULL;
 		char faults[400];
-		struct events e;
+		struct ev_record e;
 
 		snprintf(faults, sizeof(faults),
 			 "{\"name\":\"cut\",\"parts\":[\"partition\"],\"windows\":[],\"edges\":"
 			 "[[\"n1\",\"n2\"]],\"sides\":[[\"n1\"],[\"n2\"%s]]}",
 			 beside_n2[isolated]);
-		ev__run(&e, (struct run){.resources = "", .faults = faults});
+		ev__run(&e, (struct ev_run){.resources = "", .faults = faults});
 		ev__armed(&e, "cut", 10000);
 		ev__cleared(&e, "cut", 20000, 5);
 		for (int i = 0; i < 30; i++)
@@ -235,10 +235,10 @@ static void a_partial_cut_has_no_minority(void **state)
 static void it_led_before(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.workloads = ""});
+	ev__run(&e, (struct ev_run){.workloads = ""});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 5);
 	ev__roles(&e, "n1", 0, 30000, 0, 1);
@@ -254,10 +254,10 @@ static void it_led_before(void **state)
 static void goodput_until_the_abort(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.resources = ""});
+	ev__run(&e, (struct ev_run){.resources = ""});
 	ev__armed(&e, "cut", 10000);
 	for (int i = 0; i < 1100; i++)
 		ev__add(&e, "n1", i, i * 10 + (i > 1000 ? (i - 1000) * 10 : 0),
@@ -272,10 +272,10 @@ static void goodput_until_the_abort(void **state)
 static void nothing_was_observed(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = ""});
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = ""});
 	s = ev__complete(&e, 31000);
 	assert_word_at(s, "verdict", "pass");
 	assert_int_equal(json_array_size(at(s, "defaults")), 0);
@@ -285,10 +285,10 @@ static void nothing_was_observed(void **state)
 static void silent_before_the_start(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = ""});
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = ""});
 	ev__line(&e,
 		 "{\"t_ns\":-5,\"type\":\"note\",\"level\":\"warning\",\"text\":\"n1 is silent\"}");
 	ev__line(&e,

@@ -5,10 +5,10 @@
 /* Writes at n1 every 100 ms, except during [@from_ms, @to_ms). */
 static json_t *silent_but(const char *expect, const char *faults, int64_t from_ms, int64_t to_ms)
 {
-	struct events e;
+	struct ev_record e;
 
 	ev__run(&e,
-		(struct run){
+		(struct ev_run){
 			.faults = faults, .resources = "", .workloads = AT_N1, .expect = expect});
 	if (!faults) {
 		ev__armed(&e, "cut", 10000);
@@ -80,9 +80,10 @@ static void latency_in_a_fault_replaces_no_default(void **state)
  */
 static json_t *slower(int seconds, int ms, int fault)
 {
-	struct events e;
+	struct ev_record e;
 
-	ev__run(&e, (struct run){.faults = fault ? NULL : "", .resources = "", .workloads = AT_N1});
+	ev__run(&e,
+		(struct ev_run){.faults = fault ? NULL : "", .resources = "", .workloads = AT_N1});
 	if (fault) {
 		ev__armed(&e, "cut", 5000);
 		ev__cleared(&e, "cut", 5000 + 1000 * fault, 5);
@@ -124,10 +125,11 @@ static void responses_that_become_slow(void **state)
 /* @clients wait 3 s for each response from second 5 to 25; with @fault they get none until 20. */
 static json_t *stuck(int clients, bool fault)
 {
-	struct events e;
+	struct ev_record e;
 	int n = 0;
 
-	ev__run(&e, (struct run){.faults = fault ? NULL : "", .resources = "", .workloads = AT_N1});
+	ev__run(&e,
+		(struct ev_run){.faults = fault ? NULL : "", .resources = "", .workloads = AT_N1});
 	if (fault) {
 		ev__armed(&e, "cut", 6100);
 		ev__cleared(&e, "cut", 13000, 5);
@@ -162,10 +164,10 @@ static void few_responses_that_are_slow(void **state)
 static void slow_writes_beside_fast_reads(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = AT_N1});
 	for (int i = 0; i < 3000; i++) {
 		int ms = 10 * i;
 
@@ -183,10 +185,10 @@ static void slow_writes_beside_fast_reads(void **state)
 static void few_writes_among_reads(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = AT_N1});
 	for (int i = 0; i < 500; i++)
 		if (i % 20)
 			ev__read(&e, "n1", i / 20 * 20, 60 * i, 60 * i + 1, "ok", true);
@@ -201,10 +203,10 @@ static void few_writes_among_reads(void **state)
 static void clients_that_are_late(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = AT_N1});
 	for (int i = 0; i < 300; i++)
 		if (i < 100 || (i >= 250 && i < 260))
 			ev__add(&e, "n1", i, i * 100, i * 100 + 5, "ok");
@@ -265,9 +267,9 @@ static void an_outage_until_the_end(void **state)
 /* There is an outage of 1.5 s every 5 s, @times times. */
 static json_t *crashing(int times)
 {
-	struct events e;
+	struct ev_record e;
 
-	ev__run(&e, (struct run){.faults = "", .resources = "", .workloads = AT_N1});
+	ev__run(&e, (struct ev_run){.faults = "", .resources = "", .workloads = AT_N1});
 	for (int i = 0; i < 300; i++)
 		ev__add(&e, "n1", i, i * 100, i * 100 + 5,
 			i % 50 >= 20 && i % 50 < 35 && i / 50 < times ? "fail" : "ok");
@@ -288,9 +290,9 @@ static void a_server_that_keeps_crashing(void **state)
 /* n1 leads until 8 s and from @again_ms on. */
 static json_t *leaderless(int64_t again_ms)
 {
-	struct events e;
+	struct ev_record e;
 
-	ev__run(&e, (struct run){.faults = "", .workloads = ""});
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = ""});
 	ev__roles(&e, "n1", 0, 8000, 1, 1);
 	ev__roles(&e, "n1", 8000, again_ms, 0, 1);
 	ev__roles(&e, "n1", again_ms, 30000, 1, 2);
@@ -315,10 +317,10 @@ static void nobody_leads_without_a_fault(void **state)
 static void a_frozen_leader_leads_nobody(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.faults = "", .workloads = ""});
+	ev__run(&e, (struct ev_run){.faults = "", .workloads = ""});
 	ev__roles(&e, "n1", 0, 8000, 1, 5);
 	for (int ms = 8000; ms < 30000; ms += 100)
 		ev__line(&e,
@@ -336,10 +338,10 @@ static void a_frozen_leader_leads_nobody(void **state)
 static void half_of_all_responses_are_errors(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.resources = "", .workloads = WEB});
+	ev__run(&e, (struct ev_run){.resources = "", .workloads = WEB});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 5);
 	for (int i = 0; i < 300; i++)
@@ -354,17 +356,19 @@ static void half_of_all_responses_are_errors(void **state)
 	assert_number(s, "requests.endpoints.0.sent", 200);
 	assert_default(s, "requests.failed_excess <= 1%", "fail");
 	assert_true(ev__says(s, "150 of 300 requests failed (50.0 %), most with status 500"));
+	assert_true(ev__says(s, "went without a successful response"));
 }
 
 static void requests_in(int during, int after, const char *verdict)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
-	ev__run(&e, (struct run){.resources = "",
-				 .workloads = WEB,
-				 .expect = "\"requests.failed in baseline == 1\","
-					   "\"requests.failed_by_status[503] in baseline == 0\""});
+	ev__run(&e,
+		(struct ev_run){.resources = "",
+				.workloads = WEB,
+				.expect = "\"requests.failed in baseline == 1\","
+					  "\"requests.failed_by_status[503] in baseline == 0\""});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 5);
 	for (int i = 0; i < 300; i++)

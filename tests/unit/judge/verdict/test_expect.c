@@ -294,14 +294,14 @@ struct flaw {
 static json_t *run_with(const struct flaw *f)
 {
 	char expect[200] = "";
-	struct events e;
+	struct ev_record e;
 
 	if (f->expect)
 		snprintf(expect, sizeof(expect), "\"%s\"", f->expect);
-	ev__run(&e, (struct run){.expect = expect,
-				 .workloads = f->no_clients ? "" : NULL,
-				 .faults = f->twice ? CUT_AS("cut", "c") "," CUT_AS("cut-2", "c")
-						    : NULL});
+	ev__run(&e, (struct ev_run){.expect = expect,
+				    .workloads = f->no_clients ? "" : NULL,
+				    .faults = f->twice ? CUT_AS("cut", "c") "," CUT_AS("cut-2", "c")
+						       : NULL});
 	if (f->twice) {
 		ev__armed(&e, "cut-2", 10000);
 		ev__cleared(&e, "cut-2", 20000, 0);
@@ -448,10 +448,10 @@ static void a_hit_is_a_hit(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(proofs); i++) {
-		struct events e;
+		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 
-		ev__run(&e, (struct run){.workloads = "", .resources = ""});
+		ev__run(&e, (struct ev_run){.workloads = "", .resources = ""});
 		ev__armed(&e, "cut", 10000);
 		ev__line(&e,
 			 "{\"t_ns\":20000000000,\"type\":\"fault\",\"fault\":\"cut\","
@@ -502,12 +502,12 @@ static void nothing_expected_but_not_enough_seen(void **state)
 
 static void the_worst_decides(void **state)
 {
-	struct events e;
+	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL, *t = NULL;
 
 	(void)state;
 	ev__run(&e,
-		(struct run){
+		(struct ev_run){
 			.expect =
 				"\"writes.lost == 0\",\"writes.acked == 0\",\"writes.acked == 1\"",
 			.resources = ""});
@@ -523,8 +523,8 @@ static void the_worst_decides(void **state)
 	assert_word_at(s, "verdict", "fail");
 	assert_int_equal(summary__verdict(s), VERDICT_FAIL);
 
-	ev__run(&e, (struct run){.expect = "\"writes.lost == 0\",\"writes.acked == 1\"",
-				 .resources = ""});
+	ev__run(&e, (struct ev_run){.expect = "\"writes.lost == 0\",\"writes.acked == 1\"",
+				    .resources = ""});
 	ev__armed(&e, "cut", 10000);
 	ev__cleared(&e, "cut", 20000, 5);
 	ev__add(&e, "n1", 1, 5000, 5010, "ok");

@@ -12,7 +12,7 @@
 /*
  * Connection attempts at n1:@port: 20/s, 100/s for a tenth of a second in the cut, 400/s after it.
  */
-static void traffic(struct events *e, int port)
+static void traffic(struct ev_record *e, int port)
 {
 	fprintf(e->f,
 		"{\"t_ns\":30000000000,\"type\":\"bins\",\"client\":\"n2\",\"server\":\"n1\","
@@ -29,9 +29,9 @@ static void traffic(struct events *e, int port)
  */
 static struct history *a_run(const char *expect)
 {
-	struct events e;
+	struct ev_record e;
 
-	ev__run(&e, (struct run){.expect = expect});
+	ev__run(&e, (struct ev_run){.expect = expect});
 	traffic(&e, 80);
 	ev__roles(&e, "n1", 0, 22000, 1, 1);
 	ev__roles(&e, "n1", 22000, 30000, 0, 2);
@@ -131,10 +131,10 @@ static void says_why(const struct history *h, const char *text, const char *why)
 static void a_missing_window_is_unknown(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL, *whole = a_run("");
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
-	ev__run(&e, (struct run){.expect = ""});
+	ev__run(&e, (struct ev_run){.expect = ""});
 	ev__add(&e, "n1", 1, 5000, 5010, "ok");
 	ev__armed(&e, "cut", 10000);
 	ev__end(&e, 31000, "complete", 0);
@@ -315,7 +315,7 @@ static void every_number_has_a_metric(void **state)
 static void every_number_of_a_cluster_too(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
-	struct events e;
+	struct ev_record e;
 
 	(void)state;
 	ev__open(&e);

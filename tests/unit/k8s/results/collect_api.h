@@ -273,7 +273,7 @@ static void record(const char *node)
 	_cleanup_free_ char *base64 = NULL;
 	struct record_size size;
 	struct error err = {0};
-	struct events e;
+	struct ev_record e;
 	FILE *f;
 
 	ev__open(&e);

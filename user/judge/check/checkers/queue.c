@@ -313,17 +313,17 @@ static void overtaken(struct queue *q, const struct queue_item *a, const struct 
 /* The first k overdue values need k indeterminate pops that were invoked by then. */
 static void check_overdue(struct queue *q, struct overdue *v, size_t n)
 {
-	size_t taken = 0;
+	size_t used = 0;
 
 	if (n)
 		qsort(v, n, sizeof(*v), by_due);
 	for (size_t i = 0; i < n; i++) {
 		size_t len = 0;
 
-		while (taken < q->n_wildcards && taken <= i &&
-		       q->ops[q->wildcards[taken]].invoke_ns <= v[i].by_ns)
-			taken++;
-		if (taken > i)
+		while (used < q->n_wildcards && used <= i &&
+		       q->ops[q->wildcards[used]].invoke_ns <= v[i].by_ns)
+			used++;
+		if (used > i)
 			continue;
 		if (!q->n_wildcards) {
 			overtaken(q, v[i].item, v[i].over);
@@ -334,7 +334,7 @@ static void check_overdue(struct queue *q, struct overdue *v, size_t n)
 			q->core[len++] = v[k].over->push;
 			q->core[len++] = v[k].over->pop;
 		}
-		for (size_t k = taken; k < q->n_wildcards; k++)
+		for (size_t k = used; k < q->n_wildcards; k++)
 			q->core[len++] = q->wildcards[k];
 		key_result__add(q->ret, v[i].by_ns, q->core, len);
 		return;
