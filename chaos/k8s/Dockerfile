@@ -2,9 +2,8 @@
 #
 # docker build -t chaos:0.1.0 -f chaos/k8s/Dockerfile .
 #
-# The base is pinned by its digest, and the packages by a day of snapshot.debian.org, so that the same commit gives the same
-# image. For security updates, take a newer SNAPSHOT: `--build-arg SNAPSHOT=20270101T000000Z`. For a mirror of your own, set
-# DEBIAN and SECURITY.
+# For reproducible builds, the base image is pinned by digest and the packages by a date on snapshot.debian.org. For security
+# updates, use a newer snapshot: `--build-arg SNAPSHOT=20270101T000000Z`. To use your own mirror, set DEBIAN and SECURITY.
 ARG BASE=debian:bookworm-20261104-slim@sha256:734a72b3d6142a71993b4bc580ca01d8ca687f77a2c422d96a961d3376b179bc
 FROM ${BASE} AS base
 ARG SNAPSHOT=20261201T000000Z
@@ -22,17 +21,18 @@ COPY . .
 RUN make -j"$(nproc)" O=/build /build/chaos && strip /build/chaos
 
 FROM base
-# The libraries of the program, and those that probes and workloads load when an experiment asks for their system;
-# tools are for commands of experiments.
+# The libraries that chaos links, and those that probes and workloads load on demand. The tools are for the commands of
+# experiments.
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get upgrade -y && \
 	DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
 	libbpf1 libelf1 zlib1g libfyaml0 libjansson4 libcurl4 libhiredis0.14 libmnl0 libtre5 libmicrohttpd12 \
 	libpq5 libmariadb3 librabbitmq4 libzookeeper-mt2 librdkafka1 libnats3.4 ca-certificates curl tzdata && rm -rf /var/lib/apt/lists/*
 COPY --from=build /build/chaos /usr/bin/chaos
-# What is in it: /usr/share/doc/chaos/sbom.spdx.json
+# The SBOM is /usr/share/doc/chaos/sbom.spdx.json.
 COPY chaos/k8s/sbom /usr/lib/chaos/sbom
 RUN mkdir -p /usr/share/doc/chaos && /usr/lib/chaos/sbom chaos /usr/bin/chaos >/usr/share/doc/chaos/sbom.spdx.json
-# `run --kubeconfig`, `check` and `report` need no root. The DaemonSet asks for it: the agents enter pods' namespaces.
+# `run --kubeconfig`, `check` and `report` do not need root. The DaemonSet runs as root, because the agents enter pods'
+# namespaces.
 USER 65532:65532
 ENTRYPOINT ["/usr/bin/chaos"]
 CMD ["agent"]

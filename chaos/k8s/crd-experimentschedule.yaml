@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# An Experiment that is made at each time of a calendar. Its spec stands in `experiment`, and the agents look at it.
+# Creates an Experiment on a cron schedule. Its spec is in `experiment`, which the agents validate.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -33,14 +33,14 @@ spec:
               properties:
                 schedule:
                   type: string
-                  description: "When, as a CronJob says it: \"0 3 * * 1-5\", \"@daily\", \"@every 1h\"."
-                timeZone: {type: string, description: "The zone of `schedule`, as Europe/Berlin. Without it, UTC."}
+                  description: "A cron expression, as in a CronJob: \"0 3 * * 1-5\", \"@daily\", \"@every 1h\"."
+                timeZone: {type: string, description: "The time zone of `schedule`, such as Europe/Berlin. Defaults to UTC."}
                 concurrencyPolicy:
                   type: string
                   enum: [Forbid, Allow]
-                  description: "Whether one begins while the one before is still running. Without it, Forbid."
-                startingDeadlineSeconds: {type: integer, minimum: 0, description: "One that is later than this is left out."}
-                historyLimit: {type: integer, minimum: 1, description: "How many Experiments are kept. Without it, 3."}
+                  description: "Whether an Experiment may start while the previous one is running. Defaults to Forbid."
+                startingDeadlineSeconds: {type: integer, minimum: 0, description: "Skip an Experiment that would start later than this."}
+                historyLimit: {type: integer, minimum: 1, description: "How many Experiments to keep. Defaults to 3."}
                 experiment:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# Results: what the agents have recorded of a run, and NAME-chaos, the report. They look like ConfigMaps, but are a type of
-# their own: the agents may write these, and nobody's ConfigMaps. They are deleted with their object.
+# A Result holds a chunk of a node's record or, as NAME-chaos, the report of a run. It is like a ConfigMap, but a separate
+# kind, so that the agents need no permission to write ConfigMaps. It is garbage-collected with the object of its run.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: results.netchaos.dev}

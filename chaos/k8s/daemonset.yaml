@@ -10,7 +10,7 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/name: chaos-agent
-  # One node at a time. A run goes on across it: the new agent takes up what the old one held, to the same end.
+  # One node at a time. Runs survive the update: the new agent takes over the pinned faults and keeps the end time.
   updateStrategy:
     type: RollingUpdate
     rollingUpdate:
@@ -22,22 +22,22 @@ spec:
       annotations:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9797"
-        # AppArmor's default for containers hides the processes of pods that have another profile or none. From
-        # Kubernetes 1.30 on the field securityContext.appArmorProfile says this, which older ones refuse; the API server
-        # makes it of the annotation, with a warning.
+        # The default AppArmor profile hides the processes of pods that have another profile or none. Kubernetes 1.30 has the
+        # field securityContext.appArmorProfile for this, but older versions reject it; the API server derives it from the
+        # annotation, with a warning.
         container.apparmor.security.beta.kubernetes.io/agent: unconfined
     spec:
       serviceAccountName: chaos-agent
       priorityClassName: system-node-critical
-      # Where pods run, faults can be asked for: on all nodes, whatever their taints.
+      # Faults can select pods on any node, so the agents tolerate all taints.
       tolerations:
         - operator: Exists
-      # hostNetwork: the agent must not be cut off by its own faults, and holds no address that a fault could select.
-      # hostPID: a pod's network namespace is found through its processes.
+      # hostNetwork keeps the agent from being cut off by its own faults, and gives it no address that a fault could select.
+      # hostPID is needed because a pod's network namespace is found through its processes.
       hostNetwork: true
       hostPID: true
       dnsPolicy: ClusterFirstWithHostNet
-      # If the DaemonSet is deleted, children end in order and give the network back within this.
+      # When the DaemonSet is deleted, the agents remove all faults within this period.
       terminationGracePeriodSeconds: 20
       containers:
         - name: agent
@@ -51,7 +51,8 @@ spec:
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
           ports:
             - {name: http, containerPort: 9797}
-          # Alive: its event loop turns. Ready: pods and experiments have been listed, and the data plane can be loaded.
+          # Liveness: the event loop is running. Readiness: the Experiments have been listed, and the BPF programs can be
+          # loaded.
           livenessProbe:
             httpGet: {path: /healthz, port: http, host: 127.0.0.1}
             periodSeconds: 10
@@ -63,31 +64,29 @@ spec:
             timeoutSeconds: 5
           resources:
             requests: {cpu: 50m, memory: 64Mi}
-            # 64 runs at once, which is the most, took 350 MiB: see "What it costs a node" in README.md.
+            # The maximum of 64 concurrent runs used 350 MiB; see "Resource usage on a node" in chaos/docs/kubernetes.md.
             limits: {memory: 512Mi}
           securityContext:
             privileged: false
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             runAsUser: 0
-            # RuntimeDefault allows bpf(), setns() and mount() to those who have the capability for each; it is the
-            # default of most nodes, and named where a policy asks for it.
+            # RuntimeDefault allows bpf(), setns() and mount() to processes with the respective capability. It is the default
+            # on most nodes, and is set explicitly for policies that require it.
             seccompProfile: {type: RuntimeDefault}
             capabilities:
               drop: [ALL]
               add:
-                # BPF programs are loaded and attached, qdiscs, veth pairs and routes made, in the pods' namespaces.
+                # To load and attach BPF programs, and to create qdiscs, veth pairs and routes in the pods' namespaces.
                 - NET_ADMIN
-                # setns() into a pod's network namespace: the kernel asks for nothing less.
+                # For setns() into a pod's network namespace. It also covers CAP_BPF and CAP_PERFMON. On Linux 5.10 add
+                # SYS_RESOURCE, because BPF maps count against RLIMIT_MEMLOCK there.
                 - SYS_ADMIN
-                # (With it no kernel asks for BPF or PERFMON. On Linux 5.10 add SYS_RESOURCE: there the memory of maps counts
-                # as locked.)
-                # Which namespace a process is in is shown only to who could trace it: pods' processes have
-                # capabilities that this list does not.
+                # To read /proc/PID/ns of pods' processes, which may have capabilities that this list lacks.
                 - SYS_PTRACE
                 # `kill` of processes in pods, which may run as any user.
                 - KILL
-                # Probes and clients run as "nobody", so that a server that takes one over has none of root's files.
+                # Probes and clients run as "nobody", so that a server that compromises one cannot access files of root.
                 - SETUID
                 - SETGID
           volumeMounts:
@@ -98,7 +97,7 @@ spec:
             - {name: tun, mountPath: /dev/net}
             - {name: bpf, mountPath: /sys/fs/bpf}
       volumes:
-        # Records of runs until they are collected, and what a restarted agent goes on from.
+        # The records of runs until they are collected, and the state from which a restarted agent continues.
         - name: runs
           hostPath: {path: /var/lib/chaos, type: DirectoryOrCreate}
         # Control sockets of the children.
@@ -106,12 +105,12 @@ spec:
           emptyDir: {medium: Memory}
         - name: tmp
           emptyDir: {}
-        # A pod's UID is in the names of its cgroups.
+        # Pods are found by the UID in the names of their cgroups.
         - name: cgroup
           hostPath: {path: /sys/fs/cgroup}
-        # Delays where the kernel has no fq qdisc are held by a process behind a TAP, /dev/net/tun.
+        # Without the fq qdisc, a process queues delayed packets behind a TAP device (/dev/net/tun).
         - name: tun
           hostPath: {path: /dev/net, type: DirectoryOrCreate}
-        # Faults stay there while the agent is replaced. If the host has mounted no bpffs, they end with the agent.
+        # Faults are pinned here while the agent is replaced. If the host has no bpffs mounted, they end with the agent.
         - name: bpf
           hostPath: {path: /sys/fs/bpf}

@@ -2,13 +2,13 @@
 #
 # kubectl apply -k chaos/k8s
 #
-# The image is yours: built by chaos/k8s/Dockerfile, and put where the nodes find it. Another name than chaos:0.1.0
-# is one entry of `images` in a kustomization of your own that has this directory as its resource:
+# Build the image with chaos/k8s/Dockerfile and push it to a registry. For a name other than chaos:0.1.0, write your own
+# kustomization with this directory as a resource:
 #
 #   resources: [chaos/k8s]
 #   images: [{name: chaos, newName: registry.example.org/chaos, newTag: "0.1.0"}]
 #
-# Where Chaos Mesh runs, the agents must leave its kinds to it, or each fault is there twice:
+# If Chaos Mesh is installed, the agents must ignore its kinds, or each fault is injected twice:
 #
 #   patches:
 #     - target: {kind: DaemonSet}

@@ -4,7 +4,7 @@ kind: Namespace
 metadata:
   name: netchaos
   labels:
-    # The agents are in their nodes' network and see their nodes' processes, which Pod Security allows only so.
+    # The agents use hostNetwork and hostPID, which Pod Security allows only at this level.
     pod-security.kubernetes.io/enforce: privileged
 ---
 # Where an admission configuration limits the critical priority classes (GKE's does), pods may have one only in namespaces

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# What the API server refuses at once beside what does not fit the schemas: by rules, without a webhook. The agents check
-# all of it again. Servers before Kubernetes 1.30 do not know this kind; there only the agents refuse, in the object's status.
+# Admission policies for the checks that the schemas cannot express; no webhook is needed. The agents repeat all of them.
+# Before Kubernetes 1.30 this kind does not exist, and only the agents refuse an object, in its status.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: netchaos-objects}
@@ -20,18 +20,18 @@ spec:
   variables:
     - name: begun
       expression: oldObject != null && has(oldObject.status) && (has(oldObject.status.startAt) || has(oldObject.status.selectedAt))
-    # Each selector of each endpoint. One selector may stand for a list of one.
+    # All selectors of all endpoints. A single selector is short for a list of one.
     - name: endpoints
       expression: "object.kind == 'Experiment' && has(object.spec.endpoints) ? object.spec.endpoints : {}"
   validations:
     - expression: "!variables.begun || object.spec == oldObject.spec"
-      message: this run has begun, and a change of its spec would have no effect; delete the object and create it again
+      message: this run has started, and a change of its spec would have no effect; delete the object and create it again
     - expression: object.kind != 'Experiment' || !has(object.spec.lab)
       message: "spec.lab: a lab is not available in a cluster; expected endpoints that select existing pods"
     - expression: >-
         variables.endpoints.all(name, (type(variables.endpoints[name]) == list
         ? variables.endpoints[name] : [variables.endpoints[name]]).all(s, has(s.pods) || has(s.cidr) || has(s.host)))
-      message: "spec.endpoints: a cluster has many machines; expected pods, cidr or host"
+      message: "spec.endpoints: this selector needs a single host; in a cluster, expected pods, cidr or host"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
@@ -40,10 +40,11 @@ spec:
   policyName: netchaos-objects
   validationActions: [Deny]
 ---
-# Objects choose pods of their own namespace, and of those whose annotation netchaos.dev/allow-from names it. With `@rights`
-# there, whoever may create such an object in that namespace may also choose its pods from elsewhere: the agents rely on this
-# policy for it, so an error refuses the object. They believe it of Experiments and NetworkChaos only, and what they make for a
-# schedule has no such rights. Evaluated once for each namespace of the cluster, which is `params`.
+# An object may select pods of its own namespace, and of namespaces whose annotation netchaos.dev/allow-from names its
+# namespace. With `@rights` in that annotation, a user who may create such an object in that namespace may also select its
+# pods from elsewhere. The agents rely on this policy for that check, so it fails closed. They trust it only for Experiment
+# and NetworkChaos, and objects that they create for a schedule get no such permission. The policy is evaluated once for each
+# namespace of the cluster, which is `params`.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: netchaos-namespaces}
@@ -102,7 +103,7 @@ spec:
         && authorizer.group(request.resource.group)
         .resource(request.resource.resource).namespace(variables.ns).check('create').allowed()
       messageExpression: >-
-        "an object of namespace `" + request.namespace + "` may not choose pods of namespace `" + variables.ns
+        "an object of namespace `" + request.namespace + "` may not select pods of namespace `" + variables.ns
         + "`; an administrator can allow it there by the annotation netchaos.dev/allow-from: " + request.namespace
 ---
 apiVersion: admissionregistration.k8s.io/v1
@@ -113,8 +114,8 @@ spec:
   paramRef: {selector: {}, parameterNotFoundAction: Allow}
   validationActions: [Deny]
 ---
-# The agents start the container of a Task, and could start more than the creator of the Workflow may. So he must have the right to
-# create pods in its namespace.
+# The agents create the pod of a Task, which could escalate the privileges of the Workflow's creator. So the creator needs the
+# permission to create pods in that namespace.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata: {name: netchaos-tasks}
@@ -135,7 +136,7 @@ spec:
     - expression: >-
         !variables.templates.exists(t, t.templateType == 'Task')
         || authorizer.group('').resource('pods').namespace(request.namespace).check('create').allowed()
-      message: a Task starts a container, so it needs the right to create pods in this namespace
+      message: a Task starts a container, so it needs the permission to create pods in this namespace
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

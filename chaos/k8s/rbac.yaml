@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# What the agents may do. Nothing is ever updated or deleted but what is named here, no secret is read, and no object
-# outside the two groups is written but Events.
+# The agents' permissions. They read no Secrets, and write no objects outside the two API groups except Events.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -13,14 +12,14 @@ kind: ClusterRole
 metadata:
   name: chaos-agent
 rules:
-  # What is asked for: read, never changed.
+  # The specs are read, and never changed.
   - apiGroups: [netchaos.dev]
     resources: [experiments, experimentschedules]
     verbs: [list, watch]
   - apiGroups: [chaos-mesh.org]
     resources: [networkchaos, podchaos, dnschaos, httpchaos, schedules, workflows]
     verbs: [list, watch]
-  # What becomes of it: the start instant, each node's state, the verdict.
+  # The status has the start time, each node's state, and the verdict.
   - apiGroups: [netchaos.dev]
     resources: [experiments/status, experimentschedules/status]
     verbs: [patch]
@@ -28,39 +27,39 @@ rules:
     resources:
       [networkchaos/status, podchaos/status, dnschaos/status, httpchaos/status, schedules/status, workflows/status]
     verbs: [patch]
-  # A schedule makes an object when it is due, and removes the oldest beyond its historyLimit.
+  # A schedule creates an object when it is due, and deletes the oldest beyond its historyLimit.
   - apiGroups: [chaos-mesh.org]
     resources: [networkchaos, podchaos, dnschaos, httpchaos, workflows]
     verbs: [create, delete]
   - apiGroups: [netchaos.dev]
     resources: [experiments]
     verbs: [create, delete]
-  # Whose objects may choose whose pods: annotations of namespaces, which their users cannot write.
+  # Permissions and quotas are annotations on namespaces, which tenants cannot write.
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [list, watch]
-  # Who is selected, on which node, at which address.
+  # To resolve selectors to pods, with their nodes and addresses.
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch]
-  # nodeSelectors of Chaos Mesh go by the labels of nodes.
+  # Chaos Mesh's nodeSelectors match the labels of nodes.
   - apiGroups: [""]
     resources: [nodes]
     verbs: [list, watch]
-  # What people see in `kubectl describe`, of the object and of the pods. patch: one that repeats is counted.
+  # Events on objects and pods, for `kubectl describe`. A repeated Event is patched with a higher count.
   - apiGroups: [""]
     resources: [events]
     verbs: [create, patch]
-  # The nodes' records, in chunks, and the report that one of them makes of all: beside the object, and gone with it.
+  # The nodes' records in chunks, and the report. They are garbage-collected with the object.
   - apiGroups: [netchaos.dev]
     resources: [results]
     verbs: [create, get, patch]
-  # An agent that is ended asks whether another one will come: if not, its faults end with it.
+  # A terminating agent checks whether it will be replaced. If not, it removes its faults.
   - apiGroups: [apps]
     resources: [daemonsets]
     resourceNames: [chaos-agent]
     verbs: [get]
-  # Who asks for metrics, and whether he may.
+  # To authenticate and authorize requests for metrics.
   - apiGroups: [authentication.k8s.io]
     resources: [tokenreviews]
     verbs: [create]
@@ -68,7 +67,7 @@ rules:
     resources: [subjectaccessreviews]
     verbs: [create]
 ---
-# For the account whose token Prometheus sends. The agents have no TLS, so give this account no other right.
+# For the service account whose token Prometheus sends. The agents have no TLS, so give it no other permission.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -267,7 +267,7 @@ static struct child child__start(const struct row *row,
 	return c;
 }
 
-static void child__end(struct child *c)
+static void child__terminate(struct child *c)
 {
 	close(c->in);
 	close(c->out);
@@ -385,8 +385,8 @@ static void row__close(struct row *row)
 		if (row->plan.members[i].n_instances)
 			close(row->plan.members[i].instances[0].netns_fd);
 	dp_plan__reset(&row->plan);
-	child__end(&row->talker);
-	child__end(&row->holder);
+	child__terminate(&row->talker);
+	child__terminate(&row->holder);
 }
 
 /* For what a row holds; each of its processes has a table of its own. */

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* owner_rig.c: the programs that keep sockets' owners, loaded and attached; processes and sockets for them. */
+/*
+ * owner_rig.c: the programs that keep sockets' owners, loaded and attached; processes and sockets
+ * for them.
+ */
 #include "owner_rig.h"
 
 #include <arpa/inet.h>
@@ -159,8 +162,10 @@ static int send_fd(int to, int fd)
 	return sendmsg(to, &msg, 0) == 1 ? 0 : -1;
 }
 
-/* Keeps every descriptor that it is sent and lets all go when it is sent a byte without one; says so, and before
- * that, that it has begun. */
+/*
+ * Keeps every descriptor that it is sent and lets all go when it is sent a byte without one; says
+ * so, and before that, that it has begun.
+ */
 static void keep_what_comes(int from)
 {
 	int kept[8], n = 0;
@@ -225,7 +230,7 @@ void child__let_go(const struct child *child)
 	child__hear(child);
 }
 
-void child__end(const struct child *child)
+void child__terminate(const struct child *child)
 {
 	int status;
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * owner_rig.h: the programs that keep sockets' owners, loaded and attached as owners.c does it, what is in their maps, and
- * processes and sockets for them. Every helper fails the test when it cannot do what its name says, but for those that
- * return a bool, which are for children too: these must not assert.
+ * owner_rig.h: the programs that keep sockets' owners, loaded and attached as owners.c does it,
+ * what is in their maps, and processes and sockets for them. Every helper fails the test when it
+ * cannot do what its name says, but for those that return a bool, which are for children too: these
+ * must not assert.
  */
 #ifndef OWNER_RIG_H
 #define OWNER_RIG_H
@@ -52,7 +53,7 @@ struct child child__start(void);
 void child__give(const struct child *child, int fd);
 /* Nothing of what it was given any more. */
 void child__let_go(const struct child *child);
-void child__end(const struct child *child);
+void child__terminate(const struct child *child);
 /* Its next word, which it gives when it has done as it was told. */
 void child__hear(const struct child *child);
 

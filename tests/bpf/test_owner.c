@@ -63,7 +63,7 @@ static void test_born_after(void **state)
 	rig__set(&rig, &self, 1);
 	assert_true(rig__process(&rig, child.pid, &p));
 	assert_int_equal(p.owner, CHAOS_OWNER_NONE);
-	child__end(&child);
+	child__terminate(&child);
 }
 
 static void test_refused(void **state)

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_owner_looks.c: whose the sockets are that were there before, or are passed on: what a look at all of them finds. */
+/*
+ * test_owner_looks.c: whose the sockets are that were there before, or are passed on: what a look
+ * at all of them finds.
+ */
 #include "owner_rig.h"
 
 #include <netinet/in.h>
@@ -9,7 +12,10 @@
 
 enum { LOOKS = 200 };
 
-/* The kernel's iterators come to sockets that are bound. The others get their owner with their first packet. */
+/*
+ * The kernel's iterators come to sockets that are bound. The others get their owner with their
+ * first packet.
+ */
 static int socket__bound(int family, int type)
 {
 	struct sockaddr_in6 any = {.sin6_family = (sa_family_t)family};
@@ -40,7 +46,10 @@ static void sockets_from_before(int how)
 		assert_int_equal(rig__owner(&rig, fds[i]), 6);
 		assert_int_equal(rig__tgid(&rig, fds[i]), getpid());
 	}
-	/* A look tells them what has changed, so that their process may end before they say anything. */
+	/*
+	 * A look tells them what has changed, so that their process may end before they say
+	 * anything.
+	 */
 	rig__set(&rig, &other, 1);
 	for (int i = 0; i < 4; i++) {
 		assert_true(rig__socket(&rig, fds[i], &s));
@@ -95,7 +104,7 @@ static void passed_on(int how)
 		assert_int_equal(rig__tgid(&rig, fd), getpid());
 		assert_int_equal(rig__owner(&rig, fd), CHAOS_OWNER_NONE);
 	}
-	child__end(&child);
+	child__terminate(&child);
 	close(fd);
 }
 
@@ -125,7 +134,10 @@ static void *watch(void *arg)
 	return NULL;
 }
 
-/* A socket that a process of no owner holds too, and with a less pid, is not nobody's for a moment in each look. */
+/*
+ * A socket that a process of no owner holds too, and with a less pid, is not nobody's for a moment
+ * in each look.
+ */
 static void test_steady(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);
@@ -151,8 +163,8 @@ static void test_steady(void **state)
 	print_message("# %u looks at the socket, %u of them while it was another's\n", w.looks,
 		      w.others);
 	assert_int_equal(w.others, 0);
-	child__end(&a);
-	child__end(&b);
+	child__terminate(&a);
+	child__terminate(&b);
 	close(w.fd);
 }
 

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_owner_processes.c: whose socket is whose while processes begin, fork, end and enter cgroups. */
+/*
+ * test_owner_processes.c: whose socket is whose while processes begin, fork, end and enter cgroups.
+ */
 #include "owner_rig.h"
 
 #include <fcntl.h>
@@ -68,8 +70,11 @@ static void test_exit(void **state)
 	rig__set(&rig, &self, 1);
 	child = child__start();
 	assert_true(rig__process(&rig, child.pid, &p));
-	child__end(&child);
-	/* What its sockets still send is its owner's; it has no inherited_owner and holds no socket any more. */
+	child__terminate(&child);
+	/*
+	 * What its sockets still send is its owner's; it has no inherited_owner and holds no socket
+	 * any more.
+	 */
 	assert_true(rig__process(&rig, child.pid, &p));
 	assert_int_equal(p.owner, 7);
 	assert_int_equal(p.inherited_owner, CHAOS_PROCESS_ENDED);
@@ -94,7 +99,7 @@ static void test_exit_of_nobody(void **state)
 	rig__set(&rig, NULL, 0);
 	assert_true(rig__process(&rig, child.pid, &p));
 	assert_int_equal(p.owner, CHAOS_OWNER_NONE);
-	child__end(&child);
+	child__terminate(&child);
 	assert_false(rig__process(&rig, child.pid, &p));
 }
 
@@ -163,7 +168,7 @@ static void test_reused_pid(void **state)
 	long pid;
 
 	(void)state;
-	child__end(&gone);
+	child__terminate(&gone);
 	rig__set(&rig, &stale, 1);
 	assert_true(rig__process(&rig, number, &p));
 	pid = syscall(SYS_clone3, &args, sizeof(args));

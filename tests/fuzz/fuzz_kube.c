@@ -49,7 +49,7 @@ static int on_item(void *arg, const char *text, size_t len)
 	return r;
 }
 
-static int feed(struct frame *f, const uint8_t *data, size_t size, size_t cut, struct count *c)
+static int feed(struct json_frame *f, const uint8_t *data, size_t size, size_t cut, struct count *c)
 {
 	frame_fn *fn = f->kind == FRAME_LIST ? on_item : on_event;
 	void *head = fuzz__bytes(data, cut), *tail = fuzz__bytes(data + cut, size - cut);
@@ -67,12 +67,12 @@ static void try_server(const uint8_t *data, size_t size, enum frame_kind kind, s
 	int r[2];
 
 	for (size_t i = 0; i < 2; i++) {
-		struct count c = {.cache = {.tell = on_tell, .arg = &c}};
+		struct count c = {.cache = {.notify = on_tell, .arg = &c}};
 		char *more = NULL, *version = NULL;
-		struct frame f;
+		struct json_frame f;
 
 		frame__init(&f, kind, 4096, 65536);
-		object_cache__begin_list(&c.cache);
+		object_cache__start_list(&c.cache);
 		r[i] = feed(&f, data, size, i ? cut : 0, &c);
 		if (!r[i] && kind == FRAME_LIST) {
 			r[i] = object_cache__end_page(&f, &more, &version);

@@ -82,7 +82,7 @@ static struct pods *read_pods(const uint8_t *at, const uint8_t *end, json_t *gra
 			MUST(pods__put(p, j) == 0);
 		r = pods__put_node(p, j);
 		MUST(r == 0 || r == 1 || r == -EINVAL);
-		(void)access__learn(grants, j, false);
+		(void)access__update_grants(grants, j, false);
 		if (j && json_object_get(j, "gone"))
 			(void)pods__remove(p, j);
 		json_decref(j);

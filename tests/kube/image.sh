@@ -35,7 +35,7 @@ inside()
 like "the program runs" 'Usage: chaos' "$(inside /usr/bin/chaos --help 2>&1)"
 is "no library of it is missing" "" "$(inside ldd /usr/bin/chaos | grep 'not found')"
 for library in $(grep -rhoE '"lib[a-z_]+\.so\.[0-9.]+"' "$tap_root/user" | tr -d '"' | sort -u); do
-	check "what it loads when it is asked for is there: $library" eval 'inside ldconfig -p | grep -qF "$library"'
+	check "a library that is loaded on demand is present: $library" eval 'inside ldconfig -p | grep -qF "$library"'
 done
 check "certificates, for HTTPS to a bucket" test -s "$tmp/root/etc/ssl/certs/ca-certificates.crt"
 

@@ -101,7 +101,7 @@ ip_of()
 	kn get pod "$1" -o json | jq -r --arg six "${2:-}" '[.status.podIPs[].ip | select((. | contains(":")) == ($six == "6"))][0]'
 }
 
-# know POD...: pid, ip and ip6 of each, for what is called often. Again after a pod was made anew.
+# know POD...: cache the pid, ip and ip6 of each pod. Call it again after a pod was recreated.
 declare -A pid=() ip=() ip6=()
 know()
 {
@@ -151,7 +151,7 @@ arrive6()
 	"$netio" udp "${pid[$1]}" "${ip6[$1]}" "${pid[$2]}" "${ip6[$2]}" "$n" 2>/dev/null | awk '{ print $2 }'
 }
 
-# open_way FROM TO, cut_way FROM TO: all arrive, none does.
+# open_way FROM TO, cut_way FROM TO: all datagrams arrive, or none does.
 open_way()
 {
 	[ "$(arrive "$1" "$2" 5)" = 5 ]
@@ -161,7 +161,7 @@ cut_way()
 	[ "$(arrive "$1" "$2" 5)" = 0 ]
 }
 
-# cut_ways POD...: how many of the ways between two of them are cut. All are tried at a time, each on a port of its own.
+# cut_ways POD...: the number of blocked paths between these pods. All are tested at once, each on its own port.
 cut_ways()
 {
 	local from to port=4000
@@ -243,7 +243,7 @@ did_step()
 {
 	grep -q "Running .*$2" "$work/$1.steps"
 }
-# hits KIND/NAME: packets that any node dropped, delayed or else met.
+# hits KIND/NAME: the packets that faults have hit, on all nodes.
 hits()
 {
 	status "$1" '[.nodes[]?.pods[]?.hits // {} | .[]] | add // 0'

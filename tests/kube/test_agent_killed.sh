@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# test_agent_killed.sh: an agent that is killed by -9 in the middle of a fault, or replaced: the fault stays on, and the next agent
-# takes the run over, to the same end, neither longer nor twice.
+# test_agent_killed.sh: an agent is killed with SIGKILL, or replaced, during a fault. The fault stays active, and the next agent
+# continues the run with the same end time.
 # shellcheck source=tests/kube/lib.sh disable=SC2016,SC2034
 . "$(dirname "$0")/lib.sh"
 
@@ -21,7 +21,7 @@ uid=$(k -n netchaos get pod "$agent" -o jsonpath='{.metadata.uid}')
 main=$(procs_of "$uid" | while read -r p; do
 	tr '\0' ' ' <"/proc/$p/cmdline" 2>/dev/null | grep -q ' agent ' && echo "$p"
 done | head -n 1)
-# Each 50 ms: what arrives at a is written down.
+# Send a datagram every 50 ms, and log those that arrive at a.
 nsenter -t "${pid[b]}" -n ping -n -i 0.05 "${ip[a]}" >"$work/ping" 2>&1 &
 ping=$!
 check "the agent of n1 is killed" kill -KILL "$main"

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# test_api_stopped.sh: the API server stops in the middle of a fault: the agents keep to the end that they know, and tell when it is back.
+# test_api_stopped.sh: the API server stops during a fault. The agents end the fault on schedule, and update the status when the
+# server is back.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -24,7 +25,7 @@ check "still without it" eval '! k get --raw /readyz'
 "$cluster" again "$KUBE_DIR" apiserver
 down=
 check "the API server is back" wait_until 60 k get --raw /readyz
-check "the run is told as finished" wait_phase experiment/alone Finished 90
+check "the run is reported as finished" wait_phase experiment/alone Finished 90
 check "both agents are ready" wait_until 60 agents_ready
 check "packets were dropped ($(hits experiment/alone))" test "$(hits experiment/alone)" -gt 0
 finish

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 #
-# test_chaosmesh.sh: a table of manifests of Chaos Mesh, and what packets between pods meet under each. Each row is lifted by its deletion.
+# test_chaosmesh.sh: a table of Chaos Mesh manifests and their effect on packets between pods. Deleting each object removes its
+# fault.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -42,7 +43,7 @@ apply()
 	END
 }
 
-# row WHAT KIND SPEC SEEN: under an object of this kind and spec the command SEEN holds, and no more when it is deleted.
+# row WHAT KIND SPEC SEEN: the command SEEN succeeds while this object exists, and fails after its deletion.
 row()
 {
 	apply "$2" "$3"

@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# test_container.sh: packet faults on one container of a pod, and on one process in it. Its neighbours in the same network
-# namespace go on, whether the other side is on the same node or not.
+# test_container.sh: packet faults on one container of a pod, and on one process in it. Other containers in the same network
+# namespace are unaffected, whether or not the peer is on the same node.
 # shellcheck source=tests/kube/lib.sh disable=SC2016,SC2034
 . "$(dirname "$0")/lib.sh"
 
 start_pods b:n1 c:n2
-# Two containers, which ask b and c again and again, and write a line for each answer.
+# Two containers that keep sending requests to b and c, and log a line for each response.
 asker()
 {
 	cat <<-END2
@@ -82,7 +82,7 @@ check "both containers are answered by both pods" wait_until 60 all_answered
 	echo "  endpoints: {proxy: {pods: {name: a, container: proxy}}, others: {pods: {names: [$ns/b, $ns/c]}}}"
 	echo "  faults: [{name: cut, at: 1s, for: 110s, partition: {halves: [proxy, others]}}]"
 } | kn apply -f - >/dev/null
-check "the fault meets packets" wait_until 60 is_on experiment/one
+check "the fault hits packets" wait_until 60 is_on experiment/one
 note
 check "the container app is answered by b and c" wait_until 60 eval 'more app b && more app c'
 is "the container proxy is not, in the same time" "${was[proxyb]} ${was[proxyc]}" "$(answers proxy b) $(answers proxy c)"
@@ -105,7 +105,7 @@ says_typo()
 {
 	[[ $(status experiment/typo .message) == *'no container `porxy` runs in the pod that matches; did you mean `proxy`?' ]]
 }
-check "a container that the pod has not: the status says so, with the nearest name" wait_until 30 says_typo
+check "a container that the pod does not have: the status says so, with the nearest name" wait_until 30 says_typo
 is "in one word" Waiting "$(status experiment/typo .reason)"
 check "and an Event" wait_until 10 eval 'kn get events --field-selector involvedObject.name=typo | grep -q porxy'
 
@@ -114,7 +114,7 @@ check "and an Event" wait_until 10 eval 'kn get events --field-selector involved
 	echo "  endpoints: {server: {pods: {name: c, process: httpd}}}"
 	echo "  faults: [{name: cut, at: 1s, for: 110s, from: server, loss: 100%}]"
 } | kn apply -f - >/dev/null
-check "it meets packets" wait_until 60 is_on experiment/process
+check "it hits packets" wait_until 60 is_on experiment/process
 note
 check "b is not affected" wait_until 60 eval 'more app b && more proxy b'
 is "what the process httpd of c sends is lost" "${was[appc]} ${was[proxyc]}" "$(answers app c) $(answers proxy c)"

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# test_delay.sh: with a target only what goes there is late; without one, all that the pod sends. Neither is late twice, though
-# two nodes have agents.
+# test_delay.sh: with a target, only packets to that target are delayed; without one, all that the pod sends. No packet is
+# delayed twice, although both nodes have agents.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -31,5 +31,5 @@ check "and to c" slow a c 200
 t=$(rtt b c)
 check "b to c is not ($t ms)" test "${t:-999}" -lt 200
 check "finished again" wait_phase experiment/all Finished
-check "packets were met ($(hits experiment/all))" test "$(hits experiment/all)" -gt 0
+check "packets were hit ($(hits experiment/all))" test "$(hits experiment/all)" -gt 0
 finish

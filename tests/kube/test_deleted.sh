@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# test_deleted.sh: an object that is deleted in the middle: its faults end at once, and nothing is kept; pause and resume.
+# test_deleted.sh: deleting an object during its run ends its faults at once and leaves nothing behind. Also tests pause and
+# resume.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 

@@ -9,7 +9,7 @@
 # shellcheck source=tests/kube/lib.sh
 . "$(dirname "$0")/lib.sh"
 
-# An account with the rights that chaos/docs/explore.md names, and no more.
+# A service account with exactly the permissions that chaos/docs/explore.md lists.
 account()
 {
 	awk '/^apiVersion: rbac/ { on = 1 } /^```/ { on = 0 } on' "$tap_root/chaos/docs/explore.md" | kn apply -f - && kn create serviceaccount searcher &&
@@ -87,7 +87,7 @@ like "and it says so" '^chaos: no pod can run trials: .*chaos-test/none:1' "$(ca
 sed 's,/store,/missing,' "$work/bug.yaml" >"$work/server.yaml"
 explore server
 is "nor without the server" 2 $?
-like "whose name is said" '^chaos: .*/missing' "$(cat "$work/server.said")"
+like "whose name is reported" '^chaos: .*/missing' "$(cat "$work/server.said")"
 k label namespace "$ns" pod-security.kubernetes.io/enforce=baseline >/dev/null
 cp "$work/bug.yaml" "$work/policy.yaml"
 explore policy

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# test_loss.sh: half of the packets from one pod to another are lost, once each, not at both nodes.
+# test_loss.sh: half of the packets from one pod to another are lost. The loss applies once, not on both nodes.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -19,7 +19,7 @@ check "some are lost" wait_until 30 some_lost
 n=$(arrive a b 400)
 # 200, with a standard deviation of 10; 100 if it were met at both nodes.
 check "half of 400 arrive ($n)" test "$n" -ge 150 -a "$n" -le 250
-is "the way back is whole" 20 "$(arrive b a)"
+is "the reverse path has no loss" 20 "$(arrive b a)"
 check "finished" wait_phase experiment/loss Finished
 is "all arrive" 20 "$(arrive a b)"
 finish

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# test_migrate.sh: what people who come from Chaos Mesh have in their files, beside the table of test_chaosmesh.sh: pods of the
-# node's network among others, devices, steps that chaos has not, the calendar; and the same in our own language.
+# test_migrate.sh: further features that Chaos Mesh users rely on: hostNetwork pods among the matches, devices, unsupported
+# steps and schedules; and the same in the native format.
 # shellcheck source=tests/kube/lib.sh disable=SC2016,SC2034
 . "$(dirname "$0")/lib.sh"
 
@@ -42,7 +42,7 @@ cuts()
 web='selector: {labelSelectors: {app: web}}'
 chaosmesh NetworkChaos all "" "action: partition, mode: all, $web, direction: both, target: {mode: all, $web}"
 check "with a pod of the node's network among the selected, the others are cut" wait_until 60 cuts 6
-check "an Event names the one that is left out" has_event all "pod .$ns/host. is in its node's own network"
+check "an Event names the one that is left out" has_event all "pod .$ns/host. uses hostNetwork"
 kn delete networkchaos all --wait=false >/dev/null
 
 chaosmesh NetworkChaos device "" "action: loss, mode: all, selector: {labelSelectors: {name: w1}}, device: eth7, loss: {loss: '100'}"
@@ -53,7 +53,7 @@ chaosmesh Workflow skips 'netchaos.dev/skip-unsupported: "true"' "entry: all, te
   {name: all, templateType: Serial, children: [burn, cut]},
   {name: burn, templateType: StressChaos, deadline: 2s, stressChaos: {mode: one, $web, stressors: {cpu: {workers: 1}}}},
   {name: cut, templateType: NetworkChaos, deadline: 40s, networkChaos: {action: partition, mode: all, $web, target: {mode: all, $web}}}]"
-check "a Workflow leaves out the step that chaos has not, and does the rest" wait_until 60 cuts 6
+check "a Workflow leaves out the unsupported step, and does the rest" wait_until 60 cuts 6
 check "it ends" wait_phase workflow/skips Finished
 chaosmesh Workflow burns "" "entry: burn, templates: [{name: burn, templateType: StressChaos, deadline: 2s, stressChaos: {}}]" 2>/dev/null
 check "without the annotation it is refused by one line" wait_until 30 says workflow/burns "StressChaos is CPU and memory stress"
@@ -98,7 +98,7 @@ spec:
     endpoints: {web: {pods: {labels: {app: web}}}}
     faults: [{at: 0s, for: 15s, from: web, to: web, loss: 100%}]
 END
-check "an ExperimentSchedule makes experiments by the calendar" wait_until 60 cuts 6
+check "an ExperimentSchedule creates experiments on schedule" wait_until 60 cuts 6
 made()
 {
 	kn get experiments -o name | grep -c often-

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 #
-# test_moves.sh: pods that come during a fault are under it: of a Deployment that is scaled up, of one that is restarted, and of one
-# that moves to the other node; the one that is gone is not waited for.
+# test_moves.sh: a fault also affects pods that appear during it, when a Deployment is scaled up, restarted or moved to the
+# other node. The run does not wait for a deleted pod.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -59,7 +59,7 @@ kn scale deployment web --replicas=3 >/dev/null
 check "scaled to three" wait_until 60 web_are 3
 check "all three are cut" wait_until 20 all_cut
 kn delete pod "$first" --wait=false >/dev/null
-check "one is made anew" wait_until 60 eval 'web_are 3 && ! web_pods | grep -qx "$first"'
+check "one is recreated" wait_until 60 eval 'web_are 3 && ! web_pods | grep -qx "$first"'
 check "it is cut too" wait_until 20 all_cut
 kn patch deployment web -p '{"spec": {"template": {"spec": {"nodeSelector": {"kubernetes.io/hostname": "n2"}}}}}' >/dev/null
 on_n2()

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# test_one_way.sh: what one pod sends another is cut, the way back is open.
+# test_one_way.sh: a one-way partition drops packets in one direction only.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 

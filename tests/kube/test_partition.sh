@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 #
-# test_partition.sh: halves between two pods on two nodes, both families and by way of a service; others, and the kubelet's
-# probes, pass; it lifts itself, and the status says what it met.
+# test_partition.sh: a partition between two pods on two nodes, for IPv4, IPv6 and through a Service. Other pods and the
+# kubelet's probes are unaffected. It heals on schedule, and the status reports its hits.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 

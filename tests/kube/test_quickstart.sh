@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# test_quickstart.sh: the first run of chaos/docs/kubernetes.md, as it stands there: three etcd servers, and what the isolation of their leader does.
+# test_quickstart.sh: the quickstart of chaos/docs/kubernetes.md, which isolates the leader of three etcd servers.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -19,7 +19,7 @@ check "a verdict" wait_until 60 has_verdict
 diag "$(status experiment/etcd-leader-isolated '{verdict, summary, nodes: (.nodes | map_values(.phase))}')"
 # On a machine that was too busy for probes the verdict may be that it is not known.
 like "it did not fail" '^(pass|unknown)$' "$(status experiment/etcd-leader-isolated .verdict)"
-is "two servers said that they lead" L1 "$(status experiment/etcd-leader-isolated .summary.split_brain.level)"
+is "two servers claimed leadership" L1 "$(status experiment/etcd-leader-isolated .summary.split_brain.level)"
 is "no acknowledged write is lost" 0 "$(status experiment/etcd-leader-isolated .summary.writes.lost)"
 check "writes were acknowledged" test "$(status experiment/etcd-leader-isolated .summary.writes.acked)" -gt 0
 check "the report" eval 'kn get result etcd-leader-isolated-chaos -o json | jq -e ".binaryData[\"report.html.gz\"]" >/dev/null'

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# test_rbac.sh: what the agents' account may do, and what it may not; and what they say when it is taken away.
+# test_rbac.sh: what the agents' service account may and may not do, and what they report when its permissions are revoked.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -45,9 +45,9 @@ logs()
 	done | grep -qE '403|forbidden'
 }
 check "without its role the agent says so" wait_until 60 logs
-is "what is on stays on" 0 "$(arrive a b)"
+is "an active fault stays active" 0 "$(arrive a b)"
 check "the role is back" k apply -k "$tap_root/chaos/k8s"
 check "both agents are ready" wait_until 60 agents_ready
 kn delete experiment held --wait=false >/dev/null
-check "and hear of a deletion again: open" wait_until 90 open_way a b
+check "the agents see a deletion again: open" wait_until 90 open_way a b
 finish

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# test_reach.sh: what the probes and clients of a hostile user can reach: what his pod can, by its own network and its
-# firewall; nothing on the loopback of the node, no metadata service of a cloud, and no file of the agent.
+# test_reach.sh: the probes and clients of a hostile user reach only what that user's pod can reach: not the node's loopback, a
+# cloud metadata service, or the agent's files.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -17,7 +17,7 @@ cleanup()
 	on_node iptables -D INPUT -i pods0 -d "$metadata" -j REJECT
 	on_node ip addr del "$metadata"/32 dev lo
 } 2>/dev/null
-# As on the machines of a cloud: the node may ask, its pods may not.
+# As on cloud hosts, the node may query the metadata service, and its pods may not.
 on_node ip addr add $metadata/32 dev lo
 on_node iptables -I INPUT -i pods0 -d "$metadata" -j REJECT
 
@@ -80,7 +80,7 @@ token=/var/run/secrets/kubernetes.io/serviceaccount/token
 	echo "  observe: {roles: [{resource: r, system: s, endpoints: [a]}]}"
 } | refused command 'would run as root'
 
-# The only pod that no fault selects is in the network of the node. It must not ask for the StatusCheck.
+# The only pod that no fault selects uses hostNetwork, so it must not send the StatusCheck.
 kn apply -f - >/dev/null <<END
 apiVersion: chaos-mesh.org/v1alpha1
 kind: Workflow

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# test_refused.sh: what is wrong is refused by the API server at once, by schema or policy, or else by the agents in status
-# and as an Event; with the field's path and why. Nothing is cut meanwhile.
+# test_refused.sh: invalid objects are rejected by the schema or an admission policy, or else refused by the agents in the
+# status and an Event, with the field's path and the reason. No fault is injected meanwhile.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -25,8 +25,8 @@ fault()
 }
 like "an unknown field" 'unknown field.*form' "$(fault 'form: 12s, partition: {halves: [a, b]}' | refused)"
 like "a loss of 130 %" 'spec.faults.*\.loss' "$(fault 'from: a, loss: 130' | refused)"
-like "a delay in no unit" 'spec.faults.*\.delay' "$(fault 'from: a, delay: 10q' | refused)"
-like "a direction that is none" 'spec.faults.*\.direction' "$(fault 'from: a, direction: out, loss: 5%' | refused)"
+like "a delay without a valid unit" 'spec.faults.*\.delay' "$(fault 'from: a, delay: 10q' | refused)"
+like "an invalid direction" 'spec.faults.*\.direction' "$(fault 'from: a, direction: out, loss: 5%' | refused)"
 
 # --- the schemas of Chaos Mesh's kinds ---
 # chaos NAME SPEC-LINES
@@ -49,8 +49,8 @@ loss()
   loss: {loss: \"$2\"}
   ${3:-}"
 }
-like "a field that nobody knows" 'unknown field.*colour' "$(loss bad 5 'colour: red' | refused)"
-like "an action that is none" 'spec.action.*supported values' "$(loss bad 5 | sed 's/action: loss/action: explode/' | refused)"
+like "an unknown field of Chaos Mesh" 'unknown field.*colour' "$(loss bad 5 'colour: red' | refused)"
+like "an invalid action" 'spec.action.*supported values' "$(loss bad 5 | sed 's/action: loss/action: explode/' | refused)"
 like "150 percent" 'spec.loss.loss' "$(loss bad 150 | refused)"
 like "kubectl explain" 'Delay added to each packet' \
 	"$(k explain networkchaos.spec.delay.latency --api-version=chaos-mesh.org/v1alpha1)"
@@ -100,7 +100,7 @@ nobody()
 {
 	kn get experiment nobody -o json | jq -r '.status | .. | .message? // empty' | grep -qiE 'no pod|nothing|x'
 }
-check "a selector that matches nothing is said" wait_until 30 nobody
+check "a selector that matches nothing is reported" wait_until 30 nobody
 {
 	experiment too-many 20s
 	echo "  maxEndpoints: 1"
@@ -108,7 +108,7 @@ check "a selector that matches nothing is said" wait_until 30 nobody
 	echo "  faults: [{at: 1s, from: x, loss: 5%}]"
 } | kn apply -f - >/dev/null
 check "more pods than maxEndpoints: Refused" says experiment/too-many '[Ee]ndpoints'
-check "and a job that waits is told" kn wait experiment/too-many --for=condition=Complete --timeout=10s
+check "and a waiting job is notified" kn wait experiment/too-many --for=condition=Complete --timeout=10s
 
 kn run host --image="$base_image" --image-pull-policy=Never --overrides='{"spec": {"hostNetwork": true}}' -l name=host \
 	-- /bin/sleep 100000 >/dev/null

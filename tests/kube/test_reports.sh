@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# test_reports.sh: a CI job is told how a run went, whether it passed or not; its report is there when the object is gone.
+# test_reports.sh: a CI job learns whether a run has passed, and the report outlives the object.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -26,7 +26,7 @@ END
 install -d -o 65534 -g 65534 "$KUBE_DIR/n1/reports-$$"
 check "kubectl apply -k chaos/k8s/reports" k apply -k "$tap_root/chaos/k8s/reports"
 
-# Answers that the agents had of the API server.
+# The number of requests that the agents have sent to the API server.
 requests()
 {
 	local n
@@ -53,7 +53,7 @@ judged()
 check "a run that does not pass ends the job with a failure" eval '! judged bad'
 is "it is complete" True "$(status experiment/bad '.conditions[] | select(.type == "Complete").status')"
 like "and says why" 'duration_s' "$(status experiment/bad '.conditions[] | select(.type == "Complete").message')"
-check "one that passes ends it well" judged good
+check "a run that passes ends the job successfully" judged good
 asked=$(($(requests) - before))
 check "two runs on two nodes need $asked requests, at most 120" test "$asked" -gt 0 -a "$asked" -le 120
 

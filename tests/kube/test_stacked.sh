@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
 #
-# test_stacked.sh: two NetworkChaos on one pod add up, and are lifted one by one; without a duration they stay until deleted.
+# test_stacked.sh: two NetworkChaos objects on one pod add up, and are removed one by one. Without a duration they last until
+# deleted.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 

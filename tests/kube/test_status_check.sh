@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# test_status_check.sh: a Workflow of Chaos Mesh asks a Service by HTTP while a fault is on. It ends when the Service has not
-# answered three times in a row, and goes on while it answers. What follows a Synchronous check begins when it has passed.
+# test_status_check.sh: a Workflow checks a Service over HTTP during a fault. It ends after three consecutive failures, and
+# continues while the Service responds. The step after a Synchronous check starts when the check has passed.
 # shellcheck source=tests/kube/lib.sh disable=SC2016,SC2034
 . "$(dirname "$0")/lib.sh"
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 #
-# test_submit.sh: `chaos run --kubeconfig`: a file from here, its run there, and the run directory back here.
+# test_submit.sh: `chaos run --kubeconfig` submits a local file to the cluster and downloads the run directory.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -92,7 +92,7 @@ check "packets were dropped ($(told loss .faults[0].hits.dropped))" test "$(told
 sed 's/partition: .*}}/loss: {probability: 130%}}/' "$work/cut.yaml" >"$work/bad.yaml"
 submit --out "$work/bad" "$work/bad.yaml" >"$work/bad.out" 2>&1
 is "130 %: exit status 2" 2 $?
-like "with its place" 'bad\.yaml:[0-9]+:[0-9]+: ' "$(<"$work/bad.out")"
+like "with its position" 'bad\.yaml:[0-9]+:[0-9]+: ' "$(<"$work/bad.out")"
 check "and no directory" test ! -e "$work/bad"
 check "nor an object" nothing_left experiments,networkchaos
 finish

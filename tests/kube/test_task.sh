@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# test_task.sh: a Workflow of Chaos Mesh starts a container, and its result decides which fault comes next. Only where an
-# administrator allows it, for users who may create pods, and with what the namespace admits.
+# test_task.sh: a Workflow starts a container whose result selects the next fault. This needs an administrator's RoleBinding, a
+# user who may create pods, and a pod that passes admission.
 # shellcheck source=tests/kube/lib.sh disable=SC2016,SC2034
 . "$(dirname "$0")/lib.sh"
 
@@ -54,7 +54,7 @@ tasks()
 }
 
 workflow refused | kn apply -f - >/dev/null
-check "without the right to create pods it is refused" wait_phase workflow/refused Refused 30
+check "without the permission to create pods it is refused" wait_phase workflow/refused Refused 30
 like "and the status has the command that allows it" "create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks" \
 	"$(status workflow/refused .message)"
 
@@ -80,7 +80,7 @@ if k api-resources -o name | grep -q '^validatingadmissionpolicies'; then
 	kn create serviceaccount user >/dev/null
 	kn create role user --verb='*' --resource=workflows.chaos-mesh.org >/dev/null
 	kn create rolebinding user --role=user --serviceaccount="$ns:user" >/dev/null
-	like "who may not create pods may not create a Task" "needs the right to create pods in this namespace" \
+	like "a user who may not create pods may not create a Task" "needs the permission to create pods in this namespace" \
 		"$(workflow his | kn --as="system:serviceaccount:$ns:user" apply -f - 2>&1)"
 fi
 finish

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# test_tenant.sh: a hostile user, who may do what he likes in one namespace and nothing elsewhere, against the pods of
-# another one; and what an administrator can allow him.
+# test_tenant.sh: a hostile user with full access to one namespace attacks the pods of another; and what an administrator can
+# allow that user.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -20,7 +20,7 @@ k -n "$theirs" create rolebinding user --clusterrole=admin --serviceaccount="$th
 k -n "$theirs" create role chaos --verb='*' --resource=experiments.netchaos.dev,networkchaos.chaos-mesh.org,results.netchaos.dev >/dev/null
 k -n "$theirs" create rolebinding chaos --role=chaos --serviceaccount="$theirs:user" >/dev/null
 
-# user ARGUMENTS...: kubectl as he
+# user ARGUMENTS...: run kubectl as the hostile user
 user()
 {
 	k -n "$theirs" --as="system:serviceaccount:$theirs:user" "$@"
@@ -40,8 +40,8 @@ start_pods a:n1 b:n2
 	pod thief n1
 	pod c n2
 } | user apply -f - >/dev/null
-check "he may not see these pods" eval '! user -n "$ns" get pods >/dev/null 2>&1'
-check "his own pods run" k -n "$theirs" wait pod thief c --for=condition=Ready --timeout=60s
+check "the user may not see these pods" eval '! user -n "$ns" get pods >/dev/null 2>&1'
+check "the user's own pods run" k -n "$theirs" wait pod thief c --for=condition=Ready --timeout=60s
 
 # ---- faults and probes on pods of others
 
@@ -72,7 +72,7 @@ spec:
   faults: [{at: 0s, partition: {halves: [c, node]}}]
 END
 if k get validatingadmissionpolicy netchaos-namespaces >/dev/null 2>&1; then
-	like "the API server refuses them" "namespace .$theirs. may not choose pods of namespace .$ns." \
+	like "the API server refuses them" "namespace .$theirs. may not select pods of namespace .$ns." \
 		"$(user apply -f "$work/others.yaml" 2>&1)"
 	# A role in both namespaces is enough, when the administrator says so.
 	k annotate namespace "$ns" netchaos.dev/allow-from=@rights >/dev/null
@@ -83,11 +83,11 @@ if k get validatingadmissionpolicy netchaos-namespaces >/dev/null 2>&1; then
 			echo "  endpoints: {a: [{pods: {name: c}}, {pods: {$s}}]}"
 			echo "  faults: [{at: 1s, from: a, loss: 5%}]"
 		} >"$work/rights.yaml"
-		like "without rights there: $s" 'may not choose' "$(user create --dry-run=server -f "$work/rights.yaml" 2>&1)"
+		like "without permissions there: $s" 'may not select' "$(user create --dry-run=server -f "$work/rights.yaml" 2>&1)"
 	done
 	k -n "$ns" create role chaos --verb=create --resource=experiments.netchaos.dev >/dev/null
 	k -n "$ns" create rolebinding chaos --role=chaos --serviceaccount="$theirs:user" >/dev/null
-	check "with them he may" wait_until 10 eval 'user apply -f "$work/rights.yaml" >/dev/null 2>&1'
+	check "with them the user may" wait_until 10 eval 'user apply -f "$work/rights.yaml" >/dev/null 2>&1'
 	check "and the agents agree" wait_until 30 eval '[ "$(his experiment/rights .startAt)" != null ]'
 	user delete experiment rights >/dev/null
 	k -n "$ns" delete rolebinding chaos >/dev/null
@@ -115,7 +115,7 @@ done
 pid[thief]=$thief_pid ip[thief]=$(k -n "$theirs" get pod thief -o jsonpath='{.status.podIP}')
 between real 60s "at: 0s, for: 50s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
 check "a fault on a pod cuts it" wait_until 30 cut_way a b
-is "and not who has taken its name" 20 "$(arrive thief b)"
+is "and not the cgroup that has taken its name" 20 "$(arrive thief b)"
 is "one pod is under it on this node" 1 "$(status experiment/real '.nodes.n1.pods | length')"
 kn delete experiment real >/dev/null
 
@@ -134,13 +134,13 @@ started()
 {
 	user get networkchaos -o json | jq '[.items[] | select(.status.startAt)] | length'
 }
-check "eight of his runs begin" wait_until 60 eval '[ "$(started)" -ge 8 ]'
+check "eight of the user's runs start" wait_until 60 eval '[ "$(started)" -ge 8 ]'
 between short 22s "at: 0s, for: 20s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "another's begins" wait_until 90 cut_way a b
+check "another user's run starts" wait_until 90 cut_way a b
 check "and heals on time" wait_until 25 open_way a b
 # Both agents may start one at the same moment, so it can be one more.
 n=$(started)
-check "his others wait: $n have begun" test "$n" -le 9
+check "the user's other runs are queued: $n have started" test "$n" -le 9
 user delete networkchaos --all --wait=false >/dev/null
 
 # ---- the agents' port
@@ -161,8 +161,8 @@ token_of()
 k -n "$theirs" create serviceaccount reader >/dev/null
 k create clusterrolebinding "$theirs" --clusterrole=chaos-metrics --serviceaccount="$theirs:reader" >/dev/null
 is "a pod gets no metrics" 401 "$(metrics_code)"
-is "nor with his token" 403 "$(metrics_code "$(token_of user)")"
-is "an account with the right gets them" 200 "$(metrics_code "$(token_of reader)")"
+is "nor with the user's token" 403 "$(metrics_code "$(token_of user)")"
+is "an authorized service account gets them" 200 "$(metrics_code "$(token_of reader)")"
 
 # ---- a Secret
 

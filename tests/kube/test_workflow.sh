@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# test_workflow.sh: a Workflow of Chaos Mesh, one after the other; and a Schedule, which makes a NetworkChaos each time it
-# is due and keeps as many as its historyLimit says.
+# test_workflow.sh: a serial Workflow; and a Schedule, which creates a NetworkChaos each time it is due and keeps historyLimit
+# of them.
 # shellcheck source=tests/kube/lib.sh disable=SC2016,SC2034
 . "$(dirname "$0")/lib.sh"
 
@@ -67,5 +67,5 @@ check "open between two" wait_until 30 open_way a b
 check "cut again" wait_until 40 cut_way a b
 check "another one" eval '[ -n "$first" ] && [ "$(names)" != "$first" ]'
 kn delete schedule often --wait=false >/dev/null
-check "deleted: what it made goes with it, open" wait_until 60 eval '[ -z "$(names)" ] && open_way a b'
+check "deleted: its objects are deleted with it, open" wait_until 60 eval '[ -z "$(names)" ] && open_way a b'
 finish

@@ -290,7 +290,7 @@ theft_is()
 	curl -s "$url$theirs/theft" | jq -e "$1" >/dev/null
 }
 check "an object of another namespace is refused" wait_until 30 theft_is '.status.phase == "Refused"'
-check "with the rule" theft_is '.status.message | test("^spec.selector: .*`other` may not choose pods of namespace `shop`.*allow-from")'
+check "with the rule" theft_is '.status.message | test("^spec.selector: .*`other` may not select pods of namespace `shop`.*allow-from")'
 check "and has cut nothing" pings
 api POST /api/v1/namespaces '{"metadata": {"name": "shop", "annotations": {"netchaos.dev/allow-from": "qa, other"}}}'
 check "the namespace's annotation allows it" wait_until 60 no_ping
@@ -302,7 +302,7 @@ api DELETE "$theirs/theft"
 
 api POST "$objects" "$(net_chaos outside 600s | jq '.spec.externalTargets = ["gate"]')"
 check "a Service is refused" wait_until 30 status_is outside .phase Refused
-check "by its whole name" eval 'status outside .message | grep -q "may not choose .gate\.shop\.svc"'
+check "by its whole name" eval 'status outside .message | grep -q "may not select .gate\.shop\.svc"'
 api PATCH /api/v1/namespaces/shop '{"metadata": {"annotations": {"netchaos.dev/allow-networks": "gate.shop.svc"}}}' application/merge-patch+json
 check "where an administrator allows it, it is cut" wait_until 60 no_ping
 api DELETE "$objects/outside"

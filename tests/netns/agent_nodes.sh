@@ -56,14 +56,14 @@ start_agent n2
 check "the next one goes on" wait_until 60 all_cut
 off_n2()
 {
-	status killed .nodes.n2.message | grep -q 'the faults were off .*the agent was started again'
+	status killed .nodes.n2.message | grep -q 'the faults were off .*the agent was restarted'
 }
 check "and says for how long they were off" wait_until 60 off_n2
 kill "${agents[@]}"
 check "all agents end, as when they are uninstalled: all is open" wait_until 60 all_open
 check "Interrupted" wait_until 60 status_is killed .phase Interrupted
 check "with the reason" \
-	told killed AgentEnded 'node n[12]: the agent of this node has ended; no fault is active'
+	told killed AgentEnded 'node n[12]: the agent of this node has exited; no fault is active'
 start_agent n1
 start_agent n2
 check "the next ones go on" wait_until 60 all_cut

@@ -45,7 +45,7 @@ read -r late open < <(cat "$tmp"/ping-* | awk -v s="$start" -F '[][]' '/bytes fr
 	if (t > 0 && t < 5 && t > late) late = t
 	if (t > 5 && (!open || t < open)) open = t } END { printf "%.2f %.2f\n", late, open }')
 diag "the last of 30 pods was cut off $late s after the start, the first one had an answer again after $open s"
-# The hooks flip at the start itself (tests/kube/test_instant.sh); on a busy machine ping is late to print what had come before.
+# The hooks flip at the start itself (tests/kube/test_start_time.sh); on a busy machine ping is late to print what had come before.
 check "in force from the start on" awk -v t="$late" 'BEGIN { exit !(t < 2) }'
 check "for as long as asked for" awk -v t="$open" 'BEGIN { exit !(t >= 9.9) }'
 diag "$after requests changed the object"

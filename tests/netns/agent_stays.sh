@@ -186,7 +186,7 @@ check "it goes on when the agent is killed" wait_until 10 eval '! paused'
 wait_until 60 eval '[ $((SECONDS - began)) -gt 30 ]'
 start_agent n1 --pins "$pins/chaos"
 check "the next agent says it after the end" wait_until 60 eval 'of_pause .message |
-	grep -q "the faults of processes were off from .* on: the agent was started again"'
+	grep -q "the faults of processes were off from .* on: the agent was restarted"'
 
 # ---- uninstalled
 

@@ -105,11 +105,11 @@ node=/api/v1/nodes/n1
 
 like "an object is read" '^200 ok $' "$(request '[]' GET $node)"
 like "what is not there is said" '^404 No such file or directory HTTP 404: nodes "n9" not found' "$(request '[]' GET /api/v1/nodes/n9)"
-like "a cut answer" '^200 Protocol error .*: the answer is incomplete: ' "$(request '["GET=cut:20"]' GET $node)"
-like "an answer that is no JSON" '^200 Protocol error HTTP 200: the answer is not JSON: <html>' "$(request '["GET=garbage"]' GET $node)"
-like "a huge answer" '^200 Protocol error HTTP 200: the answer is too long' "$(request '["GET=huge:9000000"]' GET $node)"
+like "a cut answer" '^200 Protocol error .*: the response is incomplete: ' "$(request '["GET=cut:20"]' GET $node)"
+like "an answer that is no JSON" '^200 Protocol error HTTP 200: the response is not JSON: <html>' "$(request '["GET=garbage"]' GET $node)"
+like "a huge answer" '^200 Protocol error HTTP 200: the response is too long' "$(request '["GET=huge:9000000"]' GET $node)"
 like "no answer" '^0 Connection timed out .*: Operation timed out' "$(request '["GET=silent"]' GET $node)"
-like "one byte after the other, beyond the timeout" '^200 Protocol error .*: the answer is incomplete: Operation timed out' \
+like "one byte after the other, beyond the timeout" '^200 Protocol error .*: the response is incomplete: Operation timed out' \
 	"$(request '["GET=slow:10"]' GET $node)"
 like "in pieces of a byte" '^200 ok $' "$(request '["GET=split"]' GET $node)"
 like "a reset" '^0 Connection reset by peer ' "$(request '["GET=reset"]' GET $node)"
@@ -150,7 +150,7 @@ thing DELETE /c
 create c
 post compact
 rules '[]'
-check "contact is back after a list" saw 60 w '^SYNCED' 2
+check "reconnected to the cluster after a list" saw 60 w '^SYNCED' 2
 is "with what vanished unseen told" "c d taken" "$(state w)"
 is "what was made anew is another object" 2 "$(awk '$1 == "PUT" && $2 == "c" { print $3 }' "$tmp/w" | sort -u | wc -l)"
 check "of which the first is gone" saw 1 w '^GONE c'
@@ -186,7 +186,7 @@ check "is read again" saw 60 v '^SYNCED'
 is "without what vanished meanwhile" "web-000001 web-000002 web-000003" "$(state v)"
 rules '["watch=end"]'
 post drop
-check "streams that end at once are lost contact, in words" saw 60 v '^LOST watch .*: the server ends each stream at once'
+check "streams that end at once are lost contact, in words" saw 60 v '^LOST watch .*: the server closes each stream immediately'
 unwatch
 
 serve --nodes 1 --missing things --token "$tmp/token" || fail "the server comes up again"

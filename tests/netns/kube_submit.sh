@@ -148,7 +148,7 @@ like "what is broken is said" 'chaos: .*n2' "$out"
 is "--keep leaves the object" cut "$(there cut)"
 run three
 is "a name that is taken is the user's to free" 2 "$status"
-like "and it says how" 'Experiment shop/cut is there already \(Finished\); .*--replace' "$out"
+like "and it says how" 'Experiment shop/cut already exists \(Finished\); .*--replace' "$out"
 kill "$agent" 2>/dev/null
 wait "$agent" 2>/dev/null
 # The agents take up the one that they see: the old one must be gone before they look.
@@ -256,7 +256,7 @@ wait_until 30 grep -q 'n1 Running' "$tmp/seven.out"
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
 ends 20
 is "deleted in the middle" 3 "$status"
-like "is said" 'was deleted before its end' "$(cat "$tmp/seven.out")"
+like "is said" 'was deleted before the run ended' "$(cat "$tmp/seven.out")"
 wait "$agent"
 
 # Before the first look at it: nobody tells of it. (limit=1 is the question whether it may look at all.)
@@ -267,7 +267,7 @@ curl -s -X DELETE "$url$experiments/cut" >/dev/null
 ends 20
 rules '[]'
 is "deleted before it was seen" 3 "$status"
-like "is said, too" 'was deleted before its end' "$(cat "$tmp/unseen.out")"
+like "is said, too" 'was deleted before the run ended' "$(cat "$tmp/unseen.out")"
 
 # --- the object changes while its record is fetched: what was read of the old one is no more
 
@@ -336,7 +336,7 @@ rules '["watch=status:500"]'
 curl -s -X POST "$url/fake/drop" >/dev/null
 check "lost contact is said" wait_until 30 grep -q 'no contact' "$tmp/screen"
 rules '[]'
-check "and when it is back" wait_until 60 grep -q 'contact is back' "$tmp/screen"
+check "and when it is back" wait_until 60 grep -q 'reconnected to the cluster' "$tmp/screen"
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
 ends 20
 agents_end
@@ -360,7 +360,7 @@ like "is told so" 'Experiment cannot be created in namespace shop: HTTP 403' "$o
 rules "[\"GET:$experiments?=status:403\"]"
 run follow
 is "who may not list them, but create one" 2 "$status"
-like "is told so, too" 'Experiment cannot be followed in namespace shop: HTTP 403' "$out"
+like "is told so, too" 'Experiment cannot be watched in namespace shop: HTTP 403' "$out"
 rules '[]'
 is "and none is created" '' "$(there cut)"
 rules '["GET:/results/=status:403"]'

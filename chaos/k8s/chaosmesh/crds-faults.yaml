@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# PodChaos, DNSChaos and HTTPChaos. As in crds.yaml, the agents look at the fields.
+# PodChaos, DNSChaos and HTTPChaos. The agents validate their fields.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:

@@ -2,9 +2,9 @@
 #
 # kubectl apply -k chaos/k8s/chaosmesh
 #
-# For a cluster without Chaos Mesh: its kinds NetworkChaos, PodChaos, DNSChaos, HTTPChaos, Schedule and Workflow, so that its
-# manifests can be applied; and the right to delete pods, which PodChaos needs.
-# Not over a cluster that has Chaos Mesh: there both would act.
+# For a cluster without Chaos Mesh: the CRDs of NetworkChaos, PodChaos, DNSChaos, HTTPChaos, Schedule and Workflow, so that
+# its manifests can be applied, and the permission to delete pods, which PodChaos needs. Do not apply this where Chaos Mesh is
+# installed, because both would inject the faults.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

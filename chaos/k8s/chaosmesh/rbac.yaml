@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# A PodChaos with the action pod-kill deletes pods. Without this right the agents say so in its status.
-# Who may create a PodChaos or an Experiment in a namespace can then delete the pods of this namespace.
+# A PodChaos with the action pod-kill deletes pods. Without this permission, the agents report an error in its status. With
+# it, anyone who may create a PodChaos or an Experiment in a namespace can delete the pods of that namespace.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -24,12 +24,11 @@ subjects:
     name: chaos-agent
     namespace: netchaos
 ---
-# What a Workflow with a Task needs: a pod of its own. Nobody has this role until an administrator gives it to the agents, for
-# one namespace:
+# A Task of a Workflow needs a pod. This role is unbound until an administrator binds it to the agents in one namespace:
 #
 #   kubectl -n shop create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks --serviceaccount=netchaos:chaos-agent
 #
-# For all namespaces (create clusterrolebinding), whoever takes over one agent could start any pod in the cluster.
+# With a ClusterRoleBinding, an attacker who compromises one agent could start any pod in the cluster.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# For the Prometheus Operator. With a plain Prometheus, `spec` is a file of rules.
+# For the Prometheus Operator. For a plain Prometheus, use `spec` as a rule file.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata: {name: chaos, namespace: netchaos}
@@ -12,12 +12,12 @@ spec:
           expr: max by (kind, namespace, run, fault) (chaos_fault_active) == 1 unless sum by (kind, namespace, run, fault) (chaos_fault_hits_total) > 0
           for: 2m
           labels: {severity: info}
-          annotations: {summary: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.run }}: fault {{ $labels.fault }} is on, and no packet has met it"}
+          annotations: {summary: "{{ $labels.kind }} {{ $labels.namespace }}/{{ $labels.run }}: fault {{ $labels.fault }} is active but has not hit any packet"}
         - alert: ChaosAgentWithoutContact
           expr: chaos_api_last_contact_seconds > 60
           for: 1m
           labels: {severity: warning}
-          annotations: {summary: "{{ $labels.instance }}: no answer of the API server for {{ $value }} s; faults go on to their planned end"}
+          annotations: {summary: "{{ $labels.instance }}: no response from the API server for {{ $value }} s; faults continue until their planned end"}
         - alert: ChaosRecordIncomplete
           expr: increase(chaos_recorder_lost_events_total[10m]) > 0
           labels: {severity: warning}
@@ -26,4 +26,4 @@ spec:
           expr: abs(chaos_clock_offset_seconds) - chaos_clock_epsilon_seconds > 0.5
           for: 5m
           labels: {severity: warning}
-          annotations: {summary: "{{ $labels.instance }}: its clock is wrong by {{ $value }} s, and faults begin there at another time"}
+          annotations: {summary: "{{ $labels.instance }}: its clock is off by {{ $value }} s, so faults start at a different time there"}

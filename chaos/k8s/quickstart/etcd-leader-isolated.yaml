@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# The leader of the three etcd servers of etcd.yaml is cut off for 12 seconds, from all but its own kubelet. For some
-# seconds two of them say that they lead, in different terms, and the old one cannot commit anything: no acknowledged
-# write is lost. The run begins when the three pods have addresses, so that all of this directory can be applied at once.
+# The leader of the three etcd servers in etcd.yaml is isolated for 12 seconds from everything but its kubelet. For a few
+# seconds two servers claim leadership, in different terms, but the old leader cannot commit, so no acknowledged write is
+# lost. The run starts when the three pods have addresses, so this whole directory can be applied at once.
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
 metadata:

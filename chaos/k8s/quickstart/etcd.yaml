@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# Three etcd servers, without disks of their own: for a look at what a partition does to them, not for keeping data.
+# Three etcd servers without persistent volumes, to demonstrate a partition. Do not store data in them.
 apiVersion: v1
 kind: Service
 metadata:
   name: etcd
 spec:
   clusterIP: None
-  # They find each other by name before they are ready: ready is who has a leader.
+  # They must resolve each other before they are ready, because readiness requires a leader.
   publishNotReadyAddresses: true
   selector: {app: etcd}
   ports:
@@ -19,9 +19,9 @@ kind: ConfigMap
 metadata:
   name: etcd
 data:
-  # etcd-0 has another election timeout than the others, as after half a change of settings: it takes five to ten
-  # seconds to notice that it has lost its followers, who have a new leader after two. By its gateway each is asked who
-  # leads and what it holds; etcd has it on by default, but not with a file.
+  # etcd-0 has a different election timeout, as after a half-finished configuration change. It takes five to ten seconds to
+  # notice that it has lost its followers, which elect a new leader after two. Probes and clients use the gRPC gateway, which
+  # etcd enables by default, but not with a configuration file.
   etcd-0.yaml: |
     name: etcd-0
     data-dir: /data

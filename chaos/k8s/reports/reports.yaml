@@ -38,9 +38,9 @@ spec:
         - name: reports
           image: chaos:0.1.0
           imagePullPolicy: IfNotPresent
-          # Only on its loopback: who may port-forward in this namespace can read the reports of all.
+          # Listen on loopback only. Anyone who may port-forward in this namespace can read all reports.
           args: [agent, --archive, /reports, --listen, "127.0.0.1:9797", --keep-runs, "1000", --keep-age, 2160h, --keep-size, 4GiB]
-          # With this Secret, each report is copied to a bucket of S3 as well: CHAOS_BUCKET, AWS_ACCESS_KEY_ID,
+          # With this Secret, each report is also uploaded to an S3 bucket: CHAOS_BUCKET, AWS_ACCESS_KEY_ID,
           # AWS_SECRET_ACCESS_KEY, AWS_REGION.
           envFrom: [{secretRef: {name: chaos-bucket, optional: true}}]
           resources: {requests: {cpu: 10m, memory: 32Mi}, limits: {memory: 256Mi}}

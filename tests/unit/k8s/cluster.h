@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* cluster.h: objects as the API server tells them, from few words. */
+/* cluster.h: builds objects as the API server returns them. */
 #ifndef TESTS_CLUSTER_H
 #define TESTS_CLUSTER_H
 

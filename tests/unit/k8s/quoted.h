@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* quoted.h: JSON from texts of C: ' stands for a double quote, ~ for a single one. */
+/* quoted.h: JSON in C strings, where ' stands for a double quote and ~ for a single one. */
 #ifndef TESTS_QUOTED_H
 #define TESTS_QUOTED_H
 

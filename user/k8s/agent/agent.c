@@ -28,49 +28,50 @@
 
 enum {
 	IDLE_S = 10,
-	PODS_TOGETHER_MS = 50, /* collect changes of pods for this time */
+	PODS_BATCH_MS = 50, /* changes of pods are batched for this long */
 	METRICS_EVERY_MS = 1000,
-	SAY_LIMIT_S = 4, /* to write the last status to the API server */
-	END_LIMIT_S = 8, /* a pod has 30 s to end; children need some of them after SIGTERM */
+	REPORT_TIMEOUT_S = 4, /* for writing the final status */
+	SHUTDOWN_TIMEOUT_S =
+		8, /* for the children to exit, within the pod's grace period of 30 s */
 };
 
 enum { EXEMPT_EVERY_S = 10 };
 
-struct source {
+struct informer {
 	struct agent *a;
-	const char *what; /* "networkchaos" */
+	const char *resource; /* the resource, such as "networkchaos" */
 	struct kube_watch *watch;
-	bool lost;
-	char why[200]; /* why contact is lost */
+	bool disconnected;
+	char error[200]; /* why the watch is disconnected */
 };
 
 struct agent {
 	struct agent_options *o;
-	const char *pins; /* from the options; NULL: faults end with the agent */
+	const char *pins; /* NULL if faults cannot be pinned, and end with the agent */
 	struct kube *kube;
 	struct runs *runs;
 	struct schedules *schedules;
 	struct events *events;
 	struct metrics *metrics;
-	struct http_server *http; /* NULL: not asked for */
-	struct readers *readers;
-	struct source kinds[RUN_KINDS], schedules_of[SCHEDULE_KINDS], pod, node, namespace;
+	struct http_server *http; /* NULL without --listen */
+	struct metrics_auth *auth;
+	struct informer kinds[RUN_KINDS], schedules_of[SCHEDULE_KINDS], pod, node, namespace;
 	json_t *grants; /* of all namespaces, for access.h */
 	bool grants_known;
 	bool uninstalled; /* the namespace of the agents is being deleted */
-	/* @coming is filled by a new watch, and replaces @pods when its list is complete. */
-	struct pods *pods, *coming;
-	struct runs_want scope;	 /* of the current watches of pods and nodes */
-	int64_t pods_changed_ns; /* 0: nothing new */
+	/* A new watch fills @next_pods, which replaces @pods when its list is complete. */
+	struct pods *pods, *next_pods;
+	struct watch_scope scope; /* of the current watches of pods and nodes */
+	int64_t pods_changed_ns;  /* 0 if there are no pending changes */
 	json_t *exempt;
 	int64_t exempt_at_ns;
-	int64_t counted_ns, contact_ns; /* contact: 0: none yet */
-	char bpf[256];			/* why BPF programs cannot be loaded; "": they can */
+	int64_t counted_ns, contact_ns; /* @contact_ns is 0 before the first response */
+	char bpf_error[256];		/* why BPF programs cannot be loaded, or "" */
 };
 
 /* --- the API server and the clocks, for the other modules ------------------------------------- */
 
-static void agent__count_answer(void *arg, int status)
+static void count_response(void *arg, int status)
 {
 	struct agent *a = arg;
 	char code[12];
@@ -86,9 +87,9 @@ static int do_request(void *arg, const struct kube_request *r)
 	return kube__request(((struct agent *)arg)->kube, r);
 }
 
-static void do_cancel(void *arg, const void *who)
+static void do_cancel(void *arg, const void *request_arg)
 {
-	kube__cancel(((struct agent *)arg)->kube, who);
+	kube__cancel(((struct agent *)arg)->kube, request_arg);
 }
 
 static int64_t get_now(void *arg)
@@ -121,7 +122,7 @@ static json_t *own_addresses(void)
 		struct chaos_addr addr = addr__from(scan.addrs[i].family, scan.addrs[i].addr);
 		char text[INET6_ADDRSTRLEN];
 
-		/* Loopback addresses are different in each pod. */
+		/* Each pod has its own loopback addresses. */
 		if (!addr__is_loopback(&addr))
 			json_array_append_new(list,
 					      json_string(addr__format(&addr, text, sizeof(text))));
@@ -130,7 +131,7 @@ static json_t *own_addresses(void)
 	return list;
 }
 
-/* The kubelet's probes come from these. With hostNetwork the node's namespace is ours. */
+/* The kubelet's probes come from these addresses. With hostNetwork, we share the node's netns. */
 static json_t *get_exempt(void *arg)
 {
 	struct agent *a = arg;
@@ -139,7 +140,10 @@ static json_t *get_exempt(void *arg)
 	if (!a->exempt || clock__now() >= a->exempt_at_ns + EXEMPT_EVERY_S * NS_PER_S) {
 		list = own_addresses();
 		a->exempt_at_ns = clock__now();
-		/* Without a list, the faults would hit the kubelet's probes. */
+		/*
+		 * After an error keep the old list; without one, faults would hit the kubelet's
+		 * probes.
+		 */
 		if (list) {
 			json_decref(a->exempt);
 			a->exempt = list;
@@ -148,14 +152,15 @@ static json_t *get_exempt(void *arg)
 	return json_deep_copy(a->exempt);
 }
 
-static void tell(void *arg, const json_t *obj, bool warning, const char *reason, const char *words)
+static void emit_event(void *arg, const json_t *obj, bool warning, const char *reason,
+		       const char *message)
 {
 	struct agent *a = arg;
 
 	log__write(warning ? LOG_WARN : LOG_INFO, "%s %s/%s: %s: %s", json__text(obj, "kind", "?"),
 		   kube__meta(obj, "namespace") ?: "", kube__meta(obj, "name") ?: "?", reason,
-		   words ? words : "");
-	events__tell(a->events, obj, warning, reason, words ? words : reason);
+		   message ? message : "");
+	events__emit(a->events, obj, warning, reason, message ? message : reason);
 }
 
 static const struct api_ops api_ops = {
@@ -169,44 +174,44 @@ static const struct runs_ops agent_ops = {
 	.api = &api_ops,
 	.clock = get_clock,
 	.exempt = get_exempt,
-	.event = tell,
+	.event = emit_event,
 };
 
 /* --- metrics and health endpoints ------------------------------------------------------------- */
 
-/* Load the BPF programs once without rules, to find errors that would also stop the children. */
-static void try_bpf(struct agent *a)
+/* Load the BPF programs once without rules, to detect errors that would also stop the children. */
+static void probe_bpf(struct agent *a)
 {
 	const struct dp_plan empty = {.mode = DP_ATTACH_CLSACT};
 	_cleanup_(cleanup_dataplane) struct dataplane *dp = NULL;
 	struct error err = {0};
 
 	if (dataplane__open(&empty, &dp, &err) < 0) {
-		snprintf(a->bpf, sizeof(a->bpf), "%.255s",
+		snprintf(a->bpf_error, sizeof(a->bpf_error), "%.255s",
 			 err.msg[0] ? err.msg : strerror(-err.code));
-		log_warn("BPF programs cannot be loaded: %s", a->bpf);
+		log_warn("BPF programs cannot be loaded: %s", a->bpf_error);
 	}
 }
 
-static void agent__begin_pages(struct agent *a)
+static void init_metrics(struct agent *a)
 {
 	struct utsname u = {0};
 
 	uname(&u);
 	metrics__set(a->metrics, METRIC_BUILD_INFO, LABELS(CHAOS_VERSION, u.release), 1);
-	try_bpf(a);
+	probe_bpf(a);
 	log_info("metrics and health: port %u", http_server__port(a->http));
 }
 
-static void agent__count(struct agent *a)
+static void update_metrics(struct agent *a)
 {
 	int64_t lo, hi;
 
 	a->counted_ns = clock__now();
-	metrics__begin_runs(a->metrics);
+	metrics__start_round(a->metrics);
 	runs__each(a->runs, metrics__run, a->metrics);
 	metrics__set(a->metrics, METRIC_CHILDREN, NO_LABELS, (double)runs__children(a->runs));
-	metrics__follow(a->metrics, METRIC_EVENTS_DROPPED, NO_LABELS,
+	metrics__mirror(a->metrics, METRIC_EVENTS_DROPPED, NO_LABELS,
 			(double)events__dropped(a->events));
 	if (a->contact_ns)
 		metrics__set(a->metrics, METRIC_API_LAST_CONTACT, NO_LABELS,
@@ -218,97 +223,98 @@ static void agent__count(struct agent *a)
 }
 
 /*
- * Ready: an Experiment that is applied now has its effect. Without contact to the API server, the
- * agent continues with what it knows, and reports it here.
+ * The agent is ready if an Experiment that is applied now would take effect. Without a connection
+ * to the API server, it continues with its cache but is not ready.
  */
-static void ready(struct agent *a, struct http_page *p)
+static void serve_readiness(struct agent *a, struct http_page *p)
 {
-	const struct source *s = &a->kinds[RUN_EXPERIMENT];
+	const struct informer *s = &a->kinds[RUN_EXPERIMENT];
 
-	if (a->bpf[0])
-		http_page__words(p, 503, "BPF programs cannot be loaded: %s", a->bpf);
+	if (a->bpf_error[0])
+		http_page__printf(p, 503, "BPF programs cannot be loaded: %s", a->bpf_error);
 	else if (kube_watch__synced(s->watch))
-		http_page__words(p, 200, "ready");
+		http_page__printf(p, 200, "ready");
 	else
-		http_page__words(p, 503, "%s: %s", s->what, s->why[0] ? s->why : "not listed yet");
+		http_page__printf(p, 503, "%s: %s", s->resource,
+				  s->error[0] ? s->error : "not listed yet");
 }
 
-/* Metrics show names of pods of all namespaces. False: @rq may not read them, or not yet. */
-static bool may_read(struct agent *a, const struct http_query *rq, struct http_page *ret)
+/* Metrics expose pod names of all namespaces. Returns false if @rq is not (yet) authorized. */
+static bool authorize(struct agent *a, const struct http_query *rq, struct http_page *ret)
 {
-	int r = rq->local ? 1 : rq->token ? readers__may(a->readers, rq->token) : 0;
+	int r = rq->local ? 1 : rq->token ? metrics_auth__check(a->auth, rq->token) : 0;
 
 	if (r == -EAGAIN)
 		ret->status = HTTP_LATER;
 	else if (!r)
-		http_page__words(
+		http_page__printf(
 			ret, rq->token ? 403 : 401,
-			"metrics need the token of an account of this cluster that may `get` the path /metrics (ClusterRole chaos-metrics)");
+			"metrics need the token of a service account that may `get` the path /metrics (ClusterRole chaos-metrics)");
 	return r == 1;
 }
 
-static void agent__page(void *arg, const struct http_query *rq, struct http_page *ret)
+static void serve_page(void *arg, const struct http_query *rq, struct http_page *ret)
 {
 	const char *path = rq->path;
 	struct agent *a = arg;
 
 	if (!strcmp(path, "/metrics")) {
-		if (!may_read(a, rq, ret))
+		if (!authorize(a, rq, ret))
 			return;
-		agent__count(a);
+		update_metrics(a);
 		ret->body = metrics__text(a->metrics, &ret->len);
 		ret->status = 200;
 		ret->type = "text/plain; version=0.0.4";
 	} else if (!strcmp(path, "/healthz") || !strcmp(path, "/livez")) {
-		/* An answer proves that the main loop is running. */
-		http_page__words(ret, 200, "ok");
+		/* A response proves that the event loop is running. */
+		http_page__printf(ret, 200, "ok");
 	} else if (!strcmp(path, "/readyz")) {
-		ready(a, ret);
+		serve_readiness(a, ret);
 	}
 }
 
 /* --- watches ---------------------------------------------------------------------------------- */
 
-/* Log each outage of a watch once, and its end. */
-static void note_contact(struct source *s, enum kube_event ev, const char *words)
+/* Log the start and the end of each outage of a watch. */
+static void track_connection(struct informer *s, enum kube_event ev, const char *message)
 {
 	if (ev != KUBE_DISCONNECTED)
 		s->a->contact_ns = clock__now();
 	if (ev == KUBE_DISCONNECTED) {
-		log_warn("%s: %s", s->what, words ? words : "no contact");
-		snprintf(s->why, sizeof(s->why), "%s", words ? words : "no contact");
-		s->lost = true;
+		log_warn("%s: %s", s->resource, message ? message : "disconnected");
+		snprintf(s->error, sizeof(s->error), "%s", message ? message : "disconnected");
+		s->disconnected = true;
 		metrics__add(s->a->metrics, METRIC_WATCH_RESTARTS, NO_LABELS, 1);
-	} else if (ev == KUBE_SYNCED && s->lost) {
-		log_warn("%s: contact again", s->what);
-		s->lost = false;
-		s->why[0] = '\0';
+	} else if (ev == KUBE_SYNCED && s->disconnected) {
+		log_warn("%s: reconnected", s->resource);
+		s->disconnected = false;
+		s->error[0] = '\0';
 	}
 }
 
-static void on_run(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_run(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
-	struct source *s = arg;
+	struct informer *s = arg;
 	enum run_kind kind = (enum run_kind)(s - s->a->kinds);
 
-	note_contact(s, ev, words);
+	track_connection(s, ev, message);
 	if (ev == KUBE_UPDATED)
 		runs__put(s->a->runs, kind, obj);
 	else if (ev == KUBE_DELETED)
-		runs__gone(s->a->runs, obj);
+		runs__remove(s->a->runs, obj);
 	else if (ev == KUBE_SYNCED)
 		runs__synced(s->a->runs, kind);
 }
 
-static void on_schedule(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_schedule(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
-	struct source *s = arg;
+	struct informer *s = arg;
 
-	note_contact(s, ev, words);
+	track_connection(s, ev, message);
 	if (ev == KUBE_UPDATED)
 		schedules__put(s->a->schedules, (enum schedule_kind)(s - s->a->schedules_of), obj);
 	else if (ev == KUBE_DELETED)
-		schedules__gone(s->a->schedules, obj);
+		schedules__remove(s->a->schedules, obj);
 }
 
 static void pods_changed(struct agent *a)
@@ -317,82 +323,83 @@ static void pods_changed(struct agent *a)
 		a->pods_changed_ns = clock__now();
 }
 
-/* The store to update: the new one while the new watch still lists the pods. */
-static struct pods *store(struct agent *a)
+/* The cache to update, which is the new one while a new watch is still listing. */
+static struct pods *updated_cache(struct agent *a)
 {
-	return a->coming ? a->coming : a->pods;
+	return a->next_pods ? a->next_pods : a->pods;
 }
 
-/* Use the new store once the list of pods is complete, and the list of nodes if it is needed. */
-static void take_coming(struct agent *a)
+/* Switch to the new cache once the pods have been listed, and the nodes if they are needed. */
+static void swap_cache(struct agent *a)
 {
 	if (!kube_watch__synced(a->pod.watch) ||
 	    (a->scope.nodes && !kube_watch__synced(a->node.watch)))
 		return;
-	if (a->coming) {
+	if (a->next_pods) {
 		runs__set_pods(a->runs, NULL);
 		pods__free(a->pods);
-		a->pods = TAKE_PTR(a->coming);
+		a->pods = TAKE_PTR(a->next_pods);
 	}
 	pods_changed(a);
 }
 
-/* No run starts without these lists: tell the waiting runs why they are missing. */
-static void tell_trouble(struct source *s, enum kube_event ev)
+/* No run starts without these lists, so pending runs show why they are missing. */
+static void report_pods_error(struct informer *s, enum kube_event ev)
 {
 	_cleanup_free_ char *text = NULL;
 
 	if (ev == KUBE_DISCONNECTED)
-		text = xasprintf("%s are not known: %s", s->what, s->why);
+		text = xasprintf("%s are not known: %s", s->resource, s->error);
 	if (ev == KUBE_DISCONNECTED || ev == KUBE_SYNCED)
-		runs__set_trouble(s->a->runs, text);
+		runs__set_pods_error(s->a->runs, text);
 }
 
-static void on_place(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_pod_or_node(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
-	struct source *s = arg;
+	struct informer *s = arg;
 	bool node = s == &s->a->node;
 	int r = 0;
 
-	note_contact(s, ev, words);
-	tell_trouble(s, ev);
+	track_connection(s, ev, message);
+	report_pods_error(s, ev);
 	if (ev == KUBE_UPDATED)
-		r = (node ? pods__put_node : pods__put)(store(s->a), obj);
+		r = (node ? pods__put_node : pods__put)(updated_cache(s->a), obj);
 	else if (ev == KUBE_DELETED)
-		r = (node ? pods__remove_node : pods__remove)(store(s->a), obj);
+		r = (node ? pods__remove_node : pods__remove)(updated_cache(s->a), obj);
 	else if (ev == KUBE_SYNCED)
-		take_coming(s->a);
+		swap_cache(s->a);
 	if (r < 0)
-		log_warn("the API server has sent an invalid object of %s", s->what);
-	else if (r && !s->a->coming)
+		log_warn("the API server has sent an invalid object of %s", s->resource);
+	else if (r && !s->a->next_pods)
 		pods_changed(s->a);
 }
 
-static void on_namespace(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_namespace(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
-	struct source *s = arg;
+	struct informer *s = arg;
 	struct agent *a = s->a;
 	bool changed = ev == KUBE_SYNCED && !a->grants_known;
 
-	note_contact(s, ev, words);
+	track_connection(s, ev, message);
 	a->grants_known |= changed;
-	/* The agents are being uninstalled, and lose their rights within seconds. */
+	/* The agents are being uninstalled, and will lose their RBAC permissions within seconds. */
 	if (ev == KUBE_UPDATED && a->o->pod && !strcmp(kube__meta(obj, "name"), a->o->kube.ns) &&
 	    kube__meta(obj, "deletionTimestamp"))
 		a->uninstalled = true;
 	if (ev == KUBE_UPDATED || ev == KUBE_DELETED)
-		changed = access__learn(a->grants, obj, ev == KUBE_DELETED) && a->grants_known;
+		changed = access__update_grants(a->grants, obj, ev == KUBE_DELETED) &&
+			  a->grants_known;
 	if (!changed)
 		return;
 	if (a->pods)
 		pods__set_grants(a->pods, a->grants);
-	if (a->coming)
-		pods__set_grants(a->coming, a->grants);
-	runs__set_grants(a->runs);
+	if (a->next_pods)
+		pods__set_grants(a->next_pods, a->grants);
+	runs__grants_changed(a->runs);
 	pods_changed(a);
 }
 
-static int watch(struct agent *a, struct source *s, const char *group_version, const char *plural,
+static int watch(struct agent *a, struct informer *s, const char *group_version, const char *plural,
 		 const char *ns, kube_event_fn *event)
 {
 	struct kube_watch_spec spec = {.event = event, .arg = s};
@@ -401,12 +408,12 @@ static int watch(struct agent *a, struct source *s, const char *group_version, c
 			  group_version, ns ? "/namespaces/" : "", ns ? ns : "", plural);
 
 	s->a = a;
-	s->what = plural;
+	s->resource = plural;
 	spec.path = path;
 	return kube__watch(a->kube, &spec, &s->watch);
 }
 
-static int watch_kind(struct agent *a, struct source *s, const struct run_kind_info *k,
+static int watch_kind(struct agent *a, struct informer *s, const struct run_kind_info *k,
 		      kube_event_fn *event)
 {
 	if (a->o->no_chaosmesh && !strncmp(k->group_version, "chaos-mesh", 10))
@@ -418,23 +425,31 @@ static int watch_objects(struct agent *a)
 {
 	int r = watch(a, &a->namespace, "v1", "namespaces", NULL, on_namespace);
 
-	for (int k = 0; k < RUN_KINDS && !r; k++)
+	if (r)
+		return r;
+	for (int k = 0; k < RUN_KINDS; k++) {
 		r = watch_kind(a, &a->kinds[k], &run_kinds[k], on_run);
-	for (int k = 0; k < SCHEDULE_KINDS && !r; k++)
+		if (r)
+			return r;
+	}
+	for (int k = 0; k < SCHEDULE_KINDS; k++) {
 		r = watch_kind(a, &a->schedules_of[k], &schedule_kinds[k], on_schedule);
-	return r;
+		if (r)
+			return r;
+	}
+	return 0;
 }
 
-static void unwatch(struct source *s)
+static void unwatch(struct informer *s)
 {
 	kube_watch__stop(s->watch);
 	s->watch = NULL;
 }
 
-/* Watch pods only while a run needs them, and only the namespace that it needs. */
-static int follow_want(struct agent *a)
+/* Watch pods only while a run needs them, and only in the namespace that it needs. */
+static int update_pod_watches(struct agent *a)
 {
-	struct runs_want w = runs__want(a->runs);
+	struct watch_scope w = runs__watch_scope(a->runs);
 	const char *ns = a->o->ns ? a->o->ns : w.ns[0] ? w.ns : NULL;
 	int r;
 
@@ -443,8 +458,8 @@ static int follow_want(struct agent *a)
 		return 0;
 	unwatch(&a->pod);
 	unwatch(&a->node);
-	pods__free(a->coming);
-	a->coming = NULL;
+	pods__free(a->next_pods);
+	a->next_pods = NULL;
 	a->scope = w;
 	if (!w.pods) {
 		runs__set_pods(a->runs, NULL);
@@ -453,19 +468,19 @@ static int follow_want(struct agent *a)
 		a->pods_changed_ns = 0;
 		return 0;
 	}
-	a->coming = pods__new();
-	/* The permissions are used only when all namespaces are known. */
-	pods__set_grants(a->coming, a->grants_known ? a->grants : NULL);
-	r = watch(a, &a->pod, "v1", "pods", ns, on_place);
-	if (!r && w.nodes)
-		r = watch(a, &a->node, "v1", "nodes", NULL, on_place);
-	return r;
+	a->next_pods = pods__new();
+	/* The permissions apply only once all namespaces have been listed. */
+	pods__set_grants(a->next_pods, a->grants_known ? a->grants : NULL);
+	r = watch(a, &a->pod, "v1", "pods", ns, on_pod_or_node);
+	if (r)
+		return r;
+	return w.nodes ? watch(a, &a->node, "v1", "nodes", NULL, on_pod_or_node) : 0;
 }
 
-/* Collect changes that come close together. Returns when to act on them; INT64_MAX: none. */
-static int64_t pass_on_pods(struct agent *a, int64_t now)
+/* Pass batched changes of pods to the runs. Returns when the next batch is due, or INT64_MAX. */
+static int64_t flush_pod_changes(struct agent *a, int64_t now)
 {
-	int64_t at = a->pods_changed_ns + PODS_TOGETHER_MS * NS_PER_MS;
+	int64_t at = a->pods_changed_ns + PODS_BATCH_MS * NS_PER_MS;
 
 	if (!a->pods_changed_ns || !a->pods)
 		return INT64_MAX;
@@ -476,7 +491,7 @@ static int64_t pass_on_pods(struct agent *a, int64_t now)
 	return INT64_MAX;
 }
 
-/* --- the loop --------------------------------------------------------------------------------- */
+/* --- the event loop --------------------------------------------------------------------------- */
 
 static int64_t min(int64_t x, int64_t y)
 {
@@ -499,73 +514,75 @@ static int wait(struct agent *a, int64_t next_ns)
 
 static int loop(struct agent *a)
 {
-	int r = 0;
-
-	while (!*a->o->stop && !a->uninstalled && r == 0) {
-		int64_t next = pass_on_pods(a, clock__now());
+	while (!*a->o->stop && !a->uninstalled) {
+		int64_t next = flush_pod_changes(a, clock__now());
+		int r;
 
 		next = min(next, runs__step(a->runs));
 		next = min(next, schedules__step(a->schedules, a->runs));
 		next = min(next, events__step(a->events));
 		if (a->http)
 			next = min(next, http_server__step(a->http));
-		/* Read the counters of a child before the next child starts again from 0. */
+		/* Read the counters of a child before its successor restarts them from 0. */
 		if (clock__now() >= a->counted_ns + METRICS_EVERY_MS * NS_PER_MS)
-			agent__count(a);
-		r = follow_want(a);
-		if (r == 0)
-			r = wait(a, next);
+			update_metrics(a);
+		r = update_pod_watches(a);
+		if (r)
+			return r;
+		r = wait(a, next);
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
-/* Will another agent come? False if the DaemonSet is deleted, or cannot be read. */
+/* True if another agent will replace this one; false if the DaemonSet is deleted or unreadable. */
 static bool is_replaced(struct agent *a)
 {
 	const char *pod = a->o->pod, *end = pod ? strrchr(pod, '-') : NULL;
 	_cleanup_free_ char *path = NULL;
-	struct kube_request rq = {.method = "GET", .timeout_ns = SAY_LIMIT_S * NS_PER_S};
+	struct kube_request rq = {.method = "GET", .timeout_ns = REPORT_TIMEOUT_S * NS_PER_S};
 	json_auto_t *set = NULL;
-	struct kube_response answer;
+	struct kube_response response;
 
 	if (a->uninstalled || !a->pins || !end)
 		return false;
 	rq.path = path = xasprintf("/apis/apps/v1/namespaces/%s/daemonsets/%.*s", a->o->kube.ns,
 				   (int)(end - pod), pod);
-	return !kube__call(a->kube, &rq, -1, &answer, &set) &&
+	return !kube__call(a->kube, &rq, -1, &response, &set) &&
 	       !kube__meta(set, "deletionTimestamp");
 }
 
-/* If another agent will come, it continues the runs. If not, remove all faults now. */
-static void end_children(struct agent *a)
+/* A replacement agent continues the runs. Without one, all faults are removed now. */
+static void stop_children(struct agent *a)
 {
-	bool stay = is_replaced(a);
-	int64_t limit = clock__now() + END_LIMIT_S * NS_PER_S;
+	bool replaced = is_replaced(a);
+	int64_t deadline = clock__now() + SHUTDOWN_TIMEOUT_S * NS_PER_S;
 
-	while (!runs__end(a->runs, stay, clock__now() > limit)) {
+	while (!runs__shut_down(a->runs, replaced, clock__now() > deadline)) {
 		struct pollfd fds[RUNS_FDS_MAX];
 		size_t n = runs__fds(a->runs, fds);
 
 		poll(fds, n, 200);
-		if (clock__now() > limit + NS_PER_S)
+		if (clock__now() > deadline + NS_PER_S)
 			break;
 	}
-	limit = clock__now() + SAY_LIMIT_S * NS_PER_S;
-	while (!stay && !runs__say_end(a->runs) && clock__now() < limit &&
+	deadline = clock__now() + REPORT_TIMEOUT_S * NS_PER_S;
+	while (!replaced && !runs__report_shutdown(a->runs) && clock__now() < deadline &&
 	       kube__wait(a->kube, NULL, 0, clock__now() + 100 * NS_PER_MS) >= 0)
 		;
 }
 
-/* Our container may see the paths of pods as "/..": take the view of process 1 (hostPID). */
-static void see_all_cgroups(void)
+/* In our cgroup namespace the paths of other pods may be "/..", so join that of PID 1 (hostPID). */
+static void join_host_cgroupns(void)
 {
 	_cleanup_close_ int fd = open("/proc/1/ns/cgroup", O_RDONLY | O_CLOEXEC);
 
 	if (fd < 0 || setns(fd, CLONE_NEWCGROUP) < 0)
-		log_info("cgroups of process 1: %s", strerror(errno));
+		log_info("cannot join the cgroup namespace of PID 1: %s", strerror(errno));
 }
 
-static void ask_again(void *arg)
+static void on_auth_decision(void *arg)
 {
 	http_server__resume(((struct agent *)arg)->http);
 }
@@ -595,23 +612,26 @@ static int open_all(struct agent *a, struct error *err)
 	};
 	int r;
 
-	see_all_cgroups();
+	join_host_cgroupns();
 	if (mkdir(a->o->dir, 0700) < 0 && errno != EEXIST)
 		return err__set(err, -errno, "%s: %s", a->o->dir, strerror(errno));
 	r = kube__open(&a->o->kube, &a->kube, err);
-	if (!r && a->o->listen)
-		r = http_server__open(a->o->listen, agent__page, a, &a->http, err);
 	if (r)
 		return r;
+	if (a->o->listen) {
+		r = http_server__open(a->o->listen, serve_page, a, &a->http, err);
+		if (r)
+			return r;
+	}
 	a->metrics = metrics__new();
-	kube__count_responses(a->kube, agent__count_answer, a);
+	kube__count_responses(a->kube, count_response, a);
 	a->grants = json_object();
-	a->readers = readers__new(agent_ops.api, a, a->o->node, ask_again);
+	a->auth = metrics_auth__new(agent_ops.api, a, a->o->node, on_auth_decision);
 	a->events = events__new(a->o->node, a->o->pod, agent_ops.api, a);
 	a->runs = runs__new(&c);
 	a->schedules = schedules__new(&c);
 	if (a->http)
-		agent__begin_pages(a);
+		init_metrics(a);
 	r = watch_objects(a);
 	return r ? err__set(err, r, "watches: %s", strerror(-r)) : 0;
 }
@@ -619,15 +639,15 @@ static int open_all(struct agent *a, struct error *err)
 static void close_all(struct agent *a)
 {
 	if (a->runs)
-		end_children(a);
+		stop_children(a);
 	http_server__close(a->http);
-	readers__free(a->readers);
+	metrics_auth__free(a->auth);
 	schedules__free(a->schedules);
 	runs__free(a->runs);
 	events__free(a->events);
 	kube__close(a->kube);
 	metrics__free(a->metrics);
-	pods__free(a->coming);
+	pods__free(a->next_pods);
 	pods__free(a->pods);
 	json_decref(a->exempt);
 	json_decref(a->grants);
@@ -635,14 +655,12 @@ static void close_all(struct agent *a)
 
 int agent__run(struct agent_options *o, struct error *err)
 {
-	struct agent a = {.o = o};
-	int r = open_all(&a, err);
+	_cleanup_(close_all) struct agent a = {.o = o};
+	int r;
 
-	if (r == 0) {
-		r = loop(&a);
-		if (r < 0)
-			err__set(err, r, "%s", strerror(-r));
-	}
-	close_all(&a);
-	return r;
+	r = open_all(&a, err);
+	if (r)
+		return r;
+	r = loop(&a);
+	return r ? err__set(err, r, "%s", strerror(-r)) : 0;
 }

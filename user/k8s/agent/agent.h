@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * agent.h: `chaos agent` runs once on each node. One thread with one event loop handles the API
- * server (k8s/client/kube.h) and the children (child.h). The decisions are made in runs.h,
- * schedule.h and collect.h.
+ * agent.h: `chaos agent` runs once on each node. A single-threaded event loop serves the API client
+ * (k8s/client/kube.h) and the child processes. The decisions are made in run/runs.h,
+ * schedule/schedule.h and k8s/results/collect.h.
  */
-#ifndef CHAOS_AGENT_AGENT_H
-#define CHAOS_AGENT_AGENT_H
+#ifndef CHAOS_K8S_AGENT_AGENT_H
+#define CHAOS_K8S_AGENT_AGENT_H
 
 #include "k8s/client/kube.h"
 #include "lib/error.h"
@@ -18,17 +18,17 @@ struct agent_options {
 	const char *node;
 	const char *pod;    /* the agent's own pod, for the status; may be NULL */
 	const char *dir;    /* for the directories of the runs; created if missing */
-	const char *pins;   /* as in struct runs_config */
-	const char *listen; /* "ADDR:PORT" or ":PORT"; NULL: no metrics and health */
+	const char *pins;   /* see struct runs_config */
+	const char *listen; /* "ADDR:PORT" or ":PORT"; NULL: no HTTP server */
 	const char *ns;	    /* only this namespace's objects and pods; NULL: all */
 	bool no_chaosmesh;
 	bool expedite_rcu; /* as in struct dp_plan */
 	int64_t lead_ns;
 	const volatile int *stop; /* set by signal handlers */
-	int wake_fd;		  /* readable when *stop was set */
+	int wake_fd;		  /* becomes readable when *stop is set */
 };
 
-/* Runs until *stop is set, then ends the children. Returns 0 or a negative errno with a message. */
+/* Run until *stop is set, then terminate the children. Returns 0 or a negative errno. */
 int agent__run(struct agent_options *o, struct error *err);
 
 #endif

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * events.c: one table holds the Events that wait (`dirty_ns`) and those that were sent, to count
- * repetitions. Without room, the least recently used of the latter goes.
+ * events.c: one table holds both the Events that are queued (`dirty_ns`) and those that were sent,
+ * to count repetitions. When it is full, the least recently used sent Event is evicted.
  */
 #include "k8s/agent/events.h"
 
@@ -13,49 +13,52 @@
 
 #include <string.h>
 
-enum { NAME_ROOM = 253 - 18 }; /* length of an Event's name without ".%x" (a time) */
+enum {
+	NAME_PREFIX_MAX = 253 - 18
+}; /* the length of an Event's name without its suffix ".%x", a time */
 
-struct entry {
+struct event_entry {
 	char *key;
-	json_t *involved, *words;
+	json_t *involved, *message;
 	char *ns, *name; /* of the Event */
 	const char *type;
 	char reason[64];
 	int64_t first_ns, last_ns; /* CLOCK_REALTIME */
-	int64_t used_ns, dirty_ns; /* CLOCK_MONOTONIC; dirty_ns: unsent since; 0: all is sent */
+	int64_t used_ns, dirty_ns; /* CLOCK_MONOTONIC; @dirty_ns is since when it is queued, or 0 */
 	json_int_t count, sent;
 	bool created;
 };
 
-struct budget {
+struct token_bucket {
 	char *object;
-	int64_t full_ns; /* when EVENTS_BURST Events may be sent at once again */
+	int64_t full_ns; /* when the bucket holds EVENTS_BURST tokens again */
 };
 
 struct events {
 	const char *node, *agent;
 	struct api_call call;
-	struct entry entries[EVENTS_MAX];
+	struct event_entry entries[EVENTS_MAX];
 	size_t n;
-	struct budget budgets[EVENTS_OBJECTS];
-	size_t n_budgets;
-	struct entry *sending; /* the entry whose request is on its way; it must not be removed */
+	struct token_bucket buckets[EVENTS_OBJECTS];
+	size_t n_buckets;
+	struct event_entry
+		*sending; /* the entry whose request is in flight; it must not be evicted */
 	uint64_t dropped;
 };
 
 /* ---- the table ---- */
 
-static void entry__reset(struct entry *x)
+static void entry__reset(struct event_entry *x)
 {
 	free(x->key);
 	free(x->ns);
 	free(x->name);
 	json_decref(x->involved);
-	json_decref(x->words);
-	*x = (struct entry){0};
+	json_decref(x->message);
+	*x = (struct event_entry){0};
 }
 
-static struct entry *find(struct events *e, const char *key)
+static struct event_entry *find(struct events *e, const char *key)
 {
 	for (size_t i = 0; i < e->n; i++)
 		if (e->entries[i].key && !strcmp(e->entries[i].key, key))
@@ -63,15 +66,15 @@ static struct entry *find(struct events *e, const char *key)
 	return NULL;
 }
 
-/* A free entry; NULL: all entries wait to be sent. */
-static struct entry *make_room(struct events *e)
+/* A free entry, or NULL if all entries are queued. */
+static struct event_entry *alloc_entry(struct events *e)
 {
-	struct entry *oldest = NULL;
+	struct event_entry *oldest = NULL;
 
 	if (e->n < EVENTS_MAX)
 		return &e->entries[e->n++];
 	for (size_t i = 0; i < e->n; i++) {
-		struct entry *x = &e->entries[i];
+		struct event_entry *x = &e->entries[i];
 
 		if (x == e->sending || x->dirty_ns)
 			continue;
@@ -83,29 +86,29 @@ static struct entry *make_room(struct events *e)
 	return oldest;
 }
 
-static struct budget *budget_of(struct events *e, const char *object)
+static struct token_bucket *bucket_of(struct events *e, const char *object)
 {
-	struct budget *fullest = e->budgets;
+	struct token_bucket *fullest = e->buckets;
 
-	for (size_t i = 0; i < e->n_budgets; i++) {
-		struct budget *b = &e->budgets[i];
+	for (size_t i = 0; i < e->n_buckets; i++) {
+		struct token_bucket *b = &e->buckets[i];
 
 		if (!strcmp(b->object, object))
 			return b;
 		if (b->full_ns < fullest->full_ns)
 			fullest = b;
 	}
-	if (e->n_budgets < EVENTS_OBJECTS)
-		fullest = &e->budgets[e->n_budgets++];
+	if (e->n_buckets < EVENTS_OBJECTS)
+		fullest = &e->buckets[e->n_buckets++];
 	free(fullest->object);
-	*fullest = (struct budget){.object = xstrdup(object)};
+	*fullest = (struct token_bucket){.object = xstrdup(object)};
 	return fullest;
 }
 
-static bool may_send(struct events *e, const char *object)
+static bool take_token(struct events *e, const char *object)
 {
 	const int64_t now = api_call__now(&e->call), refill_ns = EVENTS_REFILL_S * NS_PER_S;
-	struct budget *b = budget_of(e, object);
+	struct token_bucket *b = bucket_of(e, object);
 
 	if (b->full_ns < now)
 		b->full_ns = now;
@@ -115,7 +118,7 @@ static bool may_send(struct events *e, const char *object)
 	return true;
 }
 
-/* ---- telling ---- */
+/* --- emitting --------------------------------------------------------------------------------- */
 
 static json_t *involved(const json_t *obj, const json_t *meta, const char *ns)
 {
@@ -132,25 +135,25 @@ static json_t *involved(const json_t *obj, const json_t *meta, const char *ns)
 	return o;
 }
 
-void events__tell(struct events *e, const json_t *obj, bool warning, const char *reason,
-		  const char *words)
+void events__emit(struct events *e, const json_t *obj, bool warning, const char *reason,
+		  const char *message)
 {
 	const json_t *meta = json_object_get(obj, "metadata");
 	const char *ns = json__text(meta, "namespace", "");
 	_cleanup_free_ char *object = NULL, *key = NULL;
-	struct entry *x;
-	bool may;
+	struct event_entry *x;
+	bool allowed;
 
-	words = words ? words : "";
+	message = message ? message : "";
 	if (!*json__text(meta, "name", ""))
 		return;
 	object = xasprintf("%s/%s/%s/%s", json__text(obj, "kind", ""), ns,
 			   json__text(meta, "name", ""), json__text(meta, "uid", ""));
-	key = xasprintf("%s %d %s %s", object, warning, reason, words);
-	may = may_send(e, object);
+	key = xasprintf("%s %d %s %s", object, warning, reason, message);
+	allowed = take_token(e, object);
 	x = find(e, key);
 	if (!x) {
-		x = may ? make_room(e) : NULL;
+		x = allowed ? alloc_entry(e) : NULL;
 		if (!x) {
 			e->dropped++;
 			return;
@@ -159,21 +162,21 @@ void events__tell(struct events *e, const json_t *obj, bool warning, const char 
 		x->type = warning ? "Warning" : "Normal";
 		snprintf(x->reason, sizeof(x->reason), "%s", reason);
 		x->involved = involved(obj, meta, ns);
-		x->words = status__message(1024, "", words);
-		/* Events of objects without a namespace go there. */
+		x->message = status__message(1024, "", message);
+		/* Events on cluster-scoped objects go to the default namespace. */
 		x->ns = xstrdup(*ns ? ns : "default");
 		x->first_ns = api_call__realtime(&e->call);
 	}
 	x->count++;
 	x->last_ns = api_call__realtime(&e->call);
 	x->used_ns = api_call__now(&e->call);
-	if (may && !x->dirty_ns)
+	if (allowed && !x->dirty_ns)
 		x->dirty_ns = x->used_ns;
 }
 
 /* ---- sending ---- */
 
-static json_t *event_json(const struct events *e, const struct entry *x)
+static json_t *event_json(const struct events *e, const struct event_entry *x)
 {
 	char first[40], last[40];
 
@@ -183,7 +186,7 @@ static json_t *event_json(const struct events *e, const struct entry *x)
 	return json_pack(
 		"{s:s,s:s,s:{s:s,s:s},s:O,s:s,s:O,s:s,s:{s:s,s:s},s:s,s:s,s:I,s:s,s:s}",
 		"apiVersion", "v1", "kind", "Event", "metadata", "name", x->name, "namespace",
-		x->ns, "involvedObject", x->involved, "reason", x->reason, "message", x->words,
+		x->ns, "involvedObject", x->involved, "reason", x->reason, "message", x->message,
 		"type", x->type, "source", "component", "chaos-agent", "host", e->node,
 		"firstTimestamp", timestamp__format_seconds(x->first_ns, first, sizeof(first)),
 		"lastTimestamp", last, "count", x->count, "reportingComponent",
@@ -191,14 +194,15 @@ static json_t *event_json(const struct events *e, const struct entry *x)
 }
 
 /* True if nothing more must be sent for @x: the request succeeded, or would always fail. */
-static bool settled(struct events *e, struct entry *x, const struct kube_response *a)
+static bool is_final_response(struct events *e, struct event_entry *x,
+			      const struct kube_response *a)
 {
-	/* 409 on create: an earlier request has succeeded, but its answer was lost. */
+	/* 409 on create means that an earlier request succeeded, but its response was lost. */
 	if ((a->status >= 200 && a->status < 300) || (a->status == 409 && !x->created)) {
 		x->created = true;
 		return true;
 	}
-	if (a->status == 404 && x->created) { /* the server removes old Events: create a new one */
+	if (a->status == 404 && x->created) { /* the Event has expired, so create a new one */
 		x->created = false;
 		free(TAKE_PTR(x->name));
 		return false;
@@ -213,11 +217,11 @@ static bool settled(struct events *e, struct entry *x, const struct kube_respons
 static void sent(struct api_call *call, const struct kube_response *a)
 {
 	struct events *e = call->owner;
-	struct entry *x = e->sending;
+	struct event_entry *x = e->sending;
 
-	api_call__answered(&e->call, a);
+	api_call__succeeded(&e->call, a);
 	e->sending = NULL;
-	if (!settled(e, x, a)) {
+	if (!is_final_response(e, x, a)) {
 		api_call__back_off(&e->call, 0);
 		return;
 	}
@@ -225,12 +229,12 @@ static void sent(struct api_call *call, const struct kube_response *a)
 	x->dirty_ns = x->count > x->sent ? x->used_ns : 0;
 }
 
-static struct entry *next(struct events *e)
+static struct event_entry *next(struct events *e)
 {
-	struct entry *first = NULL;
+	struct event_entry *first = NULL;
 
 	for (size_t i = 0; i < e->n; i++) {
-		struct entry *x = &e->entries[i];
+		struct event_entry *x = &e->entries[i];
 
 		if (x->dirty_ns && (!first || x->dirty_ns < first->dirty_ns))
 			first = x;
@@ -238,11 +242,12 @@ static struct entry *next(struct events *e)
 	return first;
 }
 
-static void send(struct events *e, struct entry *x)
+static void send(struct events *e, struct event_entry *x)
 {
 	if (!x->name)
-		x->name = xasprintf("%.*s.%llx", NAME_ROOM, json__text(x->involved, "name", ""),
-				    (unsigned long long)api_call__realtime(&e->call));
+		x->name =
+			xasprintf("%.*s.%llx", NAME_PREFIX_MAX, json__text(x->involved, "name", ""),
+				  (unsigned long long)api_call__realtime(&e->call));
 	x->sent = x->count;
 	e->sending = x;
 	api_call__send(&e->call, x->created ? "PATCH" : "POST", event_json(e, x), sent,
@@ -252,10 +257,10 @@ static void send(struct events *e, struct entry *x)
 
 int64_t events__step(struct events *e)
 {
-	struct entry *x;
+	struct event_entry *x;
 
 	while (!e->call.busy && (x = next(e))) {
-		if (!api_call__is_free(&e->call))
+		if (!api_call__is_idle(&e->call))
 			return e->call.not_before_ns;
 		send(e, x);
 	}
@@ -285,7 +290,7 @@ void events__free(struct events *e)
 	api_call__cancel(&e->call);
 	for (size_t i = 0; i < e->n; i++)
 		entry__reset(&e->entries[i]);
-	for (size_t i = 0; i < e->n_budgets; i++)
-		free(e->budgets[i].object);
+	for (size_t i = 0; i < e->n_buckets; i++)
+		free(e->buckets[i].object);
 	free(e);
 }

@@ -21,12 +21,12 @@ void api_call__cancel(struct api_call *c)
 	c->busy = false;
 }
 
-bool api_call__is_free(const struct api_call *c)
+bool api_call__is_idle(const struct api_call *c)
 {
 	return !c->busy && api_call__now(c) >= c->not_before_ns;
 }
 
-static void on_answer(void *call, const struct kube_response *a)
+static void on_response(void *call, const struct kube_response *a)
 {
 	struct api_call *c = call;
 
@@ -41,7 +41,7 @@ void api_call__send(struct api_call *c, const char *method, json_t *body, api_do
 		.method = method,
 		.content_type = strcmp(method, "PATCH") ? NULL : "application/merge-patch+json",
 		.body = body,
-		.done = on_answer,
+		.done = on_response,
 		.arg = c,
 	};
 	_cleanup_free_ char *path = NULL;
@@ -59,7 +59,7 @@ void api_call__send(struct api_call *c, const char *method, json_t *body, api_do
 	json_decref(body);
 }
 
-bool api_call__answered(struct api_call *c, const struct kube_response *a)
+bool api_call__succeeded(struct api_call *c, const struct kube_response *a)
 {
 	if (a->status < 200 || a->status >= 300)
 		return false;

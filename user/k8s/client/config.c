@@ -56,7 +56,7 @@ static int service_url(char **ret, struct error *err)
 	if (!host || !*host || !port || !*port)
 		return err__set(
 			err, -ENOENT,
-			"this is not a pod of a cluster: KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set; name a --kubeconfig");
+			"not running in a pod: KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT are not set; use --kubeconfig");
 	if (strspn(port, "0123456789") != strlen(port) || strlen(port) > 5 ||
 	    strpbrk(host, "/?#@ \t\r\n"))
 		return err__set(
@@ -67,7 +67,7 @@ static int service_url(char **ret, struct error *err)
 	return 0;
 }
 
-/* The path of a file of the service account. NULL: it cannot be read, see errno. */
+/* The path of a file of the service account, or NULL with errno if it is not readable. */
 static char *account_file(const char *root, const char *name)
 {
 	char *path = xasprintf("%s/%s", root, name);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * exec.c: credentials from a command, as in the kubeconfigs of cloud providers (ExecCredential of
- * client.authentication.k8s.io). The command has a timeout, an empty stdin, and our stderr for
- * its messages.
+ * exec.c: credential plugins, as in the kubeconfigs of cloud providers (ExecCredential of
+ * client.authentication.k8s.io). The command has a timeout and an empty stdin, and inherits our
+ * stderr.
  */
 #include "k8s/client/exec.h"
 #include "k8s/client/json.h"
@@ -18,9 +18,9 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#define ANSWER_MAX (1024 * 1024)
+#define OUTPUT_MAX (1024 * 1024)
 
-/* KUBERNETES_EXEC_INFO=..., which tells the command what is requested. */
+/* KUBERNETES_EXEC_INFO=..., the request to the plugin. */
 static char *exec_info(const struct kube_config *c)
 {
 	json_auto_t *info = json_pack("{s:s, s:s, s:{s:b}}", "apiVersion", c->exec->api_version,
@@ -54,7 +54,7 @@ static bool overridden(const char *entry, char *const *env)
 }
 
 /* The caller's environment, that of the configuration, and @info. Free only the vector. */
-static char **make_env(const struct kube_exec *x, char *info)
+static char **build_env(const struct kube_exec *x, char *info)
 {
 	char **ours = environment__caller(), **env = NULL;
 	size_t n = 0;
@@ -98,7 +98,7 @@ static int run(const struct kube_exec *x, char **env, int64_t end_ns, char *text
 	return 0;
 }
 
-/* RFC 3339 in UTC: other forms are not used here. */
+/* Parse RFC 3339 in UTC; other forms are not used here. */
 static int64_t parse_time(const char *s)
 {
 	struct tm tm = {0};
@@ -139,17 +139,26 @@ int kube_exec__parse(const char *text, size_t len, struct kube_config *c, int64_
 	return 0;
 }
 
-int kube_exec__run(struct kube_config *c, int64_t limit_ns, int64_t *ret_expires_ns,
+struct plugin_output {
+	char *text;
+	size_t len;
+};
+
+static void cleanup_output(struct plugin_output *out)
+{
+	explicit_bzero(out->text, out->len);
+	free(out->text);
+}
+
+int kube_exec__run(struct kube_config *c, int64_t timeout_ns, int64_t *ret_expires_ns,
 		   struct error *err)
 {
 	_cleanup_free_ char *info = exec_info(c);
-	_cleanup_free_ char **env = make_env(c->exec, info);
-	_cleanup_free_ char *text = xmalloc(ANSWER_MAX);
-	size_t len = 0;
-	int r = run(c->exec, env, clock__now() + limit_ns, text, ANSWER_MAX, &len, err);
+	_cleanup_free_ char **env = build_env(c->exec, info);
+	_cleanup_(cleanup_output) struct plugin_output out = {.text = xmalloc(OUTPUT_MAX)};
+	int r = run(c->exec, env, clock__now() + timeout_ns, out.text, OUTPUT_MAX, &out.len, err);
 
-	if (!r)
-		r = kube_exec__parse(text, len, c, ret_expires_ns, err);
-	explicit_bzero(text, len);
-	return r;
+	if (r)
+		return r;
+	return kube_exec__parse(out.text, out.len, c, ret_expires_ns, err);
 }

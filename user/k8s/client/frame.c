@@ -6,19 +6,19 @@
 
 #include <string.h>
 
-void frame__init(struct frame *f, enum frame_kind kind, size_t object_max, uint64_t bytes_max)
+void frame__init(struct json_frame *f, enum frame_kind kind, size_t object_max, uint64_t bytes_max)
 {
-	*f = (struct frame){.kind = kind, .object_max = object_max, .bytes_max = bytes_max};
+	*f = (struct json_frame){.kind = kind, .object_max = object_max, .bytes_max = bytes_max};
 }
 
-void frame__reset(struct frame *f)
+void frame__reset(struct json_frame *f)
 {
 	free(f->object.v);
 	free(f->rest.v);
-	*f = (struct frame){0};
+	*f = (struct json_frame){0};
 }
 
-int frame__keep(struct text *t, size_t max, const char *data, size_t n)
+int frame__append(struct text *t, size_t max, const char *data, size_t n)
 {
 	if (n > max - t->n)
 		return -EMSGSIZE;
@@ -26,26 +26,26 @@ int frame__keep(struct text *t, size_t max, const char *data, size_t n)
 	return 0;
 }
 
-static bool blank(char c)
+static bool is_space(char c)
 {
 	return c == ' ' || c == '\t' || c == '\r' || c == '\n';
 }
 
-/* True if the next brace begins an object that is cut out. */
-static bool begins_object(const struct frame *f)
+/* True if the next brace starts an object that is extracted. */
+static bool starts_object(const struct json_frame *f)
 {
 	return f->kind == FRAME_STREAM ? f->depth == 0 : f->in_items && f->depth == 2;
 }
 
-/* A string of the rest begins or ends at @f->rest.len. Check if it is the key "items". */
-static void note_string(struct frame *f, bool begins)
+/* A string in the rest starts or ends at @f->rest.n. Check whether it is the key "items". */
+static void note_string(struct json_frame *f, bool starts)
 {
 	static const char items[] = "\"items";
 	const char *s;
 
 	if (f->in_object || f->depth != 1 || f->kind != FRAME_LIST)
 		return;
-	if (begins) {
+	if (starts) {
 		f->string_from = f->rest.n;
 		return;
 	}
@@ -54,11 +54,11 @@ static void note_string(struct frame *f, bool begins)
 		f->rest.n - f->string_from == strlen(items) && !memcmp(s, items, strlen(items));
 }
 
-static int open_bracket(struct frame *f, char c)
+static int open_bracket(struct json_frame *f, char c)
 {
 	if (!f->in_object && f->depth == 0 && (c != '{' || f->complete))
 		return -EPROTO;
-	if (!f->in_object && c == '{' && begins_object(f)) {
+	if (!f->in_object && c == '{' && starts_object(f)) {
 		f->in_object = true;
 		f->base = f->depth;
 		f->object.n = 0;
@@ -68,7 +68,7 @@ static int open_bracket(struct frame *f, char c)
 	return ++f->depth > KUBE_DEPTH_MAX ? -EMSGSIZE : 0;
 }
 
-static int close_bracket(struct frame *f)
+static int close_bracket(struct json_frame *f)
 {
 	if (!f->depth)
 		return -EPROTO;
@@ -81,7 +81,7 @@ static int close_bracket(struct frame *f)
 }
 
 /* Update the state for the character @c before it is stored. */
-static int look(struct frame *f, char c)
+static int scan_char(struct json_frame *f, char c)
 {
 	if (f->in_string) {
 		if (!f->escaped && c == '"') {
@@ -100,36 +100,35 @@ static int look(struct frame *f, char c)
 		return open_bracket(f, c);
 	if (c == '}' || c == ']')
 		return close_bracket(f);
-	return f->depth || blank(c) ? 0 : -EPROTO;
+	return f->depth || is_space(c) ? 0 : -EPROTO;
 }
 
-/* Commas between objects that were cut out are dropped, too. */
-static bool belongs_to_rest(const struct frame *f, char c)
+/* Commas between extracted objects are dropped too. */
+static bool belongs_to_rest(const struct json_frame *f, char c)
 {
-	return f->kind == FRAME_LIST && !(f->in_items && f->depth == 2 && (c == ',' || blank(c)));
+	return f->kind == FRAME_LIST &&
+	       !(f->in_items && f->depth == 2 && (c == ',' || is_space(c)));
 }
 
-static int feed_one(struct frame *f, char c, frame_fn *fn, void *arg)
+static int feed_one(struct json_frame *f, char c, frame_fn *fn, void *arg)
 {
 	bool was_object = f->in_object;
-	int r = look(f, c);
+	int r = scan_char(f, c);
 
 	if (r)
 		return r;
 	if (was_object || f->in_object) {
-		r = frame__keep(&f->object, f->object_max, &c, 1);
+		r = frame__append(&f->object, f->object_max, &c, 1);
 		if (r || f->in_string || f->depth != f->base || (c != '}' && c != ']'))
 			return r;
 		f->in_object = false;
 		return fn(arg, f->object.v, f->object.n);
 	}
-	return belongs_to_rest(f, c) ? frame__keep(&f->rest, f->object_max, &c, 1) : 0;
+	return belongs_to_rest(f, c) ? frame__append(&f->rest, f->object_max, &c, 1) : 0;
 }
 
-/*
- * The number of bytes at the start of @data that do not change the state: they are copied at once.
- */
-static size_t plain_run(const struct frame *f, const char *data, size_t n)
+/* The number of leading bytes of @data that do not change the state, and can be copied in bulk. */
+static size_t plain_run(const struct json_frame *f, const char *data, size_t n)
 {
 	size_t i = 0;
 
@@ -146,14 +145,14 @@ static size_t plain_run(const struct frame *f, const char *data, size_t n)
 	return i;
 }
 
-int frame__feed(struct frame *f, const char *data, size_t n, frame_fn *fn, void *arg)
+int frame__feed(struct json_frame *f, const char *data, size_t n, frame_fn *fn, void *arg)
 {
 	f->bytes += n;
 	if (f->bytes > f->bytes_max)
 		return -EMSGSIZE;
 	while (n) {
 		size_t run = plain_run(f, data, n);
-		int r = run ? frame__keep(&f->object, f->object_max, data, run)
+		int r = run ? frame__append(&f->object, f->object_max, data, run)
 			    : feed_one(f, *data, fn, arg);
 
 		if (r)

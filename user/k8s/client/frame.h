@@ -1,47 +1,49 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * frame.h: cuts a stream of bytes into JSON objects, so that only one is in memory. The bytes come
- * in pieces of any size. Only strings and brackets are looked at, so the objects must still be
- * parsed. No I/O.
+ * frame.h: splits a byte stream into JSON objects, so that only one is in memory at a time. The
+ * input may arrive in pieces of any size. Only strings and brackets are scanned, so the objects
+ * must still be parsed. This module does no I/O.
  */
-#ifndef CHAOS_KUBE_FRAME_H
-#define CHAOS_KUBE_FRAME_H
+#ifndef CHAOS_K8S_CLIENT_FRAME_H
+#define CHAOS_K8S_CLIENT_FRAME_H
 
 #include "lib/text.h"
 
 enum frame_kind {
 	FRAME_STREAM, /* objects separated by white space: a watch */
-	FRAME_LIST, /* one object: the elements of its array "items" are cut out, `rest` gets all else */
+	/* one object: the elements of "items" are extracted, the remainder goes to `rest` */
+	FRAME_LIST,
 };
 
-/* Add to @t, which may have @max bytes. -EMSGSIZE: it would be longer. */
-int frame__keep(struct text *t, size_t max, const char *data, size_t n);
+/* Append to @t. Returns -EMSGSIZE if it would exceed @max bytes. */
+int frame__append(struct text *t, size_t max, const char *data, size_t n);
 
-struct frame {
+struct json_frame {
 	enum frame_kind kind;
 	unsigned int depth;
-	unsigned int base; /* if in_object: depth of the object that is being cut out */
+	unsigned int base; /* if @in_object: the depth of the object that is being extracted */
 	bool in_object, in_string, escaped;
 	bool in_items;	    /* directly in the array "items" or deeper */
 	bool at_items;	    /* the last string at depth 1 was "items" */
 	bool complete;	    /* FRAME_LIST: its last } was read */
-	size_t string_from; /* in rest: where the last string at depth 1 began */
+	size_t string_from; /* the offset in @rest of the last string at depth 1 */
 	struct text object, rest;
 	size_t object_max;
 	uint64_t bytes, bytes_max;
 };
 
-/* @object_max bounds one object and the rest of a list, @bytes_max the whole stream; bytes. */
-void frame__init(struct frame *f, enum frame_kind kind, size_t object_max, uint64_t bytes_max);
-void frame__reset(struct frame *f);
+/* In bytes, @object_max limits one object and the rest of a list; @bytes_max the whole stream. */
+void frame__init(struct json_frame *f, enum frame_kind kind, size_t object_max, uint64_t bytes_max);
+void frame__reset(struct json_frame *f);
 
-/* @text is not terminated. A result other than 0 stops frame__feed(). */
+/* @text is not NUL-terminated. A nonzero result stops frame__feed(). */
 typedef int frame_fn(void *arg, const char *text, size_t len);
 
 /*
- * Read @n more bytes and call @fn for each complete object. -EPROTO: not the expected JSON;
- * -EMSGSIZE: above the limits; or the result of @fn. After an error the frame cannot be used any more.
+ * Consume @n bytes and call @fn for each complete object. Returns -EPROTO for unexpected JSON,
+ * -EMSGSIZE above the limits, or the result of @fn. After an error, the frame cannot be used any
+ * more.
  */
-int frame__feed(struct frame *f, const char *data, size_t n, frame_fn *fn, void *arg);
+int frame__feed(struct json_frame *f, const char *data, size_t n, frame_fn *fn, void *arg);
 
 #endif

@@ -1,21 +1,21 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* json.h: parses JSON from outside, after checking its depth and number of values. No I/O. */
-#ifndef CHAOS_KUBE_JSON_H
-#define CHAOS_KUBE_JSON_H
+/* json.h: parses untrusted JSON within limits, and reads the common fields of API objects. */
+#ifndef CHAOS_K8S_CLIENT_JSON_H
+#define CHAOS_K8S_CLIENT_JSON_H
 
 #include <jansson.h>
 #include <stddef.h>
 
-/* A new reference. NULL: not JSON, duplicate keys, or above KUBE_DEPTH_MAX or KUBE_VALUES_MAX. */
+/* Returns NULL for invalid JSON, duplicate keys, or above KUBE_DEPTH_MAX or KUBE_VALUES_MAX. */
 json_t *kube_json__load(const char *text, size_t len);
 
-/* A string of an object's metadata: "name", "uid"...; NULL if it is not there. */
+/* A string of an object's metadata, such as "name" or "uid", or NULL. */
 static inline const char *kube__meta(const json_t *obj, const char *key)
 {
 	return json_string_value(json_object_get(json_object_get(obj, "metadata"), key));
 }
 
-/* An annotation of an object; NULL if it is not there. */
+/* An annotation of an object, or NULL. */
 static inline const char *kube__annotation(const json_t *obj, const char *key)
 {
 	const json_t *all = json_object_get(json_object_get(obj, "metadata"), "annotations");
@@ -23,7 +23,7 @@ static inline const char *kube__annotation(const json_t *obj, const char *key)
 	return json_string_value(json_object_get(all, key));
 }
 
-/* A member of an object's status, borrowed; NULL if it is not there. */
+/* A borrowed member of an object's status, or NULL. */
 static inline json_t *kube__status(const json_t *obj, const char *key)
 {
 	return json_object_get(json_object_get(obj, "status"), key);

@@ -194,19 +194,19 @@ void kube__cancel(struct kube *k, const void *arg)
 	}
 }
 
-struct waiting {
-	struct kube_response *answer;
+struct blocking_call {
+	struct kube_response *response;
 	json_t *body;
 	bool done;
 };
 
 static void call_done(void *arg, const struct kube_response *a)
 {
-	struct waiting *w = arg;
+	struct blocking_call *w = arg;
 
-	*w->answer = *a;
-	w->answer->body = NULL;
-	w->answer->text = NULL;
+	*w->response = *a;
+	w->response->body = NULL;
+	w->response->text = NULL;
 	w->body = json_incref((json_t *)a->body);
 	w->done = true;
 }
@@ -234,8 +234,8 @@ static int call_errno(const struct kube_request *r, const struct kube_response *
 }
 
 /* Wait for the response. Returns -EINTR if @wake_fd becomes readable first. */
-static int send_and_wait(struct kube *k, const struct kube_request *rq, const struct waiting *w,
-			 int wake_fd)
+static int send_and_wait(struct kube *k, const struct kube_request *rq,
+			 const struct blocking_call *w, int wake_fd)
 {
 	struct pollfd p = {.fd = wake_fd, .events = POLLIN};
 	int r = kube__request(k, rq);
@@ -256,14 +256,14 @@ static int send_and_wait(struct kube *k, const struct kube_request *rq, const st
 int kube__call(struct kube *k, const struct kube_request *r, int wake_fd, struct kube_response *ret,
 	       json_t **ret_body)
 {
-	struct waiting w = {.answer = ret};
-	struct kube_request mine = *r;
+	struct blocking_call w = {.response = ret};
+	struct kube_request copy = *r;
 	int e;
 
 	*ret = (struct kube_response){0};
-	mine.done = call_done;
-	mine.arg = &w;
-	e = send_and_wait(k, &mine, &w, wake_fd);
+	copy.done = call_done;
+	copy.arg = &w;
+	e = send_and_wait(k, &copy, &w, wake_fd);
 	if (e && !w.done) {
 		kube__cancel(k, &w);
 		snprintf(ret->message, sizeof(ret->message), "%s", strerror(-e));

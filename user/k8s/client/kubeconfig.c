@@ -15,7 +15,7 @@
 #define FILE_MAX (16 * 1024 * 1024)
 #define NAMES_MAX 64 /* compared to find the nearest name */
 
-struct reading {
+struct kubeconfig_parser {
 	const char *path;
 	struct yaml yaml;
 	struct kube_config c;
@@ -23,36 +23,38 @@ struct reading {
 };
 
 static __attribute__((format(printf, 3, 4))) int
-wrong(struct reading *rd, const struct yaml_node *at, const char *fmt, ...)
+parse_error(struct kubeconfig_parser *rd, const struct yaml_node *at, const char *fmt, ...)
 {
 	struct pos pos = at ? at->pos : (struct pos){1, 1, NULL};
-	char words[512];
+	char message[512];
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsnprintf(words, sizeof(words), fmt, ap);
+	vsnprintf(message, sizeof(message), fmt, ap);
 	va_end(ap);
-	return err__set(rd->err, -EINVAL, "%s:%d:%d: %s", rd->path, pos.line, pos.col, words);
+	return err__set(rd->err, -EINVAL, "%s:%d:%d: %s", rd->path, pos.line, pos.col, message);
 }
 
 /* --- values ----------------------------------------------------------------------------------- */
 
-/* A copy of the text of @key; NULL if it is absent, null or empty, which kubectl treats alike. */
-static int get_text(struct reading *rd, const struct yaml_node *map, const char *key, char **ret)
+/* Copy the string at @key, unless it is absent, null or empty, which kubectl treats alike. */
+static int get_string(struct kubeconfig_parser *rd, const struct yaml_node *map, const char *key,
+		      char **ret)
 {
 	const struct yaml_node *n = yaml__get(map, key);
 
 	if (!n || yaml__is_null(n))
 		return 0;
 	if (n->kind != YAML_SCALAR)
-		return wrong(rd, n, "%s: expected text", key);
+		return parse_error(rd, n, "%s: expected a string", key);
 	if (!*n->text)
 		return 0;
 	*ret = xstrdup(n->text);
 	return 0;
 }
 
-static int get_bool(struct reading *rd, const struct yaml_node *map, const char *key, bool *ret)
+static int get_bool(struct kubeconfig_parser *rd, const struct yaml_node *map, const char *key,
+		    bool *ret)
 {
 	const struct yaml_node *n = yaml__get(map, key);
 
@@ -60,17 +62,18 @@ static int get_bool(struct reading *rd, const struct yaml_node *map, const char 
 		return 0;
 	if (n->kind != YAML_SCALAR || !n->plain ||
 	    (strcmp(n->text, "true") != 0 && strcmp(n->text, "false") != 0))
-		return wrong(rd, n, "%s: expected true or false", key);
+		return parse_error(rd, n, "%s: expected true or false", key);
 	*ret = n->text[0] == 't';
 	return 0;
 }
 
 /* The path of a file, relative to the directory of the kubeconfig. */
-static int get_path(struct reading *rd, const struct yaml_node *map, const char *key, char **ret)
+static int get_path(struct kubeconfig_parser *rd, const struct yaml_node *map, const char *key,
+		    char **ret)
 {
 	const char *slash = strrchr(rd->path, '/');
 	_cleanup_free_ char *text = NULL;
-	int r = get_text(rd, map, key, &text);
+	int r = get_string(rd, map, key, &text);
 
 	if (r || !text)
 		return r;
@@ -82,12 +85,13 @@ static int get_path(struct reading *rd, const struct yaml_node *map, const char 
 }
 
 /* PEM in base64, possibly with line breaks. */
-static int get_data(struct reading *rd, const struct yaml_node *map, const char *key, char **ret)
+static int get_data(struct kubeconfig_parser *rd, const struct yaml_node *map, const char *key,
+		    char **ret)
 {
 	_cleanup_free_ char *text = NULL;
 	size_t n = 0;
 	ssize_t len;
-	int r = get_text(rd, map, key, &text);
+	int r = get_string(rd, map, key, &text);
 
 	if (r || !text)
 		return r;
@@ -99,15 +103,15 @@ static int get_data(struct reading *rd, const struct yaml_node *map, const char 
 	len = base64__decode(*ret, n, text, n);
 	explicit_bzero(text, n);
 	if (len <= 0 || strlen(*ret) != (size_t)len)
-		return wrong(rd, yaml__get(map, key), "%s: expected PEM in base64", key);
+		return parse_error(rd, yaml__get(map, key), "%s: expected PEM in base64", key);
 	return 0;
 }
 
-/* --- named things ----------------------------------------------------------------------------- */
+/* --- contexts and clusters -------------------------------------------------------------------- */
 
 /* The mapping @inner of the entry @name in @list (contexts, clusters, users). */
-static int find_named(struct reading *rd, const char *list, const char *inner, const char *name,
-		      const struct yaml_node *at, const struct yaml_node **ret)
+static int find_named(struct kubeconfig_parser *rd, const char *list, const char *inner,
+		      const char *name, const struct yaml_node *at, const struct yaml_node **ret)
 {
 	const struct yaml_node *all = yaml__get(rd->yaml.root, list);
 	const char *names[NAMES_MAX];
@@ -115,43 +119,56 @@ static int find_named(struct reading *rd, const char *list, const char *inner, c
 	size_t n = 0;
 
 	if (all && !yaml__is_null(all) && all->kind != YAML_SEQUENCE)
-		return wrong(rd, all, "%s: expected a list", list);
+		return parse_error(rd, all, "%s: expected a list", list);
 	for (size_t i = 0; all && all->kind == YAML_SEQUENCE && i < all->n; i++) {
 		const struct yaml_node *id = yaml__get(all->items[i], "name");
 		const struct yaml_node *value = yaml__get(all->items[i], inner);
 
 		if (!id || id->kind != YAML_SCALAR)
-			return wrong(rd, all->items[i], "%s: expected {name: ..., %s: {...}}", list,
-				     inner);
+			return parse_error(rd, all->items[i], "%s: expected {name: ..., %s: {...}}",
+					   list, inner);
 		if (n < NAMES_MAX)
 			names[n++] = id->text;
 		if (strcmp(id->text, name) != 0)
 			continue;
 		if (value && !yaml__is_null(value) && value->kind != YAML_MAPPING)
-			return wrong(rd, value, "%s: expected a mapping", inner);
+			return parse_error(rd, value, "%s: expected a mapping", inner);
 		*ret = value ? value : all->items[i];
 		return 0;
 	}
-	return wrong(rd, at ? at : all, "no %s `%s`%s", inner, name,
-		     nearest__hint(name, names, n, hint));
+	return parse_error(rd, at ? at : all, "no %s `%s`%s", inner, name,
+			   nearest__hint(name, names, n, hint));
 }
 
-static int read_cluster(struct reading *rd, const struct yaml_node *map)
+static int read_cluster(struct kubeconfig_parser *rd, const struct yaml_node *map)
 {
 	struct kube_config *c = &rd->c;
 	size_t len;
-	int r = get_text(rd, map, "server", &c->server) ?: get_text(rd, map, "tls-server-name", &c->tls_name)
-		?: get_text(rd, map, "proxy-url", &c->proxy) ?: get_path(rd, map, "certificate-authority", &c->ca_file)
-		?: get_data(rd, map, "certificate-authority-data", &c->ca_data)
-		?: get_bool(rd, map, "insecure-skip-tls-verify", &c->insecure);
+	int r;
 
+	r = get_string(rd, map, "server", &c->server);
+	if (r)
+		return r;
+	r = get_string(rd, map, "tls-server-name", &c->tls_name);
+	if (r)
+		return r;
+	r = get_string(rd, map, "proxy-url", &c->proxy);
+	if (r)
+		return r;
+	r = get_path(rd, map, "certificate-authority", &c->ca_file);
+	if (r)
+		return r;
+	r = get_data(rd, map, "certificate-authority-data", &c->ca_data);
+	if (r)
+		return r;
+	r = get_bool(rd, map, "insecure-skip-tls-verify", &c->insecure);
 	if (r)
 		return r;
 	if (!c->server)
-		return wrong(rd, map, "the cluster has no `server`");
+		return parse_error(rd, map, "the cluster has no `server`");
 	if (strncmp(c->server, "https://", 8) != 0 && strncmp(c->server, "http://", 7) != 0)
-		return wrong(rd, yaml__get(map, "server"),
-			     "server: expected a URL that begins with https:// or http://");
+		return parse_error(rd, yaml__get(map, "server"),
+				   "server: expected a URL that starts with https:// or http://");
 	for (len = strlen(c->server); c->server[len - 1] == '/'; len--)
 		c->server[len - 1] = '\0';
 	return 0;
@@ -159,27 +176,28 @@ static int read_cluster(struct reading *rd, const struct yaml_node *map)
 
 /* --- users ------------------------------------------------------------------------------------ */
 
-static int read_args(struct reading *rd, const struct yaml_node *list, struct kube_exec *x)
+static int read_args(struct kubeconfig_parser *rd, const struct yaml_node *list,
+		     struct kube_exec *x)
 {
 	if (!list || yaml__is_null(list))
 		return 0;
 	if (list->kind != YAML_SEQUENCE)
-		return wrong(rd, list, "args: expected a list");
+		return parse_error(rd, list, "args: expected a list");
 	x->args = xcalloc(list->n + 1, sizeof(*x->args));
 	for (size_t i = 0; i < list->n; i++) {
 		if (list->items[i]->kind != YAML_SCALAR)
-			return wrong(rd, list->items[i], "args: expected text");
+			return parse_error(rd, list->items[i], "args: expected a string");
 		x->args[i] = xstrdup(list->items[i]->text);
 	}
 	return 0;
 }
 
-static int read_env(struct reading *rd, const struct yaml_node *list, struct kube_exec *x)
+static int read_env(struct kubeconfig_parser *rd, const struct yaml_node *list, struct kube_exec *x)
 {
 	if (!list || yaml__is_null(list))
 		return 0;
 	if (list->kind != YAML_SEQUENCE)
-		return wrong(rd, list, "env: expected a list");
+		return parse_error(rd, list, "env: expected a list");
 	x->env = xcalloc(list->n + 1, sizeof(*x->env));
 	for (size_t i = 0; i < list->n; i++) {
 		const struct yaml_node *name = yaml__get(list->items[i], "name");
@@ -187,29 +205,46 @@ static int read_env(struct reading *rd, const struct yaml_node *list, struct kub
 
 		if (!name || name->kind != YAML_SCALAR || strchr(name->text, '=') ||
 		    (value && value->kind != YAML_SCALAR))
-			return wrong(rd, list->items[i], "env: expected {name: ..., value: ...}");
+			return parse_error(rd, list->items[i],
+					   "env: expected {name: ..., value: ...}");
 		x->env[i] = xasprintf("%s=%s", name->text, value ? value->text : "");
 	}
 	return 0;
 }
 
-static int read_exec(struct reading *rd, const struct yaml_node *map)
+static int read_exec(struct kubeconfig_parser *rd, const struct yaml_node *map)
 {
 	struct kube_exec *x = xcalloc(1, sizeof(*x));
 	_cleanup_free_ char *path = NULL;
 	int r;
 
 	rd->c.exec = x;
-	r = get_text(rd, map, "apiVersion", &x->api_version) ?: get_text(rd, map, "command", &x->command)
-		?: get_text(rd, map, "installHint", &x->hint) ?: get_bool(rd, map, "provideClusterInfo", &x->cluster)
-		?: read_args(rd, yaml__get(map, "args"), x) ?: read_env(rd, yaml__get(map, "env"), x);
+	r = get_string(rd, map, "apiVersion", &x->api_version);
+	if (r)
+		return r;
+	r = get_string(rd, map, "command", &x->command);
+	if (r)
+		return r;
+	r = get_string(rd, map, "installHint", &x->hint);
+	if (r)
+		return r;
+	r = get_bool(rd, map, "provideClusterInfo", &x->cluster);
+	if (r)
+		return r;
+	r = read_args(rd, yaml__get(map, "args"), x);
+	if (r)
+		return r;
+	r = read_env(rd, yaml__get(map, "env"), x);
 	if (r)
 		return r;
 	if (!x->command)
-		return wrong(rd, map, "exec: expected a `command`");
+		return parse_error(rd, map, "exec: expected a `command`");
 	if (!x->api_version || strncmp(x->api_version, "client.authentication.k8s.io/", 29) != 0)
-		return wrong(rd, map, "exec: expected apiVersion client.authentication.k8s.io/...");
-	/* With a "/", it is relative to the directory of the kubeconfig; else in $PATH. */
+		return parse_error(rd, map,
+				   "exec: expected apiVersion client.authentication.k8s.io/...");
+	/*
+	 * With a "/", it is relative to the kubeconfig's directory; otherwise it is found in $PATH.
+	 */
 	if (strchr(x->command, '/')) {
 		r = get_path(rd, map, "command", &path);
 		if (r)
@@ -220,40 +255,60 @@ static int read_exec(struct reading *rd, const struct yaml_node *map)
 	return 0;
 }
 
-static int read_user(struct reading *rd, const struct yaml_node *map)
+static int read_user(struct kubeconfig_parser *rd, const struct yaml_node *map)
 {
-	static const char *const refused[] = {"auth-provider", "as", "as-uid", "as-groups",
-					      "as-user-extra"};
+	static const char *const unsupported[] = {"auth-provider", "as", "as-uid", "as-groups",
+						  "as-user-extra"};
 	const struct yaml_node *exec = yaml__get(map, "exec");
 	struct kube_config *c = &rd->c;
 	int r;
 
-	/* Without these settings the server would see another user. */
-	for (size_t i = 0; i < ARRAY_SIZE(refused); i++) {
-		const struct yaml_node *n = yaml__get(map, refused[i]);
+	/* Ignoring these settings would authenticate as a different user. */
+	for (size_t i = 0; i < ARRAY_SIZE(unsupported); i++) {
+		const struct yaml_node *n = yaml__get(map, unsupported[i]);
 
 		if (n && !yaml__is_null(n))
-			return wrong(
+			return parse_error(
 				rd, n,
 				"%s is not supported; expected a certificate, a token, a password or exec",
-				refused[i]);
+				unsupported[i]);
 	}
-	r = get_path(rd, map, "client-certificate", &c->cert_file) ?: get_path(rd, map, "client-key", &c->key_file)
-		?: get_data(rd, map, "client-certificate-data", &c->cert_data)
-		?: get_data(rd, map, "client-key-data", &c->key_data) ?: get_text(rd, map, "token", &c->token)
-		?: get_path(rd, map, "tokenFile", &c->token_file) ?: get_text(rd, map, "username", &c->user)
-		?: get_text(rd, map, "password", &c->password);
-	if (!r && (c->cert_file || c->cert_data) && !c->key_file && !c->key_data)
-		r = wrong(rd, map, "the user has a client-certificate but no client-key");
-	if (!r && exec && !yaml__is_null(exec))
-		r = exec->kind == YAML_MAPPING ? read_exec(rd, exec)
-					       : wrong(rd, exec, "exec: expected a mapping");
-	return r;
+	r = get_path(rd, map, "client-certificate", &c->cert_file);
+	if (r)
+		return r;
+	r = get_path(rd, map, "client-key", &c->key_file);
+	if (r)
+		return r;
+	r = get_data(rd, map, "client-certificate-data", &c->cert_data);
+	if (r)
+		return r;
+	r = get_data(rd, map, "client-key-data", &c->key_data);
+	if (r)
+		return r;
+	r = get_string(rd, map, "token", &c->token);
+	if (r)
+		return r;
+	r = get_path(rd, map, "tokenFile", &c->token_file);
+	if (r)
+		return r;
+	r = get_string(rd, map, "username", &c->user);
+	if (r)
+		return r;
+	r = get_string(rd, map, "password", &c->password);
+	if (r)
+		return r;
+	if ((c->cert_file || c->cert_data) && !c->key_file && !c->key_data)
+		return parse_error(rd, map, "the user has a client-certificate but no client-key");
+	if (!exec || yaml__is_null(exec))
+		return 0;
+	if (exec->kind != YAML_MAPPING)
+		return parse_error(rd, exec, "exec: expected a mapping");
+	return read_exec(rd, exec);
 }
 
 /* --- the file --------------------------------------------------------------------------------- */
 
-static int read_root(struct reading *rd, const char *context)
+static int read_root(struct kubeconfig_parser *rd, const char *context)
 {
 	const struct yaml_node *root = rd->yaml.root, *map = NULL, *part = NULL;
 	const struct yaml_node *current = context ? NULL : yaml__get(root, "current-context");
@@ -262,38 +317,52 @@ static int read_root(struct reading *rd, const char *context)
 	int r;
 
 	if (root->kind != YAML_MAPPING)
-		return wrong(rd, root, "expected a mapping: this is not a kubeconfig");
+		return parse_error(rd, root, "expected a mapping: this is not a kubeconfig");
 	if (current && (current->kind != YAML_SCALAR || yaml__is_null(current)))
 		current = NULL;
 	context = context ? context : current ? current->text : "";
 	if (!*context)
-		return wrong(rd, root, "it has no current-context; name one with --context");
-	r = find_named(rd, "contexts", "context", context, current, &map) ?: get_text(rd, map, "cluster", &cluster)
-		?: get_text(rd, map, "user", &user) ?: get_text(rd, map, "namespace", &rd->c.ns);
+		return parse_error(rd, root, "it has no current-context; name one with --context");
+	r = find_named(rd, "contexts", "context", context, current, &map);
+	if (r)
+		return r;
+	r = get_string(rd, map, "cluster", &cluster);
+	if (r)
+		return r;
+	r = get_string(rd, map, "user", &user);
+	if (r)
+		return r;
+	r = get_string(rd, map, "namespace", &rd->c.ns);
 	if (r)
 		return r;
 	if (!cluster)
-		return wrong(rd, map, "the context `%s` has no `cluster`", context);
-	r = find_named(rd, "clusters", "cluster", cluster, yaml__get(map, "cluster"), &part)
-		    ?: read_cluster(rd, part);
-	if (!r && user)
-		r = find_named(rd, "users", "user", user, yaml__get(map, "user"), &part)
-			    ?: read_user(rd, part);
-	if (!r && !rd->c.ns)
+		return parse_error(rd, map, "the context `%s` has no `cluster`", context);
+	r = find_named(rd, "clusters", "cluster", cluster, yaml__get(map, "cluster"), &part);
+	if (r)
+		return r;
+	r = read_cluster(rd, part);
+	if (r)
+		return r;
+	if (!rd->c.ns)
 		rd->c.ns = xstrdup("default");
-	return r;
+	if (!user)
+		return 0;
+	r = find_named(rd, "users", "user", user, yaml__get(map, "user"), &part);
+	if (r)
+		return r;
+	return read_user(rd, part);
 }
 
 int kube_config__parse(const char *path, const char *text, size_t len, const char *context,
 		       struct kube_config *ret, struct error *err)
 {
-	struct reading rd = {.path = path, .err = err};
+	struct kubeconfig_parser rd = {.path = path, .err = err};
 	struct pos pos = {0};
-	struct error why = {0};
-	int r = yaml__parse(text, len, &rd.yaml, &pos, &why);
+	struct error cause = {0};
+	int r = yaml__parse(text, len, &rd.yaml, &pos, &cause);
 
 	if (r)
-		return err__set(err, -EINVAL, "%s:%d:%d: %s", path, pos.line, pos.col, why.msg);
+		return err__set(err, -EINVAL, "%s:%d:%d: %s", path, pos.line, pos.col, cause.msg);
 	r = read_root(&rd, context);
 	yaml__reset(&rd.yaml);
 	if (r) {

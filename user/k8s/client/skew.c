@@ -26,7 +26,9 @@ void skew__add(struct skew *s, int64_t sent_ns, int64_t got_ns, int64_t date_s)
 {
 	int64_t lo, hi, old_lo, old_hi;
 
-	/* Ignore dates after 2200, which would overflow, and answers before their request. */
+	/*
+	 * Ignore dates after 2200, which would overflow, and responses that precede their request.
+	 */
 	if (got_ns < sent_ns || date_s < 0 || date_s > 230LL * 366 * 86400)
 		return;
 	/* The server read its clock in [date, date + 1 s), which was in [sent, got] on ours. */

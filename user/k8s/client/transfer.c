@@ -17,15 +17,15 @@
 #include <sys/socket.h>
 
 #define RETRY_AFTER_MAX_NS (60 * NS_PER_S)
-#define CONNECT_LIMIT_MS 10000L
+#define CONNECT_TIMEOUT_MS 10000L
 #define TOKEN_MAX (64 * 1024)
-/* Probes after 10 s of silence, 3 times every 5 s. Data without an answer: 30 s. */
-#define KEEP_IDLE_S 10
-#define KEEP_EVERY_S 5
-#define KEEP_COUNT 3
-#define UNANSWERED_MS 30000
+/* TCP keepalive: 3 probes, 5 s apart, after 10 s idle. Unacknowledged data times out after 30 s. */
+#define KEEPALIVE_IDLE_S 10
+#define KEEPALIVE_INTERVAL_S 5
+#define KEEPALIVE_COUNT 3
+#define USER_TIMEOUT_MS 30000
 
-#define LONGEST_NS (3600 * NS_PER_S)
+#define POLL_MAX_NS (3600 * NS_PER_S)
 #define EXEC_EARLY_NS (30 * NS_PER_S) /* renew credentials this long before they expire */
 #define EXEC_EVERY_NS (10 * NS_PER_S)
 
@@ -52,7 +52,7 @@ int kube_transport__refresh_credentials(struct kube_transport *tp, bool force, s
 	if (now < tp->exec_next_ns)
 		return 0;
 	tp->exec_next_ns = now + EXEC_EVERY_NS;
-	return kube_exec__run(tp->config, KUBE_EXEC_LIMIT_NS, &tp->exec_until_ns, err);
+	return kube_exec__run(tp->config, KUBE_EXEC_TIMEOUT_NS, &tp->exec_until_ns, err);
 }
 
 bool transfer__path_is_valid(const char *path)
@@ -79,7 +79,7 @@ struct transfer *transfer__new(struct kube_transport *tp, const struct transfer_
 	return t;
 }
 
-static void end(struct transfer *t)
+static void release_handle(struct transfer *t)
 {
 	if (t->easy) {
 		curl_multi_remove_handle(t->transport->multi, t->easy);
@@ -99,7 +99,7 @@ static void unlink_and_free(struct transfer *t)
 	while (*at != t)
 		at = &(*at)->next;
 	*at = t->next;
-	end(t);
+	release_handle(t);
 	free(t->call.path);
 	free(t->call.content_type);
 	free(t->call.body);
@@ -113,7 +113,7 @@ void transfer__cancel(struct transfer *t)
 		t->dead = true;
 }
 
-/* --- what libcurl calls ----------------------------------------------------------------------- */
+/* --- libcurl's callbacks ---------------------------------------------------------------------- */
 
 static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 {
@@ -122,13 +122,13 @@ static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 	if (!t->dead)
 		t->error = t->on_data && t->status == 200
 				   ? t->on_data(t, data, one * n)
-				   : frame__keep(&t->body, KUBE_RESPONSE_MAX, data, one * n);
-	/* libcurl ends the transfer if less than all data is accepted. */
+				   : frame__append(&t->body, KUBE_RESPONSE_MAX, data, one * n);
+	/* libcurl aborts the transfer unless all data is accepted. */
 	return t->dead || t->error ? 0 : one * n;
 }
 
-/* After all headers. An answer with an age comes from a cache: its date is not the current time. */
-static void take_date(const struct transfer *t)
+/* Call this after the headers. A response with Age comes from a cache, so its Date is stale. */
+static void sample_clock(const struct transfer *t)
 {
 	struct curl_header *date, *age;
 	curl_off_t before_us = 0;
@@ -138,7 +138,7 @@ static void take_date(const struct transfer *t)
 	    !curl_easy_header(t->easy, "Age", 0, CURLH_HEADER, -1, &age))
 		return;
 	date_s = curl_getdate(date->value, NULL);
-	/* The round trip begins after name lookup and handshakes. */
+	/* The round trip starts after name resolution and the handshakes. */
 	curl_easy_getinfo(t->easy, CURLINFO_PRETRANSFER_TIME_T, &before_us);
 	if (date_s > 0)
 		skew__add(&t->transport->skew, t->sent_ns + before_us * NS_PER_US, clock__now(),
@@ -157,7 +157,7 @@ static size_t on_header(const char *line, size_t one, size_t n, void *arg)
 	/* 1xx statuses precede the final one. */
 	if (status >= 200 && !t->status) {
 		t->status = (int)status;
-		take_date(t);
+		sample_clock(t);
 		if (t->on_headers)
 			t->on_headers(t);
 	}
@@ -170,10 +170,10 @@ static int on_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
 		int level, name, value;
 	} options[] = {
 		{SOL_SOCKET, SO_KEEPALIVE, 1},
-		{IPPROTO_TCP, TCP_KEEPIDLE, KEEP_IDLE_S},
-		{IPPROTO_TCP, TCP_KEEPINTVL, KEEP_EVERY_S},
-		{IPPROTO_TCP, TCP_KEEPCNT, KEEP_COUNT},
-		{IPPROTO_TCP, TCP_USER_TIMEOUT, UNANSWERED_MS},
+		{IPPROTO_TCP, TCP_KEEPIDLE, KEEPALIVE_IDLE_S},
+		{IPPROTO_TCP, TCP_KEEPINTVL, KEEPALIVE_INTERVAL_S},
+		{IPPROTO_TCP, TCP_KEEPCNT, KEEPALIVE_COUNT},
+		{IPPROTO_TCP, TCP_USER_TIMEOUT, USER_TIMEOUT_MS},
 	};
 
 	(void)arg, (void)purpose;
@@ -183,7 +183,7 @@ static int on_socket(void *arg, curl_socket_t fd, curlsocktype purpose)
 	return CURL_SOCKOPT_OK;
 }
 
-/* --- begin ------------------------------------------------------------------------------------ */
+/* --- starting a request ----------------------------------------------------------------------- */
 
 static void add_header(struct transfer *t, const char *fmt, const char *value)
 {
@@ -193,7 +193,7 @@ static void add_header(struct transfer *t, const char *fmt, const char *value)
 	explicit_bzero(line, strlen(line));
 }
 
-/* The token file changes, so it is read each time. The `exec` command sets c->token. */
+/* The token file rotates, so it is read each time. A credential plugin sets c->token. */
 static void add_token(struct transfer *t)
 {
 	const struct kube_config *c = t->transport->config;
@@ -214,7 +214,7 @@ static void add_headers(struct transfer *t)
 {
 	add_token(t);
 	add_header(t, "%s", "Accept: application/json");
-	/* Without "Expect: 100-continue", which would cost a round trip. */
+	/* Suppress "Expect: 100-continue", which would cost a round trip. */
 	add_header(t, "%s", "Expect:");
 	if (t->transport->host)
 		add_header(t, "%s", t->transport->host);
@@ -274,7 +274,7 @@ static void set_method(struct transfer *t)
 	curl_easy_setopt(t->easy, CURLOPT_CUSTOMREQUEST, t->call.method);
 }
 
-static void begin(struct transfer *t)
+static void start_transfer(struct transfer *t)
 {
 	_cleanup_free_ char *url = xasprintf("%s%s", t->transport->base, t->call.path);
 	CURL *e = t->easy = curl_easy_init();
@@ -288,14 +288,14 @@ static void begin(struct transfer *t)
 	curl_easy_setopt(e, CURLOPT_FOLLOWLOCATION, 0L);
 	curl_easy_setopt(e, CURLOPT_PRIVATE, t);
 	curl_easy_setopt(e, CURLOPT_ERRORBUFFER, t->curl_error);
-	curl_easy_setopt(e, CURLOPT_CONNECTTIMEOUT_MS, CONNECT_LIMIT_MS);
-	/* 0 would mean no limit. */
+	curl_easy_setopt(e, CURLOPT_CONNECTTIMEOUT_MS, CONNECT_TIMEOUT_MS);
+	/* 0 would mean no timeout. */
 	curl_easy_setopt(e, CURLOPT_TIMEOUT_MS, (long)(t->call.timeout_ns / NS_PER_MS) + 1);
 	curl_easy_setopt(e, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(e, CURLOPT_WRITEDATA, t);
 	curl_easy_setopt(e, CURLOPT_HEADERFUNCTION, on_header);
 	curl_easy_setopt(e, CURLOPT_HEADERDATA, t);
-	/* Ignore the headers of a proxy's answer to CONNECT. */
+	/* Ignore the headers of a proxy's response to CONNECT. */
 	curl_easy_setopt(e, CURLOPT_SUPPRESS_CONNECT_HEADERS, 1L);
 	curl_easy_setopt(e, CURLOPT_SOCKOPTFUNCTION, on_socket);
 	curl_easy_setopt(e, CURLOPT_ACCEPT_ENCODING, "");
@@ -308,36 +308,36 @@ static void begin(struct transfer *t)
 	curl_multi_add_handle(t->transport->multi, e);
 }
 
-/* --- end -------------------------------------------------------------------------------------- */
+/* --- completion ------------------------------------------------------------------------------- */
 
-static void tell(struct transfer *t, CURLcode code)
+static void complete(struct transfer *t, CURLcode code)
 {
 	curl_off_t s = 0;
 	bool dead;
 
 	if (t->easy)
 		curl_easy_getinfo(t->easy, CURLINFO_RETRY_AFTER, &s);
-	/* The name of a server may be found later. */
+	/* The name of the server may resolve later. */
 	t->network_error =
 		code == CURLE_COULDNT_RESOLVE_HOST ? -EHOSTUNREACH : http__errno(t->easy, code);
 	if (s > 0)
 		t->retry_after_ns =
 			s < RETRY_AFTER_MAX_NS / NS_PER_S ? s * NS_PER_S : RETRY_AFTER_MAX_NS;
-	end(t);
+	release_handle(t);
 	dead = t->dead;
-	/* Unlink it first: the callback may cancel any transfer. */
+	/* Mark it first, because the callback may cancel any transfer. */
 	t->dead = true;
 	if (!dead)
 		t->done(t, code);
 }
 
-static void fail(struct transfer *t, const char *words)
+static void time_out(struct transfer *t, const char *detail)
 {
-	snprintf(t->curl_error, sizeof(t->curl_error), "%.*s", CURL_ERROR_SIZE - 1, words);
-	tell(t, CURLE_OPERATION_TIMEDOUT);
+	snprintf(t->curl_error, sizeof(t->curl_error), "%.*s", CURL_ERROR_SIZE - 1, detail);
+	complete(t, CURLE_OPERATION_TIMEDOUT);
 }
 
-static int64_t answer_by(const struct transfer *t)
+static int64_t header_deadline(const struct transfer *t)
 {
 	return t->call.header_timeout_ns && !t->status ? t->sent_ns + t->call.header_timeout_ns
 						       : INT64_MAX;
@@ -347,13 +347,13 @@ static void step(struct transfer *t, int64_t now_ns)
 {
 	struct error err = {0};
 
-	if (t->easy && now_ns >= answer_by(t))
-		return fail(t, "there was no answer");
+	if (t->easy && now_ns >= header_deadline(t))
+		return time_out(t, "timed out waiting for a response");
 	if (t->easy || t->due_ns > now_ns)
 		return;
 	if (kube_transport__refresh_credentials(t->transport, false, &err))
-		return fail(t, err.msg);
-	begin(t);
+		return time_out(t, err.msg);
+	start_transfer(t);
 }
 
 void kube_transport__dispatch(struct kube_transport *tp, int64_t now_ns)
@@ -374,7 +374,7 @@ void kube_transport__dispatch(struct kube_transport *tp, int64_t now_ns)
 static int64_t transfers__next(const struct kube_transport *tp, int64_t ns)
 {
 	for (const struct transfer *t = tp->transfers; t; t = t->next) {
-		int64_t due = t->dead ? 0 : t->easy ? answer_by(t) : t->due_ns;
+		int64_t due = t->dead ? 0 : t->easy ? header_deadline(t) : t->due_ns;
 
 		ns = due < ns ? due : ns;
 	}
@@ -393,13 +393,13 @@ static void transfers__reap(struct kube_transport *tp)
 		if (m->msg != CURLMSG_DONE)
 			continue;
 		curl_easy_getinfo(m->easy_handle, CURLINFO_PRIVATE, &private);
-		tell((struct transfer *)private, code);
+		complete((struct transfer *)private, code);
 	}
 }
 
-/* --- in words --------------------------------------------------------------------------------- */
+/* --- error messages --------------------------------------------------------------------------- */
 
-/* Without control characters. Only the first line, or all lines with @end between them. */
+/* Copy without control characters: only the first line, or all lines separated by @end. */
 static void printable(char *dst, size_t size, const char *text, size_t len, char end)
 {
 	size_t n = 0;
@@ -429,14 +429,14 @@ void transfer__result(const struct transfer *t, CURLcode code, json_t **ret_body
 	*buf = '\0';
 	*ret_body = NULL;
 	if (t->error == -EMSGSIZE) {
-		snprintf(buf, size, "HTTP %d: the answer is too long", t->status);
+		snprintf(buf, size, "HTTP %d: the response is too long", t->status);
 		return;
 	}
 	if (code && t->error != -EPROTO) {
-		const char *words = *t->curl_error ? t->curl_error : curl_easy_strerror(code);
+		const char *detail = *t->curl_error ? t->curl_error : curl_easy_strerror(code);
 
 		snprintf(buf, size, "%s: %s%s", t->transport->config->server,
-			 t->status ? "the answer is incomplete: " : "", words);
+			 t->status ? "the response is incomplete: " : "", detail);
 		return;
 	}
 	*ret_body = t->body.n ? kube_json__load(t->body.v, t->body.n) : NULL;
@@ -448,7 +448,7 @@ void transfer__result(const struct transfer *t, CURLcode code, json_t **ret_body
 	if (t->status < 200 || t->status > 299)
 		snprintf(buf, size, "HTTP %d%s%s", t->status, *line ? ": " : "", line);
 	else if (t->error || (!*ret_body && !t->on_data))
-		snprintf(buf, size, "HTTP %d: the answer is not JSON%s%s", t->status,
+		snprintf(buf, size, "HTTP %d: the response is not JSON%s%s", t->status,
 			 *line ? ": " : "", line);
 }
 
@@ -457,7 +457,7 @@ void transfer__result(const struct transfer *t, CURLcode code, json_t **ret_body
 /* The time until something is due here, in ms. libcurl has its own timers. */
 static int poll_timeout_ms(const struct kube_transport *tp, int64_t until_ns)
 {
-	int64_t now = clock__now(), end = now + LONGEST_NS, due;
+	int64_t now = clock__now(), end = now + POLL_MAX_NS, due;
 
 	due = transfers__next(tp, until_ns < end ? until_ns : end);
 	return due <= now ? 0 : (int)((due - now + NS_PER_MS - 1) / NS_PER_MS);
@@ -506,7 +506,7 @@ bool kube_transport__clock(const struct kube_transport *tp, int64_t *ret_lo_ns, 
 /* --- opening and closing ---------------------------------------------------------------------- */
 
 /* libcurl verifies the name in the URL: put tls-server-name there, and connect to the address. */
-static int rename_server(struct kube_transport *tp, CURLU *u)
+static int apply_tls_name(struct kube_transport *tp, CURLU *u)
 {
 	const char *name = tp->config->tls_name;
 	char *host = NULL, *port = NULL;
@@ -533,7 +533,7 @@ static int set_base(struct kube_transport *tp, struct error *err)
 	CURLU *u = curl_url();
 	char *url = NULL;
 
-	if (!curl_url_set(u, CURLUPART_URL, server, 0) && !(rename && rename_server(tp, u)) &&
+	if (!curl_url_set(u, CURLUPART_URL, server, 0) && !(rename && apply_tls_name(tp, u)) &&
 	    !curl_url_get(u, CURLUPART_URL, &url, 0)) {
 		size_t len = strlen(url);
 
@@ -544,7 +544,7 @@ static int set_base(struct kube_transport *tp, struct error *err)
 	}
 	curl_free(url);
 	curl_url_cleanup(u);
-	return tp->base ? 0 : err__set(err, -EINVAL, "`%s` is not a URL of a server", server);
+	return tp->base ? 0 : err__set(err, -EINVAL, "`%s` is not a valid server URL", server);
 }
 
 static void cleanup_transport(struct kube_transport **tp)

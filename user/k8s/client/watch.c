@@ -9,16 +9,16 @@
 #include <ctype.h>
 #include <string.h>
 
-#define PAGE_LIMIT_NS (60 * NS_PER_S)
-#define ANSWER_LIMIT_NS (30 * NS_PER_S)
+#define PAGE_TIMEOUT_NS (60 * NS_PER_S)
+#define HEADER_TIMEOUT_NS (30 * NS_PER_S)
 #define STREAM_S_MIN 240
 #define STREAM_S_MAX 360
 #define STREAM_MARGIN_S 15
 #define SLOW_MIN_NS (5 * NS_PER_S)
 #define SLOW_MAX_NS (10 * NS_PER_S)
-#define USEFUL_NS (1 * NS_PER_S) /* a stream that lasted this long was useful */
-#define USELESS_MAX 3		 /* after so many useless streams in a row, contact is lost */
-#define BAD_MAX 2 /* after so many invalid streams in a row, the list is read again */
+#define HEALTHY_NS (1 * NS_PER_S) /* a stream that lasted this long was healthy */
+#define SHORT_STREAMS_MAX 3	  /* consecutive short, empty streams that count as an outage */
+#define INVALID_STREAMS_MAX 2	  /* consecutive invalid streams that cause a relist */
 
 struct kube_watch {
 	struct kube_transport *transport;
@@ -30,43 +30,43 @@ struct kube_watch {
 
 	struct object_cache cache;
 	uint64_t list_bytes;
-	char *more;    /* `continue` of the next page */
-	char *version; /* to watch from; NULL: list */
+	char *continue_token; /* the `continue` token of the next page */
+	char *version;	      /* the resourceVersion to watch from; NULL: list first */
 
 	struct transfer *t; /* the current transfer */
-	struct frame frame;
+	struct json_frame frame;
 	int64_t due_ns;
-	int64_t began_ns;	   /* when the server accepted the stream; 0: not yet */
-	unsigned int events;	   /* in this stream */
-	unsigned int useless, bad; /* streams in a row */
-	int error_code;		   /* of an ERROR event; 0: none */
+	int64_t accepted_ns;			     /* when the server accepted the stream, or 0 */
+	unsigned int events;			     /* in this stream */
+	unsigned int short_streams, invalid_streams; /* consecutive streams */
+	int error_code;				     /* of an ERROR event; 0: none */
 	struct backoff backoff;
 
-	bool ended, synced, lost;
-	char words[256];       /* of the last LOST */
-	char error_words[200]; /* of an ERROR event */
+	bool stopped, synced, disconnected;
+	char message[256];	 /* of the last DISCONNECTED */
+	char error_message[200]; /* of an ERROR event */
 };
 
-/* --- telling ---------------------------------------------------------------------------------- */
+/* --- notifications ---------------------------------------------------------------------------- */
 
-static void tell(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void notify(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
 	struct kube_watch *w = arg;
 
-	if (!w->ended)
-		w->event(w->arg, ev, obj, words);
+	if (!w->stopped)
+		w->event(w->arg, ev, obj, message);
 }
 
-static void tell_synced(struct kube_watch *w)
+static void notify_synced(struct kube_watch *w)
 {
-	w->lost = false;
+	w->disconnected = false;
 	w->synced = true;
-	*w->words = '\0';
-	tell(w, KUBE_SYNCED, NULL, NULL);
+	*w->message = '\0';
+	notify(w, KUBE_SYNCED, NULL, NULL);
 }
 
 /* Compare messages without their numbers, such as waiting times. */
-static bool same_words(const char *a, const char *b)
+static bool same_message(const char *a, const char *b)
 {
 	for (;;) {
 		while (isdigit((unsigned char)*a))
@@ -82,33 +82,33 @@ static bool same_words(const char *a, const char *b)
 	}
 }
 
-static void tell_lost(struct kube_watch *w, const char *words)
+static void notify_disconnected(struct kube_watch *w, const char *message)
 {
-	if (w->lost && same_words(w->words, words))
+	if (w->disconnected && same_message(w->message, message))
 		return;
-	snprintf(w->words, sizeof(w->words), "%s", words);
-	w->lost = true;
+	snprintf(w->message, sizeof(w->message), "%s", message);
+	w->disconnected = true;
 	w->synced = false;
-	tell(w, KUBE_DISCONNECTED, NULL, w->words);
+	notify(w, KUBE_DISCONNECTED, NULL, w->message);
 }
 
-/* --- when to continue ------------------------------------------------------------------------- */
+/* --- retries ---------------------------------------------------------------------------------- */
 
-static void go_on(struct kube_watch *w, int64_t delay_ns)
+static void resume_after(struct kube_watch *w, int64_t delay_ns)
 {
 	w->due_ns = clock__now() + delay_ns;
 }
 
-/* Forget the version, so that the next step is a new list. */
-static void list_anew(struct kube_watch *w)
+/* Forget the resourceVersion, so that the next step is a relist. */
+static void relist(struct kube_watch *w)
 {
 	free(w->version);
-	free(w->more);
-	w->version = w->more = NULL;
+	free(w->continue_token);
+	w->version = w->continue_token = NULL;
 	object_cache__drop_list(&w->cache);
 }
 
-static void failed(struct kube_watch *w, const struct transfer *t, const char *words)
+static void handle_failure(struct kube_watch *w, const struct transfer *t, const char *message)
 {
 	struct error err;
 	int64_t delay = backoff__next(&w->backoff);
@@ -119,8 +119,8 @@ static void failed(struct kube_watch *w, const struct transfer *t, const char *w
 		delay = backoff__between(&w->backoff, SLOW_MIN_NS, SLOW_MAX_NS);
 	if (t->retry_after_ns > delay)
 		delay = t->retry_after_ns;
-	go_on(w, delay);
-	tell_lost(w, words);
+	resume_after(w, delay);
+	notify_disconnected(w, message);
 }
 
 /* --- the list --------------------------------------------------------------------------------- */
@@ -130,55 +130,52 @@ static int on_item(void *arg, const char *text, size_t len)
 	struct kube_watch *w = arg;
 	int r = object_cache__item(&w->cache, text, len);
 
-	return r ? r : w->ended ? -ECANCELED : 0;
+	return r ? r : w->stopped ? -ECANCELED : 0;
 }
 
-/* The page is complete: get the next page, or start the stream. */
-static int end_page(struct kube_watch *w)
+/* The page is complete. Get the next page, or start the stream. */
+static int finish_page(struct kube_watch *w)
 {
 	int r;
 
-	free(w->more);
-	w->more = NULL;
-	r = object_cache__end_page(&w->frame, &w->more, &w->version);
-	if (r || w->more)
+	free(w->continue_token);
+	w->continue_token = NULL;
+	r = object_cache__end_page(&w->frame, &w->continue_token, &w->version);
+	if (r || w->continue_token)
 		return r;
 	backoff__ease(&w->backoff);
 	object_cache__end_list(&w->cache);
-	if (!w->ended)
-		tell_synced(w);
+	if (!w->stopped)
+		notify_synced(w);
 	return 0;
 }
 
 static void page_done(struct transfer *t, CURLcode code)
 {
 	struct kube_watch *w = t->owner;
-	char words[200], line[256];
+	char message[200], line[256];
 	json_t *body = NULL;
-	bool had_more = w->more;
+	bool was_continued = w->continue_token;
 
 	w->t = NULL;
-	transfer__result(t, code, &body, words, sizeof(words));
+	transfer__result(t, code, &body, message, sizeof(message));
 	json_decref(body);
-	if (!*words && t->status == 200) {
+	if (!*message && t->status == 200) {
 		w->list_bytes += w->frame.bytes;
-		if (!end_page(w))
-			return go_on(w, 0);
-		snprintf(words, sizeof(words), "the answer is not a complete list");
-		/*
-		 * The next page cannot be read, and objects of this list may be deleted before the
-		 * new one.
-		 */
-		list_anew(w);
+		if (!finish_page(w))
+			return resume_after(w, 0);
+		snprintf(message, sizeof(message), "the response is not a complete list");
+		/* The next page is unknown, and listed objects may be deleted before the relist. */
+		relist(w);
 	}
 	if (t->status == 410) {
-		list_anew(w);
-		/* The server's snapshot for the list has expired: contact is not lost. */
-		if (had_more)
-			return go_on(w, backoff__next(&w->backoff));
+		relist(w);
+		/* The continue token has expired, which is not an outage. */
+		if (was_continued)
+			return resume_after(w, backoff__next(&w->backoff));
 	}
-	snprintf(line, sizeof(line), "list %s: %s", w->path, words);
-	failed(w, t, line);
+	snprintf(line, sizeof(line), "list %s: %s", w->path, message);
+	handle_failure(w, t, line);
 }
 
 /* --- the stream ------------------------------------------------------------------------------- */
@@ -193,7 +190,7 @@ static int on_event(void *arg, const char *text, size_t len)
 		return r;
 	if (ev.error) {
 		w->error_code = ev.error;
-		snprintf(w->error_words, sizeof(w->error_words), "%s", ev.words);
+		snprintf(w->error_message, sizeof(w->error_message), "%s", ev.message);
 		return -ECANCELED;
 	}
 	if (ev.version) {
@@ -201,78 +198,78 @@ static int on_event(void *arg, const char *text, size_t len)
 		w->version = ev.version;
 	}
 	w->events++;
-	w->useless = w->bad = 0;
-	if (w->lost && !w->ended)
-		tell_synced(w);
-	return w->ended ? -ECANCELED : 0;
+	w->short_streams = w->invalid_streams = 0;
+	if (w->disconnected && !w->stopped)
+		notify_synced(w);
+	return w->stopped ? -ECANCELED : 0;
 }
 
-static int took(struct transfer *t, const char *data, size_t n)
+static int on_data(struct transfer *t, const char *data, size_t n)
 {
 	struct kube_watch *w = t->owner;
 
 	return frame__feed(&w->frame, data, n, w->frame.kind == FRAME_LIST ? on_item : on_event, w);
 }
 
-static void stream_begins(struct transfer *t)
+static void on_stream_headers(struct transfer *t)
 {
 	struct kube_watch *w = t->owner;
 
 	if (t->status != 200)
 		return;
-	w->began_ns = clock__now();
-	/* Contact is back only after the first data: a server may accept and drop each stream. */
-	if (w->lost && w->useless < USELESS_MAX && !w->bad)
-		tell_synced(w);
+	w->accepted_ns = clock__now();
+	/* A server may accept and then drop each stream. If it has, wait for the first event. */
+	if (w->disconnected && w->short_streams < SHORT_STREAMS_MAX && !w->invalid_streams)
+		notify_synced(w);
 }
 
-static bool useful(const struct kube_watch *w)
+static bool was_healthy(const struct kube_watch *w)
 {
-	return w->events || (w->began_ns && clock__now() - w->began_ns >= USEFUL_NS);
+	return w->events || (w->accepted_ns && clock__now() - w->accepted_ns >= HEALTHY_NS);
 }
 
 /* A stream with status 200 has ended, regularly or not. */
 static void stream_ended(struct kube_watch *w, const struct transfer *t, const char *line)
 {
-	if (useful(w)) {
-		w->useless = 0;
-		return go_on(w, 0);
+	if (was_healthy(w)) {
+		w->short_streams = 0;
+		return resume_after(w, 0);
 	}
-	if (++w->useless < USELESS_MAX)
-		return go_on(w, backoff__next(&w->backoff));
-	failed(w, t, line);
+	if (++w->short_streams < SHORT_STREAMS_MAX)
+		return resume_after(w, backoff__next(&w->backoff));
+	handle_failure(w, t, line);
 }
 
 static void stream_done(struct transfer *t, CURLcode code)
 {
 	struct kube_watch *w = t->owner;
-	char words[200], line[256];
+	char message[200], line[256];
 	json_t *body = NULL;
 
 	w->t = NULL;
-	if (useful(w))
+	if (was_healthy(w))
 		backoff__reset(&w->backoff);
-	transfer__result(t, code, &body, words, sizeof(words));
+	transfer__result(t, code, &body, message, sizeof(message));
 	json_decref(body);
 	snprintf(line, sizeof(line), "watch %s: %s", w->path,
-		 w->error_code ? w->error_words
-		 : *words      ? words
-			       : "the server ends each stream at once");
+		 w->error_code ? w->error_message
+		 : *message    ? message
+			       : "the server closes each stream immediately");
 	if (t->status == 410 || w->error_code)
-		list_anew(w);
-	/* The server does not have this old version any more: contact is not lost. */
+		relist(w);
+	/* The resourceVersion is too old, which is not an outage. */
 	if (t->status == 410 || w->error_code == 410)
-		return go_on(w, backoff__next(&w->backoff));
+		return resume_after(w, backoff__next(&w->backoff));
 	if (w->error_code)
-		return failed(w, t, line);
+		return handle_failure(w, t, line);
 	if (t->status == 200 && (!t->error || t->error == -ECANCELED))
 		return stream_ended(w, t, line);
-	if (t->status == 200 && ++w->bad >= BAD_MAX)
-		list_anew(w);
-	failed(w, t, line);
+	if (t->status == 200 && ++w->invalid_streams >= INVALID_STREAMS_MAX)
+		relist(w);
+	handle_failure(w, t, line);
 }
 
-/* --- begin ------------------------------------------------------------------------------------ */
+/* --- starting a request ----------------------------------------------------------------------- */
 
 /* Append "&name=value" to @url, which is freed. */
 static char *add_query(char *url, const char *name, const char *value)
@@ -285,32 +282,32 @@ static char *add_query(char *url, const char *name, const char *value)
 	return longer;
 }
 
-/* Read what @call gets as a @kind of at most @bytes_max. */
-static void begin(struct kube_watch *w, const struct transfer_call *call, enum frame_kind kind,
-		  uint64_t bytes_max)
+/* Start @call, and parse its response as a @kind of at most @bytes_max. */
+static void start_transfer(struct kube_watch *w, const struct transfer_call *call,
+			   enum frame_kind kind, uint64_t bytes_max)
 {
 	frame__reset(&w->frame);
 	frame__init(&w->frame, kind, KUBE_RESPONSE_MAX, bytes_max);
 	w->t = transfer__new(w->transport, call);
-	w->t->on_data = took;
+	w->t->on_data = on_data;
 	w->t->owner = w;
 }
 
-static void begin_page(struct kube_watch *w)
+static void start_page(struct kube_watch *w)
 {
-	struct transfer_call call = {.method = "GET", .timeout_ns = PAGE_LIMIT_NS};
+	struct transfer_call call = {.method = "GET", .timeout_ns = PAGE_TIMEOUT_NS};
 
 	call.path = xasprintf("%s?limit=%u%s", w->path, w->page, w->selectors);
-	if (w->more)
-		call.path = add_query(call.path, "continue", w->more);
+	if (w->continue_token)
+		call.path = add_query(call.path, "continue", w->continue_token);
 	if (!w->cache.listed)
 		w->list_bytes = 0;
-	object_cache__begin_list(&w->cache);
-	begin(w, &call, FRAME_LIST, KUBE_LIST_MAX - w->list_bytes);
+	object_cache__start_list(&w->cache);
+	start_transfer(w, &call, FRAME_LIST, KUBE_LIST_MAX - w->list_bytes);
 	w->t->done = page_done;
 }
 
-static void begin_stream(struct kube_watch *w)
+static void start_stream(struct kube_watch *w)
 {
 	unsigned int timeout_s =
 		w->timeout_s
@@ -321,20 +318,20 @@ static void begin_stream(struct kube_watch *w)
 		.method = "GET",
 		.path = add_query(path, "resourceVersion", w->version),
 		.timeout_ns = (int64_t)(timeout_s + STREAM_MARGIN_S) * NS_PER_S,
-		.header_timeout_ns = ANSWER_LIMIT_NS,
+		.header_timeout_ns = HEADER_TIMEOUT_NS,
 	};
 
 	w->events = 0;
 	w->error_code = 0;
-	w->began_ns = 0;
-	begin(w, &call, FRAME_STREAM, UINT64_MAX);
-	w->t->on_headers = stream_begins;
+	w->accepted_ns = 0;
+	start_transfer(w, &call, FRAME_STREAM, UINT64_MAX);
+	w->t->on_headers = on_stream_headers;
 	w->t->done = stream_done;
 }
 
 static void watch__free(struct kube_watch *w)
 {
-	list_anew(w);
+	relist(w);
 	object_cache__reset(&w->cache);
 	frame__reset(&w->frame);
 	free(w->path);
@@ -347,13 +344,13 @@ void watches__dispatch(struct kube_watch **list, int64_t now_ns)
 	struct kube_watch **at = list, *w;
 
 	while ((w = *at)) {
-		if (w->ended) {
+		if (w->stopped) {
 			*at = w->next;
 			watch__free(w);
 			continue;
 		}
 		if (!w->t && w->due_ns <= now_ns)
-			(w->version ? begin_stream : begin_page)(w);
+			(w->version ? start_stream : start_page)(w);
 		at = &w->next;
 	}
 }
@@ -361,7 +358,7 @@ void watches__dispatch(struct kube_watch **list, int64_t now_ns)
 int64_t watches__next(const struct kube_watch *list, int64_t ns)
 {
 	for (const struct kube_watch *w = list; w; w = w->next) {
-		int64_t due = w->ended ? 0 : w->t ? ns : w->due_ns;
+		int64_t due = w->stopped ? 0 : w->t ? ns : w->due_ns;
 
 		ns = due < ns ? due : ns;
 	}
@@ -370,9 +367,9 @@ int64_t watches__next(const struct kube_watch *list, int64_t ns)
 
 void kube_watch__stop(struct kube_watch *w)
 {
-	if (!w || w->ended)
+	if (!w || w->stopped)
 		return;
-	w->ended = true;
+	w->stopped = true;
 	transfer__cancel(w->t);
 	w->t = NULL;
 }
@@ -393,7 +390,7 @@ bool kube_watch__synced(const struct kube_watch *w)
 	return w->synced;
 }
 
-static char *make_selectors(const struct kube_watch_spec *s)
+static char *encode_selectors(const struct kube_watch_spec *s)
 {
 	char *q = xstrdup("");
 
@@ -414,8 +411,8 @@ int watches__add(struct kube_watch **list, struct kube_transport *tp, struct rng
 	w = xcalloc(1, sizeof(*w));
 	w->transport = tp;
 	w->path = xstrdup(s->path);
-	w->selectors = make_selectors(s);
-	w->cache = (struct object_cache){.tell = tell, .arg = w};
+	w->selectors = encode_selectors(s);
+	w->cache = (struct object_cache){.notify = notify, .arg = w};
 	w->page = s->page ? s->page : KUBE_PAGE;
 	w->timeout_s = s->timeout_s;
 	w->event = s->event;

@@ -12,37 +12,37 @@
 
 #define FROM "netchaos.dev/allow-from"
 #define NETWORKS "netchaos.dev/allow-networks"
-#define BY_RIGHTS "@rights"
+#define BY_RBAC "@rights"
 
-bool access__learn(json_t *grants, const json_t *ns, bool gone)
+bool access__update_grants(json_t *grants, const json_t *ns, bool deleted)
 {
 	static const char *const keys[] = {FROM, NETWORKS, QUOTA_ANNOTATION};
 	const char *name = kube__meta(ns, "name");
-	json_auto_t *kept = NULL;
+	json_auto_t *annotations = NULL;
 	bool changed;
 
 	if (!name)
 		return false;
-	kept = json_object();
-	for (size_t i = 0; i < ARRAY_SIZE(keys) && !gone; i++)
+	annotations = json_object();
+	for (size_t i = 0; i < ARRAY_SIZE(keys) && !deleted; i++)
 		if (kube__annotation(ns, keys[i]))
-			json_object_set_new(kept, keys[i],
+			json_object_set_new(annotations, keys[i],
 					    json_string(kube__annotation(ns, keys[i])));
-	if (!json_object_size(kept))
+	if (!json_object_size(annotations))
 		return !json_object_del(grants, name);
-	changed = !json_equal(kept, json_object_get(grants, name));
-	json_object_set(grants, name, kept);
+	changed = !json_equal(annotations, json_object_get(grants, name));
+	json_object_set(grants, name, annotations);
 	return changed;
 }
 
 typedef bool covers_fn(const char *item, const void *what);
 
-/* True if an item of annotation @key of namespace @ns covers @what. `*` covers everything. */
+/* True if an item of annotation @key on namespace @ns covers @what. `*` covers everything. */
 static bool grants(const struct access *a, const char *ns, const char *key, covers_fn *covers,
 		   const void *what)
 {
-	const json_t *kept = json_object_get(pods__grants(a->pods), ns);
-	const char *s = json_string_value(json_object_get(kept, key));
+	const json_t *annotations = json_object_get(pods__grants(a->pods), ns);
+	const char *s = json_string_value(json_object_get(annotations, key));
 
 	for (s = s ? s : ""; *(s += strspn(s, ", \t\n")); s += strcspn(s, ", \t\n")) {
 		char item[256];
@@ -63,7 +63,7 @@ static bool is_same(const char *item, const void *what)
 	return !strcmp(item, what);
 }
 
-/* @item is a network that contains the whole of @what, a struct selector_query. */
+/* True if the network @item contains the whole network of the selector @what. */
 static bool contains(const char *item, const void *what)
 {
 	const struct selector_query *t = what;
@@ -83,8 +83,11 @@ static bool contains(const char *item, const void *what)
 	return in;
 }
 
-/* The @i-th namespace that @t names: @ret_len bytes without a NUL (0: none). NULL: no more. */
-static const char *named(const struct selector_query *t, size_t i, size_t *ret_len)
+/*
+ * The @i-th namespace that @t names, as @ret_len bytes (possibly 0) without a NUL. Returns NULL
+ * after the last.
+ */
+static const char *nth_namespace(const struct selector_query *t, size_t i, size_t *ret_len)
 {
 	static const char field[] = "metadata.namespace=";
 	const char *s;
@@ -105,7 +108,7 @@ static const char *named(const struct selector_query *t, size_t i, size_t *ret_l
 	return s;
 }
 
-static bool names(const struct experiment *e, const char *ns)
+static bool names_namespace(const struct experiment *e, const char *ns)
 {
 	for (size_t i = 0; e && i < e->n_endpoints; i++)
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
@@ -114,37 +117,42 @@ static bool names(const struct experiment *e, const char *ns)
 			size_t len;
 
 			for (size_t x = 0;
-			     s->kind == SELECTOR_PODS && (name = named(s->query, x, &len)); x++)
+			     s->kind == SELECTOR_PODS && (name = nth_namespace(s->query, x, &len));
+			     x++)
 				if (len == strlen(ns) && !strncmp(name, ns, len))
 					return true;
 		}
 	return false;
 }
 
-/* YAML may read 7 as a number: the rules of the API server, which compare strings, miss it. */
-static bool is_bare(const char *ns)
+/*
+ * YAML may parse such a name as a number or boolean, and the admission policy, which compares
+ * strings, would then miss it.
+ */
+static bool is_ambiguous_scalar(const char *ns)
 {
 	return strspn(ns, "0123456789") == strlen(ns) || !strcmp(ns, "true") ||
 	       !strcmp(ns, "false");
 }
 
-/* `@rights` counts only for namespaces that the object names: the API server checked these. */
-static bool may_choose(const struct access *a, const char *ns)
+/* `@rights` applies only to namespaces that the object names, because admission checked those. */
+static bool may_select(const struct access *a, const char *ns)
 {
 	return !strcmp(ns, a->from) || grants(a, ns, FROM, is_same, a->from) ||
-	       (grants(a, ns, FROM, is_same, BY_RIGHTS) && !is_bare(ns) && names(a->e, ns));
+	       (grants(a, ns, FROM, is_same, BY_RBAC) && !is_ambiguous_scalar(ns) &&
+		names_namespace(a->e, ns));
 }
 
 const struct pod *access__next(const struct access *a, size_t *i)
 {
 	const struct pod *pod;
 
-	while ((pod = pods__at(a->pods, *i)) && !may_choose(a, pod__facts(a->pods, pod).ns))
+	while ((pod = pods__at(a->pods, *i)) && !may_select(a, pod__info(a->pods, pod).ns))
 		++*i;
 	return pod;
 }
 
-static int unknown(const char *path, struct error *err)
+static int not_synced(const char *path, struct error *err)
 {
 	return err__set(err, -ENOENT, "%s: the annotations of namespaces are not known yet", path);
 }
@@ -154,13 +162,13 @@ static int check_namespace(const struct access *a, const char *path, const char 
 {
 	_cleanup_free_ char *name = xstrndup(ns, len);
 
-	if (may_choose(a, name))
+	if (may_select(a, name))
 		return 0;
 	if (!pods__grants(a->pods))
-		return unknown(path, err);
+		return not_synced(path, err);
 	return err__set(
 		err, -EPERM,
-		"%s: an object of namespace `%s` may not choose pods of namespace `%s`; an administrator can allow it there by the annotation " FROM
+		"%s: an object of namespace `%s` may not select pods of namespace `%s`; an administrator can allow it there by the annotation " FROM
 		": %s",
 		path, a->from, name, a->from);
 }
@@ -170,12 +178,14 @@ static int check_pods(const struct access *a, const char *path, const struct sel
 {
 	const char *ns;
 	size_t len;
-	int r = 0;
 
-	for (size_t i = 0; !r && (ns = named(t, i, &len)); i++)
-		if (len)
-			r = check_namespace(a, path, ns, len, err);
-	return r;
+	for (size_t i = 0; (ns = nth_namespace(t, i, &len)); i++) {
+		int r = len ? check_namespace(a, path, ns, len, err) : 0;
+
+		if (r)
+			return r;
+	}
+	return 0;
 }
 
 static int check_network(const struct access *a, const char *path, const struct selector *s,
@@ -185,10 +195,10 @@ static int check_network(const struct access *a, const char *path, const struct 
 				     : grants(a, a->from, NETWORKS, contains, s->query))
 		return 0;
 	if (!pods__grants(a->pods))
-		return unknown(path, err);
+		return not_synced(path, err);
 	return err__set(
 		err, -EPERM,
-		"%s: an object of namespace `%s` may not choose `%s`; an administrator can allow it by the annotation " NETWORKS
+		"%s: an object of namespace `%s` may not select `%s`; an administrator can allow it by the annotation " NETWORKS
 		": %s of that namespace",
 		path, a->from, s->value, s->value);
 }
@@ -196,20 +206,21 @@ static int check_network(const struct access *a, const char *path, const struct 
 static int check(const struct access *a, const struct cluster_object *o, bool pods,
 		 struct error *err)
 {
-	int r = 0;
-
 	for (size_t i = 0; i < o->e->n_endpoints; i++)
-		for (size_t k = 0; k < o->e->endpoints[i].n_selectors && !r; k++) {
+		for (size_t k = 0; k < o->e->endpoints[i].n_selectors; k++) {
 			const struct endpoint *ep = &o->e->endpoints[i];
 			const struct selector *s = &ep->selectors[k];
 			const char *path = resolve__path(ep, s);
+			int r = 0;
 
 			if (s->kind == SELECTOR_PODS && pods)
 				r = check_pods(a, path, s->query, err);
 			else if (s->kind == SELECTOR_CIDR || s->kind == SELECTOR_HOST)
 				r = check_network(a, path, s, err);
+			if (r)
+				return r;
 		}
-	return r;
+	return 0;
 }
 
 int access__check(const struct access *a, const struct cluster_object *o, struct error *err)

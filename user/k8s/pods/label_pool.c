@@ -7,31 +7,31 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct texts_entry {
-	uint32_t users;
+struct label_pool_entry {
+	uint32_t refs;
 	char s[];
 };
 
-void texts__reset(struct texts *t)
+void label_pool__reset(struct label_pool *t)
 {
 	for (size_t i = 0; i < t->n; i++)
 		free(t->v[i]);
 	free(t->v);
 	hash_index__reset(&t->index);
-	*t = (struct texts){0};
+	*t = (struct label_pool){0};
 }
 
-uint32_t texts__find(const struct texts *t, const char *s)
+uint32_t label_pool__find(const struct label_pool *t, const char *s)
 {
 	uint32_t i;
 
 	for (size_t at = 0; (i = hash_index__find(&t->index, hash__string(s), &at)) != HASH_NONE;)
 		if (!strcmp(t->v[i]->s, s))
 			return i;
-	return TEXTS_NONE;
+	return LABEL_POOL_NONE;
 }
 
-static uint32_t make_place(struct texts *t)
+static uint32_t alloc_id(struct label_pool *t)
 {
 	while (t->free_at < t->n && t->v[t->free_at])
 		t->free_at++;
@@ -40,25 +40,25 @@ static uint32_t make_place(struct texts *t)
 	return (uint32_t)t->free_at;
 }
 
-uint32_t texts__take(struct texts *t, const char *s)
+uint32_t label_pool__acquire(struct label_pool *t, const char *s)
 {
-	uint32_t i = texts__find(t, s);
+	uint32_t i = label_pool__find(t, s);
 
-	if (i == TEXTS_NONE) {
-		i = make_place(t);
-		t->v[i] = xcalloc(1, sizeof(struct texts_entry) + strlen(s) + 1);
+	if (i == LABEL_POOL_NONE) {
+		i = alloc_id(t);
+		t->v[i] = xcalloc(1, sizeof(struct label_pool_entry) + strlen(s) + 1);
 		strcpy(t->v[i]->s, s);
 		hash_index__add(&t->index, hash__string(s), i);
 	}
-	t->v[i]->users++;
+	t->v[i]->refs++;
 	return i;
 }
 
-void texts__drop(struct texts *t, uint32_t id)
+void label_pool__release(struct label_pool *t, uint32_t id)
 {
-	struct texts_entry *x = id == TEXTS_NONE ? NULL : t->v[id];
+	struct label_pool_entry *x = id == LABEL_POOL_NONE ? NULL : t->v[id];
 
-	if (!x || --x->users)
+	if (!x || --x->refs)
 		return;
 	hash_index__remove(&t->index, hash__string(x->s), id);
 	t->v[id] = NULL;
@@ -67,7 +67,7 @@ void texts__drop(struct texts *t, uint32_t id)
 	free(x);
 }
 
-const char *texts__get(const struct texts *t, uint32_t id)
+const char *label_pool__get(const struct label_pool *t, uint32_t id)
 {
-	return id == TEXTS_NONE ? "" : t->v[id]->s;
+	return id == LABEL_POOL_NONE ? "" : t->v[id]->s;
 }

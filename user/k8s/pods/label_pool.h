@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* label_pool.h: stores equal texts once, and frees them with their last user. For pods.c. */
-#ifndef CHAOS_AGENT_TEXTS_H
-#define CHAOS_AGENT_TEXTS_H
+/* label_pool.h: a reference-counted pool of strings, for the labels and names that pods share. */
+#ifndef CHAOS_K8S_PODS_LABEL_POOL_H
+#define CHAOS_K8S_PODS_LABEL_POOL_H
 
 #include "lib/hash.h"
 
@@ -9,23 +9,23 @@
 #include <stddef.h>
 #include <stdint.h>
 
-struct texts_entry;
+struct label_pool_entry;
 
-struct texts {
+struct label_pool {
 	struct hash_index index;
-	struct texts_entry **v; /* NULL: free */
-	size_t n, free_at;	/* length of v; where to look for a free entry */
+	struct label_pool_entry **v; /* NULL if unused */
+	size_t n, free_at; /* the length of @v; where the search for a free entry starts */
 };
 
-#define TEXTS_NONE UINT32_MAX
+#define LABEL_POOL_NONE UINT32_MAX
 
-void texts__reset(struct texts *t);
-uint32_t texts__take(struct texts *t, const char *s);
-/* Remove a user. TEXTS_NONE is ignored. */
-void texts__drop(struct texts *t, uint32_t id);
-/* The number of @s; TEXTS_NONE if it is not stored. */
-uint32_t texts__find(const struct texts *t, const char *s);
+void label_pool__reset(struct label_pool *t);
+uint32_t label_pool__acquire(struct label_pool *t, const char *s);
+/* Drop a reference. LABEL_POOL_NONE is ignored. */
+void label_pool__release(struct label_pool *t, uint32_t id);
+/* The ID of @s, or LABEL_POOL_NONE if it is not in the pool. */
+uint32_t label_pool__find(const struct label_pool *t, const char *s);
 /* "" for TEXTS_NONE. */
-const char *texts__get(const struct texts *t, uint32_t id);
+const char *label_pool__get(const struct label_pool *t, uint32_t id);
 
 #endif

@@ -18,20 +18,19 @@ struct pod_ip {
 	uint8_t family, addr[16]; /* an IPv4 address is padded with zeroes */
 };
 
-/* Its name, as a number in texts, and the first 16 of the 64 hexadecimal digits of its id. */
+/* The pool ID of a container's name, and the first 16 of the 64 hex digits of its runtime ID. */
 struct pod_container {
 	uint32_t name;
 	uint8_t id[8];
 };
 
 /*
- * These follow the struct in memory, in this order: 64-bit hashes of the annotations as
- * "key=value", which are only tested for presence; sorted numbers of the labels; containers;
- * addresses; name and UID, each with a NUL. All padding is zero, so two equal pods have equal
- * bytes.
+ * The struct is followed in memory by, in this order: 64-bit hashes of the annotations as
+ * "key=value", which are only tested for presence; the sorted pool IDs of the labels; containers;
+ * addresses; name and UID, each with a NUL. All padding is zero, so equal pods have equal bytes.
  */
 struct pod {
-	uint32_t size; /* with all data after the struct */
+	uint32_t size; /* including the data after the struct */
 	uint32_t ns, node;
 	uint16_t n_labels, n_annotations, name_len;
 	uint8_t n_ips, phase;
@@ -39,9 +38,9 @@ struct pod {
 	uint8_t n_containers, zero;
 	uint64_t annotations[];
 };
-_Static_assert(sizeof(struct pod) == 24, "what is behind it begins at 8 bytes");
+_Static_assert(sizeof(struct pod) == 24, "the data after it must be 8-byte aligned");
 
-struct node {
+struct cluster_node {
 	uint32_t name;
 	uint32_t n_labels;
 	uint32_t labels[]; /* sorted */
@@ -51,9 +50,9 @@ struct pods {
 	struct pod **v;
 	size_t n;
 	struct hash_index by_uid, by_name;
-	struct node **nodes; /* by the number of their name; NULL: not known */
+	struct cluster_node **nodes; /* indexed by the pool ID of the name; NULL if unknown */
 	size_t n_nodes;
-	struct texts namespaces, nodes_named, labels;
+	struct label_pool namespaces, node_names, labels;
 	const json_t *grants;
 };
 
@@ -84,10 +83,10 @@ static const char *pod__uid(const struct pod *pod)
 
 static size_t node__size(size_t n_labels)
 {
-	return sizeof(struct node) + n_labels * sizeof(uint32_t);
+	return sizeof(struct cluster_node) + n_labels * sizeof(uint32_t);
 }
 
-static const struct node *pods__find_node(const struct pods *p, uint32_t name)
+static const struct cluster_node *pods__find_node(const struct pods *p, uint32_t name)
 {
 	return name < p->n_nodes ? p->nodes[name] : NULL;
 }
@@ -103,7 +102,7 @@ enum {
 	CONTAINERS_MAX = 64, /* further ones are ignored */
 };
 
-/* Member @key of @parent. NULL: missing or null, or of another type (then *@bad is set). */
+/* Member @key of @parent, or NULL if it is missing or null. A wrong type also sets *@bad. */
 static const json_t *get(const json_t *parent, const char *key, json_type type, bool *bad)
 {
 	const json_t *v = json_object_get(parent, key);
@@ -116,7 +115,7 @@ static const json_t *get(const json_t *parent, const char *key, json_type type, 
 	return NULL;
 }
 
-static const char *get_text(const json_t *parent, const char *key, size_t max, bool *bad)
+static const char *get_string(const json_t *parent, const char *key, size_t max, bool *bad)
 {
 	const char *s = json_string_value(get(parent, key, JSON_STRING, bad));
 
@@ -133,7 +132,7 @@ static bool is_true(const json_t *parent, const char *key, bool *bad)
 }
 
 /* The fields of a pod, before its size is known. */
-struct parts {
+struct pod_fields {
 	const json_t *labels, *annotations;
 	const char *ns, *name, *uid, *node;
 	struct pod_ip ips[IPS_MAX];
@@ -155,15 +154,15 @@ static bool pod_ip__parse(const char *s, struct pod_ip *ret)
 	return true;
 }
 
-static void read_ips(const json_t *status, struct parts *ret, bool *bad)
+static void read_ips(const json_t *status, struct pod_fields *ret, bool *bad)
 {
 	const json_t *list = get(status, "podIPs", JSON_ARRAY, bad), *item;
-	const char *one = get_text(status, "podIP", 64, bad);
+	const char *one = get_string(status, "podIP", 64, bad);
 	size_t i;
 
 	*bad |= list && json_array_size(list) > IPS_MAX;
 	json_array_foreach(list, i, item) {
-		const char *ip = get_text(item, "ip", 64, bad);
+		const char *ip = get_string(item, "ip", 64, bad);
 
 		if (!*bad && ip && *ip)
 			*bad |= !pod_ip__parse(ip, &ret->ips[ret->n_ips++]);
@@ -172,7 +171,7 @@ static void read_ips(const json_t *status, struct parts *ret, bool *bad)
 		*bad |= !pod_ip__parse(one, &ret->ips[ret->n_ips++]);
 }
 
-/* "containerd://0123456789abcdef..." False: it has no id yet. */
+/* Parse "containerd://0123456789abcdef...". Returns false if the container has no ID yet. */
 static bool read_id(const char *text, uint8_t id[8])
 {
 	const char *s = text ? strstr(text, "://") : NULL;
@@ -184,15 +183,16 @@ static bool read_id(const char *text, uint8_t id[8])
 	return true;
 }
 
-/* @key: the list. Since Kubernetes 1.29, sidecars may be among the initContainers. */
-static void read_containers(const json_t *status, const char *key, struct parts *ret, bool *bad)
+/* @key names the list. Since Kubernetes 1.29, sidecars may be among the initContainers. */
+static void read_containers(const json_t *status, const char *key, struct pod_fields *ret,
+			    bool *bad)
 {
 	const json_t *list = get(status, key, JSON_ARRAY, bad), *item;
 	size_t i;
 
 	json_array_foreach(list, i, item) {
-		const char *name = get_text(item, "name", NAME_MAX_LEN, bad),
-			   *id = get_text(item, "containerID", NAME_MAX_LEN, bad);
+		const char *name = get_string(item, "name", NAME_MAX_LEN, bad),
+			   *id = get_string(item, "containerID", NAME_MAX_LEN, bad);
 
 		if (ret->n_containers < CONTAINERS_MAX && name &&
 		    read_id(id, ret->ids[ret->n_containers]))
@@ -200,9 +200,9 @@ static void read_containers(const json_t *status, const char *key, struct parts 
 	}
 }
 
-static void read_phase(const json_t *status, struct parts *ret, bool *bad)
+static void read_phase(const json_t *status, struct pod_fields *ret, bool *bad)
 {
-	const char *phase = get_text(status, "phase", 32, bad);
+	const char *phase = get_string(status, "phase", 32, bad);
 
 	ret->phase = phase && *phase ? POD_UNKNOWN : POD_PENDING;
 	for (size_t i = 0; phase && i < ARRAY_SIZE(pod_phase_names); i++)
@@ -210,7 +210,7 @@ static void read_phase(const json_t *status, struct parts *ret, bool *bad)
 			ret->phase = (uint8_t)i;
 }
 
-/* An object whose values are all strings. NULL: there is none. */
+/* An object whose values are all strings, or NULL. */
 static const json_t *get_pairs(const json_t *meta, const char *key, bool *bad)
 {
 	json_t *pairs = json_object_get(meta, key), *value;
@@ -224,22 +224,22 @@ static const json_t *get_pairs(const json_t *meta, const char *key, bool *bad)
 	return pairs;
 }
 
-static int read_parts(const json_t *json, struct parts *ret)
+static int read_fields(const json_t *json, struct pod_fields *ret)
 {
 	bool bad = !json_is_object(json);
 	const json_t *meta = get(json, "metadata", JSON_OBJECT, &bad);
 	const json_t *spec = get(json, "spec", JSON_OBJECT, &bad);
 	const json_t *status = get(json, "status", JSON_OBJECT, &bad);
 
-	*ret = (struct parts){
+	*ret = (struct pod_fields){
 		.labels = get_pairs(meta, "labels", &bad),
 		.annotations = get_pairs(meta, "annotations", &bad),
-		.ns = get_text(meta, "namespace", NAME_MAX_LEN, &bad),
-		.name = get_text(meta, "name", NAME_MAX_LEN, &bad),
-		.uid = get_text(meta, "uid", UID_MAX_LEN, &bad),
-		.node = get_text(spec, "nodeName", NAME_MAX_LEN, &bad),
+		.ns = get_string(meta, "namespace", NAME_MAX_LEN, &bad),
+		.name = get_string(meta, "name", NAME_MAX_LEN, &bad),
+		.uid = get_string(meta, "uid", UID_MAX_LEN, &bad),
+		.node = get_string(spec, "nodeName", NAME_MAX_LEN, &bad),
 		.host_network = is_true(spec, "hostNetwork", &bad),
-		.deleting = get_text(meta, "deletionTimestamp", 64, &bad) != NULL,
+		.deleting = get_string(meta, "deletionTimestamp", 64, &bad) != NULL,
 	};
 	read_ips(status, ret, &bad);
 	read_containers(status, "containerStatuses", ret, &bad);
@@ -254,8 +254,8 @@ ORDER_VALUES(by_number, uint32_t);
 
 ORDER_VALUES(by_hash, uint64_t);
 
-/* Write the numbers of the labels in @pairs (may be NULL) to @ret, sorted. */
-static void take_labels(struct texts *t, const json_t *pairs, uint32_t *ret)
+/* Write the sorted pool IDs of the labels in @pairs (which may be NULL) to @ret. */
+static void intern_labels(struct label_pool *t, const json_t *pairs, uint32_t *ret)
 {
 	const char *key;
 	json_t *value;
@@ -264,7 +264,7 @@ static void take_labels(struct texts *t, const json_t *pairs, uint32_t *ret)
 	json_object_foreach((json_t *)pairs, key, value) {
 		_cleanup_free_ char *s = xasprintf("%s=%s", key, json_string_value(value));
 
-		ret[n++] = texts__take(t, s);
+		ret[n++] = label_pool__acquire(t, s);
 	}
 	qsort(ret, n, sizeof(*ret), by_number);
 }
@@ -288,7 +288,7 @@ static size_t count(const json_t *pairs)
 	return pairs ? json_object_size(pairs) : 0;
 }
 
-static struct pod *new_pod(const struct parts *x)
+static struct pod *new_pod(const struct pod_fields *x)
 {
 	const size_t name = strlen(x->name) + 1, uid = strlen(x->uid) + 1;
 	const size_t size = sizeof(struct pod) + count(x->annotations) * sizeof(uint64_t) +
@@ -316,38 +316,39 @@ static int pod__read(struct pods *p, const json_t *json, struct pod **ret)
 {
 	struct pod_container *containers;
 	struct pod *pod;
-	struct parts x;
+	struct pod_fields x;
 
-	if (read_parts(json, &x))
+	if (read_fields(json, &x))
 		return -EINVAL;
 	pod = new_pod(&x);
-	pod->ns = texts__take(&p->namespaces, x.ns);
-	pod->node = x.node && *x.node ? texts__take(&p->nodes_named, x.node) : TEXTS_NONE;
+	pod->ns = label_pool__acquire(&p->namespaces, x.ns);
+	pod->node =
+		x.node && *x.node ? label_pool__acquire(&p->node_names, x.node) : LABEL_POOL_NONE;
 	hash_annotations(x.annotations, pod->annotations);
-	take_labels(&p->labels, x.labels, (uint32_t *)pod__labels(pod));
+	intern_labels(&p->labels, x.labels, (uint32_t *)pod__labels(pod));
 	containers = (struct pod_container *)pod__containers(pod);
 	for (size_t i = 0; i < x.n_containers; i++) {
-		containers[i].name = texts__take(&p->labels, x.containers[i]);
+		containers[i].name = label_pool__acquire(&p->labels, x.containers[i]);
 		memcpy(containers[i].id, x.ids[i], sizeof(x.ids[i]));
 	}
 	*ret = pod;
 	return 0;
 }
 
-static int node__read(struct pods *p, const json_t *json, struct node **ret)
+static int node__read(struct pods *p, const json_t *json, struct cluster_node **ret)
 {
 	bool bad = !json_is_object(json);
 	const json_t *meta = get(json, "metadata", JSON_OBJECT, &bad);
 	const json_t *labels = get_pairs(meta, "labels", &bad);
-	const char *name = get_text(meta, "name", NAME_MAX_LEN, &bad);
-	struct node *node;
+	const char *name = get_string(meta, "name", NAME_MAX_LEN, &bad);
+	struct cluster_node *node;
 
 	if (bad || !name || !*name)
 		return -EINVAL;
 	node = xcalloc(1, node__size(count(labels)));
 	node->n_labels = (uint32_t)count(labels);
-	node->name = texts__take(&p->nodes_named, name);
-	take_labels(&p->labels, labels, node->labels);
+	node->name = label_pool__acquire(&p->node_names, name);
+	intern_labels(&p->labels, labels, node->labels);
 	*ret = node;
 	return 0;
 }
@@ -365,20 +366,20 @@ static void drop_pod(struct pods *p, struct pod *pod)
 {
 	const uint32_t *labels = pod__labels(pod);
 
-	texts__drop(&p->namespaces, pod->ns);
-	texts__drop(&p->nodes_named, pod->node);
+	label_pool__release(&p->namespaces, pod->ns);
+	label_pool__release(&p->node_names, pod->node);
 	for (size_t i = 0; i < pod->n_labels; i++)
-		texts__drop(&p->labels, labels[i]);
+		label_pool__release(&p->labels, labels[i]);
 	for (size_t i = 0; i < pod->n_containers; i++)
-		texts__drop(&p->labels, pod__containers(pod)[i].name);
+		label_pool__release(&p->labels, pod__containers(pod)[i].name);
 	free(pod);
 }
 
-static void drop_node(struct pods *p, struct node *node)
+static void drop_node(struct pods *p, struct cluster_node *node)
 {
-	texts__drop(&p->nodes_named, node->name);
+	label_pool__release(&p->node_names, node->name);
 	for (size_t i = 0; i < node->n_labels; i++)
-		texts__drop(&p->labels, node->labels[i]);
+		label_pool__release(&p->labels, node->labels[i]);
 	free(node);
 }
 
@@ -394,9 +395,9 @@ void pods__free(struct pods *p)
 	free(p->nodes);
 	hash_index__reset(&p->by_uid);
 	hash_index__reset(&p->by_name);
-	texts__reset(&p->namespaces);
-	texts__reset(&p->nodes_named);
-	texts__reset(&p->labels);
+	label_pool__reset(&p->namespaces);
+	label_pool__reset(&p->node_names);
+	label_pool__reset(&p->labels);
 	free(p);
 }
 
@@ -450,7 +451,7 @@ static uint64_t name_of(const struct pod *pod)
 	return hash_name(pod->ns, pod__name(pod));
 }
 
-static void take_out(struct pods *p, size_t i)
+static void remove_at(struct pods *p, size_t i)
 {
 	uint32_t at = (uint32_t)i, last = (uint32_t)p->n - 1;
 	struct pod *pod = p->v[i];
@@ -466,7 +467,7 @@ static void take_out(struct pods *p, size_t i)
 	drop_pod(p, pod);
 }
 
-static void put_in(struct pods *p, struct pod *pod)
+static void insert(struct pods *p, struct pod *pod)
 {
 	uint32_t at = (uint32_t)p->n;
 
@@ -490,16 +491,16 @@ int pods__put(struct pods *p, const json_t *json)
 		drop_pod(p, pod);
 		return 0;
 	}
-	put_in(p, pod);
-	/* Remove the later one first: the last pod moves to its place. */
+	insert(p, pod);
+	/* Remove the higher index first, because the last pod is moved into the gap. */
 	if (by_uid != NONE && by_uid != by_name && (by_name == NONE || by_uid > by_name)) {
-		take_out(p, by_uid);
+		remove_at(p, by_uid);
 		by_uid = NONE;
 	}
 	if (by_name != NONE)
-		take_out(p, by_name);
+		remove_at(p, by_name);
 	if (by_uid != NONE && by_uid != by_name)
-		take_out(p, by_uid);
+		remove_at(p, by_uid);
 	return 1;
 }
 
@@ -511,16 +512,16 @@ int pods__remove(struct pods *p, const json_t *json)
 
 	if (!uid && (!ns || !name))
 		return -EINVAL;
-	i = uid ? find_uid(p, uid) : find_name(p, texts__find(&p->namespaces, ns), name);
+	i = uid ? find_uid(p, uid) : find_name(p, label_pool__find(&p->namespaces, ns), name);
 	if (i == NONE)
 		return 0;
-	take_out(p, i);
+	remove_at(p, i);
 	return 1;
 }
 
 int pods__put_node(struct pods *p, const json_t *json)
 {
-	struct node *node = NULL, *old;
+	struct cluster_node *node = NULL, *old;
 	int r = node__read(p, json, &node);
 	bool same;
 
@@ -540,7 +541,7 @@ int pods__put_node(struct pods *p, const json_t *json)
 int pods__remove_node(struct pods *p, const json_t *json)
 {
 	const char *name = kube__meta(json, "name");
-	uint32_t id = name ? texts__find(&p->nodes_named, name) : TEXTS_NONE;
+	uint32_t id = name ? label_pool__find(&p->node_names, name) : LABEL_POOL_NONE;
 
 	if (!name)
 		return -EINVAL;
@@ -557,20 +558,20 @@ const struct pod *pods__at(const struct pods *p, size_t i)
 
 const struct pod *pods__by_name(const struct pods *p, const char *ns, const char *name)
 {
-	size_t i = find_name(p, texts__find(&p->namespaces, ns), name);
+	size_t i = find_name(p, label_pool__find(&p->namespaces, ns), name);
 
 	return i == NONE ? NULL : p->v[i];
 }
 
 /* --- pod attributes and selector matching ----------------------------------------------------- */
 
-struct pod_facts pod__facts(const struct pods *p, const struct pod *pod)
+struct pod_info pod__info(const struct pods *p, const struct pod *pod)
 {
-	return (struct pod_facts){
-		.ns = texts__get(&p->namespaces, pod->ns),
+	return (struct pod_info){
+		.ns = label_pool__get(&p->namespaces, pod->ns),
 		.name = pod__name(pod),
 		.uid = pod__uid(pod),
-		.node = texts__get(&p->nodes_named, pod->node),
+		.node = label_pool__get(&p->node_names, pod->node),
 		.phase = (enum pod_phase)pod->phase,
 		.host_network = pod->host_network,
 		.deleting = pod->deleting,
@@ -593,17 +594,17 @@ const char *pod__container(const struct pods *p, const struct pod *pod, size_t i
 		return NULL;
 	for (size_t k = 0; k < sizeof(c->id); k++)
 		snprintf(id + 2 * k, 3, "%02x", c->id[k]);
-	return texts__get(&p->labels, c->name);
+	return label_pool__get(&p->labels, c->name);
 }
 
-bool pod__lives(const struct pod *pod)
+bool pod__is_alive(const struct pod *pod)
 {
 	return pod->n_ips && pod->phase != POD_SUCCEEDED && pod->phase != POD_FAILED;
 }
 
 const char *pod__label(const struct pods *p, const struct pod *pod, size_t i)
 {
-	return i < pod->n_labels ? texts__get(&p->labels, pod__labels(pod)[i]) : NULL;
+	return i < pod->n_labels ? label_pool__get(&p->labels, pod__labels(pod)[i]) : NULL;
 }
 
 static bool is_one_of(const char *s, char *const *v, size_t n)
@@ -618,10 +619,10 @@ static bool has_labels(const struct pods *p, const uint32_t *labels, size_t n_la
 		       char *const *wanted, size_t n_wanted)
 {
 	for (size_t i = 0; i < n_wanted; i++) {
-		uint32_t id = texts__find(&p->labels, wanted[i]);
+		uint32_t id = label_pool__find(&p->labels, wanted[i]);
 		bool has = false;
 
-		for (size_t k = 0; id != TEXTS_NONE && k < n_labels && !has; k++)
+		for (size_t k = 0; id != LABEL_POOL_NONE && k < n_labels && !has; k++)
 			has = labels[k] == id;
 		if (!has)
 			return false;
@@ -629,8 +630,9 @@ static bool has_labels(const struct pods *p, const uint32_t *labels, size_t n_la
 	return true;
 }
 
-/* Test @x on the label with its key. A pod has at most one such label. */
-static bool holds(const struct pods *p, const struct pod *pod, const struct label_requirement *x)
+/* Evaluate @x on the label with its key. A pod has at most one such label. */
+static bool matches_requirement(const struct pods *p, const struct pod *pod,
+				const struct label_requirement *x)
 {
 	size_t len = strlen(x->key);
 	const char *label;
@@ -655,16 +657,17 @@ static bool has_annotations(const struct pod *pod, const struct selector_query *
 	return true;
 }
 
-/* On one of the named nodes, or on a node with the labels: Chaos Mesh joins both lists. */
-static bool is_on(const struct pods *p, const struct pod *pod, const struct selector_query *t)
+/* True on a named node or on a node with the labels, because Chaos Mesh uses the union. */
+static bool matches_node(const struct pods *p, const struct pod *pod,
+			 const struct selector_query *t)
 {
-	const struct node *node;
+	const struct cluster_node *node;
 
 	if (!t->n_nodes && !t->n_node_labels)
 		return true;
-	if (pod->node == TEXTS_NONE)
+	if (pod->node == LABEL_POOL_NONE)
 		return false;
-	if (is_one_of(texts__get(&p->nodes_named, pod->node), t->nodes, t->n_nodes))
+	if (is_one_of(label_pool__get(&p->node_names, pod->node), t->nodes, t->n_nodes))
 		return true;
 	node = t->n_node_labels ? pods__find_node(p, pod->node) : NULL;
 	return node &&
@@ -688,8 +691,8 @@ static bool has_field(const struct pods *p, const struct pod *pod, const char *f
 	const char *value = strchr(field, '=') + 1;
 	const char *const values[ARRAY_SIZE(pod_field_names)] = {
 		[FIELD_NAME] = pod__name(pod),
-		[FIELD_NAMESPACE] = texts__get(&p->namespaces, pod->ns),
-		[FIELD_NODE] = texts__get(&p->nodes_named, pod->node),
+		[FIELD_NAMESPACE] = label_pool__get(&p->namespaces, pod->ns),
+		[FIELD_NODE] = label_pool__get(&p->node_names, pod->node),
 		[FIELD_PHASE] = pod_phase_names[pod->phase],
 	};
 
@@ -701,7 +704,7 @@ static bool has_field(const struct pods *p, const struct pod *pod, const char *f
 
 static bool is_listed(const struct pods *p, const struct pod *pod, const struct selector_query *t)
 {
-	const char *ns = texts__get(&p->namespaces, pod->ns);
+	const char *ns = label_pool__get(&p->namespaces, pod->ns);
 	size_t len = strlen(ns);
 
 	for (size_t i = 0; i < t->n_pods; i++)
@@ -713,7 +716,7 @@ static bool is_listed(const struct pods *p, const struct pod *pod, const struct 
 
 bool pod__matches(const struct pods *p, const struct pod *pod, const struct selector_query *t)
 {
-	const char *ns = texts__get(&p->namespaces, pod->ns);
+	const char *ns = label_pool__get(&p->namespaces, pod->ns);
 
 	if (t->pod_namespace && strcmp(t->pod_namespace, ns) != 0)
 		return false;
@@ -721,15 +724,15 @@ bool pod__matches(const struct pods *p, const struct pod *pod, const struct sele
 		return false;
 	if (t->name && strcmp(t->name, pod__name(pod)) != 0)
 		return false;
-	if (t->node && strcmp(t->node, texts__get(&p->nodes_named, pod->node)) != 0)
+	if (t->node && strcmp(t->node, label_pool__get(&p->node_names, pod->node)) != 0)
 		return false;
 	if (t->n_phases && !is_one_of(pod_phase_names[pod->phase], t->phases, t->n_phases))
 		return false;
-	if (!is_listed(p, pod, t) || !is_on(p, pod, t) || !has_annotations(pod, t) ||
+	if (!is_listed(p, pod, t) || !matches_node(p, pod, t) || !has_annotations(pod, t) ||
 	    !has_labels(p, pod__labels(pod), pod->n_labels, t->labels, t->n_labels))
 		return false;
 	for (size_t i = 0; i < t->n_expressions; i++)
-		if (!holds(p, pod, &t->expressions[i]))
+		if (!matches_requirement(p, pod, &t->expressions[i]))
 			return false;
 	for (size_t i = 0; i < t->n_fields; i++)
 		if (!has_field(p, pod, t->fields[i]))

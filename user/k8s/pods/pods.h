@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * pods.h: the pods and nodes of a cluster in little memory. Instead of the JSON it keeps only what
+ * pods.h: a compact cache of a cluster's pods and nodes. Instead of the JSON, it keeps only what
  * selectors use and what identifies a pod. Labels, namespaces and node names that pods share are
- * stored once. No I/O.
+ * stored once. This module does no I/O.
  */
-#ifndef CHAOS_AGENT_PODS_H
-#define CHAOS_AGENT_PODS_H
+#ifndef CHAOS_K8S_PODS_PODS_H
+#define CHAOS_K8S_PODS_PODS_H
 
 #include "spec/selector/selector.h"
 
@@ -19,7 +19,7 @@ struct pods;
 struct pods *pods__new(void);
 void pods__free(struct pods *p);
 
-/* Add or replace a pod, by its name. 1: changed; 0: not changed; -EINVAL: not a pod. */
+/* Add or replace a pod by name. Returns 1 if the cache has changed, 0 if not, or -EINVAL. */
 int pods__put(struct pods *p, const json_t *json);
 /* Remove a pod, unless a new one has taken its name. Returns 1, 0 or -EINVAL as above. */
 int pods__remove(struct pods *p, const json_t *json);
@@ -27,19 +27,19 @@ int pods__remove(struct pods *p, const json_t *json);
 int pods__put_node(struct pods *p, const json_t *json);
 int pods__remove_node(struct pods *p, const json_t *json);
 
-/* What administrators allow (access.h). Borrowed; NULL: not known yet. */
+/* The permissions that administrators have granted (access.h). Borrowed; NULL until listed. */
 void pods__set_grants(struct pods *p, const json_t *grants);
 const json_t *pods__grants(const struct pods *p);
 
 size_t pods__count(const struct pods *p);
 
-/* --- single pods; pointers are valid until the store changes ---------------------------------- */
+/* --- single pods; pointers are valid until the cache changes ---------------------------------- */
 
 struct pod;
 
-/* In no order; NULL past the last. */
+/* Iterate in no particular order. Returns NULL after the last pod. */
 const struct pod *pods__at(const struct pods *p, size_t i);
-/* NULL: there is none. */
+/* Returns NULL if there is none. */
 const struct pod *pods__by_name(const struct pods *p, const char *ns, const char *name);
 
 /* In the order of pod_phase_names. */
@@ -51,25 +51,25 @@ enum pod_phase {
 	POD_UNKNOWN,
 };
 
-struct pod_facts {
+struct pod_info {
 	const char *ns, *name, *uid;
-	const char *node; /* "": none yet */
+	const char *node; /* "" until it is scheduled */
 	enum pod_phase phase;
 	bool host_network;
 	bool deleting; /* it is terminating, but may still send packets */
 	size_t n_ips;
 };
-struct pod_facts pod__facts(const struct pods *p, const struct pod *pod);
+struct pod_info pod__info(const struct pods *p, const struct pod *pod);
 /* Write address @i into @buf, and return it. */
 const char *pod__ip(const struct pod *pod, size_t i, char buf[46]);
-/* Container @i that has ever run, and 16 digits of its id. NULL past the last. */
+/* The name of container @i among those that have run, or NULL. @id gets 16 digits of its ID. */
 const char *pod__container(const struct pods *p, const struct pod *pod, size_t i, char id[17]);
-/* True if the pod has an address and has not ended. */
-bool pod__lives(const struct pod *pod);
+/* True if the pod has an address and has not terminated. */
+bool pod__is_alive(const struct pod *pod);
 
 /* True if @t (of kind SELECTOR_PODS) selects the pod. Excludes and `pick` are not considered. */
 bool pod__matches(const struct pods *p, const struct pod *pod, const struct selector_query *t);
-/* Label @i of a pod as "key=value"; NULL past the last. */
+/* Label @i of a pod as "key=value", or NULL after the last. */
 const char *pod__label(const struct pods *p, const struct pod *pod, size_t i);
 
 #endif

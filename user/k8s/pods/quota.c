@@ -8,7 +8,7 @@
 #include <string.h>
 
 static const struct {
-	const char *name, *where, *what;
+	const char *name, *field, *unit;
 	unsigned long value;
 } quotas[] = {
 	/* Eight namespaces with this limit reach the limit of a node, RUNS_CHILDREN_MAX. */
@@ -24,8 +24,8 @@ static const struct {
 
 unsigned long quota__of(const struct pods *pods, const char *ns, enum quota q)
 {
-	const json_t *kept = pods ? json_object_get(pods__grants(pods), ns) : NULL;
-	const char *s = json_string_value(json_object_get(kept, QUOTA_ANNOTATION));
+	const json_t *annotations = pods ? json_object_get(pods__grants(pods), ns) : NULL;
+	const char *s = json_string_value(json_object_get(annotations, QUOTA_ANNOTATION));
 	size_t len = strlen(quotas[q].name);
 
 	for (s = s ? s : ""; *(s += strspn(s, ", \t\n")); s += strcspn(s, ", \t\n"))
@@ -56,7 +56,7 @@ static size_t pods_of(const json_t *members, const char *endpoint)
 	return n;
 }
 
-/* Each of these asks each pod of its endpoints by a probe of its own. */
+/* Each spec starts one probe for each pod of its endpoints. */
 static unsigned long count_probes(const json_t *members, const struct probe_spec *v, size_t n)
 {
 	unsigned long sum = 0;
@@ -70,28 +70,28 @@ static unsigned long count_probes(const json_t *members, const struct probe_spec
 int quota__check(const struct pods *pods, const struct cluster_object *o, size_t n_pods,
 		 const json_t *members, struct error *err)
 {
-	unsigned long asked[ARRAY_SIZE(quotas)] = {
+	unsigned long requested[ARRAY_SIZE(quotas)] = {
 		[QUOTA_FAULTS] = o->e->n_faults, [QUOTA_PODS] = n_pods};
 
-	asked[QUOTA_PROBES] = count_probes(members, o->e->roles, o->e->n_roles) +
-			      count_probes(members, o->e->probes, o->e->n_probes);
+	requested[QUOTA_PROBES] = count_probes(members, o->e->roles, o->e->n_roles) +
+				  count_probes(members, o->e->probes, o->e->n_probes);
 	for (size_t i = 0; i < o->e->n_workloads; i++) {
 		const struct workload *w = &o->e->workloads[i];
 
-		asked[QUOTA_CLIENTS] += w->clients;
-		asked[QUOTA_RATE] += rate_of(w);
+		requested[QUOTA_CLIENTS] += w->clients;
+		requested[QUOTA_RATE] += rate_of(w);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(quotas); i++) {
-		unsigned long may = quota__of(pods, o->ns, (enum quota)i);
+		unsigned long limit = quota__of(pods, o->ns, (enum quota)i);
 
-		if (asked[i] <= may)
+		if (requested[i] <= limit)
 			continue;
 		return err__set(
 			err, -EPERM,
 			"%s: %lu %s; an object of namespace `%s` may have %lu; an administrator can allow more by the annotation " QUOTA_ANNOTATION
 			": %s=%lu of that namespace",
-			quotas[i].where, asked[i], quotas[i].what, o->ns, may, quotas[i].name,
-			asked[i]);
+			quotas[i].field, requested[i], quotas[i].unit, o->ns, limit, quotas[i].name,
+			requested[i]);
 	}
 	return 0;
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * quota.h: limits for the objects of one namespace, so that one tenant cannot use up the nodes. An
- * administrator changes a limit by an annotation of the namespace:
+ * quota.h: limits for the objects of one namespace, so that one tenant cannot exhaust the nodes. An
+ * administrator changes a limit with an annotation on the namespace:
  *   netchaos.dev/quota: runs=20 rate=5000
- * No I/O.
+ * This module does no I/O.
  */
-#ifndef CHAOS_AGENT_QUOTA_H
-#define CHAOS_AGENT_QUOTA_H
+#ifndef CHAOS_K8S_PODS_QUOTA_H
+#define CHAOS_K8S_PODS_QUOTA_H
 
 #include "k8s/resource/object.h"
 #include "k8s/pods/pods.h"
@@ -18,19 +18,18 @@ enum quota {
 	QUOTA_MEMORY,  /* MiB on each node, for all runs together */
 	QUOTA_DISK,    /* MiB on each node, for the records of all objects */
 	QUOTA_FAULTS,  /* this and the following limits are for one object */
-	QUOTA_PODS,    /* that its selectors choose */
-	QUOTA_PROBES,  /* `roles` and `probes` that ask these pods; each is a process */
+	QUOTA_PODS,    /* that its selectors match */
+	QUOTA_PROBES,  /* `roles` and `probes` on these pods; each is a process */
 	QUOTA_CLIENTS, /* of its workloads */
-	QUOTA_RATE,    /* operations a second that they start */
+	QUOTA_RATE,    /* operations per second of these clients */
 };
 
 /* Returns the limit @q of namespace @ns. With @pods NULL it is the default. */
 unsigned long quota__of(const struct pods *pods, const char *ns, enum quota q);
 
 /*
- * Checks @o against the limits of its namespace. @n_pods: how many pods it has chosen; @members:
- * which ones, as in struct resolution. -EPERM: it is over a limit; the message names the field and
- * the annotation.
+ * Check @o against the quotas of its namespace. It selects @n_pods pods, which @members lists as in
+ * struct resolution. Returns -EPERM with a message that names the field and the annotation.
  */
 int quota__check(const struct pods *pods, const struct cluster_object *o, size_t n_pods,
 		 const json_t *members, struct error *err);

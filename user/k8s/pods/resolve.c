@@ -17,31 +17,31 @@ void resolution__reset(struct resolution *r)
 	*r = (struct resolution){0};
 }
 
-struct choice {
+struct pod_candidate {
 	const struct pod *pod;
-	struct pod_facts facts;
-	size_t at;   /* index in the store */
-	bool chosen; /* by a selector before this one */
+	struct pod_info info;
+	size_t at;     /* index in the cache */
+	bool selected; /* by an earlier selector */
 	uint64_t rank;
 };
 
-struct choices {
-	struct choice *v;
+struct pod_candidates {
+	struct pod_candidate *v;
 	size_t n;
 };
 
-static void cleanup_choices(struct choices *c)
+static void cleanup_candidates(struct pod_candidates *c)
 {
 	free(c->v);
 }
 
 struct resolver {
 	const struct pods *p;
-	struct access may;
+	struct access access;
 	const struct cluster_object *o;
 	const char *node;
-	const json_t *picked; /* NULL: at the start */
-	bool *chosen;	      /* for each pod of p: a selector has chosen it */
+	const json_t *picked; /* NULL for the initial selection */
+	bool *selected;	      /* for each pod of @p: whether a selector has selected it */
 	struct resolution ret;
 	struct error *err;
 };
@@ -58,88 +58,87 @@ static bool is_excluded(const struct pods *p, const struct pod *pod, const struc
 
 static int by_name(const void *a, const void *b)
 {
-	const struct choice *x = a, *y = b;
+	const struct pod_candidate *x = a, *y = b;
 
-	return strcmp(x->facts.ns, y->facts.ns) ?: strcmp(x->facts.name, y->facts.name);
+	return strcmp(x->info.ns, y->info.ns) ?: strcmp(x->info.name, y->info.name);
 }
 
-/* Pods that no selector has chosen come first; then by rank, which depends on the seed. */
+/* Pods that no selector has selected come first, then by rank, which depends on the seed. */
 static int by_rank(const void *a, const void *b)
 {
-	const struct choice *x = a, *y = b;
+	const struct pod_candidate *x = a, *y = b;
 
-	return COMPARE_2(chosen, rank) ?: by_name(a, b);
+	return COMPARE_2(selected, rank) ?: by_name(a, b);
 }
 
 /*
- * True if the pod can be a member. During a run, a pod of this node is a member before it has an
- * address: its network namespace is found by its UID. So faults act on its first container from the
- * start.
+ * True if the pod can be a member. During a run, a local pod is a member even before it has an
+ * address, because its network namespace is found by its UID. So faults affect its first container
+ * from the start.
  */
-static bool is_there(const struct resolver *r, const struct pod *pod)
+static bool can_be_member(const struct resolver *r, const struct pod *pod)
 {
-	struct pod_facts f = pod__facts(r->p, pod);
+	struct pod_info f = pod__info(r->p, pod);
 
-	return pod__lives(pod) ||
+	return pod__is_alive(pod) ||
 	       (r->picked && !f.n_ips && f.phase == POD_PENDING && !strcmp(f.node, r->node));
 }
 
-/* Running pods that match, by name. @ret_host: one that is left out for its node's network. */
-static void find(const struct resolver *r, const struct selector_query *t, struct choices *ret,
-		 const struct pod **ret_host)
+/* Find the matching live pods, sorted by name. @ret_host gets one that uses hostNetwork, if any. */
+static void find(const struct resolver *r, const struct selector_query *t,
+		 struct pod_candidates *ret, const struct pod **ret_host)
 {
 	const struct pod *pod;
 
 	*ret_host = NULL;
 	ret->n = 0;
 	ret->v = xcalloc(pods__count(r->p) + 1, sizeof(*ret->v));
-	for (size_t i = 0; (pod = access__next(&r->may, &i)) != NULL; i++) {
-		struct pod_facts f;
+	for (size_t i = 0; (pod = access__next(&r->access, &i)) != NULL; i++) {
+		struct pod_info f;
 
-		if (!is_there(r, pod) || !pod__matches(r->p, pod, t) || is_excluded(r->p, pod, t))
+		if (!can_be_member(r, pod) || !pod__matches(r->p, pod, t) ||
+		    is_excluded(r->p, pod, t))
 			continue;
-		f = pod__facts(r->p, pod);
+		f = pod__info(r->p, pod);
 		if (!f.host_network)
-			ret->v[ret->n++] = (struct choice){.pod = pod, .facts = f, .at = i};
+			ret->v[ret->n++] = (struct pod_candidate){.pod = pod, .info = f, .at = i};
 		else
 			*ret_host = pod;
 	}
 	qsort(ret->v, ret->n, sizeof(*ret->v), by_name);
 }
 
-/* Does it match all pods of the cluster, in several namespaces? This is rarely intended. */
-static bool is_everything(const struct resolver *r, const struct choices *c)
+/* True if all pods of the cluster match, in several namespaces. That is rarely intended. */
+static bool matches_whole_cluster(const struct resolver *r, const struct pod_candidates *c)
 {
 	const struct pod *pod;
 	size_t n = 0;
 
-	if (!c->n || !strcmp(c->v[0].facts.ns, c->v[c->n - 1].facts.ns))
+	if (!c->n || !strcmp(c->v[0].info.ns, c->v[c->n - 1].info.ns))
 		return false;
-	for (size_t i = 0; (pod = access__next(&r->may, &i)) != NULL; i++) {
-		struct pod_facts f = pod__facts(r->p, pod);
+	for (size_t i = 0; (pod = access__next(&r->access, &i)) != NULL; i++) {
+		struct pod_info f = pod__info(r->p, pod);
 
-		n += pod__lives(pod) && !f.host_network;
+		n += pod__is_alive(pod) && !f.host_network;
 	}
 	return n == c->n;
 }
 
-#define NODES_NETWORK                                                                      \
-	"%s: pod `%s/%s` is in its node's own network (hostNetwork): a fault on it would " \
-	"hit the node"
+#define HOST_NETWORK "%s: pod `%s/%s` uses hostNetwork: a fault on it would hit the node"
 
-/* Other pods match too, and the fault acts on them: only add a warning. */
-static void leave_out(struct resolver *r, const char *path, const struct pod_facts *f)
+/* Other pods match too, and the fault affects them, so this is only a warning. */
+static void warn_host_network(struct resolver *r, const char *path, const struct pod_info *f)
 {
-	char *words = xasprintf("%s%s" NODES_NETWORK, r->ret.left_out ? r->ret.left_out : "",
-				r->ret.left_out ? "\n" : "", path, f->ns, f->name);
+	char *message = xasprintf("%s%s" HOST_NETWORK, r->ret.left_out ? r->ret.left_out : "",
+				  r->ret.left_out ? "\n" : "", path, f->ns, f->name);
 
 	free(r->ret.left_out);
-	r->ret.left_out = words;
+	r->ret.left_out = message;
 }
 
 /* One of the pods must have a container @name. It may not have run yet, so a run waits for it. */
-static int check_container(const struct resolver *r, const char *path, const struct choices *c,
-			   const char *name)
+static int check_container(const struct resolver *r, const char *path,
+			   const struct pod_candidates *c, const char *name)
 {
 	_cleanup_(cleanup_text) struct text w = {0};
 	const char *known[100], *has;
@@ -150,44 +149,52 @@ static int check_container(const struct resolver *r, const char *path, const str
 		for (size_t k = 0; (has = pod__container(r->p, c->v[i].pod, k, id)) != NULL; k++) {
 			if (!strcmp(has, name))
 				return 0;
-			n = resolve__know(known, n, ARRAY_SIZE(known), has);
+			n = resolve__add_candidate(known, n, ARRAY_SIZE(known), has);
 		}
 	text__add(&w, "%s: no container `%s` runs in %s", path, name,
 		  c->n == 1 ? "the pod that matches" : "the pods that match");
-	resolve__say_near(&w, name, known, n);
+	resolve__suggest(&w, name, known, n);
 	return err__set(r->err, -ENOENT, "%s", w.v);
 }
 
 static int check_containers(const struct resolver *r, const struct endpoint *ep,
-			    const struct selector *s, const struct choices *c)
+			    const struct selector *s, const struct pod_candidates *c)
 {
 	const char *path = resolve__path(ep, s);
 	int e = s->query->container ? check_container(r, path, c, s->query->container) : 0;
 
-	for (size_t i = 0; i < r->o->e->n_faults && !e; i++) {
+	if (e)
+		return e;
+	for (size_t i = 0; i < r->o->e->n_faults; i++) {
 		const struct fault *f = &r->o->e->faults[i];
 
-		for (size_t k = 0; fault__is_process(f) && f->process.container && k < f->to.n; k++)
-			if (!strcmp(f->to.names[k], ep->name) && !e)
-				e = check_container(r, path, c, f->process.container);
+		for (size_t k = 0; fault__is_process(f) && f->process.container && k < f->to.n;
+		     k++) {
+			if (strcmp(f->to.names[k], ep->name) != 0)
+				continue;
+			e = check_container(r, path, c, f->process.container);
+			if (e)
+				return e;
+		}
 	}
-	return e;
+	return 0;
 }
 
-static int check_start(struct resolver *r, const struct endpoint *ep, const struct selector *s,
-		       const struct choices *c, const struct pod *host)
+static int check_initial(struct resolver *r, const struct endpoint *ep, const struct selector *s,
+			 const struct pod_candidates *c, const struct pod *host)
 {
 	if (host) {
-		struct pod_facts f = pod__facts(r->p, host);
+		struct pod_info f = pod__info(r->p, host);
 
 		if (!c->n)
-			return err__set(r->err, -EINVAL, NODES_NETWORK, resolve__path(ep, s), f.ns,
+			return err__set(r->err, -EINVAL, HOST_NETWORK, resolve__path(ep, s), f.ns,
 					f.name);
-		leave_out(r, resolve__path(ep, s), &f);
+		warn_host_network(r, resolve__path(ep, s), &f);
 	}
 	if (!c->n)
-		return resolve__nothing(&r->may, ep, s, r->err);
-	if (s->query->pick.mode == PICK_ALL && !r->o->e->max_endpoints && is_everything(r, c))
+		return resolve__explain_no_match(&r->access, ep, s, r->err);
+	if (s->query->pick.mode == PICK_ALL && !r->o->e->max_endpoints &&
+	    matches_whole_cluster(r, c))
 		return err__set(
 			r->err, -EINVAL,
 			"%s: the selector matches all %zu pods of the cluster; to allow that, set %s",
@@ -202,21 +209,20 @@ static int check_start(struct resolver *r, const struct endpoint *ep, const stru
 
 /* Keep the pods that the seed picks. Terminating pods are not picked. */
 static int pick_now(struct resolver *r, const struct endpoint *ep, const struct selector *s,
-		    const char *key, struct choices *c)
+		    const char *key, struct pod_candidates *c)
 {
 	uint64_t seed = r->o->e->seed;
 	json_t *list;
 	size_t n = 0;
 
 	for (size_t i = 0; i < c->n; i++)
-		if (!c->v[i].facts.deleting)
+		if (!c->v[i].info.deleting)
 			c->v[n++] = c->v[i];
 	c->n = n;
 	for (size_t i = 0; i < n; i++) {
-		_cleanup_free_ char *name =
-			xasprintf("%s/%s", c->v[i].facts.ns, c->v[i].facts.name);
+		_cleanup_free_ char *name = xasprintf("%s/%s", c->v[i].info.ns, c->v[i].info.name);
 		c->v[i].rank = pod_pick__rank(seed, key, name);
-		c->v[i].chosen = r->chosen[c->v[i].at];
+		c->v[i].selected = r->selected[c->v[i].at];
 	}
 	if (!n)
 		return err__set(r->err, -ENOENT, "%s: all pods that match are terminating",
@@ -227,12 +233,12 @@ static int pick_now(struct resolver *r, const struct endpoint *ep, const struct 
 	list = json_array();
 	for (size_t i = 0; i < c->n; i++)
 		json_array_append_new(list,
-				      json_sprintf("%s/%s", c->v[i].facts.ns, c->v[i].facts.name));
+				      json_sprintf("%s/%s", c->v[i].info.ns, c->v[i].info.name));
 	json_object_set_new(r->ret.picked, key, list);
 	return 0;
 }
 
-static bool is_listed(const json_t *list, const struct pod_facts *f)
+static bool is_listed(const json_t *list, const struct pod_info *f)
 {
 	size_t i, len = strlen(f->ns);
 	const json_t *item;
@@ -251,24 +257,26 @@ static bool is_listed(const json_t *list, const struct pod_facts *f)
  * of the selector, for example because it was taken out of service. It still is a member of this
  * run.
  */
-static void take_picked(struct resolver *r, const char *key, struct choices *c)
+static void keep_picked(struct resolver *r, const char *key, struct pod_candidates *c)
 {
 	json_t *list = json_object_get(r->picked, key);
 	const struct pod *pod;
 
 	c->n = 0;
-	for (size_t i = 0; json_is_array(list) && (pod = access__next(&r->may, &i)) != NULL; i++) {
-		struct pod_facts f = pod__facts(r->p, pod);
+	for (size_t i = 0; json_is_array(list) && (pod = access__next(&r->access, &i)) != NULL;
+	     i++) {
+		struct pod_info f = pod__info(r->p, pod);
 
-		if (is_there(r, pod) && !f.host_network && is_listed(list, &f))
-			c->v[c->n++] = (struct choice){.pod = pod, .facts = f, .at = i};
+		if (can_be_member(r, pod) && !f.host_network && is_listed(list, &f))
+			c->v[c->n++] = (struct pod_candidate){.pod = pod, .info = f, .at = i};
 	}
 	qsort(c->v, c->n, sizeof(*c->v), by_name);
 	json_object_set_new(r->ret.picked, key,
 			    json_is_array(list) ? json_incref(list) : json_array());
 }
 
-static int pick(struct resolver *r, const struct endpoint *ep, size_t index, struct choices *c)
+static int pick(struct resolver *r, const struct endpoint *ep, size_t index,
+		struct pod_candidates *c)
 {
 	const struct selector *s = &ep->selectors[index];
 	_cleanup_free_ char *key = xasprintf("%s/%zu", ep->name, index);
@@ -277,7 +285,7 @@ static int pick(struct resolver *r, const struct endpoint *ep, size_t index, str
 		return 0;
 	if (!r->picked)
 		return pick_now(r, ep, s, key, c);
-	take_picked(r, key, c);
+	keep_picked(r, key, c);
 	return 0;
 }
 
@@ -316,12 +324,13 @@ static json_t *containers_of(const struct resolver *r, const struct pod *pod)
 	return all;
 }
 
-static json_t *member(const struct resolver *r, const struct endpoint *ep, const struct choice *c)
+static json_t *member(const struct resolver *r, const struct endpoint *ep,
+		      const struct pod_candidate *c)
 {
-	const struct pod_facts *f = &c->facts;
-	_cleanup_free_ char *place = resolve__place(ep, f->ns, f->name);
+	const struct pod_info *f = &c->info;
+	_cleanup_free_ char *instance = resolve__instance_name(ep, f->ns, f->name);
 	bool here = !strcmp(f->node, r->node);
-	json_t *m = json_pack("{s:s, s:s, s:s, s:s, s:s, s:o, s:b}", "place", place, "namespace",
+	json_t *m = json_pack("{s:s, s:s, s:s, s:s, s:s, s:o, s:b}", "place", instance, "namespace",
 			      f->ns, "name", f->name, "uid", f->uid, "node", f->node, "ips",
 			      ips_of(c->pod, f->n_ips), "here", here);
 
@@ -331,17 +340,17 @@ static json_t *member(const struct resolver *r, const struct endpoint *ep, const
 }
 
 static void add_members(struct resolver *r, const struct endpoint *ep, size_t index,
-			const struct choices *c)
+			const struct pod_candidates *c)
 {
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < c->n; i++) {
-		const struct choice *x = &c->v[i];
+		const struct pod_candidate *x = &c->v[i];
 
 		json_array_append_new(list, member(r, ep, x));
-		r->ret.n_all += !r->chosen[x->at];
-		r->ret.n_here += !r->chosen[x->at] && !strcmp(x->facts.node, r->node);
-		r->chosen[x->at] = true;
+		r->ret.n_all += !r->selected[x->at];
+		r->ret.n_here += !r->selected[x->at] && !strcmp(x->info.node, r->node);
+		r->selected[x->at] = true;
 	}
 	json_array_append_new(json_object_get(r->ret.members, "endpoints"),
 			      json_pack("{s:s, s:I, s:o}", "endpoint", ep->name, "selector",
@@ -350,24 +359,28 @@ static void add_members(struct resolver *r, const struct endpoint *ep, size_t in
 
 static int resolve_selector(struct resolver *r, const struct endpoint *ep, size_t index)
 {
-	_cleanup_(cleanup_choices) struct choices c = {0};
+	_cleanup_(cleanup_candidates) struct pod_candidates c = {0};
 	const struct selector *s = &ep->selectors[index];
 	const struct pod *host;
-	int e = 0;
+	int e;
 
 	find(r, s->query, &c, &host);
-	if (!r->picked)
-		e = check_start(r, ep, s, &c, host);
-	e = e ?: pick(r, ep, index, &c);
-	if (!e)
-		add_members(r, ep, index, &c);
-	return e;
+	if (!r->picked) {
+		e = check_initial(r, ep, s, &c, host);
+		if (e)
+			return e;
+	}
+	e = pick(r, ep, index, &c);
+	if (e)
+		return e;
+	add_members(r, ep, index, &c);
+	return 0;
 }
 
 static int resolve_all(struct resolver *r)
 {
 	const struct experiment *e = r->o->e;
-	int allowed = r->picked ? 0 : access__check(&r->may, r->o, r->err);
+	int allowed = r->picked ? 0 : access__check(&r->access, r->o, r->err);
 
 	if (allowed)
 		return allowed;
@@ -383,26 +396,26 @@ static int resolve_all(struct resolver *r)
 	if (!e->max_endpoints || r->ret.n_all <= e->max_endpoints) {
 		if (!r->picked)
 			return quota__check(r->p, r->o, r->ret.n_all, r->ret.members, r->err);
-		return r->ret.n_here ? access__check_networks(&r->may, r->o, r->err) : 0;
+		return r->ret.n_here ? access__check_networks(&r->access, r->o, r->err) : 0;
 	}
 	return err__set(r->err, -EINVAL,
-			"spec.maxEndpoints: the selectors choose %zu pods, %u are allowed",
+			"spec.maxEndpoints: the selectors match %zu pods, %u are allowed",
 			r->ret.n_all, e->max_endpoints);
 }
 
 int resolve__pods(const struct pods *p, const struct cluster_object *o, const char *node,
 		  const json_t *picked, struct resolution *ret, struct error *err)
 {
-	_cleanup_free_ bool *chosen = xcalloc(pods__count(p) + 1, sizeof(*chosen));
+	_cleanup_free_ bool *selected = xcalloc(pods__count(p) + 1, sizeof(*selected));
 	const bool checked =
 		o->kind == &run_kinds[RUN_EXPERIMENT] || o->kind == &run_kinds[RUN_NETWORKCHAOS];
 	struct resolver r = {
 		.p = p,
-		.may = {p, o->ns, checked ? o->e : NULL},
+		.access = {p, o->ns, checked ? o->e : NULL},
 		.o = o,
 		.node = node,
 		.picked = picked,
-		.chosen = chosen,
+		.selected = selected,
 		.ret = {.members = json_pack("{s:s, s:[]}", "node", node, "endpoints"),
 			.picked = json_object()},
 		.err = err,

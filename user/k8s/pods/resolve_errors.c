@@ -12,7 +12,7 @@ const char *resolve__path(const struct endpoint *ep, const struct selector *s)
 	return s->path && *s->path ? s->path : ep->name;
 }
 
-/* --- places ----------------------------------------------------------------------------------- */
+/* --- instance names --------------------------------------------------------------------------- */
 
 const char *resolve__only_namespace(const struct selector_query *t, size_t *ret_len)
 {
@@ -62,7 +62,7 @@ static bool has_one_namespace(const struct endpoint *ep)
 	return true;
 }
 
-char *resolve__place(const struct endpoint *ep, const char *ns, const char *name)
+char *resolve__instance_name(const struct endpoint *ep, const char *ns, const char *name)
 {
 	if (ep->n_selectors == 1 && names_one(ep->selectors[0].query))
 		return xstrdup(ep->name);
@@ -76,7 +76,7 @@ char *resolve__place(const struct endpoint *ep, const char *ns, const char *name
 /* List the known names if there are at most this many. */
 #define LISTED_MAX 8
 
-void resolve__say_near(struct text *w, const char *word, const char *const *known, size_t n)
+void resolve__suggest(struct text *w, const char *word, const char *const *known, size_t n)
 {
 	const char *near = nearest__word(word, known, n);
 
@@ -91,64 +91,65 @@ void resolve__say_near(struct text *w, const char *word, const char *const *know
 /* Compare with at most this many names to find the nearest one. */
 #define KNOWN_MAX 1000
 
-size_t resolve__know(const char **known, size_t n, size_t max, const char *name)
+size_t resolve__add_candidate(const char **known, size_t n, size_t max, const char *name)
 {
 	for (size_t i = 0; i < n; i++)
-		if (known[i] == name) /* equal names and labels have the same pointer */
+		if (known[i] == name) /* pooled strings are equal if their pointers are */
 			return n;
 	if (n < max)
 		known[n++] = name;
 	return n;
 }
 
-/* If no pod has the fact @word, at @offset of struct pod_facts, say "no pod is WHERE `WORD`". */
-static bool say_nobody(struct text *w, const struct access *a, const char *where, size_t offset,
-		       const char *word)
+/* If no pod has @word in the member at @offset of struct pod_info, add "no pod is WHERE `WORD`". */
+static bool explain_attribute(struct text *w, const struct access *a, const char *where,
+			      size_t offset, const char *word)
 {
 	const char *known[KNOWN_MAX];
 	const struct pod *pod;
 	size_t n = 0;
 
 	for (size_t i = 0; (pod = access__next(a, &i)) != NULL; i++) {
-		struct pod_facts f = pod__facts(a->pods, pod);
-		const char *fact = *(const char **)((char *)&f + offset);
+		struct pod_info f = pod__info(a->pods, pod);
+		const char *value = *(const char **)((char *)&f + offset);
 
-		if (!strcmp(fact, word))
+		if (!strcmp(value, word))
 			return false;
-		if (*fact)
-			n = resolve__know(known, n, KNOWN_MAX, fact);
+		if (*value)
+			n = resolve__add_candidate(known, n, KNOWN_MAX, value);
 	}
 	text__add(w, "no pod is %s `%s`", where, word);
-	resolve__say_near(w, word, known, n);
+	resolve__suggest(w, word, known, n);
 	return true;
 }
 
-static bool say_namespace(struct text *w, const struct access *a, const char *ns)
+static bool explain_namespace(struct text *w, const struct access *a, const char *ns)
 {
-	return say_nobody(w, a, "in namespace", offsetof(struct pod_facts, ns), ns);
+	return explain_attribute(w, a, "in namespace", offsetof(struct pod_info, ns), ns);
 }
 
-static bool say_namespaces(struct text *w, const struct access *a, const struct selector_query *t)
+static bool explain_namespaces(struct text *w, const struct access *a,
+			       const struct selector_query *t)
 {
 	if (t->pod_namespace)
-		return say_namespace(w, a, t->pod_namespace);
-	/* with several namespaces, keep the last message if none has pods */
+		return explain_namespace(w, a, t->pod_namespace);
+	/* With several namespaces, keep the last message if none has pods. */
 	for (size_t i = 0; i < t->n_namespaces; i++) {
 		w->n = 0;
-		if (!say_namespace(w, a, t->namespaces[i]))
+		if (!explain_namespace(w, a, t->namespaces[i]))
 			return false;
 	}
 	return t->n_namespaces;
 }
 
-static bool say_nodes(struct text *w, const struct access *a, const struct selector_query *t)
+static bool explain_nodes(struct text *w, const struct access *a, const struct selector_query *t)
 {
 	const char *name = t->node ? t->node : t->n_nodes == 1 ? t->nodes[0] : NULL;
 
-	return name && say_nobody(w, a, "on node", offsetof(struct pod_facts, node), name);
+	return name && explain_attribute(w, a, "on node", offsetof(struct pod_info, node), name);
 }
 
-static struct selector_query anywhere(const struct selector_query *t)
+static struct selector_query namespaces_only(const struct selector_query *t)
 {
 	return (struct selector_query){.kind = SELECTOR_PODS,
 				       .pod_namespace = t->pod_namespace,
@@ -156,11 +157,11 @@ static struct selector_query anywhere(const struct selector_query *t)
 				       .n_namespaces = t->n_namespaces};
 }
 
-static bool say_name(struct text *w, const struct access *a, const struct selector_query *t)
+static bool explain_name(struct text *w, const struct access *a, const struct selector_query *t)
 {
 	const char *slash = t->n_pods == 1 ? strchr(t->pods[0], '/') : NULL;
 	const char *name = t->name ? t->name : slash ? slash + 1 : NULL;
-	struct selector_query all = anywhere(t);
+	struct selector_query all = namespaces_only(t);
 	const char *known[KNOWN_MAX];
 	const struct pod *pod;
 	size_t n = 0;
@@ -168,7 +169,7 @@ static bool say_name(struct text *w, const struct access *a, const struct select
 	if (!name)
 		return false;
 	for (size_t i = 0; (pod = access__next(a, &i)) != NULL && n < KNOWN_MAX; i++) {
-		struct pod_facts f = pod__facts(a->pods, pod);
+		struct pod_info f = pod__info(a->pods, pod);
 
 		if (!pod__matches(a->pods, pod, &all) ||
 		    (slash && strncmp(f.ns, t->pods[0], (size_t)(slash - t->pods[0])) != 0))
@@ -183,14 +184,14 @@ static bool say_name(struct text *w, const struct access *a, const struct select
 		}
 		known[n++] = f.name;
 	}
-	text__add(w, "no pod is called `%s`", name);
-	resolve__say_near(w, name, known, n);
+	text__add(w, "no pod is named `%s`", name);
+	resolve__suggest(w, name, known, n);
 	return true;
 }
 
 /* List some values of label @key among the pods of @all. */
-static void say_values(struct text *w, const struct access *a, const struct selector_query *all,
-		       const char *key, size_t len)
+static void list_label_values(struct text *w, const struct access *a,
+			      const struct selector_query *all, const char *key, size_t len)
 {
 	const char *seen[8];
 	const struct pod *pod;
@@ -203,7 +204,7 @@ static void say_values(struct text *w, const struct access *a, const struct sele
 				   (label = pod__label(a->pods, pod, k)) != NULL;
 		     k++) {
 			if (!strncmp(label, key, len) && label[len] == '=')
-				n = resolve__know(seen, n, ARRAY_SIZE(seen), label);
+				n = resolve__add_candidate(seen, n, ARRAY_SIZE(seen), label);
 		}
 	}
 	if (!n)
@@ -217,31 +218,32 @@ static void say_values(struct text *w, const struct access *a, const struct sele
 }
 
 /* Report the first label of @t that no pod in its namespaces has. */
-static bool say_label(struct text *w, const struct access *a, const struct selector_query *t)
+static bool explain_label(struct text *w, const struct access *a, const struct selector_query *t)
 {
-	struct selector_query all = anywhere(t);
+	struct selector_query all = namespaces_only(t);
 
 	for (size_t i = 0; i < t->n_labels; i++) {
 		struct selector_query one = all;
 		const struct pod *pod;
-		size_t n = 0, met = 0;
+		size_t n = 0, matched = 0;
 
 		one.labels = &t->labels[i];
 		one.n_labels = 1;
 		for (size_t k = 0; (pod = access__next(a, &k)) != NULL; k++) {
 			n += pod__matches(a->pods, pod, &all);
-			met += pod__matches(a->pods, pod, &one);
+			matched += pod__matches(a->pods, pod, &one);
 		}
-		if (met)
+		if (matched)
 			continue;
 		text__add(w, "of %zu pods in its namespaces none has %s", n, t->labels[i]);
-		say_values(w, a, &all, t->labels[i], strcspn(t->labels[i], "="));
+		list_label_values(w, a, &all, t->labels[i], strcspn(t->labels[i], "="));
 		return true;
 	}
 	return false;
 }
 
-static void say_rest(struct text *w, const struct access *a, const struct selector_query *t)
+static void explain_combination(struct text *w, const struct access *a,
+				const struct selector_query *t)
 {
 	const struct pod *pod;
 	size_t n = 0, idle = 0;
@@ -250,27 +252,27 @@ static void say_rest(struct text *w, const struct access *a, const struct select
 		bool matches = pod__matches(a->pods, pod, t);
 
 		n += matches;
-		idle += matches && !pod__lives(pod);
+		idle += matches && !pod__is_alive(pod);
 	}
 	if (idle)
 		text__add(w, "%zu match, but none of them has an address and still runs", n);
 	else if (n)
-		text__add(w, "`not` leaves none of the %zu that match", n);
+		text__add(w, "`not` excludes all matching pods (%zu)", n);
 	else
 		text__add(w, "each of its conditions is met by a pod, but no pod meets all");
 }
 
-int resolve__nothing(const struct access *a, const struct endpoint *ep, const struct selector *s,
-		     struct error *err)
+int resolve__explain_no_match(const struct access *a, const struct endpoint *ep,
+			      const struct selector *s, struct error *err)
 {
 	char what[256], buf[600];
 	struct text w = text__in(buf, sizeof(buf));
 
 	selector_query__describe(s->query, what, sizeof(what));
-	if (!say_namespaces(&w, a, s->query) && !say_nodes(&w, a, s->query) &&
-	    !say_name(&w, a, s->query) && !say_label(&w, a, s->query)) {
+	if (!explain_namespaces(&w, a, s->query) && !explain_nodes(&w, a, s->query) &&
+	    !explain_name(&w, a, s->query) && !explain_label(&w, a, s->query)) {
 		w.n = 0;
-		say_rest(&w, a, s->query);
+		explain_combination(&w, a, s->query);
 	}
 	return err__set(err, -ENOENT, "%s: nothing matches %s: %s", resolve__path(ep, s), what,
 			buf);

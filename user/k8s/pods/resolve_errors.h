@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* resolve_errors.h: names and error messages for resolve.c. */
-#ifndef CHAOS_AGENT_RESOLVE_WORDS_H
-#define CHAOS_AGENT_RESOLVE_WORDS_H
+/* resolve_errors.h: names pods for resolve.c, and explains why a selector matches nothing. */
+#ifndef CHAOS_K8S_PODS_RESOLVE_ERRORS_H
+#define CHAOS_K8S_PODS_RESOLVE_ERRORS_H
 
 #include "k8s/pods/access.h"
 #include "spec/experiment/experiment.h"
@@ -10,21 +10,21 @@
 const char *resolve__path(const struct endpoint *ep, const struct selector *s);
 
 /*
- * Returns -ENOENT. The message says that @s matches no pod, and names the nearest namespace, node,
- * name or label among the pods that the object may choose.
+ * Returns -ENOENT, with a message that @s matches no pod. It suggests the nearest namespace, node,
+ * name or label among the pods that the object may select.
  */
-int resolve__nothing(const struct access *a, const struct endpoint *ep, const struct selector *s,
-		     struct error *err);
+int resolve__explain_no_match(const struct access *a, const struct endpoint *ep,
+			      const struct selector *s, struct error *err);
 
-/* Add @name to the @n names, if it is new and they are fewer than @max. Returns their number. */
-size_t resolve__know(const char **known, size_t n, size_t max, const char *name);
+/* Add @name to the @n names, if it is new and there are fewer than @max. Returns the new count. */
+size_t resolve__add_candidate(const char **known, size_t n, size_t max, const char *name);
 /* Add the nearest of the @n names @known to @w, or all of them if they are few. */
-void resolve__say_near(struct text *w, const char *word, const char *const *known, size_t n);
+void resolve__suggest(struct text *w, const char *word, const char *const *known, size_t n);
 
-/* The only namespace in which @t can match: @ret_len bytes. NULL: there may be several. */
+/* The only namespace in which @t can match, as @ret_len bytes, or NULL if there may be several. */
 const char *resolve__only_namespace(const struct selector_query *t, size_t *ret_len);
 
 /* The name of a pod of @ep in counters and reports. The caller frees it. */
-char *resolve__place(const struct endpoint *ep, const char *ns, const char *name);
+char *resolve__instance_name(const struct endpoint *ep, const char *ns, const char *name);
 
 #endif

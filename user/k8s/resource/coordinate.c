@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-json_t *coordinate__guarded(const json_t *obj, json_t *status)
+json_t *coordinate__conditional_patch(const json_t *obj, json_t *status)
 {
 	const char *v = kube__meta(obj, "resourceVersion");
 
@@ -27,7 +27,7 @@ int64_t coordinate__start_at(const json_t *obj)
 	return timestamp__get(json_object_get(obj, "status"), "startAt");
 }
 
-bool coordinate__has_begun(const json_t *obj)
+bool coordinate__is_selected(const json_t *obj)
 {
 	return timestamp__get(json_object_get(obj, "status"), "selectedAt") ||
 	       coordinate__start_at(obj);
@@ -41,10 +41,10 @@ json_t *coordinate__start(const json_t *obj, int64_t now_ns, int64_t lead_ns, js
 		json_decref(missing);
 		return NULL;
 	}
-	return coordinate__guarded(obj,
-				   json_pack("{s:s,s:o}", "startAt",
-					     timestamp__format(now_ns + lead_ns, at, sizeof(at)),
-					     "nodes", missing));
+	return coordinate__conditional_patch(
+		obj,
+		json_pack("{s:s,s:o}", "startAt",
+			  timestamp__format(now_ns + lead_ns, at, sizeof(at)), "nodes", missing));
 }
 
 json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *picked)
@@ -53,7 +53,7 @@ json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *pick
 	json_t *status;
 	char at[40];
 
-	if (coordinate__has_begun(obj))
+	if (coordinate__is_selected(obj))
 		return NULL;
 	status = json_pack("{s:s,s:s,s:n,s:n}", "selectedAt",
 			   timestamp__format(now_ns, at, sizeof(at)), "phase", "Pending", "message",
@@ -62,7 +62,7 @@ json_t *coordinate__select(const json_t *obj, int64_t now_ns, const json_t *pick
 		json_object_set_new(status, "picked", json_deep_copy(picked));
 	if (generation)
 		json_object_set_new(status, "observedGeneration", json_deep_copy(generation));
-	return coordinate__guarded(obj, status);
+	return coordinate__conditional_patch(obj, status);
 }
 
 static bool annotated(const json_t *obj, const char *key)
@@ -70,7 +70,7 @@ static bool annotated(const json_t *obj, const char *key)
 	return !strcmp(kube__annotation(obj, key) ?: "", "true");
 }
 
-bool coordinate__stop(const json_t *obj)
+bool coordinate__stop_requested(const json_t *obj)
 {
 	/* A finalizer may keep an object that is being deleted. */
 	return annotated(obj, "netchaos.dev/stop") || kube__meta(obj, "deletionTimestamp") ||
@@ -83,7 +83,7 @@ bool coordinate__paused(const json_t *obj)
 	       annotated(obj, "experiment.chaos-mesh.org/pause");
 }
 
-int64_t coordinate__before(const json_t *nodes, const char *node)
+int64_t coordinate__rank(const json_t *nodes, const char *node)
 {
 	const char *name;
 	const json_t *v;
@@ -94,29 +94,29 @@ int64_t coordinate__before(const json_t *nodes, const char *node)
 	return n;
 }
 
-int64_t coordinate__delay(const json_t *obj, const char *node)
+int64_t coordinate__status_delay(const json_t *obj, const char *node)
 {
 	const json_t *nodes = kube__status(obj, "nodes");
-	int64_t before = coordinate__before(nodes, node);
+	int64_t rank = coordinate__rank(nodes, node);
 
 	if (json_object_get(nodes, node))
-		return (before < 10 ? before : 10) * NS_PER_S;
-	/* No node takes part yet: spread the nodes over half a second. */
+		return (rank < 10 ? rank : 10) * NS_PER_S;
+	/* No node takes part yet, so spread the agents over half a second. */
 	if (!json_object_size(nodes))
 		return (int64_t)(hash__string(node) % 500) * NS_PER_MS;
 	return (int64_t)(5000 + hash__string(node) % 5000) * NS_PER_MS;
 }
 
-int64_t coordinate__turn(const json_t *nodes, const char *node)
+int64_t coordinate__stagger(const json_t *nodes, const char *node)
 {
-	int64_t before = coordinate__before(nodes, node);
+	int64_t rank = coordinate__rank(nodes, node);
 
 	if (!json_object_get(nodes, node))
 		return (int64_t)(2000 + hash__string(node) % 5000) * NS_PER_MS;
-	return (before < 20 ? before : 20) * 100 * NS_PER_MS;
+	return (rank < 20 ? rank : 20) * 100 * NS_PER_MS;
 }
 
-bool coordinate__older(const json_t *obj, const json_t *than)
+bool coordinate__is_older(const json_t *obj, const json_t *than)
 {
 	const char *a = kube__meta(obj, "resourceVersion"),
 		   *b = kube__meta(than, "resourceVersion");

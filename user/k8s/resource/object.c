@@ -14,8 +14,8 @@
 #define GROUP "netchaos.dev/v1alpha1"
 #define MESH_GROUP "chaos-mesh.org/v1alpha1"
 
-/* Every agent compares the selectors of each object with all pods: 1 MiB would take seconds. */
-enum { DEPTH_MAX = 32, NAME_MAX_LEN = 63, TEXT_MAX = 512, SPEC_MAX = 64 * 1024 };
+/* Every agent matches the selectors of each object against all pods; 1 MiB would take seconds. */
+enum { DEPTH_MAX = 32, NAME_MAX_LEN = 63, STRING_MAX = 512, SPEC_MAX = 64 * 1024 };
 
 const struct run_kind_info run_kinds[RUN_KINDS] = {
 	[RUN_EXPERIMENT] = {"Experiment", GROUP, "experiments", "experiment"},
@@ -45,17 +45,17 @@ const struct run_kind_info *run_kind__of(const json_t *obj)
 	return NULL;
 }
 
-static int copy_text(const json_t *meta, const char *key, char **ret, struct error *err)
+static int copy_string(const json_t *meta, const char *key, char **ret, struct error *err)
 {
 	const char *s = json__text(meta, key, "");
 
-	if (!*s || strlen(s) > TEXT_MAX)
+	if (!*s || strlen(s) > STRING_MAX)
 		return err__set(err, -EINVAL, "metadata.%s: missing or invalid", key);
 	*ret = xstrdup(s);
 	return 0;
 }
 
-static int read_head(const json_t *obj, struct cluster_object *o, struct error *err)
+static int read_metadata(const json_t *obj, struct cluster_object *o, struct error *err)
 {
 	const json_t *meta = json_object_get(obj, "metadata"),
 		     *status = json_object_get(obj, "status"),
@@ -70,17 +70,24 @@ static int read_head(const json_t *obj, struct cluster_object *o, struct error *
 			", NetworkChaos, PodChaos, DNSChaos, HTTPChaos or Workflow of " MESH_GROUP,
 			json__text(obj, "kind", "nothing"),
 			json__text(obj, "apiVersion", "nothing"));
-	r = copy_text(meta, "namespace", &o->ns, err) ?: copy_text(meta, "name", &o->name, err)
-		?: copy_text(meta, "uid", &o->uid, err);
-	if (!r && start && !json_is_null(start) && !timestamp__get(status, "startAt"))
-		r = err__set(
+	r = copy_string(meta, "namespace", &o->ns, err);
+	if (r)
+		return r;
+	r = copy_string(meta, "name", &o->name, err);
+	if (r)
+		return r;
+	r = copy_string(meta, "uid", &o->uid, err);
+	if (r)
+		return r;
+	if (start && !json_is_null(start) && !timestamp__get(status, "startAt"))
+		return err__set(
 			err, -EINVAL,
-			"status.startAt: not an instant; expected 2026-01-31T12:00:00.000000Z");
-	return r;
+			"status.startAt: not a timestamp; expected 2026-01-31T12:00:00.000000Z");
+	return 0;
 }
 
 /* Format a number without an exponent: 1e-05 is not valid in experiment files, 0.00001 is. */
-static json_t *plain_number(double x)
+static json_t *format_decimal(double x)
 {
 	char text[400];
 	size_t n = (size_t)snprintf(text, sizeof(text), "%.15f", x);
@@ -92,8 +99,8 @@ static json_t *plain_number(double x)
 	return json_stringn(text, n);
 }
 
-/* A copy without nulls: null means the same as a missing key. *@deep: nested too deep. */
-static json_t *plain(const json_t *v, int depth, bool *deep)
+/* A copy without nulls, which mean the same as a missing key. Sets *@deep if nested too deeply. */
+static json_t *normalize(const json_t *v, int depth, bool *deep)
 {
 	json_t *copy, *child;
 	const char *key;
@@ -103,20 +110,20 @@ static json_t *plain(const json_t *v, int depth, bool *deep)
 	if (*deep)
 		return json_null();
 	if (json_is_real(v))
-		return plain_number(json_real_value(v));
+		return format_decimal(json_real_value(v));
 	if (!json_is_object(v) && !json_is_array(v))
 		return json_deep_copy(v);
 	copy = json_is_object(v) ? json_object() : json_array();
 	json_object_foreach((json_t *)v, key, child)
 		if (!json_is_null(child))
-			json_object_set_new(copy, key, plain(child, depth + 1, deep));
+			json_object_set_new(copy, key, normalize(child, depth + 1, deep));
 	json_array_foreach(v, i, child)
-		json_array_append_new(copy, plain(child, depth + 1, deep));
+		json_array_append_new(copy, normalize(child, depth + 1, deep));
 	return copy;
 }
 
-/* The metadata that experiments have too. Faults get the name of the object. */
-static json_t *plain_metadata(const json_t *obj, const struct cluster_object *o)
+/* The part of the metadata that the experiment parser uses. Faults are named after the object. */
+static json_t *normalize_metadata(const json_t *obj, const struct cluster_object *o)
 {
 	static const char *const kept[] = {"netchaos.dev/seed", "netchaos.dev/duration",
 					   "netchaos.dev/max-endpoints",
@@ -140,17 +147,17 @@ static json_t *plain_metadata(const json_t *obj, const struct cluster_object *o)
 	return copy;
 }
 
-static int make_text(const json_t *obj, const struct cluster_object *o, char **ret,
+static int serialize(const json_t *obj, const struct cluster_object *o, char **ret,
 		     struct error *err)
 {
 	const json_t *spec = json_object_get(obj, "spec");
 	json_auto_t *doc = json_pack("{s:s, s:s, s:o}", "apiVersion", o->kind->group_version,
-				     "kind", o->kind->kind, "metadata", plain_metadata(obj, o));
+				     "kind", o->kind->kind, "metadata", normalize_metadata(obj, o));
 	_cleanup_free_ char *text = NULL;
 	bool deep = false;
 
 	if (spec && !json_is_null(spec))
-		json_object_set_new(doc, "spec", plain(spec, 0, &deep));
+		json_object_set_new(doc, "spec", normalize(spec, 0, &deep));
 	if (deep)
 		return err__set(err, -EINVAL, "spec: nested deeper than %d levels", DEPTH_MAX);
 	text = json_dumps(doc, JSON_COMPACT | JSON_SORT_KEYS);
@@ -165,22 +172,30 @@ static int parse(const json_t *obj, struct cluster_object *o, struct error *err)
 	struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .paths = true};
 	_cleanup_free_ char *text = NULL, *file = NULL;
 	uint64_t seed;
-	int r = read_head(obj, o, err) ?: make_text(obj, o, &text, err);
+	int r;
 
+	r = read_metadata(obj, o, err);
+	if (r)
+		return r;
+	r = serialize(obj, o, &text, err);
 	if (r)
 		return r;
 	mode.ns = o->ns;
-	seed = pod_pick__rank(0, "seed", o->uid) >> 32; /* as short as a random one */
+	seed = pod_pick__rank(0, "seed", o->uid) >> 32; /* 32 bits, like a random seed */
 	file = xasprintf("%s %s/%s", o->kind->kind, o->ns, o->name);
-	r = experiment__parse_as(file, text, strlen(text), seed, NULL, &mode, &o->e, err)
-		    ?: expressions__check(o->e, true, err);
-	if (!r && o->kind == &run_kinds[RUN_WORKFLOW])
+	r = experiment__parse_as(file, text, strlen(text), seed, NULL, &mode, &o->e, err);
+	if (r)
+		return r;
+	r = expressions__check(o->e, true, err);
+	if (r)
+		return r;
+	if (o->kind == &run_kinds[RUN_WORKFLOW])
 		o->templates =
 			json_incref(json_object_get(json_object_get(obj, "spec"), "templates"));
-	for (size_t i = 0; !r && i < o->e->n_steps && !o->templates; i++)
+	for (size_t i = 0; i < o->e->n_steps && !o->templates; i++)
 		if (o->e->steps[i].kind == STEP_TASK)
-			r = err__set(err, -EINVAL, "spec.steps: a task runs only in a Workflow");
-	return r;
+			return err__set(err, -EINVAL, "spec.steps: a task runs only in a Workflow");
+	return 0;
 }
 
 int object__load(const json_t *obj, struct cluster_object *ret, struct error *err)

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * object.h: reads an object that asks for faults: an Experiment of netchaos.dev, or a NetworkChaos,
- * PodChaos, DNSChaos, HTTPChaos or Workflow of chaos-mesh.org. What is not supported is refused
- * with the path of its field. No I/O.
+ * object.h: parses an object that specifies faults: an Experiment of netchaos.dev, or a
+ * NetworkChaos, PodChaos, DNSChaos, HTTPChaos or Workflow of chaos-mesh.org. Anything unsupported
+ * is refused with the path of its field. This module does no I/O.
  */
-#ifndef CHAOS_AGENT_OBJECT_H
-#define CHAOS_AGENT_OBJECT_H
+#ifndef CHAOS_K8S_RESOURCE_OBJECT_H
+#define CHAOS_K8S_RESOURCE_OBJECT_H
 
 #include "spec/experiment/experiment.h"
 
@@ -25,7 +25,7 @@ struct run_kind_info {
 	const char *template; /* the key of such an object in the spec of a schedule */
 };
 extern const struct run_kind_info run_kinds[RUN_KINDS];
-/* By kind and apiVersion of @obj. NULL: it is of another kind. */
+/* Look up the kind and apiVersion of @obj. Returns NULL for other kinds. */
 const struct run_kind_info *run_kind__of(const json_t *obj);
 
 struct cluster_object {
@@ -36,8 +36,8 @@ struct cluster_object {
 };
 
 /*
- * -EINVAL: refused; the message has a line "spec.selector.mode: reason" for each error, in UTF-8.
- * Without a seed, the UID gives one, which is the same for all agents.
+ * Returns -EINVAL with a line "spec.selector.mode: reason" for each error, in UTF-8. The default
+ * seed is derived from the UID, so it is the same for all agents.
  */
 int object__load(const json_t *obj, struct cluster_object *ret, struct error *err);
 

@@ -34,11 +34,11 @@ json_t *status__diff(const json_t *have, const json_t *want)
 	return d;
 }
 
-json_t *status__message(size_t most, const char *before, const char *s)
+json_t *status__message(size_t max, const char *before, const char *s)
 {
 	char buf[STATUS_MESSAGE_MAX + 1];
 
-	if ((size_t)snprintf(buf, most + 1, "%s%s", before, s) > most)
+	if ((size_t)snprintf(buf, max + 1, "%s%s", before, s) > max)
 		utf8__trim(buf);
 	utf8__repair(buf);
 	return json_string(buf);
@@ -57,12 +57,12 @@ bool status__is_over(const json_t *obj)
 
 /* --- the nodes -------------------------------------------------------------------------------- */
 
-struct tally {
+struct node_tally {
 	size_t n, running, done, failed, paused, interrupted;
 	size_t pods, injected;
-	const char *open_node; /* a node whose part is not over */
-	const char *lost_node; /* a node whose agent does not answer (any more) */
-	/* The node whose message is shown: a failure goes before a warning. */
+	const char *unfinished_node;   /* a node whose part is not over */
+	const char *unresponsive_node; /* a node whose agent is unresponsive */
+	/* The node whose message is shown. A failure takes precedence over a warning. */
 	const char *node, *reason, *message;
 };
 
@@ -85,9 +85,9 @@ int64_t status__ready_at(const json_t *obj, const json_t *nodes, json_t *ret_mis
 
 	json_object_foreach((json_t *)nodes, name, v) {
 		const json_t *node = json_object_get(kube__status(obj, "nodes"), name);
-		int64_t limit = selected + (node ? STATUS_READY_NS : STATUS_ANSWER_NS);
+		int64_t limit = selected + (node ? STATUS_READY_NS : STATUS_RESPONSE_NS);
 
-		/* A paused run can start too: its run time continues. */
+		/* A paused run can start too, because its run time keeps advancing. */
 		ready |= is(node, "Armed") || is(node, "Paused");
 		if (node && !is(node, "Waiting") && !is(node, "Interrupted"))
 			continue;
@@ -95,14 +95,14 @@ int64_t status__ready_at(const json_t *obj, const json_t *nodes, json_t *ret_mis
 			json_object_set_new(ret_missing, name,
 					    json_pack("{s:s,s:s,s:s}", "phase", "Missing", "reason",
 						      "NoAgent", "message",
-						      "no agent has answered there"));
+						      "no agent has responded on this node"));
 		at = limit > at ? limit : at;
 	}
 	return ready ? at : INT64_MAX;
 }
 
 /* Count the pods. Pods that no fault names are only observed, and do not count. */
-static void tally_pods(struct tally *t, const json_t *node)
+static void tally_pods(struct node_tally *t, const json_t *node)
 {
 	const json_t *pod;
 	const char *name;
@@ -113,7 +113,7 @@ static void tally_pods(struct tally *t, const json_t *node)
 	}
 }
 
-static void take_words(struct tally *t, const char *name, const json_t *node, bool failed)
+static void note_message(struct node_tally *t, const char *name, const json_t *node, bool failed)
 {
 	const char *message = json__text(node, "message", NULL);
 
@@ -126,14 +126,14 @@ static void take_words(struct tally *t, const char *name, const json_t *node, bo
 	t->message = message ? message : "failed";
 }
 
-static struct tally tally(const json_t *obj, const struct object_facts *f)
+static struct node_tally tally(const json_t *obj, const struct object_status_input *f)
 {
 	const json_t *nodes = kube__status(obj, "nodes"), *node;
-	struct tally t = {0};
+	struct node_tally t = {0};
 	const char *name;
 
 	json_object_foreach((json_t *)nodes, name, node) {
-		bool acts = is(node, "Running") || is(node, "Armed"), done = is(node, "Done");
+		bool active = is(node, "Running") || is(node, "Armed"), done = is(node, "Done");
 		bool failed = is(node, "Failed") || is(node, "Refused") || is(node, "Missing");
 		int64_t seen = timestamp__get(node, "seenAt");
 
@@ -144,26 +144,27 @@ static struct tally tally(const json_t *obj, const struct object_facts *f)
 		t.interrupted += is(node, "Interrupted");
 		t.done += done;
 		if (failed && !t.failed++)
-			take_words(&t, name, node, true);
+			note_message(&t, name, node, true);
 		if (!failed && !done)
-			t.open_node = name;
-		if (acts && seen && f->now_ns > seen + STATUS_LOST_NS)
-			t.lost_node = name;
+			t.unfinished_node = name;
+		if (active && seen && f->now_ns > seen + STATUS_UNRESPONSIVE_NS)
+			t.unresponsive_node = name;
 	}
 	json_object_foreach((json_t *)nodes, name, node)
-		take_words(&t, name, node, false);
+		note_message(&t, name, node, false);
 	json_object_foreach((json_t *)f->nodes, name, node) {
 		if (json_object_get(nodes, name))
 			continue;
 		t.n++;
-		t.open_node = name;
-		if (f->now_ns > f->nodes_since_ns + STATUS_ANSWER_NS)
-			t.lost_node = name;
+		t.unfinished_node = name;
+		if (f->now_ns > f->nodes_since_ns + STATUS_RESPONSE_NS)
+			t.unresponsive_node = name;
 	}
 	return t;
 }
 
-static const char *phase_of(const json_t *obj, const struct object_facts *f, const struct tally *t)
+static const char *phase_of(const json_t *obj, const struct object_status_input *f,
+			    const struct node_tally *t)
 {
 	const char *was = json__text(json_object_get(obj, "status"), "phase", NULL);
 	bool stop = f->stop || json_is_object(kube__status(obj, "stopped")),
@@ -177,12 +178,12 @@ static const char *phase_of(const json_t *obj, const struct object_facts *f, con
 		       : t->n && t->failed == t->n ? "Failed"
 		       : f->paused		   ? "Paused"
 						   : "Pending";
-	given_up = (over && f->now_ns >= f->end_ns + STATUS_SILENT_NS) ||
-		   (stop && f->stop_seen_ns && f->now_ns >= f->stop_seen_ns + STATUS_SILENT_NS);
+	given_up = (over && f->now_ns >= f->end_ns + STATUS_GIVE_UP_NS) ||
+		   (stop && f->stop_seen_ns && f->now_ns >= f->stop_seen_ns + STATUS_GIVE_UP_NS);
 	/* A final phase never changes, even after a later stop. */
 	if (status__is_final(was))
 		return was;
-	/* Before the start, more nodes may still join: do not fail yet. */
+	/* Before the start, more nodes may still join, so the run does not fail yet. */
 	failed = all && t->n && t->failed == t->n && f->now_ns >= f->start_at_ns;
 	if (!over && !stop && !failed)
 		return f->paused			? "Paused"
@@ -196,8 +197,8 @@ static const char *phase_of(const json_t *obj, const struct object_facts *f, con
 	return stop && !over ? "Stopped" : "Finished";
 }
 
-/* A condition. Its transition time stays if its value has not changed. */
-static void add_condition(json_t *list, const json_t *obj, const struct object_facts *f,
+/* Add a condition. Its lastTransitionTime is kept if its status has not changed. */
+static void add_condition(json_t *list, const json_t *obj, const struct object_status_input *f,
 			  const char *type, const char *status, const char *reason)
 {
 	const char *since = NULL;
@@ -216,13 +217,13 @@ static void add_condition(json_t *list, const json_t *obj, const struct object_f
 				since ?: timestamp__format_seconds(f->now_ns, at, sizeof(at))));
 }
 
-static const char *truth(bool b)
+static const char *condition_status(bool b)
 {
 	return b ? "True" : "False";
 }
 
-/* The first expectation that does not hold, in words; NULL: there is none. */
-static json_t *unmet(const json_t *obj)
+/* A message about the first expectation that did not pass, or NULL. */
+static json_t *first_unmet(const json_t *obj)
 {
 	const json_t *list = json_object_get(kube__status(obj, "summary"), "not_passed"),
 		     *x = json_array_get(list, 0);
@@ -247,8 +248,10 @@ static bool has_record(const json_t *obj)
 	return false;
 }
 
-/* Add Passed and Complete. Complete: nothing more will happen; its reason is the result. */
-static void add_verdict(json_t *list, const json_t *obj, const struct object_facts *f,
+/*
+ * Add Passed and Complete. Complete means that nothing more will happen; its reason is the result.
+ */
+static void add_verdict(json_t *list, const json_t *obj, const struct object_status_input *f,
 			const char *phase)
 {
 	static const struct {
@@ -260,7 +263,7 @@ static void add_verdict(json_t *list, const json_t *obj, const struct object_fac
 	};
 	const char *verdict = json_string_value(kube__status(obj, "verdict"));
 	bool final = status__is_final(phase) || f->refused, complete;
-	json_t *why = f->refused ? json_string(f->refused) : unmet(obj);
+	json_t *explanation = f->refused ? json_string(f->refused) : first_unmet(obj);
 	size_t i = 0;
 
 	while (of[i].verdict && verdict && strcmp(verdict, of[i].verdict) != 0)
@@ -270,75 +273,81 @@ static void add_verdict(json_t *list, const json_t *obj, const struct object_fac
 		add_condition(list, obj, f, "Passed", of[i].passed, of[i].reason);
 	else
 		add_condition(list, obj, f, "Passed", "Unknown", "NoVerdictYet");
-	add_condition(list, obj, f, "Complete", truth(complete),
+	add_condition(list, obj, f, "Complete", condition_status(complete),
 		      complete && verdict ? of[i].reason : phase);
-	if (complete && why)
-		json_object_set(json_array_get(list, json_array_size(list) - 1), "message", why);
-	json_decref(why);
+	if (complete && explanation)
+		json_object_set(json_array_get(list, json_array_size(list) - 1), "message",
+				explanation);
+	json_decref(explanation);
 }
 
-static json_t *conditions(const json_t *obj, const struct object_facts *f, const struct tally *t,
-			  const char *phase)
+static json_t *conditions(const json_t *obj, const struct object_status_input *f,
+			  const struct node_tally *t, const char *phase)
 {
 	bool started = f->start_at_ns && f->now_ns >= f->start_at_ns,
 	     final = status__is_final(phase) || !strcmp(phase, "Refused"), running;
 	json_t *list = json_array();
 
-	add_condition(list, obj, f, "Started", truth(started), phase);
-	add_condition(list, obj, f, "Finished", truth(final), phase);
+	add_condition(list, obj, f, "Started", condition_status(started), phase);
+	add_condition(list, obj, f, "Finished", condition_status(final), phase);
 	add_verdict(list, obj, f, phase);
 	if (!f->chaosmesh)
 		return list;
 	running = !final && started && t->running == t->n && t->n;
-	add_condition(list, obj, f, "Selected", truth(f->begun), phase);
+	add_condition(list, obj, f, "Selected", condition_status(f->selected), phase);
 	add_condition(list, obj, f, "AllInjected",
-		      truth(running && !t->lost_node && t->pods && t->injected == t->pods), phase);
-	/* As in Chaos Mesh: before the start nothing is injected and nothing has recovered. */
-	add_condition(list, obj, f, "AllRecovered",
-		      truth(started && (final || (t->n && !t->running && t->paused == t->n))),
+		      condition_status(running && !t->unresponsive_node && t->pods &&
+				       t->injected == t->pods),
 		      phase);
-	add_condition(list, obj, f, "Paused", truth(!final && f->paused), phase);
+	/* As in Chaos Mesh: before the start nothing is injected and nothing has recovered. */
+	add_condition(
+		list, obj, f, "AllRecovered",
+		condition_status(started && (final || (t->n && !t->running && t->paused == t->n))),
+		phase);
+	add_condition(list, obj, f, "Paused", condition_status(!final && f->paused), phase);
 	return list;
 }
 
-/* Why the object is in its phase: one word for a column of kubectl, and a sentence. */
-struct why {
+/* Why the object is in its phase: a reason for a kubectl column, and a message. */
+struct phase_reason {
 	const char *reason;
-	json_t *message; /* NULL: there is nothing to say */
+	json_t *message; /* may be NULL */
 };
 
-static struct why why(const json_t *obj, const struct object_facts *f, const struct tally *t,
-		      const char *phase)
+static struct phase_reason explain(const json_t *obj, const struct object_status_input *f,
+				   const struct node_tally *t, const char *phase)
 {
 	const json_t *by = kube__status(obj, "stopped");
 	bool final = status__is_final(phase);
 
 	if (f->refused)
-		return (struct why){"Refused", json_string(f->refused)};
-	if (!strcmp(phase, "Pending") && f->pending && !f->begun)
-		return (struct why){"Waiting", json_string(f->pending)};
+		return (struct phase_reason){"Refused", json_string(f->refused)};
+	if (!strcmp(phase, "Pending") && f->pending && !f->selected)
+		return (struct phase_reason){"Waiting", json_string(f->pending)};
 	if (json_is_object(by))
-		return (struct why){json__text(by, "reason", "Aborted"),
-				    json_sprintf("node %s: %s", json__text(by, "by", "?"),
-						 json__text(by, "why", "stopped"))};
+		return (struct phase_reason){json__text(by, "reason", "Aborted"),
+					     json_sprintf("node %s: %s", json__text(by, "by", "?"),
+							  json__text(by, "why", "stopped"))};
 	if (t->failed)
-		return (struct why){t->reason, json_sprintf("node %s: %s", t->node, t->message)};
-	if (final && t->open_node)
-		return (struct why){
-			"NodeSilent",
-			json_sprintf("node %s has not reported the end of its part", t->open_node)};
-	if (t->lost_node && !final)
-		return (struct why){
+		return (struct phase_reason){t->reason,
+					     json_sprintf("node %s: %s", t->node, t->message)};
+	if (final && t->unfinished_node)
+		return (struct phase_reason){
+			"NodeSilent", json_sprintf("node %s has not reported the end of its part",
+						   t->unfinished_node)};
+	if (t->unresponsive_node && !final)
+		return (struct phase_reason){
 			"NodeSilent",
 			json_sprintf(
-				"node %s does not confirm its faults: its agent does not answer",
-				t->lost_node)};
+				"node %s does not confirm its faults: its agent is not responding",
+				t->unresponsive_node)};
 	if (t->message)
-		return (struct why){t->reason, json_sprintf("node %s: %s", t->node, t->message)};
+		return (struct phase_reason){t->reason,
+					     json_sprintf("node %s: %s", t->node, t->message)};
 	if (final && !t->n)
-		return (struct why){"NoAgent",
-				    json_string("no selected pod was on a node with an agent")};
-	return (struct why){0};
+		return (struct phase_reason){
+			"NoAgent", json_string("no selected pod was on a node with an agent")};
+	return (struct phase_reason){0};
 }
 
 /* The part of @status that status__object() writes. */
@@ -361,26 +370,26 @@ static json_t *own_part(const json_t *status)
 	return o;
 }
 
-json_t *status__object(const json_t *obj, const struct object_facts *f)
+json_t *status__object(const json_t *obj, const struct object_status_input *f)
 {
 	const json_t *status = json_object_get(obj, "status");
-	const struct tally t = tally(obj, f);
+	const struct node_tally t = tally(obj, f);
 	const char *phase = phase_of(obj, f, &t);
 	json_t *want = json_object(), *have = own_part(status), *d, *observed;
-	struct why w;
+	struct phase_reason w;
 
 	json_object_set_new(want, "phase", json_string(phase));
 	json_object_set_new(want, "conditions", conditions(obj, f, &t, phase));
-	w = why(obj, f, &t, phase);
+	w = explain(obj, f, &t, phase);
 	if (w.message) {
 		json_object_set_new(want, "reason", json_string(w.reason));
 		json_object_set_new(want, "message", w.message);
 	}
 	if (f->step && !strcmp(phase, "Running"))
 		json_object_set_new(want, "step", json_string(f->step));
-	/* A run that has begun keeps the generation whose spec it uses. */
-	observed = f->begun ? json_object_get(status, "observedGeneration")
-			    : json_object_get(json_object_get(obj, "metadata"), "generation");
+	/* Once its pods are selected, a run keeps the generation whose spec it uses. */
+	observed = f->selected ? json_object_get(status, "observedGeneration")
+			       : json_object_get(json_object_get(obj, "metadata"), "generation");
 	if (observed)
 		json_object_set(want, "observedGeneration", observed);
 	if (f->chaosmesh)

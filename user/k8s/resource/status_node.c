@@ -18,8 +18,8 @@ const char *const node_phases[] = {
 
 #define ATTACH_NS (5LL * NS_PER_S)
 
-/* Convert run time in seconds to a timestamp. False: @t is missing or not a valid run time. */
-static bool instant_at(int64_t start_ns, const json_t *t, char *buf, size_t size)
+/* Convert a run time in seconds to a timestamp. Returns false if @t is missing or invalid. */
+static bool timestamp_at(int64_t start_ns, const json_t *t, char *buf, size_t size)
 {
 	double s = json_number_value(t);
 
@@ -50,31 +50,31 @@ struct pod_effect {
 	const char *mechanism;
 };
 
-/* True if the fault can act on the pod at @place, which is ENDPOINT or ENDPOINT/POD. */
-static bool names(const json_t *fault, const char *place)
+/* True if the fault can affect the pod @instance, which is ENDPOINT or ENDPOINT/POD. */
+static bool names_endpoint(const json_t *fault, const char *instance)
 {
 	const json_t *list = json_object_get(fault, "endpoints"), *name;
-	size_t i, n = strcspn(place, "/");
+	size_t i, n = strcspn(instance, "/");
 
 	json_array_foreach(list, i, name)
-		if (json_string_length(name) == n && !strncmp(json_string_value(name), place, n))
+		if (json_string_length(name) == n && !strncmp(json_string_value(name), instance, n))
 			return true;
 	return false;
 }
 
-static void take_fault(struct pod_effect *x, const json_t *fault, const char *place)
+static void add_fault(struct pod_effect *x, const json_t *fault, const char *instance)
 {
 	const json_t *cleared = json_object_get(fault, "cleared_at_s"), *edge;
-	const char *how = json__text(fault, "mechanism", NULL);
-	bool touched = false, named = names(fault, place);
+	const char *mechanism = json__text(fault, "mechanism", NULL);
+	bool touched = false, named = names_endpoint(fault, instance);
 	size_t i;
 
 	x->named |= named;
 	json_array_foreach(json_object_get(fault, "edges"), i, edge) {
 		const json_t *first = json_object_get(edge, "first_hit_at_s");
 
-		if (strcmp(json__text(edge, "from", ""), place) != 0 &&
-		    strcmp(json__text(edge, "to", ""), place) != 0)
+		if (strcmp(json__text(edge, "from", ""), instance) != 0 &&
+		    strcmp(json__text(edge, "to", ""), instance) != 0)
 			continue;
 		touched = true;
 		add_hits(x->hits, edge);
@@ -84,7 +84,7 @@ static void take_fault(struct pod_effect *x, const json_t *fault, const char *pl
 	}
 	if (named && json_is_true(json_object_get(fault, "active"))) {
 		x->active = true;
-		x->mechanism = how ? how : x->mechanism;
+		x->mechanism = mechanism ? mechanism : x->mechanism;
 	}
 	if (!touched)
 		return;
@@ -93,21 +93,22 @@ static void take_fault(struct pod_effect *x, const json_t *fault, const char *pl
 		x->cleared = cleared;
 }
 
-bool status__place_is(const json_t *live, const char *place, const char *key)
+bool status__instance_flag(const json_t *live, const char *instance, const char *key)
 {
 	const json_t *p;
 	size_t i;
 
 	json_array_foreach(json_object_get(live, "places"), i, p)
-		if (!strcmp(json__text(p, "place", ""), place))
+		if (!strcmp(json__text(p, "place", ""), instance))
 			return json_is_true(json_object_get(p, key));
 	return false;
 }
 
-static const char *pod_phase(const struct node_facts *f, const struct pod_effect *x,
-			     const char *place)
+static const char *pod_phase(const struct node_status_input *f, const struct pod_effect *x,
+			     const char *instance)
 {
-	bool hit = json_object_size(x->hits) > 0, on = status__place_is(f->live, place, "attached");
+	bool hit = json_object_size(x->hits) > 0,
+	     on = status__instance_flag(f->live, instance, "attached");
 
 	if (!x->named && !hit && json_array_size(json_object_get(f->live, "faults")))
 		return "Observed";
@@ -121,7 +122,7 @@ static const char *pod_phase(const struct node_facts *f, const struct pod_effect
 	return x->cleared || hit ? "Recovered" : "Armed";
 }
 
-static json_t *pod_json(const struct node_facts *f, const char *place)
+static json_t *pod_json(const struct node_status_input *f, const char *instance)
 {
 	struct pod_effect x = {.hits = json_object()};
 	json_t *o;
@@ -130,17 +131,17 @@ static json_t *pod_json(const struct node_facts *f, const char *place)
 	size_t i;
 
 	json_array_foreach(json_object_get(f->live, "faults"), i, fault)
-		take_fault(&x, fault, place);
-	o = json_pack("{s:s,s:s,s:s*,s:o}", "place", place, "phase", pod_phase(f, &x, place),
+		add_fault(&x, fault, instance);
+	o = json_pack("{s:s,s:s,s:s*,s:o}", "place", instance, "phase", pod_phase(f, &x, instance),
 		      "mechanism", x.mechanism, "hits", x.hits);
-	if (x.first && instant_at(f->start_at_ns, x.first, at, sizeof(at)))
+	if (x.first && timestamp_at(f->start_at_ns, x.first, at, sizeof(at)))
 		json_object_set_new(o, "firstHitAt", json_string(at));
-	if (x.cleared && !x.active && instant_at(f->start_at_ns, x.cleared, at, sizeof(at)))
+	if (x.cleared && !x.active && timestamp_at(f->start_at_ns, x.cleared, at, sizeof(at)))
 		json_object_set_new(o, "clearedAt", json_string(at));
 	return o;
 }
 
-static json_t *pods_json(const struct node_facts *f)
+static json_t *pods_json(const struct node_status_input *f)
 {
 	const json_t *endpoint, *pod;
 	json_t *o = json_object();
@@ -150,13 +151,14 @@ static json_t *pods_json(const struct node_facts *f)
 		json_array_foreach(json_object_get(endpoint, "pods"), k, pod) {
 			const char *ns = json__text(pod, "namespace", NULL),
 				   *name = json__text(pod, "name", NULL),
-				   *place = json__text(pod, "place", NULL);
+				   *instance = json__text(pod, "place", NULL);
 			char key[512];
 
-			if (!ns || !name || !place || !json_is_true(json_object_get(pod, "here")))
+			if (!ns || !name || !instance ||
+			    !json_is_true(json_object_get(pod, "here")))
 				continue;
 			snprintf(key, sizeof(key), "%s/%s", ns, name);
-			json_object_set_new(o, key, pod_json(f, place));
+			json_object_set_new(o, key, pod_json(f, instance));
 		}
 	return o;
 }
@@ -167,8 +169,8 @@ static json_t *ms(int64_t ns)
 	return json_real((double)(ns / NS_PER_US) / 1000);
 }
 
-/* Does a fault that should act on this pod not do so, for longer than attaching takes? */
-static bool is_left_out(const struct node_facts *f, const json_t *pod)
+/* True if an active fault has not been attached to this pod for longer than attaching takes. */
+static bool is_missed(const struct node_status_input *f, const json_t *pod)
 {
 	const char *phase = json__text(pod, "phase", NULL);
 	const json_t *fault;
@@ -186,46 +188,46 @@ static bool is_left_out(const struct node_facts *f, const json_t *pod)
 	return false;
 }
 
-/* The agent's message, else the child's last warning, else that nothing is attached to a pod. */
-static void add_why(json_t *o, const struct node_facts *f, const json_t *pods)
+/* Use the agent's message, else the child's last warning, else report a pod that was missed. */
+static void add_message(json_t *o, const struct node_status_input *f, const json_t *pods)
 {
 	const json_t *warnings = json_object_get(f->live, "warnings"), *pod;
 	size_t n = json_array_size(warnings);
 	const char *last = n ? json_string_value(json_array_get(warnings, n - 1)) : NULL, *name;
 	const char *reason = f->reason ? f->reason : "Warning";
-	json_t *words = NULL;
+	json_t *message = NULL;
 
 	if (f->message && f->message[0]) {
-		/* a message from a server may have been cut */
-		words = status__message(1024, "", f->message);
+		/* A message from a server may have been truncated inside a character. */
+		message = status__message(1024, "", f->message);
 	} else if (last && f->phase != NODE_PAUSED) {
-		words = status__message(500, "", last);
+		message = status__message(500, "", last);
 	} else {
 		json_object_foreach((json_t *)pods, name, pod) {
-			if (!is_left_out(f, pod))
+			if (!is_missed(f, pod))
 				continue;
 			reason = "NotInjected";
-			words = json_sprintf(
+			message = json_sprintf(
 				"nothing is attached to pod %s: it was not found on this node",
 				name);
 			break;
 		}
 	}
-	if (!words)
+	if (!message)
 		return;
 	json_object_set_new(o, "reason", json_string(reason));
-	json_object_set_new(o, "message", words);
+	json_object_set_new(o, "message", message);
 }
 
-json_t *status__node(const struct node_facts *f)
+json_t *status__node(const struct node_status_input *f)
 {
-	const char *how = json__text(f->live, "mechanism", NULL);
+	const char *mechanism = json__text(f->live, "mechanism", NULL);
 	json_t *pods = pods_json(f);
 	json_t *o = json_pack("{s:s,s:i,s:o,s:s*,s:s*,s:s*}", "phase", node_phases[f->phase],
-			      "segments", (int)f->segments, "pods", pods, "mechanism", how, "agent",
-			      f->agent, "uid", f->uid);
+			      "segments", (int)f->segments, "pods", pods, "mechanism", mechanism,
+			      "agent", f->agent, "uid", f->uid);
 
-	add_why(o, f, pods);
+	add_message(o, f, pods);
 	if (f->clock_known)
 		json_object_set_new(o, "clock",
 				    json_pack("{s:o,s:o}", "offsetMs",

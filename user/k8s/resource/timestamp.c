@@ -30,7 +30,7 @@ const char *timestamp__format(int64_t ns, char *buf, size_t size)
 	return buf;
 }
 
-/* Reads ".123456789" as nanoseconds. Returns the position after it. */
+/* Parse ".123456789" as nanoseconds. Returns the position after it. */
 static const char *fraction(const char *s, int64_t *ret)
 {
 	int64_t unit = NS_PER_S / 10, ns = 0;

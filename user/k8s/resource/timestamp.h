@@ -7,13 +7,15 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* CLOCK_REALTIME in ns as "2026-01-31T12:00:00.000000Z" in @buf (32 bytes), which is returned. */
+/*
+ * Format CLOCK_REALTIME @ns as "2026-01-31T12:00:00.000000Z". Returns @buf, which needs 32 bytes.
+ */
 const char *timestamp__format(int64_t ns, char *buf, size_t size);
-/* The same in whole seconds, as Kubernetes writes a time. */
+/* The same in whole seconds, like metav1.Time. */
 const char *timestamp__format_seconds(int64_t ns, char *buf, size_t size);
-/* RFC 3339, with any offset and up to nine digits of a second. 0 or -EINVAL. */
+/* Parse RFC 3339, with any offset and up to nine fractional digits. Returns 0 or -EINVAL. */
 int timestamp__parse(const char *s, int64_t *ret_ns);
-/* The instant in member @key of @o; 0: there is none. */
+/* The timestamp in member @key of @o, or 0. */
 int64_t timestamp__get(const json_t *o, const char *key);
 
 #endif

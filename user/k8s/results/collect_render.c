@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* collect_render.c: makes a Result from the records of the nodes, in a process of its own. */
+/* collect_render.c: builds a Result from the nodes' records, in a separate process. */
 #include "k8s/results/collect.h"
 
 #include "run/run.h"
@@ -24,19 +24,20 @@ static json_t *failed(const struct error *err)
 	return json_pack("{s:s}", "error", err->msg);
 }
 
-struct parts {
+struct merge_inputs {
 	struct merge_input *v;
 	size_t n;
 };
 
-static void parts__reset(struct parts *p)
+static void merge_inputs__reset(struct merge_inputs *p)
 {
 	for (size_t i = 0; i < p->n; i++)
 		free((char *)p->v[i].file);
 	free(p->v);
 }
 
-static void parts__add(struct parts *p, const char *dir, const char *segment, const json_t *have)
+static void merge_inputs__add(struct merge_inputs *p, const char *dir, const char *segment,
+			      const json_t *have)
 {
 	const json_t *offset = json_object_get(have, "offset_ns"),
 		     *epsilon = json_object_get(have, "epsilon_ns");
@@ -51,7 +52,7 @@ static void parts__add(struct parts *p, const char *dir, const char *segment, co
 	};
 }
 
-static int parts__of_node(struct parts *p, const char *dir, const json_t *have)
+static int merge_inputs__add_node(struct merge_inputs *p, const char *dir, const json_t *have)
 {
 	struct dirent **v = NULL;
 	char path[PATH_MAX];
@@ -61,7 +62,7 @@ static int parts__of_node(struct parts *p, const char *dir, const json_t *have)
 		 json_string_value(json_object_get(have, "node")));
 	n = scandir(path, &v, record__is_segment, versionsort);
 	for (int i = 0; i < n; i++) {
-		parts__add(p, dir, v[i]->d_name, have);
+		merge_inputs__add(p, dir, v[i]->d_name, have);
 		free(v[i]);
 	}
 	free(v);
@@ -70,19 +71,19 @@ static int parts__of_node(struct parts *p, const char *dir, const json_t *have)
 
 static int merge(const struct collect_render *rd, const char *out, struct error *err)
 {
-	_cleanup_(parts__reset) struct parts parts = {0};
+	_cleanup_(merge_inputs__reset) struct merge_inputs inputs = {0};
 	const json_t *x;
 	char path[PATH_MAX];
 	size_t i;
 	int r = 0;
 
 	json_array_foreach(rd->have, i, x) {
-		r = parts__of_node(&parts, rd->dir, x);
+		r = merge_inputs__add_node(&inputs, rd->dir, x);
 		if (r)
 			return err__set(err, r, "%s: %s", rd->dir, strerror(-r));
 	}
-	/* missing nodes are written into the record, so that summary, JUnit and report agree */
-	r = record__merge(parts.v, parts.n, rd->missing, out, err);
+	/* Missing nodes are written into the record, so that summary, JUnit and report agree. */
+	r = record__merge(inputs.v, inputs.n, rd->missing, out, err);
 	json_array_foreach(rd->have, i, x) {
 		snprintf(path, sizeof(path), "%s/%s", rd->dir,
 			 json_string_value(json_object_get(x, "node")));
@@ -91,18 +92,18 @@ static int merge(const struct collect_render *rd, const char *out, struct error 
 	return r;
 }
 
-struct values {
+struct result_data {
 	json_t *data, *binary;
-	char left[512]; /* names of files that did not fit */
+	char omitted[512]; /* names of files that did not fit */
 	size_t bytes;
 };
 
-/* Read and compress @file. -EFBIG: more than COLLECT_MAP_BYTES remain. */
-static int read_packed(const char *file, char **ret, size_t *ret_n)
+/* Read and compress @file. Returns -EFBIG if the result exceeds COLLECT_RESULT_BYTES. */
+static int read_compressed(const char *file, char **ret, size_t *ret_n)
 {
 	_cleanup_close_ int fd = open(file, O_RDONLY | O_CLOEXEC);
-	_cleanup_free_ uint8_t *in = xmalloc(65536), *out = xmalloc(COLLECT_MAP_BYTES);
-	z_stream z = {.next_out = out, .avail_out = COLLECT_MAP_BYTES};
+	_cleanup_free_ uint8_t *in = xmalloc(65536), *out = xmalloc(COLLECT_RESULT_BYTES);
+	z_stream z = {.next_out = out, .avail_out = COLLECT_RESULT_BYTES};
 	int state = Z_OK;
 	ssize_t n;
 
@@ -115,28 +116,28 @@ static int read_packed(const char *file, char **ret, size_t *ret_n)
 		if (n >= 0)
 			state = deflate(&z, n ? Z_NO_FLUSH : Z_FINISH);
 	} while (n > 0 && state == Z_OK && z.avail_out);
-	*ret_n = COLLECT_MAP_BYTES - z.avail_out;
+	*ret_n = COLLECT_RESULT_BYTES - z.avail_out;
 	*ret = (char *)TAKE_PTR(out);
 	deflateEnd(&z);
 	return state == Z_STREAM_END ? 0 : n < 0 ? -EIO : -EFBIG;
 }
 
-static void value__add(struct values *v, const struct collect_render *rd, const char *name,
-		       bool packed)
+static void add_file(struct result_data *v, const struct collect_render *rd, const char *name,
+		     bool packed)
 {
 	_cleanup_free_ char *bytes = NULL, *base64 = NULL;
 	char file[PATH_MAX], key[64], size[32];
-	size_t n = 0, used = strlen(v->left);
+	size_t n = 0, used = strlen(v->omitted);
 	struct stat st = {0};
 	int r;
 
 	snprintf(file, sizeof(file), "%s/%s", rd->dir, name);
 	snprintf(key, sizeof(key), "%s%s", name, packed ? ".gz" : "");
-	r = packed ? read_packed(file, &bytes, &n)
-		   : file__read_at(AT_FDCWD, file, COLLECT_MAP_BYTES, false, &bytes, &n);
-	if (r || v->bytes + n > COLLECT_MAP_BYTES) {
+	r = packed ? read_compressed(file, &bytes, &n)
+		   : file__read_at(AT_FDCWD, file, COLLECT_RESULT_BYTES, false, &bytes, &n);
+	if (r || v->bytes + n > COLLECT_RESULT_BYTES) {
 		stat(file, &st);
-		snprintf(v->left + used, sizeof(v->left) - used,
+		snprintf(v->omitted + used, sizeof(v->omitted) - used,
 			 "%s%s (%s) does not fit into the Result: it is on node %s in %s",
 			 used ? "; " : "", name,
 			 units__format_size((uint64_t)st.st_size, size, sizeof(size)), rd->node,
@@ -153,7 +154,7 @@ static void value__add(struct values *v, const struct collect_render *rd, const 
 }
 
 /* Add what only the collector knows to the summary, and write summary.json. */
-static int tell_cluster(const struct collect_render *rd, json_t *summary)
+static int add_collector(const struct collect_render *rd, json_t *summary)
 {
 	json_t *cluster = json_object_get(summary, "cluster");
 	char file[PATH_MAX];
@@ -169,32 +170,32 @@ static int tell_cluster(const struct collect_render *rd, json_t *summary)
 
 static json_t *result(const struct collect_render *rd, const json_t *summary)
 {
-	struct values v = {.data = json_object(), .binary = json_object()};
-	json_t *brief = collect__short(summary);
+	struct result_data v = {.data = json_object(), .binary = json_object()};
+	json_t *brief = collect__short_summary(summary);
 
-	value__add(&v, rd, "summary.json", false);
-	value__add(&v, rd, "junit.xml", false);
-	value__add(&v, rd, "report.html", true);
+	add_file(&v, rd, "summary.json", false);
+	add_file(&v, rd, "junit.xml", false);
+	add_file(&v, rd, "report.html", true);
 	if (json_array_size(rd->missing))
 		json_object_set(brief, "missing", (json_t *)rd->missing);
-	if (v.left[0])
-		json_object_set_new(brief, "left_out", json_string(v.left));
+	if (v.omitted[0])
+		json_object_set_new(brief, "left_out", json_string(v.omitted));
 	return json_pack("{s:s,s:o,s:o,s:o}", "verdict", verdict__name(summary__verdict(summary)),
 			 "summary", brief, "data", v.data, "binary", v.binary);
 }
 
-json_t *collect__render(void *render, int told)
+json_t *collect__render(void *render, int progress_fd)
 {
 	const struct collect_render *rd = render;
 	struct error err = {0};
 	json_t *summary = NULL, *o;
 	char merged[PATH_MAX];
 
-	(void)told;
+	(void)progress_fd;
 	snprintf(merged, sizeof(merged), "%s/events.jsonl", rd->dir);
 	if (merge(rd, merged, &err) < 0 || report__render(rd->dir, &summary, &err) < 0)
 		return failed(&err);
-	if (tell_cluster(rd, summary) < 0)
+	if (add_collector(rd, summary) < 0)
 		err__set(&err, -EIO, "%s/summary.json: cannot be written", rd->dir);
 	o = err.code ? failed(&err) : result(rd, summary);
 	json_decref(summary);

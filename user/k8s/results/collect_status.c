@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* collect_status.c: the pure parts of collect.h. */
+/*
+ * collect_status.c: the pure functions of collect.h, which read and produce the status of an
+ * object.
+ */
 #include "k8s/results/collect.h"
 
 #include "k8s/results/record.h"
@@ -11,8 +14,8 @@
 
 #include <string.h>
 
-/* Limits for texts from servers and errors in a status that people read. */
-enum { WORDS_MAX = 256, FAILED_MAX = 10 };
+/* Limits that keep the status readable. */
+enum { MESSAGE_MAX = 256, FAILED_MAX = 10 };
 
 static bool is_over(const json_t *node)
 {
@@ -29,13 +32,13 @@ static json_t *ms_to_ns(const json_t *ms)
 {
 	double v = json_number_value(ms);
 
-	/* ignore a clock that is wrong by a century */
+	/* Ignore a clock that is wrong by a century. */
 	if (!json_is_number(ms) || v < -3e12 || v > 3e12)
 		return json_null();
 	return json_integer((json_int_t)(v * NS_PER_MS));
 }
 
-/* 0: it has no valid number. An attacker may have written the status, so check the limit here. */
+/* Returns 0 for an invalid count. An attacker may have written the status, so it is checked. */
 static json_int_t chunks_of(const json_t *node)
 {
 	json_int_t n =
@@ -44,7 +47,7 @@ static json_int_t chunks_of(const json_t *node)
 	return n >= 1 && n <= RECORD_CHUNKS_MAX ? n : 0;
 }
 
-static json_t *have(const char *name, const json_t *node)
+static json_t *record_of(const char *name, const json_t *node)
 {
 	const json_t *clock = json_object_get(node, "clock");
 
@@ -53,17 +56,19 @@ static json_t *have(const char *name, const json_t *node)
 			 ms_to_ns(json_object_get(clock, "epsilonMs")));
 }
 
-static json_t *words(const char *s)
+static json_t *short_message(const char *s)
 {
-	return status__message(WORDS_MAX, "", s);
+	return status__message(MESSAGE_MAX, "", s);
 }
 
-static void miss(json_t *missing, const char *node, const char *why)
+static void add_missing(json_t *missing, const char *node, const char *cause)
 {
-	json_array_append_new(missing, json_pack("{s:s,s:o}", "node", node, "why", words(why)));
+	json_array_append_new(missing,
+			      json_pack("{s:s,s:o}", "node", node, "why", short_message(cause)));
 }
 
-static void sort_out(const json_t *nodes, const json_t *expected, json_t *ret_have, json_t *missing)
+static void classify_nodes(const json_t *nodes, const json_t *expected, json_t *ret_have,
+			   json_t *missing)
 {
 	const json_t *node;
 	const char *name;
@@ -72,17 +77,17 @@ static void sort_out(const json_t *nodes, const json_t *expected, json_t *ret_ha
 		const char *message = json__text(node, "message", NULL);
 
 		if (chunks_of(node) && record__name_ok(name))
-			json_array_append_new(ret_have, have(name, node));
+			json_array_append_new(ret_have, record_of(name, node));
 		else if (json_object_size(json_object_get(node, "pods")) ||
 			 status__is_missing(node))
-			miss(missing, name,
-			     message	     ? message
-			     : is_over(node) ? "it has recorded nothing"
-					     : "it has not reported its end");
+			add_missing(missing, name,
+				    message	    ? message
+				    : is_over(node) ? "it has recorded nothing"
+						    : "it has not reported its end");
 	}
 	json_object_foreach((json_t *)expected, name, node)
 		if (!json_object_get(nodes, name))
-			miss(missing, name, "no agent has reported it");
+			add_missing(missing, name, "no agent has reported it");
 }
 
 static bool all_over(const json_t *nodes, const json_t *expected)
@@ -99,28 +104,28 @@ static bool all_over(const json_t *nodes, const json_t *expected)
 	return json_object_size(nodes) > 0;
 }
 
-enum collect_advice collect__judge(const json_t *obj, const json_t *expected, int64_t end_ns,
-				   int64_t now_ns, int64_t *ret_at_ns, json_t **ret_have,
-				   json_t **ret_missing)
+enum collect_readiness collect__check(const json_t *obj, const json_t *expected, int64_t end_ns,
+				      int64_t now_ns, int64_t *ret_at_ns, json_t **ret_have,
+				      json_t **ret_missing)
 {
 	const json_t *status = json_object_get(obj, "status"),
 		     *nodes = json_object_get(status, "nodes");
 	int64_t at_ns = end_ns < INT64_MAX - COLLECT_WAIT_NS ? end_ns + COLLECT_WAIT_NS : INT64_MAX;
 
 	if (json_is_string(json_object_get(status, "verdict")))
-		return COLLECT_OVER;
+		return COLLECT_COMPLETE;
 	if (!all_over(nodes, expected) && now_ns < at_ns) {
 		*ret_at_ns = at_ns;
 		return COLLECT_NOT_YET;
 	}
 	*ret_have = json_array();
 	*ret_missing = json_array();
-	sort_out(nodes, expected, *ret_have, *ret_missing);
-	return COLLECT_GO;
+	classify_nodes(nodes, expected, *ret_have, *ret_missing);
+	return COLLECT_READY;
 }
 
 /* Copy @keys of @summary[@group] to @o[@group], without nulls. */
-static void take(json_t *o, const json_t *summary, const char *group, const char *const *keys)
+static void copy_keys(json_t *o, const json_t *summary, const char *group, const char *const *keys)
 {
 	const json_t *from = json_object_get(summary, group);
 	json_t *to = json_object();
@@ -140,15 +145,15 @@ static void take(json_t *o, const json_t *summary, const char *group, const char
 static json_t *expectation(const json_t *x, const char *verdict)
 {
 	const char *reason = json__text(x, "reason", "");
-	json_t *o = json_pack("{s:o,s:s}", "expr", words(json__text(x, "expr", "")), "verdict",
-			      verdict);
+	json_t *o = json_pack("{s:o,s:s}", "expr", short_message(json__text(x, "expr", "")),
+			      "verdict", verdict);
 
 	if (*reason)
-		json_object_set_new(o, "reason", words(reason));
+		json_object_set_new(o, "reason", short_message(reason));
 	return o;
 }
 
-static void take_expectations(json_t *o, const json_t *summary)
+static void add_expectations(json_t *o, const json_t *summary)
 {
 	const json_t *all = json_object_get(summary, "expectations"), *x;
 	json_t *others = json_array();
@@ -172,14 +177,14 @@ static void take_expectations(json_t *o, const json_t *summary)
 	json_decref(others);
 }
 
-json_t *collect__short(const json_t *summary)
+json_t *collect__short_summary(const json_t *summary)
 {
 	json_t *o = json_object();
 
-	take(o, summary, "split_brain", (const char *const[]){"level", NULL});
-	take(o, summary, "writes", (const char *const[]){"acked", "lost", NULL});
-	take(o, summary, "herd", (const char *const[]){"kind", NULL});
-	take(o, summary, "recovery", (const char *const[]){"time_s", NULL});
-	take_expectations(o, summary);
+	copy_keys(o, summary, "split_brain", (const char *const[]){"level", NULL});
+	copy_keys(o, summary, "writes", (const char *const[]){"acked", "lost", NULL});
+	copy_keys(o, summary, "herd", (const char *const[]){"kind", NULL});
+	copy_keys(o, summary, "recovery", (const char *const[]){"time_s", NULL});
+	add_expectations(o, summary);
 	return o;
 }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* record.c: packs segments into one gzip file and cuts it into chunks. */
+/* record.c: compresses segments into one gzip file and splits it into chunks. */
 #include "k8s/results/record.h"
 
 #include "lib/base64.h"
@@ -18,7 +18,7 @@
 #include <zlib.h>
 
 #define GZIP (MAX_WBITS + 16)
-#define PIECE ((size_t)128 * 1024)
+#define BUFFER_BYTES ((size_t)128 * 1024)
 #define PACKED_MAX ((uint64_t)RECORD_CHUNK_BYTES * RECORD_CHUNKS_MAX)
 
 bool record__name_ok(const char *name)
@@ -32,7 +32,7 @@ bool record__name_ok(const char *name)
 
 /* ---- names of objects ---- */
 
-/* Cut @name to at most @max bytes. It begins and ends with a letter or digit. */
+/* Truncate @name to at most @max bytes, so that it starts and ends with a letter or digit. */
 static void shorten(const char *name, size_t max, char *buf, size_t size)
 {
 	if (strlen(name) <= max)
@@ -42,8 +42,8 @@ static void shorten(const char *name, size_t max, char *buf, size_t size)
 			 (uint32_t)hash__string(name));
 }
 
-const char *record__map_name(const char *uid, const char *node, unsigned int k, char *buf,
-			     size_t size)
+const char *record__result_name(const char *uid, const char *node, unsigned int k, char *buf,
+				size_t size)
 {
 	char part[RECORD_NAME_MAX];
 
@@ -65,12 +65,12 @@ int record__is_segment(const struct dirent *d)
 	return record__name_ok(d->d_name);
 }
 
-struct segments {
+struct segment_list {
 	struct dirent **v;
 	int n;
 };
 
-static int segments__find(struct segments *s, int base_fd)
+static int segments__find(struct segment_list *s, int base_fd)
 {
 	int n = scandirat(base_fd, ".", &s->v, record__is_segment, versionsort);
 
@@ -78,14 +78,14 @@ static int segments__find(struct segments *s, int base_fd)
 	return n < 0 ? -errno : 0;
 }
 
-static void segments__reset(struct segments *s)
+static void segments__reset(struct segment_list *s)
 {
 	for (int i = 0; i < s->n; i++)
 		free(s->v[i]);
 	free(s->v);
 }
 
-/* A descriptor of its events, or a negative errno. -ENOENT: not a segment, or an empty one. */
+/* Open the events of a segment. Returns -ENOENT if @name is not a segment, or an empty one. */
 static int segment__open(int base_fd, const char *name, uint64_t *ret_size)
 {
 	char path[NAME_MAX + sizeof("/events.jsonl")];
@@ -106,15 +106,15 @@ static int segment__open(int base_fd, const char *name, uint64_t *ret_size)
 
 /* ---- packing ---- */
 
-struct packer {
+struct record_packer {
 	const char *base;
 	int base_fd, out_fd;
-	uint64_t bytes; /* packed so far */
+	uint64_t bytes; /* compressed bytes so far */
 	unsigned int segments;
-	uint8_t in[PIECE], out[PIECE];
+	uint8_t in[BUFFER_BYTES], out[BUFFER_BYTES];
 };
 
-static uint64_t events_bytes(int base_fd, const struct segments *s)
+static uint64_t events_bytes(int base_fd, const struct segment_list *s)
 {
 	uint64_t sum = 0, one = 0;
 
@@ -126,20 +126,20 @@ static uint64_t events_bytes(int base_fd, const struct segments *s)
 	return sum;
 }
 
-static int too_big(const struct packer *p, const struct segments *s, uint64_t most, const char *how,
-		   struct error *err)
+static int too_big(const struct record_packer *p, const struct segment_list *s, uint64_t max,
+		   const char *how, struct error *err)
 {
-	char have[32], may[32];
+	char have[32], limit[32];
 
 	return err__set(
 		err, -EFBIG,
 		"the record is too big for the API server: %s of events, more than %s%s; it stays on the node, in %s",
 		units__format_size(events_bytes(p->base_fd, s), have, sizeof(have)),
-		units__format_size(most, may, sizeof(may)), how, p->base);
+		units__format_size(max, limit, sizeof(limit)), how, p->base);
 }
 
 /* Write everything that deflate() has for the input in @z. */
-static int drain(struct packer *p, z_stream *z, int flush)
+static int drain(struct record_packer *p, z_stream *z, int flush)
 {
 	do {
 		int r;
@@ -159,7 +159,7 @@ static int drain(struct packer *p, z_stream *z, int flush)
 	return 0;
 }
 
-static int pack_stream(struct packer *p, int fd, z_stream *z)
+static int pack_stream(struct record_packer *p, int fd, z_stream *z)
 {
 	for (;;) {
 		ssize_t n = read(fd, p->in, sizeof(p->in));
@@ -177,7 +177,7 @@ static int pack_stream(struct packer *p, int fd, z_stream *z)
 	}
 }
 
-static int pack_segment(struct packer *p, int fd, char *name)
+static int pack_segment(struct record_packer *p, int fd, char *name)
 {
 	gz_header head = {.name = (Bytef *)name, .os = 3 /* Unix */};
 	z_stream z = {0};
@@ -193,7 +193,7 @@ static int pack_segment(struct packer *p, int fd, char *name)
 	return r;
 }
 
-static int pack_all(struct packer *p, const struct segments *s, struct error *err)
+static int pack_all(struct record_packer *p, const struct segment_list *s, struct error *err)
 {
 	if (events_bytes(p->base_fd, s) > RECORD_BYTES_MAX)
 		return too_big(p, s, RECORD_BYTES_MAX, "", err);
@@ -201,15 +201,14 @@ static int pack_all(struct packer *p, const struct segments *s, struct error *er
 		char *name = s->v[i]->d_name;
 		uint64_t bytes;
 		_cleanup_close_ int fd = segment__open(p->base_fd, name, &bytes);
-		int r = fd;
+		int r;
 
 		if (fd == -ENOENT)
 			continue;
 		if (p->segments == RECORD_SEGMENTS_MAX)
 			return err__set(err, -EFBIG, "%s: more than %u segments", p->base,
 					RECORD_SEGMENTS_MAX);
-		if (fd >= 0)
-			r = pack_segment(p, fd, name);
+		r = fd < 0 ? fd : pack_segment(p, fd, name);
 		if (r == -EFBIG)
 			return too_big(p, s, PACKED_MAX, " when packed", err);
 		if (r < 0)
@@ -227,9 +226,9 @@ static struct record_size size_of(uint64_t bytes)
 
 int record__pack(const char *base, const char *out, struct record_size *ret, struct error *err)
 {
-	_cleanup_free_ struct packer *p = xcalloc(1, sizeof(*p));
+	_cleanup_free_ struct record_packer *p = xcalloc(1, sizeof(*p));
 	_cleanup_close_ int base_fd = open(base, O_RDONLY | O_DIRECTORY | O_CLOEXEC), out_fd = -1;
-	_cleanup_(segments__reset) struct segments s = {0};
+	_cleanup_(segments__reset) struct segment_list s = {0};
 	int r;
 
 	if (base_fd < 0 || segments__find(&s, base_fd))
@@ -237,8 +236,8 @@ int record__pack(const char *base, const char *out, struct record_size *ret, str
 	unlink(out);
 	out_fd = open(out, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
 	if (out_fd < 0)
-		return err__set(err, -errno, "%s: cannot be made: %s", out, strerror(errno));
-	*p = (struct packer){.base = base, .base_fd = base_fd, .out_fd = out_fd};
+		return err__set(err, -errno, "%s: cannot be created: %s", out, strerror(errno));
+	*p = (struct record_packer){.base = base, .base_fd = base_fd, .out_fd = out_fd};
 	r = pack_all(p, &s, err);
 	if (r) {
 		unlink(out);
@@ -248,20 +247,20 @@ int record__pack(const char *base, const char *out, struct record_size *ret, str
 	return 0;
 }
 
-/* ---- packing beside a loop ---- */
+/* --- packing without blocking the event loop -------------------------------------------------- */
 
 struct pack_job {
 	const char *base, *out;
 };
 
-static json_t *pack_job(void *arg, int told)
+static json_t *pack_job(void *arg, int progress_fd)
 {
 	const struct pack_job *j = arg;
 	struct record_size size = {0};
 	struct error err = {0};
 	int r = record__pack(j->base, j->out, &size, &err);
 
-	(void)told;
+	(void)progress_fd;
 	return json_pack("{s:i,s:s,s:I}", "code", r, "error", err.msg, "bytes",
 			 (json_int_t)size.bytes);
 }
@@ -270,13 +269,13 @@ static json_t *pack_job(void *arg, int told)
 static bool is_small(const char *base)
 {
 	_cleanup_close_ int base_fd = open(base, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	_cleanup_(segments__reset) struct segments s = {0};
+	_cleanup_(segments__reset) struct segment_list s = {0};
 
 	return base_fd < 0 || segments__find(&s, base_fd) ||
-	       events_bytes(base_fd, &s) <= RECORD_AT_ONCE;
+	       events_bytes(base_fd, &s) <= RECORD_INLINE_BYTES;
 }
 
-int record__pack_begin(const char *base, const char *out, struct job **ret_job,
+int record__pack_start(const char *base, const char *out, struct job **ret_job,
 		       struct record_size *ret, struct error *err)
 {
 	_cleanup_free_ char *copy = xstrdup(out);

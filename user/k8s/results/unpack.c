@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* unpack.c: writes chunks back into files. Anybody may have written them: check everything. */
+/* unpack.c: writes chunks back to files. Chunks are untrusted input, so everything is validated. */
 #include "k8s/results/record.h"
 
 #include "lib/cleanup.h"
@@ -17,36 +17,37 @@ struct record_unpack {
 	char *path; /* DIR/NODE */
 	int dir_fd;
 	z_stream z;
-	bool within; /* a member has begun and not ended */
+	bool in_member; /* inside a gzip member */
 	gz_header head;
 	char name[NAME_MAX + 1];
 	int fd; /* of the segment */
 	char **done;
 	unsigned int chunks, segments;
-	uint64_t bytes, most; /* of events */
+	uint64_t bytes, max; /* of events */
 	bool complete;
 	uint8_t raw[RECORD_CHUNK_BYTES], out[(size_t)128 * 1024];
 };
 
-int record_unpack__open(const char *dir, const char *node, uint64_t most,
-			struct record_unpack **ret, struct error *err)
+int record_unpack__open(const char *dir, const char *node, uint64_t max, struct record_unpack **ret,
+			struct error *err)
 {
 	struct record_unpack *u;
 	int r;
 
 	if (!record__name_ok(node))
 		return err__set(err, -EINVAL,
-				"`%.64s` cannot be a node's name: letters, digits, `.`, `-`", node);
+				"`%.64s` is not a valid node name: letters, digits, `.`, `-`",
+				node);
 	u = xcalloc(1, sizeof(*u));
 	u->fd = u->dir_fd = -1;
-	u->most = most;
+	u->max = max;
 	u->done = xcalloc(RECORD_SEGMENTS_MAX, sizeof(*u->done));
 	inflateInit2(&u->z, MAX_WBITS + 16);
 	u->path = xasprintf("%s/%s", dir, node);
 	if (mkdir(u->path, 0755) == 0 || errno == EEXIST)
 		u->dir_fd = open(u->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC | O_NOFOLLOW);
 	if (u->dir_fd < 0) {
-		r = err__set(err, -errno, "%s: cannot be made: %s", u->path, strerror(errno));
+		r = err__set(err, -errno, "%s: cannot be created: %s", u->path, strerror(errno));
 		record_unpack__free(u);
 		return r;
 	}
@@ -54,28 +55,28 @@ int record_unpack__open(const char *dir, const char *node, uint64_t most,
 	return 0;
 }
 
-static int broken(const struct record_unpack *u, struct error *err, const char *why)
+static int corrupt(const struct record_unpack *u, struct error *err, const char *cause)
 {
-	return err__set(err, -EBADMSG, "%s: chunk %u of the record: %s", u->path, u->chunks, why);
+	return err__set(err, -EBADMSG, "%s: chunk %u of the record: %s", u->path, u->chunks, cause);
 }
 
-static int segment__begin(struct record_unpack *u, struct error *err)
+static int segment__create(struct record_unpack *u, struct error *err)
 {
 	char path[NAME_MAX + sizeof("/events.jsonl")];
 	_cleanup_free_ char *name = NULL;
 
 	if (!u->head.name || !memchr(u->name, 0, sizeof(u->name)) || !record__name_ok(u->name))
-		return broken(u, err, "a segment has an invalid name");
+		return corrupt(u, err, "a segment has an invalid name");
 	if (u->segments == RECORD_SEGMENTS_MAX)
-		return broken(u, err, "too many segments");
+		return corrupt(u, err, "too many segments");
 	name = xstrdup(u->name);
 	snprintf(path, sizeof(path), "%s/events.jsonl", name);
 	if (mkdirat(u->dir_fd, name, 0755) < 0 && errno != EEXIST)
-		return err__set(err, -errno, "%s/%s: cannot be made: %s", u->path, name,
+		return err__set(err, -errno, "%s/%s: cannot be created: %s", u->path, name,
 				strerror(errno));
 	u->fd = openat(u->dir_fd, path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0644);
 	if (u->fd < 0)
-		return err__set(err, -errno, "%s/%s: cannot be made: %s", u->path, path,
+		return err__set(err, -errno, "%s/%s: cannot be created: %s", u->path, path,
 				strerror(errno));
 	u->done[u->segments++] = TAKE_PTR(name);
 	return 0;
@@ -83,33 +84,33 @@ static int segment__begin(struct record_unpack *u, struct error *err)
 
 static int segment__write(struct record_unpack *u, size_t n, struct error *err)
 {
-	char most[32];
+	char max[32];
 	int r;
 
 	u->bytes += n;
-	if (u->bytes > u->most)
-		return err__set(err, -EFBIG, "%s: the record holds more than %s", u->path,
-				units__format_size(u->most, most, sizeof(most)));
+	if (u->bytes > u->max)
+		return err__set(err, -EFBIG, "%s: the record contains more than %s", u->path,
+				units__format_size(u->max, max, sizeof(max)));
 	r = file__write_all(u->fd, u->out, n);
 	return r ? err__set(err, r, "%s/%s: cannot be written: %s", u->path, u->name, strerror(-r))
 		 : 0;
 }
 
-/* A new gzip member begins. Its header is known after inflate() has read it. */
-static void member__begin(struct record_unpack *u)
+/* A new gzip member starts. Its header is known after inflate() has read it. */
+static void member__start(struct record_unpack *u)
 {
 	inflateReset(&u->z);
 	memset(u->name, 0, sizeof(u->name));
 	u->head = (gz_header){.name = (Bytef *)u->name, .name_max = sizeof(u->name)};
 	inflateGetHeader(&u->z, &u->head);
-	u->within = true;
+	u->in_member = true;
 }
 
-static int member__end(struct record_unpack *u, struct error *err)
+static int member__finish(struct record_unpack *u, struct error *err)
 {
 	int fd = TAKE_FD(u->fd);
 
-	u->within = false;
+	u->in_member = false;
 	if (close(fd) < 0)
 		return err__set(err, -errno, "%s/%s: cannot be written: %s", u->path, u->name,
 				strerror(errno));
@@ -118,33 +119,43 @@ static int member__end(struct record_unpack *u, struct error *err)
 
 static int step(struct record_unpack *u, struct error *err)
 {
-	int z, r = 0;
+	int z, r;
 
 	u->z.next_out = u->out;
 	u->z.avail_out = sizeof(u->out);
 	z = inflate(&u->z, Z_NO_FLUSH);
 	if (z != Z_OK && z != Z_STREAM_END && z != Z_BUF_ERROR)
-		return broken(u, err, u->z.msg ? u->z.msg : "no gzip stream");
-	if (u->fd < 0 && u->head.done == 1)
-		r = segment__begin(u, err);
-	if (!r && u->z.avail_out < sizeof(u->out))
+		return corrupt(u, err, u->z.msg ? u->z.msg : "no gzip stream");
+	if (u->fd < 0 && u->head.done == 1) {
+		r = segment__create(u, err);
+		if (r)
+			return r;
+	}
+	if (u->z.avail_out < sizeof(u->out)) {
 		r = segment__write(u, sizeof(u->out) - u->z.avail_out, err);
-	return !r && z == Z_STREAM_END ? member__end(u, err) : r;
+		if (r)
+			return r;
+	}
+	return z == Z_STREAM_END ? member__finish(u, err) : 0;
 }
 
 static int feed(struct record_unpack *u, size_t n, struct error *err)
 {
-	int r = 0;
+	int r;
 
 	u->z.next_in = u->raw;
 	u->z.avail_in = (uInt)n;
-	/* with a full output buffer, inflate() may hold more output although all input is read */
-	while (!r && (u->z.avail_in || (u->within && !u->z.avail_out))) {
-		if (!u->within)
-			member__begin(u);
+	/*
+	 * With a full output buffer, inflate() may have more output although all input is consumed.
+	 */
+	while (u->z.avail_in || (u->in_member && !u->z.avail_out)) {
+		if (!u->in_member)
+			member__start(u);
 		r = step(u, err);
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
 int record_unpack__chunk(struct record_unpack *u, const char *base64, size_t len, struct error *err)
@@ -153,27 +164,27 @@ int record_unpack__chunk(struct record_unpack *u, const char *base64, size_t len
 	int r;
 
 	if (u->chunks == RECORD_CHUNKS_MAX)
-		return broken(u, err, "there are too many");
+		return corrupt(u, err, "there are too many");
 	n = base64__decode(u->raw, sizeof(u->raw), base64, len);
 	if (n < 0)
-		return broken(u, err, "it is not base64, or too long");
+		return corrupt(u, err, "it is not base64, or too long");
 	if (!n)
-		return broken(u, err, "it is empty");
+		return corrupt(u, err, "it is empty");
 	r = feed(u, (size_t)n, err);
 	u->chunks++;
 	return r;
 }
 
-int record_unpack__end(struct record_unpack *u, struct error *err)
+int record_unpack__finish(struct record_unpack *u, struct error *err)
 {
-	if (u->within || !u->segments)
-		return err__set(err, -EBADMSG, "%s: the record is cut after %u chunks", u->path,
-				u->chunks);
+	if (u->in_member || !u->segments)
+		return err__set(err, -EBADMSG, "%s: the record is truncated after %u chunks",
+				u->path, u->chunks);
 	u->complete = true;
 	return 0;
 }
 
-static void take_back(struct record_unpack *u)
+static void remove_files(struct record_unpack *u)
 {
 	char path[NAME_MAX + sizeof("/events.jsonl")];
 
@@ -191,7 +202,7 @@ void record_unpack__free(struct record_unpack *u)
 		return;
 	safe_close(u->fd);
 	if (!u->complete)
-		take_back(u);
+		remove_files(u);
 	for (unsigned int i = 0; i < u->segments; i++)
 		free(u->done[i]);
 	inflateEnd(&u->z);

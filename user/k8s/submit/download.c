@@ -61,7 +61,7 @@ static int fetch_chunk(struct download *d, const char *node, unsigned int i,
 	struct kube_response a;
 	int r;
 
-	record__map_name(d->uid, node, i, name, sizeof(name));
+	record__result_name(d->uid, node, i, name, sizeof(name));
 	snprintf(path, sizeof(path), RESULTS "/%s", d->ns, name);
 	r = get_with_retry(d, &rq, &a, &result);
 	d->incomplete = d->incomplete || (r && r != -ENOENT);
@@ -69,7 +69,7 @@ static int fetch_chunk(struct download *d, const char *node, unsigned int i,
 		return err__set(err, r, "the record of node %s, chunk %u: %s", node, i, a.message);
 	chunk = json_object_get(json_object_get(result, "binaryData"), "chunk");
 	if (!json_is_string(chunk))
-		return err__set(err, -EBADMSG, "the record of node %s, chunk %u: it holds none",
+		return err__set(err, -EBADMSG, "the record of node %s, chunk %u: it has no data",
 				node, i);
 	return record_unpack__chunk(u, json_string_value(chunk), json_string_length(chunk), err);
 }
@@ -89,7 +89,7 @@ static int fetch_node(struct download *d, const json_t *have, struct error *err)
 		if (r)
 			return r;
 	}
-	return record_unpack__end(u, err);
+	return record_unpack__finish(u, err);
 }
 
 /* Find the nodes with and without records, as the collector does. */
@@ -99,7 +99,7 @@ static void list_records(const json_t *obj, json_t **ret_have, json_t **ret_miss
 	int64_t at;
 
 	json_object_del(json_object_get(copy, "status"), "verdict");
-	collect__judge(copy, NULL, 0, INT64_MAX, &at, ret_have, ret_missing);
+	collect__check(copy, NULL, 0, INT64_MAX, &at, ret_have, ret_missing);
 }
 
 static int render(const char *dir, const json_t *have, const json_t *missing, json_t **ret_summary,
@@ -108,11 +108,11 @@ static int render(const char *dir, const json_t *have, const json_t *missing, js
 	struct collect_render rd = {
 		.dir = dir, .node = "chaos run", .have = have, .missing = missing};
 	json_auto_t *o = collect__render(&rd, -1);
-	const char *why = json__text(o, "error", NULL);
+	const char *cause = json__text(o, "error", NULL);
 	_cleanup_free_ char *path = xasprintf("%s/summary.json", dir);
 
-	if (why)
-		return err__set(err, -EIO, "%s", why);
+	if (cause)
+		return err__set(err, -EIO, "%s", cause);
 	*ret_summary = json_load_file(path, 0, NULL);
 	return *ret_summary ? 0 : err__set(err, -EIO, "%s cannot be read", path);
 }

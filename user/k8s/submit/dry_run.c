@@ -26,17 +26,17 @@ struct list_request {
 	char error[256]; /* why the objects cannot be listed, or "" */
 };
 
-static void on_event(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_event(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
 	struct list_request *l = arg;
 
 	if (ev == KUBE_UPDATED && l->put)
 		l->put(l->c->pods, obj);
 	else if (ev == KUBE_UPDATED)
-		access__learn(l->c->grants, obj, false);
+		access__update_grants(l->c->grants, obj, false);
 	l->done |= ev == KUBE_SYNCED || ev == KUBE_DISCONNECTED;
 	if (ev == KUBE_DISCONNECTED)
-		snprintf(l->error, sizeof(l->error), "%s", words ?: "no contact");
+		snprintf(l->error, sizeof(l->error), "%s", message ?: "disconnected");
 }
 
 /* Read all objects of the API collection @path into l->c. */
@@ -112,12 +112,13 @@ static json_t *describe(const char *file, const struct cluster_object *o,
 			const struct resolution *res)
 {
 	json_t *faults = json_array();
-	char words[512];
+	char message[512];
 
 	for (size_t i = 0; i < o->e->n_faults; i++)
 		json_array_append_new(
-			faults, json_pack("{s:s,s:s}", "fault", o->e->faults[i].name, "what",
-					  fault__describe(&o->e->faults[i], words, sizeof(words))));
+			faults,
+			json_pack("{s:s,s:s}", "fault", o->e->faults[i].name, "what",
+				  fault__describe(&o->e->faults[i], message, sizeof(message))));
 	return json_pack("{s:s,s:s,s:s,s:s,s:o,s:o,s:s*}", "file", file, "kind", o->kind->kind,
 			 "namespace", o->ns, "name", o->name, "endpoints", endpoints_json(o, res),
 			 "faults", faults, "left_out", res->left_out);

@@ -108,7 +108,7 @@ static int set_namespace(const char *file, const char *ns, const char *default_n
 				own, ns);
 	ns = own ?: ns ?: default_ns;
 	if (!is_name(ns, 63, NAME_CHARS))
-		return err__set(err, -EINVAL, "%s%s`%s` is not a name of a namespace",
+		return err__set(err, -EINVAL, "%s%s`%s` is not a valid namespace name",
 				own ? file : "", own ? ": metadata.namespace: " : "", ns);
 	s->ns = xstrdup(ns);
 	json_object_set_new(json_object_get(s->obj, "metadata"), "namespace", json_string(ns));

@@ -115,7 +115,7 @@ static json_t *get(struct submit_client *sc)
 	return call(sc, "GET", path_of(&sc->s, sc->s.name, ""), NULL, &a, &obj) ? NULL : obj;
 }
 
-/* --replace: delete the old object, which ends its run, and wait until the name is free. */
+/* For --replace: delete the old object, which stops its run, and wait until the name is free. */
 static int replace(struct submit_client *sc, struct error *err)
 {
 	int64_t end = clock__now() + REPLACE_WAIT_NS;
@@ -152,7 +152,7 @@ static int already_exists(struct submit_client *sc, struct error *err)
 
 	return err__set(
 		err, -EEXIST,
-		"%s %s/%s is there already%s%s%s; give it another name, or delete it first by --replace",
+		"%s %s/%s already exists%s%s%s; choose another name, or delete it first with --replace",
 		sc->s.kind, sc->s.ns, sc->s.name, phase ? " (" : "", phase ?: "", phase ? ")" : "");
 }
 
@@ -173,7 +173,7 @@ static int check_can_watch(struct submit_client *sc, struct error *err)
 	struct kube_response a;
 
 	if (call(sc, "GET", path_of(&sc->s, NULL, query), NULL, &a, &list) == -EACCES)
-		return err__set(err, -EACCES, "%s cannot be followed in namespace %s: %s",
+		return err__set(err, -EACCES, "%s cannot be watched in namespace %s: %s",
 				sc->s.kind, sc->s.ns, a.message);
 	return 0; /* other errors are reported by the creation */
 }
@@ -197,7 +197,7 @@ static int create(struct submit_client *sc, struct error *err)
 	if (r == -ENOENT)
 		return err__set(
 			err, r,
-			"the cluster knows no %s (%s): is the agent installed? kubectl apply -k chaos/k8s (%s)",
+			"the cluster has no resource %s (%s): is the agent installed? kubectl apply -k chaos/k8s (%s)",
 			sc->s.kind, sc->s.group_version, a.message);
 	if (r)
 		return err__set(err, r, "%s cannot be created in namespace %s: %s%s", sc->s.kind,
@@ -208,7 +208,8 @@ static int create(struct submit_client *sc, struct error *err)
 
 		sc->s.name = name ? xstrdup(name) : NULL;
 		if (!sc->s.name)
-			return err__set(err, -EPROTO, "the server has given the object no name");
+			return err__set(err, -EPROTO,
+					"the API server has not assigned a name to the object");
 	}
 	return 0;
 }
@@ -223,20 +224,21 @@ static bool is_same_object(const struct submit_client *sc, const json_t *obj)
 	return a && b && !strcmp(a, b);
 }
 
-static void on_event(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_event(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
 	struct submit_client *sc = arg;
 	json_auto_t *previous = NULL;
 
 	if (ev == KUBE_DISCONNECTED) {
 		sc->disconnected = true;
-		report_error(sc, 0, "no contact with the cluster: %s; the run continues there",
-			     words);
+		report_error(sc, 0,
+			     "lost the connection to the cluster: %s; the run continues there",
+			     message);
 		return;
 	}
 	if (ev == KUBE_SYNCED) {
 		if (sc->disconnected)
-			sc->ops->notice(sc->arg, run_time(sc), "contact is back");
+			sc->ops->notice(sc->arg, run_time(sc), "reconnected to the cluster");
 		sc->disconnected = false;
 		/* If the object was deleted before the initial list, the watch never reports it. */
 		sc->deleted = sc->deleted || !sc->seen;
@@ -412,13 +414,14 @@ static int download_report(struct submit_client *sc, bool *ret_keep)
 /* Returns the exit status of the run. Sets @ret_keep if the object must not be deleted. */
 static int finish(struct submit_client *sc, bool *ret_keep)
 {
-	const char *words = json__text(status_of(sc), "message", "no words");
+	const char *message = json__text(status_of(sc), "message", "no message");
 
 	*ret_keep = false;
 	if (sc->deleted)
-		return report_error(sc, EXIT_RUNTIME,
-				    "%s %s/%s was deleted before its end, and its record with it",
-				    sc->s.kind, sc->s.ns, sc->s.name);
+		return report_error(
+			sc, EXIT_RUNTIME,
+			"%s %s/%s was deleted before the run ended, together with its record",
+			sc->s.kind, sc->s.ns, sc->s.name);
 	if (sc->abandoned) {
 		*ret_keep = true;
 		return report_error(
@@ -428,12 +431,12 @@ static int finish(struct submit_client *sc, bool *ret_keep)
 			sc->s.group_version, sc->s.name);
 	}
 	if (phase_is(sc, "Refused"))
-		return report_error(sc, EXIT_USAGE, "refused by the agents: %s", words);
+		return report_error(sc, EXIT_USAGE, "refused by the agents: %s", message);
 	if (!coordinate__start_at(sc->obj))
 		return report_error(sc, EXIT_INTERRUPTED,
 				    "interrupted before an agent started the run");
 	if (phase_is(sc, "Failed"))
-		report_error(sc, 0, "failed: %s", words);
+		report_error(sc, 0, "failed: %s", message);
 	return download_report(sc, ret_keep);
 }
 

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Events: what is said again is counted, what is too much is not sent, and an API that is away
- * loses nothing that fits.
- */
+/* Repeated Events are counted, excess ones are dropped, and queued ones survive an API outage. */
 #include "k8s/agent/events.h"
 #include "lib/json.h"
 
@@ -15,7 +12,7 @@
 
 static struct world {
 	int64_t now;
-	int status; /* of the next answers */
+	int status; /* of the next responses */
 	bool busy;
 	kube_done_fn *done;
 	void *arg;
@@ -81,7 +78,7 @@ static int teardown(void **state)
 	return 0;
 }
 
-static void answer(void)
+static void respond(void)
 {
 	struct kube_response a = {.status = w.status};
 
@@ -90,14 +87,14 @@ static void answer(void)
 	w.done(w.arg, &a);
 }
 
-/* All that is due; time goes on where it must. */
+/* Send all that is due, advancing the time as needed. */
 static void flush(void)
 {
 	for (;;) {
 		int64_t due = events__step(w.e);
 
 		if (w.busy)
-			answer();
+			respond();
 		else if (due == INT64_MAX)
 			return;
 		else
@@ -114,7 +111,7 @@ static void test_one(void **state)
 {
 	const json_t *involved;
 
-	events__tell(w.e, w.obj, true, "Refused", "spec.x: no");
+	events__emit(w.e, w.obj, true, "Refused", "spec.x: no");
 	flush();
 	assert_int_equal(w.requests, 1);
 	assert_string_equal(w.method, "POST");
@@ -131,37 +128,37 @@ static void test_one(void **state)
 
 static void test_again(void **state)
 {
-	events__tell(w.e, w.obj, false, "Injected", "a");
+	events__emit(w.e, w.obj, false, "Injected", "a");
 	flush();
 	w.now += 2 * S;
-	events__tell(w.e, w.obj, false, "Injected", "a");
-	events__tell(w.e, w.obj, false, "Injected", "a");
+	events__emit(w.e, w.obj, false, "Injected", "a");
+	events__emit(w.e, w.obj, false, "Injected", "a");
 	flush();
 	assert_int_equal(w.requests, 2);
 	assert_string_equal(w.method, "PATCH");
 	assert_int_equal(strncmp(w.path, "/api/v1/namespaces/shop/events/cut.", 35), 0);
 	assert_int_equal(json__integer(w.body, "count", 0), 3);
 	assert_string_equal(text("lastTimestamp"), "2027-01-15T08:00:03Z");
-	/* the server has forgotten it (they live for an hour): a new one, counts and all */
+	/* the Event has expired on the server (after an hour), so a new one gets the whole count */
 	w.status = 404;
-	events__tell(w.e, w.obj, false, "Injected", "a");
+	events__emit(w.e, w.obj, false, "Injected", "a");
 	events__step(w.e);
-	answer();
+	respond();
 	w.status = 201;
 	flush();
 	assert_string_equal(w.method, "POST");
 	assert_int_equal(json__integer(w.body, "count", 0), 4);
-	/* other words are another Event */
-	events__tell(w.e, w.obj, false, "Injected", "b");
+	/* a different message is a different Event */
+	events__emit(w.e, w.obj, false, "Injected", "b");
 	flush();
 	assert_int_equal(json__integer(w.body, "count", 0), 1);
 }
 
 static void test_said_while_sending(void **state)
 {
-	events__tell(w.e, w.obj, false, "Started", "a");
+	events__emit(w.e, w.obj, false, "Started", "a");
 	events__step(w.e);
-	events__tell(w.e, w.obj, false, "Started", "a");
+	events__emit(w.e, w.obj, false, "Started", "a");
 	flush();
 	assert_int_equal(w.requests, 2);
 	assert_string_equal(w.method, "PATCH");
@@ -173,25 +170,25 @@ static void test_away(void **state)
 	int64_t began = w.now;
 
 	w.status = 0;
-	events__tell(w.e, w.obj, false, "Started", "a");
-	events__tell(w.e, w.obj, false, "Finished", "b");
+	events__emit(w.e, w.obj, false, "Started", "a");
+	events__emit(w.e, w.obj, false, "Finished", "b");
 	for (int i = 0; i < 10; i++) {
 		int64_t due = events__step(w.e);
 
 		if (w.busy)
-			answer();
+			respond();
 		else
 			w.now = due;
 	}
 	/* five random delays, of at most 0.2, 0.4, 0.8, 1.6 and 3.2 s */
 	assert_in_range(w.now - began, 5 * BACKOFF_LEAST_NS, 31 * BACKOFF_FIRST_NS);
-	w.status = 409; /* the first had been done all the same */
+	w.status = 409; /* the first request had succeeded after all */
 	events__step(w.e);
 	if (!w.busy) {
 		w.now += 30 * S;
 		events__step(w.e);
 	}
-	answer();
+	respond();
 	w.status = 201;
 	flush();
 	assert_int_equal(events__dropped(w.e), 0);
@@ -201,7 +198,7 @@ static void test_away(void **state)
 static void test_refused_by_server(void **state)
 {
 	w.status = 403;
-	events__tell(w.e, w.obj, false, "Started", "a");
+	events__emit(w.e, w.obj, false, "Started", "a");
 	flush();
 	assert_int_equal(w.requests, 1);
 	assert_int_equal(events__dropped(w.e), 1);
@@ -209,28 +206,28 @@ static void test_refused_by_server(void **state)
 
 static void test_rate(void **state)
 {
-	char words[32];
+	char message[32];
 
 	for (int i = 0; i < 100; i++) {
-		snprintf(words, sizeof(words), "%d", i);
-		events__tell(w.e, w.obj, false, "Injected", words);
+		snprintf(message, sizeof(message), "%d", i);
+		events__emit(w.e, w.obj, false, "Injected", message);
 	}
 	flush();
 	assert_int_equal(w.requests, EVENTS_BURST);
 	assert_int_equal(events__dropped(w.e), 100 - EVENTS_BURST);
 	w.now += EVENTS_REFILL_S * S;
-	events__tell(w.e, w.obj, false, "Injected", "x");
-	events__tell(w.e, w.obj, false, "Injected", "y");
+	events__emit(w.e, w.obj, false, "Injected", "x");
+	events__emit(w.e, w.obj, false, "Injected", "y");
 	flush();
 	assert_int_equal(w.requests, EVENTS_BURST + 1);
 	/* another object has its own */
 	json_object_set_new(json_object_get(w.obj, "metadata"), "name", json_string("other"));
-	events__tell(w.e, w.obj, false, "Injected", "x");
+	events__emit(w.e, w.obj, false, "Injected", "x");
 	flush();
 	assert_int_equal(w.requests, EVENTS_BURST + 2);
 }
 
-/* More objects than are remembered, while nothing can be sent: bounded, and the agent lives. */
+/* More objects than the table holds, while nothing can be sent: memory stays bounded. */
 static void test_full(void **state)
 {
 	char name[32];
@@ -238,41 +235,41 @@ static void test_full(void **state)
 	for (int i = 0; i < 2 * EVENTS_MAX; i++) {
 		snprintf(name, sizeof(name), "pod-%d", i);
 		json_object_set_new(json_object_get(w.obj, "metadata"), "name", json_string(name));
-		events__tell(w.e, w.obj, false, "Injected", "x");
+		events__emit(w.e, w.obj, false, "Injected", "x");
 		w.now++;
 	}
 	assert_int_equal(events__dropped(w.e), EVENTS_MAX);
 	flush();
 	assert_int_equal(w.requests, EVENTS_MAX);
-	/* what was sent makes room */
-	events__tell(w.e, w.obj, false, "Recovered", "x");
+	/* sent Events can be evicted */
+	events__emit(w.e, w.obj, false, "Recovered", "x");
 	flush();
 	assert_int_equal(w.requests, EVENTS_MAX + 1);
 }
 
 static void test_odd(void **state)
 {
-	char words[3000], name[254];
+	char message[3000], name[254];
 	json_t *none = json_pack("{s:[]}", "metadata");
 
-	events__tell(w.e, NULL, false, "Started", "a");
-	events__tell(w.e, none, false, "Started", "a");
+	events__emit(w.e, NULL, false, "Started", "a");
+	events__emit(w.e, none, false, "Started", "a");
 	json_decref(none);
-	memset(words, 'a', sizeof(words) - 1);
-	words[sizeof(words) - 1] = 0;
-	words[10] = '\xff';
+	memset(message, 'a', sizeof(message) - 1);
+	message[sizeof(message) - 1] = 0;
+	message[10] = '\xff';
 	memset(name, 'n', sizeof(name) - 1);
 	name[sizeof(name) - 1] = 0;
 	json_object_set_new(json_object_get(w.obj, "metadata"), "name", json_string(name));
-	events__tell(w.e, w.obj, false, "Started", words);
-	events__tell(w.e, w.obj, false, "Stopped", NULL);
+	events__emit(w.e, w.obj, false, "Started", message);
+	events__emit(w.e, w.obj, false, "Stopped", NULL);
 	events__step(w.e);
 	assert_int_equal(strlen(text("message")), 1024);
 	assert_true(strlen(json__text(json_object_get(w.body, "metadata"), "name", "")) <= 253);
 	flush();
 	assert_int_equal(w.requests, 2);
-	/* ended with a request on its way: setup's free cancels it */
-	events__tell(w.e, w.obj, false, "Paused", "x");
+	/* a request is in flight, which the teardown cancels */
+	events__emit(w.e, w.obj, false, "Paused", "x");
 	events__step(w.e);
 	assert_true(w.busy);
 }

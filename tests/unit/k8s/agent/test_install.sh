@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# test_install.sh: the dashboard and the alerts ask for metrics that the agents have, and Prometheus takes the alerts.
+# test_install.sh: the dashboard and the alerts query only metrics that the agents export, and Prometheus accepts the alerts.
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "$0")/../../../lib/tap.sh"
 

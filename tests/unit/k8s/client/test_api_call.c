@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * A call to the API server: one at a time, and after a failure the agents of a cluster do not come
- * back together.
- */
+/* An api_call has one request in flight at a time, and backs off with jitter after a failure. */
 #include "k8s/client/api_call.h"
 #include "lib/cleanup.h"
 
@@ -17,7 +14,7 @@ static struct {
 	int refuse; /* what request() returns */
 	unsigned int sent, cancelled;
 	char path[64];
-	struct kube_request asked;
+	struct kube_request requests;
 } w;
 
 static int request(void *arg, const struct kube_request *r)
@@ -25,7 +22,7 @@ static int request(void *arg, const struct kube_request *r)
 	(void)arg;
 	snprintf(w.path, sizeof(w.path), "%s %s", r->method, r->path);
 	w.sent += !w.refuse;
-	w.asked = *r;
+	w.requests = *r;
 	return w.refuse;
 }
 
@@ -46,7 +43,7 @@ static const struct api_ops ops = {request, cancel, now, now};
 
 static void done(struct api_call *c, const struct kube_response *a)
 {
-	assert_true(api_call__answered(c, a));
+	assert_true(api_call__succeeded(c, a));
 }
 
 static int setup(void **state)
@@ -61,27 +58,27 @@ static void test_one_at_a_time(void **state)
 	struct api_call c;
 
 	api_call__init(&c, &ops, NULL, NULL, "x", "n1", "uid");
-	assert_true(api_call__is_free(&c));
+	assert_true(api_call__is_idle(&c));
 	api_call__send(&c, "GET", NULL, done, "/api/%s", "v1");
 	assert_string_equal(w.path, "GET /api/v1");
-	assert_false(api_call__is_free(&c));
-	w.asked.done(w.asked.arg, &(struct kube_response){.status = 200});
-	assert_true(api_call__is_free(&c));
+	assert_false(api_call__is_idle(&c));
+	w.requests.done(w.requests.arg, &(struct kube_response){.status = 200});
+	assert_true(api_call__is_idle(&c));
 	/* a body that json_pack() could not make */
 	api_call__send(&c, "DELETE", NULL, done, "/x");
 	assert_false(c.busy);
-	assert_false(api_call__is_free(&c));
+	assert_false(api_call__is_idle(&c));
 	api_call__reset(&c);
 	w.refuse = -EINVAL;
 	api_call__send(&c, "PUT", json_object(), done, "/x");
 	assert_false(c.busy);
-	assert_false(api_call__is_free(&c));
+	assert_false(api_call__is_idle(&c));
 	assert_int_equal(w.sent, 1);
 	api_call__cancel(&c);
 	assert_int_equal(w.cancelled, 1);
 }
 
-/* The API server comes back after an hour: its nodes ask over half a minute, not at one instant. */
+/* After an outage of an hour, the retries of the nodes are spread over half a minute. */
 static void test_no_herd(void **state)
 {
 	static struct api_call calls[NODES];

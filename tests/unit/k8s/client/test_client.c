@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* The client's loop: what may be called from what it calls, and other descriptors beside it. */
+/* The client's event loop: calls from within callbacks, and additional descriptors. */
 #include "k8s/client/kube.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -17,9 +17,7 @@ static const char list[] =
 	"{\"metadata\":{\"resourceVersion\":\"5\"},\"items\":[{\"metadata\":{\"name\":\"a\","
 	"\"uid\":\"1\"}},{\"metadata\":{\"name\":\"b\",\"uid\":\"2\"}}]}";
 
-/*
- * One answer for whatever is asked, one connection after the other, until the socket is shut down.
- */
+/* Serve the same response to every connection, one at a time, until the socket is shut down. */
 struct server {
 	int fd;
 	const char *body, *headers; /* headers: NULL, or whole lines */
@@ -29,7 +27,7 @@ struct server {
 	char url[64];
 };
 
-/* Listens, but answers nobody yet. */
+/* Listen, but do not accept yet. */
 static struct server listening(const char *body, const char *headers)
 {
 	struct sockaddr_in sin = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
@@ -64,13 +62,13 @@ static void *serve(void *arg)
 	int c;
 
 	while ((c = accept(s->fd, NULL, NULL)) >= 0) {
-		char head[256], asked[8192];
+		char head[256], requests[8192];
 		int n = snprintf(
 			head, sizeof(head),
 			"HTTP/1.1 %d OK\r\nContent-Length: %zu\r\nConnection: close\r\n%s\r\n",
 			s->status ? s->status : 200, strlen(s->body), s->headers ? s->headers : "");
 
-		if (read(c, asked, sizeof(asked)) > 0 && write(c, head, (size_t)n) == n &&
+		if (read(c, requests, sizeof(requests)) > 0 && write(c, head, (size_t)n) == n &&
 		    write(c, s->body, strlen(s->body)) < 0)
 			perror("write");
 		close(c);
@@ -106,7 +104,7 @@ struct seen {
 	int puts, synced;
 };
 
-static int ask(struct seen *s, kube_done_fn *done, void *arg)
+static int request(struct seen *s, kube_done_fn *done, void *arg)
 {
 	struct kube_request rq = {.method = "GET", .path = "/x", .done = done, .arg = arg};
 
@@ -119,7 +117,7 @@ static void never(void *arg, const struct kube_response *a)
 	fail_msg("called after it was cancelled: %p", arg);
 }
 
-/* Cancels itself, what else there is, and asks again. */
+/* A callback that cancels itself and the other requests, and sends a new one. */
 static void on_done(void *arg, const struct kube_response *a)
 {
 	struct seen *s = arg;
@@ -129,7 +127,7 @@ static void on_done(void *arg, const struct kube_response *a)
 	kube__cancel(s->k, s);
 	kube__cancel(s->k, &s->other);
 	if (s->done < s->max)
-		assert_int_equal(0, ask(s, on_done, s));
+		assert_int_equal(0, request(s, on_done, s));
 }
 
 static void test_cancel(void **state)
@@ -138,31 +136,31 @@ static void test_cancel(void **state)
 	struct seen s = {.max = 3};
 
 	s.k = start(&server, "{}");
-	assert_int_equal(0, ask(&s, on_done, &s));
-	assert_int_equal(0, ask(&s, never, &s.max));
+	assert_int_equal(0, request(&s, on_done, &s));
+	assert_int_equal(0, request(&s, never, &s.max));
 	kube__cancel(s.k, &s.max);
 	while (s.done < s.max)
 		assert_true(kube__wait(s.k, NULL, 0, clock__now() + NS_PER_S) >= 0);
-	/* Under way, and not begun yet, when the client is closed. */
-	assert_int_equal(0, ask(&s, never, &s.puts));
+	/* One request is in flight, and one has not started, when the client is closed. */
+	assert_int_equal(0, request(&s, never, &s.puts));
 	kube__wait(s.k, NULL, 0, 0);
 	kube__cancel(s.k, &s.puts);
-	assert_int_equal(0, ask(&s, never, &s.puts));
+	assert_int_equal(0, request(&s, never, &s.puts));
 	stop(&server, s.k);
 }
 
-static void on_event(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_event(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
 	struct seen *s = arg;
 
-	(void)obj, (void)words;
+	(void)obj, (void)message;
 	s->puts += ev == KUBE_UPDATED;
 	s->synced += ev == KUBE_SYNCED;
 	if (s->puts == s->max)
 		kube_watch__stop(s->watch);
 }
 
-/* Ended by the first of two objects: the second is not told, nor anything else. */
+/* The watch is stopped at the first of two objects, and reports nothing more. */
 static void test_end(void **state)
 {
 	struct seen s = {.max = 1};
@@ -181,7 +179,7 @@ static void test_end(void **state)
 		kube__wait(s.k, NULL, 0, clock__now() + NS_PER_MS);
 	assert_int_equal(s.puts, 1);
 	assert_int_equal(s.synced, 0);
-	/* One that is not ended goes on to the end of the list. */
+	/* A watch that is not stopped continues to the end of the list. */
 	s.max = 100;
 	assert_int_equal(0, kube__watch(s.k, &spec, &s.watch));
 	while (!s.synced)
@@ -191,10 +189,7 @@ static void test_end(void **state)
 	stop(&server, s.k);
 }
 
-/*
- * A pipe that is readable, and one whose other end is closed: both wake at once and say what they
- * are.
- */
+/* A readable pipe and one whose other end is closed both wake the loop, with the right revents. */
 static void test_fds(void **state)
 {
 	struct kube_config c = {.server = (char *)"http://127.0.0.1:1"};
@@ -222,7 +217,7 @@ static void test_fds(void **state)
 	close(b[0]);
 }
 
-/* Whose time it is: the server's, not that of a proxy, nor of when somebody put the answer by. */
+/* The clock is estimated from the server's Date, not from a proxy's or a cached response's. */
 static void test_date(void **state)
 {
 #define DATE "Date: Sun, 06 Nov 1994 08:49:37 GMT\r\n"
@@ -250,8 +245,8 @@ static void test_date(void **state)
 	}
 }
 
-/* What a server says is printed on terminals: all of a message, the first line of what is none. */
-static void test_words(void **state)
+/* Server errors are printed on terminals: all of a Status message, else only the first line. */
+static void test_messages(void **state)
 {
 	static const struct {
 		const char *body, *want;
@@ -275,7 +270,7 @@ static void test_words(void **state)
 	}
 }
 
-/* What does not come is left when there is something else to do. */
+/* A blocking call is interrupted by the wake descriptor. */
 static void test_call_until(void **state)
 {
 	struct server s = listening("", NULL);
@@ -324,5 +319,5 @@ static void test_bad(void **state)
 }
 
 UNIT_TESTS(cmocka_unit_test(test_cancel), cmocka_unit_test(test_end), cmocka_unit_test(test_fds),
-	   cmocka_unit_test(test_date), cmocka_unit_test(test_words),
+	   cmocka_unit_test(test_date), cmocka_unit_test(test_messages),
 	   cmocka_unit_test(test_call_until), cmocka_unit_test(test_bad))

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Where the server is and who we are: a kubeconfig, a pod's service account, a command's
- * credentials.
- */
+/* Client configuration: a kubeconfig, a pod's service account, and credential plugins. */
 #include "k8s/client/exec.h"
 
 #include "lib/cleanup.h"
@@ -16,7 +13,7 @@
 
 #include "unit/unit.h"
 
-/* What each test begins with and leaves behind: nothing. */
+/* The fixture, which is empty before and after each test. */
 struct fixture {
 	char dir[32], path[64]; /* an empty directory, and the last file in it */
 	struct kube_config c;
@@ -200,7 +197,7 @@ static void test_wrong(void **state)
 		{HEAD "clusters: [{name: c, cluster: {}}]", NULL,
 		 "3:31: the cluster has no `server`"},
 		{HEAD "clusters: [{name: c, cluster: {server: []}}]", NULL,
-		 "server: expected text"},
+		 "server: expected a string"},
 		{HEAD "clusters: [{name: c, cluster: {server: 'ftp://x'}}]", NULL,
 		 "3:40: server: expected a URL"},
 		{HEAD "clusters: [{name: c, cluster: {server: 'https://x', "
@@ -354,7 +351,7 @@ static void use_command(struct fixture *f, const char *script)
 	f->c.exec->args = vector("-c", script);
 }
 
-/* A command is run with what the file says, and is told what is wanted. */
+/* The plugin gets the arguments and environment from the file, and KUBERNETES_EXEC_INFO. */
 static void test_command(void **state)
 {
 	static const char script[] =
@@ -364,22 +361,22 @@ static void test_command(void **state)
 	struct fixture *f = *state;
 
 	use_command(f, script);
-	assert_int_equal(-EINVAL, kube_exec__run(&f->c, KUBE_EXEC_LIMIT_NS, &f->until, &f->err));
+	assert_int_equal(-EINVAL, kube_exec__run(&f->c, KUBE_EXEC_TIMEOUT_NS, &f->until, &f->err));
 	assert_string_equal(f->err.msg, "exec: sh failed (exit status 7); install it");
 	f->c.exec->env = vector("A=value:", NULL);
-	assert_int_equal(0, kube_exec__run(&f->c, KUBE_EXEC_LIMIT_NS, &f->until, &f->err));
+	assert_int_equal(0, kube_exec__run(&f->c, KUBE_EXEC_TIMEOUT_NS, &f->until, &f->err));
 	assert_string_equal(f->c.token,
 			    "value:apiVersion:client.authentication.k8s.io/v1,kind:ExecCredential,"
 			    "spec:interactive:false");
 	assert_true(f->until == INT64_MAX);
 	free(f->c.exec->command);
 	f->c.exec->command = strdup("/nonexistent/login");
-	assert_int_equal(-EINVAL, kube_exec__run(&f->c, KUBE_EXEC_LIMIT_NS, &f->until, &f->err));
+	assert_int_equal(-EINVAL, kube_exec__run(&f->c, KUBE_EXEC_TIMEOUT_NS, &f->until, &f->err));
 	assert_string_equal(f->err.msg,
 			    "exec: /nonexistent/login: No such file or directory; install it");
 }
 
-/* One that says nothing, and one that has said all and does not end. */
+/* One plugin prints nothing, and one prints its credentials but does not exit. */
 static void test_command_hangs(void **state)
 {
 	static const char *const scripts[] = {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* A stream cut into objects, whatever the pieces in which it comes; and the bounds of JSON from outside. */
+/* Splitting a stream into objects, for any fragmentation; and the limits on untrusted JSON. */
 #include "k8s/client/frame.h"
 #include "k8s/client/json.h"
 #include "k8s/client/kube.h"
@@ -10,7 +10,7 @@
 
 #include "unit/unit.h"
 
-/* What was cut out, each followed by a newline. */
+/* The extracted objects, each followed by a newline. */
 struct got {
 	char text[4096];
 	size_t len;
@@ -28,8 +28,8 @@ static int on_object(void *arg, const char *text, size_t len)
 	return 0;
 }
 
-/* In pieces of a block each, so that ASan sees what is read beyond. */
-static int feed(struct frame *f, const char *text, size_t n, struct got *g)
+/* Each piece has its own allocation, so that ASan detects reads beyond it. */
+static int feed(struct json_frame *f, const char *text, size_t n, struct got *g)
 {
 	char *piece = malloc(n ? n : 1);
 	int r;
@@ -41,14 +41,14 @@ static int feed(struct frame *f, const char *text, size_t n, struct got *g)
 	return r;
 }
 
-/* In two pieces at every place, and in bytes. */
+/* Split in two at every offset, and into single bytes. */
 static void check(enum frame_kind kind, const char *text, const char *want, const char *rest)
 {
 	size_t len = strlen(text);
 
 	for (size_t cut = 0; cut <= len + 1; cut++) {
 		struct got g = {.text = ""};
-		struct frame f;
+		struct json_frame f;
 
 		frame__init(&f, kind, 1000, 10000);
 		if (cut <= len) {
@@ -91,7 +91,7 @@ static void test_list(void **state)
 	/* Not the items: in a deeper object, or as a value. */
 	check(FRAME_LIST, "{\"a\":{\"items\":[{}]},\"b\":\"items\",\"c\":[{}]}", "",
 	      "{\"a\":{\"items\":[{}]},\"b\":\"items\",\"c\":[{}]}");
-	/* What is no object in it stays, and is found there. */
+	/* Elements that are not objects stay in the rest. */
 	check(FRAME_LIST, "{\"items\":[1,{\"a\":2}]}", "{\"a\":2}\n", "{\"items\":[1]}");
 	check(FRAME_LIST, "{\"items\":[[{}]]}", "", "{\"items\":[[{}]]}");
 }
@@ -99,7 +99,7 @@ static void test_list(void **state)
 static void refuses(enum frame_kind kind, int want, const char *text, size_t max)
 {
 	struct got g = {.text = ""};
-	struct frame f;
+	struct json_frame f;
 	int r = 0;
 
 	frame__init(&f, kind, max, max * 4);
@@ -140,7 +140,7 @@ static int stop(void *arg, const char *text, size_t len)
 
 static void test_stop(void **state)
 {
-	struct frame f;
+	struct json_frame f;
 	int n = 0;
 
 	frame__init(&f, FRAME_STREAM, 100, 100);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Another's clock by its whole seconds. */
+/* Estimating a server's clock from timestamps with whole seconds. */
 #include "k8s/client/skew.h"
 #include "lib/clock.h"
 
@@ -7,10 +7,8 @@
 
 #define T0 (1000 * NS_PER_S) /* our monotonic clock */
 
-/*
- * An answer of a server whose clock is ahead of our monotonic one by @ahead_ns; read in the middle of the round trip.
- */
-static void ask(struct skew *s, int64_t at_ns, int64_t trip_ns, int64_t ahead_ns)
+/* A response from a server that is @ahead_ns ahead of our monotonic clock, dated mid-round-trip. */
+static void request(struct skew *s, int64_t at_ns, int64_t trip_ns, int64_t ahead_ns)
 {
 	skew__add(s, at_ns, at_ns + trip_ns, (at_ns + trip_ns / 2 + ahead_ns) / NS_PER_S);
 }
@@ -22,7 +20,7 @@ static void test_one_answer(void **state)
 
 	assert_false(skew__get(&s, T0, &lo, &hi));
 	assert_int_equal(lo, 7);
-	ask(&s, T0, 10 * NS_PER_MS, ahead);
+	request(&s, T0, 10 * NS_PER_MS, ahead);
 	assert_true(skew__get(&s, T0 + 10 * NS_PER_MS, &lo, &hi));
 	assert_int_equal(hi - lo, NS_PER_S + 10 * NS_PER_MS);
 	assert_true(lo <= -ahead && -ahead <= hi);
@@ -33,15 +31,20 @@ static void test_many_answers(void **state)
 	int64_t lo, hi, ahead = -3 * NS_PER_S + 123456789;
 	struct skew s = {0};
 
-	/* Every 1.037 s: the phases of the second are gone through, so the round trip is what is left. */
+	/*
+	 * Samples every 1.037 s cover all phases of a second, so only the round-trip time remains.
+	 */
 	for (int i = 0; i < 200; i++) {
 		int64_t at = T0 + i * 1037 * NS_PER_MS;
 
-		ask(&s, at, 4 * NS_PER_MS, ahead);
+		request(&s, at, 4 * NS_PER_MS, ahead);
 		assert_true(skew__get(&s, at + 4 * NS_PER_MS, &lo, &hi));
 		assert_true(lo <= -ahead && -ahead <= hi);
 	}
-	/* 4 ms, a step of the phase (37 ms at most), and the drift of 28 s, in which all phases were had. */
+	/*
+	 * 4 ms, a step of the phase (37 ms at most), and the drift of 28 s, in which all phases
+	 * were had.
+	 */
 	assert_true(hi - lo < 50 * NS_PER_MS);
 	assert_true(skew__get(&s, s.at_ns + 1000 * NS_PER_S, &lo, &hi));
 	assert_int_equal(hi - lo, s.hi_ns - s.lo_ns + 2 * 100 * NS_PER_MS);
@@ -52,13 +55,13 @@ static void test_steps(void **state)
 	struct skew s = {0}, before;
 	int64_t lo, hi;
 
-	ask(&s, T0, NS_PER_MS, 0);
+	request(&s, T0, NS_PER_MS, 0);
 	/* The server's clock is set forward by an hour. */
-	ask(&s, T0 + NS_PER_S, NS_PER_MS, 3600 * NS_PER_S);
+	request(&s, T0 + NS_PER_S, NS_PER_MS, 3600 * NS_PER_S);
 	assert_true(skew__get(&s, T0 + NS_PER_S, &lo, &hi));
 	assert_true(lo <= -3600 * NS_PER_S && -3600 * NS_PER_S <= hi);
 	assert_true(hi - lo <= NS_PER_S + NS_PER_MS);
-	/* What cannot be changes nothing. */
+	/* Impossible samples are ignored. */
 	before = s;
 	skew__add(&s, T0 + 10, T0, 5);
 	skew__add(&s, T0, T0 + 10, -5);

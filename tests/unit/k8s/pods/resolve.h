@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* resolve.h: a cluster with some pods, and what an Experiment comes to there. */
+/* resolve.h: a fixture with some pods, for resolving the selectors of an Experiment. */
 #ifndef TESTS_RESOLVE_H
 #define TESTS_RESOLVE_H
 
@@ -37,7 +37,7 @@ static inline struct cluster_object object(const char *endpoints, const char *mo
 	return o;
 }
 
-/* By setup(): all that the tests choose is allowed. */
+/* After setup(), everything that the tests select is allowed. */
 static json_t *granted;
 
 /*
@@ -70,7 +70,7 @@ static inline struct pods *cluster(void)
 	return p;
 }
 
-/* "ENDPOINT/SELECTOR: PLACE PLACE; ..." of the members; those that are not here in brackets. */
+/* The members as "ENDPOINT/SELECTOR: INSTANCE INSTANCE; ...", with remote ones in brackets. */
 static inline const char *members(const struct resolution *r)
 {
 	static char text[2048];
@@ -117,18 +117,15 @@ static inline void fails(const struct pods *p, const char *endpoints, const char
 
 #define WEB "'web': {'pods': {'labels': {'app': 'web'}}}"
 
-/*
- * What an administrator allows: objects of @from may choose pods of @ns; objects of @ns may choose
- * @networks.
- */
+/* Let objects of @from select pods of @ns, and objects of @ns select @networks. */
 static inline void grant(json_t *grants, const char *ns, const char *from, const char *networks)
 {
 	json_t *j = json("{'metadata': {'name': '%s', 'annotations': {'x': 'y', "
 			 "'netchaos.dev/allow-from': '%s', 'netchaos.dev/allow-networks': '%s'}}}",
 			 ns, from, networks);
 
-	assert_true(access__learn(grants, j, false));
-	assert_false(access__learn(grants, j, false));
+	assert_true(access__update_grants(grants, j, false));
+	assert_false(access__update_grants(grants, j, false));
 	json_decref(j);
 }
 

@@ -3,14 +3,14 @@
 #include "resolve.h"
 
 #define FORBIDDEN(ns)                                                                           \
-	"spec.endpoints.e: an object of namespace `shop` may not choose pods of namespace `" ns \
+	"spec.endpoints.e: an object of namespace `shop` may not select pods of namespace `" ns \
 	"`; an administrator can allow it there by the annotation netchaos.dev/allow-from: shop"
 #define NETWORK(what)                                                                           \
-	"spec.endpoints.e: an object of namespace `shop` may not choose `" what                 \
+	"spec.endpoints.e: an object of namespace `shop` may not select `" what                 \
 	"`; an administrator can allow it by the annotation netchaos.dev/allow-networks: " what \
 	" of that namespace"
 
-/* Without the administrator's word an object reaches its own namespace, and learns of no other. */
+/* By default an object reaches only its own namespace, and learns nothing about others. */
 static void test_foreign(void **state)
 {
 	static const struct {
@@ -20,7 +20,7 @@ static void test_foreign(void **state)
 		{"'pods': {'namespaces': ['shop', 'other']}", FORBIDDEN("other")},
 		{"'pods': {'names': ['shop/web-1', 'other/web-1']}", FORBIDDEN("other")},
 		{"'pods': {'fields': {'metadata.namespace': 'other'}}", FORBIDDEN("other")},
-		/* which namespaces there are is not told */
+		/* the message does not reveal which namespaces exist */
 		{"'pods': {'namespace': 'othre'}", FORBIDDEN("othre")},
 		{"'cidr': '10.1.0.99'", NETWORK("10.1.0.99/32")},
 		{"'host': 'db.example.org'", NETWORK("db.example.org")},
@@ -66,12 +66,12 @@ static void test_foreign(void **state)
 
 		comes_to(p, &o, NULL, "e/0: [e/web-1]");
 		gone = json("{'metadata': {'name': 'other'}}");
-		assert_true(access__learn(grants, gone, true));
+		assert_true(access__update_grants(grants, gone, true));
 		json_decref(gone);
-		/* what was allowed at the start ends when it is not allowed any more */
+		/* a revoked permission also applies to a run in progress */
 		comes_to(p, &o, none, "e/0:");
 	}
-	/* the API server has looked at what the object names, and at nothing else */
+	/* admission has checked only the namespaces that the object names */
 	grant(grants, "other", "@rights", "");
 	comes_to(p, &any, none,
 		 "e/0: [e/other.web-1] [e/shop.db-0] e/shop.web-1 [e/shop.web-2] "
@@ -90,7 +90,7 @@ static void test_foreign(void **state)
 	}
 	grant(grants, "7", "@rights", "");
 	fails(p, "'e': {'pods': {'namespace': 7}}", "", -EPERM,
-	      "spec.endpoints.e: an object of namespace `shop` may not choose pods of namespace "
+	      "spec.endpoints.e: an object of namespace `shop` may not select pods of namespace "
 	      "`7`; an administrator can allow it there by the annotation netchaos.dev/allow-from: "
 	      "shop");
 	pods__set_grants(p, NULL);
@@ -127,7 +127,7 @@ static void test_quota(void **state)
 	      -EPERM,
 	      "spec.observe.workloads: " QUOTA("30000", "operations a second", "2000",
 					       "rate=30000"));
-	assert_true(access__learn(grants, few, false));
+	assert_true(access__update_grants(grants, few, false));
 	fails(p, WEB,
 	      ", 'observe': {'roles': [{'resource': 'a', 'system': 'etcd', 'endpoints': ['web']}], "
 	      "'probes': [{'name': 'b', 'http': "
@@ -135,10 +135,10 @@ static void test_quota(void **state)
 	      "'endpoints': ['web']}]}",
 	      -EPERM, "spec.observe: " QUOTA("10", "probes", "9", "probes=10"));
 	assert_int_equal(quota__of(p, "shop", QUOTA_RUNS), 8);
-	assert_true(access__learn(grants, more, false));
+	assert_true(access__update_grants(grants, more, false));
 	assert_int_equal(quota__of(p, "shop", QUOTA_RUNS), 9);
 	fails(p, WEB, load, -EPERM, "spec.endpoints: " QUOTA("5", "pods", "4", "pods=5"));
-	assert_true(access__learn(grants, clients, false));
+	assert_true(access__update_grants(grants, clients, false));
 	fails(p, WEB, load, -EPERM,
 	      "spec.observe.workloads: " QUOTA("100", "clients", "99", "clients=100"));
 	json_decref(clients);

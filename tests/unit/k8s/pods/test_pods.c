@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What is kept of the API's pods and nodes, how they are found, and what they take. */
+/* The cache of pods and nodes: what it stores, lookups, and its memory usage. */
 #include "unit/k8s/cluster.h"
 
 #include "k8s/pods/pods.c" /* to measure the memory that its layout takes */
@@ -11,17 +11,17 @@ static const struct pod *by_uid(const struct pods *p, const char *uid)
 	const struct pod *pod;
 	size_t i = 0;
 
-	while ((pod = pods__at(p, i++)) && strcmp(pod__facts(p, pod).uid, uid) != 0)
+	while ((pod = pods__at(p, i++)) && strcmp(pod__info(p, pod).uid, uid) != 0)
 		;
 	return pod;
 }
 
-static size_t bytes_of_texts(const struct texts *t)
+static size_t pool_bytes(const struct label_pool *t)
 {
 	size_t n = t->n * sizeof(void *) + t->index.n_slots * 16;
 
 	for (uint32_t i = 0; i < t->n; i++)
-		n += t->v[i] ? sizeof(uint32_t) + strlen(texts__get(t, i)) + 1 : 0;
+		n += t->v[i] ? sizeof(uint32_t) + strlen(label_pool__get(t, i)) + 1 : 0;
 	return n;
 }
 
@@ -35,8 +35,7 @@ static size_t bytes_of(const struct pods *p)
 		n += p->v[i]->size;
 	for (size_t i = 0; i < p->n_nodes; i++)
 		n += p->nodes[i] ? node__size(p->nodes[i]->n_labels) : 0;
-	return n + bytes_of_texts(&p->namespaces) + bytes_of_texts(&p->nodes_named) +
-	       bytes_of_texts(&p->labels);
+	return n + pool_bytes(&p->namespaces) + pool_bytes(&p->node_names) + pool_bytes(&p->labels);
 }
 
 static void cleanup_json(json_t **j)
@@ -57,14 +56,14 @@ static void test_put(void **state)
 		     "'n1', 'hostNetwork': true}, 'status': {'phase': 'Running','podIP': "
 		     "'10.1.0.5', 'podIPs': [{'ip': '10.1.0.5'}, {'ip': 'FD00:0::5'}]}}");
 	JSON bare = json("{'metadata': {'namespace': 'shop', 'name': 'web-2', 'uid': 'u2'}}");
-	struct pod_facts f;
+	struct pod_info f;
 	char buf[46];
 
 	assert_int_equal(pods__put(p, full), 1);
 	assert_int_equal(pods__put(p, full), 0);
 	assert_int_equal(pods__put(p, bare), 1);
 	assert_int_equal(pods__count(p), 2);
-	f = pod__facts(p, by_uid(p, "u1"));
+	f = pod__info(p, by_uid(p, "u1"));
 	assert_string_equal(f.ns, "shop");
 	assert_string_equal(f.name, "web-1");
 	assert_string_equal(f.uid, "u1");
@@ -72,27 +71,24 @@ static void test_put(void **state)
 	assert_true(f.host_network && f.deleting && f.phase == POD_RUNNING && f.n_ips == 2);
 	assert_string_equal(pod__ip(by_uid(p, "u1"), 0, buf), "10.1.0.5");
 	assert_string_equal(pod__ip(by_uid(p, "u1"), 1, buf), "fd00::5");
-	assert_true(pod__lives(by_uid(p, "u1")));
-	f = pod__facts(p, pods__by_name(p, "shop", "web-2"));
+	assert_true(pod__is_alive(by_uid(p, "u1")));
+	f = pod__info(p, pods__by_name(p, "shop", "web-2"));
 	assert_true(!*f.node && !f.host_network && !f.deleting && f.phase == POD_PENDING &&
 		    !f.n_ips);
-	assert_false(pod__lives(by_uid(p, "u2")));
+	assert_false(pod__is_alive(by_uid(p, "u2")));
 	assert_null(pods__by_name(p, "shop", "web"));
 	assert_null(pods__by_name(p, "sho", "web-1"));
 	assert_null(by_uid(p, "u"));
 
-	/* what changes: an address, and what does not: something that nobody asks for */
+	/* an address is a change; a field that is not cached is not */
 	json_object_set_new(full, "spec", json("{'nodeName': 'n1', 'hostNetwork': true, 'x': 1}"));
 	assert_int_equal(pods__put(p, full), 0);
 	json_object_set_new(full, "status", json("{'phase': 'Failed', 'podIP': '10.1.0.6'}"));
 	assert_int_equal(pods__put(p, full), 1);
-	assert_false(pod__lives(by_uid(p, "u1")));
+	assert_false(pod__is_alive(by_uid(p, "u1")));
 	assert_string_equal(pod__ip(by_uid(p, "u1"), 0, buf), "10.1.0.6");
 
-	/*
-	 * another pod of the same name takes the place; that the first is gone does not take it
-	 * away
-	 */
+	/* a new pod of the same name replaces it, and survives the deletion of the first */
 	json_object_set_new(json_object_get(bare, "metadata"), "uid", json("'u3'"));
 	assert_int_equal(pods__put(p, bare), 1);
 	assert_int_equal(pods__count(p), 2);
@@ -100,7 +96,7 @@ static void test_put(void **state)
 	json_object_set_new(json_object_get(bare, "metadata"), "uid", json("'u2'"));
 	assert_int_equal(pods__remove(p, bare), 0);
 	assert_non_null(pods__by_name(p, "shop", "web-2"));
-	/* who tells only the name means who has it */
+	/* without a UID, the pod is removed by name */
 	json_object_del(json_object_get(bare, "metadata"), "uid");
 	assert_int_equal(pods__remove(p, bare), 1);
 	assert_int_equal(pods__remove(p, bare), 0);
@@ -110,7 +106,7 @@ static void test_put(void **state)
 
 #define META "'metadata': {'namespace': 'a', 'name': 'b', 'uid': 'c'"
 
-/* Those that have an id, which the container runtime has chosen. */
+/* Only containers that have an ID are cached. */
 static void test_containers(void **state)
 {
 	PODS p = pods__new();
@@ -182,10 +178,10 @@ static void test_malformed(void **state)
 	assert_int_equal(pods__remove(p, name), -EINVAL);
 	assert_int_equal(pods__put_node(p, name), -EINVAL);
 	assert_int_equal(pods__remove_node(p, name), -EINVAL);
-	/* odd, but sound */
+	/* unusual, but valid */
 	assert_int_equal(put(p, json("{" META "}, 'spec': null, 'status': {'phase': 'Dreaming'}}")),
 			 1);
-	assert_int_equal(pod__facts(p, by_uid(p, "c")).phase, POD_UNKNOWN);
+	assert_int_equal(pod__info(p, by_uid(p, "c")).phase, POD_UNKNOWN);
 	memset(text, 'x', 1024);
 	assert_int_equal(
 		put(p, json("{'metadata': {'namespace': 'a', 'name': '%s', 'uid': 'c'}}", text)),
@@ -195,7 +191,7 @@ static void test_malformed(void **state)
 
 static bool has_node(const struct pods *p, const char *name)
 {
-	return pods__find_node(p, texts__find(&p->nodes_named, name));
+	return pods__find_node(p, label_pool__find(&p->node_names, name));
 }
 
 static void test_nodes(void **state)
@@ -224,7 +220,7 @@ static void test_nodes(void **state)
 	assert_int_equal(pods__remove_node(p, n1), 1);
 	assert_int_equal(pods__remove_node(p, n1), 0);
 	assert_false(has_node(p, "n1"));
-	assert_string_equal(pod__facts(p, by_uid(p, "uid-web")).node, "n1");
+	assert_string_equal(pod__info(p, by_uid(p, "uid-web")).node, "n1");
 }
 
 /* --- selectors -------------------------------------------------------------------------------------------- */
@@ -284,7 +280,7 @@ static void test_matches(void **state)
 		{"nodes: [n2]", false},
 		{"nodeLabels: {zone: a}", true},
 		{"nodeLabels: {zone: a, disk: ssd}", false},
-		/* either: as Chaos Mesh joins them */
+		/* either matches, as in Chaos Mesh */
 		{"nodes: [n2], nodeLabels: {zone: a}", true},
 		{"nodes: [n2], nodeLabels: {zone: b}", false},
 		{"phases: [Pending, Running]", true},
@@ -321,7 +317,7 @@ static void test_matches(void **state)
 
 /* --- many ------------------------------------------------------------------------------------------------- */
 
-/* A pod of a Deployment, as the API server of a cluster in use tells it. */
+/* A pod of a Deployment, as a real API server returns it. */
 static json_t *make_many(int i, int generation)
 {
 	return json("{'metadata': {'namespace': 'team-%d', 'name': "
@@ -351,10 +347,7 @@ static void test_many(void **state)
 	first = bytes_of(p);
 	print_message("%d pods: %zu bytes each\n", N, first / N);
 	assert_true(first / N < 400);
-	/*
-	 * Some replaced, taken away and put back: all are found, and memory has only a few free
-	 * places more.
-	 */
+	/* After replacing, removing and adding pods, all are found and memory has barely grown. */
 	for (int i = 0; i < SOME; i++)
 		assert_int_equal(put(p, make_many(i, 1)), 1);
 	for (int i = 0; i < SOME; i++) {

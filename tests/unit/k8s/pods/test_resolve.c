@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Who is meant: members of a selector as pods come and go, places, what is picked, and what is
- * refused in which words.
- */
+/* Resolving selectors: members as pods come and go, instance names, picks, and error messages. */
 #include "resolve.h"
 
 static void test_members(void **state)
@@ -35,7 +32,7 @@ static void test_members(void **state)
 	json_decref(want);
 }
 
-/* They do not depend on who else is there. */
+/* Instance names do not depend on which other pods exist. */
 static void test_places(void **state)
 {
 	static const struct {
@@ -65,7 +62,7 @@ static void test_places(void **state)
 	}
 }
 
-/* A pod is a member from its address to its end; one told to end still talks. */
+/* A pod is a member from getting an address until it has terminated, also while terminating. */
 static void test_churn(void **state)
 {
 	PODS p = cluster();
@@ -99,7 +96,7 @@ static void test_churn(void **state)
 	json_decref(none);
 }
 
-/* A container that no pod has: the run waits, and says which ones there are. */
+/* If no pod has the container, the run waits, and lists the containers that exist. */
 static void test_container(void **state)
 {
 	struct pods *p = cluster();
@@ -160,12 +157,12 @@ static void test_pick(void **state)
 	for (uint32_t seed = 1; seed <= 100; seed++)
 		seen[n_picked(p, "{'mode': 'random-max-percent', 'value': 60}", seed)] = true;
 	assert_true(!seen[0] && seen[1] && seen[2] && seen[3] && !seen[4]);
-	/* all who see the same choose the same, wherever they are */
+	/* all nodes pick the same pods */
 	assert_int_equal(resolve__pods(p, &o, "n1", NULL, &first, &err), 0);
 	assert_int_equal(resolve__pods(p, &o, "n2", NULL, &second, &err), 0);
 	assert_true(json_equal(first.picked, second.picked));
 	assert_int_equal(json_array_size(json_object_get(first.picked, "web/0")), 2);
-	/* what was picked stays: nobody joins, one that is replaced is still one of them */
+	/* picks are stable: no pod joins, and a replaced pod stays a member */
 	comes_to(p, &o, picked, "web/0: [web/web-2] web/web-5");
 	put(p, make_pod("shop/web-0", "n1", "'app': 'web'", "10.1.0.9"));
 	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'web-2', 'uid': 'new'}, "
@@ -181,7 +178,7 @@ static void test_pick(void **state)
 	json_decref(strange);
 }
 
-/* One that is about to end is not picked. */
+/* A terminating pod is not picked. */
 static void test_pick_ending(void **state)
 {
 	PODS p = pods__new();
@@ -217,9 +214,9 @@ static void test_nothing(void **state)
 	      NOTHING("pods:shop (node n3)") "each of its conditions is met by a pod, but no pod "
 					     "meets all");
 	fails(p, "'e': {'pods': {'name': 'wep-1'}}", "", -ENOENT,
-	      NOTHING("pod:shop/wep-1") "no pod is called `wep-1`; did you mean `web-1`?");
+	      NOTHING("pod:shop/wep-1") "no pod is named `wep-1`; did you mean `web-1`?");
 	fails(p, "'e': {'pods': {'names': ['other/web-2']}}", "", -ENOENT,
-	      NOTHING("pods:other/web-2") "no pod is called `web-2`; did you mean `web-1`?");
+	      NOTHING("pods:other/web-2") "no pod is named `web-2`; did you mean `web-1`?");
 	fails(p, "'e': {'pods': {'labels': {'app': 'wep'}}}", "", -ENOENT,
 	      NOTHING("pods:shop/app=wep") "of 6 pods in its namespaces none has app=wep; there, "
 					   "`app` is web, db");
@@ -234,8 +231,7 @@ static void test_nothing(void **state)
 								"not match");
 	fails(p, "'e': {'pods': {'labels': {'app': 'db'}}, 'not': {'pods': {'name': 'db-0'}}}", "",
 	      -ENOENT,
-	      NOTHING("pods:shop/app=db but not pod:shop/db-0") "`not` leaves none of the 1 "
-								"that match");
+	      NOTHING("pods:shop/app=db but not pod:shop/db-0") "`not` excludes all matching pods (1)");
 	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'db-0', 'uid': '7', 'labels': "
 		    "{'app':'db'}}, 'status': {'phase': 'Pending'}}"));
 	fails(p, "'e': {'pods': {'labels': {'app': 'db'}}}", "", -ENOENT,
@@ -263,27 +259,26 @@ static void test_refused(void **state)
 	      "spec.endpoints.a: the selector matches all 8 pods of the cluster; to allow that, "
 	      "set spec.maxEndpoints");
 	fails(p, WEB, ", 'maxEndpoints': 4", -EINVAL,
-	      "spec.maxEndpoints: the selectors choose 5 pods, 4 are allowed");
+	      "spec.maxEndpoints: the selectors match 5 pods, 4 are allowed");
 	/* each pod counts once */
 	fails(p, WEB ", 'w': {'pods': {'namespace': 'shop'}}", ", 'maxEndpoints': 5", -EINVAL,
-	      "spec.maxEndpoints: the selectors choose 6 pods, 5 are allowed");
+	      "spec.maxEndpoints: the selectors match 6 pods, 5 are allowed");
 	comes_to(p, &web, NULL, "web/0: web/web-1 [web/web-2] web/web-3 [web/web-4] web/web-5");
-	/* later one more is one too many */
+	/* the limit also applies later */
 	put(p, make_pod("shop/web-6", "n1", "'app': 'web'", "10.1.0.6"));
 	assert_int_equal(resolve__pods(p, &web, "n1", none, &r, &err), -EINVAL);
-	/* all but one is not all; and it may become all later */
+	/* all but one is allowed, even if it becomes all later */
 	put(p, json("{'metadata': {'namespace': 'shop', 'name': 'agent', 'uid': 'h', 'labels': "
 		    "{'app':'agent'}}, 'spec': {'nodeName': 'n1', 'hostNetwork': true}, "
 		    "'status':{'phase': 'Running', 'podIP': '192.168.0.1'}}"));
 	fails(p, "'a': {'pods': {'labels': {'app': 'agent'}}}", "", -EINVAL,
-	      "spec.endpoints.a: pod `shop/agent` is in its node's own network (hostNetwork): a "
-	      "fault on it would hit the node");
-	/* others match too: they are chosen, and it is said */
+	      "spec.endpoints.a: pod `shop/agent` uses hostNetwork: a fault on it would hit the node");
+	/* other pods match too: they are selected, with a warning */
 	assert_int_equal(resolve__pods(p, &most, "n1", NULL, &r, &err), 0);
 	assert_string_equal(members(&r), "a/0: a/web-1");
-	assert_string_equal(r.left_out,
-			    "spec.endpoints.a: pod `shop/agent` is in its node's own network "
-			    "(hostNetwork): a fault on it would hit the node");
+	assert_string_equal(
+		r.left_out,
+		"spec.endpoints.a: pod `shop/agent` uses hostNetwork: a fault on it would hit the node");
 	resolution__reset(&r);
 	assert_int_equal(resolve__pods(p, &all, "n1", none, &r, &err), 0);
 	assert_int_equal(r.n_all, 9);

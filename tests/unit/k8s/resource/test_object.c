@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Objects of the API: what they become, what is refused and by which path, and that the child reads
- * the same.
- */
+/* Parsing API objects: the result, the field paths in errors, and the round trip to the child. */
 #include "unit/k8s/cluster.h"
 
 #include "unit/like.h"
@@ -49,7 +46,7 @@ static struct cluster_object load(const char *text)
 	if (object__load(j, &o, &err))
 		fail_msg("%s\n%s", err.msg, text);
 	json_decref(j);
-	/* what the child is given is the same again: names, indexes of selectors, seed, faults */
+	/* the child's file parses to the same names, selector indexes, seed and faults */
 	if (experiment__parse_as("f", o.e->resolved, strlen(o.e->resolved), 1, NULL, &members,
 				 &again, &err))
 		fail_msg("%s\n%s", err.msg, o.e->resolved);
@@ -64,10 +61,9 @@ static struct cluster_object load(const char *text)
 
 static const char *describe(const struct experiment *e, size_t endpoint, size_t selector)
 {
-	static char words[300];
+	static char buf[300];
 
-	return selector__describe(&e->endpoints[endpoint].selectors[selector], words,
-				  sizeof(words));
+	return selector__describe(&e->endpoints[endpoint].selectors[selector], buf, sizeof(buf));
 }
 
 static void test_experiment(void **state)
@@ -193,7 +189,7 @@ static void test_refused(void **state)
 		"an experiment needs `spec`");
 	refused("{'apiVersion': 'netchaos.dev/v1alpha1', 'kind': 'Experiment', " META
 		", 'spec': {}, 'status': {'startAt': 'soon'}}",
-		"status.startAt: not an instant; expected 2026-01-31T12:00:00.000000Z");
+		"status.startAt: not a timestamp; expected 2026-01-31T12:00:00.000000Z");
 	refused(EXPERIMENT("'duration': 5"),
 		"spec.duration: `5` is not a valid duration; expected a number with ns us ms s "
 		"m h, e.g. 100ms");
@@ -275,10 +271,10 @@ static void test_refused_mesh(void **state)
 	assert_int_equal(n_wrong, 0);
 }
 
-/* The cluster's own pods are nobody's default. */
+/* The cluster's system pods are never selected by default. */
 static void test_system(void **state)
 {
-	static const char words[] = "system pods must be selected explicitly; expected ";
+	static const char reason[] = "system pods must be selected explicitly; expected ";
 	char message[300];
 
 #define SYSTEM "'metadata': {'name': 'x', 'namespace': 'kube-system', 'uid': '1'}"
@@ -296,15 +292,15 @@ static void test_system(void **state)
 
 	for (size_t i = 0; i < 3; i++)
 		cluster_object__reset(&o[i]);
-	snprintf(message, sizeof(message), "spec.selector: %s`namespaces: [kube-system]`", words);
+	snprintf(message, sizeof(message), "spec.selector: %s`namespaces: [kube-system]`", reason);
 	refused(SYSTEM_CHAOS("'labelSelectors': {'a': 'b'}"), message);
 	snprintf(message, sizeof(message), "spec.endpoints.x.pods: %s`namespace: kube-system`",
-		 words);
+		 reason);
 	refused(SYSTEM_ONE("'labels': {'a': 'b'}"), message);
 	assert_int_equal(n_wrong, 0);
 }
 
-/* Texts that no people write: deep, cut letters, huge. */
+/* Hostile input: deeply nested, invalid UTF-8, huge. */
 static void test_hostile(void **state)
 {
 	static const char *const heads[] = {"netchaos.dev/v1alpha1", "chaos-mesh.org/v1alpha1"};
@@ -326,7 +322,7 @@ static void test_hostile(void **state)
 		json_object_set_new(json_object_get(j, "spec"), "selector", deep);
 		assert_int_equal(object__load(j, &o, &err), -EINVAL);
 		assert_string_equal(err.msg, "spec: nested deeper than 32 levels");
-		/* long words of three bytes a letter, which messages cut somewhere */
+		/* long names of three-byte characters, which messages truncate */
 		for (size_t k = 0; k + 3 < sizeof(letters); k += 3)
 			memcpy(letters + k, "\xe2\x82\xac", 4);
 		json_object_clear(json_object_get(j, "spec"));

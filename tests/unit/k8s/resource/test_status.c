@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_status.c: what is written into an object's status, and who writes it: pure functions of the
- * object.
- */
+/* test_status.c: the pure functions that compute an object's status and decide who writes it. */
 #include "unit/k8s/quoted.h"
 
 #include "k8s/resource/timestamp.h"
@@ -27,7 +24,7 @@ static void assert_json(json_t *j, const char *expected)
 	json_decref(j);
 }
 
-static void instants_survive_the_way_there_and_back(void **state)
+static void timestamps_round_trip(void **state)
 {
 	int64_t ns;
 	char buf[40];
@@ -42,7 +39,7 @@ static void instants_survive_the_way_there_and_back(void **state)
 	assert_int_equal(ns, 1700000000500000000LL);
 }
 
-static void what_is_no_instant_is_refused(void **state)
+static void invalid_timestamps_are_refused(void **state)
 {
 	static const char *const bad[] = {"",
 					  "now",
@@ -59,7 +56,7 @@ static void what_is_no_instant_is_refused(void **state)
 		assert_int_equal(timestamp__parse(bad[i], &ns), -EINVAL);
 }
 
-static void a_diff_makes_the_one_into_the_other(void **state)
+static void a_diff_is_a_merge_patch(void **state)
 {
 	json_t *have = json("{'a':1,'b':{'x':1,'y':2},'gone':[1]}"),
 	       *want = json("{'a':1,'b':{'x':1,'y':3},'c':{'n':[]}}");
@@ -83,10 +80,10 @@ static const char *const members =
 	"a','namespace':'shop','name':'a','here':true},{'place':'web/"
 	"b','namespace':'shop','name':'b','here':false}]}]}";
 
-static void a_node_says_what_its_pods_had(void **state)
+static void a_node_reports_the_hits_of_its_pods(void **state)
 {
 	json_t *l = json("%s", live), *m = json("%s", members);
-	struct node_facts f = {
+	struct node_status_input f = {
 		.phase = NODE_RUNNING,
 		.agent = "chaos-x",
 		.segments = 1,
@@ -114,26 +111,26 @@ static void a_node_says_what_its_pods_had(void **state)
 	json_decref(m);
 }
 
-static const char *message_of(struct node_facts *f)
+static const char *message_of(struct node_status_input *f)
 {
-	static char words[300];
+	static char message[300];
 	json_t *o = status__node(f);
 	const char *m = json__text(o, "message", "");
 
-	snprintf(words, sizeof(words), "%s", m ? m : "");
+	snprintf(message, sizeof(message), "%s", m ? m : "");
 	json_decref(o);
-	return words;
+	return message;
 }
 
 static void what_went_wrong_is_in_the_message(void **state)
 {
 	json_t *l = json("%s", live), *m = json("%s", members);
-	struct node_facts f = {.phase = NODE_RUNNING,
-			       .segments = 1,
-			       .start_at_ns = T0,
-			       .now_ns = T0 + 6 * NS_PER_S,
-			       .members = m,
-			       .live = l};
+	struct node_status_input f = {.phase = NODE_RUNNING,
+				      .segments = 1,
+				      .start_at_ns = T0,
+				      .now_ns = T0 + 6 * NS_PER_S,
+				      .members = m,
+				      .live = l};
 
 	assert_string_equal(message_of(&f), "");
 	/* A fault is on, and nothing is attached to the pod. */
@@ -148,7 +145,7 @@ static void what_went_wrong_is_in_the_message(void **state)
 	assert_string_equal(message_of(&f), "mine");
 	f.message = "cut within a letter: \xc3";
 	assert_string_equal(message_of(&f), "cut within a letter: ?");
-	/* At the end nothing is attached any more, and that is well if it was. */
+	/* Nothing is attached after the end, which is fine if something was before. */
 	f.message = NULL;
 	json_object_del(l, "warnings");
 	f.ended = true;
@@ -161,7 +158,7 @@ static void what_went_wrong_is_in_the_message(void **state)
 	json_decref(m);
 }
 
-/* Whatever a child may have written: words, or nothing, never a crash. */
+/* Whatever a child has written, the result is a message or nothing, never a crash. */
 static void a_hostile_live_file_is_survived(void **state)
 {
 	static const char *const texts[] = {
@@ -172,7 +169,7 @@ static void a_hostile_live_file_is_survived(void **state)
 
 	for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
 		json_t *l = json("%s", texts[i]), *o;
-		struct node_facts f = {
+		struct node_status_input f = {
 			.phase = NODE_RUNNING, .start_at_ns = T0, .members = m, .live = l};
 
 		o = status__node(&f);
@@ -184,7 +181,7 @@ static void a_hostile_live_file_is_survived(void **state)
 }
 
 /* The phase that the object gets, or keeps. */
-static const char *phase(const char *status, const struct object_facts *f)
+static const char *phase(const char *status, const struct object_status_input *f)
 {
 	static char is[32];
 	json_t *s = json("%s", status),
@@ -201,7 +198,7 @@ static const char *phase(const char *status, const struct object_facts *f)
 
 static void phases_follow_the_nodes(void **state)
 {
-	struct object_facts f = {.now_ns = T0 - 1};
+	struct object_status_input f = {.now_ns = T0 - 1};
 
 	assert_string_equal(phase("{}", &f), "Pending");
 	f.refused = "no";
@@ -214,7 +211,7 @@ static void phases_follow_the_nodes(void **state)
 	assert_string_equal(phase(NODES("Running", "Armed"), &f), "Running");
 	assert_string_equal(phase(NODES("Failed", "Running"), &f), "Running");
 	assert_string_equal(phase(NODES("Failed", "Failed"), &f), "Failed");
-	/* One that came early to its end: its pods may come back; the run goes on. */
+	/* A node has finished early. Its pods may come back, so the run continues. */
 	assert_string_equal(phase(NODES("Done", "Done"), &f), "Running");
 	f.paused = true;
 	assert_string_equal(phase(NODES("Paused", "Paused"), &f), "Paused");
@@ -228,14 +225,14 @@ static void phases_follow_the_nodes(void **state)
 	assert_string_equal(phase(NODES("Done", "Done"), &f), "Finished");
 	assert_string_equal(phase(NODES("Done", "Failed"), &f), "Failed");
 	assert_string_equal(phase("{'nodes':{}}", &f), "Finished");
-	/* A dead agent says nothing any more. */
-	f.now_ns = f.end_ns + STATUS_SILENT_NS;
+	/* A dead agent no longer updates its status. */
+	f.now_ns = f.end_ns + STATUS_GIVE_UP_NS;
 	assert_string_equal(phase(NODES("Done", "Running"), &f), "Finished");
 }
 
 static void what_is_final_stays(void **state)
 {
-	struct object_facts f = {
+	struct object_status_input f = {
 		.start_at_ns = T0, .end_ns = T0 + NS_PER_S, .now_ns = T0 + NS_PER_S, .stop = true};
 
 	assert_string_equal(phase("{'phase':'Finished','nodes':{}}", &f), "Finished");
@@ -260,10 +257,10 @@ static void conditions_are_those_that_kubectl_waits_for(void **state)
 	json_t *obj = json("{'metadata':{'generation':3},'status':{'observedGeneration':3,'nodes':{"
 			   "'n1':{'phase':'Running','pods':{'a/b':{'phase':'Injected'}}}}}}"),
 	       *d, *again;
-	struct object_facts f = {.chaosmesh = true,
-				 .start_at_ns = T0,
-				 .end_ns = T0 + 9 * NS_PER_S,
-				 .now_ns = T0 + NS_PER_S};
+	struct object_status_input f = {.chaosmesh = true,
+					.start_at_ns = T0,
+					.end_ns = T0 + 9 * NS_PER_S,
+					.now_ns = T0 + NS_PER_S};
 
 	d = status__object(obj, &f);
 	assert_string_equal(condition(d, "Started", "status"), "True");
@@ -281,57 +278,57 @@ static void conditions_are_those_that_kubectl_waits_for(void **state)
 	json_decref(obj);
 }
 
-static const char *message_with(const char *status, const struct object_facts *f,
+static const char *message_with(const char *status, const struct object_status_input *f,
 				const char *all_injected)
 {
 	json_t *s = json("%s", status), *obj = json_pack("{s:{},s:o}", "metadata", "status", s),
 	       *d = status__object(obj, f);
-	static char words[300];
+	static char message[300];
 
-	snprintf(words, sizeof(words), "%s: %s", json__text(d, "reason", "") ?: "",
+	snprintf(message, sizeof(message), "%s: %s", json__text(d, "reason", "") ?: "",
 		 json__text(d, "message", "") ?: "");
 	assert_string_equal(condition(d, "AllInjected", "status"), all_injected);
 	json_decref(d);
 	json_decref(obj);
-	return words;
+	return message;
 }
 
 #define RUNS "{'phase':'Running','pods':{'a/b':{'phase':'Injected'}}"
 
-/* Who was selected counts, not who has answered. */
+/* The nodes with selected pods count, not those that have responded. */
 static void a_node_that_does_not_confirm_is_named(void **state)
 {
 	json_t *nodes = json("{'n1':true,'n2':true}");
-	struct object_facts f = {.chaosmesh = true,
-				 .begun = true,
-				 .nodes = nodes,
-				 .nodes_since_ns = T0 - NS_PER_S,
-				 .start_at_ns = T0,
-				 .end_ns = T0 + 600 * NS_PER_S,
-				 .now_ns = T0 + NS_PER_S};
+	struct object_status_input f = {.chaosmesh = true,
+					.selected = true,
+					.nodes = nodes,
+					.nodes_since_ns = T0 - NS_PER_S,
+					.start_at_ns = T0,
+					.end_ns = T0 + 600 * NS_PER_S,
+					.now_ns = T0 + NS_PER_S};
 
 	assert_string_equal(message_with("{'nodes':{'n1':" RUNS "},'n2':" RUNS "}}}", &f, "True"),
 			    ": ");
 	assert_string_equal(message_with("{'nodes':{'n1':" RUNS "}}}", &f, "False"), ": ");
 	f.now_ns = T0 + 60 * NS_PER_S;
-	assert_string_equal(message_with("{'nodes':{'n1':" RUNS "}}}", &f, "False"),
-			    "NodeSilent: node n2 does not confirm its faults: its agent does not "
-			    "answer");
+	assert_string_equal(
+		message_with("{'nodes':{'n1':" RUNS "}}}", &f, "False"),
+		"NodeSilent: node n2 does not confirm its faults: its agent is not responding");
 	assert_string_equal(
 		message_with("{'nodes':{'n1':" RUNS
 			     "},'n2':{'phase':'Missing','reason':'NoAgent','message':'no agent'}}}",
 			     &f, "False"),
 		"NoAgent: node n2: no agent");
-	/* It has answered once, and then no more. */
+	/* It has responded once, and then no more. */
 	assert_string_equal(
 		message_with("{'nodes':{'n1':" RUNS "},'n2':" RUNS
 			     ",'seenAt':'2027-01-15T08:00:05.000000Z'}}}",
 			     &f, "False"),
-		"NodeSilent: node n2 does not confirm its faults: its agent does not answer");
+		"NodeSilent: node n2 does not confirm its faults: its agent is not responding");
 	json_decref(nodes);
 }
 
-static void only_a_first_one_may_write_the_start(void **state)
+static void only_the_first_agent_writes_the_start(void **state)
 {
 	json_t *obj = json("{'metadata':{'resourceVersion':'7','generation':2}}"),
 	       *picked = json("{'web/0':['shop/a']}");
@@ -352,13 +349,13 @@ static void only_a_first_one_may_write_the_start(void **state)
 	json_decref(obj);
 }
 
-static void nodes_take_turns(void **state)
+static void nodes_are_staggered(void **state)
 {
 	json_t *obj = json("{'status':{'nodes':{'b':{},'a':{},'c':{}}}}");
 
-	assert_int_equal(coordinate__delay(obj, "a"), 0);
-	assert_int_equal(coordinate__delay(obj, "c"), 2 * NS_PER_S);
-	assert_true(coordinate__delay(obj, "stranger") >= 5 * NS_PER_S);
+	assert_int_equal(coordinate__status_delay(obj, "a"), 0);
+	assert_int_equal(coordinate__status_delay(obj, "c"), 2 * NS_PER_S);
+	assert_true(coordinate__status_delay(obj, "stranger") >= 5 * NS_PER_S);
 	json_decref(obj);
 }
 
@@ -368,22 +365,22 @@ static void versions_do_not_go_back(void **state)
 	       *b = json("{'metadata':{'resourceVersion':'100'}}"),
 	       *odd = json("{'metadata':{'resourceVersion':'x'}}");
 
-	assert_true(coordinate__older(a, b));
-	assert_false(coordinate__older(b, a));
-	assert_false(coordinate__older(odd, b));
+	assert_true(coordinate__is_older(a, b));
+	assert_false(coordinate__is_older(b, a));
+	assert_false(coordinate__is_older(odd, b));
 	json_decref(a);
 	json_decref(b);
 	json_decref(odd);
 }
 
-UNIT_TESTS(cmocka_unit_test(instants_survive_the_way_there_and_back),
-	   cmocka_unit_test(what_is_no_instant_is_refused),
-	   cmocka_unit_test(a_diff_makes_the_one_into_the_other),
-	   cmocka_unit_test(a_node_says_what_its_pods_had),
+UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
+	   cmocka_unit_test(invalid_timestamps_are_refused),
+	   cmocka_unit_test(a_diff_is_a_merge_patch),
+	   cmocka_unit_test(a_node_reports_the_hits_of_its_pods),
 	   cmocka_unit_test(what_went_wrong_is_in_the_message),
 	   cmocka_unit_test(a_hostile_live_file_is_survived),
 	   cmocka_unit_test(phases_follow_the_nodes), cmocka_unit_test(what_is_final_stays),
 	   cmocka_unit_test(conditions_are_those_that_kubectl_waits_for),
 	   cmocka_unit_test(a_node_that_does_not_confirm_is_named),
-	   cmocka_unit_test(only_a_first_one_may_write_the_start),
-	   cmocka_unit_test(nodes_take_turns), cmocka_unit_test(versions_do_not_go_back))
+	   cmocka_unit_test(only_the_first_agent_writes_the_start),
+	   cmocka_unit_test(nodes_are_staggered), cmocka_unit_test(versions_do_not_go_back))

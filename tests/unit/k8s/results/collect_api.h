@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/*
- * collect_api.h: an API server of a few lines for collectors of several nodes, and the records of
- * these nodes.
- */
+/* collect_api.h: a fake API server for the collectors of several nodes, and their records. */
 #ifndef TEST_AGENT_COLLECT_API_H
 #define TEST_AGENT_COLLECT_API_H
 
@@ -23,11 +20,11 @@
 #define UID "0b1c2d3e-0000-4000-8000-000000000001"
 #define S 1000000000LL
 
-struct asked {
+struct sent_request {
 	struct kube_request rq;
 	char *method, *path;
 	json_t *body;
-	struct asked *next;
+	struct sent_request *next;
 };
 
 static struct world {
@@ -35,15 +32,15 @@ static struct world {
 	json_t *obj, *maps;
 	json_int_t version;
 	int64_t now;
-	struct asked *first;
+	struct sent_request *first;
 	unsigned int fail;	/* so many requests fail with 500 */
-	unsigned int conflicts; /* so many guarded patches meet another's write */
+	unsigned int conflicts; /* so many conditional patches fail with a conflict */
 	unsigned int requests;
 } w;
 
 static int request(void *arg, const struct kube_request *r)
 {
-	struct asked *a = calloc(1, sizeof(*a)), **end = &w.first;
+	struct sent_request *a = calloc(1, sizeof(*a)), **end = &w.first;
 
 	(void)arg;
 	assert_true(r->path[0] == '/' && !strchr(r->path, ' '));
@@ -57,7 +54,7 @@ static int request(void *arg, const struct kube_request *r)
 	return 0;
 }
 
-static void asked__free(struct asked *a)
+static void asked__free(struct sent_request *a)
 {
 	json_decref(a->body);
 	free(a->method);
@@ -67,11 +64,11 @@ static void asked__free(struct asked *a)
 
 static void cancel(void *arg, const void *who)
 {
-	struct asked **at = &w.first;
+	struct sent_request **at = &w.first;
 
 	(void)arg;
 	while (*at) {
-		struct asked *a = *at;
+		struct sent_request *a = *at;
 
 		if (a->rq.arg != who) {
 			at = &a->next;
@@ -121,7 +118,7 @@ static void merge_patch(json_t *to, json_t *patch)
 	}
 }
 
-static int patch_object(const struct asked *a, json_t **ret)
+static int patch_object(const struct sent_request *a, json_t **ret)
 {
 	const json_t *want =
 		json_object_get(json_object_get(a->body, "metadata"), "resourceVersion");
@@ -142,7 +139,7 @@ static int patch_object(const struct asked *a, json_t **ret)
 	return 200;
 }
 
-static int do_map(const struct asked *a, json_t **ret)
+static int do_map(const struct sent_request *a, json_t **ret)
 {
 	static const char base[] = "/apis/netchaos.dev/v1alpha1/namespaces/shop/results";
 	const char *name = a->path + strlen(base);
@@ -166,8 +163,8 @@ static int do_map(const struct asked *a, json_t **ret)
 
 static bool answer_one(void)
 {
-	struct asked *a = w.first;
-	struct kube_response answer = {0};
+	struct sent_request *a = w.first;
+	struct kube_response respond = {0};
 	json_t *body = NULL;
 
 	if (!a)
@@ -176,16 +173,16 @@ static bool answer_one(void)
 	w.requests++;
 	if (w.fail) {
 		w.fail--;
-		answer.status = 500;
-		strcpy(answer.message, "etcdserver: request timed out");
+		respond.status = 500;
+		strcpy(respond.message, "etcdserver: request timed out");
 	} else {
-		answer.status =
+		respond.status =
 			strstr(a->path, "/status") ? patch_object(a, &body) : do_map(a, &body);
 	}
-	answer.body = body;
-	if (answer.status >= 400)
-		snprintf(answer.message, sizeof(answer.message), "status %d", answer.status);
-	a->rq.done(a->rq.arg, &answer);
+	respond.body = body;
+	if (respond.status >= 400)
+		snprintf(respond.message, sizeof(respond.message), "status %d", respond.status);
+	a->rq.done(a->rq.arg, &respond);
 	asked__free(a);
 	return true;
 }
@@ -306,7 +303,7 @@ static void record(const char *node)
 	assert_int_equal(record__pack(path, strcat(strcpy(name, path), ".gz"), &size, &err), 0);
 	assert_int_equal(record__chunk(name, 0, &base64, &err), 0);
 	assert_int_equal(size.chunks, 1);
-	record__map_name(UID, node, 0, name, sizeof(name));
+	record__result_name(UID, node, 0, name, sizeof(name));
 	json_object_set_new(w.maps, name,
 			    json_pack("{s:{s:{s:s}},s:{s:s}}", "metadata", "labels",
 				      RECORD_LABEL_RUN, record__label(UID, label, sizeof(label)),

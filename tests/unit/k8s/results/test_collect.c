@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * The collector against an API of a few lines: one of the nodes makes the report, once, whatever
- * goes wrong.
- */
+/* The collector against a fake API server: exactly one node builds the report, despite failures. */
 #include "unit/k8s/results/collect_api.h"
 
 static void test_report(void **state)
@@ -17,7 +14,7 @@ static void test_report(void **state)
 	drive(c, 100 * S);
 	assert_true(collector__done(c));
 	collector__free(c);
-	assert_word(status("verdict"), "unknown"); /* nobody looked for claims */
+	assert_word(status("verdict"), "unknown"); /* no lease was checked */
 	assert_word(json_object_get(status("summary"), "report"), "result/cut-chaos");
 	assert_word(json_object_get(status("collector"), "node"), "n1");
 	map = json_object_get(w.maps, "cut-chaos");
@@ -44,7 +41,7 @@ static void test_one_does_it(void **state)
 	a = collector("n1");
 	b = collector("n2");
 	collector__step(a);
-	assert_true(answer_one()); /* n1 has claimed */
+	assert_true(answer_one()); /* n1 has acquired the lease */
 	collector__put(b, w.obj);
 	drive(b, 30 * S);
 	assert_false(collector__done(b));
@@ -74,7 +71,7 @@ static void test_second_waits_for_first(void **state)
 	collector__free(b);
 }
 
-/* Answers fail, versions change under it: it comes to its end all the same. */
+/* The collector completes despite failed requests and conflicts. */
 static void test_trouble(void **state)
 {
 	struct collector *c;
@@ -101,7 +98,7 @@ static void test_missing(void **state)
 	record("n1");
 	record("n2");
 	tell("n3", "Running", 0);
-	/* what n2 says it has is not there */
+	/* the chunks that n2 reports do not exist */
 	json_object_del(w.maps, "chaos-0b1c2d3e-n2-00");
 	c = collector_with("n1", "{\"n1\":true,\"n4\":true}");
 	began = w.now;
@@ -140,7 +137,7 @@ static void test_nothing_recorded(void **state)
 	collector__free(c);
 }
 
-/* What claims to be a record and is not costs that node's part, not the report. */
+/* A corrupt record loses only that node's part, not the report. */
 static void test_hostile_record(void **state)
 {
 	static const char *const bad[] = {"", "AAAA", "!!", "H4sIAAAAAAAA"};
@@ -152,7 +149,7 @@ static void test_hostile_record(void **state)
 
 		snprintf(name, sizeof(name), "x%zu", i);
 		tell(name, "Done", 1);
-		json_object_set_new(w.maps, record__map_name(UID, name, 0, map, sizeof(map)),
+		json_object_set_new(w.maps, record__result_name(UID, name, 0, map, sizeof(map)),
 				    json_pack("{s:{s:{s:s}},s:{s:s}}", "metadata", "labels",
 					      RECORD_LABEL_RUN, UID, "binaryData", "chunk",
 					      bad[i]));
@@ -182,7 +179,7 @@ static void test_name_taken(void **state)
 	assert_word(json_object_get(status("summary"), "report"), "result/cut-0b1c2d3e-chaos");
 	collector__free(c);
 
-	/* one of its own kind, of an object before it, is replaced */
+	/* the Result of an earlier object of the same kind is replaced */
 	json_object_set_new(
 		w.maps, "cut-chaos",
 		json_pack("{s:{s:[{s:s}]}}", "metadata", "ownerReferences", "kind", "Experiment"));
@@ -194,10 +191,7 @@ static void test_name_taken(void **state)
 	collector__free(c);
 }
 
-/*
- * Deleted and made anew with its name, which nobody has told the collector: the new one has no
- * verdict yet.
- */
+/* The object was recreated without the collector knowing. The new one must not get the verdict. */
 static void test_other_object(void **state)
 {
 	struct collector *c;
@@ -231,25 +225,25 @@ static void test_judge(void **state)
 	json_t *have = NULL, *missing = NULL, *odd;
 	int64_t at = 0;
 
-	/* nobody has told: wait, if need be for ever */
-	assert_int_equal(collect__judge(w.obj, NULL, INT64_MAX, 0, &at, &have, &missing),
+	/* no node has reported, so wait indefinitely */
+	assert_int_equal(collect__check(w.obj, NULL, INT64_MAX, 0, &at, &have, &missing),
 			 COLLECT_NOT_YET);
 	assert_true(at == INT64_MAX);
 	tell("n1", "Done", 65);
 	tell("n2", "Paused", 0);
-	assert_int_equal(collect__judge(w.obj, NULL, 10 * S, 40 * S - 1, &at, &have, &missing),
+	assert_int_equal(collect__check(w.obj, NULL, 10 * S, 40 * S - 1, &at, &have, &missing),
 			 COLLECT_NOT_YET);
 	assert_true(at == 40 * S);
-	assert_int_equal(collect__judge(w.obj, NULL, 10 * S, 40 * S, &at, &have, &missing),
-			 COLLECT_GO);
-	/* a record of 65 chunks is none */
+	assert_int_equal(collect__check(w.obj, NULL, 10 * S, 40 * S, &at, &have, &missing),
+			 COLLECT_READY);
+	/* a record of 65 chunks is invalid */
 	assert_int_equal(json_array_size(have), 0);
 	assert_int_equal(json_array_size(missing), 2);
 	json_decref(have);
 	json_decref(missing);
 	odd = json_pack("{s:{s:[],s:i}}", "status", "nodes", "verdict", 1);
-	assert_int_equal(collect__judge(odd, odd, 0, COLLECT_WAIT_NS, &at, &have, &missing),
-			 COLLECT_GO);
+	assert_int_equal(collect__check(odd, odd, 0, COLLECT_WAIT_NS, &at, &have, &missing),
+			 COLLECT_READY);
 	json_decref(have);
 	json_decref(missing);
 	json_decref(odd);
@@ -263,7 +257,7 @@ static void test_short(void **state)
 		"attempted", 9, "herd", "kind", "none", "recovery", "time_s", "expectations",
 		"expr", "a == 1", "verdict", "pass", "reason", "", "expr", "b == 1", "verdict",
 		"fail", "reason", "it is 2");
-	json_t *o = collect__short(sum), *want;
+	json_t *o = collect__short_summary(sum), *want;
 
 	want = json_pack("{s:{s:s},s:{s:i},s:{s:s},s:{s:i,s:i,s:i},s:[{s:s,s:s,s:s}]}",
 			 "split_brain", "level", "L2", "writes", "acked", 7, "herd", "kind", "none",
@@ -273,14 +267,14 @@ static void test_short(void **state)
 	json_decref(o);
 	json_decref(want);
 	json_decref(sum);
-	o = collect__short(NULL);
+	o = collect__short_summary(NULL);
 	assert_int_equal(json_object_size(o), 1);
 	json_decref(o);
 }
 
-static void test_words(void **state)
+static void test_messages(void **state)
 {
-	char long_words[600];
+	char long_message[600];
 	json_t *o;
 
 	o = status__message(256, "a: ", "b");
@@ -289,14 +283,14 @@ static void test_words(void **state)
 	o = status__message(256, "", "\xff!");
 	assert_word(o, "?!");
 	json_decref(o);
-	/* every cut of characters of two bytes is UTF-8 */
-	for (size_t i = 0; i + 2 < sizeof(long_words); i += 2)
-		memcpy(long_words + i, "\xc3\xa4", 3);
-	o = status__message(256, "", long_words);
+	/* truncating two-byte characters always gives valid UTF-8 */
+	for (size_t i = 0; i + 2 < sizeof(long_message); i += 2)
+		memcpy(long_message + i, "\xc3\xa4", 3);
+	o = status__message(256, "", long_message);
 	assert_null(strchr(json_string_value(o), '?'));
 	assert_true(json_string_length(o) >= 250 && json_string_length(o) <= 256);
 	json_decref(o);
-	o = status__message(256, "x", long_words);
+	o = status__message(256, "x", long_message);
 	assert_null(strchr(json_string_value(o), '?'));
 	json_decref(o);
 }
@@ -311,4 +305,4 @@ UNIT_TESTS(cmocka_unit_test_setup_teardown(test_report, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_name_taken, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_other_object, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_judge, setup, teardown),
-	   cmocka_unit_test(test_short), cmocka_unit_test(test_words))
+	   cmocka_unit_test(test_short), cmocka_unit_test(test_messages))

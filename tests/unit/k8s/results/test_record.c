@@ -125,7 +125,7 @@ static void test_segments_stay_apart(void **state)
 	assert_file(path("node-1.example/9/events.jsonl"), a, sizeof(a) - 1);
 	assert_file(path("node-1.example/10/events.jsonl"), b, sizeof(b) - 1);
 	assert_int_equal(access(path("node-1.example/.hidden"), F_OK), -1);
-	/* never over what is there */
+	/* existing files are never overwritten */
 	assert_int_equal(unpack_all(chunks, path(""), "node-1.example", &err), -EEXIST);
 	assert_file(path("node-1.example/9/events.jsonl"), a, sizeof(a) - 1);
 	json_decref(chunks);
@@ -158,7 +158,7 @@ static void test_several_chunks(void **state)
 	assert_int_equal(unpack_all(chunks, path(""), "n1", &err), 0);
 	assert_file(path("n1/1/events.jsonl"), data, n);
 
-	/* one is missing: the last, the first, one in the middle; two change places; one is cut */
+	/* a chunk is missing (last, first, middle), two are swapped, or one is truncated */
 	for (int k = 0; k < 5; k++) {
 		bad = json_copy(chunks);
 		if (k < 3)
@@ -176,10 +176,10 @@ static void test_several_chunks(void **state)
 	json_decref(chunks);
 }
 
-/* Much is packed beside the loop; both ways come to the same. */
+/* A large record is packed by another process, with the same result. */
 static void test_beside_a_loop(void **state)
 {
-	size_t n = (size_t)RECORD_AT_ONCE + 1;
+	size_t n = (size_t)RECORD_INLINE_BYTES + 1;
 	_cleanup_free_ char *data = malloc(n);
 	struct record_size at_once = {0}, size = {0};
 	struct error err = {0};
@@ -188,10 +188,10 @@ static void test_beside_a_loop(void **state)
 
 	memset(data, 'x', n);
 	segment("run", "1", data, n - 1);
-	assert_int_equal(record__pack_begin(path("run"), path("out"), &job, &at_once, &err), 1);
+	assert_int_equal(record__pack_start(path("run"), path("out"), &job, &at_once, &err), 1);
 	assert_null(job);
 	segment("run", "1", data, n);
-	assert_int_equal(record__pack_begin(path("run"), path("out"), &job, &size, &err), 0);
+	assert_int_equal(record__pack_start(path("run"), path("out"), &job, &size, &err), 0);
 	while (!(r = record__pack_poll(job, &size, &err)))
 		assert_int_equal(
 			poll(&(struct pollfd){.fd = job__fd(job), .events = POLLIN}, 1, -1), 1);
@@ -200,17 +200,17 @@ static void test_beside_a_loop(void **state)
 	assert_int_equal(size.bytes, at_once.bytes);
 	assert_int_equal(size.chunks, at_once.chunks);
 
-	assert_int_equal(record__pack_begin(path("run"), path("no/out"), &job, &size, &err), 0);
+	assert_int_equal(record__pack_start(path("run"), path("no/out"), &job, &size, &err), 0);
 	while (!(r = record__pack_poll(job, &size, &err)))
 		assert_int_equal(
 			poll(&(struct pollfd){.fd = job__fd(job), .events = POLLIN}, 1, -1), 1);
 	assert_int_equal(r, -ENOENT);
-	assert_non_null(strstr(err.msg, "no/out: cannot be made"));
+	assert_non_null(strstr(err.msg, "no/out: cannot be created"));
 	job__free(job);
 
-	assert_int_equal(record__pack_begin(path("run"), path("out"), &job, &size, &err), 0);
+	assert_int_equal(record__pack_start(path("run"), path("out"), &job, &size, &err), 0);
 	job__free(job); /* while it works */
-	assert_int_equal(record__pack_begin(path("none"), path("out"), &job, &size, &err), -ENOENT);
+	assert_int_equal(record__pack_start(path("none"), path("out"), &job, &size, &err), -ENOENT);
 }
 
 static void test_too_big(void **state)
@@ -315,7 +315,7 @@ static void test_hostile_streams(void **state)
 	json_decref(odd);
 }
 
-/* A thousand times its size: no more than may be is ever on the disk, and then nothing. */
+/* A decompression bomb never uses more disk than the limit, and is then removed. */
 static void test_bomb(void **state)
 {
 	size_t n = (size_t)16 << 20;
@@ -337,12 +337,12 @@ static void test_names_of_objects(void **state)
 {
 	char a[RECORD_NAME_MAX], b[RECORD_NAME_MAX], name[254];
 
-	assert_string_equal(record__map_name("0123456789", "n1", 3, a, sizeof(a)),
+	assert_string_equal(record__result_name("0123456789", "n1", 3, a, sizeof(a)),
 			    "chaos-01234567-n1-03");
 	assert_string_equal(record__label("n1.example", a, sizeof(a)), "n1.example");
 	memset(name, 'x', 253);
 	name[253] = 0;
-	assert_int_equal(strlen(record__map_name("0123456789", name, 63, a, sizeof(a))), 253);
+	assert_int_equal(strlen(record__result_name("0123456789", name, 63, a, sizeof(a))), 253);
 	assert_int_equal(strlen(record__label(name, a, sizeof(a))), 63);
 	name[252] = 'y';
 	assert_string_not_equal(a, record__label(name, b, sizeof(b)));

@@ -22,7 +22,7 @@ static inline int unpack_all(const json_t *chunks, const char *dir, const char *
 		if (!r)
 			r = record_unpack__chunk(u, json_string_value(x), json_string_length(x),
 						 err);
-	r = r ? r : record_unpack__end(u, err);
+	r = r ? r : record_unpack__finish(u, err);
 	record_unpack__free(u);
 	return r;
 }

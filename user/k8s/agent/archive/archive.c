@@ -2,7 +2,7 @@
 #include "k8s/agent/archive/archive.h"
 
 #include "k8s/agent/archive/bucket.h"
-#include "k8s/agent/run/run_dir.h"
+#include "k8s/agent/run/work_dir.h"
 #include "k8s/agent/server/http.h"
 #include "k8s/client/json.h"
 #include "k8s/resource/timestamp.h"
@@ -23,20 +23,20 @@
 
 struct archive {
 	const struct agent_options *o;
-	const struct archive_limits *keep;
+	const struct archive_limits *limits;
 	struct kube *kube;
 	struct http_server *http;
 	struct bucket *bucket; /* NULL: none */
-	int64_t copy_at_ns;    /* when to copy the next report to it; INT64_MAX: all are copied */
+	int64_t upload_at_ns;  /* when to upload the next report; INT64_MAX if all are uploaded */
 };
 
-/* This file marks the directory of a report that was copied to the bucket. */
+/* This file marks the directory of a report that has been uploaded to the bucket. */
 #define COPIED "copied"
-enum { AGAIN_S = 60 }; /* after a failure */
+enum { RETRY_S = 60 }; /* after a failure */
 
 static const struct {
 	const char *name, *type, *link;
-	bool gzip; /* in a Result as NAME.gz */
+	bool gzip; /* stored in a Result as NAME.gz */
 } files[] = {
 	{"report.html", "text/html; charset=utf-8", "report", true},
 	{"junit.xml", "text/xml", "junit.xml"},
@@ -45,13 +45,13 @@ static const struct {
 
 /* --- the directories, NAMESPACE_RESULT_RUN -------------------------------------------------------- */
 
-/* The name of an incomplete directory begins with a dot. */
-static bool is_dir(const char *s, size_t n)
+/* The name of an incomplete directory starts with a dot. */
+static bool is_report_name(const char *s, size_t n)
 {
 	return n && *s != '.' && strspn(s, "abcdefghijklmnopqrstuvwxyz0123456789.-_") >= n;
 }
 
-struct kept {
+struct archived_report {
 	char name[NAME_MAX + 1];
 	int64_t at_ns;
 	size_t newer; /* how many reports of its namespace are newer */
@@ -59,27 +59,28 @@ struct kept {
 
 static int newest_first(const void *a, const void *b)
 {
-	const struct kept *x = a, *y = b;
+	const struct archived_report *x = a, *y = b;
 
 	return CMP(y->at_ns, x->at_ns);
 }
 
 static int by_namespace(const void *a, const void *b)
 {
-	const char *x = ((const struct kept *)a)->name, *y = ((const struct kept *)b)->name;
+	const char *x = ((const struct archived_report *)a)->name,
+		   *y = ((const struct archived_report *)b)->name;
 
 	return strncmp(x, y, strcspn(x, "_") + 1) ?: newest_first(a, b);
 }
 
-static int by_turn(const void *a, const void *b)
+static int round_robin(const void *a, const void *b)
 {
-	const struct kept *x = a, *y = b;
+	const struct archived_report *x = a, *y = b;
 
 	return CMP(x->newer, y->newer) ?: newest_first(a, b);
 }
 
-/* First the newest report of each namespace, then the second newest of each, and so on. */
-static void take_turns(struct kept *v, size_t n)
+/* Sort round-robin: the newest report of each namespace, then the second newest, and so on. */
+static void sort_round_robin(struct archived_report *v, size_t n)
 {
 	if (!n)
 		return;
@@ -87,21 +88,21 @@ static void take_turns(struct kept *v, size_t n)
 	for (size_t i = 1; i < n; i++)
 		if (!strncmp(v[i].name, v[i - 1].name, strcspn(v[i].name, "_") + 1))
 			v[i].newer = v[i - 1].newer + 1;
-	qsort(v, n, sizeof(*v), by_turn);
+	qsort(v, n, sizeof(*v), round_robin);
 }
 
-/* All directories, the newest first. NULL: there are none. */
-static struct kept *list(const struct archive *a, size_t *ret_n)
+/* All reports, the newest first, or NULL if there are none. */
+static struct archived_report *list(const struct archive *a, size_t *ret_n)
 {
 	_cleanup_closedir_ DIR *d = opendir(a->o->dir);
-	struct kept *v = NULL;
+	struct archived_report *v = NULL;
 
 	*ret_n = 0;
 	for (const struct dirent *e; d && (e = readdir(d));) {
 		struct stat st;
-		struct kept *k;
+		struct archived_report *k;
 
-		if (!is_dir(e->d_name, strlen(e->d_name)) ||
+		if (!is_report_name(e->d_name, strlen(e->d_name)) ||
 		    fstatat(dirfd(d), e->d_name, &st, 0) < 0 || !S_ISDIR(st.st_mode))
 			continue;
 		k = ARRAY_ADD(v, *ret_n);
@@ -113,36 +114,37 @@ static struct kept *list(const struct archive *a, size_t *ret_n)
 	return v;
 }
 
-static void drop_old(const struct archive *a)
+static void apply_retention(const struct archive *a)
 {
-	const struct archive_limits *keep = a->keep;
+	const struct archive_limits *limits = a->limits;
 	uint64_t bytes = 0;
 	size_t n;
-	_cleanup_free_ struct kept *v = list(a, &n);
+	_cleanup_free_ struct archived_report *v = list(a, &n);
 
-	take_turns(v, n);
+	sort_round_robin(v, n);
 	for (size_t i = 0; i < n; i++) {
-		_cleanup_free_ char *path = run_dir__path(a->o->dir, v[i].name);
+		_cleanup_free_ char *path = work_dir__path(a->o->dir, v[i].name);
 
-		bytes += run_dir__bytes(path);
-		if ((keep->runs && i >= keep->runs) || (keep->bytes && bytes > keep->bytes) ||
-		    (keep->age_ns && v[i].at_ns < clock__realtime() - keep->age_ns))
+		bytes += work_dir__bytes(path);
+		if ((limits->runs && i >= limits->runs) ||
+		    (limits->bytes && bytes > limits->bytes) ||
+		    (limits->age_ns && v[i].at_ns < clock__realtime() - limits->age_ns))
 			run_dir__remove(path);
 	}
 }
 
-/* --- from the Results ------------------------------------------------------------------------- */
+/* --- saving Results --------------------------------------------------------------------------- */
 
 static int write_file(const char *directory, const char *name, const void *v, size_t n)
 {
-	_cleanup_free_ char *path = run_dir__path(directory, name);
+	_cleanup_free_ char *path = work_dir__path(directory, name);
 	_cleanup_close_ int fd = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
 
 	return fd < 0 ? -errno : file__write_all(fd, v, n);
 }
 
-/* A file that did not fit into the Result is missing there: skip it. */
-static int write_part(const char *directory, const json_t *result, size_t i)
+/* A file that did not fit into the Result is skipped. */
+static int write_result_file(const char *directory, const json_t *result, size_t i)
 {
 	char key[32];
 	const json_t *v;
@@ -161,7 +163,7 @@ static int write_part(const char *directory, const json_t *result, size_t i)
 	return n < 0 ? (int)n : write_file(directory, key, bytes, (size_t)n);
 }
 
-/* When the report was written. The Result may be older: it can be of an earlier run. */
+/* When the report was written. The Result itself may be older, if an earlier run created it. */
 static int64_t written_at(const json_t *result)
 {
 	const json_t *meta = json_object_get(result, "metadata"), *change;
@@ -174,7 +176,7 @@ static int64_t written_at(const json_t *result)
 	return last;
 }
 
-/* After a restart, all Results come again: the time of the directory must be that of its report. */
+/* All Results are listed again after a restart, so a directory gets the time of its report. */
 static int set_time(const char *directory, const json_t *result)
 {
 	const int64_t at = written_at(result);
@@ -184,45 +186,57 @@ static int set_time(const char *directory, const json_t *result)
 	return utimensat(AT_FDCWD, directory, t, 0) < 0 ? -errno : 0;
 }
 
+/* Write the report to @temporary, and then rename that, so that @directory is always complete. */
+static int write_report(const char *temporary, const char *directory, const json_t *result)
+{
+	int r;
+
+	run_dir__remove(temporary);
+	if (mkdir(temporary, 0700) < 0)
+		return -errno;
+	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
+		r = write_result_file(temporary, result, i);
+		if (r)
+			return r;
+	}
+	r = set_time(temporary, result);
+	if (r)
+		return r;
+	return rename(temporary, directory) < 0 ? -errno : 0;
+}
+
 static void save(struct archive *a, const json_t *result)
 {
 	const char *run = json__text(json_object_get(json_object_get(result, "metadata"), "labels"),
 				     RECORD_LABEL_RUN, "");
-	_cleanup_free_ char *directory = NULL, *coming = NULL;
+	_cleanup_free_ char *directory = NULL, *temporary = NULL;
 	char name[NAME_MAX + 1];
-	int r = 0;
+	int r;
 
 	snprintf(name, sizeof(name), "%s_%s_%s", kube__meta(result, "namespace") ?: "",
 		 kube__meta(result, "name"), run);
-	if (!is_dir(name, strlen(name)))
+	if (!is_report_name(name, strlen(name)))
 		return;
 	directory = xasprintf("%s/%s", a->o->dir, name);
-	coming = xasprintf("%s/.%s", a->o->dir, name);
+	temporary = xasprintf("%s/.%s", a->o->dir, name);
 	if (!access(directory, F_OK))
 		return;
-	run_dir__remove(coming);
-	if (mkdir(coming, 0700) < 0)
-		r = -errno;
-	for (size_t i = 0; i < ARRAY_SIZE(files) && !r; i++)
-		r = write_part(coming, result, i);
-	r = r ?: set_time(coming, result);
-	if (!r && rename(coming, directory) < 0)
-		r = -errno;
+	r = write_report(temporary, directory, result);
 	if (r)
 		log_warn("%s: %s", directory, strerror(-r));
-	if (a->copy_at_ns == INT64_MAX)
-		a->copy_at_ns = 0;
-	drop_old(a);
+	if (a->upload_at_ns == INT64_MAX)
+		a->upload_at_ns = 0;
+	apply_retention(a);
 }
 
 /* --- the bucket ------------------------------------------------------------------------------- */
 
-static int copy_report(struct archive *a, const char *directory, struct error *err)
+static int upload_report(struct archive *a, const char *directory, struct error *err)
 {
 	_cleanup_free_ char *path = xasprintf("%s/%s", a->o->dir, directory);
-	int r = 0;
+	int r;
 
-	for (size_t i = 0; i < ARRAY_SIZE(files) && !r; i++) {
+	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
 		_cleanup_free_ char *name = xasprintf("%s/%s", directory, files[i].name),
 				    *from = xasprintf("%s/%s%s", a->o->dir, name,
 						      files[i].gzip ? ".gz" : ""),
@@ -233,56 +247,55 @@ static int copy_report(struct archive *a, const char *directory, struct error *e
 		if (file__read_at(AT_FDCWD, from, RECORD_BYTES_MAX, false, &bytes, &n))
 			continue;
 		r = bucket__put(a->bucket, name, files[i].type, files[i].gzip, bytes, n, err);
+		if (r)
+			return r;
 	}
-	if (r)
-		return r;
 	r = write_file(path, COPIED, "", 0);
 	return r ? err__set(err, r, "%s: %s", path, strerror(-r)) : 0;
 }
 
-/* Copy one report at a time, so that the HTTP server can answer in between. */
-static void copy_next(struct archive *a)
+/* Upload one report at a time, so that the HTTP server can respond in between. */
+static void upload_next(struct archive *a)
 {
 	size_t n;
-	_cleanup_free_ struct kept *v = NULL;
+	_cleanup_free_ struct archived_report *v = NULL;
 	struct error err = {0};
 
-	if (!a->bucket || clock__now() < a->copy_at_ns)
+	if (!a->bucket || clock__now() < a->upload_at_ns)
 		return;
-	a->copy_at_ns = INT64_MAX;
+	a->upload_at_ns = INT64_MAX;
 	v = list(a, &n);
 	for (size_t i = 0; i < n; i++) {
 		_cleanup_free_ char *path = xasprintf("%s/%s", a->o->dir, v[i].name),
-				    *mark = xasprintf("%s/" COPIED, path);
+				    *marker = xasprintf("%s/" COPIED, path);
 		struct stat st;
 
-		if (!access(mark, F_OK))
+		if (!access(marker, F_OK))
 			continue;
-		a->copy_at_ns = 0;
-		/* Writing the mark changes the time of the directory: restore it below. */
+		a->upload_at_ns = 0;
+		/* Writing the marker changes the directory's mtime, which is restored below. */
 		if (stat(path, &st) < 0)
 			return;
-		if (copy_report(a, v[i].name, &err)) {
-			log_warn("bucket: %s: %s; the next try is in %d s", v[i].name, err.msg,
-				 AGAIN_S);
-			a->copy_at_ns = clock__now() + AGAIN_S * NS_PER_S;
+		if (upload_report(a, v[i].name, &err)) {
+			log_warn("bucket: %s: %s; retrying in %d s", v[i].name, err.msg, RETRY_S);
+			a->upload_at_ns = clock__now() + RETRY_S * NS_PER_S;
 		}
 		utimensat(AT_FDCWD, path, (const struct timespec[2]){st.st_atim, st.st_mtim}, 0);
 		return;
 	}
 }
 
-static void on_result(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_result(void *arg, enum kube_event ev, const json_t *obj, const char *message)
 {
 	if (ev == KUBE_UPDATED)
 		save(arg, obj);
 	else if (ev == KUBE_DISCONNECTED)
-		log_warn("results: %s", words ? words : "no contact");
+		log_warn("results: %s", message ? message : "disconnected");
 }
 
 /* --- the pages -------------------------------------------------------------------------------- */
 
-static void put_row(const struct archive *a, const struct kept *k, struct text *t)
+static void put_row(const struct archive *a, const struct archived_report *k, struct text *t)
 {
 	_cleanup_free_ char *path = xasprintf("%s/%s/summary.json", a->o->dir, k->name);
 	json_auto_t *summary = json_load_file(path, 0, NULL);
@@ -309,7 +322,7 @@ static void index_page(const struct archive *a, struct http_page *ret)
 {
 	struct text t = {0};
 	size_t n;
-	_cleanup_free_ struct kept *v = list(a, &n);
+	_cleanup_free_ struct archived_report *v = list(a, &n);
 
 	text__add(
 		&t,
@@ -336,7 +349,7 @@ static void page(void *arg, const struct http_query *rq, struct http_page *ret)
 		_cleanup_free_ char *path = NULL;
 
 		if (strcmp(file + 1, files[i].name) != 0 ||
-		    !is_dir(directory, (size_t)(file - directory)))
+		    !is_report_name(directory, (size_t)(file - directory)))
 			continue;
 		path = xasprintf("%s/%s%s", a->o->dir, directory, files[i].gzip ? ".gz" : "");
 		if (file__read_at(AT_FDCWD, path, RECORD_BYTES_MAX, false, &ret->body, &ret->len))
@@ -347,7 +360,7 @@ static void page(void *arg, const struct http_query *rq, struct http_page *ret)
 	}
 }
 
-/* --- the loop --------------------------------------------------------------------------------- */
+/* --- the event loop --------------------------------------------------------------------------- */
 
 static int wait(struct archive *a)
 {
@@ -356,19 +369,26 @@ static int wait(struct archive *a)
 	int64_t next = http_server__step(a->http);
 	int r;
 
-	if (a->bucket && a->copy_at_ns < next)
-		next = a->copy_at_ns;
+	if (a->bucket && a->upload_at_ns < next)
+		next = a->upload_at_ns;
 	r = kube__wait(a->kube, fds, ARRAY_SIZE(fds), next);
 	return r < 0 && r != -EINTR ? r : 0;
 }
 
-int archive__run(struct agent_options *o, const struct archive_limits *keep, struct error *err)
+static void cleanup_archive(struct archive *a)
 {
-	struct archive a = {.o = o, .keep = keep};
-	/* Only reports, not the records of single nodes. */
+	bucket__close(a->bucket);
+	http_server__close(a->http);
+	kube__close(a->kube);
+}
+
+int archive__run(struct agent_options *o, const struct archive_limits *limits, struct error *err)
+{
+	_cleanup_(cleanup_archive) struct archive a = {.o = o, .limits = limits};
+	/* Watch only reports, not the records of single nodes. */
 	struct kube_watch_spec spec = {
 		.label_selector = RECORD_LABEL_RUN ",!" RECORD_LABEL_NODE,
-		.page = 10, /* of up to a MiB each */
+		.page = 10, /* a Result has up to 1 MiB */
 		.event = on_result,
 		.arg = &a,
 	};
@@ -379,21 +399,24 @@ int archive__run(struct agent_options *o, const struct archive_limits *keep, str
 	int r;
 
 	spec.path = path;
-	r = keep->bucket ? bucket__open(keep->bucket, &a.bucket, err) : 0;
-	if (!r)
-		r = kube__open(&o->kube, &a.kube, err);
-	if (!r)
-		r = http_server__open(o->listen, page, &a, &a.http, err);
-	if (!r) {
-		log_info("reports: port %u", http_server__port(a.http));
-		r = kube__watch(a.kube, &spec, &watch);
-	}
-	while (!r && !*o->stop) {
-		copy_next(&a);
+	r = limits->bucket ? bucket__open(limits->bucket, &a.bucket, err) : 0;
+	if (r)
+		return r;
+	r = kube__open(&o->kube, &a.kube, err);
+	if (r)
+		return r;
+	r = http_server__open(o->listen, page, &a, &a.http, err);
+	if (r)
+		return r;
+	log_info("reports: port %u", http_server__port(a.http));
+	r = kube__watch(a.kube, &spec, &watch);
+	if (r)
+		return err__set(err, r, "%s", strerror(-r));
+	while (!*o->stop) {
+		upload_next(&a);
 		r = wait(&a);
+		if (r)
+			return err__set(err, r, "%s", strerror(-r));
 	}
-	bucket__close(a.bucket);
-	http_server__close(a.http);
-	kube__close(a.kube);
-	return r < 0 && !err->msg[0] ? err__set(err, r, "%s", strerror(-r)) : r;
+	return 0;
 }

@@ -6,26 +6,26 @@
 
 #include <string.h>
 
-enum { LIMIT_S = 30, ANSWER_MAX = 4096 };
+enum { TIMEOUT_S = 30, RESPONSE_MAX = 4096 };
 
 struct bucket {
 	CURL *easy;
-	char *url;   /* without a slash at its end */
-	char *login; /* KEY:SECRET */
-	char *token; /* a header; NULL: none */
-	char signs[100];
-	char answer[ANSWER_MAX + 1];
+	char *url;	   /* without a trailing slash */
+	char *credentials; /* KEY:SECRET */
+	char *token;	   /* the header with the session token, or NULL */
+	char sigv4[100];
+	char response[RESPONSE_MAX + 1];
 	size_t len;
 };
 
-static size_t keep_answer(char *v, size_t size, size_t n, void *arg)
+static size_t on_body(char *v, size_t size, size_t n, void *arg)
 {
 	struct bucket *b = arg;
-	size_t room = ANSWER_MAX - b->len, more = size * n < room ? size * n : room;
+	size_t space = RESPONSE_MAX - b->len, more = size * n < space ? size * n : space;
 
-	memcpy(b->answer + b->len, v, more);
+	memcpy(b->response + b->len, v, more);
 	b->len += more;
-	b->answer[b->len] = '\0';
+	b->response[b->len] = '\0';
 	return size * n;
 }
 
@@ -41,7 +41,7 @@ int bucket__open(const char *url, struct bucket **ret, struct error *err)
 	if (!path || !path[1] || strpbrk(url, "?#@ "))
 		return err__set(
 			err, -EINVAL,
-			"`%.200s` is no bucket; expected one as https://s3.eu-central-1.amazonaws.com/BUCKET/PREFIX",
+			"`%.200s` is not a bucket URL; expected one like https://s3.eu-central-1.amazonaws.com/BUCKET/PREFIX",
 			url);
 	for (size_t i = 0; i < ARRAY_SIZE(needed); i++)
 		if (!getenv(needed[i]) || !*getenv(needed[i]))
@@ -50,14 +50,14 @@ int bucket__open(const char *url, struct bucket **ret, struct error *err)
 	b = xcalloc(1, sizeof(*b));
 	b->easy = curl_easy_init();
 	b->url = xstrdup(url);
-	b->login = xasprintf("%s:%s", getenv(needed[0]), getenv(needed[1]));
+	b->credentials = xasprintf("%s:%s", getenv(needed[0]), getenv(needed[1]));
 	if (token && *token)
 		b->token = xasprintf("X-Amz-Security-Token: %s", token);
-	snprintf(b->signs, sizeof(b->signs), "aws:amz:%.64s:s3",
+	snprintf(b->sigv4, sizeof(b->sigv4), "aws:amz:%.64s:s3",
 		 region && *region ? region : "us-east-1");
 	if (!b->easy) {
 		bucket__close(b);
-		return err__set(err, -ENOMEM, "libcurl does not start");
+		return err__set(err, -ENOMEM, "libcurl cannot be initialized");
 	}
 	while (b->url[strlen(b->url) - 1] == '/')
 		b->url[strlen(b->url) - 1] = '\0';
@@ -71,15 +71,15 @@ void bucket__close(struct bucket *b)
 		return;
 	curl_easy_cleanup(b->easy);
 	free(b->url);
-	free(b->login);
+	free(b->credentials);
 	free(b->token);
 	free(b);
 }
 
-/* Report only the server's error code, as NoSuchBucket: its full answer may contain the key. */
-static int refused(const struct bucket *b, long status, struct error *err)
+/* Report only the error code, such as NoSuchBucket, because the response may contain the key. */
+static int http_error(const struct bucket *b, long status, struct error *err)
 {
-	const char *code = strstr(b->answer, "<Code>");
+	const char *code = strstr(b->response, "<Code>");
 	size_t n = 0;
 
 	if (code) {
@@ -100,30 +100,30 @@ int bucket__put(struct bucket *b, const char *name, const char *type, bool gzip,
 	CURLcode code;
 
 	headers = curl_slist_append(headers, content);
-	/* S3 wants this header, and the signature covers it. */
+	/* S3 requires this header, and the signature covers it. */
 	headers = curl_slist_append(headers, "X-Amz-Content-Sha256: UNSIGNED-PAYLOAD");
 	if (gzip)
 		headers = curl_slist_append(headers, "Content-Encoding: gzip");
 	if (b->token)
 		headers = curl_slist_append(headers, b->token);
 	b->len = 0;
-	b->answer[0] = '\0';
+	b->response[0] = '\0';
 	curl_easy_reset(b->easy);
 	curl_easy_setopt(b->easy, CURLOPT_URL, url);
 	curl_easy_setopt(b->easy, CURLOPT_CUSTOMREQUEST, "PUT");
 	curl_easy_setopt(b->easy, CURLOPT_POSTFIELDSIZE_LARGE, (curl_off_t)n);
 	curl_easy_setopt(b->easy, CURLOPT_POSTFIELDS, v);
 	curl_easy_setopt(b->easy, CURLOPT_HTTPHEADER, headers);
-	curl_easy_setopt(b->easy, CURLOPT_AWS_SIGV4, b->signs);
-	curl_easy_setopt(b->easy, CURLOPT_USERPWD, b->login);
-	curl_easy_setopt(b->easy, CURLOPT_TIMEOUT, (long)LIMIT_S);
+	curl_easy_setopt(b->easy, CURLOPT_AWS_SIGV4, b->sigv4);
+	curl_easy_setopt(b->easy, CURLOPT_USERPWD, b->credentials);
+	curl_easy_setopt(b->easy, CURLOPT_TIMEOUT, (long)TIMEOUT_S);
 	curl_easy_setopt(b->easy, CURLOPT_NOSIGNAL, 1L);
-	curl_easy_setopt(b->easy, CURLOPT_WRITEFUNCTION, keep_answer);
+	curl_easy_setopt(b->easy, CURLOPT_WRITEFUNCTION, on_body);
 	curl_easy_setopt(b->easy, CURLOPT_WRITEDATA, b);
 	code = curl_easy_perform(b->easy);
 	curl_slist_free_all(headers);
 	if (code)
 		return err__set(err, http__errno(b->easy, code), "%s", curl_easy_strerror(code));
 	curl_easy_getinfo(b->easy, CURLINFO_RESPONSE_CODE, &status);
-	return status / 100 == 2 ? 0 : refused(b, status, err);
+	return status / 100 == 2 ? 0 : http_error(b, status, err);
 }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* child.c: starts, watches and ends the process of a run. */
+/* child.c: starts, monitors and terminates the process of a run. */
 #include "k8s/agent/run/child.h"
 
 #include "inject/discover/discover.h"
-#include "k8s/agent/run/run_dir.h"
+#include "k8s/agent/run/work_dir.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/inherit.h"
@@ -17,18 +17,18 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
-struct child {
+struct agent_child {
 	pid_t pid;
 	int pidfd;
-	bool ended;
+	bool exited;
 	int status;
-	unsigned long oom_kills; /* of this machine before its start */
+	unsigned long oom_kills; /* the host's count when the child started */
 	char *directory;
-	char live[40], log[40]; /* names in the directory */
-	struct stat last;	/* of the live file */
+	char live[40], log[40]; /* file names in @directory */
+	struct stat last;	/* of the state file */
 };
 
-/* How many processes the kernel has killed because memory ran out, also of a cgroup. */
+/* The number of OOM kills on this host, including those for the limit of a cgroup. */
 static unsigned long count_oom_kills(void)
 {
 	_cleanup_fclose_ FILE *f = fopen("/proc/vmstat", "re");
@@ -41,13 +41,13 @@ static unsigned long count_oom_kills(void)
 	return n;
 }
 
-bool child__memory_ran_out(const struct child *c)
+bool child__oom_killed(const struct agent_child *c)
 {
 	return count_oom_kills() != c->oom_kills;
 }
 
-/* If memory runs out, the kernel should kill a run, not the agent. Uses only system calls. */
-static void be_killed_first(void)
+/* The OOM killer should pick a run rather than the agent. Uses only system calls. */
+static void raise_oom_score(void)
 {
 	static const char score[] = "500";
 	int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
@@ -72,7 +72,7 @@ static void run_child(const struct child_spec *s, const char *const *argv, int l
 	prctl(PR_SET_PDEATHSIG, s->pins ? SIGKILL : SIGTERM);
 	if (getppid() != agent)
 		_exit(127);
-	be_killed_first();
+	raise_oom_score();
 	if (dup2(null, 0) < 0 || dup2(log, 1) < 0 || dup2(log, 2) < 0 ||
 	    (secrets >= 0 && fcntl(secrets, F_SETFD, 0) < 0))
 		_exit(127);
@@ -82,15 +82,15 @@ static void run_child(const struct child_spec *s, const char *const *argv, int l
 
 enum { ARGS_MAX = 24 };
 
-static void note_pid(const struct child *c)
+static void write_pid_file(const struct agent_child *c)
 {
 	char text[64];
 
 	snprintf(text, sizeof(text), "%d %" PRIu64 "\n", c->pid, discover__start_of(c->pid));
-	run_dir__write(c->directory, "pid", text, NULL);
+	work_dir__write(c->directory, "pid", text, NULL);
 }
 
-/* A file in memory. Its descriptor is closed on exec. */
+/* Returns a close-on-exec memfd. */
 static int write_secrets(const json_t *secrets)
 {
 	_cleanup_close_ int fd = memfd_create("secrets", MFD_CLOEXEC);
@@ -102,13 +102,13 @@ static int write_secrets(const json_t *secrets)
 	return TAKE_FD(fd);
 }
 
-int child__start(const struct child_spec *s, struct child **ret, struct error *err)
+int child__start(const struct child_spec *s, struct agent_child **ret, struct error *err)
 {
-	struct child *c = xcalloc(1, sizeof(*c));
+	struct agent_child *c = xcalloc(1, sizeof(*c));
 	char start[32] = "members", parent[16], secrets_fd[16], out[40];
 	_cleanup_free_ char *log_path = NULL, *out_path = NULL, *live = NULL,
-			    *members = run_dir__path(s->directory, "members.json"),
-			    *file = run_dir__path(s->directory, "experiment.yaml");
+			    *members = work_dir__path(s->directory, "members.json"),
+			    *file = work_dir__path(s->directory, "experiment.yaml");
 	_cleanup_close_ int log = -1, secrets = s->secrets ? write_secrets(s->secrets) : -1;
 	pid_t agent = getpid();
 	size_t n;
@@ -119,9 +119,9 @@ int child__start(const struct child_spec *s, struct child **ret, struct error *e
 	snprintf(out, sizeof(out), "segment-%u", s->segment);
 	snprintf(c->live, sizeof(c->live), "%s.json", out);
 	snprintf(c->log, sizeof(c->log), "%s.log", out);
-	out_path = run_dir__path(s->directory, out);
-	live = run_dir__path(s->directory, c->live);
-	log_path = run_dir__path(s->directory, c->log);
+	out_path = work_dir__path(s->directory, out);
+	live = work_dir__path(s->directory, c->live);
+	log_path = work_dir__path(s->directory, c->log);
 	if (s->start_at_ns)
 		snprintf(start, sizeof(start), "%" PRId64, s->start_at_ns);
 	snprintf(parent, sizeof(parent), "%d", agent);
@@ -157,32 +157,32 @@ int child__start(const struct child_spec *s, struct child **ret, struct error *e
 		child__free(c);
 		return err__set(err, r, "%s: %s", log_path, strerror(-r));
 	}
-	note_pid(c);
+	write_pid_file(c);
 	*ret = c;
 	return 0;
 }
 
-int child__fd(const struct child *c)
+int child__fd(const struct agent_child *c)
 {
 	return c->pidfd;
 }
 
-void child__end(struct child *c, bool now)
+void child__terminate(struct agent_child *c, bool now)
 {
-	if (!c->ended)
+	if (!c->exited)
 		kill(c->pid, now ? SIGKILL : SIGTERM);
 }
 
-bool child__ended(struct child *c, int *ret_status)
+bool child__has_exited(struct agent_child *c, int *ret_status)
 {
-	if (!c->ended && waitpid(c->pid, &c->status, WNOHANG) == c->pid)
-		c->ended = true;
-	if (c->ended)
+	if (!c->exited && waitpid(c->pid, &c->status, WNOHANG) == c->pid)
+		c->exited = true;
+	if (c->exited)
 		*ret_status = c->status;
-	return c->ended;
+	return c->exited;
 }
 
-/* Memory of its probes and clients. With 200 probes, each process took 1.3 MiB. */
+/* An estimate for its probes and clients. With 200 probes, each process used 1.3 MiB. */
 static size_t workers_memory(pid_t pid)
 {
 	_cleanup_fclose_ FILE *f = NULL;
@@ -197,7 +197,7 @@ static size_t workers_memory(pid_t pid)
 	return n * (1300 << 10);
 }
 
-size_t child__memory(const struct child *c)
+size_t child__memory(const struct agent_child *c)
 {
 	_cleanup_fclose_ FILE *f = NULL;
 	unsigned long resident, shared;
@@ -210,9 +210,9 @@ size_t child__memory(const struct child *c)
 	return (resident - shared) * (size_t)sysconf(_SC_PAGESIZE) + workers_memory(c->pid);
 }
 
-json_t *child__live(struct child *c)
+json_t *child__read_state(struct agent_child *c)
 {
-	_cleanup_free_ char *path = run_dir__path(c->directory, c->live);
+	_cleanup_free_ char *path = work_dir__path(c->directory, c->live);
 	struct stat st;
 
 	if (stat(path, &st) < 0)
@@ -222,26 +222,26 @@ json_t *child__live(struct child *c)
 	    st.st_mtim.tv_nsec == c->last.st_mtim.tv_nsec)
 		return NULL;
 	c->last = st;
-	return run_dir__read_json(c->directory, c->live);
+	return work_dir__read_json(c->directory, c->live);
 }
 
-const char *child__last_words(const struct child *c, char *buf, size_t size)
+const char *child__last_output(const struct agent_child *c, char *buf, size_t size)
 {
-	_cleanup_free_ char *path = run_dir__path(c->directory, c->log);
+	_cleanup_free_ char *path = work_dir__path(c->directory, c->log);
 
 	file__last_line(path, buf, size);
-	/* The text goes into JSON and to terminals: replace what is not printable. */
+	/* The string goes into JSON and to terminals, so unprintable bytes are replaced. */
 	for (char *s = buf; *s; s++)
 		if ((unsigned char)*s >= 0x7f || (unsigned char)*s < ' ')
 			*s = '?';
 	return buf;
 }
 
-void child__free(struct child *c)
+void child__free(struct agent_child *c)
 {
 	if (!c)
 		return;
-	if (c->pid > 0 && !c->ended) {
+	if (c->pid > 0 && !c->exited) {
 		kill(c->pid, SIGKILL);
 		TEMP_FAILURE_RETRY(waitpid(c->pid, &c->status, 0));
 	}
@@ -250,9 +250,9 @@ void child__free(struct child *c)
 	free(c);
 }
 
-bool child__end_left_over(const char *directory, bool now)
+bool child__signal_orphan(const char *directory, bool now)
 {
-	_cleanup_free_ char *path = run_dir__path(directory, "pid");
+	_cleanup_free_ char *path = work_dir__path(directory, "pid");
 	_cleanup_fclose_ FILE *f = fopen(path, "re");
 	_cleanup_close_ int fd = -1;
 	uint64_t start;

@@ -4,8 +4,8 @@
  * `chaos run` of the same program. The process gets its input from files, reports its state in a
  * file, and ends when the agent dies.
  */
-#ifndef CHAOS_AGENT_CHILD_H
-#define CHAOS_AGENT_CHILD_H
+#ifndef CHAOS_K8S_AGENT_RUN_CHILD_H
+#define CHAOS_K8S_AGENT_RUN_CHILD_H
 
 #include "lib/error.h"
 
@@ -17,40 +17,41 @@
 
 struct child_spec {
 	const char *exe;       /* "/proc/self/exe" */
-	const char *directory; /* has experiment.yaml and members.json */
+	const char *directory; /* contains experiment.yaml and members.json */
 	const char *node;
-	/*
-	 * where its faults are pinned, to stay on if it is killed (dp_plan.pin_dir); NULL: they end
-	 */
+	/* Where to pin the faults, so that they stay active if the child is killed. May be NULL. */
 	const char *pins;
 	bool expedite_rcu;     /* as in struct dp_plan */
-	unsigned int segment;  /* from 1; its directory must not be there */
+	unsigned int segment;  /* from 1; its directory must not exist */
 	int64_t start_at_ns;   /* CLOCK_REALTIME; 0: it will be written to members.json */
-	const json_t *secrets; /* {"SECRET/KEY": value}; only the process gets them, in memory */
+	const json_t *secrets; /* {"SECRET/KEY": value}; passed in memory, never on disk */
 };
 
-struct child;
+struct agent_child;
 
-int child__start(const struct child_spec *s, struct child **ret, struct error *err);
-int child__fd(const struct child *c);
+int child__start(const struct child_spec *s, struct agent_child **ret, struct error *err);
+int child__fd(const struct agent_child *c);
 /*
- * Ask the child to end (SIGTERM): it removes its faults. With @now kill it: faults in @pins stay
- * on, and the kernel removes all others; with clsact this takes up to LEASE_S.
+ * Send SIGTERM, upon which the child removes its faults. With @now, send SIGKILL: pinned faults
+ * then stay active, and the kernel removes the others, which takes up to LEASE_S with clsact.
  */
-void child__end(struct child *c, bool now);
-/* True if the child has ended; then @ret_status is its wait status. */
-bool child__ended(struct child *c, int *ret_status);
-/* Has the kernel killed a process of this machine for lack of memory since its start? */
-bool child__memory_ran_out(const struct child *c);
+void child__terminate(struct agent_child *c, bool now);
+/* True if the child has exited; @ret_status then gets its wait status. */
+bool child__has_exited(struct agent_child *c, int *ret_status);
+/* True if the OOM killer has killed any process on this host since the child started. */
+bool child__oom_killed(const struct agent_child *c);
 /* Memory of the child in bytes, with an estimate for its probes and clients. */
-size_t child__memory(const struct child *c);
+size_t child__memory(const struct agent_child *c);
 /* The child's state file if it has changed since the last call, else NULL. */
-json_t *child__live(struct child *c);
-/* The last line of its output, for a message about a crash, in @buf. Returns @buf. */
-const char *child__last_words(const struct child *c, char *buf, size_t size);
-void child__free(struct child *c);
+json_t *child__read_state(struct agent_child *c);
+/* Write the last line of the child's output to @buf, to explain a crash. Returns @buf. */
+const char *child__last_output(const struct agent_child *c, char *buf, size_t size);
+void child__free(struct agent_child *c);
 
-/* End the process that a previous agent started in @directory. @now: kill it. True: it is there. */
-bool child__end_left_over(const char *directory, bool now);
+/*
+ * Send SIGTERM, or SIGKILL with @now, to the process that a previous agent started in @directory.
+ * Returns true if it still exists.
+ */
+bool child__signal_orphan(const char *directory, bool now);
 
 #endif

@@ -1,19 +1,899 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* runs.c: the list of runs, and the steps of one run. */
-#include "k8s/agent/run/runs_internal.h"
+/*
+ * runs.c: the controller. It reconciles each run, drives its phase (phase.h), and applies the
+ * limits that span runs. Each independent part of a run has its own handle and state.
+ */
+#include "k8s/agent/run/runs.h"
 
-#include "k8s/resource/coordinate.h"
-#include "k8s/pods/resolve.h"
 #include "inject/datapath/dataplane.h"
+#include "k8s/agent/run/child.h"
+#include "k8s/agent/run/phase.h"
+#include "k8s/agent/run/pod_deleter.h"
+#include "k8s/agent/run/work_dir.h"
+#include "k8s/agent/run/secrets.h"
+#include "k8s/agent/run/status_writer.h"
+#include "k8s/agent/run/supervisor.h"
+#include "k8s/agent/run/upload.h"
+#include "k8s/agent/run/workflow.h"
 #include "k8s/client/json.h"
+#include "k8s/pods/quota.h"
+#include "k8s/pods/resolve.h"
+#include "k8s/pods/resolve_errors.h"
+#include "k8s/resource/coordinate.h"
+#include "k8s/results/collect.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/log.h"
+#include "run/run.h"
 
 #include <string.h>
 
-enum { STEP_MS = 200 };
+enum {
+	STEP_MS = 200,		/* the time budget of one runs__step() */
+	START_REPORT_MS = 2000, /* how long after the start the child may take to report it */
+	OVERRUN_MAX_S = 60,	/* how long a child may keep running after the end of the run */
+	PENDING_FACTOR = 4,   /* pending runs of a namespace, as a multiple of its quota of runs */
+	PREPARING_MAX = 4,    /* children that load their BPF programs at a time */
+	PREPARING_PER_NS = 2, /* the same for one namespace, so that it cannot delay the others */
+	PREPARING_TIMEOUT_S = 20, /* a child that takes longer no longer counts */
+};
+
+/* The result of resolving the selectors of a run against the pod cache. */
+struct run_placement {
+	unsigned long pods_version; /* of the cache */
+	size_t n_local;		    /* pods on this node */
+	json_t *nodes; /* {NODE: true} for the nodes with selected pods; NULL if not known yet */
+	int64_t changed_ns; /* when @nodes last changed */
+};
+
+struct agent_run {
+	struct runs *runs;
+	struct agent_run *next;
+	enum agent_run_phase phase;
+	struct run_object object;
+	json_int_t generation; /* of the spec that was parsed or refused */
+	char *refusal;	       /* the message in the phases REFUSED and FORBIDDEN, else NULL */
+	char *waiting_for;     /* the message in the phases PENDING and QUEUED, or NULL */
+	struct run_placement placement;
+	int64_t slot_wait_since_ns; /* since when it waits in may_prepare(), or 0 */
+	bool deferred;		    /* the last runs__step() had no time left for it */
+	bool spec_change_reported;
+
+	struct supervisor *supervisor;
+	const struct supervisor_state *local; /* its state */
+	struct status_writer *status;
+	struct secret_cache *secrets;
+	struct workflow_runner *workflow;
+	struct pod_deleter *deleter;
+	struct record_upload *upload;
+	struct collector *collector; /* NULL unless the report is outstanding */
+};
+
+struct runs {
+	struct runs_config c;
+	struct agent_run *first;
+	const struct pods *pods;
+	unsigned long pods_version;
+	char *pods_error; /* why the pods are not known, or NULL */
+	bool shutting_down;
+	bool deferred; /* the last runs__step() had no time left for some runs */
+};
+
+/* Returns true if the string has changed. Accepts NULL. */
+static bool replace_string(char **p, const char *value)
+{
+	if (!value == !*p && (!value || !strcmp(value, *p)))
+		return false;
+	free(*p);
+	*p = value ? xstrdup(value) : NULL;
+	return true;
+}
+
+/* --- phases ----------------------------------------------------------------------------------- */
+
+static bool advance(struct agent_run *r, enum agent_run_event event)
+{
+	return agent_run_phase__advance(&r->phase, event);
+}
+
+static bool has_failed(const struct agent_run *r)
+{
+	return agent_run_phase__has_failed(r->phase);
+}
+
+static bool is_over(const struct agent_run *r)
+{
+	return agent_run_phase__is_over(r->phase);
+}
+
+static bool is_active(const struct agent_run *r)
+{
+	return agent_run_phase__is_selected(r->phase) && !status__is_over(r->object.json);
+}
+
+static bool is_unselected(const struct agent_run *r)
+{
+	return r->phase == AGENT_RUN_PENDING || r->phase == AGENT_RUN_QUEUED;
+}
+
+static void unload_spec(struct agent_run *r)
+{
+	cluster_object__reset(&r->object.spec);
+	task_runner__reset(workflow_runner__tasks(r->workflow));
+}
+
+/* @event is AGENT_RUN_ON_REFUSE or AGENT_RUN_ON_FORBID. */
+static void refuse(struct agent_run *r, enum agent_run_event event, const char *message)
+{
+	if (!advance(r, event))
+		return;
+	replace_string(&r->refusal, message);
+	unload_spec(r);
+}
+
+static void retry(struct agent_run *r)
+{
+	advance(r, AGENT_RUN_ON_RETRY);
+	replace_string(&r->refusal, NULL);
+}
+
+static void fail_locally(struct agent_run *r, const char *reason, const char *message)
+{
+	advance(r, AGENT_RUN_ON_FAIL);
+	run_object__set_message(&r->object, message);
+	r->object.reason = reason;
+	run_object__event(&r->object, true, reason, message);
+}
+
+/* This node's entry of status.nodes, unless another agent has written it in our absence. */
+static const json_t *own_status(const struct agent_run *r)
+{
+	const json_t *own =
+		json_object_get(kube__status(r->object.json, "nodes"), r->object.config->node);
+
+	return status__is_missing(own) ? NULL : own;
+}
+
+/* Once the pods are selected, continue where a previous agent on this node has stopped. */
+static void enter_selected(struct agent_run *r)
+{
+	const json_t *own;
+	const char *phase, *message;
+
+	if (!coordinate__is_selected(r->object.json) || !advance(r, AGENT_RUN_ON_SELECT))
+		return;
+	own = own_status(r);
+	/* A delayed patch may have reached a new object of the same name. */
+	if (strcmp(json__text(own, "uid", r->object.uid), r->object.uid) != 0)
+		own = NULL;
+	supervisor__restore(r->supervisor, own);
+
+	phase = json__text(own, "phase", "");
+	if (!strcmp(phase, "Failed"))
+		advance(r, AGENT_RUN_ON_FAIL);
+	else if (strcmp(phase, "Done") != 0)
+		return;
+	advance(r, AGENT_RUN_ON_FINISH);
+	message = json__text(own, "message", NULL);
+	if (message)
+		run_object__set_message(&r->object, message);
+	record_upload__restore(r->upload, json_object_get(own, "record"));
+}
+
+/* --- limits across runs ----------------------------------------------------------------------- */
+
+/* True if the run is active, or may become active through a request that is in flight. */
+static bool uses_run_quota(const struct agent_run *r)
+{
+	if (!is_unselected(r))
+		return is_active(r);
+	return status_writer__is_starting(r->status) || coordinate__is_selected(r->object.json);
+}
+
+/*
+ * Queue a run whose namespace has reached its quota of active runs. Its spec is not even parsed, so
+ * thousands of objects in one namespace do not slow down the others. Agents that start runs at the
+ * same moment do not see each other's, so the quota can be exceeded by one run for each agent.
+ */
+static void apply_run_quota(struct agent_run *r)
+{
+	unsigned long limit, active = 0, pending = 0, queued = 0;
+
+	if (!is_unselected(r))
+		return;
+	limit = quota__of(r->runs->pods, r->object.ns, QUOTA_RUNS);
+	for (const struct agent_run *x = r->runs->first; x; x = x->next) {
+		if (x == r || strcmp(x->object.ns, r->object.ns) != 0)
+			continue;
+		active += uses_run_quota(x);
+		pending += x->phase == AGENT_RUN_PENDING && x->object.spec.e;
+		queued += x->phase == AGENT_RUN_QUEUED;
+	}
+	if (active < limit && pending < limit * PENDING_FACTOR) {
+		advance(r, AGENT_RUN_ON_RETRY);
+		return;
+	}
+	advance(r, AGENT_RUN_ON_QUEUE);
+	free(r->waiting_for);
+	r->waiting_for = xasprintf(
+		"waiting for other runs of this namespace: %lu are active and %lu are pending, and %lu may be active (annotation " QUOTA_ANNOTATION
+		": runs=%lu)",
+		active, pending, limit, limit);
+	/* The more runs are queued, the less often each one is checked. */
+	run_object__requeue_at(&r->object, run_object__now(&r->object) +
+						   (int64_t)(100 + queued) * 10 * NS_PER_MS);
+}
+
+static bool is_preparing(const struct agent_run *r)
+{
+	return r->local->child && !r->local->live &&
+	       run_object__now(&r->object) < r->local->started_ns + PREPARING_TIMEOUT_S * NS_PER_S;
+}
+
+/* Returns the number of preparing children in the namespace of @r; @ret_all gets the total. */
+static size_t count_preparing(const struct agent_run *r, size_t *ret_all)
+{
+	size_t own = 0;
+
+	*ret_all = 0;
+	for (const struct agent_run *x = r->runs->first; x; x = x->next) {
+		if (!is_preparing(x))
+			continue;
+		own += !strcmp(x->object.ns, r->object.ns);
+		++*ret_all;
+	}
+	return own;
+}
+
+/*
+ * While a child loads its BPF programs it uses 18 MiB and a whole CPU; afterwards it uses 6 MiB and
+ * almost none. So only a few children do that at a time: the first ones are then ready early,
+ * instead of all being late.
+ */
+static bool may_prepare(struct agent_run *r)
+{
+	size_t all, own = count_preparing(r, &all);
+
+	if (all < PREPARING_MAX && own < PREPARING_PER_NS) {
+		r->slot_wait_since_ns = 0;
+		return true;
+	}
+	if (!r->slot_wait_since_ns)
+		r->slot_wait_since_ns = run_object__now(&r->object);
+	/* wake_next_waiter() comes earlier, unless a child hangs. */
+	run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S);
+	return false;
+}
+
+/* A child is ready or has exited. Wake the run that should start its child next. */
+static void wake_next_waiter(const struct agent_run *r)
+{
+	struct agent_run *next = NULL;
+	size_t all, own, least = 0;
+
+	for (struct agent_run *x = r->runs->first; x; x = x->next) {
+		if (!x->slot_wait_since_ns || x->local->child)
+			continue;
+		own = count_preparing(x, &all);
+		if (next && (own > least ||
+			     (own == least && x->slot_wait_since_ns >= next->slot_wait_since_ns)))
+			continue;
+		next = x;
+		least = own;
+	}
+	if (!next)
+		return;
+	/* Clear this, because the run may no longer need a child. */
+	next->slot_wait_since_ns = 0;
+	next->object.dirty = true;
+}
+
+static uint64_t usage(const struct agent_run *r, enum quota q)
+{
+	return q == QUOTA_DISK ? r->local->disk : r->local->child ? r->local->memory : 0;
+}
+
+/*
+ * If the runs of this namespace exceed its quota on this node, fail the largest one. Its record
+ * stays on disk, so with QUOTA_DISK further runs may have to fail too.
+ */
+static void enforce_usage_quota(struct agent_run *r, enum quota q, const char *what,
+				const char *key)
+{
+	unsigned long limit = quota__of(r->runs->pods, r->object.ns, q);
+	uint64_t sum = 0;
+	char message[200];
+
+	for (const struct agent_run *x = r->runs->first; x; x = x->next) {
+		if (strcmp(x->object.ns, r->object.ns) != 0)
+			continue;
+		sum += usage(x, q);
+		if (x->local->child && usage(x, q) > usage(r, q))
+			return;
+	}
+	if (sum >> 20 <= limit || has_failed(r))
+		return;
+	snprintf(
+		message, sizeof(message),
+		"ended: the runs of this namespace have %lu MiB of %s on this node, and may have %lu (annotation " QUOTA_ANNOTATION
+		": %s=%lu)",
+		(unsigned long)(sum >> 20), what, limit, key, limit);
+	fail_locally(r, "OverQuota", message);
+}
+
+/* --- the spec --------------------------------------------------------------------------------- */
+
+static json_int_t generation_of(const json_t *obj)
+{
+	return json_integer_value(json_object_get(json_object_get(obj, "metadata"), "generation"));
+}
+
+/* The generation of the spec that the run uses; 0 if it is not known. */
+static json_int_t observed_generation(const json_t *obj)
+{
+	return json_integer_value(kube__status(obj, "observedGeneration"));
+}
+
+/* Changes of the spec are ignored once the pods are selected. Emit one Event about that. */
+static void report_spec_change(struct agent_run *r)
+{
+	json_int_t observed = observed_generation(r->object.json);
+
+	if (r->spec_change_reported || !observed || generation_of(r->object.json) == observed)
+		return;
+	r->spec_change_reported = true;
+	run_object__event(&r->object, true, "SpecNotRead",
+			  "changes of spec are ignored after the start");
+}
+
+/*
+ * The object as it was when its pods were selected, or the current one before that. Returns NULL if
+ * that version is no longer available, because this node did not take part.
+ */
+static json_t *effective_object(struct agent_run *r)
+{
+	json_int_t observed = observed_generation(r->object.json);
+	json_t *old;
+
+	if (!coordinate__is_selected(r->object.json) || !observed ||
+	    observed == generation_of(r->object.json))
+		return json_incref(r->object.json);
+	old = r->local->directory ? work_dir__read_json(r->local->directory, "object.json") : NULL;
+	if (old && generation_of(old) == observed)
+		return old;
+	json_decref(old);
+	return NULL;
+}
+
+static void load_spec(struct agent_run *r)
+{
+	json_int_t observed =
+		coordinate__is_selected(r->object.json) ? observed_generation(r->object.json) : 0;
+	struct error err = {0};
+	json_auto_t *spec = NULL;
+
+	if (r->local->child ||
+	    (observed && r->object.spec.e && (r->generation == observed || r->local->segments))) {
+		report_spec_change(r);
+		return;
+	}
+	spec = effective_object(r);
+	if (spec && r->generation == generation_of(spec) && (r->object.spec.e || r->refusal))
+		return;
+	unload_spec(r);
+	retry(r);
+	enter_selected(r);
+	if (!spec)
+		return;
+	r->generation = generation_of(spec);
+	r->placement.pods_version = 0;
+	if (object__load(spec, &r->object.spec, &err))
+		refuse(r, AGENT_RUN_ON_REFUSE, err.msg);
+}
+
+static void update_times(struct agent_run *r)
+{
+	r->object.start_at_ns = coordinate__start_at(r->object.json);
+	if (!r->object.start_at_ns)
+		r->object.end_ns = 0;
+	/* a settled run has no spec, but its report may need the end time */
+	else if (r->object.spec.e)
+		r->object.end_ns =
+			r->object.spec.e->until_stopped
+				? 0
+				: r->object.start_at_ns + workflow_runner__duration(r->workflow);
+	if (!coordinate__stop_requested(r->object.json))
+		r->object.stop_seen_ns = 0;
+	else if (!r->object.stop_seen_ns)
+		r->object.stop_seen_ns = run_object__realtime(&r->object);
+}
+
+/* --- selecting pods --------------------------------------------------------------------------- */
+
+static void update_placement(struct agent_run *r, const struct resolution *res)
+{
+	struct run_placement *p = &r->placement;
+	json_auto_t *nodes = resolve__nodes(res->members);
+
+	p->n_local = res->n_here;
+	if (p->nodes && json_equal(p->nodes, nodes))
+		return;
+	json_decref(p->nodes);
+	p->nodes = TAKE_PTR(nodes);
+	p->changed_ns = run_object__realtime(&r->object);
+}
+
+/* Select the pods of a pending run, as soon as all of its selectors match. */
+static void select_pods(struct agent_run *r)
+{
+	_cleanup_(resolution__reset) struct resolution res = {0};
+	_cleanup_free_ char *task_error = NULL;
+	struct error err = {0};
+	int rc;
+
+	if (coordinate__stop_requested(r->object.json) || coordinate__paused(r->object.json))
+		return;
+	if (!r->runs->pods) {
+		replace_string(&r->waiting_for, r->runs->pods_error);
+		return;
+	}
+	rc = resolve__pods(r->runs->pods, &r->object.spec, r->object.config->node, NULL, &res,
+			   &err);
+	replace_string(&r->waiting_for, rc == -ENOENT ? err.msg : NULL);
+	if (rc == -EINVAL)
+		refuse(r, AGENT_RUN_ON_REFUSE, err.msg);
+	if (rc == -EPERM)
+		refuse(r, AGENT_RUN_ON_FORBID, err.msg);
+	if (rc)
+		return;
+	update_placement(r, &res);
+	if (!status_writer__may_select(r->status, r->placement.nodes))
+		return;
+	rc = task_runner__check(workflow_runner__tasks(r->workflow), &task_error);
+	if (rc == -EPERM)
+		refuse(r, AGENT_RUN_ON_REFUSE, task_error);
+	if (rc)
+		return;
+	status_writer__select(r->status, res.picked, res.left_out);
+}
+
+/* Follow changes of the pod cache during the run. After an error, the members stay as they are. */
+static void refresh_members(struct agent_run *r)
+{
+	const json_t *picked = kube__status(r->object.json, "picked");
+	_cleanup_(resolution__reset) struct resolution res = {0};
+	json_auto_t *none = json_object();
+	struct error err = {0};
+	int rc;
+
+	if (!r->runs->pods || r->placement.pods_version == r->runs->pods_version)
+		return;
+	/* If the status has no `picked`, nothing was picked at the start, and nothing is now. */
+	rc = resolve__pods(r->runs->pods, &r->object.spec, r->object.config->node,
+			   picked ? picked : none, &res, &err);
+	r->placement.pods_version = r->runs->pods_version;
+	if (rc == -EINVAL) {
+		run_object__set_message(&r->object, err.msg);
+		if (!r->local->segments)
+			advance(r, AGENT_RUN_ON_FAIL);
+	}
+	if (rc == -EPERM && !has_failed(r))
+		fail_locally(r, "NotAllowed", err.msg);
+	if (rc < 0)
+		return;
+	update_placement(r, &res);
+	if (res.n_here || r->local->members || r->local->segments)
+		supervisor__set_members(r->supervisor, json_incref(res.members));
+}
+
+/* --- the child -------------------------------------------------------------------------------- */
+
+static void start_child(struct agent_run *r)
+{
+	struct error err = {0};
+	char message[100];
+	int rc;
+
+	if (runs__children(r->runs) >= RUNS_CHILDREN_MAX) {
+		snprintf(message, sizeof(message),
+			 "%d runs are active on this node, which is the limit", RUNS_CHILDREN_MAX);
+		if (!r->object.message || strcmp(r->object.message, message) != 0)
+			run_object__set_message(&r->object, message);
+		run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S);
+		return;
+	}
+	if (!secret_cache__sync(r->secrets) || !may_prepare(r))
+		return;
+	rc = supervisor__start(r->supervisor, secret_cache__values(r->secrets), &err);
+	if (rc) {
+		fail_locally(r, rc == -EUSERS ? "TooManyRestarts" : "NotStarted", err.msg);
+		advance(r, AGENT_RUN_ON_FINISH);
+		return;
+	}
+	advance(r, AGENT_RUN_ON_CHILD_START);
+	run_object__set_message(&r->object, NULL);
+	pod_deleter__rewind(r->deleter);
+}
+
+static void reap_child(struct agent_run *r)
+{
+	const struct child_exit outcome = supervisor__reap(r->supervisor);
+
+	advance(r, AGENT_RUN_ON_CHILD_EXIT);
+	if (outcome.failure)
+		fail_locally(r, outcome.failure, outcome.message);
+	/*
+	 * A child that was terminated for a pause is replaced when the pause is over, which it may
+	 * be by now. reconcile_local() handles the end of the run and an abort by a guard.
+	 */
+	if (!outcome.interrupted || has_failed(r) || coordinate__stop_requested(r->object.json))
+		advance(r, AGENT_RUN_ON_FINISH);
+	wake_next_waiter(r);
+	record_upload__restart(r->upload);
+	r->object.dirty = true;
+}
+
+/* The phases RUNNING, STOPPING and FAILING. */
+static void reconcile_child(struct agent_run *r)
+{
+	const int64_t deadline = r->object.end_ns + OVERRUN_MAX_S * NS_PER_S;
+	const bool was_ready = r->local->live;
+
+	refresh_members(r);
+	supervisor__update_members(r->supervisor);
+	supervisor__poll(r->supervisor);
+	if (!was_ready && r->local->live)
+		wake_next_waiter(r);
+	enforce_usage_quota(r, QUOTA_MEMORY, "memory", "memory");
+	enforce_usage_quota(r, QUOTA_DISK, "records", "disk");
+	if (coordinate__stop_requested(r->object.json) || coordinate__paused(r->object.json) ||
+	    status__is_over(r->object.json) ||
+	    (r->object.end_ns && run_object__realtime(&r->object) > deadline))
+		advance(r, AGENT_RUN_ON_CHILD_STOP);
+	if (r->phase != AGENT_RUN_RUNNING)
+		supervisor__terminate(r->supervisor);
+	else if (r->object.end_ns)
+		run_object__requeue_at(&r->object,
+				       run_object__to_monotonic(&r->object, deadline) + NS_PER_MS);
+}
+
+/* An abort by a guard or a crash loop stops the run on all nodes, even after an agent restart. */
+static void propagate_stop(struct agent_run *r)
+{
+	const char *aborted = supervisor__abort_message(r->supervisor);
+
+	if (aborted) {
+		advance(r, AGENT_RUN_ON_FINISH);
+		if (!r->object.message)
+			run_object__set_message(&r->object, aborted);
+		status_writer__stop(r->status, "Aborted", r->object.message);
+	}
+	if (r->local->crash_loop)
+		status_writer__stop(r->status, r->object.reason, r->object.message);
+}
+
+/* The phases DONE and FAILED. */
+static void reconcile_over(struct agent_run *r)
+{
+	if (r->phase == AGENT_RUN_DONE)
+		supervisor__report_outage(r->supervisor);
+	if (r->local->segments && !r->local->directory &&
+	    record_upload__state(r->upload) == UPLOAD_NOT_STARTED) {
+		record_upload__restore(r->upload, NULL);
+		fail_locally(r, "RecordLost", "no record of this run is left on this node");
+	}
+	supervisor__unpin(r->supervisor);
+}
+
+/* The phases IDLE and BLOCKED. */
+static void reconcile_idle(struct agent_run *r)
+{
+	if (r->phase == AGENT_RUN_BLOCKED || coordinate__paused(r->object.json))
+		supervisor__unpin(r->supervisor);
+	if (r->runs->shutting_down)
+		return;
+	refresh_members(r);
+	if (r->object.end_ns)
+		run_object__requeue_at(&r->object,
+				       run_object__to_monotonic(&r->object, r->object.end_ns) +
+					       NS_PER_MS);
+	if (coordinate__paused(r->object.json))
+		supervisor__clear_outage(r->supervisor);
+	else if (supervisor__backoff_expired(r->supervisor) && r->phase == AGENT_RUN_IDLE &&
+		 r->placement.n_local && r->local->members)
+		start_child(r);
+}
+
+/* This node's part of a run whose pods have been selected. */
+static void reconcile_local(struct agent_run *r)
+{
+	if (supervisor__has_exited(r->supervisor))
+		reap_child(r);
+	if (r->local->child) {
+		reconcile_child(r);
+		return;
+	}
+	if (!is_over(r) && !supervisor__stop_orphan(r->supervisor))
+		return;
+	/*
+	 * This node's clock may be behind, so the run is also over if the status says that it is.
+	 */
+	if ((r->object.end_ns && run_object__realtime(&r->object) >= r->object.end_ns) ||
+	    coordinate__stop_requested(r->object.json) || status__is_over(r->object.json))
+		advance(r, AGENT_RUN_ON_FINISH);
+	propagate_stop(r);
+	if (is_over(r))
+		reconcile_over(r);
+	else
+		reconcile_idle(r);
+}
+
+/* --- the status and the report ---------------------------------------------------------------- */
+
+/* True if this node takes part in the run, or did. */
+static bool participates(const struct agent_run *r)
+{
+	return agent_run_phase__is_selected(r->phase) &&
+	       (r->local->segments || r->placement.n_local || has_failed(r) || own_status(r));
+}
+
+static enum node_phase node_phase_of(const struct agent_run *r)
+{
+	const int64_t now = run_object__realtime(&r->object);
+	const bool started = r->object.start_at_ns && now >= r->object.start_at_ns;
+	const enum upload_state upload = record_upload__state(r->upload);
+
+	if (r->local->child) {
+		/*
+		 * Report the start together with the first hits, which the child reports a little
+		 * later.
+		 */
+		if (supervisor__is_armed(r->supervisor) &&
+		    (!started || now < r->object.start_at_ns + START_REPORT_MS * NS_PER_MS))
+			return NODE_ARMED;
+		return started ? NODE_RUNNING : NODE_WAITING;
+	}
+	/*
+	 * The collector does not wait for a node that is Done or Failed, so upload the record
+	 * first.
+	 */
+	if (is_over(r) && r->local->segments &&
+	    (upload == UPLOAD_NOT_STARTED || upload == UPLOAD_SENDING))
+		return NODE_RUNNING;
+	if (has_failed(r))
+		return r->local->segments ? NODE_FAILED : NODE_REFUSED;
+	if (is_over(r))
+		return NODE_DONE;
+	if (coordinate__paused(r->object.json))
+		return NODE_PAUSED;
+	return r->runs->shutting_down && r->local->segments ? NODE_INTERRUPTED : NODE_WAITING;
+}
+
+/* Returns true if this node's status is up to date. */
+static bool sync_node_status(struct agent_run *r)
+{
+	const struct record_size record = record_upload__size(r->upload);
+	struct node_status_input f = {
+		.phase = node_phase_of(r),
+		.agent = r->object.config->agent,
+		.uid = r->object.uid,
+		.reason = r->object.reason,
+		.message = r->object.message,
+		.segments = r->local->segments,
+		.start_at_ns = r->object.start_at_ns,
+		.now_ns = run_object__realtime(&r->object),
+		.members = r->local->members,
+		.live = r->local->live,
+		.ended = is_over(r),
+		.clock_known = r->local->clock_known,
+		.clock_lo_ns = r->local->clock_lo_ns,
+		.clock_hi_ns = r->local->clock_hi_ns,
+		.chunks = record.chunks,
+		.bytes = record.bytes,
+	};
+	int64_t first_at_ns = 0;
+
+	if (!participates(r))
+		return true;
+	/* Most children are ready within a second, and then one patch is enough. */
+	if (r->local->child && !r->object.start_at_ns && f.phase == NODE_WAITING)
+		first_at_ns = r->local->started_ns + NS_PER_S;
+	return status_writer__sync_node(r->status, &f, first_at_ns, r->runs->shutting_down);
+}
+
+/* Times are corrected for a clock that is ahead; otherwise active nodes would time out. */
+static struct object_status_input object_status_input_of(const struct agent_run *r)
+{
+	int64_t ahead_ns = run_object__clock_ahead(&r->object);
+
+	return (struct object_status_input){
+		.refused = r->refusal,
+		.pending = r->waiting_for,
+		.chaosmesh = r->object.kind != &run_kinds[RUN_EXPERIMENT],
+		.stop = coordinate__stop_requested(r->object.json),
+		.paused = coordinate__paused(r->object.json),
+		.stop_seen_ns = r->object.stop_seen_ns ? r->object.stop_seen_ns - ahead_ns : 0,
+		.selected = coordinate__is_selected(r->object.json),
+		.nodes = r->placement.nodes,
+		.nodes_since_ns = r->placement.changed_ns - ahead_ns,
+		.start_at_ns = r->object.start_at_ns,
+		.end_ns = r->object.end_ns,
+		.now_ns = run_object__realtime(&r->object) - ahead_ns,
+	};
+}
+
+/* Returns true if the phase and conditions of the object are up to date. */
+static bool sync_object_status(struct agent_run *r)
+{
+	struct object_status_input f = object_status_input_of(r);
+	const int64_t t = f.now_ns - r->object.start_at_ns;
+	char step[200];
+
+	if (r->object.kind == &run_kinds[RUN_WORKFLOW] && r->object.spec.e &&
+	    r->object.start_at_ns && t >= 0) {
+		int64_t next = workflow_runner__current_step(r->workflow, t, step, sizeof(step));
+
+		f.step = *step ? step : NULL;
+		if (next != INT64_MAX)
+			run_object__requeue_at(&r->object,
+					       run_object__now(&r->object) + next - t + NS_PER_MS);
+	}
+	return status_writer__sync_object(r->status, &f, r->runs->shutting_down);
+}
+
+/* True if this node's part is over and has left a record. */
+static bool has_record(const struct agent_run *r)
+{
+	return is_over(r) && r->local->directory && r->local->segments;
+}
+
+static void open_collector(struct agent_run *r)
+{
+	_cleanup_free_ char *dir = work_dir__path(r->local->directory, ".report");
+	struct collect_config c = {
+		.node = r->object.config->node,
+		.dir = dir,
+		.kind = r->object.kind,
+		.ops = r->object.config->ops->api,
+		.arg = r->object.config->arg,
+	};
+
+	r->collector = collector__new(&c, r->object.json, resolve__nodes(r->local->members));
+}
+
+static void sync_collector(struct agent_run *r)
+{
+	/* If our clock is ahead, the last events of other nodes would come after the end. */
+	int64_t end = r->object.end_ns ? r->object.end_ns + run_object__clock_ahead(&r->object) : 0,
+		at = r->object.stop_seen_ns && (!end || r->object.stop_seen_ns < end)
+			     ? r->object.stop_seen_ns
+			     : end;
+
+	/* A restarted agent does not know the end of a finished run; any past time will do. */
+	if (!at && status__is_over(r->object.json))
+		at = r->object.start_at_ns;
+	if (!r->collector) {
+		if (!has_record(r) || kube__status(r->object.json, "verdict"))
+			return;
+		open_collector(r);
+	}
+	collector__put(r->collector, r->object.json);
+	collector__set_end(r->collector, at ? at : INT64_MAX);
+	run_object__requeue_at(&r->object, collector__step(r->collector));
+	if (collector__done(r->collector))
+		collector__free(TAKE_PTR(r->collector));
+}
+
+/* --- reconciling one run ---------------------------------------------------------------------- */
+
+/* True if this node has reported everything about a run that is over, or never took part. */
+static bool is_settled(const struct agent_run *r)
+{
+	const json_t *own =
+		json_object_get(kube__status(r->object.json, "nodes"), r->object.config->node);
+	const char *phase = json__text(own, "phase", "");
+
+	if (r->local->child || !status__is_over(r->object.json))
+		return false;
+	if (r->local->segments || r->local->directory || own)
+		return is_over(r) && !status_writer__is_writing_node(r->status) &&
+		       (!strcmp(phase, "Done") || !strcmp(phase, "Failed"));
+	return true;
+}
+
+static void reconcile_selected(struct agent_run *r)
+{
+	reconcile_local(r);
+	pod_deleter__sync(r->deleter, r->local->live, r->local->members);
+	if (!is_over(r))
+		workflow_runner__sync(r->workflow, r->local->live, r->runs->pods,
+				      r->placement.nodes);
+	status_writer__schedule_start(r->status, r->placement.nodes);
+	if (has_record(r))
+		record_upload__sync(r->upload, r->local->directory);
+	sync_node_status(r);
+}
+
+static void reconcile(struct agent_run *r)
+{
+	r->object.dirty = false;
+	r->object.due_ns = INT64_MAX;
+	enter_selected(r);
+	apply_run_quota(r);
+	/* There may be thousands of such objects, so their parsed specs are freed. */
+	if (r->phase == AGENT_RUN_QUEUED || is_settled(r))
+		unload_spec(r);
+	else
+		load_spec(r);
+	update_times(r);
+
+	if (r->object.spec.e && coordinate__is_selected(r->object.json))
+		reconcile_selected(r);
+	else if (r->object.spec.e)
+		select_pods(r);
+	sync_object_status(r);
+	task_runner__clean_up(workflow_runner__tasks(r->workflow));
+	sync_collector(r);
+	run_object__requeue_retries(&r->object);
+}
+
+/* Remove the faults of a deleted object, and then its directory. Returns true when that is done. */
+static bool finalize(struct agent_run *r)
+{
+	r->object.dirty = false;
+	r->object.due_ns = INT64_MAX;
+	if (!supervisor__stop(r->supervisor) || !supervisor__stop_orphan(r->supervisor))
+		return false;
+	supervisor__unpin(r->supervisor);
+	/* Both of these may have a process that writes to the directory. */
+	record_upload__cancel(r->upload);
+	collector__free(TAKE_PTR(r->collector));
+	if (r->local->directory)
+		run_dir__remove(r->local->directory);
+	return true;
+}
+
+/* --- the list of runs ------------------------------------------------------------------------- */
+
+static struct agent_run *add_run(struct runs *runs, enum run_kind kind, const json_t *obj)
+{
+	struct agent_run *r;
+
+	/* The UID is also the name of the directory. */
+	if (!record__name_ok(kube__meta(obj, "uid")) || !kube__meta(obj, "namespace") ||
+	    !kube__meta(obj, "name"))
+		return NULL;
+	r = xcalloc(1, sizeof(*r));
+	*r = (struct agent_run){
+		.runs = runs, .next = runs->first, .phase = AGENT_RUN_PENDING, .generation = -1};
+	run_object__init(&r->object, &runs->c, &run_kinds[kind], obj);
+	r->supervisor = supervisor__new(&r->object);
+	r->local = supervisor__state(r->supervisor);
+	r->status = status_writer__new(&r->object);
+	r->secrets = secret_cache__new(&r->object);
+	r->workflow = workflow_runner__new(&r->object);
+	r->deleter = pod_deleter__new(&r->object);
+	r->upload = record_upload__new(&r->object);
+	runs->first = r;
+	return r;
+}
+
+static void agent_run__free(struct agent_run *r)
+{
+	collector__free(r->collector);
+	record_upload__free(r->upload);
+	pod_deleter__free(r->deleter);
+	workflow_runner__free(r->workflow);
+	secret_cache__free(r->secrets);
+	status_writer__free(r->status);
+	supervisor__free(r->supervisor);
+	run_object__reset(&r->object);
+	json_decref(r->placement.nodes);
+	free(r->refusal);
+	free(r->waiting_for);
+	free(r);
+}
 
 struct runs *runs__new(const struct runs_config *c)
 {
@@ -21,56 +901,6 @@ struct runs *runs__new(const struct runs_config *c)
 
 	r->c = *c;
 	return r;
-}
-
-static void unload(struct agent_run *r)
-{
-	if (r->loaded)
-		cluster_object__reset(&r->o);
-	r->loaded = false;
-	r->task = 0;
-}
-
-static const struct {
-	size_t offset;
-	const char *what;
-} calls[] = {
-	{offsetof(struct agent_run, start), "the start"},
-	{offsetof(struct agent_run, node), "this node's status"},
-	{offsetof(struct agent_run, whole), "the status"},
-	{offsetof(struct agent_run, chunk), "the record"},
-	{offsetof(struct agent_run, stop), "the stop"},
-	{offsetof(struct agent_run, secret), "a Secret"},
-	{offsetof(struct agent_run, remove), "the deletion of a pod"},
-	{offsetof(struct agent_run, result), "the result of a step"},
-	{offsetof(struct agent_run, pod), "the pod of a Task"},
-};
-
-/* Call @i of @r; NULL past the last. */
-static struct api_call *call_of(struct agent_run *r, size_t i)
-{
-	return i < ARRAY_SIZE(calls) ? (struct api_call *)((char *)r + calls[i].offset) : NULL;
-}
-
-static void agent_run__free(struct agent_run *r)
-{
-	json_t *const values[] = {r->obj, r->pods_told, r->nodes, r->members, r->live, r->secrets};
-	char *const texts[] = {r->secret_name,	r->uid,	      r->ns,	  r->name,
-			       r->path,		r->refused,   r->pending, r->left_out,
-			       r->task_refused, r->directory, r->message};
-	struct api_call *c;
-
-	for (size_t i = 0; (c = call_of(r, i)); i++)
-		api_call__cancel(c);
-	child__free(r->child);
-	job__free(r->packing);
-	collector__free(r->collector);
-	unload(r);
-	for (size_t i = 0; i < ARRAY_SIZE(values); i++)
-		json_decref(values[i]);
-	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
-		free(texts[i]);
-	free(r);
 }
 
 void runs__free(struct runs *r)
@@ -83,84 +913,48 @@ void runs__free(struct runs *r)
 		r->first = x->next;
 		agent_run__free(x);
 	}
-	free(r->trouble);
+	free(r->pods_error);
 	free(r);
 }
 
-static struct agent_run *find(const struct runs *r, const char *uid)
+static struct agent_run *find_run(const struct runs *r, const char *uid)
 {
 	for (struct agent_run *x = r->first; x; x = x->next)
-		if (!strcmp(x->uid, uid))
+		if (!strcmp(x->object.uid, uid))
 			return x;
 	return NULL;
-}
-
-static void find_dir(struct agent_run *r)
-{
-	_cleanup_free_ char *path = run_dir__path(r->runs->c.dir, r->uid);
-
-	if (access(path, F_OK) == 0) {
-		r->disk = run_dir__bytes(path);
-		r->directory = TAKE_PTR(path);
-	}
-}
-
-static struct agent_run *add(struct runs *runs, enum run_kind kind, const json_t *obj)
-{
-	const char *uid = kube__meta(obj, "uid"), *ns = kube__meta(obj, "namespace"),
-		   *name = kube__meta(obj, "name");
-	const struct run_kind_info *k = &run_kinds[kind];
-	struct agent_run *r;
-	struct api_call *c;
-
-	/* The uid is also the name of the directory. */
-	if (!uid || !ns || !name || !record__name_ok(uid))
-		return NULL;
-	r = xcalloc(1, sizeof(*r));
-	r->runs = runs;
-	r->kind = k;
-	r->uid = xstrdup(uid);
-	r->ns = xstrdup(ns);
-	r->name = xstrdup(name);
-	r->path = xasprintf("/apis/%s/namespaces/%s/%s/%s", k->group_version, ns, k->plural, name);
-	for (size_t i = 0; (c = call_of(r, i)); i++)
-		api_call__init(c, runs->c.ops->api, runs->c.arg, r, calls[i].what, runs->c.node,
-			       uid);
-	r->generation = -1;
-	find_dir(r);
-	r->next = runs->first;
-	runs->first = r;
-	return r;
 }
 
 void runs__put(struct runs *runs, enum run_kind kind, const json_t *obj)
 {
 	const char *uid = kube__meta(obj, "uid");
-	struct agent_run *r = uid ? find(runs, uid) : NULL;
+	struct agent_run *r = uid ? find_run(runs, uid) : NULL;
 
 	if (!r)
-		r = add(runs, kind, obj);
+		r = add_run(runs, kind, obj);
 	if (r)
-		agent_run__take(r, obj);
+		run_object__update(&r->object, obj);
 }
 
-void runs__gone(struct runs *runs, const json_t *obj)
+void runs__remove(struct runs *runs, const json_t *obj)
 {
 	const char *uid = kube__meta(obj, "uid");
-	struct agent_run *r = uid ? find(runs, uid) : NULL;
+	struct agent_run *r = uid ? find_run(runs, uid) : NULL;
 
-	if (r)
-		r->gone = r->dirty = true;
+	if (!r)
+		return;
+	advance(r, AGENT_RUN_ON_DELETE);
+	r->object.dirty = true;
 }
 
-/* End pinned faults whose run has no directory any more. */
-static void end_unknown(const struct runs_config *c)
+/* Remove the pinned faults of runs that no longer have a directory. */
+static void unpin_orphans(const struct runs_config *c)
 {
 	_cleanup_closedir_ DIR *d = c->pins ? opendir(c->pins) : NULL;
 
 	for (const struct dirent *e; d && (e = readdir(d));) {
-		_cleanup_free_ char *directory = run_dir__path(c->dir, e->d_name),
-				    *path = run_dir__path(c->pins, e->d_name);
+		_cleanup_free_ char *directory = work_dir__path(c->dir, e->d_name),
+				    *path = work_dir__path(c->pins, e->d_name);
 
 		if (e->d_name[0] != '.' && access(directory, F_OK) < 0)
 			dataplane__unpin(path);
@@ -176,35 +970,26 @@ void runs__synced(struct runs *runs, enum run_kind kind)
 		json_auto_t *obj = NULL;
 
 		/* Ignore names that are not UIDs of Kubernetes. */
-		if (strlen(e->d_name) != 36 || !record__name_ok(e->d_name) || find(runs, e->d_name))
+		if (strlen(e->d_name) != 36 || !record__name_ok(e->d_name) ||
+		    find_run(runs, e->d_name))
 			continue;
-		path = run_dir__path(runs->c.dir, e->d_name);
-		obj = run_dir__read_json(path, "object.json");
+		path = work_dir__path(runs->c.dir, e->d_name);
+		obj = work_dir__read_json(path, "object.json");
 		if (run_kind__of(obj) != &run_kinds[kind])
 			continue;
 		log_info("%s: its object is gone", path);
-		child__end_left_over(path, true);
+		child__signal_orphan(path, true);
 		run_dir__remove(path);
 	}
-	end_unknown(&runs->c);
+	unpin_orphans(&runs->c);
 }
 
-static bool set(char **text, const char *words)
-{
-	if (!words == !*text && (!words || !strcmp(words, *text)))
-		return false;
-	free(*text);
-	*text = words ? xstrdup(words) : NULL;
-	return true;
-}
-
-void runs__set_grants(struct runs *runs)
+void runs__grants_changed(struct runs *runs)
 {
 	for (struct agent_run *r = runs->first; r; r = r->next) {
-		if (r->forbidden)
-			set(&r->refused, NULL);
-		r->dirty |= r->loaded || r->forbidden;
-		r->forbidden = false;
+		r->object.dirty |= r->object.spec.e || r->phase == AGENT_RUN_FORBIDDEN;
+		if (r->phase == AGENT_RUN_FORBIDDEN)
+			retry(r);
 	}
 }
 
@@ -213,232 +998,100 @@ void runs__set_pods(struct runs *runs, const struct pods *p)
 	runs->pods = p;
 	runs->pods_version++;
 	for (struct agent_run *r = runs->first; r; r = r->next)
-		r->dirty |= r->loaded;
+		r->object.dirty |= r->object.spec.e != NULL;
 }
 
-void runs__set_trouble(struct runs *runs, const char *words)
+void runs__set_pods_error(struct runs *runs, const char *message)
 {
-	if (!set(&runs->trouble, words))
+	if (!replace_string(&runs->pods_error, message))
 		return;
 	for (struct agent_run *r = runs->first; r; r = r->next)
-		r->dirty |= r->loaded;
+		r->object.dirty |= r->object.spec.e != NULL;
 }
 
-/* Has this node reported everything, or never taken part? */
-static bool settled(const struct agent_run *r)
+static void add_to_scope(struct watch_scope *w, const struct selector_query *t)
 {
-	const json_t *own = json_object_get(kube__status(r->obj, "nodes"), r->runs->c.node);
-	const char *phase = json__text(own, "phase", "");
+	size_t len = 0;
+	const char *ns = resolve__only_namespace(t, &len) ?: "";
 
-	if (r->child || !status__is_over(r->obj))
-		return false;
-	if (r->segments || r->directory || own)
-		return r->looked && r->over && !r->node.busy &&
-		       (!strcmp(phase, "Done") || !strcmp(phase, "Failed"));
-	return true;
+	/* An invalid namespace name must not become part of a request path. */
+	if (strspn(ns, "abcdefghijklmnopqrstuvwxyz0123456789-") < len)
+		len = 0;
+	w->nodes |= t->n_node_labels > 0;
+	if (!w->pods)
+		snprintf(w->ns, sizeof(w->ns), "%.*s", (int)len, ns);
+	else if (strlen(w->ns) != len || strncmp(w->ns, ns, len) != 0)
+		w->ns[0] = '\0';
+	w->pods = true;
 }
 
-static void apply_times(struct agent_run *r)
+static void add_run_to_scope(const struct agent_run *r, struct watch_scope *w)
 {
-	r->begun = coordinate__has_begun(r->obj);
-	r->start_at_ns = coordinate__start_at(r->obj);
-	if (!r->start_at_ns)
-		r->end_ns = 0;
-	else if (r->loaded) /* a settled run is not, but its report might need the end time */
-		r->end_ns = r->o.e->until_stopped ? 0 : r->start_at_ns + agent_run__length(r);
-	if (!coordinate__stop(r->obj))
-		r->stop_seen_ns = 0;
-	else if (!r->stop_seen_ns)
-		r->stop_seen_ns = agent_run__realtime(r);
-}
+	const struct selector_query own = {.pod_namespace = r->object.ns};
+	const struct experiment *e = r->object.spec.e;
 
-static json_int_t generation_of(const json_t *obj)
-{
-	return json_integer_value(json_object_get(json_object_get(obj, "metadata"), "generation"));
-}
-
-/* The generation whose spec a started run uses; 0: not known. */
-static json_int_t observed_of(const json_t *obj)
-{
-	return json_integer_value(kube__status(obj, "observedGeneration"));
-}
-
-/* After the start, changes of the spec are ignored. Send one Event about it. */
-static void check_change(struct agent_run *r)
-{
-	json_int_t observed = observed_of(r->obj);
-
-	if (r->change_told || !observed || generation_of(r->obj) == observed)
+	if (!r->object.spec.e || is_over(r) || r->phase == AGENT_RUN_DELETED)
 		return;
-	r->change_told = true;
-	agent_run__event(r, true, "SpecNotRead", "changes of spec are ignored after the start");
+	for (size_t i = 0; i < e->n_endpoints; i++)
+		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++) {
+			const struct selector *s = &e->endpoints[i].selectors[k];
+
+			if (s->kind == SELECTOR_PODS && s->query)
+				add_to_scope(w, s->query);
+		}
+	for (size_t i = 0; i < e->n_steps; i++)
+		if (e->steps[i].kind == STEP_TASK)
+			add_to_scope(w, &own);
 }
 
-/* The object, after the start as it was then. NULL: not known any more, this node has no part. */
-static json_t *spec_of(struct agent_run *r)
+struct watch_scope runs__watch_scope(const struct runs *runs)
 {
-	json_int_t observed = observed_of(r->obj);
-	json_t *old;
+	struct watch_scope w = {0};
 
-	if (!coordinate__has_begun(r->obj) || !observed || observed == generation_of(r->obj))
-		return json_incref(r->obj);
-	old = r->directory ? run_dir__read_json(r->directory, "object.json") : NULL;
-	if (old && generation_of(old) == observed)
-		return old;
-	json_decref(old);
-	return NULL;
-}
-
-static void load(struct agent_run *r)
-{
-	json_int_t observed = coordinate__has_begun(r->obj) ? observed_of(r->obj) : 0;
-	struct error err = {0};
-	json_auto_t *spec = NULL;
-
-	if (observed && r->loaded && (r->generation == observed || r->segments)) {
-		set(&r->refused, NULL);
-		check_change(r);
-		return;
-	}
-	spec = spec_of(r);
-	if (spec && r->generation == generation_of(spec) && (r->loaded || r->refused))
-		return;
-	unload(r);
-	set(&r->refused, NULL);
-	if (!spec)
-		return;
-	r->generation = generation_of(spec);
-	r->pods_seen = 0;
-	r->loaded = object__load(spec, &r->o, &err) == 0;
-	if (!r->loaded)
-		set(&r->refused, err.msg);
-}
-
-/* The run has not begun: choose its pods if they can be found. */
-static void prepare(struct agent_run *r)
-{
-	_cleanup_(resolution__reset) struct resolution res = {0};
-	struct error err = {0};
-	int rc;
-
-	if (coordinate__stop(r->obj) || coordinate__paused(r->obj))
-		return;
-	if (!r->runs->pods) {
-		set(&r->pending, r->runs->trouble);
-		return;
-	}
-	rc = resolve__pods(r->runs->pods, &r->o, r->runs->c.node, NULL, &res, &err);
-	set(&r->pending, rc == -ENOENT ? err.msg : NULL);
-	r->forbidden = rc == -EPERM;
-	if (rc == -EINVAL || rc == -EPERM) {
-		set(&r->refused, err.msg);
-		unload(r);
-	}
-	if (rc < 0)
-		return;
-	r->n_here = res.n_here;
-	agent_run__set_nodes(r, res.members);
-	set(&r->left_out, res.left_out);
-	if (agent_run__has_waited(r, &r->ready_since_ns,
-				  coordinate__turn(r->nodes, r->runs->c.node)) &&
-	    agent_run__may_run_tasks(r))
-		agent_run__send_selected(r, res.picked);
-	if (r->task_refused) {
-		set(&r->refused, r->task_refused);
-		set(&r->task_refused, NULL);
-		unload(r);
-	}
-}
-
-static void agent_run__step(struct agent_run *r)
-{
-	const struct api_call *c;
-
-	r->dirty = false;
-	r->due_ns = INT64_MAX;
-	if (coordinate__has_begun(r->obj))
-		agent_run__look(r);
-	/* There may be thousands of such objects: free the parsed spec. */
-	if (settled(r) || agent_run__must_queue(r))
-		unload(r);
-	else
-		load(r);
-	if (r->queued)
-		set(&r->pending, r->queue_words);
-	apply_times(r);
-	if (r->loaded && !r->begun && !r->refused)
-		prepare(r);
-	if (r->loaded && r->begun) {
-		agent_run__follow(r);
-		agent_run__delete_pods(r);
-		agent_run__follow_steps(r);
-		agent_run__agree(r);
-		agent_run__send_record(r);
-		agent_run__send_node(r);
-	}
-	agent_run__send_whole(r);
-	agent_run__end_tasks(r);
-	agent_run__collect(r);
-	/* After a failure, a request waits. */
-	for (size_t i = 0; (c = call_of(r, i)); i++)
-		if (!c->busy && c->not_before_ns > agent_run__now(r))
-			agent_run__wake_at(r, c->not_before_ns);
-}
-
-/* The object was deleted: end the faults, then remove the directory. True: the run can be freed. */
-static bool leave(struct agent_run *r)
-{
-	r->dirty = false;
-	r->due_ns = INT64_MAX;
-	if (!agent_run__end_child(r) || !agent_run__end_left_over(r))
-		return false;
-	agent_run__end_kept(r);
-	/* Both jobs write into the directory: end them first. */
-	job__free(TAKE_PTR(r->packing));
-	collector__free(TAKE_PTR(r->collector));
-	if (r->directory)
-		run_dir__remove(r->directory);
-	return true;
+	for (const struct agent_run *r = runs->first; r; r = r->next)
+		add_run_to_scope(r, &w);
+	return w;
 }
 
 /*
- * Many large objects take long, and the kubelet restarts an agent that does not answer. So a step
- * has a timeout. The next one begins with the runs that it did not reach.
+ * Reconciling many large objects takes a long time, and the kubelet restarts an agent that does not
+ * respond. So a step has a time budget, and the next step starts with the runs that this one did
+ * not reach.
  */
 int64_t runs__step(struct runs *runs)
 {
 	const struct runs_config *c = &runs->c;
 	int64_t now = c->ops->api->now(c->arg), next = INT64_MAX;
-	bool only_late = runs->late, full = false;
+	bool only_deferred = runs->deferred, full = false;
 
-	runs->late = false;
+	runs->deferred = false;
 	for (struct agent_run **at = &runs->first; *at;) {
 		struct agent_run *r = *at;
-		int status;
-		bool is_due = r->dirty || r->due_ns <= now || r->packing || r->collector ||
-			      (r->child && child__ended(r->child, &status));
+		bool is_due = r->object.dirty || r->object.due_ns <= now ||
+			      record_upload__fd(r->upload) >= 0 || r->collector ||
+			      supervisor__has_exited(r->supervisor);
 
-		if (is_due && only_late && !r->late) {
+		if (is_due && only_deferred && !r->deferred) {
 			next = now;
 		} else if (is_due && full) {
-			r->late = runs->late = true;
+			r->deferred = runs->deferred = true;
 			next = now;
 		} else if (is_due) {
-			r->late = false;
-			if (r->gone && leave(r)) {
+			r->deferred = false;
+			if (r->phase != AGENT_RUN_DELETED) {
+				reconcile(r);
+			} else if (finalize(r)) {
 				*at = r->next;
 				agent_run__free(r);
 				continue;
 			}
-			if (!r->gone)
-				agent_run__step(r);
 			full = c->ops->api->now(c->arg) > now + STEP_MS * NS_PER_MS;
 		}
 		/* Continue at once if something has changed during this step. */
-		if (r->dirty)
+		if (r->object.dirty)
 			next = now;
-		if (r->due_ns < next)
-			next = r->due_ns;
+		if (r->object.due_ns < next)
+			next = r->object.due_ns;
 		at = &r->next;
 	}
 	return next;
@@ -449,9 +1102,9 @@ size_t runs__fds(const struct runs *runs, struct pollfd *fds)
 	size_t n = 0;
 
 	for (const struct agent_run *r = runs->first; r && n < RUNS_FDS_MAX - 1; r = r->next) {
-		/* Packing begins after the child has ended, so at most two of these three exist. */
-		int own[] = {r->child ? child__fd(r->child) : -1, job__fd(r->packing),
-			     collector__fd(r->collector)};
+		/* The upload starts after the child has exited, so at most two of these exist. */
+		int own[] = {r->local->child ? child__fd(r->local->child) : -1,
+			     record_upload__fd(r->upload), collector__fd(r->collector)};
 
 		for (size_t i = 0; i < ARRAY_SIZE(own); i++)
 			if (own[i] >= 0)
@@ -460,40 +1113,44 @@ size_t runs__fds(const struct runs *runs, struct pollfd *fds)
 	return n;
 }
 
-bool runs__end(struct runs *runs, bool stay, bool now)
+bool runs__shut_down(struct runs *runs, bool keep_pinned, bool now)
 {
 	bool none = true;
 
-	runs->ending = true;
+	runs->shutting_down = true;
 	for (struct agent_run *r = runs->first; r; r = r->next) {
-		if (r->child && (stay || now))
-			child__end(r->child, true);
-		if (!agent_run__end_child(r))
+		if (keep_pinned || now)
+			supervisor__kill(r->supervisor);
+		if (supervisor__stop(r->supervisor)) {
+			advance(r, AGENT_RUN_ON_CHILD_EXIT);
+			if (!keep_pinned)
+				supervisor__unpin(r->supervisor);
+		} else {
+			advance(r, AGENT_RUN_ON_CHILD_STOP);
 			none = false;
-		else if (!stay)
-			agent_run__end_kept(r);
+		}
 		/* Do not wait for these processes: the next agent repeats their work. */
-		job__free(TAKE_PTR(r->packing));
+		record_upload__cancel(r->upload);
 		collector__free(TAKE_PTR(r->collector));
 	}
 	return none;
 }
 
-bool runs__say_end(struct runs *runs)
+bool runs__report_shutdown(struct runs *runs)
 {
-	bool said = true;
+	bool reported = true;
 
 	for (struct agent_run *r = runs->first; r; r = r->next) {
-		if (r->over || !r->segments || !agent_run__is_active(r))
+		if (is_over(r) || !r->local->segments || !is_active(r))
 			continue;
-		if (r->message == NULL)
-			agent_run__set_message(
-				r,
-				"the agent of this node has ended; no fault is active there until a new agent continues the run");
-		r->reason = "AgentEnded";
-		said &= agent_run__send_node(r) && agent_run__send_whole(r);
+		if (r->object.message == NULL)
+			run_object__set_message(
+				&r->object,
+				"the agent of this node has exited; no fault is active there until a new agent continues the run");
+		r->object.reason = "AgentEnded";
+		reported &= sync_node_status(r) && sync_object_status(r);
 	}
-	return said;
+	return reported;
 }
 
 size_t runs__children(const struct runs *runs)
@@ -501,13 +1158,13 @@ size_t runs__children(const struct runs *runs)
 	size_t n = 0;
 
 	for (const struct agent_run *r = runs->first; r; r = r->next)
-		n += r->child != NULL;
+		n += r->local->child != NULL;
 	return n;
 }
 
 void runs__each(const struct runs *runs, runs_each_fn *fn, void *arg)
 {
 	for (const struct agent_run *r = runs->first; r; r = r->next)
-		if (!r->gone)
-			fn(arg, r->obj, r->live);
+		if (r->phase != AGENT_RUN_DELETED)
+			fn(arg, r->object.json, r->local->live);
 }

@@ -21,7 +21,7 @@ static const char *const month_names[] = {"jan", "feb", "mar", "apr", "may", "ju
 					  "jul", "aug", "sep", "oct", "nov", "dec"};
 static const char *const weekday_names[] = {"sun", "mon", "tue", "wed", "thu", "fri", "sat"};
 
-static const struct field {
+static const struct cron_field {
 	const char *what;
 	unsigned int lo, hi;
 	const char *const *names; /* of lo, lo + 1 ... */
@@ -35,34 +35,34 @@ static const struct field {
 	{"a day of the week", 0, 6, weekday_names, ARRAY_SIZE(weekday_names)},
 };
 
-struct cron_text {
+struct cron_parser {
 	const char *whole, *at;
 	struct error *err;
 };
 
-static int bad(const struct cron_text *t, const char *at, const char *expected)
+static int syntax_error(const struct cron_parser *t, const char *at, const char *expected)
 {
 	size_t n = strcspn(at, " \t,");
 
 	if (!*at)
-		return err__set(t->err, -EINVAL, "column %zu: it ends; expected %s",
+		return err__set(t->err, -EINVAL, "column %zu: unexpected end; expected %s",
 				(size_t)(at - t->whole) + 1, expected);
 	return err__set(t->err, -EINVAL, "column %zu: `%.*s`; expected %s",
 			(size_t)(at - t->whole) + 1, n ? n > 32 ? 32 : (int)n : 1, at, expected);
 }
 
-static int bad_value(const struct cron_text *t, const char *at, const struct field *f)
+static int range_error(const struct cron_parser *t, const char *at, const struct cron_field *f)
 {
 	char expected[96];
 
 	snprintf(expected, sizeof(expected), "%s, %u to %u%s%s%s%s", f->what, f->lo, f->hi,
 		 f->n_names ? " or " : "", f->n_names ? f->names[0] : "", f->n_names ? " to " : "",
 		 f->n_names ? f->names[f->n_names - 1] : "");
-	return bad(t, at, expected);
+	return syntax_error(t, at, expected);
 }
 
-/* Read a number of at most six digits at @t->at. -1: there is none. */
-static long read_number(struct cron_text *t)
+/* Parse a number of at most six digits at @t->at. Returns -1 if there is none. */
+static long read_number(struct cron_parser *t)
 {
 	long v = 0;
 	int digits = 0;
@@ -73,67 +73,70 @@ static long read_number(struct cron_text *t)
 	return digits && digits <= 6 ? v : -1;
 }
 
-static int read_value(struct cron_text *t, const struct field *f, unsigned int *ret)
+static int read_value(struct cron_parser *t, const struct cron_field *f, unsigned int *ret)
 {
-	const char *begin = t->at;
+	const char *start = t->at;
 	long v = -1;
 
-	if (isdigit((unsigned char)*begin)) {
+	if (isdigit((unsigned char)*start)) {
 		v = read_number(t);
 	} else {
 		while (isalpha((unsigned char)*t->at))
 			t->at++;
 		for (size_t i = 0; i < f->n_names; i++)
-			if ((size_t)(t->at - begin) == strlen(f->names[i]) &&
-			    !strncasecmp(begin, f->names[i], strlen(f->names[i])))
+			if ((size_t)(t->at - start) == strlen(f->names[i]) &&
+			    !strncasecmp(start, f->names[i], strlen(f->names[i])))
 				v = (long)(f->lo + i);
 	}
 	if (v < (long)f->lo || v > (long)f->hi)
-		return bad_value(t, begin, f);
+		return range_error(t, start, f);
 	*ret = (unsigned int)v;
 	return 0;
 }
 
 /* One item of a list: `*`, `?`, A, A-B, each with an optional /STEP; A/STEP is A-last/STEP. */
-static int read_item(struct cron_text *t, const struct field *f, uint64_t *bits, bool *any)
+static int read_item(struct cron_parser *t, const struct cron_field *f, uint64_t *bits, bool *any)
 {
 	unsigned int lo = f->lo, hi = f->hi;
-	const char *begin = t->at;
-	bool star = *begin == '*' || *begin == '?', range = star;
+	const char *start = t->at;
+	bool star = *start == '*' || *start == '?', range = star;
 	long step = 1;
-	int r = 0;
+	int r;
 
-	if (star)
+	if (star) {
 		t->at++;
-	else
+	} else {
 		r = read_value(t, f, &lo);
-	if (!r && !star && *t->at == '-') {
+		if (r)
+			return r;
+	}
+	if (!star && *t->at == '-') {
 		t->at++;
 		range = true;
 		r = read_value(t, f, &hi);
-		if (!r && hi < lo)
-			return bad(t, begin, "a range that goes up");
+		if (r)
+			return r;
+		if (hi < lo)
+			return syntax_error(t, start, "an ascending range");
 	}
-	if (!r && *t->at == '/') {
+	if (*t->at == '/') {
 		const char *at = ++t->at;
 
 		step = read_number(t);
 		if (step < 1)
-			return bad(t, at, "a step, 1 or more");
+			return syntax_error(t, at, "a step, 1 or more");
 	} else if (!range) {
 		hi = lo;
 	}
-	if (r)
-		return r;
 	if (*t->at && *t->at != ',' && !isblank((unsigned char)*t->at))
-		return bad(t, t->at, "`,`, `-`, `/` or the next field");
+		return syntax_error(t, t->at, "`,`, `-`, `/` or the next field");
 	for (unsigned int v = lo; v <= hi; v += (unsigned int)step)
 		*bits |= 1ULL << v;
 	*any |= star && step == 1;
 	return 0;
 }
 
-static int read_field(struct cron_text *t, const struct field *f, uint64_t *bits, bool *any)
+static int read_field(struct cron_parser *t, const struct cron_field *f, uint64_t *bits, bool *any)
 {
 	*bits = 0;
 	*any = false;
@@ -148,7 +151,7 @@ static int read_field(struct cron_text *t, const struct field *f, uint64_t *bits
 	}
 }
 
-static size_t count_words(const char *s)
+static size_t count_fields(const char *s)
 {
 	size_t n = 0;
 
@@ -157,13 +160,13 @@ static size_t count_words(const char *s)
 	return n;
 }
 
-static int read_fields(struct cron_text *t, struct cron *c)
+static int read_fields(struct cron_parser *t, struct cron *c)
 {
 	bool any[CRON_FIELDS];
 
-	/* Seconds may be left out. */
+	/* The seconds field is optional. */
 	c->at[CRON_SECOND] = 1;
-	for (size_t i = count_words(t->at) != CRON_FIELDS; i < CRON_FIELDS; i++) {
+	for (size_t i = count_fields(t->at) != CRON_FIELDS; i < CRON_FIELDS; i++) {
 		int r = read_field(t, &fields[i], &c->at[i], &any[i]);
 
 		if (r)
@@ -172,7 +175,7 @@ static int read_fields(struct cron_text *t, struct cron *c)
 	while (isblank((unsigned char)*t->at))
 		t->at++;
 	if (*t->at)
-		return bad(
+		return syntax_error(
 			t, t->at,
 			"five fields: minute, hour, day of the month, month, day of the week; or six, with a second first");
 	c->any_day = any[CRON_DAY];
@@ -180,12 +183,12 @@ static int read_fields(struct cron_text *t, struct cron *c)
 	return 0;
 }
 
-/* @hourly and similar names stand for fields; @every does not. */
-static int read_word(struct cron_text *t, struct cron *c)
+/* Macros such as @hourly expand to fields; @every is an interval. */
+static int read_macro(struct cron_parser *t, struct cron *c)
 {
 	static const struct {
-		const char *word, *fields;
-	} words[] = {
+		const char *name, *fields;
+	} macros[] = {
 		{"@yearly", "0 0 1 1 *"}, {"@annually", "0 0 1 1 *"}, {"@monthly", "0 0 1 * *"},
 		{"@weekly", "0 0 * * 0"}, {"@daily", "0 0 * * *"},    {"@midnight", "0 0 * * *"},
 		{"@hourly", "0 * * * *"},
@@ -193,18 +196,19 @@ static int read_word(struct cron_text *t, struct cron *c)
 	static const char every[] = "@every ";
 	int64_t ns = 0;
 
-	for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
-		struct cron_text of = {words[i].fields, words[i].fields, t->err};
+	for (size_t i = 0; i < ARRAY_SIZE(macros); i++) {
+		struct cron_parser of = {macros[i].fields, macros[i].fields, t->err};
 
-		if (!strcmp(t->at, words[i].word))
+		if (!strcmp(t->at, macros[i].name))
 			return read_fields(&of, c);
 	}
 	if (strncmp(t->at, every, strlen(every)) != 0)
-		return bad(t, t->at, "@every TIME, @hourly, @daily, @weekly, @monthly or @yearly");
+		return syntax_error(t, t->at,
+				    "@every TIME, @hourly, @daily, @weekly, @monthly or @yearly");
 	t->at += strlen(every);
 	if (units__go_duration(t->at, &ns) || ns < NS_PER_S || ns / NS_PER_S > EVERY_MAX_S)
-		return bad(t, t->at, "a time from 1s to ten years, as in @every 1h30m");
-	/* whole seconds, as the times of the fields are */
+		return syntax_error(t, t->at, "a time from 1s to ten years, as in @every 1h30m");
+	/* Round down to whole seconds, the resolution of the fields. */
 	c->every_s = ns / NS_PER_S;
 	return 0;
 }
@@ -219,8 +223,8 @@ static bool is_zone(const char *name)
 	return isalpha((unsigned char)*name) && !strstr(name, "..") && access(path, R_OK) == 0;
 }
 
-/* TZ=ZONE or CRON_TZ=ZONE and blanks before the rest. */
-static int read_zone(struct cron_text *t, struct cron *c)
+/* Parse the optional prefix TZ=ZONE or CRON_TZ=ZONE. */
+static int read_zone(struct cron_parser *t, struct cron *c)
 {
 	static const char *const utc[] = {"UTC", "Etc/UTC", "GMT", "Etc/GMT", "Z"};
 	const char *zone;
@@ -237,23 +241,25 @@ static int read_zone(struct cron_text *t, struct cron *c)
 	snprintf(c->zone, sizeof(c->zone), "%.*s", (int)n, zone);
 	if (n < sizeof(c->zone) && is_zone(c->zone))
 		return 0;
-	return bad(t, zone, "a time zone that is in " ZONES ", as Europe/Berlin");
+	return syntax_error(t, zone, "a time zone that is in " ZONES ", as Europe/Berlin");
 }
 
 int cron__parse(const char *text, struct cron *ret, struct error *err)
 {
-	struct cron_text t = {text, text, err};
+	struct cron_parser t = {text, text, err};
 	struct cron c = {0};
 	int r = read_zone(&t, &c);
 
-	if (!r)
-		r = *t.at == '@' ? read_word(&t, &c) : read_fields(&t, &c);
-	if (!r)
-		*ret = c;
-	return r;
+	if (r)
+		return r;
+	r = *t.at == '@' ? read_macro(&t, &c) : read_fields(&t, &c);
+	if (r)
+		return r;
+	*ret = c;
+	return 0;
 }
 
-/* --- when ------------------------------------------------------------------------------------- */
+/* --- the next scheduled time ------------------------------------------------------------------ */
 
 static bool is_day(const struct cron *c, time_t day)
 {
@@ -270,7 +276,7 @@ static bool is_day(const struct cron *c, time_t day)
 	return c->any_day || c->any_weekday ? of_month && of_week : of_month || of_week;
 }
 
-/* The first minute of a day, from @minute on; -1: none. */
+/* The first matching minute of a day from @minute on, or -1. */
 static int next_minute(const struct cron *c, int minute)
 {
 	for (; minute < 24 * 60; minute++)
@@ -305,7 +311,7 @@ static int64_t next_local(const struct cron *c, int64_t after_s)
 }
 
 /* The offset of the current time zone from UTC at @at_s, in seconds. */
-static int64_t ahead_s(int64_t at_s)
+static int64_t utc_offset_s(int64_t at_s)
 {
 	const time_t t = at_s;
 	struct tm tm;
@@ -313,25 +319,25 @@ static int64_t ahead_s(int64_t at_s)
 	return localtime_r(&t, &tm) ? tm.tm_gmtoff : 0;
 }
 
-/* Convert local time to seconds since 1970. -1: the clock skips this time. */
-static int64_t instant_of(int64_t local_s)
+/* Convert local time to Unix time. Returns -1 for a time that a clock change skips. */
+static int64_t local_to_unix(int64_t local_s)
 {
-	const int64_t a = local_s - ahead_s(local_s - DAY_S),
-		      b = local_s - ahead_s(local_s + DAY_S);
+	const int64_t a = local_s - utc_offset_s(local_s - DAY_S),
+		      b = local_s - utc_offset_s(local_s + DAY_S);
 	const int64_t first = a < b ? a : b, second = a < b ? b : a;
 
-	if (first + ahead_s(first) == local_s)
+	if (first + utc_offset_s(first) == local_s)
 		return first;
-	return second + ahead_s(second) == local_s ? second : -1;
+	return second + utc_offset_s(second) == local_s ? second : -1;
 }
 
 static int64_t next_in_zone(const struct cron *c, int64_t after_s)
 {
-	int64_t local = after_s + ahead_s(after_s), at;
+	int64_t local = after_s + utc_offset_s(after_s), at;
 
 	do {
 		local = next_local(c, local);
-		at = local < 0 ? -1 : instant_of(local);
+		at = local < 0 ? -1 : local_to_unix(local);
 	} while (local >= 0 && at <= after_s);
 	return at;
 }

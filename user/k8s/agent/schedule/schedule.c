@@ -16,19 +16,19 @@
 #include <inttypes.h>
 #include <string.h>
 
-struct schedule {
+struct agent_schedule {
 	struct schedules *all;
-	struct schedule *next;
+	struct agent_schedule *next;
 	char *uid, *ns, *name;
 	json_t *obj;
-	json_int_t generation; /* of the spec that was read; -1: none */
+	json_int_t generation; /* of the spec that was parsed, or -1 */
 	struct cron cron;
 	char *refused;
-	bool refusal_told;
+	bool refusal_reported;
 	int64_t refusal_due_ns;
-	int64_t last_s; /* the last scheduled time that was handled, in seconds since 1970 */
-	int64_t making_s, due_ns;
-	struct api_call make, tidy, tell;
+	int64_t last_s; /* the last scheduled time that was handled (Unix time) */
+	int64_t creating_s, due_ns;
+	struct api_call create, prune, patch;
 };
 
 const struct run_kind_info schedule_kinds[SCHEDULE_KINDS] = {
@@ -47,10 +47,10 @@ static const struct run_kind_info *kind_of(const json_t *schedule)
 
 struct schedules {
 	struct runs_config c;
-	struct schedule *first;
+	struct agent_schedule *first;
 };
 
-/* --- pure ------------------------------------------------------------------------------------- */
+/* --- pure functions --------------------------------------------------------------------------- */
 
 int64_t schedule__latest(const struct cron *c, int64_t last_s, int64_t now_s)
 {
@@ -66,7 +66,8 @@ int64_t schedule__latest(const struct cron *c, int64_t last_s, int64_t now_s)
 		return -1;
 	/*
 	 * There can be millions of scheduled times (one each second), and a loop would block all
-	 * schedules. So search by halves: there is a scheduled time after @lo, and none after @hi.
+	 * schedules. So use a binary search: there is a scheduled time after @lo, and none after
+	 * @hi.
 	 */
 	while (hi - lo > 1) {
 		int64_t mid = lo + (hi - lo) / 2;
@@ -89,7 +90,7 @@ json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err
 				   : json__text(spec, "type", ""),
 		   *name = kube__meta(schedule, "name"), *ns = kube__meta(schedule, "namespace"),
 		   *uid = kube__meta(schedule, "uid");
-	char made[254];
+	char object_name[254];
 
 	if (!name || !ns || !uid)
 		return err__set(err, -EINVAL, "metadata: no name, namespace or uid"), NULL;
@@ -108,17 +109,17 @@ json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err
 		err__set(err, -EINVAL, "spec.%s: missing; type is %s", k->template, type);
 		return NULL;
 	}
-	snprintf(made, sizeof(made), "%.240s-%" PRId64, name, at_s);
+	snprintf(object_name, sizeof(object_name), "%.240s-%" PRId64, name, at_s);
 	return json_pack("{s:s,s:s,s:{s:s,s:s,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:O}",
-			 "apiVersion", k->group_version, "kind", k->kind, "metadata", "name", made,
-			 "namespace", ns, "labels", "managed-by", name, "ownerReferences",
-			 "apiVersion", own->group_version, "kind", own->kind, "name", name, "uid",
-			 uid, "controller", 1, "spec", template);
+			 "apiVersion", k->group_version, "kind", k->kind, "metadata", "name",
+			 object_name, "namespace", ns, "labels", "managed-by", name,
+			 "ownerReferences", "apiVersion", own->group_version, "kind", own->kind,
+			 "name", name, "uid", uid, "controller", 1, "spec", template);
 }
 
 /* --- the objects that a schedule has created -------------------------------------------------- */
 
-struct made {
+struct owned_objects {
 	const char *uid; /* of the schedule */
 	size_t active, finished;
 	int64_t last_s, oldest_s;
@@ -137,11 +138,11 @@ static bool owned_by(const json_t *obj, const char *uid)
 	return false;
 }
 
-static void count_made(void *arg, const json_t *obj, const json_t *live)
+static void count_owned(void *arg, const json_t *obj, const json_t *live)
 {
 	const char *name = kube__meta(obj, "name"), *dash = name ? strrchr(name, '-') : NULL,
 		   *phase = json_string_value(kube__status(obj, "phase"));
-	struct made *m = arg;
+	struct owned_objects *m = arg;
 	int64_t at_s;
 
 	(void)live;
@@ -168,60 +169,60 @@ static int64_t now_ns(const struct schedules *s)
 	return s->c.ops->api->now(s->c.arg);
 }
 
-static void wake_at(struct schedule *x, int64_t mono_ns)
+static void wake_at(struct agent_schedule *x, int64_t mono_ns)
 {
 	if (mono_ns < x->due_ns)
 		x->due_ns = mono_ns;
 }
 
-static void ignore_answer(struct api_call *call, const struct kube_response *a)
+static void log_failure(struct api_call *call, const struct kube_response *a)
 {
-	struct schedule *x = call->owner;
+	struct agent_schedule *x = call->owner;
 
-	if (!api_call__answered(call, a) && a->status >= 400 && a->status != 404 &&
+	if (!api_call__succeeded(call, a) && a->status >= 400 && a->status != 404 &&
 	    a->status != 409)
 		log_warn("Schedule %s/%s: %d %s", x->ns, x->name, a->status, a->message);
 }
 
-static void patch_status(struct schedule *x, json_t *status)
+static void patch_status(struct agent_schedule *x, json_t *status)
 {
-	api_call__send(&x->tell, "PATCH", json_pack("{s:o}", "status", status), ignore_answer,
+	api_call__send(&x->patch, "PATCH", json_pack("{s:o}", "status", status), log_failure,
 		       "/apis/%s/namespaces/%s/%s/%s/status", kind_of(x->obj)->group_version, x->ns,
 		       kind_of(x->obj)->plural, x->name);
 }
 
-static void event(struct schedule *x, bool warning, const char *reason, const char *words)
+static void event(struct agent_schedule *x, bool warning, const char *reason, const char *message)
 {
-	x->all->c.ops->event(x->all->c.arg, x->obj, warning, reason, words);
+	x->all->c.ops->event(x->all->c.arg, x->obj, warning, reason, message);
 }
 
-static void make_done(struct api_call *call, const struct kube_response *a)
+static void on_created(struct api_call *call, const struct kube_response *a)
 {
-	struct schedule *x = call->owner;
-	char at[40], words[400];
+	struct agent_schedule *x = call->owner;
+	char at[40], message[400];
 
 	x->due_ns = 0;
-	if (api_call__answered(&x->make, a) || a->status == 409) {
-		x->last_s = x->making_s;
+	if (api_call__succeeded(&x->create, a) || a->status == 409) {
+		x->last_s = x->creating_s;
 		if (a->status == 409)
 			return;
-		timestamp__format(x->making_s * NS_PER_S, at, sizeof(at));
+		timestamp__format(x->creating_s * NS_PER_S, at, sizeof(at));
 		patch_status(x, json_pack("{s:s}", "time", at));
-		snprintf(words, sizeof(words), "%.200s-%" PRId64, x->name, x->making_s);
-		event(x, false, "Created", words);
+		snprintf(message, sizeof(message), "%.200s-%" PRId64, x->name, x->creating_s);
+		event(x, false, "Created", message);
 		return;
 	}
-	/* A refused object would be refused again. Without an answer, try again. */
+	/* A rejected object would be rejected again. Other errors are retried. */
 	if (a->status >= 400 && a->status < 500 && a->status != 429) {
-		x->last_s = x->making_s;
+		x->last_s = x->creating_s;
 		event(x, true, "NotCreated", a->message);
 		return;
 	}
-	api_call__back_off(&x->make, 0);
-	x->due_ns = x->make.not_before_ns;
+	api_call__back_off(&x->create, 0);
+	x->due_ns = x->create.not_before_ns;
 }
 
-static void make(struct schedule *x, int64_t at_s)
+static void create(struct agent_schedule *x, int64_t at_s)
 {
 	const struct run_kind_info *k;
 	struct error err = {0};
@@ -230,41 +231,41 @@ static void make(struct schedule *x, int64_t at_s)
 	if (!obj)
 		return;
 	k = run_kind__of(obj);
-	x->making_s = at_s;
-	api_call__send(&x->make, "POST", obj, make_done, "/apis/%s/namespaces/%s/%s",
+	x->creating_s = at_s;
+	api_call__send(&x->create, "POST", obj, on_created, "/apis/%s/namespaces/%s/%s",
 		       k->group_version, x->ns, k->plural);
 	wake_at(x, now_ns(x->all) + NS_PER_S);
 }
 
-static void tidy_done(struct api_call *call, const struct kube_response *a)
+static void on_pruned(struct api_call *call, const struct kube_response *a)
 {
-	struct schedule *x = call->owner;
+	struct agent_schedule *x = call->owner;
 
-	ignore_answer(call, a);
+	log_failure(call, a);
 	x->due_ns = now_ns(x->all) + NS_PER_S;
 }
 
 /* As in Chaos Mesh, the limit counts all objects, but active ones are never deleted. */
-static void drop_oldest(struct schedule *x, const struct made *m)
+static void prune_oldest(struct agent_schedule *x, const struct owned_objects *m)
 {
 	const json_t *limit = json_object_get(json_object_get(x->obj, "spec"), "historyLimit");
 	const bool own = kind_of(x->obj) == &schedule_kinds[SCHEDULE_EXPERIMENTS];
 	json_int_t keep = json_is_integer(limit) ? json_integer_value(limit) : own ? 3 : 1;
 	const struct run_kind_info *k = run_kind__of(m->oldest);
 
-	if (x->tidy.busy || !m->oldest || (json_int_t)(m->finished + m->active) <= keep)
+	if (x->prune.busy || !m->oldest || (json_int_t)(m->finished + m->active) <= keep)
 		return;
 	/* Send the uid, so that a new object with the same name is not deleted. */
-	api_call__send(&x->tidy, "DELETE",
+	api_call__send(&x->prune, "DELETE",
 		       json_pack("{s:s,s:{s:s}}", "propagationPolicy", "Background",
 				 "preconditions", "uid", kube__meta(m->oldest, "uid")),
-		       tidy_done, "/apis/%s/namespaces/%s/%s/%s", k->group_version, x->ns,
+		       on_pruned, "/apis/%s/namespaces/%s/%s/%s", k->group_version, x->ns,
 		       k->plural, kube__meta(m->oldest, "name"));
 }
 
 /* --- one schedule ----------------------------------------------------------------------------- */
 
-static void read_spec(struct schedule *x)
+static void read_spec(struct agent_schedule *x)
 {
 	const json_t *spec = json_object_get(x->obj, "spec");
 	const char *text = json__text(spec, "schedule", ""),
@@ -280,7 +281,7 @@ static void read_spec(struct schedule *x)
 	x->generation = generation;
 	free(x->refused);
 	x->refused = NULL;
-	x->refusal_told = false;
+	x->refusal_reported = false;
 	x->refusal_due_ns = 0;
 	if (*zone)
 		in_zone = xasprintf("CRON_TZ=%s %s", zone, text);
@@ -300,27 +301,27 @@ static void read_spec(struct schedule *x)
 	json_decref(obj);
 }
 
-/* Spread over half a second, most agents see that another one has created the object. */
-static int64_t jitter_ns(const struct schedule *x)
+/* With a jitter of half a second, most agents see that another one has created the object. */
+static int64_t jitter_ns(const struct agent_schedule *x)
 {
 	return (int64_t)(hash__string(x->all->c.node) % 500) * NS_PER_MS;
 }
 
-static void tell_refusal(struct schedule *x)
+static void report_refusal(struct agent_schedule *x)
 {
 	const json_t *status = json_object_get(x->obj, "status");
 	bool refused = !strcmp(json__text(status, "phase", ""), "Refused");
 
-	if (x->refusal_told)
+	if (x->refusal_reported)
 		return;
-	/* Each agent waits for its turn, so that only one reports it. */
+	/* The jitter lets one agent report it before the others do. */
 	if (!x->refusal_due_ns)
 		x->refusal_due_ns = now_ns(x->all) + (x->refused ? jitter_ns(x) : 0);
 	if (now_ns(x->all) < x->refusal_due_ns) {
 		wake_at(x, x->refusal_due_ns);
 		return;
 	}
-	x->refusal_told = true;
+	x->refusal_reported = true;
 	if (x->refused &&
 	    (!refused || strcmp(json__text(status, "message", ""), x->refused) != 0)) {
 		patch_status(x, json_pack("{s:s,s:s}", "phase", "Refused", "message", x->refused));
@@ -331,7 +332,7 @@ static void tell_refusal(struct schedule *x)
 }
 
 /* Only scheduled times after this one count. */
-static int64_t base_s(struct schedule *x, const struct made *m)
+static int64_t base_s(struct agent_schedule *x, const struct owned_objects *m)
 {
 	int64_t created = timestamp__get(json_object_get(x->obj, "metadata"), "creationTimestamp"),
 		last = timestamp__get(json_object_get(x->obj, "status"), "time");
@@ -343,7 +344,8 @@ static int64_t base_s(struct schedule *x, const struct made *m)
 	return base;
 }
 
-static bool may_start(struct schedule *x, const struct made *m, int64_t at_s, int64_t now_s)
+static bool may_start(struct agent_schedule *x, const struct owned_objects *m, int64_t at_s,
+		      int64_t now_s)
 {
 	const json_t *spec = json_object_get(x->obj, "spec"),
 		     *deadline = json_object_get(spec, "startingDeadlineSeconds");
@@ -356,24 +358,24 @@ static bool may_start(struct schedule *x, const struct made *m, int64_t at_s, in
 	return !m->active || !strcmp(json__text(spec, "concurrencyPolicy", ""), "Allow");
 }
 
-static void step(struct schedule *x, const struct runs *runs)
+static void step(struct agent_schedule *x, const struct runs *runs)
 {
-	struct made m = {.uid = x->uid};
+	struct owned_objects m = {.uid = x->uid};
 	int64_t real_ns = x->all->c.ops->api->realtime(x->all->c.arg), base, at_s, next;
 
 	x->due_ns = now_ns(x->all) + 60 * NS_PER_S;
 	read_spec(x);
-	tell_refusal(x);
-	if (x->refused || coordinate__paused(x->obj) || coordinate__stop(x->obj))
+	report_refusal(x);
+	if (x->refused || coordinate__paused(x->obj) || coordinate__stop_requested(x->obj))
 		return;
-	runs__each(runs, count_made, &m);
-	drop_oldest(x, &m);
-	if (x->make.busy)
+	runs__each(runs, count_owned, &m);
+	prune_oldest(x, &m);
+	if (x->create.busy)
 		return;
 	base = base_s(x, &m);
 	at_s = schedule__latest(&x->cron, base, (real_ns - jitter_ns(x)) / NS_PER_S);
 	if (at_s >= 0 && may_start(x, &m, at_s, real_ns / NS_PER_S)) {
-		make(x, at_s);
+		create(x, at_s);
 		return;
 	}
 	if (at_s >= 0)
@@ -383,7 +385,7 @@ static void step(struct schedule *x, const struct runs *runs)
 		wake_at(x, now_ns(x->all) + next * NS_PER_S + jitter_ns(x) - real_ns + NS_PER_MS);
 }
 
-/* --- all of them ------------------------------------------------------------------------------ */
+/* --- the list of schedules -------------------------------------------------------------------- */
 
 struct schedules *schedules__new(const struct runs_config *c)
 {
@@ -393,11 +395,11 @@ struct schedules *schedules__new(const struct runs_config *c)
 	return s;
 }
 
-static void schedule__free(struct schedule *x)
+static void schedule__free(struct agent_schedule *x)
 {
-	api_call__cancel(&x->make);
-	api_call__cancel(&x->tidy);
-	api_call__cancel(&x->tell);
+	api_call__cancel(&x->create);
+	api_call__cancel(&x->prune);
+	api_call__cancel(&x->patch);
 	json_decref(x->obj);
 	free(x->refused);
 	free(x->uid);
@@ -409,7 +411,7 @@ static void schedule__free(struct schedule *x)
 void schedules__free(struct schedules *s)
 {
 	while (s && s->first) {
-		struct schedule *x = s->first;
+		struct agent_schedule *x = s->first;
 
 		s->first = x->next;
 		schedule__free(x);
@@ -417,9 +419,9 @@ void schedules__free(struct schedules *s)
 	free(s);
 }
 
-static struct schedule **find(struct schedules *s, const char *uid)
+static struct agent_schedule **find(struct schedules *s, const char *uid)
 {
-	struct schedule **at = &s->first;
+	struct agent_schedule **at = &s->first;
 
 	while (*at && strcmp((*at)->uid, uid) != 0)
 		at = &(*at)->next;
@@ -430,7 +432,7 @@ void schedules__put(struct schedules *s, enum schedule_kind kind, const json_t *
 {
 	const char *uid = kube__meta(obj, "uid"), *ns = kube__meta(obj, "namespace"),
 		   *name = kube__meta(obj, "name");
-	struct schedule **at, *x;
+	struct agent_schedule **at, *x;
 	json_t *copy;
 
 	if (!uid || !ns || !name)
@@ -439,13 +441,13 @@ void schedules__put(struct schedules *s, enum schedule_kind kind, const json_t *
 	x = *at;
 	if (!x) {
 		x = xcalloc(1, sizeof(*x));
-		*x = (struct schedule){.all = s, .generation = -1};
+		*x = (struct agent_schedule){.all = s, .generation = -1};
 		x->uid = xstrdup(uid);
 		x->ns = xstrdup(ns);
 		x->name = xstrdup(name);
-		api_call__init(&x->make, s->c.ops->api, s->c.arg, x, "make", s->c.node, uid);
-		api_call__init(&x->tidy, s->c.ops->api, s->c.arg, x, "tidy", s->c.node, uid);
-		api_call__init(&x->tell, s->c.ops->api, s->c.arg, x, "tell", s->c.node, uid);
+		api_call__init(&x->create, s->c.ops->api, s->c.arg, x, "create", s->c.node, uid);
+		api_call__init(&x->prune, s->c.ops->api, s->c.arg, x, "prune", s->c.node, uid);
+		api_call__init(&x->patch, s->c.ops->api, s->c.arg, x, "status", s->c.node, uid);
 		*at = x;
 	}
 	copy = json_copy((json_t *)obj);
@@ -456,10 +458,10 @@ void schedules__put(struct schedules *s, enum schedule_kind kind, const json_t *
 	x->due_ns = 0;
 }
 
-void schedules__gone(struct schedules *s, const json_t *obj)
+void schedules__remove(struct schedules *s, const json_t *obj)
 {
 	const char *uid = kube__meta(obj, "uid");
-	struct schedule **at = uid ? find(s, uid) : NULL, *x = at ? *at : NULL;
+	struct agent_schedule **at = uid ? find(s, uid) : NULL, *x = at ? *at : NULL;
 
 	if (!x)
 		return;
@@ -471,7 +473,7 @@ int64_t schedules__step(struct schedules *s, const struct runs *runs)
 {
 	int64_t next = INT64_MAX;
 
-	for (struct schedule *x = s->first; x; x = x->next) {
+	for (struct agent_schedule *x = s->first; x; x = x->next) {
 		if (x->due_ns <= now_ns(s))
 			step(x, runs);
 		if (x->due_ns < next)

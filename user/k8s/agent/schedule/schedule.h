@@ -5,8 +5,8 @@
  * API server accepts it only once. An agent learns what happened before its start from these
  * objects and from status.time.
  */
-#ifndef CHAOS_AGENT_SCHEDULE_H
-#define CHAOS_AGENT_SCHEDULE_H
+#ifndef CHAOS_K8S_AGENT_SCHEDULE_SCHEDULE_H
+#define CHAOS_K8S_AGENT_SCHEDULE_SCHEDULE_H
 
 #include "k8s/agent/run/runs.h"
 
@@ -16,22 +16,22 @@ enum schedule_kind { SCHEDULE_MESH, SCHEDULE_EXPERIMENTS };
 #define SCHEDULE_KINDS (SCHEDULE_EXPERIMENTS + 1)
 extern const struct run_kind_info schedule_kinds[SCHEDULE_KINDS];
 
-/* Of the configuration only node, ops and arg are used. */
+/* Uses only node, ops and arg of @c. */
 struct schedules *schedules__new(const struct runs_config *c);
 void schedules__free(struct schedules *s);
 
 void schedules__put(struct schedules *s, enum schedule_kind kind, const json_t *obj);
-void schedules__gone(struct schedules *s, const json_t *obj);
+void schedules__remove(struct schedules *s, const json_t *obj);
 
-/* Do what is due. @runs: their objects. Returns when to call it again (CLOCK_MONOTONIC, ns). */
+/* Create and prune the objects that are due. Returns when to call it again (CLOCK_MONOTONIC). */
 int64_t schedules__step(struct schedules *s, const struct runs *runs);
 
 struct cron;
 
-/* The last time of @c after @last_s and not after @now_s (seconds since 1970); -1: none. Pure. */
+/* The last time of @c after @last_s and not after @now_s (Unix time), or -1. */
 int64_t schedule__latest(const struct cron *c, int64_t last_s, int64_t now_s);
 
-/* The object that @schedule creates at @at_s. NULL: not supported or incomplete, see @err. */
+/* The object that @schedule creates at @at_s. Returns NULL and sets @err for a bad template. */
 json_t *schedule__object(const json_t *schedule, int64_t at_s, struct error *err);
 
 #endif

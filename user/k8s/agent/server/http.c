@@ -14,15 +14,15 @@
 
 enum { PER_ADDRESS_MAX = 16, MEMORY_BYTES = 16384, CONNECTION_S = 10 };
 
-struct visit {
-	struct MHD_Connection *c; /* NULL: free */
+struct http_connection {
+	struct MHD_Connection *c; /* NULL if unused */
 	int fd;
 	int64_t end_ns;
-	bool local, waiting;
+	bool local, suspended;
 };
 
 struct http_server {
-	struct visit visits[HTTP_CONNECTIONS_MAX];
+	struct http_connection connections[HTTP_CONNECTIONS_MAX];
 	struct MHD_Daemon *daemon;
 	http_page_fn *page;
 	void *arg;
@@ -32,7 +32,7 @@ struct http_server {
 
 /* ---- one request ---- */
 
-void http_page__words(struct http_page *p, int status, const char *fmt, ...)
+void http_page__printf(struct http_page *p, int status, const char *fmt, ...)
 {
 	_cleanup_free_ char *s = NULL;
 	va_list ap;
@@ -46,12 +46,11 @@ void http_page__words(struct http_page *p, int status, const char *fmt, ...)
 	p->len = strlen(p->body);
 }
 
-/* A page can be a report by a user of some namespace: its scripts must not read other pages. */
-#define POLICY                                                                              \
-	"sandbox allow-scripts; default-src 'none'; style-src 'unsafe-inline'; script-src " \
-	"'unsafe-inline'"
+/* A page may be a report from any tenant, so its scripts must not be able to read other pages. */
+#define POLICY \
+	"sandbox allow-scripts; default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'"
 
-static enum MHD_Result answer(struct MHD_Connection *c, struct http_page *p)
+static enum MHD_Result respond(struct MHD_Connection *c, struct http_page *p)
 {
 	struct MHD_Response *r =
 		MHD_create_response_from_buffer(p->len, TAKE_PTR(p->body), MHD_RESPMEM_MUST_FREE);
@@ -73,12 +72,12 @@ static enum MHD_Result answer(struct MHD_Connection *c, struct http_page *p)
 	return done;
 }
 
-/* Returns the entry of @c, or a free entry if @c is NULL. NULL: there is none. */
-static struct visit *find(struct http_server *s, const struct MHD_Connection *c)
+/* Returns the entry of @c, or a free entry if @c is NULL, or NULL if there is none. */
+static struct http_connection *find(struct http_server *s, const struct MHD_Connection *c)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(s->visits); i++)
-		if (s->visits[i].c == c)
-			return &s->visits[i];
+	for (size_t i = 0; i < ARRAY_SIZE(s->connections); i++)
+		if (s->connections[i].c == c)
+			return &s->connections[i];
 	return NULL;
 }
 
@@ -96,7 +95,7 @@ static enum MHD_Result handle(void *arg, struct MHD_Connection *c, const char *p
 {
 	static int seen;
 	struct http_server *s = arg;
-	struct visit *v = find(s, c);
+	struct http_connection *v = find(s, c);
 	struct http_page p = {0};
 
 	(void)version;
@@ -106,8 +105,8 @@ static enum MHD_Result handle(void *arg, struct MHD_Connection *c, const char *p
 		*state = &seen;
 		if (!strcmp(method, "GET") || !strcmp(method, "HEAD"))
 			return MHD_YES;
-		http_page__words(&p, MHD_HTTP_METHOD_NOT_ALLOWED, "read only: GET or HEAD");
-		return answer(c, &p);
+		http_page__printf(&p, MHD_HTTP_METHOD_NOT_ALLOWED, "read only: GET or HEAD");
+		return respond(c, &p);
 	}
 	if (*upload_size) {
 		*upload_size = 0;
@@ -115,30 +114,30 @@ static enum MHD_Result handle(void *arg, struct MHD_Connection *c, const char *p
 	}
 	s->page(s->arg, &(struct http_query){path, token_of(c), v && v->local}, &p);
 	if (p.status == HTTP_LATER && v && clock__now() < v->end_ns) {
-		v->waiting = true;
+		v->suspended = true;
 		MHD_suspend_connection(c);
 		return MHD_YES;
 	}
 	if (p.status == HTTP_LATER)
-		http_page__words(&p, MHD_HTTP_SERVICE_UNAVAILABLE, "this takes too long");
+		http_page__printf(&p, MHD_HTTP_SERVICE_UNAVAILABLE, "timed out");
 	if (!p.status)
-		http_page__words(&p, MHD_HTTP_NOT_FOUND,
-				 "nothing here; there are /metrics, /healthz and /readyz");
-	return answer(c, &p);
+		http_page__printf(&p, MHD_HTTP_NOT_FOUND,
+				  "not found; the paths are /metrics, /healthz and /readyz");
+	return respond(c, &p);
 }
 
 /* ---- listening ---- */
 
-static int bad_where(const char *where, struct error *err)
+static int invalid_address(const char *address, struct error *err)
 {
 	return err__set(
 		err, -EINVAL,
 		"`%s`: expected ADDRESS:PORT, [IPv6 ADDRESS]:PORT or :PORT, as 127.0.0.1:9797",
-		where);
+		address);
 }
 
-/* @host: "" is all addresses. */
-static int fill(const char *host, uint16_t port, struct sockaddr_storage *ret)
+/* An empty @host means all addresses. */
+static int fill_sockaddr(const char *host, uint16_t port, struct sockaddr_storage *ret)
 {
 	struct sockaddr_in *v4 = (struct sockaddr_in *)ret;
 	struct sockaddr_in6 *v6 = (struct sockaddr_in6 *)ret;
@@ -156,9 +155,9 @@ static int fill(const char *host, uint16_t port, struct sockaddr_storage *ret)
 	return -EINVAL;
 }
 
-static int parse(const char *where, struct sockaddr_storage *ret)
+static int parse(const char *address, struct sockaddr_storage *ret)
 {
-	const char *colon = strrchr(where, ':');
+	const char *colon = strrchr(address, ':');
 	char host[INET6_ADDRSTRLEN + 2] = "", *end;
 	unsigned long port;
 	size_t n;
@@ -166,26 +165,26 @@ static int parse(const char *where, struct sockaddr_storage *ret)
 	if (!colon || colon[1] < '0' || colon[1] > '9')
 		return -EINVAL;
 	port = strtoul(colon + 1, &end, 10);
-	n = (size_t)(colon - where);
+	n = (size_t)(colon - address);
 	if (*end || port > UINT16_MAX || n >= sizeof(host))
 		return -EINVAL;
-	memcpy(host, where, n);
+	memcpy(host, address, n);
 	if (n >= 2 && host[0] == '[' && host[n - 1] == ']') {
 		memmove(host, host + 1, n - 2);
 		host[n - 2] = 0;
-		return strchr(host, ':') ? fill(host, (uint16_t)port, ret) : -EINVAL;
+		return strchr(host, ':') ? fill_sockaddr(host, (uint16_t)port, ret) : -EINVAL;
 	}
-	return strchr(host, ':') ? -EINVAL : fill(host, (uint16_t)port, ret);
+	return strchr(host, ':') ? -EINVAL : fill_sockaddr(host, (uint16_t)port, ret);
 }
 
-int http_server__check(const char *where, struct error *err)
+int http_server__check(const char *address, struct error *err)
 {
 	struct sockaddr_storage a;
 
-	return parse(where, &a) < 0 ? bad_where(where, err) : 0;
+	return parse(address, &a) < 0 ? invalid_address(address, err) : 0;
 }
 
-/* A bound socket. Without IPv6 in the kernel, "all addresses" means IPv4. */
+/* Returns a listening socket. Without IPv6 in the kernel, "all addresses" means IPv4. */
 static int bind_to(struct sockaddr_storage *a, bool any)
 {
 	_cleanup_close_ int fd =
@@ -193,7 +192,7 @@ static int bind_to(struct sockaddr_storage *a, bool any)
 	int one = 1, zero = 0;
 
 	if (fd < 0 && errno == EAFNOSUPPORT && any && a->ss_family == AF_INET6) {
-		fill("0.0.0.0", ntohs(((struct sockaddr_in6 *)a)->sin6_port), a);
+		fill_sockaddr("0.0.0.0", ntohs(((struct sockaddr_in6 *)a)->sin6_port), a);
 		return bind_to(a, false);
 	}
 	if (fd < 0)
@@ -211,7 +210,7 @@ static int bind_to(struct sockaddr_storage *a, bool any)
 
 static uint16_t port_of(int fd)
 {
-	struct sockaddr_in6 a = {0}; /* IPv4 has its port in the same place */
+	struct sockaddr_in6 a = {0}; /* sockaddr_in has its port at the same offset */
 	socklen_t len = sizeof(a);
 
 	return getsockname(fd, (struct sockaddr *)&a, &len) < 0 ? 0 : ntohs(a.sin6_port);
@@ -234,8 +233,8 @@ static enum MHD_Result may_connect(void *arg, const struct sockaddr *from, sockl
 	size_t others = 0;
 
 	(void)len;
-	for (size_t i = 0; i < ARRAY_SIZE(s->visits); i++)
-		others += s->visits[i].c && !s->visits[i].local;
+	for (size_t i = 0; i < ARRAY_SIZE(s->connections); i++)
+		others += s->connections[i].c && !s->connections[i].local;
 	return is_local(from) || others < HTTP_CONNECTIONS_MAX - PER_ADDRESS_MAX ? MHD_YES : MHD_NO;
 }
 
@@ -243,12 +242,12 @@ static void on_connection(void *arg, struct MHD_Connection *c, void **context,
 			  enum MHD_ConnectionNotificationCode code)
 {
 	struct http_server *s = arg;
-	struct visit *v = find(s, code == MHD_CONNECTION_NOTIFY_STARTED ? NULL : c);
+	struct http_connection *v = find(s, code == MHD_CONNECTION_NOTIFY_STARTED ? NULL : c);
 
 	(void)context;
 	if (!v)
 		return;
-	*v = (struct visit){0};
+	*v = (struct http_connection){0};
 	if (code != MHD_CONNECTION_NOTIFY_STARTED)
 		return;
 	v->c = c;
@@ -276,18 +275,18 @@ static int start(struct http_server *s, int fd)
 	return 0;
 }
 
-int http_server__open(const char *where, http_page_fn *page, void *arg, struct http_server **ret,
+int http_server__open(const char *address, http_page_fn *page, void *arg, struct http_server **ret,
 		      struct error *err)
 {
 	struct sockaddr_storage a;
 	struct http_server *s;
 	int fd, r;
 
-	if (parse(where, &a) < 0)
-		return bad_where(where, err);
-	fd = bind_to(&a, *where == ':');
+	if (parse(address, &a) < 0)
+		return invalid_address(address, err);
+	fd = bind_to(&a, *address == ':');
 	if (fd < 0)
-		return err__set(err, fd, "%s: cannot listen: %s", where, strerror(-fd));
+		return err__set(err, fd, "%s: cannot listen: %s", address, strerror(-fd));
 	s = xcalloc(1, sizeof(*s));
 	*s = (struct http_server){.page = page, .arg = arg, .epoll_fd = -1, .port = port_of(fd)};
 	r = start(s, fd);
@@ -295,7 +294,7 @@ int http_server__open(const char *where, http_page_fn *page, void *arg, struct h
 		if (!s->daemon)
 			close(fd); /* on success the daemon owns it */
 		http_server__close(s);
-		return err__set(err, r, "%s: the HTTP server does not start", where);
+		return err__set(err, r, "%s: the HTTP server cannot be started", address);
 	}
 	*ret = s;
 	return 0;
@@ -316,26 +315,26 @@ int http_server__fd(const struct http_server *s)
 	return s ? s->epoll_fd : -1;
 }
 
-static void resume(struct visit *v)
+static void resume(struct http_connection *v)
 {
-	if (v->waiting)
+	if (v->suspended)
 		MHD_resume_connection(v->c);
-	v->waiting = false;
+	v->suspended = false;
 }
 
 void http_server__resume(struct http_server *s)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(s->visits); i++)
-		resume(&s->visits[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(s->connections); i++)
+		resume(&s->connections[i]);
 }
 
 /* Close connections that last too long, even active ones. Returns when the next one is due. */
-static int64_t end_visits(struct http_server *s)
+static int64_t expire_connections(struct http_server *s)
 {
 	int64_t now = clock__now(), next = INT64_MAX;
 
-	for (size_t i = 0; i < ARRAY_SIZE(s->visits); i++) {
-		struct visit *v = &s->visits[i];
+	for (size_t i = 0; i < ARRAY_SIZE(s->connections); i++) {
+		struct http_connection *v = &s->connections[i];
 
 		if (v->c && v->end_ns <= now) {
 			resume(v);
@@ -349,7 +348,7 @@ static int64_t end_visits(struct http_server *s)
 
 int64_t http_server__step(struct http_server *s)
 {
-	int64_t next = end_visits(s), due = INT64_MAX;
+	int64_t next = expire_connections(s), due = INT64_MAX;
 	MHD_UNSIGNED_LONG_LONG ms = 0;
 
 	MHD_run(s->daemon);

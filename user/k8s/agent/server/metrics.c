@@ -17,27 +17,29 @@
 #include <sys/resource.h>
 
 /* A counter ends in _total; the other metrics are gauges. */
-static const struct family {
+static const struct metric_family {
 	const char *name, *labels[METRICS_LABELS_MAX + 1], *help;
 } families[METRIC_COUNT] = {
 	{"chaos_build_info",
 	 {"version", "kernel"},
 	 "Always 1; version of the agent and of its kernel."},
-	{"chaos_runs", {"phase"}, "Objects that ask for faults, by the phase of the whole run."},
-	{"chaos_children", {0}, "Processes that hold faults on this node now."},
+	{"chaos_runs", {"phase"}, "Objects that specify faults, by the phase of the whole run."},
+	{"chaos_children", {0}, "Child processes that execute runs on this node."},
 	{"chaos_fault_active",
 	 {"kind", "namespace", "run", "fault"},
-	 "1 while the fault is in force on this node."},
+	 "1 while the fault is active on this node."},
 	{"chaos_fault_hits_total",
 	 {"kind", "namespace", "run", "fault", "effect", "place"},
-	 "Packets that a fault has acted on at a place (endpoint or pod) of this node."},
+	 "Packets that a fault has hit, by instance (label `place`) on this node."},
 	{"chaos_fault_first_hit_seconds",
 	 {"kind", "namespace", "run", "fault"},
 	 "Time from the start of the run to the first packet hit on this node."},
 	{"chaos_api_requests_total",
 	 {"code"},
-	 "Answers of the API server by HTTP status; 0: none came."},
-	{"chaos_api_last_contact_seconds", {0}, "Time since the API server last answered."},
+	 "Requests to the API server by HTTP status; 0 if there was no response."},
+	{"chaos_api_last_contact_seconds",
+	 {0},
+	 "Time since the last response from the API server."},
 	{"chaos_watch_restarts_total",
 	 {0},
 	 "How often a watch lost its connection to the API server."},
@@ -52,7 +54,7 @@ static const struct family {
 	 "Events that the recorder of a run has lost on this node."},
 	{"chaos_events_dropped_total",
 	 {0},
-	 "Kubernetes Events that were not sent: too many, or refused."},
+	 "Kubernetes Events that were not sent: rate-limited or rejected."},
 	{"chaos_metrics_series_refused_total",
 	 {0},
 	 "Values that were not stored because the metric had too many series."},
@@ -63,15 +65,15 @@ static bool is_counter(const char *name)
 	return !strcmp(strrchr(name, '_'), "_total");
 }
 
-struct series {
-	char *labels; /* {a="x",b="y"} as in the text, or "" */
+struct metric_series {
+	char *labels; /* {a="x",b="y"} as in the exposition format, or "" */
 	double value, seen;
-	uint64_t round; /* the last round in which its run existed; 0: it belongs to no run */
+	uint64_t round; /* the last round in which its run existed; 0 if it belongs to no run */
 };
 
 struct metrics {
-	struct table {
-		struct series *v;
+	struct metric_table {
+		struct metric_series *v;
 		size_t n;
 		json_t *index; /* labels -> index in v */
 	} tables[METRIC_COUNT];
@@ -90,8 +92,8 @@ static void put_escaped(struct text *t, const char *s)
 			text__add(t, "%s%c", *s == '\\' || *s == '"' ? "\\" : "", *s);
 }
 
-/* The labels as text, which is also the key of the series. */
-static char *labels_text(const struct family *f, const char *const *values)
+/* The formatted labels, which are also the key of the series. */
+static char *format_labels(const struct metric_family *f, const char *const *values)
 {
 	struct text t = {0};
 
@@ -106,13 +108,13 @@ static char *labels_text(const struct family *f, const char *const *values)
 	return text__take(&t);
 }
 
-/* Remove series of runs that no longer exist: Prometheus has read them long ago. */
-static void drop_stale(struct metrics *m, struct table *t)
+/* Remove the series of runs that no longer exist, which Prometheus has scraped long ago. */
+static void drop_stale(struct metrics *m, struct metric_table *t)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < t->n; i++) {
-		struct series s = t->v[i];
+		struct metric_series s = t->v[i];
 
 		/* The run was missing in this round and in the one before. */
 		if (s.round && s.round + 1 < m->round) {
@@ -126,12 +128,13 @@ static void drop_stale(struct metrics *m, struct table *t)
 	t->n = n;
 }
 
-static struct series *series(struct metrics *m, enum metric what, const char *const *values)
+static struct metric_series *series(struct metrics *m, enum agent_metric what,
+				    const char *const *values)
 {
-	_cleanup_free_ char *labels = labels_text(&families[what], values);
-	struct table *t = &m->tables[what];
+	_cleanup_free_ char *labels = format_labels(&families[what], values);
+	struct metric_table *t = &m->tables[what];
 	const json_t *at = json_object_get(t->index, labels);
-	struct series *v;
+	struct metric_series *v;
 
 	if (at)
 		return &t->v[json_integer_value(at)];
@@ -141,7 +144,7 @@ static struct series *series(struct metrics *m, enum metric what, const char *co
 		metrics__add(m, METRIC_SERIES_REFUSED, NO_LABELS, 1);
 		return NULL;
 	}
-	/* fails if the label is not UTF-8, which Prometheus needs, too */
+	/* This fails if a label is not UTF-8, which Prometheus requires too. */
 	if (json_object_set_new(t->index, labels, json_integer((json_int_t)t->n)) < 0)
 		return NULL;
 	v = ARRAY_ADD(t->v, t->n);
@@ -149,25 +152,27 @@ static struct series *series(struct metrics *m, enum metric what, const char *co
 	return v;
 }
 
-void metrics__set(struct metrics *m, enum metric what, const char *const *labels, double value)
+void metrics__set(struct metrics *m, enum agent_metric what, const char *const *labels,
+		  double value)
 {
-	struct series *s = series(m, what, labels);
+	struct metric_series *s = series(m, what, labels);
 
 	if (s)
 		s->value = value;
 }
 
-void metrics__add(struct metrics *m, enum metric what, const char *const *labels, double by)
+void metrics__add(struct metrics *m, enum agent_metric what, const char *const *labels, double by)
 {
-	struct series *s = series(m, what, labels);
+	struct metric_series *s = series(m, what, labels);
 
 	if (s && (by >= 0 || !is_counter(families[what].name)))
 		s->value += by;
 }
 
-void metrics__follow(struct metrics *m, enum metric what, const char *const *labels, double value)
+void metrics__mirror(struct metrics *m, enum agent_metric what, const char *const *labels,
+		     double value)
 {
-	struct series *s = series(m, what, labels);
+	struct metric_series *s = series(m, what, labels);
 
 	if (!s)
 		return;
@@ -178,9 +183,9 @@ void metrics__follow(struct metrics *m, enum metric what, const char *const *lab
 	s->seen = value;
 }
 
-void metrics__clear(struct metrics *m, enum metric what)
+void metrics__clear(struct metrics *m, enum agent_metric what)
 {
-	struct table *t = &m->tables[what];
+	struct metric_table *t = &m->tables[what];
 
 	for (size_t i = 0; i < t->n; i++)
 		free(t->v[i].labels);
@@ -192,7 +197,7 @@ void metrics__clear(struct metrics *m, enum metric what)
 
 /* ---- runs ---- */
 
-void metrics__begin_runs(struct metrics *m)
+void metrics__start_round(struct metrics *m)
 {
 	static const char *const phases[] = {"Pending", "Running", "Paused",  "Finished",
 					     "Failed",	"Refused", "Stopped", "Interrupted"};
@@ -209,21 +214,21 @@ struct run_labels {
 	const char *kind, *ns, *name;
 };
 
-/* What a fault did at each place. Between two places of this node, the sender counts. */
+/* Count the hits of a fault by instance. Between two local instances, they count for the sender. */
 static void count_hits(struct metrics *m, const struct run_labels *l, const json_t *live,
 		       const json_t *fault)
 {
 	const json_t *hits = json_object_get(fault, "hits"), *edge;
-	_cleanup_(intern__reset) struct intern places = {0};
+	_cleanup_(intern__reset) struct intern instances = {0};
 	_cleanup_free_ double(*sums)[HITS] = NULL;
 	size_t i, n = 0;
 
 	json_array_foreach(json_object_get(fault, "edges"), i, edge) {
 		const char *from = json__text(edge, "from", ""), *to = json__text(edge, "to", ""),
-			   *place = status__place_is(live, from, "here") ? from
-				    : status__place_is(live, to, "here") ? to
-									 : "";
-		uint32_t p = intern__put(&places, place, strlen(place) + 1);
+			   *instance = status__instance_flag(live, from, "here") ? from
+				       : status__instance_flag(live, to, "here") ? to
+										 : "";
+		uint32_t p = intern__put(&instances, instance, strlen(instance) + 1);
 
 		if (p == n)
 			ARRAY_ADD(sums, n);
@@ -232,12 +237,12 @@ static void count_hits(struct metrics *m, const struct run_labels *l, const json
 	}
 	for (uint32_t p = 0; p < n; p++)
 		for (size_t k = 0; k < HITS; k++)
-			/* null: this fault cannot have that effect */
+			/* The count is null if this fault cannot have that effect. */
 			if (json_is_integer(json_object_get(hits, hit_names[k])))
-				metrics__follow(m, METRIC_FAULT_HITS,
+				metrics__mirror(m, METRIC_FAULT_HITS,
 						LABELS(l->kind, l->ns, l->name,
 						       json__text(fault, "name", ""), hit_names[k],
-						       intern__get(&places, p, NULL)),
+						       intern__get(&instances, p, NULL)),
 						sums[p][k]);
 }
 
@@ -252,7 +257,7 @@ void metrics__run(void *metrics, const json_t *obj, const json_t *live)
 	size_t i;
 
 	if (json_is_integer(lost))
-		metrics__follow(m, METRIC_RECORDER_LOST_EVENTS, LABELS(l.kind, l.ns, l.name),
+		metrics__mirror(m, METRIC_RECORDER_LOST_EVENTS, LABELS(l.kind, l.ns, l.name),
 				(double)json_integer_value(lost));
 	metrics__add(m, METRIC_RUNS, LABELS(*phase ? phase : "Pending"), 1);
 	json_array_foreach(json_object_get(live, "faults"), i, fault) {
@@ -268,7 +273,7 @@ void metrics__run(void *metrics, const json_t *obj, const json_t *live)
 	}
 }
 
-/* ---- the text ---- */
+/* --- the exposition format -------------------------------------------------------------------- */
 
 static void put_value(struct text *t, const char *name, const char *labels, double v)
 {
@@ -283,7 +288,7 @@ static void put_value(struct text *t, const char *name, const char *labels, doub
 		text__add(t, "%.15g\n", v);
 }
 
-static void put_head(struct text *t, const char *name, const char *help)
+static void put_header(struct text *t, const char *name, const char *help)
 {
 	text__add(t, "# HELP %s %s\n# TYPE %s %s\n", name, help, name,
 		  is_counter(name) ? "counter" : "gauge");
@@ -321,15 +326,17 @@ static void put_process(struct text *t, const struct metrics *m)
 		{"process_cpu_seconds_total", "CPU time of the agent itself.",
 		 (double)(u.ru_utime.tv_sec + u.ru_stime.tv_sec) +
 			 (double)(u.ru_utime.tv_usec + u.ru_stime.tv_usec) / 1e6},
-		{"process_resident_memory_bytes", "Memory of the agent itself.", resident_bytes()},
+		{"process_resident_memory_bytes", "Resident memory of the agent itself.",
+		 resident_bytes()},
 		{"process_open_fds", "Open file descriptors of the agent itself.",
 		 (double)open_files()},
-		{"process_start_time_seconds", "Start of the agent, in seconds since 1970.",
+		{"process_start_time_seconds",
+		 "Start time of the agent, in seconds since the Unix epoch.",
 		 (double)m->started_ns / NS_PER_S},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(values); i++) {
-		put_head(t, values[i].name, values[i].help);
+		put_header(t, values[i].name, values[i].help);
 		put_value(t, values[i].name, "", values[i].value);
 	}
 }
@@ -339,7 +346,7 @@ char *metrics__text(const struct metrics *m, size_t *ret_len)
 	struct text t = {0};
 
 	for (size_t i = 0; i < METRIC_COUNT; i++) {
-		put_head(&t, families[i].name, families[i].help);
+		put_header(&t, families[i].name, families[i].help);
 		for (size_t k = 0; k < m->tables[i].n; k++)
 			put_value(&t, families[i].name, m->tables[i].v[k].labels,
 				  m->tables[i].v[k].value);
@@ -359,7 +366,7 @@ struct metrics *metrics__new(void)
 	/* Create counters without labels at once, so that Prometheus sees their first increase. */
 	for (size_t i = 0; i < METRIC_COUNT; i++)
 		if (is_counter(families[i].name) && !families[i].labels[0])
-			metrics__add(m, (enum metric)i, NO_LABELS, 0);
+			metrics__add(m, (enum agent_metric)i, NO_LABELS, 0);
 	return m;
 }
 
@@ -368,7 +375,7 @@ void metrics__free(struct metrics *m)
 	if (!m)
 		return;
 	for (size_t i = 0; i < METRIC_COUNT; i++) {
-		metrics__clear(m, (enum metric)i);
+		metrics__clear(m, (enum agent_metric)i);
 		json_decref(m->tables[i].index);
 	}
 	free(m);

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * metrics.h: the agent's metrics in Prometheus' text format 0.0.4. Counters never decrease while
- * the agent runs, even when their runs are deleted. The only I/O is /proc/self, read when the page
- * is requested. A metric has at most METRICS_SERIES_MAX series. If there is no room, series of
- * deleted runs are removed; if that is not enough, new series are refused and counted in
- * chaos_metrics_series_refused_total. Label values come from names of objects and from fixed words:
- * packets cannot create series.
+ * metrics.h: the agent's metrics in the Prometheus text format 0.0.4. Counters never decrease while
+ * the agent runs, even when their runs are deleted. The only I/O is reading /proc/self during a
+ * scrape. A metric has at most METRICS_SERIES_MAX series. At that limit, the series of deleted runs
+ * are removed; if that is not enough, new series are rejected and counted in
+ * chaos_metrics_series_refused_total. Label values are object names or constants, so packets cannot
+ * create series.
  */
-#ifndef CHAOS_AGENT_METRICS_H
-#define CHAOS_AGENT_METRICS_H
+#ifndef CHAOS_K8S_AGENT_SERVER_METRICS_H
+#define CHAOS_K8S_AGENT_SERVER_METRICS_H
 
 #include <jansson.h>
 #include <stddef.h>
@@ -16,12 +16,12 @@
 enum { METRICS_SERIES_MAX = 4096, METRICS_LABELS_MAX = 6 };
 
 /* The names and labels are in metrics.c, and in the man page. */
-enum metric {
+enum agent_metric {
 	METRIC_BUILD_INFO, /* version, kernel */
 	METRIC_RUNS,	   /* phase */
 	METRIC_CHILDREN,
 	METRIC_FAULT_ACTIVE,	/* kind, namespace, run, fault */
-	METRIC_FAULT_HITS,	/* kind, namespace, run, fault, effect, place */
+	METRIC_FAULT_HITS,	/* kind, namespace, run, fault, effect, place (the instance) */
 	METRIC_FAULT_FIRST_HIT, /* kind, namespace, run, fault */
 	METRIC_API_REQUESTS,	/* code */
 	METRIC_API_LAST_CONTACT,
@@ -42,19 +42,21 @@ struct metrics;
 struct metrics *metrics__new(void);
 void metrics__free(struct metrics *m);
 
-void metrics__set(struct metrics *m, enum metric what, const char *const *labels, double value);
+void metrics__set(struct metrics *m, enum agent_metric what, const char *const *labels,
+		  double value);
 /* Add @by to a counter (@by >= 0) or a gauge. */
-void metrics__add(struct metrics *m, enum metric what, const char *const *labels, double by);
-/* Copy a counter that is kept elsewhere. If @value is lower than before, it has begun again. */
-void metrics__follow(struct metrics *m, enum metric what, const char *const *labels, double value);
-void metrics__clear(struct metrics *m, enum metric what);
+void metrics__add(struct metrics *m, enum agent_metric what, const char *const *labels, double by);
+/* Mirror a counter that is kept elsewhere. A lower @value than before counts as a reset. */
+void metrics__mirror(struct metrics *m, enum agent_metric what, const char *const *labels,
+		     double value);
+void metrics__clear(struct metrics *m, enum agent_metric what);
 
 /*
- * Begin a round; then call metrics__run() for each run that this node knows. METRIC_RUNS and the
- * gauges of faults show the last round. @obj is the run's object, @live the state file of its child
- * or NULL. A child counts from 0, so read its last state before the next child starts.
+ * Start a round; then call metrics__run() for each run that this node knows. METRIC_RUNS and the
+ * fault gauges show the last round. @obj is the run's object, and @live the state file of its child
+ * or NULL. Each child counts from 0, so read its last state before the next child starts.
  */
-void metrics__begin_runs(struct metrics *m);
+void metrics__start_round(struct metrics *m);
 void metrics__run(void *metrics, const json_t *obj, const json_t *live);
 
 char *metrics__text(const struct metrics *m, size_t *ret_len);

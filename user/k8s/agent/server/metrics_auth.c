@@ -7,73 +7,74 @@
 
 #include <string.h>
 
-enum { KNOWN_MAX = 16, KNOWN_S = 60, FAILED_S = 5, TOKEN_MAX = 8192 };
+enum { CACHE_MAX = 16, CACHE_TTL_S = 60, ERROR_TTL_S = 5, TOKEN_MAX = 8192 };
 
-struct token_reader {
+struct token_decision {
 	char *token;
 	bool allowed;
 	int64_t until_ns;
 };
 
-struct readers {
+struct metrics_auth {
 	struct api_call call;
 	void *arg;
-	void (*told)(void *arg);
-	struct token_reader known[KNOWN_MAX];
-	size_t next;  /* the entry to replace next */
-	char *asking; /* the token that is being checked; NULL: none */
+	void (*on_decision)(void *arg);
+	struct token_decision cache[CACHE_MAX];
+	size_t next;	 /* the entry to replace next */
+	char *reviewing; /* the token that is being reviewed, or NULL */
 };
 
-struct readers *readers__new(const struct api_ops *ops, void *arg, const char *node,
-			     void (*told)(void *arg))
+struct metrics_auth *metrics_auth__new(const struct api_ops *ops, void *arg, const char *node,
+				       void (*on_decision)(void *arg))
 {
-	struct readers *r = xcalloc(1, sizeof(*r));
+	struct metrics_auth *r = xcalloc(1, sizeof(*r));
 
 	r->arg = arg;
-	r->told = told;
-	api_call__init(&r->call, ops, arg, r, "who may read the metrics", node, "readers");
+	r->on_decision = on_decision;
+	api_call__init(&r->call, ops, arg, r, "metrics authorization", node, "readers");
 	return r;
 }
 
-void readers__free(struct readers *r)
+void metrics_auth__free(struct metrics_auth *r)
 {
 	if (!r)
 		return;
 	api_call__cancel(&r->call);
-	for (size_t i = 0; i < KNOWN_MAX; i++)
-		free(r->known[i].token);
-	free(r->asking);
+	for (size_t i = 0; i < CACHE_MAX; i++)
+		free(r->cache[i].token);
+	free(r->reviewing);
 	free(r);
 }
 
-static void conclude(struct readers *r, bool allowed, int seconds)
+static void cache_decision(struct metrics_auth *r, bool allowed, int seconds)
 {
-	struct token_reader *x = &r->known[r->next++ % KNOWN_MAX];
+	struct token_decision *x = &r->cache[r->next++ % CACHE_MAX];
 
 	free(x->token);
-	*x = (struct token_reader){.token = TAKE_PTR(r->asking),
-				   .allowed = allowed,
-				   .until_ns = api_call__now(&r->call) + seconds * NS_PER_S};
-	r->told(r->arg);
+	*x = (struct token_decision){.token = TAKE_PTR(r->reviewing),
+				     .allowed = allowed,
+				     .until_ns = api_call__now(&r->call) + seconds * NS_PER_S};
+	r->on_decision(r->arg);
 }
 
 static void on_access(struct api_call *call, const struct kube_response *a)
 {
-	struct readers *r = call->owner;
-	bool ok = api_call__answered(&r->call, a);
+	struct metrics_auth *r = call->owner;
+	bool ok = api_call__succeeded(&r->call, a);
 
-	conclude(r, ok && json_is_true(kube__status(a->body, "allowed")), ok ? KNOWN_S : FAILED_S);
+	cache_decision(r, ok && json_is_true(kube__status(a->body, "allowed")),
+		       ok ? CACHE_TTL_S : ERROR_TTL_S);
 }
 
 static void on_token(struct api_call *call, const struct kube_response *a)
 {
-	struct readers *r = call->owner;
-	bool ok = api_call__answered(&r->call, a);
+	struct metrics_auth *r = call->owner;
+	bool ok = api_call__succeeded(&r->call, a);
 	const json_t *user = kube__status(a->body, "user");
 	json_t *spec;
 
 	if (!ok || !json_is_true(kube__status(a->body, "authenticated")) || !json_is_object(user)) {
-		conclude(r, false, ok ? KNOWN_S : FAILED_S);
+		cache_decision(r, false, ok ? CACHE_TTL_S : ERROR_TTL_S);
 		return;
 	}
 	spec = json_pack("{s:O?, s:O?, s:O?, s:O?, s:{s:s, s:s}}", "user",
@@ -88,22 +89,22 @@ static void on_token(struct api_call *call, const struct kube_response *a)
 		       on_access, "/apis/authorization.k8s.io/v1/subjectaccessreviews");
 }
 
-int readers__may(struct readers *r, const char *token)
+int metrics_auth__check(struct metrics_auth *r, const char *token)
 {
 	int64_t now = api_call__now(&r->call);
 
 	if (strlen(token) > TOKEN_MAX)
 		return 0;
-	for (size_t i = 0; i < KNOWN_MAX; i++) {
-		const struct token_reader *x = &r->known[i];
+	for (size_t i = 0; i < CACHE_MAX; i++) {
+		const struct token_decision *x = &r->cache[i];
 
 		if (x->token && x->until_ns > now && !strcmp(x->token, token))
 			return x->allowed;
 	}
-	if (r->asking)
+	if (r->reviewing)
 		return -EAGAIN;
-	r->asking = xstrdup(token);
-	/* A failure concerns one token: the next one does not wait for it. */
+	r->reviewing = xstrdup(token);
+	/* A failure concerns one token, so the next one does not back off. */
 	api_call__reset(&r->call);
 	api_call__send(&r->call, "POST",
 		       json_pack("{s:s, s:s, s:{s:s}}", "apiVersion", "authentication.k8s.io/v1",

@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * metrics_auth.h: checks who may read the metrics. The API server decides: a TokenReview tells
- * which account has the token, and a SubjectAccessReview tells if this account may `get` the path
- * /metrics. An answer is valid for one minute. Only one token is checked at a time.
+ * metrics_auth.h: authorizes access to the metrics through the API server. A TokenReview
+ * authenticates the token, and a SubjectAccessReview checks that its user may `get` the path
+ * /metrics. Decisions are cached for one minute. Only one token is reviewed at a time.
  */
-#ifndef CHAOS_AGENT_READERS_H
-#define CHAOS_AGENT_READERS_H
+#ifndef CHAOS_K8S_AGENT_SERVER_METRICS_AUTH_H
+#define CHAOS_K8S_AGENT_SERVER_METRICS_AUTH_H
 
 #include "k8s/client/api_call.h"
 
-struct readers;
+struct metrics_auth;
 
-/* @told is called with @arg after each decision. */
-struct readers *readers__new(const struct api_ops *ops, void *arg, const char *node,
-			     void (*told)(void *arg));
-void readers__free(struct readers *r);
+/* @on_decision is called with @arg after each decision. */
+struct metrics_auth *metrics_auth__new(const struct api_ops *ops, void *arg, const char *node,
+				       void (*on_decision)(void *arg));
+void metrics_auth__free(struct metrics_auth *r);
 
-/* 1: yes; 0: no; -EAGAIN: not known yet, call it again after @told. */
-int readers__may(struct readers *r, const char *token);
+/* Returns 1 if allowed, 0 if denied, or -EAGAIN to call it again after @on_decision. */
+int metrics_auth__check(struct metrics_auth *r, const char *token);
 
 #endif

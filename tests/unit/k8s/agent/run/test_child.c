@@ -3,7 +3,7 @@
 #include "unit/unit.h"
 
 #include "k8s/agent/run/child.h"
-#include "k8s/agent/run/run_dir.h"
+#include "k8s/agent/run/work_dir.h"
 #include "lib/json.h"
 #include "run/run.h"
 
@@ -18,7 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* Stands for `chaos run`: says how it stands, then waits for SIGTERM. */
+/* A stub for `chaos run`: it writes its state, then waits for SIGTERM. */
 static const char script[] =
 	"#!/bin/sh\n"
 	"trap 'echo ended in order; exit 130' TERM\n"
@@ -49,7 +49,7 @@ static int teardown(void **state)
 	return access(dir, F_OK) == 0 ? -1 : 0;
 }
 
-static void wait_end(struct child *c)
+static void wait_end(struct agent_child *c)
 {
 	struct pollfd p = {.fd = child__fd(c), .events = POLLIN};
 
@@ -71,10 +71,10 @@ static void kill_sleeper(const char *directory, unsigned int segment)
 		fclose(f);
 }
 
-static json_t *wait_live(struct child *c)
+static json_t *wait_live(struct agent_child *c)
 {
 	for (int i = 0; i < 2000; i++) {
-		json_t *j = child__live(c);
+		json_t *j = child__read_state(c);
 
 		if (j)
 			return j;
@@ -84,16 +84,16 @@ static json_t *wait_live(struct child *c)
 	return NULL;
 }
 
-static void it_gets_its_options_and_ends_in_order(void **state)
+static void it_gets_its_options_and_exits_cleanly(void **state)
 {
 	struct error err = {0};
-	struct child *c = NULL;
-	char *directory = NULL, words[100], expected[600];
+	struct agent_child *c = NULL;
+	char *directory = NULL, message[100], expected[600];
 	struct child_spec s = {.exe = exe, .node = "n1", .segment = 1, .start_at_ns = 77};
 	json_t *live;
 	int status;
 
-	assert_int_equal(run_dir__make(dir, "u-1", &directory, &err), 0);
+	assert_int_equal(work_dir__create(dir, "u-1", &directory, &err), 0);
 	s.directory = directory;
 	assert_int_equal(child__start(&s, &c, &err), 0);
 	live = wait_live(c);
@@ -103,87 +103,87 @@ static void it_gets_its_options_and_ends_in_order(void **state)
 		 directory, directory, directory, getpid(), directory);
 	assert_string_equal(json__text(live, "args", ""), expected);
 	json_decref(live);
-	assert_null(child__live(c)); /* not changed since */
-	assert_false(child__ended(c, &status));
-	while (run_dir__segments(directory) != 1)
+	assert_null(child__read_state(c)); /* not changed since */
+	assert_false(child__has_exited(c, &status));
+	while (work_dir__segments(directory) != 1)
 		usleep(10000);
-	child__end(c, false);
+	child__terminate(c, false);
 	wait_end(c);
-	assert_true(child__ended(c, &status));
+	assert_true(child__has_exited(c, &status));
 	assert_int_equal(WEXITSTATUS(status), 130);
-	assert_string_equal(child__last_words(c, words, sizeof(words)), "ended in order");
+	assert_string_equal(child__last_output(c, message, sizeof(message)), "ended in order");
 	kill_sleeper(directory, 1);
 	child__free(c);
 	free(directory);
 }
 
-static void a_crash_has_last_words(void **state)
+static void a_crash_reports_the_last_output(void **state)
 {
 	struct error err = {0};
-	struct child *c = NULL;
-	char *directory = NULL, words[100];
+	struct agent_child *c = NULL;
+	char *directory = NULL, message[100];
 	struct child_spec s = {.exe = exe, .node = "n1", .segment = 1};
 	int status;
 
 	close(open("crash", O_CREAT | O_WRONLY | O_CLOEXEC, 0600));
-	assert_int_equal(run_dir__make(dir, "u-2", &directory, &err), 0);
+	assert_int_equal(work_dir__create(dir, "u-2", &directory, &err), 0);
 	s.directory = directory;
 	assert_int_equal(child__start(&s, &c, &err), 0);
 	wait_end(c);
-	assert_true(child__ended(c, &status));
+	assert_true(child__has_exited(c, &status));
 	assert_int_equal(WEXITSTATUS(status), 2);
-	assert_string_equal(child__last_words(c, words, sizeof(words)), "it broke: x");
+	assert_string_equal(child__last_output(c, message, sizeof(message)), "it broke: x");
 	child__free(c);
 	free(directory);
 	unlink("crash");
 }
 
-static void what_another_agent_left_is_ended(void **state)
+static void an_orphan_is_terminated(void **state)
 {
 	struct error err = {0};
-	struct child *c = NULL;
+	struct agent_child *c = NULL;
 	char *directory = NULL;
 	struct child_spec s = {.exe = exe, .node = "n1", .segment = 3};
 	int status;
 
-	assert_int_equal(run_dir__make(dir, "u-3", &directory, &err), 0);
+	assert_int_equal(work_dir__create(dir, "u-3", &directory, &err), 0);
 	s.directory = directory;
-	assert_false(child__end_left_over(directory, false));
+	assert_false(child__signal_orphan(directory, false));
 	assert_int_equal(child__start(&s, &c, &err), 0);
 	json_decref(wait_live(c));
-	while (run_dir__segments(directory) != 3)
+	while (work_dir__segments(directory) != 3)
 		usleep(10000);
-	assert_true(child__end_left_over(directory, false));
+	assert_true(child__signal_orphan(directory, false));
 	wait_end(c);
-	assert_true(child__ended(c, &status));
+	assert_true(child__has_exited(c, &status));
 	assert_int_equal(WEXITSTATUS(status), 130);
-	assert_false(child__end_left_over(directory, false));
-	/* A pid that is someone else's by now: this process lives, but it began at another time. */
-	assert_int_equal(run_dir__write(directory, "pid", "1 7\n", &err), 0);
-	assert_false(child__end_left_over(directory, true));
+	assert_false(child__signal_orphan(directory, false));
+	/* A reused PID: the process exists, but has a different start time. */
+	assert_int_equal(work_dir__write(directory, "pid", "1 7\n", &err), 0);
+	assert_false(child__signal_orphan(directory, true));
 	kill_sleeper(directory, 3);
 	child__free(c);
 	free(directory);
 }
 
-static void names_that_lead_elsewhere_are_refused(void **state)
+static void path_traversal_is_refused(void **state)
 {
 	struct error err = {0};
 	char *directory = NULL;
 
-	assert_int_equal(run_dir__make(dir, "..", &directory, &err), -EINVAL);
-	assert_int_equal(run_dir__make(dir, "a/b", &directory, &err), -EINVAL);
-	assert_int_equal(run_dir__make(dir, "", &directory, &err), -EINVAL);
+	assert_int_equal(work_dir__create(dir, "..", &directory, &err), -EINVAL);
+	assert_int_equal(work_dir__create(dir, "a/b", &directory, &err), -EINVAL);
+	assert_int_equal(work_dir__create(dir, "", &directory, &err), -EINVAL);
 	assert_null(directory);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(it_gets_its_options_and_ends_in_order),
-		cmocka_unit_test(a_crash_has_last_words),
-		cmocka_unit_test(what_another_agent_left_is_ended),
-		cmocka_unit_test(names_that_lead_elsewhere_are_refused),
+		cmocka_unit_test(it_gets_its_options_and_exits_cleanly),
+		cmocka_unit_test(a_crash_reports_the_last_output),
+		cmocka_unit_test(an_orphan_is_terminated),
+		cmocka_unit_test(path_traversal_is_refused),
 	};
 
 	return cmocka_run_group_tests(tests, setup, teardown);

@@ -10,8 +10,8 @@ static void members_are_written_with_what_is_exempt_and_follow_the_pods(void **s
 	struct world *w = *state;
 	json_t *m;
 
-	begin_run(w, started(w, ""));
-	m = run_dir__read_json(w->directory, "members.json");
+	start_run(w, started(w, ""));
+	m = work_dir__read_json(w->directory, "members.json");
 	assert_string_equal(json_string_value(json_array_get(json_object_get(m, "exempt"), 0)),
 			    "10.0.0.1");
 	assert_int_equal(json_array_size(json_object_get(
@@ -20,14 +20,14 @@ static void members_are_written_with_what_is_exempt_and_follow_the_pods(void **s
 	json_decref(m);
 	put_pod(w, "web-2", "n2", "10.1.1.5");
 	settle(w);
-	m = run_dir__read_json(w->directory, "members.json");
+	m = work_dir__read_json(w->directory, "members.json");
 	assert_int_equal(json_array_size(json_object_get(
 				 json_array_get(json_object_get(m, "endpoints"), 0), "pods")),
 			 2);
 	json_decref(m);
 }
 
-static void a_pod_that_comes_late_brings_the_child_with_it(void **state)
+static void a_late_pod_starts_the_child(void **state)
 {
 	struct world *w = *state;
 
@@ -49,7 +49,7 @@ static void pause_ends_the_child_and_resume_starts_it_with_the_same_start(void *
 	char arg[60];
 
 	snprintf(arg, sizeof(arg), "--start-at %lld ", (long long)(w->real + 2 * NS_PER_S));
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	paused = json_deep_copy(obj);
 	annotate(paused, "experiment.chaos-mesh.org/pause");
 	json_object_set_new(json_object_get(paused, "metadata"), "resourceVersion",
@@ -65,14 +65,14 @@ static void pause_ends_the_child_and_resume_starts_it_with_the_same_start(void *
 	json_decref(said);
 }
 
-static void an_agent_that_is_started_again_goes_on(void **state)
+static void a_restarted_agent_continues(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ""), *said;
 	char arg[60];
 
 	snprintf(arg, sizeof(arg), "--start-at %lld ", (long long)(w->real + 2 * NS_PER_S));
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	restart(w);
 	w->now += NS_PER_S;
 	put_settled(w, obj);
@@ -81,13 +81,13 @@ static void an_agent_that_is_started_again_goes_on(void **state)
 	json_decref(said);
 }
 
-/* Somebody's finalizer keeps the object: its faults end all the same. */
+/* A foreign finalizer keeps the object, but its faults end nevertheless. */
 static void an_object_that_is_being_deleted_ends_its_child(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, "");
 
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	json_object_set_new(json_object_get(obj, "metadata"), "deletionTimestamp",
 			    json_string("2027-01-15T08:00:00Z"));
 	json_object_set_new(json_object_get(obj, "metadata"), "resourceVersion", json_string("50"));
@@ -100,18 +100,18 @@ static void deleting_the_object_ends_it_at_once(void **state)
 	struct world *w = *state;
 	json_t *obj = started(w, "");
 
-	begin_run(w, json_incref(obj));
-	runs__gone(w->runs, obj);
+	start_run(w, json_incref(obj));
+	runs__remove(w->runs, obj);
 	json_decref(obj);
 	runs__step(w->runs);
 	wait_no_child(w);
 	runs__step(w->runs);
 	assert_int_equal(runs__count(w->runs).objects, 0);
 	assert_int_not_equal(access(w->directory, F_OK), 0);
-	assert_int_equal(w->n_asked, 0);
+	assert_int_equal(w->n_requests, 0);
 }
 
-/* As a PodChaos wants it: the child says which, one after the other. */
+/* As for a PodChaos, the child lists the pods to delete, one after the other. */
 static void pods_of_the_run_are_deleted_and_no_others(void **state)
 {
 	static const char says[] =
@@ -128,7 +128,7 @@ static void pods_of_the_run_are_deleted_and_no_others(void **state)
 		"mv \"$9.new\" \"$9\"\n"
 		"wait $s\n";
 	struct world *w = *state;
-	struct asked *a;
+	struct sent_request *a;
 
 	write_script(w, says);
 	put_pod(w, "web-1", "n1", "10.1.0.5");
@@ -141,11 +141,11 @@ static void pods_of_the_run_are_deleted_and_no_others(void **state)
 	assert_int_equal(json__integer(a->body, "gracePeriodSeconds", 0), 7);
 	assert_string_equal(json__text(json_object_get(a->body, "preconditions"), "uid", ""),
 			    "web-1");
-	answer(w, a, 404, NULL);
+	respond(w, a, 404, NULL);
 	pass(w, NS_PER_S);
 	a = expect(w, "DELETE", "/pods/", NULL);
 	assert_string_equal(a->path, "/api/v1/namespaces/shop/pods/web-2");
-	answer(w, a, 403, NULL);
+	respond(w, a, 403, NULL);
 	assert_non_null(strstr(w->events, "NotDeleted: a pod was not deleted: because"));
 	pass(w, NS_PER_S);
 	assert_null(find(w, "DELETE", "/pods/", NULL));
@@ -171,11 +171,8 @@ static void kill_child(struct world *w, unsigned int segment)
 	runs__step(w->runs);
 }
 
-/*
- * Each time it is started again, with what there is to say of the gap; in the end the run fails on
- * all nodes.
- */
-static void a_child_that_is_killed_is_started_again_three_times(void **state)
+/* The child is restarted each time and learns of the outage. Finally the run fails on all nodes. */
+static void a_killed_child_is_restarted_three_times(void **state)
 {
 	struct world *w = *state;
 	json_t *m, *stop;
@@ -188,7 +185,7 @@ static void a_child_that_is_killed_is_started_again_three_times(void **state)
 		pass(w, 5 * NS_PER_S);
 		assert_int_equal(runs__count(w->runs).children, 1);
 	}
-	m = run_dir__read_json(w->directory, "members.json");
+	m = work_dir__read_json(w->directory, "members.json");
 	assert_int_equal(json__integer(json_object_get(m, "off"), "since_ns", 0),
 			 w->real - 5 * NS_PER_S);
 	json_decref(m);
@@ -200,7 +197,7 @@ static void a_child_that_is_killed_is_started_again_three_times(void **state)
 			    "ProcessKilled");
 }
 
-/* Ends by itself at once: a guard's limit. */
+/* A child that a guard aborts at once. */
 static const char aborts[] =
 	"#!/bin/sh\n"
 	"mkdir -p \"$3\" && echo '{\"type\":\"run\"}' > \"$3/events.jsonl\"\n"
@@ -208,7 +205,7 @@ static const char aborts[] =
 	"mv \"$9.new\" \"$9\"\n"
 	"exit 3\n";
 
-/* Its guard's limit is passed while it is told to end. */
+/* A child that a guard aborts while it is being terminated. */
 static const char aborts_at_end[] =
 	"#!/bin/sh\n"
 	"trap 'echo \"{\\\"status\\\":\\\"aborted\\\",\\\"reason\\\":\\\"guard\\\"}\" > \"$9.new\";"
@@ -217,15 +214,13 @@ static const char aborts_at_end[] =
 	"echo '{}' > \"$9.new\" && mv \"$9.new\" \"$9\"\n"
 	"wait $s\n";
 
-/*
- * The agent died before it could say so: the next one must not begin again what a guard has ended.
- */
-static void what_a_guard_ended_stays_ended_when_the_agent_is_started_again(void **state)
+/* The agent died before it reported the abort. Its successor must not restart the run. */
+static void an_abort_survives_an_agent_restart(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ""), *stop;
 
-	begin_child(w, aborts, json_incref(obj));
+	start_run_with(w, aborts, json_incref(obj));
 	restart(w);
 	w->now += NS_PER_S;
 	put_settled(w, obj);
@@ -235,12 +230,12 @@ static void what_a_guard_ended_stays_ended_when_the_agent_is_started_again(void 
 			    "guard: writes.lost > 0");
 }
 
-static void what_a_guard_ended_while_it_was_paused_stays_ended(void **state)
+static void an_abort_during_a_pause_is_final(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ""), *paused;
 
-	begin_child(w, aborts_at_end, json_incref(obj));
+	start_run_with(w, aborts_at_end, json_incref(obj));
 	paused = with_status(w, obj, "{}");
 	annotate(paused, "netchaos.dev/pause");
 	put_settled(w, paused);
@@ -252,12 +247,12 @@ static void what_a_guard_ended_while_it_was_paused_stays_ended(void **state)
 	expect(w, "PATCH", PATH "/status", "stopped");
 }
 
-static void an_agent_that_is_started_again_keeps_the_pause(void **state)
+static void a_restarted_agent_keeps_the_pause(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ""), *paused;
 
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	paused = with_status(w, obj, "{}");
 	annotate(paused, "netchaos.dev/pause");
 	put_settled(w, json_incref(paused));
@@ -273,8 +268,8 @@ static void an_agent_that_is_started_again_keeps_the_pause(void **state)
 	assert_int_equal(runs__count(w->runs).children, 1);
 }
 
-/* By the object in it a later agent knows whose directory it is, and what spec the run goes by. */
-static void a_directory_that_was_lost_is_made_whole_again(void **state)
+/* object.json tells a later agent which run owns the directory, and which spec it uses. */
+static void a_lost_directory_is_recreated(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ",'nodes':{'n1':{'phase':'Running','segments':1}}"), *j;
@@ -282,25 +277,25 @@ static void a_directory_that_was_lost_is_made_whole_again(void **state)
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_settled(w, obj);
 	json_decref(wait_child(2, w));
-	j = run_dir__read_json(w->directory, "object.json");
+	j = work_dir__read_json(w->directory, "object.json");
 	assert_non_null(j);
 	json_decref(j);
 }
 
-/* As where this node's clock is late: nobody looks for its faults any more. */
-static void what_is_over_for_all_is_over_here(void **state)
+/* This happens when the node's clock is behind. */
+static void a_final_phase_stops_the_child(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, "");
 
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	put(w, with_status(w, obj, "{'phase':'Finished'}"));
 	json_decref(obj);
 	settle(w);
 	wait_no_child(w);
 	settle(w);
 	assert_int_equal(runs__count(w->runs).children, 0);
-	/* Its record goes up as ever. */
+	/* Its record is uploaded as usual. */
 	expect(w, "POST", "/results", NULL);
 }
 
@@ -309,13 +304,13 @@ static const char does_not_end[] = "#!/bin/sh\n"
 				   "echo '{}' > \"$9.new\" && mv \"$9.new\" \"$9\"\n"
 				   "exec sleep 60\n";
 
-/* A pause that is taken back does not leave behind a child that was to end and hangs. */
-static void who_was_asked_to_end_and_does_not_is_killed_whatever_is_asked_then(void **state)
+/* A resume must not leave behind a child that hangs after SIGTERM. */
+static void a_child_that_ignores_sigterm_is_killed(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ""), *paused;
 
-	begin_child(w, does_not_end, json_incref(obj));
+	start_run_with(w, does_not_end, json_incref(obj));
 	paused = with_status(w, obj, "{}");
 	annotate(paused, "netchaos.dev/pause");
 	put_settled(w, paused);
@@ -335,15 +330,12 @@ static void who_was_asked_to_end_and_does_not_is_killed_whatever_is_asked_then(v
 	json_decref(wait_child(2, w));
 }
 
-/*
- * A patch of an object that was deleted may come to the one that was made anew with its name: what
- * is in it is not of this run.
- */
-static void what_was_said_of_an_object_of_the_same_name_before_is_not_believed(void **state)
+/* A patch for a deleted object may reach a new one of the same name, and must be ignored there. */
+static void the_status_of_an_earlier_object_is_ignored(void **state)
 {
 	struct world *w = *state;
 
-	begin_run(w,
+	start_run(w,
 		  started(w, ",'nodes':{'n1':{'phase':'Done','segments':3,'uid':'of-another'}}"));
 	assert_int_equal(runs__count(w->runs).children, 1);
 }
@@ -376,23 +368,23 @@ static pid_t leave_process(struct world *w)
 		s = strchr(s, ' ') + 1;
 	start = strtoull(s, NULL, 10);
 	snprintf(text, sizeof(text), "%d %llu\n", pid, start);
-	assert_int_equal(run_dir__write(w->directory, "pid", text, NULL), 0);
+	assert_int_equal(work_dir__write(w->directory, "pid", text, NULL), 0);
 	return pid;
 }
 
-/* Its directory is the only one to know that process. */
-static void a_directory_stays_until_what_another_agent_left_in_it_has_ended(void **state)
+/* Only its directory records the PID of that process. */
+static void a_directory_stays_until_its_orphan_has_exited(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, "");
 	int status;
 	pid_t pid;
 
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	restart(w);
 	pid = leave_process(w);
 	put(w, json_incref(obj));
-	runs__gone(w->runs, obj);
+	runs__remove(w->runs, obj);
 	json_decref(obj);
 	pass(w, 0);
 	assert_int_equal(access(w->directory, F_OK), 0);
@@ -411,14 +403,14 @@ static void allow(struct world *w, json_t **grants, const char *key, const char 
 
 	*grants = json_pack("{s:{s:s}}", "shop", key, value);
 	pods__set_grants(w->pods, *grants);
-	runs__set_grants(w->runs);
+	runs__grants_changed(w->runs);
 	runs__set_pods(w->runs, w->pods);
 	json_decref(old);
 	settle(w);
 }
 
-/* Who may write the status of an object can begin it, and so avoid the check before the start. */
-static void a_network_is_chosen_only_while_it_is_allowed(void **state)
+/* A user who may write the status can start a run, and so bypass the initial checks. */
+static void a_network_is_selected_only_while_it_is_allowed(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ""), *grants = NULL, *again;
@@ -437,7 +429,7 @@ static void a_network_is_chosen_only_while_it_is_allowed(void **state)
 	json_decref(wait_child(1, w));
 	allow(w, &grants, "netchaos.dev/allow-networks", "198.51.100.0/24");
 	wait_no_child(w);
-	assert_non_null(strstr(w->events, "may not choose `192.0.2.1/32`"));
+	assert_non_null(strstr(w->events, "may not select `192.0.2.1/32`"));
 	put_settled(w, again);
 	assert_int_equal(runs__count(w->runs).children, 0);
 	assert_int_equal(runs__count(w->runs).failed, 2);
@@ -452,13 +444,13 @@ static const char writes[] = "#!/bin/sh\n"
 			     "echo '{}' > \"$9.new\" && mv \"$9.new\" \"$9\"\n"
 			     "wait $s\n";
 
-static void a_run_ends_when_its_namespace_has_too_much_on_the_disk(void **state)
+static void a_run_fails_over_the_disk_quota(void **state)
 {
 	struct world *w = *state;
 	json_t *grants = NULL;
 
 	allow(w, &grants, "netchaos.dev/quota", "disk=3");
-	begin_child(w, writes, started(w, ""));
+	start_run_with(w, writes, started(w, ""));
 	pass(w, NS_PER_S);
 	assert_int_equal(runs__count(w->runs).failed, 0);
 	allow(w, &grants, "netchaos.dev/quota", "disk=2");
@@ -468,16 +460,13 @@ static void a_run_ends_when_its_namespace_has_too_much_on_the_disk(void **state)
 	json_decref(grants);
 }
 
-/*
- * The script has a process of its own, as a run has one for each probe: a thousand of them would
- * end the agent.
- */
+/* The script forks a process, as a run does for each probe. A thousand would exhaust the agent. */
 static void processes_of_a_run_count_as_its_memory(void **state)
 {
 	struct world *w = *state;
 	json_t *grants = NULL;
 
-	begin_child(w, script, started(w, ""));
+	start_run_with(w, script, started(w, ""));
 	pass(w, NS_PER_S);
 	assert_int_equal(runs__count(w->runs).failed, 0);
 	allow(w, &grants, "netchaos.dev/quota", "memory=0");
@@ -487,8 +476,8 @@ static void processes_of_a_run_count_as_its_memory(void **state)
 	json_decref(grants);
 }
 
-/* A Secret that may not be read is asked for again, but not at once. */
-static void a_refused_secret_is_asked_for_slowly(void **state)
+/* A forbidden Secret is requested again, after a backoff. */
+static void a_forbidden_secret_is_retried_with_backoff(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, "");
@@ -503,32 +492,28 @@ static void a_refused_secret_is_asked_for_slowly(void **state)
 	runs__put(w->runs, RUN_EXPERIMENT, obj);
 	json_decref(obj);
 	settle(w);
-	answer(w, expect(w, "GET", "/namespaces/shop/secrets/db", NULL), 403, NULL);
+	respond(w, expect(w, "GET", "/namespaces/shop/secrets/db", NULL), 403, NULL);
 	settle(w);
 	assert_null(find(w, "GET", "/secrets/", NULL));
 	pass(w, 6 * NS_PER_S);
-	answer(w, expect(w, "GET", "/namespaces/shop/secrets/db", NULL), 200,
-	       json_pack("{s:{s:s}}", "data", "word", "cGFzcw=="));
+	respond(w, expect(w, "GET", "/namespaces/shop/secrets/db", NULL), 200,
+		json_pack("{s:{s:s}}", "data", "word", "cGFzcw=="));
 	settle(w);
 	json_decref(wait_child(1, w));
 }
 
 UNIT_TESTS(TEST(members_are_written_with_what_is_exempt_and_follow_the_pods),
-	   TEST(a_pod_that_comes_late_brings_the_child_with_it),
+	   TEST(a_late_pod_starts_the_child),
 	   TEST(pause_ends_the_child_and_resume_starts_it_with_the_same_start),
-	   TEST(an_agent_that_is_started_again_goes_on),
-	   TEST(a_child_that_is_killed_is_started_again_three_times),
+	   TEST(a_restarted_agent_continues), TEST(a_killed_child_is_restarted_three_times),
 	   TEST(an_object_that_is_being_deleted_ends_its_child),
 	   TEST(deleting_the_object_ends_it_at_once),
 	   TEST(pods_of_the_run_are_deleted_and_no_others),
-	   TEST(what_a_guard_ended_stays_ended_when_the_agent_is_started_again),
-	   TEST(what_a_guard_ended_while_it_was_paused_stays_ended),
-	   TEST(what_was_said_of_an_object_of_the_same_name_before_is_not_believed),
-	   TEST(a_directory_stays_until_what_another_agent_left_in_it_has_ended),
-	   TEST(an_agent_that_is_started_again_keeps_the_pause),
-	   TEST(what_is_over_for_all_is_over_here),
-	   TEST(a_directory_that_was_lost_is_made_whole_again),
-	   TEST(who_was_asked_to_end_and_does_not_is_killed_whatever_is_asked_then),
-	   TEST(a_network_is_chosen_only_while_it_is_allowed),
-	   TEST(a_run_ends_when_its_namespace_has_too_much_on_the_disk),
-	   TEST(processes_of_a_run_count_as_its_memory), TEST(a_refused_secret_is_asked_for_slowly))
+	   TEST(an_abort_survives_an_agent_restart), TEST(an_abort_during_a_pause_is_final),
+	   TEST(the_status_of_an_earlier_object_is_ignored),
+	   TEST(a_directory_stays_until_its_orphan_has_exited),
+	   TEST(a_restarted_agent_keeps_the_pause), TEST(a_final_phase_stops_the_child),
+	   TEST(a_lost_directory_is_recreated), TEST(a_child_that_ignores_sigterm_is_killed),
+	   TEST(a_network_is_selected_only_while_it_is_allowed),
+	   TEST(a_run_fails_over_the_disk_quota), TEST(processes_of_a_run_count_as_its_memory),
+	   TEST(a_forbidden_secret_is_retried_with_backoff))

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_run_end.c: what a node owes when its part is over: its record, a report, and to say so. */
+/* test_run_end.c: after a node's part is over: its record, the report, and its final status. */
 #include "world.h"
 
-static void a_stop_is_final_and_the_record_goes_up_before_done(void **state)
+static void a_stop_is_final_and_the_record_is_uploaded_before_done(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ""), *body;
-	struct asked *a;
+	struct sent_request *a;
 
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	annotate(obj, "netchaos.dev/stop");
 	json_object_set_new(json_object_get(obj, "metadata"), "resourceVersion", json_string("50"));
 	put_settled(w, obj);
@@ -22,13 +22,13 @@ static void a_stop_is_final_and_the_record_goes_up_before_done(void **state)
 			   "uid", ""),
 		UID);
 	/* From before a restart: it is replaced. */
-	answer(w, a, 409, NULL);
+	respond(w, a, 409, NULL);
 	settle(w);
 	a = expect(w, "PATCH", "/apis/netchaos.dev/v1alpha1/namespaces/shop/results/chaos-", NULL);
-	answer(w, a, 200, json_object());
-	for (size_t i = 0; i < w->n_asked; i++)
-		if (json_object_get(json_object_get(w->asked[i].body, "status"), "nodes"))
-			answer(w, &w->asked[i], 0, NULL);
+	respond(w, a, 200, json_object());
+	for (size_t i = 0; i < w->n_requests; i++)
+		if (json_object_get(json_object_get(w->requests[i].body, "status"), "nodes"))
+			respond(w, &w->requests[i], 0, NULL);
 	settle(w);
 	pass(w, 2 * NS_PER_S);
 	a = expect(w, "PATCH", PATH "/status", "nodes");
@@ -38,25 +38,25 @@ static void a_stop_is_final_and_the_record_goes_up_before_done(void **state)
 }
 
 /*
- * The agent that told of its beginning was killed, and the next one was stopped before its faults
- * were on.
+ * The agent that reported the injection was killed, and its successor was stopped before it
+ * injected the faults.
  */
 static void stop_injected(struct world *w)
 {
 	json_t *obj = started(w, ",'nodes':{'n1':{'pods':{'shop/web-1':{'phase':'Injected'}}}}");
 
-	begin_child(w, script, json_incref(obj));
+	start_run_with(w, script, json_incref(obj));
 	annotate(obj, "netchaos.dev/stop");
 	json_object_set_new(json_object_get(obj, "metadata"), "resourceVersion", json_string("50"));
-	for (size_t i = w->n_asked; i-- > 0;)
-		answer(w, &w->asked[i], 200, json_object());
+	for (size_t i = w->n_requests; i-- > 0;)
+		respond(w, &w->requests[i], 200, json_object());
 	put_settled(w, obj);
 	wait_no_child(w);
 	pass(w, 2 * NS_PER_S);
 	settle(w);
 }
 
-static void a_pod_hears_of_the_end_once(void **state)
+static void a_pod_gets_one_recovered_event(void **state)
 {
 	struct world *w = *state;
 	const char *told;
@@ -82,12 +82,12 @@ static void there_are_no_events_about_each_of_many_pods(void **state)
 	assert_null(strstr(w->events, "ChaosRecovered"));
 }
 
-static void a_run_that_ended_meanwhile_is_only_told(void **state)
+static void a_run_that_ended_meanwhile_is_only_reported(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, "");
 
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	restart(w);
 	pass(w, 60 * NS_PER_S);
 	put_settled(w, obj);
@@ -108,58 +108,55 @@ static void one_that_was_over_before_it_was_seen_is_left_alone(void **state)
 	assert_null(find(w, "PATCH", PATH, "nodes"));
 }
 
-static const char *phase_here(const struct world *w)
+static const char *local_phase(const struct world *w)
 {
 	const struct agent_run *r = w->runs->first;
 
-	return agent_run__concerned(r) ? node_phases[agent_run__node_phase(r)] : "";
+	return participates(r) ? node_phases[node_phase_of(r)] : "";
 }
 
 /* More events than are packed at once. */
-static const char fails_with_much[] =
+static const char fails_with_large_record[] =
 	"#!/bin/sh\n"
 	"mkdir -p \"$3\" && yes '{\"type\":\"run\"}' | head -c 6000000 > \"$3/events.jsonl\"\n"
 	"echo '{}' > \"$9.new\" && mv \"$9.new\" \"$9\"\n"
 	"exit 3\n";
 
-/* Who has said Failed is waited for no more. */
-static void a_node_that_failed_says_so_when_its_record_is_up(void **state)
+/* The collector does not wait for a node that has reported Failed. */
+static void a_failure_is_reported_after_the_upload(void **state)
 {
 	struct world *w = *state;
 	struct pollfd fds[RUNS_FDS_MAX];
 
-	begin_child(w, fails_with_much, started(w, ""));
+	start_run_with(w, fails_with_large_record, started(w, ""));
 	wait_no_child(w);
 	assert_int_equal(runs__count(w->runs).failed, 1);
-	assert_string_equal(phase_here(w), "Running");
+	assert_string_equal(local_phase(w), "Running");
 	for (int i = 0; i < 100 && !find(w, "POST", "/results", NULL); i++) {
-		assert_string_equal(phase_here(w), "Running");
+		assert_string_equal(local_phase(w), "Running");
 		poll(fds, runs__fds(w->runs, fds), 1000);
 		runs__step(w->runs);
 	}
-	answer(w, expect(w, "POST", "/results", NULL), 201, json_object());
+	respond(w, expect(w, "POST", "/results", NULL), 201, json_object());
 	settle(w);
-	assert_string_equal(phase_here(w), "Failed");
+	assert_string_equal(local_phase(w), "Failed");
 }
 
-/*
- * What is waited for at the agent's end are children alone: a record is packed again by the next
- * one.
- */
-static void a_record_is_not_packed_on_at_the_end_of_the_agent(void **state)
+/* At shutdown the agent waits only for children; the next agent packs the record again. */
+static void shutdown_does_not_wait_for_packing(void **state)
 {
 	struct world *w = *state;
 	struct pollfd fds[RUNS_FDS_MAX];
 
-	begin_child(w, fails_with_much, started(w, ""));
+	start_run_with(w, fails_with_large_record, started(w, ""));
 	wait_no_child(w);
 	assert_int_equal(runs__fds(w->runs, fds), 1);
-	assert_true(runs__end(w->runs, false, false));
+	assert_true(runs__shut_down(w->runs, false, false));
 	assert_int_equal(runs__fds(w->runs, fds), 0);
 }
 
-/* As where exec fails. */
-static void an_end_that_chaos_run_does_not_have_is_a_crash(void **state)
+/* This is how a failed exec looks. */
+static void an_unknown_exit_status_is_a_crash(void **state)
 {
 	struct world *w = *state;
 
@@ -168,42 +165,40 @@ static void an_end_that_chaos_run_does_not_have_is_a_crash(void **state)
 	put_settled(w, started(w, ""));
 	wait_no_child(w);
 	assert_int_equal(runs__count(w->runs).failed, 1);
-	assert_string_equal(phase_here(w), "Failed");
+	assert_string_equal(local_phase(w), "Failed");
 }
 
-/* A quota says 403, a policy 400: neither will change by asking for ever. */
+/* A quota returns 403 and a policy 400. Retrying forever would not help. */
 static void a_record_that_the_server_refuses_stays_on_the_node(void **state)
 {
 	static const int refusals[] = {403, 400};
 	struct world *w = *state;
 	json_t *obj = started(w, "");
 
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	for (size_t i = 0; i < 2; i++) {
 		int n = 0;
 
 		restart(w);
 		pass(w, 60 * NS_PER_S);
 		put_settled(w, json_incref(obj));
-		for (int k = 0; k < 20 && !strcmp(phase_here(w), "Running"); k++) {
-			struct asked *a = find(w, "POST", "/results", NULL);
+		for (int k = 0; k < 20 && !strcmp(local_phase(w), "Running"); k++) {
+			struct sent_request *a = find(w, "POST", "/results", NULL);
 
 			if (a) {
-				answer(w, a, refusals[i], NULL);
+				respond(w, a, refusals[i], NULL);
 				n++;
 			}
 			pass(w, 40 * NS_PER_S);
 		}
 		assert_in_range(n, 3, 8);
-		assert_string_equal(phase_here(w), "Done");
+		assert_string_equal(local_phase(w), "Done");
 	}
 	json_decref(obj);
 }
 
-/*
- * n1 has done its part; of n2, where a selected pod is, nothing was ever heard: there is no agent.
- */
-static void a_report_is_made_though_a_node_without_an_agent_says_nothing(void **state)
+/* n1 has finished its part. n2 has a selected pod, but no agent. */
+static void a_report_is_built_despite_a_node_without_an_agent(void **state)
 {
 	static const char over[] = "{'phase':'Finished','nodes':{'n1':{'phase':'Done','segments':1,"
 				   "'record':{'chunks':1,'bytes':9}}}}";
@@ -219,8 +214,8 @@ static void a_report_is_made_though_a_node_without_an_agent_says_nothing(void **
 	wait_no_child(w);
 	pass(w, 35 * NS_PER_S);
 	settle(w);
-	answer(w, expect(w, "POST", "/results", NULL), 201, json_object());
-	answer(w, expect(w, "PATCH", PATH "/status", "nodes"), 200, NULL);
+	respond(w, expect(w, "POST", "/results", NULL), 201, json_object());
+	respond(w, expect(w, "PATCH", PATH "/status", "nodes"), 200, NULL);
 	put(w, with_status(w, obj, over));
 	json_decref(obj);
 	settle(w);
@@ -230,17 +225,17 @@ static void a_report_is_made_though_a_node_without_an_agent_says_nothing(void **
 	expect(w, "PATCH", PATH "/status", "collector");
 }
 
-/* By this node's clock the end is long past; n2 still acts, and has recorded it by then. */
-static void who_is_ahead_does_not_give_the_others_up(void **state)
+/* By this node's clock the end is long past, but n2 is still active and must be waited for. */
+static void a_fast_clock_does_not_time_out_other_nodes(void **state)
 {
 	static const char mine[] = "{'phase':'Running','nodes':{'n1':{'phase':'Done','segments':1,"
 				   "'record':{'chunks':1,'bytes':9}},'n2':{'phase':'Running'}}}";
 	struct world *w = *state;
 	json_t *obj = started(w, "");
-	struct asked *a;
+	struct sent_request *a;
 
 	w->ahead_ns = 100 * NS_PER_S;
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	restart(w);
 	pass(w, 100 * NS_PER_S);
 	put(w, with_status(w, obj, mine));
@@ -258,12 +253,12 @@ static void who_is_ahead_does_not_give_the_others_up(void **state)
 	expect(w, "PATCH", PATH "/status", "collector");
 }
 
-/* Nor does it say that all is over before any node has said that it takes part. */
-static void who_is_ahead_does_not_end_what_has_not_begun(void **state)
+/* It must not report the run as over before any node has joined it either. */
+static void a_fast_clock_does_not_finish_a_run_before_its_start(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, "");
-	struct asked *a;
+	struct sent_request *a;
 
 	w->ahead_ns = 100 * NS_PER_S;
 	w->real += 100 * NS_PER_S;
@@ -276,14 +271,14 @@ static void who_is_ahead_does_not_end_what_has_not_begun(void **state)
 		     status__is_final(json__text(json_object_get(a->body, "status"), "phase", "")));
 }
 
-static void a_report_is_made_by_an_agent_that_was_started_after_it_all(void **state)
+static void an_agent_that_starts_after_the_run_builds_the_report(void **state)
 {
 	static const char over[] = "{'phase':'Finished','nodes':{'n1':{'phase':'Done','segments':1,"
 				   "'record':{'chunks':1,'bytes':9}},'n2':{'phase':'Running'}}}";
 	struct world *w = *state;
 	json_t *obj = started(w, "");
 
-	begin_run(w, json_incref(obj));
+	start_run(w, json_incref(obj));
 	restart(w);
 	pass(w, 200 * NS_PER_S);
 	put(w, with_status(w, obj, over));
@@ -293,15 +288,14 @@ static void a_report_is_made_by_an_agent_that_was_started_after_it_all(void **st
 	expect(w, "PATCH", PATH "/status", "collector");
 }
 
-UNIT_TESTS(TEST(a_stop_is_final_and_the_record_goes_up_before_done),
-	   TEST(a_pod_hears_of_the_end_once), TEST(there_are_no_events_about_each_of_many_pods),
-	   TEST(a_run_that_ended_meanwhile_is_only_told),
+UNIT_TESTS(TEST(a_stop_is_final_and_the_record_is_uploaded_before_done),
+	   TEST(a_pod_gets_one_recovered_event), TEST(there_are_no_events_about_each_of_many_pods),
+	   TEST(a_run_that_ended_meanwhile_is_only_reported),
 	   TEST(one_that_was_over_before_it_was_seen_is_left_alone),
-	   TEST(a_node_that_failed_says_so_when_its_record_is_up),
-	   TEST(a_record_is_not_packed_on_at_the_end_of_the_agent),
-	   TEST(an_end_that_chaos_run_does_not_have_is_a_crash),
+	   TEST(a_failure_is_reported_after_the_upload), TEST(shutdown_does_not_wait_for_packing),
+	   TEST(an_unknown_exit_status_is_a_crash),
 	   TEST(a_record_that_the_server_refuses_stays_on_the_node),
-	   TEST(a_report_is_made_though_a_node_without_an_agent_says_nothing),
-	   TEST(who_is_ahead_does_not_give_the_others_up),
-	   TEST(who_is_ahead_does_not_end_what_has_not_begun),
-	   TEST(a_report_is_made_by_an_agent_that_was_started_after_it_all))
+	   TEST(a_report_is_built_despite_a_node_without_an_agent),
+	   TEST(a_fast_clock_does_not_time_out_other_nodes),
+	   TEST(a_fast_clock_does_not_finish_a_run_before_its_start),
+	   TEST(an_agent_that_starts_after_the_run_builds_the_report))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_run_pause.c: what comes while a child is on its way out: a resume, and its end. */
+/* test_run_pause.c: a resume, or the child's own exit, while the child is being terminated. */
 #include "world.h"
 
 #include <fcntl.h>
@@ -7,7 +7,7 @@
 #include <signal.h>
 #include <sys/wait.h>
 
-/* Told to end, it does so when EXE.go is there. */
+/* After SIGTERM, it exits once EXE.go exists. */
 #define ENDS_WHEN_LET                                                                    \
 	"#!/bin/sh\n"                                                                    \
 	"trap 'while [ ! -e \"$0.go\" ]; do sleep 0.01; done; kill $s; exit 130' TERM\n" \
@@ -32,7 +32,7 @@ static json_t *begin(struct world *w, const char *exe)
 {
 	json_t *obj = started(w, "");
 
-	begin_child(w, exe, json_incref(obj));
+	start_run_with(w, exe, json_incref(obj));
 	return obj;
 }
 
@@ -59,7 +59,7 @@ static void wait_segment(struct world *w, unsigned int n)
 	assert_int_equal(access(path, F_OK), 0);
 }
 
-static void a_pause_that_is_taken_back_while_the_child_ends(void **state)
+static void a_resume_while_the_child_terminates(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = begin(w, ENDS_WHEN_LET);
@@ -67,7 +67,7 @@ static void a_pause_that_is_taken_back_while_the_child_ends(void **state)
 
 	put_version(w, obj, true);
 	put_version(w, obj, false);
-	/* told to end, it is on its way out: there is no second one beside it */
+	/* it is terminating, and no second child starts meanwhile */
 	assert_int_equal(runs__count(w->runs).children, 1);
 	snprintf(go, sizeof(go), "%s.go", w->exe);
 	assert_int_equal(close(creat(go, 0600)), 0);
@@ -76,7 +76,7 @@ static void a_pause_that_is_taken_back_while_the_child_ends(void **state)
 	json_decref(obj);
 }
 
-static void one_that_does_not_end_is_killed_also_after_a_resume(void **state)
+static void a_hanging_child_is_killed_after_a_resume(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = begin(w, NEVER_ENDS);
@@ -91,7 +91,7 @@ static void one_that_does_not_end_is_killed_also_after_a_resume(void **state)
 	json_decref(obj);
 }
 
-/* The child ends on its own after it was looked at, and before it is told to. */
+/* The child exits on its own after it was polled, but before it is terminated. */
 static json_t *end_child_first(void *arg)
 {
 	struct world *w = arg;
@@ -113,7 +113,7 @@ static json_t *end_child_first(void *arg)
 static void why_a_child_ended_is_not_lost_to_a_pause(void **state)
 {
 	struct world *w = *state;
-	static struct runs_ops mine; /* also for what is left of it if this fails */
+	static struct runs_ops mine; /* static, because teardown uses it if this test fails */
 	json_t *obj, *paused;
 
 	mine = ops;
@@ -134,6 +134,6 @@ static void why_a_child_ended_is_not_lost_to_a_pause(void **state)
 	json_decref(obj);
 }
 
-UNIT_TESTS(TEST(a_pause_that_is_taken_back_while_the_child_ends),
-	   TEST(one_that_does_not_end_is_killed_also_after_a_resume),
+UNIT_TESTS(TEST(a_resume_while_the_child_terminates),
+	   TEST(a_hanging_child_is_killed_after_a_resume),
 	   TEST(why_a_child_ended_is_not_lost_to_a_pause))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_runs.c: which objects are runs, who starts them, and what a node says of them. */
+/* test_runs.c: which objects are runs, which agent starts them, and what a node reports. */
 #include "k8s/resource/timestamp.h"
 #include "world.h"
 
@@ -10,7 +10,7 @@ static void pods_are_selected_once_and_the_start_comes_when_all_are_ready(void *
 	struct world *w = *state;
 	char at[40], status[300];
 	json_t *patch, *said, *m;
-	struct asked *a;
+	struct sent_request *a;
 
 	put_settled(w, object(w, "{}"));
 	assert_null(find(w, "PATCH", PATH, "selectedAt")); /* pods are not known yet */
@@ -19,8 +19,8 @@ static void pods_are_selected_once_and_the_start_comes_when_all_are_ready(void *
 	a = expect(w, "PATCH", PATH "/status", "selectedAt");
 	assert_string_equal(json__text(json_object_get(a->body, "metadata"), "resourceVersion", ""),
 			    "11");
-	/* Another agent was first: what it has selected counts. */
-	answer(w, a, 409, NULL);
+	/* Another agent was first, so its selection applies. */
+	respond(w, a, 409, NULL);
 	snprintf(status, sizeof(status),
 		 "{'phase':'Pending','observedGeneration':1,'selectedAt':'%s'}",
 		 timestamp__format(w->real, at, sizeof(at)));
@@ -41,13 +41,13 @@ static void pods_are_selected_once_and_the_start_comes_when_all_are_ready(void *
 	assert_string_equal(json__text(patch, "startAt", ""), started_at(w, at));
 	/* The child gets it. */
 	put_settled(w, started(w, ""));
-	m = run_dir__read_json(w->directory, "members.json");
+	m = work_dir__read_json(w->directory, "members.json");
 	assert_int_equal(json__integer(m, "start_ns", 0), w->real + 2 * NS_PER_S);
 	json_decref(m);
 	assert_int_equal(runs__count(w->runs).children, 1);
 }
 
-/* On n2 is a selected pod, and no agent that answers. */
+/* n2 has a selected pod, but no agent that responds. */
 static void the_start_waits_for_each_node_but_not_for_ever(void **state)
 {
 	struct world *w = *state;
@@ -70,8 +70,8 @@ static void the_start_waits_for_each_node_but_not_for_ever(void **state)
 	assert_string_equal(json__text(missing, "phase", ""), "Missing");
 }
 
-/* The others were faster, which is no failure: the next change is not told the later for it. */
-static void who_was_not_the_first_to_tell_owes_nothing(void **state)
+/* Losing the race is not a failure, so it does not delay the next patch. */
+static void a_conflict_leaves_no_backoff(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = object(w, "{}"), *status = NULL;
@@ -79,32 +79,32 @@ static void who_was_not_the_first_to_tell_owes_nothing(void **state)
 	runs__set_pods(w->runs, w->pods);
 	put(w, json_incref(obj));
 	for (int i = 0; i < 6; i++) {
-		struct asked *a;
+		struct sent_request *a;
 
 		settle(w);
 		pass(w, 20 * NS_PER_S);
 		a = expect(w, "PATCH", PATH "/status", "phase");
 		json_decref(status);
 		status = json_incref(json_object_get(a->body, "status"));
-		answer(w, a, 409, NULL);
+		respond(w, a, 409, NULL);
 	}
-	assert_int_equal(runs__count(w->runs).owed, 1);
+	assert_int_equal(runs__count(w->runs).unsent, 1);
 	json_object_set_new(obj, "status", status);
 	put(w, with_status(w, obj, "{}"));
 	json_decref(obj);
 	settle(w);
 	assert_null(find(w, "PATCH", PATH "/status", "phase"));
-	assert_int_equal(runs__count(w->runs).owed, 0);
+	assert_int_equal(runs__count(w->runs).unsent, 0);
 }
 
-static void nothing_that_matches_waits(void **state)
+static void a_run_without_matching_pods_waits(void **state)
 {
 	struct world *w = *state;
 	json_t *status;
 
 	runs__set_pods(w->runs, w->pods);
 	put_settled(w, object(w, "{}"));
-	pass(w, NS_PER_S); /* agents take turns */
+	pass(w, NS_PER_S); /* the agents are staggered */
 	status = json_object_get(expect(w, "PATCH", PATH "/status", "phase")->body, "status");
 	assert_string_equal(json__text(status, "phase", ""), "Pending");
 	assert_non_null(json_object_get(status, "message"));
@@ -113,24 +113,24 @@ static void nothing_that_matches_waits(void **state)
 	expect(w, "PATCH", PATH "/status", "selectedAt");
 }
 
-static void who_waits_for_pods_that_nobody_may_list_says_so(void **state)
+static void a_forbidden_pod_list_is_reported(void **state)
 {
 	struct world *w = *state;
 	json_t *status;
 
 	put(w, object(w, "{}"));
-	runs__set_trouble(w->runs, "pods are not known: forbidden");
+	runs__set_pods_error(w->runs, "pods are not known: forbidden");
 	settle(w);
 	pass(w, NS_PER_S);
 	status = json_object_get(expect(w, "PATCH", PATH "/status", "phase")->body, "status");
 	assert_string_equal(json__text(status, "message", ""), "pods are not known: forbidden");
 }
 
-static void a_refusal_is_told_with_its_path(void **state)
+static void a_refusal_names_the_field(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = object(w, "{}"), *status;
-	struct asked *a;
+	struct sent_request *a;
 
 	json_object_set_new(json_object_get(obj, "spec"), "action", json_string("explode"));
 	put_settled(w, json_incref(obj));
@@ -141,9 +141,9 @@ static void a_refusal_is_told_with_its_path(void **state)
 	assert_non_null(strstr(json__text(status, "message", ""), "spec.action"));
 	json_object_set(obj, "status", status);
 	json_object_set_new(json_object_get(obj, "metadata"), "resourceVersion", json_string("99"));
-	answer(w, a, 200, obj);
+	respond(w, a, 200, obj);
 	assert_non_null(strstr(w->events, "Refused: "));
-	/* Told once. */
+	/* The Event is emitted once. */
 	w->events[0] = '\0';
 	settle(w);
 	pass(w, 20 * NS_PER_S);
@@ -160,28 +160,28 @@ static json_t *apply(struct world *w, json_t *patch)
 	return obj;
 }
 
-static void a_node_tells_once_a_second_until_it_is_through(void **state)
+static void a_node_patches_once_a_second_until_it_succeeds(void **state)
 {
 	struct world *w = *state;
-	struct asked *a;
+	struct sent_request *a;
 
-	begin_run(w, started(w, ""));
+	start_run(w, started(w, ""));
 	a = expect(w, "PATCH", PATH "/status", "nodes");
-	answer(w, a, 0, NULL);
+	respond(w, a, 0, NULL);
 	settle(w);
 	assert_null(find(w, "PATCH", PATH, "nodes"));
 	pass(w, 2 * NS_PER_S);
 	a = expect(w, "PATCH", PATH "/status", "nodes");
-	answer(w, a, 500, NULL);
+	respond(w, a, 500, NULL);
 	pass(w, 10 * NS_PER_S);
 	a = expect(w, "PATCH", PATH "/status", "nodes");
-	assert_int_equal(runs__count(w->runs).owed, 1);
-	answer(w, a, 200, apply(w, a->body));
+	assert_int_equal(runs__count(w->runs).unsent, 1);
+	respond(w, a, 200, apply(w, a->body));
 	settle(w);
-	assert_int_equal(runs__count(w->runs).owed, 0);
+	assert_int_equal(runs__count(w->runs).unsent, 0);
 }
 
-/* What the child says of the packets of its pod. */
+/* Write the child's packet counters for its pod. */
 static void say_dropped(struct world *w, int n)
 {
 	struct error err = {0};
@@ -190,20 +190,20 @@ static void say_dropped(struct world *w, int n)
 				 "faults", "active", 1, "endpoints", "selected", "edges", "from",
 				 "selected/web-1", "to", "other", "dropped", n);
 
-	assert_int_equal(run_dir__write_json(w->directory, "segment-1.json", live, &err), 0);
+	assert_int_equal(work_dir__write_json(w->directory, "segment-1.json", live, &err), 0);
 	json_decref(live);
 }
 
 /* Answer the patch of the status of n1. */
 static void take_patch(struct world *w, json_t *obj)
 {
-	struct asked *a = expect(w, "PATCH", PATH "/status", "nodes");
+	struct sent_request *a = expect(w, "PATCH", PATH "/status", "nodes");
 	json_t *meta = json_object_get(obj, "metadata");
 
 	json_object_set_new(meta, "resourceVersion", json_sprintf("%u", ++w->version));
 	json_object_update_recursive(json_object_get(obj, "status"),
 				     json_object_get(a->body, "status"));
-	answer(w, a, 200, json_deep_copy(obj));
+	respond(w, a, 200, json_deep_copy(obj));
 	settle(w);
 }
 
@@ -212,7 +212,7 @@ static void counters_are_sent_less_often_with_more_nodes_and_time(void **state)
 	struct world *w = *state;
 	json_t *obj = started(w, ",'nodes':{'n2':{},'n3':{},'n4':{},'n5':{},'n6':{},'n7':{}}");
 
-	begin_child(w, script, json_deep_copy(obj));
+	start_run_with(w, script, json_deep_copy(obj));
 	say_dropped(w, 1);
 	for (int i = 0; i < 10; i++) {
 		pass(w, 1 * NS_PER_S);
@@ -238,7 +238,7 @@ static void counters_are_sent_less_often_with_more_nodes_and_time(void **state)
 	json_decref(obj);
 }
 
-/* Once it has a start the spec stands; an agent that does not know that spec has no part in it. */
+/* After the start the spec is fixed. An agent that does not know that spec takes no part. */
 static void a_spec_that_changes_after_the_start_is_not_read(void **state)
 {
 	struct world *w = *state;
@@ -248,7 +248,7 @@ static void a_spec_that_changes_after_the_start_is_not_read(void **state)
 	json_object_set_new(meta, "generation", json_integer(2));
 	json_object_set_new(meta, "resourceVersion", json_string("50"));
 	json_object_set_new(json_object_get(changed, "spec"), "action", json_string("explode"));
-	begin_run(w, obj);
+	start_run(w, obj);
 	put_settled(w, json_incref(changed));
 	assert_int_equal(runs__count(w->runs).children, 1);
 	assert_non_null(strstr(w->events, "SpecNotRead: "));
@@ -265,20 +265,20 @@ static void a_spec_that_changes_after_the_start_is_not_read(void **state)
 	assert_int_equal(runs__count(w->runs).refused, 0);
 }
 
-static void pods_are_asked_for_only_where_they_are_wanted(void **state)
+static void pods_are_watched_only_where_needed(void **state)
 {
 	struct world *w = *state;
-	struct runs_want want = runs__want(w->runs);
+	struct watch_scope want = runs__watch_scope(w->runs);
 
 	assert_false(want.pods);
 	put_settled(w, object(w, "{}"));
-	want = runs__want(w->runs);
+	want = runs__watch_scope(w->runs);
 	assert_true(want.pods);
 	assert_false(want.nodes);
 	assert_string_equal(want.ns, "shop");
 }
 
-/* The path of a request with it would be refused, and the agent would end. */
+/* A request path with this name would be invalid, and the agent would exit. */
 static void no_namespace_has_blanks_in_its_name(void **state)
 {
 	struct world *w = *state;
@@ -287,12 +287,12 @@ static void no_namespace_has_blanks_in_its_name(void **state)
 
 	json_object_set_new(selector, "namespaces", json_pack("[s]", "a b"));
 	put_settled(w, obj);
-	assert_true(runs__want(w->runs).pods);
-	assert_string_equal(runs__want(w->runs).ns, "");
+	assert_true(runs__watch_scope(w->runs).pods);
+	assert_string_equal(runs__watch_scope(w->runs).ns, "");
 }
 
-/* Objects that no API server would give: nothing is done, nothing breaks. */
-static void objects_that_make_no_sense_are_passed_over(void **state)
+/* Malformed objects are ignored. */
+static void malformed_objects_are_ignored(void **state)
 {
 	static const char *const texts[] = {
 		"{}",
@@ -314,7 +314,7 @@ static void objects_that_make_no_sense_are_passed_over(void **state)
 	assert_int_equal(runs__count(w->runs).children, 0);
 }
 
-/* Put @n objects like @obj, which this takes over: cut-0, cut-1 and so on. */
+/* Add @n copies of @obj, named cut-0, cut-1 and so on. Takes ownership of @obj. */
 static void put_copies(struct world *w, int n, json_t *obj)
 {
 	json_t *meta = json_object_get(obj, "metadata");
@@ -327,11 +327,8 @@ static void put_copies(struct world *w, int n, json_t *obj)
 	json_decref(obj);
 }
 
-/*
- * Between two steps the agent answers the kubelet. Pods that change all the time keep no run from
- * its turn.
- */
-static void a_step_takes_a_limited_time_and_each_run_has_its_turn(void **state)
+/* The agent serves the kubelet between steps. Constantly changing pods must not starve any run. */
+static void a_step_has_a_time_budget_and_starves_no_run(void **state)
 {
 	struct world *w = *state;
 
@@ -339,7 +336,7 @@ static void a_step_takes_a_limited_time_and_each_run_has_its_turn(void **state)
 	put_copies(w, 4, object(w, "{}"));
 	w->tick_ns = 250 * NS_PER_MS;
 	for (int step = 1; step <= 4; step++) {
-		int begun = 0;
+		int selected = 0;
 
 		runs__set_pods(w->runs, w->pods);
 		runs__step(w->runs);
@@ -347,27 +344,27 @@ static void a_step_takes_a_limited_time_and_each_run_has_its_turn(void **state)
 			char path[40];
 
 			snprintf(path, sizeof(path), "/cut-%d/status", i);
-			begun += find(w, "PATCH", path, "selectedAt") != NULL;
+			selected += find(w, "PATCH", path, "selectedAt") != NULL;
 		}
-		assert_int_equal(begun, step);
+		assert_int_equal(selected, step);
 	}
 	w->tick_ns = 0;
 }
 
-/* Also while the API server has not answered yet for any of them. */
-static void no_more_runs_begin_than_a_namespace_may_have(void **state)
+/* This also applies while all requests are still in flight. */
+static void runs_over_the_quota_are_queued(void **state)
 {
 	struct world *w = *state;
-	int begun = 0;
+	int selected = 0;
 
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_copies(w, 12, object(w, "{}"));
 	settle(w);
 	pass(w, NS_PER_S);
-	for (size_t i = 0; i < w->n_asked; i++)
-		begun += json_object_get(json_object_get(w->asked[i].body, "status"),
-					 "selectedAt") != NULL;
-	assert_int_equal(begun, 8);
+	for (size_t i = 0; i < w->n_requests; i++)
+		selected += json_object_get(json_object_get(w->requests[i].body, "status"),
+					    "selectedAt") != NULL;
+	assert_int_equal(selected, 8);
 }
 
 /* Children that are not ready before there is a file `go`. */
@@ -386,7 +383,7 @@ static void only_a_few_children_prepare_at_a_time(void **state)
 	assert_int_equal(runs__count(w->runs).children, 2);
 	snprintf(go, sizeof(go), "%s/go", w->dir);
 	assert_int_equal(close(creat(go, 0600)), 0);
-	/* Less than the second after which a run that waits looks again by itself. */
+	/* Less than the second after which a waiting run is requeued anyway. */
 	for (int i = 0; i < 900 && runs__count(w->runs).children < 6; i++) {
 		usleep(10000);
 		pass(w, NS_PER_MS);
@@ -394,19 +391,19 @@ static void only_a_few_children_prepare_at_a_time(void **state)
 	assert_int_equal(runs__count(w->runs).children, 6);
 }
 
-/* Passes @ns, and takes the step that is told then. */
+/* Advance the time by @ns, and return the step that is then reported. */
 static void step_is(struct world *w, int64_t ns, const char *expected)
 {
-	struct asked *a;
+	struct sent_request *a;
 
 	pass(w, ns);
 	pass(w, 2 * NS_PER_S);
 	a = expect(w, "PATCH", "/workflows/cut/status", "step");
 	assert_string_equal(json__text(json_object_get(a->body, "status"), "step", ""), expected);
-	answer(w, a, 200, NULL);
+	respond(w, a, 200, NULL);
 }
 
-static void a_workflow_tells_its_steps_in_progress(void **state)
+static void a_workflow_reports_its_current_steps(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, ""),
@@ -439,17 +436,12 @@ static void a_workflow_tells_its_steps_in_progress(void **state)
 }
 
 UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
-	   TEST(the_start_waits_for_each_node_but_not_for_ever),
-	   TEST(who_was_not_the_first_to_tell_owes_nothing), TEST(nothing_that_matches_waits),
-	   TEST(who_waits_for_pods_that_nobody_may_list_says_so),
-	   TEST(a_refusal_is_told_with_its_path),
-	   TEST(a_node_tells_once_a_second_until_it_is_through),
+	   TEST(the_start_waits_for_each_node_but_not_for_ever), TEST(a_conflict_leaves_no_backoff),
+	   TEST(a_run_without_matching_pods_waits), TEST(a_forbidden_pod_list_is_reported),
+	   TEST(a_refusal_names_the_field), TEST(a_node_patches_once_a_second_until_it_succeeds),
 	   TEST(counters_are_sent_less_often_with_more_nodes_and_time),
 	   TEST(a_spec_that_changes_after_the_start_is_not_read),
-	   TEST(pods_are_asked_for_only_where_they_are_wanted),
-	   TEST(no_namespace_has_blanks_in_its_name),
-	   TEST(objects_that_make_no_sense_are_passed_over),
-	   TEST(a_step_takes_a_limited_time_and_each_run_has_its_turn),
-	   TEST(no_more_runs_begin_than_a_namespace_may_have),
-	   TEST(only_a_few_children_prepare_at_a_time),
-	   TEST(a_workflow_tells_its_steps_in_progress))
+	   TEST(pods_are_watched_only_where_needed), TEST(no_namespace_has_blanks_in_its_name),
+	   TEST(malformed_objects_are_ignored), TEST(a_step_has_a_time_budget_and_starves_no_run),
+	   TEST(runs_over_the_quota_are_queued), TEST(only_a_few_children_prepare_at_a_time),
+	   TEST(a_workflow_reports_its_current_steps))

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_tasks.c: the pod of a Task of a Workflow: tried before the run, created once, and its
- * result.
- */
+/* test_tasks.c: the pod of a Workflow's Task: its dry run, its creation, and its result. */
 #include "k8s/resource/timestamp.h"
 #include "world.h"
 
@@ -31,16 +28,16 @@ static void put_flow(struct world *w, const char *status)
 	settle(w);
 }
 
-static void it_is_tried_before_the_run(void **state)
+static void a_dry_run_precedes_the_run(void **state)
 {
 	struct world *w = *state;
-	struct asked *a;
+	struct sent_request *a;
 
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_flow(w, "{}");
 	assert_null(find(w, "PATCH", FLOW, "selectedAt"));
-	answer(w, expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All", NULL), 201,
-	       json_object());
+	respond(w, expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All", NULL), 201,
+		json_object());
 	settle(w);
 	expect(w, "PATCH", FLOW "/status", "selectedAt");
 
@@ -56,7 +53,7 @@ static void what_is_not_admitted_is_refused(void **state)
 
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_flow(w, "{}");
-	answer(w, expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All", NULL), 403, NULL);
+	respond(w, expect(w, "POST", "/api/v1/namespaces/shop/pods?dryRun=All", NULL), 403, NULL);
 	pass(w, NS_PER_S);
 	pass(w, NS_PER_S);
 	status = json_object_get(expect(w, "PATCH", FLOW "/status", "phase")->body, "status");
@@ -66,7 +63,7 @@ static void what_is_not_admitted_is_refused(void **state)
 }
 
 /* The status of a run that began 3 s ago on this node, with the results @steps. */
-static void begun(struct world *w, const char *steps)
+static void selected(struct world *w, const char *steps)
 {
 	char at[40], text[600];
 
@@ -77,22 +74,22 @@ static void begun(struct world *w, const char *steps)
 	put_flow(w, text);
 }
 
-static void its_result_says_what_is_next(void **state)
+static void its_result_selects_the_next_step(void **state)
 {
 	struct world *w = *state;
 	json_t *pod, *steps, *result;
 	struct kube_response log = {.status = 200, .text = "2027-01-15T08:00:01Z no\n"};
-	struct asked *a, copy;
+	struct sent_request *a, copy;
 
 	put_pod(w, "web-1", "n1", "10.1.0.5");
-	begun(w, "");
+	selected(w, "");
 	a = expect(w, "POST", "/api/v1/namespaces/shop/pods", NULL);
 	pod = json_object_get(a->body, "spec");
 	assert_string_equal(json__text(pod, "restartPolicy", ""), "Never");
 	assert_string_equal(json__text(pod, "serviceAccountName", ""), "tester");
 	assert_int_equal(json__integer(pod, "activeDeadlineSeconds", 0), 57);
 	assert_int_equal(json_array_size(json_object_get(pod, "containers")), 1);
-	answer(w, a, 201, json_object());
+	respond(w, a, 201, json_object());
 	settle(w);
 	assert_null(find(w, "POST", "/pods", NULL)); /* once */
 
@@ -102,12 +99,12 @@ static void its_result_says_what_is_next(void **state)
 	runs__set_pods(w->runs, w->pods);
 	json_decref(pod);
 	settle(w);
-	answer(w, expect(w, "GET", "/api/v1/namespaces/shop/pods/" POD, NULL), 200,
-	       json_pack("{s:{s:s},s:{s:[{s:{s:{s:i}}}]}}", "metadata", "name", POD, "status",
-			 "containerStatuses", "state", "terminated", "exitCode", 4));
+	respond(w, expect(w, "GET", "/api/v1/namespaces/shop/pods/" POD, NULL), 200,
+		json_pack("{s:{s:s},s:{s:[{s:{s:{s:i}}}]}}", "metadata", "name", POD, "status",
+			  "containerStatuses", "state", "terminated", "exitCode", 4));
 	a = expect(w, "GET", "/api/v1/namespaces/shop/pods/" POD "/log", NULL);
 	copy = *a;
-	drop(w, (size_t)(a - w->asked));
+	drop(w, (size_t)(a - w->requests));
 	copy.done(copy.arg, &log);
 	a = expect(w, "PATCH", FLOW "/status", "steps");
 	steps = json_object_get(json_object_get(a->body, "status"), "steps");
@@ -118,13 +115,13 @@ static void its_result_says_what_is_next(void **state)
 	assert_string_equal(json_string_value(json_array_get(json_object_get(result, "next"), 0)),
 			    "wait");
 
-	/* Another agent was first: nothing is asked again. */
-	answer(w, a, 409, NULL);
-	begun(w, ",'steps':{'verify':{'atMs':4000,'exitCode':4,'next':['wait']}}");
+	/* Another agent was first, so no request is repeated. */
+	respond(w, a, 409, NULL);
+	selected(w, ",'steps':{'verify':{'atMs':4000,'exitCode':4,'next':['wait']}}");
 	pass(w, 20 * NS_PER_S);
 	assert_null(find(w, "GET", "/pods/", NULL));
 	assert_null(find(w, "PATCH", FLOW, "steps"));
 }
 
-UNIT_TESTS(TEST(it_is_tried_before_the_run), TEST(what_is_not_admitted_is_refused),
-	   TEST(its_result_says_what_is_next))
+UNIT_TESTS(TEST(a_dry_run_precedes_the_run), TEST(what_is_not_admitted_is_refused),
+	   TEST(its_result_selects_the_next_step))

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * world.h: runs as one node sees them, for tests: objects and pods go in by calls, requests come
- * out, and answers are given by hand; so is the time. The children are a script's processes.
+ * world.h: a fixture for the runs of one node. A test feeds in objects and pods, inspects the
+ * requests, and controls the responses and the time. The children are shell scripts.
  */
 #ifndef TESTS_WORLD_H
 #define TESTS_WORLD_H
@@ -12,7 +12,7 @@
 #include "k8s/agent/run/child.h"
 #include "k8s/results/collect.h"
 #include "k8s/pods/pods.h"
-#include "k8s/agent/run/runs_internal.h"
+#include "k8s/agent/run/runs.c" /* the tests inspect the phases of the runs */
 #include "k8s/resource/status.h"
 #include "lib/clock.h"
 
@@ -25,7 +25,7 @@
 #define UID "11111111-2222-3333-4444-555555555555"
 #define PATH "/apis/chaos-mesh.org/v1alpha1/namespaces/shop/networkchaos/cut"
 
-/* Stands for `chaos run`. */
+/* A stub for `chaos run`. */
 static const char script[] = "#!/bin/sh\n"
 			     "trap 'kill $s; exit 130' TERM\n"
 			     "mkdir -p \"$3\" && echo '{\"type\":\"run\"}' > \"$3/events.jsonl\"\n"
@@ -36,7 +36,7 @@ static const char script[] = "#!/bin/sh\n"
 			     "\"$9.new\" && mv \"$9.new\" \"$9\"\n"
 			     "wait $s\n";
 
-struct asked {
+struct sent_request {
 	char method[8], path[200];
 	json_t *body;
 	kube_done_fn *done;
@@ -47,9 +47,9 @@ struct world {
 	char dir[64], exe[80], runs_dir[80];
 	char directory[200]; /* of the run */
 	int64_t now, real, ahead_ns;
-	int64_t tick_ns; /* that pass with each look at the clock */
-	struct asked asked[32];
-	size_t n_asked;
+	int64_t tick_ns; /* added at each reading of the clock */
+	struct sent_request requests[32];
+	size_t n_requests;
 	char events[4096];
 	struct runs *runs;
 	struct pods *pods;
@@ -59,9 +59,9 @@ struct world {
 static inline int do_request(void *arg, const struct kube_request *r)
 {
 	struct world *w = arg;
-	struct asked *a = &w->asked[w->n_asked++];
+	struct sent_request *a = &w->requests[w->n_requests++];
 
-	assert_true(w->n_asked <= 32);
+	assert_true(w->n_requests <= 32);
 	snprintf(a->method, sizeof(a->method), "%s", r->method);
 	snprintf(a->path, sizeof(a->path), "%s", r->path);
 	a->body = json_deep_copy(r->body);
@@ -72,17 +72,18 @@ static inline int do_request(void *arg, const struct kube_request *r)
 
 static inline void drop(struct world *w, size_t i)
 {
-	json_decref(w->asked[i].body);
-	memmove(&w->asked[i], &w->asked[i + 1], (w->n_asked - i - 1) * sizeof(w->asked[0]));
-	w->n_asked--;
+	json_decref(w->requests[i].body);
+	memmove(&w->requests[i], &w->requests[i + 1],
+		(w->n_requests - i - 1) * sizeof(w->requests[0]));
+	w->n_requests--;
 }
 
 static inline void do_cancel(void *arg, const void *who)
 {
 	struct world *w = arg;
 
-	for (size_t i = w->n_asked; i-- > 0;)
-		if (w->asked[i].arg == who)
+	for (size_t i = w->n_requests; i-- > 0;)
+		if (w->requests[i].arg == who)
 			drop(w, i);
 }
 
@@ -114,14 +115,14 @@ static inline json_t *get_exempt(void *arg)
 }
 
 static inline void on_event(void *arg, const json_t *obj, bool warning, const char *reason,
-			    const char *words)
+			    const char *message)
 {
 	struct world *w = arg;
 
 	(void)obj;
 	(void)warning;
 	snprintf(w->events + strlen(w->events), sizeof(w->events) - strlen(w->events), "%s: %s\n",
-		 reason, words ? words : "");
+		 reason, message ? message : "");
 }
 
 static const struct api_ops api_ops = {do_request, do_cancel, get_now, get_real};
@@ -130,8 +131,24 @@ static const struct runs_ops ops = {
 
 struct runs_count {
 	size_t objects, children, refused, failed;
-	size_t owed; /* a request has failed, or a record is not sent yet */
+	size_t unsent; /* a request has failed, or a record is not sent yet */
 };
+
+static inline bool has_failures(const struct agent_run *r, const char *what)
+{
+	for (size_t i = 0; i < r->object.n_calls; i++)
+		if (!strcmp(r->object.calls[i]->what, what))
+			return r->object.calls[i]->backoff.failures;
+	fail_msg("no request for %s", what);
+	return false;
+}
+
+static inline bool has_unsent_data(const struct agent_run *r)
+{
+	return (!r->object.start_at_ns && has_failures(r, "the start")) ||
+	       has_failures(r, "this node's status") || has_failures(r, "the status") ||
+	       has_failures(r, "the record") || record_upload__state(r->upload) == UPLOAD_SENDING;
+}
 
 static inline struct runs_count runs__count(const struct runs *runs)
 {
@@ -139,11 +156,9 @@ static inline struct runs_count runs__count(const struct runs *runs)
 
 	for (const struct agent_run *r = runs->first; r; r = r->next) {
 		c.objects++;
-		c.refused += r->refused != NULL;
-		c.failed += r->failed;
-		c.owed += (!r->start_at_ns && r->start.backoff.failures) ||
-			  r->node.backoff.failures || r->whole.backoff.failures ||
-			  r->chunk.backoff.failures || r->record == RECORD_PACKED;
+		c.refused += r->refusal != NULL;
+		c.failed += has_failed(r);
+		c.unsent += has_unsent_data(r);
 	}
 	return c;
 }
@@ -161,7 +176,7 @@ static inline void open_runs(struct world *w)
 	w->runs = runs__new(&c);
 }
 
-/* What stands for `chaos run` from now on. */
+/* Replace the stub for `chaos run`. */
 static inline void write_script(const struct world *w, const char *text)
 {
 	FILE *f = fopen(w->exe, "we");
@@ -194,13 +209,13 @@ static inline int setup(void **state)
 
 static inline void end_runs(struct world *w)
 {
-	while (!runs__end(w->runs, false, false)) {
+	while (!runs__shut_down(w->runs, false, false)) {
 		struct pollfd fds[RUNS_FDS_MAX];
 
 		poll(fds, runs__fds(w->runs, fds), 1000);
 	}
 	runs__free(w->runs);
-	while (w->n_asked)
+	while (w->n_requests)
 		drop(w, 0);
 }
 
@@ -215,7 +230,7 @@ static inline int teardown(void **state)
 	return 0;
 }
 
-/* --- what the cluster says ---------------------------------------------------------------------------- */
+/* --- objects and responses of the API server -------------------------------------------------- */
 
 static inline json_t *object(struct world *w, const char *status)
 {
@@ -260,38 +275,38 @@ static inline void pass(struct world *w, int64_t ns)
 }
 
 /* The oldest request of that kind whose body's status has @key; NULL: there is none. */
-static inline struct asked *find(struct world *w, const char *method, const char *path,
-				 const char *key)
+static inline struct sent_request *find(struct world *w, const char *method, const char *path,
+					const char *key)
 {
-	for (size_t i = 0; i < w->n_asked; i++) {
-		json_t *status = json_object_get(w->asked[i].body, "status");
+	for (size_t i = 0; i < w->n_requests; i++) {
+		json_t *status = json_object_get(w->requests[i].body, "status");
 
-		if (!strcmp(w->asked[i].method, method) && strstr(w->asked[i].path, path) &&
+		if (!strcmp(w->requests[i].method, method) && strstr(w->requests[i].path, path) &&
 		    (!key || json_object_get(status, key)))
-			return &w->asked[i];
+			return &w->requests[i];
 	}
 	return NULL;
 }
 
-static inline struct asked *expect(struct world *w, const char *method, const char *path,
-				   const char *key)
+static inline struct sent_request *expect(struct world *w, const char *method, const char *path,
+					  const char *key)
 {
-	struct asked *a = find(w, method, path, key);
+	struct sent_request *a = find(w, method, path, key);
 
-	for (size_t i = 0; !a && i < w->n_asked; i++)
-		fprintf(stderr, "asked: %s %s\n", w->asked[i].method, w->asked[i].path);
+	for (size_t i = 0; !a && i < w->n_requests; i++)
+		fprintf(stderr, "asked: %s %s\n", w->requests[i].method, w->requests[i].path);
 	if (!a)
 		fail_msg("no %s %s with %s", method, path, key ? key : "anything");
 	return a;
 }
 
-static inline void answer(struct world *w, struct asked *a, int status, json_t *body)
+static inline void respond(struct world *w, struct sent_request *a, int status, json_t *body)
 {
 	struct kube_response k = {.status = status, .body = body, .message = "because"};
-	struct asked copy = *a;
+	struct sent_request copy = *a;
 
 	copy.body = json_incref(copy.body);
-	drop(w, (size_t)(a - w->asked));
+	drop(w, (size_t)(a - w->requests));
 	copy.done(copy.arg, &k);
 	json_decref(copy.body);
 	json_decref(body);
@@ -325,14 +340,14 @@ static inline json_t *with_status(struct world *w, const json_t *obj, const char
 	return copy;
 }
 
-/* Until the child of segment @n has said how it stands: what it said. */
+/* Wait for the child of segment @n to write its state, and return that. */
 static inline json_t *wait_child(unsigned int n, struct world *w)
 {
 	char name[40];
 
 	snprintf(name, sizeof(name), "segment-%u.json", n);
 	for (int i = 0; i < 2000; i++) {
-		json_t *j = run_dir__read_json(w->directory, name);
+		json_t *j = work_dir__read_json(w->directory, name);
 
 		if (j)
 			return j;
@@ -359,7 +374,7 @@ static inline void settle(struct world *w)
 		pass(w, 0);
 }
 
-/* Takes over @obj, as put(). */
+/* Takes ownership of @obj, like put(). */
 static inline void put_settled(struct world *w, json_t *obj)
 {
 	put(w, obj);
@@ -367,10 +382,10 @@ static inline void put_settled(struct world *w, json_t *obj)
 }
 
 /*
- * The run of @obj, which this takes over, has pod web-1 on this node: until its first child is
- * there.
+ * Start the run of @obj with pod web-1 on this node, and wait for its first child. Takes ownership
+ * of @obj.
  */
-static inline void begin_run(struct world *w, json_t *obj)
+static inline void start_run(struct world *w, json_t *obj)
 {
 	put_pod(w, "web-1", "n1", "10.1.0.5");
 	put_settled(w, obj);
@@ -378,10 +393,10 @@ static inline void begin_run(struct world *w, json_t *obj)
 }
 
 /* The same with a child that is @text. */
-static inline void begin_child(struct world *w, const char *text, json_t *obj)
+static inline void start_run_with(struct world *w, const char *text, json_t *obj)
 {
 	write_script(w, text);
-	begin_run(w, obj);
+	start_run(w, obj);
 }
 
 static inline void restart(struct world *w)

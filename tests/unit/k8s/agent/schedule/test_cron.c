@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Cron expressions: what they say, and when, against a definition that looks at every minute of a
- * year.
- */
+/* Cron expressions, also compared with a reference implementation that checks every minute. */
 #include "k8s/agent/schedule/cron.h"
 #include "lib/rng.h"
 
@@ -28,7 +25,7 @@ static struct cron parse(const char *text)
 	return c;
 }
 
-static void test_words(void **state)
+static void test_messages(void **state)
 {
 	static const struct {
 		const char *text;
@@ -64,7 +61,7 @@ static void test_words(void **state)
 		/* an hour ahead in winter, two from 31 March 2024, 01:00 UTC on */
 		{"TZ=Europe/Berlin 0 12 * * *", LEAP, LEAP + 11 * 3600},
 		{"CRON_TZ=Europe/Berlin 0 12 * * *", LEAP + 31 * DAY, LEAP + 31 * DAY + 10 * 3600},
-		/* 02:30 is not on that day, and is twice on 27 October */
+		/* 02:30 does not exist on that day, and occurs twice on 27 October */
 		{"TZ=Europe/Berlin 30 2 * * *", LEAP + 30 * DAY + 5400, LEAP + 32 * DAY + 1800},
 		{"TZ=Europe/Berlin 30 2 * * *", LEAP + 240 * DAY + 1800, LEAP + 241 * DAY + 1800},
 		{"TZ=Europe/Berlin 30 2 * * *", LEAP + 241 * DAY + 1800, LEAP + 242 * DAY + 5400},
@@ -90,7 +87,7 @@ static void test_errors(void **state)
 	static const struct {
 		const char *text, *message;
 	} cases[] = {
-		{"", "column 1: it ends; expected a minute, 0 to 59"},
+		{"", "column 1: unexpected end; expected a minute, 0 to 59"},
 		{"60 * * * *", "column 1: `60`; expected a minute, 0 to 59"},
 		{"* 24 * * *", "column 3: `24`; expected an hour, 0 to 23"},
 		{"* * 0 * *", "column 5: `0`; expected a day of the month, 1 to 31"},
@@ -98,11 +95,12 @@ static void test_errors(void **state)
 		{"* * * * 7", "column 9: `7`; expected a day of the week, 0 to 6 or sun to sat"},
 		{"* * * * monday",
 		 "column 9: `monday`; expected a day of the week, 0 to 6 or sun to sat"},
-		{"* * * *", "column 8: it ends; expected a day of the week, 0 to 6 or sun to sat"},
+		{"* * * *",
+		 "column 8: unexpected end; expected a day of the week, 0 to 6 or sun to sat"},
 		{"* * * * * * *",
 		 "column 11: `*`; expected five fields: minute, hour, day of the month, month, day "
 		 "of the week; or six, with a second first"},
-		{"5-2 * * * *", "column 1: `5-2`; expected a range that goes up"},
+		{"5-2 * * * *", "column 1: `5-2`; expected an ascending range"},
 		{"*/0 * * * *", "column 3: `0`; expected a step, 1 or more"},
 		{"1,,2 * * * *", "column 3: `,`; expected a minute, 0 to 59"},
 		{"1x * * * *", "column 2: `x`; expected `,`, `-`, `/` or the next field"},
@@ -226,12 +224,12 @@ static void test_definition(void **state)
 					fail_msg("%s: after %lld comes %lld, not %lld", text,
 						 (long long)last, (long long)next, (long long)now);
 				last = now;
-				/* not each one of many: from somewhere in between too */
+				/* if there are many times, skip some */
 				next = cron__next(&c, last + below(&r, 60));
 			}
 		}
 	}
 }
 
-UNIT_TESTS(cmocka_unit_test(test_words), cmocka_unit_test(test_errors),
+UNIT_TESTS(cmocka_unit_test(test_messages), cmocka_unit_test(test_errors),
 	   cmocka_unit_test(test_definition))

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_schedule.c: what a Schedule makes, when, and what it leaves alone. */
+/* test_schedule.c: which objects a Schedule creates and prunes, and when. */
 #include "unit/k8s/quoted.h"
 
 #include "k8s/agent/schedule/cron.h"
@@ -14,7 +14,7 @@
 
 struct world {
 	int64_t now, real;
-	char asked[4000]; /* "METHOD PATH NAME\n" */
+	char requests[4000]; /* "METHOD PATH NAME\n" */
 	struct kube_request last;
 	unsigned int n;
 	struct runs *runs;
@@ -28,8 +28,8 @@ static int do_request(void *arg, const struct kube_request *r)
 
 	if (!strcmp(r->method, "POST"))
 		w->last = *r;
-	snprintf(w->asked + strlen(w->asked), sizeof(w->asked) - strlen(w->asked), "%s %s %s\n",
-		 r->method, strrchr(r->path, '/') + 1, name ? name : "");
+	snprintf(w->requests + strlen(w->requests), sizeof(w->requests) - strlen(w->requests),
+		 "%s %s %s\n", r->method, strrchr(r->path, '/') + 1, name ? name : "");
 	w->n++;
 	return 0;
 }
@@ -51,13 +51,13 @@ static int64_t get_real(void *arg)
 }
 
 static void on_event(void *arg, const json_t *obj, bool warning, const char *reason,
-		     const char *words)
+		     const char *message)
 {
 	(void)arg;
 	(void)obj;
 	(void)warning;
 	(void)reason;
-	(void)words;
+	(void)message;
 }
 
 static const struct api_ops api_ops = {do_request, do_cancel, get_now, get_real};
@@ -93,7 +93,7 @@ static void pass(struct world *w, int64_t s)
 	schedules__step(w->schedules, w->runs);
 }
 
-/* Each minute; @more: of the spec. */
+/* A Schedule for each minute; @more is added to its spec. */
 static json_t *schedule(const char *more)
 {
 	return json("{'metadata':{'name':'nightly','namespace':'shop','uid':'s-1','generation':1,"
@@ -111,14 +111,14 @@ static void put(struct world *w, json_t *obj)
 	schedules__step(w->schedules, w->runs);
 }
 
-static void answer(struct world *w, int status)
+static void respond(struct world *w, int status)
 {
 	struct kube_response a = {.status = status};
 
 	w->last.done(w->last.arg, &a);
 }
 
-/* An object that the schedule made. */
+/* An object that the schedule created. */
 static void put_made(struct world *w, int64_t at_s, const char *phase)
 {
 	json_t *o = json_pack("{s:{s:o,s:s,s:o,s:[{s:s}]},s:{s:s}}", "metadata", "name",
@@ -139,7 +139,7 @@ static void the_last_time_is_found_however_long_ago(void **state)
 	assert_int_equal(cron__parse("0 3 * * *", &c, &err), 0);
 	assert_int_equal(schedule__latest(&c, DAY, DAY + 3600), -1);
 	assert_int_equal(schedule__latest(&c, DAY, DAY + 3 * 3600), DAY + 3 * 3600);
-	/* Years: the last of them, and soon. */
+	/* After years of missed times, the last one is found quickly. */
 	assert_int_equal(schedule__latest(&c, 0, DAY + 86400 + 7), DAY + 3 * 3600);
 	assert_int_equal(cron__parse("@every 10s", &c, &err), 0);
 	assert_int_equal(schedule__latest(&c, DAY, DAY + 9), -1);
@@ -157,54 +157,54 @@ static void the_last_time_is_found_however_long_ago(void **state)
 	assert_true(clock() - began < 5 * CLOCKS_PER_SEC);
 }
 
-static void one_object_is_made_at_each_time(void **state)
+static void one_object_is_created_at_each_time(void **state)
 {
 	struct world *w = *state;
 	char expected[100];
 
 	put(w, schedule(""));
-	assert_string_equal(w->asked, "");
+	assert_string_equal(w->requests, "");
 	pass(w, 32);
 	snprintf(expected, sizeof(expected), "POST networkchaos nightly-%lld\n", DAY + 60);
-	assert_string_equal(w->asked, expected);
-	/* Another agent was first; that time is done with. */
-	answer(w, 409);
-	w->asked[0] = '\0';
+	assert_string_equal(w->requests, expected);
+	/* Another agent was first, so that time is handled. */
+	respond(w, 409);
+	w->requests[0] = '\0';
 	pass(w, 10);
-	assert_string_equal(w->asked, "");
+	assert_string_equal(w->requests, "");
 	pass(w, 60);
 	snprintf(expected, sizeof(expected), "POST networkchaos nightly-%lld\n", DAY + 120);
-	assert_string_equal(w->asked, expected);
-	/* The server did not answer: the same again. */
-	answer(w, 0);
-	w->asked[0] = '\0';
+	assert_string_equal(w->requests, expected);
+	/* There was no response, so the request is retried. */
+	respond(w, 0);
+	w->requests[0] = '\0';
 	pass(w, 2);
-	assert_string_equal(w->asked, expected);
+	assert_string_equal(w->requests, expected);
 }
 
-static void a_time_while_one_is_active_is_passed_over(void **state)
+static void a_time_is_skipped_while_a_run_is_active(void **state)
 {
 	struct world *w = *state;
 
 	put(w, schedule("'concurrencyPolicy':'Forbid',"));
 	put_made(w, DAY + 20, "Running");
 	pass(w, 40);
-	assert_string_equal(w->asked, "");
+	assert_string_equal(w->requests, "");
 	put_made(w, DAY + 20, "Finished");
 	pass(w, 5);
-	assert_string_equal(w->asked, "");
+	assert_string_equal(w->requests, "");
 	pass(w, 60);
-	assert_non_null(strstr(w->asked, "POST"));
+	assert_non_null(strstr(w->requests, "POST"));
 }
 
-static void allow_allows(void **state)
+static void policy_allow_permits_concurrent_runs(void **state)
 {
 	struct world *w = *state;
 
 	put(w, schedule("'concurrencyPolicy':'Allow',"));
 	put_made(w, DAY + 20, "Running");
 	pass(w, 40);
-	assert_non_null(strstr(w->asked, "POST"));
+	assert_non_null(strstr(w->requests, "POST"));
 }
 
 static void a_time_that_is_too_long_ago_is_missed(void **state)
@@ -213,12 +213,12 @@ static void a_time_that_is_too_long_ago_is_missed(void **state)
 
 	w->real = (DAY + 75) * NS_PER_S;
 	put(w, schedule("'startingDeadlineSeconds':10,"));
-	assert_string_equal(w->asked, "");
+	assert_string_equal(w->requests, "");
 	pass(w, 50);
-	assert_non_null(strstr(w->asked, "POST"));
+	assert_non_null(strstr(w->requests, "POST"));
 }
 
-static void the_oldest_goes_when_there_are_too_many(void **state)
+static void the_oldest_is_pruned_over_the_history_limit(void **state)
 {
 	struct world *w = *state;
 	char expected[100];
@@ -227,16 +227,16 @@ static void the_oldest_goes_when_there_are_too_many(void **state)
 	put_made(w, DAY - 120, "Stopped");
 	put_made(w, DAY, "Finished");
 	put(w, schedule("'historyLimit':3,"));
-	assert_string_equal(w->asked, "");
+	assert_string_equal(w->requests, "");
 	/* The one that is active counts. */
 	put_made(w, DAY + 10, "Running");
 	pass(w, 1);
 	put(w, schedule("'historyLimit':3,"));
 	snprintf(expected, sizeof(expected), "DELETE nightly-%lld \n", DAY - 120);
-	assert_string_equal(w->asked, expected);
+	assert_string_equal(w->requests, expected);
 }
 
-static void a_template_that_cannot_be_is_told_at_once(void **state)
+static void an_invalid_template_is_reported_at_once(void **state)
 {
 	struct world *w = *state;
 	json_t *s = schedule("");
@@ -244,17 +244,17 @@ static void a_template_that_cannot_be_is_told_at_once(void **state)
 	json_object_set_new(json_object_get(s, "spec"), "schedule", json_string("whenever"));
 	put(w, s);
 	pass(w, 1);
-	assert_string_equal(w->asked, "PATCH status \n");
-	w->asked[0] = '\0';
+	assert_string_equal(w->requests, "PATCH status \n");
+	w->requests[0] = '\0';
 	s = schedule("");
 	json_object_set_new(json_object_get(s, "spec"), "type", json_string("PodChaos"));
 	json_object_set_new(json_object_get(s, "metadata"), "generation", json_integer(2));
 	put(w, s);
 	pass(w, 1);
-	assert_string_equal(w->asked, "PATCH status \n");
+	assert_string_equal(w->requests, "PATCH status \n");
 }
 
-static void what_it_makes_belongs_to_it(void **state)
+static void it_owns_the_objects_that_it_creates(void **state)
 {
 	json_t *s = schedule(""), *o;
 	struct error err = {0};
@@ -276,8 +276,8 @@ static void what_it_makes_belongs_to_it(void **state)
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
 
-UNIT_TESTS(TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_made_at_each_time),
-	   TEST(a_time_while_one_is_active_is_passed_over), TEST(allow_allows),
-	   TEST(a_time_that_is_too_long_ago_is_missed),
-	   TEST(the_oldest_goes_when_there_are_too_many),
-	   TEST(a_template_that_cannot_be_is_told_at_once), TEST(what_it_makes_belongs_to_it))
+UNIT_TESTS(TEST(the_last_time_is_found_however_long_ago), TEST(one_object_is_created_at_each_time),
+	   TEST(a_time_is_skipped_while_a_run_is_active),
+	   TEST(policy_allow_permits_concurrent_runs), TEST(a_time_that_is_too_long_ago_is_missed),
+	   TEST(the_oldest_is_pruned_over_the_history_limit),
+	   TEST(an_invalid_template_is_reported_at_once), TEST(it_owns_the_objects_that_it_creates))

@@ -31,9 +31,9 @@ static void page(void *arg, const struct http_query *rq, struct http_page *ret)
 		*ret = (struct http_page){.status = 200, .type = "text/plain; version=0.0.4"};
 		ret->body = metrics__text(x->m, &ret->len);
 	} else if (!strcmp(path, "/healthz")) {
-		http_page__words(ret, 200, "ok");
+		http_page__printf(ret, 200, "ok");
 	} else if (!strcmp(path, "/readyz")) {
-		http_page__words(ret, 503, "%s", "not yet");
+		http_page__printf(ret, 503, "%s", "not yet");
 	}
 }
 
@@ -64,7 +64,7 @@ static int dial(void)
 	return fd;
 }
 
-/* All that comes for @request until the server closes; the server runs meanwhile. */
+/* Send @request and read until the server closes the connection. The server runs meanwhile. */
 static char *ask_bytes(const void *request, size_t len)
 {
 	_cleanup_close_ int fd = dial();
@@ -93,7 +93,7 @@ static char *ask_bytes(const void *request, size_t len)
 	return buf;
 }
 
-static char *ask(const char *method, const char *path)
+static char *request(const char *method, const char *path)
 {
 	char request[256];
 
@@ -102,11 +102,11 @@ static char *ask(const char *method, const char *path)
 	return ask_bytes(request, strlen(request));
 }
 
-static void assert_answer(const char *got, const char *status, const char *words)
+static void assert_response(const char *got, const char *status, const char *message)
 {
 	assert_int_equal(strncmp(got, "HTTP/1.1 ", 9), 0);
 	assert_int_equal(strncmp(got + 9, status, strlen(status)), 0);
-	assert_non_null(strstr(got, words));
+	assert_non_null(strstr(got, message));
 }
 
 static void test_pages(void **state)
@@ -114,22 +114,22 @@ static void test_pages(void **state)
 	const char *got;
 
 	metrics__set(w.m, METRIC_CHILDREN, NO_LABELS, 3);
-	got = ask("GET", "/metrics?x=y");
-	assert_answer(got, "200", "\nchaos_children 3\n");
+	got = request("GET", "/metrics?x=y");
+	assert_response(got, "200", "\nchaos_children 3\n");
 	assert_non_null(strstr(got, "Content-Type: text/plain; version=0.0.4"));
-	assert_answer(ask("GET", "/healthz"), "200", "\r\n\r\nok\n");
-	assert_answer(ask("GET", "/readyz"), "503", "\r\n\r\nnot yet\n");
-	assert_answer(ask("GET", "/"), "404", "there are /metrics");
-	got = ask("HEAD", "/healthz");
-	assert_answer(got, "200", "Content-Length: 3\r\n");
+	assert_response(request("GET", "/healthz"), "200", "\r\n\r\nok\n");
+	assert_response(request("GET", "/readyz"), "503", "\r\n\r\nnot yet\n");
+	assert_response(request("GET", "/"), "404", "the paths are /metrics");
+	got = request("HEAD", "/healthz");
+	assert_response(got, "200", "Content-Length: 3\r\n");
 	assert_string_equal(strstr(got, "\r\n\r\n"), "\r\n\r\n");
 	assert_int_equal(w.pages, 5);
-	assert_answer(ask("POST", "/metrics"), "405", "Allow: GET, HEAD");
-	assert_answer(ask("DELETE", "/"), "405", "read only");
+	assert_response(request("POST", "/metrics"), "405", "Allow: GET, HEAD");
+	assert_response(request("DELETE", "/"), "405", "read only");
 	assert_int_equal(w.pages, 5);
 }
 
-/* Send that, without an end, and go away. */
+/* Send an incomplete request and disconnect. */
 static void poke(const void *bytes, size_t len)
 {
 	_cleanup_close_ int fd = dial();
@@ -158,13 +158,10 @@ static void test_hostile(void **state)
 	memset(big, 'a', 100000);
 	memcpy(big, "GET /", 5);
 	poke(big, 60000);
-	assert_answer(ask("GET", "/healthz"), "200", "ok");
+	assert_response(request("GET", "/healthz"), "200", "ok");
 }
 
-/*
- * Who holds many connections open keeps no others of the same address out for ever, and takes no
- * more than the bound.
- */
+/* Idle connections are limited, and do not lock out others from the same address forever. */
 static void test_many(void **state)
 {
 	int fds[HTTP_CONNECTIONS_MAX + 20];
@@ -176,7 +173,7 @@ static void test_many(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
 		close(fds[i]);
 	http_server__step(w.s);
-	assert_answer(ask("GET", "/healthz"), "200", "ok");
+	assert_response(request("GET", "/healthz"), "200", "ok");
 }
 
 static void test_where(void **state)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Metrics: the text is what Prometheus' format 0.0.4 says, and counters never fall. */
+/* The metrics conform to the Prometheus text format 0.0.4, and counters never decrease. */
 #include <math.h>
 #include <stdbool.h>
 #include <stdio.h>
@@ -145,7 +145,7 @@ static void test_format(void **state)
 	metrics__add(m, METRIC_API_REQUESTS, LABELS("200"), 1);
 	metrics__add(m, METRIC_API_REQUESTS, LABELS("200"), 2);
 	metrics__add(m, METRIC_API_REQUESTS, LABELS("0"), 1);
-	metrics__add(m, METRIC_API_REQUESTS, LABELS("200"), -2); /* not a counter's way */
+	metrics__add(m, METRIC_API_REQUESTS, LABELS("200"), -2); /* a counter cannot decrease */
 	assert_true(value_of(m, "chaos_build_info version=0.1.0|kernel=6.1|") == 1);
 	assert_true(value_of(m, "chaos_clock_offset_seconds ") == -0.00025);
 	assert_true(isinf(value_of(m, "chaos_api_last_contact_seconds ")));
@@ -187,7 +187,7 @@ static void test_follow(void **state)
 	struct metrics *m = *state;
 
 	for (size_t i = 0; i < ARRAY_SIZE(source); i++) {
-		metrics__follow(m, METRIC_EVENTS_DROPPED, NO_LABELS, source[i]);
+		metrics__mirror(m, METRIC_EVENTS_DROPPED, NO_LABELS, source[i]);
 		assert_true(value_of(m, "chaos_events_dropped_total ") == want[i]);
 	}
 }
@@ -220,14 +220,14 @@ static void test_run(void **state)
 
 	json_object_set_new(a, "lost_events", json_integer(2));
 	json_object_set_new(b, "lost_events", json_integer(0));
-	metrics__begin_runs(m);
+	metrics__start_round(m);
 	metrics__run(m, obj, a);
 	metrics__run(m, obj, NULL);
 	assert_true(value_of(m, lost) == 2);
 	assert_true(value_of(m, "chaos_runs phase=Running|") == 2);
 	assert_true(value_of(m, "chaos_runs phase=Failed|") == 0);
 	assert_true(value_of(m, active) == 1);
-	assert_true(value_of(m, here) == 8); /* both directions of one place */
+	assert_true(value_of(m, here) == 8); /* both directions of one instance */
 	assert_true(
 		value_of(m, "chaos_fault_hits_total kind=Experiment|namespace=shop|run=e|fault=cut|"
 			    "effect=dropped|place=|") == 4);
@@ -238,12 +238,12 @@ static void test_run(void **state)
 			     "fault=cut|") == 10.5);
 
 	/* the child is started again and counts from 0; then the object is deleted */
-	metrics__begin_runs(m);
+	metrics__start_round(m);
 	metrics__run(m, obj, b);
 	assert_true(value_of(m, here) == 10);
 	assert_true(value_of(m, lost) == 2);
 	assert_true(value_of(m, active) == 0);
-	metrics__begin_runs(m);
+	metrics__start_round(m);
 	assert_true(isnan(value_of(m, active)));
 	assert_true(value_of(m, here) == 10);
 	assert_true(value_of(m, "chaos_runs phase=Running|") == 0);
@@ -276,14 +276,14 @@ static void test_room(void **state)
 
 	for (int i = 0; i < 3 * METRICS_SERIES_MAX; i++) {
 		snprintf(word, sizeof(word), "run-%d", i);
-		metrics__begin_runs(m);
-		metrics__follow(m, METRIC_RECORDER_LOST_EVENTS, LABELS("NetworkChaos", "ns", "old"),
+		metrics__start_round(m);
+		metrics__mirror(m, METRIC_RECORDER_LOST_EVENTS, LABELS("NetworkChaos", "ns", "old"),
 				i);
-		metrics__follow(m, METRIC_RECORDER_LOST_EVENTS, LABELS("NetworkChaos", "ns", word),
+		metrics__mirror(m, METRIC_RECORDER_LOST_EVENTS, LABELS("NetworkChaos", "ns", word),
 				7);
 	}
 	assert_true(value_of(m, "chaos_metrics_series_refused_total ") == 0);
-	/* who is still there has kept what it counted */
+	/* the counters of runs that still exist are kept */
 	snprintf(key, sizeof(key),
 		 "chaos_recorder_lost_events_total kind=NetworkChaos|namespace=ns|run=%s|", word);
 	assert_true(value_of(m, key) == 7);
@@ -314,7 +314,7 @@ static void test_hostile(void **state)
 		json_decref(l);
 	}
 	metrics__run(m, NULL, NULL);
-	/* a label that is no UTF-8 makes no series, and no harm */
+	/* a label that is not UTF-8 creates no series */
 	metrics__set(m, METRIC_RUNS, LABELS("\xff"), 1);
 	assert_true(value_of(m, "chaos_runs phase=Pending|") > 0);
 	json_decref(odd);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "k8s/agent/run/run_dir.h"
+#include "k8s/agent/run/work_dir.h"
 
 #include "k8s/results/record.h"
 #include "lib/cleanup.h"
@@ -13,27 +13,27 @@
 
 enum { FILE_MAX = 16 * 1024 * 1024 };
 
-char *run_dir__path(const char *directory, const char *name)
+char *work_dir__path(const char *directory, const char *name)
 {
 	return xasprintf("%s/%s", directory, name);
 }
 
-int run_dir__make(const char *dir, const char *uid, char **ret, struct error *err)
+int work_dir__create(const char *dir, const char *uid, char **ret, struct error *err)
 {
 	_cleanup_free_ char *path = NULL;
 
 	if (!record__name_ok(uid))
 		return err__set(err, -EINVAL, "metadata.uid `%.40s` is not a UID", uid);
-	path = run_dir__path(dir, uid);
+	path = work_dir__path(dir, uid);
 	if ((mkdir(dir, 0700) < 0 && errno != EEXIST) || (mkdir(path, 0700) < 0 && errno != EEXIST))
 		return err__set(err, -errno, "%s: %s", path, strerror(errno));
 	*ret = TAKE_PTR(path);
 	return 0;
 }
 
-int run_dir__write(const char *directory, const char *name, const char *text, struct error *err)
+int work_dir__write(const char *directory, const char *name, const char *text, struct error *err)
 {
-	_cleanup_free_ char *path = run_dir__path(directory, name),
+	_cleanup_free_ char *path = work_dir__path(directory, name),
 			    *temporary = xasprintf("%s/.%s.new", directory, name);
 	_cleanup_close_ int fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0600);
 	int r = fd < 0 ? -errno : file__write(fd, text);
@@ -43,16 +43,17 @@ int run_dir__write(const char *directory, const char *name, const char *text, st
 	return r ? err__set(err, r, "%s: %s", path, strerror(-r)) : 0;
 }
 
-int run_dir__write_json(const char *directory, const char *name, const json_t *j, struct error *err)
+int work_dir__write_json(const char *directory, const char *name, const json_t *j,
+			 struct error *err)
 {
 	_cleanup_free_ char *text = json_dumps(j, JSON_COMPACT);
 
-	return run_dir__write(directory, name, text, err);
+	return work_dir__write(directory, name, text, err);
 }
 
-json_t *run_dir__read_json(const char *directory, const char *name)
+json_t *work_dir__read_json(const char *directory, const char *name)
 {
-	_cleanup_free_ char *path = run_dir__path(directory, name);
+	_cleanup_free_ char *path = work_dir__path(directory, name);
 	_cleanup_fclose_ FILE *f = fopen(path, "re");
 	struct stat st;
 
@@ -61,7 +62,7 @@ json_t *run_dir__read_json(const char *directory, const char *name)
 	return json_loadf(f, 0, NULL);
 }
 
-unsigned int run_dir__segments(const char *directory)
+unsigned int work_dir__segments(const char *directory)
 {
 	_cleanup_closedir_ DIR *d = opendir(directory);
 	unsigned int highest = 0;
@@ -77,7 +78,7 @@ unsigned int run_dir__segments(const char *directory)
 	return highest;
 }
 
-uint64_t run_dir__bytes(const char *directory)
+uint64_t work_dir__bytes(const char *directory)
 {
 	char *const paths[] = {(char *)directory, NULL};
 	FTS *tree = fts_open(paths, FTS_PHYSICAL | FTS_NOCHDIR | FTS_XDEV, NULL);

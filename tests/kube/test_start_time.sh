@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# test_instant.sh: both nodes' hooks flip at the one instant that the status names, by the datagrams that pass them: one that was
-# sent before it arrives, one that was sent after it does not.
+# test_start_time.sh: the faults start on both nodes at the time in the status: a datagram sent before it arrives, and one sent
+# after it does not.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
-# c sends to a, whose node is n1, d to b on n2: each way has one guard, another's.
+# c sends to a on n1, and d to b on n2, so each path is handled by a different agent.
 start_pods a:n1 b:n2 c:n2 d:n1
 check "before: c to a" wait_until 10 open_way c a
 check "before: d to b" wait_until 10 open_way d b
@@ -30,7 +30,7 @@ begin=$(($(start_ns experiment/instant) + 4000000000))
 for n in 1 2; do
 	read -r before first last after sent lost <<<"$(sed -n "${n}p" "$work/lines")"
 	diag "n$n: cut $(((first - begin) / 1000)) us after the instant, open $(((after - begin) / 1000 - 6000000)) us after the end; $lost of $sent lost"
-	# A datagram is some microseconds on its way, more where the machine is busy: then it meets the hook after the instant.
+	# A datagram is in flight for some microseconds, longer on a busy host, so it may reach the hook after the start.
 	check "n$n: what was sent before the instant arrived" test "$first" -gt $((begin - 20000000))
 	check "n$n: what was sent after it did not" test "$before" -lt $((begin + 1000000))
 	check "n$n: nothing after it arrived until the end" test "$last" -gt $((begin + 5990000000 - 20000000)) -a "$first" -gt 0

@@ -2,8 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# test_asked.sh: the kubelet's probes are cut where its address is asked for, and then the pod is restarted, as by any
-# other partition of node and pod.
+# test_kubelet_probes.sh: a fault that selects the node's address also blocks the kubelet's probes, so the pod is restarted.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -23,7 +22,7 @@ k annotate namespace "$ns" netchaos.dev/allow-networks=10.66.1.1 >/dev/null
 	echo "  endpoints: {a: {pods: {name: a}}, kubelet: {cidr: 10.66.1.1/32}}"
 	echo "  faults: [{at: 1s, for: 50s, partition: {halves: [a, kubelet]}}]"
 } | kn apply -f - >/dev/null
-check "its kubelet hears nothing of it and restarts it" wait_until 50 eval '[ "$(restarts)" -gt 0 ]'
+check "its liveness probe fails and the kubelet restarts it" wait_until 50 eval '[ "$(restarts)" -gt 0 ]'
 check "packets were dropped" eval '[ "$(hits experiment/asked)" -gt 0 ]'
 kn annotate experiment asked netchaos.dev/stop=true >/dev/null
 check "Stopped" wait_phase experiment/asked Stopped 30

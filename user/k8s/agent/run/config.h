@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* config.h: the settings of this node, and its access to the cluster. */
+#ifndef CHAOS_K8S_AGENT_RUN_CONFIG_H
+#define CHAOS_K8S_AGENT_RUN_CONFIG_H
+
+#include "k8s/client/api_call.h"
+
+/* Access to the API server and to this node; tests replace it. */
+struct runs_ops {
+	const struct api_ops *api;
+	bool (*clock)(void *arg, int64_t *ret_lo_ns, int64_t *ret_hi_ns); /* see kube__clock() */
+	json_t *(*exempt)(void *arg); /* the node's addresses as strings, or NULL */
+	/* Emit an Event on @obj, which is the run's object or the metadata of a pod. */
+	void (*event)(void *arg, const json_t *obj, bool warning, const char *reason,
+		      const char *message);
+};
+
+struct runs_config {
+	const char *node, *agent; /* @agent is the name of its pod, and may be NULL */
+	const char *dir;
+	/*
+	 * A directory on a bpffs, where pinned faults outlive their process; NULL disables pinning.
+	 */
+	const char *pins;
+	bool expedite_rcu; /* as in struct dp_plan */
+	const char *exe;   /* the executable of the children */
+	int64_t lead_ns;   /* the time between scheduling a start and the start */
+	const struct runs_ops *ops;
+	void *arg;
+};
+
+#endif

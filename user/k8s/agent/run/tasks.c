@@ -1,0 +1,269 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/agent/run/tasks.h"
+
+#include "k8s/client/json.h"
+#include "k8s/resource/coordinate.h"
+#include "k8s/resource/status.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+#include "spec/experiment/condition.h"
+
+#include <string.h>
+
+#define LABEL "netchaos.dev/task-of"
+/* How long a new pod may take to appear in the cache. */
+#define CACHE_LAG_NS (10 * NS_PER_S)
+
+struct task_runner {
+	struct run_object *object;
+	task_result_fn *on_result;
+	void *arg;
+	struct api_call request;
+	size_t step;   /* the step that @request is about; before the run, the next one to check */
+	char *refusal; /* why a pod cannot be created, or NULL */
+	int64_t due_since_ns; /* since when a pod has to be created or read, or 0 */
+	int64_t created_ns;   /* when the creation of a pod was last requested */
+	int exit_code;	      /* of the container of @step */
+	bool pods_deleted;
+};
+
+struct task_runner *task_runner__new(struct run_object *object, task_result_fn *on_result,
+				     void *arg)
+{
+	struct task_runner *tr = xcalloc(1, sizeof(*tr));
+
+	tr->object = object;
+	tr->on_result = on_result;
+	tr->arg = arg;
+	run_object__init_call(object, &tr->request, tr, "the pod of a Task");
+	return tr;
+}
+
+void task_runner__free(struct task_runner *tr)
+{
+	if (!tr)
+		return;
+	api_call__cancel(&tr->request);
+	free(tr->refusal);
+	free(tr);
+}
+
+static char *pod_name(const struct task_runner *tr, size_t step)
+{
+	return xasprintf("%.200s-%.8s-%zu", tr->object->name, tr->object->uid, step);
+}
+
+/* The pod of step @step, with a deadline of @for_ns. */
+static json_t *build_pod(const struct task_runner *tr, size_t step, int64_t for_ns)
+{
+	const char *template = tr->object->spec.e->steps[step].template;
+	_cleanup_free_ char *name = pod_name(tr, step);
+	const json_t *t, *task = NULL;
+	json_t *spec;
+	size_t i;
+
+	json_array_foreach(tr->object->spec.templates, i, t)
+		if (template && !strcmp(json__text(t, "name", ""), template))
+			task = json_object_get(t, "task");
+	spec = task ? json_copy((json_t *)task) : json_object();
+	json_object_del(spec, "container");
+	json_object_set_new(spec, "containers",
+			    json_pack("[O*]", json_object_get(task, "container")));
+	json_object_set_new(spec, "restartPolicy", json_string("Never"));
+	json_object_set_new(spec, "activeDeadlineSeconds",
+			    json_integer(for_ns < NS_PER_S ? 1 : for_ns / NS_PER_S));
+	return json_pack("{s:s,s:s,s:{s:s,s:s,s:{s:s},s:[{s:s,s:s,s:s,s:s,s:b}]},s:o}",
+			 "apiVersion", "v1", "kind", "Pod", "metadata", "name", name, "namespace",
+			 tr->object->ns, "labels", LABEL, tr->object->uid, "ownerReferences",
+			 "apiVersion", tr->object->kind->group_version, "kind",
+			 tr->object->kind->kind, "name", tr->object->name, "uid", tr->object->uid,
+			 "controller", 1, "spec", spec);
+}
+
+static void on_dry_run(struct api_call *c, const struct kube_response *a)
+{
+	struct task_runner *tr = c->owner;
+	bool forbidden = strstr(a->message, "cannot create resource") != NULL;
+
+	if (run_object__handle_response(tr->object, c, a)) {
+		tr->step++;
+		return;
+	}
+	if (a->status < 400 || a->status >= 500 || a->status == 429)
+		return;
+	free(tr->refusal);
+	tr->refusal = xasprintf(
+		"spec.templates: a Task cannot run: %s%s%s%s", a->message,
+		forbidden ? "; an administrator can allow it: kubectl -n " : "",
+		forbidden ? tr->object->ns : "",
+		forbidden
+			? " create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks --serviceaccount=netchaos:chaos-agent"
+			: "");
+}
+
+void task_runner__reset(struct task_runner *tr)
+{
+	tr->step = 0;
+}
+
+int task_runner__check(struct task_runner *tr, char **ret_message)
+{
+	const struct experiment *e = tr->object->spec.e;
+
+	if (tr->refusal) {
+		*ret_message = TAKE_PTR(tr->refusal);
+		return -EPERM;
+	}
+
+	while (tr->step < e->n_steps && e->steps[tr->step].kind != STEP_TASK)
+		tr->step++;
+	if (tr->step >= e->n_steps)
+		return 0;
+	if (api_call__is_idle(&tr->request))
+		api_call__send(&tr->request, "POST", build_pod(tr, tr->step, NS_PER_S), on_dry_run,
+			       "/api/v1/namespaces/%s/pods?dryRun=All", tr->object->ns);
+	return -EAGAIN;
+}
+
+/*
+ * Strip the timestamp from each line of a pod's log, and whitespace from both ends. Timestamps are
+ * requested because a log that is valid JSON would otherwise be parsed by the client.
+ */
+static char *output_of(const char *log)
+{
+	_cleanup_free_ char *text = xstrdup(log ? log : "");
+	char *to = text;
+
+	for (const char *s = text; *s;) {
+		size_t n = strcspn(s, "\n"), time = strcspn(s, " \n");
+
+		time += s[time] == ' ';
+		n += s[n] == '\n';
+		memmove(to, s + time, n > time ? n - time : 0);
+		to += n > time ? n - time : 0;
+		s += n;
+	}
+	while (to > text && strchr(" \t\r\n", to[-1]))
+		to--;
+	*to = '\0';
+	return xstrdup(text + strspn(text, " \t\r\n"));
+}
+
+static void on_log(struct api_call *c, const struct kube_response *a)
+{
+	struct task_runner *tr = c->owner;
+	const struct experiment *e = tr->object->spec.e;
+	_cleanup_free_ char *output = NULL;
+	struct task_result f = {.exit_code = tr->exit_code};
+	json_t *next = json_array();
+
+	/* 400 means that the container has never run. */
+	if ((!run_object__handle_response(tr->object, c, a) && a->status != 400) || !e ||
+	    tr->step >= e->n_steps) {
+		json_decref(next);
+		return;
+	}
+	f.output = output = output_of(a->status == 400 ? NULL : a->text);
+	for (size_t i = tr->step + 1; i < tr->step + e->steps[tr->step].size;
+	     i += e->steps[i].size) {
+		bool matches = true;
+
+		if (e->steps[i].when)
+			condition__eval(e->steps[i].when, &f, &matches, NULL);
+		if (matches)
+			json_array_append_new(next, json_string(e->steps[i].name));
+	}
+	tr->on_result(tr->arg, e->steps[tr->step].name,
+		      json_pack("{s:i,s:o}", "exitCode", tr->exit_code, "next", next));
+}
+
+static void on_pod(struct api_call *c, const struct kube_response *a)
+{
+	struct task_runner *tr = c->owner;
+	const json_t *first = json_array_get(kube__status(a->body, "containerStatuses"), 0);
+	const json_t *code = json_object_get(
+		json_object_get(json_object_get(first, "state"), "terminated"), "exitCode");
+
+	if (!run_object__handle_response(tr->object, c, a))
+		return;
+	/* Without a container status, the kubelet has terminated the pod, e.g. at its deadline. */
+	tr->exit_code = json_is_integer(code) ? (int)json_integer_value(code) : -1;
+	api_call__send(c, "GET", NULL, on_log,
+		       "/api/v1/namespaces/%s/pods/%s/log?timestamps=true&limitBytes=4096",
+		       tr->object->ns, kube__meta(a->body, "name"));
+}
+
+static void on_created(struct api_call *c, const struct kube_response *a)
+{
+	struct task_runner *tr = c->owner;
+
+	if (run_object__handle_response(tr->object, c, a) || a->status == 409)
+		return;
+	/* The dry run succeeded, so the cause may be temporary, such as an exhausted quota. */
+	tr->created_ns = 0;
+	if (a->status >= 400 && a->status < 500)
+		run_object__event(tr->object, true, "TaskNotCreated", a->message);
+}
+
+void task_runner__sync(struct task_runner *tr, size_t step, int64_t left_ns,
+		       const struct pods *pods, const json_t *nodes)
+{
+	int64_t now = run_object__now(tr->object), due_ns;
+	_cleanup_free_ char *name = pod_name(tr, step);
+	const struct pod *pod = pods ? pods__by_name(pods, tr->object->ns, name) : NULL;
+	enum pod_phase phase = pod ? pod__info(pods, pod).phase : POD_UNKNOWN;
+
+	if (!pods || (pod && phase != POD_SUCCEEDED && phase != POD_FAILED)) {
+		tr->due_since_ns = 0;
+		return;
+	}
+	/* The agents are staggered, so that usually only one sends the request. */
+	if (!tr->due_since_ns)
+		tr->due_since_ns = now;
+	due_ns = tr->due_since_ns + coordinate__stagger(nodes, tr->object->config->node);
+	if (!pod && tr->created_ns && tr->step == step && due_ns < tr->created_ns + CACHE_LAG_NS)
+		due_ns = tr->created_ns + CACHE_LAG_NS;
+	if (now < due_ns || !api_call__is_idle(&tr->request)) {
+		run_object__requeue_at(tr->object, due_ns);
+		return;
+	}
+	tr->step = step;
+	if (pod) {
+		api_call__send(&tr->request, "GET", NULL, on_pod, "/api/v1/namespaces/%s/pods/%s",
+			       tr->object->ns, name);
+		return;
+	}
+	tr->created_ns = now;
+	api_call__send(&tr->request, "POST", build_pod(tr, step, left_ns), on_created,
+		       "/api/v1/namespaces/%s/pods", tr->object->ns);
+}
+
+static void on_deleted(struct api_call *c, const struct kube_response *a)
+{
+	struct task_runner *tr = c->owner;
+
+	/* Without permission to delete the pods, they are garbage-collected with the Workflow. */
+	tr->pods_deleted = run_object__handle_response(tr->object, c, a) ||
+			   (a->status >= 400 && a->status < 500);
+}
+
+void task_runner__clean_up(struct task_runner *tr)
+{
+	const json_t *templates = json_object_get(json_object_get(tr->object->json, "spec"),
+						  "templates"),
+		     *t;
+	bool any = false;
+	size_t i;
+
+	if (tr->pods_deleted || tr->object->kind != &run_kinds[RUN_WORKFLOW] ||
+	    !status__is_over(tr->object->json) ||
+	    coordinate__status_delay(tr->object->json, tr->object->config->node))
+		return;
+	json_array_foreach(templates, i, t)
+		any |= !strcmp(json__text(t, "templateType", ""), "Task");
+	if (any && api_call__is_idle(&tr->request))
+		api_call__send(&tr->request, "DELETE", json_object(), on_deleted,
+			       "/api/v1/namespaces/%s/pods?labelSelector=" LABEL "%%3D%s",
+			       tr->object->ns, tr->object->uid);
+}

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "k8s/agent/run/workflow.h"
+
+#include "k8s/client/json.h"
+#include "k8s/resource/coordinate.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/text.h"
+
+struct workflow_runner {
+	struct run_object *object;
+	struct api_call result;
+	struct task_runner *tasks;
+};
+
+static void on_patched(struct api_call *c, const struct kube_response *a)
+{
+	struct workflow_runner *w = c->owner;
+
+	if (run_object__handle_response(w->object, c, a) && a->body)
+		run_object__update(w->object, a->body);
+}
+
+/* Write @result to status.steps[@step]. This is a task_result_fn. */
+static void publish_result(void *arg, const char *step, json_t *result)
+{
+	struct workflow_runner *w = arg;
+	/* The result takes effect late enough for all nodes to have received it. */
+	int64_t at = run_object__realtime(w->object) + w->object->config->lead_ns / 2 -
+		     w->object->start_at_ns;
+	json_t *patch;
+
+	/* Another agent may have been first. */
+	if (json_object_get(kube__status(w->object->json, "steps"), step)) {
+		json_decref(result);
+		return;
+	}
+	json_object_set_new(result, "atMs", json_integer(at / NS_PER_MS));
+	patch = coordinate__conditional_patch(w->object->json,
+					      json_pack("{s:{s:o}}", "steps", step, result));
+	if (patch && api_call__is_idle(&w->result))
+		run_object__patch_status(w->object, &w->result, patch, on_patched);
+	else
+		json_decref(patch);
+}
+
+struct workflow_runner *workflow_runner__new(struct run_object *object)
+{
+	struct workflow_runner *w = xcalloc(1, sizeof(*w));
+
+	w->object = object;
+	run_object__init_call(object, &w->result, w, "the result of a step");
+	w->tasks = task_runner__new(object, publish_result, w);
+	return w;
+}
+
+void workflow_runner__free(struct workflow_runner *w)
+{
+	if (!w)
+		return;
+	api_call__cancel(&w->result);
+	task_runner__free(w->tasks);
+	free(w);
+}
+
+struct task_runner *workflow_runner__tasks(const struct workflow_runner *w)
+{
+	return w->tasks;
+}
+
+static struct step_time *times_at(const struct workflow_runner *w, int64_t t)
+{
+	const struct experiment *e = w->object->spec.e;
+	struct step_time *times = xcalloc(e->n_steps + 1, sizeof(*times));
+
+	steps__times(e->steps, e->n_steps, kube__status(w->object->json, "steps"), t, times);
+	return times;
+}
+
+int64_t workflow_runner__duration(const struct workflow_runner *w)
+{
+	const struct experiment *e = w->object->spec.e;
+	_cleanup_free_ struct step_time *times =
+		times_at(w, run_object__realtime(w->object) - w->object->start_at_ns);
+
+	return e->n_steps && times[0].end_ns < e->duration_ns ? times[0].end_ns : e->duration_ns;
+}
+
+struct step_window {
+	const char *name;
+	int64_t at_ns, end_ns;
+};
+
+/* The occurrence of fault or check @i that is active at run time @t, or else the next one. */
+static bool planned_window(const struct experiment *e, size_t i, int64_t t, struct step_window *ret)
+{
+	const struct fault *f = i < e->n_faults ? &e->faults[i] : NULL;
+	const struct probe_spec *p = &e->probes[i - (f ? i : e->n_faults)];
+	int64_t n;
+
+	if (i >= e->n_faults + e->n_probes)
+		return false;
+	if (!f) {
+		*ret = (struct step_window){p->resource, p->health.at_ns,
+					    p->health.at_ns + p->health.for_ns};
+		return true;
+	}
+	*ret = (struct step_window){f->name, f->at_ns, f->for_ns < 0 ? e->duration_ns : f->for_ns};
+	n = f->every_ns && t > f->at_ns ? (t - f->at_ns) / f->every_ns : 0;
+	if (f->times && n >= f->times)
+		n = f->times - 1;
+	ret->at_ns += n * f->every_ns;
+	ret->end_ns = f->for_ns < 0 ? e->duration_ns : ret->at_ns + f->for_ns;
+	/* Between two occurrences, use the next one. */
+	if (t >= ret->end_ns && f->every_ns && (!f->times || n + 1 < f->times)) {
+		ret->at_ns += f->every_ns;
+		ret->end_ns += f->every_ns;
+	}
+	return true;
+}
+
+/* The window of step @i. It is empty for a step that only groups others. */
+static bool step_window(const struct experiment *e, size_t i, const struct step_time *times,
+			struct step_window *ret)
+{
+	const struct experiment_step *s = &e->steps[i];
+	/* The branches of a task start when its container has exited. */
+	int64_t end = s->size > 1 ? times[i + 1].start_ns : times[i].end_ns;
+
+	*ret = (struct step_window){s->name, times[i].start_ns, end};
+	if (times[i].skipped || s->kind == STEP_SERIAL || s->kind == STEP_PARALLEL)
+		ret->end_ns = ret->at_ns = 0;
+	return true;
+}
+
+int64_t workflow_runner__current_step(const struct workflow_runner *w, int64_t t, char *buf,
+				      size_t size)
+{
+	const struct experiment *e = w->object->spec.e;
+	_cleanup_free_ struct step_time *times = times_at(w, t);
+	struct text names = text__in(buf, size);
+	const char *upcoming = NULL;
+	int64_t upcoming_at = INT64_MAX, next = INT64_MAX;
+	struct step_window s;
+
+	for (size_t i = 0; e->n_steps ? i < e->n_steps && step_window(e, i, times, &s)
+				      : planned_window(e, i, t, &s);
+	     i++) {
+		int64_t change = t < s.at_ns ? s.at_ns : s.end_ns;
+
+		if (t >= s.at_ns && t < s.end_ns)
+			text__add(&names, "%s%s", names.n ? ", " : "", s.name);
+		if (s.at_ns > t && s.at_ns < upcoming_at) {
+			upcoming = s.name;
+			upcoming_at = s.at_ns;
+		}
+		if (change > t && change < next)
+			next = change;
+	}
+	if (!names.n && upcoming)
+		text__add(&names, "before %s", upcoming);
+	return next;
+}
+
+void workflow_runner__sync(struct workflow_runner *w, const json_t *live, const struct pods *pods,
+			   const json_t *nodes)
+{
+	const json_t *known = kube__status(w->object->json, "steps"), *passed;
+	const json_t *checks = json_object_get(live, "checks");
+	int64_t t = run_object__realtime(w->object) - w->object->start_at_ns;
+	_cleanup_free_ struct step_time *times = NULL;
+	const char *name;
+
+	if (!w->object->spec.e->n_steps || !w->object->start_at_ns || t < 0 ||
+	    coordinate__stop_requested(w->object->json))
+		return;
+	json_object_foreach((json_t *)checks, name, passed)
+		if (!json_object_get(known, name) && !w->result.busy)
+			publish_result(w, name, json_pack("{s:O}", "passed", passed));
+	times = times_at(w, t);
+	for (size_t i = 0; i < w->object->spec.e->n_steps && !w->result.busy; i++)
+		if (w->object->spec.e->steps[i].kind == STEP_TASK && !times[i].skipped &&
+		    t >= times[i].start_ns && t < times[i].deadline_ns &&
+		    !json_object_get(known, w->object->spec.e->steps[i].name))
+			task_runner__sync(w->tasks, i, times[i].deadline_ns - t, pods, nodes);
+}

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * workflow.h: the steps of a Workflow. The agent that runs a status check or a task writes its
+ * result to status.steps, together with the run time at which the result takes effect on all nodes.
+ */
+#ifndef CHAOS_K8S_AGENT_RUN_WORKFLOW_H
+#define CHAOS_K8S_AGENT_RUN_WORKFLOW_H
+
+#include "k8s/agent/run/run_object.h"
+#include "k8s/agent/run/tasks.h"
+
+struct workflow_runner;
+
+/* Borrows @object. */
+struct workflow_runner *workflow_runner__new(struct run_object *object);
+void workflow_runner__free(struct workflow_runner *w);
+
+/* The duration of the run, as far as the results of its steps determine it so far. */
+int64_t workflow_runner__duration(const struct workflow_runner *w);
+/*
+ * Write the names of the steps that are in progress at run time @t, or "before NEXT", to @buf.
+ * Returns the run time at which they change, or INT64_MAX.
+ */
+int64_t workflow_runner__current_step(const struct workflow_runner *w, int64_t t, char *buf,
+				      size_t size);
+/*
+ * Publish the results of the checks in the child's state file @live, and run the tasks that are
+ * due. @nodes is {NODE: true} for the nodes of the run; @pods may be NULL.
+ */
+void workflow_runner__sync(struct workflow_runner *w, const json_t *live, const struct pods *pods,
+			   const json_t *nodes);
+
+/* The runner of its tasks, which @w owns. */
+struct task_runner *workflow_runner__tasks(const struct workflow_runner *w);
+
+#endif
