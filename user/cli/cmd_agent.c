@@ -29,7 +29,7 @@ struct agent_args {
 
 static const struct argp_option options[] = {
 	{"node", CLI_INTO(struct agent_args, opts.node), "NAME", 0,
-	 "name of this node (default: $NODE_NAME, else the host name)"},
+	 "name of this node (default: $NODE_NAME or the hostname)"},
 	{"dir", CLI_INTO(struct agent_args, opts.dir), "DIR", 0,
 	 "directory for the runs of this node (default: /var/lib/chaos)"},
 	{"pins", CLI_INTO(struct agent_args, opts.pins), "DIR", 0,

@@ -42,7 +42,7 @@ static const struct argp_option options[] = {
 	{"trials", KEY_TRIALS, "N", 0, "maximum number of trials"},
 	{"jobs", KEY_JOBS, "N", 0,
 	 "parallel trials (default: as CPUs and memory allow; 10 in a cluster)"},
-	{"seed", CLI_INTO(struct explore_args, opts.seed), "N", 0, "seed of the search"},
+	{"seed", CLI_INTO(struct explore_args, opts.seed), "N", 0, "random seed of the search"},
 	{"out", 'o', "DIR", 0,
 	 "result directory (default: chaos-runs/explore-NAME); an interrupted search resumes there"},
 	{"faults", KEY_FAULTS, "TYPE,...", 0, "try only these faults: " ACTIONS_HELP, 0},

@@ -23,7 +23,7 @@ struct report_args {
 
 static const struct argp_option options[] = {
 	{"compare", CLI_INTO(struct report_args, compare), NULL, 0,
-	 "compare runs before and after a change; separate several run directories by commas"},
+	 "compare runs before and after a change; separate several run directories with commas"},
 	{"export", CLI_INTO(struct report_args, export), "FILE", 0,
 	 "write the operations of a workload as a Jepsen history: as EDN if FILE ends in .edn, otherwise as JSON lines"},
 	{"workload", CLI_INTO(struct report_args, workload), "NAME", 0,
