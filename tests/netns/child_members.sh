@@ -174,5 +174,5 @@ child n1 early "$(now_ns)"
 wait "$child_n1"
 [ "$(live n1 .status)" = complete ] || diag "$(cat "$tmp/early-n1.log")"
 is "a server that has no pod yet fails nobody's run" complete "$(live n1 .status)"
-like "and it is said" "workload ask: there is no pod for its clients to ask" "$(live n1 '.warnings[]')"
+like "and it is said" "workload ask: there is no pod for its clients to connect to" "$(live n1 '.warnings[]')"
 finish

@@ -158,7 +158,7 @@ check "several on a side" counts '.[0].matched > 0' delay 1ms --from netns:b --f
 check "reset and reject: each its protocol" counts 'length == 2 and all(.[]; .matched > 0)' reset reject "${ab[@]}"
 check "reject from and to one" counts '.[0].matched > 0' reject --isolate netns:b
 is "pulses" 3 "$("$CHAOS" inject loss 100 "${ab[@]}" --every 200ms --for 100ms --times 3 | grep -c armed)"
-like "a name that does not resolve: who was asked" 'nosuch.invalid. does not resolve: .*(asked|no name server)' \
+like "a name that does not resolve: who was asked" 'nosuch.invalid. does not resolve: .*(queried|no name server)' \
 	"$("$CHAOS" inject loss 1 --from netns:a --to host:nosuch.invalid 2>&1)"
 like "in a user namespace" 'this is a user namespace' "$(unshare -r "$CHAOS" inject loss 1 "${ab[@]}" 2>&1)"
 like "another tool's name of a fault" 'no fault .latency.; did you mean .delay.' "$("$CHAOS" inject latency 1ms 2>&1)"

@@ -31,7 +31,7 @@ struct probe_shared {
 };
 
 struct probe {
-	struct recorder *recorder;
+	struct journal *journal;
 	const struct role_ops *ops;
 	struct probe_config config; /* its strings are valid only in the probe's process */
 	int64_t timeout_ns;	    /* of one request */
@@ -65,14 +65,14 @@ static json_t *event_head(const struct probe *p)
 
 static void record_health(const struct probe *p, const struct sample *s)
 {
-	int64_t t0 = recorder__t0(p->recorder);
+	int64_t t0 = journal__shared_t0(p->journal);
 	json_t *o = event_head(p);
 
 	fields__int(o, "send_ns", s->send_ns - t0);
 	fields__bool(o, "good", s->role != PROBE_ERROR);
 	if (s->role == PROBE_ERROR)
 		fields__redacted(o, "error", s->error);
-	recorder__event(p->recorder, "probe", s->recv_ns, o);
+	journal__append(p->journal, "probe", s->recv_ns, o);
 }
 
 static void set_epoch(json_t *o, int64_t epoch)
@@ -85,7 +85,7 @@ static void set_epoch(json_t *o, int64_t epoch)
 
 static void record_sample(const struct probe *p, const struct sample *s)
 {
-	int64_t t0 = recorder__t0(p->recorder);
+	int64_t t0 = journal__shared_t0(p->journal);
 	json_t *o = event_head(p);
 
 	fields__int(o, "send_ns", s->send_ns - t0);
@@ -98,7 +98,7 @@ static void record_sample(const struct probe *p, const struct sample *s)
 		fields__redacted(o, "detail", s->detail);
 	if (s->role == PROBE_ERROR)
 		fields__redacted(o, "error", s->error);
-	recorder__event(p->recorder, "role", s->recv_ns, o);
+	journal__append(p->journal, "role", s->recv_ns, o);
 }
 
 static void record_change(const struct probe *p, const struct sample *s)
@@ -108,7 +108,7 @@ static void record_change(const struct probe *p, const struct sample *s)
 	fields__string(o, "from", probe_role_names[p->last_role]);
 	fields__string(o, "to", probe_role_names[s->role]);
 	set_epoch(o, s->epoch);
-	recorder__event(p->recorder, "role_change", s->recv_ns, o);
+	journal__append(p->journal, "role_change", s->recv_ns, o);
 }
 
 /* A gap is a time without any request. A request that hangs is a sample, not a gap. */
@@ -120,12 +120,12 @@ static bool is_gap(const struct probe *p, const struct sample *s)
 
 static void record_gap(const struct probe *p, const struct sample *s)
 {
-	int64_t t0 = recorder__t0(p->recorder);
+	int64_t t0 = journal__shared_t0(p->journal);
 	json_t *o = event_head(p);
 
 	fields__int(o, "from_ns", p->last_recv_ns - t0);
 	fields__int(o, "to_ns", s->send_ns - t0);
-	recorder__event(p->recorder, "probe_gap", s->send_ns, o);
+	journal__append(p->journal, "probe_gap", s->send_ns, o);
 }
 
 static void record(struct probe *p, const struct sample *s, int64_t held_up_ns)
@@ -133,9 +133,9 @@ static void record(struct probe *p, const struct sample *s, int64_t held_up_ns)
 	struct probe_shared *st = p->state;
 	bool gap = !p->is_health && is_gap(p, s);
 
-	if (p->is_health && p->recorder) {
+	if (p->is_health && p->journal) {
 		record_health(p, s);
-	} else if (p->recorder) {
+	} else if (p->journal) {
 		if (gap)
 			record_gap(p, s);
 		record_sample(p, s);
@@ -246,17 +246,17 @@ static void start_vrrp_monitor(struct probe *p, int netns_fd)
 	struct error err = {0};
 	json_t *o;
 
-	if (!p->ops->is_seen_on_wire || !p->recorder ||
-	    !vrrp_monitor__start(p->resource, p->node, netns_fd, p->recorder, &p->vrrp, &err))
+	if (!p->ops->is_seen_on_wire || !p->journal ||
+	    !vrrp_monitor__start(p->resource, p->node, netns_fd, p->journal, &p->vrrp, &err))
 		return;
 	err__prefix(&err, "VRRP and ARP are not monitored on %s", p->node);
 	o = json_object();
 	fields__string(o, "level", "warning");
 	fields__redacted(o, "text", err.msg);
-	recorder__event(p->recorder, "note", clock__now(), o);
+	journal__append(p->journal, "note", clock__now(), o);
 }
 
-int probe__start(const struct probe_config *cfg, struct recorder *r, struct probe **ret,
+int probe__start(const struct probe_config *cfg, struct journal *journal, struct probe **ret,
 		 struct error *err)
 {
 	const struct system *sys = cfg->custom	   ? &system_custom
@@ -271,14 +271,14 @@ int probe__start(const struct probe_config *cfg, struct recorder *r, struct prob
 	if (cfg->every_ns < EVERY_MIN_NS || cfg->every_ns > EVERY_MAX_NS)
 		return err__set(err, -EINVAL, "a probe's interval must be between 1 ms and 1 h");
 	p = xcalloc(1, sizeof(*p));
-	p->recorder = r;
+	p->journal = journal;
 	p->is_health = cfg->exchange;
 	p->ops = p->is_health ? &health_probe_ops : &sys->role;
 	prepare(p, cfg);
 	e = worker__start(&p->worker,
 			  &(struct worker_job){
 				  .netns_fd = cfg->netns_fd,
-				  .keep_fds = {recorder__fd(r)},
+				  .keep_fds = {journal__fd(journal)},
 				  .runs_commands = p->is_health
 							   ? cfg->exchange->via == VIA_COMMAND
 							   : cfg->custom && cfg->custom->command,

@@ -9,7 +9,7 @@
 #ifndef CHAOS_OBSERVE_PROBE_H
 #define CHAOS_OBSERVE_PROBE_H
 
-#include "record/recorder.h"
+#include "record/journal.h"
 #include "systems/role.h"
 
 #include <stdint.h>
@@ -31,8 +31,8 @@ struct probe_state {
 };
 
 struct probe;
-/* If @r is NULL, nothing is recorded. */
-int probe__start(const struct probe_config *cfg, struct recorder *r, struct probe **ret,
+/* If @journal is NULL, nothing is recorded. */
+int probe__start(const struct probe_config *cfg, struct journal *journal, struct probe **ret,
 		 struct error *err);
 void probe__state(const struct probe *p, struct probe_state *ret);
 /* True if its process has died. Then @buf has the cause, such as "SIGSEGV". */

@@ -121,7 +121,8 @@ static int start_probe(struct probe_set *ps, struct instance_probe *pr, struct e
 		if (instance__expand_system(p, system, &pr->custom, err))
 			return -EINVAL;
 	}
-	return probe__start(&cfg, journal__recorder(ps->cfg->journal), &pr->probe, err);
+	return probe__start(&cfg, journal__dir(ps->cfg->journal) ? ps->cfg->journal : NULL,
+			    &pr->probe, err);
 }
 
 /* Does nothing if the probe exists already. */

@@ -375,7 +375,8 @@ int workload_set__open(struct workload_set *ws, int64_t deadline_ns, struct erro
 int workload_set__start(struct workload_set *ws, struct error *err)
 {
 	for (size_t i = 0; i < ws->n; i++) {
-		int r = load__start(ws->v[i].load, journal__recorder(ws->cfg->journal), err);
+		int r = load__start(ws->v[i].load,
+				    journal__dir(ws->cfg->journal) ? ws->cfg->journal : NULL, err);
 
 		if (r)
 			return r;

@@ -123,7 +123,7 @@ int journal__begin(struct journal *j, json_t *run_event, struct error *err)
 	}
 	recorder__start(j->recorder, j->t0_ns);
 	j->recording = true;
-	r = recorder__event(j->recorder, "run", j->t0_ns, run_event);
+	r = run_event ? recorder__event(j->recorder, "run", j->t0_ns, run_event) : 0;
 	json_array_foreach(j->buffered, i, ev)
 		recorder__event(j->recorder, json_string_value(json_array_get(ev, 1)),
 				json_integer_value(json_array_get(ev, 0)),
@@ -134,11 +134,6 @@ int journal__begin(struct journal *j, json_t *run_event, struct error *err)
 bool journal__is_recording(const struct journal *j)
 {
 	return j->recording;
-}
-
-struct recorder *journal__recorder(const struct journal *j)
-{
-	return j->recorder;
 }
 
 bool journal__check_failed(struct journal *j)
@@ -155,6 +150,11 @@ bool journal__check_failed(struct journal *j)
 	return true;
 }
 
+uint64_t journal__written_events(const struct journal *j)
+{
+	return j->recording ? recorder__events(j->recorder) : 0;
+}
+
 uint64_t journal__lost_events(const struct journal *j)
 {
 	return j->recording ? recorder__lost(j->recorder) : 0;
@@ -168,8 +168,8 @@ void journal__finish(struct journal *j, const struct sampling_losses *losses)
 		return;
 	journal__enter_phase(j, "end");
 	stats = json_pack(
-		"{s:I,s:I,s:I,s:I,s:I,s:I}", "events", (json_int_t)recorder__events(j->recorder),
-		"lost_events", (json_int_t)recorder__lost(j->recorder), "probe_gaps",
+		"{s:I,s:I,s:I,s:I,s:I,s:I}", "events", (json_int_t)journal__written_events(j),
+		"lost_events", (json_int_t)journal__lost_events(j), "probe_gaps",
 		(json_int_t)losses->probe_gaps, "late_bins", (json_int_t)losses->late_bins,
 		"unnamed_flows", (json_int_t)losses->unnamed_flows, "held_up_ns",
 		(json_int_t)losses->held_up_ns);
@@ -244,6 +244,26 @@ json_t *journal__warnings(const struct journal *j)
 uint64_t journal__n_warnings(const struct journal *j)
 {
 	return j->n_warnings;
+}
+
+/* ---- for workers ---- */
+
+int journal__fd(const struct journal *j)
+{
+	return j ? recorder__fd(j->recorder) : -1;
+}
+
+int64_t journal__shared_t0(const struct journal *j)
+{
+	return j->recorder ? recorder__t0(j->recorder) : 0;
+}
+
+void journal__append(struct journal *j, const char *type, int64_t mono_ns, json_t *fields)
+{
+	if (j->recorder)
+		recorder__event(j->recorder, type, mono_ns, fields);
+	else
+		json_decref(fields);
 }
 
 /* ---- phases ---- */

@@ -7,7 +7,8 @@
  * and written after the "run" event. A run without a directory has no record, and its events are
  * discarded.
  *
- * Only the main thread of the run may change the journal.
+ * All events of a run pass through the journal. Only the main thread may change it; probes and
+ * clients, in their own threads and processes, use the functions for workers.
  */
 #ifndef CHAOS_RECORD_JOURNAL_H
 #define CHAOS_RECORD_JOURNAL_H
@@ -19,7 +20,6 @@
 #include <stdint.h>
 
 struct journal;
-struct recorder;
 
 /* Receives a line for the user about something that happened at run time @t_ns. */
 typedef void journal_log_fn(void *arg, int64_t t_ns, const char *line);
@@ -61,17 +61,17 @@ const char *journal__dir(const struct journal *j);
  * later.
  */
 int journal__open(struct journal *j, struct error *err);
-/* Writes the "run" event and the buffered events. Takes ownership of @run_event. */
+/*
+ * Writes the "run" event and the buffered events. Takes ownership of @run_event, which tests may
+ * leave NULL.
+ */
 int journal__begin(struct journal *j, json_t *run_event, struct error *err);
 /* True between journal__begin() and journal__finish(). */
 bool journal__is_recording(const struct journal *j);
-/*
- * The handle through which worker processes (probes and clients) append to the record, or NULL if
- * it is not open.
- */
-struct recorder *journal__recorder(const struct journal *j);
+
 /* Ends the run as failed and returns true if a write has failed or the file was deleted. */
 bool journal__check_failed(struct journal *j);
+uint64_t journal__written_events(const struct journal *j);
 uint64_t journal__lost_events(const struct journal *j);
 
 /* What the observer missed, for the "end" event (recorder.h). */
@@ -103,6 +103,22 @@ void journal__note(struct journal *j, enum note_level level, const char *fmt, ..
 json_t *journal__warnings(const struct journal *j);
 /* The number of warnings and errors since the start. */
 uint64_t journal__n_warnings(const struct journal *j);
+
+/*
+ * ---- for workers ----
+ *
+ * These work in any thread, and in any process that was forked after journal__open().
+ */
+
+/* The descriptor that a worker (lib/worker.h) must keep open, or -1 if @j is NULL. */
+int journal__fd(const struct journal *j);
+/* Run time 0 in CLOCK_MONOTONIC, even if it was fixed after the fork; 0 before journal__begin(). */
+int64_t journal__shared_t0(const struct journal *j);
+/*
+ * Records an event at @mono_ns (CLOCK_MONOTONIC), or discards it before journal__begin(). Times in
+ * @fields must already be run time. Takes ownership of @fields.
+ */
+void journal__append(struct journal *j, const char *type, int64_t mono_ns, json_t *fields);
 
 /* ---- phases ---- */
 

@@ -7,12 +7,11 @@
 #ifndef CHAOS_RUN_H
 #define CHAOS_RUN_H
 
-#include "inject/datapath/dataplane.h"
-#include "spec/experiment/experiment.h"
-#include "lib/error.h"
 #include "inject/injector.h"
+#include "lib/error.h"
 #include "run/directory.h"
 #include "run/privileges.h"
+#include "spec/experiment/experiment.h"
 
 #include <jansson.h>
 #include <signal.h>

@@ -111,7 +111,7 @@ static void options(char *text, struct probe_config *cfg)
 	}
 }
 
-static int start_probe(char *text, const struct options *o, int netns, struct recorder *r,
+static int start_probe(char *text, const struct options *o, int netns, struct journal *journal,
 		       struct probe **ret, struct error *err)
 {
 	struct probe_config cfg = {.resource = "res", .netns_fd = netns, .every_ns = o->every_ns};
@@ -124,10 +124,10 @@ static int start_probe(char *text, const struct options *o, int netns, struct re
 		options(text, &cfg);
 	else
 		cfg.master_name = cfg.vip = text;
-	return probe__start(&cfg, r, ret, err);
+	return probe__start(&cfg, journal, ret, err);
 }
 
-static int start_load(char *text, const struct options *o, int netns, struct recorder *r,
+static int start_load(char *text, const struct options *o, int netns, struct journal *journal,
 		      struct load **ret, struct error *err)
 {
 	static struct load_instance places[PLACES_MAX];
@@ -143,7 +143,7 @@ static int start_load(char *text, const struct options *o, int netns, struct rec
 			.node = names[cfg.n_instances], .netns_fd = netns, .ip = word(&text)};
 		cfg.n_instances++;
 	}
-	return open_and_start(&cfg, r, ret, err);
+	return open_and_start(&cfg, journal, ret, err);
 }
 
 static int64_t cpu_ns(void)
@@ -159,7 +159,7 @@ static int64_t cpu_ns(void)
 	return us * NS_PER_US;
 }
 
-static void bench(struct recorder *r, long n)
+static void bench(struct journal *journal, long n)
 {
 	int64_t start = cpu_ns(), wall = clock__now();
 
@@ -175,19 +175,20 @@ static void bench(struct recorder *r, long n)
 		fields__int(o, "invoke_ns", i * 1000000 + 12345);
 		fields__int(o, "return_ns", i * 1000000 + 234567);
 		fields__string(o, "outcome", "ok");
-		recorder__event(r, "op", i * 1000000, o);
+		journal__append(journal, "op", i * 1000000, o);
 	}
 	printf("cpu_ns_per_event %ld\n", (long)((cpu_ns() - start) / n));
 	printf("wall_ns_per_event %ld\n", (long)((clock__now() - wall) / n));
 }
 
-static void obey(struct load *load, const struct recorder *r, const struct options *o)
+static void obey(struct load *load, const struct journal *journal, const struct options *o)
 {
 	char line[64];
 
 	while (fgets(line, sizeof(line), stdin) && strcmp(line, "quit\n") != 0) {
 		if (!strcmp(line, "now\n"))
-			printf("now %lld\n", (long long)(clock__now() - recorder__t0(r)));
+			printf("now %lld\n",
+			       (long long)(clock__now() - journal__shared_t0(journal)));
 		if (!strcmp(line, "final\n") && load) {
 			load__stop(load);
 			printf("final %d\n", load__final_read(load, o->final_ns, NULL));
@@ -199,7 +200,7 @@ int main(int argc, char **argv)
 {
 	_cleanup_close_ int netns = -1;
 	struct probe *probes[PROBES_MAX] = {0};
-	struct recorder *r = NULL;
+	struct journal *journal;
 	struct load *load = NULL;
 	struct error err = {0};
 	struct options o;
@@ -209,20 +210,21 @@ int main(int argc, char **argv)
 	if (parse(argc, argv, &o) < 0)
 		return 2;
 	netns = open(o.netns, O_RDONLY | O_CLOEXEC);
-	e = recorder__open(o.dir, &r, &err);
-	if (!e)
-		recorder__start(r, clock__now());
+	journal = journal__new(NULL, NULL);
+	journal__set_dir(journal, o.dir);
+	journal__start_now(journal);
+	e = journal__begin(journal, NULL, &err);
 	if (!e && o.bench)
-		bench(r, o.bench);
+		bench(journal, o.bench);
 	for (size_t i = 0; !e && i < o.n_probes; i++)
-		e = start_probe(o.probes[i], &o, netns, r, &probes[i], &err);
+		e = start_probe(o.probes[i], &o, netns, journal, &probes[i], &err);
 	if (!e && o.workload)
-		e = start_load(o.workload, &o, netns, r, &load, &err);
+		e = start_load(o.workload, &o, netns, journal, &load, &err);
 	if (e)
 		printf("error %d %s\n", e, err.msg);
 	else if (!o.bench) {
 		printf("up\n");
-		obey(load, r, &o);
+		obey(load, journal, &o);
 	}
 	load__free(load);
 	for (size_t i = 0; i < o.n_probes; i++)
@@ -230,9 +232,10 @@ int main(int argc, char **argv)
 			probe__signal_stop(probes[i]);
 	for (size_t i = 0; i < o.n_probes; i++)
 		probe__join(probes[i]);
-	if (r)
-		printf("events %lu lost %lu\n", recorder__events(r), recorder__lost(r));
-	recorder__close(r);
+	if (journal__is_recording(journal))
+		printf("events %lu lost %lu\n", journal__written_events(journal),
+		       journal__lost_events(journal));
+	journal__free(journal);
 	printf("cpu_ns %lld\n", (long long)cpu_ns());
 	return e != 0;
 }

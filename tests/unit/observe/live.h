@@ -10,7 +10,7 @@
 #include "unit/systems/fake.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "record/recorder.h"
+#include "record/journal.h"
 
 #include <fcntl.h>
 #include <setjmp.h>
@@ -21,12 +21,20 @@
 
 static struct {
 	char dir[64], path[96];
-	struct recorder *r;
+	struct journal *journal;
 	int netns;
 	struct error err;
 } env;
 
-static inline int setup(void **state)
+static inline int begin_record(void)
+{
+	env.journal = journal__new(NULL, NULL);
+	journal__set_dir(env.journal, env.dir);
+	journal__start_now(env.journal);
+	return journal__begin(env.journal, NULL, &env.err);
+}
+
+static inline int setup_directory(void **state)
 {
 	(void)state;
 	snprintf(env.dir, sizeof(env.dir), "/tmp/recorder-unit-XXXXXX");
@@ -34,16 +42,18 @@ static inline int setup(void **state)
 		return -1;
 	snprintf(env.path, sizeof(env.path), "%s/events.jsonl", env.dir);
 	env.netns = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
-	if (recorder__open(env.dir, &env.r, &env.err))
-		return -1;
-	recorder__start(env.r, clock__now());
 	return 0;
+}
+
+static inline int setup(void **state)
+{
+	return setup_directory(state) || begin_record() ? -1 : 0;
 }
 
 static inline int teardown(void **state)
 {
 	(void)state;
-	recorder__close(env.r);
+	journal__free(env.journal);
 	close(env.netns);
 	unlink(env.path);
 	rmdir(env.dir);

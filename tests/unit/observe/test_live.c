@@ -20,7 +20,7 @@ static void probe(struct probe_config *cfg, uint64_t samples, struct probe_state
 		cfg->every_ns = EVERY_NS;
 	if (!cfg->timeout_ns)
 		cfg->timeout_ns = 3 * NS_PER_S; /* enough for an overloaded host */
-	if (probe__start(cfg, env.r, &p, &env.err))
+	if (probe__start(cfg, env.journal, &p, &env.err))
 		fail_msg("%s", env.err.msg);
 	do {
 		usleep(1000);
@@ -169,7 +169,7 @@ static void test_command_fails(void **state)
 	       1, &st);
 	assert_string_equal(st.role, "error");
 	assert_false(st.claim);
-	assert_int_equal(-EINVAL, probe__start(&cfg, env.r, &p, &err));
+	assert_int_equal(-EINVAL, probe__start(&cfg, env.journal, &p, &err));
 	assert_null(p);
 	assert_non_null(strstr(err.msg, "leader pattern"));
 }
@@ -315,7 +315,7 @@ static void test_role_change(void **state)
 	(void)state;
 	assert_true(asprintf(&command, "test -e %s/no && echo no || echo yes", env.dir) > 0);
 	c.command = command;
-	assert_int_equal(0, probe__start(&cfg, env.r, &p, &env.err));
+	assert_int_equal(0, probe__start(&cfg, env.journal, &p, &env.err));
 	for (int i = 0; i < 2000 && !st.samples; i++, usleep(1000))
 		probe__state(p, &st);
 	assert_string_equal(st.role, "leader");
@@ -345,18 +345,18 @@ static void test_bad_config(void **state)
 	struct probe *p = NULL;
 
 	(void)state;
-	assert_int_equal(-EINVAL, probe__start(&cfg, env.r, &p, &env.err));
+	assert_int_equal(-EINVAL, probe__start(&cfg, env.journal, &p, &env.err));
 	assert_non_null(strstr(env.err.msg, "nosuch"));
 	cfg.system = "redis";
 	cfg.every_ns = 0;
-	assert_int_equal(-EINVAL, probe__start(&cfg, env.r, &p, &env.err));
+	assert_int_equal(-EINVAL, probe__start(&cfg, env.journal, &p, &env.err));
 	cfg.every_ns = EVERY_NS;
 	cfg.netns_fd = -1;
-	assert_int_equal(-EBADF, probe__start(&cfg, env.r, &p, &env.err));
+	assert_int_equal(-EBADF, probe__start(&cfg, env.journal, &p, &env.err));
 	cfg.system = "vrrp";
 	cfg.netns_fd = env.netns;
 	cfg.vip = "not an address";
-	assert_int_equal(-EINVAL, probe__start(&cfg, env.r, &p, &env.err));
+	assert_int_equal(-EINVAL, probe__start(&cfg, env.journal, &p, &env.err));
 	assert_null(p);
 }
 

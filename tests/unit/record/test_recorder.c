@@ -2,6 +2,7 @@
 /* The record has only complete lines, even with concurrent writers or a full disk. */
 #include "unit/observe/live.h"
 #include "record/fields.h"
+#include "record/recorder.h"
 
 #include <signal.h>
 #include <sys/resource.h>
@@ -9,13 +10,20 @@
 
 #define T0 (1000 * NS_PER_S)
 
+static struct recorder *recorder;
+
 static int setup_t0(void **state)
 {
-	int r = setup(state);
+	if (setup_directory(state) || recorder__open(env.dir, &recorder, &env.err))
+		return -1;
+	recorder__start(recorder, T0);
+	return 0;
+}
 
-	if (!r)
-		recorder__start(env.r, T0);
-	return r;
+static int teardown_recorder(void **state)
+{
+	recorder__close(recorder);
+	return teardown(state);
 }
 
 static json_t *text_fields(const char *text)
@@ -32,9 +40,9 @@ static void test_format(void **state)
 	FILE *file;
 
 	(void)state;
-	assert_int_equal(0, recorder__event(env.r, "phase", T0 + 5, NULL));
-	assert_int_equal(0, recorder__event(env.r, "note", T0 - 7, text_fields("a \"b\"\n")));
-	assert_int_equal(0, recorder__event(env.r, "note", T0, json_object()));
+	assert_int_equal(0, recorder__event(recorder, "phase", T0 + 5, NULL));
+	assert_int_equal(0, recorder__event(recorder, "note", T0 - 7, text_fields("a \"b\"\n")));
+	assert_int_equal(0, recorder__event(recorder, "note", T0, json_object()));
 	file = fopen(env.path, "r");
 	assert_non_null(file);
 	assert_non_null(fgets(line, sizeof(line), file));
@@ -45,8 +53,8 @@ static void test_format(void **state)
 	assert_string_equal(line, "{\"t_ns\":0,\"type\":\"note\"}\n");
 	assert_null(fgets(line, sizeof(line), file));
 	fclose(file);
-	assert_int_equal(recorder__events(env.r), 3);
-	assert_int_equal(recorder__lost(env.r), 0);
+	assert_int_equal(recorder__events(recorder), 3);
+	assert_int_equal(recorder__lost(recorder), 0);
 }
 
 static void test_t0(void **state)
@@ -54,8 +62,8 @@ static void test_t0(void **state)
 	json_t *all;
 
 	(void)state;
-	assert_int_equal(recorder__t0(env.r), T0);
-	recorder__event(env.r, "note", T0 + 10, NULL);
+	assert_int_equal(recorder__t0(recorder), T0);
+	recorder__event(recorder, "note", T0 + 10, NULL);
 	all = events(NULL);
 	assert_int_equal(num(json_array_get(all, 0), "t_ns"), 10);
 	json_decref(all);
@@ -72,7 +80,7 @@ static void test_long_lines(void **state)
 	for (size_t n = 1900; n < sizeof(text); n++) {
 		memset(text, 'x', n);
 		text[n] = '\0';
-		assert_int_equal(0, recorder__event(env.r, "note", T0, text_fields(text)));
+		assert_int_equal(0, recorder__event(recorder, "note", T0, text_fields(text)));
 	}
 	all = events(NULL);
 	assert_int_equal(json_array_size(all), sizeof(text) - 1900);
@@ -87,7 +95,7 @@ static void test_no_utf8(void **state)
 	json_t *all;
 
 	(void)state;
-	assert_int_equal(0, recorder__event(env.r, "note", T0,
+	assert_int_equal(0, recorder__event(recorder, "note", T0,
 					    text_fields("a\xff\xfe"
 							"b")));
 	all = events(NULL);
@@ -130,12 +138,12 @@ static void test_threads(void **state)
 
 	(void)state;
 	for (int i = 0; i < THREADS; i++)
-		assert_int_equal(0, pthread_create(&t[i], NULL, writer, env.r));
+		assert_int_equal(0, pthread_create(&t[i], NULL, writer, recorder));
 	for (int i = 0; i < THREADS; i++)
 		pthread_join(t[i], NULL);
 	all = events(NULL);
 	assert_int_equal(json_array_size(all), THREADS * EACH);
-	assert_int_equal(recorder__events(env.r), THREADS * EACH);
+	assert_int_equal(recorder__events(recorder), THREADS * EACH);
 	json_decref(all);
 }
 
@@ -154,27 +162,27 @@ static void test_full_disk(void **state)
 	small = (struct rlimit){1000, old.rlim_max};
 	assert_int_equal(0, setrlimit(RLIMIT_FSIZE, &small));
 	for (int i = 0; i < 100 && !r; i++)
-		r = recorder__event(env.r, "note", T0,
+		r = recorder__event(recorder, "note", T0,
 				    text_fields("some thirty bytes of some text"));
 	assert_int_equal(r, -EFBIG);
-	assert_int_equal(recorder__failed(env.r), -EFBIG);
-	assert_int_equal(recorder__lost(env.r), 1);
+	assert_int_equal(recorder__failed(recorder), -EFBIG);
+	assert_int_equal(recorder__lost(recorder), 1);
 	all = events(NULL);
 	before = json_array_size(all);
 	assert_true(before > 5);
-	assert_int_equal(before, recorder__events(env.r));
+	assert_int_equal(before, recorder__events(recorder));
 	json_decref(all);
 	/* A longer line does not fit, but a shorter one may. Lines stay complete. */
-	assert_int_equal(-EFBIG, recorder__event(env.r, "note", T0,
+	assert_int_equal(-EFBIG, recorder__event(recorder, "note", T0,
 						 text_fields("some thirty bytes of some text")));
-	assert_int_equal(recorder__lost(env.r), 2);
+	assert_int_equal(recorder__lost(recorder), 2);
 	assert_int_equal(0, stat(env.path, &st));
 	assert_true(st.st_size <= 1000);
 
 	/* With free space, recording resumes, and the first error is remembered. */
 	assert_int_equal(0, setrlimit(RLIMIT_FSIZE, &old));
-	assert_int_equal(0, recorder__event(env.r, "end", T0, text_fields("after")));
-	assert_int_equal(recorder__failed(env.r), -EFBIG);
+	assert_int_equal(0, recorder__event(recorder, "end", T0, text_fields("after")));
+	assert_int_equal(recorder__failed(recorder), -EFBIG);
 	all = events(NULL);
 	assert_int_equal(json_array_size(all), before + 1);
 	assert_string_equal("after", str(json_array_get(all, before), "text"));
@@ -187,7 +195,7 @@ static void test_close_null(void **state)
 	recorder__close(NULL);
 }
 
-#define with_recorder(test) cmocka_unit_test_setup_teardown(test, setup_t0, teardown)
+#define with_recorder(test) cmocka_unit_test_setup_teardown(test, setup_t0, teardown_recorder)
 
 int main(void)
 {

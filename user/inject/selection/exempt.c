@@ -144,21 +144,22 @@ static int set_node_exempt(struct dp_plan *plan, struct dataplane *dp,
 			   const struct chaos_addr *addr, bool add)
 {
 	char text[INET6_ADDRSTRLEN];
-	int r = 0;
 
 	addr__format(addr, text, sizeof(text));
-	for (size_t i = 0; i < ARRAY_SIZE(node_protocols) && !r; i++) {
+	for (size_t i = 0; i < ARRAY_SIZE(node_protocols); i++) {
 		struct dp_exempt x = {.addr = *addr, .proto = node_protocols[i]};
+		int r;
 
 		snprintf(x.what, sizeof(x.what), "this node, %s", text);
 		if (add)
 			append(plan, &x);
 		else
 			remove_exempt(plan, &x);
-		if (dp)
-			r = dataplane__exempt(dp, &x, add);
+		r = dp ? dataplane__exempt(dp, &x, add) : 0;
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
 int exempt__node(struct node_exempts *current, struct dp_plan *plan, struct dataplane *dp,

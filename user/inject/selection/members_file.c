@@ -103,9 +103,10 @@ static int parse_pod(struct members_parser *parser, const json_t *o, size_t endp
 	p.here = json_is_true(here);
 	p.instance = intern_label(parser->m, instance);
 	r = parse_addresses(parser, json_object_get(o, "ips"), "ips", &p.ips, &p.n_ips);
-	if (!r)
-		*ARRAY_ADD(parser->pods, parser->n_pods) = p;
-	return r;
+	if (r)
+		return r;
+	*ARRAY_ADD(parser->pods, parser->n_pods) = p;
+	return 0;
 }
 
 static int find_endpoint(const struct members_parser *parser, const char *name, size_t *ret)
@@ -182,9 +183,11 @@ static int parse_root(struct members_parser *parser, const json_t *root)
 	parser->where[0] = 0;
 	r = parse_addresses(parser, json_object_get(root, "exempt"), "exempt", &parser->exempt,
 			    &parser->n_exempt);
-	if (!r && parser->n_pods)
+	if (r)
+		return r;
+	if (parser->n_pods)
 		qsort(parser->pods, parser->n_pods, sizeof(*parser->pods), by_selector);
-	return r;
+	return 0;
 }
 
 /* Replaces the members with those of @root if it is valid. */

@@ -16,7 +16,7 @@
 #include <string.h>
 
 /* What a selector matches at one moment: a member without its names. */
-struct match_result {
+struct selector_match {
 	struct dp_member m;
 	struct discover_match match;
 };
@@ -465,9 +465,10 @@ static int find_named(struct selection *sel, const struct selector *s, bool star
 	if (fd < 0)
 		return fd;
 	r = start ? check_named(sel, s, ns, fd, err) : 0;
-	if (!r)
-		ARRAY_ADD(m->instances, m->n_instances)->netns_fd = fd;
-	return r;
+	if (r)
+		return r;
+	ARRAY_ADD(m->instances, m->n_instances)->netns_fd = fd;
+	return 0;
 }
 
 /* ---- processes, cgroups and containers ---- */
@@ -519,7 +520,7 @@ static enum picked_before *picked_before(const struct selection *sel,
 }
 
 static int find_target(struct selection *sel, const struct selection_member *x,
-		       const struct snapshot *s, bool start, struct match_result *ret,
+		       const struct snapshot *s, bool start, struct selector_match *ret,
 		       struct error *err)
 {
 	_cleanup_free_ enum picked_before *before = picked_before(sel, x, s);
@@ -648,7 +649,7 @@ static int find_pods(struct selection *sel, const struct selection_member *x,
 	int r = 0;
 
 	v = members_file__pods(sel->members, x->endpoint, x->index, &n);
-	for (size_t i = 0; i < n && !r; i++) {
+	for (size_t i = 0; i < n; i++) {
 		const struct discover_process *p =
 			v[i].here ? find_pod(s, processes, v[i].uid) : NULL;
 
@@ -662,18 +663,19 @@ static int find_pods(struct selection *sel, const struct selection_member *x,
 		else if (!v[i].here && !part)
 			add_addresses(&v[i], ret);
 		if (r)
-			err__set(err, r, "cannot open the network namespace of pod `%s/%s`: %s",
-				 v[i].ns, v[i].name, strerror(-r));
+			return err__set(err, r,
+					"cannot open the network namespace of pod `%s/%s`: %s",
+					v[i].ns, v[i].name, strerror(-r));
 	}
 	if (ret->n_prefixes)
 		qsort(ret->prefixes, ret->n_prefixes, sizeof(*ret->prefixes), prefix__order);
-	return r;
+	return 0;
 }
 
 /* ---- all kinds of selectors ---- */
 
 static int find_by_kind(struct selection *sel, const struct selection_member *x,
-			const struct snapshot *s, bool start, struct match_result *ret,
+			const struct snapshot *s, bool start, struct selector_match *ret,
 			struct error *err)
 {
 	const struct selector *sr = x->selector;
@@ -711,7 +713,7 @@ static int check_target_device(const struct selector *sr, const struct dp_member
 }
 
 static int find_and_check(struct selection *sel, const struct selection_member *x,
-			  const struct snapshot *s, bool start, struct match_result *ret,
+			  const struct snapshot *s, bool start, struct selector_match *ret,
 			  struct error *err)
 {
 	int r = find_by_kind(sel, x, s, start, ret, err);
@@ -735,7 +737,7 @@ static bool is_empty(int r)
  * member is just empty and may fill again. Other errors mean that the host could not be examined.
  */
 static int match_selector(struct selection *sel, const struct selection_member *x,
-			  const struct snapshot *s, bool start, struct match_result *ret,
+			  const struct snapshot *s, bool start, struct selector_match *ret,
 			  struct error *err)
 {
 	const struct selector *sr = x->selector;
@@ -794,7 +796,7 @@ static bool match_contains(const struct snapshot *s, const struct discover_match
  * still matches has not left.
  */
 static void compare_processes(const struct selection *sel, const struct selection_member *x,
-			      const struct snapshot *s, const struct match_result *fresh,
+			      const struct snapshot *s, const struct selector_match *fresh,
 			      struct change_reporter *t)
 {
 	const struct dp_member *old = &sel->dp->members[x->member], *now = &fresh->m;
@@ -877,7 +879,7 @@ static void compare_addresses(const struct dp_member *a, const struct dp_member 
  * Reports how @fresh, found in @s, differs from the member of @x. Returns false if they are equal.
  */
 static bool compare_member(const struct selection *sel, const struct selection_member *x,
-			   const struct snapshot *s, const struct match_result *fresh,
+			   const struct snapshot *s, const struct selector_match *fresh,
 			   member_change_fn *notify, void *arg)
 {
 	const struct dp_member *old = &sel->dp->members[x->member], *now = &fresh->m;
@@ -1037,7 +1039,7 @@ static size_t count_one(const struct selection *sel, const struct selection_memb
 }
 
 static int check_max_endpoints(const struct selection *sel, const struct snapshot *s,
-			       const struct match_result *fresh, struct error *err)
+			       const struct selector_match *fresh, struct error *err)
 {
 	size_t n = 0;
 
@@ -1054,17 +1056,18 @@ static int check_max_endpoints(const struct selection *sel, const struct snapsho
 /* ---- matching and updating ---- */
 
 /* What each selector matches now. */
-struct match_results {
-	struct match_result *v;
+struct selector_matches {
+	struct selector_match *v;
 	size_t n;
 };
 
-static struct match_results match_results__new(const struct selection *sel)
+static struct selector_matches selector_matches__new(const struct selection *sel)
 {
-	return (struct match_results){xcalloc(sel->n + 1, sizeof(struct match_result)), sel->n};
+	return (struct selector_matches){xcalloc(sel->n + 1, sizeof(struct selector_match)),
+					 sel->n};
 }
 
-static void match_results__free(struct match_results *l)
+static void selector_matches__free(struct selector_matches *l)
 {
 	for (size_t i = 0; i < l->n; i++) {
 		clear_member(&l->v[i].m);
@@ -1106,7 +1109,7 @@ static void exempt_self(struct selection *sel, const struct snapshot *s)
 }
 
 /* Swaps the members with @fresh, which afterwards has the old ones for the caller to free. */
-static void swap_in(struct selection *sel, struct match_result *fresh, struct snapshot *s)
+static void swap_in(struct selection *sel, struct selector_match *fresh, struct snapshot *s)
 {
 	struct snapshot old = sel->snapshot;
 
@@ -1154,7 +1157,8 @@ static int pick_pods(struct selection *sel, struct selection_member *x, struct e
 
 static int match_initially(struct selection *sel, const char *root, struct error *err)
 {
-	_cleanup_(match_results__free) struct match_results fresh = match_results__new(sel);
+	_cleanup_(selector_matches__free) struct selector_matches fresh =
+		selector_matches__new(sel);
 	int r;
 
 	r = sel->needs_snapshot ? selection__snapshot(sel, root ?: "", &sel->snapshot, err) : 0;
@@ -1212,7 +1216,8 @@ int selection__open(const struct experiment *e, const struct lab *lab,
 static int update_members(struct selection *sel, struct snapshot *s, member_change_fn *notify,
 			  void *arg, bool *ret_changed, struct error *err)
 {
-	_cleanup_(match_results__free) struct match_results fresh = match_results__new(sel);
+	_cleanup_(selector_matches__free) struct selector_matches fresh =
+		selector_matches__new(sel);
 	const struct snapshot *in = s ?: &sel->snapshot;
 	int r;
 

@@ -19,7 +19,7 @@ enum { POLL_MS = 100 };
 
 /* The state of the monitor's process. */
 struct vrrp_monitor {
-	struct recorder *recorder;
+	struct journal *journal;
 	const char *resource, *node;
 	const struct halt *halt;
 	int fd;
@@ -51,7 +51,7 @@ static void on_sender(void *arg, const struct vrrp_sender *s, bool stopped)
 	const struct vrrp_monitor *w = arg;
 	const struct vrrp_frame *f = &s->frame;
 	json_t *o = event_head(w, f, "source");
-	int64_t t0 = recorder__t0(w->recorder);
+	int64_t t0 = journal__shared_t0(w->journal);
 
 	fields__string(o, "event", stopped ? "stopped" : "appeared");
 	fields__int(o, "vrid", f->vrid);
@@ -61,7 +61,7 @@ static void on_sender(void *arg, const struct vrrp_sender *s, bool stopped)
 	fields__int(o, "from_ns", s->first_ns - t0);
 	fields__int(o, "to_ns", s->last_ns - t0);
 	fields__int(o, "adverts", (int64_t)s->adverts);
-	recorder__event(w->recorder, "vrrp_sender", s->last_ns, o);
+	journal__append(w->journal, "vrrp_sender", s->last_ns, o);
 }
 
 static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
@@ -74,7 +74,7 @@ static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
 	fields__string(o, "was", m->is_first ? NULL : hex);
 	if (m->skipped)
 		fields__int(o, "skipped", (int64_t)m->skipped);
-	recorder__event(w->recorder, "garp", now_ns, o);
+	journal__append(w->journal, "garp", now_ns, o);
 }
 
 /* ---- the process ---- */
@@ -148,18 +148,18 @@ static void monitor_run(void *arg)
 	vrrp_tracker__end(&w->tracker);
 }
 
-int vrrp_monitor__start(const char *resource, const char *node, int netns_fd, struct recorder *r,
-			struct worker *ret, struct error *err)
+int vrrp_monitor__start(const char *resource, const char *node, int netns_fd,
+			struct journal *journal, struct worker *ret, struct error *err)
 {
 	struct vrrp_monitor w = {
-		.recorder = r,
+		.journal = journal,
 		.resource = resource,
 		.node = node,
 		.halt = &ret->halt,
 		.tracker = {.on_sender = on_sender, .on_move = on_move, .arg = &w},
 	};
 	const struct worker_job job = {.netns_fd = netns_fd,
-				       .keep_fds = {recorder__fd(r)},
+				       .keep_fds = {journal__fd(journal)},
 				       .open = monitor_open,
 				       .run = monitor_run,
 				       .arg = &w};

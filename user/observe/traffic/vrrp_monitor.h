@@ -9,10 +9,10 @@
 #define CHAOS_OBSERVE_VRRP_MONITOR_H
 
 #include "lib/worker.h"
-#include "record/recorder.h"
+#include "record/journal.h"
 
 /* The arguments are borrowed during the call. Needs CAP_NET_RAW in the namespace. */
-int vrrp_monitor__start(const char *resource, const char *node, int netns_fd, struct recorder *r,
-			struct worker *ret, struct error *err);
+int vrrp_monitor__start(const char *resource, const char *node, int netns_fd,
+			struct journal *journal, struct worker *ret, struct error *err);
 
 #endif

@@ -65,7 +65,7 @@ static void record(const struct final_reader *rd, const char *why)
 	const struct load *l = rd->load;
 	json_t *o;
 
-	if (!l->recorder || !rd->attempt || rd->owner->instance.remote)
+	if (!l->journal || !rd->attempt || rd->owner->instance.remote)
 		return;
 	o = json_object();
 	fields__string(o, "workload", l->cfg.w.name);
@@ -76,7 +76,7 @@ static void record(const struct final_reader *rd, const char *why)
 	else
 		fields__redacted(o, "error", why);
 	fields__int(o, "attempt", rd->attempt);
-	recorder__event(l->recorder, "final", clock__now(), o);
+	journal__append(l->journal, "final", clock__now(), o);
 }
 
 /* --- in the worker ---------------------------------------------------------------------------- */
@@ -150,7 +150,7 @@ static void start_reader(struct final_reader *rd)
 	const struct load *l = rd->load;
 	const struct worker_job job = {
 		.netns_fd = rd->owner->instance.netns_fd,
-		.keep_fds = {recorder__fd(l->recorder), rd->popped_fd},
+		.keep_fds = {journal__fd(l->journal), rd->popped_fd},
 		.runs_commands = l->cfg.custom && custom__runs_commands(l->cfg.custom),
 		.run = read_instance,
 		.arg = rd,

@@ -239,7 +239,7 @@ static int start_at(struct load *l, struct load_worker *p, struct error *err)
 {
 	const struct worker_job job = {
 		.netns_fd = p->instance.netns_fd,
-		.keep_fds = {recorder__fd(l->recorder)},
+		.keep_fds = {journal__fd(l->journal)},
 		.runs_commands = l->cfg.custom && custom__runs_commands(l->cfg.custom),
 		.run = run_clients,
 		.arg = p,
@@ -253,9 +253,9 @@ static int start_at(struct load *l, struct load_worker *p, struct error *err)
 	return r;
 }
 
-int load__start(struct load *l, struct recorder *r, struct error *err)
+int load__start(struct load *l, struct journal *journal, struct error *err)
 {
-	l->recorder = r;
+	l->journal = journal;
 	for (size_t i = 0; i < l->n_instances; i++) {
 		int e = l->instances[i].instance.netns_fd >= 0 ? start_at(l, &l->instances[i], err)
 							       : 0;
@@ -376,7 +376,7 @@ static void record_stats(struct load *l)
 	const struct load_stats *s = &l->common->stats;
 	json_t *o;
 
-	if (!l->recorder || l->recorded)
+	if (!l->journal || l->recorded)
 		return;
 	l->recorded = true;
 	o = json_object();
@@ -390,7 +390,7 @@ static void record_stats(struct load *l)
 	json_object_set_new_nocheck(o, "lateness_counts", counts_of(&s->lateness));
 	put_quantiles(o, "intended_ns", &s->intended);
 	put_quantiles(o, "service_ns", &s->service);
-	recorder__event(l->recorder, "load", clock__now(), o);
+	journal__append(l->journal, "load", clock__now(), o);
 }
 
 void load__suspend(struct load *l, size_t index, bool remote)

@@ -35,7 +35,7 @@
 #define CHAOS_WORKLOAD_LOAD_H
 
 #include "spec/experiment/experiment.h"
-#include "record/recorder.h"
+#include "record/journal.h"
 
 #include <stdint.h>
 
@@ -107,8 +107,8 @@ struct load;
 int load__open(const struct load_config *cfg, struct load **ret, struct error *err);
 /* Return the first instance whose server did not respond, with the reason in @ret_why, or NULL. */
 const char *load__unresponsive(const struct load *l, const char **ret_why);
-/* Start the clients. @r may be NULL. On failure only load__free() is allowed. */
-int load__start(struct load *l, struct recorder *r, struct error *err);
+/* Start the clients. @journal may be NULL. On failure only load__free() is allowed. */
+int load__start(struct load *l, struct journal *journal, struct error *err);
 /* Return the totals of the clients of @instance, for the live display. */
 void load__counts(const struct load *l, size_t instance, struct load_counts *ret);
 void load__latency(const struct load *l, struct load_latency *ret);

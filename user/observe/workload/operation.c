@@ -36,13 +36,13 @@ bool operation__is_late(struct load_client *c, struct operation *op, int64_t now
 
 static void record(const struct load_client *c, const struct operation *op)
 {
-	struct recorder *r = c->load->recorder;
+	struct journal *journal = c->load->journal;
 	int64_t t0;
 	json_t *o;
 
-	if (!r)
+	if (!journal)
 		return;
-	t0 = recorder__t0(r);
+	t0 = journal__shared_t0(journal);
 	o = json_object();
 	fields__string(o, "workload", c->load->cfg.w.name);
 	fields__int(o, "client", c->index);
@@ -68,7 +68,7 @@ static void record(const struct load_client *c, const struct operation *op)
 		fields__bool(o, "found", op->response.found);
 	if (op->response.outcome != OUTCOME_OK)
 		fields__redacted(o, "error", op->response.error);
-	recorder__event(r, "op", op->return_ns, o);
+	journal__append(journal, "op", op->return_ns, o);
 }
 
 static void count(struct instance_counts *p, const struct operation *op)

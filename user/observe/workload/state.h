@@ -94,7 +94,7 @@ struct load_shared {
 
 struct load {
 	struct load_config cfg;
-	struct recorder *recorder;
+	struct journal *journal;
 	const struct store_ops *ops; /* NULL: the clients use no store */
 	enum object object;
 	/* prefix of its keys: the name; except for sets, also an id of this run */

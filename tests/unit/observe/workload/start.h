@@ -5,7 +5,7 @@
 #include "observe/workload/load.h"
 
 /* Prepare a workload, and start its clients. */
-static inline int open_and_start(const struct load_config *cfg, struct recorder *r,
+static inline int open_and_start(const struct load_config *cfg, struct journal *r,
 				 struct load **ret, struct error *err)
 {
 	struct load *l = NULL;

@@ -49,7 +49,7 @@ static void run_load(struct load_config *cfg, int64_t for_ns, struct load_counts
 	cfg->w.system = (char *)"redis";
 	if (!cfg->w.check)
 		cfg->w.check = (char *)"set";
-	assert_int_equal(0, open_and_start(cfg, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(cfg, env.journal, &l, &env.err));
 	clock__sleep_until(clock__now() + for_ns);
 	load__stop(l);
 	load__counts(l, 0, ret);
@@ -71,23 +71,23 @@ static void test_load_bad_config(void **state)
 
 	(void)state;
 	load.w.name = (char *)"a?cas=1"; /* a name becomes a part of paths and statements */
-	assert_int_equal(-EINVAL, open_and_start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EINVAL, open_and_start(&load, env.journal, &l, &env.err));
 	load.w.name = (char *)"w";
 	load.w.check = (char *)"lock"; /* MySQL has none */
 	load.w.system = (char *)"mysql";
-	assert_int_equal(-EINVAL, open_and_start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EINVAL, open_and_start(&load, env.journal, &l, &env.err));
 	load.w.check = (char *)"set";
 	load.w.system = (char *)"nosuch";
-	assert_int_equal(-EINVAL, open_and_start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EINVAL, open_and_start(&load, env.journal, &l, &env.err));
 	load.w.system = (char *)"redis";
 	load.w.rate_per_s = 0;
-	assert_int_equal(-EINVAL, open_and_start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EINVAL, open_and_start(&load, env.journal, &l, &env.err));
 	load.w.rate_per_s = 10;
 	place.netns_fd = 1 << 20; /* nobody's */
-	assert_int_equal(-EBADF, open_and_start(&load, env.r, &l, &env.err));
+	assert_int_equal(-EBADF, open_and_start(&load, env.journal, &l, &env.err));
 	assert_null(l);
 	place.netns_fd = -1; /* its pod may come yet */
-	assert_int_equal(0, open_and_start(&load, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(&load, env.journal, &l, &env.err));
 	load__free(l);
 }
 

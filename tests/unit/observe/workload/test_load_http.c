@@ -52,7 +52,7 @@ static json_t *run(uint64_t attempts)
 	struct load_counts c = {0};
 	struct load *l = NULL;
 
-	if (open_and_start(&client.cfg, env.r, &l, &env.err))
+	if (open_and_start(&client.cfg, env.journal, &l, &env.err))
 		fail_msg("%s", env.err.msg);
 	while (c.attempted < attempts && clock__now() < end) {
 		usleep(1000);
@@ -70,9 +70,8 @@ static json_t *ask(struct web *w, uint64_t attempts)
 	json_t *all;
 
 	unlink(env.path);
-	recorder__close(env.r);
-	assert_int_equal(0, recorder__open(env.dir, &env.r, &env.err));
-	recorder__start(env.r, clock__now());
+	journal__free(env.journal);
+	assert_int_equal(0, begin_record());
 	web__start(w);
 	to(w, "/");
 	all = run(attempts);
@@ -327,7 +326,7 @@ static void test_stop(void **state)
 	client.cfg.w.timeout_ns = 100 * MS;
 	client.cfg.w.retry.policy = RETRY_FIXED;
 	client.cfg.w.retry.delay_ns = 3600 * NS_PER_S; /* they would wait an hour */
-	assert_int_equal(0, open_and_start(&client.cfg, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(&client.cfg, env.journal, &l, &env.err));
 	while (w.accepted < 20)
 		usleep(1000);
 	before = clock__now();
@@ -350,7 +349,7 @@ static void test_killed(void **state)
 	(void)state;
 	web__start(&w);
 	to(&w, "/");
-	assert_int_equal(0, open_and_start(&client.cfg, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(&client.cfg, env.journal, &l, &env.err));
 	while (!w.accepted)
 		usleep(1000);
 	assert_null(load__has_failed(l, how, sizeof(how)));
@@ -359,7 +358,7 @@ static void test_killed(void **state)
 	load__stop(l);
 	assert_string_equal(load__has_failed(l, how, sizeof(how)), "n1");
 	load__free(l);
-	assert_int_equal(0, open_and_start(&client.cfg, env.r, &l, &env.err));
+	assert_int_equal(0, open_and_start(&client.cfg, env.journal, &l, &env.err));
 	load__stop(l);
 	assert_null(load__has_failed(l, how, sizeof(how)));
 	load__free(l);
@@ -384,7 +383,7 @@ static void test_begin_together(void **state)
 	places[30].netns_fd = 99999;
 	client.cfg.instances = places;
 	client.cfg.n_instances = client.cfg.w.clients = ARRAY_SIZE(places);
-	assert_int_equal(-EBADF, open_and_start(&client.cfg, env.r, &l, &env.err));
+	assert_int_equal(-EBADF, open_and_start(&client.cfg, env.journal, &l, &env.err));
 	web__end(&w);
 	assert_int_equal(w.accepted, 0);
 }
