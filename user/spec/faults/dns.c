@@ -122,7 +122,7 @@ static int compile(const struct fault *f, struct fault_compilation *c)
 	c->rule->dns = dns->kernel;
 	c->rule->match.flags |= CHAOS_MATCH_DNS;
 	/* The kernel compares names with a dot before each label, also before the first one. */
-	fault_rule__text(&c->rule->text, ".", dns->name);
+	fault_rule__pattern(&c->rule->text, ".", dns->name);
 	if (dns->delay_ns) {
 		c->rule->types |= CHAOS_BIT_DELAY;
 		c->rule->delay.latency_ns =

@@ -219,7 +219,7 @@ struct chaos_param fault_rule__param(const struct ramp *r)
 	return (struct chaos_param){(__u64)llround(r->from), (__u64)llround(r->to)};
 }
 
-void fault_rule__text(struct chaos_pattern *t, const char *start, const char *pattern)
+void fault_rule__pattern(struct chaos_pattern *t, const char *start, const char *pattern)
 {
 	const size_t before = strcspn(pattern, "*");
 	const char *behind = pattern + before + (pattern[before] == '*');

@@ -121,7 +121,7 @@ struct chaos_probability fault_rule__probability(const struct probability *c);
 /*
  * Writes @start and @pattern, which has at most one `*`, to @t. The caller ensures that they fit.
  */
-void fault_rule__text(struct chaos_pattern *t, const char *start, const char *pattern);
+void fault_rule__pattern(struct chaos_pattern *t, const char *start, const char *pattern);
 struct chaos_param fault_rule__param(const struct ramp *r);
 
 #endif

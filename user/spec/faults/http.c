@@ -155,7 +155,7 @@ void http__compile(const struct http_match *h, struct chaos_rule *ret)
 	ret->match.proto = IPPROTO_TCP;
 	ret->match.flags |= CHAOS_MATCH_HTTP;
 	snprintf(method, sizeof(method), "%s%s", h->method, *h->method ? " " : "");
-	fault_rule__text(&ret->text, method, *h->path ? h->path : "*");
+	fault_rule__pattern(&ret->text, method, *h->path ? h->path : "*");
 	ret->http.any_method = !*h->method;
 	ret->http.ratio = match__ratio(h->share);
 	if (*h->header)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* manifests.h: how the tests of Chaos Mesh's objects read and begin a manifest. */
+/* manifests.h: helpers that build and parse Chaos Mesh manifests. */
 #ifndef TESTS_MANIFESTS_H
 #define TESTS_MANIFESTS_H
 
@@ -20,7 +20,7 @@
 
 #define S 1000000000LL
 #define META "apiVersion: chaos-mesh.org/v1alpha1\nkind: NetworkChaos\nmetadata: {name: x}\n"
-/* What a spec must have, so that the rest stands at line 4, column 54. */
+/* The required fields of a spec. What follows starts at line 4, column 54. */
 #define SPEC META "spec: {mode: all, selector: {labelSelectors: {a: b}}, "
 
 static inline struct experiment *parse(const char *text)

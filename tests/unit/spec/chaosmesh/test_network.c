@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Manifests of Chaos Mesh: what each field becomes, and what is refused, where. */
+/* Chaos Mesh manifests: the translation of each field, and the errors with their positions. */
 #include "manifests.h"
 
 static struct experiment *parse_spec(const char *rest)
@@ -14,7 +14,7 @@ static struct experiment *parse_spec(const char *rest)
 	"apiVersion: chaos-mesh.org/v1alpha1\nkind: " kind "\nmetadata: {name: x}\n" \
 	"spec: {mode: all, selector: {labelSelectors: {a: b}}, "
 
-/* What the faults of the other kinds do, one on a line. */
+/* Describes the faults of the other kinds, one per line. */
 static void test_kinds(void **state)
 {
 	static const struct {
@@ -69,7 +69,7 @@ static void test_peak(void **state)
 	experiment__free(e);
 }
 
-/* What one fault does, in words. */
+/* Describes one fault. */
 static void test_actions(void **state)
 {
 	static const struct {
@@ -161,7 +161,7 @@ static void test_directions(void **state)
 	}
 }
 
-/* An agent that is started again goes on with what is active then. */
+/* A restarted agent resumes the faults that are active at that time. */
 static void test_kill_is_short(void **state)
 {
 	struct experiment *e = parse(KIND("PodChaos") "action: pod-kill, duration: 10m}");
@@ -172,7 +172,7 @@ static void test_kill_is_short(void **state)
 	experiment__free(e);
 }
 
-/* The endpoint "selected", in words. */
+/* Describes the endpoint "selected". */
 static void test_selectors(void **state)
 {
 	static const struct {
@@ -325,7 +325,7 @@ static void test_schedule(void **state)
 	assert_int_equal(e->faults[0].for_ns, 10 * S);
 	assert_int_equal(e->duration_ns, 720 * 3600 * S);
 	experiment__free(e);
-	/* what is due while one is on is left out */
+	/* Occurrences that are due while one is active are skipped. */
 	e = parse(SCHEDULE("'@every 10s'", "Forbid", ", duration: 12s"));
 	assert_int_equal(e->faults[0].at_ns, 10 * S);
 	assert_int_equal(e->faults[0].every_ns, 20 * S);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Workflows of Chaos Mesh: their steps, checks and tasks, and hostile ones. */
+/* Chaos Mesh Workflows: steps, checks, tasks and hostile input. */
 #include "manifests.h"
 
 static void test_workflow(void **state)
@@ -38,7 +38,7 @@ static void test_workflow(void **state)
 	"criteria: {statusCode: '200-204'}}}}\n"
 
 /*
- * It becomes a probe; only one that may abort has a guard. What follows begins when it has passed.
+ * A StatusCheck becomes a probe, and a guard if it may abort. The next step starts when it passes.
  */
 static void test_status_check(void **state)
 {
@@ -76,7 +76,7 @@ static void test_status_check(void **state)
 	assert_string_equal(e->guards[0].text, "probes[before].verdict == fail");
 	experiment__free(e);
 
-	/* In a cluster a pod asks, by the name that the Service has there. */
+	/* In a cluster, a pod sends the requests to the qualified Service name. */
 	if (experiment__parse_as("f.yaml", text, strlen(text), 1, NULL, &cluster, &e, &err))
 		fail_msg("%s", err.msg);
 	assert_string_equal(e->probes[0].health.exchange.text, "http://web.shop.svc/");
@@ -130,7 +130,7 @@ static void test_task(void **state)
 	experiment__free(e);
 }
 
-/* Each has a name of its own, also if a template is called as a repeated one would be. */
+/* Step names are unique, even if a template has the name that a repeated step would get. */
 static void test_repeated_check(void **state)
 {
 	static const char *const names[] = {"b-2", "b", "b-3"};
@@ -147,10 +147,7 @@ static void test_repeated_check(void **state)
 	experiment__free(e);
 }
 
-/*
- * A tree of templates that doubles at each level, and one that is deep: neither time nor stack
- * without end.
- */
+/* A tree of templates that doubles at each level, and a deep one, use bounded time and stack. */
 static void test_hostile_workflow(void **state)
 {
 	char text[16384] = WORKFLOW;

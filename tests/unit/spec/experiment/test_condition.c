@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Conditions of a Task: what holds, and what is refused with which words. */
+/* Conditions of a Task: their values, and the errors for invalid ones. */
 #include "spec/experiment/condition.h"
 
 #include <errno.h>
@@ -66,7 +66,7 @@ static void test_cases(void **state)
 	assert_int_equal(failed, 0);
 }
 
-/* Parentheses without end must not use the stack without end. */
+/* Deeply nested parentheses must not overflow the stack. */
 static void test_deep(void **state)
 {
 	char text[10001];

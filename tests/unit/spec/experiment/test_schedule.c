@@ -101,17 +101,17 @@ static void test_windows(void **state)
 	check_windows("{at: 10s, partition: {isolate: n1}}", "10000-60000");
 	check_windows("{at: 30s, for: 5s, every: 8s, partition: {isolate: n1}}",
 		      "30000-35000 38000-43000 46000-51000 54000-59000");
-	/* the last one is cut off at the run's end */
+	/* The last window is clipped to the run. */
 	check_windows("{at: 40s, for: 5s, every: 9s, partition: {isolate: n1}}",
 		      "40000-45000 49000-54000 58000-60000");
-	/* one that would begin at the end does not */
+	/* A window that would start at the end of the run is omitted. */
 	check_windows("{at: 40s, for: 5s, every: 10s, partition: {isolate: n1}}",
 		      "40000-45000 50000-55000");
 	check_windows("{at: 1s, for: 1s, every: 2s, times: 3, partition: {isolate: n1}}",
 		      "1000-2000 3000-4000 5000-6000");
 	check_windows("{at: 57s, for: 1s, every: 1s, partition: {isolate: n1}}",
 		      "57000-58000 58000-59000 59000-60000");
-	/* fixed ranges flap like a clock; `for` bounds the whole */
+	/* Fixed durations flap periodically, and `for` bounds the total. */
 	check_windows("{at: 10s, for: 5s, flap: {down: 1s, up: 1s}, partition: {isolate: n1}}",
 		      "10000-11000 12000-13000 14000-15000");
 	check_windows("{at: 10s, flap: {down: 4s, up: 1s}, times: 2, partition: {isolate: n1}}",
@@ -139,7 +139,7 @@ static void test_many_windows(void **state)
 	experiment__free(e);
 }
 
-/* Draws stay in their ranges, cover them, repeat under the seed and differ under another. */
+/* Samples stay in their ranges and cover them. They depend only on the seed. */
 static void test_flap(void **state)
 {
 	static const char fault[] =
@@ -180,7 +180,7 @@ static void test_flap(void **state)
 		experiment__free(c);
 	}
 	assert_true(differs);
-	/* some 2,000 draws reach the outer 5 % of the range */
+	/* About 2,000 samples reach the outer 5% of the range. */
 	assert_true(shortest < 575 * MS && longest > 1925 * MS);
 }
 
@@ -283,9 +283,9 @@ static void test_sides_of_names(void **state)
 }
 
 /*
- * Jepsen's majorities-ring: every node sees a majority, itself included, and no two the same one. More:
- * the relation is symmetric and no node sees more than a majority needs, but the one that arithmetic forces
- * when neither the number of nodes nor that of a majority's others is even.
+ * Jepsen's majorities-ring: every node sees a majority, itself included, and no two the same one.
+ * More: the relation is symmetric and no node sees more than a majority needs, but the one that
+ * arithmetic forces when neither the number of nodes nor that of a majority's others is even.
  */
 static void test_ring(void **state)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* When steps begin and end, with the results that are known. */
+/* The start and end times of steps, given the results so far. */
 #include "spec/experiment/experiment.h"
 #include "lib/clock.h"
 
@@ -20,7 +20,7 @@
 	"  faults: [{name: cut, after: {step: cut}, for: 10s, partition: {isolate: a}}]\n"  \
 	"  steps:\n"
 
-/* A serial Workflow: a check, then a task whose parts depend on its result, then a cut. */
+/* A serial Workflow: a check, a task whose children depend on its result, and a partition. */
 static const char text[] =
 	HEAD "    - {name: all, run: serial, for: 90s}\n"
 	     "    - {name: ready, in: all, run: check, for: 30s, must_pass: true}\n"
@@ -70,7 +70,7 @@ static void test_waits(void **state)
 	assert_int_equal(t[READY].deadline_ns, 30 * S);
 	assert_true(t[VERIFY].start_ns == STEP_TIME_UNKNOWN &&
 		    t[CUT].start_ns == STEP_TIME_UNKNOWN);
-	/* It had to pass: nothing follows it, even after its time. */
+	/* The check had to pass, so nothing follows it, even after its timeout. */
 	t = times("{}", 40 * S);
 	assert_true(t[VERIFY].start_ns == STEP_TIME_UNKNOWN);
 	t = times("{\"ready\": {\"atMs\": 4000, \"passed\": false}}", 5 * S);
@@ -93,7 +93,7 @@ static void test_goes_on(void **state)
 	assert_int_equal(t[CUT].start_ns, 12 * S);
 	assert_int_equal(t[ALL].end_ns, 22 * S);
 
-	/* Nothing of it runs, or it comes too late: the next step follows. */
+	/* If no branch runs, or the result comes too late, the next step follows. */
 	t = times("{" PASSED ", \"verify\": {\"atMs\": 9000, \"next\": []}}", 9 * S);
 	assert_int_equal(t[CUT].start_ns, 9 * S);
 	t = times("{" PASSED ", \"verify\": {\"atMs\": 88000, \"next\": [\"good\"]}}", 88 * S);
@@ -111,7 +111,7 @@ static void test_latest(void **state)
 	assert_int_equal(t[ALL].end_ns, 90 * S);
 }
 
-/* Anybody who may write a status can write what he likes there. */
+/* Results are untrusted: anyone who may update the status controls them. */
 static void test_hostile(void **state)
 {
 	const struct step_time *t = times(

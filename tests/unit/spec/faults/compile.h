@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* compile.h: a fault of an experiment, and the rule that it becomes. */
+/* compile.h: helpers that compile a fault to a kernel rule. */
 #ifndef TEST_FAULTS_COMPILE_H
 #define TEST_FAULTS_COMPILE_H
 
@@ -28,7 +28,7 @@ struct compiled {
 	int16_t *table;
 };
 
-/* As the parser leaves it where nothing was said. */
+/* A fault with the parser's defaults. */
 static inline struct fault fault_of(unsigned int parts)
 {
 	struct fault f = {.types = parts};

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_compile.c: each fault of an experiment as the rule that the packet path evaluates. */
+/* test_compile.c: compiles each fault type to the rule that the data path evaluates. */
 #include "unit/spec/faults/compile.h"
 
 /* --- what has a probability ------------------------------------------------------------------- */
 
-static void a_chance_is_in_32_bits(void **state)
+static void probability_is_fixed_point(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
 	struct compiled d;
@@ -17,11 +17,11 @@ static void a_chance_is_in_32_bits(void **state)
 	assert_int_equal(d.rule.loss.probability.correlation, ONE / 4);
 	assert_int_equal(d.rule.loss.n_states | d.rule.loss.every | d.rule.loss.first, 0);
 	f.loss.probability.p = still(0.01);
-	/* The nearest, within 2^-33. */
+	/* Rounds to nearest, within 2^-33. */
 	assert_param(made(&f).rule.loss.probability.p, 42949673, 42949673);
 }
 
-static void each_has_its_own(void **state)
+static void probabilities_are_independent(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_DUPLICATE | CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN);
 	struct chaos_rule r;
@@ -112,8 +112,8 @@ static void chains(void **state)
 	assert_chain(&f, &from, &to);
 }
 
-/* A model that cannot be, at either end of the ramp, is refused with its place. */
-static void a_chain_that_cannot_be(void **state)
+/* A model that is invalid at either end of the ramp is rejected with its position. */
+static void invalid_markov_chain(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
 
@@ -229,8 +229,8 @@ static struct fault table_fault(const char *table)
 	return f;
 }
 
-/* Beside the experiment, or where an absolute path says. */
-static void a_table_of_its_own(void **state)
+/* The path is absolute, or relative to the experiment file. */
+static void custom_distribution_table(void **state)
 {
 	struct fault f = table_fault("own.dist");
 	_dir_ struct directory dir;
@@ -255,8 +255,8 @@ static void a_table_of_its_own(void **state)
 	}
 }
 
-/* An experiment in the current directory has a name without one. */
-static void a_table_here(void **state)
+/* The path of an experiment in the current directory has no slash. */
+static void table_in_current_directory(void **state)
 {
 	struct fault f = table_fault("own.dist");
 	struct compiled d = {0};
@@ -275,7 +275,7 @@ static void a_table_here(void **state)
 	free(d.table);
 }
 
-static void a_bad_table_says_where(void **state)
+static void bad_table_reports_position(void **state)
 {
 	struct fault f = table_fault("own.dist");
 	_dir_ struct directory dir;
@@ -366,7 +366,7 @@ static void mtu(void **state)
 	assert_int_equal(made(&f).rule.mtu.icmp, 1);
 }
 
-/* 65,536 steps, of a length above 0: the packet path divides by it. */
+/* There are 65,536 steps. Their length is not 0, because the data path divides by it. */
 static void ramps(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
@@ -381,7 +381,10 @@ static void ramps(void **state)
 
 /* --- partition -------------------------------------------------------------------------------- */
 
-/* At the hook, unless only the line can tell its packets: there it is a loss of all. */
+/*
+ * A partition drops at the hook. If its match needs wire packets, it is 100% loss in the delay
+ * line.
+ */
 static void partitions(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_PARTITION);
@@ -411,17 +414,17 @@ static void partitions(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(a_chance_is_in_32_bits),
-		cmocka_unit_test(each_has_its_own),
+		cmocka_unit_test(probability_is_fixed_point),
+		cmocka_unit_test(probabilities_are_independent),
 		cmocka_unit_test(counted_losses),
 		cmocka_unit_test(chains),
-		cmocka_unit_test(a_chain_that_cannot_be),
+		cmocka_unit_test(invalid_markov_chain),
 		cmocka_unit_test(delays),
 		cmocka_unit_test(reorder),
 		cmocka_unit_test(a_correlation_of_one_is_refused),
-		cmocka_unit_test(a_table_of_its_own),
-		cmocka_unit_test(a_table_here),
-		cmocka_unit_test(a_bad_table_says_where),
+		cmocka_unit_test(custom_distribution_table),
+		cmocka_unit_test(table_in_current_directory),
+		cmocka_unit_test(bad_table_reports_position),
 		cmocka_unit_test(rate),
 		cmocka_unit_test(reset),
 		cmocka_unit_test(reject),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_match.c: which packets a fault is for, as the packet path compares them. */
+/* test_match.c: compiles `match` to the filter that the data path evaluates. */
 #include "unit/spec/faults/compile.h"
 
 static void match_all(void **state)
@@ -47,7 +47,7 @@ static void matches(void **state)
 	assert_int_equal(m.dscp, 46);
 	assert_int_equal(m.nth, 4);
 	assert_int_equal(m.first, 10);
-	/* Either end of the range makes it one; dscp 0 is a value. */
+	/* Either bound enables the length filter, and DSCP 0 is a valid value. */
 	f.match.length_lo = 0;
 	f.match.dscp = 0;
 	assert_int_equal(made(&f).rule.match.flags, CHAOS_MATCH_LENGTH | CHAOS_MATCH_DSCP);
@@ -83,8 +83,8 @@ static struct chaos_match match_of(const char *ports, const char *not_ports)
 	return made(&f).rule.match;
 }
 
-/* A list with the ports of all clients means the services that it leaves out. */
-static void ports_of_services(void **state)
+/* A list that covers all ephemeral ports is compiled as its complement. */
+static void server_ports(void **state)
 {
 	struct port_range but_8080[] = {{8081, 65535}, {1, 8079}};
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
@@ -113,7 +113,7 @@ static void ports_of_services(void **state)
 	assert_int_equal(m.port[0].lo, 8080);
 }
 
-static void share_of_connections(void **state)
+static void fraction_of_connections(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
 
@@ -131,8 +131,8 @@ static void share_of_connections(void **state)
 	assert_int_equal(made(&f).rule.match.proto, IPPROTO_TCP);
 }
 
-/* Wire packets are needed to stop at the right byte: only the delay line has them. */
-static void after_so_many_bytes(void **state)
+/* Stopping at the right byte needs wire packets, which only the delay line sees. */
+static void after_n_bytes(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_PARTITION);
 	struct chaos_rule rule;
@@ -146,10 +146,7 @@ static void after_so_many_bytes(void **state)
 	assert_int_equal(rule.match.conn_seed, 42);
 }
 
-/*
- * What the kernel compares: in one text the method and the path, in the other the header in small
- * letters.
- */
+/* The kernel compares one pattern for method and path, and one for the lower-case header. */
 static void http_requests(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_PARTITION);
@@ -180,7 +177,7 @@ static void http_requests(void **state)
 	assert_int_equal(rule.http.ratio, 1U << 31);
 }
 
-/* New: with SYN alone, as an ACK beside it answers the other side; established: without SYN. */
+/* `new` is SYN without ACK, since a SYN-ACK answers the other side. `established` is no SYN. */
 static void connections(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
@@ -206,9 +203,9 @@ int main(void)
 		cmocka_unit_test(match_all),
 		cmocka_unit_test(matches),
 		cmocka_unit_test(too_many_ports),
-		cmocka_unit_test(ports_of_services),
-		cmocka_unit_test(share_of_connections),
-		cmocka_unit_test(after_so_many_bytes),
+		cmocka_unit_test(server_ports),
+		cmocka_unit_test(fraction_of_connections),
+		cmocka_unit_test(after_n_bytes),
 		cmocka_unit_test(http_requests),
 		cmocka_unit_test(connections),
 	};

@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/*
- * errors.h: for test_errors*.c: mistakes in an experiment file, with the exact place and words of
- * each finding.
- */
+/* errors.h: checks the exact position and message of each error in an experiment file. */
 #ifndef TEST_EXPERIMENT_ERRORS_H
 #define TEST_EXPERIMENT_ERRORS_H
 
@@ -26,11 +23,11 @@
 #define LAB HEAD "  duration: 60s\n  lab: {nodes: {n1: {}, n2: {}, n3: {}}}\n"
 #define FAULT LAB "  faults:\n"
 
-struct mistake {
+struct error_case {
 	const char *text, *expected; /* see is_like() */
 };
 
-static inline void expect_findings(const struct mistake *cases, size_t n)
+static inline void expect_errors(const struct error_case *cases, size_t n)
 {
 	for (size_t i = 0; i < n; i++) {
 		struct experiment *e = NULL;

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * An experiment for a cluster: as a file, findings have their place; as an object, the path of the
- * field.
- */
+/* Experiments for a cluster. Errors have a position in a file, and a field path in an object. */
 #include "spec/experiment/experiment.h"
 
 #include <errno.h>
@@ -39,7 +36,7 @@ static void test_places(void **state)
 	struct error err = {0};
 
 	(void)state;
-	/* nobody on this machine knows annotations */
+	/* Annotations are not available outside a cluster. */
 	assert_int_equal(parse(NULL, &e, &err), -EINVAL);
 	assert_string_equal(
 		err.msg,
@@ -60,7 +57,7 @@ static void test_places(void **state)
 	assert_string_equal(e->endpoints[0].selectors[0].value, "shop/app=web");
 	assert_string_equal(e->endpoints[0].selectors[0].path, "spec.endpoints.web");
 	assert_string_equal(e->endpoints[1].selectors[1].path, "spec.endpoints.db[1]");
-	/* its copy is what a node is given */
+	/* A node receives the resolved copy. */
 	mode = (struct experiment_mode){.scope = EXPERIMENT_AGENT};
 	assert_int_equal(experiment__parse_as("g", e->resolved, strlen(e->resolved), 1, NULL, &mode,
 					      &child, &err),
@@ -72,7 +69,7 @@ static void test_places(void **state)
 	experiment__free(e);
 }
 
-/* Services without a namespace are of the object's; all other names stay as they are. */
+/* Bare Service names get the object's namespace. All other names are unchanged. */
 static void test_services(void **state)
 {
 	static const struct {
@@ -119,7 +116,7 @@ static void test_services(void **state)
 		assert_string_equal(e->endpoints[1].selectors[0].value, "dbs.shop.svc");
 		assert_string_equal(e->endpoints[2].selectors[0].value, "dbs2.shop.svc");
 		assert_string_equal(e->endpoints[2].selectors[1].value, "db.example.org");
-		/* the node's copy has the whole names */
+		/* The node's copy has the qualified names. */
 		assert_non_null(strstr(e->resolved, "dbs2.shop.svc"));
 		assert_non_null(strstr(e->resolved, urls[i].expected));
 		experiment__free(e);

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Every kind of mistake in the YAML, the lab, the endpoints and the faults of an experiment; how
- * findings are told.
+ * Errors in the YAML syntax, lab, endpoints and faults of an experiment, and how they are reported.
  */
 #include "errors.h"
 
 /* clang-format off */
-static const struct mistake cases[] = {
+static const struct error_case cases[] = {
 	{"",
 	 "f.yaml:1:1: the file is empty; expected an experiment"},
 	{"a: [1,\n"
@@ -401,10 +400,10 @@ static const struct mistake cases[] = {
 static void test_findings(void **state)
 {
 	(void)state;
-	expect_findings(cases, sizeof(cases) / sizeof(cases[0]));
+	expect_errors(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
-/* As many findings as there is room for, whole lines, in order, and the number of the others. */
+/* Reports as many whole lines as fit, in order, followed by the number of omitted errors. */
 static void test_many_findings(void **state)
 {
 	char text[8192] = HEAD "  duration: 1s\n";
@@ -431,7 +430,7 @@ static void test_many_findings(void **state)
 	assert_int_equal(lines + left, 60);
 }
 
-/* Text from the file cannot break the one-line form. */
+/* Input cannot break the format of one error per line. */
 static void test_no_line_breaks(void **state)
 {
 	static const char text[] = HEAD "  duration: \"1\\n2\\e[31m\"\n";

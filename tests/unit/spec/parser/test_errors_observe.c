@@ -1,12 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Every kind of mistake in what an experiment observes, guards against and expects: systems, roles,
- * workloads.
- */
+/* Errors in systems, role probes, workloads, guards and expectations. */
 #include "errors.h"
 
 /* clang-format off */
-static const struct mistake cases[] = {
+static const struct error_case cases[] = {
 	{LAB "  systems:\n"
 	 "  - {name: redis, command: x, leader: y}\n",
 	 "f.yaml:8:12: `redis` is a built-in system; choose another name"},
@@ -117,7 +114,7 @@ static const struct mistake cases[] = {
 	 "f.yaml:7:21: a role needs `endpoints`"},
 	{LAB "  observe: {roles: [{resource: r, system: redis, endpoints: n1}, {resource: r, system: redis, endpoints: n2}]}\n",
 	 "f.yaml:7:77: a second role of resource `r`; the first is on line 7"},
-	/* workloads on described systems */
+	/* workloads on user-defined systems */
 	{LAB "  systems:\n  - {name: a, workload: {}}\n",
 	 "f.yaml:8:25: a workload without operations; expected one of set, register, cas, counter, queue, lock"},
 	{LAB "  systems:\n  - {name: a, workload: {counter: {inc: {command: x}}}}\n",
@@ -271,7 +268,7 @@ static const struct mistake cases[] = {
 static void test_findings(void **state)
 {
 	(void)state;
-	expect_findings(cases, sizeof(cases) / sizeof(cases[0]));
+	expect_errors(cases, sizeof(cases) / sizeof(cases[0]));
 }
 
 int main(void)

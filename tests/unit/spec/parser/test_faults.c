@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What every fault of a file becomes, in numbers and in words; and what is refused. */
+/* The parsed values and the description of every fault type, and what is rejected. */
 #include "spec/experiment/experiment.h"
 
 #include <errno.h>
@@ -16,7 +16,7 @@
 #define MS 1000000.0
 #define S 1000000000LL
 
-/* The fault stands on line 7, its parts from behind this column on. */
+/* The fault is on line 7, and its keys start after this column. */
 #define HEAD                                                                            \
 	"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n  duration: 60s\n" \
 	"  lab: {nodes: {n1: {}, n2: {}, n3: {}}}\n  faults:\n  - {at: 1s, from: n1, to: n2, "
@@ -99,7 +99,7 @@ static const struct {
 	{"mtu: 1500..500, ramp: 10s", "mtu 1500 to 500 black hole; over 10s"},
 };
 
-/* What is refused: the place counts from the first letter of the fault's own text. */
+/* Invalid faults. Columns are relative to the start of the fault's own text. */
 static const struct {
 	const char *fault;
 	int col;
@@ -219,7 +219,7 @@ static void test_described(void **state)
 		if (strcmp(buf, described[i].words))
 			fail_msg("%s\nis:       %s\nexpected: %s", described[i].fault, buf,
 				 described[i].words);
-		/* whatever the room, no byte past it */
+		/* Nothing is written past the buffer, whatever its size. */
 		for (size_t size = 0; size < strlen(described[i].words); size++) {
 			memset(buf, 'x', sizeof(buf));
 			fault__describe(&e->faults[0], buf, size);
@@ -254,7 +254,7 @@ static void test_refused(void **state)
 	assert_int_equal(wrong, 0);
 }
 
-/* A partition stands alone. */
+/* A partition cannot be combined with other types. */
 static void test_partition_alone(void **state)
 {
 	static const char *const parts[] = {
@@ -355,8 +355,8 @@ static void test_models(void **state)
 	}
 }
 
-/* A ramp is of one fault: it says nothing about the next one. */
-/* Faults of processes, after events. */
+/* A ramp in one fault does not affect the next. */
+/* Process faults, triggered by events. */
 static void test_processes(void **state)
 {
 	static const char text[] =
@@ -402,8 +402,7 @@ static void test_ramp_of_the_next(void **state)
 }
 
 /*
- * A fault inside what another one takes whole, in time and place, is a mistake; beside it, it is
- * none.
+ * A fault is an error if another drops all its packets for its whole duration, but not otherwise.
  */
 static void test_conflicts(void **state)
 {

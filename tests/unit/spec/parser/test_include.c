@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* `systems: FILE`: files that are right, that are not there, and that are no systems. */
+/* `systems: FILE`, with valid, missing and malformed files. */
 #include "spec/experiment/experiment.h"
 #include "lib/cleanup.h"
 
@@ -17,7 +17,7 @@
 	"  lab: {nodes: {a: {}, b: {}}}\n"    \
 	"  faults: [{at: 1ms, for: 1ms, partition: {isolate: a}}]\n"
 
-/* Stands for a directory of files. */
+/* A fake directory. */
 static const struct {
 	const char *path, *text;
 } files[] = {
@@ -93,7 +93,7 @@ static void test_files(void **state)
 		for (size_t k = 0; k < e->n_systems; k++)
 			strcat(strcat(names, e->systems[k].name), " ");
 		assert_string_equal(cases[i].names, names);
-		/* What the run directory keeps needs no file. */
+		/* The resolved copy does not depend on the included files. */
 		if (experiment__parse("g", e->resolved, strlen(e->resolved), 1, &again, &err))
 			fail_msg("%s\n%s", err.msg, e->resolved);
 		assert_int_equal(e->n_systems, again->n_systems);
@@ -171,7 +171,7 @@ static void test_too_many(void **state)
 	assert_int_equal(EXPERIMENT_MAX_FILES, n_read);
 }
 
-/* A text without a directory names no file. */
+/* Input without an experiment_source cannot include files. */
 static void test_no_source(void **state)
 {
 	static const char text[] = HEAD "  systems: two.yaml\n";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What a good file becomes, and that its resolved copy is the same experiment. */
+/* Valid files parse to the expected experiment, and their resolved copy is equivalent. */
 #include "spec/experiment/experiment.h"
 #include "lib/template.h"
 
@@ -28,7 +28,7 @@ static struct experiment *parse(const char *text)
 	return e;
 }
 
-/* The documented example, as far as this version has it. */
+/* The example from the documentation. */
 static const char example[] =
 	"apiVersion: netchaos.dev/v1alpha1\n"
 	"kind: Experiment\n"
@@ -237,7 +237,7 @@ static void test_resolved(void **state)
 
 	(void)state;
 	check_example(again);
-	/* lines have moved; the text is a fixed point */
+	/* Line numbers differ, but resolving again gives the same text. */
 	assert_string_equal(again->resolved, e->resolved);
 	assert_non_null(strstr(e->resolved, "  seed: 42\n"));
 	experiment__free(again);
@@ -247,7 +247,7 @@ static void test_resolved(void **state)
 #define HEAD "apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\n"
 #define LAB "  lab: {nodes: {n1: {}, n2: {}, n3: {}, n4: {}, n5: {}}}\n"
 
-/* Seed and name are filled in, and the copy draws what the original drew. */
+/* Seed and name are filled in, and the copy makes the same random choices as the original. */
 static void test_filled_in(void **state)
 {
 	static const char text[] = HEAD "spec:\n  duration: 10s\n" LAB "  faults:\n"
@@ -279,7 +279,7 @@ static void test_filled_in(void **state)
 		assert_string_equal(e->faults[2].to.names[j], again->faults[2].to.names[j]);
 		assert_string_not_equal(e->faults[2].to.names[j], e->faults[2].from.names[0]);
 	}
-	/* another seed draws otherwise, at least once in a few */
+	/* Another seed gives a different sample, at least once in a few tries. */
 	for (uint64_t seed = 1; seed < 10; seed++) {
 		struct experiment *o = NULL;
 
@@ -293,7 +293,7 @@ static void test_filled_in(void **state)
 	experiment__free(e);
 }
 
-/* Each of the five is drawn about as often: 2 of 5 over 1,000 seeds is 400, sigma 15.5. */
+/* Sampling is uniform: 2 of 5 over 1,000 seeds gives 400 each, with sigma 15.5. */
 static void test_random_is_fair(void **state)
 {
 	static const char text[] = HEAD "spec:\n  duration: 10s\n" LAB
@@ -345,7 +345,7 @@ static void test_aliases(void **state)
 	experiment__free(e);
 }
 
-/* A file of a kilobyte that would be gigabytes written out. */
+/* A file of one kilobyte whose aliases would expand to gigabytes. */
 static void test_billion_laughs(void **state)
 {
 	char text[2048] = HEAD "spec:\n  a: &a [x, x, x, x, x, x, x, x, x, x]\n";
@@ -402,7 +402,7 @@ static void test_expand(void **state)
 	assert_null(template__expand("${}", lookup, arg, NULL));
 }
 
-/* How many operations read, where nobody says it; a log is not asked for one value. */
+/* The default fraction of reads. A log does not support reading a single value. */
 static void test_default_reads(void **state)
 {
 	struct experiment *e =

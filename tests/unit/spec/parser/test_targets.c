@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What selectors of a file look for: each kind, excludes, findings, and the copy that replays. */
+/*
+ * Selectors in a file: each kind, excludes, errors, and the round trip through the resolved copy.
+ */
 #include "spec/experiment/experiment.h"
 #include "lib/rng.h"
 
@@ -18,7 +20,7 @@
 	"apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nmetadata: {name: t}\nspec:\n" \
 	"  duration: 60s\n  lab: {nodes: {n1: {}, n2: {}}}\n  endpoints:\n    a: "
 #define TAIL "\n  faults: [{at: 1s, partition: {isolate: n1}}]\n"
-#define A 2 /* its index among the endpoints: the nodes stand first */
+#define A 2 /* its endpoint index; lab nodes come first */
 
 static struct experiment *parse(const char *selector, struct error *err)
 {
@@ -31,7 +33,7 @@ static struct experiment *parse(const char *selector, struct error *err)
 	return e;
 }
 
-/* @e's endpoint is @e's endpoint again when its resolved copy is read. */
+/* The endpoint of @e is unchanged when the resolved copy is parsed. */
 static void check_replays(const struct experiment *e, const char *text)
 {
 	struct experiment *again = NULL;
@@ -198,7 +200,7 @@ static void test_bad(void **state)
 	}
 }
 
-/* Ports and protocols are part of what a selector is; the order of labels is not. */
+/* Ports and protocols distinguish selectors, but the order of labels does not. */
 static void test_union(void **state)
 {
 	struct error err = {0};
@@ -223,7 +225,7 @@ static unsigned int draw(unsigned int n)
 	return (unsigned int)rng__below(&rng, n);
 }
 
-/* A selector as text and as what that must become. */
+/* A selector's YAML and its expected value. */
 struct pair {
 	FILE *f;
 	struct selector_query *t;
@@ -424,7 +426,7 @@ static void some_selector(FILE *f, struct selector *s)
 	fputc('}', f);
 }
 
-/* Whether a finding is due: an exclude stands twice, or excludes everything. */
+/* Whether an error is expected: an exclude is duplicated, or excludes everything. */
 static bool is_contradictory(const struct selector *s)
 {
 	const struct selector_query *x = s->query->excludes;

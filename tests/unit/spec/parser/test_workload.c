@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Workloads: what their options become, and what stands where there are none. Errors are in
- * test_errors.c.
- */
+/* The options of workloads and their defaults. Errors are tested in test_errors_observe.c. */
 #include "spec/experiment/experiment.h"
 #include "lib/clock.h"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* The command line's short selectors. */
+/* Selectors in the command-line syntax. */
 #include "spec/experiment/experiment.h"
 
 #include <errno.h>
@@ -190,7 +190,7 @@ static void test_bad(void **state)
 	}
 }
 
-/* Cut at a whole character, wherever it is cut. */
+/* Truncation never splits a character. */
 static void test_words_are_cut(void **state)
 {
 	struct selector s;
