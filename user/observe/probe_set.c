@@ -79,7 +79,7 @@ static const struct probe_spec *spec_at(const struct experiment *e, size_t i)
 static void configure_request(const struct probe_set *ps, struct instance_probe *pr,
 			      struct probe_config *cfg)
 {
-	const struct health_probe *q = &pr->spec->health;
+	const struct health_probe_spec *q = &pr->spec->health;
 
 	cfg->exchange = &q->exchange;
 	cfg->lookup = instance__lookup;

@@ -104,7 +104,7 @@ static json_t *probes_json(const struct experiment *e)
 
 	for (size_t i = 0; i < e->n_probes; i++) {
 		const struct probe_spec *w = &e->probes[i];
-		const struct health_probe *q = &w->health;
+		const struct health_probe_spec *q = &w->health;
 
 		json_array_append_new(
 			a,

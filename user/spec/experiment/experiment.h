@@ -72,7 +72,7 @@ struct lab_node {
 /* --- observation ------------------------------------------------------------------------------ */
 
 /* The request of a health probe (`observe.probes`). It succeeds or fails, and reports no role. */
-struct health_probe {
+struct health_probe_spec {
 	struct custom_exchange exchange;
 	int64_t at_ns, for_ns; /* when the probe runs; for_ns 0: until the end of the run */
 	char *step;	       /* if set, it runs during this step instead */
@@ -83,9 +83,9 @@ struct probe_spec {
 	char *system; /* a name from systems/system.h, or the name of a custom_system */
 	char **endpoints;
 	size_t n_endpoints;
-	struct probe_config config;	/* the options; url and identity are templates */
-	char *password_ref, *token_ref; /* see experiment__secret() */
-	struct health_probe health;	/* health probes only; @resource is then the name */
+	struct probe_config config;	 /* the options; url and identity are templates */
+	char *password_ref, *token_ref;	 /* see experiment__secret() */
+	struct health_probe_spec health; /* health probes only; @resource is then the name */
 	struct pos pos;
 };
 

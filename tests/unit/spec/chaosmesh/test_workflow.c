@@ -51,7 +51,7 @@ static void test_status_check(void **state)
 		.scope = EXPERIMENT_CLUSTER, .paths = true, .ns = "shop"};
 	struct experiment *e = parse(text);
 	const struct selector_query *t;
-	const struct health_probe *q;
+	const struct health_probe_spec *q;
 	struct error err = {0};
 
 	(void)state;
