@@ -183,7 +183,7 @@ usage_error "jitter above its latency, in order" "the delay cannot be negative" 
 usage_error "a delay beyond the horizon" "more than 1m" inject delay 1s 20s --from netns:"$a"
 usage_error "a rate of 0" "out of range" inject rate 0bit --from netns:"$a"
 usage_error "a fault beside a partition" "chaos: ttl: .ttl. cannot be combined with .partition." inject partition ttl 3 --from netns:"$a" --to netns:"$b"
-usage_error "reset and reject" "answered once" inject reset reject --proto tcp --from netns:"$a"
+usage_error "reset and reject" "only one response" inject reset reject --proto tcp --from netns:"$a"
 usage_error "a ramp of nothing" "chaos: --ramp: .*changes" inject loss 1% --ramp 5s --from netns:"$a"
 usage_error "time without a unit" "not a valid duration" inject delay 30 --from netns:"$a"
 usage_error "no time" "--for takes a time above 0" inject partition --isolate netns:"$a" --for 0

@@ -16,7 +16,7 @@ says "the keys of spec" "^  faults +Faults to inject"
 says "a command" "^Usage: chaos run" run
 says "a key by its whole name" "^lab.nodes.ready.within$" lab.nodes.ready.within
 says "a key by the end of its name" "^lab.nodes.ready.within$" ready.within
-says "its range and default" "A time from .* to .*Default: 10s" ready.within
+says "its range and default" "A duration from .* to .*Default: 10s" ready.within
 says "the systems, with their options" "^  etcd$" system
 says "and checks" "checks: register cas counter$" system
 says "what is inside a key" "^  snaplen +Maximum length captured per packet" observe.capture
