@@ -2,6 +2,7 @@
 #include "lab/failing_disk.h"
 
 #include "lab/init.h"
+#include "lib/process.h"
 
 #include <errno.h>
 #include <linux/audit.h>
@@ -69,10 +70,7 @@ static _Noreturn void answer_main(int line, int file)
 		mmap(NULL, sizeof(*page), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
 	int fds[INIT_FDS];
 
-	/* Close all files: others may wait until the files of the command are closed. */
-	dup2(line, 0);
-	close_range(1, ~0U, 0);
-	if (page != MAP_FAILED && init__receive(0, fds) > 0)
+	if (page != MAP_FAILED && init__receive(line, fds) > 0)
 		answer(fds[0], page);
 	_exit(0);
 }
@@ -82,16 +80,24 @@ bool failing_disk__attach(int page)
 	struct sock_fprog program = {.len = sizeof(filter) / sizeof(*filter), .filter = filter};
 	struct init_request nothing = {0};
 	int line[2], listener, r = -1;
-	long pid;
+	pid_t pid;
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, line))
 		return false;
-	/* CLONE_PARENT: a child of the init. The command does not expect one. */
-	pid = syscall(SYS_clone, CLONE_PARENT | SIGCHLD, 0, 0, 0, 0);
-	if (!pid) {
-		close(line[0]);
+	/*
+	 * The supervisor is a child of the init, because the command does not expect one. It must
+	 * outlive signals to the command, and keep none of its files open: others wait for their
+	 * EOF.
+	 */
+	pid = process__fork(&(struct fork_options){
+		.flags = FORK_RAW_CLONE | FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS,
+		.clone_flags = CLONE_PARENT,
+		.stdio = FORK_STDIO_NULL,
+		.keep_fds = (const int[]){line[1], page},
+		.n_keep_fds = 2,
+	});
+	if (!pid)
 		answer_main(line[1], page);
-	}
 	close(line[1]);
 	listener = pid < 0 ? -1
 			   : (int)syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,

@@ -5,6 +5,7 @@
 #include "lab/spawn.h"
 
 #include "lib/environment.h"
+#include "lib/process.h"
 #include "lib/privilege.h"
 
 #include <errno.h>
@@ -14,7 +15,6 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/mount.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
@@ -33,24 +33,6 @@ static char *words[INIT_WORDS_MAX + 1];
 static void nothing(int sig)
 {
 	(void)sig;
-}
-
-static void default_signals(void)
-{
-	/* struct kernel_sigaction is at most this large; all zero is SIG_DFL without flags */
-	static const unsigned char dfl[64];
-
-	/* glibc does not set signals 32 and 33, but they are inherited if they are ignored. */
-	for (int sig = 1; sig < NSIG; sig++)
-		syscall(SYS_rt_sigaction, sig, dfl, NULL, 8);
-}
-
-/* Close all descriptors from 3 on, except @keep. */
-static void close_others(int keep)
-{
-	if (keep > 3)
-		close_range(3, (unsigned int)keep - 1, 0);
-	close_range((unsigned int)keep + 1, ~0U, 0);
 }
 
 /* --- a command, in a process of its own ------------------------------------------------------- */
@@ -118,12 +100,9 @@ static bool become(const struct as_user *as)
 	       !syscall(SYS_setresuid, as->uid, as->uid, as->uid);
 }
 
-/* The command inherits stdin from the init: /dev/null. */
 static _Noreturn void command_main(const char *dir, const struct as_user *as,
 				   const int fds[INIT_FDS])
 {
-	sigset_t none;
-
 	tell(fds[INIT_FD_BIRTH], BIRTH_THERE);
 	/*
 	 * Do this before the command enters the node's namespace. It starts a process that must not
@@ -131,7 +110,6 @@ static _Noreturn void command_main(const char *dir, const struct as_user *as,
 	 */
 	if (inbox.req.disk_may_fail && !failing_disk__attach(fds[INIT_FD_DISK]))
 		give_up(fds[INIT_FD_BIRTH], BIRTH_FAILING);
-	setsid();
 	if (setns(fds[INIT_FD_NETNS], CLONE_NEWNET))
 		give_up(fds[INIT_FD_BIRTH], BIRTH_NETNS);
 	mount_proc();
@@ -143,12 +121,6 @@ static _Noreturn void command_main(const char *dir, const struct as_user *as,
 	/* As the new user: one who cannot enter the directory cannot open its files either. */
 	if (chdir(dir))
 		give_up(fds[INIT_FD_BIRTH], BIRTH_DIR);
-	if (dup2(fds[INIT_FD_LOG], 1) < 0 || dup2(fds[INIT_FD_LOG], 2) < 0)
-		give_up(fds[INIT_FD_BIRTH], BIRTH_FILES);
-	close_others(fds[INIT_FD_BIRTH]);
-	default_signals();
-	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
 	add_environment(inbox.req.n_environment);
 	execvp(words[inbox.req.n_environment], words + inbox.req.n_environment);
 	give_up(fds[INIT_FD_BIRTH], BIRTH_EXEC);
@@ -267,42 +239,27 @@ static void start(ssize_t len, const int fds[INIT_FDS])
 	const char *end = inbox.bytes + len;
 	char *s = inbox.req.text;
 	uint32_t n = 0;
-	long pid;
+	pid_t pid;
 
 	while (n < inbox.req.n_words && n < INIT_WORDS_MAX && s < end) {
 		s += strlen(s) + 1;
 		words[n++] = s;
 	}
 	words[n] = NULL;
-	/* fork() without glibc's handlers, which must not run on a copied heap. */
-	pid = syscall(SYS_clone, SIGCHLD, 0, 0, 0, 0);
+	/* The descriptors that are kept are close-on-exec. */
+	pid = process__fork(&(struct fork_options){
+		.flags = FORK_RAW_CLONE | FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS,
+		.stdio = FORK_STDIO(STDIN_FILENO, fds[INIT_FD_LOG], fds[INIT_FD_LOG]),
+		.keep_fds = fds,
+		.n_keep_fds = INIT_FDS,
+		.failure_status = 127,
+	});
 	if (pid == 0)
 		command_main(inbox.req.text, &inbox.req.as, fds);
-	if (pid < 0)
+	if (pid < 0) {
+		errno = -pid;
 		tell(fds[INIT_FD_BIRTH], BIRTH_FORK);
-}
-
-static void forget_caller(int *line)
-{
-	struct sigaction chld = {.sa_handler = nothing};
-	int null;
-
-	default_signals();
-	sigaction(SIGCHLD, &chld, NULL);
-	prctl(PR_SET_NAME, "chaos-lab");
-	setsid();
-	if (chdir("/"))
-		_exit(1);
-	/* Do not keep the caller's terminal or pipe open. */
-	*line = fcntl(*line, F_DUPFD_CLOEXEC, 3);
-	null = open("/dev/null", O_RDWR | O_CLOEXEC);
-	if (*line < 0 || null < 0)
-		_exit(1);
-	for (int fd = 0; fd < 3; fd++)
-		dup2(null, fd);
-	close_others(*line);
-	/* If the caller has died already, its end of the socket is closed. */
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
+	}
 }
 
 /* Reap all children that have exited, and report them. 0 if no child is left. */
@@ -338,7 +295,7 @@ _Noreturn void init__main(int line)
 	sigset_t none;
 	ssize_t n;
 
-	forget_caller(&line);
+	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = nothing}, NULL);
 	tell_namespace(line);
 	environ = environment__caller();
 	/*

@@ -6,6 +6,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
+#include "lib/process.h"
 #include "lib/wait.h"
 
 #include <fcntl.h>
@@ -25,26 +26,33 @@
 static int start_init(struct pidns *ns)
 {
 	_cleanup_close_ int theirs = -1;
-	sigset_t all, old;
 	int pair[2];
-	long pid;
+	pid_t pid;
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
 		return -errno;
 	ns->line = pair[0];
-	theirs = pair[1];
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &old);
-	/* fork() into a new pid namespace; the caller's other children are not affected. */
-	pid = syscall(SYS_clone, CLONE_NEWPID | SIGCHLD, 0, 0, 0, 0);
+	/* It must not have the number of a standard stream, which the init replaces. */
+	theirs = fcntl(pair[1], F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+	safe_close(pair[1]);
+	if (theirs < 0)
+		return -errno;
+	/* If we die before the death signal is armed, the init sees EOF on its socket. */
+	pid = process__fork(&(struct fork_options){
+		.flags = FORK_RAW_CLONE | FORK_RESET_SIGNALS | FORK_BLOCK_SIGNALS |
+			 FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_CHDIR_ROOT,
+		.clone_flags = CLONE_NEWPID,
+		.name = "chaos-lab",
+		.death_signal = SIGKILL,
+		.stdio = FORK_STDIO_NULL,
+		.keep_fds = &theirs,
+		.n_keep_fds = 1,
+	});
+	if (pid < 0)
+		return pid;
 	if (pid == 0)
 		init__main(theirs);
-	if (pid < 0)
-		pid = -errno;
-	pthread_sigmask(SIG_SETMASK, &old, NULL);
-	if (pid < 0)
-		return (int)pid;
-	ns->init = (pid_t)pid;
+	ns->init = pid;
 	return 0;
 }
 
@@ -123,7 +131,6 @@ static const char *const step_names[] = {
 	[BIRTH_NETNS] = "cannot enter its network namespace",
 	[BIRTH_USER] = "cannot become its user",
 	[BIRTH_DIR] = "cannot enter its directory",
-	[BIRTH_FILES] = "cannot open its files",
 	[BIRTH_EXEC] = "cannot execute",
 	[BIRTH_DISK] = "cannot change the disk",
 	[BIRTH_FAILING] = "cannot let its disk fail (seccomp)",

@@ -4,14 +4,13 @@
 #include "lib/cleanup.h"
 #include "lib/confine.h"
 #include "lib/file.h"
-#include "lib/inherit.h"
 #include "lib/log.h"
+#include "lib/process.h"
 #include "lib/text.h"
 
 #include <fcntl.h>
 #include <signal.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 
@@ -33,20 +32,11 @@ static void be_modest(int more_nice)
 	(void)!nice(more_nice);
 }
 
-static _Noreturn void work(job_fn *fn, void *arg, const char *directory, int nice, int fd,
-			   pid_t parent)
+static _Noreturn void work(job_fn *fn, void *arg, const char *directory, int nice, int fd)
 {
 	json_t *result;
 
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != parent)
-		_exit(1);
-	setsid();
-	inherit__no_signals();
 	signal(SIGPIPE, SIG_IGN);
-	log__forked();
-	if (inherit__only(&fd, 1))
-		_exit(1);
 	be_modest(nice);
 	if (confine(&directory, 1))
 		_exit(1);
@@ -59,23 +49,26 @@ int job__start(job_fn *fn, void *arg, const char *directory, int nice, struct jo
 {
 	_cleanup_free_ struct job *j = xcalloc(1, sizeof(*j));
 	const int room = TELL_MAX;
-	pid_t parent = getpid();
 	int fds[2];
 
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) < 0)
 		return -errno;
 	/* Without CAP_NET_ADMIN the buffer stays at some 200 KB. */
 	setsockopt(fds[0], SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
-	j->pid = fork();
+	j->pid = process__fork(&(struct fork_options){
+		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_LOG | FORK_CLOSE_FDS |
+			 FORK_UNMAP_BPF,
+		.death_signal = SIGKILL,
+		.keep_fds = &fds[1],
+		.n_keep_fds = 1,
+	});
 	if (j->pid < 0) {
-		int r = -errno;
-
 		close(fds[0]);
 		close(fds[1]);
-		return r;
+		return j->pid;
 	}
 	if (!j->pid)
-		work(fn, arg, directory, nice, fds[1], parent);
+		work(fn, arg, directory, nice, fds[1]);
 	close(fds[1]);
 	j->fd = fds[0];
 	fcntl(j->fd, F_SETFL, O_NONBLOCK);

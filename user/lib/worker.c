@@ -3,9 +3,9 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/confine.h"
-#include "lib/inherit.h"
 #include "lib/log.h"
 #include "lib/netns.h"
+#include "lib/process.h"
 #include "lib/privilege.h"
 #include "lib/wait.h"
 
@@ -50,46 +50,32 @@ static int enter(int netns_fd, struct error *err)
 	return r ? err__set(err, r, "entering the network namespace: %s", strerror(-r)) : 0;
 }
 
-/* Keep messages of libraries and servers away from the terminal. */
-static int leave_terminal(void)
+static int setup(const struct worker_job *job, struct error *err)
 {
-	int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+	int r = enter(job->netns_fd, err);
 
-	log__forked();
-	setsid();
-	return null < 0 || dup2(null, STDIN_FILENO) < 0 || dup2(null, STDOUT_FILENO) < 0 ? -errno
-											 : 0;
+	if (r)
+		return r;
+	if (job->open) {
+		r = job->open(job->arg, err);
+		if (r)
+			return r;
+	}
+	return job->runs_commands ? privilege__limit_runner(CAP_BIT(CAP_KILL)) : confine__client();
 }
 
-/* Die when the parent dies. Call it again after a change of the user, which ends this. */
-static void die_with(pid_t parent)
+static _Noreturn void work(const struct worker_job *job, int told, pid_t parent)
 {
-	prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
-	if (getppid() != parent)
-		_exit(1);
-}
-
-static _Noreturn void work(const struct worker *w, const struct worker_job *job, int told,
-			   pid_t parent)
-{
-	const int keep[] = {job->netns_fd, job->keep_fds[0], job->keep_fds[1], w->halt.fd, told};
 	struct error err = {0};
 	int r;
 
-	die_with(parent);
-	prctl(PR_SET_NAME, WORKER_NAME);
 	prctl(PR_SET_TIMERSLACK, TIMER_SLACK_NS, 0, 0, 0);
-	r = leave_terminal();
-	r = r ? r : inherit__only(keep, ARRAY_SIZE(keep));
-	r = r ? r : enter(job->netns_fd, &err);
-	if (!r && job->open)
-		r = job->open(job->arg, &err);
-	if (!r)
-		r = job->runs_commands ? privilege__limit_runner(CAP_BIT(CAP_KILL))
-				       : confine__client();
+	r = setup(job, &err);
 	if (r && !err.msg[0])
 		err__set(&err, r, "giving up privileges: %s", strerror(-r));
-	die_with(parent);
+	/* Changing the user has cleared the parent-death signal. */
+	if (process__set_death_signal(SIGKILL, parent))
+		_exit(1);
 	err.code = r;
 	if (write(told, &err, sizeof(err)) != sizeof(err) || r)
 		_exit(1);
@@ -130,11 +116,32 @@ static void reset(struct worker *w)
 	*w = (struct worker){0};
 }
 
+/*
+ * Signals stay blocked in the worker, because they and their handlers are meant for the caller.
+ * Output of libraries and servers is kept away from the terminal.
+ */
+static pid_t spawn(const struct worker *w, const struct worker_job *job, int told)
+{
+	const int keep[] = {job->netns_fd, job->keep_fds[0], job->keep_fds[1], w->halt.fd, told};
+	const pid_t parent = getpid();
+	pid_t pid = process__fork(&(struct fork_options){
+		.flags = FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_LOG | FORK_CLOSE_FDS |
+			 FORK_UNMAP_BPF,
+		.name = WORKER_NAME,
+		.death_signal = SIGKILL,
+		.stdio = FORK_STDIO(FORK_DEV_NULL, FORK_DEV_NULL, STDERR_FILENO),
+		.keep_fds = keep,
+		.n_keep_fds = ARRAY_SIZE(keep),
+	});
+
+	if (!pid)
+		work(job, told, parent);
+	return pid;
+}
+
 int worker__start(struct worker *w, const struct worker_job *job, struct error *err)
 {
 	_cleanup_close_ int heard = -1, told = -1;
-	pid_t parent = getpid();
-	sigset_t all, old;
 	int p[2], r;
 
 	if (pipe2(p, O_CLOEXEC) < 0)
@@ -142,14 +149,8 @@ int worker__start(struct worker *w, const struct worker_job *job, struct error *
 	heard = p[0];
 	told = p[1];
 	*w = (struct worker){.pidfd = -1, .halt.fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-	/* Block signals in the worker: they are for the caller, and so are the handlers. */
-	sigfillset(&all);
-	pthread_sigmask(SIG_SETMASK, &all, &old);
-	w->pid = w->halt.fd < 0 ? -1 : fork();
-	if (!w->pid)
-		work(w, job, told, parent);
-	r = w->pid < 0 ? -errno : 0;
-	pthread_sigmask(SIG_SETMASK, &old, NULL);
+	w->pid = w->halt.fd < 0 ? -errno : spawn(w, job, told);
+	r = w->pid < 0 ? w->pid : 0;
 	if (!r) {
 		w->pidfd = pidfd_open(w->pid, 0);
 		r = w->pidfd < 0 ? -errno : 0;

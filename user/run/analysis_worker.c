@@ -6,13 +6,13 @@
 #include "lib/clock.h"
 #include "lib/job.h"
 #include "lib/log.h"
+#include "lib/process.h"
 #include "lib/worker.h"
 #include "record/reader/history.h"
 #include "report/report.h"
 
 #include <poll.h>
 #include <string.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 
 enum {
@@ -68,20 +68,13 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 static void evaluate(struct analysis_worker *a, const char *line)
 {
 	int64_t start = clock__now();
-	pid_t parent = getpid();
 	json_t *hits;
 
 	a->results->fired = -1;
-	a->evaluator = fork();
+	/* The sandbox forbids kill(), so the kernel must terminate it when the parent exits. */
+	a->evaluator = process__fork(&(struct fork_options){.death_signal = SIGKILL});
 	if (a->evaluator)
 		return;
-	/*
-	 * The confined parent may not kill it (lib/confine.h), so the kernel does when the parent
-	 * exits.
-	 */
-	prctl(PR_SET_PDEATHSIG, SIGKILL);
-	if (getppid() != parent)
-		_exit(1);
 	if (nice(10) < 0)
 		log_debug("guards are evaluated at normal priority");
 	hits = json_loads(line, 0, NULL);

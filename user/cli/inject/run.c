@@ -4,6 +4,7 @@
 #include "cli/inject/run.h"
 #include "lib/hits.h"
 #include "lib/json.h"
+#include "lib/process.h"
 
 #include <fcntl.h>
 #include <string.h>
@@ -150,8 +151,9 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 
 	warn_idle(e, how);
 	fflush(stdout);
-	if (pipe2(fds, O_CLOEXEC) < 0 || (pid = fork()) < 0)
-		return cli__error(EXIT_RUNTIME, "--detach: %s", strerror(errno));
+	pid = pipe2(fds, O_CLOEXEC) < 0 ? -errno : process__fork(&(struct fork_options){0});
+	if (pid < 0)
+		return cli__error(EXIT_RUNTIME, "--detach: %s", strerror(-pid));
 	if (!pid) {
 		safe_close(fds[0]);
 		opts->stop = cli__catch_signals(&opts->wake_fd);

@@ -8,11 +8,11 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/file.h"
+#include "lib/process.h"
 
 #include <poll.h>
 #include <string.h>
 #include <sys/pidfd.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 
 #define COMMAND_WORDS 8
@@ -53,26 +53,9 @@ static void here__free(struct pool *p)
 	free(h);
 }
 
-/* In the child, after fork(): only system calls. */
-static void run_child(const char *exe, char *const *argv, int null, int log, pid_t parent)
-{
-	static const int signals[] = {SIGINT, SIGTERM, SIGHUP, SIGPIPE, SIGXFSZ};
-
-	for (size_t i = 0; i < ARRAY_SIZE(signals); i++)
-		signal(signals[i], SIG_DFL);
-	/* Ctrl-C in the terminal must reach only the parent, which then ends the runs in order. */
-	setpgid(0, 0);
-	prctl(PR_SET_PDEATHSIG, SIGTERM);
-	if (getppid() != parent || dup2(null, 0) < 0 || dup2(log, 1) < 0 || dup2(log, 2) < 0)
-		_exit(POOL_FAILED);
-	execv(exe, argv);
-	_exit(POOL_FAILED);
-}
-
 /* Start `chaos run` for @file, with its output in @log. Returns its pid or a negative errno. */
 static pid_t run(const struct here *h, const char *dir, const char *file, int log)
 {
-	_cleanup_close_ int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
 	const pid_t self = getpid();
 	char parent[16];
 	const char *const words[] = {"run",	      "--json", "--out", dir,
@@ -86,10 +69,18 @@ static pid_t run(const struct here *h, const char *dir, const char *file, int lo
 		argv[n++] = (char *)h->chaos[i];
 	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
 		argv[n++] = (char *)words[i];
-	pid = fork();
-	if (!pid)
-		run_child(h->chaos[0], argv, null, log, self);
-	return pid < 0 ? -errno : pid;
+	/* Ctrl-C in the terminal must reach only the parent, which then stops the runs in order. */
+	pid = process__fork(&(struct fork_options){
+		.flags = FORK_RESET_SIGNALS | FORK_NEW_PGRP,
+		.death_signal = SIGTERM,
+		.stdio = FORK_STDIO(FORK_DEV_NULL, log, log),
+		.failure_status = POOL_FAILED,
+	});
+	if (!pid) {
+		execv(h->chaos[0], argv);
+		_exit(POOL_FAILED);
+	}
+	return pid;
 }
 
 static int here__start(struct pool *p, const char *dir, const char *text, size_t id,

@@ -2,14 +2,13 @@
 #include "inject/datapath/grace.h"
 
 #include "lib/cleanup.h"
-#include "lib/inherit.h"
+#include "lib/process.h"
 
 #include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -71,18 +70,8 @@ void grace__restore(void)
 static _Noreturn void child(int fd, int ctl, int parent)
 {
 	struct pollfd p = {.fd = ctl, .events = POLLIN}, ended = {.fd = parent, .events = POLLIN};
-	const int own[] = {fd, ctl, parent};
-	sigset_t all;
 	char on = 0;
 
-	sigfillset(&all);
-	sigprocmask(SIG_SETMASK, &all, NULL);
-	prctl(PR_SET_NAME, "chaos-grace", 0, 0, 0);
-	setsid();
-	if (inherit__only(own, ARRAY_SIZE(own)) || chdir("/"))
-		_exit(1);
-	/* Who reads the controller's output must not wait for this process. */
-	close_range(STDIN_FILENO, STDERR_FILENO, 0);
 	for (;;) {
 		ssize_t n;
 
@@ -117,7 +106,15 @@ struct grace *grace__open(void)
 
 	if (fd < 0 || self < 0 || socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sv) < 0)
 		return NULL;
-	g->pid = fork();
+	/* Whoever reads the controller's output must not have to wait for this process. */
+	g->pid = process__fork(&(struct fork_options){
+		.flags = FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_UNMAP_BPF |
+			 FORK_CHDIR_ROOT,
+		.name = "chaos-grace",
+		.stdio = FORK_STDIO_NULL,
+		.keep_fds = (const int[]){fd, sv[1], self},
+		.n_keep_fds = 3,
+	});
 	if (!g->pid)
 		child(fd, sv[1], self);
 	close(sv[1]);

@@ -4,7 +4,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/inherit.h"
+#include "lib/process.h"
 #include "lib/privilege.h"
 #include "lib/rtnl.h"
 #include "lib/wait.h"
@@ -171,24 +171,11 @@ static int room__init(struct tapq_room *room, int tap_fd, const struct tapq_limi
 
 /* --- the process ------------------------------------------------------------------------------ */
 
-/* Close all descriptors of the controller: its pipes, BPF links and namespaces. */
-static int keep_own_fds(const struct tapq_loop *l)
-{
-	const int own[] = {l->tap, l->ctl, l->timer};
-	int null = open("/dev/null", O_RDWR | O_CLOEXEC);
-
-	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
-		if (dup2(null, fd) < 0)
-			return -errno;
-	return inherit__only(own, ARRAY_SIZE(own));
-}
-
 /* Only the controller ends this process, after it has detached its programs: no signal does. */
 static void set_signals(void)
 {
 	static const int ignored[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGTSTP};
 
-	inherit__no_signals();
 	for (size_t i = 0; i < ARRAY_SIZE(ignored); i++)
 		signal(ignored[i], SIG_IGN);
 }
@@ -225,16 +212,9 @@ static void stay_on_this_cpu(void)
 	sched_setaffinity(0, sizeof(set), &set);
 }
 
-static _Noreturn void child(struct tapq_loop *l, pid_t parent)
+static _Noreturn void child(struct tapq_loop *l)
 {
-	prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
-	if (getppid() != parent)
-		_exit(0);
-	prctl(PR_SET_NAME, "chaos-hold", 0, 0, 0);
-	setsid();
 	set_signals();
-	if (keep_own_fds(l) || chdir("/"))
-		_exit(1);
 	raise_priority();
 	stay_on_this_cpu();
 	/* It reads packets of others. Its three descriptors are enough for that. */
@@ -264,15 +244,23 @@ static void kill_and_reap(int pidfd)
 
 static int spawn(struct tapq *h, struct tapq_loop *l, int ctl_there)
 {
-	pid_t self = getpid();
+	const int own[] = {l->tap, ctl_there, l->timer};
 
 	l->ctl = ctl_there;
 	l->stats = h->stats;
-	h->pid = fork();
+	h->pid = process__fork(&(struct fork_options){
+		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_UNMAP_BPF |
+			 FORK_CHDIR_ROOT,
+		.name = "chaos-hold",
+		.death_signal = SIGKILL,
+		.stdio = FORK_STDIO_NULL,
+		.keep_fds = own,
+		.n_keep_fds = ARRAY_SIZE(own),
+	});
 	if (h->pid < 0)
-		return -errno;
+		return h->pid;
 	if (!h->pid)
-		child(l, self);
+		child(l);
 	h->pidfd = (int)syscall(SYS_pidfd_open, h->pid, 0);
 	/* On failure the process ends, as its socket is closed. */
 	return h->pidfd < 0 ? -errno : 0;

@@ -3,33 +3,23 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/environment.h"
-#include "lib/inherit.h"
+#include "lib/process.h"
 #include "lib/wait.h"
 #include "systems/transport/sock.h"
 
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/pidfd.h>
-#include <sys/prctl.h>
 #include <sys/wait.h>
 
 /* Runs in the child of a threaded process: only system calls, and glibc's execvp(), are safe. */
-static _Noreturn void child(char *const *argv, char **env, int in, int out, int err, int report,
-			    pid_t parent)
+static _Noreturn void child(char *const *argv, char **env, int report)
 {
-	int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC), e = ESRCH;
+	int e;
 
-	if (err != STDERR_FILENO)
-		setpgid(0, 0);
-	/* If the controller dies, a program that hangs must die too. */
-	prctl(PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);
-	if (getppid() == parent && nowhere >= 0 && dup2(in < 0 ? nowhere : in, 0) >= 0 &&
-	    dup2(out, 1) >= 0 && dup2(err < 0 ? nowhere : err, 2) >= 0) {
-		inherit__no_signals();
-		environ = env;
-		execvp(argv[0], argv);
-		e = errno;
-	}
+	environ = env;
+	execvp(argv[0], argv);
+	e = errno;
 	if (write(report, &e, sizeof(e)) < 0)
 		_exit(126);
 	_exit(127);
@@ -59,7 +49,6 @@ static int start(char *const *argv, char **env, unsigned int pipes, int err, str
 {
 	_cleanup_close_ int in_r = -1, in_w = -1, out_r = -1, out_w = -1, rep_r = -1, rep_w = -1;
 	struct program p = PROGRAM_NONE;
-	pid_t self = getpid();
 	int r = open_pipe(&out_r, &out_w);
 
 	r = r ? r : open_pipe(&rep_r, &rep_w);
@@ -67,14 +56,17 @@ static int start(char *const *argv, char **env, unsigned int pipes, int err, str
 		r = open_pipe(&in_r, &in_w);
 	if (r)
 		return r;
-	p.pid = fork();
+	/* If the controller dies, a program that hangs must die too. */
+	p.pid = process__fork(&(struct fork_options){
+		.flags = FORK_RESET_SIGNALS | (err == STDERR_FILENO ? 0 : FORK_NEW_PGRP),
+		.death_signal = SIGKILL,
+		.stdio = FORK_STDIO(in_r, out_w, pipes & PROGRAM_STDERR ? out_w : err),
+		.failure_status = 127,
+	});
 	if (p.pid < 0)
-		return -errno;
+		return p.pid;
 	if (!p.pid)
-		child(argv, env, in_r, out_w, pipes & PROGRAM_STDERR ? out_w : err, rep_w, self);
-	/* Parent and child both do this, because kill() may come at any moment. */
-	if (err != STDERR_FILENO)
-		setpgid(p.pid, p.pid);
+		child(argv, env, rep_w);
 	rep_w = safe_close(rep_w);
 	p.pidfd = pidfd_open(p.pid, 0);
 	r = p.pidfd < 0 ? -errno : hear(rep_r);

@@ -6,14 +6,13 @@
 #include "k8s/agent/run/work_dir.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
-#include "lib/inherit.h"
+#include "lib/process.h"
 
 #include <inttypes.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/pidfd.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 
@@ -56,25 +55,27 @@ static void raise_oom_score(void)
 		(void)!write(fd, score, strlen(score));
 }
 
-/* Runs in the child after fork(): only system calls are allowed until exec. */
-static void run_child(const struct child_spec *s, const char *const *argv, int log, int secrets,
-		      pid_t agent)
+/* Returns the pid of the run's process, or a negative errno. */
+static pid_t spawn(const struct child_spec *s, const char *const *argv, int log, int secrets)
 {
-	int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
-
-	inherit__no_signals();
 	/*
 	 * The signal that the child gets when the agent dies. SIGTERM lets it clean up. With pinned
 	 * faults it is SIGKILL, because a clean-up would end them. (With tcx the kernel detaches
 	 * the programs in either case.) The child also sets this itself (--with-parent), since exec
 	 * clears it if the process gains capabilities.
 	 */
-	prctl(PR_SET_PDEATHSIG, s->pins ? SIGKILL : SIGTERM);
-	if (getppid() != agent)
-		_exit(127);
+	pid_t pid = process__fork(&(struct fork_options){
+		.flags = FORK_RESET_SIGNALS,
+		.death_signal = s->pins ? SIGKILL : SIGTERM,
+		.stdio = FORK_STDIO(FORK_DEV_NULL, log, log),
+		.failure_status = 127,
+	});
+
+	if (pid)
+		return pid;
+	/* Only async-signal-safe calls are allowed until exec. */
 	raise_oom_score();
-	if (dup2(null, 0) < 0 || dup2(log, 1) < 0 || dup2(log, 2) < 0 ||
-	    (secrets >= 0 && fcntl(secrets, F_SETFD, 0) < 0))
+	if (secrets >= 0 && fcntl(secrets, F_SETFD, 0) < 0)
 		_exit(127);
 	execv(s->exe, (char *const *)argv);
 	_exit(127);
@@ -145,14 +146,12 @@ int child__start(const struct child_spec *s, struct agent_child **ret, struct er
 			argv[n++] = "--secrets";
 			argv[n++] = secrets_fd;
 		}
-		c->pid = fork();
-		if (c->pid == 0)
-			run_child(s, argv, log, secrets, agent);
+		c->pid = spawn(s, argv, log, secrets);
 		if (c->pid > 0)
 			c->pidfd = pidfd_open(c->pid, 0);
 	}
 	if (c->pidfd < 0) {
-		int r = -errno;
+		int r = c->pid < 0 ? c->pid : -errno;
 
 		child__free(c);
 		return err__set(err, r, "%s: %s", log_path, strerror(-r));
