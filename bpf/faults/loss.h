@@ -2,7 +2,7 @@
 /*
  * loss.h: a packet is lost with a probability, or by a Markov chain. Correlated losses, bursts, the
  * Gilbert-Elliott model and the model of four states are the same chain with other numbers
- * (user/lib/chain.c).
+ * (user/lib/algo/markov_loss.c).
  */
 #ifndef FAULT_LOSS_H
 #define FAULT_LOSS_H

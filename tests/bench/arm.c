@@ -10,7 +10,7 @@
 #include "inject/datapath/compile.h"
 #include "inject/datapath/dataplane.h"
 #include "inject/datapath/dataplane_internal.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * check_history [OPERATIONS [KEYS]]: how long each checker takes for a history of that many operations
- * (1,000,000) that 8 clients did to some keys (16) of an object that works, and for the same with one
- * wrong answer at its end, which includes shrinking it to its witness; and the memory it takes, all
- * of the process and an operation, as the kernel counts it. Each in a process of its own.
+ * check_history [OPERATIONS [KEYS]]: how long each checker takes for a history of that many
+ * operations (1,000,000) that 8 clients did to some keys (16) of an object that works, and for the
+ * same with one wrong answer at its end, which includes shrinking it to its witness; and the memory
+ * it takes, all of the process and an operation, as the kernel counts it. Each in a process of its
+ * own.
  */
 #include "judge/check/check.h"
 #include "lib/clock.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #include <inttypes.h>
 #include <stdio.h>

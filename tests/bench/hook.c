@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * hook PROGRAM NETNS DEVICE: attaches a program of driver.bpf.c the way the data plane does, to both
- * directions; says `ready` and stays until its input ends.
+ * hook PROGRAM NETNS DEVICE: attaches a program of driver.bpf.c the way the data plane does, to
+ * both directions; says `ready` and stays until its input ends.
  */
 #include "inject/datapath/attach.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 
 #include <bpf/libbpf.h>

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * inject [-r ROUNDS] [-p PACKETS] [-t MS] ROW...: ns per UDP packet that a device receives; rows as in
- * lane.h, DEVICE is in NETNS.
+ * inject [-r ROUNDS] [-p PACKETS] [-t MS] ROW...: ns per UDP packet that a device receives; rows as
+ * in lane.h, DEVICE is in NETNS.
  *
- * A BPF program hands each packet to the device as if it came from the wire (BPF_PROG_TEST_RUN), so there is no
- * sender whose cost hides that of the hooks. Rows take turns, one slice each in a round: PACKETS, or
- * fewer where MS would not do for them.
+ * A BPF program hands each packet to the device as if it came from the wire (BPF_PROG_TEST_RUN), so
+ * there is no sender whose cost hides that of the hooks. Rows take turns, one slice each in a
+ * round: PACKETS, or fewer where MS would not do for them.
  */
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 

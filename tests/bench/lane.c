@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lane.h"
 
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 
 #include <arpa/inet.h>

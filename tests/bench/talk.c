@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * talk [-r ROUNDS] [-t MS] 'ROW|FROM NETNS|TO NETNS|ADDRESS'...: between namespaces, TCP throughput in
- * Gbit/s (group tcp) and in Gbit for a second of CPU time of both ends (tcp-cpu; other processes that
- * want the CPUs do not count there), and the median round trip of one byte in µs (groups rr-tcp, rr-udp).
- * Rows take turns, one slice of MS each in a round.
+ * talk [-r ROUNDS] [-t MS] 'ROW|FROM NETNS|TO NETNS|ADDRESS'...: between namespaces, TCP throughput
+ * in Gbit/s (group tcp) and in Gbit for a second of CPU time of both ends (tcp-cpu; other processes
+ * that want the CPUs do not count there), and the median round trip of one byte in µs (groups
+ * rr-tcp, rr-udp). Rows take turns, one slice of MS each in a round.
  *
- * One thread receives and echoes for all rows on the first CPU. The other one asks: for throughput from
- * the last CPU; for round trips from the same one, because waking an idle virtual CPU costs more than the
- * packet and never the same.
+ * One thread receives and echoes for all rows on the first CPU. The other one asks: for throughput
+ * from the last CPU; for round trips from the same one, because waking an idle virtual CPU costs
+ * more than the packet and never the same.
  */
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
@@ -97,7 +97,9 @@ static int socket_in(const char *netns, int type)
 		die("socket", strerror(errno));
 	if (type == SOCK_STREAM) {
 		setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-		/* A rate that is measured, not modelled; the usual one will do where it is missing. */
+		/*
+		 * A rate that is measured, not modelled; the usual one will do where it is missing.
+		 */
 		setsockopt(fd, IPPROTO_TCP, TCP_CONGESTION, "cubic", strlen("cubic"));
 	}
 	return fd;

@@ -14,7 +14,7 @@
  * way when the call that sends it returns. Rows take turns, one slice each in a round.
  */
 #include "inject/datapath/dataplane.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 

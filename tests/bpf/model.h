@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * model.h: the generator of bpf/lib/rng.h said once more, so that a test can tell what each packet draws,
- * and the tables of distributions as user space loads them.
+ * model.h: the generator of bpf/lib/rng.h said once more, so that a test can tell what each packet
+ * draws, and the tables of distributions as user space loads them.
  */
 #ifndef MODEL_H
 #define MODEL_H
 
 #include "harness.h"
 
-#include "lib/dist.h"
+#include "lib/algo/dist.h"
 
 static inline uint64_t model__mix(uint64_t z)
 {
@@ -18,8 +18,8 @@ static inline uint64_t model__mix(uint64_t z)
 }
 
 /*
- * What packet @ordinal from a to b draws for @purpose, the bit of a fault type: 32 bits. For the first flow of UDP between them
- * with the port 1.
+ * What packet @ordinal from a to b draws for @purpose, the bit of a fault type: 32 bits. For the
+ * first flow of UDP between them with the port 1.
  */
 static inline uint32_t model__draw(uint64_t seed, uint64_t ordinal, uint32_t purpose)
 {
@@ -46,9 +46,9 @@ static inline void model__put(struct bench *b, uint32_t i, int32_t value)
 /* Into the tables of @b, which keep them. */
 static inline void model__load(struct bench *b, struct model_tables *t)
 {
-	assert_int_equal(dist__make(DIST_NORMAL, t->normal, CHAOS_TABLE_LEN), 0);
-	assert_int_equal(dist__make(DIST_PARETO, t->pareto, CHAOS_TABLE_LEN), 0);
-	assert_int_equal(dist__make(DIST_PARETONORMAL, t->paretonormal, CHAOS_TABLE_LEN), 0);
+	assert_int_equal(dist__build(DIST_NORMAL, t->normal, CHAOS_TABLE_LEN), 0);
+	assert_int_equal(dist__build(DIST_PARETO, t->pareto, CHAOS_TABLE_LEN), 0);
+	assert_int_equal(dist__build(DIST_PARETONORMAL, t->paretonormal, CHAOS_TABLE_LEN), 0);
 	assert_int_equal(dist__phi(t->phi, CHAOS_TABLE_LEN), 0);
 	for (uint32_t i = 0; i < CHAOS_TABLE_LEN; i++) {
 		model__put(b, CHAOS_TABLE_NORMAL + i, t->normal[i]);
@@ -59,8 +59,8 @@ static inline void model__load(struct bench *b, struct model_tables *t)
 }
 
 /*
- * How much later than its sender asked for a packet leaves the line. Its sender asks for an instant ahead, which
- * the line honours: so the kernel's clock has no part in it.
+ * How much later than its sender asked for a packet leaves the line. Its sender asks for an instant
+ * ahead, which the line honours: so the kernel's clock has no part in it.
  */
 enum { MODEL_AHEAD_NS = 900000000 };
 

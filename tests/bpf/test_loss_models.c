@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * Losses that are not independent, against what the chain of each model does in the long run
- * (lib/chain.h): ratio, mean length of a burst, lag-1 autocorrelation. Bound: 4 standard errors, estimated
- * from the means of 100 batches, since successive packets are not independent.
+ * (lib/algo/markov_loss.h): ratio, mean length of a burst, lag-1 autocorrelation. Bound: 4 standard
+ * errors, estimated from the means of 100 batches, since successive packets are not independent.
  */
 #include "harness.h"
 
@@ -73,7 +73,9 @@ static void assert_autocorrelation(double want)
 	}
 	p[0] = again[0] / after[0];
 	p[1] = again[1] / after[1];
-	/* Both transitions are binomial; a hidden state makes the error larger, by less than half. */
+	/*
+	 * Both transitions are binomial; a hidden state makes the error larger, by less than half.
+	 */
 	assert_near("autocorrelation", p[1] - p[0], want,
 		    1.5 * sqrt(p[0] * (1 - p[0]) / after[0] + p[1] * (1 - p[1]) / after[1]));
 }
@@ -115,28 +117,28 @@ static void test_correlation(void **state)
 	}
 }
 
-static struct chaos_loss loss_of(const struct loss_chain *c)
+static struct chaos_loss loss_of(const struct markov_loss *c)
 {
-	uint64_t move[CHAIN_STATES][CHAIN_STATES - 1], p[CHAIN_STATES];
+	uint64_t move[MARKOV_STATES][MARKOV_STATES - 1], p[MARKOV_STATES];
 	struct chaos_loss loss = {.n_states = c->n};
 
-	chain__thresholds(c, move, p);
-	for (size_t s = 0; s < CHAIN_STATES; s++) {
-		for (size_t j = 0; j < CHAIN_STATES - 1; j++)
+	markov_loss__thresholds(c, move, p);
+	for (size_t s = 0; s < MARKOV_STATES; s++) {
+		for (size_t j = 0; j < MARKOV_STATES - 1; j++)
 			loss.move[s][j] = (struct chaos_param){move[s][j], move[s][j]};
 		loss.lost[s] = (struct chaos_param){p[s], p[s]};
 	}
 	return loss;
 }
 
-static void assert_chain(const struct loss_chain *c, uint64_t seed)
+static void assert_chain(const struct markov_loss *c, uint64_t seed)
 {
 	struct chaos_loss loss = loss_of(c);
 
 	draw_fates(&loss, seed);
-	assert_ratio(chain__ratio(c));
-	assert_mean_burst(chain__mean_burst(c));
-	assert_autocorrelation(chain__autocorrelation(c));
+	assert_ratio(markov_loss__ratio(c));
+	assert_mean_burst(markov_loss__mean_burst(c));
+	assert_autocorrelation(markov_loss__autocorrelation(c));
 }
 
 static void test_burst(void **state)
@@ -144,15 +146,15 @@ static void test_burst(void **state)
 	static const struct {
 		double p, burst;
 	} cases[] = {{0.01, 2}, {0.05, 5}, {0.2, 1.5}, {0.5, 10}, {0.1, 1}};
-	struct loss_chain c;
+	struct markov_loss c;
 	struct error err = {0};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		assert_int_equal(chain__burst(cases[i].p, cases[i].burst, &c, &err), 0);
+		assert_int_equal(markov_loss__burst(cases[i].p, cases[i].burst, &c, &err), 0);
 		/* The definition, and not the chain's word for it. */
-		assert_float_equal(chain__ratio(&c), cases[i].p, 1e-9);
-		assert_float_equal(chain__mean_burst(&c), cases[i].burst, 1e-9);
+		assert_float_equal(markov_loss__ratio(&c), cases[i].p, 1e-9);
+		assert_float_equal(markov_loss__mean_burst(&c), cases[i].burst, 1e-9);
 		assert_chain(&c, i + 11);
 	}
 }
@@ -162,16 +164,17 @@ static void test_gilbert_elliott(void **state)
 	static const struct {
 		double p, r, h, k;
 	} cases[] = {{0.01, 0.1, 0, 1}, {0.05, 0.25, 0.3, 0.99}, {0.3, 0.3, 0.5, 0.9}};
-	struct loss_chain c;
+	struct markov_loss c;
 	struct error err = {0};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
 		double p = cases[i].p, r = cases[i].r, h = cases[i].h, k = cases[i].k;
 
-		assert_int_equal(chain__gemodel(p, r, h, k, &c, &err), 0);
+		assert_int_equal(markov_loss__gemodel(p, r, h, k, &c, &err), 0);
 		/* Elliott 1963: the share of time in each state, its loss. */
-		assert_float_equal(chain__ratio(&c), (p * (1 - h) + r * (1 - k)) / (p + r), 1e-9);
+		assert_float_equal(markov_loss__ratio(&c), (p * (1 - h) + r * (1 - k)) / (p + r),
+				   1e-9);
 		assert_chain(&c, i + 21);
 	}
 }
@@ -183,12 +186,12 @@ static void test_four_states(void **state)
 		{.p13 = 0.3, .p31 = 0.5, .p32 = 0.5, .p23 = 0.9, .p14 = 0.1},
 		{.p13 = 0.02, .p31 = 0.2},
 	};
-	struct loss_chain c;
+	struct markov_loss c;
 	struct error err = {0};
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		assert_int_equal(chain__four_states(&cases[i], &c, &err), 0);
+		assert_int_equal(markov_loss__four_states(&cases[i], &c, &err), 0);
 		assert_chain(&c, i + 31);
 	}
 }

@@ -2,8 +2,8 @@
 #include "explore/virtual.h"
 
 #include "lib/clock.h"
-#include "lib/hash.h"
-#include "lib/rng.h"
+#include "lib/algo/hash.h"
+#include "lib/algo/rng.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -357,7 +357,7 @@ static void probe(void)
 		*led = i + 1;
 		if (!w.place[i])
 			w.place[i] = ++w.n_places;
-		w.fingerprint = hash__more(w.fingerprint, &w.place[i], sizeof(int));
+		w.fingerprint = hash__update(w.fingerprint, &w.place[i], sizeof(int));
 		if (w.leader >= 0 && w.leader != i) {
 			w.changes++;
 			w.last_change = w.now;
@@ -445,7 +445,7 @@ static void prepare(const struct trial *t, enum bug bug, int servers, uint64_t s
 	w.n = servers;
 	w.trial = t;
 	w.leader = -1;
-	w.fingerprint = HASH_START;
+	w.fingerprint = HASH_INIT;
 	w.rng = rng__fork(seed, 1);
 	srand((unsigned int)rng__next(&w.rng));
 	w.bug = bug;
@@ -493,8 +493,8 @@ void virtual__trial(const struct trial *t, enum bug bug, int servers, uint64_t s
 	for (int i = 0; i < w.n; i++)
 		if (w.nodes[i].gap > ret->gap_ns)
 			ret->gap_ns = w.nodes[i].gap;
-	w.fingerprint = hash__more(w.fingerprint, &ret->level, sizeof(ret->level));
-	w.fingerprint = hash__more(w.fingerprint, &w.unknown, sizeof(w.unknown));
+	w.fingerprint = hash__update(w.fingerprint, &ret->level, sizeof(ret->level));
+	w.fingerprint = hash__update(w.fingerprint, &w.unknown, sizeof(w.unknown));
 	ret->fingerprint = w.fingerprint;
 	ret->verdict = w.lost || w.stale || w.same_term ? RESULT_FAIL : RESULT_PASS;
 	snprintf(ret->reason, sizeof(ret->reason), "%s%s%s", w.lost ? "lost " : "",

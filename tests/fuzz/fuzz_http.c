@@ -4,7 +4,7 @@
  * keys, sessions and errors; and as what a command, a TCP or an HTTP exchange of the user's own
  * answers. HTTP itself is libcurl's.
  */
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "systems/parsers.h"
 #include "systems/transport/http.h"
 #include "systems/store.h"

@@ -4,11 +4,11 @@
  * and events of the proc connector. The kernel sends none of this malformed, but whoever is root in
  * a container can send to our port from inside its namespace.
  */
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "inject/datapath/tc.h"
 #include "inject/discover/internal.h"
-#include "lib/netlink.h"
-#include "lib/rtnl.h"
+#include "lib/os/netlink.h"
+#include "lib/os/rtnl.h"
 #include "systems/parsers.h"
 #include "fuzz.h"
 

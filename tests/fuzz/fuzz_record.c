@@ -6,7 +6,7 @@
  */
 #include "../unit/k8s/results/unpack.h"
 #include "explore/runner/archive.h"
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "fuzz.h"
 
 #include <dirent.h>

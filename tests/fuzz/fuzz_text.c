@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Text of others on its way to a terminal, and a pattern of a user on it: the first line of the input. */
+/*
+ * Text of others on its way to a terminal, and a pattern of a user on it: the first line of the
+ * input.
+ */
 #include "fuzz.h"
 
-#include "lib/escape.h"
-#include "lib/pattern.h"
+#include "lib/str/escape.h"
+#include "lib/str/pattern.h"
 
 #include <stdbool.h>
 
@@ -33,7 +36,7 @@ static void try_pattern(const char *pattern, const char *s, size_t n)
 {
 	struct pattern *p = NULL;
 	struct error err = {0};
-	struct span m[2];
+	struct pattern_span m[2];
 
 	if (pattern__compile(pattern, &p, &err))
 		return;

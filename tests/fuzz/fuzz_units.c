@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Any string as a quantity, a short selector, a word and a template. */
 #include "spec/experiment/experiment.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "lib/units.h"
 #include "fuzz.h"
-#include "lib/template.h"
+#include "lib/str/template.h"
 
 #include <errno.h>
 
@@ -76,7 +76,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	s[size] = '\0';
 	try_units(s);
 	try_selector(s);
-	nearest__word(s, words, sizeof(words) / sizeof(words[0]));
+	suggest__closest(s, words, sizeof(words) / sizeof(words[0]));
 	expanded = template__expand(s, lookup, NULL, &err);
 	MUST(expanded || *err.msg);
 	free(expanded);

@@ -1,20 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * chain_model.h: what a chain of user/lib/chain.h does in the long run, from state 0, without simulation.
- * Tests compare the packet path with it.
+ * chain_model.h: what a chain of user/lib/algo/markov_loss.h does in the long run, from state 0,
+ * without simulation. Tests compare the packet path with it.
  */
 #ifndef TESTS_CHAIN_MODEL_H
 #define TESTS_CHAIN_MODEL_H
 
-#include "lib/chain.h"
+#include "lib/algo/markov_loss.h"
 
 #include <math.h>
 #include <string.h>
 
 /* @m = @m * @m. Then make the sum of each row 1 again, so that rounding errors do not grow. */
-static inline void chain__square(double m[CHAIN_STATES][CHAIN_STATES], unsigned int n)
+static inline void markov_loss__square(double m[MARKOV_STATES][MARKOV_STATES], unsigned int n)
 {
-	double old[CHAIN_STATES][CHAIN_STATES];
+	double old[MARKOV_STATES][MARKOV_STATES];
 
 	memcpy(old, m, sizeof(old));
 	for (unsigned int i = 0; i < n; i++) {
@@ -37,35 +37,35 @@ static inline void chain__square(double m[CHAIN_STATES][CHAIN_STATES], unsigned 
  * its matrix converge. 2^64 steps are enough for the rarest move, which has a probability of 2^-32.
  * It also works if the chain cannot leave some states.
  */
-static inline void chain__shares(const struct loss_chain *c, double ret[CHAIN_STATES])
+static inline void markov_loss__shares(const struct markov_loss *c, double ret[MARKOV_STATES])
 {
-	double m[CHAIN_STATES][CHAIN_STATES] = {0};
+	double m[MARKOV_STATES][MARKOV_STATES] = {0};
 
 	for (unsigned int i = 0; i < c->n; i++)
 		for (unsigned int j = 0; j < c->n; j++)
 			m[i][j] = (c->move[i][j] + (i == j)) / 2;
 	for (int i = 0; i < 64; i++)
-		chain__square(m, c->n);
+		markov_loss__square(m, c->n);
 	memcpy(ret, m[0], sizeof(m[0]));
 }
 
 /* The share of packets that are lost. */
-static inline double chain__ratio(const struct loss_chain *c)
+static inline double markov_loss__ratio(const struct markov_loss *c)
 {
-	double w[CHAIN_STATES], ratio = 0;
+	double w[MARKOV_STATES], ratio = 0;
 
-	chain__shares(c, w);
+	markov_loss__shares(c, w);
 	for (unsigned int i = 0; i < c->n; i++)
 		ratio += w[i] * c->loss[i];
 	return ratio;
 }
 
 /* The share of packets that are lost, and whose next packet is lost too (@again) or delivered. */
-static inline double chain__pairs(const struct loss_chain *c, int again)
+static inline double markov_loss__pairs(const struct markov_loss *c, int again)
 {
-	double w[CHAIN_STATES], share = 0;
+	double w[MARKOV_STATES], share = 0;
 
-	chain__shares(c, w);
+	markov_loss__shares(c, w);
 	for (unsigned int i = 0; i < c->n; i++)
 		for (unsigned int j = 0; j < c->n; j++)
 			share += w[i] * c->loss[i] * c->move[i][j] *
@@ -73,25 +73,28 @@ static inline double chain__pairs(const struct loss_chain *c, int again)
 	return share;
 }
 
-/* How many packets in a row are lost, on average. 0: none is ever lost; INFINITY: the loss never ends. */
-static inline double chain__mean_burst(const struct loss_chain *c)
+/*
+ * How many packets in a row are lost, on average. 0: none is ever lost; INFINITY: the loss never
+ * ends.
+ */
+static inline double markov_loss__mean_burst(const struct markov_loss *c)
 {
-	double ratio = chain__ratio(c);
+	double ratio = markov_loss__ratio(c);
 
 	/* The number of bursts is the number of their ends. */
-	return ratio > 0 ? ratio / chain__pairs(c, 0) : 0;
+	return ratio > 0 ? ratio / markov_loss__pairs(c, 0) : 0;
 }
 
 /*
- * The correlation of a packet's outcome (lost or not) with the outcome of the packet before. 0 if all
- * packets have the same outcome.
+ * The correlation of a packet's outcome (lost or not) with the outcome of the packet before. 0 if
+ * all packets have the same outcome.
  */
-static inline double chain__autocorrelation(const struct loss_chain *c)
+static inline double markov_loss__autocorrelation(const struct markov_loss *c)
 {
-	double ratio = chain__ratio(c), variance = ratio * (1 - ratio);
+	double ratio = markov_loss__ratio(c), variance = ratio * (1 - ratio);
 
 	/* If all packets are lost, 1 - ratio is 0 or a rounding error. */
-	return variance > 1e-15 * ratio ? (chain__pairs(c, 1) - ratio * ratio) / variance : 0;
+	return variance > 1e-15 * ratio ? (markov_loss__pairs(c, 1) - ratio * ratio) / variance : 0;
 }
 
 #endif

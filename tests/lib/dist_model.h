@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * dist_model.h: the draw of a delay from the tables of user/lib/dist.h, as the packet path does it, in the
- * same integers. Tests compare the packet path with it.
+ * dist_model.h: the draw of a delay from the tables of user/lib/algo/dist.h, as the packet path
+ * does it, in the same integers. Tests compare the packet path with it.
  */
 #ifndef TESTS_DIST_MODEL_H
 #define TESTS_DIST_MODEL_H
 
-#include "lib/dist.h"
+#include "lib/algo/dist.h"
 
 #include <stdbool.h>
 

@@ -4,7 +4,7 @@
 
 #include "judge/verdict/expect.h"
 #include "lab/lab.h"
-#include "lib/secret.h"
+#include "lib/str/secret.h"
 #include "systems/system.h"
 #include "inject/selection/plan.h"
 #include "run/registry.h"

@@ -7,7 +7,7 @@
 #define CHAOS_CLI_H
 
 #include "spec/experiment/experiment.h"
-#include "lib/privilege.h"
+#include "lib/os/privilege.h"
 #include "lib/cleanup.h"
 #include "lib/error.h"
 #include "run/run.h"
@@ -55,7 +55,7 @@ COMMANDS(DECLARE_COMMAND)
 void cli__parse(const struct argp *argp, int argc, char **argv, void *input);
 
 /*
- * Filter all further output on stdout and stderr through lib/escape.h, because it may contain
+ * Filter all further output on stdout and stderr through lib/str/escape.h, because it may contain
  * untrusted names and error messages.
  */
 void cli__filter_output(void);
@@ -163,8 +163,8 @@ int cli__precheck(const struct experiment *e, const char *members, json_t **ret_
 
 /*
  * Diagnose why faults of @p are idle, that is, match no packet. Returns {fault: reason} with the
- * reasons of scope_fault__idle(), omitting faults without a known reason. @over is true after the
- * faults have run.
+ * reasons of scope_fault__explain_idle(), omitting faults without a known reason. @over is true
+ * after the faults have run.
  */
 struct plan;
 json_t *cli__idle(const struct plan *p, bool over);

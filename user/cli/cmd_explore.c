@@ -5,7 +5,7 @@
 
 #include "explore/search/trial.h"
 #include "lib/clock.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "lib/units.h"
 
 #include <string.h>
@@ -120,7 +120,8 @@ static unsigned int parse_actions(struct argp_state *state, const char *arg)
 		while (word && i < TRIAL_ACTIONS && strcmp(word, trial_action_names[i]) != 0)
 			i++;
 		if (i == TRIAL_ACTIONS) {
-			const char *near = nearest__word(word, trial_action_names, TRIAL_ACTIONS);
+			const char *near =
+				suggest__closest(word, trial_action_names, TRIAL_ACTIONS);
 
 			argp_error(state, "--faults: no `%s`; %s%s%s", word ?: "",
 				   near ? "did you mean `" : "expected some of " ACTIONS_HELP,

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "cli/cli.h"
 #include "judge/verdict/verdict.h"
-#include "lib/confine.h"
+#include "lib/os/sandbox.h"
 
 #include "cli/report/cmd_report.h"
 #include "report/report.h"
@@ -94,7 +94,7 @@ static int confine_to_dirs(const struct report_args *a)
 	_cleanup_free_ char *export = a->export ? xstrdup(a->export) : NULL;
 	const char *const directories[] = {a->dir, a->after, export ? dirname(export) : NULL};
 
-	return confine(directories, ARRAY_SIZE(directories));
+	return sandbox__enter(directories, ARRAY_SIZE(directories));
 }
 
 static const struct argp argp = {

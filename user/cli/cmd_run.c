@@ -5,7 +5,7 @@
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/log.h"
-#include "lib/secret.h"
+#include "lib/str/secret.h"
 
 #include <signal.h>
 #include <string.h>
@@ -214,7 +214,7 @@ static int read_secrets(int fd, struct experiment *e)
 		*into = value ? xstrdup(value) : NULL;
 		if (!*into)
 			return cli__error(EXIT_RUNTIME, "no value for secretKeyRef %s", ref);
-		secret__keep(value);
+		secret__register(value);
 	}
 	return 0;
 }

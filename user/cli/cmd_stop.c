@@ -3,7 +3,7 @@
 
 #include "lib/clock.h"
 #include "lib/json.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "run/registry.h"
 
 #include <string.h>
@@ -71,7 +71,7 @@ static int no_such_run(const char *run, const struct registry_entry *list, size_
 	for (size_t i = 0; i < n; i++)
 		names[i] = list[i].id;
 	return cli__error(EXIT_USAGE, "no active run `%s`%s", run,
-			  nearest__hint(run, names, n, hint));
+			  suggest__hint(run, names, n, hint));
 }
 
 static const struct argp argp = {

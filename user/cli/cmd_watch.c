@@ -4,7 +4,7 @@
 #include "cli/watch/watch.h"
 
 #include "lib/clock.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "lib/units.h"
 #include "run/registry.h"
 
@@ -50,7 +50,7 @@ static void set_order(struct argp_state *state, struct watch_args *a, const char
 			return;
 		}
 	argp_error(state, "unknown sort order `%s`%s", arg,
-		   nearest__hint(arg, flow_orders, FLOW_N_ORDERS, hint));
+		   suggest__hint(arg, flow_orders, FLOW_N_ORDERS, hint));
 }
 
 static void set_selector(struct argp_state *state, struct watch_args *a, const char *kind,
@@ -91,7 +91,7 @@ struct watch_state {
 	struct selector_query t;
 	struct snapshot s;
 	struct discover_match m;
-	struct flow_past *past;
+	struct flow_baseline *past;
 	struct flow_table table;
 	struct scopes scopes;
 	struct watch_view view;
@@ -107,7 +107,7 @@ static void watch_state__reset(struct watch_state *w)
 	flow_table__reset(&w->table);
 	discover_match__reset(&w->m);
 	snapshot__reset(&w->s);
-	flow_past__free(w->past);
+	flow_baseline__free(w->past);
 	scopes__reset(&w->scopes);
 	selector_query__reset(&w->t);
 }
@@ -130,10 +130,10 @@ static void read_runs(struct scopes *scopes)
 		if (!r->known)
 			scope = registry__published(&list[i], REGISTRY_SCOPE);
 		if (scope)
-			scope_run__scope(r, scope);
+			scope_run__parse_scope(r, scope);
 		live = registry__published(&list[i], REGISTRY_LIVE);
 		if (live && r->known)
-			scope_run__live(r, live);
+			scope_run__parse_live(r, live);
 	}
 	registry__free_list(list, n);
 	scopes__end(scopes);
@@ -142,10 +142,10 @@ static void read_runs(struct scopes *scopes)
 static int take_sample(struct watch_state *w, struct error *err)
 {
 	int64_t start = clock__now(), was = w->view.now_ns;
-	struct flow_past *past = was ? flow_past__of(&w->s) : NULL;
+	struct flow_baseline *past = was ? flow_baseline__of(&w->s) : NULL;
 	int r;
 
-	flow_past__free(w->past);
+	flow_baseline__free(w->past);
 	w->past = past;
 	flow_table__reset(&w->table);
 	snapshot__reset(&w->s);
@@ -181,8 +181,8 @@ static int build_table(struct watch_state *w, struct error *err)
 			return r;
 		}
 	}
-	flow_table__make(&w->s, w->past, w->view.seconds, &w->scopes, w->view.now_ns,
-			 w->a->selector ? &filter : NULL, &w->table);
+	flow_table__build(&w->s, w->past, w->view.seconds, &w->scopes, w->view.now_ns,
+			  w->a->selector ? &filter : NULL, &w->table);
 	w->view.s = &w->s;
 	w->view.scopes = &w->scopes;
 	w->view.t = &w->table;

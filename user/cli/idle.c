@@ -16,12 +16,12 @@ json_t *cli__idle(const struct plan *p, bool over)
 	struct error err;
 
 	/* Errors are ignored: the diagnosis is optional, and the fault works without it. */
-	if (!r || !scope || scope_run__scope(r, scope) || snapshot__take("", &s, &err))
+	if (!r || !scope || scope_run__parse_scope(r, scope) || snapshot__take("", &s, &err))
 		return reasons;
 	snapshot__load(&s, SNAPSHOT_TRAFFIC);
 	snapshot__load_nat(&s);
 	for (size_t i = 0; i < r->n_faults; i++) {
-		json_t *reason = scope_fault__idle(r, &r->faults[i], &s, over);
+		json_t *reason = scope_fault__explain_idle(r, &r->faults[i], &s, over);
 		const char *advice = json__text(reason, "advice", NULL);
 
 		if (!reason)

@@ -2,9 +2,9 @@
 #include "cli/cli.h"
 
 #include "spec/faults/fault.h"
-#include "lib/environment.h"
+#include "lib/os/environment.h"
 #include "lib/log.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 
 #include <fcntl.h>
 #include <jansson.h>
@@ -55,7 +55,7 @@ static int unknown_command(const char *name)
 					  name, name);
 	fprintf(stderr, "chaos: unknown %s `%s`%s\nTry `chaos --help`.\n",
 		name[0] == '-' ? "option" : "command", name,
-		nearest__hint(name, names, ARRAY_SIZE(commands), hint));
+		suggest__hint(name, names, ARRAY_SIZE(commands), hint));
 	return EXIT_USAGE;
 }
 
@@ -114,8 +114,8 @@ int main(int argc, char **argv)
 	json_set_alloc_funcs(xmalloc, free);
 	open_standard_streams();
 	cli__filter_output();
-	environment__clean();
-	privilege__begin();
+	environment__sanitize();
+	privilege__init();
 	if (getuid() != geteuid())
 		return cli__error(
 			EXIT_USAGE,

@@ -2,8 +2,8 @@
 /* output.c: filters stdout and stderr, escaping control characters and redacting secrets. */
 #include "cli/cli.h"
 
-#include "lib/escape.h"
-#include "lib/secret.h"
+#include "lib/str/escape.h"
+#include "lib/str/secret.h"
 
 #include <poll.h>
 
@@ -39,8 +39,8 @@ static ssize_t on_write(void *cookie, const char *s, size_t n)
 	o->pending = (struct text){0};
 	escape__add(&o->escape, s, n, &text);
 	if (text.n) {
-		secret__hide(text.v, text.n);
-		pending = secret__begun(text.v, text.n);
+		secret__redact(text.v, text.n);
+		pending = secret__partial_suffix(text.v, text.n);
 	}
 	if (pending)
 		text__put(&o->pending, text.v + text.n - pending, pending);

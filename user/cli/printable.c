@@ -2,7 +2,7 @@
 #include "cli/printable.h"
 
 #include "lib/cleanup.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <string.h>
 #include <wchar.h>

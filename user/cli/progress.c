@@ -8,7 +8,7 @@
 
 #include "lib/clock.h"
 #include "lib/json.h"
-#include "lib/secret.h"
+#include "lib/str/secret.h"
 #include "lib/text.h"
 #include "lib/units.h"
 
@@ -70,7 +70,7 @@ static void erase(struct progress *p)
 static void flush(struct progress *p)
 {
 	if (p->out.n && p->tty) {
-		secret__hide(p->out.v, p->out.n);
+		secret__redact(p->out.v, p->out.n);
 		cli__print_frame(p->out.v, p->out.n);
 	} else if (p->out.n) {
 		fputs(p->out.v, stdout);

@@ -3,7 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/wait.h"
+#include "lib/os/wait.h"
 #include "systems/transport/http.h"
 #include "systems/transport/sock.h"
 
@@ -73,7 +73,7 @@ static void ask(void *arg)
 			snprintf(a->asked, WHY_SIZE, "%s", strerror(-r));
 		else
 			snprintf(a->asked, WHY_SIZE, "HTTP status %ld", h.status);
-	} while (!halt__until(&a->worker.halt, clock__now() + ATTEMPT_EVERY_NS));
+	} while (!halt__wait_until(&a->worker.halt, clock__now() + ATTEMPT_EVERY_NS));
 }
 
 static int http_start(struct attempt *a, struct error *err)

@@ -5,7 +5,7 @@
 
 #include "lab/internal.h"
 #include "lib/clock.h"
-#include "lib/worker.h"
+#include "lib/os/worker.h"
 
 #define ATTEMPT_EVERY_NS (20 * NS_PER_MS) /* from the end of one to the next */
 

@@ -120,7 +120,7 @@ int lab__set_clock(struct lab *lab, const char *node, int64_t offset_ns, double 
 	return 0;
 }
 
-bool lab__has_asked_clock(const struct lab *lab, const char *node)
+bool lab__clock_was_read(const struct lab *lab, const char *node)
 {
 	const struct running_node *n = lab__node(lab, node);
 	struct clock_page page;

@@ -2,7 +2,7 @@
 #include "lab/failing_disk.h"
 
 #include "lab/init.h"
-#include "lib/process.h"
+#include "lib/os/process.h"
 
 #include <errno.h>
 #include <linux/audit.h>

@@ -88,7 +88,7 @@ static int render(const struct lab *lab, const struct running_node *n, int dir,
 	_cleanup_free_ char *text = NULL;
 	int r;
 
-	if (!file__stays_below(f->name))
+	if (!file__is_beneath(f->name))
 		return err__set(err, -EINVAL, "%s: file %s would be outside of ${dir}",
 				n->spec->name, f->name);
 	/* lab__expand_all() has checked the template. */

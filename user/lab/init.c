@@ -4,9 +4,9 @@
 #include "lab/failing_disk.h"
 #include "lab/spawn.h"
 
-#include "lib/environment.h"
-#include "lib/process.h"
-#include "lib/privilege.h"
+#include "lib/os/environment.h"
+#include "lib/os/process.h"
+#include "lib/os/privilege.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -302,8 +302,8 @@ _Noreturn void init__main(int line)
 	 * The capabilities to enter and make namespaces, to use every directory and program that
 	 * root may use, and to end servers of any user.
 	 */
-	if (privilege__limit_runner(CAP_BIT(CAP_SYS_ADMIN) | CAP_BIT(CAP_DAC_OVERRIDE) |
-				    CAP_BIT(CAP_KILL)))
+	if (privilege__drop_for_exec(CAP_BIT(CAP_SYS_ADMIN) | CAP_BIT(CAP_DAC_OVERRIDE) |
+				     CAP_BIT(CAP_KILL)))
 		_exit(1);
 	sigemptyset(&none);
 	p.fd = line;

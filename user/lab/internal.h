@@ -3,7 +3,7 @@
 #ifndef CHAOS_LAB_INTERNAL_H
 #define CHAOS_LAB_INTERNAL_H
 
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lab/lab.h"
 #include "lab/spawn.h"
 

@@ -6,7 +6,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/wait.h"
+#include "lib/os/wait.h"
 
 #include <signal.h>
 #include <string.h>
@@ -242,7 +242,7 @@ const char *lab__next_rotated(struct lab *lab, const char **ret_log)
 	return NULL;
 }
 
-const char *lab__next_left_out(struct lab *lab, const char **ret_log, off_t *ret_bytes)
+const char *lab__next_truncated(struct lab *lab, const char **ret_log, off_t *ret_bytes)
 {
 	for (size_t i = 0; i < lab->n_commands; i++) {
 		struct lab_command *c = &lab->commands[i];
@@ -264,7 +264,7 @@ int lab__kill(struct lab *lab, const char *node, const char *comm, int sig)
 	return n ? procs__kill(&lab->pidns, &n->id, comm, sig) : -ENOENT;
 }
 
-int lab__end(struct lab *lab, const char *node, const char *comm, int sig, const char *fault)
+int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault)
 {
 	struct running_node *n = lab__node(lab, node);
 
@@ -320,7 +320,7 @@ static int start_ended(struct lab *lab, struct running_node *n, struct error *er
 	return r ? r : started;
 }
 
-int lab__start_again(struct lab *lab, const char *node, const char *comm, struct error *err)
+int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err)
 {
 	struct running_node *n = lab__node(lab, node);
 	int r;
@@ -351,7 +351,7 @@ int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct 
 	return fault || n->n_faults ? 0 : start_ended(lab, n, err);
 }
 
-bool lab__has_failed_disk(const struct lab *lab, const char *node)
+bool lab__disk_error_seen(const struct lab *lab, const char *node)
 {
 	const struct running_node *n = lab__node(lab, node);
 	struct disk_page page;

@@ -84,15 +84,15 @@ bool lab__is_target(const struct experiment *e, const struct fault *f, const cha
 int lab__kill(struct lab *lab, const char *node, const char *comm, int sig);
 
 /*
- * The same, to end processes. If commands of the node end before lab__start_again(), @fault counts
+ * The same, to end processes. If commands of the node end before lab__restart(), @fault counts
  * as the reason. This name must live as long as the lab.
  */
-int lab__end(struct lab *lab, const char *node, const char *comm, int sig, const char *fault);
+int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault);
 /*
  * Kill what is left of these processes, and start the ended commands again. If several faults have
  * ended processes of the node, only the last call does it.
  */
-int lab__start_again(struct lab *lab, const char *node, const char *comm, struct error *err);
+int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err);
 
 /*
  * Set the wall clock of the node's processes ahead by @offset_ns, plus @drift times the time since
@@ -101,7 +101,7 @@ int lab__start_again(struct lab *lab, const char *node, const char *comm, struct
 int lab__set_clock(struct lab *lab, const char *node, int64_t offset_ns, double drift,
 		   int64_t since_ns);
 /* Has a process of the node got a changed time since the clock was last right? */
-bool lab__has_asked_clock(const struct lab *lab, const char *node);
+bool lab__clock_was_read(const struct lab *lab, const char *node);
 
 /* Make the disk of the node full, or give it its old size. */
 int lab__fill_disk(struct lab *lab, const char *node, bool full);
@@ -112,7 +112,7 @@ int lab__fill_disk(struct lab *lab, const char *node, bool full);
  */
 int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct error *err);
 /* Has a process of the node got an error from the disk since it last worked? */
-bool lab__has_failed_disk(const struct lab *lab, const char *node);
+bool lab__disk_error_seen(const struct lab *lab, const char *node);
 #define LAB_DISK "disk" /* the directory of the disk, in the node's directory */
 
 /*
@@ -140,7 +140,7 @@ const char *lab__next_rotated(struct lab *lab, const char **ret_log);
  * The next log of which a part was not kept, and how many bytes that were. Each is returned once;
  * NULL: no more.
  */
-const char *lab__next_left_out(struct lab *lab, const char **ret_log, off_t *ret_bytes);
+const char *lab__next_truncated(struct lab *lab, const char **ret_log, off_t *ret_bytes);
 
 /*
  * Kill all processes and remove everything but logs and the files of the experiment. NULL is fine.

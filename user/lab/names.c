@@ -2,11 +2,11 @@
 /* names.c: the names in a lab: addresses, directories, and the ${...} in the user's texts. */
 #include "lab/internal.h"
 #include "lib/memory.h"
-#include "lib/words.h"
+#include "lib/str/argv.h"
 
 #include "lib/cleanup.h"
-#include "lib/nearest.h"
-#include "lib/template.h"
+#include "lib/str/suggest.h"
+#include "lib/str/template.h"
 
 #include <pwd.h>
 #include <stdio.h>
@@ -161,7 +161,7 @@ static const char *nearest_name(const struct lab *lab, const char *name, char *b
 			 i % 2 ? "ip6" : "ip");
 		words[n++] = pairs[i];
 	}
-	near = nearest__word(name, words, n);
+	near = suggest__closest(name, words, n);
 	if (near)
 		snprintf(buf, size, "; did you mean `${%s}`?", near);
 	free(words);
@@ -209,7 +209,7 @@ static int split_command(const struct lab *lab, const char *line, struct lab_com
 			 struct error *err)
 {
 	_cleanup_free_ char **words = NULL;
-	int n = words__split(line, &words);
+	int n = argv__split(line, &words);
 
 	if (n <= 0)
 		return err__set(err, -EINVAL,

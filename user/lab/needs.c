@@ -3,7 +3,7 @@
 #include "lab/internal.h"
 #include "lib/array.h"
 #include "lib/text.h"
-#include "lib/words.h"
+#include "lib/str/argv.h"
 
 #include "lib/cleanup.h"
 
@@ -79,7 +79,7 @@ static void check_command(struct all_missing *m, const struct lab_node *n, const
 {
 	_cleanup_free_ char **words = NULL;
 
-	if (n->sh || words__split(line, &words) <= 0 || strchr(words[0], '$'))
+	if (n->sh || argv__split(line, &words) <= 0 || strchr(words[0], '$'))
 		return;
 	/* It is relative to the node's directory, which does not exist yet. */
 	if (words[0][0] != '/' && strchr(words[0], '/'))

@@ -5,7 +5,7 @@
  * namespace.
  */
 #include "lab/internal.h"
-#include "lib/rtnl.h"
+#include "lib/os/rtnl.h"
 
 #include "lib/cleanup.h"
 
@@ -63,7 +63,7 @@ static void set_sysctls(const struct sysctl *s, size_t n)
 static int new_netns(const struct sysctl *sysctls, size_t n, struct error *err)
 {
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
-	_cleanup_close_ int fd = netns__make();
+	_cleanup_close_ int fd = netns__create();
 	_cleanup_(netns__leave) int old = -1;
 	int r;
 

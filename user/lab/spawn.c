@@ -6,8 +6,8 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
-#include "lib/process.h"
-#include "lib/wait.h"
+#include "lib/os/process.h"
+#include "lib/os/wait.h"
 
 #include <fcntl.h>
 #include <sched.h>

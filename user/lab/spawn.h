@@ -12,7 +12,7 @@
 #define CHAOS_LAB_SPAWN_H
 
 #include "lib/error.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 
 #include <stdbool.h>
 #include <stdint.h>

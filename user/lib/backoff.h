@@ -7,11 +7,11 @@
 #define CHAOS_BACKOFF_H
 
 #include "lib/clock.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
-#define BACKOFF_FIRST_NS (200 * NS_PER_MS)
+#define BACKOFF_INITIAL_NS (200 * NS_PER_MS)
 #define BACKOFF_MAX_NS (30 * NS_PER_S)
-#define BACKOFF_LEAST_NS (10 * NS_PER_MS) /* a random delay may be 0: a loop must not spin */
+#define BACKOFF_MIN_NS (10 * NS_PER_MS) /* a random delay may be 0: a loop must not spin */
 
 /* Zeroed at first, except @rng, which must differ between clients. */
 struct backoff {
@@ -27,11 +27,11 @@ static inline int64_t backoff__next(struct backoff *b)
 {
 	int64_t limit = BACKOFF_MAX_NS, ns;
 
-	if (b->failures < 16 && BACKOFF_FIRST_NS << b->failures < BACKOFF_MAX_NS)
-		limit = BACKOFF_FIRST_NS << b->failures;
+	if (b->failures < 16 && BACKOFF_INITIAL_NS << b->failures < BACKOFF_MAX_NS)
+		limit = BACKOFF_INITIAL_NS << b->failures;
 	b->failures += b->failures < 16;
 	ns = (int64_t)rng__below(&b->rng, (uint64_t)limit + 1);
-	return ns < BACKOFF_LEAST_NS ? BACKOFF_LEAST_NS : ns;
+	return ns < BACKOFF_MIN_NS ? BACKOFF_MIN_NS : ns;
 }
 
 /* After a success. */
@@ -41,7 +41,7 @@ static inline void backoff__reset(struct backoff *b)
 }
 
 /* After a partial success: the next limit is at most 3.2 s. */
-static inline void backoff__ease(struct backoff *b)
+static inline void backoff__reduce(struct backoff *b)
 {
 	b->failures = b->failures < 4 ? b->failures : 4;
 }

@@ -11,7 +11,7 @@
 
 #define PIPE_LIMIT_MS 30000 /* wait for more bytes */
 
-bool file__stays_below(const char *name)
+bool file__is_beneath(const char *name)
 {
 	if (!*name || *name == '/')
 		return false;
@@ -61,7 +61,7 @@ int file__replace_json(int dir, const char *name, mode_t mode, const json_t *j)
 	char fresh[NAME_MAX + 1];
 	int r;
 
-	if (snprintf(fresh, sizeof(fresh), "%s" FILE_NEW, name) >= (int)sizeof(fresh))
+	if (snprintf(fresh, sizeof(fresh), "%s" FILE_TMP_SUFFIX, name) >= (int)sizeof(fresh))
 		return -ENAMETOOLONG;
 	unlinkat(dir, fresh, 0); /* of a process that was killed */
 	fd = openat(dir, fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);

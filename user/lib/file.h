@@ -11,7 +11,7 @@
 #include <sys/types.h>
 
 /* Is @name a relative path without ".."? */
-bool file__stays_below(const char *name);
+bool file__is_beneath(const char *name);
 
 /* Make the file @name with the text @text. -EEXIST: there is one already. */
 int file__create(int dir, const char *name, const char *text);
@@ -22,7 +22,7 @@ int file__write(int fd, const char *text);
 /* The same with @j as text, in one piece: json_dumpfd() makes a system call for each word. */
 int file__write_json(int fd, const json_t *j);
 
-#define FILE_NEW ".new" /* suffix of a file while it is written */
+#define FILE_TMP_SUFFIX ".new" /* suffix of a file while it is written */
 
 /* Replace the file @name in one step: a reader finds the old one or the new one, never a part. */
 int file__replace_json(int dir, const char *name, mode_t mode, const json_t *j);

@@ -27,7 +27,7 @@ void hits__describe(const int64_t hits[HITS], struct text *t)
 		if (hits[i] <= 0)
 			continue;
 		text__add(t, "%s", before);
-		text__several(t, hits[i], words[i][0], words[i][1]);
+		text__plural(t, hits[i], words[i][0], words[i][1]);
 		before = ", ";
 	}
 }

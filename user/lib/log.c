@@ -2,8 +2,8 @@
 #include "lib/log.h"
 
 #include "lib/clock.h"
-#include "lib/escape.h"
-#include "lib/secret.h"
+#include "lib/str/escape.h"
+#include "lib/str/secret.h"
 
 #include <errno.h>
 #include <pthread.h>
@@ -27,7 +27,7 @@ void log__set_file(int fd)
 	pthread_mutex_unlock(&lock);
 }
 
-void log__forked(void)
+void log__after_fork(void)
 {
 	/* Another thread of the parent may have held the lock during fork(). */
 	lock = (pthread_mutex_t)PTHREAD_MUTEX_INITIALIZER;
@@ -55,7 +55,7 @@ void log__write(enum log_level level, const char *fmt, ...)
 	if (file_fd >= 0) {
 		text__add(&out, "%.6f %s: ", (double)clock__realtime() / NS_PER_S, names[level]);
 		escape__string(text, &out);
-		secret__hide(line, out.n);
+		secret__redact(line, out.n);
 		line[out.n++] = '\n';
 		if (write(file_fd, line, out.n) < 0)
 			file_fd = -1; /* a full disk must not stop the clean-up of a run */

@@ -18,7 +18,7 @@ void log__set_file(int fd);
  * For a process that was made by fork(), before it closes descriptors: the log's file, if there is
  * one, becomes its stderr.
  */
-void log__forked(void);
+void log__after_fork(void);
 
 void log__write(enum log_level level, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 

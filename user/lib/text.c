@@ -77,7 +77,7 @@ void text__seconds(struct text *t, int64_t ns)
 		text__add(t, s < 1 && s > -1 && ns ? "%.2f s" : "%.1f s", s);
 }
 
-void text__several(struct text *t, int64_t n, const char *one, const char *many)
+void text__plural(struct text *t, int64_t n, const char *one, const char *many)
 {
 	text__count(t, n);
 	text__add(t, " %s", n == 1 ? one : many);

@@ -32,7 +32,7 @@ void text__add_va(struct text *t, const char *fmt, va_list ap)
 void text__put(struct text *t, const char *s, size_t n);
 void text__count(struct text *t, int64_t n);	/* 1,208 */
 void text__seconds(struct text *t, int64_t ns); /* 22.4 s, 0.48 s, 7 ms */
-void text__several(struct text *t, int64_t n, const char *one, const char *many);
+void text__plural(struct text *t, int64_t n, const char *one, const char *many);
 
 /* The string that has grown, to be freed by the caller. Never NULL. */
 char *text__take(struct text *t);

@@ -241,7 +241,7 @@ int units__number(const char *s, double *ret)
 	return scan_scaled(s, &(struct scale){"", 1, 1}, 1, strncmp, ret);
 }
 
-bool units__whole(const char *s, uint64_t max, uint64_t *ret)
+bool units__unsigned(const char *s, uint64_t max, uint64_t *ret)
 {
 	uint64_t v = 0;
 

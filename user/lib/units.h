@@ -31,9 +31,9 @@ int units__probability(const char *s, double *ret);
 int units__rate(const char *s, double *ret_per_s);
 
 /*
- * As tc has them, in either case. "10mbit" "1.5gbit" "800kbps": k m g t are powers of 1000, of 1024 as
- * ki mi gi ti; ..bit counts bits, ..bps bytes -> bytes a second, > 0 (0 is -ERANGE). A bare number is
- * -EINVAL: 10 what?
+ * As tc has them, in either case. "10mbit" "1.5gbit" "800kbps": k m g t are powers of 1000, of 1024
+ * as ki mi gi ti; ..bit counts bits, ..bps bytes -> bytes a second, > 0 (0 is -ERANGE). A bare
+ * number is -EINVAL: 10 what?
  */
 int units__bandwidth(const char *s, double *ret_bytes_per_s);
 
@@ -47,7 +47,7 @@ int units__size(const char *s, uint64_t *ret_bytes);
 int units__number(const char *s, double *ret);
 
 /* Is it a whole number up to @max, without blanks or a sign? */
-bool units__whole(const char *s, uint64_t max, uint64_t *ret);
+bool units__unsigned(const char *s, uint64_t max, uint64_t *ret);
 
 /* Human form with at most four significant digits: 1.5s, 20ms, 0s. Writes into @buf, returns it. */
 const char *units__format_duration(int64_t ns, char *buf, size_t size);

@@ -6,7 +6,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "record/fields.h"
-#include "lib/worker.h"
+#include "lib/os/worker.h"
 #include "observe/traffic/vrrp_monitor.h"
 #include "systems/system.h"
 
@@ -189,7 +189,7 @@ static void probe_run(void *arg)
 
 	if (due < c->from_ns)
 		due = c->from_ns;
-	while (due < c->until_ns && !halt__until(&p->worker.halt, due)) {
+	while (due < c->until_ns && !halt__wait_until(&p->worker.halt, due)) {
 		struct sample s = {.send_ns = clock__now(), .epoch = -1};
 		const int64_t held_up_ns = s.send_ns - due; /* the request may update send_ns */
 

@@ -2,7 +2,7 @@
 /*
  * probe.h: polls a node for its role. The request is sent inside the node's own network namespace,
  * to its loopback or its own address, so no fault between nodes affects it. Each pair of resource
- * and node has an unprivileged process (lib/worker.h), with real-time priority if that is
+ * and node has an unprivileged process (lib/os/worker.h), with real-time priority if that is
  * permitted. A probe exits at most one timeout (1 s or less) after it is signalled to stop. Health
  * probes (observe.probes) work in the same way, without the priority.
  */

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "record/fields.h"
 #include "lib/cleanup.h"
-#include "lib/escape.h"
-#include "lib/secret.h"
+#include "lib/str/escape.h"
+#include "lib/str/secret.h"
 
 static void add(json_t *o, const char *key, const char *text, bool hide)
 {
@@ -12,7 +12,7 @@ static void add(json_t *o, const char *key, const char *text, bool hide)
 		return fields__null(o, key);
 	escape__string(text, &clean);
 	if (hide)
-		secret__hide(clean.v, clean.n);
+		secret__redact(clean.v, clean.n);
 	json_object_set_new_nocheck(o, key, json_stringn_nocheck(clean.v, clean.n));
 }
 

@@ -22,11 +22,11 @@ static inline void fields__null(json_t *o, const char *key)
 	json_object_set_new_nocheck(o, key, json_null());
 }
 
-/* Control characters and invalid UTF-8 are escaped (lib/escape.h). NULL becomes null. */
+/* Control characters and invalid UTF-8 are escaped (lib/str/escape.h). NULL becomes null. */
 void fields__string(json_t *o, const char *key, const char *text);
 
 /*
- * Like fields__string(), but also redacts secrets (lib/secret.h), for strings from servers and
+ * Like fields__string(), but also redacts secrets (lib/str/secret.h), for strings from servers and
  * libraries. Do not use it for names, which must stay intact even if a password equals one.
  */
 void fields__redacted(json_t *o, const char *key, const char *text);

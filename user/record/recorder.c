@@ -7,7 +7,7 @@
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/text.h"
-#include "lib/worker.h"
+#include "lib/os/worker.h"
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -20,7 +20,7 @@
 #define RESERVE (64 * 1024)
 #define LINE_HEAD 128 /* {"t_ns":...,"type":"..." */
 
-/* Shared by all processes that write events (lib/worker.h). */
+/* Shared by all processes that write events (lib/os/worker.h). */
 struct recorder_shared {
 	_Atomic int64_t t0_ns; /* 0: recording has not started */
 	_Atomic uint64_t events, lost;

@@ -76,7 +76,8 @@
  *   (operations that ended because of the retry budget or the limit on attempts), and {n, p50, p90,
  *   p99, p999, max} of lateness_ns (delay until an attempt was sent, from when it was due and its
  *   client was free), intended_ns and service_ns (attempts that succeeded; from when the operation
- *   was due, and from when it was sent); lateness_counts [bucket, count, ...] (lib/hist.h). Written
+ *   was due, and from when it was sent); lateness_counts [bucket, count, ...] (lib/algo/hist.h).
+ *     Written
  *   when the clients have stopped
  * "final": workload, node, ok, values [[first,last], ...] (inclusive ranges), error.
  *   Written after the last fault was cleared and the clients have stopped; attempt (int): the last
@@ -149,7 +150,8 @@ void recorder__start(struct recorder *r, int64_t t0_ns);
 
 int64_t recorder__t0(const struct recorder *r);
 /*
- * Return the descriptor that a worker (lib/worker.h) must keep open to write events; -1 for NULL.
+ * Return the descriptor that a worker (lib/os/worker.h) must keep open to write events; -1 for
+ * NULL.
  */
 int recorder__fd(const struct recorder *r);
 

@@ -17,7 +17,7 @@
 #include "lib/clock.h"
 #include "lib/text.h"
 #include "lib/json.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <string.h>
 #include <time.h>

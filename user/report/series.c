@@ -8,7 +8,7 @@
  */
 #include "judge/analysis/analysis.h"
 #include "report/report.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/text.h"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/privileges.h"
-#include "lib/privilege.h"
+#include "lib/os/privilege.h"
 
 #include <string.h>
 #include <unistd.h>
@@ -105,7 +105,7 @@ int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanen
 	int r;
 
 	/* The caller has CAP_SYS_ADMIN in place of CAP_BPF or CAP_PERFMON. */
-	if (keep & ~privilege__held())
+	if (keep & ~privilege__effective())
 		keep |= CAP_BIT(CAP_SYS_ADMIN);
 	if (selects_processes(e))
 		keep |= CAP_BIT(CAP_SYS_PTRACE);
@@ -118,10 +118,10 @@ int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanen
 	if (has_dir && geteuid() == 0)
 		keep |= CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) |
 			CAP_BIT(CAP_KILL);
-	/* If chaos runs as root, commands keep all privileges of root (lib/privilege.h). */
+	/* If chaos runs as root, commands keep all privileges of root (lib/os/privilege.h). */
 	if (permanently && runs_commands(e))
-		r = privilege__limit_runner(keep);
+		r = privilege__drop_for_exec(keep);
 	else
-		r = permanently ? privilege__limit(keep) : privilege__put_aside(keep);
+		r = permanently ? privilege__drop(keep) : privilege__lower(keep);
 	return r ? err__set(err, r, "cannot drop privileges: %s", strerror(-r)) : 0;
 }

@@ -388,8 +388,8 @@ int registry__remove_stale(const struct registry_entry *e)
 					    INFO_FILE,
 					    REGISTRY_SCOPE,
 					    REGISTRY_LIVE,
-					    REGISTRY_SCOPE FILE_NEW,
-					    REGISTRY_LIVE FILE_NEW};
+					    REGISTRY_SCOPE FILE_TMP_SUFFIX,
+					    REGISTRY_LIVE FILE_TMP_SUFFIX};
 	_cleanup_close_ int dir = open_dir(e->owner);
 	_cleanup_close_ int run = dir < 0 ? -1 : open_run_dir(dir, e->owner.uid, e->id);
 

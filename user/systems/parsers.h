@@ -6,7 +6,7 @@
 #ifndef CHAOS_SYSTEMS_PARSERS_H
 #define CHAOS_SYSTEMS_PARSERS_H
 
-#include "lib/pattern.h"
+#include "lib/str/pattern.h"
 #include "systems/role.h"
 #include "systems/store.h"
 

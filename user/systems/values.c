@@ -4,10 +4,10 @@
  * workload are dense, so 30 million of them take 4 MB.
  */
 #include "systems/values.h"
-#include "lib/base64.h"
-#include "lib/bound.h"
+#include "lib/str/base64.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 #include "lib/memory.h"
 
 #include <string.h>
@@ -144,10 +144,10 @@ int values__drop_below(struct values *s, int64_t value)
 
 uint64_t values__digest(const struct values *s)
 {
-	uint64_t hash = HASH_START;
+	uint64_t hash = HASH_INIT;
 
 	for (size_t i = 0; i < s->n_chunks; i++)
-		hash = hash__more(hash, s->chunks[i], sizeof(*s->chunks[i]));
+		hash = hash__update(hash, s->chunks[i], sizeof(*s->chunks[i]));
 	return hash;
 }
 

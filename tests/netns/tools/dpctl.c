@@ -18,10 +18,10 @@
  * Churn is followed meanwhile. It ends, clean, with its input.
  */
 #include "inject/datapath/dataplane.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/privilege.h"
+#include "lib/os/privilege.h"
 
 #include <arpa/inet.h>
 #include <argp.h>
@@ -488,7 +488,7 @@ static bool command(struct dataplane *dp, struct ctl *c, char *line, int64_t t0)
 	} else if (sscanf(line, "window %lf %lf", &from_s, &to_s) == 2) {
 		windows(dp, c, now_s + from_s, now_s + to_s);
 	} else if (sscanf(line, "without %d", &cap) == 1) {
-		if (privilege__limit(privilege__held() & ~CAP_BIT(cap)))
+		if (privilege__drop(privilege__effective() & ~CAP_BIT(cap)))
 			die("without", NULL);
 	} else if (!strcmp(line, "disarm")) {
 		dataplane__disarm(dp);

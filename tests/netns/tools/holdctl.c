@@ -1,27 +1,31 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * holdctl: the delay line (user/inject/datapath/tapq.h) on a TAP of its own, and the packet path played by a packet
- * socket: frames with struct chaos_held in front go in, tagged frames come back. In the caller's network
- * namespace; one line of output with what was found.
+ * holdctl: the delay line (user/inject/datapath/tapq.h) on a TAP of its own, and the packet path
+ * played by a packet socket: frames with struct chaos_held in front go in, tagged frames come back.
+ * In the caller's network namespace; one line of output with what was found.
  *
- *	holdctl order N MS SPREAD_MS	N frames due in MS and up to SPREAD_MS more, many of them at once:
- *					`back B disorder D early E p50_us p99_us max_us`
- *	holdctl steady N GAP_US MS	a frame every GAP_US, delayed by MS: the same line
- *	holdctl tag PROTO TCI		`tci TCI proto PROTO tci TCI payload same|differs`
- *	holdctl flush N			N frames due in an hour: `before B after A took ok|late again C`
- *	holdctl limit packets|bytes	twice as many as it may hold:
- *					`held H overflowed O back B bytes ok|beyond`
- *	holdctl hostile N		`answered TAKEN malformed M others O alive`
- *	holdctl stay			says `PID IFINDEX`, and lives until its input ends
- *	holdctl path OBJ DEVICE MS	the same, and what leaves DEVICE is delayed by MS (hold_path.bpf.o);
- *					answers each line of input with
- *					`taken T released R held H lost L late_max_us M`
- *	holdctl lose			kills the process: `exit_fd readable flush ERRNO device gone`
+ *         holdctl order N MS SPREAD_MS    N frames due in MS and up to SPREAD_MS more, many of them
+ *    at once:
+ * 					`back B disorder D early E p50_us p99_us max_us`
+ * 	holdctl steady N GAP_US MS	a frame every GAP_US, delayed by MS: the same line
+ * 	holdctl tag PROTO TCI		`tci TCI proto PROTO tci TCI payload same|differs`
+ *         holdctl flush N                 N frames due in an hour: `before B after A took ok|late
+ *                    again C`
+ * 	holdctl limit packets|bytes	twice as many as it may hold:
+ * 					`held H overflowed O back B bytes ok|beyond`
+ * 	holdctl hostile N		`answered TAKEN malformed M others O alive`
+ * 	holdctl stay			says `PID IFINDEX`, and lives until its input ends
+ *         holdctl path OBJ DEVICE MS      the same, and what leaves DEVICE is delayed by MS
+ *    (hold_path.bpf.o);
+ * 					answers each line of input with
+ * 					`taken T released R held H lost L late_max_us M`
+ *         holdctl lose                    kills the process: `exit_fd readable flush ERRNO device
+ *                 gone`
  */
 #include "inject/datapath/chaos_abi_user.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 #include "inject/datapath/tapq.h"
 
 #include <arpa/inet.h>
@@ -235,8 +239,10 @@ static int by_value(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
-/* Send @n frames, the first due in @ms, in steps of a millisecond, so that many are equal. False: the
- * first was due before the last was sent. */
+/*
+ * Send @n frames, the first due in @ms, in steps of a millisecond, so that many are equal. False:
+ * the first was due before the last was sent.
+ */
 static bool send_spread(struct world *w, uint32_t n, int64_t ms, int64_t spread_ms, int64_t *due)
 {
 	int64_t base = clock__now() + ms * NS_PER_MS;

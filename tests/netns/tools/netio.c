@@ -8,7 +8,7 @@
  * begins another one, and watches both for MS: prints `data T...` and `syn T...`, milliseconds from
  * the sending to each retransmission
  */
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 

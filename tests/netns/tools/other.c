@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * other: somebody else's programs at a device: `other NETNS IFNAME tcx|clsact|xdp OBJECT [OPTION...]`. Says
- * `ready`, then answers every line with `INGRESS EGRESS`, the packets that they have seen. They
- * stay until the input ends; clsact filters stay after it, as others' do.
+ * other: somebody else's programs at a device: `other NETNS IFNAME tcx|clsact|xdp OBJECT
+ * [OPTION...]`. Says `ready`, then answers every line with `INGRESS EGRESS`, the packets that they
+ * have seen. They stay until the input ends; clsact filters stay after it, as others' do.
  *
  *   first      tcx: before all that are there, not behind
  *   pref=N     clsact: the filters' priority, 1 unless told
@@ -10,7 +10,7 @@
  *   only=PORT  count only UDP to this port
  *   drop=PORT  xdp: drop it
  */
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 
 #include <bpf/bpf.h>

@@ -133,8 +133,9 @@ static void it_fits_any_terminal(void **state)
 		add_row(c, "namespace-of-some-length/redis-server",
 			"shop/web-5d9c7b6f4-x2x7p/nginx")
 			->rtt_us = 1234567;
-		c->rows[i].done = (struct flow_done){{123456789, 4567}, {98765, 1}, 12345, 678, 0};
-		c->rows[i].faults[FLOW_TO] = i & 1;
+		c->rows[i].done =
+			(struct flow_counters){{123456789, 4567}, {98765, 1}, 12345, 678, 0};
+		c->rows[i].faults[FLOW_FORWARD] = i & 1;
 	}
 	add_fault(c, "a-fault-with-a-long-name");
 	for (size_t i = 0; i < ARRAY_SIZE(widths); i++)
@@ -221,10 +222,10 @@ static void faults_and_hits_are_shown(void **state)
 {
 	struct scene *c = *state;
 
-	add_row(c, "a", "b")->faults[FLOW_TO] = 1;
-	add_row(c, "a", "c")->faults[FLOW_BACK] = 1;
-	add_row(c, "a", "d")->faults[FLOW_TO] = 1;
-	c->rows[2].faults[FLOW_BACK] = 1;
+	add_row(c, "a", "b")->faults[FLOW_FORWARD] = 1;
+	add_row(c, "a", "c")->faults[FLOW_REVERSE] = 1;
+	add_row(c, "a", "d")->faults[FLOW_FORWARD] = 1;
+	c->rows[2].faults[FLOW_REVERSE] = 1;
 	add_row(c, "a", "e");
 	add_fault(c, "slow");
 	print(c);

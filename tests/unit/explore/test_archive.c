@@ -12,7 +12,7 @@
 
 #include "explore/runner/archive.h"
 #include "lib/file.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,10 +4,10 @@
 #include "lib/array.h"
 #include "lib/backoff.h"
 #include "lib/cleanup.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 #include "lib/json.h"
 #include "lib/text.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <linux/types.h>
 #include <setjmp.h>
@@ -94,9 +94,9 @@ static void test_text_numbers(void **state)
 	(void)state;
 	text__count(&t, -1234567);
 	text__put(&t, " ", 1);
-	text__several(&t, 1, "packet", "packets");
+	text__plural(&t, 1, "packet", "packets");
 	text__put(&t, " ", 1);
-	text__several(&t, 1000, "packet", "packets");
+	text__plural(&t, 1000, "packet", "packets");
 	text__put(&t, " ", 1);
 	text__seconds(&t, 22400 * NS_PER_MS);
 	text__put(&t, " ", 1);
@@ -111,7 +111,7 @@ static void test_hash(void **state)
 	assert_true(hash__string("") == 0xcbf29ce484222325ULL);
 	assert_true(hash__string("a") == 0xaf63dc4c8601ec8cULL);
 	assert_true(hash__string("foobar") == 0x85944171f73967e8ULL);
-	assert_true(hash__more(hash__string("foo"), "bar", 3) == hash__string("foobar"));
+	assert_true(hash__update(hash__string("foo"), "bar", 3) == hash__string("foobar"));
 }
 
 /* Against a plain array: many elements of few hashes, so that slots are displaced. */
@@ -241,14 +241,14 @@ static void test_addr(void **state)
 
 static void test_backoff(void **state)
 {
-	int64_t bound = BACKOFF_FIRST_NS, sum = 0, most = 0;
+	int64_t bound = BACKOFF_INITIAL_NS, sum = 0, most = 0;
 	struct backoff b = {.rng = {.state = 1}};
 
 	(void)state;
 	for (int i = 0; i < 40; i++) {
 		int64_t ns = backoff__next(&b);
 
-		assert_true(ns >= BACKOFF_LEAST_NS && ns <= bound);
+		assert_true(ns >= BACKOFF_MIN_NS && ns <= bound);
 		bound = bound * 2 < BACKOFF_MAX_NS ? bound * 2 : BACKOFF_MAX_NS;
 	}
 	/* At the top: all of it is used, evenly. */
@@ -260,11 +260,11 @@ static void test_backoff(void **state)
 	}
 	assert_true(most > BACKOFF_MAX_NS / 10 * 9);
 	assert_true(sum / 1000 > BACKOFF_MAX_NS / 10 * 4 && sum / 1000 < BACKOFF_MAX_NS / 10 * 6);
-	backoff__ease(&b);
-	assert_true(backoff__next(&b) <= BACKOFF_FIRST_NS << 4);
+	backoff__reduce(&b);
+	assert_true(backoff__next(&b) <= BACKOFF_INITIAL_NS << 4);
 	backoff__reset(&b);
-	backoff__ease(&b);
-	assert_true(backoff__next(&b) <= BACKOFF_FIRST_NS);
+	backoff__reduce(&b);
+	assert_true(backoff__next(&b) <= BACKOFF_INITIAL_NS);
 	for (int i = 0; i < 100; i++) {
 		int64_t ns = backoff__between(&b, 5, 7);
 

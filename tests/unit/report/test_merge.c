@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_merge.c: merging the records of several nodes neither loses nor duplicates any count. */
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 #include "judge/judge.h"
 #include "record/reader/history.h"
 #include "report/report.h"

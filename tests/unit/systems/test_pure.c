@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* The parts that do no I/O: encodings, sets, cadence, and what an answer means. */
 #include "lib/clock.h"
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "systems/parsers.h"
 #include "systems/transport/http.h"
-#include "lib/worker.h"
+#include "lib/os/worker.h"
 #include "systems/store.h"
 #include "systems/role.h"
 

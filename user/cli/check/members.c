@@ -6,7 +6,7 @@
 #include "inject/datapath/delay_line.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>

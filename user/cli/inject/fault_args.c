@@ -3,7 +3,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/json.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "lib/units.h"
 #include "spec/faults/fault_type.h"
 
@@ -295,7 +295,7 @@ static const char *fault_alias(const char *word)
 
 static int unknown_fault(const char *word, struct error *err)
 {
-	const char *near = fault_alias(word) ?: nearest__word(word, fault_keys, FAULT_TYPES);
+	const char *near = fault_alias(word) ?: suggest__closest(word, fault_keys, FAULT_TYPES);
 	char list[FAULT_LIST_SIZE];
 
 	if (strchr(word, ':'))

@@ -4,7 +4,7 @@
 #include "cli/inject/run.h"
 #include "lib/hits.h"
 #include "lib/json.h"
-#include "lib/process.h"
+#include "lib/os/process.h"
 
 #include <fcntl.h>
 #include <string.h>

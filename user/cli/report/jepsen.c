@@ -116,7 +116,7 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 	} else if (res->verdict == CHECK_INCONCLUSIVE) {
 		text__add(&t, "Inconclusive: %s, for ", res->reason);
 	} else {
-		text__several(&t, res->violations, "violation", "violations");
+		text__plural(&t, res->violations, "violation", "violations");
 		text__add(&t, "%s: %s.", res->violations == 1 ? "" : ", the first",
 			  res->message ? res->message : "");
 		add_finding(findings, &t);
@@ -125,7 +125,7 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 		add_finding(findings, &t);
 	}
 	if (res->verdict != CHECK_VIOLATION) {
-		text__several(&t, (int64_t)h->n_begun, "operation", "operations");
+		text__plural(&t, (int64_t)h->n_begun, "operation", "operations");
 		if (res->keys > 1)
 			text__add(&t, " on %zu keys", res->keys);
 		if (res->verdict == CHECK_INCONCLUSIVE && res->decided_ns > 0)

@@ -3,7 +3,7 @@
 #include "cli/targets/targets.h"
 
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 

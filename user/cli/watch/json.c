@@ -10,7 +10,7 @@ static json_t *number(bool known, double x)
 	return known ? json_real(x) : json_null();
 }
 
-static json_t *peer_json(const struct watch_view *v, const struct flow_party *p)
+static json_t *peer_json(const struct watch_view *v, const struct flow_peer *p)
 {
 	json_t *o = json_object();
 	char addr[64];
@@ -48,8 +48,8 @@ static json_t *faults_json(const struct flow_table *t, const struct flow_row *r)
 	json_t *a = json_array();
 
 	for (size_t i = 0; i < t->n_active; i++) {
-		unsigned int d = (r->faults[FLOW_TO] >> i & 1) | (r->faults[FLOW_BACK] >> i & 1)
-									 << 1;
+		unsigned int d = (r->faults[FLOW_FORWARD] >> i & 1) |
+				 (r->faults[FLOW_REVERSE] >> i & 1) << 1;
 
 		if (d)
 			json_array_append_new(
@@ -63,16 +63,16 @@ static json_t *faults_json(const struct flow_table *t, const struct flow_row *r)
 
 static json_t *row_json(const struct watch_view *v, const struct flow_row *r)
 {
-	const struct flow_done *d = &r->done;
+	const struct flow_counters *d = &r->done;
 	json_t *o = json_pack("{s:o,s:o,s:s,s:i,s:i,s:i}", "from", peer_json(v, &r->from), "to",
 			      peer_json(v, &r->to), "proto",
 			      r->proto == DISCOVER_TCP ? "tcp" : "udp", "port", r->port,
 			      "connections", (int)r->connections, "connecting", (int)r->connecting);
 
-	json_object_set_new(o, "out_bytes_per_s", number(r->counted, d->bytes[FLOW_TO]));
-	json_object_set_new(o, "in_bytes_per_s", number(r->counted, d->bytes[FLOW_BACK]));
-	json_object_set_new(o, "out_segments_per_s", number(r->counted, d->segs[FLOW_TO]));
-	json_object_set_new(o, "in_segments_per_s", number(r->counted, d->segs[FLOW_BACK]));
+	json_object_set_new(o, "out_bytes_per_s", number(r->counted, d->bytes[FLOW_FORWARD]));
+	json_object_set_new(o, "in_bytes_per_s", number(r->counted, d->bytes[FLOW_REVERSE]));
+	json_object_set_new(o, "out_segments_per_s", number(r->counted, d->segs[FLOW_FORWARD]));
+	json_object_set_new(o, "in_segments_per_s", number(r->counted, d->segs[FLOW_REVERSE]));
 	json_object_set_new(o, "retransmits_per_s", number(r->counted, d->retrans));
 	json_object_set_new(o, "new_per_s", number(v->t->rated, d->opened));
 	json_object_set_new(o, "rtt_ms", number(r->rtt_us, r->rtt_us / 1e3));

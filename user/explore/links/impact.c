@@ -5,7 +5,7 @@
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/hist.h"
+#include "lib/algo/hist.h"
 #include "lib/json.h"
 #include "lib/text.h"
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/runner/archive.h"
 
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "lib/cleanup.h"
-#include "lib/escape.h"
+#include "lib/str/escape.h"
 #include "lib/file.h"
 #include "lib/json.h"
 #include "lib/log.h"
@@ -88,7 +88,7 @@ json_t *archive__pack(const struct pool_result *res, const char *dir)
 /* ---- in the search ---- */
 
 /*
- * Create the parent directories of @path below its first @dir_len bytes. file__stays_below() has
+ * Create the parent directories of @path below its first @dir_len bytes. file__is_beneath() has
  * validated the name.
  */
 static int create_parents(char *path, size_t dir_len)
@@ -114,7 +114,7 @@ static int write_file(const char *dir, const char *name, const json_t *file)
 	ssize_t packed_len;
 	int r;
 
-	if (!text || !file__stays_below(name))
+	if (!text || !file__is_beneath(name))
 		return -EBADMSG;
 	if (size < 0 || size > FILE_MAX)
 		return -EFBIG;

@@ -8,7 +8,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/file.h"
-#include "lib/process.h"
+#include "lib/os/process.h"
 
 #include <poll.h>
 #include <string.h>

@@ -3,9 +3,9 @@
 
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 #include "lib/json.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <string.h>
 
@@ -158,7 +158,7 @@ static void read_claims(const json_t *resource, struct trial_result *s)
 		for (k = 0; k < i; k++)
 			if (!strcmp(json__text(json_array_get(claims, k), "node", ""), node))
 				break;
-		s->fingerprint = hash__more(s->fingerprint, &k, sizeof(k));
+		s->fingerprint = hash__update(s->fingerprint, &k, sizeof(k));
 		s->changes += before && strcmp(json__text(before, "node", ""), node) != 0;
 		open += json_is_false(json_object_get(c, "ended"));
 		before = c;
@@ -181,7 +181,7 @@ static void read_anomalies(const json_t *summary, struct trial_result *s)
 		json__integer(json_object_get(summary, "reads"), "stale", 0) > 0,
 	};
 
-	s->fingerprint = hash__more(s->fingerprint, parts, sizeof(parts));
+	s->fingerprint = hash__update(s->fingerprint, parts, sizeof(parts));
 }
 
 void trial_result__from_summary(const json_t *summary, int status, struct trial_result *ret)
@@ -189,7 +189,7 @@ void trial_result__from_summary(const json_t *summary, int status, struct trial_
 	const json_t *split = json_object_get(summary, "split_brain"), *r,
 		     *availability = json_object_get(summary, "availability");
 	const char *verdict = json__text(summary, "verdict", "unknown");
-	struct trial_result s = {.fingerprint = HASH_START};
+	struct trial_result s = {.fingerprint = HASH_INIT};
 	size_t i;
 
 	if (!summary || status > 1) {

@@ -5,8 +5,8 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
-#include "lib/hash.h"
-#include "lib/rng.h"
+#include "lib/algo/hash.h"
+#include "lib/algo/rng.h"
 
 #include <math.h>
 
@@ -289,7 +289,7 @@ static void consider(struct trial_choice *c, const struct trial *t, int cost)
 	kind = trial__kind(t);
 	if (was_tried(c, kind))
 		return;
-	noise = hash__more(kind, &c->s->seed, sizeof(c->s->seed));
+	noise = hash__update(kind, &c->s->seed, sizeof(c->s->seed));
 	cost = (cost + count_similar(c->s, t) * COST_SIMILAR) * NOISE +
 	       (int)((noise >> 20) % (2 * NOISE));
 	if (c->found && cost >= c->cost)

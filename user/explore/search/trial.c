@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/trial.h"
 
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 #include "lib/json.h"
 #include "lib/units.h"
 
@@ -271,7 +271,7 @@ void trial__describe(const struct trial *t, const struct trial_servers *p, struc
 
 static uint64_t hash(const struct trial *t, bool exact)
 {
-	uint64_t h = HASH_START;
+	uint64_t h = HASH_INIT;
 
 	for (size_t i = 0; i < t->n; i++) {
 		const struct trial_fault *f = &t->v[i];
@@ -285,7 +285,7 @@ static uint64_t hash(const struct trial *t, bool exact)
 					 exact ? f->wait_ns : 0,
 					 exact ? f->for_ns : f->span};
 
-		h = hash__more(h, parts, sizeof(parts));
+		h = hash__update(h, parts, sizeof(parts));
 	}
 	return h;
 }

@@ -3,7 +3,7 @@
 
 #include "inject/datapath/bpf_log.h"
 #include "inject/datapath/chaos_abi_user.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 
 #include <bpf/bpf.h>

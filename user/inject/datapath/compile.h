@@ -22,8 +22,8 @@
 
 #include "inject/datapath/dataplane.h"
 #include "inject/datapath/owners.h"
-#include "lib/intern.h"
-#include "lib/netns.h"
+#include "lib/algo/intern.h"
+#include "lib/os/netns.h"
 
 enum {
 	/* The most pairs of one plan. Each needs 128 bytes of kernel memory, so 128 MiB in all. */

@@ -2,7 +2,7 @@
 /* compile_sides.c: joins edges where possible, and finds the sides that each member is on. */
 #include "inject/datapath/compile_internal.h"
 
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 
 ORDER_VALUES(by_number, uint32_t);
 

@@ -4,7 +4,7 @@
 
 #include "inject/datapath/dataplane_internal.h"
 #include "lib/clock.h"
-#include "lib/rtnl.h"
+#include "lib/os/rtnl.h"
 #include "inject/datapath/loopback.h"
 #include "inject/datapath/tapq.h"
 
@@ -165,7 +165,7 @@ static int make_netns(struct delay_line *l, struct error *err)
 	if (getrandom(&tag, sizeof(tag), 0) != sizeof(tag))
 		return err__set(err, -errno, "getrandom: %m");
 	snprintf(l->name, sizeof(l->name), LINE_PREFIX "%0*x", LINE_NAME_DIGITS, tag);
-	l->netns = netns__make();
+	l->netns = netns__create();
 	return l->netns < 0 ? err__set(err, l->netns,
 				       "cannot make the delay line's network namespace: %m")
 			    : 0;
@@ -210,7 +210,7 @@ static int make_near(struct delay_line *l, struct delay_line_pair *p, const char
 		     struct error *err)
 {
 	const struct rtnl_veth_end near = {
-		.name = l->name, .mtu = LINE_MTU, .silent = true, .cuts_gso = l->needs.wire};
+		.name = l->name, .mtu = LINE_MTU, .silent = true, .segments_gso = l->needs.wire};
 	const struct rtnl_veth_end far = {.name = far_name, .mtu = LINE_MTU};
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
 	int r = netlink__open(NETLINK_ROUTE, &nl) ?: rtnl__add_veth(nl, &near, &far, l->netns);

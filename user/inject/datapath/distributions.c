@@ -2,7 +2,7 @@
 /* distributions.c: the distributions of delays, which are in the map tables. */
 #include "inject/datapath/dataplane_internal.h"
 
-#include "lib/dist.h"
+#include "lib/algo/dist.h"
 
 #include <bpf/bpf.h>
 
@@ -61,7 +61,7 @@ int distributions__write(const struct dp_plan *plan, int fd)
 	r = dist__phi(phi, CHAOS_TABLE_LEN)
 		    ?: write_numbers(fd, CHAOS_TABLE_PHI, (const __s32 *)phi, CHAOS_TABLE_LEN);
 	for (size_t i = 0; i < ARRAY_SIZE(built_in) && !r; i++) {
-		r = dist__make(built_in[i].kind, table, CHAOS_TABLE_LEN)
+		r = dist__build(built_in[i].kind, table, CHAOS_TABLE_LEN)
 			    ?: write_table(fd, built_in[i].at, table, CHAOS_TABLE_LEN);
 	}
 	for (size_t i = 0; i < plan->n_faults && !r; i++) {

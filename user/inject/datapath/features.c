@@ -4,7 +4,7 @@
 
 #include "inject/datapath/bpf_log.h"
 #include "lib/clock.h"
-#include "lib/rtnl.h"
+#include "lib/os/rtnl.h"
 
 #include <arpa/inet.h>
 #include <poll.h>
@@ -150,7 +150,7 @@ static int testnet__open(struct testnet *s, const char **ret_step, struct error 
 
 	*ret_step = "netns";
 	for (int i = 0; i < 2; i++) {
-		s->netns[i] = netns__make();
+		s->netns[i] = netns__create();
 		if (s->netns[i] < 0)
 			return err__set(err, s->netns[i], "cannot make a network namespace: %m");
 	}

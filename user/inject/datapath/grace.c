@@ -2,7 +2,7 @@
 #include "inject/datapath/grace.h"
 
 #include "lib/cleanup.h"
-#include "lib/process.h"
+#include "lib/os/process.h"
 
 #include <fcntl.h>
 #include <poll.h>

@@ -3,7 +3,7 @@
 #include "inject/datapath/dataplane_internal.h"
 
 #include "inject/datapath/bpf_log.h"
-#include "lib/privilege.h"
+#include "lib/os/privilege.h"
 
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>

@@ -4,8 +4,8 @@
 #include "inject/datapath/chaos_abi_user.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
-#include "lib/netlink.h"
-#include "lib/netns.h"
+#include "lib/os/netlink.h"
+#include "lib/os/netns.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

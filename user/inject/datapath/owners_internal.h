@@ -3,7 +3,7 @@
 #ifndef CHAOS_OWNERS_INTERNAL_H
 #define CHAOS_OWNERS_INTERNAL_H
 
-#include "lib/intern.h"
+#include "lib/algo/intern.h"
 #include "inject/datapath/owners.h"
 
 /* What is in a hash map, read at once. */

@@ -4,7 +4,7 @@
 #include "inject/datapath/dataplane.h"
 #include "lib/cleanup.h"
 #include "lib/log.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 
 #include <bpf/bpf.h>
 #include <fcntl.h>

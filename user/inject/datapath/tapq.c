@@ -4,10 +4,10 @@
 
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/process.h"
-#include "lib/privilege.h"
-#include "lib/rtnl.h"
-#include "lib/wait.h"
+#include "lib/os/process.h"
+#include "lib/os/privilege.h"
+#include "lib/os/rtnl.h"
+#include "lib/os/wait.h"
 
 #include <fcntl.h>
 #include <linux/if_tun.h>
@@ -218,8 +218,8 @@ static _Noreturn void child(struct tapq_loop *l)
 	raise_priority();
 	stay_on_this_cpu();
 	/* It reads packets of others. Its three descriptors are enough for that. */
-	privilege__close_memory();
-	if (!privilege__limit(0))
+	privilege__set_undumpable();
+	if (!privilege__drop(0))
 		tapq_loop__run(l);
 	_exit(0);
 }

@@ -4,7 +4,7 @@
 #include "inject/datapath/chaos_abi_user.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
-#include "lib/netlink.h"
+#include "lib/os/netlink.h"
 
 #include <bpf/libbpf.h>
 #include <libmnl/libmnl.h>
@@ -41,7 +41,7 @@ static int dump(uint16_t type, const struct tcmsg *tcm, mnl_cb_t cb, void *data)
 	h->nlmsg_type = type;
 	h->nlmsg_flags = NLM_F_DUMP;
 	memcpy(mnl_nlmsg_put_extra_header(h, sizeof(*tcm)), tcm, sizeof(*tcm));
-	return netlink__open(NETLINK_ROUTE, &nl) ?: netlink__ask(nl, h, cb, data);
+	return netlink__open(NETLINK_ROUTE, &nl) ?: netlink__request(nl, h, cb, data);
 }
 
 static int on_bpf_option(const struct nlattr *a, void *data)

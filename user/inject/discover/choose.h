@@ -8,7 +8,7 @@
 /* A flag for each process and for each namespace. A namespace may match without a process in it. */
 struct chosen {
 	bool *process, *netns;
-	const struct discover_only *only; /* of pods; NULL: all that match */
+	const struct pod_subset *only; /* of pods; NULL: all that match */
 };
 
 typedef int choose_fn(const struct snapshot *s, const struct selector_query *t, struct chosen *c,

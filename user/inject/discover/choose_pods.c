@@ -224,7 +224,7 @@ static void find_running(const struct snapshot *s, bool host, bool *pod)
 
 /* Flag each pod that @t matches; with @only, only pods of that list. */
 static void flag_pods(const struct snapshot *s, const struct selector_query *t,
-		      const struct discover_only *only, bool *pod)
+		      const struct pod_subset *only, bool *pod)
 {
 	_cleanup_free_ bool *host = xcalloc(s->n_pods + 1, sizeof(*host));
 
@@ -304,7 +304,7 @@ static int by_rank(const void *a, const void *b)
 	return COMPARE_1(rank) ?: strcmp(x->path, y->path);
 }
 
-static void take_first(struct ranked *v, size_t n, size_t count, struct discover_only *ret)
+static void take_first(struct ranked *v, size_t n, size_t count, struct pod_subset *ret)
 {
 	ret->pods = xcalloc(count + 1, sizeof(*ret->pods));
 	qsort(v, n, sizeof(*v), by_rank);
@@ -315,7 +315,7 @@ static void take_first(struct ranked *v, size_t n, size_t count, struct discover
 }
 
 void discover__pick(const struct snapshot *s, const struct selector_query *t, uint64_t seed,
-		    const char *salt, struct discover_only *ret)
+		    const char *salt, struct pod_subset *ret)
 {
 	_cleanup_free_ bool *pod = xcalloc(s->n_pods + 1, sizeof(*pod));
 	_cleanup_free_ bool *running = xcalloc(s->n_pods + 1, sizeof(*running));
@@ -336,12 +336,12 @@ void discover__pick(const struct snapshot *s, const struct selector_query *t, ui
 		free(v[i].path);
 }
 
-void discover_only__reset(struct discover_only *o)
+void pod_subset__reset(struct pod_subset *o)
 {
 	for (size_t i = 0; i < o->n_pods; i++)
 		free(o->pods[i]);
 	free(o->pods);
-	*o = (struct discover_only){0};
+	*o = (struct pod_subset){0};
 }
 
 static int find_listed(const struct snapshot *s, const struct selector_query *t,

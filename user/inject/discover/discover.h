@@ -11,7 +11,7 @@
 #ifndef CHAOS_DISCOVER_H
 #define CHAOS_DISCOVER_H
 
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "spec/selector/selector.h"
 #include "lib/error.h"
 
@@ -174,7 +174,9 @@ struct snapshot {
 	const char *cgroup_mount; /* the v2 hierarchy, with the root before it; NULL: not mounted */
 	const char *cgroup_base;  /* the part of it that is mounted, "" if all */
 	pid_t self;
-	/* our probes and clients (lib/worker.h), and what they run. They are not in @processes. */
+	/*
+	 * our probes and clients (lib/os/worker.h), and what they run. They are not in @processes.
+	 */
 	pid_t *workers;
 	size_t n_workers;
 	struct discover_skipped skipped;
@@ -197,7 +199,7 @@ int snapshot__take_pods(const char *root, struct snapshot *ret, struct error *er
  * Take from @earlier the labels of podman's pods that could not be read this time, because podman
  * was writing to its database. They never change. Without this a pod would lose its fault.
  */
-void snapshot__remember(struct snapshot *s, const struct snapshot *earlier);
+void snapshot__inherit_labels(struct snapshot *s, const struct snapshot *earlier);
 
 enum snapshot_detail {
 	SNAPSHOT_LINKS,	  /* devices and addresses: enough to match by them, and much cheaper */
@@ -213,7 +215,7 @@ enum snapshot_detail {
 void snapshot__load(struct snapshot *s, enum snapshot_detail detail);
 
 /* Does the kernel track connections? Else it translates none. */
-bool snapshot__nat_is_on(void);
+bool snapshot__has_conntrack(void);
 /* The connections that each namespace translates (conntrack). */
 void snapshot__load_nat(struct snapshot *s);
 
@@ -222,7 +224,7 @@ void snapshot__load_nat(struct snapshot *s);
  * Needs SNAPSHOT_TRAFFIC. -EOPNOTSUPP: the kernel cannot do this
  * (CONFIG_INET_DIAG_DESTROY). Returns 0 also if the connection has already ended.
  */
-int snapshot__end_connection(const struct snapshot *s, const struct discover_netns *n, size_t i);
+int snapshot__destroy_socket(const struct snapshot *s, const struct discover_netns *n, size_t i);
 
 void snapshot__reset(struct snapshot *s);
 
@@ -230,7 +232,7 @@ void snapshot__reset(struct snapshot *s);
 const struct discover_process *snapshot__process(const struct snapshot *s, pid_t pid);
 
 /* When process @pid began, as in struct discover_process; 0: it has ended. */
-uint64_t discover__start_of(pid_t pid);
+uint64_t discover__start_time(pid_t pid);
 /* A pidfd of the process that began at @start; -ESRCH: it has ended. */
 int discover_process__open(pid_t pid, uint64_t start);
 
@@ -260,20 +262,20 @@ int discover__match(const struct snapshot *s, const struct selector_query *t,
 void discover_match__reset(struct discover_match *m);
 
 /* Pods that were chosen among those that match, as NAMESPACE/NAME. */
-struct discover_only {
+struct pod_subset {
 	char **pods;
 	size_t n_pods;
 };
-void discover_only__reset(struct discover_only *o);
+void pod_subset__reset(struct pod_subset *o);
 
 /* The same, but only pods of @only; NULL: all. */
-int discover__match_only(const struct snapshot *s, const struct selector_query *t,
-			 const struct discover_only *only, struct discover_match *ret,
-			 struct error *err);
+int discover__match_subset(const struct snapshot *s, const struct selector_query *t,
+			   const struct pod_subset *only, struct discover_match *ret,
+			   struct error *err);
 
 /* Choose as many pods of @s as @t->pick says. A different @salt gives a different choice. */
 void discover__pick(const struct snapshot *s, const struct selector_query *t, uint64_t seed,
-		    const char *salt, struct discover_only *ret);
+		    const char *salt, struct pod_subset *ret);
 
 /*
  * Check the pods when a run begins. -ENOENT: one that is listed by name does not run. -EINVAL: one
@@ -288,9 +290,9 @@ char *discover_pod__path(const struct discover_pod *p);
 
 /* ---- what changes ---------------------------------------------------------------------------- */
 
-struct watch;
+struct host_watch;
 
-enum change_kind { CHANGE_STARTED, CHANGE_EXEC, CHANGE_ENDED, CHANGE_RENAMED };
+enum change_kind { CHANGE_STARTED, CHANGE_EXEC, CHANGE_EXITED, CHANGE_RENAMED };
 
 struct change {
 	enum change_kind kind;
@@ -310,10 +312,10 @@ struct changes {
  * Watch this machine. @s says where the cgroups are. If the kernel refuses a source of events,
  * changes.all is set every 250 ms instead. Fails only without descriptors.
  */
-int watch__open(const struct snapshot *s, struct watch **ret);
-int watch__fd(const struct watch *w);		       /* readable: watch__read() has something */
-int watch__read(struct watch *w, struct changes *ret); /* never blocks */
+int host_watch__open(const struct snapshot *s, struct host_watch **ret);
+int host_watch__fd(const struct host_watch *w); /* readable: host_watch__read() has something */
+int host_watch__read(struct host_watch *w, struct changes *ret); /* never blocks */
 void changes__reset(struct changes *c);
-void watch__close(struct watch *w);
+void host_watch__close(struct host_watch *w);
 
 #endif

@@ -9,7 +9,7 @@
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/file.h"
-#include "lib/intern.h"
+#include "lib/algo/intern.h"
 
 /* ---- text.c ---- */
 

@@ -6,7 +6,7 @@
  */
 #include "inject/discover/choose.h"
 
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 
 #include <string.h>
 
@@ -26,7 +26,7 @@ int choose__none_of(const struct snapshot *s, const char *what, const char *valu
 		if (w && intern__put(&seen, w, strlen(w)) == k)
 			words[k++] = w;
 	}
-	near = nearest__word(value, words, k);
+	near = suggest__closest(value, words, k);
 	if (near)
 		return err__set(err, -ENOENT, "no %s `%s`; did you mean `%s`?", what, value, near);
 	return err__set(err, -ENOENT, "no %s `%s`; `chaos targets` lists what there is", what,
@@ -224,12 +224,12 @@ static void collect(const struct snapshot *s, struct chosen *c, struct discover_
 int discover__match(const struct snapshot *s, const struct selector_query *t,
 		    struct discover_match *ret, struct error *err)
 {
-	return discover__match_only(s, t, NULL, ret, err);
+	return discover__match_subset(s, t, NULL, ret, err);
 }
 
-int discover__match_only(const struct snapshot *s, const struct selector_query *t,
-			 const struct discover_only *only, struct discover_match *ret,
-			 struct error *err)
+int discover__match_subset(const struct snapshot *s, const struct selector_query *t,
+			   const struct pod_subset *only, struct discover_match *ret,
+			   struct error *err)
 {
 	_cleanup_(chosen__reset) struct chosen c = {0};
 	_cleanup_(discover_match__reset) struct discover_match m = {0};

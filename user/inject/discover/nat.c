@@ -2,7 +2,7 @@
 /* nat.c: connections whose destination the kernel translates, from conntrack (ctnetlink). */
 #include "inject/discover/internal.h"
 
-#include "lib/netlink.h"
+#include "lib/os/netlink.h"
 
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
@@ -81,7 +81,7 @@ static int take_entry(const struct nlmsghdr *h, void *data)
 	return MNL_CB_OK;
 }
 
-/* Does this namespace track any? For COUNT_PATH, see forwards() in lib/netns_scan.c. */
+/* Does this namespace track any? For COUNT_PATH, see forwards() in lib/os/netns_scan.c. */
 static bool has_connections(void)
 {
 	_cleanup_fclose_ FILE *f = fopen(STAT_PATH, "re");
@@ -113,10 +113,10 @@ static void load(const struct snapshot *s, struct discover_netns *n)
 	h->nlmsg_flags = NLM_F_DUMP;
 	nfg = mnl_nlmsg_put_extra_header(h, sizeof(*nfg));
 	*nfg = (struct nfgenmsg){.nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0};
-	netlink__ask(nl, h, take_entry, n);
+	netlink__request(nl, h, take_entry, n);
 }
 
-bool snapshot__nat_is_on(void)
+bool snapshot__has_conntrack(void)
 {
 	return !access(COUNT_PATH, F_OK);
 }
@@ -124,7 +124,7 @@ bool snapshot__nat_is_on(void)
 void snapshot__load_nat(struct snapshot *s)
 {
 	/* Without this check, our request would load the kernel's modules. */
-	if (!snapshot__nat_is_on())
+	if (!snapshot__has_conntrack())
 		return;
 	for (size_t i = 0; i < s->n_netns; i++)
 		if (!s->netns[i].nat)

@@ -6,7 +6,7 @@
  */
 #include "inject/discover/internal.h"
 
-#include "lib/netlink.h"
+#include "lib/os/netlink.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -165,7 +165,7 @@ static int list_sockets(struct mnl_socket *nl, struct discover_netns *n, int fam
 	if (traffic)
 		q->idiag_ext = 1 << (INET_DIAG_SKMEMINFO - 1) |
 			       (proto == DISCOVER_TCP ? 1 << (INET_DIAG_INFO - 1) : 0);
-	r = netlink__ask(nl, h, listing__take, &l);
+	r = netlink__request(nl, h, listing__take, &l);
 	/* -EINTR: the list changed while it was read. The result is good enough. */
 	return r == -ENOENT || r == -EINTR ? 0 : r;
 }
@@ -343,10 +343,10 @@ static int end_here(const struct discover_socket *k, uint64_t cookie)
 	memcpy(q->id.idiag_dst, k->remote, sizeof(k->remote));
 	q->id.idiag_cookie[0] = (uint32_t)cookie;
 	q->id.idiag_cookie[1] = (uint32_t)(cookie >> 32);
-	return netlink__open(NETLINK_SOCK_DIAG, &nl) ?: netlink__ask(nl, h, NULL, NULL);
+	return netlink__open(NETLINK_SOCK_DIAG, &nl) ?: netlink__request(nl, h, NULL, NULL);
 }
 
-int snapshot__end_connection(const struct snapshot *s, const struct discover_netns *n, size_t i)
+int snapshot__destroy_socket(const struct snapshot *s, const struct discover_netns *n, size_t i)
 {
 	_cleanup_close_ int fd = snapshot__open_netns(s, n);
 	int old = -1, r = fd < 0 ? fd : netns__enter(fd, &old);

@@ -4,7 +4,7 @@
  * it has ended, reads fail, even if another process has got its pid.
  */
 #include "inject/discover/internal.h"
-#include "lib/worker.h"
+#include "lib/os/worker.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -49,7 +49,7 @@ static int read_stat(int dir, const char *name, struct discover_process *p)
 	return r ? r : procfs__parse_stat(buf, p);
 }
 
-uint64_t discover__start_of(pid_t pid)
+uint64_t discover__start_time(pid_t pid)
 {
 	struct discover_process p = {0};
 	char path[32];
@@ -65,7 +65,7 @@ int discover_process__open(pid_t pid, uint64_t start)
 	if (fd < 0)
 		return -errno;
 	/* Another process may already have this pid. From now on, the pid cannot be reused. */
-	return start && discover__start_of(pid) == start ? TAKE_FD(fd) : -ESRCH;
+	return start && discover__start_time(pid) == start ? TAKE_FD(fd) : -ESRCH;
 }
 
 static int read_comm(int dir, struct discover_process *p)

@@ -475,7 +475,7 @@ static void copy_labels(struct snapshot *s, struct discover_pod *to,
 		to->ns = arena__str(s->arena, from->ns);
 }
 
-void snapshot__remember(struct snapshot *s, const struct snapshot *earlier)
+void snapshot__inherit_labels(struct snapshot *s, const struct snapshot *earlier)
 {
 	for (size_t i = 0; i < s->n_pods; i++) {
 		struct discover_pod *pod = &s->pods[i];

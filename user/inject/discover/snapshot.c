@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/discover/internal.h"
 
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 
 #include <fcntl.h>
 #include <limits.h>

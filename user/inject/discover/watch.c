@@ -8,7 +8,7 @@
 #include "inject/discover/internal.h"
 
 #include "lib/clock.h"
-#include "lib/netlink.h"
+#include "lib/os/netlink.h"
 
 #include <fcntl.h>
 #include <linux/cn_proc.h>
@@ -29,7 +29,7 @@ enum {
 #define INOTIFY_MASK \
 	(IN_CREATE | IN_DELETE | IN_MODIFY | IN_MOVED_FROM | IN_MOVED_TO | IN_DELETE_SELF)
 
-struct watch {
+struct host_watch {
 	int epoll;
 	struct mnl_socket *connector;  /* NULL: not available */
 	int inotify, mountinfo, timer; /* -1: not available */
@@ -39,12 +39,12 @@ struct watch {
 	size_t n_paths;
 };
 
-static void cleanup_watch(struct watch **w)
+static void cleanup_watch(struct host_watch **w)
 {
-	watch__close(*w);
+	host_watch__close(*w);
 }
 
-static int add_fd(struct watch *w, int fd, uint32_t events)
+static int add_fd(struct host_watch *w, int fd, uint32_t events)
 {
 	struct epoll_event e = {.events = events, .data.fd = fd};
 
@@ -103,7 +103,7 @@ static bool connector_answers(struct mnl_socket *nl)
 	return false;
 }
 
-static void open_connector(struct watch *w)
+static void open_connector(struct host_watch *w)
 {
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl =
 		mnl_socket_open2(NETLINK_CONNECTOR, SOCK_CLOEXEC);
@@ -139,7 +139,7 @@ void changes__take(struct changes *c, const void *datagram, size_t len)
 		x.kind = CHANGE_EXEC;
 		break;
 	case PROC_EVENT_EXIT:
-		x.kind = CHANGE_ENDED;
+		x.kind = CHANGE_EXITED;
 		break;
 	case PROC_EVENT_UID:
 	case PROC_EVENT_COMM:
@@ -152,7 +152,7 @@ void changes__take(struct changes *c, const void *datagram, size_t len)
 		*ARRAY_ADD(c->processes, c->n_processes) = x;
 }
 
-static void read_connector(struct watch *w, struct changes *c)
+static void read_connector(struct host_watch *w, struct changes *c)
 {
 	char buf[4096];
 	ssize_t n;
@@ -168,7 +168,7 @@ static void read_connector(struct watch *w, struct changes *c)
 /* ---- cgroups ---- */
 
 /* The kernel counts watch descriptors up from 1, and does not use one again. */
-static void remember(struct watch *w, int wd, const char *path)
+static void remember(struct host_watch *w, int wd, const char *path)
 {
 	while (w->n_paths <= (size_t)wd)
 		ARRAY_ADD(w->path, w->n_paths);
@@ -180,7 +180,7 @@ static void remember(struct watch *w, int wd, const char *path)
  * Watch @path and everything below it. The watch is added before the directory is read, so that no
  * new directory is missed. A directory that disappears meanwhile is no error.
  */
-static int watch_tree(struct watch *w, const char *path, int depth)
+static int watch_tree(struct host_watch *w, const char *path, int depth)
 {
 	_cleanup_closedir_ DIR *d = NULL;
 	int wd = inotify_add_watch(w->inotify, path, INOTIFY_MASK | IN_ONLYDIR | IN_DONT_FOLLOW);
@@ -206,7 +206,7 @@ static int watch_tree(struct watch *w, const char *path, int depth)
 	return 0;
 }
 
-static void forget_paths(struct watch *w)
+static void forget_paths(struct host_watch *w)
 {
 	for (size_t i = 0; i < w->n_paths; i++)
 		free(w->path[i]);
@@ -216,7 +216,7 @@ static void forget_paths(struct watch *w)
 }
 
 /* If this fails, for example with -EMFILE or -ENOSPC, the timer replaces it. */
-static void open_inotify(struct watch *w)
+static void open_inotify(struct host_watch *w)
 {
 	if (!w->cgroup_mount)
 		return;
@@ -228,7 +228,7 @@ static void open_inotify(struct watch *w)
 	forget_paths(w);
 }
 
-static int take_cgroup_event(struct watch *w, const struct inotify_event *e, struct changes *c)
+static int take_cgroup_event(struct host_watch *w, const struct inotify_event *e, struct changes *c)
 {
 	const bool directory = e->mask & (IN_ISDIR | IN_DELETE_SELF);
 	_cleanup_free_ char *below = NULL;
@@ -252,7 +252,7 @@ static int take_cgroup_event(struct watch *w, const struct inotify_event *e, str
 	return watch_tree(w, below, 1);
 }
 
-static void read_inotify(struct watch *w, struct changes *c)
+static void read_inotify(struct host_watch *w, struct changes *c)
 {
 	_Alignas(struct inotify_event) char buf[16 * 1024];
 
@@ -278,7 +278,7 @@ static void read_inotify(struct watch *w, struct changes *c)
 
 /* ---- mounts, and the timer ---- */
 
-static void open_mountinfo(struct watch *w)
+static void open_mountinfo(struct host_watch *w)
 {
 	_cleanup_close_ int fd = open("/proc/self/mountinfo", O_RDONLY | O_CLOEXEC);
 	struct epoll_event first;
@@ -295,7 +295,7 @@ static void open_mountinfo(struct watch *w)
 }
 
 /* If a source is missing, start the timer. Cgroups need one only with a v2 hierarchy. */
-static int replace_missing(struct watch *w)
+static int replace_missing(struct host_watch *w)
 {
 	const bool all = w->connector && w->mountinfo >= 0 &&
 			 (!w->cgroup_mount || (w->inotify >= 0 && !w->full));
@@ -310,12 +310,12 @@ static int replace_missing(struct watch *w)
 	return add_fd(w, w->timer, EPOLLIN);
 }
 
-int watch__open(const struct snapshot *s, struct watch **ret)
+int host_watch__open(const struct snapshot *s, struct host_watch **ret)
 {
-	_cleanup_(cleanup_watch) struct watch *w = xmalloc(sizeof(*w));
+	_cleanup_(cleanup_watch) struct host_watch *w = xmalloc(sizeof(*w));
 	int r;
 
-	*w = (struct watch){.epoll = -1, .inotify = -1, .mountinfo = -1, .timer = -1};
+	*w = (struct host_watch){.epoll = -1, .inotify = -1, .mountinfo = -1, .timer = -1};
 	w->epoll = epoll_create1(EPOLL_CLOEXEC);
 	if (w->epoll < 0)
 		return -errno;
@@ -330,12 +330,12 @@ int watch__open(const struct snapshot *s, struct watch **ret)
 	return 0;
 }
 
-int watch__fd(const struct watch *w)
+int host_watch__fd(const struct host_watch *w)
 {
 	return w->epoll;
 }
 
-int watch__read(struct watch *w, struct changes *ret)
+int host_watch__read(struct host_watch *w, struct changes *ret)
 {
 	_cleanup_(changes__reset) struct changes c = {0};
 	struct epoll_event events[4];
@@ -368,7 +368,7 @@ void changes__reset(struct changes *c)
 	*c = (struct changes){0};
 }
 
-void watch__close(struct watch *w)
+void host_watch__close(struct host_watch *w)
 {
 	if (!w)
 		return;

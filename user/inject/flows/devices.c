@@ -37,7 +37,7 @@ static int by_traffic(const void *a, const void *b)
 }
 
 void flow_table__devices(struct flow_table *t, const struct snapshot *s,
-			 const struct flow_past *past, double seconds, struct names *names,
+			 const struct flow_baseline *past, double seconds, struct names *names,
 			 const bool *netns)
 {
 	for (uint32_t i = 0; i < s->n_netns; i++) {
@@ -49,7 +49,7 @@ void flow_table__devices(struct flow_table *t, const struct snapshot *s,
 			if (l->loopback || (netns && !netns[i]))
 				continue;
 			v = ARRAY_ADD(t->devices, t->n_devices);
-			*v = measure(l, flow_past__link(past, n, l), seconds);
+			*v = measure(l, flow_baseline__link(past, n, l), seconds);
 			v->netns = names__netns(names, i);
 		}
 	}

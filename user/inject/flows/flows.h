@@ -103,8 +103,8 @@ void scopes__end(struct scopes *s);
 void scopes__reset(struct scopes *s);
 
 /* Read scope.json and live.json of the run. Wrong values are skipped. Returns 0 or -EINVAL. */
-int scope_run__scope(struct scope_run *r, const json_t *scope);
-void scope_run__live(struct scope_run *r, const json_t *live);
+int scope_run__parse_scope(struct scope_run *r, const json_t *scope);
+void scope_run__parse_live(struct scope_run *r, const json_t *live);
 
 /* Is @f on at @now_ns (CLOCK_MONOTONIC)? */
 bool scope_fault__active(const struct scope_fault *f, int64_t now_ns);
@@ -121,8 +121,8 @@ struct flow_end {
  * Does @f of @r apply to packets from @from to @to? The members that an end belongs to are cached
  * until the next round, because the addresses of namespaces may change.
  */
-bool scope_fault__meets(struct scope_run *r, const struct scope_fault *f, uint8_t proto,
-			const struct flow_end *from, const struct flow_end *to);
+bool scope_fault__matches(struct scope_run *r, const struct scope_fault *f, uint8_t proto,
+			  const struct flow_end *from, const struct flow_end *to);
 
 /*
  * Why does @f of @r apply to no packet? Returns {fact, advice, instead: [{address, port, beside}]},
@@ -131,8 +131,8 @@ bool scope_fault__meets(struct scope_run *r, const struct scope_fault *f, uint8_
  * that this address stands for. @s must have sockets and translations. @over: the fault was on, so
  * that a missing connection is a reason too.
  */
-json_t *scope_fault__idle(struct scope_run *r, const struct scope_fault *f,
-			  const struct snapshot *s, bool over);
+json_t *scope_fault__explain_idle(struct scope_run *r, const struct scope_fault *f,
+				  const struct snapshot *s, bool over);
 
 /* Call @fn once for each TCP connection of @s that @f of @r applies to. */
 typedef void flow_connection_fn(const struct discover_netns *n, size_t socket, void *arg);
@@ -145,7 +145,7 @@ const char *scopes__name(const struct scopes *s, uint64_t netns);
 /* ---- past.c: the difference between two snapshots ---- */
 
 /* Counts between two snapshots. In a table they are rates per second. */
-struct flow_done {
+struct flow_counters {
 	double bytes[2]; /* from the caller, to the caller; for TCP, acknowledged bytes */
 	double segs[2];
 	double retrans; /* by the ends that are on this machine */
@@ -153,11 +153,11 @@ struct flow_done {
 	double drops;	/* datagrams dropped because the receiver's queue was full */
 };
 
-struct flow_past;
+struct flow_baseline;
 
 /* Keep the counters of @s, which must have traffic, for a comparison with the next snapshot. */
-struct flow_past *flow_past__of(const struct snapshot *s);
-void flow_past__free(struct flow_past *p);
+struct flow_baseline *flow_baseline__of(const struct snapshot *s);
+void flow_baseline__free(struct flow_baseline *p);
 
 struct flow_delta {
 	bool known; /* there is an earlier snapshot, and the kernel counts this socket */
@@ -167,13 +167,14 @@ struct flow_delta {
 };
 
 /* The difference since @p (NULL: not known). A counter that went backwards counts as unchanged. */
-struct flow_delta flow_past__delta(const struct flow_past *p, const struct discover_traffic *t);
+struct flow_delta flow_baseline__delta(const struct flow_baseline *p,
+				       const struct discover_traffic *t);
 
 /* ---- table.c --------------------------------------------------------------------------------- */
 
-enum { FLOW_TO, FLOW_BACK }; /* directions: of the caller's packets, of the answers */
+enum { FLOW_FORWARD, FLOW_REVERSE }; /* directions: of the caller's packets, of the answers */
 
-struct flow_party {
+struct flow_peer {
 	const char *name;	/* place/comm, or an address */
 	uint32_t process;	/* index in the snapshot of the first one; or DISCOVER_NONE */
 	uint32_t netns;		/* index in the snapshot, or DISCOVER_NONE */
@@ -182,7 +183,7 @@ struct flow_party {
 
 /* All connections from one party to one port of another. */
 struct flow_row {
-	struct flow_party from, to;
+	struct flow_peer from, to;
 	uint8_t proto; /* enum discover_proto */
 	uint16_t port;
 	/*
@@ -190,11 +191,11 @@ struct flow_row {
 	 * ended, and @done.opened has their number.
 	 */
 	uint32_t connections, connecting;
-	bool counted;	       /* @done is known */
-	struct flow_done done; /* per second */
-	uint32_t rtt_us;       /* the longest; 0: not known */
-	uint64_t queued;       /* bytes waiting at either end to be sent or read */
-	uint64_t faults[2];    /* a bit for each of flow_table.active; by direction */
+	bool counted;		   /* @done is known */
+	struct flow_counters done; /* per second */
+	uint32_t rtt_us;	   /* the longest; 0: not known */
+	uint64_t queued;	   /* bytes waiting at either end to be sent or read */
+	uint64_t faults[2];	   /* a bit for each of flow_table.active; by direction */
 };
 
 struct flow_active {
@@ -233,9 +234,9 @@ struct flow_filter {
  * Make the table of @s. @past is the earlier snapshot, @seconds old; it may be NULL. @filter may be
  * NULL. @now_ns (CLOCK_MONOTONIC) tells which faults are on. @ret borrows from @s and @scopes.
  */
-void flow_table__make(const struct snapshot *s, const struct flow_past *past, double seconds,
-		      struct scopes *scopes, int64_t now_ns, const struct flow_filter *filter,
-		      struct flow_table *ret);
+void flow_table__build(const struct snapshot *s, const struct flow_baseline *past, double seconds,
+		       struct scopes *scopes, int64_t now_ns, const struct flow_filter *filter,
+		       struct flow_table *ret);
 void flow_table__reset(struct flow_table *t);
 
 enum flow_order {

@@ -28,7 +28,8 @@ struct looking {
 static bool meets(const struct looking *l, const struct scope_fault *f, uint8_t proto,
 		  const struct flow_end *a, const struct flow_end *b)
 {
-	return scope_fault__meets(l->r, f, proto, a, b) || scope_fault__meets(l->r, f, proto, b, a);
+	return scope_fault__matches(l->r, f, proto, a, b) ||
+	       scope_fault__matches(l->r, f, proto, b, a);
 }
 
 /* The end with the socket @k, which may be none. */
@@ -365,8 +366,8 @@ static void looking__reset(struct looking *l)
 	cleanup_text(&l->advice);
 }
 
-json_t *scope_fault__idle(struct scope_run *r, const struct scope_fault *f,
-			  const struct snapshot *s, bool over)
+json_t *scope_fault__explain_idle(struct scope_run *r, const struct scope_fault *f,
+				  const struct snapshot *s, bool over)
 {
 	_cleanup_(looking__reset) struct looking l = look(r, f, s);
 	_cleanup_(cleanup_text) struct text t = {0};

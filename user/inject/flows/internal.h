@@ -9,7 +9,7 @@
 #include "lib/addr.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
-#include "lib/intern.h"
+#include "lib/algo/intern.h"
 
 /* ---- meets.c ---- */
 
@@ -68,11 +68,12 @@ const char *names__process(struct names *n, uint32_t i);
 /* ---- devices.c ---- */
 
 void flow_table__devices(struct flow_table *t, const struct snapshot *s,
-			 const struct flow_past *past, double seconds, struct names *names,
+			 const struct flow_baseline *past, double seconds, struct names *names,
 			 const bool *netns);
 
 /* Counters of the device in the earlier snapshot; NULL: it did not exist. */
-const struct link_stats *flow_past__link(const struct flow_past *p, const struct discover_netns *n,
-					 const struct link_info *l);
+const struct link_stats *flow_baseline__link(const struct flow_baseline *p,
+					     const struct discover_netns *n,
+					     const struct link_info *l);
 
 #endif

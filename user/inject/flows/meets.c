@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* meets.c: which flows a fault applies to. */
 #include "inject/flows/internal.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 
 #include <string.h>
 
@@ -143,8 +143,8 @@ static bool is_exempt(const struct scope_run *r, uint8_t proto, const struct flo
 	return false;
 }
 
-bool scope_fault__meets(struct scope_run *r, const struct scope_fault *f, uint8_t proto,
-			const struct flow_end *from, const struct flow_end *to)
+bool scope_fault__matches(struct scope_run *r, const struct scope_fault *f, uint8_t proto,
+			  const struct flow_end *from, const struct flow_end *to)
 {
 	const uint64_t *from_bits, *to_bits;
 

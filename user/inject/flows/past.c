@@ -2,7 +2,7 @@
 /* past.c: the counters of the earlier snapshot, by socket and by device. */
 #include "inject/flows/internal.h"
 
-struct flow_past {
+struct flow_baseline {
 	struct intern cookies, devices;	  /* their numbers are the indices below */
 	struct discover_traffic *sockets; /* by cookie */
 	struct link_stats *links;	  /* by namespace and index of the device */
@@ -17,7 +17,7 @@ static struct device device_of(const struct discover_netns *n, const struct link
 	return (struct device){n->id.ino, (uint64_t)l->ifindex};
 }
 
-static void keep(struct flow_past *p, const struct discover_netns *n)
+static void keep(struct flow_baseline *p, const struct discover_netns *n)
 {
 	for (size_t i = 0; n->traffic && i < n->n_sockets; i++)
 		p->sockets[intern__put(&p->cookies, &n->traffic[i].cookie, sizeof(uint64_t))] =
@@ -29,9 +29,9 @@ static void keep(struct flow_past *p, const struct discover_netns *n)
 	}
 }
 
-struct flow_past *flow_past__of(const struct snapshot *s)
+struct flow_baseline *flow_baseline__of(const struct snapshot *s)
 {
-	struct flow_past *p = xcalloc(1, sizeof(*p));
+	struct flow_baseline *p = xcalloc(1, sizeof(*p));
 	size_t sockets = 0, links = 0;
 
 	for (size_t i = 0; i < s->n_netns; i++) {
@@ -45,7 +45,7 @@ struct flow_past *flow_past__of(const struct snapshot *s)
 	return p;
 }
 
-void flow_past__free(struct flow_past *p)
+void flow_baseline__free(struct flow_baseline *p)
 {
 	if (!p)
 		return;
@@ -69,7 +69,8 @@ static uint32_t forward32(uint32_t was, uint32_t now)
 	return d <= INT32_MAX ? d : 0;
 }
 
-struct flow_delta flow_past__delta(const struct flow_past *p, const struct discover_traffic *t)
+struct flow_delta flow_baseline__delta(const struct flow_baseline *p,
+				       const struct discover_traffic *t)
 {
 	static const struct discover_traffic zero;
 	const struct discover_traffic *was = &zero;
@@ -91,8 +92,9 @@ struct flow_delta flow_past__delta(const struct flow_past *p, const struct disco
 	};
 }
 
-const struct link_stats *flow_past__link(const struct flow_past *p, const struct discover_netns *n,
-					 const struct link_info *l)
+const struct link_stats *flow_baseline__link(const struct flow_baseline *p,
+					     const struct discover_netns *n,
+					     const struct link_info *l)
 {
 	const struct device d = device_of(n, l);
 	uint32_t i = p ? intern__find(&p->devices, &d, sizeof(d)) : HASH_NONE;

@@ -230,7 +230,7 @@ static bool read_exempt(const json_t *j, struct scope_exempt *x)
 	return port >= 0 && port <= UINT16_MAX && read_addr(j, &x->addr);
 }
 
-int scope_run__scope(struct scope_run *r, const json_t *scope)
+int scope_run__parse_scope(struct scope_run *r, const json_t *scope)
 {
 	json_t *members = json_object_get(scope, "members"), *j;
 	json_t *faults = json_object_get(scope, "faults");
@@ -268,7 +268,7 @@ static void read_hits(struct scope_fault *f, const json_t *hits, double seconds)
 	}
 }
 
-void scope_run__live(struct scope_run *r, const json_t *live)
+void scope_run__parse_live(struct scope_run *r, const json_t *live)
 {
 	json_int_t at = json_integer_value(json_object_get(live, "at_ns"));
 	const json_t *faults = json_object_get(live, "faults"), *j;

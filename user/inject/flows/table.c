@@ -11,7 +11,7 @@ enum { MAX_ROWS = 4096 };
 
 struct making {
 	const struct snapshot *s;
-	const struct flow_past *past;
+	const struct flow_baseline *past;
 	struct peers *peers;
 	struct names names;
 	struct intern rows; /* their keys */
@@ -21,10 +21,10 @@ struct making {
 };
 
 /* A connection: one socket, or two if both ends are here. */
-struct flow {
+struct connection_ends {
 	struct flow_socket caller, callee; /* one of them may be DISCOVER_NONE */
-	struct flow_end end[2];		   /* FLOW_TO: the caller's, FLOW_BACK: the callee's */
-	struct flow_party party[2];
+	struct flow_end end[2]; /* FLOW_FORWARD: the caller's, FLOW_REVERSE: the callee's */
+	struct flow_peer party[2];
 	uint8_t proto;
 };
 
@@ -64,10 +64,11 @@ static const char *name_end(struct making *m, const struct flow_end *e, uint32_t
 		      : arena__str(m->t->arena, text);
 }
 
-static void set_party(struct making *m, struct flow *f, int which, struct flow_socket here)
+static void set_party(struct making *m, struct connection_ends *f, int which,
+		      struct flow_socket here)
 {
-	struct flow_socket other = which == FLOW_TO ? f->callee : f->caller;
-	struct flow_party *p = &f->party[which];
+	struct flow_socket other = which == FLOW_FORWARD ? f->callee : f->caller;
+	struct flow_peer *p = &f->party[which];
 	struct flow_end *e = &f->end[which];
 
 	p->netns = here.netns;
@@ -81,7 +82,7 @@ static void set_party(struct making *m, struct flow *f, int which, struct flow_s
 	}
 	p->process = peers__owner(m->peers, here);
 	/* No process has accepted the connection yet: name the one that listens. */
-	if (p->process == DISCOVER_NONE && p->netns != DISCOVER_NONE && which == FLOW_BACK)
+	if (p->process == DISCOVER_NONE && p->netns != DISCOVER_NONE && which == FLOW_REVERSE)
 		p->process = peers__owner(
 			m->peers, peers__listener(m->peers, p->netns, f->proto, &e->addr, e->port));
 	if (p->process != DISCOVER_NONE)
@@ -99,13 +100,13 @@ static bool calls(const struct discover_socket *a, const struct discover_socket 
 }
 
 /* False: the connection is counted from its other end. */
-static bool take_ends(struct making *m, struct flow_socket k, struct flow *f)
+static bool take_ends(struct making *m, struct flow_socket k, struct connection_ends *f)
 {
 	const struct flow_socket none = {DISCOVER_NONE, DISCOVER_NONE};
 	const struct discover_socket *here = socket_of(m, k);
 	struct flow_socket mirror = peers__mirror(m->peers, k);
 
-	*f = (struct flow){.caller = k, .callee = mirror, .proto = here->proto};
+	*f = (struct connection_ends){.caller = k, .callee = mirror, .proto = here->proto};
 	if (mirror.netns != DISCOVER_NONE) {
 		const struct discover_socket *there = socket_of(m, mirror);
 		bool even =
@@ -118,7 +119,7 @@ static bool take_ends(struct making *m, struct flow_socket k, struct flow *f)
 		return calls(here, there);
 	}
 	if (here->accepted)
-		*f = (struct flow){.caller = none, .callee = k, .proto = here->proto};
+		*f = (struct connection_ends){.caller = none, .callee = k, .proto = here->proto};
 	return true;
 }
 
@@ -132,12 +133,12 @@ static bool in_range(const struct flow_filter *w, const struct chaos_addr *a)
 	return addr__in(a, &prefix, (uint8_t)len);
 }
 
-static bool wanted(const struct making *m, const struct flow *f)
+static bool wanted(const struct making *m, const struct connection_ends *f)
 {
 	if (!m->process)
 		return true;
-	for (int i = FLOW_TO; i <= FLOW_BACK; i++) {
-		const struct flow_party *p = &f->party[i];
+	for (int i = FLOW_FORWARD; i <= FLOW_REVERSE; i++) {
+		const struct flow_peer *p = &f->party[i];
 
 		if (m->filter->t->kind == SELECTOR_CIDR) {
 			if (in_range(m->filter, &p->addr))
@@ -153,14 +154,14 @@ static bool wanted(const struct making *m, const struct flow *f)
 
 /* ---- rows ---- */
 
-static struct flow_row *new_row(struct making *m, const struct flow *f, uint16_t port)
+static struct flow_row *new_row(struct making *m, const struct connection_ends *f, uint16_t port)
 {
 	struct flow_table *t = m->t;
 	struct flow_row *v = ARRAY_ADD(t->rows, t->n_rows);
 
 	*v = (struct flow_row){
-		.from = f->party[FLOW_TO],
-		.to = f->party[FLOW_BACK],
+		.from = f->party[FLOW_FORWARD],
+		.to = f->party[FLOW_REVERSE],
 		.proto = f->proto,
 		.port = port,
 	};
@@ -168,7 +169,7 @@ static struct flow_row *new_row(struct making *m, const struct flow *f, uint16_t
 }
 
 /* The last row, for connections above the limit on rows. */
-static struct flow_row *others(struct making *m, const struct flow *f)
+static struct flow_row *others(struct making *m, const struct connection_ends *f)
 {
 	struct flow_table *t = m->t;
 	struct flow_row *r;
@@ -177,19 +178,19 @@ static struct flow_row *others(struct making *m, const struct flow *f)
 	if (t->n_rows > MAX_ROWS)
 		return &t->rows[MAX_ROWS];
 	r = new_row(m, f, 0);
-	r->from = r->to = (struct flow_party){"(others)", DISCOVER_NONE, DISCOVER_NONE, {{0}}};
+	r->from = r->to = (struct flow_peer){"(others)", DISCOVER_NONE, DISCOVER_NONE, {{0}}};
 	return r;
 }
 
-static struct flow_row *row_of(struct making *m, const struct flow *f)
+static struct flow_row *row_of(struct making *m, const struct connection_ends *f)
 {
-	uint16_t port = f->end[FLOW_BACK].port;
+	uint16_t port = f->end[FLOW_REVERSE].port;
 	_cleanup_free_ char *key = NULL;
 	uint32_t i;
 
 	/* Names may contain a newline, so the key has the length of the first. */
-	key = xasprintf("%zu\n%s\n%s\n%u\n%u", strlen(f->party[FLOW_TO].name),
-			f->party[FLOW_TO].name, f->party[FLOW_BACK].name, port, f->proto);
+	key = xasprintf("%zu\n%s\n%s\n%u\n%u", strlen(f->party[FLOW_FORWARD].name),
+			f->party[FLOW_FORWARD].name, f->party[FLOW_REVERSE].name, port, f->proto);
 	i = intern__find(&m->rows, key, strlen(key));
 	if (i != HASH_NONE)
 		return &m->t->rows[i];
@@ -203,13 +204,13 @@ static void add_end(struct making *m, struct flow_row *r, struct flow_socket k, 
 		    bool both)
 {
 	const struct discover_traffic *t = traffic_of(m, k);
-	struct flow_delta d = flow_past__delta(m->past, t);
-	/* Packets that the caller sends count as FLOW_TO. */
+	struct flow_delta d = flow_baseline__delta(m->past, t);
+	/* Packets that the caller sends count as FLOW_FORWARD. */
 	int sent = which, received = !which;
 
 	r->queued += (uint64_t)t->rqueue + t->wqueue;
 	r->done.drops += d.drops;
-	if (d.fresh && (which == FLOW_TO || !both))
+	if (d.fresh && (which == FLOW_FORWARD || !both))
 		r->done.opened++;
 	if (t->rtt_us > r->rtt_us)
 		r->rtt_us = t->rtt_us;
@@ -226,16 +227,16 @@ static void add_end(struct making *m, struct flow_row *r, struct flow_socket k, 
 		r->done.segs[received] += d.segs_in;
 }
 
-static void mark_faults(struct making *m, struct flow_row *r, const struct flow *f)
+static void mark_faults(struct making *m, struct flow_row *r, const struct connection_ends *f)
 {
 	uint8_t proto = f->proto == DISCOVER_TCP ? IPPROTO_TCP : IPPROTO_UDP;
 
 	for (size_t i = 0; i < m->t->n_active; i++) {
 		const struct flow_active *a = &m->t->active[i];
 
-		for (int d = FLOW_TO; d <= FLOW_BACK; d++)
+		for (int d = FLOW_FORWARD; d <= FLOW_REVERSE; d++)
 			if (!(r->faults[d] & 1ULL << i) &&
-			    scope_fault__meets(a->run, a->fault, proto, &f->end[d], &f->end[!d]))
+			    scope_fault__matches(a->run, a->fault, proto, &f->end[d], &f->end[!d]))
 				r->faults[d] |= 1ULL << i;
 	}
 }
@@ -245,17 +246,17 @@ static void add_flow(struct making *m, struct flow_socket k)
 	const struct discover_traffic *t = traffic_of(m, k);
 	const bool ended = socket_of(m, k)->proto == DISCOVER_TCP && t->state == TCP_TIME_WAIT;
 	struct flow_row *r;
-	struct flow f;
+	struct connection_ends f;
 	bool both;
 
 	if (!take_ends(m, k, &f))
 		return;
-	set_party(m, &f, FLOW_TO, f.caller);
-	set_party(m, &f, FLOW_BACK, f.callee);
+	set_party(m, &f, FLOW_FORWARD, f.caller);
+	set_party(m, &f, FLOW_REVERSE, f.callee);
 	if (!wanted(m, &f))
 		return;
 	/* Skip ended connections that an earlier snapshot had already. */
-	if (ended && !flow_past__delta(m->past, t).fresh)
+	if (ended && !flow_baseline__delta(m->past, t).fresh)
 		return;
 	r = row_of(m, &f);
 	both = f.caller.netns != DISCOVER_NONE && f.callee.netns != DISCOVER_NONE;
@@ -264,9 +265,9 @@ static void add_flow(struct making *m, struct flow_socket k)
 	else if (!ended)
 		r->connections++;
 	if (f.caller.netns != DISCOVER_NONE)
-		add_end(m, r, f.caller, FLOW_TO, both);
+		add_end(m, r, f.caller, FLOW_FORWARD, both);
 	if (f.callee.netns != DISCOVER_NONE)
-		add_end(m, r, f.callee, FLOW_BACK, both);
+		add_end(m, r, f.callee, FLOW_REVERSE, both);
 	mark_faults(m, r, &f);
 	m->t->n_connections += !ended;
 }
@@ -286,9 +287,9 @@ static void add_all(struct making *m)
 static void divide(struct flow_table *t, double seconds)
 {
 	for (size_t i = 0; i < t->n_rows; i++) {
-		struct flow_done *d = &t->rows[i].done;
+		struct flow_counters *d = &t->rows[i].done;
 
-		for (int k = FLOW_TO; k <= FLOW_BACK; k++) {
+		for (int k = FLOW_FORWARD; k <= FLOW_REVERSE; k++) {
 			d->bytes[k] /= seconds;
 			d->segs[k] /= seconds;
 		}
@@ -332,9 +333,9 @@ static void making__reset(struct making *m)
 	free(m->netns);
 }
 
-void flow_table__make(const struct snapshot *s, const struct flow_past *past, double seconds,
-		      struct scopes *scopes, int64_t now_ns, const struct flow_filter *filter,
-		      struct flow_table *ret)
+void flow_table__build(const struct snapshot *s, const struct flow_baseline *past, double seconds,
+		       struct scopes *scopes, int64_t now_ns, const struct flow_filter *filter,
+		       struct flow_table *ret)
 {
 	_cleanup_(making__reset) struct making m = {
 		.s = s, .past = past, .peers = peers__of(s), .filter = filter, .t = ret};

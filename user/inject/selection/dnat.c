@@ -51,7 +51,7 @@ bool dnat__scan(struct dp_plan *dp, int64_t *next_ns)
 	bool changed;
 	size_t n;
 
-	if (start < *next_ns || !depends_on_addresses(dp) || !snapshot__nat_is_on())
+	if (start < *next_ns || !depends_on_addresses(dp) || !snapshot__has_conntrack())
 		return false;
 	/*
 	 * selection__snapshot() would not do: the namespace that translates may contain no process

@@ -2,12 +2,12 @@
 #include "inject/selection/members_file.h"
 
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/json.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "lib/addr.h"
 
 #include <fcntl.h>
@@ -123,7 +123,7 @@ static int find_endpoint(const struct members_parser *parser, const char *name, 
 		return 0;
 	}
 	snprintf(expected, sizeof(expected), "an endpoint of the experiment, not `%.64s`%s", name,
-		 nearest__hint(name, names, e->n_endpoints, hint));
+		 suggest__hint(name, names, e->n_endpoints, hint));
 	return invalid(parser, "endpoint", expected);
 }
 

@@ -20,7 +20,7 @@
 #define CHAOS_MEMBERS_H
 
 #include "inject/datapath/dataplane.h"
-#include "lib/intern.h"
+#include "lib/algo/intern.h"
 #include "spec/experiment/experiment.h"
 #include "lib/error.h"
 

@@ -2,7 +2,7 @@
 #include "inject/selection/plan.h"
 
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "inject/selection/exempt.h"
 

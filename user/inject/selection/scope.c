@@ -6,8 +6,8 @@
 #include "inject/selection/plan.h"
 #include "lib/cleanup.h"
 
-#include "lib/intern.h"
-#include "lib/netns.h"
+#include "lib/algo/intern.h"
+#include "lib/os/netns.h"
 #include "lib/text.h"
 
 #include <arpa/inet.h>

@@ -5,7 +5,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "inject/selection/hosts.h"
 #include "inject/selection/members_file.h"
 #include "inject/selection/prefix.h"
@@ -529,7 +529,7 @@ static int find_target(struct selection *sel, const struct selection_member *x,
 	int r;
 
 	t.no_host_network &= !sel->e->allow_host;
-	r = discover__match_only(s, &t, x->picked ? &x->only : NULL, &ret->match, err);
+	r = discover__match_subset(s, &t, x->picked ? &x->only : NULL, &ret->match, err);
 	if (r)
 		return r;
 	if (start && !sel->e->allow_host && t.kind != SELECTOR_NETNS &&
@@ -1223,7 +1223,7 @@ static int update_members(struct selection *sel, struct snapshot *s, member_chan
 
 	sel->n_missing = sel->n_pods = 0;
 	if (s)
-		snapshot__remember(s, &sel->snapshot);
+		snapshot__inherit_labels(s, &sel->snapshot);
 	if (s && sel->needs_links)
 		snapshot__load(s, SNAPSHOT_LINKS);
 	for (size_t i = 0; i < sel->n; i++) {
@@ -1262,7 +1262,7 @@ void selection__close(struct selection *sel)
 		return;
 	for (size_t i = 0; i < sel->n; i++) {
 		discover_match__reset(&sel->v[i].match);
-		discover_only__reset(&sel->v[i].only);
+		pod_subset__reset(&sel->v[i].only);
 	}
 	for (size_t i = 0; i < sel->n_netns; i++)
 		safe_close(sel->netns[i].fd);
@@ -1429,7 +1429,7 @@ static bool change_matters(const struct selection *sel, const struct selector_de
 	pid_t parent;
 
 	switch (c->kind) {
-	case CHANGE_ENDED:
+	case CHANGE_EXITED:
 		return is_any_member(sel, c->pid);
 	case CHANGE_STARTED:
 		/*

@@ -48,7 +48,7 @@ struct selection_member {
 	struct discover_match match; /* refers to selection.snapshot */
 	ssize_t host;		     /* index of the DNS name, or -1 */
 	bool picked;		     /* only the matching pods in @only are selected */
-	struct discover_only only;
+	struct pod_subset only;
 };
 
 struct selection_netns {

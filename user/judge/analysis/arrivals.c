@@ -4,12 +4,12 @@
  * of 10 ms, so that a run of any length needs only a few megabytes.
  */
 #include "judge/analysis/arrivals.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
-#include "lib/order.h"
+#include "lib/algo/stable_sort.h"
 
 #define EXACT_MAX 1000000
 #define BIN_NS (10 * NS_PER_MS)
@@ -19,7 +19,7 @@ ORDER_BY(by_time, struct arrival, t_ns);
 
 void arrivals__sort(struct arrivals *a)
 {
-	order__nearly(a->v, a->n, sizeof(*a->v), by_time);
+	stable_sort(a->v, a->n, sizeof(*a->v), by_time);
 }
 
 static void collect_exact(const struct time_source *m, size_t n, struct arrivals *ret)

@@ -41,7 +41,7 @@ struct formatted as_plural(int64_t n, const char *one, const char *many)
 	struct formatted w;
 	struct text t = text__in(w.v, sizeof(w.v));
 
-	text__several(&t, n, one, many);
+	text__plural(&t, n, one, many);
 	return w;
 }
 

@@ -3,7 +3,7 @@
 #ifndef CHAOS_ANALYSIS_INTERVALS_H
 #define CHAOS_ANALYSIS_INTERVALS_H
 
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/window.h"
 
 #include <stdbool.h>

@@ -24,7 +24,7 @@
 
 #include "judge/check/check.h"
 #include "lib/error.h"
-#include "lib/intern.h"
+#include "lib/algo/intern.h"
 
 #include <stdbool.h>
 #include <stddef.h>

@@ -4,15 +4,15 @@
 #include "judge/check/edn.h"
 #include "judge/check/jepsen.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/error.h"
-#include "lib/intern.h"
+#include "lib/algo/intern.h"
 #include "lib/json.h"
 #include "lib/memory.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -226,7 +226,7 @@ static int find_verb(struct jepsen_reader *r, const json_t *o, const struct verb
 			 verbs[i].f);
 	}
 	return edn__error(&r->edn, r->at, ":f is `%.40s`%s; expected one of %s for a %s", f ?: "",
-			  nearest__hint(f ?: "", names, n, hint), all, checker__name(r->c));
+			  suggest__hint(f ?: "", names, n, hint), all, checker__name(r->c));
 }
 
 static int invoke(struct jepsen_reader *r, const json_t *o, int32_t process,

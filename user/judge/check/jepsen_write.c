@@ -5,7 +5,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
-#include "lib/intern.h"
+#include "lib/algo/intern.h"
 #include "lib/memory.h"
 #include "lib/text.h"
 

@@ -20,7 +20,7 @@
 #include "judge/check/relax.h"
 #include "judge/check/check.h"
 #include "judge/check/checkers/ops.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/memory.h"
 
 #include <stdlib.h>

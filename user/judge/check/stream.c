@@ -23,12 +23,12 @@
 #include "judge/check/stream.h"
 #include "judge/check/checkers/ops.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/error.h"
 #include "lib/memory.h"
-#include "lib/order.h"
+#include "lib/algo/stable_sort.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -136,7 +136,7 @@ static int64_t *values(const struct check_op *ops, size_t n, size_t *ret_n)
 	for (size_t i = 0; i < n; i++)
 		if (sets(&ops[i]))
 			v[(*ret_n)++] = ops[i].value;
-	order__nearly(v, *ret_n, sizeof(*v), by_number);
+	stable_sort(v, *ret_n, sizeof(*v), by_number);
 	return v;
 }
 
@@ -433,7 +433,7 @@ void check_stream__add(struct check_stream *s, const struct check_op *op)
 	}
 	if (p->n < p->search_at)
 		return;
-	order__nearly(p->ops, p->n, sizeof(*p->ops), by_invoke);
+	stable_sort(p->ops, p->n, sizeof(*p->ops), by_invoke);
 	/* Operations that are added later may have been invoked before this one completed. */
 	cut = find_cut(s, p, op->complete_ns - s->longest_ns);
 	for (size_t i = 0; cut > 1 && i < cut; i++)

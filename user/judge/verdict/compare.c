@@ -10,7 +10,7 @@
 #include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 #include "lib/text.h"
 
 #include <math.h>

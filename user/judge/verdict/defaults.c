@@ -11,7 +11,7 @@
 #include "judge/verdict/metrics.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 
 #include <errno.h>
 #include <string.h>
@@ -177,5 +177,5 @@ int allow__check(const char *name, const struct expect_names *names, struct erro
 	return err__set(
 		err, -EINVAL,
 		"`%.60s` is not a default expectation%s; expected one of writes.lost, writes.unexpected, split_brain, availability, requests.failed, servers.crashed, checks, checks[NAME]",
-		name, nearest__hint(name, all, ARRAY_SIZE(all), hint));
+		name, suggest__hint(name, all, ARRAY_SIZE(all), hint));
 }

@@ -5,7 +5,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "lib/text.h"
 #include "lib/units.h"
 
@@ -255,7 +255,7 @@ static int unknown_path(struct expect_tokens *p, struct error *err)
 		return syntax_error(p, p->path, err,
 				    "`%.60s` is not a single metric; expected one of %s", p->path,
 				    some);
-	closest = nearest__word(own, choices, metric_table_size);
+	closest = suggest__closest(own, choices, metric_table_size);
 	for (size_t i = 0; i < metric_table_size && closest; i++)
 		if (closest == choices[i])
 			return syntax_error(p, p->path, err,
@@ -433,7 +433,7 @@ static int parse_window(struct expect_tokens *p, struct expect *e, struct error 
 	for (size_t i = 0; i < ARRAY_SIZE(choices) && !e->window; i++)
 		if (!strcmp(word, choices[i]))
 			e->window = WINDOW_BASELINE + i;
-	closest = nearest__word(word, choices, ARRAY_SIZE(choices));
+	closest = suggest__closest(word, choices, ARRAY_SIZE(choices));
 	if (!e->window && closest)
 		return syntax_error(p, p->window, err, "unknown window `%.60s`; did you mean `%s`?",
 				    p->window, closest);
@@ -575,7 +575,7 @@ static int unknown_name(const struct name_list *l, const char *name, size_t len,
 {
 	_cleanup_(cleanup_text) struct text t = {0};
 	_cleanup_free_ char *own = xstrndup(name, len);
-	const char *closest = nearest__word(own, l->v, l->n);
+	const char *closest = suggest__closest(own, l->v, l->n);
 
 	if (closest)
 		return err__set(err, -EINVAL, "no %s `%.60s`; did you mean `%.60s`?", l->what, own,

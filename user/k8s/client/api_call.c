@@ -2,7 +2,7 @@
 #include "k8s/client/api_call.h"
 
 #include "lib/cleanup.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 
 #include <stdarg.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 
 #include "lib/cleanup.h"
 #include "lib/file.h"
-#include "lib/secret.h"
+#include "lib/str/secret.h"
 
 #include <fcntl.h>
 #include <string.h>

@@ -8,11 +8,11 @@
 #include "k8s/client/json.h"
 
 #include "lib/array.h"
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "lib/cleanup.h"
-#include "lib/environment.h"
+#include "lib/os/environment.h"
 #include "lib/json.h"
-#include "lib/secret.h"
+#include "lib/str/secret.h"
 #include "systems/transport/program.h"
 
 #include <string.h>

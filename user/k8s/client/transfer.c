@@ -8,7 +8,7 @@
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/json.h"
-#include "lib/secret.h"
+#include "lib/str/secret.h"
 #include "systems/transport/http.h"
 
 #include <netinet/in.h>

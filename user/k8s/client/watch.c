@@ -143,7 +143,7 @@ static int finish_page(struct kube_watch *w)
 	r = object_cache__end_page(&w->frame, &w->continue_token, &w->version);
 	if (r || w->continue_token)
 		return r;
-	backoff__ease(&w->backoff);
+	backoff__reduce(&w->backoff);
 	object_cache__end_list(&w->cache);
 	if (!w->stopped)
 		notify_synced(w);

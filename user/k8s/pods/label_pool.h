@@ -3,7 +3,7 @@
 #ifndef CHAOS_K8S_PODS_LABEL_POOL_H
 #define CHAOS_K8S_PODS_LABEL_POOL_H
 
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 
 #include <stdbool.h>
 #include <stddef.h>

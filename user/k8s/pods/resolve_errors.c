@@ -2,7 +2,7 @@
 #include "k8s/pods/resolve_errors.h"
 
 #include "lib/cleanup.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "lib/text.h"
 
 #include <string.h>
@@ -78,7 +78,7 @@ char *resolve__instance_name(const struct endpoint *ep, const char *ns, const ch
 
 void resolve__suggest(struct text *w, const char *word, const char *const *known, size_t n)
 {
-	const char *near = nearest__word(word, known, n);
+	const char *near = suggest__closest(word, known, n);
 
 	if (near) {
 		text__add(w, "; did you mean `%s`?", near);

@@ -5,7 +5,7 @@
 #include "k8s/resource/status.h"
 #include "k8s/resource/timestamp.h"
 #include "lib/clock.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -9,7 +9,7 @@
 #include "k8s/results/record.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/job.h"
+#include "lib/os/job.h"
 #include "lib/json.h"
 #include "run/run.h"
 

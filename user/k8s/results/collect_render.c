@@ -6,7 +6,7 @@
 #include "k8s/results/record.h"
 #include "judge/verdict/verdict.h"
 #include "lib/array.h"
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/units.h"

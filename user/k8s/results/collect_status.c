@@ -10,7 +10,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <string.h>
 

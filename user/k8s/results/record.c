@@ -2,11 +2,11 @@
 /* record.c: compresses segments into one gzip file and splits it into chunks. */
 #include "k8s/results/record.h"
 
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
-#include "lib/hash.h"
-#include "lib/job.h"
+#include "lib/algo/hash.h"
+#include "lib/os/job.h"
 #include "lib/json.h"
 #include "lib/units.h"
 

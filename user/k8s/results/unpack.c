@@ -5,7 +5,7 @@
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/units.h"
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 
 #include <fcntl.h>
 #include <limits.h>

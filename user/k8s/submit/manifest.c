@@ -5,7 +5,7 @@
 #include "lib/cleanup.h"
 #include "lib/file.h"
 #include "lib/json.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "lib/text.h"
 #include "spec/options/yaml.h"
 
@@ -87,7 +87,7 @@ static int find_kind(const char *file, struct submission *s, struct error *err)
 		err, -EINVAL,
 		"%s: expected an Experiment (netchaos.dev/v1alpha1), a NetworkChaos or a Workflow (chaos-mesh.org/v1alpha1), not kind `%s` of `%s`%s",
 		file, kind ?: "", version ?: "",
-		nearest__hint(kind ?: "", names, ARRAY_SIZE(names), hint));
+		suggest__hint(kind ?: "", names, ARRAY_SIZE(names), hint));
 }
 
 static bool is_name(const char *s, size_t max, const char *charset)

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "lib/array.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "observe/traffic/listen.h"
 #include "lib/cleanup.h"
-#include "lib/netlink.h"
+#include "lib/os/netlink.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -153,7 +153,7 @@ static int dump(struct monitored_netns *s, int family)
 	q->sdiag_family = (uint8_t)family;
 	q->sdiag_protocol = IPPROTO_TCP;
 	q->idiag_states = 1u << TCP_LISTEN;
-	r = netlink__ask(s->nl, h, on_listener, s);
+	r = netlink__request(s->nl, h, on_listener, s);
 	/* -ENOENT means that the kernel does not support this address family. */
 	return r == -ENOENT || r == -EINTR ? 0 : r;
 }

@@ -8,7 +8,7 @@
 #ifndef CHAOS_OBSERVE_VRRP_MONITOR_H
 #define CHAOS_OBSERVE_VRRP_MONITOR_H
 
-#include "lib/worker.h"
+#include "lib/os/worker.h"
 #include "record/journal.h"
 
 /* The arguments are borrowed during the call. Needs CAP_NET_RAW in the namespace. */

@@ -17,7 +17,7 @@ static void *client_run(void *arg)
 		if (now < l->pacing.start_ns)
 			now = l->pacing.start_ns;
 		due = pace__next(&c->pace, &l->pacing, (unsigned int)c->index, now, &id);
-		if (halt__until(&c->owner->worker.halt, due))
+		if (halt__wait_until(&c->owner->worker.halt, due))
 			return NULL;
 		operation__begin(c, &op, id, due);
 		object__perform(c, &op, now);

@@ -172,7 +172,7 @@ static void end_reader(struct final_reader *rd, const volatile int *stop)
 
 	if (!rd->worker.pid)
 		return;
-	while (!halt__until(&ended, clock__now() + STOP_POLL_NS) && !(stop && *stop) &&
+	while (!halt__wait_until(&ended, clock__now() + STOP_POLL_NS) && !(stop && *stop) &&
 	       clock__now() < last)
 		;
 	rd->result = (enum result)rd->found->result;

@@ -4,7 +4,7 @@
  * final.c the final reads. Clients and reads run in processes of their own (state.h).
  */
 #include "lib/cleanup.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 #include "lib/memory.h"
 #include "spec/options/reader.h"
 #include "record/fields.h"
@@ -177,7 +177,7 @@ static uint64_t member_number(const struct load_config *cfg)
 {
 	uint64_t h = hash__string(cfg->member ? cfg->member : "");
 
-	h = hash__more(h, &cfg->joined_ns, sizeof(cfg->joined_ns));
+	h = hash__update(h, &cfg->joined_ns, sizeof(cfg->joined_ns));
 	return (h ^ h >> 16 ^ h >> 32 ^ h >> 48) & 0xffff;
 }
 
@@ -216,7 +216,7 @@ static void skip_past(struct load *l, const struct load_worker *p)
 static bool await_start(struct load *l, const struct load_worker *p)
 {
 	while (!(l->pacing.start_ns = l->common->start_ns))
-		if (halt__until(&p->worker.halt, clock__now() + START_POLL_NS))
+		if (halt__wait_until(&p->worker.halt, clock__now() + START_POLL_NS))
 			return false;
 	return true;
 }

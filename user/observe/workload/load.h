@@ -2,9 +2,9 @@
 /*
  * load.h: workloads: clients that write and read during the run, and the final reads after the last
  * fault. Each client is in the network namespace of an instance, so it is on that instance's side
- * of a partition. The clients of one instance share an unprivileged worker process (lib/worker.h).
- * In it, each client of a store (systems/store.h) is a thread, and all HTTP clients share one
- * thread (loop.h).
+ * of a partition. The clients of one instance share an unprivileged worker process
+ * (lib/os/worker.h). In it, each client of a store (systems/store.h) is a thread, and all HTTP
+ * clients share one thread (loop.h).
  *
  * Open model: operations are due at a fixed arrival rate, whether or not earlier ones have
  * completed. An operation that is overdue by more than the timeout, because its client is still

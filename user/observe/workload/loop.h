@@ -6,7 +6,7 @@
 #ifndef CHAOS_WORKLOAD_LOOP_H
 #define CHAOS_WORKLOAD_LOOP_H
 
-#include "lib/heap.h"
+#include "lib/algo/heap.h"
 #include "observe/workload/state.h"
 
 #include <curl/curl.h>

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* objects.c: generates and performs the operations on each data type of a store. */
 #include "lib/clock.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 #include "record/fields.h"
 #include "observe/workload/state.h"
 
@@ -173,7 +173,7 @@ void object__perform(struct load_client *c, struct operation *op, int64_t free_n
 	do {
 		act(c, op, &rq);
 		operation__done(c, op, due);
-	} while (operation__retry(c, op, &due) && !halt__until(&c->owner->worker.halt, due));
+	} while (operation__retry(c, op, &due) && !halt__wait_until(&c->owner->worker.halt, due));
 }
 
 struct response object__list(const struct load *l, struct store *s, int64_t deadline_ns,

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/workload/plan.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
 #include "systems/store.h"

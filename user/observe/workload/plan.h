@@ -7,7 +7,7 @@
 #define CHAOS_WORKLOAD_PLAN_H
 
 #include "spec/experiment/experiment.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #include <stdatomic.h>
 

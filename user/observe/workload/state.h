@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * state.h: the state of a running workload, as the controller and its workers share it. Each worker
- * (lib/worker.h) has a copy of struct load from the time of its fork. Whatever the workers write is
- * in shared memory: struct load_shared, struct instance_counts and struct load_client.
+ * (lib/os/worker.h) has a copy of struct load from the time of its fork. Whatever the workers write
+ * is in shared memory: struct load_shared, struct instance_counts and struct load_client.
  */
 #ifndef CHAOS_WORKLOAD_STATE_H
 #define CHAOS_WORKLOAD_STATE_H
 
 #include "lib/clock.h"
-#include "lib/hist.h"
-#include "lib/worker.h"
+#include "lib/algo/hist.h"
+#include "lib/os/worker.h"
 #include "systems/store.h"
 #include "observe/workload/load.h"
 #include "observe/workload/plan.h"

@@ -9,10 +9,10 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
-#include "lib/heap.h"
+#include "lib/algo/heap.h"
 #include "lib/json.h"
 #include "lib/text.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <jansson.h>
 #include <stdarg.h>

@@ -13,8 +13,8 @@
 
 #include "lib/error.h"
 
-#include "lib/hash.h"
-#include "lib/hist.h"
+#include "lib/algo/hash.h"
+#include "lib/algo/hist.h"
 #include "lib/hits.h"
 #include "lib/window.h"
 
@@ -491,7 +491,7 @@ int history_reader__open(const char *dir, struct history_reader **ret, struct er
 void history_reader__more(struct history_reader *r, size_t lines); /* at most @lines */
 int history_reader__finish(struct history_reader *r, struct history **ret, struct error *err);
 /*
- * Call this first in a forked process (lib/job.h), which has a copy of @r: its
+ * Call this first in a forked process (lib/os/job.h), which has a copy of @r: its
  * history_reader__finish() then returns the history so far, and the parent's reader is not
  * disturbed.
  */

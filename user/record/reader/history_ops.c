@@ -12,7 +12,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
-#include "lib/order.h"
+#include "lib/algo/stable_sort.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -242,7 +242,7 @@ static int compare(const void *a, const void *b, void *ops)
 void history_ops__sort(struct history_ops *o)
 {
 	/* The recorder writes an operation when it completes, so few are out of order. */
-	order__nearly_r(o->v, o->n, sizeof(*o->v), compare, o);
+	stable_sort_r(o->v, o->n, sizeof(*o->v), compare, o);
 }
 
 void history_ops__move(struct history_ops *o, size_t from, size_t to)

@@ -2,7 +2,7 @@
 #include "spec/experiment/condition.h"
 
 #include "lib/cleanup.h"
-#include "lib/pattern.h"
+#include "lib/str/pattern.h"
 
 #include <ctype.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #include "spec/faults/fault_type.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/dist.h"
+#include "lib/algo/dist.h"
 #include "lib/units.h"
 
 #include <errno.h>

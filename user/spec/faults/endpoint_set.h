@@ -4,7 +4,7 @@
 #define CHAOS_ENDPOINT_SET_H
 
 #include "spec/faults/fault.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 #include "spec/options/reader.h"
 
 /* The endpoints that a set may refer to: reader.endpoints. */

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "spec/faults/fault_type.h"
-#include "lib/chain.h"
+#include "lib/algo/markov_loss.h"
 #include "lib/cleanup.h"
 
 #include <errno.h>
@@ -250,19 +250,19 @@ static void describe(const struct fault *f, struct text *t)
 /* --- compiling -------------------------------------------------------------------------------- */
 
 /* The Markov chain of the model, with the parameters at one end of the ramp. */
-static int chain_at(const struct loss *l, bool end, struct loss_chain *ret, struct error *err)
+static int chain_at(const struct loss *l, bool end, struct markov_loss *ret, struct error *err)
 {
 #define v(field) (end ? l->field.to : l->field.from)
 	switch (l->model) {
 	case LOSS_BURST:
-		return chain__burst(v(probability.p), v(burst), ret, err);
+		return markov_loss__burst(v(probability.p), v(burst), ret, err);
 	case LOSS_GEMODEL:
-		return chain__gemodel(v(p), v(r), v(h), v(k), ret, err);
+		return markov_loss__gemodel(v(p), v(r), v(h), v(k), ret, err);
 	case LOSS_STATE: {
 		const struct four_states p = {
 			.p13 = v(p13), .p31 = v(p31), .p32 = v(p32), .p23 = v(p23), .p14 = v(p14)};
 
-		return chain__four_states(&p, ret, err);
+		return markov_loss__four_states(&p, ret, err);
 	}
 	default:
 		return -EINVAL;
@@ -272,20 +272,20 @@ static int chain_at(const struct loss *l, bool end, struct loss_chain *ret, stru
 
 static int compile_chain(const struct loss *l, struct chaos_loss *ret, struct error *err)
 {
-	uint64_t move[2][CHAIN_STATES][CHAIN_STATES - 1], lost[2][CHAIN_STATES];
-	struct loss_chain c;
+	uint64_t move[2][MARKOV_STATES][MARKOV_STATES - 1], lost[2][MARKOV_STATES];
+	struct markov_loss c;
 
-	_Static_assert((int)CHAIN_STATES == (int)CHAOS_LOSS_STATES, "the same chain");
+	_Static_assert((int)MARKOV_STATES == (int)CHAOS_LOSS_STATES, "the same chain");
 	for (int end = 0; end < 2; end++) {
 		int r = chain_at(l, end, &c, err);
 
 		if (r)
 			return r;
-		chain__thresholds(&c, move[end], lost[end]);
+		markov_loss__thresholds(&c, move[end], lost[end]);
 	}
 	ret->n_states = c.n;
-	for (size_t s = 0; s < CHAIN_STATES; s++) {
-		for (size_t j = 0; j < CHAIN_STATES - 1; j++)
+	for (size_t s = 0; s < MARKOV_STATES; s++) {
+		for (size_t j = 0; j < MARKOV_STATES - 1; j++)
 			ret->move[s][j] = (struct chaos_param){move[0][s][j], move[1][s][j]};
 		ret->lost[s] = (struct chaos_param){lost[0][s], lost[1][s]};
 	}

@@ -74,9 +74,9 @@ static void match_length(struct reader *r, const struct yaml_node *n, void *obj)
 		hi = dots + 2;
 	}
 	if (ok && *text)
-		ok = units__whole(text, UINT16_MAX, &lo_value);
+		ok = units__unsigned(text, UINT16_MAX, &lo_value);
 	if (ok && *hi)
-		ok = units__whole(hi, UINT16_MAX, &hi_value);
+		ok = units__unsigned(hi, UINT16_MAX, &hi_value);
 	if (ok && lo_value <= hi_value) {
 		m->length_lo = (uint32_t)lo_value;
 		m->length_hi = (uint32_t)hi_value;
@@ -108,7 +108,7 @@ static void match_dscp(struct reader *r, const struct yaml_node *n, void *obj)
 			return;
 		}
 	}
-	if (n->kind == YAML_SCALAR && units__whole(n->text, 63, &number)) {
+	if (n->kind == YAML_SCALAR && units__unsigned(n->text, 63, &number)) {
 		m->dscp = (int)number;
 		return;
 	}

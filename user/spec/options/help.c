@@ -213,7 +213,7 @@ static int unknown_topic(const char *topic, const struct help_key *keys, size_t 
 		choices[n + i] = keys[i].path;
 	}
 	return err__set(err, -ENOENT, "no command or key `%s`%s", topic,
-			nearest__hint(topic, choices, 2 * n, hint));
+			suggest__hint(topic, choices, 2 * n, hint));
 }
 
 /* The maximum number of other keys with the same name that are listed. */

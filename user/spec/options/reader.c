@@ -184,7 +184,7 @@ const char *reader__hint(const struct reader *r, const char *choice, const char 
 			 size_t n, char buf[HINT_SIZE])
 {
 	/* The search is expensive: skip it for errors that will not be shown. */
-	return nearest__hint(choice, choices, r->n_errors < ERRORS_MAX ? n : 0, buf);
+	return suggest__hint(choice, choices, r->n_errors < ERRORS_MAX ? n : 0, buf);
 }
 
 /* --- scalars ---------------------------------------------------------------------------------- */

@@ -10,7 +10,7 @@
 #include "spec/options/yaml.h"
 #include "lib/array.h"
 #include "lib/memory.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 
 #include <stdint.h>
 
@@ -65,7 +65,7 @@ int reader__finish(struct reader *r, struct error *err);
 /* Describes @n for a message: "`10`", "a list", "a mapping" or "nothing". Returns @buf. */
 #define DESCRIPTION_SIZE 72
 const char *reader__describe(const struct yaml_node *n, char *buf);
-/* Like nearest__hint(). */
+/* Like suggest__hint(). */
 const char *reader__hint(const struct reader *r, const char *word, const char *const *choices,
 			 size_t n, char buf[HINT_SIZE]);
 

@@ -2,7 +2,7 @@
 #include "spec/options/yaml.h"
 #include "lib/cleanup.h"
 #include "lib/array.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <ctype.h>
 #include <libfyaml.h>

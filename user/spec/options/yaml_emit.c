@@ -2,7 +2,7 @@
 /* yaml_emit.c: a YAML serializer. libfyaml 0.7.12 emits lists of mappings that do not parse. */
 #include "spec/options/yaml.h"
 #include "lib/cleanup.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <ctype.h>
 #include <stdint.h>

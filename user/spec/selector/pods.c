@@ -2,8 +2,8 @@
 /* pods.c: label requirements, and the sampling of pods. */
 #include "spec/selector/selector.h"
 
-#include "lib/hash.h"
-#include "lib/rng.h"
+#include "lib/algo/hash.h"
+#include "lib/algo/rng.h"
 
 #include <string.h>
 
@@ -44,8 +44,8 @@ bool label_requirement__matches(const struct label_requirement *x, const char *c
 
 static uint64_t hash(uint64_t seed, const char *a, const char *b)
 {
-	uint64_t h = hash__more(HASH_START, a, strlen(a) + 1);
-	struct rng rng = rng__fork(seed, hash__more(h, b, strlen(b) + 1));
+	uint64_t h = hash__update(HASH_INIT, a, strlen(a) + 1);
+	struct rng rng = rng__fork(seed, hash__update(h, b, strlen(b) + 1));
 
 	return rng__next(&rng);
 }

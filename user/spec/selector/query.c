@@ -4,9 +4,9 @@
 
 #include "lib/cleanup.h"
 #include "lib/compare.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "lib/text.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <arpa/inet.h>
 #include <string.h>
@@ -160,7 +160,7 @@ static int find_prefix(const char *word, enum prefix *ret, struct error *err)
 		*ret = (enum prefix)i;
 		return 0;
 	}
-	nearest = nearest__word(word, selector_prefixes, n_selector_prefixes);
+	nearest = suggest__closest(word, selector_prefixes, n_selector_prefixes);
 	if (nearest)
 		return err__set(err, -EINVAL, "no selector `%.64s:`; did you mean `%s:`?", word,
 				nearest);

@@ -5,7 +5,7 @@
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 
 #include <arpa/inet.h>
 #include <ctype.h>
@@ -142,7 +142,7 @@ static bool is_kind(const char *word, struct error *err)
 	for (size_t i = 0; i < n; i++)
 		if (!strcmp(word, names[i]))
 			return true;
-	nearest = nearest__word(word, names, n);
+	nearest = suggest__closest(word, names, n);
 	if (nearest)
 		err__set(err, -EINVAL, "unknown selector `%.64s:`; did you mean `%s:`?", word,
 			 nearest);

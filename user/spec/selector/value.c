@@ -3,7 +3,7 @@
 #include "spec/selector/selector.h"
 
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/units.h"
 
@@ -113,7 +113,7 @@ static bool is_user(const char *s)
 	/* (uid_t)-1 is not a valid user ID. */
 	return *s && *s != '-' && strlen(s) <= NAME_MAX_LEN && !has_control(s) &&
 	       !strpbrk(s, ":/ ") &&
-	       (strspn(s, "0123456789") != strlen(s) || units__whole(s, UINT32_MAX - 1, &uid));
+	       (strspn(s, "0123456789") != strlen(s) || units__unsigned(s, UINT32_MAX - 1, &uid));
 }
 
 /* --- cgroups, units, containers, pods --------------------------------------------------------- */
@@ -306,7 +306,7 @@ static int set_cidr(struct selector_query *t, const char *s, struct error *err)
 	if (inet_pton(family, text, addr) != 1)
 		return invalid_value(s, "network", "e.g. 10.0.0.0/8 or fd00::/8", err);
 	len = bits;
-	if (slash && !units__whole(slash + 1, bits, &len))
+	if (slash && !units__unsigned(slash + 1, bits, &len))
 		return err__set(err, -EINVAL, "`%.*s` has no prefix length; expected /0 to /%u",
 				shown_len(s), s, bits);
 	if (mask_host_bits(addr, bits / 8, (unsigned int)len))
@@ -388,7 +388,7 @@ static int set_pid(struct selector_query *t, const char *s, struct error *err)
 {
 	uint64_t pid;
 
-	if (!units__whole(s, PID_LIMIT - 1, &pid) || !pid)
+	if (!units__unsigned(s, PID_LIMIT - 1, &pid) || !pid)
 		return invalid_value(s, "process id", "a number from 1 to 4194303", err);
 	t->pid = (pid_t)pid;
 	return 0;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * description.h: a custom system, which the user describes under `systems:`. Its strings are
- * templates (lib/template.h). Those of a workload also have the variables value, expect, key,
+ * templates (lib/str/template.h). Those of a workload also have the variables value, expect, key,
  * client, workload, lease_ms and id, which is unique to each operation.
  */
 #ifndef CHAOS_SYSTEMS_DESCRIPTION_H

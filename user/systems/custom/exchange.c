@@ -7,8 +7,8 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
-#include "lib/template.h"
-#include "lib/words.h"
+#include "lib/str/template.h"
+#include "lib/str/argv.h"
 #include "systems/transport/sock.h"
 
 #include <string.h>
@@ -66,7 +66,7 @@ static void free_argv(char **argv)
 static char **build_argv(struct custom_store *s, const char *command, bool sh, struct response *a)
 {
 	_cleanup_free_ char **words = NULL;
-	int n = sh ? 3 : words__split(command, &words);
+	int n = sh ? 3 : argv__split(command, &words);
 	char **argv;
 
 	if (n <= 0) {

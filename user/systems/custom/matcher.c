@@ -25,7 +25,8 @@ int matcher__init(struct matcher *matcher, char *const patterns[CUSTOM_PATTERNS]
 	return 0;
 }
 
-static void parse_value(const char *line, const struct span m[2], struct match_result *match)
+static void parse_value(const char *line, const struct pattern_span m[2],
+			struct match_result *match)
 {
 	int64_t v;
 
@@ -45,7 +46,7 @@ static void parse_value(const char *line, const struct span m[2], struct match_r
 static void extract_values(const struct matcher *matcher, const char *line, size_t len,
 			   struct match_result *match)
 {
-	struct span m[2];
+	struct pattern_span m[2];
 	size_t at = 0;
 
 	if (!matcher->v[CUSTOM_VALUE] || (!match->all && match->has_value))
@@ -73,7 +74,7 @@ static void save_line(const char *line, size_t len, struct match_result *match)
 static bool decide(const struct matcher *matcher, enum custom_pattern p, const char *line,
 		   size_t len, struct match_result *match)
 {
-	struct span m[2];
+	struct pattern_span m[2];
 
 	if (!pattern__find(matcher->v[p], line, len, 0, m))
 		return false;

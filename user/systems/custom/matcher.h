@@ -6,7 +6,7 @@
 #ifndef CHAOS_SYSTEMS_MATCHER_H
 #define CHAOS_SYSTEMS_MATCHER_H
 
-#include "lib/pattern.h"
+#include "lib/str/pattern.h"
 #include "systems/custom/description.h"
 #include "systems/values.h"
 

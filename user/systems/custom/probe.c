@@ -14,7 +14,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
-#include "lib/pattern.h"
+#include "lib/str/pattern.h"
 #include "systems/parsers.h"
 #include "systems/transport/http.h"
 #include "systems/transport/program.h"
@@ -177,7 +177,7 @@ size_t custom__clean(char *response, size_t len)
 int64_t custom__epoch(const struct pattern *pattern, const char *response)
 {
 	const char *at, *end;
-	struct span m[2];
+	struct pattern_span m[2];
 	int64_t v = 0;
 
 	if (!pattern__find(pattern, response, strlen(response), 0, m))

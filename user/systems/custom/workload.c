@@ -6,7 +6,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
-#include "lib/worker.h"
+#include "lib/os/worker.h"
 #include "systems/custom/exchange.h"
 #include "systems/system.h"
 

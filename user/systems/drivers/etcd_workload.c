@@ -6,7 +6,7 @@
  * which etcd increases at each put. A lock is a key with a lease that is put only if it does not
  * exist; its fencing token is the revision of that put. etcd's own locks work in the same way.
  */
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"

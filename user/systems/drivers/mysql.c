@@ -10,7 +10,7 @@
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/wait.h"
+#include "lib/os/wait.h"
 #include "systems/library.h"
 #include "systems/parsers.h"
 #include "systems/transport/sock.h"

@@ -5,7 +5,7 @@
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/netlink.h"
+#include "lib/os/netlink.h"
 #include "systems/parsers.h"
 #include "systems/system.h"
 
@@ -95,7 +95,7 @@ static int dump(struct vrrp_probe *p, int64_t deadline_ns)
 	h->nlmsg_flags = NLM_F_DUMP;
 	m->ifa_family = p->vip.family;
 	p->vip.held = false;
-	r = netlink__ask(p->nl, h, vrrp__on_address, &p->vip);
+	r = netlink__request(p->nl, h, vrrp__on_address, &p->vip);
 	return r == -EAGAIN || (!r && clock__now() > deadline_ns) ? -ETIMEDOUT : r;
 }
 

@@ -2,9 +2,9 @@
 #include "systems/transport/program.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/environment.h"
-#include "lib/process.h"
-#include "lib/wait.h"
+#include "lib/os/environment.h"
+#include "lib/os/process.h"
+#include "lib/os/wait.h"
 #include "systems/transport/sock.h"
 
 #include <fcntl.h>

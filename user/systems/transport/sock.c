@@ -2,7 +2,7 @@
 #include "systems/transport/sock.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/wait.h"
+#include "lib/os/wait.h"
 
 #include <arpa/inet.h>
 #include <netinet/tcp.h>

@@ -6,7 +6,7 @@
  */
 #include "world.h"
 
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #define PLANS 1000
 #define PACKETS 60

@@ -3,7 +3,7 @@
 #include "unit/unit.h"
 
 #include "inject/datapath/ports.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -2,7 +2,7 @@
 /* Frames between their two forms: tags, offsets, and what is no frame of ours. */
 #include "inject/datapath/chaos_abi_user.h"
 #include "lib/cleanup.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 #include "inject/datapath/tapq_internal.h"
 
 #include <arpa/inet.h>
@@ -34,7 +34,9 @@ static void make(struct frame *f, const struct virtio_net_hdr *v, const struct c
 	f->len = MAC + LEN;
 }
 
-/* As a TAP device writes a frame with a tag beside it: the tag is at byte 12, in struct chaos_held. */
+/*
+ * As a TAP device writes a frame with a tag beside it: the tag is at byte 12, in struct chaos_held.
+ */
 static void insert_tag(struct frame *f, uint16_t proto, uint16_t tci)
 {
 	const uint16_t tag[] = {htons(proto), htons(tci)};

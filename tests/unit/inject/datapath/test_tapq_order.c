@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* The order in which frames leave, against a sorted list; the memory that they take. */
 #include "lib/cleanup.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 #include "inject/datapath/tapq_internal.h"
 
 #include <string.h>

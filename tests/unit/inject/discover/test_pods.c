@@ -41,12 +41,12 @@ static struct snapshot machine(struct fake *f)
 
 /* The names of what @t chooses, or how it fails. */
 static const char *chosen(const struct snapshot *s, const struct selector_query *t,
-			  const struct discover_only *only)
+			  const struct pod_subset *only)
 {
 	static char text[64];
 	struct discover_match m = {0};
 	struct error err = {0};
-	int r = discover__match_only(s, t, only, &m, &err);
+	int r = discover__match_subset(s, t, only, &m, &err);
 
 	*text = '\0';
 	if (r)
@@ -204,7 +204,7 @@ static void picks(void **state)
 	unsigned int times[5] = {0};
 
 	for (uint64_t seed = 0; seed < 500; seed++) {
-		struct discover_only one = {0}, two = {0};
+		struct pod_subset one = {0}, two = {0};
 		const char *first;
 
 		discover__pick(&s, &t, seed, "x", &one);
@@ -218,8 +218,8 @@ static void picks(void **state)
 		assert_int_equal(two.n_pods, 2);
 		assert_string_equal(two.pods[0], one.pods[0]);
 		t.pick = (struct pod_pick){PICK_ONE, 0};
-		discover_only__reset(&one);
-		discover_only__reset(&two);
+		pod_subset__reset(&one);
+		pod_subset__reset(&two);
 	}
 	/* 500 draws of 1/5: standard deviation 9; six of them either way */
 	for (int i = 0; i < 5; i++)

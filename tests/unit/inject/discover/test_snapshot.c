@@ -238,7 +238,7 @@ static void podman(void **state)
 	later = fake__take(f);
 	g = fake__cgroup(&later, 61);
 	assert_false(later.pods[g->pod].labels_known);
-	snapshot__remember(&later, &s);
+	snapshot__inherit_labels(&later, &s);
 	snapshot__reset(&s);
 	assert_int_equal(later.pods[g->pod].n_labels, 2);
 	assert_string_equal(later.pods[g->pod].labels[1], "tier=a");

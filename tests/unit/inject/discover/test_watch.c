@@ -12,7 +12,7 @@
 struct world {
 	struct fake f;
 	struct snapshot s;
-	struct watch *w;
+	struct host_watch *w;
 };
 
 static int setup(void **state)
@@ -25,7 +25,7 @@ static int setup(void **state)
 	free(f);
 	fake__file(&x->f, "/sys/fs/cgroup/unified/a/cgroup.procs", "");
 	x->s = fake__take(&x->f);
-	assert_int_equal(watch__open(&x->s, &x->w), 0);
+	assert_int_equal(host_watch__open(&x->s, &x->w), 0);
 	*state = x;
 	return 0;
 }
@@ -35,7 +35,7 @@ static int teardown(void **state)
 	struct world *x = *state;
 
 	nftw(x->f.root, fake__remove, 16, FTW_DEPTH | FTW_PHYS);
-	watch__close(x->w);
+	host_watch__close(x->w);
 	snapshot__reset(&x->s);
 	free(x);
 	return 0;
@@ -48,11 +48,11 @@ static bool told(struct world *x, bool (*want)(const struct changes *c, pid_t pi
 	bool found = false;
 
 	while (!found && clock__now() < end) {
-		struct pollfd p = {.fd = watch__fd(x->w), .events = POLLIN};
+		struct pollfd p = {.fd = host_watch__fd(x->w), .events = POLLIN};
 		struct changes c = {0};
 
 		poll(&p, 1, 100);
-		assert_int_equal(watch__read(x->w, &c), 0);
+		assert_int_equal(host_watch__read(x->w, &c), 0);
 		found = want(&c, pid);
 		changes__reset(&c);
 	}
@@ -68,7 +68,7 @@ static bool cgroups(const struct changes *c, pid_t pid)
 static bool ended(const struct changes *c, pid_t pid)
 {
 	for (size_t i = 0; i < c->n_processes; i++)
-		if (c->processes[i].kind == CHANGE_ENDED && c->processes[i].pid == pid)
+		if (c->processes[i].kind == CHANGE_EXITED && c->processes[i].pid == pid)
 			return true;
 	return c->all;
 }
@@ -122,9 +122,9 @@ static void mounts(void **state)
 
 	if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0)
 		skip();
-	watch__close(x->w);
+	host_watch__close(x->w);
 	x->w = NULL;
-	assert_int_equal(watch__open(&x->s, &x->w), 0);
+	assert_int_equal(host_watch__open(&x->s, &x->w), 0);
 	snprintf(dir, sizeof(dir), "%s/etc", x->f.root);
 	assert_int_equal(mount(dir, dir, NULL, MS_BIND, NULL), 0);
 	assert_true(told(x, netns, 0));
@@ -137,12 +137,12 @@ static void nothing_changed_is_nothing_told(void **state)
 	struct world *x = *state;
 	struct changes c = {0};
 
-	assert_int_equal(watch__read(x->w, &c), 0);
+	assert_int_equal(host_watch__read(x->w, &c), 0);
 	assert_false(c.cgroups);
 	assert_false(c.netns);
 	assert_false(c.all);
 	changes__reset(&c);
-	watch__close(NULL);
+	host_watch__close(NULL);
 }
 
 UNIT_TESTS(cmocka_unit_test_setup_teardown(cgroups_at_every_depth, setup, teardown),

@@ -22,8 +22,8 @@ static struct scope_run *add_run(struct world *w, const char *scope, const char 
 
 	assert_non_null(r);
 	r->alive = true;
-	assert_int_equal(scope_run__scope(r, s), 0);
-	scope_run__live(r, l);
+	assert_int_equal(scope_run__parse_scope(r, s), 0);
+	scope_run__parse_live(r, l);
 	json_decref(s);
 	json_decref(l);
 	return r;
@@ -62,8 +62,8 @@ static void expect_faults(struct world *w, uint64_t to, uint64_t back)
 
 	assert_int_equal(t->n_active, 1);
 	assert_int_equal(t->n_rows, 1);
-	assert_int_equal(t->rows[0].faults[FLOW_TO], to);
-	assert_int_equal(t->rows[0].faults[FLOW_BACK], back);
+	assert_int_equal(t->rows[0].faults[FLOW_FORWARD], to);
+	assert_int_equal(t->rows[0].faults[FLOW_REVERSE], back);
 }
 
 static void a_flow_meets_a_fault(void **state)
@@ -153,18 +153,18 @@ static void hits_have_rates(void **state)
 	assert_true(f->per_s[0] < 0);
 	live = json("{\"at_ns\":2000000500,\"faults\":[{\"name\":\"f\",\"active\":true,"
 		    "\"until_ns\":9,\"hits\":{\"dropped\":10,\"delayed\":2}}]}");
-	scope_run__live(r, live);
+	scope_run__parse_live(r, live);
 	assert_int_equal(f->hits[0], 10);
 	assert_float_equal(f->per_s[0], 3, 0);
 	assert_float_equal(f->per_s[1], 1, 0);
 	/* The same again says nothing new. */
-	scope_run__live(r, live);
+	scope_run__parse_live(r, live);
 	assert_float_equal(f->per_s[0], 3, 0);
 	json_decref(live);
 	/* Counters of another life. */
 	live = json(
 		"{\"at_ns\":3000000500,\"faults\":[{\"name\":\"f\",\"hits\":{\"dropped\":-1}}]}");
-	scope_run__live(r, live);
+	scope_run__parse_live(r, live);
 	assert_float_equal(f->per_s[0], 0, 0);
 	assert_int_equal(f->hits[0], 0);
 	assert_false(f->active);
@@ -210,10 +210,10 @@ static void nonsense_is_left_out(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
 		json_t *j = json(bad[i]);
 
-		assert_int_equal(scope_run__scope(r, j), -EINVAL);
+		assert_int_equal(scope_run__parse_scope(r, j), -EINVAL);
 		assert_false(r->known);
 		assert_int_equal(r->n_faults, 0);
-		scope_run__live(r, j);
+		scope_run__parse_live(r, j);
 		json_decref(j);
 	}
 	/* Counts of faults that are not there. */

@@ -29,10 +29,10 @@ static void both_ends_are_one_row(void **state)
 	assert_int_equal(t->rows[0].port, 80);
 	assert_int_equal(t->rows[0].connections, 1);
 	assert_true(t->rows[0].counted);
-	assert_float_equal(t->rows[0].done.bytes[FLOW_TO], 500, 0);
-	assert_float_equal(t->rows[0].done.bytes[FLOW_BACK], 250, 0);
-	assert_float_equal(t->rows[0].done.segs[FLOW_TO], 5, 0);
-	assert_float_equal(t->rows[0].done.segs[FLOW_BACK], 3, 0);
+	assert_float_equal(t->rows[0].done.bytes[FLOW_FORWARD], 500, 0);
+	assert_float_equal(t->rows[0].done.bytes[FLOW_REVERSE], 250, 0);
+	assert_float_equal(t->rows[0].done.segs[FLOW_FORWARD], 5, 0);
+	assert_float_equal(t->rows[0].done.segs[FLOW_REVERSE], 3, 0);
 	assert_float_equal(t->rows[0].done.retrans, 2, 0);
 	assert_float_equal(t->rows[0].done.opened, 0, 0);
 	assert_int_equal(t->rows[0].rtt_us, 300);
@@ -55,8 +55,8 @@ static void who_calls_from_afar_is_an_address(void **state)
 	assert_string_equal(t->rows[0].from.name, "198.51.100.7");
 	assert_string_equal(t->rows[0].to.name, "sh");
 	assert_int_equal(t->rows[0].port, 22);
-	assert_float_equal(t->rows[0].done.bytes[FLOW_TO], 70, 0);
-	assert_float_equal(t->rows[0].done.bytes[FLOW_BACK], 30, 0);
+	assert_float_equal(t->rows[0].done.bytes[FLOW_FORWARD], 70, 0);
+	assert_float_equal(t->rows[0].done.bytes[FLOW_REVERSE], 30, 0);
 }
 
 /* A SYN without an answer: nobody has accepted, but it is known who would. */
@@ -129,7 +129,7 @@ static void sockets_come_and_go(void **state)
 	assert_int_equal(table->rows[0].connections, 1);
 	assert_int_equal(table->n_connections, 1);
 	assert_float_equal(table->rows[0].done.opened, 1, 0);
-	assert_float_equal(table->rows[0].done.bytes[FLOW_TO], 300, 0);
+	assert_float_equal(table->rows[0].done.bytes[FLOW_FORWARD], 300, 0);
 	/* What was over before is nothing now. */
 	world__tick(w);
 	table = world__table(w, 1.0, NULL);
@@ -156,15 +156,15 @@ static void counters_that_go_backwards_do_nothing(void **state)
 	t->segs_out = 3; /* around: 5 more */
 	t->segs_in = 400;
 	t->retrans = 7;
-	d = flow_past__delta(w->past, t);
+	d = flow_baseline__delta(w->past, t);
 	assert_true(d.known);
 	assert_false(d.fresh);
 	assert_int_equal(d.bytes_sent, 0);
 	assert_int_equal(d.segs_out, 5);
 	assert_int_equal(d.segs_in, 0);
 	assert_int_equal(d.retrans, 0);
-	assert_false(flow_past__delta(NULL, t).known);
-	assert_false(flow_past__delta(NULL, t).fresh);
+	assert_false(flow_baseline__delta(NULL, t).known);
+	assert_false(flow_baseline__delta(NULL, t).fresh);
 }
 
 static void devices_have_rates(void **state)
@@ -228,7 +228,7 @@ static void rows_are_sorted(void **state)
 	/* No fault: by rate. With one, what is under it comes first however slow. */
 	assert_string_equal(first(w, FLOW_BY_FAULT, false)->from.name, "sh");
 	for (size_t i = 0; i < 3; i++)
-		w->t.rows[i].faults[FLOW_BACK] = w->t.rows[i].port == 90;
+		w->t.rows[i].faults[FLOW_REVERSE] = w->t.rows[i].port == 90;
 	assert_int_equal(first(w, FLOW_BY_FAULT, false)->port, 90);
 	assert_string_equal(w->t.rows[1].from.name, "sh");
 }

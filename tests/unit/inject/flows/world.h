@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* world.h: a machine in memory: namespaces a, b and the host's, processes, and the sockets that a test adds. */
+/*
+ * world.h: a machine in memory: namespaces a, b and the host's, processes, and the sockets that a
+ * test adds.
+ */
 #ifndef TEST_FLOWS_WORLD_H
 #define TEST_FLOWS_WORLD_H
 
@@ -27,7 +30,7 @@ struct world {
 	struct discover_owner owners[N_NETNS * WORLD_SOCKETS];
 	struct addr_info addrs[N_NETNS];
 	struct link_info links[N_NETNS];
-	struct flow_past *past;
+	struct flow_baseline *past;
 	struct scopes scopes;
 	struct flow_table t;
 };
@@ -78,7 +81,7 @@ static inline void world__init(struct world *w)
 static inline void world__done(struct world *w)
 {
 	flow_table__reset(&w->t);
-	flow_past__free(w->past);
+	flow_baseline__free(w->past);
 	scopes__reset(&w->scopes);
 }
 
@@ -128,15 +131,15 @@ static inline struct discover_traffic *world__socket(struct world *w, int netns,
 /* What stands in the world now is the past of what the test changes next. */
 static inline void world__tick(struct world *w)
 {
-	flow_past__free(w->past);
-	w->past = flow_past__of(&w->s);
+	flow_baseline__free(w->past);
+	w->past = flow_baseline__of(&w->s);
 }
 
 static inline struct flow_table *world__table(struct world *w, double seconds,
 					      const struct flow_filter *filter)
 {
 	flow_table__reset(&w->t);
-	flow_table__make(&w->s, w->past, seconds, &w->scopes, 1000, filter, &w->t);
+	flow_table__build(&w->s, w->past, seconds, &w->scopes, 1000, filter, &w->t);
 	return &w->t;
 }
 

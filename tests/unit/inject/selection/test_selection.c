@@ -431,8 +431,8 @@ static void events_of_processes(void **state)
 	assert_true(matters(&o, CHANGE_EXEC, 12, 0));
 	assert_false(matters(&o, CHANGE_EXEC, 13, 0));
 	assert_false(matters(&o, CHANGE_EXEC, 11, 0)); /* it still matches */
-	assert_true(matters(&o, CHANGE_ENDED, 11, 0));
-	assert_false(matters(&o, CHANGE_ENDED, 1, 0));
+	assert_true(matters(&o, CHANGE_EXITED, 11, 0));
+	assert_false(matters(&o, CHANGE_EXITED, 1, 0));
 	assert_false(matters(&o, CHANGE_EXEC, 99999, 0));
 	fake__file(f, "/proc/11/comm", "other\n");
 	assert_true(matters(&o, CHANGE_RENAMED, 11, 0));

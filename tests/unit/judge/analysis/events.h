@@ -6,7 +6,7 @@
 #include "judge/analysis/analysis.h"
 #include "judge/judge.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/compare.h"
 #include "lib/text.h"
 #include "lib/cleanup.h"

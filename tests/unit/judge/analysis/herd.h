@@ -5,7 +5,7 @@
 
 #include "judge/analysis/analysis.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"

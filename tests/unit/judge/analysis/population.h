@@ -21,12 +21,12 @@
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/arrivals.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/text.h"
 #include "lib/clock.h"
-#include "lib/heap.h"
+#include "lib/algo/heap.h"
 
 #include <complex.h>
 #include <math.h>

@@ -5,7 +5,7 @@
  */
 #include "unit/judge/analysis/events.h"
 
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 enum { T = 1200, NODES = 3, HOSTS = 2, OPS = 60, ERROR_MAX = 120 };
 

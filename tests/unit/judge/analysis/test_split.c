@@ -4,7 +4,7 @@
 
 #include "judge/analysis/intervals.h"
 #include "judge/verdict/summary.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #define MS(x) ((x)*NS_PER_MS)
 

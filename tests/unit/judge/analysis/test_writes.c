@@ -2,7 +2,7 @@
 /* test_writes.c: set accounting against brute force, the choice of the final set, stale reads. */
 #include "unit/judge/analysis/events.h"
 
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 static void start(struct ev_record *e)
 {

@@ -5,7 +5,7 @@
  */
 #include "judge/check/check.h"
 #include "lib/cleanup.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -7,7 +7,7 @@
  * CHAOS_CHECK_HISTORIES is the number for each checker (`make check-long`: 200,000), and
  * CHAOS_CHECK_SEED the seed.
  */
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 #include "judge/check/check.h"
 #include "unit/judge/check/exhaustive.h"
 #include "unit/judge/check/relaxed.h"

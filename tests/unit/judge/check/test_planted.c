@@ -7,8 +7,8 @@
 #include "judge/check/stream.h"
 #include "judge/check/check.h"
 #include "lib/cleanup.h"
-#include "lib/order.h"
-#include "lib/rng.h"
+#include "lib/algo/stable_sort.h"
+#include "lib/algo/rng.h"
 #include "unit/judge/check/exhaustive.h"
 #include "unit/judge/check/relaxed.h"
 
@@ -338,7 +338,7 @@ static bool streams(const struct sim *s)
 
 	assert_true(stream && ops);
 	memcpy(ops, s->ops, s->n * sizeof(*ops));
-	order__nearly(ops, s->n, sizeof(*ops), by_end);
+	stable_sort(ops, s->n, sizeof(*ops), by_end);
 	for (size_t i = 0; i < s->n; i++)
 		check_stream__prescan(stream, &ops[i]);
 	for (size_t i = 0; i < s->n; i++)

@@ -5,7 +5,7 @@
 #include "judge/judge.h"
 #include "record/reader/history.h"
 #include "judge/verdict/compare.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #include <math.h>
 

@@ -181,7 +181,7 @@ static void test_away(void **state)
 			w.now = due;
 	}
 	/* five random delays, of at most 0.2, 0.4, 0.8, 1.6 and 3.2 s */
-	assert_in_range(w.now - began, 5 * BACKOFF_LEAST_NS, 31 * BACKOFF_FIRST_NS);
+	assert_in_range(w.now - began, 5 * BACKOFF_MIN_NS, 31 * BACKOFF_INITIAL_NS);
 	w.status = 409; /* the first request had succeeded after all */
 	events__step(w.e);
 	if (!w.busy) {

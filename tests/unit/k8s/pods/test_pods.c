@@ -4,7 +4,7 @@
 
 #include "k8s/pods/pods.c" /* to measure the memory that its layout takes */
 
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 static const struct pod *by_uid(const struct pods *p, const char *uid)
 {

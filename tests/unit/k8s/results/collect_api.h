@@ -9,7 +9,7 @@
 #include "k8s/resource/status.h"
 #include "run/run.h"
 #include "k8s/client/json.h"
-#include "lib/job.h"
+#include "lib/os/job.h"
 #include "lib/json.h"
 #include "unit/unit.h"
 #include "unit/judge/analysis/events.h"

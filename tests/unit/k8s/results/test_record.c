@@ -8,8 +8,8 @@
 
 #include "unpack.h"
 #include "lib/cleanup.h"
-#include "lib/base64.h"
-#include "lib/job.h"
+#include "lib/str/base64.h"
+#include "lib/os/job.h"
 
 #include <fcntl.h>
 #include <ftw.h>

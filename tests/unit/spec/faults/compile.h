@@ -11,8 +11,8 @@
 #include <cmocka.h>
 
 #include "spec/faults/fault.h"
-#include "lib/chain.h"
-#include "lib/dist.h"
+#include "lib/algo/markov_loss.h"
+#include "lib/algo/dist.h"
 
 #include <errno.h>
 #include <netinet/in.h>

@@ -59,18 +59,18 @@ static void counted_losses(void **state)
 }
 
 /* The rule's chain is @from at the start of the ramp and @to at its end. */
-static void assert_chain(const struct fault *f, const struct loss_chain *from,
-			 const struct loss_chain *to)
+static void assert_chain(const struct fault *f, const struct markov_loss *from,
+			 const struct markov_loss *to)
 {
-	uint64_t move[2][CHAIN_STATES][CHAIN_STATES - 1], lost[2][CHAIN_STATES];
+	uint64_t move[2][MARKOV_STATES][MARKOV_STATES - 1], lost[2][MARKOV_STATES];
 	struct chaos_loss l = made(f).rule.loss;
 
-	chain__thresholds(from, move[0], lost[0]);
-	chain__thresholds(to, move[1], lost[1]);
+	markov_loss__thresholds(from, move[0], lost[0]);
+	markov_loss__thresholds(to, move[1], lost[1]);
 	assert_int_equal(l.n_states, from->n);
-	for (size_t s = 0; s < CHAIN_STATES; s++) {
+	for (size_t s = 0; s < MARKOV_STATES; s++) {
 		assert_param(l.lost[s], lost[0][s], lost[1][s]);
-		for (size_t j = 0; j < CHAIN_STATES - 1; j++)
+		for (size_t j = 0; j < MARKOV_STATES - 1; j++)
 			assert_param(l.move[s][j], move[0][s][j], move[1][s][j]);
 	}
 }
@@ -78,15 +78,15 @@ static void assert_chain(const struct fault *f, const struct loss_chain *from,
 static void chains(void **state)
 {
 	struct fault f = fault_of(CHAOS_BIT_LOSS);
-	struct loss_chain from, to;
+	struct markov_loss from, to;
 	struct error err = {0};
 
 	(void)state;
 	f.loss.model = LOSS_BURST;
 	f.loss.probability.p = (struct ramp){0.1, 0.2};
 	f.loss.burst = (struct ramp){3, 5};
-	assert_int_equal(chain__burst(0.1, 3, &from, &err), 0);
-	assert_int_equal(chain__burst(0.2, 5, &to, &err), 0);
+	assert_int_equal(markov_loss__burst(0.1, 3, &from, &err), 0);
+	assert_int_equal(markov_loss__burst(0.2, 5, &to, &err), 0);
 	assert_chain(&f, &from, &to);
 
 	f.loss.model = LOSS_GEMODEL;
@@ -94,8 +94,8 @@ static void chains(void **state)
 	f.loss.r = still(0.1);
 	f.loss.h = still(0.3);
 	f.loss.k = still(0.99);
-	assert_int_equal(chain__gemodel(0.01, 0.1, 0.3, 0.99, &from, &err), 0);
-	assert_int_equal(chain__gemodel(0.02, 0.1, 0.3, 0.99, &to, &err), 0);
+	assert_int_equal(markov_loss__gemodel(0.01, 0.1, 0.3, 0.99, &from, &err), 0);
+	assert_int_equal(markov_loss__gemodel(0.02, 0.1, 0.3, 0.99, &to, &err), 0);
 	assert_chain(&f, &from, &to);
 
 	f.loss.model = LOSS_STATE;
@@ -104,11 +104,12 @@ static void chains(void **state)
 	f.loss.p32 = (struct ramp){0.2, 0.1};
 	f.loss.p23 = still(0.3);
 	f.loss.p14 = still(0.02);
-	assert_int_equal(
-		chain__four_states(&(struct four_states){0.05, 0.4, 0.2, 0.3, 0.02}, &from, &err),
-		0);
-	assert_int_equal(
-		chain__four_states(&(struct four_states){0.05, 0.4, 0.1, 0.3, 0.02}, &to, &err), 0);
+	assert_int_equal(markov_loss__four_states(&(struct four_states){0.05, 0.4, 0.2, 0.3, 0.02},
+						  &from, &err),
+			 0);
+	assert_int_equal(markov_loss__four_states(&(struct four_states){0.05, 0.4, 0.1, 0.3, 0.02},
+						  &to, &err),
+			 0);
 	assert_chain(&f, &from, &to);
 }
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Valid files parse to the expected experiment, and their resolved copy is equivalent. */
 #include "spec/experiment/experiment.h"
-#include "lib/template.h"
+#include "lib/str/template.h"
 
 #include <errno.h>
 #include <netinet/in.h>

@@ -3,7 +3,7 @@
  * Selectors in a file: each kind, excludes, errors, and the round trip through the resolved copy.
  */
 #include "spec/experiment/experiment.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #include <errno.h>
 #include <setjmp.h>

@@ -25,7 +25,7 @@
 #include "record/reader/history.h"
 #include "systems/system.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"

@@ -41,7 +41,7 @@
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"

@@ -23,7 +23,7 @@
 #include "judge/check/stream.h"
 #include "record/reader/history.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/memory.h"

@@ -31,7 +31,7 @@
 #include "judge/analysis/workload/refusal.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/hist.h"
+#include "lib/algo/hist.h"
 #include "lib/memory.h"
 #include "lib/window.h"
 

@@ -20,11 +20,11 @@
  */
 #include "judge/analysis/workload/writes.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
-#include "lib/order.h"
+#include "lib/algo/stable_sort.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -210,7 +210,7 @@ static void collect_writes(const struct history *h, int workload, struct value_b
 		w->sent |= bit;
 		w->acked |= o.outcome == OP_OK ? bit : 0;
 	}
-	order__nearly(ret->v, ret->n, sizeof(*ret->v), by_base);
+	stable_sort(ret->v, ret->n, sizeof(*ret->v), by_base);
 	for (size_t i = 0; i < ret->n; i++) {
 		struct bitmap_chunk *last = n ? &ret->v[n - 1] : NULL, x = ret->v[i];
 
@@ -293,7 +293,7 @@ static void find_acks(const struct history *h, int workload, const struct range_
 		if (o.workload == workload && (is_lost(&o, set) || is_missed(&o)))
 			*ARRAY_ADD(ret->v, ret->n) = (struct value_ack){o.value, HISTORY_NONE};
 	}
-	order__nearly(ret->v, ret->n, sizeof(*ret->v), by_value);
+	stable_sort(ret->v, ret->n, sizeof(*ret->v), by_value);
 	for (size_t i = 0; i < ret->n; i++)
 		if (!i || ret->v[i].value != ret->v[n - 1].value)
 			ret->v[n++] = ret->v[i];

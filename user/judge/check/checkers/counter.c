@@ -18,10 +18,10 @@
 #include "judge/check/checkers/checker.h"
 #include "judge/check/checkers/key_result.h"
 #include "judge/check/checkers/ops.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
-#include "lib/heap.h"
+#include "lib/algo/heap.h"
 #include "lib/memory.h"
 
 #include <stdlib.h>

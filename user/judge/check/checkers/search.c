@@ -21,7 +21,7 @@
 #include "judge/check/checkers/config_set.h"
 #include "judge/check/checkers/key_result.h"
 #include "judge/check/checkers/ops.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/memory.h"

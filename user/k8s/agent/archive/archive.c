@@ -8,7 +8,7 @@
 #include "k8s/resource/timestamp.h"
 #include "k8s/results/record.h"
 #include "lib/array.h"
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"

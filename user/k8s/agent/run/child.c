@@ -6,7 +6,7 @@
 #include "k8s/agent/run/work_dir.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
-#include "lib/process.h"
+#include "lib/os/process.h"
 
 #include <inttypes.h>
 #include <signal.h>
@@ -87,7 +87,7 @@ static void write_pid_file(const struct agent_child *c)
 {
 	char text[64];
 
-	snprintf(text, sizeof(text), "%d %" PRIu64 "\n", c->pid, discover__start_of(c->pid));
+	snprintf(text, sizeof(text), "%d %" PRIu64 "\n", c->pid, discover__start_time(c->pid));
 	work_dir__write(c->directory, "pid", text, NULL);
 }
 

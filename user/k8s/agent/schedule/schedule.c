@@ -9,7 +9,7 @@
 #include "k8s/resource/timestamp.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 #include "lib/json.h"
 #include "lib/log.h"
 

@@ -6,7 +6,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/intern.h"
+#include "lib/algo/intern.h"
 #include "lib/json.h"
 #include "lib/text.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Cron expressions, also compared with a reference implementation that checks every minute. */
 #include "k8s/agent/schedule/cron.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #include <errno.h>
 #include <stdio.h>

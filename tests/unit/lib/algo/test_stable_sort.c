@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* Arrays that are nearly sorted, and others: in order, and equal elements as they were. */
+#include "lib/algo/stable_sort.h"
+#include "lib/algo/rng.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdbool.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#define N 5000
+
+struct item {
+	int key, place;
+};
+
+static int by_key(const void *a, const void *b, void *calls)
+{
+	const struct item *x = a, *y = b;
+
+	++*(size_t *)calls;
+	return (x->key > y->key) - (x->key < y->key);
+}
+
+/* Each key is at most @off away from its place. Returns the number of comparisons. */
+static size_t sort(unsigned int off)
+{
+	struct rng r = rng__fork(1, off);
+	struct item *v = calloc(N, sizeof(*v));
+	size_t calls = 0;
+	int64_t sum = 0;
+
+	assert_non_null(v);
+	for (int i = 0; i < N; i++) {
+		v[i] = (struct item){i + (int)rng__below(&r, off + 1), i};
+		sum += v[i].key;
+	}
+	stable_sort_r(v, N, sizeof(*v), by_key, &calls);
+	for (int i = 0; i < N; i++) {
+		sum -= v[i].key;
+		assert_false(i && v[i - 1].key > v[i].key);
+		if (i && off < 100 && v[i - 1].key == v[i].key)
+			assert_true(v[i - 1].place < v[i].place);
+	}
+	assert_int_equal(sum, 0);
+	free(v);
+	return calls;
+}
+
+static void sorts(void **state)
+{
+	(void)state;
+	assert_int_equal(sort(0), N - 1);
+	sort(3);
+	sort(50);
+	sort(N); /* far from sorted */
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(sorts),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

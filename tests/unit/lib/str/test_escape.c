@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "lib/str/escape.h"
+#include "lib/cleanup.h"
+#include "lib/str/secret.h"
+
+#include <setjmp.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+#include <stdarg.h>
+#include <cmocka.h>
+
+static const struct {
+	const char *name, *in, *out;
+	bool colours;
+} cases[] = {
+	{"letters of all scripts", "a\tb\n日本 é\n", "a\tb\n日本 é\n"},
+	{"a title of the terminal", "\033]0;x\a", "\\u001b]0;x\\u0007"},
+	{"a control character of two bytes", "\302\23331m", "\\u009b31m"},
+	{"another direction", "\342\200\256x", "\\u202ex"},
+	{"another direction for a part", "\342\201\246x", "\\u2066x"},
+	{"no UTF-8", "a\377b\342x", "a\\ufffdb\\ufffdx"},
+	{"own colours on a terminal", "\033[1;31mx\033[0m", "\033[1;31mx\033[0m", true},
+	{"colours elsewhere", "\033[31mx", "\\u001b[31mx"},
+	{"no other sequence", "\033[31;8mx\033[2J", "\\u001b[31;8mx\\u001b[2J", true},
+	{"a command to GitHub", "a::b::\n  ::error::x", "a::b::\n  ::\\u0065rror::x"},
+	{"one behind blanks of another script", "\302\240\343\200\200::error::x",
+	 "\302\240\343\200\200::\\u0065rror::x"},
+	{"an older one", "x ##[group]y [z]", "x ##\\u005bgroup]y [z]"},
+	{"one to Azure", "##vso[task]", "##vso\\u005btask]"},
+	{"a return to the start of the line", "a\rb", "a\\u000db"},
+};
+
+/* In one piece, and byte by byte. */
+static void test_escape(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(cases); i++) {
+		size_t k = i / 2, n = strlen(cases[k].in), step = i % 2 ? 1 : n;
+		struct escape e = {.colours = cases[k].colours};
+		_cleanup_(cleanup_text) struct text out = {0};
+
+		for (size_t at = 0; at < n; at += step)
+			escape__add(&e, cases[k].in + at, step, &out);
+		if (strcmp(out.v, cases[k].out))
+			fail_msg("%s: %s", cases[k].name, out.v);
+	}
+}
+
+static void test_secret(void **state)
+{
+	char text[] = "no hidden, abc, hiddenhidden, hidden here";
+	struct error err = {0};
+	char *value = NULL;
+
+	(void)state;
+	setenv("TEST_SECRET", "hidden\n", 1);
+	assert_int_equal(secret__read("env:TEST_SECRET", &value, &err), 0);
+	assert_string_equal(value, "hidden");
+	free(value);
+	secret__register("abc");
+	secret__register("hidden here");
+	secret__register("****"); /* it contains what takes its place */
+	secret__redact(text, strlen(text));
+	assert_string_equal(text, "no ******, abc, ************, ***********");
+	assert_int_equal(secret__partial_suffix("not hid", 7), 3);
+	assert_int_equal(secret__partial_suffix("hidden he", 9), 9);
+	assert_int_equal(secret__partial_suffix("hidden\n", 7), 0);
+	assert_int_equal(secret__read("env:TEST_NO_SECRET", &value, &err), -ENOENT);
+	assert_int_equal(secret__read("file:/nonexistent", &value, &err), -ENOENT);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_escape),
+					   cmocka_unit_test(test_secret)};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * dist.h: the distributions of jitter. A table holds n quantiles of a distribution, sorted, in
+ * 1/8192 of a standard deviation: netem's convention (net/sched/sch_netem.c) and that of iproute2's
+ * .dist files. A uniform draw picks an entry t, and the delay is mu + sigma * t / 8192.
+ *
+ * Correlated draws use a Gaussian copula. A normal AR(1) process makes a number, the normal
+ * distribution function makes it uniform, and this uniform number picks the entry. So the
+ * correlation does not change the distribution.
+ */
+#ifndef CHAOS_DIST_H
+#define CHAOS_DIST_H
+
+#include "lib/error.h"
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	DIST_UNIT = 8192, /* table values: this is one standard deviation */
+	DIST_LEN_MIN = 16,
+	DIST_LEN_MAX = 16384,	 /* NETEM_DIST_MAX */
+	DIST_COPULA_LEN = 4096,	 /* entries of the normal and the Phi table */
+	DIST_FILE_MAX = 1 << 20, /* bytes; 16384 numbers and their comments need a tenth */
+};
+
+/*
+ * NORMAL: mean 0, standard deviation 1. PARETO: (V - 3/2) * 4/3, V with P(V > v) = v^-3 for v >= 1,
+ * cut off at 32767/8192, where 1.1 % of
+ *   the mass is then. This is iproute2's table. It scales by 1 / variance where 1 / standard
+ *     deviation
+ *   is meant: its mean is -0.033 and its standard deviation 0.82, and so are ours.
+ * PARETONORMAL: each quantile is 3/4 of PARETO's (cut off) and 1/4 of NORMAL's, as iproute2's: mean
+ *   -0.025, standard deviation 0.83.
+ */
+enum dist_kind { DIST_NORMAL, DIST_PARETO, DIST_PARETONORMAL };
+
+/*
+ * The quantiles at (i + 0.5) / @n, i = 0 ... @n - 1, ascending, rounded to the nearest unit and
+ * limited to int16_t. -EINVAL: @n is outside DIST_LEN_MIN ... DIST_LEN_MAX, or no such kind.
+ */
+int dist__build(enum dist_kind kind, int16_t *table, size_t n);
+
+/*
+ * The z with Phi(z) = @p, 0 < @p < 1. Absolute error below 1e-9 for 1e-6 <= @p <= 0.5, where it is
+ * needed: the upper half is the lower one's mirror image.
+ */
+double dist__normal_quantile(double p);
+
+/*
+ * A table in the format of netem's .dist files: whole decimal numbers, -32768 ... 32767, separated
+ * by white space, `#` begins a comment; 1 ... DIST_LEN_MAX of them. The result is sorted, because
+ * the copula needs that. A NUL follows the @len bytes of @text. Errors are -EINVAL or -ERANGE with
+ * "name:line:column: what is wrong"; columns count bytes. The caller frees @ret.
+ */
+int dist__parse(const char *name, const char *text, size_t len, int16_t **ret, size_t *ret_n,
+		struct error *err);
+
+/*
+ * The same from a regular file of at most DIST_FILE_MAX bytes (-EFBIG, -EISDIR, or what open says).
+ */
+int dist__load(const char *path, int16_t **ret, size_t *ret_n, struct error *err);
+
+/*
+ * A table of the normal distribution function Phi, in the middle of each of @n steps from z = -4 to
+ * 4. 2^32 means 1. With z in 1/8192 and @n = 4096, entry (z + 32768) >> 4 is Phi(z) within 4e-4
+ * (half a step where it is steepest). -EINVAL: @n is outside DIST_LEN_MIN ... 65536.
+ */
+int dist__phi(uint32_t *table, size_t n);
+
+/*
+ * The weights of the AR(1) process, in 1/65536: rho and sqrt(1 - rho^2). The second is computed
+ * from the rounded rho, so that the variance stays 1. The first is always below 65536. -EINVAL:
+ * @rho is not in [0, 1).
+ */
+int dist__weights(double rho, uint32_t *ret_correlation, uint32_t *ret_innovation);
+
+#endif

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * hash.h: FNV-1a, 64 bits, equal on every machine and in every run; and an index of array elements
+ * by their hash. Not for keys that an attacker may choose.
+ */
+#ifndef CHAOS_HASH_H
+#define CHAOS_HASH_H
+
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#define HASH_INIT 0xcbf29ce484222325ULL
+
+/* Continue @hash, which is HASH_INIT at first, with @len bytes. */
+static inline uint64_t hash__update(uint64_t hash, const void *data, size_t len)
+{
+	const unsigned char *p = data;
+
+	for (size_t i = 0; i < len; i++)
+		hash = (hash ^ p[i]) * 0x100000001b3ULL;
+	return hash;
+}
+
+static inline uint64_t hash__string(const char *s)
+{
+	return hash__update(HASH_INIT, s, strlen(s));
+}
+
+/*
+ * An index of the elements of an array that the caller keeps: it holds their positions, and does
+ * not look at them. A zeroed index is empty.
+ */
+struct hash_index {
+	struct hash_slot *slots;
+	size_t n_slots, n; /* n_slots is a power of two, or 0 */
+};
+
+#define HASH_NONE UINT32_MAX
+
+/*
+ * Each call returns one of the positions that were added with @hash, then HASH_NONE. Set *@at to 0
+ * before the first call. Compare the elements: a position may belong to another hash, but this is
+ * rare.
+ */
+uint32_t hash_index__find(const struct hash_index *x, uint64_t hash, size_t *at);
+void hash_index__add(struct hash_index *x, uint64_t hash, uint32_t position);
+/* The position (@from) must have been added with @hash. */
+void hash_index__remove(struct hash_index *x, uint64_t hash, uint32_t position);
+void hash_index__move(struct hash_index *x, uint64_t hash, uint32_t from, uint32_t to);
+
+void hash_index__reset(struct hash_index *x);
+
+#endif

@@ -1,0 +1,168 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "lib/os/process.h"
+
+#include "lib/cleanup.h"
+#include "lib/log.h"
+
+#include <fcntl.h>
+#include <sched.h>
+#include <stdbool.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+
+static int unmap_bpf(void)
+{
+	_cleanup_fclose_ FILE *f = fopen("/proc/self/maps", "re");
+	unsigned long from, to;
+	char line[512];
+
+	if (!f)
+		return -errno;
+	while (fgets(line, sizeof(line), f))
+		if (strstr(line, "anon_inode:bpf-map") &&
+		    sscanf(line, "%lx-%lx", &from, &to) == 2 && munmap((void *)from, to - from) < 0)
+			return -errno;
+	return 0;
+}
+
+/* Returns the lowest descriptor in @keep that is at least @from, or -1. */
+static int next_kept(const int *keep, size_t n, int from)
+{
+	int next = -1;
+
+	for (size_t i = 0; i < n; i++)
+		if (keep[i] >= from && (next < 0 || keep[i] < next))
+			next = keep[i];
+	return next;
+}
+
+static int close_other_fds(const int *keep, size_t n)
+{
+	int from = STDERR_FILENO + 1, next;
+
+	for (; (next = next_kept(keep, n, from)) >= 0; from = next + 1)
+		if (next > from && close_range((unsigned int)from, (unsigned int)next - 1, 0) < 0)
+			return -errno;
+	return close_range((unsigned int)from, ~0U, 0) < 0 ? -errno : 0;
+}
+
+static int redirect_stdio(const int stdio[3])
+{
+	_cleanup_close_ int null = open("/dev/null", O_RDWR | O_CLOEXEC);
+
+	/* If a standard stream was closed, /dev/null got its number and would be overwritten. */
+	if (null >= 0 && null <= STDERR_FILENO) {
+		int high = fcntl(null, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
+
+		close(null);
+		null = high;
+	}
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) {
+		int from = stdio[fd] < 0 ? null : stdio[fd];
+
+		if (from == fd)
+			fcntl(fd, F_SETFD, 0);
+		else if (dup2(from, fd) < 0)
+			return -errno;
+	}
+	return 0;
+}
+
+/*
+ * glibc reserves signals 32 and 33 for its threads and refuses to change them, yet they are
+ * inherited if they are ignored. A raw clone never starts a thread, so it bypasses glibc.
+ */
+static void reset_signal_actions(bool raw)
+{
+	/*
+	 * At least as large as the kernel's struct sigaction. All zeros is SIG_DFL without flags.
+	 */
+	static const struct sigaction dfl;
+
+	for (int sig = 1; sig < NSIG; sig++)
+		if (raw)
+			syscall(SYS_rt_sigaction, sig, &dfl, NULL, NSIG / 8);
+		else
+			sigaction(sig, &dfl, NULL);
+}
+
+int process__set_death_signal(int sig, pid_t parent)
+{
+	if (prctl(PR_SET_PDEATHSIG, sig, 0, 0, 0) < 0)
+		return -errno;
+	return getppid() == parent ? 0 : -ESRCH;
+}
+
+static int setup_child(const struct fork_options *o, pid_t parent)
+{
+	int r;
+
+	if (o->death_signal) {
+		r = process__set_death_signal(o->death_signal, parent);
+		if (r)
+			return r;
+	}
+	if (o->name)
+		prctl(PR_SET_NAME, o->name, 0, 0, 0);
+	if (o->flags & FORK_NEW_SESSION)
+		setsid();
+	if (o->flags & FORK_NEW_PGRP)
+		setpgid(0, 0);
+	if (o->flags & FORK_LOG)
+		log__after_fork();
+	if (o->stdio) {
+		r = redirect_stdio(o->stdio);
+		if (r)
+			return r;
+	}
+	if (o->flags & FORK_CLOSE_FDS) {
+		r = close_other_fds(o->keep_fds, o->n_keep_fds);
+		if (r)
+			return r;
+	}
+	if (o->flags & FORK_CHDIR_ROOT && chdir("/") < 0)
+		return -errno;
+	if (o->flags & FORK_RESET_SIGNALS)
+		reset_signal_actions(o->flags & FORK_RAW_CLONE);
+	return o->flags & FORK_UNMAP_BPF ? unmap_bpf() : 0;
+}
+
+/* What getppid() returns in the child for as long as its parent lives. */
+static pid_t expected_parent(unsigned long clone_flags)
+{
+	if (clone_flags & CLONE_NEWPID)
+		return 0;
+	return clone_flags & CLONE_PARENT ? getppid() : getpid();
+}
+
+pid_t process__fork(const struct fork_options *o)
+{
+	const pid_t parent = expected_parent(o->clone_flags);
+	sigset_t all, mask;
+	pid_t pid;
+
+	sigfillset(&all);
+	pthread_sigmask(SIG_SETMASK, &all, &mask);
+	if (o->flags & FORK_RAW_CLONE)
+		pid = (pid_t)syscall(SYS_clone, o->clone_flags | SIGCHLD, 0, 0, 0, 0);
+	else
+		pid = fork();
+	if (pid < 0) {
+		pid = -errno;
+	} else if (pid > 0) {
+		/* Both sides do this, because the parent may signal the group at any moment. */
+		if (o->flags & FORK_NEW_PGRP)
+			setpgid(pid, pid);
+	} else {
+		if (setup_child(o, parent))
+			_exit(o->failure_status ?: 1);
+		if (o->flags & FORK_BLOCK_SIGNALS)
+			mask = all;
+		else if (o->flags & FORK_RESET_SIGNALS)
+			sigemptyset(&mask);
+	}
+	pthread_sigmask(SIG_SETMASK, &mask, NULL);
+	return pid;
+}

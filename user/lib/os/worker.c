@@ -1,0 +1,219 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "lib/os/worker.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/os/sandbox.h"
+#include "lib/log.h"
+#include "lib/os/netns.h"
+#include "lib/os/process.h"
+#include "lib/os/privilege.h"
+#include "lib/os/wait.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <stdarg.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/mman.h>
+#include <sys/pidfd.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+
+/* How late the kernel may wake a sleeping thread. The default is 50 us. */
+#define TIMER_SLACK_NS 1000
+
+/* --- halt ------------------------------------------------------------------------------------- */
+
+void halt__set(const struct halt *h)
+{
+	eventfd_write(h->fd, 1);
+}
+
+bool halt__is_set(const struct halt *h)
+{
+	return halt__wait_until(h, 0);
+}
+
+bool halt__wait_until(const struct halt *h, int64_t ns)
+{
+	return wait__for(h->fd, POLLIN, ns) > 0;
+}
+
+/* --- the worker's side ------------------------------------------------------------------------ */
+
+static int enter(int netns_fd, struct error *err)
+{
+	int old = -1, r = netns__enter(netns_fd, &old);
+
+	safe_close(old);
+	safe_close(netns_fd);
+	return r ? err__set(err, r, "entering the network namespace: %s", strerror(-r)) : 0;
+}
+
+static int setup(const struct worker_job *job, struct error *err)
+{
+	int r = enter(job->netns_fd, err);
+
+	if (r)
+		return r;
+	if (job->open) {
+		r = job->open(job->arg, err);
+		if (r)
+			return r;
+	}
+	return job->runs_commands ? privilege__drop_for_exec(CAP_BIT(CAP_KILL))
+				  : sandbox__enter_client();
+}
+
+static _Noreturn void work(const struct worker_job *job, int told, pid_t parent)
+{
+	struct error err = {0};
+	int r;
+
+	prctl(PR_SET_TIMERSLACK, TIMER_SLACK_NS, 0, 0, 0);
+	r = setup(job, &err);
+	if (r && !err.msg[0])
+		err__set(&err, r, "giving up privileges: %s", strerror(-r));
+	/* Changing the user has cleared the parent-death signal. */
+	if (process__set_death_signal(SIGKILL, parent))
+		_exit(1);
+	err.code = r;
+	if (write(told, &err, sizeof(err)) != sizeof(err) || r)
+		_exit(1);
+	close(told);
+	job->run(job->arg);
+	/* _exit(), not exit(): the buffers and exit handlers belong to the parent. */
+	_exit(0);
+}
+
+void worker__fail(const char *fmt, ...)
+{
+	char text[512];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	log_error("%s", text);
+	_exit(1);
+}
+
+/* --- the caller's side ------------------------------------------------------------------------ */
+
+static int hear(int fd, struct error *err)
+{
+	struct error e;
+
+	if (TEMP_FAILURE_RETRY(read(fd, &e, sizeof(e))) != sizeof(e))
+		return err__set(err, -EIO, "its process has died");
+	e.msg[sizeof(e.msg) - 1] = '\0';
+	return e.code ? err__set(err, e.code, "%s", e.msg) : 0;
+}
+
+static void reset(struct worker *w)
+{
+	safe_close(w->pidfd);
+	safe_close(w->halt.fd);
+	*w = (struct worker){0};
+}
+
+/*
+ * Signals stay blocked in the worker, because they and their handlers are meant for the caller.
+ * Output of libraries and servers is kept away from the terminal.
+ */
+static pid_t spawn(const struct worker *w, const struct worker_job *job, int told)
+{
+	const int keep[] = {job->netns_fd, job->keep_fds[0], job->keep_fds[1], w->halt.fd, told};
+	const pid_t parent = getpid();
+	pid_t pid = process__fork(&(struct fork_options){
+		.flags = FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_LOG | FORK_CLOSE_FDS |
+			 FORK_UNMAP_BPF,
+		.name = WORKER_NAME,
+		.death_signal = SIGKILL,
+		.stdio = FORK_STDIO(FORK_DEV_NULL, FORK_DEV_NULL, STDERR_FILENO),
+		.keep_fds = keep,
+		.n_keep_fds = ARRAY_SIZE(keep),
+	});
+
+	if (!pid)
+		work(job, told, parent);
+	return pid;
+}
+
+int worker__start(struct worker *w, const struct worker_job *job, struct error *err)
+{
+	_cleanup_close_ int heard = -1, told = -1;
+	int p[2], r;
+
+	if (pipe2(p, O_CLOEXEC) < 0)
+		return err__set(err, -errno, "starting a process: %s", strerror(errno));
+	heard = p[0];
+	told = p[1];
+	*w = (struct worker){.pidfd = -1, .halt.fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
+	w->pid = w->halt.fd < 0 ? -errno : spawn(w, job, told);
+	r = w->pid < 0 ? w->pid : 0;
+	if (!r) {
+		w->pidfd = pidfd_open(w->pid, 0);
+		r = w->pidfd < 0 ? -errno : 0;
+	}
+	if (r) {
+		err__set(err, r, "starting a process: %s", strerror(-r));
+		if (w->pid > 0)
+			worker__join(w, 0);
+		else
+			reset(w);
+		return r;
+	}
+	told = safe_close(told);
+	r = hear(heard, err);
+	if (r)
+		worker__join(w, 0);
+	return r;
+}
+
+void worker__signal_stop(const struct worker *w)
+{
+	if (w->pid)
+		halt__set(&w->halt);
+}
+
+bool worker__has_failed(const struct worker *w, char *buf, size_t size)
+{
+	siginfo_t how = {0};
+
+	if (!w->pid || waitid(P_PID, (id_t)w->pid, &how, WEXITED | WNOHANG | WNOWAIT) < 0 ||
+	    !how.si_pid || (how.si_code == CLD_EXITED && !how.si_status))
+		return false;
+	if (how.si_code == CLD_EXITED)
+		snprintf(buf, size, "exit status %d", how.si_status);
+	else
+		snprintf(buf, size, "SIG%s", sigabbrev_np(how.si_status) ?: "?");
+	return true;
+}
+
+bool worker__join(struct worker *w, int64_t until_ns)
+{
+	int status = 0;
+
+	if (!w->pid)
+		return true;
+	halt__set(&w->halt);
+	if (w->pidfd < 0 || wait__for(w->pidfd, POLLIN, until_ns) <= 0)
+		kill(w->pid, SIGKILL);
+	TEMP_FAILURE_RETRY(waitpid(w->pid, &status, 0));
+	reset(w);
+	return !status;
+}
+
+void *shared__new(size_t size)
+{
+	void *p = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+
+	return memory__check(p == MAP_FAILED ? NULL : p);
+}
+
+void shared__free(void *p, size_t size)
+{
+	if (p)
+		munmap(p, size);
+}

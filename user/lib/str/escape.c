@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "lib/str/escape.h"
+
+#include "lib/cleanup.h"
+#include "lib/str/utf8.h"
+
+#include <ctype.h>
+#include <string.h>
+
+/* All sequences that chaos writes itself. They only change colours. */
+static const char *const colours[] = {
+	"\033[0m",  "\033[1m",	"\033[2m",    "\033[7m",    "\033[31m",	  "\033[32m",
+	"\033[33m", "\033[36m", "\033[1;31m", "\033[1;32m", "\033[1;33m",
+};
+
+enum judgement { WAIT, PASS, ESCAPE };
+
+static enum judgement judge_colour(const struct escape *e)
+{
+	enum judgement best = ESCAPE;
+
+	for (size_t i = 0; i < ARRAY_SIZE(colours) && e->colours; i++)
+		if (!strncmp(colours[i], e->held, e->n))
+			best = colours[i][e->n] ? WAIT : PASS;
+	return best;
+}
+
+/* Also for characters that change the direction of text: one text could look like another. */
+static bool is_control(uint32_t c)
+{
+	return (c < 0x20 && c != '\n' && c != '\t') || (c >= 0x7f && c < 0xa0) ||
+	       (c >= 0x202a && c <= 0x202e) || (c >= 0x2066 && c <= 0x2069);
+}
+
+/*
+ * CI services take commands from the output. GitHub: "::" at the start of a line, also after blanks
+ * of any script, and "##[" anywhere. Azure: "##vso[". TeamCity: "##teamcity[".
+ */
+static bool is_command(struct escape *e, uint32_t c)
+{
+	bool letter = c < 0x80 && isalpha((int)c);
+	bool found = (letter && !e->inside && e->colons > 1) || (c == '[' && e->hashes);
+
+	e->hashes = (c == '#' && e->last == '#') || (e->hashes && letter);
+	e->last = c < 0x80 ? (char)c : 'x';
+	if (c == '\n') {
+		e->inside = false;
+		e->colons = 0;
+	} else if (c == ':') {
+		e->colons += !e->inside;
+	} else if (c != ' ' && c != '\t' && c < 0x80) {
+		e->inside = true;
+	}
+	return found;
+}
+
+static size_t expected(char lead)
+{
+	unsigned char c = (unsigned char)lead;
+
+	return c < 0xc0 ? 1 : c < 0xe0 ? 2 : c < 0xf0 ? 3 : 4;
+}
+
+/* The held bytes begin a character: judge it when it is complete. @ret_c: its code point. */
+static enum judgement judge(struct escape *e, uint32_t *ret_c)
+{
+	*ret_c = 0xfffd;
+	if (e->held[0] == '\033') {
+		*ret_c = '\033';
+		return judge_colour(e);
+	}
+	for (size_t i = 1; i < e->n; i++)
+		if ((e->held[i] & 0xc0) != 0x80)
+			return ESCAPE;
+	if (e->n < expected(e->held[0]))
+		return WAIT;
+	if (!utf8__decode(e->held, e->n, ret_c))
+		return ESCAPE;
+	return is_control(*ret_c) || is_command(e, *ret_c) ? ESCAPE : PASS;
+}
+
+void escape__add(struct escape *e, const char *s, size_t n, struct text *out)
+{
+	for (size_t i = 0; i < n; i++) {
+		char rest[sizeof(e->held)];
+		enum judgement j;
+		size_t more;
+		uint32_t c;
+
+		e->held[e->n++] = s[i];
+		j = judge(e, &c);
+		if (j == WAIT)
+			continue;
+		if (j == PASS)
+			text__put(out, e->held, e->n);
+		else
+			text__add(out, "\\u%04x", c);
+		/* If only the first byte was wrong, the others are judged again. */
+		more = j == ESCAPE && (c == 0xfffd || c == '\033') ? e->n - 1 : 0;
+		memcpy(rest, e->held + 1, more);
+		e->n = 0;
+		escape__add(e, rest, more, out);
+	}
+}
+
+void escape__string(const char *s, struct text *out)
+{
+	struct escape e = {.inside = true};
+
+	escape__add(&e, s, strlen(s), out);
+	if (e.n)
+		text__add(out, "\\ufffd");
+	text__put(out, "", 0);
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "lib/str/pattern.h"
+
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+
+#include <ctype.h>
+#include <stdint.h>
+#include <string.h>
+#include <time.h>
+#include <tre/tre.h>
+
+#define LIMIT_NS (100 * NS_PER_MS)
+
+struct pattern {
+	regex_t re;
+};
+
+/* An upper bound for the length of @s with its repeats written out. */
+static size_t written_out(const char *s)
+{
+	size_t size = strlen(s);
+
+	for (; *s && size <= PATTERN_SIZE; s++) {
+		size_t most = 1;
+
+		if (*s != '{')
+			continue;
+		/* the larger number of {n}, {n,}, {n,m}, {,m} */
+		for (const char *p = s + 1; isdigit((unsigned char)*p) || *p == ','; p++) {
+			size_t n = strtoul(p, NULL, 10);
+
+			most = n > most ? n : most;
+		}
+		size = most > PATTERN_SIZE ? SIZE_MAX : size * most;
+	}
+	return size;
+}
+
+/*
+ * Find what the library TRE cannot compile. Returns a message that follows the pattern, or NULL.
+ * TRE also has approximate matches, as in a{~1}, and crashes with (a{~1}){2}. It never returns for
+ * a\\) if no group is open.
+ */
+static const char *find_trap(const char *s)
+{
+	for (; *s; s++) {
+		if (*s == '\\' && s[1]) {
+			s++;
+			if (*s == '\\' && s[1] == ')')
+				return "has \\\\ before ); expected [\\] in its place";
+		} else if (*s == '{') {
+			s += strspn(s + 1, "0123456789,");
+			if (s[1] && strchr("+-#~< ids", s[1]))
+				return "has more than numbers in {}; expected {n} or {n,m}";
+		}
+	}
+	return NULL;
+}
+
+int pattern__compile(const char *text, struct pattern **ret, struct error *err)
+{
+	_cleanup_free_ struct pattern *p = xcalloc(1, sizeof(*p));
+	wchar_t bytes[PATTERN_MAX];
+	size_t n = strlen(text);
+	const char *trap;
+	char why[128];
+	int r;
+
+	if (n > PATTERN_MAX || written_out(text) > PATTERN_SIZE)
+		return err__set(err, -EINVAL,
+				"is too big; expected at most %d letters, and %d with all repeats",
+				PATTERN_MAX, PATTERN_SIZE);
+	trap = find_trap(text);
+	if (trap)
+		return err__set(err, -EINVAL, "%s", trap);
+	/* Each byte is a character: text that is not UTF-8 would match nothing otherwise. */
+	for (size_t i = 0; i < n; i++)
+		bytes[i] = (unsigned char)text[i];
+	r = tre_regwncomp(&p->re, bytes, n, REG_EXTENDED | REG_NEWLINE);
+	if (r) {
+		tre_regerror(r, &p->re, why, sizeof(why));
+		return err__set(err, -EINVAL, "is not a pattern: %s", why);
+	}
+	if (tre_have_backrefs(&p->re)) {
+		tre_regfree(&p->re);
+		return err__set(err, -EINVAL, "has a back-reference, which is not supported");
+	}
+	*ret = TAKE_PTR(p);
+	return 0;
+}
+
+void pattern__free(struct pattern *p)
+{
+	if (p)
+		tre_regfree(&p->re);
+	free(p);
+}
+
+size_t pattern__groups(const struct pattern *p)
+{
+	return p->re.re_nsub;
+}
+
+/* ---- the text, byte by byte ---- */
+
+struct source {
+	const char *text;
+	size_t at, len;
+	int64_t end_ns; /* of the thread's CPU time */
+	bool late;
+};
+
+static int next(tre_char_t *c, unsigned int *step, void *context)
+{
+	struct source *s = context;
+
+	*step = 1;
+	*c = 0;
+	if (s->at % 256 == 255 && clock__cpu() > s->end_ns)
+		s->late = true;
+	if (s->late || s->at >= s->len)
+		return 1;
+	*c = (unsigned char)s->text[s->at++];
+	return 0;
+}
+
+static void rewind_to(size_t at, void *context)
+{
+	((struct source *)context)->at = at;
+}
+
+bool pattern__find(const struct pattern *p, const char *text, size_t len, size_t at,
+		   struct pattern_span m[2])
+{
+	struct source s = {.text = text + at, .len = len - at};
+	const tre_str_source source = {next, rewind_to, NULL, &s};
+	regmatch_t found[2];
+
+	if (!p)
+		return false;
+	s.end_ns = clock__cpu() + LIMIT_NS;
+	if (tre_reguexec(&p->re, &source, 2, found, at ? REG_NOTBOL : 0) || s.late)
+		return false;
+	for (int i = 0; i < 2 && m; i++)
+		m[i] = found[i].rm_so < 0 ? (struct pattern_span){SIZE_MAX, SIZE_MAX}
+					  : (struct pattern_span){at + (size_t)found[i].rm_so,
+								  at + (size_t)found[i].rm_eo};
+	return true;
+}

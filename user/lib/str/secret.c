@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "lib/str/secret.h"
+
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/os/environment.h"
+#include "lib/file.h"
+
+#include <string.h>
+
+enum { SECRET_MIN = 4, SECRET_MAX = 4096 };
+
+static struct {
+	char **v; /* the longest first, because a shorter one may be its beginning */
+	size_t n;
+} known;
+
+static const char *after(const char *s, const char *start)
+{
+	size_t n = strlen(start);
+
+	return s && !strncmp(s, start, n) ? s + n : NULL;
+}
+
+void secret__register(const char *value)
+{
+	char **slot;
+
+	if (strlen(value) < SECRET_MIN)
+		return;
+	slot = ARRAY_ADD(known.v, known.n);
+	for (; slot > known.v && strlen(slot[-1]) < strlen(value); slot--)
+		*slot = slot[-1];
+	*slot = xstrdup(value);
+}
+
+int secret__read(const char *ref, char **ret, struct error *err)
+{
+	const char *path = after(ref, "file:"), *name = after(ref, "env:");
+	const char *value = name ? environment__get(name) : NULL;
+	_cleanup_free_ char *text = value ? xstrdup(value) : NULL;
+	size_t n;
+	int r = path ? file__read_at(AT_FDCWD, path, SECRET_MAX, false, &text, &n) : 0;
+
+	if (r)
+		return err__set(err, r, "%s: %s", path, strerror(-r));
+	if (!path && !value)
+		return err__set(err, -ENOENT, "the variable %s is not set", name ? name : ref);
+	text[strcspn(text, "\r\n")] = '\0';
+	secret__register(text);
+	*ret = TAKE_PTR(text);
+	return 0;
+}
+
+void secret__redact(char *s, size_t n)
+{
+	for (size_t i = 0; i < known.n; i++) {
+		size_t len = strlen(known.v[i]);
+		char *end = s + n, *at = s;
+
+		for (; (at = memmem(at, (size_t)(end - at), known.v[i], len)); at += len)
+			memset(at, '*', len);
+	}
+}
+
+size_t secret__partial_suffix(const char *s, size_t n)
+{
+	size_t most = 0;
+
+	for (size_t i = 0; i < known.n; i++) {
+		size_t len = strlen(known.v[i]) - 1;
+
+		for (len = len < n ? len : n; len > most; len--)
+			if (!memcmp(s + n - len, known.v[i], len))
+				most = len;
+	}
+	return most;
+}
+
+void secret__free(char *s)
+{
+	if (s)
+		explicit_bzero(s, strlen(s));
+	free(s);
+}

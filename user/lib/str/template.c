@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "lib/str/template.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
+#include "lib/text.h"
+
+#include <string.h>
+
+char *template__expand(const char *template, const char *(*lookup)(const char *name, void *arg),
+		       void *arg, struct error *err)
+{
+	_cleanup_(cleanup_text) struct text text = {0};
+
+	for (const char *s = template; *s;) {
+		_cleanup_free_ char *name = NULL;
+		const char *end, *value;
+
+		if (s[0] != '$' || (s[1] != '$' && s[1] != '{')) {
+			text__put(&text, s++, 1);
+			continue;
+		}
+		if (s[1] == '$') {
+			text__put(&text, "$", 1);
+			s += 2;
+			continue;
+		}
+		end = strchr(s, '}');
+		if (!end) {
+			err__set(err, -EINVAL, "`%.24s`: `${` without `}`; `$$` gives a `$`", s);
+			return NULL;
+		}
+		name = xstrndup(s + 2, (size_t)(end - s - 2));
+		value = lookup(name, arg);
+		if (!value) {
+			err__set(err, -EINVAL, "unknown `${%.64s}`; `$${` gives a `${`", name);
+			return NULL;
+		}
+		text__put(&text, value, strlen(value));
+		s = end + 1;
+	}
+	return text__take(&text);
+}
