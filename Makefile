@@ -48,7 +48,7 @@ DEPS_k8s     := run $(DEPS_run)
 DEPS_explore := k8s $(DEPS_k8s)
 DEPS_cli     := explore $(DEPS_explore)
 
-PKGS	    := libfyaml jansson libcurl hiredis libmnl libmicrohttpd libbpf tre
+PKGS	    := libfyaml jansson libcurl hiredis libmnl libmicrohttpd libbpf tre libseccomp
 # Only their headers: they are loaded when an experiment asks for them (user/systems/library.h).
 CLIENT_PKGS := libpq libmariadb rdkafka libnats librabbitmq
 CFLAGS	    ?= -O2 -g

@@ -38,7 +38,7 @@ static _Noreturn void work(job_fn *fn, void *arg, const char *directory, int nic
 
 	signal(SIGPIPE, SIG_IGN);
 	be_modest(nice);
-	if (sandbox__enter(&directory, 1))
+	if (directory ? sandbox__enter(&directory, 1) : sandbox__enter_readonly())
 		_exit(1);
 	result = fn(arg, fd);
 	/* _exit(), not exit(): the buffers and exit handlers belong to the parent. */

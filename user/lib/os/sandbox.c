@@ -1,156 +1,246 @@
 // SPDX-License-Identifier: GPL-2.0-only
+/*
+ * sandbox.c: to find out which system call a new library is denied, run chaos under
+ * `strace -f -Z` and look for EPERM and ENOSYS.
+ */
 #include "lib/os/sandbox.h"
 
 #include "lib/cleanup.h"
 #include "lib/os/privilege.h"
 
-#include <linux/audit.h>
 #include <fcntl.h>
 #include <grp.h>
 #include <libgen.h>
-#include <linux/filter.h>
 #include <linux/landlock.h>
+#include <linux/netlink.h>
 #include <linux/seccomp.h>
-#include <linux/sockios.h>
+#include <netinet/in.h>
 #include <sched.h>
-#include <stddef.h>
-#include <stdio.h>
+#include <seccomp.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
-
-#if defined(__x86_64__)
-#define ARCH AUDIT_ARCH_X86_64
-#elif defined(__aarch64__)
-#define ARCH AUDIT_ARCH_AARCH64
-#else
-#define ARCH 0
-#endif
 
 enum { NOBODY = 65534 }; /* the user and the group */
 
-#define FIELD_OF(member) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, member))
-#define ANSWER(what) BPF_STMT(BPF_RET | BPF_K, what)
-#define REFUSE ANSWER(SECCOMP_RET_ERRNO | EPERM)
-#define NAMESPACES                                                                                 \
-	(CLONE_NEWUSER | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWUTS | \
-	 CLONE_NEWCGROUP)
-#define WITHOUT(call) BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_##call, 0, 1), REFUSE
+/* --- seccomp ---------------------------------------------------------------------------------- */
 
-/* Linux 6.6 and 6.13; the headers of Debian 12 are older. */
-#ifndef SYS_fchmodat2
-#define SYS_fchmodat2 452
-#endif
-#ifndef SYS_setxattrat
-#define SYS_setxattrat 463
-#endif
-
-/* For processes that only compute. The kernel runs both filters, and the stricter answer counts. */
-static struct sock_filter no_network[] = {
-	FIELD_OF(nr),
-	WITHOUT(socket),
-	WITHOUT(connect),
-	ANSWER(SECCOMP_RET_ALLOW),
+enum profile {
+	READONLY = 1 << 0,
+	ANALYSIS = 1 << 1,
+	CLIENT = 1 << 2,
+	ALL = READONLY | ANALYSIS | CLIENT,
 };
 
 /*
- * For clients: they may start threads, but no processes, which could outlive the run. They also may
- * not slow down other processes of the user "nobody".
+ * Allows the system calls @names, separated by spaces, if all conditions hold. Calls that the
+ * architecture does not have are skipped: arm64 has no open() or poll().
  */
-static struct sock_filter no_process[] = {
-	FIELD_OF(nr),
-#ifdef SYS_fork
-	WITHOUT(fork),
-	WITHOUT(vfork),
-#endif
-	WITHOUT(setpriority),
-	WITHOUT(sched_setaffinity),
-	WITHOUT(sched_setattr),
-	WITHOUT(sched_setparam),
-	WITHOUT(sched_setscheduler),
-	WITHOUT(ioprio_set),
-	WITHOUT(migrate_pages),
-	WITHOUT(move_pages),
-	WITHOUT(process_madvise),
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_clone, 0, 3),
-	FIELD_OF(args[0]),
-	BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, CLONE_THREAD, 1, 0),
-	REFUSE,
-	ANSWER(SECCOMP_RET_ALLOW),
+struct syscall_rule {
+	unsigned int profiles;
+	const char *names;
+	struct scmp_arg_cmp conditions[3]; /* up to the first without an operator */
 };
 
-static struct sock_filter filter[] = {
-	FIELD_OF(arch),
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH, 1, 0),
-	REFUSE,
-	FIELD_OF(nr),
-	/* system calls of x32, which have other numbers */
-	BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, 0x40000000, 0, 1),
-	REFUSE,
-	WITHOUT(execve),
-	WITHOUT(execveat),
-	WITHOUT(ptrace),
-	WITHOUT(process_vm_readv),
-	WITHOUT(process_vm_writev),
-	WITHOUT(pidfd_getfd),
-	/* No signals: the controller may be a process of the same user. */
-	WITHOUT(kill),
-	WITHOUT(tkill),
-	WITHOUT(tgkill),
-	WITHOUT(rt_sigqueueinfo),
-	WITHOUT(rt_tgsigqueueinfo),
-	WITHOUT(pidfd_send_signal),
-	WITHOUT(bpf),
-	WITHOUT(perf_event_open),
-	WITHOUT(userfaultfd),
-	WITHOUT(io_uring_setup),
-	WITHOUT(setns),
-	WITHOUT(unshare),
-	WITHOUT(mount),
-	WITHOUT(umount2),
-	WITHOUT(open_by_handle_at),
-	WITHOUT(keyctl),
-/* Landlock does not prevent chmod and access lists, and root owns /etc/shadow and /bin/sh. */
-#ifdef SYS_chmod
-	WITHOUT(chmod),
+#define ARG_MASKED(i, mask, value)                 \
+	{                                          \
+		i, SCMP_CMP_MASKED_EQ, mask, value \
+	}
+/* For an int, the kernel ignores the upper half of the register. */
+#define ARG_INT(i, value) ARG_MASKED(i, UINT32_MAX, value)
+#define ARG_NULL(i)                  \
+	{                            \
+		i, SCMP_CMP_EQ, 0, 0 \
+	}
+#define ARG_SOCKET_TYPE(type) ARG_MASKED(1, UINT32_MAX & ~(SOCK_CLOEXEC | SOCK_NONBLOCK), type)
+
+/* isatty() uses it since glibc 2.42. The kernel's header with its struct conflicts with glibc's. */
+#define IOCTL_TCGETS2 _IOR('T', 0x2a, char[44])
+#ifndef PR_SET_VMA
+#define PR_SET_VMA 0x53564d41 /* Linux 5.17 */
 #endif
-	WITHOUT(fchmod),
-	WITHOUT(fchmodat),
-	WITHOUT(fchmodat2),
-	WITHOUT(setxattr),
-	WITHOUT(lsetxattr),
-	WITHOUT(fsetxattr),
-	WITHOUT(setxattrat),
-	/* A filter cannot read the flags of clone3(). After ENOSYS, glibc calls clone(). */
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_clone3, 0, 1),
-	ANSWER(SECCOMP_RET_ERRNO | ENOSYS),
-	/* Allow prlimit() for this process (pid 0), but not for others. */
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_prlimit64, 0, 4),
-	FIELD_OF(args[0]),
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, 0, 1, 0),
-	REFUSE,
-	ANSWER(SECCOMP_RET_ALLOW),
+#define OPEN_MODIFIES (O_ACCMODE | O_CREAT | O_TRUNC)
+#define CLONE_NAMESPACES                                                                           \
+	(CLONE_NEWUSER | CLONE_NEWNS | CLONE_NEWNET | CLONE_NEWPID | CLONE_NEWIPC | CLONE_NEWUTS | \
+	 CLONE_NEWCGROUP)
+
+static const struct syscall_rule syscall_rules[] = {
+	/* What the C library and the sanitizers need in any process. */
+	{ALL, "brk mmap munmap mremap mprotect madvise membarrier"},
+	{ALL, "exit exit_group futex rseq set_robust_list restart_syscall sched_yield"},
+	{ALL, "rt_sigaction rt_sigprocmask rt_sigreturn rt_sigpending rt_sigtimedwait sigaltstack"},
+	{ALL, "clock_gettime clock_getres gettimeofday time clock_nanosleep nanosleep pause alarm"},
+	{ALL, "getpid getppid gettid getuid geteuid getresuid getgid getegid getresgid getgroups"},
+	{ALL, "getrandom getrlimit getrusage times sysinfo uname capget getcpu getpriority"},
+	{ALL, "sched_getaffinity sched_getparam sched_getscheduler"},
+	{ALL, "sched_get_priority_min sched_get_priority_max"},
+	{ALL, "prlimit64", {ARG_INT(0, 0)}},
+	{ALL, "prctl", {ARG_INT(0, PR_SET_NAME)}},
+	{ALL, "prctl", {ARG_INT(0, PR_GET_NAME)}},
+	{ALL, "prctl", {ARG_INT(0, PR_SET_VMA)}},
+	{ALL, "prctl", {ARG_INT(0, PR_CAPBSET_READ)}},
+	/* The parent-death signal can be armed but not cleared, so nothing outlives the run. */
+	{ALL, "prctl", {ARG_INT(0, PR_SET_PDEATHSIG), ARG_INT(1, SIGKILL)}},
+
+	/* File descriptors that are already open. */
+	{ALL, "read readv pread64 write writev pwrite64 lseek fsync fdatasync ftruncate fadvise64"},
+	{ALL, "close dup dup2 dup3 pipe pipe2 eventfd2 poll ppoll select pselect6"},
+	/* Not F_SETOWN or F_SETLEASE: the kernel would signal another process on our behalf. */
+	{ALL, "fcntl", {ARG_INT(1, F_GETFD)}},
+	{ALL, "fcntl", {ARG_INT(1, F_SETFD)}},
+	{ALL, "fcntl", {ARG_INT(1, F_GETFL)}},
+	{ALL, "fcntl", {ARG_INT(1, F_SETFL)}},
+	{ALL, "fcntl", {ARG_INT(1, F_DUPFD)}},
+	{ALL, "fcntl", {ARG_INT(1, F_DUPFD_CLOEXEC)}},
+	/* SQLite and gcov lock their files. */
+	{READONLY | ANALYSIS, "fcntl", {ARG_INT(1, F_GETLK)}},
+	{READONLY | ANALYSIS, "fcntl", {ARG_INT(1, F_SETLK)}},
+	{READONLY | ANALYSIS, "fcntl", {ARG_INT(1, F_SETLKW)}},
+	/* Not TIOCSTI, which types into the user's terminal, and not FIOSETOWN. */
+	{ALL, "ioctl", {ARG_INT(1, TCGETS)}},
+	{ALL, "ioctl", {ARG_INT(1, IOCTL_TCGETS2)}},
+	{ALL, "ioctl", {ARG_INT(1, TIOCGWINSZ)}},
+	{ALL, "ioctl", {ARG_INT(1, FIONREAD)}},
+	{ALL, "ioctl", {ARG_INT(1, FIONBIO)}},
+
+	/* Reading files. Landlock decides which. */
+	{ALL, "stat lstat fstat newfstatat statx statfs fstatfs access faccessat faccessat2"},
+	{ALL, "readlink readlinkat getdents64 getcwd"},
+	{READONLY | CLIENT, "open", {ARG_MASKED(1, OPEN_MODIFIES, O_RDONLY)}},
+	{READONLY | CLIENT, "openat", {ARG_MASKED(2, OPEN_MODIFIES, O_RDONLY)}},
+
+	/* Writing files. Landlock decides where. */
+	{ANALYSIS, "open openat openat2 creat mkdir mkdirat rmdir unlink unlinkat umask"},
+	{ANALYSIS, "rename renameat renameat2 fallocate flock msync sendfile copy_file_range"},
+	{ANALYSIS, "memfd_create"},
+
+	/* Guards are evaluated in a child with a lower priority. */
+	{ANALYSIS, "clone", {ARG_MASKED(0, CLONE_NAMESPACES, 0)}},
+	{ANALYSIS, "fork wait4 waitid"},
+	{ANALYSIS, "setpriority", {ARG_INT(0, PRIO_PROCESS), ARG_INT(1, 0)}},
+
 	/*
-	 * The kernel sends a signal to the owner of a pipe or socket when data comes. It can be any
-	 * signal, even SIGKILL, so the owner must not be changed.
+	 * An inherited socket reaches only its peer: send() is sendto() without an address. A
+	 * filter cannot see the address of sendmsg().
 	 */
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fcntl, 0, 5),
-	FIELD_OF(args[1]),
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, F_SETOWN, 1, 0),
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, F_SETOWN_EX, 0, 1),
-	REFUSE,
-	ANSWER(SECCOMP_RET_ALLOW),
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_ioctl, 0, 5),
-	FIELD_OF(args[1]),
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, FIOSETOWN, 1, 0),
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SIOCSPGRP, 0, 1),
-	REFUSE,
-	ANSWER(SECCOMP_RET_ALLOW),
-	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_clone, 0, 3),
-	FIELD_OF(args[0]),
-	BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, NAMESPACES, 0, 1),
-	REFUSE,
-	ANSWER(SECCOMP_RET_ALLOW),
+	{ANALYSIS, "sendto", {ARG_NULL(4)}},
+	{ANALYSIS, "recvfrom shutdown"},
+
+	{CLIENT, "clone", {ARG_MASKED(0, CLONE_THREAD | CLONE_NAMESPACES, CLONE_THREAD)}},
+	{CLIENT, "epoll_create epoll_create1 epoll_ctl epoll_wait epoll_pwait epoll_pwait2"},
+	{CLIENT, "timerfd_create timerfd_settime timerfd_gettime"},
+	{CLIENT, "connect bind shutdown getsockname getpeername getsockopt setsockopt"},
+	{CLIENT, "sendto sendmsg sendmmsg recvfrom recvmsg recvmmsg"},
+	{CLIENT, "socket", {ARG_INT(0, AF_INET), ARG_SOCKET_TYPE(SOCK_STREAM), ARG_INT(2, 0)}},
+	{CLIENT, "socket", {ARG_INT(0, AF_INET), ARG_SOCKET_TYPE(SOCK_DGRAM), ARG_INT(2, 0)}},
+	{CLIENT, "socket", {ARG_INT(0, AF_INET), ARG_INT(2, IPPROTO_TCP)}},
+	{CLIENT, "socket", {ARG_INT(0, AF_INET), ARG_INT(2, IPPROTO_UDP)}},
+	{CLIENT, "socket", {ARG_INT(0, AF_INET6), ARG_SOCKET_TYPE(SOCK_STREAM), ARG_INT(2, 0)}},
+	{CLIENT, "socket", {ARG_INT(0, AF_INET6), ARG_SOCKET_TYPE(SOCK_DGRAM), ARG_INT(2, 0)}},
+	{CLIENT, "socket", {ARG_INT(0, AF_INET6), ARG_INT(2, IPPROTO_TCP)}},
+	{CLIENT, "socket", {ARG_INT(0, AF_INET6), ARG_INT(2, IPPROTO_UDP)}},
+	/* getaddrinfo() and the VRRP probe list the local addresses. */
+	{CLIENT, "socket", {ARG_INT(0, AF_NETLINK), ARG_INT(2, NETLINK_ROUTE)}},
+	{CLIENT, "ioctl", {ARG_INT(1, SIOCGIFINDEX)}},
+	{CLIENT, "ioctl", {ARG_INT(1, SIOCGIFNAME)}},
+	/*
+	 * libcurl wakes its threads through a socket pair. A stream pair stays tied to its peer,
+	 * whereas a datagram pair could send to any Unix socket. Without socket(AF_UNIX), NSS falls
+	 * back from nscd and systemd-resolved to /etc/hosts and DNS.
+	 */
+	{CLIENT, "socketpair", {ARG_INT(0, AF_UNIX), ARG_SOCKET_TYPE(SOCK_STREAM)}},
 };
+
+/*
+ * Since Linux 5.1, new system calls have the same number on all architectures. Those that are not
+ * allowed fail with ENOSYS instead of EPERM, so that the C library falls back to older ones. It
+ * must do so for clone3(), whose flags a filter cannot see.
+ */
+enum { FIRST_RECENT_SYSCALL = 424, LAST_RECENT_SYSCALL = 511 };
+
+struct syscall_filter {
+	enum profile profile;
+	scmp_filter_ctx ctx;
+	bool allowed[LAST_RECENT_SYSCALL + 1];
+};
+
+static void syscall_filter__reset(struct syscall_filter *f)
+{
+	if (f->ctx)
+		seccomp_release(f->ctx);
+}
+
+static int syscall_filter__allow(struct syscall_filter *f, const struct syscall_rule *rule)
+{
+	_cleanup_free_ char *names = xstrdup(rule->names);
+	unsigned int n = 0;
+
+	if (!(rule->profiles & f->profile))
+		return 0;
+	while (n < ARRAY_SIZE(rule->conditions) && rule->conditions[n].op)
+		n++;
+	for (char *rest = names, *name; (name = strsep(&rest, " "));) {
+		int r, nr = seccomp_syscall_resolve_name(name);
+
+		if (nr < 0)
+			continue;
+		r = seccomp_rule_add_array(f->ctx, SCMP_ACT_ALLOW, nr, n, rule->conditions);
+		if (r)
+			return r;
+		if (nr <= LAST_RECENT_SYSCALL)
+			f->allowed[nr] = true;
+	}
+	return 0;
+}
+
+static int syscall_filter__build(struct syscall_filter *f)
+{
+	/* abort(), raise() and pthread_cancel() signal a thread of the same process. */
+	const struct syscall_rule signal_self = {CLIENT, "tgkill", {ARG_INT(0, getpid())}};
+	int r;
+
+	/* A denied call fails instead of killing: libraries try things that they can do without. */
+	f->ctx = memory__check(seccomp_init(SCMP_ACT_ERRNO(EPERM)));
+	r = seccomp_attr_set(f->ctx, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ERRNO(EPERM));
+	if (r)
+		return r;
+	for (size_t i = 0; i < ARRAY_SIZE(syscall_rules); i++) {
+		r = syscall_filter__allow(f, &syscall_rules[i]);
+		if (r)
+			return r;
+	}
+	r = syscall_filter__allow(f, &signal_self);
+	if (r)
+		return r;
+	for (int nr = FIRST_RECENT_SYSCALL; nr <= LAST_RECENT_SYSCALL; nr++) {
+		if (f->allowed[nr])
+			continue;
+		r = seccomp_rule_add(f->ctx, SCMP_ACT_ERRNO(ENOSYS), nr, 0);
+		if (r)
+			return r;
+	}
+	return 0;
+}
+
+static int restrict_syscalls(enum profile profile)
+{
+	_cleanup_(syscall_filter__reset) struct syscall_filter f = {.profile = profile};
+	int r;
+
+	/* A kernel with seccomp filters answers EFAULT. One without them has to do without. */
+	if (prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, NULL, 0, 0) < 0 && errno == EINVAL)
+		return 0;
+	r = syscall_filter__build(&f);
+	if (r)
+		return r;
+	return seccomp_load(f.ctx);
+}
+
+/* --- Landlock --------------------------------------------------------------------------------- */
 
 /* Linux 6.2; the headers of Debian 12 are older. */
 #define FS_TRUNCATE (1ULL << 14)
@@ -161,89 +251,101 @@ static struct sock_filter filter[] = {
 	 LANDLOCK_ACCESS_FS_MAKE_SOCK | LANDLOCK_ACCESS_FS_MAKE_FIFO |   \
 	 LANDLOCK_ACCESS_FS_MAKE_BLOCK | LANDLOCK_ACCESS_FS_MAKE_SYM)
 
-static int permit(int rules, const char *path, uint64_t access)
+static int permit(int ruleset, const char *path, uint64_t access)
 {
 	_cleanup_close_ int fd = open(path, O_PATH | O_DIRECTORY | O_CLOEXEC);
 	const struct landlock_path_beneath_attr beneath = {.allowed_access = access,
 							   .parent_fd = fd};
 
-	/* Skip what is no directory: the code that uses it will report the error. */
+	/* Skip what is not a directory: the code that uses it will report the error. */
 	if (fd < 0)
 		return 0;
-	return syscall(SYS_landlock_add_rule, rules, LANDLOCK_RULE_PATH_BENEATH, &beneath, 0) < 0
-		       ? -errno
-		       : 0;
+	if (syscall(SYS_landlock_add_rule, ruleset, LANDLOCK_RULE_PATH_BENEATH, &beneath, 0) < 0)
+		return -errno;
+	return 0;
 }
 
-/* What a client may read: libraries that are loaded late, host names, certificates, its state. */
-static const char *const system_dirs[] = {"/etc", "/usr", "/lib", "/lib64", "/proc", "/dev"};
-
-/*
- * With systemd-resolved or NetworkManager, /etc/resolv.conf is a link to a file below /run, which
- * they replace.
- */
-static int permit_resolv_conf(int rules)
+/* A client reads libraries that are loaded late, host names, certificates and its own state. */
+static int permit_system_files(int ruleset)
 {
-	_cleanup_free_ char *path = realpath("/etc/resolv.conf", NULL);
+	static const char *const dirs[] = {"/etc", "/usr", "/lib", "/lib64", "/proc", "/dev"};
+	_cleanup_free_ char *resolv_conf = realpath("/etc/resolv.conf", NULL);
 
-	return path ? permit(rules, dirname(path), LANDLOCK_ACCESS_FS_READ_FILE) : 0;
+	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
+		int r = permit(ruleset, dirs[i], LANDLOCK_ACCESS_FS_READ_FILE);
+
+		if (r)
+			return r;
+	}
+	/* systemd-resolved and NetworkManager link it to a file below /run, which they replace. */
+	return resolv_conf ? permit(ruleset, dirname(resolv_conf), LANDLOCK_ACCESS_FS_READ_FILE)
+			   : 0;
 }
 
-static int permit_writing(int rules, const char *directory, uint64_t access)
+static int permit_writing(int ruleset, const char *directory, uint64_t access)
 {
-	char above[4096];
-	int r = permit(rules, directory, access);
+	_cleanup_free_ char *parent = xasprintf("%s/..", directory);
+	int r = permit(ruleset, directory, access);
 
-	snprintf(above, sizeof(above), "%s/..", directory);
-	return r ? r : permit(rules, above, LANDLOCK_ACCESS_FS_REMOVE_DIR);
+	if (r)
+		return r;
+	return permit(ruleset, parent, LANDLOCK_ACCESS_FS_REMOVE_DIR);
 }
 
-/*
- * Landlock, from Linux 5.13 on: write only below @directories; if @is_client, read only files of
- * the system.
- */
-static int restrict_files(const char *const directories[], size_t n, bool is_client)
+static int restrict_files(enum profile profile, const char *const directories[], size_t n)
 {
 	long version =
 		syscall(SYS_landlock_create_ruleset, NULL, 0, LANDLOCK_CREATE_RULESET_VERSION);
 	uint64_t write = FS_WRITE | (version >= 3 ? FS_TRUNCATE : 0);
 	const struct landlock_ruleset_attr attr = {
-		.handled_access_fs = write | (is_client ? LANDLOCK_ACCESS_FS_READ_FILE : 0)};
-	_cleanup_close_ int rules = -1;
-	int r = 0;
+		.handled_access_fs =
+			write | (profile == CLIENT ? LANDLOCK_ACCESS_FS_READ_FILE : 0)};
+	_cleanup_close_ int ruleset = -1;
+	int r;
 
 	if (version < 0)
 		return 0;
-	rules = (int)syscall(SYS_landlock_create_ruleset, &attr, sizeof(attr), 0);
-	if (rules < 0)
+	ruleset = (int)syscall(SYS_landlock_create_ruleset, &attr, sizeof(attr), 0);
+	if (ruleset < 0)
 		return -errno;
-	for (size_t i = 0; i < n && !r; i++)
-		if (directories[i])
-			r = permit_writing(rules, directories[i], write);
-	for (size_t i = 0; i < ARRAY_SIZE(system_dirs) && is_client && !r; i++)
-		r = permit(rules, system_dirs[i], LANDLOCK_ACCESS_FS_READ_FILE);
-	if (is_client && !r)
-		r = permit_resolv_conf(rules);
-	return !r && syscall(SYS_landlock_restrict_self, rules, 0) < 0 ? -errno : r;
+	for (size_t i = 0; i < n; i++) {
+		if (!directories[i])
+			continue;
+		r = permit_writing(ruleset, directories[i], write);
+		if (r)
+			return r;
+	}
+	if (profile == CLIENT) {
+		r = permit_system_files(ruleset);
+		if (r)
+			return r;
+	}
+	return syscall(SYS_landlock_restrict_self, ruleset, 0) < 0 ? -errno : 0;
 }
 
-/* EINVAL: the kernel has no seccomp. Go on without it. */
-static int add_filter(struct sock_filter *code, size_t n)
-{
-	const struct sock_fprog program = {.len = (unsigned short)n, .filter = code};
+/* --- the sandboxes ---------------------------------------------------------------------------- */
 
-	return ARCH && prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &program) < 0 && errno != EINVAL
-		       ? -errno
-		       : 0;
+static int enter(enum profile profile, uint64_t capabilities, const char *const directories[],
+		 size_t n)
+{
+	int r = privilege__drop(capabilities);
+
+	if (r)
+		return r;
+	r = restrict_files(profile, directories, n);
+	if (r)
+		return r;
+	return restrict_syscalls(profile);
 }
 
 int sandbox__enter(const char *const directories[], size_t n)
 {
-	int r = privilege__drop(geteuid() == 0 ? CAP_BIT(CAP_DAC_OVERRIDE) : 0);
+	return enter(ANALYSIS, geteuid() == 0 ? CAP_BIT(CAP_DAC_OVERRIDE) : 0, directories, n);
+}
 
-	r = r ? r : restrict_files(directories, n, false);
-	r = r ? r : add_filter(no_network, ARRAY_SIZE(no_network));
-	return r ? r : add_filter(filter, ARRAY_SIZE(filter));
+int sandbox__enter_readonly(void)
+{
+	return enter(READONLY, CAP_BIT(CAP_DAC_OVERRIDE) | CAP_BIT(CAP_DAC_READ_SEARCH), NULL, 0);
 }
 
 /*
@@ -253,29 +355,56 @@ int sandbox__enter(const char *const directories[], size_t n)
  */
 static int become_nobody(void)
 {
-	if (geteuid() != 0 ||
-	    privilege__missing(CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_KILL)))
+	const uint64_t needed = CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_KILL);
+	int r = privilege__drop(needed);
+
+	if (r)
+		return r;
+	if (geteuid() != 0 || privilege__missing(needed))
 		return 0;
-	return setgroups(0, NULL) < 0 || setresgid(NOBODY, NOBODY, NOBODY) < 0 ||
-			       setresuid(NOBODY, NOBODY, NOBODY) < 0
-		       ? -errno
-		       : 0;
+	if (setgroups(0, NULL) < 0 || setresgid(NOBODY, NOBODY, NOBODY) < 0 ||
+	    setresuid(NOBODY, NOBODY, NOBODY) < 0)
+		return -errno;
+	return 0;
+}
+
+/*
+ * A client may call connect() and sendto(), so an inherited Unix datagram socket would reach every
+ * other one. A standard stream can be such a socket, if the caller logs to syslog.
+ */
+static int replace_datagram_stdio(void)
+{
+	_cleanup_close_ int null = -1;
+
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) {
+		int type;
+		socklen_t len = sizeof(type);
+
+		if (getsockopt(fd, SOL_SOCKET, SO_TYPE, &type, &len) < 0 || type != SOCK_DGRAM)
+			continue;
+		if (null < 0)
+			null = open("/dev/null", O_RDWR | O_CLOEXEC);
+		if (dup2(null, fd) < 0)
+			return -errno;
+	}
+	return 0;
 }
 
 int sandbox__enter_client(void)
 {
-	int r = privilege__drop(CAP_BIT(CAP_SETUID) | CAP_BIT(CAP_SETGID) | CAP_BIT(CAP_KILL));
+	int r = replace_datagram_stdio();
 
+	if (r)
+		return r;
 	/*
-	 * libpq makes no TLS connection if it is not allowed to read the home directory, where it
-	 * looks for certificates. If there is no home directory, it does.
+	 * libpq refuses TLS connections if it may not read the home directory, where it looks for
+	 * certificates. It accepts a home directory that does not exist.
 	 */
 	setenv("HOME", "/nonexistent", 1);
-	r = r ? r : become_nobody();
-	r = r ? r : privilege__drop(0);
-	/* The change of the user has opened the memory to other processes again. */
+	r = become_nobody();
+	if (r)
+		return r;
+	/* Changing the user has reset the dumpable attribute. */
 	privilege__set_undumpable();
-	r = r ? r : restrict_files(NULL, 0, true);
-	r = r ? r : add_filter(no_process, ARRAY_SIZE(no_process));
-	return r ? r : add_filter(filter, ARRAY_SIZE(filter));
+	return enter(CLIENT, 0, NULL, 0);
 }

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * sandbox.h: limits what a process can do that reads data from others: the analysis, the report,
- * guards. Even if such data takes control of the process, it has no capabilities. It cannot start a
- * program, open a connection, trace a process, enter a namespace, or change who may read and write
- * a file (seccomp). It cannot write a file outside of the directories that it was given (Landlock,
- * from Linux 5.13 on; before 6.2 it can still empty a file).
+ * sandbox.h: limits the damage if untrusted input takes control of the process that parses it.
+ * Each sandbox drops capabilities, allows only a list of system calls (seccomp), and restricts file
+ * access (Landlock, since Linux 5.13). No sandbox allows executing a program, signalling or tracing
+ * another process, entering a namespace, BPF, or changing a file's mode, owner or attributes.
+ *
+ * A sandbox applies to the calling thread and everything that it creates, and cannot be left. The
+ * functions return 0 or a negative errno. chaos/docs/security.md describes the threat model.
  */
 #ifndef CHAOS_SANDBOX_H
 #define CHAOS_SANDBOX_H
@@ -12,16 +14,24 @@
 #include <stddef.h>
 
 /*
- * Confine this thread, and everything that it creates, for ever. It may write only in the @n
- * @directories (NULL: skipped), and remove them when they are empty. Root can still open files of
- * other users. 0 or negative errno.
+ * For the analysis, guards and reports. The process may fork, but cannot create a socket or send
+ * to an address. It may write only below the @n @directories (NULL entries are skipped), and remove
+ * them once they are empty. Before Linux 6.2, Landlock does not prevent truncating other files.
+ * Root keeps CAP_DAC_OVERRIDE, because the directories may belong to another user.
  */
 int sandbox__enter(const char *const directories[], size_t n);
 
 /*
- * For a process with one thread that talks to servers: as above, but it may open connections. It
- * may start threads, but no processes. It writes no file, and reads only those of the system (/etc,
- * /usr ...). Root becomes the user "nobody", if it may. 0 or negative errno.
+ * For parsing another user's files. The process cannot fork, create a socket, or open a file for
+ * writing. It keeps the capabilities that let it read files.
+ */
+int sandbox__enter_readonly(void);
+
+/*
+ * For probes and clients; the process must have one thread. It may open TCP and UDP connections,
+ * but none to a Unix socket, and start threads, but no processes. It cannot open a file for
+ * writing, and reads only system files (/etc, /usr ...). Root becomes the user "nobody" if it has
+ * the capabilities for that.
  */
 int sandbox__enter_client(void);
 
