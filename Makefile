@@ -50,7 +50,7 @@ DEPS_cli     := explore $(DEPS_explore)
 
 PKGS	    := libfyaml jansson libcurl hiredis libmnl libmicrohttpd libbpf tre libseccomp
 # Only their headers: they are loaded when an experiment asks for them (user/systems/library.h).
-CLIENT_PKGS := libpq libmariadb rdkafka libnats librabbitmq
+CLIENT_PKGS := libpq libmariadb rdkafka libnats librabbitmq sqlite3
 CFLAGS	    ?= -O2 -g
 # Of the compiler that the project is written with. Others may warn of more, and must build it all the same.
 WERROR	    := $(if $(filter 12 12.%,$(shell $(CC) -dumpversion 2>/dev/null)),-Werror)

@@ -26,7 +26,7 @@ FROM base
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get upgrade -y && \
 	DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
 	libbpf1 libelf1 zlib1g libfyaml0 libjansson4 libcurl4 libhiredis0.14 libmnl0 libtre5 libseccomp2 libmicrohttpd12 \
-	libpq5 libmariadb3 librabbitmq4 libzookeeper-mt2 librdkafka1 libnats3.4 ca-certificates curl tzdata && rm -rf /var/lib/apt/lists/*
+	libpq5 libmariadb3 librabbitmq4 libzookeeper-mt2 librdkafka1 libnats3.4 libsqlite3-0 ca-certificates curl tzdata && rm -rf /var/lib/apt/lists/*
 COPY --from=build /build/chaos /usr/bin/chaos
 # The SBOM is /usr/share/doc/chaos/sbom.spdx.json.
 COPY chaos/k8s/sbom /usr/lib/chaos/sbom

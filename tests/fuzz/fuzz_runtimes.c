@@ -73,12 +73,8 @@ static void take_json(struct machine *m, const uint8_t *data, size_t size)
 static void take_text(struct machine *m, const uint8_t *data, size_t size)
 {
 	struct discover_process conmon = {.argv_len = size};
-	char *name = fuzz__string(data, size), *records = NULL;
-	size_t n;
+	char *name = fuzz__string(data, size);
 
-	if (!sqlite__records((const char *)data, size, &records, &n))
-		MUST(n <= 2 * size);
-	free(records);
 	conmon.argv = arena__bytes(m->s.arena, data, size);
 	runtimes__take_conmon(&m->t, &conmon, m->bundles);
 	runtimes__take_log_dir(&m->t, name);

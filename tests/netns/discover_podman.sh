@@ -40,6 +40,7 @@ python3 - "$tmp/store/db.sql" "${one% *}" <<'EOF'
 import json, sqlite3, sys
 db = sqlite3.connect(sys.argv[1])
 db.execute("CREATE TABLE ContainerConfig(ID TEXT PRIMARY KEY NOT NULL, Name TEXT, PodID TEXT, JSON TEXT NOT NULL)")
+db.execute("CREATE TABLE PodConfig(ID TEXT PRIMARY KEY NOT NULL, Name TEXT, JSON TEXT NOT NULL)")
 for id in ["0" * 64, sys.argv[2], "1" * 64]:
     config = {"spec": {"env": ["x" * 20000]}, "id": id, "name": "n" + id, "labels": {"tier": "sql" + id[0] * 2}}
     db.execute("INSERT INTO ContainerConfig VALUES (?, ?, '', ?)", (id, "n" + id, json.dumps(config, separators=(",", ":"))))

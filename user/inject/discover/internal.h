@@ -123,8 +123,6 @@ void runtimes__take_docker(struct taking *t, struct discover_container *c, struc
 void runtimes__take_podman(struct taking *t, struct json_t *list);
 /* Parse podman's database. False: one of its containers or pods is not in it. */
 bool runtimes__take_libpod(struct taking *t, const char *db, size_t len);
-/* sqlite.c: the records of an SQLite database, to be freed; -EINVAL: it is none. */
-int sqlite__records(const char *text, size_t len, char **ret, size_t *ret_n);
 /* Parse the name of a directory in /var/log/pods. Changes @name in place. */
 void runtimes__take_log_dir(struct taking *t, char *directory);
 /* If @p is a conmon: its container's name, and in @bundles (by container) its directory. */

@@ -15,7 +15,9 @@
  */
 #include "inject/discover/internal.h"
 
+#include "inject/discover/podman_db.h"
 #include "lib/json.h"
+#include "lib/log.h"
 #include "lib/text.h"
 
 #include <fcntl.h>
@@ -270,9 +272,9 @@ void runtimes__take_podman(struct taking *t, json_t *list)
 }
 
 /*
- * podman's database contains the configuration of a pod as one JSON text (in SQLite: sqlite.c),
- * which it never changes later. We search for the beginning of that text. NULL: not found, for
- * example because podman was just moving it.
+ * Before version 4.8, podman used BoltDB, for which there is no C library. It stores the
+ * configuration of a pod as one JSON document that never changes, so we search the file for its
+ * start. Returns NULL if it is not found, for example because podman was just moving it.
  */
 static json_t *find_pod_config(const char *db, size_t len, const char *uid)
 {
@@ -324,6 +326,14 @@ static bool take_podman_labels(struct taking *t, struct discover_container *c, c
 	return j != NULL;
 }
 
+static void set_podman_pod_labels(struct taking *t, struct discover_pod *pod, json_t *labels)
+{
+	/* podman's pods have no namespace, but this label may give them one. */
+	set(t, &pod->ns, json__text(labels, "io.kubernetes.pod.namespace", NULL));
+	set_labels(t, pod, labels);
+	pod->labels_known = true;
+}
+
 bool runtimes__take_libpod(struct taking *t, const char *db, size_t len)
 {
 	bool all = true;
@@ -338,52 +348,97 @@ bool runtimes__take_libpod(struct taking *t, const char *db, size_t len)
 	for (size_t i = 0; i < t->s->n_pods; i++) {
 		struct discover_pod *pod = &t->s->pods[i];
 		json_auto_t *j = NULL;
-		json_t *labels;
 
 		if (!pod->podman || pod->labels_known)
 			continue;
 		j = find_pod_config(db, len, pod->uid);
-		labels = json_object_get(j, "labels");
-		/* accept this namespace for podman's pods, which have none */
-		set(t, &pod->ns, json__text(labels, "io.kubernetes.pod.namespace", NULL));
-		if (labels)
-			set_labels(t, pod, labels);
-		pod->labels_known |= j != NULL;
+		if (j)
+			set_podman_pod_labels(t, pod, json_object_get(j, "labels"));
 		all &= j != NULL;
 	}
 	return all;
 }
 
-/* False: a container or pod is not in this file. */
-static bool read_podman_db(struct taking *t, const char *storage, size_t n, const char *name)
+/* Returns false if a container or pod is not in this file. */
+static bool read_boltdb(struct taking *t, const char *path)
 {
-	_cleanup_free_ char *path = xasprintf("%s%.*s/%s", t->s->root, (int)n, storage, name),
-			    *db = NULL, *records = NULL;
+	_cleanup_free_ char *db = NULL;
 	size_t len;
 
-	if (file__read_at(AT_FDCWD, path, MAX_LIST, false, &db, &len) < 0)
-		return false;
-	return sqlite__records(db, len, &records, &len) ? runtimes__take_libpod(t, db, len)
-							: runtimes__take_libpod(t, records, len);
+	return file__read_at(AT_FDCWD, path, MAX_LIST, false, &db, &len) == 0 &&
+	       runtimes__take_libpod(t, db, len);
+}
+
+static json_t *ids_without_labels(const struct snapshot *s)
+{
+	json_t *ids = json_array();
+
+	for (size_t i = 0; i < s->n_containers; i++)
+		if (s->containers[i].runtime == RUNTIME_PODMAN && !s->containers[i].labels)
+			json_array_append_new(ids, json_string(s->containers[i].id));
+	for (size_t i = 0; i < s->n_pods; i++)
+		if (s->pods[i].podman && !s->pods[i].labels_known)
+			json_array_append_new(ids, json_string(s->pods[i].uid));
+	return ids;
+}
+
+/* Returns false if a container or pod is not in this file. */
+static bool read_sqlite(struct taking *t, const char *path)
+{
+	static _Atomic bool warned;
+	json_auto_t *ids = ids_without_labels(t->s), *found = NULL;
+	struct error err = {0};
+	const char *id;
+	json_t *labels;
+	int r = podman_db__read_labels(path, ids, &found, &err);
+
+	/*
+	 * A snapshot is still useful without labels, so this is no error that a caller could print.
+	 */
+	if (r == -ELIBACC && !warned) {
+		warned = true;
+		log_warn("cannot read the labels of podman's containers: %s", err.msg);
+	}
+	if (r && r != -ENOENT && r != -ENOTDIR)
+		skipped__count(&t->s->skipped, r);
+	json_object_foreach(found, id, labels) {
+		struct discover_container *c =
+			DISCOVER_AT(t->s->containers, find(&t->containers, id));
+		struct discover_pod *pod = DISCOVER_AT(t->s->pods, find(&t->pods, id));
+
+		if (c && c->runtime == RUNTIME_PODMAN && !c->labels)
+			c->labels = take_labels(t, labels, &c->n_labels);
+		if (pod && pod->podman)
+			set_podman_pod_labels(t, pod, labels);
+	}
+	return json_object_size(found) == json_array_size(ids);
 }
 
 /* @bundle is STORAGE/overlay-containers/ID/userdata, or NULL for root's default storage. */
 static void read_libpod(struct taking *t, const char *bundle)
 {
 	static const char usual[] = "/var/lib/containers/storage";
-	/* Since podman 4.8, and before. */
-	static const char *const names[] = {"db.sql", "libpod/db.sql", "libpod/bolt_state.db"};
+	static const char *const sqlite_names[] = {"db.sql", "libpod/db.sql"};
+	_cleanup_free_ char *storage = NULL, *bolt = NULL;
 	size_t n = bundle ? strlen(bundle) : strlen(usual);
-	bool all = false;
 
 	for (int parts = 0; bundle && parts < 3; parts++) {
 		while (n && bundle[n - 1] != '/')
 			n--;
 		n -= n > 0;
 	}
-	/* Try each file several times, because podman may be writing it. */
-	for (size_t i = 0; i < 3 * ARRAY_SIZE(names) && !all; i++)
-		all = read_podman_db(t, bundle ? bundle : usual, n, names[i % ARRAY_SIZE(names)]);
+	storage = xasprintf("%s%.*s", t->s->root, (int)n, bundle ?: usual);
+	for (size_t i = 0; i < ARRAY_SIZE(sqlite_names); i++) {
+		_cleanup_free_ char *path = xasprintf("%s/%s", storage, sqlite_names[i]);
+
+		if (read_sqlite(t, path))
+			return;
+	}
+	/* BoltDB is read without its lock, so try again in case podman was writing. */
+	bolt = xasprintf("%s/libpod/bolt_state.db", storage);
+	for (int attempt = 0; attempt < 3; attempt++)
+		if (read_boltdb(t, bolt))
+			return;
 }
 
 static bool same_storage(const char *a, const char *b)
@@ -461,14 +516,19 @@ static void describe(struct taking *t, uint32_t k, const char *bundle, const cha
 		read_containerd(t, c);
 }
 
-static void copy_labels(struct snapshot *s, struct discover_pod *to,
-			const struct discover_pod *from)
+static const char **copy_labels(struct snapshot *s, const char *const *labels, size_t n)
 {
-	const char **v = arena__alloc(s->arena, (from->n_labels + 1) * sizeof(*v));
+	const char **v = arena__alloc(s->arena, (n + 1) * sizeof(*v));
 
-	for (size_t i = 0; i < from->n_labels; i++)
-		v[i] = arena__str(s->arena, from->labels[i]);
-	to->labels = v;
+	for (size_t i = 0; i < n; i++)
+		v[i] = arena__str(s->arena, labels[i]);
+	return v;
+}
+
+static void inherit_pod_labels(struct snapshot *s, struct discover_pod *to,
+			       const struct discover_pod *from)
+{
+	to->labels = copy_labels(s, from->labels, from->n_labels);
 	to->n_labels = from->n_labels;
 	to->labels_known = true;
 	if (!to->ns && from->ns)
@@ -483,7 +543,20 @@ void snapshot__inherit_labels(struct snapshot *s, const struct snapshot *earlier
 		for (size_t k = 0; pod->podman && !pod->labels_known && k < earlier->n_pods; k++)
 			if (earlier->pods[k].labels_known &&
 			    !strcmp(earlier->pods[k].uid, pod->uid))
-				copy_labels(s, pod, &earlier->pods[k]);
+				inherit_pod_labels(s, pod, &earlier->pods[k]);
+	}
+	for (size_t i = 0; i < s->n_containers; i++) {
+		struct discover_container *c = &s->containers[i];
+
+		for (size_t k = 0;
+		     c->runtime == RUNTIME_PODMAN && !c->labels && k < earlier->n_containers; k++) {
+			const struct discover_container *old = &earlier->containers[k];
+
+			if (!old->labels || strcmp(old->id, c->id) != 0)
+				continue;
+			c->labels = copy_labels(s, old->labels, old->n_labels);
+			c->n_labels = old->n_labels;
+		}
 	}
 }
 
