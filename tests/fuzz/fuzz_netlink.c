@@ -6,7 +6,8 @@
  */
 #include "lib/os/netns.h"
 #include "inject/datapath/tc.h"
-#include "inject/discover/internal.h"
+#include "inject/discover/network.h"
+#include "lib/cleanup.h"
 #include "lib/os/netlink.h"
 #include "lib/os/rtnl.h"
 #include "systems/parsers.h"
@@ -51,11 +52,11 @@ static void try_tc(const void *buf, size_t size)
 static void try_sockets(const void *buf, size_t size)
 {
 	struct discover_netns n = {0};
-	struct listing l = {.netns = &n, .proto = DISCOVER_TCP};
+	struct socket_dump l = {.netns = &n, .proto = DISCOVER_TCP};
 
-	run(buf, size, listing__take, &l);
+	run(buf, size, socket_dump__add, &l);
 	l.proto = DISCOVER_UDP;
-	run(buf, size, listing__take, &l);
+	run(buf, size, socket_dump__add, &l);
 	for (size_t i = 0; i < n.n_sockets; i++)
 		MUST(n.sockets[i].inode);
 	free(n.sockets);
@@ -76,7 +77,7 @@ static void try_connector(const void *buf, size_t size)
 {
 	struct changes c = {0};
 
-	changes__take(&c, buf, size);
+	changes__add(&c, buf, size);
 	MUST(c.n_processes <= 1);
 	changes__reset(&c);
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Any bytes as each of the files of /proc that are read: stat, status, cgroup, mountinfo. */
-#include "inject/discover/internal.h"
+#include "inject/discover/cgroup.h"
+#include "inject/discover/procfs.h"
+#include "lib/cleanup.h"
+#include "lib/str/glob.h"
 #include "fuzz.h"
 
 static void try_process(const char *text)
@@ -19,10 +22,10 @@ static void try_process(const char *text)
 
 static void check_facts(const char *path)
 {
-	struct cgroup_facts f;
+	struct cgroup_info f;
 
-	cgroup__facts(path, &f);
-	MUST(f.n_containers <= FACTS_CONTAINERS && strlen(f.unit) < sizeof(f.unit));
+	cgroup__parse_path(path, &f);
+	MUST(f.n_containers <= CGROUP_MAX_CONTAINERS && strlen(f.unit) < sizeof(f.unit));
 	for (size_t i = 0; i < f.n_containers; i++)
 		MUST(cgroup__is_hex_id(f.containers[i].id, strlen(f.containers[i].id)));
 	MUST(strlen(f.pod) < sizeof(f.pod) && (!f.podman_pod || strlen(f.pod) == 64));

@@ -4,7 +4,9 @@
  * each runtime, names of directories in /var/log/pods, arguments of a conmon. What was taken is
  * then chosen from.
  */
-#include "inject/discover/internal.h"
+#include "inject/discover/runtimes.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
 #include "fuzz.h"
 
 #include <jansson.h>
@@ -26,7 +28,7 @@ static const char *const places[] = {
 
 struct machine {
 	struct snapshot s;
-	struct taking t;
+	struct snapshot_builder t;
 	const char *bundles[8];
 };
 
@@ -35,7 +37,7 @@ static void machine__make(struct machine *m)
 {
 	memset(m, 0, sizeof(*m));
 	m->s = (struct snapshot){.root = "", .arena = arena__new(), .self = 999};
-	m->t = (struct taking){.s = &m->s, .proc = -1};
+	m->t = (struct snapshot_builder){.s = &m->s, .proc = -1};
 	m->s.processes = calloc(ARRAY_SIZE(places), sizeof(*m->s.processes));
 	for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
 		struct discover_process *p = &m->s.processes[m->s.n_processes++];
@@ -45,14 +47,14 @@ static void machine__make(struct machine *m)
 					       .exe = "",
 					       .argv = "",
 					       .netns = DISCOVER_NONE};
-		p->cgroup = taking__cgroup(&m->t, places[i], NULL);
+		p->cgroup = snapshot_builder__cgroup(&m->t, places[i], NULL);
 	}
 	MUST(m->s.n_containers == ARRAY_SIZE(places) && m->s.n_pods == 2);
 }
 
 static void machine__reset(struct machine *m)
 {
-	taking__reset(&m->t);
+	snapshot_builder__reset(&m->t);
 	snapshot__reset(&m->s);
 }
 
@@ -62,10 +64,10 @@ static void take_json(struct machine *m, const uint8_t *data, size_t size)
 
 	/* A pod more for each new uid: the array moves under those who hold a pointer into it. */
 	for (uint32_t i = 0; i < m->s.n_containers; i++) {
-		runtimes__take_config(&m->t, &m->s.containers[i], j);
-		runtimes__take_docker(&m->t, &m->s.containers[i], j);
+		runtimes__parse_config(&m->t, &m->s.containers[i], j);
+		runtimes__parse_docker(&m->t, &m->s.containers[i], j);
 	}
-	runtimes__take_podman(&m->t, j);
+	runtimes__parse_podman(&m->t, j);
 	runtimes__docker_root(&m->t, j);
 	json_decref(j);
 }
@@ -76,11 +78,11 @@ static void take_text(struct machine *m, const uint8_t *data, size_t size)
 	char *name = fuzz__string(data, size);
 
 	conmon.argv = arena__bytes(m->s.arena, data, size);
-	runtimes__take_conmon(&m->t, &conmon, m->bundles);
-	runtimes__take_log_dir(&m->t, name);
+	runtimes__parse_conmon(&m->t, &conmon, m->bundles);
+	runtimes__parse_log_dir(&m->t, name);
 	m->s.pods[0].podman = true;
 	m->s.containers[0].runtime = RUNTIME_PODMAN;
-	runtimes__take_libpod(&m->t, (const char *)data, size);
+	runtimes__parse_boltdb(&m->t, (const char *)data, size);
 	free(name);
 }
 

@@ -4,7 +4,9 @@
  * print.
  */
 #include "cli/printable.h"
-#include "inject/discover/internal.h"
+#include "inject/discover/discover.h"
+#include "lib/cleanup.h"
+#include "lib/str/glob.h"
 #include "fuzz.h"
 
 static void try_selector(const char *s)

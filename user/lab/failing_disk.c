@@ -25,7 +25,7 @@
 #endif
 
 #define LOAD(member) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, member))
-#define ASK_IF(call)                                     \
+#define NOTIFY_ON(call)                                  \
 	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 1), \
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF)
 
@@ -35,16 +35,19 @@ static struct sock_filter filter[] = {
 	BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH, 1, 0),
 	BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
 	LOAD(nr),
-	ASK_IF(SYS_fsync),
-	ASK_IF(SYS_fdatasync),
-	ASK_IF(SYS_msync),
-	ASK_IF(SYS_sync_file_range),
-	ASK_IF(SYS_syncfs),
+	NOTIFY_ON(SYS_fsync),
+	NOTIFY_ON(SYS_fdatasync),
+	NOTIFY_ON(SYS_msync),
+	NOTIFY_ON(SYS_sync_file_range),
+	NOTIFY_ON(SYS_syncfs),
 	BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
 };
 
-/* Until the last process that can ask has ended. After a signal, a caller asks again. */
-static void answer(int listener, struct disk_page *page)
+/*
+ * Runs until the last filtered process has exited. A call that a signal interrupts is notified
+ * again.
+ */
+static void supervise(int listener, struct disk_page *page)
 {
 	struct pollfd p = {.fd = listener, .events = POLLIN};
 
@@ -64,25 +67,25 @@ static void answer(int listener, struct disk_page *page)
 	}
 }
 
-static _Noreturn void answer_main(int line, int file)
+static _Noreturn void supervisor_main(int sock, int file)
 {
 	struct disk_page *page =
 		mmap(NULL, sizeof(*page), PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
 	int fds[INIT_FDS];
 
-	if (page != MAP_FAILED && init__receive(line, fds) > 0)
-		answer(fds[0], page);
+	if (page != MAP_FAILED && init__receive(sock, fds) > 0)
+		supervise(fds[0], page);
 	_exit(0);
 }
 
 bool failing_disk__attach(int page)
 {
 	struct sock_fprog program = {.len = sizeof(filter) / sizeof(*filter), .filter = filter};
-	struct init_request nothing = {0};
-	int line[2], listener, r = -1;
+	struct init_request empty = {0};
+	int sock[2], listener, r = -1;
 	pid_t pid;
 
-	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, line))
+	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sock))
 		return false;
 	/*
 	 * The supervisor is a child of the init, because the command does not expect one. It must
@@ -93,19 +96,19 @@ bool failing_disk__attach(int page)
 		.flags = FORK_RAW_CLONE | FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS,
 		.clone_flags = CLONE_PARENT,
 		.stdio = FORK_STDIO_NULL,
-		.keep_fds = (const int[]){line[1], page},
+		.keep_fds = (const int[]){sock[1], page},
 		.n_keep_fds = 2,
 	});
 	if (!pid)
-		answer_main(line[1], page);
-	close(line[1]);
+		supervisor_main(sock[1], page);
+	close(sock[1]);
 	listener = pid < 0 ? -1
 			   : (int)syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
 					  SECCOMP_FILTER_FLAG_NEW_LISTENER, &program);
 	if (listener >= 0)
-		r = init__send(line[0], &nothing, sizeof(nothing),
+		r = init__send(sock[0], &empty, sizeof(empty),
 			       (const int[INIT_FDS]){listener, listener, listener, listener});
-	close(line[0]);
+	close(sock[0]);
 	close(listener);
 	return !r;
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * failing_disk.h: a disk that saves nothing. fsync() and similar calls fail with EIO in every
- * program, also if it is written in Go or linked statically. The kernel asks a small process about
- * these calls (seccomp user notification). Each command has one. It ends with the last process of
- * the command, or with the lab's init.
+ * failing_disk.h: makes fsync() and similar calls fail with EIO in any program, even one that is
+ * written in Go or linked statically. The kernel passes these calls to a small supervisor process
+ * (seccomp user notification). Each command has one, which exits with the command's last process or
+ * with the lab's init.
  */
 #ifndef CHAOS_LAB_FAILING_DISK_H
 #define CHAOS_LAB_FAILING_DISK_H
@@ -11,16 +11,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Shared memory of chaos and these processes. */
+/* Shared between chaos and the supervisors. */
 struct disk_page {
 	uint32_t failing; /* 1: calls fail */
 	uint32_t failed;  /* how many calls have failed */
 };
 
 /*
- * From now on, the disk can fail for this process and those that it starts. @page: a file with a
- * struct disk_page. Call it in a child of the lab's init that still has CAP_SYS_ADMIN.
- * Async-signal-safe. False and errno: the kernel refuses.
+ * Install the filter for this process and its descendants. @page is a file with a struct disk_page.
+ * Call it in a child of the lab's init that still has CAP_SYS_ADMIN. Async-signal-safe. Returns
+ * false, with errno set, if the kernel refuses.
  */
 bool failing_disk__attach(int page);
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* init.c: runs in a copy of a process with threads: only async-signal-safe calls. */
+/* init.c: runs in a raw clone of a multithreaded process, so all calls are async-signal-safe. */
 #include "lab/init.h"
 #include "lab/failing_disk.h"
 #include "lab/spawn.h"
@@ -26,27 +26,27 @@
 static union {
 	struct init_request req;
 	char bytes[sizeof(struct init_request) + INIT_TEXT_MAX];
-} inbox;
+} request_buf;
 
-static char *words[INIT_WORDS_MAX + 1];
+static char *strings[INIT_STRINGS_MAX + 1];
 
-static void nothing(int sig)
+static void wake_up(int sig)
 {
 	(void)sig;
 }
 
 /* --- a command, in a process of its own ------------------------------------------------------- */
 
-static void tell(int fd, enum birth_step step)
+static void send_status(int fd, enum spawn_step step)
 {
-	struct birth b = {.step = step, .code = errno, .inner = getpid()};
+	struct spawn_status b = {.step = step, .code = errno, .ns_pid = getpid()};
 
 	send(fd, &b, sizeof(b), MSG_NOSIGNAL);
 }
 
-static _Noreturn void give_up(int fd, enum birth_step step)
+static _Noreturn void fail(int fd, enum spawn_step step)
 {
-	tell(fd, step);
+	send_status(fd, step);
 	_exit(127);
 }
 
@@ -63,8 +63,8 @@ static void mount_proc(void)
 }
 
 /*
- * Add the first @n words to the environment, after the caller's variables: if there are two
- * LD_PRELOAD, the dynamic linker takes the last one.
+ * Append the first @n strings to the environment. They come after the caller's variables, because
+ * the dynamic linker uses the last of two LD_PRELOAD.
  */
 static void add_environment(uint32_t n)
 {
@@ -74,12 +74,12 @@ static void add_environment(uint32_t n)
 	for (char **e = environ; e && *e && k + n < INIT_ENVIRONMENT_MAX; e++)
 		all[k++] = *e;
 	for (uint32_t i = 0; i < n; i++)
-		all[k++] = words[i];
+		all[k++] = strings[i];
 	environ = all;
 }
 
 /* Another user must not use the caller's HOME. */
-static void move_home(const char *dir)
+static void set_home(const char *dir)
 {
 	static char home[4096];
 
@@ -91,10 +91,10 @@ static void move_home(const char *dir)
 			*e = home;
 }
 
-/* System calls: glibc would inform other threads, which this process does not have. */
-static bool become(const struct as_user *as)
+/* Uses raw system calls, because glibc would signal other threads, which do not exist here. */
+static bool switch_user(const struct as_user *as)
 {
-	/* First restore the privileges that the init has put aside. */
+	/* First restore the capabilities that the init has lowered. */
 	return !privilege__restore() && !syscall(SYS_setgroups, 1, &as->gid) &&
 	       !syscall(SYS_setresgid, as->gid, as->gid, as->gid) &&
 	       !syscall(SYS_setresuid, as->uid, as->uid, as->uid);
@@ -103,32 +103,32 @@ static bool become(const struct as_user *as)
 static _Noreturn void command_main(const char *dir, const struct as_user *as,
 				   const int fds[INIT_FDS])
 {
-	tell(fds[INIT_FD_BIRTH], BIRTH_THERE);
+	send_status(fds[INIT_FD_STATUS], SPAWN_STARTED);
 	/*
 	 * Do this before the command enters the node's namespace. It starts a process that must not
 	 * belong to the node, because faults pause and kill the node's processes.
 	 */
-	if (inbox.req.disk_may_fail && !failing_disk__attach(fds[INIT_FD_DISK]))
-		give_up(fds[INIT_FD_BIRTH], BIRTH_FAILING);
+	if (request_buf.req.disk_may_fail && !failing_disk__attach(fds[INIT_FD_DISK]))
+		fail(fds[INIT_FD_STATUS], SPAWN_SECCOMP);
 	if (setns(fds[INIT_FD_NETNS], CLONE_NEWNET))
-		give_up(fds[INIT_FD_BIRTH], BIRTH_NETNS);
+		fail(fds[INIT_FD_STATUS], SPAWN_NETNS);
 	mount_proc();
 	if (as->set) {
-		if (!become(as))
-			give_up(fds[INIT_FD_BIRTH], BIRTH_USER);
-		move_home(dir);
+		if (!switch_user(as))
+			fail(fds[INIT_FD_STATUS], SPAWN_USER);
+		set_home(dir);
 	}
-	/* As the new user: one who cannot enter the directory cannot open its files either. */
+	/* Do this as the new user, who could not open files in a directory that it cannot enter. */
 	if (chdir(dir))
-		give_up(fds[INIT_FD_BIRTH], BIRTH_DIR);
-	add_environment(inbox.req.n_environment);
-	execvp(words[inbox.req.n_environment], words + inbox.req.n_environment);
-	give_up(fds[INIT_FD_BIRTH], BIRTH_EXEC);
+		fail(fds[INIT_FD_STATUS], SPAWN_DIR);
+	add_environment(request_buf.req.n_environment);
+	execvp(strings[request_buf.req.n_environment], strings + request_buf.req.n_environment);
+	fail(fds[INIT_FD_STATUS], SPAWN_EXEC);
 }
 
 /* --- disks ------------------------------------------------------------------------------------ */
 
-/* File systems in memory, in the init's own mount namespace, of which each command has a copy. */
+/* tmpfs mounts in the init's own mount namespace, of which each command has a copy. */
 static int disks[INIT_DISKS_MAX];
 
 enum { FILL_ATTEMPTS = 1000 };
@@ -155,7 +155,7 @@ static bool set_number(int fs, const char *key, uint64_t n)
 	return !syscall(SYS_fsconfig, fs, FSCONFIG_SET_STRING, key, text, 0);
 }
 
-static bool make_disk(const struct init_request *req, int *ret)
+static bool create_disk(const struct init_request *req, int *ret)
 {
 	static bool own_mounts;
 	int fs = (int)syscall(SYS_fsopen, "tmpfs", FSOPEN_CLOEXEC);
@@ -175,7 +175,7 @@ static bool make_disk(const struct init_request *req, int *ret)
 	       !syscall(SYS_move_mount, *ret, "", AT_FDCWD, req->text, MOVE_MOUNT_F_EMPTY_PATH);
 }
 
-/* @bytes 0: the size that is used now, so that the disk is full. */
+/* If @bytes is 0, shrink the disk to its current usage, so that it is full. */
 static bool resize_disk(int disk, uint64_t bytes)
 {
 	int fs = (int)syscall(SYS_fspick, disk, "", FSPICK_CLOEXEC | FSPICK_EMPTY_PATH);
@@ -186,7 +186,7 @@ static bool resize_disk(int disk, uint64_t bytes)
 		return false;
 	if (!bytes && !fstatfs(disk, &st))
 		bytes = (uint64_t)(st.f_blocks - st.f_bfree) * (uint64_t)st.f_bsize;
-	/* 0 would be no limit at all. */
+	/* A size of 0 would mean no limit. */
 	ok = set_number(fs, "size", bytes ? bytes : 1) &&
 	     !syscall(SYS_fsconfig, fs, FSCONFIG_CMD_RECONFIGURE, NULL, NULL, 0);
 	close(fs);
@@ -204,25 +204,25 @@ static bool fill_disk(int disk)
 
 static void set_disk(const int fds[INIT_FDS])
 {
-	int *disk = &disks[inbox.req.disk % INIT_DISKS_MAX];
-	bool ok = !*disk	    ? make_disk(&inbox.req, disk)
-		  : inbox.req.bytes ? resize_disk(*disk, inbox.req.bytes)
-				    : fill_disk(*disk);
+	int *disk = &disks[request_buf.req.disk % INIT_DISKS_MAX];
+	bool ok = !*disk		  ? create_disk(&request_buf.req, disk)
+		  : request_buf.req.bytes ? resize_disk(*disk, request_buf.req.bytes)
+					  : fill_disk(*disk);
 
-	tell(fds[INIT_FD_BIRTH], ok ? BIRTH_THERE : BIRTH_DISK);
+	send_status(fds[INIT_FD_STATUS], ok ? SPAWN_STARTED : SPAWN_DISK);
 }
 
 /* --- the init --------------------------------------------------------------------------------- */
 
-ssize_t init__receive(int line, int fds[INIT_FDS])
+ssize_t init__receive(int sock, int fds[INIT_FDS])
 {
 	char control[CMSG_SPACE(INIT_FDS * sizeof(int))] __attribute__((aligned(8)));
-	struct iovec iov = {.iov_base = &inbox, .iov_len = sizeof(inbox) - 1};
+	struct iovec iov = {.iov_base = &request_buf, .iov_len = sizeof(request_buf) - 1};
 	struct msghdr msg = {.msg_iov = &iov,
 			     .msg_iovlen = 1,
 			     .msg_control = control,
 			     .msg_controllen = sizeof(control)};
-	ssize_t n = recvmsg(line, &msg, MSG_CMSG_CLOEXEC);
+	ssize_t n = recvmsg(sock, &msg, MSG_CMSG_CLOEXEC);
 	const struct cmsghdr *c = n > 0 ? CMSG_FIRSTHDR(&msg) : NULL;
 
 	for (int i = 0; i < INIT_FDS; i++)
@@ -230,22 +230,22 @@ ssize_t init__receive(int line, int fds[INIT_FDS])
 	if (c && c->cmsg_type == SCM_RIGHTS && c->cmsg_len == CMSG_LEN(INIT_FDS * sizeof(int)))
 		memcpy(fds, CMSG_DATA(c), INIT_FDS * sizeof(int));
 	if (n > 0)
-		inbox.bytes[n] = '\0';
+		request_buf.bytes[n] = '\0';
 	return n;
 }
 
 static void start(ssize_t len, const int fds[INIT_FDS])
 {
-	const char *end = inbox.bytes + len;
-	char *s = inbox.req.text;
+	const char *end = request_buf.bytes + len;
+	char *s = request_buf.req.text;
 	uint32_t n = 0;
 	pid_t pid;
 
-	while (n < inbox.req.n_words && n < INIT_WORDS_MAX && s < end) {
+	while (n < request_buf.req.n_strings && n < INIT_STRINGS_MAX && s < end) {
 		s += strlen(s) + 1;
-		words[n++] = s;
+		strings[n++] = s;
 	}
-	words[n] = NULL;
+	strings[n] = NULL;
 	/* The descriptors that are kept are close-on-exec. */
 	pid = process__fork(&(struct fork_options){
 		.flags = FORK_RAW_CLONE | FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS,
@@ -255,28 +255,28 @@ static void start(ssize_t len, const int fds[INIT_FDS])
 		.failure_status = 127,
 	});
 	if (pid == 0)
-		command_main(inbox.req.text, &inbox.req.as, fds);
+		command_main(request_buf.req.text, &request_buf.req.as, fds);
 	if (pid < 0) {
 		errno = -pid;
-		tell(fds[INIT_FD_BIRTH], BIRTH_FORK);
+		send_status(fds[INIT_FD_STATUS], SPAWN_FORK);
 	}
 }
 
-/* Reap all children that have exited, and report them. 0 if no child is left. */
-static int reap(int line)
+/* Reap and report all children that have exited. Returns 0 if no child is left. */
+static int reap(int sock)
 {
 	struct pidns_exit x = {0};
 
 	for (;;) {
-		x.inner = waitpid(-1, &x.status, WNOHANG);
-		if (x.inner <= 0)
-			return x.inner == 0;
+		x.ns_pid = waitpid(-1, &x.status, WNOHANG);
+		if (x.ns_pid <= 0)
+			return x.ns_pid == 0;
 		/* This blocks while nobody reads. Reports may be late, but must not get lost. */
-		send(line, &x, sizeof(x), MSG_NOSIGNAL);
+		send(sock, &x, sizeof(x), MSG_NOSIGNAL);
 	}
 }
 
-static void tell_namespace(int line)
+static void send_namespace(int sock)
 {
 	struct netns_id id = {0};
 	struct stat st;
@@ -285,37 +285,37 @@ static void tell_namespace(int line)
 		_exit(1);
 	id.dev = st.st_dev;
 	id.ino = st.st_ino;
-	send(line, &id, sizeof(id), MSG_NOSIGNAL);
+	send(sock, &id, sizeof(id), MSG_NOSIGNAL);
 }
 
-_Noreturn void init__main(int line)
+_Noreturn void init__main(int sock)
 {
 	struct pollfd p = {.events = POLLIN};
-	int fds[INIT_FDS], ending = 0;
+	int fds[INIT_FDS], terminating = 0;
 	sigset_t none;
 	ssize_t n;
 
-	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = nothing}, NULL);
-	tell_namespace(line);
+	sigaction(SIGCHLD, &(struct sigaction){.sa_handler = wake_up}, NULL);
+	send_namespace(sock);
 	environ = environment__caller();
 	/*
-	 * The capabilities to enter and make namespaces, to use every directory and program that
-	 * root may use, and to end servers of any user.
+	 * Keep the capabilities to create and enter namespaces, to use every directory and program
+	 * that root may use, and to kill servers of any user.
 	 */
 	if (privilege__drop_for_exec(CAP_BIT(CAP_SYS_ADMIN) | CAP_BIT(CAP_DAC_OVERRIDE) |
 				     CAP_BIT(CAP_KILL)))
 		_exit(1);
 	sigemptyset(&none);
-	p.fd = line;
+	p.fd = sock;
 	for (;;) {
-		if (!reap(line) && ending)
+		if (!reap(sock) && terminating)
 			_exit(0);
 		if (ppoll(&p, 1, NULL, &none) <= 0)
 			continue;
-		n = init__receive(line, fds);
-		if (n < (ssize_t)sizeof(inbox.req))
+		n = init__receive(sock, fds);
+		if (n < (ssize_t)sizeof(request_buf.req))
 			_exit(0);
-		switch (inbox.req.verb) {
+		switch (request_buf.req.op) {
 		case INIT_START:
 			start(n, fds);
 			break;
@@ -323,12 +323,12 @@ _Noreturn void init__main(int line)
 			set_disk(fds);
 			break;
 		case INIT_KILL_GROUP:
-			kill(-inbox.req.group, SIGKILL);
+			kill(-request_buf.req.group, SIGKILL);
 			break;
 		case INIT_TERMINATE:
 			kill(-1, SIGTERM);
 			kill(-1, SIGCONT);
-			ending = 1;
+			terminating = 1;
 			break;
 		}
 		for (int i = 0; i < INIT_FDS; i++)

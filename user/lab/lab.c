@@ -1,143 +1,91 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* lab.c: makes a lab, starts its servers, watches them and takes everything down. */
-#include "lab/failing_disk.h"
-#include "lab/internal.h"
-#include "lab/procs.h"
+/*
+ * lab.c: creates a lab, supervises its servers, applies process, clock and disk faults, and tears
+ * it down.
+ */
+#include "lab/lab.h"
 
+#include "clock_so.h"
+#include "lab/clock_page.h"
+#include "lab/failing_disk.h"
+#include "lab/files.h"
+#include "lab/network.h"
+#include "lab/nodes.h"
+#include "lab/procs.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/os/wait.h"
+#include "lib/os/worker.h"
+#include "lib/units.h"
+#include "systems/transport/http.h"
+#include "systems/transport/sock.h"
 
+#include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 
-/* Time for servers to end after SIGTERM. */
+/* How long servers get to exit after SIGTERM. */
 #define GRACE_NS (1 * NS_PER_S)
-/* Time for processes to end after SIGKILL. */
-#define END_NS (2 * NS_PER_S)
+/* How long processes get to exit after SIGKILL. */
+#define KILL_NS (2 * NS_PER_S)
 
-static int watch(struct lab *lab, struct error *err)
-{
-	struct epoll_event ev = {.events = EPOLLIN};
-
-	lab->epoll = epoll_create1(EPOLL_CLOEXEC);
-	lab->event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-	if (lab->epoll < 0 || lab->event < 0 ||
-	    epoll_ctl(lab->epoll, EPOLL_CTL_ADD, lab->pidns.line, &ev) ||
-	    epoll_ctl(lab->epoll, EPOLL_CTL_ADD, lab->event, &ev))
-		return err__set(err, -errno, "epoll: %s", strerror(errno));
-	return 0;
-}
-
-static int make(struct lab *lab, struct error *err)
-{
-	return lab__expand_all(lab, err)
-		       ?: lab__find_users(lab, err)
-		       ?: lab__make_files(lab, err)
-		       ?: lab__make_network(lab, err)
-		       ?: pidns__create(&lab->pidns, err)
-		       ?: lab__make_disks(lab, err)
-		       ?: watch(lab, err);
-}
-
-void lab__tell(const struct lab *lab, const char *what, size_t done)
-{
-	if (lab->progress)
-		lab->progress(lab->progress_arg, what, done, lab->e->n_nodes);
-}
-
-static void take_down(struct lab *lab, bool keep_files)
-{
-	if (lab->pidns.init > 0) {
-		pidns__terminate(&lab->pidns);
-		wait__for(lab->pidns.init_pidfd, POLLIN, clock__now() + GRACE_NS);
-	}
-	pidns__close(&lab->pidns);
-	safe_close(lab->epoll);
-	safe_close(lab->event);
-	safe_close(lab->bridge_netns);
-	for (size_t i = 0; i < lab->e->n_nodes; i++)
-		safe_close(lab->nodes[i].netns);
-	lab__remove_files(lab, keep_files);
-	lab__free(lab);
-}
-
-int lab__create(const struct experiment *e, const char *run_dir, lab_progress_fn *progress,
-		void *arg, struct lab **ret, struct error *err)
-{
-	struct lab *lab;
-	int r = lab__name(e, run_dir, &lab, err);
-
-	if (r)
-		return r;
-	lab->progress = progress;
-	lab->progress_arg = arg;
-	r = make(lab, err);
-	if (r)
-		take_down(lab, false);
-	else
-		*ret = lab;
-	return r;
-}
-
-int lab__run(struct lab *lab, const struct spawn *s, struct lab_command *c, struct error *err)
-{
-	int r;
-
-	lab__collect(lab);
-	r = spawn__run(&lab->pidns, s, &c->pid, &c->inner, err);
-	c->running = !r;
-	return r;
-}
-
-static int start_command(struct lab *lab, struct lab_command *c, struct error *err)
-{
-	const struct running_node *n = c->node;
-	struct spawn s = {.argv = c->argv,
-			  .dir = n->dir,
-			  .log = c->log,
-			  .netns = n->netns,
-			  .disk = n->disk,
-			  .environment = n->environment,
-			  .as = n->as};
-	struct error why = {0};
-	int r = lab__run(lab, &s, c, &why);
-
-	return r ? err__set(err, r, "%s: %s", n->spec->name, why.msg) : 0;
-}
-
-int lab__start(struct lab *lab, struct error *err)
-{
-	for (size_t i = 0; i < lab->e->n_nodes; i++) {
-		struct running_node *n = &lab->nodes[i];
-
-		for (size_t k = 0; k < n->spec->n_run; k++) {
-			int r = start_command(lab, &n->commands[k], err);
-
-			if (r)
-				return r;
-		}
-		lab__tell(lab, "servers are started", i + 1);
-	}
-	return 0;
-}
+struct lab {
+	const struct experiment *e; /* borrowed */
+	struct lab_nodes *nodes;
+	int bridge_netns;
+	struct pidns pidns;
+	bool ready; /* all nodes were ready */
+	bool lost;  /* the init has died, and with it all processes */
+	int epoll;  /* watches the socket to the init, and @event */
+	int event;  /* an eventfd that is set while there is an unreported exit */
+	lab_progress_fn *progress;
+	void *progress_arg;
+};
 
 int lab__netns(const struct lab *lab, const char *node)
 {
-	const struct running_node *n = lab__node(lab, node);
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
 
 	return n ? n->netns : -ENOENT;
 }
 
-int lab__event_fd(const struct lab *lab)
+const char *lab__ip(const struct lab *lab, const char *node)
 {
-	return lab->epoll;
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
+
+	return n ? n->ip : NULL;
 }
 
-static void note_exit(struct lab *lab, struct lab_command *c, int status)
+pid_t lab__init_pid(const struct lab *lab)
+{
+	return lab->pidns.init;
+}
+
+int lab__bridge_netns(const struct lab *lab)
+{
+	return lab->bridge_netns;
+}
+
+char *lab__expand(const struct lab *lab, const char *node, const char *template, struct error *err)
+{
+	return lab_nodes__expand(lab->nodes, node, template, err);
+}
+
+const char *lab__lookup(const struct lab *lab, const char *node, const char *name)
+{
+	return lab_nodes__lookup(lab->nodes, node, name);
+}
+
+/* --- commands and their exits ----------------------------------------------------------------- */
+
+static void record_exit(struct lab *lab, struct lab_command *c, int status)
 {
 	const struct running_node *n = c->node;
 	uint64_t one = 1;
@@ -156,38 +104,88 @@ static void note_exit(struct lab *lab, struct lab_command *c, int status)
 	(void)!write(lab->event, &one, sizeof(one));
 }
 
-/* Note the exit of a command; @inner 0: of all. Any other process was a daemon, and is ignored. */
-static void note_exits(struct lab *lab, pid_t inner, int status)
+/* Record the exit of the command @ns_pid, or of all if it is 0. Daemons' exits are ignored. */
+static void record_exits(struct lab *lab, pid_t ns_pid, int status)
 {
-	for (size_t i = 0; i < lab->n_commands; i++) {
-		struct lab_command *c = &lab->commands[i];
+	for (size_t i = 0; i < lab->nodes->n_commands; i++) {
+		struct lab_command *c = &lab->nodes->commands[i];
 
-		if (c->running && (!inner || c->inner == inner))
-			note_exit(lab, c, status);
+		if (c->running && (!ns_pid || c->ns_pid == ns_pid))
+			record_exit(lab, c, status);
 	}
 	for (size_t i = 0; i < lab->e->n_nodes; i++) {
-		struct lab_command *ready = &lab->nodes[i].ready;
+		struct lab_command *ready = &lab->nodes->v[i].ready;
 
-		if (ready->running && (!inner || ready->inner == inner)) {
+		if (ready->running && (!ns_pid || ready->ns_pid == ns_pid)) {
 			ready->running = false;
 			ready->status = status;
 		}
 	}
 }
 
-void lab__collect(struct lab *lab)
+static void collect_exits(struct lab *lab)
 {
 	struct pidns_exit x;
 	int r = 0;
 
 	while (!lab->lost && (r = pidns__next_exit(&lab->pidns, &x)) > 0)
-		note_exits(lab, x.inner, x.status);
+		record_exits(lab, x.ns_pid, x.status);
 	if (r >= 0)
 		return;
 	/* The init was killed, and the kernel has killed all other processes. */
 	lab->lost = true;
-	epoll_ctl(lab->epoll, EPOLL_CTL_DEL, lab->pidns.line, NULL);
-	note_exits(lab, 0, SIGKILL);
+	epoll_ctl(lab->epoll, EPOLL_CTL_DEL, lab->pidns.sock, NULL);
+	record_exits(lab, 0, SIGKILL);
+}
+
+static int run_command(struct lab *lab, const struct spawn *s, struct lab_command *c,
+		       struct error *err)
+{
+	int r;
+
+	collect_exits(lab);
+	r = spawn__run(&lab->pidns, s, &c->pid, &c->ns_pid, err);
+	c->running = !r;
+	return r;
+}
+
+static int start_command(struct lab *lab, struct lab_command *c, struct error *err)
+{
+	const struct running_node *n = c->node;
+	struct spawn s = {.argv = c->argv,
+			  .dir = n->dir,
+			  .log = c->log,
+			  .netns = n->netns,
+			  .disk = n->disk,
+			  .environment = n->environment,
+			  .as = n->as};
+	struct error why = {0};
+	int r = run_command(lab, &s, c, &why);
+
+	return r ? err__set(err, r, "%s: %s", n->spec->name, why.msg) : 0;
+}
+
+int lab__start(struct lab *lab, struct error *err)
+{
+	for (size_t i = 0; i < lab->e->n_nodes; i++) {
+		struct running_node *n = &lab->nodes->v[i];
+
+		for (size_t k = 0; k < n->spec->n_run; k++) {
+			int r = start_command(lab, &n->commands[k], err);
+
+			if (r)
+				return r;
+		}
+		if (lab->progress)
+			lab->progress(lab->progress_arg, "servers are started", i + 1,
+				      lab->e->n_nodes);
+	}
+	return 0;
+}
+
+int lab__event_fd(const struct lab *lab)
+{
+	return lab->epoll;
 }
 
 const char *exit__describe(int status, char *buf, size_t size)
@@ -204,9 +202,9 @@ int lab__next_exit(struct lab *lab, struct lab_exit *ret)
 {
 	uint64_t n_exits;
 
-	lab__collect(lab);
-	for (size_t i = 0; i < lab->n_commands; i++) {
-		struct lab_command *c = &lab->commands[i];
+	collect_exits(lab);
+	for (size_t i = 0; i < lab->nodes->n_commands; i++) {
+		struct lab_command *c = &lab->nodes->commands[i];
 
 		if (!c->unreported)
 			continue;
@@ -220,22 +218,22 @@ int lab__next_exit(struct lab *lab, struct lab_exit *ret)
 
 void lab__rotate_logs(struct lab *lab)
 {
-	for (size_t i = 0; i < lab->n_commands; i++) {
-		struct lab_command *c = &lab->commands[i];
+	for (size_t i = 0; i < lab->nodes->n_commands; i++) {
+		struct lab_command *c = &lab->nodes->commands[i];
 
-		if (log__rotate(c->log, LAB_LOG_MAX, &c->left_out) > 0)
+		if (lab_log__rotate(c->log, LAB_LOG_MAX, &c->discarded) > 0)
 			c->rotated = true;
 	}
 }
 
 const char *lab__next_rotated(struct lab *lab, const char **ret_log)
 {
-	for (size_t i = 0; i < lab->n_commands; i++) {
-		struct lab_command *c = &lab->commands[i];
+	for (size_t i = 0; i < lab->nodes->n_commands; i++) {
+		struct lab_command *c = &lab->nodes->commands[i];
 
-		if (!c->rotated || c->rotation_told)
+		if (!c->rotated || c->rotation_reported)
 			continue;
-		c->rotation_told = true;
+		c->rotation_reported = true;
 		*ret_log = c->log;
 		return c->node->spec->name;
 	}
@@ -244,14 +242,14 @@ const char *lab__next_rotated(struct lab *lab, const char **ret_log)
 
 const char *lab__next_truncated(struct lab *lab, const char **ret_log, off_t *ret_bytes)
 {
-	for (size_t i = 0; i < lab->n_commands; i++) {
-		struct lab_command *c = &lab->commands[i];
+	for (size_t i = 0; i < lab->nodes->n_commands; i++) {
+		struct lab_command *c = &lab->nodes->commands[i];
 
-		if (!c->left_out)
+		if (!c->discarded)
 			continue;
 		*ret_log = c->log;
-		*ret_bytes = c->left_out;
-		c->left_out = 0;
+		*ret_bytes = c->discarded;
+		c->discarded = 0;
 		return c->node->spec->name;
 	}
 	return NULL;
@@ -259,16 +257,16 @@ const char *lab__next_truncated(struct lab *lab, const char **ret_log, off_t *re
 
 int lab__kill(struct lab *lab, const char *node, const char *comm, int sig)
 {
-	const struct running_node *n = lab__node(lab, node);
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
 
 	return n ? procs__kill(&lab->pidns, &n->id, comm, sig) : -ENOENT;
 }
 
 int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault)
 {
-	struct running_node *n = lab__node(lab, node);
+	struct running_node *n = lab_nodes__find(lab->nodes, node);
 
-	lab__collect(lab);
+	collect_exits(lab);
 	if (n) {
 		n->fault = fault;
 		n->n_faults++;
@@ -276,18 +274,18 @@ int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig,
 	return lab__kill(lab, node, comm, sig);
 }
 
-/* Wait until nothing called @comm runs on @n, and its init has reported what ended. */
-static int wait_ended(struct lab *lab, const struct running_node *n, const char *comm)
+/* Wait until no process named @comm runs on @n, and the init has reported their exits. */
+static int wait_terminated(struct lab *lab, const struct running_node *n, const char *comm)
 {
-	int64_t until = clock__now() + END_NS;
+	int64_t until = clock__now() + KILL_NS;
 
 	for (;;) {
-		bool ending = procs__kill(&lab->pidns, &n->id, comm, SIGKILL) != 0;
+		bool remaining = procs__kill(&lab->pidns, &n->id, comm, SIGKILL) != 0;
 
-		lab__collect(lab);
+		collect_exits(lab);
 		for (size_t k = 0; k < n->spec->n_run; k++)
-			ending |= n->commands[k].running && !procs__is_alive(n->commands[k].pid);
-		if (!ending)
+			remaining |= n->commands[k].running && !procs__is_alive(n->commands[k].pid);
+		if (!remaining)
 			return 0;
 		if (clock__now() > until)
 			return -ETIMEDOUT;
@@ -295,73 +293,786 @@ static int wait_ended(struct lab *lab, const struct running_node *n, const char 
 	}
 }
 
-/* Start the commands that a fault has ended. Returns how many, or a negative errno. */
-static int start_ended(struct lab *lab, struct running_node *n, struct error *err)
+/* Restart the commands that a fault has terminated. Returns how many, or a negative errno. */
+static int restart_terminated(struct lab *lab, struct running_node *n, struct error *err)
 {
-	int r = 0, started = 0;
+	int r, started = 0;
 	bool runs = false;
 
 	n->fault = NULL;
-	for (size_t k = 0; k < n->spec->n_run && !r; k++) {
+	for (size_t k = 0; k < n->spec->n_run; k++) {
 		struct lab_command *c = &n->commands[k];
 
 		if (!c->running && c->fault) {
 			r = start_command(lab, c, err);
+			if (r)
+				return r;
 			started++;
 		}
-		c->fault = c->running ? NULL : c->fault;
+		c->fault = NULL;
 		runs |= c->running;
 	}
-	/* Daemons may run, whose commands ended long ago. Else start the last command again. */
-	if (!r && !runs && n->spec->n_run && !lab__kill(lab, n->spec->name, NULL, 0)) {
+	/*
+	 * Daemons may be running whose commands exited long ago. Otherwise rerun the last command.
+	 */
+	if (!runs && n->spec->n_run && !lab__kill(lab, n->spec->name, NULL, 0)) {
 		r = start_command(lab, &n->commands[n->spec->n_run - 1], err);
+		if (r)
+			return r;
 		started++;
 	}
-	return r ? r : started;
+	return started;
 }
 
 int lab__restart(struct lab *lab, const char *node, const char *comm, struct error *err)
 {
-	struct running_node *n = lab__node(lab, node);
+	struct running_node *n = lab_nodes__find(lab->nodes, node);
 	int r;
 
 	if (n && n->n_faults && --n->n_faults)
 		return 0;
-	r = n ? wait_ended(lab, n, comm) : -ENOENT;
+	r = n ? wait_terminated(lab, n, comm) : -ENOENT;
 	if (r)
-		return err__set(err, r, "%s: its processes do not end: %s", node, strerror(-r));
-	r = start_ended(lab, n, err);
+		return err__set(err, r, "%s: its processes do not exit: %s", node, strerror(-r));
+	r = restart_terminated(lab, n, err);
 	return r < 0 ? r : 0;
 }
 
 int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct error *err)
 {
 	const struct disk_page page = {.failing = fault != NULL};
-	struct running_node *n = lab__node(lab, node);
+	struct running_node *n = lab_nodes__find(lab->nodes, node);
 
 	if (!n || !n->disk)
 		return err__set(err, -ENOENT, "%s has no disk that can fail", node);
 	/* First collect the exits until now: they do not belong to the new state of the disk. */
-	lab__collect(lab);
-	/* If the disk works again, this also sets the counter @failed to 0. */
+	collect_exits(lab);
+	/* If the disk works again, this also resets the counter @failed. */
 	if (pwrite(n->disk, &page, fault ? sizeof(page.failing) : sizeof(page), 0) < 0)
 		return err__set(err, -errno, "%s: %s", node, strerror(errno));
 	n->disk_fault = fault;
-	/* If another fault has ended the processes, they are started at the end of that fault. */
-	return fault || n->n_faults ? 0 : start_ended(lab, n, err);
+	/* If another fault has terminated the processes, they are restarted when that one ends. */
+	return fault || n->n_faults ? 0 : restart_terminated(lab, n, err);
 }
 
 bool lab__disk_error_seen(const struct lab *lab, const char *node)
 {
-	const struct running_node *n = lab__node(lab, node);
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
 	struct disk_page page;
 
 	return n && n->disk && pread(n->disk, &page, sizeof(page), 0) == sizeof(page) &&
 	       page.failed;
 }
 
+/* --- clock and disk faults -------------------------------------------------------------------- */
+
+/*
+ * Clock and disk faults affect only the node's own processes. For the clock, they preload a library
+ * that reads the offset from a file (preload/clock.c). The disk is a file system in the mount
+ * namespace of the lab's init, so the kernel removes it with the last process.
+ */
+
+#define CLOCK_LIBRARY "chaos-clock.so"
+#define CLOCK_FILE "chaos-clock"
+
+bool lab__is_target(const struct experiment *e, const struct fault *f, const char *node)
+{
+	for (size_t k = 0; k < f->to.n; k++) {
+		const struct endpoint *ep = experiment__endpoint(e, f->to.names[k]);
+
+		for (size_t s = 0; ep && s < ep->n_selectors; s++)
+			if (ep->selectors[s].kind == SELECTOR_NODE &&
+			    !strcmp(ep->selectors[s].value, node))
+				return true;
+	}
+	return false;
+}
+
+/* Does a fault change the clock of the node, or make its disk fail? */
+static void find_faults(const struct experiment *e, const char *node, bool *ret_clock,
+			bool *ret_disk)
+{
+	*ret_clock = *ret_disk = false;
+	for (size_t i = 0; i < e->n_faults; i++) {
+		const struct fault *f = &e->faults[i];
+
+		if (!lab__is_target(e, f, node))
+			continue;
+		*ret_clock |= f->types >> FAULT_CLOCK & 1;
+		*ret_disk |= f->types >> FAULT_DISK & 1 && f->disk == DISK_ERRORS;
+	}
+}
+
+static int create_clock_files(struct running_node *n, int dir)
+{
+	_cleanup_close_ int lib =
+		openat(dir, CLOCK_LIBRARY, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0755);
+	const struct clock_page page = {0};
+
+	if (lib < 0 || write(lib, clock_so, sizeof(clock_so)) != sizeof(clock_so))
+		return -errno;
+	n->clock = openat(dir, CLOCK_FILE, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	/* The node's servers write a counter to this file, and they may run as any user. */
+	if (n->clock < 0 || fchmod(n->clock, 0666) ||
+	    write(n->clock, &page, sizeof(page)) != sizeof(page))
+		return -errno;
+	n->environment[0] = xasprintf("LD_PRELOAD=%s/" CLOCK_LIBRARY, n->dir);
+	n->environment[1] = xasprintf(CLOCK_PAGE_VARIABLE "=%s/" CLOCK_FILE, n->dir);
+	return 0;
+}
+
+static int create_disk_page(struct running_node *n)
+{
+	const struct disk_page page = {0};
+	int fd = memfd_create("chaos-disk", MFD_CLOEXEC);
+
+	if (fd < 0)
+		return -errno;
+	n->disk = fd;
+	return write(fd, &page, sizeof(page)) == sizeof(page) ? 0 : -EIO;
+}
+
+/* Create the files behind the node's clock and disk faults, and the mount point of its disk. */
+static int prepare_faults(const struct lab *lab, struct running_node *n, struct error *err)
+{
+	_cleanup_close_ int dir = lab_files__open_dir(n);
+	bool clock, disk;
+	int r;
+
+	if (dir < 0)
+		return err__set(err, dir, "%s: %m", n->dir);
+	find_faults(lab->e, n->spec->name, &clock, &disk);
+	/* LD_PRELOAD is a list, separated by spaces or colons. */
+	if (clock && strpbrk(n->dir, " :"))
+		return err__set(err, -EINVAL, "%s: `clock` needs a path without spaces and colons",
+				n->dir);
+	r = clock ? create_clock_files(n, dir) : 0;
+	if (r)
+		return err__set(err, r, "%s: %m", n->dir);
+	r = disk ? create_disk_page(n) : 0;
+	if (r)
+		return err__set(err, r, "%s: %m", n->dir);
+	if (n->spec->disk_bytes && mkdirat(dir, LAB_DISK, 0755))
+		return err__set(err, -errno, "%s: %m", n->dir);
+	return 0;
+}
+
+int lab__set_clock(struct lab *lab, const char *node, int64_t offset_ns, double drift,
+		   int64_t since_ns)
+{
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
+	/* Write a drift of 0 first, so that the old drift is never used with the new @since_ns. */
+	struct clock_page page = {.offset_ns = offset_ns, .since_ns = since_ns};
+
+	if (!n || n->clock < 0)
+		return -ENOENT;
+	/* If the clock is correct again, this also resets the counter @reads. */
+	if (pwrite(n->clock, &page,
+		   offset_ns || drift != 0 ? offsetof(struct clock_page, reads) : sizeof(page),
+		   0) < 0)
+		return -errno;
+	page.drift_ppb = (int64_t)(drift * NS_PER_S);
+	if (pwrite(n->clock, &page.drift_ppb, sizeof(page.drift_ppb),
+		   offsetof(struct clock_page, drift_ppb)) < 0)
+		return -errno;
+	return 0;
+}
+
+bool lab__clock_was_read(const struct lab *lab, const char *node)
+{
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
+	struct clock_page page;
+
+	return n && n->clock >= 0 && pread(n->clock, &page, sizeof(page), 0) == sizeof(page) &&
+	       page.reads;
+}
+
+static int resize_disk(struct lab *lab, const struct running_node *n, uint64_t bytes)
+{
+	_cleanup_free_ char *path = xasprintf("%s/" LAB_DISK, n->dir);
+
+	return pidns__disk(&lab->pidns, (uint32_t)(n - lab->nodes->v), path, &n->as, bytes);
+}
+
+static int create_disks(struct lab *lab, struct error *err)
+{
+	for (size_t i = 0; i < lab->e->n_nodes; i++) {
+		const struct running_node *n = &lab->nodes->v[i];
+		int r = n->spec->disk_bytes ? resize_disk(lab, n, n->spec->disk_bytes) : 0;
+
+		if (r)
+			return err__set(err, r, "%s: cannot create its disk: %s", n->spec->name,
+					strerror(-r));
+	}
+	return 0;
+}
+
+int lab__fill_disk(struct lab *lab, const char *node, bool full)
+{
+	const struct running_node *n = lab_nodes__find(lab->nodes, node);
+
+	if (!n || !n->spec->disk_bytes)
+		return -ENOENT;
+	return resize_disk(lab, n, full ? 0 : n->spec->disk_bytes);
+}
+
+/* --- creation and teardown -------------------------------------------------------------------- */
+
+static int open_events(struct lab *lab, struct error *err)
+{
+	struct epoll_event ev = {.events = EPOLLIN};
+
+	lab->epoll = epoll_create1(EPOLL_CLOEXEC);
+	lab->event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (lab->epoll < 0 || lab->event < 0 ||
+	    epoll_ctl(lab->epoll, EPOLL_CTL_ADD, lab->pidns.sock, &ev) ||
+	    epoll_ctl(lab->epoll, EPOLL_CTL_ADD, lab->event, &ev))
+		return err__set(err, -errno, "epoll: %s", strerror(errno));
+	return 0;
+}
+
+static int setup(struct lab *lab, struct error *err)
+{
+	int r = lab_nodes__expand_all(lab->nodes, err);
+
+	if (r)
+		return r;
+	r = lab_nodes__find_users(lab->nodes, err);
+	if (r)
+		return r;
+	r = lab_files__create(lab->nodes, err);
+	if (r)
+		return r;
+	for (size_t i = 0; i < lab->e->n_nodes; i++) {
+		r = prepare_faults(lab, &lab->nodes->v[i], err);
+		if (r)
+			return r;
+	}
+	r = lab_network__create(lab->nodes, &lab->bridge_netns, lab->progress, lab->progress_arg,
+				err);
+	if (r)
+		return r;
+	r = pidns__create(&lab->pidns, err);
+	if (r)
+		return r;
+	r = create_disks(lab, err);
+	if (r)
+		return r;
+	return open_events(lab, err);
+}
+
+static void teardown(struct lab *lab, bool keep_files)
+{
+	if (lab->pidns.init > 0) {
+		pidns__terminate(&lab->pidns);
+		wait__for(lab->pidns.init_pidfd, POLLIN, clock__now() + GRACE_NS);
+	}
+	pidns__close(&lab->pidns);
+	safe_close(lab->epoll);
+	safe_close(lab->event);
+	safe_close(lab->bridge_netns);
+	for (size_t i = 0; i < lab->e->n_nodes; i++)
+		safe_close(lab->nodes->v[i].netns);
+	lab_files__remove(lab->nodes, keep_files);
+	lab_nodes__free(lab->nodes);
+	free(lab);
+}
+
+int lab__create(const struct experiment *e, const char *run_dir, lab_progress_fn *progress,
+		void *arg, struct lab **ret, struct error *err)
+{
+	struct lab_nodes *nodes;
+	struct lab *lab;
+	int r = lab_nodes__new(e, run_dir, &nodes, err);
+
+	if (r)
+		return r;
+	lab = xmalloc(sizeof(*lab));
+	*lab = (struct lab){
+		.e = e,
+		.nodes = nodes,
+		.bridge_netns = -1,
+		.pidns = PIDNS_NONE,
+		.epoll = -1,
+		.event = -1,
+		.progress = progress,
+		.progress_arg = arg,
+	};
+	r = setup(lab, err);
+	if (r) {
+		teardown(lab, false);
+		return r;
+	}
+	*ret = lab;
+	return 0;
+}
+
 void lab__destroy(struct lab *lab)
 {
 	if (lab)
-		take_down(lab, true);
+		teardown(lab, true);
+}
+
+/* --- readiness checks ------------------------------------------------------------------------- */
+
+#define ATTEMPT_INTERVAL_NS (20 * NS_PER_MS) /* from the end of one attempt to the next */
+
+enum { REASON_SIZE = 160 };
+
+enum attempt_result { ATTEMPT_PENDING, ATTEMPT_READY, ATTEMPT_FAILED };
+
+struct ready_attempt {
+	struct lab *lab;
+	struct running_node *node;
+	bool running;
+	int64_t deadline_ns;  /* CLOCK_MONOTONIC; the attempt fails if it has no result by then */
+	struct worker worker; /* HTTP */
+	char *shared_reason;  /* HTTP: shared memory in which the worker reports @reason */
+	char reason[REASON_SIZE]; /* why the last attempt failed */
+};
+
+/*
+ * Timeouts of one attempt. A local TCP connection takes microseconds, so the attempt waits for it.
+ * A command has to start a process, perhaps while the host is busy starting the servers.
+ */
+#define TCP_TIMEOUT_NS (20 * NS_PER_MS)
+#define HTTP_TIMEOUT_NS (1 * NS_PER_S)
+#define COMMAND_TIMEOUT_NS (5 * NS_PER_S)
+
+static void attempt__init(struct ready_attempt *a, struct lab *lab, struct running_node *node)
+{
+	*a = (struct ready_attempt){.lab = lab, .node = node};
+	snprintf(a->reason, sizeof(a->reason), "no answer yet");
+}
+
+static enum attempt_result attempt_failed(struct ready_attempt *a, const char *why)
+{
+	snprintf(a->reason, sizeof(a->reason), "%s", why);
+	return ATTEMPT_FAILED;
+}
+
+/* --- readiness by TCP ------------------------------------------------------------------------- */
+
+/* Try the node's address, loopback, and its IPv6 address. */
+static enum attempt_result tcp_poll(struct ready_attempt *a)
+{
+	const struct running_node *n = a->node;
+	const char *const addresses[] = {n->ip, "127.0.0.1", n->has_ip6 ? n->ip6 : NULL};
+	_cleanup_(netns__leave) int old_netns = -1;
+	int r = netns__enter(n->netns, &old_netns);
+
+	for (size_t i = 0; !r && i < ARRAY_SIZE(addresses) && addresses[i]; i++) {
+		_cleanup_close_ int fd = sock__connect(addresses[i], n->spec->ready.port,
+						       clock__now() + TCP_TIMEOUT_NS);
+
+		if (fd >= 0)
+			return ATTEMPT_READY;
+		attempt_failed(a, strerror(-fd));
+	}
+	return r ? attempt_failed(a, strerror(-r)) : ATTEMPT_FAILED;
+}
+
+/* --- readiness by HTTP: a sandboxed worker sends requests until the server is ready ----------- */
+
+enum { BODY_MAX = 1 << 16 }; /* of a response body, which is ignored */
+
+static void http_worker(void *arg)
+{
+	struct ready_attempt *a = arg;
+	struct http h;
+
+	http__init(&h, BODY_MAX);
+	h.any_certificate = true; /* the server is the lab's own */
+	do {
+		int r = http__request(&h, a->node->ready_url, NULL, clock__now() + HTTP_TIMEOUT_NS);
+
+		if (!r && h.status >= 200 && h.status <= 299)
+			return;
+		if (r)
+			snprintf(a->shared_reason, REASON_SIZE, "%s", strerror(-r));
+		else
+			snprintf(a->shared_reason, REASON_SIZE, "HTTP status %ld", h.status);
+	} while (!halt__wait_until(&a->worker.halt, clock__now() + ATTEMPT_INTERVAL_NS));
+}
+
+static int http_start(struct ready_attempt *a, struct error *err)
+{
+	const struct worker_job job = {.netns_fd = a->node->netns, .run = http_worker, .arg = a};
+
+	a->shared_reason = shared__new(REASON_SIZE);
+	return worker__start(&a->worker, &job, err);
+}
+
+static enum attempt_result http_poll(struct ready_attempt *a)
+{
+	char how[32];
+
+	if (worker__has_failed(&a->worker, how, sizeof(how))) {
+		snprintf(a->reason, REASON_SIZE, "the HTTP check has crashed: %s", how);
+		return ATTEMPT_FAILED;
+	}
+	if (wait__for(a->worker.pidfd, POLLIN, 0) > 0)
+		return ATTEMPT_READY;
+	if (*a->shared_reason)
+		memcpy(a->reason, a->shared_reason, REASON_SIZE - 1);
+	return ATTEMPT_PENDING;
+}
+
+static void http_stop(struct ready_attempt *a)
+{
+	worker__join(&a->worker, 0);
+	shared__free(a->shared_reason, REASON_SIZE);
+	a->shared_reason = NULL;
+}
+
+/* --- readiness by command --------------------------------------------------------------------- */
+
+static int command_start(struct ready_attempt *a, struct error *err)
+{
+	struct lab_command *c = &a->node->ready;
+	struct spawn s = {
+		.argv = c->argv,
+		.dir = a->node->dir,
+		.log = c->log,
+		.log_flags = O_TRUNC,
+		.netns = a->node->netns,
+		.as = a->node->as,
+	};
+
+	return run_command(a->lab, &s, c, err);
+}
+
+static enum attempt_result command_poll(struct ready_attempt *a)
+{
+	const struct lab_command *c = &a->node->ready;
+
+	if (c->running)
+		return ATTEMPT_PENDING;
+	exit__describe(c->status, a->reason, sizeof(a->reason));
+	return WIFEXITED(c->status) && !WEXITSTATUS(c->status) ? ATTEMPT_READY : ATTEMPT_FAILED;
+}
+
+static void command_stop(struct ready_attempt *a)
+{
+	struct lab_command *c = &a->node->ready;
+
+	/* The command leads its own session: kill its children too. */
+	if (c->running)
+		pidns__kill_group(&a->lab->pidns, c->ns_pid);
+	c->running = false;
+}
+
+/* --- readiness by an attempt of any kind ------------------------------------------------------ */
+
+/* Returns an error only if retrying cannot help. */
+static int attempt__start(struct ready_attempt *a, struct error *err)
+{
+	int64_t now = clock__now();
+	int r = 0;
+
+	switch (a->node->spec->ready.kind) {
+	case READY_NONE:
+	case READY_TCP:
+		break;
+	case READY_HTTP:
+		a->deadline_ns = INT64_MAX; /* each request has HTTP_TIMEOUT_NS */
+		r = http_start(a, err);
+		break;
+	case READY_COMMAND:
+		a->deadline_ns = now + COMMAND_TIMEOUT_NS;
+		r = command_start(a, err);
+		break;
+	}
+	a->running = !r;
+	return r;
+}
+
+static enum attempt_result poll_kind(struct ready_attempt *a)
+{
+	switch (a->node->spec->ready.kind) {
+	case READY_TCP:
+		return tcp_poll(a);
+	case READY_HTTP:
+		return http_poll(a);
+	case READY_COMMAND:
+		return command_poll(a);
+	default:
+		return ATTEMPT_READY;
+	}
+}
+
+static void attempt__abort(struct ready_attempt *a)
+{
+	http_stop(a);
+	command_stop(a);
+	a->running = false;
+}
+
+/* Any result except ATTEMPT_PENDING ends the attempt. */
+static enum attempt_result attempt__poll(struct ready_attempt *a)
+{
+	enum attempt_result r = poll_kind(a);
+
+	if (r == ATTEMPT_PENDING && clock__now() >= a->deadline_ns)
+		r = attempt_failed(a, "no answer");
+	if (r != ATTEMPT_PENDING)
+		attempt__abort(a);
+	return r;
+}
+
+#define READY_TIMEOUT_NS (10 * NS_PER_S)
+/* How often /proc is searched for daemons. */
+#define SCAN_INTERVAL_NS (200 * NS_PER_MS)
+
+struct node_readiness {
+	struct ready_attempt attempt;
+	bool ready;
+	bool alive; /* according to the last scan of /proc */
+	int64_t deadline_ns, next_ns;
+};
+
+struct readiness_wait {
+	struct lab *lab;
+	struct node_readiness *v; /* one for each node */
+	size_t n;
+	size_t n_ready;
+	struct pollfd *fds; /* one for each node, and the socket to the init */
+	int64_t next_scan_ns, next_rotation_ns;
+};
+
+static void readiness_wait__reset(struct readiness_wait *w)
+{
+	for (size_t i = 0; w->v && i < w->n; i++)
+		attempt__abort(&w->v[i].attempt);
+	free(w->v);
+	free(w->fds);
+}
+
+static void readiness_wait__init(struct readiness_wait *w, struct lab *lab)
+{
+	int64_t now = clock__now();
+
+	*w = (struct readiness_wait){.lab = lab, .n = lab->e->n_nodes};
+	w->v = xcalloc(w->n + 1, sizeof(*w->v));
+	w->fds = xcalloc(w->n + 1, sizeof(*w->fds));
+	for (size_t i = 0; i < w->n; i++) {
+		int64_t within = lab->nodes->v[i].spec->ready.within_ns;
+
+		w->v[i].next_ns = now;
+		w->v[i].deadline_ns = now + (within > 0 ? within : READY_TIMEOUT_NS);
+		attempt__init(&w->v[i].attempt, lab, &lab->nodes->v[i]);
+	}
+}
+
+/*
+ * --- commands that have exited -----------------------------------------------------------------
+ */
+
+static int early_exit_error(const struct running_node *n, const struct lab_command *c, int status,
+			    struct error *err)
+{
+	char how[96], tail[640];
+
+	exit__describe(status, how, sizeof(how));
+	lab_log__tail(c->log, 5, "\n  ", tail, sizeof(tail));
+	return err__set(err, -ECHILD, "%s: `%.160s` %s%s before the node was ready; %s %s%s%s",
+			n->spec->name, c->text, WIFSIGNALED(status) ? "was " : "ended with ", how,
+			*tail ? "see" : "nothing in", c->log, *tail ? ":" : "", tail);
+}
+
+/*
+ * A command that has failed is an error. One that exited with status 0 has done its work or left a
+ * daemon behind. If no command of the node is running any more, *@ret_idle is the last of those,
+ * and otherwise NULL.
+ */
+static int check_commands(const struct running_node *n, const struct lab_command **ret_idle,
+			  struct error *err)
+{
+	const struct lab_command *ended = NULL;
+	bool running = false;
+
+	for (size_t k = 0; k < n->spec->n_run; k++) {
+		const struct lab_command *c = &n->commands[k];
+
+		running = running || c->running;
+		if (c->running || !c->pid)
+			continue;
+		if (!WIFEXITED(c->status) || WEXITSTATUS(c->status))
+			return early_exit_error(n, c, c->status, err);
+		ended = c;
+	}
+	*ret_idle = running ? NULL : ended;
+	return 0;
+}
+
+static void mark_alive(pid_t pid, int pidfd, const struct netns_id *netns, void *arg)
+{
+	struct readiness_wait *w = arg;
+
+	(void)pidfd;
+	/* The command that checks whether a node is ready is not a server. */
+	for (size_t i = 0; i < w->n; i++)
+		if (w->v[i].attempt.node->ready.running && w->v[i].attempt.node->ready.pid == pid)
+			return;
+	for (size_t i = 0; i < w->n; i++)
+		if (netns_id__equal(&w->v[i].attempt.node->id, netns))
+			w->v[i].alive = true;
+}
+
+/* Check the commands of all nodes that are not ready. */
+static int check_all_commands(struct readiness_wait *w, struct error *err)
+{
+	int64_t now = clock__now();
+	bool scanned = false;
+
+	for (size_t i = 0; i < w->n; i++) {
+		const struct lab_command *idle = NULL;
+		int r;
+
+		if (w->v[i].ready)
+			continue;
+		r = check_commands(w->v[i].attempt.node, &idle, err);
+		if (r)
+			return r;
+		/* Without a readiness check a node may have no server. */
+		if (w->v[i].attempt.node->spec->ready.kind == READY_NONE)
+			continue;
+		if (!idle || (!scanned && now < w->next_scan_ns))
+			continue;
+		if (!scanned) {
+			for (size_t k = 0; k < w->n; k++)
+				w->v[k].alive = false;
+			scanned = !procs__each(&w->lab->pidns, mark_alive, w);
+			w->next_scan_ns = now + SCAN_INTERVAL_NS;
+		}
+		if (scanned && !w->v[i].alive)
+			return early_exit_error(w->v[i].attempt.node, idle, 0, err);
+	}
+	return 0;
+}
+
+/* --- nodes ------------------------------------------------------------------------------------ */
+
+static int timeout_error(const struct node_readiness *w, struct error *err)
+{
+	const struct ready *ready = &w->attempt.node->spec->ready;
+	const struct lab_command *c =
+		w->attempt.node->spec->n_run ? &w->attempt.node->commands[0] : NULL;
+	char limit[32], what[300], tail[500] = "";
+
+	if (ready->kind == READY_TCP)
+		snprintf(what, sizeof(what), "TCP port %u", ready->port);
+	else if (ready->kind == READY_HTTP)
+		snprintf(what, sizeof(what), "%s", w->attempt.node->ready_url);
+	else
+		snprintf(what, sizeof(what), "`%s`", w->attempt.node->ready.text);
+	units__format_duration(ready->within_ns > 0 ? ready->within_ns : READY_TIMEOUT_NS, limit,
+			       sizeof(limit));
+	if (ready->kind == READY_COMMAND)
+		lab_log__tail(w->attempt.node->ready.log, 5, "\n  ", tail, sizeof(tail));
+	if (!*tail && c)
+		lab_log__tail(c->log, 5, "\n  ", tail, sizeof(tail));
+	else
+		c = &w->attempt.node->ready;
+	return err__set(err, -ETIMEDOUT, "%s: not ready within %s: %s: %s%s%s%s%s",
+			w->attempt.node->spec->name, limit, what, w->attempt.reason,
+			*tail ? "; see " : "", *tail ? c->log : "", *tail ? ":" : "", tail);
+}
+
+/* Advance one node. Returns 1 if it has become ready, 0 if not, or a negative errno. */
+static int step(struct node_readiness *w, struct error *err)
+{
+	int64_t now = clock__now();
+	struct error why = {0};
+	int r;
+
+	if (!w->attempt.running && now >= w->next_ns && now < w->deadline_ns) {
+		r = attempt__start(&w->attempt, &why);
+		if (r)
+			return err__set(err, r, "%s: ready: %s", w->attempt.node->spec->name,
+					why.msg);
+	}
+	if (w->attempt.running) {
+		enum attempt_result result = attempt__poll(&w->attempt);
+
+		if (result == ATTEMPT_READY)
+			return 1;
+		if (result == ATTEMPT_FAILED)
+			w->next_ns = clock__now() + ATTEMPT_INTERVAL_NS;
+	}
+	return now >= w->deadline_ns ? timeout_error(w, err) : 0;
+}
+
+static int step_all(struct readiness_wait *w, void (*on_ready)(const char *node, void *arg),
+		    void *arg, struct error *err)
+{
+	for (size_t i = 0; i < w->n; i++) {
+		int r;
+
+		if (w->v[i].ready)
+			continue;
+		r = step(&w->v[i], err);
+		if (r < 0)
+			return r;
+		if (!r)
+			continue;
+		w->v[i].ready = true;
+		w->n_ready++;
+		if (on_ready)
+			on_ready(w->v[i].attempt.node->spec->name, arg);
+	}
+	return 0;
+}
+
+/* Wait for an event of an attempt, or until the next attempt is due. */
+static void readiness_wait__sleep(struct readiness_wait *w)
+{
+	for (size_t i = 0; i < w->n; i++) {
+		const struct worker *worker = &w->v[i].attempt.worker;
+
+		w->fds[i] =
+			(struct pollfd){.fd = worker->pid ? worker->pidfd : -1, .events = POLLIN};
+	}
+	w->fds[w->n] =
+		(struct pollfd){.fd = w->lab->lost ? -1 : w->lab->pidns.sock, .events = POLLIN};
+	poll(w->fds, w->n + 1, (int)(ATTEMPT_INTERVAL_NS / NS_PER_MS));
+}
+
+int lab__wait_ready(struct lab *lab, const volatile int *stop,
+		    void (*on_ready)(const char *node, void *arg), void *arg, struct error *err)
+{
+	_cleanup_(readiness_wait__reset) struct readiness_wait w = {0};
+	const struct lab_command *idle;
+	int r;
+
+	readiness_wait__init(&w, lab);
+	for (;;) {
+		collect_exits(lab);
+		r = check_all_commands(&w, err);
+		if (r)
+			return r;
+		r = step_all(&w, on_ready, arg, err);
+		if (r)
+			return r;
+		if (w.n_ready == w.n)
+			break;
+		readiness_wait__sleep(&w);
+		if (clock__now() >= w.next_rotation_ns) {
+			w.next_rotation_ns = clock__now() + NS_PER_S;
+			lab__rotate_logs(lab);
+		}
+		if (stop && *stop)
+			return err__set(err, -EINTR, "interrupted while the lab started");
+	}
+	/*
+	 * Check again: another process may have responded on a port that the server could not bind.
+	 */
+	collect_exits(lab);
+	for (size_t i = 0; i < w.n; i++) {
+		r = check_commands(w.v[i].attempt.node, &idle, err);
+		if (r)
+			return r;
+	}
+	lab->ready = true;
+	return 0;
 }

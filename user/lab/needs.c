@@ -1,28 +1,29 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* needs.c: are the programs of a lab installed? */
-#include "lab/internal.h"
-#include "lib/array.h"
-#include "lib/text.h"
-#include "lib/str/argv.h"
+#include "lab/lab.h"
 
+#include "lab/nodes.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
+#include "lib/str/argv.h"
+#include "lib/text.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
-struct missing {
+struct missing_program {
 	char *program;
 	const char *node;  /* the last one that needs it */
 	struct text nodes; /* "n1, n2" */
 };
 
-struct all_missing {
-	struct missing *v;
+struct missing_programs {
+	struct missing_program *v;
 	size_t n;
 };
 
-static void cleanup_missing(struct all_missing *m)
+static void cleanup_missing(struct missing_programs *m)
 {
 	for (size_t i = 0; i < m->n; i++) {
 		free(m->v[i].program);
@@ -56,9 +57,9 @@ bool program__is_installed(const char *program)
 	return false;
 }
 
-static void check_program(struct all_missing *all, const char *node, const char *program)
+static void check_program(struct missing_programs *all, const char *node, const char *program)
 {
-	struct missing *m = all->v;
+	struct missing_program *m = all->v;
 
 	if (program__is_installed(program))
 		return;
@@ -74,20 +75,20 @@ static void check_program(struct all_missing *all, const char *node, const char 
 	m->node = node;
 }
 
-/* Check the first word of @line, unless it depends on a shell or on a variable. */
-static void check_command(struct all_missing *m, const struct lab_node *n, const char *line)
+/* Check the program of @line, unless it depends on a shell or on a variable. */
+static void check_command(struct missing_programs *m, const struct lab_node *n, const char *line)
 {
-	_cleanup_free_ char **words = NULL;
+	_cleanup_free_ char **argv = NULL;
 
-	if (n->sh || argv__split(line, &words) <= 0 || strchr(words[0], '$'))
+	if (n->sh || argv__split(line, &argv) <= 0 || strchr(argv[0], '$'))
 		return;
 	/* It is relative to the node's directory, which does not exist yet. */
-	if (words[0][0] != '/' && strchr(words[0], '/'))
+	if (argv[0][0] != '/' && strchr(argv[0], '/'))
 		return;
-	check_program(m, n->name, words[0]);
+	check_program(m, n->name, argv[0]);
 }
 
-static void check_node(struct all_missing *m, const struct lab_node *n)
+static void check_node(struct missing_programs *m, const struct lab_node *n)
 {
 	for (size_t i = 0; i < n->n_needs; i++)
 		check_program(m, n->name, n->needs[i].program);
@@ -107,12 +108,13 @@ static const char *package_of(const struct experiment *e, const char *program)
 	return NULL;
 }
 
-static int say_missing(const struct experiment *e, const struct all_missing *all, struct error *err)
+static int missing_error(const struct experiment *e, const struct missing_programs *all,
+			 struct error *err)
 {
 	char buf[sizeof(err->msg)];
 	struct text t = text__in(buf, sizeof(buf));
 
-	for (const struct missing *m = all->v; m < all->v + all->n; m++) {
+	for (const struct missing_program *m = all->v; m < all->v + all->n; m++) {
 		const char *package = package_of(e, m->program);
 
 		text__add(&t, "%s%s: %s is not %s%s", t.n ? "\n" : "", m->nodes.v, m->program,
@@ -124,21 +126,21 @@ static int say_missing(const struct experiment *e, const struct all_missing *all
 
 int lab__check(const struct experiment *e, struct error *err)
 {
-	_cleanup_(cleanup_missing) struct all_missing m = {0};
-	struct lab *lab = NULL;
+	_cleanup_(cleanup_missing) struct missing_programs m = {0};
+	_cleanup_(cleanup_lab_nodes) struct lab_nodes *nodes = NULL;
 	int r;
 
 	/* Check names and quotes first: installing a package does not correct them. */
-	r = lab__name(e, "", &lab, err);
-	if (!r)
-		r = lab__expand_all(lab, err);
-	for (size_t i = 0; !r && i < e->n_nodes; i++)
+	r = lab_nodes__new(e, "", &nodes, err);
+	if (r)
+		return r;
+	r = lab_nodes__expand_all(nodes, err);
+	if (r)
+		return r;
+	for (size_t i = 0; i < e->n_nodes; i++)
 		check_node(&m, &e->nodes[i]);
-	if (!r && m.n)
-		r = say_missing(e, &m, err);
+	if (m.n)
+		return missing_error(e, &m, err);
 	/* Check users last, because they may come with a package. */
-	if (!r)
-		r = lab__find_users(lab, err);
-	lab__free(lab);
-	return r;
+	return lab_nodes__find_users(nodes, err);
 }

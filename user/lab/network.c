@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * network.c: the network namespaces of a lab, and the bridge that connects them. A thread that
- * makes a namespace also enters it. So another thread does this, and the caller stays in its
- * namespace.
- */
-#include "lab/internal.h"
-#include "lib/os/rtnl.h"
+#include "lab/network.h"
 
 #include "lib/cleanup.h"
+#include "lib/os/rtnl.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -59,7 +54,7 @@ static void set_sysctls(const struct sysctl *s, size_t n)
 	}
 }
 
-/* A new network namespace with lo up. Returns a descriptor of it. */
+/* Create a network namespace with lo up, and return its descriptor. */
 static int new_netns(const struct sysctl *sysctls, size_t n, struct error *err)
 {
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
@@ -68,20 +63,26 @@ static int new_netns(const struct sysctl *sysctls, size_t n, struct error *err)
 	int r;
 
 	if (fd < 0)
-		return err__set(err, fd, "cannot make a network namespace: %s%s", strerror(-fd),
+		return err__set(err, fd, "cannot create a network namespace: %s%s", strerror(-fd),
 				fd == -EPERM ? " (root is needed)" : "");
 	r = netns__enter(fd, &old);
-	if (!r) {
-		set_sysctls(sysctls, n);
-		r = netlink__open(NETLINK_ROUTE, &nl) ?: rtnl__up(nl, LO_IFINDEX);
-	}
-	return r ? err__set(err, r, "cannot bring lo up: %s", strerror(-r)) : TAKE_FD(fd);
+	if (r)
+		return err__set(err, r, "cannot enter a new network namespace: %m");
+	set_sysctls(sysctls, n);
+	r = netlink__open(NETLINK_ROUTE, &nl);
+	if (r)
+		return err__set(err, r, "cannot open a netlink socket: %m");
+	r = rtnl__up(nl, LO_IFINDEX);
+	if (r)
+		return err__set(err, r, "cannot bring lo up: %m");
+	return TAKE_FD(fd);
 }
 
-static int make_namespaces(struct lab *lab, struct error *err)
+static int create_namespaces(struct lab_nodes *nodes, lab_progress_fn *progress, void *arg,
+			     struct error *err)
 {
-	for (size_t i = 0; i < lab->e->n_nodes; i++) {
-		struct running_node *n = &lab->nodes[i];
+	for (size_t i = 0; i < nodes->e->n_nodes; i++) {
+		struct running_node *n = &nodes->v[i];
 		int r = new_netns(node_sysctls, ARRAY_SIZE(node_sysctls), err);
 
 		if (r < 0)
@@ -91,22 +92,35 @@ static int make_namespaces(struct lab *lab, struct error *err)
 		if (r)
 			return err__set(err, r, "%s: network namespace: %s", n->spec->name,
 					strerror(-r));
-		lab__tell(lab, "network namespaces are made", i + 1);
+		if (progress)
+			progress(arg, "network namespaces are made", i + 1, nodes->e->n_nodes);
 	}
-	lab->bridge_netns = new_netns(bridge_sysctls, ARRAY_SIZE(bridge_sysctls), err);
-	return lab->bridge_netns < 0 ? lab->bridge_netns : 0;
+	return 0;
 }
 
-static int make_links(struct lab *lab, struct error *err)
+/* Returns the bridge's ifindex, and a socket in its namespace. */
+static int create_bridge(int netns, struct mnl_socket **nl)
+{
+	int r = rtnl__open(netns, nl);
+
+	if (r)
+		return r;
+	r = rtnl__add_bridge(*nl, "br0");
+	if (r)
+		return r;
+	return rtnl__ifindex(*nl, "br0");
+}
+
+static int create_links(struct lab_nodes *nodes, int bridge_netns, lab_progress_fn *progress,
+			void *arg, struct error *err)
 {
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
-	int bridge = rtnl__open(lab->bridge_netns, &nl)
-			     ?: rtnl__add_bridge(nl, "br0") ?: rtnl__ifindex(nl, "br0");
+	int bridge = create_bridge(bridge_netns, &nl);
 
 	if (bridge < 0)
-		return err__set(err, bridge, "cannot make a bridge: %s%s", strerror(-bridge),
+		return err__set(err, bridge, "cannot create a bridge: %s%s", strerror(-bridge),
 				bridge == -EOPNOTSUPP ? " (kernel module bridge)" : "");
-	for (size_t i = 0; i < lab->e->n_nodes; i++) {
+	for (size_t i = 0; i < nodes->e->n_nodes; i++) {
 		/* Locally administered, the same in each run: 02:00 and the IPv4 address. */
 		uint8_t mac[6] = {0x02, 0x00, 10, 99, 0, (uint8_t)(i + 1)};
 		char port[32]; /* "port254" */
@@ -115,12 +129,13 @@ static int make_links(struct lab *lab, struct error *err)
 		int r;
 
 		snprintf(port, sizeof(port), "port%zu", i + 1);
-		r = rtnl__add_veth(nl, &here, &there, lab->nodes[i].netns);
+		r = rtnl__add_veth(nl, &here, &there, nodes->v[i].netns);
 		if (r)
-			return err__set(err, r, "%s: cannot make a veth pair: %s%s",
-					lab->nodes[i].spec->name, strerror(-r),
+			return err__set(err, r, "%s: cannot create a veth pair: %s%s",
+					nodes->v[i].spec->name, strerror(-r),
 					r == -EOPNOTSUPP ? " (kernel module veth)" : "");
-		lab__tell(lab, "nodes are connected", i + 1);
+		if (progress)
+			progress(arg, "nodes are connected", i + 1, nodes->e->n_nodes);
 	}
 	return 0;
 }
@@ -130,27 +145,42 @@ static int configure_node(const struct running_node *n)
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
 	struct in6_addr ip6;
 	struct in_addr ip;
-	int eth0 = rtnl__open(n->netns, &nl) ?: rtnl__ifindex(nl, "eth0");
+	int eth0, r = rtnl__open(n->netns, &nl);
 
+	if (r)
+		return r;
+	eth0 = rtnl__ifindex(nl, "eth0");
 	if (eth0 < 0)
 		return eth0;
 	inet_pton(AF_INET, n->ip, &ip);
 	inet_pton(AF_INET6, n->ip6, &ip6);
-	return rtnl__up(nl, eth0) ?: rtnl__add_address(nl, eth0, AF_INET, &ip, 24)
-		?: n->has_ip6 ? rtnl__add_address(nl, eth0, AF_INET6, &ip6, 64) : 0;
+	r = rtnl__up(nl, eth0);
+	if (r)
+		return r;
+	r = rtnl__add_address(nl, eth0, AF_INET, &ip, 24);
+	if (r)
+		return r;
+	return n->has_ip6 ? rtnl__add_address(nl, eth0, AF_INET6, &ip6, 64) : 0;
 }
 
-int lab__make_network(struct lab *lab, struct error *err)
+int lab_network__create(struct lab_nodes *nodes, int *bridge_netns, lab_progress_fn *progress,
+			void *arg, struct error *err)
 {
-	int r = make_namespaces(lab, err);
+	int r = create_namespaces(nodes, progress, arg, err);
 
-	if (!r)
-		r = make_links(lab, err);
-	for (size_t i = 0; !r && i < lab->e->n_nodes; i++) {
-		r = configure_node(&lab->nodes[i]);
+	if (r)
+		return r;
+	*bridge_netns = new_netns(bridge_sysctls, ARRAY_SIZE(bridge_sysctls), err);
+	if (*bridge_netns < 0)
+		return *bridge_netns;
+	r = create_links(nodes, *bridge_netns, progress, arg, err);
+	if (r)
+		return r;
+	for (size_t i = 0; i < nodes->e->n_nodes; i++) {
+		r = configure_node(&nodes->v[i]);
 		if (r)
-			err__set(err, r, "%s: cannot configure eth0: %s", lab->nodes[i].spec->name,
-				 strerror(-r));
+			return err__set(err, r, "%s: cannot configure eth0: %m",
+					nodes->v[i].spec->name);
 	}
-	return r;
+	return 0;
 }

@@ -27,7 +27,7 @@ static bool ns_of(int proc, pid_t pid, const char *kind, struct netns_id *ret)
 	return true;
 }
 
-static void look_at(int proc, pid_t pid, const struct pidns *ns, procs_fn *fn, void *arg)
+static void visit(int proc, pid_t pid, const struct pidns *ns, procs_fn *fn, void *arg)
 {
 	_cleanup_close_ int pidfd = -1;
 	struct netns_id id;
@@ -53,7 +53,7 @@ int procs__each(const struct pidns *ns, procs_fn *fn, void *arg)
 		return -errno;
 	while ((d = readdir(dir)))
 		if (isdigit((unsigned char)d->d_name[0]))
-			look_at(dirfd(dir), (pid_t)strtol(d->d_name, NULL, 10), ns, fn, arg);
+			visit(dirfd(dir), (pid_t)strtol(d->d_name, NULL, 10), ns, fn, arg);
 	return 0;
 }
 
@@ -66,7 +66,7 @@ bool procs__is_alive(pid_t pid)
 	return !access(path, F_OK);
 }
 
-static bool is_called(pid_t pid, const char *comm)
+static bool has_comm(pid_t pid, const char *comm)
 {
 	_cleanup_free_ char *path = xasprintf("/proc/%d/comm", pid), *now = NULL;
 	size_t len;
@@ -78,7 +78,7 @@ static bool is_called(pid_t pid, const char *comm)
 	return !strncmp(now, comm, TASK_COMM_LEN - 1);
 }
 
-struct killing {
+struct kill_state {
 	const struct netns_id *netns;
 	const char *comm;
 	int sig;
@@ -88,14 +88,14 @@ struct killing {
 
 static void kill_one(pid_t pid, int pidfd, const struct netns_id *netns, void *arg)
 {
-	struct killing *k = arg;
+	struct kill_state *k = arg;
 
 	if (!netns_id__equal(netns, k->netns))
 		return;
 	for (size_t i = 0; i < k->n_seen; i++)
 		if (k->seen[i] == pid)
 			return;
-	if ((k->comm && !is_called(pid, k->comm)) || pidfd_send_signal(pidfd, k->sig, NULL, 0))
+	if ((k->comm && !has_comm(pid, k->comm)) || pidfd_send_signal(pidfd, k->sig, NULL, 0))
 		return;
 	*ARRAY_ADD(k->seen, k->n_seen) = pid;
 	k->n_new++;
@@ -103,7 +103,7 @@ static void kill_one(pid_t pid, int pidfd, const struct netns_id *netns, void *a
 
 int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig)
 {
-	struct killing k = {.netns = netns, .comm = comm, .sig = sig};
+	struct kill_state k = {.netns = netns, .comm = comm, .sig = sig};
 	/* A process may have forked after /proc was read, and before it was killed. */
 	int rounds = sig == SIGKILL || sig == SIGSTOP ? 10 : 1, r = 0;
 

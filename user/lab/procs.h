@@ -10,20 +10,20 @@
 #include "lab/spawn.h"
 
 /*
- * Call @fn for each process in the pid namespace @ns, except its init, with a pidfd (borrowed) and
- * its network namespace. 0 or negative errno of /proc.
+ * Call @fn for each process in the pid namespace @ns except its init, with a borrowed pidfd and its
+ * network namespace. Returns 0, or a negative errno if /proc cannot be read.
  */
 typedef void procs_fn(pid_t pid, int pidfd, const struct netns_id *netns, void *arg);
 int procs__each(const struct pidns *ns, procs_fn *fn, void *arg);
 
 /*
- * Send @sig to each process in the network namespace @netns; SIGKILL and SIGSTOP also to those that
- * are forked meanwhile. @comm: only to those with this name; NULL: all. Returns the number of
- * processes, or negative errno.
+ * Send @sig to each process in the network namespace @netns, or only to those named @comm unless it
+ * is NULL. SIGKILL and SIGSTOP also reach those that are forked meanwhile. Returns the number of
+ * processes, or a negative errno.
  */
 int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char *comm, int sig);
 
-/* Is the process @pid there, and not a zombie? */
+/* Does the process @pid exist, other than as a zombie? */
 bool procs__is_alive(pid_t pid);
 
 #endif

@@ -2,7 +2,7 @@
 #include "lab/spawn.h"
 
 #include "lab/init.h"
-#include "lab/internal.h"
+#include "lab/logs.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
@@ -20,7 +20,7 @@
 
 /* ---- the pid namespace and its init ---- */
 
-/* Time for the kernel to end all processes after SIGKILL. */
+/* How long the kernel gets to terminate all processes after SIGKILL. */
 #define KILL_NS (5 * NS_PER_S)
 
 static int start_init(struct pidns *ns)
@@ -31,7 +31,7 @@ static int start_init(struct pidns *ns)
 
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, pair))
 		return -errno;
-	ns->line = pair[0];
+	ns->sock = pair[0];
 	/* It must not have the number of a standard stream, which the init replaces. */
 	theirs = fcntl(pair[1], F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
 	safe_close(pair[1]);
@@ -58,11 +58,15 @@ static int start_init(struct pidns *ns)
 
 static int open_pidns(struct pidns *ns)
 {
+	int r = start_init(ns);
+
+	if (r)
+		return r;
 	ns->init_pidfd = pidfd_open(ns->init, 0);
 	if (ns->init_pidfd < 0)
 		return -errno;
-	/* The init tells its pid namespace, because it does not let others read its /proc files. */
-	return TEMP_FAILURE_RETRY(recv(ns->line, &ns->id, sizeof(ns->id), 0)) == sizeof(ns->id)
+	/* The init reports its pid namespace, because others may not read its /proc files. */
+	return TEMP_FAILURE_RETRY(recv(ns->sock, &ns->id, sizeof(ns->id), 0)) == sizeof(ns->id)
 		       ? 0
 		       : -ESRCH;
 }
@@ -70,40 +74,38 @@ static int open_pidns(struct pidns *ns)
 int pidns__create(struct pidns *ret, struct error *err)
 {
 	struct pidns ns = PIDNS_NONE;
-	int r = start_init(&ns);
+	int r = open_pidns(&ns);
 
-	if (!r)
-		r = open_pidns(&ns);
 	if (r) {
 		pidns__close(&ns);
 		*ret = PIDNS_NONE;
-		return err__set(err, r, "cannot make a pid namespace: %s", strerror(-r));
+		return err__set(err, r, "cannot create a pid namespace: %s", strerror(-r));
 	}
 	*ret = ns;
 	return 0;
 }
 
-static void ask(const struct pidns *ns, enum init_verb verb, pid_t group)
+static void send_op(const struct pidns *ns, enum init_op op, pid_t group)
 {
-	const struct init_request req = {.verb = verb, .group = group};
+	const struct init_request req = {.op = op, .group = group};
 
-	if (ns->line >= 0)
-		(void)!send(ns->line, &req, sizeof(req), MSG_NOSIGNAL | MSG_DONTWAIT);
+	if (ns->sock >= 0)
+		(void)!send(ns->sock, &req, sizeof(req), MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
 void pidns__terminate(const struct pidns *ns)
 {
-	ask(ns, INIT_TERMINATE, 0);
+	send_op(ns, INIT_TERMINATE, 0);
 }
 
-void pidns__kill_group(const struct pidns *ns, pid_t inner)
+void pidns__kill_group(const struct pidns *ns, pid_t ns_pid)
 {
-	ask(ns, INIT_KILL_GROUP, inner);
+	send_op(ns, INIT_KILL_GROUP, ns_pid);
 }
 
 int pidns__next_exit(const struct pidns *ns, struct pidns_exit *ret)
 {
-	ssize_t n = TEMP_FAILURE_RETRY(recv(ns->line, ret, sizeof(*ret), MSG_DONTWAIT));
+	ssize_t n = TEMP_FAILURE_RETRY(recv(ns->sock, ret, sizeof(*ret), MSG_DONTWAIT));
 
 	if (n == sizeof(*ret))
 		return 1;
@@ -113,31 +115,31 @@ int pidns__next_exit(const struct pidns *ns, struct pidns_exit *ret)
 void pidns__close(struct pidns *ns)
 {
 	/*
-	 * The init is our child, so its pid stays valid until we reap it. The kernel ends its
+	 * The init is our child, so its pid stays valid until we reap it. The kernel terminates its
 	 * children first. The wait is bounded, because a process may be blocked in the kernel.
 	 */
 	if (ns->init > 0 && !kill(ns->init, SIGKILL) &&
 	    (ns->init_pidfd < 0 || wait__for(ns->init_pidfd, POLLIN, clock__now() + KILL_NS) > 0))
 		TEMP_FAILURE_RETRY(waitpid(ns->init, NULL, 0));
 	safe_close(ns->init_pidfd);
-	safe_close(ns->line);
+	safe_close(ns->sock);
 	*ns = PIDNS_NONE;
 }
 
 /* ---- commands ---- */
 
 static const char *const step_names[] = {
-	[BIRTH_FORK] = "cannot fork",
-	[BIRTH_NETNS] = "cannot enter its network namespace",
-	[BIRTH_USER] = "cannot become its user",
-	[BIRTH_DIR] = "cannot enter its directory",
-	[BIRTH_EXEC] = "cannot execute",
-	[BIRTH_DISK] = "cannot change the disk",
-	[BIRTH_FAILING] = "cannot let its disk fail (seccomp)",
+	[SPAWN_FORK] = "cannot fork",
+	[SPAWN_NETNS] = "cannot enter its network namespace",
+	[SPAWN_USER] = "cannot become its user",
+	[SPAWN_DIR] = "cannot enter its directory",
+	[SPAWN_EXEC] = "cannot execute",
+	[SPAWN_DISK] = "cannot change the disk",
+	[SPAWN_SECCOMP] = "cannot install the seccomp filter for its disk",
 };
 
-/* A request to start @s, on the heap. */
-static int make_request(const struct spawn *s, struct init_request **ret, size_t *ret_len)
+/* Allocate a request to start @s. */
+static int build_request(const struct spawn *s, struct init_request **ret, size_t *ret_len)
 {
 	size_t len = strlen(s->dir) + 1;
 	struct init_request *req;
@@ -149,11 +151,11 @@ static int make_request(const struct spawn *s, struct init_request **ret, size_t
 	for (; s->argv[n]; n++)
 		len += strlen(s->argv[n]) + 1;
 	n += n_environment;
-	if (n > INIT_WORDS_MAX || len >= INIT_TEXT_MAX)
+	if (n > INIT_STRINGS_MAX || len >= INIT_TEXT_MAX)
 		return -E2BIG;
 	req = xcalloc(1, sizeof(*req) + len);
-	*req = (struct init_request){.verb = INIT_START,
-				     .n_words = n,
+	*req = (struct init_request){.op = INIT_START,
+				     .n_strings = n,
 				     .n_environment = n_environment,
 				     .disk_may_fail = s->disk > 0,
 				     .as = s->as};
@@ -167,7 +169,7 @@ static int make_request(const struct spawn *s, struct init_request **ret, size_t
 	return 0;
 }
 
-int init__send(int line, struct init_request *req, size_t len, const int fds[INIT_FDS])
+int init__send(int sock, struct init_request *req, size_t len, const int fds[INIT_FDS])
 {
 	char control[CMSG_SPACE(INIT_FDS * sizeof(int))] __attribute__((aligned(8))) = {0};
 	struct iovec iov = {.iov_base = req, .iov_len = len};
@@ -181,11 +183,11 @@ int init__send(int line, struct init_request *req, size_t len, const int fds[INI
 	c->cmsg_type = SCM_RIGHTS;
 	c->cmsg_len = CMSG_LEN(INIT_FDS * sizeof(int));
 	memcpy(CMSG_DATA(c), fds, INIT_FDS * sizeof(int));
-	return TEMP_FAILURE_RETRY(sendmsg(line, &msg, MSG_NOSIGNAL)) < 0 ? -errno : 0;
+	return TEMP_FAILURE_RETRY(sendmsg(sock, &msg, MSG_NOSIGNAL)) < 0 ? -errno : 0;
 }
 
-/* The next message and the sender's pid as we see it; false at the end. */
-static bool hear(int fd, struct birth *ret, pid_t *ret_pid)
+/* Receive the next status and the sender's pid in our namespace. Returns false at EOF. */
+static bool receive_status(int fd, struct spawn_status *ret, pid_t *ret_pid)
 {
 	char control[CMSG_SPACE(sizeof(struct ucred))] __attribute__((aligned(8)));
 	struct iovec iov = {.iov_base = ret, .iov_len = sizeof(*ret)};
@@ -206,31 +208,31 @@ static bool hear(int fd, struct birth *ret, pid_t *ret_pid)
 }
 
 /* Wait until the program starts. Returns 0, or the error that prevented it. */
-static int hear_birth(int fd, const char *program, pid_t *ret_pid, pid_t *ret_inner,
-		      struct error *err)
+static int wait_for_exec(int fd, const char *program, pid_t *ret_pid, pid_t *ret_ns_pid,
+			 struct error *err)
 {
-	struct birth born = {0}, bad;
+	struct spawn_status first = {0}, bad;
 	pid_t pid = 0, other;
 
-	if (!hear(fd, &born, &pid))
-		return err__set(err, -ESRCH, "%s: died before it began", program);
-	if (born.step == BIRTH_THERE && !hear(fd, &bad, &other)) {
+	if (!receive_status(fd, &first, &pid))
+		return err__set(err, -ESRCH, "%s: died before it started", program);
+	if (first.step == SPAWN_STARTED && !receive_status(fd, &bad, &other)) {
 		*ret_pid = pid;
-		*ret_inner = born.inner;
+		*ret_ns_pid = first.ns_pid;
 		return 0;
 	}
-	if (born.step != BIRTH_THERE)
-		bad = born;
+	if (first.step != SPAWN_STARTED)
+		bad = first;
 	return err__set(err, -bad.code, "%s: %s: %s", program, step_names[bad.step],
 			strerror(bad.code));
 }
 
 /*
- * Send @req to the init, with @fds; -1 stands for the other end of *@ret_answer, a socket on which
- * the answer comes. The init always expects all descriptors.
+ * Send @req and @fds to the init. Each -1 in @fds is replaced with the peer of *@ret_reply, the
+ * socket on which the reply arrives, because the init always expects all descriptors.
  */
-static int ask_init(const struct pidns *ns, struct init_request *req, size_t len, int fds[INIT_FDS],
-		    int *ret_answer)
+static int send_request(const struct pidns *ns, struct init_request *req, size_t len,
+			int fds[INIT_FDS], int *ret_reply)
 {
 	_cleanup_close_ int ours = -1, theirs = -1;
 	int pair[2], r, on = 1;
@@ -244,31 +246,33 @@ static int ask_init(const struct pidns *ns, struct init_request *req, size_t len
 	/* The kernel adds the sender's credentials when something is sent. */
 	if (setsockopt(ours, SOL_SOCKET, SO_PASSCRED, &on, sizeof(on)))
 		return -errno;
-	r = init__send(ns->line, req, len, fds);
-	if (!r)
-		*ret_answer = TAKE_FD(ours);
-	return r;
+	r = init__send(ns->sock, req, len, fds);
+	if (r)
+		return r;
+	*ret_reply = TAKE_FD(ours);
+	return 0;
 }
 
-int spawn__run(const struct pidns *ns, const struct spawn *s, pid_t *ret_pid, pid_t *ret_inner,
+int spawn__run(const struct pidns *ns, const struct spawn *s, pid_t *ret_pid, pid_t *ret_ns_pid,
 	       struct error *err)
 {
 	_cleanup_free_ struct init_request *req = NULL;
-	_cleanup_close_ int log = -1, birth = -1;
+	_cleanup_close_ int log = -1, status_fd = -1;
 	size_t len;
-	int r = make_request(s, &req, &len);
+	int r = build_request(s, &req, &len);
 
 	if (r)
 		return err__set(err, r, "%s: %s", s->argv[0], strerror(-r));
-	log = log__open(s->log, O_WRONLY | O_CREAT | O_APPEND | s->log_flags);
+	log = lab_log__open(s->log, O_WRONLY | O_CREAT | O_APPEND | s->log_flags);
 	if (log < 0)
 		return err__set(err, log, "%s: %s", s->log, strerror(-log));
-	r = ask_init(ns, req, len, (int[INIT_FDS]){s->netns, log, -1, s->disk > 0 ? s->disk : -1},
-		     &birth);
+	r = send_request(ns, req, len,
+			 (int[INIT_FDS]){s->netns, log, -1, s->disk > 0 ? s->disk : -1},
+			 &status_fd);
 	if (r)
-		return err__set(err, r, "%s: the lab's init does not answer: %s", s->argv[0],
+		return err__set(err, r, "%s: the lab's init does not respond: %s", s->argv[0],
 				strerror(-r));
-	return hear_birth(birth, s->argv[0], ret_pid, ret_inner, err);
+	return wait_for_exec(status_fd, s->argv[0], ret_pid, ret_ns_pid, err);
 }
 
 int pidns__disk(const struct pidns *ns, uint32_t disk, const char *path, const struct as_user *as,
@@ -277,14 +281,16 @@ int pidns__disk(const struct pidns *ns, uint32_t disk, const char *path, const s
 	const size_t len = sizeof(struct init_request) + strlen(path) + 1;
 	_cleanup_free_ struct init_request *req = xcalloc(1, len);
 	_cleanup_close_ int ours = -1;
-	struct birth answer = {0};
+	struct spawn_status reply = {0};
 	pid_t pid;
 	int r;
 
-	*req = (struct init_request){.verb = INIT_DISK, .disk = disk, .bytes = bytes, .as = *as};
+	*req = (struct init_request){.op = INIT_DISK, .disk = disk, .bytes = bytes, .as = *as};
 	strcpy(req->text, path);
-	r = ask_init(ns, req, len, (int[INIT_FDS]){-1, -1, -1, -1}, &ours);
-	if (r || !hear(ours, &answer, &pid))
-		return r ? r : -ESRCH;
-	return answer.step == BIRTH_THERE ? 0 : -answer.code;
+	r = send_request(ns, req, len, (int[INIT_FDS]){-1, -1, -1, -1}, &ours);
+	if (r)
+		return r;
+	if (!receive_status(ours, &reply, &pid))
+		return -ESRCH;
+	return reply.step == SPAWN_STARTED ? 0 : -reply.code;
 }

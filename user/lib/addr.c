@@ -69,7 +69,7 @@ const char *addr__format(const struct chaos_addr *addr, char *buf, size_t size)
 const char *addr__format_prefix(const struct chaos_addr *addr, unsigned int len, char *buf,
 				size_t size)
 {
-	/* a prefix shorter than ::ffff:0:0/96 holds IPv6 addresses, too */
+	/* A prefix shorter than ::ffff:0:0/96 also contains IPv6 addresses. */
 	bool v4 = addr__is_v4(addr) && len >= 96;
 	char text[INET6_ADDRSTRLEN];
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* addr.h: IP addresses as the BPF programs have them (bpf/chaos_abi.h): IPv4 as ::ffff:a.b.c.d. */
+/* addr.h: IP addresses in the BPF programs' format (bpf/chaos_abi.h), IPv4 as ::ffff:a.b.c.d. */
 #ifndef CHAOS_ADDR_H
 #define CHAOS_ADDR_H
 
@@ -11,18 +11,18 @@ struct chaos_addr;
 bool addr__is_v4(const struct chaos_addr *addr);
 bool addr__is_loopback(const struct chaos_addr *addr);
 
-/* From the 4 bytes of an AF_INET address or the 16 bytes of an AF_INET6 one, in network order. */
+/* Converts 4 (AF_INET) or 16 (AF_INET6) bytes in network order. */
 struct chaos_addr addr__from(int family, const void *bytes);
 
 bool addr__equal(const struct chaos_addr *a, const struct chaos_addr *b);
 
-/* Is @addr in @prefix of @len bits, of 128? */
+/* Is @addr within @prefix? @len counts all 128 bits, also for IPv4. */
 bool addr__in(const struct chaos_addr *addr, const struct chaos_addr *prefix, unsigned int len);
 
-/* "10.0.0.1", "fd00::1"; -EINVAL: it is neither, and @ret is untouched. */
+/* Parses "10.0.0.1" or "fd00::1". Returns -EINVAL for anything else. */
 int addr__parse(const char *text, struct chaos_addr *ret);
 
-/* The same form, written into @buf, which is returned. INET6_ADDRSTRLEN bytes are enough. */
+/* Formats @addr into @buf and returns @buf. INET6_ADDRSTRLEN bytes are enough. */
 const char *addr__format(const struct chaos_addr *addr, char *buf, size_t size);
 
 /* Writes "10.0.0.0/8" or "fd00::/8". @len counts 128 bits, for IPv4 too; 128 is not written. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * array.h: arrays that grow at their end. Such an array has no field for its capacity: it is the
- * number of elements, rounded up to a power of two. So only ARRAY_ADD may enlarge it. Elements may
- * be removed: the next ARRAY_ADD then makes the allocation smaller, or leaves it as it is.
+ * array.h: dynamic arrays without a capacity field. The capacity is the number of elements, rounded
+ * up to a power of two, so only ARRAY_ADD may grow such an array. Elements may be removed; the next
+ * ARRAY_ADD may then shrink the allocation.
  */
 #ifndef CHAOS_ARRAY_H
 #define CHAOS_ARRAY_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * backoff.h: how long to wait before the next attempt. Exponential with full jitter: many clients
- * that failed at once do not come back at once.
+ * backoff.h: exponential backoff with full jitter, so that clients that failed together do not
+ * retry together.
  */
 #ifndef CHAOS_BACKOFF_H
 #define CHAOS_BACKOFF_H
@@ -13,16 +13,13 @@
 #define BACKOFF_MAX_NS (30 * NS_PER_S)
 #define BACKOFF_MIN_NS (10 * NS_PER_MS) /* a random delay may be 0: a loop must not spin */
 
-/* Zeroed at first, except @rng, which must differ between clients. */
+/* Initialize with zeros, except for @rng, which must differ between clients. */
 struct backoff {
 	unsigned int failures;
 	struct rng rng;
 };
 
-/*
- * After a failure: a random delay from 0 to a limit, which is 0.2 s at first and doubles up to 30
- * s.
- */
+/* Returns the delay after a failure: random, up to a limit that doubles from 0.2 s to 30 s. */
 static inline int64_t backoff__next(struct backoff *b)
 {
 	int64_t limit = BACKOFF_MAX_NS, ns;
@@ -34,13 +31,13 @@ static inline int64_t backoff__next(struct backoff *b)
 	return ns < BACKOFF_MIN_NS ? BACKOFF_MIN_NS : ns;
 }
 
-/* After a success. */
+/* Call after a success. */
 static inline void backoff__reset(struct backoff *b)
 {
 	b->failures = 0;
 }
 
-/* After a partial success: the next limit is at most 3.2 s. */
+/* Call after a partial success. The next limit is then at most 3.2 s. */
 static inline void backoff__reduce(struct backoff *b)
 {
 	b->failures = b->failures < 4 ? b->failures : 4;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * cleanup.h: scope-bound release of what a function owns, so that every return path is the same
- * path. A pointer that leaves the function is handed over with TAKE_PTR, an fd with TAKE_FD.
+ * cleanup.h: releases what a function owns when it goes out of scope, on every return path.
+ * TAKE_PTR and TAKE_FD pass ownership on.
  */
 #ifndef CHAOS_CLEANUP_H
 #define CHAOS_CLEANUP_H

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * clock.h: CLOCK_MONOTONIC in nanoseconds, the clock of bpf_ktime_get_ns() too, so that user space
- * and the BPF programs speak of the same instants. It stops during suspend.
+ * clock.h: CLOCK_MONOTONIC in nanoseconds. It is also the clock of bpf_ktime_get_ns(), so
+ * timestamps of user space and of the BPF programs are comparable. It stops during suspend.
  */
 #ifndef CHAOS_CLOCK_H
 #define CHAOS_CLOCK_H
@@ -48,7 +48,7 @@ static inline int64_t clock__cpu(void)
 	return timespec_ns(&ts);
 }
 
-/* Sleep until the absolute CLOCK_MONOTONIC instant @ns; interrupted sleeps are resumed. */
+/* Sleep until the absolute CLOCK_MONOTONIC time @ns. Interrupted sleeps are resumed. */
 static inline void clock__sleep_until(int64_t ns)
 {
 	struct timespec ts = ns_timespec(ns);

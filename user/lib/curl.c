@@ -1,11 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * curl.c: libcurl, loaded at its first call. It brings 30 more libraries, whose relocations take
- * 0.7 MB of each process; most runs of `chaos inject` need none of them. Each function here calls
- * the one of the same name in the library, so that code that uses it includes <curl/curl.h> and
- * nothing else.
+ * curl.c: loads libcurl on first use. It pulls in 30 more libraries, whose relocations take 0.7 MB
+ * in each process, and most runs of `chaos inject` need none of them. Each function here forwards
+ * to the library's function of the same name, so callers only include <curl/curl.h>.
  *
- * Without the library, functions that make an object return NULL, as if there were no memory.
+ * If the library is missing, constructors return NULL, as if memory had run out.
  */
 #include "lib/log.h"
 
@@ -53,7 +52,7 @@ static void *find(const char *name)
 	return library ? dlsym(library, name) : NULL;
 }
 
-/* Call the library's function @name with @args, in parentheses; without a library: @otherwise. */
+/* Call the library's function @name with @args (in parentheses), or yield @otherwise without it. */
 #define CALL(name, args, otherwise)                                 \
 	({                                                          \
 		static void *_Atomic found;                         \
@@ -72,7 +71,7 @@ static void *find(const char *name)
 		return CALL(name, args, otherwise);     \
 	}
 
-/* Nothing was made, so there is nothing to free. */
+/* Without the library no object was created, so there is nothing to free. */
 #define FREE(name, type)                    \
 	void name(type *p)                  \
 	{                                   \
@@ -80,9 +79,7 @@ static void *find(const char *name)
 			CALL(name, (p), 0); \
 	}
 
-/*
- * The last argument is a long, a pointer or a curl_off_t: on 64-bit machines all are passed alike.
- */
+/* The last argument is a long, a pointer or a curl_off_t, which 64-bit ABIs all pass alike. */
 #define OPTION(result, name, handle, option, otherwise)      \
 	result name(handle *h, option o, ...)                \
 	{                                                    \

@@ -8,11 +8,11 @@
 
 #include <stdarg.h>
 
-/* Where in an input file; line and col count from 1, 0 means unknown. */
+/* A position in an input file. @line and @col count from 1; 0 means unknown. */
 struct pos {
 	int line;
 	int col;
-	const char *file; /* NULL: the file that is read; else a file that it names (borrowed) */
+	const char *file; /* borrowed name of an included file, or NULL for the main file */
 };
 
 struct error {
@@ -21,13 +21,13 @@ struct error {
 };
 
 /*
- * Set @err (may be NULL) to @code and a formatted message, in which %m is the meaning of @code.
+ * Set @err (may be NULL) to @code and a formatted message, in which %m stands for strerror(-@code).
  * Returns @code, for `return err__set()`.
  */
 int err__set(struct error *err, int code, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 
-/* Put "prefix: " before the message that @err holds; returns err->code. */
+/* Prepend "prefix: " to the message in @err. Returns err->code. */
 int err__prefix(struct error *err, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 #endif

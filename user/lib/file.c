@@ -9,7 +9,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define PIPE_LIMIT_MS 30000 /* wait for more bytes */
+#define PIPE_TIMEOUT_MS 30000 /* for each read from a pipe */
 
 bool file__is_beneath(const char *name)
 {
@@ -58,23 +58,23 @@ int file__write_json(int fd, const json_t *j)
 int file__replace_json(int dir, const char *name, mode_t mode, const json_t *j)
 {
 	_cleanup_close_ int fd = -1;
-	char fresh[NAME_MAX + 1];
+	char tmp[NAME_MAX + 1];
 	int r;
 
-	if (snprintf(fresh, sizeof(fresh), "%s" FILE_TMP_SUFFIX, name) >= (int)sizeof(fresh))
+	if (snprintf(tmp, sizeof(tmp), "%s" FILE_TMP_SUFFIX, name) >= (int)sizeof(tmp))
 		return -ENAMETOOLONG;
-	unlinkat(dir, fresh, 0); /* of a process that was killed */
-	fd = openat(dir, fresh, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
+	unlinkat(dir, tmp, 0); /* left over from a process that was killed */
+	fd = openat(dir, tmp, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
 	if (fd < 0)
 		return -errno;
 	r = file__write_json(fd, j);
 	if (r)
 		return r;
-	return renameat(dir, fresh, dir, name) < 0 ? -errno : 0;
+	return renameat(dir, tmp, dir, name) < 0 ? -errno : 0;
 }
 
-/* Read @fd, which does not block. Wait @wait_ms for each part of a pipe. */
-static int read_all(int fd, int wait_ms, size_t max, bool cut, char **ret, size_t *ret_len)
+/* Read the non-blocking @fd to its end, waiting up to @wait_ms for each chunk of a pipe. */
+static int read_all(int fd, int wait_ms, size_t max, bool truncate, char **ret, size_t *ret_len)
 {
 	struct pollfd p = {.fd = fd, .events = POLLIN};
 	_cleanup_free_ char *buf = NULL;
@@ -97,7 +97,7 @@ static int read_all(int fd, int wait_ms, size_t max, bool cut, char **ret, size_
 			return -errno;
 		n += r > 0 ? (size_t)r : 0;
 	}
-	if (n > max && !cut)
+	if (n > max && !truncate)
 		return -EFBIG;
 	n = n > max ? max : n;
 	buf[n] = 0;
@@ -106,19 +106,19 @@ static int read_all(int fd, int wait_ms, size_t max, bool cut, char **ret, size_
 	return 0;
 }
 
-int file__read_at(int dir, const char *name, size_t max, bool cut, char **ret, size_t *ret_len)
+int file__read_at(int dir, const char *name, size_t max, bool truncate, char **ret, size_t *ret_len)
 {
-	/* O_NONBLOCK: a fifo of that name must not block us. */
+	/* O_NONBLOCK keeps a FIFO of that name from blocking us. */
 	_cleanup_close_ int fd = openat(dir, name, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 
-	return read_all(fd, 0, max, cut, ret, ret_len);
+	return read_all(fd, 0, max, truncate, ret, ret_len);
 }
 
 int file__read(const char *path, size_t max, char **ret, size_t *ret_len)
 {
 	_cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY);
 
-	return read_all(fd, PIPE_LIMIT_MS, max, false, ret, ret_len);
+	return read_all(fd, PIPE_TIMEOUT_MS, max, false, ret, ret_len);
 }
 
 int64_t file__process_status(pid_t pid, const char *key)
@@ -145,4 +145,16 @@ char *file__last_line(const char *path, char *buf, size_t size)
 	buf[n > 0 ? n : 0] = '\0';
 	before = strrchr(buf, '\n');
 	return before ? memmove(buf, before + 1, strlen(before)) : buf;
+}
+
+ssize_t file__read_link(int dirfd, const char *path, char *buf, size_t size)
+{
+	ssize_t n = readlinkat(dirfd, path, buf, size - 1);
+
+	if (n < 0)
+		return -errno;
+	if ((size_t)n == size - 1)
+		return -ENAMETOOLONG;
+	buf[n] = 0;
+	return n;
 }

@@ -16,18 +16,18 @@ void hits__of(const struct chaos_edge_counts *c, int64_t ret[HITS])
 
 void hits__describe(const int64_t hits[HITS], struct text *t)
 {
-	static const char *const words[HITS][2] = {
+	static const char *const phrases[HITS][2] = {
 #define X(field, unit, one, many) {one, many},
 		CHAOS_HITS(X)
 #undef X
 	};
-	const char *before = "";
+	const char *separator = "";
 
 	for (size_t i = 0; i < HITS; i++) {
 		if (hits[i] <= 0)
 			continue;
-		text__add(t, "%s", before);
-		text__plural(t, hits[i], words[i][0], words[i][1]);
-		before = ", ";
+		text__add(t, "%s", separator);
+		text__plural(t, hits[i], phrases[i][0], phrases[i][1]);
+		separator = ", ";
 	}
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* hits.h: what faults did to packets. The list of counters is CHAOS_HITS of bpf/chaos_faults.h. */
+/* hits.h: counters of what faults did to packets, as listed in CHAOS_HITS (bpf/chaos_faults.h). */
 #ifndef CHAOS_HITS_H
 #define CHAOS_HITS_H
 
@@ -16,13 +16,13 @@ enum hit {
 #undef X
 };
 
-/* As they are called in JSON: "dropped". */
+/* The counters' names in JSON, such as "dropped". */
 extern const char *const hit_names[HITS];
 
-/* The hits in @c, by enum hit. */
+/* Copies the counters in @c into an array indexed by enum hit. */
 void hits__of(const struct chaos_edge_counts *c, int64_t ret[HITS]);
 
-/* "3 packets were dropped, 1 packet was delayed": the counters above 0, or an empty string. */
+/* Appends the counters above 0, as in "3 packets were dropped, 1 packet was delayed". */
 void hits__describe(const int64_t hits[HITS], struct text *t);
 
 #endif

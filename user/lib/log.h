@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * log.h: messages for the person at the terminal (stderr) and, once a run directory exists, for
- * chaos.log in it. Commands and the run controller write to the log; modules return errors instead.
+ * log.h: messages for stderr and, once a run directory exists, for its chaos.log. Commands and the
+ * run controller write to the log; other modules return errors instead.
  */
 #ifndef CHAOS_LOG_H
 #define CHAOS_LOG_H
@@ -11,13 +11,10 @@ enum log_level { LOG_ERROR, LOG_WARN, LOG_INFO, LOG_DEBUG };
 /* Most verbose level that reaches stderr; default LOG_WARN. Everything reaches the log file. */
 void log__set_level(enum log_level level);
 
-/* Also append to the file at @fd (borrowed; -1 ends it). Writes to it never fail the caller. */
+/* Also append to @fd (borrowed), or stop doing so if it is -1. Write errors are ignored. */
 void log__set_file(int fd);
 
-/*
- * For a process that was made by fork(), before it closes descriptors: the log's file, if there is
- * one, becomes its stderr.
- */
+/* Call in a forked child before it closes descriptors. The log file, if any, becomes its stderr. */
 void log__after_fork(void);
 
 void log__write(enum log_level level, const char *fmt, ...) __attribute__((format(printf, 2, 3)));

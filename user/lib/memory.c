@@ -10,12 +10,12 @@
 
 void *memory__check(void *p)
 {
-	static const char words[] =
+	static const char message[] =
 		"chaos: out of memory: this process ends, and its faults with it\n";
 
 	if (p)
 		return p;
-	(void)!write(STDERR_FILENO, words, sizeof(words) - 1);
+	(void)!write(STDERR_FILENO, message, sizeof(message) - 1);
 	_exit(STATUS);
 }
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * memory.h: allocation that does not fail. Without memory, the program says so and ends, as Linux
- * would end it a moment later. Its faults and labs end with it, as after SIGKILL. So callers have
- * nothing to check. The values of jansson are allocated by it too (cli/main.c).
+ * memory.h: allocation that cannot fail, so that callers have nothing to check. If memory runs out,
+ * the program prints a message and exits, as the OOM killer would force it to a moment later. Its
+ * faults and labs end with it, as after SIGKILL. jansson uses the same allocator (cli/main.c).
  */
 #ifndef CHAOS_MEMORY_H
 #define CHAOS_MEMORY_H
@@ -12,7 +12,7 @@
 
 #define NEVER_NULL __attribute__((returns_nonnull))
 
-/* Returns @p; NULL: the program ends. */
+/* Returns @p, or exits the program if it is NULL. */
 void *memory__check(void *p) NEVER_NULL;
 
 void *xmalloc(size_t size) NEVER_NULL __attribute__((malloc));

@@ -7,8 +7,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* Make room for @n bytes more and the terminator. Returns how many of them fit. */
-static size_t room(struct text *t, size_t n)
+/* Reserve space for @n more bytes and the terminator. Returns how many of them fit. */
+static size_t reserve(struct text *t, size_t n)
 {
 	size_t want = t->n + n + 1;
 	if (want <= t->size)
@@ -23,7 +23,7 @@ static size_t room(struct text *t, size_t n)
 
 void text__put(struct text *t, const char *s, size_t n)
 {
-	n = room(t, n);
+	n = reserve(t, n);
 	memcpy(t->v + t->n, s, n);
 	t->n += n;
 	t->v[t->n] = '\0';
@@ -37,7 +37,7 @@ void text__add_va(struct text *t, const char *fmt, va_list ap)
 
 	va_copy(again, ap);
 	n = vsnprintf(NULL, 0, fmt, ap);
-	fits = n > 0 ? room(t, (size_t)n) : 0;
+	fits = n > 0 ? reserve(t, (size_t)n) : 0;
 	if (fits)
 		vsnprintf(t->v + t->n, fits + 1, fmt, again);
 	va_end(again);

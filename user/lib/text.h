@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * text.h: a string that is written piece by piece. It either grows as needed or fills a buffer of
- * the caller, which cuts what does not fit.
+ * text.h: a string buffer. It either grows as needed or fills a buffer of the caller, truncating
+ * what does not fit.
  */
 #ifndef CHAOS_TEXT_H
 #define CHAOS_TEXT_H
@@ -14,12 +14,12 @@
 
 /* {0} is an empty string that grows. */
 struct text {
-	char *v; /* terminated; NULL: nothing was written yet */
+	char *v; /* NUL-terminated; NULL until the first write */
 	size_t n, size;
 	bool fixed; /* @v belongs to the caller */
 };
 
-/* Write into @buf, @size > 0 bytes, which is an empty string at first. */
+/* Returns an empty string that writes into @buf, of @size > 0 bytes. */
 static inline struct text text__in(char *buf, size_t size)
 {
 	*buf = '\0';
@@ -34,10 +34,9 @@ void text__count(struct text *t, int64_t n);	/* 1,208 */
 void text__seconds(struct text *t, int64_t ns); /* 22.4 s, 0.48 s, 7 ms */
 void text__plural(struct text *t, int64_t n, const char *one, const char *many);
 
-/* The string that has grown, to be freed by the caller. Never NULL. */
+/* Passes ownership of a growing string to the caller. Never returns NULL. */
 char *text__take(struct text *t);
 
-/* For _cleanup_() */
 static inline void cleanup_text(struct text *t)
 {
 	if (!t->fixed)

@@ -21,17 +21,17 @@ static bool is_digit(char c)
 	return c >= '0' && c <= '9';
 }
 
-static const char *skip_blanks(const char *s)
+static const char *skip_whitespace(const char *s)
 {
 	while (*s == ' ' || *s == '\t')
 		s++;
 	return s;
 }
 
-/* Nothing but blanks is left at @s. */
+/* Is only whitespace left at @s? */
 static bool at_end(const char *s)
 {
-	return *skip_blanks(s) == '\0';
+	return *skip_whitespace(s) == '\0';
 }
 
 /*
@@ -41,7 +41,7 @@ static bool at_end(const char *s)
 static int scan_decimal(const char **s, struct decimal *ret)
 {
 	struct decimal d = {0};
-	const char *p = skip_blanks(*s);
+	const char *p = skip_whitespace(*s);
 	bool overflow = false;
 
 	if (!is_digit(*p))
@@ -52,7 +52,7 @@ static int scan_decimal(const char **s, struct decimal *ret)
 		if (overflow)
 			d.digits = 0;
 	}
-	/* two points separate the ends of a range */
+	/* Two dots separate the bounds of a range. */
 	if (*p == '.' && p[1] != '.') {
 		if (!is_digit(*++p))
 			return -EINVAL;
@@ -83,12 +83,12 @@ static const struct {
 	const char *name;
 	int64_t ns;
 } duration_units[] = {
-	/* a unit comes before others that are its beginning: "ms" before "m" */
+	/* A unit must come before those that are a prefix of it: "ms" before "m". */
 	{"ns", 1},	 {"us", NS_PER_US},    {"ms", NS_PER_MS},
 	{"s", NS_PER_S}, {"m", 60 * NS_PER_S}, {"h", 3600 * NS_PER_S},
 };
 
-/* Read a unit at *@s, and move *@s past it. 0: there is none. */
+/* Parse a unit at *@s and advance past it. Returns 0 if there is none. */
 static int64_t scan_time_unit(const char **s)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(duration_units); i++) {
@@ -106,7 +106,7 @@ static int64_t scan_time_unit(const char **s)
 static int scan_duration(const char **s, int64_t *ret)
 {
 	struct decimal d;
-	unsigned __int128 ns, whole = 1;
+	unsigned __int128 ns, divisor = 1;
 	const char *p = *s;
 	int r = scan_decimal(&p, &d);
 	int64_t unit = r == -EINVAL ? 0 : scan_time_unit(&p);
@@ -116,13 +116,13 @@ static int scan_duration(const char **s, int64_t *ret)
 	if (!unit && d.digits)
 		return -EINVAL;
 	for (unsigned int i = 0; i < d.scale; i++)
-		whole *= 10;
-	/* the whole part first: digits times an hour may exceed 128 bits */
-	ns = d.digits / whole;
+		divisor *= 10;
+	/* Scale the integer part first, because the digits times an hour may exceed 128 bits. */
+	ns = d.digits / divisor;
 	if (unit && ns > (unsigned __int128)INT64_MAX / (unsigned __int128)unit)
 		return -ERANGE;
 	ns = ns * (unsigned __int128)unit +
-	     ((d.digits % whole) * (unsigned __int128)unit + whole / 2) / whole;
+	     ((d.digits % divisor) * (unsigned __int128)unit + divisor / 2) / divisor;
 	if (ns > INT64_MAX)
 		return -ERANGE;
 	*s = p;
@@ -166,7 +166,7 @@ int units__go_duration(const char *s, int64_t *ret_ns)
 	if (!*s)
 		return -EINVAL;
 	while (*s) {
-		unsigned __int128 whole = 1;
+		unsigned __int128 divisor = 1;
 		struct decimal d;
 		int64_t unit;
 		int r = is_digit(*s) ? scan_decimal(&s, &d) : -EINVAL;
@@ -177,8 +177,8 @@ int units__go_duration(const char *s, int64_t *ret_ns)
 		if (r)
 			return r;
 		for (unsigned int i = 0; i < d.scale; i++)
-			whole *= 10;
-		sum += d.digits * (unsigned __int128)unit / whole;
+			divisor *= 10;
+		sum += d.digits * (unsigned __int128)unit / divisor;
 		if (sum > INT64_MAX)
 			return -ERANGE;
 	}
@@ -195,7 +195,7 @@ int units__duration_range(const char *s, int64_t *ret_lo, int64_t *ret_hi)
 
 	if (r)
 		return r;
-	s = skip_blanks(s);
+	s = skip_whitespace(s);
 	hi = lo;
 	if (!strncmp(s, "..", 2)) {
 		s += 2;
@@ -210,14 +210,14 @@ int units__duration_range(const char *s, int64_t *ret_lo, int64_t *ret_hi)
 	return 0;
 }
 
-/* Behind a number: it is multiplied by @times and divided by @per. */
-struct scale {
+/* A unit suffix. The number before it is multiplied by @times and divided by @per. */
+struct unit_scale {
 	const char *name;
 	double times, per;
 };
 
-/* All of @s is a number and the name of one of the @n @scales. @compare: strncmp or strncasecmp. */
-static int scan_scaled(const char *s, const struct scale *scales, size_t n,
+/* Parse @s as a number followed by one of the @n @scales. @compare is strncmp or strncasecmp. */
+static int scan_scaled(const char *s, const struct unit_scale *scales, size_t n,
 		       int (*compare)(const char *, const char *, size_t), double *ret)
 {
 	struct decimal d;
@@ -238,7 +238,7 @@ static int scan_scaled(const char *s, const struct scale *scales, size_t n,
 
 int units__number(const char *s, double *ret)
 {
-	return scan_scaled(s, &(struct scale){"", 1, 1}, 1, strncmp, ret);
+	return scan_scaled(s, &(struct unit_scale){"", 1, 1}, 1, strncmp, ret);
 }
 
 bool units__unsigned(const char *s, uint64_t max, uint64_t *ret)
@@ -260,32 +260,36 @@ bool units__unsigned(const char *s, uint64_t max, uint64_t *ret)
 
 int units__probability(const char *s, double *ret)
 {
-	static const struct scale scales[] = {{"", 1, 1}, {"%", 1, 100}};
+	static const struct unit_scale scales[] = {{"", 1, 1}, {"%", 1, 100}};
 	double x;
 	int r = scan_scaled(s, scales, ARRAY_SIZE(scales), strncmp, &x);
 
-	if (r || x > 1)
-		return r ?: -ERANGE;
+	if (r)
+		return r;
+	if (x > 1)
+		return -ERANGE;
 	*ret = x;
 	return 0;
 }
 
 int units__rate(const char *s, double *ret_per_s)
 {
-	static const struct scale scales[] = {
+	static const struct unit_scale scales[] = {
 		{"", 1, 1}, {"/s", 1, 1}, {"/m", 1, 60}, {"/h", 1, 3600}};
 	double x;
 	int r = scan_scaled(s, scales, ARRAY_SIZE(scales), strncmp, &x);
 
-	if (r || x == 0)
-		return r ?: -ERANGE;
+	if (r)
+		return r;
+	if (x == 0)
+		return -ERANGE;
 	*ret_per_s = x;
 	return 0;
 }
 
 int units__bandwidth(const char *s, double *ret_bytes_per_s)
 {
-	static const struct scale scales[] = {
+	static const struct unit_scale scales[] = {
 		{"bit", 1, 8},	      {"kbit", 1e3, 8},	    {"mbit", 1e6, 8},
 		{"gbit", 1e9, 8},     {"tbit", 1e12, 8},    {"kibit", 0x1p10, 8},
 		{"mibit", 0x1p20, 8}, {"gibit", 0x1p30, 8}, {"tibit", 0x1p40, 8},
@@ -296,15 +300,17 @@ int units__bandwidth(const char *s, double *ret_bytes_per_s)
 	double x;
 	int r = scan_scaled(s, scales, ARRAY_SIZE(scales), strncasecmp, &x);
 
-	if (r || x == 0)
-		return r ?: -ERANGE;
+	if (r)
+		return r;
+	if (x == 0)
+		return -ERANGE;
 	*ret_bytes_per_s = x;
 	return 0;
 }
 
 int units__size(const char *s, uint64_t *ret_bytes)
 {
-	static const struct scale scales[] = {
+	static const struct unit_scale scales[] = {
 		{"", 1, 1},	     {"b", 1, 1},	  {"kb", 0x1p10, 1},   {"mb", 0x1p20, 1},
 		{"gb", 0x1p30, 1},   {"kib", 0x1p10, 1},  {"mib", 0x1p20, 1},  {"gib", 0x1p30, 1},
 		{"kbit", 0x1p10, 8}, {"mbit", 0x1p20, 8}, {"gbit", 0x1p30, 8},
@@ -312,13 +318,15 @@ int units__size(const char *s, uint64_t *ret_bytes)
 	double x;
 	int r = scan_scaled(s, scales, ARRAY_SIZE(scales), strncasecmp, &x);
 
-	if (r || x + 0.5 >= 0x1p53)
-		return r ?: -ERANGE;
+	if (r)
+		return r;
+	if (x + 0.5 >= 0x1p53)
+		return -ERANGE;
 	*ret_bytes = (uint64_t)(x + 0.5);
 	return 0;
 }
 
-/* At most four significant digits, but all of a whole number. */
+/* Prints at most four significant digits, but all digits of the integer part. */
 static const char *format(double x, const char *unit, char *buf, size_t size)
 {
 	snprintf(buf, size, fabs(x) >= 9999.5 ? "%.0f%s" : "%.4g%s", x, unit);
@@ -342,7 +350,7 @@ const char *units__format_size(uint64_t bytes, char *buf, size_t size)
 	double x = (double)bytes;
 	size_t i = 0;
 
-	/* a packet's size is read in bytes: 1500 B, not 1.465 KiB */
+	/* Packet sizes read better in bytes: 1500 B, not 1.465 KiB. */
 	for (; i < 3 && x >= 1024 && (i || bytes >= 10000 || bytes % 1024 == 0); i++)
 		x /= 1024;
 	return format(x, names[i], buf, size);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* window.h: times at which something is on. */
+/* window.h: intervals during which something is active. */
 #ifndef CHAOS_LIB_WINDOW_H
 #define CHAOS_LIB_WINDOW_H
 

@@ -2,10 +2,12 @@
 /*
  * labctl: a lab by hand, for tests. Options build the nodes, each after its -n:
  *
- *   labctl -d RUN_DIR -n NAME [-f FILE=TEXT] [-r COMMAND] [-s] [-U USER] [-t PORT|-u URL|-c COMMAND]
+ *   labctl -d RUN_DIR -n NAME [-f FILE=TEXT] [-r COMMAND] [-s] [-U USER] [-t PORT|-u URL|-c
+ *     COMMAND]
  *          [-w READY_MS] [-p PROGRAM=PACKAGE] [-k COPIES] [-n NAME ...]
  *
- * -s: commands by a shell; -k: this node COPIES times, as NAME1, NAME2 ... Prints one line per event:
+ * -s: commands by a shell; -k: this node COPIES times, as NAME1, NAME2 ... Prints one line per
+ * event:
  *
  *   pid PID                    init PID
  *   created MS                 netns NODE PATH
@@ -15,10 +17,10 @@
  *   killed NODE RESULT         expanded TEXT
  *   destroyed MS               error CODE MESSAGE...
  *
- * and takes lines from stdin: `kill NODE SIGNAL`, `expand NODE TEXT`, `quit`; the end of input is `quit`.
- * Exit status 0, or 1 after an error.
+ * and takes lines from stdin: `kill NODE SIGNAL`, `expand NODE TEXT`, `quit`; the end of input is
+ * `quit`. Exit status 0, or 1 after an error.
  */
-#include "lab/internal.h"
+#include "lab/lab.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
@@ -169,11 +171,11 @@ static int bring_up(const struct experiment *e, const char *dir, struct lab **re
 		return r;
 	*ret = lab;
 	printf("created %.1f\n", ms_since(start));
-	printf("init %d\n", lab->pidns.init);
+	printf("init %d\n", lab__init_pid(lab));
 	for (size_t i = 0; i < e->n_nodes; i++)
 		printf("netns %s /proc/%d/fd/%d\n", e->nodes[i].name, getpid(),
 		       lab__netns(lab, e->nodes[i].name));
-	printf("bridge /proc/%d/fd/%d\n", getpid(), lab->bridge_netns);
+	printf("bridge /proc/%d/fd/%d\n", getpid(), lab__bridge_netns(lab));
 	start = clock__now();
 	r = lab__start(lab, err);
 	if (r)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What a lab does before it makes anything: names, needs, files. */
+/* What a lab does before it starts anything: variables, required programs, files, logs. */
 #include <errno.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-#include "lab/internal.h"
+#include "lab/files.h"
 #include "lib/cleanup.h"
 #include "lib/file.h"
 
@@ -28,7 +28,7 @@ static char n1[] = "n1", n2[] = "n2", dots[] = "..", slash[] = "a/b";
 struct fixture {
 	struct lab_node nodes[300];
 	struct experiment e;
-	struct lab *lab;
+	struct lab_nodes *lab;
 	struct error err;
 	char dir[64];
 };
@@ -41,7 +41,7 @@ static int set_up(void **state)
 	f->nodes[1] = (struct lab_node){.name = n2};
 	f->e = (struct experiment){.has_lab = true, .nodes = f->nodes, .n_nodes = 2};
 	strcpy(f->dir, "/tmp/lab-unit-XXXXXX");
-	if (!mkdtemp(f->dir) || lab__name(&f->e, f->dir, &f->lab, &f->err))
+	if (!mkdtemp(f->dir) || lab_nodes__new(&f->e, f->dir, &f->lab, &f->err))
 		return -1;
 	*state = f;
 	return 0;
@@ -51,7 +51,7 @@ static int tear_down(void **state)
 {
 	struct fixture *f = *state;
 
-	lab__free(f->lab);
+	lab_nodes__free(f->lab);
 	rmdir(f->dir);
 	free(f);
 	return 0;
@@ -61,7 +61,7 @@ static int tear_down(void **state)
 
 static void expands(struct fixture *f, const char *node, const char *template, const char *expected)
 {
-	_cleanup_free_ char *s = lab__expand(f->lab, node, template, &f->err);
+	_cleanup_free_ char *s = lab_nodes__expand(f->lab, node, template, &f->err);
 
 	assert_non_null(s);
 	assert_string_equal(s, expected);
@@ -72,22 +72,22 @@ static void test_expand(void **state)
 	struct fixture *f = *state;
 	char dir[128];
 
-	f->lab->nodes[0].has_ip6 = f->lab->nodes[1].has_ip6 = true;
+	f->lab->v[0].has_ip6 = f->lab->v[1].has_ip6 = true;
 	expands(f, "n1", "${ip} ${ip6} ${node}", "10.99.0.1 fd99::1 n1");
 	expands(f, "n2", "${ip} ${ip6} ${node}", "10.99.0.2 fd99::2 n2");
 	expands(f, "n2", "${n1.ip}:1 [${n1.ip6}] ${n2.ip}", "10.99.0.1:1 [fd99::1] 10.99.0.2");
 	expands(f, "n1", "$${ip} $$", "${ip} $");
 	snprintf(dir, sizeof(dir), "%s/nodes/n2/x", f->dir);
 	expands(f, "n2", "${dir}/x", dir);
-	assert_string_equal(lab__ip(f->lab, "n2"), "10.99.0.2");
-	assert_null(lab__ip(f->lab, "n3"));
-	assert_int_equal(lab__netns(f->lab, "n3"), -ENOENT);
+	assert_string_equal(lab_nodes__lookup(f->lab, "n2", "ip"), "10.99.0.2");
+	assert_null(lab_nodes__lookup(f->lab, "n3", "ip"));
+	assert_null(lab_nodes__find(f->lab, "n3"));
 }
 
 static void refuse(struct fixture *f, const char *node, const char *template, const char *part)
 {
 	f->err.msg[0] = '\0';
-	assert_null(lab__expand(f->lab, node, template, &f->err));
+	assert_null(lab_nodes__expand(f->lab, node, template, &f->err));
 	assert_true(f->err.code < 0);
 	if (!strstr(f->err.msg, part))
 		fail_msg("`%s` is not in: %s", part, f->err.msg);
@@ -105,37 +105,37 @@ static void test_unknown_names(void **state)
 	refuse(f, "n1", "${}", "");
 	refuse(f, "n1", "${ip", "");
 	refuse(f, "n3", "x", "no node `n3`");
-	f->lab->nodes[0].has_ip6 = false;
+	f->lab->v[0].has_ip6 = false;
 	refuse(f, "n1", "${ip6}", "no IPv6");
 }
 
 /* The experiment is about to change under it. */
 static void forget(struct fixture *f)
 {
-	lab__free(f->lab);
+	lab_nodes__free(f->lab);
 	f->lab = NULL;
 }
 
 static void test_bad_nodes(void **state)
 {
 	struct fixture *f = *state;
-	struct lab *lab = NULL;
+	struct lab_nodes *lab = NULL;
 
 	forget(f);
 	f->nodes[1].name = dots;
-	assert_int_equal(lab__name(&f->e, f->dir, &lab, &f->err), -EINVAL);
+	assert_int_equal(lab_nodes__new(&f->e, f->dir, &lab, &f->err), -EINVAL);
 	f->nodes[1].name = slash;
-	assert_int_equal(lab__name(&f->e, f->dir, &lab, &f->err), -EINVAL);
+	assert_int_equal(lab_nodes__new(&f->e, f->dir, &lab, &f->err), -EINVAL);
 	assert_null(lab);
 	f->nodes[1].name = n2;
 	for (size_t i = 0; i < 255; i++)
 		f->nodes[i] = (struct lab_node){.name = n1};
 	f->e.n_nodes = 255;
-	assert_int_equal(lab__name(&f->e, f->dir, &lab, &f->err), -E2BIG);
+	assert_int_equal(lab_nodes__new(&f->e, f->dir, &lab, &f->err), -E2BIG);
 	f->e.n_nodes = 254;
-	assert_int_equal(lab__name(&f->e, f->dir, &lab, &f->err), 0);
-	assert_string_equal(lab->nodes[253].ip, "10.99.0.254");
-	lab__free(lab);
+	assert_int_equal(lab_nodes__new(&f->e, f->dir, &lab, &f->err), 0);
+	assert_string_equal(lab->v[253].ip, "10.99.0.254");
+	lab_nodes__free(lab);
 	f->e.n_nodes = 2;
 }
 
@@ -182,9 +182,9 @@ static void test_user(void **state)
 
 	forget(f);
 	f->nodes[1].user = no_user;
-	expect_lab_check(f, -ENOENT, "n2: no user `no-such-user-1` on this machine");
+	expect_lab_check(f, -ENOENT, "n2: no user `no-such-user-1` on this host");
 	f->nodes[1].user = empty_user;
-	expect_lab_check(f, -ENOENT, "n2: no user `` on this machine");
+	expect_lab_check(f, -ENOENT, "n2: no user `` on this host");
 	f->nodes[1].user = root_user;
 	expect_lab_check(f, 0, "");
 }
@@ -247,8 +247,8 @@ static void test_files(void **state)
 
 	f->nodes[1].files = files;
 	f->nodes[1].n_files = 2;
-	assert_int_equal(lab__make_files(f->lab, &f->err), 0);
-	assert_string_equal(file__tail(in(f, "n2/a.conf"), 5, "\n  ", tail, sizeof(tail)),
+	assert_int_equal(lab_files__create(f->lab, &f->err), 0);
+	assert_string_equal(lab_log__tail(in(f, "n2/a.conf"), 5, "\n  ", tail, sizeof(tail)),
 			    "\n  10.99.0.2");
 
 	put(f, "n2/redis.log");
@@ -259,12 +259,12 @@ static void test_files(void **state)
 	put_dir(f, "n2/logs");
 	put(f, "n2/logs/y.log");
 	assert_int_equal(symlink("/etc/passwd", in(f, "n2/link.log")), 0);
-	lab__remove_files(f->lab, true);
+	lab_files__remove(f->lab, true);
 	assert_true(exists(f, "n2/a.conf") && exists(f, "n2/etc/b/c.conf"));
 	assert_true(exists(f, "n2/redis.log") && exists(f, "n2/logs/y.log") && exists(f, "n1"));
 	assert_false(exists(f, "n2/dump.rdb") || exists(f, "n2/data") || exists(f, "n2/link.log"));
 
-	lab__remove_files(f->lab, false);
+	lab_files__remove(f->lab, false);
 	assert_false(exists(f, ""));
 }
 
@@ -278,10 +278,10 @@ static void test_files_refused(void **state)
 
 		f->nodes[0].files = &file;
 		f->nodes[0].n_files = 1;
-		assert_int_equal(lab__make_files(f->lab, &f->err), -EINVAL);
-		lab__remove_files(f->lab, false);
+		assert_int_equal(lab_files__create(f->lab, &f->err), -EINVAL);
+		lab_files__remove(f->lab, false);
 		assert_false(exists(f, ""));
-		f->lab->nodes[0].made_dir = f->lab->made_nodes_dir = false;
+		f->lab->v[0].made_dir = f->lab->made_dir = false;
 	}
 	f->nodes[0].n_files = 0;
 }
@@ -293,12 +293,12 @@ static void test_files_of_others(void **state)
 	put_dir(f, "");
 	put_dir(f, "n2");
 	put(f, "n2/precious");
-	assert_int_equal(lab__make_files(f->lab, &f->err), -EEXIST);
-	lab__remove_files(f->lab, false);
+	assert_int_equal(lab_files__create(f->lab, &f->err), -EEXIST);
+	lab_files__remove(f->lab, false);
 	assert_false(exists(f, "n1"));
 	assert_true(exists(f, "n2/precious"));
-	f->lab->nodes[1].made_dir = f->lab->made_nodes_dir = true;
-	lab__remove_files(f->lab, false);
+	f->lab->v[1].made_dir = f->lab->made_dir = true;
+	lab_files__remove(f->lab, false);
 }
 
 static void test_tail(void **state)
@@ -308,20 +308,20 @@ static void test_tail(void **state)
 	FILE *file;
 
 	snprintf(path, sizeof(path), "%s/log", f->dir);
-	assert_string_equal(file__tail(path, 5, "\n  ", tail, sizeof(tail)), "");
+	assert_string_equal(lab_log__tail(path, 5, "\n  ", tail, sizeof(tail)), "");
 	file = fopen(path, "w");
 	assert_non_null(file);
 	fclose(file);
-	assert_string_equal(file__tail(path, 5, "\n  ", tail, sizeof(tail)), "");
+	assert_string_equal(lab_log__tail(path, 5, "\n  ", tail, sizeof(tail)), "");
 	file = fopen(path, "w");
 	for (int i = 0; i < 5000; i++)
 		fprintf(file, "line %d\n", i);
 	fputs("\n\n", file);
 	fclose(file);
-	assert_string_equal(file__tail(path, 2, "\n  ", tail, sizeof(tail)),
+	assert_string_equal(lab_log__tail(path, 2, "\n  ", tail, sizeof(tail)),
 			    "\n  line 4998\n  line 4999");
 	/* Cut, not overrun. */
-	assert_int_equal(strlen(file__tail(path, 2, "\n  ", tail, 10)), 9);
+	assert_int_equal(strlen(lab_log__tail(path, 2, "\n  ", tail, 10)), 9);
 	unlink(path);
 }
 
@@ -333,7 +333,7 @@ static void test_rotate(void **state)
 {
 	static const struct {
 		const char *text, *first, *last;
-		off_t left_out;
+		off_t discarded;
 	} steps[] = {
 		{"begin and more", "begin and ", "more", 0},
 		{"a second one", "begin and ", "second one", 4 + 2},
@@ -341,24 +341,25 @@ static void test_rotate(void **state)
 	};
 	struct fixture *f = *state;
 	char path[256], first[256], last[256], tail[64];
-	off_t left_out = 0;
+	off_t discarded = 0;
 	FILE *server;
 
 	snprintf(path, sizeof(path), "%s/redis.log", f->dir);
 	snprintf(first, sizeof(first), "%s/redis.first.log", f->dir);
 	snprintf(last, sizeof(last), "%s/redis.1.log", f->dir);
-	assert_int_equal(log__rotate(path, 10, &left_out), -ENOENT);
+	assert_int_equal(lab_log__rotate(path, 10, &discarded), -ENOENT);
 	server = fopen(path, "a");
 	assert_non_null(server);
 	for (size_t i = 0; i < sizeof(steps) / sizeof(steps[0]); i++) {
 		fputs(steps[i].text, server);
 		fflush(server);
-		assert_int_equal(log__rotate(path, 100, &left_out), 0);
-		assert_int_equal(log__rotate(path, 10, &left_out), 1);
-		assert_string_equal(file__tail(path, 5, "", tail, sizeof(tail)), "");
-		assert_string_equal(file__tail(first, 5, "", tail, sizeof(tail)), steps[i].first);
-		assert_string_equal(file__tail(last, 5, "", tail, sizeof(tail)), steps[i].last);
-		assert_int_equal(left_out, steps[i].left_out);
+		assert_int_equal(lab_log__rotate(path, 100, &discarded), 0);
+		assert_int_equal(lab_log__rotate(path, 10, &discarded), 1);
+		assert_string_equal(lab_log__tail(path, 5, "", tail, sizeof(tail)), "");
+		assert_string_equal(lab_log__tail(first, 5, "", tail, sizeof(tail)),
+				    steps[i].first);
+		assert_string_equal(lab_log__tail(last, 5, "", tail, sizeof(tail)), steps[i].last);
+		assert_int_equal(discarded, steps[i].discarded);
 	}
 	fclose(server);
 	unlink(path);

@@ -1,35 +1,39 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * cgroup.c: finds out from the path of a cgroup to which unit, container or pod it belongs. The
- * runtimes use these names: systemd.unit(5); podman and CRI-O libpod-ID.scope, crio-ID.scope (with
- * cgroupfs without the suffix); Docker docker-ID.scope or /docker/ID; containerd's CRI
- * cri-containerd-ID.scope; the kubelet kubepods-CLASS-podUID.slice (UID with _) or
- * kubepods/CLASS/podUID.
+ * cgroup.c: derives the unit, container and pod from the path of a cgroup. The names are those of
+ * systemd.unit(5), and:
+ *   podman, CRI-O  libpod-ID.scope, crio-ID.scope (without the suffix with cgroupfs)
+ *   Docker         docker-ID.scope or /docker/ID
+ *   containerd     cri-containerd-ID.scope
+ *   kubelet        kubepods-CLASS-podUID.slice (UID with _) or kubepods/CLASS/podUID
  */
-#include "inject/discover/internal.h"
+#include "inject/discover/cgroup.h"
+
+#include "lib/cleanup.h"
+#include "lib/str/glob.h"
 
 #include <string.h>
 
 enum { HEX_ID = 64, COMPONENT = 256 };
 
-struct part {
+struct path_component {
 	const char *s;
 	size_t n;
 };
 
-static bool is(const struct part *p, const char *word)
+static bool is(const struct path_component *p, const char *word)
 {
 	return p->n == strlen(word) && memcmp(p->s, word, p->n) == 0;
 }
 
-static bool begins(const struct part *p, const char *prefix)
+static bool starts_with(const struct path_component *p, const char *prefix)
 {
 	size_t n = strlen(prefix);
 
 	return p->n >= n && memcmp(p->s, prefix, n) == 0;
 }
 
-static bool ends(const struct part *p, const char *suffix)
+static bool ends_with(const struct path_component *p, const char *suffix)
 {
 	size_t n = strlen(suffix);
 
@@ -72,31 +76,31 @@ static bool is_uid(const char *s, size_t n)
 }
 
 /* systemd adds a '_' before names that mean something else to the kernel or to itself. */
-static struct part plain(struct part p)
+static struct path_component strip_underscore(struct path_component p)
 {
 	if (p.n && p.s[0] == '_')
-		return (struct part){p.s + 1, p.n - 1};
+		return (struct path_component){p.s + 1, p.n - 1};
 	return p;
 }
 
-static bool is_unit(const struct part *p)
+static bool is_unit(const struct path_component *p)
 {
 	static const char *const suffixes[] = {".service", ".scope", ".socket", ".mount", ".swap"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(suffixes); i++)
-		if (ends(p, suffixes[i]))
+		if (ends_with(p, suffixes[i]))
 			return true;
 	return false;
 }
 
-static void set_unit(struct cgroup_facts *f, const struct part *p)
+static void set_unit(struct cgroup_info *f, const struct path_component *p)
 {
-	if (is_unit(p) ||
-	    (ends(p, ".slice") && !is(p, "-.slice") && (!f->unit[0] || strstr(f->unit, ".slice"))))
+	if (is_unit(p) || (ends_with(p, ".slice") && !is(p, "-.slice") &&
+			   (!f->unit[0] || strstr(f->unit, ".slice"))))
 		snprintf(f->unit, sizeof(f->unit), "%.*s", (int)p->n, p->s);
 }
 
-static void set_pod(struct cgroup_facts *f, const char *s, size_t n, bool podman)
+static void set_pod(struct cgroup_info *f, const char *s, size_t n, bool podman)
 {
 	for (size_t i = 0; i < n; i++)
 		f->pod[i] = s[i] == '_' ? '-' : s[i];
@@ -104,13 +108,14 @@ static void set_pod(struct cgroup_facts *f, const char *s, size_t n, bool podman
 	f->podman_pod = podman;
 }
 
-static bool find_pod(struct cgroup_facts *f, const struct part *p, const struct part *before)
+static bool find_pod(struct cgroup_info *f, const struct path_component *p,
+		     const struct path_component *parent)
 {
 	static const char podman[] = "libpod_pod_", kube[] = "-pod";
 	const char *at;
 
 	at = memmem(p->s, p->n, podman, strlen(podman));
-	if (at && ends(p, ".slice")) {
+	if (at && ends_with(p, ".slice")) {
 		const char *id = at + strlen(podman);
 
 		if (!cgroup__is_hex_id(id, (size_t)(p->s + p->n - id) - strlen(".slice")))
@@ -118,7 +123,7 @@ static bool find_pod(struct cgroup_facts *f, const struct part *p, const struct 
 		set_pod(f, id, HEX_ID, true);
 		return true;
 	}
-	if (ends(p, ".slice") && memmem(p->s, p->n, "kubepods", 8) &&
+	if (ends_with(p, ".slice") && memmem(p->s, p->n, "kubepods", 8) &&
 	    (at = memmem(p->s, p->n, kube, strlen(kube)))) {
 		const char *id = at + strlen(kube);
 		size_t n = (size_t)(p->s + p->n - id) - strlen(".slice");
@@ -129,23 +134,23 @@ static bool find_pod(struct cgroup_facts *f, const struct part *p, const struct 
 		return true;
 	}
 	/* "..": a pod next to ours, seen from a container with its own cgroup namespace. */
-	if (begins(p, "pod") && is_uid(p->s + 3, p->n - 3) &&
-	    (is(before, "kubepods") || is(before, "burstable") || is(before, "besteffort") ||
-	     is(before, ".."))) {
+	if (starts_with(p, "pod") && is_uid(p->s + 3, p->n - 3) &&
+	    (is(parent, "kubepods") || is(parent, "burstable") || is(parent, "besteffort") ||
+	     is(parent, ".."))) {
 		set_pod(f, p->s + 3, p->n - 3, false);
 		return true;
 	}
 	return false;
 }
 
-static void add_container(struct cgroup_facts *f, const char *id, enum discover_runtime runtime)
+static void add_container(struct cgroup_info *f, const char *id, enum discover_runtime runtime)
 {
 	size_t n = f->n_containers;
 
 	/* Some paths have an id twice. If they are nested too deeply, the innermost counts. */
 	if (n && memcmp(f->containers[n - 1].id, id, HEX_ID) == 0)
 		return;
-	if (n == FACTS_CONTAINERS)
+	if (n == CGROUP_MAX_CONTAINERS)
 		n--;
 	memcpy(f->containers[n].id, id, HEX_ID);
 	f->containers[n].id[HEX_ID] = 0;
@@ -153,7 +158,8 @@ static void add_container(struct cgroup_facts *f, const char *id, enum discover_
 	f->n_containers = n + 1;
 }
 
-static bool find_container(struct cgroup_facts *f, const struct part *p, const struct part *before)
+static bool find_container(struct cgroup_info *f, const struct path_component *p,
+			   const struct path_component *parent)
 {
 	static const struct {
 		const char *prefix;
@@ -163,71 +169,74 @@ static bool find_container(struct cgroup_facts *f, const struct part *p, const s
 		{"docker-", RUNTIME_DOCKER},	     {"cri-containerd-", RUNTIME_CONTAINERD},
 		{"nerdctl-", RUNTIME_CONTAINERD},    {"crio-", RUNTIME_CRIO},
 	};
-	static const char glued[] =
+	static const char infix[] =
 		":cri-containerd:"; /* the systemd form of the path, used with cgroupfs */
-	struct part base = *p;
+	struct path_component base = *p;
 	const char *at;
 
-	if (ends(p, ".scope"))
+	if (ends_with(p, ".scope"))
 		base.n -= strlen(".scope");
 	for (size_t i = 0; i < ARRAY_SIZE(table); i++) {
 		size_t n = strlen(table[i].prefix);
 
-		if (!begins(&base, table[i].prefix) || !cgroup__is_hex_id(base.s + n, base.n - n))
+		if (!starts_with(&base, table[i].prefix) ||
+		    !cgroup__is_hex_id(base.s + n, base.n - n))
 			continue;
 		add_container(f, base.s + n, table[i].runtime);
 		return true;
 	}
-	at = memmem(p->s, p->n, glued, strlen(glued));
+	at = memmem(p->s, p->n, infix, strlen(infix));
 	if (at &&
-	    cgroup__is_hex_id(at + strlen(glued), (size_t)(p->s + p->n - at) - strlen(glued))) {
-		add_container(f, at + strlen(glued), RUNTIME_CONTAINERD);
+	    cgroup__is_hex_id(at + strlen(infix), (size_t)(p->s + p->n - at) - strlen(infix))) {
+		add_container(f, at + strlen(infix), RUNTIME_CONTAINERD);
 		return true;
 	}
 	if (!cgroup__is_hex_id(p->s, p->n))
 		return false;
-	add_container(f, p->s, is(before, "docker") ? RUNTIME_DOCKER : RUNTIME_UNKNOWN);
+	add_container(f, p->s, is(parent, "docker") ? RUNTIME_DOCKER : RUNTIME_UNKNOWN);
 	return true;
 }
 
-void cgroup__facts(const char *path, struct cgroup_facts *ret)
+void cgroup__parse_path(const char *path, struct cgroup_info *ret)
 {
-	struct part before = {"", 0};
-	struct cgroup_facts f = {0};
+	struct path_component parent = {"", 0};
+	struct cgroup_info f = {0};
 	const char *const start = path;
 	bool bare = false;  /* the previous component was only an id */
 	size_t outside = 0; /* containers around the pod */
 
 	while (*path) {
-		struct part p;
+		struct path_component p;
 
 		path += strspn(path, "/");
-		p = (struct part){path, strcspn(path, "/")};
+		p = (struct path_component){path, strcspn(path, "/")};
 		if (!f.pod[0] && !f.kubepods && memmem(p.s, p.n, "kubepods", 8))
 			f.kubepods = (size_t)(p.s - start);
 		path += p.n;
-		p = plain(p);
+		p = strip_underscore(p);
 		if (!p.n || p.n >= COMPONENT)
 			continue;
 		set_unit(&f, &p);
-		/* with cgroupfs, an id above libpod-ID or above its conmon is a pod of podman */
+		/* With cgroupfs, an ID above libpod-ID or above its conmon is a podman pod. */
 		if (bare && !f.pod[0] &&
 		    f.containers[f.n_containers - 1].runtime == RUNTIME_UNKNOWN &&
-		    (begins(&p, "libpod-") || is(&p, "conmon"))) {
-			set_pod(&f, before.s, HEX_ID, true);
+		    (starts_with(&p, "libpod-") || is(&p, "conmon"))) {
+			set_pod(&f, parent.s, HEX_ID, true);
 			outside = --f.n_containers;
 		}
 		bare = false;
-		/* The outermost pod counts: inside of it, its processes may make any cgroup. */
-		if (!f.pod[0] && find_pod(&f, &p, &before))
+		/*
+		 * The outermost pod counts, because its processes may create any cgroup below it.
+		 */
+		if (!f.pod[0] && find_pod(&f, &p, &parent))
 			outside = f.n_containers;
-		else if (find_container(&f, &p, &before))
+		else if (find_container(&f, &p, &parent))
 			bare = p.n == HEX_ID;
-		before = p;
-		/* conmon runs in the cgroup of the pod, but does not belong to the pod */
+		parent = p;
+		/* conmon runs in the pod's cgroup, but does not belong to the pod. */
 		if (f.n_containers == outside &&
-		    (is(&p, "conmon") || begins(&p, "libpod-conmon-") ||
-		     begins(&p, "crio-conmon-"))) {
+		    (is(&p, "conmon") || starts_with(&p, "libpod-conmon-") ||
+		     starts_with(&p, "crio-conmon-"))) {
 			f.pod[0] = 0;
 			f.podman_pod = false;
 		}
@@ -256,21 +265,26 @@ const char *cgroup__unescape(const char *s, size_t n, char *buf, size_t size)
 
 bool cgroup__has_suffix(const char *name, size_t n)
 {
-	const struct part p = {name, n};
+	const struct path_component p = {name, n};
 
-	return is_unit(&p) || ends(&p, ".slice");
+	return is_unit(&p) || ends_with(&p, ".slice");
 }
 
 bool cgroup__is_unit(const char *component, size_t n, const char *name)
 {
-	struct part p = plain((struct part){component, n});
-	char literal[COMPONENT], people[COMPONENT];
+	struct path_component p = strip_underscore((struct path_component){component, n});
+	char literal[COMPONENT], unescaped[COMPONENT];
 
 	if (!p.n || p.n >= sizeof(literal) || !cgroup__has_suffix(p.s, p.n))
 		return false;
 	snprintf(literal, sizeof(literal), "%.*s", (int)p.n, p.s);
 	if (strcmp(literal, name) == 0 || glob__matches(name, literal))
 		return true;
-	cgroup__unescape(p.s, p.n, people, sizeof(people));
-	return strcmp(people, name) == 0 || glob__matches(name, people);
+	cgroup__unescape(p.s, p.n, unescaped, sizeof(unescaped));
+	return strcmp(unescaped, name) == 0 || glob__matches(name, unescaped);
+}
+
+const char *cgroup__effective_path(const char *v2, const char *v1)
+{
+	return v2 && (v2[1] || !v1) ? v2 : v1;
 }

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * discover.h: finds what runs on this machine: processes with their cgroups, systemd units,
+ * discover.h: finds what runs on this host: processes with their cgroups, systemd units,
  * containers, pods and network namespaces, and the sockets that they have open. All of it is read
- * from /proc, netlink and the files of container runtimes. No daemon is asked, and nothing is
+ * from /proc, netlink and the files of container runtimes. No daemon is queried, and nothing is
  * changed.
  *
- * A snapshot is the state at one moment, while processes start and end. What ends while it is read,
- * may not be read or is malformed is left out and counted. It is never an error.
+ * A snapshot is taken while processes start and exit. Whatever disappears meanwhile, is not
+ * readable or is malformed is skipped and counted, and is never an error.
  */
 #ifndef CHAOS_DISCOVER_H
 #define CHAOS_DISCOVER_H
@@ -20,9 +20,9 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-/* Instead of an index: there is none, or it could not be read. */
+/* An index that does not exist or could not be read. */
 #define DISCOVER_NONE UINT32_MAX
-/* Element @i of an array of the snapshot; NULL: it is DISCOVER_NONE. */
+/* A pointer to element @i of a snapshot's array, or NULL if @i is DISCOVER_NONE. */
 #define DISCOVER_AT(array, i) ((i) == DISCOVER_NONE ? NULL : &(array)[i])
 
 /* TASK_COMM_LEN for processes; a kernel worker's comm is longer. Any byte but NUL may be in it. */
@@ -39,18 +39,18 @@ struct discover_process {
 	const char *exe;  /* path without " (deleted)", or "" */
 	const char *argv; /* NUL between arguments, the first 16 KiB; never NULL */
 	size_t argv_len;
-	uint32_t netns;	 /* of snapshot.netns, or DISCOVER_NONE */
-	uint32_t cgroup; /* of snapshot.cgroups, or DISCOVER_NONE */
+	uint32_t netns;	 /* index in snapshot.netns, or DISCOVER_NONE */
+	uint32_t cgroup; /* index in snapshot.cgroups, or DISCOVER_NONE */
 };
 
 /* A cgroup that at least one process is in. */
 struct discover_cgroup {
-	const char *path; /* v2, from the root that we see; NULL: this kernel or mount has none */
+	const char *path;    /* v2, relative to our cgroup root; NULL without a v2 hierarchy */
 	const char *path_v1; /* of the v1 hierarchies: systemd's, else the longest; NULL: none */
-	uint64_t id;	  /* of the v2 cgroup, as bpf_get_current_cgroup_id() has it; 0: unknown */
-	const char *unit; /* innermost systemd unit, a slice only where nothing else is; or NULL */
-	uint32_t container; /* innermost, of snapshot.containers */
-	uint32_t pod;	    /* of snapshot.pods */
+	uint64_t id;	  /* of the v2 cgroup, as from bpf_get_current_cgroup_id(); 0 if unknown */
+	const char *unit; /* innermost systemd unit (a slice only if there is no other), or NULL */
+	uint32_t container; /* the innermost; index in snapshot.containers */
+	uint32_t pod;	    /* index in snapshot.pods */
 };
 
 enum discover_runtime {
@@ -67,7 +67,7 @@ struct discover_container {
 	const char *name;  /* NULL: not known */
 	const char *image; /* or NULL */
 	enum discover_runtime runtime;
-	bool infra;	 /* it only keeps the namespaces of its pod */
+	bool infra;	 /* the pause container, which only holds its pod's namespaces */
 	uint32_t parent; /* the container that it runs in, or DISCOVER_NONE */
 	uint32_t pod;
 	const char **labels; /* "key=value", sorted; of Docker and podman; else NULL */
@@ -110,14 +110,16 @@ struct discover_traffic {
 	uint32_t drops;
 };
 
-/* A connection to a virtual address, a published port or a local proxy, which NAT translates. */
+/*
+ * A connection to a virtual IP, a published port or a local proxy, whose destination is translated.
+ */
 struct discover_nat {
 	uint8_t family; /* AF_INET or AF_INET6 */
 	uint8_t proto;	/* IPPROTO_TCP, IPPROTO_UDP */
-	/* Addresses of the client, of what it connected to, and of the server that answers. */
-	uint8_t client[16], asked[16], server[16];
-	uint16_t client_port, asked_port, server_port;
-	bool masked; /* the server sees another address than the client's */
+	/* The client, the original destination, and the server after DNAT. */
+	uint8_t client[16], orig_dst[16], server[16];
+	uint16_t client_port, orig_port, server_port;
+	bool snat; /* the source address is translated too */
 };
 
 struct discover_netns {
@@ -126,16 +128,16 @@ struct discover_netns {
 	const char *path; /* where it is mounted, or NULL */
 	pid_t pid; /* of its first process, a kernel thread only if there is no other; 0: none */
 	uint32_t n_processes;
-	bool host; /* the machine's own: kernel threads are in it */
+	bool host; /* the host's, which the kernel threads are in */
 	bool self; /* chaos runs in it */
 
-	/* After snapshot__load(). */
+	/* The following members are set by snapshot__load(). */
 	bool loaded;
 	struct netns_scan scan;
 	struct discover_socket *sockets;
-	struct discover_traffic *traffic; /* of each, with SNAPSHOT_TRAFFIC */
+	struct discover_traffic *traffic; /* one for each socket, with SNAPSHOT_TRAFFIC */
 	size_t n_sockets;
-	bool sockets_truncated; /* more than were kept */
+	bool sockets_truncated; /* there were more sockets than the limit */
 
 	struct discover_nat *nat; /* after snapshot__load_nat() */
 	size_t n_nat;
@@ -149,9 +151,9 @@ struct discover_owner {
 };
 
 struct discover_skipped {
-	size_t gone;	  /* ended while being read */
-	size_t denied;	  /* part of it may not be read by us */
-	size_t malformed; /* half-written, cut off or too long */
+	size_t gone;	  /* disappeared while being read */
+	size_t denied;	  /* permission denied for a part of it */
+	size_t malformed; /* partially written, truncated or too long */
 };
 
 struct arena;
@@ -171,21 +173,21 @@ struct snapshot {
 	size_t n_owners;
 
 	const char *root;
-	const char *cgroup_mount; /* the v2 hierarchy, with the root before it; NULL: not mounted */
+	const char *cgroup_mount; /* the v2 hierarchy, prefixed with @root; NULL if not mounted */
 	const char *cgroup_base;  /* the part of it that is mounted, "" if all */
 	pid_t self;
 	/*
-	 * our probes and clients (lib/os/worker.h), and what they run. They are not in @processes.
+	 * Our probes and clients (lib/os/worker.h) and their children, which are not in @processes.
 	 */
 	pid_t *workers;
 	size_t n_workers;
 	struct discover_skipped skipped;
-	struct arena *arena; /* of all strings */
+	struct arena *arena; /* holds all strings */
 };
 
 /*
- * Read what runs here. @root is put before every path: "" for this machine, a directory for tests.
- * Returns a negative errno with a message in @err if /proc cannot be read.
+ * Take a snapshot. @root is prepended to every path: "" for this host, or a directory for tests.
+ * Fails only if /proc cannot be read.
  */
 int snapshot__take(const char *root, struct snapshot *ret, struct error *err);
 
@@ -196,8 +198,9 @@ int snapshot__take(const char *root, struct snapshot *ret, struct error *err);
 int snapshot__take_pods(const char *root, struct snapshot *ret, struct error *err);
 
 /*
- * Take from @earlier the labels of podman's pods that could not be read this time, because podman
- * was writing to its database. They never change. Without this a pod would lose its fault.
+ * Copy from @earlier the labels of podman's pods and containers that could not be read this time,
+ * because podman was writing to its database. Labels never change, and without them a pod or
+ * container would lose its fault.
  */
 void snapshot__inherit_labels(struct snapshot *s, const struct snapshot *earlier);
 
@@ -214,29 +217,29 @@ enum snapshot_detail {
  */
 void snapshot__load(struct snapshot *s, enum snapshot_detail detail);
 
-/* Does the kernel track connections? Else it translates none. */
+/* Is connection tracking loaded? Without it there is no NAT. */
 bool snapshot__has_conntrack(void);
-/* The connections that each namespace translates (conntrack). */
+/* Read the DNAT entries of each namespace from conntrack. */
 void snapshot__load_nat(struct snapshot *s);
 
 /*
- * End the TCP connection of socket @i of @n, as after a reset. The other end gets a reset too.
- * Needs SNAPSHOT_TRAFFIC. -EOPNOTSUPP: the kernel cannot do this
- * (CONFIG_INET_DIAG_DESTROY). Returns 0 also if the connection has already ended.
+ * Abort the TCP connection of socket @i of @n, as `ss -K` does; the peer receives a reset. Needs
+ * SNAPSHOT_TRAFFIC. Returns -EOPNOTSUPP without CONFIG_INET_DIAG_DESTROY, and 0 also if the
+ * connection is already closed.
  */
 int snapshot__destroy_socket(const struct snapshot *s, const struct discover_netns *n, size_t i);
 
 void snapshot__reset(struct snapshot *s);
 
-/* NULL: no such process. */
+/* Returns NULL if there is no such process. */
 const struct discover_process *snapshot__process(const struct snapshot *s, pid_t pid);
 
-/* When process @pid began, as in struct discover_process; 0: it has ended. */
+/* Returns the start time of @pid, as in struct discover_process, or 0 if it has exited. */
 uint64_t discover__start_time(pid_t pid);
-/* A pidfd of the process that began at @start; -ESRCH: it has ended. */
+/* Returns a pidfd of the process with this pid and start time, or -ESRCH if it has exited. */
 int discover_process__open(pid_t pid, uint64_t start);
 
-/* The arguments with blanks between them into @buf, cut to it; returns @buf. */
+/* Join the arguments with spaces into @buf, truncating if necessary. Returns @buf. */
 const char *discover_process__args(const struct discover_process *p, char *buf, size_t size);
 
 /* Indices into a snapshot, ascending, each once. */
@@ -247,40 +250,40 @@ struct discover_match {
 	size_t n_netns;
 	uint32_t *cgroups;
 	size_t n_cgroups;
-	/* It has all processes of its v2 cgroups: their ids are enough to recognise them. */
+	/* The match includes all processes of its v2 cgroups, so their IDs identify it. */
 	bool cgroups_exact;
-	size_t n_self; /* matching processes of chaos itself, which were left out */
+	size_t n_self; /* matching processes of chaos itself, which were excluded */
 };
 
 /*
- * What @t matches in @s. -ESRCH, -ENOENT: nothing, with the most similar name that exists; -EINVAL:
- * the id of a thread, chaos itself, or an ambiguous id. SELECTOR_CIDR and SELECTOR_INTERFACE
- * need snapshot__load() before.
+ * Find what @t matches in @s. Returns -ESRCH or -ENOENT if that is nothing, suggesting a similar
+ * name, and -EINVAL for a thread ID, chaos itself, or an ambiguous ID. Selectors of addresses and
+ * interfaces need snapshot__load() first.
  */
 int discover__match(const struct snapshot *s, const struct selector_query *t,
 		    struct discover_match *ret, struct error *err);
 void discover_match__reset(struct discover_match *m);
 
-/* Pods that were chosen among those that match, as NAMESPACE/NAME. */
+/* Pods that were picked from those that match, as NAMESPACE/NAME. */
 struct pod_subset {
 	char **pods;
 	size_t n_pods;
 };
 void pod_subset__reset(struct pod_subset *o);
 
-/* The same, but only pods of @only; NULL: all. */
+/* Like discover__match(), but restricted to the pods in @only unless it is NULL. */
 int discover__match_subset(const struct snapshot *s, const struct selector_query *t,
 			   const struct pod_subset *only, struct discover_match *ret,
 			   struct error *err);
 
-/* Choose as many pods of @s as @t->pick says. A different @salt gives a different choice. */
+/* Pick as many pods of @s as @t->pick specifies. A different @salt gives a different sample. */
 void discover__pick(const struct snapshot *s, const struct selector_query *t, uint64_t seed,
 		    const char *salt, struct pod_subset *ret);
 
 /*
- * Check the pods when a run begins. -ENOENT: one that is listed by name does not run. -EINVAL: one
- * uses the machine's own network, and @t forbids that. Later such pods are left out without an
- * error.
+ * Check the pods at the start of a run. Returns -ENOENT if one that is listed by name is not
+ * running, and -EINVAL if one uses the host network and @t forbids that. Later, such pods are
+ * skipped without an error.
  */
 int discover__check_pods(const struct snapshot *s, const struct selector_query *t,
 			 struct error *err);
@@ -288,7 +291,9 @@ int discover__check_pods(const struct snapshot *s, const struct selector_query *
 /* NAMESPACE/NAME; a podman pod's namespace is `default`. */
 char *discover_pod__path(const struct discover_pod *p);
 
-/* ---- what changes ---------------------------------------------------------------------------- */
+/*
+ * ---- change notifications ---------------------------------------------------------------------
+ */
 
 struct host_watch;
 
@@ -296,25 +301,27 @@ enum change_kind { CHANGE_STARTED, CHANGE_EXEC, CHANGE_EXITED, CHANGE_RENAMED };
 
 struct change {
 	enum change_kind kind;
-	pid_t pid;  /* process */
+	pid_t pid;  /* the thread group ID */
 	pid_t ppid; /* CHANGE_STARTED: its parent at that moment */
 };
 
 struct changes {
-	struct change *processes; /* in their order */
+	struct change *processes; /* in order of occurrence */
 	size_t n_processes;
-	bool cgroups; /* a cgroup came, went, or got a process */
-	bool netns;   /* a mount came or went: namespaces may have */
+	bool cgroups; /* a cgroup was created or removed, or gained a process */
+	bool netns;   /* the mounts changed, and so namespaces may have */
 	bool all;     /* events were lost or are not available: anything may have changed */
 };
 
 /*
- * Watch this machine. @s says where the cgroups are. If the kernel refuses a source of events,
- * changes.all is set every 250 ms instead. Fails only without descriptors.
+ * Watch this host; @s provides the cgroup mount. If a source of events is unavailable, changes.all
+ * is set every 250 ms instead. Fails only if descriptors run out.
  */
 int host_watch__open(const struct snapshot *s, struct host_watch **ret);
-int host_watch__fd(const struct host_watch *w); /* readable: host_watch__read() has something */
+int host_watch__fd(const struct host_watch *w); /* readable when there are changes */
 int host_watch__read(struct host_watch *w, struct changes *ret); /* never blocks */
+/* Add the event in a datagram of the proc connector. Exposed for tests. */
+void changes__add(struct changes *c, const void *datagram, size_t len);
 void changes__reset(struct changes *c);
 void host_watch__close(struct host_watch *w);
 

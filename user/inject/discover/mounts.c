@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* mounts.c: where the v2 cgroup hierarchy is, and which network namespaces are mounted. */
-#include "inject/discover/internal.h"
+#include "inject/discover/mounts.h"
+
+#include "lib/array.h"
+#include "lib/cleanup.h"
 
 #include <string.h>
 #include <sys/sysmacros.h>
 
-/* Decode in place: a blank, tab, newline or backslash is three octal digits there. */
+/* Decode in place. mountinfo has a space, tab, newline or backslash as three octal digits. */
 static void unescape(char *s)
 {
 	char *to = s;

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* nat.c: connections whose destination the kernel translates, from conntrack (ctnetlink). */
-#include "inject/discover/internal.h"
+#include "inject/discover/discover.h"
 
+#include "inject/discover/network.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
 #include "lib/os/netlink.h"
 
 #include <linux/netfilter/nfnetlink.h>
@@ -11,17 +14,17 @@
 
 #define COUNT_PATH "/proc/sys/net/netfilter/nf_conntrack_count"
 #define STAT_PATH "/proc/thread-self/net/stat/nf_conntrack"
-enum { NAT_MAX = 4096 }; /* of one namespace */
+enum { NAT_MAX = 4096 }; /* entries per namespace */
 
-/* The two directions of a connection: what the client sent, what answers to it look like. */
-struct tuple {
+/* One direction of a connection: the original or the reply. */
+struct conntrack_tuple {
 	uint8_t family, proto;
 	uint8_t src[16], dst[16];
 	uint16_t sport, dport;
 };
 
-/* False: the attribute is missing or too short. */
-static bool take(const struct nlattr *a, void *ret, size_t size)
+/* Returns false if the attribute is missing or too short. */
+static bool copy_attr(const struct nlattr *a, void *ret, size_t size)
 {
 	if (!a || mnl_attr_get_payload_len(a) < size)
 		return false;
@@ -29,10 +32,10 @@ static bool take(const struct nlattr *a, void *ret, size_t size)
 	return true;
 }
 
-static struct tuple take_tuple(const struct nlattr *tuple)
+static struct conntrack_tuple parse_tuple(const struct nlattr *tuple)
 {
 	struct netlink_attrs parts = {0}, ip = {0}, proto = {0};
-	struct tuple t = {0};
+	struct conntrack_tuple t = {0};
 
 	if (tuple)
 		mnl_attr_parse_nested(tuple, netlink__on_attr, &parts);
@@ -40,28 +43,28 @@ static struct tuple take_tuple(const struct nlattr *tuple)
 		mnl_attr_parse_nested(parts.v[CTA_TUPLE_IP], netlink__on_attr, &ip);
 	if (parts.v[CTA_TUPLE_PROTO])
 		mnl_attr_parse_nested(parts.v[CTA_TUPLE_PROTO], netlink__on_attr, &proto);
-	if (take(ip.v[CTA_IP_V4_SRC], t.src, 4) && take(ip.v[CTA_IP_V4_DST], t.dst, 4))
+	if (copy_attr(ip.v[CTA_IP_V4_SRC], t.src, 4) && copy_attr(ip.v[CTA_IP_V4_DST], t.dst, 4))
 		t.family = AF_INET;
-	if (take(ip.v[CTA_IP_V6_SRC], t.src, 16) && take(ip.v[CTA_IP_V6_DST], t.dst, 16))
+	if (copy_attr(ip.v[CTA_IP_V6_SRC], t.src, 16) && copy_attr(ip.v[CTA_IP_V6_DST], t.dst, 16))
 		t.family = AF_INET6;
-	take(proto.v[CTA_PROTO_NUM], &t.proto, sizeof(t.proto));
-	take(proto.v[CTA_PROTO_SRC_PORT], &t.sport, sizeof(t.sport));
-	take(proto.v[CTA_PROTO_DST_PORT], &t.dport, sizeof(t.dport));
+	copy_attr(proto.v[CTA_PROTO_NUM], &t.proto, sizeof(t.proto));
+	copy_attr(proto.v[CTA_PROTO_SRC_PORT], &t.sport, sizeof(t.sport));
+	copy_attr(proto.v[CTA_PROTO_DST_PORT], &t.dport, sizeof(t.dport));
 	t.sport = ntohs(t.sport);
 	t.dport = ntohs(t.dport);
 	return t;
 }
 
-static int take_entry(const struct nlmsghdr *h, void *data)
+static int on_entry(const struct nlmsghdr *h, void *data)
 {
 	struct netlink_attrs attrs = {0};
 	struct discover_netns *n = data;
-	struct tuple orig, reply;
+	struct conntrack_tuple orig, reply;
 	struct discover_nat *v;
 
 	mnl_attr_parse(h, sizeof(struct nfgenmsg), netlink__on_attr, &attrs);
-	orig = take_tuple(attrs.v[CTA_TUPLE_ORIG]);
-	reply = take_tuple(attrs.v[CTA_TUPLE_REPLY]);
+	orig = parse_tuple(attrs.v[CTA_TUPLE_ORIG]);
+	reply = parse_tuple(attrs.v[CTA_TUPLE_REPLY]);
 	/* Compare the addresses: for IPVS, no flag shows a translation. */
 	if (!orig.family || orig.family != reply.family || n->n_nat == NAT_MAX ||
 	    (orig.dport == reply.sport && !memcmp(orig.dst, reply.src, sizeof(orig.dst))))
@@ -71,23 +74,26 @@ static int take_entry(const struct nlmsghdr *h, void *data)
 		.family = orig.family,
 		.proto = orig.proto,
 		.client_port = orig.sport,
-		.asked_port = orig.dport,
+		.orig_port = orig.dport,
 		.server_port = reply.sport,
-		.masked = memcmp(orig.src, reply.dst, sizeof(orig.src)) != 0,
+		.snat = memcmp(orig.src, reply.dst, sizeof(orig.src)) != 0,
 	};
 	memcpy(v->client, orig.src, sizeof(v->client));
-	memcpy(v->asked, orig.dst, sizeof(v->asked));
+	memcpy(v->orig_dst, orig.dst, sizeof(v->orig_dst));
 	memcpy(v->server, reply.src, sizeof(v->server));
 	return MNL_CB_OK;
 }
 
-/* Does this namespace track any? For COUNT_PATH, see forwards() in lib/os/netns_scan.c. */
+/*
+ * Does this namespace track any connection? forwards() in lib/os/netns_scan.c explains why this
+ * avoids COUNT_PATH.
+ */
 static bool has_connections(void)
 {
 	_cleanup_fclose_ FILE *f = fopen(STAT_PATH, "re");
 	unsigned int n = 0;
 
-	/* Below the line of headings. */
+	/* Skip the header line. */
 	return f && fscanf(f, "%*[^\n] %x", &n) == 1 && n;
 }
 
@@ -103,7 +109,7 @@ static void load(const struct snapshot *s, struct discover_netns *n)
 
 	if (fd < 0 || netns__enter(fd, &old))
 		return;
-	/* Open a socket only if it is needed: to close it takes some 20 ms. */
+	/* Open a socket only if necessary, because closing it takes about 20 ms. */
 	if (has_connections())
 		netlink__open(NETLINK_NETFILTER, &nl);
 	netns__leave(&old);
@@ -113,7 +119,7 @@ static void load(const struct snapshot *s, struct discover_netns *n)
 	h->nlmsg_flags = NLM_F_DUMP;
 	nfg = mnl_nlmsg_put_extra_header(h, sizeof(*nfg));
 	*nfg = (struct nfgenmsg){.nfgen_family = AF_UNSPEC, .version = NFNETLINK_V0};
-	netlink__request(nl, h, take_entry, n);
+	netlink__request(nl, h, on_entry, n);
 }
 
 bool snapshot__has_conntrack(void)

@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * network.c: the devices, addresses and sockets of the namespaces, and the processes that have the
- * sockets open. The kernel lists the sockets, and ends connections as `ss -K` does (sock_diag).
- * Which process has a socket open is known only from /proc/PID/fd.
+ * sockets open. sock_diag lists sockets and destroys them. Which process has a socket open is known
+ * only from /proc/PID/fd.
  */
-#include "inject/discover/internal.h"
+#include "inject/discover/network.h"
 
+#include "inject/discover/builder.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/file.h"
 #include "lib/os/netlink.h"
 
 #include <arpa/inet.h>
@@ -18,7 +22,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-/* The most sockets of one namespace that are kept: 24 MB. */
+/* The limit of sockets per namespace, which take 24 MB. */
 enum { MAX_SOCKETS = 512 * 1024 };
 
 /* No process has a socket in TIME_WAIT or a half-open one. */
@@ -27,7 +31,7 @@ enum { MAX_SOCKETS = 512 * 1024 };
 	 (1u << BPF_TCP_FIN_WAIT1) | (1u << BPF_TCP_FIN_WAIT2) | (1u << BPF_TCP_LAST_ACK) |    \
 	 (1u << BPF_TCP_CLOSING) | (1u << BPF_TCP_LISTEN) | (1u << BPF_TCP_CLOSE))
 
-/* Open @path if it is still namespace @n: pids and paths are reused. Negative errno. */
+/* Open @path if it still refers to the namespace @n, since pids and paths are reused. */
 static int open_path(const struct discover_netns *n, const char *path)
 {
 	_cleanup_close_ int fd = netns__open(path, NULL);
@@ -83,7 +87,7 @@ static void read_info(const struct nlattr *a, struct discover_traffic *t)
 	t->rtt_us = info.tcpi_rtt;
 }
 
-/* The counters in an answer of sock_diag. */
+/* Parse the counters in a sock_diag response. */
 static void read_traffic(const struct nlmsghdr *h, struct discover_traffic *ret)
 {
 	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(h);
@@ -109,10 +113,10 @@ static void read_traffic(const struct nlmsghdr *h, struct discover_traffic *ret)
 	}
 }
 
-int listing__take(const struct nlmsghdr *h, void *data)
+int socket_dump__add(const struct nlmsghdr *h, void *data)
 {
 	const struct inet_diag_msg *m = mnl_nlmsg_get_payload(h);
-	struct listing *l = data;
+	struct socket_dump *l = data;
 	struct discover_netns *n = l->netns;
 	size_t n_traffic = n->n_sockets;
 	struct discover_socket *v;
@@ -120,7 +124,7 @@ int listing__take(const struct nlmsghdr *h, void *data)
 	if (mnl_nlmsg_get_payload_len(h) < sizeof(*m) ||
 	    (m->idiag_family != AF_INET && m->idiag_family != AF_INET6))
 		return MNL_CB_OK;
-	/* No process has it open: it waits to be accepted, or was closed and still sends. */
+	/* No process has it open: it awaits accept(), or was closed and is still sending. */
 	if (!m->idiag_inode && !l->traffic)
 		return MNL_CB_OK;
 	/* A TCP socket that neither listens nor has a peer does nothing. */
@@ -147,13 +151,14 @@ int listing__take(const struct nlmsghdr *h, void *data)
 }
 
 /* All sockets of one protocol and family. Without the family's module there are none. */
-static int list_sockets(struct mnl_socket *nl, struct discover_netns *n, int family,
-			enum discover_proto proto, bool traffic)
+static int list_sockets(struct discover_netns *n, int family, enum discover_proto proto,
+			bool traffic)
 {
+	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
 	char buf[256];
 	struct nlmsghdr *h = mnl_nlmsg_put_header(buf);
 	struct inet_diag_req_v2 *q;
-	struct listing l = {.netns = n, .proto = proto, .traffic = traffic};
+	struct socket_dump l = {.netns = n, .proto = proto, .traffic = traffic};
 	int r;
 
 	h->nlmsg_type = SOCK_DIAG_BY_FAMILY;
@@ -165,7 +170,11 @@ static int list_sockets(struct mnl_socket *nl, struct discover_netns *n, int fam
 	if (traffic)
 		q->idiag_ext = 1 << (INET_DIAG_SKMEMINFO - 1) |
 			       (proto == DISCOVER_TCP ? 1 << (INET_DIAG_INFO - 1) : 0);
-	r = netlink__request(nl, h, listing__take, &l);
+	/* Use a new socket each time, because a failed dump may leave messages behind. */
+	r = netlink__open(NETLINK_SOCK_DIAG, &nl);
+	if (r)
+		return r;
+	r = netlink__request(nl, h, socket_dump__add, &l);
 	/* -EINTR: the list changed while it was read. The result is good enough. */
 	return r == -ENOENT || r == -EINTR ? 0 : r;
 }
@@ -174,11 +183,11 @@ static int list_sockets(struct mnl_socket *nl, struct discover_netns *n, int fam
  * Whether the current namespace has sockets of each family and protocol. If it has none, listing
  * them would still cost the kernel a walk through the hash tables of all namespaces.
  */
-struct in_use {
+struct socket_usage {
 	bool any[2][2]; /* IPv4 or IPv6, enum discover_proto */
 };
 
-/* Is the number after @word, in the line that begins with @line, positive or missing? */
+/* Is the number after @word in the line that starts with @line positive or missing? */
 static bool has_any(const char *text, const char *line, const char *word)
 {
 	const char *at = strstr(text, line);
@@ -188,9 +197,9 @@ static bool has_any(const char *text, const char *line, const char *word)
 	return !at || at > end || strtoul(at + strlen(word), NULL, 10) > 0;
 }
 
-static struct in_use count_sockets(void)
+static struct socket_usage count_sockets(void)
 {
-	struct in_use u = {{{true, true}, {true, true}}};
+	struct socket_usage u = {{{true, true}, {true, true}}};
 	_cleanup_free_ char *v4 = NULL, *v6 = NULL;
 	bool waits;
 	size_t n;
@@ -210,26 +219,22 @@ static struct in_use count_sockets(void)
 static int list_all(struct discover_netns *n, bool traffic)
 {
 	static const int families[] = {AF_INET, AF_INET6};
-	struct in_use in_use = count_sockets();
+	struct socket_usage in_use = count_sockets();
 	int first = 0;
 
 	for (size_t f = 0; f < ARRAY_SIZE(families); f++)
 		for (int proto = DISCOVER_TCP; proto <= DISCOVER_UDP; proto++) {
-			_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
 			int r;
 
 			if (!in_use.any[f][proto])
 				continue;
-			/* A new socket each time: a broken answer may have a rest. */
-			r = netlink__open(NETLINK_SOCK_DIAG, &nl)
-				    ?: list_sockets(nl, n, families[f], (enum discover_proto)proto,
-						    traffic);
+			r = list_sockets(n, families[f], (enum discover_proto)proto, traffic);
 			first = first ?: r;
 		}
 	return first;
 }
 
-/* A connection was accepted here if its local port is one that somebody listens on. */
+/* A connection was accepted here if a socket listens on its local port. */
 static void mark_accepted(struct discover_netns *n)
 {
 	enum { PORTS = 65536 };
@@ -245,25 +250,31 @@ static void mark_accepted(struct discover_netns *n)
 	}
 }
 
-static void load_netns(struct snapshot *s, struct discover_netns *n, enum snapshot_detail detail)
+static int load_netns(struct snapshot *s, struct discover_netns *n, enum snapshot_detail detail)
 {
 	_cleanup_close_ int fd = snapshot__open_netns(s, n);
-	int old = -1, r = fd;
+	_cleanup_(netns__leave) int old = -1;
+	int r;
 
-	if (r >= 0 && !n->loaded) {
+	if (fd < 0)
+		return fd;
+	if (!n->loaded) {
 		r = netns__scan(fd, &n->scan);
-		n->loaded = r == 0;
+		if (r)
+			return r;
+		n->loaded = true;
 	}
-	if (r >= 0 && detail != SNAPSHOT_LINKS && !n->n_sockets) {
-		r = netns__enter(fd, &old) ?: list_all(n, detail == SNAPSHOT_TRAFFIC);
-		netns__leave(&old);
-		mark_accepted(n);
-	}
-	if (r < 0)
-		skipped__count(&s->skipped, r);
+	if (detail == SNAPSHOT_LINKS || n->n_sockets)
+		return 0;
+	r = netns__enter(fd, &old);
+	if (r)
+		return r;
+	r = list_all(n, detail == SNAPSHOT_TRAFFIC);
+	mark_accepted(n);
+	return r;
 }
 
-/* Note the sockets of process @i, each once. @last: by inode, where it is and who had it last. */
+/* Record each socket of process @i once. @last has each inode's location and last owner. */
 static void find_sockets(struct snapshot *s, uint32_t i, const struct intern *inodes,
 			 struct discover_owner *last)
 {
@@ -280,7 +291,8 @@ static void find_sockets(struct snapshot *s, uint32_t i, const struct intern *in
 		uint32_t inode;
 		uint32_t k;
 
-		if (e->d_name[0] == '.' || read__link(dirfd(d), e->d_name, buf, sizeof(buf)) < 0 ||
+		if (e->d_name[0] == '.' ||
+		    file__read_link(dirfd(d), e->d_name, buf, sizeof(buf)) < 0 ||
 		    sscanf(buf, "socket:[%u%c", &inode, &end) != 2 || end != ']')
 			continue;
 		k = intern__find(inodes, &inode, sizeof(inode));
@@ -318,19 +330,25 @@ static void find_owners(struct snapshot *s)
 
 void snapshot__load(struct snapshot *s, enum snapshot_detail detail)
 {
-	for (size_t i = 0; i < s->n_netns; i++)
-		load_netns(s, &s->netns[i], detail);
+	for (size_t i = 0; i < s->n_netns; i++) {
+		int r = load_netns(s, &s->netns[i], detail);
+
+		if (r)
+			skipped__count(&s->skipped, r);
+	}
 	if (detail != SNAPSHOT_LINKS)
 		find_owners(s);
 }
 
-/* For a mapped IPv4 address, the kernel itself looks among the IPv4 sockets too. */
-static int end_here(const struct discover_socket *k, uint64_t cookie)
+/* For an IPv4-mapped address, the kernel also searches the IPv4 sockets. */
+static int destroy_socket(int netns, const struct discover_socket *k, uint64_t cookie)
 {
+	_cleanup_(netns__leave) int old = -1;
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
 	char buf[256];
 	struct nlmsghdr *h = mnl_nlmsg_put_header(buf);
 	struct inet_diag_req_v2 *q;
+	int r;
 
 	h->nlmsg_type = SOCK_DESTROY;
 	h->nlmsg_flags = NLM_F_ACK;
@@ -343,16 +361,19 @@ static int end_here(const struct discover_socket *k, uint64_t cookie)
 	memcpy(q->id.idiag_dst, k->remote, sizeof(k->remote));
 	q->id.idiag_cookie[0] = (uint32_t)cookie;
 	q->id.idiag_cookie[1] = (uint32_t)(cookie >> 32);
-	return netlink__open(NETLINK_SOCK_DIAG, &nl) ?: netlink__request(nl, h, NULL, NULL);
+	r = netns__enter(netns, &old);
+	if (r)
+		return r;
+	r = netlink__open(NETLINK_SOCK_DIAG, &nl);
+	if (r)
+		return r;
+	return netlink__request(nl, h, NULL, NULL);
 }
 
 int snapshot__destroy_socket(const struct snapshot *s, const struct discover_netns *n, size_t i)
 {
 	_cleanup_close_ int fd = snapshot__open_netns(s, n);
-	int old = -1, r = fd < 0 ? fd : netns__enter(fd, &old);
+	int r = fd < 0 ? fd : destroy_socket(fd, &n->sockets[i], n->traffic[i].cookie);
 
-	if (!r)
-		r = end_here(&n->sockets[i], n->traffic[i].cookie);
-	netns__leave(&old);
 	return r == -ENOENT || r == -ESTALE || r == -ESRCH ? 0 : r;
 }

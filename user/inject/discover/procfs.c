@@ -1,10 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * procfs.c: reads the processes. Each one is read through a descriptor of its directory. So after
- * it has ended, reads fail, even if another process has got its pid.
+ * procfs.c: reads the processes. Each is read through a descriptor of its directory, so reads fail
+ * once it has exited, even if its pid has been reused.
  */
-#include "inject/discover/internal.h"
+#include "inject/discover/procfs.h"
+
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/file.h"
 #include "lib/os/worker.h"
+#include "lib/units.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -17,7 +23,7 @@ enum { MAX_STAT = 4096, MAX_ARGV = 16 * 1024, MAX_STATUS = 64 * 1024 };
 /* From linux/sched.h, field 9 of /proc/PID/stat. */
 #define PF_KTHREAD 0x00200000u
 
-/* Fields after the name, which may contain blanks and parentheses: the last ')' ends it. */
+/* The fields follow the name, which may contain spaces and parentheses, so find the last ')'. */
 int procfs__parse_stat(const char *stat, struct discover_process *p)
 {
 	const char *end = strrchr(stat, ')');
@@ -46,7 +52,9 @@ static int read_stat(int dir, const char *name, struct discover_process *p)
 	size_t n;
 	int r = file__read_at(dir, name, MAX_STAT, false, &buf, &n);
 
-	return r ? r : procfs__parse_stat(buf, p);
+	if (r)
+		return r;
+	return procfs__parse_stat(buf, p);
 }
 
 uint64_t discover__start_time(pid_t pid)
@@ -108,10 +116,12 @@ static int read_uid(int dir, struct discover_process *p)
 	size_t n;
 	int r = file__read_at(dir, "status", MAX_STATUS, true, &buf, &n);
 
-	return r ? r : procfs__parse_uid(buf, &p->uid);
+	if (r)
+		return r;
+	return procfs__parse_uid(buf, &p->uid);
 }
 
-static int read_argv(struct taking *t, int dir, struct discover_process *p)
+static int read_argv(struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
 	_cleanup_free_ char *buf = NULL;
 	size_t n;
@@ -121,42 +131,43 @@ static int read_argv(struct taking *t, int dir, struct discover_process *p)
 		return r;
 	while (n && !buf[n - 1])
 		n--;
-	p->argv = arena__bytes(t->s->arena, buf, n);
+	p->argv = arena__bytes(builder->s->arena, buf, n);
 	p->argv_len = n;
 	return 0;
 }
 
-static int read_exe(struct taking *t, int dir, struct discover_process *p)
+static int read_exe(struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
 	static const char deleted[] = " (deleted)";
 	char buf[PATH_MAX];
 	size_t tail = strlen(deleted);
-	ssize_t n = read__link(dir, "exe", buf, sizeof(buf));
+	ssize_t n = file__read_link(dir, "exe", buf, sizeof(buf));
 
 	/* A kernel thread has no program. */
 	if (n < 0)
 		return n == -ENOENT && !p->argv_len ? 0 : (int)n;
 	if ((size_t)n > tail && strcmp(buf + n - tail, deleted) == 0)
 		buf[(size_t)n - tail] = 0;
-	p->exe = taking__intern(t, buf);
+	p->exe = snapshot_builder__intern(builder, buf);
 	return 0;
 }
 
-static int read_netns(struct taking *t, int dir, struct discover_process *p)
+static int read_netns(struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
 	struct discover_netns *netns;
 	unsigned long ino;
 	char buf[64], end;
-	ssize_t n = read__link(dir, "ns/net", buf, sizeof(buf));
+	ssize_t n = file__read_link(dir, "ns/net", buf, sizeof(buf));
 
 	if (n < 0)
 		return (int)n;
 	if (sscanf(buf, "net:[%lu%c", &ino, &end) != 2 || end != ']')
 		return -EBADMSG;
-	netns = taking__netns(t, &(struct netns_id){.dev = t->nsfs, .ino = ino});
+	netns = snapshot_builder__netns(builder,
+					&(struct netns_id){.dev = builder->nsfs, .ino = ino});
 	netns->n_processes++;
 	netns->host |= p->kernel;
-	p->netns = (uint32_t)(netns - t->s->netns);
+	p->netns = (uint32_t)(netns - builder->s->netns);
 	return 0;
 }
 
@@ -176,7 +187,10 @@ static char *path_of(char *line)
 	return path;
 }
 
-/* Lines ID:CONTROLLERS:PATH; v2 has ID 0. Of v1: systemd's if not the root, else the longest. */
+/*
+ * Lines are ID:CONTROLLERS:PATH, with ID 0 for v2. Of the v1 paths, use systemd's unless it is the
+ * root, and otherwise the longest.
+ */
 int procfs__parse_cgroup(char *text, const char **ret_v2, const char **ret_v1)
 {
 	char *line, *v2 = NULL, *v1 = NULL;
@@ -205,27 +219,30 @@ int procfs__parse_cgroup(char *text, const char **ret_v2, const char **ret_v1)
 	return 0;
 }
 
-static int read_cgroup(struct taking *t, int dir, struct discover_process *p)
+static int read_cgroup(struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
 	_cleanup_free_ char *buf = NULL;
 	const char *v2, *v1;
 	size_t n;
-	int r = file__read_at(dir, "cgroup", MAX_CGROUP, false, &buf, &n)
-			?: procfs__parse_cgroup(buf, &v2, &v1);
+	int r = file__read_at(dir, "cgroup", MAX_CGROUP, false, &buf, &n);
 
 	if (r)
 		return r;
-	p->cgroup = taking__cgroup(t, v2, v1);
+	r = procfs__parse_cgroup(buf, &v2, &v1);
+	if (r)
+		return r;
+	p->cgroup = snapshot_builder__cgroup(builder, v2, v1);
 	return 0;
 }
 
-static const char *user_name(struct taking *t, uid_t uid)
+static const char *user_name(struct snapshot_builder *builder, uid_t uid)
 {
-	uint32_t i = intern__put(&t->uids, &uid, sizeof(uid));
+	uint32_t i = intern__put(&builder->uids, &uid, sizeof(uid));
 
-	if (i == t->n_users)
-		*ARRAY_ADD(t->users, t->n_users) = arena__printf(t->s->arena, "%u", uid);
-	return t->users[i];
+	if (i == builder->n_users)
+		*ARRAY_ADD(builder->users, builder->n_users) =
+			arena__printf(builder->s->arena, "%u", uid);
+	return builder->users[i];
 }
 
 /* A worker runs in the namespace of a pod. When only workers are left, the pod is gone. */
@@ -237,41 +254,51 @@ static bool is_worker(const struct snapshot *s, const struct discover_process *p
 	return p->ppid == s->self && !strcmp(p->comm, WORKER_NAME);
 }
 
-/* If stat, comm or status cannot be read, the process has ended; others may be missing. */
-static int read_process(struct taking *t, int dir, struct discover_process *p)
+/* If stat, comm or status cannot be read, the process has exited. Other files may be missing. */
+static int read_process(struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
-	int r = read_stat(dir, "stat", p) ?: read_comm(dir, p) ?: read_uid(dir, p), argv, exe, netns, cgroup;
+	int argv, exe, netns, cgroup, r = read_stat(dir, "stat", p);
 
 	if (r)
 		return r;
-	if (is_worker(t->s, p))
+	r = read_comm(dir, p);
+	if (r)
+		return r;
+	r = read_uid(dir, p);
+	if (r)
+		return r;
+	if (is_worker(builder->s, p))
 		return -ECHILD;
-	p->user = user_name(t, p->uid);
-	argv = read_argv(t, dir, p);
-	exe = read_exe(t, dir, p);
-	netns = read_netns(t, dir, p);
-	cgroup = read_cgroup(t, dir, p);
+	p->user = user_name(builder, p->uid);
+	argv = read_argv(builder, dir, p);
+	exe = read_exe(builder, dir, p);
+	netns = read_netns(builder, dir, p);
+	cgroup = read_cgroup(builder, dir, p);
+	/* Each is read even if another fails. The first error is the one that is counted. */
 	r = argv ?: exe ?: netns ?: cgroup;
 	if (r == -ESRCH)
 		return r;
 	if (r)
-		skipped__count(&t->s->skipped, r);
+		skipped__count(&builder->s->skipped, r);
 	return 0;
 }
 
-/* The same for pods, and for the first kernel thread, which is in the machine's own namespace. */
-static int read_pod_process(struct taking *t, int dir, struct discover_process *p)
+/* The same for pods, and for the first kernel thread, which identifies the host's namespace. */
+static int read_pod_process(struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
 	enum { KTHREADD = 2 };
-	int r = read_cgroup(t, dir, p);
+	int r = read_cgroup(builder, dir, p);
 
-	if (p->pid != KTHREADD && (r || t->s->cgroups[p->cgroup].pod == DISCOVER_NONE))
+	if (p->pid != KTHREADD && (r || builder->s->cgroups[p->cgroup].pod == DISCOVER_NONE))
 		return -ESRCH;
 	p->user = "";
-	return read_stat(dir, "stat", p) ?: read_netns(t, dir, p);
+	r = read_stat(dir, "stat", p);
+	if (r)
+		return r;
+	return read_netns(builder, dir, p);
 }
 
-static void add_process(struct taking *t, const char *name)
+static void add_process(struct snapshot_builder *builder, const char *name)
 {
 	struct discover_process p = {
 		.exe = "", .argv = "", .netns = DISCOVER_NONE, .cgroup = DISCOVER_NONE};
@@ -279,27 +306,27 @@ static void add_process(struct taking *t, const char *name)
 	uint64_t pid;
 	int r;
 
-	if (!read__number(name, INT_MAX, &pid) || !pid)
+	if (!units__unsigned(name, INT_MAX, &pid) || !pid)
 		return;
 	p.pid = (pid_t)pid;
-	dir = openat(t->proc, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	r = dir < 0	   ? -errno
-	    : t->only_pods ? read_pod_process(t, dir, &p)
-			   : read_process(t, dir, &p);
+	dir = openat(builder->proc, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	r = dir < 0		 ? -errno
+	    : builder->only_pods ? read_pod_process(builder, dir, &p)
+				 : read_process(builder, dir, &p);
 	if (!r)
-		*ARRAY_ADD(t->s->processes, t->s->n_processes) = p;
+		*ARRAY_ADD(builder->s->processes, builder->s->n_processes) = p;
 	else if (r == -ECHILD)
-		*ARRAY_ADD(t->s->workers, t->s->n_workers) = p.pid;
+		*ARRAY_ADD(builder->s->workers, builder->s->n_workers) = p.pid;
 	else
-		skipped__count(&t->s->skipped, r);
+		skipped__count(&builder->s->skipped, r);
 }
 
 ORDER_BY(by_pid, struct discover_process, pid);
 
-int procfs__read(struct taking *t)
+int procfs__read(struct snapshot_builder *builder)
 {
 	_cleanup_closedir_ DIR *d = NULL;
-	_cleanup_close_ int fd = openat(t->proc, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	_cleanup_close_ int fd = openat(builder->proc, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	struct dirent *e;
 
 	d = fd < 0 ? NULL : fdopendir(fd);
@@ -307,8 +334,9 @@ int procfs__read(struct taking *t)
 		return -errno;
 	fd = -1; /* the stream owns it now */
 	while ((e = readdir(d)))
-		add_process(t, e->d_name);
-	if (t->s->n_processes)
-		qsort(t->s->processes, t->s->n_processes, sizeof(*t->s->processes), by_pid);
+		add_process(builder, e->d_name);
+	if (builder->s->n_processes)
+		qsort(builder->s->processes, builder->s->n_processes,
+		      sizeof(*builder->s->processes), by_pid);
 	return 0;
 }

@@ -13,9 +13,11 @@
  *                annotations
  * kubelet        /var/log/pods/NAMESPACE_NAME_UID/
  */
-#include "inject/discover/internal.h"
+#include "inject/discover/runtimes.h"
 
 #include "inject/discover/podman_db.h"
+#include "lib/cleanup.h"
+#include "lib/file.h"
 #include "lib/json.h"
 #include "lib/log.h"
 #include "lib/text.h"
@@ -25,9 +27,11 @@
 
 enum { MAX_CONFIG = 4 * 1024 * 1024, MAX_LIST = 64 * 1024 * 1024, MAX_POD = 256 * 1024 };
 
-/* Read a JSON file of the machine. NULL: there is none. A file that cannot be parsed is counted. */
-static __attribute__((format(printf, 3, 4))) json_t *load(struct taking *t, size_t max,
-							  const char *fmt, ...)
+/*
+ * Read a JSON file of the host. Returns NULL if it is missing or malformed; the latter is counted.
+ */
+static __attribute__((format(printf, 3, 4))) json_t *load(struct snapshot_builder *builder,
+							  size_t max, const char *fmt, ...)
 {
 	_cleanup_(cleanup_text) struct text path = {0};
 	_cleanup_free_ char *text = NULL;
@@ -36,7 +40,7 @@ static __attribute__((format(printf, 3, 4))) json_t *load(struct taking *t, size
 	size_t n;
 	int r;
 
-	text__add(&path, "%s", t->s->root);
+	text__add(&path, "%s", builder->s->root);
 	va_start(ap, fmt);
 	text__add_va(&path, fmt, ap);
 	va_end(ap);
@@ -44,31 +48,33 @@ static __attribute__((format(printf, 3, 4))) json_t *load(struct taking *t, size
 	if (!r)
 		j = json_loadb(text, n, 0, NULL);
 	if (r && r != -ENOENT && r != -ENOTDIR)
-		skipped__count(&t->s->skipped, r);
+		skipped__count(&builder->s->skipped, r);
 	else if (!r && !j)
-		t->s->skipped.malformed++;
+		builder->s->skipped.malformed++;
 	return j;
 }
 
-static void set(struct taking *t, const char **to, const char *value)
+static void set(struct snapshot_builder *builder, const char **to, const char *value)
 {
 	if (value && *value && !*to)
-		*to = taking__intern(t, value);
+		*to = snapshot_builder__intern(builder, value);
 }
 
-static int by_text(const void *a, const void *b)
+static int by_string(const void *a, const void *b)
 {
 	return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* The container or pod with this id (NULL: none), or DISCOVER_NONE. */
+/* Returns the index of the container or pod with @id (may be NULL), or DISCOVER_NONE. */
 static uint32_t find(const struct intern *ids, const char *id)
 {
 	return id ? intern__find(ids, id, strlen(id)) : DISCOVER_NONE;
 }
 
-/* What the author of the pod or container wrote, not the runtimes. NULL: there are none. */
-static const char **take_labels(struct taking *t, json_t *labels, size_t *ret_n)
+/*
+ * Returns the labels that the user set, without those of the runtimes, or NULL if there are none.
+ */
+static const char **parse_labels(struct snapshot_builder *builder, json_t *labels, size_t *ret_n)
 {
 	const char **v, *key;
 	json_t *value;
@@ -76,21 +82,21 @@ static const char **take_labels(struct taking *t, json_t *labels, size_t *ret_n)
 
 	if (!json_is_object(labels))
 		return NULL;
-	v = arena__alloc(t->s->arena, (json_object_size(labels) + 1) * sizeof(*v));
+	v = arena__alloc(builder->s->arena, (json_object_size(labels) + 1) * sizeof(*v));
 	json_object_foreach(labels, key, value) {
 		if (!json_is_string(value) || strncmp(key, "io.kubernetes.", 14) == 0 ||
 		    strncmp(key, "annotation.", 11) == 0)
 			continue;
-		v[n++] = arena__printf(t->s->arena, "%s=%s", key, json_string_value(value));
+		v[n++] = arena__printf(builder->s->arena, "%s=%s", key, json_string_value(value));
 	}
-	qsort(v, n, sizeof(*v), by_text);
+	qsort(v, n, sizeof(*v), by_string);
 	*ret_n = n;
 	return v;
 }
 
-static void set_labels(struct taking *t, struct discover_pod *pod, json_t *labels)
+static void set_labels(struct snapshot_builder *builder, struct discover_pod *pod, json_t *labels)
 {
-	const char **v = pod->labels_known ? NULL : take_labels(t, labels, &pod->n_labels);
+	const char **v = pod->labels_known ? NULL : parse_labels(builder, labels, &pod->n_labels);
 
 	if (!v)
 		return;
@@ -98,128 +104,134 @@ static void set_labels(struct taking *t, struct discover_pod *pod, json_t *label
 	pod->labels_known = true;
 }
 
-struct name {
+struct name_key {
 	const char **to;
 	const char *key;
 };
 
-/* Of names with several keys, the first that is there counts. @v: up to one without a key. */
-static void set_names(struct taking *t, const json_t *a, const struct name *v)
+/* If a name has several keys, the first one present counts. @v ends with a NULL key. */
+static void set_names(struct snapshot_builder *builder, const json_t *a, const struct name_key *v)
 {
 	for (; v->key; v++)
-		set(t, v->to, json__text(a, v->key, NULL));
+		set(builder, v->to, json__text(a, v->key, NULL));
 }
 
 /* Kubernetes' runtimes store names in annotations or, with Docker, in labels. */
-static void set_kubernetes(struct taking *t, struct discover_container *c, const json_t *a)
+static void set_kubernetes(struct snapshot_builder *builder, struct discover_container *c,
+			   const json_t *a)
 {
 	const char *uid = NULL, *type = NULL;
 	json_auto_t *labels = NULL;
 	struct discover_pod *pod;
 
-	set_names(t, a,
-		  (struct name[]){{&uid, "io.kubernetes.cri.sandbox-uid"},
-				  {&uid, "io.kubernetes.pod.uid"},
-				  {&type, "io.kubernetes.cri.container-type"},
-				  {&type, "io.kubernetes.cri-o.ContainerType"},
-				  {&type, "io.kubernetes.docker.type"},
-				  {&c->image, "io.kubernetes.cri.image-name"},
-				  {&c->image, "io.kubernetes.cri-o.ImageName"},
-				  {0}});
+	set_names(builder, a,
+		  (struct name_key[]){{&uid, "io.kubernetes.cri.sandbox-uid"},
+				      {&uid, "io.kubernetes.pod.uid"},
+				      {&type, "io.kubernetes.cri.container-type"},
+				      {&type, "io.kubernetes.cri-o.ContainerType"},
+				      {&type, "io.kubernetes.docker.type"},
+				      {&c->image, "io.kubernetes.cri.image-name"},
+				      {&c->image, "io.kubernetes.cri-o.ImageName"},
+				      {0}});
 	c->infra |= type && (!strcmp(type, "sandbox") || !strcmp(type, "podsandbox"));
 	if (!c->infra)
-		set_names(t, a,
-			  (struct name[]){{&c->name, "io.kubernetes.cri.container-name"},
-					  {&c->name, "io.kubernetes.container.name"},
-					  {0}});
-	set(t, &c->name, json__text(a, "nerdctl/name", NULL));
+		set_names(builder, a,
+			  (struct name_key[]){{&c->name, "io.kubernetes.cri.container-name"},
+					      {&c->name, "io.kubernetes.container.name"},
+					      {0}});
+	set(builder, &c->name, json__text(a, "nerdctl/name", NULL));
 	if (uid && c->pod == DISCOVER_NONE)
-		c->pod = taking__pod(t, uid);
-	pod = c->pod == DISCOVER_NONE ? NULL : &t->s->pods[c->pod];
+		c->pod = snapshot_builder__pod(builder, uid);
+	pod = c->pod == DISCOVER_NONE ? NULL : &builder->s->pods[c->pod];
 	if (!pod || pod->podman)
 		return;
-	set_names(t, a,
-		  (struct name[]){{&pod->ns, "io.kubernetes.cri.sandbox-namespace"},
-				  {&pod->ns, "io.kubernetes.pod.namespace"},
-				  {&pod->name, "io.kubernetes.cri.sandbox-name"},
-				  {&pod->name, "io.kubernetes.pod.name"},
-				  {0}});
+	set_names(builder, a,
+		  (struct name_key[]){{&pod->ns, "io.kubernetes.cri.sandbox-namespace"},
+				      {&pod->ns, "io.kubernetes.pod.namespace"},
+				      {&pod->name, "io.kubernetes.cri.sandbox-name"},
+				      {&pod->name, "io.kubernetes.pod.name"},
+				      {0}});
 	if (c->infra) {
 		labels = json_loads(json__text(a, "io.kubernetes.cri-o.Labels", ""), 0, NULL);
-		set_labels(t, pod, labels);
+		set_labels(builder, pod, labels);
 	}
 }
 
-void runtimes__take_config(struct taking *t, struct discover_container *c, json_t *j)
+void runtimes__parse_config(struct snapshot_builder *builder, struct discover_container *c,
+			    json_t *j)
 {
 	struct discover_pod *pod;
 
-	set_kubernetes(t, c, json_object_get(j, "annotations"));
-	pod = c->pod == DISCOVER_NONE ? NULL : &t->s->pods[c->pod];
+	set_kubernetes(builder, c, json_object_get(j, "annotations"));
+	pod = c->pod == DISCOVER_NONE ? NULL : &builder->s->pods[c->pod];
 	/* podman calls the infra container ID-infra, and gives it the pod's name as host name. */
 	if (pod && pod->podman && c->name && strlen(c->name) > 6 &&
 	    strcmp(c->name + strlen(c->name) - 6, "-infra") == 0 &&
 	    strncmp(c->name, pod->uid, strlen(c->name) - 6) == 0) {
 		c->infra = true;
-		set(t, &pod->name, json__text(j, "hostname", NULL));
+		set(builder, &pod->name, json__text(j, "hostname", NULL));
 	}
 }
 
-/* Read the config.json of an OCI bundle. False: there is none. */
-static bool read_bundle(struct taking *t, struct discover_container *c, const char *bundle)
+/* Read the config.json of an OCI bundle. Returns false if there is none. */
+static bool read_bundle(struct snapshot_builder *builder, struct discover_container *c,
+			const char *bundle)
 {
-	json_auto_t *j = load(t, MAX_CONFIG, "%s/config.json", bundle);
+	json_auto_t *j = load(builder, MAX_CONFIG, "%s/config.json", bundle);
 
 	if (j)
-		runtimes__take_config(t, c, j);
+		runtimes__parse_config(builder, c, j);
 	return j != NULL;
 }
 
-void runtimes__take_docker(struct taking *t, struct discover_container *c, json_t *j)
+void runtimes__parse_docker(struct snapshot_builder *builder, struct discover_container *c,
+			    json_t *j)
 {
 	const json_t *config = json_object_get(j, "Config");
 	json_t *labels = json_object_get(config, "Labels");
 	const char *name = json__text(j, "Name", NULL);
 
-	set_kubernetes(t, c, labels);
-	set(t, &c->name, name && *name == '/' ? name + 1 : name);
-	set(t, &c->image, json__text(config, "Image", NULL));
+	set_kubernetes(builder, c, labels);
+	set(builder, &c->name, name && *name == '/' ? name + 1 : name);
+	set(builder, &c->image, json__text(config, "Image", NULL));
 	if (!c->labels)
-		c->labels = take_labels(t, labels, &c->n_labels);
+		c->labels = parse_labels(builder, labels, &c->n_labels);
 	/* The pause container has the labels of the pod, the other containers do not. */
 	if (c->infra && c->pod != DISCOVER_NONE)
-		set_labels(t, &t->s->pods[c->pod], labels);
+		set_labels(builder, &builder->s->pods[c->pod], labels);
 	if (c->runtime == RUNTIME_UNKNOWN)
 		c->runtime = RUNTIME_DOCKER;
 }
 
-static bool read_docker(struct taking *t, struct discover_container *c, const char *data_root)
+static bool read_docker(struct snapshot_builder *builder, struct discover_container *c,
+			const char *data_root)
 {
-	json_auto_t *j = load(t, MAX_CONFIG, "%s/containers/%s/config.v2.json", data_root, c->id);
+	json_auto_t *j =
+		load(builder, MAX_CONFIG, "%s/containers/%s/config.v2.json", data_root, c->id);
 
 	if (j)
-		runtimes__take_docker(t, c, j);
+		runtimes__parse_docker(builder, c, j);
 	return j != NULL;
 }
 
 /* k3s and microk8s run their own containerd. */
-static void read_containerd(struct taking *t, struct discover_container *c)
+static void read_containerd(struct snapshot_builder *builder, struct discover_container *c)
 {
-	static const char *const places[] = {"/run/containerd", "/run/k3s/containerd",
-					     "/var/snap/microk8s/common/run/containerd"};
+	static const char *const roots[] = {"/run/containerd", "/run/k3s/containerd",
+					    "/var/snap/microk8s/common/run/containerd"};
 
-	for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
+	for (size_t i = 0; i < ARRAY_SIZE(roots); i++) {
 		_cleanup_free_ char *path =
-			xasprintf("%s%s/io.containerd.runtime.v2.task", t->s->root, places[i]);
+			xasprintf("%s%s/io.containerd.runtime.v2.task", builder->s->root, roots[i]);
 		_cleanup_closedir_ DIR *d = opendir(path);
 		struct dirent *e;
 
 		while (d && (e = readdir(d))) {
 			_cleanup_free_ char *bundle =
-				xasprintf("%s/io.containerd.runtime.v2.task/%s/%s", places[i],
+				xasprintf("%s/io.containerd.runtime.v2.task/%s/%s", roots[i],
 					  e->d_name, c->id);
 
-			if (e->d_name[0] == '.' || !read_bundle(t, c, bundle))
+			if (e->d_name[0] == '.' || !read_bundle(builder, c, bundle))
 				continue;
 			if (c->runtime == RUNTIME_UNKNOWN)
 				c->runtime = RUNTIME_CONTAINERD;
@@ -228,7 +240,7 @@ static void read_containerd(struct taking *t, struct discover_container *c)
 	}
 }
 
-/* The value after the argument @option of @p. NULL: none. */
+/* Returns the argument of @p that follows @option, or NULL. */
 static const char *option_of(const struct discover_process *p, const char *option)
 {
 	const char *end = p->argv + p->argv_len;
@@ -239,19 +251,20 @@ static const char *option_of(const struct discover_process *p, const char *optio
 	return NULL;
 }
 
-void runtimes__take_conmon(struct taking *t, const struct discover_process *p, const char **bundles)
+void runtimes__parse_conmon(struct snapshot_builder *builder, const struct discover_process *p,
+			    const char **bundles)
 {
-	uint32_t k = find(&t->containers, option_of(p, "-c"));
+	uint32_t k = find(&builder->containers, option_of(p, "-c"));
 
 	if (k == DISCOVER_NONE)
 		return;
 	/* With CRI-O the name is k8s_CONTAINER_POD_...; its annotations have better names. */
-	if (t->s->containers[k].runtime == RUNTIME_PODMAN)
-		set(t, &t->s->containers[k].name, option_of(p, "-n"));
-	set(t, &bundles[k], option_of(p, "-b"));
+	if (builder->s->containers[k].runtime == RUNTIME_PODMAN)
+		set(builder, &builder->s->containers[k].name, option_of(p, "-n"));
+	set(builder, &bundles[k], option_of(p, "-b"));
 }
 
-void runtimes__take_podman(struct taking *t, json_t *list)
+void runtimes__parse_podman(struct snapshot_builder *builder, json_t *list)
 {
 	json_t *x;
 	size_t i;
@@ -259,13 +272,15 @@ void runtimes__take_podman(struct taking *t, json_t *list)
 	json_array_foreach(list, i, x) {
 		const char *metadata = json__text(x, "metadata", NULL);
 		json_auto_t *m = metadata ? json_loads(metadata, 0, NULL) : NULL;
-		uint32_t k = find(&t->containers, json__text(x, "id", NULL));
-		struct discover_container *c = k == DISCOVER_NONE ? NULL : &t->s->containers[k];
+		uint32_t k = find(&builder->containers, json__text(x, "id", NULL));
+		struct discover_container *c =
+			k == DISCOVER_NONE ? NULL : &builder->s->containers[k];
 
 		if (!c || c->runtime == RUNTIME_CRIO)
 			continue;
-		set(t, &c->name, json_string_value(json_array_get(json_object_get(x, "names"), 0)));
-		set(t, &c->image, json__text(m, "image-name", NULL));
+		set(builder, &c->name,
+		    json_string_value(json_array_get(json_object_get(x, "names"), 0)));
+		set(builder, &c->image, json__text(m, "image-name", NULL));
 		if (c->runtime == RUNTIME_UNKNOWN)
 			c->runtime = RUNTIME_PODMAN;
 	}
@@ -279,16 +294,16 @@ void runtimes__take_podman(struct taking *t, json_t *list)
 static json_t *find_pod_config(const char *db, size_t len, const char *uid)
 {
 	const char *at = db, *end = db + len;
-	char begin[128];
-	int n = snprintf(begin, sizeof(begin), "{\"id\":\"%s\",\"name\":\"", uid);
+	char prefix[128];
+	int n = snprintf(prefix, sizeof(prefix), "{\"id\":\"%s\",\"name\":\"", uid);
 
-	if (n < 0 || (size_t)n >= sizeof(begin))
+	if (n < 0 || (size_t)n >= sizeof(prefix))
 		return NULL;
 	/* a hostile file may have many beginnings without an end */
 	for (int tries = 0; tries < 16; tries++) {
 		json_t *j;
 
-		at = memmem(at, (size_t)(end - at), begin, (size_t)n);
+		at = memmem(at, (size_t)(end - at), prefix, (size_t)n);
 		if (!at)
 			break;
 		j = json_loadb(at, (size_t)(end - at) < MAX_POD ? (size_t)(end - at) : MAX_POD,
@@ -302,17 +317,17 @@ static json_t *find_pod_config(const char *db, size_t len, const char *uid)
 	return NULL;
 }
 
-/* The configuration of a container is such a text too, with `id` before any labels. */
-static bool take_podman_labels(struct taking *t, struct discover_container *c, const char *db,
-			       size_t len)
+/* A container's configuration is stored in the same way, with `id` before any labels. */
+static bool find_container_labels(struct snapshot_builder *builder, struct discover_container *c,
+				  const char *db, size_t len)
 {
 	static const char labels[] = "\"labels\":{", next[] = "{\"spec\":";
 	const char *end = db + len, *at, *stop;
 	json_auto_t *j = NULL;
-	char begin[128];
-	int n = snprintf(begin, sizeof(begin), "\"id\":\"%s\",\"name\":\"", c->id);
+	char prefix[128];
+	int n = snprintf(prefix, sizeof(prefix), "\"id\":\"%s\",\"name\":\"", c->id);
 
-	at = n < 0 || (size_t)n >= sizeof(begin) ? NULL : memmem(db, len, begin, (size_t)n);
+	at = n < 0 || (size_t)n >= sizeof(prefix) ? NULL : memmem(db, len, prefix, (size_t)n);
 	if (!at)
 		return false;
 	if ((size_t)(end - at) > MAX_POD)
@@ -322,51 +337,52 @@ static bool take_podman_labels(struct taking *t, struct discover_container *c, c
 	if (at)
 		at += strlen(labels) - 1;
 	j = at ? json_loadb(at, (size_t)(end - at), JSON_DISABLE_EOF_CHECK, NULL) : json_object();
-	c->labels = take_labels(t, j, &c->n_labels);
+	c->labels = parse_labels(builder, j, &c->n_labels);
 	return j != NULL;
 }
 
-static void set_podman_pod_labels(struct taking *t, struct discover_pod *pod, json_t *labels)
+static void set_podman_pod_labels(struct snapshot_builder *builder, struct discover_pod *pod,
+				  json_t *labels)
 {
 	/* podman's pods have no namespace, but this label may give them one. */
-	set(t, &pod->ns, json__text(labels, "io.kubernetes.pod.namespace", NULL));
-	set_labels(t, pod, labels);
+	set(builder, &pod->ns, json__text(labels, "io.kubernetes.pod.namespace", NULL));
+	set_labels(builder, pod, labels);
 	pod->labels_known = true;
 }
 
-bool runtimes__take_libpod(struct taking *t, const char *db, size_t len)
+bool runtimes__parse_boltdb(struct snapshot_builder *builder, const char *db, size_t len)
 {
 	bool all = true;
 
-	for (size_t i = 0; i < t->s->n_containers; i++) {
-		struct discover_container *c = &t->s->containers[i];
+	for (size_t i = 0; i < builder->s->n_containers; i++) {
+		struct discover_container *c = &builder->s->containers[i];
 
 		if (c->runtime == RUNTIME_PODMAN && !c->labels)
-			all &= take_podman_labels(t, c, db, len);
+			all &= find_container_labels(builder, c, db, len);
 	}
 
-	for (size_t i = 0; i < t->s->n_pods; i++) {
-		struct discover_pod *pod = &t->s->pods[i];
+	for (size_t i = 0; i < builder->s->n_pods; i++) {
+		struct discover_pod *pod = &builder->s->pods[i];
 		json_auto_t *j = NULL;
 
 		if (!pod->podman || pod->labels_known)
 			continue;
 		j = find_pod_config(db, len, pod->uid);
 		if (j)
-			set_podman_pod_labels(t, pod, json_object_get(j, "labels"));
+			set_podman_pod_labels(builder, pod, json_object_get(j, "labels"));
 		all &= j != NULL;
 	}
 	return all;
 }
 
 /* Returns false if a container or pod is not in this file. */
-static bool read_boltdb(struct taking *t, const char *path)
+static bool read_boltdb(struct snapshot_builder *builder, const char *path)
 {
 	_cleanup_free_ char *db = NULL;
 	size_t len;
 
 	return file__read_at(AT_FDCWD, path, MAX_LIST, false, &db, &len) == 0 &&
-	       runtimes__take_libpod(t, db, len);
+	       runtimes__parse_boltdb(builder, db, len);
 }
 
 static json_t *ids_without_labels(const struct snapshot *s)
@@ -383,10 +399,10 @@ static json_t *ids_without_labels(const struct snapshot *s)
 }
 
 /* Returns false if a container or pod is not in this file. */
-static bool read_sqlite(struct taking *t, const char *path)
+static bool read_sqlite(struct snapshot_builder *builder, const char *path)
 {
 	static _Atomic bool warned;
-	json_auto_t *ids = ids_without_labels(t->s), *found = NULL;
+	json_auto_t *ids = ids_without_labels(builder->s), *found = NULL;
 	struct error err = {0};
 	const char *id;
 	json_t *labels;
@@ -400,44 +416,44 @@ static bool read_sqlite(struct taking *t, const char *path)
 		log_warn("cannot read the labels of podman's containers: %s", err.msg);
 	}
 	if (r && r != -ENOENT && r != -ENOTDIR)
-		skipped__count(&t->s->skipped, r);
+		skipped__count(&builder->s->skipped, r);
 	json_object_foreach(found, id, labels) {
 		struct discover_container *c =
-			DISCOVER_AT(t->s->containers, find(&t->containers, id));
-		struct discover_pod *pod = DISCOVER_AT(t->s->pods, find(&t->pods, id));
+			DISCOVER_AT(builder->s->containers, find(&builder->containers, id));
+		struct discover_pod *pod = DISCOVER_AT(builder->s->pods, find(&builder->pods, id));
 
 		if (c && c->runtime == RUNTIME_PODMAN && !c->labels)
-			c->labels = take_labels(t, labels, &c->n_labels);
+			c->labels = parse_labels(builder, labels, &c->n_labels);
 		if (pod && pod->podman)
-			set_podman_pod_labels(t, pod, labels);
+			set_podman_pod_labels(builder, pod, labels);
 	}
 	return json_object_size(found) == json_array_size(ids);
 }
 
 /* @bundle is STORAGE/overlay-containers/ID/userdata, or NULL for root's default storage. */
-static void read_libpod(struct taking *t, const char *bundle)
+static void read_libpod(struct snapshot_builder *builder, const char *bundle)
 {
-	static const char usual[] = "/var/lib/containers/storage";
+	static const char default_storage[] = "/var/lib/containers/storage";
 	static const char *const sqlite_names[] = {"db.sql", "libpod/db.sql"};
 	_cleanup_free_ char *storage = NULL, *bolt = NULL;
-	size_t n = bundle ? strlen(bundle) : strlen(usual);
+	size_t n = bundle ? strlen(bundle) : strlen(default_storage);
 
 	for (int parts = 0; bundle && parts < 3; parts++) {
 		while (n && bundle[n - 1] != '/')
 			n--;
 		n -= n > 0;
 	}
-	storage = xasprintf("%s%.*s", t->s->root, (int)n, bundle ?: usual);
+	storage = xasprintf("%s%.*s", builder->s->root, (int)n, bundle ?: default_storage);
 	for (size_t i = 0; i < ARRAY_SIZE(sqlite_names); i++) {
 		_cleanup_free_ char *path = xasprintf("%s/%s", storage, sqlite_names[i]);
 
-		if (read_sqlite(t, path))
+		if (read_sqlite(builder, path))
 			return;
 	}
 	/* BoltDB is read without its lock, so try again in case podman was writing. */
 	bolt = xasprintf("%s/libpod/bolt_state.db", storage);
 	for (int attempt = 0; attempt < 3; attempt++)
-		if (read_boltdb(t, bolt))
+		if (read_boltdb(builder, bolt))
 			return;
 }
 
@@ -450,70 +466,71 @@ static bool same_storage(const char *a, const char *b)
 }
 
 /* Read the labels of podman's containers and pods. Most are in the same storage. */
-static void read_podman_labels(struct taking *t, const char *const *bundles)
+static void read_podman_labels(struct snapshot_builder *builder, const char *const *bundles)
 {
 	const char *last = NULL;
 
-	for (size_t k = 0; k < t->s->n_containers; k++) {
-		const struct discover_container *c = &t->s->containers[k];
+	for (size_t k = 0; k < builder->s->n_containers; k++) {
+		const struct discover_container *c = &builder->s->containers[k];
 
 		if (c->runtime != RUNTIME_PODMAN || c->labels ||
 		    (last && same_storage(last, bundles[k])))
 			continue;
-		read_libpod(t, bundles[k]);
+		read_libpod(builder, bundles[k]);
 		last = bundles[k];
 	}
 }
 
-/* NAMESPACE_NAME_UID: no part may hold '_'. */
-void runtimes__take_log_dir(struct taking *t, char *directory)
+/* The name is NAMESPACE_NAME_UID, and no part may contain '_'. */
+void runtimes__parse_log_dir(struct snapshot_builder *builder, char *directory)
 {
 	char *rest = directory, *ns = strsep(&rest, "_"), *name = strsep(&rest, "_");
-	uint32_t k = find(&t->pods, rest);
+	uint32_t k = find(&builder->pods, rest);
 
 	if (k == DISCOVER_NONE)
 		return;
-	set(t, &t->s->pods[k].ns, ns);
-	set(t, &t->s->pods[k].name, name);
+	set(builder, &builder->s->pods[k].ns, ns);
+	set(builder, &builder->s->pods[k].name, name);
 }
 
-static void read_kubelet(struct taking *t)
+static void read_kubelet(struct snapshot_builder *builder)
 {
-	_cleanup_free_ char *path = xasprintf("%s/var/log/pods", t->s->root);
+	_cleanup_free_ char *path = xasprintf("%s/var/log/pods", builder->s->root);
 	_cleanup_closedir_ DIR *d = opendir(path);
 
 	for (struct dirent *e; d && (e = readdir(d));)
-		runtimes__take_log_dir(t, e->d_name);
+		runtimes__parse_log_dir(builder, e->d_name);
 }
 
-const char *runtimes__docker_root(struct taking *t, const json_t *daemon)
+const char *runtimes__docker_root(struct snapshot_builder *builder, const json_t *daemon)
 {
 	const char *root = json__text(daemon, "data-root", NULL);
 
-	return root && *root == '/' ? taking__intern(t, root) : NULL;
+	return root && *root == '/' ? snapshot_builder__intern(builder, root) : NULL;
 }
 
-static void describe(struct taking *t, uint32_t k, const char *bundle, const char *docker)
+static void describe(struct snapshot_builder *builder, uint32_t k, const char *bundle,
+		     const char *docker)
 {
 	static const char *const bundles[] = {"/run/containers/storage/overlay-containers",
 					      "/var/lib/containers/storage/overlay-containers"};
-	struct discover_container *c = &t->s->containers[k];
+	struct discover_container *c = &builder->s->containers[k];
 
-	if (bundle && read_bundle(t, c, bundle))
+	if (bundle && read_bundle(builder, c, bundle))
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(bundles); i++) {
 		_cleanup_free_ char *path = xasprintf("%s/%s/userdata", bundles[i], c->id);
 
 		if (c->runtime == RUNTIME_DOCKER || c->runtime == RUNTIME_CONTAINERD)
 			break;
-		if (read_bundle(t, c, path))
+		if (read_bundle(builder, c, path))
 			return;
 	}
 	if (c->runtime == RUNTIME_DOCKER || c->runtime == RUNTIME_UNKNOWN)
-		if (read_docker(t, c, docker))
+		if (read_docker(builder, c, docker))
 			return;
 	if (c->runtime == RUNTIME_CONTAINERD || c->runtime == RUNTIME_UNKNOWN)
-		read_containerd(t, c);
+		read_containerd(builder, c);
 }
 
 static const char **copy_labels(struct snapshot *s, const char *const *labels, size_t n)
@@ -561,7 +578,7 @@ void snapshot__inherit_labels(struct snapshot *s, const struct snapshot *earlier
 }
 
 /* If the pod of a cgroup is only known from its container, set it for the cgroup too. */
-static void spread_pods(struct snapshot *s)
+static void propagate_pods(struct snapshot *s)
 {
 	for (size_t i = 0; i < s->n_cgroups; i++) {
 		struct discover_cgroup *c = &s->cgroups[i];
@@ -571,29 +588,27 @@ static void spread_pods(struct snapshot *s)
 	}
 }
 
-void runtimes__describe(struct taking *t)
+void runtimes__describe(struct snapshot_builder *builder)
 {
-	_cleanup_free_ const char **bundles = xcalloc(t->s->n_containers, sizeof(*bundles));
+	_cleanup_free_ const char **bundles = xcalloc(builder->s->n_containers, sizeof(*bundles));
 	json_auto_t *podman = NULL, *docker = NULL;
 
-	read_kubelet(t);
-	if (!t->s->n_containers)
+	read_kubelet(builder);
+	if (!builder->s->n_containers)
 		return;
-	/*
-	 * Each container of podman and CRI-O has a conmon, whose arguments tell where its files
-	 * are.
-	 */
-	for (size_t i = 0; i < t->s->n_processes; i++)
-		if (strcmp(t->s->processes[i].comm, "conmon") == 0)
-			runtimes__take_conmon(t, &t->s->processes[i], bundles);
-	podman =
-		load(t, MAX_LIST, "/var/lib/containers/storage/overlay-containers/containers.json");
-	runtimes__take_podman(t, podman);
-	docker = load(t, MAX_CONFIG, "/etc/docker/daemon.json");
-	for (uint32_t k = 0; k < t->s->n_containers; k++)
-		describe(t, k, bundles[k], runtimes__docker_root(t, docker) ?: "/var/lib/docker");
-	read_podman_labels(t, bundles);
+	/* Each container of podman and CRI-O has a conmon, whose arguments locate its files. */
+	for (size_t i = 0; i < builder->s->n_processes; i++)
+		if (strcmp(builder->s->processes[i].comm, "conmon") == 0)
+			runtimes__parse_conmon(builder, &builder->s->processes[i], bundles);
+	podman = load(builder, MAX_LIST,
+		      "/var/lib/containers/storage/overlay-containers/containers.json");
+	runtimes__parse_podman(builder, podman);
+	docker = load(builder, MAX_CONFIG, "/etc/docker/daemon.json");
+	for (uint32_t k = 0; k < builder->s->n_containers; k++)
+		describe(builder, k, bundles[k],
+			 runtimes__docker_root(builder, docker) ?: "/var/lib/docker");
+	read_podman_labels(builder, bundles);
 	/* Set the names of pods that are only known from annotations. */
-	read_kubelet(t);
-	spread_pods(t->s);
+	read_kubelet(builder);
+	propagate_pods(builder->s);
 }

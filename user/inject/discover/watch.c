@@ -5,8 +5,10 @@
  * cgroups, where a write to cgroup.procs moves a process; and mountinfo for namespaces, because `ip
  * netns` mounts them. A timer replaces a source that is not available.
  */
-#include "inject/discover/internal.h"
+#include "inject/discover/discover.h"
 
+#include "lib/array.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/os/netlink.h"
 
@@ -22,7 +24,7 @@
 
 enum {
 	RESCAN_MS = 250,
-	RECEIVE_BUFFER = 4 * 1024 * 1024, /* some 20,000 forks while nobody reads */
+	RECEIVE_BUFFER = 4 * 1024 * 1024, /* about 20,000 unread forks */
 	MAX_DEPTH = 64,			  /* of nested cgroups */
 };
 
@@ -35,7 +37,7 @@ struct host_watch {
 	int inotify, mountinfo, timer; /* -1: not available */
 	bool full;		       /* no more cgroups can be watched */
 	char *cgroup_mount;
-	char **path; /* by watch descriptor; NULL: it is not watched any more */
+	char **path; /* by watch descriptor; NULL once it is removed */
 	size_t n_paths;
 };
 
@@ -53,8 +55,8 @@ static int add_fd(struct host_watch *w, int fd, uint32_t events)
 
 /* ---- processes ---- */
 
-/* Start or stop the events of the connector. */
-static int connector_ask(struct mnl_socket *nl, enum proc_cn_mcast_op op)
+/* Subscribe to the connector's events, or unsubscribe. */
+static int connector_request(struct mnl_socket *nl, enum proc_cn_mcast_op op)
 {
 	char buf[128];
 	struct nlmsghdr *h = mnl_nlmsg_put_header(buf);
@@ -67,7 +69,9 @@ static int connector_ask(struct mnl_socket *nl, enum proc_cn_mcast_op op)
 	return mnl_socket_sendto(nl, h, h->nlmsg_len) < 0 ? -errno : 0;
 }
 
-/* The event in a datagram; missing fields are zero. False: there is none. */
+/*
+ * Extract the event from a datagram, with zeros for missing fields. Returns false if it has none.
+ */
 static bool event_of(const void *datagram, size_t len, struct proc_event *ret)
 {
 	const size_t head = NLMSG_LENGTH(sizeof(struct cn_msg));
@@ -81,16 +85,16 @@ static bool event_of(const void *datagram, size_t len, struct proc_event *ret)
 }
 
 /*
- * Do events come? The kernel acknowledges the request. In a PID namespace of our own it does not
- * answer, but still sends the events that other processes have asked for.
+ * Does the connector work? The kernel acknowledges the request, except in a PID namespace, where it
+ * still delivers the events that other processes have subscribed to.
  */
-static bool connector_answers(struct mnl_socket *nl)
+static bool connector_works(struct mnl_socket *nl)
 {
-	struct timeval limit = {.tv_usec = 200 * 1000};
+	struct timeval timeout = {.tv_usec = 200 * 1000};
 	int64_t end = clock__now() + 200 * NS_PER_MS;
 	char buf[4096];
 
-	setsockopt(mnl_socket_get_fd(nl), SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
+	setsockopt(mnl_socket_get_fd(nl), SOL_SOCKET, SO_RCVTIMEO, &timeout, sizeof(timeout));
 	while (clock__now() < end) {
 		ssize_t n = netlink__receive(nl, buf, sizeof(buf));
 		struct proc_event e;
@@ -113,20 +117,20 @@ static void open_connector(struct host_watch *w)
 		return;
 	if (setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size)) < 0)
 		setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &size, sizeof(size));
-	if (connector_ask(nl, PROC_CN_MCAST_LISTEN) < 0 || !connector_answers(nl) ||
+	if (connector_request(nl, PROC_CN_MCAST_LISTEN) < 0 || !connector_works(nl) ||
 	    fcntl(fd, F_SETFL, O_NONBLOCK) < 0 || add_fd(w, fd, EPOLLIN) < 0)
 		return;
 	w->connector = TAKE_PTR(nl);
 }
 
-void changes__take(struct changes *c, const void *datagram, size_t len)
+void changes__add(struct changes *c, const void *datagram, size_t len)
 {
 	struct change x = {.kind = CHANGE_RENAMED};
 	struct proc_event e = {0};
 	pid_t thread;
 
 	event_of(datagram, len, &e);
-	/* The events of all kinds but the first begin with these two. */
+	/* All events except PROC_EVENT_FORK start with these two fields. */
 	thread = e.event_data.exec.process_pid;
 	x.pid = e.event_data.exec.process_tgid;
 	switch ((unsigned int)e.what) {
@@ -159,7 +163,7 @@ static void read_connector(struct host_watch *w, struct changes *c)
 
 	while ((n = netlink__receive(w->connector, buf, sizeof(buf))) > 0 || n == -ENOBUFS) {
 		if (n > 0)
-			changes__take(c, buf, (size_t)n);
+			changes__add(c, buf, (size_t)n);
 		else
 			c->all = true;
 	}
@@ -167,8 +171,8 @@ static void read_connector(struct host_watch *w, struct changes *c)
 
 /* ---- cgroups ---- */
 
-/* The kernel counts watch descriptors up from 1, and does not use one again. */
-static void remember(struct host_watch *w, int wd, const char *path)
+/* The kernel numbers watch descriptors from 1, and does not reuse them. */
+static void add_path(struct host_watch *w, int wd, const char *path)
 {
 	while (w->n_paths <= (size_t)wd)
 		ARRAY_ADD(w->path, w->n_paths);
@@ -189,7 +193,7 @@ static int watch_tree(struct host_watch *w, const char *path, int depth)
 
 	if (wd < 0)
 		return errno == ENOENT || errno == ENOTDIR ? 0 : -errno;
-	remember(w, wd, path);
+	add_path(w, wd, path);
 	if (depth == MAX_DEPTH)
 		return 0;
 	d = opendir(path);
@@ -206,7 +210,7 @@ static int watch_tree(struct host_watch *w, const char *path, int depth)
 	return 0;
 }
 
-static void forget_paths(struct host_watch *w)
+static void free_paths(struct host_watch *w)
 {
 	for (size_t i = 0; i < w->n_paths; i++)
 		free(w->path[i]);
@@ -225,10 +229,11 @@ static void open_inotify(struct host_watch *w)
 	    add_fd(w, w->inotify, EPOLLIN) == 0)
 		return;
 	w->inotify = safe_close(w->inotify);
-	forget_paths(w);
+	free_paths(w);
 }
 
-static int take_cgroup_event(struct host_watch *w, const struct inotify_event *e, struct changes *c)
+static int handle_cgroup_event(struct host_watch *w, const struct inotify_event *e,
+			       struct changes *c)
 {
 	const bool directory = e->mask & (IN_ISDIR | IN_DELETE_SELF);
 	_cleanup_free_ char *below = NULL;
@@ -236,7 +241,7 @@ static int take_cgroup_event(struct host_watch *w, const struct inotify_event *e
 	if (e->mask & IN_Q_OVERFLOW) {
 		c->all = true;
 		/* Otherwise the paths of removed directories would accumulate. */
-		forget_paths(w);
+		free_paths(w);
 		return watch_tree(w, w->cgroup_mount, 0);
 	}
 	if ((size_t)e->wd >= w->n_paths || !w->path[e->wd])
@@ -267,7 +272,7 @@ static void read_inotify(struct host_watch *w, struct changes *c)
 			const struct inotify_event *e = (const void *)at;
 
 			/* The limit of watches is reached: from now on the timer replaces them. */
-			if (take_cgroup_event(w, e, c)) {
+			if (handle_cgroup_event(w, e, c)) {
 				w->full = true;
 				c->all = true;
 			}
@@ -284,8 +289,8 @@ static void open_mountinfo(struct host_watch *w)
 	struct epoll_event first;
 
 	/*
-	 * EPOLLPRI says that mounts have changed, but only to the first poll, which is that of our
-	 * caller. EPOLLIN is always set. With EPOLLET, it is an event when mounts change, and once
+	 * EPOLLPRI signals a change of the mounts, but only to the first poll, which is our
+	 * caller's. EPOLLIN is always set, so with EPOLLET it fires when mounts change, and once
 	 * when the file is added.
 	 */
 	if (fd < 0 || add_fd(w, fd, EPOLLIN | EPOLLET) < 0)
@@ -372,15 +377,15 @@ void host_watch__close(struct host_watch *w)
 {
 	if (!w)
 		return;
-	/* The kernel counts listeners: without this it would go on making events for nobody. */
+	/* The kernel counts listeners, and would otherwise keep generating events. */
 	if (w->connector)
-		connector_ask(w->connector, PROC_CN_MCAST_IGNORE);
+		connector_request(w->connector, PROC_CN_MCAST_IGNORE);
 	cleanup_mnl(&w->connector);
 	safe_close(w->inotify);
 	safe_close(w->mountinfo);
 	safe_close(w->timer);
 	safe_close(w->epoll);
-	forget_paths(w);
+	free_paths(w);
 	free(w->cgroup_mount);
 	free(w);
 }

@@ -1,32 +1,39 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * peers.c: finds the other end of a socket. Two namespaces may have the same address. Then the
- * namespace that asks decides, or there is no answer.
+ * peers.c: finds the other end of a socket. If two namespaces have the same address, the one that
+ * the lookup comes from takes precedence; otherwise there is no result.
  */
-#include "inject/flows/internal.h"
+#include "inject/flows/peers.h"
+
+#include "lib/addr.h"
+#include "lib/algo/intern.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
 
 #include <arpa/inet.h>
+#include <netinet/in.h>
+#include <string.h>
 
 enum { SEVERAL = DISCOVER_NONE - 1 };
 
 /* Without padding: keys are compared as bytes. */
-struct key {
+struct peer_key {
 	struct chaos_addr a, b;
 	uint32_t netns; /* index + 1 for addresses that are valid in one namespace only, else 0 */
 	uint16_t a_port, b_port;
 	uint32_t proto;
 };
-_Static_assert(sizeof(struct key) == 44, "no padding");
+_Static_assert(sizeof(struct peer_key) == 44, "no padding");
 
-/* From a key to a number. */
-struct table {
+/* Maps a key to a number. */
+struct peer_map {
 	struct intern keys;
 	uint32_t *values; /* by number of the key */
 	size_t n;
 };
 
-/* DISCOVER_NONE: it is not there. */
-static uint32_t table__get(const struct table *t, const struct key *key)
+/* Returns DISCOVER_NONE if the key is missing. */
+static uint32_t peer_map__get(const struct peer_map *t, const struct peer_key *key)
 {
 	uint32_t i = intern__find(&t->keys, key, sizeof(*key));
 
@@ -34,7 +41,7 @@ static uint32_t table__get(const struct table *t, const struct key *key)
 }
 
 /* Replaces an older value. */
-static void table__put(struct table *t, const struct key *key, uint32_t value)
+static void peer_map__put(struct peer_map *t, const struct peer_key *key, uint32_t value)
 {
 	uint32_t i = intern__put(&t->keys, key, sizeof(*key));
 
@@ -43,7 +50,7 @@ static void table__put(struct table *t, const struct key *key, uint32_t value)
 	t->values[i] = value;
 }
 
-static void table__reset(struct table *t)
+static void peer_map__reset(struct peer_map *t)
 {
 	intern__reset(&t->keys);
 	free(t->values);
@@ -55,16 +62,16 @@ struct peers {
 	uint32_t *owner;	    /* by socket number */
 	struct flow_socket *socket; /* by socket number */
 	size_t n;
-	struct table connected, listening; /* key to socket number */
-	struct table addresses;		   /* address to namespace, or SEVERAL */
+	struct peer_map connected, listening; /* key to socket number */
+	struct peer_map addresses;	      /* address to namespace, or SEVERAL */
 };
 
-static struct key key_of(const struct discover_socket *k, uint32_t netns, bool mirrored)
+static struct peer_key key_of(const struct discover_socket *k, uint32_t netns, bool mirrored)
 {
 	struct chaos_addr local = addr__from(k->family, k->local);
 	struct chaos_addr remote = addr__from(k->family, k->remote);
 
-	return (struct key){
+	return (struct peer_key){
 		.a = mirrored ? remote : local,
 		.b = mirrored ? local : remote,
 		.a_port = mirrored ? k->remote_port : k->local_port,
@@ -74,10 +81,10 @@ static struct key key_of(const struct discover_socket *k, uint32_t netns, bool m
 	};
 }
 
-static struct key listener_key(uint32_t netns, uint8_t proto, const struct chaos_addr *addr,
-			       uint16_t port)
+static struct peer_key listener_key(uint32_t netns, uint8_t proto, const struct chaos_addr *addr,
+				    uint16_t port)
 {
-	return (struct key){.a = *addr, .a_port = port, .netns = netns + 1, .proto = proto};
+	return (struct peer_key){.a = *addr, .a_port = port, .netns = netns + 1, .proto = proto};
 }
 
 static void put_socket(struct peers *p, uint32_t netns, uint32_t socket)
@@ -85,12 +92,12 @@ static void put_socket(struct peers *p, uint32_t netns, uint32_t socket)
 	const struct discover_socket *k = &p->s->netns[netns].sockets[socket];
 	struct chaos_addr local = addr__from(k->family, k->local);
 	uint32_t number = p->first[netns] + socket;
-	struct key key = k->listening ? listener_key(netns, k->proto, &local, k->local_port)
-				      : key_of(k, netns, false);
+	struct peer_key key = k->listening ? listener_key(netns, k->proto, &local, k->local_port)
+					   : key_of(k, netns, false);
 
 	p->socket[number] = (struct flow_socket){netns, socket};
 	p->owner[number] = DISCOVER_NONE;
-	table__put(k->listening ? &p->listening : &p->connected, &key, number);
+	peer_map__put(k->listening ? &p->listening : &p->connected, &key, number);
 }
 
 static void put_addresses(struct peers *p, uint32_t netns)
@@ -98,14 +105,14 @@ static void put_addresses(struct peers *p, uint32_t netns)
 	const struct netns_scan *scan = &p->s->netns[netns].scan;
 
 	for (size_t i = 0; i < scan->n_addrs; i++) {
-		struct key k = {.a = addr__from(scan->addrs[i].family, scan->addrs[i].addr)};
+		struct peer_key k = {.a = addr__from(scan->addrs[i].family, scan->addrs[i].addr)};
 		uint32_t has;
 
 		if (addr__is_loopback(&k.a))
 			continue;
-		has = table__get(&p->addresses, &k);
-		table__put(&p->addresses, &k,
-			   has == DISCOVER_NONE || has == netns ? netns : SEVERAL);
+		has = peer_map__get(&p->addresses, &k);
+		peer_map__put(&p->addresses, &k,
+			      has == DISCOVER_NONE || has == netns ? netns : SEVERAL);
 	}
 }
 
@@ -139,9 +146,9 @@ void peers__free(struct peers *p)
 {
 	if (!p)
 		return;
-	table__reset(&p->connected);
-	table__reset(&p->listening);
-	table__reset(&p->addresses);
+	peer_map__reset(&p->connected);
+	peer_map__reset(&p->listening);
+	peer_map__reset(&p->addresses);
 	free(p->first);
 	free(p->owner);
 	free(p->socket);
@@ -161,8 +168,8 @@ static struct flow_socket at(const struct peers *p, uint32_t number)
 
 struct flow_socket peers__mirror(const struct peers *p, struct flow_socket k)
 {
-	struct key key = key_of(&p->s->netns[k.netns].sockets[k.socket], k.netns, true);
-	uint32_t number = table__get(&p->connected, &key);
+	struct peer_key key = key_of(&p->s->netns[k.netns].sockets[k.socket], k.netns, true);
+	uint32_t number = peer_map__get(&p->connected, &key);
 
 	/* A socket that is connected to itself has no other end. */
 	return at(p, number == p->first[k.netns] + k.socket ? DISCOVER_NONE : number);
@@ -170,16 +177,16 @@ struct flow_socket peers__mirror(const struct peers *p, struct flow_socket k)
 
 uint32_t peers__netns(const struct peers *p, uint32_t from, const struct chaos_addr *addr)
 {
-	struct key k = {.a = *addr};
+	struct peer_key k = {.a = *addr};
 	uint32_t has;
 
 	if (addr__is_loopback(addr))
 		return from;
-	has = table__get(&p->addresses, &k);
+	has = peer_map__get(&p->addresses, &k);
 	if (has != SEVERAL)
 		return has;
 	/* If @from has the address itself, it is the one that is meant. */
-	return scan__address(&p->s->netns[from].scan, addr) ? from : DISCOVER_NONE;
+	return netns_scan__address(&p->s->netns[from].scan, addr) ? from : DISCOVER_NONE;
 }
 
 struct flow_socket peers__listener(const struct peers *p, uint32_t netns, uint8_t proto,
@@ -188,8 +195,8 @@ struct flow_socket peers__listener(const struct peers *p, uint32_t netns, uint8_
 	const struct chaos_addr any[] = {*addr, {.w = {0, 0, htonl(0xffff), 0}}, {.w = {0}}};
 
 	for (size_t i = 0; i < ARRAY_SIZE(any); i++) {
-		const struct key key = listener_key(netns, proto, &any[i], port);
-		uint32_t n = table__get(&p->listening, &key);
+		const struct peer_key key = listener_key(netns, proto, &any[i], port);
+		uint32_t n = peer_map__get(&p->listening, &key);
 
 		if (n != DISCOVER_NONE)
 			return at(p, n);

@@ -1,17 +1,46 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * scope.c: reads what runs publish (scope.json and live.json, written by inject/selection/scope.c
- * and run/status.c): the members of each fault, and its state. Another process writes these files,
- * so wrong values are skipped.
+ * scope.c: parses what runs publish in scope.json and live.json (the members of each fault, and its
+ * state), and matches flows against it. Another process writes these files, so invalid values are
+ * skipped.
  */
-#include "inject/flows/internal.h"
+#include "inject/flows/scope.h"
+
+#include "lib/addr.h"
+#include "lib/algo/binary_search.h"
+#include "lib/algo/intern.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/compare.h"
 #include "lib/json.h"
 
-#include "lib/clock.h"
-
 #include <arpa/inet.h>
+#include <netinet/in.h>
 #include <string.h>
+
+enum { CACHE_MAX = 64 * 1024 }; /* cached ends */
+
+struct scope_cache {
+	struct intern ends; /* their IDs index the rows of @bits */
+	uint64_t *bits;
+	size_t n;
+};
+
+static void scope_cache__free(struct scope_cache *c)
+{
+	if (!c)
+		return;
+	intern__reset(&c->ends);
+	free(c->bits);
+	free(c);
+}
+
+/* The length of a bitmap of members, in 64-bit words. */
+static size_t bitmap_words(const struct scope_run *r)
+{
+	return r->n_members / 64 + 1;
+}
 
 static char *copy(const json_t *o, const char *key)
 {
@@ -43,7 +72,7 @@ static void fault__reset(struct scope_fault *f)
 	free(f->does);
 }
 
-static void forget_scope(struct scope_run *r)
+static void clear_scope(struct scope_run *r)
 {
 	for (size_t i = 0; i < r->n_members; i++) {
 		free(r->members[i].name);
@@ -64,7 +93,7 @@ static void forget_scope(struct scope_run *r)
 
 static void run__reset(struct scope_run *r)
 {
-	forget_scope(r);
+	clear_scope(r);
 	free(r->id);
 	free(r->phase);
 }
@@ -115,7 +144,7 @@ void scopes__end(struct scopes *s)
 	s->n_runs = n;
 }
 
-/* ---- scope.json: functions return false for wrong values ---- */
+/* ---- scope.json: these functions return false for invalid values ---- */
 
 static bool read_ranges(const json_t *o, const char *key, struct chaos_port_range **ret,
 			size_t *ret_n)
@@ -185,7 +214,7 @@ static bool read_side(const struct scope_run *r, const json_t *of, const char *k
 	s->any = !json_is_object(j);
 	if (s->any)
 		return true;
-	s->members = xcalloc(scope_run__words(r), sizeof(*s->members));
+	s->members = xcalloc(bitmap_words(r), sizeof(*s->members));
 	json_array_foreach(json_object_get(j, "members"), i, m) {
 		json_int_t k = json_integer_value(m);
 
@@ -238,7 +267,7 @@ int scope_run__parse_scope(struct scope_run *r, const json_t *scope)
 	bool ok = json_is_array(members) && json_is_array(faults);
 	size_t i;
 
-	forget_scope(r);
+	clear_scope(r);
 	r->members = xcalloc(json_array_size(members) + 1, sizeof(*r->members));
 	r->faults = xcalloc(json_array_size(faults) + 1, sizeof(*r->faults));
 	r->exempts = xcalloc(json_array_size(exempts) + 1, sizeof(*r->exempts));
@@ -249,7 +278,7 @@ int scope_run__parse_scope(struct scope_run *r, const json_t *scope)
 	json_array_foreach(exempts, i, j)
 		ok = ok && read_exempt(j, &r->exempts[r->n_exempts++]);
 	if (!ok)
-		forget_scope(r);
+		clear_scope(r);
 	r->known = ok;
 	return ok ? 0 : -EINVAL;
 }
@@ -297,4 +326,163 @@ void scope_run__parse_live(struct scope_run *r, const json_t *live)
 bool scope_fault__active(const struct scope_fault *f, int64_t now_ns)
 {
 	return f->active && now_ns < f->until_ns;
+}
+
+/* ---- which flows a fault applies to ---- */
+
+static bool on_device(const struct netns_scan *scan, const struct chaos_addr *addr,
+		      const char *device)
+{
+	const struct addr_info *a = netns_scan__address(scan, addr);
+
+	for (size_t i = 0; a && i < scan->n_links; i++)
+		if (scan->links[i].ifindex == a->ifindex)
+			return !strcmp(scan->links[i].name, device);
+	return false;
+}
+
+static bool sorted_contains(const uint64_t *v, size_t n, uint64_t number)
+{
+	size_t at = LOWER_BOUND(n, i, v[i] < number);
+
+	return at < n && v[at] == number;
+}
+
+bool scope_member__has_netns(const struct scope_member *m, uint64_t inode)
+{
+	return sorted_contains(m->netns, m->n_netns, inode);
+}
+
+static bool is_member(const struct scope_member *m, const struct flow_end *e)
+{
+	if (e->pid && sorted_contains(m->processes, m->n_processes, (uint64_t)e->pid))
+		return true;
+	if (e->netns && sorted_contains(m->netns, m->n_netns, (uint64_t)e->netns->id.ino) &&
+	    (!m->device || on_device(&e->netns->scan, &e->addr, m->device)))
+		return true;
+	for (size_t i = 0; i < m->n_prefixes; i++)
+		if (addr__in(&e->addr, &m->prefixes[i].addr, (uint8_t)m->prefixes[i].prefixlen))
+			return true;
+	return false;
+}
+
+const char *scope_run__member(const struct scope_run *r, const struct flow_end *e)
+{
+	for (size_t i = 0; i < r->n_members; i++)
+		if (is_member(&r->members[i], e))
+			return r->members[i].name;
+	return NULL;
+}
+
+static bool has_port(const struct chaos_port_range *v, size_t n, uint16_t port)
+{
+	for (size_t i = 0; i < n; i++)
+		if (port >= v[i].lo && port <= v[i].hi)
+			return true;
+	return !n;
+}
+
+static void find_members(const struct scope_run *r, const struct flow_end *e, uint64_t *bits)
+{
+	memset(bits, 0, bitmap_words(r) * sizeof(*bits));
+	for (size_t i = 0; i < r->n_members; i++)
+		if (is_member(&r->members[i], e))
+			bits[i / 64] |= 1ULL << i % 64;
+}
+
+/* Returns the bitmap of the members that @e belongs to, from the cache if possible. */
+static const uint64_t *members_of(struct scope_run *r, const struct flow_end *e)
+{
+	size_t words = bitmap_words(r);
+	struct scope_cache *c = r->cache;
+	const struct {
+		struct chaos_addr addr;
+		uint64_t netns, pid;
+	} key = {e->addr, e->netns ? e->netns->id.ino : 0, (uint64_t)e->pid};
+	uint32_t i;
+	uint64_t *v;
+
+	if (!c)
+		c = r->cache = xcalloc(1, sizeof(*c));
+	i = intern__find(&c->ends, &key, sizeof(key));
+	if (i != HASH_NONE)
+		return c->bits + i * words;
+	if (c->n == CACHE_MAX) {
+		intern__reset(&c->ends);
+		c->n = 0;
+	}
+	intern__put(&c->ends, &key, sizeof(key));
+	v = array__add(&c->bits, &c->n, words * sizeof(*c->bits));
+	find_members(r, e, v);
+	return v;
+}
+
+static bool in_members(const struct scope_run *r, const struct scope_side *s, const uint64_t *bits)
+{
+	for (size_t i = 0; i < bitmap_words(r); i++)
+		if (s->members[i] & bits[i])
+			return true;
+	return false;
+}
+
+static bool on_side(const struct scope_run *r, const struct scope_side *s,
+		    const struct scope_side *other, const struct flow_end *e, const uint64_t *bits)
+{
+	if (s->any)
+		return other->any || !in_members(r, other, bits);
+	return in_members(r, s, bits) && has_port(s->ports, s->n_ports, e->port);
+}
+
+static bool is_exempt(const struct scope_run *r, uint8_t proto, const struct flow_end *e)
+{
+	for (size_t i = 0; i < r->n_exempts; i++) {
+		const struct scope_exempt *x = &r->exempts[i];
+
+		if (addr__equal(&x->addr, &e->addr) &&
+		    (!x->port || (x->port == e->port && x->proto == proto)))
+			return true;
+	}
+	return false;
+}
+
+bool scope_fault__matches(struct scope_run *r, const struct scope_fault *f, uint8_t proto,
+			  const struct flow_end *from, const struct flow_end *to)
+{
+	const uint64_t *from_bits, *to_bits;
+
+	if (f->proto && f->proto != proto)
+		return false;
+	if (!has_port(f->sports, f->n_sports, from->port) ||
+	    !has_port(f->dports, f->n_dports, to->port))
+		return false;
+	if (f->n_ports && (has_port(f->ports, f->n_ports, from->port) ||
+			   has_port(f->ports, f->n_ports, to->port)) == f->not_ports)
+		return false;
+	/* Look up @to again: a new cache entry may move @bits. */
+	to_bits = members_of(r, to);
+	from_bits = members_of(r, from);
+	to_bits = members_of(r, to);
+	if (f->except.members &&
+	    (in_members(r, &f->except, from_bits) || in_members(r, &f->except, to_bits)))
+		return false;
+	for (size_t i = 0; i < f->n_edges; i++) {
+		const struct scope_edge *e = &f->edges[i];
+
+		if (on_side(r, &e->from, &e->to, from, from_bits) &&
+		    on_side(r, &e->to, &e->from, to, to_bits))
+			return !is_exempt(r, proto, from) && !is_exempt(r, proto, to);
+	}
+	return false;
+}
+
+const char *scopes__name(const struct scopes *s, uint64_t netns)
+{
+	for (size_t i = 0; s && i < s->n_runs; i++)
+		for (size_t k = 0; k < s->runs[i].n_members; k++) {
+			const struct scope_member *m = &s->runs[i].members[k];
+
+			if (sorted_contains(m->netns, m->n_netns, netns) && !m->device && m->name)
+				return m->name;
+		}
+	return NULL;
 }

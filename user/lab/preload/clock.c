@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * clock.c: another wall clock for a server. The dynamic linker loads this library into the
- * processes of a lab's node (LD_PRELOAD), where it takes the place of the C library's functions.
- * The monotonic clock stays.
+ * clock.c: skews the wall clock of a server. The dynamic linker loads this library into the
+ * processes of a lab node (LD_PRELOAD), where it overrides functions of the C library. The
+ * monotonic clock is unchanged.
  *
- * The time comes from the system call itself: to ask the C library for its function can need
- * memory, and an allocator may ask for the time. Waits until a time of the wall clock are
- * translated, so that a second stays a second.
+ * The time comes from the raw system call, because looking up the C library's function may
+ * allocate, and an allocator may read the time. Absolute timeouts on the wall clock are translated,
+ * so that a second stays a second.
  */
 #include "lab/clock_page.h"
 
@@ -23,7 +23,7 @@
 #include <unistd.h>
 
 #define S 1000000000LL
-/* Later times than 2004 are of the wall clock: no machine runs for so long. */
+/* A time after 2004 must be on the wall clock, since no host has such an uptime. */
 #define WALL_S (1LL << 30)
 
 static struct clock_page *page;
@@ -62,7 +62,7 @@ static int64_t ahead(void)
 		ns += (int64_t)((double)(now(CLOCK_MONOTONIC) - page->since_ns) * (double)drift /
 				S);
 	if (ns)
-		__atomic_fetch_add(&page->asked, 1, __ATOMIC_RELAXED);
+		__atomic_fetch_add(&page->reads, 1, __ATOMIC_RELAXED);
 	return ns;
 }
 
@@ -77,7 +77,7 @@ static struct timespec timespec_of(int64_t ns)
 	return ts;
 }
 
-/* ---- what time is it? ---- */
+/* ---- reading the time ---- */
 
 int clock_gettime(clockid_t id, struct timespec *ts)
 {
@@ -113,9 +113,9 @@ int timespec_get(struct timespec *ts, int base)
 	return base == TIME_UTC && !clock_gettime(CLOCK_REALTIME, ts) ? base : 0;
 }
 
-/* ---- wait until then ---- */
+/* ---- absolute timeouts ---- */
 
-/* The time of the kernel's clock that is meant by @t. */
+/* Translate @t from the skewed clock to the kernel's. */
 static const struct timespec *real(const struct timespec *t, struct timespec *buf)
 {
 	if (!t || t->tv_sec < WALL_S)

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* binary_search.h: where in a sorted array something begins. */
+/* binary_search.h: a lower bound in a sorted array. */
 #ifndef CHAOS_BINARY_SEARCH_H
 #define CHAOS_BINARY_SEARCH_H
 
 #include <stddef.h>
 
 /*
- * How many of @n sorted elements come before something. @before is an expression of the index @i:
- * true for those elements, false for all after them. O(log n).
+ * Yields the first index below @n for which @before is false, or @n. @before is an expression of
+ * the index @i, and must be true for a prefix of the array only. O(log n).
  */
 #define LOWER_BOUND(n, i, before)                         \
 	({                                                \

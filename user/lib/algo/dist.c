@@ -46,7 +46,7 @@ double dist__normal_quantile(double p)
 	return z - step / (1 + 0.5 * z * step);
 }
 
-static double limited(double x)
+static double clamp(double x)
 {
 	return fmin(fmax(x, VALUE_MIN), VALUE_MAX);
 }
@@ -63,7 +63,7 @@ static double pareto_at(size_t i, size_t n)
 {
 	double above = ((double)(n - i) - 0.5) / (double)n;
 
-	return limited((1 / cbrt(above) - 1.5) * 4 / 3);
+	return clamp((1 / cbrt(above) - 1.5) * 4 / 3);
 }
 
 static double quantile_at(enum dist_kind kind, size_t i, size_t n)
@@ -84,7 +84,7 @@ int dist__build(enum dist_kind kind, int16_t *table, size_t n)
 	if (n < DIST_LEN_MIN || n > DIST_LEN_MAX || (unsigned int)kind > DIST_PARETONORMAL)
 		return -EINVAL;
 	for (size_t i = 0; i < n; i++)
-		table[i] = (int16_t)lrint(limited(quantile_at(kind, i, n)) * DIST_UNIT);
+		table[i] = (int16_t)lrint(clamp(quantile_at(kind, i, n)) * DIST_UNIT);
 	return 0;
 }
 
@@ -99,8 +99,8 @@ int dist__phi(uint32_t *table, size_t n)
 
 /* --- .dist files ------------------------------------------------------------------------------ */
 
-/* Put "name:line:column" of @at before the message. */
-static void add_place(struct error *err, const char *name, const char *text, const char *at)
+/* Prefix the message with "name:line:column" of @at. */
+static void prefix_position(struct error *err, const char *name, const char *text, const char *at)
 {
 	const char *line = text;
 	int n = 1;
@@ -113,7 +113,7 @@ static void add_place(struct error *err, const char *name, const char *text, con
 	err__prefix(err, "%.512s:%d:%td", name, n, at - line + 1);
 }
 
-/* The word from @at to @end as a number. -EINVAL, -ERANGE with the word, or its first byte. */
+/* Parse the token from @at to @end. The error message quotes the token, or its first byte. */
 static int read_number(const char *at, const char *end, int16_t *ret, struct error *err)
 {
 	char *after, found[48];
@@ -165,7 +165,7 @@ int dist__parse(const char *name, const char *text, size_t len, int16_t **ret, s
 		r = err__set(err, -EINVAL, "found no number; expected 1 to %d of them",
 			     DIST_LEN_MAX);
 	if (r) {
-		add_place(err, name, text, at);
+		prefix_position(err, name, text, at);
 		return r;
 	}
 	qsort(table, n, sizeof(*table), compare);
@@ -179,13 +179,14 @@ int dist__load(const char *path, int16_t **ret, size_t *ret_n, struct error *err
 	_cleanup_free_ char *text = NULL;
 	struct stat st;
 	size_t len;
-	int r = stat(path, &st) < 0 ? -errno : 0;
+	int r;
 
-	if (!r && !S_ISREG(st.st_mode))
+	/* If stat() fails, so does the read, with the same error. */
+	if (!stat(path, &st) && !S_ISREG(st.st_mode))
 		return err__set(err, S_ISDIR(st.st_mode) ? -EISDIR : -EINVAL,
 				"%.512s: found a %s; expected a file, a distribution table", path,
 				S_ISDIR(st.st_mode) ? "directory" : "device, pipe or socket");
-	r = r ?: file__read_at(AT_FDCWD, path, DIST_FILE_MAX, false, &text, &len);
+	r = file__read_at(AT_FDCWD, path, DIST_FILE_MAX, false, &text, &len);
 	if (r == -EFBIG)
 		return err__set(err, r,
 				"%.512s: found more than %d bytes; expected at most that many",
@@ -196,7 +197,9 @@ int dist__load(const char *path, int16_t **ret, size_t *ret_n, struct error *err
 	return dist__parse(path, text, len, ret, ret_n, err);
 }
 
-/* --- the draw --------------------------------------------------------------------------------- */
+/*
+ * --- correlation -------------------------------------------------------------------------------
+ */
 
 int dist__weights(double rho, uint32_t *ret_correlation, uint32_t *ret_innovation)
 {

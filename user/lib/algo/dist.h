@@ -36,8 +36,9 @@ enum {
 enum dist_kind { DIST_NORMAL, DIST_PARETO, DIST_PARETONORMAL };
 
 /*
- * The quantiles at (i + 0.5) / @n, i = 0 ... @n - 1, ascending, rounded to the nearest unit and
- * limited to int16_t. -EINVAL: @n is outside DIST_LEN_MIN ... DIST_LEN_MAX, or no such kind.
+ * Fills @table with the quantiles at (i + 0.5) / @n, i = 0 ... @n - 1, rounded to the nearest unit
+ * and clamped to int16_t. Returns -EINVAL for an unknown @kind or if @n is outside DIST_LEN_MIN ...
+ * DIST_LEN_MAX.
  */
 int dist__build(enum dist_kind kind, int16_t *table, size_t n);
 
@@ -48,17 +49,15 @@ int dist__build(enum dist_kind kind, int16_t *table, size_t n);
 double dist__normal_quantile(double p);
 
 /*
- * A table in the format of netem's .dist files: whole decimal numbers, -32768 ... 32767, separated
- * by white space, `#` begins a comment; 1 ... DIST_LEN_MAX of them. The result is sorted, because
- * the copula needs that. A NUL follows the @len bytes of @text. Errors are -EINVAL or -ERANGE with
- * "name:line:column: what is wrong"; columns count bytes. The caller frees @ret.
+ * Parses a table in the format of netem's .dist files: 1 ... DIST_LEN_MAX decimal integers from
+ * -32768 to 32767, separated by whitespace; `#` starts a comment. The result is sorted, as the
+ * copula requires. A NUL must follow the @len bytes of @text. Errors are -EINVAL or -ERANGE with a
+ * message "name:line:column: ...", where columns count bytes. The caller frees @ret.
  */
 int dist__parse(const char *name, const char *text, size_t len, int16_t **ret, size_t *ret_n,
 		struct error *err);
 
-/*
- * The same from a regular file of at most DIST_FILE_MAX bytes (-EFBIG, -EISDIR, or what open says).
- */
+/* The same for a regular file of at most DIST_FILE_MAX bytes. Also returns errors of open(). */
 int dist__load(const char *path, int16_t **ret, size_t *ret_n, struct error *err);
 
 /*

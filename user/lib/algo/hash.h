@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * hash.h: FNV-1a, 64 bits, equal on every machine and in every run; and an index of array elements
- * by their hash. Not for keys that an attacker may choose.
+ * hash.h: 64-bit FNV-1a, which is the same on every host and in every run, and a hash index of
+ * array elements. Neither resists keys that an attacker chooses.
  */
 #ifndef CHAOS_HASH_H
 #define CHAOS_HASH_H
@@ -12,7 +12,7 @@
 
 #define HASH_INIT 0xcbf29ce484222325ULL
 
-/* Continue @hash, which is HASH_INIT at first, with @len bytes. */
+/* Adds @len bytes to @hash, which starts as HASH_INIT. */
 static inline uint64_t hash__update(uint64_t hash, const void *data, size_t len)
 {
 	const unsigned char *p = data;
@@ -28,8 +28,8 @@ static inline uint64_t hash__string(const char *s)
 }
 
 /*
- * An index of the elements of an array that the caller keeps: it holds their positions, and does
- * not look at them. A zeroed index is empty.
+ * An index into an array that the caller owns. It stores only positions, and never reads the
+ * elements. A zeroed index is empty.
  */
 struct hash_index {
 	struct hash_slot *slots;

@@ -25,8 +25,8 @@ static void put(struct heap *h, size_t i, struct heap_slot s)
 	h->where[s.owner] = i;
 }
 
-/* Move @s from the free position @i to its place. */
-static void settle(struct heap *h, size_t i, struct heap_slot s)
+/* Sift @s up or down from the free position @i. */
+static void sift(struct heap *h, size_t i, struct heap_slot s)
 {
 	while (i && s.due_ns < h->v[(i - 1) / 2].due_ns) {
 		put(h, i, h->v[(i - 1) / 2]);
@@ -49,7 +49,7 @@ void heap__set(struct heap *h, size_t owner, int64_t due_ns)
 {
 	size_t i = h->where[owner];
 
-	settle(h, i == SIZE_MAX ? h->n++ : i, (struct heap_slot){due_ns, owner});
+	sift(h, i == SIZE_MAX ? h->n++ : i, (struct heap_slot){due_ns, owner});
 }
 
 void heap__clear(struct heap *h, size_t owner)
@@ -61,7 +61,7 @@ void heap__clear(struct heap *h, size_t owner)
 	h->where[owner] = SIZE_MAX;
 	h->n--;
 	if (i < h->n)
-		settle(h, i, h->v[h->n]);
+		sift(h, i, h->v[h->n]);
 }
 
 int64_t heap__next(const struct heap *h)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * hist.h: counts of durations in bounded memory, after HdrHistogram (Gil Tene): buckets of equal
- * width in each power of two, 128 of them, so that every value is known within 1/256 = 0.4 % of
- * itself. Values are nanoseconds: below 256 exact, 2^42 (73 min) and above count as 2^42 - 1;
- * smallest and largest are kept exactly.
+ * hist.h: a histogram of durations in bounded memory, after HdrHistogram (Gil Tene). Each power of
+ * two has 128 buckets of equal width, so the relative error is at most 1/256 = 0.4 %. Values are
+ * nanoseconds. Those below 256 are exact, and 2^42 (73 min) and above count as 2^42 - 1. The
+ * minimum and maximum are exact.
  */
 #ifndef CHAOS_HIST_H
 #define CHAOS_HIST_H
@@ -19,14 +19,14 @@ enum {
 
 struct hist {
 	uint64_t n;
-	int64_t min, max; /* of those counted; 0 when there are none */
+	int64_t min, max; /* 0 if the histogram is empty */
 	uint64_t counts[HIST_BUCKETS];
 };
 
 /* A zeroed struct is an empty one. Negative values count as 0. */
 void hist__add(struct hist *h, int64_t value);
 void hist__add_many(struct hist *h, int64_t value, uint64_t n);
-/* The quantile @q, 0 to 1, by nearest rank: the middle of its bucket. -1: there are no values. */
+/* Returns the middle of the bucket of quantile @q (0 to 1, nearest rank), or -1 if empty. */
 int64_t hist__quantile(const struct hist *h, double q);
 /* Bounds of bucket @i: lowest value, and its width. */
 int64_t hist__bucket_low(size_t i);

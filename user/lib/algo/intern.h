@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * intern.h: gives equal byte strings the same small number, 0, 1, 2... in order of first
- * appearance. Names, member sets, signatures, port sets and rules are compared by this number,
- * which avoids quadratic loops.
+ * intern.h: maps equal byte strings to the same small ID: 0, 1, 2 ... in order of first appearance.
+ * Names, member sets, signatures, port sets and rules are compared by ID, which avoids quadratic
+ * loops.
  */
 #ifndef CHAOS_INTERN_H
 #define CHAOS_INTERN_H
@@ -27,13 +27,13 @@ struct intern {
 
 void intern__reset(struct intern *t);
 
-/* The number of @data, a new one (t->n grows) if it was never seen. */
+/* Returns the ID of @data. If it is new, it is added and t->n grows. */
 uint32_t intern__put(struct intern *t, const void *data, size_t len);
 
-/* The bytes of number @id, aligned to 8; valid until the next intern__put(). */
+/* Returns the bytes with @id, aligned to 8. They are valid until the next intern__put(). */
 const void *intern__get(const struct intern *t, uint32_t id, size_t *ret_len);
 
-/* The number of @data; HASH_NONE: it was never seen. */
+/* Returns the ID of @data, or HASH_NONE if it was never added. */
 uint32_t intern__find(const struct intern *t, const void *data, size_t len);
 
 #endif

@@ -13,7 +13,6 @@ static int check(double p, const char *name, struct error *err)
 	return err__set(err, -EINVAL, "%s is %g; expected a probability from 0 to 1", name, p);
 }
 
-/* Two states, 0 and 1. */
 static struct markov_loss two_states(double to_1, double to_0, double loss_0, double loss_1)
 {
 	return (struct markov_loss){
@@ -83,14 +82,17 @@ int markov_loss__four_states(const struct four_states *p, struct markov_loss *re
 		   {p->p32, "p32"},
 		   {p->p23, "p23"},
 		   {p->p14, "p14"}};
-	int r = 0;
+	int r;
 
-	for (size_t i = 0; i < ARRAY_SIZE(all) && !r; i++)
+	for (size_t i = 0; i < ARRAY_SIZE(all); i++) {
 		r = check(all[i].p, all[i].name, err);
-	if (!r)
-		r = check_sum(p->p13, p->p14, "p13 + p14", err);
-	if (!r)
-		r = check_sum(p->p31, p->p32, "p31 + p32", err);
+		if (r)
+			return r;
+	}
+	r = check_sum(p->p13, p->p14, "p13 + p14", err);
+	if (r)
+		return r;
+	r = check_sum(p->p31, p->p32, "p31 + p32", err);
 	if (r)
 		return r;
 	*ret = (struct markov_loss){

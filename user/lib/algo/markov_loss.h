@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * markov_loss.h: packet losses that depend on earlier losses, as a Markov chain. For each packet
- * the state moves first, then the packet is lost with the probability of the state that it moved
- * to. The chain starts in state 0.
+ * markov_loss.h: correlated packet loss as a Markov chain. For each packet the chain first makes a
+ * transition, and the packet is then lost with the probability of the new state. The chain starts
+ * in state 0.
  */
 #ifndef CHAOS_MARKOV_LOSS_H
 #define CHAOS_MARKOV_LOSS_H
@@ -16,28 +16,29 @@ enum { MARKOV_STATES = 4 };
 struct markov_loss {
 	unsigned int n; /* states, 1 ... MARKOV_STATES; the rest is 0 */
 	double move[MARKOV_STATES]
-		   [MARKOV_STATES]; /* from, to; each row of the first n adds up to 1 */
+		   /* transition matrix [from][to]; each of the first n rows adds up to 1 */
+		   [MARKOV_STATES];
 	double loss[MARKOV_STATES];
 };
 
 /*
- * The functions that make a chain return -EINVAL with a message if a probability is not in [0, 1],
- * or if the model is impossible. They write @ret only on success.
+ * The constructors return -EINVAL with a message if a probability is not in [0, 1], or if the model
+ * is impossible. They write @ret only on success.
  */
 
 /*
- * Lose the share @p < 1 of all packets, in bursts of geometric length with @mean_burst packets on
- * average. A burst ends with probability 1 / mean_burst, and begins with p / (mean_burst (1 - p)).
- * mean_burst must be at least 1 and at least p / (1 - p): with shorter bursts, fewer packets than
- * @p are lost even if only one packet is delivered between two bursts.
+ * Lose the fraction @p < 1 of all packets, in bursts of geometric length with @mean_burst packets
+ * on average. A burst ends with probability 1 / mean_burst, and starts with p / (mean_burst (1 -
+ * p)). mean_burst must be at least 1 and at least p / (1 - p): with shorter bursts, the loss stays
+ * below @p even if only one packet is delivered between two bursts.
  */
 int markov_loss__burst(double p, double mean_burst, struct markov_loss *ret, struct error *err);
 
 /*
- * The Gilbert-Elliott model, with a good and a bad state. @p: probability to go from good to bad;
- * @r: from bad to good. A packet is lost with probability 1 - @k in the good state, and 1 - @h in
- * the bad state. netem's arguments are p, r, 1-h, 1-k. netem uses the state before the move; the
- * share of lost packets is the same.
+ * The Gilbert-Elliott model, with a good and a bad state. @p is the probability of a transition
+ * from good to bad, and @r from bad to good. A packet is lost with probability 1 - @k in the good
+ * state, and 1 - @h in the bad state. netem's arguments are p, r, 1-h, 1-k. netem uses the state
+ * before the transition, which gives the same loss rate.
  */
 int markov_loss__gemodel(double p, double r, double h, double k, struct markov_loss *ret,
 			 struct error *err);

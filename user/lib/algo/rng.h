@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * rng.h: SplitMix64 (Steele, Lea, Flood, OOPSLA 2014): every seed is good, equal seeds give equal
- * sequences on every machine. For schedules and random sets; the BPF side has its own, keyed form.
+ * rng.h: SplitMix64 (Steele, Lea, Flood, OOPSLA 2014). Any seed is valid, and equal seeds give
+ * equal sequences on every host. It is used for schedules and random sets; the BPF programs have
+ * their own keyed generator.
  */
 #ifndef CHAOS_RNG_H
 #define CHAOS_RNG_H

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define MOVES_EACH 64 /* more moves than that for each element: qsort_r() is faster */
+#define MOVES_EACH 64 /* moves per element above which qsort_r() is faster */
 
 void stable_sort_r(void *v, size_t n, size_t size,
 		   int (*cmp)(const void *a, const void *b, void *arg), void *arg)
@@ -31,16 +31,16 @@ void stable_sort_r(void *v, size_t n, size_t size,
 	}
 }
 
-struct plain {
+struct comparator {
 	int (*cmp)(const void *a, const void *b);
 };
 
-static int plain(const void *a, const void *b, void *arg)
+static int call_compare(const void *a, const void *b, void *arg)
 {
-	return ((const struct plain *)arg)->cmp(a, b);
+	return ((const struct comparator *)arg)->cmp(a, b);
 }
 
 void stable_sort(void *v, size_t n, size_t size, int (*cmp)(const void *a, const void *b))
 {
-	stable_sort_r(v, n, size, plain, &(struct plain){cmp});
+	stable_sort_r(v, n, size, call_compare, &(struct comparator){cmp});
 }

@@ -14,17 +14,20 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-/* The socket's buffer: job__send() does not wait. A fault between 250 nodes has 4 MB of counts. */
-#define TELL_MAX (64 << 20)
+/*
+ * The socket buffer, since job__send() does not block. A fault between 250 nodes has 4 MB of
+ * counters.
+ */
+#define SEND_BUFFER (64 << 20)
 
 struct job {
 	pid_t pid;
 	int fd;
-	struct text result; /* what has come of it */
+	struct text result; /* as much of it as has arrived */
 };
 
-/* Errors do not matter: the job also works without this. */
-static void be_modest(int more_nice)
+/* Errors are ignored, because the job also works at normal priority. */
+static void lower_priority(int more_nice)
 {
 	_cleanup_close_ int fd = open("/proc/self/oom_score_adj", O_WRONLY | O_CLOEXEC);
 
@@ -32,12 +35,12 @@ static void be_modest(int more_nice)
 	(void)!nice(more_nice);
 }
 
-static _Noreturn void work(job_fn *fn, void *arg, const char *directory, int nice, int fd)
+static _Noreturn void job_main(job_fn *fn, void *arg, const char *directory, int nice, int fd)
 {
 	json_t *result;
 
 	signal(SIGPIPE, SIG_IGN);
-	be_modest(nice);
+	lower_priority(nice);
 	if (directory ? sandbox__enter(&directory, 1) : sandbox__enter_readonly())
 		_exit(1);
 	result = fn(arg, fd);
@@ -48,13 +51,13 @@ static _Noreturn void work(job_fn *fn, void *arg, const char *directory, int nic
 int job__start(job_fn *fn, void *arg, const char *directory, int nice, struct job **ret)
 {
 	_cleanup_free_ struct job *j = xcalloc(1, sizeof(*j));
-	const int room = TELL_MAX;
+	const int buffer_size = SEND_BUFFER;
 	int fds[2];
 
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, fds) < 0)
 		return -errno;
 	/* Without CAP_NET_ADMIN the buffer stays at some 200 KB. */
-	setsockopt(fds[0], SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
+	setsockopt(fds[0], SOL_SOCKET, SO_SNDBUFFORCE, &buffer_size, sizeof(buffer_size));
 	j->pid = process__fork(&(struct fork_options){
 		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_LOG | FORK_CLOSE_FDS |
 			 FORK_UNMAP_BPF,
@@ -68,7 +71,7 @@ int job__start(job_fn *fn, void *arg, const char *directory, int nice, struct jo
 		return j->pid;
 	}
 	if (!j->pid)
-		work(fn, arg, directory, nice, fds[1]);
+		job_main(fn, arg, directory, nice, fds[1]);
 	close(fds[1]);
 	j->fd = fds[0];
 	fcntl(j->fd, F_SETFL, O_NONBLOCK);

@@ -29,7 +29,7 @@ ssize_t netlink__receive(struct mnl_socket *nl, void *buf, size_t size)
 }
 
 /* Are all messages complete, up to their aligned end? libmnl reads attributes up to there. */
-static bool all_whole(const char *buf, size_t len)
+static bool all_complete(const char *buf, size_t len)
 {
 	while (len) {
 		struct nlmsghdr h;
@@ -52,7 +52,7 @@ static bool all_whole(const char *buf, size_t len)
 int netlink__run(const void *buf, size_t len, unsigned int seq, unsigned int port, mnl_cb_t cb,
 		 void *data)
 {
-	if (!all_whole(buf, len)) {
+	if (!all_complete(buf, len)) {
 		errno = EBADMSG;
 		return MNL_CB_ERROR;
 	}
@@ -70,14 +70,14 @@ int netlink__open(int protocol, struct mnl_socket **ret)
 }
 
 /* The kernel's dumps come in messages of at most 32 KiB. */
-enum { ANSWER_SIZE = 32768 };
+enum { RESPONSE_SIZE = 32768 };
 
 int netlink__request(struct mnl_socket *nl, struct nlmsghdr *request, mnl_cb_t cb, void *data)
 {
 	static unsigned int last;
 	const unsigned int port = mnl_socket_get_portid(nl),
 			   seq = __atomic_add_fetch(&last, 1, __ATOMIC_RELAXED);
-	_cleanup_free_ char *buf = xmalloc(ANSWER_SIZE);
+	_cleanup_free_ char *buf = xmalloc(RESPONSE_SIZE);
 	int r;
 
 	request->nlmsg_flags |= NLM_F_REQUEST;
@@ -85,7 +85,7 @@ int netlink__request(struct mnl_socket *nl, struct nlmsghdr *request, mnl_cb_t c
 	if (mnl_socket_sendto(nl, request, request->nlmsg_len) < 0)
 		return -errno;
 	do {
-		ssize_t n = netlink__receive(nl, buf, ANSWER_SIZE);
+		ssize_t n = netlink__receive(nl, buf, RESPONSE_SIZE);
 
 		if (n < 0)
 			return (int)n;

@@ -15,12 +15,12 @@
 
 #define NETNS_DIR "/run/netns"
 
-/* -ENOENT with the names that there are, or the one that was probably meant. */
+/* Returns -ENOENT, with a message that suggests a similar name if there is one. */
 static int no_such_name(const char *name, struct error *err)
 {
 	_cleanup_closedir_ DIR *d = opendir(NETNS_DIR);
 	char *names[1024];
-	const char *near;
+	const char *closest;
 	size_t n = 0;
 	int r;
 
@@ -29,10 +29,10 @@ static int no_such_name(const char *name, struct error *err)
 			continue;
 		names[n++] = xstrdup(e->d_name);
 	}
-	near = suggest__closest(name, (const char *const *)names, n);
-	if (near)
+	closest = suggest__closest(name, (const char *const *)names, n);
+	if (closest)
 		r = err__set(err, -ENOENT, "no network namespace `%s`; did you mean `%s`?", name,
-			     near);
+			     closest);
 	else if (!n)
 		r = err__set(err, -ENOENT,
 			     "no network namespace `%s`: " NETNS_DIR " names none at all", name);
@@ -71,7 +71,7 @@ int netns__open(const char *name, struct error *err)
 		return err__set(err, -EINVAL, "a network namespace needs a name");
 	path = pid ? xasprintf("/proc/%s/ns/net", name)
 		   : xasprintf("%s%s", strchr(name, '/') ? "" : NETNS_DIR "/", name);
-	/* O_NONBLOCK: a fifo of that name must not hang us. */
+	/* O_NONBLOCK keeps a FIFO of that name from blocking us. */
 	fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	if (fd < 0) {
 		r = -errno;
@@ -134,7 +134,7 @@ int netns__enter(int fd, int *ret_old)
 
 	if (old < 0)
 		return old;
-	/* setns(2) asks for CAP_SYS_ADMIN even where it changes nothing. */
+	/* setns(2) requires CAP_SYS_ADMIN even if it changes nothing. */
 	if (netns__same(fd, old)) {
 		*ret_old = safe_close(old);
 		return 0;
@@ -155,8 +155,10 @@ void netns__leave(int *old)
 
 	if (!old || *old < 0)
 		return;
-	/* We held it open and were in it a moment ago: this cannot fail, and going on in the wrong
-	 * namespace would be worse than ending. */
+	/*
+	 * We kept the namespace open and were in it a moment ago, so this cannot fail. Continuing
+	 * in the wrong namespace would be worse than aborting.
+	 */
 	if (setns(*old, CLONE_NEWNET) < 0)
 		abort();
 	*old = safe_close(*old);

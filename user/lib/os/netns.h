@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/*
- * netns.h: network namespaces: open one by name, path or pid, enter it for a moment, and list the
- * devices and addresses in it (rtnetlink by libmnl).
- */
+/* netns.h: opens, creates and enters network namespaces, and lists their devices and addresses. */
 #ifndef CHAOS_NETNS_H
 #define CHAOS_NETNS_H
 
@@ -26,21 +23,20 @@ static inline bool netns_id__equal(const struct netns_id *a, const struct netns_
 }
 
 /*
- * Open @name: a path (contains '/'), a pid (digits), else /run/netns/@name. Returns an fd (CLOEXEC)
- * or -ENOENT, -EINVAL (exists but is no network namespace), -ESRCH (pid), with a message that names
- * the nearest existing namespace.
+ * Open @name, which is a path if it contains '/', a pid if it is a number, and otherwise a name in
+ * /run/netns. Returns a close-on-exec descriptor, -ENOENT (the message suggests a similar name),
+ * -EINVAL if it is not a network namespace, or -ESRCH for a pid that does not exist.
  */
 int netns__open(const char *name, struct error *err);
-int netns__open_self(void); /* the caller's own namespace; fd or negative errno */
-/* A new one without a name: it lives as long as it is open or in use. Fd or negative errno. */
+int netns__open_self(void); /* the calling thread's; a descriptor or a negative errno */
+/* Create an anonymous namespace, which exists while it is open or in use. Returns a descriptor. */
 int netns__create(void);
 int netns__id(int fd, struct netns_id *ret);
 bool netns__same(int fd_a, int fd_b);
 
-/* Move the calling thread into @fd; @ret_old is an fd for the way back, give it to
- * netns__leave(). */
+/* Move the calling thread into @fd. Pass @ret_old to netns__leave() to return. */
 int netns__enter(int fd, int *ret_old);
-void netns__leave(int *old); /* NULL or *old < 0: nothing; sets *old = -1 */
+void netns__leave(int *old); /* sets *old to -1; accepts NULL and -1 */
 
 /* Counters of a device since it was created. A packet may be 64 KiB of TCP (GSO, GRO). */
 struct link_stats {
@@ -55,7 +51,7 @@ struct link_info {
 	bool up;
 	int master; /* ifindex of the bridge or bond that it is a port of, 0 = none */
 	int lower;  /* ifindex of the device below it in the same namespace (VLAN), 0 = none */
-	struct link_stats stats; /* zeros if the kernel gives none */
+	struct link_stats stats; /* zeros if the kernel reports none */
 };
 
 struct addr_info {
@@ -73,7 +69,7 @@ struct netns_scan {
 	bool forwards; /* net.ipv4.ip_forward or net.ipv6.conf.all.forwarding is on */
 };
 
-/* The device with this index; NULL: there is none. 0 is no index. */
+/* Returns the device with this index, or NULL. 0 is not a valid index. */
 static inline const struct link_info *netns_scan__link(const struct netns_scan *s, int ifindex)
 {
 	for (size_t i = 0; ifindex && i < s->n_links; i++)
@@ -82,7 +78,12 @@ static inline const struct link_info *netns_scan__link(const struct netns_scan *
 	return NULL;
 }
 
-/* List what the namespace @fd contains. Negative errno on failure; then @ret is zeroed. */
+/* Returns the first entry with the address @addr, or NULL. */
+struct chaos_addr;
+const struct addr_info *netns_scan__address(const struct netns_scan *scan,
+					    const struct chaos_addr *addr);
+
+/* List the devices and addresses of the namespace @fd. On failure, @ret is zeroed. */
 int netns__scan(int fd, struct netns_scan *ret);
 void netns_scan__reset(struct netns_scan *s);
 
@@ -94,9 +95,9 @@ struct nlmsghdr;
 int netns_scan__on_link(const struct nlmsghdr *h, void *data);
 int netns_scan__on_addr(const struct nlmsghdr *h, void *data);
 
-/* A netlink socket in the namespace @fd that becomes readable when a link or an address changes. */
+/* Returns a netlink socket that becomes readable when a link or an address in @fd changes. */
 int netns__monitor(int fd);
-/* Read all pending changes from it; true if there were any (an overrun counts as one). */
+/* Consume its pending notifications. Returns true if there were any, or if some were lost. */
 bool netns__drain(int monitor_fd);
 
 #endif

@@ -2,6 +2,7 @@
 /* netns_scan.c: lists the devices and addresses of a namespace, and reports changes (rtnetlink). */
 #include "lib/os/netns.h"
 
+#include "lib/addr.h"
 #include "lib/array.h"
 
 #include "lib/cleanup.h"
@@ -15,13 +16,15 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "../../../bpf/chaos_abi.h"
+
 /*
  * If something changes during a dump, the dump may be inconsistent, and we try again. After this
  * many tries we use the last dump: the monitor reports later changes.
  */
 #define SCAN_TRIES 8
 
-/* @family: the first byte of the body in every type of request. */
+/* @family is the first byte of the body in every type of request. */
 static int dump_of(struct mnl_socket *nl, uint8_t family, uint16_t type, size_t body, mnl_cb_t cb,
 		   void *data)
 {
@@ -55,7 +58,7 @@ static uint32_t get_u32(const struct nlattr *a)
 
 static void copy_stats(const struct nlattr *a, struct link_stats *ret)
 {
-	/* All that is read is before this offset in the structures of all kernels. */
+	/* Everything that we read is before this offset in all kernel versions. */
 	const size_t len = offsetof(struct rtnl_link_stats64, multicast);
 	struct rtnl_link_stats64 st;
 
@@ -153,51 +156,52 @@ static int on_netconf(const struct nlmsghdr *h, void *data)
 }
 
 /*
- * Is forwarding on? This does not read /proc/sys, which gets slower with each network namespace: a
- * look-up there compares the settings with the same name of all namespaces.
+ * Is forwarding enabled? This avoids /proc/sys, which gets slower with each network namespace,
+ * because a lookup compares the entries of the same name in all of them.
  */
 static bool forwards(struct mnl_socket *nl)
 {
 	bool any = false;
 
-	/* A kernel without IPv6 gives no answer. */
+	/* A kernel without IPv6 has no entries for it. */
 	dump_of(nl, AF_INET, RTM_GETNETCONF, sizeof(struct netconfmsg), on_netconf, &any);
 	if (!any)
 		dump_of(nl, AF_INET6, RTM_GETNETCONF, sizeof(struct netconfmsg), on_netconf, &any);
 	return any;
 }
 
+/* Returns -EINTR if a dump was inconsistent (NLM_F_DUMP_INTR). */
+static int dump_all(struct mnl_socket *nl, struct netns_scan *s)
+{
+	/*
+	 * RTEXT_FILTER_SKIP_STATS is not used, because Linux 7.3 then omits the device's counters
+	 * too.
+	 */
+	int r = dump(nl, RTM_GETLINK, sizeof(struct ifinfomsg), netns_scan__on_link, s);
+
+	if (r)
+		return r;
+	return dump(nl, RTM_GETADDR, sizeof(struct ifaddrmsg), netns_scan__on_addr, s);
+}
+
 int netns__scan(int fd, struct netns_scan *ret)
 {
-	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
-	int r;
-
 	*ret = (struct netns_scan){0};
-	r = rtnl__open(fd, &nl);
-	for (int i = 0; r == 0 && i < SCAN_TRIES; i++) {
-		netns_scan__reset(ret);
-		/*
-		 * Not with RTEXT_FILTER_SKIP_STATS: Linux 7.3 leaves out the device's counters too.
-		 */
-		r = dump(nl, RTM_GETLINK, sizeof(struct ifinfomsg), netns_scan__on_link, ret);
-		if (r == 0)
-			r = dump(nl, RTM_GETADDR, sizeof(struct ifaddrmsg), netns_scan__on_addr,
-				 ret);
-		/* NLM_F_DUMP_INTR: the dump may be inconsistent. */
-		if (r != -EINTR)
-			break;
-		if (i + 1 < SCAN_TRIES) {
-			mnl_socket_close(TAKE_PTR(nl));
-			r = rtnl__open(fd, &nl);
-		} else {
-			r = 0;
+	for (int tries = 1;; tries++) {
+		_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+		int r = rtnl__open(fd, &nl);
+
+		if (r)
+			return r;
+		r = dump_all(nl, ret);
+		if (!r || (r == -EINTR && tries == SCAN_TRIES)) {
+			ret->forwards = forwards(nl);
+			return 0;
 		}
-	}
-	if (r == 0)
-		ret->forwards = forwards(nl);
-	if (r < 0)
 		netns_scan__reset(ret);
-	return r;
+		if (r != -EINTR)
+			return r;
+	}
 }
 
 void netns_scan__reset(struct netns_scan *s)
@@ -247,4 +251,16 @@ bool netns__drain(int monitor_fd)
 		else if (n == 0 || errno != EINTR)
 			return any;
 	}
+}
+
+const struct addr_info *netns_scan__address(const struct netns_scan *scan,
+					    const struct chaos_addr *addr)
+{
+	for (size_t i = 0; i < scan->n_addrs; i++) {
+		struct chaos_addr own = addr__from(scan->addrs[i].family, scan->addrs[i].addr);
+
+		if (addr__equal(&own, addr))
+			return &scan->addrs[i];
+	}
+	return NULL;
 }

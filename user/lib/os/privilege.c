@@ -10,25 +10,25 @@
 
 enum { WORDS = 2 }; /* of 32 bits each, in version 3 of the interface */
 
-struct sets {
+struct capability_sets {
 	struct __user_cap_header_struct head;
 	struct __user_cap_data_struct v[WORDS];
 };
 
-static int get(struct sets *s)
+static int get(struct capability_sets *s)
 {
-	*s = (struct sets){.head = {.version = _LINUX_CAPABILITY_VERSION_3}};
+	*s = (struct capability_sets){.head = {.version = _LINUX_CAPABILITY_VERSION_3}};
 	return syscall(SYS_capget, &s->head, s->v) < 0 ? -errno : 0;
 }
 
-static int set(struct sets *s)
+static int set(struct capability_sets *s)
 {
 	return syscall(SYS_capset, &s->head, s->v) < 0 ? -errno : 0;
 }
 
 uint64_t privilege__effective(void)
 {
-	struct sets s;
+	struct capability_sets s;
 
 	if (get(&s))
 		return UINT64_MAX;
@@ -37,11 +37,11 @@ uint64_t privilege__effective(void)
 
 uint64_t privilege__missing(uint64_t needed)
 {
-	uint64_t held = privilege__effective();
+	uint64_t effective = privilege__effective();
 
-	if (held & CAP_BIT(CAP_SYS_ADMIN))
-		held |= CAP_BIT(CAP_BPF) | CAP_BIT(CAP_PERFMON);
-	return needed & ~held;
+	if (effective & CAP_BIT(CAP_SYS_ADMIN))
+		effective |= CAP_BIT(CAP_BPF) | CAP_BIT(CAP_PERFMON);
+	return needed & ~effective;
 }
 
 bool privilege__in_user_namespace(void)
@@ -49,7 +49,7 @@ bool privilege__in_user_namespace(void)
 	_cleanup_fclose_ FILE *f = fopen("/proc/self/uid_map", "re");
 	unsigned long inside, outside, n;
 
-	/* The machine's own user namespace maps all user IDs to themselves. */
+	/* The initial user namespace maps all user IDs to themselves. */
 	return f && fscanf(f, "%lu %lu %lu", &inside, &outside, &n) == 3 &&
 	       (inside || outside || n < UINT32_MAX);
 }
@@ -82,7 +82,7 @@ char *privilege__names(uint64_t caps, char *buf, size_t size)
 
 void privilege__init(void)
 {
-	struct sets s;
+	struct capability_sets s;
 
 	prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0);
 	if (!get(&s)) {
@@ -95,9 +95,9 @@ void privilege__init(void)
 		prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
 }
 
-static int give_up(uint64_t keep)
+static int drop_permitted(uint64_t keep)
 {
-	struct sets s;
+	struct capability_sets s;
 	int r = get(&s);
 
 	if (r)
@@ -118,7 +118,7 @@ int privilege__drop(uint64_t keep)
 			prctl(PR_CAPBSET_DROP, cap, 0, 0, 0);
 	if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) < 0)
 		return -errno;
-	return give_up(keep);
+	return drop_permitted(keep);
 }
 
 int privilege__drop_for_exec(uint64_t keep)
@@ -128,7 +128,7 @@ int privilege__drop_for_exec(uint64_t keep)
 
 int privilege__lower(uint64_t keep)
 {
-	struct sets s;
+	struct capability_sets s;
 	int r = get(&s);
 
 	if (r)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * privilege.h: the capabilities of the calling thread: each thread has its own. These functions use
- * system calls and no library, because they also run after fork() in a process with threads.
+ * privilege.h: the capabilities of the calling thread; each thread has its own. These functions use
+ * raw system calls, because they also run after fork() in a multithreaded process.
  */
 #ifndef CHAOS_PRIVILEGE_H
 #define CHAOS_PRIVILEGE_H
@@ -13,58 +13,54 @@
 
 #define CAP_BIT(cap) (1ULL << (cap))
 
-/* The effective ones, as a set of CAP_BIT(); all of them if the kernel does not say. */
+/* Returns the effective set as CAP_BIT()s, or all bits if it cannot be read. */
 uint64_t privilege__effective(void);
 
 /*
- * Of @needed, those that are not held. CAP_SYS_ADMIN stands for CAP_BPF and CAP_PERFMON, as it does
- * for the kernel.
+ * Returns those of @needed that are not effective. CAP_SYS_ADMIN implies CAP_BPF and CAP_PERFMON,
+ * as it does in the kernel.
  */
 uint64_t privilege__missing(uint64_t needed);
 
 /*
- * Whether this is not the machine's own user namespace, as in a rootless container. Capabilities
- * are of no use for BPF there, even if root has all of them.
+ * Is this a user namespace other than the initial one, as in a rootless container? Capabilities are
+ * of no use for BPF there, even if root has all of them.
  */
 bool privilege__in_user_namespace(void);
 
-/*
- * "CAP_BPF, CAP_NET_ADMIN": those of @caps that this program knows, and the others as numbers.
- * Writes @buf, returns it.
- */
+/* Formats @caps as "CAP_BPF, CAP_NET_ADMIN", with numbers for unknown ones. Returns @buf. */
 char *privilege__names(uint64_t caps, char *buf, size_t size);
 
 /*
- * Call it first in a program. Programs that this one executes will not get its capabilities.
- * Without root, no_new_privs also keeps them from other privileges; with root, they have those of
- * root. It also calls privilege__set_undumpable().
+ * Call at the start of a program, so that programs that it executes do not inherit its
+ * capabilities. Without root, no_new_privs also keeps them from gaining other privileges; under
+ * root, they have root's. Also calls privilege__set_undumpable().
  */
 void privilege__init(void);
 
 /*
- * Give up all capabilities except @keep, for ever, for this thread and everything that it creates.
- * An executed program cannot get more (bounding set and no_new_privs). Async-signal-safe. 0 or
- * negative errno.
+ * Permanently drop all capabilities except @keep, for this thread and everything that it creates.
+ * An executed program cannot regain them (bounding set and no_new_privs). Async-signal-safe.
+ * Returns 0 or a negative errno.
  */
 int privilege__drop(uint64_t keep);
 
 /*
- * For a thread that needs only @keep, but executes commands of the user. Without root: the same as
- * privilege__drop(). With root, the other capabilities are only put aside: the commands run as
- * root, as always. If they gained capabilities by that, the kernel would remove the thread's
- * PR_SET_PDEATHSIG. Async-signal-safe.
+ * For a thread that needs only @keep, but executes the user's commands. Without root this is
+ * privilege__drop(). Under root it is privilege__lower(), so that the commands run as root as
+ * usual: if they gained capabilities on exec, the kernel would clear PR_SET_PDEATHSIG.
+ * Async-signal-safe.
  */
 int privilege__drop_for_exec(uint64_t keep);
 
-/* Put aside all capabilities but @keep, until privilege__restore(). 0 or negative errno. */
+/* Reduce the effective set to @keep until privilege__restore(). Returns 0 or a negative errno. */
 int privilege__lower(uint64_t keep);
 int privilege__restore(void);
 
 /*
- * No other process of the same user may trace this one, open its memory or see its descriptors, and
- * it writes no core file (PR_SET_DUMPABLE). Who may trace one thread can write the memory of all
- * threads, and so could use the capabilities of the strongest. Executed programs can be traced
- * again.
+ * Clear PR_SET_DUMPABLE: no other process of the same user may trace this one, read its memory or
+ * see its descriptors, and it dumps no core. Whoever can trace one thread can write the memory of
+ * all, and so use the capabilities of the most privileged. Executed programs are dumpable again.
  */
 void privilege__set_undumpable(void);
 

@@ -19,14 +19,17 @@
 int rtnl__open(int netns_fd, struct mnl_socket **ret)
 {
 	_cleanup_(netns__leave) int old = -1;
+	int r = netns__enter(netns_fd, &old);
 
-	return netns__enter(netns_fd, &old) ?: netlink__open(NETLINK_ROUTE, ret);
+	if (r)
+		return r;
+	return netlink__open(NETLINK_ROUTE, ret);
 }
 
 /* The largest request has some 300 bytes. */
 #define REQUEST_SIZE 1024
 
-/* Send @h and wait until it is done. Frees @h, as the next function does. */
+/* Send @h and wait for the acknowledgement. Frees @h. */
 static int transact(struct mnl_socket *nl, struct nlmsghdr *h)
 {
 	int r;
@@ -37,7 +40,7 @@ static int transact(struct mnl_socket *nl, struct nlmsghdr *h)
 	return r;
 }
 
-/* Ask for one device. */
+/* Query one device. Frees @h. */
 static int get_link(struct mnl_socket *nl, struct nlmsghdr *h, struct link_info *ret)
 {
 	_cleanup_(netns_scan__reset) struct netns_scan s = {0};
@@ -46,11 +49,12 @@ static int get_link(struct mnl_socket *nl, struct nlmsghdr *h, struct link_info 
 	h->nlmsg_flags |= NLM_F_ACK;
 	r = netlink__request(nl, h, netns_scan__on_link, &s);
 	free(h);
-	if (!r && !s.n_links)
-		r = -ENODEV;
-	if (!r)
-		*ret = s.links[0];
-	return r;
+	if (r)
+		return r;
+	if (!s.n_links)
+		return -ENODEV;
+	*ret = s.links[0];
+	return 0;
 }
 
 static struct nlmsghdr *request(uint16_t type, uint16_t flags)
@@ -97,7 +101,9 @@ int rtnl__ifindex(struct mnl_socket *nl, const char *name)
 
 	mnl_attr_put_strz(h, IFLA_IFNAME, name);
 	r = get_link(nl, h, &link);
-	return r ?: link.ifindex;
+	if (r)
+		return r;
+	return link.ifindex;
 }
 
 int rtnl__up(struct mnl_socket *nl, int ifindex)
@@ -124,7 +130,7 @@ int rtnl__add_bridge(struct mnl_socket *nl, const char *name)
 }
 
 /* Shorter than any GSO packet, and not below the largest TCP header: newer kernels refuse that. */
-enum { GSO_SIZE_LEAST = 512 };
+enum { GSO_SIZE_MIN = 512 };
 
 static void put_veth_end(struct nlmsghdr *h, const struct rtnl_veth_end *end)
 {
@@ -140,8 +146,8 @@ static void put_veth_end(struct nlmsghdr *h, const struct rtnl_veth_end *end)
 	if (!end->segments_gso)
 		return;
 	mnl_attr_put_u32(h, IFLA_GSO_MAX_SEGS, 1);
-	/* Packets from a virtual machine do not say how many segments they have (gso_segs is 0). */
-	mnl_attr_put_u32(h, IFLA_GSO_MAX_SIZE, GSO_SIZE_LEAST);
+	/* Packets from a virtual machine carry no segment count (gso_segs is 0). */
+	mnl_attr_put_u32(h, IFLA_GSO_MAX_SIZE, GSO_SIZE_MIN);
 }
 
 int rtnl__add_veth(struct mnl_socket *nl, const struct rtnl_veth_end *here,
@@ -221,7 +227,7 @@ int rtnl__up_silent(struct mnl_socket *nl, int ifindex)
 {
 	int r = no_ipv6_addresses(nl, ifindex);
 
-	/* A kernel without IPv6, or with it switched off, gives no addresses either. */
+	/* A kernel with IPv6 missing or disabled assigns no addresses either. */
 	if (r && r != -EAFNOSUPPORT && r != -EOPNOTSUPP)
 		return r;
 	return set_flags(nl, ifindex, IFF_UP | IFF_NOARP, IFF_MULTICAST);
@@ -232,9 +238,10 @@ int rtnl__tx_dropped(struct mnl_socket *nl, int ifindex, uint64_t *ret)
 	struct link_info link;
 	int r = get_link(nl, link_request(RTM_GETLINK, ifindex), &link);
 
-	if (!r)
-		*ret = link.stats.tx_dropped;
-	return r;
+	if (r)
+		return r;
+	*ret = link.stats.tx_dropped;
+	return 0;
 }
 
 int rtnl__delete_link(struct mnl_socket *nl, int ifindex)
@@ -242,7 +249,7 @@ int rtnl__delete_link(struct mnl_socket *nl, int ifindex)
 	return transact(nl, link_request(RTM_DELLINK, ifindex));
 }
 
-/* To add a qdisc at the root of the device. */
+/* Returns a request that adds a root qdisc to the device. */
 static struct nlmsghdr *qdisc_request(int ifindex, const char *kind)
 {
 	struct nlmsghdr *h = request(RTM_NEWQDISC, NLM_F_CREATE | NLM_F_EXCL);
@@ -319,7 +326,8 @@ int rtnl__queues(struct mnl_socket *nl, struct rtnl_queues *ret)
 
 	mnl_nlmsg_put_extra_header(h, sizeof(struct tcmsg));
 	r = netlink__request(nl, h, rtnl__on_queue, &sum);
-	if (!r)
-		*ret = sum;
-	return r;
+	if (r)
+		return r;
+	*ret = sum;
+	return 0;
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * rtnl.h: the few rtnetlink requests that our own networks need: a lab's, the delay line's. They
- * act in the namespace of the socket. All return 0 or the kernel's negative errno.
+ * rtnl.h: the few rtnetlink requests that labs and the delay line need. They act in the namespace
+ * of the socket, and return 0 or the kernel's negative errno.
  */
 #ifndef CHAOS_RTNL_H
 #define CHAOS_RTNL_H
@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* A socket in the namespace @netns_fd. It stays there, whichever thread uses it. */
+/* Open a socket in the namespace @netns_fd. It stays there, whichever thread uses it. */
 int rtnl__open(int netns_fd, struct mnl_socket **ret);
 
 /* The index of @name; -ENODEV if there is none. */
@@ -32,7 +32,7 @@ struct rtnl_veth_end {
 	int master;	    /* the bridge of which it is a port; 0: none */
 	bool up;
 	bool silent;	   /* no ARP, no multicast group */
-	bool segments_gso; /* GSO packets are cut into single packets before it */
+	bool segments_gso; /* GSO packets are segmented before they reach it */
 };
 
 /* A veth pair: @here, and @there in the namespace @netns_there, where it is created directly. */
@@ -51,34 +51,34 @@ int rtnl__set_queue_len(struct mnl_socket *nl, int ifindex, uint32_t packets);
 /* Set the device up. It sends nothing of its own: no IPv6 address, no ARP, no multicast group. */
 int rtnl__up_silent(struct mnl_socket *nl, int ifindex);
 
-/* What the device itself dropped: a TAP with a full queue, or a veth whose peer has no room. */
+/* Reads the device's own drops: those of a TAP with a full queue, or of a veth with a full peer. */
 int rtnl__tx_dropped(struct mnl_socket *nl, int ifindex, uint64_t *ret);
 
 int rtnl__delete_link(struct mnl_socket *nl, int ifindex);
 
 /*
- * A veth device sends nothing before it has a qdisc. The end that comes up first gets it only from
- * a kernel thread (linkwatch), up to a second after the other end is up: until then its packets are
- * dropped. This gives it the qdisc noqueue at once, the one that it gets in any case.
+ * A veth device transmits nothing until it has a qdisc. The end that comes up first only gets one
+ * from a kernel thread (linkwatch), up to a second after the other end is up, and drops its packets
+ * until then. This attaches noqueue, which it would get anyway, right away.
  */
 int rtnl__activate(struct mnl_socket *nl, int ifindex);
 
 /*
- * The fq qdisc at the root of a device, for packets that carry their own time (EDT): no flow limit,
- * @limit packets, times up to @horizon_ns ahead. -ENOENT: this kernel has no fq.
+ * Add fq as the root qdisc, for packets with an earliest departure time (EDT): @limit packets, no
+ * lower limit per flow, and times up to @horizon_ns ahead. Returns -ENOENT if the kernel has no fq.
  */
 int rtnl__add_fq(struct mnl_socket *nl, int ifindex, uint32_t limit, int64_t horizon_ns);
 
-/* The netem qdisc without any of its faults. -ENOENT: this kernel has no netem. */
+/* Add a netem qdisc without any impairment. Returns -ENOENT if the kernel has no netem. */
 int rtnl__add_netem(struct mnl_socket *nl, int ifindex);
 
 /* All qdiscs of the namespace together. */
 struct rtnl_queues {
-	uint64_t packets; /* waiting */
+	uint64_t packets; /* currently queued */
 	uint64_t drops;
 };
 int rtnl__queues(struct mnl_socket *nl, struct rtnl_queues *ret);
-/* A callback for libmnl: add one message of the answer to @arg, a struct rtnl_queues. */
+/* A libmnl callback that adds one message of the response to @arg, a struct rtnl_queues. */
 int rtnl__on_queue(const struct nlmsghdr *h, void *arg);
 
 #endif

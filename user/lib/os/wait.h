@@ -7,8 +7,8 @@
 #include <stdint.h>
 
 /*
- * Wait for @events of @fd, as poll(2) has them. Returns those that there are, or -ETIMEDOUT at the
- * CLOCK_MONOTONIC instant @until_ns, or another negative errno. @until_ns 0: only look.
+ * Wait for the poll(2) @events of @fd until the CLOCK_MONOTONIC time @until_ns; 0 does not block.
+ * Returns the events that occurred, -ETIMEDOUT, or another negative errno.
  */
 int wait__for(int fd, short events, int64_t until_ns);
 

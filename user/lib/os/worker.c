@@ -65,7 +65,7 @@ static int setup(const struct worker_job *job, struct error *err)
 				  : sandbox__enter_client();
 }
 
-static _Noreturn void work(const struct worker_job *job, int told, pid_t parent)
+static _Noreturn void worker_main(const struct worker_job *job, int status_w, pid_t parent)
 {
 	struct error err = {0};
 	int r;
@@ -78,9 +78,9 @@ static _Noreturn void work(const struct worker_job *job, int told, pid_t parent)
 	if (process__set_death_signal(SIGKILL, parent))
 		_exit(1);
 	err.code = r;
-	if (write(told, &err, sizeof(err)) != sizeof(err) || r)
+	if (write(status_w, &err, sizeof(err)) != sizeof(err) || r)
 		_exit(1);
-	close(told);
+	close(status_w);
 	job->run(job->arg);
 	/* _exit(), not exit(): the buffers and exit handlers belong to the parent. */
 	_exit(0);
@@ -100,7 +100,7 @@ void worker__fail(const char *fmt, ...)
 
 /* --- the caller's side ------------------------------------------------------------------------ */
 
-static int hear(int fd, struct error *err)
+static int read_status(int fd, struct error *err)
 {
 	struct error e;
 
@@ -121,9 +121,10 @@ static void reset(struct worker *w)
  * Signals stay blocked in the worker, because they and their handlers are meant for the caller.
  * Output of libraries and servers is kept away from the terminal.
  */
-static pid_t spawn(const struct worker *w, const struct worker_job *job, int told)
+static pid_t spawn(const struct worker *w, const struct worker_job *job, int status_w)
 {
-	const int keep[] = {job->netns_fd, job->keep_fds[0], job->keep_fds[1], w->halt.fd, told};
+	const int keep[] = {job->netns_fd, job->keep_fds[0], job->keep_fds[1], w->halt.fd,
+			    status_w};
 	const pid_t parent = getpid();
 	pid_t pid = process__fork(&(struct fork_options){
 		.flags = FORK_BLOCK_SIGNALS | FORK_NEW_SESSION | FORK_LOG | FORK_CLOSE_FDS |
@@ -136,36 +137,34 @@ static pid_t spawn(const struct worker *w, const struct worker_job *job, int tol
 	});
 
 	if (!pid)
-		work(job, told, parent);
+		worker_main(job, status_w, parent);
 	return pid;
 }
 
 int worker__start(struct worker *w, const struct worker_job *job, struct error *err)
 {
-	_cleanup_close_ int heard = -1, told = -1;
+	_cleanup_close_ int status_r = -1, status_w = -1;
 	int p[2], r;
 
 	if (pipe2(p, O_CLOEXEC) < 0)
 		return err__set(err, -errno, "starting a process: %s", strerror(errno));
-	heard = p[0];
-	told = p[1];
+	status_r = p[0];
+	status_w = p[1];
 	*w = (struct worker){.pidfd = -1, .halt.fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)};
-	w->pid = w->halt.fd < 0 ? -errno : spawn(w, job, told);
-	r = w->pid < 0 ? w->pid : 0;
-	if (!r) {
-		w->pidfd = pidfd_open(w->pid, 0);
-		r = w->pidfd < 0 ? -errno : 0;
+	r = w->halt.fd < 0 ? -errno : spawn(w, job, status_w);
+	if (r < 0) {
+		reset(w);
+		return err__set(err, r, "starting a process: %m");
 	}
-	if (r) {
-		err__set(err, r, "starting a process: %s", strerror(-r));
-		if (w->pid > 0)
-			worker__join(w, 0);
-		else
-			reset(w);
+	w->pid = r;
+	w->pidfd = pidfd_open(w->pid, 0);
+	if (w->pidfd < 0) {
+		r = err__set(err, -errno, "starting a process: %m");
+		worker__join(w, 0);
 		return r;
 	}
-	told = safe_close(told);
-	r = hear(heard, err);
+	status_w = safe_close(status_w);
+	r = read_status(status_r, err);
 	if (r)
 		worker__join(w, 0);
 	return r;
@@ -179,15 +178,15 @@ void worker__signal_stop(const struct worker *w)
 
 bool worker__has_failed(const struct worker *w, char *buf, size_t size)
 {
-	siginfo_t how = {0};
+	siginfo_t info = {0};
 
-	if (!w->pid || waitid(P_PID, (id_t)w->pid, &how, WEXITED | WNOHANG | WNOWAIT) < 0 ||
-	    !how.si_pid || (how.si_code == CLD_EXITED && !how.si_status))
+	if (!w->pid || waitid(P_PID, (id_t)w->pid, &info, WEXITED | WNOHANG | WNOWAIT) < 0 ||
+	    !info.si_pid || (info.si_code == CLD_EXITED && !info.si_status))
 		return false;
-	if (how.si_code == CLD_EXITED)
-		snprintf(buf, size, "exit status %d", how.si_status);
+	if (info.si_code == CLD_EXITED)
+		snprintf(buf, size, "exit status %d", info.si_status);
 	else
-		snprintf(buf, size, "SIG%s", sigabbrev_np(how.si_status) ?: "?");
+		snprintf(buf, size, "SIG%s", sigabbrev_np(info.si_status) ?: "?");
 	return true;
 }
 

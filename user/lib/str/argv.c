@@ -7,21 +7,21 @@
 #include <stdbool.h>
 #include <string.h>
 
-static bool is_blank(char c)
+static bool is_space(char c)
 {
 	return c == ' ' || c == '\t' || c == '\n' || c == '\r';
 }
 
 /*
- * Copy the word that begins at *@from to @to, without its quotes; *@from is then behind it. Returns
- * the end of the copy, or NULL if a quote stays open.
+ * Copy the argument at *@from to @to without its quotes, and advance *@from past it. Returns the
+ * end of the copy, or NULL for an unterminated quote.
  */
-static char *copy_word(const char **from, char *to)
+static char *copy_argument(const char **from, char *to)
 {
 	const char *s = *from;
 	char quote = 0;
 
-	for (; *s && (quote || !is_blank(*s)); s++) {
+	for (; *s && (quote || !is_space(*s)); s++) {
 		if (*s == quote) {
 			quote = 0;
 		} else if (!quote && (*s == '\'' || *s == '"')) {
@@ -44,24 +44,24 @@ static char *copy_word(const char **from, char *to)
 
 int argv__split(const char *line, char ***ret)
 {
-	/* A word takes a character, and a blank if another one follows: there are not more. */
+	/* Each argument takes at least one character and a separator, which bounds their number. */
 	size_t len = strlen(line), max = len / 2 + 2, n = 0;
-	_cleanup_free_ char **words = xmalloc(max * sizeof(*words) + len + 1);
+	_cleanup_free_ char **argv = xmalloc(max * sizeof(*argv) + len + 1);
 	char *to;
 
-	to = (char *)(words + max);
+	to = (char *)(argv + max);
 	for (;;) {
-		while (is_blank(*line))
+		while (is_space(*line))
 			line++;
 		if (!*line)
 			break;
-		words[n++] = to;
-		to = copy_word(&line, to);
+		argv[n++] = to;
+		to = copy_argument(&line, to);
 		if (!to)
 			return -EINVAL;
 		*to++ = '\0';
 	}
-	words[n] = NULL;
-	*ret = TAKE_PTR(words);
+	argv[n] = NULL;
+	*ret = TAKE_PTR(argv);
 	return (int)n;
 }

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* argv.h: splits a command line into words as a shell does, but without the shell's expansions. */
+/* argv.h: splits a command line into arguments as a shell does, but without expansions. */
 #ifndef CHAOS_ARGV_H
 #define CHAOS_ARGV_H
 
 /*
- * Split @line at blanks. 'single' quotes keep everything; in "double" quotes a backslash keeps its
- * meaning before \ " $ and `; outside of quotes a backslash takes the next character as it is. $
- * and * mean themselves. @ret is a NULL-terminated vector in one allocation: free(*ret). Returns
- * the number of words, which may be 0, or -EINVAL for an open quote or a backslash at the end.
+ * Split @line at whitespace. 'Single' quotes preserve everything. In "double" quotes a backslash
+ * escapes only \ " $ and `; outside of quotes it escapes any character. $ and * are literal. @ret
+ * is a NULL-terminated vector in a single allocation. Returns the number of arguments, which may be
+ * 0, or -EINVAL for an unterminated quote or a trailing backslash.
  */
 int argv__split(const char *line, char ***ret);
 

@@ -6,14 +6,16 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-/* Characters that @n bytes become, the terminator included. */
+/* The encoded size of @n bytes, including the terminator. */
 #define BASE64_SIZE(n) (((n) + 2) / 3 * 4 + 1)
 
 /* @dst has BASE64_SIZE(n) bytes. Returns @dst. */
 char *base64__encode(char *dst, const void *src, size_t n);
 
-/* Padded text of @len characters; returns the number of bytes, or -EINVAL (also if they are more
- * than @size). */
+/*
+ * Decodes @len characters with padding. Returns the number of bytes, or -EINVAL if the input is
+ * invalid or needs more than @size.
+ */
 ssize_t base64__decode(void *dst, size_t size, const char *src, size_t len);
 
 #endif

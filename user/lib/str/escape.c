@@ -13,19 +13,19 @@ static const char *const colours[] = {
 	"\033[33m", "\033[36m", "\033[1;31m", "\033[1;32m", "\033[1;33m",
 };
 
-enum judgement { WAIT, PASS, ESCAPE };
+enum escape_action { WAIT, PASS, ESCAPE };
 
-static enum judgement judge_colour(const struct escape *e)
+static enum escape_action classify_colour(const struct escape *e)
 {
-	enum judgement best = ESCAPE;
+	enum escape_action best = ESCAPE;
 
 	for (size_t i = 0; i < ARRAY_SIZE(colours) && e->colours; i++)
-		if (!strncmp(colours[i], e->held, e->n))
+		if (!strncmp(colours[i], e->pending, e->n))
 			best = colours[i][e->n] ? WAIT : PASS;
 	return best;
 }
 
-/* Also for characters that change the direction of text: one text could look like another. */
+/* This includes bidirectional controls, which can make one string look like another. */
 static bool is_control(uint32_t c)
 {
 	return (c < 0x20 && c != '\n' && c != '\t') || (c >= 0x7f && c < 0xa0) ||
@@ -61,20 +61,20 @@ static size_t expected(char lead)
 	return c < 0xc0 ? 1 : c < 0xe0 ? 2 : c < 0xf0 ? 3 : 4;
 }
 
-/* The held bytes begin a character: judge it when it is complete. @ret_c: its code point. */
-static enum judgement judge(struct escape *e, uint32_t *ret_c)
+/* Classify the pending bytes once they form a complete character, whose code point is @ret_c. */
+static enum escape_action classify(struct escape *e, uint32_t *ret_c)
 {
 	*ret_c = 0xfffd;
-	if (e->held[0] == '\033') {
+	if (e->pending[0] == '\033') {
 		*ret_c = '\033';
-		return judge_colour(e);
+		return classify_colour(e);
 	}
 	for (size_t i = 1; i < e->n; i++)
-		if ((e->held[i] & 0xc0) != 0x80)
+		if ((e->pending[i] & 0xc0) != 0x80)
 			return ESCAPE;
-	if (e->n < expected(e->held[0]))
+	if (e->n < expected(e->pending[0]))
 		return WAIT;
-	if (!utf8__decode(e->held, e->n, ret_c))
+	if (!utf8__decode(e->pending, e->n, ret_c))
 		return ESCAPE;
 	return is_control(*ret_c) || is_command(e, *ret_c) ? ESCAPE : PASS;
 }
@@ -82,22 +82,22 @@ static enum judgement judge(struct escape *e, uint32_t *ret_c)
 void escape__add(struct escape *e, const char *s, size_t n, struct text *out)
 {
 	for (size_t i = 0; i < n; i++) {
-		char rest[sizeof(e->held)];
-		enum judgement j;
+		char rest[sizeof(e->pending)];
+		enum escape_action j;
 		size_t more;
 		uint32_t c;
 
-		e->held[e->n++] = s[i];
-		j = judge(e, &c);
+		e->pending[e->n++] = s[i];
+		j = classify(e, &c);
 		if (j == WAIT)
 			continue;
 		if (j == PASS)
-			text__put(out, e->held, e->n);
+			text__put(out, e->pending, e->n);
 		else
 			text__add(out, "\\u%04x", c);
-		/* If only the first byte was wrong, the others are judged again. */
+		/* If only the first byte was invalid, the others are classified again. */
 		more = j == ESCAPE && (c == 0xfffd || c == '\033') ? e->n - 1 : 0;
-		memcpy(rest, e->held + 1, more);
+		memcpy(rest, e->pending + 1, more);
 		e->n = 0;
 		escape__add(e, rest, more, out);
 	}

@@ -10,19 +10,19 @@
 #include <time.h>
 #include <tre/tre.h>
 
-#define LIMIT_NS (100 * NS_PER_MS)
+#define TIMEOUT_NS (100 * NS_PER_MS)
 
 struct pattern {
 	regex_t re;
 };
 
-/* An upper bound for the length of @s with its repeats written out. */
-static size_t written_out(const char *s)
+/* An upper bound for the length of @s with its repetitions expanded. */
+static size_t expanded_size(const char *s)
 {
 	size_t size = strlen(s);
 
 	for (; *s && size <= PATTERN_SIZE; s++) {
-		size_t most = 1;
+		size_t max = 1;
 
 		if (*s != '{')
 			continue;
@@ -30,19 +30,19 @@ static size_t written_out(const char *s)
 		for (const char *p = s + 1; isdigit((unsigned char)*p) || *p == ','; p++) {
 			size_t n = strtoul(p, NULL, 10);
 
-			most = n > most ? n : most;
+			max = n > max ? n : max;
 		}
-		size = most > PATTERN_SIZE ? SIZE_MAX : size * most;
+		size = max > PATTERN_SIZE ? SIZE_MAX : size * max;
 	}
 	return size;
 }
 
 /*
- * Find what the library TRE cannot compile. Returns a message that follows the pattern, or NULL.
- * TRE also has approximate matches, as in a{~1}, and crashes with (a{~1}){2}. It never returns for
+ * Detect what the TRE library cannot compile. Returns a message that follows the pattern, or NULL.
+ * TRE supports approximate matching, as in a{~1}, and crashes on (a{~1}){2}. It loops forever on
  * a\\) if no group is open.
  */
-static const char *find_trap(const char *s)
+static const char *find_unsupported(const char *s)
 {
 	for (; *s; s++) {
 		if (*s == '\\' && s[1]) {
@@ -63,17 +63,17 @@ int pattern__compile(const char *text, struct pattern **ret, struct error *err)
 	_cleanup_free_ struct pattern *p = xcalloc(1, sizeof(*p));
 	wchar_t bytes[PATTERN_MAX];
 	size_t n = strlen(text);
-	const char *trap;
+	const char *unsupported;
 	char why[128];
 	int r;
 
-	if (n > PATTERN_MAX || written_out(text) > PATTERN_SIZE)
+	if (n > PATTERN_MAX || expanded_size(text) > PATTERN_SIZE)
 		return err__set(err, -EINVAL,
 				"is too big; expected at most %d letters, and %d with all repeats",
 				PATTERN_MAX, PATTERN_SIZE);
-	trap = find_trap(text);
-	if (trap)
-		return err__set(err, -EINVAL, "%s", trap);
+	unsupported = find_unsupported(text);
+	if (unsupported)
+		return err__set(err, -EINVAL, "%s", unsupported);
 	/* Each byte is a character: text that is not UTF-8 would match nothing otherwise. */
 	for (size_t i = 0; i < n; i++)
 		bytes[i] = (unsigned char)text[i];
@@ -102,24 +102,24 @@ size_t pattern__groups(const struct pattern *p)
 	return p->re.re_nsub;
 }
 
-/* ---- the text, byte by byte ---- */
+/* ---- the input, byte by byte ---- */
 
-struct source {
+struct match_input {
 	const char *text;
 	size_t at, len;
 	int64_t end_ns; /* of the thread's CPU time */
-	bool late;
+	bool timed_out;
 };
 
 static int next(tre_char_t *c, unsigned int *step, void *context)
 {
-	struct source *s = context;
+	struct match_input *s = context;
 
 	*step = 1;
 	*c = 0;
 	if (s->at % 256 == 255 && clock__cpu() > s->end_ns)
-		s->late = true;
-	if (s->late || s->at >= s->len)
+		s->timed_out = true;
+	if (s->timed_out || s->at >= s->len)
 		return 1;
 	*c = (unsigned char)s->text[s->at++];
 	return 0;
@@ -127,20 +127,20 @@ static int next(tre_char_t *c, unsigned int *step, void *context)
 
 static void rewind_to(size_t at, void *context)
 {
-	((struct source *)context)->at = at;
+	((struct match_input *)context)->at = at;
 }
 
 bool pattern__find(const struct pattern *p, const char *text, size_t len, size_t at,
 		   struct pattern_span m[2])
 {
-	struct source s = {.text = text + at, .len = len - at};
+	struct match_input s = {.text = text + at, .len = len - at};
 	const tre_str_source source = {next, rewind_to, NULL, &s};
 	regmatch_t found[2];
 
 	if (!p)
 		return false;
-	s.end_ns = clock__cpu() + LIMIT_NS;
-	if (tre_reguexec(&p->re, &source, 2, found, at ? REG_NOTBOL : 0) || s.late)
+	s.end_ns = clock__cpu() + TIMEOUT_NS;
+	if (tre_reguexec(&p->re, &source, 2, found, at ? REG_NOTBOL : 0) || s.timed_out)
 		return false;
 	for (int i = 0; i < 2 && m; i++)
 		m[i] = found[i].rm_so < 0 ? (struct pattern_span){SIZE_MAX, SIZE_MAX}

@@ -11,7 +11,7 @@
 enum { SECRET_MIN = 4, SECRET_MAX = 4096 };
 
 static struct {
-	char **v; /* the longest first, because a shorter one may be its beginning */
+	char **v; /* longest first, because a shorter one may be its prefix */
 	size_t n;
 } known;
 

@@ -13,19 +13,19 @@
 /* Read "file:PATH" or "env:NAME", and call secret__register(). The caller frees *ret. */
 int secret__read(const char *ref, char **ret, struct error *err);
 
-/* From now on, secret__redact() hides this value. Call it before there are threads. */
+/* Add @value to what secret__redact() hides. Call it before any thread is started. */
 void secret__register(const char *value);
 
 /*
- * Overwrite each secret in @s by asterisks. Secrets of less than four characters stay, because they
- * would be found in every text.
+ * Overwrite each secret in @s with asterisks. Secrets of fewer than four characters are left alone,
+ * because they would match everywhere.
  */
 void secret__redact(char *s, size_t n);
 
-/* Overwrite it, then free it. NULL is fine. */
+/* Erase and free @s. Accepts NULL. */
 void secret__free(char *s);
 
-/* How many bytes at the end of @s may be the start of a secret that continues in the next piece. */
+/* Returns how many bytes at the end of @s may start a secret that continues in the next chunk. */
 size_t secret__partial_suffix(const char *s, size_t n);
 
 #endif

@@ -69,10 +69,10 @@ const char *suggest__closest(const char *word, const char *const *words, size_t 
 
 const char *suggest__hint(const char *word, const char *const *words, size_t n, char buf[HINT_SIZE])
 {
-	const char *near = suggest__closest(word, words, n);
+	const char *closest = suggest__closest(word, words, n);
 
 	*buf = '\0';
-	if (near)
-		snprintf(buf, HINT_SIZE, "; did you mean `%s`?", near);
+	if (closest)
+		snprintf(buf, HINT_SIZE, "; did you mean `%s`?", closest);
 	return buf;
 }

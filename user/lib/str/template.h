@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* template.h: texts with ${name} in them. */
+/* template.h: expands ${name} in strings. */
 #ifndef CHAOS_TEMPLATE_H
 #define CHAOS_TEMPLATE_H
 

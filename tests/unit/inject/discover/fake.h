@@ -6,7 +6,12 @@
 #ifndef TEST_DISCOVER_FAKE_H
 #define TEST_DISCOVER_FAKE_H
 
-#include "inject/discover/internal.h"
+#include "inject/discover/cgroup.h"
+#include "inject/discover/procfs.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/file.h"
+#include "lib/str/glob.h"
 
 #include <fcntl.h>
 #include <ftw.h>

@@ -84,10 +84,10 @@ static const struct {
 static void paths_tell_who_lives_there(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct cgroup_facts f;
+		struct cgroup_info f;
 		const char *id;
 
-		cgroup__facts(cases[i].path, &f);
+		cgroup__parse_path(cases[i].path, &f);
 		id = f.n_containers ? f.containers[f.n_containers - 1].id : "";
 		if (strcmp(f.unit, cases[i].unit) != 0 || strcmp(id, cases[i].container) != 0 ||
 		    strcmp(f.pod, cases[i].pod) != 0 || f.podman_pod != cases[i].podman_pod ||
@@ -102,17 +102,17 @@ static void paths_tell_who_lives_there(void **state)
 static void nesting_without_end_keeps_the_innermost(void **state)
 {
 	char path[16 * 1024] = "";
-	struct cgroup_facts f;
+	struct cgroup_info f;
 	size_t n = 0;
 
 	for (int i = 0; i < 100; i++)
 		n += (size_t)snprintf(path + n, sizeof(path) - n, "/docker/%064x", i + 1);
-	cgroup__facts(path, &f);
-	assert_int_equal(f.n_containers, FACTS_CONTAINERS);
-	assert_memory_equal(f.containers[FACTS_CONTAINERS - 1].id + 62, "64", 2);
+	cgroup__parse_path(path, &f);
+	assert_int_equal(f.n_containers, CGROUP_MAX_CONTAINERS);
+	assert_memory_equal(f.containers[CGROUP_MAX_CONTAINERS - 1].id + 62, "64", 2);
 	memset(path, 'x', sizeof(path) - 1);
 	path[0] = '/';
-	cgroup__facts(path, &f);
+	cgroup__parse_path(path, &f);
 	assert_int_equal(f.n_containers, 0);
 }
 

@@ -6,7 +6,11 @@
 #ifndef TEST_FLOWS_WORLD_H
 #define TEST_FLOWS_WORLD_H
 
-#include "inject/flows/internal.h"
+#include "lib/algo/arena.h"
+#include "inject/flows/flows.h"
+#include "lib/addr.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
 
 #include <arpa/inet.h>
 #include <netinet/tcp.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "inject/discover/arena.h"
+#include "lib/algo/arena.h"
 
 #include "lib/cleanup.h"
 
@@ -7,14 +7,14 @@
 
 enum { CHUNK = 64 * 1024 };
 
-struct chunk {
-	struct chunk *next;
+struct arena_chunk {
+	struct arena_chunk *next;
 	size_t used, size;
 	_Alignas(max_align_t) char data[];
 };
 
 struct arena {
-	struct chunk *chunks;
+	struct arena_chunk *chunks;
 };
 
 struct arena *arena__new(void)
@@ -27,7 +27,7 @@ void arena__free(struct arena *a)
 	if (!a)
 		return;
 	while (a->chunks) {
-		struct chunk *next = a->chunks->next;
+		struct arena_chunk *next = a->chunks->next;
 
 		free(a->chunks);
 		a->chunks = next;
@@ -35,16 +35,16 @@ void arena__free(struct arena *a)
 	free(a);
 }
 
-static void *take(struct arena *a, size_t size, size_t align)
+static void *alloc_aligned(struct arena *a, size_t size, size_t align)
 {
-	struct chunk *c = a->chunks;
+	struct arena_chunk *c = a->chunks;
 	size_t at = c ? (c->used + align - 1) / align * align : 0;
 
 	if (!c || at > c->size || size > c->size - at) {
-		size_t room = size > CHUNK ? size : CHUNK;
+		size_t capacity = size > CHUNK ? size : CHUNK;
 
-		c = xcalloc(1, sizeof(*c) + room);
-		c->size = room;
+		c = xcalloc(1, sizeof(*c) + capacity);
+		c->size = capacity;
 		c->next = a->chunks;
 		a->chunks = c;
 		at = 0;
@@ -55,12 +55,12 @@ static void *take(struct arena *a, size_t size, size_t align)
 
 void *arena__alloc(struct arena *a, size_t size)
 {
-	return take(a, size, sizeof(void *));
+	return alloc_aligned(a, size, sizeof(void *));
 }
 
 char *arena__bytes(struct arena *a, const void *s, size_t n)
 {
-	char *p = take(a, n + 1, 1);
+	char *p = alloc_aligned(a, n + 1, 1);
 
 	if (n)
 		memcpy(p, s, n);

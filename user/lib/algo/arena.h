@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* arena.h: strings that are freed together. */
-#ifndef CHAOS_DISCOVER_ARENA_H
-#define CHAOS_DISCOVER_ARENA_H
+#ifndef CHAOS_ARENA_H
+#define CHAOS_ARENA_H
 
 #include <stddef.h>
 

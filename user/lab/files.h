@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * files.h: the nodes' directories, with the files of the experiment and whatever the servers leave
+ * behind.
+ */
+#ifndef CHAOS_LAB_FILES_H
+#define CHAOS_LAB_FILES_H
+
+#include "lab/nodes.h"
+
+/* Create each node's directory, which must not exist yet, and render its files. */
+int lab_files__create(struct lab_nodes *nodes, struct error *err);
+
+/* Returns a descriptor of the node's directory, or a negative errno. */
+int lab_files__open_dir(const struct running_node *n);
+
+/* Remove what lab_files__create() created. With @keep, logs and the experiment's files stay. */
+void lab_files__remove(struct lab_nodes *nodes, bool keep);
+
+#endif
