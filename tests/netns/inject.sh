@@ -60,7 +60,7 @@ echoes b 80
 talks 192.0.2.2:80
 hits "a connection is hit" --from netns:a --to netns:b
 idle "another port" 'other ports, as 80$' --from netns:a --to netns:b --port 81
-idle "all ports but its own" 'only ports that are left out, as 80$' --from netns:a --to netns:b --port '!80'
+idle "all ports but its own" 'only excluded ports, as 80$' --from netns:a --to netns:b --port '!80'
 idle "nobody there" 'there is no connection between them$' --from netns:a --to cidr:192.0.2.77
 idle "the other end of the cable" 'interface eth0 is in the namespace that is the other side' \
 	--from interface:a/eth0 --to netns:a
@@ -68,7 +68,7 @@ check "an idle fault may be what is wanted" \
 	"$CHAOS" inject delay 1ms --from netns:a --to cidr:192.0.2.77 --for 100ms --allow-idle
 
 talks 192.0.2.1:80
-idle "both ends in one namespace" 'connections of a do not leave it; choose it on both sides' --from netns:a
+idle "both ends in one namespace" 'connections of a do not leave it; select it on both sides' --from netns:a
 hits "on both sides" --from netns:a --to netns:a
 
 if command -v nft >/dev/null && ip netns exec a nft -f - <<'RULES'
@@ -120,7 +120,7 @@ then
 	ip netns exec a setpriv --reuid=65534 --clear-groups socat TCP-LISTEN:15001,fork,reuseaddr TCP:192.0.2.2:80 &
 	wait_until 5 sh -c "ip netns exec a ss -Htln sport = :15001 | grep -q ."
 	talks 192.0.2.2:9000
-	idle "a local proxy" 'port 9000 go through the local proxy .socat. of user .*; for what it sends, choose comm:socat' \
+	idle "a local proxy" 'port 9000 go through the local proxy .socat. of user .*; for what it sends, select comm:socat' \
 		--from netns:a --to netns:b --port 9000
 	cat >"$work/e.yaml" <<'EXPERIMENT'
 apiVersion: netchaos.dev/v1alpha1
@@ -131,7 +131,7 @@ spec:
   endpoints: {app: {netns: a}, db: {netns: b}}
   faults: [{name: slow, at: 0s, from: app, to: db, match: {ports: [9000]}, delay: {latency: 1ms}}]
 EXPERIMENT
-	like "check says it before" 'may hit nothing: .* choose comm:socat' "$("$CHAOS" check "$work/e.yaml")"
+	like "check says it before" 'may hit nothing: .* select comm:socat' "$("$CHAOS" check "$work/e.yaml")"
 else
 	skip "translated addresses" "no nftables here"
 fi

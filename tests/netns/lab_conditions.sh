@@ -99,7 +99,7 @@ else
 	skip "what cannot be reached is said" "no static busybox"
 fi
 is "a disk is filled while a server writes" "" "$(jq -r 'select(.type == "note" and .level == "error").text' "$tmp/run/events.jsonl")"
-like "a directory whose name LD_PRELOAD would take apart is refused" "needs a path without blanks and colons" \
+like "a directory whose name LD_PRELOAD would take apart is refused" "needs a path without spaces and colons" \
 	"$("$CHAOS" run -o "$tmp/a b" "$tmp/lab.yaml" 2>&1)"
 is "nothing fits on the disk in the fault; a server that is started again finds its data" "yes no yes data yes" \
 	"$(grep -v '^head' "$tmp/run/nodes/disk/sh.log" | uniq | paste -sd ' ')"

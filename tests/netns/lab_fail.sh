@@ -130,7 +130,7 @@ is "a node's directory that exists is not ours" "error -17 $run/nodes/n1: File e
 is "and is left alone" "precious nodes nodes/n1 nodes/n1/file" \
 	"$(cat "$run/nodes/n1/file") $(cd "$run" && find . -mindepth 1 -printf '%P\n' | sort | paste -sd ' ')"
 chmod 755 "$tmp" && chmod 777 "$run" && rm -rf "$run/nodes"
-like "not root" '^error -1 cannot make a network namespace: Operation not permitted \(root is needed\)' \
+like "not root" '^error -1 cannot create a network namespace: Operation not permitted \(root is needed\)' \
 	"$(setpriv --reuid 65534 --regid 65534 --clear-groups "$LABCTL" -d "$run" -n n1 -r 'sleep 1' 2>&1 </dev/null | grep ^error)"
 check "and nothing was left" nothing_made
 

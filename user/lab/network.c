@@ -93,7 +93,7 @@ static int create_namespaces(struct lab_nodes *nodes, lab_progress_fn *progress,
 			return err__set(err, r, "%s: network namespace: %s", n->spec->name,
 					strerror(-r));
 		if (progress)
-			progress(arg, "network namespaces are made", i + 1, nodes->e->n_nodes);
+			progress(arg, "network namespaces are created", i + 1, nodes->e->n_nodes);
 	}
 	return 0;
 }

@@ -204,7 +204,7 @@ static int split_command(const struct lab_nodes *nodes, const char *line, struct
 
 	if (n <= 0)
 		return err__set(err, -EINVAL,
-				n ? "`%s`: a quote is not closed, or a backslash ends it"
+				n ? "`%s`: unterminated quote or trailing backslash"
 				  : "`%s`: an empty command",
 				line);
 	c->argv = xcalloc((size_t)n + 1, sizeof(*c->argv));

@@ -11,7 +11,7 @@
 void *memory__check(void *p)
 {
 	static const char message[] =
-		"chaos: out of memory: this process ends, and its faults with it\n";
+		"chaos: out of memory: this process exits, which ends its faults\n";
 
 	if (p)
 		return p;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "observe/expand.h"
 #include "lib/cleanup.h"
-#include "lib/template.h"
+#include "lib/str/template.h"
 #include "lib/text.h"
-#include "lib/words.h"
+#include "lib/str/argv.h"
 
 #include <string.h>
 
@@ -54,7 +54,7 @@ static char *expand_command(const struct instance *p, const char *command, struc
 	_cleanup_free_ char **argv = NULL;
 	_cleanup_(cleanup_text) struct text t = {0};
 
-	if (words__split(command, &argv) < 0)
+	if (argv__split(command, &argv) < 0)
 		return NULL;
 	text__add(&t, "exec");
 	for (char **w = argv; *w; w++) {

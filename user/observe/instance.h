@@ -12,7 +12,7 @@
 #define CHAOS_OBSERVE_INSTANCE_H
 
 #include "inject/selection/selection.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "record/journal.h"
 
 enum { RATE_SLOTS = 11 }; /* samples 100 ms apart, which span one second */

@@ -3,7 +3,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/log.h"
-#include "lib/secret.h"
+#include "lib/str/secret.h"
 #include "record/fields.h"
 #include "record/recorder.h"
 
@@ -227,7 +227,7 @@ void journal__note(struct journal *j, enum note_level level, const char *fmt, ..
 	vsnprintf(message, sizeof(message), fmt, ap);
 	va_end(ap);
 	/* Redact secrets here: `chaos status` shows the message too, and does not know them. */
-	secret__hide(message, strlen(message));
+	secret__redact(message, strlen(message));
 	fields__string(o, "level", levels[level]);
 	fields__string(o, "text", message);
 	journal__event(j, "note", journal__now(j), o);
@@ -301,7 +301,7 @@ void journal__end(struct journal *j, enum run_end end, const char *fmt, ...)
 	n = strcspn(reason, "\n");
 	n -= reason[n] && n && reason[n - 1] == ':';
 	reason[n] = '\0';
-	secret__hide(reason, n);
+	secret__redact(reason, n);
 	j->end = end;
 }
 

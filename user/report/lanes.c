@@ -21,7 +21,7 @@
 #include "judge/analysis/timing.h"
 #include "judge/analysis/traffic.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"

@@ -4,10 +4,10 @@
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/job.h"
+#include "lib/os/job.h"
 #include "lib/log.h"
-#include "lib/process.h"
-#include "lib/worker.h"
+#include "lib/os/process.h"
+#include "lib/os/worker.h"
 #include "record/reader/history.h"
 #include "report/report.h"
 
@@ -179,7 +179,7 @@ bool analysis_worker__is_running(const struct analysis_worker *a)
 int analysis_worker__evaluate(struct analysis_worker *a, const json_t *counts)
 {
 	a->n_requested++;
-	return job__tell(a->job, counts);
+	return job__send(a->job, counts);
 }
 
 int analysis_worker__poll(struct analysis_worker *a, int *ret_guard, int64_t *ret_elapsed_ns)
@@ -200,7 +200,7 @@ static json_t *await_report(struct analysis_worker *a)
 	json_t *result = NULL;
 	int r;
 
-	job__hurry(a->job);
+	job__close_input(a->job);
 	do {
 		poll(&(struct pollfd){.fd = job__fd(a->job), .events = POLLIN}, 1, -1);
 		r = job__poll(a->job, &result);

@@ -3,7 +3,7 @@
  * analysis_worker.h: the process that reads the record, evaluates the guards and writes the report.
  * It reads the record while that is being written, so little is left to do at the end. The record
  * contains text from the servers, so the controller never parses it; this process has no privileges
- * (lib/job.h).
+ * (lib/os/job.h).
  */
 #ifndef CHAOS_RUN_ANALYSIS_WORKER_H
 #define CHAOS_RUN_ANALYSIS_WORKER_H

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/directory.h"
 #include "lib/cleanup.h"
-#include "lib/dist.h"
+#include "lib/algo/dist.h"
 #include "lib/file.h"
 
 #include <fcntl.h>

@@ -63,7 +63,7 @@ static void record_server_exit(struct journal *j, const struct lab_exit *x)
 	char last[1024], signal[32];
 	json_t *o;
 
-	file__tail(x->log, LINES, "\n", last, sizeof(last));
+	lab_log__tail(x->log, LINES, "\n", last, sizeof(last));
 	o = json_pack("{s:s,s:s,s:s*}", "node", x->node, "command", x->command, "fault", x->fault);
 	fields__string(o, "last", last + (*last == '\n'));
 	if (killed)
@@ -112,7 +112,7 @@ void lab_events__note_discarded_logs(struct lab *lab, struct journal *j)
 	const char *node, *log;
 	off_t bytes;
 
-	while (lab && (node = lab__next_left_out(lab, &log, &bytes)))
+	while (lab && (node = lab__next_truncated(lab, &log, &bytes)))
 		journal__note(j, NOTE_WARNING,
 			      "%s: %.1f MiB in the middle of its log %s were not kept", node,
 			      (double)bytes / (1 << 20), log);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * privileges.h: the capabilities (lib/privilege.h) that a run needs at its start and until its end.
- * The man page has the same list.
+ * privileges.h: the capabilities (lib/os/privilege.h) that a run needs at its start and until its
+ * end. The man page has the same list.
  */
 #ifndef CHAOS_RUN_PRIVILEGES_H
 #define CHAOS_RUN_PRIVILEGES_H

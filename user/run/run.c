@@ -19,9 +19,9 @@
 #include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/confine.h"
+#include "lib/os/sandbox.h"
 #include "lib/log.h"
-#include "lib/privilege.h"
+#include "lib/os/privilege.h"
 #include "observe/observer.h"
 #include "record/journal.h"
 #include "run/control.h"
@@ -591,7 +591,7 @@ static int confine_report(const struct run *run)
 	const char *const directories[] = {run->dir, registry__dir(state, sizeof(state)),
 					   live ? dirname(live) : NULL};
 
-	return confine(directories, ARRAY_SIZE(directories));
+	return sandbox__enter(directories, ARRAY_SIZE(directories));
 }
 
 /* Writes the report. If that fails, the summary is still computed for the terminal. */

@@ -33,7 +33,7 @@ static int setup(void **state)
 	if (!c || !setlocale(LC_CTYPE, "C.UTF-8"))
 		return -1;
 	c->t.rows = c->rows;
-	c->t.rated = true;
+	c->t.has_rates = true;
 	c->v = (struct watch_view){.s = &c->s,
 				   .scopes = &c->scopes,
 				   .t = &c->t,
@@ -73,7 +73,7 @@ static void add_fault(struct scene *c, const char *name)
 	static char id[] = "run-1", phase[] = "fault", does[] = "delay 100ms";
 
 	c->fault = (struct scope_fault){
-		.name = (char *)name, .does = does, .active = true, .until_ns = 2000};
+		.name = (char *)name, .description = does, .active = true, .until_ns = 2000};
 	c->fault.hits[0] = 12345;
 	c->fault.per_s[0] = 17;
 	c->run = (struct scope_run){.id = id,
@@ -133,7 +133,7 @@ static void it_fits_any_terminal(void **state)
 		add_row(c, "namespace-of-some-length/redis-server",
 			"shop/web-5d9c7b6f4-x2x7p/nginx")
 			->rtt_us = 1234567;
-		c->rows[i].done =
+		c->rows[i].counters =
 			(struct flow_counters){{123456789, 4567}, {98765, 1}, 12345, 678, 0};
 		c->rows[i].faults[FLOW_FORWARD] = i & 1;
 	}

@@ -109,7 +109,7 @@ static void test_unknown_names(void **state)
 	refuse(f, "n1", "${ip6}", "no IPv6");
 }
 
-/* The experiment is about to change under it. */
+/* Free the nodes, because the test is about to modify the experiment. */
 static void forget(struct fixture *f)
 {
 	lab_nodes__free(f->lab);
@@ -165,12 +165,12 @@ static void test_needs(void **state)
 	expect_lab_check(f, -ENOENT,
 			 "n1, n2: no-such-program-1 is not installed: apt-get install package-1\n"
 			 "n2: no-such-program-2 is not in PATH");
-	/* What brings the user is a package: that comes first. */
+	/* A missing package is reported first, because it may provide the user. */
 	f->nodes[0].user = no_user;
 	expect_lab_check(f, -ENOENT,
 			 "n1, n2: no-such-program-1 is not installed: apt-get install package-1\n"
 			 "n2: no-such-program-2 is not in PATH");
-	/* The shell finds out by itself; what `needs` says holds all the same. */
+	/* With a shell, commands are not checked, but `needs` still is. */
 	f->nodes[1].sh = true;
 	expect_lab_check(f, -ENOENT,
 			 "n1: no-such-program-1 is not installed: apt-get install package-1");
@@ -201,7 +201,7 @@ static void test_check_words(void **state)
 	expect_lab_check(f, -EINVAL, "n2: run: `  `: an empty command");
 	f->nodes[1].run = run_bad_quote;
 	expect_lab_check(f, -EINVAL,
-			 "n2: run: `echo 'x`: a quote is not closed, or a backslash ends it");
+			 "n2: run: `echo 'x`: unterminated quote or trailing backslash");
 	f->nodes[1].run = run_bad_name;
 	assert_int_equal(lab__check(&f->e, &f->err), -EINVAL);
 	assert_non_null(strstr(f->err.msg, "n2: run: unknown `${n3.ip}`"));
@@ -320,7 +320,7 @@ static void test_tail(void **state)
 	fclose(file);
 	assert_string_equal(lab_log__tail(path, 2, "\n  ", tail, sizeof(tail)),
 			    "\n  line 4998\n  line 4999");
-	/* Cut, not overrun. */
+	/* A small buffer truncates the result. */
 	assert_int_equal(strlen(lab_log__tail(path, 2, "\n  ", tail, 10)), 9);
 	unlink(path);
 }

@@ -22,7 +22,7 @@ static void write_in_parts(int fd)
 	while (unread)
 		if (ioctl(fd, FIONREAD, &unread) < 0)
 			_exit(1);
-	usleep(1000); /* the reader most likely asks again meanwhile, and finds nothing */
+	usleep(1000); /* meanwhile the reader most likely reads again, and gets EAGAIN */
 	_exit(write(fd, "two", 3) != 3);
 }
 

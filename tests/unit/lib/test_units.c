@@ -387,7 +387,7 @@ static void test_format(void **state)
 	assert_string_equal(buf, "1.");
 }
 
-/* What is written reads back within the four digits, over all magnitudes. */
+/* A formatted value parses back within its four digits, at every magnitude. */
 static void test_format_reads_back(void **state)
 {
 	(void)state;

@@ -43,7 +43,10 @@ struct inject_line {
 int inject_line__assign_excludes(struct inject_line *l, struct error *err);
 /* The duration of the whole run in ns; 0: until it is stopped. */
 int64_t inject_line__duration(const struct inject_line *l);
-/* Add the DNAT backends that scope_fault__idle() suggested. Returns false if there are none. */
+/*
+ * Add the DNAT backends that scope_fault__explain_idle() suggested. Returns false if there are
+ * none.
+ */
 bool inject_line__add_backends(struct inject_line *l, const json_t *instead);
 /* Serialize the experiment as JSON, which the caller frees. Returns -EINVAL with @err. */
 int inject_line__serialize(struct inject_line *l, char **ret, struct error *err);

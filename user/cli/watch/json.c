@@ -63,7 +63,7 @@ static json_t *faults_json(const struct flow_table *t, const struct flow_row *r)
 
 static json_t *row_json(const struct watch_view *v, const struct flow_row *r)
 {
-	const struct flow_counters *d = &r->done;
+	const struct flow_counters *d = &r->counters;
 	json_t *o = json_pack("{s:o,s:o,s:s,s:i,s:i,s:i}", "from", peer_json(v, &r->from), "to",
 			      peer_json(v, &r->to), "proto",
 			      r->proto == DISCOVER_TCP ? "tcp" : "udp", "port", r->port,
@@ -74,7 +74,7 @@ static json_t *row_json(const struct watch_view *v, const struct flow_row *r)
 	json_object_set_new(o, "out_segments_per_s", number(r->counted, d->segs[FLOW_FORWARD]));
 	json_object_set_new(o, "in_segments_per_s", number(r->counted, d->segs[FLOW_REVERSE]));
 	json_object_set_new(o, "retransmits_per_s", number(r->counted, d->retrans));
-	json_object_set_new(o, "new_per_s", number(v->t->rated, d->opened));
+	json_object_set_new(o, "new_per_s", number(v->t->has_rates, d->opened));
 	json_object_set_new(o, "rtt_ms", number(r->rtt_us, r->rtt_us / 1e3));
 	json_object_set_new(o, "queued_bytes", json_integer((json_int_t)r->queued));
 	json_object_set_new(o, "faults", faults_json(v->t, r));
@@ -90,8 +90,8 @@ static json_t *fault_json(const struct watch_view *v, const struct scope_fault *
 		json_object_set_new(per_s, hit_names[i], number(f->per_s[i] >= 0, f->per_s[i]));
 	}
 	return json_pack("{s:o,s:o,s:b,s:o,s:o}", "name", printable__json(f->name), "does",
-			 printable__json(f->does), "active", scope_fault__active(f, v->now_ns),
-			 "hits", hits, "hits_per_s", per_s);
+			 printable__json(f->description), "active",
+			 scope_fault__active(f, v->now_ns), "hits", hits, "hits_per_s", per_s);
 }
 
 static json_t *run_json(const struct watch_view *v, const struct scope_run *r)

@@ -103,7 +103,7 @@ static const char *count_if(bool known, double n, char *buf, size_t size)
 
 static const char *arrow(const struct page_printer *g, const struct flow_row *r, uint64_t bit)
 {
-	bool to = r->faults[FLOW_TO] & bit, back = r->faults[FLOW_BACK] & bit;
+	bool to = r->faults[FLOW_FORWARD] & bit, back = r->faults[FLOW_REVERSE] & bit;
 
 	if (g->p->utf8)
 		return to && back ? "\u2194" : to ? "\u2192" : "\u2190";
@@ -116,7 +116,7 @@ static const char *list_faults(const struct page_printer *g, const struct flow_r
 	struct text t = text__in(buf, size);
 
 	for (size_t i = 0; i < g->v->t->n_active; i++)
-		if ((r->faults[FLOW_TO] | r->faults[FLOW_BACK]) >> i & 1)
+		if ((r->faults[FLOW_FORWARD] | r->faults[FLOW_REVERSE]) >> i & 1)
 			text__add(&t, "%s%s%s", t.n ? "," : "", arrow(g, r, 1ULL << i),
 				  g->v->t->active[i].fault->name);
 	return buf;
@@ -141,17 +141,17 @@ static const char *flow_cell(const struct page_printer *g, size_t row, enum cell
 		snprintf(buf, size, r->connecting ? "%u+%u" : "%u", r->connections, r->connecting);
 		return buf;
 	case CELL_NEW:
-		return count_if(g->v->t->rated, r->done.opened, buf, size);
+		return count_if(g->v->t->has_rates, r->counters.opened, buf, size);
 	case CELL_OUT_BYTES:
-		return count_if(r->counted, r->done.bytes[FLOW_TO], buf, size);
+		return count_if(r->counted, r->counters.bytes[FLOW_FORWARD], buf, size);
 	case CELL_IN_BYTES:
-		return count_if(r->counted, r->done.bytes[FLOW_BACK], buf, size);
+		return count_if(r->counted, r->counters.bytes[FLOW_REVERSE], buf, size);
 	case CELL_OUT:
-		return count_if(r->counted, r->done.segs[FLOW_TO], buf, size);
+		return count_if(r->counted, r->counters.segs[FLOW_FORWARD], buf, size);
 	case CELL_IN:
-		return count_if(r->counted, r->done.segs[FLOW_BACK], buf, size);
+		return count_if(r->counted, r->counters.segs[FLOW_REVERSE], buf, size);
 	case CELL_LOST:
-		return count_if(r->counted, r->done.retrans, buf, size);
+		return count_if(r->counted, r->counters.retrans, buf, size);
 	case CELL_RTT:
 		return r->rtt_us ? watch__time(r->rtt_us, buf, size) : "-";
 	default:
@@ -444,7 +444,7 @@ static void print_fault(struct page_printer *g, const struct scope_fault *f)
 
 	hits_text(f, hits, sizeof(hits));
 	snprintf(raw, sizeof(raw), "  %s %s  %s  [%s]", f->name, active ? "ACTIVE" : "off", hits,
-		 f->does ? f->does : "");
+		 f->description ? f->description : "");
 	line(g, active ? RED : DIM, printable__escape(raw, false, buf, sizeof(buf)));
 }
 
@@ -496,8 +496,9 @@ static void print_rows(struct page_printer *g, size_t n, size_t capacity)
 	print_head(g, &l);
 	for (size_t i = from; i < to; i++) {
 		const struct flow_row *r = g->v->devices ? NULL : &g->v->t->rows[i];
-		bool idle = r && r->counted && !r->connecting &&
-			    !(r->done.bytes[0] + r->done.bytes[1] + r->done.retrans > 0);
+		bool idle =
+			r && r->counted && !r->connecting &&
+			!(r->counters.bytes[0] + r->counters.bytes[1] + r->counters.retrans > 0);
 
 		print_row(g, &l, i, idle ? DIM : "");
 	}

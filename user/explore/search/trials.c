@@ -4,7 +4,7 @@
 #include "explore/variant.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 #include "run/run.h"
 
 #include <string.h>

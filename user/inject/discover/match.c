@@ -56,8 +56,7 @@ static int not_found(const struct snapshot *s, const char *what, const char *val
 	if (closest)
 		return err__set(err, -ENOENT, "no %s `%s`; did you mean `%s`?", what, value,
 				closest);
-	return err__set(err, -ENOENT, "no %s `%s`; `chaos targets` lists what there is", what,
-			value);
+	return err__set(err, -ENOENT, "no %s `%s`; `chaos targets` lists what exists", what, value);
 }
 
 /* Explain why there is no process @pid: -ESRCH if it has exited, -EINVAL if it is a thread. */
@@ -72,11 +71,12 @@ static int no_process(const struct snapshot *s, pid_t pid, struct error *err)
 	    procfs__parse_tgid(status, &tgid) < 0)
 		return err__set(err, -ESRCH, "no process %d", pid);
 	if (tgid == pid)
-		return err__set(err, -ESRCH, "process %d has ended or has just begun", pid);
+		return err__set(err, -ESRCH, "process %d has exited or has only just started", pid);
 	p = snapshot__process(s, tgid);
-	return err__set(err, -EINVAL,
-			"%d is a thread of process %d%s%s%s; processes are chosen whole: pid:%d",
-			pid, tgid, p ? " (" : "", p ? p->comm : "", p ? ")" : "", tgid);
+	return err__set(
+		err, -EINVAL,
+		"%d is a thread of process %d%s%s%s; only whole processes can be selected: pid:%d",
+		pid, tgid, p ? " (" : "", p ? p->comm : "", p ? ")" : "", tgid);
 }
 
 /* Flag all descendants of the flagged processes. */
@@ -344,7 +344,7 @@ static int match_cidr(const struct snapshot *s, const struct selector_query *t,
 	flag_netns_members(s, c);
 	return any ? 0
 		   : err__set(err, -ENOENT,
-			      "no namespace of this machine has an address in that range");
+			      "no network namespace on this host has an address in that range");
 }
 
 static const char *device_in_self(const struct snapshot *s, size_t i)
@@ -481,7 +481,7 @@ static int match_container(const struct snapshot *s, const struct selector_query
 	}
 	if (ids > 1)
 		return err__set(err, -EINVAL,
-				"`%s` begins the ids of %zu containers: more of it is needed",
+				"`%s` is a prefix of the IDs of %zu containers; use a longer one",
 				t->name, ids);
 	for (size_t i = 0; i < s->n_cgroups; i++) {
 		uint32_t k = s->cgroups[i].container;
@@ -574,7 +574,7 @@ static int no_pod(const struct snapshot *s, const struct selector_query *t, stru
 	if ((t->n_labels || t->n_expressions) && unlabelled)
 		return err__set(
 			err, -ENOENT,
-			"no pod here is known to have these labels; of %zu, no label is kept on this node: choose them by name, or run where the API server can be asked",
+			"no pod here is known to have these labels; the labels of %zu are not stored on this node: select them by name, or run with access to the API server",
 			unlabelled);
 	return err__set(err, -ENOENT, "no such pod runs here%s",
 			t->n_namespaces || t->n_pods ? " (podman's are in namespace default)" : "");
@@ -664,7 +664,7 @@ static int match_pods(const struct snapshot *s, const struct selector_query *t,
 	char node[65]; /* __NEW_UTS_LEN */
 
 	if (t->node && !is_this_node(s, t->node, node))
-		return err__set(err, -ENOENT, "this machine is node `%s`, not `%s`", node, t->node);
+		return err__set(err, -ENOENT, "this host is node `%s`, not `%s`", node, t->node);
 	flag_pods(s, t, c->only, pod);
 	for (size_t i = 0; i < s->n_cgroups; i++)
 		cgroup[i] = s->cgroups[i].pod != DISCOVER_NONE && pod[s->cgroups[i].pod];
@@ -757,7 +757,7 @@ int discover__check_pods(const struct snapshot *s, const struct selector_query *
 		if (host[i] && pod_matches(&s->pods[i], t))
 			return err__set(
 				err, -EINVAL,
-				"pod `%s/%s` is in the machine's own network (hostNetwork): a fault on it may meet the machine; ask for it with --allow-host, which takes only the pod's own sockets",
+				"pod `%s/%s` uses the host network (hostNetwork), so a fault on it may affect the host; allow that with --allow-host, which selects only the pod's own sockets",
 				namespace_of(&s->pods[i]), pod_of(s, i));
 	}
 	return 0;
@@ -783,9 +783,9 @@ static int match_selector(const struct snapshot *s, const struct selector_query 
 {
 	static match_fn *const by_kind[] = {
 		[SELECTOR_PROCESS] = match_processes, [SELECTOR_CGROUP] = match_cgroup,
-		[SELECTOR_UNIT] = match_unit,	    [SELECTOR_CONTAINER] = match_container,
-		[SELECTOR_PODS] = match_pods,	    [SELECTOR_NETNS] = match_netns,
-		[SELECTOR_CIDR] = match_cidr,	    [SELECTOR_INTERFACE] = match_interface,
+		[SELECTOR_UNIT] = match_unit,	      [SELECTOR_CONTAINER] = match_container,
+		[SELECTOR_PODS] = match_pods,	      [SELECTOR_NETNS] = match_netns,
+		[SELECTOR_CIDR] = match_cidr,	      [SELECTOR_INTERFACE] = match_interface,
 	};
 
 	return by_kind[t->kind](s, t, c, err);
@@ -920,7 +920,7 @@ int discover__match_subset(const struct snapshot *s, const struct selector_query
 		return m.n_self ? err__set(err, -EINVAL,
 					   "the selector matches chaos itself and nothing else")
 				: err__set(err, -ENOENT,
-					   "the excludes leave nothing of what matches");
+					   "the excludes remove everything that matches");
 	*ret = m;
 	m = (struct discover_match){0};
 	return 0;

@@ -65,7 +65,7 @@ static void reset_connection(const struct discover_netns *n, size_t socket, void
 {
 	struct reset_scan *e = arg;
 	struct dp_connection c = connection_of(&n->sockets[socket]);
-	int r = dp_fault__resets(e->f, &c) ? snapshot__end_connection(e->s, n, socket) : 0;
+	int r = dp_fault__resets(e->f, &c) ? snapshot__destroy_socket(e->s, n, socket) : 0;
 
 	if (!e->error)
 		e->error = r;
@@ -82,7 +82,7 @@ static int reset_connections(const struct established *set, const struct snapsho
 	struct scope_run *r = scopes__run(&scopes, set->ctx->run_id);
 	struct reset_scan e = {.f = &set->ctx->plan->dp.faults[set->fault], .s = s};
 
-	if (scope_run__scope(r, scope))
+	if (scope_run__parse_scope(r, scope))
 		return -EINVAL;
 	scope_fault__connections(r, &r->faults[set->fault], s, reset_connection, &e);
 	return e.error;

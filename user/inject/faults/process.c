@@ -61,7 +61,7 @@ static void add_matches(const struct snapshot *s, const struct selection_member 
 	const char *name = f->process.container;
 	struct error err;
 
-	if (discover__match_only(s, x->selector->query, x->picked ? &x->only : NULL, &m, &err))
+	if (discover__match_subset(s, x->selector->query, x->picked ? &x->only : NULL, &m, &err))
 		return;
 	for (size_t i = 0; i < m.n_processes; i++) {
 		const struct discover_process *p = &s->processes[m.processes[i]];
@@ -221,8 +221,8 @@ static int apply_to_node(struct process_faults *pf, const struct process_fault_s
 	}
 	if (has_type(f, FAULT_PAUSE))
 		return lab__kill(pf->ctx->lab, node, f->process.name, SIGSTOP);
-	return lab__end(pf->ctx->lab, node, f->process.name,
-			has_type(f, FAULT_KILL) ? SIGKILL : SIGTERM, f->name);
+	return lab__terminate(pf->ctx->lab, node, f->process.name,
+			      has_type(f, FAULT_KILL) ? SIGKILL : SIGTERM, f->name);
 }
 
 bool process_fault__detects_hits(const struct fault *f)
@@ -265,8 +265,8 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 static int was_hit(struct process_faults *pf, const struct process_fault_state *fs,
 		   const char *node)
 {
-	return has_type(fs->f, FAULT_CLOCK) ? lab__has_asked_clock(pf->ctx->lab, node)
-					    : lab__has_failed_disk(pf->ctx->lab, node);
+	return has_type(fs->f, FAULT_CLOCK) ? lab__clock_was_read(pf->ctx->lab, node)
+					    : lab__disk_error_seen(pf->ctx->lab, node);
 }
 
 bool process_faults__was_hit(struct process_faults *pf, size_t fault)
@@ -291,7 +291,7 @@ static bool stays_paused(const struct process_faults *pf, const struct fault *f,
 /* Restores the clock, or frees the space on the disk. */
 static void revert_clock_or_disk(struct process_faults *pf, const struct fault *f, const char *node)
 {
-	const bool clock_was_read = lab__has_asked_clock(pf->ctx->lab, node);
+	const bool clock_was_read = lab__clock_was_read(pf->ctx->lab, node);
 	int r = has_type(f, FAULT_CLOCK) ? lab__set_clock(pf->ctx->lab, node, 0, 0, 0)
 					 : lab__fill_disk(pf->ctx->lab, node, false);
 
@@ -322,7 +322,7 @@ static int revert_on_node(struct process_faults *pf, const struct process_fault_
 			       ? 0
 			       : lab__kill(pf->ctx->lab, node, f->process.name, SIGCONT);
 	r = fails_disk(f) ? lab__fail_disk(pf->ctx->lab, node, NULL, &err)
-			  : lab__start_again(pf->ctx->lab, node, f->process.name, &err);
+			  : lab__restart(pf->ctx->lab, node, f->process.name, &err);
 	if (r < 0) {
 		journal__note(pf->ctx->journal, NOTE_ERROR, "%s: not restarted: %s", f->name,
 			      err.msg);

@@ -2,7 +2,7 @@
 #include "inject/faults/timeline.h"
 #include "inject/faults/established.h"
 #include "inject/faults/process.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/hits.h"

@@ -60,11 +60,11 @@ struct flow_row {
 	 * @counters.opened has their number.
 	 */
 	uint32_t connections, connecting;
-	bool counted;		   /* @done is known */
-	struct flow_counters done; /* per second */
-	uint32_t rtt_us;	   /* the longest; 0: not known */
-	uint64_t queued;	   /* bytes waiting at either end to be sent or read */
-	uint64_t faults[2];	   /* a bit for each of flow_table.active; by direction */
+	bool counted;		       /* @counters is known */
+	struct flow_counters counters; /* per second */
+	uint32_t rtt_us;	       /* the longest; 0: not known */
+	uint64_t queued;	       /* bytes waiting at either end to be sent or read */
+	uint64_t faults[2];	       /* a bit for each of flow_table.active; by direction */
 };
 
 struct flow_active {
@@ -87,7 +87,7 @@ struct flow_table {
 	struct flow_active active[FLOW_MAX_ACTIVE];
 	size_t n_active;
 	/* There was an earlier snapshot: rates are known, but bytes only if `counted`. */
-	bool rated;
+	bool has_rates;
 	size_t n_sockets, n_connections; /* all sockets; connections in rows */
 	size_t n_folded; /* connections in the last row, which collects the overflow */
 	struct arena *arena;

@@ -79,7 +79,7 @@ static const char *netns_name(struct diagnosis *d, const struct discover_netns *
 {
 	const char *name = n ? flow_labels__netns(&d->labels, (uint32_t)(n - d->s->netns)) : "";
 
-	return *name ? name : "this machine's own namespace";
+	return *name ? name : "the host's namespace";
 }
 
 /* ---- translated addresses and ports ---- */
@@ -120,15 +120,15 @@ static void explain_dnat(struct diagnosis *d, const struct flow_end *client,
 	if (!server->netns || server->netns != client->netns)
 		text__add(t, "%s port %u is translated to %s port %u in %s", from, orig_dst->port,
 			  to, server->port, netns_name(d, client->netns)),
-			text__add(&d->advice, "choose cidr:%s#%u", to, server->port);
+			text__add(&d->advice, "select cidr:%s#%u", to, server->port);
 	else if (p)
 		text__add(t, "connections to %s port %u go through the local proxy `%s` of user %s",
 			  from, orig_dst->port, p->comm, p->user),
-			text__add(&d->advice, "for what it sends, choose comm:%s", p->comm);
+			text__add(&d->advice, "for what it sends, select comm:%s", p->comm);
 	else
 		text__add(t, "connections to %s port %u go through a local proxy at port %u", from,
 			  orig_dst->port, server->port),
-			text__add(&d->advice, "choose its process");
+			text__add(&d->advice, "select its process");
 }
 
 /* Is there another backend for the same original destination? */
@@ -166,7 +166,7 @@ static bool is_virtual(struct diagnosis *d, uint32_t netns, const struct discove
 		return true;
 	text__add(t, "the server is reached by the virtual address %s port %u", addr,
 		  orig_dst->port);
-	text__add(&d->advice, "choose cidr:%s in its place", addr);
+	text__add(&d->advice, "select cidr:%s instead", addr);
 	return true;
 }
 
@@ -192,7 +192,7 @@ static bool is_translated(struct diagnosis *d, uint32_t netns, const struct disc
 		return true;
 	text__add(t, "port %u is translated by %s, the server's own port is %u", x->orig_port,
 		  netns_name(d, &d->s->netns[netns]), x->server_port);
-	text__add(&d->advice, "choose port %u", x->server_port);
+	text__add(&d->advice, "select port %u", x->server_port);
 	return true;
 }
 
@@ -236,7 +236,7 @@ static bool find_own_device(struct diagnosis *d, struct text *t)
 					dev->device);
 				text__add(
 					&d->advice,
-					"leave that side out, or name who is at the other end of the cable");
+					"omit that side, or name the peer at the other end of the link");
 				return true;
 			}
 	return false;
@@ -333,11 +333,10 @@ static void find_connections(struct diagnosis *d, struct text *t)
 		text__add(t, "the connections between them sent nothing that it matches");
 	} else if (seen.ports.port) {
 		text__add(t, "their connections use %s, as %u",
-			  d->f->not_ports ? "only ports that are left out" : "other ports",
-			  seen.ports.port);
+			  d->f->not_ports ? "only excluded ports" : "other ports", seen.ports.port);
 	} else if (seen.inside) {
 		text__add(t, "the connections of %s do not leave it", netns_name(d, seen.inside));
-		text__add(&d->advice, "choose it on both sides, or the processes");
+		text__add(&d->advice, "select it on both sides, or select the processes");
 	} else {
 		text__add(t, "there is no connection between them");
 	}

@@ -69,7 +69,7 @@ static void fault__reset(struct scope_fault *f)
 	free(f->dports);
 	free(f->ports);
 	free(f->name);
-	free(f->does);
+	free(f->description);
 }
 
 static void clear_scope(struct scope_run *r)
@@ -232,7 +232,7 @@ static bool read_fault(const struct scope_run *r, const json_t *j, struct scope_
 	size_t i;
 
 	f->name = copy(j, "name");
-	f->does = copy(j, "does");
+	f->description = copy(j, "does");
 	f->proto = (uint8_t)json__integer(j, "proto", 0);
 	f->not_ports = json_is_true(json_object_get(j, "not_ports"));
 	f->edges = xcalloc(json_array_size(edges) + 1, sizeof(*f->edges));

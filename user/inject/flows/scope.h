@@ -22,7 +22,7 @@ struct scope_edge {
 
 struct scope_fault {
 	char *name;
-	char *does; /* human-readable */
+	char *description; /* human-readable */
 	uint8_t proto;
 	struct chaos_port_range *sports, *dports,
 		*ports; /* source, destination, and either of the two */

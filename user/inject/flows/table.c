@@ -220,22 +220,22 @@ static void add_end(struct table_builder *b, struct flow_row *r, struct flow_soc
 	int sent = which, received = !which;
 
 	r->queued += (uint64_t)t->rqueue + t->wqueue;
-	r->done.drops += d.drops;
+	r->counters.drops += d.drops;
 	if (d.fresh && (which == FLOW_FORWARD || !both))
-		r->done.opened++;
+		r->counters.opened++;
 	if (t->rtt_us > r->rtt_us)
 		r->rtt_us = t->rtt_us;
 	if (!d.known)
 		return;
 	r->counted = true;
-	r->done.retrans += d.retrans;
-	r->done.bytes[sent] += (double)d.bytes_sent;
+	r->counters.retrans += d.retrans;
+	r->counters.bytes[sent] += (double)d.bytes_sent;
 	/* If both ends are here, each one counts only what it has sent. */
 	if (!both)
-		r->done.bytes[received] += (double)d.bytes_received;
-	r->done.segs[sent] += d.segs_out;
+		r->counters.bytes[received] += (double)d.bytes_received;
+	r->counters.segs[sent] += d.segs_out;
 	if (!both)
-		r->done.segs[received] += d.segs_in;
+		r->counters.segs[received] += d.segs_in;
 }
 
 static void mark_faults(struct table_builder *b, struct flow_row *r,
@@ -299,7 +299,7 @@ static void add_all(struct table_builder *b)
 static void divide(struct flow_table *t, double seconds)
 {
 	for (size_t i = 0; i < t->n_rows; i++) {
-		struct flow_counters *d = &t->rows[i].done;
+		struct flow_counters *d = &t->rows[i].counters;
 
 		for (int k = FLOW_FORWARD; k <= FLOW_REVERSE; k++) {
 			d->bytes[k] /= seconds;
@@ -409,14 +409,14 @@ void flow_table__build(const struct snapshot *s, const struct flow_baseline *pas
 	_cleanup_(table_builder__reset) struct table_builder b = {
 		.s = s, .past = past, .peers = peers__of(s), .filter = filter, .t = ret};
 
-	*ret = (struct flow_table){.arena = arena__new(), .rated = past && seconds > 0};
+	*ret = (struct flow_table){.arena = arena__new(), .has_rates = past && seconds > 0};
 	flow_labels__init(&b.labels, s, scopes, ret->arena);
 	if (filter)
 		apply_filter(&b);
 	add_active_faults(ret, scopes, now_ns);
 	add_all(&b);
 	add_devices(ret, s, past, seconds, &b.labels, b.netns);
-	if (ret->rated)
+	if (ret->has_rates)
 		divide(ret, seconds);
 }
 
@@ -451,18 +451,18 @@ static int compare(const struct flow_row *a, const struct flow_row *b, enum flow
 		return more((a->faults[0] | a->faults[1]) != 0, (b->faults[0] | b->faults[1]) != 0)
 			       ?: compare(a, b, FLOW_BY_RATE);
 	case FLOW_BY_RATE:
-		return more(sum(a->done.bytes), sum(b->done.bytes));
+		return more(sum(a->counters.bytes), sum(b->counters.bytes));
 	case FLOW_BY_SEGMENTS:
-		return more(sum(a->done.segs), sum(b->done.segs));
+		return more(sum(a->counters.segs), sum(b->counters.segs));
 	case FLOW_BY_RETRANS:
-		return more(a->done.retrans, b->done.retrans);
+		return more(a->counters.retrans, b->counters.retrans);
 	case FLOW_BY_RTT:
 		return more(a->rtt_us, b->rtt_us);
 	case FLOW_BY_CONNECTIONS:
 		return more(a->connections + (double)a->connecting,
 			    b->connections + (double)b->connecting);
 	case FLOW_BY_NEW:
-		return more(a->done.opened, b->done.opened);
+		return more(a->counters.opened, b->counters.opened);
 	case FLOW_BY_NAME:
 	case FLOW_N_ORDERS:
 		break;

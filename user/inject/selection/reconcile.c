@@ -5,7 +5,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
-#include "lib/escape.h"
+#include "lib/str/escape.h"
 #include "lib/text.h"
 
 #include <string.h>
@@ -32,7 +32,7 @@ enum {
 struct reconciler {
 	const struct inject_context *ctx;
 	struct selection *selection;
-	struct watch *watch; /* NULL with selection.only_pods */
+	struct host_watch *watch; /* NULL with selection.only_pods */
 	/* These three are CLOCK_MONOTONIC. */
 	int64_t read_ns;   /* earliest time to read events */
 	int64_t match_ns;  /* earliest time to match, which bounds the cost */
@@ -54,7 +54,7 @@ int reconciler__open(const struct inject_context *ctx, struct reconciler **ret, 
 		return 0;
 	rc = xcalloc(1, sizeof(*rc));
 	*rc = (struct reconciler){.ctx = ctx, .selection = sel, .dirty = true};
-	r = sel->only_pods ? 0 : watch__open(&sel->snapshot, &rc->watch);
+	r = sel->only_pods ? 0 : host_watch__open(&sel->snapshot, &rc->watch);
 	if (r) {
 		free(rc);
 		return err__set(err, r, "cannot watch processes and cgroups: %s", strerror(-r));
@@ -66,13 +66,13 @@ int reconciler__open(const struct inject_context *ctx, struct reconciler **ret, 
 void reconciler__close(struct reconciler *rc)
 {
 	if (rc)
-		watch__close(rc->watch);
+		host_watch__close(rc->watch);
 	free(rc);
 }
 
 int reconciler__watch_fd(const struct reconciler *rc)
 {
-	return rc && rc->watch && clock__now() >= rc->read_ns ? watch__fd(rc->watch) : -1;
+	return rc && rc->watch && clock__now() >= rc->read_ns ? host_watch__fd(rc->watch) : -1;
 }
 
 int reconciler__members_fd(const struct reconciler *rc)
@@ -284,7 +284,7 @@ static void read_events(struct reconciler *rc, int64_t now)
 {
 	struct changes c = {0};
 
-	watch__read(rc->watch, &c);
+	host_watch__read(rc->watch, &c);
 	rc->read_ns = now + DEBOUNCE_MS * NS_PER_MS;
 	if (!rc->dirty)
 		rc->dirty = selection__may_change(rc->selection, &c);

@@ -17,7 +17,7 @@
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/log.h"
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 
 #include <fcntl.h>
 #include <netinet/in.h>

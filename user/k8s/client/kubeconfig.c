@@ -2,11 +2,11 @@
 /* kubeconfig.c: reads the configuration file of kubectl. */
 #include "k8s/client/kube.h"
 
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "lib/cleanup.h"
-#include "lib/environment.h"
+#include "lib/os/environment.h"
 #include "lib/file.h"
-#include "lib/nearest.h"
+#include "lib/str/suggest.h"
 #include "spec/options/yaml.h"
 
 #include <stdarg.h>
@@ -137,7 +137,7 @@ static int find_named(struct kubeconfig_parser *rd, const char *list, const char
 		return 0;
 	}
 	return parse_error(rd, at ? at : all, "no %s `%s`%s", inner, name,
-			   nearest__hint(name, names, n, hint));
+			   suggest__hint(name, names, n, hint));
 }
 
 static int read_cluster(struct kubeconfig_parser *rd, const struct yaml_node *map)

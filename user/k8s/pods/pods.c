@@ -7,7 +7,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 
 #include <arpa/inet.h>
 #include <string.h>
@@ -418,7 +418,7 @@ size_t pods__count(const struct pods *p)
 
 static uint64_t hash_name(uint32_t ns, const char *name)
 {
-	return hash__more(hash__string(name), &ns, sizeof(ns));
+	return hash__update(hash__string(name), &ns, sizeof(ns));
 }
 
 static size_t find_uid(const struct pods *p, const char *uid)

@@ -6,7 +6,7 @@
 #include "k8s/resource/timestamp.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
-#include "lib/utf8.h"
+#include "lib/str/utf8.h"
 
 #include <stdbool.h>
 #include <string.h>

@@ -34,11 +34,11 @@ static int no_such_name(const char *name, struct error *err)
 		r = err__set(err, -ENOENT, "no network namespace `%s`; did you mean `%s`?", name,
 			     closest);
 	else if (!n)
-		r = err__set(err, -ENOENT,
-			     "no network namespace `%s`: " NETNS_DIR " names none at all", name);
+		r = err__set(err, -ENOENT, "no network namespace `%s`: " NETNS_DIR " has none",
+			     name);
 	else
 		r = err__set(err, -ENOENT,
-			     "no network namespace `%s`; `chaos targets` lists those there are",
+			     "no network namespace `%s`; `chaos targets` lists the existing ones",
 			     name);
 	for (size_t i = 0; i < n; i++)
 		free(names[i]);

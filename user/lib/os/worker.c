@@ -73,7 +73,7 @@ static _Noreturn void worker_main(const struct worker_job *job, int status_w, pi
 	prctl(PR_SET_TIMERSLACK, TIMER_SLACK_NS, 0, 0, 0);
 	r = setup(job, &err);
 	if (r && !err.msg[0])
-		err__set(&err, r, "giving up privileges: %s", strerror(-r));
+		err__set(&err, r, "dropping privileges: %s", strerror(-r));
 	/* Changing the user has cleared the parent-death signal. */
 	if (process__set_death_signal(SIGKILL, parent))
 		_exit(1);

@@ -68,9 +68,10 @@ int pattern__compile(const char *text, struct pattern **ret, struct error *err)
 	int r;
 
 	if (n > PATTERN_MAX || expanded_size(text) > PATTERN_SIZE)
-		return err__set(err, -EINVAL,
-				"is too big; expected at most %d letters, and %d with all repeats",
-				PATTERN_MAX, PATTERN_SIZE);
+		return err__set(
+			err, -EINVAL,
+			"is too big; expected at most %d characters, and %d with repetitions expanded",
+			PATTERN_MAX, PATTERN_SIZE);
 	unsupported = find_unsupported(text);
 	if (unsupported)
 		return err__set(err, -EINVAL, "%s", unsupported);

@@ -5,7 +5,7 @@
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 
 #include <errno.h>
 #include <stdlib.h>

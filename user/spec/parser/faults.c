@@ -14,7 +14,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
-#include "lib/rng.h"
+#include "lib/algo/rng.h"
 #include "lib/units.h"
 
 #include <stdlib.h>

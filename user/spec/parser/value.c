@@ -5,9 +5,9 @@
 #include "spec/parser/context.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
-#include "lib/pattern.h"
-#include "lib/template.h"
-#include "lib/words.h"
+#include "lib/str/pattern.h"
+#include "lib/str/template.h"
+#include "lib/str/argv.h"
 
 #include <arpa/inet.h>
 #include <stdio.h>
@@ -105,7 +105,7 @@ void parse_check_command(struct reader *r, struct pos pos, const char *command)
 {
 	_cleanup_free_ char **argv = NULL;
 
-	if (words__split(command, &argv) <= 0)
+	if (argv__split(command, &argv) <= 0)
 		reader__error(r, pos, "`%.64s`: empty command or unterminated quote", command);
 }
 

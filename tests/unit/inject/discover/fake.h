@@ -1,8 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/*
- * fake.h: a machine of files: what snapshot__take() would find below "/", in a directory of our
- * own.
- */
+/* fake.h: a fake host: the files that snapshot__take() reads, in a temporary directory. */
 #ifndef TEST_DISCOVER_FAKE_H
 #define TEST_DISCOVER_FAKE_H
 
@@ -43,7 +40,7 @@ __attribute__((format(printf, 2, 3))) static inline const char *fake__path(const
 	return path;
 }
 
-/* The directories that lead to @path, which begins with the root's. */
+/* Create the parent directories of @path, which starts with the fake root. */
 static inline void fake__parents(const struct fake *f, char *path)
 {
 	for (char *s = path + strlen(f->root) + 1; (s = strchr(s, '/')); s++) {
@@ -83,7 +80,7 @@ static inline void fake__link(const struct fake *f, const char *name, const char
 
 struct fake_process {
 	pid_t pid, ppid;
-	const char *comm, *exe, *argv; /* argv: blanks stand for NULs */
+	const char *comm, *exe, *argv; /* argv: spaces stand for NULs */
 	const char *cgroup;	       /* the whole file; NULL: 0::/ */
 	unsigned int uid;
 	unsigned long netns;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_cgroup.c: what paths of the cgroup tree tell. */
+/* Units, containers and pods from cgroup paths. */
 #include "fake.h"
 
 #define UID_ "11111111_2222_3333_4444_555555555555"
@@ -59,17 +59,17 @@ static const struct {
 	/* from the cgroup namespace of another pod's container */
 	{"/../../pod" UID_1 "/" ID_A, "", ID_A, UID_1, RUNTIME_UNKNOWN, false, 1},
 	{"/../../../burstable/pod" UID_1 "/" ID_A, "", ID_A, UID_1, RUNTIME_UNKNOWN, false, 1},
-	/* an id of podman's in a container of Docker's makes that no pod */
+	/* a podman ID inside a Docker container does not make that a pod */
 	{"/docker/" ID_B "/libpod-" ID_A, "", ID_A, "", RUNTIME_PODMAN, false, 2},
 	{"/system.slice/k3s.service/kubepods-besteffort-pod" UID_ ".slice:cri-containerd:" ID_A,
 	 "k3s.service", ID_A, "", RUNTIME_CONTAINERD, false, 1},
-	/* nearly, and nothing */
+	/* near misses */
 	{"/docker/aaaa", "", "", "", 0, false, 0},
 	{"/docker/" ID_A "a", "", "", "", 0, false, 0},
 	{"/kubepods/burstable/pod-not-a-uid/x", "", "", "", 0, false, 0},
 	{"/kubepods.slice/kubepods-pod.slice", "kubepods-pod.slice", "", "", 0, false, 0},
 	{"/x/pod" UID_1, "", "", "", 0, false, 0},
-	/* what a pod's processes make in their own cgroup does not change whose they are */
+	/* cgroups that a pod's processes create do not change which pod they belong to */
 	{"/kubepods/pod" UID_1 "/" ID_A "/kubepods/pod" STATIC_UID "/" ID_B, "", ID_B, UID_1,
 	 RUNTIME_UNKNOWN, false, 2},
 	{"/kubepods/pod" UID_1 "/" ID_A "/kubepods.slice/kubepods-pod" STATIC_UID ".slice/" ID_B,
@@ -147,7 +147,7 @@ static void globs(void **state)
 	assert_true(glob__matches("*--port 63??*", "redis-server --port 6379 --x"));
 	assert_true(glob__matches("[a]", "[a]"));
 	assert_false(glob__matches("[a]", "a"));
-	/* A process cannot hold us up by what it calls itself. */
+	/* A process cannot stall matching through its name. */
 	memset(text, 'a', sizeof(text) - 1);
 	text[sizeof(text) - 1] = 0;
 	assert_false(glob__matches(glob, text));

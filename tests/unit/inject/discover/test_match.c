@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_match.c: what selectors choose. */
+/* What selectors match. */
 #include "fake.h"
 
 #include "lib/clock.h"
@@ -128,9 +128,9 @@ static void what_is_not_there(void **state)
 	refuses(&s, "pod:shop/web-1", -ENOENT, "did you mean `web-0`?");
 	refuses(&s, "netns:blu", -ENOENT, "did you mean `blue`?");
 	refuses(&s, "cgroup:/system.slice/nginx", -ENOENT, "no process in cgroup");
-	refuses(&s, "pods:shop/app=web", -ENOENT, "no label is kept on this node");
+	refuses(&s, "pods:shop/app=web", -ENOENT, "are not stored on this node");
 	refuses(&s, "args:*nothing*", -ENOENT, "no process with arguments like");
-	refuses(&s, "cidr:10.0.0.0/8", -ENOENT, "no namespace");
+	refuses(&s, "cidr:10.0.0.0/8", -ENOENT, "no network namespace");
 	refuses(&s, "podd:x", -EINVAL, "did you mean `pod");
 	refuses(&s, "nginx", -EINVAL, "KIND:VALUE");
 	refuses(&s, "comm:", -EINVAL, "needs a value");
@@ -142,7 +142,7 @@ static void what_is_not_there(void **state)
 	snapshot__reset(&s);
 }
 
-/* Docker's have labels, others have names. Those of a service that was scaled are all of it. */
+/* Docker's containers match by label, others by name. All replicas of a scaled service match. */
 static void many_containers(void **state)
 {
 #define DOCKER(id, name, service)                                               \
@@ -185,7 +185,7 @@ static void ambiguous_ids(void **state)
 	s = fake__take(f);
 	refuses(&s, "container:aaaa", -EINVAL, "2 containers");
 	chooses(&s, "container:aaaaa", "5");
-	/* what runs in a container's container runs in both */
+	/* a process in a nested container belongs to both */
 	chooses(&s, "container:aaaab", "6");
 	chooses(&s, "container:ccc", "6");
 	snapshot__reset(&s);
@@ -241,7 +241,7 @@ static void not_takes_away(void **state)
 	snapshot__reset(&s);
 }
 
-/* What only files can say. */
+/* Selectors that only an experiment file can express. */
 static void ids_and_nodes(void **state)
 {
 	struct fake *f = *state;
@@ -257,7 +257,7 @@ static void ids_and_nodes(void **state)
 		{{.kind = SELECTOR_PODS, .node = here}, 0, ""},
 		{{.kind = SELECTOR_PODS, .node = there},
 		 -ENOENT,
-		 "this machine is node `worker-1`, not `worker-2`"},
+		 "this host is node `worker-1`, not `worker-2`"},
 	};
 
 	fake__file(f, "/proc/sys/kernel/hostname", "worker-1\n");
@@ -289,7 +289,7 @@ static void cgroups_of_a_match(void **state)
 	assert_int_equal(m.n_cgroups, 1);
 	assert_true(m.cgroups_exact);
 	discover_match__reset(&m);
-	/* 5 is in the same cgroup and is not meant */
+	/* 5 is in the same cgroup but does not match */
 	assert_int_equal(match(&s, "comm:two", &m, &err), 0);
 	assert_int_equal(m.n_cgroups, 2);
 	assert_false(m.cgroups_exact);
@@ -310,14 +310,14 @@ static void chaos_is_never_its_own_target(void **state)
 	s.self = 5;
 	refuses(&s, "pid:5", -EINVAL, "chaos itself");
 	refuses(&s, "pid:6", -EINVAL, "chaos itself");
-	chooses(&s, "user:root", "7 8"); /* a server of a lab may be, and so may another chaos */
+	chooses(&s, "user:root", "7 8"); /* a lab's server may match, and so may another chaos */
 	s.self = 8;
 	snprintf(args, sizeof(args), "netns:%d", 8);
 	chooses(&s, args, "5 6 7");
 	snapshot__reset(&s);
 }
 
-/* A lying /proc: its own parents. */
+/* A forged /proc with a cycle of parents. */
 static void circles_end(void **state)
 {
 	struct fake *f = *state;
@@ -345,7 +345,7 @@ static void thousands_of_processes(void **state)
 	struct error err = {0};
 	int64_t start = clock__now();
 
-	/* one long line of descent, the worst that there is */
+	/* one long chain of descendants, the worst case */
 	for (int i = 0; i < N; i++)
 		v[i] = (struct discover_process){.pid = i + 1,
 						 .ppid = i,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_pods.c: pods by lists, by expressions over labels, and how many of them. */
+/* Selecting pods by lists and label expressions, and picking a subset. */
 #include "fake.h"
 
 #define UID_OF "-0000-0000-0000-000000000000"
@@ -7,8 +7,7 @@
 static const char *const names[] = {"a", "b", "c", "d", "e"};
 
 /*
- * Pods shop/a to shop/e of CRI-O, c in another namespace, d in the machine's network, e without
- * labels.
+ * CRI-O pods shop/a to shop/e: c is in another namespace, d in the host network, e has no labels.
  */
 static struct snapshot machine(struct fake *f)
 {
@@ -39,7 +38,7 @@ static struct snapshot machine(struct fake *f)
 	return fake__take(f);
 }
 
-/* The names of what @t chooses, or how it fails. */
+/* The names of the pods that @t selects, or the error. */
 static const char *chosen(const struct snapshot *s, const struct selector_query *t,
 			  const struct pod_subset *only)
 {
@@ -102,7 +101,7 @@ static void expressions(void **state)
 		const char *values[3];
 		const char *expected;
 	} cases[] = {
-		/* of e no label is known: nothing can be said of it */
+		/* the labels of e are unknown, so no expression matches it */
 		{"n", OPERATOR_IN, {"a", "c", "x"}, "ac"},
 		{"n", OPERATOR_NOT_IN, {"a", "c"}, "bd"},
 		{"n", OPERATOR_EXISTS, {NULL}, "abcd"},
@@ -155,7 +154,7 @@ static void host_network(void **state)
 	struct error err = {0};
 
 	assert_int_equal(discover__check_pods(&s, &t, &err), -EINVAL);
-	assert_non_null(strstr(err.msg, "pod `shop/d` is in the machine's own network"));
+	assert_non_null(strstr(err.msg, "pod `shop/d` uses the host network"));
 	assert_string_equal(chosen(&s, &t, NULL), "abce");
 	set(&t, SELECTOR_KEY_POD_NAMESPACES, "other");
 	assert_int_equal(discover__check_pods(&s, &t, &err), 0);
@@ -212,7 +211,7 @@ static void picks(void **state)
 		first = chosen(&s, &t, &one);
 		assert_int_equal(strlen(first), 1);
 		times[*first - 'a']++;
-		/* more picked from the same pods have the fewer among them */
+		/* a larger sample of the same pods contains the smaller one */
 		t.pick = (struct pod_pick){PICK_FIXED, 2};
 		discover__pick(&s, &t, seed, "x", &two);
 		assert_int_equal(two.n_pods, 2);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_snapshot.c: machines of files, whole and broken. */
+/* Snapshots of fake hosts, with valid and with malformed files. */
 #include "fake.h"
 
 #define UID_2 "66666666-7777-8888-9999-000000000000"
@@ -33,7 +33,7 @@ static void processes_are_read_as_they_are(void **state)
 	assert_string_equal(fake__find(&s, 31)->user, "4711");
 	assert_true(fake__find(&s, 2)->kernel);
 	assert_int_equal(s.n_netns, 2);
-	/* the machine's own, by its first process that is none of the kernel's */
+	/* the host's, identified by its first process that is not a kernel thread */
 	assert_int_equal(s.netns[0].pid, 1);
 	assert_true(s.netns[0].host);
 	assert_int_equal(s.netns[0].n_processes, 3);
@@ -49,8 +49,8 @@ static void what_makes_no_sense_is_counted(void **state)
 
 	fake__add(f, .pid = 1, .comm = "init");
 	/*
-	 * half gone, empty, garbage, a name without an end, numbers too large, a directory where a
-	 * file is due
+	 * partly gone, empty, garbage, an unterminated name, overflowing numbers, a directory
+	 * instead of a file
 	 */
 	fake__file(f, "/proc/10/comm", "x\n");
 	fake__add(f, .pid = 11, .comm = "x");
@@ -69,7 +69,7 @@ static void what_makes_no_sense_is_counted(void **state)
 	fake__add(f, .pid = 21, .comm = "y");
 	assert_int_equal(unlink(fake__path(f, "/proc/21/ns/net")), 0);
 	fake__link(f, "/proc/21/ns/net", "net:[12x]");
-	/* ended: waits for its parent */
+	/* a zombie */
 	fake__add(f, .pid = 22, .comm = "z");
 	fake__file(f, "/proc/22/stat", "22 (z) Z 1 1 1 0 -1 4 0 0 0 0 0 0 0 0 20 0 1 0 5 0 0");
 	s = fake__take(f);
@@ -91,7 +91,7 @@ static void nothing_to_read_is_an_error_with_words(void **state)
 	assert_non_null(strstr(err.msg, "/nonexistent/proc"));
 }
 
-/* In a pod, only what lies where its own kubelet has the pods is a pod. */
+/* When we run in a pod, only cgroups below our own kubelet's root are pods. */
 static void pods_of_our_kubelet(void **state)
 {
 	struct fake *f = *state;
@@ -171,7 +171,7 @@ static void cgroups_of_a_hybrid_machine(void **state)
 	assert_int_equal(stat(fake__path(f, "/sys/fs/cgroup/unified/system.slice/a.service"), &st),
 			 0);
 	assert_int_not_equal(c->id, 0);
-	/* nobody uses v2: v1 tells */
+	/* v2 is unused, so the v1 path counts */
 	c = fake__cgroup(&s, 6);
 	assert_string_equal(c->path, "/");
 	assert_string_equal(s.containers[c->container].id, ID_A);
@@ -194,7 +194,7 @@ static void podman(void **state)
 		  .argv = "/usr/bin/conmon -c " ID_A " -n web -b /srv/" ID_A " -x");
 	fake__add(f, .pid = 51, .ppid = 50, .comm = "nginx",
 		  .cgroup = "0::/machine.slice/libpod-" ID_A ".scope\n");
-	/* a pod, of which only the storage directory tells */
+	/* a pod that is known only from the storage directory */
 	fake__add(f, .pid = 60, .comm = "catatonit",
 		  .cgroup = "0::/libpod_parent/" ID_D "/libpod-" ID_B "\n");
 	fake__add(f, .pid = 61, .comm = "sleep",
@@ -207,7 +207,7 @@ static void podman(void **state)
 	fake__file(f,
 		   "/var/lib/containers/storage/overlay-containers/" ID_B "/userdata/config.json",
 		   "{\"hostname\":\"mypod\",\"annotations\":{}}");
-	/* a database: pages with a text that was cut off, the text, and another pod's */
+	/* a BoltDB file with a truncated document, the complete one, and another pod's */
 	fake__file(f, "/var/lib/containers/storage/libpod/bolt_state.db",
 		   "\1\2{\"id\":\"" ID_D "\",\"name\":\"mypod\",\"labels\":{\"app\":\"old\1"
 		   "config{\"id\":\"" ID_D
@@ -316,8 +316,7 @@ static void kubernetes(void **state)
 }
 
 /*
- * Every runtime's file cut off after each of its bytes: names may be missing, nothing else may
- * happen.
+ * Truncate every runtime's file after each byte. Names may be missing, but nothing else may happen.
  */
 static void half_written_state(void **state)
 {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_watch.c: that changes are told, by whichever way this kernel and this user have. */
+/* Changes are reported, through whichever source this kernel and this user have. */
 #include "fake.h"
 
 #include "lib/clock.h"
@@ -41,7 +41,7 @@ static int teardown(void **state)
 	return 0;
 }
 
-/* Wait for a change that @want wants, at most 2 s. */
+/* Wait up to 2 s for a change that @want accepts. */
 static bool told(struct world *x, bool (*want)(const struct changes *c, pid_t pid), pid_t pid)
 {
 	int64_t end = clock__now() + 2 * NS_PER_S;
@@ -80,7 +80,7 @@ static void cgroups_at_every_depth(void **state)
 
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b", base), 0755), 0);
 	assert_true(told(x, cgroups, 0));
-	/* made in a directory that was itself made after the watch began */
+	/* created in a directory that was itself created after the watch started */
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b/c", base), 0755), 0);
 	assert_true(told(x, cgroups, 0));
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b/c/d", base), 0755), 0);
@@ -114,7 +114,7 @@ static bool netns(const struct changes *c, pid_t pid)
 	return c->netns;
 }
 
-/* Last: it leaves the mount namespace that all others are in. */
+/* This runs last, because it leaves the mount namespace of the other tests. */
 static void mounts(void **state)
 {
 	struct world *x = *state;

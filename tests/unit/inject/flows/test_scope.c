@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What runs publish, and which flows it is about. */
+/* What runs publish, and which flows their faults match. */
 #include "unit/inject/flows/world.h"
 
 #define EMPTY_PORTS "\"sports\":[],\"dports\":[],\"ports\":[]"
@@ -29,7 +29,7 @@ static struct scope_run *add_run(struct world *w, const char *scope, const char 
 	return r;
 }
 
-/* One fault `f` with the edge @from -> @to, on until 2000 ns. */
+/* One fault `f` with the edge @from -> @to, active until 2000 ns. */
 static struct scope_run *add_fault(struct world *w, const char *more, const char *from,
 				   const char *to)
 {
@@ -128,7 +128,7 @@ static void a_device_is_the_one_with_the_address(void **state)
 	add_fault(w, "\"proto\":0," EMPTY_PORTS, SIDE("[2]"), SIDE("[1]"));
 	expect_faults(w, 0, 0);
 	snprintf(w->links[A].name, sizeof(w->links[A].name), "eth1");
-	/* In another round what was remembered is looked up again. */
+	/* The cache is cleared in the next round. */
 	scopes__begin(&w->scopes);
 	expect_faults(w, 1, 0);
 }
@@ -157,11 +157,11 @@ static void hits_have_rates(void **state)
 	assert_int_equal(f->hits[0], 10);
 	assert_float_equal(f->per_s[0], 3, 0);
 	assert_float_equal(f->per_s[1], 1, 0);
-	/* The same again says nothing new. */
+	/* An unchanged file does not change the rates. */
 	scope_run__parse_live(r, live);
 	assert_float_equal(f->per_s[0], 3, 0);
 	json_decref(live);
-	/* Counters of another life. */
+	/* The counters were reset. */
 	live = json(
 		"{\"at_ns\":3000000500,\"faults\":[{\"name\":\"f\",\"hits\":{\"dropped\":-1}}]}");
 	scope_run__parse_live(r, live);

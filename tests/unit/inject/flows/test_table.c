@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Sockets become rows: once each, by name, with what they did since the snapshot before. */
+/* Sockets become rows: each once, by name, with its traffic since the previous snapshot. */
 #include "unit/inject/flows/world.h"
 
 static void both_ends_are_one_row(void **state)
@@ -14,7 +14,7 @@ static void both_ends_are_one_row(void **state)
 	world__tick(w);
 	c->bytes_sent += 1000;
 	c->bytes_received += 400;
-	s->bytes_sent += 500; /* 100 of them are on their way */
+	s->bytes_sent += 500; /* 100 of them are in flight */
 	s->bytes_received += 1000;
 	c->segs_out += 10;
 	s->segs_out += 6;
@@ -29,12 +29,12 @@ static void both_ends_are_one_row(void **state)
 	assert_int_equal(t->rows[0].port, 80);
 	assert_int_equal(t->rows[0].connections, 1);
 	assert_true(t->rows[0].counted);
-	assert_float_equal(t->rows[0].done.bytes[FLOW_FORWARD], 500, 0);
-	assert_float_equal(t->rows[0].done.bytes[FLOW_REVERSE], 250, 0);
-	assert_float_equal(t->rows[0].done.segs[FLOW_FORWARD], 5, 0);
-	assert_float_equal(t->rows[0].done.segs[FLOW_REVERSE], 3, 0);
-	assert_float_equal(t->rows[0].done.retrans, 2, 0);
-	assert_float_equal(t->rows[0].done.opened, 0, 0);
+	assert_float_equal(t->rows[0].counters.bytes[FLOW_FORWARD], 500, 0);
+	assert_float_equal(t->rows[0].counters.bytes[FLOW_REVERSE], 250, 0);
+	assert_float_equal(t->rows[0].counters.segs[FLOW_FORWARD], 5, 0);
+	assert_float_equal(t->rows[0].counters.segs[FLOW_REVERSE], 3, 0);
+	assert_float_equal(t->rows[0].counters.retrans, 2, 0);
+	assert_float_equal(t->rows[0].counters.opened, 0, 0);
 	assert_int_equal(t->rows[0].rtt_us, 300);
 }
 
@@ -45,7 +45,7 @@ static void who_calls_from_afar_is_an_address(void **state)
 	struct flow_table *t;
 
 	world__socket(w, HOST, P_SHELL, ":::22", NULL);
-	/* As a socket of both families has it. */
+	/* IPv4-mapped, as on a dual-stack socket. */
 	s = world__socket(w, HOST, P_SHELL, "::ffff:192.0.2.9:22", "::ffff:198.51.100.7:5000");
 	world__tick(w);
 	s->bytes_sent = 30;
@@ -55,11 +55,11 @@ static void who_calls_from_afar_is_an_address(void **state)
 	assert_string_equal(t->rows[0].from.name, "198.51.100.7");
 	assert_string_equal(t->rows[0].to.name, "sh");
 	assert_int_equal(t->rows[0].port, 22);
-	assert_float_equal(t->rows[0].done.bytes[FLOW_FORWARD], 70, 0);
-	assert_float_equal(t->rows[0].done.bytes[FLOW_REVERSE], 30, 0);
+	assert_float_equal(t->rows[0].counters.bytes[FLOW_FORWARD], 70, 0);
+	assert_float_equal(t->rows[0].counters.bytes[FLOW_REVERSE], 30, 0);
 }
 
-/* A SYN without an answer: nobody has accepted, but it is known who would. */
+/* An unanswered SYN: nothing has accepted it, but the listener is known. */
 static void the_listener_stands_for_the_peer(void **state)
 {
 	struct world *w = *state;
@@ -76,7 +76,7 @@ static void the_listener_stands_for_the_peer(void **state)
 	assert_int_equal(t->rows[1].connections, 0);
 	assert_int_equal(t->rows[1].connecting, 1);
 	assert_false(t->rows[1].counted);
-	assert_false(t->rated);
+	assert_false(t->has_rates);
 }
 
 static void loopback_is_each_namespaces_own(void **state)
@@ -116,7 +116,7 @@ static void sockets_come_and_go(void **state)
 	world__socket(w, B, P_SERVER, "0.0.0.0:80", NULL);
 	world__socket(w, A, P_CLIENT, "10.0.0.1:4000", "10.0.0.2:80")->bytes_sent = 1 << 20;
 	world__tick(w);
-	/* The one is gone, and its place taken by others: one still there, one already over. */
+	/* The connection is gone, and there are two new ones: one open, one already closed. */
 	w->netns[A].n_sockets = 0;
 	w->s.n_owners = 1;
 	t = world__socket(w, A, P_CLIENT, "10.0.0.1:4000", "10.0.0.2:80");
@@ -128,12 +128,12 @@ static void sockets_come_and_go(void **state)
 	assert_int_equal(table->n_rows, 1);
 	assert_int_equal(table->rows[0].connections, 1);
 	assert_int_equal(table->n_connections, 1);
-	assert_float_equal(table->rows[0].done.opened, 1, 0);
-	assert_float_equal(table->rows[0].done.bytes[FLOW_FORWARD], 300, 0);
-	/* What was over before is nothing now. */
+	assert_float_equal(table->rows[0].counters.opened, 1, 0);
+	assert_float_equal(table->rows[0].counters.bytes[FLOW_FORWARD], 300, 0);
+	/* A connection that was already closed is not counted again. */
 	world__tick(w);
 	table = world__table(w, 1.0, NULL);
-	assert_float_equal(table->rows[0].done.opened, 0, 0);
+	assert_float_equal(table->rows[0].counters.opened, 0, 0);
 	w->netns[A].sockets[0] = w->netns[A].sockets[1];
 	w->netns[A].traffic[0] = w->netns[A].traffic[1];
 	w->netns[A].n_sockets = 1;
@@ -153,7 +153,7 @@ static void counters_that_go_backwards_do_nothing(void **state)
 	t->retrans = 7;
 	world__tick(w);
 	t->bytes_sent = 900;
-	t->segs_out = 3; /* around: 5 more */
+	t->segs_out = 3; /* wraps around: 5 more */
 	t->segs_in = 400;
 	t->retrans = 7;
 	d = flow_baseline__delta(w->past, t);
@@ -225,7 +225,7 @@ static void rows_are_sorted(void **state)
 	assert_string_equal(first(w, FLOW_BY_NAME, false)->from.name, "a/client");
 	assert_int_equal(w->t.rows[0].port, 80);
 	assert_string_equal(first(w, FLOW_BY_NAME, true)->from.name, "sh");
-	/* No fault: by rate. With one, what is under it comes first however slow. */
+	/* Rows are sorted by rate, except that those under a fault come first. */
 	assert_string_equal(first(w, FLOW_BY_FAULT, false)->from.name, "sh");
 	for (size_t i = 0; i < 3; i++)
 		w->t.rows[i].faults[FLOW_REVERSE] = w->t.rows[i].port == 90;
@@ -253,7 +253,7 @@ static void only_what_was_chosen(void **state)
 	assert_string_equal(w->t.rows[0].from.name, "sh");
 }
 
-/* A flood of addresses fills the table, and no more than that. */
+/* A flood of addresses fills the table only up to its limit. */
 static void rows_are_bounded(void **state)
 {
 	enum { MANY = 10000 };

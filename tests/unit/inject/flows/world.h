@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * world.h: a machine in memory: namespaces a, b and the host's, processes, and the sockets that a
+ * world.h: a fake host in memory: namespaces a, b and the host's, processes, and the sockets that a
  * test adds.
  */
 #ifndef TEST_FLOWS_WORLD_H
@@ -102,7 +102,10 @@ static inline void world__text_addr(const char *s, uint8_t *family, uint8_t *add
 	assert_int_equal(inet_pton(*family, text, addr), 1);
 }
 
-/* A socket of @process (or nobody's) in @netns; @remote NULL: it listens. Returns its counters. */
+/*
+ * Add a socket of @process (or of none) in @netns, listening if @remote is NULL. Returns its
+ * counters.
+ */
 static inline struct discover_traffic *world__socket(struct world *w, int netns, int process,
 						     const char *local, const char *remote)
 {
@@ -132,7 +135,7 @@ static inline struct discover_traffic *world__socket(struct world *w, int netns,
 	return t;
 }
 
-/* What stands in the world now is the past of what the test changes next. */
+/* Make the current state the baseline for what the test changes next. */
 static inline void world__tick(struct world *w)
 {
 	flow_baseline__free(w->past);

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The tables and the draw against their definitions. The reference here goes the other way round: a
- * distribution function from erfc() and bisection, where dist.c has quantiles. Seeds are fixed, so
- * a statistical bound is met always or never; it is chosen as if they were not.
+ * The tables and the sampling, against their definitions. The reference works in the opposite
+ * direction from dist.c: it computes a CDF from erfc() and bisects. Seeds are fixed, so a
+ * statistical bound holds always or never; it is chosen as if they were not.
  */
 #include "lib/cleanup.h"
 #include "lib/algo/rng.h"
@@ -28,7 +28,7 @@ static struct copula_tables {
 	uint32_t phi[N];
 } tables;
 
-/* Kolmogorov-Smirnov: with so many independent draws, one set in a hundred is farther off. */
+/* Kolmogorov-Smirnov: the critical value at the 1 % level for this many independent samples. */
 #define KS_BOUND(draws) (1.63 / sqrt(draws))
 
 static const char *const kind_names[] = {"normal", "pareto", "paretonormal"};
@@ -40,7 +40,7 @@ static double phi(double z)
 	return 0.5 * erfc(-z * M_SQRT1_2);
 }
 
-/* What fits into a table. */
+/* Clamp to the range of a table. */
 static double limited(double x)
 {
 	return fmin(fmax(x, -4), 32767.0 / 8192);
@@ -122,7 +122,7 @@ static void test_normal_quantile(void **state)
 {
 	(void)state;
 	assert_true(fabs(dist__normal_quantile(0.5)) < 1e-9);
-	/* Published values to 9 places. */
+	/* Published values to 9 decimal places. */
 	assert_float_equal(dist__normal_quantile(0.975), 1.959963985, 1e-9);
 	assert_float_equal(dist__normal_quantile(0.01), -2.326347874, 1e-9);
 	for (double p = 1e-6; p <= 0.5; p *= 1.01) {
@@ -230,7 +230,7 @@ static int16_t *installed(const char *name, size_t *ret_n)
 	return table;
 }
 
-/* The share of the entries of @t that are at most @x. */
+/* The fraction of the entries of @t that are at most @x. */
 static double share(const int16_t *t, size_t n, int x)
 {
 	size_t lo = 0, hi = n;
@@ -299,7 +299,7 @@ static void test_phi(void **state)
 		assert_true(fabs(ldexp(t[(z + 32768) >> 4], -32) - phi(z / 8192.0)) < 4e-4);
 }
 
-/* --- the draw ---------------------------------------------------------------------------------- */
+/* --- sampling --------------------------------------------------------------------------------- */
 
 static uint32_t uniform(struct rng *rng)
 {
@@ -330,7 +330,7 @@ static void test_delay(void **state)
 			 (1LL << 39) - (1LL << 15));
 }
 
-/* All of a table is drawn, each entry as often: 100,000 draws against the definition. */
+/* The table is sampled uniformly: 100,000 samples against the definition. */
 static void test_draws(void **state)
 {
 	enum { DRAWS = 100000 };
@@ -349,7 +349,9 @@ static void test_draws(void **state)
 		print_message("%s: KS distance %.5f, bound %.5f\n", kind_names[kind], d,
 			      KS_BOUND(DRAWS));
 		assert_true(d < KS_BOUND(DRAWS));
-		/* And the test sees a distribution that is wrong by 2 % of a standard deviation. */
+		/*
+		 * The test must detect a distribution that is off by 2 % of a standard deviation.
+		 */
 		for (size_t i = 0; i < DRAWS; i++)
 			x[i] += 0.02;
 		assert_true(ks_distance(x, DRAWS, kind) > KS_BOUND(DRAWS));
@@ -386,8 +388,8 @@ static struct dist_copula copula(double rho)
 }
 
 /*
- * The distribution is the asked one whatever the correlation. Every @thin-th draw, so far apart
- * that they are as good as independent, which the bound supposes.
+ * The marginal distribution does not depend on the correlation. Only every @thin-th sample is used,
+ * so that they are practically independent, as the bound assumes.
  */
 static void test_copula_marginal(void **state)
 {
@@ -436,7 +438,10 @@ static double autocorrelation(const double *x, size_t n)
 	return covariance / variance;
 }
 
-/* That of normal delays is rho. Standard error of an AR(1)'s: sqrt((1 - rho^2) / n) (Bartlett). */
+/*
+ * The autocorrelation of normal delays is rho, with a standard error of sqrt((1 - rho^2) / n)
+ * (Bartlett).
+ */
 static void test_copula_autocorrelation(void **state)
 {
 	static const double rhos[] = {0, 0.25, 0.5, 0.9, 0.99};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* netem's .dist format: what is read, and that what is wrong is said with its place. */
+/* netem's .dist format: what is accepted, and that errors are reported with their position. */
 #include "lib/cleanup.h"
 #include "lib/algo/dist.h"
 
@@ -92,7 +92,7 @@ static void test_refuses(void **state)
 	REFUSES("4294967297", -ERANGE, "1:1: found `4294967297`" RANGE);
 	REFUSES("18446744073709551616000000", -ERANGE,
 		"1:1: found `184467440737095516160000`..." RANGE);
-	/* Nothing that a terminal obeys gets into the message. */
+	/* No terminal control character reaches the message. */
 	REFUSES("1 \033[2J", -EINVAL, "1:3: found byte 0x1b" RANGE);
 	REFUSES("12\033[2J", -EINVAL, "1:1: found `12`..." RANGE);
 	REFUSES("\x7f"
@@ -123,7 +123,7 @@ static void test_count(void **state)
 	test_free(text);
 }
 
-/* A parser that is given each beginning, and each byte at some place, of a good file. */
+/* Parse every prefix of a valid file, and the file with each byte value at some position. */
 static void test_rubbish(void **state)
 {
 	static const char good[] = "# c\n -32768 12 # d\n\t32767\r\n+4";
@@ -203,7 +203,7 @@ static void test_load(void **state)
 	assert_int_equal(dist__load(path, &t, &n, &err), 0);
 	assert_true(n == 2 && t[0] == 1 && t[1] == 2);
 
-	/* A sparse rest of zeros: a file that is just not too large is looked at. */
+	/* Padded with a hole: a file of exactly the maximum size is still parsed. */
 	assert_int_equal(ftruncate(fileno(f), DIST_FILE_MAX), 0);
 	load_fails(path, -EINVAL, ":2:1: found byte 0x00" RANGE);
 	assert_int_equal(ftruncate(fileno(f), DIST_FILE_MAX + 1), 0);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Timers against a plain array of them. */
+/* The timer heap, against a plain array. */
 #include "lib/algo/heap.h"
 #include "lib/algo/rng.h"
 
@@ -58,7 +58,7 @@ static void test_random(void **state)
 	heap__reset(&h);
 }
 
-/* All of them come, each once, in order. */
+/* Each timer expires once, in order. */
 static void test_order(void **state)
 {
 	bool seen[OWNERS] = {false};

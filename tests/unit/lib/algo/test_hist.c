@@ -41,7 +41,7 @@ static void test_buckets(void **state)
 			 1LL << HIST_TOP_BITS);
 }
 
-/* What is added is found in the bucket that holds it: for each, its ends. */
+/* Both bounds of each bucket are counted in that bucket. */
 static void test_places(void **state)
 {
 	(void)state;

@@ -19,7 +19,7 @@
 
 #include "lib/chain_model.h"
 
-#define EXACT 1e-12 /* relative: what rounding leaves of a closed form */
+#define EXACT 1e-12 /* relative rounding error of a closed form */
 
 static void near(double got, double expected)
 {
@@ -118,8 +118,9 @@ static void test_burst(void **state)
 }
 
 /*
- * Shares of the states: good r / (p + r), bad p / (p + r). Successive outcomes are correlated by
- * the chain's second eigenvalue, 1 - p - r, times the variance between the states.
+ * The stationary distribution is r / (p + r) for good and p / (p + r) for bad. Successive outcomes
+ * are correlated by the chain's second eigenvalue, 1 - p - r, times the variance between the
+ * states.
  */
 static void test_gemodel(void **state)
 {
@@ -141,13 +142,16 @@ static void test_gemodel(void **state)
 		near(markov_loss__mean_burst(&c),
 		     ratio / (ratio - ratio * ratio - (1 - p - r) * between));
 	}
-	/* Gilbert's own: bad loses all, good nothing. */
+	/* Gilbert's original model: the bad state loses everything, the good one nothing. */
 	near((markov_loss__mean_burst)(&(struct markov_loss){
 		     .n = 2, .move = {{0.9, 0.1}, {0.25, 0.75}}, .loss = {0, 1}}),
 	     4);
 }
 
-/* Shares by the balance of each state: pi1 p13 = pi3 p31, pi2 p23 = pi3 p32, pi4 = pi1 p14. */
+/*
+ * The stationary distribution, from the balance equations pi1 p13 = pi3 p31, pi2 p23 = pi3 p32, pi4
+ * = pi1 p14.
+ */
 static void test_four_states(void **state)
 {
 	static const double cases[][5] = {{0.02, 0.2, 0.3, 0.6, 0.01},
@@ -186,7 +190,7 @@ static void test_edges(void **state)
 	c = burst(0, 3);
 	assert_true(markov_loss__ratio(&c) == 0);
 
-	/* Never leaves good; leaves it once; back and forth, which has a period. */
+	/* Chains that never leave the good state, leave it once, or alternate periodically. */
 	c = gemodel(0, 0, 0, 1);
 	assert_true(markov_loss__ratio(&c) == 0);
 	c = gemodel(1e-6, 0, 0, 1);
@@ -278,7 +282,7 @@ static void test_thresholds(void **state)
 
 enum { RATIO, BURST, CORRELATION, FIGURES };
 
-/* @packets through the chain as the packet path does it. */
+/* Run @packets through the chain as the data path does. */
 static void run(const struct markov_loss *c, unsigned int *at, struct rng *rng, int packets,
 		double ret[FIGURES])
 {
@@ -308,9 +312,9 @@ static void run(const struct markov_loss *c, unsigned int *at, struct rng *rng, 
 }
 
 /*
- * Each figure within 4 standard errors, these measured from batch to batch: a batch is thousands of
- * times longer than a burst, so batches are as good as independent. The standard error itself must
- * be small, or the test would see nothing.
+ * Each figure must be within 4 standard errors, estimated by batch means: a batch is thousands of
+ * times longer than a burst, so batches are practically independent. The standard error itself must
+ * be small, or the test would detect nothing.
  */
 static void simulate(uint64_t seed, const char *name, struct markov_loss c)
 {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Arrays that are nearly sorted, and others: in order, and equal elements as they were. */
+/*
+ * Nearly sorted arrays, and others, come out sorted, with equal elements in their original order.
+ */
 #include "lib/algo/stable_sort.h"
 #include "lib/algo/rng.h"
 

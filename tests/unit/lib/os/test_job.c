@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* A job hears each line that it is told, and answers. */
+/* A job receives each line that is sent to it, and returns a result. */
 #include "lib/cleanup.h"
 #include "lib/os/job.h"
 #include "lib/os/privilege.h"
@@ -14,7 +14,7 @@
 
 enum { LONG_LINE = 4 << 20, QUOTES = 5 /* [""] and the end of the line */ };
 
-/* How long all lines were. */
+/* Returns the total length of all lines. */
 static json_t *measure(void *arg, int told)
 {
 	char buf[4096];

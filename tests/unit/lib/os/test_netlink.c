@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Datagrams that are not what they say, and datagrams of others. */
+/* Datagrams with wrong lengths, and datagrams that are not from the kernel. */
 #include "lib/os/netlink.h"
 
 #include <errno.h>
@@ -20,7 +20,7 @@ static int count(const struct nlmsghdr *h, void *data)
 	return MNL_CB_OK;
 }
 
-/* Two messages; the second says that it is @len long. */
+/* Two messages, of which the second claims the length @len. */
 static int run_with(uint32_t len, size_t total, int *ret_n)
 {
 	char buf[2 * sizeof(struct nlmsghdr) + 8] __attribute__((aligned(4))) = "";
@@ -53,7 +53,7 @@ static void test_lengths(void **state)
 		assert_int_equal(errno, EBADMSG);
 		assert_int_equal(n, 0);
 	}
-	/* Attributes are looked for up to where the next message would begin. */
+	/* Attributes are parsed up to where the next message would start. */
 	assert_int_equal(run_with(17, two + 1, &n), MNL_CB_ERROR);
 	assert_int_equal(run_with(16, two - 1, &n), MNL_CB_ERROR);
 }
@@ -87,7 +87,7 @@ static void test_only_the_kernel_is_heard(void **state)
 	mnl_socket_close(other);
 }
 
-/* An answer of the kernel's, in a buffer of its size and in a smaller one. */
+/* A response of the kernel, in a buffer of its size and in a smaller one. */
 static void test_answers(void **state)
 {
 	char buf[256] __attribute__((aligned(4)));

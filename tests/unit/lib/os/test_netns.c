@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_netns.c: what can be asked of namespaces without root; the rest is in
- * tests/netns/datapath_scan.sh. */
+/* Network namespaces without root. The rest is in tests/netns/datapath_scan.sh. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -23,7 +22,7 @@ static void refused(const char *name, int code, const char *words)
 	assert_int_equal(err.code, code);
 	if (!strstr(err.msg, words))
 		fail_msg("expected `%s` in: %s", words, err.msg);
-	/* Words are for whoever asks. */
+	/* The error message is optional. */
 	assert_int_equal(netns__open(name, NULL), code);
 }
 

@@ -21,7 +21,7 @@
 
 #include <cmocka.h>
 
-/* What is given up stays given up: each case in a process of its own. Its exit status. */
+/* Dropping is permanent, so each case runs in its own process. Returns its exit status. */
 static int in_child(int (*f)(void))
 {
 	int status = -1;
@@ -39,7 +39,7 @@ static int give_all_up(void)
 		return 1;
 	if (prctl(PR_GET_NO_NEW_PRIVS, 0, 0, 0, 0) != 1)
 		return 2;
-	/* Not to be had again. */
+	/* They cannot be regained. */
 	return privilege__restore() || privilege__effective() ? 3 : 0;
 }
 
@@ -76,7 +76,7 @@ static int limit_runner(void)
 		return 1;
 	if (privilege__restore())
 		return 2;
-	/* Root's programs stay root's. */
+	/* Programs that root executes keep root's capabilities. */
 	return privilege__effective() == (geteuid() == 0 ? had : 0) ? 0 : 3;
 }
 
@@ -106,7 +106,7 @@ static int makes_file(const char *directory)
 	return fd < 0 || unlink(path) < 0 ? errno : 0;
 }
 
-/* Root too, who may otherwise write everywhere. */
+/* This applies to root too, which may otherwise write everywhere. */
 static int confined_to_dir(void)
 {
 	char directory[] = "/tmp/test_privilege.XXXXXX", other[] = "/tmp/test_privilege.XXXXXX";

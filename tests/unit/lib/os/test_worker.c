@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * What somebody can do who has taken over a client: nothing to the caller, to other processes or to
- * files.
- */
+/* A compromised client can do nothing to its parent, to other processes or to files. */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/os/privilege.h"
@@ -113,7 +110,7 @@ static void attack_processes(void)
 	if (!child)
 		_exit(0);
 	note("fork", child > 0);
-	/* A signal when data comes. */
+	/* Try to have the kernel send a signal when data arrives. */
 	note("F_SETOWN", !fcntl(owned, F_SETOWN, w->caller));
 	note("F_SETOWN_EX", !fcntl(owned, F_SETOWN_EX, &owner));
 	note("FIOSETOWN", !ioctl(owned, FIOSETOWN, &caller));
@@ -172,7 +169,7 @@ static void attack(void *arg)
 	attack_files();
 	attack_processes();
 	attack_other();
-	/* What it is for. */
+	/* What a client needs must still work. */
 	if (socket(AF_INET, SOCK_STREAM, 0) < 0 || open("/etc/passwd", O_RDONLY) < 0)
 		note("(no connection, no names)", true);
 	note("(a home)", !has_no_home());
@@ -190,7 +187,7 @@ static int make_file(char *path, mode_t mode)
 	return fd;
 }
 
-/* A BPF map, mapped as the data path does. NULL: not allowed here. */
+/* Map a BPF map as the data path does. Returns NULL without the privileges. */
 static void *map_bpf(void)
 {
 	union bpf_attr a = {.map_type = BPF_MAP_TYPE_ARRAY,
@@ -212,7 +209,7 @@ static void wait_for_done(void)
 	assert_true(w->done);
 }
 
-/* 0: only root can start one. */
+/* Returns 0 unless we are root. */
 static pid_t start_other(void)
 {
 	pid_t pid;
@@ -357,9 +354,7 @@ static void test_death(void **state)
 	assert_false(worker__join(&x, clock__now() + 10 * NS_PER_MS)); /* killed */
 }
 
-/*
- * Whoever kills the caller leaves no client behind, whatever capabilities the caller had given up.
- */
+/* Killing the parent leaves no client behind, whatever capabilities the parent had dropped. */
 static void dies_with_caller(uint64_t keep)
 {
 	const struct worker_job j = job(hang);

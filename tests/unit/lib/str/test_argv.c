@@ -13,7 +13,7 @@
 #include "lib/cleanup.h"
 #include "lib/algo/rng.h"
 
-/* The words of @line, each followed by '|'; NULL if it cannot be split. */
+/* The arguments of @line, each followed by '|', or NULL if it cannot be split. */
 static const char *joined(const char *line)
 {
 	static char buf[1024];
@@ -78,7 +78,7 @@ static void test_unfinished(void **state)
 	assert_null(joined("'"));
 }
 
-/* Any text either splits or fails; the sanitizers see what it writes. */
+/* Any input either splits or fails. The sanitizers check the writes. */
 static void test_any_text(void **state)
 {
 	static const char letters[] = "ab \t'\"\\$";
@@ -88,7 +88,7 @@ static void test_any_text(void **state)
 	for (int i = 0; i < 20000; i++) {
 		_cleanup_free_ char **words = NULL;
 		size_t len = rng__below(&rng, 24), in = 0;
-		/* On the heap and of the exact length: a read behind it is seen. */
+		/* Allocate the exact length, so that ASan detects an overread. */
 		_cleanup_free_ char *line = malloc(len + 1);
 		int n;
 

@@ -60,7 +60,7 @@ static void test_secret(void **state)
 	free(value);
 	secret__register("abc");
 	secret__register("hidden here");
-	secret__register("****"); /* it contains what takes its place */
+	secret__register("****"); /* it contains its own replacement */
 	secret__redact(text, strlen(text));
 	assert_string_equal(text, "no ******, abc, ************, ***********");
 	assert_int_equal(secret__partial_suffix("not hid", 7), 3);

@@ -51,8 +51,8 @@ static void test_refused(void **state)
 }
 
 /*
- * Patterns that keep a backtracking engine busy for hours: refused, or done within a bounded time
- * of the CPU.
+ * Patterns that keep a backtracking engine busy for hours are rejected, or finish in bounded CPU
+ * time.
  */
 static void test_hostile(void **state)
 {

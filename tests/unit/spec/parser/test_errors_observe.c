@@ -30,8 +30,7 @@ static const struct error_case cases[] = {
 	 "f.yaml:8:45: `[0-9]+` has no group; expected (...) around the epoch's number"},
 	{LAB "  systems:\n"
 	 "  - {name: a, command: x, leader: 'a{200}{200}'}\n",
-	 "f.yaml:8:35: `a{200}{200}` is too big; expected at most 512 letters, and 4096 with all "
-	 "repeats"},
+	 "f.yaml:8:35: `a{200}{200}` is too big; expected at most 512 characters, and 4096 with repetitions expanded"},
 	{LAB "  systems:\n"
 	 "  - {name: a, http: x, leader: y}\n",
 	 "f.yaml:8:21: `x` is not a valid URL; expected e.g. http://${ip}:8080/status"},

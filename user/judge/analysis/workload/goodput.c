@@ -10,10 +10,10 @@
  * unknown if the baseline is so low that a window could be empty by chance.
  *
  * Latency is measured over successful operations. Percentiles are exact (nearest rank) up to a
- * million operations, and within 0.4 % above that (lib/hist.h). The response time ("intended" in
- * summary.json) starts when the operation was scheduled, so it includes the wait for the client's
- * previous operation and avoids coordinated omission. The service time covers only the attempt that
- * succeeded.
+ * million operations, and within 0.4 % above that (lib/algo/hist.h). The response time ("intended"
+ * in summary.json) starts when the operation was scheduled, so it includes the wait for the
+ * client's previous operation and avoids coordinated omission. The service time covers only the
+ * attempt that succeeded.
  */
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/arrivals.h"
@@ -23,7 +23,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/compare.h"
-#include "lib/hist.h"
+#include "lib/algo/hist.h"
 #include "lib/memory.h"
 #include "lib/window.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "k8s/agent/run/secrets.h"
 
-#include "lib/base64.h"
+#include "lib/str/base64.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 

@@ -3,7 +3,7 @@
 
 #include "k8s/agent/run/work_dir.h"
 #include "lib/cleanup.h"
-#include "lib/job.h"
+#include "lib/os/job.h"
 #include "lib/json.h"
 
 /* After a chunk has been rejected this many times, the record stays on the node. */
