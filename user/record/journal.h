@@ -110,7 +110,7 @@ uint64_t journal__n_warnings(const struct journal *j);
  * These work in any thread, and in any process that was forked after journal__open().
  */
 
-/* The descriptor that a worker (lib/worker.h) must keep open, or -1 if @j is NULL. */
+/* The descriptor that a worker (lib/os/worker.h) must keep open, or -1 if @j is NULL. */
 int journal__fd(const struct journal *j);
 /* Run time 0 in CLOCK_MONOTONIC, even if it was fixed after the fork; 0 before journal__begin(). */
 int64_t journal__shared_t0(const struct journal *j);

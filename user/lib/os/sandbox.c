@@ -96,6 +96,8 @@ static const struct syscall_rule syscall_rules[] = {
 	{ALL, "fcntl", {ARG_INT(1, F_SETFL)}},
 	{ALL, "fcntl", {ARG_INT(1, F_DUPFD)}},
 	{ALL, "fcntl", {ARG_INT(1, F_DUPFD_CLOEXEC)}},
+	/* librdkafka shrinks its wakeup pipes. */
+	{CLIENT, "fcntl", {ARG_INT(1, F_SETPIPE_SZ)}},
 	/* SQLite and gcov lock their files. */
 	{READONLY | ANALYSIS, "fcntl", {ARG_INT(1, F_GETLK)}},
 	{READONLY | ANALYSIS, "fcntl", {ARG_INT(1, F_SETLK)}},
