@@ -99,8 +99,8 @@ NETNS_TESTS	 := $(sort $(wildcard tests/netns/*.sh))
 SAFETY_TESTS	 := $(sort $(wildcard tests/safety/test_*.sh))
 EXPERIMENT_TESTS := $(sort $(wildcard tests/experiments/test_*.sh tests/explore/test_*.sh))
 # With the unit tests these reach most of the code: data path, delay line, selectors, lab, command line.
-QUICK_TESTS	 := $(patsubst %,tests/netns/%.sh,datapath_cut datapath_loss datapath_scan line_hold lab_fail lab_servers \
-			select_hosts readme_faults)
+QUICK_TESTS	 := $(patsubst %,tests/netns/%.sh,datapath_partition datapath_loss datapath_scan delay_line lab_fail \
+			lab_servers select_hosts readme_faults)
 
 include tests/vm/vm.mk
 include tests/kube/kube.mk

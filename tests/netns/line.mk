@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# holdctl: the delay line by hand, for line_*.sh, sanitized as all that is tested; hold_path: a packet
+# holdctl: the delay line by hand, for delay_line*.sh, sanitized as all that is tested; hold_path: a packet
 # path in front of it.
 
 NETNS_TOOLS  += $(O)/tests/netns/holdctl $(O)/tests/netns/hold_path.bpf.o

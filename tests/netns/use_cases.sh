@@ -3,7 +3,7 @@
 # timeout: 600
 # cpus: 1
 #
-# needs.sh: what people want to do to a network, each with its command and its effect on real servers: nginx, Redis and
+# use_cases.sh: what people want to do to a network, each with its command and its effect on real servers: nginx, Redis and
 # PostgreSQL. Where the needs come from: questions about netem, Toxiproxy, Pumba and Chaos Mesh.
 #
 # Each lane has a switch of its own with `app` (clients), `db` (Redis, PostgreSQL) and `web` (nginx), and takes every third need.

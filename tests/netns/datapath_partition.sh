@@ -1,6 +1,6 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# datapath_cut.sh: who is cut is cut, who is not is not, by tcx and by clsact.
+# datapath_partition.sh: who is cut is cut, who is not is not, by tcx and by clsact.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
 

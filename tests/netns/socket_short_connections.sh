@@ -3,7 +3,7 @@
 # timeout: 120
 # cpus: 2
 #
-# owner_short.sh: short connections on lo between processes that fork all the while, as many as go: each packet of
+# socket_short_connections.sh: short connections on lo between processes that fork all the while, as many as go: each packet of
 # each of them is its process's, and no SYN escapes a cut.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"

@@ -3,7 +3,7 @@
 # timeout: 240
 # alone
 #
-# test_ends.sh: ends of a run that nobody planned: stopped past its deadline, a full disk, a server that dies, a
+# test_abnormal_exits.sh: ends of a run that nobody planned: stopped past its deadline, a full disk, a server that dies, a
 # namespace that vanishes, the terminal gone.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 #
-# agent_stays.sh: faults stay on while an agent is replaced: killed, or ended with the pods of its DaemonSet. They end by
+# agent_restart.sh: faults stay on while an agent is replaced: killed, or ended with the pods of its DaemonSet. They end by
 # themselves if no agent comes back, and at once when the agents are uninstalled.
 # shellcheck disable=SC2016 source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"

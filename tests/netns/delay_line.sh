@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# line_hold.sh: the delay line in user space, on a real TAP: order and times, headers, limits, and its ends.
+# delay_line.sh: the delay line in user space, on a real TAP: order and times, headers, limits, and its ends.
 . "$(dirname "$0")/../lib/tap.sh"
 
 need_root

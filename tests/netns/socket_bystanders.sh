@@ -3,7 +3,7 @@
 # timeout: 240
 # cpus: 1
 #
-# owner_outside.sh: what is not selected feels nothing: neither on lo, which it shares with two processes that
+# socket_bystanders.sh: what is not selected feels nothing: neither on lo, which it shares with two processes that
 # are delayed and lose packets and two that are cut, nor over veth. The fault is on and off in turn.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
