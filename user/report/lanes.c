@@ -593,7 +593,7 @@ static void add_vrrp(const struct history *h, const struct chart_axis *a, json_t
  *     errors [{outcome, error, count}]: most frequent first.
  *   latency {bin_us, p50_us, p99_us, max_us, service_p50_us, service_p99_us, service_max_us}
  *     Nearest-rank percentiles of the response time (from the scheduled start) and the service time
- *     (from the first send) of the operations that succeeded in each bin; null if there were none.
+ *     (of the successful attempt) of the operations that succeeded in each bin, or null.
  *   traffic {bin_us, nodes [{node, packets, dropped, syn, each with a _total}]}
  *     Packets in both directions, and the SYNs that the node sent.
  */
@@ -777,8 +777,8 @@ static json_t *latency_json(const struct history *h, const struct chart_axis *a)
 			if (o.outcome != OP_OK)
 				continue;
 			hist__add(&l->response, o.return_ns - o.intended_ns);
-			if (o.invoke_ns != HISTORY_NONE)
-				hist__add(&l->service, o.return_ns - o.invoke_ns);
+			if (o.service_ns != HISTORY_NONE)
+				hist__add(&l->service, o.service_ns);
 		}
 		latencies__flush(l, arrays);
 	}
