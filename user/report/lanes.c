@@ -941,7 +941,7 @@ static const struct {
 	 "TCP segments that either end retransmitted because they were not acknowledged. "
 	 "Below the line: packets that the faults dropped.",
 	 "bars",
-	 {{"retransmitted segments", "retransmit", "up", BINS_RETRANSMITS, BINS_BACK_RETRANSMITS},
+	 {{"retransmits", "retransmit", "up", BINS_RETRANSMITS, BINS_BACK_RETRANSMITS},
 	  {"dropped by faults", "dropped", "down", BINS_DROPPED, BINS_COUNT}}},
 	{"timing",
 	 "Connect time, time to first byte and RTT by service",

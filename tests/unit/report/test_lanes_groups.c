@@ -74,7 +74,7 @@ static void services_add_up(void **state)
 	assert_int_equal(sum(at(rows, "0.series.0.values")), 13);
 	assert_number(rows, "0.series.0.values.20", 13);
 	assert_number(rows, "0.series.1.total", 5);
-	assert_word_at(rows, "0.series.2.place", "down");
+	assert_word_at(rows, "0.series.2.direction", "down");
 	assert_number(rows, "0.series.2.total", 3);
 	/* counts beyond the end of the record go into its last bin */
 	assert_word_at(rows, "1.label", "n2:443");

@@ -15,31 +15,31 @@
 #include <sys/pidfd.h>
 #include <sys/wait.h>
 
-#define COMMAND_WORDS 8
+#define PREFIX_ARGS_MAX 8
 
-struct child {
+struct local_run {
 	pid_t pid; /* 0: the slot is free */
 	int fd;	   /* pidfd */
 	size_t id;
 	char *dir;
 };
 
-struct here {
+struct local_pool {
 	struct pool pool;
 	const char *const *chaos;
-	struct child jobs[];
+	struct local_run jobs[];
 };
 
-static void child__reset(struct child *j)
+static void local_run__reset(struct local_run *j)
 {
 	safe_close(j->fd);
 	free(j->dir);
-	*j = (struct child){0};
+	*j = (struct local_run){0};
 }
 
-static void here__free(struct pool *p)
+static void local_pool__free(struct pool *p)
 {
-	struct here *h = (struct here *)p;
+	struct local_pool *h = (struct local_pool *)p;
 
 	for (size_t i = 0; i < p->jobs; i++)
 		if (h->jobs[i].pid)
@@ -48,27 +48,27 @@ static void here__free(struct pool *p)
 		if (!h->jobs[i].pid)
 			continue;
 		TEMP_FAILURE_RETRY(waitpid(h->jobs[i].pid, NULL, 0));
-		child__reset(&h->jobs[i]);
+		local_run__reset(&h->jobs[i]);
 	}
 	free(h);
 }
 
 /* Start `chaos run` for @file, with its output in @log. Returns its pid or a negative errno. */
-static pid_t run(const struct here *h, const char *dir, const char *file, int log)
+static pid_t run(const struct local_pool *h, const char *dir, const char *file, int log)
 {
 	const pid_t self = getpid();
 	char parent[16];
-	const char *const words[] = {"run",	      "--json", "--out", dir,
-				     "--with-parent", parent,	file,	 NULL};
-	char *argv[COMMAND_WORDS + ARRAY_SIZE(words)] = {(char *)"chaos"};
+	const char *const args[] = {"run",	     "--json", "--out", dir,
+				    "--with-parent", parent,   file,	NULL};
+	char *argv[PREFIX_ARGS_MAX + ARRAY_SIZE(args)] = {(char *)"chaos"};
 	size_t n = 1;
 	pid_t pid;
 
 	snprintf(parent, sizeof(parent), "%d", self);
-	for (size_t i = 1; h->chaos[i] && n < COMMAND_WORDS; i++)
+	for (size_t i = 1; h->chaos[i] && n < PREFIX_ARGS_MAX; i++)
 		argv[n++] = (char *)h->chaos[i];
-	for (size_t i = 0; i < ARRAY_SIZE(words); i++)
-		argv[n++] = (char *)words[i];
+	for (size_t i = 0; i < ARRAY_SIZE(args); i++)
+		argv[n++] = (char *)args[i];
 	/* Ctrl-C in the terminal must reach only the parent, which then stops the runs in order. */
 	pid = process__fork(&(struct fork_options){
 		.flags = FORK_RESET_SIGNALS | FORK_NEW_PGRP,
@@ -83,21 +83,21 @@ static pid_t run(const struct here *h, const char *dir, const char *file, int lo
 	return pid;
 }
 
-static int here__start(struct pool *p, const char *dir, const char *text, size_t id,
-		       struct error *err)
+static int local_pool__start(struct pool *p, const char *dir, const char *yaml, size_t id,
+			     struct error *err)
 {
-	struct here *h = (struct here *)p;
+	struct local_pool *h = (struct local_pool *)p;
 	_cleanup_free_ char *file = xasprintf("%s.yaml", dir), *log_name = xasprintf("%s.log", dir),
 			    *copy = xstrdup(dir);
 	_cleanup_close_ int log = -1;
-	struct child *j = h->jobs;
+	struct local_run *j = h->jobs;
 	pid_t pid;
 	int r;
 
 	while (j->pid)
 		j++;
 	unlink(file);
-	r = file__create(AT_FDCWD, file, text);
+	r = file__create(AT_FDCWD, file, yaml);
 	if (r < 0)
 		return err__set(err, r, "cannot write %s: %s", file, strerror(-r));
 	log = open(log_name, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0666);
@@ -106,11 +106,12 @@ static int here__start(struct pool *p, const char *dir, const char *text, size_t
 	pid = run(h, dir, file, log);
 	if (pid < 0)
 		return err__set(err, pid, "cannot start a run: %s", strerror(-pid));
-	*j = (struct child){.pid = pid, .fd = pidfd_open(pid, 0), .id = id, .dir = TAKE_PTR(copy)};
+	*j = (struct local_run){
+		.pid = pid, .fd = pidfd_open(pid, 0), .id = id, .dir = TAKE_PTR(copy)};
 	return 0;
 }
 
-static void finish(struct child *j, int wait_status, struct pool_result *ret)
+static void finish(struct local_run *j, int wait_status, struct pool_result *ret)
 {
 	_cleanup_free_ char *summary = xasprintf("%s/summary.json", j->dir),
 			    *file = xasprintf("%s.yaml", j->dir),
@@ -131,12 +132,13 @@ static void finish(struct child *j, int wait_status, struct pool_result *ret)
 		snprintf(ret->message, sizeof(ret->message), "%s",
 			 strncmp(line, "chaos: ", 7) ? line : line + 7);
 	}
-	child__reset(j);
+	local_run__reset(j);
 }
 
-static int here__wait(struct pool *p, int64_t limit_ns, int wake_fd, struct pool_result *ret)
+static int local_pool__wait(struct pool *p, int64_t timeout_ns, int wake_fd,
+			    struct pool_result *ret)
 {
-	struct here *h = (struct here *)p;
+	struct local_pool *h = (struct local_pool *)p;
 	_cleanup_free_ struct pollfd *fds = xcalloc(p->jobs + 1, sizeof(*fds));
 	int status;
 
@@ -145,7 +147,7 @@ static int here__wait(struct pool *p, int64_t limit_ns, int wake_fd, struct pool
 					 .events = POLLIN};
 	fds[p->jobs] = (struct pollfd){.fd = wake_fd, .events = POLLIN};
 	/* Ignore the result, because a run without a pidfd may have ended too. */
-	poll(fds, p->jobs + 1, (int)(limit_ns / NS_PER_MS));
+	poll(fds, p->jobs + 1, (int)(timeout_ns / NS_PER_MS));
 	for (size_t i = 0; i < p->jobs; i++) {
 		if (!h->jobs[i].pid || waitpid(h->jobs[i].pid, &status, WNOHANG) <= 0)
 			continue;
@@ -157,10 +159,12 @@ static int here__wait(struct pool *p, int64_t limit_ns, int wake_fd, struct pool
 
 struct pool *pool__new(const char *const *chaos, size_t jobs)
 {
-	struct here *h = xcalloc(1, sizeof(*h) + jobs * sizeof(h->jobs[0]));
+	struct local_pool *h = xcalloc(1, sizeof(*h) + jobs * sizeof(h->jobs[0]));
 
-	h->pool = (struct pool){
-		.jobs = jobs, .start = here__start, .wait = here__wait, .free = here__free};
+	h->pool = (struct pool){.jobs = jobs,
+				.start = local_pool__start,
+				.wait = local_pool__wait,
+				.free = local_pool__free};
 	h->chaos = chaos;
 	return &h->pool;
 }
