@@ -31,7 +31,7 @@ spec:
     - expression: >-
         variables.endpoints.all(name, (type(variables.endpoints[name]) == list
         ? variables.endpoints[name] : [variables.endpoints[name]]).all(s, has(s.pods) || has(s.cidr) || has(s.host)))
-      message: "spec.endpoints: this selector needs a single host; in a cluster, expected pods, cidr or host"
+      message: "spec.endpoints: this selector is not available in a cluster; expected pods, cidr or host"
 ---
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding

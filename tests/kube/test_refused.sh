@@ -73,7 +73,7 @@ if k get validatingadmissionpolicy netchaos-objects >/dev/null 2>&1; then
 		[ "$(status experiment/begun .startAt)" != null ]
 	}
 	check "a run begins" wait_until 30 begun
-	like "an edit of it" 'has begun' "$(between begun 60s 'at: 1s, from: a, loss: 6%' | refused)"
+	like "an edit of it" 'has started' "$(between begun 60s 'at: 1s, from: a, loss: 6%' | refused)"
 	check "the same again" eval 'between begun 60s "at: 1s, from: a, loss: 5%" | kn apply -f - >/dev/null'
 	check "a stop" kn annotate experiment begun netchaos.dev/stop=true
 fi

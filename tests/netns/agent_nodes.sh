@@ -77,7 +77,7 @@ check "Stopped" wait_until 60 status_is killed .phase Stopped
 kill -STOP "${agents[n2]}"
 cut_pods hung 8s
 check "the others begin without it" wait_until 60 no_reach 1 2
-check "the node is named" wait_until 60 told hung NoAgent 'node n2: no agent has answered'
+check "the node is named" wait_until 60 told hung NoAgent 'node n2: no agent has responded'
 check "and not all is injected" condition hung AllInjected False
 told_once()
 {
@@ -96,7 +96,7 @@ kill -STOP "${agents[n2]}"
 check "it hangs in the middle: the faults end in time" wait_until 60 all_open
 kill -CONT "${agents[n2]}"
 check "Finished, when it has said so" wait_until 60 status_is after .phase Finished
-check "what it has missed stands" told hung NoAgent 'node n2: no agent has answered'
+check "what it has missed stands" told hung NoAgent 'node n2: no agent has responded'
 check "the end" all_open
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
 finish

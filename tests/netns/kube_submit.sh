@@ -334,7 +334,7 @@ pid=$!
 check "what finds no room is counted" wait_until 30 grep -q 'and 4 more nodes' "$tmp/screen"
 rules '["watch=status:500"]'
 curl -s -X POST "$url/fake/drop" >/dev/null
-check "lost contact is said" wait_until 30 grep -q 'no contact' "$tmp/screen"
+check "lost contact is said" wait_until 30 grep -q 'lost the connection' "$tmp/screen"
 rules '[]'
 check "and when it is back" wait_until 60 grep -q 'reconnected to the cluster' "$tmp/screen"
 curl -s -X DELETE "$url$experiments/cut" >/dev/null

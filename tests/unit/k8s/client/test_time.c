@@ -13,7 +13,7 @@ static void request(struct skew *s, int64_t at_ns, int64_t trip_ns, int64_t ahea
 	skew__add(s, at_ns, at_ns + trip_ns, (at_ns + trip_ns / 2 + ahead_ns) / NS_PER_S);
 }
 
-static void test_one_answer(void **state)
+static void test_one_response(void **state)
 {
 	int64_t lo = 7, hi = 8, ahead = 5000 * NS_PER_S + 300 * NS_PER_MS;
 	struct skew s = {0};
@@ -26,7 +26,7 @@ static void test_one_answer(void **state)
 	assert_true(lo <= -ahead && -ahead <= hi);
 }
 
-static void test_many_answers(void **state)
+static void test_many_responses(void **state)
 {
 	int64_t lo, hi, ahead = -3 * NS_PER_S + 123456789;
 	struct skew s = {0};
@@ -69,5 +69,5 @@ static void test_steps(void **state)
 	assert_memory_equal(&before, &s, sizeof(s));
 }
 
-UNIT_TESTS(cmocka_unit_test(test_one_answer), cmocka_unit_test(test_many_answers),
+UNIT_TESTS(cmocka_unit_test(test_one_response), cmocka_unit_test(test_many_responses),
 	   cmocka_unit_test(test_steps))
