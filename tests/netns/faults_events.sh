@@ -57,7 +57,7 @@ refused()
 	like "refused: $1" "$2" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
 }
 refused "after: {fault: full}" "expected a fault that is listed before this one"
-refused "after: {leader_change: redis}" "expected a resource of .observe: roles:."
+refused "after: {leader_change: redis}" "expected a resource of .observe.roles."
 refused "after: {writes: 1, fault: cut}" "expected one of leader_change, writes, packets, fault"
 refused "every: 1s" "a fault needs .at."
 finish
