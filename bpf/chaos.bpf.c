@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause)
 /*
- * chaos.bpf.c: the hooks: the program at a device, for both directions. A packet is parsed, its
- * sender and receiver are identified, it is counted, the rules for the pair are applied, and it
- * passes, is dropped, or goes to the delay line (line.bpf.c).
+ * chaos.bpf.c: the hook, which is the tc program that runs on each device in both directions. It
+ * parses a packet, identifies its sender and receiver, counts it, and applies the rules for that
+ * pair. The packet is then passed, dropped, or redirected to the delay line (line.bpf.c).
  */
 #include "vmlinux.h"
 
@@ -16,9 +16,9 @@
 #include "lib/maps.h"
 #include "lib/content.h"
 #include "lib/count.h"
-#include "lib/decided.h"
+#include "lib/verdict_cache.h"
 #include "lib/http.h"
-#include "lib/known.h"
+#include "lib/flow_cache.h"
 #include "lib/mark.h"
 #include "lib/owner.h"
 #include "lib/parse.h"
@@ -37,16 +37,16 @@ static __always_inline struct chaos_device *device__get(const struct __sk_buff *
 }
 
 /* The tc_index of packets that have already been on the delay line of this namespace. */
-static __always_inline __u32 line__met(const struct chaos_device *device,
-				       const struct chaos_hook *hook)
+static __always_inline __u32 line__processed_tag(const struct chaos_device *device,
+						 const struct chaos_hook *hook)
 {
-	/* The namespace counts too: in several ones, the delay line often has the same ifindex. */
-	return CHAOS_LINE_MET | ((device->line + 61 * hook->netns) & CHAOS_LINE_PORT);
+	/* Mix in the namespace, because the delay veth often has the same ifindex in several. */
+	return CHAOS_LINE_PROCESSED | ((device->veth_ifindex + 61 * hook->netns) & CHAOS_LINE_PORT);
 }
 
 /*
- * With tunnels, a packet passes two devices: inside the tunnel's packet and by itself. HOW_MET:
- * another device of this namespace has already applied the faults to it.
+ * With tunnels, a packet passes two devices: once encapsulated and once on its own. Returns
+ * RULE_F_PROCESSED if another device of this namespace has already applied the faults.
  */
 static __always_inline __u32 hook__tunnels(const struct __sk_buff *skb,
 					   const struct chaos_hook *hook)
@@ -55,34 +55,35 @@ static __always_inline __u32 hook__tunnels(const struct __sk_buff *skb,
 
 	if (!(hook->flags & CHAOS_HOOK_TUNNELS))
 		return 0;
-	if ((skb->tc_index & CHAOS_LINE_BACK) != CHAOS_LINE_MET)
-		return HOW_TUNNELS;
+	if ((skb->tc_index & CHAOS_LINE_RETURNING) != CHAOS_LINE_PROCESSED)
+		return RULE_F_TUNNELS;
 	device = device__get(skb, hook);
-	return device && skb->tc_index == line__met(device, hook) ? HOW_TUNNELS | HOW_MET
-								  : HOW_TUNNELS;
+	return device && skb->tc_index == line__processed_tag(device, hook)
+		       ? RULE_F_TUNNELS | RULE_F_PROCESSED
+		       : RULE_F_TUNNELS;
 }
 
 /* Returns an enum rule_result, see rules__at_hook(). */
 static __always_inline int packet__handle(struct __sk_buff *skb, const struct chaos_hook *hook,
 					  struct scratch *p, const struct chaos_control *ctl,
-					  __u64 t0_ns, __u32 at, __u32 epoch)
+					  __u64 t0_ns, __u32 context, __u32 epoch)
 {
 	struct packet *pkt = &p->pkt;
-	struct flow *flow = &p->flow;
+	struct packet_meta *meta = &p->meta;
 	bool loopback = skb->ifindex == LOOPBACK_IFINDEX;
 	struct chaos_traffic *local = traffic__get(hook, loopback);
 	bool parsed = !packet__parse(skb, 0);
 	struct chaos_stats *totals;
 	struct chaos_pair *pair;
-	struct known *new;
+	struct flow_cache_entry *new;
 	int result;
 
 	if ((pkt->flags & PACKET_TAGGED) && (hook->flags & CHAOS_HOOK_SKIP_TAGGED))
 		return RULE_NONE;
-	flow->segs = packet__segs(skb, pkt);
-	flow->bytes = packet__wire_bytes(skb, pkt, flow->segs);
+	meta->segs = packet__segs(skb, pkt);
+	meta->bytes = packet__wire_bytes(skb, pkt, meta->segs);
 	if (local)
-		traffic__count(local, pkt, flow);
+		traffic__count(local, pkt, meta);
 	if (!t0_ns)
 		return RULE_NONE;
 
@@ -94,94 +95,98 @@ static __always_inline int packet__handle(struct __sk_buff *skb, const struct ch
 	if (!parsed)
 		return RULE_NONE;
 	if (constants.have_content & CHAOS_MATCH_DNS)
-		content__look(skb);
+		content__classify(skb);
 	if (constants.have_content & CHAOS_MATCH_HTTP)
-		http__look(skb);
-	new = known__look_up(hook, loopback, p, at, epoch);
-	flow__settle(hook, flow);
+		http__classify(skb);
+	new = flow_cache__lookup(hook, loopback, p, context, epoch);
+	meta__finalize(hook, meta);
 	if (constants.have_owners)
-		flow__own(skb, hook, pkt, flow, ctl->owners_epoch);
+		meta__add_owners(skb, hook, pkt, meta, ctl->owners_epoch);
 	if (constants.traffic_bin_ns)
 		record__packet(skb, t0_ns);
-	pair = pair__of(flow);
-	if (constants.addresses_decide && new)
-		known__learn(new, pair, ctl->n_exempt);
+	pair = pair__of(meta);
+	if (constants.use_flow_cache && new)
+		flow_cache__store(new, pair, ctl->n_exempt);
 	result = rules__at_hook(skb, p, pair, t0_ns,
-				(ctl->n_exempt ? HOW_EXEMPTS : 0) | hook__tunnels(skb, hook));
+				(ctl->n_exempt ? RULE_F_CHECK_EXEMPT : 0) |
+					hook__tunnels(skb, hook));
 	if (result != RULE_DROP)
 		return result;
 	if (local)
-		local->dropped += flow->segs;
+		local->dropped += meta->segs;
 	if (constants.traffic_bin_ns)
 		record__dropped(0, t0_ns);
 	return result;
 }
 
 /*
- * Has this hook already handled the packet? A packet comes back from the delay line to the hook
- * that it left. Before that, it may pass hooks of other runs a second time. All of these let it
- * pass. The hook that it left also clears the tag, so that the next hooks handle the packet.
+ * Returns true if this hook has already processed the packet. A packet returns from the delay line
+ * to the hook that redirected it, and may pass the hooks of other runs a second time on the way.
+ * All of them pass it. The originating hook also clears the tag, so that later hooks process the
+ * packet.
  */
-static __always_inline bool hook__had(struct __sk_buff *skb, const struct chaos_hook *hook,
-				      __u32 direction)
+static __always_inline bool hook__already_processed(struct __sk_buff *skb,
+						    const struct chaos_hook *hook, __u32 direction)
 {
 	__u32 tag = skb->tc_index;
 	struct chaos_device *device;
 
-	if ((tag & CHAOS_LINE_BACK) != CHAOS_LINE_BACK)
+	if ((tag & CHAOS_LINE_RETURNING) != CHAOS_LINE_RETURNING)
 		return false;
-	/* The packet goes on to the ingress hook of lo, which needs the tag too. */
+	/* The packet continues to the ingress hook of lo, which needs the tag too. */
 	if (skb->ifindex == LOOPBACK_IFINDEX && direction == CHAOS_EGRESS)
 		return true;
 	device = device__get(skb, hook);
-	if (device && (tag & CHAOS_LINE_PORT) == (device->line & CHAOS_LINE_PORT))
-		skb->tc_index = hook->flags & CHAOS_HOOK_TUNNELS ? line__met(device, hook) : 0;
+	if (device && (tag & CHAOS_LINE_PORT) == (device->veth_ifindex & CHAOS_LINE_PORT))
+		skb->tc_index =
+			hook->flags & CHAOS_HOOK_TUNNELS ? line__processed_tag(device, hook) : 0;
 	return true;
 }
 
 /*
- * Send the packet to the delay line. The delay line gets a clone without a socket. So TCP regards
- * its packet as sent, and our queue does not throttle TCP (tcp_small_queue_check()). If the device
- * of the delay line has just been removed, the packet passes.
+ * Redirects a clone of the packet to the delay line and drops the original. The clone has no
+ * socket, so TCP considers the packet sent and our queue does not trigger TCP Small Queues
+ * (tcp_small_queue_check()). If the delay veth has just been removed, the packet passes.
  */
-static __always_inline int hook__detour(struct __sk_buff *skb, const struct chaos_hook *hook,
-					struct scratch *p, int result)
+static __always_inline int hook__redirect(struct __sk_buff *skb, const struct chaos_hook *hook,
+					  struct scratch *p, int result)
 {
-	const struct flow *flow = &p->flow;
-	__u32 direction = flow->direction;
+	const struct packet_meta *meta = &p->meta;
+	__u32 direction = meta->direction;
 	struct chaos_device *device = device__get(skb, hook);
 	__u64 now_ns = constants.have_set_tstamp ? bpf_ktime_get_ns() : 0;
-	__u32 had = skb->tc_index;
+	__u32 old_tag = skb->tc_index;
 
 	if (device) {
 		/*
-		 * A delay counts from this instant, not from when the delay line decides. If the
-		 * timestamp is in the future, it is TCP's pacing, and stays. But at ingress, it is
-		 * the time of day when the packet arrived (if any socket wants SO_TIMESTAMP).
+		 * A delay counts from now, not from when the delay line processes the packet. A
+		 * timestamp in the future is TCP's pacing and is preserved. At ingress, however, it
+		 * is the wall-clock receive time (if any socket has enabled SO_TIMESTAMP).
 		 */
 		if (constants.have_set_tstamp &&
 		    (direction == CHAOS_INGRESS || skb->tstamp < now_ns))
 			bpf_skb_set_tstamp(skb, now_ns, BPF_SKB_TSTAMP_DELIVERY_MONO);
-		mark__keep(skb, &p->pkt);
-		if (result != RULE_LINE) {
-			skb->tc_index = device->decided + direction;
-			decided__give(skb, p, result == RULE_DROP);
+		mark__save(skb, &p->pkt);
+		if (result != RULE_DEFER) {
+			skb->tc_index = device->port_verdict + direction;
+			verdict_cache__store(skb, p, result == RULE_DROP);
 		} else {
-			skb->tc_index = (flow->sent ? device->sent : device->port) + direction;
+			skb->tc_index = (meta->sent ? device->port_sent : device->port) + direction;
 			if (constants.have_owners)
-				flow__pack_owners(skb, flow);
+				meta__pack_owners(skb, meta);
 		}
-		if (bpf_clone_redirect(skb, device->line, 0) >= 0) {
+		if (bpf_clone_redirect(skb, device->veth_ifindex, 0) >= 0) {
 			/*
-			 * Packets that are there only to keep the order do not renew this time.
-			 * Otherwise, one GSO packet would keep a whole stream on the delay line.
+			 * Packets that are redirected only to preserve order do not refresh this
+			 * timestamp. Otherwise a single GSO packet would keep a whole stream on the
+			 * delay line.
 			 */
-			if (result != RULE_LINE || flow->segs > 1)
+			if (result != RULE_DEFER || meta->segs > 1)
 				p->line_ns = bpf_ktime_get_ns();
 			return verdict__drop(direction);
 		}
-		skb->tc_index = had;
-		if (constants.have_owners || result != RULE_LINE)
+		skb->tc_index = old_tag;
+		if (constants.have_owners || result != RULE_DEFER)
 			bpf_set_hash_invalid(skb);
 	}
 	stats__count(offsetof(struct chaos_stats, no_line));
@@ -193,46 +198,46 @@ static __always_inline int hook__run(struct __sk_buff *skb, __u32 direction)
 	__u32 number = skb->cb[CHAOS_CB_HOOK];
 	struct chaos_control *ctl = control__get();
 	const struct chaos_hook *hook = bpf_map_lookup_elem(&hooks, &number);
-	__u32 at, epoch, sent;
+	__u32 context, epoch, sent;
 	struct scratch *p;
 	__u64 t0_ns;
-	bool detour;
+	bool redirect;
 	int result;
 
 	if (!ctl || !hook)
 		return TC_VERDICT_PASS;
-	if (hook__had(skb, hook, direction))
+	if (hook__already_processed(skb, hook, direction))
 		return TC_VERDICT_PASS;
 	/* Read once: user space may clear it at any time. */
 	t0_ns = *(volatile __u64 *)&ctl->t0_ns;
 	if (!t0_ns && !(hook->flags & CHAOS_HOOK_TRAFFIC))
 		return TC_VERDICT_PASS;
-	/* A packet that is forwarded has no socket. */
+	/* A forwarded packet has no socket. */
 	sent = (hook->flags & CHAOS_HOOK_SENDER) && direction == CHAOS_EGRESS && skb->sk;
-	at = known__at(skb, number, direction, sent);
+	context = flow_cache__context(skb, number, direction, sent);
 	epoch = *(volatile __u32 *)&ctl->epoch;
 	if (t0_ns && !(hook->flags & CHAOS_HOOK_TRAFFIC)) {
-		result = known__decide(skb, at, epoch, t0_ns);
-		if (result != RULE_LINE)
+		result = flow_cache__fast_path(skb, context, epoch, t0_ns);
+		if (result != RULE_DEFER)
 			return result == RULE_DROP ? verdict__drop(direction) : TC_VERDICT_PASS;
 	}
 	p = scratch__get(0);
 	if (!p)
 		return TC_VERDICT_PASS;
 	scratch__clear(p);
-	p->flow.direction = direction;
-	p->flow.sent = sent;
-	result = packet__handle(skb, hook, p, ctl, t0_ns, at, epoch);
-	detour = result == RULE_LINE || decided__needs_line(p, result == RULE_DROP);
-	/* A packet that takes the delay line is captured there, after the rules have decided. */
-	if (detour)
-		return hook__detour(skb, hook, p, result);
+	p->meta.direction = direction;
+	p->meta.sent = sent;
+	result = packet__handle(skb, hook, p, ctl, t0_ns, context, epoch);
+	redirect = result == RULE_DEFER || verdict__needs_line(p, result == RULE_DROP);
+	/* A redirected packet is captured on the delay line, once all rules have been applied. */
+	if (redirect)
+		return hook__redirect(skb, hook, p, result);
 	capture__packet(skb, p, hook->netns, skb->ifindex,
 			result == RULE_DROP ? CHAOS_CAPTURED_DROPPED : 0, 0);
 	return result == RULE_DROP ? verdict__drop(direction) : TC_VERDICT_PASS;
 }
 
-/* One program for both directions: to verify a second one would double the time of a start. */
+/* One program serves both directions, because verifying a second would double the startup time. */
 SEC("tc")
 int chaos_hook(struct __sk_buff *skb)
 {

@@ -1,16 +1,15 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * chaos_abi.h: the types that the BPF programs and user space share: values of maps, keys,
- * constants. Include vmlinux.h or linux/types.h before it. Every field has a fixed width and
- * padding is named, so both sides see the same layout; tests/bpf/test_abi.c checks that.
+ * chaos_abi.h: the map keys, map values and constants that the BPF programs share with user space.
+ * Include vmlinux.h or linux/types.h before it. Every field has a fixed width and padding is
+ * explicit, so both sides see the same layout; tests/bpf/test_abi.c checks that.
  *
- * README.md beside this file describes the way of a packet and the maps.
+ * README.md in this directory describes the packet path and the maps.
  *
- * Time: t0_ns is the instant of CLOCK_MONOTONIC (bpf_ktime_get_ns) at which the run began. It is
- * negative, in two's complement, if the machine booted after that. Windows are relative to it.
- * While t0_ns is 0 no fault applies: one store arms all faults, and one store lifts them. The
- * packet path itself checks when a window ends, so faults end even if user space is stopped or
- * dead.
+ * Time: t0_ns is the CLOCK_MONOTONIC (bpf_ktime_get_ns) timestamp at which the run started. It is
+ * negative, in two's complement, if the host booted after that. Windows are relative to it. No
+ * fault applies while t0_ns is 0, so a single store arms or disarms all faults. The packet path
+ * itself checks the end of each window, so faults end even if user space is stopped or dead.
  */
 #ifndef CHAOS_ABI_H
 #define CHAOS_ABI_H
@@ -25,18 +24,18 @@ enum chaos_direction {
 };
 
 enum {
-	/* The most rules for packets from one group to another. It bounds a loop. */
+	/* Maximum number of rules for packets from one group to another. It bounds a loop. */
 	CHAOS_RULES_PER_PAIR = 15,
-	/* Windows of one fault that may be pending at once: the running one and the next one. */
+	/* Windows of one fault that can be programmed at once: the current and the next one. */
 	CHAOS_WINDOWS = 2,
-	/* Decisions of hooks that are on their way to the delay line. */
-	CHAOS_DECIDED = 1024,
+	/* Verdicts that can be in flight between the hooks and the delay line. */
+	CHAOS_VERDICT_SLOTS = 1024,
 	/* All addresses that the experiment does not name. */
 	CHAOS_ENDPOINT_OTHER = 0,
 	CHAOS_GROUP_OTHER = 0,
 };
 
-/* The group of sockets that no fault may touch: pairs[] has no entry with it. */
+/* The group of sockets that are exempt from all faults. pairs[] has no entry for it. */
 #define CHAOS_GROUP_EXEMPT 0xffffffffU
 
 /* An address: IPv6, or IPv4 as ::ffff:a.b.c.d, in network byte order. */
@@ -53,34 +52,34 @@ struct chaos_prefix {
 _Static_assert(sizeof(struct chaos_prefix) == 20, "ABI");
 
 /*
- * If the prefixes of a run have at most this many different lengths, they are in a hash. One
- * look-up for each length is faster than a trie, however many prefixes there are.
+ * If the prefixes of a run have at most this many distinct lengths, they are stored in a hash map.
+ * One lookup per length is faster than an LPM trie, regardless of the number of prefixes.
  */
 enum { CHAOS_PREFIX_LENGTHS = 4 };
 
-/* The programs are loaded with this. The verifier removes the code that a run does not need. */
+/* Load-time constants in .rodata. The verifier eliminates the code that a run does not need. */
 struct chaos_constants {
 	__u64 traffic_bin_ns;  /* 0: traffic is not recorded in bins */
 	__u32 capture_snaplen; /* bytes of each packet, at most CHAOS_SNAPLEN_MAX; 0: no capture */
-	__u32 have_prefixes;   /* 0: there are none, and none will come */
-	__u32 have_owners;     /* 0: no member is chosen by its sockets */
-	__u32 have_content;    /* CHAOS_MATCH_* of rules that look at what packets carry */
+	__u32 have_prefixes;   /* 0: there are no prefixes, and none will be added */
+	__u32 have_owners;     /* 0: no member is selected by socket */
+	__u32 have_content;    /* CHAOS_MATCH_* of the rules that inspect the payload */
 	__u32 have_faults;     /* 0: there are only partitions */
-	__u32 have_triggers;   /* 0: no fault waits for a packet */
-	/* 0: the run also looks at other parts of packets, or records them. */
-	__u32 addresses_decide;
-	__u32 have_holders;    /* the verifier allows a socket's address as a key: Linux 5.12 */
+	__u32 have_triggers;   /* 0: no fault is triggered by a packet */
+	/* 1: the verdict depends only on addresses and nothing is recorded (lib/flow_cache.h). */
+	__u32 use_flow_cache;
+	__u32 have_holders;    /* the verifier allows a socket's address as a map key: Linux 5.12 */
 	__u32 have_set_tstamp; /* the kernel has bpf_skb_set_tstamp(): Linux 5.18 */
-	/* The lengths of prefixes, the longest first. If the first is 0, prefixes[] is a trie. */
+	/* The prefix lengths, longest first. If the first is 0, prefixes[] is an LPM trie. */
 	struct chaos_prefix prefix_masks[CHAOS_PREFIX_LENGTHS];
 	__u32 pad;
 };
 _Static_assert(sizeof(struct chaos_constants) == 128, "ABI");
 
 /*
- * The identity of an address. group_id: addresses that the same selectors choose are one group, so
- * each address is in exactly one group, however selectors overlap. Rules are found by group.
- * endpoint: the address's name in reports. Counters are kept by endpoint.
+ * The identity of an address. Addresses that the same selectors match form one group, so each
+ * address is in exactly one group even if selectors overlap. Rules are looked up by group_id.
+ * endpoint is the address's name in reports, and the key of its counters.
  */
 struct chaos_ident {
 	__u32 group_id;
@@ -89,12 +88,12 @@ struct chaos_ident {
 _Static_assert(sizeof(struct chaos_ident) == 8, "ABI");
 
 /* A bit of chaos_ident.endpoint in idents: the address is in a namespace with hooks of this run. */
-#define CHAOS_ENDPOINT_HERE 0x80000000U
+#define CHAOS_ENDPOINT_LOCAL 0x80000000U
 
 enum chaos_hook_flags {
 	/*
-	 * The namespace is one endpoint and forwards nothing. So the local side of every packet is
-	 * chaos_hook.ident, without a look-up.
+	 * The namespace is a single endpoint and does not forward, so the local side of every
+	 * packet is chaos_hook.ident and needs no lookup.
 	 */
 	CHAOS_HOOK_FIXED = 1 << 0,
 	/*
@@ -106,17 +105,19 @@ enum chaos_hook_flags {
 	CHAOS_HOOK_SKIP_TAGGED = 1 << 2,
 	/* Count the endpoint's traffic into traffic[]. */
 	CHAOS_HOOK_TRAFFIC = 1 << 3,
-	/* Faults name processes here: the local side also depends on the socket's owner. */
+	/*
+	 * Faults select processes here, so the local identity also depends on the socket's owner.
+	 */
 	CHAOS_HOOK_OWNERS = 1 << 4,
-	/* A packet passes two hooks here: inside a tunnel's packet and by itself. */
+	/* A packet passes two hooks in this namespace: once encapsulated and once on its own. */
 	CHAOS_HOOK_TUNNELS = 1 << 5,
 	/* The namespace forwards, and has rules of its own (chaos_pair_key.scope). */
 	CHAOS_HOOK_SCOPE = 1 << 6,
-	/* One endpoint that forwards: what its own sockets send is from chaos_hook.ident. */
+	/* A single endpoint that forwards: locally generated packets come from chaos_hook.ident. */
 	CHAOS_HOOK_SENDER = 1 << 7,
 };
 
-/* Value of hooks: what differs between the devices. */
+/* Value of hooks: the per-device configuration. */
 struct chaos_hook {
 	struct chaos_ident ident;
 	__u32 flags; /* enum chaos_hook_flags */
@@ -125,9 +126,9 @@ struct chaos_hook {
 _Static_assert(sizeof(struct chaos_hook) == 16, "ABI");
 
 /*
- * The programs are loaded once for all devices. Each device gets only an entry of a few
- * instructions (user/inject/datapath/entry.h). The entry writes these values into skb->cb and calls the
- * program.
+ * The programs are loaded once for all devices. Each device only gets a dispatcher of a few
+ * instructions (user/inject/datapath/attach/dispatcher.h), which writes these values into skb->cb
+ * and tail-calls the program.
  */
 enum {
 	CHAOS_CB_HOOK,	    /* index into hooks */
@@ -136,76 +137,81 @@ enum {
 
 /* control[0], mmapped by user space. */
 struct chaos_control {
-	__u64 t0_ns;	/* CLOCK_MONOTONIC instant of run time 0; 0: every fault is off */
-	__u32 n_exempt; /* entries in the exempt map; 0 saves its look-ups */
-	/* The TAP device in the delay line's namespace; 0: the fq qdisc holds packets. */
+	__u64 t0_ns;	/* CLOCK_MONOTONIC timestamp of run time 0; 0: all faults are off */
+	__u32 n_exempt; /* entries in the exempt map; 0 skips its lookups */
+	/* The TAP device in the delay line's namespace, or 0 if the fq qdisc queues packets. */
 	__u32 tap_ifindex;
-	/* Changes when user space writes processes[]; sockets[] then looks there again. */
-	__u32 owners_epoch;
-	/* Rows of processes[] whose process has ended since user space set this to 0. */
-	__u32 n_ended;
-	__u32 has_marks; /* 1: there is something in marks[]; 0 saves its look-ups */
 	/*
-	 * User space changes it after each change of hooks, idents, prefixes, pairs, rules or
-	 * exempt. All older entries of known[] are then invalid. It begins at 1.
+	 * Changes when user space writes processes[], which invalidates owners cached in sockets[].
+	 */
+	__u32 owners_epoch;
+	/* Entries of processes[] whose process has exited since user space reset this counter. */
+	__u32 n_exited;
+	__u32 has_marks; /* 1: marks[] has entries; 0 skips its lookups */
+	/*
+	 * User space increments this after each change to hooks, idents, prefixes, pairs, rules or
+	 * exempt, which invalidates the flow cache. It starts at 1.
 	 */
 	__u32 epoch;
 };
 _Static_assert(sizeof(struct chaos_control) == 32, "ABI");
 
 /*
- * Owners: faults may name processes, and then the owner of a packet's socket matters. An owner is a
- * set of processes that the experiment treats alike. Its number is 1 or higher; 0 means none.
+ * Owners: when faults select processes, a packet's identity depends on the owner of its socket. An
+ * owner is a set of processes that the experiment treats alike. Owners are numbered from 1; 0 means
+ * none.
  *
- * The sending socket is known only at egress. If the receiver is on this machine, its hook needs
- * the sender too. So the packet carries the sender's process id (tgid) in the low bits of
- * skb->hash, and its tc_index is CHAOS_SENDER. All runs write the same values, and each run looks
- * up the owner in its own maps. The upper bits of the hash stay, because the kernel chooses queues
- * and CPUs by them. On the delay line, the hash holds the owners of both sides instead.
+ * The sending socket is known only at egress, but a receiver's hook on the same host needs the
+ * sender too. The packet therefore carries the sender's tgid in the low bits of skb->hash, with
+ * tc_index set to CHAOS_SENDER. All runs write the same values, and each looks up the owner in its
+ * own maps. The upper bits of the hash are preserved because the kernel uses them to select queues
+ * and CPUs. On the delay line, the hash contains the owners of both sides instead.
  */
 enum {
 	CHAOS_OWNER_NONE = 0,
 	CHAOS_OWNERS_MAX = 0xffff,
-	CHAOS_SENDER = 0x5e4d, /* in tc_index; no value on the delay line is equal to it */
+	CHAOS_SENDER = 0x5e4d, /* in tc_index; distinct from every value used on the delay line */
 	CHAOS_SENDER_TGID = (1 << 22) - 1, /* PID_MAX_LIMIT */
 };
 
 /* Value of sockets, a BPF_MAP_TYPE_SK_STORAGE. An accepted socket inherits its listener's. */
 struct chaos_socket {
-	__u32 tgid; /* the process that has the socket: its id in the initial pid namespace */
-	/* The owner from processes[tgid]. It is valid while epoch is equal to
-	 * chaos_control.owners_epoch; whoever changes tgid sets epoch to 0. */
+	__u32 tgid; /* the process that has the socket open, in the initial PID namespace */
+	/*
+	 * The owner cached from processes[tgid] is valid while this equals
+	 * chaos_control.owners_epoch. A writer that changes tgid resets it to 0.
+	 */
 	__u32 epoch;
 	__u32 owner;
 	__u32 pad;
-	/* The last answer of owner_idents[], in one word so that it is written at once: bits 0-15
-	 * the epoch, 16-31 the group_id that was asked for, 32-47 group_id and 48-63 endpoint of
-	 * the answer. */
-	__u64 joined;
+	/*
+	 * The last lookup in owner_idents[], packed so that one store writes it. Bits 0-15: epoch;
+	 * 16-31: the group_id of the key; 32-47 and 48-63: group_id and endpoint of the result.
+	 */
+	__u64 cached_ident;
 };
 _Static_assert(sizeof(struct chaos_socket) == 24, "ABI");
 
 /*
- * Value of holders, by the kernel address of a socket: the process that has the socket, as the last
- * scan of all open files found it.
+ * Value of holders, keyed by the kernel address of a socket: the process that had the socket open
+ * at the last scan of all open files.
  */
 struct chaos_holder {
-	__u64 inode; /* of the socket; a new socket may have the same address */
+	__u64 inode; /* of the socket, because a new socket may reuse the address */
 	__u32 tgid;
 	__u32 owner;
 };
 _Static_assert(sizeof(struct chaos_holder) == 16, "ABI");
 
 /*
- * Value of processes, by tgid. The row stays when the process ends, since its sockets may still
- * send the rest of their data and their FINs. A process that the experiment no longer names has
- * owner 0 until it ends.
+ * Value of processes, keyed by tgid. The entry outlives the process, whose sockets may still send
+ * queued data and FINs. A process that is no longer selected has owner 0 until it exits.
  */
-#define CHAOS_PROCESS_ENDED 0xffffffffU
+#define CHAOS_PROCESS_EXITED 0xffffffffU
 struct chaos_process {
 	__u32 owner;
-	__u32 inherited_owner; /* of its children; or CHAOS_PROCESS_ENDED */
-	__u64 born_ns;	       /* CLOCK_MONOTONIC of its fork; 0: user space wrote the row */
+	__u32 inherited_owner; /* of its children, or CHAOS_PROCESS_EXITED */
+	__u64 fork_ns;	       /* CLOCK_MONOTONIC; 0: user space wrote the entry */
 };
 _Static_assert(sizeof(struct chaos_process) == 16, "ABI");
 
@@ -216,8 +222,11 @@ struct chaos_owner_key {
 };
 _Static_assert(sizeof(struct chaos_owner_key) == 8, "ABI");
 
-/* When a fault is on: run time from start to before end; end 0: never. A writer stores end = 0,
- * then start, then end, so that no packet sees the start of one window with the end of another. */
+/*
+ * The run time interval [start, end) in which a fault is active; end 0 means never. A writer stores
+ * end = 0, then start, then end, so that no packet sees the start of one window with the end of
+ * another.
+ */
 struct chaos_window {
 	__u64 start_ns;
 	__u64 end_ns;
@@ -229,13 +238,16 @@ struct chaos_windows {
 };
 _Static_assert(sizeof(struct chaos_windows) == 32, "ABI");
 
-/* Key of pairs: the rules for packets from one group to another. A packet may pass two hooks, the
- * sender's and the receiver's; each rule is at only one of them, so that no fault acts twice. */
+/*
+ * Key of pairs: the rules for packets from one group to another. A packet may pass both the
+ * sender's and the receiver's hook. Each rule is installed at only one of them, so that no fault
+ * acts twice.
+ */
 struct chaos_pair_key {
 	__u32 src_group;
 	__u32 dst_group;
 	__u16 direction; /* enum chaos_direction */
-	/* 0: all namespaces. One that forwards has its own rules: 1 + chaos_hook.netns. */
+	/* 0: shared by all namespaces. A forwarding namespace has its own: 1 + chaos_hook.netns. */
 	__u16 scope;
 };
 _Static_assert(sizeof(struct chaos_pair_key) == 12, "ABI");
@@ -248,67 +260,68 @@ _Static_assert(sizeof(struct chaos_pair) == 64, "ABI");
 
 /* __sk_buff.tc_index of packets on the delay line, and on their way back from it. */
 enum {
-	/* Bits 0-13: the port, an index of ports[]. */
+	/* Bits 0-13: the delay line port, an index into ports[]. */
 	CHAOS_LINE_PORT = (1 << 14) - 1,
-	CHAOS_LINE_COPY = 1 << 14,     /* a duplicate, which is not duplicated again */
-	CHAOS_LINE_RELEASED = 1 << 15, /* the rules have decided, and no queue holds it any more */
+	CHAOS_LINE_COPY = 1 << 14, /* a duplicate, which is not duplicated again */
+	/* the rules have been applied and it needs no more queueing */
+	CHAOS_LINE_RELEASED = 1 << 15,
 	/*
-	 * Both bits: the packet returns to the hook that it left. Bits 0-13 then come from the
-	 * ifindex of the delay line's near end, since several runs may have hooks at one device.
-	 * The hook that it left sets tc_index to 0.
+	 * Both bits: the packet is returning to the hook that redirected it. Because several runs
+	 * may have hooks on one device, bits 0-13 then come from the ifindex of the delay veth. The
+	 * originating hook resets tc_index to 0.
 	 */
-	CHAOS_LINE_BACK = CHAOS_LINE_RELEASED | CHAOS_LINE_COPY,
-	/* Both bits on the delay line: an answer that was made there. */
-	CHAOS_LINE_ANSWER = CHAOS_LINE_BACK,
+	CHAOS_LINE_RETURNING = CHAOS_LINE_RELEASED | CHAOS_LINE_COPY,
+	/* Both bits, on the delay line: a reply that was generated there. */
+	CHAOS_LINE_REPLY = CHAOS_LINE_RETURNING,
 	/*
-	 * The packet has left the delay line for good: it goes there only once in each namespace.
-	 * Bits 0-13 tell namespaces and runs apart (CHAOS_HOOK_TUNNELS).
+	 * The packet has already been through the delay line, which it enters at most once per
+	 * namespace. Bits 0-13 distinguish namespaces and runs (CHAOS_HOOK_TUNNELS).
 	 */
-	CHAOS_LINE_MET = CHAOS_LINE_RELEASED,
+	CHAOS_LINE_PROCESSED = CHAOS_LINE_RELEASED,
 };
 
-/* skb->mark of answers on loopback, for the connection tracking (user/inject/datapath/loopback.h). */
-enum { CHAOS_MARK_ANSWER = 0x5e4d5e4d };
+/* skb->mark of replies on lo, for conntrack (user/inject/datapath/delay_line/loopback.h). */
+enum { CHAOS_MARK_REPLY = 0x5e4d5e4d };
 
-/* Key and value of devices: the delay line of a device's packets. */
+/* Key and value of devices: how a device's packets reach the delay line. */
 struct chaos_device_key {
 	__u32 netns; /* chaos_hook.netns */
 	__u32 ifindex;
 };
 
 struct chaos_device {
-	__u32 port; /* of ingress; + 1: of egress */
-	__u32 sent; /* the same for what a socket of the namespace has sent (CHAOS_HOOK_SENDER) */
-	__u32 decided; /* the same for packets whose faults the hook has decided */
-	__u32 line;    /* ifindex of the delay line's near end, in the device's namespace */
+	__u32 port;	    /* delay line port for ingress; the next one is for egress */
+	__u32 port_sent;    /* likewise for locally generated packets (CHAOS_HOOK_SENDER) */
+	__u32 port_verdict; /* likewise for packets that have a cached verdict */
+	__u32 veth_ifindex; /* the delay veth, in the device's namespace */
 };
 
-/* Value of ports: the hook that a packet on the delay line has left, and to which it returns. */
+/*
+ * Value of ports. As on a bridge, a port identifies where a packet entered the delay line: the hook
+ * that redirected it, and to which it returns.
+ */
 struct chaos_port {
 	struct chaos_hook hook;
-	__u32 ifindex;	 /* of its device, in its namespace */
-	__u32 direction; /* enum chaos_direction */
-	__u32 line;	/* ifindex of the far end, in the delay line's namespace; 0: no such port */
-	__u32 loopback; /* 1: the device is the loopback device */
-	__u32 decided;	/* 1: decided[] says what to do */
-	/*
-	 * Written by BPF: the shortest time that a packet took from the hook to the queue; 0:
-	 * unknown
-	 */
-	__u32 way_ns;
+	__u32 ifindex;	    /* of its device, in its namespace */
+	__u32 direction;    /* enum chaos_direction */
+	__u32 peer_ifindex; /* the delay veth's peer, in the delay line's namespace; 0: unused */
+	__u32 loopback;	    /* 1: the device is the loopback device */
+	__u32 has_verdict;  /* 1: the packet's verdict is in verdict_cache[] */
+	/* Minimum observed transit time from the hook to the queue, written by BPF; 0: unknown. */
+	__u32 transit_ns;
 };
 _Static_assert(sizeof(struct chaos_port) == 40, "ABI");
 
-/* In chaos_link_key.rule, with the number of a fault: what its trigger has counted on all edges. */
-#define CHAOS_LINK_TRIGGER 0x80000000U
+/* Combined with a fault number in chaos_rule_state_key.rule: its trigger's count over all edges. */
+#define CHAOS_STATE_TRIGGER 0x80000000U
 
-/* Key of links: what a rule remembers of an edge (struct link_state in lib/maps.h). */
-struct chaos_link_key {
+/* Key of rule_states: the state of one rule on one edge (struct rule_state in lib/maps.h). */
+struct chaos_rule_state_key {
 	__u32 rule;
 	__u32 src_endpoint;
 	__u32 dst_endpoint;
 };
-_Static_assert(sizeof(struct chaos_link_key) == 12, "ABI");
+_Static_assert(sizeof(struct chaos_rule_state_key) == 12, "ABI");
 
 /* Key of edges; the value is struct chaos_edge_counts. */
 struct chaos_edge_key {
@@ -318,8 +331,10 @@ struct chaos_edge_key {
 };
 _Static_assert(sizeof(struct chaos_edge_key) == 12, "ABI");
 
-/* Value of traffic, per CPU: what passed an endpoint's own devices, without loopback, before any
- * fault. Packets are counted as they are on a wire. */
+/*
+ * Value of traffic, per CPU: the traffic on an endpoint's own devices, excluding loopback, before
+ * any fault is applied. GSO packets count as their segments.
+ */
 struct chaos_traffic {
 	__u64 rx_packets;
 	__u64 rx_bytes;
@@ -337,21 +352,21 @@ _Static_assert(sizeof(struct chaos_traffic) == 72, "ABI");
 struct chaos_stats {
 	__u64 packets;	     /* seen while armed */
 	__u64 unparsed;	     /* could not be parsed, so no fault was applied */
-	__u64 exempted;	     /* a fault matched, but the flow is exempt */
-	__u64 edge_overflow; /* not counted, as edges[] was full */
-	__u64 no_line;	     /* no fault was applied, as the delay line could not be entered */
-	__u64 stray;	     /* dropped: on the delay line, but from no hook of ours */
-	__u64 lost;	     /* dropped: the packet could not be given to the queue in user space */
+	__u64 exempted;	     /* a rule matched, but the flow is exempt */
+	__u64 edge_overflow; /* not counted because edges[] was full */
+	__u64 no_line; /* passed without a fault because the redirect to the delay line failed */
+	__u64 stray;   /* dropped on the delay line because it came from no hook of ours */
+	__u64 lost;    /* dropped because it could not be passed to the TAP queue */
 };
 _Static_assert(sizeof(struct chaos_stats) == 56, "ABI");
 
 /*
- * Key of exempt: one side of a flow that no fault may touch, such as the user's SSH session, its
- * DNS server, or a probe's own socket.
+ * Key of exempt: one side of a flow that no fault may affect, such as the user's SSH session, their
+ * DNS server, or a probe's socket.
  *
- * port 0: all ports of the address, and packets without ports. port and proto 0: ARP and neighbour
- * discovery of the address. port 0 and proto CHAOS_EXEMPT_SOME: the address has other entries, or
- * had some.
+ * Port 0 matches all ports of the address and packets without ports. Port and proto 0 match its ARP
+ * and neighbour discovery. Port 0 with proto CHAOS_EXEMPT_SOME marks an address that has or had
+ * other entries.
  */
 enum { CHAOS_EXEMPT_SOME = 255 };
 
@@ -364,20 +379,20 @@ struct chaos_exempt_key {
 _Static_assert(sizeof(struct chaos_exempt_key) == 20, "ABI");
 
 /*
- * Header of frames that the packet path gives to the queue in user space, on kernels without fq
- * (user/inject/datapath/tapq.h). If skb->vlan_tci has a VLAN tag, the TAP device writes it where it would
- * be in a frame without this header: at byte 12, in front of pad.
+ * Header of the frames that are passed to the TAP queue on kernels without fq
+ * (user/inject/datapath/delay_line/tapq.h). If skb->vlan_tci has a VLAN tag, the TAP device inserts
+ * it where it would be in a frame without this header: at byte 12, before pad.
  */
-struct chaos_held {
+struct chaos_tap_hdr {
 	__u64 due_ns; /* CLOCK_MONOTONIC */
-	/* Index of ports[], with CHAOS_LINE_COPY for an answer. It returns as a VLAN tag. */
+	/* Index into ports[], plus CHAOS_LINE_COPY for a reply. It is returned in a VLAN tag. */
 	__u16 port;
 	__u16 no_tag; /* 1: the tag at byte 12 is not the frame's own */
 	__u32 pad;
 };
-_Static_assert(sizeof(struct chaos_held) == 16, "ABI");
+_Static_assert(sizeof(struct chaos_tap_hdr) == 16, "ABI");
 
-/* What a rule says: it needs struct chaos_addr. */
+/* Included last because it needs struct chaos_addr. */
 #include "rule_abi.h"
 
 #endif

@@ -1,37 +1,37 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * chaos_maps.h: the list of the maps that the programs of a run share. README.md says what they are
- * for. lib/maps.h declares them for the programs; user space makes them, and finds them by name.
+ * chaos_maps.h: the list of maps that the programs of a run share. README.md explains their
+ * purpose. lib/maps.h declares them for the programs; user space creates them and finds them by
+ * name.
  */
 #ifndef CHAOS_MAPS_H
 #define CHAOS_MAPS_H
 
 /*
- * X(name, type, flags, entries, key, value). A key that is a number is an index: of the fault in
- * windows, the endpoint in traffic, the process (tgid) in processes, the id of a cgroup v2 in
- * cgroups, the kernel address of a socket in holders, the inode of a network namespace in
- * netns_endpoints. Numbers of entries are defaults: user space sets those that depend on the
- * experiment.
+ * X(name, type, flags, entries, key, value). The integer keys are the fault number in windows, the
+ * endpoint number in traffic, the tgid in processes, the cgroup v2 ID in cgroups, the kernel
+ * address of a socket in holders, and the inode number of a network namespace in netns_endpoints.
+ * The entry counts are defaults; user space overrides those that depend on the experiment.
  */
 #define CHAOS_MAPS(X)                                                                           \
 	X(control, ARRAY, BPF_F_MMAPABLE, 1, __u32, struct chaos_control)                       \
 	X(windows, ARRAY, BPF_F_MMAPABLE, 64, __u32, struct chaos_windows)                      \
 	X(rules, ARRAY, 0, 1024, __u32, struct chaos_rule)                                      \
-	X(tables, ARRAY, 0, CHAOS_TABLES_OWN, __u32, __s32)                                     \
+	X(tables, ARRAY, 0, CHAOS_TABLES_USER, __u32, __s32)                                    \
 	X(pairs, HASH, 0, 4096, struct chaos_pair_key, struct chaos_pair)                       \
-	X(known, PERCPU_ARRAY, 0, 1, __u32, struct known_all)                                   \
+	X(flow_cache, PERCPU_ARRAY, 0, 1, __u32, struct flow_cache_slots)                       \
 	X(idents, HASH, 0, 4096, struct chaos_addr, struct chaos_ident)                         \
 	X(prefixes, LPM_TRIE, BPF_F_NO_PREALLOC, 4096, struct chaos_prefix, struct chaos_ident) \
 	X(exempt, HASH, 0, 1024, struct chaos_exempt_key, __u8)                                 \
-	X(existing, HASH, BPF_F_NO_PREALLOC, 1, __u64, __u8)                                    \
+	X(established, HASH, BPF_F_NO_PREALLOC, 1, __u64, __u8)                                 \
 	X(hooks, ARRAY, 0, 1024, __u32, struct chaos_hook)                                      \
 	X(streams, LRU_HASH, 0, 1, __u64, struct stream)                                        \
-	X(places, LRU_HASH, 0, 1024, __u64, struct place)                                       \
+	X(flow_positions, LRU_HASH, 0, 1024, __u64, struct flow_position)                       \
 	X(requests, LRU_HASH, 0, 1, __u64, __u32)                                               \
 	X(devices, HASH, 0, 1024, struct chaos_device_key, struct chaos_device)                 \
 	X(ports, ARRAY, 0, 2048, __u32, struct chaos_port)                                      \
-	X(links, HASH, 0, 4096, struct chaos_link_key, struct link_state)                       \
-	X(decided, ARRAY, 0, CHAOS_DECIDED, __u32, struct decided)                              \
+	X(rule_states, HASH, 0, 4096, struct chaos_rule_state_key, struct rule_state)           \
+	X(verdict_cache, ARRAY, 0, CHAOS_VERDICT_SLOTS, __u32, struct cached_verdict)           \
 	X(edges, PERCPU_HASH, 0, 16384, struct chaos_edge_key, struct chaos_edge_counts)        \
 	X(traffic, PERCPU_ARRAY, 0, 1024, __u32, struct chaos_traffic)                          \
 	X(stats, PERCPU_ARRAY, 0, 1, __u32, struct chaos_stats)                                 \

@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause)
 /*
- * line.bpf.c: the programs of the delay line. It is a veth pair: the near end is in the namespace
- * with the hooks, the far end in a namespace of its own.
+ * line.bpf.c: the programs of the delay line. The delay line is a veth pair: the delay veth is in
+ * the namespace with the hooks, and its peer is in a private namespace.
  *
- *	hook -> near ==> far, line_turn -> far's egress, line_decide -> queue
- *	     -> far ==> near, line_return -> hook
+ * 	hook -> veth ==> peer ingress: line_hairpin -> peer egress: line_apply -> queue
+ * 	     -> peer ==> veth ingress: line_return -> hook
  *
- * If faults need single packets, the kernel cuts GSO packets at near (rtnl__add_line()).
- * The queue is the fq qdisc on far, which sends a packet at the time in skb->tstamp. On kernels
- * without fq, it is a process that reads from a TAP device in far's namespace
- * (user/inject/datapath/tapq.h). From there, packets return through line_back.
+ * If faults need individual segments, the kernel segments GSO packets when the delay veth transmits
+ * them (rtnl__add_veth()). The queue is an fq qdisc on the peer, which sends each packet at the
+ * departure time (EDT) in skb->tstamp. On kernels without fq, it is a process that reads from a TAP
+ * device in the peer's namespace (user/inject/datapath/delay_line/tapq.h), and packets return
+ * through line_from_tap.
  *
- * tc_index says which hook a packet has left (ports[]). No other free field survives this way.
- * Until line_decide, skb->hash has the owners of the packet's sockets (lib/owner.h).
+ * tc_index identifies the originating hook (ports[]); no other free field survives the trip. Until
+ * line_apply, skb->hash carries the owners of the packet's sockets (lib/owner.h).
  */
 #include "vmlinux.h"
 
@@ -26,30 +27,32 @@
 #include "lib/maps.h"
 #include "lib/content.h"
 #include "lib/count.h"
-#include "lib/decided.h"
-#include "lib/flow.h"
+#include "lib/verdict_cache.h"
+#include "lib/meta.h"
 #include "lib/mark.h"
 #include "lib/owner.h"
 #include "lib/parse.h"
-#include "lib/place.h"
+#include "lib/stream_offset.h"
 #include "lib/record_dropped.h"
 #include "lib/rule_line.h"
 #include "lib/uapi.h"
 #include "lib/verdict.h"
 
 enum {
-	/* A delay counts from skb->tstamp, which the hook, TCP's pacing or SO_TXTIME has set. If
-	 * that is further from now than this, it is a time of another clock, and the delay counts
-	 * from now. */
+	/*
+	 * A delay counts from skb->tstamp, as set by the hook, TCP pacing or SO_TXTIME. A timestamp
+	 * that is further than this from now belongs to another clock, and the delay then counts
+	 * from now.
+	 */
 	STAMP_MAX_NS = 1000000000,
 	PRIORITY_BEST_EFFORT = 0,
 	/*
-	 * Each packet waits at least this long. Otherwise, fq would send a packet that is already
-	 * due before an earlier one whose time has just come.
+	 * Each packet is queued for at least this long. Otherwise fq would send an overdue packet
+	 * before an earlier one that has just become due.
 	 */
-	FQ_TURN_NS = 5000,
-	WAY_MAX_NS = 50000, /* chaos_port.way_ns */
-	TO_HOST = 0,	    /* skb->pkt_type: PACKET_HOST */
+	FQ_MIN_DELAY_NS = 5000,
+	TRANSIT_MAX_NS = 50000, /* chaos_port.transit_ns */
+	TO_HOST = 0,		/* skb->pkt_type: PACKET_HOST */
 };
 
 static __always_inline struct chaos_port *port__get(__u32 tag)
@@ -57,124 +60,125 @@ static __always_inline struct chaos_port *port__get(__u32 tag)
 	__u32 key = tag & CHAOS_LINE_PORT;
 	struct chaos_port *port = bpf_map_lookup_elem(&ports, &key);
 
-	if (port && port->line)
+	if (port && port->peer_ifindex)
 		return port;
 	stats__count(offsetof(struct chaos_stats, stray));
 	return NULL;
 }
 
-/* --- deciding --------------------------------------------------------------------------------- */
+/* --- applying the rules ----------------------------------------------------------------------- */
 
 /* A duplicate has the sender and receiver of its original, which is still in scratch[0]. */
-static __always_inline void flow__of_copy(struct flow *flow)
+static __always_inline void meta__from_original(struct packet_meta *meta)
 {
 	struct scratch *original = scratch__get(0);
 
 	if (original)
-		*flow = original->flow;
-	flow->faults = 0;
+		*meta = original->meta;
+	meta->faults = 0;
 }
 
 /*
- * From which time does the delay of a packet count? It left the hook at @stamp_ns. The way back
- * from the queue to the hook takes time as well, about one and a half times the way here: it ends
- * with one more redirect. So the packet leaves the queue earlier by this time. It goes by the
- * shortest way of all packets so far, which never grows, so no packet passes an earlier one.
+ * Returns the time from which to count the delay of a packet that left the hook at @stamp_ns. The
+ * return trip from the queue to the hook takes about 1.5 times as long as the trip here, because it
+ * has one more redirect, so the packet leaves the queue that much earlier. The estimate is the
+ * minimum over all packets so far. It never grows, so it cannot reorder packets.
  */
-static __always_inline __u64 port__begin(struct chaos_port *port, __u64 stamp_ns, __u64 now_ns)
+static __always_inline __u64 port__delay_start(struct chaos_port *port, __u64 stamp_ns,
+					       __u64 now_ns)
 {
 	if (stamp_ns <= now_ns) {
-		__u64 way_ns = now_ns - stamp_ns;
+		__u64 transit_ns = now_ns - stamp_ns;
 
-		if (way_ns > WAY_MAX_NS)
-			way_ns = WAY_MAX_NS;
-		if (!port->way_ns || way_ns < port->way_ns)
-			port->way_ns = (__u32)way_ns;
+		if (transit_ns > TRANSIT_MAX_NS)
+			transit_ns = TRANSIT_MAX_NS;
+		if (!port->transit_ns || transit_ns < port->transit_ns)
+			port->transit_ns = (__u32)transit_ns;
 	}
-	return stamp_ns - port->way_ns * 3 / 2;
+	return stamp_ns - port->transit_ns * 3 / 2;
 }
 
-/* True: the packet is to be dropped. @p: scratch[copy]. */
+/* Returns true if the packet is to be dropped. @p is scratch[copy]. */
 static __always_inline bool line__rules(struct __sk_buff *skb, struct scratch *p,
 					struct chaos_port *port, __u64 t0_ns, __u32 copy)
 {
 	struct chaos_traffic *local;
 	__u64 now_ns = bpf_ktime_get_ns(), stamp_ns = skb->tstamp;
 
-	p->flow.direction = port->direction;
+	p->meta.direction = port->direction;
 	p->out.due_ns = now_ns;
 	if (stamp_ns + STAMP_MAX_NS > now_ns && stamp_ns < now_ns + STAMP_MAX_NS)
-		p->out.due_ns = port__begin(port, stamp_ns, now_ns);
+		p->out.due_ns = port__delay_start(port, stamp_ns, now_ns);
 	if (packet__parse(skb, copy))
 		return false;
-	if (!copy && port->decided)
-		return decided__take(skb, p);
+	if (!copy && port->has_verdict)
+		return verdict_cache__load(skb, p);
 	if (constants.have_content & CHAOS_MATCH_DNS)
 		content__read(skb, copy);
 	if (copy) {
-		flow__of_copy(&p->flow);
+		meta__from_original(&p->meta);
 	} else {
-		p->flow.segs = packet__segs(skb, &p->pkt);
-		p->flow.bytes = packet__wire_bytes(skb, &p->pkt, p->flow.segs);
-		p->flow.sent = port->hook.flags & CHAOS_HOOK_SENDER;
-		flow__look_up(&port->hook, port->loopback, p);
-		flow__settle(&port->hook, &p->flow);
+		p->meta.segs = packet__segs(skb, &p->pkt);
+		p->meta.bytes = packet__wire_bytes(skb, &p->pkt, p->meta.segs);
+		p->meta.sent = port->hook.flags & CHAOS_HOOK_SENDER;
+		meta__identify(&port->hook, port->loopback, p);
+		meta__finalize(&port->hook, &p->meta);
 		if (constants.have_owners)
-			flow__unpack_owners(skb, &p->flow);
+			meta__unpack_owners(skb, &p->meta);
 	}
 	if (!copy)
-		packet__place();
-	if (!rules__on_line(&p->flow, now_ns, t0_ns, copy))
+		packet__set_offset();
+	if (!rules__on_line(&p->meta, now_ns, t0_ns, copy))
 		return false;
 	local = traffic__get(&port->hook, port->loopback);
 	if (local)
-		local->dropped += p->flow.segs;
+		local->dropped += p->meta.segs;
 	if (constants.traffic_bin_ns)
 		record__dropped(copy, t0_ns);
 	return true;
 }
 
-/* --- sending on ------------------------------------------------------------------------------- */
+/* --- transmit --------------------------------------------------------------------------------- */
 
 /*
- * Put @held in front of the frame. bpf_skb_change_head() makes no packet longer than 16 KiB, unless
- * it is a GSO packet. If it fails, VLAN tags are added instead, which always works. The last tag
- * stays in skb->vlan_tci. The others make room for @held between the MAC addresses and the rest of
- * the frame.
+ * Prepends @hdr to the frame. bpf_skb_change_head() refuses to grow a non-GSO packet beyond 16 KiB.
+ * In that case VLAN tags are pushed instead, which always works: the last tag stays in
+ * skb->vlan_tci, and the others make space for @hdr between the MAC addresses and the rest of the
+ * frame.
  */
-static __always_inline int line__put_held(struct __sk_buff *skb, struct chaos_held *held)
+static __always_inline int line__push_tap_hdr(struct __sk_buff *skb, struct chaos_tap_hdr *hdr)
 {
 	__u8 macs[2 * 6];
 	__u32 i;
 
-	if (!bpf_skb_change_head(skb, sizeof(*held), 0))
-		return bpf_skb_store_bytes(skb, 0, held, sizeof(*held), 0);
+	if (!bpf_skb_change_head(skb, sizeof(*hdr), 0))
+		return bpf_skb_store_bytes(skb, 0, hdr, sizeof(*hdr), 0);
 	if (bpf_skb_load_bytes(skb, 0, macs, sizeof(macs)))
 		return -1;
-	for (i = 0; i <= sizeof(*held) / sizeof(struct vlan_tag); i++)
+	for (i = 0; i <= sizeof(*hdr) / sizeof(struct vlan_tag); i++)
 		if (bpf_skb_vlan_push(skb, bpf_htons(ETHERTYPE_8021Q), 0))
 			return -1;
-	held->no_tag = 1;
-	return bpf_skb_store_bytes(skb, 0, held, sizeof(*held), 0) ||
-	       bpf_skb_store_bytes(skb, sizeof(*held), macs, sizeof(macs), 0);
+	hdr->no_tag = 1;
+	return bpf_skb_store_bytes(skb, 0, hdr, sizeof(*hdr), 0) ||
+	       bpf_skb_store_bytes(skb, sizeof(*hdr), macs, sizeof(macs), 0);
 }
 
-/* Give the packet to the process behind the TAP device. */
+/* Passes the packet to the TAP queue. */
 static __always_inline int line__to_tap(struct __sk_buff *skb, __u32 tap, __u32 tag, __u64 due_ns)
 {
-	/* An answer has both bits. One of them stays, and line_back sets the other one again. */
-	bool answer = (tag & CHAOS_LINE_ANSWER) == CHAOS_LINE_ANSWER;
-	struct chaos_held held = {
+	/* A reply has both bits set. One is preserved, and line_from_tap restores the other. */
+	bool reply = (tag & CHAOS_LINE_REPLY) == CHAOS_LINE_REPLY;
+	struct chaos_tap_hdr hdr = {
 		.due_ns = due_ns,
-		.port = tag & (answer ? CHAOS_LINE_PORT | CHAOS_LINE_COPY : CHAOS_LINE_PORT)};
+		.port = tag & (reply ? CHAOS_LINE_PORT | CHAOS_LINE_COPY : CHAOS_LINE_PORT)};
 
-	if (!line__put_held(skb, &held))
+	if (!line__push_tap_hdr(skb, &hdr))
 		return bpf_redirect(tap, 0);
 	stats__count(offsetof(struct chaos_stats, lost));
 	return verdict__drop(CHAOS_EGRESS);
 }
 
-/* @queued: a fault that holds packets was applied to this one. */
+/* @queued: a queueing fault was applied to this packet. */
 static __always_inline int line__deliver(struct __sk_buff *skb, const struct chaos_control *ctl,
 					 __u32 tag, __u64 due_ns, bool queued)
 {
@@ -185,11 +189,13 @@ static __always_inline int line__deliver(struct __sk_buff *skb, const struct cha
 		skb->tstamp = 0;
 		return TC_VERDICT_PASS;
 	}
-	/* Even a packet that is due takes the queue: earlier ones may still be in it. */
+	/*
+	 * Even a packet that is already due is queued, because earlier ones may still be waiting.
+	 */
 	if (tap)
 		return line__to_tap(skb, tap, tag, due_ns);
-	if (due_ns < now_ns + FQ_TURN_NS)
-		due_ns = now_ns + FQ_TURN_NS;
+	if (due_ns < now_ns + FQ_MIN_DELAY_NS)
+		due_ns = now_ns + FQ_MIN_DELAY_NS;
 	/*
 	 * With a random hash, fq treats each packet as a flow of its own. So no packet waits for
 	 * another one, and fq's flow_limit has no effect. (sch_fq.c: packets without a socket are
@@ -201,9 +207,9 @@ static __always_inline int line__deliver(struct __sk_buff *skb, const struct cha
 	return TC_VERDICT_PASS;
 }
 
-/* At far's egress. */
+/* Runs at the peer's egress. */
 SEC("tc")
-int line_decide(struct __sk_buff *skb)
+int line_apply(struct __sk_buff *skb)
 {
 	__u32 tag = skb->tc_index, copy = tag & CHAOS_LINE_COPY ? 1 : 0;
 	struct chaos_control *ctl = control__get();
@@ -237,9 +243,9 @@ int line_decide(struct __sk_buff *skb)
 				due_ns > now_ns ? due_ns - now_ns : 0);
 	}
 	if (drop) {
-		int verdict = faults__answer(skb, p, tag);
+		int verdict = faults__reply(skb, p, tag);
 
-		/* If the rule has a delay too, the answer is delayed. */
+		/* If the rule also has a delay, the DNS response is delayed. */
 		return verdict == TC_VERDICT_PASS && (p->out.types & CHAOS_BIT_DNS)
 			       ? line__deliver(skb, ctl, skb->tc_index, due_ns, p->out.queued)
 			       : verdict;
@@ -249,14 +255,14 @@ int line_decide(struct __sk_buff *skb)
 
 /* --- redirects -------------------------------------------------------------------------------- */
 
-/* At far's ingress: to far's egress, where the queue is. */
+/* Runs at the peer's ingress and redirects to its egress, where the qdisc is. */
 SEC("tc")
-int line_turn(struct __sk_buff *skb)
+int line_hairpin(struct __sk_buff *skb)
 {
 	return bpf_redirect(skb->ifindex, 0);
 }
 
-__checked_once int line__mark(struct __sk_buff *skb)
+__global_func int line__restore_mark(struct __sk_buff *skb)
 {
 	struct scratch *p = scratch__get(0);
 	struct chaos_conn_key key;
@@ -274,41 +280,44 @@ __checked_once int line__mark(struct __sk_buff *skb)
 	return 0;
 }
 
-/* At near's ingress: back to the hook. lo sends its packets again (user/inject/datapath/loopback.h). */
+/*
+ * Runs at the delay veth's ingress and returns the packet to its hook. For lo, see
+ * user/inject/datapath/delay_line/loopback.h.
+ */
 SEC("tc")
 int line_return(struct __sk_buff *skb)
 {
 	struct chaos_control *ctl = control__get();
 	struct chaos_port *port;
-	bool ingress, answer;
+	bool ingress, reply;
 
 	port = port__get(skb->tc_index);
 	if (!port)
 		return TC_VERDICT_SHOT;
-	/* The receiver must not see our due time (SO_TIMESTAMP), nor a random hash. */
+	/* The receiver must see neither our departure time (SO_TIMESTAMP) nor the random hash. */
 	skb->tstamp = 0;
 	bpf_set_hash_invalid(skb);
 	if (ctl && ctl->has_marks)
-		line__mark(skb);
-	answer = (skb->tc_index & CHAOS_LINE_ANSWER) == CHAOS_LINE_ANSWER;
-	if (port->loopback && answer)
-		skb->mark = CHAOS_MARK_ANSWER;
-	skb->tc_index = CHAOS_LINE_BACK | (skb->ifindex & CHAOS_LINE_PORT);
+		line__restore_mark(skb);
+	reply = (skb->tc_index & CHAOS_LINE_REPLY) == CHAOS_LINE_REPLY;
+	if (port->loopback && reply)
+		skb->mark = CHAOS_MARK_REPLY;
+	skb->tc_index = CHAOS_LINE_RETURNING | (skb->ifindex & CHAOS_LINE_PORT);
 	/*
-	 * IPv4 accepts a packet from a local address only with a route. This call finds one, as for
-	 * a packet that is sent, and the packet keeps it on lo.
+	 * IPv4 accepts a packet with a local source address only if it has a dst entry. This helper
+	 * does an output route lookup, and the packet keeps the result across lo.
 	 */
 	if (port->loopback && skb->protocol == bpf_htons(ETHERTYPE_IPV4)) {
-		bpf_skb_change_type(skb, TO_HOST); /* near took it for another host's packet */
+		bpf_skb_change_type(skb, TO_HOST); /* the veth set PACKET_OTHERHOST */
 		return bpf_redirect_neigh(port->ifindex, NULL, 0, 0);
 	}
 	ingress = port->loopback || port->direction == CHAOS_INGRESS;
 	return bpf_redirect(port->ifindex, ingress ? BPF_F_INGRESS : 0);
 }
 
-/* At the TAP device's ingress: the VLAN tag has chaos_held.port. */
+/* Runs at the TAP device's ingress. The VLAN tag contains chaos_tap_hdr.port. */
 SEC("tc")
-int line_back(struct __sk_buff *skb)
+int line_from_tap(struct __sk_buff *skb)
 {
 	__u32 tag = skb->vlan_tci & (CHAOS_LINE_PORT | CHAOS_LINE_COPY);
 	struct chaos_port *port;
@@ -319,7 +328,7 @@ int line_back(struct __sk_buff *skb)
 	if (!port || bpf_skb_vlan_pop(skb))
 		return TC_VERDICT_SHOT;
 	skb->tc_index = tag | CHAOS_LINE_RELEASED;
-	return bpf_redirect(port->line, 0);
+	return bpf_redirect(port->peer_ifindex, 0);
 }
 
 char LICENSE[] SEC("license") = "Dual BSD/GPL";

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause)
 /*
- * owner.bpf.c: which process has which socket. Each new socket is noted with the process that
- * creates it. Rows of processes are made at fork and marked at exit. From time to time, a scan of
- * all open files finds older sockets, and sockets that were passed to another process.
- * user/inject/datapath/owners.h says what an owner is.
+ * owner.bpf.c: tracks which process owns which socket. Each new socket is tagged with the process
+ * that creates it. Entries of processes[] are added at fork and marked at exit. A periodic scan of
+ * all open files finds older sockets and sockets that were passed to another process.
+ * user/inject/datapath/owners/owners.h describes the ownership rules.
  */
 #include "vmlinux.h"
 
@@ -19,70 +19,72 @@
 
 /* --- processes -------------------------------------------------------------------------------- */
 
-/* For a process that user space has not seen in its cgroup yet: it has no row. */
+/* Adds the entry of a process that user space has not yet seen in its cgroup. */
 static __always_inline void process__from_cgroup(__u32 tgid)
 {
 	__u64 cgroup = bpf_get_current_cgroup_id();
 	__u32 *owner = bpf_map_lookup_elem(&cgroups, &cgroup);
-	struct chaos_process row = {};
+	struct chaos_process entry = {};
 
 	if (!owner)
 		return;
-	row.owner = *owner;
-	row.inherited_owner = *owner;
-	row.born_ns = bpf_ktime_get_ns();
-	bpf_map_update_elem(&processes, &tgid, &row, BPF_NOEXIST);
+	entry.owner = *owner;
+	entry.inherited_owner = *owner;
+	entry.fork_ns = bpf_ktime_get_ns();
+	bpf_map_update_elem(&processes, &tgid, &entry, BPF_NOEXIST);
 }
 
-/* It runs before the child does. */
+/* This tracepoint fires before the child runs. */
 SEC("tp_btf/sched_process_fork")
 int owner_fork(__u64 *ctx)
 {
 	const struct task_struct *parent = (const void *)ctx[0], *child = (const void *)ctx[1];
 	__u32 tgid = child->tgid, from = parent->tgid;
-	struct chaos_process *of_parent, row = {};
+	struct chaos_process *of_parent, entry = {};
 
 	if (child->pid != child->tgid)
 		return 0;
 	of_parent = bpf_map_lookup_elem(&processes, &from);
 	if (!of_parent || !of_parent->inherited_owner) {
-		/* An earlier process may have had this number. */
+		/* The PID may have been reused. */
 		bpf_map_delete_elem(&processes, &tgid);
 		return 0;
 	}
-	row.owner = of_parent->inherited_owner;
-	row.inherited_owner = of_parent->inherited_owner;
-	row.born_ns = bpf_ktime_get_ns();
-	bpf_map_update_elem(&processes, &tgid, &row, BPF_ANY);
+	entry.owner = of_parent->inherited_owner;
+	entry.inherited_owner = of_parent->inherited_owner;
+	entry.fork_ns = bpf_ktime_get_ns();
+	bpf_map_update_elem(&processes, &tgid, &entry, BPF_ANY);
 	return 0;
 }
 
-static __always_inline void process__end(struct chaos_process *row)
+static __always_inline void process__mark_exited(struct chaos_process *entry)
 {
 	struct chaos_control *ctl = control__get();
 
-	row->inherited_owner = CHAOS_PROCESS_ENDED;
+	entry->inherited_owner = CHAOS_PROCESS_EXITED;
 	if (ctl)
-		__sync_fetch_and_add(&ctl->n_ended, 1);
+		__sync_fetch_and_add(&ctl->n_exited, 1);
 }
 
-/* It runs for each thread that ends. signal->live is the number of threads that remain; the last
- * one to end is not always the leader. */
+/*
+ * Runs for each exiting thread. signal->live counts the remaining threads; the last one to exit is
+ * not always the leader.
+ */
 SEC("tp_btf/sched_process_exit")
 int owner_exit(__u64 *ctx)
 {
 	const struct task_struct *task = (const void *)ctx[0];
 	__u32 tgid = task->tgid;
 
-	struct chaos_process *row;
+	struct chaos_process *entry;
 
 	if (task->signal->live.counter)
 		return 0;
-	row = bpf_map_lookup_elem(&processes, &tgid);
-	if (!row)
+	entry = bpf_map_lookup_elem(&processes, &tgid);
+	if (!entry)
 		return 0;
-	if (row->owner)
-		process__end(row);
+	if (entry->owner)
+		process__mark_exited(entry);
 	else
 		bpf_map_delete_elem(&processes, &tgid);
 	return 0;
@@ -104,38 +106,39 @@ int owner_created(void *ctx)
 
 static __always_inline __u32 process__owner(__u32 tgid)
 {
-	struct chaos_process *row = bpf_map_lookup_elem(&processes, &tgid);
+	struct chaos_process *entry = bpf_map_lookup_elem(&processes, &tgid);
 
-	return row && row->inherited_owner != CHAOS_PROCESS_ENDED ? row->owner : CHAOS_OWNER_NONE;
+	return entry && entry->inherited_owner != CHAOS_PROCESS_EXITED ? entry->owner
+								       : CHAOS_OWNER_NONE;
 }
 
-/* The hooks may read at the same time. They must not see the process of one owner with the number
- * of another, so epoch is 0, that is invalid, while the rest changes. */
-static __always_inline void socket__give(struct chaos_socket *s, __u32 tgid, __u32 owner,
-					 __u32 epoch)
+/*
+ * The hooks may read concurrently and must not see the tgid of one owner with the number of
+ * another. epoch is therefore 0 (invalid) while the other fields change.
+ */
+static __always_inline void socket__set_owner(struct chaos_socket *s, __u32 tgid, __u32 owner,
+					      __u32 epoch)
 {
 	*(volatile __u32 *)&s->epoch = 0;
 	*(volatile __u32 *)&s->tgid = tgid;
 	*(volatile __u32 *)&s->owner = owner;
-	*(volatile __u64 *)&s->joined = 0;
+	*(volatile __u64 *)&s->cached_ident = 0;
 	*(volatile __u32 *)&s->epoch = epoch;
 }
 
 /*
- * A scan of all sockets has two steps. The reason is the verifier: a program may use the storage of
- * a socket that the kernel gives it, but since Linux 6.18 not that of a socket that it finds
- * through a file.
+ * Scanning all sockets takes two steps because of the verifier: a program may access the storage of
+ * a socket from its context, but since Linux 6.18 not that of a socket reached through a file.
  *
- * The first step finds the process of each socket. It sees all files of all processes, by ascending
- * pid. The socket belongs to the first process that has an owner; if none has, to the first
- * process.
+ * The first step finds the process of each socket. It visits all files of all processes in PID
+ * order. A socket is assigned to the first process that has an owner, or else to the first process.
  */
 SEC("iter/task_file")
 int owner_scan(struct bpf_iter__task_file *ctx)
 {
 	struct task_struct *task = ctx->task;
 	struct file *file = ctx->file;
-	struct chaos_holder new = {}, *had;
+	struct chaos_holder new = {}, *old;
 	struct socket *sock;
 	struct sock *sk;
 	__u16 family;
@@ -156,11 +159,11 @@ int owner_scan(struct bpf_iter__task_file *ctx)
 	new.inode = file->f_inode->i_ino;
 	new.tgid = task->tgid;
 	new.owner = process__owner(new.tgid);
-	had = bpf_map_lookup_elem(&holders, &at);
-	if (!had)
+	old = bpf_map_lookup_elem(&holders, &at);
+	if (!old)
 		bpf_map_update_elem(&holders, &at, &new, BPF_NOEXIST);
-	else if ((!had->owner && new.owner) || had->inode != new.inode)
-		*had = new;
+	else if ((!old->owner && new.owner) || old->inode != new.inode)
+		*old = new;
 	return 0;
 }
 
@@ -171,8 +174,8 @@ static __always_inline __u64 socket__inode(const void *sk)
 	return socket ? BPF_CORE_READ((struct socket_alloc *)socket, vfs_inode.i_ino) : 0;
 }
 
-/* The second step, in each network namespace: write the process into the storage of the socket. */
-static __always_inline int socket__tell(void *sk)
+/* The second step runs in each network namespace and writes the process to the socket's storage. */
+static __always_inline int socket__update(void *sk)
 {
 	struct chaos_socket new = {}, *s;
 	struct chaos_holder *holder;
@@ -193,24 +196,24 @@ static __always_inline int socket__tell(void *sk)
 	epoch = *(volatile __u32 *)&ctl->owners_epoch;
 	s = bpf_sk_storage_get(&sockets, sk, &new, BPF_SK_STORAGE_GET_F_CREATE);
 	/*
-	 * The owner is written even if the process is the same. When the row of the process is
-	 * gone, the last packets of the socket still need it.
+	 * The owner is written even if the process is unchanged, because the socket's last packets
+	 * still need it after the process's entry has been deleted.
 	 */
 	if (s && (s->tgid != holder->tgid || s->owner != holder->owner || s->epoch != epoch))
-		socket__give(s, holder->tgid, holder->owner, epoch);
+		socket__set_owner(s, holder->tgid, holder->owner, epoch);
 	return 0;
 }
 
 SEC("iter/tcp")
 int owner_tcp(struct bpf_iter__tcp *ctx)
 {
-	return socket__tell(ctx->sk_common);
+	return socket__update(ctx->sk_common);
 }
 
 SEC("iter/udp")
 int owner_udp(struct bpf_iter__udp *ctx)
 {
-	return socket__tell(ctx->udp_sk);
+	return socket__update(ctx->udp_sk);
 }
 
 char LICENSE[] SEC("license") = "Dual BSD/GPL";

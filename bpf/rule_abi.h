@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * rule_abi.h: what a rule says: which packets it applies to, and the parameters of each fault type.
- * This is a part of chaos_abi.h, which includes it.
+ * rule_abi.h: the definition of a rule: which packets it matches, and the parameters of each fault
+ * type. It is part of chaos_abi.h, which includes it.
  */
 #ifndef CHAOS_RULE_ABI_H
 #define CHAOS_RULE_ABI_H
@@ -15,36 +15,36 @@ struct chaos_port_range {
 
 enum chaos_match_flags {
 	/*
-	 * Also ARP, IPv6 neighbour discovery and reports of multicast groups (IGMP, MLD). The
-	 * kernel sends these by itself. Without this flag, no fault touches them.
+	 * Also match ARP, IPv6 neighbour discovery and multicast membership reports (IGMP, MLD),
+	 * which the kernel generates itself. Without this flag, no fault affects them.
 	 */
 	CHAOS_MATCH_NEIGHBOUR = 1 << 0,
 	CHAOS_MATCH_DSCP = 1 << 1,     /* only packets with this dscp */
 	CHAOS_MATCH_LENGTH = 1 << 2,   /* only IP packets of length_lo ... length_hi bytes */
 	CHAOS_MATCH_NOT_PORT = 1 << 3, /* neither port may be in port[] */
 	CHAOS_MATCH_PORTLESS =
-		1 << 4, /* also packets without ports, though there are lists of ports */
-	CHAOS_MATCH_ESTABLISHED = 1 << 5, /* only connections that are in the map `existing` */
-	CHAOS_MATCH_DNS = 1 << 6,	  /* only DNS queries whose name fits chaos_rule.text */
-	/* Only what follows an HTTP request that fits chaos_rule.http, until the next one. */
+		1 << 4, /* also packets without ports, even if port lists are given */
+	CHAOS_MATCH_ESTABLISHED = 1 << 5, /* only connections in the established map */
+	CHAOS_MATCH_DNS = 1 << 6,	  /* only DNS queries whose name matches chaos_rule.text */
+	/* Only packets from an HTTP request that matches chaos_rule.http up to the next request. */
 	CHAOS_MATCH_HTTP = 1 << 7,
 };
 
-/* FIN, PSH, CWR. When a GSO packet is cut, only its first or its last packet has these flags. */
+/* FIN, PSH and CWR. GSO sets these flags only on the first or the last segment. */
 #define CHAOS_TCP_UNREPLICATED 0x89
 
 /*
- * The packets of the pair that a rule applies to. An empty list of ports matches all packets. Any
- * other list matches no packet without ports: later fragments, ICMP.
+ * Selects which of a pair's packets a rule applies to. An empty port list matches all packets. A
+ * non-empty one does not match packets without ports, such as non-first fragments and ICMP.
  *
- * @share is the part of all connections that the rule applies to (2^32 = 1; 0: all). A hash of
- * addresses, ports and @conn_seed chooses them. It is the same for each packet, in both
- * directions.
+ * @ratio is the fraction of connections that the rule applies to (2^32 = 1; 0: all). They are
+ * selected by a hash of the addresses, the ports and @conn_seed, which is the same for all packets
+ * in both directions.
  */
 struct chaos_match {
 	__u8 proto;	/* IPPROTO_*, 0 = any */
 	__u8 flags;	/* enum chaos_match_flags */
-	__u8 tcp_mask;	/* TCP flag bits to look at; 0 = any, else only TCP matches */
+	__u8 tcp_mask;	/* TCP flags to compare; 0 = any, otherwise only TCP matches */
 	__u8 tcp_flags; /* their values */
 	__u8 n_sport;
 	__u8 n_dport;
@@ -56,22 +56,22 @@ struct chaos_match {
 	__u16 length_lo; /* inclusive, IP header included */
 	__u16 length_hi;
 	/*
-	 * nth: only every nth packet matches (0: all). first: of these, only the first ones match,
-	 * up to this number (0: all). Both count from 0 in each window, for each edge, and count
-	 * only packets that match everything else.
+	 * Only every nth packet matches, and of those only the first @first (0: no limit). Both
+	 * counts are per edge, restart in each window, and include only packets that match all
+	 * other conditions.
 	 */
 	__u32 nth;
 	__u32 first;
 	__u32 ratio;
 	__u32 conn_seed;
-	/* 1: applies to no packet, only reads HTTP requests for the other direction. */
-	__u32 watches;
+	/* 1: matches no packet, and only parses HTTP requests for the reverse direction's rule. */
+	__u32 observe_only;
 	/* Only packets after the connection has sent this many bytes in their direction; 0: all. */
 	__u64 after;
 };
 _Static_assert(sizeof(struct chaos_match) == 136, "ABI");
 
-/* A value with a ramp: it goes from one number to the other over the time of the rule's ramp. */
+/* A parameter that ramps linearly between two values over the rule's ramp time. */
 struct chaos_param {
 	__u64 from;
 	__u64 to;
@@ -90,15 +90,15 @@ _Static_assert(sizeof(struct chaos_probability) == 24, "ABI");
 enum { CHAOS_LOSS_STATES = 4 };
 
 /*
- * n_states 0: the probability alone decides. Otherwise, a Markov chain does: for each packet the
- * chain takes a step, then the packet is lost with the probability of the new state. move[s] has
- * cumulative probabilities: from state s, a 32-bit draw leads to the first state j for which it is
- * below move[s][j], or to the last state.
+ * If n_states is 0, only the probability applies. Otherwise loss follows a Markov model: each
+ * packet causes one transition and is then lost with the probability of the new state. move[s]
+ * contains cumulative probabilities: from state s, a 32-bit random number selects the first state j
+ * for which it is below move[s][j], or else the last state.
  */
 struct chaos_loss {
 	struct chaos_probability probability;
 	__u32 n_states;
-	__u32 every; /* one packet in this many of the edge is lost; 0: not used */
+	__u32 every; /* every nth packet of the edge is lost; 0: unused */
 	__u32 first; /* this many packets are lost at the start of each window; 0: not used */
 	__u32 pad;
 	struct chaos_param move[CHAOS_LOSS_STATES][CHAOS_LOSS_STATES - 1];
@@ -107,10 +107,9 @@ struct chaos_loss {
 _Static_assert(sizeof(struct chaos_loss) == 296, "ABI");
 
 /*
- * tables[] holds distributions, one after the other; these are the indices of their first entries.
- * The tables of the user begin at CHAOS_TABLES_OWN. Values are as in netem's .dist files: signed,
- * in 1/8192 of the jitter. PHI is the distribution function of the normal distribution, 2^32 = 1,
- * from -4 to 4 standard deviations.
+ * Offsets of the distributions that are stored consecutively in tables[]. User-supplied tables
+ * start at CHAOS_TABLES_USER. Values are as in netem's .dist files: signed, in units of 1/8192 of
+ * the jitter. PHI is the normal CDF (2^32 = 1) from -4 to 4 standard deviations.
  */
 enum {
 	CHAOS_TABLE_LEN = 4096,
@@ -118,7 +117,7 @@ enum {
 	CHAOS_TABLE_PHI = CHAOS_TABLE_LEN,
 	CHAOS_TABLE_PARETO = 2 * CHAOS_TABLE_LEN,
 	CHAOS_TABLE_PARETONORMAL = 3 * CHAOS_TABLE_LEN,
-	CHAOS_TABLES_OWN = 4 * CHAOS_TABLE_LEN,
+	CHAOS_TABLES_USER = 4 * CHAOS_TABLE_LEN,
 	CHAOS_TABLE_UNIT = 8192,
 };
 
@@ -129,12 +128,12 @@ struct chaos_delay {
 	__u32 table_len;	      /* 0: uniform */
 	__u32 correlation;	      /* of the jitter (Gaussian copula), 2^16 = 1 */
 	__u32 innovation;	      /* sqrt(1 - correlation^2), 2^16 = 1 */
-	__u32 in_order;		      /* 1: packets leave in the order in which they came */
+	__u32 in_order;		      /* 1: jitter does not reorder packets */
 	__u32 pad;
 };
 _Static_assert(sizeof(struct chaos_delay) == 56, "ABI");
 
-/* Packets overtake those that a delay in the same rule holds. */
+/* Reordered packets skip the delay of the same rule. */
 struct chaos_reorder {
 	struct chaos_probability probability;
 	__u32 gap; /* at most every gap-th packet overtakes */
@@ -144,9 +143,9 @@ _Static_assert(sizeof(struct chaos_reorder) == 32, "ABI");
 
 struct chaos_rate {
 	struct chaos_param bytes_per_s; /* at least 1 */
-	__u64 burst_bytes;		/* bytes that pass at once after a pause */
+	__u64 burst_bytes;		/* bytes that pass at once after an idle period */
 	__u64 queue_bytes;		/* length of the queue; 0: queue_ns limits it */
-	__u64 queue_ns;			/* the longest wait in the queue; 0: no limit */
+	__u64 queue_ns;			/* maximum queueing delay; 0: no limit */
 };
 _Static_assert(sizeof(struct chaos_rate) == 40, "ABI");
 
@@ -158,7 +157,7 @@ enum chaos_reset_to {
 struct chaos_reset {
 	struct chaos_probability probability;
 	__u32 to;	     /* enum chaos_reset_to */
-	__u32 by_connection; /* 1: drawn once for each connection, as chaos_match.share */
+	__u32 by_connection; /* 1: drawn once per connection, like chaos_match.ratio */
 };
 _Static_assert(sizeof(struct chaos_reset) == 32, "ABI");
 
@@ -188,7 +187,7 @@ enum { CHAOS_PATTERN_MAX = 256 }; /* a power of two: it is used as a mask */
 
 /* A pattern with at most one `*`. */
 struct chaos_pattern {
-	__u8 text[CHAOS_PATTERN_MAX]; /* what is before the `*`, then what is after it */
+	__u8 text[CHAOS_PATTERN_MAX]; /* the prefix before the `*`, followed by the suffix */
 	__u16 n_head;
 	__u16 n_tail;
 	__u32 whole; /* 1: there is no `*` */
@@ -202,16 +201,16 @@ struct chaos_http {
 	/* "\nname:value" in lower case. If the value must end there, "\r" follows. */
 	__u8 header[CHAOS_HEADER_MAX];
 	__u32 n_header;	  /* 0: any */
-	__u32 n_name;	  /* length up to the colon, included; blanks after it are ignored */
+	__u32 n_name;	  /* length including the colon; spaces after it are ignored */
 	__u32 any_method; /* 1: text is the path alone */
-	__u32 ratio;	  /* of the requests, 2^32 = 1; 0: all */
+	__u32 ratio;	  /* fraction of the requests, 2^32 = 1; 0: all */
 };
 _Static_assert(sizeof(struct chaos_http) == 144, "ABI");
 
 enum chaos_dns_answer {
-	CHAOS_DNS_NONE, /* the query goes on */
+	CHAOS_DNS_NONE, /* the query is passed on */
 	CHAOS_DNS_TIMEOUT,
-	CHAOS_DNS_CODE, /* an error, with this code */
+	CHAOS_DNS_CODE, /* an error response with this code */
 	CHAOS_DNS_ADDR, /* addr for one family, and no address for the other */
 };
 
@@ -223,14 +222,14 @@ struct chaos_dns {
 _Static_assert(sizeof(struct chaos_dns) == 24, "ABI");
 
 /*
- * The fault begins after this many @packets that match. The hook itself writes the start into
- * windows[], so the fault applies from the next packet on. User space makes the window longer when
- * it notices this.
+ * The fault starts after @packets matching packets. The hook itself writes the start into
+ * windows[], so the fault applies from the next packet on. User space extends the window when it
+ * notices the start.
  */
 struct chaos_trigger {
 	struct chaos_match match;
 	__u64 from_ns;	/* run time from which packets count */
-	__u64 until_ns; /* run time before which the last packet must come */
+	__u64 until_ns; /* run time before which the last packet must arrive */
 	__u64 wait_ns;	/* from the last packet to the start of the fault */
 	__u64 for_ns;
 	__u32 packets; /* 0: the rule has no trigger */
@@ -238,12 +237,15 @@ struct chaos_trigger {
 };
 _Static_assert(sizeof(struct chaos_trigger) == 176, "ABI");
 
-/* One fault, for some ports. Each of its types has its parameters in the member of its name. */
+/*
+ * One fault, restricted to some ports. Each fault type has its parameters in the member of that
+ * name.
+ */
 struct chaos_rule {
 	/* Number of the fault in the experiment: index of windows[], part of the key of edges. */
 	__u32 fault;
 	__u32 types; /* CHAOS_BIT_* of its faults */
-	__u64 seed;  /* of its random draws (lib/algo/rng.h) */
+	__u64 seed;  /* for its random numbers (lib/algo/rng.h) */
 	struct chaos_match match;
 	struct chaos_pattern text;
 	struct chaos_http http;

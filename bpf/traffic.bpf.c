@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause)
 /*
- * traffic.bpf.c: what only the kernel's own TCP knows: retransmissions, connections that open and
- * close, and the reasons for drops and resets. Counts go to the same series as those of the hooks,
- * reasons to maps of their own. A socket in a namespace without hooks costs one look-up.
+ * traffic.bpf.c: tracepoints for what only the kernel's TCP stack knows: retransmissions,
+ * connections opening and closing, and drop and reset reasons. Counts go to the same series as
+ * those of the hooks; reasons go to separate maps. A socket in a namespace without hooks costs one
+ * lookup.
  */
 #include "vmlinux.h"
 
@@ -28,21 +29,21 @@ enum tcp_state {
 };
 
 /* The two ends of a socket's connection. */
-struct ends {
+struct conn_ends {
 	struct chaos_addr local, remote;
 	struct chaos_ident local_ident, remote_ident;
 	__u16 local_port, remote_port;
 	bool server; /* the local end is the server */
-	bool remote_here;
+	bool remote_has_hook;
 };
 
-/* Run time; 0: not armed. */
+/* Returns the run time, or 0 if the run is not armed. */
 static __always_inline __u64 now__run(void)
 {
 	struct chaos_control *ctl = control__get();
 	__u64 t0_ns = ctl ? *(volatile __u64 *)&ctl->t0_ns : 0, now_ns = bpf_ktime_get_ns();
 
-	return t0_ns && run__has_begun(now_ns, t0_ns) ? now_ns - t0_ns : 0;
+	return t0_ns && run__has_started(now_ns, t0_ns) ? now_ns - t0_ns : 0;
 }
 
 static __always_inline struct chaos_netns *netns__of(const struct net *net)
@@ -52,7 +53,7 @@ static __always_inline struct chaos_netns *netns__of(const struct net *net)
 	return bpf_map_lookup_elem(&netns_endpoints, &inum);
 }
 
-static __always_inline bool ends__addresses(const struct sock_common *sk, struct ends *e)
+static __always_inline bool ends__addresses(const struct sock_common *sk, struct conn_ends *e)
 {
 	__u32 i;
 
@@ -70,7 +71,7 @@ static __always_inline bool ends__addresses(const struct sock_common *sk, struct
 	return true;
 }
 
-static __always_inline __u32 ends__series(const struct ends *e)
+static __always_inline __u32 ends__series(const struct conn_ends *e)
 {
 	struct chaos_conn_key key = {
 		.client = e->server ? e->remote : e->local,
@@ -81,7 +82,7 @@ static __always_inline __u32 ends__series(const struct ends *e)
 	struct chaos_conn *conn = bpf_map_lookup_elem(&conns, &key);
 	struct chaos_series s = {.port = key.server_port, .proto = IPPROTO_TCP};
 
-	/* A hook that has seen the SYN also knew the owners of the sockets. */
+	/* Prefer the series of the hook that saw the SYN, which also knew the sockets' owners. */
 	if (conn)
 		return conn->series;
 	s.client = e->server ? e->remote_ident.endpoint : e->local_ident.endpoint;
@@ -89,17 +90,17 @@ static __always_inline __u32 ends__series(const struct ends *e)
 	return series__find(&s);
 }
 
-/* The bin to count in; NULL if no hook has seen a packet of the connection, as on lo. */
-static __always_inline struct chaos_bin *ends__bin(const struct ends *e, __u64 run_ns)
+/* Returns the current bin, or NULL if no hook has seen the connection, as on lo. */
+static __always_inline struct chaos_bin *ends__bin(const struct conn_ends *e, __u64 run_ns)
 {
 	__u32 series = ends__series(e);
 
-	return series == CHAOS_SERIES_REST ? NULL : bin__get(series, run_ns);
+	return series == CHAOS_SERIES_OVERFLOW ? NULL : bin__get(series, run_ns);
 }
 
-/* False: not an IP socket. */
+/* Returns false if @sk is not an IP socket. */
 static __always_inline bool ends__of(const struct sock_common *sk, const struct chaos_netns *ns,
-				     __u16 local_port, struct ends *e)
+				     __u16 local_port, struct conn_ends *e)
 {
 	__u32 endpoint = ns->endpoint;
 
@@ -110,9 +111,9 @@ static __always_inline bool ends__of(const struct sock_common *sk, const struct 
 	e->server = !ports__to_server(IPPROTO_TCP, e->local_port, e->remote_port);
 	e->local_ident = ident__lookup(&e->local);
 	e->remote_ident = ident__lookup(&e->remote);
-	e->remote_here = e->remote_ident.endpoint & CHAOS_ENDPOINT_HERE;
-	e->local_ident.endpoint &= ~CHAOS_ENDPOINT_HERE;
-	e->remote_ident.endpoint &= ~CHAOS_ENDPOINT_HERE;
+	e->remote_has_hook = e->remote_ident.endpoint & CHAOS_ENDPOINT_LOCAL;
+	e->local_ident.endpoint &= ~CHAOS_ENDPOINT_LOCAL;
+	e->remote_ident.endpoint &= ~CHAOS_ENDPOINT_LOCAL;
 	if (endpoint != CHAOS_ENDPOINT_OTHER)
 		e->local_ident.endpoint = endpoint;
 	return true;
@@ -134,7 +135,7 @@ int traffic_state(__u64 *ctx)
 	const struct sock *sk = (const void *)ctx[0];
 	int from = ctx[1], to = ctx[2];
 	struct chaos_netns *ns = netns__of(sk->__sk_common.skc_net.net);
-	struct ends e = {};
+	struct conn_ends e = {};
 	struct chaos_bin *bin;
 	__u64 run_ns;
 	bool opened;
@@ -148,10 +149,10 @@ int traffic_state(__u64 *ctx)
 	run_ns = now__run();
 	if (!run_ns || !ends__of(&sk->__sk_common, ns, sock__port(sk), &e))
 		return 0;
-	/* Both ends may be here: count at the server, or at the client if the server is not. */
+	/* Both ends may be local. Count at the server, or at the client if the server is remote. */
 	if (opened)
 		e.server = from == STATE_SYN_RECV;
-	if (!e.server && e.remote_here)
+	if (!e.server && e.remote_has_hook)
 		return 0;
 	bin = ends__bin(&e, run_ns);
 	if (!bin)
@@ -163,7 +164,7 @@ int traffic_state(__u64 *ctx)
 	return 0;
 }
 
-static __always_inline void retransmit__count(const struct ends *e, __u32 segs, __u64 run_ns)
+static __always_inline void retransmit__count(const struct conn_ends *e, __u32 segs, __u64 run_ns)
 {
 	struct chaos_bin *bin = ends__bin(e, run_ns);
 
@@ -182,7 +183,7 @@ int traffic_retransmit(__u64 *ctx)
 	const struct sk_buff *skb = (const void *)ctx[1];
 	struct chaos_netns *ns = netns__of(sk->__sk_common.skc_net.net);
 	const struct tcp_skb_cb *cb;
-	struct ends e = {};
+	struct conn_ends e = {};
 	__u16 segs = 0;
 	__u64 run_ns;
 
@@ -203,7 +204,7 @@ int traffic_synack(__u64 *ctx)
 	const struct sock *sk = (const void *)ctx[0];
 	const struct request_sock *req = (const void *)ctx[1];
 	struct chaos_netns *ns = netns__of(sk->__sk_common.skc_net.net);
-	struct ends e = {};
+	struct conn_ends e = {};
 	__u64 run_ns;
 
 	if (!ns)
@@ -225,10 +226,7 @@ static __always_inline struct chaos_netns *netns__of_either(const struct sk_buff
 
 	if (skb) {
 		dev = skb->dev;
-		/*
-		 * It may be another member of the union: then there is no such namespace in the
-		 * map.
-		 */
+		/* dev shares a union with other data. A bogus pointer simply misses in the map. */
 		if (dev)
 			ns = netns__of(dev->nd_net.net);
 	}
@@ -244,7 +242,7 @@ static __always_inline void reason__count(void *map, const struct chaos_netns *n
 
 	if (!ns || !now__run())
 		return;
-	key.endpoint = ns->shown;
+	key.endpoint = ns->report_endpoint;
 	n = bpf_map_lookup_elem(map, &key);
 	if (!n) {
 		if (!bpf_map_update_elem(map, &key, &one, BPF_NOEXIST))
@@ -255,7 +253,7 @@ static __always_inline void reason__count(void *map, const struct chaos_netns *n
 		record__add(*n, 1);
 }
 
-/* The reason is there since Linux 5.17. */
+/* The reason argument exists since Linux 5.17. */
 SEC("tp_btf/kfree_skb")
 int traffic_drop(__u64 *ctx)
 {
@@ -265,7 +263,7 @@ int traffic_drop(__u64 *ctx)
 	return 0;
 }
 
-/* Since Linux 6.10. sk is NULL if no socket wanted the packet, skb if there was none. */
+/* Since Linux 6.10. sk is NULL if no socket matched, skb if no packet caused the reset. */
 SEC("tp_btf/tcp_send_reset")
 int traffic_reset(__u64 *ctx)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* all.h: the packet faults. chaos_faults.h has their list and their order. */
+/* all.h: dispatches to the packet faults, in the order of the list in chaos_faults.h. */
 #ifndef FAULTS_ALL_H
 #define FAULTS_ALL_H
 
@@ -18,8 +18,8 @@
 #include "ttl.h"
 
 /*
- * Apply the faults of a rule, in the order of the list. True: the packet is dropped, and no later
- * fault sees it. @types: a constant, the only fault types that can occur here.
+ * Applies the faults of a rule in list order. Returns true as soon as one drops the packet. @types
+ * is a compile-time mask of the fault types that can occur here.
  */
 static __always_inline bool faults__decide(struct fault_ctx *f, const __u32 types)
 {
@@ -31,7 +31,7 @@ static __always_inline bool faults__decide(struct fault_ctx *f, const __u32 type
 	return false;
 }
 
-/* Change a packet that is not dropped. Each fault that changes packets has its lines here. */
+/* Modifies a packet that is not dropped. Each fault that modifies packets is called from here. */
 static __always_inline void faults__change(struct __sk_buff *skb, const struct scratch *p)
 {
 	if (p->out.types & CHAOS_BIT_CORRUPT)
@@ -42,22 +42,24 @@ static __always_inline void faults__change(struct __sk_buff *skb, const struct s
 		ttl__change(skb, &p->pkt, p->out.value[CHAOS_FAULT_TTL]);
 }
 
-/* The verdict for a dropped packet, which may become an answer. @tag: its tc_index. */
-static __always_inline int faults__answer(struct __sk_buff *skb, struct scratch *p, __u32 tag)
+/*
+ * Returns the verdict for a dropped packet, which may be turned into a reply. @tag is its tc_index.
+ */
+static __always_inline int faults__reply(struct __sk_buff *skb, struct scratch *p, __u32 tag)
 {
 	struct icmp_error e = {};
 
 	if (p->out.types & CHAOS_BIT_RESET)
-		return reset__answer(skb, p, tag);
+		return reset__reply(skb, p, tag);
 	if (p->out.types & CHAOS_BIT_DNS)
-		return dns__answer(skb, tag);
+		return dns__reply(skb, tag);
 	if (p->out.types & CHAOS_BIT_REJECT)
 		reject__error(p, &e);
 	else if (p->out.types & CHAOS_BIT_MTU)
 		mtu__error(p, &e);
 	else
 		return verdict__drop(CHAOS_EGRESS);
-	return icmp_error__make(skb, p, &e) ? verdict__drop(CHAOS_EGRESS) : answer__send(skb, tag);
+	return icmp_error__build(skb, p, &e) ? verdict__drop(CHAOS_EGRESS) : reply__send(skb, tag);
 }
 
 #endif

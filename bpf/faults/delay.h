@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * delay.h: the packet arrives later: by a latency and a jitter, which has a distribution.
+ * delay.h: delays the packet by a latency plus a jitter from a given distribution.
  *
- * A table holds the quantiles of the distribution, as in netem's .dist files, so a uniform draw
- * picks an entry. For a correlated jitter, a Gaussian copula correlates these draws: the normal
- * distribution function turns a normal AR(1) process into uniform numbers. So the jitter always has
- * the distribution that the user asked for. (netem mixes uniform draws: neither its distribution
- * nor its correlation is the one asked for.)
+ * A table contains the quantiles of the distribution, as in netem's .dist files, so a uniform
+ * random number selects an entry. For correlated jitter, a Gaussian copula correlates these
+ * numbers: the normal CDF maps a normal AR(1) process to uniform values. The jitter therefore
+ * always has the requested distribution. (netem mixes uniform values, which gives neither the
+ * requested distribution nor the requested correlation.)
  */
 #ifndef FAULT_DELAY_H
 #define FAULT_DELAY_H
@@ -25,11 +25,11 @@ static __always_inline __s32 table__at(__u32 i)
 	return v ? *v : 0;
 }
 
-/* A uniform number, 2^32 = 1, correlated with that of the packet before. */
+/* Returns a uniform number (2^32 = 1) that is correlated with that of the previous packet. */
 static __always_inline __u32 delay__uniform(struct fault_ctx *f, const struct chaos_delay *d)
 {
 	__u32 u = fault__draw(f, CHAOS_BIT_DELAY) >> 32;
-	struct link_state *s = f->state;
+	struct rule_state *s = f->state;
 	__s64 z, innovation;
 
 	if (!d->correlation)
@@ -38,9 +38,9 @@ static __always_inline __u32 delay__uniform(struct fault_ctx *f, const struct ch
 	bpf_spin_lock(&s->lock);
 	/* For the first packet, there is no earlier value. */
 	z = innovation;
-	if (s->known & CHAOS_BIT_DELAY)
+	if (s->drawn & CHAOS_BIT_DELAY)
 		z = ((__s64)s->z * d->correlation + innovation * d->innovation + (1 << 15)) >> 16;
-	s->known |= CHAOS_BIT_DELAY;
+	s->drawn |= CHAOS_BIT_DELAY;
 	if (z > Z_MAX)
 		z = Z_MAX;
 	if (z < -Z_MAX)
@@ -75,10 +75,10 @@ _Static_assert(CHAOS_TABLE_UNIT == 1 << 13, "the shift of delay__draw()");
 static __always_inline bool delay__decide(struct fault_ctx *f)
 {
 	const struct chaos_delay *d = &f->rule->delay;
-	struct link_state *s = f->state;
+	struct rule_state *s = f->state;
 	__u64 due_ns;
 
-	if (f->overtook)
+	if (f->reordered)
 		return false;
 	due_ns = f->out->due_ns + delay__draw(f, d);
 	if (d->in_order) {

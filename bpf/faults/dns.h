@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * dns.h: chaos answers a DNS query itself, or drops it. CHAOS_MATCH_DNS chooses the queries
- * (lib/content.h).
+ * dns.h: forges the response to a DNS query, or drops the query. CHAOS_MATCH_DNS selects the
+ * queries (lib/content.h).
  *
- * Over TCP, the server's end of the connection is reset. The client's end is closed after the
- * answer.
+ * Over TCP, the server's end of the connection is reset, and the client's end is closed after the
+ * response.
  */
 #ifndef FAULT_DNS_H
 #define FAULT_DNS_H
@@ -19,11 +19,11 @@ enum {
 	DNS_TYPE_OPT = 41,
 	DNS_CLASS_IN = 1,
 	DNS_RD = 0x01,	   /* first byte of the flags: recursion is desired */
-	DNS_ANSWER = 0x80, /* first byte */
+	DNS_ANSWER = 0x80, /* first byte: the QR bit */
 	DNS_RA = 0x80,	   /* second byte: recursion is available */
 	DNS_CD = 0x10,	   /* second byte: checking is disabled */
 	DNS_OPT_LEN = 11,  /* without options */
-	DNS_RR_LEN = 12,   /* of a record before its data; its name is a pointer */
+	DNS_RR_LEN = 12,   /* of a record before its RDATA; its name is a compression pointer */
 	DNS_MORE_LEN = DNS_RR_LEN + 16 + DNS_OPT_LEN,
 };
 
@@ -43,7 +43,7 @@ static __always_inline bool dns__decide(struct fault_ctx *f)
 	return true;
 }
 
-/* Write a record with the address if the query asks for its family. Returns its length or 0. */
+/* Writes an A or AAAA record if the query is for the address's family. Returns its length, or 0. */
 static __always_inline __u32 dns__record(__u8 *to, const struct chaos_dns *d, __u16 type)
 {
 	const bool v4 = !d->addr.w[0] && !d->addr.w[1] && d->addr.w[2] == bpf_htonl(0xffff);
@@ -54,7 +54,7 @@ static __always_inline __u32 dns__record(__u8 *to, const struct chaos_dns *d, __
 	to[1] = DNS_HEADER_LEN;
 	to[3] = (__u8)type;
 	to[5] = DNS_CLASS_IN;
-	/* Bytes 6 to 9, the TTL, stay 0: nobody shall cache the answer. */
+	/* The TTL in bytes 6 to 9 stays 0, so that the response is not cached. */
 	to[11] = v4 ? 4 : 16;
 	__builtin_memcpy(to + DNS_RR_LEN, v4 ? &d->addr.w[3] : &d->addr.w[0], 4);
 	if (v4)
@@ -64,7 +64,7 @@ static __always_inline __u32 dns__record(__u8 *to, const struct chaos_dns *d, __
 }
 
 /*
- * If the query has an OPT record, the answer must have one too (RFC 6891 6.1.1). It is written
+ * If the query has an OPT record, the response must have one too (RFC 6891 6.1.1). It is written
  * without options such as cookies. Returns its length, or 0.
  */
 static __always_inline __u32 dns__opt(struct __sk_buff *skb, __u32 at, __u8 *to)
@@ -81,10 +81,10 @@ static __always_inline __u32 dns__opt(struct __sk_buff *skb, __u32 at, __u8 *to)
 }
 
 /*
- * Write the answer to the query at offset @from of the frame into the reply of scratch[copy], from
- * offset @to on. Returns where the answer ends; 0: there is no room.
+ * Writes the response to the query at frame offset @from into the reply buffer of scratch[copy], at
+ * offset @to. Returns the end of the response, or 0 if it does not fit.
  */
-__checked_once int dns__message(struct __sk_buff *skb, __u32 copy, __u32 to, __u32 from)
+__global_func int dns__message(struct __sk_buff *skb, __u32 copy, __u32 to, __u32 from)
 {
 	struct scratch *p = scratch__get(copy & 1);
 	const struct chaos_rule *rule;
@@ -137,20 +137,20 @@ __checked_once int dns__message(struct __sk_buff *skb, __u32 copy, __u32 to, __u
 static __always_inline int dns__send(struct __sk_buff *skb, struct scratch *p, __u32 len, __u32 tag)
 {
 	const struct packet *pkt = &p->pkt;
-	__u32 l3 = packet__link_len(pkt) + pkt->l3, ip_len = answer__ip_len(pkt);
+	__u32 l3 = packet__link_len(pkt) + pkt->l3, ip_len = reply__ip_len(pkt);
 	__u64 last = (__u64)len - 1;
 
 	if (bpf_skb_change_tail(skb, l3 + ip_len + len, 0) ||
-	    answer__ip(skb, pkt, l3, true, pkt->proto, len))
+	    reply__write_ip(skb, pkt, l3, true, pkt->proto, len))
 		return verdict__drop(CHAOS_EGRESS);
 	barrier_var(last);
 	if (last >= REPLY_MAX ||
 	    bpf_skb_store_bytes(skb, l3 + ip_len, p->reply, (__u32)last + 1,
 				BPF_F_RECOMPUTE_CSUM) ||
-	    answer__swap_macs(skb))
+	    reply__swap_macs(skb))
 		return verdict__drop(CHAOS_EGRESS);
 	bpf_csum_level(skb, BPF_CSUM_LEVEL_RESET);
-	return answer__send(skb, tag);
+	return reply__send(skb, tag);
 }
 
 static __always_inline __u16 dns__checksum(struct scratch *p, __u32 len)
@@ -162,8 +162,8 @@ static __always_inline __u16 dns__checksum(struct scratch *p, __u32 len)
 }
 
 /*
- * Answer the queries in a TCP segment. Returns the length of the reply, or 0. The C library sends
- * the queries for A and AAAA in one segment; both then have the same length.
+ * Responds to the queries in a TCP segment. Returns the length of the reply, or 0. The C library
+ * sends the A and AAAA queries in one segment, and both then have the same length.
  */
 static __always_inline __u32 dns__messages(struct __sk_buff *skb, const struct packet *pkt,
 					   __u32 copy, __u32 from)
@@ -178,13 +178,13 @@ static __always_inline __u32 dns__messages(struct __sk_buff *skb, const struct p
 	return dns__message(skb, copy, len, from + payload / 2) ?: len;
 }
 
-/* Reset the server's end of the connection. The client's end gets the answer, and is closed. */
+/* Resets the server's end of the connection, and prepares a response with FIN for the client. */
 static __always_inline int dns__tcp(struct __sk_buff *skb, struct scratch *p, __u32 tag)
 {
 	struct tcphdr *th = (void *)p->reply, seg;
 
 	if (bpf_skb_load_bytes(skb, packet__link_len(&p->pkt) + p->pkt.l4, &seg, sizeof(seg)) ||
-	    reset__shorten(skb, &p->pkt) || reset__make(skb, &p->pkt, &seg, false))
+	    reset__shorten(skb, &p->pkt) || reset__build(skb, &p->pkt, &seg, false))
 		return -1;
 	skb->tc_index = tag | CHAOS_LINE_RELEASED;
 	bpf_clone_redirect(skb, skb->ifindex, 0);
@@ -201,7 +201,7 @@ static __always_inline int dns__tcp(struct __sk_buff *skb, struct scratch *p, __
 }
 
 /* @tag: the packet's tc_index. */
-__checked_once int dns__answer(struct __sk_buff *skb, __u32 tag)
+__global_func int dns__reply(struct __sk_buff *skb, __u32 tag)
 {
 	const __u32 copy = tag & CHAOS_LINE_COPY ? 1 : 0;
 	struct scratch *p = scratch__get(copy);

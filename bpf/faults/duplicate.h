@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* duplicate.h: the packet arrives twice. The copy meets the rules as a packet of its own. */
+/* duplicate.h: duplicates the packet. The rules are applied to the copy separately. */
 #ifndef FAULT_DUPLICATE_H
 #define FAULT_DUPLICATE_H
 

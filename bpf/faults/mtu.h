@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* mtu.h: IP packets that are too long are dropped, with an ICMP error to the sender or without. */
+/* mtu.h: drops IP packets that exceed an MTU, optionally with an ICMP error to the sender. */
 #ifndef FAULT_MTU_H
 #define FAULT_MTU_H
 

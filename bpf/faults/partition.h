@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* partition.h: all packets are dropped, mostly by the hook itself (rule__at_hook()). */
+/* partition.h: drops all packets. Usually the hook does this directly (rule__at_hook()). */
 #ifndef FAULT_PARTITION_H
 #define FAULT_PARTITION_H
 

@@ -22,13 +22,13 @@ static __always_inline bool rate__decide(struct fault_ctx *f)
 {
 	const struct chaos_rate *r = &f->rule->rate;
 	__u64 at = f->out->due_ns, speed = fault__value(f, &r->bytes_per_s);
-	struct link_state *s = f->state;
+	struct rule_state *s = f->state;
 	__u64 send_ns, burst_ns, limit_ns, free_ns, earliest;
 	bool full = false;
 
 	if (!speed)
 		speed = 1;
-	send_ns = rate__time(f->flow->bytes, speed);
+	send_ns = rate__time(f->meta->bytes, speed);
 	burst_ns = r->burst_bytes ? rate__time(r->burst_bytes, speed) : 0;
 	limit_ns = r->queue_bytes ? rate__time(r->queue_bytes, speed) : r->queue_ns;
 	earliest = at > burst_ns ? at - burst_ns : 0;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* reject.h: the packet is dropped, and its sender is told that the destination is unreachable. */
+/* reject.h: drops the packet and sends an ICMP destination unreachable to its sender. */
 #ifndef FAULT_REJECT_H
 #define FAULT_REJECT_H
 

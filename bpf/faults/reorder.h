@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* reorder.h: some packets overtake others: a delay in the same rule does not hold them. */
+/* reorder.h: lets some packets skip the delay of the same rule, so that they overtake others. */
 #ifndef FAULT_REORDER_H
 #define FAULT_REORDER_H
 
@@ -10,13 +10,13 @@ static __always_inline bool reorder__decide(struct fault_ctx *f)
 {
 	const struct chaos_reorder *r = &f->rule->reorder;
 	bool happens = fault__happens(f, &r->probability, CHAOS_BIT_REORDER);
-	struct link_state *s = f->state;
+	struct rule_state *s = f->state;
 
 	bpf_spin_lock(&s->lock);
-	f->overtook = happens && s->delayed + 1 >= r->gap;
-	s->delayed = f->overtook ? 0 : s->delayed + 1;
+	f->reordered = happens && s->delayed + 1 >= r->gap;
+	s->delayed = f->reordered ? 0 : s->delayed + 1;
 	bpf_spin_unlock(&s->lock);
-	if (f->overtook)
+	if (f->reordered)
 		fault__hit(f, &f->counts->reordered);
 	return false;
 }

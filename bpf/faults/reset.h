@@ -3,7 +3,7 @@
 #ifndef FAULT_RESET_H
 #define FAULT_RESET_H
 
-#include "../lib/answer.h"
+#include "../lib/reply.h"
 #include "../lib/match.h"
 #include "fault.h"
 
@@ -11,7 +11,7 @@ enum { TCP_HEADER_LEN = 20 };
 
 static __always_inline bool reset__happens(struct fault_ctx *f, const struct chaos_reset *r)
 {
-	/* Another seed than for match.share: otherwise both would choose the same connections. */
+	/* The seed differs from that of match.ratio, or both would select the same connections. */
 	if (r->by_connection)
 		return connection__draw(f->pkt, f->rule->match.conn_seed + 1ULL) <
 		       fault__value(f, &r->probability.p);
@@ -25,7 +25,10 @@ static __always_inline bool reset__decide(struct fault_ctx *f)
 	if (!(f->pkt->flags & PACKET_TCP_FLAGS))
 		return false;
 	if (f->pkt->tcp_flags & TCP_FLAG_RST) {
-		/* User space ends the connections that exist. This RST tells the other end. */
+		/*
+		 * User space aborts established connections. This RST notifies the peer and must
+		 * pass.
+		 */
 		if (f->rule->match.flags & CHAOS_MATCH_ESTABLISHED)
 			fault__hit(f, &f->counts->reset);
 		return false;
@@ -38,10 +41,10 @@ static __always_inline bool reset__decide(struct fault_ctx *f)
 }
 
 /*
- * The header of the RST that answers @seg. To the sender, by RFC 9293 3.10.7.1: if the segment had
- * an ACK, the RST's sequence number is what was acknowledged; if not, the RST acknowledges the
- * whole segment. To the receiver the RST has the sequence number of the segment, so that it is
- * accepted (RFC 5961).
+ * Builds the header of the RST for @seg. Towards the sender it follows RFC 9293 3.10.7.1: if the
+ * segment has an ACK, the RST's sequence number is the acknowledged one; otherwise the RST
+ * acknowledges the whole segment. Towards the receiver, the RST has the segment's sequence number
+ * so that it is accepted (RFC 5961).
  */
 static __always_inline void reset__header(struct tcphdr *th, const struct packet *pkt,
 					  const struct tcphdr *seg, bool to_sender)
@@ -66,12 +69,12 @@ static __always_inline void reset__header(struct tcphdr *th, const struct packet
 }
 
 /*
- * Remove IP options and extension headers; once, before reset__make(). bpf_skb_change_tail() cannot
- * make a packet so short that it ends before the place where its transport header was.
+ * Removes IP options and extension headers. Call it once before reset__build(), because
+ * bpf_skb_change_tail() cannot trim a packet to end before its original transport header.
  */
 static __always_inline int reset__shorten(struct __sk_buff *skb, const struct packet *pkt)
 {
-	__u32 extra = pkt->l4 - pkt->l3 - answer__ip_len(pkt);
+	__u32 extra = pkt->l4 - pkt->l3 - reply__ip_len(pkt);
 
 	/* In a frame with VLAN tags or labels, the wrong bytes would be removed. */
 	if (!extra || !packet__plain(pkt))
@@ -80,10 +83,10 @@ static __always_inline int reset__shorten(struct __sk_buff *skb, const struct pa
 }
 
 /* Turn the packet into an RST. @seg is its TCP header, read before anything was changed. */
-static __always_inline int reset__make(struct __sk_buff *skb, const struct packet *pkt,
-				       const struct tcphdr *seg, bool to_sender)
+static __always_inline int reset__build(struct __sk_buff *skb, const struct packet *pkt,
+					const struct tcphdr *seg, bool to_sender)
 {
-	__u32 l3 = packet__link_len(pkt) + pkt->l3, ip_len = answer__ip_len(pkt);
+	__u32 l3 = packet__link_len(pkt) + pkt->l3, ip_len = reply__ip_len(pkt);
 	struct tcphdr th = {};
 	__s64 sum;
 
@@ -92,7 +95,7 @@ static __always_inline int reset__make(struct __sk_buff *skb, const struct packe
 	th.check = checksum__fold(bpf_csum_diff(NULL, 0, (__be32 *)&th, sizeof(th), sum));
 	if (bpf_skb_change_tail(skb, l3 + ip_len + sizeof(th), 0))
 		return -1;
-	if (answer__ip(skb, pkt, l3, to_sender, IPPROTO_TCP, sizeof(th)))
+	if (reply__write_ip(skb, pkt, l3, to_sender, IPPROTO_TCP, sizeof(th)))
 		return -1;
 	if (bpf_skb_store_bytes(skb, l3 + ip_len, &th, sizeof(th), BPF_F_RECOMPUTE_CSUM))
 		return -1;
@@ -101,7 +104,7 @@ static __always_inline int reset__make(struct __sk_buff *skb, const struct packe
 }
 
 /* @tag: the packet's tc_index. */
-static __always_inline int reset__answer(struct __sk_buff *skb, struct scratch *p, __u32 tag)
+static __always_inline int reset__reply(struct __sk_buff *skb, struct scratch *p, __u32 tag)
 {
 	__u32 to = p->out.value[CHAOS_FAULT_RESET];
 	struct tcphdr seg;
@@ -109,15 +112,15 @@ static __always_inline int reset__answer(struct __sk_buff *skb, struct scratch *
 	if (bpf_skb_load_bytes(skb, packet__link_len(&p->pkt) + p->pkt.l4, &seg, sizeof(seg)) ||
 	    reset__shorten(skb, &p->pkt))
 		return verdict__drop(CHAOS_EGRESS);
-	if ((to & CHAOS_RESET_RECEIVER) && !reset__make(skb, &p->pkt, &seg, false)) {
+	if ((to & CHAOS_RESET_RECEIVER) && !reset__build(skb, &p->pkt, &seg, false)) {
 		if (!(to & CHAOS_RESET_SENDER))
 			return TC_VERDICT_PASS;
 		skb->tc_index = tag | CHAOS_LINE_RELEASED;
 		bpf_clone_redirect(skb, skb->ifindex, 0);
 	}
-	if ((to & CHAOS_RESET_SENDER) && !reset__make(skb, &p->pkt, &seg, true) &&
-	    !answer__swap_macs(skb))
-		return answer__send(skb, tag);
+	if ((to & CHAOS_RESET_SENDER) && !reset__build(skb, &p->pkt, &seg, true) &&
+	    !reply__swap_macs(skb))
+		return reply__send(skb, tag);
 	return verdict__drop(CHAOS_EGRESS);
 }
 

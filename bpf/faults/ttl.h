@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* ttl.h: packets get another TTL (IPv6: hop limit). A router drops them when it is used up. */
+/* ttl.h: rewrites the TTL (IPv6: hop limit). A router drops the packet when it expires. */
 #ifndef FAULT_TTL_H
 #define FAULT_TTL_H
 
@@ -15,18 +15,21 @@ static __always_inline bool ttl__decide(struct fault_ctx *f)
 	return false;
 }
 
-/* IPv4: byte 8, in the header's checksum. IPv6: byte 7, only in a device's checksum of all. */
+/*
+ * The IPv4 TTL is byte 8 and is covered by the header checksum. The IPv6 hop limit is byte 7 and is
+ * covered only by CHECKSUM_COMPLETE.
+ */
 static __always_inline void ttl__change(struct __sk_buff *skb, const struct packet *pkt,
 					__u64 value)
 {
 	__u32 l3 = packet__link_len(pkt) + pkt->l3, at = l3 + (pkt->version == 4 ? 8 : 7);
-	__u8 was, is = value;
+	__u8 from, to = value;
 
-	if (bpf_skb_load_bytes(skb, at, &was, 1))
+	if (bpf_skb_load_bytes(skb, at, &from, 1))
 		return;
 	if (pkt->version == 4)
-		bpf_l3_csum_replace(skb, l3 + IPV4_CHECK_OFFSET, was, is, 2);
-	bpf_skb_store_bytes(skb, at, &is, 1, pkt->version == 4 ? 0 : BPF_F_RECOMPUTE_CSUM);
+		bpf_l3_csum_replace(skb, l3 + IPV4_CHECK_OFFSET, from, to, 2);
+	bpf_skb_store_bytes(skb, at, &to, 1, pkt->version == 4 ? 0 : BPF_F_RECOMPUTE_CSUM);
 }
 
 #endif

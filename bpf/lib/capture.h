@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* capture.h: packets for capture.pcapng, with what was done to them. */
+/* capture.h: captures packets for capture.pcapng, along with the faults applied to them. */
 #ifndef CAPTURE_H
 #define CAPTURE_H
 
@@ -31,23 +31,23 @@ static __always_inline void capture__packet(struct __sk_buff *skb, const struct 
 		return;
 	c->packet.ts_ns = bpf_ktime_get_ns();
 	c->packet.delay_ns = delay_ns;
-	c->packet.faults = p->flow.faults;
+	c->packet.faults = p->meta.faults;
 	c->packet.wire_len = len;
 	c->packet.netns = netns;
 	c->packet.ifindex = ifindex;
 	c->packet.flags = flags;
 	c->packet.types = p->out.types;
 	if (flags & CHAOS_CAPTURED_DROPPED)
-		c->packet.types &= CHAOS_CAPTURED_THOUGH_DROPPED;
-	c->packet.segs = (__u16)p->flow.segs;
-	c->packet.direction = (__u8)p->flow.direction;
-	/* The frame begins with its IP header: the device has no link header. */
+		c->packet.types &= CHAOS_EMITTING_FAULTS;
+	c->packet.segs = (__u16)p->meta.segs;
+	c->packet.direction = (__u8)p->meta.direction;
+	/* The frame starts with the IP header if the device has no link-layer header. */
 	c->packet.raw = p->pkt.base == BPF_HDR_START_MAC && p->pkt.version && !p->pkt.l3;
 	if (len > constants.capture_snaplen)
 		len = constants.capture_snaplen;
 	/*
-	 * len is 1 ... CHAOS_SNAPLEN_MAX. This check works with all verifiers: before Linux 6.8,
-	 * they learn nothing from `!= 0`. The one of 5.10 learns nothing from two comparisons that
+	 * Bound len to 1 ... CHAOS_SNAPLEN_MAX in a form that all verifiers accept. Before Linux
+	 * 6.8 they derive no bounds from `!= 0`, and 5.10 derives none from two comparisons that
 	 * the compiler has merged.
 	 */
 	last = (__u64)len - 1;

@@ -19,7 +19,7 @@ static __always_inline __u64 connection__hash(const struct chaos_addr *a, __u16 
 	return rng__mix(connection__end(a, a_port) + connection__end(b, b_port) + seed * RNG_STEP);
 }
 
-/* As connection__hash(), but each direction has another number. */
+/* Like connection__hash(), but differs between the two directions. */
 static __always_inline __u64 connection__one_way(const struct chaos_addr *src, __u16 sport,
 						 const struct chaos_addr *dst, __u16 dport,
 						 __u64 seed)

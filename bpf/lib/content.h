@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* content.h: reads the name in a DNS query, if a rule needs it. http.h does this for HTTP. */
+/* content.h: parses the name in a DNS query, if a rule needs it. http.h does the same for HTTP. */
 #ifndef CONTENT_H
 #define CONTENT_H
 
@@ -10,9 +10,9 @@
 enum {
 	DNS_HEADER_LEN = 12,
 	DNS_QUESTION_END = 5,  /* after the name: its last, empty label, the type and the class */
-	DNS_LABEL_MAX = 63,    /* longer ones are pointers: not in a query */
-	DNS_NO_QUERY = 0xf800, /* in the flags: an answer, or another opcode */
-	DNS_LENGTH_LEN = 2,    /* over TCP, a message has its length in front */
+	DNS_LABEL_MAX = 63,    /* larger values are compression pointers, which queries lack */
+	DNS_NO_QUERY = 0xf800, /* in the flags: a response, or another opcode */
+	DNS_LENGTH_LEN = 2,    /* the length prefix of a message over TCP */
 };
 
 struct dns_header {
@@ -24,15 +24,15 @@ struct dns_header {
 	__be16 additionals;
 };
 
-/* Where a DNS message begins in the payload. */
+/* Returns the offset of the DNS message in the payload. */
 static __always_inline __u32 packet__dns_at(const struct packet *pkt)
 {
 	return pkt->proto == IPPROTO_TCP ? DNS_LENGTH_LEN : 0;
 }
 
 /*
- * Is it a DNS query with one question? The content decides, not the port: the resolver of a
- * container is often behind NAT, and the packet has another port here.
+ * Returns true for a DNS query with one question. It checks the payload rather than the port,
+ * because a container's resolver is often behind NAT and has a different port here.
  */
 static __always_inline bool packet__is_dns(struct __sk_buff *skb, const struct packet *pkt)
 {
@@ -40,7 +40,7 @@ static __always_inline bool packet__is_dns(struct __sk_buff *skb, const struct p
 	struct dns_header dns;
 
 	if ((pkt->proto != IPPROTO_UDP && pkt->proto != IPPROTO_TCP) ||
-	    (pkt->flags & (PACKET_LATER | PACKET_MULTICAST)) ||
+	    (pkt->flags & (PACKET_LATER_FRAGMENT | PACKET_MULTICAST)) ||
 	    len < at + sizeof(dns) + DNS_QUESTION_END)
 		return false;
 	if (headers__load(skb, pkt->base, pkt->payload + at, &dns, sizeof(dns)))
@@ -50,7 +50,7 @@ static __always_inline bool packet__is_dns(struct __sk_buff *skb, const struct p
 }
 
 /* At a hook: mark the packet in scratch[0] with PACKET_DNS if it is a DNS query. */
-__checked_once int content__look(struct __sk_buff *skb)
+__global_func int content__classify(struct __sk_buff *skb)
 {
 	struct scratch *p = scratch__get(0);
 
@@ -60,20 +60,20 @@ __checked_once int content__look(struct __sk_buff *skb)
 }
 
 /*
- * The bit that turns an upper-case letter into lower case; 0 for other characters. There is no
- * branch, since in a loop of 256 steps it would double the work of the verifier.
+ * Returns the bit that converts an upper-case letter to lower case, or 0 for other characters. It
+ * is branch-free because a branch in a loop of 256 iterations would double the verifier's work.
  */
-static __always_inline __u8 small__bit(__u32 c)
+static __always_inline __u8 lowercase__bit(__u32 c)
 {
 	return (~((c - 'A') | ('Z' - c)) >> 31) << 5;
 }
 
 /*
- * Turn the name in a query from labels into text: ".www.example.org", in lower case and of the same
- * length. Returns its length; 0: it is not a name. The end of a label is kept in the map, so that
- * the verifier does not follow each possible value.
+ * Converts the labels of the query name in place to lower-case dotted form, ".www.example.org".
+ * Returns its length, or 0 if it is not a valid name. The end of the current label is stored in the
+ * map so that the verifier does not explore each possible value.
  */
-__checked_once int content__dns_name(__u32 copy)
+__global_func int content__dns_name(__u32 copy)
 {
 	struct scratch *p = scratch__get(copy & 1);
 	volatile __u32 *label;
@@ -87,7 +87,7 @@ __checked_once int content__dns_name(__u32 copy)
 		__u8 c = p->text[i];
 
 		if (i != *label) {
-			p->text[i] = c | small__bit(c);
+			p->text[i] = c | lowercase__bit(c);
 			continue;
 		}
 		if (!c)
@@ -136,7 +136,7 @@ static __always_inline __u32 content__copy(struct __sk_buff *skb, const struct p
 }
 
 /* Fill text and text_len of scratch[copy]. */
-__checked_once int content__read(struct __sk_buff *skb, __u32 copy)
+__global_func int content__read(struct __sk_buff *skb, __u32 copy)
 {
 	struct scratch *p = scratch__get(copy & 1);
 	__u32 len;
@@ -157,8 +157,8 @@ __checked_once int content__read(struct __sk_buff *skb, __u32 copy)
 	return 0;
 }
 
-/* Does text[from ... text_len - 1] of scratch[copy] fit the pattern of the rule? */
-__checked_once int text__fits(__u32 rule_id, __u32 copy, __u32 from)
+/* Returns whether text[from ... text_len - 1] of scratch[copy] matches the rule's pattern. */
+__global_func int pattern__matches(__u32 rule_id, __u32 copy, __u32 from)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
 	struct scratch *p = scratch__get(copy & 1);
@@ -173,8 +173,8 @@ __checked_once int text__fits(__u32 rule_id, __u32 copy, __u32 from)
 	if (len < n || (t->whole && len != n))
 		return 0;
 	/*
-	 * n_head and n_tail are read in each step. Otherwise, the verifier would remember the
-	 * result of each comparison, and follow too many paths.
+	 * n_head and n_tail are reloaded in each iteration. Otherwise the verifier would track the
+	 * result of each comparison and explore too many paths.
 	 */
 	for (i = 0; i < CHAOS_PATTERN_MAX; i++) {
 		__u32 at = from + i;
@@ -190,10 +190,10 @@ __checked_once int text__fits(__u32 rule_id, __u32 copy, __u32 from)
 }
 
 /*
- * May the rule be applied to the packet in scratch[copy]? To an exempt DNS query, only rules that
- * choose DNS queries apply.
+ * Returns whether the rule may be applied to the packet in scratch[copy]. Only rules that match on
+ * DNS queries apply to an exempt DNS query.
  */
-__checked_once int content__fits(__u32 rule_id, __u32 copy)
+__global_func int content__matches(__u32 rule_id, __u32 copy)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
 	struct scratch *p = scratch__get(copy & 1);
@@ -202,7 +202,7 @@ __checked_once int content__fits(__u32 rule_id, __u32 copy)
 		return 0;
 	if (!(rule->match.flags & CHAOS_MATCH_DNS))
 		return !(p->pkt.flags & PACKET_DNS) || !packet__exempt(&p->pkt);
-	return text__fits(rule_id, copy, 0);
+	return pattern__matches(rule_id, copy, 0);
 }
 
 #endif

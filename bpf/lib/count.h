@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* count.h: the counters. They are per CPU, and user space adds them up. */
+/* count.h: the per-CPU counters, which user space sums. */
 #ifndef COUNT_H
 #define COUNT_H
 
@@ -22,7 +22,7 @@ static __always_inline void stats__count(const __u32 offset)
 		++*(__u64 *)((void *)totals + offset);
 }
 
-/* Counters of a fault on an edge, made at its first packet; NULL when there is no more room. */
+/* Returns the counters of a fault on an edge, creating them if needed. NULL if the map is full. */
 static __always_inline struct chaos_edge_counts *edge__get(__u32 fault, __u32 src_endpoint,
 							   __u32 dst_endpoint)
 {
@@ -36,16 +36,16 @@ static __always_inline struct chaos_edge_counts *edge__get(__u32 fault, __u32 sr
 	counts = bpf_map_lookup_elem(&edges, &key);
 	if (counts)
 		return counts;
-	/* This fails if another CPU has just added the entry. That is fine. */
+	/* This fails harmlessly if another CPU has just added the entry. */
 	bpf_map_update_elem(&edges, &key, &zero, BPF_NOEXIST);
 	return bpf_map_lookup_elem(&edges, &key);
 }
 
-/* As edge__get(); if there is no more room, that is counted in stats[]. */
+/* Like edge__get(), but counts a full map in stats[]. */
 static __always_inline struct chaos_edge_counts *edge__or_overflow(__u32 fault,
-								   const struct flow *flow)
+								   const struct packet_meta *meta)
 {
-	struct chaos_edge_counts *counts = edge__get(fault, flow->src.endpoint, flow->dst.endpoint);
+	struct chaos_edge_counts *counts = edge__get(fault, meta->src.endpoint, meta->dst.endpoint);
 
 	if (!counts)
 		stats__count(offsetof(struct chaos_stats, edge_overflow));
@@ -59,7 +59,7 @@ static __always_inline void edge__hit(struct chaos_edge_counts *counts, __u64 no
 	counts->last_hit_ns = now_ns;
 }
 
-/* Where the hook counts the traffic of its endpoint; NULL: it does not. */
+/* Returns the traffic counters of the hook's endpoint, or NULL if it counts no traffic. */
 static __always_inline struct chaos_traffic *traffic__get(const struct chaos_hook *hook,
 							  bool loopback)
 {
@@ -71,19 +71,19 @@ static __always_inline struct chaos_traffic *traffic__get(const struct chaos_hoo
 }
 
 static __always_inline void traffic__count(struct chaos_traffic *t, const struct packet *pkt,
-					   const struct flow *flow)
+					   const struct packet_meta *meta)
 {
 	bool syn = (pkt->tcp_flags & (TCP_FLAG_SYN | TCP_FLAG_ACK)) == TCP_FLAG_SYN;
 	bool rst = pkt->tcp_flags & TCP_FLAG_RST;
 
-	if (flow->direction == CHAOS_INGRESS) {
-		t->rx_packets += flow->segs;
-		t->rx_bytes += flow->bytes;
+	if (meta->direction == CHAOS_INGRESS) {
+		t->rx_packets += meta->segs;
+		t->rx_bytes += meta->bytes;
 		t->rx_syn += syn;
 		t->rx_rst += rst;
 	} else {
-		t->tx_packets += flow->segs;
-		t->tx_bytes += flow->bytes;
+		t->tx_packets += meta->segs;
+		t->tx_bytes += meta->bytes;
 		t->tx_syn += syn;
 		t->tx_rst += rst;
 	}

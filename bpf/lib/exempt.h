@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* exempt.h: flows that no fault may touch, such as the user's SSH session and our own probes. */
+/* exempt.h: flows that no fault may affect, such as the user's SSH session and our own probes. */
 #ifndef EXEMPT_H
 #define EXEMPT_H
 
@@ -13,13 +13,15 @@ static __always_inline bool exempt__has(const struct chaos_addr *addr, __u16 por
 	return bpf_map_lookup_elem(&exempt, &key);
 }
 
-/* Is any flow of this address exempt? */
+/* Returns whether any flow of this address is exempt. */
 static __always_inline bool exempt__some(const struct chaos_addr *addr)
 {
 	return exempt__has(addr, 0, CHAOS_EXEMPT_SOME);
 }
 
-/* Is an end exempt, with this port or with all? Neighbour discovery has no ports. */
+/*
+ * Returns whether either end is exempt, on this port or on all. Neighbour discovery has no ports.
+ */
 static __always_inline bool packet__exempt(const struct packet *pkt)
 {
 	__u8 proto = pkt->flags & PACKET_NEIGHBOUR ? 0 : pkt->proto;

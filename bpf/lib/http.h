@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * http.h: which request a TCP connection carries, in cleartext HTTP/1.1. Hooks look at each packet
- * whose payload begins like a request. They keep in requests[] whether the request fits a rule.
- * This holds for all packets of the connection until the next request. A request that begins in the
- * middle of a packet is not seen. The headers of a request may continue in the next packets.
+ * http.h: tracks the current request of a cleartext HTTP/1.1 connection. The hooks inspect each
+ * packet whose payload starts like a request, and store in requests[] whether it matches a rule.
+ * The result applies to all packets of the connection until the next request. A request that starts
+ * in the middle of a packet is missed. Headers may continue in later packets.
  *
- * HTTP/2, and so gRPC, is not supported: from the second request on, a connection may send a number
- * instead of the path.
+ * HTTP/2, and therefore gRPC, is not supported: from the second request on, HPACK may replace the
+ * path with an index.
  */
 #ifndef HTTP_H
 #define HTTP_H
@@ -16,16 +16,16 @@
 
 enum {
 	HTTP_METHOD_MAX = 16,
-	/* What http__part() reads at a time. The verifier follows each step of its loop. */
-	HTTP_PART = 64,
-	HTTP_PARTS = 32, /* headers after these parts are not seen */
+	/* Bytes per call of http__scan_chunk(). The verifier walks every iteration of its loop. */
+	HTTP_CHUNK_LEN = 64,
+	HTTP_CHUNKS_MAX = 32, /* headers beyond this many chunks are ignored */
 };
 
 /*
- * Read the text of scratch[0] as "METHOD PATH", without the query string. text_label becomes the
- * start of the path, and text_len its end. Returns 0 if it is not a request.
+ * Parses the text of scratch[0] as "METHOD PATH", without the query string. Sets text_label to the
+ * start of the path and text_len to its end. Returns 0 if it is not a request.
  */
-__checked_once int http__line(void)
+__global_func int http__parse_request_line(void)
 {
 	struct scratch *p = scratch__get(0);
 	volatile __u32 *path;
@@ -47,16 +47,16 @@ __checked_once int http__line(void)
 			break;
 	}
 	p->text_len = *path + i;
-	/* In a request to a proxy, the path begins with http:// */
+	/* In a request to a proxy, the target starts with http:// */
 	return p->text[*path & (CHAOS_PATTERN_MAX - 1)] == '/' ||
 	       p->text[*path & (CHAOS_PATTERN_MAX - 1)] == 'h';
 }
 
 /*
- * At a hook: mark the packet in scratch[0] with PACKET_REQUEST if it may change the entry of its
- * connection in requests[]. If a request begins in it, text_len is not 0.
+ * At a hook, sets PACKET_REQUEST on the packet in scratch[0] if it may change its connection's
+ * entry in requests[]. text_len is non-zero if a request starts in the packet.
  */
-__checked_once int http__look(struct __sk_buff *skb)
+__global_func int http__classify(struct __sk_buff *skb)
 {
 	struct scratch *p = scratch__get(0);
 	__u8 first;
@@ -70,38 +70,39 @@ __checked_once int http__look(struct __sk_buff *skb)
 	if (headers__load(skb, p->pkt.base, p->pkt.payload, &first, sizeof(first)) ||
 	    (__u8)(first - 'A') > 'Z' - 'A')
 		return 0;
-	if (!content__copy(skb, &p->pkt, 0, p->text, CHAOS_PATTERN_MAX) || !http__line())
+	if (!content__copy(skb, &p->pkt, 0, p->text, CHAOS_PATTERN_MAX) ||
+	    !http__parse_request_line())
 		p->text_len = 0;
 	return 0;
 }
 
 /*
- * Look for the rule's header in the part of the packet that begins at byte @at. text_label of
- * scratch[1] is the number of bytes of this header that were at the end of the previous part.
- * Returns an enum http_found.
+ * Searches for the rule's header in the chunk that starts at payload offset @at. text_label of
+ * scratch[1] is the number of header bytes that matched at the end of the previous chunk. Returns
+ * an enum http_result.
  */
-__checked_once int http__part(struct __sk_buff *skb, __u32 rule_id, __u32 at)
+__global_func int http__scan_chunk(struct __sk_buff *skb, __u32 rule_id, __u32 at)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
-	struct scratch *p = scratch__get(0), *part = scratch__get(1);
+	struct scratch *p = scratch__get(0), *chunk = scratch__get(1);
 	const struct chaos_http *h;
 	volatile __u32 *n;
 	__u32 i;
 
-	if (!rule || !p || !part)
-		return HTTP_NOT_THERE;
-	if (!content__copy(skb, &p->pkt, at, part->text, HTTP_PART))
-		return HTTP_GOES_ON;
+	if (!rule || !p || !chunk)
+		return HTTP_NO_MATCH;
+	if (!content__copy(skb, &p->pkt, at, chunk->text, HTTP_CHUNK_LEN))
+		return HTTP_END_OF_PACKET;
 	h = &rule->http;
-	n = &part->text_label;
-	for (i = 0; i < HTTP_PART; i++) {
-		__u8 c = part->text[i];
+	n = &chunk->text_label;
+	for (i = 0; i < HTTP_CHUNK_LEN; i++) {
+		__u8 c = chunk->text[i];
 
-		c |= small__bit(c);
+		c |= lowercase__bit(c);
 		if (c == ' ' && *n == h->n_name)
 			continue;
 		if (c == '\r' && *n == 1)
-			return HTTP_NOT_THERE; /* an empty line: the body follows */
+			return HTTP_NO_MATCH; /* an empty line: the body follows */
 		if (!c)
 			break;
 		if (c != h->header[*n & (CHAOS_HEADER_MAX - 1)]) {
@@ -110,63 +111,63 @@ __checked_once int http__part(struct __sk_buff *skb, __u32 rule_id, __u32 at)
 		}
 		*n += 1;
 		if (*n == h->n_header)
-			return HTTP_FITS;
+			return HTTP_MATCH;
 	}
-	return HTTP_NOT_YET;
+	return HTTP_END_OF_CHUNK;
 }
 
 /*
- * Look for the rule's header in the packet. @n: bytes of this header that were at the end of the
- * previous packet. Returns the new value for requests[].
+ * Searches the packet for the rule's header, of which @n bytes matched at the end of the previous
+ * packet. Returns the new value for requests[].
  */
 static __always_inline __u32 http__header(struct __sk_buff *skb, __u32 rule_id, __u32 n)
 {
-	struct scratch *part = scratch__get(1);
-	__u32 i, found = HTTP_NOT_YET;
+	struct scratch *chunk = scratch__get(1);
+	__u32 i, found = HTTP_END_OF_CHUNK;
 
-	if (!part)
-		return HTTP_NOT_THERE;
-	part->text_label = n;
-	for (i = 0; i < HTTP_PARTS && found == HTTP_NOT_YET; i++)
-		found = http__part(skb, rule_id, i * HTTP_PART);
-	return found == HTTP_GOES_ON ? part->text_label : found;
+	if (!chunk)
+		return HTTP_NO_MATCH;
+	chunk->text_label = n;
+	for (i = 0; i < HTTP_CHUNKS_MAX && found == HTTP_END_OF_CHUNK; i++)
+		found = http__scan_chunk(skb, rule_id, i * HTTP_CHUNK_LEN);
+	return found == HTTP_END_OF_PACKET ? chunk->text_label : found;
 }
 
-/* Keep whether the request in scratch[0] fits the rule. */
-__checked_once int http__keep_for(struct __sk_buff *skb, __u32 rule_id)
+/* Stores in requests[] whether the request in scratch[0] matches the rule. */
+__global_func int http__update_rule(struct __sk_buff *skb, __u32 rule_id)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
 	struct scratch *p = scratch__get(0);
-	__u32 *had, is = 0;
+	__u32 *old, result = 0;
 	__u64 key;
 
 	if (!rule || !p || !(rule->match.flags & CHAOS_MATCH_HTTP))
 		return 0;
 	key = packet__connection(&p->pkt, rule->match.conn_seed);
 	if (p->text_len) {
-		if (!text__fits(rule_id, 0, rule->http.any_method ? p->text_label : 0) ||
+		if (!pattern__matches(rule_id, 0, rule->http.any_method ? p->text_label : 0) ||
 		    (rule->http.ratio &&
 		     rng__mix(key + p->pkt.seq * RNG_STEP) >> 32 >= rule->http.ratio))
-			is = HTTP_NOT_THERE;
+			result = HTTP_NO_MATCH;
 	} else if (p->pkt.tcp_flags & TCP_FLAG_SYN) {
-		is = HTTP_NOT_THERE; /* an older connection may have had the same ports */
+		result = HTTP_NO_MATCH; /* an older connection may have had the same ports */
 	} else {
-		had = bpf_map_lookup_elem(&requests, &key);
-		if (!had || *had == HTTP_FITS)
+		old = bpf_map_lookup_elem(&requests, &key);
+		if (!old || *old == HTTP_MATCH)
 			return 0;
-		is = *had;
+		result = *old;
 	}
-	if (is != HTTP_NOT_THERE)
-		is = rule->http.n_header ? http__header(skb, rule_id, is) : HTTP_FITS;
-	if (is == HTTP_FITS || is < HTTP_NOT_YET)
-		bpf_map_update_elem(&requests, &key, &is, BPF_ANY);
+	if (result != HTTP_NO_MATCH)
+		result = rule->http.n_header ? http__header(skb, rule_id, result) : HTTP_MATCH;
+	if (result == HTTP_MATCH || result < HTTP_END_OF_CHUNK)
+		bpf_map_update_elem(&requests, &key, &result, BPF_ANY);
 	else
 		bpf_map_delete_elem(&requests, &key);
 	return 0;
 }
 
-/* Keep whether the request in scratch[0], if it is one, fits the rules of the pair. */
-static __always_inline void http__keep(struct __sk_buff *skb, const struct chaos_pair *pair)
+/* Updates requests[] for all rules of the pair, if the packet in scratch[0] can affect it. */
+static __always_inline void http__update(struct __sk_buff *skb, const struct chaos_pair *pair)
 {
 	struct scratch *p = scratch__get(0);
 	__u32 i;
@@ -176,7 +177,7 @@ static __always_inline void http__keep(struct __sk_buff *skb, const struct chaos
 	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
 		if (i >= pair->n_rules)
 			break;
-		http__keep_for(skb, pair->rule[i]);
+		http__update_rule(skb, pair->rule[i]);
 	}
 }
 

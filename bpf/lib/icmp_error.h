@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* icmp_error.h: the packet becomes an ICMP error about itself. */
+/* icmp_error.h: rewrites a packet into an ICMP error that quotes it. */
 #ifndef ICMP_ERROR_H
 #define ICMP_ERROR_H
 
-#include "answer.h"
+#include "reply.h"
 
 enum {
 	ICMP4_UNREACHABLE = 3,
@@ -20,9 +20,9 @@ struct icmp_error {
 };
 
 /*
- * RFC 1122 3.2.2 and RFC 4443 2.4: no error is sent about an ICMP error, a fragment that is not the
- * first, or a packet to many receivers. Nor about a frame with VLAN tags or MPLS labels in it:
- * bpf_skb_adjust_room() would make the room for the new headers in the wrong place.
+ * RFC 1122 3.2.2 and RFC 4443 2.4 forbid errors about an ICMP error, a non-first fragment, or a
+ * multicast packet. Frames with in-band VLAN tags or MPLS labels are excluded too, because
+ * bpf_skb_adjust_room() would insert the new headers at the wrong offset.
  */
 static __always_inline bool icmp_error__allowed(const struct packet *pkt)
 {
@@ -33,11 +33,11 @@ static __always_inline bool icmp_error__allowed(const struct packet *pkt)
 }
 
 /* Turn the packet into the ICMP error @e to its sender. */
-static __always_inline int icmp_error__make(struct __sk_buff *skb, struct scratch *p,
-					    struct icmp_error *e)
+static __always_inline int icmp_error__build(struct __sk_buff *skb, struct scratch *p,
+					     struct icmp_error *e)
 {
 	const struct packet *pkt = &p->pkt;
-	__u32 link = packet__link_len(pkt), ip_len = answer__ip_len(pkt), quoted = QUOTE_MAX;
+	__u32 link = packet__link_len(pkt), ip_len = reply__ip_len(pkt), quoted = QUOTE_MAX;
 	__u8 proto = pkt->version == 4 ? IPPROTO_ICMP : PROTO_ICMPV6;
 	__s64 sum = 0;
 
@@ -45,9 +45,9 @@ static __always_inline int icmp_error__make(struct __sk_buff *skb, struct scratc
 		quoted = pkt->l3_len;
 	if (bpf_skb_change_tail(skb, link + quoted, 0))
 		return -1;
-	/* bpf_csum_diff() takes whole words; zeros after the packet do not change the sum. */
+	/* bpf_csum_diff() needs whole 32-bit words. Zero padding does not change the sum. */
 	__builtin_memset(p->quote, 0, sizeof(p->quote));
-	/* The verifier of 5.10 learns the bounds only from two separate comparisons. */
+	/* The 5.10 verifier derives the bounds only from two separate comparisons. */
 	if (quoted < IPV4_HEADER_LEN)
 		return -1;
 	barrier_var(quoted);
@@ -60,12 +60,12 @@ static __always_inline int icmp_error__make(struct __sk_buff *skb, struct scratc
 	e->check = checksum__fold(sum);
 	if (bpf_skb_adjust_room(skb, ip_len + sizeof(*e), BPF_ADJ_ROOM_MAC, 0))
 		return -1;
-	if (answer__ip(skb, pkt, link, true, proto, sizeof(*e) + quoted))
+	if (reply__write_ip(skb, pkt, link, true, proto, sizeof(*e) + quoted))
 		return -1;
 	if (bpf_skb_store_bytes(skb, link + ip_len, e, sizeof(*e), BPF_F_RECOMPUTE_CSUM))
 		return -1;
 	bpf_csum_level(skb, BPF_CSUM_LEVEL_RESET);
-	return answer__swap_macs(skb);
+	return reply__swap_macs(skb);
 }
 
 #endif

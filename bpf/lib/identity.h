@@ -28,15 +28,15 @@ static __always_inline struct chaos_ident *prefix__lookup(const struct chaos_add
 	return found;
 }
 
-/* By address, then by the longest prefix; {0, 0}: the experiment does not name it. */
+/* Looks up the exact address, then the longest prefix. Returns {0, 0} for an unknown address. */
 static __always_inline struct chaos_ident ident__lookup(const struct chaos_addr *addr)
 {
-	struct chaos_ident nobody = {};
+	struct chaos_ident unknown = {};
 	struct chaos_ident *found = bpf_map_lookup_elem(&idents, addr);
 
 	if (!found && constants.have_prefixes)
 		found = prefix__lookup(addr);
-	return found ? *found : nobody;
+	return found ? *found : unknown;
 }
 
 #endif

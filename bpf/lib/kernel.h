@@ -13,7 +13,7 @@ typedef struct {
 } atomic_t;
 
 struct signal_struct {
-	atomic_t live; /* threads that have not begun to exit */
+	atomic_t live; /* threads that have not started to exit */
 };
 
 struct task_struct {
@@ -51,11 +51,11 @@ struct socket;
 struct sock {
 	struct sock_common __sk_common;
 	__u16 sk_protocol;
-	struct socket *sk_socket; /* NULL: no process has it */
+	struct socket *sk_socket; /* NULL if the socket is orphaned */
 };
 
 struct inet_sock {
-	__be16 inet_sport; /* stays when the socket has given its port back */
+	__be16 inet_sport; /* still valid after the socket has released its port */
 };
 
 struct request_sock {

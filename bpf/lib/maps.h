@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * maps.h: the maps of chaos_maps.h, and the constants of a run. Each object file has all of them.
- * The programs of a run share one set, so one write takes effect in all namespaces.
+ * maps.h: declares the maps of chaos_maps.h and the load-time constants. Every object file declares
+ * all of them. The programs of a run share one set, so one update takes effect in all namespaces.
  */
 #ifndef MAPS_H
 #define MAPS_H
@@ -11,72 +11,72 @@
 #include "../record_abi.h"
 #include "packet.h"
 
-/* What a rule remembers of earlier packets of an edge, on all CPUs and in all namespaces. */
-struct link_state {
+/* The state of one rule on one edge, shared by all CPUs and namespaces. */
+struct rule_state {
 	struct bpf_spin_lock lock; /* atomic operations that return a value need Linux 5.12 */
-	__u32 chain;		   /* loss: state of the Markov chain */
-	/* Packets that the rule was applied to; random draws depend on it. */
+	__u32 markov_state;	   /* loss: state of the Markov model */
+	/* Number of packets that the rule was applied to. */
 	__u64 ordinal;
-	__u64 window_ns; /* start of the window in which the next three are counted */
+	__u64 window_ns; /* start of the window that the next three counters belong to */
 	__u32 matched;
 	__u32 lost;    /* by loss.first */
-	__u32 delayed; /* since the last packet that overtook */
-	__u32 known;   /* CHAOS_BIT_* of faults that have drawn before; last has their outcomes */
+	__u32 delayed; /* since the last reordered packet */
+	__u32 drawn;   /* CHAOS_BIT_* of the faults whose previous outcome is in last */
 	__u32 last;
 	__s32 z;       /* delay: the last correlated draw, in 1/8192 standard deviations */
 	__u64 due_ns;  /* delay: of the last packet */
-	__u64 free_ns; /* rate: when the link has sent all packets so far */
+	__u64 free_ns; /* rate: when the emulated link becomes idle */
 };
 
-/* One direction of a TCP connection that a rule with match.after has met. */
+/* One direction of a TCP connection, for rules with match.after. */
 struct stream {
-	__u64 bytes; /* sent so far: up to the last packet */
+	__u64 bytes; /* sent so far, including the last packet */
 	__u32 start; /* sequence number of the first byte */
 	__u32 pad;
 };
 
-/* A flow that rules with random draws have met (place.h). */
-struct place {
-	__u64 base;  /* place of its first packet */
-	__u64 count; /* packets that were numbered, see PLACE_COUNTED */
-	__u32 start; /* TCP: sequence numbers of the start, and after the last new byte */
+/* The current position in a flow, for rules that use random numbers (stream_offset.h). */
+struct flow_position {
+	__u64 base;  /* stream offset of its first packet */
+	__u64 count; /* packets numbered so far, see OFFSET_COUNTED */
+	__u32 start; /* TCP: the initial sequence number, and the one after the last new byte */
 	__u32 next;
 };
 
 /*
- * Value of requests. A value below these: the headers continue in the next packet, and the last
- * packet ended with this many bytes of the rule's header.
+ * Value of requests. A smaller value means that the headers continue in the next packet, and is the
+ * number of bytes of the rule's header that matched at the end of the last one.
  */
-enum http_found {
-	HTTP_NOT_YET = CHAOS_HEADER_MAX,
-	HTTP_GOES_ON,
-	HTTP_NOT_THERE,
-	HTTP_FITS,
+enum http_result {
+	HTTP_END_OF_CHUNK = CHAOS_HEADER_MAX,
+	HTTP_END_OF_PACKET,
+	HTTP_NO_MATCH,
+	HTTP_MATCH,
 };
 
-enum known_rules {
-	KNOWN_ASK,  /* the rules must be applied to each packet */
-	KNOWN_NONE, /* there is no rule */
-	KNOWN_CUT,  /* the first rule is a partition for all packets */
+enum flow_cache_action {
+	FLOW_CACHE_SLOW_PATH, /* the rules must be evaluated for each packet */
+	FLOW_CACHE_PASS,      /* there is no rule */
+	FLOW_CACHE_DROP,      /* the first rule is a partition for all packets */
 };
 
-/* What a CPU remembers of two addresses (known.h). */
-struct known {
+/* The cached result for one pair of addresses (flow_cache.h). */
+struct flow_cache_entry {
 	struct chaos_addr src, dst;
-	__u32 at;    /* known__at() */
-	__u32 epoch; /* chaos_control.epoch before all this was looked up */
+	__u32 context; /* flow_cache__context() */
+	__u32 epoch;   /* chaos_control.epoch, read before the lookups */
 	struct chaos_ident from, to;
-	__u32 rules; /* enum known_rules */
-	__u32 fault; /* with KNOWN_CUT: the partition */
+	__u32 action; /* enum flow_cache_action */
+	__u32 fault;  /* with FLOW_CACHE_DROP: the partition */
 };
 
-enum { KNOWN_BITS = 8 };
+enum { FLOW_CACHE_BITS = 8 };
 
-struct known_all {
-	struct known v[1 << KNOWN_BITS];
+struct flow_cache_slots {
+	struct flow_cache_entry v[1 << FLOW_CACHE_BITS];
 };
 
-/* A lock may not be in memory that user space maps. */
+/* This is a separate map because a spin lock cannot be in an mmapable one. */
 struct series_lock {
 	struct bpf_spin_lock lock;
 };
@@ -92,15 +92,13 @@ struct series_lock {
 CHAOS_MAPS(X)
 #undef X
 
-/*
- * Not in the list above: a ring buffer has no keys. User space sets the size that a capture needs.
- */
+/* A ring buffer has no key, so it is not in the list. User space sets its size for a capture. */
 struct {
 	__uint(type, BPF_MAP_TYPE_RINGBUF);
 	__uint(max_entries, 4096);
 } captured SEC(".maps");
 
-/* User space sets them before it loads the programs. Without that, nearly everything is on. */
+/* User space sets these before loading the programs. The defaults enable nearly everything. */
 const volatile struct chaos_constants constants = {
 	.have_prefixes = 1,
 	.have_owners = 1,

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * mark.h: a packet loses its skb->mark on the way to another namespace. Policy routing and
- * firewalls need it. So the mark is kept for each flow, and set again when a packet of the flow
- * comes back.
+ * mark.h: the kernel scrubs skb->mark when a packet crosses into another namespace, but policy
+ * routing and firewalls need it. It is therefore saved per flow and restored when a packet returns
+ * from the delay line.
  */
 #ifndef MARK_H
 #define MARK_H
@@ -18,7 +18,7 @@ static __always_inline void mark__key(const struct packet *pkt, struct chaos_con
 	key->server_port = pkt->dport;
 }
 
-static __always_inline void mark__keep(const struct __sk_buff *skb, const struct packet *pkt)
+static __always_inline void mark__save(const struct __sk_buff *skb, const struct packet *pkt)
 {
 	__u32 mark = skb->mark;
 	struct chaos_control *ctl;

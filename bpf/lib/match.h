@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* match.h: does a rule apply to this packet? For nth and first, see rule_apply.h. */
+/* match.h: checks whether a rule matches a packet. For nth and first, see rule_apply.h. */
 #ifndef MATCH_H
 #define MATCH_H
 
@@ -8,13 +8,13 @@
 #include "packet.h"
 #include "window.h"
 
-/* Is the port in a range? There is no branch: the verifier would follow each of them. */
+/* Returns whether @port is in one of the ranges. It is branch-free to limit the verifier's work. */
 static __always_inline bool ports__contain(const struct chaos_port_range *ranges, __u32 n,
 					   __u32 port)
 {
 	__u32 i, outside, found = 0;
 
-	/* Unrolled, it would need too much stack. */
+	/* The unrolled loop would need too much stack. */
 #pragma clang loop unroll(disable)
 	for (i = 0; i < CHAOS_PORTS_PER_MATCH; i++) {
 		outside = (port - ranges[i].lo) | (ranges[i].hi - port);
@@ -27,9 +27,9 @@ static __always_inline bool match__ports(const struct chaos_match *m, const stru
 {
 	if (!(m->n_sport | m->n_dport | m->n_port))
 		return true;
-	/* The ports of a later fragment are not known. */
+	/* A non-first fragment has ports, but they are unknown. */
 	if (!(pkt->flags & PACKET_PORTS))
-		return (m->flags & CHAOS_MATCH_PORTLESS) && !(pkt->flags & PACKET_LATER);
+		return (m->flags & CHAOS_MATCH_PORTLESS) && !(pkt->flags & PACKET_LATER_FRAGMENT);
 	if (m->n_sport && !ports__contain(m->sport, m->n_sport, pkt->sport))
 		return false;
 	if (m->n_dport && !ports__contain(m->dport, m->n_dport, pkt->dport))
@@ -46,13 +46,13 @@ static __always_inline __u64 packet__connection(const struct packet *pkt, __u64 
 	return connection__hash(&pkt->src, pkt->sport, &pkt->dst, pkt->dport, seed);
 }
 
-/* A uniform number, 2^32 = 1: the same for all packets of a connection, both ways. */
+/* Returns a uniform number (2^32 = 1) that is the same for all packets of a connection. */
 static __always_inline __u64 connection__draw(const struct packet *pkt, __u64 seed)
 {
 	return packet__connection(pkt, seed) >> 32;
 }
 
-/* Is the packet's connection one of those that were drawn, or that existed when the fault began? */
+/* Returns whether the connection is in the sampled fraction, or in the established map. */
 static __always_inline bool match__connection(const struct chaos_match *m, const struct packet *pkt)
 {
 	__u64 key;
@@ -64,13 +64,13 @@ static __always_inline bool match__connection(const struct chaos_match *m, const
 	if (!(m->flags & CHAOS_MATCH_ESTABLISHED))
 		return connection__draw(pkt, m->conn_seed) < m->ratio;
 	key = packet__connection(pkt, m->conn_seed);
-	return bpf_map_lookup_elem(&existing, &key);
+	return bpf_map_lookup_elem(&established, &key);
 }
 
 /*
- * Has the connection sent more than m->after bytes, with this packet? The sequence numbers tell
- * this, so that retransmissions do not count twice. They wrap around after 4 GiB, so the distance
- * from the last packet is added.
+ * Returns whether the connection has sent more than m->after bytes, including this packet. It uses
+ * sequence numbers so that retransmissions do not count twice. They wrap after 4 GiB, so it
+ * accumulates the distance from the previous packet.
  */
 static __always_inline bool match__after(const struct chaos_match *m, const struct packet *pkt)
 {
@@ -96,7 +96,7 @@ static __always_inline bool match__after(const struct chaos_match *m, const stru
 	return (__s64)bytes > (__s64)m->after;
 }
 
-/* Did the last request of the packet's connection fit? lib/http.h keeps that. */
+/* Returns whether the connection's current HTTP request matched, as recorded by http.h. */
 static __always_inline bool match__request(const struct chaos_match *m, const struct packet *pkt)
 {
 	__u32 *found;
@@ -104,11 +104,11 @@ static __always_inline bool match__request(const struct chaos_match *m, const st
 
 	if (!(m->flags & CHAOS_MATCH_HTTP))
 		return true;
-	if (m->watches || !(pkt->flags & PACKET_TCP_FLAGS))
+	if (m->observe_only || !(pkt->flags & PACKET_TCP_FLAGS))
 		return false;
 	key = packet__connection(pkt, m->conn_seed);
 	found = bpf_map_lookup_elem(&requests, &key);
-	return found && *found == HTTP_FITS;
+	return found && *found == HTTP_MATCH;
 }
 
 static __always_inline bool match__length(const struct chaos_match *m, const struct packet *pkt)
@@ -118,34 +118,34 @@ static __always_inline bool match__length(const struct chaos_match *m, const str
 	return pkt->l3_len && pkt->l3_len >= m->length_lo && pkt->l3_len <= m->length_hi;
 }
 
-enum match_how {
+enum match_mode {
 	MATCH_COPY = 1 << 0, /* the packet is in scratch[1] */
 	/*
-	 * It may be a GSO packet, which is not cut yet. Its length says nothing, and some of its
-	 * TCP flags are not those of all its packets. The delay line checks these later.
+	 * The packet may be an unsegmented GSO packet. Its length is meaningless, and some of its
+	 * TCP flags do not apply to all segments. The delay line checks these later.
 	 */
-	MATCH_WHOLE = 1 << 1,
-	MATCH_TRIGGER = 1 << 2, /* compare it with the rule's trigger */
+	MATCH_GSO = 1 << 1,
+	MATCH_TRIGGER = 1 << 2, /* use the match of the rule's trigger */
 };
 
 /*
- * Is the fault of the rule on, and does the rule apply to the packet in scratch[]? @how: enum
- * match_how. With MATCH_TRIGGER, the fault may be off.
+ * Returns whether the rule's fault is active and the rule matches the packet in scratch[]. @mode is
+ * an enum match_mode. With MATCH_TRIGGER, the fault need not be active.
  */
-__checked_once int match__takes(__u32 rule_id, __u64 run_ns, __u32 how)
+__global_func int match__packet(__u32 rule_id, __u64 run_ns, __u32 mode)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
-	struct scratch *p = scratch__get(how & MATCH_COPY);
+	struct scratch *p = scratch__get(mode & MATCH_COPY);
 	const struct chaos_match *m;
 	const struct packet *pkt;
-	bool whole = how & MATCH_WHOLE;
+	bool gso = mode & MATCH_GSO;
 	__u8 tcp_mask;
 
-	if (!rule || !p || !((how & MATCH_TRIGGER) || fault__window(rule->fault, run_ns)))
+	if (!rule || !p || !((mode & MATCH_TRIGGER) || fault__window(rule->fault, run_ns)))
 		return false;
-	m = how & MATCH_TRIGGER ? &rule->trigger.match : &rule->match;
+	m = mode & MATCH_TRIGGER ? &rule->trigger.match : &rule->match;
 	pkt = &p->pkt;
-	tcp_mask = m->tcp_mask & (whole ? ~CHAOS_TCP_UNREPLICATED : ~0);
+	tcp_mask = m->tcp_mask & (gso ? ~CHAOS_TCP_UNREPLICATED : ~0);
 	if ((pkt->flags & PACKET_NEIGHBOUR) && !(m->flags & CHAOS_MATCH_NEIGHBOUR))
 		return false;
 	if (m->proto && m->proto != pkt->proto)
@@ -155,7 +155,7 @@ __checked_once int match__takes(__u32 rule_id, __u64 run_ns, __u32 how)
 		return false;
 	if ((m->flags & CHAOS_MATCH_DSCP) && (!pkt->version || pkt->dscp != m->dscp))
 		return false;
-	if (!whole && !match__length(m, pkt))
+	if (!gso && !match__length(m, pkt))
 		return false;
 	if ((m->flags & CHAOS_MATCH_DNS) && !(pkt->flags & PACKET_DNS))
 		return false;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * owner.h: the owners of the sending and of the receiving socket. At egress the packet knows its
- * sender's socket. If the receiver is on this machine, the packet carries the sender's process id
- * there (CHAOS_SENDER in chaos_abi.h), and the receiving socket is looked up by addresses and
- * ports. Packets without a socket are identified by their addresses alone: ICMP, ARP, later
- * fragments at ingress, and the kernel's answers for closed connections.
+ * owner.h: finds the owners of the sending and the receiving socket. At egress, skb->sk is the
+ * sender's socket. If the receiver is on this host, the packet carries the sender's tgid to it
+ * (CHAOS_SENDER in chaos_abi.h), and the receiving socket is looked up by its 4-tuple. Packets
+ * without a socket are identified by address only: ICMP, ARP, non-first fragments at ingress, and
+ * the kernel's replies for closed connections.
  */
 #ifndef OWNER_H
 #define OWNER_H
@@ -18,7 +18,7 @@ enum {
 };
 
 /* The identity of a socket of @owner whose address has the identity @ident. */
-static __always_inline struct chaos_ident owner__join(__u32 owner, struct chaos_ident ident)
+static __always_inline struct chaos_ident owner__ident(__u32 owner, struct chaos_ident ident)
 {
 	struct chaos_owner_key key = {.owner = owner, .group_id = ident.group_id};
 	struct chaos_ident *found = bpf_map_lookup_elem(&owner_idents, &key);
@@ -26,15 +26,18 @@ static __always_inline struct chaos_ident owner__join(__u32 owner, struct chaos_
 	return found ? *found : ident;
 }
 
-/* The row of an ended process is gone, but the receiver's hook needs it for its last packets. */
-static __noinline int process__left(__u32 tgid, __u32 owner)
+/*
+ * Recreates the deleted entry of an exited process. The receiver's hook needs it for the process's
+ * last packets.
+ */
+static __noinline int process__restore_exited(__u32 tgid, __u32 owner)
 {
-	struct chaos_process row = {.owner = owner, .inherited_owner = CHAOS_PROCESS_ENDED};
+	struct chaos_process entry = {.owner = owner, .inherited_owner = CHAOS_PROCESS_EXITED};
 	struct chaos_control *ctl = control__get();
 
-	row.born_ns = bpf_ktime_get_ns();
-	if (!bpf_map_update_elem(&processes, &tgid, &row, BPF_NOEXIST) && ctl)
-		__sync_fetch_and_add(&ctl->n_ended, 1);
+	entry.fork_ns = bpf_ktime_get_ns();
+	if (!bpf_map_update_elem(&processes, &tgid, &entry, BPF_NOEXIST) && ctl)
+		__sync_fetch_and_add(&ctl->n_exited, 1);
 	return 0;
 }
 
@@ -44,40 +47,40 @@ static __always_inline __u32 socket__owner(struct chaos_socket *s, __u32 epoch)
 
 	if (s->epoch != epoch) {
 		process = bpf_map_lookup_elem(&processes, &s->tgid);
-		/* If the process has ended, its sockets keep their owner. */
-		if (process && process->inherited_owner != CHAOS_PROCESS_ENDED)
+		/* The sockets of an exited process keep their owner. */
+		if (process && process->inherited_owner != CHAOS_PROCESS_EXITED)
 			s->owner = process->owner;
 		else if (!process && s->owner)
-			process__left(s->tgid, s->owner);
+			process__restore_exited(s->tgid, s->owner);
 		*(volatile __u32 *)&s->epoch = epoch;
 	}
 	return s->owner;
 }
 
-/* As owner__join(). The socket remembers the last answer: most have one local address. */
-static __always_inline struct chaos_ident socket__join(struct chaos_socket *s, __u32 owner,
-						       __u32 epoch, struct chaos_ident ident)
+/* Like owner__ident(), but caches the result in the socket. Most have only one local address. */
+static __always_inline struct chaos_ident socket__ident(struct chaos_socket *s, __u32 owner,
+							__u32 epoch, struct chaos_ident ident)
 {
-	__u64 joined = *(volatile __u64 *)&s->joined;
-	__u32 asked = (epoch & 0xffff) | ident.group_id << 16;
-	struct chaos_ident who;
+	__u64 cached_ident = *(volatile __u64 *)&s->cached_ident;
+	__u32 tag = (epoch & 0xffff) | ident.group_id << 16;
+	struct chaos_ident result;
 
-	if (ident.group_id <= 0xffff && (__u32)joined == asked && joined >> 32) {
-		who.group_id = (joined >> 32) & 0xffff;
-		who.endpoint = joined >> 48;
-		return who;
+	if (ident.group_id <= 0xffff && (__u32)cached_ident == tag && cached_ident >> 32) {
+		result.group_id = (cached_ident >> 32) & 0xffff;
+		result.endpoint = cached_ident >> 48;
+		return result;
 	}
-	who = owner__join(owner, ident);
-	if (ident.group_id <= 0xffff && who.group_id <= 0xffff && who.endpoint <= 0xffff)
-		*(volatile __u64 *)&s->joined =
-			asked | (__u64)who.group_id << 32 | (__u64)who.endpoint << 48;
-	/* Another process may have been given the socket meanwhile. */
+	result = owner__ident(owner, ident);
+	if (ident.group_id <= 0xffff && result.group_id <= 0xffff && result.endpoint <= 0xffff)
+		*(volatile __u64 *)&s->cached_ident =
+			tag | (__u64)result.group_id << 32 | (__u64)result.endpoint << 48;
+	/* The socket may have been reassigned to another process in the meantime. */
 	if (*(volatile __u32 *)&s->owner != owner)
-		*(volatile __u64 *)&s->joined = 0;
-	return who;
+		*(volatile __u64 *)&s->cached_ident = 0;
+	return result;
 }
 
-/* A connection that is not accepted yet has the process and owner of its listener. */
+/* A connection that has not been accepted yet has the process and owner of its listener. */
 static __always_inline struct chaos_socket *socket__get(struct bpf_sock *sk)
 {
 	struct bpf_sock *full = bpf_sk_fullsock(sk);
@@ -92,7 +95,7 @@ static __always_inline struct chaos_socket *socket__get(struct bpf_sock *sk)
 	s = bpf_sk_storage_get(&sockets, full, NULL, 0);
 	if (s || !constants.have_holders)
 		return s;
-	/* It is older than the run, and was not bound when the iterators last ran. */
+	/* The socket predates the run and was not yet bound when the iterators last ran. */
 	at = (__u64)full;
 	holder = bpf_map_lookup_elem(&holders, &at);
 	if (!holder)
@@ -103,16 +106,16 @@ static __always_inline struct chaos_socket *socket__get(struct bpf_sock *sk)
 
 /* --- the sender, at egress -------------------------------------------------------------------- */
 
-static __always_inline void owner__take_along(struct __sk_buff *skb, __u32 tgid)
+static __always_inline void owner__stamp_sender(struct __sk_buff *skb, __u32 tgid)
 {
-	__u32 flow = bpf_get_hash_recalc(skb);
+	__u32 hash = bpf_get_hash_recalc(skb);
 
-	bpf_set_hash(skb, (flow & ~CHAOS_SENDER_TGID) | (tgid & CHAOS_SENDER_TGID));
+	bpf_set_hash(skb, (hash & ~CHAOS_SENDER_TGID) | (tgid & CHAOS_SENDER_TGID));
 	skb->tc_index = CHAOS_SENDER;
 }
 
-/* Find the sender if a hook on this machine, perhaps of another run, has noted it. */
-static __always_inline void owner__brought(struct __sk_buff *skb, struct flow *flow)
+/* Reads the sender that a hook on this host, possibly of another run, stamped on the packet. */
+static __always_inline void owner__read_sender(struct __sk_buff *skb, struct packet_meta *meta)
 {
 	__u32 tgid = skb->hash & CHAOS_SENDER_TGID;
 	struct chaos_process *process;
@@ -122,24 +125,24 @@ static __always_inline void owner__brought(struct __sk_buff *skb, struct flow *f
 	process = bpf_map_lookup_elem(&processes, &tgid);
 	if (!process)
 		return;
-	flow->src_owner = process->owner;
-	flow->src = owner__join(process->owner, flow->src);
+	meta->src_owner = process->owner;
+	meta->src = owner__ident(process->owner, meta->src);
 }
 
-static __always_inline void owner__sender(struct __sk_buff *skb, struct flow *flow, __u32 epoch,
-					  bool here)
+static __always_inline void owner__sender(struct __sk_buff *skb, struct packet_meta *meta,
+					  __u32 epoch, bool has_owners)
 {
-	struct bpf_sock *sk = here ? skb->sk : NULL;
+	struct bpf_sock *sk = has_owners ? skb->sk : NULL;
 	struct chaos_socket *s = sk ? socket__get(sk) : NULL;
 	__u32 owner = s ? socket__owner(s, epoch) : CHAOS_OWNER_NONE;
 
 	if (!owner) {
-		owner__brought(skb, flow);
+		owner__read_sender(skb, meta);
 		return;
 	}
-	flow->src_owner = owner;
-	flow->src = socket__join(s, owner, epoch, flow->src);
-	owner__take_along(skb, s->tgid);
+	meta->src_owner = owner;
+	meta->src = socket__ident(s, owner, epoch, meta->src);
+	owner__stamp_sender(skb, s->tgid);
 }
 
 /* --- the receiver, at ingress ----------------------------------------------------------------- */
@@ -160,20 +163,21 @@ static __always_inline __u32 tuple__fill(const struct packet *pkt, struct bpf_so
 	return sizeof(t->ipv6);
 }
 
-/* Called while the reference to the receiving socket is held. */
-static __always_inline void owner__of_found(struct bpf_sock *sk, struct flow *flow, __u32 epoch)
+/* The caller holds a reference to the receiving socket. */
+static __always_inline void owner__from_socket(struct bpf_sock *sk, struct packet_meta *meta,
+					       __u32 epoch)
 {
 	struct chaos_socket *s = socket__get(sk);
 	__u32 owner = s ? socket__owner(s, epoch) : CHAOS_OWNER_NONE;
 
 	if (!owner)
 		return;
-	flow->dst_owner = owner;
-	flow->dst = socket__join(s, owner, epoch, flow->dst);
+	meta->dst_owner = owner;
+	meta->dst = socket__ident(s, owner, epoch, meta->dst);
 }
 
 static __always_inline void owner__receiver(struct __sk_buff *skb, const struct packet *pkt,
-					    struct flow *flow, __u32 epoch)
+					    struct packet_meta *meta, __u32 epoch)
 {
 	struct bpf_sock_tuple tuple = {};
 	struct bpf_sock *sk;
@@ -183,7 +187,7 @@ static __always_inline void owner__receiver(struct __sk_buff *skb, const struct 
 		return;
 	len = tuple__fill(pkt, &tuple);
 	if (pkt->proto == IPPROTO_TCP) {
-		/* The verifier wants a constant length. */
+		/* The verifier requires a constant length. */
 		sk = len == sizeof(tuple.ipv4)
 			     ? bpf_skc_lookup_tcp(skb, &tuple, sizeof(tuple.ipv4), NETNS_CURRENT, 0)
 			     : bpf_skc_lookup_tcp(skb, &tuple, sizeof(tuple.ipv6), NETNS_CURRENT,
@@ -197,43 +201,44 @@ static __always_inline void owner__receiver(struct __sk_buff *skb, const struct 
 	}
 	if (!sk)
 		return;
-	owner__of_found(sk, flow, epoch);
+	owner__from_socket(sk, meta, epoch);
 	bpf_sk_release(sk);
 }
 
 /* --- both ------------------------------------------------------------------------------------- */
 
-/* Call it after flow__settle(). */
-static __always_inline void flow__own(struct __sk_buff *skb, const struct chaos_hook *hook,
-				      const struct packet *pkt, struct flow *flow, __u32 epoch)
+/* Must be called after meta__finalize(). */
+static __always_inline void meta__add_owners(struct __sk_buff *skb, const struct chaos_hook *hook,
+					     const struct packet *pkt, struct packet_meta *meta,
+					     __u32 epoch)
 {
-	bool here = hook->flags & CHAOS_HOOK_OWNERS;
+	bool has_owners = hook->flags & CHAOS_HOOK_OWNERS;
 
-	if (flow->direction == CHAOS_EGRESS) {
-		owner__sender(skb, flow, epoch, here);
+	if (meta->direction == CHAOS_EGRESS) {
+		owner__sender(skb, meta, epoch, has_owners);
 		return;
 	}
-	owner__brought(skb, flow);
-	if (here)
-		owner__receiver(skb, pkt, flow, epoch);
+	owner__read_sender(skb, meta);
+	if (has_owners)
+		owner__receiver(skb, pkt, meta, epoch);
 }
 
-/* On the delay line, skb->hash has both owners. */
-static __always_inline void flow__pack_owners(struct __sk_buff *skb, const struct flow *flow)
+/* On the delay line, skb->hash carries both owners. */
+static __always_inline void meta__pack_owners(struct __sk_buff *skb, const struct packet_meta *meta)
 {
-	bpf_set_hash(skb, flow->src_owner << 16 | flow->dst_owner);
+	bpf_set_hash(skb, meta->src_owner << 16 | meta->dst_owner);
 }
 
-static __always_inline void flow__unpack_owners(struct __sk_buff *skb, struct flow *flow)
+static __always_inline void meta__unpack_owners(struct __sk_buff *skb, struct packet_meta *meta)
 {
 	__u32 owners = skb->hash;
 
-	flow->src_owner = owners >> 16;
-	flow->dst_owner = owners & 0xffff;
-	if (flow->src_owner)
-		flow->src = owner__join(flow->src_owner, flow->src);
-	if (flow->dst_owner)
-		flow->dst = owner__join(flow->dst_owner, flow->dst);
+	meta->src_owner = owners >> 16;
+	meta->dst_owner = owners & 0xffff;
+	if (meta->src_owner)
+		meta->src = owner__ident(meta->src_owner, meta->src);
+	if (meta->dst_owner)
+		meta->dst = owner__ident(meta->dst_owner, meta->dst);
 }
 
 #endif

@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* packet.h: a packet as the programs see it after parsing. */
+/* packet.h: the parsed packet and the per-packet working state. */
 #ifndef PACKET_H
 #define PACKET_H
 
 #include <bpf/bpf_endian.h>
 
 /*
- * The verifier checks a global function once, for all arguments. It would check a static one again
- * on each path to it. Linux 5.10 allows no pointers as arguments, except the context: the packet
- * is in scratch[].
+ * The verifier checks a global function once, whereas it checks a static one again on each path
+ * that calls it. Linux 5.10 allows no pointer arguments except the context, so the packet is passed
+ * in scratch[].
  */
-#define __checked_once __noinline
+#define __global_func __noinline
 
 /* In the maps, IPv4 addresses are ::ffff:a.b.c.d. */
 static __always_inline void addr__from_ipv4(struct chaos_addr *addr, __be32 ipv4)
@@ -26,15 +26,15 @@ enum {
 };
 
 enum packet_flags {
-	PACKET_PORTS = 1 << 0,	   /* sport and dport are known */
-	PACKET_TCP_FLAGS = 1 << 1, /* tcp_flags is known */
-	PACKET_NEIGHBOUR = 1 << 2, /* ARP, IPv6 neighbour discovery, reports of multicast groups */
-	PACKET_MULTICAST = 1 << 3, /* sent to more than one receiver */
-	PACKET_TAGGED = 1 << 4,	   /* belongs to a VLAN */
-	PACKET_QUERY = 1 << 5,	   /* ICMP or ICMPv6, and no error message */
-	PACKET_LATER = 1 << 6,	   /* a fragment that is not the first */
-	PACKET_DNS = 1 << 7,	   /* a DNS query; known only if rules ask for it (content.h) */
-	PACKET_REQUEST = 1 << 8,   /* begins a TCP connection or an HTTP request (http.h) */
+	PACKET_PORTS = 1 << 0,		/* sport and dport are known */
+	PACKET_TCP_FLAGS = 1 << 1,	/* tcp_flags is known */
+	PACKET_NEIGHBOUR = 1 << 2,	/* ARP, IPv6 neighbour discovery, IGMP, MLD */
+	PACKET_MULTICAST = 1 << 3,	/* sent to more than one receiver */
+	PACKET_TAGGED = 1 << 4,		/* belongs to a VLAN */
+	PACKET_QUERY = 1 << 5,		/* an ICMP or ICMPv6 message that is not an error */
+	PACKET_LATER_FRAGMENT = 1 << 6, /* a fragment that is not the first */
+	PACKET_DNS = 1 << 7,		/* a DNS query; set only if a rule needs it (content.h) */
+	PACKET_REQUEST = 1 << 8,	/* starts a TCP connection or an HTTP request (http.h) */
 };
 
 enum {
@@ -47,15 +47,15 @@ enum {
 struct packet {
 	struct chaos_addr src;
 	struct chaos_addr dst;
-	__u16 sport; /* host byte order, as ports everywhere here */
+	__u16 sport; /* host byte order, like all ports here */
 	__u16 dport;
 	__u8 proto; /* IPPROTO_*; 0 for ARP */
 	__u8 tcp_flags;
-	__u16 flags;  /* enum packet_flags */
-	__u32 base;   /* BPF_HDR_START_*: what offsets count from */
-	__u32 l3;     /* offset of the IP header */
-	__u32 l3_len; /* length of the IP packet as its header has it; 0: the header does not say */
-	__u32 l4;     /* offset after the IP header and its extensions */
+	__u16 flags;   /* enum packet_flags */
+	__u32 base;    /* BPF_HDR_START_*: the base of the offsets */
+	__u32 l3;      /* offset of the IP header */
+	__u32 l3_len;  /* length of the IP packet according to its header; 0: not given */
+	__u32 l4;      /* offset after the IP header and its extensions */
 	__u32 payload; /* offset after the transport header */
 	__u8 version;  /* of IP; 0: not IP */
 	__u8 dscp;
@@ -67,32 +67,34 @@ struct packet {
 	__u32 seq; /* TCP's sequence number, if tcp_flags is known */
 };
 
-/* One packet on its way through the stages. */
-struct flow {
+/* What the programs derive about a packet beyond its headers. */
+struct packet_meta {
 	struct chaos_ident src;
 	struct chaos_ident dst;
 	__u32 direction; /* enum chaos_direction of the hook */
-	__u32 segs;	 /* number of packets on the wire */
-	__u32 src_owner; /* of the sockets, as far as they are known; CHAOS_OWNER_NONE */
+	__u32 segs;	 /* number of segments on the wire */
+	__u32 src_owner; /* socket owners; CHAOS_OWNER_NONE if unknown */
 	__u32 dst_owner;
-	__u64 bytes;	/* their bytes, link header included */
-	__u32 src_here; /* its address is in a namespace with hooks */
-	__u32 dst_here;
-	__u64 faults; /* that did something to it: chaos_captured.faults */
-	__u32 scope;  /* of its rules: chaos_pair_key.scope */
-	__u32 sent;   /* 1: sent by a socket of a namespace with CHAOS_HOOK_SENDER */
-	__u64 place;  /* in the flow: what random draws depend on (place.h) */
+	__u64 bytes;	 /* total size of the segments, including link-layer headers */
+	__u32 src_local; /* the address is in a namespace with hooks */
+	__u32 dst_local;
+	__u64 faults; /* faults that affected it, as in chaos_captured.faults */
+	__u32 scope;  /* chaos_pair_key.scope of its rules */
+	__u32 sent;   /* 1: locally generated in a namespace with CHAOS_HOOK_SENDER */
+	__u64 offset; /* stream offset, which seeds the random numbers (stream_offset.h) */
 };
 
-/* What the faults have decided. It is done after all rules have been applied. */
-struct outcome {
+/* The actions that the faults have requested. They are performed after all rules have run. */
+struct fault_actions {
 	__u64 due_ns; /* when the packet leaves the delay line */
-	__u16 types;  /* CHAOS_BIT_* of the faults that change the packet, or answer it */
-	/* 1: a fault that holds packets was applied, so the packet must use the queue */
+	__u16 types;  /* CHAOS_BIT_* of the faults that modify the packet or reply to it */
+	/* 1: a queueing fault was applied, so the packet must go through the queue. */
 	__u16 queued;
-	__u16 here;  /* bit i: the hook has to apply rule i of the pair */
-	__u16 taken; /* bit i: rule i was applied */
-	/* For the second function of each (spec/faults/fault.h), if its bit is in types. */
+	__u16 pending; /* bit i: the hook still has to apply rule i of the pair */
+	__u16 applied; /* bit i: rule i was applied */
+	/*
+	 * The argument for each fault's second function (faults/fault.h), if its bit is in types.
+	 */
 	__u64 value[CHAOS_FAULT_TYPES];
 };
 
@@ -102,13 +104,13 @@ static __always_inline __u32 packet__link_len(const struct packet *pkt)
 	return pkt->base == BPF_HDR_START_NET ? sizeof(struct ethhdr) : 0;
 }
 
-/* Is there nothing between the link header and the IP header? */
+/* Returns whether the IP header directly follows the link-layer header. */
 static __always_inline bool packet__plain(const struct packet *pkt)
 {
 	return pkt->base == BPF_HDR_START_NET && !pkt->l3;
 }
 
-/* Bytes after the transport header; 0 also if the IP header does not say. */
+/* Returns the number of bytes after the transport header, or 0 if the IP header has no length. */
 static __always_inline __u32 packet__payload_len(const struct packet *pkt)
 {
 	__u32 end = pkt->l3 + pkt->l3_len;
@@ -117,33 +119,33 @@ static __always_inline __u32 packet__payload_len(const struct packet *pkt)
 }
 
 enum {
-	/* What an ICMP error quotes of the packet. RFC 792 asks for 8 bytes of payload. */
+	/* Bytes of the packet that an ICMP error quotes. RFC 792 requires 8 bytes of payload. */
 	QUOTE_MAX = 128,
-	/* An answer to a DNS query: the most that bpf_csum_diff() takes. */
+	/* Maximum size of a DNS response, which is the limit of bpf_csum_diff(). */
 	REPLY_MAX = 512,
-	REPLY_SPARE = 288, /* after it, for the verifier: the longest part that is copied at once */
+	REPLY_SPARE = 288, /* slack for the verifier: the largest single copy */
 };
 
 /*
- * Working memory for the packet that this CPU handles. It is in a map and not on the stack, so that
- * the verifier keeps no knowledge of the values: otherwise it would follow the code after the
- * parser once for each path through the parser. Programs on one CPU do not interrupt each other, as
- * bottom halves are off. But the program for a duplicate runs inside that for its original, so
- * there are two of these.
+ * Working memory for the packet that this CPU is processing. It is in a map rather than on the
+ * stack so that the verifier does not track its values; otherwise it would verify the code after
+ * the parser once for each path through the parser. Programs on one CPU do not preempt each other,
+ * because bottom halves are disabled. However, the program for a duplicate runs nested in that for
+ * its original, so there are two slots.
  */
 struct scratch {
 	struct packet pkt;
-	struct flow flow;
-	struct outcome out;
+	struct packet_meta meta;
+	struct fault_actions out;
 	__u8 quote[QUOTE_MAX];
-	/* What rules with CHAOS_MATCH_DNS look at (content.h). */
+	/* The text that DNS and HTTP rules match against (content.h, http.h). */
 	__u8 text[CHAOS_PATTERN_MAX];
 	__u32 text_len;
 	__u32 text_label;
 	__u8 reply[REPLY_MAX + REPLY_SPARE]; /* faults/dns.h */
-	__u32 n_decided; /* packets with a decision that this CPU sent to the delay line */
+	__u32 n_verdicts; /* verdicts that this CPU has passed to the delay line */
 	__u32 pad;
-	/* When a hook on this CPU last sent a packet that others must not overtake. */
+	/* When a hook on this CPU last redirected a packet that later ones must not overtake. */
 	__u64 line_ns;
 };
 
@@ -153,12 +155,12 @@ static __always_inline void scratch__clear(struct scratch *p)
 	__builtin_memset(p, 0, offsetof(struct scratch, out.value));
 }
 
-/* What a hook has decided, for the delay line to do. skb->hash is its id. */
-struct decided {
+/* A hook's verdict, which the delay line carries out. skb->hash contains its id. */
+struct cached_verdict {
 	__u32 id;
-	__u32 drop; /* 1: only a copy or an answer goes on */
-	struct flow flow;
-	struct outcome out;
+	__u32 drop; /* 1: only a duplicate or a reply is sent */
+	struct packet_meta meta;
+	struct fault_actions out;
 };
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * parse.h: from an skb to struct packet. Parsing begins at the network header, so Ethernet and
- * devices without a link header (tun, wireguard) are alike. No fault is applied to a packet that
- * cannot be parsed.
+ * parse.h: parses an skb into struct packet. Parsing starts at the network header, so Ethernet and
+ * L3 devices (tun, WireGuard) are handled alike. No fault is applied to a packet that cannot be
+ * parsed.
  */
 #ifndef PARSE_H
 #define PARSE_H
@@ -54,7 +54,7 @@ struct ports {
 
 struct tcp_start {
 	struct ports ports;
-	/* in halves: a __be32 would need an alignment of 4, and the struct has 14 bytes */
+	/* split, because a __be32 would pad the 14-byte struct */
 	__be16 seq[2];
 	__be16 ack_seq[2];
 	__u8 data_offset; /* high nibble, in 32-bit words */
@@ -82,10 +82,10 @@ struct arp_ipv4 {
 _Static_assert(sizeof(struct arp_ipv4) == 28, "wire format");
 
 /*
- * bpf_skb_load_bytes_relative() sees the linear part only, and some drivers leave more than the
- * link header in the fragments.
+ * bpf_skb_load_bytes_relative() reads only the linear part, and some drivers leave everything but
+ * the link-layer header in frags.
  */
-__checked_once int headers__pull(struct __sk_buff *skb, __u32 end)
+__global_func int headers__pull(struct __sk_buff *skb, __u32 end)
 {
 	__u32 linear = end + LINK_HEADER_MAX;
 
@@ -108,8 +108,8 @@ static __always_inline bool ethertype__is_vlan(__be16 proto)
 }
 
 /*
- * A frame with VLAN tags in its data. Its network header is at the tags or after them, depending
- * on who made the skb, so all offsets count from the link header.
+ * Parses in-band VLAN tags. The network header points at or after the tags, depending on who built
+ * the skb, so all offsets are relative to the MAC header.
  */
 static __always_inline int packet__parse_tags(struct __sk_buff *skb, struct packet *pkt,
 					      __be16 *proto)
@@ -134,7 +134,7 @@ static __always_inline int packet__parse_tags(struct __sk_buff *skb, struct pack
 	return 0;
 }
 
-/* After the last label is IP, or something that begins with neither 4 nor 6 (RFC 4928). */
+/* The last label is followed by IP, or by something whose first nibble is not 4 or 6 (RFC 4928). */
 static __always_inline int packet__parse_mpls(struct __sk_buff *skb, struct packet *pkt,
 					      __be16 *proto)
 {
@@ -170,7 +170,7 @@ static __always_inline int packet__parse_arp(struct __sk_buff *skb, struct packe
 	addr__from_ipv4(&pkt->src, sender);
 	addr__from_ipv4(&pkt->dst, target);
 	pkt->flags |= PACKET_NEIGHBOUR;
-	/* An announcement, as of a new VRRP master, has its sender as target. */
+	/* A gratuitous ARP, such as that of a new VRRP master, has its sender as the target. */
 	if (sender == target)
 		pkt->flags |= PACKET_MULTICAST;
 	return 0;
@@ -198,10 +198,10 @@ static __always_inline void packet__parse_icmp(struct __sk_buff *skb, struct pac
 }
 
 /*
- * Read the transport header of the packet in scratch[copy]. If it is incomplete, its fields stay
- * unknown. Addresses are enough for most rules.
+ * Parses the transport header of the packet in scratch[copy]. If it is truncated, its fields stay
+ * unknown; most rules need only the addresses.
  */
-__checked_once int packet__parse_transport(struct __sk_buff *skb, __u32 copy)
+__global_func int packet__parse_transport(struct __sk_buff *skb, __u32 copy)
 {
 	struct scratch *p = scratch__get(copy & 1);
 	struct tcp_start tcp = {};
@@ -244,8 +244,8 @@ __checked_once int packet__parse_transport(struct __sk_buff *skb, __u32 copy)
 	return 0;
 }
 
-static __always_inline void packet__take_ipv4(struct __sk_buff *skb, struct packet *pkt,
-					      const struct iphdr *ip)
+static __always_inline void packet__set_ipv4(struct __sk_buff *skb, struct packet *pkt,
+					     const struct iphdr *ip)
 {
 	addr__from_ipv4(&pkt->src, ip->saddr);
 	addr__from_ipv4(&pkt->dst, ip->daddr);
@@ -268,14 +268,14 @@ static __always_inline int packet__parse_ipv4(struct __sk_buff *skb, struct pack
 		return -1;
 	if (ip.version != 4 || ip.ihl < 5)
 		return -1;
-	packet__take_ipv4(skb, pkt, &ip);
+	packet__set_ipv4(skb, pkt, &ip);
 	pkt->l4 = pkt->l3 + ip.ihl * 4;
 	if (ip.frag_off & bpf_htons(IPV4_FRAG_OFFSET))
-		pkt->flags |= PACKET_LATER;
+		pkt->flags |= PACKET_LATER_FRAGMENT;
 	return 0;
 }
 
-static __always_inline void packet__take_ipv6(struct packet *pkt, const struct ipv6hdr *ip)
+static __always_inline void packet__set_ipv6(struct packet *pkt, const struct ipv6hdr *ip)
 {
 	__builtin_memcpy(&pkt->src, &ip->saddr, sizeof(pkt->src));
 	__builtin_memcpy(&pkt->dst, &ip->daddr, sizeof(pkt->dst));
@@ -289,10 +289,10 @@ static __always_inline void packet__take_ipv6(struct packet *pkt, const struct i
 		pkt->flags |= PACKET_MULTICAST;
 }
 
-/* Step over the extension header at pkt->l4. Returns 0 when there is none to step over. */
+/* Skips the extension header at pkt->l4. Returns 0 if parsing cannot continue past it. */
 static __always_inline int packet__skip_extension(struct __sk_buff *skb, struct packet *pkt)
 {
-	struct frag_hdr ext; /* the longest start that any extension header needs */
+	struct frag_hdr ext; /* the longest prefix that we need of any extension header */
 	__u8 kind = pkt->proto;
 
 	if (kind != NEXTHDR_HOP && kind != NEXTHDR_ROUTING && kind != NEXTHDR_FRAGMENT &&
@@ -305,12 +305,12 @@ static __always_inline int packet__skip_extension(struct __sk_buff *skb, struct 
 		pkt->l4 += sizeof(ext);
 		if (!(ext.frag_off & bpf_htons(IPV6_FRAG_OFFSET)))
 			return 1;
-		pkt->flags |= PACKET_LATER;
+		pkt->flags |= PACKET_LATER_FRAGMENT;
 		return 0;
 	}
 	/*
-	 * The second byte is a length: of 4-byte words less 2, or of 8-byte ones less 1. Every one
-	 * of these headers has 8 bytes at least.
+	 * The second byte is the length: in 4-byte units minus 2 for AH, otherwise in 8-byte units
+	 * minus 1. All of these headers have at least 8 bytes.
 	 */
 	pkt->l4 += kind == NEXTHDR_AUTH ? (ext.reserved + 2) * 4 : (ext.reserved + 1) * 8;
 	return 1;
@@ -326,7 +326,7 @@ static __always_inline int packet__parse_ipv6(struct __sk_buff *skb, struct pack
 		return -1;
 	if (ip.version != 6)
 		return -1;
-	packet__take_ipv6(pkt, &ip);
+	packet__set_ipv6(pkt, &ip);
 	pkt->l4 = pkt->l3 + sizeof(ip);
 	pkt->proto = ip.nexthdr;
 	for (i = 0; i < IPV6_EXT_MAX; i++)
@@ -364,12 +364,12 @@ static __always_inline bool packet__fast_transport(struct __sk_buff *skb, struct
 }
 
 /*
- * The IP header of a packet over plain Ethernet, as most packets are. It is read in place, since
- * calls of helpers would cost more than everything else here. NULL: it is another kind of packet.
+ * Returns the IP header of a packet over plain Ethernet, which is the common case, or NULL. It uses
+ * direct packet access, because helper calls would dominate the cost.
  *
- * skb->data is at the link header if the device has one, but no field says whether it has. So the
- * Ethernet type must be right, and the data must not be an IP packet of the right length without a
- * link header.
+ * skb->data points to the link-layer header if the device has one, but no field indicates whether
+ * it does. So the EtherType must match, and the data must not itself be an IP packet of the right
+ * length.
  */
 static __always_inline struct iphdr *frame__ipv4(struct __sk_buff *skb)
 {
@@ -398,8 +398,8 @@ static __always_inline struct ipv6hdr *frame__ipv6(struct __sk_buff *skb)
 }
 
 /*
- * Parse TCP or UDP in a plain frame: IPv4 without options and fragments, or IPv6 without
- * extensions. False: it is another kind of packet, and @pkt is not filled.
+ * Parses TCP or UDP in a plain frame: IPv4 without options or a fragment offset, or IPv6 without
+ * extension headers. For other packets, returns false and leaves @pkt unchanged.
  */
 static __always_inline bool packet__parse_fast(struct __sk_buff *skb, struct packet *pkt)
 {
@@ -412,20 +412,20 @@ static __always_inline bool packet__parse_fast(struct __sk_buff *skb, struct pac
 		    !packet__fast_transport(skb, pkt, ip->protocol, link + sizeof(*ip),
 					    sizeof(*ip)))
 			return false;
-		packet__take_ipv4(skb, pkt, ip);
+		packet__set_ipv4(skb, pkt, ip);
 		return true;
 	}
 	ip6 = frame__ipv6(skb);
 	if (!ip6 ||
 	    !packet__fast_transport(skb, pkt, ip6->nexthdr, link + sizeof(*ip6), sizeof(*ip6)))
 		return false;
-	packet__take_ipv6(pkt, ip6);
+	packet__set_ipv6(pkt, ip6);
 	pkt->proto = ip6->nexthdr;
 	return true;
 }
 
-/* Parse what packet__parse_fast() does not know, into scratch[copy]. */
-__checked_once int packet__parse_slow(struct __sk_buff *skb, __u32 copy)
+/* Parses the packets that packet__parse_fast() does not handle into scratch[copy]. */
+__global_func int packet__parse_slow(struct __sk_buff *skb, __u32 copy)
 {
 	struct scratch *p = scratch__get(copy & 1);
 	__be16 proto = skb->protocol;
@@ -448,14 +448,14 @@ __checked_once int packet__parse_slow(struct __sk_buff *skb, __u32 copy)
 		return -1;
 	}
 	pkt->payload = pkt->l4;
-	return pkt->flags & PACKET_LATER ? 0 : packet__parse_transport(skb, copy);
+	return pkt->flags & PACKET_LATER_FRAGMENT ? 0 : packet__parse_transport(skb, copy);
 }
 
 /*
- * Parse the packet into scratch[copy], whose pkt is zero. Returns 0, or -1 if it cannot be parsed.
- * PACKET_TAGGED is right in both cases.
+ * Parses the packet into scratch[copy], whose pkt must be zeroed. Returns 0, or -1 if it cannot be
+ * parsed. PACKET_TAGGED is valid in both cases.
  */
-__checked_once int packet__parse(struct __sk_buff *skb, __u32 copy)
+__global_func int packet__parse(struct __sk_buff *skb, __u32 copy)
 {
 	struct scratch *p = scratch__get(copy & 1);
 
@@ -469,8 +469,8 @@ __checked_once int packet__parse(struct __sk_buff *skb, __u32 copy)
 }
 
 /*
- * The number of packets on the wire. If a virtual machine gives a GSO packet to its TAP device, the
- * packet does not have this number (gso_segs).
+ * Returns the number of segments on the wire. A GSO packet that a virtual machine writes to its TAP
+ * device has no gso_segs.
  */
 static __always_inline __u32 packet__segs(const struct __sk_buff *skb, const struct packet *pkt)
 {

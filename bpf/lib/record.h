@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * record.h: the hooks count traffic into series (struct chaos_bin), before faults are applied.
+ * record.h: the hooks count traffic into series (struct chaos_bin) before faults are applied.
  *
- * The cost: one look-up in a hash and two in arrays for each packet that is counted. SYNs, SYN-ACKs
- * and, for a minute after any SYN, payload from a server need one more, to measure how long a
- * connection takes. Without recording there is no cost.
+ * Each counted packet costs one hash lookup and two array lookups. SYNs, SYN-ACKs and, for a minute
+ * after any SYN, payload from a server need one more, to measure connect time and time to first
+ * byte. There is no cost if recording is off.
  */
 #ifndef RECORD_H
 #define RECORD_H
@@ -13,11 +13,11 @@
 #include "window.h"
 
 enum {
-	/* So long after any SYN, hooks look for the first byte from a server. */
+	/* How long after any SYN the hooks watch for a server's first byte. */
 	FIRST_BYTE_MAX_S = 60,
-	/* Samples of the round-trip time in one bin, at most. */
+	/* Maximum number of RTT samples per bin. */
 	RTT_SAMPLES = 16,
-	SRTT_SHIFT = 3, /* tcp_sock.srtt_us is eight times the time */
+	SRTT_SHIFT = 3, /* tcp_sock.srtt_us is scaled by 8 */
 };
 
 static __always_inline struct chaos_recording *recording__get(void)
@@ -27,29 +27,30 @@ static __always_inline struct chaos_recording *recording__get(void)
 	return bpf_map_lookup_elem(&recording, &key);
 }
 
-/* A new series; 0: there is no room. */
-static __always_inline __u32 series__number(struct chaos_recording *rec, bool is_sum)
+/* Allocates a series number. Returns 0 if none is left. */
+static __always_inline __u32 series__alloc(struct chaos_recording *rec, bool is_sum)
 {
-	__u32 key = 0, id = 0, room = is_sum ? rec->max : rec->max - rec->reserve;
+	__u32 key = 0, id = 0, limit = is_sum ? rec->max : rec->max - rec->reserve;
 	struct series_lock *l = bpf_map_lookup_elem(&series_lock, &key);
 
 	if (!l)
 		return 0;
 	bpf_spin_lock(&l->lock);
-	if (rec->n_series < room)
+	if (rec->n_series < limit)
 		id = rec->n_series++;
 	bpf_spin_unlock(&l->lock);
 	return id;
 }
 
-static __always_inline __u32 series__make(struct chaos_recording *rec, const struct chaos_series *s)
+static __always_inline __u32 series__create(struct chaos_recording *rec,
+					    const struct chaos_series *s)
 {
-	__u32 id = series__number(rec, !s->port && !s->proto), *found;
+	__u32 id = series__alloc(rec, !s->port && !s->proto), *found;
 
 	if (!id)
 		return 0;
 	bpf_map_update_elem(&series_keys, &id, s, BPF_ANY);
-	/* Fails if another CPU was first: its number counts, and ours stays empty. */
+	/* This fails if another CPU won the race. Its series is used then, and ours stays empty. */
 	bpf_map_update_elem(&series_ids, s, &id, BPF_NOEXIST);
 	found = bpf_map_lookup_elem(&series_ids, s);
 	return found ? *found : 0;
@@ -64,15 +65,15 @@ static __always_inline __u32 series__get(struct chaos_series *s)
 		return *found;
 	rec = recording__get();
 	if (!rec)
-		return CHAOS_SERIES_REST;
-	id = series__make(rec, s);
+		return CHAOS_SERIES_OVERFLOW;
+	id = series__create(rec, s);
 	if (id)
 		return id;
-	record__add(rec->refused, 1);
+	record__add(rec->overflows, 1);
 	s->port = 0;
 	s->proto = 0;
 	found = bpf_map_lookup_elem(&series_ids, s);
-	return found ? *found : series__make(rec, s);
+	return found ? *found : series__create(rec, s);
 }
 
 static __always_inline void conn__key(const struct packet *pkt, bool to_server,
@@ -103,11 +104,11 @@ static __always_inline void record__syn(const struct packet *pkt, struct chaos_b
 		*(volatile __u64 *)&rec->last_syn_ns = now_ns;
 }
 
-/* How long the client has waited for a SYN-ACK or the first payload. */
-static __always_inline void record__answer(const struct packet *pkt, __u64 now_ns, __u64 run_ns)
+/* Records the connect time for a SYN-ACK, or the time to first byte for the first payload. */
+static __always_inline void record__response(const struct packet *pkt, __u64 now_ns, __u64 run_ns)
 {
 	bool synack = pkt->tcp_flags & TCP_FLAG_SYN;
-	__u32 what = synack ? CHAOS_CONN_ANSWERED : CHAOS_CONN_FIRST;
+	__u32 what = synack ? CHAOS_CONN_SYNACK : CHAOS_CONN_FIRST_BYTE;
 	struct chaos_conn_key key;
 	struct chaos_conn *conn;
 	struct chaos_bin *bin;
@@ -131,7 +132,7 @@ static __always_inline void record__answer(const struct packet *pkt, __u64 now_n
 	}
 }
 
-/* The round-trip time that the sending socket has measured. */
+/* Samples the smoothed RTT of the sending socket. */
 static __always_inline void record__rtt(struct __sk_buff *skb, struct chaos_bin *bin)
 {
 	struct bpf_sock *sk = skb->sk;
@@ -153,8 +154,8 @@ static __always_inline bool packet__is_syn(const struct packet *pkt)
 	       (pkt->tcp_flags & (TCP_FLAG_SYN | TCP_FLAG_ACK)) == TCP_FLAG_SYN;
 }
 
-/* A SYN goes to the port, so it is the port of a service. */
-static __always_inline void service__note(__u16 port)
+/* Marks the destination port of a SYN as a service port. */
+static __always_inline void service__add(__u16 port)
 {
 	struct chaos_services *s = services__get();
 
@@ -188,14 +189,14 @@ static __always_inline bool packet__has_payload(const struct packet *pkt)
 	return !pkt->l3_len || pkt->l3 + pkt->l3_len > pkt->payload;
 }
 
-/* Is this hook the last one before the client, and may the client still wait for its first byte? */
-static __always_inline bool packet__is_answer(const struct packet *pkt, const struct flow *flow,
-					      __u64 now_ns)
+/* Returns whether this is the last hook before a client that may still await its first byte. */
+static __always_inline bool packet__is_awaited(const struct packet *pkt,
+					       const struct packet_meta *meta, __u64 now_ns)
 {
 	struct chaos_recording *rec;
 
 	/* The client has a hook of its own. */
-	if (flow->direction == CHAOS_EGRESS && flow->dst_here)
+	if (meta->direction == CHAOS_EGRESS && meta->dst_local)
 		return false;
 	if (pkt->tcp_flags & TCP_FLAG_SYN)
 		return true;
@@ -204,22 +205,24 @@ static __always_inline bool packet__is_answer(const struct packet *pkt, const st
 	       now_ns - *(volatile __u64 *)&rec->last_syn_ns < FIRST_BYTE_MAX_S * 1000000000ULL;
 }
 
-/* Is it counted at this hook? @came_by: the device by which a forwarded packet came. */
-static __always_inline bool packet__counts_here(const struct flow *flow, __u32 came_by)
+/* Returns whether this hook counts the packet. @ingress_ifindex is non-zero if it is forwarded. */
+static __always_inline bool packet__counts_here(const struct packet_meta *meta,
+						__u32 ingress_ifindex)
 {
-	return flow->direction == CHAOS_EGRESS ? !came_by : !flow->src_here;
+	return meta->direction == CHAOS_EGRESS ? !ingress_ifindex : !meta->src_local;
 }
 
-/* May it be what a client waits for: a SYN-ACK or payload? */
-static __always_inline bool packet__may_answer(const struct packet *pkt)
+/* Returns whether the packet is a SYN-ACK or has payload, so that a client may be awaiting it. */
+static __always_inline bool packet__may_be_response(const struct packet *pkt)
 {
 	return (pkt->flags & PACKET_TCP_FLAGS) &&
 	       ((pkt->tcp_flags & TCP_FLAG_SYN) || packet__has_payload(pkt));
 }
 
 static __always_inline void record__counts(struct __sk_buff *skb, const struct packet *pkt,
-					   const struct flow *flow, struct chaos_series *series,
-					   bool to_server, __u64 now_ns, __u64 run_ns)
+					   const struct packet_meta *meta,
+					   struct chaos_series *series, bool to_server,
+					   __u64 now_ns, __u64 run_ns)
 {
 	__u32 id = series__get(series);
 	struct chaos_bin *bin = bin__get(id, run_ns);
@@ -227,47 +230,50 @@ static __always_inline void record__counts(struct __sk_buff *skb, const struct p
 	if (!bin)
 		return;
 	if (to_server) {
-		record__add(bin->packets, flow->segs);
-		record__add(bin->bytes, flow->bytes);
+		record__add(bin->packets, meta->segs);
+		record__add(bin->bytes, meta->bytes);
 	} else {
-		record__add(bin->back_packets, flow->segs);
-		record__add(bin->back_bytes, flow->bytes);
+		record__add(bin->back_packets, meta->segs);
+		record__add(bin->back_bytes, meta->bytes);
 	}
 	if (!(pkt->flags & PACKET_TCP_FLAGS))
 		return;
 	record__tcp(pkt, bin, to_server);
 	if (packet__is_syn(pkt))
 		record__syn(pkt, bin, id, now_ns);
-	else if (flow->direction == CHAOS_EGRESS)
+	else if (meta->direction == CHAOS_EGRESS)
 		record__rtt(skb, bin);
 }
 
-/* The packet is the one in scratch[0]. */
-__checked_once int record__packet(struct __sk_buff *skb, __u64 t0_ns)
+/* Records the packet in scratch[0]. */
+__global_func int record__packet(struct __sk_buff *skb, __u64 t0_ns)
 {
 	struct scratch *p = scratch__get(0);
-	/* volatile: the compiler would change the context pointer, which is forbidden. */
-	__u32 came_by = *(volatile __u32 *)&skb->ingress_ifindex;
+	/*
+	 * Without volatile, the compiler would emit a modified ctx pointer, which the verifier
+	 * rejects.
+	 */
+	__u32 ingress_ifindex = *(volatile __u32 *)&skb->ingress_ifindex;
 	struct chaos_series series;
 	bool to_server, counts;
 	__u64 now_ns;
 
 	if (!p || !constants.traffic_bin_ns || !p->pkt.version)
 		return 0;
-	counts = packet__counts_here(&p->flow, came_by);
-	if (!counts && !packet__may_answer(&p->pkt))
+	counts = packet__counts_here(&p->meta, ingress_ifindex);
+	if (!counts && !packet__may_be_response(&p->pkt))
 		return 0;
 	now_ns = bpf_ktime_get_ns();
-	if (!run__has_begun(now_ns, t0_ns))
+	if (!run__has_started(now_ns, t0_ns))
 		return 0;
 	if (packet__is_syn(&p->pkt))
-		service__note(p->pkt.dport);
-	to_server = series__of(&p->pkt, &p->flow, &series);
+		service__add(p->pkt.dport);
+	to_server = series__of(&p->pkt, &p->meta, &series);
 	if (counts)
-		record__counts(skb, &p->pkt, &p->flow, &series, to_server, now_ns, now_ns - t0_ns);
-	if (!to_server && packet__may_answer(&p->pkt) &&
-	    packet__is_answer(&p->pkt, &p->flow, now_ns))
-		record__answer(&p->pkt, now_ns, now_ns - t0_ns);
+		record__counts(skb, &p->pkt, &p->meta, &series, to_server, now_ns, now_ns - t0_ns);
+	if (!to_server && packet__may_be_response(&p->pkt) &&
+	    packet__is_awaited(&p->pkt, &p->meta, now_ns))
+		record__response(&p->pkt, now_ns, now_ns - t0_ns);
 	return 0;
 }
 

@@ -7,19 +7,19 @@
 #include "window.h"
 
 /* Count the packet in scratch[copy] as dropped. */
-__checked_once int record__dropped(__u32 copy, __u64 t0_ns)
+__global_func int record__dropped(__u32 copy, __u64 t0_ns)
 {
 	struct scratch *p = scratch__get(copy & 1);
 	__u64 now_ns = bpf_ktime_get_ns();
 	struct chaos_series series;
 	struct chaos_bin *bin;
 
-	if (!p || !constants.traffic_bin_ns || !p->pkt.version || !run__has_begun(now_ns, t0_ns))
+	if (!p || !constants.traffic_bin_ns || !p->pkt.version || !run__has_started(now_ns, t0_ns))
 		return 0;
-	series__of(&p->pkt, &p->flow, &series);
+	series__of(&p->pkt, &p->meta, &series);
 	bin = bin__get(series__find(&series), now_ns - t0_ns);
 	if (bin)
-		record__add(bin->dropped, p->flow.segs);
+		record__add(bin->dropped, p->meta.segs);
 	return 0;
 }
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* record_series.h: which series a packet belongs to, and the bin for it. */
+/* record_series.h: finds the series and the bin of a packet. */
 #ifndef RECORD_SERIES_H
 #define RECORD_SERIES_H
 
 #include "maps.h"
 #include "packet.h"
 
-/* An atomic addition without a result: Linux 5.10 has no instruction that returns it. */
+/* An atomic add whose result is discarded, because Linux 5.10 has no BPF_FETCH. */
 #define record__add(field, n) ((void)__sync_fetch_and_add(&(field), (n)))
 
 static __always_inline struct chaos_services *services__get(void)
@@ -16,14 +16,14 @@ static __always_inline struct chaos_services *services__get(void)
 	return bpf_map_lookup_elem(&services, &key);
 }
 
-/* Does the packet go to the server? Both directions of a connection agree on this. */
+/* Returns whether the packet goes to the server. Both directions of a connection agree on this. */
 static __always_inline bool ports__to_server(__u8 proto, __u16 sport, __u16 dport)
 {
 	struct chaos_services *s = proto == IPPROTO_TCP ? services__get() : NULL;
 	__u32 from = sport, to = dport;
 	__u8 is_from = 0, is_to = 0;
 
-	/* The verifier of 5.10 does not know the largest result of a byte swap. */
+	/* The 5.10 verifier does not bound the result of a byte swap. */
 	barrier_var(from);
 	barrier_var(to);
 	if (s) {
@@ -34,7 +34,7 @@ static __always_inline bool ports__to_server(__u8 proto, __u16 sport, __u16 dpor
 }
 
 /* Returns whether the packet goes to the server. Without ports, the sender is the client. */
-static __always_inline bool series__of(const struct packet *pkt, const struct flow *flow,
+static __always_inline bool series__of(const struct packet *pkt, const struct packet_meta *meta,
 				       struct chaos_series *ret)
 {
 	const struct chaos_series none = {};
@@ -42,15 +42,16 @@ static __always_inline bool series__of(const struct packet *pkt, const struct fl
 	bool to_server = !ports || ports__to_server(pkt->proto, pkt->sport, pkt->dport);
 
 	*ret = none;
-	ret->client = to_server ? flow->src.endpoint : flow->dst.endpoint;
-	ret->server = to_server ? flow->dst.endpoint : flow->src.endpoint;
+	ret->client = to_server ? meta->src.endpoint : meta->dst.endpoint;
+	ret->server = to_server ? meta->dst.endpoint : meta->src.endpoint;
 	ret->port = ports ? (to_server ? pkt->dport : pkt->sport) : 0;
 	ret->proto = pkt->proto;
 	return to_server;
 }
 
 /*
- * The number of the series; else that of all traffic between its endpoints; else CHAOS_SERIES_REST.
+ * Returns the ID of the series, falling back to the aggregate of its endpoints and then to
+ * CHAOS_SERIES_OVERFLOW.
  */
 static __always_inline __u32 series__find(struct chaos_series *s)
 {
@@ -61,7 +62,7 @@ static __always_inline __u32 series__find(struct chaos_series *s)
 		s->port = 0;
 		id = bpf_map_lookup_elem(&series_ids, s);
 	}
-	return id ? *id : CHAOS_SERIES_REST;
+	return id ? *id : CHAOS_SERIES_OVERFLOW;
 }
 
 static __always_inline struct chaos_bin *bin__get(__u32 series, __u64 run_ns)

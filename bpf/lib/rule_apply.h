@@ -1,41 +1,42 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* rule_apply.h: applies a rule, at a hook (rule_hook.h) or on the line (rule_line.h). */
+/* rule_apply.h: applies a rule, at a hook (rule_hook.h) or on the delay line (rule_line.h). */
 #ifndef RULE_APPLY_H
 #define RULE_APPLY_H
 
 #include "../faults/all.h"
 #include "capture.h"
-#include "place.h"
+#include "stream_offset.h"
 #include "rule.h"
 
-static __always_inline struct link_state *link__get(__u32 rule_id, const struct flow *flow)
+static __always_inline struct rule_state *rule_state__get(__u32 rule_id,
+							  const struct packet_meta *meta)
 {
-	struct chaos_link_key key = {.rule = rule_id,
-				     .src_endpoint = flow->src.endpoint,
-				     .dst_endpoint = flow->dst.endpoint};
+	struct chaos_rule_state_key key = {.rule = rule_id,
+					   .src_endpoint = meta->src.endpoint,
+					   .dst_endpoint = meta->dst.endpoint};
 
-	return link__of(&key);
+	return rule_state__lookup(&key);
 }
 
-/* For a duplicate: was rule @i of the pair applied to its original? */
-static __always_inline bool original__taken(__u32 i)
+/* Returns whether rule @i of the pair was applied to the original of this duplicate. */
+static __always_inline bool original__applied(__u32 i)
 {
 	struct scratch *original = scratch__get(0);
 
-	return original && (original->out.taken & 1U << (i & 15));
+	return original && (original->out.applied & 1U << (i & 15));
 }
 
 /*
- * Conditions that depend on earlier packets of the edge: match.nth and match.first, which count
- * from 0 in each window. True: the rule applies to this packet, and f->ordinal is its number. A
- * duplicate does not count; @taken says what happened to its original.
+ * Evaluates match.nth and match.first, which depend on the edge's earlier packets in this window.
+ * Returns true if the rule applies, with the packet's number in f->ordinal. A duplicate is not
+ * counted and gets the result of its original, @applied.
  */
-static __always_inline bool link__takes(struct fault_ctx *f, __u64 window_ns, bool taken)
+static __always_inline bool rule_state__advance(struct fault_ctx *f, __u64 window_ns, bool applied)
 {
 	const struct chaos_match *m = &f->rule->match;
 	__u32 nth = m->nth, first = m->first;
-	struct link_state *s = f->state;
-	bool takes;
+	struct rule_state *s = f->state;
+	bool applies;
 
 	bpf_spin_lock(&s->lock);
 	if (s->window_ns != window_ns) {
@@ -46,29 +47,29 @@ static __always_inline bool link__takes(struct fault_ctx *f, __u64 window_ns, bo
 		s->free_ns = 0;
 	}
 	s->matched += !f->copy;
-	takes = !(nth > 1 && s->matched % nth);
+	applies = !(nth > 1 && s->matched % nth);
 	if (first && (nth > 1 ? s->matched / nth : s->matched) > first)
-		takes = false;
+		applies = false;
 	if (f->copy)
-		takes = taken;
+		applies = applied;
 	f->ordinal = s->ordinal;
-	s->ordinal += takes;
+	s->ordinal += applies;
 	bpf_spin_unlock(&s->lock);
-	return takes;
+	return applies;
 }
 
-/* Does the rule treat each packet on its own? Then it needs no entry in links[]. */
-static __always_inline bool rule__is_independent(const struct chaos_rule *rule)
+/* Returns whether the rule is stateless and so needs no entry in rule_states[]. */
+static __always_inline bool rule__is_stateless(const struct chaos_rule *rule)
 {
 	return rule->types == CHAOS_BIT_LOSS &&
-	       !(rule->match.nth | rule->match.first | loss__depends(&rule->loss));
+	       !(rule->match.nth | rule->match.first | loss__is_stateful(&rule->loss));
 }
 
-/* Prepare the draws of a rule that applies to the packet. */
+/* Prepares the random numbers and the ramp of a rule that applies to the packet. */
 static __always_inline void rule__draws(struct fault_ctx *f, __u64 run_ns, __u64 window)
 {
-	f->draws = rng__at(f->rule->seed, f->flow->src.endpoint, f->flow->dst.endpoint,
-			   f->flow->place + (f->copy ? PLACE_COPY : 0));
+	f->draws = rng__at(f->rule->seed, f->meta->src.endpoint, f->meta->dst.endpoint,
+			   f->meta->offset + (f->copy ? OFFSET_COPY : 0));
 	f->ramp = ramp__progress(f->rule->ramp_step_ns, run_ns - (window - 1));
 }
 
@@ -88,40 +89,40 @@ static __always_inline int rule__apply(__u32 rule_id, __u32 i, __u64 now_ns, __u
 	if (!p || !f.rule)
 		return RULE_NONE;
 	f.pkt = &p->pkt;
-	f.flow = &p->flow;
+	f.meta = &p->meta;
 	f.out = &p->out;
 	window = fault__window(f.rule->fault, now_ns - t0_ns);
 	if (!window)
 		return RULE_NONE;
-	f.counts = edge__or_overflow(f.rule->fault, f.flow);
+	f.counts = edge__or_overflow(f.rule->fault, f.meta);
 	if (!f.counts)
 		return RULE_NONE;
-	if (rule__is_independent(f.rule)) {
-		if (f.copy && !original__taken(i))
+	if (rule__is_stateless(f.rule)) {
+		if (f.copy && !original__applied(i))
 			return RULE_NONE;
 		rule__draws(&f, now_ns - t0_ns, window);
-		drop = loss__decide_alone(&f);
+		drop = loss__decide_stateless(&f);
 	} else {
-		f.state = link__get(rule_id, f.flow);
-		if (!f.state || !link__takes(&f, window, original__taken(i)))
+		f.state = rule_state__get(rule_id, f.meta);
+		if (!f.state || !rule_state__advance(&f, window, original__applied(i)))
 			return RULE_NONE;
 		rule__draws(&f, now_ns - t0_ns, window);
 		drop = faults__decide(&f, types);
 	}
-	p->out.taken |= 1U << (i & 15);
-	if (f.rule->types & CHAOS_HOLDS)
+	p->out.applied |= 1U << (i & 15);
+	if (f.rule->types & CHAOS_QUEUEING_FAULTS)
 		p->out.queued = 1;
 	if (!f.copy) {
-		f.counts->matched += f.flow->segs;
-		f.counts->matched_bytes += f.flow->bytes;
+		f.counts->matched += f.meta->segs;
+		f.counts->matched_bytes += f.meta->bytes;
 	}
 	if (drop)
-		f.counts->dropped += f.flow->segs;
+		f.counts->dropped += f.meta->segs;
 	if (drop || f.hit) {
 		edge__hit(f.counts, now_ns);
-		p->flow.faults |= capture__fault(f.rule->fault);
+		p->meta.faults |= capture__fault(f.rule->fault);
 	}
-	return drop ? RULE_DROP : RULE_TAKEN;
+	return drop ? RULE_DROP : RULE_APPLIED;
 }
 
 #endif

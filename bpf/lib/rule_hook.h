@@ -1,40 +1,41 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * rule_hook.h: rules at a hook. All faults that hold no packets are decided here. But most faults
- * need single packets. So GSO packets are cut on the delay line, and the rules are applied there.
+ * rule_hook.h: evaluates rules at a hook. All faults that do not queue packets are decided here.
+ * Most faults need individual segments, however, so GSO packets are deferred to the delay line,
+ * which segments them and applies the rules.
  */
 #ifndef RULE_HOOK_H
 #define RULE_HOOK_H
 
 #include "http.h"
-#include "place.h"
+#include "stream_offset.h"
 #include "rule_apply.h"
 #include "trigger.h"
 
-/* After this time, a packet has left the delay line, unless a fault holds it there. */
+/* A packet that is not queued has crossed the delay line after this time. */
 enum { LINE_CROSSED_NS = 1000000 };
 
 /*
- * Must the packet take the delay line, whatever the rules say? A GSO packet is cut there. Later
- * packets must not overtake one that is still there: TCP would take this for a loss.
+ * Returns whether the packet must use the delay line regardless of the fault type. A GSO packet is
+ * segmented there, and later packets must not overtake it, or TCP would infer a loss.
  */
 static __always_inline bool line__needed(const struct scratch *p, __u64 now_ns)
 {
-	return p->flow.segs > 1 || now_ns - p->line_ns < LINE_CROSSED_NS;
+	return p->meta.segs > 1 || now_ns - p->line_ns < LINE_CROSSED_NS;
 }
 
-/* What rule__at_hook() has to know besides the rule and the packet. */
-enum rule_how {
-	HOW_EXEMPTS = 1 << 0, /* the packet may be exempt */
-	HOW_TUNNELS = 1 << 1, /* see rules__at_hook() */
-	HOW_MET = 1 << 2,     /* the same */
+/* Context for rule__at_hook(). */
+enum rule_flags {
+	RULE_F_CHECK_EXEMPT = 1 << 0, /* the packet may be exempt */
+	RULE_F_TUNNELS = 1 << 1,      /* see rules__at_hook() */
+	RULE_F_PROCESSED = 1 << 2,    /* see rules__at_hook() */
 };
 
 /*
- * Look at one rule, and apply it if it is a partition. Returns an enum rule_result: the next rule
- * counts only after RULE_NONE and RULE_TAKEN.
+ * Evaluates one rule, and applies it if it is a partition. Returns an enum rule_result. Evaluation
+ * continues with the next rule only after RULE_NONE or RULE_APPLIED.
  */
-__checked_once int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_ns, __u32 how)
+__global_func int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run_ns, __u32 flags)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
 	struct scratch *p = scratch__get(0);
@@ -44,69 +45,70 @@ __checked_once int rule__at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 run
 	if (!p || !rule)
 		return RULE_NONE;
 	line = line__needed(p, now_ns);
-	if (!match__takes(rule_id, run_ns, line ? MATCH_WHOLE : 0))
+	if (!match__packet(rule_id, run_ns, line ? MATCH_GSO : 0))
 		return RULE_NONE;
-	/* Faults of DNS also apply to resolvers, which are exempt. The line reads the query. */
+	/* DNS faults also apply to exempt resolvers. The delay line parses the query. */
 	if (rule->match.flags & CHAOS_MATCH_DNS)
-		return how & HOW_MET ? RULE_NONE : RULE_LINE;
-	if ((how & HOW_EXEMPTS) && packet__exempt(&p->pkt))
+		return flags & RULE_F_PROCESSED ? RULE_NONE : RULE_DEFER;
+	if ((flags & RULE_F_CHECK_EXEMPT) && packet__exempt(&p->pkt))
 		return p->pkt.flags & PACKET_DNS ? RULE_NONE : RULE_EXEMPT;
-	if (rule->types != CHAOS_BIT_PARTITION || p->out.here) {
-		if (how & HOW_MET)
+	if (rule->types != CHAOS_BIT_PARTITION || p->out.pending) {
+		if (flags & RULE_F_PROCESSED)
 			return RULE_NONE;
-		if ((how & HOW_TUNNELS) ||
-		    (rule->types != CHAOS_BIT_PARTITION && (line || (rule->types & CHAOS_HOLDS))))
-			return RULE_LINE;
-		p->out.here |= 1U << (i & 15);
-		return RULE_TAKEN;
+		if ((flags & RULE_F_TUNNELS) || (rule->types != CHAOS_BIT_PARTITION &&
+						 (line || (rule->types & CHAOS_QUEUEING_FAULTS))))
+			return RULE_DEFER;
+		p->out.pending |= 1U << (i & 15);
+		return RULE_APPLIED;
 	}
-	p->flow.faults |= capture__fault(rule->fault);
-	counts = edge__or_overflow(rule->fault, &p->flow);
+	p->meta.faults |= capture__fault(rule->fault);
+	counts = edge__or_overflow(rule->fault, &p->meta);
 	if (counts) {
-		counts->matched += p->flow.segs;
-		counts->matched_bytes += p->flow.bytes;
-		counts->dropped += p->flow.segs;
+		counts->matched += p->meta.segs;
+		counts->matched_bytes += p->meta.bytes;
+		counts->dropped += p->meta.segs;
 		edge__hit(counts, now_ns);
 	}
 	return RULE_DROP;
 }
 
-__checked_once int rule__here(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns)
+__global_func int rule__apply_at_hook(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns)
 {
 	if (!constants.have_faults)
 		return RULE_NONE;
-	return rule__apply(rule_id, i, now_ns, t0_ns, 0, ~(CHAOS_HOLDS | CHAOS_BIT_DNS));
+	return rule__apply(rule_id, i, now_ns, t0_ns, 0, ~(CHAOS_QUEUEING_FAULTS | CHAOS_BIT_DNS));
 }
 
-/* Apply the rules in out.here. Returns RULE_DROP or RULE_TAKEN. */
-static __always_inline int rules__here(const struct scratch *p, const struct chaos_pair *pair,
-				       __u64 now_ns, __u64 t0_ns)
+/* Applies the rules in out.pending. Returns RULE_DROP or RULE_APPLIED. */
+static __always_inline int rules__apply_pending(const struct scratch *p,
+						const struct chaos_pair *pair, __u64 now_ns,
+						__u64 t0_ns)
 {
 	__u32 i;
 
 	if (constants.have_faults)
-		packet__place();
+		packet__set_offset();
 	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
 		if (i >= pair->n_rules)
 			break;
-		if ((p->out.here & 1U << i) &&
-		    rule__here(pair->rule[i], i, now_ns, t0_ns) == RULE_DROP)
+		if ((p->out.pending & 1U << i) &&
+		    rule__apply_at_hook(pair->rule[i], i, now_ns, t0_ns) == RULE_DROP)
 			return RULE_DROP;
 	}
-	return RULE_TAKEN;
+	return RULE_APPLIED;
 }
 
 /*
- * Apply the rules of the pair. RULE_NONE, RULE_TAKEN and RULE_DROP: the hook has decided, and
- * scratch[0].out says what the delay line still has to do with the packet. RULE_LINE: the delay
- * line decides.
+ * Applies the rules of the pair. With RULE_NONE, RULE_APPLIED and RULE_DROP the verdict is final,
+ * and scratch[0].out contains the actions that remain for the delay line. With RULE_DEFER, the
+ * delay line evaluates the rules.
  *
- * HOW_TUNNELS: a packet may pass several devices of the namespace. Faults apply to it at only one
- * of them, where it takes the delay line. HOW_MET: this has already happened, so only partitions
- * still apply.
+ * RULE_F_TUNNELS means that a packet may pass several devices of the namespace. Faults are applied
+ * at only one of them, by way of the delay line. RULE_F_PROCESSED means that this has already
+ * happened, so only partitions still apply.
  */
 static __always_inline int rules__at_hook(struct __sk_buff *skb, struct scratch *p,
-					  struct chaos_pair *pair, __u64 t0_ns, __u32 how)
+					  struct chaos_pair *pair, __u64 t0_ns, __u32 flags)
 {
 	__u64 now_ns;
 	int result;
@@ -115,16 +117,16 @@ static __always_inline int rules__at_hook(struct __sk_buff *skb, struct scratch 
 	if (!pair)
 		return RULE_NONE;
 	now_ns = bpf_ktime_get_ns();
-	if (!run__has_begun(now_ns, t0_ns))
+	if (!run__has_started(now_ns, t0_ns))
 		return RULE_NONE;
 	if (constants.have_content & CHAOS_MATCH_HTTP)
-		http__keep(skb, pair);
+		http__update(skb, pair);
 	if (constants.have_triggers)
 		triggers__count(pair, now_ns - t0_ns);
 	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
 		if (i >= pair->n_rules)
 			break;
-		result = rule__at_hook(pair->rule[i], i, now_ns, now_ns - t0_ns, how);
+		result = rule__at_hook(pair->rule[i], i, now_ns, now_ns - t0_ns, flags);
 		if (result == RULE_EXEMPT) {
 			stats__count(offsetof(struct chaos_stats, exempted));
 			return RULE_NONE;
@@ -132,7 +134,7 @@ static __always_inline int rules__at_hook(struct __sk_buff *skb, struct scratch 
 		if (result >= RULE_DROP)
 			return result;
 	}
-	return p->out.here ? rules__here(p, pair, now_ns, t0_ns) : RULE_NONE;
+	return p->out.pending ? rules__apply_pending(p, pair, now_ns, t0_ns) : RULE_NONE;
 }
 
 #endif

@@ -6,28 +6,31 @@
 #include "content.h"
 #include "rule_apply.h"
 
-__checked_once int rule__on_line(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns, __u32 copy)
+__global_func int rule__on_line(__u32 rule_id, __u32 i, __u64 now_ns, __u64 t0_ns, __u32 copy)
 {
 	return rule__apply(rule_id, i, now_ns, t0_ns, copy, ~0U);
 }
 
-/* True if the packet is to be dropped. */
-static __always_inline bool rules__on_line(const struct flow *flow, __u64 now_ns, __u64 t0_ns,
-					   __u32 copy)
+/* Returns true if the packet is to be dropped. */
+static __always_inline bool rules__on_line(const struct packet_meta *meta, __u64 now_ns,
+					   __u64 t0_ns, __u32 copy)
 {
-	struct chaos_pair *pair = pair__of(flow);
+	struct chaos_pair *pair = pair__of(meta);
 	__u32 i;
 
-	if (!pair || !run__has_begun(now_ns, t0_ns))
+	if (!pair || !run__has_started(now_ns, t0_ns))
 		return false;
 	for (i = 0; i < CHAOS_RULES_PER_PAIR; i++) {
 		if (i >= pair->n_rules)
 			break;
-		/* Neither is in rule__on_line(): the stack of three functions would be too deep. */
+		/*
+		 * These checks are outside rule__on_line() because three nested frames exceed the
+		 * stack limit.
+		 */
 		if ((constants.have_content & CHAOS_MATCH_DNS) &&
-		    !content__fits(pair->rule[i], copy))
+		    !content__matches(pair->rule[i], copy))
 			continue;
-		if (match__takes(pair->rule[i], now_ns - t0_ns, copy ? MATCH_COPY : 0) &&
+		if (match__packet(pair->rule[i], now_ns - t0_ns, copy ? MATCH_COPY : 0) &&
 		    rule__on_line(pair->rule[i], i, now_ns, t0_ns, copy) == RULE_DROP)
 			return true;
 	}

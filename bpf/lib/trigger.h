@@ -1,26 +1,25 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* trigger.h: faults that begin after the Nth packet of a kind (struct chaos_trigger). */
+/* trigger.h: faults that start after the Nth matching packet (struct chaos_trigger). */
 #ifndef TRIGGER_H
 #define TRIGGER_H
 
 #include "rule.h"
 
 /*
- * Count the packet in scratch[0], and begin the fault if this was the last one that it waits for.
- * The fault does not apply to any part of this packet, even if it is a GSO packet. Returns the
- * number of the fault + 1. @last: what the call for the previous rule returned: a fault may have
- * several rules, but a packet counts once.
+ * Counts the packet in scratch[0], and starts the fault if the count is reached. The fault does not
+ * apply to any segment of this packet. Returns the fault number + 1. @last is the result for the
+ * previous rule, so that a packet counts once even if the fault has several rules.
  */
-__checked_once int trigger__count(__u32 rule_id, __u32 last, __u64 run_ns)
+__global_func int trigger__count(__u32 rule_id, __u32 last, __u64 run_ns)
 {
 	const struct chaos_rule *rule = bpf_map_lookup_elem(&rules, &rule_id);
-	struct chaos_link_key key = {};
+	struct chaos_rule_state_key key = {};
 	const struct chaos_trigger *t;
 	struct scratch *p = scratch__get(0);
 	volatile struct chaos_window *window;
 	struct chaos_windows *w;
-	struct link_state *s;
-	bool begins;
+	struct rule_state *s;
+	bool starts;
 	__u32 fault;
 
 	if (!rule || !p)
@@ -28,23 +27,23 @@ __checked_once int trigger__count(__u32 rule_id, __u32 last, __u64 run_ns)
 	t = &rule->trigger;
 	fault = rule->fault;
 	if (!t->packets || fault + 1 == last || run_ns < t->from_ns || run_ns >= t->until_ns ||
-	    !match__takes(rule_id, run_ns, MATCH_TRIGGER))
+	    !match__packet(rule_id, run_ns, MATCH_TRIGGER))
 		return fault + 1;
-	key.rule = CHAOS_LINK_TRIGGER | fault;
-	s = link__of(&key);
+	key.rule = CHAOS_STATE_TRIGGER | fault;
+	s = rule_state__lookup(&key);
 	w = bpf_map_lookup_elem(&windows, &fault);
 	if (!s || !w)
 		return fault + 1;
 	window = &w->slot[0];
 	bpf_spin_lock(&s->lock);
-	begins = s->ordinal < t->packets && s->ordinal + p->flow.segs >= t->packets;
-	s->ordinal += p->flow.segs;
-	/* + 1: the fault does not apply to this packet. */
-	if (begins)
+	starts = s->ordinal < t->packets && s->ordinal + p->meta.segs >= t->packets;
+	s->ordinal += p->meta.segs;
+	/* The + 1 excludes this packet from the window. */
+	if (starts)
 		window->start_ns = run_ns + 1 + t->wait_ns;
 	bpf_spin_unlock(&s->lock);
 	/* The lock is the barrier that window__active() needs. */
-	if (begins)
+	if (starts)
 		window->end_ns = run_ns + 1 + t->wait_ns + t->for_ns;
 	return fault + 1;
 }

@@ -4,17 +4,17 @@
 #define VERDICT_H
 
 enum tc_verdict {
-	/* TC_ACT_UNSPEC, TCX_NEXT: the next program on the device runs. */
+	/* TC_ACT_UNSPEC, TCX_NEXT: continue with the next program on the device. */
 	TC_VERDICT_PASS = -1,
 	/* TC_ACT_SHOT, TCX_DROP */
 	TC_VERDICT_SHOT = 2,
 };
 
 /*
- * At egress, a plain drop is reported to the sender. Its TCP regards this as congestion of the
- * local device, and sends again without backoff, unlike after a loss on a network. A redirect to
- * device 0 frees the packet and reports that it was sent. (TC_ACT_STOLEN would do the same with
- * clsact, but tcx passes such a packet.)
+ * At egress, a plain drop is reported to the sender. TCP treats that as local congestion and
+ * retransmits without backoff, unlike after a loss in the network. A redirect to ifindex 0 frees
+ * the packet and reports success. (TC_ACT_STOLEN would do the same with clsact, but tcx passes such
+ * a packet.)
  */
 static __always_inline int verdict__drop(__u32 direction)
 {

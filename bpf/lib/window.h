@@ -1,23 +1,25 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* window.h: is a fault on? Each packet checks this, so that faults end without user space. */
+/*
+ * window.h: checks whether a fault is active. Every packet does, so faults end without user space.
+ */
 #ifndef WINDOW_H
 #define WINDOW_H
 
 #include "maps.h"
 
-/* Has the run begun? Then now_ns - t0_ns is the run time. t0_ns may be negative (chaos_abi.h). */
-static __always_inline bool run__has_begun(__u64 now_ns, __u64 t0_ns)
+/* If this returns true, now_ns - t0_ns is the run time. t0_ns may be negative (chaos_abi.h). */
+static __always_inline bool run__has_started(__u64 now_ns, __u64 t0_ns)
 {
 	return (__s64)(now_ns - t0_ns) >= 0;
 }
 
 /*
- * User space changes a window while packets pass: it stores end = 0, then start, then end (to move
- * only the end, it stores only the end). So if end is in the future both before and after start is
- * read, start and end belong together.
+ * User space updates a window concurrently: it stores end = 0, then start, then end (or only the
+ * end, to move it). So if end is in the future both before and after start is read, the two belong
+ * together.
  *
- * (A CPU that reorders loads can still see one half of a change, and BPF on 5.10 has no barrier.
- * This is possible only within nanoseconds of the change, when the packet could as well have come
+ * (A CPU that reorders loads can still see half of an update, and BPF on 5.10 has no barrier. This
+ * can happen only within nanoseconds of the update, when the packet could just as well have arrived
  * before it.)
  */
 static __always_inline bool window__active(volatile struct chaos_window *window, __u64 run_ns)
@@ -28,7 +30,7 @@ static __always_inline bool window__active(volatile struct chaos_window *window,
 	return run_ns >= start && run_ns < end && run_ns < window->end_ns;
 }
 
-/* 0: the fault is off. Else the start of its current window, + 1. run_ns: time since t0. */
+/* Returns the start of the fault's current window + 1, or 0 if the fault is inactive. */
 static __always_inline __u64 fault__window(__u32 fault, __u64 run_ns)
 {
 	struct chaos_windows *w = bpf_map_lookup_elem(&windows, &fault);

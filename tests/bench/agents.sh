@@ -19,7 +19,7 @@ no_groups()
 	[ ! -e "$groups" ]
 }
 
-# The nodes share one kernel, which attaches one program at a time: each must not wait long. See user/inject/datapath/grace.h.
+# The nodes share one kernel, which attaches one program at a time: each must not wait long. See user/inject/datapath/attach/rcu_expedited.h.
 expedited=/sys/kernel/rcu_expedited
 was=$(cat "$expedited")
 # Another value is that of a run of chaos, which sets it back soon.

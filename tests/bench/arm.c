@@ -7,9 +7,9 @@
  * Stages are told apart by wrapping functions of the data plane at link time (bench.mk), so that
  * the code measured is the code that is used.
  */
-#include "inject/datapath/compile.h"
+#include "inject/datapath/compile/compile.h"
 #include "inject/datapath/dataplane.h"
-#include "inject/datapath/dataplane_internal.h"
+#include "inject/datapath/attach/hooks.h"
 #include "lib/os/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -61,12 +61,12 @@ WRAP(COMPILE, compile,
 WRAP(LOAD, bpf_object__open_skeleton,
      (struct bpf_object_skeleton * s, const struct bpf_object_open_opts *opts), (s, opts))
 WRAP(LOAD, bpf_object__load_skeleton, (struct bpf_object_skeleton * s), (s))
-WRAP(TABLES, tables__update,
-     (const struct dataplane *dp, const struct compiled *was, const struct compiled *now,
+WRAP(TABLES, dp_maps__update,
+     (const struct dp_maps *maps, const struct compiled *old, const struct compiled *now,
       struct error *err),
-     (dp, was, now, err))
-WRAP(ATTACH, dataplane__attach_all, (struct dataplane * dp, bool all, struct error *err),
-     (dp, all, err))
+     (maps, old, now, err))
+WRAP(ATTACH, hooks__sync, (struct hooks * hooks, bool initial, struct error *err),
+     (hooks, initial, err))
 
 struct arm {
 	struct dp_plan plan;
@@ -243,7 +243,11 @@ int main(int argc, char **argv)
 		{"group", 'g', "NAME", 0, "of the samples", 0},
 		{0}};
 	const struct argp argp = {options, parse, "NETNS...", NULL, NULL, NULL, NULL};
-	struct arm a = {.n = 1, .first = 10 << 24, .actions = CHAOS_BIT_PARTITION, .group = "arm"};
+	struct arm a = {.n = 1,
+			.first = 10 << 24,
+			.actions = CHAOS_BIT_PARTITION,
+			.group = "arm",
+			.plan.expedite_rcu = true};
 	size_t n_netns;
 	int first;
 

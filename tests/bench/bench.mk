@@ -11,7 +11,7 @@ BENCH_AIDS_cost := tests/bpf/harness.c tests/bpf/frame.c
 BENCH_AIDS_blast := tests/bench/lane.c
 BENCH_AIDS_inject := tests/bench/lane.c
 BENCH_LDFLAGS_arm := $(patsubst %,-Wl$(comma)--wrap=%,compile bpf_object__open_skeleton \
-	bpf_object__load_skeleton tables__update dataplane__attach_all)
+	bpf_object__load_skeleton dp_maps__update hooks__sync)
 
 $(O)/bench/driver.bpf.o: tests/bench/driver.bpf.c
 	$(call msg,BPF,$@)

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * cost [-r ROUNDS] [-n RUNS] [GROUP]: ns per packet in the programs alone (BPF_PROG_TEST_RUN), by what is in the
- * maps and what the packets are. Rows take turns, one slice each in a round. Each run goes through
- * driver.bpf.c, which writes a source address into the packet; the row `empty` is that alone.
+ * cost [-r ROUNDS] [-n RUNS] [GROUP]: ns per packet in the programs alone (BPF_PROG_TEST_RUN), by
+ * what is in the maps and what the packets are. Rows take turns, one slice each in a round. Each
+ * run goes through driver.bpf.c, which writes a source address into the packet; the row `empty` is
+ * that alone.
  */
 #include "harness.h"
 
@@ -171,7 +172,7 @@ static void passing(void)
 	harness__bin_ns = 0;
 	begin_recording(&recording);
 	begin_recording(&sent_here);
-	bench__ident(&sent_here, "10.0.0.0", GROUP_C, ENDPOINT_C | CHAOS_ENDPOINT_HERE);
+	bench__ident(&sent_here, "10.0.0.0", GROUP_C, ENDPOINT_C | CHAOS_ENDPOINT_LOCAL);
 	fill(&all, &many, &at_b);
 	group__bench(&g, "idle", &idle, BASE, 1);
 	group__bench(&g, "idle, counting traffic", &idle_counting, BASE, 1);

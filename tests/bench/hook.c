@@ -3,7 +3,7 @@
  * hook PROGRAM NETNS DEVICE: attaches a program of driver.bpf.c the way the data plane does, to
  * both directions; says `ready` and stays until its input ends.
  */
-#include "inject/datapath/attach.h"
+#include "inject/datapath/attach/attach.h"
 #include "lib/os/netns.h"
 #include "lib/cleanup.h"
 

@@ -3,7 +3,7 @@
  * owners [-r ROUNDS]: what it costs a machine to know whose socket is whose: to make a socket and a
  * process, and a look at all sockets. CPU time of this thread, in which the programs run too.
  */
-#include "inject/datapath/owners.h"
+#include "inject/datapath/owners/owners.h"
 #include "lib/cleanup.h"
 
 #include "owner.skel.h"

@@ -164,7 +164,7 @@ static void set_constants(struct chaos_bpf *s)
 		s->rodata->constants.have_owners = 0;
 		s->rodata->constants.have_content = 0;
 		s->rodata->constants.have_triggers = 0;
-		s->rodata->constants.addresses_decide = 1;
+		s->rodata->constants.use_flow_cache = 1;
 	}
 }
 
@@ -194,7 +194,7 @@ static struct place *place__take(void)
 	while (p < places + BENCHES_MAX &&
 	       (p->taken ||
 		(p->skel && (p->skel->rodata->constants.traffic_bin_ns != harness__bin_ns ||
-			     p->skel->rodata->constants.addresses_decide != harness__plain))))
+			     p->skel->rodata->constants.use_flow_cache != harness__plain))))
 		p++;
 	if (p == places + BENCHES_MAX)
 		fail_msg("more than %d benches", BENCHES_MAX);
@@ -209,7 +209,7 @@ static struct place *place__take(void)
 
 void bench__open(struct bench *b, const struct chaos_hook *hook)
 {
-	struct chaos_port port = {.line = 1, .ifindex = (uint32_t)tap_ifindex};
+	struct chaos_port port = {.peer_ifindex = 1, .ifindex = (uint32_t)tap_ifindex};
 	struct place *place = place__take();
 	uint32_t key = 0;
 
@@ -467,8 +467,8 @@ void harness__attach_line(struct bench *b)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = tap_ifindex,
 		    .attach_point = BPF_TC_INGRESS | BPF_TC_EGRESS);
-	LIBBPF_OPTS(bpf_tc_opts, in, .prog_fd = bpf_program__fd(b->line->progs.line_turn));
-	LIBBPF_OPTS(bpf_tc_opts, out, .prog_fd = bpf_program__fd(b->line->progs.line_decide));
+	LIBBPF_OPTS(bpf_tc_opts, in, .prog_fd = bpf_program__fd(b->line->progs.line_hairpin));
+	LIBBPF_OPTS(bpf_tc_opts, out, .prog_fd = bpf_program__fd(b->line->progs.line_apply));
 	struct frame left;
 
 	/* What an earlier test may have left there when it failed. */

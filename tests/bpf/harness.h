@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * harness.h: the programs loaded, maps filled by hand, packets run through them (BPF_PROG_TEST_RUN) on
- * a device in a network namespace of the test's own, which goes with the process.
+ * harness.h: the programs loaded, maps filled by hand, packets run through them (BPF_PROG_TEST_RUN)
+ * on a device in a network namespace of the test's own, which goes with the process.
  *
  * Every helper fails the test when it cannot do what its name says.
  */
@@ -73,7 +73,10 @@ int harness__ifindex(void);
 /* Of benches opened from now on: traffic is recorded in bins; 0 = not. */
 extern uint64_t harness__bin_ns;
 
-/* Of benches opened from now on: their programs look at nothing but addresses and rules, as those of `chaos inject`. */
+/*
+ * Of benches opened from now on: their programs look at nothing but addresses and rules, as those
+ * of `chaos inject`.
+ */
 extern bool harness__plain;
 
 /*
@@ -83,18 +86,23 @@ extern bool harness__plain;
  */
 extern bool harness__summed;
 
-/* Of benches opened from now on: all prefixes of IPv4 have this length, and are in a hash; 0 = a trie. */
+/*
+ * Of benches opened from now on: all prefixes of IPv4 have this length, and are in a hash; 0 = a
+ * trie.
+ */
 extern uint32_t harness__prefix_len;
 
-/* Load. @hook: NULL for one that knows nobody. Packets on the line have left this hook, at egress. */
+/*
+ * Load. @hook: NULL for one that knows nobody. Packets on the line have left this hook, at egress.
+ */
 void bench__open(struct bench *b, const struct chaos_hook *hook);
 /* With room for @room rules, pairs, addresses, prefixes and edges. */
 void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t room);
 int bench__prog_fd(const struct bench *b);
 void bench__close(struct bench *b);
 /*
- * The usual: a 10.0.0.1 and 2001:db8::1, b 10.0.0.2 and 2001:db8::2, c 10.0.0.3 and 2001:db8::3, looked up by
- * address; window 0 on for ever; armed.
+ * The usual: a 10.0.0.1 and 2001:db8::1, b 10.0.0.2 and 2001:db8::2, c 10.0.0.3 and 2001:db8::3,
+ * looked up by address; window 0 on for ever; armed.
  */
 void bench__open_usual(struct bench *b);
 #define _bench_ __attribute__((cleanup(bench__close)))
@@ -132,7 +140,7 @@ bool bench__drops(struct bench *b, enum chaos_direction dir, const struct frame 
 
 /* Packets on the line have left the hook in @dir. */
 void bench__port(struct bench *b, enum chaos_direction dir);
-/* What line_decide makes of a packet. */
+/* What line_apply makes of a packet. */
 struct decided {
 	bool lost;	 /* dropped, and no answer in its place */
 	uint64_t due_ns; /* 0: at once */
@@ -153,9 +161,9 @@ uint32_t bench__fault(struct bench *b, const struct chaos_rule *rule);
 void bench__faults(struct bench *b, const struct chaos_rule *rules, uint32_t n);
 
 /*
- * line_turn and line_decide attached to the device: a frame that is written to it as a wire would passes
- * both, as skbs that the kernel has made, and can be read again. The host's own frames (neighbour
- * discovery) are off.
+ * line_hairpin and line_apply attached to the device: a frame that is written to it as a wire would
+ * passes both, as skbs that the kernel has made, and can be read again. The host's own frames
+ * (neighbour discovery) are off.
  */
 void harness__attach_line(struct bench *b);
 /* @gso_size: of TCP or UDP segments that the device is to make of it; 0 = none. */
@@ -166,8 +174,8 @@ bool harness__receive(struct frame *ret);
 /* --- statistics ------------------------------------------------------------------------------- */
 
 /*
- * @n trials of which @hits hit, within 4 standard errors of probability @p (a check fails by chance once
- * in 16,000; seeds are fixed, so it does not).
+ * @n trials of which @hits hit, within 4 standard errors of probability @p (a check fails by chance
+ * once in 16,000; seeds are fixed, so it does not).
  */
 void assert_share(const char *what, double hits, double p, double n);
 /* @got within 4 standard errors of @want. */
@@ -190,7 +198,10 @@ struct chaos_edge_counts bench__edge(struct bench *b, uint32_t fault, uint32_t s
 #define bpf_test(t) cmocka_unit_test(t)
 /* Load the programs for the first bench. Without it that bench does. */
 void harness__load(void);
-/* How often to repeat what is the same on every kernel: @n times, but a tenth on an emulated machine, which is slow. */
+/*
+ * How often to repeat what is the same on every kernel: @n times, but a tenth on an emulated
+ * machine, which is slow.
+ */
 static inline size_t harness__times(size_t n)
 {
 	return getenv("CHAOS_VM") ? n / 10 : n;

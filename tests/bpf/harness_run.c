@@ -69,7 +69,7 @@ struct decided bench__decide_at(struct bench *b, const struct frame *f, uint64_t
 	int verdict;
 
 	assert_int_equal(
-		run_prog(b, b->line->progs.line_decide, f, 1, pace_ns, &d.out, &ctx, &verdict), 0);
+		run_prog(b, b->line->progs.line_apply, f, 1, pace_ns, &d.out, &ctx, &verdict), 0);
 	assert_true(verdict == PASSED || verdict == REDIRECTED);
 	d.lost = verdict == REDIRECTED;
 	d.due_ns = d.lost ? 0 : ctx.tstamp;
@@ -85,7 +85,7 @@ bool bench__lost(struct bench *b, const struct frame *f)
 {
 	int verdict;
 
-	assert_int_equal(run_prog(b, b->line->progs.line_decide, f, 1, 0, NULL, NULL, &verdict), 0);
+	assert_int_equal(run_prog(b, b->line->progs.line_apply, f, 1, 0, NULL, NULL, &verdict), 0);
 	return verdict == REDIRECTED;
 }
 
@@ -93,8 +93,8 @@ void bench__decide_times(struct bench *b, const struct frame *f, int repeat)
 {
 	int verdict;
 
-	assert_int_equal(
-		run_prog(b, b->line->progs.line_decide, f, repeat, 0, NULL, NULL, &verdict), 0);
+	assert_int_equal(run_prog(b, b->line->progs.line_apply, f, repeat, 0, NULL, NULL, &verdict),
+			 0);
 }
 
 /* --- at the hooks ----------------------------------------------------------------------------- */

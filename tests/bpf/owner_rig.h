@@ -10,7 +10,7 @@
 
 #include "harness.h"
 
-#include "inject/datapath/owners.h"
+#include "inject/datapath/owners/owners.h"
 #include "lib/cleanup.h"
 #include "owner.skel.h"
 

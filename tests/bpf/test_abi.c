@@ -187,7 +187,8 @@ static void test_maps(void **state)
 	MAP(skel, captures, uint32_t, struct chaos_capture);
 	MAP(line, ports, uint32_t, struct chaos_port);
 	MAP(line, tables, uint32_t, int32_t);
-	assert_int_equal(bpf_map__key_size(line->maps.links), sizeof(struct chaos_link_key));
+	assert_int_equal(bpf_map__key_size(line->maps.rule_states),
+			 sizeof(struct chaos_rule_state_key));
 #undef MAP
 	line_bpf__destroy(line);
 	chaos_bpf__destroy(skel);

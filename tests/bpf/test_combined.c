@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Several faults in one rule, several rules on one pair: each in its order, each with its own share. */
+/*
+ * Several faults in one rule, several rules on one pair: each in its order, each with its own
+ * share.
+ */
 #include "model.h"
 
 #include <math.h>
@@ -218,7 +221,7 @@ static void test_shapes(void **state)
 /* Nobody's packet, of no hook of ours: not let through, for it would not find its way back. */
 static void test_stray(void **state)
 {
-	struct chaos_port none = {.line = 0};
+	struct chaos_port none = {.peer_ifindex = 0};
 	struct frame f = packet(10);
 	uint32_t key = 0;
 	_bench_ struct bench b;

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Delay: to the nanosecond what tests/lib/dist_model.h says of the same draw, and the distribution itself by a
- * Kolmogorov-Smirnov test (a right one fails with probability 6e-5; the seeds are fixed). Reordering as netem counts.
+ * Delay: to the nanosecond what tests/lib/dist_model.h says of the same draw, and the distribution
+ * itself by a Kolmogorov-Smirnov test (a right one fails with probability 6e-5; the seeds are
+ * fixed). Reordering as netem counts.
  */
 #include "model.h"
 
@@ -86,7 +87,7 @@ static void test_none(void **state)
 
 	(void)state;
 	open_rule(&b, &rule);
-	/* It takes its turn in the queue (FQ_TURN_NS). */
+	/* It takes its turn in the queue (FQ_MIN_DELAY_NS). */
 	assert_true(bench__decide(&b, &f).due_ns <= now_ns() + 5000);
 	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 1);
 	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed, 0);
@@ -121,8 +122,10 @@ static void test_pacing(void **state)
 	assert_int_equal(bench__decide_at(&b, &f, soon).due_ns, 0);
 }
 
-/* The hook's timestamp is where a delay begins. The way to the queue, at most 50 us, and the way back, half as much
- * more, are part of the delay. */
+/*
+ * The hook's timestamp is where a delay begins. The way to the queue, at most 50 us, and the way
+ * back, half as much more, are part of the delay.
+ */
 static void test_way_back(void **state)
 {
 	struct chaos_rule rule = delay_rule(20 * MS, 0, 1);
@@ -299,8 +302,11 @@ static double lag1(const int64_t *x, size_t n)
 	return cov / var;
 }
 
-/* The copula: lag-1 correlation of normal jitter is rho, of uniform one 6/pi asin(rho/2), and either
- * keeps its distribution. (The KS bound is for independent draws: correlated ones count for fewer.) */
+/*
+ * The copula: lag-1 correlation of normal jitter is rho, of uniform one 6/pi asin(rho/2), and
+ * either keeps its distribution. (The KS bound is for independent draws: correlated ones count for
+ * fewer.)
+ */
 static void test_correlation(void **state)
 {
 	static const double rhos[] = {0.25, 0.9};
@@ -333,8 +339,9 @@ static void test_correlation(void **state)
 }
 
 /*
- * Each waits for those before it: the running maximum of what jitter alone gives. A packet paced to an instant that
- * was over before it came counts from when it came, so on a machine that stands still the stretch begins anew ahead.
+ * Each waits for those before it: the running maximum of what jitter alone gives. A packet paced to
+ * an instant that was over before it came counts from when it came, so on a machine that stands
+ * still the stretch begins anew ahead.
  */
 static void test_in_order(void **state)
 {
@@ -380,7 +387,9 @@ static void test_jitter_reorders(void **state)
 	draw_delays(&r);
 	for (size_t i = 1; i < packets; i++)
 		before += delays[i] < delays[i - 1];
-	/* Of independent draws half are smaller than the one before; SE of the number of descents. */
+	/*
+	 * Of independent draws half are smaller than the one before; SE of the number of descents.
+	 */
 	assert_near("descents", before / packets, 0.5, sqrt(1.0 / 12 / packets));
 }
 

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The programs attached, on skbs as the kernel makes them and a test run does not: tags that were taken
- * out of the frame, no link header, headers in fragments, packets from sockets.
+ * The programs attached, on skbs as the kernel makes them and a test run does not: tags that were
+ * taken out of the frame, no link header, headers in fragments, packets from sockets.
  */
 #include "harness.h"
 
-#include "inject/datapath/entry.h"
+#include "inject/datapath/attach/dispatcher.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -20,7 +20,7 @@
 struct device {
 	int fd;
 	int ifindex;
-	int programs; /* entry__programs() */
+	int programs; /* dispatcher__open_array() */
 	char name[IFNAMSIZ];
 };
 
@@ -58,9 +58,9 @@ static void attach(struct bench *b, struct device *d)
 	LIBBPF_OPTS(bpf_tc_opts, out);
 	struct attach_progs entry;
 
-	d->programs = entry__programs(&progs);
+	d->programs = dispatcher__open_array(&progs);
 	assert_int_not_equal(d->programs, -1);
-	assert_int_equal(entry__load(d->programs, 0, &entry), 0);
+	assert_int_equal(dispatcher__load(d->programs, 0, &entry), 0);
 	in.prog_fd = entry.fd[CHAOS_INGRESS];
 	out.prog_fd = entry.fd[CHAOS_EGRESS];
 	assert_int_equal(bpf_tc_hook_create(&hook), 0);
@@ -68,7 +68,7 @@ static void attach(struct bench *b, struct device *d)
 	assert_int_equal(bpf_tc_attach(&hook, &in), 0);
 	hook.attach_point = BPF_TC_EGRESS;
 	assert_int_equal(bpf_tc_attach(&hook, &out), 0);
-	entry__close(&entry);
+	attach_progs__close(&entry);
 }
 
 static void open_cut(struct bench *b, struct device *d, const struct chaos_match *m)

@@ -241,7 +241,7 @@ static void test_after(void **state)
 static void connect_line(struct bench *b)
 {
 	struct chaos_device_key key = {.ifindex = (uint32_t)harness__ifindex()};
-	struct chaos_device device = {.line = (uint32_t)harness__ifindex()};
+	struct chaos_device device = {.veth_ifindex = (uint32_t)harness__ifindex()};
 	struct frame left;
 
 	assert_int_equal(

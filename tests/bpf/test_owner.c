@@ -23,7 +23,7 @@ static void test_set(void **state)
 	assert_true(rig__process(&rig, v[0].pid, &p));
 	assert_int_equal(p.owner, 1);
 	assert_int_equal(p.inherited_owner, 2);
-	assert_int_equal(p.born_ns, 0);
+	assert_int_equal(p.fork_ns, 0);
 	v[0].owner = 8;
 	rig__set(&rig, v, 1);
 	assert_true(rig__process(&rig, v[0].pid, &p));

@@ -13,7 +13,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
-#include "inject/datapath/owners_internal.h"
+#include "inject/datapath/owners/cgroup_root.h"
 
 /* --- processes ------------------------------------------------------------------------------------------------ */
 
@@ -22,7 +22,7 @@ static bool is_heir(const struct rig *rig)
 	struct chaos_process p;
 
 	return rig__process(rig, getpid(), &p) && p.owner == 7 && p.inherited_owner == 7 &&
-	       p.born_ns && p.born_ns <= now_ns();
+	       p.fork_ns && p.fork_ns <= now_ns();
 }
 
 static bool is_heirs_heir(const struct rig *rig)
@@ -77,13 +77,13 @@ static void test_exit(void **state)
 	 */
 	assert_true(rig__process(&rig, child.pid, &p));
 	assert_int_equal(p.owner, 7);
-	assert_int_equal(p.inherited_owner, CHAOS_PROCESS_ENDED);
-	assert_int_equal(rig.control->n_ended, 1);
+	assert_int_equal(p.inherited_owner, CHAOS_PROCESS_EXITED);
+	assert_int_equal(rig.control->n_exited, 1);
 	/* Too many of them are taken away at the next look. */
-	rig.control->n_ended = 1 << 20;
+	rig.control->n_exited = 1 << 20;
 	assert_int_equal(owners__scan(rig.o, NULL), 0);
 	assert_false(rig__process(&rig, child.pid, &p));
-	assert_int_equal(rig.control->n_ended, 0);
+	assert_int_equal(rig.control->n_exited, 0);
 }
 
 /* Who was nobody's when it ended leaves nothing. */
@@ -191,7 +191,7 @@ static bool enter_and_make(const struct rig *rig, int cgroup)
 		return false;
 	fd = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	return rig__owner(rig, fd) == 9 && rig__process(rig, getpid(), &p) &&
-	       p.inherited_owner == 9 && p.born_ns;
+	       p.inherited_owner == 9 && p.fork_ns;
 }
 
 static void test_cgroup(void **state)

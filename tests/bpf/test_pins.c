@@ -6,8 +6,8 @@
 #include "harness.h"
 
 #include "inject/datapath/dataplane.h"
-#include "inject/datapath/entry.h"
-#include "inject/datapath/pins.h"
+#include "inject/datapath/attach/dispatcher.h"
+#include "inject/datapath/attach/pins.h"
 
 #include <sched.h>
 #include <sys/mount.h>
@@ -31,7 +31,7 @@ static int begin(struct pins **ret)
 		{.code = BPF_JMP | BPF_EXIT},
 	};
 	int prog = bpf_prog_load(BPF_PROG_TYPE_SCHED_CLS, "pass", "Dual BSD/GPL", pass, 2, NULL);
-	int programs = entry__programs(&(struct attach_progs){{prog, prog}});
+	int programs = dispatcher__open_array(&(struct attach_progs){{prog, prog}});
 
 	assert_true(programs >= 0);
 	assert_int_equal(dataplane__prepare_pin_dir(DP_PIN_DIR), 0);

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Traffic in bins: who is client and who server, what is counted of each packet, and each packet once. */
+/*
+ * Traffic in bins: who is client and who server, what is counted of each packet, and each packet
+ * once.
+ */
 #include "harness.h"
 
 #include <arpa/inet.h>
@@ -10,7 +13,10 @@ enum { HERE = 1, THERE = 2, LOCAL = 3, HOUR_S = 3600, PORT = 80, CLIENT_PORT = 4
 
 static const char *const here = "10.0.0.1", *const there = "10.0.0.2", *const local = "10.0.0.3";
 
-/* Endpoint 1 is all of the hook's namespace; endpoint 2 is elsewhere; endpoint 3 is behind another hook of the run. */
+/*
+ * Endpoint 1 is all of the hook's namespace; endpoint 2 is elsewhere; endpoint 3 is behind another
+ * hook of the run.
+ */
 static void open_bench(struct bench *b)
 {
 	const struct chaos_hook hook = {.ident = {GROUP_A, HERE}, .flags = CHAOS_HOOK_FIXED};
@@ -19,9 +25,9 @@ static void open_bench(struct bench *b)
 
 	harness__bin_ns = HOUR_S * 1000000000ULL;
 	bench__open(b, &hook);
-	bench__ident(b, here, GROUP_A, HERE | CHAOS_ENDPOINT_HERE);
+	bench__ident(b, here, GROUP_A, HERE | CHAOS_ENDPOINT_LOCAL);
 	bench__ident(b, there, GROUP_B, THERE);
-	bench__ident(b, local, GROUP_C, LOCAL | CHAOS_ENDPOINT_HERE);
+	bench__ident(b, local, GROUP_C, LOCAL | CHAOS_ENDPOINT_LOCAL);
 	assert_int_equal(bpf_map_update_elem(bpf_map__fd(b->skel->maps.recording), &key, &rec, 0),
 			 0);
 	bench__window(b, 0, 0, 0, FOREVER);
@@ -278,7 +284,10 @@ static void test_dropped_on_line(void **state)
 	assert_int_equal(bin.dropped, 1);
 }
 
-/* Eight numbers: one is for the rest of all, five are free, two are for the sums of a client and a server. */
+/*
+ * Eight numbers: one is for the rest of all, five are free, two are for the sums of a client and a
+ * server.
+ */
 static void test_too_many(void **state)
 {
 	struct chaos_recording rec;
@@ -297,7 +306,7 @@ static void test_too_many(void **state)
 	assert_int_equal(bin_of(&b, HERE, THERE, IPPROTO_UDP, 6).packets, 0);
 	assert_int_equal(bin_of(&b, HERE, THERE, 0, 0).packets, 2);
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(b.skel->maps.recording), &key, &rec), 0);
-	assert_int_equal(rec.refused, 2);
+	assert_int_equal(rec.overflows, 2);
 	assert_int_equal(rec.n_series, 7);
 }
 

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Any bytes as a frame from the TAP of the delay line. */
-#include "inject/datapath/tapq_internal.h"
+#include "inject/datapath/delay_line/tapq_frame.h"
 #include "fuzz.h"
 
 #include <errno.h>
@@ -14,7 +14,7 @@ static void check(const uint8_t *was, const uint8_t *is, size_t size, size_t sta
 	struct virtio_net_hdr v;
 	size_t len = size - start - TAPQ_VNET, front = HELD;
 
-	/* A tag in struct chaos_held. */
+	/* A tag in struct chaos_tap_hdr. */
 	if ((was[TAPQ_VNET + MACS] == 0x81 && !was[TAPQ_VNET + MACS + 1]) ||
 	    (was[TAPQ_VNET + MACS] == 0x88 && was[TAPQ_VNET + MACS + 1] == 0xa8))
 		front += 4;
@@ -34,7 +34,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	uint8_t *frame = fuzz__bytes(data, size);
 	uint64_t due = 1;
-	int start = tapq_frame__turn(frame, size, &due);
+	int start = tapq_frame__convert(frame, size, &due);
 
 	if (start < 0)
 		MUST(start == -EBADMSG && due == 1 && (!size || !memcmp(frame, data, size)));

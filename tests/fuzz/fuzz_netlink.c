@@ -5,7 +5,7 @@
  * a container can send to our port from inside its namespace.
  */
 #include "lib/os/netns.h"
-#include "inject/datapath/tc.h"
+#include "inject/datapath/attach/tc.h"
 #include "inject/discover/network.h"
 #include "lib/cleanup.h"
 #include "lib/os/netlink.h"

@@ -71,7 +71,7 @@ before=$(state "$B")
 if out=$("$DPCTL" --mode clsact -m "b=netns:$B" -m "a=netns:$A" --cut a,b 2>&1 </dev/null); then
 	fail "an ingress qdisc: clsact refuses" "$out"
 else
-	like "an ingress qdisc: clsact refuses in words" 'ingress. qdisc of somebody else' "$out"
+	like "an ingress qdisc: clsact refuses in words" 'already has an .ingress. qdisc' "$out"
 fi
 as_before "and nothing has changed" "$before" "$B"
 dp_start --mode tcx -m "b=netns:$B" -m "a=netns:$A" --cut a,b || fail "tcx beside ingress"

@@ -95,7 +95,7 @@ cut=far,$(each "t&" | joined +)
 for mode in tcx clsact; do
 	# shellcheck disable=SC2086
 	if ! dp_start --rcu-expedited --mode $mode --end 600 -m far=cidr:10.77.0.254 $members --cut "$cut"; then
-		grep -q "does not attach by tcx" "$dp_dir/dp.err" || fail "$mode: starts"
+		grep -q "does not support tcx" "$dp_dir/dp.err" || fail "$mode: starts"
 		continue
 	fi
 	is "$mode: each program is loaded once" 2 "$(verified)"

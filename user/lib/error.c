@@ -36,3 +36,14 @@ int err__prefix(struct error *err, const char *fmt, ...)
 	text__add(&t, ": %s", old);
 	return err->code;
 }
+
+void err__collect(struct error *err, struct error *one)
+{
+	size_t n = err ? strlen(err->msg) : 0;
+
+	if (err && one->msg[0]) {
+		err->code = err->code ?: one->code;
+		snprintf(err->msg + n, sizeof(err->msg) - n, "%s%s", n ? "\n" : "", one->msg);
+	}
+	*one = (struct error){0};
+}

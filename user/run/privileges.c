@@ -100,7 +100,10 @@ static bool runs_commands(const struct experiment *e)
 int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanently,
 			 struct error *err)
 {
-	/* The run still loads entries (inject/datapath/entry.h), which do not need CAP_PERFMON. */
+	/*
+	 * The run still loads entries (inject/datapath/attach/dispatcher.h), which do not need
+	 * CAP_PERFMON.
+	 */
 	uint64_t keep = run__privileges(e) & ~CAP_BIT(CAP_PERFMON);
 	int r;
 

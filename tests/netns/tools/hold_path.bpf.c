@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* hold_path.bpf.c: the least packet path that there can be in front of the delay line: what leaves a device
- * is delayed by a constant. For holdctl. */
+/*
+ * hold_path.bpf.c: the least packet path that there can be in front of the delay line: what leaves
+ * a device is delayed by a constant. For holdctl.
+ */
 #include <stdbool.h>
 
 #include <linux/bpf.h>
@@ -23,7 +25,7 @@ const volatile __u32 tap, device;
 SEC("tc")
 int hold_out(struct __sk_buff *skb)
 {
-	struct chaos_held held = {.due_ns = bpf_ktime_get_ns() + delay_ns, .port = PORT};
+	struct chaos_tap_hdr held = {.due_ns = bpf_ktime_get_ns() + delay_ns, .port = PORT};
 
 	if (skb->mark == MARK_DELAYED) {
 		skb->mark = 0;

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * holdctl: the delay line (user/inject/datapath/tapq.h) on a TAP of its own, and the packet path
- * played by a packet socket: frames with struct chaos_held in front go in, tagged frames come back.
+ * holdctl: the delay line (user/inject/datapath/delay_line/tapq.h) on a TAP of its own, and the
+ * packet path
+ * played by a packet socket: frames with struct chaos_tap_hdr in front go in, tagged
+ * frames come back.
  * In the caller's network namespace; one line of output with what was found.
  *
  *         holdctl order N MS SPREAD_MS    N frames due in MS and up to SPREAD_MS more, many of them
@@ -26,7 +28,7 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/rng.h"
-#include "inject/datapath/tapq.h"
+#include "inject/datapath/delay_line/tapq.h"
 
 #include <arpa/inet.h>
 #include <bpf/bpf.h>
@@ -60,7 +62,7 @@ struct world {
 
 struct frame {
 	struct virtio_net_hdr v;
-	struct chaos_held held;
+	struct chaos_tap_hdr held;
 	uint8_t eth[3100];
 } __attribute__((packed));
 
@@ -126,7 +128,7 @@ static struct frame *new_frame(uint64_t due_ns)
 
 	if (!f)
 		die("memory");
-	f->held = (struct chaos_held){.due_ns = due_ns, .port = PORT};
+	f->queued = (struct chaos_tap_hdr){.due_ns = due_ns, .port = PORT};
 	memcpy(f->eth, ethernet, sizeof(ethernet));
 	return f;
 }
@@ -148,7 +150,7 @@ static void send_small(struct world *w, uint64_t due_ns, uint32_t number)
 {
 	struct {
 		struct virtio_net_hdr v;
-		struct chaos_held held;
+		struct chaos_tap_hdr held;
 		uint8_t eth[ETH_ZLEN];
 	} __attribute__((packed)) f = {.held = {.due_ns = due_ns, .port = PORT}};
 
@@ -380,7 +382,7 @@ static void await_taken(struct world *w, uint64_t n)
 {
 	int64_t end = clock__now() + WAIT_MS * NS_PER_MS;
 
-	while (read_stat(&w->line->stats->taken) < n && clock__now() < end)
+	while (read_stat(&w->line->stats->received) < n && clock__now() < end)
 		poll(NULL, 0, 1);
 }
 
@@ -428,8 +430,8 @@ static int cmd_limit(bool packets)
 	await_taken(&w, 2 * N);
 	tapq__flush(w.line,
 		    0); /* whether it answers in time or not, it has had its turn after it */
-	held = read_stat(&w.line->stats->held);
-	beyond = read_stat(&w.line->stats->held_bytes) > BYTES;
+	held = read_stat(&w.line->stats->queued);
+	beyond = read_stat(&w.line->stats->queued_bytes) > BYTES;
 	tapq__flush(w.line, WAIT_MS * NS_PER_MS);
 	over = read_stat(&w.line->stats->overflowed);
 	printf("held %s overflowed %llu back %u bytes %s\n", held <= N ? "ok" : "beyond",
@@ -450,7 +452,7 @@ static int cmd_hostile(uint32_t n)
 
 	for (uint32_t i = 0; i < n; i++) {
 		size_t len = 14 + rng__below(&rng, i % 10 ? 60 : 3000);
-		uint8_t *noise = (uint8_t *)&f->held;
+		uint8_t *noise = (uint8_t *)&f->queued;
 
 		for (size_t j = 0; j < len; j++)
 			noise[j] = (uint8_t)(rng__next(&rng) % 3 ? 0 : rng__next(&rng));
@@ -464,7 +466,7 @@ static int cmd_hostile(uint32_t n)
 	await_taken(&w, sent);
 	tapq__flush(w.line, WAIT_MS * NS_PER_MS);
 	bad = read_stat(&s->malformed);
-	taken = read_stat(&s->taken);
+	taken = read_stat(&s->received);
 	accounted =
 		bad + read_stat(&s->released) + read_stat(&s->failed) + read_stat(&s->overflowed);
 	receive_all(&w, b, 20);
@@ -527,9 +529,9 @@ static int cmd_path(const char *file, const char *device, int64_t ms)
 	fflush(stdout);
 	while (fgets(line, sizeof(line), stdin)) {
 		printf("taken %llu released %llu held %llu lost %llu late_max_us %llu\n",
-		       (unsigned long long)read_stat(&s->taken),
+		       (unsigned long long)read_stat(&s->received),
 		       (unsigned long long)read_stat(&s->released),
-		       (unsigned long long)read_stat(&s->held),
+		       (unsigned long long)read_stat(&s->queued),
 		       (unsigned long long)(read_stat(&s->overflowed) + read_stat(&s->malformed) +
 					    read_stat(&s->failed)),
 		       (unsigned long long)read_stat(&s->late_max_ns) / 1000);

@@ -3,7 +3,7 @@
 #include "cli/check/check.h"
 
 #include "cli/printable.h"
-#include "inject/datapath/delay_line.h"
+#include "inject/datapath/delay_line/delay_line.h"
 #include "lib/cleanup.h"
 #include "lib/json.h"
 #include "lib/os/netns.h"

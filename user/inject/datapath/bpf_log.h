@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* bpf_log.h: keeps what libbpf prints, such as why a program was refused, for the error. */
+/* bpf_log.h: collects libbpf's output, such as the verifier log, for error messages. */
 #ifndef CHAOS_BPF_LOG_H
 #define CHAOS_BPF_LOG_H
 
-/* Forget what was kept. Every public function that calls libbpf begins with it. */
+#include "lib/error.h"
+
+/* Clears the collected output. Every public function that uses libbpf calls this first. */
 void bpf_log__begin(void);
 
-/* The last lines, at most a few hundred bytes; "" if nothing was said. */
+/* Returns the last lines, at most a few hundred bytes, or "". */
 const char *bpf_log__tail(void);
+
+/* Sets @err for the failure @r of a BPF operation, with libbpf's output and a hint. Returns @r. */
+int bpf_log__error(struct error *err, int r, const char *what);
 
 #endif

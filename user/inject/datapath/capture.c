@@ -1,51 +1,47 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/datapath/capture.h"
 
-#include "inject/datapath/dataplane_internal.h"
+#include "inject/datapath/bpf_log.h"
+#include "inject/datapath/attach/hooks.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
 
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>
 
 struct dp_capture {
-	struct dataplane *dp;
+	const struct dp_maps *maps;
+	const struct hooks *hooks;
 	struct ring_buffer *ring;
 	dp_packet_fn fn;
 	void *arg;
 };
 
-static int take(void *arg, void *data, size_t size)
+static int on_sample(void *arg, void *data, size_t size)
 {
 	const struct chaos_captured *x = data;
 	struct dp_capture *c = arg;
-	const char *endpoint = NULL, *ifname = NULL;
+	const struct dp_attachment *device;
 
 	if (size < offsetof(struct chaos_captured, data) ||
 	    size - offsetof(struct chaos_captured, data) < x->len)
 		return 0;
-	for (size_t i = 0; i < c->dp->n_attached && !endpoint; i++)
-		if (c->dp->attached[i].netns == x->netns &&
-		    c->dp->shown[i].ifindex == (int)x->ifindex) {
-			endpoint = c->dp->shown[i].endpoint;
-			ifname = c->dp->shown[i].ifname;
-		}
-	return c->fn(c->arg, x, endpoint, ifname);
+	device = hooks__device(c->hooks, x->netns, (int)x->ifindex);
+	return c->fn(c->arg, x, device ? device->endpoint : NULL, device ? device->ifname : NULL);
 }
 
-int dataplane__open_capture(struct dataplane *dp, dp_packet_fn fn, void *arg,
-			    struct dp_capture **ret, struct error *err)
+int dp_capture__create(const struct dp_maps *maps, const struct hooks *hooks, dp_packet_fn fn,
+		       void *arg, struct dp_capture **ret, struct error *err)
 {
-	struct dp_capture *c;
+	struct dp_capture *c = xcalloc(1, sizeof(*c));
 
-	if (!dp->plan->capture_snaplen)
-		return err__set(err, -ENODATA, "nothing is captured");
-	c = xcalloc(1, sizeof(*c));
-	*c = (struct dp_capture){.dp = dp, .fn = fn, .arg = arg};
-	c->ring = ring_buffer__new(dp->map[DP_MAP_captured], take, c, NULL);
+	*c = (struct dp_capture){.maps = maps, .hooks = hooks, .fn = fn, .arg = arg};
+	c->ring = ring_buffer__new(maps->fd[DP_MAP_captured], on_sample, c, NULL);
 	if (!c->ring) {
 		int r = -errno;
 
 		free(c);
-		return dataplane__fail(err, r, "open the ring of captured packets");
+		return bpf_log__error(err, r, "open the capture ring buffer");
 	}
 	*ret = c;
 	return 0;
@@ -63,7 +59,7 @@ uint64_t dp_capture__lost(const struct dp_capture *c)
 	uint64_t lost = 0;
 	__u32 key = 0;
 
-	if (!v || bpf_map_lookup_elem(c->dp->map[DP_MAP_captures], &key, v))
+	if (!v || bpf_map_lookup_elem(c->maps->fd[DP_MAP_captures], &key, v))
 		return 0;
 	for (int i = 0; i < n; i++)
 		lost += v[i].lost;

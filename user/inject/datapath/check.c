@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* check.c: compiles a plan without loading anything. */
-#include "inject/datapath/compile.h"
+#include "inject/datapath/compile/compile.h"
 #include "inject/datapath/dataplane.h"
-#include "inject/datapath/places.h"
+#include "inject/datapath/netns_table.h"
 
 #include "lib/cleanup.h"
 
 #include <arpa/inet.h>
 #include <string.h>
 
-static void cleanup_places(struct places *p)
+static void cleanup_netns_table(struct netns_table *p)
 {
-	places__close(p);
+	netns_table__close(p);
 }
 
 static void cleanup_numbers(struct compile_numbers *n)
@@ -19,8 +19,10 @@ static void cleanup_numbers(struct compile_numbers *n)
 	compile_numbers__reset(n);
 }
 
-/* A member that may get a namespace later. Those of networks and hosts have addresses. */
-static bool is_to_come(const struct dp_member *m)
+/*
+ * Returns whether the member may get a namespace later. Networks and hosts have prefixes instead.
+ */
+static bool awaits_netns(const struct dp_member *m)
 {
 	return !m->n_instances && !m->n_prefixes;
 }
@@ -29,22 +31,22 @@ int dataplane__check(const struct dp_plan *plan, struct error *err)
 {
 	_cleanup_(cleanup_numbers) struct compile_numbers numbers = {0};
 	_cleanup_(cleanup_compiled) struct compiled out = {0};
-	_cleanup_(cleanup_places) struct places p = {.epoll_fd = -1};
-	_cleanup_free_ struct compile_place *places = NULL;
+	_cleanup_(cleanup_netns_table) struct netns_table p = {.epoll_fd = -1};
+	_cleanup_free_ struct compile_instance *instances = NULL;
 	_cleanup_free_ struct compile_netns *netns = NULL;
 	_cleanup_free_ struct netns_scan *scans = NULL;
 	_cleanup_free_ struct addr_info *addrs = NULL;
-	/* What the namespace of a node will have. */
+	/* The device that the namespace of a lab node will have. */
 	struct link_info link = {.ifindex = 2, .name = "eth0", .kind = "veth", .up = true};
 	struct compile_input in = {.plan = plan};
 	size_t at = 0;
-	int r = places__open(plan, &p, err);
+	int r = netns_table__open(plan, &p, err);
 
 	if (r == -EPERM || r == -EACCES)
 		*err = (struct error){0};
 	if (r)
 		return r == -EPERM || r == -EACCES ? 0 : r;
-	places = xcalloc(p.n_members + plan->n_members + 1, sizeof(*places));
+	instances = xcalloc(p.n_instances + plan->n_members + 1, sizeof(*instances));
 	netns = xcalloc(p.n + plan->n_members + 1, sizeof(*netns));
 	scans = xcalloc(plan->n_members + 1, sizeof(*scans));
 	addrs = xcalloc(plan->n_members + 1, sizeof(*addrs));
@@ -54,18 +56,18 @@ int dataplane__check(const struct dp_plan *plan, struct error *err)
 	for (uint32_t i = 0; i < plan->n_members; i++) {
 		const uint32_t address = htonl(0xc6120000 + i + 1); /* 198.18.0.0/15: RFC 2544 */
 
-		while (at < p.n_members && p.members[at].member == i)
-			places[in.n_places++] = p.members[at++];
-		if (!is_to_come(&plan->members[i]))
+		while (at < p.n_instances && p.instances[at].member == i)
+			instances[in.n_instances++] = p.instances[at++];
+		if (!awaits_netns(&plan->members[i]))
 			continue;
 		addrs[i] = (struct addr_info){.ifindex = 2, .family = AF_INET, .prefixlen = 15};
 		memcpy(addrs[i].addr, &address, sizeof(address));
 		scans[i] = (struct netns_scan){&link, 1, &addrs[i], 1, false};
-		places[in.n_places++] =
-			(struct compile_place){i, (uint32_t)in.n_netns, false, NULL};
+		instances[in.n_instances++] =
+			(struct compile_instance){i, (uint32_t)in.n_netns, false, NULL};
 		netns[in.n_netns++].scan = &scans[i];
 	}
-	in.places = places;
+	in.instances = instances;
 	in.netns = netns;
 	return compile(&in, &numbers, &out, err);
 }

@@ -1,35 +1,36 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * clear.c: removes clsact filters that a killed controller has left, and restores lo (loopback.h).
+ * clear.c: removes the clsact filters that a killed controller left behind, and restores lo
+ * (delay_line/loopback.h).
  *
- * A filter is ours if its handle is one of ours (tc.h), and its program has one of our names. It is
- * left over if no process has the program open: a controller keeps its programs open as long as it
- * lives, and /proc/PID/fdinfo shows their numbers. So no record on disk is needed.
+ * A filter is ours if it has one of our handles (attach/tc.h) and its program has one of our names.
+ * It is stale if no process has the program open: a controller has its programs open for its whole
+ * life, and /proc/PID/fdinfo shows their IDs. No state on disk is needed.
  *
- * This works only for a caller that sees all processes: on the host, or in a container with the
- * host's pid namespace.
+ * This works only if the caller sees all processes: on the host, or in a container in the host's
+ * PID namespace.
  */
 #include "inject/datapath/dataplane.h"
 
 #include "inject/datapath/bpf_log.h"
-#include "inject/datapath/entry.h"
-#include "inject/datapath/grace.h"
+#include "inject/datapath/attach/dispatcher.h"
+#include "inject/datapath/attach/rcu_expedited.h"
 #include "lib/algo/intern.h"
 #include "lib/os/netns.h"
-#include "inject/datapath/loopback.h"
-#include "inject/datapath/tc.h"
+#include "inject/datapath/delay_line/loopback.h"
+#include "inject/datapath/attach/tc.h"
 #include "lib/cleanup.h"
 
 #include <bpf/bpf.h>
 #include <fcntl.h>
 #include <string.h>
 
-struct clear {
-	struct intern seen;  /* namespaces done: dev, ino */
-	struct intern alive; /* numbers of programs that some process has open */
+struct stale_scan {
+	struct intern seen;  /* namespaces already visited: dev, ino */
+	struct intern alive; /* IDs of the programs that some process has open */
 	unsigned int removed;
-	unsigned int unseen;	/* processes whose files we may not look at */
-	unsigned int undecided; /* filters that one of these may hold */
+	unsigned int unreadable; /* processes whose descriptors we may not read */
+	unsigned int undecided;	 /* filters that one of those processes may own */
 	struct error *err;
 	int first;
 };
@@ -39,9 +40,9 @@ static bool is_number(const char *s)
 	return *s && strspn(s, "0123456789") == strlen(s);
 }
 
-/* --- who is alive ----------------------------------------------------------------------------- */
+/* --- programs in use -------------------------------------------------------------------------- */
 
-static void note_program(struct clear *c, int proc_fd, const char *pid, const char *fd)
+static void record_program(struct stale_scan *c, int proc_fd, const char *pid, const char *fd)
 {
 	char path[600], line[128];
 	_cleanup_fclose_ FILE *f = NULL;
@@ -60,7 +61,7 @@ static void note_program(struct clear *c, int proc_fd, const char *pid, const ch
 			intern__put(&c->alive, &id, sizeof(id));
 }
 
-static int note_process(struct clear *c, int proc_fd, const char *pid)
+static int record_process(struct stale_scan *c, int proc_fd, const char *pid)
 {
 	_cleanup_closedir_ DIR *d = NULL;
 	char path[300], link[64];
@@ -71,13 +72,11 @@ static int note_process(struct clear *c, int proc_fd, const char *pid)
 	fd = openat(proc_fd, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	by_link = fd >= 0;
 	if (!by_link) {
-		/*
-		 * Of another user. Since Linux 5.14, CAP_SYS_PTRACE is enough for this directory.
-		 */
+		/* Another user's process. Since Linux 5.14, CAP_SYS_PTRACE suffices for fdinfo. */
 		snprintf(path, sizeof(path), "%s/fdinfo", pid);
 		fd = openat(proc_fd, path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	}
-	c->unseen += fd < 0 && (errno == EACCES || errno == EPERM);
+	c->unreadable += fd < 0 && (errno == EACCES || errno == EPERM);
 	d = fd < 0 ? NULL : fdopendir(fd);
 	if (!d) {
 		safe_close(fd);
@@ -90,7 +89,7 @@ static int note_process(struct clear *c, int proc_fd, const char *pid)
 			continue;
 		link[n] = 0;
 		if (is_number(e->d_name) && (!by_link || !strcmp(link, "anon_inode:bpf-prog")))
-			note_program(c, proc_fd, pid, e->d_name);
+			record_program(c, proc_fd, pid, e->d_name);
 	}
 	return 0;
 }
@@ -98,9 +97,9 @@ static int note_process(struct clear *c, int proc_fd, const char *pid)
 /* --- one namespace ---------------------------------------------------------------------------- */
 
 /*
- * Do not open the map to read its name. When the last descriptor of an array of programs is closed,
- * the kernel empties the array a moment later. If the array is opened and closed again before that,
- * the kernel never frees it.
+ * Do not open the map to read its name. When the last descriptor of a program array is closed, the
+ * kernel clears the array shortly afterwards. If the array is opened and closed again before that,
+ * the kernel leaks it.
  */
 static bool program_is_ours(uint32_t prog_id)
 {
@@ -110,42 +109,42 @@ static bool program_is_ours(uint32_t prog_id)
 
 	if (fd < 0 || bpf_obj_get_info_by_fd(fd, &info, &len))
 		return false;
-	return info.nr_map_ids == 1 && (!strcmp(info.name, entry_names[CHAOS_INGRESS]) ||
-					!strcmp(info.name, entry_names[CHAOS_EGRESS]));
+	return info.nr_map_ids == 1 && (!strcmp(info.name, dispatcher_names[CHAOS_INGRESS]) ||
+					!strcmp(info.name, dispatcher_names[CHAOS_EGRESS]));
 }
 
-static bool is_left_over(uint32_t prog_id, void *arg)
+static bool is_stale(uint32_t prog_id, void *arg)
 {
-	struct clear *c = arg;
+	struct stale_scan *c = arg;
 
 	if (intern__find(&c->alive, &prog_id, sizeof(prog_id)) != HASH_NONE ||
 	    !program_is_ours(prog_id))
 		return false;
-	c->undecided += c->unseen > 0;
-	return !c->unseen;
+	c->undecided += c->unreadable > 0;
+	return !c->unreadable;
 }
 
-static void clear_device(struct clear *c, int ifindex)
+static void clear_device(struct stale_scan *c, int ifindex)
 {
-	bool made;
-	int r = tc__remove(ifindex, is_left_over, c, &c->removed, &made);
+	bool created;
+	int r = tc__remove(ifindex, is_stale, c, &c->removed, &created);
 
 	if (r && !c->first)
 		c->first =
 			err__set(c->err, r, "cannot remove a filter from device %d: %m", ifindex);
-	if (made)
+	if (created)
 		tc__drop_empty_clsact(ifindex);
 }
 
-static int clear_netns(struct clear *c, int netns_fd)
+static int clear_netns(struct stale_scan *c, int netns_fd)
 {
 	_cleanup_(netns__leave) int old = -1;
 	struct tc_clsacts all = {0};
-	size_t had = c->seen.n;
+	size_t n_before = c->seen.n;
 	struct netns_id id;
 	int r = netns__id(netns_fd, &id);
 
-	if (r || intern__put(&c->seen, &id, sizeof(id)) < had)
+	if (r || intern__put(&c->seen, &id, sizeof(id)) < n_before)
 		return 0;
 	r = netns__enter(netns_fd, &old);
 	if (r)
@@ -159,9 +158,9 @@ static int clear_netns(struct clear *c, int netns_fd)
 	return 0;
 }
 
-/* --- all of them ------------------------------------------------------------------------------ */
+/* --- all namespaces --------------------------------------------------------------------------- */
 
-static int for_each_process(struct clear *c, int (*cb)(struct clear *, int, const char *))
+static int for_each_process(struct stale_scan *c, int (*cb)(struct stale_scan *, int, const char *))
 {
 	_cleanup_closedir_ DIR *d = opendir("/proc");
 	int r = 0;
@@ -174,7 +173,7 @@ static int for_each_process(struct clear *c, int (*cb)(struct clear *, int, cons
 	return r;
 }
 
-static int clear_process(struct clear *c, int proc_fd, const char *pid)
+static int clear_process(struct stale_scan *c, int proc_fd, const char *pid)
 {
 	_cleanup_close_ int fd = -1;
 	char path[300];
@@ -184,7 +183,7 @@ static int clear_process(struct clear *c, int proc_fd, const char *pid)
 	return fd < 0 ? 0 : clear_netns(c, fd);
 }
 
-static int clear_named(struct clear *c)
+static int clear_named(struct stale_scan *c)
 {
 	_cleanup_closedir_ DIR *d = opendir("/run/netns");
 	int r = 0;
@@ -201,30 +200,47 @@ static int clear_named(struct clear *c)
 	return r;
 }
 
-int dataplane__clear_stale(unsigned int *ret_removed, struct error *err)
+static int clear_all(struct stale_scan *c)
 {
 	_cleanup_close_ int self = netns__open_self();
-	struct clear c = {.err = err};
-	int r = self < 0 ? self : 0;
+	int r;
+
+	if (self < 0)
+		return self;
+	r = for_each_process(c, record_process);
+	if (r)
+		return r;
+	r = clear_netns(c, self);
+	if (r)
+		return r;
+	r = clear_named(c);
+	if (r)
+		return r;
+	return for_each_process(c, clear_process);
+}
+
+int dataplane__clear_stale(unsigned int *ret_removed, struct error *err)
+{
+
+	struct stale_scan c = {.err = err};
+	int r;
 
 	bpf_log__begin();
-	grace__restore();
-	r = r ?: for_each_process(&c, note_process)
-			 ?: clear_netns(&c, self)
-			 ?: clear_named(&c) ?: for_each_process(&c, clear_process);
+	rcu_expedited__restore();
+	r = clear_all(&c);
 	intern__reset(&c.seen);
 	intern__reset(&c.alive);
 	if (r)
-		return err__set(
-			err, r,
-			r == -EPERM ? "looking into all namespaces needs root (CAP_SYS_ADMIN): %s"
-				    : "cannot look for filters left over: %s",
-			strerror(-r));
+		return err__set(err, r,
+				r == -EPERM
+					? "entering all namespaces needs root (CAP_SYS_ADMIN): %s"
+					: "cannot search for stale filters: %s",
+				strerror(-r));
 	*ret_removed = c.removed;
 	if (c.undecided && !c.first)
 		return err__set(
 			err, -EACCES,
 			"%u filters may be left over, but %u processes could not be checked: run this command as root",
-			c.undecided, c.unseen);
+			c.undecided, c.unreadable);
 	return c.first;
 }

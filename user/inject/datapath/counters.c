@@ -1,11 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* counters.c: the programs' counters, added up over all CPUs. */
-#include "inject/datapath/dataplane_internal.h"
+#include "inject/datapath/counters.h"
+
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
+#include "lib/hash.h"
 
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>
+#include <errno.h>
+#include <string.h>
 
-void edge_counts__add(struct chaos_edge_counts *sum, const struct chaos_edge_counts *c)
+static void edge_counts__add(struct chaos_edge_counts *sum, const struct chaos_edge_counts *c)
 {
 #define X(field, ...) sum->field += c->field;
 	CHAOS_COUNTERS(X)
@@ -16,8 +22,8 @@ void edge_counts__add(struct chaos_edge_counts *sum, const struct chaos_edge_cou
 		sum->last_hit_ns = c->last_hit_ns;
 }
 
-/* Add up the @n counters that each CPU has for @key. */
-static int add_up(int fd, const void *key, __u64 *ret, size_t n)
+/* Sums the @n per-CPU counters of @key. */
+static int sum_percpu(int fd, const void *key, __u64 *ret, size_t n)
 {
 	const int cpus = libbpf_num_possible_cpus();
 	_cleanup_free_ __u64 *v = cpus > 0 ? xcalloc((size_t)cpus * n, sizeof(*v)) : NULL;
@@ -32,7 +38,7 @@ static int add_up(int fd, const void *key, __u64 *ret, size_t n)
 }
 
 /* Call @cb for each edge of @fault. */
-static int for_each_edge(const struct dataplane *dp, size_t fault,
+static int for_each_edge(const struct dp_maps *maps, size_t fault,
 			 void (*cb)(const struct chaos_edge_key *, const struct chaos_edge_counts *,
 				    void *),
 			 void *data)
@@ -47,15 +53,15 @@ static int for_each_edge(const struct dataplane *dp, size_t fault,
 	if (!v)
 		return cpus;
 
-	/* The programs never delete rows, so a walk by key misses none. */
-	while ((r = bpf_map_get_next_key(dp->map[DP_MAP_edges], from, &next)) == 0) {
+	/* The programs never delete entries, so iterating by key misses none. */
+	while ((r = bpf_map_get_next_key(maps->fd[DP_MAP_edges], from, &next)) == 0) {
 		struct chaos_edge_counts sum = {0};
 
 		key = next;
 		from = &key;
 		if (key.fault != fault)
 			continue;
-		r = bpf_map_lookup_elem(dp->map[DP_MAP_edges], &key, v);
+		r = bpf_map_lookup_elem(maps->fd[DP_MAP_edges], &key, v);
 		if (r)
 			return r;
 		for (int i = 0; i < cpus; i++)
@@ -65,8 +71,8 @@ static int for_each_edge(const struct dataplane *dp, size_t fault,
 	return r == -ENOENT ? 0 : r;
 }
 
-struct hits {
-	const struct dataplane *dp;
+struct edge_hits_list {
+	const struct compiled *tables;
 	struct dp_edge_hits *v;
 	size_t n;
 };
@@ -74,19 +80,20 @@ struct hits {
 static void add_hits(const struct chaos_edge_key *key, const struct chaos_edge_counts *c,
 		     void *data)
 {
-	struct hits *h = data;
+	struct edge_hits_list *h = data;
 
 	*ARRAY_ADD(h->v, h->n) = (struct dp_edge_hits){
-		.from = dataplane__endpoint(h->dp, key->src_endpoint),
-		.to = dataplane__endpoint(h->dp, key->dst_endpoint),
+		.from = compiled__endpoint(h->tables, key->src_endpoint),
+		.to = compiled__endpoint(h->tables, key->dst_endpoint),
 		.counts = *c,
 	};
 }
 
-int dataplane__hits(struct dataplane *dp, size_t fault, struct dp_edge_hits **ret, size_t *ret_n)
+int counters__hits(const struct dp_maps *maps, const struct compiled *tables, size_t fault,
+		   struct dp_edge_hits **ret, size_t *ret_n)
 {
-	struct hits h = {.dp = dp};
-	int r = for_each_edge(dp, fault, add_hits, &h);
+	struct edge_hits_list h = {.tables = tables};
+	int r = for_each_edge(maps, fault, add_hits, &h);
 
 	if (r) {
 		free(h.v);
@@ -104,32 +111,87 @@ static void add_total(const struct chaos_edge_key *key, const struct chaos_edge_
 	edge_counts__add(data, c);
 }
 
-int dataplane__total(struct dataplane *dp, size_t fault, struct chaos_edge_counts *ret)
+int counters__total(const struct dp_maps *maps, size_t fault, struct chaos_edge_counts *ret)
 {
 	struct chaos_edge_counts sum = {0};
-	int r = for_each_edge(dp, fault, add_total, &sum);
+	int r = for_each_edge(maps, fault, add_total, &sum);
 
-	if (!r)
-		*ret = sum;
-	return r;
+	if (r)
+		return r;
+	*ret = sum;
+	return 0;
 }
 
-/* Both structs have only counters of 64 bits. */
+/* Both structs consist only of 64-bit counters. */
 #define N_COUNTERS(type) (sizeof(type) / sizeof(__u64))
 
-int dataplane__traffic(struct dataplane *dp, const char *endpoint, struct chaos_traffic *ret)
+int counters__traffic(const struct dp_maps *maps, uint32_t endpoint, struct chaos_traffic *ret)
 {
-	/* HASH_NONE becomes 0, which is CHAOS_ENDPOINT_OTHER: it is never here. */
-	uint32_t id = intern__find(&dp->numbers.endpoints, endpoint, strlen(endpoint)) + 1;
-
-	if (!dp->plan->count_traffic || id >= dp->n_endpoint_here || !dp->endpoint_here[id])
-		return -ENOENT;
-	return add_up(dp->map[DP_MAP_traffic], &id, (__u64 *)ret, N_COUNTERS(*ret));
+	return sum_percpu(maps->fd[DP_MAP_traffic], &endpoint, (__u64 *)ret, N_COUNTERS(*ret));
 }
 
-int dataplane__stats(struct dataplane *dp, struct chaos_stats *ret)
+int counters__stats(const struct dp_maps *maps, struct chaos_stats *ret)
 {
 	const __u32 key = 0;
 
-	return add_up(dp->map[DP_MAP_stats], &key, (__u64 *)ret, N_COUNTERS(*ret));
+	return sum_percpu(maps->fd[DP_MAP_stats], &key, (__u64 *)ret, N_COUNTERS(*ret));
+}
+
+/* --- counters of a previous process ----------------------------------------------------------- */
+
+struct counter_takeover {
+	const struct dp_maps *maps;
+	const struct compiled *tables;
+	int n_cpus, edges, names;
+};
+
+/* Returns our number for the endpoint that had @number in the previous process. */
+static __u32 translate(const struct counter_takeover *t, __u32 number)
+{
+	__u64 hash;
+
+	if (!bpf_map_lookup_elem(t->names, &number, &hash))
+		for (size_t i = 0; i < t->tables->n_endpoints; i++)
+			if (hash__string(t->tables->endpoints[i]) == hash)
+				return (__u32)i;
+	return CHAOS_ENDPOINT_OTHER;
+}
+
+/*
+ * Adds the previous counters of an edge to ours. Our programs may update the same edge
+ * concurrently. Counts between the two system calls are lost, which is less than one packet on
+ * average.
+ */
+static void inherit_edge(const struct counter_takeover *t, const struct chaos_edge_key *key)
+{
+	_cleanup_free_ struct chaos_edge_counts *v = xcalloc((size_t)t->n_cpus, sizeof(*v));
+	_cleanup_free_ struct chaos_edge_counts *ours = xcalloc((size_t)t->n_cpus, sizeof(*ours));
+	const struct chaos_edge_key to = {.fault = key->fault,
+					  .src_endpoint = translate(t, key->src_endpoint),
+					  .dst_endpoint = translate(t, key->dst_endpoint)};
+	int map = t->maps->fd[DP_MAP_edges];
+
+	if (bpf_map_lookup_elem(t->edges, key, v))
+		return;
+	if (bpf_map_lookup_elem(map, &to, ours))
+		memset(ours, 0, (size_t)t->n_cpus * sizeof(*ours));
+	for (int i = 0; i < t->n_cpus; i++)
+		edge_counts__add(&ours[i], &v[i]);
+	bpf_map_update_elem(map, &to, ours, BPF_ANY);
+}
+
+void counters__inherit(const struct dp_maps *maps, const struct compiled *tables, int edges,
+		       int names)
+{
+	const struct counter_takeover t = {maps, tables, libbpf_num_possible_cpus(), edges, names};
+	struct bpf_map_info info = {0};
+	__u32 len = sizeof(info);
+	struct chaos_edge_key key;
+	const void *from = NULL;
+
+	if (edges < 0 || t.n_cpus < 1 || bpf_obj_get_info_by_fd(edges, &info, &len) ||
+	    info.key_size != sizeof(key) || info.value_size != sizeof(struct chaos_edge_counts))
+		return;
+	for (; !bpf_map_get_next_key(edges, from, &key); from = &key)
+		inherit_edge(&t, &key);
 }

@@ -1,29 +1,33 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* features.c: what this kernel can do, found out by trying it between two network namespaces. */
-#include "inject/datapath/dataplane_internal.h"
+/* features.c: probes the kernel's features by using them between two network namespaces. */
+#include "inject/datapath/dataplane.h"
 
 #include "inject/datapath/bpf_log.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/os/rtnl.h"
+#include "lib/netns.h"
+#include "lib/rtnl.h"
 
 #include <arpa/inet.h>
 #include <poll.h>
+#include <string.h>
 #include <sys/socket.h>
 
-/* Time for a packet to cross a veth pair, address resolution included, on a busy machine. */
-#define CROSSING_NS (3 * NS_PER_S)
+/* Timeout for a packet to cross a veth pair on a busy host, including address resolution. */
+#define PACKET_TIMEOUT_NS (3 * NS_PER_S)
 #define POLL_MS 5
 #define PROBE_DELAY_NS (5 * NS_PER_MS)
 
-struct features {
+struct feature_list {
 	struct dp_feature *v;
 	size_t n;
 };
 
-static void add(struct features *f, const char *name, bool ok, const char *fmt, ...)
+static void add(struct feature_list *f, const char *name, bool ok, const char *fmt, ...)
 	__attribute__((format(printf, 4, 5)));
 
-static void add(struct features *f, const char *name, bool ok, const char *fmt, ...)
+static void add(struct feature_list *f, const char *name, bool ok, const char *fmt, ...)
 {
 	struct dp_feature *v = ARRAY_ADD(f->v, f->n);
 	va_list args;
@@ -39,7 +43,7 @@ static void add(struct features *f, const char *name, bool ok, const char *fmt, 
 			*p = ' ';
 }
 
-static void probe_btf(struct features *f)
+static void probe_btf(struct feature_list *f)
 {
 	if (access("/sys/kernel/btf/vmlinux", R_OK) == 0)
 		add(f, "btf", true, "/sys/kernel/btf/vmlinux");
@@ -48,19 +52,22 @@ static void probe_btf(struct features *f)
 		    "no /sys/kernel/btf/vmlinux (CONFIG_DEBUG_INFO_BTF); not needed for faults on packets");
 }
 
-static void say_tracing(struct features *f, const struct dataplane *dp)
+static void add_tracing(struct feature_list *f, const struct dataplane *dp)
 {
 	const char *missing = dataplane__bins_missing(dp);
+	bool resets, tcp = dataplane__traces_tcp(dp, &resets);
 
-	add(f, "tracing", dp->tracing.tcp, "%s%s",
+	add(f, "tracing", tcp, "%s%s",
 	    missing ?: "runs record connections, retransmissions and drops by the kernel",
-	    dp->tracing.resets ? ", and reasons of resets"
-	    : dp->tracing.tcp  ? ", but not reasons of resets (Linux 6.10)"
-			       : "");
+	    resets ? ", and reasons of resets"
+	    : tcp  ? ", but not reasons of resets (Linux 6.10)"
+		   : "");
 }
 
-/* Load all features at once; if that fails, each alone. An empty plan loads programs too. */
-static void probe_programs(struct features *f)
+/*
+ * Loads all features at once or, if that fails, one by one. An empty plan loads the programs too.
+ */
+static void probe_programs(struct feature_list *f)
 {
 	enum { BPF, TRACING, PROCESSES };
 	static const char *const names[] = {"bpf", "tracing", "processes"};
@@ -89,19 +96,19 @@ static void probe_programs(struct features *f)
 			add(f, names[i], false, "%s%s", err.msg,
 			    i != PROCESSES
 				    ? ""
-				    : "; faults can name network namespaces and addresses, but no processes in them");
+				    : "; faults can select network namespaces and addresses, but not processes in them");
 		else if (i == TRACING)
-			say_tracing(f, dp);
+			add_tracing(f, dp);
 		else
 			add(f, names[i], true, "%s",
 			    i == BPF ? "the BPF programs can be loaded"
-				     : owners__mechanism(dp->owners));
+				     : dataplane__owners_mechanism(dp));
 		if (i == BPF)
 			probe_btf(f);
 	}
 }
 
-/* --- two namespaces, connected; they end with this process ------------------------------------ */
+/* --- two connected namespaces, which end with this process ------------------------------------ */
 
 /* Port of the test packets; it can be bound without a capability. */
 enum { TESTNET_PORT = 40009 };
@@ -114,13 +121,17 @@ struct testnet {
 
 static const char *const device_names[2] = {"probe0", "probe1"};
 
-static int make_veth(const struct testnet *s)
+static int create_veth(const struct testnet *s)
 {
 	const struct rtnl_veth_end here = {.name = device_names[0], .up = true},
 				   there = {.name = device_names[1]};
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
+	int r;
 
-	return rtnl__open(s->netns[0], &nl) ?: rtnl__add_veth(nl, &here, &there, s->netns[1]);
+	r = rtnl__open(s->netns[0], &nl);
+	if (r)
+		return r;
+	return rtnl__add_veth(nl, &here, &there, s->netns[1]);
 }
 
 static int configure(struct testnet *s, int i)
@@ -133,8 +144,23 @@ static int configure(struct testnet *s, int i)
 	s->ifindex[i] = rtnl__ifindex(nl, device_names[i]);
 	if (s->ifindex[i] < 0)
 		return s->ifindex[i];
-	return rtnl__add_address(nl, s->ifindex[i], AF_INET, &s->addr[i], 24)
-		       ?: rtnl__up(nl, s->ifindex[i]);
+	r = rtnl__add_address(nl, s->ifindex[i], AF_INET, &s->addr[i], 24);
+	if (r)
+		return r;
+	return rtnl__up(nl, s->ifindex[i]);
+}
+
+static int testnet__connect(struct testnet *s)
+{
+	int r;
+
+	r = create_veth(s);
+	if (r)
+		return r;
+	r = configure(s, 0);
+	if (r)
+		return r;
+	return configure(s, 1);
 }
 
 static void testnet__close(struct testnet *s)
@@ -152,11 +178,11 @@ static int testnet__open(struct testnet *s, const char **ret_step, struct error 
 	for (int i = 0; i < 2; i++) {
 		s->netns[i] = netns__create();
 		if (s->netns[i] < 0)
-			return err__set(err, s->netns[i], "cannot make a network namespace: %m");
+			return err__set(err, s->netns[i], "cannot create a network namespace: %m");
 	}
 	*ret_step = "veth";
-	r = make_veth(s) ?: configure(s, 0) ?: configure(s, 1);
-	return r ? err__set(err, r, "cannot make a veth pair: %m") : 0;
+	r = testnet__connect(s);
+	return r ? err__set(err, r, "cannot create a veth pair: %m") : 0;
 }
 
 static int testnet__socket(const struct testnet *s, int which)
@@ -175,23 +201,23 @@ static int testnet__socket(const struct testnet *s, int which)
 	return TAKE_FD(fd);
 }
 
-/* --- trying ----------------------------------------------------------------------------------- */
+/* --- probes ----------------------------------------------------------------------------------- */
 
-struct crossing {
+struct test_sockets {
 	int tx, rx;
 	struct sockaddr_in to;
 };
 
-static void crossing__close(struct crossing *c)
+static void test_sockets__close(struct test_sockets *c)
 {
 	safe_close(c->tx);
 	safe_close(c->rx);
 }
 
-/* Send a packet. 1: it has arrived; 0: the fault has dropped it; -ETIMEDOUT: neither. */
-static int cross(const struct crossing *c, struct dataplane *dp)
+/* Sends a packet. Returns 1 if it arrived, 0 if the fault dropped it, or -ETIMEDOUT. */
+static int send_test_packet(const struct test_sockets *c, struct dataplane *dp)
 {
-	int64_t end = clock__now() + CROSSING_NS;
+	int64_t end = clock__now() + PACKET_TIMEOUT_NS;
 	struct chaos_edge_counts before = {0}, now = {0};
 	char byte = 0;
 	int r = dataplane__total(dp, 0, &before);
@@ -214,8 +240,9 @@ static int cross(const struct crossing *c, struct dataplane *dp)
 	return -ETIMEDOUT;
 }
 
-/* A packet passes, is dropped while the fault is on, and passes again. */
-static int cut_and_heal(struct dataplane *dp, const struct crossing *c, struct error *err)
+/* Checks that a packet passes, is dropped while the fault is active, and passes again. */
+static int check_drop_and_heal(struct dataplane *dp, const struct test_sockets *c,
+			       struct error *err)
 {
 	static const int expected[3] = {1, 0, 1};
 
@@ -228,7 +255,7 @@ static int cut_and_heal(struct dataplane *dp, const struct crossing *c, struct e
 		} else {
 			dataplane__disarm(dp);
 		}
-		r = cross(c, dp);
+		r = send_test_packet(c, dp);
 		if (r < 0)
 			return err__set(
 				err, r,
@@ -241,39 +268,40 @@ static int cut_and_heal(struct dataplane *dp, const struct crossing *c, struct e
 	return 0;
 }
 
-/* A packet is held for PROBE_DELAY_NS or a bit more. */
-static int hold_one(struct dataplane *dp, const struct crossing *c, int64_t *ret_ns,
-		    struct error *err)
+/* Checks that a packet is delayed by at least PROBE_DELAY_NS. */
+static int check_delay(struct dataplane *dp, const struct test_sockets *c, int64_t *ret_ns,
+		       struct error *err)
 {
 	int64_t before;
 	int r;
 
 	/* The first packet also waits for ARP. */
-	r = cross(c, dp);
+	r = send_test_packet(c, dp);
 	if (r == 1) {
 		dataplane__set_window(dp, 0, 0, 0, UINT64_MAX);
 		dataplane__arm(dp, 1);
 		before = clock__now();
-		r = cross(c, dp);
+		r = send_test_packet(c, dp);
 		*ret_ns = clock__now() - before;
 	}
 	if (r != 1)
 		return err__set(err, r < 0 ? r : -EIO, "a packet that was to be delayed was lost");
 	if (*ret_ns < PROBE_DELAY_NS)
-		return err__set(err, -EIO, "a packet to be delayed by %lld us came after %lld us",
+		return err__set(err, -EIO,
+				"a packet to be delayed by %lld us arrived after %lld us",
 				(long long)PROBE_DELAY_NS / 1000, (long long)*ret_ns / 1000);
 	return 0;
 }
 
-struct probe {
+struct fault_probe {
 	struct chaos_rule rule;
 	enum dp_attach_mode mode;
-	enum dp_queue_mode hold;
-	int64_t took_ns; /* of a delay */
+	enum dp_queue_mode queue;
+	int64_t delay_ns; /* the measured delay */
 };
 
 /* Try a fault between the two namespaces. */
-static int try_fault(const struct testnet *s, struct probe *p, struct error *err)
+static int try_fault(const struct testnet *s, struct fault_probe *p, struct error *err)
 {
 	char a[] = "a", b[] = "b", name[] = "probe";
 	struct dp_instance at_a = {.netns_fd = s->netns[0]}, at_b = {.netns_fd = s->netns[1]};
@@ -288,9 +316,9 @@ static int try_fault(const struct testnet *s, struct probe *p, struct error *err
 				     .faults = &fault,
 				     .n_faults = 1,
 				     .mode = p->mode,
-				     .queue = p->hold};
+				     .queue = p->queue};
 	_cleanup_(cleanup_dataplane) struct dataplane *dp = NULL;
-	_cleanup_(crossing__close) struct crossing c = {
+	_cleanup_(test_sockets__close) struct test_sockets c = {
 		.tx = testnet__socket(s, 0),
 		.rx = testnet__socket(s, 1),
 		.to = {.sin_family = AF_INET,
@@ -305,26 +333,26 @@ static int try_fault(const struct testnet *s, struct probe *p, struct error *err
 	r = dataplane__open(&plan, &dp, err);
 	if (r)
 		return r;
-	return p->rule.types & CHAOS_BIT_DELAY ? hold_one(dp, &c, &p->took_ns, err)
-					       : cut_and_heal(dp, &c, err);
+	return p->rule.types & CHAOS_BIT_DELAY ? check_delay(dp, &c, &p->delay_ns, err)
+					       : check_drop_and_heal(dp, &c, err);
 }
 
-/* @otherwise follows the reason if it does not work. */
-static void probe_fault(struct features *f, const struct testnet *s, const char *name,
-			struct probe p, const char *otherwise)
+/* On failure, @otherwise is appended to the reason. */
+static void probe_fault(struct feature_list *f, const struct testnet *s, const char *name,
+			struct fault_probe p, const char *otherwise)
 {
 	struct error err = {0};
 
 	if (try_fault(s, &p, &err))
 		add(f, name, false, "%s%s", err.msg, otherwise);
 	else if (p.rule.types & CHAOS_BIT_DELAY)
-		add(f, name, true, "a test delay of 5 ms took %.2f ms", (double)p.took_ns / 1e6);
+		add(f, name, true, "a test delay of 5 ms took %.2f ms", (double)p.delay_ns / 1e6);
 	else
 		add(f, name, true, "a test %s dropped a packet, and ended",
 		    p.rule.types & CHAOS_BIT_LOSS ? "loss" : "partition");
 }
 
-static void probe_faults(struct features *f, const struct testnet *s)
+static void probe_faults(struct feature_list *f, const struct testnet *s)
 {
 	const struct chaos_rule cut = {.types = CHAOS_BIT_PARTITION},
 				loss = {.types = CHAOS_BIT_LOSS,
@@ -332,19 +360,28 @@ static void probe_faults(struct features *f, const struct testnet *s)
 				delay = {.types = CHAOS_BIT_DELAY,
 					 .delay.latency_ns = {PROBE_DELAY_NS, PROBE_DELAY_NS}};
 
-	probe_fault(f, s, "tcx", (struct probe){cut, .mode = DP_ATTACH_TCX}, "");
-	probe_fault(f, s, "clsact", (struct probe){cut, .mode = DP_ATTACH_CLSACT}, "");
-	probe_fault(f, s, "line", (struct probe){loss}, "");
-	probe_fault(f, s, "fq", (struct probe){delay, .hold = DP_QUEUE_FQ},
+	probe_fault(f, s, "tcx", (struct fault_probe){cut, .mode = DP_ATTACH_TCX}, "");
+	probe_fault(f, s, "clsact", (struct fault_probe){cut, .mode = DP_ATTACH_CLSACT}, "");
+	probe_fault(f, s, "line", (struct fault_probe){loss}, "");
+	probe_fault(f, s, "fq", (struct fault_probe){delay, .queue = DP_QUEUE_FQ},
 		    "; delays and rates use a TAP device instead, which costs more CPU time");
-	probe_fault(f, s, "tap", (struct probe){delay, .hold = DP_QUEUE_TAP},
+	probe_fault(f, s, "tap", (struct fault_probe){delay, .queue = DP_QUEUE_TAP},
 		    "; only needed without fq; modprobe tun (CONFIG_TUN)");
 }
 
-static void probe_netem(struct features *f, const struct testnet *s)
+static int try_netem(const struct testnet *s)
 {
 	_cleanup_(cleanup_mnl) struct mnl_socket *nl = NULL;
-	int r = rtnl__open(s->netns[0], &nl) ?: rtnl__add_netem(nl, s->ifindex[0]);
+	int r = rtnl__open(s->netns[0], &nl);
+
+	if (r)
+		return r;
+	return rtnl__add_netem(nl, s->ifindex[0]);
+}
+
+static void probe_netem(struct feature_list *f, const struct testnet *s)
+{
+	int r = try_netem(s);
 
 	if (r)
 		add(f, "netem", false, "%s; chaos does not need it", strerror(-r));
@@ -352,7 +389,7 @@ static void probe_netem(struct features *f, const struct testnet *s)
 		add(f, "netem", true, "added to a device");
 }
 
-static void no_testnet(struct features *f, const char *step, const struct error *err)
+static void no_testnet(struct feature_list *f, const char *step, const struct error *err)
 {
 	static const char *const need[] = {"netns", "veth", "tcx", "clsact",
 					   "line",  "fq",   "tap", "netem"};
@@ -366,7 +403,7 @@ static void no_testnet(struct features *f, const char *step, const struct error 
 						     : " (needs CAP_NET_ADMIN)");
 			after = true;
 		} else if (!after) {
-			add(f, need[i], true, "made");
+			add(f, need[i], true, "created");
 		} else {
 			add(f, need[i], false, "not probed: no %s", step);
 		}
@@ -375,7 +412,7 @@ static void no_testnet(struct features *f, const char *step, const struct error 
 
 void dataplane__features(struct dp_feature **ret, size_t *ret_n)
 {
-	struct features f = {0};
+	struct feature_list f = {0};
 	struct error err = {0};
 	/* TEST-NET-1 (RFC 5737). */
 	_cleanup_(testnet__close) struct testnet s = {
@@ -387,7 +424,7 @@ void dataplane__features(struct dp_feature **ret, size_t *ret_n)
 	if (testnet__open(&s, &step, &err)) {
 		no_testnet(&f, step, &err);
 	} else {
-		add(&f, "netns", true, "two were made and entered");
+		add(&f, "netns", true, "two were created and entered");
 		add(&f, "veth", true, "a pair connects them");
 		probe_faults(&f, &s);
 		probe_netem(&f, &s);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-#include "inject/datapath/dataplane.h"
+#include "inject/datapath/plan.h"
+
+#include "../../../bpf/lib/connection.h"
 
 #include <stdlib.h>
 
@@ -29,7 +31,7 @@ enum chaos_fault_side dp_rule__side(const struct chaos_rule *r)
 
 uint32_t dp_plan__table_offset(const struct dp_plan *plan, size_t fault)
 {
-	uint32_t at = CHAOS_TABLES_OWN;
+	uint32_t at = CHAOS_TABLES_USER;
 
 	for (size_t i = 0; i < fault; i++)
 		if (plan->faults[i].table)
@@ -64,4 +66,27 @@ void dp_plan__reset(struct dp_plan *p)
 	free(p->exempts);
 	free(p->dnat_addrs);
 	*p = (struct dp_plan){0};
+}
+
+static uint64_t hash(const struct dp_connection *c, uint64_t seed)
+{
+	return connection__hash(&c->addr[0], c->port[0], &c->addr[1], c->port[1], seed);
+}
+
+uint64_t dp_fault__connection_key(const struct dp_fault *f, const struct dp_connection *c)
+{
+	return hash(c, f->rule.match.conn_seed);
+}
+
+bool dp_fault__resets(const struct dp_fault *f, const struct dp_connection *c)
+{
+	const struct chaos_match *m = &f->rule.match;
+	const struct chaos_reset *r = &f->rule.reset;
+
+	return f->rule.types & CHAOS_BIT_RESET && r->by_connection &&
+	       r->to == (CHAOS_RESET_SENDER | CHAOS_RESET_RECEIVER) && !m->tcp_mask &&
+	       !(m->flags &
+		 (CHAOS_MATCH_DSCP | CHAOS_MATCH_LENGTH | CHAOS_MATCH_DNS | CHAOS_MATCH_HTTP)) &&
+	       m->nth <= 1 && !m->first && !m->after &&
+	       hash(c, m->conn_seed + 1ULL) >> 32 < r->probability.p.from;
 }

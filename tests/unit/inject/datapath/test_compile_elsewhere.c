@@ -136,7 +136,7 @@ static void nobody_need_be_here_at_first(void **state)
 	far(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
 	world__edge(f, world__side(0), world__side(1));
 	assert_int_equal(world__compile(w), -EINVAL);
-	assert_non_null(strstr(w->err.msg, "is on this machine"));
+	assert_non_null(strstr(w->err.msg, "is on this host"));
 	w->plan.dynamic = true;
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(w->out.n_pairs, 0);

@@ -48,7 +48,7 @@ static void only_rules_at_the_same_time_count(void **state)
 		for (uint32_t i = 0; i < pair->pair.n_rules; i++)
 			assert_int_equal(w->out.rules[pair->pair.rule[i]].fault,
 					 (uint32_t)over + i);
-		assert_true(w->out.waiting);
+		assert_true(w->out.has_deferred_rules);
 		for (int i = over; i < over + 10 && i < FAULTS; i++)
 			w->plan.faults[i].next_window = 1;
 	}
@@ -109,7 +109,7 @@ static void nobody_here(void **state)
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
 	world__edge(f, world__side(x), world__side(y));
-	refused(w, "neither `x` nor `y` is on this machine");
+	refused(w, "neither `x` nor `y` is on this host");
 	/* An address of a namespace of ours is here, by whatever name. */
 	w->plan.members[y].prefixes[0] = world__parse("10.0.0.2");
 	assert_int_equal(world__compile(w), 0);
@@ -124,7 +124,7 @@ static void nonsense(void **state)
 	struct dp_edge *e = world__edge(f, world__side(0), world__side(1));
 
 	world__side_port(&e->to, 80, 79);
-	refused(w, "ends before it begins");
+	refused(w, "ends before it starts");
 	e->to.ports[0] = (struct chaos_port_range){80, 80};
 	f->rule.match.n_dport = 1;
 	f->rule.match.dport[0] = (struct chaos_port_range){443, 443};
@@ -137,7 +137,7 @@ static void nonsense(void **state)
 	e->to.members[0] = 99;
 	refused(w, "no member 99");
 	e->to.n_members = 0;
-	refused(w, "has nobody on it");
+	refused(w, "has no members");
 }
 
 static void too_many_ports_on_one_pair(void **state)

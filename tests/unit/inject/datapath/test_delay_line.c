@@ -2,7 +2,7 @@
 /* What a plan's rules need of the line: delay_line__needs(). */
 #include "unit/unit.h"
 
-#include "inject/datapath/delay_line.h"
+#include "inject/datapath/delay_line/delay_line.h"
 
 #include <string.h>
 
@@ -25,7 +25,7 @@ static void test_partitions_need_none(void **state)
 					   {.types = CHAOS_BIT_PARTITION}};
 	struct delay_line_needs n = needs(cuts, 2);
 
-	assert_false(n.any || n.wire || n.held || n.checksums || n.longest_ns);
+	assert_false(n.any || n.segments || n.queued || n.checksums || n.longest_ns);
 }
 
 /* Only a constant delay is the same for a GSO packet and for its wire packets. */
@@ -34,22 +34,22 @@ static void test_wire_packets(void **state)
 	struct chaos_rule r = {.types = CHAOS_BIT_DELAY, .delay.latency_ns = {20 * MS, 20 * MS}};
 	struct delay_line_needs n = needs(&r, 1);
 
-	assert_true(n.any && n.held && !n.wire && !n.checksums);
+	assert_true(n.any && n.queued && !n.segments && !n.checksums);
 	assert_int_equal(n.longest_ns, 20 * MS);
 	r.delay.jitter_ns = (struct chaos_param){0, MS};
-	assert_true(needs(&r, 1).wire);
+	assert_true(needs(&r, 1).segments);
 	r.delay.jitter_ns = (struct chaos_param){0, 0};
 	r.match.nth = 3;
-	assert_true(needs(&r, 1).wire);
+	assert_true(needs(&r, 1).segments);
 	r.match.nth = 0;
 	r.types |= CHAOS_BIT_REORDER;
-	assert_true(needs(&r, 1).wire);
+	assert_true(needs(&r, 1).segments);
 	r.types &= ~CHAOS_BIT_REORDER;
 	r.match.flags = CHAOS_MATCH_LENGTH;
-	assert_true(needs(&r, 1).wire);
+	assert_true(needs(&r, 1).segments);
 	r = (struct chaos_rule){.types = CHAOS_BIT_LOSS};
 	n = needs(&r, 1);
-	assert_true(n.any && n.wire && !n.held && !n.checksums);
+	assert_true(n.any && n.segments && !n.queued && !n.checksums);
 }
 
 /* What rewrites a packet needs its checksum in it. */
@@ -65,7 +65,10 @@ static void test_checksums(void **state)
 	}
 }
 
-/* Rules add up; what a slow rate could hold has a bound, which twice over is fq's 32 bits of microseconds. */
+/*
+ * Rules add up; what a slow rate could hold has a bound, which twice over is fq's 32 bits of
+ * microseconds.
+ */
 static void test_longest(void **state)
 {
 	struct chaos_rule r[3] = {

@@ -2,7 +2,7 @@
 /* test_ports.c: sets of ports and boxes, against a list of all ports. */
 #include "unit/unit.h"
 
-#include "inject/datapath/ports.h"
+#include "inject/datapath/compile/ports.h"
 #include "lib/algo/rng.h"
 
 #include <errno.h>

@@ -3,7 +3,7 @@
 #include "inject/datapath/chaos_abi_user.h"
 #include "lib/cleanup.h"
 #include "lib/algo/rng.h"
-#include "inject/datapath/tapq_internal.h"
+#include "inject/datapath/delay_line/tapq_frame.h"
 
 #include <arpa/inet.h>
 #include <linux/virtio_net.h>
@@ -13,7 +13,7 @@
 #include "unit/unit.h"
 
 enum {
-	HELD = sizeof(struct chaos_held),
+	HELD = sizeof(struct chaos_tap_hdr),
 	MAC = TAPQ_VNET + HELD,
 	TAG = 4,
 	L4 = 14 + 20, /* of IPv4, from the destination MAC on */
@@ -25,7 +25,7 @@ struct frame {
 	size_t len;
 };
 
-static void make(struct frame *f, const struct virtio_net_hdr *v, const struct chaos_held *held)
+static void make(struct frame *f, const struct virtio_net_hdr *v, const struct chaos_tap_hdr *held)
 {
 	memcpy(f->bytes, v, sizeof(*v));
 	memcpy(f->bytes + TAPQ_VNET, held, sizeof(*held));
@@ -35,7 +35,8 @@ static void make(struct frame *f, const struct virtio_net_hdr *v, const struct c
 }
 
 /*
- * As a TAP device writes a frame with a tag beside it: the tag is at byte 12, in struct chaos_held.
+ * As a TAP device writes a frame with a tag beside it: the tag is at byte 12, in struct
+ * chaos_tap_hdr.
  */
 static void insert_tag(struct frame *f, uint16_t proto, uint16_t tci)
 {
@@ -78,7 +79,7 @@ static struct virtio_net_hdr header_of(const struct frame *f, int start)
 static void test_tag(void **state)
 {
 	const uint16_t tags[][2] = {{0x8100, 0xa123}};
-	const struct chaos_held held = {.due_ns = 1234567890123ULL, .port = 0xa123};
+	const struct chaos_tap_hdr held = {.due_ns = 1234567890123ULL, .port = 0xa123};
 	const struct virtio_net_hdr none = {0};
 	struct virtio_net_hdr v;
 	struct frame f;
@@ -86,7 +87,7 @@ static void test_tag(void **state)
 	int start;
 
 	make(&f, &none, &held);
-	start = tapq_frame__turn(f.bytes, f.len, &due);
+	start = tapq_frame__convert(f.bytes, f.len, &due);
 	check(&f, start, tags, 1);
 	v = header_of(&f, start);
 	assert_memory_equal(&v, &none, sizeof(v));
@@ -99,7 +100,7 @@ static void test_own_tag_behind_ours(void **state)
 
 	for (size_t i = 0; i < ARRAY_SIZE(protos); i++) {
 		const uint16_t tags[][2] = {{0x8100, 7}, {protos[i], 0x6064}};
-		const struct chaos_held held = {.due_ns = 1, .port = 7};
+		const struct chaos_tap_hdr held = {.due_ns = 1, .port = 7};
 		const struct virtio_net_hdr v = {.flags = VIRTIO_NET_HDR_F_NEEDS_CSUM,
 						 .csum_start = TAG + HELD + L4,
 						 .csum_offset = 16};
@@ -109,7 +110,7 @@ static void test_own_tag_behind_ours(void **state)
 
 		make(&f, &v, &held);
 		insert_tag(&f, protos[i], 0x6064);
-		start = tapq_frame__turn(f.bytes, f.len, &due);
+		start = tapq_frame__convert(f.bytes, f.len, &due);
 		check(&f, start, tags, 2);
 		assert_int_equal(header_of(&f, start).csum_start, L4 + 8);
 		assert_int_equal(header_of(&f, start).csum_offset, 16);
@@ -121,20 +122,20 @@ static void test_own_tag_behind_ours(void **state)
 static void test_tag_that_is_left_out(void **state)
 {
 	const uint16_t tags[][2] = {{0x8100, 7}};
-	const struct chaos_held held = {.due_ns = 1, .port = 7, .no_tag = 1};
+	const struct chaos_tap_hdr held = {.due_ns = 1, .port = 7, .no_tag = 1};
 	const struct virtio_net_hdr none = {0};
 	struct frame f;
 	uint64_t due;
 
 	make(&f, &none, &held);
 	insert_tag(&f, 0x8100, 0);
-	check(&f, tapq_frame__turn(f.bytes, f.len, &due), tags, 1);
+	check(&f, tapq_frame__convert(f.bytes, f.len, &due), tags, 1);
 }
 
 static void test_gso_offsets(void **state)
 {
 	const uint16_t tags[][2] = {{0x8100, 1}};
-	const struct chaos_held held = {.due_ns = 1, .port = 1};
+	const struct chaos_tap_hdr held = {.due_ns = 1, .port = 1};
 	const struct virtio_net_hdr v = {.flags = VIRTIO_NET_HDR_F_NEEDS_CSUM,
 					 .gso_type =
 						 VIRTIO_NET_HDR_GSO_TCPV4 | VIRTIO_NET_HDR_GSO_ECN,
@@ -148,7 +149,7 @@ static void test_gso_offsets(void **state)
 	int start;
 
 	make(&f, &v, &held);
-	start = tapq_frame__turn(f.bytes, f.len, &due);
+	start = tapq_frame__convert(f.bytes, f.len, &due);
 	check(&f, start, tags, 1);
 	now = header_of(&f, start);
 	assert_int_equal(now.flags, v.flags);
@@ -162,7 +163,7 @@ static void test_gso_offsets(void **state)
 static void test_hdr_len_is_kept_inside(void **state)
 {
 	static const uint16_t lens[] = {1, HELD, HELD + 14, HELD + LEN, HELD + LEN + 1, UINT16_MAX};
-	const struct chaos_held held = {.due_ns = 1};
+	const struct chaos_tap_hdr held = {.due_ns = 1};
 
 	for (size_t i = 0; i < ARRAY_SIZE(lens); i++) {
 		const struct virtio_net_hdr v = {
@@ -172,13 +173,13 @@ static void test_hdr_len_is_kept_inside(void **state)
 		int start;
 
 		make(&f, &v, &held);
-		start = tapq_frame__turn(f.bytes, f.len, &due);
+		start = tapq_frame__convert(f.bytes, f.len, &due);
 		assert_true(start > 0);
 		assert_in_range(header_of(&f, start).hdr_len, 14 + 4, LEN + 4);
 	}
 }
 
-static void expect_refused(const struct virtio_net_hdr *v, const struct chaos_held *held,
+static void expect_refused(const struct virtio_net_hdr *v, const struct chaos_tap_hdr *held,
 			   size_t len)
 {
 	struct frame f, before;
@@ -186,14 +187,14 @@ static void expect_refused(const struct virtio_net_hdr *v, const struct chaos_he
 
 	make(&f, v, held);
 	before = f;
-	assert_int_equal(tapq_frame__turn(f.bytes, len, &due), -EBADMSG);
+	assert_int_equal(tapq_frame__convert(f.bytes, len, &due), -EBADMSG);
 	assert_memory_equal(f.bytes, before.bytes, f.len);
 	assert_int_equal(due, 99);
 }
 
 static void test_no_frame_of_ours(void **state)
 {
-	const struct chaos_held good = {.due_ns = 1}, pad = {.pad = 1}, tag = {.no_tag = 1};
+	const struct chaos_tap_hdr good = {.due_ns = 1}, pad = {.pad = 1}, tag = {.no_tag = 1};
 	const struct virtio_net_hdr none = {0};
 	struct virtio_net_hdr v = {.flags = VIRTIO_NET_HDR_F_NEEDS_CSUM, .csum_offset = 16};
 
@@ -216,19 +217,19 @@ static void test_no_frame_of_ours(void **state)
 
 static void test_smallest_and_largest(void **state)
 {
-	const struct chaos_held held = {.due_ns = 1};
+	const struct chaos_tap_hdr held = {.due_ns = 1};
 	const struct virtio_net_hdr none = {0};
 	static struct frame f;
 	uint64_t due;
 
 	make(&f, &none, &held);
-	assert_int_equal(tapq_frame__turn(f.bytes, TAPQ_FRAME_MIN, &due), HELD - TAG);
+	assert_int_equal(tapq_frame__convert(f.bytes, TAPQ_FRAME_MIN, &due), HELD - TAG);
 	make(&f, &none, &held);
 	insert_tag(&f, 0x8100, 1);
-	assert_int_equal(tapq_frame__turn(f.bytes, TAPQ_FRAME_MAX, &due), HELD - TAG);
+	assert_int_equal(tapq_frame__convert(f.bytes, TAPQ_FRAME_MAX, &due), HELD - TAG);
 	make(&f, &none, &held);
 	insert_tag(&f, 0x8100, 1);
-	assert_int_equal(tapq_frame__turn(f.bytes, TAPQ_FRAME_MIN, &due), -EBADMSG);
+	assert_int_equal(tapq_frame__convert(f.bytes, TAPQ_FRAME_MIN, &due), -EBADMSG);
 }
 
 /* Whatever the bytes, what comes out can be written: its offsets are inside of it. */
@@ -247,7 +248,7 @@ static void test_hostile(void **state)
 
 		for (size_t j = 0; j < len; j++)
 			bytes[j] = (uint8_t)(rng__next(&rng) % 4 ? 0 : rng__next(&rng));
-		start = tapq_frame__turn(bytes, len, &due);
+		start = tapq_frame__convert(bytes, len, &due);
 		if (start >= 0) {
 			size_t left = len - (size_t)start - TAPQ_VNET;
 

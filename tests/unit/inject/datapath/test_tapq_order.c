@@ -2,7 +2,7 @@
 /* The order in which frames leave, against a sorted list; the memory that they take. */
 #include "lib/cleanup.h"
 #include "lib/algo/rng.h"
-#include "inject/datapath/tapq_internal.h"
+#include "inject/datapath/delay_line/tapq_order.h"
 
 #include <string.h>
 
@@ -172,7 +172,7 @@ static void land(struct tapq_pool *p, size_t len, uint8_t fill)
 {
 	struct iovec iov[TAPQ_CHAIN_MAX];
 
-	tapq_pool__landing(p, iov);
+	tapq_pool__rx_iov(p, iov);
 	for (int i = 0; i < TAPQ_CHAIN_MAX && len; i++) {
 		size_t part = len < iov[i].iov_len ? len : iov[i].iov_len;
 
@@ -207,23 +207,23 @@ static void test_pool_limit(void **state)
 	tapq_pool__init(&p, mem, BLOCKS);
 	for (uint32_t i = 0; i < BLOCKS; i++) {
 		land(&p, 60, (uint8_t)i);
-		item[i] = tapq_pool__keep(&p, 12, 60);
+		item[i] = tapq_pool__store(&p, 12, 60);
 		assert_int_not_equal(item[i], TAPQ_NONE);
 		assert_true(item[i] < tapq_pool__items(BLOCKS));
 	}
 	land(&p, 60, 0xff);
-	assert_int_equal(tapq_pool__keep(&p, 12, 60), TAPQ_NONE);
+	assert_int_equal(tapq_pool__store(&p, 12, 60), TAPQ_NONE);
 	for (uint32_t i = 0; i < BLOCKS; i++) {
 		check_frame(&p, item[i], 60 - 12, (uint8_t)i);
-		tapq_pool__forget(&p, item[i]);
+		tapq_pool__free(&p, item[i]);
 	}
 	assert_int_equal(p.used, 0);
 	/* A large frame costs what it fills. */
 	land(&p, TAPQ_FRAME_MAX, 7);
-	item[0] = tapq_pool__keep(&p, 8, TAPQ_FRAME_MAX);
+	item[0] = tapq_pool__store(&p, 8, TAPQ_FRAME_MAX);
 	assert_int_equal(p.used, tapq_pool__blocks(TAPQ_FRAME_MAX));
 	check_frame(&p, item[0], TAPQ_FRAME_MAX - 8, 7);
-	tapq_pool__forget(&p, item[0]);
+	tapq_pool__free(&p, item[0]);
 	free(mem);
 }
 
@@ -253,13 +253,13 @@ static void test_pool_random(void **state)
 			size_t which = rng__next(&rng) % n;
 
 			check_frame(&p, kept[which].item, kept[which].len - 8, kept[which].fill);
-			tapq_pool__forget(&p, kept[which].item);
+			tapq_pool__free(&p, kept[which].item);
 			used -= tapq_pool__blocks(kept[which].len);
 			kept[which] = kept[--n];
 			continue;
 		}
 		land(&p, len, k.fill);
-		k.item = tapq_pool__keep(&p, 8, len);
+		k.item = tapq_pool__store(&p, 8, len);
 		if (k.item == TAPQ_NONE) {
 			assert_true(used + tapq_pool__blocks(len) > BLOCKS);
 			refused++;

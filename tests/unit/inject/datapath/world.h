@@ -1,15 +1,20 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * world.h: plans and namespaces made up for tests of compile(), and the packet path's look-ups in
- * the compiled tables, as bpf/lib/flow.h and rule.h do them.
+ * the compiled tables, as bpf/lib/meta.h and rule.h do them.
  */
 #ifndef WORLD_H
 #define WORLD_H
 
 #include "unit/unit.h"
 
-#include "inject/datapath/compile.h"
-#include "inject/datapath/compile_internal.h"
+#include "inject/datapath/compile/compile.h"
+#include "inject/datapath/compile/ports.h"
+#include "lib/addr.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
@@ -22,7 +27,7 @@ struct world {
 	struct netns_scan *scans;
 	struct compile_netns *netns;
 	uint64_t **since;
-	struct compile_place *places;
+	struct compile_instance *places;
 	size_t n_places;
 	size_t n_netns;
 	struct compile_numbers numbers;
@@ -124,7 +129,7 @@ static inline void world__place(struct world *w, size_t member, size_t ns, bool 
 {
 	w->places = world__more(w->places, w->n_places, sizeof(*w->places));
 	w->places[w->n_places++] =
-		(struct compile_place){(uint32_t)member, (uint32_t)ns, by_socket};
+		(struct compile_instance){(uint32_t)member, (uint32_t)ns, by_socket};
 }
 
 static inline size_t world__member(struct world *w, const char *name, ssize_t ns,
@@ -232,9 +237,9 @@ static inline int world__compile(struct world *w)
 	struct compile_input in = {
 		.plan = &w->plan,
 		.n_netns = w->n_netns,
-		.places = w->places,
-		.n_places = w->n_places,
-		.again = w->again,
+		.instances = w->places,
+		.n_instances = w->n_places,
+		.recompile = w->again,
 	};
 	int r;
 
@@ -309,7 +314,7 @@ static inline uint32_t world__owner(const struct world *w, pid_t pid)
 	return CHAOS_OWNER_NONE;
 }
 
-/* As owner__join(). */
+/* As owner__ident(). */
 static inline struct chaos_ident world__join(const struct world *w, uint32_t owner,
 					     struct chaos_ident ident)
 {
@@ -330,7 +335,7 @@ struct pkt {
 
 static inline struct chaos_ident ident__without_here(struct chaos_ident i)
 {
-	i.endpoint &= ~CHAOS_ENDPOINT_HERE;
+	i.endpoint &= ~CHAOS_ENDPOINT_LOCAL;
 	return i;
 }
 

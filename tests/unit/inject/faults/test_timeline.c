@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "inject/datapath/dataplane_internal.h"
+#include "inject/datapath/dataplane.h"
 #include "inject/faults/timeline.h"
 #include "lib/clock.h"
 
@@ -23,7 +23,7 @@ struct timeline_fixture {
 	struct plan plan;
 	struct windows windows;
 	struct chaos_windows kernel;
-	struct dataplane dp;
+	struct dataplane *dp;
 	struct inject_context ctx;
 	struct timeline *timeline;
 	size_t lapses; /* warnings that the lease has expired */
@@ -49,12 +49,8 @@ static struct timeline_fixture *fixture__new(int64_t period, int64_t on, size_t 
 					(int64_t)o->windows.n * period + S + on};
 	o->plan.windows = &o->windows;
 	o->plan.dp = (struct dp_plan){.faults = &o->in_plan, .n_faults = 1};
-	o->dp.plan = &o->plan.dp;
-	o->dp.windows = &o->kernel;
-	o->dp.tcx = true;
-	for (int i = 0; i < DP_N_MAPS; i++)
-		o->dp.map[i] = -1;
-	o->ctx = (struct inject_context){.e = &o->e, .plan = &o->plan, .dp = &o->dp};
+	o->dp = dataplane__open_dry(&o->plan.dp, &o->kernel);
+	o->ctx = (struct inject_context){.e = &o->e, .plan = &o->plan, .dp = o->dp};
 	o->ctx.journal = journal__new(count_lapses, &o->lapses);
 	o->timeline = timeline__new(&o->ctx, LEASE_S * S);
 	return o;
@@ -64,6 +60,7 @@ static void fixture__free(struct timeline_fixture *o)
 {
 	timeline__free(o->timeline);
 	journal__free(o->ctx.journal);
+	dataplane__close(o->dp);
 	free(o->windows.v);
 	free(o);
 }
@@ -216,7 +213,7 @@ static void filters_are_leased(void **state)
 	const struct chaos_window *w = o->kernel.slot;
 
 	(void)state;
-	o->dp.tcx = false;
+	o->plan.dp.mode = DP_ATTACH_CLSACT;
 	timeline__prime(o->timeline, 0);
 	assert_int_equal(w[0].end_ns, LEASE_S * S);
 	assert_true(w[1].end_ns < w[1].start_ns);

@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
+/*
+ * stream_offset.h: the offset of a packet in its flow. Random numbers are derived from it, so the
+ * same seed hits the same packets regardless of other traffic. The offset of a TCP segment is that
+ * of its first byte in the stream. Other packets are numbered consecutively.
+ *
+ * A flow is one direction of a connection. The client's port differs between runs, so a flow is
+ * identified as the Nth one between its endpoints on this service port.
+ */
+#ifndef STREAM_OFFSET_H
+#define STREAM_OFFSET_H
+
+#include "maps.h"
+#include "rng.h"
+
+/*
+ * Numbered packets come after all byte offsets. They are packets without data, and retransmissions,
+ * each of which needs a new random number.
+ */
+#define OFFSET_COUNTED (1ULL << 32)
+/* Added to the offset of a packet for its duplicate. */
+#define OFFSET_COPY (1ULL << 48)
+
+static __always_inline __u64 position__key(const struct packet *pkt)
+{
+	const struct chaos_addr *a = &pkt->src, *b = &pkt->dst;
+	__u64 ports = (__u64)pkt->proto << 32 | (__u32)pkt->sport << 16 | pkt->dport;
+	__u64 high = ((__u64)a->w[0] << 32 | a->w[1]) * RNG_STEP + ((__u64)b->w[0] << 32 | b->w[1]);
+
+	return rng__mix(rng__mix(((__u64)a->w[2] << 32 | a->w[3]) + ports * RNG_STEP) +
+			((__u64)b->w[2] << 32 | b->w[3]) + high * RNG_STEP);
+}
+
+/*
+ * Derives a new flow's base offset from the number of earlier flows between these endpoints on this
+ * service port, which is the lower of the two ports.
+ */
+static __always_inline __u64 position__base(const struct packet *pkt,
+					    const struct packet_meta *meta)
+{
+	__u64 service =
+		(__u32)pkt->proto << 16 | (pkt->sport < pkt->dport ? pkt->sport : pkt->dport);
+	__u64 key = rng__at(service, meta->src.endpoint, meta->dst.endpoint, 0), number = 0;
+	struct flow_position *all = bpf_map_lookup_elem(&flow_positions, &key),
+			     first = {.count = 1};
+
+	if (all) {
+		number = all->count;
+		__sync_fetch_and_add(&all->count, 1);
+	} else {
+		bpf_map_update_elem(&flow_positions, &key, &first, BPF_ANY);
+	}
+	return rng__mix(service + number * RNG_STEP);
+}
+
+/* Sets meta.offset of scratch[0]. Must be called once per packet. */
+__global_func int packet__set_offset(void)
+{
+	struct scratch *p = scratch__get(0);
+	struct flow_position *pos, new = {};
+	const struct packet *pkt;
+	__u32 len = 0;
+	__u64 key;
+
+	if (!p)
+		return 0;
+	pkt = &p->pkt;
+	key = position__key(pkt);
+	pos = bpf_map_lookup_elem(&flow_positions, &key);
+	if (pkt->flags & PACKET_TCP_FLAGS)
+		len = packet__payload_len(pkt) + !!(pkt->tcp_flags & (TCP_FLAG_SYN | TCP_FLAG_FIN));
+	if (!pos || ((pkt->tcp_flags & TCP_FLAG_SYN) && pkt->seq != pos->start)) {
+		new.base = position__base(pkt, &p->meta);
+		new.start = pkt->seq;
+		new.next = pkt->seq;
+		bpf_map_update_elem(&flow_positions, &key, &new, BPF_ANY);
+		pos = bpf_map_lookup_elem(&flow_positions, &key);
+		if (!pos)
+			return 0;
+	}
+	if (len && (__s32)(pkt->seq - pos->next) >= 0) {
+		pos->next = pkt->seq + len;
+		p->meta.offset = pos->base + (pkt->seq - pos->start);
+		return 0;
+	}
+	p->meta.offset = pos->base + OFFSET_COUNTED + pos->count;
+	__sync_fetch_and_add(&pos->count, 1);
+	return 0;
+}
+
+#endif

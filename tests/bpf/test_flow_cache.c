@@ -1,0 +1,210 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * The short path (lib/flow_cache.h) decides as all steps do. Two benches have the same rules. One
+ * may take the short path, and each packet passes it three times, so that it is known.
+ */
+#include "harness.h"
+
+enum { ROUNDS = 40, PACKETS = 60, TIMES = 3 };
+
+enum { ALL_STEPS, QUICK };
+
+static void open_both(struct bench b[2])
+{
+	harness__plain = false;
+	bench__open_usual(&b[ALL_STEPS]);
+	harness__plain = true;
+	bench__open_usual(&b[QUICK]);
+	harness__plain = false;
+}
+
+static void close_both(struct bench b[2])
+{
+	bench__close(&b[ALL_STEPS]);
+	bench__close(&b[QUICK]);
+}
+
+/* --- what may be random ----------------------------------------------------------------------------- */
+
+static uint32_t pick(uint32_t n)
+{
+	return (uint32_t)rand() % n;
+}
+
+static const char *const addresses[][2] = {{"10.0.0.1", "2001:db8::1"},
+					   {"10.0.0.2", "2001:db8::2"},
+					   {"10.0.0.3", "2001:db8::3"},
+					   {"192.0.2.9", "2001:db8::9"},
+					   {"224.0.0.5", "ff02::5"}};
+
+static struct frame some_frame(void)
+{
+	const uint32_t v6 = pick(2), kind = pick(8);
+	const char *from = addresses[pick(4)][v6], *to = addresses[pick(5)][v6];
+	const uint16_t port = pick(2) ? 80 : 81;
+	struct frame f = {.len = 0};
+
+	switch (kind) {
+	case 0:
+		frame__eth(&f, ETH_P_ARP);
+		frame__arp(&f, 1, addresses[pick(4)][0], addresses[pick(4)][0]);
+		return f;
+	case 1:
+		frame__eth(&f, v6 ? ETH_P_IPV6 : ETH_P_IP);
+		if (v6)
+			frame__ipv6(&f, from, to, IPPROTO_ICMPV6);
+		else
+			frame__ipv4(&f, from, to, IPPROTO_ICMP, 0, 0);
+		frame__icmp(&f, v6 ? (uint8_t)(128 + pick(8)) : 8);
+		frame__finish(&f);
+		return f;
+	case 2:
+		frame__eth(&f, ETH_P_IP);
+		/* A later fragment has no ports. */
+		frame__ipv4(&f, addresses[pick(4)][0], addresses[pick(5)][0], IPPROTO_UDP, 100, 4);
+		frame__payload(&f, 64);
+		frame__finish(&f);
+		return f;
+	case 3:
+	case 4:
+		return tcp_frame(from, port, to, 1000, TCP_SYN);
+	default:
+		return udp_frame(from, port, to, 1000);
+	}
+}
+
+static struct chaos_match some_match(void)
+{
+	static const struct chaos_match matches[] = {
+		{.proto = 0},
+		{.flags = CHAOS_MATCH_NEIGHBOUR},
+		{.proto = IPPROTO_UDP},
+		{.n_port = 1, .port = {{80, 80}}},
+		{.n_port = 1, .port = {{80, 80}}, .flags = CHAOS_MATCH_NOT_PORT},
+		{.n_sport = 1, .sport = {{80, 80}}, .flags = CHAOS_MATCH_PORTLESS},
+		{.tcp_mask = TCP_SYN, .tcp_flags = TCP_SYN},
+		{.ratio = 1U << 31, .conn_seed = 7},
+		{.observe_only = 1},
+		{.flags = CHAOS_MATCH_LENGTH, .length_lo = 1, .length_hi = 40},
+	};
+
+	/* Half of them for all packets. */
+	return matches[pick(2) ? 0 : pick(sizeof(matches) / sizeof(matches[0]))];
+}
+
+/* --- the same for both ------------------------------------------------------------------------------ */
+
+static void add_rules(struct bench b[2])
+{
+	static const uint32_t groups[] = {CHAOS_GROUP_OTHER, GROUP_A, GROUP_B, GROUP_C};
+	const uint32_t src = groups[pick(4)], dst = groups[pick(4)];
+	struct chaos_rule rule[2] = {
+		{.types = CHAOS_BIT_PARTITION, .fault = pick(3), .match = some_match()},
+		{.types = CHAOS_BIT_PARTITION, .fault = pick(3), .match = some_match()}};
+	const uint32_t n = 1 + pick(2);
+
+	for (struct bench *x = b; x < b + 2; x++) {
+		struct chaos_pair pair = {.n_rules = n};
+
+		for (uint32_t i = 0; i < n; i++)
+			pair.rule[i] = bench__rule(x, &rule[i]);
+		bench__pair(x, src, dst, CHAOS_INGRESS, &pair);
+	}
+}
+
+static void change(struct bench b[2])
+{
+	const uint32_t fault = pick(3), who = pick(4);
+	const uint64_t end = pick(3) ? FOREVER : 0;
+	const uint32_t what = pick(8);
+
+	add_rules(b);
+	for (struct bench *x = b; x < b + 2; x++) {
+		bench__window(x, fault, 0, 0, end);
+		if (!what)
+			bench__exempt(x, addresses[who][0], 80, IPPROTO_TCP);
+		if (what == 1)
+			bench__ident(x, addresses[who][0], GROUP_C, ENDPOINT_C);
+	}
+}
+
+static void compare(struct bench b[2])
+{
+	const struct frame f = some_frame();
+	const enum chaos_direction dir = pick(4) ? CHAOS_INGRESS : CHAOS_EGRESS;
+
+	for (int i = 0; i < TIMES; i++) {
+		bool want = bench__drops(&b[ALL_STEPS], dir, &f);
+
+		if (bench__drops(&b[QUICK], dir, &f) != want)
+			fail_msg("%s, but all steps say the opposite",
+				 want ? "passes" : "is dropped");
+	}
+}
+
+static void compare_counts(struct bench b[2])
+{
+	const struct chaos_stats all = bench__stats(&b[ALL_STEPS]), quick = bench__stats(&b[QUICK]);
+
+	assert_int_equal(all.packets, quick.packets);
+	assert_int_equal(all.exempted, quick.exempted);
+	for (uint32_t fault = 0; fault < 3; fault++)
+		for (uint32_t src = 0; src < 4; src++)
+			for (uint32_t dst = 0; dst < 4; dst++) {
+				struct chaos_edge_counts x = bench__edge(&b[ALL_STEPS], fault, src,
+									 dst),
+							 y = bench__edge(&b[QUICK], fault, src,
+									 dst);
+
+				assert_int_equal(x.matched, y.matched);
+				assert_int_equal(x.matched_bytes, y.matched_bytes);
+				assert_int_equal(x.dropped, y.dropped);
+				assert_int_equal(!x.first_hit_ns, !y.first_hit_ns);
+			}
+}
+
+static void test_same_decisions(void **state)
+{
+	struct bench b[2];
+
+	(void)state;
+	srand(1);
+	open_both(b);
+	for (int round = 0; round < ROUNDS; round++) {
+		change(b);
+		for (int i = 0; i < PACKETS; i++)
+			compare(b);
+	}
+	compare_counts(b);
+	close_both(b);
+}
+
+/* A partition ends by itself, though the addresses are known. */
+static void test_window_ends(void **state)
+{
+	const struct frame f = udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
+	struct bench b[2];
+
+	(void)state;
+	open_both(b);
+	bench__cut(&b[QUICK], NULL);
+	for (int i = 0; i < TIMES; i++)
+		assert_true(bench__drops(&b[QUICK], CHAOS_INGRESS, &f));
+	bench__window(&b[QUICK], 0, 0, 0, now_ns());
+	assert_false(bench__drops(&b[QUICK], CHAOS_INGRESS, &f));
+	bench__window(&b[QUICK], 0, 1, 0, FOREVER);
+	assert_true(bench__drops(&b[QUICK], CHAOS_INGRESS, &f));
+	bench__arm(&b[QUICK], 0);
+	assert_false(bench__drops(&b[QUICK], CHAOS_INGRESS, &f));
+	close_both(b);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		bpf_test(test_same_decisions),
+		bpf_test(test_window_ends),
+	};
+
+	return harness__main("known", tests, sizeof(tests) / sizeof(tests[0]));
+}

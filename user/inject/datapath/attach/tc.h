@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * tc.h: clsact filters in the current namespace.
+ *
+ * A filter survives its owner, so its handle encodes that it is ours and whether chaos created the
+ * clsact qdisc. A run that adds a filter next to such a filter inherits that flag, so the last run
+ * to leave removes the qdisc.
+ */
+#ifndef CHAOS_DATAPATH_TC_H
+#define CHAOS_DATAPATH_TC_H
+
+#include "lib/error.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+	TC_HANDLE_BASE = 0x0c4a0500, /* our handles: base + 2 * n + created, n < 64 */
+	TC_HANDLE_SLOTS = 64,
+	TC_HANDLE_CREATED = 1, /* chaos created the clsact qdisc */
+};
+
+struct tc_filter {
+	uint32_t prio;
+	uint16_t proto; /* host byte order */
+	uint32_t handle;
+	uint32_t chain;
+	char kind[16];
+	uint32_t prog_id; /* of kind "bpf", else 0 */
+};
+
+struct tc_filters {
+	struct tc_filter *v;
+	size_t n;
+};
+
+/* A filter that we added. */
+struct tc_filter_id {
+	uint32_t prio, handle;
+	uint32_t prog_id;
+};
+
+void tc_filters__reset(struct tc_filters *f);
+
+/* A device that has a qdisc with the parent TC_H_CLSACT. */
+struct tc_clsact {
+	int ifindex;
+	bool clsact; /* else "ingress", which has no egress side */
+};
+struct tc_clsacts {
+	struct tc_clsact *v;
+	size_t n;
+};
+/* Appends those devices to @ret. The caller frees ret->v, even on failure. */
+int tc__clsacts(struct tc_clsacts *ret);
+
+/* libmnl callbacks that append one message of a dump to these lists. */
+struct nlmsghdr;
+int tc_filters__on_message(const struct nlmsghdr *h, void *data);
+int tc_clsacts__on_message(const struct nlmsghdr *h, void *data);
+
+/* Adds a clsact qdisc to the device if it has none, and sets @ret_created accordingly. */
+int tc__ensure_clsact(int ifindex, const char *ifname, bool *ret_created, struct error *err);
+
+/* Add @prog_fd in front of all existing filters, without changing them. */
+int tc__attach(int ifindex, int direction, int prog_fd, bool created, struct tc_filter_id *ret);
+/* Removes the filter if it is still ours. Tolerates a device that is gone. */
+int tc__detach(int ifindex, int direction, const struct tc_filter_id *filter);
+
+/*
+ * Removes those of our filters on the device for whose program @which returns true, and adds their
+ * number to *@removed. Sets @ret_created if one of them indicates that chaos created the qdisc.
+ */
+typedef bool tc_which_fn(uint32_t prog_id, void *arg);
+int tc__remove(int ifindex, tc_which_fn *which, void *arg, unsigned int *removed,
+	       bool *ret_created);
+
+/* Remove the clsact qdisc if no filter is left in it. */
+int tc__drop_empty_clsact(int ifindex);
+
+#endif
