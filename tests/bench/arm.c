@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * arm [OPTION...] NETNS...: a data plane with one fault, from endpoints to the namespaces. It says
- * `ready` and stays until its input ends; with --time it opens and closes as often as asked for,
- * and prints how many ms each stage took.
+ * arm [OPTION...] NETNS...: opens a data plane with one fault from some endpoints to the
+ * namespaces, prints `ready`, and runs until EOF on stdin. With --time, it opens and closes the
+ * data plane repeatedly and prints the milliseconds of each stage.
  *
- * Stages are told apart by wrapping functions of the data plane at link time (bench.mk), so that
- * the code measured is the code that is used.
+ * Stages are timed by wrapping functions at link time (bench.mk), so that the production code is
+ * measured.
  */
 #include "inject/datapath/compile/compile.h"
 #include "inject/datapath/dataplane.h"

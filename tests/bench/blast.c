@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * blast [-r ROUNDS] [-p PACKETS] ROW...: ns per UDP packet from a packet socket over veth; rows as in
- * lane.h, DEVICE is here and its peer in NETNS.
+ * blast [-r ROUNDS] [-p PACKETS] ROW...: ns per UDP packet from a packet socket over veth; rows as
+ * in lane.h, DEVICE is here and its peer in NETNS.
  *
- * veth gives the packet to the backlog of the same CPU, and the softirq at the end of each send runs
- * the receiver's side. So one core does all of it in turn, nothing waits and nothing is lost on the
- * way: time divided by packets is what a packet costs. Rows take turns, one slice each in a round.
+ * veth gives the packet to the backlog of the same CPU, and the softirq at the end of each send
+ * runs the receiver's side. So one core does all of it in turn, nothing waits and nothing is lost
+ * on the way: time divided by packets is what a packet costs. Rows take turns, one slice each in a
+ * round.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -22,7 +23,7 @@
 
 enum { BATCH = 64, WARM_UP = 1024, CLOCK_TRIES = 50 };
 
-struct row {
+struct blast_row {
 	struct lane lane;
 	int packet_fd;
 };
@@ -47,7 +48,7 @@ static int packet_socket(const char *device)
 	return fd;
 }
 
-static void send_batches(struct row *row, uint64_t n)
+static void send_batches(struct blast_row *row, uint64_t n)
 {
 	for (uint64_t sent = 0; sent < n; sent += BATCH) {
 		int r;
@@ -61,7 +62,7 @@ static void send_batches(struct row *row, uint64_t n)
 }
 
 /* ns per packet */
-static double slice(struct row *row)
+static double slice(struct blast_row *row)
 {
 	int64_t start;
 
@@ -72,10 +73,10 @@ static double slice(struct row *row)
 }
 
 /*
- * By the time of this thread, if that has the softirqs on its back in it: not on kernels that account
- * them apart (CONFIG_IRQ_TIME_ACCOUNTING). Undisturbed, both clocks go alike.
+ * Uses this thread's CPU time if it includes softirqs, which it does not with
+ * CONFIG_IRQ_TIME_ACCOUNTING. On an idle host, both clocks agree.
  */
-static void choose_clock(struct row *row)
+static void choose_clock(struct blast_row *row)
 {
 	for (size_t i = 0; i < CLOCK_TRIES && by == CLOCK_MONOTONIC; i++) {
 		int64_t wall = sample__clock(CLOCK_MONOTONIC), cpu = sample__cpu_ns();
@@ -117,7 +118,7 @@ int main(int argc, char **argv)
 					      {"packets", 'p', "N", 0, "in a slice", 0},
 					      {0}};
 	const struct argp argp = {options, parse, "ROW...", NULL, NULL, NULL, NULL};
-	_cleanup_free_ struct row *rows = NULL;
+	_cleanup_free_ struct blast_row *rows = NULL;
 	cpu_set_t last;
 	int first, n_rows;
 

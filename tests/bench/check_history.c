@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * check_history [OPERATIONS [KEYS]]: how long each checker takes for a history of that many
- * operations (1,000,000) that 8 clients did to some keys (16) of an object that works, and for the
- * same with one wrong answer at its end, which includes shrinking it to its witness; and the memory
- * it takes, all of the process and an operation, as the kernel counts it. Each in a process of its
- * own.
+ * check_history [OPERATIONS [KEYS]]: measures each checker, in its own process, on a history of
+ * that many operations (1,000,000) by 8 clients on some keys (16) of a correct object, and on the
+ * same history with one wrong result at its end, which includes shrinking it to a witness. It also
+ * reports the memory of the process, in total and per operation.
  */
 #include "judge/check/check.h"
 #include "lib/clock.h"
@@ -20,12 +19,12 @@
 #define CLIENTS 8
 #define KEYS_MAX 1000
 
-struct object {
+struct model_object {
 	int64_t value, head, tail, *items;
 };
 
-/* What the object answers @o. */
-static void answer(enum checker c, struct object *x, struct check_op *o, int64_t i)
+/* Computes the object's result for @o. */
+static void answer(enum checker c, struct model_object *x, struct check_op *o, int64_t i)
 {
 	switch (c) {
 	case CHECKER_REGISTER:
@@ -76,11 +75,11 @@ static void answer(enum checker c, struct object *x, struct check_op *o, int64_t
 static struct check_op *make(enum checker c, size_t n, size_t keys)
 {
 	struct check_op *ops = calloc(n + 1, sizeof(*ops));
-	static struct object x[KEYS_MAX];
+	static struct model_object x[KEYS_MAX];
 	struct rng r = rng__fork(1, c);
 
 	for (size_t k = 0; k < keys; k++) {
-		x[k] = (struct object){.value = CHECK_NIL, .items = calloc(n + 1, 8)};
+		x[k] = (struct model_object){.value = CHECK_NIL, .items = calloc(n + 1, 8)};
 		if (!ops || !x[k].items)
 			exit(1);
 	}
@@ -99,7 +98,7 @@ static struct check_op *make(enum checker c, size_t n, size_t keys)
 	return ops;
 }
 
-/* Long after all, an answer of the beginning once more. */
+/* A stale result from the start of the history. */
 static void plant(enum checker c, struct check_op *ops, size_t n)
 {
 	static const enum check_kind kinds[CHECKER_COUNT] = {

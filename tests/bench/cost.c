@@ -23,7 +23,7 @@ static struct driver_bpf *driver;
 static const uint32_t counts[] = {1, 100, 10000, 100000};
 enum { N_COUNTS = sizeof(counts) / sizeof(counts[0]) };
 
-struct row {
+struct cost_row {
 	char name[64];
 	int prog_fd;
 	uint32_t first, n; /* source addresses of the packets */
@@ -31,11 +31,11 @@ struct row {
 
 struct group {
 	const char *name;
-	struct row rows[ROWS_MAX];
+	struct cost_row rows[ROWS_MAX];
 	size_t n_rows;
 };
 
-/* How a bench knows the addresses from BASE on. */
+/* How the addresses from BASE on are identified. */
 struct fill {
 	uint32_t n;
 	bool by_prefix; /* as /32 in the trie */
@@ -78,9 +78,9 @@ static void fill(struct bench *b, const struct fill *f, const struct chaos_hook 
 static void group__add(struct group *g, const char *name, int prog_fd, uint32_t first, uint32_t n)
 {
 	assert_true(g->n_rows < ROWS_MAX);
-	struct row *r = &g->rows[g->n_rows++];
+	struct cost_row *r = &g->rows[g->n_rows++];
 
-	*r = (struct row){.prog_fd = prog_fd, .first = first, .n = n};
+	*r = (struct cost_row){.prog_fd = prog_fd, .first = first, .n = n};
 	snprintf(r->name, sizeof(r->name), "%s", name);
 }
 
@@ -90,7 +90,7 @@ static void group__bench(struct group *g, const char *name, const struct bench *
 	group__add(g, name, bench__prog_fd(b), first, n);
 }
 
-static double measure(const struct row *row)
+static double measure(const struct cost_row *row)
 {
 	struct frame f = udp_frame("10.0.0.1", 1000, "9.255.255.255", 2000);
 	struct __sk_buff ctx = {.ifindex = (uint32_t)harness__ifindex()};
@@ -115,7 +115,7 @@ static void group__measure(const struct group *g)
 		for (size_t i = 0; i < g->n_rows; i++) {
 			double ns = measure(&g->rows[i]);
 
-			/* The first round makes the counters of edges. */
+			/* The first round creates the edge counters. */
 			if (round)
 				sample__print(g->name, g->rows[i].name, round, ns);
 		}

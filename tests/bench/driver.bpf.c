@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause)
 /*
- * driver.bpf.c: packets from many source addresses. For cost.c: each run of BPF_PROG_TEST_RUN gets another one,
- * then goes on with the program under test, which is target[0]; `nothing` as the target is the price of
- * the driver. For inject.c: a device receives the packet.
+ * driver.bpf.c: packets from many source addresses. For cost.c: each run of BPF_PROG_TEST_RUN gets
+ * another one, then goes on with the program under test, which is target[0]; `nothing` as the
+ * target is the price of the driver. For inject.c: a device receives the packet.
  */
 #include <linux/bpf.h>
 
@@ -52,7 +52,7 @@ int nothing(struct __sk_buff *skb)
 	return -1;
 }
 
-/* Attached: the least that any drop at this hook can cost. */
+/* When attached, this is the minimum cost of any drop at this hook. */
 SEC("tc")
 int drop_all(struct __sk_buff *skb)
 {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * heal PID ADDRESS N: kill the process, and ask N targets from ADDRESS on, again and again, until each has answered. Prints how
- * many ms the first and the last answer came after the signal.
+ * heal PID ADDRESS N: kills the process and probes N targets from ADDRESS on until each has
+ * responded. Prints the milliseconds from the signal to the first and to the last response.
  */
 #include "sample.h"
 

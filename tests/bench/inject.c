@@ -26,7 +26,7 @@
 
 enum { WARM_UP = 1024 };
 
-struct row {
+struct inject_row {
 	struct lane lane;
 	int netns;
 	uint32_t ifindex;
@@ -39,7 +39,7 @@ static int64_t slice_ns = 300 * NS_PER_MS;
 static struct driver_bpf *driver;
 
 /* ns per packet */
-static double inject(struct row *row, int n)
+static double inject(struct inject_row *row, int n)
 {
 	struct lane_frame frame = lane__frame();
 	LIBBPF_OPTS(bpf_test_run_opts, opts, .data_in = &frame.eth, .data_size_in = LANE_LEN,
@@ -59,7 +59,7 @@ static double inject(struct row *row, int n)
 	return (double)(sample__cpu_ns() - start) / n;
 }
 
-static void row__open(struct row *row, char *arg)
+static void row__open(struct inject_row *row, char *arg)
 {
 	struct error err = {0};
 	_cleanup_(netns__leave) int home = -1;
@@ -114,7 +114,7 @@ int main(int argc, char **argv)
 					      {"time", 't', "MS", 0, "of a slice, about", 0},
 					      {0}};
 	const struct argp argp = {options, parse, "ROW...", NULL, NULL, NULL, NULL};
-	_cleanup_free_ struct row *rows = NULL;
+	_cleanup_free_ struct inject_row *rows = NULL;
 	cpu_set_t last;
 	int first, n_rows;
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * lane.h: what blast and inject have in common: rows 'GROUP|ROW|NETNS|DEVICE|ADDRESSES' and where their
- * packets go: UDP to port 9 of 198.18.0.1 in NETNS, from 10.0.0.0 on, so many ADDRESSES in turn.
+ * lane.h: what blast and inject have in common: rows 'GROUP|ROW|NETNS|DEVICE|ADDRESSES' and where
+ * their packets go: UDP to port 9 of 198.18.0.1 in NETNS, from 10.0.0.0 on, so many ADDRESSES in
+ * turn.
  */
 #ifndef LANE_H
 #define LANE_H
@@ -36,7 +37,7 @@ struct lane_frame {
 };
 
 _Noreturn void lane__die(const char *what, const char *why);
-/* Takes @arg apart, and opens the socket that its packets end in: it has no room for them. */
+/* Parses @arg and opens the sink socket, whose receive buffer is too small for the packets. */
 void lane__open(struct lane *lane, char *arg);
 struct lane_frame lane__frame(void);
 /* The next source address, and the checksum. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * owners [-r ROUNDS]: what it costs a machine to know whose socket is whose: to make a socket and a
- * process, and a look at all sockets. CPU time of this thread, in which the programs run too.
+ * owners [-r ROUNDS]: the overhead of socket owner tracking on socket creation and fork, and the
+ * cost of a scan. It measures this thread's CPU time, which includes the programs.
  */
 #include "inject/datapath/owners/owners.h"
 #include "lib/cleanup.h"
@@ -21,7 +21,7 @@ enum { SOCKETS = 10000, MADE = 20000, FORKED = 200, LOOKS = 10 };
 
 static unsigned int rounds = 15;
 
-struct rig {
+struct owners_bench {
 	struct owner_bpf *skel;
 	struct owner_maps maps;
 	struct owners *o;
@@ -33,11 +33,11 @@ static void die(const char *what)
 	exit(1);
 }
 
-static void rig__load(struct rig *rig)
+static void rig__load(struct owners_bench *rig)
 {
 	rig->skel = owner_bpf__open_and_load();
 	if (!rig->skel) {
-		/* A kernel that cannot look at files. */
+		/* The kernel has no task_file iterator. */
 		rig->skel = owner_bpf__open();
 		if (!rig->skel)
 			die("cannot open the programs");
@@ -59,7 +59,7 @@ static void rig__load(struct rig *rig)
 		die("cannot map the controls into memory");
 }
 
-static bool rig__can_scan(const struct rig *rig)
+static bool rig__can_scan(const struct owners_bench *rig)
 {
 	return bpf_program__fd(rig->skel->progs.owner_scan) >= 0;
 }
@@ -71,7 +71,7 @@ static int copy(const struct bpf_program *p)
 	return fd < 0 ? -1 : fcntl(fd, F_DUPFD_CLOEXEC, 3);
 }
 
-static void rig__attach(struct rig *rig, bool by_kernel)
+static void rig__attach(struct owners_bench *rig, bool by_kernel)
 {
 	const struct owner_progs progs = {.created = copy(rig->skel->progs.owner_created),
 					  .fork = copy(rig->skel->progs.owner_fork),
@@ -88,7 +88,7 @@ static void rig__attach(struct rig *rig, bool by_kernel)
 		die(err.msg);
 }
 
-static void rig__detach(struct rig *rig)
+static void rig__detach(struct owners_bench *rig)
 {
 	owners__close(rig->o);
 	rig->o = NULL;
@@ -121,7 +121,7 @@ static double make_processes(void)
 	return (double)(sample__cpu_ns() - start) / FORKED / 1e3;
 }
 
-static double look(const struct rig *rig)
+static double look(const struct owners_bench *rig)
 {
 	int64_t start = sample__cpu_ns();
 	struct error err = {0};
@@ -145,7 +145,7 @@ static void let_go(const int *fds, int n)
 		close(fds[i]);
 }
 
-static void measure(struct rig *rig, unsigned int round)
+static void measure(struct owners_bench *rig, unsigned int round)
 {
 	static int fds[SOCKETS];
 
@@ -184,7 +184,7 @@ int main(int argc, char **argv)
 					      {0}};
 	const struct argp argp = {options, parse, NULL, NULL, NULL, NULL, NULL};
 	struct rlimit l = {0};
-	struct rig rig = {0};
+	struct owners_bench rig = {0};
 
 	argp_parse(&argp, argc, argv, 0, NULL, NULL);
 	getrlimit(RLIMIT_NOFILE, &l);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * pace ADDRESS PORT RATE SECONDS: UDP datagrams of 64 bytes at RATE a second, in bursts of a millisecond; prints how
- * many, and the seconds that it took.
+ * pace ADDRESS PORT RATE SECONDS: UDP datagrams of 64 bytes at RATE a second, in bursts of a
+ * millisecond; prints how many, and the seconds that it took.
  */
 #include "lib/clock.h"
 
@@ -45,7 +45,7 @@ int main(int argc, char **argv)
 			uint64_t n = want - sent < BURST_MAX ? want - sent : BURST_MAX;
 			int r = sendmmsg(fd, messages, (unsigned int)n, 0);
 
-			/* Nobody is there, said by ICMP. */
+			/* An ICMP port unreachable is expected. */
 			if (r > 0)
 				sent += (uint64_t)r;
 		}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * sample.h: what a tool measured: lines of GROUP, ROW, ROUND and VALUE, by tabs; table.awk reads them.
- * And by which clock.
+ * sample.h: the clock and the output format of the tools: tab-separated lines of GROUP, ROW, ROUND
+ * and VALUE, which table.awk reads.
  */
 #ifndef SAMPLE_H
 #define SAMPLE_H
@@ -25,7 +25,7 @@ static inline int64_t sample__clock(clockid_t clock)
 	return ts.tv_sec * 1000000000LL + ts.tv_nsec;
 }
 
-/* ns of this thread, system calls included: another process that wants the CPU is not measured. */
+/* Returns this thread's CPU time in ns, including system calls but not other processes. */
 static inline int64_t sample__cpu_ns(void)
 {
 	return sample__clock(CLOCK_THREAD_CPUTIME_ID);

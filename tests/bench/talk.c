@@ -34,7 +34,7 @@ struct talk {
 	uint64_t received; /* bytes; the other thread's, atomic */
 };
 
-struct row {
+struct talk_row {
 	const char *name;
 	struct talk talk[N_TALKS];
 };
@@ -132,7 +132,7 @@ static void talk__open(struct talk *t, int type, bool echo, char *const field[])
 		die("accept", strerror(errno));
 }
 
-static void row__open(struct row *row, char *arg)
+static void row__open(struct talk_row *row, char *arg)
 {
 	char *field[4];
 
@@ -189,7 +189,7 @@ static double round_trip(struct talk *t)
 	return trips[n / 2] / 1e3;
 }
 
-static void measure(struct row *rows, int n_rows, int talk, long cpu)
+static void measure(struct talk_row *rows, int n_rows, int talk, long cpu)
 {
 	on_cpu(cpu);
 	for (unsigned int round = 0; round <= rounds; round++)
@@ -198,7 +198,7 @@ static void measure(struct row *rows, int n_rows, int talk, long cpu)
 			double value, by_cpu = 0;
 
 			value = talk == STREAM ? throughput(t, &by_cpu) : round_trip(t);
-			/* In the first one TCP finds its window. */
+			/* The first round lets TCP open its window. */
 			if (!round)
 				continue;
 			sample__print(groups[talk], rows[i].name, round, value);
@@ -227,7 +227,7 @@ int main(int argc, char **argv)
 					      {"time", 't', "MS", 0, "of a slice", 0},
 					      {0}};
 	const struct argp argp = {options, parse, "ROW...", NULL, NULL, NULL, NULL};
-	struct row *rows;
+	struct talk_row *rows;
 	pthread_t thread;
 	int first, n_rows;
 
@@ -244,6 +244,6 @@ int main(int argc, char **argv)
 	measure(rows, n_rows, STREAM, sysconf(_SC_NPROCESSORS_ONLN) - 1);
 	measure(rows, n_rows, RR_TCP, 0);
 	measure(rows, n_rows, RR_UDP, 0);
-	/* The thread still looks at rows and sockets: they go with the process. */
+	/* The thread still uses the rows and sockets, so they are freed with the process. */
 	return fflush(stdout) ? 1 : 0;
 }

@@ -43,8 +43,8 @@ enum {
 	FROM_CHILD = 0,
 };
 
-/* A process at work: it answers each byte with one. */
-struct child {
+/* A worker process that echoes each byte. */
+struct row_child {
 	pid_t pid;
 	int in, out;
 };
@@ -53,15 +53,15 @@ struct slice {
 	double udp_ns, tcp_ns;
 };
 
-struct row {
+struct whose_row {
 	const char *group, *name, *how, *from, *to, *address;
 	unsigned int n_sockets;
-	struct child holder, talker;
+	struct row_child holder, talker;
 	struct dp_plan plan;
 	struct dataplane *dp;
 };
 
-struct ends {
+struct socket_pair {
 	int udp, udp_far, tcp, tcp_far;
 };
 
@@ -118,7 +118,7 @@ static int socket_in(const char *name, int type)
 /* --- the process that is measured ------------------------------------------------------------------- */
 
 /* A connected pair; *ret_far is its end in @row->to. */
-static int connected(const struct row *row, int type, int *ret_far)
+static int connected(const struct whose_row *row, int type, int *ret_far)
 {
 	struct sockaddr_in at = {.sin_family = AF_INET}, from;
 	socklen_t len = sizeof(at), from_len = sizeof(from);
@@ -150,13 +150,13 @@ static void byte(int from, int to)
 		die("a packet", strerror(errno));
 }
 
-static void datagrams(const struct ends *e, unsigned int n)
+static void datagrams(const struct socket_pair *e, unsigned int n)
 {
 	while (n--)
 		byte(e->udp, e->udp_far);
 }
 
-static void trips(const struct ends *e, unsigned int n)
+static void trips(const struct socket_pair *e, unsigned int n)
 {
 	while (n--) {
 		byte(e->tcp, e->tcp_far);
@@ -164,7 +164,8 @@ static void trips(const struct ends *e, unsigned int n)
 	}
 }
 
-static double timed(void (*work)(const struct ends *e, unsigned int n), const struct ends *e)
+static double timed(void (*work)(const struct socket_pair *e, unsigned int n),
+		    const struct socket_pair *e)
 {
 	int64_t start;
 
@@ -174,11 +175,8 @@ static double timed(void (*work)(const struct ends *e, unsigned int n), const st
 	return (double)(sample__clock(by->clock) - start) / packets;
 }
 
-/*
- * Of this thread, where that has the softirqs on its back in it: see blast.c. One for all rows, so
- * that they compare.
- */
-static void choose_clock(const struct ends *e)
+/* This thread's CPU time if it includes softirqs (see blast.c). All rows use the same clock. */
+static void choose_clock(const struct socket_pair *e)
 {
 	for (int i = 0; i < CLOCK_TRIES && by->unknown; i++) {
 		int64_t wall = sample__clock(CLOCK_MONOTONIC), cpu = sample__cpu_ns();
@@ -192,9 +190,9 @@ static void choose_clock(const struct ends *e)
 	by->unknown = false;
 }
 
-static void talk(const struct row *row, int in, int out)
+static void talk(const struct whose_row *row, int in, int out)
 {
-	struct ends e;
+	struct socket_pair e;
 	struct slice s;
 	cpu_set_t last;
 	char go;
@@ -216,7 +214,7 @@ static void talk(const struct row *row, int in, int out)
 /* --- the process that holds sockets ------------------------------------------------------------------ */
 
 /* Each at a port of its own, so that the kernel's table has them as well. */
-static void hold(const struct row *row, int in, int out)
+static void hold(const struct whose_row *row, int in, int out)
 {
 	_cleanup_close_ int ns = namespace(row->from);
 	struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
@@ -238,10 +236,10 @@ static void hold(const struct row *row, int in, int out)
 
 /* --- rows --------------------------------------------------------------------------------------------- */
 
-static struct child child__start(const struct row *row,
-				 void (*work)(const struct row *row, int in, int out))
+static struct row_child child__start(const struct whose_row *row,
+				     void (*work)(const struct whose_row *row, int in, int out))
 {
-	struct child c = {0};
+	struct row_child c = {0};
 	int to[2], from[2];
 
 	if (pipe2(to, O_CLOEXEC) || pipe2(from, O_CLOEXEC))
@@ -250,10 +248,7 @@ static struct child child__start(const struct row *row,
 	if (c.pid < 0)
 		die("fork", strerror(errno));
 	if (!c.pid) {
-		/*
-		 * Those that came later hold the pipes of those before: an end of input may not
-		 * come.
-		 */
+		/* Later children inherit the pipes of earlier ones, so EOF may never arrive. */
 		prctl(PR_SET_PDEATHSIG, SIGKILL);
 		close(to[TO_CHILD]);
 		close(from[FROM_CHILD]);
@@ -267,7 +262,7 @@ static struct child child__start(const struct row *row,
 	return c;
 }
 
-static void child__terminate(struct child *c)
+static void child__terminate(struct row_child *c)
 {
 	close(c->in);
 	close(c->out);
@@ -275,7 +270,7 @@ static void child__terminate(struct child *c)
 	waitpid(c->pid, NULL, 0);
 }
 
-static void answer(const struct child *c, void *ret, size_t size)
+static void answer(const struct row_child *c, void *ret, size_t size)
 {
 	if (read(c->out, ret, size) != (ssize_t)size)
 		die("a process", "has ended");
@@ -289,7 +284,7 @@ static struct dp_side one(size_t member)
 	return s;
 }
 
-static void row__member(struct row *row, const char *name, const char *netns, bool by_socket)
+static void row__member(struct whose_row *row, const char *name, const char *netns, bool by_socket)
 {
 	struct dp_member *m = &row->plan.members[row->plan.n_members++];
 
@@ -306,7 +301,7 @@ static void row__member(struct row *row, const char *name, const char *netns, bo
 		m->processes[m->n_processes++] = (struct dp_process){row->talker.pid, true};
 }
 
-static void row__arm(struct row *row)
+static void row__arm(struct whose_row *row)
 {
 	bool by_socket = strcmp(row->how, "netns") != 0, two = strcmp(row->from, row->to) != 0;
 	struct dp_fault *f = zeroes(1, sizeof(*f));
@@ -338,7 +333,7 @@ static void row__arm(struct row *row)
 	dataplane__arm(row->dp, clock__now());
 }
 
-static void row__open(struct row *row, char *arg)
+static void row__open(struct whose_row *row, char *arg)
 {
 	const char *field[7];
 	struct slice s;
@@ -349,13 +344,13 @@ static void row__open(struct row *row, char *arg)
 		if (!field[i])
 			die("a row is", "GROUP|ROW|HOW|SOCKETS|FROM NETNS|TO NETNS|ADDRESS");
 	}
-	*row = (struct row){.group = field[0],
-			    .name = field[1],
-			    .how = field[2],
-			    .n_sockets = (unsigned int)strtoul(field[3], NULL, 10),
-			    .from = field[4],
-			    .to = field[5],
-			    .address = field[6]};
+	*row = (struct whose_row){.group = field[0],
+				  .name = field[1],
+				  .how = field[2],
+				  .n_sockets = (unsigned int)strtoul(field[3], NULL, 10),
+				  .from = field[4],
+				  .to = field[5],
+				  .address = field[6]};
 	row->holder = child__start(row, hold);
 	row->talker = child__start(row, talk);
 	answer(&row->holder, &ready, 1);
@@ -364,7 +359,7 @@ static void row__open(struct row *row, char *arg)
 		row__arm(row);
 }
 
-static void row__measure(struct row *row, unsigned int round)
+static void row__measure(struct whose_row *row, unsigned int round)
 {
 	char group[64], go = 0;
 	struct slice s;
@@ -378,7 +373,7 @@ static void row__measure(struct row *row, unsigned int round)
 	sample__print(group, row->name, round, s.tcp_ns);
 }
 
-static void row__close(struct row *row)
+static void row__close(struct whose_row *row)
 {
 	dataplane__close(row->dp);
 	for (size_t i = 0; i < row->plan.n_members; i++)
@@ -389,7 +384,7 @@ static void row__close(struct row *row)
 	child__terminate(&row->holder);
 }
 
-/* For what a row holds; each of its processes has a table of its own. */
+/* Raise the limit for one row's sockets. Each process has its own descriptor table. */
 static void raise_files(unsigned int n)
 {
 	struct rlimit l = {0};
@@ -424,7 +419,7 @@ int main(int argc, char **argv)
 					      {"packets", 'p', "N", 0, "in a slice", 0},
 					      {0}};
 	const struct argp argp = {options, parse, "ROW...", NULL, NULL, NULL, NULL};
-	_cleanup_free_ struct row *rows = NULL;
+	_cleanup_free_ struct whose_row *rows = NULL;
 	int first, n_rows;
 
 	argp_parse(&argp, argc, argv, 0, &first, NULL);

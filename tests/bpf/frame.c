@@ -233,7 +233,7 @@ static uint16_t fold(uint64_t sum)
 	return (uint16_t)~sum;
 }
 
-/* Of the pseudo header and all behind it. */
+/* The checksum of the pseudo header and everything after it. */
 static uint16_t transport_sum(const struct frame *f, size_t l3, size_t l4, size_t end,
 			      uint8_t proto)
 {
@@ -247,7 +247,7 @@ static uint16_t transport_sum(const struct frame *f, size_t l3, size_t l4, size_
 	return fold(sum16(f->data + l4, end - l4, sum));
 }
 
-/* Where the checksum is, from the start of the transport header; 0: it has none of this kind. */
+/* Returns the checksum's offset in the transport header, or 0 if the protocol has none. */
 static size_t sum_offset(uint8_t proto)
 {
 	switch (proto) {
@@ -287,7 +287,7 @@ void frame__finish(struct frame *f)
 
 /* --- the receiver ----------------------------------------------------------------------------- */
 
-static void look_ipv4(const struct frame *f, struct seen *s)
+static void look_ipv4(const struct frame *f, struct parsed_frame *s)
 {
 	size_t ihl = (size_t)(f->data[s->l3] & 0xf) * 4, total = frame__get16(f, s->l3 + 2);
 
@@ -298,7 +298,7 @@ static void look_ipv4(const struct frame *f, struct seen *s)
 		      !fold(sum16(f->data + s->l3, ihl, 0));
 }
 
-static void look_ipv6(const struct frame *f, struct seen *s)
+static void look_ipv6(const struct frame *f, struct parsed_frame *s)
 {
 	s->l4 = s->l3 + 40;
 	s->end = s->l4 + frame__get16(f, s->l3 + 4);
@@ -311,9 +311,9 @@ static void look_ipv6(const struct frame *f, struct seen *s)
 	}
 }
 
-struct seen frame__look(const struct frame *f)
+struct parsed_frame frame__look(const struct frame *f)
 {
-	struct seen s = {.l3 = 14};
+	struct parsed_frame s = {.l3 = 14};
 	size_t at;
 
 	while (frame__get16(f, s.l3 - 2) == ETH_P_8021Q)

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* frame.h: packets built header by header; what comes next is always said, so it can be wrong too. */
+/*
+ * frame.h: builds packets header by header. The next protocol is always explicit, so it can be
+ * wrong.
+ */
 #ifndef FRAME_H
 #define FRAME_H
 
@@ -40,25 +43,27 @@ void frame__sctp(struct frame *f, uint16_t sport, uint16_t dport);
 void frame__icmp(struct frame *f, uint8_t type); /* and ICMPv6 */
 void frame__arp(struct frame *f, uint16_t op, const char *sender, const char *target);
 
-/* @n bytes that are not all alike. */
+/* Appends @n bytes of varying content. */
 void frame__payload(struct frame *f, size_t n);
-/* Lengths and checksums as the sender's stack has them. Of a fragment that is no whole packet: as if it
- * were one. */
+/*
+ * Fills in lengths and checksums as the sender's stack would. A fragment is treated as a whole
+ * packet.
+ */
 void frame__finish(struct frame *f);
 
-/* What a receiver makes of a frame, by a parser of its own: not the one that is tested. */
-struct seen {
+/* A frame as a receiver sees it. The parser is independent of the one under test. */
+struct parsed_frame {
 	int version; /* of IP; 0: not IP */
 	size_t l3, l4, payload, end;
 	uint8_t proto;
-	bool ip_right; /* the lengths fit and the header's checksum is right */
-	bool l4_right; /* the transport checksum is right; a UDP checksum of 0 is */
+	bool ip_right; /* the lengths are consistent and the header checksum is valid */
+	bool l4_right; /* the transport checksum is valid, or a UDP checksum of 0 */
 };
-struct seen frame__look(const struct frame *f);
+struct parsed_frame frame__look(const struct frame *f);
 uint16_t frame__get16(const struct frame *f, size_t at);
 uint32_t frame__get32(const struct frame *f, size_t at);
 
-/* The usual: Ethernet, IPv4 or IPv6 by the look of @src, TCP. */
+/* Builds an Ethernet frame with TCP, over IPv4 or IPv6 depending on @src. */
 struct frame tcp_frame(const char *src, uint16_t sport, const char *dst, uint16_t dport,
 		       uint8_t flags);
 struct frame udp_frame(const char *src, uint16_t sport, const char *dst, uint16_t dport);

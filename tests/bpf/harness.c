@@ -17,16 +17,16 @@ enum { BENCHES_MAX = 8 };
 uint64_t harness__bin_ns;
 
 /*
- * Loading costs half a second, and ten on an emulated machine. So the programs stay for the next
- * bench of the process, with empty maps. (A failed assertion leaves a test without its cleanup: the
+ * Loading takes half a second, or ten seconds under emulation, so the programs are reused by the
+ * next bench of the process, with empty maps. (A failed assertion skips a test's cleanup; the
  * teardown frees these.)
  */
-static struct place {
+static struct bench_slot {
 	struct line_bpf *line;
 	struct chaos_bpf *skel;
 	bool taken;
 } places[BENCHES_MAX];
-static struct chaos_bpf *attached; /* whose line is at the device */
+static struct chaos_bpf *attached; /* whose delay line programs are attached */
 static int tap_fd = -1;
 static int tap_ifindex;
 
@@ -34,7 +34,7 @@ static void write_file(const char *path, const char *text)
 {
 	int fd = open(path, O_WRONLY | O_CLOEXEC);
 
-	/* A kernel without IPv6 has nothing to say either. */
+	/* A kernel without IPv6 sends nothing anyway. */
 	if (fd < 0)
 		return;
 	if (write(fd, text, strlen(text)) < 0)
@@ -97,7 +97,7 @@ static void array__forget(int fd, uint32_t n, size_t value_size)
 	assert_non_null(zeroes);
 	for (uint32_t i = 0; i < n; i++)
 		keys[i] = i;
-	/* Before Linux 5.13 not for values of each CPU. */
+	/* Before Linux 5.13, this does not work for per-CPU values. */
 	if (bpf_map_update_batch(fd, keys, zeroes, &count, NULL))
 		for (uint32_t i = 0; i < n; i++)
 			assert_int_equal(bpf_map_update_elem(fd, &i, zeroes, BPF_ANY), 0);
@@ -168,7 +168,7 @@ static void set_constants(struct chaos_bpf *s)
 	}
 }
 
-static void place__load(struct place *p)
+static void place__load(struct bench_slot *p)
 {
 	libbpf_set_print(print_nothing);
 	p->line = line_bpf__open();
@@ -187,9 +187,9 @@ void harness__load(void)
 	place__load(&places[0]);
 }
 
-static struct place *place__take(void)
+static struct bench_slot *place__take(void)
 {
-	struct place *p = places;
+	struct bench_slot *p = places;
 
 	while (p < places + BENCHES_MAX &&
 	       (p->taken ||
@@ -210,7 +210,7 @@ static struct place *place__take(void)
 void bench__open(struct bench *b, const struct chaos_hook *hook)
 {
 	struct chaos_port port = {.peer_ifindex = 1, .ifindex = (uint32_t)tap_ifindex};
-	struct place *place = place__take();
+	struct bench_slot *place = place__take();
 	uint32_t key = 0;
 
 	if (hook)
@@ -324,7 +324,7 @@ static struct chaos_control bench__control(struct bench *b)
 	return c;
 }
 
-/* As dataplane__changed(). */
+/* Like dp_maps__invalidate(). */
 static void bench__changed(struct bench *b)
 {
 	struct chaos_control c = bench__control(b);
@@ -334,7 +334,7 @@ static void bench__changed(struct bench *b)
 	put(b->skel->maps.control, &zero, &c);
 }
 
-/* Write a row of which the programs remember something. */
+/* Writes an entry that the flow cache depends on. */
 static void bench__put(struct bench *b, struct bpf_map *map, const void *key, const void *value)
 {
 	put(map, key, value);
@@ -471,7 +471,7 @@ void harness__attach_line(struct bench *b)
 	LIBBPF_OPTS(bpf_tc_opts, out, .prog_fd = bpf_program__fd(b->line->progs.line_apply));
 	struct frame left;
 
-	/* What an earlier test may have left there when it failed. */
+	/* Discards what a failed earlier test may have left there. */
 	detach_line();
 	assert_int_equal(bpf_tc_hook_create(&hook), 0);
 	hook.attach_point = BPF_TC_INGRESS;

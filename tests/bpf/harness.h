@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * harness.h: the programs loaded, maps filled by hand, packets run through them (BPF_PROG_TEST_RUN)
- * on a device in a network namespace of the test's own, which goes with the process.
+ * harness.h: loads the programs, fills the maps by hand, and runs packets through them
+ * (BPF_PROG_TEST_RUN) on a device in a private network namespace.
  *
- * Every helper fails the test when it cannot do what its name says.
+ * Every helper fails the test if it cannot do its job.
  */
 #ifndef HARNESS_H
 #define HARNESS_H
@@ -34,13 +34,13 @@
 
 enum {
 	LOOPBACK = 1,
-	/* What the programs return, and what a drop is in either direction. */
+	/* The programs' return values, and the value of a drop in each direction. */
 	PASSED = -1,
 	SHOT = 2,
 	REDIRECTED = 7,
 };
 
-/* Endpoints and groups of the usual cast: group N + 100 is endpoint N. */
+/* The default endpoints and groups. Group N + 100 is endpoint N. */
 enum {
 	ENDPOINT_A = 1,
 	ENDPOINT_B = 2,
@@ -51,63 +51,63 @@ enum {
 };
 
 static const uint64_t FOREVER = UINT64_MAX;
-/* Of a probability and of a correlation. */
+/* The fixed-point unit of probabilities and correlations. */
 static const uint64_t ALWAYS = 1ULL << 32;
 
 struct bench {
 	struct chaos_bpf *skel;
 	struct line_bpf *line; /* the same maps */
-	uint32_t n_rules;      /* made so far */
-	uint32_t gso_segs;     /* of packets to come; 0 = no GSO */
+	uint32_t n_rules;      /* added so far */
+	uint32_t gso_segs;     /* of subsequent packets; 0 = no GSO */
 	uint32_t gso_size;
 	int ifindex; /* where packets pass; an Ethernet device unless set to LOOPBACK */
 	enum chaos_direction direction; /* of the last packet at a hook */
-	enum chaos_direction port;	/* which hook packets on the line have left */
+	enum chaos_direction port;	/* the direction of the hook that redirected the packets */
 };
 
-/* cmocka group setup: into a network namespace of our own with a device. */
+/* cmocka group setup: enters a private network namespace with a device. */
 int harness__setup(void **state);
 int harness__teardown(void **state);
 int harness__ifindex(void);
 
-/* Of benches opened from now on: traffic is recorded in bins; 0 = not. */
+/* For benches opened from now on: the bin length for recording traffic, or 0. */
 extern uint64_t harness__bin_ns;
 
 /*
- * Of benches opened from now on: their programs look at nothing but addresses and rules, as those
- * of `chaos inject`.
+ * For benches opened from now on: the programs use only addresses and rules, as with `chaos
+ * inject`.
  */
 extern bool harness__plain;
 
 /*
- * Packets come with the sum that some devices make of them (CHECKSUM_COMPLETE), and the test fails
- * if it does not fit what comes out. Not for packets that become shorter: the kernel forgets their
- * sum then, but before Linux 7 it compares it all the same.
+ * Packets have CHECKSUM_COMPLETE, and the test fails if skb->csum does not match the output. Not
+ * for packets that shrink: the kernel discards their sum, but before Linux 7 still compares it.
  */
 extern bool harness__summed;
 
 /*
- * Of benches opened from now on: all prefixes of IPv4 have this length, and are in a hash; 0 = a
+ * For benches opened from now on: all IPv4 prefixes have this length and are in a hash map; 0 = a
  * trie.
  */
 extern uint32_t harness__prefix_len;
 
 /*
- * Load. @hook: NULL for one that knows nobody. Packets on the line have left this hook, at egress.
+ * Loads the programs. @hook may be NULL for one without an identity. Packets on the delay line come
+ * from this hook's egress.
  */
 void bench__open(struct bench *b, const struct chaos_hook *hook);
-/* With room for @room rules, pairs, addresses, prefixes and edges. */
+/* With a capacity of @room rules, pairs, addresses, prefixes and edges. */
 void bench__open_for(struct bench *b, const struct chaos_hook *hook, uint32_t room);
 int bench__prog_fd(const struct bench *b);
 void bench__close(struct bench *b);
 /*
- * The usual: a 10.0.0.1 and 2001:db8::1, b 10.0.0.2 and 2001:db8::2, c 10.0.0.3 and 2001:db8::3,
- * looked up by address; window 0 on for ever; armed.
+ * The default setup, armed, with window 0 always active. a is 10.0.0.1 and 2001:db8::1, b is
+ * 10.0.0.2 and 2001:db8::2, and c is 10.0.0.3 and 2001:db8::3, all looked up by address.
  */
 void bench__open_usual(struct bench *b);
 #define _bench_ __attribute__((cleanup(bench__close)))
 
-/* Packets pass at another device from now on, though its hook has the same number. */
+/* Moves subsequent packets to another device whose hook has the same number. */
 void bench__move(struct bench *b, int ifindex);
 struct chaos_addr addr_of(const char *text);
 void bench__ident(struct bench *b, const char *addr, uint32_t group_id, uint32_t endpoint);
@@ -123,36 +123,36 @@ uint64_t now_ns(void);
 uint32_t bench__rule(struct bench *b, const struct chaos_rule *rule);
 void bench__pair(struct bench *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
 		 const struct chaos_pair *pair);
-/* A rule alone on its pair. */
+/* Adds a rule as the only one of its pair. */
 uint32_t bench__rule_on(struct bench *b, uint32_t src, uint32_t dst, enum chaos_direction dir,
 			const struct chaos_rule *rule);
-/* A partition of fault 0 with @match (NULL: of all) from a to b at ingress. */
+/* Adds a partition as fault 0 from a to b at ingress, with @match (NULL: all packets). */
 void bench__cut(struct bench *b, const struct chaos_match *match);
 
-/* What the program returns, as an int; -errno is a failed test. @repeat: so many times. */
+/* Runs the program @repeat times and returns its result. An error fails the test. */
 int bench__run_times(struct bench *b, enum chaos_direction dir, const struct frame *f, int repeat);
 int bench__run(struct bench *b, enum chaos_direction dir, const struct frame *f);
-/* False if this kernel's test run refuses the packet (newer ones: shorter than its IP header). */
+/* Returns false if BPF_PROG_TEST_RUN rejects the packet (newer kernels: a truncated IP header). */
 bool bench__try(struct bench *b, enum chaos_direction dir, const struct frame *f, int *ret);
 bool bench__drops(struct bench *b, enum chaos_direction dir, const struct frame *f);
 
-/* --- on the line ------------------------------------------------------------------------------ */
+/* --- on the delay line ------------------------------------------------------------------------ */
 
-/* Packets on the line have left the hook in @dir. */
+/* Makes packets on the delay line come from the hook in direction @dir. */
 void bench__port(struct bench *b, enum chaos_direction dir);
-/* What line_apply makes of a packet. */
-struct decided {
-	bool lost;	 /* dropped, and no answer in its place */
+/* The result of line_apply for a packet. */
+struct line_result {
+	bool lost;	 /* dropped, without a reply */
 	uint64_t due_ns; /* 0: at once */
 	struct frame out;
 };
 /* @pace_ns: the delivery time that its sender gave; 0 = none. */
-struct decided bench__decide_at(struct bench *b, const struct frame *f, uint64_t pace_ns);
-struct decided bench__decide(struct bench *b, const struct frame *f);
+struct line_result bench__apply_at(struct bench *b, const struct frame *f, uint64_t pace_ns);
+struct line_result bench__apply(struct bench *b, const struct frame *f);
 bool bench__lost(struct bench *b, const struct frame *f);
-/* The same packet so many times, without looking at what comes out. */
-void bench__decide_times(struct bench *b, const struct frame *f, int repeat);
-/* A rule alone on the pair from @src to @dst at the port's hook. */
+/* Runs the same packet repeatedly and ignores the output. */
+void bench__apply_times(struct bench *b, const struct frame *f, int repeat);
+/* Adds the only rule of the pair from @src to @dst at the port's hook. */
 uint32_t bench__line_rule(struct bench *b, uint32_t src, uint32_t dst,
 			  const struct chaos_rule *rule);
 /* From a to b. */
@@ -161,12 +161,11 @@ uint32_t bench__fault(struct bench *b, const struct chaos_rule *rule);
 void bench__faults(struct bench *b, const struct chaos_rule *rules, uint32_t n);
 
 /*
- * line_hairpin and line_apply attached to the device: a frame that is written to it as a wire would
- * passes both, as skbs that the kernel has made, and can be read again. The host's own frames
- * (neighbour discovery) are off.
+ * Attaches line_hairpin and line_apply to the device. A frame that is written to it passes both as
+ * a real skb and can be read back. The host's own frames (neighbour discovery) are disabled.
  */
 void harness__attach_line(struct bench *b);
-/* @gso_size: of TCP or UDP segments that the device is to make of it; 0 = none. */
+/* @gso_size is the size of the TCP or UDP segments, or 0 for no GSO. */
 void harness__send(const struct frame *f, uint16_t gso_size);
 /* The next frame that left the device; false: there is none. */
 bool harness__receive(struct frame *ret);
@@ -174,8 +173,8 @@ bool harness__receive(struct frame *ret);
 /* --- statistics ------------------------------------------------------------------------------- */
 
 /*
- * @n trials of which @hits hit, within 4 standard errors of probability @p (a check fails by chance
- * once in 16,000; seeds are fixed, so it does not).
+ * Asserts that @hits of @n trials is within 4 standard errors of probability @p. That would fail by
+ * chance once in 16,000, but the seeds are fixed.
  */
 void assert_share(const char *what, double hits, double p, double n);
 /* @got within 4 standard errors of @want. */
@@ -196,12 +195,9 @@ struct chaos_traffic bench__traffic(struct bench *b, uint32_t endpoint);
 struct chaos_edge_counts bench__edge(struct bench *b, uint32_t fault, uint32_t src, uint32_t dst);
 
 #define bpf_test(t) cmocka_unit_test(t)
-/* Load the programs for the first bench. Without it that bench does. */
+/* Loads the programs ahead of the first bench, which otherwise does so itself. */
 void harness__load(void);
-/*
- * How often to repeat what is the same on every kernel: @n times, but a tenth on an emulated
- * machine, which is slow.
- */
+/* Scales a kernel-independent repetition count: @n, or a tenth of that under emulation. */
 static inline size_t harness__times(size_t n)
 {
 	return getenv("CHAOS_VM") ? n / 10 : n;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* harness_counts.c: what the programs have counted, and how near is near enough. */
+/* harness_counts.c: reads the programs' counters, and checks statistical tolerances. */
 #include "harness.h"
 
 #include <math.h>

@@ -16,7 +16,7 @@ static int run(int prog, struct bpf_test_run_opts *opts)
 	r = bpf_prog_test_run_opts(prog, opts);
 	if (r != -EINVAL || !harness__summed)
 		return r;
-	/* An older kernel, or a packet that it refuses. */
+	/* The kernel is too old, or rejects the packet. */
 	opts->flags = 0;
 	return bpf_prog_test_run_opts(prog, opts);
 }
@@ -62,9 +62,9 @@ static int test_run(struct bench *b, enum chaos_direction dir, const struct fram
 	return run_prog(b, b->skel->progs.chaos_hook, f, repeat, 0, NULL, NULL, ret_verdict);
 }
 
-struct decided bench__decide_at(struct bench *b, const struct frame *f, uint64_t pace_ns)
+struct line_result bench__apply_at(struct bench *b, const struct frame *f, uint64_t pace_ns)
 {
-	struct decided d = {.out = {.len = 0}};
+	struct line_result d = {.out = {.len = 0}};
 	struct __sk_buff ctx;
 	int verdict;
 
@@ -76,9 +76,9 @@ struct decided bench__decide_at(struct bench *b, const struct frame *f, uint64_t
 	return d;
 }
 
-struct decided bench__decide(struct bench *b, const struct frame *f)
+struct line_result bench__apply(struct bench *b, const struct frame *f)
 {
-	return bench__decide_at(b, f, 0);
+	return bench__apply_at(b, f, 0);
 }
 
 bool bench__lost(struct bench *b, const struct frame *f)
@@ -89,7 +89,7 @@ bool bench__lost(struct bench *b, const struct frame *f)
 	return verdict == REDIRECTED;
 }
 
-void bench__decide_times(struct bench *b, const struct frame *f, int repeat)
+void bench__apply_times(struct bench *b, const struct frame *f, int repeat)
 {
 	int verdict;
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * model.h: the generator of bpf/lib/rng.h said once more, so that a test can tell what each packet
- * draws, and the tables of distributions as user space loads them.
+ * model.h: an independent model of the generator in bpf/lib/rng.h, so that a test can predict each
+ * packet's random numbers, and of the distribution tables that user space loads.
  */
 #ifndef MODEL_H
 #define MODEL_H
@@ -18,8 +18,8 @@ static inline uint64_t model__mix(uint64_t z)
 }
 
 /*
- * What packet @ordinal from a to b draws for @purpose, the bit of a fault type: 32 bits. For the
- * first flow of UDP between them with the port 1.
+ * Returns the 32 random bits for @purpose, the bit of a fault type, of packet @ordinal in the first
+ * UDP flow from a to b on port 1.
  */
 static inline uint32_t model__draw(uint64_t seed, uint64_t ordinal, uint32_t purpose)
 {
@@ -43,7 +43,7 @@ static inline void model__put(struct bench *b, uint32_t i, int32_t value)
 		bpf_map_update_elem(bpf_map__fd(b->line->maps.tables), &i, &value, BPF_ANY), 0);
 }
 
-/* Into the tables of @b, which keep them. */
+/* Writes the distributions to the tables map of @b. */
 static inline void model__load(struct bench *b, struct model_tables *t)
 {
 	assert_int_equal(dist__build(DIST_NORMAL, t->normal, CHAOS_TABLE_LEN), 0);
@@ -59,16 +59,16 @@ static inline void model__load(struct bench *b, struct model_tables *t)
 }
 
 /*
- * How much later than its sender asked for a packet leaves the line. Its sender asks for an instant
- * ahead, which the line honours: so the kernel's clock has no part in it.
+ * Returns how long after its sender's departure time a packet leaves the delay line. That time is
+ * in the future and is honoured, so the result does not depend on the kernel's clock.
  */
 enum { MODEL_AHEAD_NS = 900000000 };
 
-static inline struct decided model__decide(struct bench *b, const struct frame *f,
-					   int64_t *ret_delay_ns)
+static inline struct line_result model__decide(struct bench *b, const struct frame *f,
+					       int64_t *ret_delay_ns)
 {
 	uint64_t pace_ns = now_ns() + MODEL_AHEAD_NS;
-	struct decided d = bench__decide_at(b, f, pace_ns);
+	struct line_result d = bench__apply_at(b, f, pace_ns);
 
 	if (now_ns() >= pace_ns)
 		fail_msg("this machine stood still for nearly a second");

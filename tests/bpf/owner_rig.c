@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * owner_rig.c: the programs that keep sockets' owners, loaded and attached; processes and sockets
- * for them.
+ * owner_rig.c: loads and attaches the socket owner programs, and creates processes and sockets for
+ * them.
  */
 #include "owner_rig.h"
 
@@ -163,8 +163,8 @@ static int send_fd(int to, int fd)
 }
 
 /*
- * Keeps every descriptor that it is sent and lets all go when it is sent a byte without one; says
- * so, and before that, that it has begun.
+ * Keeps each descriptor that it receives open, and closes them all on a byte without one. It
+ * acknowledges its start and each request.
  */
 static void keep_what_comes(int from)
 {
@@ -191,23 +191,23 @@ static void keep_what_comes(int from)
 	_exit(1);
 }
 
-void child__hear(const struct child *child)
+void child__hear(const struct rig_child *child)
 {
 	char byte;
 
 	assert_int_equal(read(child->to, &byte, 1), 1);
 }
 
-struct child child__start(void)
+struct rig_child child__start(void)
 {
-	struct child child;
+	struct rig_child child;
 	int pair[2];
 
 	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair), 0);
 	child.pid = fork();
 	assert_true(child.pid >= 0);
 	if (!child.pid) {
-		/* Of what the parent holds nothing: what it has is sent to it. */
+		/* Close the parent's descriptors, so that it has only those that are sent to it. */
 		dup2(pair[1], 3);
 		closefrom(4);
 		keep_what_comes(3);
@@ -218,19 +218,19 @@ struct child child__start(void)
 	return child;
 }
 
-void child__give(const struct child *child, int fd)
+void child__give(const struct rig_child *child, int fd)
 {
 	assert_int_equal(send_fd(child->to, fd), 0);
 	child__hear(child);
 }
 
-void child__let_go(const struct child *child)
+void child__let_go(const struct rig_child *child)
 {
 	assert_int_equal(write(child->to, "c", 1), 1);
 	child__hear(child);
 }
 
-void child__terminate(const struct child *child)
+void child__terminate(const struct rig_child *child)
 {
 	int status;
 

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * owner_rig.h: the programs that keep sockets' owners, loaded and attached as owners.c does it,
- * what is in their maps, and processes and sockets for them. Every helper fails the test when it
- * cannot do what its name says, but for those that return a bool, which are for children too: these
- * must not assert.
+ * owner_rig.h: loads and attaches the socket owner programs as owners.c does, reads their maps, and
+ * creates processes and sockets for them. Every helper fails the test if it cannot do its job,
+ * except those that return a bool, which children use too and which must not assert.
  */
 #ifndef OWNER_RIG_H
 #define OWNER_RIG_H
@@ -22,7 +21,7 @@ struct rig {
 
 extern bool kernel_has_scan; /* known when a rig was opened */
 
-/* Not by the kernel's files but by pidfd_getfd(), as on kernels that have no other way. */
+/* Uses pidfd_getfd() instead of the iterators, as on old kernels. */
 enum { BY_FILES = 1 };
 
 struct rig rig__open(int how);
@@ -32,32 +31,32 @@ void rig__close(struct rig *rig);
 void rig__set_at(const struct rig *rig, const struct owner_process *p, size_t n, uint64_t as_of_ns);
 void rig__set(const struct rig *rig, const struct owner_process *p, size_t n);
 void rig__scan(const struct rig *rig);
-/* False: there is no such row. */
+/* Returns false if there is no such entry. */
 bool rig__process(const struct rig *rig, pid_t pid, struct chaos_process *ret);
 bool rig__socket(const struct rig *rig, int fd, struct chaos_socket *ret);
-/* What a hook makes of it. */
+/* Returns the owner as a hook would see it. */
 uint32_t rig__owner(const struct rig *rig, int fd);
 pid_t rig__tgid(const struct rig *rig, int fd);
 
-/* The group of @tests in a network namespace with its loopback up. */
+/* Runs @tests in a network namespace whose loopback device is up. */
 int rig__main(const char *name, const struct CMUnitTest *tests, size_t n);
 
-/* A child that does as it is told through a socket until that closes. */
-struct child {
+/* A child that executes requests from a socket until it is closed. */
+struct rig_child {
 	pid_t pid;
 	int to;
 };
 
-struct child child__start(void);
-/* It has @fd from then on. */
-void child__give(const struct child *child, int fd);
-/* Nothing of what it was given any more. */
-void child__let_go(const struct child *child);
-void child__terminate(const struct child *child);
-/* Its next word, which it gives when it has done as it was told. */
-void child__hear(const struct child *child);
+struct rig_child child__start(void);
+/* Passes @fd to the child. */
+void child__give(const struct rig_child *child, int fd);
+/* Makes the child close all descriptors that it was passed. */
+void child__let_go(const struct rig_child *child);
+void child__terminate(const struct rig_child *child);
+/* Waits for the child's acknowledgement. */
+void child__hear(const struct rig_child *child);
 
-/* What @f says in a child of our own: a failure there is one here. */
+/* Runs @f in a child and fails the test if it fails. */
 void in_child(bool (*f)(const struct rig *rig), const struct rig *rig);
 
 int socket__make(int family, int type);

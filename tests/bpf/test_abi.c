@@ -111,7 +111,9 @@ static void test_built_objects(void **state)
 	}
 }
 
-/* Every map of the hooks is the same one in @obj: what bpf_map__reuse_fd() demands. */
+/*
+ * Checks that every map of the hook object is identical in @obj, as bpf_map__reuse_fd() requires.
+ */
 static void assert_shares_maps(const struct bpf_object *obj)
 {
 	struct chaos_bpf *skel = chaos_bpf__open();

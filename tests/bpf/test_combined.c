@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Several faults in one rule, several rules on one pair: each in its order, each with its own
- * share.
- */
+/* Several faults in one rule and several rules on one pair apply in order and independently. */
 #include "model.h"
 
 #include <math.h>
@@ -24,7 +21,7 @@ static struct chaos_edge_counts edge(struct bench *b, uint32_t fault)
 	return bench__edge(b, fault, ENDPOINT_A, ENDPOINT_B);
 }
 
-/* All that a packet can survive, at once. */
+/* All faults that a packet can survive, at once. */
 static void test_all_in_one(void **state)
 {
 	struct chaos_rule r = {
@@ -39,8 +36,8 @@ static void test_all_in_one(void **state)
 		.delay = {.latency_ns = still(20 * MS)},
 	};
 	struct frame f = packet(946); /* 1000 bytes */
-	struct decided d;
-	struct seen s;
+	struct line_result d;
+	struct parsed_frame s;
 	_bench_ struct bench b;
 	int64_t ns;
 
@@ -50,7 +47,7 @@ static void test_all_in_one(void **state)
 	bench__fault(&b, &r);
 	d = model__decide(&b, &f, &ns);
 	s = frame__look(&d.out);
-	/* The time to send it, then the time to travel. */
+	/* Serialization time, then propagation delay. */
 	assert_int_equal(ns, 21 * MS);
 	assert_true(s.ip_right && s.l4_right);
 	assert_int_equal(d.out.data[f.l3 + 1] & 3, 3);
@@ -63,12 +60,12 @@ static void test_all_in_one(void **state)
 	assert_int_equal(edge(&b, 0).dropped, 0);
 }
 
-/* The first that drops a packet ends it: in the order of the bits, whatever else the rule has. */
+/* The first fault that drops a packet, in bit order, ends its processing. */
 static void test_a_drop_ends(void **state)
 {
 	static const struct {
 		uint32_t actions;
-		size_t counter; /* that alone counts the packet, beside dropped */
+		size_t counter; /* the only one besides dropped that counts the packet */
 	} cases[] = {
 #define CASE(more, counter) {more, offsetof(struct chaos_edge_counts, counter)}
 		CASE(CHAOS_BIT_LOSS, dropped),
@@ -100,7 +97,7 @@ static void test_a_drop_ends(void **state)
 
 		bench__open_usual(&b);
 		bench__fault(&b, &r);
-		bench__decide(&b, &f);
+		bench__apply(&b, &f);
 		c = edge(&b, 0);
 		memcpy(&n, (char *)&c + cases[i].counter, sizeof(n));
 		assert_int_equal(n, 1);
@@ -111,7 +108,7 @@ static void test_a_drop_ends(void **state)
 	}
 }
 
-/* What the first rule takes away the second does not see; it has draws of its own. */
+/* The second rule does not see what the first drops, and has its own random numbers. */
 static void test_two_losses(void **state)
 {
 	struct chaos_rule rules[] = {
@@ -135,7 +132,7 @@ static void test_two_losses(void **state)
 	assert_share("second", (double)edge(&b, 1).dropped, 0.5, (double)edge(&b, 1).matched);
 }
 
-/* In the order of the pair: what a link has delayed comes to the next one later. */
+/* Rules apply in order, so a packet delayed by one reaches the next later. */
 static void test_rules_in_order(void **state)
 {
 	struct chaos_rule slow = {.types = CHAOS_BIT_DELAY,
@@ -153,15 +150,15 @@ static void test_rules_in_order(void **state)
 
 		bench__open_usual(&b);
 		bench__faults(&b, rules, 2);
-		/* Loading takes its time. */
+		/* Loading takes time. */
 		pace = now_ns() + MODEL_AHEAD_NS / 2;
 		for (uint64_t i = 1; i <= 10; i++)
-			assert_int_equal(bench__decide_at(&b, &f, pace).due_ns - pace,
+			assert_int_equal(bench__apply_at(&b, &f, pace).due_ns - pace,
 					 (20 + (i > 5 ? i - 5 : 0)) * MS);
 	}
 }
 
-/* A full pair: every rule takes the packet, and their delays add up. */
+/* A full pair: every rule applies, and their delays add up. */
 static void test_full_pair(void **state)
 {
 	struct chaos_rule rules[CHAOS_RULES_PER_PAIR] = {{.fault = 0}};
@@ -186,7 +183,7 @@ static void test_full_pair(void **state)
 	assert_int_equal(model__delay(&b, &f), want - (1 << (CHAOS_RULES_PER_PAIR - 1)));
 }
 
-/* Frames of every shape meet the same rule. */
+/* The same rule applies to frames of every shape. */
 static void test_shapes(void **state)
 {
 	struct chaos_rule r = {.types = CHAOS_BIT_DELAY | CHAOS_BIT_LOSS,
@@ -218,7 +215,7 @@ static void test_shapes(void **state)
 	assert_int_equal(edge(&b, 0).delayed, 6);
 }
 
-/* Nobody's packet, of no hook of ours: not let through, for it would not find its way back. */
+/* A packet from no hook of ours is dropped, because it has no hook to return to. */
 static void test_stray(void **state)
 {
 	struct chaos_port none = {.peer_ifindex = 0};
@@ -234,7 +231,7 @@ static void test_stray(void **state)
 	assert_int_equal(bench__stats(&b).stray, 1);
 }
 
-/* With t0 lifted what is on the line leaves it at once. */
+/* Once disarmed, packets pass the delay line immediately. */
 static void test_disarmed(void **state)
 {
 	struct chaos_rule r = {.types = CHAOS_BIT_LOSS, .loss = {.probability = chance_of(1)}};

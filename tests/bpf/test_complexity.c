@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * What the programs cost the verifier, against complexity.baseline: a change that multiplies it shows here
- * before it shows as a program that an older kernel refuses. Read from the verifier's log, since
- * bpf_prog_info has it only from Linux 5.16 on.
+ * Compares the programs' verifier complexity with complexity.baseline, so that a regression shows
+ * here before an older kernel rejects the program. It reads the verifier log, because bpf_prog_info
+ * has the count only since Linux 5.16.
  */
 #include "harness.h"
 #include "owner.skel.h"
@@ -40,7 +40,7 @@ static unsigned int processed(const char *log)
 	return insns;
 }
 
-/* The programs of @obj ask for the verifier's statistics. Returns how many there are. */
+/* Enables verifier statistics for the programs of @obj. Returns their number. */
 static size_t ask(struct bpf_object *obj, char *logs[PROGRAMS_MAX])
 {
 	struct bpf_program *prog;
@@ -81,7 +81,7 @@ static void compare(struct bpf_object *obj, char *logs[PROGRAMS_MAX])
 	}
 }
 
-/* What the verifier said last of each program that it did not take. */
+/* Prints the end of the verifier log of each rejected program. */
 static void must_load(int r, struct bpf_object *obj, char *logs[PROGRAMS_MAX])
 {
 	struct bpf_program *prog;
@@ -107,7 +107,7 @@ static void test_hooks(void **state)
 
 	(void)state;
 	assert_non_null(skel);
-	/* As where processes are told apart, traffic recorded and packets captured: that is the longest way. */
+	/* Enable owners, traffic recording and capture, which gives the longest path. */
 	skel->rodata->constants.have_holders =
 		libbpf_probe_bpf_helper(BPF_PROG_TYPE_SCHED_CLS, BPF_FUNC_check_mtu, NULL) > 0;
 	skel->rodata->constants.traffic_bin_ns = BIN_NS;
@@ -157,7 +157,7 @@ static int load_owner(bool scan, char *logs[PROGRAMS_MAX], struct owner_bpf **re
 	return r;
 }
 
-/* Linux 5.10 has no bpf_sock_from_file(): the programs that look at all sockets are then left out. */
+/* Linux 5.10 has no bpf_sock_from_file(), so the socket iterators are left out there. */
 static void test_owner(void **state)
 {
 	struct owner_bpf *owner;
@@ -165,7 +165,7 @@ static void test_owner(void **state)
 
 	(void)state;
 	if (load_owner(true, logs, &owner)) {
-		/* Linux 6.18 refused them for a while, and nobody noticed: there is another way to look. */
+		/* Linux 6.18 rejected them for a while, and the fallback scan hid that. */
 		assert_false(kernel_has("bpf_sock_from_file"));
 		for (size_t i = 0; i < 6; i++)
 			free(logs[i]);

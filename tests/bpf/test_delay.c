@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Delay: to the nanosecond what tests/lib/dist_model.h says of the same draw, and the distribution
- * itself by a Kolmogorov-Smirnov test (a right one fails with probability 6e-5; the seeds are
- * fixed). Reordering as netem counts.
+ * Checks delays to the nanosecond against tests/lib/dist_model.h, and their distribution with a
+ * Kolmogorov-Smirnov test (false positive rate 6e-5; the seeds are fixed). Checks that reordering
+ * counts as netem does.
  */
 #include "model.h"
 
@@ -58,14 +58,14 @@ static void test_constant(void **state)
 	for (size_t i = 0; i < sizeof(latencies) / sizeof(latencies[0]); i++) {
 		struct chaos_rule rule = delay_rule(latencies[i], 0, 1);
 		_bench_ struct bench b;
-		struct decided d;
+		struct line_result d;
 		uint64_t before;
 
 		open_rule(&b, &rule);
 		assert_int_equal(model__delay(&b, &f), latencies[i]);
 		before = now_ns();
-		d = bench__decide(&b, &f);
-		/* A nanosecond has passed when the packet is sent: at once. */
+		d = bench__apply(&b, &f);
+		/* A delay of one nanosecond has expired by the time the packet is sent. */
 		if (latencies[i] < MS)
 			continue;
 		assert_in_range(d.due_ns, before + (uint64_t)latencies[i],
@@ -87,15 +87,17 @@ static void test_none(void **state)
 
 	(void)state;
 	open_rule(&b, &rule);
-	/* It takes its turn in the queue (FQ_MIN_DELAY_NS). */
-	assert_true(bench__decide(&b, &f).due_ns <= now_ns() + 5000);
+	/* It is still queued briefly (FQ_MIN_DELAY_NS). */
+	assert_true(bench__apply(&b, &f).due_ns <= now_ns() + 5000);
 	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 1);
 	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).delayed, 0);
 	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).first_hit_ns, 0);
 }
 
-/* A packet's own delivery time is kept by rules that delay nothing, and added to; one that has gone
- * by or is another clock's is not. */
+/*
+ * A packet's own departure time is preserved and any delay is added to it, unless it is in the past
+ * or from another clock.
+ */
 static void test_pacing(void **state)
 {
 	struct chaos_rule rule = delay_rule(20 * MS, 0, 1);
@@ -107,24 +109,24 @@ static void test_pacing(void **state)
 	open_rule(&b, &rule);
 	/* Loading may take seconds in an emulated machine. */
 	soon = now_ns() + 500 * (uint64_t)MS;
-	assert_int_equal(bench__decide_at(&b, &other, soon).due_ns, soon);
-	assert_int_equal(bench__decide_at(&b, &f, soon).due_ns, soon + 20 * (uint64_t)MS);
+	assert_int_equal(bench__apply_at(&b, &other, soon).due_ns, soon);
+	assert_int_equal(bench__apply_at(&b, &f, soon).due_ns, soon + 20 * (uint64_t)MS);
 	for (int i = 0; i < 2; i++) {
 		uint64_t nonsense = i ? 1 : 1700000000ULL * 1000 * (uint64_t)MS;
 
 		before = now_ns();
-		due = bench__decide_at(&b, &f, nonsense).due_ns;
+		due = bench__apply_at(&b, &f, nonsense).due_ns;
 		assert_in_range(due, before + 20 * (uint64_t)MS, now_ns() + 20 * (uint64_t)MS);
-		assert_int_equal(bench__decide_at(&b, &other, nonsense).due_ns, 0);
+		assert_int_equal(bench__apply_at(&b, &other, nonsense).due_ns, 0);
 	}
-	/* What is off the line's hands carries no time of its own either. */
+	/* A released packet has no timestamp either. */
 	bench__arm(&b, 0);
-	assert_int_equal(bench__decide_at(&b, &f, soon).due_ns, 0);
+	assert_int_equal(bench__apply_at(&b, &f, soon).due_ns, 0);
 }
 
 /*
- * The hook's timestamp is where a delay begins. The way to the queue, at most 50 us, and the way
- * back, half as much more, are part of the delay.
+ * A delay starts at the hook's timestamp. It includes the transit time to the queue, at most 50 us,
+ * and the return trip, which is 1.5 times that.
  */
 static void test_way_back(void **state)
 {
@@ -136,7 +138,7 @@ static void test_way_back(void **state)
 	(void)state;
 	open_rule(&b, &rule);
 	left_hook = now_ns() - (uint64_t)MS;
-	assert_int_equal(bench__decide_at(&b, &f, left_hook).due_ns,
+	assert_int_equal(bench__apply_at(&b, &f, left_hook).due_ns,
 			 left_hook + 20 * (uint64_t)MS - 75000);
 }
 
@@ -248,7 +250,7 @@ static void test_tables(void **state)
 	}
 }
 
-/* A table of a length of its own, anywhere. */
+/* A table of any length at any offset. */
 static void test_own_table(void **state)
 {
 	struct chaos_rule r = delay_rule(10 * MS, MS, 20);
@@ -270,7 +272,7 @@ static void test_own_table(void **state)
 	model__load(&b, &tables);
 }
 
-/* More jitter than latency: what would leave before it came leaves at once. */
+/* With more jitter than latency, negative delays are clamped to zero. */
 static void test_not_before_it_came(void **state)
 {
 	struct chaos_rule r = delay_rule(MS, 10 * MS, 30);
@@ -339,9 +341,9 @@ static void test_correlation(void **state)
 }
 
 /*
- * Each waits for those before it: the running maximum of what jitter alone gives. A packet paced to
- * an instant that was over before it came counts from when it came, so on a machine that stands
- * still the stretch begins anew ahead.
+ * Each packet waits for the earlier ones, which gives the running maximum of the jitter. A packet
+ * whose departure time has already passed counts from its arrival, so after a stall of the host the
+ * sequence restarts in the future.
  */
 static void test_in_order(void **state)
 {
@@ -353,7 +355,7 @@ static void test_in_order(void **state)
 	(void)state;
 	r.delay.in_order = 1;
 	open_rule(&b, &r);
-	/* A microsecond after one another: few are later than all before them. */
+	/* One microsecond apart, few packets are later than all earlier ones. */
 	for (size_t i = 0; i < n; i++) {
 		uint64_t alone, was = due;
 
@@ -362,7 +364,7 @@ static void test_in_order(void **state)
 			at = now_ns() + MODEL_AHEAD_NS;
 		alone = at + (uint64_t)dist__delay(NULL, 0, 100 * MS, 50 * MS,
 						   model__draw(r.seed, i, CHAOS_BIT_DELAY));
-		due = bench__decide_at(&b, &f, at).due_ns;
+		due = bench__apply_at(&b, &f, at).due_ns;
 		assert_true(due >= was);
 		waited += due == was;
 		if (now_ns() >= at)

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The programs attached, on skbs as the kernel makes them and a test run does not: tags that were
- * taken out of the frame, no link header, headers in fragments, packets from sockets.
+ * Tests the attached programs on real skbs, which BPF_PROG_TEST_RUN cannot produce: offloaded VLAN
+ * tags, no link-layer header, headers in frags, and packets from sockets.
  */
 #include "harness.h"
 
@@ -17,14 +17,14 @@
 #include <sys/socket.h>
 #include <sys/uio.h>
 
-struct device {
+struct tun_device {
 	int fd;
 	int ifindex;
 	int programs; /* dispatcher__open_array() */
 	char name[IFNAMSIZ];
 };
 
-static void device__close(struct device *d)
+static void device__close(struct tun_device *d)
 {
 	close(d->fd);
 	if (d->programs >= 0)
@@ -33,7 +33,7 @@ static void device__close(struct device *d)
 
 #define _device_ __attribute__((cleanup(device__close)))
 
-static void device__open(struct device *d, int flags)
+static void device__open(struct tun_device *d, int flags)
 {
 	struct ifreq ifr = {.ifr_flags = (short)(flags | IFF_NO_PI)};
 	int s = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -49,7 +49,7 @@ static void device__open(struct device *d, int flags)
 	close(s);
 }
 
-static void attach(struct bench *b, struct device *d)
+static void attach(struct bench *b, struct tun_device *d)
 {
 	const struct attach_progs progs = {{bench__prog_fd(b), bench__prog_fd(b)}};
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = d->ifindex,
@@ -71,7 +71,7 @@ static void attach(struct bench *b, struct device *d)
 	attach_progs__close(&entry);
 }
 
-static void open_cut(struct bench *b, struct device *d, const struct chaos_match *m)
+static void open_cut(struct bench *b, struct tun_device *d, const struct chaos_match *m)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_PARTITION, .match = *m};
 
@@ -94,7 +94,7 @@ static void assert_received_and_dropped(struct bench *b, uint64_t want)
 	assert_int_equal(dropped(b), want);
 }
 
-static void receive(const struct device *d, const struct frame *f)
+static void receive(const struct tun_device *d, const struct frame *f)
 {
 	assert_int_equal(write(d->fd, f->data, f->len), f->len);
 }
@@ -110,10 +110,10 @@ static void tagged(struct frame *f, unsigned int tags, uint16_t vid)
 	frame__udp(f, 9, 80);
 }
 
-/* At ingress the first tag is out of the frame, the second is in it. */
+/* At ingress the first tag is offloaded, and the second is in-band. */
 static void test_vlan_at_ingress(void **state)
 {
-	_device_ struct device d;
+	_device_ struct tun_device d;
 	_bench_ struct bench b;
 	struct frame f;
 
@@ -135,7 +135,7 @@ static void test_vlan_skipped_at_ingress(void **state)
 {
 	struct chaos_hook hook = {.flags = CHAOS_HOOK_SKIP_TAGGED};
 	struct chaos_rule rule = {.types = CHAOS_BIT_PARTITION};
-	_device_ struct device d;
+	_device_ struct tun_device d;
 	_bench_ struct bench b;
 	struct frame f;
 
@@ -160,7 +160,7 @@ static void test_vlan_skipped_at_ingress(void **state)
 
 static void test_no_link_header(void **state)
 {
-	_device_ struct device d;
+	_device_ struct tun_device d;
 	_bench_ struct bench b;
 	struct frame f, bare = {.len = 0};
 
@@ -179,13 +179,13 @@ static void test_no_link_header(void **state)
 	assert_received_and_dropped(&b, 2);
 }
 
-/* Shorter than the link header is not let in by the device. */
+/* The device rejects frames shorter than the link-layer header. */
 static void test_truncated(void **state)
 {
 	struct frame whole[] = {udp_frame("10.0.0.1", 9, "10.0.0.2", 80),
 				udp_frame("2001:db8::1", 9, "2001:db8::2", 80)};
 	uint64_t drops = 0, n = 0;
-	_device_ struct device d;
+	_device_ struct tun_device d;
 	_bench_ struct bench b;
 
 	(void)state;
@@ -211,7 +211,7 @@ static void test_headers_in_fragments(void **state)
 {
 	struct chaos_match m = {.flags = CHAOS_MATCH_NEIGHBOUR};
 	struct frame frames[4] = {{.len = 0}};
-	_device_ struct device d;
+	_device_ struct tun_device d;
 	_bench_ struct bench b;
 
 	(void)state;
@@ -235,7 +235,7 @@ static void test_headers_in_fragments(void **state)
 		assert_int_equal(writev(d.fd, iov, 2), frames[i].len);
 		assert_received_and_dropped(&b, i + 1);
 	}
-	/* An ARP that ends too early: what is pulled is not there. */
+	/* A truncated ARP packet, for which the pull fails. */
 	frames[0].len -= 1;
 	assert_int_equal(
 		writev(d.fd,
@@ -249,8 +249,8 @@ static void test_headers_in_fragments(void **state)
 	assert_int_equal(dropped(&b), 4);
 }
 
-/* Frames of the device's reader that are ours (the host sends neighbour discovery of its own). */
-static unsigned int frames_out(const struct device *d, uint16_t dport)
+/* Reads only our frames from the device, because the host also sends neighbour discovery. */
+static unsigned int frames_out(const struct tun_device *d, uint16_t dport)
 {
 	uint8_t data[FRAME_MAX];
 	unsigned int n = 0;
@@ -262,7 +262,7 @@ static unsigned int frames_out(const struct device *d, uint16_t dport)
 	return n;
 }
 
-/* A dropped packet was sent for all that its sender is told. */
+/* The sender of a dropped packet sees success. */
 static void send_packet(int s, int ifindex, uint16_t proto, const uint8_t *data, size_t len)
 {
 	struct sockaddr_ll to = {
@@ -275,12 +275,12 @@ static void send_packet(int s, int ifindex, uint16_t proto, const uint8_t *data,
 	assert_int_equal(sendto(s, data, len, 0, (struct sockaddr *)&to, sizeof(to)), len);
 }
 
-/* From a packet socket tags are in the frame, and the network header is before or behind them. */
+/* From a packet socket, tags are in-band, and the network header is before or after them. */
 static void test_egress(void **state)
 {
 	int s = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC, 0);
 	uint64_t drops = 0;
-	_device_ struct device d;
+	_device_ struct tun_device d;
 	_bench_ struct bench b;
 	struct frame f;
 
@@ -310,7 +310,7 @@ static void test_egress_without_link_header(void **state)
 {
 	int s = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
 	struct frame f = udp_frame("10.0.0.1", 9, "10.0.0.2", 80);
-	_device_ struct device d;
+	_device_ struct tun_device d;
 	_bench_ struct bench b;
 
 	(void)state;

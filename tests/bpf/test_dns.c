@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* The fault dns: which queries it takes, and what it answers (RFC 1035 4.1). tests/netns/dns.sh has real clients. */
+/*
+ * The DNS fault: which queries it matches, and its responses (RFC 1035 4.1). tests/netns/dns.sh
+ * uses real clients.
+ */
 #include "harness.h"
 
 enum { NXDOMAIN = 3, TYPE_A = 1, HEADER = 12 };
@@ -25,7 +28,10 @@ static size_t labels(const char *name, uint8_t *to)
 	return n;
 }
 
-/* A query for @name, with @options bytes of IPv4 options. Returns its length without the TCP length. */
+/*
+ * A query for @name, with @options bytes of IPv4 options. Returns its length without the TCP
+ * length.
+ */
 static size_t query(struct frame *f, int v6, bool tcp, const char *name, size_t options)
 {
 	uint8_t dns[2 + HEADER + 300] = {0}, *m = dns + 2;
@@ -53,7 +59,7 @@ static size_t query(struct frame *f, int v6, bool tcp, const char *name, size_t 
 	return n;
 }
 
-/* Names with a point in front, as user/spec/faults/dns.c makes them. */
+/* Names have a leading dot, as user/spec/faults/dns.c generates them. */
 static void open_dns(struct bench *b, const char *head, const char *tail, bool whole)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_DNS,
@@ -70,10 +76,10 @@ static void open_dns(struct bench *b, const char *head, const char *tail, bool w
 	harness__attach_line(b);
 }
 
-/* @got answers @f: to its sender, with its question. */
+/* Checks that @got is a response to @f: addressed to its sender, with its question. */
 static void assert_answer(const struct frame *f, size_t n, bool tcp, const struct frame *got)
 {
-	struct seen s = frame__look(got), was = frame__look(f);
+	struct parsed_frame s = frame__look(got), was = frame__look(f);
 	const uint8_t *q = f->data + was.payload + 2 * tcp, *a = got->data + s.payload + 2 * tcp;
 
 	assert_true(s.ip_right && s.l4_right);
@@ -160,7 +166,7 @@ static void test_names(void **state)
 	}
 }
 
-/* What is no query passes as it is. */
+/* Anything but a query passes unchanged. */
 static void test_no_queries(void **state)
 {
 	static const struct {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Faults that change a packet on its way: duplicate, corrupt, ecn. test_answers.c has those that answer. */
+/* Faults that modify a packet: duplicate, corrupt, ecn. test_replies.c tests those that reply. */
 #include "harness.h"
 
 #include <math.h>
@@ -46,7 +46,7 @@ static bool same(const struct frame *a, const struct frame *b)
 
 static bool untouched(struct bench *b, const struct frame *f)
 {
-	struct decided d = bench__decide(b, f);
+	struct line_result d = bench__apply(b, f);
 
 	return !d.lost && same(&d.out, f);
 }
@@ -112,7 +112,7 @@ static void test_duplicate_and_lose(void **state)
 
 /* --- corrupt ---------------------------------------------------------------------------------- */
 
-/* Of two frames of one length, in bytes @from ... @to. */
+/* Compares bytes @from ... @to of two frames of equal length. */
 static unsigned int differing_bits(const struct frame *a, const struct frame *b, size_t from,
 				   size_t to)
 {
@@ -133,7 +133,7 @@ static void open_corrupt(struct bench *b, double p, uint32_t silent)
 	bench__fault(b, &rule);
 }
 
-/* One bit of what the checksum covers, any, equally often. */
+/* Flips one bit, uniformly distributed over what the checksum covers. */
 static void test_corrupt_detected(void **state)
 {
 	enum { PACKETS = 4000, PAYLOAD = 20 };
@@ -148,13 +148,13 @@ static void test_corrupt_detected(void **state)
 
 		open_corrupt(&b, 1, 0);
 		for (int i = 0; i < PACKETS; i++) {
-			struct decided d = bench__decide(&b, &f);
+			struct line_result d = bench__apply(&b, &f);
 
 			assert_false(d.lost);
 			assert_int_equal(differing_bits(&f, &d.out, 0, f.len), 1);
 			assert_int_equal(differing_bits(&f, &d.out, f.l4, f.len), 1);
 			assert_true(frame__look(&d.out).ip_right);
-			/* The length of the TCP header may be the bit. */
+			/* The bit may be in the TCP header length. */
 			assert_false(frame__look(&d.out).l4_right);
 			for (size_t k = f.l4; k < f.len; k++)
 				if (f.data[k] != d.out.data[k]) {
@@ -184,7 +184,7 @@ static void test_corrupt_share(void **state)
 	(void)state;
 	open_corrupt(&b, 0.2, 0);
 	for (int i = 0; i < 4000; i++) {
-		struct decided d = bench__decide(&b, &f);
+		struct line_result d = bench__apply(&b, &f);
 
 		changed += !same(&f, &d.out);
 	}
@@ -211,8 +211,8 @@ static void test_corrupt_silent(void **state)
 			open_corrupt(&b, 1, 1);
 			for (int i = 0; i < 600; i++) {
 				const struct frame *f = &frames[i % 3];
-				struct decided d = bench__decide(&b, f);
-				struct seen s = frame__look(&d.out), was = frame__look(f);
+				struct line_result d = bench__apply(&b, f);
+				struct parsed_frame s = frame__look(&d.out), was = frame__look(f);
 				size_t sum = checksum_at(f);
 
 				assert_true(was.l4_right);
@@ -226,23 +226,26 @@ static void test_corrupt_silent(void **state)
 		}
 }
 
-/* A sender that does without a UDP checksum has none to mend. */
+/* Without a UDP checksum there is nothing to fix up. */
 static void test_corrupt_silent_without_checksum(void **state)
 {
 	struct frame f = whole(0, IPPROTO_UDP, 50);
-	struct decided d;
+	struct line_result d;
 	_bench_ struct bench b;
 
 	(void)state;
 	open_corrupt(&b, 1, 1);
 	f.data[f.l4 + 6] = 0;
 	f.data[f.l4 + 7] = 0;
-	d = bench__decide(&b, &f);
+	d = bench__apply(&b, &f);
 	assert_int_equal(differing_bits(&f, &d.out, 0, f.l4 + 8), 0);
 	assert_int_equal(differing_bits(&f, &d.out, f.l4 + 8, f.len), 1);
 }
 
-/* Nothing to corrupt, or nothing that could be mended: left alone, and not counted. */
+/*
+ * Packets with nothing to corrupt, or whose checksum cannot be fixed, are unchanged and not
+ * counted.
+ */
 static void test_corrupt_silent_spares(void **state)
 {
 	struct frame bare = whole(0, IPPROTO_TCP, 0), padded = whole(0, IPPROTO_UDP, 0), later[2];
@@ -271,7 +274,7 @@ static void test_corrupt_silent_spares(void **state)
 	assert_int_equal(edge(&b).corrupted, 0);
 }
 
-/* A later fragment is corrupted as the wire would; nobody finds out before it is whole. */
+/* A non-first fragment is corrupted as on a wire, which shows only after reassembly. */
 static void test_corrupt_fragment(void **state)
 {
 	struct frame f;
@@ -284,7 +287,7 @@ static void test_corrupt_fragment(void **state)
 	frame__payload(&f, 64);
 	frame__finish(&f);
 	for (int i = 0; i < 50; i++) {
-		struct decided d = bench__decide(&b, &f);
+		struct line_result d = bench__apply(&b, &f);
 
 		assert_int_equal(differing_bits(&f, &d.out, ETH_HLEN + 20, f.len), 1);
 		assert_int_equal(differing_bits(&f, &d.out, 0, ETH_HLEN + 20), 0);
@@ -293,7 +296,7 @@ static void test_corrupt_fragment(void **state)
 
 /* --- VLAN ------------------------------------------------------------------------------------- */
 
-/* @tags: of the frame; the device takes the first out of it, the second stays in. */
+/* @tags is the number of tags. The device offloads the first, and the second stays in-band. */
 static struct frame tagged(const struct frame *f, unsigned int tags)
 {
 	static const uint8_t tag[] = {0x81, 0x00, 0x01, 0x05}; /* VLAN 261 */
@@ -352,10 +355,10 @@ static void assert_marks(struct bench *b, const struct frame *plain, unsigned in
 		set_ecn(&marked, ecn == 1 || ecn == 2 ? 3 : ecn);
 		f = tagged(&f, tags);
 		marked = tagged(&marked, tags);
-		got = bench__decide(b, &f).out;
+		got = bench__apply(b, &f).out;
 		assert_true(frame__look(&got).ip_right);
 		assert_true(same(&got, &marked));
-		/* And as the kernel makes skbs: the first tag beside the frame. */
+		/* The same with real skbs, whose first tag is offloaded. */
 		harness__send(&f, 0);
 		assert_true(harness__receive(&got));
 		assert_true(same(&got, &marked));
@@ -392,7 +395,7 @@ static void test_ecn_share(void **state)
 	bench__fault(&b, &rule);
 	set_ecn(&f, 2);
 	for (int i = 0; i < 4000; i++)
-		bench__decide(&b, &f);
+		bench__apply(&b, &f);
 	assert_share("marked", (double)edge(&b).marked, 0.3, 4000);
 }
 
@@ -409,12 +412,12 @@ static void test_ttl(void **state)
 	bench__fault(&b, &rule);
 	for (size_t i = 0; i < 2; i++) {
 		struct frame *f = &frames[i];
-		struct decided d;
-		struct seen s;
+		struct line_result d;
+		struct parsed_frame s;
 
 		frame__payload(f, 10);
 		frame__finish(f);
-		d = bench__decide_at(&b, f, now_ns());
+		d = bench__apply_at(&b, f, now_ns());
 		s = frame__look(&d.out);
 		assert_true(s.ip_right && s.l4_right);
 		assert_int_equal(d.out.data[f->l3 + (i ? 7 : 8)], 3);

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The short path (lib/flow_cache.h) decides as all steps do. Two benches have the same rules. One
- * may take the short path, and each packet passes it three times, so that it is known.
+ * The fast path (lib/flow_cache.h) reaches the same verdicts as the slow path. Two benches have the
+ * same rules. One has the flow cache enabled, and gets each packet three times so that it is
+ * cached.
  */
 #include "harness.h"
 
@@ -88,7 +89,7 @@ static struct chaos_match some_match(void)
 		{.flags = CHAOS_MATCH_LENGTH, .length_lo = 1, .length_hi = 40},
 	};
 
-	/* Half of them for all packets. */
+	/* Half of the rules match all packets. */
 	return matches[pick(2) ? 0 : pick(sizeof(matches) / sizeof(matches[0]))];
 }
 
@@ -179,7 +180,7 @@ static void test_same_decisions(void **state)
 	close_both(b);
 }
 
-/* A partition ends by itself, though the addresses are known. */
+/* A partition ends with its window even if its addresses are cached. */
 static void test_window_ends(void **state)
 {
 	const struct frame f = udp_frame("10.0.0.1", 1, "10.0.0.2", 2);
@@ -206,5 +207,5 @@ int main(void)
 		bpf_test(test_window_ends),
 	};
 
-	return harness__main("known", tests, sizeof(tests) / sizeof(tests[0]));
+	return harness__main("flow_cache", tests, sizeof(tests) / sizeof(tests[0]));
 }

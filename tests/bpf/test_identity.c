@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Who a packet is from and to: seen by which pair's rule it meets. */
+/* The identities of a packet's sender and receiver, observed through which pair's rule applies. */
 #include "harness.h"
 
 #include <net/if_arp.h>
@@ -12,7 +12,7 @@ enum {
 	ENDPOINT_HOOK = 31
 };
 
-/* A bench without names, armed, that drops what goes from @src to @dst in @dir. */
+/* Opens an armed bench without identities that drops packets from @src to @dst in @dir. */
 static void open_dropping(struct bench *b, const struct chaos_hook *hook, uint32_t src,
 			  uint32_t dst, enum chaos_direction dir)
 {
@@ -44,7 +44,7 @@ static void test_nobody_is_other(void **state)
 	assert_false(drops(&b, CHAOS_EGRESS, "192.0.2.1", "198.51.100.1"));
 }
 
-/* Exact before prefix; of prefixes the longest; IPv4 is not mixed up with IPv6. */
+/* An exact address beats a prefix, the longest prefix wins, and IPv4 is distinct from IPv6. */
 static void test_exact_then_longest(void **state)
 {
 	static const struct {
@@ -87,7 +87,7 @@ static void test_fixed(void **state)
 	open_dropping(&out, &hook, GROUP_HOOK, GROUP_A, CHAOS_EGRESS);
 	bench__ident(&in, "10.0.0.1", GROUP_A, ENDPOINT_A);
 	bench__ident(&out, "10.0.0.1", GROUP_A, ENDPOINT_A);
-	/* The local side is the hook's whatever its address, even when that has another name. */
+	/* The local side has the hook's identity regardless of its address. */
 	bench__ident(&in, "10.0.0.2", GROUP_B, ENDPOINT_B);
 	assert_true(drops(&in, CHAOS_INGRESS, "10.0.0.1", "10.0.0.2"));
 	assert_true(drops(&in, CHAOS_INGRESS, "10.0.0.1", "203.0.113.7"));
@@ -124,11 +124,11 @@ static void test_group(void **state)
 	assert_false(drops(&b, CHAOS_INGRESS, "10.0.0.1", "223.255.255.255"));
 	assert_false(drops(&b, CHAOS_INGRESS, "10.0.0.1", "240.0.0.1"));
 
-	/* The broadcast of a subnet shows by the link's. */
+	/* A subnet broadcast is recognised by its link-layer address. */
 	f = udp_frame("10.0.0.1", 1, "10.0.0.255", 2);
 	memset(f.data, 0xff, 6);
 	assert_true(bench__drops(&b, CHAOS_INGRESS, &f));
-	/* An ARP request names whom it asks; an announcement is for all. */
+	/* An ARP request is for its target; a gratuitous ARP is for all. */
 	frame__eth(&f, ETH_P_ARP);
 	memset(f.data, 0xff, 6);
 	frame__arp(&f, ARPOP_REQUEST, "10.0.0.1", "10.0.0.2");
@@ -139,7 +139,7 @@ static void test_group(void **state)
 	assert_true(bench__drops(&b, CHAOS_INGRESS, &f));
 }
 
-/* A remote group is a name like any other, if somebody named it. */
+/* A multicast group can have an identity like any other address. */
 static void test_group_at_egress(void **state)
 {
 	struct chaos_hook hook = {.ident = {GROUP_HOOK, ENDPOINT_HOOK},
@@ -166,7 +166,7 @@ static void test_loopback(void **state)
 	assert_true(drops(&fixed, CHAOS_EGRESS, "10.0.0.1", "10.0.0.1"));
 	assert_false(drops(&fixed, CHAOS_INGRESS, "127.0.0.1", "127.0.0.1"));
 	assert_int_equal(bench__edge(&fixed, 0, ENDPOINT_HOOK, ENDPOINT_HOOK).dropped, 3);
-	/* The same on another device is from a stranger. */
+	/* The same packet on another device has an unknown sender. */
 	bench__move(&fixed, harness__ifindex());
 	assert_false(drops(&fixed, CHAOS_EGRESS, "127.0.0.1", "127.0.0.1"));
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Loss: its share within 4 standard errors of p (each of these checks fails by chance once in 16,000; the
- * seeds are fixed, so they do not), the same decisions for the same seed, independence.
+ * Loss: its rate is within 4 standard errors of p (a false positive rate of 1 in 16,000; the seeds
+ * are fixed), the same seed gives the same decisions, and they are independent.
  */
 #include "harness.h"
 
@@ -32,7 +32,7 @@ static void test_share(void **state)
 
 			bench__open_usual(&b);
 			bench__fault(&b, &rule);
-			bench__decide_times(&b, &f, DRAWS);
+			bench__apply_times(&b, &f, DRAWS);
 			c = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 			assert_int_equal(c.matched, DRAWS);
 			assert_share("lost", (double)c.dropped, ps[i], DRAWS);
@@ -55,7 +55,7 @@ static void test_never_and_always(void **state)
 			(struct chaos_param){cases[i].threshold, cases[i].threshold};
 		bench__open_usual(&b);
 		bench__fault(&b, &rule);
-		bench__decide_times(&b, &f, DRAWS);
+		bench__apply_times(&b, &f, DRAWS);
 		assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, cases[i].lost);
 	}
 }
@@ -91,8 +91,10 @@ static void test_seed_decides(void **state)
 	decide(42, CHAOS_INGRESS, a);
 	decide(42, CHAOS_EGRESS, again);
 	assert_memory_equal(a, again, sizeof(a));
-	/* Of other seeds half agree: of the next one, and of one that a plain SplitMix64 would make the
-	 * same sequence, one step on. */
+	/*
+	 * Other seeds agree on half of the packets: both the next seed, and one for which plain
+	 * SplitMix64 would give the same sequence shifted by one.
+	 */
 	decide(43, CHAOS_INGRESS, near);
 	assert_share("equal", equal(a, near, DECISIONS), 0.5, DECISIONS);
 	decide(42 + 0x9e3779b97f4a7c15ULL, CHAOS_INGRESS, shifted);
@@ -100,7 +102,7 @@ static void test_seed_decides(void **state)
 	assert_share("equal", equal(a + 1, shifted, DECISIONS - 1), 0.5, DECISIONS - 1);
 }
 
-/* What a packet meets says nothing of the later ones. */
+/* A packet's fate is independent of that of later ones. */
 static void test_independent(void **state)
 {
 	bool fate[DECISIONS];
@@ -112,7 +114,7 @@ static void test_independent(void **state)
 			     (double)(DECISIONS - lag));
 }
 
-/* Two rules have draws of their own: both lose, the second of what the first left. */
+/* Two rules have separate random numbers, and the second applies to what the first passed. */
 static void test_two_rules(void **state)
 {
 	struct chaos_rule first = loss_rule(0.3, 1), second = loss_rule(0.3, 1);
@@ -129,7 +131,7 @@ static void test_two_rules(void **state)
 	pair.rule[0] = bench__rule(&b, &first);
 	pair.rule[1] = bench__rule(&b, &second);
 	bench__pair(&b, GROUP_A, GROUP_B, b.port, &pair);
-	bench__decide_times(&b, &f, DRAWS);
+	bench__apply_times(&b, &f, DRAWS);
 	one = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 	two = bench__edge(&b, 1, ENDPOINT_A, ENDPOINT_B);
 	assert_share("first rule", (double)one.dropped, 0.3, DRAWS);
@@ -137,7 +139,9 @@ static void test_two_rules(void **state)
 	assert_share("second rule", (double)two.dropped, 0.3, (double)two.matched);
 }
 
-/* GSO: the lost share of wire packets is p, in whole skbs; counters and bytes are the wire's. */
+/*
+ * GSO: a fraction p of the segments is lost, in whole skbs. Counters count segments and wire bytes.
+ */
 static void test_gso(void **state)
 {
 	enum { SEGS = 45, SKBS = 50000, PAYLOAD = 500 };
@@ -154,7 +158,7 @@ static void test_gso(void **state)
 	f.data[ETH_HLEN + 3] = (20 + 20 + PAYLOAD) & 255;
 	b.gso_segs = SEGS;
 	b.gso_size = 1448;
-	bench__decide_times(&b, &f, SKBS);
+	bench__apply_times(&b, &f, SKBS);
 	c = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B);
 	assert_int_equal(c.matched, (uint64_t)SEGS * SKBS);
 	assert_int_equal(c.matched_bytes, (f.len + (SEGS - 1) * (ETH_HLEN + 20 + 20)) * SKBS);
@@ -164,7 +168,7 @@ static void test_gso(void **state)
 	/* Some kernels do not count the packets of a virtual machine. */
 	b.gso_segs = 0;
 	b.gso_size = 99;
-	bench__decide_times(&b, &f, 1);
+	bench__apply_times(&b, &f, 1);
 	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched - c.matched, 6);
 }
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Losses that are not independent, against what the chain of each model does in the long run
- * (lib/algo/markov_loss.h): ratio, mean length of a burst, lag-1 autocorrelation. Bound: 4 standard
- * errors, estimated from the means of 100 batches, since successive packets are not independent.
+ * Checks correlated losses against the stationary behaviour of each Markov model: loss rate, mean
+ * burst length, and lag-1 autocorrelation. The bound is 4 standard errors, estimated from the means
+ * of 100 batches because successive packets are not independent.
  */
 #include "harness.h"
 
@@ -61,8 +61,10 @@ static void assert_ratio(double want)
 	assert_near("ratio", ratio(lost, PACKETS), want, standard_error(ratio));
 }
 
-/* Lost again less lost after one that was not: rho of a two-state chain, and the lag-1
- * autocorrelation of any. */
+/*
+ * P(loss after a loss) - P(loss after a pass) is rho of a two-state chain, and the lag-1
+ * autocorrelation of any.
+ */
 static void assert_autocorrelation(double want)
 {
 	double after[2] = {0}, again[2] = {0}, p[2];
@@ -151,10 +153,10 @@ static void test_burst(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		assert_int_equal(markov_loss__burst(cases[i].p, cases[i].burst, &c, &err), 0);
-		/* The definition, and not the chain's word for it. */
-		assert_float_equal(markov_loss__ratio(&c), cases[i].p, 1e-9);
-		assert_float_equal(markov_loss__mean_burst(&c), cases[i].burst, 1e-9);
+		assert_int_equal(chain__burst(cases[i].p, cases[i].burst, &c, &err), 0);
+		/* Check against the definition rather than the model's own result. */
+		assert_float_equal(chain__ratio(&c), cases[i].p, 1e-9);
+		assert_float_equal(chain__mean_burst(&c), cases[i].burst, 1e-9);
 		assert_chain(&c, i + 11);
 	}
 }
@@ -208,7 +210,7 @@ static void test_every(void **state)
 	}
 }
 
-/* Of each edge, and anew in each window. */
+/* The count is per edge and restarts in each window. */
 static void test_first(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_LOSS, .loss = {.first = 3}};

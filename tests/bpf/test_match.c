@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Which packets a rule takes by length, dscp, number, TCP flags; on the line, and at the hook
- * before it.
- */
+/* Matching by length, DSCP, packet number and TCP flags, on the delay line and at the hook. */
 #include "harness.h"
 
 static struct frame sized(int v6, size_t length)
@@ -50,7 +47,7 @@ static void test_length(void **state)
 			struct frame f = sized(v6, lengths[i]);
 
 			assert_int_equal(bench__lost(&b, &f), i == 1 || i == 2);
-			/* Padding is not the packet's. */
+			/* Padding does not count towards the length. */
 			frame__bytes(&f, NULL, 50);
 			assert_int_equal(bench__lost(&b, &f), i == 1 || i == 2);
 		}
@@ -64,7 +61,7 @@ static void test_length(void **state)
 	assert_false(bench__lost(&b, &arp));
 }
 
-/* A GSO packet's length says nothing of its wire packets: at the hook it goes to the line. */
+/* A GSO packet's length does not give that of its segments, so the hook redirects it. */
 static void test_length_at_the_hook(void **state)
 {
 	struct chaos_match m = {.flags = CHAOS_MATCH_LENGTH, .length_lo = 100, .length_hi = 200};
@@ -77,7 +74,7 @@ static void test_length_at_the_hook(void **state)
 	assert_int_equal(bench__stats(&b).no_line, 0);
 	b.gso_segs = 9;
 	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
-	/* It is cut on the delay line. There is none in this test. */
+	/* It would be segmented on the delay line, which this test does not have. */
 	assert_int_equal(bench__stats(&b).no_line, 1);
 }
 
@@ -102,7 +99,7 @@ static void test_dscp(void **state)
 	}
 }
 
-/* Of those that match otherwise, on one edge; anew in each window. */
+/* Only otherwise matching packets count, per edge, restarting in each window. */
 static void test_nth_and_first(void **state)
 {
 	static const struct {
@@ -155,8 +152,7 @@ static void test_nth_of_each_edge(void **state)
 }
 
 /*
- * A new connection's packets have SYN, an established one's have not: what user/spec/faults/match.c
- * makes of it.
+ * New and established connections differ in the SYN flag, as user/spec/faults/match.c encodes them.
  */
 static void test_tcp_state(void **state)
 {
@@ -190,7 +186,7 @@ static struct frame segment(uint16_t port, uint8_t flags, uint32_t seq, size_t l
 	return f;
 }
 
-/* Behind 2,000 bytes of a connection. The sequence numbers begin again in the midst of it. */
+/* Matches after 2,000 bytes of a connection, during which the sequence numbers wrap. */
 static void test_after(void **state)
 {
 	static const uint32_t first = UINT32_MAX - 700;
@@ -228,16 +224,16 @@ static void test_after(void **state)
 			fail_msg("%s: expected to be %s", cases[i].name,
 				 cases[i].takes ? "taken" : "left alone");
 	}
-	/* Of a connection that is older than the fault, what is sent from then on counts. */
+	/* For a connection that predates the fault, bytes count from the fault's start. */
 	assert_false(bench__lost(&b, &other));
 	other = segment(2, TCP_ACK, 6000, 1001);
 	assert_true(bench__lost(&b, &other));
 	assert_false(bench__lost(&b, &udp));
 }
 
-/* --- the detour ------------------------------------------------------------------------------- */
+/* --- the redirect ----------------------------------------------------------------------------- */
 
-/* The test's device is its own line: what is sent on the detour can be read there. */
+/* The test's device serves as its own delay veth, so redirected packets can be read there. */
 static void connect_line(struct bench *b)
 {
 	struct chaos_device_key key = {.ifindex = (uint32_t)harness__ifindex()};
@@ -262,7 +258,7 @@ static void test_detour(void **state)
 	bench__rule_on(&b, GROUP_A, GROUP_B, CHAOS_INGRESS, &rule);
 	bench__rule_on(&b, GROUP_A, GROUP_B, CHAOS_EGRESS, &rule);
 	connect_line(&b);
-	/* A copy goes, the packet itself is dropped as that direction drops. */
+	/* A clone is redirected, and the original is dropped in the way of that direction. */
 	for (int dir = 0; dir < 2; dir++) {
 		assert_int_equal(bench__run(&b, (enum chaos_direction)dir, &f),
 				 dir == CHAOS_INGRESS ? SHOT : REDIRECTED);
@@ -272,18 +268,17 @@ static void test_detour(void **state)
 		assert_int_equal(bench__run(&b, (enum chaos_direction)dir, &tcp), PASSED);
 		assert_false(harness__receive(&got));
 	}
-	/* It is counted where it is decided. */
+	/* It is counted where the rules are applied. */
 	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).matched, 0);
 	assert_int_equal(bench__stats(&b).no_line, 0);
-	/* Out of its window nothing leaves its way. */
+	/* Outside the window nothing is redirected. */
 	bench__window(&b, 0, 0, 0, 0);
 	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
 	assert_false(harness__receive(&got));
 }
 
 /*
- * A packet behind a GSO packet must not overtake it, so it takes the detour too. Later ones need
- * none.
+ * A packet right after a GSO packet must not overtake it and is redirected too. Later ones are not.
  */
 static void test_no_overtaking(void **state)
 {
@@ -309,7 +304,7 @@ static void test_no_overtaking(void **state)
 	assert_int_equal(bench__run(&b, CHAOS_EGRESS, &f), PASSED);
 }
 
-/* What is exempt takes no detour, which would cost it time and its order. */
+/* Exempt packets are not redirected, which would delay and reorder them. */
 static void test_exempt_takes_no_detour(void **state)
 {
 	struct chaos_rule rule = {.types = CHAOS_BIT_DELAY};
@@ -329,7 +324,10 @@ static void test_exempt_takes_no_detour(void **state)
 	assert_int_equal(bench__stats(&b).exempted, 1);
 }
 
-/* A partition before other faults of the pair needs no line; behind one it is the line's. */
+/*
+ * The hook applies a partition that is the pair's first rule. After another fault, the delay line
+ * does.
+ */
 static void test_partition_and_others(void **state)
 {
 	struct chaos_rule cut = {.types = CHAOS_BIT_PARTITION, .match = {.proto = IPPROTO_UDP}},

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_owner.c: what owners.c has the kernel know, and that nothing of it is left. */
+/* test_owner.c: what owners.c writes to the kernel, and that it leaves nothing behind. */
 #include "owner_rig.h"
 
 #include <fcntl.h>
 #include <signal.h>
 #include <sys/wait.h>
 
-/* --- what owners__set() makes of the rows --------------------------------------------------------------------- */
+/* --- owners__set() ---------------------------------------------------------------------------- */
 
 static void test_set(void **state)
 {
@@ -29,7 +29,7 @@ static void test_set(void **state)
 	assert_true(rig__process(&rig, v[0].pid, &p));
 	assert_int_equal(p.owner, 8);
 	assert_false(rig__process(&rig, v[1].pid, &p));
-	/* 0 is what a socket has that nobody has looked at. */
+	/* 0 is the epoch of a socket that has not been resolved yet. */
 	rig.control->owners_epoch = UINT32_MAX;
 	rig__set(&rig, NULL, 0);
 	assert_int_equal(rig.control->owners_epoch, 1);
@@ -41,7 +41,7 @@ static void test_born_after(void **state)
 	_rig_ struct rig rig = rig__open(0);
 	const struct owner_process self = {.pid = getpid(), .owner = 5, .inherited_owner = 7};
 	struct chaos_process p;
-	struct child child;
+	struct rig_child child;
 	uint64_t before;
 
 	(void)state;
@@ -51,7 +51,7 @@ static void test_born_after(void **state)
 	rig__set_at(&rig, &self, 1, before);
 	assert_true(rig__process(&rig, child.pid, &p));
 	assert_int_equal(p.owner, 7);
-	/* Who is said to be that number was another, before. */
+	/* The listed PID belonged to an earlier process. */
 	rig__set_at(&rig, (struct owner_process[]){self, {.pid = child.pid, .owner = 3}}, 2,
 		    before);
 	assert_true(rig__process(&rig, child.pid, &p));
@@ -59,7 +59,7 @@ static void test_born_after(void **state)
 	rig__set(&rig, (struct owner_process[]){self, {.pid = child.pid, .owner = 3}}, 2);
 	assert_true(rig__process(&rig, child.pid, &p));
 	assert_int_equal(p.owner, 3);
-	/* It lives, and is nobody's now: its sockets must hear of that. */
+	/* The process is alive but has lost its owner, which its sockets must pick up. */
 	rig__set(&rig, &self, 1);
 	assert_true(rig__process(&rig, child.pid, &p));
 	assert_int_equal(p.owner, CHAOS_OWNER_NONE);
@@ -99,7 +99,7 @@ static void test_refused(void **state)
 	free(v);
 }
 
-/* --- the end -------------------------------------------------------------------------------------------------- */
+/* --- teardown --------------------------------------------------------------------------------- */
 
 static uint32_t prog_id(const struct bpf_program *p)
 {

@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_owner_processes.c: whose socket is whose while processes begin, fork, end and enter cgroups.
- */
+/* test_owner_processes.c: socket ownership while processes start, fork, exit and enter cgroups. */
 #include "owner_rig.h"
 
 #include <fcntl.h>
@@ -63,7 +61,7 @@ static void test_exit(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);
 	const struct owner_process self = {.pid = getpid(), .owner = 5, .inherited_owner = 7};
-	struct child child;
+	struct rig_child child;
 	struct chaos_process p;
 
 	(void)state;
@@ -72,25 +70,25 @@ static void test_exit(void **state)
 	assert_true(rig__process(&rig, child.pid, &p));
 	child__terminate(&child);
 	/*
-	 * What its sockets still send is its owner's; it has no inherited_owner and holds no socket
-	 * any more.
+	 * Its sockets' remaining packets keep the owner, but it passes none on and has no sockets
+	 * open.
 	 */
 	assert_true(rig__process(&rig, child.pid, &p));
 	assert_int_equal(p.owner, 7);
 	assert_int_equal(p.inherited_owner, CHAOS_PROCESS_EXITED);
 	assert_int_equal(rig.control->n_exited, 1);
-	/* Too many of them are taken away at the next look. */
+	/* If there are too many, the next scan deletes them. */
 	rig.control->n_exited = 1 << 20;
 	assert_int_equal(owners__scan(rig.o, NULL), 0);
 	assert_false(rig__process(&rig, child.pid, &p));
 	assert_int_equal(rig.control->n_exited, 0);
 }
 
-/* Who was nobody's when it ended leaves nothing. */
+/* A process without an owner leaves no entry. */
 static void test_exit_of_nobody(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);
-	struct child child = child__start();
+	struct rig_child child = child__start();
 	const struct owner_process with = {.pid = child.pid, .owner = 5, .inherited_owner = 5};
 	struct chaos_process p;
 
@@ -120,7 +118,9 @@ static void *outlive_leader(void *arg)
 	const struct outlives *o = arg;
 
 	pthread_join(o->leader, NULL);
-	/* Joined is not yet past the tracepoint: that is as soon as its files are gone. */
+	/*
+	 * A joined thread may not have reached the tracepoint yet. It has once its files are gone.
+	 */
 	while (!access("/proc/self/task/self", F_OK))
 		;
 	_exit(is_heir(o->rig) ? 0 : 1);
@@ -154,11 +154,11 @@ static void test_threads(void **state)
 	in_child(lives_without_leader, &rig);
 }
 
-/* A row of a process that is gone is not the next one's of that number. */
+/* A reused PID does not inherit the entry of the exited process. */
 static void test_reused_pid(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);
-	struct child gone = child__start();
+	struct rig_child gone = child__start();
 	const struct owner_process stale = {.pid = gone.pid, .owner = 5, .inherited_owner = 7};
 	pid_t number = gone.pid;
 	struct clone_args args = {
@@ -175,7 +175,7 @@ static void test_reused_pid(void **state)
 	if (!pid)
 		syscall(SYS_exit_group, is_nobodys(&rig) ? 0 : 1);
 	if (pid < 0)
-		skip(); /* somebody has just got that number, or we may not choose one */
+		skip(); /* the PID was just taken, or we may not choose one */
 	assert_int_equal(waitpid((pid_t)pid, &status, 0), pid);
 	assert_int_equal(status, 0);
 }

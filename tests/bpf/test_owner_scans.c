@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * test_owner_looks.c: whose the sockets are that were there before, or are passed on: what a look
- * at all of them finds.
- */
+/* test_owner_scans.c: scans find the owners of sockets that predate the run or were passed on. */
 #include "owner_rig.h"
 
 #include <netinet/in.h>
@@ -12,10 +9,7 @@
 
 enum { LOOKS = 200 };
 
-/*
- * The kernel's iterators come to sockets that are bound. The others get their owner with their
- * first packet.
- */
+/* The iterators visit only bound sockets. The others get their owner with their first packet. */
 static int socket__bound(int family, int type)
 {
 	struct sockaddr_in6 any = {.sin6_family = (sa_family_t)family};
@@ -46,10 +40,7 @@ static void sockets_from_before(int how)
 		assert_int_equal(rig__owner(&rig, fds[i]), 6);
 		assert_int_equal(rig__tgid(&rig, fds[i]), getpid());
 	}
-	/*
-	 * A look tells them what has changed, so that their process may end before they say
-	 * anything.
-	 */
+	/* A scan updates the sockets, so their process may exit before they send anything. */
 	rig__set(&rig, &other, 1);
 	for (int i = 0; i < 4; i++) {
 		assert_true(rig__socket(&rig, fds[i], &s));
@@ -75,7 +66,7 @@ static void passed_on(int how)
 {
 	_rig_ struct rig rig = rig__open(how);
 	int fd = socket__bound(AF_INET, SOCK_STREAM);
-	struct child child = child__start();
+	struct rig_child child = child__start();
 	const struct owner_process self = {.pid = getpid(), .owner = 1};
 	const struct owner_process both[] = {{.pid = child.pid, .owner = 2}, self};
 	pid_t first = getpid() < child.pid ? getpid() : child.pid;
@@ -83,12 +74,12 @@ static void passed_on(int how)
 	rig__set(&rig, both, 1);
 	assert_int_equal(rig__owner(&rig, fd), CHAOS_OWNER_NONE);
 	child__give(&child, fd);
-	/* An owner's before one that is no owner's, whoever has the less pid. */
+	/* A process with an owner beats one without, regardless of PIDs. */
 	rig__scan(&rig);
 	assert_int_equal(rig__owner(&rig, fd), 2);
 	rig__scan(&rig);
 	assert_int_equal(rig__tgid(&rig, fd), child.pid);
-	/* Of two owners' the less pid. */
+	/* Among processes with owners, the lower PID wins. */
 	rig__set(&rig, both, 2);
 	assert_int_equal(rig__tgid(&rig, fd), first);
 	rig__scan(&rig);
@@ -97,7 +88,7 @@ static void passed_on(int how)
 	assert_int_equal(rig__owner(&rig, fd), 1);
 	rig__set(&rig, both, 1);
 	assert_int_equal(rig__owner(&rig, fd), 2);
-	/* It is let go by its owner, who lives on. */
+	/* Its process closes it but keeps running. */
 	child__let_go(&child);
 	rig__scan(&rig);
 	if (kernel_has_scan && how != BY_FILES) {
@@ -115,7 +106,7 @@ static void test_passed(void **state)
 	passed_on(0);
 }
 
-struct watch {
+struct owner_watch {
 	const struct rig *rig;
 	int fd;
 	uint32_t owner;
@@ -125,7 +116,7 @@ struct watch {
 
 static void *watch(void *arg)
 {
-	struct watch *w = arg;
+	struct owner_watch *w = arg;
 
 	while (!__atomic_load_n(&w->stop, __ATOMIC_ACQUIRE)) {
 		__atomic_add_fetch(&w->looks, 1, __ATOMIC_RELEASE);
@@ -134,16 +125,13 @@ static void *watch(void *arg)
 	return NULL;
 }
 
-/*
- * A socket that a process of no owner holds too, and with a less pid, is not nobody's for a moment
- * in each look.
- */
+/* A socket shared with an ownerless process of lower PID does not lose its owner during a scan. */
 static void test_steady(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);
-	struct child a = child__start(), b = child__start();
-	struct watch w = {.rig = &rig, .fd = socket__bound(AF_INET, SOCK_STREAM)};
-	const struct child *last = a.pid > b.pid ? &a : &b;
+	struct rig_child a = child__start(), b = child__start();
+	struct owner_watch w = {.rig = &rig, .fd = socket__bound(AF_INET, SOCK_STREAM)};
+	const struct rig_child *last = a.pid > b.pid ? &a : &b;
 	const struct owner_process owner = {.pid = last->pid, .owner = 3};
 	pthread_t thread;
 
@@ -168,7 +156,7 @@ static void test_steady(void **state)
 	close(w.fd);
 }
 
-/* The timer asks for a look, and a look puts it back. */
+/* The timer requests a scan, and a scan rearms it. */
 static void test_due(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_owner_sockets.c: whose socket is whose: those that are made, accepted and short-lived. */
+/* test_owner_sockets.c: the owners of created, accepted and short-lived sockets. */
 #include "owner_rig.h"
 
 #include <sys/socket.h>
@@ -35,7 +35,7 @@ static void test_created(void **state)
 
 static bool makes_its_own(const struct rig *rig)
 {
-	/* As it is made by a child, it is not the parent's. */
+	/* A socket that a child creates does not belong to the parent. */
 	int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
 
 	return rig__tgid(rig, fd) == getpid();
@@ -43,7 +43,7 @@ static bool makes_its_own(const struct rig *rig)
 
 static void test_accepted(void **state)
 {
-	/* The listener, then who connects: IPv4, IPv6, and IPv4 to a socket of IPv6. */
+	/* The listener's and the client's family: IPv4, IPv6, and IPv4 to an IPv6 socket. */
 	static const struct {
 		int family, from_family;
 		const char *at, *to;
@@ -74,7 +74,7 @@ static void test_accepted(void **state)
 	}
 }
 
-/* One that another process made for us to accept from has that process for an owner, as has what is accepted. */
+/* A listener that another process created belongs to that process, as do its accepted sockets. */
 static void test_accepted_elsewhere(void **state)
 {
 	_rig_ struct rig rig = rig__open(0);

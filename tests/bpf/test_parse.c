@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Packets of every shape: one that is parsed wholly is dropped by a rule that names all of it. */
+/*
+ * Packets of every shape. One that is fully parsed is dropped by a rule that matches all its
+ * fields.
+ */
 #include "harness.h"
 
 #include <net/if_arp.h>
@@ -41,7 +44,10 @@ static void assert_unparsed(struct bench *b, const struct frame *f)
 	assert_int_equal(bench__stats(b).unparsed, unparsed + 1);
 }
 
-/* Cut short anywhere it passes a rule that names all of it, up to the @needed bytes: nothing behind them is read. */
+/*
+ * Truncated to less than @needed bytes, it passes a rule that matches all its fields. Nothing
+ * beyond those bytes is read.
+ */
 static void assert_truncated_passes(struct bench *b, const struct frame *whole, size_t needed)
 {
 	struct frame f = *whole;
@@ -110,7 +116,10 @@ static void test_ipv4_nonsense(void **state)
 	assert_parsed(&b, &f);
 	for (unsigned int first = 0; first < 256; first++) {
 		f.data[ETH_HLEN] = (uint8_t)first;
-		/* Longer headers than the packet has room for cut off its ports, not its addresses. */
+		/*
+		 * Header lengths beyond the end of the packet hide its ports, but not its
+		 * addresses.
+		 */
 		if (first >> 4 == 4 && (first & 15) >= 5)
 			assert_parsed(&b, &f);
 		else
@@ -226,7 +235,7 @@ static void test_vlan_skipped(void **state)
 		frame__vlan(&f, (uint16_t)(0xe000 | vid), ETH_P_IP); /* priority 7 */
 		frame__ipv4(&f, A4, B4, IPPROTO_TCP, 0, 0);
 		syn(&f);
-		/* VLAN 0 is the device's own. */
+		/* VLAN 0 belongs to the device itself. */
 		assert_int_equal(bench__drops(&b, CHAOS_INGRESS, &f), vid == 0);
 		assert_int_equal(bench__stats(&b).packets, seen + (vid == 0));
 	}
@@ -318,7 +327,7 @@ static void test_ipv6_extensions_end(void **state)
 	f.data[ETH_HLEN + 40 + 1] = 255;
 	syn(&f);
 	assert_parsed(&b, &f);
-	/* Nothing follows; an encrypted packet. Both have a sender and a receiver. */
+	/* No next header, and ESP. Both still have a sender and a receiver. */
 	frame__eth(&f, ETH_P_IPV6);
 	frame__ipv6(&f, A6, B6, IPPROTO_NONE);
 	assert_parsed(&b, &f);
@@ -419,7 +428,7 @@ static void test_neighbour_discovery(void **state)
 				 type < 130 || (type > 137 && type != 143));
 	}
 	assert_truncated_passes(&all, &f, ETH_HLEN + 40);
-	/* The same number is an echo's or nothing's in IPv4. */
+	/* In IPv4, the same type is an echo or unassigned. */
 	frame__eth(&f, ETH_P_IP);
 	frame__ipv4(&f, A4, B4, IPPROTO_ICMPV6, 0, 0);
 	frame__icmp(&f, 135);
@@ -443,7 +452,7 @@ static void test_other_protocols_pass(void **state)
 	}
 }
 
-/* Whatever the bytes, the programs give an answer, and it is one of the two. */
+/* For any input, the programs either pass or drop the packet. */
 static void test_noise(void **state)
 {
 	static const uint16_t types[] = {ETH_P_IP, ETH_P_IPV6, ETH_P_ARP, ETH_P_8021Q,
@@ -463,7 +472,7 @@ static void test_noise(void **state)
 			x = x * 1664525 + 1013904223;
 			f.data[f.len++] = (uint8_t)(x >> 24);
 		}
-		if (round % 3 == 0 && f.len > 21) /* often enough right to go deeper */
+		if (round % 3 == 0 && f.len > 21) /* valid often enough to reach deeper code */
 			f.data[14] = round % 5 == 1 ? 0x60 : 0x45;
 		if (bench__try(&b, CHAOS_INGRESS, &f, &verdict)) {
 			assert_true(verdict == PASSED || verdict == SHOT);

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * What a killed process has pinned: who ends it, and who must not. The programs that stand for
- * faults do nothing.
- */
+/* Who removes the pins of a killed process, and who must not. The programs are no-op stand-ins. */
 #include "harness.h"
 
 #include "inject/datapath/dataplane.h"
@@ -16,7 +13,7 @@
 
 #define RUN DP_PIN_DIR "/run"
 
-/* A bpffs of our own, where every user may write. */
+/* Mounts a private, world-writable bpffs. */
 static bool mount_bpffs(void)
 {
 	return !unshare(CLONE_NEWNS) && !mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) &&
@@ -98,7 +95,7 @@ static void test_clear(void **state)
 	assert_int_equal(rmdir(DP_PIN_DIR), 0);
 }
 
-/* Another user has made the directory, and leads us to files that only root may remove. */
+/* Another user has created the directory, with symlinks to files that only root may remove. */
 static void test_dir_of_others(void **state)
 {
 	char elsewhere[] = "/tmp/chaos-pins-XXXXXX", directory[64], file[80];

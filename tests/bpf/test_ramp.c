@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Parameters that move: each at 0, 1/4, 1/2 and the end of the ramp, up and down. The run is as old as
- * the machine, and the ramp as long as puts it at that place; what moves in the meantime bounds the
- * error, beside 4 standard errors of a share.
+ * Ramps: each parameter at 0, 1/4, 1/2 and the end of a rising and a falling ramp. The run starts
+ * at boot, and the ramp's length is chosen to put it at that point now. The tolerance is the ramp's
+ * progress during the test, plus 4 standard errors for a rate.
  */
 #include "model.h"
 
@@ -199,8 +199,7 @@ static void test_probabilities(void **state)
 		}
 }
 
-/* A chain's moves and losses: from one that never leaves its lossless state to one that always is in
- * the other. */
+/* Ramps a Markov model from never leaving its lossless state to always being in the other. */
 static void test_chain(void **state)
 {
 	struct frame f = packet(100);

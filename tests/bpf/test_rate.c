@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * A link's bandwidth, burst and queue, to the nanosecond: packets come at instants that the test names (their
- * sender's delivery times), so what the clock does in between has no part.
+ * Bandwidth, burst and queue limit, to the nanosecond. The test sets each packet's departure time,
+ * so the results do not depend on the clock.
  */
 #include "model.h"
 
@@ -31,10 +31,10 @@ static void open_rule(struct bench *b, const struct chaos_rule *rule)
 	base_ns = now_ns() + 300 * MS;
 }
 
-/* A packet that comes @at ns after the base; when it leaves, since the base; -1: dropped. */
+/* Sends a packet @at ns after the base time. Returns when it leaves, or -1 if it is dropped. */
 static int64_t passes(struct bench *b, const struct frame *f, uint64_t at)
 {
-	struct decided d = bench__decide_at(b, f, base_ns + at);
+	struct line_result d = bench__apply_at(b, f, base_ns + at);
 
 	if (now_ns() >= base_ns + at)
 		fail_msg("this machine stood still");
@@ -46,7 +46,7 @@ static struct chaos_edge_counts edge(struct bench *b)
 	return bench__edge(b, 0, ENDPOINT_A, ENDPOINT_B);
 }
 
-/* A packet is there when its last bit is; the next one's first bit follows. */
+/* A packet arrives with its last bit, and the next one's first bit follows. */
 static void test_spacing(void **state)
 {
 	struct chaos_rule rule = rate_rule(SPEED);
@@ -57,7 +57,10 @@ static void test_spacing(void **state)
 	open_rule(&b, &rule);
 	for (int64_t i = 1; i <= 300; i++)
 		assert_int_equal(passes(&b, &f, 0), i * SEND_NS);
-	/* While it sends, later ones wait their turn; after a pause one waits for itself alone. */
+	/*
+	 * Later packets queue while the link is busy. On an idle link, only serialization time
+	 * counts.
+	 */
 	assert_int_equal(passes(&b, &f, 50 * MS), 301 * SEND_NS);
 	assert_int_equal(passes(&b, &f, 500 * MS), 500 * MS + SEND_NS);
 	assert_int_equal(edge(&b).shaped, 302);
@@ -65,7 +68,7 @@ static void test_spacing(void **state)
 	assert_int_equal(edge(&b).overflowed, 0);
 }
 
-/* Each is rounded down to a nanosecond, so the share of time is right within 1 ns a packet. */
+/* Each time is rounded down, so the total is accurate to 1 ns per packet. */
 static void test_bandwidths(void **state)
 {
 	static const double speeds[] = {125e6, 1.25e9, 12.5e9, 7777777, 12500};
@@ -85,7 +88,7 @@ static void test_bandwidths(void **state)
 	}
 }
 
-/* What was not used, up to the burst, passes at once. */
+/* Unused bandwidth, up to the burst, is available at once. */
 static void test_burst(void **state)
 {
 	struct chaos_rule rule = rate_rule(SPEED);
@@ -108,7 +111,7 @@ static void test_burst(void **state)
 				 400 * MS + (i <= 10 ? 0 : (i - 10) * SEND_NS));
 }
 
-/* A packet that finds more than the limit before it is dropped. */
+/* A packet is dropped if the queue exceeds the limit. */
 static void test_queue(void **state)
 {
 	struct frame f = packet("10.0.0.1");
@@ -135,7 +138,7 @@ static void test_queue(void **state)
 	}
 }
 
-/* Each edge is a link of its own, and each window begins with an empty queue. */
+/* Each edge is a separate link, and each window starts with an empty queue. */
 static void test_links(void **state)
 {
 	struct chaos_rule rule = rate_rule(SPEED);
@@ -156,7 +159,7 @@ static void test_links(void **state)
 	assert_int_equal(passes(&b, &f, 0), SEND_NS);
 }
 
-/* A GSO packet is on the link as long as its wire packets are. */
+/* A GSO packet occupies the link as long as its segments would. */
 static void test_gso(void **state)
 {
 	struct chaos_rule rule = rate_rule(SPEED);

@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Traffic in bins: who is client and who server, what is counted of each packet, and each packet
- * once.
- */
+/* Traffic series: which side is the client, what is counted, and that each packet counts once. */
 #include "harness.h"
 
 #include <arpa/inet.h>
@@ -14,8 +11,7 @@ enum { HERE = 1, THERE = 2, LOCAL = 3, HOUR_S = 3600, PORT = 80, CLIENT_PORT = 4
 static const char *const here = "10.0.0.1", *const there = "10.0.0.2", *const local = "10.0.0.3";
 
 /*
- * Endpoint 1 is all of the hook's namespace; endpoint 2 is elsewhere; endpoint 3 is behind another
- * hook of the run.
+ * Endpoint 1 is the hook's whole namespace, 2 is remote, and 3 is behind another hook of the run.
  */
 static void open_bench(struct bench *b)
 {
@@ -47,7 +43,7 @@ static struct chaos_bin bin_of(struct bench *b, uint32_t client, uint32_t server
 	if (bpf_map_lookup_elem(bpf_map__fd(b->skel->maps.series_ids), &s, &id))
 		return sum;
 	assert_int_equal(bpf_map_lookup_elem(bpf_map__fd(b->skel->maps.bins), &id, &v), 0);
-	/* One bin is the hour that it is; the test may run over its end. */
+	/* A bin covers an hour, but the test may cross its end. */
 	for (int i = 0; i < CHAOS_BINS; i++) {
 		__u64 *to = &sum.bytes;
 		const __u64 *from = &v.bin[i].bytes;
@@ -167,7 +163,7 @@ static void test_high_service(void **state)
 	assert_int_equal(bin.back_packets, 1);
 }
 
-/* What is sent behind another hook of ours was counted there. */
+/* A packet from behind another hook of ours was already counted there. */
 static void test_once(void **state)
 {
 	struct frame in = tcp_frame(local, CLIENT_PORT, here, PORT, TCP_SYN);
@@ -183,7 +179,7 @@ static void test_once(void **state)
 	assert_int_equal(bin.packets + bin.syn, 0);
 	assert_int_equal(bin.back_packets, 1);
 	assert_int_equal(bin.synack, 1);
-	/* The client's own hook will say. */
+	/* The client's own hook records it. */
 	assert_int_equal(bin.connect_n, 0);
 }
 
@@ -264,7 +260,7 @@ static void test_dropped(void **state)
 	assert_int_equal(bin.dropped, 2);
 }
 
-/* What the line drops is of the series that the hook counted. */
+/* A drop on the delay line counts in the same series as at the hook. */
 static void test_dropped_on_line(void **state)
 {
 	/* With a delay the hook does not decide. */
@@ -284,10 +280,7 @@ static void test_dropped_on_line(void **state)
 	assert_int_equal(bin.dropped, 1);
 }
 
-/*
- * Eight numbers: one is for the rest of all, five are free, two are for the sums of a client and a
- * server.
- */
+/* Eight series: one for overflow, five regular, and two reserved for endpoint aggregates. */
 static void test_too_many(void **state)
 {
 	struct chaos_recording rec;
@@ -310,7 +303,7 @@ static void test_too_many(void **state)
 	assert_int_equal(rec.n_series, 7);
 }
 
-/* Not before run time 0, nor when all is lifted. */
+/* Nothing is recorded before run time 0 or while disarmed. */
 static void test_not_armed(void **state)
 {
 	_bench_ struct bench b;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Faults that answer a packet: reset (RFC 9293 3.10.7.1), reject and mtu (RFC 792, RFC 4443). */
+/* Faults that reply to a packet: reset (RFC 9293 3.10.7.1), reject and mtu (RFC 792, RFC 4443). */
 #include "harness.h"
 
 enum { SEQ = 0x12345678, ACKED = 0x9abcdef0, QUOTE_MAX = 128 };
@@ -57,7 +57,7 @@ static struct chaos_edge_counts edge(struct bench *b)
 /* The addresses of @f, and of what came back for it. */
 static void assert_between(const struct frame *f, const struct frame *answer, bool to_sender)
 {
-	struct seen s = frame__look(answer);
+	struct parsed_frame s = frame__look(answer);
 	size_t n = s.version == 4 ? 4 : 16, src = s.l3 + (s.version == 4 ? 12 : 8),
 	       was = f->l3 + (s.version == 4 ? 12 : 8);
 
@@ -84,7 +84,7 @@ static void open_reset(struct bench *b, uint32_t ends, double p)
 static void assert_rst(const struct frame *f, uint8_t flags, size_t payload, bool to_sender,
 		       const struct frame *rst)
 {
-	struct seen s = frame__look(rst);
+	struct parsed_frame s = frame__look(rst);
 	size_t th = s.l4;
 	uint32_t length = (uint32_t)payload + !!(flags & TCP_SYN) + !!(flags & TCP_FIN);
 
@@ -109,7 +109,7 @@ static void assert_rst(const struct frame *f, uint8_t flags, size_t payload, boo
 	}
 }
 
-/* As a test run, and as skbs that the kernel has made, which know where their headers are. */
+/* Both with BPF_PROG_TEST_RUN and with real skbs, whose header offsets are set. */
 static void test_reset(void **state)
 {
 	static const uint8_t kinds[] = {TCP_SYN,	   TCP_SYN | TCP_ACK, TCP_ACK,
@@ -152,18 +152,18 @@ static void test_reset(void **state)
 static void test_reset_in_a_test_run(void **state)
 {
 	struct frame f = segment(0, TCP_ACK, 100, PLAIN);
-	struct decided d;
+	struct line_result d;
 	_bench_ struct bench b;
 
 	(void)state;
 	open_reset(&b, CHAOS_RESET_SENDER, 1);
-	d = bench__decide(&b, &f);
+	d = bench__apply(&b, &f);
 	assert_false(d.lost);
 	assert_rst(&f, TCP_ACK, 100, true, &d.out);
 	assert_int_equal(d.due_ns, 0);
 }
 
-/* Behind a VLAN tag that the device has taken out. */
+/* With an offloaded VLAN tag. */
 static void test_reset_tagged(void **state)
 {
 	struct frame f = segment(1, TCP_ACK, 100, PLAIN), tagged = {.len = 0}, got, bare;
@@ -183,7 +183,7 @@ static void test_reset_tagged(void **state)
 	assert_rst(&f, TCP_ACK, 100, true, &bare);
 }
 
-/* No RST for an RST, and none for what is no TCP; both pass. */
+/* RSTs and non-TCP packets get no RST, and pass. */
 static void test_reset_spares(void **state)
 {
 	struct frame frames[] = {segment(0, TCP_RST, 0, PLAIN),
@@ -193,7 +193,7 @@ static void test_reset_spares(void **state)
 	(void)state;
 	open_reset(&b, CHAOS_RESET_SENDER | CHAOS_RESET_RECEIVER, 1);
 	for (size_t i = 0; i < 3; i++) {
-		struct decided d = bench__decide(&b, &frames[i]);
+		struct line_result d = bench__apply(&b, &frames[i]);
 
 		assert_false(d.lost);
 		assert_int_equal(d.out.len, frames[i].len);
@@ -212,7 +212,7 @@ static void test_reset_share(void **state)
 	(void)state;
 	open_reset(&b, CHAOS_RESET_SENDER, 0.1);
 	for (int i = 0; i < 4000; i++) {
-		struct decided d = bench__decide(&b, &f);
+		struct line_result d = bench__apply(&b, &f);
 
 		n += !!(d.out.data[f.l4 + 13] & TCP_RST);
 	}
@@ -220,7 +220,7 @@ static void test_reset_share(void **state)
 	assert_int_equal(edge(&b).reset, n);
 }
 
-/* Drawn once for each connection: all its packets are answered, both ways, or none. */
+/* Drawn once per connection: either all its packets get a reply, in both directions, or none. */
 static void test_reset_connections(void **state)
 {
 	enum { CONNECTIONS = 2000 };
@@ -237,7 +237,7 @@ static void test_reset_connections(void **state)
 	harness__attach_line(&b);
 	for (uint16_t i = 0; i < CONNECTIONS; i++) {
 		struct frame f = tcp_frame("10.0.0.1", 40000 + i, "10.0.0.2", 80, TCP_ACK);
-		struct decided first = bench__decide(&b, &f), second = bench__decide(&b, &f);
+		struct line_result first = bench__apply(&b, &f), second = bench__apply(&b, &f);
 
 		assert_memory_equal(first.out.data, second.out.data, f.len);
 		n += !!(first.out.data[f.l4 + 13] & TCP_RST);
@@ -266,7 +266,7 @@ static void open_reject(struct bench *b, uint8_t match_flags)
 static void assert_icmp(const struct frame *f, uint8_t type, uint8_t code, uint32_t info,
 			const struct frame *answer)
 {
-	struct seen s = frame__look(answer);
+	struct parsed_frame s = frame__look(answer);
 	size_t length = f->len - f->l3, quoted = length < QUOTE_MAX ? length : QUOTE_MAX;
 
 	assert_between(f, answer, true);
@@ -278,7 +278,7 @@ static void assert_icmp(const struct frame *f, uint8_t type, uint8_t code, uint3
 	assert_int_equal(s.end - s.payload, quoted);
 	assert_true(quoted >= f->l4 - f->l3 + 8);
 	assert_memory_equal(answer->data + s.payload, f->data + f->l3, quoted);
-	/* Each is as far from its receiver as any host's own packet. */
+	/* Each has the initial TTL of a host's own packet. */
 	assert_int_equal(answer->data[s.l3 + (s.version == 4 ? 8 : 7)], 64);
 }
 
@@ -308,13 +308,13 @@ static void test_reject(void **state)
 static void test_reject_padded(void **state)
 {
 	struct frame f = datagram(0, 0, PLAIN), padded = f;
-	struct decided d;
+	struct line_result d;
 	_bench_ struct bench b;
 
 	(void)state;
 	open_reject(&b, 0);
 	frame__bytes(&padded, NULL, 60 - padded.len);
-	d = bench__decide(&b, &padded);
+	d = bench__apply(&b, &padded);
 	assert_icmp(&f, 3, HOST4, 0, &d.out);
 }
 
@@ -343,7 +343,7 @@ static void test_no_error_about_an_error(void **state)
 	for (unsigned int type = 0; type < 256; type++)
 		for (int v6 = 0; v6 < 2; v6++) {
 			struct frame f = icmp(v6, (uint8_t)type, HOSTS[v6].dst);
-			struct decided d = bench__decide(&b, &f);
+			struct line_result d = bench__apply(&b, &f);
 			bool error4 = (type >= 3 && type <= 5) || type == 11 || type == 12,
 			     error6 = type < 128,
 			     /* Neighbour discovery, and reports of multicast listeners. */
@@ -358,7 +358,7 @@ static void test_no_error_about_an_error(void **state)
 		}
 }
 
-/* To many, a fragment that is not the first, ARP: dropped, not answered. */
+/* Multicast, non-first fragments and ARP are dropped without a reply. */
 static void test_no_error_about(void **state)
 {
 	struct frame frames[5];
@@ -388,10 +388,7 @@ static void test_no_error_about(void **state)
 	assert_int_equal(edge(&b).rejected, 0);
 }
 
-/*
- * Nor is one with its VLAN tag in the frame. (A test run makes no skb that the device would have
- * taken the tag out of.)
- */
+/* So is a frame with an in-band VLAN tag. (BPF_PROG_TEST_RUN cannot offload the tag.) */
 static void test_no_error_about_tagged(void **state)
 {
 	struct frame f;
@@ -409,11 +406,11 @@ static void test_no_error_about_tagged(void **state)
 	assert_int_equal(edge(&b).rejected, 0);
 }
 
-/* The first fragment can be. */
+/* The first fragment does get a reply. */
 static void test_reject_first_fragment(void **state)
 {
 	struct frame f;
-	struct decided d;
+	struct line_result d;
 	_bench_ struct bench b;
 
 	(void)state;
@@ -423,7 +420,7 @@ static void test_reject_first_fragment(void **state)
 	frame__udp(&f, 1, 2);
 	frame__payload(&f, 64);
 	frame__finish(&f);
-	d = bench__decide(&b, &f);
+	d = bench__apply(&b, &f);
 	assert_false(d.lost);
 	assert_icmp(&f, 3, HOST4, 0, &d.out);
 }
@@ -445,7 +442,7 @@ static void test_mtu(void **state)
 			int v6 = i & 1;
 			size_t headers = v6 ? 48 : 28, length = 999 + (size_t)i / 2;
 			struct frame f = datagram(v6, length - headers, PLAIN);
-			struct decided d = bench__decide(&b, &f);
+			struct line_result d = bench__apply(&b, &f);
 
 			if (length <= 1000) {
 				assert_false(d.lost);
@@ -482,5 +479,5 @@ int main(void)
 		bpf_test(test_mtu),
 	};
 
-	return harness__main("answers", tests, sizeof(tests) / sizeof(tests[0]));
+	return harness__main("replies", tests, sizeof(tests) / sizeof(tests[0]));
 }

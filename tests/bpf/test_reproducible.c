@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * The same seed and traffic give the same decisions, of every fault, bit for bit; another seed gives others;
- * what passes on other edges, and when, changes nothing.
+ * The same seed and traffic give identical decisions for every fault, another seed gives different
+ * ones, and traffic on other edges has no influence.
  */
 #include "model.h"
 
@@ -67,7 +67,7 @@ static struct frame packet(const char *src)
 static struct fate decide(struct bench *b, const struct frame *f)
 {
 	struct fate fate;
-	struct decided d = model__decide(b, f, &fate.delay_ns);
+	struct line_result d = model__decide(b, f, &fate.delay_ns);
 
 	fate.lost = d.lost;
 	fate.out = d.out;
@@ -75,8 +75,10 @@ static struct fate decide(struct bench *b, const struct frame *f)
 	return fate;
 }
 
-/* Packets from a to b under the rule; with @others, packets of another edge of it in between, of which
- * there are now more, now less. */
+/*
+ * Runs packets from a to b through the rule. With @others, a varying number of packets of another
+ * edge is interleaved.
+ */
 static void run(const struct chaos_rule *rule, uint64_t seed, bool others, struct fate *ret,
 		struct fate *ret_others)
 {
@@ -100,7 +102,7 @@ static void run(const struct chaos_rule *rule, uint64_t seed, bool others, struc
 	}
 }
 
-/* Of how many packets the decisions agree; @bits: and all that came out. */
+/* Counts the packets whose decisions agree, and with @bits, whose output does too. */
 static size_t equal(const struct fate *a, const struct fate *b, bool bits)
 {
 	size_t n = 0;
@@ -113,8 +115,10 @@ static size_t equal(const struct fate *a, const struct fate *b, bool bits)
 	return n;
 }
 
-/* Of independent decisions half agree, or 58 % (the chain), of delays none: 3/4 is 6 standard errors away. A
- * duplicate leaves beside its packet: test_duplicates(). */
+/*
+ * Independent decisions agree in 50 % of the packets (58 % for the Markov model), and delays never,
+ * so 3/4 is 6 standard errors away. test_duplicates() covers duplicates.
+ */
 static void assert_others(const struct chaos_rule *r, const struct fate *a, const struct fate *b)
 {
 	if (r->types != CHAOS_BIT_DUPLICATE)
@@ -147,7 +151,7 @@ static void test_other_edges(void **state)
 	}
 }
 
-/* Duplicates come out beside the packet: whose they are is seen by the counter. */
+/* Duplicates are sent separately, so the counter shows which packets had one. */
 static void test_duplicates(void **state)
 {
 	struct chaos_rule r = FAULTS[3].rule;
@@ -166,7 +170,7 @@ static void test_duplicates(void **state)
 		for (size_t k = 0; k < PACKETS; k++) {
 			uint64_t after;
 
-			bench__decide(&b, &f);
+			bench__apply(&b, &f);
 			after = bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).duplicated;
 			copied[i][k] = after != before;
 			before = after;
@@ -177,7 +181,7 @@ static void test_duplicates(void **state)
 	assert_memory_equal(copied[0], copied[1], sizeof(copied[0]));
 }
 
-/* Faults of one rule do not share their draws: what one does says nothing of the other. */
+/* The faults of one rule use independent random numbers. */
 static void test_purposes_are_independent(void **state)
 {
 	struct chaos_rule r = {.types = CHAOS_BIT_CORRUPT | CHAOS_BIT_ECN | CHAOS_BIT_DELAY,

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Which packets a rule takes, in which order rules run, what is exempt, what is counted. */
+/* Which packets a rule matches, the order of rules, exemptions, and counters. */
 #include "harness.h"
 
 static bool drops(struct bench *b, const struct frame *f)
@@ -99,7 +99,7 @@ static void test_all_ports_but(void **state)
 	assert_false(ports_drop(&p, 9, 80));
 }
 
-/* A share of the connections: each wholly or not at all, and both ways alike. */
+/* A fraction of the connections matches, each entirely and in both directions. */
 static void test_share(void **state)
 {
 	enum { CONNECTIONS = 2000 };
@@ -195,8 +195,8 @@ static void test_verdicts(void **state)
 }
 
 /*
- * A full pair: rule i is of fault i and takes port i or more. The first that takes a packet drops
- * it, the ones before it are not counted, nor those behind it.
+ * A full pair: rule i belongs to fault i and matches ports >= i. The first match drops the packet,
+ * and no other rule counts it.
  */
 static void test_order(void **state)
 {
@@ -225,9 +225,7 @@ static void test_order(void **state)
 				 CHAOS_RULES_PER_PAIR - i);
 }
 
-/*
- * A rule that is off does not hide the next, nor does one that takes other packets or does nothing.
- */
+/* A rule that is inactive, does not match or has no effect does not hide the next. */
 static void test_goes_on(void **state)
 {
 	struct chaos_rule off = {.fault = 1, .types = CHAOS_BIT_PARTITION},
@@ -252,7 +250,7 @@ static void test_goes_on(void **state)
 	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 1);
 }
 
-/* On the line the same: a fault that does nothing counts, and lets the packet go on to the next. */
+/* Likewise on the delay line: a fault without an effect counts the packet and passes it on. */
 static void test_goes_on_on_the_line(void **state)
 {
 	struct chaos_rule rules[] = {{.fault = 1, .types = CHAOS_BIT_PARTITION},
@@ -273,7 +271,7 @@ static void test_goes_on_on_the_line(void **state)
 	assert_int_equal(bench__edge(&b, 0, ENDPOINT_A, ENDPOINT_B).dropped, 1);
 }
 
-/* What points outside the tables passes. */
+/* Out-of-range indices pass the packet. */
 static void test_bad_tables(void **state)
 {
 	struct chaos_pair pair = {.n_rules = UINT32_MAX};
@@ -364,7 +362,7 @@ static void test_exempt(void **state)
 	assert_false(drops(&b, &arp));
 }
 
-/* Only what a rule would take is looked up, and counted as spared. */
+/* Only packets that a rule matches are looked up and counted as exempted. */
 static void test_exempt_is_last(void **state)
 {
 	struct chaos_match m = {.proto = IPPROTO_TCP};
@@ -378,7 +376,7 @@ static void test_exempt_is_last(void **state)
 	assert_int_equal(bench__stats(&b).exempted, 0);
 }
 
-/* The tables full: the packet still finds its own. */
+/* With full maps, the packet still finds its rule. */
 static void test_many_pairs(void **state)
 {
 	struct chaos_rule all = {.types = CHAOS_BIT_PARTITION};

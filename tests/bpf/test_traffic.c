@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Traffic of the hook's endpoint: counted armed or not, before faults at egress and ingress alike. */
+/* The endpoint's traffic is counted whether armed or not, before faults, in both directions. */
 #include "harness.h"
 
 enum { ENDPOINT = 9, GROUP = 109 };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* When a fault is on: half-open windows after t0, to the nanosecond of the kernel's clock. */
+/* A fault is active in half-open windows relative to t0, to the nanosecond. */
 #include "harness.h"
 
 static const uint64_t MS = 1000000, HOUR = 3600ULL * 1000000000;
@@ -51,7 +51,7 @@ static void test_before_t0(void **state)
 	assert_true(drops_now(&b));
 }
 
-/* A run that began before the machine came up: t0 is below 0. */
+/* A run that started before the host booted has a negative t0. */
 static void test_before_the_clock(void **state)
 {
 	_bench_ struct bench b;
@@ -71,7 +71,7 @@ static void test_before_the_clock(void **state)
 	assert_false(drops_now(&b));
 }
 
-/* Either slot, and neither the slot of another fault. */
+/* Both slots apply, but not those of another fault. */
 static void test_slots(void **state)
 {
 	_bench_ struct bench b;
@@ -99,8 +99,8 @@ static void test_slots(void **state)
 }
 
 /*
- * Packets one after the other over the start and the end of a window: what was surely before, inside or
- * behind is as it must be, and the counters' first and last hit are inside. False if this machine
+ * Sends packets across the start and the end of a window. Those clearly before, inside or after it
+ * must have the right verdict, and the first and last hit must be inside. Returns false if the host
  * was too busy to send any inside.
  */
 static bool flips_at_the_instant(uint64_t start, uint64_t end)

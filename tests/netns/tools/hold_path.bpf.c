@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * hold_path.bpf.c: the least packet path that there can be in front of the delay line: what leaves
- * a device is delayed by a constant. For holdctl.
+ * hold_path.bpf.c: a minimal packet path for holdctl that delays a device's egress by a constant.
  */
 #include <stdbool.h>
 

@@ -1,28 +1,20 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * holdctl: the delay line (user/inject/datapath/delay_line/tapq.h) on a TAP of its own, and the
- * packet path
- * played by a packet socket: frames with struct chaos_tap_hdr in front go in, tagged
- * frames come back.
- * In the caller's network namespace; one line of output with what was found.
+ * holdctl: tests the TAP queue (user/inject/datapath/delay_line/tapq.h) on its own TAP device in
+ * the caller's network namespace. A packet socket stands in for the packet path: it sends frames
+ * with struct chaos_tap_hdr and receives tagged frames. Each command prints one line.
  *
- *         holdctl order N MS SPREAD_MS    N frames due in MS and up to SPREAD_MS more, many of them
- *    at once:
- * 					`back B disorder D early E p50_us p99_us max_us`
- * 	holdctl steady N GAP_US MS	a frame every GAP_US, delayed by MS: the same line
- * 	holdctl tag PROTO TCI		`tci TCI proto PROTO tci TCI payload same|differs`
- *         holdctl flush N                 N frames due in an hour: `before B after A took ok|late
- *                    again C`
- * 	holdctl limit packets|bytes	twice as many as it may hold:
- * 					`held H overflowed O back B bytes ok|beyond`
- * 	holdctl hostile N		`answered TAKEN malformed M others O alive`
- * 	holdctl stay			says `PID IFINDEX`, and lives until its input ends
- *         holdctl path OBJ DEVICE MS      the same, and what leaves DEVICE is delayed by MS
- *    (hold_path.bpf.o);
- * 					answers each line of input with
- * 					`taken T released R held H lost L late_max_us M`
- *         holdctl lose                    kills the process: `exit_fd readable flush ERRNO device
- *                 gone`
+ *   order N MS SPREAD_MS  N frames due in MS plus up to SPREAD_MS, many at the same time:
+ *                         `back B disorder D early E p50_us p99_us max_us`
+ *   steady N GAP_US MS    a frame every GAP_US, delayed by MS: the same line
+ *   tag PROTO TCI         `tci TCI proto PROTO tci TCI payload same|differs`
+ *   flush N               N frames due in an hour: `before B after A took ok|late again C`
+ *   limit packets|bytes   twice the queue limit: `held H overflowed O back B bytes ok|beyond`
+ *   hostile N             `answered TAKEN malformed M others O alive`
+ *   stay                  prints `PID IFINDEX` and runs until EOF on stdin
+ *   path OBJ DEVICE MS    the same, and delays the egress of DEVICE by MS (hold_path.bpf.o); for
+ *                         each input line: `taken T released R held H lost L late_max_us M`
+ *   lose                  kills the process: `exit_fd readable flush ERRNO device gone`
  */
 #include "inject/datapath/chaos_abi_user.h"
 #include "lib/cleanup.h"
@@ -50,17 +42,17 @@ enum {
 	ETHERTYPE_TEST = 0x88b5, /* IEEE 802: for local experiments */
 	RCVBUF = 64 << 20,
 	WAIT_MS = 5000,
-	CLOCK_ERROR_NS = 20000, /* of a time in one clock told in the other */
+	CLOCK_ERROR_NS = 20000, /* when converting between the two clocks */
 };
 
-struct world {
+struct tap_rig {
 	struct tapq *line;
 	int tap; /* our own reference, -1 when closed */
 	int ifindex;
 	int sock;
 };
 
-struct frame {
+struct tap_frame {
 	struct virtio_net_hdr v;
 	struct chaos_tap_hdr held;
 	uint8_t eth[3100];
@@ -97,10 +89,10 @@ static int open_socket(int ifindex)
 	return fd;
 }
 
-static struct world open_world(uint64_t packets, uint64_t bytes)
+static struct tap_rig open_world(uint64_t packets, uint64_t bytes)
 {
 	const struct tapq_limits limits = {.packets = packets, .bytes = bytes};
-	struct world w = {.sock = -1};
+	struct tap_rig w = {.sock = -1};
 	struct error err = {0};
 
 	w.tap = tapq__open_tap(DEVICE, QUEUE, &w.ifindex, &err);
@@ -113,7 +105,7 @@ static struct world open_world(uint64_t packets, uint64_t bytes)
 	return w;
 }
 
-static void close_world(struct world *w)
+static void close_world(struct tap_rig *w)
 {
 	tapq__stop(w->line);
 	safe_close(w->sock);
@@ -122,19 +114,19 @@ static void close_world(struct world *w)
 static const uint8_t ethernet[ETH_HLEN] = {
 	2, 0, 0, 0, 0, 2, 2, 0, 0, 0, 0, 1, ETHERTYPE_TEST >> 8, ETHERTYPE_TEST & 0xff};
 
-static struct frame *new_frame(uint64_t due_ns)
+static struct tap_frame *new_frame(uint64_t due_ns)
 {
-	struct frame *f = calloc(1, sizeof(*f));
+	struct tap_frame *f = calloc(1, sizeof(*f));
 
 	if (!f)
 		die("memory");
-	f->queued = (struct chaos_tap_hdr){.due_ns = due_ns, .port = PORT};
+	f->held = (struct chaos_tap_hdr){.due_ns = due_ns, .port = PORT};
 	memcpy(f->eth, ethernet, sizeof(ethernet));
 	return f;
 }
 
 /* The kernel must be told the protocol: our header stands where it would look for it. */
-static void send_bytes(struct world *w, const void *bytes, size_t len, uint16_t ethertype)
+static void send_bytes(struct tap_rig *w, const void *bytes, size_t len, uint16_t ethertype)
 {
 	struct sockaddr_ll ll = {.sll_family = AF_PACKET,
 				 .sll_protocol = htons(ethertype),
@@ -146,7 +138,7 @@ static void send_bytes(struct world *w, const void *bytes, size_t len, uint16_t 
 }
 
 /* A frame with a number. */
-static void send_small(struct world *w, uint64_t due_ns, uint32_t number)
+static void send_small(struct tap_rig *w, uint64_t due_ns, uint32_t number)
 {
 	struct {
 		struct virtio_net_hdr v;
@@ -167,7 +159,7 @@ static uint32_t number_of(const struct back *b)
 	return number;
 }
 
-/* CLOCK_REALTIME less CLOCK_MONOTONIC: of a few looks the one that was interrupted least. */
+/* Returns CLOCK_REALTIME - CLOCK_MONOTONIC, from the least disturbed of several samples. */
 static int64_t real_offset_ns(void)
 {
 	static int64_t offset, best = INT64_MAX;
@@ -183,7 +175,7 @@ static int64_t real_offset_ns(void)
 	return offset;
 }
 
-/* When the kernel had it, not when we came to read it. */
+/* Use the kernel's receive timestamp rather than the time of the read. */
 static void take_aux(struct msghdr *m, struct back *b)
 {
 	for (struct cmsghdr *c = CMSG_FIRSTHDR(m); c; c = CMSG_NXTHDR(m, c)) {
@@ -204,7 +196,7 @@ static void take_aux(struct msghdr *m, struct back *b)
 }
 
 /* The next frame that comes back, within @ms. */
-static bool receive(struct world *w, struct back *b, int ms)
+static bool receive(struct tap_rig *w, struct back *b, int ms)
 {
 	struct pollfd p = {.fd = w->sock, .events = POLLIN};
 	char aux[256] __attribute__((aligned(8)));
@@ -245,7 +237,7 @@ static int by_value(const void *a, const void *b)
  * Send @n frames, the first due in @ms, in steps of a millisecond, so that many are equal. False:
  * the first was due before the last was sent.
  */
-static bool send_spread(struct world *w, uint32_t n, int64_t ms, int64_t spread_ms, int64_t *due)
+static bool send_spread(struct tap_rig *w, uint32_t n, int64_t ms, int64_t spread_ms, int64_t *due)
 {
 	int64_t base = clock__now() + ms * NS_PER_MS;
 	struct rng rng = {.state = 7};
@@ -258,12 +250,12 @@ static bool send_spread(struct world *w, uint32_t n, int64_t ms, int64_t spread_
 }
 
 /* What came back, against the due times @due. */
-struct found {
+struct order_stats {
 	uint32_t back, disorder, early;
 	int64_t *late;
 };
 
-static void check_back(struct found *f, const struct back *b, const int64_t *due, uint32_t n,
+static void check_back(struct order_stats *f, const struct back *b, const int64_t *due, uint32_t n,
 		       uint32_t *last)
 {
 	uint32_t i = number_of(b);
@@ -277,7 +269,7 @@ static void check_back(struct found *f, const struct back *b, const int64_t *due
 	*last = i;
 }
 
-static void say_found(struct found *f)
+static void say_found(struct order_stats *f)
 {
 	uint32_t n = f->back;
 
@@ -289,9 +281,9 @@ static void say_found(struct found *f)
 	free(f->late);
 }
 
-static struct found new_found(uint32_t n)
+static struct order_stats new_found(uint32_t n)
 {
-	struct found f = {.late = calloc(n + 1, sizeof(*f.late))};
+	struct order_stats f = {.late = calloc(n + 1, sizeof(*f.late))};
 
 	if (!f.late)
 		die("memory");
@@ -300,10 +292,10 @@ static struct found new_found(uint32_t n)
 
 static int cmd_order(uint32_t n, int64_t ms, int64_t spread_ms)
 {
-	struct world w = open_world(n, (uint64_t)n * 4096);
+	struct tap_rig w = open_world(n, (uint64_t)n * 4096);
 	_cleanup_free_ int64_t *due = calloc(n + 1, sizeof(*due));
 	_cleanup_free_ struct back *b = new_back();
-	struct found f = new_found(n);
+	struct order_stats f = new_found(n);
 	uint32_t last = UINT32_MAX;
 
 	/* A busy machine gets more time for it. */
@@ -319,10 +311,10 @@ static int cmd_order(uint32_t n, int64_t ms, int64_t spread_ms)
 
 static int cmd_steady(uint32_t n, int64_t gap_us, int64_t ms)
 {
-	struct world w = open_world(n, (uint64_t)n * 4096);
+	struct tap_rig w = open_world(n, (uint64_t)n * 4096);
 	_cleanup_free_ int64_t *due = calloc(n + 1, sizeof(*due));
 	_cleanup_free_ struct back *b = new_back();
-	struct found f = new_found(n);
+	struct order_stats f = new_found(n);
 	uint32_t last = UINT32_MAX;
 	int64_t begin = clock__now();
 
@@ -344,11 +336,11 @@ static int cmd_steady(uint32_t n, int64_t gap_us, int64_t ms)
 
 static int cmd_tag(uint16_t proto, uint16_t tci)
 {
-	_cleanup_free_ struct frame *f = new_frame((uint64_t)clock__now() + NS_PER_MS);
+	_cleanup_free_ struct tap_frame *f = new_frame((uint64_t)clock__now() + NS_PER_MS);
 	_cleanup_free_ struct back *b = new_back();
 	const uint16_t tag[] = {htons(proto), htons(tci)};
-	struct world w = open_world(10, 1 << 20);
-	size_t before = offsetof(struct frame, held) + 12;
+	struct tap_rig w = open_world(10, 1 << 20);
+	size_t before = offsetof(struct tap_frame, held) + 12;
 	uint8_t *bytes = (uint8_t *)f;
 
 	for (int i = 0; i < 1500; i++)
@@ -356,7 +348,7 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 	/* Where a TAP device writes it. */
 	memmove(bytes + before + sizeof(tag), bytes + before, sizeof(*f) - before - sizeof(tag));
 	memcpy(bytes + before, tag, sizeof(tag));
-	send_bytes(&w, f, offsetof(struct frame, eth) + sizeof(tag) + 1514, ETHERTYPE_TEST);
+	send_bytes(&w, f, offsetof(struct tap_frame, eth) + sizeof(tag) + 1514, ETHERTYPE_TEST);
 	memmove(bytes + before, bytes + before + sizeof(tag), sizeof(*f) - before - sizeof(tag));
 	if (!receive(&w, b, WAIT_MS))
 		die("nothing came back");
@@ -378,7 +370,7 @@ static uint64_t read_stat(const uint64_t *field)
 }
 
 /* Until the process has taken @n frames in all. */
-static void await_taken(struct world *w, uint64_t n)
+static void await_taken(struct tap_rig *w, uint64_t n)
 {
 	int64_t end = clock__now() + WAIT_MS * NS_PER_MS;
 
@@ -386,7 +378,7 @@ static void await_taken(struct world *w, uint64_t n)
 		poll(NULL, 0, 1);
 }
 
-static uint32_t receive_all(struct world *w, struct back *b, int ms)
+static uint32_t receive_all(struct tap_rig *w, struct back *b, int ms)
 {
 	uint32_t n = 0;
 
@@ -397,7 +389,7 @@ static uint32_t receive_all(struct world *w, struct back *b, int ms)
 
 static int cmd_flush(uint32_t n)
 {
-	struct world w = open_world(n, (uint64_t)n * 4096);
+	struct tap_rig w = open_world(n, (uint64_t)n * 4096);
 	_cleanup_free_ struct back *b = new_back();
 	uint64_t hour = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S;
 	uint32_t before, after = 0, again;
@@ -420,7 +412,7 @@ static int cmd_flush(uint32_t n)
 static int cmd_limit(bool packets)
 {
 	enum { N = 200, BYTES = 1 << 20 };
-	struct world w = open_world(packets ? N : N * 10, packets ? BYTES : N * 2048);
+	struct tap_rig w = open_world(packets ? N : N * 10, packets ? BYTES : N * 2048);
 	_cleanup_free_ struct back *b = new_back();
 	uint64_t later = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S, held, over;
 	bool beyond;
@@ -428,8 +420,7 @@ static int cmd_limit(bool packets)
 	for (uint32_t i = 0; i < 2 * N; i++)
 		send_small(&w, later, i);
 	await_taken(&w, 2 * N);
-	tapq__flush(w.line,
-		    0); /* whether it answers in time or not, it has had its turn after it */
+	tapq__flush(w.line, 0); /* even if this times out, the process has run afterwards */
 	held = read_stat(&w.line->stats->queued);
 	beyond = read_stat(&w.line->stats->queued_bytes) > BYTES;
 	tapq__flush(w.line, WAIT_MS * NS_PER_MS);
@@ -443,16 +434,16 @@ static int cmd_limit(bool packets)
 /* Noise of all lengths, past the virtio header that the packet socket checks. */
 static int cmd_hostile(uint32_t n)
 {
-	struct world w = open_world(n, (uint64_t)n * 4096);
+	struct tap_rig w = open_world(n, (uint64_t)n * 4096);
 	const struct tapq_stats *s = w.line->stats;
-	_cleanup_free_ struct frame *f = new_frame(0);
+	_cleanup_free_ struct tap_frame *f = new_frame(0);
 	_cleanup_free_ struct back *b = new_back();
 	struct rng rng = {.state = 9};
 	uint64_t sent = 0, taken, bad, accounted;
 
 	for (uint32_t i = 0; i < n; i++) {
 		size_t len = 14 + rng__below(&rng, i % 10 ? 60 : 3000);
-		uint8_t *noise = (uint8_t *)&f->queued;
+		uint8_t *noise = (uint8_t *)&f->held;
 
 		for (size_t j = 0; j < len; j++)
 			noise[j] = (uint8_t)(rng__next(&rng) % 3 ? 0 : rng__next(&rng));
@@ -480,7 +471,7 @@ static int cmd_hostile(uint32_t n)
 
 static int cmd_stay(void)
 {
-	struct world w = open_world(1000, 1 << 20);
+	struct tap_rig w = open_world(1000, 1 << 20);
 	char c;
 
 	printf("%d %d\n", w.line->pid, w.ifindex);
@@ -510,7 +501,7 @@ static void attach(const struct bpf_object *obj, const char *prog, int ifindex,
 
 static int cmd_path(const char *file, const char *device, int64_t ms)
 {
-	struct world w = open_world(200000, 256 << 20);
+	struct tap_rig w = open_world(200000, 256 << 20);
 	struct path_config config = {.delay_ns = (uint64_t)(ms * NS_PER_MS),
 				     .tap = (uint32_t)w.ifindex,
 				     .device = if_nametoindex(device)};
@@ -544,7 +535,7 @@ static int cmd_path(const char *file, const char *device, int64_t ms)
 
 static int cmd_lose(void)
 {
-	struct world w = open_world(1000, 1 << 20);
+	struct tap_rig w = open_world(1000, 1 << 20);
 	struct pollfd p = {.fd = w.line->pidfd, .events = POLLIN};
 	bool before = poll(&p, 1, 0), after;
 	int64_t end;

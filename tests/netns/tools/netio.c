@@ -101,7 +101,7 @@ static int udp(char **argv)
 		if (sent % 32 == 0)
 			received += drain(rx, &ended);
 	}
-	/* All that came has come when an end mark has; of marks too, some are lost. */
+	/* Everything has arrived once an end marker has. Markers can be lost too. */
 	for (int i = 0; i < 400 && !ended; i++) {
 		struct pollfd p = {.fd = rx, .events = POLLIN};
 
@@ -125,7 +125,7 @@ static void wait_for(int fd, short events, const char *what)
 		die(what);
 }
 
-/* Bytes to and fro, so that the sender knows the round trip. */
+/* Exchange some bytes, so that the sender has an RTT estimate. */
 static void chat(int a, int b)
 {
 	char c = 'x';
@@ -142,14 +142,14 @@ static void chat(int a, int b)
 	}
 }
 
-struct watch {
+struct retrans_watch {
 	int fd;
 	int64_t begun;
 	unsigned int n;
 	double ms[EVENTS_MAX];
 };
 
-static void look(struct watch *w)
+static void look(struct retrans_watch *w)
 {
 	struct tcp_info info = {0};
 	socklen_t len = sizeof(info);
@@ -160,7 +160,7 @@ static void look(struct watch *w)
 		w->ms[w->n++] = (double)(clock__now() - w->begun) / 1e6;
 }
 
-static void print(const char *name, const struct watch *w)
+static void print(const char *name, const struct retrans_watch *w)
 {
 	printf("%s", name);
 	for (unsigned int i = 0; i < w->n; i++)
@@ -173,8 +173,8 @@ static int retrans(char **argv)
 	int64_t end, next, limit = atol(argv[4]) * NS_PER_MS;
 	struct sa from = address(argv[1], 0), to = address(argv[3], 7778);
 	int server = open_in(argv[2], &to, SOCK_STREAM), peer;
-	struct watch data = {.fd = open_in(argv[0], &from, SOCK_STREAM)};
-	struct watch syn = {.fd = open_in(argv[0], &from, SOCK_STREAM)};
+	struct retrans_watch data = {.fd = open_in(argv[0], &from, SOCK_STREAM)};
+	struct retrans_watch syn = {.fd = open_in(argv[0], &from, SOCK_STREAM)};
 	char line[16];
 
 	if (listen(server, 8))

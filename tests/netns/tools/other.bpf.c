@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause)
-/* other.bpf.c: somebody else's programs. They count what they see and let it pass, for good unless they are
- * asked not to, which hides what stands behind them. */
+/*
+ * other.bpf.c: third-party programs. They count packets and pass them, by default with a final
+ * verdict, which hides them from later programs.
+ */
 #include <linux/bpf.h>
 #include <linux/if_ether.h>
 #include <linux/in.h>

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_compile.c: what each part of a plan comes to. */
+/* test_compile.c: the compiled result of each part of a plan. */
 #include "world.h"
 
 static void cut_is_at_the_receivers_ingress_only(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
 	world__edge(f, world__side(0), world__side(1));
@@ -18,7 +18,7 @@ static void cut_is_at_the_receivers_ingress_only(void **state)
 
 static void who_is_elsewhere_is_cut_at_the_senders_egress(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 	size_t far = world__cidr(w, "far", "192.0.2.0/24");
 
@@ -34,7 +34,7 @@ static void who_is_elsewhere_is_cut_at_the_senders_egress(void **state)
 /* As `--from netns:a --to netns:a` names it. */
 static void a_namespace_may_be_two_members(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), from = world__member(w, "from", (ssize_t)ns, NULL);
 	size_t to = world__member(w, "to", (ssize_t)ns, NULL);
 
@@ -46,7 +46,7 @@ static void a_namespace_may_be_two_members(void **state)
 
 static void anybody_is_everybody_but_the_other_side(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "isolate", CHAOS_BIT_PARTITION);
 
 	world__cidr(w, "far", "192.0.2.0/24");
@@ -60,7 +60,7 @@ static void anybody_is_everybody_but_the_other_side(void **state)
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.0.1", "8.8.8.8"), 1);
 	assert_int_equal(world__hits_at(w, 0, IN, "8.8.8.8", "10.0.0.1"), 1);
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.0.3", "10.0.0.1"), 1);
-	/* What others do among themselves is theirs, and so is what a says to itself. */
+	/* Traffic among the others is unaffected, as is a's traffic to itself. */
 	assert_int_equal(world__hits_at(w, 2, IN, "10.0.0.2", "10.0.0.3"), 0);
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.0.1", "10.0.0.1"), 0);
 	assert_null(world__hook(w, 0, "lo"));
@@ -68,7 +68,7 @@ static void anybody_is_everybody_but_the_other_side(void **state)
 
 static void a_fault_may_act_at_the_sender(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	struct dp_fault *f;
 
 	world__here(w, "a", "10.0.0.1");
@@ -81,17 +81,17 @@ static void a_fault_may_act_at_the_sender(void **state)
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.0.1", "10.0.0.2"), 1);
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.0.1", "10.0.0.2"), 0);
-	/* A sender that is not on this machine: at the receiver. */
+	/* With a remote sender, the rule is at the receiver. */
 	assert_int_equal(world__hits_at(w, 0, IN, "192.0.2.1", "10.0.0.1"), 1);
 }
 
 static void members_alike_are_one_group(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "halves", CHAOS_BIT_PARTITION);
 	char ip[32], name[16];
 
-	/* 30 against 30, pair by pair, as a partition's edges come. */
+	/* 30 against 30, as one edge per pair, which is how a partition lists them. */
 	for (int i = 0; i < 60; i++) {
 		snprintf(ip, sizeof(ip), "10.0.1.%d", i + 1);
 		snprintf(name, sizeof(name), "n%d", i);
@@ -114,7 +114,7 @@ static void members_alike_are_one_group(void **state)
 
 static void everyone_from_everyone_needs_a_group_each(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
 	for (size_t i = 0; i < 3; i++)
@@ -128,7 +128,7 @@ static void everyone_from_everyone_needs_a_group_each(void **state)
 
 static void prefixes_nest(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	size_t wide = world__cidr(w, "wide", "10.0.0.0/8"),
 	       narrow = world__cidr(w, "narrow", "10.1.0.0/16"),
 	       one = world__cidr(w, "one", "10.1.2.3");
@@ -165,7 +165,7 @@ static void prefixes_nest(void **state)
 
 static void everything_is_a_prefix_too(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	size_t v4 = world__cidr(w, "v4", "0.0.0.0/0"), all = world__cidr(w, "all", "::/0");
 	struct dp_fault *f = world__fault(w, "v4", CHAOS_BIT_LOSS);
 
@@ -183,7 +183,7 @@ static void everything_is_a_prefix_too(void **state)
 
 static void both_families_of_an_endpoint(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
 	world__ip_on(w, 0, 2, "fd00::1");
@@ -198,7 +198,7 @@ static void both_families_of_an_endpoint(void **state)
 
 static void a_namespace_that_is_one_member_needs_no_look_up(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	size_t inside = world__cidr(w, "inside", "10.0.0.3");
 	struct dp_fault *f = world__fault(w, "loss", CHAOS_BIT_LOSS);
 
@@ -207,7 +207,7 @@ static void a_namespace_that_is_one_member_needs_no_look_up(void **state)
 	world__edge(f, world__side(0), world__side(inside));
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(world__hook(w, 0, "eth0")->hook.flags, CHAOS_HOOK_FIXED);
-	/* Forwards: not all that passes is its own, only what its sockets send. */
+	/* It forwards, so only locally generated packets are its own. */
 	assert_int_equal(world__hook(w, 1, "eth0")->hook.flags,
 			 CHAOS_HOOK_MULTICAST | CHAOS_HOOK_SENDER | CHAOS_HOOK_SCOPE);
 	/* One of its addresses is on a side that the other is not. */
@@ -218,7 +218,7 @@ static void a_namespace_that_is_one_member_needs_no_look_up(void **state)
 
 static void a_router_leaves_the_packets_of_others_alone(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "loss", CHAOS_BIT_LOSS);
 
 	/* c routes between a and b, and is on a side itself. */
@@ -237,7 +237,7 @@ static void a_router_leaves_the_packets_of_others_alone(void **state)
 
 static void traffic_is_counted_where_asked(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 
 	w->plan.count_traffic = true;
 	world__edge(world__fault(w, "self", CHAOS_BIT_LOSS), world__side(0), world__side(0));
@@ -249,7 +249,7 @@ static void traffic_is_counted_where_asked(void **state)
 
 static void devices_that_carry_the_traffic(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1");
 	int br, bond, vrf, eth0 = 2;
 
@@ -289,7 +289,7 @@ static void devices_that_carry_the_traffic(void **state)
 
 static void a_device_is_a_member(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t host = world__node(w, "192.168.0.1"), b = world__node(w, "192.168.0.2");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
@@ -302,7 +302,7 @@ static void a_device_is_a_member(void **state)
 	assert_int_equal(world__compile(w), 0);
 	assert_null(world__hook(w, host, "eth1"));
 	assert_null(world__hook(w, host, "lo"));
-	/* Whatever passes the device is the device's, forwarded or not. */
+	/* All traffic of the device belongs to it, forwarded or not. */
 	assert_int_equal(world__hook(w, host, "eth0")->hook.flags,
 			 CHAOS_HOOK_FIXED | CHAOS_HOOK_SCOPE);
 	assert_int_equal(world__hits_at(w, host, IN, "192.168.0.2", "192.168.0.1"), 1);
@@ -312,7 +312,7 @@ static void a_device_is_a_member(void **state)
 
 static void loopback_only_for_both_ends_in_one_namespace(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	size_t wide = world__cidr(w, "wide", "10.0.0.0/8"), x = world__cidr(w, "x", "10.0.0.3"),
 	       y = world__cidr(w, "y", "10.0.0.33");
 
@@ -336,7 +336,7 @@ static void loopback_only_for_both_ends_in_one_namespace(void **state)
 /* `mode: one` and `mode: all` of the same pods. */
 static void one_of_them_is_cut_from_the_others(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 	size_t all = world__member(w, "all", 0, NULL);
 
@@ -353,7 +353,7 @@ static void one_of_them_is_cut_from_the_others(void **state)
 
 static void an_address_goes_to_the_one_who_got_it_last(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 	struct chaos_addr vip = world__ip("10.0.0.100");
 
@@ -367,8 +367,7 @@ static void an_address_goes_to_the_one_who_got_it_last(void **state)
 	w->since[1][3] = 2;
 	assert_int_equal(world__compile(w), 0);
 	assert_string_equal(w->out.endpoints[world__lookup(w, &vip).endpoint], "b");
-	/* Both still are themselves, whoever has the address: two masters is what one wants to
-	 * see. */
+	/* Both keep their identity whichever has the address, so that two masters are visible. */
 	assert_true(world__hook(w, 0, "eth0")->hook.flags & CHAOS_HOOK_FIXED);
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.0.3", "10.0.0.100"), 1);
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.0.3", "10.0.0.100"), 0);
@@ -379,7 +378,7 @@ static void an_address_goes_to_the_one_who_got_it_last(void **state)
 
 static void numbers_stay_when_compiled_again(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 	struct chaos_addr a = world__ip("10.0.0.1"), b = world__ip("10.0.0.2");
 	struct chaos_ident was_a, was_b;
@@ -405,7 +404,7 @@ static void numbers_stay_when_compiled_again(void **state)
 
 static void sides_restrict_ports(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 	struct dp_side to = world__side(1), from = world__side(1);
 	struct pkt p = {.src = world__ip("10.0.0.1"),
@@ -443,7 +442,7 @@ static void sides_restrict_ports(void **state)
 
 static void a_packet_draws_once_for_a_fault(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "loss", CHAOS_BIT_LOSS);
 	struct dp_side to = world__side(1), from = world__side(0);
 	struct pkt p = {.src = world__ip("10.0.0.1"),
@@ -465,10 +464,10 @@ static void a_packet_draws_once_for_a_fault(void **state)
 		world__meet(w, world__hook(w, 1, "eth0"), IN, &p, counts);
 		assert_int_equal(counts[0], i != 0);
 	}
-	/* Rules that share the work do not share the draws. */
+	/* The rules of one fault use different random numbers. */
 	assert_int_equal(w->out.n_rules, 2);
 	assert_true(w->out.rules[0].seed != w->out.rules[1].seed);
-	/* And one edge that has all of it makes the others needless. */
+	/* One edge that covers everything makes the others redundant. */
 	world__edge(f, world__side(0), world__side(1));
 	compile_numbers__reset(&w->numbers);
 	assert_int_equal(world__compile(w), 0);
@@ -478,7 +477,7 @@ static void a_packet_draws_once_for_a_fault(void **state)
 
 static void rules_come_in_order_of_the_experiment(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	const struct compiled_pair *pair;
 
 	for (int i = 0; i < CHAOS_RULES_PER_PAIR; i++)

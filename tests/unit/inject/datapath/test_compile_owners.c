@@ -4,8 +4,8 @@
 
 enum { X = 100, Y = 200, Z = 300, NOBODY = 900 };
 
-/* How often fault 0 takes a TCP packet between sockets of these processes at a device of @ns. */
-static unsigned int met(const struct world *w, size_t ns, const char *ifname, int direction,
+/* Counts the matches of fault 0 for a TCP packet between these processes at a device of @ns. */
+static unsigned int met(const struct compile_world *w, size_t ns, const char *ifname, int direction,
 			const char *src, pid_t from, const char *dst, pid_t to)
 {
 	struct pkt p = {
@@ -24,20 +24,20 @@ static unsigned int met(const struct world *w, size_t ns, const char *ifname, in
 }
 
 /* At all hooks that a packet within @ns passes. */
-static unsigned int on_lo(const struct world *w, size_t ns, pid_t from, pid_t to)
+static unsigned int on_lo(const struct compile_world *w, size_t ns, pid_t from, pid_t to)
 {
 	return met(w, ns, "lo", OUT, "127.0.0.1", from, "127.0.0.1", to) +
 	       met(w, ns, "lo", IN, "127.0.0.1", from, "127.0.0.1", to);
 }
 
-static unsigned int between(const struct world *w, size_t a, const char *src, pid_t from, size_t b,
-			    const char *dst, pid_t to)
+static unsigned int between(const struct compile_world *w, size_t a, const char *src, pid_t from,
+			    size_t b, const char *dst, pid_t to)
 {
 	return met(w, a, "eth0", OUT, src, from, dst, to) +
 	       met(w, b, "eth0", IN, src, from, dst, to);
 }
 
-static void cut(struct world *w, size_t a, size_t b)
+static void cut(struct compile_world *w, size_t a, size_t b)
 {
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
@@ -47,7 +47,7 @@ static void cut(struct world *w, size_t a, size_t b)
 
 static void processes_of_one_namespace_are_told_apart_on_lo(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
 	size_t y = world__job(w, "y", ns, Y);
 
@@ -64,7 +64,7 @@ static void processes_of_one_namespace_are_told_apart_on_lo(void **state)
 
 static void a_rule_between_namespaces_stands_once(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
 	size_t x = world__job(w, "x", a, X), y = world__job(w, "y", b, Y);
 
@@ -79,7 +79,7 @@ static void a_rule_between_namespaces_stands_once(void **state)
 
 static void anybody_else_may_be_next_door(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
 	size_t x = world__job(w, "x", a, X);
 	struct dp_fault *f = world__fault(w, "isolate", CHAOS_BIT_LOSS);
@@ -94,7 +94,7 @@ static void anybody_else_may_be_next_door(void **state)
 	assert_int_equal(between(w, a, "10.0.0.1", X, b, "10.0.0.2", NOBODY), 1);
 	assert_int_equal(between(w, b, "10.0.0.2", NOBODY, a, "10.0.0.1", X), 1);
 	assert_int_equal(between(w, a, "10.0.0.1", NOBODY, b, "10.0.0.2", NOBODY), 0);
-	/* And on the way out of this machine. */
+	/* Also for packets that leave this host. */
 	assert_int_equal(met(w, a, "eth0", OUT, "10.0.0.1", X, "192.0.2.1", NOBODY), 1);
 	assert_int_equal(met(w, a, "eth0", OUT, "10.0.0.1", NOBODY, "192.0.2.1", NOBODY), 0);
 }
@@ -103,7 +103,7 @@ static void our_own_sockets_are_nobodys_business(void **state)
 {
 	enum { SELF = 700, CLIENT = 701 };
 	static const pid_t ours[] = {SELF, CLIENT};
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
 	size_t x = world__job(w, "x", a, X);
 	struct dp_fault *f = world__fault(w, "isolate", CHAOS_BIT_LOSS);
@@ -128,7 +128,7 @@ static void our_own_sockets_are_nobodys_business(void **state)
 /* A socket is on the sides of its process and of its address. */
 static void addresses_count_beside(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
 	size_t x = world__job(w, "x", a, X), all = world__cidr(w, "all", "10.0.0.0/8");
 	size_t m = world__member(w, "b", (ssize_t)b, NULL);
@@ -145,7 +145,7 @@ static void addresses_count_beside(void **state)
 
 static void a_process_may_be_several_members(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
 	size_t both = world__job(w, "both", ns, X), y = world__job(w, "y", ns, Y);
 
@@ -161,7 +161,7 @@ static void a_process_may_be_several_members(void **state)
 
 static void only_heirs_have_what_their_parent_has(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
 	size_t y = world__member(w, "y", -1, NULL);
 
@@ -180,7 +180,7 @@ static void only_heirs_have_what_their_parent_has(void **state)
 
 static void who_is_on_no_side_is_nobodys(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
 	size_t y = world__job(w, "y", ns, Y);
 
@@ -193,7 +193,7 @@ static void who_is_on_no_side_is_nobodys(void **state)
 
 static void cgroups_have_owners_too(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
 	size_t y = world__job(w, "y", ns, Y);
 
@@ -207,10 +207,10 @@ static void cgroups_have_owners_too(void **state)
 	assert_int_equal(w->out.cgroups[0].owner, world__owner(w, X));
 }
 
-/* Sockets remember the number of their owner. */
+/* Owner numbers must be stable, because sockets cache them. */
 static void numbers_stay(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
 	size_t y = world__job(w, "y", ns, Y);
 	uint32_t of_x, of_y;
@@ -233,7 +233,7 @@ static void numbers_stay(void **state)
 /* A host: what it forwards is not its own. */
 static void a_process_of_a_router(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t host = world__node(w, "192.0.2.1"), a = world__node(w, "10.0.0.1");
 	size_t x = world__job(w, "x", host, X), m = world__member(w, "a", (ssize_t)a, NULL);
 
@@ -248,7 +248,7 @@ static void a_process_of_a_router(void **state)
 
 static void a_namespace_that_comes_is_one_more_place(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b, x, m;
 
 	x = world__job(w, "x", a, X);
@@ -268,7 +268,7 @@ static void a_namespace_that_comes_is_one_more_place(void **state)
 
 static void without_such_members_nothing_is_different(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
 
 	cut(w, world__member(w, "a", (ssize_t)a, NULL), world__member(w, "b", (ssize_t)b, NULL));

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_compile_random.c: small random plans against their plain meaning. For random packets, the
- * compiled tables, at the two hooks that a packet passes, must give exactly the faults that the
- * plan's own words give, each once and at the right one of the two.
+ * test_compile_random.c: compares small random plans with a reference interpretation. For random
+ * packets, the compiled tables at the two hooks must give exactly the faults that the plan
+ * specifies, each once and at the right hook.
  */
 #include "world.h"
 
@@ -16,7 +16,7 @@ static uint32_t below(struct rng *r, uint32_t n)
 	return (uint32_t)rng__below(r, n);
 }
 
-/* --- the plan's own words --------------------------------------------------------------------- */
+/* --- the reference interpretation ------------------------------------------------------------- */
 
 static bool in_prefix(const struct chaos_addr *a, const struct dp_prefix *p)
 {
@@ -33,7 +33,8 @@ static bool in_prefix(const struct chaos_addr *a, const struct dp_prefix *p)
 }
 
 /* The namespace and device that have the address; -1 if none. */
-static ssize_t whose(const struct world *w, const struct chaos_addr *a, const char **ret_ifname)
+static ssize_t whose(const struct compile_world *w, const struct chaos_addr *a,
+		     const char **ret_ifname)
 {
 	for (size_t i = 0; i < w->n_netns; i++) {
 		for (size_t j = 0; j < w->scans[i].n_addrs; j++) {
@@ -49,7 +50,7 @@ static ssize_t whose(const struct world *w, const struct chaos_addr *a, const ch
 	return -1;
 }
 
-static bool is_in(const struct world *w, size_t m, size_t ns)
+static bool is_in(const struct compile_world *w, size_t m, size_t ns)
 {
 	for (size_t i = 0; i < w->n_places; i++)
 		if (w->places[i].member == m && w->places[i].netns == ns && !w->places[i].by_socket)
@@ -57,7 +58,7 @@ static bool is_in(const struct world *w, size_t m, size_t ns)
 	return false;
 }
 
-static bool is_member(const struct world *w, size_t m, const struct chaos_addr *a)
+static bool is_member(const struct compile_world *w, size_t m, const struct chaos_addr *a)
 {
 	const struct dp_member *mem = &w->plan.members[m];
 	const char *ifname;
@@ -71,7 +72,8 @@ static bool is_member(const struct world *w, size_t m, const struct chaos_addr *
 	return false;
 }
 
-static bool on_members(const struct world *w, const struct dp_side *s, const struct chaos_addr *a)
+static bool on_members(const struct compile_world *w, const struct dp_side *s,
+		       const struct chaos_addr *a)
 {
 	for (size_t i = 0; i < s->n_members; i++)
 		if (is_member(w, s->members[i], a))
@@ -79,8 +81,8 @@ static bool on_members(const struct world *w, const struct dp_side *s, const str
 	return false;
 }
 
-static bool on_side(const struct world *w, const struct dp_side *s, const struct dp_side *other,
-		    const struct chaos_addr *a)
+static bool on_side(const struct compile_world *w, const struct dp_side *s,
+		    const struct dp_side *other, const struct chaos_addr *a)
 {
 	return s->any ? !on_members(w, other, a) : on_members(w, s, a);
 }
@@ -90,7 +92,7 @@ static bool port_ok(const struct dp_side *s, const struct pkt *p, uint16_t port)
 	return !s->n_ports || (p->ports && world__in_ranges(s->ports, s->n_ports, port));
 }
 
-static bool takes(const struct world *w, const struct dp_fault *f, const struct pkt *p)
+static bool takes(const struct compile_world *w, const struct dp_fault *f, const struct pkt *p)
 {
 	if (!world__match(&f->rule.match, p))
 		return false;
@@ -119,7 +121,7 @@ static struct chaos_addr some_addr(struct rng *r)
 	return world__ip(text);
 }
 
-static void some_netns(struct world *w, struct rng *r)
+static void some_netns(struct compile_world *w, struct rng *r)
 {
 	size_t ns = world__netns(w);
 	uint32_t n_devs = 1 + below(r, 2);
@@ -135,7 +137,7 @@ static void some_netns(struct world *w, struct rng *r)
 		for (uint32_t k = below(r, 3); k > 0; k--) {
 			struct chaos_addr a = some_addr(r);
 
-			/* Each address once: who of several wins has a test of its own. */
+			/* Each address is used once. Conflicts have their own test. */
 			if (whose(w, &a, &ifname) < 0)
 				world__addr(w, ns, ifindex, &a);
 		}
@@ -143,7 +145,7 @@ static void some_netns(struct world *w, struct rng *r)
 	w->scans[ns].forwards = !below(r, 5);
 }
 
-static void some_members(struct world *w, struct rng *r)
+static void some_members(struct compile_world *w, struct rng *r)
 {
 	static const uint8_t lens[] = {64, 96, 104, 112, 120, 124, 126, 128};
 	char name[32];
@@ -173,7 +175,7 @@ static void some_members(struct world *w, struct rng *r)
 
 static void some_ports(struct rng *r, struct dp_side *s)
 {
-	/* Ten ports are enough to meet. */
+	/* With only ten ports, overlaps are common. */
 	for (uint32_t i = below(r, 5) ? 0 : 1 + below(r, 2); i > 0; i--) {
 		uint16_t lo = (uint16_t)below(r, 10);
 
@@ -181,7 +183,7 @@ static void some_ports(struct rng *r, struct dp_side *s)
 	}
 }
 
-static struct dp_side some_side(const struct world *w, struct rng *r)
+static struct dp_side some_side(const struct compile_world *w, struct rng *r)
 {
 	struct dp_side s = {0};
 
@@ -195,7 +197,7 @@ static struct dp_side some_side(const struct world *w, struct rng *r)
 	return s;
 }
 
-static void some_faults(struct world *w, struct rng *r)
+static void some_faults(struct compile_world *w, struct rng *r)
 {
 	for (uint32_t i = 1 + below(r, 4); i > 0; i--) {
 		struct dp_fault *f =
@@ -214,7 +216,7 @@ static void some_faults(struct world *w, struct rng *r)
 	}
 }
 
-static struct pkt some_packet(const struct world *w, struct rng *r)
+static struct pkt some_packet(const struct compile_world *w, struct rng *r)
 {
 	struct pkt p = {.src = some_addr(r), .dst = some_addr(r), .proto = 6};
 
@@ -236,8 +238,8 @@ static struct pkt some_packet(const struct world *w, struct rng *r)
 
 /* --- the two compared ------------------------------------------------------------------------- */
 
-static const struct compiled_hook *hook_of(const struct world *w, const struct chaos_addr *a,
-					   ssize_t *ret_ns)
+static const struct compiled_hook *hook_of(const struct compile_world *w,
+					   const struct chaos_addr *a, ssize_t *ret_ns)
 {
 	const char *ifname;
 
@@ -245,8 +247,8 @@ static const struct compiled_hook *hook_of(const struct world *w, const struct c
 	return *ret_ns < 0 ? NULL : world__hook(w, (size_t)*ret_ns, ifname);
 }
 
-/* The whole world, for whoever has to find out. */
-static void describe(const struct world *w)
+/* Prints the whole setup for debugging. */
+static void describe(const struct compile_world *w)
 {
 	char text[64];
 
@@ -293,13 +295,13 @@ static void describe(const struct world *w)
 	}
 }
 
-struct tally {
+struct match_tally {
 	unsigned int plans, packets, taken, forwarded;
 };
 
-/* A router between the two is on neither side: their rules are met at their own hooks. */
-static void not_on_the_way(const struct world *w, const struct pkt *p, ssize_t src_ns,
-			   ssize_t dst_ns, struct tally *t, uint64_t seed)
+/* A router between the two is on neither side, so their rules are at their own hooks. */
+static void not_on_the_way(const struct compile_world *w, const struct pkt *p, ssize_t src_ns,
+			   ssize_t dst_ns, struct match_tally *t, uint64_t seed)
 {
 	for (size_t i = 0; i < w->out.n_hooks; i++) {
 		const struct compiled_hook *h = &w->out.hooks[i];
@@ -327,7 +329,8 @@ static void not_on_the_way(const struct world *w, const struct pkt *p, ssize_t s
 	}
 }
 
-static void compare(const struct world *w, const struct pkt *p, struct tally *t, uint64_t seed)
+static void compare(const struct compile_world *w, const struct pkt *p, struct match_tally *t,
+		    uint64_t seed)
 {
 	unsigned int out[8] = {0}, in[8] = {0};
 	ssize_t src_ns, dst_ns;
@@ -365,11 +368,11 @@ static void compare(const struct world *w, const struct pkt *p, struct tally *t,
 
 static void tables_mean_what_the_plan_says(void **state)
 {
-	struct tally t = {0};
+	struct match_tally t = {0};
 
 	for (uint64_t seed = 1; seed <= PLANS; seed++) {
 		struct rng r = rng__fork(seed, 1);
-		struct world w = {0};
+		struct compile_world w = {0};
 		int ret;
 
 		for (uint32_t i = 2 + below(&r, 3); i > 0; i--)
@@ -379,7 +382,7 @@ static void tables_mean_what_the_plan_says(void **state)
 			some_faults(&w, &r);
 		ret = world__compile(&w);
 		if (ret) {
-			/* A contradiction that was drawn: it must be explained. */
+			/* A contradictory random plan must produce an error message. */
 			assert_int_equal(ret, -EINVAL);
 			assert_true(strlen(w.err.msg) > 20);
 		} else {
@@ -394,21 +397,20 @@ static void tables_mean_what_the_plan_says(void **state)
 	}
 	print_message("# %u plans, %u packets, %u times taken by a fault\n", t.plans, t.packets,
 		      t.taken);
-	/* The draw is worth something only while most plans make sense and faults are met. */
+	/* The test is meaningful only if most plans are valid and faults do match. */
 	assert_true(t.plans > PLANS / 3);
 	assert_true(t.taken > t.packets / 10);
 	assert_true(t.forwarded > t.packets / 10);
 }
 
-/* The tables for a world that changed are those that it would get if it were new, by other
- * numbers. */
+/* Recompiling after a change gives the same tables as a fresh compilation, up to numbering. */
 static void again_means_the_same(void **state)
 {
-	struct tally t = {0};
+	struct match_tally t = {0};
 
 	for (uint64_t seed = 1; seed <= PLANS / 5; seed++) {
 		struct rng r = rng__fork(seed, 2);
-		struct world w = {0};
+		struct compile_world w = {0};
 		struct chaos_addr a;
 		const char *ifname;
 

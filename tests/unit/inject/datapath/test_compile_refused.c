@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_compile_refused.c: plans that contradict themselves, and what they are told. */
+/* test_compile_refused.c: contradictory plans and their error messages. */
 #include "world.h"
 
-static void refused(struct world *w, const char *words)
+static void refused(struct compile_world *w, const char *words)
 {
 	assert_int_equal(world__compile(w), -EINVAL);
 	if (!strstr(w->err.msg, words))
@@ -11,7 +11,7 @@ static void refused(struct world *w, const char *words)
 
 static void too_many_rules(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 
 	for (int i = 0; i < CHAOS_RULES_PER_PAIR + 1; i++)
 		world__edge(world__fault(w, "loss", CHAOS_BIT_LOSS), world__side(0),
@@ -19,13 +19,13 @@ static void too_many_rules(void **state)
 	refused(w, "more than 15 rules at the same time for packets from `a` to `b`");
 }
 
-/* One after the other, any number of faults finds room: those that come next. */
+/* Any number of consecutive faults fits, because only the next ones are installed. */
 static void only_rules_at_the_same_time_count(void **state)
 {
 	enum { FAULTS = 100 };
 	struct window w_of[FAULTS];
 	struct windows windows[FAULTS];
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	const struct compiled_pair *pair = NULL;
 
 	for (int i = 0; i < FAULTS; i++) {
@@ -61,7 +61,7 @@ static void only_rules_at_the_same_time_count(void **state)
 
 static void spared_members(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 	size_t spared = 2;
 
@@ -80,7 +80,7 @@ static void spared_members(void **state)
 
 static void an_address_on_both_sides_of_a_cut(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	size_t other = world__cidr(w, "others", "10.0.0.3");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
@@ -93,7 +93,7 @@ static void an_address_on_both_sides_of_a_cut(void **state)
 
 static void a_prefix_around_the_other_side_of_a_cut(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	size_t wide = world__cidr(w, "wide", "10.0.0.0/24");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
@@ -104,13 +104,13 @@ static void a_prefix_around_the_other_side_of_a_cut(void **state)
 
 static void nobody_here(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	size_t x = world__cidr(w, "x", "192.0.2.1"), y = world__cidr(w, "y", "192.0.2.2");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
 	world__edge(f, world__side(x), world__side(y));
 	refused(w, "neither `x` nor `y` is on this host");
-	/* An address of a namespace of ours is here, by whatever name. */
+	/* An address of a local namespace is local, whichever member names it. */
 	w->plan.members[y].prefixes[0] = world__parse("10.0.0.2");
 	assert_int_equal(world__compile(w), 0);
 	w->plan.members[y].prefixes[0] = world__parse("10.0.0.0/30");
@@ -119,7 +119,7 @@ static void nobody_here(void **state)
 
 static void nonsense(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 	struct dp_edge *e = world__edge(f, world__side(0), world__side(1));
 
@@ -142,7 +142,7 @@ static void nonsense(void **state)
 
 static void too_many_ports_on_one_pair(void **state)
 {
-	struct world *w = world__three(state);
+	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "loss", CHAOS_BIT_LOSS);
 
 	for (uint16_t i = 0; i < 70; i++) {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_compile_size.c: how many groups, pairs and rules large plans come to; what they take is told. */
+/* test_compile_size.c: the number of groups, pairs and rules of large plans, and their cost. */
 #include "world.h"
 
 #include "lib/clock.h"
 
 /* Members n0, n1... in namespaces of their own, 10.0.0.1 and so on. */
-static void make_endpoints(struct world *w, uint32_t n)
+static void make_endpoints(struct compile_world *w, uint32_t n)
 {
 	char name[24];
 
@@ -19,7 +19,7 @@ static void make_endpoints(struct world *w, uint32_t n)
 	}
 }
 
-static void compile_timed(struct world *w, const char *what)
+static void compile_timed(struct compile_world *w, const char *what)
 {
 	int64_t start = clock__now();
 
@@ -30,7 +30,7 @@ static void compile_timed(struct world *w, const char *what)
 static void a_hundred_thousand_members(void **state)
 {
 	const size_t n = 100000;
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "halves", CHAOS_BIT_PARTITION);
 	size_t a = world__here(w, "a", "10.255.0.1");
 	struct dp_edge *e;
@@ -61,7 +61,7 @@ static void a_hundred_thousand_names_in_pairs(void **state)
 {
 	/* 300 x 300 edges of one fault, pair by pair, and as many members again that only add
 	 * names. */
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "mesh", CHAOS_BIT_PARTITION);
 	char name[24];
 
@@ -82,7 +82,7 @@ static void a_hundred_thousand_names_in_pairs(void **state)
 /* 400 endpoints, each cut from its own 200: everyone is a group, every pair that is cut a pair. */
 static void a_ring_of_majorities(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "ring", CHAOS_BIT_PARTITION);
 	const size_t n = 400;
 

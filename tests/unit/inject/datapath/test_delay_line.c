@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What a plan's rules need of the line: delay_line__needs(). */
+/* What a plan's rules require of the delay line: delay_line__needs(). */
 #include "unit/unit.h"
 
 #include "inject/datapath/delay_line/delay_line.h"
@@ -28,7 +28,7 @@ static void test_partitions_need_none(void **state)
 	assert_false(n.any || n.segments || n.queued || n.checksums || n.longest_ns);
 }
 
-/* Only a constant delay is the same for a GSO packet and for its wire packets. */
+/* Only a constant delay is the same for a GSO packet and for its segments. */
 static void test_wire_packets(void **state)
 {
 	struct chaos_rule r = {.types = CHAOS_BIT_DELAY, .delay.latency_ns = {20 * MS, 20 * MS}};
@@ -65,10 +65,7 @@ static void test_checksums(void **state)
 	}
 }
 
-/*
- * Rules add up; what a slow rate could hold has a bound, which twice over is fq's 32 bits of
- * microseconds.
- */
+/* The times of rules add up, to a limit that is half of fq's 32 bits of microseconds. */
 static void test_longest(void **state)
 {
 	struct chaos_rule r[3] = {

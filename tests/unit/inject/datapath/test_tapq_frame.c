@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Frames between their two forms: tags, offsets, and what is no frame of ours. */
+/* The conversion of frames: tags, offsets, and frames that are not ours. */
 #include "inject/datapath/chaos_abi_user.h"
 #include "lib/cleanup.h"
 #include "lib/algo/rng.h"
@@ -20,12 +20,13 @@ enum {
 	LEN = 200,    /* of the Ethernet frame */
 };
 
-struct frame {
+struct test_frame {
 	uint8_t bytes[TAPQ_FRAME_MAX + 16];
 	size_t len;
 };
 
-static void make(struct frame *f, const struct virtio_net_hdr *v, const struct chaos_tap_hdr *held)
+static void make(struct test_frame *f, const struct virtio_net_hdr *v,
+		 const struct chaos_tap_hdr *held)
 {
 	memcpy(f->bytes, v, sizeof(*v));
 	memcpy(f->bytes + TAPQ_VNET, held, sizeof(*held));
@@ -34,11 +35,8 @@ static void make(struct frame *f, const struct virtio_net_hdr *v, const struct c
 	f->len = MAC + LEN;
 }
 
-/*
- * As a TAP device writes a frame with a tag beside it: the tag is at byte 12, in struct
- * chaos_tap_hdr.
- */
-static void insert_tag(struct frame *f, uint16_t proto, uint16_t tci)
+/* A TAP device writes an offloaded tag at byte 12, inside struct chaos_tap_hdr. */
+static void insert_tag(struct test_frame *f, uint16_t proto, uint16_t tci)
 {
 	const uint16_t tag[] = {htons(proto), htons(tci)};
 	uint8_t *at = f->bytes + TAPQ_VNET + 12;
@@ -48,8 +46,8 @@ static void insert_tag(struct frame *f, uint16_t proto, uint16_t tci)
 	f->len += TAG;
 }
 
-/* Turned as it must be: @n_tags of these, and nothing else of the frame changed. */
-static void check(const struct frame *f, int start, const uint16_t (*tags)[2], size_t n_tags)
+/* Checks that the converted frame has these @n_tags and is otherwise unchanged. */
+static void check(const struct test_frame *f, int start, const uint16_t (*tags)[2], size_t n_tags)
 {
 	const uint8_t *mac = f->bytes + start + TAPQ_VNET;
 
@@ -68,7 +66,7 @@ static void check(const struct frame *f, int start, const uint16_t (*tags)[2], s
 	assert_ptr_equal(mac + LEN + 4 * n_tags, f->bytes + f->len);
 }
 
-static struct virtio_net_hdr header_of(const struct frame *f, int start)
+static struct virtio_net_hdr header_of(const struct test_frame *f, int start)
 {
 	struct virtio_net_hdr v;
 
@@ -82,7 +80,7 @@ static void test_tag(void **state)
 	const struct chaos_tap_hdr held = {.due_ns = 1234567890123ULL, .port = 0xa123};
 	const struct virtio_net_hdr none = {0};
 	struct virtio_net_hdr v;
-	struct frame f;
+	struct test_frame f;
 	uint64_t due = 0;
 	int start;
 
@@ -104,7 +102,7 @@ static void test_own_tag_behind_ours(void **state)
 		const struct virtio_net_hdr v = {.flags = VIRTIO_NET_HDR_F_NEEDS_CSUM,
 						 .csum_start = TAG + HELD + L4,
 						 .csum_offset = 16};
-		struct frame f;
+		struct test_frame f;
 		uint64_t due;
 		int start;
 
@@ -118,13 +116,13 @@ static void test_own_tag_behind_ours(void **state)
 	}
 }
 
-/* Where there was no room in front of the frame, the tag at byte 12 is none of its own. */
+/* If the header was prepended by pushing tags, the tag at byte 12 is not the frame's own. */
 static void test_tag_that_is_left_out(void **state)
 {
 	const uint16_t tags[][2] = {{0x8100, 7}};
 	const struct chaos_tap_hdr held = {.due_ns = 1, .port = 7, .no_tag = 1};
 	const struct virtio_net_hdr none = {0};
-	struct frame f;
+	struct test_frame f;
 	uint64_t due;
 
 	make(&f, &none, &held);
@@ -144,7 +142,7 @@ static void test_gso_offsets(void **state)
 					 .csum_start = HELD + L4,
 					 .csum_offset = 16};
 	struct virtio_net_hdr now;
-	struct frame f;
+	struct test_frame f;
 	uint64_t due;
 	int start;
 
@@ -159,7 +157,7 @@ static void test_gso_offsets(void **state)
 	assert_int_equal(now.hdr_len, 4 + L4 + 20);
 }
 
-/* A length of linear data is a hint, and wraps at 64 KiB: it never spoils the frame. */
+/* hdr_len is a hint that wraps at 64 KiB, and must never invalidate the frame. */
 static void test_hdr_len_is_kept_inside(void **state)
 {
 	static const uint16_t lens[] = {1, HELD, HELD + 14, HELD + LEN, HELD + LEN + 1, UINT16_MAX};
@@ -168,7 +166,7 @@ static void test_hdr_len_is_kept_inside(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(lens); i++) {
 		const struct virtio_net_hdr v = {
 			.gso_type = VIRTIO_NET_HDR_GSO_UDP, .gso_size = 50, .hdr_len = lens[i]};
-		struct frame f;
+		struct test_frame f;
 		uint64_t due;
 		int start;
 
@@ -182,7 +180,7 @@ static void test_hdr_len_is_kept_inside(void **state)
 static void expect_refused(const struct virtio_net_hdr *v, const struct chaos_tap_hdr *held,
 			   size_t len)
 {
-	struct frame f, before;
+	struct test_frame f, before;
 	uint64_t due = 99;
 
 	make(&f, v, held);
@@ -219,7 +217,7 @@ static void test_smallest_and_largest(void **state)
 {
 	const struct chaos_tap_hdr held = {.due_ns = 1};
 	const struct virtio_net_hdr none = {0};
-	static struct frame f;
+	static struct test_frame f;
 	uint64_t due;
 
 	make(&f, &none, &held);
@@ -232,7 +230,7 @@ static void test_smallest_and_largest(void **state)
 	assert_int_equal(tapq_frame__convert(f.bytes, TAPQ_FRAME_MIN, &due), -EBADMSG);
 }
 
-/* Whatever the bytes, what comes out can be written: its offsets are inside of it. */
+/* For any input, the offsets in the output are inside the frame. */
 static void test_hostile(void **state)
 {
 	size_t taken = 0;

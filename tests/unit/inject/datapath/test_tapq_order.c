@@ -1,16 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* The order in which frames leave, against a sorted list; the memory that they take. */
+/* Compares the departure order with a sorted list, and tests the frame pool. */
 #include "lib/cleanup.h"
 #include "lib/algo/rng.h"
 #include "inject/datapath/delay_line/tapq_order.h"
 
+#include <stdbool.h>
 #include <string.h>
 
 #include "unit/unit.h"
 
 enum { ITEMS = 512 };
 
-/* The reference: what is in the queue, in order of coming. */
+/* The reference: the queued items in arrival order. */
 struct reference {
 	uint64_t due_ns[ITEMS];
 	uint32_t item[ITEMS];
@@ -38,7 +39,7 @@ static uint32_t ref_pop(struct reference *r)
 	return item;
 }
 
-struct fixture {
+struct order_fixture {
 	struct tapq_order q;
 	struct reference ref;
 	struct rng rng;
@@ -49,7 +50,7 @@ struct fixture {
 
 static int set_up(void **state)
 {
-	struct fixture *f = calloc(1, sizeof(*f));
+	struct order_fixture *f = calloc(1, sizeof(*f));
 
 	f->mem = malloc(tapq_order__size(ITEMS));
 	memset(f->mem, 0xa5, tapq_order__size(ITEMS));
@@ -62,14 +63,14 @@ static int set_up(void **state)
 
 static int tear_down(void **state)
 {
-	struct fixture *f = *state;
+	struct order_fixture *f = *state;
 
 	free(f->mem);
 	free(f);
 	return 0;
 }
 
-static void push(struct fixture *f, uint64_t due_ns)
+static void push(struct order_fixture *f, uint64_t due_ns)
 {
 	uint32_t item = f->free[--f->n_free];
 
@@ -77,7 +78,7 @@ static void push(struct fixture *f, uint64_t due_ns)
 	ref_push(&f->ref, item, due_ns);
 }
 
-static void pop(struct fixture *f)
+static void pop(struct order_fixture *f)
 {
 	uint64_t due_ns = tapq_order__due(&f->q), least = UINT64_MAX;
 	uint32_t item = tapq_order__pop(&f->q);
@@ -93,7 +94,7 @@ static void pop(struct fixture *f)
 
 static void test_empty(void **state)
 {
-	struct fixture *f = *state;
+	struct order_fixture *f = *state;
 
 	assert_int_equal(tapq_order__due(&f->q), UINT64_MAX);
 	assert_int_equal(tapq_order__pop(&f->q), TAPQ_NONE);
@@ -105,7 +106,7 @@ static void test_empty(void **state)
 
 static void test_in_order_needs_no_heap(void **state)
 {
-	struct fixture *f = *state;
+	struct order_fixture *f = *state;
 
 	for (uint64_t i = 0; i < ITEMS; i++) {
 		push(f, i / 3);
@@ -117,7 +118,7 @@ static void test_in_order_needs_no_heap(void **state)
 
 static void test_equal_in_order_of_coming(void **state)
 {
-	struct fixture *f = *state;
+	struct order_fixture *f = *state;
 
 	/* 20 last, so that the 10s are split between heap and list. */
 	push(f, 10);
@@ -130,7 +131,7 @@ static void test_equal_in_order_of_coming(void **state)
 
 static void test_backwards(void **state)
 {
-	struct fixture *f = *state;
+	struct order_fixture *f = *state;
 
 	for (uint64_t i = ITEMS; i > 0; i--)
 		push(f, i);
@@ -138,11 +139,11 @@ static void test_backwards(void **state)
 		pop(f);
 }
 
-/* Due times of @spread around a clock that goes on: 0 is a constant delay, 4000 is a mess. */
+/* Departure times within @spread of an advancing clock: 0 is a constant delay, 4000 is random. */
 static void test_random(void **state)
 {
 	static const uint32_t spreads[] = {1, 3, 40, 4000};
-	struct fixture *f = *state;
+	struct order_fixture *f = *state;
 
 	f->rng.state = 3;
 	for (size_t s = 0; s < ARRAY_SIZE(spreads); s++) {
@@ -218,7 +219,7 @@ static void test_pool_limit(void **state)
 		tapq_pool__free(&p, item[i]);
 	}
 	assert_int_equal(p.used, 0);
-	/* A large frame costs what it fills. */
+	/* A large frame uses only the blocks that it fills. */
 	land(&p, TAPQ_FRAME_MAX, 7);
 	item[0] = tapq_pool__store(&p, 8, TAPQ_FRAME_MAX);
 	assert_int_equal(p.used, tapq_pool__blocks(TAPQ_FRAME_MAX));
@@ -227,18 +228,18 @@ static void test_pool_limit(void **state)
 	free(mem);
 }
 
-struct kept {
+struct stored_frame {
 	uint32_t item;
 	size_t len;
 	uint8_t fill;
 };
 
-/* Frames of all sizes come and go; no one's bytes are another's, and none is lost. */
+/* Frames of all sizes are stored and freed without overlapping or getting lost. */
 static void test_pool_random(void **state)
 {
 	static const size_t sizes[] = {40, 1540, 2048, 2049, 9000, 40000, TAPQ_FRAME_MAX};
 	void *mem = malloc(tapq_pool__size(BLOCKS));
-	struct kept kept[BLOCKS];
+	struct stored_frame kept[BLOCKS];
 	size_t n = 0, used = 0, refused = 0;
 	struct tapq_pool p;
 	struct rng rng;
@@ -247,7 +248,7 @@ static void test_pool_random(void **state)
 	tapq_pool__init(&p, mem, BLOCKS);
 	for (int i = 0; i < 3000; i++) {
 		size_t len = sizes[rng__next(&rng) % ARRAY_SIZE(sizes)];
-		struct kept k = {.len = len, .fill = (uint8_t)i};
+		struct stored_frame k = {.len = len, .fill = (uint8_t)i};
 
 		if (n && rng__next(&rng) % 2) {
 			size_t which = rng__next(&rng) % n;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * world.h: plans and namespaces made up for tests of compile(), and the packet path's look-ups in
- * the compiled tables, as bpf/lib/meta.h and rule.h do them.
+ * world.h: synthetic plans and namespaces for tests of compile(), and a model of the packet path's
+ * lookups (bpf/lib/meta.h, rule.h) in the compiled tables.
  */
 #ifndef WORLD_H
 #define WORLD_H
@@ -22,7 +22,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-struct world {
+struct compile_world {
 	struct dp_plan plan;
 	struct netns_scan *scans;
 	struct compile_netns *netns;
@@ -69,7 +69,7 @@ static inline struct chaos_addr world__ip(const char *s)
 	return world__parse(s).addr;
 }
 
-static inline size_t world__netns(struct world *w)
+static inline size_t world__netns(struct compile_world *w)
 {
 	w->scans = world__more(w->scans, w->n_netns, sizeof(*w->scans));
 	w->since = world__more(w->since, w->n_netns, sizeof(*w->since));
@@ -77,7 +77,8 @@ static inline size_t world__netns(struct world *w)
 }
 
 /* Devices count from 1 in each namespace. */
-static inline int world__link(struct world *w, size_t ns, const char *name, const char *kind)
+static inline int world__link(struct compile_world *w, size_t ns, const char *name,
+			      const char *kind)
 {
 	struct netns_scan *s = &w->scans[ns];
 	struct link_info *l;
@@ -92,7 +93,8 @@ static inline int world__link(struct world *w, size_t ns, const char *name, cons
 	return l->ifindex;
 }
 
-static inline void world__addr(struct world *w, size_t ns, int ifindex, const struct chaos_addr *a)
+static inline void world__addr(struct compile_world *w, size_t ns, int ifindex,
+			       const struct chaos_addr *a)
 {
 	struct netns_scan *s = &w->scans[ns];
 	struct addr_info *info;
@@ -106,7 +108,7 @@ static inline void world__addr(struct world *w, size_t ns, int ifindex, const st
 	memcpy(info->addr, v4 ? (const void *)&a->w[3] : a, v4 ? 4 : 16);
 }
 
-static inline void world__ip_on(struct world *w, size_t ns, int ifindex, const char *ip)
+static inline void world__ip_on(struct compile_world *w, size_t ns, int ifindex, const char *ip)
 {
 	struct chaos_addr a = world__ip(ip);
 
@@ -114,7 +116,7 @@ static inline void world__ip_on(struct world *w, size_t ns, int ifindex, const c
 }
 
 /* A namespace with lo, eth0 and an address on it. */
-static inline size_t world__node(struct world *w, const char *ip)
+static inline size_t world__node(struct compile_world *w, const char *ip)
 {
 	size_t ns = world__netns(w);
 
@@ -124,15 +126,15 @@ static inline size_t world__node(struct world *w, const char *ip)
 	return ns;
 }
 
-/* Members are placed in their order. */
-static inline void world__place(struct world *w, size_t member, size_t ns, bool by_socket)
+/* Instances are added in member order. */
+static inline void world__place(struct compile_world *w, size_t member, size_t ns, bool by_socket)
 {
 	w->places = world__more(w->places, w->n_places, sizeof(*w->places));
 	w->places[w->n_places++] =
 		(struct compile_instance){(uint32_t)member, (uint32_t)ns, by_socket};
 }
 
-static inline size_t world__member(struct world *w, const char *name, ssize_t ns,
+static inline size_t world__member(struct compile_world *w, const char *name, ssize_t ns,
 				   const char *ifname)
 {
 	struct dp_member *m;
@@ -147,12 +149,13 @@ static inline size_t world__member(struct world *w, const char *name, ssize_t ns
 }
 
 /* A member that is all of a namespace with @ip. */
-static inline size_t world__here(struct world *w, const char *name, const char *ip)
+static inline size_t world__here(struct compile_world *w, const char *name, const char *ip)
 {
 	return world__member(w, name, (ssize_t)world__node(w, ip), NULL);
 }
 
-static inline void world__process(struct world *w, size_t member, pid_t pid, bool inherited_owner)
+static inline void world__process(struct compile_world *w, size_t member, pid_t pid,
+				  bool inherited_owner)
 {
 	struct dp_member *m = &w->plan.members[member];
 
@@ -162,7 +165,7 @@ static inline void world__process(struct world *w, size_t member, pid_t pid, boo
 }
 
 /* A member that is process @pid in @ns. */
-static inline size_t world__job(struct world *w, const char *name, size_t ns, pid_t pid)
+static inline size_t world__job(struct compile_world *w, const char *name, size_t ns, pid_t pid)
 {
 	size_t m = world__member(w, name, -1, NULL);
 
@@ -171,7 +174,7 @@ static inline size_t world__job(struct world *w, const char *name, size_t ns, pi
 	return m;
 }
 
-static inline void world__prefix(struct world *w, size_t member, const char *s)
+static inline void world__prefix(struct compile_world *w, size_t member, const char *s)
 {
 	struct dp_member *m = &w->plan.members[member];
 
@@ -179,7 +182,7 @@ static inline void world__prefix(struct world *w, size_t member, const char *s)
 	m->prefixes[m->n_prefixes++] = world__parse(s);
 }
 
-static inline size_t world__cidr(struct world *w, const char *name, const char *prefix)
+static inline size_t world__cidr(struct compile_world *w, const char *name, const char *prefix)
 {
 	size_t m = world__member(w, name, -1, NULL);
 
@@ -187,7 +190,8 @@ static inline size_t world__cidr(struct world *w, const char *name, const char *
 	return m;
 }
 
-static inline struct dp_fault *world__fault(struct world *w, const char *name, uint32_t actions)
+static inline struct dp_fault *world__fault(struct compile_world *w, const char *name,
+					    uint32_t actions)
 {
 	struct dp_fault *f;
 
@@ -232,7 +236,7 @@ static inline struct dp_edge *world__edge(struct dp_fault *f, struct dp_side fro
 	return &f->edges[f->n_edges++];
 }
 
-static inline int world__compile(struct world *w)
+static inline int world__compile(struct compile_world *w)
 {
 	struct compile_input in = {
 		.plan = &w->plan,
@@ -256,7 +260,7 @@ static inline int world__compile(struct world *w)
 	return r;
 }
 
-static inline void world__reset(struct world *w)
+static inline void world__reset(struct compile_world *w)
 {
 	compiled__reset(&w->out);
 	compile_numbers__reset(&w->numbers);
@@ -269,13 +273,13 @@ static inline void world__reset(struct world *w)
 	free(w->since);
 	free(w->netns);
 	free(w->places);
-	*w = (struct world){0};
+	*w = (struct compile_world){0};
 }
 
 /* A test with a world of its own. */
 static inline int world__setup(void **state)
 {
-	*state = calloc(1, sizeof(struct world));
+	*state = calloc(1, sizeof(struct compile_world));
 	return *state ? 0 : -1;
 }
 
@@ -289,9 +293,9 @@ static inline int world__teardown(void **state)
 #define WORLD_TEST(f) cmocka_unit_test_setup_teardown(f, world__setup, world__teardown)
 
 /* a, b and c are namespaces 10.0.0.1-3. */
-static inline struct world *world__three(void **state)
+static inline struct compile_world *world__three(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	static const char *const names[] = {"a", "b", "c"};
 
 	for (int i = 0; i < 3; i++) {
@@ -306,7 +310,7 @@ static inline struct world *world__three(void **state)
 /* --- the packet path -------------------------------------------------------------------------- */
 
 /* An owner, by its process. */
-static inline uint32_t world__owner(const struct world *w, pid_t pid)
+static inline uint32_t world__owner(const struct compile_world *w, pid_t pid)
 {
 	for (size_t i = 0; i < w->out.n_processes; i++)
 		if (w->out.processes[i].pid == pid)
@@ -315,7 +319,7 @@ static inline uint32_t world__owner(const struct world *w, pid_t pid)
 }
 
 /* As owner__ident(). */
-static inline struct chaos_ident world__join(const struct world *w, uint32_t owner,
+static inline struct chaos_ident world__join(const struct compile_world *w, uint32_t owner,
 					     struct chaos_ident ident)
 {
 	for (size_t i = 0; owner && i < w->out.n_owner_idents; i++)
@@ -339,7 +343,8 @@ static inline struct chaos_ident ident__without_here(struct chaos_ident i)
 	return i;
 }
 
-static inline struct chaos_ident world__lookup(const struct world *w, const struct chaos_addr *a)
+static inline struct chaos_ident world__lookup(const struct compile_world *w,
+					       const struct chaos_addr *a)
 {
 	struct chaos_ident found = {0};
 	int best = -1;
@@ -362,7 +367,7 @@ static inline struct chaos_ident world__lookup(const struct world *w, const stru
 	return found;
 }
 
-static inline const struct compiled_hook *world__hook(const struct world *w, size_t ns,
+static inline const struct compiled_hook *world__hook(const struct compile_world *w, size_t ns,
 						      const char *ifname)
 {
 	for (size_t i = 0; i < w->out.n_hooks; i++)
@@ -391,7 +396,7 @@ static inline bool world__match(const struct chaos_match *m, const struct pkt *p
 		world__in_ranges(m->port, m->n_port, p->dport));
 }
 
-static inline const struct compiled_pair *world__pair(const struct world *w,
+static inline const struct compiled_pair *world__pair(const struct compile_world *w,
 						      struct chaos_pair_key key)
 {
 	for (size_t i = 0; i < w->out.n_pairs; i++)
@@ -400,9 +405,9 @@ static inline const struct compiled_pair *world__pair(const struct world *w,
 	return NULL;
 }
 
-/* How often each fault takes @p at @h: counts[fault] goes up by one for each rule that does. */
-static inline void world__meet(const struct world *w, const struct compiled_hook *h, int direction,
-			       const struct pkt *p, unsigned int *counts)
+/* Increments counts[fault] for each rule that matches @p at @h. */
+static inline void world__meet(const struct compile_world *w, const struct compiled_hook *h,
+			       int direction, const struct pkt *p, unsigned int *counts)
 {
 	struct chaos_ident src = world__lookup(w, &p->src), dst = world__lookup(w, &p->dst);
 	bool fixed = h->hook.flags & CHAOS_HOOK_FIXED;
@@ -435,8 +440,8 @@ static inline void world__meet(const struct world *w, const struct compiled_hook
 	}
 }
 
-/* One fault at one hook: how many rules of it take a packet without ports from @src to @dst? */
-static inline unsigned int world__hits(const struct world *w, const struct compiled_hook *h,
+/* Counts the rules of one fault at one hook that match a packet without ports from @src to @dst. */
+static inline unsigned int world__hits(const struct compile_world *w, const struct compiled_hook *h,
 				       int direction, const char *src, const char *dst,
 				       uint32_t fault)
 {
@@ -452,7 +457,7 @@ static inline unsigned int world__hits(const struct world *w, const struct compi
 #define OUT CHAOS_EGRESS
 
 /* The same at eth0 of namespace @ns, of the first fault. */
-static inline unsigned int world__hits_at(const struct world *w, size_t ns, int direction,
+static inline unsigned int world__hits_at(const struct compile_world *w, size_t ns, int direction,
 					  const char *src, const char *dst)
 {
 	return world__hits(w, world__hook(w, ns, "eth0"), direction, src, dst, 0);

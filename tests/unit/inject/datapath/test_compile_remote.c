@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * test_compile_elsewhere.c: addresses that another machine's hooks guard, and places with names of
- * their own.
+ * test_compile_remote.c: addresses whose hooks are on another host, and instances with their own
+ * names.
  */
 #include "world.h"
 
-static void label_place(struct world *w, size_t place, const char *label)
+static void label_place(struct compile_world *w, size_t place, const char *label)
 {
 	w->places[place].label = label;
 }
 
 /* An address of @member, under @label. */
-static void far(struct world *w, size_t member, const char *ip, const char *label)
+static void far(struct compile_world *w, size_t member, const char *ip, const char *label)
 {
 	struct dp_prefix *p;
 
@@ -21,17 +21,17 @@ static void far(struct world *w, size_t member, const char *ip, const char *labe
 	p->label = label;
 }
 
-static const char *name_of(const struct world *w, const char *ip)
+static const char *name_of(const struct compile_world *w, const char *ip)
 {
 	struct chaos_addr a = world__ip(ip);
 
 	return w->out.endpoints[world__lookup(w, &a).endpoint];
 }
 
-/* Both ways between web, of which one is here and one elsewhere, and db, likewise. */
-static struct world *two_machines(void **state)
+/* Both directions between web and db, each of which has one local and one remote instance. */
+static struct compile_world *two_machines(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "slow", CHAOS_BIT_DELAY);
 	size_t web = world__here(w, "web", "10.0.1.1");
 	size_t db = world__here(w, "db", "10.0.1.2");
@@ -48,25 +48,25 @@ static struct world *two_machines(void **state)
 
 static void each_way_stands_at_the_receivers_machine(void **state)
 {
-	struct world *w = two_machines(state);
+	struct compile_world *w = two_machines(state);
 
 	assert_int_equal(world__compile(w), 0);
-	/* what comes from there meets our ingress */
+	/* Remote to local: the rule is at our ingress. */
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.2.2", "10.0.1.1"), 1);
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.2.1", "10.0.1.2"), 1);
-	/* what goes there meets nothing of ours */
+	/* Local to remote: there is no rule here. */
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.1.1", "10.0.2.2"), 0);
 	assert_int_equal(world__hits_at(w, 1, OUT, "10.0.1.2", "10.0.2.1"), 0);
-	/* what stays here, its receiver's ingress */
+	/* Local to local: the rule is at the receiver's ingress. */
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.1.1", "10.0.1.2"), 1);
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.1.1", "10.0.1.2"), 0);
-	/* and between two that are elsewhere, nothing: no such packet is of ours */
+	/* Remote to remote: there is no rule here. */
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.2.1", "10.0.2.2"), 0);
 }
 
 static void anybody_is_still_ours(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t web = world__here(w, "web", "10.0.1.1");
 	struct dp_fault *f = world__fault(w, "isolate", CHAOS_BIT_PARTITION);
 
@@ -80,10 +80,10 @@ static void anybody_is_still_ours(void **state)
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.2.2", "10.0.1.1"), 1);
 }
 
-/* A network around it is guarded by whoever sends to it, but for that address. */
+/* An enclosing network has its rules at the sender, except for that address. */
 static void elsewhere_in_a_network(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t web = world__here(w, "web", "10.0.1.1");
 	size_t net = world__cidr(w, "net", "10.0.2.0/24");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
@@ -98,10 +98,10 @@ static void elsewhere_in_a_network(void **state)
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.2.3", "10.0.1.1"), 1);
 }
 
-/* The same address given as elsewhere by one member and as its own by another. */
+/* One member lists the address as remote, and another has it locally. */
 static void elsewhere_wins_among_given_ones(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	size_t web = world__here(w, "web", "10.0.1.1");
 	size_t host = world__cidr(w, "host", "10.0.2.2");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
@@ -112,13 +112,10 @@ static void elsewhere_wins_among_given_ones(void **state)
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.1.1", "10.0.2.2"), 0);
 }
 
-/*
- * Word of its having moved here comes after it is here, or it goes: what is on a device of ours
- * counts.
- */
+/* The plan may lag behind an address that moves. An address on a local device takes precedence. */
 static void found_wins_over_elsewhere(void **state)
 {
-	struct world *w = two_machines(state);
+	struct compile_world *w = two_machines(state);
 
 	far(w, 1, "10.0.1.2", "db/a");
 	assert_int_equal(world__compile(w), 0);
@@ -129,7 +126,7 @@ static void found_wins_over_elsewhere(void **state)
 
 static void nobody_need_be_here_at_first(void **state)
 {
-	struct world *w = *state;
+	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
 	far(w, world__member(w, "web", -1, NULL), "10.0.2.1", NULL);
@@ -144,7 +141,7 @@ static void nobody_need_be_here_at_first(void **state)
 
 static void each_place_has_its_name(void **state)
 {
-	struct world *w = two_machines(state);
+	struct compile_world *w = two_machines(state);
 
 	world__place(w, 0, world__node(w, "10.0.1.3"), false);
 	assert_int_equal(world__compile(w), 0);
@@ -155,21 +152,21 @@ static void each_place_has_its_name(void **state)
 	assert_string_equal(name_of(w, "10.0.1.3"), "web");
 	assert_string_equal(w->out.endpoints[world__hook(w, 0, "eth0")->hook.ident.endpoint],
 			    "web/a");
-	/* names do not make groups: nobody, web here, web elsewhere, db here, db elsewhere */
+	/* Names do not create groups. There are five: other, and local and remote web and db. */
 	assert_int_equal(w->numbers.groups.n, 5);
 }
 
-/* From here to elsewhere and back; names keep their numbers, and none is given to another. */
+/* An instance moves to another host and back. Names keep their numbers, which are not reused. */
 static void there_and_back(void **state)
 {
-	struct world *w = two_machines(state);
+	struct compile_world *w = two_machines(state);
 	struct chaos_addr home = world__ip("10.0.1.1"), away = world__ip("10.0.2.9");
 	uint32_t first, new_endpoint;
 
 	assert_int_equal(world__compile(w), 0);
 	first = world__lookup(w, &home).endpoint;
 	w->again = true;
-	/* web/a leaves for another machine, web/c comes into the place that it left */
+	/* web/a moves to another host, and web/c takes over its namespace number. */
 	label_place(w, 0, "web/c");
 	far(w, 0, "10.0.2.9", "web/a");
 	assert_int_equal(world__compile(w), 0);
@@ -179,7 +176,7 @@ static void there_and_back(void **state)
 	assert_string_equal(w->out.endpoints[new_endpoint], "web/c");
 	assert_int_equal(world__hits_at(w, 1, OUT, "10.0.1.2", "10.0.2.9"), 0);
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.2.9", "10.0.1.2"), 1);
-	/* and back */
+	/* And back again. */
 	label_place(w, 0, "web/a");
 	w->plan.members[0].n_prefixes--;
 	assert_int_equal(world__compile(w), 0);
