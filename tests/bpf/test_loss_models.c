@@ -153,10 +153,10 @@ static void test_burst(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
-		assert_int_equal(chain__burst(cases[i].p, cases[i].burst, &c, &err), 0);
+		assert_int_equal(markov_loss__burst(cases[i].p, cases[i].burst, &c, &err), 0);
 		/* Check against the definition rather than the model's own result. */
-		assert_float_equal(chain__ratio(&c), cases[i].p, 1e-9);
-		assert_float_equal(chain__mean_burst(&c), cases[i].burst, 1e-9);
+		assert_float_equal(markov_loss__ratio(&c), cases[i].p, 1e-9);
+		assert_float_equal(markov_loss__mean_burst(&c), cases[i].burst, 1e-9);
 		assert_chain(&c, i + 11);
 	}
 }

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * crafted TEST...: tests/bpf/test_TEST, one after the other, with BPF programs that are loaded once for all: the verifier takes ten
- * seconds for them on an emulated machine. What each says stands between lines as suite.sh prints them.
+ * crafted TEST...: tests/bpf/test_TEST, one after the other, with BPF programs that are loaded once
+ * for all: the verifier takes ten seconds for them on an emulated machine. What each says stands
+ * between lines as suite.sh prints them.
  */
 #include "../bpf/harness.h"
 
 #include <sys/wait.h>
 #include <time.h>
 
-#define TESTS(X) X(answers) X(delay) X(devices) X(dns) X(effects) X(parse) X(window)
+#define TESTS(X) X(replies) X(delay) X(devices) X(dns) X(effects) X(parse) X(window)
 
 /* tests/vm/vm.mk gives these names to their main(). */
 #define X(name) int main_##name(void);

@@ -11,7 +11,7 @@ export CMOCKA_MESSAGE_OUTPUT=TAP
 # packets, is not.
 kernel_dependent=(abi complexity owner record)
 # These load the same programs: once for all, or each by itself if that does not work.
-together=(devices parse answers dns effects delay window)
+together=(devices parse replies dns effects delay window)
 if [ $# -eq 0 ]; then
 	set -- "${kernel_dependent[@]/#/$O/tests/bpf/test_}" tests/vm/inside.sh tests/vm/faults.sh \
 		${WITH_CLOCK:+tests/vm/clock.sh} \

@@ -16,7 +16,7 @@ $(O)/tests/vm/crafted.o: tests/vm/crafted.c | $(O)/libraries $(SKELS)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(UNIT_CFLAGS) -Ibpf -c $< -o $@
 
-$(CRAFTED): %: %.o $(patsubst %,$(O)/tests/vm/main_%.o,answers delay devices dns effects parse window) \
+$(CRAFTED): %: %.o $(patsubst %,$(O)/tests/vm/main_%.o,delay devices dns effects parse replies window) \
 		$(BPF_TEST_AIDS) $(BPF_TEST_LIBS)
 	$(call msg,TEST,$@)
 	$(Q)$(CC) $(ALL_LDFLAGS) $(UNIT_SAN) -o $@ $^ -lcmocka $(LIBS)

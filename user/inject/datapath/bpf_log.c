@@ -2,7 +2,7 @@
 #include "inject/datapath/bpf_log.h"
 
 #include "lib/cleanup.h"
-#include "lib/privilege.h"
+#include "lib/os/privilege.h"
 
 #include <bpf/libbpf.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>

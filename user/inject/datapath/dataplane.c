@@ -16,7 +16,7 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/hash.h"
+#include "lib/algo/hash.h"
 #include "lib/memory.h"
 
 #include <bpf/bpf.h>

@@ -6,8 +6,8 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/netns.h"
-#include "lib/rtnl.h"
+#include "lib/os/netns.h"
+#include "lib/os/rtnl.h"
 
 #include <arpa/inet.h>
 #include <poll.h>

@@ -9,7 +9,7 @@
 #include "inject/datapath/delay_line/delay_line.h"
 #include "lib/addr.h"
 #include "lib/array.h"
-#include "lib/bound.h"
+#include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
 #include "lib/memory.h"
@@ -1768,7 +1768,7 @@ static uint64_t rule_seed(const struct dp_fault *f, const struct port_box *box)
 {
 	if (port_box__all(box))
 		return f->rule.seed;
-	return f->rule.seed ^ (hash__more(0, box, sizeof(*box)) * 0x9e3779b97f4a7c15ULL);
+	return f->rule.seed ^ (hash__update(0, box, sizeof(*box)) * 0x9e3779b97f4a7c15ULL);
 }
 
 static void emit_rules(struct compiler *c)

@@ -22,8 +22,8 @@
 
 #include "inject/datapath/plan.h"
 #include "inject/datapath/owners/owners.h"
-#include "lib/intern.h"
-#include "lib/netns.h"
+#include "lib/algo/intern.h"
+#include "lib/os/netns.h"
 
 enum {
 	/* Maximum pairs per plan. Each takes 128 bytes of kernel memory, or 128 MiB in total. */

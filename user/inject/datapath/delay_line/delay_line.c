@@ -9,7 +9,7 @@
 #include "lib/cleanup.h"
 #include "lib/memory.h"
 #include "lib/clock.h"
-#include "lib/rtnl.h"
+#include "lib/os/rtnl.h"
 #include "inject/datapath/delay_line/loopback.h"
 #include "inject/datapath/delay_line/tapq.h"
 
@@ -200,7 +200,7 @@ static int create_netns(struct delay_line *l, struct error *err)
 	if (getrandom(&tag, sizeof(tag), 0) != sizeof(tag))
 		return err__set(err, -errno, "getrandom: %m");
 	snprintf(l->name, sizeof(l->name), LINE_PREFIX "%0*x", LINE_NAME_DIGITS, tag);
-	l->netns = netns__make();
+	l->netns = netns__create();
 	return l->netns < 0 ? err__set(err, l->netns,
 				       "cannot create the delay line's network namespace: %m")
 			    : 0;

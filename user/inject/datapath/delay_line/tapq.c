@@ -6,9 +6,9 @@
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/os/process.h"
-#include "lib/privilege.h"
-#include "lib/rtnl.h"
-#include "lib/wait.h"
+#include "lib/os/privilege.h"
+#include "lib/os/rtnl.h"
+#include "lib/os/wait.h"
 
 #include <errno.h>
 #include <stdbool.h>
@@ -484,8 +484,8 @@ static _Noreturn void child(struct tapq_loop *l)
 	raise_priority();
 	pin_to_cpu();
 	/* The process handles untrusted packets, and needs nothing but its three descriptors. */
-	privilege__close_memory();
-	if (!privilege__limit(0))
+	privilege__set_undumpable();
+	if (!privilege__drop(0))
 		tapq_loop__run(l);
 	_exit(0);
 }

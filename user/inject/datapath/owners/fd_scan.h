@@ -4,7 +4,7 @@
 #define CHAOS_DATAPATH_FD_SCAN_H
 
 #include "inject/datapath/owners/owners.h"
-#include "lib/intern.h"
+#include "lib/algo/intern.h"
 
 /*
  * Scans the sockets of all processes that have an owner, by temporarily duplicating each

@@ -4,7 +4,7 @@
 #include "inject/datapath/owners/fd_scan.h"
 #include "inject/datapath/owners/owner_maps.h"
 
-#include "lib/netns.h"
+#include "lib/os/netns.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
