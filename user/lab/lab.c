@@ -762,7 +762,7 @@ static void command_stop(struct ready_attempt *a)
 	c->running = false;
 }
 
-/* --- readiness by an attempt of any kind ------------------------------------------------------ */
+/* --- one attempt of any kind ------------------------------------------------------------------ */
 
 /* Returns an error only if retrying cannot help. */
 static int attempt__start(struct ready_attempt *a, struct error *err)
@@ -864,9 +864,7 @@ static void readiness_wait__init(struct readiness_wait *w, struct lab *lab)
 	}
 }
 
-/*
- * --- commands that have exited -----------------------------------------------------------------
- */
+/* --- commands that have exited ---------------------------------------------------------------- */
 
 static int early_exit_error(const struct running_node *n, const struct lab_command *c, int status,
 			    struct error *err)
@@ -951,7 +949,7 @@ static int check_all_commands(struct readiness_wait *w, struct error *err)
 	return 0;
 }
 
-/* --- nodes ------------------------------------------------------------------------------------ */
+/* --- waiting for all nodes -------------------------------------------------------------------- */
 
 static int timeout_error(const struct node_readiness *w, struct error *err)
 {

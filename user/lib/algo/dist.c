@@ -197,9 +197,7 @@ int dist__load(const char *path, int16_t **ret, size_t *ret_n, struct error *err
 	return dist__parse(path, text, len, ret, ret_n, err);
 }
 
-/*
- * --- correlation -------------------------------------------------------------------------------
- */
+/* --- correlation ------------------------------------------------------------------------------ */
 
 int dist__weights(double rho, uint32_t *ret_correlation, uint32_t *ret_innovation)
 {
