@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 # cpus: 1
+# retry: it counts concurrent fetches, which a stall of the host changes
 #
 # nginx and cold keys: as many fetches as readers miss, or one for each key with proxy_cache_lock. There
 # are three keys, and new ones each 5 s: in a run of 28 s at most seven times.

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
 # cpus: 0.4
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # etcd 3.4, the leader isolated from 10 to 22 s: linearizable (Jepsen). Measured before: the new term after 1.4 s, the
 # old claim's end after 1.9 s, no acknowledgement from the minority, a re-election at the heal.

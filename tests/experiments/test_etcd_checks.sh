@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 # cpus: 0.4
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # etcd's registers, transactions, versions and leased keys are linearizable, its leader isolated or not (Jepsen).
 . "$(dirname "$0")/lib.sh"

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 # cpus: 0.4
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # etcd 3.4 with --pre-vote, the leader isolated from 10 to 22 s: as without it, but no election at the heal.
 . "$(dirname "$0")/lib.sh"

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 # cpus: 0.4
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # keepalived 2.2.7, advertisements each second, VRRP cut from 8 to 16 s: two holders from 2.2-3.6 s
 # after the cut (3 s and a skew after the last advertisement) until the first advertisement after the heal.

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # cpus: 2
+# retry: it bounds the burstiness of 600 clients, which a stall of the host changes
 #
 # The shipped reconnect flood with three retry policies: what the kernel counted of the service must tell them apart. Measured
 # before, of 600 such clients and a cut of 10 s (as tests/unit/judge/analysis/test_herd_calibration.c):

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # cpus: 0.4
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # What Redis' clients are told in a partition fits no register, no compare-and-set, no lock, no counter: a replica that
 # is cut off goes on answering (its documentation says so), and two masters accept what one of them will lose

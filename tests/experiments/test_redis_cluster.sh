@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 # cpus: 0.4
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # Redis Cluster, a master and a client in the minority from 5 to 7 s and from 15 to 27 s, node timeout 4 s. Its
 # specification: nothing is lost if it is healed before the timeout; after it the minority's writes up to then may be.

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 # cpus: 0.4
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # A lock with a lease of 3 s, and a write of its holder that takes 4 s from 8 to 20 s: accepted after the next holder's
 # (Kleppmann 2016), unless the storage looks at the fencing token.

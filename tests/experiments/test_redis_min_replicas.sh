@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
 # cpus: 0.4
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # As test_redis_sentinel.sh, with min-replicas-to-write 1 and min-replicas-max-lag 10, isolated from 10 to 30 s. Replicas
 # report each second; the master counts the lag in whole seconds of a cached clock and looks at it each second. So it

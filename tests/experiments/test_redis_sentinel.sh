@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
 # cpus: 0.4
+# retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
 # Redis 7 and Sentinel, the master isolated from 10 to 25 s: acknowledged writes are lost (Jepsen: 56 %; measured before:
 # 32-40 %), a dual master from some 2.5 s after the cut until some 10 s after the heal.

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # cpus: 2
+# retry: it needs the server to keep up with its baseline load, which a stall of the host prevents
 #
 # Retries through haproxy, with and without a budget (Bronson et al., HotOS'21): without one the load
 # settles at twice what is offered and nobody is served, after a cut of 10 s; with 10 % it recovers.
@@ -19,7 +20,7 @@ lab()
 }
 is "the two differ in the budget only" "$(lab retry-storm-haproxy)" "$(lab retry-storm-budget)"
 
-run_experiment retry-storm-haproxy "$(shop '.goodput_baseline_per_s > 27')"
+run_experiment retry-storm-haproxy
 is "without a budget: its expectations fail" 1 "$status"
 sound
 holds "before the fault everybody is served" "$(shop '.goodput_baseline_per_s > 27')" "$(shop .)"
@@ -31,7 +32,7 @@ holds "a retry storm" '.herd.kind == "retry storm"' .herd
 holds "a finding says so, first" '.findings[0] | test("^Retry storm.*(1\\.9|2\\.0) attempts per operation")' .findings
 holds "another says that it stays" '.findings | any(test("^Metastable failure: .* 2\\.[01] times|^Metastable failure: .* 1\\.9 times"))' .findings
 
-run_experiment retry-storm-budget "$(shop '.goodput_baseline_per_s > 27')"
+run_experiment retry-storm-budget
 is "with a budget of 10 %: its expectations hold" 0 "$status"
 sound
 holds "it recovers" '.herd.metastable == false and .recovery.time_s < 15' .recovery

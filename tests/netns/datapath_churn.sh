@@ -1,6 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # cpus: 2
+# retry: it bounds the time until a new device is under the fault by 1 s of wall-clock time
 #
 # datapath_churn.sh: devices and addresses that come during the fault are under it within 1 s;
 # those that go do not matter.

@@ -1,12 +1,11 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # cpus: 1
+# retry: it compares retransmission times within 10 %, which a stall of the host exceeds
 #
-# datapath_tcp.sh: TCP behind a cut behaves as behind an unplugged cable: SYNs and data are sent
-# again at the same times, within 10 %, as with the receiver's interface down. Dropped at the
-# receiver's ingress, and at the sender's egress when the receiver is not ours; by tcx and by
-# clsact. Times are from TCP_INFO, looked at every millisecond. A machine that stands still makes a time later and none
-# earlier: where a comparison fails, both sides are measured again, at most twice, and the earliest of each time counts.
+# datapath_tcp.sh: TCP behaves under a partition as with an unplugged cable: SYNs and data are retransmitted at the same
+# times, within 10 %, as with the receiver's interface down. Packets are dropped at the receiver's ingress, and at the
+# sender's egress when the receiver is remote; with tcx and with clsact. Times are from TCP_INFO, polled every millisecond.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
 
@@ -21,7 +20,7 @@ for pair in "$A 10.77.0.2 $B" "$B 10.77.0.1 $A"; do
 		dev eth0 nud permanent
 done
 
-# measure NAME: connect, have `cut_now` called, watch; the earliest times so far into $dp_dir/NAME
+# measure NAME: connect, have `cut_now` called, and write the retransmission times to $dp_dir/NAME
 measure()
 {
 	local line
@@ -35,23 +34,9 @@ measure()
 	echo >&"$other_in"
 	while read -r -t 15 line <&"$other_out"; do
 		echo "$line"
-	done >"$dp_dir/now"
+	done >"$dp_dir/$1"
 	other_stop
-	diag "$1: $(tr '\n' ';' <"$dp_dir/now")"
-	cat "$dp_dir/now" >>"$dp_dir/$1"
-	awk '{
-		kinds[$1]
-		for (i = 2; i <= NF; i++)
-			if (!(($1, i) in t) || $i < t[$1, i])
-				t[$1, i] = $i
-	} END {
-		for (k in kinds) {
-			printf "%s", k
-			for (i = 2; (k, i) in t; i++)
-				printf " %s", t[k, i]
-			print ""
-		}
-	}' "$dp_dir/$1" >"$dp_dir/now" && mv "$dp_dir/now" "$dp_dir/$1"
+	diag "$1: $(tr '\n' ';' <"$dp_dir/$1")"
 }
 
 # alike NAME WHAT: the times of WHAT (data, syn) under NAME are those of the cable

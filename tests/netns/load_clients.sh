@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 # cpus: 1
+# retry: it bounds the lateness of requests and retries in wall-clock time
 #
 # HTTP clients of an experiment against a real server that stalls: what was offered and when, whatever the answers;
 # what latencies say of the stall; policies, budget and thinking by what was recorded.
@@ -145,7 +146,7 @@ says "at most 10 % are retries (operations, retries)" '.[1] > 0 and .[1] * 10 <=
 
 like "two clients cannot do 100 operations of 100 ms in a second" \
 	'workload few: an operation takes [0-9.]+ms, so 2 clients do at most [0-9.]+ operations/s, not 100; the workload needs [0-9]+ clients' "$(cat "$tmp/out")"
-is "which is said once" 1 "$(grep -c 'do at most' "$tmp/out")"
+is "which is said once" 1 "$(grep -c 'workload few: .*do at most' "$tmp/out")"
 
 check "sums agree with the events" jq -s -e '. as $all | [.[] | select(.type == "load")] | length == 7 and all(.[];
 	. as $l | [$all[] | select(.type == "op" and .workload == $l.workload)] |

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 # cpus: 1
+# retry: nats-server 2.9.10 can panic under concurrent compare-and-set
 #
 # Workloads on a real JetStream: one server that is killed and comes back, then three, of which the stream's leader is.
 . "$(dirname "$0")/../lib/tap.sh"

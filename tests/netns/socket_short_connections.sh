@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 # cpus: 2
+# retry: it needs a minimum rate of connections, which depends on the speed of the host
 #
 # socket_short_connections.sh: short connections on lo between processes that fork all the while, as many as go: each packet of
 # each of them is its process's, and no SYN escapes a cut.
