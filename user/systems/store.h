@@ -74,6 +74,11 @@ struct response {
 void response__errno(struct response *a, int r, bool sent);
 void response__error(struct response *a, enum outcome outcome, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
+/*
+ * The checkers recognize these refusals by their recorded message, so every driver must use them.
+ */
+#define REFUSED_CAS_MISMATCH "the current value is not the expected one"
+#define REFUSED_LOCK_HELD "another client holds the lock"
 /* Mark @a as a definite failure, with the message @why, that must not be retried. */
 void response__refuse(struct response *a, const char *why);
 

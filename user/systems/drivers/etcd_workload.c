@@ -288,8 +288,7 @@ static void swap(struct etcd *s, const char *key, const char *value, int64_t exp
 
 	snprintf(is, sizeof(is), "\"target\":\"VALUE\",\"value\":\"%s\"",
 		 number64("", expect, expect64));
-	transact(s, key, expect == NOTHING ? absent : is, value,
-		 "the current value is not the expected one", a);
+	transact(s, key, expect == NOTHING ? absent : is, value, REFUSED_CAS_MISMATCH, a);
 }
 
 /* Revoking a lease deletes the keys that were put with it. */
@@ -321,7 +320,7 @@ static void acquire(struct etcd *s, const char *key, const char *value, int64_t 
 	if (http__u64(o, "ID", &id) || !id || id > INT64_MAX)
 		return response__refuse(a, "the lease grant has no valid ID");
 	s->lease = (int64_t)id;
-	transact(s, key, absent, value, "another client holds the lock", a);
+	transact(s, key, absent, value, REFUSED_LOCK_HELD, a);
 	/* The lock was not acquired, so the lease is not needed. */
 	if (a->outcome == OUTCOME_FAIL)
 		revoke_lease(s, &ignored);

@@ -324,10 +324,10 @@ static const char use_script[] =
 
 /* The error message for a reply of 0. */
 static const char *const refusals[] = {
-	[ACTION_CAS] = "the current value is not the expected one",
+	[ACTION_CAS] = REFUSED_CAS_MISMATCH,
 	[ACTION_INC] = "unexpected reply 0",
 	[ACTION_PUSH] = "unexpected reply 0",
-	[ACTION_ACQUIRE] = "another client holds the lock",
+	[ACTION_ACQUIRE] = REFUSED_LOCK_HELD,
 	[ACTION_RELEASE] = "the lock was no longer held by this client",
 	[ACTION_USE] = "a newer holder of the lock has already used the resource",
 };

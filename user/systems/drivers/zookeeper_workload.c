@@ -268,7 +268,7 @@ static bool ensure_connected(struct zookeeper *z, struct response *a)
 
 /* --- operations ------------------------------------------------------------------------------- */
 
-static const char other[] = "the current value is not the expected one";
+static const char other[] = REFUSED_CAS_MISMATCH;
 
 /* Add to the set. */
 static void add(struct zookeeper *z, const char *path, struct response *a)

@@ -5,6 +5,7 @@
  */
 #include "judge/analysis/workload/refusal.h"
 #include "record/reader/history.h"
+#include "systems/store.h"
 
 #include <string.h>
 
@@ -15,11 +16,10 @@ static bool has_error(const struct history_op *o, const char *current, const cha
 
 bool refusal__cas_mismatch(const struct history_op *o)
 {
-	return has_error(o, "the current value is not the expected one",
-			 "the value was another one");
+	return has_error(o, REFUSED_CAS_MISMATCH, "the value was another one");
 }
 
 bool refusal__lock_held(const struct history_op *o)
 {
-	return has_error(o, "another client holds the lock", "somebody else has the lock");
+	return has_error(o, REFUSED_LOCK_HELD, "somebody else has the lock");
 }
