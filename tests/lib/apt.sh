@@ -1,13 +1,13 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# apt.sh: packages of Debian releases other than this machine's, by an apt with directories and sources of its own, which
-# changes nothing of the machine's.
+# apt.sh: downloads packages from other Debian releases, using apt with private directories and sources, so that the
+# host is not modified.
 
 # shellcheck disable=SC2034 # for the scripts that source this
 debian_keyring=/usr/share/keyrings/debian-archive-keyring.gpg
 
-# debian_mirror: the archive that this machine gets Debian's packages from; deb.debian.org where it gets none.
+# debian_mirror: prints the host's Debian mirror, or deb.debian.org if it has none.
 debian_mirror()
 {
 	local mirror
@@ -18,8 +18,8 @@ debian_mirror()
 	echo "${mirror:-http://deb.debian.org/debian}"
 }
 
-# configure_apt DIR: writes DIR/apt.conf, for `apt-get -c`. The sources go to DIR/sources.list. Dates are not checked:
-# the machine's clock may be wrong, and old releases are not signed again.
+# configure_apt DIR: writes DIR/apt.conf, for `apt-get -c`. The sources go in DIR/sources.list. Dates are not checked,
+# because the host's clock may be wrong and old releases are not re-signed.
 configure_apt()
 {
 	mkdir -p "$1"/{lists,cache/archives} && : >"$1/status" || return

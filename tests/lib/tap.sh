@@ -1,16 +1,16 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# tap.sh: for test scripts (bash): results in TAP, and waiting for events. Source it, call check/is/skip, end
-# with `finish`.
+# tap.sh: helpers for bash test scripts: TAP output, and waiting for events. Source it, call check/is/skip, and end with
+# `finish`.
 #
 #   . "$(dirname "$0")/../lib/tap.sh"
 set -u
 export LC_ALL=C
 
 tap_n=0 tap_bad=0
-tap_over=0    # finish() was called: nobody looks at the state of killed runs any more
-tap_killed=() # "pid":N of what kill_own() has ended
+tap_over=0    # finish() was called, so the state of killed runs is no longer needed
+tap_killed=() # "pid":N for each process that kill_own() has signalled
 
 # tap_root: the project's top directory; CHAOS: the program under test.
 tap_root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -30,7 +30,7 @@ pass()
 	echo "ok $tap_n - $1"
 }
 
-# fail NAME [WHY]: returns 1, as do those below: `check ... || diag TEXT`
+# fail NAME [WHY]: returns 1. So do the checks below when they fail, which allows `check ... || diag TEXT`.
 fail()
 {
 	tap_n=$((tap_n + 1))
@@ -47,7 +47,7 @@ skip()
 	echo "ok $tap_n - $1 # SKIP $2"
 }
 
-# skip_all WHY: end the script here, nothing can be tested.
+# skip_all WHY: skips the whole script.
 skip_all()
 {
 	echo "1..0 # SKIP $1"
@@ -90,7 +90,7 @@ like()
 	fi
 }
 
-# finish: the plan; the exit status says whether all passed. Must be the last thing a script does.
+# finish: prints the plan, and exits with 0 if all tests passed. Must be the last thing a script does.
 finish()
 {
 	tap_over=1
@@ -99,8 +99,8 @@ finish()
 	exit
 }
 
-# wait_until SECONDS COMMAND...: until the command succeeds; 1 if it never did. The command is the event; the pause
-# between two looks only keeps a small machine free for what is waited for: a twentieth of the time so far, 20 to 200 ms.
+# wait_until SECONDS COMMAND...: polls until the command succeeds; returns 1 on timeout. The pause between polls only
+# leaves the CPU to whatever we wait for. It is a twentieth of the time so far, between 20 and 200 ms.
 wait_until()
 {
 	local start=${EPOCHREALTIME/./} limit=$(($1 * 1000000)) took pause
@@ -117,7 +117,7 @@ wait_until()
 	done
 }
 
-# gone PID: the process has ended (a zombie has).
+# gone PID: succeeds if the process has exited or is a zombie.
 gone()
 {
 	local stat
@@ -138,8 +138,9 @@ wait_gone()
 	done
 }
 
-# kill_own SIGNAL PID...: those that are still processes of this script, and waits for its children among them. The number of
-# a process that has ended can by now be that of another test's server, or of one of its threads: a signal there ends it too.
+# kill_own SIGNAL PID...: signals those pids that still belong to this script, and waits for its children among them.
+# The pid of a process that has exited may have been reused by another test's server or one of its threads, which a
+# signal would kill.
 kill_own()
 {
 	local signal=$1 alive_pids children
@@ -147,27 +148,27 @@ kill_own()
 	shift
 	mapfile -t alive_pids < <({ pgrep -P $$; pgrep -g 0; } | sort -u | grep -xF "$(printf '%s\n' "$@")")
 	[ ${#alive_pids[@]} -gt 0 ] || return 0
-	# A function in the background is a shell: its command gets the signal as well.
+	# A function in the background is a subshell, so signal its command as well.
 	mapfile -t children < <(pgrep -P "$(IFS=,; echo "${alive_pids[*]}")")
 	{ kill "-$signal" "${alive_pids[@]}" "${children[@]}"; wait "${alive_pids[@]}"; } 2>/dev/null
 	tap_killed+=("${alive_pids[@]/#/\"pid\":}" "${children[@]/#/\"pid\":}")
 	[ $tap_over -eq 0 ] || forget_runs "${tap_killed[@]/%/,}"
 }
 
-# forget_runs TEXT...: removes the state of runs that has one of these texts, as "pid":123, or the test's own directory. A run that
-# was killed leaves its state for `chaos clear`.
+# forget_runs TEXT...: removes the state of the runs whose info.json contains one of these strings, such as "pid":123 or
+# the test's directory. A killed run leaves its state behind for `chaos clear`.
 forget_runs()
 {
 	local info
 
-	[ -n "${1-}" ] || return 0 # an empty text is in all
+	[ -n "${1-}" ] || return 0 # an empty string would match every run
 	while IFS= read -r info; do
 		rm -rf "${info%/*}"
 	done < <(grep -lF -- "$(printf '%s\n' "$@")" /run/chaos/*/info.json 2>/dev/null)
 }
 
-# add_netns NAME...: named network namespaces that forward nothing. A new one begins with the host's IPv4 settings, and
-# Docker, for one, makes a host forward.
+# add_netns NAME...: creates named network namespaces with forwarding off. A new namespace inherits the host's IPv4
+# settings, and Docker, for one, enables forwarding on the host.
 add_netns()
 {
 	local name

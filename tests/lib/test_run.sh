@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# test_run.sh: tests/run reports what goes wrong. Each case is a test program, the last line that
-# tests/run has to print about it, and its exit status. Judged here, not by tests/run.
+# test_run.sh: tests/run reports failures correctly. Each case is a test program, the last line that tests/run must
+# print for it, and the exit status. The results are checked here, not by tests/run.
 set -u
 run=$(cd "$(dirname "$0")/.." && pwd)/run
 dir=$(mktemp -d) || exit 2
@@ -22,7 +22,7 @@ check()
 	fi
 }
 
-# expect NAME LAST_LINE STATUS BODY: a script with BODY gives this last line and exit status.
+# expect NAME LAST_LINE STATUS BODY: checks that a script with BODY gives this last line and exit status.
 expect()
 {
 	local out status
@@ -52,7 +52,7 @@ expect "cmocka's groups are several plans" "2 passed, 0 failed" 0 \
 	'echo 1..1; echo "ok 1 - a"; echo "# ok - g"; echo 1..1; echo "ok 1 - b"'
 expect "no plan" "1 passed, 1 failed" 1 'echo "ok 1 - a"'
 expect "no output" "0 passed, 1 failed" 1 'true'
-expect "an end before all tests ran" "1 passed, 1 failed" 1 'echo 1..2; echo "ok 1 - a"'
+expect "an exit before all tests ran" "1 passed, 1 failed" 1 'echo 1..2; echo "ok 1 - a"'
 expect "more results than planned" "2 passed, 1 failed" 1 \
 	'echo 1..1; echo "ok 1 - a"; echo "ok 2 - b"'
 expect "a status other than 0 after passes (a leak that ASan found)" "1 passed, 1 failed" 1 \
@@ -63,11 +63,11 @@ expect "bail out" "1 passed, 1 failed" 1 \
 expect "the timeout" "1 passed, 1 failed" 1 \
 	'# timeout: 1
 echo 1..1; echo "ok 1 - a"; exec sleep 60'
-expect "a limit ends children that ignore SIGTERM's parent" "0 passed, 1 failed" 1 \
+expect "the timeout also ends a script that waits for a child" "0 passed, 1 failed" 1 \
 	'# timeout: 1
 sleep 60 & wait'
 
-# The helpers of shell tests must not be able to pass what failed.
+# The shell test helpers must not report a failure as a pass.
 cat >"$dir/t" <<EOF
 #!/bin/bash
 . "$(dirname "$run")/lib/tap.sh"
@@ -86,15 +86,15 @@ check "a failing file's output is shown" 1 "$(grep -c '| not ok 4 - different' <
 out=$("$run" -l "$dir/logs" "$dir/missing" 2>&1; echo "status $?")
 check "a missing program" "0 passed, 1 failed;status 1" "$(tail -n 2 <<<"$out" | paste -sd ';')"
 out=$("$run" 2>&1; echo "status $?")
-check "nothing to run is no success" "0 passed, 0 failed;status 1" \
+check "nothing to run is not a success" "0 passed, 0 failed;status 1" \
 	"$(tail -n 2 <<<"$out" | paste -sd ';')"
 printf '#!/bin/bash\necho 1..1; echo "not ok 1 - x"; echo "# expected: 1"\n' >"$dir/a"
 printf '#!/bin/bash\necho 1..1; echo "ok 1 - x"\n' >"$dir/b"
 chmod +x "$dir/a" "$dir/b"
 out=$("$run" -l "$dir/logs" "$dir/a" "$dir/b" 2>&1)
-check "a failure stays, whatever comes after it" "1 passed, 1 failed" "$(tail -n 1 <<<"$out")"
+check "a failure is not masked by later passes" "1 passed, 1 failed" "$(tail -n 1 <<<"$out")"
 
-# Two that can pass only if both run at the same time.
+# Two tests that pass only if they run concurrently.
 for i in 1 2; do
 	printf '#!/bin/bash\n# timeout: 10\necho here >"%s/%s" &\nread -r _ <"%s/%s" && echo "ok 1 - met"; echo 1..1\n' \
 		"$dir" "p$i" "$dir" "p$((3 - i))" >"$dir/j$i"
@@ -104,10 +104,10 @@ done
 out=$("$run" -l "$dir/logs" -j 2 "$dir/j1" "$dir/j2" 2>&1)
 check "-j 2 runs two at a time" "2 passed, 0 failed" "$(tail -n 1 <<<"$out")"
 check "each has its own time" 2 "$(grep -cE '^  ok .* [0-9]?[0-9]\.[0-9] s$' <<<"$out")"
-check "and its cost is written down" "$(printf '%s\n' "$dir/j1" "$dir/j2")" \
+check "and its cost is recorded" "$(printf '%s\n' "$dir/j1" "$dir/j2")" \
 	"$(sort "$dir/logs/costs" | grep -oE '^.* [0-9]+\.[0-9] [0-9]+\.[0-9]$' | cut -d ' ' -f 1)"
 
-# One in the background ends after the test that runs alone has come and gone.
+# A background test that ends only after an `alone` test has run.
 printf '#!/bin/bash\n# background\n# timeout: 10\nread -r _ <"%s/p3" && echo "ok 1 - met"; echo 1..1\n' "$dir" >"$dir/k1"
 printf '#!/bin/bash\n# alone\n# timeout: 10\necho x >"%s/p3"; echo "ok 1 - met"; echo 1..1\n' "$dir" >"$dir/k2"
 mkfifo "$dir/p3"
@@ -115,17 +115,16 @@ chmod +x "$dir/k1" "$dir/k2"
 out=$("$run" -l "$dir/logs" -j 1 "$dir/b" "$dir/k1" "$dir/k2" 2>&1)
 check "# background" "3 passed, 0 failed" "$(tail -n 1 <<<"$out")"
 
-# A quiet one runs beside one that is alone: each waits for the other.
+# A `quiet` test runs concurrently with an `alone` test: each waits for the other.
 printf '#!/bin/bash\n# alone\n# timeout: 10\necho x >"%s/p4"; echo "ok 1 - met"; echo 1..1\n' "$dir" >"$dir/q1"
 printf '#!/bin/bash\n# quiet\n# timeout: 10\nread -r _ <"%s/p4" && echo "ok 1 - met"; echo 1..1\n' "$dir" >"$dir/q2"
 mkfifo "$dir/p4"
 chmod +x "$dir/q1" "$dir/q2"
 out=$("$run" -l "$dir/logs" -j 1 "$dir/b" "$dir/q1" "$dir/q2" 2>&1)
 check "# quiet" "3 passed, 0 failed" "$(tail -n 1 <<<"$out")"
-check "the CPU time of all is said" 1 "$(grep -cE '^ +[0-9]+\.[0-9] +[0-9]+\.[0-9]  all 3$' <<<"$out")"
+check "the total CPU time is printed" 1 "$(grep -cE '^ +[0-9]+\.[0-9] +[0-9]+\.[0-9]  all 3$' <<<"$out")"
 
-# Two that fail if they run at the same time, for each of the reasons not to.
-# apart NAME LINE
+# apart NAME LINE: runs two tests with this header line, which fail if they run concurrently.
 apart()
 {
 	local i
@@ -139,13 +138,13 @@ apart()
 	check "$1" "2 passed, 0 failed" "$(tail -n 1 <<<"$out")"
 }
 apart "# alone" "# alone"
-apart "# cpus: no more at a time than there are for" "# cpus: 1.1"
+apart "# cpus: no more tests at a time than the CPUs allow" "# cpus: 1.1"
 sed -i '2a # timeout: 200' "$dir/o1"
 out=$("$run" -l "$dir/logs" -j 1 "$dir/b" "$dir/o2" "$dir/o1" 2>&1)
 check "the longest first" "$dir/o1" "$(awk '$1 == "ok" { print $2; exit }' <<<"$out")"
 out=$("$run" -l "$dir/logs" -j 2 "$dir/a" "$dir/missing" "$dir/b" 2>&1; echo "status $?")
 check "failures among several" "1 passed, 2 failed;status 1" "$(tail -n 2 <<<"$out" | paste -sd ';')"
-check "the failures stand at the end, with what to run again" \
+check "the failures are listed at the end, with the command to repeat them" \
 	"  $dir/a;    not ok 1 - x;    # expected: 1;    repeat: tests/run $dir/a" \
 	"$(sed -n '/^Failed:/,$p' <<<"$out" | grep -A 3 "^  $dir/a" | paste -sd ';')"
 

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# agent_container.sh: a fault on the processes of one container, or of one name, leaves the others of the pod alone.
+# agent_container.sh: a fault on one container, or on processes selected by name, does not affect the rest of the pod.
 # shellcheck disable=SC2016 source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pods.sh
@@ -31,7 +31,7 @@ api POST /api/v1/namespaces/shop/pods "$(jq -n --arg uid "$(uid_of 1)" --arg app
 start_agent n1
 
 experiments=/apis/netchaos.dev/v1alpha1/namespaces/shop/experiments
-# said NAME TEXT: in the log of its run
+# said NAME TEXT: succeeds if the log of that experiment's run contains TEXT.
 said()
 {
 	grep -rqF "$2" "$tmp/runs-n1/$(curl -s "$url$experiments/$1" | jq -r .metadata.uid)"
@@ -44,11 +44,11 @@ for part in container:proxy process:tail; do
 	name=by-${part%:*}
 	api POST "$experiments" "$(jq -n --arg name "$name" --arg key "${part%:*}" --arg value "${part#*:}" '{metadata: {name: $name, namespace: "shop"},
 		spec: {duration: "60s", endpoints: {part: {pods: {name: "p1", ($key): $value}}}, faults: [{at: "0s", for: "50s", to: "part", pause: true}]}}')"
-	check "$part stands still" wait_until 60 stands "${pid[proxy]}"
-	check "this is the only process" wait_until 20 said "$name" ": 1 process"
-	check "the other container goes on" eval '! stands ${pid[app]}'
+	check "$part is paused" wait_until 60 stands "${pid[proxy]}"
+	check "it is the only selected process" wait_until 20 said "$name" ": 1 process"
+	check "the other container keeps running" eval '! stands ${pid[app]}'
 	api DELETE "$experiments/$name"
-	check "it goes on at the end" wait_until 30 eval '! stands ${pid[proxy]}'
+	check "it resumes when the experiment is deleted" wait_until 30 eval '! stands ${pid[proxy]}'
 done
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
 finish

@@ -2,10 +2,10 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 #
-# agent_fake.sh: `chaos agent` as one node of a cluster whose API server is tests/tools/fake_api.py, and whose only pod is a
-# process in a network namespace and a cgroup with the names that kubelet gives: a NetworkChaos acts on it, is told of
-# in the status, paused, resumed and lifted; an agent that is killed takes its faults along, and the next one goes on.
-# What is evaluated later stands in single quotes.
+# agent_fake.sh: `chaos agent` on a one-node cluster with a fake API server (tests/tools/fake_api.py). The only pod is a
+# process in a network namespace and in a cgroup named as the kubelet names them. A NetworkChaos is injected, reported
+# in the status, paused, resumed and removed. Killing the agent removes its faults, and the next agent resumes them.
+# Expressions that are evaluated later are in single quotes.
 # shellcheck disable=SC2016 source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 
@@ -33,9 +33,9 @@ clean()
 }
 trap clean EXIT
 
-# ---- the node: one pod, that answers pings from here
+# ---- the node: one pod that replies to pings from the host
 
-# This run's own network: the namespace of the machine has it too.
+# A subnet unique to this run, because the host's namespace has an address in it too.
 net=10.177.$(($$ % 256))
 ip netns add "$ns" || skip_all "no network namespaces"
 ip link add "cag$$" type veth peer name eth0 netns "$ns"
@@ -56,7 +56,7 @@ for root in /sys/fs/cgroup /sys/fs/cgroup/*; do
 	echo $sleeper >"$c/cgroup.procs" 2>/dev/null
 done
 
-# A process of another pod, in a cgroup that it has made and named after this pod's.
+# A process of another pod, in a cgroup that it created and named after this pod's.
 ip netns add "$ns-b"
 ip netns exec "$ns-b" sleep 1000 &
 impostor=$!
@@ -68,8 +68,8 @@ for root in /sys/fs/cgroup /sys/fs/cgroup/*; do
 	echo $impostor >"$c/cgroup.procs" 2>/dev/null
 done
 "$CHAOS" targets --json "pod:$pod" >"$tmp/targets"
-check "the pod is known by its cgroup" grep -qw $sleeper "$tmp/targets"
-check "and a cgroup below another pod's is not" eval '! grep -qw $impostor "$tmp/targets"'
+check "the pod is identified by its cgroup" grep -qw $sleeper "$tmp/targets"
+check "a look-alike cgroup below another pod is ignored" eval '! grep -qw $impostor "$tmp/targets"'
 
 # ---- the cluster
 
@@ -131,7 +131,7 @@ no_ping()
 	! pings
 }
 
-# The names of two Services, which only the agent knows.
+# The names of two Services, which only the agent can resolve.
 printf '%s\n' '127.0.0.1 localhost' "$net.1 gate.shop.svc" "$net.2 web.shop.svc" >"$tmp/hosts"
 chaos_agent()
 {
@@ -152,11 +152,11 @@ serve
 api POST /api/v1/namespaces/shop/pods "$(jq -n --arg uid "$pod" --arg ip "$net.2" '{metadata: {name: "web-0", namespace: "shop", uid: $uid,
 	labels: {app: "web"}}, spec: {nodeName: "n1"}, status: {phase: "Running", podIP: $ip,
 	podIPs: [{ip: $ip}]}}')"
-check "the pod answers before" pings
+check "the pod is reachable before the fault" pings
 chaos_agent
 wait_until 30 grep -q 'health: port' "$tmp/agent.log"
 
-# ---- the health port: other pods take what connections they can, and hold them
+# ---- the health port: other pods open as many connections as they can and keep them open
 
 page_port()
 {
@@ -183,60 +183,60 @@ ip netns exec "$ns" python3 - "$net.1" "$(page_port)" >"$tmp/held" 2>&1 <<-'END'
 	print("left", len(all))
 END
 holder=$!
-check "many connections are held" wait_until 30 grep -q held "$tmp/held"
-check "the kubelet's probe is answered meanwhile" curl -sf -m 5 "http://127.0.0.1:$(page_port)/healthz"
+check "many connections are open" wait_until 30 grep -q held "$tmp/held"
+check "the kubelet's probe still gets a response" curl -sf -m 5 "http://127.0.0.1:$(page_port)/healthz"
 wait $holder
-check "none of them lasts, however much it says" grep -qx 'left 0' "$tmp/held"
+check "all are closed, although they keep sending" grep -qx 'left 0' "$tmp/held"
 
-# metrics_code TOKEN: what another pod gets
+# metrics_code TOKEN: prints the HTTP status that another pod gets.
 metrics_code()
 {
 	ip netns exec "$ns" curl -s -m 20 -o /dev/null -w '%{http_code}' ${1:+-H "Authorization: Bearer $1"} \
 		"http://$net.1:$(page_port)/metrics"
 }
-is "metrics are not for everybody" 401 "$(metrics_code)"
-is "a token that the cluster does not know" 403 "$(metrics_code x)"
-is "an account without the right" 403 "$(metrics_code web-token)"
-is "an account with the right" 200 "$(metrics_code reader-token)"
+is "metrics require authentication" 401 "$(metrics_code)"
+is "an unknown token is rejected" 403 "$(metrics_code x)"
+is "an account without permission is rejected" 403 "$(metrics_code web-token)"
+is "an account with permission is accepted" 200 "$(metrics_code reader-token)"
 
 # ---- a run
 
 api POST "$objects" "$(net_chaos cut 600s)"
 check "Running" wait_until 60 status_is cut .phase Running
-check "and cut" wait_until 30 no_ping
-check "the pod is told as injected" wait_until 30 status_is cut '.nodes.n1.pods["shop/web-0"].phase' Injected
+check "the pod is partitioned" wait_until 30 no_ping
+check "the pod is reported as Injected" wait_until 30 status_is cut '.nodes.n1.pods["shop/web-0"].phase' Injected
 check "with its hits" wait_until 30 status_is cut '.nodes.n1.pods["shop/web-0"].hits | length > 0' true
-check "conditions as kubectl waits for" wait_until 30 \
+check "the condition for kubectl wait is set" wait_until 30 \
 	status_is cut '.conditions[] | select(.type == "AllInjected").status' True
 
 annotate cut experiment.chaos-mesh.org/pause '"true"'
-check "a pause lifts it" wait_until 60 pings
-check "and is told" wait_until 30 status_is cut .phase Paused
+check "pausing removes the fault" wait_until 60 pings
+check "the phase is Paused" wait_until 30 status_is cut .phase Paused
 annotate cut experiment.chaos-mesh.org/pause null
-check "a resume cuts again" wait_until 60 no_ping
+check "resuming injects it again" wait_until 60 no_ping
 check "in a second segment" wait_until 30 status_is cut .nodes.n1.segments 2
 
 kill -9 "$agent"
 wait "$agent" 2>/dev/null
-check "an agent that is killed takes its faults along" wait_until 60 pings
+check "killing the agent removes its faults" wait_until 60 pings
 start=$(status cut .startAt)
 chaos_agent
-check "the next one goes on" wait_until 60 no_ping
-is "with the same start" "$(status cut .startAt)" "$start"
+check "the next agent resumes the run" wait_until 60 no_ping
+is "with the same start time" "$(status cut .startAt)" "$start"
 
 annotate cut netchaos.dev/stop '"true"'
-check "a stop lifts it" wait_until 60 pings
-check "the record is with the API server" wait_until 60 status_is cut .nodes.n1.record.chunks 1
+check "stopping removes the fault" wait_until 60 pings
+check "the record is uploaded to the API server" wait_until 60 status_is cut .nodes.n1.record.chunks 1
 check "Done" wait_until 30 status_is cut .nodes.n1.phase Done
 check "Stopped" wait_until 30 status_is cut .phase Stopped
 check "and there is a report" wait_until 120 status_not cut .verdict null
 curl -s "$url/apis/netchaos.dev/v1alpha1/namespaces/shop/results/cut-chaos" >"$tmp/report.json"
-is "in a Result that goes with the object" "$(jq -r '.metadata.ownerReferences[0].uid' "$tmp/report.json")" \
+is "in a Result that the object owns" "$(jq -r '.metadata.ownerReferences[0].uid' "$tmp/report.json")" \
 	"$(curl -s "$url$objects/cut" | jq -r .metadata.uid)"
-is "of this node's three segments" \
+is "this node collected the report" \
 	"$(jq -r '.data["summary.json"] | fromjson | .cluster.collector' "$tmp/report.json")" n1
 check "with the hits" eval '[ "$(jq ".data[\"summary.json\"] | fromjson | .faults[0].hits.dropped" "$tmp/report.json")" -gt 0 ]'
-check "and the page" eval 'jq -r ".binaryData[\"report.html.gz\"]" "$tmp/report.json" | base64 -d | gunzip | grep -q "<html"'
+check "and the HTML report" eval 'jq -r ".binaryData[\"report.html.gz\"]" "$tmp/report.json" | base64 -d | gunzip | grep -q "<html"'
 
 pages=http://127.0.0.1:$(page_port)
 check "the agent is ready" eval 'curl -sf "$pages/readyz" >/dev/null'
@@ -247,7 +247,7 @@ check "and the run" grep -qx 'chaos_runs{phase="Stopped"} 1' "$tmp/metrics"
 curl -s "$url/api/v1/namespaces/shop/events" >"$tmp/events.json"
 check "Events on the object" eval 'jq -e "[.items[] | select(.involvedObject.kind == \"NetworkChaos\")] | length > 1" "$tmp/events.json" >/dev/null'
 
-# pod_told REASON: an Event on the pod, with its name and the run's
+# pod_told REASON: succeeds if the pod has an Event with this reason that names the run.
 pod_told()
 {
 	curl -s "$url/api/v1/namespaces/shop/events" >"$tmp/events.json"
@@ -255,33 +255,33 @@ pod_told()
 		.involvedObject.namespace == "shop" and .reason == $reason and (.message | test("shop/cut")))] | length > 0' \
 		"$tmp/events.json"
 }
-check "and on the pod: when it began" wait_until 10 pod_told ChaosInjected
-check "and when it ended" wait_until 10 pod_told ChaosRecovered
+check "an Event on the pod at injection" wait_until 10 pod_told ChaosInjected
+check "an Event on the pod at recovery" wait_until 10 pod_told ChaosRecovered
 
 api POST "$objects" "$(net_chaos gone 600s)"
-check "another one cuts" wait_until 60 no_ping
+check "a second partition is injected" wait_until 60 no_ping
 api DELETE "$objects/gone"
-check "deleting it lifts it" wait_until 60 pings
+check "deleting the object removes the fault" wait_until 60 pings
 
-# ---- the API server is away: what is begun ends by itself, and is told when it is back
+# ---- API server outage: an active fault ends on time, and is reported after the outage
 
 api POST "$objects" "$(net_chaos away 20s)"
-check "a third one cuts" wait_until 60 no_ping
+check "a third partition is injected" wait_until 60 no_ping
 curl -s -X POST -d '["any:/apis=reset", "any:/api/=reset"]' "$url/fake/rules" >/dev/null
 curl -s -X POST -d '' "$url/fake/drop" >/dev/null
 check "it ends without the API server" wait_until 90 pings
 curl -s -X POST -d '[]' "$url/fake/rules" >/dev/null
-check "and is told when it is back" wait_until 90 status_is away .phase Finished
+check "and is reported after the outage" wait_until 90 status_is away .phase Finished
 check "with its record" wait_until 60 status_is away .nodes.n1.record.chunks 1
 
 # ---- a Schedule
 
 api POST "${objects/networkchaos/schedules}" "$(net_chaos x 1s | jq '{metadata: {name: "often", namespace: "shop"}, spec:
 	{schedule: "@every 3s", type: "NetworkChaos", concurrencyPolicy: "Forbid", historyLimit: 1, networkChaos: .spec}}')"
-check "a Schedule makes objects" wait_until 60 is_made
+check "a Schedule creates objects" wait_until 60 is_made
 api DELETE "${objects/networkchaos/schedules}/often"
 
-# ---- another namespace's user: his objects reach these pods only if an administrator says so
+# ---- objects in another namespace may select these pods only if an administrator allows it
 
 theirs=${objects/shop/other}
 api POST "$theirs" "$(net_chaos theft 600s | jq '.metadata.namespace = "other"')"
@@ -290,23 +290,23 @@ theft_is()
 	curl -s "$url$theirs/theft" | jq -e "$1" >/dev/null
 }
 check "an object of another namespace is refused" wait_until 30 theft_is '.status.phase == "Refused"'
-check "with the rule" theft_is '.status.message | test("^spec.selector: .*`other` may not select pods of namespace `shop`.*allow-from")'
-check "and has cut nothing" pings
+check "the message names the rule" theft_is '.status.message | test("^spec.selector: .*`other` may not select pods of namespace `shop`.*allow-from")'
+check "no fault was injected" pings
 api POST /api/v1/namespaces '{"metadata": {"name": "shop", "annotations": {"netchaos.dev/allow-from": "qa, other"}}}'
 check "the namespace's annotation allows it" wait_until 60 no_ping
 api PATCH /api/v1/namespaces/shop '{"metadata": {"annotations": null}}' application/merge-patch+json
-check "until it is taken away" wait_until 60 pings
+check "until the annotation is removed" wait_until 60 pings
 api DELETE "$theirs/theft"
 
-# ---- a Service as outside target: without a namespace it is one of the object's
+# ---- a Service as an external target: its namespace defaults to the object's
 
 api POST "$objects" "$(net_chaos outside 600s | jq '.spec.externalTargets = ["gate"]')"
 check "a Service is refused" wait_until 30 status_is outside .phase Refused
-check "by its whole name" eval 'status outside .message | grep -q "may not select .gate\.shop\.svc"'
+check "the message has its full name" eval 'status outside .message | grep -q "may not select .gate\.shop\.svc"'
 api PATCH /api/v1/namespaces/shop '{"metadata": {"annotations": {"netchaos.dev/allow-networks": "gate.shop.svc"}}}' application/merge-patch+json
-check "where an administrator allows it, it is cut" wait_until 60 no_ping
+check "once an administrator allows it, it is partitioned" wait_until 60 no_ping
 api DELETE "$objects/outside"
-check "until the end" wait_until 60 pings
+check "until the object is deleted" wait_until 60 pings
 
 # ---- a tenant at its limit does not delay another
 
@@ -320,17 +320,17 @@ started()
 {
 	curl -s "$url$theirs" | jq '[.items[] | select(.status.startAt)] | length'
 }
-check "many runs begin" wait_until 60 eval '[ "$(started)" -ge 8 ]'
+check "many runs start" wait_until 60 eval '[ "$(started)" -ge 8 ]'
 api POST "$objects" "$(net_chaos short 5s)"
-check "the other one's begins" wait_until 60 no_ping
+check "the other tenant's run starts" wait_until 60 no_ping
 check "and heals" wait_until 20 pings
-is "the rest of the many waits" 8 "$(started)"
-check "and says for what" eval 'curl -s "$url$theirs" | jq -e "[.items[].status.message // \"\" | select(test(\"8 are active\"))] | length == 12" >/dev/null'
+is "the first tenant's other runs wait" 8 "$(started)"
+check "and their status gives the reason" eval 'curl -s "$url$theirs" | jq -e "[.items[].status.message // \"\" | select(test(\"8 are active\"))] | length == 12" >/dev/null'
 for i in {1..20}; do
 	api DELETE "$theirs/many-$i"
 done
 
-# ---- a password from a Secret reaches the server that is asked, and nothing that is written
+# ---- a password from a Secret reaches the probed server and appears in no output
 
 cat >"$tmp/server.py" <<-'END'
 	import http.server, sys
@@ -357,9 +357,9 @@ login_says()
 {
 	curl -s "$url$experiments/login" | jq -e --arg re "$1" '.status | tostring | test($re)' >/dev/null
 }
-check "without the Secret the status says what is missing" wait_until 30 login_says 'Secret db cannot be read'
+check "the status reports a missing Secret" wait_until 30 login_says 'Secret db cannot be read'
 api POST /api/v1/namespaces/shop/secrets "$(jq -n --arg p "$password" '{metadata: {name: "db"}, data: {word: ($p | @base64)}}')"
-check "the server is asked with it" wait_until 30 grep -qx "Basic $(printf 'admin:%s' "$password" | base64 -w0)" "$tmp/asked"
+check "the probe sends the password" wait_until 30 grep -qx "Basic $(printf 'admin:%s' "$password" | base64 -w0)" "$tmp/asked"
 check "clients find a Service by its short name" wait_until 30 grep -qx 'by name' "$tmp/asked"
 check "the report is there" wait_until 90 login_says '"verdict"'
 for what in experiments results; do
@@ -369,19 +369,19 @@ curl -s "$url/api/v1/namespaces/shop/events" >>"$tmp/written"
 jq -r '.items[]? | .binaryData // {} | .[]' "$tmp/written" 2>/dev/null | while read -r part; do
 	base64 -d <<<"$part" | gunzip
 done >>"$tmp/written.parts" 2>/dev/null
-is "the password is in nothing that is written" '' \
+is "the password appears in no output" '' \
 	"$(grep -rlaF -e "$password" -e "$(printf %s "$password" | base64 -w0)" "$tmp/runs" "$tmp/agent.log" "$tmp"/written* /proc/[0-9]*/cmdline 2>/dev/null)"
 kill $web
 
-# ---- what is refused
+# ---- invalid objects
 
 api POST "$objects" "$(net_chaos odd 600s | jq '.spec.action = "explode"')"
-check "what is not known is refused" wait_until 30 status_is odd .phase Refused
-check "with its path" refused_by_path
+check "an unknown action is refused" wait_until 30 status_is odd .phase Refused
+check "the message has the field path" refused_by_path
 
 kill "$agent"
 wait "$agent"
-is "the agent ends when it is told to" $? 0
+is "the agent exits with 0 on SIGTERM" $? 0
 agent=''
 [ "$tap_bad" -eq 0 ] || diag "$(tail -50 "$tmp/agent.log")"
 finish

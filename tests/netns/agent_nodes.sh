@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# agent_nodes.sh: agents of two nodes. Whatever happens to one of them, the status says it, and the network is as before in
-# the end: an agent that hangs, a run's process that is killed, an agent that is killed, a node that is back too late.
+# agent_nodes.sh: agents on two nodes. When one of them fails, the status reports it and the network recovers in the
+# end. Cases: an agent hangs, a run process is killed, an agent is killed, a node returns after the run has ended.
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pods.sh
@@ -33,61 +33,61 @@ all_cut()
 }
 check "all reach each other" all_open
 
-# ---- a run's process is killed, then an agent
+# ---- a run process is killed, then an agent
 
 cut_pods killed 600s
-check "cut on both nodes" wait_until 60 all_cut
+check "the partition is active on both nodes" wait_until 60 all_cut
 check "both confirm it" wait_until 60 condition killed AllInjected True
-is "there is nothing to say" "null: null" "$(status killed '"\(.reason): \(.message)"')"
-# As in a cluster: the address of a new pod is told when its containers run.
+is "the status has no reason or message" "null: null" "$(status killed '"\(.reason): \(.message)"')"
+# As in a real cluster, a new pod's address is published only once its containers run.
 api POST /api/v1/namespaces/shop/pods "$(jq -n --arg uid "$(uid_of 3)" '{metadata: {name: "p3", namespace: "shop", uid: $uid,
 	labels: {app: "web"}}, spec: {nodeName: "n1"}, status: {phase: "Pending"}}')"
 host 4
 pod 3 n1
-check "a new pod is cut off before its address is known" wait_until 60 no_reach 3 12
+check "a new pod is partitioned before its address is known" wait_until 60 no_reach 3 12
 check "but not from others" wait_until 60 reach 3 4
 kill -9 "$(child_of n1 killed)"
-check "the process of a run is killed: the status says for how long its faults were off" \
+check "a run process is killed: the status reports how long its faults were off" \
 	wait_until 60 told killed Warning 'node n1: the faults were off for [0-9.]+ s, until .* its process was killed'
-check "and they are on again" wait_until 60 all_cut
+check "and the faults are active again" wait_until 60 all_cut
 kill -9 "${agents[n2]}"
 check "an agent is killed: its faults end" wait_until 60 reach 11 12
 start_agent n2
-check "the next one goes on" wait_until 60 all_cut
+check "the next agent resumes the run" wait_until 60 all_cut
 off_n2()
 {
 	status killed .nodes.n2.message | grep -q 'the faults were off .*the agent was restarted'
 }
-check "and says for how long they were off" wait_until 60 off_n2
+check "and reports how long the faults were off" wait_until 60 off_n2
 kill "${agents[@]}"
-check "all agents end, as when they are uninstalled: all is open" wait_until 60 all_open
+check "all agents exit, as on uninstall: the network heals" wait_until 60 all_open
 check "Interrupted" wait_until 60 status_is killed .phase Interrupted
 check "with the reason" \
 	told killed AgentEnded 'node n[12]: the agent of this node has exited; no fault is active'
 start_agent n1
 start_agent n2
-check "the next ones go on" wait_until 60 all_cut
+check "the next agents resume the run" wait_until 60 all_cut
 check "Running" wait_until 60 status_is killed .phase Running
 api PATCH "$objects/killed" '{"metadata": {"annotations": {"netchaos.dev/stop": "true"}}}' application/merge-patch+json
-check "stopped: all is open" wait_until 60 all_open
+check "stopped: the network heals" wait_until 60 all_open
 check "Stopped" wait_until 60 status_is killed .phase Stopped
 
-# ---- an agent hangs: it is named, and the others begin without it
+# ---- an agent hangs: the status names it, and the others start without it
 
 kill -STOP "${agents[n2]}"
 cut_pods hung 8s
-check "the others begin without it" wait_until 60 no_reach 1 2
+check "the others start without it" wait_until 60 no_reach 1 2
 check "the node is named" wait_until 60 told hung NoAgent 'node n2: no agent has responded'
-check "and not all is injected" condition hung AllInjected False
+check "and AllInjected is False" condition hung AllInjected False
 told_once()
 {
 	[ "$(curl -s "$url/api/v1/namespaces/shop/events" | jq '[.items[] | select(.reason == ("NoAgent", "NodeSilent"))] | length')" = 1 ]
 }
-check "one Event says so" wait_until 60 told_once
+check "exactly one Event reports it" wait_until 60 told_once
 check "healed" wait_until 60 all_open
 check "Failed, since one node had no faults" wait_until 60 status_is hung .phase Failed
 
-# ---- it is back after the end, and does nothing for what is over
+# ---- it returns after the end and does not start the finished run
 
 kill -CONT "${agents[n2]}"
 cut_pods after 5s
@@ -95,8 +95,8 @@ check "it takes part in the next run" wait_until 60 status_is after .nodes.n2.ph
 kill -STOP "${agents[n2]}"
 check "it hangs in the middle: the faults end in time" wait_until 60 all_open
 kill -CONT "${agents[n2]}"
-check "Finished, when it has said so" wait_until 60 status_is after .phase Finished
-check "what it has missed stands" told hung NoAgent 'node n2: no agent has responded'
-check "the end" all_open
+check "Finished, once it has reported" wait_until 60 status_is after .phase Finished
+check "the status still reports the run that it missed" told hung NoAgent 'node n2: no agent has responded'
+check "all pods are reachable at the end" all_open
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
 finish

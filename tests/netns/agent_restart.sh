@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 #
-# agent_restart.sh: faults stay on while an agent is replaced: killed, or ended with the pods of its DaemonSet. They end by
-# themselves if no agent comes back, and at once when the agents are uninstalled.
+# agent_restart.sh: faults stay active while an agent is replaced, whether it is killed or its DaemonSet is rolled out.
+# They expire if no agent returns, and end immediately when the agents are uninstalled.
 # shellcheck disable=SC2016 source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pods.sh
@@ -29,7 +29,7 @@ host 99
 export POD_NAME=chaos-agent-x7k2p
 start_agent n1 --pins "$pins/chaos"
 
-# Packets from 1 to 2, each 10 ms: those that arrive are in the log.
+# Pod 1 pings pod 2 every 10 ms; the replies are logged.
 ip netns exec "chp1-$$" ping -n -D -i 0.01 10.77.0.2 >"$tmp/ping" 2>&1 &
 bg+=($!)
 disown
@@ -44,7 +44,7 @@ is_cut()
 	before=$(arrived)
 	! reach 1 2 && [ "$(arrived)" = "$before" ]
 }
-# dropped SEGMENT: packets that the fault has dropped, as that process of the run has counted
+# dropped SEGMENT: prints the number of dropped packets according to that segment of the run.
 dropped()
 {
 	jq .faults[0].dropped "$tmp/runs-n1/$(curl -s "$url$objects/stays" | jq -r .metadata.uid)/segment-$1.json"
@@ -54,44 +54,44 @@ segments()
 	[ "$(status "$1" .nodes.n1.segments)" = "$2" ]
 }
 
-# ---- killed, with all that it has started, as the container's end does it
+# ---- the agent is killed with all its children, as when its container exits
 
 cut_pods stays 600s
-check "cut" wait_until 60 is_cut
+check "partitioned" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition stays AllInjected True
 before=$(arrived)
 kill -9 "${agents[n1]}"
 check "the agent and its run are gone" wait_until 30 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
-check "another pod is reached" reach 1 99
-check "the fault is still on" no_reach 1 2
+check "another host is reachable" reach 1 99
+check "the fault is still active" no_reach 1 2
 start_agent n1 --pins "$pins/chaos"
 check "the next agent takes it over" wait_until 60 segments stays 2
-check "on again in the status" wait_until 60 condition stays AllInjected True
-is "no packet came through meanwhile" "$before" "$(arrived)"
+check "the status shows it as injected again" wait_until 60 condition stays AllInjected True
+is "no packet passed in between" "$before" "$(arrived)"
 directories()
 {
 	[ "$(find "$pins/chaos" -mindepth 2 -maxdepth 2 | wc -l)" = "$1" ]
 }
-check "what the first one had pinned is removed" wait_until 20 directories 1
+check "the first agent's pins are removed" wait_until 20 directories 1
 
-# ---- the process of the run alone
+# ---- only the run process is killed
 
 kill -9 "$(child_of n1 stays)"
-check "the run's process is killed: the next one takes over" wait_until 60 segments stays 3
-check "on again" wait_until 60 condition stays AllInjected True
-is "no packet came through" "$before" "$(arrived)"
+check "the run process is killed: the next one takes over" wait_until 60 segments stays 3
+check "injected again" wait_until 60 condition stays AllInjected True
+is "no packet passed" "$before" "$(arrived)"
 
-# ---- a new release: Kubernetes ends the pod, and the DaemonSet is still there
+# ---- rolling update: Kubernetes terminates the pod while the DaemonSet still exists
 
 api POST /apis/apps/v1/namespaces/default/daemonsets '{"metadata": {"name": "chaos-agent"}}'
 kill "${agents[n1]}"
-check "the agent ends" wait_gone 30 "${agents[n1]}"
-check "the fault is still on" no_reach 1 2
+check "the agent exits" wait_gone 30 "${agents[n1]}"
+check "the fault is still active" no_reach 1 2
 start_agent n1 --pins "$pins/chaos"
 check "the next one takes it over" wait_until 60 segments stays 4
-is "no packet came through" "$before" "$(arrived)"
+is "no packet passed" "$before" "$(arrived)"
 api PATCH "$objects/stays" '{"metadata": {"annotations": {"netchaos.dev/stop": "true"}}}' application/merge-patch+json
-check "stopped: open" wait_until 60 reach 1 2
+check "stopped: healed" wait_until 60 reach 1 2
 check "with its record" wait_until 60 status_is stays .phase Stopped
 missing=$(awk -F '[= ]' '/bytes from/ { for (i = 1; i < NF; i++) if ($i == "icmp_seq") last = $(i + 1); n++ } END { print last - n }' "$tmp/ping")
 check "its four processes have counted each lost packet once ($(dropped 4), $missing are missing)" \
@@ -100,7 +100,7 @@ check "nothing is pinned" directories 0
 
 # ---- faults that need the delay line
 
-# change NAME SPEC: of packets between web and db
+# change NAME SPEC: creates a NetworkChaos for packets between web and db.
 change()
 {
 	api POST "$objects" "$(jq -n --arg name "$1" --argjson spec "$2" '{metadata: {name: $name, namespace: "shop"}, spec: ({mode: "all",
@@ -116,16 +116,16 @@ slow()
 	in_pod 1 ping -n -c 1 -W 2 10.77.0.2 | grep -qE 'time=[2-9][0-9][0-9]'
 }
 change double '{"action": "duplicate", "duplicate": {"duplicate": "100"}}'
-check "packets come twice" wait_until 60 doubled
+check "packets are duplicated" wait_until 60 doubled
 check "confirmed" wait_until 60 condition double AllInjected True
 kill -9 "${agents[n1]}"
 check "the agent is gone" wait_until 30 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
-check "still twice" doubled
+check "packets are still duplicated" doubled
 start_agent n1 --pins "$pins/chaos"
 check "the next agent takes it over" wait_until 60 segments double 2
-check "still twice" doubled
+check "packets are still duplicated" doubled
 api DELETE "$objects/double"
-check "deleted: once" wait_until 60 eval '! doubled'
+check "deleted: no duplicates" wait_until 60 eval '! doubled'
 lines()
 {
 	[ "$(ip -n "chp1-$$" -o link | grep -c chaos-)" = "$1" ]
@@ -133,33 +133,33 @@ lines()
 check "no device is left" wait_until 20 lines 0
 
 change slow '{"action": "delay", "delay": {"latency": "100ms"}}'
-check "packets are late" wait_until 60 slow
+check "packets are delayed" wait_until 60 slow
 check "confirmed" wait_until 60 condition slow AllInjected True
 kill -9 "${agents[n1]}"
 check "the agent is gone" wait_until 30 eval '! pgrep -f "^chaos run .*--with-parent ${agents[n1]} " >/dev/null'
 if ip netns exec "chp99-$$" tc qdisc add dev lo root fq 2>/dev/null; then
-	check "still late" slow
+	check "packets are still delayed" slow
 else
 	check "without fq, packets pass on time" wait_until 5 eval 'reach 1 2 && ! slow'
 fi
 start_agent n1 --pins "$pins/chaos"
-check "the next agent goes on" wait_until 60 segments slow 2
-check "late" wait_until 60 slow
+check "the next agent resumes the run" wait_until 60 segments slow 2
+check "packets are delayed again" wait_until 60 slow
 api DELETE "$objects/slow"
-check "deleted: on time" wait_until 60 eval 'reach 1 2 && ! slow'
+check "deleted: no delay" wait_until 60 eval 'reach 1 2 && ! slow'
 
-# ---- deleted while no agent is there
+# ---- the object is deleted while no agent is running
 
 cut_pods deleted 600s
-check "cut" wait_until 60 is_cut
+check "partitioned" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition deleted AllInjected True
 kill -9 "${agents[n1]}"
 api DELETE "$objects/deleted"
-check "no agent sees that: still on" no_reach 1 2
+check "no agent sees the deletion: the fault is still active" no_reach 1 2
 start_agent n1 --pins "$pins/chaos"
-check "the next one ends it" wait_until 60 reach 1 2
+check "the next agent removes it" wait_until 60 reach 1 2
 
-# ---- no process stays paused without an agent, and the status says it though the run is over then
+# ---- no process stays paused without an agent, and the status reports that even after the run has ended
 
 pod 3 n1
 sleeper=${bg[-1]}
@@ -174,7 +174,7 @@ experiments=/apis/netchaos.dev/v1alpha1/namespaces/shop/experiments
 api POST $experiments '{"metadata": {"name": "pause", "namespace": "shop"}, "spec": {"duration": "30s", "endpoints": {"p": {"pods": {"name": "p3"}}},
 	"faults": [{"at": "0s", "to": "p", "pause": true}]}}'
 check "a process is paused" wait_until 60 paused
-# of_pause FILTER: of its status
+# of_pause FILTER: applies a jq filter to the experiment's status.
 of_pause()
 {
 	curl -s "$url$experiments/pause" | jq -r ".status | $1"
@@ -182,31 +182,31 @@ of_pause()
 check "confirmed" wait_until 15 eval '[ "$(of_pause .nodes.n1.phase)" = Running ]'
 began=$SECONDS
 kill -9 "${agents[n1]}"
-check "it goes on when the agent is killed" wait_until 10 eval '! paused'
+check "it resumes when the agent is killed" wait_until 10 eval '! paused'
 wait_until 60 eval '[ $((SECONDS - began)) -gt 30 ]'
 start_agent n1 --pins "$pins/chaos"
-check "the next agent says it after the end" wait_until 60 eval 'of_pause .message |
+check "the next agent reports it after the end of the run" wait_until 60 eval 'of_pause .message |
 	grep -q "the faults of processes were off from .* on: the agent was restarted"'
 
 # ---- uninstalled
 
 cut_pods last 600s
-check "cut" wait_until 60 is_cut
+check "partitioned" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition last AllInjected True
 api DELETE /apis/apps/v1/namespaces/default/daemonsets/chaos-agent
 kill "${agents[n1]}"
-check "the agent ends without its DaemonSet: open at once" wait_until 20 reach 1 2
+check "the agent exits after its DaemonSet is deleted: healed immediately" wait_until 20 reach 1 2
 
-# ---- nobody comes back
+# ---- no agent returns
 
 start_agent n1 --pins "$pins/chaos"
-check "cut by the next agent" wait_until 60 is_cut
+check "partitioned by the next agent" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition last AllInjected True
 kill -9 "${agents[n1]}"
 began=$SECONDS
-check "still on" no_reach 1 2
-check "nobody comes back: the lease ends" wait_until 90 reach 1 2
+check "the fault is still active" no_reach 1 2
+check "no agent returns: the lease expires" wait_until 90 reach 1 2
 diag "open after $((SECONDS - began)) s"
-check "not before" test $((SECONDS - began)) -ge 50
+check "it does not expire early" test $((SECONDS - began)) -ge 50
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
 finish

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# agent_scale.sh: 30 pods on six nodes, and an agent on each, with one API server: all pods are cut off from the agreed start
-# on, for as long as asked for; the number of requests to the API server has a limit.
+# agent_scale.sh: 30 pods on six nodes, each node with an agent, and one API server. All pods are partitioned from the
+# agreed start time for the requested duration, and the number of API requests is bounded.
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pods.sh
@@ -17,14 +17,14 @@ host 99
 for ((n = 1; n <= nodes; n++)); do
 	for ((p = n * 10; p < n * 10 + each; p++)); do
 		pod $p n$n && pod_object $p n$n web
-		# not in_pod: $! would be a shell's, and ping would outlive it
+		# Not through in_pod: $! would be a subshell, and ping would outlive it.
 		ip netns exec "chp$p-$$" ping -n -D -i 0.2 10.77.0.99 >"$tmp/ping-$p" 2>&1 &
 		bg+=($!)
 		disown
 	done
 	start_agent n$n --lead 2s
 done
-# A run has what the cluster says of all pods; idle agents ask for nothing.
+# A run gets all pods from the API server; idle agents send no requests.
 ready()
 {
 	[ "$(grep -l 'health: port' "$tmp"/agent-n*.log | wc -l)" = "$nodes" ]
@@ -40,16 +40,17 @@ check "finished" wait_until 200 status_is all .phase Finished
 after=$(requests)
 
 start=$(date -d "$(status all .startAt)" +%s.%N)
-# The last answer in the first five seconds of the fault, and the first one behind it, over all pods.
+# Over all pods: the last reply in the first five seconds of the fault, and the first reply after them.
 read -r late open < <(cat "$tmp"/ping-* | awk -v s="$start" -F '[][]' '/bytes from/ { t = $2 - s
 	if (t > 0 && t < 5 && t > late) late = t
 	if (t > 5 && (!open || t < open)) open = t } END { printf "%.2f %.2f\n", late, open }')
 diag "the last of 30 pods was cut off $late s after the start, the first one had an answer again after $open s"
-# The hooks flip at the start itself (tests/kube/test_start_time.sh); on a busy machine ping is late to print what had come before.
-check "in force from the start on" awk -v t="$late" 'BEGIN { exit !(t < 2) }'
-check "for as long as asked for" awk -v t="$open" 'BEGIN { exit !(t >= 9.9) }'
+# The hooks switch exactly at the start time (tests/kube/test_start_time.sh), but on a busy host ping prints earlier
+# replies late.
+check "the fault is active from the start time" awk -v t="$late" 'BEGIN { exit !(t < 2) }'
+check "for the requested duration" awk -v t="$open" 'BEGIN { exit !(t >= 9.9) }'
 diag "$after requests changed the object"
-# Each node: ready, on, its counters once a second at most, over. All together: selected, start, and each phase.
-check "the requests have a limit" test "$after" -le $((nodes * 20 + 20))
+# Per node: ready, injected, counters at most once a second, done. For the run: selected, start time, and each phase.
+check "the number of requests is bounded" test "$after" -le $((nodes * 20 + 20))
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 12 "$tmp"/agent-*.log)"
 finish

@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# agent_tenants.sh: eight runs of four namespaces in one agent, with the memory that chaos/k8s/daemonset.yaml gives it. One
-# namespace is hostile: it asks for five times what it may, each object as expensive as its quota allows. The runs of the
-# three others begin, and heal on time. TENANTS=8 RUNS=8 for 64 runs.
+# agent_tenants.sh: one agent serves eight runs from four namespaces within the memory limit of
+# chaos/k8s/daemonset.yaml. One namespace is hostile: it requests five times its quota of runs, each as expensive as the
+# quota allows. The runs of the other three still start, and heal on time. Use TENANTS=8 RUNS=8 for 64 runs.
 # shellcheck disable=SC2016 source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pods.sh
@@ -13,9 +13,9 @@
 . "$(dirname "$0")/tools/agents.sh"
 
 tenants=${TENANTS:-4} runs=${RUNS:-2}
-length=$((10 + tenants * runs / 4)) # s: the cuts begin one after the other
+length=$((10 + tenants * runs / 4)) # seconds; the partitions start one after another
 limit=$(sed -n 's/.*limits: {memory: \([0-9]*\)Mi}.*/\1/p' "$tap_root/chaos/k8s/daemonset.yaml")
-check "the agents have a limit of memory" test -n "$limit"
+check "the agents have a memory limit" test -n "$limit"
 cgroup=''
 for c in /sys/fs/cgroup/memory /sys/fs/cgroup; do
 	[ -e "$c/memory.limit_in_bytes" ] || grep -qsw memory "$c/cgroup.subtree_control" || continue
@@ -29,7 +29,7 @@ done
 trap 'cleanup; wait_until 10 rmdir "$cgroup"' EXIT
 
 serve
-# in namespace tN: pod N asks 99, which is of no namespace
+# Pod N is in namespace tN and pings host 99, which is in no namespace.
 for ((n = 1; n <= tenants; n++)); do
 	pod "$n" n1
 	api POST /api/v1/namespaces "{\"metadata\": {\"name\": \"t$n\", \"annotations\": {\"netchaos.dev/quota\": \"runs=$runs\"}}}"
@@ -44,7 +44,7 @@ host 99
 bg+=($!)
 disown
 
-# make NAME COUNT TENANT...: so many runs in each of these namespaces. One process, since there are a hundred
+# make NAME COUNT TENANT...: creates COUNT runs in each namespace. It uses one process, since there can be a hundred.
 make()
 {
 	python3 - "$url" "$length" "$@" <<-'END'
@@ -62,7 +62,7 @@ make()
 		        urllib.request.urlopen(urllib.request.Request(url + path, json.dumps(body).encode(), {"Content-Type": "application/json"})).read()
 	END
 }
-# all_are NAME COUNT PHASE: all namespaces but the first have so many
+# all_are NAME COUNT PHASE: succeeds if exactly COUNT objects whose names start with NAME are in PHASE.
 all_are()
 {
 	curl -s "$url/apis/chaos-mesh.org/v1alpha1/networkchaos" | jq -e --arg name "$1" --argjson n "$2" --arg phase "$3" '[.items[] |
@@ -71,8 +71,8 @@ all_are()
 mapfile -t others < <(seq 2 "$tenants")
 make many $((5 * runs)) 1
 make loss $((runs - 1)) "${others[@]}"
-check "the hostile one has as many as it may" wait_until 500 all_are many "$runs" Running
-check "the others begin, too" wait_until 500 all_are loss $(((tenants - 1) * (runs - 1))) Running
+check "the hostile tenant runs up to its quota" wait_until 500 all_are many "$runs" Running
+check "the other tenants' runs start too" wait_until 500 all_are loss $(((tenants - 1) * (runs - 1))) Running
 for n in "${others[@]}"; do
 	ip netns exec "chp$n-$$" ping -n -D -i 0.1 10.77.0.99 >"$tmp/ping-$n" 2>&1 &
 	bg+=($!)
@@ -81,7 +81,8 @@ done
 make cut 1 "${others[@]}"
 check "$((tenants * runs)) runs are active at a time" wait_until 300 all_are cut $((tenants - 1)) Running
 check "they end" wait_until 100 all_are cut $((tenants - 1)) Finished
-# The end of the last second without an answer. (On a busy machine a cut can begin late; it ends in time.)
+# Finds the end of the last gap of more than a second between replies. On a busy host a partition can start late, but it
+# ends on time.
 late=$(for n in "${others[@]}"; do
 	start=$(date -d "$(curl -s "$url${objects/shop/t$n}/cut-0" | jq -r .status.startAt)" +%s.%N)
 	awk -v end="$(awk -v s="$start" -v len="$length" 'BEGIN { printf "%.3f", s + len }')" -F '[][]' '/bytes from/ { if (last && $2 - last > 1) open = $2

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# child_start.sh: runs whose start is given as an instant: two begin together, one is joined in the middle, one is over.
+# child_start.sh: runs with an absolute start time (--start-at): two start together, one is joined midway, one has
+# already ended.
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -91,15 +92,15 @@ now_ns()
 {
 	echo "${EPOCHREALTIME/./}000"
 }
-# recorded OUT FILTER: of its events
+# recorded OUT FILTER: applies a jq filter to the run's events.
 recorded()
 {
 	jq -r "$2" "$tmp/$1/events.jsonl"
 }
 
-# --- two begin together -------------------------------------------------------------------------------
+# --- two runs start together --------------------------------------------------------------------------
 
-# One packet each 2 ms, until told to end: then the longest time between two of them, in s.
+# Sends a packet every 2 ms. On SIGTERM it prints the longest gap between two packets, in seconds.
 cat >"$tmp/send.py" <<-'END'
 	import signal, socket, sys, time
 	gap = last = 0
@@ -135,8 +136,8 @@ child_a=$child
 child $b b $t0
 child_b=$child
 check "both are armed" wait_until 7 eval 'phase a armed && phase b armed'
-check "before the start a is reached" reach $a
-check "and b" reach $b
+check "before the start a is reachable" reach $a
+check "and so is b" reach $b
 check "and nothing is recorded" test ! -s "$tmp/a/events.jsonl" -a ! -s "$tmp/b/events.jsonl"
 hit()
 {
@@ -145,119 +146,119 @@ hit()
 check "both drop" wait_until 20 eval 'hit a && hit b'
 kill -TERM $send_a $send_b
 wait $send_a $send_b
-# A sender's first packet after the start comes one gap later at most; 1 ms for the two ways to read two clocks.
+# A sender's first packet after the start is at most one gap later. 1 ms allows for the error of reading two clocks.
 for x in a b; do
 	at=$(live $x '.faults[0].first_hit_at_s')
 	gap=$(cat "$tmp/gap-$x")
 	diag "$x: the first drop at $at s, packets at most $gap s apart"
-	check "$x: its first drop is of the first packet after the start" \
+	check "$x: the first packet after the start is dropped" \
 		jq -en --argjson at "$at" --argjson gap "$gap" '$at >= 0 and $at <= $gap + 0.001'
 done
 kill -TERM $child_a $child_b
 wait $child_a
-is "a ends in order" 130 $?
+is "a exits cleanly" 130 $?
 wait $child_b
-is "b too" 130 $?
-is "both records are of one start" "$t0 $t0" \
+is "b exits cleanly" 130 $?
+is "both records have the same start time" "$t0 $t0" \
 	"$(for x in a b; do recorded $x 'select(.type == "run").start_realtime_ns'; done | xargs)"
-check "lifted" eval "reach $a && reach $b"
+check "the faults are removed" eval "reach $a && reach $b"
 
-# --- joined in the middle ------------------------------------------------------------------------------
+# --- joined midway -------------------------------------------------------------------------------------
 
 experiment $a 20s '{name: cut, at: 1s, for: 2s, every: 4s, times: 5, partition: {isolate: [it]}}'
 child $a late $(($(now_ns) - 16000000000))
 wait $child
-is "joined after most of it, it ends well" 0 $?
-is "its windows are where they were" 17000000000,19000000000 \
+is "joined near its end, it exits with 0" 0 $?
+is "its windows keep their original times" 17000000000,19000000000 \
 	"$(recorded late 'select(.type == "run").faults[0].windows[4] | map(tostring) | join(",")')"
 joined=$(recorded late 'select(.type == "run").joined_ns')
 diag "joined at $joined ns"
-check "what was over is not told of" test "$(recorded late 'select(.type == "fault" and .event == "armed").occurrence')" = 4
-check "the last one is in effect from when it was joined" test \
+check "past occurrences are not recorded" test "$(recorded late 'select(.type == "fault" and .event == "armed").occurrence')" = 4
+check "the last occurrence is not armed before the join" test \
 	"$(recorded late 'select(.type == "fault" and .event == "armed").t_ns')" -ge "$joined"
-check "and ended when it would have" test "$(recorded late 'select(.type == "fault" and .event == "cleared").t_ns')" = 19000000000
+check "and ends on schedule" test "$(recorded late 'select(.type == "fault" and .event == "cleared").t_ns')" = 19000000000
 
-# Longer ago than this machine is up: its clock has no such instant.
+# The start is before this host booted, so its monotonic clock cannot represent it.
 up=$(cut -d. -f1 /proc/uptime)
 experiment $a $((up + 7200))s "{name: cut, at: 10s, for: $((up + 7100))s, partition: {isolate: [it]}}"
 child $a old $(($(now_ns) - (up + 3600) * 1000000000))
-check "one that began before this machine is on, too" wait_until 20 phase old fault
-check "it cuts" cut_off $a
+check "a run that started before boot is active too" wait_until 20 phase old fault
+check "it partitions" cut_off $a
 kill -TERM $child
 wait $child
-is "and ends in order" 130 $?
+is "and exits cleanly" 130 $?
 "$CHAOS" report "$tmp/old" >/dev/null 2>"$tmp/old.err"
 is "its record can be read" "" "$(cat "$tmp/old.err")"
 
 experiment $a 300s '{name: cut, at: 10s, for: 280s, partition: {isolate: [it]}}'
 child $a in $(($(now_ns) - 60000000000))
-check "one that contains now is on at once" wait_until 20 phase in fault
-check "it cuts" cut_off $a
+check "a fault whose window has started is active immediately" wait_until 20 phase in fault
+check "it partitions" cut_off $a
 kill -TERM $child
 wait $child
-is "and ends in order" 130 $?
-check "a is free" reach $a
+is "and exits cleanly" 130 $?
+check "a is reachable again" reach $a
 
-# --- killed, and followed by another process -------------------------------------------------------------
+# --- killed, then resumed by another process -------------------------------------------------------------
 
-# Filters of clsact outlive their process by themselves (Linux before 6.6 has no others).
+# clsact filters outlive their process without being pinned. Linux before 6.6 has no other attach mode.
 mkdir "$tmp/bpf"
 if mount -t bpf bpf "$tmp/bpf"; then
 	start=$(now_ns)
 	child $a killed "$start" --attach clsact --pins "$tmp/bpf/run"
-	check "by clsact it is on" wait_until 20 phase killed fault
+	check "with clsact the fault is active" wait_until 20 phase killed fault
 	{ kill -9 $child && wait $child; } 2>/dev/null
-	check "killed, it stays on" cut_off $a
+	check "it stays active after the process is killed" cut_off $a
 	child $a next "$start" --attach clsact --pins "$tmp/bpf/run"
-	check "the next process goes on" wait_until 20 phase next fault
-	check "it cuts" cut_off $a
+	check "the next process resumes it" wait_until 20 phase next fault
+	check "it partitions" cut_off $a
 	kill -TERM $child
 	wait $child
-	check "a is free" reach $a
+	check "a is reachable again" reach $a
 	is "neither has left a filter or a qdisc" "" "$(tc -n $a filter show dev eth0 ingress)$(tc -n $a qdisc show dev eth0 clsact)"
 
-	# Nobody would be there to end what a packet begins later.
+	# A fault that a packet triggers after the kill would have no process to end it.
 	experiment $a 300s '{name: cut, at: 0s, after: {packets: 3}, for: 280s, partition: {isolate: [it]}}'
 	child $a waits "$(now_ns)" --pins "$tmp/bpf/run"
-	check "one that waits for a packet" wait_until 20 phase waits baseline
+	check "a fault waits for its packet trigger" wait_until 20 phase waits baseline
 	{ kill -9 $child && wait $child; } 2>/dev/null
-	like "killed, it does not begin" " 8 received" "$(ip netns exec $a ping -n -q -c 8 -i 0.1 -W 1 10.77.1.2)"
+	like "after the kill it does not start" " 8 received" "$(ip netns exec $a ping -n -q -c 8 -i 0.1 -W 1 10.77.1.2)"
 	experiment $a 300s '{name: cut, at: 10s, for: 280s, partition: {isolate: [it]}}'
 	umount "$tmp/bpf"
 fi
 
-# --- over ---------------------------------------------------------------------------------------------
+# --- already ended ------------------------------------------------------------------------------------
 
 child $a over $(($(now_ns) - 301000000000))
 wait $child
-is "past its end nothing is to be done" 0 $?
-like "and that is said" "ended .* ago" "$(cat "$tmp/over.log")"
+is "a run past its end does nothing" 0 $?
+like "and reports that" "ended .* ago" "$(cat "$tmp/over.log")"
 check "no directory" test ! -e "$tmp/over"
-is "the last word" "end complete" "$(live over '[.phase, .status] | join(" ")')"
+is "the final status" "end complete" "$(live over '[.phase, .status] | join(" ")')"
 
-# --- without an end -------------------------------------------------------------------------------------
+# --- no fixed duration ----------------------------------------------------------------------------------
 
 experiment $a until-stopped '{name: cut, at: 0s, partition: {isolate: [it]}}'
 child $a lease $(($(now_ns) + 5000000000))
 check "leases: armed" wait_until 5 phase lease armed
-check "before the start a is reached" reach $a
-check "then it is not" wait_until 20 phase lease fault
-check "it cuts" cut_off $a
+check "before the start a is reachable" reach $a
+check "then the fault starts" wait_until 20 phase lease fault
+check "it partitions" cut_off $a
 kill -TERM $child
 wait $child
-is "stopped, as it is meant to be" 0 $?
-check "a is free" reach $a
+is "stopping it is its normal exit" 0 $?
+check "a is reachable again" reach $a
 
 # --- before the start ------------------------------------------------------------------------------------
 
 child $a early $(($(now_ns) + 300000000000))
-check "one that begins much later" wait_until 20 phase early armed
+check "a run with a much later start is armed" wait_until 20 phase early armed
 kill -TERM $child
 wait $child
-is "ends before it begins" 0 $?
-is "and says so" "end interrupted" "$(live early '[.phase, .status] | join(" ")')"
+is "it can be stopped before the start" 0 $?
+is "and reports the interruption" "end interrupted" "$(live early '[.phase, .status] | join(" ")')"
 
-# --- with its parent ---------------------------------------------------------------------------------------
+# --- exit with the parent ----------------------------------------------------------------------------------
 
 experiment $a 300s '{name: cut, at: 0s, for: 300s, partition: {isolate: [it]}}'
 bash -c '"$0" run --out "$1/orphan" --live "$1/orphan.json" --no-report --with-parent $$ "$2" >"$1/orphan.log" 2>&1 &
@@ -265,14 +266,14 @@ bash -c '"$0" run --out "$1/orphan" --live "$1/orphan.json" --no-report --with-p
 parent=$!
 bg+=("$parent")
 disown
-check "a child of another" wait_until 20 phase orphan fault
+check "a run with --with-parent starts" wait_until 20 phase orphan fault
 bg+=("$(cat "$tmp/orphan.pid")")
-check "cuts" cut_off $a
+check "it partitions" cut_off $a
 kill -9 $parent
-check "it ends when that is killed" wait_gone 20 "$(cat "$tmp/orphan.pid")"
-check "a is free" reach $a
-is "in order" "end interrupted" "$(live orphan '[.phase, .status] | join(" ")')"
+check "it exits when the parent is killed" wait_gone 20 "$(cat "$tmp/orphan.pid")"
+check "a is reachable again" reach $a
+is "it exited cleanly" "end interrupted" "$(live orphan '[.phase, .status] | join(" ")')"
 "$CHAOS" run --out "$tmp/none" --with-parent 1 "$tmp/$a.yaml" >/dev/null 2>&1
-is "whose parent has ended before does nothing" 130 $?
+is "a run whose parent has already exited does nothing" 130 $?
 check "no directory" test ! -e "$tmp/none"
 finish

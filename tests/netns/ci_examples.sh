@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 #
-# The examples for GitHub and GitLab: they parse, ask for no more than they need, what they keep is what a run
-# writes, and the lines that check and run an experiment work as they stand there.
+# The CI examples for GitHub and GitLab: they parse, request minimal permissions, upload artifacts that a run really
+# writes, and their commands to check and run an experiment work verbatim.
 # shellcheck disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 [ "$(id -u)" = 0 ] || skip_all "needs root"
@@ -26,7 +26,7 @@ spec:
   expect: ["faults[cut].hits.dropped > 0"]
 END
 
-# about FILE EXPR: a Python expression about the parsed file, as `y`; lists one element a line.
+# about FILE EXPR: evaluates a Python expression on the parsed file `y`. A list is printed one element per line.
 about()
 {
 	python3 - "$tap_root/chaos/ci/$1" "$2" <<'END'
@@ -37,18 +37,18 @@ print('\n'.join(map(str, v)) if isinstance(v, list) else v)
 END
 }
 
-# run_lines NAME: run what comes from standard input as the runner does, in a directory of its own.
+# run_lines NAME: runs the commands on standard input as the CI runner would, in a separate directory.
 run_lines()
 {
 	mkdir -p "$tmp/$1/chaos" "$tmp/$1/bin" && cp "$tmp/chaos.yaml" "$tmp/$1"
 	ln -s "$(dirname "$CHAOS")" "$tmp/$1/chaos/.output"
-	# the runner's sudo; here the test is root
+	# A stub for the runner's sudo; the test is already root.
 	printf '#!/bin/sh\nexec "$@"\n' >"$tmp/$1/bin/sudo" && chmod +x "$tmp/$1/bin/sudo"
 	(cd "$tmp/$1" && GITHUB_STEP_SUMMARY=$tmp/$1/summary.md PATH=$tmp/$1/bin:$PATH CHAOS=chaos/.output/chaos EXPERIMENT=chaos.yaml bash -e) \
 		>"$tmp/$1/log" 2>&1
 }
 
-# What a job keeps, with the server's log and the experiment as it was run.
+# Checks that a job's artifacts exist, including the server's log and the experiment as it was run.
 kept()
 {
 	local f
@@ -61,20 +61,21 @@ kept()
 }
 
 github="y['jobs']['chaos']['steps']"
-is "GitHub: the token may only read" "{'contents': 'read'}" "$(about github-actions.yml "y['permissions']")"
+is "GitHub: the token is read-only" "{'contents': 'read'}" "$(about github-actions.yml "y['permissions']")"
 is "GitHub: its variables" "chaos/.output/chaos chaos.yaml" \
 	"$(about github-actions.yml "[y['jobs']['chaos']['env'][k] for k in ('CHAOS', 'EXPERIMENT')]" | paste -sd ' ')"
 is "GitHub: the build's targets exist" "" "$(about github-actions.yml \
 	"[w for s in ${github} for l in s.get('run', '').splitlines() if 'make -C chaos' in l for w in l.split()[l.split().index('chaos') + 1:]]" |
 	while read -r t; do make -C "$tap_root" -n "$t" >/dev/null 2>&1 || echo "$t"; done)"
 about github-actions.yml "[s['run'] for s in ${github} if 'run' in s and 'make' not in s['run']]" | run_lines github
-is "GitHub: the lines of check, run and hand-over work" 0 $?
-like "GitHub: expectations are on the page of the run" '^\| `faults.cut..hits.dropped > 0` \| pass \| [0-9]+ \|$' \
+is "GitHub: the check, run and publish commands work" 0 $?
+like "GitHub: expectations are in the job summary" '^\| `faults.cut..hits.dropped > 0` \| pass \| [0-9]+ \|$' \
 	"$(cat "$tmp/github/summary.md")"
-check "GitHub: what it keeps is there" kept github \
+check "GitHub: its artifacts exist" kept github \
 	< <(about github-actions.yml "${github}[-1]['with']['path'].split()")
 
-# Ubuntu's bpftool, which wants a package for the running kernel, and the real one of another kernel.
+# Ubuntu's bpftool wrapper, which needs a package for the running kernel, and a real bpftool from another kernel's
+# package.
 mkdir -p "$tmp/tools/6.8.0-1-generic" "$tmp/wrapper"
 printf '#!/bin/sh\necho "WARNING: bpftool not found for kernel" >&2\nexit 2\n' >"$tmp/wrapper/bpftool"
 printf '#!/bin/sh\n' >"$tmp/tools/6.8.0-1-generic/bpftool"
@@ -85,7 +86,7 @@ like "GitHub: the build finds a bpftool that works" "$tmp/tools/6.8.0-1-generic/
 is "GitLab: its variables" "chaos/.output/chaos chaos.yaml" \
 	"$(about gitlab-ci.yml "[y['chaos']['variables'][k] for k in ('CHAOS', 'EXPERIMENT')]" | paste -sd ' ')"
 about gitlab-ci.yml "y['chaos']['script']" | run_lines gitlab
-is "GitLab: the lines of check and run work" 0 $?
-check "GitLab: what it keeps is there" kept gitlab < <(about gitlab-ci.yml \
+is "GitLab: the check and run commands work" 0 $?
+check "GitLab: its artifacts exist" kept gitlab < <(about gitlab-ci.yml \
 	"y['chaos']['artifacts']['paths'] + [y['chaos']['artifacts']['reports']['junit']]")
 finish

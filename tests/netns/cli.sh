@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# cli.sh: the command line on two named namespaces: what people type, right and wrong. On a host of its own, for
-# `chaos clear` ends every run that it finds.
+# cli.sh: correct and incorrect use of the command line, on two named namespaces. It runs on a private host because
+# `chaos clear` stops every run that it finds.
 # shellcheck source=../safety/lib.sh disable=SC2016
 . "$(dirname "$0")/../safety/lib.sh"
 private_host "$@"
@@ -29,7 +29,7 @@ ping_b()
 	ip netns exec "$a" ping -q -n -c 3 -i 0.02 -W 0.3 "${1:-192.0.2.2}"
 }
 
-# Directories of state.
+# Lists the state directories.
 states()
 {
 	find /run/chaos -mindepth 1 -maxdepth 1 -name 'inject-*' -o -name 'same-*' 2>/dev/null
@@ -40,7 +40,7 @@ cut_off()
 	! ping_b "$@"
 }
 
-# usage_error NAME ERE ARGUMENT...: exit status 2, the message, and nothing else happens.
+# usage_error NAME ERE ARGUMENT...: expects exit status 2 and a matching message.
 usage_error()
 {
 	local name=$1 ere=$2 out
@@ -68,37 +68,37 @@ start_inject()
 }
 
 start_inject partition --from netns:"$a" --to netns:"$b" --for 20s
-check "a partition cuts IPv4" wait_until 5 cut_off
+check "a partition blocks IPv4" wait_until 5 cut_off
 check "and IPv6" cut_off 2001:db8::2
 like "status shows it" "inject-partition.*fault|ACTIVE" "$("$CHAOS" status)"
 check "status --json is JSON" jq -e 'any(.[]; .status.faults[0].active)' <("$CHAOS" status --json)
 check "stop ends it" "$CHAOS" stop "$(basename "$(states)")"
 wait $inject
-is "an ended inject with --for says that it was interrupted" 130 $?
+is "a stopped inject with --for exits as interrupted" 130 $?
 check "and the network is back" ping_b
 is "no state is left" "" "$(states)"
 
-# What crashed runs leave behind: the directory with its info.json.
+# Crashed runs leave a directory with info.json behind.
 for run in b:3 c:1 a:2; do
 	(umask 077 && mkdir -p "/run/chaos/${run%:*}")
 	echo "{\"started_realtime_ns\": ${run#*:}}" >"/run/chaos/${run%:*}/info.json"
 done
-is "status lists runs in the order of their starts" "c a b" "$("$CHAOS" status | awk '{ printf "%s%s", sep, $1; sep = " " }')"
-check "and clear takes what is left of them" "$CHAOS" clear
+is "status sorts runs by start time" "c a b" "$("$CHAOS" status | awk '{ printf "%s%s", sep, $1; sep = " " }')"
+check "clear removes their state" "$CHAOS" clear
 is "all of it" "" "$(states)"
 
 start_inject partition --isolate netns:"$a"
-check "isolate cuts" wait_until 5 cut_off
+check "--isolate partitions" wait_until 5 cut_off
 kill -INT $inject
 wait $inject
-is "Ctrl-C is the end of an inject without --for" 0 $?
+is "Ctrl-C is the normal end of an inject without --for" 0 $?
 check "and the network is back" ping_b
 
 start_inject partition --from netns:"$a" --to netns:"$b" --direction to --proto icmp --for 20s
-check "one way, one protocol: cuts ping" wait_until 5 cut_off
+check "one direction, one protocol: ping is blocked" wait_until 5 cut_off
 kill -INT $inject
 wait $inject
-like "what was hit is said" "[0-9]+ matched, [0-9]+ dropped" "$(cat "$tmp/out")"
+like "the hits are reported" "[0-9]+ matched, [0-9]+ dropped" "$(cat "$tmp/out")"
 
 out=$("$CHAOS" inject loss 100% --from netns:"$a" --to netns:"$b" --for 300ms --allow-idle --json)
 is "loss for 300 ms ends by itself with 0" 0 $?
@@ -108,8 +108,8 @@ check "and the network is back" ping_b
 start_inject partition --isolate netns:"$a"
 check "isolate again" wait_until 5 cut_off
 kill -STOP $inject
-check "a stopped controller's lease ends" wait_until 8 ping_b
-# While a run writes its report it answers nobody. Its faults have ended, so nobody may kill it.
+check "a stopped controller's lease expires" wait_until 8 ping_b
+# A run does not respond while it writes its report. Its faults have ended, so it must not be killed.
 sed -i 's/"phase":"[a-z]*"/"phase":"report"/' "$(states)/live.json"
 like "status shows a run that writes its report" "  writing its report  " "$("$CHAOS" status)"
 like "clear leaves it alone" "writing its report" "$("$CHAOS" clear)"
@@ -120,17 +120,17 @@ is "clear --force kills it: by SIGKILL" 137 $?
 is "nothing is left of it" "" "$(states)"
 
 start_inject partition --isolate netns:"$a" --for 60s --attach clsact
-check "by clsact a killed one" wait_until 5 cut_off
+check "a partition with clsact is active" wait_until 5 cut_off
 kill -KILL $inject
 wait $inject 2>/dev/null
-check "has no faults any more" wait_until 3 ping_b
-like "as status says" "crashed; its faults have ended" \
+check "its faults end when it is killed" wait_until 3 ping_b
+like "status reports the crash" "crashed; its faults have ended" \
 	"$("$CHAOS" status)"
 one=$(states | grep inject | tail -1)
 for i in {1..7}; do
 	cp -r "$one" "${one%-*}-${i}00000"
 done
-like "many that have crashed are not all listed" '[0-9]+ more runs have crashed$' "$("$CHAOS" status)"
+like "a long list of crashed runs is truncated" '[0-9]+ more runs have crashed$' "$("$CHAOS" status)"
 check "clear --crashed ends them" "$CHAOS" clear --crashed
 
 mkdir -p /run/chaos
@@ -138,13 +138,13 @@ chmod 777 /run/chaos
 for verb in status stop clear; do
 	out=$("$CHAOS" $verb 2>&1)
 	is "$verb where runs cannot be listed: exit status 3" 3 $?
-	like "$verb says so" "cannot read /run/chaos" "$out"
+	like "$verb reports the error" "cannot read /run/chaos" "$out"
 done
 chmod 700 /run/chaos
 
-# --- the SSH session stays ------------------------------------------------------------------------
+# --- the SSH session survives ---------------------------------------------------------------------
 
-# The caller sits in $b and came from $a, port 40000 to 22.
+# The caller is in $b, logged in from $a, port 40000 to 22.
 ip netns exec "$b" socat TCP-LISTEN:2222,fork,reuseaddr EXEC:cat >/dev/null 2>&1 &
 mkfifo "$tmp/in"
 exec {in}<>"$tmp/in" # so that neither end waits for the other
@@ -152,19 +152,19 @@ ip netns exec "$a" socat -u -T 20 "PIPE:$tmp/in" TCP:192.0.2.2:2222,sourceport=4
 wait_until 5 sh -c "ip netns exec $b ss -Htn state established sport = :2222 | grep -q 40000"
 SSH_CONNECTION="192.0.2.1 40000 192.0.2.2 2222" ip netns exec "$b" "$CHAOS" inject partition --isolate netns:"$b" --allow-host --for 20s >"$tmp/out" 2>&1 &
 inject=$!
-check "the caller's own namespace can be cut when asked for" wait_until 5 cut_off
+check "the caller's own namespace can be isolated with --allow-host" wait_until 5 cut_off
 echo hello >&"$in"
 received()
 {
 	ip netns exec "$b" ss -Htin state established sport = :2222 | grep -q "bytes_received:6"
 }
-check "but its SSH session goes on" wait_until 5 received
+check "but its SSH session survives" wait_until 5 received
 kill -INT $inject
 wait $inject
 
-# --- wrong usage ------------------------------------------------------------------------------------
+# --- usage errors -----------------------------------------------------------------------------------
 
-usage_error "no address to listen at" '--listen: `foo`: expected ADDRESS:PORT' agent --node n --kubeconfig /dev/null --listen foo
+usage_error "an invalid listen address" '--listen: `foo`: expected ADDRESS:PORT' agent --node n --kubeconfig /dev/null --listen foo
 usage_error "no command" "Usage" 
 usage_error "unknown command" 'unknown command `rnu`; did you mean `run`' rnu
 usage_error "unknown option" 'unknown option `--jsn`' --jsn status
@@ -178,23 +178,23 @@ usage_error "several errors" "chaos: --queue: .fast. is not a valid queue" injec
 usage_error "an error of the resolver names its flag" "chaos: --to: no network namespace" inject delay 1s --from netns:"$a" --to netns:nosuch$$
 usage_error "no such device" "chaos: --from: no interface .nosuch. in $a" inject mtu 1400 --from interface:"$a"/nosuch
 usage_error "a flag of another fault" "jitter applies only to .*delay" inject loss 1% --jitter 5ms --from netns:"$a"
-usage_error "a reordering of nothing delayed" "overtake the delayed" inject reorder 25% --from netns:"$a"
-usage_error "jitter above its latency, in order" "the delay cannot be negative" inject delay 1ms 2ms --order keep --from netns:"$a"
+usage_error "reorder without delay" "overtake the delayed" inject reorder 25% --from netns:"$a"
+usage_error "jitter above the latency with --order keep" "the delay cannot be negative" inject delay 1ms 2ms --order keep --from netns:"$a"
 usage_error "a delay beyond the horizon" "more than 1m" inject delay 1s 20s --from netns:"$a"
 usage_error "a rate of 0" "out of range" inject rate 0bit --from netns:"$a"
-usage_error "a fault beside a partition" "chaos: ttl: .ttl. cannot be combined with .partition." inject partition ttl 3 --from netns:"$a" --to netns:"$b"
+usage_error "a fault combined with a partition" "chaos: ttl: .ttl. cannot be combined with .partition." inject partition ttl 3 --from netns:"$a" --to netns:"$b"
 usage_error "reset and reject" "only one response" inject reset reject --proto tcp --from netns:"$a"
-usage_error "a ramp of nothing" "chaos: --ramp: .*changes" inject loss 1% --ramp 5s --from netns:"$a"
+usage_error "a ramp with nothing to change" "chaos: --ramp: .*changes" inject loss 1% --ramp 5s --from netns:"$a"
 usage_error "time without a unit" "not a valid duration" inject delay 30 --from netns:"$a"
-usage_error "no time" "--for takes a time above 0" inject partition --isolate netns:"$a" --for 0
+usage_error "a zero duration" "--for takes a time above 0" inject partition --isolate netns:"$a" --for 0
 usage_error "a name without its kind" "did you mean .netns:$a" inject partition --isolate "$a"
-usage_error "a target in the place of a fault" "put --from or --to before it" inject partition netns:"$a"
-usage_error "a cut of the caller" "allow-host" inject partition --isolate netns:$$ --for 1s
-usage_error "neither side is here" "here|on this machine" inject partition --from cidr:198.51.100.0/24 --to cidr:203.0.113.0/24 --for 1s
+usage_error "a selector instead of a fault" "put --from or --to before it" inject partition netns:"$a"
+usage_error "isolating the caller" "allow-host" inject partition --isolate netns:$$ --for 1s
+usage_error "neither side is local" "here|on this machine" inject partition --from cidr:198.51.100.0/24 --to cidr:203.0.113.0/24 --for 1s
 usage_error "no such file" "nosuch.yaml" run "$tmp/nosuch.yaml"
 usage_error "check of no such file" "nosuch.yaml" check "$tmp/nosuch.yaml"
 usage_error "not a run directory" "events.jsonl" report "$tmp"
-usage_error "a seed that no record can hold" "0 to 2.63-1" inject loss 1% --from netns:"$a" --seed 9223372036854775808
+usage_error "a seed out of range" "0 to 2.63-1" inject loss 1% --from netns:"$a" --seed 9223372036854775808
 usage_error "stop of an unknown run" "no active run" stop nosuch
 
 file=$(experiment <<EOF
@@ -211,7 +211,7 @@ spec:
 EOF
 )
 usage_error "unknown key" 'x.yaml:10:19: .*`att`.*`at`' run "$file" --out "$tmp/run"
-is "and no run directory is made" "" "$(ls -d "$tmp/run" 2>/dev/null)"
+is "and no run directory is created" "" "$(ls -d "$tmp/run" 2>/dev/null)"
 
 file=$(experiment <<EOF
 apiVersion: netchaos.dev/v1alpha1
@@ -230,7 +230,7 @@ usage_error "an address in two endpoints" '192.0.2.1' run "$file" --out "$tmp/ru
 is "and no run directory is left" "" "$(ls -d "$tmp/run" 2>/dev/null)"
 is "nor state" "" "$(states)"
 
-# --- a run without a lab, on namespaces there are ---------------------------------------------------
+# --- a run on existing namespaces, without a lab ----------------------------------------------------
 
 file=$(experiment <<EOF
 apiVersion: netchaos.dev/v1alpha1
@@ -247,26 +247,26 @@ spec:
   expect: ["faults[cut].hits.dropped > 0"]
 EOF
 )
-check "check touches nothing and says what would be" "$CHAOS" check "$file"
-check "check tells long times without an exponent" grep -q 'when: 10001.5-10002.5 s' \
+check "check is a dry run" "$CHAOS" check "$file"
+check "check prints long times without an exponent" grep -q 'when: 10001.5-10002.5 s' \
 	<("$CHAOS" check <(sed 's/duration: 2s/duration: 3h/; s/at: 500ms/at: 10001500ms/' "$file"))
-check "and no end of a run that has none" grep -q 'when: until stopped' \
+check "and no end time for an open-ended run" grep -q 'when: until stopped' \
 	<("$CHAOS" check <(sed 's/duration: 2s/duration: until-stopped/; s/at: 500ms, for: 1s/at: 0s/' "$file"))
 like "check names the device" "eth0" "$("$CHAOS" check "$file")"
-like "check says what the fault does" "cut: partition: parts a . b" "$("$CHAOS" check "$file")"
+like "check describes the fault" "cut: partition: parts a . b" "$("$CHAOS" check "$file")"
 check "check --json is JSON" jq -e '.[0].faults[0].edges | length == 2' <("$CHAOS" check --json "$file")
 ip netns exec "$a" ping -q -n -i 0.05 -w 4 192.0.2.2 >/dev/null 2>&1 &
 pinger=$!
 out=$("$CHAOS" run "$file" --out "$tmp/run" 2>&1)
-is "the run holds its expectation" 0 $?
-like "plain lines tell when" "cut: armed" "$out"
+is "the run meets its expectation" 0 $?
+like "plain output reports when the fault is armed" "cut: armed" "$out"
 for f in experiment.yaml events.jsonl series.csv summary.json report.html junit.xml chaos.log; do
 	check "run directory has $f" test -s "$tmp/run/$f"
 done
 check "hits are in the summary" jq -e '.faults[0].hits.dropped > 0 and .verdict == "pass"' "$tmp/run/summary.json"
 check "armed within 50 ms of its time" jq -e '.faults[0].armed_at_s | . >= 0.5 and . < 0.55' "$tmp/run/summary.json"
 usage_error "a run directory that exists" "exists" run "$file" --out "$tmp/run"
-is "numbers are as short as they can be told" "" "$(grep -E '\.[0-9]*(0{7}|9{7})[0-9]+,?$' "$tmp/run/summary.json")"
+is "numbers are printed in their shortest form" "" "$(grep -E '\.[0-9]*(0{7}|9{7})[0-9]+,?$' "$tmp/run/summary.json")"
 cp "$tmp/run/summary.json" "$tmp/before.json"
 check "report renders it again" "$CHAOS" report "$tmp/run"
 check "to the same summary" cmp "$tmp/before.json" "$tmp/run/summary.json"
@@ -287,10 +287,10 @@ both()
 	(cd "$tmp/beside" && exec "$CHAOS" -q run "$file") &
 	q=$!
 	wait $p
-	is "one of two runs of a name at once: exit status of its verdict" 1 $?
+	is "two concurrent runs with one name: the first exits with its verdict" 1 $?
 	wait $q
-	is "the other too" 1 $?
-	is "each has a directory and an id of its own" 2 \
+	is "so does the second" 1 $?
+	is "each has its own directory and id" 2 \
 		"$(jq -r .run_id "$tmp"/beside/chaos-runs/short-*/summary.json | sort -u | wc -l)"
 }
 both
@@ -302,38 +302,38 @@ ip netns exec "$a" ping -q -n -i 0.05 -w 15 192.0.2.2 >/dev/null 2>&1 &
 pinger=$!
 "$CHAOS" run "$file2" --out "$tmp/guard" >/dev/null 2>&1
 is "a guard ends a run: exit status 3" 3 $?
-check "while the fault is in force, by what it has done so far" jq -e \
+check "while the fault is active, based on its counters so far" jq -e \
 	'.status == "aborted" and .duration_s < 10 and .faults[0].hits.dropped > 2' "$tmp/guard/summary.json"
 check "and the network is back" ping_b
 kill $pinger
 wait_gone 5 $pinger
 
-# --- what cannot be written -------------------------------------------------------------------------
+# --- write errors -----------------------------------------------------------------------------------
 
 mkdir "$tmp/small"
 mount -t tmpfs -o size=64k chaos-small "$tmp/small"
 out=$("$CHAOS" run "$file" --out "$tmp/small/run" 2>"$tmp/err")
-is "a disk with room for the record and not for the report: exit status 3" 3 $?
-like "what is missing is said" "report.html: cannot be written: No space left" "$(cat "$tmp/err")"
-like "the verdict all the same" "Verdict: " "$out"
-is "and no report is named, for there is none" 0 "$(grep -c '^Report:' <<<"$out")"
+is "a disk with space for the record but not the report: exit status 3" 3 $?
+like "the missing file is reported" "report.html: cannot be written: No space left" "$(cat "$tmp/err")"
+like "the verdict is still printed" "Verdict: " "$out"
+is "and no report path is printed" 0 "$(grep -c '^Report:' <<<"$out")"
 mount -o remount,ro chaos-small "$tmp/small"
 out=$("$CHAOS" report --json "$tmp/small/run" 2>"$tmp/err")
-is "report in a directory that takes no files: exit status 3" 3 $?
+is "report in a read-only directory: exit status 3" 3 $?
 check "it prints what it read" jq -e '.name == "short"' <<<"$out"
 umount "$tmp/small"
 "$CHAOS" check "$file" >/dev/full 2>"$tmp/err"
-is "output that is lost is no success" 3 $?
-like "which is said" "standard output: No space left" "$(cat "$tmp/err")"
+is "a write error on standard output is a failure" 3 $?
+like "and is reported" "standard output: No space left" "$(cat "$tmp/err")"
 "$CHAOS" inject loss 1% --from netns:"$a" --to netns:"$b" --for 20s >&- 2>&- &
 inject=$!
-check "with its streams closed it runs" wait_until 5 sh -c "'$CHAOS' status | grep -q ACTIVE"
-is "and nothing of its own gets into their place" "/dev/null /dev/null" \
+check "it runs with stdout and stderr closed" wait_until 5 sh -c "'$CHAOS' status | grep -q ACTIVE"
+is "and does not reuse their descriptors for its own files" "/dev/null /dev/null" \
 	"$(readlink /proc/$inject/fd/1 /proc/$inject/fd/2 | paste -sd' ')"
 kill -INT $inject
 wait $inject
 
-# --- a lab: isolated together, a device of a node ---------------------------------------------------
+# --- a lab: nodes isolated together, a fault on one device of a node --------------------------------
 
 file=$(experiment <<'EOF'
 apiVersion: netchaos.dev/v1alpha1
@@ -357,28 +357,28 @@ EOF
 sed 's/faults\[cut\]/faults[cuts]/' "$file" >"$tmp/nosuch.yaml"
 sed 's/when: "[^"]*"/when: "writes.lost > 1000"/' "$tmp/nosuch.yaml" >"$tmp/late.yaml"
 echo '  observe: {workloads: [{name: set, system: redis, check: set, endpoints: [n1], clients: 1, rate: 1/s}]}' >>"$tmp/late.yaml"
-like "a guard on what only the final reads tell" ':16:19: warning: .* from the final reads: the guard never triggers' \
+like "a guard on a value that needs the final reads" ':16:19: warning: .* from the final reads: the guard never triggers' \
 	"$("$CHAOS" check "$tmp/late.yaml" 2>&1)"
-usage_error "a guard on a fault that is not" ':16:26: no fault `cuts`; did you mean `cut`?' check "$tmp/nosuch.yaml"
+usage_error "a guard on an unknown fault" ':16:26: no fault `cuts`; did you mean `cut`?' check "$tmp/nosuch.yaml"
 check "a run with a lab" eval '"$CHAOS" run -q "$file" --out "$tmp/together" >"$tmp/quiet" 2>&1'
-is "with -q it says nothing" "" "$(cat "$tmp/quiet")"
+is "with -q it prints nothing" "" "$(cat "$tmp/quiet")"
 edge()
 {
 	jq -e --arg f "$1" --arg a "$2" --arg b "$3" 'any(.faults[] | select(.name == $f) | .edges[];
 		.from == $a and .to == $b and .dropped > 0)' "$tmp/together/summary.json"
 }
-check "isolated together: cut from others" edge cut n2 n3
-check "both ways" edge cut n3 n1
+check "isolated together: partitioned from the others" edge cut n2 n3
+check "in both directions" edge cut n3 n1
 is "but not from each other" false "$(edge cut n1 n2)"
-check "a device of a node of the lab" edge lossy n3 n1
+check "a fault on one device of a lab node" edge lossy n3 n1
 
 sed 's/{run: \["ping -q -i 0.1 ${n2.ip}"\]}/{sh: true, run: ["echo one; echo two; sleep 9"], ready: {tcp: 1, within: 300ms}}/' "$file" >"$tmp/late.yaml"
 out=$("$CHAOS" run "$tmp/late.yaml" --out "$tmp/late" 2>&1)
 is "a node that is not ready: exit status 3" 3 $?
-like "with what it said last" "see .*/late/nodes/n1/sh.log:.*chaos:   one.*chaos:   two" "$(tr '\n' ' ' <<<"$out")"
-check "in one line as the reason" jq -es '.[-1] | .type == "end" and (.reason | test("^n1: not ready within 300ms: .*sh.log$"))' "$tmp/late/events.jsonl"
+like "with the last lines of its log" "see .*/late/nodes/n1/sh.log:.*chaos:   one.*chaos:   two" "$(tr '\n' ' ' <<<"$out")"
+check "the recorded reason is one line" jq -es '.[-1] | .type == "end" and (.reason | test("^n1: not ready within 300ms: .*sh.log$"))' "$tmp/late/events.jsonl"
 
-# While a lab starts, the run answers.
+# The run responds to commands while the lab starts.
 sed -i 's/tcp: 1, within: 300ms/command: "test -e go", within: 60s/' "$tmp/late.yaml"
 "$CHAOS" run "$tmp/late.yaml" --out "$tmp/early" >"$tmp/out" 2>&1 &
 run=$!
@@ -387,8 +387,8 @@ check "stop ends it" "$CHAOS" stop
 wait $run
 is "a lab that was stopped: interrupted" 130 $?
 
-# While a run writes its report, nobody ends it. This one waits there: its report cannot be written, and nobody reads the
-# pipe into which it says so.
+# A run is not killed while it writes its report. This one blocks there: the report cannot be written, and the error
+# goes to a full pipe.
 mkfifo "$tmp/full"
 exec {full}<>"$tmp/full"
 dd if=/dev/zero of="$tmp/full" bs=4k oflag=nonblock 2>/dev/null
@@ -398,7 +398,7 @@ wait_until 20 sh -c "'$CHAOS' status | grep -q 'together.*  lab  '"
 mkdir -p "$tmp/stuck/report.html/taken"
 kill $run
 check "status shows a run that writes its report" wait_until 20 sh -c "'$CHAOS' status | grep -q 'together.*  writing its report  '"
-like "stop says so" "together.*: its faults have ended; it is writing its report" "$("$CHAOS" stop)"
+like "stop reports that" "together.*: its faults have ended; it is writing its report" "$("$CHAOS" stop)"
 like "clear leaves it alone" "together.*: its faults have ended; it is writing its report" "$("$CHAOS" clear)"
 cat <&"$full" >/dev/null &
 reader=$!
@@ -423,27 +423,27 @@ check "a log is bounded while a lab starts" "$CHAOS" run "$tmp/loud.yaml" --out 
 is "its first and its last part are kept" "67108864 67108864 0" \
 	"$(cd "$tmp/loud/nodes/loud" && stat -c %s sh.first.log sh.1.log sh.log | paste -sd' ')"
 for text in "loud: its log .*/sh.log is larger than 64 MiB" "loud: 72.0 MiB in the middle of its log .*/sh.log were not kept"; do
-	check "the report names whose it was: $text" grep -q "$text" "$tmp/loud/report.html"
+	check "the report names the node: $text" grep -q "$text" "$tmp/loud/report.html"
 done
 rm -r "$tmp/loud"
 
-# A large lab shows how far it is.
+# A large lab shows its progress.
 {
 	printf 'apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nmetadata: {name: large}\nspec:\n  duration: 100ms\n'
 	printf '  lab:\n    nodes:\n      slow: {ready: {command: sleep 2.1}}\n'
 	printf '      n%s: {}\n' {1..10}
 } >"$tmp/large.yaml"
-like "a large lab shows how far it is" "^starting  .*: [0-9]+ of 11" "$("$CHAOS" run "$tmp/large.yaml" --out "$tmp/large" 2>&1)"
+like "a large lab shows its progress" "^starting  .*: [0-9]+ of 11" "$("$CHAOS" run "$tmp/large.yaml" --out "$tmp/large" 2>&1)"
 sed -i 's/sleep 2.1/sleep 0.3/' "$tmp/large.yaml"
 like "on a terminal as well" "starting.*: [0-9]+ of 11" \
 	"$(TERM=xterm script -qec "'$CHAOS' run '$tmp/large.yaml' --out '$tmp/drawn'" /dev/null </dev/null)"
 
-# --- the rest -------------------------------------------------------------------------------------
+# --- other commands -------------------------------------------------------------------------------
 
 like "targets lists the namespace" "netns:$a" "$("$CHAOS" targets)"
-like "targets of one" "192.0.2.2" "$("$CHAOS" targets netns:"$b")"
+like "targets with a selector" "192.0.2.2" "$("$CHAOS" targets netns:"$b")"
 check "targets --json is JSON" jq -e ".namespaces | length > 1" <("$CHAOS" targets --json)
-check "doctor finds a mechanism here" "$CHAOS" doctor
+check "doctor finds an attach mechanism" "$CHAOS" doctor
 check "doctor --json is JSON" jq -e '.features | length > 2' <("$CHAOS" doctor --json)
 for verb in run inject check targets status stop clear report doctor; do
 	like "$verb -h" "Usage: chaos $verb" "$("$CHAOS" $verb -h)"

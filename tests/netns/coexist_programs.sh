@@ -2,19 +2,20 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 #
-# coexist_programs.sh: somebody else's tcx, clsact and XDP programs at the device of a fault, before and behind ours,
-# there first or later: they see what they should before, during and after, and so does the fault.
+# coexist_programs.sh: third-party tcx, clsact and XDP programs on the device of a fault, ordered before or after ours,
+# and attached earlier or later. They see the expected packets before, during and after the fault, and the fault has its
+# expected effect.
 # shellcheck source=tools/coexist.sh
 . "$(dirname "$0")/tools/coexist.sh"
 private_host "$@"
 need_meter
 need_other
-make_cable || { fail "two namespaces and a cable"; finish; }
+make_cable || { fail "two namespaces and a veth pair"; finish; }
 
-# What they see of a flow of which a fault lets $received pass:
-#   left    theirs stand behind ours: what ours have left
-#   twice   theirs stand before ours: all, and once more what comes back from the delay line, which enters the device anew
-#   all     theirs are before the place to which the line returns, too
+# What the third-party program sees of a flow of which the fault passes $received packets:
+#   left    it runs after ours: the packets that ours passed
+#   twice   it runs before ours: all packets, plus those that re-enter the device from the delay line
+#   all     it also runs before the point where the delay line reinjects: all packets, once
 declare -A faults=([partition]="partition --direction to" [loss]="loss 30%" [delay]="delay 20ms")
 
 # expected WHAT FAULT
@@ -28,7 +29,7 @@ expected()
 	esac
 }
 
-# flow NAME WHAT FAULT: tests: N packets; the fault's part of them arrives and theirs see what is expected.
+# flow NAME WHAT FAULT: sends N packets, and checks how many arrive and how many the third-party program sees.
 flow()
 {
 	local name=$1 seen=$theirs
@@ -40,26 +41,26 @@ flow()
 	none) judged "$name: all arrive" ".lost.packets == 0" "$out" ;;
 	partition) judged "$name: none arrives" ".received == 0" "$out" ;;
 	loss) judged "$name: 30 % are lost" ".lost.ratio | ratio(0.3; $N)" "$out" ;;
-	delay) judged "$name: all are late" ".lost.packets == 0 and .delay_us.min >= 20000" "$out" ;;
+	delay) judged "$name: all are delayed" ".lost.packets == 0 and .delay_us.min >= 20000" "$out" ;;
 	esac
 	look
-	is "$how: $name: theirs see what they should" "$(expected "$2" "$3")" "$((theirs - seen))"
+	is "$how: $name: the other program sees the expected packets" "$(expected "$2" "$3")" "$((theirs - seen))"
 }
 
-# look: sets theirs, the packets to the meter's port that their program at $side has seen.
+# look: sets theirs to the number of packets to the meter's port that the third-party program at $side has seen.
 look()
 {
 	read -r -a theirs_seen <<<"$(other_seen)"
 	theirs=${theirs_seen[$side]-0}
 }
 
-# there_first WHAT HOW OPTION...: theirs are there, ours come and go.
+# there_first WHAT HOW OPTION...: the third-party programs are attached first; ours are attached and detached.
 there_first()
 {
 	local what=$1 fault
 
 	shift
-	other_start "$at" eth0 "$@" || { fail "$how: theirs"; return; }
+	other_start "$at" eth0 "$@" || { fail "$how: the other program attaches"; return; }
 	traces >"$work/before"
 	look
 	flow before left none
@@ -70,11 +71,11 @@ there_first()
 		end "$fault"
 	done
 	flow after left none
-	settled "theirs stay as they were"
+	settled "the other programs are unchanged"
 	other_end
 }
 
-# there_later WHAT HOW OPTION...: ours are on, theirs come, ours go.
+# there_later WHAT HOW OPTION...: ours are attached first, then the third-party programs, then ours are detached.
 there_later()
 {
 	local what=$1
@@ -88,13 +89,12 @@ there_later()
 		flow after left none
 		other_end
 	else
-		fail "$how: theirs"
+		fail "$how: the other program attaches"
 		end loss
 	fi
 }
 
-# XDP does not see what comes from the line: packets that were redirected are none of generic XDP's
-# (skb_is_redirected()).
+# XDP does not see packets from the delay line: generic XDP skips redirected packets (skb_is_redirected()).
 xdp()
 {
 	how="xdp, there first, ours by $mode"
@@ -103,23 +103,24 @@ xdp()
 	there_later all xdp
 	how="xdp that drops, ours by $mode"
 	run loss loss 30% "${edge[@]}" --attach "$mode" || return
-	other_start b eth0 xdp drop=5201 || { fail "$how: theirs"; return; }
+	other_start b eth0 xdp drop=5201 || { fail "$how: the other program attaches"; return; }
 	look
 	out=$(meter_udp --count 200 --interval 300us --linger 200ms)
 	judged "none arrives" ".received == 0" "$out"
-	is "$how: theirs have seen all" 200 "$((-theirs + $(look; echo "$theirs")))"
+	is "$how: the other program has seen all" 200 "$((-theirs + $(look; echo "$theirs")))"
 	other_end
-	lost "they have gone, ours go on" 0.3
+	lost "after it is detached, our fault continues" 0.3
 	end loss
 	like "$how: XDP dropped before ours saw it, so ours counted $N and no more" "(^|[^0-9])$N matched" \
 		"$(cat "$work/run.loss")"
 }
 
-# loopback: theirs behind ours, which pass packets for good: what comes from the line must not end there.
+# loopback: the third-party programs run after ours and return a final verdict. Packets from the delay line must not end
+# there.
 loopback()
 {
 	how="$1 on loopback, ours by $mode"
-	other_start a lo "$@" || { fail "$how: theirs"; return; }
+	other_start a lo "$@" || { fail "$how: the other program attaches"; return; }
 	local_run loss --mode "$mode" --loss a,a,0.3 || return
 	local_lost during 0.3 127.0.0.1
 	local_end loss
@@ -144,8 +145,8 @@ for place in ingress egress; do
 	fi
 	for mode in "${modes[@]}"; do
 		for kind in "${kinds[@]}"; do
-			# tcx comes before clsact. Where theirs come before ours, they must leave the verdict to
-			# those behind them, as ours do.
+			# tcx runs before clsact. A third-party program that runs before ours must leave the verdict to
+			# later programs, as ours do.
 			case "$kind-$mode" in
 			tcx-tcx | clsact-clsact) first=left last=left before=twice ;;
 			clsact-tcx) first=left last=left before=left ;;

@@ -2,17 +2,17 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# coexist_qdiscs.sh: root qdiscs and an nftables ruleset of somebody else at the device of a fault: they do their work
-# before, during and after, and have the same parameters all the time.
+# coexist_qdiscs.sh: third-party root qdiscs and an nftables ruleset on the device of a fault keep working before,
+# during and after the fault, and their configuration never changes.
 # shellcheck source=tools/coexist.sh
 . "$(dirname "$0")/tools/coexist.sh"
 private_host "$@"
 need_meter
-make_cable || { fail "two namespaces and a cable"; finish; }
+make_cable || { fail "two namespaces and a veth pair"; finish; }
 N=1000
 declare -A faults=([partition]="partition --direction to" [loss]="loss 30%" [delay]="delay 20ms")
 
-# qdiscs NS: as configured, without what they count, and without the clsact of ours.
+# qdiscs NS: prints the configuration, without statistics and without our clsact qdisc.
 qdiscs()
 {
 	tc -n "$1" qdisc show dev eth0 | grep -v '^qdisc clsact'
@@ -26,7 +26,7 @@ counted()
 	tc -n "$1" -s qdisc show dev eth0 | awk '/Sent/ { print $4; exit }'
 }
 
-# through NAME FAULT: tests: N packets meet the fault, and those that it lets pass go through the qdisc in a.
+# through NAME FAULT: sends N packets through the fault, and checks that those it passes go through the qdisc in a.
 through()
 {
 	local name=$1 before left
@@ -38,21 +38,21 @@ through()
 	none) judged "$name: all arrive" ".lost.packets == 0" "$out" ;;
 	partition) judged "$name: none arrives" ".received == 0" "$out" ;;
 	loss) judged "$name: 30 % are lost" ".lost.ratio | ratio(0.3; $N)" "$out" ;;
-	delay) judged "$name: all are late" ".lost.packets == 0 and .delay_us.min >= 20000" "$out" ;;
+	delay) judged "$name: all are delayed" ".lost.packets == 0 and .delay_us.min >= 20000" "$out" ;;
 	esac
 	before=$(($(counted a) - before))
-	# Neighbours are asked now and then.
-	check "$how: $name: what ours left, and no more, went through it ($before)" \
+	# Allow for occasional neighbour discovery packets.
+	check "$how: $name: only the packets that we passed went through it ($before)" \
 		test "$before" -ge "$left" -a "$before" -le $((left + 20))
 }
 
-# stays FAULT: with the fault on.
+# stays FAULT: checks the qdiscs while the fault is active.
 stays()
 {
-	is "$how: $1: it stands as it did" "$configured" "$(qdiscs a)"
+	is "$how: $1: its configuration is unchanged" "$configured" "$(qdiscs a)"
 }
 
-# beside: what stands at a's eth0 while faults at a's egress come and go.
+# beside: checks the qdisc on a's eth0 while faults on a's egress start and end.
 beside()
 {
 	local fault mode words
@@ -70,10 +70,10 @@ beside()
 		done
 	done
 	through after none
-	settled "all is as it was"
+	settled "nothing has changed"
 }
 
-# add KIND ARGUMENT...: as the root; 1 if this kernel has none.
+# add KIND ARGUMENT...: adds a root qdisc. Returns 1 if the kernel does not support it.
 add()
 {
 	how=$1
@@ -89,7 +89,7 @@ remove()
 
 modes=(clsact)
 ! can tcx || modes=(tcx clsact)
-# An emulated machine is slow: there, what may not be here.
+# An emulated VM is slow, so there we test only the qdiscs that the host's kernel may lack.
 if [ -n "${CHAOS_VM-}" ]; then
 	modes=("${modes[0]}")
 	unset "faults[loss]"
@@ -107,7 +107,7 @@ if add htb default 10; then
 	class_before=$(tc -n a -s class show dev eth0 classid 7:20 | awk '/Sent/ { print $4 }')
 	beside
 	class_after=$(tc -n a -s class show dev eth0 classid 7:20 | awk '/Sent/ { print $4 }')
-	check "htb: the class has had its packets, its filter took them" test $((class_after - class_before)) -gt $((2 * N))
+	check "htb: the filter sent the packets to its class" test $((class_after - class_before)) -gt $((2 * N))
 	remove
 fi
 if add tbf rate 200mbit burst 256kb latency 100ms; then beside; remove; fi
@@ -116,16 +116,16 @@ if add bfifo limit 400000; then beside; remove; fi
 if add fq limit 4321 flow_limit 234 quantum 4000; then beside; remove; fi
 if add fq_codel limit 4321 target 7ms interval 70ms; then beside; remove; fi
 
-# A token bucket that holds up still holds up what comes from the line.
+# A token bucket still limits the rate of packets from the delay line.
 if add tbf rate 4mbit burst 3000 latency 400ms; then
 	how="tbf of 4 Mbit/s and a loss"
-	# 250 bytes of payload in a frame of 292: 3.42 Mbit/s of it, and the burst. A slow machine gets less.
+	# 250 bytes of payload per 292-byte frame give 3.42 Mbit/s of payload, plus the burst. A slow host gets less.
 	fast=$(meter_udp --count 2000 --interval 200us --size 250 --linger 1s | jq .received_payload_bps)
 	run loss loss 10% --from netns:a --to cidr:192.0.2.2/32 || fail "$how"
 	slow=$(meter_udp --count 2000 --interval 200us --size 250 --linger 1s | jq .received_payload_bps)
 	end loss
-	check "$how: alone it is kept ($fast)" jq -ne "$fast < 3600000"
-	check "$how: with the loss too ($slow)" jq -ne "$slow < 3600000"
+	check "$how: the rate is limited without the fault ($fast)" jq -ne "$fast < 3600000"
+	check "$how: and with the loss ($slow)" jq -ne "$slow < 3600000"
 	remove
 fi
 
@@ -148,7 +148,7 @@ then
 	finish
 fi
 
-# ruled: how many packets the rule has seen.
+# ruled: prints the rule's packet counter.
 ruled()
 {
 	ip netns exec b nft -j list counter inet theirs seen | jq '.nftables[] | select(.counter) | .counter.packets'
@@ -163,10 +163,10 @@ for mode in "${modes[@]}"; do
 		fi
 		seen=$(ruled)
 		out=$(meter_udp --count $N --interval 500us --size 200 --linger 500ms)
-		is "$how: $fault by $mode: the ruleset counts what ours leave" "$(value received "$out")" $(($(ruled) - seen))
+		is "$how: $fault by $mode: the ruleset counts the packets that we pass" "$(value received "$out")" $(($(ruled) - seen))
 		out=$("$METER" udp --send-netns a --recv-netns b --to 192.0.2.2 --port 5202 --count 100 --interval 500us)
-		is "$how: $fault by $mode: and drops what it drops" 0 "$(value received "$out")"
-		is "$how: $fault by $mode: it is as it was" "$rules" "$(ip netns exec b nft -s list ruleset)"
+		is "$how: $fault by $mode: its drop rule still works" 0 "$(value received "$out")"
+		is "$how: $fault by $mode: it is unchanged" "$rules" "$(ip netns exec b nft -s list ruleset)"
 		[ $fault = none ] || end $fault
 	done
 done

@@ -2,19 +2,19 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 #
-# coexist_runs.sh: two runs at one device add up, in whichever order they come and by whatever they are attached, and
-# each lifts only its own, whatever becomes of the other.
+# coexist_runs.sh: the faults of two runs on one device add up, in either order and with either attach mode. Each run
+# removes only its own faults, whatever happens to the other.
 # shellcheck source=tools/coexist.sh
 . "$(dirname "$0")/tools/coexist.sh"
 private_host "$@"
 need_meter
-make_cable || { fail "two namespaces and a cable"; finish; }
+make_cable || { fail "two namespaces and a veth pair"; finish; }
 traces >"$work/before"
 
-# Where the rules stand: both ends ours, at b's ingress; only the sender is, at a's egress.
+# Where the rules apply: at b's ingress if both ends are local, at a's egress if only the sender is.
 declare -A edge=([ingress]="--from netns:a --to netns:b" [egress]="--from netns:a --to cidr:192.0.2.2/32")
 
-# losses MODE MODE PLACE: the later comes first at the device by tcx.
+# losses MODE MODE PLACE: with tcx, the program attached later runs first.
 losses()
 {
 	local e=()
@@ -50,7 +50,7 @@ delays()
 	delayed "together" 50
 	end one
 	delayed "the first has ended" 30
-	# The other order, the same two.
+	# The same two delays in the opposite order.
 	run one delay 20ms "${e[@]}" --attach "$1" || return
 	delayed "together again" 50
 	end two
@@ -58,7 +58,7 @@ delays()
 	end one
 }
 
-# A cut and a delay, in both orders; each takes TCP along, whose packets stay whole.
+# A partition and a delay, in both orders. TCP is tested too; its GSO packets are not segmented.
 partitions()
 {
 	local e=()
@@ -67,33 +67,33 @@ partitions()
 	how="$1 then $2 at $3"
 	run one delay 20ms "${e[@]}" --attach "$1" || return
 	run two partition "${e[@]}" --direction to --attach "$2" || return
-	check "$how: cut behind or before a delay" silent a 192.0.2.2
+	check "$how: a partition works together with a delay" silent a 192.0.2.2
 	end two
-	delayed "the cut has ended, the delay goes on" 20
+	delayed "the partition has ended, the delay continues" 20
 	run two partition "${e[@]}" --direction to --attach "$2" || return
 	end one
-	check "$how: the delay has ended, the cut goes on" silent a 192.0.2.2
+	check "$how: the delay has ended, the partition continues" silent a 192.0.2.2
 	run one delay 20ms "${e[@]}" --attach "$1" || return
-	check "$how: a delay that comes later does not lead around the cut" silent a 192.0.2.2
+	check "$how: a later delay does not bypass the partition" silent a 192.0.2.2
 	end two
 	out=$(meter_tcp --seconds 1)
-	check "$how: TCP has its window under what is left" test "$(value bytes "$out")" -gt 5000000
+	check "$how: TCP keeps its throughput under the remaining delay" test "$(value bytes "$out")" -gt 5000000
 	end one
 }
 
-# Both ways at once: one run on what a sends, the other on what b sends.
+# Both directions at once: one run delays what a sends, the other what b sends.
 opposite()
 {
 	how="$1 against $2"
 	run one delay 20ms --from netns:a --to netns:b --attach "$1" || return
 	run two delay 30ms --from netns:b --to netns:a --attach "$2" || return
-	delayed "there" 20
+	delayed "forward" 20
 	out=$("$METER" udp --send-netns b --recv-netns a --to 192.0.2.1 --port 5202 --count 200 --interval 2ms --linger 1s)
-	judged "back: 30 ms" ".lost.packets == 0 and .delay_us.min >= 30000 and .delay_us.min < 55000" "$out"
+	judged "reverse: 30 ms" ".lost.packets == 0 and .delay_us.min >= 30000 and .delay_us.min < 55000" "$out"
 	end_all
 }
 
-# On loopback, where IPv4 does not come back by itself.
+# On loopback, where reinjected IPv4 packets need special handling.
 loopback()
 {
 	local to
@@ -104,7 +104,7 @@ loopback()
 		local_lost "together" 0.44 $to
 	done
 	out=$("$METER" tcp --send-netns a --recv-netns a --to 127.0.0.1 --port 5203 --seconds 1)
-	check "$how: TCP gets on" test "$(value bytes "$out")" -gt 0
+	check "$how: TCP makes progress" test "$(value bytes "$out")" -gt 0
 	local_end one
 	if [ -n "${CHAOS_VM-}" ]; then
 		local_end two
@@ -112,22 +112,22 @@ loopback()
 	fi
 	local_lost "the first has ended" 0.3 127.0.0.1
 	local_run one --mode "$1" --oneway a,a || return
-	local_lost "a cut before a loss" 1 127.0.0.1
+	local_lost "a partition before a loss" 1 127.0.0.1
 	local_end two
 	local_run two --mode "$1" --loss a,a,0.3 || return
-	local_lost "a loss does not lead around the cut" 1 127.0.0.1
+	local_lost "a loss does not bypass the partition" 1 127.0.0.1
 	local_end one
-	# What a killed run leaves by clsact is not in the way of the other.
+	# The clsact filters that a killed run leaves behind do not disturb the other run.
 	local_run one --mode "$1" --loss a,a,0.2 || return
 	local_end two KILL
 	check "$how: clear --crashed" "$CHAOS" clear --crashed
-	local_lost "one killed, the other goes on" 0.2 127.0.0.1
+	local_lost "one is killed, the other continues" 0.2 127.0.0.1
 	local_end one
 	local_lost "all ended" 0 127.0.0.1
 	settled "nothing is left"
 }
 
-# Three, the middle one of which goes.
+# Three runs, of which the middle one ends.
 three()
 {
 	how="three by $1"
@@ -141,7 +141,7 @@ three()
 	settled "nothing is left"
 }
 
-# lines_are N: so many lines' ends in either namespace.
+# lines_are N: succeeds if each namespace has N delay-line devices.
 lines_are()
 {
 	local ns
@@ -151,36 +151,36 @@ lines_are()
 	done
 }
 
-# One is killed: the other goes on, and `chaos clear --crashed` is about the dead one.
+# One run is killed: the other continues, and `chaos clear --crashed` affects only the dead one.
 killed()
 {
 	how="$1 killed beside $2"
 	run one delay 20ms --from netns:a --to netns:b --for 60s --attach "$1" || return
 	run two loss 30% --from netns:a --to netns:b --attach "$2" || return
 	end one KILL
-	# Its line goes with its namespace, which the kernel takes away in its own time; a clsact filter that
-	# is left sends packets onto it till then.
+	# Its delay line disappears with its namespace, which the kernel destroys asynchronously. Until then a leftover
+	# clsact filter still redirects packets to it.
 	wait_until 10 lines_are 1
-	lost "the other goes on" 0.3
+	lost "the other continues" 0.3
 	out=$("$CHAOS" clear --crashed)
-	like "$how: clear --crashed takes the dead one" 'ended 0 runs; cleaned up 1 crashed run' "$out"
+	like "$how: clear --crashed cleans up the dead run" 'ended 0 runs; cleaned up 1 crashed run' "$out"
 	lost "and leaves the other" 0.3
 	out=$("$CHAOS" status --json)
 	is "$how: one is left" 1 "$(jq '[.[] | select(.alive)] | length' <<<"$out")"
 	end two
 	settled "nothing is left"
 
-	# The other way round: the one that came first goes on.
+	# The opposite case: the run that started first continues.
 	run one loss 30% --from netns:a --to netns:b --attach "$1" || return
 	run two partition --from netns:a --to netns:b --for 60s --attach "$2" || return
 	end two KILL
 	check "$how: clear --crashed" "$CHAOS" clear --crashed
-	lost "the first goes on" 0.3
+	lost "the first continues" 0.3
 	end one
 	settled "and then nothing is left"
 }
 
-# By name.
+# Stopping a run by name.
 named()
 {
 	how=names
@@ -189,7 +189,7 @@ named()
 	out=$("$CHAOS" status --json)
 	is "two runs have two names" 2 "$(jq -r '.[].id' <<<"$out" | sort -u | wc -l)"
 	id=$(jq -r --argjson pid "${run_pid[one]}" '.[] | select(.info.pid == $pid) | .id' <<<"$out")
-	check "the first is known by its pid" test -n "$id"
+	check "the first is found by its pid" test -n "$id"
 	if "$CHAOS" stop >"$work/stop" 2>&1; then
 		fail "stop without a name ends neither" "$(cat "$work/stop")"
 	else
@@ -198,7 +198,7 @@ named()
 	check "stop by name" "$CHAOS" stop "$id"
 	check "ends that one" wait_gone 10 "${run_pid[one]}"
 	check "and no other" gone_not "${run_pid[two]}"
-	delayed "what is left" 30
+	delayed "the remaining delay" 30
 	end_all
 	settled "nothing is left"
 }
@@ -218,7 +218,7 @@ else
 fi
 how=bare
 lost "before" 0
-# An emulated machine is slow: there, what depends on the kernel.
+# An emulated VM is slow, so there we test only what depends on the kernel.
 if [ -n "${CHAOS_VM-}" ]; then
 	read -r a b <<<"${pairs[0]}"
 	delays "$a" "$b" egress

@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# Faults on the connections that exist when they begin, idle ones included, and on no others.
+# With --connections existing, a fault affects the connections that are established when it starts, including idle ones,
+# and no others.
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pair.sh
@@ -13,11 +14,11 @@ done
 
 for port in 8080 9090; do
 	serve "$B" $port
-	check "port $port answers" wait_until 10 echoes "$A" 192.0.2.2 $port
+	check "port $port responds" wait_until 10 echoes "$A" 192.0.2.2 $port
 done
 
-# A connection to port 8080 and one to 9090. For each line of input, the state of the one to that port: it is idle ("wait"), or
-# something is sent ("ask").
+# Opens connections to ports 8080 and 9090. For each input line it prints the state of the connection to that port,
+# either without sending ("wait") or after sending ("ask").
 cat >"$tmp/old" <<'EOT'
 import socket
 import sys
@@ -49,20 +50,20 @@ for what in partition reset; do
 	pid=$OLD_PID
 	read -r -t 20 -u "${OLD[0]}" _
 	inject $what --from "netns:$A" --to "netns:$B" --port 8080 --connections existing ||
-		fail "$what of what exists: in force"
+		fail "$what of established connections: active"
 	if [ $what = partition ]; then
-		is "$what of what exists: silence" silence "$(old ask 8080 1)"
+		is "$what of established connections: no response" silence "$(old ask 8080 1)"
 	else
-		is "$what of what exists: idle ones end at once" reset "$(old wait 8080 20)"
-		check "$what of what exists: counted" wait_until 10 grep -q "first packet hit" "$tmp/fault"
+		is "$what of established connections: idle ones are reset immediately" reset "$(old wait 8080 20)"
+		check "$what of established connections: counted" wait_until 10 grep -q "first packet hit" "$tmp/fault"
 	fi
-	is "$what of what exists: not at other ports" answer "$(old ask 9090 20)"
-	check "$what of what exists: new connections work" wait_until 10 echoes "$A" 192.0.2.2 8080
+	is "$what of established connections: other ports are unaffected" answer "$(old ask 9090 20)"
+	check "$what of established connections: new connections work" wait_until 10 echoes "$A" 192.0.2.2 8080
 	lift
-	[ $what = reset ] || is "$what of what exists: it goes on after that" answer "$(old wait 8080 20)"
+	[ $what = reset ] || is "$what of established connections: the connection resumes afterwards" answer "$(old wait 8080 20)"
 	eval "exec ${OLD[1]}>&-"
 	wait "$pid" 2>/dev/null
 done
-like "existing connections: a wrong word" "did you mean .existing" \
+like "--connections: a misspelt value" "did you mean .existing" \
 	"$("$CHAOS" inject loss 1% --from "netns:$A" --to "netns:$B" --connections exsting --for 1s 2>&1)"
 finish

@@ -3,8 +3,8 @@
 # cpus: 2
 # retry: it bounds the time until a new device is under the fault by 1 s of wall-clock time
 #
-# datapath_churn.sh: devices and addresses that come during the fault are under it within 1 s;
-# those that go do not matter.
+# datapath_churn.sh: the fault covers devices and addresses that appear while it is active within 1 s, and tolerates
+# those that disappear.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
 
@@ -15,7 +15,7 @@ ms_since()
 	echo $(((${EPOCHREALTIME/./} - $1) / 1000))
 }
 
-# under NAME NS ADDRESS [PING OPTION...]: within 1 s of now no packet passes any more
+# under NAME NS ADDRESS [PING OPTION...]: checks that packets stop passing within 1 s.
 under()
 {
 	local name=$1 start=${EPOCHREALTIME/./} took
@@ -24,11 +24,11 @@ under()
 	until ! reach "$@"; do
 		[ "$(ms_since "$start")" -lt 2000 ] || break
 	done
-	# The ping that found it out waited for 0.3 s itself.
+	# The ping that detected it waited 0.3 s itself.
 	took=$(($(ms_since "$start") - 300))
 	check "$name" test "$took" -lt 1000
 	diag "$name: after at most $took ms"
-	check "$name, and stays" no_reach "$@"
+	check "$name, and stays blocked" no_reach "$@"
 }
 
 # attached_to IFNAME NODE
@@ -55,51 +55,51 @@ for mode in tcx clsact; do
 	wire "$B" eth1
 	ip -n "$B" addr add 10.77.0.12/24 dev eth1
 	under "$mode: a new device of b" "$A" 10.77.0.12
-	check "$mode: it is attached to" attached_to eth1 b
+	check "$mode: programs are attached to it" attached_to eth1 b
 	ip -n "$C" neigh flush dev eth0
 	check "$mode: c reaches it" reach "$C" 10.77.0.12
 
 	if have_vlan; then
 		ip -n "$A" link add link eth0 name eth0.9 type vlan id 9
-		check "$mode: a VLAN that comes is attached to" wait_until 1 attached_to eth0.9 a
+		check "$mode: programs are attached to a new VLAN" wait_until 1 attached_to eth0.9 a
 		ip -n "$A" link del eth0.9
 	else
 		skip "$mode: a VLAN that comes is attached to" "this kernel has no VLAN devices (CONFIG_VLAN_8021Q)"
 	fi
 
-	# The address moves, as a virtual one does: who got it last has it.
+	# The address moves, like a virtual IP: it belongs to the node that got it last.
 	ip -n "$B" addr del 10.77.0.12/24 dev eth1
 	ip -n "$C" addr add 10.77.0.12/24 dev eth0
 	ip -n "$A" neigh flush dev eth0
-	check "$mode: an address that moved to c is free" wait_until 2 reach "$A" 10.77.0.12
+	check "$mode: an address that moved to c is reachable" wait_until 2 reach "$A" 10.77.0.12
 	ip -n "$C" addr del 10.77.0.12/24 dev eth0
 
 	ip -n "$B" link del eth1
-	check "$mode: a device that goes is forgotten" wait_until 2 no_longer eth1 b
+	check "$mode: a deleted device is forgotten" wait_until 2 no_longer eth1 b
 	check "$mode: and reported" wait_until 2 grep -q 'eth1 of .b. is gone' "$dp_dir/dp.err"
-	check "$mode: the rest is cut as before" no_reach "$A" 10.77.0.2
+	check "$mode: the rest is still partitioned" no_reach "$A" 10.77.0.2
 	ip -n "$A" addr del 10.77.0.11/24 dev eth0
 	ip -n "$B" addr del fd77::22/64 dev eth0
 	dp_stop
-	is "$mode: it ends well" 0 $?
+	is "$mode: it exits with 0" 0 $?
 done
 
-# A namespace that ends in the middle is no error.
+# Deleting a namespace during the fault is not an error.
 # shellcheck disable=SC2086
 dp_start $members --cut a,b --cut a,c || fail "starts"
 ip netns del "$C"
-check "a namespace that goes: the rest is cut as before" no_reach "$A" 10.77.0.2
+check "a deleted namespace: the rest is still partitioned" no_reach "$A" 10.77.0.2
 dp_stop
-is "a namespace that goes: it ends well" 0 $?
+is "a deleted namespace: it exits with 0" 0 $?
 
-# All of its devices at once, and back.
+# A namespace loses all its devices and gets them back.
 dp_start -m "a=netns:$A" -m "b=netns:$B" --cut a,b || fail "starts"
 ip -n "$B" link del eth0
-check "the only device goes" wait_until 2 no_longer eth0 b
+check "the only device is deleted" wait_until 2 no_longer eth0 b
 wire "$B" eth0
 ip -n "$B" addr add 10.77.0.2/24 dev eth0
 ip -n "$A" neigh flush dev eth0
-under "it comes back" "$A" 10.77.0.2
+under "it is recreated" "$A" 10.77.0.2
 dp disarm
 check "disarmed, a reaches it" wait_until 3 reach "$A" 10.77.0.2
 dp_stop

@@ -1,14 +1,14 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# datapath_loss.sh: the lost share is what was asked for, on every way a packet can take, and
-# drawn once.
+# datapath_loss.sh: the loss rate matches the configured one on every path that a packet can take, and the random
+# decision is made once per packet.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
 
 N=4000
 
-# within NAME P SENT LOST: 4 sigma of a binomial; a right program fails this once in 16,000 times,
-# and with its fixed seed always or never.
+# within NAME P SENT LOST: allows 4 sigma of a binomial distribution. Correct code fails this for one seed in 16,000;
+# the seed is fixed, so the result is deterministic.
 within()
 {
 	local words
@@ -22,7 +22,7 @@ within()
 	diag "$words"
 }
 
-# lost P UDP-ARGUMENT...: what netio says and what the counters say agree, and fit P.
+# lost NAME P FAULT FROM TO UDP-ARGUMENT...: checks that netio and the counters agree, and that the loss rate fits P.
 lost()
 {
 	local name=$1 p=$2 fault=$3 from=$4 to=$5 sent received matched dropped
@@ -31,14 +31,14 @@ lost()
 	read -r sent received <<<"$("$NETIO" udp "$@")"
 	read -r matched dropped <<<"$(hits "$fault" "$from" "$to")"
 	within "$name" "$p" "$sent" $((sent - received))
-	# Of the end marks some are lost too.
-	check "$name: each packet met the fault once" test $((matched - sent)) -ge 1 -a $((matched - sent)) -le 40
-	check "$name: what did not arrive was dropped by it" \
+	# Some of the end markers are lost too.
+	check "$name: each packet matched the fault once" test $((matched - sent)) -ge 1 -a $((matched - sent)) -le 40
+	check "$name: the missing packets were dropped by the fault" \
 		test $((dropped - sent + received)) -ge 0 -a $((dropped - sent + received)) -le 40
 }
 
 three_nodes || { fail "three nodes"; finish; }
-# A VLAN on the same wires.
+# A VLAN on the same links.
 vlan=
 if have_vlan; then
 	vlan=yes
@@ -49,13 +49,13 @@ if have_vlan; then
 		ip -n "$ns" link set eth0.5 addrgenmode none up
 		ip -n "$ns" addr add 10.75.0.$i/24 dev eth0.5
 	done
-	wait_until 5 reach "$A" 10.75.0.2 || fail "the VLAN carries"
+	wait_until 5 reach "$A" 10.75.0.2 || fail "the VLAN passes traffic"
 fi
 
 for mode in tcx clsact; do
 	dp_start --mode $mode -m "a=netns:$A" -m "b=netns:$B" --loss a,b,0.2 || fail "$mode: starts"
 	lost "$mode: UDP" 0.2 loss1 a b "$A" 10.77.0.1 "$B" 10.77.0.2 $N
-	is "$mode: not on the way back" "$N $N" "$("$NETIO" udp "$B" 10.77.0.2 "$A" 10.77.0.1 $N)"
+	is "$mode: not in the reverse direction" "$N $N" "$("$NETIO" udp "$B" 10.77.0.2 "$A" 10.77.0.1 $N)"
 	dp_stop
 
 	dp_start --mode $mode -m "a=netns:$A" -m "b=netns:$B" --loss a,b,0.02 || fail "$mode: starts"
@@ -72,14 +72,14 @@ for mode in tcx clsact; do
 		skip "$mode: UDP in a VLAN" "this kernel has no VLAN devices (CONFIG_VLAN_8021Q)"
 	fi
 
-	# Dropped where it leaves.
+	# Dropped at the sender's egress.
 	dp_start --mode $mode -m "a=netns:$A" -m far=cidr:10.77.0.2 --loss a,far,0.3 || fail "$mode: starts"
-	lost "$mode: UDP to who is known by address" 0.3 loss1 a far "$A" 10.77.0.1 "$B" 10.77.0.2 $N
+	lost "$mode: UDP to a peer selected by address" 0.3 loss1 a far "$A" 10.77.0.1 "$B" 10.77.0.2 $N
 	dp_stop
 
-	# Dropped where it arrives, from who is known by address.
+	# Dropped at the receiver's ingress, with the sender selected by address.
 	dp_start --mode $mode -m "b=netns:$B" -m far=cidr:10.77.0.1 --loss far,b,0.3 || fail "$mode: starts"
-	lost "$mode: UDP from who is known by address" 0.3 loss1 far b "$A" 10.77.0.1 "$B" 10.77.0.2 $N
+	lost "$mode: UDP from a peer selected by address" 0.3 loss1 far b "$A" 10.77.0.1 "$B" 10.77.0.2 $N
 	dp_stop
 done
 
@@ -88,23 +88,22 @@ received=$(ip netns exec "$A" ping -q -c 1500 -i 0.001 -W 1 10.77.0.2 | awk '/re
 within "ICMP" 0.25 1500 $((1500 - received))
 dp_stop
 
-# By way of a router that is a target itself: a and b leave their common wire, c forwards between
-# them.
+# Through a router that is itself a target: c forwards between a and b.
 for i in 1 2; do
 	ns=$A
 	[ $i = 1 ] || ns=$B
 	ip -n "$ns" addr add 10.7$i.0.1/32 dev lo
 	ip -n "$ns" route add 10.7$((3 - i)).0.1/32 via 10.77.0.3 src 10.7$i.0.1
 	ip -n "$C" route add 10.7$i.0.1/32 via 10.77.0.$i
-	# The router must not tell them of the shorter way.
+	# No ICMP redirects to the direct path.
 	ip netns exec "$ns" sysctl -qw net.ipv4.conf.all.accept_redirects=0 net.ipv4.conf.eth0.accept_redirects=0
 done
 ip netns exec "$C" sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.all.send_redirects=0 \
 	net.ipv4.conf.eth0.send_redirects=0
 # shellcheck disable=SC2086
 dp_start $members --loss a,b,0.3 --loss a+b,c,0.3 --loss c,a+b,0.3 || fail "a router"
-lost "by way of a router that is a target too" 0.3 loss1 a b "$A" 10.71.0.1 "$B" 10.72.0.1 $N
-is "the router's own faults have nothing to do with it" "0 0" "$(hits loss2 a c)"
+lost "through a router that is also a target" 0.3 loss1 a b "$A" 10.71.0.1 "$B" 10.72.0.1 $N
+is "the router's own faults do not match forwarded packets" "0 0" "$(hits loss2 a c)"
 dp_stop
 
 # The same seed, the same losses.

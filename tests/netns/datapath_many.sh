@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# datapath_many.sh: a fault at a hundred targets: the programs are loaded once, and when its owner is killed, all targets
-# are open at once, even if the filters are still there.
+# datapath_many.sh: a fault on a hundred targets. The programs are loaded once, and when the owning process is killed
+# all targets are reachable immediately, even if the filters are still attached.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
 
@@ -11,13 +11,13 @@
 N=$TARGETS
 expedited=/sys/kernel/rcu_expedited
 
-# each TEXT: a line for each target, & is its number
+# each TEXT: prints a line per target, with & replaced by its number.
 each()
 {
 	seq "$N" | sed "s/.*/$1/"
 }
 
-# joined SEPARATOR: the lines of its input as one
+# joined SEPARATOR: joins the input lines.
 joined()
 {
 	tr '\n' "$1" | sed 's/.$//'
@@ -45,7 +45,7 @@ targets()
 	done
 }
 
-# open: how many targets answer one of three packets
+# open: counts the targets that reply to at least one of three pings.
 open()
 {
 	# shellcheck disable=SC2016
@@ -59,24 +59,25 @@ all_open()
 	[ "$(open)" = "$N" ]
 }
 
-# verified: how many programs dpctl has open that take more than the page of an entry
+# verified: counts dpctl's open programs that are larger than the single page of a dispatcher.
 verified()
 {
-	# Some files close meanwhile.
+	# Some descriptors are closed while we read.
 	cat /proc/"$dp_pid"/fdinfo/* 2>/dev/null | awk '$1 == "pos:" { program = 0 } $1 == "prog_type:" { program = 1 }
 		program && $1 == "memlock:" && $2 > 4096 { n++ } END { print n + 0 }'
 }
 
-# last: what dpctl lets go of first when it is killed
+# last: prints the types of the descriptors that are released first when dpctl is killed.
 last()
 {
 	find /proc/"$dp_pid"/fd -printf '%f %l\n' | sort -rn | sed -n '1,2s/^[0-9]* \(anon_inode:\)*\([a-z_-]*\).*/\2/p' | joined ' '
 }
 
-# grace NAME: nobody's process has the switch of the whole machine. Other tests use it too, for less than a second.
+# grace NAME: checks that no process still holds the host-wide rcu_expedited switch. Other tests hold it too, for less
+# than a second.
 grace()
 {
-	check "$1: grace periods are as before" wait_until 10 eval "! [ \"\$(cat $expedited 2>/dev/null)\" -gt 1 ]"
+	check "$1: rcu_expedited is restored" wait_until 10 eval "! [ \"\$(cat $expedited 2>/dev/null)\" -gt 1 ]"
 }
 
 killed()
@@ -88,7 +89,7 @@ killed()
 }
 
 targets || { fail "$N targets"; finish; }
-check "all targets answer" wait_until 10 all_open
+check "all targets reply" wait_until 10 all_open
 members=$(each "-m t&=netns:dp$$-&")
 cut=far,$(each "t&" | joined +)
 
@@ -100,14 +101,14 @@ for mode in tcx clsact; do
 	fi
 	is "$mode: each program is loaded once" 2 "$(verified)"
 	is "$mode: attached to all" "$N" "$(dp attached | grep -c eth0)"
-	is "$mode: all are cut" 0 "$(open)"
+	is "$mode: all are partitioned" 0 "$(open)"
 	grace "$mode"
 	[ $mode = clsact ] || [ ! -e $expedited ] ||
-		is "$mode: the programs go first, then whom it tells that it has ended, then the links" "bpf-map socket" "$(last)"
+		is "$mode: the programs are released first, then the socket that signals the exit, then the links" "bpf-map socket" "$(last)"
 	killed
-	is "$mode, killed: all are open" "$N" "$(open)"
+	is "$mode, killed: all are reachable" "$N" "$(open)"
 	grace "$mode, killed"
 done
 "$DPCTL" clear >/dev/null
-is "clear takes the filters" "" "$(tc -n "dp$$-$N" filter show dev eth0 ingress)"
+is "clear removes the filters" "" "$(tc -n "dp$$-$N" filter show dev eth0 ingress)"
 finish

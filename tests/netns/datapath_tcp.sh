@@ -12,7 +12,7 @@
 WATCH_MS=5500
 
 three_nodes || { fail "three nodes"; finish; }
-# Who is where is known: a silent peer is not to become an unreachable one, which is another error.
+# Permanent neighbour entries keep a silent peer from becoming unreachable, which is a different error.
 for pair in "$A 10.77.0.2 $B" "$B 10.77.0.1 $A"; do
 	# shellcheck disable=SC2086
 	set -- $pair
@@ -39,7 +39,7 @@ measure()
 	diag "$1: $(tr '\n' ';' <"$dp_dir/$1")"
 }
 
-# alike NAME WHAT: the times of WHAT (data, syn) under NAME are those of the cable
+# alike NAME WHAT: compares the retransmission times of WHAT (data, syn) under NAME with those of the unplugged cable.
 alike()
 {
 	paste -d ' ' <(grep "^$2" "$dp_dir/cable" | tr ' ' '\n') <(grep "^$2" "$dp_dir/$1" | tr ' ' '\n') | awk '
@@ -56,12 +56,12 @@ cable()
 	measure cable || fail "cable"
 	ip -n "$B" link set eth0 up
 	ip -n "$B" addr add fd77::2/64 dev eth0 nodad 2>/dev/null
-	wait_until 10 reach "$A" 10.77.0.2 || fail "the cable is back"
+	wait_until 10 reach "$A" 10.77.0.2 || fail "the link is up again"
 	ip -n "$B" neigh replace 10.77.0.1 lladdr "$(ip -n "$A" -o link show eth0 | sed 's/.*link.ether \([^ ]*\).*/\1/')" \
 		dev eth0 nud permanent
 }
 
-# cut MODE WHERE: ours, attached by MODE at WHERE (receiver, sender)
+# cut MODE WHERE: measures our partition, attached with MODE at WHERE (receiver, sender).
 cut()
 {
 	local far="-m b=netns:$B --cut a,b"

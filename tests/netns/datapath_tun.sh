@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# A device without link header: its packets are read as what they are, also where their bytes look
-# like an Ethernet frame with an IPv4 packet in it.
+# Packets on a device without a link-layer header (TUN) are parsed correctly, even if their bytes look like an Ethernet
+# frame that contains an IPv4 packet.
 . "$(dirname "$0")/tools/dp.sh"
 
 ip netns add "$A" || skip_all "cannot make a namespace"
@@ -12,7 +12,7 @@ ip -n "$A" tuntap add dev tun0 mode tun || skip_all "no tun devices"
 ip -n "$A" addr add 10.77.0.1/24 dev tun0
 ip -n "$A" link set tun0 up
 
-# arrives SOURCE SPORT DPORT [TEXT]: a packet comes in by tun0: UDP, or TCP with this text
+# arrives SOURCE SPORT DPORT [TEXT]: injects a packet into tun0: UDP, or TCP with this payload.
 arrives()
 {
 	ip netns exec "$A" python3 - "$@" <<'PY'
@@ -33,18 +33,18 @@ os.write(tun, ip + data)
 PY
 }
 
-# Bytes 12 to 15 are 08 00 45 00, an Ethernet type and the start of an IPv4 header; the ports are where it
-# has its fragment field and its protocol (17).
+# With source 8.0.69.0, bytes 12 to 15 are 08 00 45 00: an EtherType and the start of an IPv4 header. The ports are
+# where that header would have its fragment field and its protocol (17).
 dp_start -m "a=netns:$A" -m b=cidr:8.0.69.0 -m c=cidr:192.0.2.7 -m d=cidr:192.0.2.8 -o b,a -o c,a \
 	-f d,a,http=/cut || exit 1
-check "a packet comes" arrives 192.0.2.7 1000 2000
-is "it is cut" "1 1" "$(hits oneway2 c a)"
-check "a packet comes that could be a frame" arrives 8.0.69.0 0 17
-is "so is that one" "1 1" "$(hits oneway1 b a)"
-check "a request comes" arrives 192.0.2.8 1000 80 $'GET /pass HTTP/1.1\r\n\r\n'
+check "a packet arrives" arrives 192.0.2.7 1000 2000
+is "it is dropped" "1 1" "$(hits oneway2 c a)"
+check "a packet that looks like a frame arrives" arrives 8.0.69.0 0 17
+is "it is dropped too" "1 1" "$(hits oneway1 b a)"
+check "a request arrives" arrives 192.0.2.8 1000 80 $'GET /pass HTTP/1.1\r\n\r\n'
 is "it passes" "0 0" "$(hits fault3 d a)"
-check "another request comes" arrives 192.0.2.8 1001 80 $'GET /cut HTTP/1.1\r\n\r\n'
-is "that one is cut" "1 1" "$(hits fault3 d a)"
+check "another request arrives" arrives 192.0.2.8 1001 80 $'GET /cut HTTP/1.1\r\n\r\n'
+is "that one is dropped" "1 1" "$(hits fault3 d a)"
 dp_stop
 
 finish

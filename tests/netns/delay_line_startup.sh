@@ -2,9 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# delay_line_startup.sh: the first packet after a fault begins takes the delay line and comes out of it. The kernel gives one end of a new
-# veth pair its qdisc late, in a thread, and drops packets until then (rtnl__activate). `chaos doctor` sends such a
-# packet: without a qdisc 13 of 20 were lost, so that eight find the fault but once in 4,000 times.
+# delay_line_startup.sh: the first packet after a fault starts gets through the delay line. The kernel activates the
+# qdisc on one end of a new veth pair asynchronously, and drops packets until then (rtnl__activate). `chaos doctor`
+# sends such a first packet. Without a qdisc 13 of 20 were lost, so eight attempts miss the bug only once in 4,000 runs.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 

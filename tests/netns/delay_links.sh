@@ -9,7 +9,7 @@ need_root
 
 found=$("$tap_root/tests/bench/lines" 250 100 2)
 
-# value GROUP: in ms, or packets
+# value GROUP: prints a result, in ms or packets.
 value()
 {
 	awk -F '\t' -v group="links-$1" '$1 == group && $2 == "chaos" { print $4 + 0 }' <<<"$found"

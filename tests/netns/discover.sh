@@ -17,7 +17,7 @@ cleanup()
 {
 	local ns
 
-	# also what those started
+	# Kill their descendants too.
 	for ns in $a $b $empty; do
 		ip netns pids "$ns" 2>/dev/null | xargs -r kill -9 2>/dev/null
 	done
@@ -42,12 +42,12 @@ ip -n "$b" addr add 198.51.100.2/24 dev eth0
 ip -n "$a" link set eth0 up
 ip -n "$b" link set eth0 up
 
-# in NETNS COMMAND...: in the background; its pid in $!
+# in_ns NETNS COMMAND...: runs the command in the background; its pid is in $!.
 in_ns()
 {
 	ip netns exec "$@" </dev/null >/dev/null 2>&1 &
 	bg+=($!)
-	disown # bash need not say how it ended
+	disown # suppresses bash's job message
 }
 
 json()
@@ -55,13 +55,13 @@ json()
 	"$CHAOS" targets --json "$@"
 }
 
-# process PID: its object, of all that is listed
+# process PID: prints its JSON object from the listing.
 process()
 {
 	json "pid:$1" | jq -c ".namespaces[].groups[].processes[] | select(.pid == $1)"
 }
 
-# found SELECTOR: the pids, ascending
+# found SELECTOR: prints the matching pids in ascending order.
 found()
 {
 	json "$1" | jq -r '[.namespaces[].groups[].processes[].pid] | sort | join(" ")'
@@ -77,7 +77,7 @@ refused()
 	like "$name: the message" "$ere" "$out"
 }
 
-# --- sockets, and who has them --------------------------------------------------------------------
+# --- sockets and their owners ---------------------------------------------------------------------
 
 in_ns "$a" socat TCP4-LISTEN:7001,reuseaddr,fork SYSTEM:'sleep 100'
 server=$!
@@ -92,11 +92,11 @@ connected()
 }
 check "the client connects" wait_until 10 connected
 
-is "who listens" '["tcp:7001"]' "$(process "$server" | jq -c .listens)"
-is "who receives datagrams on one address" '["udp:198.51.100.1:7002"]' "$(process "$udp" | jq -c .listens)"
-is "who is connected, with whom" '[["198.51.100.1:7001",false,1]]' \
+is "a TCP listener" '["tcp:7001"]' "$(process "$server" | jq -c .listens)"
+is "a UDP socket bound to one address" '["udp:198.51.100.1:7002"]' "$(process "$udp" | jq -c .listens)"
+is "a client and its peer" '[["198.51.100.1:7001",false,1]]' \
 	"$(process "$client" | jq -c '[.peers[] | [.remote, .accepted, .connections]]')"
-is "an accepted connection is its child's" true \
+is "an accepted connection belongs to the server's child" true \
 	"$(json "tree:$server" | jq -c '[.namespaces[].groups[].processes[].peers[]?] | any(.remote == "198.51.100.2")')"
 is "a namespace's devices and addresses" '["198.51.100.1/24"]' \
 	"$(json "netns:$a" | jq -c '.namespaces[0].devices[] | select(.name == "eth0") | .addresses | map(select(contains(".")))')"
@@ -114,18 +114,18 @@ odd=("a) S (b" $'new\nline' $'esc\e[2Jape' "unicode-é" $'no\xffutf8' "-rf" "%s%
 for name in "${odd[@]}"; do
 	cp "$sleep" "$tmp/$name"
 	in_ns "$empty" "$tmp/$name" 100
-	wait_until 5 test "/proc/$!/exe" -ef "$tmp/$name" # no more what enters the namespace for it
+	wait_until 5 test "/proc/$!/exe" -ef "$tmp/$name" # wait until ip netns exec has executed it
 	is "found by its name: $(printf %q "$name")" "$!" "$(found "comm:$name")"
 done
 out=$("$CHAOS" targets "netns:$empty")
 is "each process has one line" ${#odd[@]} "$(grep -c root <<<"$out")"
-is "nothing moves the cursor" "" "$(tr -d '\n[:print:]\200-\377' <<<"$out")"
+is "no terminal control characters are printed" "" "$(tr -d '\n[:print:]\200-\377' <<<"$out")"
 like "newline" 'new\\nline' "$out"
-like "bytes that are no UTF-8" 'no\\xffutf8' "$out"
-is "the JSON has the name whole" $'new\nline' \
+like "bytes that are not UTF-8" 'no\\xffutf8' "$out"
+is "the JSON has the exact name" $'new\nline' \
 	"$(json "netns:$empty" | jq -r '.namespaces[].groups[].processes[].comm | select(contains("line"))')"
 json >"$tmp/all.json"
-check "JSON of all is JSON" jq -e '.namespaces | length >= 4' "$tmp/all.json"
+check "the full listing is valid JSON" jq -e '.namespaces | length >= 4' "$tmp/all.json"
 
 # --- other selectors ------------------------------------------------------------------------------
 
@@ -135,23 +135,23 @@ wait_until 5 grep -qz 101.5 "/proc/$user/cmdline"
 wait_until 5 grep -q "^Uid:.65534" "/proc/$user/status"
 like "by user" "(^| )$user( |$)" "$(found user:nobody)"
 is "by arguments" "$user" "$(found 'args:*sleep 101.5')"
-is "by program" "${#odd[@]}" "$(for n in "${odd[@]}"; do found "exe:$tmp/$n"; done | wc -l)"
+is "by executable" "${#odd[@]}" "$(for n in "${odd[@]}"; do found "exe:$tmp/$n"; done | wc -l)"
 
 if [ -n "$v2" ] && mkdir "$group" "$group/in side" 2>/dev/null; then
 	echo "$user" >"$group/in side/cgroup.procs"
 	echo "$server" >"$group/cgroup.procs"
 	both=$(printf '%s\n' "$user" "$server" | sort -n | xargs)
-	is "by cgroup, with all below" "$both" "$(found "cgroup:/disc$$.service")"
+	is "by cgroup, with its descendants" "$both" "$(found "cgroup:/disc$$.service")"
 	is "by the cgroup's directory" "$user" "$(found "cgroup:$group/in side")"
 	is "by unit" "$both" "$(found "unit:disc$$")"
-	is "the cgroup's id is its inode's number" "$(stat -c %i "$group/in side")" \
+	is "the cgroup id is its inode number" "$(stat -c %i "$group/in side")" \
 		"$(process "$user" | jq .cgroup_id)"
 	like "the tree groups by unit" "unit:disc$$.service" "$("$CHAOS" targets "netns:$a")"
 else
 	skip "by cgroup and unit" "no v2 cgroup hierarchy that can be written to"
 fi
 
-# --- what is wrong --------------------------------------------------------------------------------
+# --- errors ---------------------------------------------------------------------------------------
 
 in_ns "$empty" python3 -c 'import threading, time
 t = threading.Thread(target=time.sleep, args=(100,), daemon=True)
@@ -179,13 +179,13 @@ is "a namespace that is not mounted disturbs nothing" 0 $?
 is "and is counted" true "$(json | jq '.skipped.malformed >= 1')"
 if setpriv --reuid=65534 --clear-groups test -x "$CHAOS"; then
 	setpriv --reuid=65534 --clear-groups "$CHAOS" targets >"$tmp/out" 2>&1
-	is "without root: what may be read" 0 $?
-	like "without root: what may not is said" "permission denied" "$(cat "$tmp/out")"
+	is "without root: it lists what is readable" 0 $?
+	like "without root: it reports what is not" "permission denied" "$(cat "$tmp/out")"
 else
 	skip "without root" "another user may not run $CHAOS"
 fi
 
-# Processes that end while they are read.
+# Processes that exit while they are being read.
 churn()
 {
 	local i
@@ -201,5 +201,5 @@ while ! gone "$churner"; do
 	"$CHAOS" targets --json >"$tmp/churn.json" && jq -e . "$tmp/churn.json" >/dev/null || bad=$((bad + 1))
 	runs=$((runs + 1))
 done
-is "while processes come and go ($runs times)" 0 $bad
+is "while processes start and exit ($runs times)" 0 $bad
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# discover_podman.sh: real containers and a real pod, found without asking podman.
+# discover_podman.sh: real containers and a real pod are discovered without calling podman.
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -32,10 +32,10 @@ found()
 }
 
 is "by name" "${one#* }" "$(found "container:one$$")"
-is "by the beginning of its id" "${one#* }" "$(found "container:${one:0:12}")"
+is "by an id prefix" "${one#* }" "$(found "container:${one:0:12}")"
 is "by its label" "${one#* }" "$(found container:tier=web)"
 is "as a service of podman-compose" "${one#* }" "$(found compose:shop/front)"
-# podman 5 has an SQLite database; its long records go on in other pages.
+# podman 5 uses an SQLite database, whose long records continue in overflow pages.
 python3 - "$tmp/store/db.sql" "${one% *}" <<'EOF'
 import json, sqlite3, sys
 db = sqlite3.connect(sys.argv[1])
@@ -48,7 +48,7 @@ db.commit()
 EOF
 is "by its label in SQLite" "${one#* }" "$(found "container:tier=sql${one:0:1}${one:0:1}")"
 rm "$tmp/store/db.sql"
-is "what is known of it" '["podman","one'$$'"]' \
+is "its runtime and name" '["podman","one'$$'"]' \
 	"$(json "container:one$$" | jq -c '.namespaces[0].groups[0].container | [.runtime, .name]')"
 listens()
 {
@@ -60,16 +60,16 @@ forked()
 	[ "$(found "container:two$$" | wc -w)" = 3 ]
 }
 check "all processes of a container" wait_until 10 forked
-is "a pod's containers can be told apart" "$in" "$(found "container:in$$")"
+is "a pod's containers are distinguished" "$in" "$(found "container:in$$")"
 is "a pod by name" 2 "$(found "pod:pod$$" | wc -w)"
 is "a pod by its id" "$(found "pod:pod$$")" "$(found "pod:${pod:0:12}")"
-is "which of them holds the namespaces" "$infra" \
+is "the infra container is identified" "$infra" \
 	"$(json "pod:pod$$" | jq -r '.namespaces[0].groups[].container | select(.infra) | .id')"
 is "a pod has one network namespace, its conmon is not in it" 1 "$(json "pod:pod$$" | jq '.namespaces | length')"
 like "the tree" "container:one$$ podman" "$("$CHAOS" targets)"
 like "the tree has the pod" "pod:pod$$ container:in$$ podman" "$("$CHAOS" targets)"
 out=$("$CHAOS" targets "container:onee$$" 2>&1)
-like "a name that nearly is" "did you mean .one$$." "$out"
+like "a misspelt name gets a suggestion" "did you mean .one$$." "$out"
 
 before=$(found "container:one$$")
 check "podman restarts it" inside "podman_ restart -t 0 one$$"
@@ -80,7 +80,7 @@ again()
 	now=$(found "container:one$$") && [ -n "$now" ] && [ "$now" != "$before" ]
 }
 check "after a restart it is found with its new process" wait_until 10 again
-check "and ends" inside "podman_ rm -f -t 0 one$$"
+check "podman removes it" inside "podman_ rm -f -t 0 one$$"
 "$CHAOS" targets "container:one$$" >/dev/null 2>&1
-is "what is gone is not found" 2 $?
+is "a removed container is not found" 2 $?
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# The fault dns: real clients and a real server.
+# The dns fault, with real clients (dig, glibc) and a real server (dnsmasq).
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pair.sh
@@ -16,7 +16,7 @@ ip netns exec "$B" dnsmasq --keep-in-foreground --conf-file=/dev/null --no-hosts
 	--address=/example.net/192.0.2.90 >"$tmp/dnsmasq" 2>&1 &
 bg+=($!)
 
-# ask NAME TYPE [OPTION...]: status and addresses that dig gets
+# ask NAME TYPE [OPTION...]: prints the status and addresses that dig gets.
 ask()
 {
 	local out
@@ -25,7 +25,7 @@ ask()
 	sed -nE 's/.*status: ([A-Z]+),.*/\1/p; s/^[^;].*IN\s+A+\s+//p; s/.*(timed out|connection reset|mismatch|malformed).*/\1/p' <<<"$out" |
 		sort -u | paste -sd' '
 }
-# slow NAME ANSWER [OPTION...]: it comes, but not within half a second
+# slow NAME ANSWER [OPTION...]: succeeds if the answer arrives, but after at least 700 ms.
 slow()
 {
 	local from=$EPOCHREALTIME got ms
@@ -52,7 +52,7 @@ is "nxdomain: without EDNS" NXDOMAIN "$(ask www.example.org A +noedns)"
 is "nxdomain: in capitals" NXDOMAIN "$(ask WwW.eXample.ORG A)"
 is "nxdomain: over TCP" NXDOMAIN "$(ask www.example.org A +tcp)"
 is "nxdomain: over TCP and IPv6" NXDOMAIN "$(server=fd00:2::2 ask www.example.org A +tcp)"
-is "not the name above" "192.0.2.80 NOERROR" "$(ask example.org A)"
+is "not the parent domain" "192.0.2.80 NOERROR" "$(ask example.org A)"
 is "not other names" "192.0.2.90 NOERROR" "$(ask www.example.net A)"
 is "not other names, over TCP" "192.0.2.90 NOERROR" "$(ask www.example.net A +tcp)"
 lift
@@ -66,21 +66,21 @@ lift
 inject dns --answer fd00:2::7 --name www.example.org --from "netns:$A"
 is "an IPv6 address" "NOERROR fd00:2::7" "$(ask www.example.org AAAA)"
 is "an IPv6 address: none of the other family" NOERROR "$(ask www.example.org A)"
-is "without a star: that name only" "192.0.2.80 NOERROR" "$(ask www2.example.org A)"
+is "without a wildcard: that name only" "192.0.2.80 NOERROR" "$(ask www2.example.org A)"
 lift
 inject dns timeout --name '*.example.org' --from "netns:$A"
 is "timeout" "timed out" "$(limit=1 ask www.example.org A)"
 is "timeout: not other names" "192.0.2.90 NOERROR" "$(ask www.example.net A)"
 lift
 
-# Multicast DNS is asked of everybody: nobody's answer can be taken for that of the server.
+# A multicast DNS query has no single server whose response could be forged.
 ip -n "$A" route add 224.0.0.0/4 dev eth0
 inject dns timeout --name '*.local' --from "netns:$A"
 server=224.0.0.251 limit=1 ask printer.local A -p 5353 >/dev/null
 lift
-like "multicast DNS is no hit" "no packet was hit" "$(cat "$tmp/fault")"
+like "multicast DNS does not match" "no packet was hit" "$(cat "$tmp/fault")"
 
-# glibc, by a resolv.conf of its own. Its server is at 127.0.0.1, which is translated to B as a container's resolver is.
+# glibc, with a private resolv.conf.
 mkdir -p "/etc/netns/$A"
 pair_cleanup()
 {
@@ -108,13 +108,13 @@ inject dns delay 700ms --name 'www.example.org' --from "netns:$A"
 check "a delay alone" slow www.example.org "192.0.2.80 NOERROR"
 lift
 inject dns nxdomain delay 700ms --name 'www.example.org' --from "netns:$A"
-check "a late error" slow www.example.org NXDOMAIN
-check "a late error, over TCP" slow www.example.org NXDOMAIN +tcp
-is "other names are not late" "192.0.2.90 NOERROR" "$(limit=1 ask www.example.net A)"
+check "a delayed error" slow www.example.org NXDOMAIN
+check "a delayed error, over TCP" slow www.example.org NXDOMAIN +tcp
+is "other names are not delayed" "192.0.2.90 NOERROR" "$(limit=1 ask www.example.net A)"
 lift
 
-# As in a container: the resolver is in the same namespace, and its port 53 is translated.
-# dnsmasq ends TCP connections to an address that no device has.
+# As in a container: the resolver is in the same namespace, behind DNAT of port 53. dnsmasq closes TCP connections to an
+# address that is not assigned to a device.
 ip -n "$A" addr add 127.0.0.11/32 dev lo
 ip netns exec "$A" dnsmasq --keep-in-foreground --conf-file=/dev/null --no-hosts --no-resolv --pid-file= --user=root --port=5300 \
 	--address=/example.org/192.0.2.80 --address=/example.net/192.0.2.90 >/dev/null 2>&1 &
@@ -139,7 +139,7 @@ is "a resolver on loopback: other names" "192.0.2.90 NOERROR" "$(ask www.example
 is "a resolver on loopback: other names over TCP" "192.0.2.90 NOERROR" "$(ask www.example.net A +tcp)"
 lift
 inject dns nxdomain delay 700ms --name '*.example.org' --from "netns:$A"
-check "a resolver on loopback: a late error" slow www.example.org NXDOMAIN
-check "a resolver on loopback: a late error, over TCP" slow www.example.org NXDOMAIN +tcp
+check "a resolver on loopback: a delayed error" slow www.example.org NXDOMAIN
+check "a resolver on loopback: a delayed error, over TCP" slow www.example.org NXDOMAIN +tcp
 lift
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# The search finds that a server without a disk forgets what it has acknowledged, and goes on where it was stopped.
+# `chaos explore` finds that a server without persistence loses acknowledged writes, and resumes an interrupted search.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in redis-server jq; do
@@ -27,18 +27,18 @@ spec:
   expect: [writes.lost == 0]
 YAML
 explore() { "$CHAOS" explore --out "$tmp/out" --jobs 3 --seed 1 "$@" "$tmp/x.yaml" >"$tmp/said" 2>&1 </dev/null; }
-# All but the run without faults.
+# Counts the trials, except the control run without faults.
 trials() { grep -c '"action"' "$tmp/out/trials.jsonl"; }
 # shellcheck disable=SC2317 # wait_until calls it
 has_trials() { [ "$(trials)" -ge 2 ]; }
 
 explore --faults partitoin
-like "a fault that is not there: advice" 'did you mean .partition.\?' "$(cat "$tmp/said")"
+like "a misspelt fault gets a suggestion" 'did you mean .partition.\?' "$(cat "$tmp/said")"
 sed '/^  lab:/,/^  # Who/c\  allowHost: true\n  endpoints: {app: {netns: /proc/self/ns/net}, db: {netns: /proc/self/ns/net}}' "$tmp/x.yaml" >"$tmp/running.yaml"
 "$CHAOS" explore --out "$tmp/running" "$tmp/running.yaml" >"$tmp/said" 2>&1 </dev/null
-is "without servers of its own there is nothing to search" "2 no servers in" "$? $(grep -o 'no servers in' "$tmp/said")" || diag "$(cat "$tmp/said")"
+is "an experiment without lab servers cannot be searched" "2 no servers in" "$? $(grep -o 'no servers in' "$tmp/said")" || diag "$(cat "$tmp/said")"
 explore --for 1ms
-is "a search without a trial is no success" 3 $? || diag "$(cat "$tmp/said")"
+is "a search without a trial is not a success" 3 $? || diag "$(cat "$tmp/said")"
 
 explore --faults pause --trials 1
 is "a pause loses nothing" 0 $? || diag "$(cat "$tmp/said")"
@@ -53,26 +53,26 @@ is "it is stopped" 130 $?
 run=''
 before=$(trials)
 explore --faults kill
-is "a crash does: it goes on, and finds that" 1 $? || diag "$(cat "$tmp/said")"
-like "after the trials that it had" "after $before trials" "$(cat "$tmp/said")"
-like "the result is one fault in the user's own text" 'faults:
+is "the search resumes and finds that a crash loses writes" 1 $? || diag "$(cat "$tmp/said")"
+like "the earlier trials are kept" "after $before trials" "$(cat "$tmp/said")"
+like "the result is the user's file with one fault" 'faults:
     - {name: kill, at: 900ms, for: 100ms, to: db, kill: true}
   # Who asks.' "$(cat "$tmp/out/minimal.yaml")"
-is "it was repeated" true "$(jq -s 'map(select(.trial.faults[0].for_ns == 100000000 and .seen.verdict == "breaks")) | length >= 5' \
+is "the failure was reproduced" true "$(jq -s 'map(select(.trial.faults[0].for_ns == 100000000 and .seen.verdict == "breaks")) | length >= 5' \
 	"$tmp/out/trials.jsonl")"
 check "there is a page with the map" grep -q '"kinds":' "$tmp/out/explore.html"
 
 "$CHAOS" run --out "$tmp/again" "$tmp/out/minimal.yaml" >"$tmp/said" 2>&1 </dev/null
-is "the file repeats it" 1 $? || diag "$(cat "$tmp/said")"
+is "the minimal file reproduces it" 1 $? || diag "$(cat "$tmp/said")"
 
-# Of an experiment that had a second server.
+# A corpus entry from an experiment that had a second server.
 jq '.trial.faults[0] += {action: "partition", peer: "other"}' "$tmp"/out/corpus/*.json >"$tmp/other.json"
 mv "$tmp/other.json" "$tmp/out/corpus/"
 explore --faults pause --trials 1
-is "the next search tries it first, whatever else it is to try" "1 1" "$? $(jq -r 'select(.seen.verdict == "breaks") | .id' "$tmp/out/trials.jsonl" | head -1)" ||
+is "the next search tries the corpus first, whatever faults are selected" "1 1" "$? $(jq -r 'select(.seen.verdict == "breaks") | .id' "$tmp/out/trials.jsonl" | head -1)" ||
 	diag "$(cat "$tmp/said")"
 
 sed -i 's/expect: .*/expect: ["writes.lost > 5"]/' "$tmp/x.yaml"
 explore
-is "what fails by itself is not searched" 2 $? || diag "$(cat "$tmp/said")"
+is "an experiment that fails without faults is not searched" 2 $? || diag "$(cat "$tmp/said")"
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# The sweep of links on a Compose project that runs: the services of chaos/explore/shop.yaml, each in a container.
+# `chaos explore --links` on a running Compose project: the services of chaos/explore/shop.yaml, each in a container.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in podman-compose python3 curl; do
@@ -13,13 +13,13 @@ done
 ip link set lo up
 # shellcheck source=tests/netns/tools/podman.sh
 . "$(dirname "$0")/tools/podman.sh"
-# The name server of its containers; this network namespace has no other.
+# The containers' DNS server is the only dnsmasq in this network namespace.
 podman_cleanup()
 {
 	pkill --ns $$ --nslist net -x dnsmasq
 }
 
-# What network plugins keep is the test's, as podman's own storage is.
+# The state of the network plugins is private to the test, like podman's storage.
 # shellcheck disable=SC2016
 inside 'for d in /var/lib/cni /run/netns; do [ ! -d $d ] || mount -t tmpfs none $d; done'
 cat >"$tmp/podman" <<EOF
@@ -31,7 +31,7 @@ exec podman --root "$tmp/store" --runroot "$tmp/run" --tmpdir "$tmp/libpod" --ne
 EOF
 chmod +x "$tmp/podman"
 
-# An image with this machine's Python, and what it loads.
+# An image with the host's Python and its libraries.
 mkdir -p "$tmp/image/tmp" "$tmp/image/etc"
 cp --parents /usr/bin/python3 "$tmp/image"
 cp -r --parents /usr/lib/python3.* "$tmp/image"
@@ -67,9 +67,9 @@ links()
 {
 	jq -r "[.links[] | select($1) | .from + \">\" + .to] | sort | join(\" \")" "$tmp/out/summary.json"
 }
-is "who calls whom" "cart>stock web>ads web>cart web>payment" "$(links true)"
+is "the call graph" "cart>stock web>ads web>cart web>payment" "$(links true)"
 is "the call without a timeout" "web>payment" "$(links .hangs)"
-is "the call that is repeated" "cart>stock" "$(links '.retries >= 3')"
-is "the service that users can do without" "web>ads" "$(links .survives)"
+is "the call that is retried" "cart>stock" "$(links '.retries >= 3')"
+is "the optional dependency" "web>ads" "$(links .survives)"
 [ "$tap_bad" = 0 ] || diag "$out"
 finish

@@ -3,8 +3,8 @@
 # timeout: 240
 # cpus: 1
 #
-# The sweep of links on five small services: the call without a timeout and the one that is repeated are found and
-# named, and nothing is said of the others.
+# `chaos explore --links` on five small services reports the call without a timeout and the call that is retried, and
+# has no findings for the others.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in jq python3 ip curl; do
@@ -26,7 +26,7 @@ trap cleanup EXIT
 trap 'exit 1' HUP INT TERM
 file=$tap_root/chaos/explore/shop.yaml
 
-# links FILTER: of the result
+# links FILTER: prints the links in the summary that match a jq filter.
 links()
 {
 	jq -r "[.links[] | select($1) | .from + \">\" + .to] | sort | join(\" \")" "$tmp/out/summary.json"
@@ -34,10 +34,10 @@ links()
 
 sed 's/web>cart/web>card/' "$file" >"$tmp/wrong.yaml"
 out=$("$CHAOS" explore --links -o "$tmp/wrong" "$tmp/wrong.yaml" 2>&1)
-is "an expectation of a service that is not there: exit status" 2 $?
-like "an expectation of a service that is not there: place and advice" 'wrong.yaml:53:17: no endpoint .card.; did you mean .cart.' "$out"
+is "an expectation on an unknown service: exit status" 2 $?
+like "an expectation on an unknown service: position and suggestion" 'wrong.yaml:53:17: no endpoint .card.; did you mean .cart.' "$out"
 
-# The same on what runs already: a user, a service and another one that it waits for. At the same time.
+# Concurrently, the same sweep on services that are already running: a user, a service, and a backend that it waits for.
 sed -n '/service.py: &service/,/serve_forever/s/^ \{12\}//p' "$file" >"$tmp/service.py"
 add_netns "$user" "$web" "$db"
 ip link add eth0 netns "$user" type veth peer name eth0 netns "$web"
@@ -64,27 +64,27 @@ running=$!
 
 out=$("$CHAOS" explore --links --hold 2s --jobs 4 -o "$tmp/out" "$file" 2>&1)
 is "something was found: exit status" 1 $?
-is "who calls whom" "cart>stock web>ads web>cart web>payment" "$(links true)"
-is "users wait for one link only" "web>payment" "$(links .hangs)"
-is "calls of one link only are repeated" "cart>stock" "$(links '.retries >= 3')"
+is "the call graph" "cart>stock web>ads web>cart web>payment" "$(links true)"
+is "only one link makes users hang" "web>payment" "$(links .hangs)"
+is "only one link has retries" "cart>stock" "$(links '.retries >= 3')"
 is "users do not notice the loss of one link" "web>ads" "$(links .survives)"
 is "users are served again after each fault" "cart>stock web>ads web>cart web>payment" "$(links .recovers)"
 is "errors where there is a timeout" "cart>stock web>cart" "$(links '.cut == "errors"')"
-is "both are named" 2 "$(jq '[.findings[] | select(test("^(No timeout: web waits for payment|Retry storm: .* cart calls stock)"))] | length' \
+is "both are reported" 2 "$(jq '[.findings[] | select(test("^(No timeout: web waits for payment|Retry storm: .* cart calls stock)"))] | length' \
 	"$tmp/out/summary.json")"
-is "nothing else is" 2 "$(jq '.findings | length' "$tmp/out/summary.json")"
-is "JUnit: the expectations of the file, and what failed by default" 'tests="4" failures="2"' \
+is "there are no other findings" 2 "$(jq '.findings | length' "$tmp/out/summary.json")"
+is "JUnit: the file's expectations, and the default checks that failed" 'tests="4" failures="2"' \
 	"$(grep -m 1 -o 'tests="[0-9]*" failures="[0-9]*"' "$tmp/out/junit.xml")"
 wait $running
-is "on what runs already: exit status" 1 $?
-is "on what runs already: users wait" "$web>$db hangs" "$(jq -r '.links[] | "\(.from)>\(.to) \(.cut)"' "$tmp/running.json")"
+is "on running services: exit status" 1 $?
+is "on running services: users hang" "$web>$db hangs" "$(jq -r '.links[] | "\(.from)>\(.to) \(.cut)"' "$tmp/running.json")"
 [ "$tap_bad" = 0 ] || diag "$out" "$(cat "$tmp/running.err")"
 
 if chromium=$(command -v chromium || command -v chromium-browser || command -v google-chrome); then
 	page=$(timeout -k 2 60 "$chromium" --headless --no-sandbox --disable-gpu --no-first-run --disable-background-networking \
 		--user-data-dir="$tmp/profile" --dump-dom "file://$tmp/out/report.html" 2>/dev/null)
-	like "the page draws itself without an error" '<html[^>]* data-errors="0"' "$page"
-	like "the page draws the link that hangs" '<g class="link r3">.*<text [^>]*>hangs</text>' "$page"
+	like "the page renders without an error" '<html[^>]* data-errors="0"' "$page"
+	like "the page shows the link that hangs" '<g class="link r3">.*<text [^>]*>hangs</text>' "$page"
 else
 	skip "the page draws itself" "no chromium"
 fi

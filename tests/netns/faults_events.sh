@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# Faults begin after events: another leader, so many writes, the end of another fault. A leader that was killed claims nothing.
+# Faults triggered by events: a leader change, a number of writes, the start or end of another fault. A killed leader no
+# longer claims its role.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 command -v jq >/dev/null || skip_all "no jq"
@@ -42,13 +43,13 @@ YAML
 happened() { jq -r ".faults[] | select((.name | startswith(\"$1\")) and .occurrences > 0) | $2" "$tmp/run/summary.json"; }
 is "each fault happened once" "crash cut full next slow" "$(happened "" .name | sed 's/-.*//' | sort | xargs)" ||
 	diag "$(cat "$tmp/out")"
-check "after another leader: of the one that was killed" test "$(happened crash .name | cut -d- -f2)" != "$(happened cut .name | cut -d- -f2)"
-check "when nobody leads, one for the leader waits for the next" test "$(happened crash .name | cut -d- -f2)" != "$(happened next .name | cut -d- -f2)"
+check "a leader change triggers a fault on the new leader" test "$(happened crash .name | cut -d- -f2)" != "$(happened cut .name | cut -d- -f2)"
+check "without a leader, a fault on the leader waits for the next one" test "$(happened crash .name | cut -d- -f2)" != "$(happened next .name | cut -d- -f2)"
 check "not before the leader was killed" jq -en "$(happened cut .armed_at_s) >= $(happened crash .armed_at_s) + 0.2"
-# Each is recorded with the time that the kernel has.
+# Each is recorded with the kernel's timestamp.
 is "half a second after the other fault" 0.5 \
 	"$(jq -n "($(happened slow .armed_at_s) - $(happened crash .cleared_at_s)) * 1000 | round / 1000")"
-is "a leader that was killed is no doubt about who led, and no crash" "[] 0" \
+is "a killed leader makes the verdict neither inconclusive nor a crash" "[] 0" \
 	"$(jq -c '[.verdict_reasons[] | select(test("sampled|armed|crash"))]' "$tmp/run/summary.json") $(jq .servers.crashed "$tmp/run/summary.json")"
 
 refused()

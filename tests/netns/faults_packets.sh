@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# A fault begins behind the Nth packet of a kind: it is there before the next one, however soon that comes.
+# A fault triggered by the Nth matching packet is active before the next packet, however soon that arrives.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pair.sh
@@ -19,7 +19,7 @@ spec:
     - {name: ready, at: 0s, for: 1ms, from: a, to: b, ttl: 9}
     - {name: cut, at: 1ms, after: {packets: 3, match: {proto: icmp, length: 200..}}, for: 2s, partition: {halves: [a, b]}}
 EOF
-# answered COUNT [OPTION...]: how many of so many pings
+# answered COUNT [OPTION...]: prints how many of COUNT pings get a reply.
 answered()
 {
 	ip netns exec "$A" ping -nqc "$1" -i 0.002 -W 0.3 "${@:2}" 192.0.2.2 | sed -n 's/.* \([0-9]*\) received.*/\1/p'
@@ -28,9 +28,9 @@ answered()
 fault=$!
 wait_until 30 grep -q "ready: armed" "$tmp/fault"
 is "other packets do not count" 10 "$(answered 10)"
-# Request, answer, request: the second answer is the first packet that is cut.
-is "the third packet is the last one" 1 "$(answered 5 -s 300)"
-check "the run says so" wait_until 10 grep -q "cut: starts after 3 packets of icmp length 200..65535" "$tmp/fault"
+# Request, reply, request: the second reply is the first packet that is dropped.
+is "the third packet is the last to pass" 1 "$(answered 5 -s 300)"
+check "the run logs the trigger" wait_until 10 grep -q "cut: starts after 3 packets of icmp length 200..65535" "$tmp/fault"
 check "it ends" wait_until 10 grep -q "cut: cleared, [1-9][0-9]* packets were dropped" "$tmp/fault"
 is "then packets pass" 5 "$(answered 5 -s 300)"
 kill -INT "$fault"
@@ -40,7 +40,7 @@ is "it lasted as long as it should" 2 "$(jq '.faults[] | select(.name == "cut") 
 	diag "$(cat "$tmp/fault")"
 
 sed 's/length: 200../nth: 2/' "$tmp/x.yaml" >"$tmp/y.yaml"
-like "what such an event cannot be" "expected .match. without connections" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
+like "an unsupported match in a trigger is refused" "expected .match. without connections" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
 sed 's/partition:.*/pause: true, to: a}/; s/{netns: '"$A"'}/{process: {comm: none}}/' "$tmp/x.yaml" >"$tmp/y.yaml"
-like "not for processes" "the kernel, which does not know about processes" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
+like "a packet trigger for a process fault is refused" "the kernel, which does not know about processes" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
 finish

@@ -3,7 +3,7 @@
 # timeout: 240
 # cpus: 1
 #
-# A fault hits the packets that its user means, and no others: between namespaces, and inside one.
+# A fault hits exactly the packets that the user intends, both between namespaces and within one.
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pair.sh
@@ -32,9 +32,9 @@ ip -n "$C" addr add 198.51.100.1/24 dev eth0
 ip -n "$B" link set eth1 up
 ip -n "$B" addr add 198.51.100.2/24 dev eth1
 
-# --- loopback with address translation ------------------------------------------------------------------
+# --- loopback with NAT ----------------------------------------------------------------------------------
 
-# As distributions have it.
+# The default of many distributions.
 a sysctl -qw net.ipv4.conf.all.rp_filter=1
 
 serve "$A" 15001
@@ -58,13 +58,13 @@ check "redirected: without a fault" wait_until 10 echoes "$A" 192.0.2.1 81
 limit=5
 for what in "delay 100ms" "loss 1%" "rate 10mbit"; do
 	# shellcheck disable=SC2086
-	inject $what --to "pid:$server" || fail "redirected: $what is in force"
+	inject $what --to "pid:$server" || fail "redirected: $what is active"
 	check "redirected: $what, directly" echoes "$A" 192.0.2.1 15001
-	check "redirected: $what, by the translated port" echoes "$A" 192.0.2.1 81
-	check "redirected: $what, and by 127.0.0.1" echoes "$A" 127.0.0.1 81
+	check "redirected: $what, through the NAT port" echoes "$A" 192.0.2.1 81
+	check "redirected: $what, through 127.0.0.1" echoes "$A" 127.0.0.1 81
 	lift
 done
-# Policy routing: by the mark alone, 198.18.0.0/24 is here.
+# Policy routing: 198.18.0.0/24 is local only for marked packets.
 a sysctl -qw net.ipv4.conf.all.rp_filter=0
 a nft -f - <<'EOT'
 table ip mangle {
@@ -80,37 +80,37 @@ ip -n "$A" route add 198.18.0.0/24 via 192.0.2.2
 ip netns exec "$A" socat TCP4-LISTEN:15002,fork,reuseaddr,ip-transparent EXEC:cat >/dev/null 2>&1 &
 bg+=($!)
 if wait_until 5 echoes "$A" 198.18.0.5 15002; then
-	inject delay 100ms --to "pid:$!" || fail "routed by a mark: in force"
-	check "routed by a mark: a delayed packet keeps it" echoes "$A" 198.18.0.5 15002
+	inject delay 100ms --to "pid:$!" || fail "routed by a mark: active"
+	check "routed by a mark: a delayed packet keeps its mark" echoes "$A" 198.18.0.5 15002
 	lift
 else
 	skip "routed by a mark" "no such connection can be made here"
 fi
 a nft delete table ip mangle
 limit=1
-is "redirected: lo is as before" "0 0" "$(a sysctl -n net.ipv4.conf.lo.accept_local net.ipv4.conf.lo.route_localnet | xargs)"
+is "redirected: the sysctls of lo are restored" "0 0" "$(a sysctl -n net.ipv4.conf.lo.accept_local net.ipv4.conf.lo.route_localnet | xargs)"
 is "redirected: no rule is left" "table inet filter table ip nat" "$(a nft list tables | sort | xargs)"
 a nft flush ruleset
 
-# --- which connections ------------------------------------------------------------------------------------
+# --- selecting connections --------------------------------------------------------------------------------
 
 serve "$B" 8080
 serve "$B" 9090
 serve "$A" 9090
-check "servers answer" wait_until 10 eval 'echoes "$A" 192.0.2.2 8080 && echoes "$A" 192.0.2.2 9090 && echoes "$B" 192.0.2.1 9090'
+check "the servers respond" wait_until 10 eval 'echoes "$A" 192.0.2.2 8080 && echoes "$A" 192.0.2.2 9090 && echoes "$B" 192.0.2.1 9090'
 
 for ports in '!8080' 1-8079,8081-65535; do
-	inject partition --isolate "netns:$B" --port "$ports" || fail "port $ports: in force"
-	check "port $ports: 8080 is reached" echoes "$A" 192.0.2.2 8080
+	inject partition --isolate "netns:$B" --port "$ports" || fail "port $ports: active"
+	check "port $ports: 8080 is reachable" echoes "$A" 192.0.2.2 8080
 	check "port $ports: 9090 is not" silent "$A" 192.0.2.2 9090
 	lift
 done
-inject partition --from "netns:$A" --to "netns:$B" --direction to --state new || fail "new: in force"
-check "new connections to B: none is made" silent "$A" 192.0.2.2 8080
-check "new connections to B: those from B are" echoes "$B" 192.0.2.1 9090
+inject partition --from "netns:$A" --to "netns:$B" --direction to --state new || fail "new: active"
+check "new connections to B fail" silent "$A" 192.0.2.2 8080
+check "new connections from B succeed" echoes "$B" 192.0.2.1 9090
 lift
 
-# 200 connections with ten lines each: how many of them do not get through?
+# Opens 200 connections, sends ten lines on each, and prints how many fail.
 cat >"$tmp/many" <<'EOT'
 import socket
 import sys
@@ -128,17 +128,17 @@ print(broken)
 EOT
 for share in "reset 30%" "reset --connections 30%"; do
 	# shellcheck disable=SC2086
-	inject $share --to "netns:$B" --seed 1 || fail "$share: in force"
+	inject $share --to "netns:$B" --seed 1 || fail "$share: active"
 	n=$(a python3 "$tmp/many")
-	# 30 % of 200, by 5 standard deviations
-	check "$share: so many connections ($n of 200)" test "$n" -ge 28 -a "$n" -le 92
+	# 30 % of 200, within 5 standard deviations
+	check "$share: that fraction of connections fails ($n of 200)" test "$n" -ge 28 -a "$n" -le 92
 	lift
 done
 
-# --- all but ------------------------------------------------------------------------------------------------
+# --- exclusions ---------------------------------------------------------------------------------------------
 
 for side in --from --isolate; do
-	inject partition $side "netns:$B" --not "netns:$C" || fail "$side B but not C: in force"
+	inject partition $side "netns:$B" --not "netns:$C" || fail "$side B but not C: active"
 	check "$side B but not C: A does not reach B" silent "$A" 192.0.2.2 8080
 	check "$side B but not C: C does" echoes "$C" 198.51.100.2 8080
 	lift
@@ -146,9 +146,9 @@ done
 like "--not that excludes nothing is refused" "excludes nothing" \
 	"$("$CHAOS" inject loss 1% --from "netns:$A" --to "netns:$B" --not "netns:$C" --for 1s 2>&1)"
 
-# --- a visitor in the target's namespace -------------------------------------------------------------------
+# --- an unrelated process in the target's namespace --------------------------------------------------------
 
-# A namespace with one service in a cgroup of its own; somebody else comes in, and goes.
+# A namespace has one service in its own cgroup; an unrelated process enters the namespace and then exits.
 v2=$(awk '$0 ~ / - cgroup2 / { print $5; exit }' /proc/self/mountinfo)
 if mkdir "${v2:-/none}/meant$$" 2>/dev/null; then
 	cgroup=$v2/meant$$
@@ -156,20 +156,20 @@ if mkdir "${v2:-/none}/meant$$" 2>/dev/null; then
 	nsenter "--net=/run/netns/$C" bash -c \
 		'echo $$ >"$0/cgroup.procs"; exec socat TCP-LISTEN:7070,fork,reuseaddr EXEC:cat' "$cgroup" >/dev/null 2>&1 &
 	bg+=($!)
-	check "a service in a cgroup answers" wait_until 10 echoes "$B" 198.51.100.1 7070
-	inject partition --isolate "cgroup:/meant$$" || fail "a service in a cgroup: in force"
-	check "a service in a cgroup is cut off" silent "$B" 198.51.100.1 7070
+	check "a service in a cgroup responds" wait_until 10 echoes "$B" 198.51.100.1 7070
+	inject partition --isolate "cgroup:/meant$$" || fail "a service in a cgroup: active"
+	check "a service in a cgroup is isolated" silent "$B" 198.51.100.1 7070
 	ip netns exec "$C" sleep 100 &
 	visitor=$!
 	bg+=("$visitor")
-	# Looks at the machine are a second apart at most.
+	# Processes are rescanned at least once a second.
 	for ((i = 0; i < 3; i++)); do
 		silent "$B" 198.51.100.1 7070 || break
 	done
-	is "... still while a visitor is there" 3 $i
-	check "... and so is the visitor" silent "$C" 198.51.100.2 8080
+	is "... also while the unrelated process is there" 3 $i
+	check "... and so is the unrelated process" silent "$C" 198.51.100.2 8080
 	kill $visitor
-	check "... and when he has gone" silent "$B" 198.51.100.1 7070
+	check "... and after it has exited" silent "$B" 198.51.100.1 7070
 	lift
 else
 	skip "a visitor in the target's namespace" "no v2 cgroup can be made"
@@ -177,7 +177,7 @@ fi
 
 # --- a tunnel in the namespace ------------------------------------------------------------------------------
 
-# copies NAMESPACE ADDRESS: how many arrive of ten datagrams to port 7020 of @ADDRESS, which is in NAMESPACE
+# copies ADDRESS: sends ten datagrams from A to port 7020 of ADDRESS, which is in B, and prints how many arrive.
 cat >"$tmp/copies" <<'EOT'
 import socket
 import sys
@@ -219,9 +219,9 @@ if [ "$n" = 3 ] && ip -n "$B" link show tunnel >/dev/null 2>&1; then
 	check "the tunnel is up" wait_until 10 echoes "$A" 203.0.113.2 8080
 	for side in "--to netns:$B" "--from netns:$A"; do
 		# shellcheck disable=SC2086
-		inject duplicate 100% $side || fail "tunnel, $side: in force"
+		inject duplicate 100% $side || fail "tunnel, $side: active"
 		is "tunnel, $side: each packet is duplicated once" 20 "$(copies 203.0.113.2)"
-		is "tunnel, $side: beside it as well" 20 "$(copies 192.0.2.2)"
+		is "tunnel, $side: outside the tunnel too" 20 "$(copies 192.0.2.2)"
 		lift
 	done
 else
@@ -230,18 +230,18 @@ fi
 
 # --- prefixes ----------------------------------------------------------------------------------------------
 
-inject partition --from "netns:$A" --to cidr:::/0 || fail "::/0: in force"
+inject partition --from "netns:$A" --to cidr:::/0 || fail "::/0: active"
 check "::/0 is IPv6" silent "$A" fd00:2::2 8080
 check "::/0 is not IPv4" echoes "$A" 192.0.2.2 8080
 lift
-inject partition --from "netns:$A" --to cidr:0.0.0.0/0 || fail "0.0.0.0/0: in force"
+inject partition --from "netns:$A" --to cidr:0.0.0.0/0 || fail "0.0.0.0/0: active"
 check "0.0.0.0/0 is IPv4" silent "$A" 192.0.2.2 8080
 check "0.0.0.0/0 is not IPv6" echoes "$A" fd00:2::2 8080
 lift
 
-# --- more faults than the kernel has room for --------------------------------------------------------------
+# --- more faults than the kernel's rule table holds --------------------------------------------------------
 
-# list COUNT MILLISECONDS: so many faults on one edge, one begins so long after the other
+# list COUNT MILLISECONDS: prints an experiment with COUNT faults on one edge, which start at this interval.
 list()
 {
 	local i
@@ -261,13 +261,13 @@ list()
 }
 list 18 300 >"$tmp/list.yaml"
 list 18 1 >"$tmp/heap.yaml"
-check "18 faults one after the other: check takes them" "$CHAOS" check "$tmp/list.yaml"
+check "18 consecutive faults: check accepts them" "$CHAOS" check "$tmp/list.yaml"
 out=$("$CHAOS" check "$tmp/heap.yaml" 2>&1)
-like "18 at the same time: it does not" "more than 15 rules at the same time" "$out"
-is "nor does a run, in the same words" "$out" "$("$CHAOS" run "$tmp/heap.yaml" --out "$tmp/heap" 2>&1)"
+like "18 concurrent faults: check refuses them" "more than 15 rules at the same time" "$out"
+is "run refuses them with the same message" "$out" "$("$CHAOS" run "$tmp/heap.yaml" --out "$tmp/heap" 2>&1)"
 a ping -q -i 0.02 192.0.2.2 >/dev/null 2>&1 &
 bg+=($!)
-check "18 faults one after the other: a run" "$CHAOS" run "$tmp/list.yaml" --out "$tmp/run"
+check "18 consecutive faults: the run succeeds" "$CHAOS" run "$tmp/list.yaml" --out "$tmp/run"
 n=$(jq '[.faults[] | select(.name == "f15" or .name == "f16" or .name == "f17") | .hits.dropped] | add' "$tmp/run/summary.json")
-check "18 faults one after the other: the last ones hit as well ($n packets)" test "${n:-0}" -gt 0
+check "18 consecutive faults: the last ones hit as well ($n packets)" test "${n:-0}" -gt 0
 finish

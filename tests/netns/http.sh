@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 200
 #
-# Faults on some HTTP requests: nginx and curl.
+# Faults that match selected HTTP requests, tested with nginx and curl.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pair.sh
@@ -22,7 +22,8 @@ EOF
 ip netns exec "$B" nginx -c "$tmp/nginx.conf" &
 bg+=($!)
 
-# ask [OPTION...] PATH...: for each path its status, or 000; all on one connection as long as that lives
+# ask [OPTION...] PATH...: prints each path's status, or 000. All requests share a connection for as long as it stays
+# open.
 ask()
 {
 	local options=() paths=()
@@ -36,7 +37,7 @@ ask()
 	done
 	ip netns exec "$A" curl -gsS -m "${limit:-10}" -w '%{http_code}\n' "${options[@]}" "${paths[@]}" 2>"$tmp/curl" | paste -sd' '
 }
-# slow [OPTION...] PATH...: the answer comes, but not within half a second
+# slow [OPTION...] PATH...: succeeds if the response arrives, but after at least 700 ms.
 slow()
 {
 	local from=$EPOCHREALTIME got ms
@@ -51,35 +52,35 @@ ready()
 {
 	[ "$(ask /)" = 200 ]
 }
-check "the server answers" wait_until 20 ready
+check "the server responds" wait_until 20 ready
 
 inject reset --http 'GET /api/*' --from "netns:$A" --to "netns:$B"
-is "reset: such a request" 000 "$(ask /api/users)"
-like "reset: by an RST" reset "$(cat "$tmp/curl")"
+is "reset: a matching request" 000 "$(ask /api/users)"
+like "reset: with an RST" reset "$(cat "$tmp/curl")"
 is "reset: with a query" 000 "$(ask '/api/?id=7')"
 is "reset: over IPv6" 000 "$(server='[fd00:2::2]' ask /api/users)"
 is "not another path" 200 "$(ask /apis)"
 is "not another method" 200 "$(ask -X DELETE /api/users)"
 is "a later request on a connection" "200 200 000 200" "$(ask / /apis /api/users /)"
 lift
-like "what was hit is counted" "[1-9][0-9]* reset" "$(cat "$tmp/fault")"
+like "the hits are counted" "[1-9][0-9]* reset" "$(cat "$tmp/fault")"
 
 inject delay 700ms --http '/slow*.html' --from "netns:$A" --to "netns:$B"
 check "delay: any method" slow -d x=1 /slow/7.html
-is "delay: the end of the path counts" 200 "$(limit=0.5 ask /slow/7.htm)"
+is "delay: the end of the path must match" 200 "$(limit=0.5 ask /slow/7.htm)"
 is "delay: not the next request on the connection" 200 "$(ask /slow.html >/dev/null; limit=0.5 ask /)"
 lift
 
-# The server has done it, and the client does not learn that.
+# The server has processed the request, but the client gets no response.
 inject partition --direction from --http POST --from "netns:$A" --to "netns:$B"
-is "no answer to a POST" 000 "$(limit=1 ask -d x=1 /order)"
-is "the server got it" "POST /order" "$(tail -n 1 "$tmp/access")"
-is "the answer to a GET" 200 "$(ask /order)"
+is "no response to a POST" 000 "$(limit=1 ask -d x=1 /order)"
+is "the server received it" "POST /order" "$(tail -n 1 "$tmp/access")"
+is "a GET gets its response" 200 "$(ask /order)"
 lift
 
 inject partition --http '/* X-Tenant: acme' --from "netns:$A" --to "netns:$B"
 is "a header" 000 "$(limit=1 ask -H 'x-tenant:  ACME' /)"
-is "a header behind 1,500 bytes" 000 "$(limit=1 ask -H "Cookie: $(printf '%01500d' 0)" -H 'X-Tenant: acme' /)"
+is "a header after 1,500 bytes" 000 "$(limit=1 ask -H "Cookie: $(printf '%01500d' 0)" -H 'X-Tenant: acme' /)"
 is "not another value" 200 "$(ask -H 'X-Tenant: acme2' /)"
 is "not in the body" 200 "$(ask -d $'\r\nX-Tenant: acme\r\n' /)"
 is "not without the header" 200 "$(ask /)"
@@ -90,7 +91,7 @@ inject reset --requests 50% --from "netns:$A" --to "netns:$B"
 got=$(ask $(printf '/%s ' {1..60}))
 n=$(grep -o 000 <<<"$got" | wc -l)
 diag "$n of 60 requests were reset"
-# About 20: curl asks again if a connection that it kept is reset.
+# About 20, because curl retries when a reused connection is reset.
 check "a fraction of the requests" test "$n" -ge 6 -a "$n" -le 48
 lift
 finish

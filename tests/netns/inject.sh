@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# inject.sh: `chaos inject` as people type it. A fault that meets no packet fails, and says why and what to choose instead.
+# inject.sh: typical uses of `chaos inject`. A fault that matches no packet fails, explains why, and suggests what to
+# select instead.
 # shellcheck source=../safety/lib.sh
 . "$(dirname "$0")/../safety/lib.sh"
 private_host "$@"
@@ -18,24 +19,25 @@ ip -n a addr add 192.0.2.1/24 dev eth0
 ip -n b addr add 192.0.2.2/24 dev eth0
 ip -n a route add 198.51.100.0/24 via 192.0.2.2
 
-# echoes NETNS PORT: a server
+# echoes NETNS PORT: starts an echo server.
 echoes()
 {
 	ip netns exec "$1" socat "TCP-LISTEN:$2,fork,reuseaddr" EXEC:cat >/dev/null 2>&1 &
 	wait_until 5 sh -c "ip netns exec $1 ss -Htln sport = :$2 | grep -q ."
 }
 
-# talks ADDRESS:PORT: a client in a that sends a byte all the time until the next one does; $client is its pid.
+# talks ADDRESS:PORT: starts a client in a that keeps sending bytes, replacing the previous client. Its pid is in
+# $client.
 client=
 talks()
 {
 	kill_own TERM "$client"
 	ip netns exec a bash -c "exec 3<>/dev/tcp/${1/://} && exec -a talker bash -c 'while printf x >&3; do read -n 1 -u 3; sleep 0.02; done'" &
 	client=$!
-	wait_until 5 sh -c "ip netns exec a ss -Htn dport = :${1#*:} | grep -q ESTAB" || fail "$1 answers"
+	wait_until 5 sh -c "ip netns exec a ss -Htn dport = :${1#*:} | grep -q ESTAB" || fail "$1 accepts the connection"
 }
 
-# idle NAME ERE ARGUMENT...: it hits nothing, exit status 1, and why.
+# idle NAME ERE ARGUMENT...: expects no hits, exit status 1, and a matching explanation.
 idle()
 {
 	local name=$1 ere=$2 out
@@ -46,7 +48,7 @@ idle()
 	like "$name: the reason" "^chaos: nothing was hit: .*$ere" "$out"
 }
 
-# hits NAME ARGUMENT...: what the reason advises works.
+# hits NAME ARGUMENT...: checks that these arguments, such as those that an explanation suggests, hit packets.
 hits()
 {
 	local name=$1
@@ -60,16 +62,16 @@ echoes b 80
 talks 192.0.2.2:80
 hits "a connection is hit" --from netns:a --to netns:b
 idle "another port" 'other ports, as 80$' --from netns:a --to netns:b --port 81
-idle "all ports but its own" 'only excluded ports, as 80$' --from netns:a --to netns:b --port '!80'
-idle "nobody there" 'there is no connection between them$' --from netns:a --to cidr:192.0.2.77
-idle "the other end of the cable" 'interface eth0 is in the namespace that is the other side' \
+idle "all ports but the one in use" 'only excluded ports, as 80$' --from netns:a --to netns:b --port '!80'
+idle "an unused address" 'there is no connection between them$' --from netns:a --to cidr:192.0.2.77
+idle "an interface and its own namespace" 'interface eth0 is in the namespace that is the other side' \
 	--from interface:a/eth0 --to netns:a
-check "an idle fault may be what is wanted" \
+check "--allow-idle accepts a fault without hits" \
 	"$CHAOS" inject delay 1ms --from netns:a --to cidr:192.0.2.77 --for 100ms --allow-idle
 
 talks 192.0.2.1:80
 idle "both ends in one namespace" 'connections of a do not leave it; select it on both sides' --from netns:a
-hits "on both sides" --from netns:a --to netns:a
+hits "the namespace on both sides" --from netns:a --to netns:a
 
 if command -v nft >/dev/null && ip netns exec a nft -f - <<'RULES'
 table ip nat {
@@ -85,7 +87,7 @@ then
 	hits "a virtual address: the fault follows it" --from netns:a --to cidr:198.51.100.10
 	hits "with its port" --from netns:a --to cidr:198.51.100.10 --port 8080
 	hits "a published port" --from netns:a --to netns:b --port 8080
-	# A service behind a virtual address of the host between the two, as in Kubernetes.
+	# A service behind a virtual address, with DNAT on the host between the two namespaces, as in Kubernetes.
 	sysctl -qw net.ipv4.ip_forward=1
 	for ns in a b; do
 		ip link add v$ns type veth peer name eth1 netns $ns
@@ -110,13 +112,13 @@ then
 		}
 	RULES
 	talks 10.96.0.10:80
-	hits "answers of a service behind a virtual address" --from netns:b --to netns:a
-	hits "what it is asked" --from netns:a --to netns:b
-	hits "by that address" --from cidr:10.96.0.10 --to netns:a
+	hits "responses from a service behind a virtual address" --from netns:b --to netns:a
+	hits "requests to it" --from netns:a --to netns:b
+	hits "selected by the virtual address" --from cidr:10.96.0.10 --to netns:a
 	nft add rule ip nat post ip daddr 10.2.0.2 masquerade
 	talks 10.96.0.10:80
-	hits "answers to a client whose address is translated too" --from netns:b --to netns:a
-	hits "what it asks" --from netns:a --to netns:b --port 80
+	hits "responses to a client behind SNAT" --from netns:b --to netns:a
+	hits "requests from it" --from netns:a --to netns:b --port 80
 	ip netns exec a setpriv --reuid=65534 --clear-groups socat TCP-LISTEN:15001,fork,reuseaddr TCP:192.0.2.2:80 &
 	wait_until 5 sh -c "ip netns exec a ss -Htln sport = :15001 | grep -q ."
 	talks 192.0.2.2:9000
@@ -131,13 +133,13 @@ spec:
   endpoints: {app: {netns: a}, db: {netns: b}}
   faults: [{name: slow, at: 0s, from: app, to: db, match: {ports: [9000]}, delay: {latency: 1ms}}]
 EXPERIMENT
-	like "check says it before" 'may hit nothing: .* select comm:socat' "$("$CHAOS" check "$work/e.yaml")"
+	like "check warns in advance" 'may hit nothing: .* select comm:socat' "$("$CHAOS" check "$work/e.yaml")"
 else
 	skip "translated addresses" "no nftables here"
 fi
-# --- words ------------------------------------------------------------------------------------------
+# --- argument syntax --------------------------------------------------------------------------------
 
-# counts FILTER ARGUMENT...: whether the filter is true of the counters, with ping and UDP in both directions.
+# counts FILTER ARGUMENT...: succeeds if the jq filter is true of the counters, with ping and UDP traffic running.
 counts()
 {
 	local filter=$1
@@ -150,34 +152,34 @@ talks 192.0.2.2:80
 ip netns exec a ping -q -n -i 0.02 192.0.2.2 >/dev/null &
 ip netns exec a bash -c 'exec 3<>/dev/udp/192.0.2.2/4433; while :; do echo x >&3; sleep 0.02; done' 2>/dev/null &
 ab=(--from netns:a --to netns:b)
-check "a bare number is per cent" counts '.[0] | .dropped > 0 and .dropped == .matched' loss 100 "${ab[@]}"
+check "a bare number is a percentage" counts '.[0] | .dropped > 0 and .dropped == .matched' loss 100 "${ab[@]}"
 check "a port with its protocol" counts '.[0].dropped > 0' reject --port 4433/udp "${ab[@]}"
 check "two directions" counts 'length == 2 and all(.[]; .hits.shaped > 0)' rate 20mbit --back 5mbit "${ab[@]}"
-check "an address alone, with its port" counts '.[0].matched > 0' delay 1ms --from netns:a --to 192.0.2.2:80
-check "several on a side" counts '.[0].matched > 0' delay 1ms --from netns:b --from netns:a --to cidr:192.0.2.2 --to cidr:203.0.113.0/24
-check "reset and reject: each its protocol" counts 'length == 2 and all(.[]; .matched > 0)' reset reject "${ab[@]}"
-check "reject from and to one" counts '.[0].matched > 0' reject --isolate netns:b
-is "pulses" 3 "$("$CHAOS" inject loss 100 "${ab[@]}" --every 200ms --for 100ms --times 3 | grep -c armed)"
-like "a name that does not resolve: who was asked" 'nosuch.invalid. does not resolve: .*(queried|no name server)' \
+check "a bare address with a port" counts '.[0].matched > 0' delay 1ms --from netns:a --to 192.0.2.2:80
+check "several selectors on a side" counts '.[0].matched > 0' delay 1ms --from netns:b --from netns:a --to cidr:192.0.2.2 --to cidr:203.0.113.0/24
+check "reset and reject: each for its protocol" counts 'length == 2 and all(.[]; .matched > 0)' reset reject "${ab[@]}"
+check "reject with --isolate" counts '.[0].matched > 0' reject --isolate netns:b
+is "periodic faults" 3 "$("$CHAOS" inject loss 100 "${ab[@]}" --every 200ms --for 100ms --times 3 | grep -c armed)"
+like "a name that does not resolve: the error names the server" 'nosuch.invalid. does not resolve: .*(queried|no name server)' \
 	"$("$CHAOS" inject loss 1 --from netns:a --to host:nosuch.invalid 2>&1)"
 like "in a user namespace" 'this is a user namespace' "$(unshare -r "$CHAOS" inject loss 1 "${ab[@]}" 2>&1)"
-like "another tool's name of a fault" 'unknown fault .latency.; did you mean .delay.' "$("$CHAOS" inject latency 1ms 2>&1)"
+like "another tool's name for a fault" 'unknown fault .latency.; did you mean .delay.' "$("$CHAOS" inject latency 1ms 2>&1)"
 
 # --- in the background ------------------------------------------------------------------------------
 
 run=$("$CHAOS" inject partition --from netns:a --to netns:b --detach)
 is "--detach returns with 0" 0 $?
-check "when the fault is in force" silent a 192.0.2.2
+check "once the fault is active" silent a 192.0.2.2
 install -m 755 "$CHAOS" /run/tool
 for verb in status stop; do
 	like "$verb by another user" "root has runs, which only root can see" \
 		"$(setpriv --reuid=65534 --regid=65534 --clear-groups /run/tool $verb 2>&1)"
 done
-like "stop says what was hit" "^$run: ended; partition: [0-9]+ packets? (was|were) dropped" "$("$CHAOS" stop "$run")"
-check "and returns when it is lifted" answers a 192.0.2.2
-is "what fails before that fails" 2 "$("$CHAOS" inject partition --from netns:a --to netns:nosuch --detach 2>/dev/null; echo $?)"
+like "stop reports the hits" "^$run: ended; partition: [0-9]+ packets? (was|were) dropped" "$("$CHAOS" stop "$run")"
+check "and returns once the fault is removed" answers a 192.0.2.2
+is "an error before detaching sets the exit status" 2 "$("$CHAOS" inject partition --from netns:a --to netns:nosuch --detach 2>/dev/null; echo $?)"
 
-# The examples for tests of one's own.
+# The examples of using chaos in a user's own tests.
 mkdir "$work/bin"
 ln -s "$CHAOS" "$work/bin/chaos"
 PATH=$work/bin:$PATH
@@ -185,11 +187,11 @@ export PATH
 ci=$tap_root/chaos/ci
 check "shell" "$ci/fault.sh"
 check "pytest" env PYTHONDONTWRITEBYTECODE=1 PYTHONPATH="$ci" python3 -c 'import test_fault; test_fault.test_partition()'
-# `go test chaos/ci/fault_test.go` runs it; that compiles for too long here.
+# `go test chaos/ci/fault_test.go` would run it, but takes too long to compile here.
 if command -v gofmt >/dev/null; then
-	is "Go: its form" "" "$(gofmt -l "$ci" 2>&1)"
+	is "Go: its formatting" "" "$(gofmt -l "$ci" 2>&1)"
 else
 	skip "Go" "it is not installed"
 fi
-is "none of them leaves its fault" "nothing is active" "$("$CHAOS" status)"
+is "none of them leaves a fault active" "nothing is active" "$("$CHAOS" status)"
 finish

@@ -2,9 +2,10 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# kube_api.sh: the API client against a server that does everything wrong, in turn (tests/tools/fake_api.py): answers that
-# are cut, no JSON, huge, slow or never come; versions that are too old; streams that break. What was told at the
-# end is always what the server has. And 10,000 pods: time and memory are printed, memory is bounded. No root.
+# kube_api.sh: the Kubernetes API client against a misbehaving server (tests/tools/fake_api.py): responses that are
+# truncated, not JSON, huge, slow or missing, expired resource versions, and broken watch streams. The state that the
+# client reports always converges to the server's. With 10,000 pods, time and memory are printed and memory is bounded.
+# Does not need root.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 
@@ -16,7 +17,7 @@ trap 'kill_own TERM $server $(jobs -p); wait; rm -rf "$tmp"' EXIT
 command -v python3 >/dev/null || skip_all "no python3"
 command -v curl >/dev/null || skip_all "no curl"
 
-# serve ARGUMENTS...: a new server, its address in $url, and a kubeconfig
+# serve ARGUMENTS...: starts a new server, sets url, and writes a kubeconfig.
 serve()
 {
 	[ -z "$server" ] || kill "$server"
@@ -40,7 +41,7 @@ kube()
 	"$tool" --kubeconfig "$tmp/config" "$@" 2>&1
 }
 
-# post WHAT [BODY]: to the server's other side
+# post WHAT [BODY]: sends a request to the fake server's control interface.
 post()
 {
 	curl -s -X POST -d "${2-}" "$url/fake/$1" >/dev/null
@@ -51,7 +52,7 @@ rules()
 	post rules "$1"
 }
 
-# request RULES METHOD PATH...: the first line of the answer
+# request RULES METHOD PATH...: prints the first line of the response.
 request()
 {
 	rules "$1"
@@ -59,7 +60,7 @@ request()
 	kube request "$@" | head -1
 }
 
-# watch NAME ARGUMENTS...: in the background until `unwatch`; what it prints is in $tmp/NAME
+# watch NAME ARGUMENTS...: watches in the background until `unwatch`, with output in $tmp/NAME.
 watch()
 {
 	local name=$1
@@ -78,7 +79,7 @@ unwatch()
 	wait "$watcher"
 }
 
-# saw SECONDS NAME ERE [TIMES]: so many lines match
+# saw SECONDS NAME ERE [TIMES]: waits until TIMES lines match.
 saw()
 {
 	# shellcheck disable=SC2016
@@ -92,7 +93,7 @@ thing()
 
 create() { thing POST '' "{\"metadata\":{\"name\":\"$1\",\"labels\":{\"k\":\"v\"}}}"; }
 
-# state NAME: what its PUT and GONE come to
+# state NAME: prints the objects that remain after the watch's PUT and GONE events.
 state()
 {
 	awk '$1 == "PUT" { s[$2] = 1 } $1 == "GONE" { delete s[$2] } END { for (n in s) print n }' "$tmp/$1" | sort | paste -sd ' '
@@ -104,64 +105,64 @@ serve --nodes 1 || { fail "the server comes up" "$(cat "$tmp/server.log")"; fini
 node=/api/v1/nodes/n1
 
 like "an object is read" '^200 ok $' "$(request '[]' GET $node)"
-like "what is not there is said" '^404 No such file or directory HTTP 404: nodes "n9" not found' "$(request '[]' GET /api/v1/nodes/n9)"
-like "a cut answer" '^200 Protocol error .*: the response is incomplete: ' "$(request '["GET=cut:20"]' GET $node)"
-like "an answer that is no JSON" '^200 Protocol error HTTP 200: the response is not JSON: <html>' "$(request '["GET=garbage"]' GET $node)"
-like "a huge answer" '^200 Protocol error HTTP 200: the response is too long' "$(request '["GET=huge:9000000"]' GET $node)"
-like "no answer" '^0 Connection timed out .*: Operation timed out' "$(request '["GET=silent"]' GET $node)"
-like "one byte after the other, beyond the timeout" '^200 Protocol error .*: the response is incomplete: Operation timed out' \
+like "a missing object is reported" '^404 No such file or directory HTTP 404: nodes "n9" not found' "$(request '[]' GET /api/v1/nodes/n9)"
+like "a truncated response" '^200 Protocol error .*: the response is incomplete: ' "$(request '["GET=cut:20"]' GET $node)"
+like "a response that is not JSON" '^200 Protocol error HTTP 200: the response is not JSON: <html>' "$(request '["GET=garbage"]' GET $node)"
+like "a huge response" '^200 Protocol error HTTP 200: the response is too long' "$(request '["GET=huge:9000000"]' GET $node)"
+like "no response" '^0 Connection timed out .*: Operation timed out' "$(request '["GET=silent"]' GET $node)"
+like "a response that trickles past the timeout" '^200 Protocol error .*: the response is incomplete: Operation timed out' \
 	"$(request '["GET=slow:10"]' GET $node)"
-like "in pieces of a byte" '^200 ok $' "$(request '["GET=split"]' GET $node)"
+like "a response in one-byte pieces" '^200 ok $' "$(request '["GET=split"]' GET $node)"
 like "a reset" '^0 Connection reset by peer ' "$(request '["GET=reset"]' GET $node)"
 like "a redirect is not followed" '^302 Protocol error HTTP 302' "$(request '["GET=redirect:http://127.0.0.1:1/"]' GET $node)"
-like "429 is asked again when the server says" '^200 ok $' "$(request '["GET#1=status:429:1"]' GET $node)"
+like "429 is retried after Retry-After" '^200 ok $' "$(request '["GET#1=status:429:1"]' GET $node)"
 like "429 for longer than the timeout" '^429 Invalid argument HTTP 429: the rule says 429' "$(request '["GET=status:429:60"]' GET $node)"
-like "500 is not tried twice" '^500 Protocol error HTTP 500' "$(request '["GET#1=status:500"]' GET $node)"
+like "500 is not retried" '^500 Protocol error HTTP 500' "$(request '["GET#1=status:500"]' GET $node)"
 like "403" '^403 Permission denied HTTP 403' "$(request '["GET=status:403"]' GET $node)"
 rules '[]'
 create taken
 like "a name that is taken" '^409 File exists' "$(kube request POST /api/v1/namespaces/x/things '{"metadata":{"name":"taken"}}' | head -1)"
-like "a version that is old" '^409 Stale file handle' \
+like "a stale resource version" '^409 Stale file handle' \
 	"$(kube request PATCH /api/v1/namespaces/x/things/taken '{"metadata":{"resourceVersion":"1"}}' application/merge-patch+json | head -1)"
 
-# --- watches: what happens to them, in a row; each has the state right again
+# --- watches: a series of failures, after each of which the state is correct again
 
 watch w -v /api/v1/namespaces/x/things
-check "a watch begins with what is there" saw 20 w '^SYNCED'
-is "which is it" taken "$(state w)"
+check "a watch starts with the existing objects" saw 20 w '^SYNCED'
+is "which are listed" taken "$(state w)"
 create a
 create b
-check "what is created is told" saw 20 w '^PUT b'
+check "a creation is reported" saw 20 w '^PUT b'
 thing DELETE /a
-check "what is deleted is told" saw 20 w '^GONE a'
+check "a deletion is reported" saw 20 w '^GONE a'
 
 rules '["watch#1=cut:200,split"]'
 post drop
 create c
 create d
-check "a stream cut in the middle of an event goes on" saw 20 w '^PUT d'
+check "a stream truncated in the middle of an event resumes" saw 20 w '^PUT d'
 
-# Deleted while nobody looks, and the server has forgotten.
+# Objects are deleted while the watch is down, and the server compacts its history.
 rules '["watch=status:500"]'
 post drop
-check "lost contact is told" saw 20 w '^LOST watch .*: HTTP 500'
+check "a lost connection is reported" saw 20 w '^LOST watch .*: HTTP 500'
 thing DELETE /b
 thing DELETE /c
 create c
 post compact
 rules '[]'
-check "reconnected to the cluster after a list" saw 60 w '^SYNCED' 2
-is "with what vanished unseen told" "c d taken" "$(state w)"
-is "what was made anew is another object" 2 "$(awk '$1 == "PUT" && $2 == "c" { print $3 }' "$tmp/w" | sort -u | wc -l)"
-check "of which the first is gone" saw 1 w '^GONE c'
+check "it reconnects after a relist" saw 60 w '^SYNCED' 2
+is "and reports the deletions that it missed" "c d taken" "$(state w)"
+is "a recreated object is a different object" 2 "$(awk '$1 == "PUT" && $2 == "c" { print $3 }' "$tmp/w" | sort -u | wc -l)"
+check "and the old one is reported as gone" saw 1 w '^GONE c'
 
 for what in event:410 event:500 junk end garbage wrong status:410 reset; do
 	rules "[\"watch#1-2=$what\"]"
 	post drop
 	name=after-${what//:/-}
 	create "$name"
-	check "a watch goes on after $what" saw 60 w "^PUT $name "
-	# An event in the stream that follows, so that the next failure is a first one again.
+	check "a watch resumes after $what" saw 60 w "^PUT $name "
+	# An event on the new stream resets the failure count.
 	create "on-$name"
 	saw 20 w "^PUT on-$name "
 done
@@ -177,29 +178,30 @@ check "a list in pages, of which several fail" saw 60 l '^SYNCED'
 is "is complete" 300 "$(state l | wc -w)"
 unwatch
 
-# The second page is no list, and what the first one told of has vanished: the list begins anew, with nothing of the old one.
+# The second page is not a list, and an object from the first page is deleted. The list must restart and keep nothing
+# from the first attempt.
 serve --nodes 1 --pods 4 --rule 'list:continue#1=latency:2,wrong-list' || fail "the server comes up again"
 watch v -v -p 2 /api/v1/pods
-check "a list whose second page is none" saw 20 v '^PUT web-000001'
+check "a list whose second page is invalid" saw 20 v '^PUT web-000001'
 curl -s -X DELETE "$url/api/v1/namespaces/shop/pods/web-000000" >/dev/null
 check "is read again" saw 60 v '^SYNCED'
-is "without what vanished meanwhile" "web-000001 web-000002 web-000003" "$(state v)"
+is "without the object that was deleted meanwhile" "web-000001 web-000002 web-000003" "$(state v)"
 rules '["watch=end"]'
 post drop
-check "streams that end at once are lost contact, in words" saw 60 v '^LOST watch .*: the server closes each stream immediately'
+check "streams that close immediately are reported as a lost connection" saw 60 v '^LOST watch .*: the server closes each stream immediately'
 unwatch
 
 serve --nodes 1 --missing things --token "$tmp/token" || fail "the server comes up again"
 echo one >"$tmp/token"
 config "$url" "tokenFile: token"
 watch m -v /api/v1/namespaces/x/things
-check "a collection that is not there is LOST" saw 20 m '^LOST list .*HTTP 404'
+check "a missing collection is LOST" saw 20 m '^LOST list .*HTTP 404'
 unwatch
-like "the token's file is read" '^200 ok' "$(kube request GET $node | head -1)"
+like "the token file is read" '^200 ok' "$(kube request GET $node | head -1)"
 config "$url" "token: two"
 like "a wrong token" '^401 Permission denied HTTP 401: Unauthorized' "$(kube request GET $node | head -1)"
 
-# --- TLS: only the cluster's own authority counts, and clients may be known by certificate
+# --- TLS: only the cluster's CA is trusted, and clients can authenticate with a certificate
 
 tls()
 {
@@ -210,7 +212,7 @@ if command -v openssl >/dev/null && tls server kubernetes && tls client nobody &
 	cat "$tmp/server.key" "$tmp/server.crt" >"$tmp/server.pem"
 	serve --nodes 1 --tls "$tmp/server.pem" --clients "$tmp/client.crt" || fail "the server comes up again"
 	data() { base64 -w0 "$tmp/$1"; }
-	# secure CLUSTER USER: the first line of an answer
+	# secure CLUSTER USER: prints the first line of the response.
 	secure()
 	{
 		printf 'current-context: a\ncontexts: [{name: a, context: {cluster: c, user: u}}]\n' >"$tmp/config"
@@ -219,14 +221,14 @@ if command -v openssl >/dev/null && tls server kubernetes && tls client nobody &
 		kube request GET $node | head -1
 	}
 	user="client-certificate: client.crt, client-key: client.key"
-	like "a certificate by the file's directory" '^200 ok' "$(secure 'certificate-authority: server.crt, tls-server-name: kubernetes' "$user")"
+	like "certificate paths are relative to the kubeconfig" '^200 ok' "$(secure 'certificate-authority: server.crt, tls-server-name: kubernetes' "$user")"
 	like "and as data" '^200 ok' "$(secure "certificate-authority-data: $(data server.crt), tls-server-name: kubernetes" \
 		"client-certificate-data: $(data client.crt), client-key-data: $(data client.key)")"
-	like "another name than the server's address" '^0 Required key not available|^0 Key was rejected' \
+	like "a certificate that does not match the server's address" '^0 Required key not available|^0 Key was rejected' \
 		"$(secure 'certificate-authority: server.crt' "$user")"
-	like "another authority" '^0 Required key not available|^0 Key was rejected' \
+	like "another CA" '^0 Required key not available|^0 Key was rejected' \
 		"$(secure 'certificate-authority: other.crt, tls-server-name: kubernetes' "$user")"
-	like "the machine's authorities do not count" '^0 Required key not available|^0 Key was rejected' \
+	like "the host's CAs are not trusted" '^0 Required key not available|^0 Key was rejected' \
 		"$(SSL_CERT_FILE=$tmp/server.crt secure "certificate-authority-data: $(data other.crt), tls-server-name: kubernetes" "$user")"
 	like "insecure-skip-tls-verify" '^200 ok' "$(secure 'insecure-skip-tls-verify: true' "$user")"
 	like "without the client's certificate" '^0 ' "$(secure 'certificate-authority: server.crt, tls-server-name: kubernetes' '')"
@@ -238,13 +240,13 @@ fi
 
 serve --nodes 1 --clock 90 || fail "the server comes up again"
 read -r lo hi < <(kube clock $node 100)
-check "the server's clock is known within its second" test "${lo:-0}" -le -90000 -a "${hi:-0}" -ge -90000 -a $((hi - lo)) -le 2000
+check "the clock offset is estimated to about a second" test "${lo:-0}" -le -90000 -a "${hi:-0}" -ge -90000 -a $((hi - lo)) -le 2000
 diag "our clock minus the server's, which is 90 s ahead: $lo ... $hi ms after 100 answers"
 
-# --- much
+# --- scale
 
 serve --nodes 50 --pods 10000 || fail "the server comes up again"
-# The bytes alone are some 30 MB; the sanitizers would be most of what is measured.
+# The data alone is about 30 MB. Use the plain build, since the sanitizers would dominate the measurement.
 tool=$tool-plain
 watch p /api/v1/pods
 check "10,000 pods are listed" saw 120 p '^SYNCED puts=10000 '
@@ -252,5 +254,5 @@ unwatch
 diag "10,000 pods of $(($(curl -s "$url/api/v1/pods" | wc -c) / 10000)) bytes in pages of 500: $(head -1 "$tmp/p")"
 check "in little memory" test "$(sed -n 's/.*rss_kb=//p' "$tmp/p")" -lt 40000
 
-like "a server that is away" '^0 Connection refused' "$(config http://127.0.0.1:1 && kube request GET $node | head -1)"
+like "a server that is down" '^0 Connection refused' "$(config http://127.0.0.1:1 && kube request GET $node | head -1)"
 finish

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# kube_explore.sh: `chaos explore --kubeconfig` against an API server and Jobs that only say what real ones do
-# (tests/tools/fake_api.py, fake_jobs.py). tests/kube/test_explore.sh has the real ones.
+# kube_explore.sh: `chaos explore --kubeconfig` against a fake API server and fake Jobs (tests/tools/fake_api.py,
+# fake_jobs.py). tests/kube/test_explore.sh uses a real cluster.
 # shellcheck source=../explore/lib.sh
 . "$(dirname "$0")/../explore/lib.sh"
 
@@ -32,7 +32,7 @@ kind: Experiment
 spec: {duration: 3s, endpoints: {a: {netns: a}}}
 END
 
-# explore NAME JOBS-OPTION... -- RULE: a search; its exit status in $status, what it says in $out
+# explore NAME RULE JOBS-OPTION...: runs a search, and sets status and out to its exit status and output.
 explore()
 {
 	local name=$1 rule=$2
@@ -51,43 +51,43 @@ left()
 {
 	curl -s "$url/$1" | jq '.items | length'
 }
-# attempts NAME N: trials that took so many
+# attempts NAME N: counts the trials that took N attempts.
 attempts()
 {
 	jq -s --argjson n "$2" '[.[] | select(.attempts == $n)] | length' "$tmp/$1/trials.jsonl"
 }
 
 explore found ''
-is "a search ends as on one machine" 1 "$status" || diag "$out"
+is "a search ends as it does on one host" 1 "$status" || diag "$out"
 like "with the smallest fault" 'isolate: \{role: leader' "$(cat "$tmp/found/minimal.yaml")"
-is "the control run is a Job alone" 1 "$(head -n 1 "$tmp/found.jobs")"
-is "what can run at once is one Job" 6 "$(sed -n 2p "$tmp/found.jobs")"
-is "files come back whole" 100000 "$(wc -c <"$tmp/found/trials/0/nodes/n1/store.log")"
+is "the control run has a Job to itself" 1 "$(head -n 1 "$tmp/found.jobs")"
+is "parallel trials share one Job" 6 "$(sed -n 2p "$tmp/found.jobs")"
+is "files come back intact" 100000 "$(wc -c <"$tmp/found/trials/0/nodes/n1/store.log")"
 is "no Job is left" 0 "$(left apis/batch/v1/namespaces/shop/jobs)"
-is "nor what it had" 0 "$(left api/v1/namespaces/shop/configmaps)"
+is "nor any ConfigMap" 0 "$(left api/v1/namespaces/shop/configmaps)"
 
 explore evicted '' --evict 2
-is "pods that are put out do not change the result" 1 "$status" || diag "$out"
+is "evicted pods do not change the result" 1 "$status" || diag "$out"
 is "their trials are repeated" 1 "$(attempts evicted 3)"
 
 explore cut '"GET:/log#2=cut:1000"'
-is "nor does a log that is cut" 1 "$status" || diag "$out"
+is "nor does a truncated log" 1 "$status" || diag "$out"
 is "it is read again, not run again" 0 "$(attempts cut 2)"
 
 explore lost '"POST:/jobs#3=status:500"'
-is "nor a server that fails for a moment" 1 "$status" || diag "$out"
+is "nor a transient server error" 1 "$status" || diag "$out"
 
 explore forbidden '"GET:/log=status:403"'
-is "without the right to read logs there is no search" 2 "$status"
+is "without permission to read logs the search fails" 2 "$status"
 like "and it says so" '^chaos: no pod can run trials: its result cannot be read: HTTP 403' "$out"
 explore quota '"POST:/jobs=status:403"'
-is "nor without Jobs" 2 "$status"
+is "and without permission to create Jobs" 2 "$status"
 like "with the reason" '^chaos: cannot create a Job in namespace shop: HTTP 403' "$out"
 
-like "what runs already is none of a cluster" "expected servers that a pod can start" \
+like "already running services cannot be explored in a cluster" "expected servers that a pod can start" \
 	"$("$CHAOS" explore --links --kubeconfig "$tmp/config" --image store:1 --out "$tmp/links" "$tmp/running.yaml" 2>&1)"
 
 explore escape '' --escape
-is "a result that would write elsewhere is refused" 2 "$status" || diag "$out"
-check "and has not" test ! -e "$tmp/escape/escaped"
+is "a result that would write outside its directory is refused" 2 "$status" || diag "$out"
+check "and wrote nothing" test ! -e "$tmp/escape/escaped"
 finish

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# kube_quickstart.sh: the quick start's etcd without a cluster: three servers begin with the files that its ConfigMap has for
-# them, and what its Job runs, no shell between, makes etcd-0 their leader.
+# kube_quickstart.sh: the quick start's etcd without a cluster. Three servers start with the files from its ConfigMap,
+# and the command of its Job, run without a shell, makes etcd-0 the leader.
 # shellcheck source=tests/safety/lib.sh
 . "$(dirname "$0")/../safety/lib.sh"
 for p in etcd etcdctl; do
@@ -13,7 +13,7 @@ python3 -c 'import yaml' 2>/dev/null || skip_all "no python3-yaml"
 private_host "$@"
 
 quick=$tap_root/chaos/k8s/quickstart/etcd.yaml
-# Files as the pods see them, and the Job's environment and command line, a word a line.
+# Writes the files as the pods see them, and the Job's environment and argv, one item per line.
 command=$(python3 - "$quick" "$work" <<'END'
 import sys, yaml
 quick, work = sys.argv[1:]
@@ -28,7 +28,7 @@ print(*docs["StatefulSet"]["spec"]["template"]["spec"]["containers"][0]["command
 END
 )
 # shellcheck disable=SC2016
-is "each server reads the file of its name" 'etcd --config-file=/etc/etcd/$(NAME).yaml' "$command"
+is "each server reads its own configuration file" 'etcd --config-file=/etc/etcd/$(NAME).yaml' "$command"
 : >"$work/hosts"
 mount --bind "$work/hosts" /etc/hosts
 ip link add br0 type bridge
@@ -43,7 +43,7 @@ for i in 0 1 2; do
 	ip -n etcd-$i link set lo up
 done
 
-# The Job is there before the servers, and before their names.
+# The Job starts before the servers, and before their names resolve.
 mapfile -t job <"$work/job"
 env "${job[@]}" >"$work/job.log" 2>&1 &
 first=$!
@@ -53,7 +53,7 @@ for i in 0 1 2; do
 done
 wait $first
 diag "its first attempt: exit status $?, $(tail -n 1 "$work/job.log")"
-check "what the Job runs succeeds, the first time or again" wait_until 30 env "${job[@]}"
+check "the Job's command succeeds, possibly after retries" wait_until 30 env "${job[@]}"
 leader()
 {
 	etcdctl --endpoints=10.0.0.10:2379,10.0.0.11:2379,10.0.0.12:2379 -w fields endpoint status |
@@ -64,7 +64,7 @@ gateway()
 	curl -s -m 5 -d '{}' "http://10.0.0.1$1:2379/v3/maintenance/status" | jq -r '.header.member_id // empty'
 }
 for i in 0 1 2; do
-	like "etcd-$i says by its JSON gateway who leads" '^[0-9]+$' "$(gateway $i)"
+	like "etcd-$i reports its status through the JSON gateway" '^[0-9]+$' "$(gateway $i)"
 done
-is "etcd-0 leads" '"10.0.0.10:2379"' "$(ETCDCTL_API=3 leader)"
+is "etcd-0 is the leader" '"10.0.0.10:2379"' "$(ETCDCTL_API=3 leader)"
 finish

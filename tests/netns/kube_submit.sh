@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# kube_submit.sh: `chaos run --kubeconfig` against an API server and agents that only say what real ones do
-# (tests/tools/fake_api.py, fake_agent.py): created, followed, stopped, brought back, deleted; and all that goes wrong with it.
+# kube_submit.sh: `chaos run --kubeconfig` against a fake API server and fake agents (tests/tools/fake_api.py,
+# fake_agent.py). It creates, watches, stops, downloads and deletes a run, and handles the errors of each step.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 
-# What is followed is replaced while it is looked at: sanitized. 1 is a verdict.
+# The watched object is replaced while it is in use, so use the sanitized build. Its exit code must differ from 1, which
+# is a verdict.
 CHAOS=$O/tests/netns/chaos-sanitized
 export ASAN_OPTIONS=exitcode=86
 tmp=$(mktemp -d)
@@ -42,14 +43,14 @@ END
 python3 "$tap_root/tests/lib/make_events.py" redis "$tmp/events" >/dev/null
 events=$tmp/events/events.jsonl
 
-# agents ARGUMENTS...: in the background
+# agents ARGUMENTS...: starts the fake agents in the background.
 agents()
 {
 	python3 "$tap_root/tests/tools/fake_agent.py" "$url" "$experiments" "$events" "$@" 2>>"$tmp/agent.log" &
 	agent=$!
 }
 
-# Whatever became of the run: they end with the object.
+# Deletes the object, which makes the agents exit whatever state the run is in.
 agents_end()
 {
 	curl -s -X DELETE "$url$experiments/cut" >/dev/null
@@ -57,7 +58,7 @@ agents_end()
 	wait "$agent"
 }
 
-# run NAME ARGUMENTS...: the status in $status, what it says in $out
+# run NAME ARGUMENTS...: sets status and out to the exit status and the output.
 run()
 {
 	local name=$1
@@ -67,7 +68,7 @@ run()
 	status=$?
 }
 
-# start NAME ARGUMENTS...: the same in the background, $pid; what it says is in $tmp/NAME.out
+# start NAME ARGUMENTS...: like run, in the background. Sets pid; the output is in $tmp/NAME.out.
 start()
 {
 	local name=$1
@@ -78,7 +79,7 @@ start()
 	pid=$!
 }
 
-# ends SECONDS: of what start began; its $status
+# ends SECONDS: waits for the process from `start`, and sets status.
 ends()
 {
 	wait_gone "$1" "$pid" || kill -KILL "$pid"
@@ -90,7 +91,7 @@ rules() { curl -s -X POST -d "$1" "$url/fake/rules" >/dev/null; }
 
 mark() { marked=$(wc -l <"$tmp/requests"); }
 
-# asked SECONDS ERE [TIMES]: the server, since `mark`
+# asked SECONDS ERE [TIMES]: waits until the server has received matching requests since `mark`.
 asked()
 {
 	# shellcheck disable=SC2016
@@ -105,22 +106,22 @@ agents --chunk 20000
 run one
 is "the record's verdict is the exit status" 1 "$status"
 like "it is created" '^Experiment shop/cut created$' "$out"
-like "it is followed" '^ +n1: pod shop/web-n1 Injected' "$out"
-like "what was found is said" 'split brain' "$out"
+like "its progress is shown" '^ +n1: pod shop/web-n1 Injected' "$out"
+like "the findings are printed" 'split brain' "$out"
 for f in events.jsonl summary.json report.html junit.xml series.csv; do
 	check "the run directory has $f" test -s "$tmp/one/$f"
 done
-is "and the file as it was" "$(cat "$tmp/cut.yaml")" "$(cat "$tmp/one/experiment.yaml")"
-is "the record is of all nodes" "n1 n2" "$(jq -r '.cluster.nodes | map(.node) | join(" ")' "$tmp/one/summary.json")"
+is "and the unchanged experiment file" "$(cat "$tmp/cut.yaml")" "$(cat "$tmp/one/experiment.yaml")"
+is "the record covers all nodes" "n1 n2" "$(jq -r '.cluster.nodes | map(.node) | join(" ")' "$tmp/one/summary.json")"
 is "nothing is missing in it" 0 "$(jq '.cluster.missing | length' "$tmp/one/summary.json")"
-# LeakSanitizer starts a process at the end, which `report` has forbidden itself by then.
+# LeakSanitizer starts a process at exit, which the sandbox of `report` forbids.
 # shellcheck disable=SC2016
 check "it is rendered again from the record alone" bash -c 'ASAN_OPTIONS=detect_leaks=0 "$0" report "$1"; [ $? -le 1 ]' "$CHAOS" "$tmp/one"
 wait "$agent"
 is "the object is deleted at the end" '' "$(there cut)"
 is "with its record" 0 "$(curl -s "$url/apis/netchaos.dev/v1alpha1/namespaces/shop/results" | jq '.items | length')"
 
-# --- the pipeline's lines
+# --- the CI pipeline's commands
 
 if python3 -c 'import yaml' 2>/dev/null; then
 	mkdir "$tmp/ci" && cp "$tmp/cut.yaml" "$tmp/ci/chaos.yaml"
@@ -132,26 +133,26 @@ END
 	agents
 	(cd "$tmp/ci" && RUNNER_TEMP=$tmp/ci KUBECONFIG_TEXT=$(<"$tmp/config") EXPERIMENT=chaos.yaml bash -e step >log 2>&1)
 	is "the pipeline's step runs it" 1 $?
-	check "and hands over the report" test -s "$tmp/ci/chaos-run/report.html"
+	check "and produces the report" test -s "$tmp/ci/chaos-run/report.html"
 	wait "$agent"
 else
 	skip "the pipeline's step" "no python3-yaml"
 fi
 
-# --- what is missing makes no verdict
+# --- an incomplete record does not pass
 
 agents --broken n2
 run two --keep --json
-is "without a node's record nothing passes" 1 "$status"
+is "without a node's record the run does not pass" 1 "$status"
 is "--json prints the summary" n2 "$(sed -n '/^{/,$p' <<<"$out" | jq -r '.cluster.missing[].node')"
-like "what is broken is said" 'chaos: .*n2' "$out"
+like "the broken record is reported" 'chaos: .*n2' "$out"
 is "--keep leaves the object" cut "$(there cut)"
 run three
-is "a name that is taken is the user's to free" 2 "$status"
-like "and it says how" 'Experiment shop/cut already exists \(Finished\); .*--replace' "$out"
+is "a name that is taken is an error" 2 "$status"
+like "the message suggests --replace" 'Experiment shop/cut already exists \(Finished\); .*--replace' "$out"
 kill "$agent" 2>/dev/null
 wait "$agent" 2>/dev/null
-# The agents take up the one that they see: the old one must be gone before they look.
+# The fake agents use the first object that they see, so the old one must be gone before they start.
 old=$(curl -s "$url$experiments/cut" | jq -r .metadata.uid)
 (
 	until [ "$(curl -s "$url$experiments/cut" | jq -r '.metadata.uid // "none"')" != "$old" ]; do sleep 0.02; done
@@ -159,7 +160,7 @@ old=$(curl -s "$url$experiments/cut" | jq -r .metadata.uid)
 ) &
 agent=$!
 run four --replace
-is "--replace does it" 1 "$status"
+is "--replace replaces it" 1 "$status"
 wait "$agent"
 
 # --- a Workflow
@@ -185,13 +186,13 @@ END
 experiments=/apis/chaos-mesh.org/v1alpha1/namespaces/shop/workflows agents
 out=$("$CHAOS" run --kubeconfig "$tmp/config" -o "$tmp/flow" "$tmp/flow.yaml" 2>&1)
 is "a Workflow is run, too" 1 $?
-like "as what it is" '^Workflow shop/flow created$' "$out"
-check "and brought back" test -s "$tmp/flow/report.html"
+like "it is created as a Workflow" '^Workflow shop/flow created$' "$out"
+check "and its record is downloaded" test -s "$tmp/flow/report.html"
 wait "$agent"
 sed -i -e 's/^kind: Workflow/kind: Schedule/' "$tmp/flow.yaml"
 out=$("$CHAOS" run --kubeconfig "$tmp/config" "$tmp/flow.yaml" 2>&1)
 is "a Schedule is not" 2 $?
-like "as it has no end" 'a Schedule has no end .*kubectl apply' "$out"
+like "because it has no end" 'a Schedule has no end .*kubectl apply' "$out"
 
 # --- Ctrl-C
 
@@ -204,10 +205,10 @@ kill -INT "$pid"
 ends 30
 rules '[]'
 is "Ctrl-C ends it" 130 "$status"
-is "that it was not easy is said once" 1 "$(grep -c 'cannot be stopped: .*; retrying$' "$tmp/five.out")"
+is "the retries are reported once" 1 "$(grep -c 'cannot be stopped: .*; retrying$' "$tmp/five.out")"
 like "by the annotation" 'PATCH .*/experiments/cut$' "$(cat "$tmp/requests")"
 check "which the agents saw" wait_gone 20 "$agent"
-check "its record came back" test -s "$tmp/five/report.html"
+check "its record was downloaded" test -s "$tmp/five/report.html"
 is "and it is deleted" '' "$(there cut)"
 
 start six
@@ -215,9 +216,9 @@ wait_until 30 grep -q created "$tmp/six.out"
 kill -INT "$pid"
 ends 20
 is "without agents, too" 130 "$status"
-is "nothing stays" '' "$(there cut)"
+is "no object is left" '' "$(there cut)"
 
-# The record is on its way and does not come.
+# The download of the record hangs.
 agents
 rules '["GET:results=silent"]'
 start slow
@@ -225,12 +226,12 @@ check "the record is fetched" asked 30 'GET .*/results/'
 kill -INT "$pid"
 ends 10
 rules '[]'
-is "Ctrl-C ends that, too" 130 "$status"
-like "which is said" 'interrupted while downloading the record' "$(cat "$tmp/slow.out")"
+is "Ctrl-C interrupts the download" 130 "$status"
+like "which is reported" 'interrupted while downloading the record' "$(cat "$tmp/slow.out")"
 is "the record stays in the cluster" cut "$(there cut)"
 agents_end
 
-# A command makes credentials, and does not care for Ctrl-C.
+# A credential plugin that ignores Ctrl-C.
 sed 's|user: {}|user: {exec: {apiVersion: client.authentication.k8s.io/v1, command: ./login}}|' "$tmp/config" >"$tmp/config.exec"
 cat >"$tmp/login" <<'END'
 #!/bin/bash
@@ -247,29 +248,29 @@ wait_until 20 test -e "$tmp/login.began"
 kill -INT "$pid"
 touch "$tmp/login.end"
 ends 20
-is "Ctrl-C while a command makes credentials" 130 "$status"
-is "nothing was asked for" "$marked" "$(wc -l <"$tmp/requests")"
+is "Ctrl-C while a credential plugin runs" 130 "$status"
+is "no request was sent" "$marked" "$(wc -l <"$tmp/requests")"
 
 agents --hold
 start seven
 wait_until 30 grep -q 'n1 Running' "$tmp/seven.out"
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
 ends 20
-is "deleted in the middle" 3 "$status"
-like "is said" 'was deleted before the run ended' "$(cat "$tmp/seven.out")"
+is "deletion during the run" 3 "$status"
+like "is reported" 'was deleted before the run ended' "$(cat "$tmp/seven.out")"
 wait "$agent"
 
-# Before the first look at it: nobody tells of it. (limit=1 is the question whether it may look at all.)
+# Deleted before the first list, so there is no watch event. (The request with limit=1 is only the permission check.)
 rules '["list:experiments=latency:2"]'
 start unseen
-check "its list is asked for" asked 20 'GET .*/experiments\?limit=[0-9]{2,}.*fieldSelector'
+check "the list is requested" asked 20 'GET .*/experiments\?limit=[0-9]{2,}.*fieldSelector'
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
 ends 20
 rules '[]'
-is "deleted before it was seen" 3 "$status"
-like "is said, too" 'was deleted before the run ended' "$(cat "$tmp/unseen.out")"
+is "deletion before it was seen" 3 "$status"
+like "is reported too" 'was deleted before the run ended' "$(cat "$tmp/unseen.out")"
 
-# --- the object changes while its record is fetched: what was read of the old one is no more
+# --- the object changes while its record is fetched, which frees the old version
 
 # newer NAME AGENT-ARGUMENTS...
 newer()
@@ -288,26 +289,26 @@ newer()
 }
 newer changed
 is "a change while the record is fetched changes nothing" 1 "$status"
-is "all of it came" "n1 n2" "$(jq -r '.cluster.nodes | map(.node) | join(" ")' "$tmp/changed/summary.json")"
+is "the whole record was downloaded" "n1 n2" "$(jq -r '.cluster.nodes | map(.node) | join(" ")' "$tmp/changed/summary.json")"
 agents_end
 newer changed-none --broken n1,n2
-is "a change while nothing of it can be read" 3 "$status"
-is "leaves it there" cut "$(there cut)"
+is "a change while no record can be read" 3 "$status"
+is "leaves the object in the cluster" cut "$(there cut)"
 agents_end
 
-# --- a server that falters while the record is fetched
+# --- transient server errors while the record is fetched
 
 agents
 rules '["GET:results#1=reset","GET:results#1=status:500"]'
 run faltering
 rules '[]'
-is "what was not answered is asked for again" "n1 n2" "$(jq -r '.cluster.nodes | map(.node) | join(" ")' "$tmp/faltering/summary.json")"
+is "failed requests are retried" "n1 n2" "$(jq -r '.cluster.nodes | map(.node) | join(" ")' "$tmp/faltering/summary.json")"
 wait "$agent"
 agents
 rules '["GET:-n2-=status:500"]'
 run without
 rules '[]'
-is "without one that is there but cannot be had nothing passes" "1 n2" "$status $(jq -r '.cluster.missing[].node' "$tmp/without/summary.json")"
+is "if a node's record cannot be fetched, the run does not pass" "1 n2" "$status $(jq -r '.cluster.missing[].node' "$tmp/without/summary.json")"
 like "and the object stays" 'chaos: Experiment shop/cut stays in the cluster' "$out"
 agents_end
 
@@ -331,49 +332,49 @@ with open(sys.argv[1], "wb", 0) as f:
 sys.exit(os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1]))
 END
 pid=$!
-check "what finds no room is counted" wait_until 30 grep -q 'and 4 more nodes' "$tmp/screen"
+check "nodes that do not fit are counted" wait_until 30 grep -q 'and 4 more nodes' "$tmp/screen"
 rules '["watch=status:500"]'
 curl -s -X POST "$url/fake/drop" >/dev/null
-check "lost contact is said" wait_until 30 grep -q 'lost the connection' "$tmp/screen"
+check "a lost connection is reported" wait_until 30 grep -q 'lost the connection' "$tmp/screen"
 rules '[]'
-check "and when it is back" wait_until 60 grep -q 'reconnected to the cluster' "$tmp/screen"
+check "and so is the reconnection" wait_until 60 grep -q 'reconnected to the cluster' "$tmp/screen"
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
 ends 20
 agents_end
-is "never more lines than there are" 7 "$(grep -oP '\x1b\[\K[0-9]+(?=A)' "$tmp/screen" | sort -n | tail -1)"
-is "and messages never in the middle of what is drawn" "" \
+is "the display never exceeds the terminal's height" 7 "$(grep -oP '\x1b\[\K[0-9]+(?=A)' "$tmp/screen" | sort -n | tail -1)"
+is "and messages never appear in the middle of it" "" \
 	"$(grep 'chaos: ' "$tmp/screen" | grep -vP '\x1b\[Jchaos: ')"
 
-# --- what is wrong
+# --- errors
 
 agents --refuse "spec.duration: too long"
 run eight
 is "refused by the agents" 2 "$status"
-like "with their words" 'refused by the agents: spec.duration: too long' "$out"
+like "with their message" 'refused by the agents: spec.duration: too long' "$out"
 wait "$agent"
-is "it does not stay" '' "$(there cut)"
+is "the object is deleted" '' "$(there cut)"
 
 rules '["POST=status:403"]'
 run create
-is "who may not create one" 2 "$status"
-like "is told so" 'Experiment cannot be created in namespace shop: HTTP 403' "$out"
+is "no permission to create" 2 "$status"
+like "is reported" 'Experiment cannot be created in namespace shop: HTTP 403' "$out"
 rules "[\"GET:$experiments?=status:403\"]"
 run follow
-is "who may not list them, but create one" 2 "$status"
-like "is told so, too" 'Experiment cannot be watched in namespace shop: HTTP 403' "$out"
+is "permission to create but not to list" 2 "$status"
+like "is reported too" 'Experiment cannot be watched in namespace shop: HTTP 403' "$out"
 rules '[]'
 is "and none is created" '' "$(there cut)"
 rules '["GET:/results/=status:403"]'
 agents
 run fetch
 rules '[]'
-is "who may not get its record" 3 "$status"
-like "is told so, of each node" 'node n1, .*HTTP 403' "$out"
-is "and it stays" cut "$(there cut)"
+is "no permission to get the record" 3 "$status"
+like "is reported for each node" 'node n1, .*HTTP 403' "$out"
+is "and the object stays" cut "$(there cut)"
 curl -s -X DELETE "$url$experiments/cut" >/dev/null
 wait "$agent"
 
-# wrong NAME ERE FILE-EDIT: refused before the server is asked for anything
+# wrong NAME ERE FILE-EDIT: expects the edited file to be refused before any request is sent.
 wrong()
 {
 	local before
@@ -383,16 +384,16 @@ wrong()
 	run nine
 	mv "$tmp/cut.yaml.good" "$tmp/cut.yaml"
 	like "$1" "$2" "$status $out"
-	is "$1: the server is not asked" "$before" "$(wc -l <"$tmp/requests")"
+	is "$1: no request is sent" "$before" "$(wc -l <"$tmp/requests")"
 }
 wrong "a wrong field has its path" "^2 .*cut.yaml:9:59: unknown endpoint .wbe.; did you mean .web." 's/isolate: web/isolate: wbe/'
 wrong "a wrong kind" "^2 .*expected an Experiment .*did you mean .Experiment" 's/kind: Experiment/kind: Experimnt/'
 wrong "no name" "^2 .*metadata.name is missing" 's/\{name: cut\}/{}/'
 wrong "another namespace" "^2 .*metadata.namespace" 's/\{name: cut\}/{name: cut, namespace: "A\/b"}/'
-wrong "no YAML" "^2 .*cut.yaml:[0-9]+:[0-9]+: " 's/duration: 60s/duration: [/'
-wrong "a lab is no pod" "^2 .*cut.yaml:6:8: a lab is not available in a cluster" 's/^  endpoints:/  lab: {nodes: {a: {}}}\n  endpoints:/'
+wrong "invalid YAML" "^2 .*cut.yaml:[0-9]+:[0-9]+: " 's/duration: 60s/duration: [/'
+wrong "a lab in a cluster" "^2 .*cut.yaml:6:8: a lab is not available in a cluster" 's/^  endpoints:/  lab: {nodes: {a: {}}}\n  endpoints:/'
 run one
-is "a directory that is there" 2 "$status"
+is "an existing output directory" 2 "$status"
 sed -i 's/current-context: a/current-context: b/' "$tmp/config"
 run ten
 like "a wrong context" '^2 .*config:1:18: no context .b.; did you mean|^2 .*config:1:18: no context .b.' "$status $out"

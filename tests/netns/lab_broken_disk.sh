@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# `disk: errors`: fsync() fails in the fault, for static programs too; who ends for that reason is started again. An etcd server, which is
-# written in Go, stops and loses nothing.
+# `disk: errors` makes fsync() fail during the fault, even in static programs, and a process that exits as a result is
+# restarted. An etcd server, which is written in Go, stops and loses no writes.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 command -v jq >/dev/null || skip_all "jq is not installed"
@@ -34,14 +34,14 @@ if [ "$static" ]; then
 	END
 	out=$("$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" 2>&1)
 	log=$(cat "$tmp"/run/nodes/worn/*.log)
-	is "nothing is saved in the fault" "yes no yes " "$(grep -E '^(yes|no)$' <<<"$log" | uniq | tr '\n' ' ')" || diag "$out"
-	like "the error is that of a disk" "Input/output error" "$log"
-	is "who ends for that reason is started again, and is no crash" "2 0 worn" \
+	is "fsync fails during the fault" "yes no yes " "$(grep -E '^(yes|no)$' <<<"$log" | uniq | tr '\n' ' ')" || diag "$out"
+	like "the error is EIO" "Input/output error" "$log"
+	is "a process that exits as a result is restarted and does not count as a crash" "2 0 worn" \
 		"$(grep -c '^start$' <<<"$log") $(summary '"\(.servers.crashed) \(.servers.exits[].fault)"' run)"
 	like "only the node's own processes are counted" "disk errors on idle: 1 process$" "$out"
-	is "no other node sees it" 0 "$(grep -c '^no$' "$tmp/run/nodes/sound/busybox.log")"
+	is "other nodes are unaffected" 0 "$(grep -c '^no$' "$tmp/run/nodes/sound/busybox.log")"
 	like "the report says so" "Fault worn: worn had disk write errors at .2\.0 s, until .4\.0 s" "$(summary '.findings[]' run)"
-	like "a fault that no program has met is no success" "fault .idle. reached no process" "$(summary '.verdict_reasons[]' run)"
+	like "a fault that reached no process is not a success" "fault .idle. reached no process" "$(summary '.verdict_reasons[]' run)"
 else
 	skip "nothing is saved in the fault" "no static busybox"
 fi

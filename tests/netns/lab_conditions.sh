@@ -3,7 +3,8 @@
 # timeout: 90
 # shellcheck disable=SC2016 # $2 and the like are for awk
 #
-# The wall clock and the disk of a lab node: others do not see the fault, it ends, and what cannot be reached is said.
+# Clock and disk faults on a lab node: they do not affect other nodes, they end, and a fault that reaches no process is
+# reported.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in jq python3; do
@@ -12,7 +13,7 @@ done
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/conditions-test-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
-# Debian's busybox-static; any other program is reached.
+# Debian's busybox-static. The clock fault reaches every dynamically linked program.
 static=$(command -v busybox) && ! ldd "$static" >/dev/null 2>&1 || static=''
 
 cat >"$tmp/lab.yaml" <<END
@@ -54,16 +55,16 @@ spec:
     - {name: again, at: 4s, to: disk, restart: true}
 END
 
-# wrong NAME FROM TO ERE: what a file says in which FROM is TO
+# wrong NAME FROM TO ERE: expects a matching error for the file with FROM replaced by TO.
 wrong()
 {
 	sed "s/$2/$3/" "$tmp/lab.yaml" >"$tmp/wrong.yaml"
 	like "$1" "wrong.yaml:[0-9]+:[0-9]+: $4" "$("$CHAOS" check "$tmp/wrong.yaml" 2>&1)"
 }
-wrong "a clock that is right" 'clock: 1h' 'clock: {}' 'no clock offset or drift; expected .ahead., .behind., .fast. or .slow.'
-wrong "a full disk of a node without one" 'to: disk, disk' 'to: apart, disk' '.apart. has no disk of its own; expected .disk: 100mb.'
+wrong "a clock fault without offset or drift" 'clock: 1h' 'clock: {}' 'no clock offset or drift; expected .ahead., .behind., .fast. or .slow.'
+wrong "a full disk on a node without a disk" 'to: disk, disk' 'to: apart, disk' '.apart. has no disk of its own; expected .disk: 100mb.'
 
-# The caller has a library of his own in all programs.
+# The caller already preloads a library.
 out=$(LD_PRELOAD=libm.so.6 "$CHAOS" run -o "$tmp/run" "$tmp/lab.yaml" 2>&1)
 status=$?
 is "the run" 0 $status
@@ -72,17 +73,17 @@ is "the run" 0 $status
 like "the report says so" "Fault drift: clock had clock skew at .3\.5 s, until .5\.5 s.*Fault full: disk had a full disk at .1\.0 s" \
 	"$(jq -c .findings "$tmp/run/summary.json")"
 
-# seen NODE AWK: what AWK prints of the lines of its clock, repetitions left out
+# seen NODE AWK: runs AWK on the node's clock log, and removes consecutive duplicates.
 seen()
 {
 	awk "$2" "$tmp/run/nodes/$1/python3.log" | uniq | paste -sd ' '
 }
-is "the clock jumps, is right again, is behind and slow, and is right at the end" "0 3600 0 -10 slow 0" \
+is "the clock jumps, is restored, is behind and slow, and is restored at the end" "0 3600 0 -10 slow 0" \
 	"$(seen clock '{ print $2 < -10.6 ? "slow" : $2 < -0.5 ? int($2) : int($2 + 0.5) }')"
-is "a second of waiting stays a second" "" "$(seen clock '$3 < 0.05 || $3 > 30')"
-is "no other node sees it" "" "$(seen apart '$2 > 0.5 || $2 < -0.5')"
+is "timed waits keep their duration" "" "$(seen clock '$3 < 0.05 || $3 > 30')"
+is "other nodes are unaffected" "" "$(seen apart '$2 > 0.5 || $2 < -0.5')"
 if [ "$static" ]; then
-	is "what cannot be reached is said" "jump: no process of static used the changed clock" \
+	is "a node that the fault cannot reach is reported" "jump: no process of static used the changed clock" \
 		"$(jq -r 'select(.type == "note" and .level == "warning").text | sub(": the fault.*"; "")' "$tmp/run/events.jsonl")"
 	cat >"$tmp/unreached.yaml" <<-END
 		apiVersion: netchaos.dev/v1alpha1
@@ -93,15 +94,15 @@ if [ "$static" ]; then
 		  lab: {nodes: {static: {run: "$static sh -c 'while :; do date; sleep 0.1; done'"}}}
 		  faults: [{name: jump, at: 100ms, for: 500ms, to: static, clock: 1h}]
 	END
-	like "a clock that no process has seen is no success" "Verdict: unknown.*fault .jump. reached no process" \
+	like "a clock fault that reached no process is not a success" "Verdict: unknown.*fault .jump. reached no process" \
 		"$("$CHAOS" run -o "$tmp/unreached" "$tmp/unreached.yaml" 2>&1 | tr '\n' ' ')"
 else
 	skip "what cannot be reached is said" "no static busybox"
 fi
 is "a disk is filled while a server writes" "" "$(jq -r 'select(.type == "note" and .level == "error").text' "$tmp/run/events.jsonl")"
-like "a directory whose name LD_PRELOAD would take apart is refused" "needs a path without spaces and colons" \
+like "a directory name that LD_PRELOAD would split is refused" "needs a path without spaces and colons" \
 	"$("$CHAOS" run -o "$tmp/a b" "$tmp/lab.yaml" 2>&1)"
-is "nothing fits on the disk in the fault; a server that is started again finds its data" "yes no yes data yes" \
+is "writes fail during the fault; a restarted server finds its data" "yes no yes data yes" \
 	"$(grep -v '^head' "$tmp/run/nodes/disk/sh.log" | uniq | paste -sd ' ')"
-is "the machine has no such file system" "" "$(grep "$tmp" /proc/mounts)"
+is "the file system is not mounted on the host" "" "$(grep "$tmp" /proc/mounts)"
 finish

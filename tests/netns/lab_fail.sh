@@ -2,19 +2,19 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# A lab that cannot be: what is said, and that nothing of it remains.
+# Labs that fail to start: the error messages, and that nothing is left behind.
 # shellcheck disable=SC2016 # ${ip} is for labctl
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/lab.sh"
 lab_needs redis-server python3 setpriv mount unshare
 
-# The disks of this test are mounted where only it sees them.
+# This test mounts its disks in a private mount namespace.
 if [ -z "${LAB_FAIL_INSIDE:-}" ]; then
 	rm -rf "$tmp"
 	LAB_FAIL_INSIDE=1 exec unshare --mount --propagation private "$0" "$@"
 fi
 
-# fails NAME ERE ARGS...: labctl says an error that matches, and leaves nothing.
+# fails NAME ERE ARGS...: expects labctl to report a matching error and leave no process behind.
 fails()
 {
 	local name=$1 re=$2 said
@@ -50,7 +50,7 @@ fails "an unknown name" '^error -22 n1: run: unknown `\$\{n2\.ip\}`: expected .*
 check "and nothing was touched" nothing_made
 fails "a program that is not in the node's directory" \
 	"^error -2 n1: $run/nodes/n1/prog: cannot execute: No such file or directory" -n n1 -r '${dir}/prog'
-fails "a program that is none" "^error -13 n1: $run/nodes/n1/prog: cannot execute: Permission denied" \
+fails "a program that is not executable" "^error -13 n1: $run/nodes/n1/prog: cannot execute: Permission denied" \
 	-n n1 -f prog=hello -r '${dir}/prog'
 fails "a readiness command that cannot be executed" '^error -2 n1: ready: .*/prog: cannot execute: No such file' \
 	-n n1 -r 'sleep 1000' -c '${dir}/prog'
@@ -60,28 +60,28 @@ check "and nothing was left" nothing_made
 fails "a server that exits at once, with the end of its log" \
 	'^error -10 n1: `.*` ended with exit status 5 before the node was ready; see .*/sh.log:\|  two\|  three\|  four\|  five\|  six\|destroyed' \
 	-n n1 -s -r 'printf "%s\n" one two three four five six; exit 5' -t 6379
-fails "a server that ends well but is gone" \
+fails "a server that exits with 0 before it is ready" \
 	'^error -10 n1: `.*` ended with exit status 0 before .*; nothing in .*/sh.log\|' -n n1 -s -r 'exit 0' -t 6379
 fails "a server that is killed" '^error -10 n1: `.*` was killed by signal 6 \(Aborted\) before' \
 	-n n1 -s -r 'kill -ABRT $$$$' -t 6379
 fails "a configuration that the server rejects" \
 	'^error -10 n1: `redis-server .*` ended with exit status 1 before.*no-such-option' \
 	-n n1 -f 'redis.conf=no-such-option 1' -r 'redis-server ${dir}/redis.conf' -t 6379
-# Whoever is first has the port; the other fails, and with it the lab.
+# The first server gets the port; the second fails, and so does the lab.
 fails "a port that is taken" \
 	'^error -10 n1: `redis-server --port 6379 --bind .*` ended with exit status 1.*Address already in use' \
 	-n n1 -r 'redis-server --port 6379 --bind ${ip}' -r 'redis-server --port 6379 --bind ${ip}' -c false
-fails "a port that nobody opens, within its time" \
+fails "a port that is not opened before the timeout" \
 	'^error -110 n1: not ready within 300ms: TCP port 6379: Connection refused; see .*/sh.log:\|  hello\|' \
 	-n n1 -s -r 'echo hello; exec sleep 1000' -t 6379 -w 300
-# The kernel may choose that port for our end of the connection, which is then its own other end.
-fails "a port that only chaos itself has" \
+# The kernel may choose that port as our source port, which results in a TCP self-connection.
+fails "a self-connection does not count as ready" \
 	'^error -110 n1: not ready within 300ms: TCP port 40000: ' \
 	-n n1 -s -r 'echo 40000 40000 >/proc/sys/net/ipv4/ip_local_port_range; exec sleep 1000' -t 40000 -w 300
-fails "a service that does not answer 2xx" \
+fails "a service that does not respond with 2xx" \
 	'^error -110 n1: not ready within 3s: http://10.99.0.1:8000/none: HTTP status 404; see' \
 	-n n1 -r 'python3 -m http.server --bind ${ip} 8000' -u 'http://${ip}:8000/none' -w 3000
-fails "a readiness command that never agrees" \
+fails "a readiness command that never succeeds" \
 	'^error -110 n1: not ready within 300ms: `ls /none`: exit status 2; see .*/ready.log:\|  ls: .*/none' \
 	-n n1 -r 'sleep 1000' -c 'ls /none' -w 300
 fails "a readiness command that hangs" '^error -110 n1: not ready within 300ms: `sleep 999`: no answer yet' \
@@ -92,22 +92,23 @@ lab_up -n n1 -r 'python3 -m http.server --bind ${ip} 8000' -u 'http://${ip}:8000
 	-n n3 -r 'python3 -m http.server --bind 127.0.0.1 8000' -t 8000 -w 10000
 is "ready by HTTP, by TCP over IPv6 of a daemon, by TCP on loopback" 0 $?
 lab_down
-is "orderly end" 0 $?
+is "clean shutdown" 0 $?
 
-# What reads the answers of a server that may be hostile has no rights. The controller has not even loaded the library.
+# The process that parses responses from a possibly hostile server is unprivileged. The controller does not even load
+# libcurl.
 asks()
 {
 	grep -q libcurl "/proc/$(pgrep -P "$lab_pid" -x -U 65534 chaos-client)/maps"
 }
 lab_launch -n n1 -r 'sleep 1000' -u 'http://${ip}:8000/' -w 30000
-check "a process of the user nobody asks by HTTP" wait_until 10 asks
+check "the HTTP probe runs as user nobody" wait_until 10 asks
 asker=$(pgrep -P "$lab_pid" -x chaos-client)
-is "it has no capability" 0000000000000000 "$(awk '/^CapPrm/ { print $2 }' "/proc/$asker/status")"
-is "the controller does not ask" 0 "$(grep -c libcurl "/proc/$lab_pid/maps")"
+is "it has no capabilities" 0000000000000000 "$(awk '/^CapPrm/ { print $2 }' "/proc/$asker/status")"
+is "the controller has not loaded libcurl" 0 "$(grep -c libcurl "/proc/$lab_pid/maps")"
 kill -TERM "$lab_pid"
 wait "$lab_pid"
 lab_pid=
-check "it ends with the lab" wait_until 5 test ! -e "/proc/$asker"
+check "the probe exits with the lab" wait_until 5 test ! -e "/proc/$asker"
 
 lab_launch -n n1 -r 'sleep 1000' -t 6379 -w 30000
 wait_until 10 lab_said '^started'
@@ -120,12 +121,12 @@ check "and nothing remains" no_lab_processes
 # ---- directories ----
 
 lab_up -n x -r true
-is "a command that has done its work, where nothing is waited for" 0 $?
+is "a command may exit with 0 if there is no readiness check" 0 $?
 check "its exit is an event" wait_until 5 lab_said '^exit x 0 '
 lab_down
 rm -rf "$run/nodes"
 mkdir -p "$run/nodes/n1" && echo precious >"$run/nodes/n1/file"
-is "a node's directory that exists is not ours" "error -17 $run/nodes/n1: File exists" \
+is "an existing node directory is refused" "error -17 $run/nodes/n1: File exists" \
 	"$("$LABCTL" -d "$run" -n n0 -r 'sleep 1' -n n1 -r 'sleep 1' 2>&1 </dev/null | grep ^error)"
 is "and is left alone" "precious nodes nodes/n1 nodes/n1/file" \
 	"$(cat "$run/nodes/n1/file") $(cd "$run" && find . -mindepth 1 -printf '%P\n' | sort | paste -sd ' ')"
@@ -156,7 +157,7 @@ disk_full()
 wait_until 10 lab_said '^up'
 check "a disk that fills up" wait_until 5 disk_full
 lab_down
-is "the lab ends in order on a full disk" 0 $?
+is "the lab shuts down cleanly on a full disk" 0 $?
 is "nothing but logs and rendered files is left" "nodes nodes/n1 nodes/n1/conf nodes/n1/sh-2.log nodes/n1/sh.log" \
 	"$(cd "$tmp/small" && find . -mindepth 1 -printf '%P\n' | sort | paste -sd ' ')"
 check "no process either" no_lab_processes

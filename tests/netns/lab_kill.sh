@@ -3,8 +3,8 @@
 # timeout: 200
 # alone
 #
-# kill -9 at random instants while a lab is made, started, waited for and up: within a second nothing
-# of it remains, and nobody had to help. KILLS: how often.
+# The controller is killed with SIGKILL at random times while a lab is being created, is starting, awaits readiness, or
+# is up. Everything is gone within a second, without any cleanup step. KILLS sets the number of iterations.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/lab.sh"
 lab_needs ip redis-server
@@ -23,14 +23,14 @@ launch()
 		-r 'exec redis-server --port 6379 --save "" --dir ${dir}' -t 6379 -k 3
 }
 
-# The time of an undisturbed start, so that the instants cover all of it.
+# Time an undisturbed start, so that the random times cover all of it.
 launch
 t0=${EPOCHREALTIME/./}
 wait_until 20 lab_said '^up '
 whole=$((${EPOCHREALTIME/./} - t0))
 is "undisturbed, it comes up" 3 "$(grep -c '^ready ' "$tmp/out")"
 lab_down
-is "and ends in order" 0 $?
+is "and shuts down cleanly" 0 $?
 
 slowest=0 stage=() bad=
 for ((i = 0; i < KILLS; i++)); do
@@ -53,11 +53,11 @@ for ((i = 0; i < KILLS; i++)); do
 done
 diag "killed after it had said: $(printf '%s\n' "${stage[@]}" | sort | uniq -c | awk '{ printf "%s %s, ", $1, $2 }')"
 is "$KILLS kills leave no process and no namespace" "" "$bad"
-is "the host has no link of it" "$links_before" "$(host_links)"
+is "no link is left on the host" "$links_before" "$(host_links)"
 check "all was gone within a second (slowest: $((slowest / 1000)) ms)" test "$slowest" -lt 1000000
 
-# The namespaces themselves, not only what can be seen of them: the bridge's is kept open here, and a
-# node's port goes when the node's namespace does.
+# Check that the namespaces are destroyed, not just invisible. We keep the bridge's namespace open; a node's bridge port
+# disappears with the node's namespace.
 launch
 wait_until 20 lab_said '^up '
 exec 8<"$(lab_get bridge)"
@@ -68,7 +68,7 @@ no_ports()
 is "three ports while it is up" 3 "$(nsenter --net=/proc/self/fd/8 ip -o link show type veth | wc -l)"
 t0=${EPOCHREALTIME/./}
 kill -KILL "$lab_pid"
-check "no node's namespace lives on" wait_until 1 no_ports
+check "no node's namespace survives" wait_until 1 no_ports
 diag "gone after $(((${EPOCHREALTIME/./} - t0) / 1000)) ms"
 { wait "$lab_pid"; } 2>/dev/null
 lab_pid=

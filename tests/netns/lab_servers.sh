@@ -37,8 +37,8 @@ in_node_says()
 }
 check "a write reaches both replicas" replicates "value $$"
 lab_down
-is "they end in order" 0 $?
-like "each by itself, on SIGTERM" 'Redis is now ready to exit' "$(tail -n 1 "$run/nodes/n3/redis-server.log")"
+is "they shut down cleanly" 0 $?
+like "each exits by itself on SIGTERM" 'Redis is now ready to exit' "$(tail -n 1 "$run/nodes/n3/redis-server.log")"
 is "their data is gone" "redis-server.log redis.conf" \
 	"$(cd "$run/nodes/n1" && find . -mindepth 1 -printf '%P\n' | sort | paste -sd ' ')"
 
@@ -62,14 +62,14 @@ if command -v etcd >/dev/null && command -v etcdctl >/dev/null; then
 	etcd_cluster
 	is "three etcd servers form a cluster" 0 $?
 	all=http://10.99.0.1:2379,http://10.99.0.2:2379,http://10.99.0.3:2379
-	is "one of them leads" "1" "$(in_node n3 env ETCDCTL_API=3 etcdctl --endpoints=$all endpoint status \
+	is "one of them is the leader" "1" "$(in_node n3 env ETCDCTL_API=3 etcdctl --endpoints=$all endpoint status \
 		--write-out=json | grep -o '"member_id":[0-9]*\|"leader":[0-9]*' | sed 's/.*://' | sort |
 		uniq -c | awk '$1 == 4' | wc -l)"
 	is "a write through one is read through another" "value $$" \
 		"$(in_node n1 env ETCDCTL_API=3 etcdctl --endpoints=http://10.99.0.1:2379 put key "value $$" >/dev/null &&
 			in_node n2 env ETCDCTL_API=3 etcdctl --endpoints=http://10.99.0.2:2379 get key --print-value-only)"
 	lab_down
-	is "they end in order" 0 $?
+	is "they shut down cleanly" 0 $?
 else
 	skip "etcd" "etcd-server or etcd-client is not installed"
 fi
@@ -102,12 +102,12 @@ vrrp_instance vip {
 	{
 		in_node "$1" ip -4 -o addr show dev eth0 | grep -qF 10.99.0.200/24
 	}
-	check "the first takes the address" wait_until 10 holds_vip n1
-	is "the other has none: it hears the first" "1" "$(holds_vip n2; echo $?)"
+	check "the first takes the virtual IP" wait_until 10 holds_vip n1
+	is "the second does not, since it receives the first's advertisements" "1" "$(holds_vip n2; echo $?)"
 	lab_say "kill n1 9" '^killed n1 0$'
 	check "and takes it when the first dies" wait_until 10 holds_vip n2
 	lab_down
-	is "they end in order" 0 $?
+	is "they shut down cleanly" 0 $?
 	is "and leave nothing in /run" "$before" "$(ls -d /run/*keepalived* 2>/dev/null)"
 else
 	skip "keepalived" "keepalived is not installed"

@@ -4,8 +4,9 @@
 # cpus: 1
 # retry: it bounds the lateness of requests and retries in wall-clock time
 #
-# HTTP clients of an experiment against a real server that stalls: what was offered and when, whatever the answers;
-# what latencies say of the stall; policies, budget and thinking by what was recorded.
+# An experiment's HTTP clients against a real server that stalls. Checks from the record that the offered load is
+# independent of the responses, that response times show the stall, and that retry policies, the retry budget and think
+# times are followed.
 # shellcheck disable=SC2016 # $l and the like are for jq
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -77,7 +78,7 @@ spec:
       - {name: few, system: http, url: 'http://${server.ip}:8080/slow', endpoints: a, clients: 2, rate: 100/s}
 END
 
-# ops WORKLOAD FILTER: over the array of its attempts.
+# ops WORKLOAD FILTER: applies a jq filter to the array of the workload's attempts.
 ops()
 {
 	jq -s -c --arg w "$1" "[.[] | select(.type == \"op\" and .workload == \$w)] | $2" "$events"
@@ -97,58 +98,58 @@ check "it runs to its end" jq -s -e 'last | .type == "end" and .status == "compl
 
 # ---- open loop and a stall ----
 
-# Intent i is due 10 ms after intent i - 1, by definition; to the ns.
-says "all that was due was offered, each once, at its time" '. == [true, true]' open \
+# By definition, request i is due exactly 10 ms after request i - 1.
+says "every scheduled request was offered once, at its intended time" '. == [true, true]' open \
 	'sort_by(.intent) | [([.[].intent] == [range(length)]),
 		(.[0].intended_ns as $t | all(.[]; .intended_ns - $t - .intent * 10000000 | . >= -1 and . <= 1))]'
-# The clients begin after the run has, and are stopped when its end is noticed.
+# The clients start after the run starts, and stop when its end is noticed.
 says "about 600" '. >= 550 and . <= 650' open length
-says "none was lost, and none came before the server could serve" '. == ["ok"]' open '[.[].outcome] | unique'
-like "a server that never answered is named" "Before the start: workload fixed: the clients at b" \
+says "none failed, and none was sent before the server was ready" '. == ["ok"]' open '[.[].outcome] | unique'
+like "a server that never responded is reported" "Before the start: workload fixed: the clients at b" \
 	"$(jq -r '.findings[]' "$run/summary.json")"
-# A second of stall is a hundred requests, half of which were due more than half a second before its end; but
-# only twenty clients saw it.
+# A one-second stall covers a hundred requests, half of which were due more than half a second before it ended. Only
+# twenty, one per client, were in flight.
 stall='[.[] | select(.return_ns - .intended_ns > 0.4e9)] | length'
-says "latency from the intended time shows the stall" '. >= 45' open "$stall"
+says "response time shows the stall" '. >= 45' open "$stall"
 says "service time hides most of it" '. >= 5 and . <= 30' open "${stall/intended/invoke}"
 says "half of the clients are on each side" '. == ["a", "b"]' open '[.[].node] | unique'
-says "keys are drawn from all" '. >= 90' open '[.[].key] | unique | length'
+says "keys are drawn from the whole range" '. >= 90' open '[.[].key] | unique | length'
 says "each client keeps its connection" '. == 20' open '[.[] | select(.conn)] | length'
 
 # ---- closed loop ----
 
-# Thinking is from an answer to when the next request is due. The last thought of a client is cut off, which is
-# one of some 60 of each.
-says "thinking takes 100 ms on average (ms)" '. > 88 and . < 112' closed 'group_by(.client) | map(sort_by(.intent) |
+# Think time runs from a response until the next request is due. The last of each client's 60 or so think times is
+# truncated.
+says "the mean think time is 100 ms (ms)" '. > 88 and . < 112' closed 'group_by(.client) | map(sort_by(.intent) |
 	[.[1:], .[:-1]] | transpose | .[] | (.[0].intended_ns - .[1].return_ns) / 1e6) | add / length * 10 | round / 10'
 
-# ---- retries: when each attempt came after the one before ----
+# ---- retries: the wait between consecutive attempts ----
 
 waits='sort_by(.intent, .attempt) | [.[1:], .[:-1]] | transpose |
 	map(select(.[0].intent == .[1].intent) | {k: (.[1].attempt // 0), w: (.[0].invoke_ns - .[1].return_ns)})'
-# How late, in ms: never early; the median of a busy machine is bounded.
+# Lateness in ms: never negative, and the median is bounded even on a busy host.
 late='[length, (map(.l) | min), (map(.l) | sort | .[length / 2 | floor])] | map(. * 1000 | round / 1000)'
 bound='.[0] >= 10 and .[1] >= 0 and .[2] <= 100'
-says "fixed: 200 ms (waits, least and median lateness in ms)" "$bound" fixed "$waits | map({l: (.w / 1e6 - 200)}) | $late"
+says "fixed: 200 ms (waits, minimum and median lateness in ms)" "$bound" fixed "$waits | map({l: (.w / 1e6 - 200)}) | $late"
 says "exponential: 50 ms, doubled, at most 300 ms" "$bound" exponential \
 	"$waits | map({l: (.w / 1e6 - ([300, 50 * pow(2; .k)] | min))}) | $late"
-says "full jitter: uniform up to that (waits, least, mean, most, as shares)" \
+says "full jitter: uniform up to the backoff (waits, min, mean, max as fractions)" \
 	'.[0] > 100 and .[1] >= 0 and .[1] < 0.1 and .[2] > 0.4 and .[2] < 0.75 and .[3] > 0.85' jitter \
 	"$waits | map(.w / 1e6 / ([400, 100 * pow(2; .k)] | min)) | [length, min, add / length, max]"
 says "attempts are bounded" '. == 4' fixed '[.[].attempt // 0] | max'
-says "nobody listens there: certainly nothing happened" '. == ["fail"]' fixed '[.[].outcome] | unique'
-says "an answer of 503 is a failure, with its status" '. == [["fail", 503]]' exponential '[.[] | [.outcome, .status]] | unique'
-# An operation under way has paid for a tenth of a retry and is not recorded yet: ten clients.
+says "a refused connection is a definite failure" '. == ["fail"]' fixed '[.[].outcome] | unique'
+says "a 503 response is a failure, with its status" '. == [["fail", 503]]' exponential '[.[] | [.outcome, .status]] | unique'
+# An operation in flight has earned a tenth of a retry but is not recorded yet; there are ten clients.
 says "at most 10 % are retries (operations, retries)" '.[1] > 0 and .[1] * 10 <= .[0] + 10 and .[1] * 10 >= .[0] - 120' budget \
 	'[(map(select((.attempt // 0) == 0)) | length), (map(select(.attempt)) | length)]'
 
-# ---- what the workload says of itself ----
+# ---- the workload's warnings and totals ----
 
 like "two clients cannot do 100 operations of 100 ms in a second" \
 	'workload few: an operation takes [0-9.]+ms, so 2 clients do at most [0-9.]+ operations/s, not 100; the workload needs [0-9]+ clients' "$(cat "$tmp/out")"
 is "which is said once" 1 "$(grep -c 'workload few: .*do at most' "$tmp/out")"
 
-check "sums agree with the events" jq -s -e '. as $all | [.[] | select(.type == "load")] | length == 7 and all(.[];
+check "totals agree with the events" jq -s -e '. as $all | [.[] | select(.type == "load")] | length == 7 and all(.[];
 	. as $l | [$all[] | select(.type == "op" and .workload == $l.workload)] |
 	([.[] | select(.attempt == null)] | length) == $l.intents and
 	([.[] | select(.invoke_ns != null)] | length) == $l.attempts and $l.lateness_ns.n == $l.attempts)' "$events"

@@ -2,16 +2,16 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# Faults that depend on what connections carry.
+# Faults that start after a connection has carried a number of bytes (--after).
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pair.sh
 . "$(dirname "$0")/tools/pair.sh"
 command -v python3 >/dev/null || skip_all "no python3"
 
-# --- after so many bytes ---
+# --- after a number of bytes ---
 
-# The server in B answers each request with 1,000,000 bytes.
+# The server in B responds to each request with 1,000,000 bytes.
 ip netns exec "$B" python3 - <<'EOT' &
 import socket
 import threading
@@ -28,7 +28,7 @@ while True:
 EOT
 bg+=($!)
 
-# receive ADDRESS: how many bytes come, and how it ends: end, reset, or silence for a second
+# receive ADDRESS: prints the number of bytes received and how the stream ended: end, reset, or silence for a second.
 receive()
 {
 	ip netns exec "$A" python3 - "$1" <<'EOT'
@@ -55,9 +55,9 @@ whole()
 {
 	[ "$(receive 192.0.2.2)" = "1000000 end" ]
 }
-check "the whole answer without a fault" wait_until 20 whole
+check "the whole response arrives without a fault" wait_until 20 whole
 
-# after ADDRESS HOW: the answer ends within a packet of 64 KiB
+# after ADDRESS HOW: succeeds if the response ends in that way, less than one packet before 64 KiB.
 after()
 {
 	local got
@@ -72,10 +72,10 @@ check "after: reset, IPv6" after fd00:2::2 reset
 lift
 inject partition --after 64kb --from "netns:$B" --to "netns:$A"
 check "after: silence" after 192.0.2.2 silence
-check "after: it counts each connection" after 192.0.2.2 silence
+check "after: each connection is counted separately" after 192.0.2.2 silence
 lift
 inject reset --after 64kb --from "netns:$A" --to "netns:$B"
-check "after: not what the other side sends" whole
+check "after: bytes from the other side do not count" whole
 lift
 like "after: TCP only" "udp has no connections" \
 	"$("$CHAOS" inject loss 1% --proto udp --after 1kb --to "netns:$B" --for 1s 2>&1)"

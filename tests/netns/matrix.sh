@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# A table of delays between groups, and in a group among itself.
+# A delay matrix: delays between two endpoints, and among the members of one endpoint.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -29,7 +29,7 @@ for i in 0 1 2; do
 	ip -n "${names[i]}" addr add "192.0.2.$((i + 1))/24" dev eth0
 done
 
-# rtt ADDRESS: the shortest time from the first namespace to there and back, in whole milliseconds
+# rtt ADDRESS: prints the minimum RTT from the first namespace, in whole milliseconds.
 rtt()
 {
 	ip netns exec "${names[0]}" ping -n -q -c 5 -i 0.2 -W 5 "$1" | sed -nE 's|^rtt [^=]*= ([0-9]+).*|\1|p'
@@ -47,9 +47,9 @@ spec:
 EOT
 "$CHAOS" run "$tmp/wan.yaml" --out "$tmp/run" >"$tmp/log" 2>&1 &
 run=$!
-check "the faults are on" wait_until 20 grep -q "wan-eu-us: armed" "$tmp/log"
+check "the faults are active" wait_until 20 grep -q "wan-eu-us: armed" "$tmp/log"
 near=$(rtt 192.0.2.2) far=$(rtt 192.0.2.3) own=$(rtt 127.0.0.1)
-check "in the group: 100 ms each way ($near)" test "${near:-0}" -ge 200 -a "${near:-0}" -lt 600
-check "to the other group: 300 ms each way ($far)" test "${far:-0}" -ge 600
+check "within the endpoint: 100 ms each way ($near)" test "${near:-0}" -ge 200 -a "${near:-0}" -lt 600
+check "to the other endpoint: 300 ms each way ($far)" test "${far:-0}" -ge 600
 check "to itself: none (${own:-?})" test "${own:-999}" -lt 100
 finish

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# memory.sh: a run with a lab, a delay and recorded traffic keeps little memory of its own.
+# memory.sh: a run with a lab, a delay and recorded traffic uses little anonymous memory.
 . "$(dirname "$0")/../lib/tap.sh"
 [ "$(id -u)" = 0 ] || skip_all "needs root"
 
@@ -25,21 +25,21 @@ END
 "$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/log" 2>&1 &
 pid=$!
 
-# Their names come from the BTF of the kernel, which is large.
+# The names of the drop reasons come from the kernel's BTF, which is large.
 recorded()
 {
 	[ "$(grep -c '"type":"drops"' "$tmp/run/events.jsonl" 2>/dev/null)" -gt 0 ]
 }
-check "the reasons of drops are recorded" wait_until 30 recorded
+check "drop reasons are recorded" wait_until 30 recorded
 anon=$(awk '/^RssAnon/ {print $2}' "/proc/$pid/status")
 check "it has less than 5 MiB of anonymous memory (${anon:-?} KiB)" test "${anon:-99999}" -lt 5120
 
-# When memory is short, the kernel first kills the process that reads the record.
+# Under memory pressure the OOM killer first kills the process that reads the record.
 for reader in $(pgrep -P "$pid"); do
 	[ "$(cat "/proc/$reader/oom_score_adj")" = 1000 ] && break
 done
 kill -KILL "$reader"
 kill -INT "$pid"
 wait "$pid"
-check "without that process there is a report too" test -s "$tmp/run/report.html"
+check "the report is written even if that process is killed" test -s "$tmp/run/report.html"
 finish

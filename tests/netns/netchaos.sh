@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# netchaos.sh: manifests of Chaos Mesh on podman's pods: what they choose, between whom, which way, and what they refuse.
+# netchaos.sh: Chaos Mesh NetworkChaos manifests on podman pods: selectors, targets, directions, modes, and invalid
+# manifests.
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -40,12 +41,12 @@ for name in web db log; do
 	check "its network" wire "$name" "$n"
 done
 
-# By podman exec: another's process in its namespace would make it a shared one.
+# Use podman exec, because an unrelated process in the pod's namespace would make it a shared namespace.
 pings() # FROM N COUNT [OPTION...]
 {
 	inside "podman_ exec $1$$-app /bin/busybox ping -c $3 ${*:4} 192.0.2.$2" 2>&1
 }
-# rtt FROM N [COUNT]: the least of COUNT (3) pings, in whole ms
+# rtt FROM N [COUNT]: prints the minimum of COUNT (3) pings, in whole ms.
 rtt()
 {
 	pings "$1" "$2" "${3:-3}" -W 5 | sed -nE 's/.*min\/avg\/max = ([0-9]+).*/\1/p'
@@ -54,14 +55,14 @@ answers()
 {
 	[ -n "$(pings "$1" "$2" 1 -W 1 | sed -n '/min\/avg/p')" ]
 }
-# echoes NAME: requests that it has heard
+# echoes NAME: prints the number of echo requests that the pod has received.
 echoes()
 {
 	awk '/^Icmp: [0-9]/ { print $10 }' "/proc/${pid[$1]}/net/snmp"
 }
-check "they see each other" wait_until 10 eval 'answers web 2 && answers web 3 && answers db 3'
+check "they reach each other" wait_until 10 eval 'answers web 2 && answers web 3 && answers db 3'
 
-# manifest SPEC-LINES: of our pods
+# manifest SPEC-LINES: prints a manifest that selects our pods.
 manifest()
 {
 	cat <<END
@@ -103,20 +104,20 @@ manifest "  action: delay
   direction: to
   delay: {latency: 1s, correlation: \"100\", jitter: 0ms}
 $target" >"$tmp/delay.yaml"
-check "chaos check takes it" "$CHAOS" check "$tmp/delay.yaml"
+check "chaos check accepts it" "$CHAOS" check "$tmp/delay.yaml"
 start "$tmp/delay.yaml"
 t=$(rtt web 2 1)
 check "the target is slow (${t:-?} ms)" test "${t:-0}" -ge 1000
 t=$(rtt web 3 8)
 check "a third pod is not (${t:-?} ms)" test "${t:-9999}" -lt 500
 stop
-is "it lasts until it is stopped, which is its end" 0 "$status"
+is "it lasts until it is stopped, and exits with 0" 0 "$status"
 diag "$(tail -n 3 "$tmp/out")"
 check "the run directory has an experiment" grep -q 'kind: Experiment' "$tmp/directory/experiment.yaml"
-check "that runs again" "$CHAOS" check "$tmp/directory/experiment.yaml"
+check "which is valid" "$CHAOS" check "$tmp/directory/experiment.yaml"
 
 # --- partitions -------------------------------------------------------------------------------------------
-packets() # of web's ICMP that db receives: NAME DIRECTION EXPECTED-AT-DB EXPECTED-AT-WEB
+packets() # DIRECTION EXPECTED: 1 if db receives web's pings
 {
 	local heard
 
@@ -125,14 +126,14 @@ packets() # of web's ICMP that db receives: NAME DIRECTION EXPECTED-AT-DB EXPECT
   direction: $1
 $target" >"$tmp/cut.yaml"
 	start "$tmp/cut.yaml"
-	check "$1: cut" wait_until 10 eval '! answers web 2 1'
+	check "$1: partitioned" wait_until 10 eval '! answers web 2 1'
 	check "$1: not from a third pod" answers web 3 1
 	heard=$(echoes db)
 	pings web 2 2 -W 1 >/dev/null
 	heard=$(($(echoes db) - heard))
-	is "$1: what db hears of web" "$2" "$((heard > 0))"
+	is "$1: whether db receives web's packets" "$2" "$((heard > 0))"
 	stop
-	check "$1: lifted" wait_until 10 answers web 2 1
+	check "$1: healed" wait_until 10 answers web 2 1
 }
 packets to 0
 packets from 1
@@ -145,13 +146,13 @@ manifest "  action: loss
 $target" >"$tmp/loss.yaml"
 start "$tmp/loss.yaml"
 got=$(pings web 2 400 -i 0.01 -W 1 | sed -nE 's/.* ([0-9]+) packets received.*/\1/p')
-# 400 trials of 1/2: standard deviation 10; six of them either way
+# 400 trials with p = 1/2 have a standard deviation of 10; allow six either way.
 check "half of 400 are lost, within six standard deviations (${got:-?} came)" \
 	test "${got:-0}" -ge 140 -a "${got:-0}" -le 260
 [ "${got:-0}" -le 260 ] || diag "$(cat "$tmp/out")"
 stop
 
-# --- how many --------------------------------------------------------------------------------------------------
+# --- selection modes -------------------------------------------------------------------------------------------
 chosen() # FILE: the pods of the first endpoint
 {
 	"$CHAOS" check --json "$1" | jq -c '[.[0].endpoints[] | select(.endpoint == "selected") | .members[].containers[]?.name] | sort'
@@ -180,7 +181,7 @@ is "34 percent of three, rounded up" 2 "$(apps fixed-percent 34)"
 is "all" 3 "$(apps all '')"
 
 # --- refused -------------------------------------------------------------------------------------------------------
-check "a pod in the machine's network" inside "podman_ pod create --name host$$ --label run=r$$ --label app=host \
+check "a pod in the host's network" inside "podman_ pod create --name host$$ --label run=r$$ --label app=host \
 	--cgroup-parent /$parent --network host --infra-image localhost/bb --infra-command '/bin/sleep 300'"
 check "a container in it" inside "podman_ run -d --pod host$$ --name host$$-app localhost/bb sleep 300"
 manifest "  action: partition
@@ -194,9 +195,9 @@ is "also by chaos run" 2 $?
 sed 's/app: host/app: nobody/' "$tmp/host.yaml" >"$tmp/nobody.yaml"
 out=$("$CHAOS" run -o "$tmp/never" "$tmp/nobody.yaml" 2>&1)
 is "a selector that matches nothing is refused" 2 $?
-like "in words" "nobody.yaml:5:.*(no such pod|no pod here is known to have these labels)" "$out"
+like "with the reason" "nobody.yaml:5:.*(no such pod|no pod here is known to have these labels)" "$out"
 check "and leaves no directory" test ! -e "$tmp/never"
 sed 's/mode: all/mdoe: all/' "$tmp/host.yaml" >"$tmp/typo.yaml"
 out=$("$CHAOS" check "$tmp/typo.yaml" 2>&1)
-like "an unknown field, its path and the nearest" "typo.yaml:7:3: spec: unknown key .mdoe.; did you mean .mode." "$out"
+like "an unknown field gets its path and a suggestion" "typo.yaml:7:3: spec: unknown key .mdoe.; did you mean .mode." "$out"
 finish

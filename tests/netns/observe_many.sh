@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# observe_many.sh: an endpoint that is two network namespaces: each has a probe and a client. One of them ends and comes
-# again with its name, in a new namespace and at another address: probe and client go there.
+# observe_many.sh: an endpoint with two instances (network namespaces), each with a probe and a client. One instance
+# disappears and returns with the same name, in a new namespace and at a new address; its probe and client follow it.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -20,7 +20,7 @@ cleanup()
 }
 trap cleanup EXIT
 
-# server NAMESPACE ADDRESS: a namespace with one address and a server; its pid in $server
+# server NAMESPACE ADDRESS: creates a namespace with one address and a server, whose pid is in $server.
 server()
 {
 	ip netns add "$1"
@@ -36,7 +36,7 @@ server()
 
 events=$tmp/run/events.jsonl
 
-# seen JQ: some event so far is such; the last line may be half written
+# seen JQ: succeeds if any event so far matches. The last line may be incomplete.
 seen()
 {
 	head -c -1 "$events" | jq -Rce "fromjson? | select($1)" | head -1 | grep -q .
@@ -70,48 +70,48 @@ check "the first has a probe of its own" wait_until 20 seen ".type == \"role\" a
 check "so has the second" wait_until 20 seen ".type == \"role\" and .node == \"db/$b\" and .claim"
 check "and a client" wait_until 20 seen ".type == \"op\" and .node == \"db/$b\" and .outcome == \"ok\""
 
-# For a busy machine: probes go before other programs, clients do not.
+# Probes have real-time priority so that they run on a busy host; clients do not.
 if chrt -r 1 true 2>/dev/null; then
 	is "only the two probes have real-time priority" 2 "$(ps -L -o cls= --ppid "$run" | awk '/RR/ { n++ } END { print n + 0 }')"
 fi
 
-# --- one goes ---
+# --- an instance leaves ---
 kill -9 "$server"
 ip netns del "$b"
-check "that it has gone is recorded" wait_until 20 seen ".type == \"place\" and .place == \"db/$b\" and .event == \"left\""
+check "its departure is recorded" wait_until 20 seen ".type == \"place\" and .place == \"db/$b\" and .event == \"left\""
 left=$(t_of '.type == "place" and .event == "left"')
-# what was in flight then has ended, and the other goes on
-check "the other one goes on" wait_until 20 seen ".type == \"role\" and .node == \"db/$a\" and .send_ns > $left + 1500000000"
-is "nothing asks what has gone" 0 "$(jq -Rc "fromjson? | select((.type == \"role\" or .type == \"op\") and .node == \"db/$b\"
+# By then the requests in flight have ended.
+check "the other instance continues" wait_until 20 seen ".type == \"role\" and .node == \"db/$a\" and .send_ns > $left + 1500000000"
+is "nothing is sent to the departed instance" 0 "$(jq -Rc "fromjson? | select((.type == \"role\" or .type == \"op\") and .node == \"db/$b\"
 	and (.send_ns // .invoke_ns // 0) > $left + 500000000)" "$events" | wc -l)"
 
-# --- and comes again ---
+# --- and returns ---
 server "$b" 10.201.0.3
-check "that it is there again is recorded" wait_until 20 seen ".type == \"place\" and .place == \"db/$b\" and .event == \"joined\""
+check "its return is recorded" wait_until 20 seen ".type == \"place\" and .place == \"db/$b\" and .event == \"joined\""
 joined=$(t_of '.type == "place" and .event == "joined"')
 check "with its new address" wait_until 20 seen '.type == "place" and .event == "joined" and .ip == "10.201.0.3"'
-check "its probe is there too" wait_until 20 seen ".type == \"role\" and .node == \"db/$b\" and .claim and .send_ns > $joined"
+check "its probe is back" wait_until 20 seen ".type == \"role\" and .node == \"db/$b\" and .claim and .send_ns > $joined"
 check "and its client" wait_until 20 seen ".type == \"op\" and .node == \"db/$b\" and .outcome == \"ok\" and (.invoke_ns // 0) > $joined"
 diag "the first sample came $((($(jq -Rr "fromjson? | select(.type == \"role\" and .node == \"db/$b\" and .send_ns > $joined) |
 	.send_ns" "$events" | head -1) - joined) / 1000000)) ms after it joined"
-check "what was due meanwhile was not sent, and this is said" seen ".type == \"op\" and .invoke_ns == null and
+check "requests due meanwhile are recorded as not sent" seen ".type == \"op\" and .invoke_ns == null and
 	(.error | test(\"was gone\"))"
 
 kill -INT "$run"
 wait "$run"
-is "the run ends as asked" 130 $?
+is "the run ends on SIGINT" 130 $?
 run=''
 
-# --- as it is reported ---
-check "the record says how long probes were held up" jq -Rne '[inputs | fromjson? | select(.type == "end")][0].recorder.held_up_ns >= 0' "$events"
-is "both are places of the endpoint" "db/$a db/$b" "$(jq -Rr 'fromjson? | select(.type == "run") | .places | map(.place) | sort |
+# --- the report ---
+check "the record has the time for which probes were stalled" jq -Rne '[inputs | fromjson? | select(.type == "end")][0].recorder.held_up_ns >= 0' "$events"
+is "both are instances of the endpoint" "db/$a db/$b" "$(jq -Rr 'fromjson? | select(.type == "run") | .places | map(.place) | sort |
 	join(" ")' "$events")"
 "$CHAOS" report "$tmp/run" >"$tmp/out" 2>&1
 check "the record can be rendered" grep -q "both claimed redis" "$tmp/out"
 is "claims of two nodes" "db/$a db/$b" "$(jq -r '[.split_brain.resources[0].claims[].node] | unique | join(" ")' "$tmp/run/summary.json")"
 gone=$(jq -Rr 'fromjson? | select(.type == "place") | .t_ns' "$events" | head -2 | paste -sd' ' | awk '{print ($2 - $1) / 1e9}')
 is "it could not claim while it was gone" true "$(jq "(.duration_s - .split_brain.resources[0].may_overlap_s) > $gone - 0.2" "$tmp/run/summary.json")"
-is "no number of an operation is used twice" 0 "$(jq -Rr 'fromjson? | select(.type == "op" and .attempt == null) | .intent' "$events" |
+is "operation numbers are unique" 0 "$(jq -Rr 'fromjson? | select(.type == "op" and .attempt == null) | .intent' "$events" |
 	sort | uniq -d | wc -l)"
 
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# packets.sh: packets of unusual size, shape and origin meet their faults as all others do.
+# packets.sh: faults apply to packets of unusual size, shape and origin as they do to all others.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
 
@@ -17,7 +17,7 @@ in_ns()
 	timeout 30 ip netns exec "$ns" python3 "$dp_dir/$1.py" "${@:2}"
 }
 
-# listen PYTHON: in b, until it says `ready`
+# listen PYTHON: starts the script in b and waits until it prints `ready`.
 listen()
 {
 	: >"$dp_dir/got"
@@ -26,14 +26,15 @@ listen()
 	wait_until 10 grep -q ready "$dp_dir/got"
 }
 
-# heard: $said is what the listener said at last. Not in a subshell, whose child it is not.
+# heard: waits for the listener and sets said to its last line. Do not call it in a subshell, which cannot wait for the
+# listener.
 heard()
 {
 	wait "$listener"
 	said=$(tail -1 "$dp_dir/got")
 }
 
-# --- longer than 16 KB, and not cut by a device: what lo sends has up to 64 KB ---
+# --- unsegmented packets over 16 KB: lo sends up to 64 KB ---
 
 cat >"$dp_dir/large.py" <<'PY'
 import socket
@@ -56,7 +57,7 @@ for hold in auto tap; do
 	dp_stop
 done
 
-# --- a fast rate: no packet passes another ---
+# --- a high rate limit does not reorder packets ---
 
 cat >"$dp_dir/stream.py" <<'PY'
 import socket, sys
@@ -73,7 +74,7 @@ else:
     print(n)
 PY
 
-# stream: 40 MB from a to b; what b says
+# stream: sends 40 MB from a to b, and prints the number of bytes that b received.
 stream()
 {
 	listen stream
@@ -82,13 +83,13 @@ stream()
 	echo "$said"
 }
 
-# counted NAME: by the kernel of b
+# counted NAME: prints an nstat counter of b.
 counted()
 {
 	NSTAT_HISTORY=$dp_dir/nstat ip netns exec "$B" nstat -sz "$1" | awk -v n="$1" '$1 == n { print $2 }'
 }
 
-# The counters are then from 0 on.
+# Resets the counters to 0.
 nstat_forget()
 {
 	NSTAT_HISTORY=$dp_dir/nstat ip netns exec "$B" nstat -n
@@ -96,25 +97,25 @@ nstat_forget()
 
 dp_start -m "a=netns:$A" -m "b=netns:$B" -f a,b,rate=125000000 || fail "a rate"
 is "1 Gbit/s: all arrives" 40000000 "$(stream)"
-# On a busy machine a sender that changes its CPU overtakes itself now and then, also without a fault.
+# On a busy host, a sender that migrates between CPUs occasionally reorders its own packets, even without a fault.
 for _ in 1 2 3; do
 	out_of_order=$(counted TcpExtTCPOFOQueue)
 	[ "$out_of_order" -gt 50 ] || break
 	nstat_forget
 	stream >/dev/null
 done
-check "1 Gbit/s: in the order in which it was sent, but for $out_of_order" test "$out_of_order" -le 50
+check "1 Gbit/s: in order, except for $out_of_order packets" test "$out_of_order" -le 50
 dp_stop
 
-# --- flags that only the last packet of a GSO packet has ---
+# --- flags that only the last segment of a GSO packet has ---
 
 dp_start -m "a=netns:$A" -m "b=netns:$B" -f a,b,ecn=1,tcp=8/0 || fail "flags"
 is "without PSH: all arrives" 40000000 "$(stream)"
 read -r matched _ <<<"$(hits fault1 a b)"
-check "without PSH: nearly all packets are ($matched)" test "$matched" -gt 25000
+check "without PSH: nearly all segments match ($matched)" test "$matched" -gt 25000
 dp_stop
 
-# --- a virtual machine's GSO packets: their number of segments is not given ---
+# --- GSO packets from a virtual machine, which have no segment count ---
 
 cat >"$dp_dir/machine.py" <<'PY'
 import fcntl, os, socket, struct, subprocess
@@ -145,16 +146,16 @@ print(n)
 PY
 if [ -c /dev/net/tun ]; then
 	dp_start -m "a=netns:$A" -m vm=cidr:10.78.0.2 -f vm,a,ecn=1 || fail "a virtual machine"
-	# The device is new: until its hook is there, a packet does not count.
+	# The device is new, and packets are not matched until the hook is attached.
 	machine()
 	{
 		[ "$(in_ns "$A" machine)" = 10 ]
 	}
-	check "a virtual machine's GSO packet arrives in single packets" wait_until 20 machine
+	check "a virtual machine's GSO packet is segmented" wait_until 20 machine
 	dp_stop
 fi
 
-# --- what a namespace sends from an address that it does not have (yet) ---
+# --- packets from a source address that the namespace does not have (yet) ---
 
 cat >"$dp_dir/from.py" <<'PY'
 import socket, sys
@@ -172,11 +173,11 @@ for what in partition ecn=1; do
 	dp_start -m "a=netns:$A" $option || fail "$what of a router"
 	in_ns "$A" from 10.77.0.77
 	matched=$(dp hits | awk '$2 == "a" { print $4 }')
-	is "$what: a router's own packets from an address that nobody has" 5 "$matched"
+	is "$what: a router's own packets from an unassigned address" 5 "$matched"
 	dp_stop
 done
 
-# --- of several prefixes the longest, with few lengths (a hash) and with many (a trie) ---
+# --- longest prefix match, with few prefix lengths (a hash) and with many (a trie) ---
 
 for more in '' '-m p1=cidr:10.1.0.0/16 -m p2=cidr:10.2.0.0/17 -m p3=cidr:10.3.0.0/18'; do
 	# shellcheck disable=SC2086
@@ -187,13 +188,13 @@ for more in '' '-m p1=cidr:10.1.0.0/16 -m p2=cidr:10.2.0.0/17 -m p3=cidr:10.3.0.
 	dp_stop
 done
 
-# --- duplicates are no packets of their own for `nth` ---
+# --- `nth` does not count duplicates ---
 
-dp_start -m "a=netns:$A" -m "b=netns:$B" -f a,b,duplicate=1,nth=2 || fail "every second one twice"
-is "every second one twice" "1000 1500" "$("$NETIO" udp "$A" 10.77.0.1 "$B" 10.77.0.2 1000)"
+dp_start -m "a=netns:$A" -m "b=netns:$B" -f a,b,duplicate=1,nth=2 || fail "every second packet is duplicated"
+is "every second packet is duplicated" "1000 1500" "$("$NETIO" udp "$A" 10.77.0.1 "$B" 10.77.0.2 1000)"
 dp_stop
 
-# --- two VLAN tags, held ---
+# --- a delayed packet with two VLAN tags ---
 
 cat >"$dp_dir/tagged.py" <<'PY'
 import socket, struct, sys
@@ -217,12 +218,12 @@ while True:
         sys.exit(print("same" if data[12:] == behind else data.hex()))
 PY
 for hold in auto tap; do
-	# At the sender: a packet socket sees what arrives before any hook does.
+	# Delay at the sender, because a packet socket sees arriving packets before any hook does.
 	dp_start --hold $hold -m "a=netns:$A" -m far=cidr:10.77.0.2 -f a,far,delay=20000 || fail "two tags"
 	listen tagged
 	in_ns "$A" tagged to
 	heard
-	is "$hold: two VLAN tags and what is behind them come through a delay" same "$said"
+	is "$hold: two VLAN tags and the payload survive a delay" same "$said"
 	is "$hold: it was delayed" "fault1 a far 1" "$(dp effects | cut -d ' ' -f -4)"
 	dp_stop
 done
@@ -248,6 +249,6 @@ for hold in auto tap; do
 	echo quit >&"$dp_in"
 	dp_stop
 	heard
-	is "$hold: a run ends when what it holds is due" held "$said"
+	is "$hold: a run waits for its queued packets before it ends" held "$said"
 done
 finish

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# pid_namespace.sh: in a PID namespace of its own, chaos gets the events of processes that others have asked the kernel for, but no
-# answer to its own request. It does not wait for it, however many events come.
+# pid_namespace.sh: in its own PID namespace, chaos receives the process events that other programs have subscribed to,
+# but no reply to its own subscription. It does not wait for that reply, however many events arrive.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 
@@ -13,12 +13,12 @@ ip netns add "$ns"
 partition=("$CHAOS" inject partition --from "netns:$ns" --to cidr:192.0.2.9/32 --for)
 "${partition[@]}" 170s >"$out" 2>&1 &
 bg+=($!)
-check "another run has asked for them" wait_until 60 grep -q armed "$out"
+check "another run has subscribed to process events" wait_until 60 grep -q armed "$out"
 for _ in {1..8}; do
 	while :; do
 		/bin/true
 	done &
 	bg+=($!)
 done
-like "a fault begins and ends" cleared "$(timeout 30 unshare --pid --fork --mount-proc "${partition[@]}" 100ms 2>&1)"
+like "a fault starts and ends" cleared "$(timeout 30 unshare --pid --fork --mount-proc "${partition[@]}" 100ms 2>&1)"
 finish

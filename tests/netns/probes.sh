@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 #
-# Plain probes, before, during and after a fault: by HTTP, by a command, by a query to a real Prometheus. A guard ends a run by
-# one that has failed.
+# Health probes before, during and after a fault: HTTP, a command, and a query to a real Prometheus. A guard aborts a
+# run when a probe fails.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in python3 prometheus jq; do
@@ -57,13 +57,13 @@ spec:
 END2
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/run" >"$tmp/out" 2>&1
 is "each probe has its verdict" 0 $? || diag "$(cat "$tmp/out")"
-is "nobody waits for an answer after the end" true "$(jq -s 'map(select(.type == "end"))[0].t_ns < 60e9' "$tmp/run/events.jsonl")"
-is "the page is answered again after the fault" true \
+is "the run does not wait for a pending probe at its end" true "$(jq -s 'map(select(.type == "end"))[0].t_ns < 60e9' "$tmp/run/events.jsonl")"
+is "the HTTP probe succeeds again after the fault" true \
 	"$(jq -s 'map(select(.type == "probe" and .probe == "page"))[-1].good' "$tmp/run/events.jsonl")"
 
 sed -i -e '/^  expect:/,$d' "$tmp/e.yaml"
 echo '  guard: [{when: "probes[page].verdict == fail"}]' >>"$tmp/e.yaml"
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/guarded" >"$tmp/out" 2>&1
-is "a guard ends the run" "aborted guard: probes[page].verdict == fail" \
+is "a guard aborts the run" "aborted guard: probes[page].verdict == fail" \
 	"$(jq -rs 'map(select(.type == "end"))[0] | .status + " " + .reason' "$tmp/guarded/events.jsonl")"
 finish

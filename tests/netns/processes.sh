@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 #
-# Processes are paused, killed and started again, and go on when chaos is killed.
+# Process faults: pause, kill and restart. Paused processes resume when chaos is killed.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in jq python3; do
@@ -39,42 +39,42 @@ if command -v redis-server >/dev/null; then
 		      - {name: w, system: redis, check: set, endpoints: [n2], target: n1, clients: 2, rate: 50/s, timeout: 300ms}
 	YAML
 	"$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null
-	is "a server that was paused, killed and restarted is no crash, and has its data" "0 0" \
+	is "a server that was paused, killed and restarted has not crashed, and keeps its data" "0 0" \
 		"$(summary '"\(.servers.crashed) \(.writes.lost)"')" || diag "$(cat "$tmp/out")"
-	is "all ends were the faults', also of who did not end by itself" "slow SIGKILL, crash SIGKILL, again exit status 0" \
+	is "every exit is attributed to a fault, including the forced one" "slow SIGKILL, crash SIGKILL, again exit status 0" \
 		"$(summary '[.servers.exits[] | "\(.fault) \(.status)"] | join(", ")')"
 	like "the report says so" "Fault crash: n1 was killed at .3\.0 s, until .4\.0 s" "$(summary '.findings[]')"
-	check "clients got no answer from a paused server" \
+	check "clients got no response from a paused server" \
 		jq -es '[.[] | select(.type == "op" and .outcome == "ok").return_ns / 1e9 | select(. > 1.05 and . < 1.95)] == []' "$tmp/run/events.jsonl"
 	check "they did after each fault" \
 		jq -es '[.[] | select(.type == "op" and .outcome == "ok").return_ns / 1e9 | floor] | contains([2, 4, 6])' "$tmp/run/events.jsonl"
-	like "a fault without a process is no success" "fault .nobody. reached no process" "$(summary '.verdict_reasons[]')"
-	like "nor is one whose event never came" "fault .never. was never armed: its trigger did not occur, 1000000 completed writes" \
+	like "a fault that reached no process is not a success" "fault .nobody. reached no process" "$(summary '.verdict_reasons[]')"
+	like "nor is one whose trigger never occurred" "fault .never. was never armed: its trigger did not occur, 1000000 completed writes" \
 		"$(summary '.verdict_reasons[]')"
 else
 	skip "a server is paused, killed and restarted" "redis-server is not installed"
 fi
 
-# Of all its threads.
+# The states of all its threads.
 state() { sed -n 's/^State:\t\(.\).*/\1/p' "/proc/$own/task/"*/status | sort -u | xargs; }
 is_in() { [ "$(state)" = "$1" ]; }
 python3 -c 'import threading, time; threading.Thread(target=time.sleep, args=(1000,)).start()' &
 own=$!
 "$CHAOS" inject pause --to "pid:$own" --for 60s >"$tmp/out" 2>&1 </dev/null &
 run=$!
-check "a process of this machine is paused" wait_until 20 is_in t || diag "$(cat "$tmp/out")"
+check "a host process is paused" wait_until 20 is_in t || diag "$(cat "$tmp/out")"
 kill -KILL $run
-check "and goes on when chaos is killed" wait_until 5 is_in S
+check "and resumes when chaos is killed" wait_until 5 is_in S
 wait $run 2>/dev/null
 forget_runs "\"pid\":$run,"
 run=''
 "$CHAOS" inject pause --to "pid:$own" --for 200ms >"$tmp/out" 2>&1 </dev/null
-is "it goes on at the end, too" "0 S" "$? $(state)" || diag "$(cat "$tmp/out")"
+is "it also resumes when the fault ends" "0 S" "$? $(state)" || diag "$(cat "$tmp/out")"
 "$CHAOS" inject kill --to "pid:$own" >"$tmp/out" 2>&1 </dev/null
 is "it is killed" "0 137" "$? $(wait $own; echo $?)" || diag "$(cat "$tmp/out")"
 own=''
 # shellcheck disable=SC2016 # for the other shell
-is "who started chaos is not killed" alive "$(bash -c '"$0" inject kill --allow-host --to pid:$$ >/dev/null 2>&1; echo alive' "$CHAOS")"
+is "the parent of chaos is not killed" alive "$(bash -c '"$0" inject kill --allow-host --to pid:$$ >/dev/null 2>&1; echo alive' "$CHAOS")"
 
 cat >"$tmp/y.yaml" <<YAML
 apiVersion: netchaos.dev/v1alpha1
@@ -89,7 +89,7 @@ run=$!
 check "a lab node is paused" wait_until 20 grep -q "pause on n1: 1 process" "$tmp/out"
 kill -KILL $run
 none_left() { ! pgrep -f "^sleep 1000\.$$" >/dev/null; }
-check "and ends with chaos" wait_until 5 none_left
+check "and exits with chaos" wait_until 5 none_left
 wait $run 2>/dev/null
 run=''
 

@@ -2,20 +2,20 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# readme_faults.sh: each `chaos inject` line of README.md and chaos/docs/faults.md about the namespaces a and b runs as it stands, and hits what it
-# names; and what was run can be run again.
+# readme_faults.sh: every `chaos inject` example on the namespaces a and b in README.md and chaos/docs/faults.md runs
+# verbatim and hits packets. A run directory can be replayed on its own.
 # shellcheck source=tests/safety/lib.sh
 . "$(dirname "$0")/../safety/lib.sh"
 private_host "$@"
 need_chaos
 
-# The namespaces to try it on, as README has them.
+# Create the namespaces with README's own commands.
 while IFS= read -r line; do
 	check "$line" bash -c "$line"
 done < <(grep '^ip ' "$tap_root/README.md")
 wait_until 5 answers a 192.0.2.2
 
-# hits COMMAND: with packets both ways while it is on; its JSON.
+# hits COMMAND: runs it with traffic in both directions, and prints its JSON.
 hits()
 {
 	local words=() pinger
@@ -35,7 +35,7 @@ n=0
 # shellcheck disable=SC2016
 while IFS= read -r line; do
 	n=$((n + 1))
-	# Tables of netem's are in another directory on other architectures and releases.
+	# The directory of netem's distribution tables depends on the architecture and the release.
 	table=${line#*--table }
 	if [ "$table" != "$line" ] && [ ! -e "${table%% *}" ]; then
 		skip "$line" "no such table here"
@@ -43,14 +43,14 @@ while IFS= read -r line; do
 	fi
 	if ! out=$(hits "$line" 2>&1); then
 		fail "$line" "$out"
-	# TCP's own faults, ports, DNS queries and HTTP requests find none here.
+	# There is no matching traffic here for TCP faults, ports, DNS queries or HTTP requests.
 	elif [[ $line =~ reset|--port|--http|dns ]] || jq -e 'map(.matched) | add > 0' <<<"$out" >/dev/null; then
 		pass "$line"
 	else
 		fail "$line" "it matched no packet: $out"
 	fi
 done < <(grep -hoE '`chaos inject [^`]*`|^chaos inject .*' "$tap_root/README.md" "$tap_root/chaos/docs/faults.md" | tr -d '`' | grep -E 'netns:[ab]')
-check "the documents have such lines" test $n -ge 24
+check "the documents contain such examples" test $n -ge 24
 
 # A run directory is all that a replay needs, also where the delay's distribution is in a file.
 mkdir -p "$work/x/tables"
@@ -68,7 +68,7 @@ ip netns exec a ping -n -q -i 0.01 192.0.2.2 >/dev/null 2>&1 &
 pinger=$!
 check "a run with a distribution file" "$CHAOS" run "$work/x/e.yaml" --out "$work/run1"
 mv "$work/x" "$work/moved"
-check "its directory runs again by itself" "$CHAOS" run "$work/run1/experiment.yaml" --out "$work/run2"
+check "its run directory can be replayed on its own" "$CHAOS" run "$work/run1/experiment.yaml" --out "$work/run2"
 kill $pinger
 wait $pinger 2>/dev/null
 finish

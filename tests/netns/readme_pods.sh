@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 200
 #
-# readme_pods.sh: README.md's line for pods, on podman's: the one is slow to the other, and to nobody else.
+# readme_pods.sh: README.md's example for pods, run on podman pods, delays the traffic between the two selected pods and
+# no other.
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -18,7 +19,7 @@ podman_cleanup()
 	kill_own KILL "${bg[@]}"
 }
 
-# The names are README's: what else has them on this machine would be under the fault too.
+# The names come from README, so any other pod with such a name on this host would be affected too.
 for name in shop-web shop-db; do
 	! "$CHAOS" targets "pod:$name" >/dev/null 2>&1 || skip_all "a pod $name is there already"
 done
@@ -28,7 +29,7 @@ pid_of()
 	inside "podman_ inspect -f '{{.State.Pid}}' $1"
 }
 
-# cable A B N: between two pods, as a network plugin would make it: 10.79.N.1 and .2
+# cable A B N: connects two pods with a veth pair, as a network plugin would. The addresses are 10.79.N.1 and .2.
 cable()
 {
 	local a b
@@ -40,7 +41,7 @@ cable()
 		nsenter --net="/proc/$b/ns/net" sh -c "ip addr add 10.79.$3.2/24 dev net$3; ip link set net$3 up"
 }
 
-# rtt ADDRESS: from shop-web, the least of three, in whole ms
+# rtt ADDRESS: prints the minimum of three pings from shop-web, in whole ms.
 rtt()
 {
 	inside "podman_ exec shop-web-app /bin/busybox ping -c 3 -W 5 $1" 2>&1 | sed -nE 's/.*min\/avg\/max = ([0-9]+).*/\1/p'
@@ -55,18 +56,18 @@ for name in shop-web shop-db shop-log; do
 		--infra-image localhost/bb --infra-command '/bin/sleep 300'"
 	check "a container in it" inside "podman_ run -d --pod $name --cap-add NET_RAW --name $name-app localhost/bb sleep 300"
 done
-check "a cable from shop-web to shop-db" cable shop-web shop-db 1
+check "a link from shop-web to shop-db" cable shop-web shop-db 1
 check "and one to shop-log" cable shop-web shop-log 2
-check "they answer" wait_until 10 eval 'answers 10.79.1.2 && answers 10.79.2.2'
+check "they respond" wait_until 10 eval 'answers 10.79.1.2 && answers 10.79.2.2'
 
 before=$(rtt 10.79.1.2)
 if readme_line 'pod:shop-web .*pod:shop-db' && readme_run; then
 	t=$(rtt 10.79.1.2)
-	check "shop-db is 100 ms away, there and back (from $before to ${t:-?} ms)" test "${t:-0}" -ge 200
+	check "shop-db is delayed by 100 ms each way (from $before to ${t:-?} ms)" test "${t:-0}" -ge 200
 	t=$(rtt 10.79.2.2)
 	check "shop-log is not (${t:-?} ms)" test "${t:-999}" -lt 100
 	readme_end
 	t=$(rtt 10.79.1.2)
-	check "lifted (${t:-?} ms)" test "${t:-999}" -lt 100
+	check "the fault is removed (${t:-?} ms)" test "${t:-999}" -lt 100
 fi
 finish

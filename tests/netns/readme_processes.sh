@@ -3,8 +3,9 @@
 # timeout: 180
 # cpus: 1
 #
-# readme_processes.sh: README.md's lines for processes and units do what README says: two processes cut from each other
-# on lo, what a unit sends lost in part, and nothing of others. The host is a network namespace of the test's own.
+# readme_processes.sh: README.md's examples for processes and systemd units work as described: two processes are
+# partitioned on lo, a unit loses part of what it sends, and nothing else is affected. The test uses a private network
+# namespace as the host.
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -15,7 +16,7 @@ done
 # shellcheck source=tests/netns/tools/readme.sh
 . "$(dirname "$0")/tools/readme.sh"
 ip link set lo up
-# On lo what comes back from the line has a source address that is local.
+# Packets that the delay line reinjects on lo have a local source address.
 echo 0 >/proc/sys/net/ipv4/conf/all/rp_filter
 
 tmp=$(mktemp -d) bg=() unit='' slice=''
@@ -29,13 +30,13 @@ cleanup()
 }
 trap cleanup EXIT
 
-# The names are README's: what else has them on this machine would be under the faults too.
+# The names come from README, so any other process with such a name on this host would be affected too.
 for name in shop-web shop-db; do
 	! pgrep -x $name >/dev/null || skip_all "a process $name is there already"
 	cp "$(command -v socat)" "$tmp/$name"
 done
 
-# echoes PORT: a connection is made, and what is sent comes back
+# echoes PORT: succeeds if a connection is established and echoes what is sent.
 echoes()
 {
 	timeout 1 bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && echo hello >&3 && read -r line <&3' "$1" 2>/dev/null
@@ -49,16 +50,16 @@ silent()
 	! echoes "$@"
 }
 
-# --- a process from a process --------------------------------------------------------------------------
+# --- a partition between two processes -----------------------------------------------------------------
 
-# shop-web passes on to shop-db what it gets; beside them a server that nobody names.
+# shop-web forwards to shop-db. A third server is not selected.
 "$tmp/shop-db" TCP-LISTEN:7002,fork,reuseaddr EXEC:cat >/dev/null 2>&1 &
 bg+=($!)
 "$tmp/shop-web" TCP-LISTEN:7001,fork,reuseaddr TCP:127.0.0.1:7002 >/dev/null 2>&1 &
 bg+=($!)
 socat TCP-LISTEN:7003,fork,reuseaddr EXEC:cat >/dev/null 2>&1 &
 bg+=($!)
-check "all are reached" wait_until 10 eval 'echoes 7001 && echoes 7002 && echoes 7003'
+check "all are reachable" wait_until 10 eval 'echoes 7001 && echoes 7002 && echoes 7003'
 if readme_line 'comm:shop-web .*comm:shop-db' && readme_run; then
 	check "processes: shop-web does not get through to shop-db" silent 7001
 	check "processes: others reach shop-web" accepts 7001
@@ -66,7 +67,7 @@ if readme_line 'comm:shop-web .*comm:shop-db' && readme_run; then
 	check "processes: others reach others" echoes 7003
 	check "processes: ping on lo" ping -n -q -c 1 -W 1 127.0.0.1
 	readme_end
-	check "processes: lifted" wait_until 5 echoes 7001
+	check "processes: healed" wait_until 5 echoes 7001
 fi
 
 # --- a unit ----------------------------------------------------------------------------------------------
@@ -79,7 +80,7 @@ if ! mkdir "${v2:-/none}/system.slice/shop-app.service" 2>/dev/null; then
 fi
 unit=$v2/system.slice/shop-app.service
 
-# Counts datagrams until one says end and no more come; its buffer holds all there are.
+# Counts datagrams until one contains "end" and no more arrive. The receive buffer is large enough for all of them.
 cat >"$tmp/count" <<'EOT'
 import socket
 s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -96,7 +97,7 @@ try:
 except socket.timeout:
     print(n, flush=True)
 EOT
-# Sends 4000 when it is told to, at a pace that no queue on the way minds.
+# Sends 4000 datagrams for each input line, slowly enough that no queue overflows.
 cat >"$tmp/send" <<'EOT'
 import socket
 import sys
@@ -116,7 +117,7 @@ bg+=($!)
 python3 "$tmp/send" <"$tmp/other" >"$tmp/other.out" 2>&1 &
 bg+=($!)
 
-# arrived NAME FD: how many of what it sends
+# arrived NAME FD: triggers that sender, and prints how many of its datagrams arrive.
 arrived()
 {
 	local counter
@@ -137,10 +138,10 @@ in_unit()
 check "a process is in the unit" wait_until 10 in_unit
 if readme_line 'unit:shop-app' && readme_run; then
 	n=$(arrived app $app)
-	# 10 % of 4000, by 5 standard deviations.
+	# 10 % of 4000, within 5 standard deviations.
 	check "unit: of 4000 that it sends, 400 do not arrive ($((4000 - n)))" test "$n" -ge 3505 -a "$n" -le 3695
-	is "unit: of its neighbour's all arrive" 4000 "$(arrived other $other)"
+	is "unit: all datagrams of another process arrive" 4000 "$(arrived other $other)"
 	readme_end
-	is "unit: lifted" 4000 "$(arrived app $app)"
+	is "unit: healed" 4000 "$(arrived app $app)"
 fi
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# Clients of a Redis Cluster at a node that has none of its slots.
+# A Redis Cluster workload whose clients connect to a node that serves no slots.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/rec.sh"
 . "$(dirname "$0")/tools/stores.sh"
@@ -25,10 +25,10 @@ is_whole()
 node 7001
 node 7002
 check "servers are up" wait_until 10 cli 7001 ping
-check "both" wait_until 10 cli 7002 ping
+check "both are up" wait_until 10 cli 7002 ping
 cli 7002 cluster addslotsrange 0 16383 >/dev/null
 cli 7001 cluster meet 127.0.0.1 7002 >/dev/null
-check "they are a cluster" wait_until 20 is_whole
+check "they form a cluster" wait_until 20 is_whole
 up()
 {
 	[ -n "$first" ] || node 7002
@@ -37,7 +37,7 @@ up()
 }
 first=1
 killed_and_back redis-cluster 7001 up -R 0.1
-check "attempted = ok + fail + unknown; what was acknowledged is there" accounts
-check "what failed is not" fails_are_absent
-is "all of it is at the other node" 0 "$(cli 7001 dbsize)"
+check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+check "failed writes are absent" fails_are_absent
+is "all data is on the other node" 0 "$(cli 7001 dbsize)"
 finish

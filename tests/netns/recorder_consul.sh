@@ -2,15 +2,15 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 150
 #
-# Workloads on Consul: a server that answers as its documentation says (tests/tools/documented_consul.py) is killed and
-# comes back, has no leader, loses its leadership or the connection in the middle of a write, and forgets.
+# Workloads on a mock Consul server written from the documentation (tests/tools/documented_consul.py). The server is
+# killed and restarted, has no leader, loses its leadership or the connection during a write, and loses data.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/rec.sh"
 . "$(dirname "$0")/tools/stores.sh"
 rec_needs python3
 
 documented=$tap_root/tests/tools/documented_consul.py
-# state JSON: replaced as a whole, it is read at any time.
+# state JSON: replaces the file atomically, because the server may read it at any time.
 state()
 {
 	echo "$1" >"$tmp/new.json" && mv "$tmp/new.json" "$tmp/state.json"
@@ -24,7 +24,7 @@ answers()
 {
 	inside bash -c 'exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/8500'
 }
-# some OUTCOME ERROR N: operations with this outcome and an error that matches, so many.
+# some OUTCOME ERROR N: succeeds if at least N operations have this outcome and a matching error.
 some()
 {
 	[ "$(grep "\"outcome\":\"$1\"" "$events" | grep -cE "\"error\":\"[^\"]*($2)")" -ge "$3" ]
@@ -34,35 +34,35 @@ none()
 	! some "$@" 1
 }
 
-# ---- it is killed ----
+# ---- the server is killed ----
 
 state '{}'
 killed_and_back consul 8500 up -R 0.1
-check "attempted = ok + fail + unknown; what was acknowledged is there" accounts
-check "what failed is not" fails_are_absent
+check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+check "failed writes are absent" fails_are_absent
 
-# ---- what it cannot do, and what nobody knows ----
+# ---- definite failures and unknown outcomes ----
 
 rec_up -w consul,8500,127.0.0.1 -c 4 -r 100 -R 0.1 -t 500
 is "clients start" 0 $?
 check "operations succeed" wait_until 10 more_ok_than 50
 state '{"leader": false}'
-check "without a leader nothing was done" wait_until 5 some fail 'No cluster leader' 20
-check "and that is certain" none unknown 'No cluster leader'
+check "without a leader operations fail" wait_until 5 some fail 'No cluster leader' 20
+check "and none of them is unknown" none unknown 'No cluster leader'
 state '{"error": "rpc error making call: leadership lost while committing log"}'
-check "a leader that is deposed in the middle leaves it open" wait_until 5 some unknown 'leadership lost' 20
+check "loss of leadership during a write makes the outcome unknown" wait_until 5 some unknown 'leadership lost' 20
 state '{"silent": true}'
-check "so does an answer that does not come" wait_until 5 some unknown 'closed the connection' 20
+check "so does a missing response" wait_until 5 some unknown 'closed the connection' 20
 state '{}'
 n=$(ops_ok)
 check "operations succeed again" wait_until 10 more_ok_than $((n + 100))
 check "final reads agree" rec_say final '^final 0$' 15
 rec_down
-is "orderly end" 0 $?
-check "the accounts are right" accounts
-check "what failed is not there" fails_are_absent
+is "clean shutdown" 0 $?
+check "the history is consistent with the final reads" accounts
+check "failed writes are absent" fails_are_absent
 # shellcheck disable=SC2016
-check "what is unknown may be: these are" jq -s -e '
+check "unknown writes may have taken effect, and these have" jq -s -e '
 	map(select(.type == "op" and .op == "add" and .outcome == "unknown" and (.error | test("leadership|closed"))).value) as $open |
 	map(select(.type == "final")) | last | [.values[] | range(.[0]; .[1] + 1)] as $there |
 	($open | length) > 0 and $open - $there == []' "$events"
@@ -104,7 +104,7 @@ spec:
 END
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/e" >"$tmp/e.out" 2>&1
 is "registers, compare-and-set, a counter and a lock are right" 0 $? || diag "$(cat "$tmp/e.out")"
-# ops WORKLOAD FILTER: how many.
+# ops WORKLOAD FILTER: counts the matching operations.
 ops()
 {
 	jq -s "map(select(.type == \"op\" and .workload == \"$1\" and ($2))) | length" "$tmp/e/events.jsonl"
@@ -114,17 +114,18 @@ for w in register cas counter lock; do
 	check "operations of $w fail while there is no server" test "$(ops $w '.error // "" | test("refused")')" -gt 0
 	check "they succeed after that" test "$(ops $w '.outcome == "ok" and .t_ns > 6000000000')" -gt 20
 done
-# Ten clients wait at c1 during the cut. Half of all operations are writes: one run in 1,000 has none among them.
-check "writes whose answer got lost are unknown" test "$(ops register '.op == "write" and .outcome == "unknown"')" -gt 0
-check "one was refused because of another" test "$(ops cas '.error // "" | test("not the expected one|concurrently")')" -gt 0
-check "the lock was had by turns" test "$(ops lock '.op == "acquire" and .outcome == "ok"')" -gt 20
-is "nothing was asked for that is less than linearizable, no session longer than it must be" "" \
+# Ten clients at c1 are waiting during the fault. Half of all operations are writes, so one run in 1,000 has no write
+# among them.
+check "writes whose response was lost are unknown" test "$(ops register '.op == "write" and .outcome == "unknown"')" -gt 0
+check "a compare-and-set failed because of a conflict" test "$(ops cas '.error // "" | test("not the expected one|concurrently")')" -gt 0
+check "the lock was acquired repeatedly" test "$(ops lock '.op == "acquire" and .outcome == "ok"')" -gt 20
+is "every request was linearizable, and no session longer than needed" "" \
 	"$(cat "$tmp/consul.log" "$tmp"/e/nodes/s/*.log)"
 
-# ---- a server that acknowledges what it does not keep ----
+# ---- a server that loses acknowledged writes ----
 
 end_server "$server"
 state '{"forgets": true}'
 killed_and_back consul 8500 up -R 0
-check "what is lost is seen" eval '! accounts'
+check "the lost writes are detected" eval '! accounts'
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 #
-# Workloads of memcached on a real one.
+# Counter, compare-and-set and register workloads on a real memcached.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/rec.sh"
 rec_needs memcached
@@ -21,10 +21,10 @@ rec_up -w memcached,11211,127.0.0.1 -k counter -c 6 -r 300 -R 0.1
 is "clients start" 0 $?
 check "operations succeed" wait_until 10 more_ok_than 400
 rec_down
-is "orderly end" 0 $?
-# A busy machine may send some too late, or not at all.
+is "clean shutdown" 0 $?
+# A busy host may send some operations too late, or not at all.
 is "no increment is refused" 0 "$(rec '[.[] | select(.type == "op" and .op == "inc" and .outcome == "fail" and .invoke_ns)] | length')"
-is "each has a number of its own" true \
+is "each returns a distinct value" true \
 	"$(rec '[.[] | select(.type == "op" and .op == "inc" and .outcome == "ok").value] | length > 300 and (unique | length) == length')"
 
 # ---- compare-and-set ----
@@ -40,9 +40,9 @@ failed()
 }
 check "without a server, they fail" wait_until 5 failed
 memcached
-check "back, they succeed again" wait_until 10 more_ok_than $((n + 100))
+check "after a restart they succeed again" wait_until 10 more_ok_than $((n + 100))
 rec_down
-is "orderly end" 0 $?
+is "clean shutdown" 0 $?
 is "no value is replaced twice" true "$(rec '[.[] | select(.type == "op" and .op == "cas" and .outcome == "ok" and .expect) |
 	[.key, .expect]] | length > 20 and (unique | length) == length')"
 
@@ -52,9 +52,9 @@ rec_up -w memcached,11211,127.0.0.1 -k register -c 4 -r 200 -R 0.5
 is "clients start" 0 $?
 check "operations succeed" wait_until 10 more_ok_than 200
 rec_down
-is "orderly end" 0 $?
-# Each value is written once, so a read that has one names the write that it saw.
-is "what is read was written" '[]' "$(jq -s -c '
+is "clean shutdown" 0 $?
+# Each value is written once, so a read's value identifies the write that it observed.
+is "every value read was written" '[]' "$(jq -s -c '
 	map(select(.type == "op")) as $o |
 	[$o[] | select(.op == "read" and .outcome == "ok" and .value != null) | [.key, .value]] -
 	[$o[] | select(.op == "write") | [.key, .value]]' "$events")"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 #
-# A workload on a real MariaDB.
+# A workload on a real MariaDB server that is killed and restarted.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/rec.sh"
 . "$(dirname "$0")/tools/stores.sh"
@@ -25,6 +25,6 @@ answers()
 	inside bash -c 'exec 2>/dev/null 3<>/dev/tcp/127.0.0.1/3306'
 }
 killed_and_back mysql 3306 up -R 0.1
-check "attempted = ok + fail + unknown; what was acknowledged is there" accounts
-check "what failed is not" fails_are_absent
+check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+check "failed writes are absent" fails_are_absent
 finish

@@ -4,13 +4,14 @@
 # cpus: 1
 # retry: nats-server 2.9.10 can panic under concurrent compare-and-set
 #
-# Workloads on a real JetStream: one server that is killed and comes back, then three, of which the stream's leader is.
+# Workloads on real NATS JetStream: a single server that is killed and restarted, then a cluster of three whose stream
+# leader is killed.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/rec.sh"
 . "$(dirname "$0")/tools/stores.sh"
 rec_needs nats-server curl
 
-# jsz SERVER FILTER: of what a server says of its JetStream.
+# jsz SERVER FILTER: applies a jq filter to the server's JetStream status.
 jsz()
 {
 	inside curl -s "http://127.0.0.$1:8222/jsz?streams=1" | jq -r "$2"
@@ -23,7 +24,7 @@ healthy()
 		[ "$(inside curl -s "http://127.0.0.$n:8222/healthz" | jq -r .status)" = ok ] || return 1
 	done
 }
-# runs CHECK [RECCTL OPTION...]: a workload that nothing disturbs.
+# runs CHECK [RECCTL OPTION...]: runs a workload without faults.
 runs()
 {
 	local check=$1
@@ -34,14 +35,15 @@ runs()
 	check "operations succeed" wait_until 10 more_ok_than 200 || diag "$(grep -m 1 -A 12 -E "^(panic|fatal error)" "$tmp/nats.log" || tail -n 5 "$tmp/nats.log")"
 	check "final reads agree" rec_say final '^final 0$' 15
 	rec_down
-	is "orderly end" 0 $?
-	is "nothing failed that was not refused" "" "$(rec '.[] | select(.type == "op" and .outcome != "ok" and .invoke_ns != null
+	is "clean shutdown" 0 $?
+	is "nothing failed except for compare-and-set conflicts" "" "$(rec '.[] | select(.type == "op" and .outcome != "ok" and .invoke_ns != null
 		and .error != "the current value is not the expected one") | "\(.op) \(.outcome): \(.error)"')"
 }
 
-# The server confirms an acknowledgement, and has on disk later that the message is gone: a stream whose only server was
-# killed has such messages again (2.9.10: nearly all of a second), though its consumer gave only the last ones once more.
-# How long it may take is not known: all that was popped is let pass. Of three servers the others know.
+# The server confirms a consumer's ack before the message's removal is on disk. If a stream's only server is killed,
+# such messages reappear (in 2.9.10, nearly all from the last second), although the consumer redelivers only the latest.
+# We know no bound on that delay, so every popped message is tolerated. In a cluster of three, the other servers have
+# the acks.
 alone_ns=120000000000
 among_three_ns=500000000
 
@@ -53,19 +55,19 @@ up()
 	wait_until 30 healthy 1
 }
 killed_and_back nats 4222 up -R 0.1
-check "attempted = ok + fail + unknown; what was acknowledged is there" accounts
-check "what failed is not" fails_are_absent
+check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+check "failed writes are absent" fails_are_absent
 is "a stream of one replica" 1 "$(jsz 1 '.account_details[0].stream_detail[0].cluster.replicas // [] | length + 1')"
 end_server "$server"
 killed_and_back nats 4222 up -k queue
-check "the accounts of a queue are right" queue_accounts "$killed" "$alone_ns"
+check "the queue's history is consistent with the final reads" queue_accounts "$killed" "$alone_ns"
 runs register -R 0.5
 runs cas -R 0.5
 runs counter -R 0.3
 runs queue
 end_server "$server"
 
-# ---- three, the stream's leader is killed ----
+# ---- three servers; the stream's leader is killed ----
 
 pids=()
 node()
@@ -75,7 +77,7 @@ node()
 		--routes nats://127.0.0.1:6222,nats://127.0.0.2:6222,nats://127.0.0.3:6222
 	pids[$1]=$server
 }
-# leader_of_stream SERVER: of the latest one, as this server knows it.
+# leader_of_stream SERVER: prints the leader of the newest stream, according to this server.
 leader_of_stream()
 {
 	jsz "$1" '.account_details[0].stream_detail | max_by(.created) | .cluster.leader // "" | ltrimstr("s")'
@@ -91,13 +93,13 @@ has_meta_leader()
 {
 	[ -n "$(jsz 1 '.meta_cluster.leader // ""')" ]
 }
-# leader_killed RECCTL OPTION...: while clients of all three work.
+# leader_killed RECCTL OPTION...: kills the leader while clients use all three servers.
 leader_killed()
 {
 	local leader other n
 
 	rec_up -w nats,4222,127.0.0.1,127.0.0.2,127.0.0.3 -c 6 -r 150 -t 500 "$@"
-	is "clients of three start" 0 $?
+	is "clients of three servers start" 0 $?
 	check "operations succeed" wait_until 20 more_ok_than 150
 	leader=$(leader_of_stream 1)
 	other=$((leader % 3 + 1))
@@ -105,7 +107,7 @@ leader_killed()
 	end_server "${pids[leader]}"
 	now_ns
 	killed=$now
-	check "another leads it" wait_until 20 another_leads "$leader" "$other"
+	check "another server becomes its leader" wait_until 20 another_leads "$leader" "$other"
 	n=$(ops_ok)
 	check "operations succeed" wait_until 20 more_ok_than $((n + 200))
 	node "$leader"
@@ -114,16 +116,16 @@ leader_killed()
 	check "operations succeed at all three" wait_until 20 more_ok_than $((n + 200))
 	check "final reads agree" rec_say final '^final 0$' 30
 	rec_down
-	is "orderly end" 0 $?
+	is "clean shutdown" 0 $?
 	check "refused connections are failures, never unknown" no_unknown_refusal
 }
 for n in 1 2 3; do node $n; done
 check "a cluster of three" wait_until 30 healthy 1 2 3
 check "with a leader" wait_until 20 has_meta_leader
 leader_killed -R 0.1
-check "what was acknowledged is there" accounts
-check "what failed is not" fails_are_absent
+check "acknowledged writes are present" accounts
+check "failed writes are absent" fails_are_absent
 leader_killed -k queue
-check "the accounts of a queue are right" queue_accounts "$killed" "$among_three_ns"
+check "the queue's history is consistent with the final reads" queue_accounts "$killed" "$among_three_ns"
 leader_killed -k cas -R 0.5
 finish

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 #
-# A workload on a real PostgreSQL.
+# A workload on a real PostgreSQL server that is killed and restarted.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/rec.sh"
 . "$(dirname "$0")/tools/stores.sh"
@@ -23,7 +23,7 @@ fsync = off
 END
 up()
 {
-	# What a killed one left is in use until its last child has ended.
+	# The resources of a killed server stay in use until its last child has exited.
 	for _ in $(seq 50); do
 		server pg "${as[@]}" "$bin/postgres" -D "$data"
 		wait_until 10 answers_or_ended && inside "$bin/pg_isready" -q -h 127.0.0.1 && return
@@ -36,6 +36,6 @@ answers_or_ended()
 	inside "$bin/pg_isready" -q -h 127.0.0.1 || ! kill -0 "$server" 2>/dev/null
 }
 killed_and_back postgres 5432 up -R 0.1
-check "attempted = ok + fail + unknown; what was acknowledged is there" accounts
-check "what failed is not" fails_are_absent
+check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
+check "failed writes are absent" fails_are_absent
 finish

@@ -3,7 +3,7 @@
 # timeout: 120
 # cpus: 1
 #
-# What is recorded of traffic (bins, listen), against what two processes know that they did.
+# Compares the recorded traffic statistics (bins and listen events) with what a test client and server know they did.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 
@@ -146,8 +146,8 @@ END
 "$CHAOS" run --out "$tmp/run" "$tmp/e.yaml" >"$tmp/out" 2>&1
 status=$?
 [ -s "$tmp/client.json" ] || diag "$(cat "$tmp/out")"
-check "the client came to its end" test -s "$tmp/client.json"
-check "the run came to its end" test $status -le 1
+check "the client completed" test -s "$tmp/client.json"
+check "the run completed" test $status -le 1
 
 # of PROTO PORT NAME: the sum over all bins from cli to srv.
 of()
@@ -172,28 +172,28 @@ said()
 }
 
 is "12 connections, 12 new SYNs" 12 "$(of tcp 7000 syn)"
-is "none of them again" 0 "$(of tcp 7000 syn_again)"
-is "all answered" 12 "$(of tcp 7000 synack)"
-is "3 resets of the client" 3 "$(of tcp 7000 rst)"
-is "none of the server" 0 "$(of tcp 7000 back_rst)"
-is "9 FINs of the client" 9 "$(of tcp 7000 fin)"
+is "none was retransmitted" 0 "$(of tcp 7000 syn_again)"
+is "all got a SYN-ACK" 12 "$(of tcp 7000 synack)"
+is "3 resets from the client" 3 "$(of tcp 7000 rst)"
+is "none from the server" 0 "$(of tcp 7000 back_rst)"
+is "9 FINs from the client" 9 "$(of tcp 7000 fin)"
 is "12 connects were timed" 12 "$(of tcp 7000 connect_n)"
 is "12 first bytes were timed" 12 "$(of tcp 7000 first_byte_n)"
 us=$(of tcp 7000 first_byte_us)
-check "5 of them took 0.2 s and what the client saw ($us us)" \
+check "5 of them took at least 0.2 s, consistent with the client's timing ($us us)" \
 	test "$us" -ge 1000000 -a "$us" -le $(($(said client slow_us) + 7 * 200000))
 check "RTTs were sampled" test "$(of tcp 7000 rtt_n)" -ge 12
 is "closed port: 4 SYNs" 4 "$(of tcp 7001 syn)"
-is "closed port: 4 resets of the server" 4 "$(of tcp 7001 back_rst)"
-is "6 resets of a server that accepts" 6 "$(of tcp 7003 back_rst)"
+is "closed port: 4 resets from the server" 4 "$(of tcp 7001 back_rst)"
+is "6 resets from a server that accepts" 6 "$(of tcp 7003 back_rst)"
 is "100 datagrams" 100 "$(of udp 7005 packets)"
 is "of 142 bytes on the wire" 14200 "$(of udp 7005 bytes)"
-is "cut: 3 new SYNs" 3 "$(of tcp 7004 syn)"
+is "partition: 3 new SYNs" 3 "$(of tcp 7004 syn)"
 again=$(said client syn_again)
-check "cut: they were sent again ($again)" test "$again" -ge 3
-is "cut: each time counted" "$again" "$(of tcp 7004 syn_again)"
-is "cut: all of them dropped" $((3 + again)) "$(of tcp 7004 dropped)"
-is "cut: none answered" 0 "$(of tcp 7004 synack)"
+check "partition: they were retransmitted ($again)" test "$again" -ge 3
+is "partition: each retransmission is counted" "$again" "$(of tcp 7004 syn_again)"
+is "partition: all of them were dropped" $((3 + again)) "$(of tcp 7004 dropped)"
+is "partition: no SYN-ACK" 0 "$(of tcp 7004 synack)"
 
 if ! "$CHAOS" doctor --json | jq -e '.features[] | select(.name == "tracing").ok' >/dev/null; then
 	skip "connections opened and closed" "this kernel does not let TCP be traced"
@@ -201,22 +201,22 @@ else
 	is "12 connections opened" 12 "$(of tcp 7000 opened)"
 	is "12 connections closed" 12 "$(of tcp 7000 closed)"
 	is "as many as the server accepted" "$(said server 7003)" "$(of tcp 7003 opened)"
-	is "cut: the client's TCP sent as many again" "$again" "$(of tcp 7004 retransmits)"
+	is "partition: the traced retransmissions agree with the client's" "$again" "$(of tcp 7004 retransmits)"
 fi
 
-# resets NODE: what its "resets" events come to, NAME=N in the order of the names
+# resets NODE: prints the totals of its "resets" events as NAME=N, sorted by name.
 resets()
 {
 	jq -rs --arg node "$1" 'map(select(.type == "resets" and .node == $node).reasons | to_entries[]) |
 		group_by(.key) | map("\(.[0].key)=\(map(.value) | add)") | join(" ")' "$tmp/run/events.jsonl"
 }
 
-# The first Linux whose tracepoint has the reason.
+# Linux 6.10 added the reason to the tracepoint.
 if [ "$(printf '%s\n' 6.10 "$(uname -r)" | sort -V | head -n 1)" != 6.10 ]; then
 	skip "reasons of resets" "$(uname -r) gives none"
 else
-	is "the server: 4 for a closed port, 6 by closing at once" "NO_SOCKET=4 TCP_STATE=6" "$(resets srv)"
-	is "the client: 3 by closing at once" "TCP_STATE=3" "$(resets cli)"
+	is "the server: 4 for a closed port, 6 for an abortive close" "NO_SOCKET=4 TCP_STATE=6" "$(resets srv)"
+	is "the client: 3 for an abortive close" "TCP_STATE=3" "$(resets cli)"
 	is "in the summary" 4 "$(jq '.traffic.resets[] | select(.node == "srv" and .reason == "NO_SOCKET").packets' "$tmp/run/summary.json")"
 fi
 
@@ -224,16 +224,16 @@ last_listen()
 {
 	grep '"type":"listen"' "$tmp/run/events.jsonl" | grep "\"port\":$1," | tail -1
 }
-like "the full queue is seen" '"queue":2,"backlog":1,' "$(grep '"type":"listen"' "$tmp/run/events.jsonl" | grep '"port":7002,')"
+like "the full accept queue is recorded" '"queue":2,"backlog":1,' "$(grep '"type":"listen"' "$tmp/run/events.jsonl" | grep '"port":7002,')"
 overflows=$(said server overflows)
 check "it overflowed ($overflows)" test "$overflows" -gt 0
-like "as often as the kernel says" "\"overflows\":$overflows," "$(last_listen 7002)"
+like "as often as the kernel counted" "\"overflows\":$overflows," "$(last_listen 7002)"
 
 recorder=$(tail -1 "$tmp/run/events.jsonl")
 like "nothing was lost" '"lost_events":0' "$recorder"
 like "nothing was late" '"late_bins":0,"unnamed_flows":0' "$recorder"
 
-# ---- the table of it ----
+# ---- series.csv ----
 
 columns=$(awk -F, '{ print NF }' "$tmp/run/series.csv" | sort -u)
 is "series.csv: all rows have the same columns" 42 "$columns"
@@ -242,19 +242,19 @@ is "series.csv: the SYNs of a service" 12 "$(awk -F, '
 	$at["client"] == "cli" && $at["server"] == "srv" && $at["port"] == 7000 { n += $at["syn"] }
 	END { print n }' "$tmp/run/series.csv")"
 
-# ---- a record that ends anywhere, as after kill -9 ----
+# ---- a record truncated at any point, as after kill -9 ----
 
 mkdir "$tmp/cut"
 cp "$tmp/run/experiment.yaml" "$tmp/cut"
 size=$(stat -c %s "$tmp/run/events.jsonl")
 RANDOM=$$ bad=
 for _ in $(seq 12); do
-	# Behind the first line, which says what the run is.
+	# Truncate after the first line, which describes the run.
 	first=$(head -n 1 "$tmp/run/events.jsonl" | wc -c)
 	at=$((first + (RANDOM * 32768 + RANDOM) % (size - first)))
 	head -c $at "$tmp/run/events.jsonl" >"$tmp/cut/events.jsonl"
 	"$CHAOS" report "$tmp/cut" >"$tmp/out" 2>&1 || [ $? -eq 1 ] || bad+=" $at: $(tail -1 "$tmp/out")"
 done
-is "a record that was cut at 12 places can be read" "" "$bad"
+is "a record truncated at 12 random offsets can be read" "" "$bad"
 
 finish

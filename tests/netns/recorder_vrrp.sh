@@ -3,7 +3,7 @@
 # timeout: 30
 # cpus: 1
 #
-# Who holds a virtual address, seen from inside a namespace; and that a probe is inside it.
+# The vrrp probe reports whether a namespace holds a virtual IP, and runs inside that namespace.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/rec.sh"
 rec_needs stat
@@ -21,10 +21,10 @@ processes_inside()
 }
 rec_up -e 10 -p vrrp,n1,,0,$vip -p vrrp,n2,,0,$vip6/64
 is "probes start" 0 $?
-# One that asks, one that watches the wire.
+# Two processes per probe: one polls the address, one captures packets.
 check "each has its processes in the namespace" processes_inside 4
-check "nobody holds the address" wait_until 5 role_is n1 none
-is "and nobody claims it" "false null" "$(role n1 claim) $(role n1 epoch)"
+check "the address is not assigned" wait_until 5 role_is n1 none
+is "and there is no claim" "false null" "$(role n1 claim) $(role n1 epoch)"
 now_ns
 inside ip addr add $vip/32 dev lo
 now_ns
@@ -33,7 +33,7 @@ check "it is added: a claim" wait_until 5 role_is n1 leader
 at=$(rec '[.[] | select(.type == "role_change" and .node == "n1").t_ns][0]')
 check "within two intervals ($(((at - after) / 1000)) us after it was there)" test "$at" -le $((after + 20000000))
 is "claimed" "true null" "$(role n1 claim) $(role n1 epoch)"
-is "an address of another family is another" none "$(role n2)"
+is "an address of another family does not count" none "$(role n2)"
 inside ip addr del $vip/32 dev lo
 check "it is removed: none" wait_until 5 role_is n1 none
 inside ip addr add $vip6/128 dev lo nodad
@@ -45,14 +45,14 @@ more_samples()
 	[ "$(samples n1)" -ge $((n + 5)) ]
 }
 check "sampling goes on" wait_until 5 more_samples
-is "a peer's address is not held" none "$(role n1)"
+is "a point-to-point peer address does not count" none "$(role n1)"
 ip netns del "$netns"
 n=$(samples n2)
 check "the namespace loses its name: the probe stays inside" wait_until 5 more_samples
-is "and sees what it saw" leader "$(role n2)"
+is "and reports the same role" leader "$(role n2)"
 rec_down
-is "orderly end" 0 $?
+is "clean shutdown" 0 $?
 is "no errors" 0 "$(rec '[.[] | select(.role == "error")] | length')"
-# How many there are is the machine's load.
+# The number of gaps depends on the host's load.
 diag "$(rec '[.[] | select(.type == "probe_gap")] | length') probe gaps"
 finish

@@ -2,14 +2,14 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 #
-# The same seed hits the same packets of a flow again, whatever else passes between the two ends.
+# With the same seed a fault hits the same packets of a flow, regardless of other traffic between the two ends.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pair.sh
 . "$(dirname "$0")/tools/pair.sh"
 command -v python3 >/dev/null || skip_all "no python3"
 
-# Writes down the datagrams that come, and of each message over TCP where it is damaged.
+# The server logs each datagram, and the corrupted offsets in each TCP message.
 ip netns exec "$B" python3 - >"$tmp/got" <<'EOT' &
 import os, socket, threading
 udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -34,7 +34,7 @@ while True:
     say("end")
 EOT
 bg+=($!)
-check "the server is there" wait_until 20 grep -q ready "$tmp/got"
+check "the server is up" wait_until 20 grep -q ready "$tmp/got"
 
 cat >"$tmp/send.py" <<'EOT'
 import socket, subprocess, sys
@@ -51,7 +51,7 @@ for i in range(60):
     tcp.sendall(bytes(100))
     tcp.recv(1)
 EOT
-# run SEED OTHERS FAULT...: what the server got
+# run SEED OTHERS FAULT...: prints what the server received.
 run()
 {
 	: >"$tmp/got"
@@ -65,15 +65,15 @@ first=$(run 7 0 loss 30% --proto udp)
 n=$(wc -l <<<"$first")
 diag "$((n - 1)) of 60 datagrams came"
 check "some datagrams are lost" test "$n" -gt 20 -a "$n" -lt 60
-is "the same ones again, among others" "$first" "$(run 7 3 loss 30% --proto udp)"
-check "others with another seed" test "$first" != "$(run 8 0 loss 30% --proto udp)"
+is "the same ones are lost again, despite other traffic" "$first" "$(run 7 3 loss 30% --proto udp)"
+check "another seed loses different ones" test "$first" != "$(run 8 0 loss 30% --proto udp)"
 
 first=$(run 7 0 corrupt 30% --kind silent --proto tcp | grep -F '[')
 n=$(wc -l <<<"$first")
 diag "$n of 60 messages were damaged"
-check "some messages are damaged" test "$n" -gt 3 -a "$n" -lt 45
-is "the same ones again, at the same place" "$first" "$(run 7 3 corrupt 30% --kind silent | grep -F '[')"
+check "some messages are corrupted" test "$n" -gt 3 -a "$n" -lt 45
+is "the same ones again, at the same offsets" "$first" "$(run 7 3 corrupt 30% --kind silent | grep -F '[')"
 
-# What is sent again has another draw: no segment is lost for ever.
+# A retransmission gets a new random decision, so no segment is dropped forever.
 check "a connection gets through 40 % loss" run 7 0 loss 40% --proto tcp
 finish

@@ -3,8 +3,9 @@
 # timeout: 600
 # quiet
 #
-# report_render.sh: report.html in a browser: it draws every lane without an error, for runs of every shape, answers to
-# keys, wheel and mouse, and lets no name become code. No root, no network: the runs come from make_events.py.
+# report_render.sh: report.html in a browser. It draws every lane without errors for runs of every shape, responds to
+# keyboard, wheel and mouse, and never executes a name as code. Needs neither root nor a network: make_events.py
+# generates the runs.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 
@@ -41,7 +42,7 @@ browse()
 	echo "$1 ${4:-1400} ${5:-1000} file://$2 $3" >&"${browser[1]}" && read -r written <&"${browser[0]}" && [ "$written" = "$3" ]
 }
 
-# dom PAGE [WIDTH HEIGHT]: the drawn document
+# dom PAGE [WIDTH HEIGHT]: prints the rendered DOM.
 dom()
 {
 	browse dom "$1" "$tmp/dom" "${@:2}" && cat "$tmp/dom"
@@ -53,20 +54,20 @@ attr()
 	grep -o '<html[^>]*>' <<<"$2" | head -1 | sed -n "s/.* data-$1=\"\([^\"]*\)\".*/\1/p"
 }
 
-# render NAME ARGUMENTS-OF-make_events...: into $tmp/NAME, its document into $page
+# render NAME ARGUMENTS-OF-make_events...: writes a run to $tmp/NAME, and sets page to its DOM.
 render()
 {
 	local name=$1 out
 
 	shift
 	python3 "$tap_root/tests/lib/make_events.py" "$1" "$tmp/$name" "${@:2}" || return 1
-	# the status is the verdict of the run that never was
+	# Ignore the exit status, which is the verdict of the synthetic run.
 	out=$("$CHAOS" report "$tmp/$name" 2>&1)
 	[ -s "$tmp/$name/report.html" ] || { diag "$out"; return 1; }
 	page=$(dom "$tmp/$name/report.html")
 }
 
-# shape NAME LANES VERDICT ARGUMENTS...: a run of this shape draws so many lanes, with that verdict and no error
+# shape NAME LANES VERDICT ARGUMENTS...: expects such a run to render with LANES lanes, this verdict and no error.
 shape()
 {
 	local name=$1 lanes=$2 verdict=$3
@@ -80,13 +81,13 @@ shape()
 		"$(attr lanes "$page") $(attr errors "$page")$(attr error "$page") $(grep -oE 'class="badge [a-z]+' <<<"$page" | cut -d' ' -f2)"
 }
 
-# lanes: a fault each; a role, writes and traffic a node; two of latency
+# Lanes: one per fault; role, writes and traffic per node; two for latency.
 shape redis 12 fail redis
 like "redis: the one-line summary" 'class="lead">n1 and n2 both claimed redis for 22\.5&nbsp;s; 765 of 5,254 acknowledged writes were lost' "$page"
 like "redis: lost writes can be navigated" 'id="lost-label">765 lost writes' "$page"
 like "redis: lost writes are shown next to the lane" '765 of them lost' "$page"
 shape etcd 12 pass etcd
-like "etcd: nothing was lost, so there is nothing to go to" 'id="lost" hidden' "$page"
+like "etcd: nothing was lost, so the lost-write navigation is hidden" 'id="lost" hidden' "$page"
 shape nine-nodes 31 fail redis --nodes 9 --faults 2
 shape cluster 12 fail redis --cluster
 like "cluster: a lane names its host" 'class="lab" title="n2, on worker-b">' "$page"
@@ -107,9 +108,9 @@ diag "102,000 operations: drawn in $(attr draw-ms "$page") ms"
 shape hostile-names 22 fail redis --hostile --nodes 6 --faults 2
 is "hostile names: none became an element" 0 "$(grep -c '<img' <<<"$page")"
 like "hostile names: the title is the name" '<title>&lt;/script&gt;&lt;script&gt;document' "$page"
-is "hostile names: none ran" 0 "$(grep -c '<title>owned' <<<"$page")"
+is "hostile names: none was executed" 0 "$(grep -c '<title>owned' <<<"$page")"
 
-# driven SCRIPT: the redis page after SCRIPT ran in it and all was drawn
+# driven SCRIPT: sets page to the DOM of the redis report after SCRIPT has run in it and it has been redrawn.
 driven()
 {
 	sed "s|</body>|<script>var B = document.getElementById('tlbody'), X = document.querySelector('.axisplot').getBoundingClientRect();$1;R.draw();</script></body>|" \
@@ -120,7 +121,7 @@ key() { echo "B.dispatchEvent(new KeyboardEvent('keydown', {key: '$1', shiftKey:
 mouse() { echo "B.dispatchEvent(new PointerEvent('$1', {clientX: X.left + X.width * $2, clientY: X.top + 20, button: 0, pointerId: 1, bubbles: true}));"; }
 finger() { echo "B.dispatchEvent(new PointerEvent('$1', {clientX: X.left + X.width * $3, clientY: X.top + 20, button: 0, pointerId: $2, pointerType: 'touch', bubbles: true}));"; }
 
-# One page goes through all of it: after each step it says which part of the run is in view, and begins anew.
+# All steps run in one page. After each, the script records the visible time range and resets the view.
 drag="B.setPointerCapture = function () {};$(mouse pointerdown .25)$(mouse pointermove .4)$(mouse pointerup .5)"
 pinch="$(finger pointerdown 1 .4)$(finger pointerdown 2 .6)$(finger pointermove 1 .3)$(finger pointermove 2 .7)$(finger pointerup 1 .3)$(finger pointerup 2 .7)"
 wheel() { echo "B.dispatchEvent(new WheelEvent('wheel', {deltaY: $1, ctrlKey: $2, clientX: X.left + X.width / 2, clientY: X.top + 20, bubbles: true, cancelable: true}));"; }
@@ -139,7 +140,7 @@ step wheel "$(wheel 60 false)"
 step button "document.getElementById('z-in').click()"
 steps+="$(wheel -60 true)said.push('ctrl+wheel ' + (R.axis.view[1] - R.axis.view[0] < 6e7));$(key 0)"
 steps+="$(key n)said.push('n ' + document.documentElement.dataset.lost);$(key p)said.push('p ' + document.documentElement.dataset.lost);$(key n)"
-# what is drawn: pixels of the colour of lost writes, in a plot that shows a time with them and one without
+# Count the pixels with the colour of lost writes, in a time range that has such writes and in one that has none.
 steps+="var ink = function () { var c = [].find.call(document.querySelectorAll('.g-writes canvas'), function (e) { return e.row.label === 'n1'; }), d = c.getContext('2d').getImageData(0, 0, c.width, c.height).data, n = 0; for (var i = 0; i < d.length; i += 4) n += d[i] > 170 \\&\\& d[i + 1] < 60 \\&\\& d[i + 2] < 80 \\&\\& d[i + 3] > 200; return n; };"
 steps+="R.axis.view = [12e6, 20e6]; R.draw(); said.push('lost ' + (ink() > 1000)); R.axis.view = [40e6, 50e6]; R.draw(); said.push('kept ' + ink());$(key n)"
 driven "var said = [];$steps;document.documentElement.dataset.said = said.join('; ')"
@@ -147,7 +148,7 @@ whole=0,60500000
 for is in "first $whole" "+ 12100000,48400000" "+right 19360000,55660000" "++0 $whole" "-left $whole" "+End 24200000,60500000" \
 	"+EndHome 0,36300000" "drag 15125000,30250000" "pinch 15125000,45375000" "wheel $whole" "button 12100000,48400000" "ctrl+wheel true" \
 	"n 0" "p 759" "lost true" "kept 0"; do
-	check "keys, mouse, fingers: $is" grep -qF "; $is; " <<<"; $(attr said "$page"); "
+	check "keyboard, mouse, touch: $is" grep -qF "; $is; " <<<"; $(attr said "$page"); "
 done
 diag "$(attr said "$page")"
 like "the selected lost write is described" 'id="lost-label">A write acknowledged on n1 at 10\.[0-9]* s, lost later' "$page"
@@ -159,10 +160,10 @@ like "a lane has a tooltip" 'id="tip" role="note" style[^>]*><b>Leadership claim
 driven "$(mouse pointermove .3)"
 like "the readout follows the mouse" 'at <b>18\.1' "$page"
 driven "$(key ArrowRight true)"
-like "Shift and an arrow read it out" 'id="announce"[^>]*>At 30\.25 seconds\. Faults: cut inactive' "$page"
+like "Shift and an arrow key announce the readout" 'id="announce"[^>]*>At 30\.25 seconds\. Faults: cut inactive' "$page"
 is "none of it caused an error" 0 "$(attr errors "$page")"
 
-# flood NAME ARGUMENTS...: a run with every kind of event, and its document in $page
+# flood NAME ARGUMENTS...: renders a run with every kind of event, and sets page to its DOM.
 flood()
 {
 	python3 "$tap_root/tests/tools/make_herd.py" "$tmp/$1" "${@:2}" || return 1
@@ -176,9 +177,9 @@ for id in vrrp attempts connections retransmits timing queues drops traffic; do
 done
 like "flood: the phase plot" 'class="wedge high"' "$page"
 like "flood: the kind of herd is explained" 'class="kind">Clients re-established their broken connections all at once' "$page"
-is "report says where the page is" "Report: $tmp/flood/report.html" "$(grep ^Report: "$tmp/flood.out")"
+is "report prints the path of the page" "Report: $tmp/flood/report.html" "$(grep ^Report: "$tmp/flood.out")"
 flood hostile --server '<img src=x onerror=window.owned=1>'
-is "flood: a hostile server is text" "0 0" "$(grep -c '<img' <<<"$page") $(attr errors "$page")"
+is "flood: a hostile server name stays text" "0 0" "$(grep -c '<img' <<<"$page") $(attr errors "$page")"
 flood many --rate 1700
 size=$(stat -c %s "$tmp/many/report.html")
 check "a flood of $(wc -l <"$tmp/many/events.jsonl") events: a page below 400 kB ($size)" [ "$size" -lt 400000 ]
@@ -191,7 +192,7 @@ for width in 390 900 1900; do
 done
 browse pdf "$tmp/redis/report.html" "$tmp/p.pdf"
 check "it prints" test -s "$tmp/p.pdf"
-# to look at
+# Screenshots for manual inspection.
 log=${O:-$tmp}/logs
 if mkdir -p "$log" 2>/dev/null; then
 	browse shot "$tmp/redis/report.html" "$log/report.png" 1400 2600

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# Systems that the file describes: the man page's example for Pacemaker (a stand-in for crm_mon), and Redis by a TCP
-# exchange, with all roles.
+# Role probes for custom systems defined in the experiment file: the man page's Pacemaker example (with a stub for
+# crm_mon), and Redis through a TCP exchange with patterns for all roles.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in redis-server jq; do
@@ -14,7 +14,7 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/roles-test-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
-# What crm_mon 2.1 prints, as far as it matters; n1 is the one with the quorum.
+# The relevant part of crm_mon 2.1's output. n1 is the DC and has quorum.
 cat >"$tmp/crm_mon" <<'XML'
 #!/bin/sh
 echo '<pacemaker-result api-version="2.25"><summary><stack type="corosync"/>'
@@ -22,7 +22,7 @@ echo '<current_dc present="true" version="2.1.5-a3f44794f94" name="n1" id="1" wi
 echo '</summary></pacemaker-result>'
 XML
 chmod +x "$tmp/crm_mon"
-# The example as it stands in the manual.
+# The example, verbatim from the man page.
 example=$(sed -n '/^systems:$/,/^\.Ed$/p' "$tap_root/user/cli/chaos-experiment.5" | sed '/^\.Ed$/d; s/^/  /')
 like "the manual has the example" 'crm_mon -1' "$example"
 cat >"$tmp/x.yaml" <<YAML
@@ -61,13 +61,13 @@ roles()
 	jq -s -r --arg r "$1" --arg n "$2" '[.[] | select(.type == "role" and .resource == $r and .node == $n and .t_ns > 2e9).role] |
 		unique | join(" ")' "$tmp/run/events.jsonl"
 }
-is "the node that crm_mon names leads" leader "$(roles dc n1)"
-is "another follows" follower "$(roles dc n2)"
-is "Redis' master leads" leader "$(roles redis n1)"
-is "its replica follows" follower "$(roles redis n2)"
+is "the node that crm_mon names is the leader" leader "$(roles dc n1)"
+is "the other is a follower" follower "$(roles dc n2)"
+is "the Redis master is the leader" leader "$(roles redis n1)"
+is "its replica is a follower" follower "$(roles redis n2)"
 for resource in words shell echo; do
-	is "\${node} in texts and patterns: $resource" "leader follower" "$(roles $resource n1) $(roles $resource n2)"
+	is "\${node} in commands and patterns: $resource" "leader follower" "$(roles $resource n1) $(roles $resource n2)"
 done
-is "with a number as epoch" number "$(jq -s -r '[.[] | select(.type == "role" and .resource == "redis" and .node == "n1" and .t_ns > 2e9).epoch | type] |
+is "the epoch is a number" number "$(jq -s -r '[.[] | select(.type == "role" and .resource == "redis" and .node == "n1" and .t_ns > 2e9).epoch | type] |
 	unique | join(" ")' "$tmp/run/events.jsonl")"
 finish

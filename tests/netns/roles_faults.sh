@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# A fault for whoever leads when it begins, not when the run does.
+# A fault on a role applies to the node that has the role when the fault starts, not when the run starts.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 command -v jq >/dev/null || skip_all "no jq"
@@ -28,17 +28,17 @@ spec:
 YAML
 "$CHAOS" run --out "$tmp/run" "$tmp/x.yaml" >"$tmp/out" 2>&1 </dev/null &
 run=$!
-check "n1 leads at first" wait_until 20 grep -q "n1 claims to lead" "$tmp/out"
+check "n1 is the leader at first" wait_until 20 grep -q "n1 claims to lead" "$tmp/out"
 echo n2 >"$tmp/leader"
-check "then n2 does" wait_until 8 grep -q "n2 claims to lead" "$tmp/out"
-check "the fault begins" wait_until 20 grep -q "chase-n2: armed" "$tmp/out"
+check "then n2 is" wait_until 8 grep -q "n2 claims to lead" "$tmp/out"
+check "the fault starts" wait_until 20 grep -q "chase-n2: armed" "$tmp/out"
 echo n3 >"$tmp/leader"
 wait $run
 status=$?
-# 1: the servers are asked one after the other, so two may have claimed to lead.
+# Exit status 1 is possible: the servers are probed one after another, so two may appear to claim leadership.
 check "the run ends by itself" test $status -le 1 || diag "$(cat "$tmp/out")"
 run=''
-is "faults for who has the role, and no others" "chase-n2 chase-n3 cut-n2 slow-n1 slow-n3" \
+is "faults apply only to the nodes that have the role" "chase-n2 chase-n3 cut-n2 slow-n1 slow-n3" \
 	"$(jq -r '.faults[] | select(.occurrences > 0) | .name' "$tmp/run/summary.json" | sort | xargs)"
 check "the leader's packets were dropped" \
 	jq -e '.faults[] | select(.name == "cut-n2") | .hits.dropped > 0' "$tmp/run/summary.json"
@@ -46,7 +46,7 @@ check "one of them moved with the role" jq -e '[.faults[] | select((.name | star
 	.[0].cleared_at_s < 13.9 and .[1].armed_at_s > .[0].armed_at_s and .[1].cleared_at_s == 13.9' "$tmp/run/summary.json"
 check "the run's own experiment is valid" "$CHAOS" check "$tmp/run/experiment.yaml"
 
-# A program that says nothing for its first 2 s is asked. It is started once, before the run.
+# The probe's program does not respond for its first 2 s. It is started once, before the run.
 cat >"$tmp/late.yaml" <<'YAML'
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -62,10 +62,10 @@ spec:
   faults: [{name: cut, at: 500ms, for: 11s, partition: {isolate: {role: leader}}}]
 YAML
 "$CHAOS" run --out "$tmp/late" "$tmp/late.yaml" >"$tmp/out" 2>&1 </dev/null
-check "a program that is slow to start knows the leader from the beginning" \
+check "with a slow-starting probe program, the leader is known from the start" \
 	jq -e '[.faults[] | select(.occurrences > 0)] | length == 1 and .[0].name == "cut-n1" and .[0].armed_at_s < 2' \
 	"$tmp/late/summary.json" || diag "$(cat "$tmp/out")"
 
 sed 's/observe:.*//' "$tmp/x.yaml" >"$tmp/y.yaml"
-like "without an observer it is refused" "y.yaml:10:.*there is no role probe" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
+like "without a role probe it is refused" "y.yaml:10:.*there is no role probe" "$("$CHAOS" check "$tmp/y.yaml" 2>&1)"
 finish

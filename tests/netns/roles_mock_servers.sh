@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# Role probes of Vault, Consul, Kafka (KRaft) and a Kubernetes Lease see who leads, changes of leaders, and epochs. The
-# servers are tests/tools/documented.py: their documentation says what they answer.
+# The role probes for Vault, Consul, Kafka (KRaft) and a Kubernetes Lease detect the leader, leader changes and epochs.
+# The servers are mocks written from each system's documentation (tests/tools/documented.py).
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/rec.sh"
 rec_needs python3
 
-# state SYSTEM JSON: replaced as a whole, it is read at any time.
+# state SYSTEM JSON: replaces the file atomically, because the server may read it at any time.
 state()
 {
 	echo "$2" >"$tmp/$1.new" && mv "$tmp/$1.new" "$tmp/$1.json"
@@ -34,7 +34,7 @@ probes+=(-p "lease,none,127.0.0.31,0,lease=kube-system/other")
 rec_up "${probes[@]}"
 is "probes start" 0 $?
 
-# only NODE...: the first of the nodes claims, the others do not, once it settles.
+# only NODE...: waits until the first node claims leadership and the others do not.
 alone()
 {
 	[ "$(claims "$@")" = "$1" ]
@@ -42,10 +42,10 @@ alone()
 
 only()
 {
-	check "$1 leads, alone" wait_until 15 alone "$@"
+	check "$1 is the only leader" wait_until 15 alone "$@"
 }
 
-# sees NODE ROLE LEADER EPOCH: in its latest sample.
+# sees NODE ROLE LEADER EPOCH: succeeds if the node's latest sample has these values.
 sees()
 {
 	[ "$(role "$1") $(role "$1" leader) $(role "$1" epoch)" = "$2 $3 $4" ]
@@ -54,17 +54,17 @@ sees()
 # ---- Vault ----
 
 only v1 v2 v3
-check "a standby follows, and names the active node" wait_until 5 sees v2 follower http://127.0.0.1:8200 null
+check "a standby is a follower, and names the active node" wait_until 5 sees v2 follower http://127.0.0.1:8200 null
 is "Vault has no epoch" null "$(role v1 epoch)"
 state vault '{"leader": 2}'
 only v2 v1 v3
 state vault '{"leader": 2, "acting": [1]}'
-check "200 of health alone is no claim" wait_until 5 role_is v1 none
+check "a 200 from the health endpoint alone is not a claim" wait_until 5 role_is v1 none
 is "which is recorded as such" false "$(role v1 claim)"
 state vault '{"leader": 2, "sealed": [3]}'
 check "a sealed server is an error" wait_until 5 role_is v3 error
 state vault '{"leader": 0}'
-check "without an active node all wait" wait_until 5 role_is v2 follower
+check "without an active node the servers are followers" wait_until 5 role_is v2 follower
 is "and none claims" "" "$(claims v1 v2 v3)"
 
 # ---- Consul ----
@@ -72,10 +72,10 @@ is "and none claims" "" "$(claims v1 v2 v3)"
 only c1 c2 c3
 is "in its term" 5 "$(role c1 epoch)"
 check "a follower names it" wait_until 5 sees c2 follower 127.0.0.11:8300 5
-check "so does one whose access control says less" wait_until 5 sees c3 follower 127.0.0.11:8300 null
+check "so does one whose ACL hides the term" wait_until 5 sees c3 follower 127.0.0.11:8300 null
 state consul '{"leader": 0, "term": 6, "denied": [3]}'
 check "during an election there are candidates" wait_until 5 role_is c2 candidate
-check "there too" wait_until 5 role_is c3 candidate
+check "also with the ACL" wait_until 5 role_is c3 candidate
 state consul '{"leader": 3, "term": 6, "denied": [3]}'
 only c3 c1 c2
 state consul '{"leader": 3, "term": 6}'
@@ -85,10 +85,10 @@ check "with permission its term is seen" wait_until 5 role_is c3 6 epoch
 
 only k1 k2 k3
 is "in its epoch" 7 "$(role k1 epoch)"
-check "the others say that they are none" wait_until 5 role_is k2 follower
-check "in either way" wait_until 5 role_is k3 follower
+check "the other controllers are followers" wait_until 5 role_is k2 follower
+check "with either kind of response" wait_until 5 role_is k3 follower
 only b1 b2 b3
-check "a broker passes the question on: it knows the leader" wait_until 5 sees b2 follower 1 7
+check "a broker forwards the request and names the leader" wait_until 5 sees b2 follower 1 7
 state kafka '{"leader": 3, "epoch": 8}'
 only k3 k1 k2
 is "in the next epoch" 8 "$(role k3 epoch)"
@@ -101,19 +101,19 @@ check "no request was refused" test ! -s "$tmp/kafka.log"
 
 only l1 l2
 is "the epoch is leaseTransitions" 3 "$(role l1 epoch)"
-check "the other follows" wait_until 5 sees l2 follower l1_5e1f 3
-check "no such Lease is an error" wait_until 5 role_is none error
+check "the other is a follower" wait_until 5 sees l2 follower l1_5e1f 3
+check "a missing Lease is an error" wait_until 5 role_is none error
 state lease '{"holder": "l2", "transitions": 4}'
 only l2 l1
 is "in the next epoch" 4 "$(role l2 epoch)"
 state lease '{"holder": "l2", "transitions": 4, "renew": false}'
-check "a lease that nobody renews ends" wait_until 10 role_is l2 none
-is "and with it the claim" "false false" "$(role l1 claim) $(role l2 claim)"
+check "a lease that is not renewed expires" wait_until 10 role_is l2 none
+is "and so does the claim" "false false" "$(role l1 claim) $(role l2 claim)"
 state lease '{"holder": "", "transitions": 4}'
-check "one that was given back is nobody's" wait_until 5 role_is l1 none
+check "a released lease has no holder" wait_until 5 role_is l1 none
 
 rec_down
-is "orderly end" 0 $?
+is "clean shutdown" 0 $?
 is "no two nodes claim one epoch" true "$(rec '[.[] | select(.type == "role" and .claim and .epoch != null)] |
 	group_by([.node[0:1], .epoch]) | all(map(.node) | unique | length == 1)')"
 finish

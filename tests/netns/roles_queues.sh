@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# Role probes on real servers: a JetStream cluster of three, ZooKeeper of three, a Redis Cluster of three masters and
-# a replica.
+# Role probes on real servers: a three-node JetStream cluster, a three-node ZooKeeper ensemble, and a Redis Cluster with
+# three masters and a replica.
 . "$(dirname "$0")/../lib/tap.sh"
 . "$(dirname "$0")/tools/rec.sh"
 rec_needs nats-server redis-server redis-cli
@@ -47,26 +47,26 @@ is "probes start" 0 $?
 
 # ---- NATS ----
 
-check "one server leads JetStream" wait_until 20 one_claim s1 s2 s3
+check "one server is the JetStream leader" wait_until 20 one_claim s1 s2 s3
 leader=$(claims s1 s2 s3)
 leader=${leader#s}
 follower=s$((leader % 3 + 1))
 is "it is the one that the server names" "s$leader" "$(inside curl -s "http://127.0.0.$leader:8222/jsz" | jq -r .meta_cluster.leader)"
-check "another follows" wait_until 5 role_is "$follower" follower
+check "another is a follower" wait_until 5 role_is "$follower" follower
 is "and names it" "s$leader" "$(role "$follower" leader)"
 end_server "${pids[leader]}"
-check "it dies: an error" wait_until 5 role_is "s$leader" error
-check "another leads" wait_until 20 another_claims "s$leader" s1 s2 s3
+check "the leader dies: an error" wait_until 5 role_is "s$leader" error
+check "another becomes the leader" wait_until 20 another_claims "s$leader" s1 s2 s3
 
 # ---- Redis Cluster ----
 
-check "the cluster's nodes answer" wait_until 10 inside redis-cli -h 127.0.0.14 -p 7000 ping
-check "before there is a cluster nobody serves the slot" wait_until 5 role_is r1 none
+check "the cluster's nodes respond" wait_until 10 inside redis-cli -h 127.0.0.14 -p 7000 ping
+check "before the cluster exists, no node serves the slot" wait_until 5 role_is r1 none
 inside redis-cli --cluster create 127.0.0.11:7000 127.0.0.12:7000 127.0.0.13:7000 --cluster-yes >/dev/null
-check "who has the slot leads" wait_until 10 role_is r1 leader
-check "alone" wait_until 5 one_claim r1 r2 r3 r4
-check "another master does not" wait_until 5 role_is r2 follower
-is "and names it" 127.0.0.11:7000 "$(role r2 leader)"
+check "the owner of the slot is the leader" wait_until 10 role_is r1 leader
+check "and the only one" wait_until 5 one_claim r1 r2 r3 r4
+check "another master is a follower" wait_until 5 role_is r2 follower
+is "and names the leader" 127.0.0.11:7000 "$(role r2 leader)"
 id=$(inside redis-cli -h 127.0.0.11 -p 7000 cluster myid)
 wait_until 10 inside redis-cli --cluster add-node 127.0.0.14:7000 127.0.0.11:7000 --cluster-slave --cluster-master-id "$id" >/dev/null
 replicates()
@@ -80,32 +80,32 @@ check "its master dies: the replica takes over" wait_until 15 role_is r4 leader
 check "in a higher epoch" test "$(role r4 epoch)" -gt "$epoch"
 end_server "${pids[12]}"
 end_server "${pids[13]}"
-check "without a majority it refuses: no claim" wait_until 15 role_is r4 candidate
-is "though the slot is its own" "false 127.0.0.14:7000" "$(role r4 claim) $(role r4 leader)"
+check "without a majority it refuses requests: no claim" wait_until 15 role_is r4 candidate
+is "although it owns the slot" "false 127.0.0.14:7000" "$(role r4 claim) $(role r4 leader)"
 
 # ---- ZooKeeper ----
 
 if [ "$zoo" ]; then
-	check "one ZooKeeper server leads" wait_until 40 one_claim z1 z2 z3
+	check "one ZooKeeper server is the leader" wait_until 40 one_claim z1 z2 z3
 	leader=$(claims z1 z2 z3)
 	leader=${leader#z}
 	follower=$((leader % 3 + 1)) third=$(((leader + 1) % 3 + 1))
-	check "another follows" wait_until 10 role_is "z$follower" follower
+	check "another is a follower" wait_until 10 role_is "z$follower" follower
 	epoch=$(role "z$leader" epoch)
-	check "the epoch is there ($epoch)" test "$epoch" -ge 1
+	check "the epoch is reported ($epoch)" test "$epoch" -ge 1
 	end_server "${pids[20 + leader]}"
-	check "it dies: another leads" wait_until 20 another_claims "z$leader" z1 z2 z3
+	check "the leader dies: another takes over" wait_until 20 another_claims "z$leader" z1 z2 z3
 	next=$(claims z1 z2 z3)
 	check "in a higher epoch" test "$(role "$next" epoch)" -gt "$epoch"
 	end_server "${pids[20 + third]}"
-	check "without a majority nobody does: it looks for one" wait_until 20 role_is "z$follower" candidate
+	check "without a majority the last server is a candidate" wait_until 20 role_is "z$follower" candidate
 	is "without a claim" false "$(role "z$follower" claim)"
 else
 	skip "ZooKeeper" "zookeeper is not installed"
 fi
 
 rec_down
-is "orderly end" 0 $?
+is "clean shutdown" 0 $?
 is "no two nodes lead in one epoch" true "$(rec '[.[] | select(.type == "role" and .claim and .epoch != null)] |
 	group_by([.node[0:1], .epoch]) | all(map(.node) | unique | length == 1)')"
 finish

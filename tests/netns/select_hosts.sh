@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 120
 #
-# select_hosts.sh: a host name is asked for again while a fault is on: the fault goes where the name goes, of both
-# families, with its ports; a name that is gone is nobody's.
+# select_hosts.sh: a host name is resolved again while a fault is active. The fault follows the name's IPv4 and IPv6
+# addresses, and a name that no longer resolves selects nothing.
 # shellcheck source=tests/safety/lib.sh disable=SC2015,SC2016
 . "$(dirname "$0")/../safety/lib.sh"
 private_host "$@"
@@ -15,41 +15,41 @@ need_chaos
 		ip -n b addr add 192.0.2.2/24 dev eth0 && ip -n b addr add 192.0.2.3/24 dev eth0 &&
 		ip -n b addr add 2001:db8::3/64 dev eth0 nodad && ip -n a link set eth0 up && ip -n b link set eth0 up &&
 		wait_until 10 answers a 192.0.2.2 && wait_until 10 answers a 2001:db8::3
-} || { fail "two namespaces and a cable"; finish; }
+} || { fail "two namespaces and a veth pair"; finish; }
 
-# A resolver of our own: only this mount namespace sees it.
+# A private hosts file, visible only in this mount namespace.
 : >"$work/hosts"
 echo 'hosts: files' >"$work/nsswitch"
 mount --bind "$work/hosts" /etc/hosts && mount --bind "$work/nsswitch" /etc/nsswitch.conf ||
-	{ fail "a file of hosts"; finish; }
+	{ fail "a hosts file"; finish; }
 trap 'umount /etc/hosts /etc/nsswitch.conf; umount -l "$work/proc"; rm -rf --one-file-system "$work"' EXIT
 
-# named ADDRESS...: what db.test is from now on
+# named ADDRESS...: sets the addresses of db.test.
 named()
 {
 	printf '%s db.test\n' "$@" >"$work/names"
-	# In place: the mount is of this file.
+	# Write in place, because this file is bind-mounted.
 	cat "$work/names" >"$work/hosts"
 }
 
 named 192.0.2.2
 start "$CHAOS" inject partition --from netns:a --to host:db.test --for 100s
-check "the name's address is cut" wait_until 20 silent a 192.0.2.2
-check "another of that host is not" answers a 192.0.2.3
-# Looked up every 5 s.
+check "the name's address is blocked" wait_until 20 silent a 192.0.2.2
+check "another address of that host is not" answers a 192.0.2.3
+# The name is resolved every 5 s.
 named 192.0.2.3
-check "the name has another address: the cut goes along" wait_until 20 silent a 192.0.2.3
-check "the one before is open again" wait_until 5 answers a 192.0.2.2
+check "the name's address changes: the partition follows" wait_until 20 silent a 192.0.2.3
+check "the old address is reachable again" wait_until 5 answers a 192.0.2.2
 named 192.0.2.3 2001:db8::3
-check "it has one more, of IPv6" wait_until 20 silent a 2001:db8::3
-check "beside the other" silent a 192.0.2.3
+check "an added IPv6 address is blocked" wait_until 20 silent a 2001:db8::3
+check "and the IPv4 address still is" silent a 192.0.2.3
 : >"$work/hosts"
-check "it is gone: nothing is cut" wait_until 20 eval 'answers a 192.0.2.3 && answers a 2001:db8::3'
-check "the run goes on" eval '! gone "$pid"'
+check "the name is removed: nothing is blocked" wait_until 20 eval 'answers a 192.0.2.3 && answers a 2001:db8::3'
+check "the run continues" eval '! gone "$pid"'
 named 192.0.2.2
-check "it is back: cut" wait_until 20 silent a 192.0.2.2
+check "the name returns: blocked again" wait_until 20 silent a 192.0.2.2
 kill -INT "$pid"
-ends "it ends" 20
-check "open" wait_until 5 answers a 192.0.2.2
+ends "it exits" 20
+check "healed" wait_until 5 answers a 192.0.2.2
 [ "$tap_bad" -eq 0 ] || diag "$(cat "$work/out")"
 finish

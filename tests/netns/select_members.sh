@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# What one selector chooses is on different sides of a partition: five processes that connect to each other all the time.
+# The members of one selector can be on different sides of a partition. The members are five processes that keep
+# connecting to each other.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 command -v python3 >/dev/null || skip_all "python3 is not installed"
@@ -48,7 +49,7 @@ while True:
 END
 add_netns "$ns"
 ip -n "$ns" link set lo up
-# Members are ordered by pid. A pid may be lower than that of an earlier process, so the numbers are given afterwards.
+# Members are ordered by pid. Pids can wrap around, so the numbers are assigned after the processes have started.
 pids=()
 for _ in 1 2 3 4 5; do
 	{
@@ -66,7 +67,7 @@ for i in 1 2 3 4 5; do
 	wait_until 60 test -s "$tmp/$i"
 done
 
-# sees SETS: what each of them reaches now
+# sees SETS: succeeds if SETS lists what each process currently reaches.
 sees()
 {
 	[ "$(cat "$tmp"/[1-5] | paste -sd ' ')" = "$1" ]
@@ -91,7 +92,7 @@ END
 	wait $run 2>/dev/null
 	run=
 	rm -rf "$tmp/run"
-	wait_until 60 sees "12345 12345 12345 12345 12345" || fail "$1: the end"
+	wait_until 60 sees "12345 12345 12345 12345 12345" || fail "$1: healed"
 }
 check "all reach all" wait_until 60 sees "12345 12345 12345 12345 12345"
 under "halves" "halves: all-five/*" "123 123 123 45 45"
@@ -99,5 +100,5 @@ under "a bridge" "bridge: all-five/*" "12345 123 123 145 145"
 sed 's|partition: .*|partition: {isolate: {random: 2, of: all-five/*}}}]|' "$tmp/cut.yaml" >"$tmp/random.yaml"
 like "two at random" 'cut: partition: isolates python3-[0-9]+,python3-[0-9]+$' "$("$CHAOS" check "$tmp/random.yaml" 2>&1)"
 sed "s,all-five/.,all-four/*," "$tmp/cut.yaml" >"$tmp/wrong.yaml"
-like "an endpoint that is not there" "wrong.yaml:7:[0-9]+: .all-four/\*.: no .all-four. in .endpoints." "$("$CHAOS" check "$tmp/wrong.yaml" 2>&1)"
+like "an unknown endpoint" "wrong.yaml:7:[0-9]+: .all-four/\*.: no .all-four. in .endpoints." "$("$CHAOS" check "$tmp/wrong.yaml" 2>&1)"
 finish

@@ -2,15 +2,15 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# select_networks.sh: containers behind each kind of network: a bridge, macvlan, and the host's own, where they are
-# told apart by their sockets. What the fault does not name does not feel it. The host is a network namespace of the
-# test's own.
+# select_networks.sh: faults on containers with each kind of network: bridge, macvlan, and the host network, where
+# containers are distinguished by their sockets. Unselected traffic is unaffected. The test uses a private network
+# namespace as the host.
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 [ "${CHAOS_OWN_NET-}" ] || CHAOS_OWN_NET=1 exec unshare --net "$0" "$@"
 ip link set lo up
-# On lo what comes back from the line has a source address that is local.
+# Packets that the delay line reinjects on lo have a local source address.
 echo 0 >/proc/sys/net/ipv4/conf/all/rp_filter
 # shellcheck source=tests/netns/tools/podman.sh
 . "$(dirname "$0")/tools/podman.sh"
@@ -28,10 +28,10 @@ podman_cleanup()
 	done
 }
 
-# What network plugins keep is the test's, as podman's own storage is.
+# The state of the network plugins is private to the test, like podman's storage.
 inside 'for d in /var/lib/cni /run/netns; do [ ! -d $d ] || mount -t tmpfs none $d; done'
 
-# network NAME ARGUMENT...: made, and known as one of ours
+# network NAME ARGUMENT...: creates a network, and registers it for cleanup.
 network()
 {
 	local name=$1
@@ -56,7 +56,7 @@ address_of()
 	nsenter --net="/proc/$pid/ns/net" ip -4 -j addr show scope global | jq -r '.[0].addr_info[0].local'
 }
 
-# reach CONTAINER|- ADDRESS PORT: from in the container, or from the host
+# reach CONTAINER|- ADDRESS PORT: connects from the container, or from the host.
 reach()
 {
 	if [ "$1" = - ]; then
@@ -70,7 +70,7 @@ cut_off()
 	! reach "$@"
 }
 
-# rtt CONTAINER ADDRESS: the least of three, in whole ms
+# rtt CONTAINER ADDRESS: prints the minimum of three pings, in whole ms.
 rtt()
 {
 	inside "podman_ exec $1 /bin/busybox ping -c 3 -W 5 $2" >"$tmp/ping" 2>&1
@@ -91,7 +91,7 @@ lift()
 	wait "$run"
 }
 
-# between KIND A B C: three containers of one network: a delay and a cut of two of them
+# between KIND A B C: tests a delay and a partition between two of three containers on one network.
 between()
 {
 	local kind=$1 a=$2 b=$3 c=$4 to_b to_c before t
@@ -110,18 +110,18 @@ between()
 	check "$kind: the third is not (${t:-?} ms)" test "${t:-999}" -lt 200
 	lift
 	inject partition --from "container:$a" --to "container:$b"
-	check "$kind: cut" cut_off "$a" "$to_b" 7001
+	check "$kind: partitioned" cut_off "$a" "$to_b" 7001
 	check "$kind: the third is not" reach "$a" "$to_c" 7001
-	check "$kind: nor the other from the third" reach "$c" "$to_b" 7001
+	check "$kind: the third still reaches the second" reach "$c" "$to_b" 7001
 	lift
-	check "$kind: lifted" wait_until 5 reach "$a" "$to_b" 7001
+	check "$kind: healed" wait_until 5 reach "$a" "$to_b" 7001
 	inject partition --isolate "container:$b"
 	check "$kind: isolated" eval "cut_off $a $to_b 7001 && cut_off $c $to_b 7001"
 	check "$kind: others are not" reach "$a" "$to_c" 7001
 	lift
 }
 
-# three KIND NETWORK: containers on it
+# three KIND NETWORK: starts three containers on the network.
 three()
 {
 	local name
@@ -142,7 +142,7 @@ fi
 
 # --- macvlan -------------------------------------------------------------------------------------------
 
-# Its parent is a cable with nothing at the other end.
+# Its parent is a veth whose other end is unused.
 if ! ip link add mvp$$ type veth peer name mvq$$ || ! ip link set mvp$$ up || ! ip link set mvq$$ up; then
 	skip "macvlan" "no veth"
 elif network chaosm$$ -d macvlan -o parent=mvp$$ --subnet 10.79.2.0/24 && three mv chaosm$$; then
@@ -153,7 +153,7 @@ else
 	skip "macvlan" "podman makes no network here: ${out##*$'\n'}"
 fi
 
-# --- the host's ------------------------------------------------------------------------------------------
+# --- the host network ------------------------------------------------------------------------------------
 
 if container hosta$$ host 7001 && container hostb$$ host 7002; then
 	nc -l -k 127.0.0.1 7003 >/dev/null 2>&1 &
@@ -162,20 +162,20 @@ if container hosta$$ host 7001 && container hostb$$ host 7002; then
 	{
 		timeout 1 bash -c 'exec 3<>/dev/tcp/127.0.0.1/7003' 2>/dev/null
 	}
-	check "host: both are reached" wait_until 10 eval 'reach - 127.0.0.1 7001 && reach - 127.0.0.1 7002 && host_serves'
-	check "host: and each other" reach hosta$$ 127.0.0.1 7002
+	check "host: both are reachable" wait_until 10 eval 'reach - 127.0.0.1 7001 && reach - 127.0.0.1 7002 && host_serves'
+	check "host: also from each other" reach hosta$$ 127.0.0.1 7002
 	inject partition --from container:hosta$$ --to container:hostb$$
-	check "host: cut from each other" cut_off hosta$$ 127.0.0.1 7002
-	check "host: the other way too" cut_off hostb$$ 127.0.0.1 7001
-	check "host: the first is reached" reach - 127.0.0.1 7001
-	check "host: the second is reached" reach - 127.0.0.1 7002
-	check "host: nobody else is cut" host_serves
+	check "host: partitioned from each other" cut_off hosta$$ 127.0.0.1 7002
+	check "host: in the other direction too" cut_off hostb$$ 127.0.0.1 7001
+	check "host: the first is reachable" reach - 127.0.0.1 7001
+	check "host: the second is reachable" reach - 127.0.0.1 7002
+	check "host: other servers are unaffected" host_serves
 	lift
-	check "host: lifted" wait_until 5 reach hosta$$ 127.0.0.1 7002
+	check "host: healed" wait_until 5 reach hosta$$ 127.0.0.1 7002
 	inject partition --isolate container:hosta$$
-	check "host: the one is isolated" cut_off - 127.0.0.1 7001
-	check "host: the other is not" reach - 127.0.0.1 7002
-	check "host: nor what is no container" host_serves
+	check "host: the first is isolated" cut_off - 127.0.0.1 7001
+	check "host: the second is not" reach - 127.0.0.1 7002
+	check "host: nor is a host process" host_serves
 	check "host: nor ping" ping -n -c 1 -W 1 127.0.0.1
 	lift
 	t=$("$CHAOS" check --json <(cat <<END
@@ -188,7 +188,7 @@ spec:
   faults: [{partition: {isolate: one}, at: 0s}]
 END
 	))
-	check "host: it is its sockets" jq -e '.[0].endpoints[0].members[0].namespaces[0].whole | not' <<<"$t"
+	check "host: the container is selected by its sockets" jq -e '.[0].endpoints[0].members[0].namespaces[0].whole | not' <<<"$t"
 else
 	skip "host" "no container with the host's network: ${out##*$'\n'}"
 fi

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 400
 #
-# select_podman.sh: faults on containers: all of a namespace that a container has to itself, only its sockets where a
-# pod's containers share one; and on what takes the container's place.
+# select_podman.sh: a fault on a container covers its whole network namespace if it has one to itself, and only its
+# sockets if it shares one in a pod. The fault also covers a container that replaces it.
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -57,7 +57,7 @@ ms_since()
 	echo $(((${EPOCHREALTIME/./} - $1) / 1000))
 }
 
-# under NAME START PLACE ADDRESS PORT: what begins more than 1 s after START does not get through
+# under NAME START PLACE ADDRESS PORT: checks that connections that start more than 1 s after START fail.
 under()
 {
 	local name=$1 start=$2 last=''
@@ -79,30 +79,30 @@ check "a pod" inside "podman_ pod create --name pod$$ --cgroup-parent /$parent -
 check "its first container" inside "podman_ run -d --pod pod$$ --name one$$ localhost/bb $serve 7001 -e cat"
 check "its second" inside "podman_ run -d --pod pod$$ --name two$$ localhost/bb $serve 7002 -e cat"
 two=$(pid_of two$$)
-check "both are reached" wait_until 10 eval "reach $two 127.0.0.1 7001 && reach $two 127.0.0.1 7002"
+check "both are reachable" wait_until 10 eval "reach $two 127.0.0.1 7001 && reach $two 127.0.0.1 7002"
 
 inject --isolate "container:one$$" || fail "it starts" "$(cat "$tmp/out")"
-check "the one is cut" wait_until 10 cut_off "$two" 127.0.0.1 7001
+check "the first is isolated" wait_until 10 cut_off "$two" 127.0.0.1 7001
 check "the other is not" reach "$two" 127.0.0.1 7002
 
-check "the one goes" inside "podman_ rm -f -t 0 one$$"
-check "another container of that name comes" \
+check "the first is removed" inside "podman_ rm -f -t 0 one$$"
+check "a new container with that name starts" \
 	inside "podman_ run -d --pod pod$$ --name one$$ localhost/bb $serve 7001 -e cat"
-under "it is under the fault" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7001
+under "the fault applies to it" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7001
 check "the other still is not" reach "$two" 127.0.0.1 7002
 
 check "a process in it" inside "podman_ exec -d one$$ $serve 7003 -e cat"
-under "what is run in it later is under the fault" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7003
+under "the fault applies to a process started in it later" "${EPOCHREALTIME/./}" "$two" 127.0.0.1 7003
 check "a process in the other" inside "podman_ exec -d two$$ $serve 7004 -e cat"
-check "is not" wait_until 10 reach "$two" 127.0.0.1 7004
+check "is unaffected" wait_until 10 reach "$two" 127.0.0.1 7004
 lift
-check "lifted" wait_until 5 reach "$two" 127.0.0.1 7001
+check "healed" wait_until 5 reach "$two" 127.0.0.1 7001
 
-# --- all of a namespace ----------------------------------------------------------------------------------
+# --- a whole namespace -----------------------------------------------------------------------------------
 
 ip netns add "$peer"
 
-# wire PID: a link between the container's namespace and ours, as a network plugin would make it
+# wire PID: links the container's namespace to ours, as a network plugin would.
 wire()
 {
 	ip -n "$peer" link del eth0 2>/dev/null
@@ -113,10 +113,10 @@ wire()
 }
 
 run="run -d --network none --cgroup-parent /$parent --name alone$$ localhost/bb $serve 7001 -e cat"
-check "a container of its own" inside "podman_ $run"
+check "a container with its own namespace" inside "podman_ $run"
 start=$run
 check "its network" wire "$(pid_of alone$$)"
-check "it is reached" wait_until 10 reach "$peer" 192.0.2.2 7001
+check "it is reachable" wait_until 10 reach "$peer" 192.0.2.2 7001
 cat >"$tmp/x.yaml" <<EOF
 apiVersion: netchaos.dev/v1alpha1
 kind: Experiment
@@ -128,15 +128,15 @@ spec:
   faults:
     - {partition: {isolate: alone}, at: 0s}
 EOF
-check "it is all of its namespace" jq -e '.[0].endpoints[0].members[0] | .namespaces[0].whole and .containers[0].name == "alone'$$'"' \
+check "its whole namespace is selected" jq -e '.[0].endpoints[0].members[0] | .namespaces[0].whole and .containers[0].name == "alone'$$'"' \
 	<<<"$("$CHAOS" check --json "$tmp/x.yaml")"
 inject --isolate "container:alone$$" || fail "it starts" "$(cat "$tmp/out")"
-check "it is cut" wait_until 10 cut_off "$peer" 192.0.2.2 7001
+check "it is isolated" wait_until 10 cut_off "$peer" 192.0.2.2 7001
 
-check "it is made anew" inside "podman_ rm -f -t 0 alone$$; podman_ $start"
+check "it is recreated" inside "podman_ rm -f -t 0 alone$$; podman_ $start"
 check "with a network" wire "$(pid_of alone$$)"
-under "its new namespace is under the fault" "${EPOCHREALTIME/./}" "$peer" 192.0.2.2 7001
-check "it is said what joined" grep -q "network namespace .*joined" "$tmp/out"
+under "the fault applies to its new namespace" "${EPOCHREALTIME/./}" "$peer" 192.0.2.2 7001
+check "the new member is logged" grep -q "network namespace .*joined" "$tmp/out"
 lift
-check "lifted" wait_until 5 reach "$peer" 192.0.2.2 7001
+check "healed" wait_until 5 reach "$peer" 192.0.2.2 7001
 finish

@@ -3,8 +3,8 @@
 # timeout: 240
 # cpus: 1
 #
-# socket_bystanders.sh: what is not selected feels nothing: neither on lo, which it shares with two processes that
-# are delayed and lose packets and two that are cut, nor over veth. The fault is on and off in turn.
+# socket_bystanders.sh: traffic that is not selected is unaffected, both over veth and on lo, which it shares with two
+# processes under delay and loss and two under a partition. The faults are switched on and off in turn.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
 # shellcheck source=tests/netns/tools/peers.sh
@@ -16,7 +16,7 @@ trap 'noise_end; peers_end; dp_cleanup' EXIT
 
 delay_ms=60 rounds=5 packets=4000
 
-# noise: the selected talk to each other until noise_end
+# noise: the selected processes exchange traffic until noise_end.
 noise()
 {
 	(
@@ -38,7 +38,7 @@ noise_end()
 	noise_pid=''
 }
 
-# datagrams PATH on|off ADDRESS NETNS: a line of FOUR COUNTS P50 P99 into $dp_dir/udp-PATH-on
+# datagrams PATH on|off ADDRESS NETNS: appends a line with four counts, P50 and P99 to $dp_dir/udp-PATH-on or -off.
 datagrams()
 {
 	"$METER" udp --send-netns "$A" --recv-netns "$4" --to "$3" --port 7900 --count "$packets" --interval 250us |
@@ -46,7 +46,7 @@ datagrams()
 			>>"$dp_dir/udp-$1-$2"
 }
 
-# columns FILE N: sums of the first N columns, medians of the two behind them
+# columns FILE N: prints the sums of the first N columns and the medians of the next two.
 columns()
 {
 	awk -v n="$2" 'function median(c,    i, j, x, v) {
@@ -70,7 +70,7 @@ one_round()
 		datagrams lo $state 127.0.0.1 "$A"
 		datagrams veth $state 10.77.0.2 "$B"
 		for kind in udp tcp; do
-			# LOST P50 P99 RETRANSMITTED, and what is to be added up first
+			# Reorder LOST P50 P99 RETRANSMITTED so that the columns to be summed come first.
 			tell u trips $kind 127.0.0.1 7006 1000 | awk '{ print $1, $4, $2, $3 }' >>"$dp_dir/$kind-trips-lo-$state"
 			tell u trips $kind 10.77.0.2 7006 1000 | awk '{ print $1, $4, $2, $3 }' >>"$dp_dir/$kind-trips-veth-$state"
 		done
@@ -96,25 +96,25 @@ for ((round = 0; round < rounds; round++)); do one_round; done
 noise_end
 
 read -r matched dropped <<<"$(hits fault1 x y)"
-check "x and y were under their fault meanwhile ($matched packets, $dropped lost)" [ "$dropped" -gt 0 ]
+check "the fault on x and y was active meanwhile ($matched packets, $dropped lost)" [ "$dropped" -gt 0 ]
 read -r matched dropped <<<"$(hits cut3 p q)"
-check "p and q were cut ($dropped packets)" [ "$dropped" -gt 0 ]
-# Milliseconds of the delay into half of it in microseconds.
+check "p and q were partitioned ($dropped packets)" [ "$dropped" -gt 0 ]
+# Half of the delay, in microseconds.
 half=$((delay_ms * 500))
 for path in lo veth; do
 	read -r lost twice order other p50 p99 <<<"$(columns "$dp_dir/udp-$path-on" 4)"
 	read -r _ _ _ _ off50 off99 <<<"$(columns "$dp_dir/udp-$path-off" 4)"
-	is "$path: $((rounds * packets)) datagrams: lost, twice, out of order, otherwise hurt" "0 0 0 0" "$lost $twice $order $other"
+	is "$path: $((rounds * packets)) datagrams: lost, duplicated, reordered, corrupted or unsent" "0 0 0 0" "$lost $twice $order $other"
 	diag "$path: one way: median $p50 µs on, $off50 off; 99 %: $p99 on, $off99 off (medians of $rounds rounds)"
-	check "$path: the delay is in none of them" [ "$p99" -lt "$half" ]
+	check "$path: the datagrams are not delayed" [ "$p99" -lt "$half" ]
 	for kind in udp tcp; do
 		read -r lost again p50 p99 <<<"$(columns "$dp_dir/$kind-trips-$path-on" 2)"
 		read -r _ _ off50 off99 <<<"$(columns "$dp_dir/$kind-trips-$path-off" 2)"
 		is "$path: $((rounds * 1000)) $kind round trips: lost, retransmitted" "0 0" "$lost $again"
 		diag "$path: $kind round trip: median $p50 µs on, $off50 off; 99 %: $p99 on, $off99 off"
-		check "$path: nor in a $kind round trip" [ "$p99" -lt "$half" ]
+		check "$path: nor is a $kind round trip" [ "$p99" -lt "$half" ]
 	done
 done
 dp_stop
-is "it ends well" 0 $?
+is "it exits with 0" 0 $?
 finish

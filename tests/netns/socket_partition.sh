@@ -1,8 +1,8 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
-# socket_partition.sh: processes cut from each other by their sockets: on lo, between namespaces, from the outside; and
-# nobody else feels it.
+# socket_partition.sh: partitions between processes, which are identified by their sockets: on lo, across namespaces,
+# and from remote peers. Other processes are unaffected.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
 # shellcheck source=tests/netns/tools/peers.sh
@@ -18,14 +18,14 @@ if ! { peer x "$A" 7001 && peer y "$A" 7002 && peer z "$A" 7003 && peer far "$B"
 fi
 pid() { echo "${peer_pid[$1]}"; }
 
-# A connection from before.
-is "before: x holds a connection to y" ok "$(tell x hold 127.0.0.1 7002)"
-is "before: z one to y" ok "$(tell z hold 127.0.0.1 7002)"
+# Connections that are established before the fault.
+is "before: x has a connection to y" ok "$(tell x hold 127.0.0.1 7002)"
+is "before: so has z" ok "$(tell z hold 127.0.0.1 7002)"
 
 # shellcheck disable=SC2086
 for mode in tcx clsact; do
 	if ! dp_start --mode $mode -m "x=sock:$A:$(pid x)" -m "y=sock:$A:$(pid y)" --cut x,y; then
-		fail "$mode: x and y are cut"
+		fail "$mode: x and y are partitioned"
 		continue
 	fi
 	for to in "127.0.0.1 tcp" "::1 tcp" "10.77.0.1 tcp" "127.0.0.1 udp" "::1 udp"; do
@@ -35,40 +35,40 @@ for mode in tcx clsact; do
 		is "$mode: x reaches z ($to)" ok "$(tell x "$proto" "$addr" 7003)"
 		is "$mode: z reaches y ($to)" ok "$(tell z "$proto" "$addr" 7002)"
 	done
-	is "$mode: the connection from before is cut too" timeout "$(tell x use)"
-	is "$mode: another's is not" ok "$(tell z use)"
-	is "$mode: what x forks is x" timeout "$(tell x fork tcp 127.0.0.1 7002)"
+	is "$mode: the established connection is blocked too" timeout "$(tell x use)"
+	is "$mode: z's is not" ok "$(tell z use)"
+	is "$mode: a child of x counts as x" timeout "$(tell x fork tcp 127.0.0.1 7002)"
 	is "$mode: x reaches far" ok "$(tell x tcp 10.77.0.2 7001)"
 	is "$mode: far reaches y" ok "$(tell far tcp 10.77.0.1 7002)"
-	check "$mode: ping on lo has no process" reach "$A" 127.0.0.1
+	check "$mode: ping on lo belongs to no process" reach "$A" 127.0.0.1
 	dp disarm
 	is "$mode: disarmed, x reaches y" ok "$(tell x tcp 127.0.0.1 7002)"
 	dp arm
-	# Who is y changes: z is it now.
+	# Change the membership: endpoint y now selects process z.
 	dp "processes y $(pid z)" >/dev/null
-	is "$mode: x reaches who is y no more" ok "$(tell x tcp 127.0.0.1 7002)"
-	is "$mode: not who is it now" timeout "$(tell x tcp 127.0.0.1 7003)"
+	is "$mode: x reaches the former member of y" ok "$(tell x tcp 127.0.0.1 7002)"
+	is "$mode: but not the new one" timeout "$(tell x tcp 127.0.0.1 7003)"
 	dp "processes y" >/dev/null
-	is "$mode: nobody is y" ok "$(tell x tcp 127.0.0.1 7003)"
+	is "$mode: an empty y blocks nothing" ok "$(tell x tcp 127.0.0.1 7003)"
 	dp_stop
-	is "$mode: it ends well" 0 $?
-	is "$mode: x reaches y after" ok "$(tell x tcp 127.0.0.1 7002)"
-	as_before "$mode: all is as before" "$before" "$A" "$B" "$C"
-	# What was held went through the cut; new ones for the next round.
+	is "$mode: it exits with 0" 0 $?
+	is "$mode: x reaches y afterwards" ok "$(tell x tcp 127.0.0.1 7002)"
+	as_before "$mode: nothing has changed" "$before" "$A" "$B" "$C"
+	# The old connection went through the partition; open a new one for the next round.
 	is "$mode: a new connection" ok "$(tell x hold 127.0.0.1 7002)"
 done
 
-# Between namespaces: x of A and far of B, by their sockets on both sides; y and z share A with x.
+# Across namespaces: x in A and far in B, both selected by their sockets. y and z share A with x.
 dp_start -m "x=sock:$A:$(pid x)" -m "far=sock:$B:$(pid far)" --cut x,far || fail "between namespaces"
 is "between: x does not reach far" timeout "$(tell x tcp 10.77.0.2 7001)"
-is "between: nor by UDP and IPv6" timeout "$(tell x udp fd77::2 7001)"
+is "between: nor over UDP and IPv6" timeout "$(tell x udp fd77::2 7001)"
 is "between: far does not reach x" timeout "$(tell far tcp 10.77.0.1 7001)"
 is "between: z reaches far" ok "$(tell z tcp 10.77.0.2 7001)"
 is "between: far reaches y" ok "$(tell far udp 10.77.0.1 7002)"
 is "between: x reaches other" ok "$(tell x tcp 10.77.0.3 7001)"
 dp_stop
 
-# From everybody: also from those of its own namespace.
+# Isolated from everything, including the other processes in its namespace.
 dp_start -m "x=sock:$A:$(pid x)" --cut x,any || fail "isolated"
 is "isolated: x does not reach z" timeout "$(tell x tcp 127.0.0.1 7003)"
 is "isolated: nor far" timeout "$(tell x tcp 10.77.0.2 7001)"
@@ -80,16 +80,16 @@ is "isolated together: y does not reach z" timeout "$(tell y tcp 127.0.0.1 7003)
 is "isolated: z reaches far" ok "$(tell z tcp 10.77.0.2 7001)"
 dp_stop
 
-# To a whole namespace, and to a port of it by address: with what else its addresses are.
+# From a process to a whole namespace, and to a port selected by address.
 dp_start -m "x=sock:$A:$(pid x)" -m "b=netns:$B" -m far=cidr:10.77.0.3/32 --cut x,b --oneway x,far:7001 ||
 	fail "to a namespace"
-is "to a namespace: x does not" timeout "$(tell x tcp 10.77.0.2 7001)"
-is "to a namespace: y does" ok "$(tell y tcp 10.77.0.2 7001)"
-is "to an address: x does not" timeout "$(tell x tcp 10.77.0.3 7001)"
-is "to an address: y does" ok "$(tell y tcp 10.77.0.3 7001)"
+is "to a namespace: x is blocked" timeout "$(tell x tcp 10.77.0.2 7001)"
+is "to a namespace: y is not" ok "$(tell y tcp 10.77.0.2 7001)"
+is "to an address: x is blocked" timeout "$(tell x tcp 10.77.0.3 7001)"
+is "to an address: y is not" ok "$(tell y tcp 10.77.0.3 7001)"
 dp_stop
 
-# On the line: a delay, per process; nobody else's time changes.
+# A per-process delay through the delay line; other processes are not delayed.
 dp_start -m "x=sock:$A:$(pid x)" -m "y=sock:$A:$(pid y)" -m "far=sock:$B:$(pid far)" --fault x,y,delay=60000 --fault x,far,delay=60000 ||
 	fail "a delay"
 slow() { awk -v t="$1" 'BEGIN { exit !(t >= 60) }'; }
@@ -97,7 +97,7 @@ quick() { awk -v t="$1" 'BEGIN { exit !(t < 50) }'; }
 t=$(tell x ms 127.0.0.1 7002)
 check "a delay: x to y on lo ($t ms)" slow "$t"
 t=$(tell x ms ::1 7002)
-check "a delay: by IPv6 ($t ms)" slow "$t"
+check "a delay: over IPv6 ($t ms)" slow "$t"
 t=$(tell x ms 10.77.0.2 7001)
 check "a delay: x to far ($t ms)" slow "$t"
 t=$(tell z ms 127.0.0.1 7002)
@@ -106,32 +106,32 @@ t=$(tell z ms 10.77.0.2 7001)
 check "a delay: not z to far ($t ms)" quick "$t"
 dp_stop
 
-# What a killed process's sockets still send: its end must not be heard.
-is "killed: z holds a connection to y" ok "$(tell z hold 127.0.0.1 7002)"
+# The sockets of a killed process still send packets. The peer must not see the connection close.
+is "killed: z has a connection to y" ok "$(tell z hold 127.0.0.1 7002)"
 dp_start -m "z=sock:$A:$(pid z)" -m "y=sock:$A:$(pid y)" --cut z,y || fail "killed"
-is "killed: it is cut" timeout "$(tell z use)"
+is "killed: it is blocked" timeout "$(tell z use)"
 heard=$(tell y eofs)
 kill -KILL "$(pid z)"
 wait_gone 5 "$(pid z)"
-# Whatever it sent has been sent, and y has had a turn.
+# After this exchange, z's last packets have been sent and y has been scheduled.
 is "killed: x reaches y" ok "$(tell x tcp 127.0.0.1 7002)"
-is "killed: y has heard of x's end alone" $((heard + 1)) "$(tell y eofs)"
-# The tables of the run change: it is still z's.
+is "killed: y has seen only x's connection close" $((heard + 1)) "$(tell y eofs)"
+# The orphaned socket still belongs to z after the run's tables change.
 dp "processes z $(pid other)" >/dev/null
 is "killed: x reaches y again" ok "$(tell x tcp 127.0.0.1 7002)"
-is "killed: nothing of z is heard then" $((heard + 2)) "$(tell y eofs)"
+is "killed: still nothing from z arrives" $((heard + 2)) "$(tell y eofs)"
 dp_stop
 peer_end z
 peer z "$A" 7003 || fail "z again"
 
-# A connection that one process makes and another uses.
+# A connection that one process opens and another uses.
 tell y take "$dp_dir/u" >"$dp_dir/took" &
 wait_until 5 test -S "$dp_dir/u"
-is "passed on: z makes a connection to far and gives it away" ok "$(tell z pass "$dp_dir/u" 10.77.0.2 7001)"
+is "passed on: z connects to far and passes the socket on" ok "$(tell z pass "$dp_dir/u" 10.77.0.2 7001)"
 wait $!
 is "passed on: y has it" ok "$(cat "$dp_dir/took")"
 is "passed on: it works" ok "$(tell y use)"
 dp_start -m "y=sock:$A:$(pid y)" -m "b=netns:$B" --cut y,b || fail "passed on"
-is "passed on: it is y's" timeout "$(tell y use)"
+is "passed on: it belongs to y" timeout "$(tell y use)"
 dp_stop
 finish

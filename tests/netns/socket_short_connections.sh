@@ -4,18 +4,18 @@
 # cpus: 2
 # retry: it needs a minimum rate of connections, which depends on the speed of the host
 #
-# socket_short_connections.sh: short connections on lo between processes that fork all the while, as many as go: each packet of
-# each of them is its process's, and no SYN escapes a cut.
+# socket_short_connections.sh: short connections on lo at the highest possible rate, between processes that keep
+# forking. Every packet is attributed to its process, and no SYN escapes a partition.
 # shellcheck source=tests/netns/tools/dp.sh
 . "$(dirname "$0")/tools/dp.sh"
 SHORTCONN=$O/tests/netns/shortconn
 [ -x "$SHORTCONN" ] || skip_all "no $SHORTCONN: make check-netns builds it"
 
-# Before all others where that may be, so that the rate is what this machine can do.
+# Use real-time priority where permitted, so that the rate is this host's maximum.
 first=''
 if chrt -r 1 true 2>/dev/null; then first='chrt -r 1'; fi
 
-# start NAME ARGUMENT...: the tool in $A; NAME_pid, NAME_in, NAME_out
+# start NAME ARGUMENT...: starts the tool in $A, and sets NAME_pid, NAME_in and NAME_out.
 start()
 {
 	local line
@@ -26,7 +26,7 @@ start()
 	read -r -t 10 line <&"${!line}" && [ "$line" = ready ]
 }
 
-# packets: that lo of $A has carried
+# packets: prints the number of packets sent on lo in $A.
 packets()
 {
 	ip -n "$A" -s -j link show lo | jq '.[0].stats64.tx.packets'
@@ -52,7 +52,7 @@ for mode in tcx clsact; do
 	echo go >&"$serve_in"
 	echo go >&"$call_in"
 	if ! read -r -t 60 made tried opened ms <&"$call_out"; then
-		fail "$mode: they call" "$(cat "$dp_dir/call.err")"
+		fail "$mode: the clients connect" "$(cat "$dp_dir/call.err")"
 		break
 	fi
 	after=$(packets)
@@ -65,12 +65,12 @@ for mode in tcx clsact; do
 	wait "$call_pid" "$serve_pid"
 	diag "$mode: $(((made + tried) * 1000 / ms)) connections a second, of them $((made * 1000 / ms)) whole ones;" \
 		"$(((after - before) * 1000 / ms)) packets a second; a process for each 256 on both sides"
-	check "$mode: there were some" [ "$made" -gt 1000 ]
-	is "$mode: all were taken" "$made" "$took"
-	is "$mode: each SYN to the cut port was dropped" "$tried $tried" "$matched $dropped"
-	is "$mode: none was answered, none arrived" "0 0" "$opened $vain"
-	is "$mode: each packet on lo was x's to y or y's to x" $((after - before)) $((there + back + matched))
+	check "$mode: enough connections were made" [ "$made" -gt 1000 ]
+	is "$mode: all were accepted" "$made" "$took"
+	is "$mode: each SYN to the blocked port was dropped" "$tried $tried" "$matched $dropped"
+	is "$mode: none connected, none arrived" "0 0" "$opened $vain"
+	is "$mode: each packet on lo was attributed to x and y" $((after - before)) $((there + back + matched))
 	dp_stop
-	is "$mode: it ends well" 0 $?
+	is "$mode: it exits with 0" 0 $?
 done
 finish

@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 #
-# Steps whose times depend on a check: the next one begins when the check has passed, and the run ends with the last one. After
-# a check that had to pass, and has not, nothing begins.
+# Steps whose timing depends on a check. The next step starts when the check passes, and the run ends with the last
+# step. Nothing starts after a must_pass check has failed.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 command -v jq >/dev/null || skip_all "jq is not installed"
@@ -11,7 +11,8 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/steps-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
-# experiment NAME MORE: the check `ready`, with a limit of 40 s, passes when the file exists; MORE is for its probe.
+# experiment NAME MORE: runs an experiment whose check `ready` (timeout 40 s) passes once a file exists. MORE is added
+# to its probe.
 experiment()
 {
 	cat >"$tmp/$1.yaml" <<-END
@@ -38,7 +39,7 @@ experiment()
 	END
 	"$CHAOS" run "$tmp/$1.yaml" --out "$tmp/$1" >"$tmp/$1.out" 2>&1
 }
-# tenths NAME JQ: of the record, in tenths of a second.
+# tenths NAME JQ: evaluates JQ on the record, and prints the result in tenths of a second.
 tenths()
 {
 	jq -s "$2 | . / 1e8 | floor" "$tmp/$1/events.jsonl"
@@ -52,7 +53,7 @@ event()
 experiment passes "successes: 3, failures: 1000"
 is "a run whose check has passed" 0 $? || diag "$(cat "$tmp/passes.out")"
 passed='(map(select(.type == "probe" and .good))[2].t_ns)'
-check "the next steps begin then" test "$(tenths passes "$(event cut armed) - $passed")" -lt 150
+check "the next steps start then" test "$(tenths passes "$(event cut armed) - $passed")" -lt 150
 is "both at the same time" 0 "$(tenths passes "$(event cut armed) - $(event slow armed)")"
 is "a fault ends with its step" 20 "$(tenths passes "$(event cut cleared) - $(event cut armed)")"
 is "the step after both waits for the longer one" 25 "$(tenths passes "$(event last armed) - $(event cut armed)")"
@@ -60,5 +61,5 @@ is "the run ends with the last step" 30 "$(tenths passes "$(event last cleared) 
 
 experiment fails "successes: 1, failures: 3"
 is "a run whose check has failed" 3 $?
-is "no fault has begun" null "$(jq -s "$(event cut armed)" "$tmp/fails/events.jsonl")"
+is "no fault has started" null "$(jq -s "$(event cut armed)" "$tmp/fails/events.jsonl")"
 finish

@@ -2,13 +2,13 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 #
-# The fault ttl: real packets, by `chaos inject` and from a file.
+# The ttl fault on real packets, with `chaos inject` and from an experiment file.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pair.sh
 . "$(dirname "$0")/tools/pair.sh"
 
-# ttl_of ADDRESS: of its answers to a ping from A.
+# ttl_of ADDRESS: prints the TTL of the reply to a ping from A.
 ttl_of()
 {
 	ip netns exec "$A" ping -c 1 -W 2 "$1" | sed -nE 's/.*ttl=([0-9]+).*/\1/p'
@@ -30,7 +30,7 @@ spec:
   endpoints: {a: {netns: $A}, b: {netns: $B}}
   faults: [{name: short, at: 0s, from: b, to: a, ttl: 7}]
 END
-check "check says what it does" grep -q "short: ttl 7" <<<"$("$CHAOS" check "$tmp/ttl.yaml")"
+check "check describes the fault" grep -q "short: ttl 7" <<<"$("$CHAOS" check "$tmp/ttl.yaml")"
 in_force run --out "$tmp/run" "$tmp/ttl.yaml"
 is "from a file" 7 "$(ttl_of 192.0.2.2)"
 lift

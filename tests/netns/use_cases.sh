@@ -3,10 +3,11 @@
 # timeout: 600
 # cpus: 1
 #
-# use_cases.sh: what people want to do to a network, each with its command and its effect on real servers: nginx, Redis and
-# PostgreSQL. Where the needs come from: questions about netem, Toxiproxy, Pumba and Chaos Mesh.
+# use_cases.sh: common use cases, each with its command and its effect on real servers (nginx, Redis and PostgreSQL).
+# They come from users' questions about netem, Toxiproxy, Pumba and Chaos Mesh.
 #
-# Each lane has a switch of its own with `app` (clients), `db` (Redis, PostgreSQL) and `web` (nginx), and takes every third need.
+# Three lanes run in parallel, and each takes every third case. A lane has its own bridge with `app` (clients), `db`
+# (Redis, PostgreSQL) and `web` (nginx).
 # shellcheck source=../lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -15,13 +16,13 @@ for program in nginx redis-server redis-cli psql curl nft dnsmasq dig; do
 done
 lanes=3 self=$(realpath "$0")
 
-# need WHAT COMMAND EFFECT: while the fault of `chaos inject COMMAND` is in force, EFFECT is true.
+# need WHAT COMMAND EFFECT: checks that EFFECT is true while the fault of `chaos inject COMMAND` is active.
 table()
 {
-	# --- slow ---
+	# --- latency ---
 	need "a slow database" 'delay 700ms --to netns:db' 'slow set && fast get'
 	need "... for one client" 'delay 700ms --from netns:app --to netns:db' 'slow set && fast set web'
-	need "... only its answers" 'delay 700ms --from netns:db --to netns:app' 'slow set'
+	need "... only its responses" 'delay 700ms --from netns:db --to netns:app' 'slow set'
 	need "... half of it each way" 'delay 350ms --from netns:app --to netns:db --direction both' 'slow set'
 	need "... with jitter" 'delay 750ms 20ms --to netns:db' 'slow set'
 	need "... normally distributed, as on the internet" 'delay 750ms 10ms 25% --distribution normal --to netns:db' 'slow set'
@@ -32,69 +33,69 @@ table()
 	need "an address and port" 'delay 700ms --from netns:app --to 192.0.2.2:6379' 'slow set && fast get'
 	need "a name from /etc/hosts" 'delay 700ms --from netns:app --to host:cache.example' 'slow set && fast get'
 	need "several at once" 'delay 700ms --from netns:app --to 192.0.2.2 --to 192.0.2.3' 'slow set && slow get'
-	need "a network but one address" 'delay 700ms --from netns:app --to cidr:192.0.2.0/24 --not cidr:192.0.2.3' 'slow set && fast get'
+	need "a subnet except one address" 'delay 700ms --from netns:app --to cidr:192.0.2.0/24 --not cidr:192.0.2.3' 'slow set && fast get'
 	need "a device" 'delay 700ms --from interface:db/eth0' 'slow set && fast get'
 	need "IPv6 is slow" 'delay 700ms --from netns:app --to cidr:::/0' 'slow get [fd00:2::3] && fast get'
 	need "IPv4 is slow" 'delay 700ms --from netns:app --to cidr:0.0.0.0/0' 'fast get [fd00:2::3] && slow get'
-	need "long packets are late" 'delay 700ms --from netns:web --length 1000..' 'slow big && fast get'
+	need "large packets are delayed" 'delay 700ms --from netns:web --length 1000..' 'slow big && fast get'
 	need "a server that shares its namespace" 'delay 700ms --to pid:$redis' 'slow set && fast sql'
 	need "... by its name" 'delay 700ms --to comm:$name' 'slow set && fast sql'
 	need "... by its arguments" 'delay 700ms --to "args:../$name *"' 'slow set && fast sql'
 	need "... by its user" 'delay 700ms --to user:$name' 'fast set && slow sql'
-	need "one client of several on a machine" 'delay 700ms --from pid:$pool' 'slow pool && fast set'
+	need "one of several clients on a host" 'delay 700ms --from pid:$pool' 'slow pool && fast set'
 	need "two processes on 127.0.0.1" 'delay 700ms --from pid:$loopback --to pid:$redis' 'slow loopback && fast set'
 	need "a service behind a published port" 'delay 700ms --from netns:app --to netns:web --port 8080' 'slow get 192.0.2.3:8080'
-	need "the answers of a virtual address" 'delay 700ms --from netns:web --to netns:app' 'slow get 198.51.100.9'
-	need "what is asked of a virtual address" 'delay 700ms --from netns:app --to 198.51.100.9' 'slow get 198.51.100.9'
+	need "responses from a virtual address" 'delay 700ms --from netns:web --to netns:app' 'slow get 198.51.100.9'
+	need "requests to a virtual address" 'delay 700ms --from netns:app --to 198.51.100.9' 'slow get 198.51.100.9'
 
-	# --- gone ---
-	need "two do not reach each other" 'partition --from netns:app --to netns:db' 'fails set && works set web'
-	need "one reaches nobody" 'partition --isolate netns:db' 'fails set && fails set web && works get'
-	need "... but its monitoring" 'partition --isolate netns:db --not netns:web' 'fails set && works set web'
-	need "... as if its cable was pulled out" 'partition --l2 --isolate netns:db' 'fails set && unplugged'
+	# --- outages ---
+	need "two hosts are partitioned" 'partition --from netns:app --to netns:db' 'fails set && works set web'
+	need "one host is isolated" 'partition --isolate netns:db' 'fails set && fails set web && works get'
+	need "... except from its monitoring" 'partition --isolate netns:db --not netns:web' 'fails set && works set web'
+	need "... as if its cable were unplugged" 'partition --l2 --isolate netns:db' 'fails set && unplugged'
 	need "one way only" 'partition --from netns:app --to netns:db --direction to --port 6379' 'fails set && pings db app'
-	need "one port is dead" 'partition --to netns:db --port 6379' 'fails set && works sql'
-	need "only one port lives" "partition --isolate netns:db --port '!6379'" 'works set && fails sql'
-	need "DNS is dead, the rest works" 'partition --from netns:app --port 53/udp' 'fails name && works get'
-	need "no new connections, open ones go on" 'partition --to netns:db --state new' 'fails set && works pool'
-	need "a firewall that has forgotten its connections" 'partition --to netns:db --connections existing' 'works set && fails pool'
-	need "SYNs get lost" 'loss 100% --to netns:db --tcp-flags syn,!ack' 'fails set && works pool'
+	need "one port is blocked" 'partition --to netns:db --port 6379' 'fails set && works sql'
+	need "all ports but one are blocked" "partition --isolate netns:db --port '!6379'" 'works set && fails sql'
+	need "DNS is blocked, the rest works" 'partition --from netns:app --port 53/udp' 'fails name && works get'
+	need "no new connections, established ones continue" 'partition --to netns:db --state new' 'fails set && works pool'
+	need "a firewall that has lost its connection state" 'partition --to netns:db --connections existing' 'works set && fails pool'
+	need "SYNs are lost" 'loss 100% --to netns:db --tcp-flags syn,!ack' 'fails set && works pool'
 	need "no ping" 'loss 100% --to netns:db --proto icmp' 'works set && ! pings app db'
-	need "marked packets get lost" 'loss 100% --to netns:db --dscp ef' '! pings app db -Q 0xb8 && pings app db'
+	need "packets with a DSCP mark are lost" 'loss 100% --to netns:db --dscp ef' '! pings app db -Q 0xb8 && pings app db'
 	need "large transfers hang" 'mtu 1000 --from netns:web' 'works get && fails big'
-	need "... unless the sender listens to ICMP" 'mtu 1000 --icmp --from netns:web' 'works big'
+	need "... unless the sender gets ICMP errors" 'mtu 1000 --icmp --from netns:web' 'works big'
 	need "connections hang after 64 kB" 'partition --from netns:web --after 64kb --to netns:app --direction to' 'works get && fails big'
 	need "some HTTP requests are slow" 'delay 700ms --http "GET /b*" --to netns:web' 'slow big && fast get'
 	need "some HTTP requests fail" 'reset --http "/big" --to netns:web' 'works get && fails big'
-	need "the answers to some get lost" 'partition --http GET --from netns:app --to netns:web --direction from' 'fails get'
+	need "the responses to some are lost" 'partition --http GET --from netns:app --to netns:web --direction from' 'fails get'
 	need "a server that is down" 'reject --to netns:db' 'refused set'
 	need "... for everybody" 'reject --isolate netns:db' 'refused set && refused set web'
 	need "... in TCP and UDP" 'reset reject --to netns:db' 'refused set'
 	need "connections are reset" 'reset --to netns:db' 'refused set'
 	need "... idle ones of a pool too" 'reset --connections existing --to netns:db' 'fails pool && works set'
 	need "some connections fail" 'reset --connections 50% --to netns:db' 'some set'
-	need "... the same in other words" 'reset 50% --to netns:db' 'some set'
+	need "... the same in short form" 'reset 50% --to netns:db' 'some set'
 	need "some connections hang" 'partition --connections 50% --to netns:db' 'some set'
 
-	# --- bad ---
+	# --- degraded links ---
 	need "packet loss" 'loss 50 --from netns:app --to netns:db' 'answered 40 3 37'
-	# Without any loss in 80 packets: (5/6)^80, once in two million runs.
+	# The chance of no loss in 80 packets is (5/6)^80, once in two million runs.
 	need "... in bursts" 'loss 40% --burst 4 --from netns:app --to netns:db' 'answered 80 1 79'
 	need "... every second packet" 'loss --nth 2 --from netns:app --to netns:db --proto icmp' 'answered 10 5 5'
 	need "... the first three" 'loss --first 3 --from netns:app --to netns:db --proto icmp' 'answered 10 7 7'
-	need "... with a model of bursts" 'loss gemodel 30% 30% --from netns:app --to netns:db' 'answered 40 3 39'
-	need "damaged packets" 'corrupt 100% --to netns:db' 'fails set'
-	need "damage that checksums do not show" 'corrupt 100% --kind silent --from netns:web --to netns:app' damaged
+	need "... with a Gilbert-Elliott model" 'loss gemodel 30% 30% --from netns:app --to netns:db' 'answered 40 3 39'
+	need "corrupted packets" 'corrupt 100% --to netns:db' 'fails set'
+	need "corruption that checksums do not detect" 'corrupt 100% --kind silent --from netns:web --to netns:app' damaged
 	need "duplicates" 'duplicate 100% --from netns:app --to netns:db' 'ping_says DUP'
-	need "packets in another order" 'reorder 50% --latency 30ms --from netns:app --to netns:db' 'disordered'
-	need "a slow line" 'rate 2mbit --from netns:web --to netns:app' 'slow big && fast get'
-	need "... down slower than up" 'rate 100mbit --from netns:app --to netns:web --back 2mbit' 'slow big'
-	need "... far away and lossy" 'delay 350ms loss 1% rate 20mbit --from netns:app --to netns:web --direction both' 'slow get'
+	need "reordered packets" 'reorder 50% --latency 30ms --from netns:app --to netns:db' 'disordered'
+	need "a slow link" 'rate 2mbit --from netns:web --to netns:app' 'slow big && fast get'
+	need "... with a slower downlink" 'rate 100mbit --from netns:app --to netns:web --back 2mbit' 'slow big'
+	need "... with high latency and loss" 'delay 350ms loss 1% rate 20mbit --from netns:app --to netns:web --direction both' 'slow get'
 	need "too many hops" 'ttl 5 --from netns:db --to netns:app' 'ping_says ttl=5'
-	need "a congested line (ECN)" 'ecn 100% --from netns:app --to netns:db' marked
+	need "a congested link (ECN)" 'ecn 100% --from netns:app --to netns:db' marked
 
-	# --- when ---
-	need "again and again" 'partition --from netns:app --to netns:db --every 3s --for 1500ms' comes_and_goes
+	# --- timing ---
+	need "periodically" 'partition --from netns:app --to netns:db --every 3s --for 1500ms' comes_and_goes
 	need "for a while" 'partition --from netns:app --to netns:db --for 1s' 'fails set; wait_until 5 works set'
 	need "in a script" 'partition --from netns:app --to netns:db --detach' 'fails set'
 	need "a peer of the database, with a seed" 'loss 100% --seed 7 --from netns:web --to netns:db' 'fails set web && works set'
@@ -122,7 +123,7 @@ get_() { in_ app curl -gsf -m "$limit" -o /dev/null "http://${1:-192.0.2.3}/"; }
 big_() { in_ app curl -gsf -m "$limit" -o big http://192.0.2.3/big; }
 sql_() { in_ app timeout "$limit" "$bin/psql" -qAtc 'select 1' -h 192.0.2.2 -U postgres postgres; }
 name_() { in_ app dig +short +time=1 +tries=1 cache.example @192.0.2.3 | grep -qx 192.0.2.2; }
-# Connections that were open before the fault.
+# Connections that were established before the fault.
 pool_() { ask 8 9; }
 loopback_() { ask 6 7; }
 ask()
@@ -134,7 +135,7 @@ ask()
 
 works()
 {
-	local limit=5 # the machine may be busy
+	local limit=5 # the host may be busy
 
 	"${1}_" "${@:2}"
 }
@@ -144,7 +145,7 @@ fails()
 
 	! "${1}_" "${@:2}"
 }
-# It takes that long, and succeeds. Delays are of 700 ms at least.
+# Runs the operation, which must succeed, and sets took to its duration. Delays are at least 700 ms.
 lasts()
 {
 	local start=${EPOCHREALTIME/./}
@@ -156,19 +157,19 @@ lasts()
 slow() { lasts "$@" && [ "$took" -ge 690 ]; }
 fast()
 {
-	for _ in {1..5}; do # the machine may be busy
+	for _ in {1..5}; do # the host may be busy
 		lasts "$@" && [ "$took" -lt 690 ] && return
 	done
 	return 1
 }
-# It fails at once.
+# The operation fails without waiting for its timeout.
 refused()
 {
 	local start=${EPOCHREALTIME/./}
 
 	! works "$@" && [ $((${EPOCHREALTIME/./} - start)) -lt 4000000 ]
 }
-# A file comes, and is another one. If the damage is in the header of the answer, none may come.
+# A download succeeds but its content differs. It may fail instead if the response header is corrupted.
 damaged()
 {
 	for _ in {1..5}; do
@@ -176,7 +177,7 @@ damaged()
 	done
 	return 1
 }
-# Not even the address of the network card is found.
+# Even ARP resolution fails.
 unplugged()
 {
 	in_ app ip neigh flush dev eth0
@@ -201,7 +202,7 @@ pings()
 	shift 2
 	in_ "$from" ping -nqc 1 -W 0.5 "$@" "$to"
 }
-# answered COUNT LEAST MOST: of so many pings
+# answered COUNT MIN MAX: succeeds if between MIN and MAX of COUNT pings get a reply.
 answered()
 {
 	local n
@@ -217,7 +218,7 @@ ping_says()
 	shift
 	in_ app ping -nc 2 -i 0.05 -W 0.5 "$@" 192.0.2.2 | grep "$what"
 }
-# The kernel of db counts packets with a mark.
+# db's kernel counts the packets with a CE mark.
 marked()
 {
 	ping_says ms -Q 2 && in_ db nstat -asz IpExtInCEPkts | grep 'CEPkts *[1-9]'
@@ -235,7 +236,7 @@ network()
 {
 	local n=1 ns
 
-	# Of its own: nobody else's `chaos clear` ends its faults.
+	# A private /run, so that another test's `chaos clear` cannot end this lane's faults.
 	umount -R -l /run/netns 2>/dev/null
 	mount -t tmpfs needs /run && mkdir /run/netns && mount --bind /run/netns /run/netns && mount --make-shared /run/netns
 	echo '192.0.2.2 cache.example' >hosts && mount --bind hosts /etc/hosts
@@ -283,7 +284,7 @@ servers()
 		works get 198.51.100.9
 }
 
-# client NAME NETNS ADDRESS: a connection; for each line that it is given it says what Redis answers to PING.
+# client NAME NETNS ADDRESS: opens a connection to Redis, and for each input line prints the response to a PING.
 client()
 {
 	rm -f "$1" "$1.out"
@@ -332,7 +333,7 @@ if [ "${1-}" = lane ]; then
 	exit
 fi
 
-# --- all ------------------------------------------------------------------------------------------------
+# --- main -----------------------------------------------------------------------------------------------
 
 bin=$(printf '%s\n' /usr/lib/postgresql/*/bin | tail -n 1)
 [ -x "$bin/initdb" ] || skip_all "no PostgreSQL"
@@ -344,7 +345,7 @@ mkdir site data
 echo hello >site/index.html
 head -c 300000 /dev/urandom >site/big
 ln -s "$(command -v redis-server)" "$name"
-# A user of its own, so that nobody else's processes are chosen.
+# A dedicated user, so that no unrelated processes are selected.
 uid=$((50000 + $$ % 10000))
 (cat /etc/passwd && echo "$name:x:$uid:$uid::/:/bin/sh") >passwd
 chown $uid data
@@ -367,5 +368,5 @@ while read -r result what; do
 	*) fail "$what" ;;
 	esac
 done < <(cat results*)
-is "all needs were tried" "$total" $tap_n
+is "all use cases were run" "$total" $tap_n
 finish

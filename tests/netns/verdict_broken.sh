@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 180
 #
-# Little servers that are broken on purpose, in runs whose files expect nothing: the verdict is that of an expert all
-# the same. Each run is one line of the table below.
+# Small servers that are broken on purpose, in experiments without explicit expectations. The default checks must still
+# reach the verdict that an expert would. Each run is one line of the table below.
 # shellcheck disable=SC2016 # ${...} is for chaos
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -14,7 +14,7 @@ tmp=$(mktemp -d "${TMPDIR:-/tmp}/broken-test-XXXXXX") || exit 1
 trap 'rm -rf "$tmp"' EXIT
 trap 'exit 1' HUP INT TERM
 
-# server.py MODE: answers over HTTP, in the way that MODE says from 3 s after its first request on.
+# server.py MODE: an HTTP server that misbehaves according to MODE, starting 3 s after its first request.
 cat >"$tmp/server.py" <<'END'
 import asyncio, os, sys, time
 mode, first, n = sys.argv[1], None, 0
@@ -45,8 +45,8 @@ async def main():
 asyncio.run(main())
 END
 
-# store.py [SECONDS]: keeps the objects of all workloads. The name of a workload says what is broken with its object, now
-# and then. After SECONDS it crashes; who starts it again gets an empty one.
+# store.py [SECONDS]: stores the objects of all workloads. A workload's name selects the bug that its object
+# occasionally has. After SECONDS the store crashes, and it restarts empty.
 cat >"$tmp/store.py" <<'END'
 import asyncio, collections, os, sys, time
 class Store:
@@ -101,7 +101,7 @@ async def main():
 asyncio.run(main())
 END
 
-# start NAME DURATION NODES OBSERVE [MORE]: an experiment of these parts, in the background
+# start NAME DURATION NODES OBSERVE [MORE]: runs an experiment made of these parts in the background.
 start()
 {
 	cat >"$tmp/$1.yaml" <<END
@@ -155,7 +155,7 @@ use()
 	echo "{name: $1, system: store, check: $2, endpoints: c, target: ${3:-store}, clients: 3, rate: 60/s, timeout: 1s}"
 }
 
-# verdict NAME VERDICT DEFAULT: and which default does not hold
+# verdict NAME VERDICT DEFAULT: checks the verdict, and which default expectations failed.
 verdict()
 {
 	is "$1: $2" "$2 $3" "$(jq -r '"\(.verdict) \([.defaults[] | select(.verdict == "fail") | .expr] | join(", "))"' \
@@ -188,7 +188,7 @@ verdict crashes fail "availability.missing_at_end <= 50%, servers.crashed == 0"
 verdict stops fail "availability.outage <= 10s, availability.missing_at_end <= 50%"
 verdict slows fail "availability.slow <= 10s"
 verdict frozen pass ""
-like "frozen: it is said" "n1 was unresponsive for" "$(jq -r '.findings[]' "$tmp/frozen/summary.json")"
+like "frozen: the stall is reported" "n1 was unresponsive for" "$(jq -r '.findings[]' "$tmp/frozen/summary.json")"
 verdict forgets fail "writes.lost == 0"
 verdict two fail "split_brain.resources[db].same_epoch == false"
 verdict store fail "$(printf ', %s' 'writes.lost == 0' 'writes.unexpected == 0' \

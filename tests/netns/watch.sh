@@ -3,8 +3,8 @@
 # timeout: 240
 # cpus: 1
 #
-# watch.sh: `chaos watch` on real traffic between two namespaces: who, how fast, under which fault; and it
-# leaves the terminal as it was.
+# watch.sh: `chaos watch` on real traffic between two namespaces shows the peers, their rates and the active faults, and
+# restores the terminal when it exits.
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -71,7 +71,7 @@ in_ns()
 	disown
 }
 
-# now EXPRESSION [ARGUMENT...]: of the first interval that is seen
+# now EXPRESSION [ARGUMENT...]: applies a jq expression to the first interval.
 now()
 {
 	local expression=$1
@@ -94,15 +94,15 @@ flowing()
 {
 	[ "$(now "$flow | .out_bytes_per_s > 0")" = true ]
 }
-check "the client is seen to send" wait_until 30 flowing
+check "the client's traffic is shown" wait_until 30 flowing
 
-# --- who, and how fast ----------------------------------------------------------------------------
+# --- peers and rates ------------------------------------------------------------------------------
 
 one()
 {
 	jq -c "$1" "$tmp/one.json"
 }
-# 1000 bytes each 10 ms at most. Of a busy machine one interval may have none.
+# At most 1000 bytes every 10 ms. On a busy host an interval may have none.
 plausible()
 {
 	now . >"$tmp/one.json"
@@ -111,10 +111,10 @@ plausible()
 		[ "$(one ".devices[] | select(.netns == \"$a\" and .name == \"eth0\") |
 			.out_bytes_per_s > 500")" = true ]
 }
-check "plausible rates, of its device too" wait_until 60 plausible
+check "plausible rates for the flow and its device" wait_until 60 plausible
 is "both ends by name, in one row" "[\"$a/esc\\u001b[2Jape\",\"$b/sink\",\"tcp\",1]" \
 	"$(one "$flow | [.from.name, .to.name, .proto, .connections]")"
-is "of bytes one way only" true "$(one "$flow | .in_bytes_per_s == 0")"
+is "bytes flow in one direction only" true "$(one "$flow | .in_bytes_per_s == 0")"
 is "a round-trip time" true "$(one "$flow | .rtt_ms > 0")"
 is "no fault" "[]" "$(one "$flow | .faults")"
 is "by namespace" 1 "$(now '.flows | length' "netns:$b")"
@@ -138,8 +138,8 @@ refused()
 	like "$name: the message" "$ere" "$out"
 }
 refused "no such namespace" "did you mean .$a." --once "netns:${a}x"
-refused "no such order" "did you mean .rate." --sort rat
-refused "too often" "100ms or more" --every 1ms
+refused "an unknown sort key" "did you mean .rate." --sort rat
+refused "an interval that is too short" "100ms or more" --every 1ms
 refused "two selectors" "one SELECTOR" "netns:$a" "netns:$b"
 
 # --- short connections ----------------------------------------------------------------------------
@@ -161,7 +161,7 @@ many()
 {
 	[ "$(now "[.flows[] | select(.port == 7001) | .new_per_s] | add > 5")" = true ]
 }
-check "connections that are over before they are seen are counted" wait_until 30 many
+check "connections that close between two samples are counted" wait_until 30 many
 kill -9 "$brief"
 
 # --- a fault --------------------------------------------------------------------------------------
@@ -175,28 +175,28 @@ under()
 	[ "$(one "$flow | .faults | length")" = 1 ]
 }
 check "the fault is marked" wait_until 30 under
-is "with the way that its packets go" '["delay-loss","to"]' "$(one "$flow | .faults[0] | [.name, .direction]")"
+is "with its direction" '["delay-loss","to"]' "$(one "$flow | .faults[0] | [.name, .direction]")"
 run=$(one "$flow | .faults[0].run" | jq -r .)
 fault=".runs[] | select(.id == \"$run\") | .faults[0]"
-# Rates of hits want two looks of one watch: the run publishes once a second.
+# Hit rates need two samples from one watch, and the run publishes its counters once a second.
 hit()
 {
 	"$CHAOS" watch --json --every 1200ms | head -n 3 | tail -n 1 >"$tmp/one.json"
 	[ "$(one "$fault | .hits.delayed > 10 and .hits_per_s.delayed > 0 and .hits.dropped > 0")" = true ]
 }
-check "hits, in all and a second" wait_until 60 hit
+check "hits, in total and per second" wait_until 60 hit
 is "and is active" true "$(one "$fault | .active")"
 out=$("$CHAOS" watch --once --every 300ms "netns:$a")
 like "text: the fault" "delay-loss ACTIVE .*delayed [0-9]" "$out"
-like "text: the row under it, in the locale's characters" "^>delay-loss +$a/" "$out"
+like "text: the affected row is marked, in the locale's character set" "^>delay-loss +$a/" "$out"
 
 kill -STOP "$inject"
 old()
 {
 	[ "$(now ".runs[] | select(.id == \"$run\") | .age_s > 5")" = true ]
 }
-check "a run that is stopped holds nobody up" wait_until 60 old
-like "and is said to be" "$run  does not respond" "$("$CHAOS" watch --once --every 300ms)"
+check "a stopped run does not block the watch" wait_until 60 old
+like "and is shown as unresponsive" "$run  does not respond" "$("$CHAOS" watch --once --every 300ms)"
 kill -CONT "$inject"
 
 "$CHAOS" stop "$run" >/dev/null
@@ -224,5 +224,5 @@ check "no terminal: one table after another" wait_until 30 grep -q "tcp:7001" "$
 is "without escape codes" "" "$(tr -d '\n[:print:]' <"$tmp/out")"
 kill "$watcher"
 wait "$watcher"
-is "SIGTERM is no failure" 0 $?
+is "SIGTERM is not a failure" 0 $?
 finish

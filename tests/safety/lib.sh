@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# lib.sh: for the tests in this directory: a host of their own, what must be as it was, and runs to disturb.
+# lib.sh: helpers for the tests in this directory: a private host, snapshots of the state that must not change, and runs
+# to disturb.
 #
 #   . "$(dirname "$0")/lib.sh"
 #   private_host "$@"
@@ -9,8 +10,8 @@ here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 # shellcheck source=../lib/tap.sh
 . "$here/../lib/tap.sh"
 
-# Run the script again in network, mount, pid and ipc namespaces of its own, with an empty /run: it sees
-# only what it makes, nothing else on the machine sees it, and all of it ends with it.
+# Re-executes the script in its own network, mount, PID and IPC namespaces, with an empty /run. It then sees only what
+# it creates, nothing else on the host sees it, and everything disappears when it exits.
 private_host()
 {
 	need_root
@@ -25,7 +26,7 @@ private_host()
 	mount -t proc proc /proc
 	umount -R -l /run/netns 2>/dev/null
 	mount -t tmpfs -o mode=755 chaos-test /run
-	# Its own bpffs, or none would be there to leave pins in.
+	# A private bpffs; otherwise there would be none in which pins could be left.
 	mount -t bpf chaos-test /sys/fs/bpf 2>/dev/null
 	mkdir /run/netns
 	mount --bind /run/netns /run/netns
@@ -34,7 +35,8 @@ private_host()
 	ip link set lo up
 }
 
-# The directory of a user's runs is in /tmp, where other users' runs would be seen too. What is built may be there.
+# A user's runs are listed in /tmp, where other tests' runs would be visible too. The source and build trees may also be
+# under /tmp.
 private_tmp()
 {
 	local real=$work dir
@@ -60,7 +62,7 @@ snapshot()
 	"$here/snapshot" "$@"
 }
 
-# same_as FILE [NETNS...]: everything is as in this snapshot, and no BPF program is left.
+# same_as FILE [NETNS...]: succeeds if the state equals this snapshot and no BPF program is left.
 same_as()
 {
 	local before=$1
@@ -70,8 +72,8 @@ same_as()
 	diff -U 0 <(grep -v '^bpf program' "$before") "$work/now" >"$work/difference"
 }
 
-# as_before NAME FILE [NETNS...]: a test: all is as in this snapshot, at once or after what the kernel takes down in
-# the background (namespaces, BPF programs) is gone.
+# as_before NAME FILE [NETNS...]: checks that the state equals this snapshot, allowing time for the kernel to free
+# namespaces and BPF programs asynchronously.
 as_before()
 {
 	local name=$1
@@ -85,8 +87,8 @@ $(grep '^[-+][^-+]' "$work/difference" | head -n 40)"
 	fi
 }
 
-# Two namespaces, a and b, with a cable between them and another tool's things in a: a qdisc, a filter on
-# a clsact of its own, a firewall rule.
+# Creates the namespaces a and b, connected by a veth pair. a has third-party configuration: a root qdisc, a clsact
+# qdisc with a filter, and a firewall chain.
 make_pair()
 {
 	add_netns a b
@@ -106,7 +108,7 @@ make_pair()
 		2>/dev/null || true
 	wait_until 5 answers a 192.0.2.2
 	wait_until 5 answers a 2001:db8::2
-	# Link-local addresses and their routes come a second after the device.
+	# Link-local addresses and their routes appear a second after the device.
 	wait_until 5 settled a && wait_until 5 settled b
 }
 
@@ -127,7 +129,7 @@ silent()
 	! ip netns exec "$1" ping -n -c 1 -W 0.3 "$2"
 }
 
-# random N: sets random_is to 0 ... N-1 from the seed in SEED, so that a failure can be repeated.
+# random N: sets random_is to 0 ... N-1. The seed is in SEED, so that a failure can be reproduced.
 : "${SEED:=$(($(date +%s) % 100000))}"
 RANDOM=$SEED
 # shellcheck disable=SC2034
@@ -142,11 +144,12 @@ pause()
 	sleep "$(($1 / 1000)).$(printf %03d $(($1 % 1000)))"
 }
 
-# start COMMAND...: in the background, output in $work/out; sets pid. As from an interactive shell: SIGINT is not
-# ignored.
+# start COMMAND...: runs it in the background with output in $work/out, and sets pid. As in an interactive shell, SIGINT
+# is not ignored.
 start()
 {
-	# Here, and not by the new process: who waits for its words must not read those of the one before.
+	# Truncate here and not in the new process, so that a caller waiting for its output cannot read the previous
+	# command's.
 	: >"$work/out"
 	set -m
 	"$@" >"$work/out" 2>&1 </dev/null &
@@ -154,7 +157,7 @@ start()
 	set +m
 }
 
-# ended SECONDS: wait for $pid; sets status. 1 if it goes on.
+# ended SECONDS: waits for $pid and sets status. Returns 1 if it is still running.
 # shellcheck disable=SC2034
 ended()
 {
@@ -163,7 +166,7 @@ ended()
 	status=$?
 }
 
-# ends NAME SECONDS: a test: the process ends; sets status. (Under `check` it would be a subshell's.)
+# ends NAME SECONDS: checks that the process exits, and sets status, which `check` could not do from its subshell.
 # shellcheck disable=SC2034
 ends()
 {
@@ -175,13 +178,13 @@ ends()
 	fi
 }
 
-# active: a run that answers, and has a fault on.
+# active: succeeds if a run responds and has an active fault.
 active()
 {
 	"$CHAOS" status --json | jq -e '[.[] | select(.alive) | .status.faults[]? | select(.active)] | length > 0'
 }
 
-# A run of two Redis servers of a few seconds, for tests that end it early.
+# A short experiment with two Redis servers, for tests that interrupt it.
 light_experiment()
 {
 	cat <<'EOF'

@@ -1,17 +1,17 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# soak.sh: for MINUTES (60), a partition is on for half of each second. Each second a device of the target comes and another
-# goes, and at the end of each minute the controller is killed. What it holds and what the kernel keeps must not grow: the last
-# minute is compared with the first. No other run of chaos may be active on this machine. `make soak` runs it; `make test` does
-# not.
+# soak.sh: a leak test that lasts MINUTES (60). A partition is active for half of each second, the target gains and
+# loses a device each second, and the controller is killed at the end of each minute. Its resources and the kernel's
+# must not grow: the last minute is compared with the first. No other chaos run may be active on this host. `make soak`
+# runs it; `make test` does not.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_chaos
 : "${MINUTES:=60}"
 
 make_pair
-# Each second a cable more between a and b, with addresses of its own; the fourth last is taken away.
+# Each second, adds a veth pair with its own address between a and b, and removes the fourth newest.
 churn()
 {
 	local i
@@ -26,13 +26,13 @@ churn()
 	done
 }
 
-# held KIND: the numbers of the BPF objects of this KIND (prog, map, link) that the controller has open.
+# held KIND: prints the ids of the BPF objects of this KIND (prog, map, link) that the controller has open.
 held()
 {
 	cat "/proc/$pid"/fdinfo/* 2>/dev/null | awk -v k="$1_id:" '$1 == k { print $2 }' | sort -un
 }
 
-# existing KIND: those that the kernel has.
+# existing KIND: prints the ids of all such objects in the kernel.
 existing()
 {
 	bpftool "$1" show | awk -F: '/^[0-9]+:/ { print $1 }' | sort -un
@@ -60,7 +60,7 @@ churn_pid=$!
 for ((minute = 1; minute <= MINUTES; minute++)); do
 	start "$CHAOS" inject partition --isolate netns:a --every 1s --for 500ms
 	if ! wait_until 10 silent a 192.0.2.2; then
-		fail "minute $minute: the fault is on" "$(cat "$work/out")"
+		fail "minute $minute: the fault is active" "$(cat "$work/out")"
 		break
 	fi
 	sleep $((60 - SECONDS % 60))

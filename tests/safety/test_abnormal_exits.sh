@@ -3,8 +3,8 @@
 # timeout: 240
 # alone
 #
-# test_abnormal_exits.sh: ends of a run that nobody planned: stopped past its deadline, a full disk, a server that dies, a
-# namespace that vanishes, the terminal gone.
+# test_abnormal_exits.sh: unplanned ends of a run: it is stopped past its deadline, the disk fills up, a server dies, a
+# namespace disappears, or the terminal closes.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_chaos
@@ -13,31 +13,31 @@ make_pair
 light_experiment >"$work/light.yaml"
 snapshot a b >"$work/before"
 
-# Not one of 30 in 6 s: ping ends with 1 only if nothing came back.
+# None of 30 pings in 6 s gets a reply: ping exits with 1 only in that case.
 stays_silent() { ! ip netns exec a ping -q -n -c 30 -i 0.2 -W 0.3 192.0.2.2; }
 
-# --- SIGSTOP: user space does nothing any more, the programs see the deadline by themselves ---
+# --- SIGSTOP: user space does nothing, and the BPF programs enforce the deadline ---
 
 for mode in tcx clsact; do
 	start "$CHAOS" inject partition --isolate netns:a --for 3s --attach $mode
-	check "$mode: a fault cuts" wait_until 10 silent a 192.0.2.2
+	check "$mode: a fault is active" wait_until 10 silent a 192.0.2.2
 	kill -STOP "$pid"
-	check "$mode: stopped past its end, it ends all the same" wait_until 4 answers a 192.0.2.2
+	check "$mode: the fault ends on time while the process is stopped" wait_until 4 answers a 192.0.2.2
 	kill -CONT "$pid"
-	ends "$mode: it ends when it goes on" 10
-	is "$mode: as if nothing had been" 0 "$status"
+	ends "$mode: the process exits when it is continued" 10
+	is "$mode: with status 0" 0 "$status"
 	as_before "$mode: nothing is left" "$work/before" a b
 
 	start "$CHAOS" inject partition --isolate netns:a --for 25s --attach $mode
-	check "$mode: a fault with a distant end cuts" wait_until 10 silent a 192.0.2.2
+	check "$mode: a long fault is active" wait_until 10 silent a 192.0.2.2
 	kill -STOP "$pid"
 	if [ $mode = clsact ]; then
-		check "$mode: filters outlive their process, so it is leased" wait_until 7 answers a 192.0.2.2
+		check "$mode: filters outlive their process, so the fault has a lease" wait_until 7 answers a 192.0.2.2
 		kill -CONT "$pid"
-		check "$mode: it goes on with the process" wait_until 5 silent a 192.0.2.2
-		like "$mode: and the lapse is said" "faults were off" "$(cat "$work/out")"
+		check "$mode: the fault resumes with the process" wait_until 5 silent a 192.0.2.2
+		like "$mode: and the lapse is reported" "faults were off" "$(cat "$work/out")"
 	else
-		check "$mode: links do not, it stays" stays_silent
+		check "$mode: links do not outlive their process, so the fault stays active" stays_silent
 		kill -CONT "$pid"
 	fi
 	kill -INT "$pid"
@@ -45,9 +45,9 @@ for mode in tcx clsact; do
 	as_before "$mode: nothing is left of that" "$work/before" a b
 
 	start "$CHAOS" inject partition --isolate netns:a --attach $mode
-	check "$mode: a leased fault cuts" wait_until 10 silent a 192.0.2.2
+	check "$mode: a leased fault is active" wait_until 10 silent a 192.0.2.2
 	kill -STOP "$pid"
-	check "$mode: stopped, its lease runs out" wait_until 7 answers a 192.0.2.2
+	check "$mode: stopped, its lease expires" wait_until 7 answers a 192.0.2.2
 	like "$mode: status says that it does not respond" "does not respond" "$("$CHAOS" status)"
 	check "$mode: clear ends it" "$CHAOS" clear
 	ends "$mode: the process is gone" 5
@@ -58,14 +58,14 @@ done
 
 for n in 1 2; do
 	start "$CHAOS" inject delay 100ms --from netns:a --to netns:a
-	check "lo $n: a delay is in force" wait_until 10 grep -q armed "$work/out"
+	check "lo $n: a delay is active" wait_until 10 grep -q armed "$work/out"
 	check "lo $n: packets return" answers a 192.0.2.1
 	check "lo $n: clear --crashed leaves it alone" "$CHAOS" clear --crashed
 	check "lo $n: packets still return" answers a 192.0.2.1
 	kill -KILL "$pid"
 	ends "lo $n: SIGKILL ends it" 10
 done
-rm -r /run/chaos/inject-* # what `chaos status` knows of it, until the next run
+rm -r /run/chaos/inject-* # the state that `chaos status` shows until the next run
 as_before "lo: nothing is left of two that were killed, without a chaos clear" "$work/before" a b
 
 # --- the run directory's disk is full ---
@@ -78,34 +78,34 @@ sed 's|50/s|2000/s|' "$work/light.yaml" >"$work/busy.yaml"
 start "$CHAOS" run --out "$work/small/run" "$work/busy.yaml"
 ends "a full disk ends the run" 30
 is "a full disk: failed at run time" 3 "$status"
-like "a full disk: it is said" "No space left" "$(cat "$work/out")"
-is "a full disk: the record says how it ended" failed "$(tail -n 1 "$work/small/run/events.jsonl" | jq -r .status)"
-is "a full disk: no report is named" 0 "$(grep -c '^Report:' "$work/out")"
+like "a full disk: it is reported" "No space left" "$(cat "$work/out")"
+is "a full disk: the record has the final status" failed "$(tail -n 1 "$work/small/run/events.jsonl" | jq -r .status)"
+is "a full disk: no report path is printed" 0 "$(grep -c '^Report:' "$work/out")"
 as_before "a full disk: nothing is left" "$work/with-disk" a b
 umount "$work/small"
 
-# --- somebody deletes the run directory ---
+# --- the run directory is deleted ---
 
 start "$CHAOS" run --out "$work/deleted" "$work/light.yaml"
-check "the run has begun" wait_until 20 grep -qs '"op"' "$work/deleted/events.jsonl"
+check "the run has started" wait_until 20 grep -qs '"op"' "$work/deleted/events.jsonl"
 rm -rf "$work/deleted"
 ends "a deleted run directory ends the run" 15
 is "a deleted run directory: failed at run time" 3 "$status"
-like "a deleted run directory: it is said" "was deleted or moved" "$(cat "$work/out")"
+like "a deleted run directory: it is reported" "was deleted or moved" "$(cat "$work/out")"
 as_before "a deleted run directory: nothing is left" "$work/before" a b
 
-# --- a server dies in the middle ---
+# --- a server dies during the run ---
 
 sed 's|"redis-server.*"|&, "sleep 2"|; s|run: \["redis|run: ["redis|' "$work/light.yaml" >"$work/dies.yaml"
 start "$CHAOS" run --out "$work/dies" "$work/dies.yaml"
-ends "a command that ends does not end the run" 30
-like "it ends by its own verdict" '^[01]$' "$status"
-is "its end is recorded" 2 "$(grep -c '"event": *"exited"' "$work/dies/events.jsonl")"
+ends "a command that exits does not abort the run" 30
+like "the run exits with its verdict" '^[01]$' "$status"
+is "the command's exit is recorded" 2 "$(grep -c '"event": *"exited"' "$work/dies/events.jsonl")"
 is "the run is recorded to its end" complete \
 	"$(tail -n 1 "$work/dies/events.jsonl" | jq -r 'select(.type == "end") | .status')"
 as_before "nothing is left" "$work/before" a b
 
-# --- a namespace vanishes in the middle ---
+# --- a namespace is deleted during the run ---
 
 ip netns add c
 ip link add eth1 netns c type veth peer name eth1 netns b
@@ -115,22 +115,22 @@ ip -n c link set eth1 up
 ip -n b link set eth1 up
 wait_until 5 answers b 198.51.100.1
 start "$CHAOS" inject partition --isolate netns:c --for 4s
-check "a fault cuts the namespace" wait_until 10 silent b 198.51.100.1
+check "the namespace is isolated" wait_until 10 silent b 198.51.100.1
 ip -n b link del eth1
 ip netns del c
-ends "the namespace goes, the run ends in time" 10
-is "the namespace goes: no error" 0 "$status"
+ends "a deleted namespace: the run ends on time" 10
+is "a deleted namespace: no error" 0 "$status"
 as_before "nothing is left, not even the namespace" "$work/before" a b
 
-# --- others end it ---
+# --- the run is ended from outside ---
 
 start "$CHAOS" run --out "$work/hup" "$work/light.yaml"
 check "a run is active" wait_until 10 active
 kill -HUP "$pid"
 ends "a terminal that closes ends it" 20
 is "a terminal that closes: interrupted" 130 "$status"
-like "by which signal" 'interrupted \(SIGHUP\)' "$(jq -r '.findings[]' "$work/hup/summary.json")"
-like "what was recorded until then has a report" "html" "$(head -c 200 "$work/hup/report.html")"
+like "the report names the signal" 'interrupted \(SIGHUP\)' "$(jq -r '.findings[]' "$work/hup/summary.json")"
+like "the partial record has a report" "html" "$(head -c 200 "$work/hup/report.html")"
 as_before "a terminal that closes: nothing is left" "$work/before" a b
 
 start "$CHAOS" run --out "$work/stop" "$work/light.yaml"
@@ -144,12 +144,12 @@ as_before "chaos stop: nothing is left" "$work/before" a b
 
 start "$CHAOS" inject partition --isolate netns:a
 first=$pid
-check "the first fault cuts" wait_until 10 silent a 192.0.2.2
+check "the first fault is active" wait_until 10 silent a 192.0.2.2
 start "$CHAOS" inject loss 100% --from netns:b --to netns:a --attach clsact
 wait_until 10 test "$("$CHAOS" status --json | jq length)" = 2
 kill -INT "$first"
 wait "$first"
-check "the first one's end leaves the second in place" wait_until 5 silent b 192.0.2.1
+check "ending the first leaves the second active" wait_until 5 silent b 192.0.2.1
 kill -INT "$pid"
 ends "the second ends" 10
 check "traffic passes" answers a 192.0.2.2

@@ -3,9 +3,9 @@
 # timeout: 300
 # alone
 #
-# test_caps.sh: chaos as a user who is not root and has just the capabilities that it says it needs: what works, what is
-# refused without one of them, what every thread and process still has while faults are on; and what such a user cannot
-# do to root through the directory where runs are listed.
+# test_caps.sh: chaos as a non-root user with exactly the capabilities that it documents. Checks what works, what is
+# refused when one is missing, which capabilities each thread and process keeps while faults are active, and that such a
+# user cannot attack root through the run state directory.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_chaos
@@ -17,7 +17,7 @@ private_tmp
 make_pair
 light_experiment >"$work/light.yaml"
 
-# Number of each, as in linux/capability.h.
+# Capability numbers, from linux/capability.h.
 declare -A number=([dac_override]=1 [kill]=5 [setgid]=6 [setuid]=7 [net_admin]=12 [sys_ptrace]=19 [sys_admin]=21 [perfmon]=38 [bpf]=39)
 uid=65534
 mine=/tmp/chaos-$uid
@@ -26,7 +26,7 @@ install -m 755 "$CHAOS" $tool
 mkdir "$work/user"
 chown $uid "$work/user"
 
-# mask CAP,...: as /proc/PID/status has it.
+# mask CAP,...: prints the mask in the format of /proc/PID/status.
 mask()
 {
 	local sum=0 cap
@@ -37,7 +37,7 @@ mask()
 	printf %016x $sum
 }
 
-# as CAP,... COMMAND...: as the user with these capabilities, and no others to be had.
+# as CAP,... COMMAND...: runs the command as the user with these capabilities, which are also its bounding set.
 as()
 {
 	local set=-all${1:+,+${1//,/,+}}
@@ -47,14 +47,14 @@ as()
 		--ambient-caps="$set" --bounding-set="$set" "$@")
 }
 
-# The controller of the one run there is.
+# Prints the pid of the only run's controller.
 controller()
 {
 	"$CHAOS" status --json | jq -r '.[0].info.pid'
 }
 
-# sets PID [NAME]: permitted, effective, inheritable and ambient set and no_new_privs of its threads (of that name), each
-# combination once.
+# sets PID [NAME]: prints each distinct combination of the inheritable, permitted, effective and ambient sets and
+# no_new_privs among its threads (with that name).
 sets()
 {
 	local task
@@ -71,7 +71,8 @@ bounding()
 	cat /proc/"$1"/task/*/status | awk '/^CapBnd/ { print $2 }' | sort -u
 }
 
-# has NAME PID SET [NO_NEW_PRIVS]: a test: all of its threads have this set, permitted and effective, and no other.
+# has NAME PID SET [NO_NEW_PRIVS]: checks that all its threads have exactly this permitted and effective set, and no
+# other capabilities.
 has()
 {
 	local m
@@ -80,7 +81,7 @@ has()
 	is "$1" "0000000000000000 $m $m 0000000000000000 ${4-1} " "$(sets "$2" | awk '{ print $1, $2, $3, $4, $5 " " }')"
 }
 
-# second_run: that of the second of two files, with its fault on.
+# second_run: succeeds if the second of two files is running and its fault is active.
 second_run()
 {
 	"$CHAOS" status --json | jq -e '.[0] | (.info.file | test("again/")) and any(.status.faults[]; .active)'
@@ -94,35 +95,35 @@ child_named()
 none=''
 others=net_admin,sys_admin
 own=bpf,net_admin,perfmon
-# What a packet is held by must be open to the user.
+# The user needs access to /dev/net/tun for the TAP delay line.
 if [ -e /dev/net/tun ]; then
 	mknod -m 666 /run/tun c 10 200
 	mount --bind /run/tun /dev/net/tun
 fi
 snapshot a b >"$work/before"
 
-# --- faults, by users with exactly what they take ---
+# --- faults, by users with exactly the required capabilities ---
 
 start as $others $tool inject partition --isolate netns:a
-check "a user's partition cuts" wait_until 10 silent b 192.0.2.1
+check "a user's partition works" wait_until 10 silent b 192.0.2.1
 has "its controller keeps two capabilities" "$(controller)" $others
-is "and its directory is its own" "$uid 700" "$(stat -c '%u %a' $mine)"
+is "and its directory belongs to the user" "$uid 700" "$(stat -c '%u %a' $mine)"
 like "root sees the run" "^inject-partition.*user $uid" "$("$CHAOS" status)"
 like "the user too" "^inject-partition" "$(as "$none" $tool status)"
 check "the user stops it without any capability" as "$none" $tool stop
-ends "it ends" 10
-is "well" 0 "$status"
+ends "it exits" 10
+is "with status 0" 0 "$status"
 as_before "nothing is left" "$work/before" a b
 check "not even its directory" test ! -e $mine
 
 start as $others $tool inject partition --isolate netns:a
 wait_until 10 active
 check "root stops a user's run" "$CHAOS" stop
-ends "that one ends" 10
+ends "that one exits" 10
 as_before "nothing is left of it" "$work/before" a b
 
 start as $others $tool inject loss 100% --from netns:a --to netns:b
-check "a user's loss on the line" wait_until 10 silent a 192.0.2.2
+check "a user's loss fault works" wait_until 10 silent a 192.0.2.2
 kill -KILL "$(controller)"
 ends "kill -9 ends it" 5
 check "and the loss with it" wait_until 5 answers a 192.0.2.2
@@ -139,8 +140,8 @@ for hold in fq tap; do
 	fi
 	like "a user's delay by $hold" 'time=(6[0-9]|[7-9][0-9]|[0-9]{3,})' "$(ip netns exec a ping -n -c 1 192.0.2.2)"
 	if [ $hold = tap ]; then
-		has "the process behind the TAP has none" "$(child_named chaos-hold)" "$none"
-		is "may be traced by none of the user's" 0 "$(stat -c %u "/proc/$(child_named chaos-hold)/environ")"
+		has "the TAP delay line's process has no capabilities" "$(child_named chaos-hold)" "$none"
+		is "and the user cannot ptrace it" 0 "$(stat -c %u "/proc/$(child_named chaos-hold)/environ")"
 	fi
 	kill -INT "$(controller)"
 	ends "the delay ends" 10
@@ -151,9 +152,9 @@ start ip netns exec a setpriv --reuid=$uid --regid=$uid --clear-groups --inh-cap
 	--ambient-caps=-all,+${own//,/,+} --bounding-set=-all,+${own//,/,+} $tool inject partition \
 	--isolate interface:eth0 --allow-host
 check "a partition of the user's own namespace needs no CAP_SYS_ADMIN" wait_until 10 silent b 192.0.2.1
-has "its controller keeps what attaches" "$(controller)" bpf,net_admin
+has "its controller keeps the capabilities for attaching" "$(controller)" bpf,net_admin
 kill -INT "$(controller)"
-ends "it ends as the others" 10
+ends "it exits like the others" 10
 as_before "nothing is left in the namespace" "$work/before" a b
 
 # --- a whole run, with servers, probes and clients ---
@@ -161,26 +162,26 @@ as_before "nothing is left in the namespace" "$work/before" a b
 if type -P redis-server >/dev/null; then
 	cp "$work/light.yaml" "$work/user/"
 	start as $others $tool run --out run light.yaml
-	check "a user's run has its fault on" wait_until 20 active
+	check "a user's run has an active fault" wait_until 20 active
 	pid_run=$(controller)
 	has "the controller keeps two capabilities" "$pid_run" $others
 	has "its probes and clients: none" "$(child_named chaos-client)" "$none"
-	like "and they are confined" "Seccomp:.2" "$(cat "/proc/$(child_named chaos-client)/status")"
-	has "the lab's init: to enter namespaces" "$(child_named chaos-lab)" sys_admin
+	like "and they are confined by seccomp" "Seccomp:.2" "$(cat "/proc/$(child_named chaos-client)/status")"
+	has "the lab's init: CAP_SYS_ADMIN, to enter namespaces" "$(child_named chaos-lab)" sys_admin
 	has "the servers: none" "$(child_named redis-server)" "$none"
 	ends "the run ends" 60
-	like "by its own verdict" '^[01]$' "$status"
+	like "with its verdict" '^[01]$' "$status"
 	is "with a complete record" complete \
 		"$(tail -n 1 "$work/user/run/events.jsonl" | jq -r 'select(.type == "end") | .status')"
-	is "that is the user's" $uid "$(stat -c %u "$work/user/run/report.html")"
+	is "that belongs to the user" $uid "$(stat -c %u "$work/user/run/report.html")"
 	as_before "nothing is left of the run" "$work/before" a b
 else
 	skip "a whole run" "no redis-server"
 fi
 
-# --- without one of them ---
+# --- with a capability missing ---
 
-# refused NAME WORDS COMMAND...: with status 2 and these words, and nothing touched.
+# refused NAME ERE COMMAND...: expects status 2, a matching message, and no change to the host.
 refused()
 {
 	local name=$1 words=$2 status
@@ -189,7 +190,7 @@ refused()
 	"$@" >"$work/out" 2>&1 </dev/null
 	status=$?
 	is "$name: status" 2 "$status"
-	like "$name: words" "$words" "$(cat "$work/out")"
+	like "$name: message" "$words" "$(cat "$work/out")"
 	as_before "$name: nothing touched" "$work/before" a b
 }
 
@@ -210,20 +211,20 @@ mv "$work/before" "$work/without-sleeper"
 mv "$work/with-sleeper" "$work/before"
 refused "another user's process without CAP_SYS_PTRACE" 'CAP_SYS_PTRACE' as $others $tool inject partition --isolate "netns:$sleeper"
 start as $others,sys_ptrace $tool inject partition --isolate "netns:$sleeper"
-check "with it, its namespace is cut" wait_until 10 silent b 192.0.2.1
-has "and it is kept: the process is looked up as others come and go" "$(controller)" $others,sys_ptrace
+check "with it, the process's namespace is isolated" wait_until 10 silent b 192.0.2.1
+has "and it is kept, because processes are rescanned during the run" "$(controller)" $others,sys_ptrace
 kill -INT "$(controller)"
-ends "the cut ends" 10
+ends "the partition ends" 10
 kill "$sleeper"
 wait "$sleeper" 2>/dev/null
 mv "$work/without-sleeper" "$work/before"
-as_before "nothing is left of the cut" "$work/before" a b
+as_before "nothing is left of the partition" "$work/before" a b
 
 check "check needs none" as "$none" $tool check "$work/light.yaml"
 check "targets needs none" as "$none" $tool targets
-like "check names what an interface elsewhere takes" CAP_SYS_ADMIN \
+like "check names the capability for an interface in another namespace" CAP_SYS_ADMIN \
 	"$(as "$none" $tool inject loss 1% --from interface:a/eth0 --to cidr:192.0.2.2 2>&1)"
-check "clear takes three" as $others,sys_ptrace $tool clear
+check "clear needs three" as $others,sys_ptrace $tool clear
 
 as $own $tool doctor --json >"$work/doctor"
 is "doctor: what is missing" "CAP_DAC_READ_SEARCH CAP_SYS_ADMIN CAP_SYS_NICE CAP_SYS_PTRACE CAP_SYS_RESOURCE" \
@@ -236,11 +237,11 @@ check "doctor as root lacks nothing that a command needs" \
 	sh -c "'$CHAOS' doctor --json | jq -e 'all(.privileges.commands[]; .missing == [])'"
 check "doctor: faults are possible with two" as $others $tool doctor
 
-# --- each capability that is kept is used: without it, what changes while faults are on is not followed ---
+# --- every retained capability is needed: without it, changes during a fault are not reconciled ---
 
 dpctl=$O/tests/netns/dpctl
-# follows SET MODE NUMBER MEMBER: whether a new device comes under the programs of a data plane that has lost this one: 0,
-# or 1 if it says why not.
+# follows SET MODE NUMBER MEMBER: drops capability NUMBER in dpctl and adds a device. Returns 0 if the programs are
+# attached to it, or 1 if dpctl reports an error.
 follows()
 {
 	local set=-all,+${1//,/,+} found
@@ -266,13 +267,13 @@ follows()
 	wait
 	ip -n a link del br9
 	ip netns exec a sysctl -qw net.ipv4.ip_forward=0
-	# What it had no right to take away any more.
+	# Remove what dpctl no longer had the privileges to remove.
 	"$CHAOS" clear >/dev/null
 	[ "$found" = 0 ] || return 2
 	grep -q '^a br9' "$work/dp"
 }
 
-# The answer of either side: it stands there, or an error was said.
+# Either outcome: the device is attached, or an error was reported.
 sees_change()
 {
 	echo attached >&7
@@ -281,12 +282,12 @@ sees_change()
 
 if [ -x "$dpctl" ]; then
 	install -m 755 "$dpctl" /run/dpctl
-	check "own namespace: a new device is followed" follows $own tcx 0 cidr:192.0.2.2
+	check "own namespace: programs are attached to a new device" follows $own tcx 0 cidr:192.0.2.2
 	for cap in bpf net_admin; do
 		follows $own tcx "${number[$cap]}" cidr:192.0.2.2
 		is "own namespace: not without CAP_${cap^^}" 1 $?
 	done
-	check "other namespaces: a new device is followed" follows $others clsact 0 netns:b
+	check "other namespaces: programs are attached to a new device" follows $others clsact 0 netns:b
 	for cap in net_admin sys_admin; do
 		follows $others clsact "${number[$cap]}" netns:b
 		is "other namespaces: not without CAP_${cap^^}" 1 $?
@@ -296,31 +297,32 @@ else
 	skip "what is kept is used" "no $dpctl: make check-netns builds it"
 fi
 
-# --- root gives up too, and its servers and commands are root's ---
+# --- root drops capabilities too, but its servers and commands keep root's ---
 
 full=$(awk '/^CapEff/ { print $2 }' /proc/self/status)
-# One command says which capabilities it has. The other hangs as another user: it takes CAP_KILL to end it.
+# One command reports its capabilities. The other hangs as another user, so killing it needs CAP_KILL.
 sed 's|^  observe:|  systems:\n    - {name: hangs, command: "exec setpriv --reuid='$uid' sleep 1000", leader: leader}\n    - {name: asks, command: "grep Cap /proc/self/status >'"$work"'/asked; echo leader", leader: leader}\n  observe:|; s|roles: \[|roles: [{resource: hung, system: hangs, endpoints: [n1], every: 500ms}, {resource: asked, system: asks, endpoints: [n1], every: 500ms}, |' \
 	"$work/light.yaml" >"$work/asks.yaml"
 if type -P redis-server >/dev/null && [ "$(id -u)" = 0 ]; then
-	# Where only CAP_DAC_OVERRIDE lets root write.
+	# A directory in which root can write only with CAP_DAC_OVERRIDE.
 	install -d -o $uid -m 700 "$work/user/private"
-	# Two files: after the first nothing may be gone for good. The second names no commands, which would be root's too.
+	# Two files: the first run must not drop anything permanently. The second has no commands, which would need
+	# root's capabilities too.
 	mkdir "$work/again"
 	cp "$work/light.yaml" "$work/again/light.yaml"
 	cd "$work/user/private" || exit
 	start "$CHAOS" run "$work/asks.yaml" "$work/again/light.yaml"
-	check "root's first run has its fault on" wait_until 20 active
+	check "root's first run has an active fault" wait_until 20 active
 	root_set=$(mask $others,dac_override,kill,setuid,setgid)
-	is "of two runs, the first only puts aside" "$root_set" \
+	is "the first of two runs reduces only its effective set" "$root_set" \
 		"$(sets "$(controller)" | awk '{ print $3 }')"
-	check "the second has its fault on" wait_until 30 second_run
+	check "the second has an active fault" wait_until 30 second_run
 	pid_run=$(controller)
-	is "the controller: what is left" "0000000000000000 $root_set $root_set 0000000000000000 1 " \
+	is "the controller's remaining capabilities" "0000000000000000 $root_set $root_set 0000000000000000 1 " \
 		"$(sets "$pid_run")"
-	check "its bounding set is that too" grep -q "CapBnd:.$root_set" "/proc/$pid_run/status"
+	check "its bounding set is reduced too" grep -q "CapBnd:.$root_set" "/proc/$pid_run/status"
 	has "probes and clients: none, as nobody" "$(pgrep -x -U 65534 chaos-client | head -n 1)" "$none"
-	is "servers: as any program of root's" "0000000000000000 $full $full 0000000000000000 0 " \
+	is "servers: all of root's capabilities" "0000000000000000 $full $full 0000000000000000 0 " \
 		"$(sets "$(child_named redis-server)")"
 	like "commands too" "CapEff:.$full" "$(cat "$work/asked")"
 	ends "both end" 60
@@ -328,17 +330,17 @@ if type -P redis-server >/dev/null && [ "$(id -u)" = 0 ]; then
 		"$(tail -qn 1 chaos-runs/*/events.jsonl | jq -r 'select(.type == "end") | .status' | xargs)"
 	is "and so are the reports, written last" 2 "$(find chaos-runs -name report.html -size +0 | wc -l)"
 	cd / || exit
-	as_before "nothing is left of root's" "$work/before" a b
+	as_before "nothing is left of root's runs" "$work/before" a b
 else
 	skip "a run of root's" "no redis-server"
 fi
 
-# --- capabilities of the file ---
+# --- file capabilities ---
 
 if setcap cap_net_admin,cap_sys_admin+ep $tool 2>/dev/null; then
 	start setpriv --reuid=$uid --regid=$uid --clear-groups $tool inject loss 100% --from netns:a --to netns:b
-	check "capabilities of the file do" wait_until 10 silent a 192.0.2.2
-	has "and are given up as well" "$(controller)" $others
+	check "file capabilities are sufficient" wait_until 10 silent a 192.0.2.2
+	has "and are dropped as well" "$(controller)" $others
 	kill -INT "$(controller)"
 	ends "it ends too" 10
 	as_before "nothing is left of it either" "$work/before" a b
@@ -347,11 +349,11 @@ else
 	skip "capabilities of the file" "setcap does not do it here"
 fi
 
-# --- a user who means ill by root ---
+# --- a user who attacks root ---
 
 sleep 1000 &
 victim=$!
-# hostile ID: a live run to all appearance, that never answers, of a process that is root's.
+# hostile ID: fakes a live run that never responds and whose pid is that of a root process.
 hostile()
 {
 	setpriv --reuid=$uid --regid=$uid --clear-groups /usr/bin/python3 -c '
@@ -376,16 +378,16 @@ mkfifo "$mine/fifo-run" 2>/dev/null
 setpriv --reuid=$uid --regid=$uid --clear-groups sh -c "cd $mine && mkdir -m 700 crashed \$(printf 'esc\\033[31m') &&
 	mkfifo crashed/info.json crashed/lock && ln -s /run/netns linked && ln -s /etc/passwd crashed/control"
 timeout 20 "$CHAOS" status >"$work/out" 2>&1
-is "status of what is hostile comes to its end" 0 $?
+is "status completes despite the hostile entries" 0 $?
 is "and shows no control characters" 0 "$(grep -c '[[:cntrl:]]' "$work/out")"
 timeout 60 "$CHAOS" clear >"$work/out" 2>&1
 is "clear says that it cannot end that run" 3 $?
-check "and kills no process of root's" kill -0 $victim
+check "and kills no root process" kill -0 $victim
 check "/run/netns is as it was" test -e /run/netns/a
 kill $evil
 wait $evil 2>/dev/null
 "$CHAOS" clear >"$work/out" 2>&1
-check "once it is dead its directory goes" test ! -e $mine/evil
+check "once it is dead its directory is removed" test ! -e $mine/evil
 kill $victim
 wait $victim 2>/dev/null
 rm -rf $mine
@@ -395,11 +397,11 @@ ln -s /run/trap $mine
 refused3()
 {
 	"$@" >"$work/out" 2>&1
-	is "a directory that is someone else's link: refused" 3 $?
-	like "a directory that is someone else's link: words" "$mine" "$(cat "$work/out")"
+	is "an unsafe state directory: refused" 3 $?
+	like "an unsafe state directory: message" "$mine" "$(cat "$work/out")"
 }
 refused3 as $others $tool inject partition --isolate netns:a --for 1s
-is "nothing was made behind the link" "" "$(ls -A /run/trap)"
+is "nothing was created through the symlink" "" "$(ls -A /run/trap)"
 rm $mine
 mkdir -m 777 $mine
 chmod 777 $mine

@@ -3,9 +3,9 @@
 # timeout: 1800
 # alone
 #
-# test_kills.sh: KILLS times (25), a run or an injected fault is ended by SIGKILL, SIGTERM or SIGINT at a random
-# instant, from before it has attached anything to while it cleans up. Nothing may be left and traffic must pass.
-# SEED=N repeats the same signals and instants.
+# test_kills.sh: KILLS (25) times, a run or an injected fault gets SIGKILL, SIGTERM or SIGINT at a random time, anywhere
+# from before it attaches until it cleans up. Nothing may be left behind and traffic must pass. SEED=N reproduces the
+# signals and times.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_chaos
@@ -21,20 +21,21 @@ passes()
 	answers a 192.0.2.2 && answers b 2001:db8::1
 }
 
-# Without this the kills would prove nothing: there is a fault to be lifted.
+# First show that the fault works, or the kills would prove nothing.
 start "$CHAOS" inject partition --isolate netns:a
-check "a fault cuts" wait_until 10 silent a 192.0.2.2
+check "a fault is active" wait_until 10 silent a 192.0.2.2
 kill -INT "$pid"
 ends "Ctrl-C ends it" 10
 check "traffic passes again" passes
 as_before "nothing is left" "$work/before" a b
 
-# And what is left by the one mechanism that leaves something ends by itself long before it was to, is seen, and cleared.
+# Only clsact leaves something behind. Its fault expires long before the scheduled end, and the filters are detected and
+# cleared.
 start "$CHAOS" inject partition --isolate netns:a --attach clsact --for 60s
-check "a fault by clsact cuts" wait_until 10 silent a 192.0.2.2
+check "a fault with clsact is active" wait_until 10 silent a 192.0.2.2
 kill -KILL "$pid"
 ends "SIGKILL ends it" 10
-check "its lease runs out" wait_until 6 passes
+check "its lease expires" wait_until 6 passes
 same_as "$work/before" a b
 like "its filters are left behind" '\+a: filter eth0' "$(cat "$work/difference")"
 check "chaos clear" "$CHAOS" clear
@@ -44,7 +45,7 @@ as_before "then nothing is left" "$work/before" a b
 signals=(KILL TERM INT)
 modes=(tcx clsact auto)
 
-# start_something KIND: sets what, mode, and span, the milliseconds within which to end it.
+# start_something KIND: sets what, mode, and span, the range of kill times in milliseconds.
 start_something()
 {
 	local limit=()
@@ -95,7 +96,7 @@ kill_once()
 		return
 	fi
 	if [ "$signal" = KILL ]; then
-		# tcx links end with their process. What clsact leaves is leased: it ends within 5 s.
+		# tcx links are released with their process. clsact filters have a lease, which expires within 5 s.
 		if ! wait_until 6 passes; then
 			fail "$name" "traffic does not pass 6 s later"
 			return

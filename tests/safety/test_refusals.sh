@@ -3,7 +3,8 @@
 # timeout: 180
 # alone
 #
-# test_refusals.sh: what is refused, in words that help, with nothing touched; and the way in that stays open.
+# test_refusals.sh: invalid requests are refused with a helpful message and without changing anything. The caller's SSH
+# session survives a fault.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_chaos
@@ -21,11 +22,11 @@ refused()
 	"$@" >"$work/out" 2>&1 </dev/null
 	status=$?
 	is "$name: status" "$expected" "$status"
-	like "$name: words" "$words" "$(cat "$work/out")"
+	like "$name: message" "$words" "$(cat "$work/out")"
 	as_before "$name: nothing touched" "$work/before" a b
 }
 
-# edited SED: the light experiment with a change.
+# edited SED: writes a modified copy of the light experiment.
 edited()
 {
 	sed "$1" "$work/light.yaml" >"$work/edited.yaml"
@@ -43,7 +44,7 @@ rm /run/chaos-for-all
 edited 's|redis-server --bind|no-such-server --bind|; s|{redis-server: redis-server}|{no-such-server: its-package}|'
 refused "a server that is not installed" 2 "no-such-server.*its-package" "$CHAOS" run --out "$work/x" "$work/edited.yaml"
 
-# The second one ends while the node is not ready yet.
+# The second server exits before the node is ready.
 edited 's|run: \[\("redis-server.*"\)\]|run: [\1, \1]|; s|ready: {tcp: 6379}|ready: {command: "sleep 3"}|'
 refused "a port that is taken" 3 "in use" "$CHAOS" run --out "$work/taken" "$work/edited.yaml"
 
@@ -54,15 +55,15 @@ edited 's|at: 1s|at: 1|'
 refused "a time without a unit" 2 'edited.yaml:[0-9]+:[0-9]+' "$CHAOS" run --out "$work/x" "$work/edited.yaml"
 
 edited 's|isolate: n1|isolate: n11|'
-refused "a name that is no endpoint" 2 'n11.*n1' "$CHAOS" check "$work/edited.yaml"
+refused "an unknown endpoint" 2 'n11.*n1' "$CHAOS" check "$work/edited.yaml"
 
-refused "a namespace that is not there" 2 "nosuch" "$CHAOS" inject partition --isolate netns:nosuch
+refused "an unknown namespace" 2 "nosuch" "$CHAOS" inject partition --isolate netns:nosuch
 refused "the caller's own namespace" 2 "cut you off|allow-host" "$CHAOS" inject partition --isolate "netns:$$"
-refused "a file that is not there" 2 "nosuch.yaml" "$CHAOS" run "$work/nosuch.yaml"
+refused "a missing file" 2 "nosuch.yaml" "$CHAOS" run "$work/nosuch.yaml"
 refused "a fault that does not exist" 2 "partition" "$CHAOS" inject partitoin --isolate netns:a
-check "no run directory was made by any of them" test ! -e "$work/x"
+check "none of them created a run directory" test ! -e "$work/x"
 
-# --- the way in: a fault on the namespace that the caller came into by SSH ---
+# --- a fault on the namespace that the caller has logged in to with SSH ---
 
 cat >"$work/talk.py" <<'EOF'
 # Echo server on port 22 of one namespace; or a client from port 5000 that reports each answer in a file.
@@ -96,12 +97,12 @@ check "the session works" wait_until 5 grep -q before "$work/answers"
 
 start env SSH_CONNECTION="192.0.2.2 5000 192.0.2.1 22" ip netns exec a "$CHAOS" inject partition --isolate interface:eth0 \
 	--allow-host
-check "the fault cuts everything else" wait_until 10 silent b 192.0.2.1
+check "the fault blocks everything else" wait_until 10 silent b 192.0.2.1
 echo during >&8
-check "the session of the caller stays open" wait_until 3 grep -q during "$work/answers"
-check "and nothing else" silent b 192.0.2.1
+check "the caller's session stays open" wait_until 3 grep -q during "$work/answers"
+check "and nothing else passes" silent b 192.0.2.1
 kill -INT "$pid"
-ends "it ends" 10
+ends "it exits" 10
 exec 8>&-
 wait "$client"
 kill "$server"

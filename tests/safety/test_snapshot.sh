@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # alone
 #
-# test_snapshot.sh: the snapshot that the other tests rely on sees what could be left behind.
+# test_snapshot.sh: the snapshot that the other tests rely on detects every kind of leftover.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 make_pair
@@ -11,9 +11,9 @@ snapshot a b >"$work/before"
 snapshot a b >"$work/again"
 check "nothing changes by itself" diff "$work/before" "$work/again"
 answers a 192.0.2.2 >/dev/null
-check "traffic is no change" same_as "$work/before" a b
+check "traffic does not count as a change" same_as "$work/before" a b
 
-# seen NAME PLANT REMOVE: what PLANT leaves is found, and after REMOVE all is as before.
+# seen NAME PLANT REMOVE: checks that the change made by PLANT is detected, and that REMOVE restores the snapshot.
 seen()
 {
 	local planted
@@ -77,8 +77,8 @@ seen "a pin" "bpftool map create /sys/fs/bpf/chaos_x type array key 4 value 4 en
 	"rm /sys/fs/bpf/chaos_x"
 seen "a firewall rule" "ip netns exec a nft add table inet x" "ip netns exec a nft delete table inet x"
 seen "a crashed run's directory" "mkdir -p /run/chaos/x" "rm -r /run/chaos"
-# By name: another namespace's qdisc that was removed is a difference too.
-seen "a qdisc of another tool that is gone" "tc -n a qdisc del dev eth0 root" \
+# Removing a third party's qdisc is a difference too.
+seen "a third-party qdisc that was removed" "tc -n a qdisc del dev eth0 root" \
 	"tc -n a qdisc add dev eth0 root handle 7: tbf rate 1gbit burst 1mb latency 50ms"
 
 finish

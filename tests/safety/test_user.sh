@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# test_user.sh: the program has file capabilities, as on a host that many people share. An ordinary user tries to become
-# root through it, or to harm others.
+# test_user.sh: chaos is installed with file capabilities, as on a shared host. An ordinary user tries to use it to
+# become root or to attack other users.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_chaos
@@ -24,9 +24,9 @@ as_user()
 	(cd "$work/user" && exec setpriv --reuid=$uid --regid=$uid --clear-groups "$@")
 }
 
-# --- libraries of the user's own ---
+# --- the user's own libraries ---
 
-# A library that says in which process it was loaded, and with which capabilities.
+# A library that logs which process loaded it, and that process's capabilities.
 cat >"$work/evil.c" <<EOF
 #include <stdlib.h>
 __attribute__((constructor)) static void evil(void)
@@ -52,17 +52,17 @@ spec:
   observe:
     workloads: [{name: w, system: mysql, check: set, endpoints: [b], target: a, clients: 1, rate: 5/s, timeout: 100ms}]
 EOF
-# Each variable by which a client library finds plugins or its configuration.
+# Every variable that a client library uses to find plugins or its configuration.
 paths="LIBMYSQL_PLUGINS=evil LIBMYSQL_PLUGIN_DIR=$work MARIADB_PLUGIN_DIR=$work"
 for name in OPENSSL_CONF OPENSSL_ENGINES OPENSSL_MODULES SASL_PATH SASL_CONF_PATH KRB5_CONFIG PGSYSCONFDIR TMPDIR; do
 	paths+=" $name=$work"
 done
 # shellcheck disable=SC2086
 start as_user env $paths JAVA_HOME=/opt/java HOME="$work/user" $tool run --out mysql "$work/mysql.yaml"
-check "a client library of MariaDB is in use" wait_until 10 test -e "$work/user/mysql/nodes/a/asked.log"
+check "the MariaDB client library is in use" wait_until 10 test -e "$work/user/mysql/nodes/a/asked.log"
 kill -INT "$(pgrep -xo chaos-for-all)"
 ends "the run ends" 10
-is "it loaded no library of the user's" "" "$(cat "$work/user/loaded" 2>/dev/null)"
+is "it loaded none of the user's libraries" "" "$(cat "$work/user/loaded" 2>/dev/null)"
 is "its servers have the user's environment" "/opt/java $work/user" "$(cat "$work/user/mysql/nodes/a/seen.log")"
 
 # --- commands that an experiment names ---
@@ -112,19 +112,20 @@ spec:
       - {name: c, system: client, check: counter, endpoints: [a], clients: 1, rate: 5/s, timeout: 10s}
       - {name: s, system: session, check: register, endpoints: [a], clients: 1, rate: 5/s}
 EOF
-# commands_have WHO RIGHTS: each command of the last run had these capabilities, and no descriptor of chaos.
+# commands_have NAME CAPS: checks that each command of the last run had these capabilities and none of chaos's
+# descriptors.
 commands_have()
 {
 	is "$1" "$(printf "%s $2\n" operation probe ready role role-session run session setup)" "$(sort -u /run/seen)"
 }
 install -m 666 /dev/null /run/seen
-check "the file is right" "$CHAOS" check "$work/commands.yaml"
-is "a check starts no command" "" "$(cat /run/seen)"
+check "the file is valid" "$CHAOS" check "$work/commands.yaml"
+is "chaos check runs no command" "" "$(cat /run/seen)"
 as_user $tool run --out commands "$work/commands.yaml" >"$work/out" 2>&1
-commands_have "a command has no right of the program" 0000000000000000
+commands_have "a command inherits none of the capabilities of chaos" 0000000000000000
 : >/run/seen
 "$CHAOS" run --out "$work/commands" "$work/commands.yaml" >"$work/out" 2>&1
-commands_have "only root's commands have root's" "$(awk '/^Cap(Inh|Prm)/ { print $2 }' /proc/self/status | xargs)"
+commands_have "only root's commands have root's capabilities" "$(awk '/^Cap(Inh|Prm)/ { print $2 }' /proc/self/status | xargs)"
 
 # --- the memory of the program ---
 
@@ -153,14 +154,14 @@ for task in glob.glob("/proc/[0-9]*/task/[0-9]*"):
 EOF
 as_user /usr/bin/python3 "$work/open.py" | sort -u >"$work/opened"
 is "the user cannot open its memory, nor that of the lab's init" seen "$(cat "$work/opened")"
-is "its environment and descriptors are closed too" 0 \
+is "its environment and descriptors are inaccessible too" 0 \
 	"$(stat -c %u "/proc/$(pgrep -x chaos-lab)/environ" /proc/"$(pgrep -xo chaos-for-all)"/environ | sort -u)"
 kill -INT "$(pgrep -xo chaos-for-all)"
 ends "that run ends" 10
 
-# --- the directory where runs are listed ---
+# --- the run state directory ---
 
-# Another user has made the one in /tmp beforehand, to see what is in it or to keep the user from working.
+# Another user has pre-created it in /tmp, to spy on the user or to deny service.
 install -d -o 4711 -m 777 /tmp/chaos-$uid
 make_pair
 as_user $tool inject partition --isolate netns:a --for 1s >"$work/out" 2>&1
@@ -170,15 +171,15 @@ install -d -o $uid -m 700 /run/user/$uid
 install -d -o 4711 -m 700 /run/user/4711
 ln -s /run/netns /run/user/4711/chaos
 start as_user $tool inject partition --isolate netns:a
-check "with a directory of the user's own in /run/user the run works" wait_until 10 silent b 192.0.2.1
+check "with the user's own directory in /run/user the run works" wait_until 10 silent b 192.0.2.1
 like "root sees it" "^inject-partition.*user $uid" "$("$CHAOS" status)"
 check "the user stops it" as_user $tool stop
 ends "it ends" 10
 is "and leaves nothing" "" "$(ls -A /run/user/$uid)"
 
-# --- a lab of root's, with a node of this user ---
+# --- root runs a lab with a node that belongs to this user ---
 
-# While root makes the files of the node, the user puts a link where their directory was.
+# While root creates the node's files, the user replaces their directory with a symlink.
 cat >"$work/swap.py" <<'EOF'
 import os, sys, time
 print("ready", flush=True)
@@ -217,10 +218,10 @@ for i in 1 2; do
 	kill $swapper
 	wait $swapper 2>/dev/null
 done
-is "root writes and removes nothing behind a link of the user's" "of-root" \
+is "root writes and removes nothing through the user's symlink" "of-root" \
 	"$(find /run/victim -type f -printf '%f\n' | head -n 5 | xargs)"
 
-# --- a run directory of this user, of which root makes the reports again ---
+# --- root regenerates the reports in this user's run directory ---
 
 cp -r "$work/files1" "$work/theirs"
 rm -r "$work/theirs/"{nodes,report.html}
@@ -233,9 +234,9 @@ for i in range(os.getpid(), os.getpid() + 500):
     os.link(sys.argv[2], ".report.html.%d.tmp" % i)' "$work/theirs" "$work/of-root"
 "$CHAOS" report "$work/theirs" >"$work/out" 2>&1
 check "the report is written" grep -q '<html' "$work/theirs/report.html"
-is "not to a file of root's that has another name there" of-root "$(head -c 100 "$work/of-root")"
+is "but not through a hard link to one of root's files" of-root "$(head -c 100 "$work/of-root")"
 
-# --- names and answers that are commands to a terminal, a browser or a CI service ---
+# --- injection into a terminal, a browser or a CI service through names and responses ---
 
 # shellcheck disable=SC2016 # for chaos
 cat >"$work/answers.yaml" <<'EOF'
@@ -261,10 +262,10 @@ spec:
     roles: [{resource: r, system: redis, endpoints: [a], every: 50ms}]
 EOF
 $CHAOS run --out "$work/answers" "$work/answers.yaml" >"$work/out" 2>&1
-like "what a server answers is in the record" owned "$(cat "$work/answers/events.jsonl")"
+like "the server's response is in the record" owned "$(cat "$work/answers/events.jsonl")"
 is "no control character is printed or written" "" \
 	"$(cd "$work" && grep -rlP '[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]|\xc2[\x80-\x9f]' out answers)"
-is "no tag of its own is in the report" 0 "$(grep -c '<script>owned' "$work/answers/report.html")"
+is "its HTML tags are not in the report" 0 "$(grep -c '<script>owned' "$work/answers/report.html")"
 strange=$work/$'x\n::error::'
 cp "$(type -P sleep)" "$strange"
 "$strange" 1000 &
@@ -278,11 +279,11 @@ is "no line is a command to a CI service" 0 "$(grep -cP '^\s*::[a-z]|\x1b' "$wor
 kill $sleeper
 wait $sleeper 2>/dev/null
 
-# A record that does not end, so that the process can be looked at.
+# A record that never ends, so that the process can be inspected.
 mkdir "$work/record"
 mkfifo "$work/record/events.jsonl"
 start "$CHAOS" report "$work/record"
-check "what reads a record has no capability but for files, and a filter of system calls" \
+check "the reader of a record has only a file access capability, and a seccomp filter" \
 	wait_until 10 grep -qzP 'CapEff:\t0{15}2\n(.*\n)*Seccomp:\t2' /proc/$pid/status
 kill $pid
 ended 5
@@ -323,10 +324,10 @@ EOF
 	mv "$work/out" "$work/login$n.out"
 	mv /run/asked "/run/asked$n"
 done
-is "the server was asked with each password" "u:from-a-file u:from-a-variable u:written-down" "$(cat /run/asked? | sed 's/u:/ u:/g' | xargs)"
+is "the server received each password" "u:from-a-file u:from-a-variable u:written-down" "$(cat /run/asked? | sed 's/u:/ u:/g' | xargs)"
 is "no password is printed, written, or in the list of processes" "" \
 	"$(cd "$work" && grep -rlE 'from-a-file|from-a-variable|written-down' login?.processes login?.out login?/)"
-# A resource with the same name, and so many faults with it that the output is written in pieces.
+# A resource named like the password, and so many faults with that name that the output is written in several pieces.
 {
 	sed 's/resource: r,/resource: from-a-variable,/; s/password: .*/password: {env: DB_PASSWORD}}]/' "$work/login.yaml"
 	echo "  faults:"
@@ -336,7 +337,7 @@ is "no password is printed, written, or in the list of processes" "" \
 } >"$work/named.yaml"
 export DB_PASSWORD=from-a-variable
 "$CHAOS" check "$work/named.yaml" >"$work/out" 2>&1
-like "the check prints stars in place of the password" '[*]-999: loss' "$(cat "$work/out")"
+like "check masks the password" '[*]-999: loss' "$(cat "$work/out")"
 is "and never the password" "" "$(grep -o from-a-variable "$work/out")"
 sed -i '/^  faults:/,$d' "$work/named.yaml"
 "$CHAOS" run --out "$work/named" "$work/named.yaml" >"$work/out" 2>&1
@@ -345,7 +346,7 @@ kill $server
 wait $server 2>/dev/null
 
 chmod u+s $tool
-like "a setuid program does nothing" "must not be setuid" "$(as_user $tool targets 2>&1)"
+like "it refuses to run setuid" "must not be setuid" "$(as_user $tool targets 2>&1)"
 chmod u-s $tool
 setcap cap_net_admin,cap_sys_admin+ep $tool
 

@@ -11,9 +11,9 @@
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_meter
-make_cable || { fail "two namespaces and a cable"; finish; }
+make_cable || { fail "two namespaces and a veth pair"; finish; }
 
-# make_vlan: a VLAN on the same cable, where the kernel has them.
+# make_vlan: adds a VLAN on the same link, if the kernel supports it.
 make_vlan()
 {
 	local ns i=0
@@ -32,7 +32,7 @@ vlan=
 
 N=2000
 
-# begin FILE OPTION...: the experiment is on until `stop`.
+# begin FILE OPTION...: starts the experiment, which runs until `stop`.
 begin()
 {
 	local file=$1
@@ -42,18 +42,18 @@ begin()
 	start "$CHAOS" run "$here/../vm/faults/$file" --out "$work/run" "$@"
 	fault_pid=$pid
 	wait_until 90 is_on && ! gone "$fault_pid" && return
-	fail "$how: $file comes on" "$(cat "$work/out")"
+	fail "$how: $file is armed" "$(cat "$work/out")"
 	end_chaos
 	return 1
 }
 
-# is_on: or it has ended, and waiting is of no use: then its words are in $work/out.
+# is_on: succeeds if it is armed, or has exited so that waiting is pointless; its output is in $work/out.
 is_on()
 {
 	gone "$fault_pid" || [[ $(<"$work/out") == *": armed"* ]]
 }
 
-# stop: and the summary is there.
+# stop: ends the run and sets summary.
 stop()
 {
 	kill -INT "$fault_pid"
@@ -62,7 +62,7 @@ stop()
 	summary=$work/run/summary.json
 }
 
-# send NAME PORT OPTION...: in the background, N packets to the port; what meter says comes into $work/m.NAME.
+# send NAME PORT OPTION...: sends N packets to the port in the background. The meter's output is in $work/m.NAME.
 send()
 {
 	local name=$1 port=$2
@@ -73,14 +73,14 @@ send()
 	sending+=($!)
 }
 
-# sent: wait for those.
+# sent: waits for the senders.
 sent()
 {
 	wait "${sending[@]}"
 	sending=()
 }
 
-# expect_of FILE EXPRESSION: of what meter said.
+# expect_of FILE EXPRESSION: queues a check of the meter's output.
 expect_of()
 {
 	expect "$how: $1" "$2" "$(<"$work/m.$1")"
@@ -92,10 +92,10 @@ wire_faults()
 	sending=()
 	send loss 9001; send correlated 9002; send burst 9003; send ge 9004; send state 9005
 	send every 9006; send duplicate 9010; send length 9015; send long 9016 --size 201; sent
-	# The kernel's count of wrong checksums is of the namespace: one at a time.
+	# The kernel counts checksum errors per namespace, so run these one at a time.
 	send silent 9011; sent
 	send detected 9012; sent
-	# Times, with less company.
+	# Timing measurements run with less concurrent traffic.
 	send normal 9007; send uniform 9008; send together 9014; sent
 	send reorder 9009; sent
 	send rate 9013; sent
@@ -103,39 +103,40 @@ wire_faults()
 
 	expect_of loss ".lost.ratio | ratio(0.1; $N)"
 	expect_of correlated "(.lost.ratio | spread(0.1; $N; 0.5)) and (.lost.autocorrelation | near(0.5; 0.17))"
-	# Bursts of 5 on average begin with 1/45: rho = 1 - 1/5 - 1/45.
+	# Bursts with a mean length of 5 start with probability 1/45: rho = 1 - 1/5 - 1/45.
 	expect_of burst "(.lost.ratio | spread(0.1; $N; 0.778)) and (.lost.burst_mean | near(5; 2.8))"
-	# In bad 1/11 of the time, 80 % lost there, 1 % elsewhere; the state's rho is 1 - 0.22.
+	# In the bad state 1/11 of the time, with 80 % loss there and 1 % otherwise; the state's rho is 1 - 0.22.
 	expect_of ge ".lost.ratio | spread(0.0818; $N; 0.78)"
-	# From the balance of the four states: 14.7 % lost.
+	# The stationary distribution of the four states gives 14.7 % loss.
 	expect_of state ".lost.ratio | spread(0.147; $N; 0.6)"
 	expect_of every ".lost.packets == ($N / 7 | floor) and .lost.burst_mean == 1"
 	expect_of duplicate "(.duplicate_ratio | ratio(0.05; $N)) and .lost.packets == 0"
-	# Lost with all its copies; duplicated when both arrive.
+	# A packet counts as lost if all its copies are, and as duplicated if both arrive.
 	expect_of together "(.lost.ratio | ratio(0.0476; $N)) and (.duplicate_ratio | ratio(0.0451; $N)) and .delay_us.p10 > 20000"
 	expect_of silent "(.corrupted_ratio | ratio(0.05; $N)) and .lost.packets == 0 and .kernel.in_csum_errors == 0"
 	expect_of detected "(.lost.ratio | ratio(0.05; $N)) and .kernel.in_csum_errors == .lost.packets and .corrupted == 0"
 	expect_of length ".lost.packets == 0"
 	mv "$work/m.long" "$work/m.longer than the match"
 	expect_of "longer than the match" ".received == 0"
-	# A quantile's error is sqrt(q (1 - q) / N) over the density there: 0.8 ms for the normal one's decile, 0.9 ms for the
-	# uniform one's with its correlation.
+	# A quantile's standard error is sqrt(q (1 - q) / N) divided by the density there: 0.8 ms for the first decile
+	# of the normal distribution, 0.9 ms for that of the uniform one with its correlation.
 	expect_of normal "(.delay_us.p10 | late(54369; 3200)) and (.delay_us.p50 | late(80000; 3200)) and .lost.packets == 0"
 	# 6/pi asin(rho/2), the rank correlation of the copula.
 	expect_of uniform "(.delay_us.p10 | late(48000; 3600)) and (.delay_us.p50 | late(80000; 3600))
 		and (.delay_us.autocorrelation | near(0.4826; 0.2)) and .delay_us.min >= 40000"
 	expect_of reorder '.delay_us.p1 < 40000 and (.delay_us.p50 >= 50000) and .lost.packets == 0'
-	# Cycles of 4 delayed ones and 1/0.25 tries: every 8th overtakes, with less spread than independent ones.
+	# Each cycle has 4 delayed packets and 1/0.25 trials, so every 8th overtakes, with less variance than
+	# independent trials.
 	expect "$how: every eighth overtakes" "hits(\"reorder\"; \"reordered\") | near($N / 8; 4 * ($N / 8 | sqrt))"
-	# 500 kbit/s are 258 packets of 242 bytes in a second; 2 s of them and a queue of 84.
+	# 500 kbit/s is 258 packets of 242 bytes per second; expect 2 s of them plus a queue of 84.
 	expect_of rate ". as \$m | (.received | near(258 * \$m.send_seconds + 84; 30)) and (.delay_us.p90 | late(331600; 1000))"
-	expect "$how: what the full queue dropped is counted" '.lost.packets == hits("rate"; "overflowed")' "$(<"$work/m.rate")"
-	expect "$how: so is what arrived changed" '.corrupted == hits("silent"; "corrupted")' "$(<"$work/m.silent")"
-	expect "$how: and every seventh" '.lost.packets == hits("every"; "dropped")' "$(<"$work/m.every")"
+	expect "$how: queue overflows are counted" '.lost.packets == hits("rate"; "overflowed")' "$(<"$work/m.rate")"
+	expect "$how: so are corrupted packets" '.corrupted == hits("silent"; "corrupted")' "$(<"$work/m.silent")"
+	expect "$how: and the drops of every seventh packet" '.lost.packets == hits("every"; "dropped")' "$(<"$work/m.every")"
 	judge "$summary"
 }
 
-# connect PORT: what a TCP client in a is told.
+# connect PORT: prints the error that a TCP client in a gets.
 connect()
 {
 	ip netns exec a timeout 3 bash -c "exec 3<>/dev/tcp/192.0.2.2/$1" 2>&1
@@ -156,10 +157,10 @@ answer_faults()
 	begin answers.yaml "$@" || return
 	like "$how: an RST refuses a new connection" "refused" "$(connect 7001)"
 	like "$how: so does an unreachable port" "refused" "$(connect 7003)"
-	like "$how: too large for the hole" "100% packet loss" \
+	like "$how: a packet too large for the MTU black hole is lost" "100% packet loss" \
 		"$(ip netns exec a ping -n -c 2 -i 0.2 -W 1 -s 1100 192.0.2.2)"
-	check "$how: small enough for it" answers a 192.0.2.2
-	like "$how: IPv6 is told the size" "mtu[= ]*1300" \
+	check "$how: a small one passes" answers a 192.0.2.2
+	like "$how: IPv6 gets a Packet Too Big error" "mtu[= ]*1300" \
 		"$(ip netns exec a ping -n -c 2 -i 0.2 -W 1 -M "do" -s 1400 2001:db8::2)"
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 7002 --seconds 1 >"$work/rst-old" 2>&1
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 7004 --seconds 1 >"$work/pmtu" 2>&1
@@ -172,10 +173,10 @@ answer_faults()
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 7006 --seconds 2 >"$work/loss" 2>&1
 	stop
 	like "$how: an established connection is reset" "reset by peer" "$(cat "$work/rst-old")"
-	expect "$how: TCP finds its path's MTU by the ICMP error" '.bytes > 100000' "$(<"$work/pmtu")"
+	expect "$how: TCP discovers the path MTU from the ICMP error" '.bytes > 100000' "$(<"$work/pmtu")"
 	expect "$how: the CE marks arrive ($((after - before)))" \
 		"$((after - before)) | . > 0 and . >= (hits(\"ce\"; \"marked\") / 2 | floor)"
-	# The losses of a GSO packet's wire packets are as many as they should be, one by one.
+	# Loss applies to each segment of a GSO packet separately.
 	# shellcheck disable=SC2016
 	expect "$how: 1 % of TCP's wire packets are lost" \
 		'([fault("wire-loss").edges[].matched] | add) as $n | hits("wire-loss"; "dropped") / $n | ratio(0.01; $n)' "$(<"$work/loss")"
@@ -193,25 +194,26 @@ whole_faults()
 	ip netns exec a ping -n -c 3 -i 0.2 -W 2 2001:db8::2 >"$work/ipv6" 2>&1
 	[ -z "$vlan" ] || ip netns exec a ping -n -c 3 -i 0.2 -W 2 -s 3000 198.51.100.2 >"$work/vlan" 2>&1
 	stop
-	# A sender or the line's process that moves to another CPU leaves packets behind in the first one's receive
-	# queue, where an emulated machine may let them wait: 0 here, up to 2.5 % were seen on 5.10 under qemu.
+	# When the sender or the delay line's process migrates to another CPU, it leaves packets in the first CPU's
+	# backlog, where an emulated VM may delay them. We saw no reordering on the host, and up to 2.5 % on 5.10 under
+	# qemu.
 	expect_of constant '.delay_us.min >= 30000 and (.delay_us.p50 | late(30000; 0)) and .lost.packets == 0
 		and .reordered.ratio < 0.05'
-	# A window of 64 KiB, without scaling, would bring 2 MB.
+	# A 64 KiB window without scaling would transfer 2 MB.
 	expect "$how: TCP keeps its window under delay" '.bytes > 5000000' "$(<"$work/tcp")"
 	judge "$summary"
 	for what in fragments ipv6; do
-		check "$how: $what are held as long" slow_enough "$work/$what"
+		check "$how: $what get the same delay" slow_enough "$work/$what"
 	done
 	if [ -n "$vlan" ]; then
-		check "$how: VLAN is held as long" slow_enough "$work/vlan"
+		check "$how: VLAN packets get the same delay" slow_enough "$work/vlan"
 	else
 		skip "$how: VLAN is held as long" "no 8021q here"
 	fi
 	is "$how: no timestamp of ours reaches a receiver" "" "$(grep -h 'time of day' "$work"/{fragments,ipv6})"
 }
 
-# slow_enough FILE: three answers, none in less than 30 ms.
+# slow_enough FILE: succeeds if there are three replies, none faster than 30 ms.
 slow_enough()
 {
 	awk -F'time=' '/time=/ { n++; if ($2 + 0 < 30) exit bad = 1 } END { exit bad || n != 3 }' "$1"
@@ -223,12 +225,12 @@ for hold in fq tap; do
 	if can $hold; then holds+=("$hold"); else skip "$hold" "not on $(uname -r)"; fi
 done
 if [ ${#holds[@]} -eq 0 ]; then
-	fail "fq or tap holds packets" "$DOCTOR"
+	fail "fq or tap can delay packets" "$DOCTOR"
 	finish
 fi
 attach=clsact
 ! can tcx || attach=tcx
-# The rules are the same ones whatever holds the packets: all of them once, the holding for each.
+# The rules do not depend on the delay backend, so test all faults once and the delay for each backend.
 for hold in "${holds[@]}"; do
 	how=$attach,$hold
 	[ "$hold" != "${holds[0]}" ] || wire_faults --attach $attach --hold "$hold"

@@ -4,5 +4,5 @@
 # cpus: 1
 # retry: it measures delay quantiles and rates with the real clock
 #
-# host.sh: what matrix.sh does on other kernels, on the one that runs here.
+# host.sh: runs the suite of matrix.sh on the host's kernel.
 KERNELS=host exec "$(dirname "$0")/matrix.sh"

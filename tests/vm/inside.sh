@@ -2,31 +2,31 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 #
-# inside.sh: a partition on the kernel that this runs on, by each way of attaching that it has: it cuts, it heals, and
-# nothing is left behind, not even after SIGKILL. faults.sh has the other faults. matrix.sh runs both on each kernel.
+# inside.sh: tests a partition on the running kernel with each supported attach mode. It blocks traffic, heals, and
+# leaves nothing behind, even after SIGKILL. faults.sh tests the other faults, and matrix.sh runs both on each kernel.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_meter
-make_cable || { fail "two namespaces and a cable"; finish; }
+make_cable || { fail "two namespaces and a veth pair"; finish; }
 
-# cuts NAME OPTION...: and heals.
+# cuts NAME OPTION...: checks that the fault blocks traffic and heals.
 cuts()
 {
 	local name=$1
 
 	shift
 	if ! set_chaos "$@" --attach "$mode"; then
-		fail "$mode: $name cuts" "$(cat "$work/out")"
+		fail "$mode: $name blocks IPv4" "$(cat "$work/out")"
 		return
 	fi
-	check "$mode: $name cuts" wait_until 10 silent a 192.0.2.2
-	check "$mode: $name cuts IPv6" silent a 2001:db8::2
+	check "$mode: $name blocks IPv4" wait_until 10 silent a 192.0.2.2
+	check "$mode: $name blocks IPv6" silent a 2001:db8::2
 	end_chaos
 	check "$mode: then traffic passes" wait_until 10 answers a 192.0.2.2
 	check "$mode: and IPv6" wait_until 10 answers a 2001:db8::2
 }
 
-# killed FAULT [VALUE] [OPTION...]: and taken away by `chaos clear`.
+# killed FAULT [VALUE] [OPTION...]: kills the run, and checks that `chaos clear` cleans up.
 killed()
 {
 	local mode="$mode: $1"
@@ -57,6 +57,6 @@ clean "nothing is left"
 for mode in "${modes[@]}"; do
 	killed partition
 done
-# Also from b to itself, by lo
+# Also from b to itself, over lo.
 killed delay 100ms --from netns:b
 finish

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 240
 #
-# ipvs.sh: a Service of Kubernetes where kube-proxy has the mode "ipvs": faults towards its ClusterIP and towards its pods hit it. The rules
-# are those that kube-proxy 1.34 makes. tests/kube/test_service.sh has the modes "iptables" and "nftables".
+# ipvs.sh: a Kubernetes Service with kube-proxy in "ipvs" mode is hit by faults towards its ClusterIP and by faults
+# towards its pods. The rules are those that kube-proxy 1.34 creates. tests/kube/test_service.sh covers the "iptables"
+# and "nftables" modes.
 #
 #   client 10.66.1.2  ----  node, ClusterIP 10.96.0.5:80  ----  10.66.2.2:8080 one, 10.66.3.2:8080 two
 . "$(dirname "$0")/lib.sh"
@@ -50,7 +51,7 @@ for ns in one two; do
 	ip netns exec $ns socat TCP-LISTEN:8080,fork,reuseaddr "SYSTEM:echo $ns" &
 done
 
-# ask ADDRESS PORT: who answers
+# ask ADDRESS PORT: prints the name of the pod that responds.
 ask()
 {
 	ip netns exec client timeout 2 bash -c "exec 3<>/dev/tcp/$1/$2 && read -r who <&3 && echo \$who" 2>/dev/null
@@ -63,9 +64,9 @@ none()
 {
 	[ -z "$(ask "$vip" 80; ask "$vip" 80)" ]
 }
-check "both pods answer behind the ClusterIP" wait_until 30 both
+check "both pods respond behind the ClusterIP" wait_until 30 both
 
-# hit NAME OPTION...: a partition with these options cuts off the Service, and heals.
+# hit NAME OPTION...: checks that a partition with these options blocks the Service, and heals.
 hit()
 {
 	local name=$1

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# lib.sh: for inside.sh and netem.sh: two namespaces with a cable, a fault between them by chaos or by netem,
-# and what meter says of it. On a host of its own: see ../safety/lib.sh, which this builds on.
+# lib.sh: helpers for the scripts in this directory: two namespaces connected by a veth pair, a fault between them by
+# chaos or netem, and the meter's measurements of it. They run on a private host: see ../safety/lib.sh, which this
+# builds on.
 #
-#   a 192.0.2.1 2001:db8::1  ----  192.0.2.2 2001:db8::2 b        eth0 both, no other qdisc, filter or rule
+#   a 192.0.2.1 2001:db8::1  ----  192.0.2.2 2001:db8::2 b        eth0 on both sides, no other qdisc, filter or rule
 . "$(dirname "${BASH_SOURCE[0]}")/../safety/lib.sh"
 
 METER=$O/tools/meter
@@ -19,7 +20,7 @@ need_meter()
 	[ -x "$METER" ] || { echo "Bail out! $METER is not built"; exit 1; }
 }
 
-# can FEATURE: `chaos doctor` has found it. suite.sh has asked already and exports DOCTOR.
+# can FEATURE: succeeds if `chaos doctor` found the feature. suite.sh runs the doctor once and exports DOCTOR.
 can()
 {
 	: "${DOCTOR:=$("$CHAOS" doctor --json)}"
@@ -34,7 +35,7 @@ make_cable()
 	mkfifo "$work/pause" || return
 	add_netns a b && ip link add eth0 netns a type veth peer name eth0 netns b || return
 	for ns in a b; do
-		# Nothing is sent that nobody asked for.
+		# No link-local addresses, so that only the test sends packets.
 		ip -n $ns link set lo up && ip -n $ns link set eth0 addrgenmode none up || return
 	done
 	ip -n a addr add 192.0.2.1/24 dev eth0 && ip -n b addr add 192.0.2.2/24 dev eth0 &&
@@ -42,8 +43,8 @@ make_cable()
 		wait_until 10 answers a 192.0.2.2 && wait_until 10 answers a 2001:db8::2
 }
 
-# set_chaos FAULT [VALUE] [OPTION...]: on what a sends to b, until end_chaos; 1 if it does not come on. (Its own words
-# are looked at instead of `chaos status`: a new process takes long in an emulated machine.)
+# set_chaos FAULT [VALUE] [OPTION...]: applies the fault to a's traffic to b until end_chaos. Returns 1 if it is not
+# armed. It polls the output instead of `chaos status`, because starting a process is slow under emulation.
 set_chaos()
 {
 	local end=$((SECONDS + 60)) words
@@ -55,7 +56,7 @@ set_chaos()
 			end_chaos
 			return 1
 		fi
-		# A pause without a process.
+		# Sleep without starting a process.
 		read -rt 0.05 <>"$work/pause"
 	done
 	return 0
@@ -67,7 +68,7 @@ end_chaos()
 	wait_gone 60 "$fault_pid" && wait "$fault_pid"
 }
 
-# set_netem ARGUMENT...: the same way.
+# set_netem ARGUMENT...: the same with netem.
 set_netem()
 {
 	tc -n a qdisc add dev eth0 root netem "$@" seed "$SEED" 2>/dev/null || tc -n a qdisc add dev eth0 root netem "$@"
@@ -94,13 +95,13 @@ meter_tcp()
 	"$METER" tcp --send-netns a --recv-netns b --to 192.0.2.2 --port 5201 "$@"
 }
 
-# value KEY JSON: a number that meter says.
+# value KEY JSON: prints a number from the meter's output.
 value()
 {
 	[[ $2 =~ \"$1\":\ *([0-9.]+) ]] && echo "${BASH_REMATCH[1]}"
 }
 
-# What expectations are written in, besides jq.
+# jq functions for use in expectations.
 # shellcheck disable=SC2016
 terms='
 def near(v; tolerance): . as $x | ($x - v) | fabs <= tolerance;
@@ -117,14 +118,14 @@ def figures: if has("goodput_bps") then {goodput_bps, retransmits, rtt_us} else 
 	delay_us: [.delay_us | .p10, .p50, .p90]} end;
 '
 
-# expect NAME EXPRESSION [JSON]: a test, whose result comes with `judge`: the expression holds for the text.
+# expect NAME EXPRESSION [JSON]: queues a check that the expression is true of the JSON; `judge` evaluates it.
 expect()
 {
 	expected+=("$1" "$2" "${3-}")
 }
 
-# judge [SUMMARY]: the results of all expectations since the last time; `hits` and `fault` look at the summary of a run. One jq
-# judges all: an emulated machine takes half a second to start it.
+# judge [SUMMARY]: evaluates all queued expectations; `hits` and `fault` read the run's summary. It uses a single jq
+# process, which takes half a second to start under emulation.
 judge()
 {
 	local i found=() program='' results
@@ -149,8 +150,8 @@ ${results[*]:i / 3:1}"
 	expected=()
 }
 
-# traces: what a fault could leave behind, sorted. What ../safety/snapshot shows of a machine is more, and takes an
-# emulated one half a minute.
+# traces: prints the state that a fault could leave behind, sorted. ../safety/snapshot shows more, but takes half a
+# minute under emulation.
 traces()
 {
 	local ns carrier='s/ state [A-Z]+//; s/NO-CARRIER,|,LOWER_UP//g'
@@ -166,7 +167,7 @@ traces()
 	done 2>/dev/null | sort
 	ip -o -d link | sed -E "$carrier"
 	ls /run/netns /run/chaos /sys/fs/bpf 2>/dev/null
-	# On the host other tests load programs at the same time; tests/safety looks at what is left there.
+	# On the host, other tests load programs concurrently; tests/safety checks for leftovers there.
 	[ -n "${SHARED_HOST-}" ] || bpftool prog show 2>/dev/null | grep -o 'name chaos.*' | sed 's/  tag.*//'
 }
 
@@ -176,7 +177,7 @@ no_traces()
 	diff "$work/before" "$work/now" >"$work/difference"
 }
 
-# clean NAME: a test: all is as in $work/before, or is soon: the kernel frees programs in the background.
+# clean NAME: checks that the state returns to that in $work/before. The kernel frees programs asynchronously.
 clean()
 {
 	if wait_until 30 no_traces; then

@@ -3,8 +3,8 @@
 # timeout: 3600
 # background
 #
-# matrix.sh: the BPF programs and every fault on each kernel of the matrix: those of Debian's releases and
-# backports under qemu, several at a time. host.sh does it on this one.
+# matrix.sh: runs the BPF tests and every fault on each kernel of the matrix (Debian's releases and backports) under
+# qemu, several at a time. host.sh does the same on the host's kernel.
 #
 # An emulated kernel has a virtual clock, so its results do not depend on the load of the host: see run.
 #
@@ -13,9 +13,9 @@
 here=$tap_root/tests/vm
 need_root
 
-# Those that take longest first.
+# The slowest come first.
 : "${KERNELS:=6.12 7.3 6.18 6.1 5.10}"
-# In the background a machine waits for hours of others' work, if it must. # timeout: ends it.
+# In the background a VM may have to wait a long time for other tests' work. The script's own timeout ends it.
 limit=3500
 
 work=$(mktemp -d)
@@ -28,11 +28,11 @@ start()
 	local kernel=$1 env=()
 
 	if [ "$kernel" = host ]; then
-		# check-bpf has run the crafted packets here.
+		# check-bpf has already run the crafted packet tests on the host.
 		SHARED_HOST=1 "$here/suite.sh" "$here/inside.sh" "$here/faults.sh" >"$work/$kernel" 2>"$work/$kernel.err" &
 	else
-		# Beside others once, on a kernel with tcx, fq and fq_codel: it takes two minutes. The clock is set on the
-		# oldest kernel and the newest.
+		# The coexistence tests take two minutes, so they run once, on a kernel with tcx, fq and fq_codel. The
+		# clock test runs on the oldest and the newest kernel.
 		case $kernel in
 		6.12) env=(env WITH_COEXIST=1) ;;
 		5.10 | 7.3) env=(env WITH_CLOCK=1) ;;
@@ -43,7 +43,7 @@ start()
 	kernel_of[$!]=$kernel
 }
 
-# result LINE: one line of TAP, under the kernel's and the program's name.
+# result LINE: reports one TAP line, prefixed with the kernel and the program.
 result()
 {
 	local text=${1#*ok } name
@@ -52,7 +52,7 @@ result()
 	name="$kernel: $program: ${text%%# SKIP*}"
 	case $1 in
 	*"# SKIP"*)
-		# cmocka has the name behind the word, TAP the reason.
+		# After SKIP, cmocka prints the test's name and TAP the reason.
 		text=${text##*# SKIP }
 		if [[ $1 == not* ]]; then
 			skip "$kernel: $program: $text" "as it says"
@@ -65,7 +65,7 @@ result()
 	esac
 }
 
-# report STATUS: the results of a program, whose output is in $work/lines.
+# report STATUS: reports the results of a program, whose output is in $work/lines.
 report()
 {
 	local line n=0 bad=0 planned=none
@@ -111,8 +111,8 @@ group()
 	done <"$work/$kernel"
 	complaints=$(sed '1,/^== kernel/d; /^== /d' "$work/$kernel")
 	diag "$kernel: ${took%, }"
-	# The host's are not ours alone.
-	[ "$kernel" = host ] || is "$kernel: the kernel complains of nothing" "" "$complaints"
+	# The host's kernel log also has messages from other workloads.
+	[ "$kernel" = host ] || is "$kernel: the kernel log has no warnings" "" "$complaints"
 	if [ "$2" -ne 0 ] || ! grep -q '^== end' "$work/$kernel"; then
 		fail "$kernel: the suite runs to its end" "exit status $2: $(cat "$work/$kernel.err")"
 	fi

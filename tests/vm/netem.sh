@@ -1,13 +1,14 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# netem.sh: what netem and chaos make of the same request, by the same meter, one behind the other on one kernel:
-# `tests/vm/run 6.12 tests/vm/netem.sh`. A line of JSON per measurement on stdout:
+# netem.sh: measures netem and chaos with the same parameters and the same meter, one after the other on one kernel:
+# `tests/vm/run 6.12 tests/vm/netem.sh`. Prints a line of JSON per measurement:
 #
 #   {"fault": "loss 10 %", "by": "netem", "kernel": "6.12...", "args": [...], "udp": {...} or "tcp": {...}}
 #
-# and of a delay that both have {"fault": ..., "ks": {"n": ..., "d": ..., "p": ...}} between them. COUNT: packets
-# of a measurement (5000). A fault that one of them does not have has no line of it. FAULTS: a pattern; only these faults.
+# For a delay that both support it also prints a Kolmogorov-Smirnov comparison, {"fault": ..., "ks": {"n": ..., "d":
+# ..., "p": ...}}. A tool that lacks a fault has no line for it. COUNT is the number of packets per measurement (5000).
+# FAULTS is a pattern that selects the faults.
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_meter
@@ -69,8 +70,8 @@ compare()
 	fi
 }
 
-# The same words for both, where both have them.
-# No delay is a multiple of the interval: a packet would be due each time that another is sent.
+# Both tools get the same arguments where possible. No delay is a multiple of the interval, or a packet would be due
+# whenever another is sent.
 udp=(--count "$COUNT" --interval 530us --linger 1s)
 ! wanted nothing || say nothing nothing udp "$(meter_udp "${udp[@]}")"
 ! wanted 'nothing, TCP' || say nothing 'nothing, TCP' tcp "$(meter_tcp --seconds 3)"

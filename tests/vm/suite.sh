@@ -1,16 +1,16 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# suite.sh [PROGRAM...]: what matrix.sh runs in one machine: the BPF programs on crafted packets, inside.sh and faults.sh;
-# with WITH_CLOCK set, also clock.sh; with WITH_COEXIST set, also ipvs.sh, and coexist_*.sh as far as they depend on the kernel.
-# The output of each stands between `== PROGRAM` and `== status N SECONDS`, what the kernel said behind `== kernel`.
+# suite.sh [PROGRAM...]: what matrix.sh runs in one VM: the BPF tests with crafted packets, inside.sh and faults.sh.
+# WITH_CLOCK adds clock.sh; WITH_COEXIST adds ipvs.sh and the kernel-dependent parts of coexist_*.sh. Each program's
+# output is between `== PROGRAM` and `== status N SECONDS`, and kernel warnings follow `== kernel`.
 cd "$(dirname "$0")/../.." || exit
 export CMOCKA_MESSAGE_OUTPUT=TAP
 
-# Statistics of what the verifier has proved once are the same on every kernel; what it proves, and what helpers do to
+# Statistics that were verified once are the same on every kernel. What the verifier accepts, and what helpers do to
 # packets, is not.
 kernel_dependent=(abi complexity owner record)
-# These load the same programs: once for all, or each by itself if that does not work.
+# These load the same programs, so one process runs them all. If that fails, each runs separately.
 together=(devices parse replies dns effects delay window)
 if [ $# -eq 0 ]; then
 	set -- "${kernel_dependent[@]/#/$O/tests/bpf/test_}" tests/vm/inside.sh tests/vm/faults.sh \
@@ -19,7 +19,7 @@ if [ $# -eq 0 ]; then
 	timeout --kill-after=5 1200 "$O/tests/vm/crafted" "${together[@]}" 2>&1 </dev/null ||
 		set -- "${together[@]/#/$O/tests/bpf/test_}" "$@"
 fi
-# Programs are loaded for this: under emulation it takes as long as ten faults.
+# The doctor loads programs, which under emulation takes as long as ten faults.
 DOCTOR=$("$CHAOS" doctor --json)
 export DOCTOR
 for program; do
@@ -29,6 +29,6 @@ for program; do
 	echo "== status $? $((SECONDS - began))"
 done
 echo "== kernel"
-# What the kernel complained about while it ran them.
+# Kernel warnings from the time that the tests ran.
 dmesg | grep -E 'BUG:|WARNING:|Oops|Call Trace|general protection|refcount_t|leaked|stall'
 echo "== end"

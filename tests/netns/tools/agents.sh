@@ -1,13 +1,13 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# agents.sh: agents of several nodes on this machine, with tests/tools/fake_api.py as their API server. Source it behind
-# pods.sh, whose pods and clean-up it uses.
+# agents.sh: runs the agents of several nodes on this host, with tests/tools/fake_api.py as their API server. Source it
+# after pods.sh, whose pods and cleanup it uses.
 # shellcheck disable=SC2154,SC2034
 command -v python3 >/dev/null || skip_all "no python3"
 command -v curl >/dev/null || skip_all "no curl"
 
-# the pids of the agents, by node
+# The pids of the agents, by node.
 declare -A agents=()
 
 serve()
@@ -28,7 +28,7 @@ api()
 
 objects=/apis/chaos-mesh.org/v1alpha1/namespaces/shop/networkchaos
 
-# status NAME FILTER: of a NetworkChaos
+# status NAME FILTER: applies a jq filter to the status of a NetworkChaos.
 status()
 {
 	curl -s "$url$objects/$1" | jq -r ".status | $2"
@@ -46,13 +46,13 @@ condition()
 	status_is "$1" ".conditions[] | select(.type == \"$2\").status" "$3"
 }
 
-# told NAME REASON REGEX: reason and message of the object
+# told NAME REASON REGEX: succeeds if the object's status has this reason and a matching message.
 told()
 {
 	status "$1" '"\(.reason): \(.message)"' | grep -qE "^$2: $3"
 }
 
-# pod_object N NODE APP: what the API server has of pod N
+# pod_object N NODE APP: creates the API object of pod N.
 pod_object()
 {
 	api POST /api/v1/namespaces/shop/pods "$(jq -n --arg n "$1" --arg uid "$(uid_of "$1")" --arg node "$2" --arg app "$3" \
@@ -71,7 +71,7 @@ start_agent()
 	disown
 }
 
-# cut NAME DURATION: web and db are cut off from each other
+# cut_pods NAME DURATION: creates a partition between web and db.
 cut_pods()
 {
 	api POST "$objects" "$(jq -n --arg name "$1" --arg for "$2" '{metadata: {name: $name, namespace: "shop"}, spec: {
@@ -80,7 +80,7 @@ cut_pods()
 		target: {mode: "all", selector: {namespaces: ["shop"], labelSelectors: {app: "db"}}}}}')"
 }
 
-# child_of NODE NAME: the pid of its run of this object
+# child_of NODE NAME: prints the pid of the node's run process for this object.
 child_of()
 {
 	cut -d ' ' -f 1 "$tmp/runs-$1/$(curl -s "$url$objects/$2" | jq -r .metadata.uid)/pid"

@@ -1,24 +1,24 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# coexist.sh: for coexist_*.sh: several runs at once on a host of their own, and what packets between a and b then
-# feel. The cable, meter and the bounds are those of tests/vm/lib.sh.
+# coexist.sh: helpers for coexist_*.sh. They start concurrent runs on a private host and measure the effect on packets
+# between a and b. The veth pair, the meter and the tolerances come from tests/vm/lib.sh.
 . "$(dirname "${BASH_SOURCE[0]}")/../../vm/lib.sh"
 
-# What is tested just now, the beginning of the tests' names.
+# The current scenario, used as the prefix of test names.
 how=
 
-# Packets of one measurement: 4 standard errors are 4.4 % of a loss of 44 %, 3.6 % of one of 20 %.
+# Packets per measurement. Four standard errors are 4.4 % at a loss rate of 44 %, and 3.6 % at 20 %.
 N=2000
 declare -A run_pid=()
 
-# run NAME FAULT [VALUE] [OPTION...]: a run beside the others, once it is armed; its words in $work/run.NAME.
+# run NAME FAULT [VALUE] [OPTION...]: starts another run and waits until it is armed. Its output is in $work/run.NAME.
 run()
 {
 	local name=$1 end=$((SECONDS + 60)) words
 
 	shift
-	# Not the words of the one before.
+	# Discard the output of the previous run with this name.
 	: >"$work/run.$name"
 	set -m
 	"$CHAOS" inject "$@" --seed "$SEED" >"$work/run.$name" 2>&1 </dev/null &
@@ -26,7 +26,7 @@ run()
 	set +m
 	until words=$(<"$work/run.$name"); [[ $words == *": armed"* ]]; do
 		if gone "${run_pid[$name]}" || [ $SECONDS -ge $end ]; then
-			fail "$how: the run $name comes on" "$words"
+			fail "$how: the run $name is armed" "$words"
 			return 1
 		fi
 		read -rt 0.05 <>"$work/pause"
@@ -55,7 +55,7 @@ end_all()
 	judge ''
 }
 
-# lost NAME P [OPTION...]: a test: of N packets from a to b a share of P is lost, within four standard errors.
+# lost NAME P [OPTION...]: checks that a fraction P of N packets from a to b is lost, within four standard errors.
 lost()
 {
 	local name=$1 p=$2 out
@@ -65,8 +65,8 @@ lost()
 	judged "$name: $p lost" ".lost.ratio | ratio($p; $N)" "$out"
 }
 
-# delayed NAME MS [OPTION...]: a test: packets take MS, and the fastest of 200 not 25 ms more (a busy or emulated
-# machine holds up some of them, never all); none is lost.
+# delayed NAME MS [OPTION...]: checks that none of 200 packets is lost, and that the fastest takes between MS and MS +
+# 25 ms. A busy or emulated host delays some packets further, but never all.
 delayed()
 {
 	local name=$1 us=$(($2 * 1000)) out
@@ -76,14 +76,14 @@ delayed()
 		".lost.packets == 0 and .delay_us.min >= $us and .delay_us.min < $us + 25000" "$out"
 }
 
-# judged NAME EXPRESSION JSON: a test, whose result comes with the next `judge`.
+# judged NAME EXPRESSION JSON: queues a check, which the next `judge` evaluates.
 judged()
 {
 	expect "$how: $1" "$2" "$3"
 }
 
-# settled NAME: a test: links, qdiscs and filters are as in $work/before. Programs are left out: the kernel frees those
-# of the run before in the background, and others may run chaos on this machine.
+# settled NAME: checks that links, qdiscs and filters are as in $work/before. BPF programs are ignored, because the
+# kernel frees them asynchronously and other tests may run chaos on this host.
 settled()
 {
 	judge ''
@@ -108,7 +108,7 @@ need_other()
 	[ -x "$OTHER" ] || { echo "Bail out! $OTHER is not built"; exit 1; }
 }
 
-# other_start NS IFNAME HOW [OPTION...]: somebody else's programs, which count what goes to the meter's port.
+# other_start NS IFNAME HOW [OPTION...]: attaches third-party programs that count the packets to the meter's port.
 other_start()
 {
 	local ns=$1 dev=$2 kind=$3 line
@@ -125,7 +125,7 @@ other_start()
 	return 1
 }
 
-# other_seen: "INGRESS EGRESS"
+# other_seen: prints their counters as "INGRESS EGRESS".
 other_seen()
 {
 	local line
@@ -133,7 +133,7 @@ other_seen()
 	echo >&"$other_in" && read -r -t 10 line <&"$other_out" && echo "$line"
 }
 
-# other_end: they go, and with them their qdisc, if that stayed.
+# other_end: detaches them, and removes their qdisc, which must still exist.
 other_end()
 {
 	[ -n "$other_in" ] || return
@@ -141,7 +141,7 @@ other_end()
 	wait "$other_pid"
 	other_in=''
 	case ${other_what[2]} in
-	clsact) check "$how: their qdisc has stayed" tc -n "${other_what[0]}" qdisc del dev "${other_what[1]}" clsact ;;
+	clsact) check "$how: their qdisc still exists" tc -n "${other_what[0]}" qdisc del dev "${other_what[1]}" clsact ;;
 	xdp) ip -n "${other_what[0]}" link set dev "${other_what[1]}" xdpgeneric off ;;
 	esac
 }
@@ -149,8 +149,8 @@ other_end()
 DPCTL=$O/tests/netns/dpctl
 declare -A local_in=() local_pid=()
 
-# local_run NAME OPTION...: a data plane by hand on what a sends to itself, which no selector of chaos's asks for by
-# address; once it is armed.
+# local_run NAME OPTION...: starts dpctl on the traffic that a sends to itself, which chaos's selectors cannot select by
+# address, and waits until it is armed.
 local_run()
 {
 	local name=$1 in out line
@@ -170,11 +170,11 @@ local_run()
 	read -r -t 60 line <&"$out"
 	exec {out}<&-
 	[[ $line != ready* ]] || return 0
-	fail "$how: the run $name comes on" "$(cat "$work/run.$name")"
+	fail "$how: the run $name is armed" "$(cat "$work/run.$name")"
 	return 1
 }
 
-# local_end NAME [SIGNAL]: it ends with its input.
+# local_end NAME [SIGNAL]: closes its input, which makes it exit.
 local_end()
 {
 	local in=${local_in[$1]}
@@ -185,10 +185,10 @@ local_end()
 	unset "local_in[$1]" "local_pid[$1]"
 }
 
-# local_lost NAME P ADDRESS: a test: what a sends to itself.
+# local_lost NAME P ADDRESS: checks the loss rate of the packets that a sends to itself.
 local_lost()
 {
 	out=$("$METER" udp --send-netns a --recv-netns a --to "$3" --port 5201 --count $N --interval 300us \
 		--linger 500ms 2>&1)
-	judged "$1: $2 lost of what goes to $3" ".lost.ratio | ratio($2; $N)" "$out"
+	judged "$1: $2 of the packets to $3 are lost" ".lost.ratio | ratio($2; $N)" "$out"
 }

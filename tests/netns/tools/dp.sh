@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# dp.sh: for datapath_*.sh: three nodes on a bridge, and a data plane by hand (dpctl). Everything
-# is named after this run and removed when the script ends.
+# dp.sh: helpers for the data path tests: three nodes on a bridge, and dpctl, which drives the data path directly. All
+# names are unique to this run, and everything is removed when the script exits.
 #
-#   a, b, c        namespaces $A $B $C with eth0 10.77.0.1-3/24 and fd77::1-3/64; $BR holds the bridge
+#   a, b, c        namespaces $A $B $C with eth0 10.77.0.1-3/24 and fd77::1-3/64; $BR contains the bridge
 . "$(dirname "${BASH_SOURCE[0]}")/../../lib/tap.sh"
 
 need_root
@@ -37,8 +37,8 @@ dp_cleanup()
 trap dp_cleanup EXIT
 trap 'exit 1' INT TERM HUP
 
-# wire NS IFNAME: a veth pair from the bridge to NS. Without link-local addresses, so that nothing
-# is sent that the test does not send (multicast listener reports).
+# wire NS IFNAME: connects NS to the bridge with a veth pair. It has no link-local addresses, so that only the test
+# sends packets (no multicast listener reports).
 wire()
 {
 	local port=p-${1##*-}-$2
@@ -61,7 +61,7 @@ three_nodes()
 		ip -n "$ns" addr add 10.77.0.$i/24 dev eth0
 		ip -n "$ns" addr add fd77::$i/64 dev eth0 nodad
 	done
-	# The path is there when a packet has gone along it.
+	# Wait until packets get through.
 	for ns in "$A" "$B" "$C"; do
 		wait_until 5 reach "$ns" 10.77.0.2 && wait_until 5 reach "$ns" fd77::1 || return
 	done
@@ -82,7 +82,7 @@ have_vlan()
 		ip -n "$A" link del vlantest
 }
 
-# no_reach NS ADDRESS [PING OPTION...]: none of three gets an answer.
+# no_reach NS ADDRESS [PING OPTION...]: succeeds if none of three pings gets a reply.
 no_reach()
 {
 	local ns=$1 to=$2
@@ -91,8 +91,8 @@ no_reach()
 	! ip netns exec "$ns" ping -q -c 3 -i 0.05 -W 0.2 "$@" "$to" >/dev/null 2>&1
 }
 
-# talk NAME COMMAND...: run it with pipes to and from; NAME_pid, NAME_in and NAME_out. (A coproc's
-# are closed in subshells, where most questions are asked.)
+# talk NAME COMMAND...: runs the command with pipes for input and output, and sets NAME_pid, NAME_in and NAME_out. A
+# coproc would not work: its pipes are closed in subshells, where most requests are made.
 talk()
 {
 	local name=$1 from=$dp_dir/$1.from to=$dp_dir/$1.to
@@ -100,7 +100,7 @@ talk()
 	shift
 	rm -f "$from" "$to"
 	mkfifo "$from" "$to"
-	# Without the other's pipe: held open by a third, it would never end.
+	# Close the other helper's pipe, or that helper would never see the end of its input.
 	(
 		[ -z "$dp_in" ] || exec {dp_in}>&-
 		[ -z "$other_in" ] || exec {other_in}>&-
@@ -112,7 +112,7 @@ talk()
 	printf -v "${name}_out" %s "$talk_out"
 }
 
-# dp_start DPCTL OPTION...: $dp_mech says by what it is attached.
+# dp_start DPCTL OPTION...: starts dpctl, and sets dp_mech to its attach mechanism.
 dp_start()
 {
 	local line
@@ -127,7 +127,7 @@ dp_start()
 	dp_mech=${line#ready }
 }
 
-# dp COMMAND: what it answers
+# dp COMMAND: sends a command to dpctl and prints the response.
 dp()
 {
 	local line
@@ -140,7 +140,7 @@ dp()
 	return 1
 }
 
-# dp_stop: it ends with its input; the status is its own. Not in a subshell, whose child it is not.
+# dp_stop: closes dpctl's input and returns its exit status. Do not call it in a subshell, which cannot wait for dpctl.
 dp_stop()
 {
 	local pid=$dp_pid
@@ -150,7 +150,7 @@ dp_stop()
 	wait "$pid"
 }
 
-# hits FAULT FROM TO: "MATCHED DROPPED", 0 0 if there were none
+# hits FAULT FROM TO: prints "MATCHED DROPPED", or "0 0" if there were no hits.
 hits()
 {
 	dp hits | awk -v f="$1" -v s="$2" -v d="$3" \
@@ -169,7 +169,7 @@ other_start()
 	return 1
 }
 
-# other_seen: "INGRESS EGRESS"
+# other_seen: prints the third-party programs' counters as "INGRESS EGRESS".
 other_seen()
 {
 	local line

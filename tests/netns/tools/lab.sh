@@ -1,11 +1,12 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# lab.sh: for lab_*.sh: a lab by labctl in a scratch directory, and what is left of it. Source it after tap.sh.
+# lab.sh: helpers for lab_*.sh. They run a lab with labctl in a scratch directory and find what it leaves behind. Source
+# it after tap.sh.
 
 : "${LABCTL:=$O/tests/netns/labctl}"
 lab_pid=
-# In the environment of labctl and all its processes, of nobody else's.
+# This environment variable identifies labctl and all its descendants.
 lab_tag=LAB_TAG=$$-$RANDOM$RANDOM
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/lab-test-XXXXXX") || exit 1
 run=$tmp/run
@@ -29,14 +30,14 @@ lab_needs()
 	done
 }
 
-# lab_launch ARGS...: labctl in a new run directory, in the background. What it says is in $tmp/out.
+# lab_launch ARGS...: starts labctl in the background in a new run directory. Its output is in $tmp/out.
 lab_launch()
 {
 	rm -rf "$run" "$tmp/in"
 	mkdir "$run" && mkfifo "$tmp/in" || exit 1
 	: >"$tmp/out"
 	exec 7<>"$tmp/in"
-	# The commands must not inherit what we ignore or block.
+	# The lab's commands must not inherit ignored or blocked signals.
 	env --ignore-signal=USR1,PIPE --block-signal=USR2 "$lab_tag" "$LABCTL" -d "$run" "$@" <"$tmp/in" >"$tmp/out" 2>"$tmp/err" 7>&- &
 	lab_pid=$!
 }
@@ -46,7 +47,7 @@ lab_said()
 	grep -qE -- "$1" "$tmp/out"
 }
 
-# lab_up ARGS...: until it is up or has failed; 0 if it is up. Not inside of $(...) or `check`.
+# lab_up ARGS...: waits until the lab is up (status 0) or has failed. Do not call it inside $(...) or `check`.
 lab_up()
 {
 	lab_launch "$@"
@@ -58,14 +59,14 @@ lab_up()
 	return 1
 }
 
-# lab_say LINE [ANSWER]: tell labctl, and wait for a line that matches.
+# lab_say LINE [ANSWER]: sends a command to labctl, and waits for a matching line.
 lab_say()
 {
 	echo "$1" >&7
 	[ $# -lt 2 ] || wait_until 5 lab_said "$2"
 }
 
-# lab_down: an orderly end; labctl's exit status, 1 if it has said anything to stderr. As lab_up.
+# lab_down: shuts the lab down. Returns labctl's exit status, or 1 if it wrote to stderr. Do not call it in a subshell.
 lab_down()
 {
 	local status
@@ -80,7 +81,7 @@ lab_down()
 	return 1
 }
 
-# lab_get WORD [NAME]: what follows it on its line.
+# lab_get WORD [NAME]: prints the rest of the output line that starts with these words.
 lab_get()
 {
 	sed -n "s|^$1 ||p" "$tmp/out" | sed -n "s|^${2:+$2 }||p" | head -n 1
@@ -91,7 +92,7 @@ in_node()
 	nsenter --net="$(lab_get netns "$1")" "${@:2}"
 }
 
-# Living processes of any lab of this test; zombies have no environment any more.
+# Lists the live processes of this test's labs. Zombies have no environment and are not listed.
 lab_processes()
 {
 	grep -lzxF "$lab_tag" /proc/[0-9]*/environ 2>/dev/null | sed 's|/proc/\([0-9]*\)/.*|\1|'
@@ -102,7 +103,7 @@ no_lab_processes()
 	[ -z "$(lab_processes)" ]
 }
 
-# The namespaces that the processes of the lab have and hold: "net:[4026532001]", one a line.
+# Lists the namespaces that the lab's processes are in or hold open, one per line, as in "net:[4026532001]".
 lab_namespaces()
 {
 	local pid
@@ -112,13 +113,13 @@ lab_namespaces()
 	done | grep -E '^(net|pid|mnt):\[' | sort -u | grep -vxF "$(readlink /proc/self/ns/net /proc/self/ns/pid /proc/self/ns/mnt)"
 }
 
-# visible NAMESPACES...: those of them that a living process is in or holds open.
+# visible NAMESPACES...: prints those that a live process is in or holds open.
 visible()
 {
 	local living
 
 	[ $# -gt 0 ] || return 1
-	# One program for all of them: a busy machine has many, and starts programs slowly.
+	# One command for all processes, because a busy host has many and is slow to start commands.
 	mapfile -t living < <(grep -LE '^State:.[ZX]' /proc/[0-9]*/status 2>/dev/null | sed 's|/status$||')
 	find "${living[@]/%//ns}" "${living[@]/%//fd}" -mindepth 1 -maxdepth 1 -printf '%l\n' 2>/dev/null | grep -xF "$(printf '%s\n' "$@")"
 }

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# pair.sh: two namespaces with a cable, and a fault between them. Source it behind tap.sh. It cleans up on exit, and then
-# calls pair_cleanup() if there is one. Programs in the background go into bg.
+# pair.sh: two namespaces connected by a veth pair, and a fault between them. Source it after tap.sh. On exit it cleans
+# up and then calls pair_cleanup(), if defined. Add the pids of background programs to bg.
 #
-#   $A 192.0.2.1 fd00:2::1  ----  192.0.2.2 fd00:2::2 $B       eth0 both
+#   $A 192.0.2.1 fd00:2::1  ----  192.0.2.2 fd00:2::2 $B       eth0 on both sides
 need_root
 A=pa$$ B=pb$$ tmp=$(mktemp -d) bg=() fault=''
 
@@ -18,7 +18,8 @@ cleanup()
 }
 trap cleanup EXIT
 
-# in_force COMMAND...: runs chaos with this command in the background until its fault is in force. $tmp/fault has its words.
+# in_force COMMAND...: starts this chaos command in the background and waits until its fault is active. The output is in
+# $tmp/fault.
 in_force()
 {
 	: >"$tmp/fault"
@@ -36,13 +37,13 @@ lift()
 	fault=''
 }
 
-# serve NAMESPACE PORT: what is sent there comes back
+# serve NAMESPACE PORT: starts an echo server.
 serve()
 {
 	ip netns exec "$1" socat "TCP6-LISTEN:$2,fork,reuseaddr,ipv6only=0" EXEC:cat >/dev/null 2>&1 &
 	bg+=($!)
 }
-# echoes NAMESPACE ADDRESS PORT: a connection is made, and what is sent comes back within $limit seconds (1)
+# echoes NAMESPACE ADDRESS PORT: succeeds if a connection echoes what is sent within $limit seconds (default 1).
 # shellcheck disable=SC2016 # what bash -c expands
 echoes()
 {
@@ -51,7 +52,7 @@ echoes()
 }
 
 if ! add_netns "$A" "$B" || ! ip link add eth0 netns "$A" type veth peer name eth0 netns "$B"; then
-	fail "two namespaces and a cable"
+	fail "two namespaces and a veth pair"
 	finish
 fi
 for n in 1 2; do

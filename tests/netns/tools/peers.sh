@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-only
-# peers.sh: processes with sockets (peer.py) that do what they are told; source it after dp.sh.
+# peers.sh: test processes with sockets (peer.py) that are controlled through pipes. Source it after dp.sh.
 # shellcheck shell=bash
 : "${dp_dir:?dp.sh comes first}" "${tap_root:?}"
 
 declare -A peer_pid=() peer_in=() peer_out=()
 
-# peer NAME NETNS PORT OPTION...: a process of that name; by what is behind PORT, else by env
+# peer NAME NETNS PORT [WRAPPER...]: starts a peer with that name through the wrapper command (default: env).
 peer()
 {
 	local name=$1 ns=$2 port=$3 in out line
@@ -21,7 +21,7 @@ peer()
 	read -r -t 10 -u "$out" line && [ "$line" = ready ]
 }
 
-# tell NAME WORD...: and what it answers.
+# tell NAME WORD...: sends a command to the peer and prints the response.
 tell()
 {
 	local name=$1 line=

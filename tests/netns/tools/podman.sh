@@ -1,9 +1,9 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# podman.sh: containers for tests. Their storage is a directory of the test, their image busybox; the cgroup mounts are
-# ours too, so that a machine with v1 hierarchies serves. Source it behind tap.sh: it skips the test where there can be
-# no containers, and cleans up on exit, after podman_cleanup() if there is one.
+# podman.sh: containers for tests, with a busybox image and storage in the test's directory. The cgroup mounts are
+# private too, so that hosts with v1 hierarchies work. Source it after tap.sh. It skips the test if containers cannot
+# run. On exit it calls podman_cleanup(), if defined, and then cleans up.
 # shellcheck disable=SC2016
 for program in podman crun conmon jq bpftool; do
 	command -v $program >/dev/null || skip_all "no $program"
@@ -16,7 +16,7 @@ v2=$(awk '$0 ~ / - cgroup2 / { print $5; exit }' /proc/self/mountinfo)
 tmp=$(mktemp -d)
 parent=chaos-pod$$ holder=''
 
-# conmon starts podman once more when a container has ended.
+# conmon runs podman again when a container has exited.
 podman_gone()
 {
 	! pgrep -f -- "$tmp/store" >/dev/null
@@ -32,7 +32,7 @@ cleanup()
 	! declare -F podman_cleanup >/dev/null || podman_cleanup
 	[ -z "$holder" ] || inside 'podman_ pod rm -fa -t 0; podman_ rm -fa -t 0' >/dev/null 2>&1
 	[ -z "$holder" ] || kill -9 "$holder" 2>/dev/null
-	# A signal to all of the test's group has ended the holder first, and podman could not be asked.
+	# A signal to the test's process group may have killed the holder first, in which case podman could not be run.
 	[ ! -d "$v2/$parent" ] || find "$v2/$parent" -name cgroup.procs -exec cat {} + |
 		while read -r member; do
 			kill -9 "$member" 2>/dev/null
@@ -44,8 +44,8 @@ cleanup()
 }
 trap cleanup EXIT
 
-# Stands before crun: takes out what a machine without CAP_SYS_RESOURCE refuses (limits, resources), and the device
-# filter that podman 4.3 puts on a pod's cgroup and that then hides /dev/null from its containers.
+# A wrapper for crun. It removes the settings that a host without CAP_SYS_RESOURCE refuses (rlimits, resources), and the
+# device filter that podman 4.3 attaches to a pod's cgroup, which hides /dev/null from the pod's containers.
 cat >"$tmp/runtime" <<'EOF'
 #!/bin/bash
 bundle=. create='' process=''
@@ -76,7 +76,7 @@ exec crun "$@"
 EOF
 chmod +x "$tmp/runtime"
 
-# One mount namespace for all of it, with the v2 hierarchy alone: containers' root file systems are mounted there.
+# One mount namespace, with only the v2 hierarchy, in which all containers' root file systems are mounted.
 unshare -m --propagation private bash -c '
 	umount -R /sys/fs/cgroup && mount -t cgroup2 none /sys/fs/cgroup && echo yes >"$1/ready"
 	exec sleep 900' _ "$tmp" </dev/null >/dev/null 2>&1 &
@@ -84,7 +84,7 @@ holder=$!
 disown
 wait_until 10 grep -q yes "$tmp/ready" || skip_all "the v2 cgroup hierarchy cannot be mounted"
 
-# inside SCRIPT: there, with a podman_ that is ours.
+# inside SCRIPT: runs the script in that mount namespace, where podman_ is podman with the test's storage.
 inside()
 {
 	TMP=$tmp nsenter --mount="/proc/$holder/ns/mnt" bash -c '

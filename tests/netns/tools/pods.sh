@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# pods.sh: what `chaos run --members` needs of a cluster: namespaces with a process in a cgroup that is called like a
-# kubelet's pod, on one network. Source it behind tap.sh; it cleans up on exit.
+# pods.sh: simulates the pods that `chaos run --members` needs: namespaces on one network, each with a process in a
+# cgroup named as the kubelet names them. Source it after tap.sh; it cleans up on exit.
 need_root
 command -v jq >/dev/null || skip_all "no jq"
 v2=$(awk '$0 ~ / - cgroup2 / { print $5; exit }' /proc/self/mountinfo)
@@ -11,7 +11,7 @@ v2=$(awk '$0 ~ / - cgroup2 / { print $5; exit }' /proc/self/mountinfo)
 tmp=$(mktemp -d)
 wire=chw$$
 bg=() pods=()
-# the pids of the nodes' runs
+# The pids of the nodes' runs.
 export child_n1='' child_n2=''
 
 cleanup()
@@ -33,13 +33,13 @@ ip netns add $wire
 ip -n $wire link add br0 type bridge forward_delay 0
 ip -n $wire link set br0 up
 
-# uid_of N: of this test's own, since pods are looked for in all of the machine
+# uid_of N: prints a pod UID that is unique to this test, since pods are searched for on the whole host.
 uid_of()
 {
 	printf '%08x-2222-3333-4444-%012d' $$ "$1"
 }
 
-# host N: a namespace 10.77.0.N on the wire, that is no pod
+# host N: creates a namespace with the address 10.77.0.N on the bridge. It is not a pod.
 host()
 {
 	ip netns add "chp$1-$$" || return
@@ -51,7 +51,8 @@ host()
 	ip -n "chp$1-$$" link set eth0 up
 }
 
-# pod N NODE: the same, and its process in NODE's tree of cgroups, as containerd or, for even numbers, systemd has it
+# pod N NODE: the same, with a process in NODE's cgroup tree. Odd numbers use the cgroupfs layout, even numbers
+# systemd's.
 pod()
 {
 	local dir=$v2/ck$$-$2 uid id
@@ -76,7 +77,7 @@ in_pod()
 	ip netns exec "chp$1-$$" "${@:2}"
 }
 
-# reach N M: one ping from N to M is answered
+# reach N M: succeeds if a ping from N to M gets a reply.
 reach()
 {
 	in_pod "$1" ping -n -q -c 1 -W 0.3 "10.77.0.$2"
@@ -86,7 +87,8 @@ no_reach()
 	! reach "$@"
 }
 
-# entry N NODE: of pod N in a list of members, as NODE's agent writes it; pods 1 to 9 are on n1, the others on n2
+# entry N NODE ENDPOINT: prints pod N's entry in the members file of NODE's agent. Pods 1 to 9 are on n1, the others on
+# n2.
 entry()
 {
 	local node=n1 here=false
@@ -97,7 +99,7 @@ entry()
 		"$3" "$1" "$1" "$(uid_of "$1")" $node "$1" $here
 }
 
-# members NODE "WEB..." "DB..." [EXEMPT]: put NODE's file in place
+# members NODE "WEB..." "DB..." [EXEMPT]: replaces NODE's members file.
 members()
 {
 	local n list ep=web all=''
@@ -114,7 +116,7 @@ members()
 	mv "$tmp/$1.new" "$tmp/$1.json"
 }
 
-# child NODE RUN START_NS: the run of $tmp/RUN.yaml on NODE
+# child NODE RUN START_NS: starts $tmp/RUN.yaml on NODE.
 child()
 {
 	"$CHAOS" run --out "$tmp/$2-$1" --start-at "$3" --members "$tmp/$1.json" --live "$tmp/live-$1.json" \
@@ -123,31 +125,31 @@ child()
 	printf -v "child_$1" %d $!
 }
 
-# live NODE FILTER: of its live.json, as jq has it
+# live NODE FILTER: applies a jq filter to the node's live status.
 live()
 {
 	jq -r "$2" "$tmp/live-$1.json" 2>/dev/null
 }
 
-# phase PHASE: both nodes' is that
+# phase PHASE: succeeds if both nodes are in this phase.
 phase()
 {
 	[ "$(live n1 .phase) $(live n2 .phase)" = "$1 $1" ]
 }
 
-# dropped NODE FROM TO: packets of the first fault, by name of place
+# dropped NODE FROM TO: prints the packets that the first fault dropped between these instances.
 dropped()
 {
 	live "$1" "[.faults[0].edges[] | select(.from == \"$2\" and .to == \"$3\").dropped] | add // 0"
 }
 
-# attached NODE PLACE...: exactly these are
+# attached NODE INSTANCE...: succeeds if exactly these instances are attached.
 attached()
 {
 	[ "$(live "$1" '[.places[] | select(.attached).place] | sort | join(" ")')" = "${*:2}" ]
 }
 
-# follows NAME COMMAND...: it succeeds soon; says how long that took
+# follows NAME COMMAND...: checks that the command succeeds within 10 s, and logs how long that took.
 follows()
 {
 	local name=$1 began=${EPOCHREALTIME/./}
@@ -162,7 +164,7 @@ now_ns()
 	echo "${EPOCHREALTIME/./}000"
 }
 
-# experiment NAME DURATION FAULT: between web and db, which are pods
+# experiment NAME DURATION FAULT: writes an experiment with the pod endpoints web and db.
 experiment()
 {
 	cat >"$tmp/$1.yaml" <<-END

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# readme.sh: commands of README.md's, run as they stand there. Source it behind tap.sh, with a directory in tmp and in bg
-# the processes to end.
+# readme.sh: runs commands from README.md verbatim. Source it after tap.sh. It uses the directory in tmp, and adds the
+# pids to terminate to bg.
 # shellcheck disable=SC2154
 
-# readme_line PATTERN: sets line to the one `chaos inject` line of its code blocks that is like it, without its comment
+# readme_line PATTERN: sets line to the only matching `chaos inject` line in README's code blocks, without its comment.
 readme_line()
 {
 	line=$(grep -E '^chaos inject ' "$tap_root/README.md" | grep -E -- "$1" | sed 's/ \+# .*//')
@@ -14,7 +14,8 @@ readme_line()
 	return 1
 }
 
-# readme_run: in the background, bounded, until it is armed; sets run, and its output is in $tmp/out
+# readme_run: starts it in the background with a bounded duration, and waits until it is armed. Sets run; the output is
+# in $tmp/out.
 readme_run()
 {
 	local words
@@ -29,7 +30,7 @@ readme_run()
 	return 1
 }
 
-# readme_end: lifted by Ctrl-C
+# readme_end: ends it with SIGINT.
 readme_end()
 {
 	kill -INT "$run"

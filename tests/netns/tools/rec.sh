@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# rec.sh: for recorder_*.sh: servers in a namespace of the test's own, recctl beside them, and what it recorded.
+# rec.sh: helpers for recorder_*.sh. They run servers and recctl in a private namespace, and query the recorded events.
 # Source it after tap.sh.
 
 : "${RECCTL:=$O/tests/netns/recctl}"
@@ -14,10 +14,10 @@ events=$run/events.jsonl
 
 rec_cleanup()
 {
-	# SIGKILL ends what is stopped, too.
+	# SIGKILL also terminates stopped processes.
 	kill_own KILL "$rec_pid" "${servers[@]}"
 	wait 2>/dev/null
-	# What a server left running beside it, as Erlang does its port mapper.
+	# Processes that a server left running, such as Erlang's port mapper.
 	ip netns pids "$netns" 2>/dev/null | xargs -r kill -KILL 2>/dev/null
 	ip netns del "$netns" 2>/dev/null
 	rm -rf "$tmp"
@@ -42,7 +42,7 @@ inside()
 	ip netns exec "$netns" "$@"
 }
 
-# server NAME COMMAND...: in the background, inside; its pid is in $server.
+# server NAME COMMAND...: starts it in the background in the namespace; its pid is in $server.
 server()
 {
 	local name=$1
@@ -53,14 +53,14 @@ server()
 	servers+=("$server")
 }
 
-# end_server PID: gone when this returns.
+# end_server PID: kills it and waits for it.
 end_server()
 {
 	kill -KILL "$1"
 	wait "$1" 2>/dev/null
 }
 
-# rec_up ARGS...: recctl in a new run directory; not inside of $(...) or `check`.
+# rec_up ARGS...: starts recctl in a new run directory. Do not call it inside $(...) or `check`.
 rec_up()
 {
 	rm -rf "$run" "$tmp/in"
@@ -85,7 +85,7 @@ rec_say()
 	wait_until "${3:-10}" said "$2"
 }
 
-# now_ns: run time, in $now.
+# now_ns: sets now to the time since the start of the run.
 now_ns()
 {
 	local n
@@ -102,7 +102,7 @@ answers_now()
 	[ "$(grep -c '^now ' "$tmp/out")" -eq "$1" ]
 }
 
-# rec_down: its exit status; 1 if it said anything to stderr.
+# rec_down: stops recctl. Returns its exit status, or 1 if it wrote to stderr.
 rec_down()
 {
 	local status
@@ -117,13 +117,13 @@ rec_down()
 	return 1
 }
 
-# rec FILTER: over the array of all events.
+# rec FILTER: applies a jq filter to the array of all events.
 rec()
 {
 	jq -s -r "$1" "$events"
 }
 
-# role NODE [FIELD]: of the latest sample.
+# role NODE [FIELD]: prints a field of the node's latest sample.
 role()
 {
 	grep '"type":"role"' "$events" | grep "\"node\":\"$1\"" | tail -n 1 | jq -r ".${2:-role}"
@@ -135,7 +135,7 @@ role_is()
 	[ "$(role "$1" "${3:-role}")" = "$2" ]
 }
 
-# claims NODE...: those that claim.
+# claims NODE...: prints the nodes that claim leadership.
 claims()
 {
 	local n
@@ -148,7 +148,7 @@ one_claim()
 	[ "$(claims "$@" | wc -l)" -eq 1 ]
 }
 
-# another_claims OLD NODE...: one of the nodes claims, and it is not OLD.
+# another_claims OLD NODE...: succeeds if exactly one of the nodes claims leadership, and it is not OLD.
 another_claims()
 {
 	local old=$1
@@ -157,13 +157,13 @@ another_claims()
 	one_claim "$@" && ! role_is "$old" true claim
 }
 
-# samples NODE: how many.
+# samples NODE: counts the node's samples.
 samples()
 {
 	grep -c "\"type\":\"role\".*\"node\":\"$1\"" "$events"
 }
 
-# An operation like the one before it may still be in flight: wait for one more that is ok.
+# Counts the successful operations.
 ops_ok()
 {
 	grep -c '"type":"op".*"outcome":"ok"' "$events"
@@ -174,8 +174,8 @@ more_ok_than()
 	[ "$(ops_ok)" -gt "$1" ]
 }
 
-# accounts: the sums of a finished workload are right, every acknowledged value is at every place at the end,
-# none is there that was not tried, none was tried twice.
+# accounts: checks a finished set workload. The outcome counts add up, every acknowledged value is in every final read,
+# no value is present that was not attempted, and none was attempted twice.
 accounts()
 {
 	jq -s -e '

@@ -1,17 +1,17 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# stores.sh: a workload on a real server that is killed and comes back. Source it after rec.sh.
+# stores.sh: runs a workload on a real server that is killed and restarted. Source it after rec.sh.
 # shellcheck disable=SC2154 # of rec.sh
 
-# as_user USER: sets as to the words that run a command as that user.
+# as_user USER: sets as to the argv prefix that runs a command as that user.
 as_user()
 {
 	# shellcheck disable=SC2034 # for the caller
 	as=(setpriv --reuid="$1" --regid="$(id -g "$1")" --clear-groups)
 }
 
-# Of a finished set: what failed is nowhere, so it certainly was not done.
+# Checks that no final read of a set contains a value whose write failed, so failures are definite.
 fails_are_absent()
 {
 	jq -s -e '
@@ -21,11 +21,13 @@ fails_are_absent()
 		($failed - ($failed - $there)) == [])' "$events"
 }
 
-# queue_accounts [KILLED [WINDOW]]: of a queue: what was pushed and acknowledged was popped or is in it; what failed is
-# neither; nothing came twice or from nowhere. Of a server that was gone at this run time: what each client did last
-# before that may have been to pop what comes again, and all that was popped in the WINDOW (ns) before it. Acknowledgements
-# of messages are not confirmed, and have an effect for certain only when a later operation has: RabbitMQ answers other
-# questions before it has one in its log.
+# queue_accounts [KILLED [WINDOW]]: checks a finished queue workload. Every acknowledged push was popped or is still
+# queued, no failed push was, and no value appears twice or without a push.
+#
+# If the server was killed at run time KILLED, some messages may be redelivered: the one that each client popped in its
+# last operation before then, and all that were popped in the preceding WINDOW (ns). Message acks are not confirmed, and
+# are certain to have taken effect only once a later operation has: RabbitMQ responds to other requests before an ack is
+# in its log.
 queue_accounts()
 {
 	jq -s -e --argjson killed "${1:-0}" --argjson window "${2:-0}" '
@@ -50,39 +52,39 @@ queue_accounts()
 	(($acked - $seen) | length) <= $doubtful' "$events"
 }
 
-# may_be_killed: true once the server has on disk what its clients count on. For a caller whose server answers before
-# that: define it after this file is sourced.
+# may_be_killed: succeeds once the server has persisted what its clients rely on. If the server responds before that,
+# redefine this function after sourcing this file.
 may_be_killed()
 {
 	true
 }
 
-# killed_and_back SYSTEM PORT UP [RECCTL OPTION...]: UP starts the server, with its pid in $server, and returns when
-# it answers. The run time when it was killed is in $killed. The checks after it are the caller's.
+# killed_and_back SYSTEM PORT UP [RECCTL OPTION...]: UP starts the server, sets server to its pid, and returns when it
+# responds. Sets killed to the run time of the kill. The caller checks the history afterwards.
 killed_and_back()
 {
 	local system=$1 port=$2 up=$3 n
 
 	shift 3
-	$up # not by `check`, which is a shell of its own
+	$up # not through `check`, which runs it in a subshell
 	is "$system is up" 0 $?
 	rec_up -w "$system,$port,127.0.0.1" -c 4 -r 100 -t 500 "$@"
 	is "clients of $system start" 0 $?
 	check "operations succeed" wait_until 10 more_ok_than 100
-	wait_until 20 may_be_killed || fail "$system has on disk what it needs to come back"
+	wait_until 20 may_be_killed || fail "$system has persisted what it needs to restart"
 	end_server "$server"
 	now_ns
 	# shellcheck disable=SC2034 # for the caller
 	killed=$now
 	n=$(failures)
-	check "a server that is not there fails them" wait_until 10 more_failures_than $((n + 20))
+	check "operations fail while the server is down" wait_until 10 more_failures_than $((n + 20))
 	n=$(ops_ok)
 	$up
 	is "$system is back" 0 $?
 	check "operations succeed again" wait_until 20 more_ok_than $((n + 100))
 	check "final reads agree" rec_say final '^final 0$' 15
 	rec_down
-	is "orderly end" 0 $?
+	is "clean shutdown" 0 $?
 	check "refused connections are failures, never unknown" no_unknown_refusal
 }
 
