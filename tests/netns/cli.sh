@@ -190,7 +190,7 @@ usage_error "a zero duration" "--for takes a time above 0" inject partition --is
 usage_error "a name without its kind" "did you mean .netns:$a" inject partition --isolate "$a"
 usage_error "a selector instead of a fault" "put --from or --to before it" inject partition netns:"$a"
 usage_error "isolating the caller" "allow-host" inject partition --isolate netns:$$ --for 1s
-usage_error "neither side is local" "here|on this machine" inject partition --from cidr:198.51.100.0/24 --to cidr:203.0.113.0/24 --for 1s
+usage_error "neither side is local" "is on this host" inject partition --from cidr:198.51.100.0/24 --to cidr:203.0.113.0/24 --for 1s
 usage_error "no such file" "nosuch.yaml" run "$tmp/nosuch.yaml"
 usage_error "check of no such file" "nosuch.yaml" check "$tmp/nosuch.yaml"
 usage_error "not a run directory" "events.jsonl" report "$tmp"
