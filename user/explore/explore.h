@@ -75,7 +75,7 @@ void search_result__reset(struct search_result *r);
 int explore__search(const struct experiment *e, const struct explore_options *o,
 		    const struct search_ui *ui, struct search_result *ret, struct error *err);
 
-/* Progress callback, may be NULL: @link is number @done of @total to be complete. */
+/* Progress callback, may be NULL: @link is complete, which makes @done of @total links. */
 typedef void link_done_fn(const json_t *link, size_t done, size_t total);
 
 /*

@@ -189,7 +189,7 @@ struct sampling_losses observer__losses(const struct observer *o)
 	struct sampling_losses losses = {0};
 
 	if (o) {
-		losses.probe_gaps = probe_set__gaps(o->probes, &losses.held_up_ns);
+		losses.probe_gaps = probe_set__gaps(o->probes, &losses.sched_delay_ns);
 		sampler__losses(o->sampler, &losses);
 	}
 	return losses;

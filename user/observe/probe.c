@@ -26,7 +26,7 @@ struct probe_shared {
 	_Atomic bool claim;
 	_Atomic int64_t epoch;
 	_Atomic uint64_t samples, errors, gaps;
-	_Atomic int64_t held_up_ns;
+	_Atomic int64_t sched_delay_ns;
 	char error[160];
 };
 
@@ -128,7 +128,7 @@ static void record_gap(const struct probe *p, const struct sample *s)
 	journal__append(p->journal, "probe_gap", s->send_ns, o);
 }
 
-static void record(struct probe *p, const struct sample *s, int64_t held_up_ns)
+static void record(struct probe *p, const struct sample *s, int64_t sched_delay_ns)
 {
 	struct probe_shared *st = p->state;
 	bool gap = !p->is_health && is_gap(p, s);
@@ -150,8 +150,8 @@ static void record(struct probe *p, const struct sample *s, int64_t held_up_ns)
 		snprintf(st->error, sizeof(st->error), "%s", s->error);
 	st->errors += s->role == PROBE_ERROR;
 	st->gaps += gap;
-	if (held_up_ns > st->held_up_ns)
-		st->held_up_ns = held_up_ns;
+	if (sched_delay_ns > st->sched_delay_ns)
+		st->sched_delay_ns = sched_delay_ns;
 	st->claim = p->is_health ? s->role == PROBE_ERROR : s->claim;
 	st->role = s->role;
 	st->samples++;
@@ -191,12 +191,12 @@ static void probe_run(void *arg)
 		due = c->from_ns;
 	while (due < c->until_ns && !halt__wait_until(&p->worker.halt, due)) {
 		struct sample s = {.send_ns = clock__now(), .epoch = -1};
-		const int64_t held_up_ns = s.send_ns - due; /* the request may update send_ns */
+		const int64_t sched_delay_ns = s.send_ns - due; /* the request may update send_ns */
 
 		p->ops->query(p->role, s.send_ns + p->timeout_ns, &s);
 		if (!s.recv_ns)
 			s.recv_ns = clock__now();
-		record(p, &s, held_up_ns);
+		record(p, &s, sched_delay_ns);
 		p->successes = s.role == PROBE_ERROR ? 0 : p->successes + 1;
 		p->failures = s.role == PROBE_ERROR ? p->failures + 1 : 0;
 		if (c->failures && p->failures >= c->failures)
@@ -315,7 +315,7 @@ void probe__state(const struct probe *p, struct probe_state *ret)
 		.epoch = st->epoch,
 		.errors = st->errors,
 		.gaps = st->gaps,
-		.held_up_ns = st->held_up_ns,
+		.sched_delay_ns = st->sched_delay_ns,
 	};
 	memcpy(ret->error, st->error, sizeof(ret->error) - 1);
 }

@@ -27,7 +27,7 @@ struct probe_state {
 	uint64_t samples, errors, gaps;
 	char error[160]; /* the last error; "": no request has failed */
 	/* longest scheduling delay, from when a request was due until it was sent */
-	int64_t held_up_ns;
+	int64_t sched_delay_ns;
 };
 
 struct probe;

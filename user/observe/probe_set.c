@@ -20,7 +20,7 @@ struct instance_probe {
 	unsigned int generation;     /* of the instance when the probe was started */
 	struct custom_system custom; /* expanded for this instance; owns its strings */
 	uint64_t gaps;		     /* total of the probes that have exited */
-	int64_t held_up_ns;	     /* their maximum */
+	int64_t sched_delay_ns;	     /* their longest scheduling delay */
 	bool claimed;		     /* the last claim that was logged */
 	bool failed;		     /* it could not be started in this namespace */
 };
@@ -154,20 +154,23 @@ static void add_all_probes(struct probe_set *ps)
 	}
 }
 
-/* Adds the totals of @p, which may be NULL, to @n and @held. */
-static void add_gaps(const struct probe *p, uint64_t *n, int64_t *held)
+/*
+ * Adds the gaps of @p, which may be NULL, to @n, and raises @max_delay_ns to its longest scheduling
+ * delay.
+ */
+static void add_gaps(const struct probe *p, uint64_t *n, int64_t *max_delay_ns)
 {
 	struct probe_state st = {0};
 
 	if (p)
 		probe__state(p, &st);
 	*n += st.gaps;
-	*held = st.held_up_ns > *held ? st.held_up_ns : *held;
+	*max_delay_ns = st.sched_delay_ns > *max_delay_ns ? st.sched_delay_ns : *max_delay_ns;
 }
 
 static void join_stopping(struct instance_probe *pr)
 {
-	add_gaps(pr->stopping, &pr->gaps, &pr->held_up_ns);
+	add_gaps(pr->stopping, &pr->gaps, &pr->sched_delay_ns);
 	probe__join(pr->stopping);
 	pr->stopping = NULL;
 }
@@ -239,7 +242,7 @@ void probe_set__update(struct probe_set *ps)
 	}
 }
 
-/* The program of a session is slow to start. */
+/* Sessions are treated specially because their program may be slow to start. */
 static bool is_session(const struct instance_probe *pr)
 {
 	return pr->custom.kind == EXCHANGE_SESSION;
@@ -453,19 +456,19 @@ json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p)
 	return a;
 }
 
-uint64_t probe_set__gaps(const struct probe_set *ps, int64_t *ret_held_up_ns)
+uint64_t probe_set__gaps(const struct probe_set *ps, int64_t *ret_sched_delay_ns)
 {
 	uint64_t n = 0;
 
-	*ret_held_up_ns = 0;
+	*ret_sched_delay_ns = 0;
 	for (size_t i = 0; i < ps->n_probes; i++) {
 		const struct instance_probe *pr = ps->probes[i];
 
 		n += pr->gaps;
-		if (pr->held_up_ns > *ret_held_up_ns)
-			*ret_held_up_ns = pr->held_up_ns;
-		add_gaps(pr->probe, &n, ret_held_up_ns);
-		add_gaps(pr->stopping, &n, ret_held_up_ns);
+		if (pr->sched_delay_ns > *ret_sched_delay_ns)
+			*ret_sched_delay_ns = pr->sched_delay_ns;
+		add_gaps(pr->probe, &n, ret_sched_delay_ns);
+		add_gaps(pr->stopping, &n, ret_sched_delay_ns);
 	}
 	return n;
 }

@@ -43,7 +43,10 @@ int probe_set__check_result(const struct probe_set *ps, const char *step);
 uint64_t probe_set__status_hash(const struct probe_set *ps);
 /* [{resource, role, claim, epoch}] of instance @p */
 json_t *probe_set__roles(const struct probe_set *ps, const struct instance *p);
-/* Returns the number of sampling gaps, and the longest delay of a request in @ret_held_up_ns. */
-uint64_t probe_set__gaps(const struct probe_set *ps, int64_t *ret_held_up_ns);
+/*
+ * Returns the number of sampling gaps, and the longest scheduling delay of a request in
+ * @ret_sched_delay_ns.
+ */
+uint64_t probe_set__gaps(const struct probe_set *ps, int64_t *ret_sched_delay_ns);
 
 #endif

@@ -172,7 +172,7 @@ void journal__finish(struct journal *j, const struct sampling_losses *losses)
 		"lost_events", (json_int_t)journal__lost_events(j), "probe_gaps",
 		(json_int_t)losses->probe_gaps, "late_bins", (json_int_t)losses->late_bins,
 		"unnamed_flows", (json_int_t)losses->unnamed_flows, "held_up_ns",
-		(json_int_t)losses->held_up_ns);
+		(json_int_t)losses->sched_delay_ns);
 	journal__event(j, "end", journal__now(j),
 		       json_pack("{s:s,s:s,s:b,s:o}", "status", journal__outcome_name(j), "reason",
 				 j->reason, "restored", true, "recorder", stats));

@@ -77,7 +77,7 @@ uint64_t journal__lost_events(const struct journal *j);
 /* What the observer missed, for the "end" event (recorder.h). */
 struct sampling_losses {
 	uint64_t probe_gaps, late_bins, unnamed_flows;
-	int64_t held_up_ns;
+	int64_t sched_delay_ns;
 };
 
 /* Writes the "end" event and closes the record. */

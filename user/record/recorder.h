@@ -26,7 +26,8 @@
  *              "full-jitter", delay_ns, base_ns, cap_ns, attempts (limit), budget (fraction; 0 =
  *              none)}, connections "keep" | "new", target (endpoint; null: each client uses its
  *              own)}],
- *   expect [text], exempt [text],
+ *   expect [text], allow [text], exempt [text], took_over (true if the faults stayed active since
+ *   an earlier process on this node; else absent),
  *   places [{place, endpoint, here}]: the instances of an endpoint, as pods (named ENDPOINT/POD),
  *              or the endpoint itself if it has one. here: the instance is on this host. In
  *              all events below, "node" is an instance or an endpoint. Earlier versions record
@@ -121,6 +122,8 @@
  * "garp": resource, node (that saw it), address, mac (the announced one: gratuitous ARP or
  *   unsolicited neighbour advertisement), was (the MAC before, null: none yet), skipped (earlier
  *   moves that were not recorded, above 20 a second; may be absent)
+ * "probe_until": probe, until_ns: the end time of a health probe, if it was unknown at the start
+ * "left_out": fault: the fault does not start, because its step was skipped
  * "probe_gap": resource, node, from_ns, to_ns: no sample for longer than 5 intervals + 50 ms
  * "note": level "info" | "warning" | "error", text
  * "guard": expr, text: a guard fired and the run was aborted

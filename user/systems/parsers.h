@@ -99,7 +99,10 @@ int vrrp__on_address(const struct nlmsghdr *h, void *data);
  * returns. The buffer must have @len + 1 bytes. Returns the new length.
  */
 size_t custom__clean(char *response, size_t len);
-/* The first group of the match, or the whole match, as a number. -1: none, or too large. */
+/*
+ * Return the first group of the match, or the whole match, as a number; -1 if there is none or it
+ * is too large.
+ */
 int64_t custom__epoch(const struct pattern *pattern, const char *response);
 
 /* --- workloads -------------------------------------------------------------------------------- */
@@ -110,7 +113,10 @@ enum outcome etcd__error_outcome(long status, const char *message);
 enum outcome postgres__outcome(const char *severity, const char *state);
 enum outcome mysql__outcome(unsigned int error); /* @error: the server's error number */
 enum outcome zookeeper__outcome(int rc);	 /* @rc: return code of a completion */
-/* Parse a page of a scan, [cursor, [member ...]]. @ret_cursor: the next. 0, -EPROTO, -EMSGSIZE. */
+/*
+ * Parse a page of SSCAN, [cursor, [member ...]], and store the next cursor in @ret_cursor. Returns
+ * 0, -EPROTO or -EMSGSIZE.
+ */
 int redis__page(const redisReply *r, char *ret_cursor, size_t size, struct values *ret);
 /* Set @a to the error in a response whose HTTP status is not 200. */
 void etcd__error(long status, const char *body, size_t len, struct response *a);
@@ -161,13 +167,19 @@ int kafka__replicas(int brokers);
 enum outcome nats__outcome(int code); /* @code: the error in the response to a publish */
 void nats__stream_name(enum object object, const char *name, char buf[NATS_STREAM_SIZE]);
 json_t *nats__json(const char *body, size_t len); /* the object in a response, or NULL */
-/* The error code in a response, with its text in @a. 0: none, @a is unchanged. -1: unknown. */
+/*
+ * Return the error code in a response, and put its description in @a. Returns 0 without changing @a
+ * if there is no error, and -1 if the error has no valid code.
+ */
 int nats__error(const json_t *o, enum outcome outcome, struct response *a);
-/* Parse the response to a publish: 0 with outcome OK, or the error's code, or -1. */
+/* Parse the response to a publish. Returns 0 with the outcome OK, JetStream's error code, or -1. */
 int nats__acknowledged(const char *body, size_t len, const char *stream, struct response *a);
-/* Parse the message in a response: 0 or -EPROTO. */
+/* Parse the message in a response. Returns 0 or -EPROTO. */
 int nats__message(const json_t *o, int64_t *ret_value, uint64_t *ret_sequence);
-/* Parse one page of a stream's subjects: it has @ret_n of @ret_total. 0, -EPROTO, -EMSGSIZE. */
+/*
+ * Parse one page of a stream's subjects, which has @ret_n of all @ret_total. Returns 0, -EPROTO or
+ * -EMSGSIZE.
+ */
 int nats__page(json_t *o, const char *stream, struct values *ret, int64_t *ret_n,
 	       int64_t *ret_total);
 

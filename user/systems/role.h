@@ -89,7 +89,9 @@ struct role_ops {
 	const char *options; /* the keys of a role probe that this driver uses, as "port url" */
 	const char *needs;   /* the one of these keys that is required, or NULL */
 	const char *needs_meaning; /* its meaning, for the error message */
-	/* The probe queries the data server itself, so no response implies none for clients. */
+	/*
+	 * The probe queries the data server itself, so if it gets no response, neither do clients.
+	 */
 	bool queries_server;
 	/* Its packets are captured as well, as for VRRP; see observe/traffic/vrrp_monitor.h. */
 	bool is_seen_on_wire;

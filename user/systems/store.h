@@ -25,7 +25,7 @@ extern const char *const outcome_names[];
 /* The data types that a workload can use. Each is named after its check. */
 enum object {
 	OBJECT_SET,
-	OBJECT_REGISTER, /* some keys; each value is written only once */
+	OBJECT_REGISTER, /* several keys; each value is written only once */
 	OBJECT_CAS,	 /* the same, but changed by compare-and-set */
 	OBJECT_COUNTER,
 	OBJECT_QUEUE,
@@ -86,7 +86,7 @@ void response__refuse(struct response *a, const char *why);
 struct store_spec {
 	const char *ip;
 	uint16_t port;
-	/* the workload's name, then a colon and a run id in hex except for sets */
+	/* the workload's name; except for sets, followed by a colon and a run id in hex */
 	const char *name;
 	enum object object;
 	int client; /* -1: the store belongs to no client */

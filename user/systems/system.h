@@ -49,7 +49,7 @@ DECLARE_SYSTEM(custom) /* a system described in `systems:`; it has no name of it
 extern const struct system *const systems[];
 extern const size_t n_systems;
 
-const struct system *system__find(const char *name); /* NULL: no built-in system */
+const struct system *system__find(const char *name); /* NULL if it is not built in */
 /* Return whether the space-separated @list contains @name. @list may be NULL. */
 bool system__has(const char *list, const char *name);
 /*

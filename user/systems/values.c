@@ -153,19 +153,19 @@ uint64_t values__digest(const struct values *s)
 
 json_t *values__ranges(const struct values *s)
 {
-	json_t *runs = json_array();
+	json_t *ranges = json_array();
 
 	for (int64_t first = next(s, 0), last, v; first >= 0; first = v) {
-		json_t *run = json_array();
+		json_t *range = json_array();
 
 		last = first;
 		while ((v = next(s, last + 1)) == last + 1)
 			last = v;
-		json_array_append_new(run, json_integer(first));
-		json_array_append_new(run, json_integer(last));
-		json_array_append_new(runs, run);
+		json_array_append_new(range, json_integer(first));
+		json_array_append_new(range, json_integer(last));
+		json_array_append_new(ranges, range);
 	}
-	return runs;
+	return ranges;
 }
 
 void values__reset(struct values *s)

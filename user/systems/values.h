@@ -14,9 +14,9 @@
 #define VALUE_MAX 1000000000000000LL
 
 struct values {
-	struct values_chunk **chunks; /* values.c */
+	struct values_chunk **chunks; /* sorted; see values.c */
 	size_t n_chunks, cap;
-	size_t n; /* of values */
+	size_t n; /* number of values */
 	/*
 	 * The idle timeout of a long list: each page with new values extends the deadline by this
 	 * much. 0 means one deadline for the whole list.
@@ -29,12 +29,12 @@ struct values {
  * page.
  */
 int64_t values__deadline(const struct values *s, size_t before, int64_t deadline_ns, int64_t now);
-int values__add(struct values *s, int64_t value); /* 0, -EMSGSIZE above VALUES_CHUNKS_MAX */
-/* Write all values to the file @fd, or add all values from it. 0 or a negative errno. */
+int values__add(struct values *s, int64_t value); /* -EMSGSIZE above VALUES_CHUNKS_MAX */
+/* Write all values to the file @fd, or add all values from it. Returns 0 or a negative errno. */
 int values__write(const struct values *s, int fd);
 int values__read(struct values *s, int fd);
 bool values__has(const struct values *s, int64_t value);
-int64_t values__max(const struct values *s); /* -1: it is empty */
+int64_t values__max(const struct values *s); /* -1 if the set is empty */
 int values__drop_below(struct values *s, int64_t value);
 uint64_t values__digest(const struct values *s); /* a hash of the set */
 json_t *values__ranges(const struct values *s);	 /* [[first,last], ...], inclusive */

@@ -125,7 +125,7 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 		add_finding(findings, &t);
 	}
 	if (res->verdict != CHECK_VIOLATION) {
-		text__plural(&t, (int64_t)h->n_begun, "operation", "operations");
+		text__plural(&t, (int64_t)h->n_invoked, "operation", "operations");
 		if (res->keys > 1)
 			text__add(&t, " on %zu keys", res->keys);
 		if (res->verdict == CHECK_INCONCLUSIVE && res->decided_ns > 0)
@@ -150,7 +150,7 @@ static json_t *summary(const struct jepsen *h, enum checker model, int64_t initi
 			json_string("The history has no timestamps: each event counts as 1 ms."));
 	return json_pack("{s:s, s:s, s:I, s:I, s:I, s:o, s:o}", "verdict",
 			 check_verdict__name(res->verdict), "model", checker__name(model),
-			 "operations", (json_int_t)h->n_begun, "keys", (json_int_t)res->keys,
+			 "operations", (json_int_t)h->n_invoked, "keys", (json_int_t)res->keys,
 			 "violations", (json_int_t)res->violations, "findings", findings, "lines",
 			 lines);
 }

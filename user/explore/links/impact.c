@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-/* Responses are slower if their median exceeds twice the baseline by this much. */
+/* A response counts as slower if the median exceeds twice the baseline by this much. */
 #define SLOWER_NS (100 * NS_PER_MS)
 /* Users have not recovered if goodput in this last interval is below half of the baseline. */
 #define LAST_NS NS_PER_S

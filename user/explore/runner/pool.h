@@ -15,7 +15,10 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* EXIT_USAGE ends the search. After EXIT_RUNTIME, the search repeats the run. */
+/*
+ * Exit statuses of a run, as EXIT_USAGE and EXIT_RUNTIME. POOL_REFUSED ends the search; after
+ * POOL_FAILED, the search repeats the run.
+ */
 enum { POOL_REFUSED = 2, POOL_FAILED = 3 };
 
 struct pool_result {

@@ -22,7 +22,7 @@ struct trial_servers {
 	size_t n, n_classes, n_members;
 	char *resource; /* faults target its leader and followers; NULL: there are no roles */
 	bool several;	/* there are other resources, so faults must name this one */
-	bool outside;	/* clients or servers run on nodes that are not members */
+	bool outside;	/* clients or servers run on nodes outside the resource */
 };
 
 /* @control is the summary of the control run. A resource that had no leader in it is not used. */

@@ -73,7 +73,7 @@ static void write_target(const struct trial_fault *f, bool peer, const struct tr
 	const size_t random = target == VICTIM_FOLLOWER	  ? 1
 			      : target == VICTIM_MINORITY ? (p->n_members - 1) / 2
 			      : target == VICTIM_MAJORITY ? p->n_members / 2 + 1
-							  : 0; /* all with this role */
+							  : 0; /* 0: all servers with this role */
 
 	if (target == VICTIM_MEMBERS)
 		return write_members(p, 0, p->n, out);

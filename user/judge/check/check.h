@@ -68,7 +68,8 @@ const char *checker__name(enum checker c);
 enum check_kind {
 	CHECK_READ, /* value: what was read, NIL if nothing was there */
 	/*
-	 * value; for a fence, the token. arg: its rank among accepted tokens, from 1; 0 if unknown
+	 * value: what was written, or a fencing token; arg: the token's rank from 1, or 0 if
+	 * unknown
 	 */
 	CHECK_WRITE,
 	CHECK_CAS,	/* changed arg, which may be NIL, to value */

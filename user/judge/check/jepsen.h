@@ -39,7 +39,7 @@ struct jepsen {
 	size_t n;
 	uint32_t *lines; /* for each operation: the line of its invocation */
 	size_t n_lines;
-	size_t n_begun;	      /* operations in the file; a read of all values is several in @ops */
+	size_t n_invoked;     /* operations in the file; a read of all values is several in @ops */
 	struct intern keys;   /* names of the keys, by number; empty: the history has one object */
 	struct intern values; /* strings, for values >= JEPSEN_INTERNED */
 	bool timed;	      /* the events have times; if not, they are 1 ms apart */

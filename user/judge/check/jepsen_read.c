@@ -64,7 +64,7 @@ struct jepsen_reader {
 	enum checker c;
 	struct edn edn;
 	struct jepsen *j;
-	const char *at; /* the event */
+	const char *at; /* start of the current event */
 	size_t line;
 	int64_t base, now;
 	struct intern names; /* of processes */
@@ -256,7 +256,7 @@ static int invoke(struct jepsen_reader *r, const json_t *o, int32_t process,
 		return e;
 	*p = (struct jepsen_process){v, r->j->n};
 	add(r, r->line, op);
-	r->j->n_begun++;
+	r->j->n_invoked++;
 	if (v->shape == ALL)
 		ARRAY_ADD(r->lists, r->n_lists)->op = p->op;
 	return 0;

@@ -64,7 +64,7 @@ double compare__rank_test(const double *a, size_t n, const double *b, size_t m)
 #define BUCKETS 1060
 #define BUCKET_WIDTH 1.02
 
-enum stat { STAT_INTENDED, STAT_SERVICE, STAT_COUNT };
+enum stat { STAT_RESPONSE, STAT_SERVICE, STAT_COUNT };
 
 struct statistic {
 	enum stat stat;
@@ -81,10 +81,10 @@ static bool find_statistic(const char *path, struct statistic *ret)
 		const char *path;
 		struct statistic statistic;
 	} table[] = {
-		{"latency.intended_ms.p50", {STAT_INTENDED, 0.5, 0, OP_OK, -1, false}},
-		{"latency.intended_ms.p90", {STAT_INTENDED, 0.9, 0, OP_OK, -1, false}},
-		{"latency.intended_ms.p99", {STAT_INTENDED, 0.99, 0, OP_OK, -1, false}},
-		{"latency.intended_ms.p999", {STAT_INTENDED, 0.999, 0, OP_OK, -1, false}},
+		{"latency.intended_ms.p50", {STAT_RESPONSE, 0.5, 0, OP_OK, -1, false}},
+		{"latency.intended_ms.p90", {STAT_RESPONSE, 0.9, 0, OP_OK, -1, false}},
+		{"latency.intended_ms.p99", {STAT_RESPONSE, 0.99, 0, OP_OK, -1, false}},
+		{"latency.intended_ms.p999", {STAT_RESPONSE, 0.999, 0, OP_OK, -1, false}},
 		{"latency.service_ms.p50", {STAT_SERVICE, 0.5, 0, OP_OK, -1, false}},
 		{"latency.service_ms.p90", {STAT_SERVICE, 0.9, 0, OP_OK, -1, false}},
 		{"latency.service_ms.p99", {STAT_SERVICE, 0.99, 0, OP_OK, -1, false}},
@@ -190,7 +190,7 @@ static bool fill_blocks(const struct history *h, const struct statistic *w, stru
 		b->buckets = xcalloc(b->all * BUCKETS, sizeof(*b->buckets));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
-		int64_t since = w->stat == STAT_INTENDED ? o->intended_ns : o->invoke_ns;
+		int64_t since = w->stat == STAT_RESPONSE ? o->intended_ns : o->invoke_ns;
 
 		if (o->outcome != w->outcome || (w->stat == STAT_COUNT && o->kind != w->kind) ||
 		    !block_at(b, o->return_ns, &at))

@@ -33,13 +33,22 @@ struct compare_side {
 };
 
 /*
- * Returns {"before": [name of a run], "after": [...], "warnings": [sentence], "regressions": n,
- * "improvements": n, "numbers": [{"path", "kind" (how to print it: "s" "ms" "us" "per_s" "bytes"
- * "ratio" "level" "bool" "count"), "better" ("lower" "higher" null), "before": [number or null],
- * "after": [...], "before_median", "after_median", "change", "noise" (size of a change by chance;
- * null if not known), "p" (null), "call" ("regression" "improvement" "changed" (larger than the
- * noise, but neither good nor bad) "noise" "equal" "unknown"), "reason" (for "unknown", else
- * null)}]}.
+ * Returns the comparison (new reference):
+ *
+ *   before, after               the names of the runs
+ *   warnings                    sentences
+ *   regressions, improvements   counts
+ *   numbers                     one object for each metric:
+ *     path
+ *     kind                      its unit: s, ms, us, per_s, bytes, ratio, level, bool or count
+ *     better                    "lower", "higher" or null
+ *     before, after             for each run, a number or null
+ *     before_median, after_median, change
+ *     noise                     the size of a change that chance explains; null if unknown
+ *     p                         the p-value, or null
+ *     call                      the result: regression, improvement, changed (larger than the
+ *                               noise, but neither good nor bad), noise, equal or unknown
+ *     reason                    why the result is unknown, or null
  */
 json_t *compare__runs(const struct compare_side *before, const struct compare_side *after);
 

@@ -517,7 +517,7 @@ static bool has_workload(const struct history *h, size_t r)
 	return false;
 }
 
-/* At L1 at most one leader served writes, so the finding only speaks of overlapping claims. */
+/* At L1 at most one leader served writes, so the finding mentions only overlapping claims. */
 static void split_brain(const struct analysis *a, size_t r, json_t *out)
 {
 	const struct split_resource *s = &a->split.v[r];

@@ -242,7 +242,7 @@ static json_t *recorder_json(const struct history *h)
 		"lost_events", json_count(e->lost_events), "probe_gaps",
 		json_count(e->probe_gaps == HISTORY_NONE ? (int64_t)h->n_gaps : e->probe_gaps),
 		"late_bins", json_count(e->late_bins), "unnamed_flows",
-		json_count(e->unnamed_flows), "held_up_ms", json_ms(e->held_up_ns));
+		json_count(e->unnamed_flows), "held_up_ms", json_ms(e->sched_delay_ns));
 }
 
 /* Returns null if a single host recorded the run. */

@@ -16,10 +16,10 @@
 #include <sys/mman.h>
 
 #define ATTEMPT_EVERY_NS (500 * NS_PER_MS)
-/* The idle timeout of a read. A long list may take more time in total. */
+/* The idle timeout of a read. Reading many values may take longer in total. */
 #define IDLE_TIMEOUT_NS (5 * NS_PER_S)
 #define STOP_POLL_NS (50 * NS_PER_MS)
-/* This bounds a list that never ends, and a worker that a malicious server has taken over. */
+/* This bounds a response that never ends, and a worker that a malicious server has compromised. */
 #define READ_TIMEOUT_NS (600 * NS_PER_S)
 /* The interval between retries to a server that does not respond yet. */
 #define RETRY_INTERVAL_NS (100 * NS_PER_MS)
@@ -50,14 +50,14 @@ struct final_reader {
 	int attempt; /* 0: before the start; it is not recorded */
 	struct worker worker;
 	struct read_report *found;
-	enum result result; /* when the worker has ended */
+	enum result result; /* set when the worker has exited */
 	/*
 	 * For a queue that can only be read by popping its values: a file to which the readers at
 	 * all instances add the popped values. Each reader then uses all values in the file. 0: the
 	 * values stay in the queue.
 	 */
 	int popped_fd;
-	struct values values; /* of the worker */
+	struct values values; /* used only in the worker */
 };
 
 static void record(const struct final_reader *rd, const char *why)

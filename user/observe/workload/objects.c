@@ -57,7 +57,7 @@ static void choose(struct load_client *c, uint64_t i, int64_t now, struct reques
 			load__is_read(l->cfg.seed, STREAM_POP + i, 0.5) ? ACTION_POP : ACTION_PUSH;
 		break;
 	case OBJECT_LOCK:
-		/* The lease may have expired: then the client does not hold the lock any more. */
+		/* If the lease has expired, the client no longer holds the lock. */
 		if (now >= c->hold_until_ns)
 			c->hold = NOTHING;
 		rq->action = c->hold == NOTHING ? ACTION_ACQUIRE : ACTION_RELEASE;
@@ -145,7 +145,7 @@ static void describe(const struct request *rq, struct operation *op)
 }
 
 /* Perform one attempt. */
-static void act(struct load_client *c, struct operation *op, const struct request *rq)
+static void perform_attempt(struct load_client *c, struct operation *op, const struct request *rq)
 {
 	struct load *l = c->load;
 	struct store *s = rq->action == ACTION_USE ? c->resource : c->store;
@@ -171,7 +171,7 @@ void object__perform(struct load_client *c, struct operation *op, int64_t free_n
 	choose(c, op->id, clock__now(), &rq);
 	op->idempotent = rq.action == ACTION_READ || rq.object == OBJECT_SET;
 	do {
-		act(c, op, &rq);
+		perform_attempt(c, op, &rq);
 		operation__done(c, op, due);
 	} while (operation__retry(c, op, &due) && !halt__wait_until(&c->owner->worker.halt, due));
 }

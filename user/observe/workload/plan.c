@@ -12,7 +12,7 @@
 /* The stream id of the random numbers here; objects.c and load.c use others. */
 #define STREAM_PACE (1ULL << 42)
 
-/* Upper limit of a delay, some 31 years: far from overflow. */
+/* Upper limit of a delay: about 31 years, so that times cannot overflow. */
 #define WAIT_MAX_NS 1e18
 
 double draw__unit(struct rng *r)

@@ -71,7 +71,7 @@ struct retry_budget {
 	_Atomic int64_t millionths;
 };
 void budget__deposit(struct retry_budget *b, double ratio);
-bool budget__withdraw(struct retry_budget *b, double ratio); /* @share 0: no limit */
+bool budget__withdraw(struct retry_budget *b, double ratio); /* @ratio 0: no limit */
 
 /* --- keys ------------------------------------------------------------------------------------- */
 

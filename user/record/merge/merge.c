@@ -106,7 +106,9 @@ static bool skip(const char **s, const char *end, const char *name)
 	return true;
 }
 
-/* Parse t_ns and type into @p. Returns false if the line is not in the recorder's exact format. */
+/*
+ * Parse t_ns and type into @seg. Returns false if the line is not in the recorder's exact format.
+ */
 static bool parse_head(struct merge_segment *seg)
 {
 	const char *s = seg->line, *end = s + seg->len, *name;
@@ -298,7 +300,7 @@ static void add_instance(struct merge *m, const struct merge_segment *seg, const
 	json_object_set_new(m->all_instances, json_string_value(instance), json_true());
 }
 
-/* True if the instance at the @end ("client" or "server") of @o is on another node than @p. */
+/* True if the instance at the @end ("client" or "server") of @o is not on the node of @seg. */
 static bool is_remote(const struct merge *m, const struct merge_segment *seg, const json_t *o,
 		      const char *end)
 {
@@ -1138,7 +1140,7 @@ static void number_nodes(struct merge *m)
 	}
 }
 
-/* Check that @p is a record of the same run as the first file. */
+/* Check that @seg is a record of the same run as the first file. */
 static int check_same(struct merge *m, const struct merge_segment *seg)
 {
 	const char *a = json__text(m->segments[0].run, "name", NULL);
@@ -1235,7 +1237,9 @@ static int finish_segment(struct merge *m, struct merge_segment *seg)
 		seg->node, SECONDS(seg->last_ns), truncated);
 }
 
-/* Read the next line of @p and queue it by its time. At the end of the file, finish the segment. */
+/*
+ * Read the next line of @seg and queue it by its time. At the end of the file, finish the segment.
+ */
 static int queue_next(struct merge *m, struct heap *h, struct merge_segment *seg)
 {
 	int r = segment__next(m, seg);

@@ -101,7 +101,7 @@ bool event__parse_flat(struct event_parser *ep, char *line, size_t len)
 	f->n = 0;
 	type = *line == '{' && split_flat(f, line, line + len) ? find_flat(f, "type", 4) : NULL;
 	if (!type || type->type != FIELD_STRING || !is_flat_type(type->s)) {
-		f->n = 0; /* or event__get() would find these fields in absent objects */
+		f->n = 0; /* otherwise event__get() would return these fields for a NULL object */
 		return false;
 	}
 	/* Modify the line only now, when it is certain that jansson will not need it. */

@@ -145,7 +145,7 @@ const char *role__name(enum role r);
 
 /* Sorted by (resource, node, send_ns). */
 struct history_role {
-	int resource, node, host; /* host: or HISTORY_NO_HOST */
+	int resource, node, host; /* host may be HISTORY_NO_HOST */
 	int64_t send_ns, recv_ns; /* send <= recv */
 	int64_t epoch;		  /* or HISTORY_NONE */
 	enum role role;
@@ -364,7 +364,7 @@ struct history_phase {
 struct history_node_event {
 	int64_t t_ns;
 	int node;
-	const char *event, *command, *status; /* command, status: or NULL */
+	const char *event, *command, *status; /* command and status may be NULL */
 	const char *output_tail;	      /* last lines of its output, or NULL */
 	/* "server_exit": the fault that terminated it; NULL: it exited by itself */
 	const char *fault;
@@ -384,7 +384,8 @@ struct history_end {
 	bool restored;
 	int64_t events, lost_events, probe_gaps; /* HISTORY_NONE if not recorded */
 	int64_t late_bins, unnamed_flows;	 /* HISTORY_NONE if not recorded */
-	int64_t held_up_ns; /* longest scheduling delay of a probe; HISTORY_NONE if not recorded */
+	/* longest scheduling delay of a probe; HISTORY_NONE if not recorded */
+	int64_t sched_delay_ns;
 };
 
 struct history {
@@ -464,7 +465,7 @@ struct history {
 
 	struct history_end end;
 	int64_t last_ns; /* the latest t_ns of all: where the record ends */
-	size_t n_events; /* lines */
+	size_t n_events; /* number of lines */
 
 	json_t *strings; /* string pool: owns every string above, as the keys of an object */
 };

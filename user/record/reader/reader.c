@@ -899,7 +899,7 @@ static void parse_end(struct event_parser *ep, struct history *h, const json_t *
 	e->probe_gaps = event__count(ep, rec, "probe_gaps", OPTIONAL);
 	e->late_bins = event__count(ep, rec, "late_bins", OPTIONAL);
 	e->unnamed_flows = event__count(ep, rec, "unnamed_flows", OPTIONAL);
-	e->held_up_ns = event__count(ep, rec, "held_up_ns", OPTIONAL);
+	e->sched_delay_ns = event__count(ep, rec, "held_up_ns", OPTIONAL);
 }
 
 /* These events are for people who read the file. Nothing is computed from them. */
@@ -1123,7 +1123,7 @@ static struct history_reader *new_reader(const char *name)
 		.probe_gaps = HISTORY_NONE,
 		.late_bins = HISTORY_NONE,
 		.unnamed_flows = HISTORY_NONE,
-		.held_up_ns = HISTORY_NONE,
+		.sched_delay_ns = HISTORY_NONE,
 	};
 	return r;
 }

@@ -50,7 +50,7 @@
 		const x1 = a.x + W / 2, x2 = b.x - W / 2 - 3, bend = back ? 120 : (x2 - x1) / 2;
 		const label = l.entry ? null : [IMPACTS[w], storm(l)].filter(Boolean).join(', ');
 		const x = (x1 + x2) / 2, y = (a.y + b.y) / 2, labelWidth = label ? label.length * 6.6 + 14 : 0;
-		return svg('g', { class: 'link ' + (l.entry ? 'way' : 'r' + w) },
+		return svg('g', { class: 'link ' + (l.entry ? 'entry' : 'r' + w) },
 			svg('path', { d: `M${x1} ${a.y}C${x1 + bend} ${a.y} ${x2 - bend} ${b.y} ${x2} ${b.y}`, 'marker-end': 'url(#head)' }),
 			label ? [svg('rect', { class: 'tag', x: x - labelWidth / 2, y: y - 11, width: labelWidth, height: 22, rx: 11 }), svg('text', { x, y }, label)] : null);
 	}

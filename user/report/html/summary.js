@@ -108,7 +108,7 @@
 	function herdMetricTiles() {
 		const m = ((S.herd || {}).metrics || []).filter(x => x.metric !== 'bytes' && (x.pbr > 1.5 || x.amplification > 1.2 || x.synchrony_r >= 0.2)), out = [];
 		const highest = key => m.filter(x => R.has(x[key])).sort((p, q) => q[key] - p[key])[0];
-		const pbr = highest('pbr'), amp = highest('amplification'), step = m.filter(x => R.has(x.synchrony_period_s)).sort((p, q) => q.synchrony_r - p.synchrony_r)[0];
+		const pbr = highest('pbr'), amp = highest('amplification'), periodic = m.filter(x => R.has(x.synchrony_period_s)).sort((p, q) => q.synchrony_r - p.synchrony_r)[0];
 		const of = x => R.metricLabel(x.metric) + (x.service ? ' to ' + x.service : x.workload ? ' of ' + x.workload : '');
 		if (!S.herd || !S.herd.kind)
 			return out;
@@ -116,8 +116,8 @@
 			out.push(tile('Peak / baseline', '\u00d7\u2009' + (pbr.pbr >= 100 ? R.count(pbr.pbr) : +pbr.pbr.toPrecision(3)), R.rate(pbr.peak_per_s) + ' ' + of(pbr) + '; the baseline is ' + R.rate(pbr.baseline_per_s) + '.', tone(S.herd.kind, false)));
 		if (amp && amp.amplification > 1.2)
 			out.push(tile('Amplification', '\u00d7\u2009' + +amp.amplification.toPrecision(3), 'More ' + of(amp) + ' during the fault than before it.', tone(true, false)));
-		if (step && step.synchrony_r >= 0.2)
-			out.push(tile('Arrival period', R.dur(step.synchrony_period_s), 'R = ' + step.synchrony_r.toFixed(2) + '; 1 means fully synchronized clients.'));
+		if (periodic && periodic.synchrony_r >= 0.2)
+			out.push(tile('Arrival period', R.dur(periodic.synchrony_period_s), 'R = ' + periodic.synchrony_r.toFixed(2) + '; 1 means fully synchronized clients.'));
 		if (S.herd.metastable === true)
 			out.push(tile('Metastable', 'yes', 'After the fault, the load kept the system overloaded.', 'bad'));
 		return out;
@@ -175,7 +175,7 @@
 		out.forEach(function (t) { $('tiles').appendChild(t); });
 		function fit() {
 			// as many columns as fit, in rows of nearly equal length
-			const highest = Math.max(2, Math.floor($('tiles').clientWidth / 152)), rows = Math.ceil(out.length / highest);
+			const maxCols = Math.max(2, Math.floor($('tiles').clientWidth / 152)), rows = Math.ceil(out.length / maxCols);
 			$('tiles').style.setProperty('--cols', Math.ceil(out.length / rows));
 		}
 		fit();

@@ -78,7 +78,7 @@
 		const rate = (x, v) => !R.has(v) ? '\u2013' : x.metric === 'bytes' ? R.rate(v).replace(/\/s$/, 'B/s').replace(/(\d)B/, '$1 B') : R.rate(v);
 		const phases = (L.phase || []).filter(p => p && p.sectors && p.sectors.length);
 		const recorded = (h.evidence || []).map(e => typeof e === 'string' ? e : e && e.words && ((/^[a-z]+ /.test(e.words) ? e.words[0].toUpperCase() + e.words.slice(1) : e.words) + '.')).filter(Boolean);
-		const words = recorded.length ? recorded : m.map(evidence).filter(Boolean);
+		const sentences = recorded.length ? recorded : m.map(evidence).filter(Boolean);
 		const numbers = !m.length ? null : table([['Metric'], [term('baseline', 'Baseline'), 'n'], ['Peak', 'n'], [term('PBR', 'Peak / baseline'), 'n'], [term('Fano factor'), 'n'],
 				[term('amplification', 'Amplification'), 'n'], [term('synchrony', 'Period'), 'n'], [term('synchrony', 'Synchrony R'), 'n']],
 				m.map(x => [metricName(x), rate(x, x.baseline_per_s), rate(x, x.peak_per_s), value(x.pbr), value(x.fano),
@@ -86,7 +86,7 @@
 		return card('Load after the fault' + (kind ? ': ' + kind : ''), kind ? null : el('p', {}, 'No thundering herd was detected.'),
 			kind && KIND[kind] ? el('p', { class: 'kind' }, KIND[kind]) : null,
 			R.has(h.metastable) ? el('p', {}, h.metastable ? 'After the fault, the load kept the system overloaded: ' : 'The system recovered by itself: not ', term('metastable'), '.') : null,
-			kind && words.length ? el('ul', { class: 'plain' }, words.map(w => el('li', {}, w))) : null,
+			kind && sentences.length ? el('ul', { class: 'plain' }, sentences.map(w => el('li', {}, w))) : null,
 			kind || !numbers ? numbers : el('details', {}, el('summary', {}, R.plural(m.length, 'metric')), numbers),
 			phases.length ? [el('h3', { class: 'sub' }, 'Arrivals by phase', R.helpButton('Arrivals by phase', R.descriptions.phase)), el('div', { class: 'phases' }, phases.map(p => R.phasePlot(Object.assign({ title: metricName(p) }, p))))] : null);
 	}
@@ -132,7 +132,7 @@
 		const c = S.cluster, off = v => R.has(v) ? '\u00b1' + R.dur(v / 1000) : 'unknown';
 		if (!c || !c.nodes || !c.nodes.length)
 			return null;
-		const bad = words => el('b', { class: 'lv-error' }, words);
+		const bad = text => el('b', { class: 'lv-error' }, text);
 		const record = n => [n.segments > 1 ? n.segments + ' segments, ' : '', n.status === 'complete' ? 'complete' : bad(n.status || 'no end event')];
 		return card('Cluster nodes', R.table([['Node', 'id'], ['Record'], ['Clock error', 'id'], ['Kernel'], ['Mechanism']],
 			(c.missing || []).map(n => [n.node, bad('none: ' + n.why), '\u2013', '\u2013', '\u2013'])

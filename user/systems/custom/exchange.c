@@ -65,8 +65,8 @@ static void free_argv(char **argv)
  */
 static char **build_argv(struct custom_store *s, const char *command, bool sh, struct response *a)
 {
-	_cleanup_free_ char **words = NULL;
-	int n = sh ? 3 : argv__split(command, &words);
+	_cleanup_free_ char **args = NULL;
+	int n = sh ? 3 : argv__split(command, &args);
 	char **argv;
 
 	if (n <= 0) {
@@ -77,7 +77,7 @@ static char **build_argv(struct custom_store *s, const char *command, bool sh, s
 	/* The line is split before it is expanded, because a value may contain a space. */
 	for (int i = 0; i < n; i++) {
 		argv[i] = sh && i < 2 ? xstrdup(i ? "-c" : "/bin/sh")
-				      : expand(s, sh ? command : words[i], a);
+				      : expand(s, sh ? command : args[i], a);
 		if (!argv[i]) {
 			free_argv(argv);
 			return NULL;
@@ -119,7 +119,7 @@ static void set_no_match_error(const struct match_result *match, struct response
 
 #define LINE_MAX_BYTES (4U << 20)
 #define CHUNK 16384
-/* Timeout until a program is ready. */
+/* Timeout for a program to become ready. */
 #define START_TIMEOUT_NS (30 * NS_PER_S)
 
 void custom__close_stream(struct custom_store *s)
@@ -169,7 +169,10 @@ static void use_lines(struct custom_store *s, const struct matcher *matcher,
 		memmove(s->buf, s->buf + at, s->len);
 }
 
-/* Read lines until one decides. 0, -ETIMEDOUT, -ECONNRESET at the end, -EMSGSIZE. */
+/*
+ * Read lines until one decides the outcome. Returns 0, -ETIMEDOUT, -ECONNRESET at the end of the
+ * stream, or -EMSGSIZE.
+ */
 static int read_lines(struct custom_store *s, const struct matcher *matcher,
 		      struct match_result *match)
 {
@@ -190,7 +193,7 @@ static int read_lines(struct custom_store *s, const struct matcher *matcher,
 	}
 }
 
-/* Discard old output. False if the program or the connection has ended. */
+/* Discard stale output. Returns false if the program has exited or the connection was closed. */
 static bool is_alive(struct custom_store *s)
 {
 	s->len = 0;
@@ -285,7 +288,10 @@ static bool ensure_connected(struct custom_store *s, struct response *a)
 		s->started_ns = 0;
 		return true;
 	}
-	/* A program that starts slowly is given time: the next operation waits for it too. */
+	/*
+	 * If a program is still starting, keep it running, so that the next operation waits for it
+	 * too.
+	 */
 	if (r != -ETIMEDOUT || !s->started_ns || clock__now() - s->started_ns > START_TIMEOUT_NS)
 		custom__close_stream(s);
 	if (a->outcome == OUTCOME_OK)

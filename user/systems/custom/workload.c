@@ -137,7 +137,7 @@ static void custom_list(void *store, struct values *ret, struct response *a)
 		custom__exchange(s, x, &match, a);
 }
 
-/* --- set-up ----------------------------------------------------------------------------------- */
+/* --- setup ------------------------------------------------------------------------------------ */
 
 struct setup_job {
 	struct custom_store *store;

@@ -48,7 +48,7 @@ struct consul {
 /* All keys come in one response, with some 30 bytes each. */
 #define RESPONSE_MAX (16 * 1024 * 1024)
 
-/* --- parsers----------------------------------------------------------------------------------- */
+/* --- parsers ---------------------------------------------------------------------------------- */
 
 enum outcome consul__outcome(long status, const char *text, size_t len)
 {
@@ -56,8 +56,8 @@ enum outcome consul__outcome(long status, const char *text, size_t len)
 	const size_t n = sizeof(no_leader) - 1;
 
 	switch (status) {
-	case 400: /* not understood */
-	case 403: /* access control */
+	case 400: /* bad request */
+	case 403: /* denied by an ACL */
 	case 404: /* no such endpoint */
 	case 405:
 	case 409: /* the transaction was rolled back */
@@ -250,7 +250,7 @@ static void consul_list(void *store, struct values *ret, struct response *a)
 		response__errno(a, r, true);
 }
 
-/* Compare-and-set, or add 1. */
+/* Perform a compare-and-set or an increment. */
 static void change(struct consul *s, const char *key, const struct request *rq, struct response *a)
 {
 	char path[PATH_MAX_SIZE], text[24];

@@ -92,7 +92,7 @@ static json_t *post(struct etcd *s, const char *path, const char *json, struct r
 	}
 	o = json_loadb(s->http.body, s->http.len, 0, NULL);
 	/*
-	 * Every response of etcd has a header. Without it, a status of 200 is from another server.
+	 * Every response of etcd has a `header` member. A 200 without it is from some other server.
 	 */
 	if (json_is_object(json_object_get(o, "header")))
 		return TAKE_PTR(o);
@@ -254,7 +254,7 @@ static void put(struct etcd *s, const char *key, const char *value, struct respo
 	a->value++;
 }
 
-/* As the condition of a transaction: the key does not exist. */
+/* The transaction condition that the key does not exist. */
 static const char absent[] = "\"target\":\"CREATE\",\"create_revision\":\"0\"";
 
 /* Put @value if @condition is true; otherwise fail the operation with the message @why. */

@@ -33,8 +33,9 @@ static const char topic[] = "__cluster_metadata";
 /* Length, key, version 0, correlation id (set by build_request()), client id. */
 static const char versions_request[] = "\0\0\0\x0f\0\x12\0\0\0\0\0\0\0\5chaos";
 /*
- * The same and no tagged fields, then one topic and its only partition. Compact arrays and strings
- * begin with their length plus one. Each struct ends with the number of its tagged fields, here 0.
+ * The same header plus an empty set of tagged fields, then one topic and its only partition.
+ * Compact arrays and strings begin with their length plus one. Each struct ends with the number of
+ * its tagged fields, here 0.
  */
 static const char quorum_request[] = "\0\0\0\x2c\0\x37\0\0\0\0\0\0\0\5chaos\0"
 				     "\2\x13__cluster_metadata\2\0\0\0\0\0\0\0";

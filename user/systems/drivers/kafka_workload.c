@@ -109,7 +109,7 @@ static void on_error(rd_kafka_t *rk, int error, const char *reason, void *arg)
 	struct kafka *k = arg;
 
 	(void)rk;
-	/* this error only summarizes those of the single brokers */
+	/* This error only summarizes those of the individual brokers. */
 	if (error != RD_KAFKA_RESP_ERR__ALL_BROKERS_DOWN)
 		library__copy_message(reason, k->why, sizeof(k->why));
 }
@@ -238,7 +238,7 @@ static rd_kafka_t *create_handle(struct kafka *k, int type, int64_t deadline_ns)
 		     produces ? ARRAY_SIZE(producer) : ARRAY_SIZE(consumer), k->why) &&
 	    !set_timeouts(conf, produces, left_ms(deadline_ns), k->why))
 		rk = rd.rd_kafka_new(type, conf, k->why, sizeof(k->why));
-	/* conf_set() may write into it even on success. */
+	/* rd_kafka_conf_set() may write to k->why even on success. */
 	if (rk)
 		*k->why = '\0';
 	else
@@ -354,10 +354,12 @@ static int fetch_metadata(struct kafka *k, int64_t deadline_ns, int *ret_brokers
 	return 0;
 }
 
-/* It takes a moment until all servers know a new topic. */
+/*
+ * Look up the topic, and create it if necessary. A new topic takes a moment to reach all brokers.
+ */
 static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *a)
 {
-	bool made = false;
+	bool requested = false;
 
 	for (;;) {
 		int brokers, topic;
@@ -369,18 +371,18 @@ static bool find_topic(struct kafka *k, int64_t deadline_ns, struct response *a)
 		k->has_topic = !topic;
 		if (!topic)
 			return true;
-		if ((topic != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && !made) ||
+		if ((topic != RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART && !requested) ||
 		    now > deadline_ns)
 			return not_sent(k, topic, a);
-		if (!made && !create_topic(k, brokers, deadline_ns, a))
+		if (!requested && !create_topic(k, brokers, deadline_ns, a))
 			return false;
-		if (made)
+		if (requested)
 			clock__sleep_until(now + POLL_INTERVAL_NS);
-		made = true;
+		requested = true;
 	}
 }
 
-/* --- an add ----------------------------------------------------------------------------------- */
+/* --- produce ---------------------------------------------------------------------------------- */
 
 /* If a step fails here, nothing of the operation was sent. */
 static bool ensure_producer(struct kafka *k, int64_t deadline_ns, struct response *a)
@@ -413,7 +415,7 @@ static bool await_report(struct kafka *k, int64_t deadline_ns)
 	return k->reported;
 }
 
-/* The set has only this operation: a log has no read of a single value. */
+/* This is the only operation on the set, because a log cannot look up a single value. */
 static void kafka_add(void *store, const struct request *rq, struct response *a)
 {
 	struct kafka *k = store;
@@ -453,7 +455,7 @@ static void kafka_add(void *store, const struct request *rq, struct response *a)
 		response__error(a, outcome, "%s", rd.rd_kafka_err2str(k->error));
 }
 
-/* --- the list --------------------------------------------------------------------------------- */
+/* --- consume ---------------------------------------------------------------------------------- */
 
 /*
  * Add the value of a message. Returns 1 if there are more, 0 for the last before @end, or -EIO with
@@ -465,7 +467,7 @@ static int add_message(const rd_kafka_message_t *m, int64_t end, struct values *
 
 	*error = m->err;
 	if (m->err == RD_KAFKA_RESP_ERR__PARTITION_EOF &&
-	    m->offset >= end) /* offsets may also belong to other records than messages */
+	    m->offset >= end) /* some offsets belong to control records, not to messages */
 		return 0;
 	if (m->err)
 		return -EIO;

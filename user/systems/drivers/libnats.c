@@ -137,8 +137,8 @@ static natsMsg *make_request(const char *subject, const char *body, const char *
 }
 
 enum nats_result nats__request(struct nats_store *n, const char *subject, const char *body,
-			       const char *sequence, enum outcome lost, struct nats_reply *ret,
-			       struct response *a)
+			       const char *sequence, enum outcome if_no_reply,
+			       struct nats_reply *ret, struct response *a)
 {
 	int64_t ms = left_ms(n);
 	natsMsg *rq = ms >= 1 ? make_request(subject, body, sequence) : NULL, *m = NULL;
@@ -156,7 +156,7 @@ enum nats_result nats__request(struct nats_store *n, const char *subject, const 
 		return NATS_UNHANDLED;
 	}
 	if (s) {
-		set_status_error(s, lost, a);
+		set_status_error(s, if_no_reply, a);
 		nats__disconnect(n);
 		return NATS_NO_REPLY;
 	}
@@ -164,12 +164,12 @@ enum nats_result nats__request(struct nats_store *n, const char *subject, const 
 	nats.natsMsg_Destroy(m);
 	if (!r)
 		return NATS_REPLIED;
-	response__errno(a, r, lost != OUTCOME_FAIL);
+	response__errno(a, r, if_no_reply != OUTCOME_FAIL);
 	return NATS_NO_REPLY;
 }
 
 json_t *nats__api(struct nats_store *n, const char *what, const char *more, const char *body,
-		  enum outcome lost, struct response *a)
+		  enum outcome if_no_reply, struct response *a)
 {
 	_cleanup_nats_reply_ struct nats_reply reply = {0};
 	char subject[NATS_SUBJECT_SIZE];
@@ -177,10 +177,10 @@ json_t *nats__api(struct nats_store *n, const char *what, const char *more, cons
 
 	snprintf(subject, sizeof(subject), "$JS.API.%s.%s%s%s", what, n->stream, more ? "." : "",
 		 more ? more : "");
-	if (nats__request(n, subject, body, NULL, lost, &reply, a) != NATS_REPLIED)
+	if (nats__request(n, subject, body, NULL, if_no_reply, &reply, a) != NATS_REPLIED)
 		return NULL;
 	o = nats__json(reply.body, reply.len);
 	if (!o)
-		response__errno(a, -EPROTO, lost != OUTCOME_FAIL);
+		response__errno(a, -EPROTO, if_no_reply != OUTCOME_FAIL);
 	return o;
 }

@@ -58,7 +58,7 @@ struct nats_reply {
 enum nats_result {
 	NATS_REPLIED,	/* a reply was received */
 	NATS_UNHANDLED, /* no server handles the subject, so nothing was executed */
-	NATS_NO_REPLY	/* @a is set */
+	NATS_NO_REPLY	/* the request failed or timed out; the response holds the error */
 };
 
 /* Connect if necessary. Returns false with the error in @a. */
@@ -66,13 +66,13 @@ bool nats__connect(struct nats_store *n, struct response *a);
 void nats__disconnect(void *store);
 
 /*
- * Send one request and wait for its reply. Without a reply the outcome is @lost, and the connection
- * is closed, because a late reply would be mistaken for the next one. @sequence is the expected
- * sequence number of the subject's last message, or NULL for any.
+ * Send one request and wait for its reply. Without a reply the outcome is @if_no_reply, and the
+ * connection is closed, because a late reply would be mistaken for the next one. @sequence is the
+ * expected sequence number of the subject's last message, or NULL for any.
  */
 enum nats_result nats__request(struct nats_store *n, const char *subject, const char *body,
-			       const char *sequence, enum outcome lost, struct nats_reply *ret,
-			       struct response *a);
+			       const char *sequence, enum outcome if_no_reply,
+			       struct nats_reply *ret, struct response *a);
 void nats__reset_reply(struct nats_reply *r);
 
 /*
@@ -80,6 +80,6 @@ void nats__reset_reply(struct nats_reply *r);
  * reply, or NULL with the error in @a.
  */
 json_t *nats__api(struct nats_store *n, const char *what, const char *more, const char *body,
-		  enum outcome lost, struct response *a);
+		  enum outcome if_no_reply, struct response *a);
 
 #endif

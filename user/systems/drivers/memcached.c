@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * memcached.c: workloads of memcached, in its text protocol. Register K of workload NAME is the key
- * chaos:NAME:K, a counter is chaos:NAME:0. A compare-and-set reads a key with its unique number
- * ("gets"), and writes it only if that number is unchanged ("cas"). Servers have no roles, because
+ * chaos:NAME:K, and a counter is chaos:NAME:0. A compare-and-set reads a key with its CAS token
+ * ("gets"), and writes it only if that token is unchanged ("cas"). Servers have no roles, because
  * nothing is replicated.
  */
 #include "lib/cleanup.h"
@@ -34,7 +34,7 @@ static void memcached_close(void *store)
 	m->fd = safe_close(m->fd);
 }
 
-/* A response is one line. If it begins with VALUE, it goes on until END. */
+/* A response is one line, unless it starts with VALUE; then it ends with the line END. */
 static bool is_complete(const char *response, size_t len)
 {
 	static const char end[] = "END\r\n";
@@ -114,7 +114,10 @@ static bool read_key(struct memcached *m, const char *key, struct memcached_item
 	return false;
 }
 
-/* Write by "set", "add" (if the key does not exist) or "cas" (if its number is still @was). */
+/*
+ * Write with "set", "add" (if the key does not exist) or "cas" (if its CAS token is still that of
+ * @was).
+ */
 static void write_key(struct memcached *m, const char *verb, const char *key, int64_t value,
 		      const struct memcached_item *was, struct response *a)
 {

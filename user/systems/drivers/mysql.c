@@ -45,7 +45,7 @@ LIBRARY_DEFINE(maria, MARIADB_FUNCTIONS, .soname = "libmariadb.so.3", .package =
 
 /* --- the connection: each step has a deadline ------------------------------------------------- */
 
-/* Wait for the events @want of the library. @ret: those that have come. */
+/* Wait for the events @want that the library has requested. @ret is set to those that occurred. */
 static int wait_for(MYSQL *m, int want, int64_t deadline_ns, int *ret)
 {
 	int events = (want & MYSQL_WAIT_READ ? POLLIN : 0) |
@@ -107,9 +107,9 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 }
 
 /*
- * Run @query. @ret is its stored result (NULL if it has none). Returns false with the error in @a:
- * close the connection, unless the server refused the query (mysql_errno()) and the caller expects
- * that.
+ * Run the statement @text. @ret is its stored result, or NULL if it has none. Returns false with
+ * the error in @a. The caller must then close the connection, unless it expected the server to
+ * reject the statement (mysql_errno()).
  */
 static bool query(MYSQL *m, const char *text, int64_t deadline_ns, MYSQL_RES **ret,
 		  struct response *a)

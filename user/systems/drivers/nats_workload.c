@@ -66,8 +66,8 @@ static bool ensure_stream(struct nats_store *n, struct response *a)
 }
 
 /*
- * Publish to STREAM.@token. The outcome is OK only if the stream acknowledges it. Returns the
- * error's code, 0: none.
+ * Publish to STREAM.@token. The outcome is OK only if the stream acknowledges it. Returns 0,
+ * JetStream's error code, or -1 for any other error.
  */
 static int publish(struct nats_store *n, int64_t token, int64_t value, const char *sequence,
 		   struct response *a)
@@ -80,7 +80,7 @@ static int publish(struct nats_store *n, int64_t token, int64_t value, const cha
 	snprintf(subject, sizeof(subject), "%s.%" PRId64, n->stream, token);
 	snprintf(body, sizeof(body), "%" PRId64, value);
 	r = nats__request(n, subject, body, sequence, OUTCOME_UNKNOWN, &reply, a);
-	/* It is tried twice, because another client may just be creating the stream. */
+	/* Try twice, because another client may be creating the stream at the same time. */
 	for (int i = 0; i < 2 && r == NATS_UNHANDLED && may_be_new && ensure_stream(n, a); i++) {
 		int64_t wait = i ? clock__now() + 50 * NS_PER_MS : 0;
 
@@ -92,9 +92,11 @@ static int publish(struct nats_store *n, int64_t token, int64_t value, const cha
 	return r == NATS_REPLIED ? nats__acknowledged(reply.body, reply.len, n->stream, a) : -1;
 }
 
-/* Read the message of STREAM.@token: 1; 0 if there is none; -EIO with the error in @a. */
-static int get_message(struct nats_store *n, int64_t token, enum outcome lost, struct response *a,
-		       json_t **ret)
+/*
+ * Read the message of STREAM.@token. Returns 1, 0 if there is none, or -EIO with the error in @a.
+ */
+static int get_message(struct nats_store *n, int64_t token, enum outcome if_no_reply,
+		       struct response *a, json_t **ret)
 {
 	json_auto_t *o = NULL;
 	char body[NATS_SUBJECT_SIZE];
@@ -106,7 +108,7 @@ static int get_message(struct nats_store *n, int64_t token, enum outcome lost, s
 	 */
 	snprintf(body, sizeof(body), "{\"seq\":1,\"next_by_subj\":\"%s.%" PRId64 "\"}", n->stream,
 		 token);
-	o = nats__api(n, "STREAM.MSG.GET", NULL, body, lost, a);
+	o = nats__api(n, "STREAM.MSG.GET", NULL, body, if_no_reply, a);
 	if (!o)
 		return -EIO;
 	code = nats__error(o, OUTCOME_FAIL, a);
@@ -139,8 +141,8 @@ static int get_message(struct nats_store *n, int64_t token, enum outcome lost, s
 enum { NO_MESSAGES = 404, NO_CONSUMER = 10014 };
 
 /*
- * Read the state of the consumer. Returns NULL with the error in @a: it does not exist, or an
- * error.
+ * Read the state of the consumer. Returns NULL with the error in @a; @ret_missing is set if the
+ * consumer or its stream does not exist.
  */
 static json_t *info(struct nats_store *n, bool *ret_missing, struct response *a)
 {
@@ -170,7 +172,10 @@ static bool create_consumer(struct nats_store *n, struct response *a)
 	return o && !nats__error(o, OUTCOME_FAIL, a);
 }
 
-/* Once for each connection: a fetch from a missing consumer gets no reply, not even 503. */
+/*
+ * Check once for each connection that the consumer exists, because a fetch from a missing one gets
+ * no reply, not even a 503.
+ */
 static bool ensure_consumer(struct nats_store *n, struct response *a)
 {
 	json_auto_t *o = NULL;
@@ -268,23 +273,28 @@ static void pop(struct nats_store *n, struct response *a)
 
 /* --- operations ------------------------------------------------------------------------------- */
 
-/* Read the value of the key. Without one, it is NOTHING with sequence 0. */
-static bool get(struct nats_store *n, unsigned int key, enum outcome lost, uint64_t *ret_sequence,
-		struct response *a)
+/*
+ * Read the value of the key. If it does not exist, the value is NOTHING and the sequence number is
+ * 0.
+ */
+static bool get(struct nats_store *n, unsigned int key, enum outcome if_no_reply,
+		uint64_t *ret_sequence, struct response *a)
 {
 	json_auto_t *o = NULL;
-	int r = get_message(n, key, lost, a, &o);
+	int r = get_message(n, key, if_no_reply, a, &o);
 
 	*ret_sequence = 0;
 	if (r > 0) {
 		r = nats__message(o, &a->value, ret_sequence);
 		if (r)
-			response__errno(a, r, lost != OUTCOME_FAIL);
+			response__errno(a, r, if_no_reply != OUTCOME_FAIL);
 	}
 	return !r;
 }
 
-/* Write the key if its last message still has number @sequence. 0 or the error's code. */
+/*
+ * Write the key if its last message still has the sequence number @sequence. Returns as publish().
+ */
 static int replace(struct nats_store *n, unsigned int key, int64_t value, uint64_t sequence,
 		   struct response *a)
 {
@@ -369,8 +379,8 @@ static bool list_page(struct nats_store *n, int64_t offset, struct values *ret, 
 }
 
 /*
- * Pages are sorted. A subject that is added during the reading only moves others to later pages, so
- * none is missed. If subjects are removed, some could be missed: that is an error.
+ * Pages are sorted. A subject that is added meanwhile only shifts others to later pages, so none is
+ * missed. If subjects are removed, some could be missed, so that is an error.
  */
 static void nats_list(void *store, struct values *ret, struct response *a)
 {

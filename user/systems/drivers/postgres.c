@@ -129,8 +129,8 @@ static int pump(PGconn *conn, int64_t deadline_ns)
 
 /*
  * Run @text, which may have several statements. Returns the result of the last one, even if that is
- * an error; free it with PQclear(). Returns NULL with the error in @a: close the connection with
- * PQfinish().
+ * an error; free it with PQclear(). Returns NULL with the error in @a; the caller must then close
+ * the connection with PQfinish().
  */
 static PGresult *query(PGconn *conn, const char *text, int64_t deadline_ns, struct response *a)
 {

@@ -79,7 +79,7 @@ static void disconnect(void *store)
 
 	if (!q->conn)
 		return;
-	/* Else the library would wait for a reply to its close command. */
+	/* Otherwise the library would wait for the reply to its connection.close. */
 	shutdown(amqp.amqp_get_sockfd(q->conn), SHUT_RDWR);
 	amqp.amqp_destroy_connection(q->conn);
 	q->conn = NULL;
@@ -282,7 +282,10 @@ static int read_body(struct rabbit *q, char *buf, size_t *ret_len)
 	return 0;
 }
 
-/* Get a message without acknowledging it: 1, 0 if the queue is empty, -EIO with the error in @a. */
+/*
+ * Get a message without acknowledging it. Returns 1, 0 if the queue is empty, or -EIO with the
+ * error in @a.
+ */
 static int get(struct rabbit *q, uint64_t *ret_tag, int64_t *ret_value, struct response *a)
 {
 	struct timeval tv = left(q);

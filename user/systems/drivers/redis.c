@@ -70,14 +70,14 @@ static void redis_query(void *state, int64_t deadline_ns, struct sample *s)
 {
 	static const char *role[] = {"ROLE", NULL}, *info[] = {"INFO", "replication", NULL};
 	struct resp_probe *p = state;
-	_cleanup_reply_ redisReply *role_is = NULL, *info_is = NULL;
+	_cleanup_reply_ redisReply *role_reply = NULL, *info_reply = NULL;
 
-	if (!resp_probe__command(p, role, info, deadline_ns, &role_is, s))
+	if (!resp_probe__command(p, role, info, deadline_ns, &role_reply, s))
 		return;
-	redis__role(role_is, s);
+	redis__role(role_reply, s);
 	/* Use the sample even if the replication id is missing. */
-	if (!resp__receive(&p->conn, deadline_ns, &info_is) && s->role != PROBE_ERROR)
-		redis__replication_id(info_is, s);
+	if (!resp__receive(&p->conn, deadline_ns, &info_reply) && s->role != PROBE_ERROR)
+		redis__replication_id(info_reply, s);
 }
 
 static void parse_number(const redisReply *r, int64_t *ret)

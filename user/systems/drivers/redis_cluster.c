@@ -29,7 +29,7 @@ enum {
 };
 
 struct node_line {
-	char *word[NODE_LINK + 1];
+	char *field[NODE_LINK + 1];
 	char *slots; /* the rest of the line */
 };
 
@@ -37,8 +37,8 @@ struct node_line {
 static bool split_line(char *line, struct node_line *ret)
 {
 	for (int i = 0; i <= NODE_LINK; i++) {
-		ret->word[i] = strsep(&line, " ");
-		if (!ret->word[i] || !*ret->word[i])
+		ret->field[i] = strsep(&line, " ");
+		if (!ret->field[i] || !*ret->field[i])
 			return false;
 	}
 	ret->slots = line;
@@ -83,7 +83,7 @@ struct cluster_view {
 	bool myself, owner_known, owner_is_myself, master;
 };
 
-/* Parse one line of CLUSTER NODES. False: it is malformed. */
+/* Parse one line of CLUSTER NODES. Returns false if it is malformed. */
 static bool parse_node_line(char *text, unsigned int slot, struct cluster_view *v, struct sample *s)
 {
 	struct node_line l;
@@ -91,19 +91,19 @@ static bool parse_node_line(char *text, unsigned int slot, struct cluster_view *
 
 	if (!split_line(text, &l))
 		return false;
-	myself = has_flag(l.word[NODE_FLAGS], "myself");
+	myself = has_flag(l.field[NODE_FLAGS], "myself");
 	v->myself |= myself;
 	if (myself)
-		v->master = has_flag(l.word[NODE_FLAGS], "master");
-	if (!has_flag(l.word[NODE_FLAGS], "master") || !serves(l.slots, slot))
+		v->master = has_flag(l.field[NODE_FLAGS], "master");
+	if (!has_flag(l.field[NODE_FLAGS], "master") || !serves(l.slots, slot))
 		return true;
 	v->owner_known = true;
 	v->owner_is_myself = myself;
 	s->epoch = -1;
-	value__parse(l.word[NODE_EPOCH], strlen(l.word[NODE_EPOCH]), &s->epoch);
+	value__parse(l.field[NODE_EPOCH], strlen(l.field[NODE_EPOCH]), &s->epoch);
 	/* Truncate "10.0.0.1:6379@16379,hostname" after the client port. */
-	snprintf(s->leader, sizeof(s->leader), "%.*s", (int)strcspn(l.word[NODE_ADDRESS], "@,"),
-		 l.word[NODE_ADDRESS]);
+	snprintf(s->leader, sizeof(s->leader), "%.*s", (int)strcspn(l.field[NODE_ADDRESS], "@,"),
+		 l.field[NODE_ADDRESS]);
 	return true;
 }
 
@@ -147,16 +147,16 @@ static void cluster_query(void *state, int64_t deadline_ns, struct sample *s)
 	static const char *info[] = {"CLUSTER", "INFO", NULL},
 			  *nodes[] = {"CLUSTER", "NODES", NULL};
 	struct resp_probe *p = state;
-	_cleanup_reply_ redisReply *info_is = NULL, *nodes_are = NULL;
+	_cleanup_reply_ redisReply *info_reply = NULL, *nodes_reply = NULL;
 	int r;
 
-	if (!resp_probe__command(p, info, nodes, deadline_ns, &info_is, s))
+	if (!resp_probe__command(p, info, nodes, deadline_ns, &info_reply, s))
 		return;
-	r = resp__receive(&p->conn, deadline_ns, &nodes_are);
+	r = resp__receive(&p->conn, deadline_ns, &nodes_reply);
 	s->recv_ns = clock__now();
 	if (r)
 		return sample__errno(s, r);
-	redis_cluster__view(info_is, nodes_are, p->role.config->slot, s);
+	redis_cluster__view(info_reply, nodes_reply, p->role.config->slot, s);
 }
 
 const struct system system_redis_cluster = {

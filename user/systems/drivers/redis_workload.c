@@ -123,7 +123,7 @@ enum outcome redis__error_outcome(const char *text, size_t len)
 	return OUTCOME_UNKNOWN;
 }
 
-/* @asking: send ASKING first, for a slot that is being moved to this node. */
+/* With @asking, send ASKING first, for a slot that is migrating to this node. */
 static int round_trip(struct redis_store *s, bool asking, const char **argv, redisReply **ret,
 		      bool *ret_sent)
 {
@@ -193,7 +193,7 @@ static redisReply *command(struct redis_store *s, const char **argv, struct resp
  * sets of 50,000 values more than twice as fast as one set of millions.
  */
 
-/* Redis needs about 20 ms to list so many values, and responds no other client in that time. */
+/* Redis needs about 20 ms to list this many values, and serves no other client in that time. */
 #define SCAN_COUNT "50000"
 
 #define PARTS 64
@@ -230,7 +230,7 @@ int redis__page(const redisReply *r, char *cursor, size_t size, struct values *r
 		int e;
 
 		if (!m)
-			continue; /* take_member() has it */
+			continue; /* add_member() has consumed it */
 		if (!reply__is_text(m))
 			return -EPROTO;
 		if (!value__parse(m->str, m->len, &value))
@@ -332,7 +332,7 @@ static const char *const refusals[] = {
 	[ACTION_USE] = "a newer holder of the lock has already used the resource",
 };
 
-/* Parse the reply. False: it has the wrong type. */
+/* Parse the reply. Returns false if it has the wrong type. */
 static bool parse_reply(enum action action, const redisReply *r, struct response *a)
 {
 	if (action == ACTION_WRITE)
@@ -416,7 +416,7 @@ static void redis_list(void *store, struct values *ret, struct response *a)
 		list_set(s, ret, a);
 }
 
-/* A small set comes in one reply, whatever COUNT says. */
+/* A small set is returned in one reply, regardless of COUNT. */
 #define RESPONSE_MAX (4 * 1024 * 1024)
 
 static void redis_open(void *store)

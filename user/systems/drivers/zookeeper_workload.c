@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * zookeeper_workload.c: workloads of ZooKeeper, through its C client with threads, which is loaded
- * when needed. A set is the children of /chaos-NAME, register K is /chaos-NAME-K, a counter is
- * /chaos-NAME-0. A compare-and-set uses the version that it read before. Reads are plain reads,
- * which a server responds from its own state; the final reads call sync first.
+ * zookeeper_workload.c: workloads of ZooKeeper, through its multi-threaded C client, which is
+ * loaded on demand. A set is the children of /chaos-NAME, register K is /chaos-NAME-K, and a
+ * counter is /chaos-NAME-0. A compare-and-set uses the version that it read before. Reads are plain
+ * reads, which a server serves from its local state; the final reads call sync first.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -32,7 +32,10 @@
 LIBRARY_DECLARE(zk, FUNCTIONS)
 LIBRARY_DEFINE(zk, FUNCTIONS, .soname = "libzookeeper_mt.so.2", .package = "libzookeeper-mt2")
 
-/* ZOO_..._STATE and ZOO_PERM_ALL, which are variables of the library: it is not linked. */
+/*
+ * Copies of ZOO_..._STATE and ZOO_PERM_ALL. Those are variables in the library, which is not
+ * linked.
+ */
 enum { STATE_EXPIRED = -112, STATE_AUTH_FAILED = -113, STATE_CONNECTED = 3, PERM_ALL = 0x1f };
 
 /* The session timeout. After two thirds of it without a response, the client reconnects. */
@@ -65,7 +68,7 @@ struct zookeeper_call {
 	struct zookeeper_result result;
 };
 
-/* --- parsers----------------------------------------------------------------------------------- */
+/* --- parsers ---------------------------------------------------------------------------------- */
 
 enum outcome zookeeper__outcome(int rc)
 {
@@ -157,8 +160,9 @@ static void strings_done(int rc, const struct String_vector *s, const void *arg)
 }
 
 /*
- * Wait for the response to a request, and free @c. @rc: the result of its submission. Sets @a, and
- * @ret (may be NULL) to the data. Returns the return code of the response, or 1 if there is none.
+ * Wait for the response to a request, and free @c. @rc is the result of submitting it. Sets @a, and
+ * stores the data in @ret, which may be NULL. Returns the return code of the response, or 1 if
+ * there is none.
  */
 static int finish(struct zookeeper *z, struct zookeeper_call *c, int rc,
 		  struct zookeeper_result *ret, struct response *a)
@@ -268,8 +272,6 @@ static bool ensure_connected(struct zookeeper *z, struct response *a)
 
 /* --- operations ------------------------------------------------------------------------------- */
 
-static const char other[] = REFUSED_CAS_MISMATCH;
-
 /* Add to the set. */
 static void add(struct zookeeper *z, const char *path, struct response *a)
 {
@@ -279,7 +281,7 @@ static void add(struct zookeeper *z, const char *path, struct response *a)
 		create(z, z->path, "", a);
 		rc = create(z, path, "", a);
 	}
-	/* The node may exist already, from an earlier attempt whose answer was lost. */
+	/* The znode may already exist, from an earlier attempt whose response was lost. */
 	if (rc == ZNODEEXISTS)
 		a->outcome = OUTCOME_OK;
 }
@@ -316,16 +318,16 @@ static void cas(struct zookeeper *z, const char *path, const char *text, int64_t
 
 	if (expect == NOTHING) {
 		if (create(z, path, text, a) == ZNODEEXISTS)
-			response__refuse(a, other);
+			response__refuse(a, REFUSED_CAS_MISMATCH);
 		return;
 	}
 	rc = get(z, path, &got, a);
 	if (rc == ZNONODE || (rc == ZOK && (!got.has_value || got.value != expect)))
-		response__refuse(a, other);
+		response__refuse(a, REFUSED_CAS_MISMATCH);
 	else if (rc != ZOK)
 		a->outcome = OUTCOME_FAIL; /* only the read has failed: nothing was written */
 	else if (set(z, path, text, got.version, a) == ZBADVERSION)
-		response__refuse(a, other);
+		response__refuse(a, REFUSED_CAS_MISMATCH);
 }
 
 static void increment(struct zookeeper *z, const char *path, struct response *a)
@@ -401,7 +403,7 @@ static int load(struct error *err)
 	int r = zk__load(err);
 
 	if (!r)
-		zk.zoo_set_debug_level(0); /* else it writes to stderr */
+		zk.zoo_set_debug_level(0); /* otherwise it logs to stderr */
 	return r;
 }
 

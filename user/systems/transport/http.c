@@ -101,7 +101,7 @@ static void authorize(struct http *h)
 
 int http__errno(CURL *easy, CURLcode code)
 {
-	long os = 0, asked = 0;
+	long os = 0, request_size = 0;
 
 	switch (code) {
 	case CURLE_OK:
@@ -122,8 +122,8 @@ int http__errno(CURL *easy, CURLcode code)
 		 * This also covers a response without a status line, which libcurl treats as
 		 * HTTP/0.9.
 		 */
-		curl_easy_getinfo(easy, CURLINFO_REQUEST_SIZE, &asked);
-		return asked > 0 ? -EPROTO : -EINVAL;
+		curl_easy_getinfo(easy, CURLINFO_REQUEST_SIZE, &request_size);
+		return request_size > 0 ? -EPROTO : -EINVAL;
 	case CURLE_URL_MALFORMAT:
 	case CURLE_COULDNT_RESOLVE_HOST:
 		return -EINVAL;

@@ -31,7 +31,7 @@ struct http {
 
 	/* These are set by http__authorize(). */
 	char *login;
-	struct curl_blob ca;		/* from malloc(); no data: none */
+	struct curl_blob ca; /* allocated with malloc(); .data is NULL if there is none */
 	struct curl_slist *own_headers; /* extra headers of a GET */
 };
 

@@ -25,8 +25,11 @@ static _Noreturn void child(char *const *argv, char **env, int report)
 	_exit(127);
 }
 
-/* The child's errno. If it could execute the program, the pipe closes with nothing in it. */
-static int hear(int fd)
+/*
+ * Returns the child's negative errno, or 0 if exec succeeded, which closes the pipe without any
+ * data.
+ */
+static int read_exec_errno(int fd)
 {
 	int e = 0;
 
@@ -44,18 +47,25 @@ static int open_pipe(int *ret_read, int *ret_write)
 	return 0;
 }
 
-/* @err: -1: /dev/null; STDERR_FILENO: see program__start_foreground(). */
+/*
+ * @err is the program's stderr: -1 for /dev/null, or STDERR_FILENO for program__start_foreground().
+ */
 static int start(char *const *argv, char **env, unsigned int pipes, int err, struct program *ret)
 {
 	_cleanup_close_ int in_r = -1, in_w = -1, out_r = -1, out_w = -1, rep_r = -1, rep_w = -1;
 	struct program p = PROGRAM_NONE;
 	int r = open_pipe(&out_r, &out_w);
 
-	r = r ? r : open_pipe(&rep_r, &rep_w);
-	if (!r && pipes & PROGRAM_STDIN)
-		r = open_pipe(&in_r, &in_w);
 	if (r)
 		return r;
+	r = open_pipe(&rep_r, &rep_w);
+	if (r)
+		return r;
+	if (pipes & PROGRAM_STDIN) {
+		r = open_pipe(&in_r, &in_w);
+		if (r)
+			return r;
+	}
 	/* If the controller dies, a program that hangs must die too. */
 	p.pid = process__fork(&(struct fork_options){
 		.flags = FORK_RESET_SIGNALS | (err == STDERR_FILENO ? 0 : FORK_NEW_PGRP),
@@ -69,7 +79,7 @@ static int start(char *const *argv, char **env, unsigned int pipes, int err, str
 		child(argv, env, rep_w);
 	rep_w = safe_close(rep_w);
 	p.pidfd = pidfd_open(p.pid, 0);
-	r = p.pidfd < 0 ? -errno : hear(rep_r);
+	r = p.pidfd < 0 ? -errno : read_exec_errno(rep_r);
 	if (r) {
 		program__kill(&p);
 		return r;
@@ -110,7 +120,7 @@ int program__kill(struct program *p)
 	return status;
 }
 
-/* Read all data that is there now. False at the end of the stream. */
+/* Read all available data. Returns false at the end of the stream. */
 static bool drain(int fd, char *buf, size_t size, size_t *len, int64_t deadline_ns)
 {
 	char sink[4096];
@@ -148,7 +158,7 @@ int program__collect(const struct program *p, int64_t deadline_ns, char *buf, si
 			return -ETIMEDOUT;
 		if (n > 0 && fds[1].revents && !drain(p->out, buf, size, &len, deadline_ns))
 			fds[1].fd = -1;
-		/* Its own children may still have the pipe: do not wait for them. */
+		/* Its children may keep the pipe open, so do not wait for the end of the stream. */
 		if (n > 0 && fds[0].revents) {
 			if (fds[1].fd >= 0)
 				drain(p->out, buf, size, &len, deadline_ns);

@@ -44,7 +44,10 @@ int resp__open(struct resp *c, int64_t deadline_ns);
  * failure.
  */
 int resp__send(struct resp *c, const char **argv, int64_t deadline_ns, bool *ret_sent);
-/* Read the next reply. -ECONNRESET: closed; -EPROTO: not RESP; -EMSGSIZE: above the limits. */
+/*
+ * Read the next reply. Returns -ECONNRESET if the connection was closed, -EPROTO if the data is not
+ * RESP, and -EMSGSIZE if the reply exceeds a limit.
+ */
 int resp__receive(struct resp *c, int64_t deadline_ns, redisReply **ret);
 
 /*

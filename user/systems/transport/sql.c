@@ -8,11 +8,12 @@
 /* The syntax that differs between SQL dialects. */
 static const struct dialect {
 	const char *tables[2];
-	const char *create, *unless;	     /* INSERT a row, unless the key exists */
-	const char *replace;		     /* INSERT a row, or change the one that exists */
-	const char *more;		     /* the old value + 1 */
-	const char *returning;		     /* the new value */
-	const char *first_where, *first_end; /* of the first row of a queue */
+	const char *create, *ignore_conflict; /* INSERT a row, unless the key exists */
+	const char *replace;		      /* INSERT a row, or change the one that exists */
+	const char *incremented;	      /* the old value + 1 */
+	const char *returning;		      /* the new value */
+	/* around the condition that selects a queue's first row */
+	const char *first_where, *first_end;
 } dialects[] = {
 	[SQL_POSTGRES] =
 		{
@@ -20,9 +21,9 @@ static const struct dialect {
 				{"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), k bigint, v bigint, PRIMARY KEY (workload, k))",
 				 "CREATE TABLE IF NOT EXISTS chaos_queue (id bigserial PRIMARY KEY, workload varchar(200), v bigint)"},
 			.create = "INSERT INTO",
-			.unless = " ON CONFLICT DO NOTHING",
+			.ignore_conflict = " ON CONFLICT DO NOTHING",
 			.replace = "ON CONFLICT (workload, k) DO UPDATE SET",
-			.more = "chaos_data.v + 1",
+			.incremented = "chaos_data.v + 1",
 			.returning = " RETURNING v",
 			.first_where = "id = (SELECT id FROM chaos_queue WHERE ",
 			.first_end = " FOR UPDATE SKIP LOCKED)",
@@ -33,9 +34,9 @@ static const struct dialect {
 				{"CREATE TABLE IF NOT EXISTS chaos_data (workload varchar(200), k bigint, v bigint, PRIMARY KEY (workload, k)) ENGINE=InnoDB",
 				 "CREATE TABLE IF NOT EXISTS chaos_queue (id bigint AUTO_INCREMENT PRIMARY KEY, workload varchar(200), v bigint) ENGINE=InnoDB"},
 			.create = "INSERT IGNORE INTO",
-			.unless = "",
+			.ignore_conflict = "",
 			.replace = "ON DUPLICATE KEY UPDATE",
-			.more = "v + 1",
+			.incremented = "v + 1",
 			.returning = "",
 			.first_where = "",
 			.first_end = "",
@@ -63,7 +64,7 @@ void sql__statement(enum sql_dialect dialect, const char *workload, const struct
 	if (rq->action == ACTION_ADD || (rq->action == ACTION_CAS && rq->expect == NOTHING))
 		snprintf(ret, SQL_TEXT,
 			 "%s chaos_data (workload, k, v) VALUES ('%s', %" PRId64 ", %" PRId64 ")%s",
-			 d->create, name, key, value, d->unless);
+			 d->create, name, key, value, d->ignore_conflict);
 	else if (rq->action == ACTION_CAS)
 		snprintf(ret, SQL_TEXT,
 			 "UPDATE chaos_data SET v = %" PRId64
@@ -77,7 +78,7 @@ void sql__statement(enum sql_dialect dialect, const char *workload, const struct
 	else if (rq->action == ACTION_INC)
 		snprintf(ret, SQL_TEXT,
 			 "INSERT INTO chaos_data (workload, k, v) VALUES ('%s', 0, 1) %s v = %s%s",
-			 name, d->replace, d->more, d->returning);
+			 name, d->replace, d->incremented, d->returning);
 	else if (rq->action == ACTION_PUSH)
 		snprintf(ret, SQL_TEXT,
 			 "INSERT INTO chaos_queue (workload, v) VALUES ('%s', %" PRId64 ")", name,

@@ -40,9 +40,9 @@ void sql__list(void *store, struct values *ret, struct response *a);
 	.execute = sql__execute, .list = sql__list, .checks = "set register cas counter queue", \
 	.options = "user password database"
 
-/* Where to connect, and as whom. */
+/* The address of a server and the credentials for it. */
 struct sql_login {
-	const char *host; /* an address */
+	const char *host; /* an IP address */
 	uint16_t port;
 	const char *user, *password, *database; /* each may be NULL: the library's default */
 };

@@ -296,7 +296,10 @@ static void check_epochs(const struct history *h, size_t resource, const struct 
 
 ORDER_BY(by_start, struct span, w.start_ns);
 
-/* Among the spans so far, the one that ends last, and the one of another node that does. */
+/*
+ * Among the spans so far: the one that ends last, and the one that ends last among those of other
+ * nodes.
+ */
 struct latest_spans {
 	struct span first, second;
 };

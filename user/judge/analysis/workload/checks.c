@@ -76,7 +76,7 @@ static bool is_final(const struct final_keys *x, int64_t value)
 	for (size_t i = 0; i < x->h->nodes.n; i++) {
 		const struct history_final *f = x->last[i];
 
-		if (f && runs__find(f->ranges, f->n_ranges, value))
+		if (f && ranges__find(f->ranges, f->n_ranges, value))
 			return true;
 	}
 	return false;
@@ -305,15 +305,15 @@ static struct check_op final_op(const struct checks *c, int node, enum check_kin
 /* Returns false if there is no final read. */
 static bool add_final_queue(struct checks *c, const struct claims *claims)
 {
-	_cleanup_free_ struct history_range *runs = NULL;
+	_cleanup_free_ struct history_range *ranges = NULL;
 	struct check_op empty;
 	size_t n = 0, k = 0;
 
-	if (!writes__final(c->h, c->workload, claims, &runs, &n))
+	if (!writes__final(c->h, c->workload, claims, &ranges, &n))
 		return false;
 	c->after_ns++;
 	for (size_t i = 0; i < n; i++)
-		for (int64_t v = runs[i].first; v <= runs[i].last && k < c->h->n_ops; v++, k++)
+		for (int64_t v = ranges[i].first; v <= ranges[i].last && k < c->h->n_ops; v++, k++)
 			append_op(c, -1, final_op(c, -1, CHECK_POP, v));
 	empty = final_op(c, -1, CHECK_POP, CHECK_NIL);
 	empty.invoke_ns = empty.complete_ns = c->after_ns + 1;
@@ -692,7 +692,7 @@ static struct check_names names_of(const struct checks *c)
 
 /* The values of a final set that a write accounts for. */
 struct explained {
-	const struct history_range *runs; /* the final set */
+	const struct history_range *ranges; /* the final set */
 	size_t n;
 	int64_t *before; /* by range: the number of values in earlier ranges */
 	uint8_t *bits;	 /* by position in the final set */
@@ -708,8 +708,8 @@ static void explained__free(struct explained *e)
 /* Returns the position of @value in the final set, or -1 if it is absent or beyond e->max. */
 static int64_t position(const struct explained *e, int64_t value)
 {
-	const struct history_range *r = runs__find(e->runs, e->n, value);
-	int64_t k = r ? e->before[r - e->runs] + value - r->first : -1;
+	const struct history_range *r = ranges__find(e->ranges, e->n, value);
+	int64_t k = r ? e->before[r - e->ranges] + value - r->first : -1;
 
 	return k < e->max ? k : -1;
 }
@@ -728,15 +728,15 @@ static bool explained__by(const struct history_op *o)
 	       o->key == HISTORY_KEY_NONE;
 }
 
-/* @runs is the final set of workload @w; it must outlive @ret. */
-static void explained__init(const struct history *h, size_t w, const struct history_range *runs,
+/* @ranges is the final set of workload @w; it must outlive @ret. */
+static void explained__init(const struct history *h, size_t w, const struct history_range *ranges,
 			    size_t n, struct explained *ret)
 {
-	*ret = (struct explained){.runs = runs, .n = n, .max = (int64_t)h->n_ops};
+	*ret = (struct explained){.ranges = ranges, .n = n, .max = (int64_t)h->n_ops};
 	ret->before = xcalloc(n + 1, sizeof(*ret->before));
 	ret->bits = xcalloc(h->n_ops / 8 + 1, 1);
 	for (size_t i = 0; i < n; i++)
-		ret->before[i + 1] = ret->before[i] + runs[i].last - runs[i].first + 1;
+		ret->before[i + 1] = ret->before[i] + ranges[i].last - ranges[i].first + 1;
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 		int64_t k = o.workload == (int)w && explained__by(&o) ? position(ret, o.value) : -1;
@@ -749,15 +749,15 @@ static void explained__init(const struct history *h, size_t w, const struct hist
 /* Adds the operations of a set and its final values, except those that account for each other. */
 static bool add_set(struct checks *c, const struct claims *claims)
 {
-	_cleanup_free_ struct history_range *runs = NULL;
+	_cleanup_free_ struct history_range *ranges = NULL;
 	_cleanup_(explained__free) struct explained known = {0};
 	size_t n = 0, k = 0, n_ops;
 	struct history_op o;
 
-	if (!writes__final(c->h, c->workload, claims, &runs, &n))
+	if (!writes__final(c->h, c->workload, claims, &ranges, &n))
 		return false;
 	if (!c->all)
-		explained__init(c->h, c->workload, runs, n, &known);
+		explained__init(c->h, c->workload, ranges, n, &known);
 	set_after(c);
 	for (size_t i = 0; i < c->n_attempts; i++) {
 		if (!read_op(c, i, &o))
@@ -769,7 +769,8 @@ static bool add_set(struct checks *c, const struct claims *claims)
 	}
 	n_ops = c->n;
 	for (size_t i = 0; i < n; i++)
-		for (int64_t v = runs[i].first; v <= runs[i].last && k < c->h->n_ops; v++, k++) {
+		for (int64_t v = ranges[i].first; v <= ranges[i].last && k < c->h->n_ops;
+		     v++, k++) {
 			struct check_op op = final_op(c, -1, CHECK_CONTAINS, v);
 
 			op.arg = 1;
@@ -782,7 +783,7 @@ static bool add_set(struct checks *c, const struct claims *claims)
 		struct check_op op = final_op(c, -1, CHECK_CONTAINS, c->ops[i].value);
 
 		op.invoke_ns = op.complete_ns = c->after_ns + 1;
-		if (!runs__find(runs, n, op.value))
+		if (!ranges__find(ranges, n, op.value))
 			append_op(c, -1, op);
 	}
 	return true;

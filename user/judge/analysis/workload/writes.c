@@ -48,7 +48,7 @@ bool finals__agree(const struct history_final *a, const struct history_final *b)
 	       !memcmp(a->ranges, b->ranges, a->n_ranges * sizeof(*a->ranges));
 }
 
-const struct history_range *runs__find(const struct history_range *v, size_t n, int64_t value)
+const struct history_range *ranges__find(const struct history_range *v, size_t n, int64_t value)
 {
 	size_t at = LOWER_BOUND(n, i, v[i].last < value);
 
@@ -238,7 +238,7 @@ static void account(const struct value_bitmap *bitmap, const struct range_set *s
 
 			if (!(x->sent >> k & 1))
 				continue;
-			present = runs__find(set->v, set->n, x->base * 64 + k - HISTORY_N_MAX);
+			present = ranges__find(set->v, set->n, x->base * 64 + k - HISTORY_N_MAX);
 			attempted += present;
 			ret->lost += !present && acked;
 			ret->recovered += present && !acked;
@@ -274,7 +274,7 @@ static struct value_ack *find_ack(const struct value_acks *vs, int64_t value)
 static bool is_lost(const struct history_op *o, const struct range_set *set)
 {
 	return set && o->kind == OP_ADD && o->outcome == OP_OK &&
-	       !runs__find(set->v, set->n, o->value);
+	       !ranges__find(set->v, set->n, o->value);
 }
 
 static bool is_missed(const struct history_op *o)
@@ -390,7 +390,10 @@ static void one_workload(const struct history *h, const struct timing *t,
 	}
 }
 
-/* The total has diverged if any workload has; otherwise it is unknown if any workload's is. */
+/*
+ * Adds @x to the totals. They have diverged if any workload has; otherwise that is unknown if it is
+ * unknown for any workload.
+ */
 static void add_up(const struct workload_writes *x, struct workload_writes *all)
 {
 	all->final += x->final;

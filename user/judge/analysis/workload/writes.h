@@ -51,7 +51,7 @@ bool writes__final(const struct history *h, size_t w, const struct claims *claim
  */
 const struct history_final **writes__last_finals(const struct history *h, size_t w);
 /* Returns the range in @v that contains @value, or NULL. */
-const struct history_range *runs__find(const struct history_range *v, size_t n, int64_t value);
+const struct history_range *ranges__find(const struct history_range *v, size_t n, int64_t value);
 /* Returns whether both reads succeeded and returned the same values. */
 bool finals__agree(const struct history_final *a, const struct history_final *b);
 

@@ -109,7 +109,7 @@ struct search {
 	size_t pending[SLOTS]; /* by slot: the pending operation, or NO_OP */
 	size_t n_slots;	       /* the slots from here on are free */
 	size_t *slot;	       /* by operation; NO_OP if it is not pending */
-	size_t *acquire;       /* by operation: from find_holds() */
+	size_t *acquire;       /* by operation: see find_acquires() */
 	struct config_set now, next, seen;
 	uint64_t steps, max_steps, max_configs;
 	int64_t at_ns;	    /* there is no violation up to this time */
