@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# chaos: everything built goes to $(O) (.output). `make help` lists the targets, V=1 shows commands,
-# SANITIZE=address,undefined builds into a directory of its own.
+# All build output goes to $(O) (.output). `make help` lists the targets, V=1 shows the commands, and
+# SANITIZE=address,undefined builds into a separate directory.
 
 O	    ?= .output
 V	    ?= 0
@@ -12,7 +12,7 @@ VERSION	    := 0.1.0
 
 CC	    ?= gcc
 CLANG	    ?= clang
-# Ubuntu's bpftool is a wrapper that wants a package for the running kernel. The one of any kernel will do.
+# Ubuntu's bpftool is a wrapper that requires a package for the running kernel. The binary for any kernel works.
 LINUX_TOOLS ?= /usr/lib/linux-tools
 BPFTOOL	    ?= $(firstword $(shell for f in bpftool $(LINUX_TOOLS)/*/bpftool; do \
 			"$$f" version >/dev/null 2>&1 && echo "$$f"; done; :) bpftool)
@@ -49,10 +49,10 @@ DEPS_explore := k8s $(DEPS_k8s)
 DEPS_cli     := explore $(DEPS_explore)
 
 PKGS	    := libfyaml jansson libcurl hiredis libmnl libmicrohttpd libbpf tre libseccomp
-# Only their headers: they are loaded when an experiment asks for them (user/systems/library.h).
+# Only their headers are used: the libraries are loaded with dlopen() when needed (user/systems/library.h).
 CLIENT_PKGS := libpq libmariadb rdkafka libnats librabbitmq sqlite3
 CFLAGS	    ?= -O2 -g
-# Of the compiler that the project is written with. Others may warn of more, and must build it all the same.
+# -Werror only with GCC 12, the reference compiler. New warnings of other compilers must not break the build.
 WERROR	    := $(if $(filter 12 12.%,$(shell $(CC) -dumpversion 2>/dev/null)),-Werror)
 WARN	    := -Wall -Wextra $(WERROR) -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith \
 	       -Wwrite-strings -Wvla -Wundef -Wformat=2 -Wno-format-nonliteral \
@@ -60,22 +60,22 @@ WARN	    := -Wall -Wextra $(WERROR) -Wshadow -Wstrict-prototypes -Wmissing-proto
 SAN	    := $(if $(SANITIZE),-fsanitize=$(SANITIZE) -fno-omit-frame-pointer -fno-sanitize-recover=all)
 ALL_CFLAGS   = -std=gnu11 -D_GNU_SOURCE -DCHAOS_VERSION='"$(VERSION)"' $(WARN) $(CFLAGS) $(SAN) -pthread \
 	       -Iuser -I$(O)/gen $(PKG_CFLAGS) -MMD -MP
-# Read when make starts: what installs packages first calls make again for what is built by them.
+# Evaluated when make starts, so targets that install packages build in a sub-make (REMAKE).
 PKG_CFLAGS  := $(shell $(PKG_CONFIG) --cflags $(PKGS) 2>/dev/null)
 # libcurl is loaded when it is needed (user/lib/curl.c).
 LIBS	    := $(filter-out -lcurl%,$(shell $(PKG_CONFIG) --libs $(PKGS) 2>/dev/null)) -lelf -lz -lm
 ALL_LDFLAGS  = $(LDFLAGS) $(SAN) -pthread
-# The C library loads it when a thread ends that has asked for a DNS name, and aborts the program if it is not there.
+# glibc loads libgcc_s when a thread that has resolved a DNS name exits, and aborts if it cannot.
 GCC_S	    := -Wl,--push-state,--no-as-needed -lgcc_s -Wl,--pop-state
 
 BPF_CFLAGS  := -g -O2 -std=gnu11 -target bpf -mcpu=v3 -Wall -Wextra $(WERROR) -Wno-unused-function -Ibpf -MMD -MP
 
-# A sanitized build never shares objects with a plain one; a make below this one has it already.
+# A sanitized build never shares objects with a plain one. In a sub-make, $(O) already has the suffix.
 ifneq ($(SANITIZE),)
 override O  := $(patsubst %/sanitized,%,$(O))/sanitized
 endif
 
-# make again, for what the packages just installed make possible.
+# A parallel sub-make, which sees the packages that were just installed.
 JOBS	    ?= $(shell nproc 2>/dev/null || echo 1)
 REMAKE	     = $(MAKE) $(if $(Q),-s) $(if $(findstring -j,$(MAKEFLAGS)),,-j$(JOBS))
 
@@ -85,8 +85,8 @@ lib	     = $(O)/lib$(1).a
 # The archives of a module and of all that it may call, in link order.
 libs	     = $(foreach m,$(1) $(DEPS_$(1)),$(call lib,$(m)))
 
-# An archive is made again when one of its objects is newer, and when the list of its objects has changed: a source file
-# that was removed leaves no newer object behind. The list is kept beside the archive.
+# An archive is rebuilt when one of its objects is newer, or when its list of objects has changed, because removing a
+# source file leaves no newer object. The list is stored next to the archive.
 same	     = $(if $(subst x$(strip $(1))x,,x$(strip $(2))x),,yes)
 members	     = $(2) $(if $(call same,$(file <$(1).members),$(2)),,FORCE)
 archive	     = rm -f $@ && ar qcs $@ $(filter %.o,$^) && echo '$(filter %.o,$^)' >$@.members
@@ -95,10 +95,10 @@ MAN	    := $(O)/chaos.1 $(O)/chaos-experiment.5
 
 all: $(O)/chaos $(MAN) bpf-arch ## build chaos
 
-help: ## this list
+help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z][a-z-]*:.*## / { printf "  %-18s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-# ---- BPF: .bpf.c -> .bpf.o -> skeleton; both architectures compile everywhere ----
+# ---- BPF: .bpf.c -> .bpf.o -> skeleton; every host compiles for both architectures ----
 
 BPF_SRCS    := $(wildcard bpf/*.bpf.c)
 BPF_NAMES   := $(patsubst bpf/%.bpf.c,%,$(BPF_SRCS))
@@ -128,7 +128,7 @@ $(O)/gen/%.skel.h: $(O)/bpf/$(ARCH)/%.bpf.o
 
 # ---- user space ----
 
-# A missing library is said once, with what to do.
+# Report missing libraries once, before anything is compiled.
 $(O)/libraries:
 	@mkdir -p $(@D)
 	@$(PKG_CONFIG) --exists --print-errors $(PKGS) $(CLIENT_PKGS) || { echo "Missing libraries. As root: make deps" >&2; exit 1; }
@@ -139,12 +139,12 @@ $(O)/user/%.o: user/%.c | $(O)/libraries
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_CFLAGS) -c $< -o $@
 
-# Only the data plane sees the skeleton.
+# Only the inject module includes the skeletons.
 $(call objs,inject): | $(SKELS)
 
-# The pages that people read, each in two byte arrays: what comes before the data, and the scripts, in the order in which they run.
+# Each HTML report is embedded as two byte arrays: the markup before the data, and the scripts in execution order.
 PAGE	   = $(patsubst %,$(O)/gen/%.h,page_head page_code links_head links_code search_head search_code)
-# $(1): the array, $(2): its files, $(3) and $(4): what stands around them
+# $(1): the array, $(2): its files, $(3) and $(4): the text before and after them
 define page_rule
 $(O)/gen/$(1).h: $(addprefix user/report/html/,$(2))
 	$$(call msg,EMBED,$$@)
@@ -161,7 +161,7 @@ $(eval $(call page_rule,search_code,core.js search.js,<script>,</script></body><
 
 $(call objs,report): | $(PAGE)
 
-# A library for servers of a lab, not for chaos: it is in the program as an array.
+# The LD_PRELOAD library for clock faults on lab servers, embedded as a byte array.
 CLOCK	    = $(O)/gen/clock_so.h
 $(CLOCK): user/lab/preload/clock.c user/lab/clock_page.h
 	$(call msg,EMBED,$@)
@@ -184,7 +184,7 @@ $(O)/chaos: $(call libs,cli)
 	$(Q)$(CC) $(ALL_LDFLAGS) -o $@ -Wl,--whole-archive $(call lib,cli) -Wl,--no-whole-archive \
 		$(foreach r,$(DEPS_cli),$(call lib,$(r))) $(LIBS) $(GCC_S)
 
-# An archive as a whole, with nothing but the modules that it may call: any other reference is an undefined symbol.
+# Link a whole archive against only the modules that it may call, so that any other reference is an undefined symbol.
 $(O)/layers/%: $(call libs,cli)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(ALL_LDFLAGS) -Wl,--defsym=main=_start -o $@ -Wl,--whole-archive $(call lib,$*) -Wl,--no-whole-archive \
@@ -203,28 +203,28 @@ include tests/tests.mk
 
 # ---- packages ----
 
-deps: ## install what the build needs (Debian, Ubuntu; as root)
+deps: ## install the build dependencies (Debian, Ubuntu; as root)
 	@.ci/install build
 
-deps-test: ## install what tests, lint and fuzzing need
+deps-test: ## install the dependencies of tests, lint and fuzzing
 	@.ci/install build demo unit test lint
 
-# Each target that needs more than the build calls one of these: it installs what is missing, or names it.
+# Targets with further dependencies use one of these, which installs the missing packages or, without root, lists them.
 deps-demo deps-unit deps-lint deps-bench deps-image: deps-%:
 	@.ci/install build $*
 
-# ---- the main job, on real software ----
+# ---- demo ----
 
 demo: deps-demo ## install, build, and record a split brain of Redis with its Sentinels (as root)
 	+$(Q)$(REMAKE) $(O)/chaos
 	$(Q)chaos/demo $(O)/chaos
 
-# ---- care ----
+# ---- lint, formatting and generated files ----
 
 TIDY_SRCS   := $(foreach r,$(MODULES),$(call srcs,$(r)))
 C_FILES	     = $(wildcard $(foreach d,bpf user tests,$(patsubst %,$(d)/%.[ch],* */* */*/* */*/*/*)))
 
-# A file is looked at again when its object is newer: its own text or a header has changed.
+# Depending on the object file reruns clang-tidy when the source or one of its headers has changed.
 $(O)/lint/%.tidy: user/%.c $(O)/user/%.o .clang-tidy
 	$(call msg,TIDY,$<)
 	@mkdir -p $(@D)
@@ -238,22 +238,22 @@ lint: deps-lint ## clang-tidy, and tests/lint: clang-format, shellcheck, mandoc,
 
 lint-c: $(patsubst user/%.c,$(O)/lint/%.tidy,$(TIDY_SRCS))
 
-# Files with parts that the program prints; see the script.
+# Files with sections that chaos generates; see user/cli/generate.awk.
 GENERATED   := chaos/docs/faults.md chaos/k8s/crd-experiment.yaml chaos/k8s/chaosmesh/crds.yaml
 
-generate: $(O)/chaos ## write again what comes from the option tables: the CRDs
+generate: $(O)/chaos ## regenerate the CRDs and the table of faults from the option tables
 	$(Q)for f in $(GENERATED); do \
 		awk -v chaos=$< -f user/cli/generate.awk $$f > $(O)/generated && cat $(O)/generated > $$f || exit 1; done
 
-format: deps-lint ## put all C in the style of .clang-format
+format: deps-lint ## format all C files with clang-format
 	$(Q)clang-format -i $(C_FILES)
 
-vmlinux: ## make the CO-RE type headers again from this kernel's BTF
+vmlinux: ## regenerate the CO-RE type headers from this kernel's BTF
 	vmlinux/generate
 
 # ---- install ----
 
-install: $(O)/chaos $(MAN) ## to $(DESTDIR)$(PREFIX): program, man pages, guides, completion, experiments
+install: $(O)/chaos $(MAN) ## install to $(DESTDIR)$(PREFIX): program, man pages, guides, completion, experiments
 	install -D -m 755 $(O)/chaos $(DESTDIR)$(PREFIX)/bin/chaos
 	install -D -m 644 $(O)/chaos.1 $(DESTDIR)$(PREFIX)/share/man/man1/chaos.1
 	install -D -m 644 $(O)/chaos-experiment.5 $(DESTDIR)$(PREFIX)/share/man/man5/chaos-experiment.5
@@ -263,7 +263,7 @@ install: $(O)/chaos $(MAN) ## to $(DESTDIR)$(PREFIX): program, man pages, guides
 	install -D -m 644 user/cli/completion.fish $(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/chaos.fish
 	install -D -m 644 -t $(DESTDIR)$(PREFIX)/share/chaos/experiments chaos/experiments/*.yaml
 
-uninstall: ## take all of that away again
+uninstall: ## remove the installed files
 	rm -f $(DESTDIR)$(PREFIX)/bin/chaos $(DESTDIR)$(PREFIX)/share/man/man1/chaos.1 \
 		$(DESTDIR)$(PREFIX)/share/man/man5/chaos-experiment.5 \
 		$(DESTDIR)$(PREFIX)/share/bash-completion/completions/chaos \
@@ -271,7 +271,7 @@ uninstall: ## take all of that away again
 		$(DESTDIR)$(PREFIX)/share/fish/vendor_completions.d/chaos.fish
 	rm -rf $(DESTDIR)$(PREFIX)/share/chaos $(DESTDIR)$(PREFIX)/share/doc/chaos
 
-clean: ## remove everything built
+clean: ## remove all build output
 	rm -rf $(O)
 
 .PHONY: all help check-layers bpf-arch deps deps-test deps-demo deps-unit deps-lint deps-bench deps-image demo lint lint-c generate format vmlinux install uninstall clean FORCE

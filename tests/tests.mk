@@ -4,17 +4,17 @@
 #
 #   tests/lint/*.sh              format, shellcheck, mandoc, and the structure of user/; no root
 #   tests/unit/MODULE/**/test_*.c  links only MODULE and the modules that it may call; no root
-#   tests/fuzz/fuzz_*.c          every parser of outside data on hostile input; no root
+#   tests/fuzz/fuzz_*.c          fuzzing of every parser of untrusted input; no root
 #   tests/bpf/test_*.c           the BPF programs on crafted packets (BPF_PROG_TEST_RUN); root
-#   tests/netns/*.sh             in network namespaces: data path, placement, lab, command line; root
+#   tests/netns/*.sh             in network namespaces: data path, selectors, lab, command line; root
 #   tests/safety/*.sh            nothing is left behind, whatever happens; root
 #   tests/vm/matrix.sh           the same programs and every fault on five kernels (qemu); root
 #   tests/vm/host.sh             every fault on this kernel; root
 #   tests/experiments/*.sh       the shipped experiments have their documented outcomes; root
 #   tests/explore/*.sh           the search finds the known bugs of a test store, and none where there is none; root
-#   tests/kube/*.sh              the agents on a real Kubernetes of two nodes; root
+#   tests/kube/*.sh              the agents on a real two-node cluster; root
 #
-# Everything in C is tested under ASan and UBSan.
+# The C tests are built with ASan and UBSan.
 
 unit_tests   = $(sort $(wildcard $(patsubst %,tests/unit/$(1)/%$(2),test_* */test_* */*/test_*)))
 UNIT_SRCS   := $(call unit_tests,*,.c)
@@ -33,13 +33,13 @@ $(ONLY): tests/lib/only.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(UNIT_CFLAGS) -c $< -o $@
 
-# Compiled apart from linking: ccache keeps what only compiles.
+# Compile and link separately, because ccache caches only compilation.
 $(O)/unit/%.o: tests/unit/%.c | $(O)/libraries $(SKELS) $(PAGE)
 	$(call msg,CC,$@)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(UNIT_CFLAGS) -c $< -o $@
 
-# The modules again, sanitized.
+# Sanitized builds of the modules.
 $(O)/unit/user/%.o: user/%.c | $(O)/libraries
 	$(call msg,CC,$@)
 	@mkdir -p $(@D)
@@ -63,7 +63,7 @@ $(foreach r,$(MODULES),$(eval $(call unit_module,$(r))))
 # The BPF programs on crafted packets: each test_*.c is a program, linked with the other files there.
 BPF_TEST_SRCS := $(wildcard tests/bpf/test_*.c)
 BPF_TEST_BINS := $(patsubst tests/bpf/%.c,$(O)/tests/bpf/%,$(BPF_TEST_SRCS))
-BPF_TEST_AIDS := $(patsubst tests/bpf/%.c,$(O)/tests/bpf/%.o,$(filter-out $(BPF_TEST_SRCS),$(wildcard tests/bpf/*.c)))
+BPF_TEST_HELPERS := $(patsubst tests/bpf/%.c,$(O)/tests/bpf/%.o,$(filter-out $(BPF_TEST_SRCS),$(wildcard tests/bpf/*.c)))
 BPF_TEST_LIBS := $(call unit_libs,inject)
 
 $(O)/tests/bpf/%.o: tests/bpf/%.c | $(O)/libraries $(SKELS)
@@ -71,7 +71,7 @@ $(O)/tests/bpf/%.o: tests/bpf/%.c | $(O)/libraries $(SKELS)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(UNIT_CFLAGS) -Ibpf -c $< -o $@
 
-$(BPF_TEST_BINS): %: %.o $(ONLY) $(BPF_TEST_AIDS) $(BPF_TEST_LIBS)
+$(BPF_TEST_BINS): %: %.o $(ONLY) $(BPF_TEST_HELPERS) $(BPF_TEST_LIBS)
 	$(call msg,TEST,$@)
 	$(Q)$(CC) $(ALL_LDFLAGS) $(UNIT_SAN) -o $@ $^ -lcmocka $(LIBS)
 
@@ -82,14 +82,14 @@ include tests/netns/lab.mk
 include tests/netns/line.mk
 include tests/netns/recorder.mk
 
-# What measures.
+# Measurement tools and benchmarks.
 include tests/tools/meter.mk
 include tests/bench/bench.mk
 
-# What is searched for bugs.
+# The test subject of `chaos explore`.
 include tests/explore/explore.mk
 
-# What fuzzes.
+# Fuzz targets.
 include tests/fuzz/fuzz.mk
 
 LINT_TESTS	 := $(sort $(wildcard tests/lint/test_*.sh))
@@ -98,7 +98,7 @@ BPF_TESTS	 := $(BPF_TEST_BINS) $(wildcard tests/bpf/*.sh)
 NETNS_TESTS	 := $(sort $(wildcard tests/netns/*.sh))
 SAFETY_TESTS	 := $(sort $(wildcard tests/safety/test_*.sh))
 EXPERIMENT_TESTS := $(sort $(wildcard tests/experiments/test_*.sh tests/explore/test_*.sh))
-# With the unit tests these reach most of the code: data path, delay line, selectors, lab, command line.
+# With the unit tests these cover most of the code: data path, delay line, selectors, lab, command line.
 QUICK_TESTS	 := $(patsubst %,tests/netns/%.sh,datapath_partition datapath_loss datapath_scan delay_line lab_fail \
 			lab_servers select_hosts readme_faults)
 
@@ -115,7 +115,7 @@ test-tools: $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES)
 
 compile: all check-layers $(UNIT_BINS) $(ALL_TOOLS) bench-tools ## build the program, its tests and its benchmarks
 
-# The servers are installed while everything is built.
+# Install the test dependencies in parallel with the build.
 test-setup: deps-unit
 	+$(Q)$(MAKE) deps-test & $(REMAKE) compile $(FUZZ_BINS); built=$$?; wait $$! && exit $$built
 	$(Q)tests/run --self-test > /dev/null || { tests/run --self-test; exit 1; }
@@ -137,7 +137,7 @@ check: deps-unit ## unit tests (no root)
 	+$(Q)$(REMAKE) $(O)/chaos $(UNIT_BINS)
 	$(Q)$(TEST_RUN) $(UNIT_TESTS)
 
-check-long: $(O)/unit/judge/check/test_exhaustive ## the checkers against every order of 200,000 histories each
+check-long: $(O)/unit/judge/check/test_exhaustive ## compare each checker with an exhaustive search on 200,000 histories
 	$(Q)CHAOS_CHECK_HISTORIES=200000 $<
 
 check-bpf: deps-unit ## the BPF programs on crafted packets (as root, like all below)
@@ -148,11 +148,11 @@ check-netns: deps-test ## data path, lab and command line in network namespaces
 	+$(Q)$(REMAKE) $(ALL_TOOLS)
 	$(Q)$(TEST_RUN) $(NETNS_TESTS)
 
-check-safety: deps-test ## kills at random instants (KILLS=200) and other ends leave no trace
+check-safety: deps-test ## nothing is left behind after SIGKILL at random times (KILLS=200) or other failures
 	+$(Q)$(REMAKE) $(O)/chaos
 	$(Q)$(TEST_RUN) $(SAFETY_TESTS)
 
-soak: deps-test ## a fault that comes and goes for an hour, its controller killed each minute (MINUTES=60)
+soak: deps-test ## a recurring fault for an hour, with its controller killed every minute (MINUTES=60)
 	+$(Q)$(REMAKE) $(O)/chaos
 	$(Q)tests/safety/soak.sh
 

@@ -51,7 +51,7 @@ spec:
         user: mysql
         files: *files
         run:
-          # It gets its data from n1 (by rsync), so that must be up.
+          # Wait for n1, the donor of the state transfer (rsync).
           - >-
             sh -c 'mkdir data && until mariadb -h ${n1.ip} -e "show status like \"wsrep_local_state_comment\"" |
             grep -q Synced; do sleep 0.2; done; exec mariadbd --defaults-file=${dir}/my.cnf'

@@ -39,7 +39,7 @@ spec:
       n3: *node
       n4: *node
       n5: *node
-      # The last node creates the cluster: three masters, then n4 follows n1, n5 n2, n6 n3.
+      # The last node creates the cluster: three masters, with n4, n5 and n6 as replicas of n1, n2 and n3.
       n6:
         files: *files
         run:

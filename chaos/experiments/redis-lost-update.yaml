@@ -35,7 +35,7 @@ spec:
         run:
           - redis-server ${dir}/redis.conf
           - redis-sentinel ${dir}/sentinel.conf
-        # Every Sentinel knows the others, and both replicas follow.
+        # Ready when the Sentinels have discovered each other and both replicas are connected.
         ready:
           command: >-
             sh -c 'redis-cli -h ${ip} -p 26379 sentinel ckquorum mymaster | grep -q "3 usable" &&

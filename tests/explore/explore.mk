@@ -4,13 +4,13 @@
 
 STORE := $(O)/tools/store
 
-# Static: tests/kube runs it in an image that has nothing else.
+# Linked statically, because tests/kube runs it in an otherwise empty image.
 $(STORE): tests/explore/store.c tests/explore/raft.c tests/explore/raft.h
 	$(call msg,CC,$@)
 	@mkdir -p $(@D)
 	$(Q)$(CC) -O2 $(filter-out -O0 -MMD -MP,$(ALL_CFLAGS)) -Itests $(ALL_LDFLAGS) $(if $(SANITIZE),,-static) -o $@ $(filter %.c,$^)
 
-# How many trials the search needs, in virtual time.
+# strategies: measures how many trials the search needs, in virtual time.
 STRATEGIES	:= $(O)/tools/strategies
 STRATEGIES_SRCS := $(addprefix tests/explore/,strategies.c virtual.c raft.c)
 STRATEGIES_LIBS := $(call libs,explore)

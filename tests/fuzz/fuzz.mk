@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# Every parser of outside data on hostile input: tests/fuzz/fuzz_TARGET.c with libFuzzer, ASan and UBSan,
-# seeds in tests/fuzz/corpus/TARGET, words in tests/fuzz/dict/TARGET (where a format has any).
-# tests/fuzz/run says what counts as a finding.
+# Every parser of untrusted input has a target, tests/fuzz/fuzz_TARGET.c, built with libFuzzer, ASan and UBSan.
+# Its seeds are in tests/fuzz/corpus/TARGET, and its dictionary, if any, in tests/fuzz/dict/TARGET.
+# tests/fuzz/run defines what counts as a finding.
 
 FUZZ_SECONDS ?= 300
 FUZZ_SRCS    := $(sort $(wildcard tests/fuzz/fuzz_*.c))
@@ -11,7 +11,7 @@ FUZZ_BINS    := $(patsubst tests/fuzz/%.c,$(O)/fuzz/%,$(FUZZ_SRCS))
 FUZZ_USER    := $(patsubst user/%.c,$(O)/fuzz/user/%.o,$(filter-out %/main.c,$(foreach m,$(MODULES),$(call srcs,$(m)))))
 FUZZ_LIB     := $(O)/fuzz/libuser.a
 FUZZ_SAN     := -fno-omit-frame-pointer -fno-sanitize-recover=all
-# With -O1 clang needs nine times as long for sanitized code.
+# With -O1 clang takes nine times as long to compile sanitized code.
 FUZZ_CFLAGS   = $(filter-out $(WARN) -O2 -g,$(ALL_CFLAGS)) -O0 -g1 $(FUZZ_SAN) -MF $@.d -MT $@
 
 $(O)/fuzz/user/%.o: user/%.c | $(O)/libraries $(SKELS) $(PAGE) $(CLOCK)
@@ -27,7 +27,7 @@ $(FUZZ_BINS): $(O)/fuzz/%: tests/fuzz/%.c $(FUZZ_LIB)
 	$(call msg,FUZZ,$@)
 	$(Q)$(CLANG) $(FUZZ_CFLAGS) $(WARN) -fsanitize=fuzzer,address,undefined -o $@ $< $(FUZZ_LIB) $(LIBS)
 
-fuzz: $(FUZZ_BINS) ## each parser on hostile input (FUZZ_SECONDS=300 each, two at once)
+fuzz: $(FUZZ_BINS) ## fuzz each parser (FUZZ_SECONDS=300 each, two at a time)
 	$(Q)O=$(abspath $(O)) tests/fuzz/run -s $(FUZZ_SECONDS) -j 2 $(patsubst $(O)/fuzz/fuzz_%,%,$(FUZZ_BINS))
 
 check-fuzz: $(FUZZ_BINS) ## the same for a few seconds each (no root)

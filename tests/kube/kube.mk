@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# A real cluster: tests/kube/suite.sh starts it once for all scripts. Kubernetes comes from conda-forge, once
-# for each KUBE_VERSION (1.34 if there is none).
+# A real cluster: tests/kube/suite.sh starts it once for all scripts. Kubernetes is downloaded from conda-forge, once
+# per KUBE_VERSION (default: 1.34).
 
 KUBE_TESTS := tests/kube/suite.sh
 KUBE_SMOKE := tests/kube/smoke.sh

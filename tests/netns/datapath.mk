@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# For datapath_*.sh: dpctl, a data plane by hand; netio, packets counted and timed; other,
-# somebody else's programs. Sanitized as all that is tested.
+# Sanitized helpers for datapath_*.sh: dpctl drives the data plane directly, netio counts and times packets, and
+# other attaches third-party BPF programs.
 
 DATAPATH_TOOLS := $(patsubst %,$(O)/tests/netns/%,dpctl netio other)
 NETNS_TOOLS    += $(DATAPATH_TOOLS) $(O)/tests/netns/other.bpf.o $(O)/tests/netns/shortconn
@@ -12,7 +12,7 @@ $(DATAPATH_TOOLS): $(O)/tests/netns/%: tests/netns/tools/%.c $(DATAPATH_LIBS)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(UNIT_CFLAGS) -o $@ $< $(DATAPATH_LIBS) $(LIBS)
 
-# Plain: it is there to be quick.
+# Not sanitized, because it must open connections as fast as possible.
 $(O)/tests/netns/shortconn: tests/netns/tools/shortconn.c $(call lib,lib)
 	$(call msg,TEST,$@)
 	@mkdir -p $(@D)

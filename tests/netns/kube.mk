@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# kubectlike: the API client by hand, for kube_*.sh. Sanitized as all that is tested; `-plain` is not, for figures.
-# chaos-sanitized: the program itself, for kube_submit.sh: what it follows is replaced while it is looked at.
+# kubectlike: a command line for the API client, for kube_*.sh. It is sanitized; `-plain` is not, for measurements.
+# chaos-sanitized: for kube_submit.sh, to detect a use after free when the watched object is replaced by a newer version.
 
 NETNS_TOOLS += $(O)/tests/netns/kubectlike $(O)/tests/netns/kubectlike-plain $(O)/tests/netns/chaos-sanitized
 KUBECTLIKE  := tests/netns/tools/kubectlike.c

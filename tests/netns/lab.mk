@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# labctl: a lab by hand, for lab_*.sh. Sanitized as all that is tested.
+# labctl: a sanitized test driver for the lab module, for lab_*.sh.
 
 NETNS_TOOLS += $(O)/tests/netns/labctl
 LABCTL_LIBS := $(call unit_libs,lab)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# holdctl: the delay line by hand, for delay_line*.sh, sanitized as all that is tested; hold_path: a packet
-# path in front of it.
+# holdctl: a sanitized test driver for the TAP queue of the delay line, for delay_line*.sh.
+# hold_path: a minimal BPF program that redirects packets to it.
 
 NETNS_TOOLS  += $(O)/tests/netns/holdctl $(O)/tests/netns/hold_path.bpf.o
 HOLDCTL_LIBS := $(call unit_libs,inject)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# recctl: probes and a workload by hand, for recorder_*.sh. Sanitized as all that is tested.
+# recctl: a sanitized test driver for probes and a workload, for recorder_*.sh.
 
 NETNS_TOOLS += $(O)/tests/netns/recctl
 RECCTL_LIBS := $(call unit_libs,observe)

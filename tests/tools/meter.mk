@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# meter: what measures in tests and benchmarks. Plain, since sanitizers cost the time that it measures; its
-# statistics have a unit test, sanitized as all are.
+# meter: the measurement tool of tests and benchmarks. It is not sanitized, because that would distort its timings.
+# Its statistics have a sanitized unit test.
 
 METER	    := $(O)/tools/meter
 METER_SRCS  := $(wildcard tests/tools/*.c)

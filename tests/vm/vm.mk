@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# For tests/vm: what runs in a machine there is what `make test` builds. Kernels stay in $(O)/vm.
+# The VMs of tests/vm run the binaries that `make test` builds. Kernels are cached in $(O)/vm.
 
 VM_TESTS    := tests/vm/matrix.sh tests/vm/host.sh
 CRAFTED	    := $(O)/tests/vm/crafted
 VM_NEEDS    := $(O)/chaos $(METER) $(BPF_TEST_BINS) $(NETNS_TOOLS) $(CRAFTED)
 
-# Several tests of tests/bpf as one program, see there.
+# Several tests of tests/bpf are linked into one program; see tests/vm/crafted.c.
 $(O)/tests/vm/main_%.o: $(O)/tests/bpf/test_%.o
 	@mkdir -p $(@D)
 	$(Q)objcopy --redefine-sym main=main_$* $< $@
@@ -17,7 +17,7 @@ $(O)/tests/vm/crafted.o: tests/vm/crafted.c | $(O)/libraries $(SKELS)
 	$(Q)$(CC) $(UNIT_CFLAGS) -Ibpf -c $< -o $@
 
 $(CRAFTED): %: %.o $(patsubst %,$(O)/tests/vm/main_%.o,delay devices dns effects parse replies window) \
-		$(BPF_TEST_AIDS) $(BPF_TEST_LIBS)
+		$(BPF_TEST_HELPERS) $(BPF_TEST_LIBS)
 	$(call msg,TEST,$@)
 	$(Q)$(CC) $(ALL_LDFLAGS) $(UNIT_SAN) -o $@ $^ -lcmocka $(LIBS)
 
@@ -25,7 +25,7 @@ check-vm: deps-test ## every fault on Linux 5.10, 6.1, 6.12, 6.18, 7.3 in qemu, 
 	+$(Q)$(REMAKE) $(VM_NEEDS)
 	$(Q)$(TEST_RUN) $(VM_TESTS)
 
-netem: deps-bench ## a table of all faults that netem has too, by both, in qemu (KERNEL=6.12)
+netem: deps-bench ## compare chaos with netem on every fault that both have, in qemu (KERNEL=6.12)
 	+$(Q)$(REMAKE) $(O)/chaos $(METER)
 	$(Q)O=$(abspath $(O)) tests/bench/netem $(or $(KERNEL),6.12)
 

@@ -37,7 +37,7 @@ static const struct argp_option options[] = {
 	{"hold", CLI_INTO(struct run_args, opts.hold), "MODE", 0,
 	 "what queues delayed packets: auto (default), fq or tap"},
 	{"rcu-expedited", CLI_INTO(struct run_args, opts.rcu), "MODE", 0,
-	 "expedite RCU grace periods host-wide while many devices change: auto (default, on here), on or off. With off, detaching takes about 30 ms per device; on interrupts all CPUs"},
+	 "expedite RCU grace periods host-wide while attaching to or detaching from many devices: auto (default; means on), on or off. `on` interrupts all CPUs; with `off`, detaching takes about 30 ms per device"},
 	{"allow-host", CLI_INTO(struct run_args, allow_host), NULL, 0,
 	 "allow faults in the network namespace of chaos itself"},
 	{"capture", CLI_INTO(struct run_args, capture), NULL, 0,

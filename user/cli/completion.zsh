@@ -5,6 +5,6 @@
 local script=${CHAOS_COMPLETION:-${commands[chaos]:h:h}/share/bash-completion/completions/chaos}
 local -a found=("${(@f)$(bash "$script" "${(j: :)words[1,CURRENT]}" 2>/dev/null)}")
 
-# What ends in a colon or a slash goes on.
+# A completion that ends in a colon or a slash is incomplete, so it gets no trailing space.
 compadd -Q -S '' -- "${(@M)found:#*[:/]}"
 compadd -Q -- "${(@)found:#*[:/]}"

@@ -2,7 +2,7 @@
 #
 # kubectl apply -k chaos/k8s/monitoring
 #
-# Alerts for the Prometheus Operator, and a dashboard that Grafana's sidecar loads. By hand: import dashboard.json.
+# Alerts for the Prometheus Operator, and a dashboard that Grafana's sidecar loads. Without it, import dashboard.json.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: netchaos

@@ -70,7 +70,7 @@ spec:
     metadata:
       labels: {app: etcd}
     spec:
-      # On different nodes, where there are enough: then the partition is one between nodes too.
+      # Prefer different nodes, so that the partition also crosses nodes.
       affinity:
         podAntiAffinity:
           preferredDuringSchedulingIgnoredDuringExecution:

@@ -26,7 +26,7 @@ struct inject_side {
 struct inject_line {
 	struct fault_args faults, back; /* back: the reverse direction, if it has a type */
 	struct inject_side from, to, isolate;
-	/* only its excludes are used: each --not that is in neither side */
+	/* Only its excludes are used: the --not selectors that overlap neither side. */
 	struct inject_selector except;
 	const char *direction;
 	const char *duration, *every, *times; /* with @every: length and number of repetitions */

@@ -13,9 +13,8 @@
 
 #include <string.h>
 
-enum {
-	NAME_PREFIX_MAX = 253 - 18
-}; /* the length of an Event's name without its suffix ".%x", a time */
+/* The maximum length of an Event's name without its suffix, a dot and a hexadecimal timestamp. */
+enum { NAME_PREFIX_MAX = 253 - 18 };
 
 struct event_entry {
 	char *key;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* config.c: what all kinds of configuration share, and the configuration inside a pod. */
+/* config.c: the in-cluster configuration, and the cleanup of a struct kube_config. */
 #include "k8s/client/kube.h"
 
 #include "lib/cleanup.h"

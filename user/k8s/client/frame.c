@@ -37,7 +37,10 @@ static bool starts_object(const struct json_frame *f)
 	return f->kind == FRAME_STREAM ? f->depth == 0 : f->in_items && f->depth == 2;
 }
 
-/* A string in the rest starts or ends at @f->rest.n. Check whether it is the key "items". */
+/*
+ * A string outside the extracted objects starts or ends at @f->rest.n. Check whether it is the key
+ * "items".
+ */
 static void note_string(struct json_frame *f, bool starts)
 {
 	static const char items[] = "\"items";

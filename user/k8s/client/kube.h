@@ -40,7 +40,7 @@ enum {
 /* A credential plugin (client.authentication.k8s.io); see exec.h. */
 struct kube_exec {
 	char *api_version, *command, *hint;
-	char **args;  /* After SIGTERM, it exits once EXE.go exists. */
+	char **args;  /* NULL-terminated; may be NULL */
 	char **env;   /* NULL-terminated "NAME=VALUE"; may be NULL */
 	bool cluster; /* provideClusterInfo */
 };

@@ -130,7 +130,9 @@ static int on_item(void *arg, const char *text, size_t len)
 	struct kube_watch *w = arg;
 	int r = object_cache__item(&w->cache, text, len);
 
-	return r ? r : w->stopped ? -ECANCELED : 0;
+	if (r)
+		return r;
+	return w->stopped ? -ECANCELED : 0;
 }
 
 /* The page is complete. Get the next page, or start the stream. */

@@ -25,7 +25,7 @@ uint32_t label_pool__acquire(struct label_pool *t, const char *s);
 void label_pool__release(struct label_pool *t, uint32_t id);
 /* The ID of @s, or LABEL_POOL_NONE if it is not in the pool. */
 uint32_t label_pool__find(const struct label_pool *t, const char *s);
-/* "" for TEXTS_NONE. */
+/* Returns "" for LABEL_POOL_NONE. */
 const char *label_pool__get(const struct label_pool *t, uint32_t id);
 
 #endif

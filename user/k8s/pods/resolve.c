@@ -312,7 +312,9 @@ static bool needs_containers(const struct experiment *e, const struct endpoint *
 	return any;
 }
 
-/* Ids change with each restart: only experiments that need them get them. */
+/*
+ * Container IDs change with each restart, so they are included only if the experiment needs them.
+ */
 static json_t *containers_of(const struct resolver *r, const struct pod *pod)
 {
 	json_t *all = json_object();

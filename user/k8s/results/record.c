@@ -284,7 +284,9 @@ int record__pack_start(const char *base, const char *out, struct job **ret_job,
 
 	if (is_small(base)) {
 		r = record__pack(base, out, ret, err);
-		return r ? r : 1;
+		if (r)
+			return r;
+		return 1;
 	}
 	r = job__start(pack_job, &j, dirname(copy), 10, ret_job);
 	return r ? err__set(err, r, "%s: cannot be packed: %s", base, strerror(-r)) : 0;

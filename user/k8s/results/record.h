@@ -36,7 +36,7 @@ struct record_size {
 
 /* True for 1 to 253 letters, digits, `.`, `_` and `-` without a leading dot: a safe file name. */
 bool record__name_ok(const char *name);
-/* The same for scandir(). */
+/* The same as a filter for scandir(). */
 int record__is_segment(const struct dirent *d);
 
 /*

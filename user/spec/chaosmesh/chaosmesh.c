@@ -135,7 +135,7 @@ static const struct option_def object_options[] = {
 };
 static const struct option_table object_table = KEYS("an object", NULL, object_options);
 
-/* The kinds of mesh_kinds come first. */
+/* The kinds of chaosmesh_kinds come first. */
 enum { KIND_SCHEDULE = CHAOSMESH_KINDS, KIND_WORKFLOW, KINDS };
 
 static const char *kind_name(int kind)

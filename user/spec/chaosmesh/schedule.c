@@ -17,7 +17,7 @@
 #define OCCURRENCES_MAX 100000
 
 struct chaosmesh_schedule {
-	int type; /* enum mesh_kind; -1: an error was reported */
+	int type; /* enum chaosmesh_kind; -1: an error was reported */
 	int64_t every_ns;
 	enum { POLICY_FORBID, POLICY_ALLOW } policy; /* concurrencyPolicy */
 };

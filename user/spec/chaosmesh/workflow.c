@@ -61,7 +61,7 @@ struct workflow_branch {
 
 struct workflow_template {
 	char *name;
-	int type;	     /* enum type; -1: an error was reported */
+	int type;	     /* enum template_type; -1: an error was reported */
 	bool skipped;	     /* unsupported: the step only waits until its deadline */
 	int64_t deadline_ns; /* 0: none */
 	const struct yaml_node *children, *spec; /* spec: of the fault or the Schedule */

@@ -184,7 +184,7 @@ struct http_match {
 	char method[17];
 	char path[201];	  /* at most one `*` */
 	char header[121]; /* "Name" or "Name: value"; a `*` only at the end */
-	double share;	  /* fraction of these requests; 0 = all */
+	double ratio;	  /* fraction of these requests; 0 = all */
 };
 
 /* The packets on its edges that a fault applies to. */

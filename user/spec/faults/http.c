@@ -125,8 +125,8 @@ void http__describe(const struct http_match *h, struct text *t)
 		text__add(t, " %s", h->path);
 	if (*h->header)
 		text__add(t, " with %s", h->header);
-	if (h->share > 0)
-		text__add(t, ", %.4g%% of them", 100 * h->share);
+	if (h->ratio > 0)
+		text__add(t, ", %.4g%% of them", 100 * h->ratio);
 }
 
 static void compile_header(const char *header, struct chaos_http *ret)
@@ -157,7 +157,7 @@ void http__compile(const struct http_match *h, struct chaos_rule *ret)
 	snprintf(method, sizeof(method), "%s%s", h->method, *h->method ? " " : "");
 	fault_rule__pattern(&ret->text, method, *h->path ? h->path : "*");
 	ret->http.any_method = !*h->method;
-	ret->http.ratio = match__ratio(h->share);
+	ret->http.ratio = match__ratio(h->ratio);
 	if (*h->header)
 		compile_header(h->header, &ret->http);
 }

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <strings.h>
 
-/* More than any connection sends. */
+/* More bytes than any connection sends. */
 #define AFTER_MAX (1ULL << 50)
 
 static const char *const flag_names[] = {"fin", "syn", "rst", "psh", "ack", "urg"};
@@ -132,10 +132,10 @@ static void match_state(struct reader *r, const struct yaml_node *n, void *state
 /* Parses the fraction of @what that matches. Each one is sampled once. */
 static void match_ratio(struct reader *r, const struct yaml_node *n, const char *what, double *ret)
 {
-	const struct option_def share = OPTION(what, PROBABILITY);
+	const struct option_def ratio = OPTION(what, PROBABILITY);
 	struct ramp m;
 
-	if (!reader__ramp(r, n, &share, &m))
+	if (!reader__ramp(r, n, &ratio, &m))
 		return;
 	if (m.from != m.to)
 		reader__error(r, n->pos, "the fraction of %s cannot be a ramp; expected e.g. 30%%",
@@ -172,7 +172,7 @@ static void match_requests(struct reader *r, const struct yaml_node *n, void *ma
 	struct http_match *http = match;
 
 	http->set = true;
-	match_ratio(r, n, "requests", &http->share);
+	match_ratio(r, n, "requests", &http->ratio);
 }
 
 static const struct option_def not_options[] = {
@@ -232,7 +232,7 @@ static void check_tcp(struct reader *r, const struct yaml_node *n, struct match 
 		: m->state != MATCH_ANY ? state
 		: m->after		? yaml__get(n, "after")
 		: m->existing		? yaml__get(n, "connections")
-		: m->http.set		? yaml__get(n, m->http.share > 0 ? "requests" : "http")
+		: m->http.set		? yaml__get(n, m->http.ratio > 0 ? "requests" : "http")
 					: NULL;
 	bool syn = m->tcp_flags & TCP_SYN;
 

@@ -22,9 +22,9 @@ void match__reset(struct match *m);
  * Converts a ratio in [0,1] to the BPF programs' threshold, in units of 2^-32. A threshold of 0
  * means all, so the smallest ratio is rounded up to 1.
  */
-static inline __u32 match__ratio(double share)
+static inline __u32 match__ratio(double ratio)
 {
-	return share < 1 ? (__u32)ceil(share * UINT32_MAX) : 0;
+	return ratio < 1 ? (__u32)ceil(ratio * UINT32_MAX) : 0;
 }
 
 extern const struct option_table http__options;

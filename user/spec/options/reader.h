@@ -15,7 +15,7 @@
 #include <stdint.h>
 
 #define ERRORS_MAX 20
-/* Longer than any list that is written by hand. Generated experiments may come near. */
+/* The maximum length of a list. Only generated experiments may come close to it. */
 #define LIST_MAX 4096
 
 struct input_error {

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-/* reader.ctx */
+/* The state that reader.ctx points to. */
 struct parse_context {
 	enum experiment_scope scope;
 	const char *ns;			 /* in a cluster: the namespace of the object */

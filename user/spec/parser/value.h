@@ -18,7 +18,7 @@ bool parse_template(struct reader *r, const struct yaml_node *n);
 char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool operation);
 /*
  * Parses a regular expression with at least @groups capture groups. @captures names what the
- * first group must capture. @operation is as for parse_expand().
+ * first group must capture. @operation is as for parse_expand_template().
  */
 void parse_pattern(struct reader *r, const struct yaml_node *n, bool operation, size_t groups,
 		   const char *captures, char **ret);

@@ -17,7 +17,7 @@
 #define PID_LIMIT (4 * 1024 * 1024)
 /* TASK_COMM_LEN without the NUL. */
 #define COMM_MAX 15
-/* What a snapshot keeps of a process's arguments. */
+/* The maximum length of a process's arguments in a snapshot. */
 #define ARGS_MAX (16 * 1024)
 /* UNIT_NAME_MAX of systemd, with the NUL. */
 #define UNIT_MAX 256

@@ -168,7 +168,7 @@ static void http_requests(void **state)
 	assert_int_equal(rule.http.n_name, 10);
 	assert_int_equal(rule.http.n_header, 15);
 
-	f.match.http = (struct http_match){.set = true, .header = "x-tenant: a*", .share = 0.5};
+	f.match.http = (struct http_match){.set = true, .header = "x-tenant: a*", .ratio = 0.5};
 	rule = made(&f).rule;
 	assert_int_equal(rule.http.any_method, 1);
 	assert_int_equal(rule.text.n_head + rule.text.n_tail, 0);

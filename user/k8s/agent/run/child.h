@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * child.h: one run on this node: its directory, and the child process that does the work, which is
- * `chaos run` of the same program. The process gets its input from files, reports its state in a
- * file, and ends when the agent dies.
+ * child.h: the child process that executes a run on this node, which is `chaos run` of the same
+ * executable. It reads its input from files in the working directory (work_dir.h), reports its
+ * state in a file, and exits when the agent dies.
  */
 #ifndef CHAOS_K8S_AGENT_RUN_CHILD_H
 #define CHAOS_K8S_AGENT_RUN_CHILD_H

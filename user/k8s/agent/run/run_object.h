@@ -43,7 +43,9 @@ void run_object__event(struct run_object *o, bool warning, const char *reason, c
 /* CLOCK_MONOTONIC and CLOCK_REALTIME, in ns. */
 int64_t run_object__now(const struct run_object *o);
 int64_t run_object__realtime(const struct run_object *o);
-/* A lower bound on how far our clock is ahead of the API server's; 0 if it may not be ahead. */
+/*
+ * A lower bound on how far our clock is ahead of the API server's; 0 unless it is certainly ahead.
+ */
 int64_t run_object__clock_ahead(const struct run_object *o);
 int64_t run_object__to_monotonic(const struct run_object *o, int64_t real_ns);
 

@@ -261,7 +261,7 @@ static bool may_prepare(struct agent_run *r)
 	}
 	if (!r->slot_wait_since_ns)
 		r->slot_wait_since_ns = run_object__now(&r->object);
-	/* wake_next_waiter() comes earlier, unless a child hangs. */
+	/* Only a fallback for a child that hangs: normally wake_next_waiter() comes first. */
 	run_object__requeue_at(&r->object, run_object__now(&r->object) + NS_PER_S);
 	return false;
 }
@@ -821,7 +821,7 @@ static void reconcile(struct agent_run *r)
 	r->object.due_ns = INT64_MAX;
 	enter_selected(r);
 	apply_run_quota(r);
-	/* There may be thousands of such objects, so their parsed specs are freed. */
+	/* There may be thousands of queued or settled runs, so their specs are freed. */
 	if (r->phase == AGENT_RUN_QUEUED || is_settled(r))
 		unload_spec(r);
 	else

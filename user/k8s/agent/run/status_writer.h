@@ -16,7 +16,7 @@ struct status_writer;
 struct status_writer *status_writer__new(struct run_object *object);
 void status_writer__free(struct status_writer *w);
 
-/* True once this node's delay among @nodes has passed, so that it may select the pods. */
+/* True once this node's stagger delay among @nodes has passed, so that it may select the pods. */
 bool status_writer__may_select(struct status_writer *w, const json_t *nodes);
 /* Write status.selectedAt. @picked and @left_out are as in struct resolution. */
 void status_writer__select(struct status_writer *w, const json_t *picked, const char *left_out);

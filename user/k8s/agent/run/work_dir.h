@@ -1,8 +1,14 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * child.h: the child process that executes a run on this node, which is `chaos run` of the same
- * executable. It reads its input from files in the working directory (work_dir.h), reports its
- * state in a file, and exits when the agent dies.
+ * work_dir.h: the working directory of a run on this node.
+ *
+ *   DIR/UID/object.json       the object at the time its pods were selected
+ *   DIR/UID/experiment.yaml   the experiment that was derived from it
+ *   DIR/UID/members.json      the selected pods; rewritten when they change
+ *   DIR/UID/pid               "PID START" of the child, START as in /proc/PID/stat
+ *   DIR/UID/segment-N/        the run directory of the Nth child (events.jsonl etc.)
+ *   DIR/UID/segment-N.json    its state file
+ *   DIR/UID/segment-N.log     its output
  */
 #ifndef CHAOS_K8S_AGENT_RUN_WORK_DIR_H
 #define CHAOS_K8S_AGENT_RUN_WORK_DIR_H

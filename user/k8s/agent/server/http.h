@@ -39,9 +39,9 @@ typedef void http_page_fn(void *arg, const struct http_query *rq, struct http_pa
 
 struct http_server;
 
-/* Returns -EINVAL unless @where is "ADDR:PORT", "[ADDR6]:PORT" or ":PORT" (all addresses). */
+/* Returns -EINVAL unless @address is "ADDR:PORT", "[ADDR6]:PORT" or ":PORT" (all addresses). */
 int http_server__check(const char *address, struct error *err);
-/* Listen on @where. Returns -EINVAL for an invalid address, or an error of bind(). */
+/* Listen on @address. Returns -EINVAL for an invalid address, or an error of bind(). */
 int http_server__open(const char *address, http_page_fn *page, void *arg, struct http_server **ret,
 		      struct error *err);
 void http_server__close(struct http_server *s);

@@ -15,7 +15,7 @@
 
 enum { METRICS_SERIES_MAX = 4096, METRICS_LABELS_MAX = 6 };
 
-/* The names and labels are in metrics.c, and in the man page. */
+/* The names and labels are defined in metrics.c, and listed in chaos/docs/agent.md. */
 enum agent_metric {
 	METRIC_BUILD_INFO, /* version, kernel */
 	METRIC_RUNS,	   /* phase */
