@@ -178,7 +178,7 @@ static __always_inline int line__to_tap(struct __sk_buff *skb, __u32 tap, __u32 
 	return verdict__drop(CHAOS_EGRESS);
 }
 
-/* @queued: a queueing fault was applied to this packet. */
+/* Sends the packet on at @due_ns. @queued is true if a queueing fault was applied to it. */
 static __always_inline int line__deliver(struct __sk_buff *skb, const struct chaos_control *ctl,
 					 __u32 tag, __u64 due_ns, bool queued)
 {

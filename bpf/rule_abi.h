@@ -245,7 +245,7 @@ struct chaos_rule {
 	/* Number of the fault in the experiment: index of windows[], part of the key of edges. */
 	__u32 fault;
 	__u32 types; /* CHAOS_BIT_* of its faults */
-	__u64 seed;  /* for its random numbers (lib/algo/rng.h) */
+	__u64 seed;  /* for its random numbers (lib/rng.h) */
 	struct chaos_match match;
 	struct chaos_pattern text;
 	struct chaos_http http;

@@ -18,12 +18,12 @@ enum {
 	DNS_TYPE_AAAA = 28,
 	DNS_TYPE_OPT = 41,
 	DNS_CLASS_IN = 1,
-	DNS_RD = 0x01,	   /* first byte of the flags: recursion is desired */
-	DNS_ANSWER = 0x80, /* first byte: the QR bit */
-	DNS_RA = 0x80,	   /* second byte: recursion is available */
-	DNS_CD = 0x10,	   /* second byte: checking is disabled */
-	DNS_OPT_LEN = 11,  /* without options */
-	DNS_RR_LEN = 12,   /* of a record before its RDATA; its name is a compression pointer */
+	DNS_RD = 0x01,	  /* first byte of the flags: recursion is desired */
+	DNS_QR = 0x80,	  /* first byte: the QR bit */
+	DNS_RA = 0x80,	  /* second byte: recursion is available */
+	DNS_CD = 0x10,	  /* second byte: checking is disabled */
+	DNS_OPT_LEN = 11, /* without options */
+	DNS_RR_LEN = 12,  /* of a record before its RDATA; its name is a compression pointer */
 	DNS_MORE_LEN = DNS_RR_LEN + 16 + DNS_OPT_LEN,
 };
 
@@ -115,7 +115,7 @@ __global_func int dns__message(struct __sk_buff *skb, __u32 copy, __u32 to, __u3
 	if (n >= REPLY_SPARE || bpf_skb_load_bytes(skb, from, p->reply + at, (__u32)n + 1))
 		return 0;
 	dns = p->reply + at + lead;
-	dns[2] = DNS_ANSWER | (dns[2] & DNS_RD);
+	dns[2] = DNS_QR | (dns[2] & DNS_RD);
 	dns[3] = DNS_RA | (dns[3] & DNS_CD) | (__u8)d->code;
 	more = dns__record(p->reply + end, d, p->reply[end - 3]);
 	dns[7] = !!more;
@@ -200,7 +200,7 @@ static __always_inline int dns__tcp(struct __sk_buff *skb, struct scratch *p, __
 	return 0;
 }
 
-/* @tag: the packet's tc_index. */
+/* Turns a DNS query into its response and returns the verdict. @tag is the packet's tc_index. */
 __global_func int dns__reply(struct __sk_buff *skb, __u32 tag)
 {
 	const __u32 copy = tag & CHAOS_LINE_COPY ? 1 : 0;

@@ -14,7 +14,7 @@ static __always_inline bool duplicate__decide(struct fault_ctx *f)
 	return false;
 }
 
-/* @tag: the packet's tc_index. The copy also has CHAOS_LINE_COPY. */
+/* Transmits a clone whose tc_index is the packet's, @tag, plus CHAOS_LINE_COPY. */
 static __always_inline void duplicate__copy(struct __sk_buff *skb, __u32 tag)
 {
 	skb->tc_index = tag | CHAOS_LINE_COPY;

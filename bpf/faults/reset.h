@@ -103,7 +103,7 @@ static __always_inline int reset__build(struct __sk_buff *skb, const struct pack
 	return 0;
 }
 
-/* @tag: the packet's tc_index. */
+/* Sends the resets and returns the verdict. @tag is the packet's tc_index. */
 static __always_inline int reset__reply(struct __sk_buff *skb, struct scratch *p, __u32 tag)
 {
 	__u32 to = p->out.value[CHAOS_FAULT_RESET];

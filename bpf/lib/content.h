@@ -11,7 +11,7 @@ enum {
 	DNS_HEADER_LEN = 12,
 	DNS_QUESTION_END = 5,  /* after the name: its last, empty label, the type and the class */
 	DNS_LABEL_MAX = 63,    /* larger values are compression pointers, which queries lack */
-	DNS_NO_QUERY = 0xf800, /* in the flags: a response, or another opcode */
+	DNS_NO_QUERY = 0xf800, /* the QR and opcode bits, which are 0 in a standard query */
 	DNS_LENGTH_LEN = 2,    /* the length prefix of a message over TCP */
 };
 
@@ -135,7 +135,7 @@ static __always_inline __u32 content__copy(struct __sk_buff *skb, const struct p
 	return len;
 }
 
-/* Fill text and text_len of scratch[copy]. */
+/* If the packet in scratch[copy] is a DNS query, parses its name into text and text_len. */
 __global_func int content__read(struct __sk_buff *skb, __u32 copy)
 {
 	struct scratch *p = scratch__get(copy & 1);

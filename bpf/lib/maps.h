@@ -39,7 +39,7 @@ struct stream {
 struct flow_position {
 	__u64 base;  /* stream offset of its first packet */
 	__u64 count; /* packets numbered so far, see OFFSET_COUNTED */
-	__u32 start; /* TCP: the initial sequence number, and the one after the last new byte */
+	__u32 start; /* TCP: the initial sequence number; next follows the highest one sent */
 	__u32 next;
 };
 

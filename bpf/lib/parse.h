@@ -26,12 +26,12 @@ enum {
 	MPLS_LABELS_MAX = 6,
 	/* Extension headers before the transport header. RFC 8200 names six kinds, each once. */
 	IPV6_EXT_MAX = 8,
-	/* Ethernet with two tags, rounded up: what may precede a header in the skb. */
+	/* The longest link-layer header: Ethernet with two VLAN tags, rounded up. */
 	LINK_HEADER_MAX = 32,
 	IPV4_FRAG_OFFSET = 0x1fff,
 	IPV6_FRAG_OFFSET = 0xfff8,
 	TO_BROADCAST = 1, /* skb->pkt_type: PACKET_BROADCAST */
-	/* IPv6 extension headers that have no name in the BTF; ICMPv6 133 to 137 are discovery. */
+	/* IPv6 next header values, which have no names in the BTF. */
 	NEXTHDR_HOP = 0,
 	NEXTHDR_ROUTING = 43,
 	NEXTHDR_FRAGMENT = 44,
@@ -316,7 +316,7 @@ static __always_inline int packet__skip_extension(struct __sk_buff *skb, struct 
 	return 1;
 }
 
-/* As packet__parse_ipv4() */
+/* Sets l4 to the end of the IPv6 header and its extension headers. */
 static __always_inline int packet__parse_ipv6(struct __sk_buff *skb, struct packet *pkt)
 {
 	struct ipv6hdr ip;

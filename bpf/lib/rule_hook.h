@@ -12,7 +12,7 @@
 #include "rule_apply.h"
 #include "trigger.h"
 
-/* A packet that is not queued has crossed the delay line after this time. */
+/* The time within which a packet that is not queued crosses the delay line. */
 enum { LINE_CROSSED_NS = 1000000 };
 
 /*

@@ -14,7 +14,7 @@ enum {
 };
 
 enum {
-	PROTO_ICMPV6 = 58, /* IPPROTO_ICMPV6 is of linux/in6.h */
+	PROTO_ICMPV6 = 58, /* IPPROTO_ICMPV6 in linux/in6.h */
 	/* AF_INET, AF_INET6 */
 	FAMILY_INET = 2,
 	FAMILY_INET6 = 10,

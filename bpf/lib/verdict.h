@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
-/* verdict.h: what the programs return. */
+/* verdict.h: the return codes of the tc programs. */
 #ifndef VERDICT_H
 #define VERDICT_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause) */
 /*
- * window.h: checks whether a fault is active. Every packet does, so faults end without user space.
+ * window.h: checks whether a fault is active. This happens per packet, so faults end without help
+ * from user space.
  */
 #ifndef WINDOW_H
 #define WINDOW_H

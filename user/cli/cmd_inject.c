@@ -57,7 +57,7 @@ static const struct argp_option common_options[] = {
 	{"ramp", KEY_RAMP, "TIME", 0, "time over which a value A..B changes from A to B (default: --for)", 4},
 	{"seed", CLI_INTO(struct inject_args, line.seed), "N", 0, "random seed", 4},
 	{"attach", CLI_INTO(struct inject_args, opts.mode), "MODE", 0, "how to attach BPF programs: auto (default), tcx or clsact", 4},
-	{"hold", CLI_INTO(struct inject_args, opts.hold), "MODE", 0, "what queues delayed packets: auto (default), fq or tap", 4},
+	{"hold", CLI_INTO(struct inject_args, opts.queue), "MODE", 0, "what queues delayed packets: auto (default), fq or tap", 4},
 	{"rcu-expedited", CLI_INTO(struct inject_args, opts.rcu), "MODE", 0, "expedite RCU grace periods host-wide while attaching to or detaching from many devices: auto (default; means on), on or off. `on` interrupts all CPUs; with `off`, detaching takes about 30 ms per device", 4},
 	{"allow-host", CLI_INTO(struct inject_args, allow_host), NULL, 0, "allow faults in the network namespace of chaos itself", 4},
 	{"allow-idle", CLI_INTO(struct inject_args, run.allow_idle), NULL, 0, "exit with status 0 even if no packet was affected", 4},

@@ -133,7 +133,7 @@ static int command(int argc, char **argv)
 		cli__print_summary(summary, a.dir);
 	if (write_failed)
 		return cli__fail(EXIT_RUNTIME, &err);
-	return summary__verdict(summary) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;
+	return summary__verdict(summary) == VERDICT_PASS ? EXIT_PASS : EXIT_EXPECTATION;
 }
 
 const struct command cmd_report = {

@@ -34,7 +34,7 @@ static const struct argp_option options[] = {
 	{"seed", CLI_INTO(struct run_args, seed), "N", 0, "random seed, if the file has none"},
 	{"attach", CLI_INTO(struct run_args, opts.mode), "MODE", 0,
 	 "how to attach BPF programs: auto (default), tcx or clsact"},
-	{"hold", CLI_INTO(struct run_args, opts.hold), "MODE", 0,
+	{"hold", CLI_INTO(struct run_args, opts.queue), "MODE", 0,
 	 "what queues delayed packets: auto (default), fq or tap"},
 	{"rcu-expedited", CLI_INTO(struct run_args, opts.rcu), "MODE", 0,
 	 "expedite RCU grace periods host-wide while attaching to or detaching from many devices: auto (default; means on), on or off. `on` interrupts all CPUs; with `off`, detaching takes about 30 ms per device"},
@@ -65,7 +65,7 @@ static const struct argp_option options[] = {
 	 "node name for the record"},
 	{"no-report", CLI_INTO(struct run_args, opts.no_report), NULL, OPTION_HIDDEN,
 	 "record only"},
-	{"pins", CLI_INTO(struct run_args, opts.keep), "DIR", OPTION_HIDDEN,
+	{"pins", CLI_INTO(struct run_args, opts.pin_dir), "DIR", OPTION_HIDDEN,
 	 "pin BPF objects in this bpffs directory for the next process of this run"},
 	{"secrets", KEY_SECRETS, "FD", OPTION_HIDDEN, "values of secretKeyRef, in JSON"},
 	{"with-parent", KEY_WITH_PARENT, "PID", OPTION_HIDDEN,
@@ -184,15 +184,15 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 		cli__print_summary(res.summary, res.dir);
 	else if (res.summary && !a->json)
 		cli__print_failed(res.summary);
-	if (status == EXIT_HOLDS || status == EXIT_EXPECTATION)
+	if (status == EXIT_PASS || status == EXIT_EXPECTATION)
 		report_idle_faults(e, a, res.faults, idle.reasons);
 	/* Ctrl-C is the normal end of such a run. */
 	if (status == EXIT_INTERRUPTED && e->until_stopped)
-		status = EXIT_HOLDS;
+		status = EXIT_PASS;
 	if (status == EXIT_RUNTIME || status == EXIT_INTERRUPTED)
 		fprintf(stderr, "chaos: %s; the network has been restored\n",
 			status == EXIT_INTERRUPTED ? "interrupted"
-			: res.unwritten		   ? "the report is incomplete"
+			: res.report_failed	   ? "the report is incomplete"
 						   : "ended early");
 	json_decref(idle.reasons);
 	run_result__reset(&res);
@@ -290,7 +290,7 @@ static int command(int argc, char **argv)
 	a.opts.stop = cli__catch_signals(&a.opts.wake_fd);
 	if (in_cluster(&a.submit))
 		return submit_all(&a);
-	if (!exit_with_parent(a.parent, a.opts.keep))
+	if (!exit_with_parent(a.parent, a.opts.pin_dir))
 		return cli__error(EXIT_INTERRUPTED, "the parent process has exited");
 	worst = load_all(&a, list);
 	for (size_t i = 0; i < a.files.n && worst < EXIT_USAGE; i++) {

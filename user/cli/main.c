@@ -81,7 +81,7 @@ static int flush_stdout(int status)
 		errno = EIO;
 	if (errno == EPIPE) /* the reader has closed the pipe: not an error */
 		return status;
-	return cli__error(status == EXIT_HOLDS ? EXIT_RUNTIME : status,
+	return cli__error(status == EXIT_PASS ? EXIT_RUNTIME : status,
 			  "cannot write to standard output: %s", strerror(errno));
 }
 

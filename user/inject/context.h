@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* context.h: the handles that the injector lends to its parts. It holds no state of theirs. */
+/* context.h: the handles that the injector shares with its components, which borrow them. */
 #ifndef CHAOS_INJECT_CONTEXT_H
 #define CHAOS_INJECT_CONTEXT_H
 
@@ -16,7 +16,7 @@ struct inject_context {
 	struct injector_hooks hooks;
 };
 
-/* Calls dataplane__resync(), and notes a warning if any part of it fails. */
+/* Calls dataplane__resync(), and records a warning if any part of it fails. */
 static inline int inject_context__resync(const struct inject_context *ctx, bool changed)
 {
 	struct error err = {0};

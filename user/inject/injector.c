@@ -19,7 +19,7 @@ struct injector {
 	struct timeline *timeline;
 	struct reconciler *reconciler; /* NULL if the members cannot change */
 	int64_t next_dnat_scan_ns;     /* CLOCK_MONOTONIC */
-	bool took_over;		       /* the faults of an earlier process, which was killed */
+	bool took_over; /* it took over the faults of an earlier process that was killed */
 };
 
 /* ---- setup and teardown ---- */
@@ -71,7 +71,7 @@ int injector__new(const struct injector_config *cfg, struct injector **ret, stru
 	inj->progress_arg = cfg->progress_arg;
 	plan->dp.progress_arg = inj;
 	inj->timeline =
-		timeline__new(&inj->ctx, (cfg->pin_dir ? LEASE_KEPT_S : LEASE_S) * NS_PER_S);
+		timeline__new(&inj->ctx, (cfg->pin_dir ? LEASE_PINNED_S : LEASE_S) * NS_PER_S);
 	*ret = inj;
 	return 0;
 }
@@ -121,8 +121,8 @@ void injector__report_gap(struct injector *inj)
 	reason = json_string_value(json_object_get(json_object_get(m->root, "off"), "why"));
 	from = clock__from_realtime(m->off_since_ns) - journal__t0(inj->ctx.journal);
 	from = from < 0 ? 0 : from;
-	if (stayed_on && to > from + LEASE_KEPT_S * NS_PER_S) {
-		from += LEASE_KEPT_S * NS_PER_S;
+	if (stayed_on && to > from + LEASE_PINNED_S * NS_PER_S) {
+		from += LEASE_PINNED_S * NS_PER_S;
 		stayed_on = false;
 	}
 	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++)

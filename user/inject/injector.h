@@ -18,10 +18,10 @@
  * Faults without an end, and all faults attached through clsact, would outlive a controller that is
  * stopped or killed. They therefore have a lease of LEASE_S seconds, which the controller renews.
  *
- * With injector_config.pin_dir the lease is LEASE_KEPT_S, within which a new process takes over:
+ * With injector_config.pin_dir the lease is LEASE_PINNED_S, within which a new process takes over:
  * Kubernetes needs up to half a minute to replace the pod of an agent.
  */
-enum { LEASE_S = 5, LEASE_KEPT_S = 60 };
+enum { LEASE_S = 5, LEASE_PINNED_S = 60 };
 
 /* All pointers are borrowed for the lifetime of the injector. */
 struct injector_config {
@@ -40,7 +40,7 @@ struct injector_config {
 	void *progress_arg;
 };
 
-/* How the injector queries and notifies whoever observes the servers. */
+/* Callbacks through which the injector queries and notifies the observer of the servers. */
 struct injector_hooks {
 	/* Returns 1 if the endpoint has the role, 0 if not, -EAGAIN if it has not responded yet. */
 	int (*has_role)(void *arg, const struct only_if *o);

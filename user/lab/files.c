@@ -25,7 +25,7 @@ static int open_dir(int dir, const char *name)
 	return fd < 0 ? -errno : fd;
 }
 
-/* Open the node's directory. Only the caller can modify its parent. */
+/* The parent directory is trusted, because only the caller can modify it. */
 int lab_files__open_dir(const struct running_node *n)
 {
 	int fd = open(n->dir, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
@@ -98,7 +98,7 @@ static int render(const struct lab_nodes *nodes, const struct running_node *n, i
 int lab_files__create(struct lab_nodes *nodes, struct error *err)
 {
 	if (!mkdir(nodes->dir, 0755))
-		nodes->made_dir = true;
+		nodes->created_dir = true;
 	else if (errno != EEXIST)
 		return err__set(err, -errno, "%s: %s", nodes->dir, strerror(errno));
 	for (size_t i = 0; i < nodes->e->n_nodes; i++) {
@@ -111,7 +111,7 @@ int lab_files__create(struct lab_nodes *nodes, struct error *err)
 		 */
 		if (mkdir(n->dir, 0755))
 			return err__set(err, -errno, "%s: %s", n->dir, strerror(errno));
-		n->made_dir = true;
+		n->created_dir = true;
 		dir = lab_files__open_dir(n);
 		r = dir < 0 ? dir : set_owner(dir, &n->as);
 		if (r)
@@ -187,8 +187,8 @@ static void remove_node_files(const struct running_node *n, bool keep)
 void lab_files__remove(struct lab_nodes *nodes, bool keep)
 {
 	for (size_t i = 0; i < nodes->e->n_nodes; i++)
-		if (nodes->v[i].made_dir)
+		if (nodes->v[i].created_dir)
 			remove_node_files(&nodes->v[i], keep);
-	if (!keep && nodes->made_dir)
+	if (!keep && nodes->created_dir)
 		rmdir(nodes->dir);
 }

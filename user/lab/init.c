@@ -22,7 +22,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-/* One request at a time. */
+/* The init handles one request at a time, so one static buffer is enough. */
 static union {
 	struct init_request req;
 	char bytes[sizeof(struct init_request) + INIT_TEXT_MAX];
@@ -118,7 +118,7 @@ static _Noreturn void command_main(const char *dir, const struct as_user *as,
 			fail(fds[INIT_FD_STATUS], SPAWN_USER);
 		set_home(dir);
 	}
-	/* Do this as the new user, who could not open files in a directory that it cannot enter. */
+	/* Do this as the new user, so that a directory that it cannot enter is reported at once. */
 	if (chdir(dir))
 		fail(fds[INIT_FD_STATUS], SPAWN_DIR);
 	add_environment(request_buf.req.n_environment);
@@ -193,7 +193,10 @@ static bool resize_disk(int disk, uint64_t bytes)
 	return ok;
 }
 
-/* The kernel refuses a size below the used one, and a server may write meanwhile. */
+/*
+ * Retries, because a server may write in the meantime and the kernel rejects a size below the
+ * usage.
+ */
 static bool fill_disk(int disk)
 {
 	for (int i = 0; i < FILL_ATTEMPTS; i++)
@@ -246,7 +249,7 @@ static void start(ssize_t len, const int fds[INIT_FDS])
 		strings[n++] = s;
 	}
 	strings[n] = NULL;
-	/* The descriptors that are kept are close-on-exec. */
+	/* The descriptors that stay open are close-on-exec. */
 	pid = process__fork(&(struct fork_options){
 		.flags = FORK_RAW_CLONE | FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS,
 		.stdio = FORK_STDIO(STDIN_FILENO, fds[INIT_FD_LOG], fds[INIT_FD_LOG]),

@@ -313,7 +313,8 @@ static int restart_terminated(struct lab *lab, struct running_node *n, struct er
 		runs |= c->running;
 	}
 	/*
-	 * Daemons may be running whose commands exited long ago. Otherwise rerun the last command.
+	 * If no command is running, daemons may still be. If there are none either, rerun the last
+	 * command.
 	 */
 	if (!runs && n->spec->n_run && !lab__kill(lab, n->spec->name, NULL, 0)) {
 		r = start_command(lab, &n->commands[n->spec->n_run - 1], err);
@@ -345,7 +346,10 @@ int lab__fail_disk(struct lab *lab, const char *node, const char *fault, struct 
 
 	if (!n || !n->disk)
 		return err__set(err, -ENOENT, "%s has no disk that can fail", node);
-	/* First collect the exits until now: they do not belong to the new state of the disk. */
+	/*
+	 * Collect earlier exits first, so that they are not attributed to the new state of the
+	 * disk.
+	 */
 	collect_exits(lab);
 	/* If the disk works again, this also resets the counter @failed. */
 	if (pwrite(n->disk, &page, fault ? sizeof(page.failing) : sizeof(page), 0) < 0)
@@ -432,7 +436,9 @@ static int create_disk_page(struct running_node *n)
 	return write(fd, &page, sizeof(page)) == sizeof(page) ? 0 : -EIO;
 }
 
-/* Create the files behind the node's clock and disk faults, and the mount point of its disk. */
+/*
+ * Creates the files that control the node's clock and disk faults, and the mount point of its disk.
+ */
 static int prepare_faults(const struct lab *lab, struct running_node *n, struct error *err)
 {
 	_cleanup_close_ int dir = lab_files__open_dir(n);

@@ -86,8 +86,8 @@ bool lab__is_target(const struct experiment *e, const struct fault *f, const cha
 int lab__kill(struct lab *lab, const char *node, const char *comm, int sig);
 
 /*
- * The same, to terminate processes. Commands of the node that exit before lab__restart() are
- * attributed to @fault, a string that must outlive the lab.
+ * Like lab__kill(), for signals that terminate. Commands of the node that exit before
+ * lab__restart() are attributed to @fault, a string that must outlive the lab.
  */
 int lab__terminate(struct lab *lab, const char *node, const char *comm, int sig, const char *fault);
 /*
@@ -128,15 +128,15 @@ char *lab__expand(const struct lab *lab, const char *node, const char *template,
 const char *lab__lookup(const struct lab *lab, const char *node, const char *name);
 
 /*
- * Rotate the logs, so that no server can fill the disk. Of a log larger than LAB_LOG_MAX, the start
- * is kept in PROGRAM.first.log and the end in PROGRAM.1.log. Call it once a second;
- * lab__wait_ready() does so itself.
+ * Rotates the logs, so that no server can fill the disk. If a log exceeds LAB_LOG_MAX, its start is
+ * kept in PROGRAM.first.log and its end in PROGRAM.1.log. Call it once a second; lab__wait_ready()
+ * does so itself.
  */
 #define LAB_LOG_MAX (64 << 20)
 void lab__rotate_logs(struct lab *lab);
 /* Returns the node and the path of the next log that was rotated, each only once, and then NULL. */
 const char *lab__next_rotated(struct lab *lab, const char **ret_log);
-/* The same for logs of which a part was discarded, with the number of bytes. */
+/* Likewise for logs that were partly discarded, with the number of discarded bytes. */
 const char *lab__next_truncated(struct lab *lab, const char **ret_log, off_t *ret_bytes);
 
 /*

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* needs.c: are the programs of a lab installed? */
+/* needs.c: checks that the programs of a lab are installed. */
 #include "lab/lab.h"
 
 #include "lab/nodes.h"
@@ -69,7 +69,7 @@ static void check_program(struct missing_programs *all, const char *node, const 
 		m = ARRAY_ADD(all->v, all->n);
 		m->program = xstrdup(program);
 	}
-	/* The programs of a node are checked one after the other. */
+	/* A node's programs are checked consecutively, so this lists each node once. */
 	if (m->node != node)
 		text__add(&m->nodes, "%s%s", m->node ? ", " : "", node);
 	m->node = node;
@@ -130,7 +130,10 @@ int lab__check(const struct experiment *e, struct error *err)
 	_cleanup_(cleanup_lab_nodes) struct lab_nodes *nodes = NULL;
 	int r;
 
-	/* Check names and quotes first: installing a package does not correct them. */
+	/*
+	 * Check variables and quoting first, because installing a package would not fix those
+	 * errors.
+	 */
 	r = lab_nodes__new(e, "", &nodes, err);
 	if (r)
 		return r;

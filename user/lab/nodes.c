@@ -23,7 +23,10 @@ static void name_node(struct lab_nodes *nodes, size_t i)
 
 	*n = (struct running_node){.spec = spec, .netns = -1, .clock = -1, .ready.node = n};
 	snprintf(n->ip, sizeof(n->ip), "10.99.0.%zu", i + 1);
-	/* The digits are the same: fd99::12 belongs to 10.99.0.12, although it is 0x12. */
+	/*
+	 * Both addresses use the same digits: 10.99.0.12 gets fd99::12, although that is
+	 * hexadecimal.
+	 */
 	snprintf(n->ip6, sizeof(n->ip6), "fd99::%zu", i + 1);
 	n->has_ip6 = !access("/proc/net/if_inet6", F_OK);
 	n->dir = xasprintf("%s/%s", nodes->dir, spec->name);
@@ -124,7 +127,7 @@ static const char *find(const struct variable_lookup *l, const char *name)
 	return !strcmp(name, "dir") ? n->dir : NULL;
 }
 
-static const char *look_up(const char *name, void *arg)
+static const char *lookup_variable(const char *name, void *arg)
 {
 	struct variable_lookup *l = arg;
 	const char *value = find(l, name);
@@ -140,21 +143,21 @@ static const char *suggest_variable(const struct lab_nodes *nodes, const char *n
 {
 	static const char *const own[] = {"ip", "ip6", "node", "dir"};
 	size_t n = 0, max = ARRAY_SIZE(own) + 2 * nodes->e->n_nodes;
-	const char **words = xcalloc(max, sizeof(*words)), *closest = NULL;
+	const char **names = xcalloc(max, sizeof(*names)), *closest = NULL;
 	char(*pairs)[128] = xcalloc(max, sizeof(*pairs));
 
 	*buf = '\0';
 	for (size_t i = 0; i < ARRAY_SIZE(own); i++)
-		words[n++] = own[i];
+		names[n++] = own[i];
 	for (size_t i = 0; i < 2 * nodes->e->n_nodes; i++) {
 		snprintf(pairs[i], sizeof(pairs[i]), "%s.%s", nodes->v[i / 2].spec->name,
 			 i % 2 ? "ip6" : "ip");
-		words[n++] = pairs[i];
+		names[n++] = pairs[i];
 	}
-	closest = suggest__closest(name, words, n);
+	closest = suggest__closest(name, names, n);
 	if (closest)
 		snprintf(buf, size, "; did you mean `${%s}`?", closest);
-	free(words);
+	free(names);
 	free(pairs);
 	return buf;
 }
@@ -177,7 +180,7 @@ char *lab_nodes__expand(const struct lab_nodes *nodes, const char *node, const c
 		err__set(err, -ENOENT, "no node `%s` in the lab", node);
 		return NULL;
 	}
-	s = template__expand(template, look_up, &l, err);
+	s = template__expand(template, lookup_variable, &l, err);
 	if (!s && *l.unknown && wants_ip6(l.unknown) && !l.node->has_ip6)
 		err__set(err, -EAFNOSUPPORT, "`${%s}`: this kernel has no IPv6", l.unknown);
 	else if (!s && *l.unknown)
@@ -199,8 +202,8 @@ const char *lab_nodes__lookup(const struct lab_nodes *nodes, const char *node, c
 static int split_command(const struct lab_nodes *nodes, const char *line, struct lab_command *c,
 			 struct error *err)
 {
-	_cleanup_free_ char **words = NULL;
-	int n = argv__split(line, &words);
+	_cleanup_free_ char **args = NULL;
+	int n = argv__split(line, &args);
 
 	if (n <= 0)
 		return err__set(err, -EINVAL,
@@ -209,7 +212,7 @@ static int split_command(const struct lab_nodes *nodes, const char *line, struct
 				line);
 	c->argv = xcalloc((size_t)n + 1, sizeof(*c->argv));
 	for (int i = 0; i < n; i++) {
-		c->argv[i] = lab_nodes__expand(nodes, c->node->spec->name, words[i], err);
+		c->argv[i] = lab_nodes__expand(nodes, c->node->spec->name, args[i], err);
 		if (!c->argv[i])
 			return -EINVAL;
 	}

@@ -35,8 +35,8 @@ struct running_node {
 	char ip[32], ip6[32];
 	bool has_ip6; /* false where the kernel has no IPv6 */
 	char *dir;
-	bool made_dir;
-	struct as_user as; /* spec->user, set by lab__find_users() */
+	bool created_dir;
+	struct as_user as; /* spec->user, set by lab_nodes__find_users() */
 	int netns;
 	int clock;	      /* file with its struct clock_page; -1 if it uses the host's clock */
 	int disk;	      /* file with its struct disk_page; 0 if its disk never fails */
@@ -45,7 +45,7 @@ struct running_node {
 	const char *fault; /* the latest active fault that terminates its processes, or NULL */
 	unsigned int n_faults;
 	const char *disk_fault;	      /* the active fault that makes its disk fail, or NULL */
-	struct lab_command *commands; /* spec->n_run elements of lab.commands */
+	struct lab_command *commands; /* spec->n_run elements of lab_nodes.commands */
 	char *ready_url;
 	struct lab_command ready; /* argv is NULL without a readiness command */
 };
@@ -53,7 +53,7 @@ struct running_node {
 struct lab_nodes {
 	const struct experiment *e; /* borrowed */
 	char *dir;		    /* the parent of the nodes' directories */
-	bool made_dir;
+	bool created_dir;
 	struct running_node *v;	      /* e->n_nodes */
 	struct lab_command *commands; /* those of `run`, of all nodes */
 	size_t n_commands;

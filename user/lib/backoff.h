@@ -11,7 +11,7 @@
 
 #define BACKOFF_INITIAL_NS (200 * NS_PER_MS)
 #define BACKOFF_MAX_NS (30 * NS_PER_S)
-#define BACKOFF_MIN_NS (10 * NS_PER_MS) /* a random delay may be 0: a loop must not spin */
+#define BACKOFF_MIN_NS (10 * NS_PER_MS) /* so that a random delay of 0 causes no busy loop */
 
 /* Initialize with zeros, except for @rng, which must differ between clients. */
 struct backoff {

@@ -8,7 +8,7 @@
  */
 #include "lib/log.h"
 
-/* Its first parameter is const in newer headers, and not in older ones. */
+/* Hide the header's declaration, whose first parameter is const only in newer versions. */
 #define curl_url_get curl_url_get_of_header
 #include <curl/curl.h>
 #undef curl_url_get

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * json.h: members of a JSON object, with a default for those that are missing or of another type.
- * @o may be NULL or no object. A reference that a function owns is declared with jansson's
- * json_auto_t.
+ * json.h: getters for members of a JSON object, with a default for those that are missing or of
+ * another type. @o may be NULL or not an object. A reference that a function owns is declared with
+ * jansson's json_auto_t.
  */
 #ifndef CHAOS_JSON_H
 #define CHAOS_JSON_H

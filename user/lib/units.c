@@ -13,7 +13,7 @@ struct decimal {
 	unsigned int scale;
 };
 
-/* 18 fraction digits resolve less than any unit here; further ones cannot matter. */
+/* Further fraction digits are below the resolution of every unit, and are ignored. */
 #define SCALE_MAX 18
 
 static bool is_digit(char c)
@@ -143,7 +143,7 @@ int units__duration(const char *s, int64_t *ret_ns)
 	return 0;
 }
 
-/* The same for Go, which also writes microseconds with the micro sign or the Greek letter. */
+/* Like scan_time_unit(), but also accepts Go's "µs", with the micro sign or the Greek letter. */
 static int64_t scan_go_unit(const char **s)
 {
 	if (strncmp(*s, "\xc2\xb5s", 3) != 0 && strncmp(*s, "\xce\xbcs", 3) != 0)

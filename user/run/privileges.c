@@ -101,8 +101,8 @@ int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanen
 			 struct error *err)
 {
 	/*
-	 * The run still loads entries (inject/datapath/attach/dispatcher.h), which do not need
-	 * CAP_PERFMON.
+	 * The run still loads dispatchers (inject/datapath/attach/dispatcher.h), but those do not
+	 * need CAP_PERFMON.
 	 */
 	uint64_t keep = run__privileges(e) & ~CAP_BIT(CAP_PERFMON);
 	int r;

@@ -6,8 +6,8 @@
  * socket ID/control. If the lock is free, the run has crashed. No fault depends on this directory:
  * faults end with their process, or at their deadlines.
  */
-#ifndef CHAOS_STATE_H
-#define CHAOS_STATE_H
+#ifndef CHAOS_RUN_REGISTRY_H
+#define CHAOS_RUN_REGISTRY_H
 
 #include "lib/error.h"
 

@@ -142,9 +142,9 @@ static int create_injector_and_observer(struct run *run, struct error *err)
 		.lab = run->lab,
 		.step_times = step_tracker__times(run->steps),
 		.members_file = run->opts->members,
-		.pin_dir = run->opts->keep,
+		.pin_dir = run->opts->pin_dir,
 		.mode = run->opts->mode,
-		.queue = run->opts->hold,
+		.queue = run->opts->queue,
 		.expedite_rcu = run->opts->rcu == DP_RCU_ON ||
 				(run->opts->rcu == DP_RCU_AUTO && !run->opts->node),
 		.progress = on_progress,
@@ -400,7 +400,7 @@ static bool await_scheduled_start(struct run *run)
 	return true;
 }
 
-/* Run time 0 was given. Returns 1 if the run ends before that. */
+/* Starts a run whose run time 0 is set from outside. Returns 1 if the run ends before then. */
 static int start_on_schedule(struct run *run, struct error *err)
 {
 	int r;
@@ -607,27 +607,27 @@ static void write_report(struct run *run, struct run_result *ret, struct error *
 		result = analysis_worker__report(run->analysis);
 		json_unpack(result, "{s:i,s:s}", "code", &code, "error", &reason);
 		ret->summary = json_incref(json_object_get(result, "summary"));
-		ret->unwritten = code != 0;
+		ret->report_failed = code != 0;
 	}
-	/* the run has already failed for a more important reason */
-	if (ret->unwritten && err->msg[0])
+	/* If the run has already failed, keep that error, which is more important. */
+	if (ret->report_failed && err->msg[0])
 		log_warn("no report: %s", reason);
-	else if (ret->unwritten)
+	else if (ret->report_failed)
 		err__set(err, code, "no report: %s", reason);
 	ret->dir = TAKE_PTR(run->dir);
 }
 
 static int exit_status(const struct run *run, const struct run_result *res)
 {
-	if (res->unwritten) /* the verdict is not available to anyone */
+	if (res->report_failed) /* the verdict is not available to anyone */
 		return EXIT_RUNTIME;
 	if (journal__outcome(run->journal) == RUN_INTERRUPTED)
 		return EXIT_INTERRUPTED;
 	if (journal__outcome(run->journal) != RUN_COMPLETE)
 		return EXIT_RUNTIME;
 	if (!res->summary)
-		return EXIT_HOLDS;
-	return summary__verdict(res->summary) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;
+		return EXIT_PASS;
+	return summary__verdict(res->summary) == VERDICT_PASS ? EXIT_PASS : EXIT_EXPECTATION;
 }
 
 static void report(struct run *run, struct run_result *ret, struct error *err)
@@ -684,7 +684,7 @@ int run__execute(const struct experiment *e, const struct run_options *opts, str
 	if (run__is_over(e, opts, &ret->over_ns)) {
 		journal__end(run.journal, RUN_COMPLETE, "it was over before it could start here");
 		run_status__end(run.status, "end");
-		return EXIT_HOLDS;
+		return EXIT_PASS;
 	}
 
 	r = set_up(&run, err);

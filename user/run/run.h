@@ -20,7 +20,7 @@
 
 /* Exit statuses of chaos. */
 enum {
-	EXIT_HOLDS = 0,	      /* all expectations are met */
+	EXIT_PASS = 0,	      /* all expectations are met */
 	EXIT_EXPECTATION = 1, /* an expectation failed or is unknown */
 	EXIT_USAGE = 2,	      /* invalid usage or experiment file; nothing was changed */
 	EXIT_RUNTIME = 3,     /* the run failed; the network was restored */
@@ -70,10 +70,10 @@ struct run_options {
 	bool no_dir;	 /* for `chaos inject`: no directory, record or report */
 	bool last;	 /* the last run of this process, which may drop privileges permanently */
 	/*
-	 * Where the faults are pinned so that they outlive this process by up to LEASE_KEPT_S, or
+	 * Where the faults are pinned so that they outlive this process by up to LEASE_PINNED_S, or
 	 * NULL.
 	 */
-	const char *keep;
+	const char *pin_dir;
 	/* Write only the record. The report is generated later from the records of all nodes. */
 	bool no_report;
 	/*
@@ -91,7 +91,7 @@ struct run_options {
 	const char *live; /* file for the status of the run, or NULL */
 	const char *node; /* this node of a cluster, for the record; or NULL */
 	enum dp_attach_mode mode;
-	enum dp_queue_mode hold;
+	enum dp_queue_mode queue;
 	enum dp_rcu_mode rcu;
 	const volatile int *stop; /* a signal number set by the signal handlers, or 0 */
 	int wake_fd;		  /* readable once *stop is set */
@@ -102,10 +102,10 @@ struct run_options {
 };
 
 struct run_result {
-	char *dir;	 /* absolute run directory, or NULL if none was created */
-	json_t *summary; /* NULL without a usable record, or if no report was wanted */
-	bool unwritten;	 /* the report could not be written completely */
-	json_t *faults;	 /* as injector__results(), for `chaos inject` */
+	char *dir;	    /* absolute run directory, or NULL if none was created */
+	json_t *summary;    /* NULL without a usable record, or if no report was wanted */
+	bool report_failed; /* the report could not be written completely */
+	json_t *faults;	    /* as injector__results(), for `chaos inject` */
 	int64_t over_ns; /* if nonzero, nothing was done because the run had ended this long ago */
 };
 

@@ -281,7 +281,7 @@ static void test_files_refused(void **state)
 		assert_int_equal(lab_files__create(f->lab, &f->err), -EINVAL);
 		lab_files__remove(f->lab, false);
 		assert_false(exists(f, ""));
-		f->lab->v[0].made_dir = f->lab->made_dir = false;
+		f->lab->v[0].created_dir = f->lab->created_dir = false;
 	}
 	f->nodes[0].n_files = 0;
 }
@@ -297,7 +297,7 @@ static void test_files_of_others(void **state)
 	lab_files__remove(f->lab, false);
 	assert_false(exists(f, "n1"));
 	assert_true(exists(f, "n2/precious"));
-	f->lab->v[1].made_dir = f->lab->made_dir = true;
+	f->lab->v[1].created_dir = f->lab->created_dir = true;
 	lab_files__remove(f->lab, false);
 }
 

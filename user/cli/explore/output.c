@@ -139,7 +139,7 @@ int cli__explore_search(const struct experiment *e, const struct explore_options
 	}
 	printf("Nothing found in %zu trial%s. All trials: %s/explore.html\n", result.n_trials,
 	       result.n_trials == 1 ? "" : "s", o->out);
-	return EXIT_HOLDS;
+	return EXIT_PASS;
 }
 
 /* ---- links ---- */
@@ -210,5 +210,5 @@ int cli__explore_links(const struct experiment *e, const struct explore_options 
 		return cli__error(EXIT_INTERRUPTED, "interrupted; the network has been restored");
 	if (r)
 		return fail(EXIT_RUNTIME, r, &err);
-	return summary__verdict(summary) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;
+	return summary__verdict(summary) == VERDICT_PASS ? EXIT_PASS : EXIT_EXPECTATION;
 }

@@ -94,12 +94,12 @@ static int execute(const struct experiment *e, struct run_options *opts,
 	else if (res.faults && !cli_quiet)
 		print_hits(res.faults);
 	if (status == EXIT_INTERRUPTED && how->endless)
-		status = EXIT_HOLDS;
+		status = EXIT_PASS;
 	if (status == EXIT_EXPECTATION) /* the experiment has no expectations */
-		status = EXIT_HOLDS;
-	if (status == EXIT_HOLDS && !how->allow_idle && res.faults && hit_nothing(res.faults)) {
+		status = EXIT_PASS;
+	if (status == EXIT_PASS && !how->allow_idle && res.faults && hit_nothing(res.faults)) {
 		cli__report_idle("nothing was hit", how->idle, idle.reasons, e->faults[0].name);
-		status = how->endless ? EXIT_HOLDS : EXIT_EXPECTATION;
+		status = how->endless ? EXIT_PASS : EXIT_EXPECTATION;
 	}
 	json_decref(idle.reasons);
 	run_result__reset(&res);
@@ -166,7 +166,7 @@ int inject__detach(const struct experiment *e, struct run_options *opts,
 	safe_close(fds[0]);
 	if (n > 0) {
 		printf("%.*s", (int)n, id);
-		return EXIT_HOLDS;
+		return EXIT_PASS;
 	}
 	/* The run ended before its fault became active, and has printed the reason. */
 	if (waitpid(pid, &status, 0) != pid || !WIFEXITED(status))

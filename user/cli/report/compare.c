@@ -206,5 +206,5 @@ int compare__command(const char *before, const char *after, bool json)
 		cli__print_json(c);
 	else if (!cli_quiet)
 		print(c, cli__columns(WIDTH_MIN, WIDTH), cli__colour());
-	return json__integer(c, "regressions", 0) > 0 ? EXIT_EXPECTATION : EXIT_HOLDS;
+	return json__integer(c, "regressions", 0) > 0 ? EXIT_EXPECTATION : EXIT_PASS;
 }

@@ -212,7 +212,7 @@ int jepsen__check(const char *file, enum checker model, int64_t initial, bool js
 		cli__print_json(s);
 	else if (!cli_quiet)
 		cli__print_summary(s, NULL);
-	return summary__verdict(s) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;
+	return summary__verdict(s) == VERDICT_PASS ? EXIT_PASS : EXIT_EXPECTATION;
 }
 
 int jepsen__export(const char *dir, const char *workload, const char *file)
@@ -231,6 +231,6 @@ int jepsen__export(const char *dir, const char *workload, const char *file)
 	if (out && fclose(out) && !r)
 		r = -errno;
 	if (!r)
-		return EXIT_HOLDS;
+		return EXIT_PASS;
 	return cli__error(EXIT_RUNTIME, "%s: cannot be written: %s", file, strerror(-r));
 }

@@ -161,12 +161,14 @@ static int write_initial_tables(struct dataplane *dp, struct error *err)
 	int r = dp_maps__update(&dp->maps, &nothing, &dp->tables, err);
 
 	dp_maps__invalidate(&dp->maps);
-	for (size_t i = 0; i < dp->plan->n_exempts && !r; i++) {
+	if (r)
+		return r;
+	for (size_t i = 0; i < dp->plan->n_exempts; i++) {
 		r = dataplane__exempt(dp, &dp->plan->exempts[i], true);
 		if (r)
-			err__set(err, r, "cannot exempt %s: %m", dp->plan->exempts[i].what);
+			return err__set(err, r, "cannot exempt %s: %m", dp->plan->exempts[i].what);
 	}
-	return r;
+	return 0;
 }
 
 static int open_line(struct dataplane *dp, struct error *err)

@@ -50,7 +50,7 @@ void dataplane__arm(struct dataplane *dp, int64_t t0_ns);
 /*
  * After dataplane__arm(), ends the faults that a killed process of this run left pinned
  * (dp_plan.pin_dir) and adds its counters to ours. Returns true if there were any. Packets that
- * they have queued are still delivered.
+ * those faults have queued are still delivered.
  */
 bool dataplane__take_over(struct dataplane *dp);
 /* Turns off all faults with a single store. */
@@ -128,7 +128,7 @@ struct dp_reason {
 	uint64_t packets;
 };
 /* The caller frees *ret. -ENOENT: the kernel does not report these reasons. */
-int dataplane__reasons(struct dataplane *dp, enum dp_reason_kind why, struct dp_reason **ret,
+int dataplane__reasons(struct dataplane *dp, enum dp_reason_kind kind, struct dp_reason **ret,
 		       size_t *ret_n);
 /* Returns why some counts are missing from the bins, or NULL if none are. */
 const char *dataplane__bins_missing(const struct dataplane *dp);
@@ -168,7 +168,7 @@ int dataplane__failed_fd(const struct dataplane *dp);
 
 /* The devices with hooks, for `check`, `status` and messages. */
 struct dp_attachment {
-	const char *endpoint; /* that the hook is for */
+	const char *endpoint; /* the endpoint that the hook serves */
 	char ifname[16];
 	int ifindex;
 };

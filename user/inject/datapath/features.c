@@ -64,9 +64,7 @@ static void add_tracing(struct feature_list *f, const struct dataplane *dp)
 		   : "");
 }
 
-/*
- * Loads all features at once or, if that fails, one by one. An empty plan loads the programs too.
- */
+/* Loads the programs with all features at once or, if that fails, one feature at a time. */
 static void probe_programs(struct feature_list *f)
 {
 	enum { BPF, TRACING, PROCESSES };
@@ -169,7 +167,7 @@ static void testnet__close(struct testnet *s)
 	safe_close(s->netns[1]);
 }
 
-/* @ret_step: what is missing after a failure, "netns" or "veth". */
+/* On failure, @ret_step names the missing feature: "netns" or "veth". */
 static int testnet__open(struct testnet *s, const char **ret_step, struct error *err)
 {
 	int r;
@@ -354,14 +352,14 @@ static void probe_fault(struct feature_list *f, const struct testnet *s, const c
 
 static void probe_faults(struct feature_list *f, const struct testnet *s)
 {
-	const struct chaos_rule cut = {.types = CHAOS_BIT_PARTITION},
+	const struct chaos_rule partition = {.types = CHAOS_BIT_PARTITION},
 				loss = {.types = CHAOS_BIT_LOSS,
 					.loss.probability.p = {1ULL << 32, 1ULL << 32}},
 				delay = {.types = CHAOS_BIT_DELAY,
 					 .delay.latency_ns = {PROBE_DELAY_NS, PROBE_DELAY_NS}};
 
-	probe_fault(f, s, "tcx", (struct fault_probe){cut, .mode = DP_ATTACH_TCX}, "");
-	probe_fault(f, s, "clsact", (struct fault_probe){cut, .mode = DP_ATTACH_CLSACT}, "");
+	probe_fault(f, s, "tcx", (struct fault_probe){partition, .mode = DP_ATTACH_TCX}, "");
+	probe_fault(f, s, "clsact", (struct fault_probe){partition, .mode = DP_ATTACH_CLSACT}, "");
 	probe_fault(f, s, "line", (struct fault_probe){loss}, "");
 	probe_fault(f, s, "fq", (struct fault_probe){delay, .queue = DP_QUEUE_FQ},
 		    "; delays and rates use a TAP device instead, which costs more CPU time");

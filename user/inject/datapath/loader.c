@@ -226,7 +226,8 @@ static int size_map(const struct loader_input *in, const struct dp_maps *maps, e
 		[DP_MAP_marks] = !needs.any ? 1
 				 : more	    ? flows_needed()
 					    : 0,
-		[DP_MAP_exempt] = HEADROOM(2 * in->plan->n_exempts), /* CHAOS_EXEMPT_SOME */
+		/* each address also has a CHAOS_EXEMPT_SOME entry */
+		[DP_MAP_exempt] = HEADROOM(2 * in->plan->n_exempts),
 		[DP_MAP_established] = flags & CHAOS_MATCH_ESTABLISHED ? ESTABLISHED_MAX : 1,
 		[DP_MAP_streams] = has_after(in->plan) ? CHAOS_CONNS_MAX : 1,
 		[DP_MAP_flow_positions] = needs.any ? flows_needed() : 1,
@@ -342,7 +343,10 @@ static void set_constants(const struct loader_input *in, struct chaos_constants 
 
 	set_prefix_masks(in, c->prefix_masks);
 	c->have_set_tstamp = delay_line__needs(plan).any && has_helper(BPF_FUNC_skb_set_tstamp);
-	/* Linux 5.12 added bpf_check_mtu(), and its verifier allows pointers as keys. */
+	/*
+	 * Linux 5.12 was the first to allow pointers as map keys. It also added bpf_check_mtu(),
+	 * which is easier to probe for.
+	 */
 	c->have_holders = plan->by_socket && has_helper(BPF_FUNC_check_mtu);
 	c->have_prefixes = in->tables->n_prefixes > 0;
 	c->have_owners = plan->by_socket;

@@ -58,7 +58,7 @@ int dp_maps__mmap_control(struct dp_maps *maps, struct error *err)
 
 void dp_maps__close(struct dp_maps *maps)
 {
-	/* Without control, any windows are borrowed (dataplane__open_dry()). */
+	/* If control is not mapped, the windows are borrowed (dataplane__open_dry()). */
 	if (maps->control)
 		dp_maps__munmap(maps->windows, maps->n_windows * sizeof(*maps->windows));
 	dp_maps__munmap(maps->control, sizeof(*maps->control));
@@ -111,11 +111,13 @@ static int write_entries(const struct table_desc *t, int fd, const char *keys, c
 	/* Batch updates exist since Linux 5.6, but LPM tries got them later. */
 	if (r != -EINVAL && r != -ENOTSUP && r != -524 /* ENOTSUPP */)
 		return r;
-	r = 0;
-	for (__u32 i = 0; i < n && !r; i++)
+	for (__u32 i = 0; i < n; i++) {
 		r = bpf_map_update_elem(fd, keys + i * t->key_size, values + i * t->value_size,
 					BPF_ANY);
-	return r;
+		if (r)
+			return r;
+	}
+	return 0;
 }
 
 /* Compares the keys of two entries bytewise, which is how both tables are sorted. */
@@ -173,11 +175,13 @@ static int delete_removed(const struct dp_maps *maps, const struct table_desc *t
 /* Rules keep their numbers, so only new ones are written. */
 static int write_rules(int fd, const struct compiled *old, const struct compiled *now)
 {
-	int r = 0;
+	for (__u32 i = (__u32)old->n_rules; i < now->n_rules; i++) {
+		int r = bpf_map_update_elem(fd, &i, &now->rules[i], BPF_ANY);
 
-	for (__u32 i = (__u32)old->n_rules; i < now->n_rules && !r; i++)
-		r = bpf_map_update_elem(fd, &i, &now->rules[i], BPF_ANY);
-	return r;
+		if (r)
+			return r;
+	}
+	return 0;
 }
 
 static int failed(struct error *err, int r, const char *what)

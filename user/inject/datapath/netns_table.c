@@ -36,7 +36,7 @@ static uint64_t *sequence_addrs(struct netns_table *p, const struct netns_slot *
 	uint64_t *since = xcalloc(now->n_addrs, sizeof(*since));
 	_cleanup_free_ uint64_t *old_since = xcalloc(old->scan.n_addrs, sizeof(*old_since));
 
-	/* If two devices have the address, the earlier one counts. */
+	/* If two devices have the address, use the first one's sequence number. */
 	for (size_t i = 0; i < old->scan.n_addrs; i++) {
 		const struct addr_info *a = &old->scan.addrs[i];
 		size_t before = old_addrs.n;

@@ -59,7 +59,10 @@ struct dp_member {
 /* Returns the first namespace that belongs entirely to the member, or -1. */
 int dp_member__netns(const struct dp_member *m);
 
-/* One side of an edge: members, optionally restricted to ports. @any: all but the other side. */
+/*
+ * One side of an edge: members, optionally restricted to ports. With @any, everything that is not
+ * on the other side.
+ */
 struct dp_side {
 	bool any;
 	size_t *members; /* indices into plan->members */

@@ -46,8 +46,8 @@ uint32_t snapshot_builder__pod(struct snapshot_builder *builder, const char *uid
 }
 
 /*
- * The id of the v2 cgroup @path. It is in the file handle of its directory; since Linux 5.5 it is
- * also the inode number. 0: the cgroup has gone, or is not below the mount.
+ * Returns the ID of the v2 cgroup @path, or 0 if it is gone or not below the mount point. The ID is
+ * in the directory's file handle; since Linux 5.5 it is also the inode number.
  */
 static uint64_t cgroup_id(const struct snapshot *s, const char *path)
 {
@@ -72,7 +72,7 @@ static uint64_t cgroup_id(const struct snapshot *s, const char *path)
 	return stat(full, &st) == 0 ? st.st_ino : 0;
 }
 
-/* Add the unit and the pod of a path, and note its containers. */
+/* Sets the unit and the pod of @c from its path, and adds the path's containers to the snapshot. */
 static void classify(struct snapshot_builder *builder, const char *path, struct discover_cgroup *c)
 {
 	struct cgroup_info f;

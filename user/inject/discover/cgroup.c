@@ -59,7 +59,7 @@ bool cgroup__is_hex_id(const char *s, size_t n)
 	return n == HEX_ID && hex_digits(s, n) == n;
 }
 
-/* 8-4-4-4-12 hexadecimal digits; or 32 without dashes, as the kubelet has for static pods. */
+/* A pod UID has 8-4-4-4-12 hex digits, or 32 without dashes for the kubelet's static pods. */
 static bool is_uid(const char *s, size_t n)
 {
 	if (n == 32)
@@ -147,7 +147,9 @@ static void add_container(struct cgroup_info *f, const char *id, enum discover_r
 {
 	size_t n = f->n_containers;
 
-	/* Some paths have an id twice. If they are nested too deeply, the innermost counts. */
+	/*
+	 * Some paths contain an ID twice. Beyond the nesting limit, the innermost container wins.
+	 */
 	if (n && memcmp(f->containers[n - 1].id, id, HEX_ID) == 0)
 		return;
 	if (n == CGROUP_MAX_CONTAINERS)

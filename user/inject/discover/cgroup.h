@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* cgroup.h: what the path of a cgroup says about its unit, containers and pod. Does no I/O. */
+/* cgroup.h: derives the unit, containers and pod from the path of a cgroup. Does no I/O. */
 #ifndef CHAOS_DISCOVER_CGROUP_H
 #define CHAOS_DISCOVER_CGROUP_H
 
@@ -22,7 +22,10 @@ struct cgroup_info {
 void cgroup__parse_path(const char *path, struct cgroup_info *ret);
 /* Does @name have a unit suffix, such as .service or .slice? */
 bool cgroup__has_suffix(const char *name, size_t n);
-/* Is @component of a path the unit @name? @name may be a glob. Its suffix must be there. */
+/*
+ * Returns whether the path component is the unit @name, which may be a glob and must include the
+ * unit suffix.
+ */
 bool cgroup__is_unit(const char *component, size_t n, const char *name);
 /* Replace systemd's \xNN by the byte, into @buf, which is returned. */
 const char *cgroup__unescape(const char *s, size_t n, char *buf, size_t size);

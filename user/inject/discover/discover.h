@@ -143,7 +143,7 @@ struct discover_netns {
 	size_t n_nat;
 };
 
-/* Process @process has socket @socket of namespace @netns open; sorted by process. */
+/* Process @process has socket @socket of namespace @netns open. The list is sorted by process. */
 struct discover_owner {
 	uint32_t process;
 	uint32_t netns;
@@ -192,8 +192,8 @@ struct snapshot {
 int snapshot__take(const char *root, struct snapshot *ret, struct error *err);
 
 /*
- * The same, but with the processes of pods only. Of the others, only the cgroup is read. Programs,
- * arguments, users, and what container runtimes know are missing.
+ * Like snapshot__take(), but includes only the processes of pods. It omits executables, arguments,
+ * users, and the metadata of container runtimes.
  */
 int snapshot__take_pods(const char *root, struct snapshot *ret, struct error *err);
 
@@ -223,9 +223,9 @@ bool snapshot__has_conntrack(void);
 void snapshot__load_nat(struct snapshot *s);
 
 /*
- * Abort the TCP connection of socket @i of @n, as `ss -K` does; the peer receives a reset. Needs
- * SNAPSHOT_TRAFFIC. Returns -EOPNOTSUPP without CONFIG_INET_DIAG_DESTROY, and 0 also if the
- * connection is already closed.
+ * Aborts the TCP connection of socket @i of @n, as `ss -K` does; the peer receives a reset. Needs
+ * SNAPSHOT_TRAFFIC. Returns -EOPNOTSUPP without CONFIG_INET_DIAG_DESTROY. A connection that is
+ * already closed is not an error.
  */
 int snapshot__destroy_socket(const struct snapshot *s, const struct discover_netns *n, size_t i);
 

@@ -218,7 +218,7 @@ static bool cgroup_matches(const struct snapshot *s, const struct discover_cgrou
 	const char *name = t->name;
 	size_t mount = s->cgroup_mount ? strlen(s->cgroup_mount) : 0;
 
-	/* The name may begin with the mount point, as `ls` shows it. */
+	/* The name may start with the mount point. */
 	if (mount && strncmp(name, s->cgroup_mount, mount) == 0 &&
 	    (!name[mount] || name[mount] == '/'))
 		name += mount;
@@ -527,7 +527,7 @@ static bool is_listed(const struct discover_pod *p, const char *path)
 	       pod_has_name(p, slash + 1);
 }
 
-/* If the labels of the pod are not known, no condition on labels holds, not even an absence. */
+/* If the pod's labels are unknown, no label requirement matches, not even a negative one. */
 static bool in_lists(const struct discover_pod *p, const struct selector_query *t)
 {
 	bool listed = !t->n_pods;
@@ -631,9 +631,9 @@ static bool is_container(const struct discover_container *c, const char *name)
 	return (c->name && !strcmp(c->name, name)) || (n >= 12 && !strncmp(c->id, name, n));
 }
 
-/* Keep only those processes of the pods that are in one container, or have one name. */
-static int narrow_to_part(const struct snapshot *s, const struct selector_query *t,
-			  struct match_flags *c, struct error *err)
+/* Restricts the pods' processes to the container or the process name that @t specifies. */
+static int restrict_to_container_or_comm(const struct snapshot *s, const struct selector_query *t,
+					 struct match_flags *c, struct error *err)
 {
 	bool any = false;
 
@@ -670,7 +670,7 @@ static int match_pods(const struct snapshot *s, const struct selector_query *t,
 		cgroup[i] = s->cgroups[i].pod != DISCOVER_NONE && pod[s->cgroups[i].pod];
 	if (!flag_cgroup_members(s, cgroup, c))
 		return no_pod(s, t, err);
-	return selector_query__is_partial(t) ? narrow_to_part(s, t, c, err) : 0;
+	return selector_query__is_partial(t) ? restrict_to_container_or_comm(s, t, c, err) : 0;
 }
 
 /* ---- picking a subset of the pods ---- */
@@ -817,7 +817,7 @@ static int exclude(const struct snapshot *s, const struct selector_query *t, str
 
 /*
  * chaos must never be its own target. This removes its process, and its descendants that run the
- * same program. Other programs that it has started, as the servers of a lab, may be matched.
+ * same program. Other programs that it has started, such as the servers of a lab, may match.
  */
 static size_t exclude_self(const struct snapshot *s, struct match_flags *c)
 {
@@ -849,8 +849,8 @@ static uint32_t *indices(const bool *flags, size_t n, size_t *ret_n)
 	return v;
 }
 
-/* Does no process outside the match share a v2 cgroup with one in it? */
-static bool are_exact(const struct snapshot *s, const bool *process)
+/* Returns true if the matching processes share no v2 cgroup with any other process. */
+static bool cgroups_are_exact(const struct snapshot *s, const bool *process)
 {
 	_cleanup_(intern__reset) struct intern inside = {0};
 	bool exact = true;
@@ -889,7 +889,7 @@ static void collect(const struct snapshot *s, struct match_flags *c, struct disc
 	m->processes = indices(c->process, s->n_processes, &m->n_processes);
 	m->netns = indices(c->netns, s->n_netns, &m->n_netns);
 	m->cgroups = indices(cgroup, s->n_cgroups, &m->n_cgroups);
-	m->cgroups_exact = are_exact(s, c->process);
+	m->cgroups_exact = cgroups_are_exact(s, c->process);
 }
 
 int discover__match(const struct snapshot *s, const struct selector_query *t,

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <sys/sysmacros.h>
 
-/* Decode in place. mountinfo has a space, tab, newline or backslash as three octal digits. */
+/* Decodes in place. mountinfo escapes spaces, tabs, newlines and backslashes in octal. */
 static void unescape(char *s)
 {
 	char *to = s;

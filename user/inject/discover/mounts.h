@@ -6,7 +6,7 @@
 #include "lib/algo/arena.h"
 #include "lib/os/netns.h"
 
-/* A network namespace that is mounted somewhere, by /proc/self/mountinfo. */
+/* A bind mount of a network namespace, from /proc/self/mountinfo. */
 struct netns_mount {
 	struct netns_id id;
 	const char *path; /* in the arena of the snapshot */

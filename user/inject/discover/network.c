@@ -25,7 +25,7 @@
 /* The limit of sockets per namespace, which take 24 MB. */
 enum { MAX_SOCKETS = 512 * 1024 };
 
-/* No process has a socket in TIME_WAIT or a half-open one. */
+/* Omits TIME_WAIT and half-open sockets, which belong to no process. */
 #define STATES                                                                                 \
 	((1u << BPF_TCP_ESTABLISHED) | (1u << BPF_TCP_SYN_SENT) | (1u << BPF_TCP_CLOSE_WAIT) | \
 	 (1u << BPF_TCP_FIN_WAIT1) | (1u << BPF_TCP_FIN_WAIT2) | (1u << BPF_TCP_LAST_ACK) |    \
@@ -46,7 +46,10 @@ static int open_path(const struct discover_netns *n, const char *path)
 	return id.ino == n->id.ino ? TAKE_FD(fd) : -ESRCH;
 }
 
-/* Open it by its mount point, else by the first of its processes that still exists. */
+/*
+ * Opens the namespace by its mount point, or else through the first of its processes that still
+ * exists.
+ */
 int snapshot__open_netns(const struct snapshot *s, const struct discover_netns *n)
 {
 	_cleanup_free_ char *path = NULL;
@@ -150,7 +153,9 @@ int socket_dump__add(const struct nlmsghdr *h, void *data)
 	return MNL_CB_OK;
 }
 
-/* All sockets of one protocol and family. Without the family's module there are none. */
+/*
+ * Lists all sockets of one protocol and family. If the family's module is missing, there are none.
+ */
 static int list_sockets(struct discover_netns *n, int family, enum discover_proto proto,
 			bool traffic)
 {

@@ -72,7 +72,7 @@ int discover_process__open(pid_t pid, uint64_t start)
 
 	if (fd < 0)
 		return -errno;
-	/* Another process may already have this pid. From now on, the pid cannot be reused. */
+	/* Check the start time after opening the pidfd, in case the PID was reused before that. */
 	return start && discover__start_time(pid) == start ? TAKE_FD(fd) : -ESRCH;
 }
 
@@ -274,7 +274,7 @@ static int read_process(struct snapshot_builder *builder, int dir, struct discov
 	exe = read_exe(builder, dir, p);
 	netns = read_netns(builder, dir, p);
 	cgroup = read_cgroup(builder, dir, p);
-	/* Each is read even if another fails. The first error is the one that is counted. */
+	/* Each is read even if another fails. Only the first error is counted. */
 	r = argv ?: exe ?: netns ?: cgroup;
 	if (r == -ESRCH)
 		return r;
@@ -283,7 +283,10 @@ static int read_process(struct snapshot_builder *builder, int dir, struct discov
 	return 0;
 }
 
-/* The same for pods, and for the first kernel thread, which identifies the host's namespace. */
+/*
+ * Like read_process(), but only for the processes of pods and for kthreadd, which identifies the
+ * host's namespace.
+ */
 static int read_pod_process(struct snapshot_builder *builder, int dir, struct discover_process *p)
 {
 	enum { KTHREADD = 2 };

@@ -109,7 +109,7 @@ struct name_key {
 	const char *key;
 };
 
-/* If a name has several keys, the first one present counts. @v ends with a NULL key. */
+/* If a name has several keys, the first one that is present wins. @v ends with a NULL key. */
 static void set_names(struct snapshot_builder *builder, const json_t *a, const struct name_key *v)
 {
 	for (; v->key; v++)
@@ -299,7 +299,9 @@ static json_t *find_pod_config(const char *db, size_t len, const char *uid)
 
 	if (n < 0 || (size_t)n >= sizeof(prefix))
 		return NULL;
-	/* a hostile file may have many beginnings without an end */
+	/*
+	 * The attempts are limited because a hostile file may contain many unterminated documents.
+	 */
 	for (int tries = 0; tries < 16; tries++) {
 		json_t *j;
 
@@ -375,7 +377,7 @@ bool runtimes__parse_boltdb(struct snapshot_builder *builder, const char *db, si
 	return all;
 }
 
-/* Returns false if a container or pod is not in this file. */
+/* Returns false if some container or pod is missing from this database. */
 static bool read_boltdb(struct snapshot_builder *builder, const char *path)
 {
 	_cleanup_free_ char *db = NULL;
@@ -398,7 +400,7 @@ static json_t *ids_without_labels(const struct snapshot *s)
 	return ids;
 }
 
-/* Returns false if a container or pod is not in this file. */
+/* Returns false if some container or pod is missing from this database. */
 static bool read_sqlite(struct snapshot_builder *builder, const char *path)
 {
 	static _Atomic bool warned;
@@ -408,9 +410,7 @@ static bool read_sqlite(struct snapshot_builder *builder, const char *path)
 	json_t *labels;
 	int r = podman_db__read_labels(path, ids, &found, &err);
 
-	/*
-	 * A snapshot is still useful without labels, so this is no error that a caller could print.
-	 */
+	/* A snapshot is still useful without labels, so log this instead of returning an error. */
 	if (r == -ELIBACC && !warned) {
 		warned = true;
 		log_warn("cannot read the labels of podman's containers: %s", err.msg);
@@ -608,7 +608,7 @@ void runtimes__describe(struct snapshot_builder *builder)
 		describe(builder, k, bundles[k],
 			 runtimes__docker_root(builder, docker) ?: "/var/lib/docker");
 	read_podman_labels(builder, bundles);
-	/* Set the names of pods that are only known from annotations. */
+	/* Scan again for the names of pods that the annotations have just added. */
 	read_kubelet(builder);
 	propagate_pods(builder->s);
 }

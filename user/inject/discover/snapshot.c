@@ -87,7 +87,7 @@ static void read_users(struct snapshot_builder *builder)
 	struct passwd pw, *found;
 	char buf[4096];
 
-	/* If several lines have the same uid, the first one counts. */
+	/* If several lines have the same UID, the first one wins. */
 	while (f && fgetpwent_r(f, &pw, buf, sizeof(buf), &found) == 0)
 		if (intern__put(&builder->uids, &pw.pw_uid, sizeof(pw.pw_uid)) == builder->n_users)
 			*ARRAY_ADD(builder->users, builder->n_users) =
@@ -143,7 +143,9 @@ static void add_mounted(struct snapshot_builder *builder)
 	}
 }
 
-/* A file in /run/netns without a namespace: `ip netns` was interrupted, or it was unmounted. */
+/*
+ * Counts files in /run/netns without a namespace, left by an interrupted `ip netns` or an unmount.
+ */
 static void count_unmounted(struct snapshot_builder *builder)
 {
 	_cleanup_free_ char *path = xasprintf("%s/run/netns", builder->s->root);

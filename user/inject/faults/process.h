@@ -25,11 +25,11 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 void process_faults__end(struct process_faults *pf, size_t fault);
 
 /*
- * Returns true if we can detect when a process runs into @f. Other faults count as a hit when they
+ * Returns true if we can detect when @f affects a process. Other faults count as a hit when they
  * start.
  */
 bool process_fault__detects_hits(const struct fault *f);
-/* Returns true if a process has run into such a fault. */
+/* Returns true if such a fault has affected a process. */
 bool process_faults__was_hit(struct process_faults *pf, size_t fault);
 
 /*

@@ -16,8 +16,8 @@ enum {
 };
 
 /*
- * How long a fault with only_if waits for the first response from its server. The program that
- * probes it may be slow to start.
+ * How long a fault with only_if waits for the first response from its server. The probe may be slow
+ * to start.
  */
 #define ROLE_WAIT_NS (10 * NS_PER_S)
 
@@ -373,7 +373,7 @@ static void begin_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 		begin_process_fault(tl, fs, t_ns);
 }
 
-/* Ends the fault on this endpoint. The window may continue with the fault on another endpoint. */
+/* Ends the fault. With only_if, its window may continue on another endpoint. */
 static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_ns)
 {
 	const bool packets = !fault__is_process(fs->f);
@@ -447,7 +447,9 @@ static void begin_if_role(struct timeline *tl, struct fault_state *fs, int64_t n
 	begin_fault(tl, fs, now);
 }
 
-/* If the role has moved, this fault ends, and that of another endpoint starts. */
+/*
+ * If the role has moved, ends this fault, so that the one on the new holder of the role can start.
+ */
 static void follow_role(struct timeline *tl, struct fault_state *fs)
 {
 	const struct only_if *o = &fs->f->only_if;

@@ -15,11 +15,11 @@
 #include "inject/flows/scope.h"
 
 /*
- * Explain why @f of @r matches no packet. Returns {fact, advice, instead: [{address, port,
+ * Explains why @f of @r matches no packet. Returns {fact, advice, instead: [{address, port,
  * beside}]}, or NULL if no reason is known. `instead` is what the fault must also select because of
  * NAT; without an address, it is only the port. `beside` is the member that this address stands
- * for. @s must have sockets and NAT entries. @over means that the fault was active, so that a
- * missing connection is a reason too.
+ * for. @s must have sockets and NAT entries. Set @over if the fault has already been active; the
+ * lack of a connection is then reported too.
  */
 json_t *scope_fault__explain_idle(struct scope_run *r, const struct scope_fault *f,
 				  const struct snapshot *s, bool over);
@@ -100,13 +100,13 @@ struct flow_filter {
 };
 
 /*
- * Build the table of @s. @past (may be NULL) is from the earlier snapshot, @seconds old. @filter
- * may be NULL. @now_ns (CLOCK_MONOTONIC) determines which faults are active. @ret borrows from @s
- * and @scopes.
+ * Build the table of @s. @baseline (may be NULL) is from the earlier snapshot, @seconds old.
+ * @filter may be NULL. @now_ns (CLOCK_MONOTONIC) determines which faults are active. @ret borrows
+ * from @s and @scopes.
  */
-void flow_table__build(const struct snapshot *s, const struct flow_baseline *past, double seconds,
-		       struct scopes *scopes, int64_t now_ns, const struct flow_filter *filter,
-		       struct flow_table *ret);
+void flow_table__build(const struct snapshot *s, const struct flow_baseline *baseline,
+		       double seconds, struct scopes *scopes, int64_t now_ns,
+		       const struct flow_filter *filter, struct flow_table *ret);
 void flow_table__reset(struct flow_table *t);
 
 enum flow_order {

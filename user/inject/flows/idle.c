@@ -22,7 +22,7 @@ struct diagnosis {
 	struct scope_fault any_port; /* the same fault without ports */
 	struct peers *peers;
 	struct flow_labels labels;
-	struct arena *arena; /* of @names */
+	struct arena *arena; /* of @labels */
 	json_t *instead;
 	bool by_process;    /* some members are sockets of processes */
 	struct text advice; /* what to select instead */
@@ -35,7 +35,7 @@ static bool matches(const struct diagnosis *d, const struct scope_fault *f, uint
 	       scope_fault__matches(d->r, f, proto, b, a);
 }
 
-/* The end with the socket @k, which may be none. */
+/* Builds the end of a flow from the socket @k, which may be absent. */
 static struct flow_end end_of(const struct diagnosis *d, struct flow_socket k, uint8_t family,
 			      const uint8_t *addr, uint16_t port)
 {
@@ -113,22 +113,23 @@ static void explain_dnat(struct diagnosis *d, const struct flow_end *client,
 	addr__format(&server->addr, to, sizeof(to));
 	if (!server->netns || server->netns != client->netns)
 		add_instead(d, to, server->port, NULL);
-	if (t->n) /* one of several servers; the first was named */
+	if (t->n) /* this is a further backend, and the message already names the first */
 		return;
 	find_owner(d, server);
 	p = server->pid ? snapshot__process(d->s, server->pid) : NULL;
-	if (!server->netns || server->netns != client->netns)
+	if (!server->netns || server->netns != client->netns) {
 		text__add(t, "%s port %u is translated to %s port %u in %s", from, orig_dst->port,
-			  to, server->port, netns_name(d, client->netns)),
-			text__add(&d->advice, "select cidr:%s#%u", to, server->port);
-	else if (p)
+			  to, server->port, netns_name(d, client->netns));
+		text__add(&d->advice, "select cidr:%s#%u", to, server->port);
+	} else if (p) {
 		text__add(t, "connections to %s port %u go through the local proxy `%s` of user %s",
-			  from, orig_dst->port, p->comm, p->user),
-			text__add(&d->advice, "for what it sends, select comm:%s", p->comm);
-	else
+			  from, orig_dst->port, p->comm, p->user);
+		text__add(&d->advice, "for what it sends, select comm:%s", p->comm);
+	} else {
 		text__add(t, "connections to %s port %u go through a local proxy at port %u", from,
-			  orig_dst->port, server->port),
-			text__add(&d->advice, "select its process");
+			  orig_dst->port, server->port);
+		text__add(&d->advice, "select its process");
+	}
 }
 
 /* Is there another backend for the same original destination? */
@@ -246,9 +247,9 @@ static bool find_own_device(struct diagnosis *d, struct text *t)
 
 struct connection_summary {
 	size_t matched; /* connections that the fault applies to */
-	/* server of a connection that only its port excludes; port 0: none */
+	/* the server of a connection that would match except for its port; port 0: none */
 	struct flow_end ports;
-	const struct discover_netns *inside; /* has connections that stay within it */
+	const struct discover_netns *inside; /* a namespace with connections that do not leave it */
 };
 
 /* Is one side the whole namespace @n, and the other side everything else? */
@@ -265,7 +266,10 @@ static bool is_side(const struct diagnosis *d, const struct discover_netns *n)
 	return false;
 }
 
-/* Find the namespace of @b as @netns sees it; of several, one that the fault applies to. */
+/*
+ * Finds the namespace of @b as seen from @netns. If several have the address, prefers one that the
+ * fault applies to.
+ */
 static void find_netns(const struct diagnosis *d, uint32_t netns, uint8_t proto,
 		       const struct flow_end *a, struct flow_end *b)
 {

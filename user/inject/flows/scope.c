@@ -106,7 +106,7 @@ void scopes__reset(struct scopes *s)
 	*s = (struct scopes){0};
 }
 
-/* ---- rounds ---- */
+/* ---- updating the list of runs ---- */
 
 void scopes__begin(struct scopes *s)
 {

@@ -63,7 +63,7 @@ struct scope_run {
 	double t_s;
 	bool alive;
 	bool known;    /* scope.json was read: the lists below are filled */
-	bool seen;     /* the run still existed in this round */
+	bool seen;     /* the run still existed in the current update */
 	int64_t at_ns; /* time of the newest counts, CLOCK_MONOTONIC; 0: none yet */
 	struct scope_member *members;
 	size_t n_members;
@@ -105,8 +105,8 @@ struct flow_end {
 };
 
 /*
- * Does @f of @r apply to packets from @from to @to? The members that an end belongs to are cached
- * until the next round, because the addresses of namespaces may change.
+ * Returns whether @f of @r applies to packets from @from to @to. The members that an end belongs to
+ * are cached only until scopes__begin(), because the addresses of namespaces may change.
  */
 bool scope_fault__matches(struct scope_run *r, const struct scope_fault *f, uint8_t proto,
 			  const struct flow_end *from, const struct flow_end *to);

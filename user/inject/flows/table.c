@@ -13,12 +13,15 @@
 #include <netinet/tcp.h>
 #include <string.h>
 
-/* People read the rows, so their number is limited. All further connections share one more row. */
+/*
+ * The table is for human readers, so its size is limited. Further connections share an overflow
+ * row.
+ */
 enum { MAX_ROWS = 4096 };
 
 struct table_builder {
 	const struct snapshot *s;
-	const struct flow_baseline *past;
+	const struct flow_baseline *baseline;
 	struct peers *peers;
 	struct flow_labels labels;
 	struct intern rows; /* their keys */
@@ -89,7 +92,7 @@ static void set_peer(struct table_builder *b, struct flow_connection *f, int whi
 			e->netns = &b->s->netns[p->netns];
 	}
 	p->process = peers__owner(b->peers, here);
-	/* No process has accepted the connection yet: name the one that listens. */
+	/* The connection has not been accepted yet, so use the listener's process. */
 	if (p->process == DISCOVER_NONE && p->netns != DISCOVER_NONE && which == FLOW_REVERSE)
 		p->process = peers__owner(
 			b->peers, peers__listener(b->peers, p->netns, f->proto, &e->addr, e->port));
@@ -199,7 +202,7 @@ static struct flow_row *row_of(struct table_builder *b, const struct flow_connec
 	_cleanup_free_ char *key = NULL;
 	uint32_t i;
 
-	/* Names may contain a newline, so the key has the length of the first. */
+	/* Names may contain a newline, so the key starts with the length of the first. */
 	key = xasprintf("%zu\n%s\n%s\n%u\n%u", strlen(f->peer[FLOW_FORWARD].name),
 			f->peer[FLOW_FORWARD].name, f->peer[FLOW_REVERSE].name, port, f->proto);
 	i = intern__find(&b->rows, key, strlen(key));
@@ -215,7 +218,7 @@ static void add_end(struct table_builder *b, struct flow_row *r, struct flow_soc
 		    bool both)
 {
 	const struct discover_traffic *t = traffic_of(b, k);
-	struct flow_delta d = flow_baseline__delta(b->past, t);
+	struct flow_delta d = flow_baseline__delta(b->baseline, t);
 	/* Packets that the client sends count as FLOW_FORWARD. */
 	int sent = which, received = !which;
 
@@ -268,7 +271,7 @@ static void add_flow(struct table_builder *b, struct flow_socket k)
 	if (!passes_filter(b, &f))
 		return;
 	/* Skip closed connections that the earlier snapshot already had. */
-	if (closed && !flow_baseline__delta(b->past, t).fresh)
+	if (closed && !flow_baseline__delta(b->baseline, t).fresh)
 		return;
 	r = row_of(b, &f);
 	both = f.client.netns != DISCOVER_NONE && f.server.netns != DISCOVER_NONE;
@@ -371,7 +374,7 @@ static int by_traffic(const void *a, const void *b)
 }
 
 static void add_devices(struct flow_table *t, const struct snapshot *s,
-			const struct flow_baseline *past, double seconds,
+			const struct flow_baseline *baseline, double seconds,
 			struct flow_labels *labels, const bool *netns)
 {
 	for (uint32_t i = 0; i < s->n_netns; i++) {
@@ -383,7 +386,7 @@ static void add_devices(struct flow_table *t, const struct snapshot *s,
 			if (l->loopback || (netns && !netns[i]))
 				continue;
 			v = ARRAY_ADD(t->devices, t->n_devices);
-			*v = measure(l, flow_baseline__link(past, n, l), seconds);
+			*v = measure(l, flow_baseline__link(baseline, n, l), seconds);
 			v->netns = flow_labels__netns(labels, i);
 		}
 	}
@@ -402,20 +405,20 @@ static void table_builder__reset(struct table_builder *b)
 	free(b->netns);
 }
 
-void flow_table__build(const struct snapshot *s, const struct flow_baseline *past, double seconds,
-		       struct scopes *scopes, int64_t now_ns, const struct flow_filter *filter,
-		       struct flow_table *ret)
+void flow_table__build(const struct snapshot *s, const struct flow_baseline *baseline,
+		       double seconds, struct scopes *scopes, int64_t now_ns,
+		       const struct flow_filter *filter, struct flow_table *ret)
 {
 	_cleanup_(table_builder__reset) struct table_builder b = {
-		.s = s, .past = past, .peers = peers__of(s), .filter = filter, .t = ret};
+		.s = s, .baseline = baseline, .peers = peers__of(s), .filter = filter, .t = ret};
 
-	*ret = (struct flow_table){.arena = arena__new(), .has_rates = past && seconds > 0};
+	*ret = (struct flow_table){.arena = arena__new(), .has_rates = baseline && seconds > 0};
 	flow_labels__init(&b.labels, s, scopes, ret->arena);
 	if (filter)
 		apply_filter(&b);
 	add_active_faults(ret, scopes, now_ns);
 	add_all(&b);
-	add_devices(ret, s, past, seconds, &b.labels, b.netns);
+	add_devices(ret, s, baseline, seconds, &b.labels, b.netns);
 	if (ret->has_rates)
 		divide(ret, seconds);
 }

@@ -14,10 +14,7 @@
 #include <string.h>
 #include <sys/types.h>
 
-/*
- * Returns true if @addr is in a network of the plan. With @exact, only where the plan has it as a
- * single address.
- */
+/* Returns true if @addr is in a prefix of the plan. With @exact, only single addresses count. */
 static bool is_in_plan(const struct dp_plan *plan, const struct chaos_addr *addr, bool exact)
 {
 	const struct dp_prefix x = {.addr = *addr, .len = 128};

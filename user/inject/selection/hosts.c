@@ -36,7 +36,7 @@ static void start_lookup(struct resolved_name *host)
 
 	host->query = (struct gaicb){.ar_name = host->name, .ar_request = &stream};
 	host->pending = !getaddrinfo_a(GAI_NOWAIT, &query, 1, NULL);
-	host->next_ns = clock__now() + HOSTS_EVERY_S * NS_PER_S;
+	host->next_ns = clock__now() + HOSTS_INTERVAL_S * NS_PER_S;
 }
 
 static struct chaos_addr *addresses(const struct addrinfo *list, size_t *ret_n)
@@ -98,7 +98,7 @@ static void poll_lookups(struct hosts *h)
 
 struct hosts *hosts__open(const char *const *names, size_t n)
 {
-	const int64_t end = clock__now() + HOSTS_FIRST_S * NS_PER_S;
+	const int64_t end = clock__now() + HOSTS_TIMEOUT_S * NS_PER_S;
 	struct hosts *h = xcalloc(1, sizeof(*h));
 
 	h->v = xcalloc(n, sizeof(*h->v));
@@ -156,7 +156,7 @@ int hosts__get(const struct hosts *h, size_t i, struct chaos_addr **ret, size_t 
 
 	if (!host->resolved)
 		return err__set(err, -EAGAIN, "host `%s` did not resolve within %d s%s", host->name,
-				HOSTS_FIRST_S, describe_servers(servers, sizeof(servers)));
+				HOSTS_TIMEOUT_S, describe_servers(servers, sizeof(servers)));
 	if (!host->n)
 		return err__set(err, -ENOENT, "host `%s` does not resolve: %s%s", host->name,
 				host->code ? gai_strerror(host->code) : "it has no address",

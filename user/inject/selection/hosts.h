@@ -12,13 +12,13 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-enum { HOSTS_EVERY_S = 5, HOSTS_FIRST_S = 5 };
+enum { HOSTS_INTERVAL_S = 5, HOSTS_TIMEOUT_S = 5 };
 
 struct hosts;
 
 /*
  * Resolves @names, which are copied. Waits until each lookup has succeeded or failed, but at most
- * HOSTS_FIRST_S.
+ * HOSTS_TIMEOUT_S.
  */
 struct hosts *hosts__open(const char *const *names, size_t n);
 

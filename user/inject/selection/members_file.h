@@ -16,8 +16,8 @@
  * {"since_ns": ..., "why": "its process was killed"} is present if an earlier process of this run
  * exited prematurely.
  */
-#ifndef CHAOS_MEMBERS_H
-#define CHAOS_MEMBERS_H
+#ifndef CHAOS_MEMBERS_FILE_H
+#define CHAOS_MEMBERS_FILE_H
 
 #include "inject/datapath/dataplane.h"
 #include "lib/algo/intern.h"

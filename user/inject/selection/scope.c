@@ -50,16 +50,16 @@ struct side_bitmap {
 	uint64_t *members;
 };
 
-struct wide_edge {
+struct merged_edge {
 	struct side_bitmap side[2]; /* from, to */
 };
 
-struct wide_edges {
-	struct wide_edge *v;
+struct merged_edges {
+	struct merged_edge *v;
 	size_t n, words;
 };
 
-static void wide_edges__reset(struct wide_edges *w)
+static void merged_edges__reset(struct merged_edges *w)
 {
 	for (size_t i = 0; w->v && i < w->n; i++) {
 		free(w->v[i].side[0].members);
@@ -80,7 +80,7 @@ static void side_init(const struct dp_side *of, size_t words, struct side_bitmap
  * Appends the key that edges share if they can be merged on side @by: everything except the members
  * of the other side.
  */
-static void add_key(const struct wide_edge *e, int by, size_t words, struct text *t)
+static void add_key(const struct merged_edge *e, int by, size_t words, struct text *t)
 {
 	for (int i = 0; i < 2; i++) {
 		const struct dp_side *s = e->side[i].model;
@@ -93,7 +93,7 @@ static void add_key(const struct wide_edge *e, int by, size_t words, struct text
 }
 
 /* Merges the edges that are equal on side @by. The other side of the result is their union. */
-static void merge(struct wide_edges *w, int by)
+static void merge(struct merged_edges *w, int by)
 {
 	struct intern keys = {0};
 	size_t n = w->n;
@@ -101,7 +101,7 @@ static void merge(struct wide_edges *w, int by)
 	w->n = 0;
 	for (size_t i = 0; i < n; i++) {
 		_cleanup_(cleanup_text) struct text key = {0};
-		struct wide_edge e = w->v[i];
+		struct merged_edge e = w->v[i];
 		uint32_t to;
 
 		add_key(&e, by, w->words, &key);
@@ -134,7 +134,7 @@ static json_t *side_json(const struct side_bitmap *s, size_t words)
 
 static json_t *edges_json(const struct dp_plan *p, const struct dp_fault *f)
 {
-	_cleanup_(wide_edges__reset) struct wide_edges w = {.words = p->n_members / 64 + 1};
+	_cleanup_(merged_edges__reset) struct merged_edges w = {.words = p->n_members / 64 + 1};
 	json_t *a = json_array();
 
 	w.v = xcalloc(f->n_edges + 1, sizeof(*w.v));

@@ -425,7 +425,7 @@ static bool has_device(int fd, const char *ifname, int *ret_error)
 	return found;
 }
 
-/* This is checked only at the start; later the device may disappear and come back. */
+/* Runs only at the start; later the device may disappear and come back. */
 static int check_named(const struct selection *sel, const struct selector *s, const char *ns,
 		       int fd, struct error *err)
 {
@@ -1020,7 +1020,7 @@ static size_t count_processes(const struct snapshot *s, const struct dp_member *
 	return n;
 }
 
-/* A network counts once, even if `not` has split it, and so does each lab node. */
+/* A network counts once, even if `not` has split it. So does a lab node or an interface. */
 static size_t count_one(const struct selection *sel, const struct selection_member *x,
 			const struct snapshot *s, const struct dp_member *m)
 {

@@ -11,8 +11,8 @@
  * This does not change during the run: if a process enters a container's namespace later, the fault
  * applies to it too.
  */
-#ifndef CHAOS_SELECT_H
-#define CHAOS_SELECT_H
+#ifndef CHAOS_SELECTION_H
+#define CHAOS_SELECTION_H
 
 #include "inject/datapath/dataplane.h"
 #include "inject/discover/discover.h"
@@ -107,7 +107,7 @@ struct selection_options {
 
 /*
  * Creates the members of @dp and finds what they match now, without changing the host. Resolving
- * DNS names takes at most HOSTS_FIRST_S. Without @lab, as for `chaos check`, lab nodes have no
+ * DNS names takes at most HOSTS_TIMEOUT_S. Without @lab, as for `chaos check`, lab nodes have no
  * namespace. Returns -EINVAL with file:line:col for a selector that matches nothing, chaos itself,
  * or more than maxEndpoints allows.
  */

@@ -378,7 +378,7 @@ static int exit_status_of(const struct submit_client *sc, const json_t *summary)
 	/* Ctrl-C is the normal end of a run without a duration. */
 	if (phase_is(sc, "Stopped") && sc->s.duration_ns > 0)
 		return EXIT_INTERRUPTED;
-	return summary__verdict(summary) == VERDICT_PASS ? EXIT_HOLDS : EXIT_EXPECTATION;
+	return summary__verdict(summary) == VERDICT_PASS ? EXIT_PASS : EXIT_EXPECTATION;
 }
 
 /* Sets @ret_keep if the object has data that could not be downloaded. */

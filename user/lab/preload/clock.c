@@ -124,7 +124,7 @@ static const struct timespec *real(const struct timespec *t, struct timespec *bu
 	return buf;
 }
 
-/* The C library's function; of those with two versions, the newer one. */
+/* Looks up the C library's function. If it has two symbol versions, returns the newer one. */
 static void *next(const char *name)
 {
 	void *f = dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2");

@@ -41,7 +41,10 @@ double dist__normal_quantile(double p)
 	if (p > 0.5)
 		return -dist__normal_quantile(1 - p);
 	z = normal_quantile_rough(p);
-	/* Halley: the error e becomes (z^2 / 12 + 1/6) e^3, 1.4e-10 of 4.5e-4 at z = -4. */
+	/*
+	 * One step of Halley's method turns an error e into (z^2 / 12 + 1/6) e^3, so 4.5e-4 becomes
+	 * 1.4e-10 at z = -4.
+	 */
 	step = (phi(z) - p) * sqrt(2 * M_PI) * exp(0.5 * z * z);
 	return z - step / (1 + 0.5 * z * step);
 }

@@ -4,9 +4,9 @@
  * 1/8192 of a standard deviation: netem's convention (net/sched/sch_netem.c) and that of iproute2's
  * .dist files. A uniform draw picks an entry t, and the delay is mu + sigma * t / 8192.
  *
- * Correlated draws use a Gaussian copula. A normal AR(1) process makes a number, the normal
- * distribution function makes it uniform, and this uniform number picks the entry. So the
- * correlation does not change the distribution.
+ * Correlated draws use a Gaussian copula. A normal AR(1) process generates a number, the normal CDF
+ * maps it to a uniform one, and that picks the entry. So the correlation does not change the
+ * distribution.
  */
 #ifndef CHAOS_DIST_H
 #define CHAOS_DIST_H
@@ -21,17 +21,18 @@ enum {
 	DIST_LEN_MIN = 16,
 	DIST_LEN_MAX = 16384,	 /* NETEM_DIST_MAX */
 	DIST_COPULA_LEN = 4096,	 /* entries of the normal and the Phi table */
-	DIST_FILE_MAX = 1 << 20, /* bytes; 16384 numbers and their comments need a tenth */
+	DIST_FILE_MAX = 1 << 20, /* bytes; about ten times what 16384 numbers with comments need */
 };
 
 /*
- * NORMAL: mean 0, standard deviation 1. PARETO: (V - 3/2) * 4/3, V with P(V > v) = v^-3 for v >= 1,
- * cut off at 32767/8192, where 1.1 % of
- *   the mass is then. This is iproute2's table. It scales by 1 / variance where 1 / standard
- *     deviation
- *   is meant: its mean is -0.033 and its standard deviation 0.82, and so are ours.
- * PARETONORMAL: each quantile is 3/4 of PARETO's (cut off) and 1/4 of NORMAL's, as iproute2's: mean
- *   -0.025, standard deviation 0.83.
+ * NORMAL has mean 0 and standard deviation 1.
+ *
+ * PARETO is (V - 3/2) * 4/3, where P(V > v) = v^-3 for v >= 1. It is clamped at 32767/8192, which
+ * affects 1.1 % of the mass. This reproduces iproute2's table, which scales by 1 / variance instead
+ * of 1 / standard deviation, so the mean is -0.033 and the standard deviation 0.82.
+ *
+ * In PARETONORMAL, each quantile is 3/4 of the clamped PARETO plus 1/4 of NORMAL, as in iproute2.
+ * The mean is -0.025 and the standard deviation 0.83.
  */
 enum dist_kind { DIST_NORMAL, DIST_PARETO, DIST_PARETONORMAL };
 

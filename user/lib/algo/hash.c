@@ -10,7 +10,7 @@ struct hash_slot {
 	uint32_t next; /* the position + 1; 0: the slot is free */
 };
 
-/* SplitMix64's last step: the low bits of FNV-1a are weak, and they choose the slot. */
+/* Applies SplitMix64's finalizer, because the low bits select the slot and are weak in FNV-1a. */
 static uint32_t mix(uint64_t hash)
 {
 	hash = (hash ^ (hash >> 30)) * 0xbf58476d1ce4e5b9ULL;

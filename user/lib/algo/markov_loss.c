@@ -34,7 +34,7 @@ int markov_loss__burst(double p, double mean_burst, struct markov_loss *ret, str
 			err, -EINVAL,
 			"bursts with a loss probability of 1 have no end; expected less than 1");
 	least = fmax(1, p / (1 - p));
-	/* Allow for a rounding error: with a probability of 0.9, bursts of 9 are right. */
+	/* Allow for rounding errors, so that a probability of 0.9 accepts bursts of 9. */
 	if (!(mean_burst >= least * (1 - 1e-9)) || isinf(mean_burst))
 		return err__set(
 			err, -EINVAL,

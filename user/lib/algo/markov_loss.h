@@ -15,9 +15,8 @@ enum { MARKOV_STATES = 4 };
 
 struct markov_loss {
 	unsigned int n; /* states, 1 ... MARKOV_STATES; the rest is 0 */
-	double move[MARKOV_STATES]
-		   /* transition matrix [from][to]; each of the first n rows adds up to 1 */
-		   [MARKOV_STATES];
+	/* transition matrix [from][to]; each of the first n rows adds up to 1 */
+	double move[MARKOV_STATES][MARKOV_STATES];
 	double loss[MARKOV_STATES];
 };
 

@@ -15,8 +15,8 @@
 #include <sys/wait.h>
 
 /*
- * The socket buffer, since job__send() does not block. A fault between 250 nodes has 4 MB of
- * counters.
+ * The socket buffer is large because job__send() does not block, and a fault between 250 nodes has
+ * 4 MB of counters.
  */
 #define SEND_BUFFER (64 << 20)
 

@@ -28,7 +28,7 @@ ssize_t netlink__receive(struct mnl_socket *nl, void *buf, size_t size)
 	}
 }
 
-/* Are all messages complete, up to their aligned end? libmnl reads attributes up to there. */
+/* Checks that all messages are complete including their padding, which libmnl also reads. */
 static bool all_complete(const char *buf, size_t len)
 {
 	while (len) {

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * netlink.h: checks that libmnl leaves to its callers. Besides the kernel, anybody with
- * CAP_NET_ADMIN in its namespace can send to a netlink socket, such as root in a container that we
- * inspect.
+ * netlink.h: netlink requests, with the validation that libmnl leaves to its callers. Besides the
+ * kernel, anybody with CAP_NET_ADMIN in its namespace can send to a netlink socket, such as root in
+ * a container that we inspect.
  */
 #ifndef CHAOS_NETLINK_H
 #define CHAOS_NETLINK_H

@@ -38,7 +38,7 @@ bool netns__same(int fd_a, int fd_b);
 int netns__enter(int fd, int *ret_old);
 void netns__leave(int *old); /* sets *old to -1; accepts NULL and -1 */
 
-/* Counters of a device since it was created. A packet may be 64 KiB of TCP (GSO, GRO). */
+/* Counters of a device since it was created. With GSO and GRO, up to 64 KiB count as one packet. */
 struct link_stats {
 	uint64_t rx_bytes, tx_bytes, rx_packets, tx_packets, rx_dropped, tx_dropped;
 };

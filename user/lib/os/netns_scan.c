@@ -245,7 +245,7 @@ bool netns__drain(int monitor_fd)
 	for (;;) {
 		ssize_t n = recv(monitor_fd, buf, sizeof(buf), MSG_DONTWAIT | MSG_TRUNC);
 
-		/* ENOBUFS: changes were lost, so there were some. */
+		/* ENOBUFS means that notifications were lost, so something has changed. */
 		if (n > 0 || (n < 0 && errno == ENOBUFS))
 			any = true;
 		else if (n == 0 || errno != EINTR)

@@ -66,7 +66,7 @@ static struct nlmsghdr *request(uint16_t type, uint16_t flags)
 	return h;
 }
 
-/* The device, and which of its flags to set and to clear. */
+/* Adds the ifinfomsg header, with the device flags to @set and to @clear. */
 static void put_link(struct nlmsghdr *h, int ifindex, unsigned int set, unsigned int clear)
 {
 	struct ifinfomsg *ifi = mnl_nlmsg_put_extra_header(h, sizeof(*ifi));
@@ -92,7 +92,7 @@ static int set_flags(struct mnl_socket *nl, int ifindex, unsigned int set, unsig
 	return transact(nl, h);
 }
 
-/* Not if_nametoindex(): its socket would be in the thread's namespace, not in ours. */
+/* if_nametoindex() would query the thread's namespace rather than that of @nl. */
 int rtnl__ifindex(struct mnl_socket *nl, const char *name)
 {
 	struct nlmsghdr *h = link_request(RTM_GETLINK, 0);
@@ -129,7 +129,7 @@ int rtnl__add_bridge(struct mnl_socket *nl, const char *name)
 	return transact(nl, h);
 }
 
-/* Shorter than any GSO packet, and not below the largest TCP header: newer kernels refuse that. */
+/* Smaller than any GSO packet, but at least the largest TCP header, as newer kernels require. */
 enum { GSO_SIZE_MIN = 512 };
 
 static void put_veth_end(struct nlmsghdr *h, const struct rtnl_veth_end *end)

@@ -20,8 +20,8 @@ int rtnl__ifindex(struct mnl_socket *nl, const char *name);
 int rtnl__up(struct mnl_socket *nl, int ifindex);
 
 /*
- * A bridge that forwards at once and floods multicast: no spanning tree, forward delay 0, no IGMP
- * or MLD snooping. It is up.
+ * Adds a bridge and brings it up. It forwards at once and floods multicast: no spanning tree, no
+ * forward delay, and no IGMP or MLD snooping.
  */
 int rtnl__add_bridge(struct mnl_socket *nl, const char *name);
 
@@ -35,7 +35,7 @@ struct rtnl_veth_end {
 	bool segments_gso; /* GSO packets are segmented before they reach it */
 };
 
-/* A veth pair: @here, and @there in the namespace @netns_there, where it is created directly. */
+/* Adds a veth pair. The end @there is created directly in the namespace @netns_there. */
 int rtnl__add_veth(struct mnl_socket *nl, const struct rtnl_veth_end *here,
 		   const struct rtnl_veth_end *there, int netns_there);
 
@@ -45,7 +45,7 @@ int rtnl__add_address(struct mnl_socket *nl, int ifindex, int family, const void
 
 int rtnl__set_mtu(struct mnl_socket *nl, int ifindex, uint32_t mtu);
 
-/* If it is 0 before the device is up for the first time, the device gets no qdisc. */
+/* If the length is 0 when the device first comes up, the device gets no qdisc. */
 int rtnl__set_queue_len(struct mnl_socket *nl, int ifindex, uint32_t packets);
 
 /* Set the device up. It sends nothing of its own: no IPv6 address, no ARP, no multicast group. */

@@ -205,7 +205,10 @@ static int syscall_filter__build(struct syscall_filter *f)
 	const struct syscall_rule signal_self = {CLIENT, "tgkill", {ARG_INT(0, getpid())}};
 	int r;
 
-	/* A denied call fails instead of killing: libraries try things that they can do without. */
+	/*
+	 * A denied call fails instead of killing the process, because libraries probe for optional
+	 * features.
+	 */
 	f->ctx = memory__check(seccomp_init(SCMP_ACT_ERRNO(EPERM)));
 	r = seccomp_attr_set(f->ctx, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_ERRNO(EPERM));
 	if (r)
@@ -233,7 +236,10 @@ static int restrict_syscalls(enum profile profile)
 	_cleanup_(syscall_filter__reset) struct syscall_filter f = {.profile = profile};
 	int r;
 
-	/* A kernel with seccomp filters answers EFAULT. One without them has to do without. */
+	/*
+	 * A kernel with seccomp filters returns EFAULT. On other kernels, continue without a
+	 * filter.
+	 */
 	if (prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, NULL, 0, 0) < 0 && errno == EINVAL)
 		return 0;
 	r = syscall_filter__build(&f);
@@ -267,7 +273,10 @@ static int permit(int ruleset, const char *path, uint64_t access)
 	return 0;
 }
 
-/* A client reads libraries that are loaded late, host names, certificates and its own state. */
+/*
+ * A client needs to read libraries loaded with dlopen(), resolver files, certificates and its own
+ * /proc entries.
+ */
 static int permit_system_files(int ruleset)
 {
 	static const char *const dirs[] = {"/etc", "/usr", "/lib", "/lib64", "/proc", "/dev"};

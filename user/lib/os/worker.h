@@ -61,7 +61,10 @@ int worker__start(struct worker *w, const struct worker_job *job, struct error *
 _Noreturn void worker__fail(const char *fmt, ...) __attribute__((format(printf, 1, 2)));
 /* Request the worker to stop, without waiting. Does nothing if it is not running. */
 void worker__signal_stop(const struct worker *w);
-/* Has the worker exited without returning from run()? If so, @buf has the cause, as "SIGSEGV". */
+/*
+ * Returns true if the worker has exited without returning from run(), with the cause, such as
+ * "SIGSEGV", in @buf.
+ */
 bool worker__has_failed(const struct worker *w, char *buf, size_t size);
 /* Stop the worker and wait for it, killing it at @until_ns. Returns whether run() returned. */
 bool worker__join(struct worker *w, int64_t until_ns);

@@ -26,7 +26,7 @@ static size_t expanded_size(const char *s)
 
 		if (*s != '{')
 			continue;
-		/* the larger number of {n}, {n,}, {n,m}, {,m} */
+		/* Find the largest number in {n}, {n,}, {n,m} or {,m}. */
 		for (const char *p = s + 1; isdigit((unsigned char)*p) || *p == ','; p++) {
 			size_t n = strtoul(p, NULL, 10);
 

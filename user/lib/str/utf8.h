@@ -1,4 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
+/* utf8.h: decodes and repairs UTF-8. */
 #ifndef CHAOS_UTF8_H
 #define CHAOS_UTF8_H
 

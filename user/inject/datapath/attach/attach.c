@@ -57,7 +57,9 @@ static int open_clsact(struct attach *a, const char *ifname, const struct attach
 {
 	int r = tc__ensure_clsact(a->ifindex, ifname, &a->created, err);
 
-	for (int d = CHAOS_INGRESS; d <= CHAOS_EGRESS && !r; d++) {
+	if (r)
+		return r;
+	for (int d = CHAOS_INGRESS; d <= CHAOS_EGRESS; d++) {
 		if (progs->fd[d] < 0)
 			continue;
 		r = tc__attach(a->ifindex, d, progs->fd[d], a->created, &a->filter[d]);
@@ -68,8 +70,8 @@ static int open_clsact(struct attach *a, const char *ifname, const struct attach
 	/*
 	 * If another run's filter is present, its handle indicates whether chaos created the qdisc.
 	 */
-	a->created |= !r && (a->filter[CHAOS_INGRESS].handle & TC_HANDLE_CREATED);
-	return r;
+	a->created |= (a->filter[CHAOS_INGRESS].handle & TC_HANDLE_CREATED) != 0;
+	return 0;
 }
 
 /* The caller has entered the namespace of the device. */

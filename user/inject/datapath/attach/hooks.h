@@ -37,8 +37,8 @@ int hooks__open(const struct hooks_config *config, struct hooks **ret, struct er
 int hooks__sync(struct hooks *hooks, bool initial, struct error *err);
 
 /*
- * Detaches from all devices. If RCU grace periods were expedited for attaching, they are again
- * until hooks__close(), so that detaching the delay line benefits too. Both accept NULL.
+ * Detaches from all devices. If RCU grace periods were expedited for attaching, this expedites them
+ * until hooks__close(), so that detaching the delay line benefits too. Both functions accept NULL.
  */
 void hooks__detach_all(struct hooks *hooks);
 void hooks__close(struct hooks *hooks);

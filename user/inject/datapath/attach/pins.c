@@ -31,7 +31,7 @@ static void dir_of(const struct pins *p, char path[PATH_MAX])
 
 /* --- directories ---------------------------------------------------------------------------------- */
 
-static void end_programs(const char *directory)
+static void clear_program_array(const char *directory)
 {
 	int fd = pins__get(directory, "programs");
 
@@ -48,7 +48,7 @@ static void remove_dir(const char *directory, const char *keep_prefix)
 	_cleanup_closedir_ DIR *d = opendir(directory);
 
 	/* End the faults first, in one step, because removing the links takes longer. */
-	end_programs(directory);
+	clear_program_array(directory);
 	for (const struct dirent *e; d && (e = readdir(d));)
 		if (e->d_name[0] != '.' &&
 		    (!keep_prefix || strncmp(e->d_name, keep_prefix, strlen(keep_prefix)) != 0))
@@ -70,7 +70,7 @@ static void for_each_dir(const char *dir, dir_fn *fn, void *arg)
 			fn(arg, n, path);
 }
 
-static void count_up(void *arg, unsigned int number, const char *path)
+static void update_next_number(void *arg, unsigned int number, const char *path)
 {
 	unsigned int *next = arg;
 
@@ -118,7 +118,7 @@ static bool unpin_up_to(const char *dir, unsigned int last)
 
 	if (check_dir(dir))
 		return false;
-	for_each_dir(dir, count_up, &next);
+	for_each_dir(dir, update_next_number, &next);
 	for_each_dir(dir, remove_up_to, &last);
 	rmdir(dir);
 	return next > 0;
@@ -166,7 +166,7 @@ static int create_dir(struct pins *p, const char *dir)
 	r = dataplane__prepare_pin_dir(dir);
 	if (r)
 		return r;
-	for_each_dir(dir, count_up, &p->number);
+	for_each_dir(dir, update_next_number, &p->number);
 	dir_of(p, path);
 	if (mkdir(path, 0700) < 0)
 		return -errno;

@@ -309,7 +309,7 @@ int tc__drop_empty_clsact(int ifindex)
 	size_t n = 0;
 	int r;
 
-	/* "ingress" is never ours. */
+	/* An `ingress` qdisc is never ours. */
 	if (existing_kind(ifindex, &clsact) || !clsact)
 		return 0;
 	for (int d = CHAOS_INGRESS; d <= CHAOS_EGRESS; d++) {

@@ -165,8 +165,7 @@ static struct csr csr__build(size_t n_rows, struct csr_pairs *pairs)
 	for (size_t i = 0; i < pairs->n; i++)
 		c.off[pairs->v[i].row + 2]++;
 	for (size_t i = 2; i < n_rows + 2; i++)
-		c.off[i] +=
-			c.off[i - 1]; /* NOLINT(clang-analyzer-core.*): xcalloc() made it zero */
+		c.off[i] += c.off[i - 1]; /* NOLINT(clang-analyzer-core.*): xcalloc() zeroed it */
 	for (size_t i = 0; i < pairs->n; i++)
 		c.v[c.off[pairs->v[i].row + 1]++] = pairs->v[i].value;
 	free(pairs->v);
@@ -400,17 +399,18 @@ static int build_edges(struct compiler *c)
 
 static int build_excluded(struct compiler *c)
 {
-	int r = 0;
-
 	c->excluded = xcalloc(c->plan->n_faults, sizeof(*c->excluded));
-	for (size_t i = 0; i < c->plan->n_faults && !r; i++) {
+	for (size_t i = 0; i < c->plan->n_faults; i++) {
 		const struct dp_fault *f = &c->plan->faults[i];
 		const struct dp_side side = {
 			.members = f->excluded, .n_members = f->n_excluded, .any = !f->n_excluded};
 
-		r = side_set(c, f, &side, &c->sets, &c->excluded[i]);
+		int r = side_set(c, f, &side, &c->sets, &c->excluded[i]);
+
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
 /*
@@ -974,7 +974,7 @@ static bool compiler__conflict(const struct compiler *c, uint32_t from, uint32_t
 
 /* Assigns owners to processes and cgroups, and an identity to their sockets at each address. */
 
-/* The membership of a process or cgroup in a member. */
+/* Records that a process or cgroup belongs to a member. */
 struct membership {
 	uint64_t id; /* pid, or id of the cgroup */
 	uint32_t member;
@@ -1074,16 +1074,18 @@ static int for_each_id(struct compiler *c, const struct memberships *l,
 		       int (*add)(struct compiler *c, const struct membership *v, size_t n))
 {
 	struct membership *v = l->v;
-	int r = 0;
+	int r;
 
 	if (v)
 		qsort(v, l->n, sizeof(*v), by_id);
-	for (size_t i = 0, j; i < l->n && !r; i = j) {
+	for (size_t i = 0, j; i < l->n; i = j) {
 		for (j = i + 1; j < l->n && v[j].id == v[i].id;)
 			j++;
 		r = add(c, v + i, j - i);
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
 static void memberships__reset(struct memberships *l)
@@ -1413,9 +1415,8 @@ static void compiler__loopback(struct compiler *c, const struct csr *set_groups)
 struct edge_use {
 	struct chaos_pair_key key;
 	uint32_t fault;
-	uint32_t
-		/* 1: the edge is for the other direction (chaos_match.observe_only) */
-		observe_only;
+	/* 1: the edge is for the other direction (chaos_match.observe_only) */
+	uint32_t observe_only;
 	uint32_t box;
 };
 
@@ -1506,7 +1507,7 @@ static int add_use(struct compiler *c, const struct set_edge *e, bool observe_on
 }
 
 struct group_list {
-	const uint32_t *v; /* NULL: all groups that are not in @but */
+	const uint32_t *v; /* NULL: all groups that are not in the set @except */
 	size_t n;
 	uint32_t except;
 };
@@ -1535,16 +1536,20 @@ static int edge_uses(struct compiler *c, const struct csr *set_groups, const str
 	struct group_list from = side_groups(c, set_groups, e->from, e->to);
 	struct group_list to = side_groups(c, set_groups, e->to, e->from);
 	uint32_t s, d, excluded = c->excluded[e->fault];
-	int r = 0;
+	int r;
 
-	for (size_t i = 0; i < from.n && !r; i++) {
+	for (size_t i = 0; i < from.n; i++) {
 		if (!list_at(c, &from, i, &s) || compiler__group_has(c, s, excluded))
 			continue;
-		for (size_t j = 0; j < to.n && !r; j++)
-			if (list_at(c, &to, j, &d) && !compiler__group_has(c, d, excluded))
-				r = add_use(c, e, observe_only, s, d, u);
+		for (size_t j = 0; j < to.n; j++) {
+			if (!list_at(c, &to, j, &d) || compiler__group_has(c, d, excluded))
+				continue;
+			r = add_use(c, e, observe_only, s, d, u);
+			if (r)
+				return r;
+		}
 	}
-	return r;
+	return 0;
 }
 
 static bool set_is_local(const struct compiler *c, uint32_t set)
@@ -1576,7 +1581,10 @@ static const char *side_name(const struct compiler *c, uint32_t set, char *buf, 
 	return buf;
 }
 
-/* Returns whether the edge spans several namespaces. One on both sides is cut off from the rest. */
+/*
+ * Returns whether the edge spans several namespaces. If so, a namespace that is on both sides is
+ * partitioned from the others.
+ */
 static bool has_others(const struct compiler *c, const struct set_edge *e)
 {
 	ssize_t netns = -1;
@@ -1889,7 +1897,8 @@ static bool has_tunnels(const struct netns_scan *s)
 }
 
 /*
- * Gets the identity of packets on @link if addresses do not give one. False if no member uses it.
+ * Gets the default identity of packets on @link, for when their address does not determine one.
+ * Returns false if no member uses the device.
  */
 static bool compiler__device(struct compiler *c, size_t netns, const struct link_info *link,
 			     struct chaos_ident *ret)

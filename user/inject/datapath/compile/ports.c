@@ -28,7 +28,7 @@ int port_set__from(const struct chaos_port_range *ranges, size_t n, struct port_
 {
 	_cleanup_free_ struct chaos_port_range *v = NULL;
 	struct port_set s = {0};
-	int r = 0;
+	int r;
 
 	if (!n) {
 		*ret = s;
@@ -37,10 +37,13 @@ int port_set__from(const struct chaos_port_range *ranges, size_t n, struct port_
 	v = xmalloc(n * sizeof(*v));
 	memcpy(v, ranges, n * sizeof(*v));
 	qsort(v, n, sizeof(*v), by_lo);
-	for (size_t i = 0; i < n && !r; i++)
-		r = v[i].lo > v[i].hi ? -EINVAL : append(&s, v[i]);
-	if (r)
-		return r;
+	for (size_t i = 0; i < n; i++) {
+		if (v[i].lo > v[i].hi)
+			return -EINVAL;
+		r = append(&s, v[i]);
+		if (r)
+			return r;
+	}
 	*ret = s;
 	return 0;
 }
@@ -107,7 +110,7 @@ bool port_box__contains(const struct port_box *a, const struct port_box *b)
 	return set_contains(&a->sport, &b->sport) && set_contains(&a->dport, &b->dport);
 }
 
-/* Join the sets @a and @b if both other sets are equal. */
+/* Adds the ports of @b to @a if the sets of the other dimension are equal. */
 static bool join(struct port_set *a, const struct port_set *b, const struct port_set *other_a,
 		 const struct port_set *other_b)
 {

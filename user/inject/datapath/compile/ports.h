@@ -17,7 +17,10 @@ enum {
 	BOXES_MAX = 64,	   /* boxes of one fault on one pair */
 };
 
-/* Sorted, disjoint, not adjacent; none: any port. Bytes after n are zero, for memcmp(). */
+/*
+ * The ranges are sorted, disjoint and not adjacent. An empty set matches any port. Unused ranges
+ * are zero, for memcmp().
+ */
 struct port_set {
 	__u32 n;
 	struct chaos_port_range r[PORT_SET_MAX];

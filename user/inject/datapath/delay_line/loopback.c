@@ -155,7 +155,7 @@ static int send_batch(struct mnl_socket *nl, const char *name, int flags)
 	return r < 0 ? -errno : 0;
 }
 
-/* --- both ------------------------------------------------------------------------------------- */
+/* --- installing and removing the rule --------------------------------------------------------- */
 
 int loopback__open(struct loopback *l, const char *name, struct error *err)
 {

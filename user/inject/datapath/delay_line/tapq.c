@@ -335,7 +335,7 @@ static int arm(struct tapq_loop *l, uint64_t due_ns)
 }
 
 /* Updates the estimate of the wakeup latency after the timer has fired. */
-static void learn_lead(struct tapq_loop *l)
+static void update_lead(struct tapq_loop *l)
 {
 	int64_t latency_ns = clock__now() - (int64_t)l->armed_ns;
 
@@ -359,7 +359,7 @@ static int wait_for_work(struct tapq_loop *l, bool busy)
 	if (r < 0)
 		return errno == EINTR ? 0 : -errno;
 	if (p[2].revents)
-		learn_lead(l);
+		update_lead(l);
 	if (p[1].revents)
 		l->more = true;
 	return p[0].revents ? handle_request(l) : 0;
@@ -400,7 +400,7 @@ struct tapq_memory {
 	size_t size;
 };
 
-static void memory__reset(struct tapq_memory *memory)
+static void tapq_memory__reset(struct tapq_memory *memory)
 {
 	safe_close(memory->loop.timer);
 	if (memory->mem)
@@ -408,7 +408,8 @@ static void memory__reset(struct tapq_memory *memory)
 }
 
 /* This only reserves address space. Pages are faulted in as frames are stored. */
-static int memory__init(struct tapq_memory *memory, int tap_fd, const struct tapq_limits *limits)
+static int tapq_memory__init(struct tapq_memory *memory, int tap_fd,
+			     const struct tapq_limits *limits)
 {
 	uint64_t blocks = limits->bytes / TAPQ_BLOCK;
 	struct tapq_loop *l = &memory->loop;
@@ -437,7 +438,7 @@ static int memory__init(struct tapq_memory *memory, int tap_fd, const struct tap
 
 /* --- the process ------------------------------------------------------------------------------ */
 
-/* Only the controller ends this process, after it has detached its programs: no signal does. */
+/* Ignores signals, because this process must run until the controller has detached its programs. */
 static void set_signals(void)
 {
 	static const int ignored[] = {SIGINT, SIGTERM, SIGHUP, SIGQUIT, SIGPIPE, SIGTSTP};
@@ -501,18 +502,18 @@ static void release(struct tapq *h)
 	free(h);
 }
 
-/* By pidfd, as the pid may belong to another process if someone else has waited for this one. */
+/* Uses the pidfd because the PID may have been reused if someone else has reaped the process. */
 static void kill_and_reap(int pidfd)
 {
 	syscall(SYS_pidfd_send_signal, pidfd, SIGKILL, NULL, 0);
 	TEMP_FAILURE_RETRY(waitid(P_PIDFD, (id_t)pidfd, NULL, WEXITED));
 }
 
-static int spawn(struct tapq *h, struct tapq_loop *l, int ctl_there)
+static int spawn(struct tapq *h, struct tapq_loop *l, int child_ctl)
 {
-	const int own[] = {l->tap, ctl_there, l->timer};
+	const int own[] = {l->tap, child_ctl, l->timer};
 
-	l->ctl = ctl_there;
+	l->ctl = child_ctl;
 	l->stats = h->stats;
 	h->pid = process__fork(&(struct fork_options){
 		.flags = FORK_RESET_SIGNALS | FORK_NEW_SESSION | FORK_CLOSE_FDS | FORK_UNMAP_BPF |
@@ -534,8 +535,8 @@ static int spawn(struct tapq *h, struct tapq_loop *l, int ctl_there)
 
 static int start(struct tapq *h, int tap_fd, const struct tapq_limits *limits)
 {
-	_cleanup_(memory__reset) struct tapq_memory memory = {.loop = {.timer = -1}};
-	_cleanup_close_ int there = -1;
+	_cleanup_(tapq_memory__reset) struct tapq_memory memory = {.loop = {.timer = -1}};
+	_cleanup_close_ int child_ctl = -1;
 	int sv[2], r;
 
 	h->stats = mmap(NULL, sizeof(*h->stats), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS,
@@ -545,14 +546,14 @@ static int start(struct tapq *h, int tap_fd, const struct tapq_limits *limits)
 		return -errno;
 	}
 	h->stats->alive_ns = (uint64_t)clock__now();
-	r = memory__init(&memory, tap_fd, limits);
+	r = tapq_memory__init(&memory, tap_fd, limits);
 	if (r)
 		return r;
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, sv) < 0)
 		return -errno;
 	h->ctl = sv[0];
-	there = sv[1];
-	return spawn(h, &memory.loop, there);
+	child_ctl = sv[1];
+	return spawn(h, &memory.loop, child_ctl);
 }
 
 int tapq__start(int tap_fd, const struct tapq_limits *limits, struct tapq **ret, struct error *err)

@@ -18,7 +18,7 @@ static bool is_root(int fd)
 	       faccessat(fd, "cgroup.events", F_OK, 0) < 0 && errno == ENOENT;
 }
 
-/* Returns -ENOENT if it is not mounted here. */
+/* Opens an existing mount of the root cgroup. Returns -ENOENT if there is none. */
 static int open_mounted(void)
 {
 	FILE *f = setmntent("/proc/self/mounts", "re");
@@ -58,7 +58,7 @@ static int mount_detached(void)
 	return fd < 0 ? -errno : fd;
 }
 
-/* A cgroup namespace shows only a subtree, so mount from that of PID 1, which sees everything. */
+/* A cgroup namespace shows only a subtree, so mount from the namespace of PID 1. */
 static int mount_from_init(void)
 {
 	_cleanup_close_ int own = open("/proc/self/ns/cgroup", O_RDONLY | O_CLOEXEC);

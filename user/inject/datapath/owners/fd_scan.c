@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * fd_scan.c: a descriptor of a socket is the key of its storage, so it is copied from the process
- * with pidfd_getfd(). This is slow, so it is done only once per socket and process.
+ * fd_scan.c: user space accesses socket storage with a descriptor as the key, so each socket is
+ * duplicated from its process with pidfd_getfd(). This is slow, so it is done only once per socket
+ * and process.
  */
 #include "inject/datapath/owners/fd_scan.h"
 #include "inject/datapath/owners/owner_maps.h"

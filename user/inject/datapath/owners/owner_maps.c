@@ -67,9 +67,9 @@ static void record_error(int *r, int failed)
 		*r = failed;
 }
 
-/* Reads the map's entries, and fails if it cannot contain @n. */
-static int read_for(int map_fd, const char *what, size_t n, struct map_snapshot *ret,
-		    struct error *err)
+/* Reads the map's entries. Fails if its capacity is less than @n. */
+static int read_and_check_capacity(int map_fd, const char *what, size_t n, struct map_snapshot *ret,
+				   struct error *err)
 {
 	int r = map_snapshot__read(map_fd, ret);
 
@@ -127,9 +127,10 @@ static int disown_process(int fd, const struct owner_process *p, uint32_t old_ow
 	return old_owner == CHAOS_OWNER_NONE ? 0 : put_process(fd, p, BPF_EXIST);
 }
 
-/* Deletes or updates the existing entries, and marks them in @there. */
+/* Deletes or updates the existing entries. Sets @present for each element of @v that has one. */
 static int change_processes(int fd, const struct map_snapshot *snapshot,
-			    const struct owner_process *v, size_t n, uint64_t as_of_ns, bool *there)
+			    const struct owner_process *v, size_t n, uint64_t as_of_ns,
+			    bool *present)
 {
 	const struct chaos_process *entry = snapshot->values;
 	const uint32_t *key = snapshot->keys;
@@ -140,7 +141,7 @@ static int change_processes(int fd, const struct map_snapshot *snapshot,
 
 		p = n ? bsearch(&want, v, n, sizeof(*v), by_pid) : NULL;
 		if (p)
-			there[p - v] = true;
+			present[p - v] = true;
 		/*
 		 * It may have started after user space listed the processes, possibly with a reused
 		 * PID.
@@ -187,7 +188,7 @@ int owner_maps__set_processes(int map_fd, const struct owner_process *v, size_t 
 {
 	_cleanup_(map_snapshot__reset) struct map_snapshot snapshot = {0};
 	_cleanup_free_ struct owner_process *sorted = xcalloc(n + 1, sizeof(*sorted));
-	_cleanup_free_ bool *there = xcalloc(n + 1, sizeof(*there));
+	_cleanup_free_ bool *present = xcalloc(n + 1, sizeof(*present));
 	int r;
 
 	if (n)
@@ -196,12 +197,12 @@ int owner_maps__set_processes(int map_fd, const struct owner_process *v, size_t 
 	r = check_processes(sorted, n, err);
 	if (r)
 		return r;
-	r = read_for(map_fd, "processes", n, &snapshot, err);
+	r = read_and_check_capacity(map_fd, "processes", n, &snapshot, err);
 	if (r)
 		return r;
-	r = change_processes(map_fd, &snapshot, sorted, n, as_of_ns, there);
+	r = change_processes(map_fd, &snapshot, sorted, n, as_of_ns, present);
 	for (size_t i = 0; i < n; i++) {
-		int failed = there[i] ? 0 : put_process(map_fd, &sorted[i], BPF_NOEXIST);
+		int failed = present[i] ? 0 : put_process(map_fd, &sorted[i], BPF_NOEXIST);
 
 		/* The process has just started, and the programs have added its entry first. */
 		if (failed != -EEXIST)
@@ -242,7 +243,7 @@ int owner_maps__set_cgroups(int map_fd, const struct owner_cgroup *v, size_t n, 
 	r = check_cgroups(sorted, n, err);
 	if (r)
 		return r;
-	r = read_for(map_fd, "cgroups", n, &snapshot, err);
+	r = read_and_check_capacity(map_fd, "cgroups", n, &snapshot, err);
 	if (r)
 		return r;
 	key = snapshot.keys;

@@ -354,7 +354,7 @@ static bool is_crash(const struct supervisor *s, int status)
 	if (WIFSIGNALED(status))
 		return false;
 	switch (WEXITSTATUS(status)) {
-	case EXIT_HOLDS:
+	case EXIT_PASS:
 	case EXIT_EXPECTATION:
 	case EXIT_INTERRUPTED:
 		return false;
@@ -436,7 +436,7 @@ void supervisor__report_outage(struct supervisor *s)
 		processes |= fault__is_process(&s->object->spec.e->faults[i]);
 	/* Process faults ended at once; pinned faults ended when their lease expired. */
 	if (s->object->config->pins && !processes)
-		s->outage_since_ns += LEASE_KEPT_S * NS_PER_S;
+		s->outage_since_ns += LEASE_PINNED_S * NS_PER_S;
 	if (s->object->end_ns && s->outage_since_ns >= s->object->end_ns) {
 		s->outage_since_ns = 0;
 		return;
