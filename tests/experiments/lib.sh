@@ -21,7 +21,7 @@ run_experiment()
 	[ -s "$run/summary.json" ] || { echo "Bail out! no summary"; exit 1; }
 }
 
-# holds NAME EXPRESSION [SHOWN]: of summary.json, in jq. SHOWN is what to show if it does not hold.
+# holds NAME EXPRESSION [SHOWN]: checks a jq expression on summary.json. On failure it prints the jq expression SHOWN.
 holds()
 {
 	if jq -e "$2" "$run/summary.json" >/dev/null 2>"$run.jq"; then
@@ -33,14 +33,14 @@ found: $(jq -c "${3:-.}" "$run/summary.json" 2>&1)"
 	fi
 }
 
-# What holds for every complete run on a machine that keeps up.
+# Checks that apply to every complete run on a host that keeps up.
 sound()
 {
-	holds "the run came to its end" '.status == "complete"' .status
+	holds "the run completed" '.status == "complete"' .status
 	holds "no event was lost" '.recorder.lost_events == 0' .recorder
-	holds "the fault hit packets on its edges, and was lifted" \
+	holds "the fault hit packets on its edges, and was cleared" \
 		'.faults | all(([.hits[]] | add) > 0 and .first_hit_at_s >= .armed_at_s and .cleared_at_s != null)' .faults
-	check "the report is one file without references to others" sh -c \
+	check "the report is a self-contained file" sh -c \
 		"grep -qi '<html' '$run/report.html' && ! grep -qE '(src|href)=.?(https?:)?//' '$run/report.html'"
 	check "there is junit.xml" grep -q '<testsuite' "$run/junit.xml"
 }

@@ -3,8 +3,8 @@
 # timeout: 150
 # cpus: 1
 #
-# Plain etcd, Redis, PostgreSQL and nginx, to which nothing is done: the verdict is pass, and no finding speaks of harm.
-# RUNS=100 makes more runs than one of each, SIDE=2 fewer at a time.
+# Healthy etcd, Redis, PostgreSQL and nginx without any fault: the verdict is pass, and no finding reports a problem.
+# RUNS=100 does more than one run of each; SIDE=2 runs fewer in parallel.
 # shellcheck disable=SC2016 # ${...} is for chaos
 . "$(dirname "$0")/lib.sh"
 : "${RUNS:=4}" "${SIDE:=4}"
@@ -13,7 +13,7 @@ tmp=$O/test-runs/healthy
 rm -rf "$tmp"
 mkdir -p "$tmp" || exit 1
 
-# Findings that speak of no harm.
+# Findings that do not report a problem.
 sound='^(No acknowledged write was lost: |No split brain|Check [a-z-]+ passed: |[0-9,]+ writes? took effect)'
 
 cat >"$tmp/etcd" <<'END'
@@ -130,7 +130,7 @@ done
 wait
 for ((i = 0; i < RUNS; i++)); do
 	run=$i-${systems[i % ${#systems[@]}]}
-	is "$run: pass, and no finding of harm" "pass" "$(jq -r --arg sound "$sound" \
+	is "$run: pass, and no finding reports a problem" "pass" "$(jq -r --arg sound "$sound" \
 		'.verdict, (.findings[] | select(test($sound) | not))' "$tmp/$run/summary.json" 2>&1)" ||
 		diag "$(tail -30 "$tmp/$run.out")"
 done

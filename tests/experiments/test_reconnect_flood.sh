@@ -4,24 +4,25 @@
 # cpus: 2
 # retry: it bounds the burstiness of 600 clients, which a stall of the host changes
 #
-# The shipped reconnect flood with three retry policies: what the kernel counted of the service must tell them apart. Measured
-# before, of 600 such clients and a cut of 10 s (as tests/unit/judge/analysis/test_herd_calibration.c):
+# The shipped reconnect flood with three retry policies, which the kernel's counters for the service must distinguish.
+# Earlier measurements with 600 such clients and a 10 s partition (as in
+# tests/unit/judge/analysis/test_herd_calibration.c):
 #
 #              amplification  PBR at the heal  Fano   R(3 s)
 #   immediate       5.4            10.2        49      0.01
 #   fixed 2 s       1.8             7.2        31      0.76
 #   full jitter     2.7             1.8         0.84   0.10
 #
-# The bounds here lie between those, where also a busy machine, which spreads the clients, does not come.
+# The bounds here lie between those values, with a margin for a busy host, which spreads the clients out.
 . "$(dirname "$0")/lib.sh"
 
-# of_syn MEMBER: of the connections to the server
+# of_syn MEMBER: prints a member of the SYN metrics for the server.
 of_syn()
 {
 	jq ".herd.metrics[] | select(.metric == \"syn\" and .service == \"server:80\") | .$1" "$run/summary.json"
 }
 
-# policy NAME RETRY: runs it; sets amplification_NAME pbr_NAME fano_NAME
+# policy NAME RETRY: runs the experiment with this policy, and sets amplification_NAME, pbr_NAME and fano_NAME.
 policy()
 {
 	local file=$O/test-runs/reconnect-flood-$1.yaml
@@ -39,7 +40,7 @@ policy()
 	declare -g "amplification_$1=$(of_syn amplification)" "pbr_$1=$(of_syn recovery_pbr)" "fano_$1=$(of_syn fano)"
 }
 
-# more NAME A B: A > B, numbers
+# more NAME A B: checks that the number A is greater than B.
 more()
 {
 	check "$1 ($2 > $3)" jq -en "$2 > $3"
@@ -48,14 +49,14 @@ more()
 policy fixed '{policy: fixed, delay: 2s, attempts: 1000}'
 is "fixed: its expectation fails" 1 "$status"
 holds "fixed: a reconnect flood" '.herd.kind == "reconnect flood"' .herd.kind
-holds "fixed: in step every 3 s" '.herd.metrics | any(.service == "server:80" and .metric == "syn" and
+holds "fixed: synchronized every 3 s" '.herd.metrics | any(.service == "server:80" and .metric == "syn" and
 	.synchrony_period_s > 2.8 and .synchrony_period_s < 3.5 and .synchrony_r > 0.4)' .herd.metrics
-holds "fixed: a finding says so" \
+holds "fixed: the findings report it" \
 	'.findings | any(test("^Reconnect flood")) and any(test("arrived in synchronized bursts"))' .findings
 
 policy immediate '{policy: immediate, attempts: 1000}'
 holds "immediate: a reconnect flood" '.herd.kind == "reconnect flood"' .herd.kind
-holds "immediate: not in step every 3 s" '.herd.metrics | all(.service != "server:80" or .metric != "syn" or
+holds "immediate: not synchronized every 3 s" '.herd.metrics | all(.service != "server:80" or .metric != "syn" or
 	.synchrony_period_s == null or .synchrony_period_s < 2)' .herd.metrics
 
 policy jitter '{policy: full-jitter, base: 600ms, cap: 6500ms, attempts: 1000}'

@@ -4,9 +4,9 @@
 # cpus: 0.4
 # retry: the failover of real servers has timers of its own, and a stall of the host can change its outcome
 #
-# What Redis' clients are told in a partition fits no register, no compare-and-set, no lock, no counter: a replica that
-# is cut off goes on answering (its documentation says so), and two masters accept what one of them will lose
-# (Jepsen). The checkers must find it, and show it in a few operations that were in the cut or after it.
+# Under a partition, Redis violates the semantics of a register, compare-and-set, a lock and a counter. A partitioned
+# replica keeps serving reads (as documented), and two masters accept writes that one of them will lose (Jepsen). The
+# checkers must find this, and give a witness of a few operations from during or after the partition.
 . "$(dirname "$0")/lib.sh"
 
 c='.checks[] | select(.name == '
@@ -15,21 +15,21 @@ run_experiment redis-stale-register
 is "its expectation fails" 1 "$status"
 sound
 holds "the register is violated" "$c\"register\") | .verdict == \"fail\" and .violations > 0" .checks
-holds "a few operations show it, the last a read at the cut-off replica" \
+holds "the witness is short, and ends with a read at the partitioned replica" \
 	"$c\"register\") | .witness | length <= 4 and (.[-1] | .op == \"read\" and .node == \"n2\")" .checks
-holds "it is said in words" "$c\"register\") | .words | test(\"read of register/[0-4] by client 1 on n2 at .* returned\")" .checks
-holds "and stands among the findings" '.findings | any(test("Check register failed"))' .findings
-holds "after the heal all is the same again" "$c\"register-final\") | .verdict == \"pass\"" .checks
+holds "the violation is described" "$c\"register\") | .words | test(\"read of register/[0-4] by client 1 on n2 at .* returned\")" .checks
+holds "and is among the findings" '.findings | any(test("Check register failed"))' .findings
+holds "the servers converge after the heal" "$c\"register-final\") | .verdict == \"pass\"" .checks
 check "the report has it" grep -qF '"witness":[{' "$run/report.html"
 
 run_experiment redis-lost-update
 is "its expectations fail" 1 "$status"
 sound
 for name in cas lock lock-tokens queue counter; do
-	holds "$name is violated, and shown in at most 8 operations" \
+	holds "$name is violated, with a witness of at most 8 operations" \
 		"$c\"$name\") | .verdict == \"fail\" and (.witness | length >= 1 and length <= 8)" .checks
 done
-holds "the lock was held by two" \
+holds "two clients held the lock at once" \
 	"$c\"lock\") | .words | test(\"two clients held lock at the same time\")" .checks
 
 finish

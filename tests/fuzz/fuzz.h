@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* fuzz.h: what the targets share. */
+/* fuzz.h: helpers shared by the fuzz targets. */
 #ifndef TEST_FUZZ_H
 #define TEST_FUZZ_H
 
@@ -10,14 +10,14 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-/* What holds whatever the input. */
+/* An invariant that must hold for every input. */
 #define MUST(what)               \
 	do {                     \
 		if (!(what))     \
 			abort(); \
 	} while (0)
 
-/* A string of the input, in a block of just its size so that ASan sees each byte beyond. */
+/* Copies the input to a string of exactly its size, so that ASan detects any overread. */
 static inline char *fuzz__string(const uint8_t *data, size_t size)
 {
 	char *s = malloc(size + 1);
@@ -29,7 +29,7 @@ static inline char *fuzz__string(const uint8_t *data, size_t size)
 	return s;
 }
 
-/* The same without the NUL, aligned for anything. */
+/* The same without the NUL, aligned for any type. */
 static inline void *fuzz__bytes(const uint8_t *data, size_t size)
 {
 	void *p = malloc(size ? size : 1);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Any bytes as a .dist file. */
+/* Fuzzes the parser of .dist files. */
 #include "../lib/dist_model.h"
 #include "fuzz.h"
 
@@ -16,7 +16,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	free(text);
 	if (r) {
 		MUST(!t && !n && (r == -EINVAL || r == -ERANGE) && !strncmp(err.msg, "f:", 2));
-		/* What it shows of the file is printable. */
+		/* Any part of the file that the message quotes is printable. */
 		for (const char *c = err.msg; *c; c++)
 			MUST(*c >= ' ' && *c <= '~');
 		return 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* fuzz_expect.c: any text as an expectation: refused with a column, or evaluated. */
+/* Fuzzes expectations: each is either rejected with a column number, or evaluated. */
 #include "judge/verdict/expect.h"
 
 #include <stdint.h>

@@ -1,14 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as an experiment file: a message or an experiment, never a crash. What parses has a
- * resolved copy that parses to the same schedule and resolves to itself.
+ * Fuzzes experiment files: the result is an error message or an experiment, never a crash. The
+ * resolved copy of a valid experiment parses to the same schedule and resolves to itself.
  */
 #include "spec/experiment/schedule.h"
 #include "fuzz_yaml.h"
 
 #include <errno.h>
 
-/* What stands behind a line `#file`, else all of it, is the file that the experiment may name. */
+/*
+ * The file that the experiment may refer to is the input after a line `#file`, or else the whole
+ * input.
+ */
 struct input {
 	const char *text, *file;
 	size_t len, file_len;
@@ -58,12 +61,12 @@ static void check_edges(const struct experiment *e, const struct edges *edges)
 	for (size_t i = 0; i < edges->n; i++) {
 		MUST(edges->v[i].from == EDGE_ANY || edges->v[i].from < e->n_endpoints);
 		MUST(edges->v[i].to == EDGE_ANY || edges->v[i].to < e->n_endpoints);
-		/* between the members of one endpoint, yes; from all to all, no */
+		/* An edge may connect the members of one endpoint, but not any to any. */
 		MUST(edges->v[i].from != EDGE_ANY || edges->v[i].to != EDGE_ANY);
 	}
 }
 
-/* Values in their bounds, and the same words from both. */
+/* Values are within their bounds, and both faults have the same description. */
 static void check_parts(const struct fault *f, const struct fault *again)
 {
 	char words[2][256];
@@ -108,7 +111,7 @@ static void check_fault(const struct experiment *e, const struct experiment *aga
 	free(side);
 }
 
-/* The same again, and no deeper than one `not`. */
+/* The endpoint survives the round trip, and `not` is nested at most once. */
 static void check_endpoint(const struct endpoint *ep, const struct endpoint *again)
 {
 	char words[300];

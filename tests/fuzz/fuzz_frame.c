@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Any bytes as a frame from the TAP of the delay line. */
+/* Fuzzes the handling of frames from the delay line's TAP device. */
 #include "inject/datapath/delay_line/tapq_frame.h"
 #include "fuzz.h"
 
@@ -8,7 +8,7 @@
 
 enum { HELD = 16, MACS = 12 };
 
-/* Headers stand where they must, and point into the frame. */
+/* The headers are at the right offsets, and point into the frame. */
 static void check(const uint8_t *was, const uint8_t *is, size_t size, size_t start)
 {
 	struct virtio_net_hdr v;
@@ -25,7 +25,7 @@ static void check(const uint8_t *was, const uint8_t *is, size_t size, size_t sta
 	MUST(v.hdr_len <= len);
 	MUST(!memcmp(is + start + TAPQ_VNET, was + TAPQ_VNET + front, MACS));
 	MUST(is[start + TAPQ_VNET + MACS] == 0x81 && !is[start + TAPQ_VNET + MACS + 1]);
-	/* From the EtherType on nothing moves and nothing changes. */
+	/* Nothing moves or changes from the EtherType on. */
 	MUST(!memcmp(is + TAPQ_VNET + front + MACS, was + TAPQ_VNET + front + MACS,
 		     size - TAPQ_VNET - front - MACS));
 }

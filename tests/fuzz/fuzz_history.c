@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* fuzz_history.c: any bytes as events.jsonl: refused with words, or rendered whole. */
+/* Fuzzes events.jsonl: it is either rejected with a message, or rendered completely. */
 #include "judge/judge.h"
 #include "report/report.h"
 #include "record/reader/history.h"

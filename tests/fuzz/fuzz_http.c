@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as the body of an answer by HTTP: etcd's status, ranges and errors, Consul's entries,
- * keys, sessions and errors; and as what a command, a TCP or an HTTP exchange of the user's own
- * answers. HTTP itself is libcurl's.
+ * Fuzzes the parsers of HTTP response bodies: etcd's status, ranges and errors, and Consul's
+ * entries, keys, sessions and errors. Also fuzzes the responses of user-defined commands and TCP or
+ * HTTP exchanges. HTTP itself is parsed by libcurl.
  */
 #include "lib/str/base64.h"
 #include "systems/parsers.h"
@@ -64,7 +64,7 @@ static void try_consul(const char *body, size_t size)
 	json_decref(o);
 }
 
-/* What decodes is encoded to the same again, but for the bits that padding leaves over. */
+/* Valid base64 survives a round trip, except for the unused bits before the padding. */
 static void try_base64(const char *text, size_t size)
 {
 	char *bytes = malloc(size + 1), *again = malloc(BASE64_SIZE(size));

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* fuzz_jepsen.c: any bytes as a history of another program: refused with words, or checked. */
+/* Fuzzes imported Jepsen histories: each is either rejected with a message, or checked. */
 #include "judge/check/jepsen.h"
 #include "judge/check/check.h"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what the API server says: a stream of events, a page of a list, each in two pieces
- * of which the first byte says where; and as a kubeconfig and what its command writes.
+ * Fuzzes API server responses (a watch stream and a page of a list), each split in two at an offset
+ * given by the first byte. Also fuzzes kubeconfig files and the output of their credential plugins.
  */
 #include "k8s/client/exec.h"
 #include "k8s/client/object_cache.h"
@@ -9,7 +9,7 @@
 
 #include <errno.h>
 
-/* What was told and not taken back, counted. */
+/* Counts the objects that were reported and not deleted since. */
 struct count {
 	struct object_cache cache;
 	size_t there;
@@ -61,7 +61,7 @@ static int feed(struct json_frame *f, const uint8_t *data, size_t size, size_t c
 	return r;
 }
 
-/* The same whatever the pieces. */
+/* The result does not depend on how the input is split. */
 static void try_server(const uint8_t *data, size_t size, enum frame_kind kind, size_t cut)
 {
 	int r[2];

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as the records of several nodes, a byte 0xff between two: they are refused with words
- * and nothing is left, or become one record. The order in which they are named changes nothing, and
- * what can be read alone can be read merged.
+ * Fuzzes the merging of several nodes' records, which are separated by 0xff bytes. They are either
+ * rejected with a message, leaving no files, or merged into one record. Their order does not
+ * matter, and records that are readable separately are readable when merged.
  */
 #include "judge/judge.h"
 #include "report/report.h"
@@ -26,7 +26,7 @@ static void remove_dir(void)
 		unlink(files[i]);
 	unlink(out);
 	unlink(again);
-	/* what a merge left beside these would be seen here */
+	/* This fails if the merge left any other file behind. */
 	if (rmdir(dir) < 0)
 		_exit(1);
 }
@@ -49,7 +49,7 @@ static void write_file(const char *name, const uint8_t *data, size_t n)
 	MUST(fclose(f) == 0);
 }
 
-/* Is it a record by itself? Its last line may be cut short. */
+/* Returns true if the input is a valid record by itself. Its last line may be truncated. */
 static bool readable(const uint8_t *data, size_t n)
 {
 	struct history *h = NULL;
@@ -57,7 +57,7 @@ static bool readable(const uint8_t *data, size_t n)
 	int r;
 
 	if (!n)
-		return true; /* left out */
+		return true; /* skipped */
 	f = fmemopen((void *)data, n, "r");
 	MUST(f);
 	r = history__read(f, "part", &h, NULL);

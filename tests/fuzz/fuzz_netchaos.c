@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as a manifest of Chaos Mesh, or as the `spec` of one: findings with their place, or an
- * experiment whose copy in the run directory is the same and stays so.
+ * Fuzzes Chaos Mesh manifests and their `spec`. The result is either diagnostics with positions, or
+ * an experiment whose copy in the run directory is equivalent and stable.
  */
 #include "spec/experiment/schedule.h"
 #include "fuzz_yaml.h"
@@ -11,7 +11,7 @@
 #define HEAD(kind) \
 	"apiVersion: chaos-mesh.org/v1alpha1\nkind: " kind "\nmetadata: {name: x}\nspec: "
 
-/* The first byte says before what the others stand. */
+/* The first byte selects the header that is prepended to the rest. */
 static const char *const heads[] = {"", HEAD("NetworkChaos"), HEAD("Schedule"), HEAD("Workflow")};
 
 static void check(const struct experiment *e)

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what is received from netlink: dumps of links, addresses, qdiscs, filters, sockets,
- * and events of the proc connector. The kernel sends none of this malformed, but whoever is root in
- * a container can send to our port from inside its namespace.
+ * Fuzzes netlink messages: dumps of links, addresses, qdiscs, filters and sockets, and proc
+ * connector events. The kernel never sends malformed ones, but root in a container can send to our
+ * port from inside its namespace.
  */
 #include "lib/os/netns.h"
 #include "inject/datapath/attach/tc.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any JSON as an object of the API and as a pod: refused in words that are UTF-8, or an experiment
- * that the child reads the same, and whose pods can be asked for. Lines after the first are pods
- * and nodes.
+ * Fuzzes API objects and pods as JSON. An object is either rejected with a UTF-8 message, or yields
+ * an experiment that the child process parses identically and whose pods can be selected. Lines
+ * after the first are pods and nodes.
  */
 #include "k8s/pods/access.h"
 #include "k8s/pods/resolve.h"
@@ -51,7 +51,7 @@ static void check_pods(const struct pods *p, const struct cluster_object *o, con
 		MUST(*err.msg);
 	else
 		MUST(r.n_here <= r.n_all && r.n_all <= pods__count(p));
-	/* what was picked is what is meant from then on */
+	/* The selection is fixed from then on. */
 	if (!e) {
 		MUST(!resolve__pods(p, o, "n1", r.picked, &again, &err));
 		MUST(json_equal(again.picked, r.picked) && json_equal(again.members, r.members));
@@ -62,7 +62,7 @@ static void check_pods(const struct pods *p, const struct cluster_object *o, con
 	resolution__reset(&again);
 }
 
-/* Lines from @at on, each a pod, a node or a namespace; then all away again. */
+/* Adds each line from @at on as a pod, a node or a namespace; then removes them all. */
 static struct pods *read_pods(const uint8_t *at, const uint8_t *end, json_t *grants)
 {
 	struct pods *p = pods__new();

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Any bytes as each of the files of /proc that are read: stat, status, cgroup, mountinfo. */
+/* Fuzzes the parsers of files in /proc: stat, status, cgroup and mountinfo. */
 #include "inject/discover/cgroup.h"
 #include "inject/discover/procfs.h"
 #include "lib/cleanup.h"

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as a node's record that came through the API server: as one chunk and as two, and as
- * the base64 itself. What is written stays below its directory, and goes again if the record is
- * broken. And as the log of a pod of `chaos explore`, whose first line is the name of a file.
+ * Fuzzes a node's record as it comes from the API server: as one chunk, as two, and as raw base64.
+ * Files are written only below the record's directory, and are removed if the record is broken.
+ * Also fuzzes the log of a `chaos explore` pod, whose first line is a file name.
  */
 #include "../unit/k8s/results/unpack.h"
 #include "explore/runner/archive.h"
@@ -120,7 +120,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	one = unpack(json_pack("[o]", encoded(data, size)));
 	two = unpack(json_pack("[o, o]", encoded(data, size / 2),
 			       encoded(data + size / 2, size - size / 2)));
-	/* Where it is cut changes nothing, but for which of two errors is seen first. */
+	/* The split point affects only which of two errors is found first. */
 	MUST(!one == !two);
 	return 0;
 }

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what a Redis or a Sentinel sends, in one piece and in two: the protocol, and every
- * answer as that to each command that probes and loads send.
+ * Fuzzes replies from Redis and Sentinel, in one piece and in two: the RESP protocol, and each
+ * reply as the response to every command that probes and workloads send.
  */
 #include "systems/parsers.h"
 #include "systems/store.h"
@@ -48,7 +48,7 @@ static void read_answer(const redisReply *reply)
 	}
 }
 
-/* All answers in @data, which comes in two parts; how many there were. */
+/* Parses all replies in @data, which arrives in two parts, and returns their number. */
 static size_t read_all(const uint8_t *data, size_t size, size_t first)
 {
 	size_t n = 0;
@@ -81,7 +81,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	size_t n = read_all(data, size, size);
 
-	/* Where it is cut changes nothing. */
+	/* The split point does not matter. */
 	MUST(read_all(data, size, size / 2) == n);
 	return 0;
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what each system says about its role: HTTP bodies, ZooKeeper's text, columns and
- * variables of SQL, answers of Kafka's wire protocol; and as answers and errors that clients of
- * NATS and of a Redis Cluster get. Others: fuzz_http, fuzz_resp.
+ * Fuzzes each system's response to a role probe: HTTP bodies, ZooKeeper's text, SQL columns and
+ * variables, and Kafka's wire protocol. Also fuzzes the responses and errors that NATS and Redis
+ * Cluster clients get. See also fuzz_http and fuzz_resp.
  */
 #include "fuzz.h"
 #include "systems/parsers.h"
@@ -10,7 +10,7 @@
 
 #include <hiredis/hiredis.h>
 
-/* What is recorded of @s is whole. Only an error has a reason. */
+/* The recorded fields of @s are well-formed, and only an error has a reason. */
 static void check(const struct sample *s)
 {
 	MUST(s->role >= PROBE_NONE && s->role <= PROBE_ERROR && s->epoch >= -1);
@@ -61,7 +61,7 @@ static void try_text(const char *text)
 	TRY(nats__meta(text, text, "a", &s));
 	TRY(postgres__row("f", text, NULL, &s));
 	TRY(postgres__row(text, text, text, &s));
-	/* NAME VALUE, one a line */
+	/* NAME VALUE, one per line */
 	for (const char *at = text; *at; at += strcspn(at, "\n"), at += *at == '\n') {
 		char *value;
 

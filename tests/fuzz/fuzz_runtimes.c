@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as what container runtimes and the kubelet keep: each kind of file about a container of
- * each runtime, names of directories in /var/log/pods, arguments of a conmon. What was taken is
- * then chosen from.
+ * Fuzzes the state of container runtimes and the kubelet: each runtime's container files, directory
+ * names in /var/log/pods, and conmon's arguments. Selectors are then run on the parsed result.
  */
 #include "inject/discover/runtimes.h"
 #include "lib/array.h"
@@ -32,7 +31,7 @@ struct machine {
 	const char *bundles[8];
 };
 
-/* A process in each place. */
+/* Creates one process in each location. */
 static void machine__make(struct machine *m)
 {
 	memset(m, 0, sizeof(*m));
@@ -62,7 +61,9 @@ static void take_json(struct machine *m, const uint8_t *data, size_t size)
 {
 	json_t *j = json_loadb((const char *)data, size, 0, NULL);
 
-	/* A pod more for each new uid: the array moves under those who hold a pointer into it. */
+	/*
+	 * Each new uid adds a pod, which reallocates the array and exposes stale pointers into it.
+	 */
 	for (uint32_t i = 0; i < m->s.n_containers; i++) {
 		runtimes__parse_config(&m->t, &m->s.containers[i], j);
 		runtimes__parse_docker(&m->t, &m->s.containers[i], j);

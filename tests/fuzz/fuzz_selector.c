@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/*
- * Any string as a short selector of processes, as a glob, as part of a cgroup path, as a name to
- * print.
- */
+/* Fuzzes strings as short process selectors, globs, parts of cgroup paths, and names to print. */
 #include "cli/printable.h"
 #include "inject/discover/discover.h"
 #include "lib/cleanup.h"

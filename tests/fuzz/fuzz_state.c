@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Any bytes as a run's info.json and as its answer on the control socket. */
+/* Fuzzes a run's info.json and its response on the control socket. */
 #include "cli/cmd_status.h"
 #include "fuzz.h"
 
@@ -13,14 +13,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	pid_t pid = registry__pid(j);
 
 	MUST(f && (!pid || pid > 1));
-	/* A directory's name is any name. */
+	/* The directory name is untrusted too. */
 	memcpy(s.id, data, size < sizeof(s.id) ? size : sizeof(s.id) - 1);
 	status__print(f, &s, j);
 	status__print(f, &s, NULL);
 	s.alive = false;
 	status__print(f, &s, NULL);
 	fclose(f);
-	/* Nothing of it steers the terminal. */
+	/* The output contains no terminal control characters. */
 	for (size_t i = 0; i < len; i++)
 		MUST(text[i] == '\n' || ((unsigned char)text[i] >= 0x20 && text[i] != 0x7f));
 	free(text);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Text of others on its way to a terminal, and a pattern of a user on it: the first line of the
- * input.
+ * Fuzzes the printing of untrusted text to a terminal, and matching a user's pattern (the first
+ * line of the input) against it.
  */
 #include "fuzz.h"
 

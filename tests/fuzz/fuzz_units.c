@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Any string as a quantity, a short selector, a word and a template. */
+/* Fuzzes strings as quantities, short selectors, command words and templates. */
 #include "spec/experiment/experiment.h"
 #include "lib/str/suggest.h"
 #include "lib/units.h"
@@ -18,7 +18,7 @@ static void try_units(const char *s)
 	if (!units__duration(s, &ns)) {
 		MUST(ns >= 0);
 		units__format_duration(ns, buf, sizeof(buf));
-		/* rounding up may leave the type */
+		/* Rounding up may overflow the type. */
 		MUST(!units__duration(buf, &back) || ns > INT64_MAX / 2);
 	}
 	if (!units__duration_range(s, &lo, &hi))

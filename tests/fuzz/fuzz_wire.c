@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * Any bytes as frames on the wire of an observed node (VRRP, ARP, neighbour advertisements). The
- * first byte of each is its length, the second how many tenths of a second later it comes.
+ * Fuzzes frames captured on an observed node (VRRP, ARP, neighbour advertisements). The first byte
+ * of each is its length, and the second its delay in tenths of a second.
  */
 #include "fuzz.h"
 #include "lib/clock.h"

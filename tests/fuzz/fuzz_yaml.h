@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* fuzz_yaml.h: for the targets that read YAML, one source file each. */
+/* fuzz_yaml.h: helpers for the targets that parse YAML, each of which is one source file. */
 #ifndef TEST_FUZZ_YAML_H
 #define TEST_FUZZ_YAML_H
 
@@ -7,8 +7,8 @@
 #include "fuzz.h"
 
 /*
- * libfyaml 0.7.12 forgets a buffer of 4 KiB when a syntax error follows a quoted scalar with many escapes. What we
- * forget to free of libfyaml's, the unit tests find.
+ * libfyaml 0.7.12 leaks a 4 KiB buffer when a syntax error follows a quoted scalar with many
+ * escapes. The unit tests catch our own leaks of libfyaml objects.
  */
 const char *__lsan_default_suppressions(void);
 const char *__lsan_default_suppressions(void)
@@ -16,7 +16,10 @@ const char *__lsan_default_suppressions(void)
 	return "leak:libfyaml\n";
 }
 
-/* The resolved copy of @e, parsed by @mode (may be NULL): it is valid, says the same, and resolves to itself. */
+/*
+ * Parses the resolved copy of @e with @mode (may be NULL), and checks that it is valid, equivalent,
+ * and resolves to itself.
+ */
 static inline struct experiment *fuzz__again(const struct experiment *e,
 					     const struct experiment_mode *mode)
 {

@@ -4,11 +4,11 @@
 # cpus: 1
 # quiet
 #
-# smoke.sh: every parser on the inputs that are kept and on what a few seconds make of them. The seed is always the same, so
-# that a change does not fail by what chance finds in older code: that is for make fuzz.
+# smoke.sh: runs every fuzz target on its committed corpus and for a few seconds of mutation. The seed is fixed, so that
+# a change does not fail because of a chance finding in older code; that is what `make fuzz` is for.
 . "$(dirname "$0")/../lib/tap.sh"
 
-# A directory of its own: what was found before is begun with by make fuzz, not here.
+# Use a fresh directory: only `make fuzz` starts from the inputs that earlier runs found.
 tmp=$(mktemp -d) || exit 1
 trap 'rm -rf "$tmp"' EXIT
 mkdir "$tmp/fuzz"

@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
-"""browser.py CHROMIUM ARGUMENT...: one browser for many pages: to start one costs more than to draw a page.
+"""browser.py CHROMIUM ARGUMENT...: renders many pages in one browser, because starting it costs more than drawing a page.
 
-Reads lines `WHAT WIDTH HEIGHT URL FILE`, and prints FILE when it is written. WHAT is:
+Reads lines `WHAT WIDTH HEIGHT URL FILE`, and prints FILE once it is written. WHAT is:
 
     dom     the document after its scripts ran
-    shot    a picture of it (PNG)
-    pdf     the document as it is printed
+    shot    a screenshot (PNG)
+    pdf     the printed document
 
-It ends with its input, and when a page takes more than PAGE_SECONDS. The browser ends with it.
+It exits at EOF, or when a page takes more than PAGE_SECONDS, and terminates the browser.
 """
 import base64
 import json
@@ -16,11 +16,11 @@ import os
 import signal
 import sys
 
-PAGE_SECONDS = 240  # on a busy machine
+PAGE_SECONDS = 240  # on a busy host
 
 
 class Browser:
-    """The DevTools protocol over two pipes: JSON that ends with a NUL byte. The browser reads from descriptor 3 and writes to 4."""
+    """The DevTools protocol over two pipes, as NUL-terminated JSON. The browser reads descriptor 3 and writes to 4."""
 
     def __init__(self, command):
         (read_end, self.requests), (answers, write_end) = os.pipe(), os.pipe()
@@ -38,7 +38,7 @@ class Browser:
         self.call("Page.enable")
 
     def end(self):
-        """When this returns, the browser writes nothing to its directory any more."""
+        """Terminates the browser. Once this returns, it no longer writes to its directory."""
         os.close(self.requests)
         os.waitpid(self.pid, 0)
 
@@ -52,7 +52,7 @@ class Browser:
         return json.loads(text)
 
     def call(self, method, until=None, **params):
-        """The result of a method; with until, once this event has come as well."""
+        """Calls a method and returns its result. With until, also waits for that event."""
         self.last += 1
         request = {"id": self.last, "method": method, "params": params}
         if self.session:
@@ -73,7 +73,7 @@ class Browser:
 
     def open(self, width, height, url):
         self.call("Emulation.setDeviceMetricsOverride", width=width, height=height, deviceScaleFactor=1, mobile=False)
-        # A page that differs only behind the # would not be loaded again.
+        # A URL that differs only in its fragment would not be reloaded.
         for address in "about:blank", url:
             self.call("Page.navigate", until="Page.loadEventFired", url=address)
 

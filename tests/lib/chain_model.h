@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * chain_model.h: what a chain of user/lib/algo/markov_loss.h does in the long run, from state 0,
- * without simulation. Tests compare the packet path with it.
+ * chain_model.h: the long-run behaviour of a Markov loss model (user/lib/algo/markov_loss.h) that
+ * starts in state 0, computed without simulation. Tests compare the packet path with it.
  */
 #ifndef TESTS_CHAIN_MODEL_H
 #define TESTS_CHAIN_MODEL_H
@@ -11,7 +11,7 @@
 #include <math.h>
 #include <string.h>
 
-/* @m = @m * @m. Then make the sum of each row 1 again, so that rounding errors do not grow. */
+/* Squares @m, and renormalizes each row to 1 so that rounding errors do not accumulate. */
 static inline void markov_loss__square(double m[MARKOV_STATES][MARKOV_STATES], unsigned int n)
 {
 	double old[MARKOV_STATES][MARKOV_STATES];
@@ -32,10 +32,10 @@ static inline void markov_loss__square(double m[MARKOV_STATES][MARKOV_STATES], u
 }
 
 /*
- * The share of time in each state in the long run, from state 0. This uses a similar chain, which
- * stays where it is with probability 1/2. It has the same shares, but no period, so the powers of
- * its matrix converge. 2^64 steps are enough for the rarest move, which has a probability of 2^-32.
- * It also works if the chain cannot leave some states.
+ * Computes the long-run fraction of time in each state, starting from state 0. It uses the lazy
+ * chain, which stays in its state with probability 1/2: that has the same distribution but is
+ * aperiodic, so the powers of its matrix converge. 2^64 steps are enough for the rarest transition,
+ * whose probability is 2^-32. Absorbing states are handled too.
  */
 static inline void markov_loss__shares(const struct markov_loss *c, double ret[MARKOV_STATES])
 {
@@ -49,7 +49,7 @@ static inline void markov_loss__shares(const struct markov_loss *c, double ret[M
 	memcpy(ret, m[0], sizeof(m[0]));
 }
 
-/* The share of packets that are lost. */
+/* Returns the fraction of packets that are lost. */
 static inline double markov_loss__ratio(const struct markov_loss *c)
 {
 	double w[MARKOV_STATES], ratio = 0;
@@ -60,7 +60,10 @@ static inline double markov_loss__ratio(const struct markov_loss *c)
 	return ratio;
 }
 
-/* The share of packets that are lost, and whose next packet is lost too (@again) or delivered. */
+/*
+ * Returns the fraction of packets that are lost and whose successor is lost too (@again) or
+ * delivered.
+ */
 static inline double markov_loss__pairs(const struct markov_loss *c, int again)
 {
 	double w[MARKOV_STATES], share = 0;
@@ -74,20 +77,20 @@ static inline double markov_loss__pairs(const struct markov_loss *c, int again)
 }
 
 /*
- * How many packets in a row are lost, on average. 0: none is ever lost; INFINITY: the loss never
+ * Returns the mean length of a loss burst: 0 if nothing is ever lost, INFINITY if the loss never
  * ends.
  */
 static inline double markov_loss__mean_burst(const struct markov_loss *c)
 {
 	double ratio = markov_loss__ratio(c);
 
-	/* The number of bursts is the number of their ends. */
+	/* Count the bursts by their ends. */
 	return ratio > 0 ? ratio / markov_loss__pairs(c, 0) : 0;
 }
 
 /*
- * The correlation of a packet's outcome (lost or not) with the outcome of the packet before. 0 if
- * all packets have the same outcome.
+ * Returns the lag-1 autocorrelation of the packets' outcomes (lost or not), or 0 if all have the
+ * same outcome.
  */
 static inline double markov_loss__autocorrelation(const struct markov_loss *c)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * dist_model.h: the draw of a delay from the tables of user/lib/algo/dist.h, as the packet path
- * does it, in the same integers. Tests compare the packet path with it.
+ * dist_model.h: samples a delay from the tables of user/lib/algo/dist.h with the same integer
+ * arithmetic as the packet path. Tests compare the packet path with it.
  */
 #ifndef TESTS_DIST_MODEL_H
 #define TESTS_DIST_MODEL_H
@@ -19,19 +19,20 @@ enum {
 _Static_assert(DIST_COPULA_LEN << DIST_PHI_SHIFT == 65536, "z to the Phi table");
 _Static_assert((1ULL << 32) >> DIST_INDEX_SHIFT == DIST_COPULA_LEN, "u to the normal table");
 
-/* What one edge remembers of its jitter. Both tables have DIST_COPULA_LEN entries. */
+/* The jitter state of one edge. Both tables have DIST_COPULA_LEN entries. */
 struct dist_copula {
 	const int16_t *normal;
 	const uint32_t *phi;
 	uint32_t correlation, innovation; /* 2^16 = 1, from dist__weights() */
-	int32_t z;			  /* of the packet before, in 1/8192 */
-	bool known;			  /* there was a packet before */
+	int32_t z;			  /* of the previous packet, in 1/8192 */
+	bool known;			  /* there was a previous packet */
 };
 
 /*
- * Make a uniform number that is correlated with the one before, from the independent number @u. For
- * both, 2^32 means 1. The autocorrelation of the normal process (lag 1) is rho. For the uniform
- * numbers it is 6/pi asin(rho/2), which is also the rank correlation of the delays.
+ * Turns the independent uniform number @u into one that is correlated with the previous result.
+ * Both are scaled so that 2^32 means 1. The lag-1 autocorrelation of the normal process is rho.
+ * That of the uniform numbers is 6/pi asin(rho/2), which is also the rank correlation of the
+ * delays.
  */
 static inline uint32_t dist__correlate(struct dist_copula *c, uint32_t u)
 {
@@ -41,8 +42,8 @@ static inline uint32_t dist__correlate(struct dist_copula *c, uint32_t u)
 		return u;
 	z = innovation = c->normal[u >> DIST_INDEX_SHIFT];
 	/*
-	 * The first draw has none before it. Round to the nearest: to round down would add up to a
-	 * bias.
+	 * The first sample has no predecessor. Round to nearest, because truncation would
+	 * accumulate a bias.
 	 */
 	if (c->known)
 		z = (c->z * (int64_t)c->correlation + innovation * c->innovation +
@@ -58,8 +59,9 @@ static inline uint32_t dist__correlate(struct dist_copula *c, uint32_t u)
 }
 
 /*
- * The delay that @u picks: mu + sigma * t / 8192, not below 0; @table NULL: uniform over
- * mu - sigma ... mu + sigma. ns; @mu_ns below 2^62, @sigma_ns in 0 ... 2^38 (274 s).
+ * Returns the delay in ns that @u selects: mu + sigma * t / 8192, but not below 0. If @table is
+ * NULL, it is uniform over mu - sigma ... mu + sigma. @mu_ns is below 2^62, and @sigma_ns in 0 ...
+ * 2^38 (274 s).
  */
 static inline int64_t dist__delay(const int16_t *table, size_t n, int64_t mu_ns, int64_t sigma_ns,
 				  uint32_t u)

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
 """
-make_events.py: writes the events.jsonl of a run that never was, with the timing that was measured on real ones.
-For tests and for looking at the report; the same arguments give the same bytes.
+make_events.py: writes the events.jsonl of a synthetic run, with timing measured on real ones.
+It is for tests and for inspecting the report. The output is deterministic.
 
-  make_events.py redis DIR              dual masters from 2.5 s after the cut to 10 s after the heal
+  make_events.py redis DIR              dual masters from 2.5 s into the partition to 10 s after the heal
   make_events.py etcd DIR --nodes 5     a leader is isolated, nothing is lost
   make_events.py redis DIR --rate 1700  about 100,000 operations in 60 s
 """
@@ -17,7 +17,7 @@ import sys
 S = 1_000_000_000
 MS = 1_000_000
 
-# What a user might call things, to see that the page treats names as text.
+# Hostile names, to check that the page treats names as text.
 HOSTILE = ['</script><script>document.title="owned"</script>', 'a"b\'c\\d', 'line\u2028sep\u2029 <!--',
            '<img src=x onerror=window.owned=1>', '&lt;amp&amp;', 'r\u00e9seau-\u6771\u4eac']
 
@@ -35,7 +35,7 @@ class Run:
         self.end = args.duration * S
         self.acked = {}     # value -> node that acknowledged it
         self.lost = set()
-        self.never = set()  # unknown operations that did not happen
+        self.never = set()  # unknown operations that did not take effect
 
     def put(self, typ, t, **fields):
         self.events.append((t, len(self.events), {'t_ns': t, 'type': typ, **fields}))
@@ -96,7 +96,7 @@ class Run:
         self.put('phase', self.end, phase='final')
         self.put('phase', self.end + 450 * MS, phase='end')
 
-    # --- who leads: (node, from, to, role, epoch, whom it names) ------------------------------------
+    # --- roles: (node, from, to, role, epoch, reported leader) ---------------------------------------
 
     def roles_of(self, node):
         a, nodes, c, h = self.a, self.nodes, self.cut, self.heal
@@ -126,7 +126,7 @@ class Run:
                 _, role, epoch, leader = plan[i]
                 recv = t + self.jitter(250_000)
                 error = None
-                # the old master is slow to answer while it is demoted
+                # The old master responds slowly while it is being demoted.
                 if self.a.kind == 'redis' and node == self.nodes[0] and 0 <= t - (self.heal + 10 * S) < 260 * MS:
                     role, leader, error = 'error', None, 'Connection reset by peer'
                 f = dict(resource=self.a.kind, node=node)
@@ -146,7 +146,7 @@ class Run:
     # --- operations ---------------------------------------------------------------------------------
 
     def master_for(self, i, t):
-        """The server that clients at node i talk to, and what it does with a write."""
+        """Returns the server that the clients at node i use, and how it handles a write."""
         c, h, old = self.cut, self.heal, i == 0
         if self.a.kind == 'redis':
             if t < c:
@@ -269,7 +269,7 @@ class Run:
             self.merged(out)
         return out
 
-    # As record/merge/merge.h leaves it: the second machine's agent was killed and started again.
+    # A merged record (record/merge/merge.h) in which the second node's agent was killed and restarted.
     def merged(self, out):
         hosts, hole = ['worker-a', 'worker-b', 'worker-c'], (18 * S, 19 * S)
         on = {n: hosts[i % len(hosts)] for i, n in enumerate(self.nodes)}

@@ -1,15 +1,15 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
 """
-make_soak.py: writes the events.jsonl of a long run that never was, line by line, in bounded memory. 1,000 operations a
-second, of 16 clients; a fault of 10 s in each 100 s, in which one write of ten gets no answer. The same arguments give the
-same bytes.
+make_soak.py: writes the events.jsonl of a long synthetic run, line by line, in bounded memory. 16 clients do 1,000
+operations a second. Every 100 s there is a 10 s fault, during which one write in ten gets no response. The output is
+deterministic.
 
   make_soak.py DIR 300000                 300,000 writes to a set, and reads of it; nothing is lost
   make_soak.py DIR 300000 --check cas     also: register, counter, queue
   make_soak.py DIR 300000 --lose 7        the write of value 7 is acknowledged, and missing in the end
-  make_soak.py DIR 300000 --check cas --stale 9000   the next read after operation 9,000 returns a value from the beginning
-  make_soak.py DIR 300000 --retry         what got no answer is tried again
+  make_soak.py DIR 300000 --check cas --stale 9000   the next read after operation 9,000 returns an early value
+  make_soak.py DIR 300000 --retry         operations without a response are retried
 """
 import argparse
 import collections

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* In every cmocka program: TEST=NAME runs only the tests with that name, which may have the wildcards * and ?. */
+/*
+ * Linked into every cmocka program: TEST=NAME runs only the tests with that name, which may contain
+ * the wildcards * and ?.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -11,7 +11,7 @@ tmp=$(mktemp -d)
 trap 'rm -rf "$tmp"' EXIT
 
 cat >"$tmp/server.py" <<'END'
-# Ports: 7000 answers after what it is told to wait, 7002 never accepts, 7003 resets, 7004 only listens.
+# Ports: 7000 responds after the requested delay, 7002 never accepts, 7003 resets, 7004 only listens.
 import json, socket, struct, sys, threading, time
 
 tmp = sys.argv[1]

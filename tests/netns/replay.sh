@@ -15,7 +15,7 @@ import os, socket, threading
 udp = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
 udp.bind(("192.0.2.2", 7000))
 tcp = socket.create_server(("192.0.2.2", 7000))
-# Two threads write: each line by one call.
+# Two threads write, so write each line with one call.
 def say(line):
     os.write(1, f"{line}\n".encode())
 def datagrams():

@@ -25,7 +25,7 @@ async def serve(reader, writer):
             await reader.readuntil(b"\r\n\r\n")
             first, n = first or time.monotonic(), n + 1
             broken = time.monotonic() - first > 3
-            # sooner than half of the run: what is missing at its end is then clearly more than half
+            # Crash early, so that clearly more than half of the requests fail at the end.
             if mode == "crashes" and time.monotonic() - first > 1:
                 print("out of luck", flush=True)
                 os._exit(3)

@@ -66,7 +66,7 @@ check "none of them created a run directory" test ! -e "$work/x"
 # --- a fault on the namespace that the caller has logged in to with SSH ---
 
 cat >"$work/talk.py" <<'EOF'
-# Echo server on port 22 of one namespace; or a client from port 5000 that reports each answer in a file.
+# An echo server on port 22, or a client from port 5000 that appends each response to a file.
 import socket, sys
 if sys.argv[1] == "serve":
     s = socket.create_server(("192.0.2.1", 22))

@@ -69,7 +69,7 @@ is "its servers have the user's environment" "/opt/java $work/user" "$(cat "$wor
 
 cat >/run/rights <<'EOF'
 #!/bin/bash
-# The capabilities of who starts this, and descriptors that are not its own streams.
+# Logs the capabilities of this process, and any descriptors other than its standard streams.
 {
 	awk '/^Cap(Inh|Prm|Eff|Amb)/ { print $2 }' /proc/self/status
 	readlink /proc/$$/fd/* | grep -vE '^(pipe:.*|/dev/null|/run/rights|.*\.log)$'

@@ -1,11 +1,11 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: GPL-2.0-only
-"""crd_check.py: whether the CRD of Experiments and the parser of experiment files agree. TAP.
+"""crd_check.py: checks that the Experiment CRD and the parser of experiment files agree. Prints TAP.
 
- - each shipped experiment, and the quick start's, is accepted by the schema;
- - a key that nobody knows is refused wherever the schema is closed;
- - at each place the schema knows the keys that the parser names when it meets one that it does not ($CHAOS check);
- - what people get wrong is refused, and what they may write is not.
+ - the schema accepts each shipped experiment, and the quick start's;
+ - an unknown key is rejected wherever the schema is closed;
+ - each map in the schema has the keys that the parser lists for an unknown key ($CHAOS check);
+ - common mistakes are rejected, and valid variants are accepted.
 """
 import copy
 import glob
@@ -31,7 +31,7 @@ def is_of(kind, value):
 
 
 def bounds(schema, value, path):
-    """What the API server looks at, for a value of a kind that it applies to."""
+    """Applies the constraints that the API server checks for a value of this type."""
     if isinstance(value, str):
         if "pattern" in schema and not re.search(schema["pattern"], value):
             yield f"{path}: `{value}` does not match {schema['pattern']}"
@@ -76,7 +76,7 @@ def check(schema, value, path):
 
 
 def closed_maps(schema, value, way=()):
-    """Where in @value a key that is unknown must be refused."""
+    """Finds the maps in @value in which an unknown key must be rejected."""
     if isinstance(value, dict):
         known = schema.get("properties", {})
         if "additionalProperties" not in schema and not schema.get(ANY):
@@ -91,7 +91,7 @@ def closed_maps(schema, value, way=()):
 
 
 def keyed_maps(schema, way=()):
-    """Each place of the schema that has keys, as a way of names and indices to it, and its keys."""
+    """Finds each map of the schema, as its path of names and indices and its keys."""
     if "properties" in schema:
         yield way, set(schema["properties"])
     for key, inner in schema.get("properties", {}).items():
@@ -101,14 +101,14 @@ def keyed_maps(schema, way=()):
             yield from keyed_maps(schema[name], way + (step,))
 
 
-# What the parser reads only beside another key.
+# Keys that the parser accepts only together with another key.
 BESIDE = {"pick": {"pods": {"name": "a"}}, "not": {"pods": {"name": "a"}}, "of": {"bridge": "a"}}
-# What it lists but refuses there, in words of its own. The `not` of a match is another one than that of a target.
+# Keys that it lists but rejects there with a specific message. A match's `not` differs from a target's.
 NOT_IN = {"not": {"ports", "proto", "not", "pick"}}
 
 
 def keys_of_parser(chaos, way):
-    """The keys that the parser expects there: it lists them when it finds another."""
+    """Returns the keys that the parser expects there, which it lists when it finds an unknown one."""
     value, of_match = {"zzzzzz": 1}, "match" in way
     for step in reversed(way):
         if step in ("halves", "groups"):
@@ -124,7 +124,7 @@ def keys_of_parser(chaos, way):
     return set(found.group(1).split(", ")) - NOT_IN.get(way[-1] if way and not of_match else None, set()) if found else None
 
 
-# path, value, whether the schema takes it
+# path, value, whether the schema accepts it
 CASES = [
     (("faults", 0, "at"), "10s", True), (("faults", 0, "at"), 0, True), (("faults", 0, "at"), 10, False),
     (("faults", 0, "at"), "10", False), (("faults", 0, "at"), "1.5 h", True), (("faults", 0, "for"), "5q", False),

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
-"""documented.py: servers that answer as the documentation of Vault, Consul, Kafka and Kubernetes says, for role probes of
-systems that Debian does not package. One process is all nodes of one system, an address each:
+"""documented.py: mock servers written from the documentation of Vault, Consul, Kafka and Kubernetes, to test the role probes
+of systems that Debian does not package. One process serves all nodes of one system, each on its own address:
 
     documented.py vault|consul|kafka|lease STATE ADDRESS...
 
-STATE is a JSON file that is read for every question: who leads, in which epoch. What the probes send is checked: a request
-that the real server would refuse is refused. Sources:
+STATE is a JSON file with the leader and the epoch, which is read for every request. Requests are validated: one that
+the real server would refuse is refused. Sources:
   https://developer.hashicorp.com/vault/api-docs/system/leader and .../system/health
   https://developer.hashicorp.com/consul/api-docs/agent#read-configuration and .../status
   https://kafka.apache.org/protocol (ApiVersions 0, DescribeQuorum 0 with request header 2, response header 1)
@@ -98,7 +98,7 @@ def lease(_node, path, s):
 lease.renewed = "2026-01-01T00:00:00.000000Z"
 
 
-# ---- Kafka: `leader`, `epoch`; port 9093 a controller's listener, 9092 a broker's, which passes the question on ----
+# ---- Kafka: `leader`, `epoch`; port 9093 is a controller's listener, 9092 a broker's, which forwards the request ----
 
 class Kafka(socketserver.BaseRequestHandler):
     def exactly(self, n):
@@ -120,7 +120,7 @@ class Kafka(socketserver.BaseRequestHandler):
             pass
 
     def answer(self, request):
-        """A request that cannot be read ends the connection, as Kafka does it."""
+        """A malformed request closes the connection, as in Kafka."""
         key, version, number, name = struct.unpack(">hhih", request[:10])
         rest = request[10 + name:]
         if (key, version) == (18, 0) and not rest:
@@ -134,7 +134,7 @@ class Kafka(socketserver.BaseRequestHandler):
         leads = node == s["leader"] or (port == 9092 and s["leader"])
         head = struct.pack(">ib", number, 0)
         if not leads and node == 3:
-            return head + struct.pack(">hbb", 6, 1, 0)  # NOT_LEADER_OR_FOLLOWER of the whole answer
+            return head + struct.pack(">hbb", 6, 1, 0)  # NOT_LEADER_OR_FOLLOWER as the top-level error
         error, leader, epoch = (0, s["leader"], s["epoch"]) if leads else (6, -1, -1)
         replicas = [struct.pack(">iqb", n, 1000 - n, 0) for n in (1, 2, 3)] if leads else []
         partition = struct.pack(">ihiiq", 0, error, leader, epoch, 1000 if leads else -1) + \

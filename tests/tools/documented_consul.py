@@ -1,17 +1,17 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
-"""documented_consul.py: the KV store and the sessions of one Consul server that is its own leader, as its documentation
-says they answer, for a workload on a system that Debian does not package:
+"""documented_consul.py: a mock of the KV store and sessions of a single Consul server, written from the documentation,
+to test a workload on a system that Debian does not package:
 
     documented_consul.py LOG STATE ADDRESS
 
-What is acknowledged is in LOG, with fsync, and is there again when the server is started again with it; sessions have
-their whole TTL then, as they have from a new leader. STATE is a JSON file that is read for every request:
-    {"leader": false}       there is none: nothing is done
-    {"error": TEXT}         writes of keys are done, and answered with status 500 and this
-    {"silent": true}        writes of keys are done, then the connection ends without an answer
-    {"forgets": true}       writes of keys are acknowledged and not in LOG: what a test has to find
-On stdout: what a workload must not ask for. Sources:
+Acknowledged writes are fsynced to LOG and recovered on restart. Sessions then get their full TTL again, as they do from
+a new leader. STATE is a JSON file that is read for every request:
+    {"leader": false}       there is no leader, and requests have no effect
+    {"error": TEXT}         key writes take effect, but the response is status 500 with this text
+    {"silent": true}        key writes take effect, then the connection is closed without a response
+    {"forgets": true}       key writes are acknowledged but not written to LOG, which a test must detect
+Requests that a workload must not make are logged to stdout. Sources:
   https://developer.hashicorp.com/consul/api-docs/kv, .../session, .../txn, .../features/consistency
 """
 import base64
@@ -27,7 +27,7 @@ import uuid
 
 
 class Refused(Exception):
-    """A status and its text."""
+    """An HTTP status and its message."""
 
 
 class Store:
@@ -79,7 +79,7 @@ class Store:
         return new
 
     def acquire(self, key, value, session, keep):
-        """The entry, None if another has it."""
+        """Returns the entry, or None if another session holds it."""
         if session not in self.sessions:
             raise Refused(500, f"rpc error making call: invalid session {json.dumps(session)}")
         old = self.keys.get(key, {})
@@ -178,7 +178,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         ttl = re.fullmatch(r"(\d+)s", o.get("TTL", ""))
         if not ttl or not 10 <= int(ttl[1]) <= 86400:
             raise Refused(500, f"Invalid Session TTL '{o.get('TTL')}', must be between [10s=24h0m0s]")
-        # Here nobody has it back before its delay is over, unless that is next to nothing.
+        # A lock cannot be reacquired during its lock delay, so a workload must make that negligible.
         if o.get("LockDelay", "15s") != "1ms" or o.get("Behavior", "release") != "release":
             print("a session that is not as short as it can be:", o, flush=True)
         session = str(uuid.uuid4())
@@ -186,7 +186,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         return {"ID": session}
 
     def transact(self, operations, keep):
-        """One KV operation, `lock`: more is not asked for."""
+        """Supports the single KV operation `lock`, the only one that workloads use."""
         (operation,) = operations
         kv = operation["KV"]
         if kv["Verb"] != "lock":

@@ -1,14 +1,14 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
 """
-fake_agent.py: what agents write into an object's status, for tests of who reads it; against fake_api.py.
+fake_agent.py: writes an object's status as the agents do, to test its readers. Runs against fake_api.py.
 
-  fake_agent.py URL COLLECTION EVENTS [--nodes n1,n2] [--refuse WORDS] [--run S] [--hold] [--no-record NODE] [--verdict V]
+  fake_agent.py URL COLLECTION EVENTS [--nodes n1,n2] [--refuse MESSAGE] [--run S] [--hold] [--no-record NODE] [--verdict V]
                 [--broken NODE]
 
-Waits for an object in COLLECTION (/apis/...), starts it, lets its nodes Run for S seconds (--hold: until it is to be
-stopped), writes EVENTS (events.jsonl) as the record of each node into Results as agents do, then Done, then a verdict.
-Ends when the object is gone, or refused.
+Waits for an object in COLLECTION (/apis/...), starts it, and keeps its nodes Running for S seconds (--hold: until a stop
+is requested). It then uploads EVENTS (events.jsonl) to Results as each node's record, and reports Done and a verdict.
+It exits when the object is deleted or refused.
 """
 import argparse, base64, gzip, io, json, sys, time, urllib.error, urllib.request
 

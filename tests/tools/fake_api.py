@@ -1,35 +1,36 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
 """
-fake_api.py: a Kubernetes API server of one file, for tests: any collection of objects with list in pages, watch with
-bookmarks, optimistic concurrency and merge patches, and everything that can be wrong with an answer.
+fake_api.py: a single-file Kubernetes API server for tests. It serves any collection of objects, with paginated lists,
+watches with bookmarks, optimistic concurrency and merge patches, and can inject errors into any response.
 
   fake_api.py [--port P] [--ready FILE] [--pods N] [--nodes N] [--rule RULE]... [--token T] [--log FILE]
 
-It listens on 127.0.0.1 (--host) and writes its URL into --ready once it does; --tls FILE: by TLS, with this key and
-certificate, and --clients CA: only for those whose certificate this one has signed. No discovery, validation or admission: what is POSTed is kept, gets metadata.uid, resourceVersion, generation and creationTimestamp, and is told to
-watches. Any resource exists: /api/v1/..., /apis/GROUP/VERSION/..., [namespaces/NS/]RESOURCE[/NAME[/status]]. --missing
-PATH: that collection is a 404 (a CRD that is not installed). `ownerReferences` by uid are followed by DELETE.
+It listens on 127.0.0.1 (--host) and then writes its URL to --ready. --tls FILE enables TLS with this key and certificate;
+--clients CA requires client certificates signed by this CA. There is no discovery, validation or admission: a POSTed
+object is stored, gets metadata.uid, resourceVersion, generation and creationTimestamp, and is sent to watches. Every
+resource exists: /api/v1/..., /apis/GROUP/VERSION/..., [namespaces/NS/]RESOURCE[/NAME[/status]]. --missing PATH makes that
+collection a 404 (a CRD that is not installed). DELETE cascades along `ownerReferences`, by uid.
 
-A RULE is WHICH=ACTION[,ACTION]. WHICH: list, watch, or METHOD, then maybe a `:` and a part of the path with the query,
-then maybe #N (only the Nth such request), #N- (from the Nth on) or #N-M. The first rule that fits counts. ACTIONs:
-  status:CODE[:SECONDS]  a Status with this code (and Retry-After)    latency:SECONDS  before anything is said
-  cut:BYTES              close after so many bytes of the body        reset            close before an answer, with RST
+A RULE is WHICH=ACTION[,ACTION]. WHICH is list, watch or METHOD, optionally followed by `:` and a substring of the path and
+query, and by #N (only the Nth such request), #N- (from the Nth on) or #N-M. The first matching rule applies. ACTIONs:
+  status:CODE[:SECONDS]  a Status with this code (and Retry-After)    latency:SECONDS  wait before responding
+  cut:BYTES              close after this many bytes of the body      reset            send RST instead of a response
   garbage                200 with HTML                                wrong            200 with JSON of other types
-  wrong-list             200 with what is nearly a list
-  huge:BYTES             200 with a body of so many bytes of JSON     silent           never answer
-  slow:BYTES             so many bytes of the body a second           split            each byte in a piece of its own
-  event:CODE             a watch: an ERROR event with this code       end              a watch: ends at once
-  junk                   a watch: a line that is no JSON              redirect:URL     302
-  stale:SECONDS          the Date header is off by so many seconds
-A running server is changed by POST /fake/rules (JSON list of rules; replaces all), /fake/compact (versions until now are
-forgotten: 410), /fake/drop (ends all watches, hard); GET /fake/log: the requests so far, a line each.
+  wrong-list             200 with a malformed list
+  huge:BYTES             200 with this many bytes of JSON             silent           never respond
+  slow:BYTES             this many bytes of the body per second       split            send each byte separately
+  event:CODE             a watch: an ERROR event with this code       end              a watch: ends immediately
+  junk                   a watch: a line that is not JSON             redirect:URL     302
+  stale:SECONDS          the Date header is off by this many seconds
+Control endpoints: POST /fake/rules (a JSON list that replaces all rules), /fake/compact (expires all versions so far: 410)
+and /fake/drop (aborts all watches); GET /fake/log lists the requests so far, one per line.
 """
 import argparse, base64, http.server, json, os, re, socket, socketserver, ssl, struct, sys, threading, time, uuid
 from email.utils import formatdate
 from urllib.parse import parse_qs, urlsplit
 
-LOG_KEPT = 100000  # events that a watch can begin behind
+LOG_KEPT = 100000  # events from which a watch can resume
 
 
 class Store:
@@ -72,7 +73,7 @@ class Store:
 
 
 def pod(i, nodes):
-    """A pod as large as they are: some 3 KB, half of it managedFields."""
+    """A pod of realistic size: about 3 KB, half of it managedFields."""
     name = "web-%06d" % i
     owned = {"f:metadata": {"f:labels": {"f:" + k: {} for k in ("app", "tier", "pod-template-hash")}},
              "f:spec": {"f:containers": {'k:{"name":"c%d"}' % c: {
@@ -182,7 +183,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def date_time_string(self, timestamp=None):
         return formatdate(time.time() + self.server.clock + self.offset, usegmt=True)
 
-    # --- what is wrong with an answer
+    # --- error injection
 
     def act(self, kind):
         self.cut = self.slow = None
@@ -234,7 +235,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def gone(self):
         self.close_connection = True
-        # The connection ends here, whoever else has a hand on it.
+        # Close the connection here, even if other references to it exist.
         if not self.connection.getsockopt(socket.SOL_SOCKET, socket.SO_LINGER):
             self.connection.shutdown(socket.SHUT_RDWR)
         self.connection.close()
@@ -358,11 +359,11 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def do_one_get(self, where, ns, name, sub, body, query):
         text = self.known(where, ns, name)
-        # A pod's log is what fake_jobs.py has put into it.
+        # A pod's log is whatever fake_jobs.py stored in it.
         return 200, json.loads(text)["log"] if sub == "log" else text.encode()
 
     def review(self, what, spec):
-        """A token `NAME-token` is of account NAME, and only `reader` may do what is asked for."""
+        """The token `NAME-token` belongs to account NAME, and only `reader` is authorized."""
         if what == "tokenreviews":
             name, known, _ = spec["token"].partition("-token")
             return {"authenticated": bool(known), "user": {"username": name, "groups": ["all"]} if known else {}}
@@ -544,7 +545,7 @@ def main():
         if a.clients:
             tls.verify_mode = ssl.CERT_REQUIRED
             tls.load_verify_locations(a.clients)
-        # The handshake is the connection's thread's.
+        # The handshake runs in the connection's thread.
         server.socket = tls.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)
     with server.store.lock:
         for i in range(a.nodes):

@@ -1,13 +1,13 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
 """
-fake_jobs.py: what becomes of the Jobs of `chaos explore`, for tests of who makes them; against fake_api.py.
+fake_jobs.py: simulates the Jobs that `chaos explore` creates. Runs against fake_api.py.
 
   fake_jobs.py URL NAMESPACE [--evict N] [--escape]
 
-Each index of a Job gets a pod that ends at once, and leaves a result in its log: the system breaks if its leader is cut off, and
-holds in all other trials. --evict N: the first N pods are put out by their node. --escape: results have a file ../../escaped.
-Prints how many indexes each Job has.
+Each index of a Job gets a pod that exits immediately, with a result in its log: the system fails if its leader is isolated,
+and passes all other trials. --evict N evicts the first N pods. --escape adds a file ../../escaped to the results.
+Prints the number of indexes of each Job.
 """
 import argparse, base64, json, time, urllib.request, zlib
 
@@ -35,7 +35,7 @@ def result(experiment):
 
 
 def run(job, index, experiment):
-    """A pod as it is when it has ended."""
+    """Builds a pod in its terminated state."""
     meta = job["metadata"]
     pod = {"metadata": {"name": "%s-%d" % (meta["name"], index), "labels": dict(meta["labels"], **{"job-name": meta["name"]}),
                         "annotations": {"batch.kubernetes.io/job-completion-index": str(index)},

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
 """
-make_herd.py: writes the events.jsonl of a reconnect flood that never was, with every kind of event that a report draws:
-attempts of intents, bins of services, accept queues, the kernel's drops. For tests and for looking at the report; the
-same arguments give the same bytes.
+make_herd.py: writes the events.jsonl of a synthetic reconnect flood, with every kind of event that a report draws:
+attempts of requests, traffic bins, accept queues and kernel drops. It is for tests and for inspecting the report. The
+output is deterministic.
 
-  make_herd.py DIR                  clients that all retry every 3 s are cut off from a server for 15 s
-  make_herd.py DIR --rate 1700      about 100,000 intents in 60 s
+  make_herd.py DIR                  clients that all retry every 3 s are partitioned from a server for 15 s
+  make_herd.py DIR --rate 1700      about 100,000 requests in 60 s
 """
 import argparse
 import json
@@ -62,7 +62,7 @@ class Herd:
             for f, t in edges])
 
     def attempt(self, client, k, intent, number, due, t):
-        """One attempt at @t: True if the intent is settled."""
+        """Makes one attempt at @t. Returns True if the request is complete."""
         cut, late = CUT <= t < HEAL, self.rng.randrange(80_000)
         self.count(client, 'syn', t)
         self.count(client, 'packets', t, 2 if cut else 7)
@@ -98,7 +98,7 @@ class Herd:
             for number in range(9):
                 if t >= self.end or self.attempt(self.clients[k % len(self.clients)], k, intent, number, due, t):
                     break
-                # the timer of all of them runs by the same clock
+                # All clients retry on the same clock.
                 t = (t // PERIOD + 1) * PERIOD + self.rng.randrange(50 * MS)
 
     def kernel(self):
@@ -126,7 +126,7 @@ class Herd:
                          rx_syn=0, tx_syn=0, rx_rst=0, tx_rst=0, dropped=0)
 
     def wire(self):
-        """The server is a virtual address, which another router takes too while the network is cut."""
+        """The server has a virtual IP, which a second router also takes during the partition."""
         seen = dict(resource='vip', node=self.server, vrid=51, family=4, priority=100, interval_ns=S)
         for i, (start, end) in enumerate(((0, self.end), (CUT + 3 * S, HEAL))):
             who = dict(source='10.99.0.%d' % (i + 1), mac='02:00:0a:63:00:0%d' % (i + 1), from_ns=start)

@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * meter: measures what a network does to packets between two network namespaces. Output: JSON.
+ * meter: measures the effect of a network on packets between two network namespaces, and prints
+ * JSON.
  *
- *   meter udp --to ADDRESS --port N [--send-netns NS] [--recv-netns NS] [--count N] [--interval 1ms] [--size BYTES]
- *             [--burst K] [--linger 500ms] [--kernel-stamps] [--dump FILE]
- *   meter tcp --to ADDRESS --port N [--send-netns NS] [--recv-netns NS] [--seconds N] [--congestion NAME]
+ *   meter udp --to ADDRESS --port N [--send-netns NS] [--recv-netns NS] [--count N]
+ *             [--interval 1ms] [--size BYTES] [--burst K] [--linger 500ms] [--kernel-stamps]
+ *             [--dump FILE]
+ *   meter tcp --to ADDRESS --port N [--send-netns NS] [--recv-netns NS] [--seconds N]
+ *             [--congestion NAME]
  *   meter ks DUMP DUMP
- *   meter ks DUMP --normal MEAN SD | --uniform LOW HIGH       (times, as 20ms)
+ *   meter ks DUMP --normal MEAN SD | --uniform LOW HIGH       (durations, such as 20ms)
  *
- * NS is a path or a name of `ip netns`. udp: COUNT packets in bursts of K, a burst each interval; the delay is from
- * just before sendto() to the return of recvmsg(), by CLOCK_MONOTONIC, so a late wake-up of the receiver is
- * in it; --kernel-stamps takes SO_TIMESTAMPNS of the receiving kernel instead (CLOCK_REALTIME, converted by both
- * clocks' difference at that moment). A packet counts as lost if no copy of it, whole or corrupted, has come
- * by `linger` after the last. ks: Kolmogorov-Smirnov, see stats.h.
+ * NS is a path or an `ip netns` name. udp sends COUNT packets in bursts of K, one burst per
+ * interval. The delay is measured with CLOCK_MONOTONIC from just before sendto() to the return of
+ * recvmsg(), so it includes the receiver's wake-up latency. --kernel-stamps uses the receiving
+ * kernel's SO_TIMESTAMPNS instead (CLOCK_REALTIME, converted with the current offset between the
+ * clocks). A packet counts as lost if no copy of it, intact or corrupted, has arrived by `linger`
+ * after the last one was sent. ks is the Kolmogorov-Smirnov test; see stats.h.
  */
 #include "lib/units.h"
 #include "tools/meter.h"

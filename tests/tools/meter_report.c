@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* meter_report.c: from what became of each packet to figures, and to a file and back. */
+/* meter_report.c: computes statistics from the per-packet results, and writes and reads dumps. */
 #include "tools/meter.h"
 #include "tools/stats.h"
 
@@ -18,13 +18,13 @@ static void *array(size_t n, size_t size)
 	return p;
 }
 
-/* json_real() refuses what JSON has no words for. */
+/* json_real() rejects values that JSON cannot represent. */
 static json_t *number(double v)
 {
 	return isfinite(v) ? json_real(v) : json_null();
 }
 
-/* @us in the order of sending. */
+/* @us is in the order of sending. */
 static json_t *delay_words(double *us, size_t n)
 {
 	static const struct {
@@ -84,8 +84,8 @@ static json_t *reorder_words(const struct packet *packets, uint32_t n, uint32_t 
 }
 
 /*
- * A stamp of the kernel lies between sending and receiving. One beyond either is none of the kernel's clock: a
- * departure time that was written into the packet and that nobody took out again.
+ * A kernel timestamp lies between sending and receiving. One outside that range is not a receive
+ * time, but a departure time that was written into the packet and never cleared.
  */
 static json_t *stamp_words(const struct packet *packets, uint32_t n, bool used)
 {
@@ -95,7 +95,7 @@ static json_t *stamp_words(const struct packet *packets, uint32_t n, bool used)
 		if (!packets[i].arrival || packets[i].stamp_ns == INT64_MIN)
 			continue;
 		have++;
-		/* Two clocks are read one after the other: a microsecond is theirs. */
+		/* Allow a microsecond, because the two clocks are read one after the other. */
 		past += packets[i].stamp_ns < -1000;
 		future += !used && packets[i].stamp_ns > packets[i].delay_ns + 1000;
 	}
@@ -116,7 +116,7 @@ json_t *report__udp(const struct udp_options *opts, const struct packet *packets
 		if (p->unsent)
 			continue;
 		corrupted += p->corrupted;
-		/* One copy in three of a packet may be corrupted: it has arrived all the same. */
+		/* A packet has arrived even if some of its copies are corrupted. */
 		if (p->copies + p->corrupted > 1)
 			duplicates += p->copies + p->corrupted - 1;
 		lost[sent++] = !p->copies && !p->corrupted;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* meter_tcp.c: one bulk flow, its goodput counted where it arrives. */
+/* meter_tcp.c: measures the goodput of one bulk flow at the receiver. */
 #include "tools/meter.h"
 
 #include <netinet/tcp.h>
@@ -12,7 +12,7 @@ enum {
 	CONNECT_MS = 15000,
 	POLL_MS = 20,
 	CHUNK = 256 << 10,
-	/* Slow start and the filling of queues are no goodput: the first part of the time is not counted. */
+	/* The warm-up is not counted, to exclude slow start and the filling of queues. */
 	WARM_PERCENT = 20,
 };
 
@@ -24,7 +24,7 @@ struct bulk {
 	uint64_t all, counted;
 	int64_t longest_gap_ns;
 	char chunk[CHUNK];
-	int send_errno; /* what ended the sending early; 0: nothing */
+	int send_errno; /* the error that ended the sending early, or 0 */
 };
 
 static int accept_one(struct bulk *b)
@@ -135,7 +135,7 @@ static int bulk__run(struct bulk *b, json_t **ret, struct error *err)
 	if (!r) {
 		bulk__send(b);
 		getsockopt(b->s.send, IPPROTO_TCP, TCP_INFO, &info, &len);
-		/* What is still queued is of no interest, and must not go on behind the measurement. */
+		/* Discard the queued data, so that it is not sent after the measurement. */
 		setsockopt(b->s.send, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
 		b->s.send = safe_close(b->s.send);
 	} else {

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * meter_udp.c: numbered datagrams. Each says when it was sent and has a checksum over all of itself, since UDP's own
- * is not looked at everywhere (veth). Its number stands in it three times: one flipped bit
- * leaves two, so that a corrupted packet is known by its number as any other.
+ * meter_udp.c: numbered datagrams. Each has its send time and a checksum of its whole content,
+ * since UDP's own checksum is not always verified (veth). The sequence number is stored three
+ * times, so that a packet with one flipped bit can still be identified.
  */
 #include "tools/meter.h"
 
@@ -13,8 +13,8 @@
 #include <zlib.h>
 
 struct wire {
-	uint32_t crc; /* of all behind it */
-	uint32_t run; /* who does not know it is a stranger */
+	uint32_t crc; /* of everything after it */
+	uint32_t run; /* identifies this measurement's packets */
 	uint64_t seq[3];
 	int64_t sent_ns;
 };
@@ -39,8 +39,10 @@ static uint32_t checksum(const void *packet, size_t size)
 			       (uInt)(size - sizeof(uint32_t)));
 }
 
-/* Of the clocks: what has to be added to CLOCK_REALTIME to have CLOCK_MONOTONIC. Looked at for each packet, since
- * the former may be set. */
+/*
+ * Returns the offset from CLOCK_REALTIME to CLOCK_MONOTONIC. It is sampled for each packet, since
+ * the wall clock may be stepped.
+ */
 static int64_t realtime_offset(int64_t mono)
 {
 	struct timespec t;
@@ -76,7 +78,7 @@ static void flow__take(struct flow *f, const char *buf, size_t size, int64_t now
 	memcpy(&w, buf, size < sizeof(w) ? size : sizeof(w));
 	whole = whole && w.crc == checksum(buf, size);
 	seq = majority(w.seq);
-	/* The run is one of many fields that a flipped bit may be in. */
+	/* In a corrupted packet, the flipped bit may be in the run id. */
 	if (seq >= f->opts->count || (whole && w.run != f->run)) {
 		f->strangers++;
 		return;
@@ -99,7 +101,7 @@ static void flow__take(struct flow *f, const char *buf, size_t size, int64_t now
 		p->delay_ns = p->stamp_ns;
 }
 
-/* Until nothing has come for linger_ns after the last was sent. */
+/* Receives until nothing has arrived for linger_ns after the last packet was sent. */
 static void *flow__receive(void *arg)
 {
 	static char buf[UDP_SIZE_MAX + 1];
@@ -127,7 +129,7 @@ static void *flow__receive(void *arg)
 	}
 }
 
-/* What fills the rest: no pattern that a fault could leave as it is. */
+/* Fills the payload with bytes that have no pattern that a fault could leave unchanged. */
 static void fill(char *buf, size_t size, uint32_t run)
 {
 	uint64_t x = run * 0x9e3779b97f4a7c15ULL + 1;
@@ -152,7 +154,7 @@ static void flow__send_one(struct flow *f, char *buf, uint32_t seq)
 		      f->s.addr_len) < 0) {
 		struct pollfd p = {.fd = f->s.send, .events = POLLOUT};
 
-		/* A full send buffer is backpressure, and what it costs in time is part of the delay. */
+		/* A full send buffer is backpressure, and the wait counts as part of the delay. */
 		if (errno == EINTR || (errno == EAGAIN && poll(&p, 1, 1000) > 0))
 			continue;
 		f->send_errno = errno;

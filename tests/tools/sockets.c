@@ -55,7 +55,10 @@ static int receiver(struct sockets *s, int type, struct error *err)
 	if (s->recv < 0)
 		return err__set(err, -errno, "socket: %s", strerror(errno));
 	setsockopt(s->recv, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
-	/* The first only as root; without it losses by a full buffer show as rcvbuf_errors. TCP sizes its own. */
+	/*
+	 * The first option needs root; without it, drops from a full buffer show as rcvbuf_errors.
+	 * TCP tunes its own buffers.
+	 */
 	if (type == SOCK_DGRAM) {
 		if (setsockopt(s->recv, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size)))
 			setsockopt(s->recv, SOL_SOCKET, SO_RCVBUF, &size, sizeof(size));
@@ -96,7 +99,7 @@ int sockets__open(struct sockets *s, const struct end *send, const struct end *r
 	at = netns__open(recv->netns, err);
 	if (at < 0)
 		return at;
-	/* A socket stays in the namespace that it was made in. */
+	/* A socket stays in the namespace in which it was created. */
 	r = netns__enter(at, err);
 	if (!r)
 		r = receiver(s, type, err);
@@ -129,7 +132,7 @@ static bool read_all(int fd, char *buf, size_t size)
 	return n > 0;
 }
 
-/* snmp: a line of names, then one of values, each behind "Udp: ". */
+/* snmp has a line of names and then a line of values, each prefixed with "Udp: ". */
 static uint64_t count_of(const char *text, const char *table, const char *name)
 {
 	const char *names = strstr(text, table), *values, *p, *q;
@@ -151,7 +154,7 @@ static uint64_t count_of(const char *text, const char *table, const char *name)
 	return 0;
 }
 
-/* snmp6: a name and a value a line. */
+/* snmp6 has one name and value per line. */
 static uint64_t count6_of(const char *text, const char *name)
 {
 	const char *at = strstr(text, name);

@@ -82,7 +82,7 @@ size_t stats__bursts(const bool *v, size_t n, size_t *ret_histogram, size_t bins
 	return count;
 }
 
-/* The first of the running maxima that is larger than @seq. */
+/* Finds the first running maximum that is larger than @seq. */
 static size_t first_larger(const uint64_t *max, const size_t *at, size_t n, uint64_t seq)
 {
 	size_t lo = 0, hi = n - 1;
@@ -130,7 +130,7 @@ double stats__kolmogorov_q(double x)
 
 	if (x <= 0)
 		return 1;
-	/* Where the forms meet, either needs four terms for 16 digits. */
+	/* At the crossover, both forms need four terms for 16 digits. */
 	if (x < 1.18) {
 		for (int j = 1; j <= 4; j++) {
 			double k = 2.0 * j - 1;
@@ -156,7 +156,7 @@ double stats__ks_two(const double *a, size_t n, const double *b, size_t m, doubl
 	size_t i = 0, j = 0;
 	double d = 0;
 
-	/* Steps of equal values are taken whole in both. */
+	/* Step over all tied values in both samples at once. */
 	while (i < n && j < m) {
 		double at = a[i] < b[j] ? a[i] : b[j], gap;
 

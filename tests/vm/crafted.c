@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * crafted TEST...: tests/bpf/test_TEST, one after the other, with BPF programs that are loaded once
- * for all: the verifier takes ten seconds for them on an emulated machine. What each says stands
- * between lines as suite.sh prints them.
+ * crafted TEST...: runs each tests/bpf/test_TEST in turn, and loads the BPF programs only once,
+ * because the verifier takes ten seconds under emulation. Each test's output is delimited as in
+ * suite.sh.
  */
 #include "../bpf/harness.h"
 
@@ -11,7 +11,7 @@
 
 #define TESTS(X) X(replies) X(delay) X(devices) X(dns) X(effects) X(parse) X(window)
 
-/* tests/vm/vm.mk gives these names to their main(). */
+/* tests/vm/vm.mk renames each test's main() to these names. */
 #define X(name) int main_##name(void);
 TESTS(X)
 #undef X

@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 300
 #
-# faults.sh: every fault against its definition, on the kernel that this runs on, by each way of attaching and of
-# holding packets that it has; nothing is left behind. matrix.sh runs it on each kernel of the matrix.
+# faults.sh: tests every fault against its definition on the running kernel, with each supported attach mode and delay
+# backend, and checks that nothing is left behind. matrix.sh runs it on each kernel of the matrix.
 #
-# Tolerances are four standard errors, so that a right fault misses one by chance once in 16,000 times, and with
-# these seeds always or never. For outcomes that depend on those before them, the variance of a mean is that of
-# independent ones times (1 + rho) / (1 - rho), rho the autocorrelation at lag 1 (of a two-state chain).
+# Tolerances are four standard errors, so a correct fault fails a check for one seed in 16,000; the seeds are fixed, so
+# the result is deterministic. For correlated outcomes, the variance of a mean is that of independent ones times (1 +
+# rho) / (1 - rho), where rho is the lag-1 autocorrelation (of a two-state chain).
 . "$(dirname "$0")/lib.sh"
 private_host "$@"
 need_meter

@@ -105,11 +105,11 @@ value()
 # shellcheck disable=SC2016
 terms='
 def near(v; tolerance): . as $x | ($x - v) | fabs <= tolerance;
-# Four sigma of a binomial: by chance a right fault misses it once in 16,000 times, and with a fixed seed always or never.
+# Four sigma of a binomial: a correct fault fails for one seed in 16,000, and the seed is fixed.
 def ratio(p; n): near(p; 4 * ((p * (1 - p) / n) | sqrt));
 # A ratio of a two-state chain whose outcomes have the autocorrelation rho.
 def spread(p; n; rho): near(p; 4 * ((p * (1 - p) / n * (1 + rho) / (1 - rho)) | sqrt));
-# A delay in microseconds: a busy or emulated machine adds up to 25 ms, and never takes any away.
+# A delay in microseconds: a busy or emulated host adds up to 25 ms, and never shortens it.
 def late(v; error): . >= v - error and . <= v + error + 25000;
 def fault(f): $summary[0].faults[] | select(.name == f);
 def hits(f; key): fault(f).hits[key];

@@ -1,21 +1,22 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * dpctl: a data plane by hand, for the scripts in tests/netns. It says `ready MECHANISM` once
- * faults are armed, then does what it reads: one command a line, each answered by lines that end
- * with `.`:
+ * dpctl: drives the data path directly, for the scripts in tests/netns. It prints `ready MECHANISM`
+ * once the faults are armed, and then reads one command per line. Each response ends with a line
+ * `.`:
  *
- * 	hits			FAULT FROM TO matched dropped matched_bytes
- *         effects                 FAULT FROM TO delayed reordered duplicated corrupted shaped
- *            overflowed reset rejected marked
- * 	line			MECHANISM held overflowed no_line
- * 	traffic NODE		rx_packets rx_bytes tx_packets tx_bytes rx_syn tx_syn dropped
- * 	attached		NODE IFNAME
- * 	processes NODE PID...	the member's processes are these now
- * 	window START END	seconds from now; of all faults
- * 	without N		from now on without capability number N
- * 	disarm | arm | quit
+ *   hits                   FAULT FROM TO matched dropped matched_bytes
+ *   effects                FAULT FROM TO delayed reordered duplicated corrupted shaped
+ *                          overflowed reset rejected marked
+ *   line                   MECHANISM held overflowed no_line
+ *   traffic NODE           rx_packets rx_bytes tx_packets tx_bytes rx_syn tx_syn dropped
+ *   attached               NODE IFNAME
+ *   processes NODE PID...  replaces the member's processes
+ *   window START END       sets the window of all faults, in seconds from now
+ *   without N              drops capability number N
+ *   disarm | arm | quit
  *
- * Churn is followed meanwhile. It ends, clean, with its input.
+ * Meanwhile it reconciles changes of devices and addresses. At the end of its input it cleans up
+ * and exits.
  */
 #include "inject/datapath/dataplane.h"
 #include "lib/os/netns.h"
@@ -128,7 +129,7 @@ static void add_member(struct ctl *c, char *arg)
 	m->n_instances = 1;
 }
 
-/* NAME[+NAME...] or any, each with :PORT */
+/* NAME[+NAME...] or any, optionally with :PORT */
 static struct dp_side parse_side(const struct ctl *c, char *s)
 {
 	struct dp_side side = {0};
@@ -270,7 +271,7 @@ static void set_effect(struct chaos_rule *r, const char *key, const char *v)
 		r->match.tcp_mask = (__u8)atoi(v);
 		r->match.tcp_flags = (__u8)atoi(strchr(v, '/') + 1);
 	} else if (!strcmp(key, "http")) {
-		/* Requests for this path are cut. */
+		/* Drop the requests for this path. */
 		r->types = CHAOS_BIT_PARTITION;
 		r->match.proto = IPPROTO_TCP;
 		r->match.flags = CHAOS_MATCH_HTTP;

@@ -125,7 +125,7 @@ static struct tap_frame *new_frame(uint64_t due_ns)
 	return f;
 }
 
-/* The kernel must be told the protocol: our header stands where it would look for it. */
+/* Pass the protocol explicitly, because our header is where the kernel would look for it. */
 static void send_bytes(struct tap_rig *w, const void *bytes, size_t len, uint16_t ethertype)
 {
 	struct sockaddr_ll ll = {.sll_family = AF_PACKET,
@@ -137,7 +137,7 @@ static void send_bytes(struct tap_rig *w, const void *bytes, size_t len, uint16_
 		die("send");
 }
 
-/* A frame with a number. */
+/* Sends a numbered frame. */
 static void send_small(struct tap_rig *w, uint64_t due_ns, uint32_t number)
 {
 	struct {
@@ -195,7 +195,7 @@ static void take_aux(struct msghdr *m, struct back *b)
 	}
 }
 
-/* The next frame that comes back, within @ms. */
+/* Receives the next released frame, waiting at most @ms. */
 static bool receive(struct tap_rig *w, struct back *b, int ms)
 {
 	struct pollfd p = {.fd = w->sock, .events = POLLIN};
@@ -234,8 +234,8 @@ static int by_value(const void *a, const void *b)
 }
 
 /*
- * Send @n frames, the first due in @ms, in steps of a millisecond, so that many are equal. False:
- * the first was due before the last was sent.
+ * Sends @n frames, the first due in @ms. Due times are multiples of a millisecond, so that many are
+ * equal. Returns false if the first was due before the last was sent.
  */
 static bool send_spread(struct tap_rig *w, uint32_t n, int64_t ms, int64_t spread_ms, int64_t *due)
 {
@@ -249,7 +249,7 @@ static bool send_spread(struct tap_rig *w, uint32_t n, int64_t ms, int64_t sprea
 	return clock__now() < base;
 }
 
-/* What came back, against the due times @due. */
+/* Statistics of the released frames, compared with the due times @due. */
 struct order_stats {
 	uint32_t back, disorder, early;
 	int64_t *late;
@@ -298,7 +298,7 @@ static int cmd_order(uint32_t n, int64_t ms, int64_t spread_ms)
 	struct order_stats f = new_found(n);
 	uint32_t last = UINT32_MAX;
 
-	/* A busy machine gets more time for it. */
+	/* Retry with more time on a busy host. */
 	for (; !send_spread(&w, n, ms, spread_ms, due) && ms < WAIT_MS; ms *= 2)
 		for (uint32_t i = 0; i < n; i++)
 			receive(&w, b, WAIT_MS);
@@ -345,7 +345,7 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 
 	for (int i = 0; i < 1500; i++)
 		f->eth[14 + i] = (uint8_t)i;
-	/* Where a TAP device writes it. */
+	/* Insert the tag where a TAP device would. */
 	memmove(bytes + before + sizeof(tag), bytes + before, sizeof(*f) - before - sizeof(tag));
 	memcpy(bytes + before, tag, sizeof(tag));
 	send_bytes(&w, f, offsetof(struct tap_frame, eth) + sizeof(tag) + 1514, ETHERTYPE_TEST);
@@ -369,7 +369,7 @@ static uint64_t read_stat(const uint64_t *field)
 	return __atomic_load_n(field, __ATOMIC_RELAXED);
 }
 
-/* Until the process has taken @n frames in all. */
+/* Waits until the process has read @n frames in total. */
 static void await_taken(struct tap_rig *w, uint64_t n)
 {
 	int64_t end = clock__now() + WAIT_MS * NS_PER_MS;
@@ -399,7 +399,7 @@ static int cmd_flush(uint32_t n)
 		send_small(&w, hour - i, i);
 	before = receive_all(&w, b, 0);
 	r = tapq__flush(w.line, WAIT_MS * NS_PER_MS);
-	/* What was written is there when the flush returns: first in, last due. */
+	/* All frames have been released when the flush returns; the first sent was the last due. */
 	while (receive(&w, b, 0) && number_of(b) == n - 1 - after)
 		after++;
 	send_small(&w, (uint64_t)clock__now() + NS_PER_MS, 0);
@@ -431,7 +431,7 @@ static int cmd_limit(bool packets)
 	return 0;
 }
 
-/* Noise of all lengths, past the virtio header that the packet socket checks. */
+/* Sends random frames of all lengths, after the virtio header that the packet socket validates. */
 static int cmd_hostile(uint32_t n)
 {
 	struct tap_rig w = open_world(n, (uint64_t)n * 4096);

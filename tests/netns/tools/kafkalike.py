@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
-"""kafkalike.py PORT BROKERS [ERROR]: so much of Kafka's protocol that a client makes a topic and adds to it.
+"""kafkalike.py PORT BROKERS [ERROR]: enough of Kafka's protocol for a client to create a topic and produce to it.
 
-Brokers 127.0.0.1, 127.0.0.2, ... (all of them this one) without topics, which keep no messages. Prints what they are
-asked: "create NAME partitions P replicas R CONFIG=VALUE...", answered with ERROR (0) the first time, and "produce
-NAME acks A" of the first message. A topic that is refused with 36 (it exists) is there from then on.
+This process is the brokers 127.0.0.1, 127.0.0.2, ... They start without topics and store no messages. It logs requests:
+"create NAME partitions P replicas R CONFIG=VALUE...", whose first response is ERROR (0), and "produce NAME acks A" for
+the first message. A topic whose creation fails with 36 (already exists) exists from then on.
 """
 import asyncio
 import struct

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * kafkamock: librdkafka's mock cluster by hand, for recorder_kafka.sh. It keeps what it is given in memory.
+ * kafkamock: runs librdkafka's in-memory mock cluster, for recorder_kafka.sh.
  *
  *   kafkamock FIFO BROKERS TOPIC
  *
- * Says "up PORT" of one broker, then obeys the FIFO, and answers each line with it:
- *   errors CODE N    the next N requests to append are answered with this error, and not done
- *   clear            the next ones are not
- *   leader ID        of the topic's partition 0: a broker from 1
- *   rtt MS           answers are late by this
- *   down, back       all brokers refuse and end connections; no more
+ * Prints "up PORT" for one broker, then reads commands from the FIFO and echoes each:
+ *   errors CODE N    fail the next N produce requests with this error, without appending
+ *   clear            cancel the remaining errors
+ *   leader ID        move partition 0 of the topic to this broker (numbered from 1)
+ *   rtt MS           delay the responses
+ *   down, back       all brokers close and refuse connections; accept them again
  */
 #include <librdkafka/rdkafka.h>
 #include <librdkafka/rdkafka_mock.h>
@@ -68,7 +68,7 @@ int main(int argc, char **argv)
 	rd_kafka_t *rk;
 	FILE *in;
 
-	/* both ways: it does not end when a writer does */
+	/* Open it for writing too, so that there is no EOF when a writer closes it. */
 	in = argc == 4 ? fopen(argv[1], "r+") : NULL;
 	if (!in)
 		return 2;

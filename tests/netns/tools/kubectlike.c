@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * kubectlike: the API client by hand, for kube_api.sh.
+ * kubectlike: a command line for the Kubernetes API client, for kube_api.sh.
  *
  *   kubectlike --kubeconfig FILE [--context C] VERB ...
- *     request METHOD PATH [BODY [CONTENT-TYPE]]   prints status, what is wrong, and the body
+ *     request METHOD PATH [BODY [CONTENT-TYPE]]
+ *         prints the status, any error, and the body
  *     watch [-v] [-p PAGE] [-t TIMEOUT_S] PATH [SELECTOR]
- *                                 prints an event a line until stdin ends; -v: objects too, else
- *                                   SYNCED and LOST with counts
- *     clock PATH N                asks N times, prints the bounds of our clock minus the server's
- *                                 in ms
+ *         prints one event per line until EOF on stdin: SYNCED and LOST with counts, and
+ *         with -v the objects too
+ *     clock PATH N
+ *         sends N requests, and prints the bounds of our clock minus the server's in ms
  */
 #include "k8s/client/kube.h"
 #include "lib/cleanup.h"

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * labctl: a lab by hand, for tests. Options build the nodes, each after its -n:
+ * labctl: runs a lab directly, for tests. The options after each -n describe that node:
  *
- *   labctl -d RUN_DIR -n NAME [-f FILE=TEXT] [-r COMMAND] [-s] [-U USER] [-t PORT|-u URL|-c
- *     COMMAND]
- *          [-w READY_MS] [-p PROGRAM=PACKAGE] [-k COPIES] [-n NAME ...]
+ *   labctl -d RUN_DIR -n NAME [-f FILE=TEXT] [-r COMMAND] [-s] [-U USER]
+ *          [-t PORT|-u URL|-c COMMAND] [-w READY_MS] [-p PROGRAM=PACKAGE] [-k COPIES]
+ *          [-n NAME ...]
  *
- * -s: commands by a shell; -k: this node COPIES times, as NAME1, NAME2 ... Prints one line per
- * event:
+ * -s runs the commands in a shell. -k creates COPIES of the node, named NAME1, NAME2 ... It prints
+ * one line per event:
  *
  *   pid PID                    init PID
  *   created MS                 netns NODE PATH
@@ -17,8 +17,8 @@
  *   killed NODE RESULT         expanded TEXT
  *   destroyed MS               error CODE MESSAGE...
  *
- * and takes lines from stdin: `kill NODE SIGNAL`, `expand NODE TEXT`, `quit`; the end of input is
- * `quit`. Exit status 0, or 1 after an error.
+ * It reads commands from stdin: `kill NODE SIGNAL`, `expand NODE TEXT` and `quit`; EOF means
+ * `quit`. The exit status is 0, or 1 after an error.
  */
 #include "lab/lab.h"
 #include "lib/cleanup.h"
@@ -57,7 +57,7 @@ static void *grow(void *v, size_t n, size_t size)
 	return p;
 }
 
-/* "NAME=REST": the two strings. */
+/* Splits "NAME=REST" into two strings. */
 static void split_pair(const char *arg, char **ret_name, char **ret_rest)
 {
 	const char *eq = strchr(arg, '=');
@@ -188,7 +188,7 @@ static int bring_up(const struct experiment *e, const char *dir, struct lab **re
 	return 0;
 }
 
-/* One line of input; false to end. */
+/* Executes one line of input. Returns false to quit. */
 static bool obey(struct lab *lab, char *line)
 {
 	const char *verb = strtok(line, " \n"), *node, *rest;
@@ -253,6 +253,6 @@ int main(int argc, char **argv)
 	lab__destroy(lab);
 	printf("destroyed %.1f\n", ms_since(start));
 	fflush(stdout);
-	/* The nodes are the program's to its end. */
+	/* The nodes are never freed; they live until the program exits. */
 	_exit(r ? 1 : 0);
 }

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * netio: packets between two namespaces, counted and timed.
+ * netio: counts and times packets between two namespaces.
  *
- * netio udp FROM_NETNS FROM_ADDR TO_NETNS TO_ADDR N [PORT] sends N datagrams; prints `SENT
- * RECEIVED` netio retrans FROM_NETNS FROM_ADDR TO_NETNS TO_ADDR MS connects, says `connected`,
- * waits for a line of input (by then the path is cut), then sends a byte on the connection and
- * begins another one, and watches both for MS: prints `data T...` and `syn T...`, milliseconds from
- * the sending to each retransmission
+ *   netio udp FROM_NETNS FROM_ADDR TO_NETNS TO_ADDR N [PORT]
+ *
+ * sends N datagrams and prints `SENT RECEIVED`.
+ *
+ *   netio retrans FROM_NETNS FROM_ADDR TO_NETNS TO_ADDR MS
+ *
+ * connects, prints `connected`, and waits for a line of input, by which time the path is blocked.
+ * It then sends a byte, starts a second connection, and watches both for MS. It prints `data T...`
+ * and `syn T...`, the milliseconds from the first transmission to each retransmission.
  */
 #include "lib/os/netns.h"
 #include "lib/cleanup.h"
@@ -52,7 +56,7 @@ static struct sa address(const char *text, uint16_t port)
 	return a;
 }
 
-/* A socket in a namespace, bound. */
+/* Opens and binds a socket in a namespace. */
 static int open_in(const char *netns, const struct sa *a, int type)
 {
 	int ns = netns__open(netns, NULL), old = -1, one = 1, fd;

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
-"""on_a_terminal.py END COMMAND...: run COMMAND on a terminal of 24 lines, change its size to 10, end it by
-END (a key to press, or a signal), and print what became of it:
+"""on_a_terminal.py END COMMAND...: runs COMMAND on a terminal of 24 lines, resizes that to 10, ends the command with
+END (a key or a signal), and prints the outcome:
 
-  first FRAME LINES, resized FRAME LINES, exit STATUS, restored|changed (settings), left|stays (the other screen)
+  first FRAME LINES, resized FRAME LINES, exit STATUS, restored|changed (settings), left|stays (alternate screen)
 """
 import fcntl
 import os
@@ -27,7 +27,7 @@ def own(fd):
 
 
 def read_until(fd, seen, done):
-    """Append what comes to seen until done(seen)."""
+    """Appends the output to seen until done(seen)."""
     while not done(seen):
         if not select.select([fd], [], [], LIMIT_S)[0]:
             sys.exit("nothing came in %d s; so far: %r" % (LIMIT_S, bytes(seen[-500:])))
@@ -35,7 +35,7 @@ def read_until(fd, seen, done):
 
 
 def frame(seen):
-    """Lines of the newest whole frame, None if there is none: each begins at home and ends by clearing below."""
+    """Returns the lines of the newest complete frame, or None. A frame starts with cursor-home and ends with erase-below."""
     end = seen.rfind(b"\033[J")
     begin = seen.rfind(b"\033[H", 0, end)
     return seen[begin:end].count(b"\r\n") + 1 if 0 <= begin < end else None

@@ -32,7 +32,7 @@ static __always_inline void count(__u32 key)
 		__sync_fetch_and_add(n, 1);
 }
 
-/* The port that it goes to; 0: other than UDP over IPv4 without options. */
+/* Returns the destination port, or 0 unless the packet is UDP over IPv4 without options. */
 static __always_inline __u32 udp_port(const struct ethhdr *eth, const void *end)
 {
 	const struct iphdr *ip = (const void *)(eth + 1);

@@ -1,14 +1,15 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * other: somebody else's programs at a device: `other NETNS IFNAME tcx|clsact|xdp OBJECT
- * [OPTION...]`. Says `ready`, then answers every line with `INGRESS EGRESS`, the packets that they
- * have seen. They stay until the input ends; clsact filters stay after it, as others' do.
+ * other: attaches third-party programs to a device: `other NETNS IFNAME tcx|clsact|xdp OBJECT
+ * [OPTION...]`. It prints `ready`, and then responds to each input line with `INGRESS EGRESS`, the
+ * packets that the programs have seen. They stay attached until EOF; clsact filters stay even after
+ * that, as real ones do.
  *
- *   first      tcx: before all that are there, not behind
- *   pref=N     clsact: the filters' priority, 1 unless told
- *   next       they leave the verdict to those behind them
+ *   first      tcx: attach before the existing programs, not after them
+ *   pref=N     clsact: the filters' priority (default 1)
+ *   next       leave the verdict to later programs
  *   only=PORT  count only UDP to this port
- *   drop=PORT  xdp: drop it
+ *   drop=PORT  xdp: drop packets to this port
  */
 #include "lib/os/netns.h"
 #include "lib/cleanup.h"
@@ -41,7 +42,7 @@ static int take_option(struct wish *w, const char *s)
 
 static int attach_tcx(int ingress, int egress, int ifindex, bool first)
 {
-	/* BPF_F_BEFORE, of Linux 6.6 */
+	/* BPF_F_BEFORE, from Linux 6.6 */
 	LIBBPF_OPTS(bpf_link_create_opts, opts, .flags = first ? 1 << 3 : 0);
 	int a = bpf_link_create(ingress, ifindex, (enum bpf_attach_type)46, &opts);
 	int b = bpf_link_create(egress, ifindex, (enum bpf_attach_type)47, &opts);

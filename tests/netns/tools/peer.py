@@ -1,20 +1,20 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
-"""peer.py PORT: a process with sockets. It echoes TCP and UDP on PORT, by IPv4 and IPv6 (one socket, so an IPv4
-peer is v4-mapped; `--v4 PORT`: an IPv4 socket), and does what it reads, a line each, answered by one line:
+"""peer.py PORT: a process with sockets. It echoes TCP and UDP on PORT over IPv4 and IPv6 (with one socket, so IPv4
+peers are v4-mapped; `--v4 PORT` uses an IPv4 socket). It reads one command per line and responds with one line:
 
-    tcp ADDR PORT     a new connection, a word there and back: ok | refused | timeout
-    udp ADDR PORT     a datagram there and back
-    hold ADDR PORT    a new connection that stays
-    use               a word on that one
-    fork COMMAND...   the command in a child
-    pass PATH ADDR PORT   a new connection, made here and handed over to who listens on the Unix socket PATH
-    take PATH         wait for one there, which is then the one of `use`
-    eofs              how many connections that came in have been closed from the other side
-    trips KIND ADDR PORT N   N round trips, tcp or udp, each TRIP_S after the one before has begun if it is back:
-                      how many are lost, their median and 99th percentile in µs, TCP's retransmissions
-    flood ADDR PORT N N datagrams, one each TRIP_S at most; nobody waits for an answer
-    ms ADDR PORT      a new connection's time to connect, in milliseconds
+    tcp ADDR PORT     exchanges a message on a new connection: ok | refused | timeout
+    udp ADDR PORT     exchanges a datagram
+    hold ADDR PORT    opens a connection and keeps it
+    use               exchanges a message on that connection
+    fork COMMAND...   runs the command in a child
+    pass PATH ADDR PORT   opens a connection and passes it to the listener on the Unix socket PATH
+    take PATH         receives a connection there, for `use`
+    eofs              counts the accepted connections that the peer has closed
+    trips KIND ADDR PORT N   N round trips (tcp or udp), one at a time and at most one every TRIP_S; prints the
+                      number lost, the median and 99th percentile in µs, and TCP's retransmissions
+    flood ADDR PORT N sends N datagrams, at most one every TRIP_S, without waiting for responses
+    ms ADDR PORT      the connect time of a new connection, in milliseconds
 """
 import array
 import os
@@ -161,7 +161,7 @@ def eofs():
 
 
 def one_trip(s, i):
-    """Its time in µs; None: it is lost. What comes late is not taken for this one's."""
+    """Returns the RTT in µs, or None if it is lost. Late responses to earlier requests are ignored."""
     word = b"%08d" % i
     t = time.monotonic()
     try:

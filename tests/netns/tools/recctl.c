@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * recctl: probes and one workload by hand, for recorder_*.sh.
+ * recctl: runs role probes and one workload directly, for recorder_*.sh.
  *
- *   recctl -d DIR [-n NETNS] [-e EVERY_MS] [-p SYSTEM,NODE,IP,PORT[,MASTER or VIP or
- *     KEY=VALUE...]]...
- *          [-w SYSTEM,PORT,IP[,IP]... [-k CHECK] [-q QUEUE_TYPE] [-c CLIENTS] [-r RATE] [-R READS]
- *            [-t TIMEOUT_MS] [-f FINAL_MS]]
- *   recctl -d DIR -b EVENTS     what the recording of an operation costs
+ *   recctl -d DIR [-n NETNS] [-e EVERY_MS]
+ *          [-p SYSTEM,NODE,IP,PORT[,MASTER or VIP or KEY=VALUE...]]...
+ *          [-w SYSTEM,PORT,IP[,IP]... [-k CHECK] [-q QUEUE_TYPE] [-c CLIENTS] [-r RATE]
+ *              [-R READS] [-t TIMEOUT_MS] [-f FINAL_MS]]
+ *   recctl -d DIR -b EVENTS     measures the cost of recording an operation
  *
- * Says "up", then obeys stdin: "now" ("now RUN_TIME_NS"); "final" stops the workload and reads all
- * places ("final RESULT"); "quit" or the end of stdin ends it ("cpu_ns N": with its probes and
- * clients).
+ * It prints "up", and then reads commands from stdin. "now" prints "now RUN_TIME_NS". "final" stops
+ * the workload, reads from all instances, and prints "final RESULT". "quit" or EOF exits after
+ * printing "cpu_ns N", which includes the probes and clients.
  */
 #include "spec/experiment/experiment.h"
 #include "lib/cleanup.h"

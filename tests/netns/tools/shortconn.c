@@ -1,14 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * shortconn serve PORT CUT_PORT | call ADDRESS PORT CUT_PORT MS: short TCP connections, as many as go, by processes
- * that are no older than some hundred of them.
+ * shortconn serve PORT CUT_PORT | call ADDRESS PORT CUT_PORT MS: makes short TCP connections as
+ * fast as possible, from processes that are replaced every few hundred connections.
  *
- * Both say `ready` and do nothing before a line of input. `serve` forks a worker for each BATCH * ROUNDS
- * connections; at the next line it says how many it took at PORT and at CUT_PORT. `call` forks one for as many, CALLERS at
- * a time, until MS are over: to PORT, a byte, and reset; and as many to CUT_PORT, which are given up at once: each
- * is one SYN, and is counted as opened if it was answered. It says `MADE TRIED OPENED MS`.
+ * Both modes print `ready` and wait for a line of input. `serve` forks a worker for every BATCH *
+ * ROUNDS connections; at the next input line it prints how many it accepted on PORT and on
+ * CUT_PORT. `call` forks workers likewise, CALLERS at a time, for MS. Each connection to PORT sends
+ * a byte and is reset. As many connections to CUT_PORT are abandoned immediately, so that each is a
+ * single SYN; one counts as opened if it got a response. `call` prints `MADE TRIED OPENED MS`.
  *
- * All ends by resets of sockets that are there, so that no packet comes from the kernel on behalf of none.
+ * Every connection ends with a reset from an existing socket, so that the kernel sends no packet
+ * that belongs to no process.
  */
 #include "lib/cleanup.h"
 
@@ -29,7 +31,7 @@
 
 enum { BATCH = 64, ROUNDS = 4, CALLERS = 3, BACKLOG = 4096, STUCK_MS = 10000 };
 
-/* In memory that all processes share. */
+/* In memory shared by all processes. */
 static struct counts {
 	uint64_t made, tried, opened;
 } * counts;
@@ -95,7 +97,10 @@ static void give_up(const int *fds)
 	count(&counts->tried, BATCH);
 }
 
-/* The last is reset by who took it, and so took those before: not more than a batch wait to be taken. */
+/*
+ * The server resets the last connection, by which time it has accepted the earlier ones. So at most
+ * one batch waits in the accept queue.
+ */
 static void finish(const int *fds)
 {
 	struct pollfd p = {.fd = fds[BATCH - 1], .events = POLLIN};
@@ -157,7 +162,10 @@ static void call(const struct sockaddr_in *to, const struct sockaddr_in *cut, in
 
 /* --- serve -------------------------------------------------------------------------------------- */
 
-/* What waits at @listener, up to @max; how many there were. @byte: each sends one. */
+/*
+ * Accepts up to @max pending connections on @listener, and returns their number. @byte: each sends
+ * one byte.
+ */
 static int take(int listener, int max, bool byte, uint64_t *n)
 {
 	int i = 0, fd;
@@ -165,7 +173,7 @@ static int take(int listener, int max, bool byte, uint64_t *n)
 	char c;
 
 	for (; i < max && (fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC)) >= 0; i++) {
-		/* Not before its byte, or the caller could not send it. */
+		/* Wait for the byte, or the reset would prevent the caller from sending it. */
 		if (byte)
 			recv(fd, &c, 1, 0);
 		close(fd);
@@ -174,7 +182,7 @@ static int take(int listener, int max, bool byte, uint64_t *n)
 	return i;
 }
 
-/* So many connections, or until there is a line of input: then false. */
+/* Serves one worker's quota of connections. Returns false if a line of input arrives first. */
 static bool work(int listener, int cut)
 {
 	struct pollfd p[] = {{.fd = listener, .events = POLLIN},
