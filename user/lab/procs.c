@@ -112,5 +112,7 @@ int procs__kill(const struct pidns *ns, const struct netns_id *netns, const char
 		r = procs__each(ns, kill_one, &k);
 	} while (!r && k.n_new && --rounds);
 	free(k.seen);
-	return r ? r : (int)k.n_seen;
+	if (r)
+		return r;
+	return (int)k.n_seen;
 }

@@ -214,10 +214,12 @@ static int apply_to_node(struct process_faults *pf, const struct process_fault_s
 		r = has_type(f, FAULT_CLOCK) ? set_clock(pf, fs, node)
 		    : fails_disk(f)	     ? lab__fail_disk(pf->ctx->lab, node, f->name, NULL)
 					     : lab__fill_disk(pf->ctx->lab, node, true);
-		if (r)
+		if (r) {
 			journal__note(pf->ctx->journal, NOTE_ERROR, "%s: %s: %s", f->name, node,
 				      strerror(-r));
-		return r ? r : lab__kill(pf->ctx->lab, node, NULL, 0);
+			return r;
+		}
+		return lab__kill(pf->ctx->lab, node, NULL, 0);
 	}
 	if (has_type(f, FAULT_PAUSE))
 		return lab__kill(pf->ctx->lab, node, f->process.name, SIGSTOP);

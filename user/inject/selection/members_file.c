@@ -321,7 +321,9 @@ int members_file__reload(struct members_file *m, struct error *err)
 	if (stat(m->path, &st) < 0 || is_same(&st, &m->read))
 		return 0;
 	r = load(m, err);
-	return r ? r : 1;
+	if (r)
+		return r;
+	return 1;
 }
 
 const struct member_pod *members_file__pods(const struct members_file *m, size_t endpoint,

@@ -122,7 +122,9 @@ static int adopt_netns_fd(struct selection *sel, int fd)
 	if (!r && have < 0)
 		return add_netns(sel, fd, &id);
 	safe_close(fd);
-	return r ? r : have;
+	if (r)
+		return r;
+	return have;
 }
 
 /* Returns -ENOENT if the namespace has been destroyed since the snapshot. */

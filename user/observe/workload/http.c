@@ -9,24 +9,12 @@
  * and the retry policy decides.
  */
 #include "lib/cleanup.h"
-#include "lib/text.h"
 #include "systems/transport/http.h"
 #include "observe/workload/loop.h"
 
 #include <inttypes.h>
 #include <string.h>
 #include <sys/epoll.h>
-
-char *load__with_key(const char *template, int64_t key)
-{
-	static const char mark[] = "${key}";
-	struct text t = {0};
-
-	for (const char *p; (p = strstr(template, mark)); template = p + strlen(mark))
-		text__add(&t, "%.*s%" PRId64, (int)(p - template), template, key);
-	text__add(&t, "%s", template);
-	return text__take(&t);
-}
 
 static size_t on_body(const char *data, size_t one, size_t n, void *arg)
 {

@@ -27,37 +27,6 @@
 /* The stream id of the clients' random numbers; objects.c and plan.c use others. */
 #define STREAM_CLIENT (1ULL << 43)
 
-/*
- * Reads are drawn at random: if every tenth operation were a read, one client of ten could get them
- * all.
- */
-bool load__is_read(uint64_t seed, uint64_t i, double reads)
-{
-	struct rng r = rng__fork(seed, i);
-
-	return draw__unit(&r) < reads;
-}
-
-struct store_spec load__spec(const struct load *l, const struct load_worker *p, int client)
-{
-	return (struct store_spec){
-		.ip = p->instance.ip,
-		.port = l->cfg.w.port,
-		.name = l->key_prefix,
-		.object = l->object,
-		.client = client,
-		.login = &l->cfg.w.login,
-		.custom = l->cfg.custom,
-		.lookup = p->instance.lookup,
-		.lookup_arg = p->instance.lookup_arg,
-	};
-}
-
-unsigned int load__first_client(const struct load *l, const struct load_worker *p)
-{
-	return (unsigned int)(p - l->instances);
-}
-
 /* --- setup and teardown ----------------------------------------------------------------------- */
 
 static int find_object(const char *check, const struct system *sys, enum object *ret,

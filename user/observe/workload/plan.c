@@ -25,6 +25,17 @@ int64_t draw__exponential(struct rng *r, double mean_ns)
 	return (int64_t)fmin(-mean_ns * log1p(-draw__unit(r)), WAIT_MAX_NS);
 }
 
+/*
+ * Reads are drawn at random: if every tenth operation were a read, one client of ten could get them
+ * all.
+ */
+bool load__is_read(uint64_t seed, uint64_t i, double reads)
+{
+	struct rng r = rng__fork(seed, i);
+
+	return draw__unit(&r) < reads;
+}
+
 int64_t load__due_ns(uint64_t i, double rate_per_s)
 {
 	return (int64_t)fmin((double)i / rate_per_s * (double)NS_PER_S, WAIT_MAX_NS);

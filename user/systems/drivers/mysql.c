@@ -99,7 +99,7 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 	}
 	if (!r && done)
 		return m;
-	response__errno(a, r ? r : -ECONNREFUSED, false);
+	response__errno(a, r ?: -ECONNREFUSED, false);
 	if (!r)
 		library__copy_message(maria.mysql_error(m), a->error, sizeof(a->error));
 	close_connection(&m);
@@ -135,7 +135,7 @@ static bool query(MYSQL *m, const char *text, int64_t deadline_ns, MYSQL_RES **r
 	error = !r && (failed || !res) ? maria.mysql_errno(m) : 0;
 	/* 2000 to 2999 are errors of the library itself: the connection broke. */
 	if (r || (error >= 2000 && error < 3000)) {
-		response__errno(a, r ? r : -ECONNRESET, true);
+		response__errno(a, r ?: -ECONNRESET, true);
 		return false;
 	}
 	if (failed || error) {

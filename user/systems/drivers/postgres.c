@@ -99,7 +99,7 @@ static PGconn *open_connection(const struct sql_login *login, int64_t deadline_n
 		pq.PQsetNoticeProcessor(conn, ignore_notice, NULL);
 		return conn;
 	}
-	response__errno(a, r ? r : -ECONNREFUSED, false);
+	response__errno(a, r ?: -ECONNREFUSED, false);
 	if (!r)
 		library__copy_message(pq.PQerrorMessage(conn), a->error, sizeof(a->error));
 	pq.PQfinish(conn);
@@ -148,7 +148,7 @@ static PGresult *query(PGconn *conn, const char *text, int64_t deadline_ns, stru
 	if (!r && last && pq.PQstatus(conn) == CONNECTION_OK)
 		return last;
 	pq.PQclear(last);
-	response__errno(a, r ? r : -ECONNRESET, sent);
+	response__errno(a, r ?: -ECONNRESET, sent);
 	return NULL;
 }
 

@@ -343,5 +343,7 @@ int owners__set(struct owners *o, const struct owner_process *processes, size_t 
 	/* Do this even after a failure, so that sockets do not cache overwritten owners. */
 	next_epoch(o);
 	scanned = owners__scan(o, r ? NULL : err);
-	return r ? r : scanned;
+	if (r)
+		return r;
+	return scanned;
 }

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* rule.c: converts the values of a fault to the formats of the kernel's rule. */
+#include "spec/faults/fault_type.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+struct chaos_param fault_rule__param(const struct ramp *r)
+{
+	return (struct chaos_param){(__u64)llround(r->from), (__u64)llround(r->to)};
+}
+
+void fault_rule__pattern(struct chaos_pattern *t, const char *start, const char *pattern)
+{
+	const size_t before = strcspn(pattern, "*");
+	const char *behind = pattern + before + (pattern[before] == '*');
+	const int n = snprintf((char *)t->text, sizeof(t->text), "%s%.*s%s", start, (int)before,
+			       pattern, behind);
+
+	t->whole = !pattern[before];
+	t->n_tail = (__u16)strlen(behind);
+	t->n_head = (__u16)((size_t)n - t->n_tail);
+}
+
+struct chaos_probability fault_rule__probability(const struct probability *c)
+{
+	return (struct chaos_probability){
+		.p = {(__u64)llround(c->p.from * 0x1p32), (__u64)llround(c->p.to * 0x1p32)},
+		.correlation = (__u64)llround(c->correlation * 0x1p32)};
+}
