@@ -58,7 +58,7 @@ int file__write_json(int fd, const json_t *j)
 int file__replace_json(int dir, const char *name, mode_t mode, const json_t *j)
 {
 	_cleanup_close_ int fd = -1;
-	char tmp[NAME_MAX + 1];
+	char tmp[PATH_MAX];
 	int r;
 
 	if (snprintf(tmp, sizeof(tmp), "%s" FILE_TMP_SUFFIX, name) >= (int)sizeof(tmp))

@@ -3,6 +3,8 @@
 #include "lib/cleanup.h"
 #include "lib/file.h"
 
+#include <fcntl.h>
+#include <limits.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -63,10 +65,25 @@ static void test_too_long(void **state)
 	free(text);
 }
 
+/* NAME_MAX limits a component of the path, not the whole of it. */
+static void test_replace_long_path(void **state)
+{
+	char dir[] = "/tmp/chaos-test-XXXXXX", path[2 * NAME_MAX];
+	json_auto_t *value = json_object();
+
+	(void)state;
+	assert_non_null(mkdtemp(dir));
+	snprintf(path, sizeof(path), "%s/%0*d", dir, NAME_MAX - 10, 0);
+	assert_int_equal(file__replace_json(AT_FDCWD, path, 0600, value), 0);
+	assert_int_equal(unlink(path), 0);
+	assert_int_equal(rmdir(dir), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {cmocka_unit_test(test_pipe),
-					   cmocka_unit_test(test_too_long)};
+					   cmocka_unit_test(test_too_long),
+					   cmocka_unit_test(test_replace_long_path)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
