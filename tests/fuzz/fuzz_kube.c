@@ -33,7 +33,7 @@ static int on_event(void *arg, const char *text, size_t len)
 
 	if (r)
 		return r;
-	MUST(!ev.error || (ev.error < 1000 && *ev.words && !ev.version));
+	MUST(!ev.error || (ev.error < 1000 && *ev.message && !ev.version));
 	MUST(!ev.version || *ev.version);
 	free(ev.version);
 	c->there = json_object_size(c->cache.known);
