@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# agents.sh: NODES nodes (20) with EACH pods (25), an agent on each node, and a real API server, all on this machine: when a partition of
-# all pods is in force, how many requests it takes, and what the agents cost with and without a run. `make bench-agents` runs it.
+# agents.sh: runs NODES nodes (20) with EACH pods (25), an agent per node and a real API server on this host. Measures when a
+# partition of all pods takes effect, how many API requests it takes, and the agents' CPU time with and without a run. `make
+# bench-agents` runs it.
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 # shellcheck source=tests/netns/tools/pods.sh
@@ -19,10 +20,11 @@ no_groups()
 	[ ! -e "$groups" ]
 }
 
-# The nodes share one kernel, which attaches one program at a time: each must not wait long. See user/inject/datapath/attach/rcu_expedited.h.
+# The nodes share one kernel, which attaches one program at a time, so each attach must be fast. See
+# user/inject/datapath/attach/rcu_expedited.h.
 expedited=/sys/kernel/rcu_expedited
 was=$(cat "$expedited")
-# Another value is that of a run of chaos, which sets it back soon.
+# Any other value was set by a chaos run, which will reset it soon.
 [ "$was" = 1 ] || was=0
 end()
 {
@@ -63,7 +65,7 @@ ready()
 }
 check "$nodes agents run" wait_until 120 ready
 
-# requests: of the agents, "VERB RESOURCE" each, without watches
+# requests: print "VERB RESOURCE" for each request of the agents, except watches.
 requests()
 {
 	jq -r 'select((.userAgent // "" | startswith("chaos")) and .verb != "watch") | .verb + " " + .objectRef.resource' "$tmp/api/audit"
@@ -98,20 +100,20 @@ finished()
 {
 	[ "$(status .phase)" = Finished ]
 }
-check "finished" wait_until 400 finished
+check "the run finishes" wait_until 400 finished
 mapfile -t ended < <(used)
 requests | tail -n +$((before + 1)) | sort | uniq -c | sort -rn >"$tmp/requests"
 exec 7>&-
 wait_gone 10 "${bg[0]}"
 
-# Of each pod, the last datagram in the first half of the fault, and the first one behind that.
+# Across all pods, find the last datagram in the first half of the fault, and the first one after that.
 start=$(date -d "$(status .startAt)" +%s.%N)
 read -r late open seen < <(awk -v s="$start" -v half=$((length / 2)) '{ t = $2 - s; seen[$1] = 1
 	if (t > 0 && t < half && t > late) late = t
 	if (t > half && (!open || t < open)) open = t } END { printf "%.3f %.3f %d\n", late, open, length(seen) }' "$tmp/arrived")
-is "all pods were heard" "$((nodes * each))" "$seen"
+is "datagrams arrived from all pods" "$((nodes * each))" "$seen"
 diag "the last packet of a pod came $late s after the start of the fault, the next one after $open s"
-check "for as long as asked for" awk -v t="$open" -v length_s="$length" 'BEGIN { exit !(t >= length_s - 0.1) }'
+check "the partition lasted as long as requested" awk -v t="$open" -v length_s="$length" 'BEGIN { exit !(t >= length_s - 0.1) }'
 diag "$(status '"\(.reason): \(.message)"'), $(status tojson | wc -c) bytes of status"
 diag "$(awk '{ n += $1 } END { print n }' "$tmp/requests") requests: $(awk '{ printf "%s%d %s %s", sep, $1, $2, $3; sep = ", " }' "$tmp/requests")"
 diag "CPU time of an agent: $((started[nodes / 2] - idle[nodes / 2])) ms in 20 s without a run, $((ended[nodes / 2] - started[nodes / 2])) ms for the run"

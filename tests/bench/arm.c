@@ -70,10 +70,10 @@ WRAP(ATTACH, hooks__sync, (struct hooks * hooks, bool initial, struct error *err
 
 struct arm {
 	struct dp_plan plan;
-	uint32_t n, first; /* endpoints, by address */
+	uint32_t n, first; /* the number of endpoints, and the first one's address */
 	bool each, idle;
 	uint32_t actions;
-	unsigned int rounds; /* 0: stay */
+	unsigned int rounds; /* 0: run until EOF */
 	const char *group;
 };
 
@@ -154,7 +154,7 @@ static void arm(const struct arm *a, struct dataplane *dp)
 		dataplane__arm(dp, clock__now());
 }
 
-static void stay(const struct arm *a)
+static void run_until_eof(const struct arm *a)
 {
 	_cleanup_(cleanup_dataplane) struct dataplane *dp = NULL;
 	struct error err = {0};
@@ -260,7 +260,7 @@ int main(int argc, char **argv)
 	if (a.rounds)
 		measure(&a);
 	else
-		stay(&a);
+		run_until_eof(&a);
 	for (size_t i = 0; i < n_netns; i++)
 		close(dp_member__netns(&a.plan.members[a.n + i]));
 	dp_plan__reset(&a.plan);

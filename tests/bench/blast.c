@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * blast [-r ROUNDS] [-p PACKETS] ROW...: ns per UDP packet from a packet socket over veth; rows as
- * in lane.h, DEVICE is here and its peer in NETNS.
+ * blast [-r ROUNDS] [-p PACKETS] ROW...: measures ns per UDP packet from a packet socket over veth.
+ * Rows are described in lane.h. DEVICE is in the current namespace, and its peer in NETNS.
  *
- * veth gives the packet to the backlog of the same CPU, and the softirq at the end of each send
- * runs the receiver's side. So one core does all of it in turn, nothing waits and nothing is lost
- * on the way: time divided by packets is what a packet costs. Rows take turns, one slice each in a
- * round.
+ * veth queues the packet on the same CPU's backlog, and the softirq at the end of each send runs
+ * the receive path. One core therefore does all the work without waiting or losing packets, so the
+ * time divided by the number of packets is the cost of one. Rows are interleaved, with one time
+ * slice each per round.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"

@@ -24,7 +24,7 @@ struct model_object {
 };
 
 /* Computes the object's result for @o. */
-static void answer(enum checker c, struct model_object *x, struct check_op *o, int64_t i)
+static void respond(enum checker c, struct model_object *x, struct check_op *o, int64_t i)
 {
 	switch (c) {
 	case CHECKER_REGISTER:
@@ -71,8 +71,8 @@ static void answer(enum checker c, struct model_object *x, struct check_op *o, i
 	}
 }
 
-/* Clients take turns; each has its operation open while the others do theirs. */
-static struct check_op *make(enum checker c, size_t n, size_t keys)
+/* Generates a history in which the clients take turns, and their operations overlap. */
+static struct check_op *generate(enum checker c, size_t n, size_t keys)
 {
 	struct check_op *ops = calloc(n + 1, sizeof(*ops));
 	static struct model_object x[KEYS_MAX];
@@ -91,14 +91,14 @@ static struct check_op *make(enum checker c, size_t n, size_t keys)
 		o->key = (uint32_t)rng__below(&r, keys);
 		o->invoke_ns = at - (int64_t)rng__below(&r, 5 * CLIENTS);
 		o->complete_ns = at + (int64_t)rng__below(&r, 5 * CLIENTS);
-		answer(c, &x[o->key], o, (int64_t)i);
+		respond(c, &x[o->key], o, (int64_t)i);
 	}
 	for (size_t k = 0; k < keys; k++)
 		free(x[k].items);
 	return ops;
 }
 
-/* A stale result from the start of the history. */
+/* Appends an operation with a stale result from the start of the history. */
 static void plant(enum checker c, struct check_op *ops, size_t n)
 {
 	static const enum check_kind kinds[CHECKER_COUNT] = {
@@ -129,7 +129,7 @@ static long peak_kib(void)
 
 static void measure(enum checker c, size_t n, size_t keys, bool wrong)
 {
-	struct check_op *ops = make(c, n, keys);
+	struct check_op *ops = generate(c, n, keys);
 	struct check_result res = {0};
 	long before;
 	int64_t t0;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * cost [-r ROUNDS] [-n RUNS] [GROUP]: ns per packet in the programs alone (BPF_PROG_TEST_RUN), by
- * what is in the maps and what the packets are. Rows take turns, one slice each in a round. Each
- * run goes through driver.bpf.c, which writes a source address into the packet; the row `empty` is
- * that alone.
+ * cost [-r ROUNDS] [-n RUNS] [GROUP]: measures ns per packet in the BPF programs alone
+ * (BPF_PROG_TEST_RUN), for different map contents and packets. Rows are interleaved, with one time
+ * slice each per round. Each run goes through driver.bpf.c, which writes a source address into the
+ * packet. The row `empty` measures only that driver.
  */
 #include "harness.h"
 
@@ -18,7 +18,7 @@ enum { ROWS_MAX = 16, BASE = 10 << 24 /* 10.0.0.0 */, UNKNOWN = 11 << 24, BIN_NS
 
 static unsigned int rounds = 15;
 static int runs = 200000;
-static const char *only; /* this group, NULL = all */
+static const char *only; /* the group to run; NULL for all */
 static struct driver_bpf *driver;
 static const uint32_t counts[] = {1, 100, 10000, 100000};
 enum { N_COUNTS = sizeof(counts) / sizeof(counts[0]) };
@@ -39,7 +39,7 @@ struct group {
 struct fill {
 	uint32_t n;
 	bool by_prefix; /* as /32 in the trie */
-	bool one_class; /* a group, with one rule for all; else a class and a rule each */
+	bool one_class; /* one group with one rule; otherwise a group and a rule per address */
 	bool no_rule;
 	uint32_t actions;
 };
@@ -122,7 +122,7 @@ static void group__measure(const struct group *g)
 	fflush(stdout);
 }
 
-/* ctx of the programs' own namespace: whatever arrives is for b. */
+/* The hook's context: every arriving packet is for b. */
 static const struct chaos_hook at_b = {.ident = {GROUP_B, ENDPOINT_B}, .flags = CHAOS_HOOK_FIXED};
 
 static struct group group__begin(const char *name)
@@ -194,7 +194,10 @@ static void passing(void)
 	bench__close(&all);
 }
 
-/* The same packet, then packets from all, with each number of @f in the maps. */
+/*
+ * For each table size, adds a row with one source address and a row that cycles through all of
+ * them.
+ */
 static void add_counts(struct group *g, struct bench b[N_COUNTS], struct fill f)
 {
 	const char *what = f.by_prefix ? " prefixes" : "";
@@ -212,7 +215,7 @@ static void add_counts(struct group *g, struct bench b[N_COUNTS], struct fill f)
 	}
 }
 
-/* @prefixes: also by prefix. */
+/* With @prefixes, also measures lookups by prefix. */
 static void by_count(const char *name, struct fill f, bool prefixes)
 {
 	struct group g = group__begin(name);

@@ -1,10 +1,10 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# delays.sh: for tests/bench/run: how late delayed packets are.
-# shellcheck disable=SC2154 # root and has_netem are of that script
+# delays.sh: part of tests/bench/run. Measures the accuracy of delays.
+# shellcheck disable=SC2154 # root and has_netem are set by that script
 
-# 250 links at once; with the delay line of this kernel.
+# 250 links at once, with the delay line that this kernel supports.
 links()
 {
 	printf '#group\tlinks-lost\t250 links delayed by 20 ms, 100 Mbit/s in sum: packets lost\tpackets\t-\t-\n'
@@ -15,7 +15,7 @@ links()
 	target 'The same: late by, median' links-p50 chaos 'no fault' '<= 0.1' value
 }
 
-# Beside netem, on a kernel that has it, in one boot. Without KVM it is emulated, and its clock counts instructions.
+# Compare with netem in one boot of a VM whose kernel has it. Without KVM, the VM is emulated and its clock counts instructions.
 delay()
 {
 	local kernel=6.12 status

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: (GPL-2.0-only OR BSD-2-Clause)
 /*
- * driver.bpf.c: packets from many source addresses. For cost.c: each run of BPF_PROG_TEST_RUN gets
- * another one, then goes on with the program under test, which is target[0]; `nothing` as the
- * target is the price of the driver. For inject.c: a device receives the packet.
+ * driver.bpf.c: generates packets from many source addresses. For cost.c, each BPF_PROG_TEST_RUN
+ * iteration sets the next address and tail-calls the program under test, target[0]. With `nothing`
+ * as the target, it measures the driver's overhead. For inject.c, it redirects the packet to a
+ * device's ingress.
  */
 #include <linux/bpf.h>
 
@@ -26,7 +27,7 @@ struct {
 __u32 first, n = 1;
 __u64 turn;
 __u32 to_ifindex;
-__u32 ip_sum; /* of the halves of the IP header, but for checksum and source */
+__u32 ip_sum; /* the sum of the IP header's 16-bit words, except checksum and source */
 
 static __always_inline __be32 next_source(void)
 {

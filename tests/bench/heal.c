@@ -17,7 +17,7 @@
 
 enum { TARGETS_MAX = 4096, LIMIT_S = 120 };
 
-static bool answered[TARGETS_MAX];
+static bool responded[TARGETS_MAX];
 
 static uint16_t checksum(const void *data, size_t n)
 {
@@ -30,7 +30,7 @@ static uint16_t checksum(const void *data, size_t n)
 	return (uint16_t) ~(sum + (sum >> 16));
 }
 
-static void ask(int s, uint32_t first, int n)
+static void send_probes(int s, uint32_t first, int n)
 {
 	for (int i = 0; i < n; i++) {
 		struct sockaddr_in to = {.sin_family = AF_INET,
@@ -39,15 +39,15 @@ static void ask(int s, uint32_t first, int n)
 				       .un.echo.id = 0x4845,
 				       .un.echo.sequence = htons((uint16_t)i)};
 
-		if (answered[i])
+		if (responded[i])
 			continue;
 		echo.checksum = checksum(&echo, sizeof(echo));
 		sendto(s, &echo, sizeof(echo), MSG_DONTWAIT, (struct sockaddr *)&to, sizeof(to));
 	}
 }
 
-/* How many targets have answered for the first time. */
-static int take(int s, int n)
+/* Returns the number of targets that have responded for the first time. */
+static int read_replies(int s, int n)
 {
 	char buf[256];
 	int new = 0;
@@ -58,9 +58,9 @@ static int take(int s, int n)
 		int i = ntohs(h->un.echo.sequence);
 
 		if (len < 28 || h->type != ICMP_ECHOREPLY || h->un.echo.id != 0x4845 || i >= n ||
-		    answered[i])
+		    responded[i])
 			continue;
-		answered[i] = true;
+		responded[i] = true;
 		new ++;
 	}
 	return new;
@@ -68,7 +68,7 @@ static int take(int s, int n)
 
 int main(int argc, char **argv)
 {
-	int s = socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_ICMP), room = 1 << 22;
+	int s = socket(AF_INET, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_ICMP), rcvbuf = 1 << 22;
 	int n = argc == 4 ? atoi(argv[3]) : 0, left = n;
 	struct in_addr first;
 	int64_t began, now = 0, first_ns = 0;
@@ -77,9 +77,9 @@ int main(int argc, char **argv)
 		fprintf(stderr, "heal PID ADDRESS N: %s\n", strerror(errno));
 		return 1;
 	}
-	setsockopt(s, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room));
-	ask(s, ntohl(first.s_addr), n);
-	if (take(s, n)) {
+	setsockopt(s, SOL_SOCKET, SO_RCVBUFFORCE, &rcvbuf, sizeof(rcvbuf));
+	send_probes(s, ntohl(first.s_addr), n);
+	if (read_replies(s, n)) {
 		fprintf(stderr, "heal: not all are cut\n");
 		return 1;
 	}
@@ -91,8 +91,8 @@ int main(int argc, char **argv)
 	while (left && now < began + LIMIT_S * 1000000000LL) {
 		int new;
 
-		ask(s, ntohl(first.s_addr), n);
-		new = take(s, n);
+		send_probes(s, ntohl(first.s_addr), n);
+		new = read_replies(s, n);
 		now = sample__clock(CLOCK_MONOTONIC);
 		if (new && !first_ns)
 			first_ns = now;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * hook PROGRAM NETNS DEVICE: attaches a program of driver.bpf.c the way the data plane does, to
- * both directions; says `ready` and stays until its input ends.
+ * hook PROGRAM NETNS DEVICE: attaches a program of driver.bpf.c to ingress and egress, as the data
+ * plane does. Prints `ready`, and runs until EOF on stdin.
  */
 #include "inject/datapath/attach/attach.h"
 #include "lib/os/netns.h"

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * inject [-r ROUNDS] [-p PACKETS] [-t MS] ROW...: ns per UDP packet that a device receives; rows as
- * in lane.h, DEVICE is in NETNS.
+ * inject [-r ROUNDS] [-p PACKETS] [-t MS] ROW...: measures ns per UDP packet that a device
+ * receives. Rows are described in lane.h. DEVICE is in NETNS.
  *
- * A BPF program hands each packet to the device as if it came from the wire (BPF_PROG_TEST_RUN), so
- * there is no sender whose cost hides that of the hooks. Rows take turns, one slice each in a
- * round: PACKETS, or fewer where MS would not do for them.
+ * A BPF program (BPF_PROG_TEST_RUN) passes each packet to the device as if it came from the wire,
+ * so there is no sender whose cost hides that of the hooks. Rows are interleaved, with one time
+ * slice each per round. A slice has PACKETS packets, or as many as fit into MS.
  */
 #include "lib/os/netns.h"
 #include "lib/cleanup.h"
@@ -30,7 +30,7 @@ struct inject_row {
 	struct lane lane;
 	int netns;
 	uint32_t ifindex;
-	int packets; /* in a slice */
+	int packets; /* per slice */
 };
 
 static unsigned int rounds = 15;
@@ -85,7 +85,7 @@ static void driver__start(void)
 	if (!driver)
 		lane__die("driver.bpf.c", strerror(errno));
 	driver->bss->first = LANE_FIRST;
-	/* Of all but the source, which the program adds. */
+	/* The source address is still 0. The program adds it to the sum. */
 	for (size_t i = 0; i < sizeof(frame.ip) / 2; i++)
 		driver->bss->ip_sum += ((const uint16_t *)&frame.ip)[i];
 }

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# lab.sh: for tests/bench/run: a lab of 100 servers, started and removed by `chaos run`, and by a script with the same commands.
-# shellcheck disable=SC2154 # run, work and pids are of that script
+# lab.sh: part of tests/bench/run. Starts and removes 100 servers, with `chaos run` and with an equivalent shell script.
+# shellcheck disable=SC2154 # run, work and pids are set by that script
 lab_nodes=100
 
 lab_plan()
@@ -40,7 +40,7 @@ lab_by_hand()
 	remove_namespaces l
 }
 
-# lab_times ROW ROUND COMMAND...: CPU time with that of all its processes, and time without the second of the run itself
+# lab_times ROW ROUND COMMAND...: print the CPU time including all children, and the wall time minus the run's one second.
 lab_times()
 {
 	local TIMEFORMAT='%R %U %S' took

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * lane.h: what blast and inject have in common: rows 'GROUP|ROW|NETNS|DEVICE|ADDRESSES' and where
- * their packets go: UDP to port 9 of 198.18.0.1 in NETNS, from 10.0.0.0 on, so many ADDRESSES in
- * turn.
+ * lane.h: code shared by blast and inject. A row is 'GROUP|ROW|NETNS|DEVICE|ADDRESSES'. Its packets
+ * are UDP to 198.18.0.1:9 in NETNS, and cycle through ADDRESSES source addresses from 10.0.0.0 on.
  */
-#ifndef LANE_H
-#define LANE_H
+#ifndef TESTS_BENCH_LANE_H
+#define TESTS_BENCH_LANE_H
 
 #include <linux/if_ether.h>
 #include <netinet/ip.h>
@@ -13,11 +12,11 @@
 #include <stdint.h>
 
 enum {
-	LANE_PAYLOAD = 18, /* fills the least Ethernet frame */
+	LANE_PAYLOAD = 18, /* fills a minimum-size Ethernet frame */
 	LANE_IP_LEN = sizeof(struct iphdr) + sizeof(struct udphdr) + LANE_PAYLOAD,
 	LANE_LEN = ETH_HLEN + LANE_IP_LEN,
 	LANE_FIRST = 10 << 24,
-	/* Coprime to 2 and 5, so to every power of ten: visits all, not in the order of memory. */
+	/* Coprime to every power of ten, so it visits all addresses, in non-sequential order. */
 	LANE_STRIDE = 40503,
 };
 
@@ -40,7 +39,7 @@ _Noreturn void lane__die(const char *what, const char *why);
 /* Parses @arg and opens the sink socket, whose receive buffer is too small for the packets. */
 void lane__open(struct lane *lane, char *arg);
 struct lane_frame lane__frame(void);
-/* The next source address, and the checksum. */
+/* Sets the next source address, and updates the checksum. */
 void lane__next(struct lane *lane, struct lane_frame *frame);
 
 #endif

@@ -1,12 +1,12 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# many.sh: for tests/bench/run: `chaos run` with a partition of many namespaces: how long it takes to arm, when the first
-# and the last of them is open again after SIGKILL, and how much memory the run has for itself.
-# shellcheck disable=SC2154 # run, work and tools are of that script
+# many.sh: part of tests/bench/run. Partitions many namespaces with `chaos run`, and measures the time to arm, the time until
+# the first and the last namespace heal after SIGKILL, and the run's private memory.
+# shellcheck disable=SC2154 # run, work and tools are set by that script
 
-# many_up FROM TO: targets 10.88.0.0 + number, each with a cable to $run-hub. Neighbours are given: the kernel's table has
-# room for 1,024.
+# many_up FROM TO: create targets at 10.88.0.0 + number, each with a veth pair to $run-hub. Neighbour entries are static,
+# because the kernel's table holds only 1,024 dynamic ones.
 many_up()
 {
 	local i ns address
@@ -31,7 +31,7 @@ many_down()
 	seq "$1" | sed "s/.*/netns del $run-m&/" | ip -force -batch - 2>/dev/null
 }
 
-# many_plan N: an experiment
+# many_plan N: print an experiment with N targets.
 many_plan()
 {
 	printf '%s\n' 'apiVersion: netchaos.dev/v1alpha1' 'kind: Experiment' 'metadata: {name: many}' 'spec:' \
@@ -51,9 +51,9 @@ many_round()
 		read -r -t 120 line <&"$many" || die "chaos run: no fault in force: $line"
 	done
 	printf 'many-armed\t%s namespaces\t%s\t%s\n' "$1" "$2" $(((${EPOCHREALTIME/./} - ${began/./}) / 1000))
-	# Until it has counted and recorded some times.
+	# Let it poll its counters and record them a few times.
 	sleep 2
-	# Clean pages are those of libraries, which the kernel has once for all programs, and can drop.
+	# Clean pages belong to libraries. They are shared with other programs, and the kernel can drop them.
 	memory=$(awk '/^Private_Dirty/ { sum += $2 } END { printf "%.2f", sum / 1024 }' /proc/"$pid"/smaps_rollup)
 	printf 'many-memory\t%s namespaces\t%s\t%s\n' "$1" "$2" "$memory"
 	healed=$(ip netns exec "$run-hub" "$tools/heal" "$pid" 10.88.0.1 "$1") || die "heal: $healed"
@@ -65,7 +65,7 @@ many_round()
 	"$O/chaos" clear >/dev/null 2>&1
 }
 
-# nft_each N ROUND: the same with nft, which is started in one namespace after the other
+# nft_each N ROUND: the same with nft, run in each namespace in turn.
 nft_each()
 {
 	local began=$EPOCHREALTIME i

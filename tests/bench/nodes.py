@@ -1,15 +1,16 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: GPL-2.0-only
-"""Nodes of a cluster on one machine, each with its pods and an agent.
+"""Simulates the nodes of a cluster on one host, each with its pods and an agent.
 
   nodes.py WIRE SERVER CGROUP NODES EACH HOST TOKEN DIR AGENT...
 
-A node has its own process IDs and its own cgroups, so its agent finds only the pods of this node. A pod is a process in a network
+A node has its own PID namespace and cgroups, so its agent finds only the pods of this node. A pod is a process in a network
 namespace. Its device is connected to the bridge br0 of the namespace WIRE. From each pod, two datagrams a second go to 10.78.0.1, an address of
 the namespace SERVER. DIR/arrived has a line for each that has arrived: "POD SECONDS".
 
-The pods are created at the API server HOST, in the namespace shop. `ready` on standard output: the pods run. Then each line on standard input starts the agents
-of all nodes: AGENT, with {} for the name of the node. The end of standard input ends everything.
+The pods are created at the API server HOST, in the namespace shop. It prints `ready` when they run.
+Each line on stdin then starts the agents
+of all nodes: AGENT, with {} for the name of the node. EOF on stdin terminates everything.
 """
 
 import ctypes
@@ -54,7 +55,7 @@ def enter_cgroup(path):
 
 
 def fork():
-    """The child ends with its parent."""
+    """The child is killed when its parent exits."""
     pid = os.fork()
     if not pid:
         call("prctl", 1, signal.SIGKILL)
@@ -90,13 +91,13 @@ def start_agent(name):
 
 
 def node(i):
-    """Process 1 of the node."""
+    """PID 1 of the node."""
     name = "n%d" % (i + 1)
     enter_cgroup("%s/%s" % (cgroup, name))
     call("unshare", NEWCGROUP | NEWNS)
     call("mount", None, b"/", None, MS_REC_PRIVATE, None)
     call("mount", b"proc", b"/proc", b"proc", 0, None)
-    call("mount", b"run", b"/run", b"tmpfs", 0, None)  # where `chaos stop` finds the runs of a machine
+    call("mount", b"run", b"/run", b"tmpfs", 0, None)  # where `chaos stop` finds the runs of a host
     for n in range(i * each, (i + 1) * each):
         if not fork():
             pod(n)
@@ -106,7 +107,7 @@ def node(i):
 
 
 def start_node(i):
-    """Returns a process whose child is process 1 of the node."""
+    """Returns a process whose child is PID 1 of the node."""
     pid = fork()
     if pid:
         return pid
@@ -150,7 +151,7 @@ def listen():
         call("setns", f.fileno(), NEWNET)
     s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
     s.setsockopt(socket.SOL_SOCKET, 33, 16 << 20)  # SO_RCVBUFFORCE
-    s.setsockopt(socket.SOL_SOCKET, 35, 1)  # SO_TIMESTAMPNS: when it came, not when this process had time for it
+    s.setsockopt(socket.SOL_SOCKET, 35, 1)  # SO_TIMESTAMPNS: the arrival time, not the time of the read
     s.bind(("10.78.0.1", 9))
     return s
 
@@ -178,7 +179,7 @@ print("ready", flush=True)
 order, at = list(senders.items()), time.monotonic()
 with open(directory + "/arrived", "w") as out:
     while True:
-        # Of each pod, one datagram in 0.5 seconds: this process is woken up less often than the pods would be.
+        # Send one datagram per pod every 0.5 s. Sending from here needs fewer wakeups than sending from the pods.
         now = time.monotonic()
         while at < now:
             name, sender = order.pop(0)

@@ -17,7 +17,7 @@
 #include <sys/socket.h>
 #include <sys/wait.h>
 
-enum { SOCKETS = 10000, MADE = 20000, FORKED = 200, LOOKS = 10 };
+enum { SOCKETS = 10000, MADE = 20000, FORKED = 200, SCANS = 10 };
 
 static unsigned int rounds = 15;
 
@@ -94,7 +94,7 @@ static void rig__detach(struct owners_bench *rig)
 	rig->o = NULL;
 }
 
-/* --- what is measured ----------------------------------------------------------------------------------------- */
+/* ---- measurements ---- */
 
 static double make_sockets(void)
 {
@@ -105,7 +105,7 @@ static double make_sockets(void)
 	return (double)(sample__cpu_ns() - start) / MADE;
 }
 
-/* Of the parent: fork() and wait(). */
+/* Measures fork() and wait() in the parent. */
 static double make_processes(void)
 {
 	int64_t start = sample__cpu_ns();
@@ -121,25 +121,25 @@ static double make_processes(void)
 	return (double)(sample__cpu_ns() - start) / FORKED / 1e3;
 }
 
-static double look(const struct owners_bench *rig)
+static double time_scan(const struct owners_bench *rig)
 {
 	int64_t start = sample__cpu_ns();
 	struct error err = {0};
 
-	for (int i = 0; i < LOOKS; i++)
+	for (int i = 0; i < SCANS; i++)
 		if (owners__scan(rig->o, &err))
 			die(err.msg);
-	return (double)(sample__cpu_ns() - start) / LOOKS / 1e6;
+	return (double)(sample__cpu_ns() - start) / SCANS / 1e6;
 }
 
-static void hold(int *fds, int n)
+static void open_sockets(int *fds, int n)
 {
 	for (int i = 0; i < n; i++)
 		if ((fds[i] = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0)) < 0)
 			die("cannot hold so many sockets: raise the limit of open files");
 }
 
-static void let_go(const int *fds, int n)
+static void close_sockets(const int *fds, int n)
 {
 	for (int i = 0; i < n; i++)
 		close(fds[i]);
@@ -155,17 +155,17 @@ static void measure(struct owners_bench *rig, unsigned int round)
 	sample__print("owner-make", "chaos: its owner is noted", round, make_sockets());
 	sample__print("owner-fork", "chaos: it inherits its owner", round, make_processes());
 	if (rig__can_scan(rig)) {
-		sample__print("owner-scan", "by BPF, no more sockets", round, look(rig));
-		hold(fds, SOCKETS);
-		sample__print("owner-scan", "by BPF, 10000 sockets more", round, look(rig));
-		let_go(fds, SOCKETS);
+		sample__print("owner-scan", "by BPF, no more sockets", round, time_scan(rig));
+		open_sockets(fds, SOCKETS);
+		sample__print("owner-scan", "by BPF, 10000 sockets more", round, time_scan(rig));
+		close_sockets(fds, SOCKETS);
 	}
 	rig__detach(rig);
-	hold(fds, SOCKETS);
+	open_sockets(fds, SOCKETS);
 	rig__attach(rig, false);
-	sample__print("owner-scan", "by pidfd_getfd(), 10000 sockets", round, look(rig));
+	sample__print("owner-scan", "by pidfd_getfd(), 10000 sockets", round, time_scan(rig));
 	rig__detach(rig);
-	let_go(fds, SOCKETS);
+	close_sockets(fds, SOCKETS);
 	fflush(stdout);
 }
 

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# packets.sh: for tests/bench/run: what a packet costs that passes, and one that is dropped.
-# shellcheck disable=SC2154 # run and has_… are of that script
+# packets.sh: part of tests/bench/run. Measures the cost of a packet that passes, and of one that is dropped.
+# shellcheck disable=SC2154 # run and has_… are set by that script
 
 packets_that_pass()
 {

@@ -1,13 +1,14 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# runs.sh: for tests/bench/run: the memory of `chaos inject`, of one and of 64 at once: what only its process has, and the BPF maps
-# and programs that it holds in the kernel. And what recording costs.
-# shellcheck disable=SC2154 # run and work are of that script
+# runs.sh: part of tests/bench/run. Measures the memory of one and of 64 concurrent `chaos inject` runs: their private memory,
+# and their BPF maps and programs in the kernel. Also measures the overhead of recording.
+# shellcheck disable=SC2154 # run and work are set by that script
 
-pids=() # of the runs that are on
+pids=() # of the active runs
 
-# inject_many N FAULT...: N runs with this fault; their processes into pids[]. A device takes 63 programs of tcx in each direction.
+# inject_many N FAULT...: start N runs with this fault, and store their PIDs in pids[]. A device accepts 63 tcx
+# programs per direction.
 inject_many()
 {
 	local i
@@ -25,7 +26,7 @@ inject_many()
 	done
 }
 
-# MiB that these processes have for themselves: files that a single process has mapped do not count
+# Print the anonymous memory of these processes in MiB. Mapped files do not count.
 private_memory()
 {
 	local files=("${pids[@]/#//proc/}")
@@ -33,7 +34,7 @@ private_memory()
 	awk '/^Anonymous/ { sum += $2 } END { printf "%.2f", sum / 1024 }' "${files[@]/%//smaps_rollup}"
 }
 
-# MiB of their maps and programs, each once
+# Print the memory of their maps and programs in MiB, counting shared ones once.
 kernel_memory()
 {
 	local pid
@@ -44,7 +45,7 @@ kernel_memory()
 	done | awk '!seen[$1]++ { sum += $2 } END { printf "%.2f", sum / 1048576 }'
 }
 
-# runs_row ROW FAULT...: one, then 64
+# runs_row ROW FAULT...: measure one run, then 64.
 runs_row()
 {
 	local n own kernel

@@ -3,8 +3,8 @@
  * sample.h: the clock and the output format of the tools: tab-separated lines of GROUP, ROW, ROUND
  * and VALUE, which table.awk reads.
  */
-#ifndef SAMPLE_H
-#define SAMPLE_H
+#ifndef TESTS_BENCH_SAMPLE_H
+#define TESTS_BENCH_SAMPLE_H
 
 #include <stdint.h>
 

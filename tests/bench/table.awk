@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# table.awk: samples (GROUP ROW ROUND VALUE, by tabs) into the summary on stdout, a table for each group in the file `tables`,
-# and both as JSON in the file `json`. Before the samples of a group comes its line
+# table.awk: turns tab-separated samples (GROUP ROW ROUND VALUE) into a summary on stdout, a table per group in the file
+# `tables`, and both as JSON in the file `json`. The samples of a group are preceded by the line
 #
 #	#group	NAME	TITLE	UNIT	ZERO	ONE
 #
-# ZERO: the row that costs nothing of what is measured ("-": 0 does): `net` is the difference to it in
-# the same round. ONE: the row whose net is ratio 1. Each line of the summary has a line
+# ZERO is the baseline row, or "-" for a baseline of 0. `net` is the difference from it in the same round. ONE is the row whose
+# net has the ratio 1. Each line of the summary is defined by a line
 #
 #	#target	TEXT	GROUP	ROW	PEER	LIMIT	ratio|net-ratio|value|net
 #
@@ -29,7 +29,7 @@ NF == 4 {
 		last[$1] = $3
 }
 
-# Into quantile[0], [0.5], [1]: of list[1..n], which it sorts.
+# Sorts list[1..n], sets low and high to its extremes, and returns its median.
 function quantiles(n,    i, j, x)
 {
 	for (i = 2; i <= n; i++) {
@@ -52,7 +52,7 @@ function both(g, a, b, round)
 	return ((g, a, round) in value) && (b == "-" || ((g, b, round) in value))
 }
 
-# The least of all rounds.
+# The minimum over all rounds.
 function least(g, row,    round, x)
 {
 	x = "none"
@@ -62,7 +62,7 @@ function least(g, row,    round, x)
 	return x
 }
 
-# The same as result() of the least values.
+# Like result(), but computed from the minimums.
 function least_result(g, what, a, b,    x, y, base)
 {
 	x = least(g, a)
@@ -75,8 +75,8 @@ function least_result(g, what, a, b,    x, y, base)
 	return y - base > 0 ? (x - base) / (y - base) : "none"
 }
 
-# What the rounds say of row @a (beside row @b); `what` as in a target. Sets low and high. A time is the least of
-# all rounds, since other work only adds to it. All else is the median.
+# Aggregates the rounds of row @a (relative to row @b), and sets low and high. `what` is as in a target. Times use the minimum,
+# since other load only adds to them. Everything else uses the median.
 function result(g, what, a, b,    round, n, x)
 {
 	n = 0
@@ -144,13 +144,13 @@ function number(x)
 	return x
 }
 
-# A value of a group with its unit. "none": there is none.
+# Formats a value with its group's unit, or "-" for "none".
 function amount(x, g)
 {
 	return x == "none" ? "-" : number(x) " " unit[g]
 }
 
-# One line of the summary into cell[], and into JSON.
+# Writes one line of the summary to cell[] and to the JSON file.
 function print_target(i, line, comma,    f, g, label, m, ours, theirs, ratio, op, holds, own, net, peer)
 {
 	split(line, f, FS)
@@ -176,7 +176,7 @@ function print_target(i, line, comma,    f, g, label, m, ours, theirs, ratio, op
 		(m == "none" ? "null" : sprintf("%.4f", m)), (holds == "yes" ? "true" : holds == "NO" ? "false" : "null") >json
 }
 
-# cell[0..n], each column as wide as it needs; numbers to the right.
+# Prints cell[0..n] in columns, with numbers right-aligned.
 function print_cells(n,    i, k, wide, line)
 {
 	for (k = 1; k <= 6; k++)

@@ -1,13 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * talk [-r ROUNDS] [-t MS] 'ROW|FROM NETNS|TO NETNS|ADDRESS'...: between namespaces, TCP throughput
- * in Gbit/s (group tcp) and in Gbit for a second of CPU time of both ends (tcp-cpu; other processes
- * that want the CPUs do not count there), and the median round trip of one byte in µs (groups
- * rr-tcp, rr-udp). Rows take turns, one slice of MS each in a round.
+ * talk [-r ROUNDS] [-t MS] 'ROW|FROM NETNS|TO NETNS|ADDRESS'...: measures between namespaces:
  *
- * One thread receives and echoes for all rows on the first CPU. The other one asks: for throughput
- * from the last CPU; for round trips from the same one, because waking an idle virtual CPU costs
- * more than the packet and never the same.
+ *   tcp             TCP throughput in Gbit/s
+ *   tcp-cpu         Gbit per CPU second of both ends, which other processes do not affect
+ *   rr-tcp, rr-udp  the median RTT of one byte, in µs
+ *
+ * Rows are interleaved, with one time slice of MS each per round.
+ *
+ * One thread receives and echoes for all rows, on the first CPU. The other one sends, from the last
+ * CPU for throughput and from the first for RTTs, because waking an idle virtual CPU takes longer
+ * than the packet, and varies.
  */
 #include "lib/os/netns.h"
 #include "lib/cleanup.h"
@@ -31,7 +34,7 @@ static const char *const groups[] = {"tcp", "rr-tcp", "rr-udp"};
 struct talk {
 	int near, far;
 	bool echo;
-	uint64_t received; /* bytes; the other thread's, atomic */
+	uint64_t received; /* bytes; updated atomically by the receiving thread */
 };
 
 struct talk_row {
@@ -98,7 +101,8 @@ static int socket_in(const char *netns, int type)
 	if (type == SOCK_STREAM) {
 		setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
 		/*
-		 * A rate that is measured, not modelled; the usual one will do where it is missing.
+		 * Prefer cubic, whose rate is not paced by a model. Without it, the default is
+		 * used.
 		 */
 		setsockopt(fd, IPPROTO_TCP, TCP_CONGESTION, "cubic", strlen("cubic"));
 	}

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * whose [-r ROUNDS] [-p PACKETS] 'GROUP|ROW|HOW|SOCKETS|FROM NETNS|TO NETNS|ADDRESS'...: ns per UDP
- * packet and per byte that goes there and back by TCP (groups GROUP-udp and GROUP-tcp), from a
- * process in FROM to itself in TO. A row's data plane is armed with a fault that does not concern
- * that traffic, and selects HOW:
+ * whose [-r ROUNDS] [-p PACKETS] 'GROUP|ROW|HOW|SOCKETS|FROM NETNS|TO NETNS|ADDRESS'...: measures
+ * ns per UDP packet (GROUP-udp) and per one-byte TCP round trip (GROUP-tcp), from a process in FROM
+ * to itself in TO. Each row's data plane is armed with a fault that does not match that traffic.
+ * HOW says what it selects:
  *
  * 	none	no data plane
  * 	netns	both namespaces
- * 	other	by its sockets another process, which holds SOCKETS of them in FROM
- * 	own	by their sockets that one and the process that is measured; the peer is no target
+ * 	other	the sockets of another process, which has SOCKETS of them in FROM
+ * 	own	the sockets of that process and the measured one; the peer is not a target
  *
- * One thread does both ends, so nothing waits for anybody to wake up: each packet has gone all its
- * way when the call that sends it returns. Rows take turns, one slice each in a round.
+ * One thread serves both ends, so there are no wakeups: each packet has been delivered when send()
+ * returns. Rows are interleaved, with one time slice each per round.
  */
 #include "inject/datapath/dataplane.h"
 #include "lib/os/netns.h"
@@ -37,8 +37,8 @@ enum {
 	CLOCK_TRIES = 1000,
 	CLOCK_SLICE = 64, /* short enough to be undisturbed at times */
 	FILES_SPARE = 256,
-	MEMBERS = 3, /* FROM, TO, and who is elsewhere */
-	/* Two processes a row; both ends of a pipe each way. */
+	MEMBERS = 3, /* FROM, TO, and a remote prefix */
+	/* The parent's ends of the pipes to and from a child. */
 	TO_CHILD = 1,
 	FROM_CHILD = 0,
 };
@@ -65,12 +65,12 @@ struct socket_pair {
 	int udp, udp_far, tcp, tcp_far;
 };
 
-struct by {
+struct clock_choice {
 	clockid_t clock;
 	bool unknown;
 };
 
-static struct by *by; /* of all processes */
+static struct clock_choice *clock_choice; /* shared by all processes */
 static unsigned int rounds = 15;
 static unsigned int packets = 5000;
 
@@ -117,7 +117,7 @@ static int socket_in(const char *name, int type)
 
 /* --- the process that is measured ------------------------------------------------------------------- */
 
-/* A connected pair; *ret_far is its end in @row->to. */
+/* Creates a connected pair of sockets. *ret_far is the one in @row->to. */
 static int connected(const struct whose_row *row, int type, int *ret_far)
 {
 	struct sockaddr_in at = {.sin_family = AF_INET}, from;
@@ -170,24 +170,24 @@ static double timed(void (*work)(const struct socket_pair *e, unsigned int n),
 	int64_t start;
 
 	work(e, WARM_UP);
-	start = sample__clock(by->clock);
+	start = sample__clock(clock_choice->clock);
 	work(e, packets);
-	return (double)(sample__clock(by->clock) - start) / packets;
+	return (double)(sample__clock(clock_choice->clock) - start) / packets;
 }
 
 /* This thread's CPU time if it includes softirqs (see blast.c). All rows use the same clock. */
 static void choose_clock(const struct socket_pair *e)
 {
-	for (int i = 0; i < CLOCK_TRIES && by->unknown; i++) {
+	for (int i = 0; i < CLOCK_TRIES && clock_choice->unknown; i++) {
 		int64_t wall = sample__clock(CLOCK_MONOTONIC), cpu = sample__cpu_ns();
 
 		datagrams(e, CLOCK_SLICE);
 		cpu = sample__cpu_ns() - cpu;
 		wall = sample__clock(CLOCK_MONOTONIC) - wall;
 		if (cpu > wall * 9 / 10)
-			*by = (struct by){.clock = CLOCK_THREAD_CPUTIME_ID};
+			*clock_choice = (struct clock_choice){.clock = CLOCK_THREAD_CPUTIME_ID};
 	}
-	by->unknown = false;
+	clock_choice->unknown = false;
 }
 
 static void talk(const struct whose_row *row, int in, int out)
@@ -213,7 +213,7 @@ static void talk(const struct whose_row *row, int in, int out)
 
 /* --- the process that holds sockets ------------------------------------------------------------------ */
 
-/* Each at a port of its own, so that the kernel's table has them as well. */
+/* Each socket is bound to its own port, so that it is also in the kernel's hash table. */
 static void hold(const struct whose_row *row, int in, int out)
 {
 	_cleanup_close_ int ns = namespace(row->from);
@@ -270,7 +270,7 @@ static void child__terminate(struct row_child *c)
 	waitpid(c->pid, NULL, 0);
 }
 
-static void answer(const struct row_child *c, void *ret, size_t size)
+static void read_reply(const struct row_child *c, void *ret, size_t size)
 {
 	if (read(c->out, ret, size) != (ssize_t)size)
 		die("a process", "has ended");
@@ -353,8 +353,8 @@ static void row__open(struct whose_row *row, char *arg)
 				  .address = field[6]};
 	row->holder = child__start(row, hold);
 	row->talker = child__start(row, talk);
-	answer(&row->holder, &ready, 1);
-	answer(&row->talker, &s, sizeof(s));
+	read_reply(&row->holder, &ready, 1);
+	read_reply(&row->talker, &s, sizeof(s));
 	if (strcmp(row->how, "none") != 0)
 		row__arm(row);
 }
@@ -366,7 +366,7 @@ static void row__measure(struct whose_row *row, unsigned int round)
 
 	if (write(row->talker.in, &go, 1) != 1)
 		die("a process", strerror(errno));
-	answer(&row->talker, &s, sizeof(s));
+	read_reply(&row->talker, &s, sizeof(s));
 	snprintf(group, sizeof(group), "%s-udp", row->group);
 	sample__print(group, row->name, round, s.udp_ns);
 	snprintf(group, sizeof(group), "%s-tcp", row->group);
@@ -425,10 +425,11 @@ int main(int argc, char **argv)
 	argp_parse(&argp, argc, argv, 0, &first, NULL);
 	n_rows = argc - first;
 	rows = zeroes((size_t)n_rows + 1, sizeof(*rows));
-	by = mmap(NULL, sizeof(*by), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-	if (by == MAP_FAILED)
+	clock_choice = mmap(NULL, sizeof(*clock_choice), PROT_READ | PROT_WRITE,
+			    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (clock_choice == MAP_FAILED)
 		die("memory", strerror(errno));
-	*by = (struct by){.clock = CLOCK_MONOTONIC, .unknown = true};
+	*clock_choice = (struct clock_choice){.clock = CLOCK_MONOTONIC, .unknown = true};
 	raise_files(10000 + FILES_SPARE);
 	for (int i = 0; i < n_rows; i++)
 		row__open(&rows[i], argv[first + i]);

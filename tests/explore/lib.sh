@@ -9,7 +9,7 @@ command -v jq >/dev/null || skip_all "no jq"
 : "${STORE:=$O/tools/store}"
 [ -x "$STORE" ] || { echo "Bail out! $STORE is not built"; exit 1; }
 
-# store_file BUGS SERVERS SECONDS [FAULT...]: an experiment on so many servers; faults as in the list `faults:`.
+# store_file BUGS SERVERS SECONDS [FAULT...]: print an experiment. Each FAULT is an item of `faults:`.
 store_file()
 {
 	local bugs=$1 servers=$2 seconds=$3 i ips='' names=''
@@ -54,7 +54,7 @@ store_file()
 		      - {name: set, system: store, check: set, endpoints: [$names], clients: $servers, rate: 100/s}
 		      - {name: register, system: store, check: register, endpoints: [$names], clients: $((4 * servers)),
 		         rate: 200/s, reads: 70%}
-		  # On a busy machine the servers miss their short timeouts, and have no leader for a while. That is no bug.
+		  # On a busy host the servers miss their short timeouts, and have no leader for a while. That is not a bug.
 		  expect: [availability.outage <= 10m]
 	YAML
 	[ $# -eq 0 ] || printf '  faults:\n'

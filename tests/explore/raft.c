@@ -26,22 +26,22 @@ static int64_t term_of(int64_t index)
 	return index == snapshot()->index ? snapshot()->term : entry(index)->term;
 }
 
-static void later(void)
+static void reset_election_timer(void)
 {
 	me->election_at = host__now() + ELECTION + rand() % 200 * MS;
 }
 
-static void answer(int client, const char *text)
+static void respond(int client, const char *text)
 {
 	me->waits[client] = 0;
-	host__answer(client, text);
+	host__respond(client, text);
 }
 
-/* --- the state -------------------------------------------------------------------------------- */
+/* ---- the state machine ---- */
 
 static struct item *find(struct state *s, const char *key)
 {
-	for (int64_t i = 0; i < s->n; i++) /* new keys differ from old ones at their ends */
+	for (int64_t i = 0; i < s->n; i++) /* fixed-size keys, padded with zeros */
 		if (!memcmp(s->items[i].key, key, sizeof(s->items[i].key)))
 			return &s->items[i];
 	return NULL;
@@ -83,7 +83,7 @@ static void apply_all(void)
 		me->live->term = e->term;
 		for (int i = 0; i < CLIENTS; i++)
 			if (me->waits[i] == me->live->index)
-				answer(i, text);
+				respond(i, text);
 		if (me->live->index - snapshot()->index >= SNAPSHOT_EVERY)
 			take_snapshot();
 	}
@@ -91,11 +91,11 @@ static void apply_all(void)
 
 /* --- messages --------------------------------------------------------------------------------- */
 
-static void post(int to, struct message *m, size_t size)
+static void send_message(int to, struct message *m, size_t size)
 {
 	m->from = me->self;
 	m->term = me->disk->term;
-	host__post(to, m, offsetof(struct message, entries) + size);
+	host__send(to, m, offsetof(struct message, entries) + size);
 }
 
 static void send_snapshot(int to, int64_t first)
@@ -111,7 +111,7 @@ static void send_snapshot(int to, int64_t first)
 		m.commit = me->live->index;
 		m.index_term = me->live->term;
 	}
-	post(to, &m, (size_t)m.n * sizeof(*m.items));
+	send_message(to, &m, (size_t)m.n * sizeof(*m.items));
 }
 
 static void send_entries(int to)
@@ -128,7 +128,7 @@ static void send_entries(int to)
 		m.entries[m.n] = *entry(m.index + m.n + 1);
 		m.n++;
 	}
-	post(to, &m, (size_t)m.n * sizeof(*m.entries));
+	send_message(to, &m, (size_t)m.n * sizeof(*m.entries));
 }
 
 static void to_all(void (*f)(int))
@@ -138,18 +138,18 @@ static void to_all(void (*f)(int))
 			f(i);
 }
 
-static void ask_vote(int to)
+static void request_vote(int to)
 {
 	struct message m = {
 		.type = VOTE, .index = me->disk->last, .index_term = term_of(me->disk->last)};
 
 	if (!me->voted_for_us[to] || me->bugs[VOTE_TWICE])
-		post(to, &m, 0);
+		send_message(to, &m, 0);
 }
 
 /* --- roles ------------------------------------------------------------------------------------ */
 
-static void follow(int64_t term)
+static void become_follower(int64_t term)
 {
 	if (term > me->disk->term) {
 		me->disk->term = term;
@@ -158,9 +158,9 @@ static void follow(int64_t term)
 	if (me->role == LEADER)
 		for (int i = 0; i < CLIENTS; i++)
 			if (me->waits[i])
-				answer(i, "maybe\n");
+				respond(i, "maybe\n");
 	if (me->role != FOLLOWER)
-		later();
+		reset_election_timer();
 	me->role = FOLLOWER;
 }
 
@@ -173,14 +173,14 @@ static int64_t add(const struct entry *e)
 	return me->disk->last;
 }
 
-static void lead(void)
+static void become_leader(void)
 {
 	me->role = LEADER;
 	me->ticks = 0;
 	for (int i = 0; i < me->n_servers; i++) {
 		me->next[i] = me->disk->last + 1;
 		me->match[i] = 0;
-		me->heard[i] =
+		me->last_ack[i] =
 			host__now(); /* no read before the first commit, which needs real replies */
 	}
 	me->first_of_term = add(&(struct entry){.op = NOOP});
@@ -194,9 +194,9 @@ static void campaign(void)
 	me->disk->term++;
 	me->votes = 1;
 	memset(me->voted_for_us, 0, sizeof(me->voted_for_us));
-	later();
+	reset_election_timer();
 	me->beat_at = host__now() + HEARTBEAT;
-	to_all(ask_vote);
+	to_all(request_vote);
 }
 
 /* The highest value that a majority has reached; this server has reached @own. */
@@ -217,18 +217,18 @@ static int64_t majority(const int64_t *v, int64_t own)
 }
 
 /* Time since a majority last acknowledged this leader. */
-static int64_t silence(void)
+static int64_t time_since_quorum(void)
 {
 	return me->bugs[LEASE_UNCHECKED] ? me->ticks * TICK
-					 : host__now() - majority(me->heard, host__now());
+					 : host__now() - majority(me->last_ack, host__now());
 }
 
 static bool has_lease(void)
 {
-	return me->role == LEADER && silence() < LEASE;
+	return me->role == LEADER && time_since_quorum() < LEASE;
 }
 
-static void advance(void)
+static void advance_commit(void)
 {
 	int64_t to = me->bugs[LOST_UPDATE] ? me->disk->last : majority(me->match, me->disk->last);
 
@@ -249,8 +249,8 @@ static void on_vote(const struct message *m)
 	if (m->term == me->disk->term && (me->disk->voted == -1 || me->disk->voted == m->from) &&
 	    (newer || me->bugs[LOG_TRUNCATED])) {
 		me->disk->voted = m->from;
-		later();
-		post(m->from, &a, 0);
+		reset_election_timer();
+		send_message(m->from, &a, 0);
 	}
 }
 
@@ -261,7 +261,7 @@ static void on_voted(const struct message *m)
 		return;
 	me->voted_for_us[m->from] = true;
 	if (++me->votes > me->n_servers / 2)
-		lead();
+		become_leader();
 }
 
 static void on_append(const struct message *m)
@@ -272,7 +272,7 @@ static void on_append(const struct message *m)
 	if (m->index > me->disk->last || (m->index >= base && term_of(m->index) != m->index_term)) {
 		a.first = m->index > me->disk->last ? me->disk->last + 1
 						    : m->index; /* retry from here */
-		return post(m->from, &a, 0);
+		return send_message(m->from, &a, 0);
 	}
 	for (int64_t i = 0; i < m->n; i++) {
 		if (++at <= base || (at <= me->disk->last && term_of(at) == m->entries[i].term))
@@ -289,7 +289,7 @@ static void on_append(const struct message *m)
 	at = m->commit < at ? m->commit : at;
 	me->commit = at > me->commit ? at : me->commit;
 	apply_all();
-	post(m->from, &a, 0);
+	send_message(m->from, &a, 0);
 }
 
 static void on_appended(const struct message *m)
@@ -305,7 +305,7 @@ static void on_appended(const struct message *m)
 		return;
 	me->match[m->from] = m->index;
 	me->next[m->from] = m->index + 1;
-	advance();
+	advance_commit();
 	if (m->index < me->disk->last)
 		send_entries(m->from);
 }
@@ -314,11 +314,11 @@ static void on_snapshot(const struct message *m)
 {
 	struct message a = *m;
 
-	a.type = TAKEN;
+	a.type = SNAPSHOT_ACK;
 	a.first += m->n;
 	if (m->index <= me->live->index) {
 		a.first = m->total;
-		return post(m->from, &a, 0);
+		return send_message(m->from, &a, 0);
 	}
 	if (m->first && (me->incoming->index != m->index || me->incoming->n != m->first))
 		return;
@@ -335,12 +335,12 @@ static void on_snapshot(const struct message *m)
 		if (me->disk->last < me->commit)
 			me->disk->last = me->commit;
 	}
-	post(m->from, &a, 0);
+	send_message(m->from, &a, 0);
 }
 
-static void on_taken(const struct message *m)
+static void on_snapshot_ack(const struct message *m)
 {
-	if (m->first < m->total) /* from the start if there is a new one */
+	if (m->first < m->total) /* restart if there is a newer snapshot */
 		return send_snapshot(m->from, m->index == snapshot()->index ? m->first : 0);
 	if (m->commit > me->match[m->from])
 		me->match[m->from] = m->commit;
@@ -348,10 +348,10 @@ static void on_taken(const struct message *m)
 	send_entries(m->from);
 }
 
-void server__hear(const struct message *m)
+void server__receive(const struct message *m)
 {
 	static void (*const on[])(const struct message *) = {
-		on_vote, on_voted, on_append, on_appended, on_snapshot, on_taken,
+		on_vote, on_voted, on_append, on_appended, on_snapshot, on_snapshot_ack,
 	};
 	bool from_leader = m->type == APPEND || m->type == SNAPSHOT;
 
@@ -363,22 +363,22 @@ void server__hear(const struct message *m)
 		return;
 	if (m->term > me->disk->term ||
 	    (m->term == me->disk->term && from_leader && me->role == CANDIDATE))
-		follow(m->term);
+		become_follower(m->term);
 	if (m->term < me->disk->term) {
 		/* An old leader learns of the new term. */
 		if (from_leader)
-			post(m->from, &(struct message){.type = APPENDED, .index = -1}, 0);
+			send_message(m->from, &(struct message){.type = APPENDED, .index = -1}, 0);
 		return;
 	}
 	if (from_leader) {
-		later();
+		reset_election_timer();
 		me->promised = host__now() + LEASE;
 	}
-	if (me->role == LEADER && m->sent > me->heard[m->from]) {
-		me->heard[m->from] = m->sent;
+	if (me->role == LEADER && m->sent > me->last_ack[m->from]) {
+		me->last_ack[m->from] = m->sent;
 		me->ticks = 0;
 	}
-	if (me->role == LEADER || (m->type != APPENDED && m->type != TAKEN))
+	if (me->role == LEADER || (m->type != APPENDED && m->type != SNAPSHOT_ACK))
 		on[m->type](m);
 }
 
@@ -394,7 +394,7 @@ static void list(int client, const char *prefix)
 			len += (size_t)sprintf(text + len, "%s\n",
 					       me->live->items[i].key + strlen(prefix));
 	strcpy(text + len, "end\n");
-	answer(client, text);
+	respond(client, text);
 	free(text);
 }
 
@@ -407,13 +407,13 @@ static void read_state(int client, const char *verb, const char *key)
 		snprintf(text, sizeof(text), "%lld\n", (long long)i->value);
 	if (me->role != LEADER || me->commit < me->first_of_term ||
 	    (!has_lease() && !me->bugs[STALE_READ]))
-		return answer(client, "no: not the leader\n");
+		return respond(client, "no: not the leader\n");
 	if (!strcmp(verb, "keys"))
 		return list(client, key);
-	answer(client, text);
+	respond(client, text);
 }
 
-void server__ask(int client, const char *line)
+void server__request(int client, const char *line)
 {
 	static const char *const roles[] = {"follower", "candidate", "leader"};
 	struct entry e = {.op = PUT};
@@ -424,21 +424,21 @@ void server__ask(int client, const char *line)
 	if (!strcmp(verb, "status")) {
 		snprintf(text, sizeof(text), "%s %lld\n", roles[me->role],
 			 (long long)me->disk->term);
-		return answer(client, text);
+		return respond(client, text);
 	}
 	if (n == 2 && (!strcmp(verb, "get") || !strcmp(verb, "keys")))
 		return read_state(client, verb, e.item.key);
 	if (!(n == 3 && !strcmp(verb, "put")) && !(n == 4 && !strcmp(verb, "cas")))
-		return answer(client, "no: what?\n");
+		return respond(client, "no: what?\n");
 	if (me->role != LEADER || me->disk->last - snapshot()->index >= LOG - 1)
-		return answer(client, "no: not the leader\n");
+		return respond(client, "no: not the leader\n");
 	if (n == 4)
 		e.op = CAS;
 	e.expect = a;
 	e.item.value = n == 4 ? b : a;
 	me->waits[client] = me->disk->last + 1;
 	add(&e);
-	advance();
+	advance_commit();
 }
 
 /* --- time ------------------------------------------------------------------------------------- */
@@ -449,14 +449,14 @@ void server__tick(void)
 		me->tick_at = host__now() + TICK;
 		me->ticks++;
 	}
-	if (me->role == LEADER && !me->bugs[STALE_READ] && silence() > 2 * ELECTION)
-		follow(me->disk->term);
+	if (me->role == LEADER && !me->bugs[STALE_READ] && time_since_quorum() > 2 * ELECTION)
+		become_follower(me->disk->term);
 	if (host__now() >= me->beat_at) {
 		me->beat_at = host__now() + HEARTBEAT;
 		if (me->role == LEADER)
 			to_all(send_entries);
 		if (me->role == CANDIDATE)
-			to_all(ask_vote);
+			to_all(request_vote);
 	}
 	if (me->role != LEADER && host__now() >= me->election_at)
 		campaign();
@@ -473,5 +473,5 @@ void server__start(void)
 		d->last = me->live->index;
 	me->commit = me->live->index;
 	me->promised = host__now() + LEASE; /* it may have made a promise before a restart */
-	later();
+	reset_election_timer();
 }

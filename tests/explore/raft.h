@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * raft.h: one server of the test store, without any I/O: store.c runs it on a real network,
+ * raft.h: one server of the test store, without any I/O. store.c runs it on a real network,
  * virtual.c in virtual time.
  *
- * It is Raft with a leader's lease and snapshots: a leader needs a majority for each write, and a
- * lease for each read.
+ * It implements Raft with leader leases and snapshots. A leader needs a majority for each write,
+ * and a lease for each read.
  */
 #ifndef TESTS_EXPLORE_RAFT_H
 #define TESTS_EXPLORE_RAFT_H
@@ -62,7 +62,7 @@ struct disk {
 	struct entry log[LOG];
 };
 
-enum type { VOTE, VOTED, APPEND, APPENDED, SNAPSHOT, TAKEN };
+enum type { VOTE, VOTED, APPEND, APPENDED, SNAPSHOT, SNAPSHOT_ACK };
 struct message {
 	enum type type;
 	int from;
@@ -81,7 +81,7 @@ struct server {
 	struct state *live, *incoming;
 	enum { FOLLOWER, CANDIDATE, LEADER } role;
 	int64_t commit, promised, election_at, beat_at, tick_at, ticks, first_of_term;
-	int64_t next[SERVERS], match[SERVERS], heard[SERVERS], votes;
+	int64_t next[SERVERS], match[SERVERS], last_ack[SERVERS], votes;
 	bool voted_for_us[SERVERS];
 	int64_t waits[CLIENTS]; /* the entry for which each client waits; 0: none */
 };
@@ -94,15 +94,15 @@ extern struct server *me;
  * identity.
  */
 void server__start(void);
-void server__hear(const struct message *m);
-/* Handle a client's request line. host__answer() follows, perhaps later. */
-void server__ask(int client, const char *line);
+void server__receive(const struct message *m);
+/* Handle a client's request line. host__respond() follows, perhaps later. */
+void server__request(int client, const char *line);
 /* Call this at least every 10 ms. */
 void server__tick(void);
 
 /* Provided by the host program. */
 int64_t host__now(void);
-void host__post(int to, const struct message *m, size_t size);
-void host__answer(int client, const char *text);
+void host__send(int to, const struct message *m, size_t size);
+void host__respond(int client, const char *text);
 
 #endif

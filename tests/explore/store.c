@@ -5,13 +5,15 @@
  *
  * 	store SELF DIR BUGS IP...
  *
- * SELF is the index of this server in the list of addresses, from 0. DIR keeps its log. BUGS is
- * `none`, or names with commas between them: bugs that real stores have had, see raft.h.
+ * SELF is the index of this server in the list of addresses, from 0. DIR holds its log. BUGS is
+ * `none`, or a comma-separated list of bugs that real stores have had; see raft.h.
  *
  * Clients send lines to TCP port 7000:
+ *
  * 	put KEY NUMBER, get KEY, cas KEY OLD NEW, keys PREFIX, status
- * The response is a line: a number, `ok`, `none`, `differs`; `no` if it did not happen, `maybe` if
- * it may happen yet.
+ *
+ * The response is one line: a number, `ok`, `none` or `differs`; `no` if the operation failed, or
+ * `maybe` if its outcome is unknown.
  */
 #include "explore/raft.h"
 
@@ -41,12 +43,12 @@ int64_t host__now(void)
 	return t.tv_sec * 1000 * MS + t.tv_nsec;
 }
 
-void host__post(int to, const struct message *m, size_t size)
+void host__send(int to, const struct message *m, size_t size)
 {
 	sendto(udp, m, size, 0, (struct sockaddr *)&peers[to], sizeof(peers[to]));
 }
 
-void host__answer(int client, const char *text)
+void host__respond(int client, const char *text)
 {
 	if (send(clients[client], text, strlen(text), MSG_NOSIGNAL | MSG_DONTWAIT) < 0)
 		shutdown(clients[client], SHUT_RDWR);
@@ -60,7 +62,7 @@ static void on_client(int i)
 
 	if (n > 0) {
 		line[n] = '\0';
-		server__ask(i, line);
+		server__request(i, line);
 		return;
 	}
 	close(clients[i]);
@@ -99,7 +101,7 @@ static void loop(void)
 		if (p[1].revents)
 			on_connect();
 		if (recv(udp, &m, sizeof(m), MSG_DONTWAIT) > 0)
-			server__hear(&m);
+			server__receive(&m);
 		server__tick();
 	}
 }
@@ -121,10 +123,11 @@ static struct disk *map(const char *dir)
 
 static int bind_to(int type)
 {
-	int fd = socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0), on = 1, room = 1 << 20;
+	int fd = socket(AF_INET, type | SOCK_CLOEXEC | SOCK_NONBLOCK, 0), on = 1, sndbuf = 1 << 20;
 
 	setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof(on));
-	setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &room, sizeof(room)); /* for a long list of keys */
+	setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &sndbuf,
+		   sizeof(sndbuf)); /* for a long list of keys */
 	return bind(fd, (struct sockaddr *)&peers[server.self], sizeof(*peers)) ? -1 : fd;
 }
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * strategies.c: how many trials the search needs until it breaks the test store, for each of its
- * bugs, and how many the same faults need at random. Trials run in virtual time.
+ * strategies.c: measures how many trials the guided search and a random search need to find each
+ * bug of the test store. Trials run in virtual time.
  *
- * 	strategies [SEEDS [BUG]]	a table; with BUG, each trial too
- * 	strategies test			the same in short, as TAP
+ * 	strategies [SEEDS [BUG]]	print a table; with BUG, also each trial
+ * 	strategies test			run a short version, with TAP output
  */
 #include "explore/search/strategy.h"
 #include "explore/virtual.h"
@@ -47,16 +47,16 @@ static int search(next_fn next, enum bug bug, uint64_t seed, int limit, bool sho
 	}
 	for (s.n = 0; s.n < (size_t)limit;) {
 		struct trial_entry *t = &tried[s.n];
-		_cleanup_(cleanup_text) struct text words = {0};
+		_cleanup_(cleanup_text) struct text description = {0};
 
 		if (!next(&s, &t->trial))
 			break;
 		virtual__trial(&t->trial, bug, servers_for(bug), seed * 1000 + s.n, &t->result);
 		s.n++;
 		if (show) {
-			trial__describe(&t->trial, &servers, &words);
+			trial__describe(&t->trial, &servers, &description);
 			printf("  %zu %s %s: %s\n", s.n, trial_verdict_names[t->result.verdict],
-			       t->result.reason, words.v);
+			       t->result.reason, description.v);
 		}
 		if (t->result.verdict == RESULT_FAIL)
 			return (int)s.n;
@@ -69,7 +69,7 @@ static int compare(const void *a, const void *b)
 	return *(const int *)a - *(const int *)b;
 }
 
-static void say(int *v, int n)
+static void print_median_and_max(int *v, int n)
 {
 	char most[16];
 
@@ -90,8 +90,8 @@ static void measure(enum bug bug, int seeds, bool show)
 		drawn[i] = search(strategy__draw, bug, (uint64_t)i + 1, TRIALS, false);
 	}
 	printf("| %s |", bug < BUGS ? bug_names[bug] : "none");
-	say(guided, seeds);
-	say(drawn, seeds);
+	print_median_and_max(guided, seeds);
+	print_median_and_max(drawn, seeds);
 	printf("\n");
 }
 

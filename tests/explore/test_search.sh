@@ -10,7 +10,7 @@
 tmp=$(mktemp -d)
 trap 'wait; rm -rf "$tmp"' EXIT
 
-# explore NAME OPTION...: in NAME.yaml
+# explore NAME OPTION...: run the search in NAME.yaml.
 explore()
 {
 	"$CHAOS" explore --out "$tmp/$1" --jobs 5 --seed 1 --faults partition "${@:2}" "$tmp/$1.yaml" >"$tmp/$1.said" 2>&1 </dev/null
@@ -22,9 +22,9 @@ store_file none 3 3 >"$tmp/sound.yaml"
 explore sound --trials 3 &
 explore bug --for 30s
 is "a bug is found" 1 "$(cat "$tmp/bug.status")" || diag "$(cat "$tmp/bug.said")"
-like "by isolating the leader" 'partition: .*role: leader' "$(cat "$tmp/bug/minimal.yaml")"
+like "the minimal experiment isolates the leader" 'partition: .*role: leader' "$(cat "$tmp/bug/minimal.yaml")"
 "$CHAOS" run --out "$tmp/again" "$tmp/bug/minimal.yaml" >"$tmp/said" 2>&1 </dev/null
 is "minimal.yaml reproduces it" 1 $? || diag "$(cat "$tmp/said")"
 wait
-is "nothing is found where there is none" 0 "$(cat "$tmp/sound.status")" || diag "$(cat "$tmp/sound.said")"
+is "nothing is found in the correct store" 0 "$(cat "$tmp/sound.status")" || diag "$(cat "$tmp/sound.said")"
 finish

@@ -13,8 +13,8 @@
 /* Each step is one millisecond, and a message takes one step. */
 #define STEP MS
 #define PROBE_EVERY (50 * MS)
-#define TIMEOUT (1000 * MS)   /* of a client */
-#define WAIT_MAX (10000 * MS) /* for a leader, at the end */
+#define TIMEOUT (1000 * MS)   /* client timeout */
+#define WAIT_MAX (10000 * MS) /* how long to wait for a leader at the end */
 #define PER_NODE 5	      /* clients: the first adds to a set, the others use registers */
 #define CONNECTIONS (CLIENTS / PER_NODE)
 #define KEYS 5
@@ -26,7 +26,7 @@ struct packet {
 	struct message m;
 };
 
-/* From one server to another, in order. */
+/* A FIFO queue of packets from one server to another. */
 struct link {
 	size_t head, tail;
 	struct packet v[QUEUE];
@@ -53,8 +53,8 @@ struct node {
 		char line[64];
 	} requests[CLIENTS];
 	int n_requests;
-	int paused, down; /* number of active faults of each type */
-	int64_t answered; /* time of the last response */
+	int paused, down;  /* number of active faults of each type */
+	int64_t responded; /* time of the last response */
 	int64_t gap;
 };
 
@@ -70,7 +70,7 @@ static struct world {
 	int n;
 	enum bug bug;
 	struct node nodes[SERVERS];
-	struct link *links; /* SERVERS from each */
+	struct link *links; /* SERVERS * SERVERS, indexed by sender and receiver */
 	const struct trial *trial;
 	struct active faults[TRIAL_FAULTS];
 	struct rng rng;
@@ -78,7 +78,7 @@ static struct world {
 	int n_writes;
 	int64_t values;
 	/* the leaders, as probes would see them */
-	int leader, place[SERVERS], n_places; /* place: the order of first leadership, from 1 */
+	int leader, rank[SERVERS], n_ranks; /* rank: the order in which nodes first led, from 1 */
 	int64_t changes, elected, last_change;
 	int led[4096]; /* by term: the node + 1 */
 	bool stale, unknown, lost, overlap, same_term;
@@ -90,9 +90,9 @@ int64_t host__now(void)
 	return w.now;
 }
 
-static bool below(int64_t share, int64_t of)
+static bool chance(int64_t numerator, int64_t denominator)
 {
-	return rng__below(&w.rng, (uint64_t)of) < (uint64_t)share;
+	return rng__below(&w.rng, (uint64_t)denominator) < (uint64_t)numerator;
 }
 
 /* ---- the network ---- */
@@ -108,7 +108,7 @@ static bool is_between(const struct trial_fault *f, const struct active *a, int 
 	return (out && f->direction != TRIAL_DIR_IN) || (in && f->direction != TRIAL_DIR_OUT);
 }
 
-void host__post(int to, const struct message *m, size_t size)
+void host__send(int to, const struct message *m, size_t size)
 {
 	struct link *l = &w.links[me->self * SERVERS + to];
 	struct packet *p = &l->v[l->tail % QUEUE];
@@ -120,7 +120,7 @@ void host__post(int to, const struct message *m, size_t size)
 
 		if (!a->begin || w.now >= a->end || !is_between(f, a, me->self, to))
 			continue;
-		if (f->action == TRIAL_PARTITION || (f->action == TRIAL_LOSS && below(30, 100)))
+		if (f->action == TRIAL_PARTITION || (f->action == TRIAL_LOSS && chance(30, 100)))
 			return;
 		if (f->action == TRIAL_DELAY)
 			at += 500 * MS;
@@ -140,7 +140,7 @@ static void deliver(int from, int to)
 	me = &w.nodes[to].server;
 	while (l->head != l->tail && l->v[l->head % QUEUE].at <= w.now && !w.nodes[to].paused) {
 		if (!w.nodes[to].down)
-			server__hear(&l->v[l->head % QUEUE].m);
+			server__receive(&l->v[l->head % QUEUE].m);
 		l->head++;
 	}
 }
@@ -168,7 +168,7 @@ static void check_read(const struct op *r)
 		if (x->end < r->begin && x->begin > latest)
 			latest = x->begin;
 	}
-	w.stale |= !r->value && latest; /* else its write has not ended yet */
+	w.stale |= !r->value && latest; /* otherwise its write is still in flight */
 }
 
 static void end_op(struct client *c, bool happened, bool known)
@@ -184,7 +184,7 @@ static void end_op(struct client *c, bool happened, bool known)
 		w.writes[w.n_writes++] = op;
 }
 
-void host__answer(int connection, const char *text)
+void host__respond(int connection, const char *text)
 {
 	struct node *n = &w.nodes[me->self];
 	struct client *c = &n->clients[connection % PER_NODE];
@@ -195,9 +195,9 @@ void host__answer(int connection, const char *text)
 	if (c->op.reads)
 		c->op.value = strtoll(text, NULL, 10); /* `none` is 0, which nobody writes */
 	if (!no) {
-		if (w.now - n->answered > n->gap)
-			n->gap = w.now - n->answered;
-		n->answered = w.now;
+		if (w.now - n->responded > n->gap)
+			n->gap = w.now - n->responded;
+		n->responded = w.now;
 	}
 	end_op(c, !no, strcmp(text, "maybe\n") != 0);
 }
@@ -210,7 +210,7 @@ static void send_op(struct node *n, int i)
 	c->op = (struct op){.begin = w.now, .key = -1, .value = ++w.values};
 	if (i) {
 		c->op.key = (int)rng__below(&w.rng, KEYS);
-		c->op.reads = below(70, 100);
+		c->op.reads = chance(70, 100);
 	}
 	if (c->op.reads)
 		sprintf(line, "get r%d\n", c->op.key);
@@ -220,11 +220,11 @@ static void send_op(struct node *n, int i)
 		sprintf(line, "put s%" PRId64 " 1\n", c->op.value);
 	n->requests[n->n_requests++].connection = c->connection;
 	c->waits = true;
-	/* 100 and 200 operations a second, of all clients */
+	/* in total, 100 set and 200 register operations per second */
 	c->due = w.now + (i ? 20 : 10) * w.n * MS;
 }
 
-static void use_clients(struct node *n)
+static void step_clients(struct node *n)
 {
 	for (int i = 0; i < PER_NODE; i++) {
 		struct client *c = &n->clients[i];
@@ -261,7 +261,7 @@ static void choose(enum victim target, bool *ret)
 	for (int i = 0; i < w.n; i++) {
 		if (!ret[i])
 			continue;
-		ret[i] = below(left, n--);
+		ret[i] = chance(left, n--);
 		left -= ret[i];
 	}
 }
@@ -315,7 +315,7 @@ static int64_t begin_of(size_t i)
 }
 
 /* Returns true once all faults have ended. */
-static bool use_faults(void)
+static bool step_faults(void)
 {
 	bool over = true;
 
@@ -355,9 +355,9 @@ static void probe(void)
 		if (*led == i + 1)
 			continue;
 		*led = i + 1;
-		if (!w.place[i])
-			w.place[i] = ++w.n_places;
-		w.fingerprint = hash__update(w.fingerprint, &w.place[i], sizeof(int));
+		if (!w.rank[i])
+			w.rank[i] = ++w.n_ranks;
+		w.fingerprint = hash__update(w.fingerprint, &w.rank[i], sizeof(int));
 		if (w.leader >= 0 && w.leader != i) {
 			w.changes++;
 			w.last_change = w.now;
@@ -410,12 +410,12 @@ static void step(void)
 	for (int i = 0; i < w.n; i++) {
 		struct node *n = &w.nodes[i];
 
-		use_clients(n);
+		step_clients(n);
 		if (n->paused || n->down)
 			continue;
 		me = &n->server;
 		for (int k = 0; k < n->n_requests; k++)
-			server__ask(n->requests[k].connection, n->requests[k].line);
+			server__request(n->requests[k].connection, n->requests[k].line);
 		n->n_requests = 0;
 		server__tick();
 	}
@@ -476,7 +476,7 @@ void virtual__trial(const struct trial *t, enum bug bug, int servers, uint64_t s
 
 	prepare(t, bug, servers, seed);
 	while (w.now < limit && (!over || w.now < over + t->tail_ns)) {
-		if (use_faults() && !over)
+		if (step_faults() && !over)
 			over = w.now;
 		step();
 	}

@@ -3,8 +3,8 @@
 # timeout: 3600
 # alone
 #
-# image.sh: chaos/k8s/Dockerfile is built, line by line, and the agents run from its image on a cluster. `make check-image`
-# calls it: it installs a compiler and builds the program once more.
+# image.sh: builds chaos/k8s/Dockerfile and runs the agents from that image on a cluster. `make check-image` runs it. It
+# installs a compiler and rebuilds the program.
 # shellcheck source=tests/lib/tap.sh disable=SC2016
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -16,39 +16,39 @@ done
 tmp=$(mktemp -d)
 trap 'rm -rf --one-file-system "$tmp"' EXIT
 if ! "$here/dockerfile" "$tmp/image.tar" >"$tmp/log" 2>&1; then
-	fail "the Dockerfile is built" "$(tail -n 30 "$tmp/log")"
+	fail "the Dockerfile builds" "$(tail -n 30 "$tmp/log")"
 	finish
 fi
-pass "the Dockerfile is built"
+pass "the Dockerfile builds"
 mkdir "$tmp/image" "$tmp/root"
 tar -C "$tmp/image" -xf "$tmp/image.tar"
 for layer in $(jq -r '.[0].Layers[]' "$tmp/image/manifest.json"); do
 	tar -C "$tmp/root" -xf "$tmp/image/$layer"
 done
-is "it is not root" 65532:65532 "$(jq -r .config.User "$tmp/image/$(jq -r '.[0].Config' "$tmp/image/manifest.json")")"
+is "the image's user is not root" 65532:65532 "$(jq -r .config.User "$tmp/image/$(jq -r '.[0].Config' "$tmp/image/manifest.json")")"
 
-# inside COMMAND...: in the image, as its user.
+# inside COMMAND...: run a command in the image, as the image's user.
 inside()
 {
 	chroot --userspec=65532:65532 "$tmp/root" "$@"
 }
 like "the program runs" 'Usage: chaos' "$(inside /usr/bin/chaos --help 2>&1)"
-is "no library of it is missing" "" "$(inside ldd /usr/bin/chaos | grep 'not found')"
+is "no shared library is missing" "" "$(inside ldd /usr/bin/chaos | grep 'not found')"
 for library in $(grep -rhoE '"lib[a-z_]+\.so\.[0-9.]+"' "$tap_root/user" | tr -d '"' | sort -u); do
 	check "a library that is loaded on demand is present: $library" eval 'inside ldconfig -p | grep -qF "$library"'
 done
-check "certificates, for HTTPS to a bucket" test -s "$tmp/root/etc/ssl/certs/ca-certificates.crt"
+check "CA certificates are present, for HTTPS to a bucket" test -s "$tmp/root/etc/ssl/certs/ca-certificates.crt"
 
 sbom=$tmp/root/usr/share/doc/chaos/sbom.spdx.json
-is "its list of packages is what dpkg says" \
+is "the SBOM lists the same packages as dpkg" \
 	"$(inside dpkg-query -W -f '${Package} ${Version}\n' | sort)" \
 	"$(jq -r '.packages[] | select(.versionInfo) | "\(.name) \(.versionInfo)"' "$sbom" | sort)"
-is "it has the checksum of the program" "$(sha256sum <"$tmp/root/usr/bin/chaos" | cut -d ' ' -f 1)" \
+is "the SBOM has the checksum of the program" "$(sha256sum <"$tmp/root/usr/bin/chaos" | cut -d ' ' -f 1)" \
 	"$(jq -r '.packages[] | select(.name == "chaos") | .checksums[0].checksumValue' "$sbom")"
 
-# With the rights, the user and the read-only root file system of daemonset.yaml.
+# These run with the privileges, the user and the read-only root file system of daemonset.yaml.
 AGENT_IMAGE=$tmp/image.tar "$here/suite.sh" "$here"/test_{partition,reach,reports}.sh >"$tmp/suite" 2>&1
 status=$?
-is "its agents pass the tests of the cluster" 0 $status
+is "agents from this image pass the cluster tests" 0 $status
 [ $status = 0 ] || diag "$(grep -v '^ok' "$tmp/suite" | head -n 60)"
 finish

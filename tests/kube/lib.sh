@@ -1,8 +1,8 @@
 # shellcheck shell=bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# lib.sh: for the scripts of this directory: a cluster (KUBE_DIR, see `cluster`) with the agents in it, a namespace of the
-# script's own, pods and packets between them. Source it; it waits for the agents and removes the namespace at the end.
+# lib.sh: helpers to create pods and send packets between them, on the cluster in KUBE_DIR (see `cluster`), where the agents
+# already run. Sourcing it creates a namespace for the script, which is deleted on exit.
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "${BASH_SOURCE[0]}")/../lib/tap.sh"
 
@@ -42,12 +42,12 @@ trap kube_end EXIT
 trap 'exit 130' INT TERM
 
 k create namespace "$ns" >/dev/null || skip_all "the cluster of $KUBE_DIR does not answer"
-# Pods are refused before it is there.
+# Pods are rejected until the default service account exists.
 wait_until 30 kn get serviceaccount default
 
 # --- pods -----------------------------------------------------------------------------------------------------------
 
-# pod NAME NODE [LABEL=VALUE...]: one that serves HTTP on 8080 and else sleeps.
+# pod NAME NODE [LABEL=VALUE...]: print the manifest of a pod that serves HTTP on port 8080.
 pod()
 {
 	local name=$1 node=$2 l
@@ -73,7 +73,7 @@ pod()
 	END
 }
 
-# ready_pods NAME...: Running, with addresses.
+# ready_pods NAME...: wait until the pods are Ready.
 ready_pods()
 {
 	local p
@@ -83,7 +83,7 @@ ready_pods()
 	done
 }
 
-# procs_of UID: the processes of a pod, by its cgroups, which have no size to go by.
+# procs_of UID: the PIDs in a pod's cgroups. cgroup.procs always has size 0, so it has to be read.
 procs_of()
 {
 	cat /sys/fs/cgroup/pids/ck-*/kubepods{,/*}/pod"$1"/*/cgroup.procs /sys/fs/cgroup/ck-*/kubepods{,/*}/pod"$1"/*/cgroup.procs \
@@ -113,18 +113,18 @@ know()
 	done
 }
 
-# pods_run POD...: or there is nothing to test. Then they are known.
+# pods_run POD...: wait for the pods and cache their PIDs and addresses. Ends the script if they do not start.
 pods_run()
 {
 	if ready_pods "$@" && know "$@"; then
-		pass "the pods run"
+		pass "the pods are running"
 		return
 	fi
-	fail "the pods run" "$(kn get pods -o wide)"
+	fail "the pods are running" "$(kn get pods -o wide)"
 	finish
 }
 
-# start_pods POD:NODE...: pods that run, and are known.
+# start_pods POD:NODE...: create the pods, then call pods_run.
 start_pods()
 {
 	local p
@@ -137,7 +137,7 @@ start_pods()
 
 # --- packets --------------------------------------------------------------------------------------------------------
 
-# arrive FROM TO [N]: how many of N datagrams arrive, one way; N is 20 where nothing is said.
+# arrive FROM TO [N]: send N datagrams (default 20) one way and print how many arrive.
 arrive()
 {
 	local n=${3:-20}
@@ -176,13 +176,13 @@ cut_ways()
 	wait
 }
 
-# rtt FROM TO [COUNT]: the least of them, in whole ms.
+# rtt FROM TO [COUNT]: the minimum RTT of COUNT pings, in whole milliseconds.
 rtt()
 {
 	nsenter --net="/proc/${pid[$1]}/ns/net" ping -n -c "${3:-3}" -i 0.2 -W 5 "${ip[$2]}" 2>/dev/null |
 		sed -nE 's/.* = ([0-9]+)[.0-9]*\/.*/\1/p'
 }
-# slow FROM TO MS: at least so long, there and back.
+# slow FROM TO MS: whether the RTT is at least MS milliseconds.
 slow()
 {
 	local t
@@ -191,7 +191,7 @@ slow()
 	[ -n "$t" ] && [ "$t" -ge "$3" ]
 }
 
-# http FROM ADDRESS[:PORT]: whether an HTTP request from a pod is answered (404 is an answer).
+# http FROM ADDRESS[:PORT]: whether an HTTP request from a pod gets a response (404 counts).
 http()
 {
 	nsenter --net="/proc/${pid[$1]}/ns/net" curl -s -o /dev/null -m 2 "http://$2/"
@@ -199,7 +199,7 @@ http()
 
 # --- runs -----------------------------------------------------------------------------------------------------------
 
-# experiment NAME DURATION: the head of one; `endpoints:` and `faults:` follow, indented by two.
+# experiment NAME DURATION: print the start of an Experiment. The caller appends `endpoints:` and `faults:`, indented by two.
 experiment()
 {
 	cat <<-END
@@ -211,7 +211,7 @@ experiment()
 	END
 }
 
-# between NAME DURATION FAULT: one whose endpoints are the pods a and b, with a fault of these keys.
+# between NAME DURATION FAULT: print an Experiment with the pods a and b as endpoints and one fault with the keys FAULT.
 between()
 {
 	experiment "$1" "$2"
@@ -219,7 +219,7 @@ between()
 	echo "  faults: [{$3}]"
 }
 
-# status KIND/NAME JQ: of its status.
+# status KIND/NAME JQ: apply a jq filter to the object's status.
 status()
 {
 	kn get "$1" -o json | jq -r ".status | $2"
@@ -232,7 +232,7 @@ wait_phase()
 {
 	wait_until "${3:-60}" phase_is "$1" "$2"
 }
-# watch_steps WORKFLOW: from now on, keep what `kubectl get` shows of it. did_step WORKFLOW STEP: it was shown.
+# watch_steps WORKFLOW: record the output of `kubectl get -w`. did_step WORKFLOW STEP: whether it showed STEP running.
 watchers=()
 watch_steps()
 {
@@ -243,7 +243,7 @@ did_step()
 {
 	grep -q "Running .*$2" "$work/$1.steps"
 }
-# hits KIND/NAME: the packets that faults have hit, on all nodes.
+# hits KIND/NAME: the number of packets that faults have hit, on all nodes.
 hits()
 {
 	status "$1" '[.nodes[]?.pods[]?.hits // {} | .[]] | add // 0'
@@ -252,7 +252,7 @@ verdict_is()
 {
 	[ "$(status "$1" .verdict)" = "$2" ]
 }
-# now_ns, start_ns KIND/NAME: real time, and that of run time 0.
+# start_ns KIND/NAME: the wall-clock time at which the run starts, in nanoseconds.
 start_ns()
 {
 	date -d "$(status "$1" .startAt)" +%s%N

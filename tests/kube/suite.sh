@@ -3,13 +3,13 @@
 # timeout: 2700
 # alone
 #
-# suite.sh [SCRIPT...]: a cluster, the agents in it as a user would deploy them, and the scripts test_*.sh of this directory
-# against it, one after the other; each result begins with the script's name. All of it is gone at the end.
+# suite.sh [SCRIPT...]: starts a cluster, deploys the agents as a user would, and runs this directory's test_*.sh against it in
+# sequence. Each result is prefixed with the script's name. The cluster is removed on exit.
 #
-#   suite.sh --keep DIR          only the cluster with the agents, in DIR, for `KUBE_DIR=DIR tests/kube/test_x.sh`;
-#                                `tests/kube/cluster stop DIR` ends it
+#   suite.sh --keep DIR          only start the cluster and the agents, in DIR, for `KUBE_DIR=DIR tests/kube/test_x.sh`;
+#                                `tests/kube/cluster stop DIR` stops it
 #
-# AGENT_IMAGE=TAR: agents of this image (tests/kube/dockerfile), not of one that is made of $CHAOS.
+# AGENT_IMAGE=TAR: run the agents from this image (see tests/kube/dockerfile) instead of one built from $CHAOS.
 # shellcheck source=tests/lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
@@ -54,7 +54,7 @@ k()
 	"$here/cluster" sh "$KUBE_DIR" kubectl "$@"
 }
 
-# What quickstart/etcd.yaml names: Debian's etcd under that name, without a shell, as newer images of it.
+# Build the image that quickstart/etcd.yaml names from Debian's etcd. Like recent etcd images, it has no shell.
 etcd_image()
 {
 	local root=$KUBE_DIR/etcd-image name p
@@ -77,15 +77,15 @@ agents_ready()
 	[ "$(k -n netchaos get daemonset chaos-agent -o jsonpath='{.status.numberReady}')" = 2 ]
 }
 
-"$here/cluster" start "$KUBE_DIR" || { fail "a cluster of two nodes"; finish; }
-pass "a cluster of two nodes"
+"$here/cluster" start "$KUBE_DIR" || { fail "a cluster of two nodes starts"; finish; }
+pass "a cluster of two nodes starts"
 if [ -z "${AGENT_IMAGE:-}" ]; then
 	AGENT_IMAGE=$KUBE_DIR/agent.tar
 	check "the image is built" "$here/agent_image" "$CHAOS" "$AGENT_IMAGE"
 fi
-check "it is loaded into both nodes" "$here/cluster" load "$KUBE_DIR" "$AGENT_IMAGE"
-check "etcd's too" etcd_image
-# Servers before 1.30 do not know the kind of policy.yaml. kubectl says so, and applies the rest.
+check "the image is loaded into both nodes" "$here/cluster" load "$KUBE_DIR" "$AGENT_IMAGE"
+check "the etcd image is loaded into both nodes" etcd_image
+# Kubernetes before 1.30 lacks the kind that policy.yaml uses. kubectl reports an error and applies the rest.
 install_agents()
 {
 	k apply -k "$tap_root/chaos/k8s" || ! k api-resources -o name | grep -q '^validatingadmissionpolicies'
@@ -121,6 +121,6 @@ for s in "${scripts[@]}"; do
 		*) diag "$line" ;;
 		esac
 	done <"$log"
-	grep -qE '^1\.\.[0-9]' "$log" || fail "${name#test_}: to its end" "exit status $code"
+	grep -qE '^1\.\.[0-9]' "$log" || fail "${name#test_}: runs to completion" "exit status $code"
 done
 finish

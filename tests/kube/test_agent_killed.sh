@@ -9,7 +9,7 @@
 
 start_pods a:n1 b:n2
 between killed 95s "name: cut, at: 1s, for: 90s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "cut" wait_until 30 cut_way a b
+check "the partition is active" wait_until 30 cut_way a b
 agent=$(agent_on n1)
 restarts()
 {
@@ -17,7 +17,7 @@ restarts()
 }
 before=$(restarts)
 uid=$(k -n netchaos get pod "$agent" -o jsonpath='{.metadata.uid}')
-# The agent is the oldest of its container: its children are younger.
+# The agent is the oldest process in its container; the others are its children.
 main=$(procs_of "$uid" | while read -r p; do
 	tr '\0' ' ' <"/proc/$p/cmdline" 2>/dev/null | grep -q ' agent ' && echo "$p"
 done | head -n 1)
@@ -25,25 +25,25 @@ done | head -n 1)
 nsenter -t "${pid[b]}" -n ping -n -i 0.05 "${ip[a]}" >"$work/ping" 2>&1 &
 ping=$!
 check "the agent of n1 is killed" kill -KILL "$main"
-check "its kubelet starts it again" wait_until 60 eval '[ "$(restarts)" -gt "$before" ]'
-check "ready" wait_until 60 agents_ready
+check "the kubelet restarts it" wait_until 60 eval '[ "$(restarts)" -gt "$before" ]'
+check "both agents are ready" wait_until 60 agents_ready
 segments()
 {
 	[ "$(status experiment/killed '.nodes.n1.segments')" = "${1-2}" ]
 }
-check "cut again, or still" wait_until 20 cut_way b a
-check "a second segment of the run" wait_until 20 segments
+check "the partition is active after the restart" wait_until 20 cut_way b a
+check "the run has a second segment" wait_until 20 segments
 k -n netchaos delete pod "$agent" --wait=false >/dev/null
 check "its pod is replaced" wait_until 60 eval '[ "$(agent_on n1)" != "$agent" ]'
-check "ready" wait_until 60 agents_ready
-check "a third segment" wait_until 20 segments 3
+check "both agents are ready" wait_until 60 agents_ready
+check "the run has a third segment" wait_until 20 segments 3
 kill $ping
 wait $ping
-is "no packet came through" 0 "$(grep -c 'bytes from' "$work/ping")"
-check "lifted" wait_until 100 open_way a b
+is "no packet got through meanwhile" 0 "$(grep -c 'bytes from' "$work/ping")"
+check "the partition heals" wait_until 100 open_way a b
 end=$(date +%s%N)
 late=$(((end - $(start_ns experiment/killed)) / 1000000 - 91000))
-check "not before the fault's end ($late ms after it)" test "$late" -ge 0
-check "finished" wait_phase experiment/killed Finished
-is "open" 20 "$(arrive b a)"
+check "it does not heal early ($late ms after the scheduled end)" test "$late" -ge 0
+check "the run finishes" wait_phase experiment/killed Finished
+is "b reaches a again" 20 "$(arrive b a)"
 finish

@@ -14,14 +14,14 @@ cleanup()
 }
 start_pods a:n1 b:n2
 between alone 24s "name: cut, at: 1s, for: 15s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "cut" wait_until 30 cut_way a b
+check "the partition is active" wait_until 30 cut_way a b
 api=$("$cluster" pids "$KUBE_DIR" apiserver)
 down=1
 kill -KILL "$api"
-check "the API server is gone" wait_gone 10 "$api"
-is "still cut" 0 "$(arrive a b)"
-check "lifted without it" wait_until 40 open_way a b
-check "still without it" eval '! k get --raw /readyz'
+check "the API server is down" wait_gone 10 "$api"
+is "the partition stays active" 0 "$(arrive a b)"
+check "the partition heals without the API server" wait_until 40 open_way a b
+check "the API server is still down" eval '! k get --raw /readyz'
 "$cluster" again "$KUBE_DIR" apiserver
 down=
 check "the API server is back" wait_until 60 k get --raw /readyz

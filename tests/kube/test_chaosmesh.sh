@@ -18,12 +18,12 @@ pods_run w1 w2 w3 db
 web='selector: {labelSelectors: {app: web}}'
 db='selector: {labelSelectors: {app: db}}'
 
-# cuts N: so many ways between the web pods are cut, and none to or from the database.
+# cuts N: exactly N paths between the web pods are blocked, and none to or from the database.
 cuts()
 {
 	[ "$(cut_ways w1 w2 w3)" = "$1" ] && open_way w1 db && open_way db w2
 }
-# arrives FROM TO LOW HIGH: of 100 datagrams.
+# arrives FROM TO LOW HIGH: between LOW and HIGH of 100 datagrams arrive.
 arrives()
 {
 	local n
@@ -32,7 +32,7 @@ arrives()
 	[ "$n" -ge "$3" ] && [ "$n" -le "$4" ]
 }
 
-# apply KIND SPEC: an object called `row`.
+# apply KIND SPEC: create an object named `row`.
 apply()
 {
 	kn apply -f - >/dev/null <<-END
@@ -49,27 +49,27 @@ row()
 	apply "$2" "$3"
 	check "$1" wait_until 30 eval "$4"
 	kn delete "${2,,}" row --wait=false >/dev/null
-	check "$1: lifted" wait_until 20 eval "! { $4; }"
+	check "$1: ends on deletion" wait_until 20 eval "! { $4; }"
 }
 
-# answer PATH: what w1 gets from the database's web server: a status, or 000.
+# answer PATH: the HTTP status that w1 gets from the db pod's web server, or 000 if there is no response.
 answer()
 {
 	nsenter --net="/proc/${pid[w1]}/ns/net" curl -s -o /dev/null -m 1 -w '%{http_code}' "http://${ip[db]}:8080$1"
 }
-# looked_up NAME: the status of a DNS answer, as w1 gets it.
+# looked_up NAME: the DNS response code that w1 gets for NAME.
 looked_up()
 {
 	nsenter --net="/proc/${pid[w1]}/ns/net" dig +time=2 +tries=1 "@${dns:?}" "$1" | sed -n 's/.*status: \([A-Z]*\).*/\1/p'
 }
 dns=$(sed -n 's/^dns=//p' "$kube_here/cluster")
 
-row "one against all of the same labels: one is cut from the two others" NetworkChaos \
+row "one to all, same labels: one pod is isolated from the other two" NetworkChaos \
 	"action: partition, mode: one, $web, direction: both, target: {mode: all, $web}" 'cuts 4'
-row "one against one of the same labels: never the same" NetworkChaos \
+row "one to one, same labels: two different pods are selected" NetworkChaos \
 	"action: partition, mode: one, $web, direction: both, target: {mode: one, $web}" 'cuts 2'
-row "all against all: each from each" NetworkChaos "action: partition, mode: all, $web, target: {mode: all, $web}" 'cuts 6'
-row "a partition one way" NetworkChaos "action: partition, mode: all, $web, direction: from, target: {mode: all, $db}" \
+row "all to all: every pod is isolated from every other" NetworkChaos "action: partition, mode: all, $web, target: {mode: all, $web}" 'cuts 6'
+row "a one-way partition" NetworkChaos "action: partition, mode: all, $web, direction: from, target: {mode: all, $db}" \
 	'cut_way db w1 && open_way w1 db'
 row "a delay among the same pods" NetworkChaos "action: delay, mode: all, $web, target: {mode: all, $web}, delay: {latency: 100ms}" \
 	'slow w1 w2 200 && ! slow w1 db 100'
@@ -79,21 +79,21 @@ row "netem: a delay and a loss" NetworkChaos \
 row "bandwidth, with a peak rate" NetworkChaos \
 	"action: bandwidth, mode: all, $web, target: {mode: all, $db}, bandwidth: {rate: 1kbps, limit: 100, buffer: 1, peakrate: 8000, minburst: 1}" \
 	'slow w1 db 50 && ! slow w1 w2 50'
-row "a pod that has failed: connections are refused" PodChaos "action: pod-failure, mode: all, $db" '[ "$(answer /)" = 000 ]'
+row "pod-failure: connections are refused" PodChaos "action: pod-failure, mode: all, $db" '[ "$(answer /)" = 000 ]'
 row "some HTTP requests are aborted" HTTPChaos "target: Request, port: 8080, path: /api/*, abort: true, mode: all, $db" \
 	'[ "$(answer /api/x)" = 000 ] && [ "$(answer /x)" = 404 ]'
-row "some names are not found" DNSChaos "action: error, patterns: ['kubernetes.*'], mode: all, $web" \
+row "DNS lookups of matching names fail" DNSChaos "action: error, patterns: ['kubernetes.*'], mode: all, $web" \
 	'[ "$(looked_up kubernetes.default.svc.cluster.local)" = SERVFAIL ] && [ "$(looked_up db.example.org)" != SERVFAIL ]'
 
-# What happens once.
+# One-shot actions.
 restarts()
 {
 	kn get pod w3 -o jsonpath='{.status.containerStatuses[0].restartCount}'
 }
 apply PodChaos "action: container-kill, containerNames: [c], mode: all, selector: {labelSelectors: {name: w3}}"
-check "a container is killed, and starts again" wait_until 40 eval '[ "$(restarts)" = 1 ]'
+check "container-kill: the container restarts" wait_until 40 eval '[ "$(restarts)" = 1 ]'
 kn delete podchaos row --wait=false >/dev/null
 apply PodChaos "action: pod-kill, mode: all, selector: {labelSelectors: {name: w2}}"
-check "a pod is deleted" wait_until 40 eval '! kn get pod w2 2>/dev/null'
-check "the others are not" kn get pod w1 w3 db
+check "pod-kill: the pod is deleted" wait_until 40 eval '! kn get pod w2 2>/dev/null'
+check "the other pods remain" kn get pod w1 w3 db
 finish

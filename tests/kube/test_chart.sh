@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 60
 #
-# test_chart.sh: Helm installs what kubectl does.
+# test_chart.sh: the Helm chart renders the same objects as the kustomize manifests.
 # shellcheck source=tests/kube/lib.sh disable=SC2016
 . "$(dirname "$0")/lib.sh"
 
@@ -24,9 +24,9 @@ chart()
 	k kustomize "$tap_root/chaos/k8s/chaosmesh"
 } | objects >"$work/kubectl"
 chart | objects >"$work/helm"
-is "the same objects" '' "$(diff "$work/kubectl" "$work/helm" | cut -c1-300)"
+is "Helm and kustomize render the same objects" '' "$(diff "$work/kubectl" "$work/helm" | cut -c1-300)"
 chart --set image=example.org/x:2,chaosmesh=false >"$work/other"
-is "another image" 1 "$(grep -c 'image: example.org/x:2' "$work/other")"
-is "beside Chaos Mesh" "1 0" "$(grep -c -- '- --no-chaosmesh' "$work/other") $(grep -c 'name: networkchaos' "$work/other")"
-is "rcu_expedited on request" 1 "$(chart --set rcuExpedited=true | grep -c -- '- --rcu-expedited=on')"
+is "the image can be overridden" 1 "$(grep -c 'image: example.org/x:2' "$work/other")"
+is "chaosmesh=false leaves the Chaos Mesh kinds alone" "1 0" "$(grep -c -- '- --no-chaosmesh' "$work/other") $(grep -c 'name: networkchaos' "$work/other")"
+is "rcuExpedited=true passes --rcu-expedited" 1 "$(chart --set rcuExpedited=true | grep -c -- '- --rcu-expedited=on')"
 finish

@@ -31,7 +31,7 @@ $(asker proxy)
 END2
 pods_run a
 
-# The root directory of a container of a, by its first process: the others come and go.
+# The root directory of each container of a, found through its PID 1 because the other processes are short-lived.
 declare -A root=()
 find_roots()
 {
@@ -44,12 +44,12 @@ find_roots()
 }
 wait_until 30 find_roots # not in a subshell: it sets variables
 
-# answers CONTAINER POD: how many it has had.
+# answers CONTAINER POD: the number of responses that CONTAINER has received from POD.
 answers()
 {
 	wc -l <"${root[$1]}/tmp/${ip[$2]}"
 }
-# more CONTAINER POD: 3 answers since `note`, whenever that was.
+# more CONTAINER POD: whether at least 3 responses have arrived since the last call of `note`.
 declare -A was=()
 note()
 {
@@ -75,7 +75,7 @@ is_on()
 }
 wait_until 30 eval '[ -e "${root[proxy]}/tmp/${ip[c]}" ] && [ -e "${root[app]}/tmp/${ip[c]}" ]'
 note
-check "both containers are answered by both pods" wait_until 60 all_answered
+check "both containers get responses from both pods" wait_until 60 all_answered
 
 {
 	experiment one 120s
@@ -84,10 +84,10 @@ check "both containers are answered by both pods" wait_until 60 all_answered
 } | kn apply -f - >/dev/null
 check "the fault hits packets" wait_until 60 is_on experiment/one
 note
-check "the container app is answered by b and c" wait_until 60 eval 'more app b && more app c'
-is "the container proxy is not, in the same time" "${was[proxyb]} ${was[proxyc]}" "$(answers proxy b) $(answers proxy c)"
+check "the container app gets responses from b and c" wait_until 60 eval 'more app b && more app c'
+is "the container proxy gets none meanwhile" "${was[proxyb]} ${was[proxyc]}" "$(answers proxy b) $(answers proxy c)"
 kn delete experiment one >/dev/null
-check "open again" wait_until 60 all_answered
+check "traffic recovers after the deletion" wait_until 60 all_answered
 
 {
 	experiment both 20s
@@ -105,18 +105,18 @@ says_typo()
 {
 	[[ $(status experiment/typo .message) == *'no container `porxy` runs in the pod that matches; did you mean `proxy`?' ]]
 }
-check "a container that the pod does not have: the status says so, with the nearest name" wait_until 30 says_typo
-is "in one word" Waiting "$(status experiment/typo .reason)"
-check "and an Event" wait_until 10 eval 'kn get events --field-selector involvedObject.name=typo | grep -q porxy'
+check "an unknown container is reported in the status, with a suggestion" wait_until 30 says_typo
+is "the status reason is Waiting" Waiting "$(status experiment/typo .reason)"
+check "an Event reports it too" wait_until 10 eval 'kn get events --field-selector involvedObject.name=typo | grep -q porxy'
 
 {
 	experiment process 120s
 	echo "  endpoints: {server: {pods: {name: c, process: httpd}}}"
 	echo "  faults: [{name: cut, at: 1s, for: 110s, from: server, loss: 100%}]"
 } | kn apply -f - >/dev/null
-check "it hits packets" wait_until 60 is_on experiment/process
+check "a fault on a process hits packets" wait_until 60 is_on experiment/process
 note
 check "b is not affected" wait_until 60 eval 'more app b && more proxy b'
-is "what the process httpd of c sends is lost" "${was[appc]} ${was[proxyc]}" "$(answers app c) $(answers proxy c)"
-check "what the kernel of c sends is not" test "$(rtt b c)" -lt 1000
+is "packets from the process httpd in c are lost" "${was[appc]} ${was[proxyc]}" "$(answers app c) $(answers proxy c)"
+check "packets from the kernel in c are not" test "$(rtt b c)" -lt 1000
 finish

@@ -10,13 +10,13 @@
 start_pods a:n1 b:n2 c:n2
 before=$(rtt a b)
 between targeted 20s "name: slow, at: 1s, for: 16s, from: a, to: b, delay: 200ms" | kn apply -f - >/dev/null
-check "a to b is slow" wait_until 30 slow a b 200
+check "a to b is delayed" wait_until 30 slow a b 200
 t=$(rtt a b)
-check "once, not at both nodes ($before, now $t ms)" test "${t:-999}" -lt 400
+check "the delay applies once, not on both nodes (RTT $before ms before, $t ms now)" test "${t:-999}" -lt 400
 t=$(rtt a c)
-check "a to c is as before ($t ms)" test "${t:-999}" -lt 200
-check "lifted" wait_until 30 eval '! slow a b 200'
-check "finished" wait_phase experiment/targeted Finished
+check "a to c is unaffected ($t ms)" test "${t:-999}" -lt 200
+check "the delay ends" wait_until 30 eval '! slow a b 200'
+check "the run finishes" wait_phase experiment/targeted Finished
 {
 	experiment all 20s
 	cat <<-END
@@ -26,10 +26,10 @@ check "finished" wait_phase experiment/targeted Finished
 	    - {name: slow, at: 1s, for: 16s, from: a, delay: 200ms}
 	END
 } | kn apply -f - >/dev/null
-check "without a target: a to b is slow" wait_until 30 slow a b 200
-check "and to c" slow a c 200
+check "without a target: a to b is delayed" wait_until 30 slow a b 200
+check "a to c is delayed too" slow a c 200
 t=$(rtt b c)
-check "b to c is not ($t ms)" test "${t:-999}" -lt 200
-check "finished again" wait_phase experiment/all Finished
+check "b to c is unaffected ($t ms)" test "${t:-999}" -lt 200
+check "the second run finishes" wait_phase experiment/all Finished
 check "packets were hit ($(hits experiment/all))" test "$(hits experiment/all)" -gt 0
 finish

@@ -9,15 +9,15 @@
 
 start_pods a:n1 b:n2
 between gone 100s "name: cut, at: 1s, for: 90s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "cut" wait_until 30 cut_way a b
+check "the partition is active" wait_until 30 cut_way a b
 kn annotate experiment gone netchaos.dev/pause=true >/dev/null
-check "paused: open" wait_until 20 open_way a b
-check "Paused" wait_phase experiment/gone Paused 20
+check "pausing heals the partition" wait_until 20 open_way a b
+check "the phase is Paused" wait_phase experiment/gone Paused 20
 kn annotate experiment gone netchaos.dev/pause- >/dev/null
-check "resumed: cut" wait_until 20 cut_way a b
-check "deleted without waiting for anyone" kn delete experiment gone --timeout=10s
-check "open" wait_until 20 open_way a b
-is "the way back" 20 "$(arrive b a)"
+check "resuming restores the partition" wait_until 20 cut_way a b
+check "the deletion does not block" kn delete experiment gone --timeout=10s
+check "the deletion heals the partition" wait_until 20 open_way a b
+is "the reverse path is healed too" 20 "$(arrive b a)"
 children()
 {
 	local uid
@@ -28,10 +28,10 @@ children()
 		tr '\0' ' ' <"/proc/$p/cmdline" 2>/dev/null | grep -o -- ' --members .*'
 	done
 }
-check "no child is left" wait_until 20 eval '[ -z "$(children)" ]'
+check "no child process is left" wait_until 20 eval '[ -z "$(children)" ]'
 no_records()
 {
 	[ "$(kn get results -l netchaos.dev/run -o name | wc -l)" = 0 ]
 }
-check "nor a record" wait_until 20 no_records
+check "no Result is left" wait_until 20 no_records
 finish

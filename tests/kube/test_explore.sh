@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 #
-# test_explore.sh: `chaos explore --kubeconfig`: a search whose trials are pods, in an image that has the servers and nothing else:
-# no shell, no libraries.
+# test_explore.sh: `chaos explore --kubeconfig` runs the trials of a search as pods, in an image that contains only the server,
+# without a shell or libraries.
 # shellcheck source=tests/explore/lib.sh
 . "$(dirname "$0")/../explore/lib.sh"
 # shellcheck source=tests/kube/lib.sh
@@ -17,7 +17,7 @@ account()
 		sed "s/token: [0-9a-f]*/token: $(kn create token searcher)/" "$KUBE_DIR/kubeconfig" >"$work/kubeconfig"
 }
 
-# explore NAME OPTION...: the search in $work/NAME.yaml; what it says is in $work/NAME.said
+# explore NAME OPTION...: run the search in $work/NAME.yaml, with its output in $work/NAME.said.
 explore()
 {
 	"$cluster" sh "$KUBE_DIR" "$CHAOS" explore --kubeconfig "$work/kubeconfig" --namespace "$ns" \
@@ -32,7 +32,7 @@ pods_made()
 {
 	kn get events --field-selector reason=SuccessfulCreate -o name | wc -l
 }
-# more_than N: pods were made
+# more_than N: whether more than N pods have been created.
 more_than()
 {
 	[ "$(pods_made)" -gt "$1" ]
@@ -46,18 +46,18 @@ mkdir "$work/image"
 cp "$STORE" "$work/image/store"
 STORE=/store
 "$kube_here/image" "$work/store.tar" docker.io/chaos-test/store:1 "$work/image" /store
-check "its image is loaded" "$cluster" load "$KUBE_DIR" "$work/store.tar"
+check "the server's image is loaded" "$cluster" load "$KUBE_DIR" "$work/store.tar"
 
-check "an account that may do what the guide says" account
+check "a service account with the documented permissions is created" account
 
 # --- a search, from the control run to the minimal file
 
 store_file lost-update 3 3 >"$work/bug.yaml"
 explore bug --jobs 4 --for 60s
 is "a bug is found" 1 $? || diag "$(cat "$work/bug.said")"
-like "by a cut of the leader" 'partition: .*role: leader' "$(cat "$work/bug/minimal.yaml")"
-check "each trial has its run directory here" test -s "$work/bug/trials/0/report.html"
-check "with the logs of its servers" test -e "$work/bug/trials/0/nodes/n1/store.log"
+like "the minimal experiment partitions the leader" 'partition: .*role: leader' "$(cat "$work/bug/minimal.yaml")"
+check "each trial's run directory is downloaded" test -s "$work/bug/trials/0/report.html"
+check "it includes the server logs" test -e "$work/bug/trials/0/nodes/n1/store.log"
 check "nothing is left in the cluster" wait_until 60 nothing_left || diag "$(kn get jobs,pods,configmaps)"
 
 # --- a pod that is deleted, and Ctrl-C
@@ -68,7 +68,7 @@ search=$!
 check "a pod runs the control run" wait_until 60 pods_run_now
 made=$(pods_made)
 kn delete pod --all --wait=false >/dev/null
-check "it is deleted: another one runs it" wait_until 60 more_than "$made"
+check "a deleted pod is replaced" wait_until 60 more_than "$made"
 interrupt()
 {
 	kill -INT "$(pgrep -f -- "explore.*--out $work/sound" | tail -n 1)"
@@ -76,22 +76,22 @@ interrupt()
 interrupt
 wait "$search"
 is "Ctrl-C ends the search" 130 $? || diag "$(cat "$work/sound.said")"
-check "and its pods" wait_until 60 nothing_left || diag "$(kn get jobs,pods,configmaps)"
+check "Ctrl-C deletes its pods" wait_until 60 nothing_left || diag "$(kn get jobs,pods,configmaps)"
 
-# --- what can be wrong
+# --- errors
 
 cp "$work/bug.yaml" "$work/image.yaml"
 explore image --image docker.io/chaos-test/none:1
-is "without the image there is no search" 2 $?
-like "and it says so" '^chaos: no pod can run trials: .*chaos-test/none:1' "$(cat "$work/image.said")"
+is "a missing image fails the search" 2 $?
+like "the error names the image" '^chaos: no pod can run trials: .*chaos-test/none:1' "$(cat "$work/image.said")"
 sed 's,/store,/missing,' "$work/bug.yaml" >"$work/server.yaml"
 explore server
-is "nor without the server" 2 $?
-like "whose name is reported" '^chaos: .*/missing' "$(cat "$work/server.said")"
+is "a missing server binary fails the search" 2 $?
+like "the error names the binary" '^chaos: .*/missing' "$(cat "$work/server.said")"
 k label namespace "$ns" pod-security.kubernetes.io/enforce=baseline >/dev/null
 cp "$work/bug.yaml" "$work/policy.yaml"
 explore policy
-is "nor where a policy refuses the pods" 2 $?
-like "with its reason" '^chaos: .*PodSecurity' "$(cat "$work/policy.said")"
-check "nothing is left of these" wait_until 60 nothing_left || diag "$(kn get jobs,pods,configmaps)"
+is "a policy that rejects the pods fails the search" 2 $?
+like "the error gives the policy's reason" '^chaos: .*PodSecurity' "$(cat "$work/policy.said")"
+check "the failed searches leave nothing in the cluster" wait_until 60 nothing_left || diag "$(kn get jobs,pods,configmaps)"
 finish

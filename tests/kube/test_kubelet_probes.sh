@@ -15,7 +15,7 @@ restarts()
 {
 	kn get pod a -o jsonpath='{.status.containerStatuses[0].restartCount}'
 }
-is "not restarted so far" 0 "$(restarts)"
+is "the pod is not restarted before the fault" 0 "$(restarts)"
 k annotate namespace "$ns" netchaos.dev/allow-networks=10.66.1.1 >/dev/null
 {
 	experiment asked 60s
@@ -25,5 +25,5 @@ k annotate namespace "$ns" netchaos.dev/allow-networks=10.66.1.1 >/dev/null
 check "its liveness probe fails and the kubelet restarts it" wait_until 50 eval '[ "$(restarts)" -gt 0 ]'
 check "packets were dropped" eval '[ "$(hits experiment/asked)" -gt 0 ]'
 kn annotate experiment asked netchaos.dev/stop=true >/dev/null
-check "Stopped" wait_phase experiment/asked Stopped 30
+check "the phase is Stopped" wait_phase experiment/asked Stopped 30
 finish

@@ -15,11 +15,11 @@ some_lost()
 {
 	[ "$(arrive a b 20)" -lt 20 ]
 }
-check "some are lost" wait_until 30 some_lost
+check "some packets are lost" wait_until 30 some_lost
 n=$(arrive a b 400)
-# 200, with a standard deviation of 10; 100 if it were met at both nodes.
+# Expect 200, with a standard deviation of 10. It would be 100 if both nodes applied the loss.
 check "half of 400 arrive ($n)" test "$n" -ge 150 -a "$n" -le 250
 is "the reverse path has no loss" 20 "$(arrive b a)"
-check "finished" wait_phase experiment/loss Finished
-is "all arrive" 20 "$(arrive a b)"
+check "the run finishes" wait_phase experiment/loss Finished
+is "all packets arrive afterwards" 20 "$(arrive a b)"
 finish

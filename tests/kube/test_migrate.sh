@@ -33,7 +33,7 @@ has_event()
 {
 	kn get events --field-selector "involvedObject.name=$1" | grep -q "$2"
 }
-# cuts N: so many of the six ways between the web pods are cut.
+# cuts N: exactly N of the six paths between the web pods are blocked.
 cuts()
 {
 	[ "$(cut_ways w1 w2 w3)" = "$1" ]
@@ -41,26 +41,26 @@ cuts()
 
 web='selector: {labelSelectors: {app: web}}'
 chaosmesh NetworkChaos all "" "action: partition, mode: all, $web, direction: both, target: {mode: all, $web}"
-check "with a pod of the node's network among the selected, the others are cut" wait_until 60 cuts 6
-check "an Event names the one that is left out" has_event all "pod .$ns/host. uses hostNetwork"
+check "a selected hostNetwork pod is skipped, and the others are partitioned" wait_until 60 cuts 6
+check "an Event names the skipped pod" has_event all "pod .$ns/host. uses hostNetwork"
 kn delete networkchaos all --wait=false >/dev/null
 
 chaosmesh NetworkChaos device "" "action: loss, mode: all, selector: {labelSelectors: {name: w1}}, device: eth7, loss: {loss: '100'}"
-check "a device that is not there: the status says so" wait_until 40 says networkchaos/device eth7
+check "an unknown device is reported in the status" wait_until 40 says networkchaos/device eth7
 kn delete networkchaos device --wait=false >/dev/null
 
 chaosmesh Workflow skips 'netchaos.dev/skip-unsupported: "true"' "entry: all, templates: [
   {name: all, templateType: Serial, children: [burn, cut]},
   {name: burn, templateType: StressChaos, deadline: 2s, stressChaos: {mode: one, $web, stressors: {cpu: {workers: 1}}}},
   {name: cut, templateType: NetworkChaos, deadline: 40s, networkChaos: {action: partition, mode: all, $web, target: {mode: all, $web}}}]"
-check "a Workflow leaves out the unsupported step, and does the rest" wait_until 60 cuts 6
-check "it ends" wait_phase workflow/skips Finished
+check "a Workflow skips the unsupported step and runs the rest" wait_until 60 cuts 6
+check "the Workflow finishes" wait_phase workflow/skips Finished
 chaosmesh Workflow burns "" "entry: burn, templates: [{name: burn, templateType: StressChaos, deadline: 2s, stressChaos: {}}]" 2>/dev/null
-check "without the annotation it is refused by one line" wait_until 30 says workflow/burns "StressChaos is CPU and memory stress"
+check "without the annotation it is refused, with the reason" wait_until 30 says workflow/burns "StressChaos is CPU and memory stress"
 
-# ---- our own language
+# ---- the native format
 
-# own NAME FAULT: a file for `kubectl apply`, for `chaos check` and for `chaos run`
+# own NAME FAULT: print an Experiment that is valid for `kubectl apply`, `chaos check` and `chaos run`
 own()
 {
 	cat <<-END
@@ -79,10 +79,10 @@ is "chaos check --kubeconfig: exit status 0" 0 $?
 like "it names the pods and their nodes" "w2.*n2|n2.*w2" "$(cat "$work/checked")"
 check "nothing was created" eval '! kn get experiment one 2>/dev/null'
 kn apply -f "$work/one.yaml" >/dev/null
-check "one of them is cut off from the others" wait_until 60 cuts 4
+check "one random pod is isolated from the others" wait_until 60 cuts 4
 kn delete experiment one >/dev/null
 own each "from: web, to: web, loss: 100%" | kn apply -f - >/dev/null
-check "from: web, to: web is each from each" wait_until 60 cuts 6
+check "from: web, to: web blocks every path between the pods" wait_until 60 cuts 6
 kn delete experiment each >/dev/null
 
 kn apply -f - >/dev/null <<END
@@ -108,7 +108,7 @@ another()
 {
 	kn get experiments -o name | grep often- | grep -qv "$first"
 }
-check "another one" wait_until 90 another
-check "no more are kept than its historyLimit says" test "$(made)" -le 2
+check "it creates a second experiment" wait_until 90 another
+check "old experiments are pruned to historyLimit" test "$(made)" -le 2
 kn delete experimentschedule often --wait=false >/dev/null
 finish

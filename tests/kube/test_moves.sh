@@ -23,7 +23,7 @@ spec:
       containers:
         - {name: c, image: "$base_image", imagePullPolicy: Never, command: [/bin/sleep, "100000"]}
 END
-# web_pods: those that run, by name.
+# web_pods: the names of the running web pods.
 web_pods()
 {
 	kn get pods -l app=web -o json |
@@ -42,7 +42,7 @@ all_cut()
 	done
 }
 pods_run b
-check "and web" wait_until 60 web_are 1
+check "the web pod is running" wait_until 60 web_are 1
 first=$(web_pods)
 {
 	experiment moving 120s
@@ -54,20 +54,20 @@ first=$(web_pods)
 	    - {name: cut, at: 1s, for: 110s, partition: {halves: [web, b]}}
 	END
 } | kn apply -f - >/dev/null
-check "web is cut from b" wait_until 30 all_cut
+check "web is partitioned from b" wait_until 30 all_cut
 kn scale deployment web --replicas=3 >/dev/null
-check "scaled to three" wait_until 60 web_are 3
-check "all three are cut" wait_until 20 all_cut
+check "the Deployment scales to three pods" wait_until 60 web_are 3
+check "all three are partitioned" wait_until 20 all_cut
 kn delete pod "$first" --wait=false >/dev/null
-check "one is recreated" wait_until 60 eval 'web_are 3 && ! web_pods | grep -qx "$first"'
-check "it is cut too" wait_until 20 all_cut
+check "a deleted pod is recreated" wait_until 60 eval 'web_are 3 && ! web_pods | grep -qx "$first"'
+check "the new pod is partitioned too" wait_until 20 all_cut
 kn patch deployment web -p '{"spec": {"template": {"spec": {"nodeSelector": {"kubernetes.io/hostname": "n2"}}}}}' >/dev/null
 on_n2()
 {
 	web_are 3 && [ "$(kn get pods -l app=web --field-selector spec.nodeName=n2 -o name | wc -l)" = 3 ]
 }
 check "all move to the other node" wait_until 90 on_n2
-check "and are cut there" wait_until 20 all_cut
+check "they are partitioned there too" wait_until 20 all_cut
 kn annotate experiment moving netchaos.dev/stop=true >/dev/null
 all_open()
 {
@@ -77,6 +77,6 @@ all_open()
 		know "$p" && open_way "$p" b || return
 	done
 }
-check "stopped by annotation: open" wait_until 20 all_open
-check "and Stopped" wait_phase experiment/moving Stopped
+check "the stop annotation heals the partition" wait_until 20 all_open
+check "the phase is Stopped" wait_phase experiment/moving Stopped
 finish

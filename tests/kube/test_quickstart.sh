@@ -9,18 +9,18 @@
 quick=$tap_root/chaos/k8s/quickstart
 check "kubectl apply -f chaos/k8s/quickstart" kn apply -f "$quick"
 check "three etcd servers are ready" kn rollout status statefulset/etcd --timeout=120s
-check "etcd-0 leads" kn wait job/etcd-0-leads --for=condition=complete --timeout=90s
-check "Finished" kn wait experiment/etcd-leader-isolated --for=condition=Finished --timeout=200s
+check "etcd-0 is the leader" kn wait job/etcd-0-leads --for=condition=complete --timeout=90s
+check "the run finishes" kn wait experiment/etcd-leader-isolated --for=condition=Finished --timeout=200s
 has_verdict()
 {
 	[ "$(status experiment/etcd-leader-isolated '.verdict // ""')" != "" ]
 }
-check "a verdict" wait_until 60 has_verdict
+check "the status has a verdict" wait_until 60 has_verdict
 diag "$(status experiment/etcd-leader-isolated '{verdict, summary, nodes: (.nodes | map_values(.phase))}')"
-# On a machine that was too busy for probes the verdict may be that it is not known.
-like "it did not fail" '^(pass|unknown)$' "$(status experiment/etcd-leader-isolated .verdict)"
+# The verdict may be unknown if the host was too busy for the probes.
+like "the verdict is pass or unknown" '^(pass|unknown)$' "$(status experiment/etcd-leader-isolated .verdict)"
 is "two servers claimed leadership" L1 "$(status experiment/etcd-leader-isolated .summary.split_brain.level)"
 is "no acknowledged write is lost" 0 "$(status experiment/etcd-leader-isolated .summary.writes.lost)"
 check "writes were acknowledged" test "$(status experiment/etcd-leader-isolated .summary.writes.acked)" -gt 0
-check "the report" eval 'kn get result etcd-leader-isolated-chaos -o json | jq -e ".binaryData[\"report.html.gz\"]" >/dev/null'
+check "the Result contains the report" eval 'kn get result etcd-leader-isolated-chaos -o json | jq -e ".binaryData[\"report.html.gz\"]" >/dev/null'
 finish

@@ -22,7 +22,7 @@ for what in "list pods" "watch nodes" "watch experiments.netchaos.dev" "patch ex
 	# shellcheck disable=SC2086
 	check "may $what" may $what
 done
-# Only chaos/k8s/chaosmesh gives the right to delete pods.
+# Only chaos/k8s/chaosmesh grants the permission to delete pods.
 k delete clusterrolebinding chaos-agent-pods >/dev/null
 for what in "get secrets" "get configmaps" "create configmaps" "update configmaps" "patch configmaps" "patch namespaces" "list results.netchaos.dev" "delete pods" "patch pods" "create pods" "create pods --subresource=exec" "patch nodes" \
 	"patch experiments.netchaos.dev" "delete results.netchaos.dev" "create deployments.apps" \
@@ -31,10 +31,10 @@ for what in "get secrets" "get configmaps" "create configmaps" "update configmap
 	check "may not $what" eval '! may $what'
 done
 
-# --- a run goes on without permission, and none begins ---
+# --- a run continues when the agents' permissions are revoked ---
 start_pods a:n1 b:n2
 between held 60s "at: 1s, for: 55s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "cut" wait_until 30 cut_way a b
+check "the partition is active" wait_until 30 cut_way a b
 k delete clusterrolebinding chaos-agent >/dev/null
 logs()
 {
@@ -44,10 +44,10 @@ logs()
 		k -n netchaos logs "$(agent_on "$n")" --tail 50
 	done | grep -qE '403|forbidden'
 }
-check "without its role the agent says so" wait_until 60 logs
+check "an agent logs that its requests are forbidden" wait_until 60 logs
 is "an active fault stays active" 0 "$(arrive a b)"
-check "the role is back" k apply -k "$tap_root/chaos/k8s"
+check "the role binding is restored" k apply -k "$tap_root/chaos/k8s"
 check "both agents are ready" wait_until 60 agents_ready
 kn delete experiment held --wait=false >/dev/null
-check "the agents see a deletion again: open" wait_until 90 open_way a b
+check "the agents see a deletion again and heal the partition" wait_until 90 open_way a b
 finish

@@ -23,7 +23,7 @@ on_node iptables -I INPUT -i pods0 -d "$metadata" -j REJECT
 
 start_pods a:n1
 pod host n1 | sed 's/^spec:/&\n  hostNetwork: true/; s/"8080"/"18080"/' | kn apply -f - >/dev/null
-check "a pod in the network of its node" ready_pods host
+check "a hostNetwork pod is ready" ready_pods host
 
 urls="http://127.0.0.1:10249/healthz http://$metadata:9797/healthz http://127.0.0.1:18080/etc/passwd"
 for url in $urls; do
@@ -42,15 +42,15 @@ done
 	done
 	echo "  expect: ['probes[own].verdict == pass', 'probes[node1].verdict == fail', 'probes[node2].verdict == fail', 'probes[node3].verdict == fail']"
 } | kn apply -f - >/dev/null
-check "a probe reaches the loopback of the pod, and not what only the node can ask" \
+check "a probe reaches the pod's loopback, but nothing that only the node can reach" \
 	kn wait experiment/reach --for=condition=Passed --timeout=90s
 
-# refused NAME WORDS: the object on stdin
+# refused NAME PATTERN: the object on stdin is refused with a message that matches PATTERN.
 refused()
 {
 	kn apply -f - >"$work/$1" 2>&1
 	check "$1 is refused" wait_phase "experiment/$1" Refused 30
-	like "$1: with the reason" "$2" "$(status "experiment/$1" .message)"
+	like "$1: the status gives the reason" "$2" "$(status "experiment/$1" .message)"
 }
 {
 	experiment host-network 8s

@@ -18,15 +18,15 @@ refused()
 		cat "$work/out"
 	fi
 }
-# fault WORDS: an Experiment with one fault of these.
+# fault KEYS [NAME]: print an Experiment with one fault that has these keys.
 fault()
 {
 	between "${2:-bad}" 20s "at: 1s, $1"
 }
-like "an unknown field" 'unknown field.*form' "$(fault 'form: 12s, partition: {halves: [a, b]}' | refused)"
-like "a loss of 130 %" 'spec.faults.*\.loss' "$(fault 'from: a, loss: 130' | refused)"
-like "a delay without a valid unit" 'spec.faults.*\.delay' "$(fault 'from: a, delay: 10q' | refused)"
-like "an invalid direction" 'spec.faults.*\.direction' "$(fault 'from: a, direction: out, loss: 5%' | refused)"
+like "an unknown field is rejected" 'unknown field.*form' "$(fault 'form: 12s, partition: {halves: [a, b]}' | refused)"
+like "a loss of 130% is rejected" 'spec.faults.*\.loss' "$(fault 'from: a, loss: 130' | refused)"
+like "a delay without a valid unit is rejected" 'spec.faults.*\.delay' "$(fault 'from: a, delay: 10q' | refused)"
+like "an invalid direction is rejected" 'spec.faults.*\.direction' "$(fault 'from: a, direction: out, loss: 5%' | refused)"
 
 # --- the schemas of Chaos Mesh's kinds ---
 # chaos NAME SPEC-LINES
@@ -49,20 +49,20 @@ loss()
   loss: {loss: \"$2\"}
   ${3:-}"
 }
-like "an unknown field of Chaos Mesh" 'unknown field.*colour' "$(loss bad 5 'colour: red' | refused)"
-like "an invalid action" 'spec.action.*supported values' "$(loss bad 5 | sed 's/action: loss/action: explode/' | refused)"
-like "150 percent" 'spec.loss.loss' "$(loss bad 150 | refused)"
-like "kubectl explain" 'Delay added to each packet' \
+like "an unknown Chaos Mesh field is rejected" 'unknown field.*colour' "$(loss bad 5 'colour: red' | refused)"
+like "an invalid action is rejected" 'spec.action.*supported values' "$(loss bad 5 | sed 's/action: loss/action: explode/' | refused)"
+like "a loss of 150% is rejected" 'spec.loss.loss' "$(loss bad 150 | refused)"
+like "kubectl explain describes a field" 'Delay added to each packet' \
 	"$(k explain networkchaos.spec.delay.latency --api-version=chaos-mesh.org/v1alpha1)"
 
 # --- the policy: Kubernetes 1.30 and later ---
 if k get validatingadmissionpolicy netchaos-objects >/dev/null 2>&1; then
-	like "a lab" 'spec.lab' "$({
+	like "a lab is rejected" 'spec.lab' "$({
 		experiment lab 20s
 		echo "  lab: {nodes: {n1: {run: sleep 10}}}"
 		echo "  faults: [{at: 1s, partition: {isolate: n1}}]"
 	} | refused)"
-	like "a process" 'expected pods, cidr or host' "$({
+	like "a process selector is rejected" 'expected pods, cidr or host' "$({
 		experiment process 20s
 		echo "  endpoints: {p: {process: etcd}}"
 		echo "  faults: [{at: 1s, from: p, loss: 5%}]"
@@ -72,14 +72,14 @@ if k get validatingadmissionpolicy netchaos-objects >/dev/null 2>&1; then
 	{
 		[ "$(status experiment/begun .startAt)" != null ]
 	}
-	check "a run begins" wait_until 30 begun
-	like "an edit of it" 'has started' "$(between begun 60s 'at: 1s, from: a, loss: 6%' | refused)"
-	check "the same again" eval 'between begun 60s "at: 1s, from: a, loss: 5%" | kn apply -f - >/dev/null'
-	check "a stop" kn annotate experiment begun netchaos.dev/stop=true
+	check "a run starts" wait_until 30 begun
+	like "editing a started run is rejected" 'has started' "$(between begun 60s 'at: 1s, from: a, loss: 6%' | refused)"
+	check "reapplying it unchanged is accepted" eval 'between begun 60s "at: 1s, from: a, loss: 5%" | kn apply -f - >/dev/null'
+	check "the stop annotation is accepted" kn annotate experiment begun netchaos.dev/stop=true
 fi
 
 # --- the agents ---
-# says KIND/NAME PATTERN: Refused, and why in status or in a node's message.
+# says KIND/NAME PATTERN: the phase is Refused, and the object's or a node's status message matches PATTERN.
 says()
 {
 	wait_phase "$1" Refused 30 && kn get "$1" -o json | jq -r '.status | .. | .message? // empty' | grep -qE -- "$2"
@@ -89,8 +89,8 @@ told()
 	kn get events -o json | jq -r --arg n "$1" '.items[] | select(.involvedObject.name == $n) | .message' | grep -qE -- "$2"
 }
 fault 'from: c, loss: 5%' unknown-endpoint | kn apply -f - >/dev/null
-check "an endpoint that is not there: Refused" says experiment/unknown-endpoint 'spec\.faults.*`?c`?'
-check "as an Event too" wait_until 10 told unknown-endpoint 'spec\.faults'
+check "an unknown endpoint: Refused" says experiment/unknown-endpoint 'spec\.faults.*`?c`?'
+check "an Event reports it too" wait_until 10 told unknown-endpoint 'spec\.faults'
 {
 	experiment nobody 20s
 	echo "  endpoints: {x: {pods: {labels: {app: nobody}}}}"
@@ -112,7 +112,7 @@ check "and a waiting job is notified" kn wait experiment/too-many --for=conditio
 
 kn run host --image="$base_image" --image-pull-policy=Never --overrides='{"spec": {"hostNetwork": true}}' -l name=host \
 	-- /bin/sleep 100000 >/dev/null
-check "a pod of the host's network" kn wait pod/host --for=condition=Ready --timeout=60s
+check "a hostNetwork pod is ready" kn wait pod/host --for=condition=Ready --timeout=60s
 chaos host '  action: loss
   mode: all
   selector: {labelSelectors: {name: host}}

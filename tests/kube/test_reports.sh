@@ -12,7 +12,7 @@ cleanup()
 	k delete -k "$tap_root/chaos/k8s/reports" --wait=false >/dev/null 2>&1
 	k delete pv "$ns" --wait=false >/dev/null 2>&1
 }
-# A volume for the claim, as a cluster's provisioner makes it. On n1 alone.
+# Create a volume for the claim, as a provisioner would. It exists only on n1.
 k apply -f - >/dev/null <<END
 apiVersion: v1
 kind: PersistentVolume
@@ -44,20 +44,20 @@ before=$(requests)
 	between bad 4s "at: 1s, for: 2s, partition: {halves: [a, b]}"
 	echo '  expect: ["duration_s > 1000"]'
 } | kn apply -f - >/dev/null
-# What the guide says for CI.
+# The commands that the guide recommends for CI.
 judged()
 {
 	kn wait "experiment/$1" --for=condition=Complete --timeout=5m >/dev/null &&
 		kn wait "experiment/$1" --for=condition=Passed --timeout=1s >/dev/null 2>&1
 }
-check "a run that does not pass ends the job with a failure" eval '! judged bad'
-is "it is complete" True "$(status experiment/bad '.conditions[] | select(.type == "Complete").status')"
-like "and says why" 'duration_s' "$(status experiment/bad '.conditions[] | select(.type == "Complete").message')"
+check "a run that does not pass fails the CI job" eval '! judged bad'
+is "its Complete condition is true" True "$(status experiment/bad '.conditions[] | select(.type == "Complete").status')"
+like "the condition's message names the failed expectation" 'duration_s' "$(status experiment/bad '.conditions[] | select(.type == "Complete").message')"
 check "a run that passes ends the job successfully" judged good
 asked=$(($(requests) - before))
 check "two runs on two nodes need $asked requests, at most 120" test "$asked" -gt 0 -a "$asked" -le 120
 
-check "the page runs" k -n netchaos rollout status deployment/chaos-reports --timeout=60s
+check "the report server is running" k -n netchaos rollout status deployment/chaos-reports --timeout=60s
 k -n netchaos port-forward deployment/chaos-reports 9797 >"$work/forward" 2>&1 &
 forward=$!
 page()
@@ -70,8 +70,8 @@ listed()
 }
 check "it lists the run with its verdict" wait_until 60 listed
 kn delete experiment bad --wait=true >/dev/null
-check "its Result goes with the object" wait_until 60 eval '! kn get result bad-chaos >/dev/null 2>&1'
-like "the report stays" '<html' "$(page "$(page '' | grep -oE "${ns}_bad-chaos_[^/]*/report.html")" | head -c 2000)"
+check "its Result is deleted with the object" wait_until 60 eval '! kn get result bad-chaos >/dev/null 2>&1'
+like "the report is still served" '<html' "$(page "$(page '' | grep -oE "${ns}_bad-chaos_[^/]*/report.html")" | head -c 2000)"
 is "nothing else is served" 404 "$("$cluster" sh "$KUBE_DIR" curl -s --path-as-is -o /dev/null -w '%{http_code}' \
 	http://127.0.0.1:9797/../../etc/passwd)"
 finish

@@ -2,8 +2,9 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 600
 #
-# test_service.sh: a client reaches the pods behind a Service by its ClusterIP, which kube-proxy translates, or by the addresses
-# of a headless one. On its node kube-proxy has the mode "iptables", on that of a second client "nftables". Faults on these pods, or towards the Service by name or address, hit it; pods that come later, too.
+# test_service.sh: clients reach the pods behind a Service through its ClusterIP, which kube-proxy translates, or through the
+# addresses of a headless Service. kube-proxy runs in iptables mode on one client's node and in nftables mode on the other's.
+# Faults on these pods, or on the Service by name or address, affect the clients, and also cover pods that are created later.
 # shellcheck source=tests/kube/lib.sh disable=SC2016,SC2034
 . "$(dirname "$0")/lib.sh"
 
@@ -24,7 +25,8 @@ END2
 vip=$(kn get service web -o jsonpath='{.spec.clusterIP}')
 k annotate namespace "$ns" netchaos.dev/allow-networks="web.$ns.svc,direct.$ns.svc,$vip" >/dev/null
 
-# answered ADDRESS[:PORT]: of 12 requests at once, 6 of each client, each by a new connection, so that both pods are asked.
+# answered ADDRESS[:PORT]: how many of 12 concurrent requests, 6 per client, get a response. Each uses a new connection, so that
+# both pods receive some.
 answered()
 {
 	local client pids=() n=0
@@ -46,9 +48,9 @@ none_answered()
 {
 	[ "$(answered "$1")" = 0 ]
 }
-check "the Service answers" wait_until 60 all_answered "$vip"
+check "the Service responds" wait_until 60 all_answered "$vip"
 
-# cut NAME ENDPOINT: between a and this endpoint
+# cut NAME ENDPOINT: partition the clients from ENDPOINT.
 cut()
 {
 	{
@@ -58,26 +60,26 @@ cut()
 	} | kn apply -f - >/dev/null
 }
 cut pods "{pods: {labels: {app: web}}}"
-check "the pods are cut off: the ClusterIP does not answer" wait_until 60 none_answered "$vip"
+check "a partition from the pods blocks the ClusterIP" wait_until 60 none_answered "$vip"
 pod d n2 app=web | kn apply -f - >/dev/null
 ready_pods d && know d
-check "nor a pod that came later" wait_until 60 none_answered "${ip[d]}:8080"
+check "a pod created later is blocked too" wait_until 60 none_answered "${ip[d]}:8080"
 kn delete experiment pods >/dev/null
-check "open again" wait_until 60 all_answered "$vip"
+check "traffic recovers after the deletion" wait_until 60 all_answered "$vip"
 
 cut name "{host: web}"
-check "the Service by its name" wait_until 60 none_answered "$vip"
+check "a partition from the Service's name blocks the ClusterIP" wait_until 60 none_answered "$vip"
 kn delete experiment name >/dev/null
-check "open again" wait_until 60 all_answered "$vip"
+check "traffic recovers after the deletion" wait_until 60 all_answered "$vip"
 
 cut headless "{host: direct}"
-check "a headless Service: its pods by their own addresses" wait_until 60 none_answered "${ip[c]}:8080"
+check "a partition from a headless Service blocks its pods' addresses" wait_until 60 none_answered "${ip[c]}:8080"
 kn delete pod b --wait=false >/dev/null
 pod e n1 app=web | kn apply -f - >/dev/null
 ready_pods e && know e
-check "a pod that has replaced another" wait_until 60 none_answered "${ip[e]}:8080"
+check "a replacement pod is blocked too" wait_until 60 none_answered "${ip[e]}:8080"
 kn delete experiment headless >/dev/null
-check "open again" wait_until 60 all_answered "${ip[e]}:8080"
+check "traffic recovers after the deletion" wait_until 60 all_answered "${ip[e]}:8080"
 
 kn apply -f - >/dev/null <<END2
 apiVersion: chaos-mesh.org/v1alpha1
@@ -85,5 +87,5 @@ kind: NetworkChaos
 metadata: {name: external}
 spec: {action: loss, mode: all, selector: {expressionSelectors: [{key: name, operator: In, values: [a, z]}]}, loss: {loss: "100"}, externalTargets: ["$vip"]}
 END2
-check "a ClusterIP among externalTargets" wait_until 60 none_answered "$vip"
+check "a ClusterIP in externalTargets is blocked" wait_until 60 none_answered "$vip"
 finish

@@ -26,16 +26,16 @@ chaos()
 }
 
 chaos first 150ms | kn apply -f - >/dev/null
-check "the first: 150 ms" wait_until 30 slow a b 150
-check "AllInjected" kn wait networkchaos/first --for=condition=AllInjected --timeout=30s
+check "the first object adds 150 ms" wait_until 30 slow a b 150
+check "its AllInjected condition is true" kn wait networkchaos/first --for=condition=AllInjected --timeout=30s
 t=$(rtt a b)
-check "and no more ($t ms)" test "${t:-999}" -lt 300
+check "the delay applies only once ($t ms)" test "${t:-999}" -lt 300
 chaos second 300ms | kn apply -f - >/dev/null
-check "both: 450 ms" wait_until 30 slow a b 450
+check "both objects add up to 450 ms" wait_until 30 slow a b 450
 kn delete networkchaos first --wait=false >/dev/null
-check "the first is lifted: less than 450 ms" wait_until 20 eval '! slow a b 450'
-check "the second is still there" slow a b 300
+check "deleting the first reduces the delay below 450 ms" wait_until 20 eval '! slow a b 450'
+check "the second is still active" slow a b 300
 kn delete networkchaos second --wait=false >/dev/null
-check "both are lifted" wait_until 20 eval '! slow a b 150'
+check "deleting the second removes the delay" wait_until 20 eval '! slow a b 150'
 check "no finalizer keeps them" wait_until 20 eval '[ -z "$(kn get networkchaos -o name)" ]'
 finish

@@ -14,9 +14,9 @@ kind: Service
 metadata: {name: b}
 spec: {selector: {name: b}, ports: [{port: 80, targetPort: 8080}]}
 END2
-check "the Service answers" wait_until 30 http a "$(kn get service b -o jsonpath='{.spec.clusterIP}')"
+check "the Service responds" wait_until 30 http a "$(kn get service b -o jsonpath='{.spec.clusterIP}')"
 
-# workflow NAME TARGET: b loses all packets, or those of TARGET alone, while a third pod asks it.
+# workflow NAME TARGET SECONDS [STATUS]: b loses all its packets, or only those to TARGET, while a third pod probes it.
 workflow()
 {
 	cat <<-END2
@@ -61,18 +61,18 @@ workflow()
 workflow fails "" 60 | kn apply -f - >/dev/null
 watch_steps fails
 check "kubectl get workflow shows the first check" wait_until 90 did_step fails before
-check "then the check beside the fault" wait_until 90 did_step fails health
+check "it then shows the check that runs during the fault" wait_until 90 did_step fails health
 check "b cannot be reached" wait_until 20 cut_way b a
-check "the check ends the Workflow" wait_until 40 eval '[ "$(status workflow/fails .phase)" != Running ]'
+check "the failing check aborts the Workflow" wait_until 40 eval '[ "$(status workflow/fails .phase)" != Running ]'
 is "its status names the check" "node n1: guard: probes[health].verdict == fail" "$(status workflow/fails .message | head -n 1)"
 check "b can be reached again" wait_until 10 open_way b a
 
 workflow holds "target: {mode: all, selector: {namespaces: [$ns], labelSelectors: {name: a}}}" 8 | kn apply -f - >/dev/null
-check "with a fault between b and a alone" wait_until 40 cut_way b a
-check "c, which no fault selects, is answered: the Workflow ends in time" wait_phase workflow/holds Finished
+check "a fault between only b and a is active" wait_until 40 cut_way b a
+check "c, which no fault selects, gets responses, so the Workflow finishes" wait_phase workflow/holds Finished
 
 workflow never "" 60 200 | kn apply -f - >/dev/null
-check "a Synchronous check that fails ends the Workflow" wait_until 60 eval '[ -n "$(status workflow/never ".message // empty")" ]'
-is "its status names it" "node n1: guard: probes[before].verdict == fail" "$(status workflow/never .message | head -n 1)"
-is "no fault has begun" 0 "$(hits workflow/never)"
+check "a failing Synchronous check aborts the Workflow" wait_until 60 eval '[ -n "$(status workflow/never ".message // empty")" ]'
+is "its status names the Synchronous check" "node n1: guard: probes[before].verdict == fail" "$(status workflow/never .message | head -n 1)"
+is "no fault was injected" 0 "$(hits workflow/never)"
 finish

@@ -29,7 +29,7 @@ nothing_left()
 
 start_pods a:n1 b:n2
 
-# --- an Experiment, with a description, which the API server does not know
+# --- an Experiment, with a description, a field that the API server does not know
 {
 	experiment cut 8s | sed 's/{name: cut}/{name: cut, description: "What a cut does."}/'
 	cat <<-END
@@ -48,29 +48,29 @@ cleanup()
 	kill "$ping" 2>/dev/null
 }
 submit --out "$work/cut" "$work/cut.yaml" >"$work/cut.out" 2>&1
-is "its expectations hold: exit status 0" 0 $?
+is "its expectations are met: exit status 0" 0 $?
 sed 's/^/# /' "$work/cut.out"
-check "the run directory" dir_has cut
-is "complete" complete "$(told cut .status)"
+check "the run directory is downloaded" dir_has cut
+is "the status is complete" complete "$(told cut .status)"
 check "packets were dropped ($(told cut .faults[0].hits.dropped))" test "$(told cut .faults[0].hits.dropped)" -gt 0
-is "both nodes" "n1 n2" "$(told cut '[.cluster.nodes[].node] | join(" ")')"
-is "the verdict of the agents' collector is that of the report here" pass "$(told cut .verdict)"
-check "the object is gone" nothing_left experiments
+is "the summary covers both nodes" "n1 n2" "$(told cut '[.cluster.nodes[].node] | join(" ")')"
+is "the downloaded summary has the collector's verdict" pass "$(told cut .verdict)"
+check "the object is deleted" nothing_left experiments
 check "chaos report renders it again" "$CHAOS" report "$work/cut"
 
-# --- ended, as by Ctrl-C
+# --- interrupted, as by Ctrl-C
 sed 's/cut, desc/long, desc/; s/8s/100s/; s/for: 4s/for: 90s/' "$work/cut.yaml" >"$work/long.yaml"
-# not by the function: its pid would be that of a shell around it
+# Not through submit(), because $! would then be the PID of a subshell.
 "$cluster" sh "$KUBE_DIR" "$CHAOS" run --kubeconfig "$KUBE_DIR/kubeconfig" --namespace "$ns" \
 	--out "$work/long" "$work/long.yaml" >"$work/long.out" 2>&1 &
 run=$!
-check "cut" wait_until 30 cut_way a b
-kill -TERM "$run" # what is in the background of a script does not hear SIGINT
+check "the partition is active" wait_until 30 cut_way a b
+kill -TERM "$run" # background jobs of a script ignore SIGINT
 wait "$run"
-is "ended: exit status 130" 130 $?
-check "open" wait_until 10 open_way a b
-check "its record came back" dir_has long
-is "interrupted" interrupted "$(told long .status)"
+is "interrupted: exit status 130" 130 $?
+check "the partition heals" wait_until 10 open_way a b
+check "the interrupted run's directory is downloaded" dir_has long
+is "the status is interrupted" interrupted "$(told long .status)"
 
 # --- NetworkChaos
 cat >"$work/loss.yaml" <<END
@@ -88,11 +88,11 @@ submit --out "$work/loss" "$work/loss.yaml" >"$work/loss.out" 2>&1
 is "a NetworkChaos: exit status 0" 0 $?
 check "packets were dropped ($(told loss .faults[0].hits.dropped))" test "$(told loss .faults[0].hits.dropped)" -gt 0
 
-# --- refused before anybody is asked
+# --- an invalid file is rejected before the API server is contacted
 sed 's/partition: .*}}/loss: {probability: 130%}}/' "$work/cut.yaml" >"$work/bad.yaml"
 submit --out "$work/bad" "$work/bad.yaml" >"$work/bad.out" 2>&1
-is "130 %: exit status 2" 2 $?
-like "with its position" 'bad\.yaml:[0-9]+:[0-9]+: ' "$(<"$work/bad.out")"
-check "and no directory" test ! -e "$work/bad"
-check "nor an object" nothing_left experiments,networkchaos
+is "a loss of 130%: exit status 2" 2 $?
+like "the error gives the line and column" 'bad\.yaml:[0-9]+:[0-9]+: ' "$(<"$work/bad.out")"
+check "no run directory is created" test ! -e "$work/bad"
+check "no object is created" nothing_left experiments,networkchaos
 finish

@@ -55,7 +55,7 @@ tasks()
 
 workflow refused | kn apply -f - >/dev/null
 check "without the permission to create pods it is refused" wait_phase workflow/refused Refused 30
-like "and the status has the command that allows it" "create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks" \
+like "the status gives the command that grants the permission" "create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks" \
 	"$(status workflow/refused .message)"
 
 kn create rolebinding chaos-tasks --clusterrole=chaos-agent-tasks --serviceaccount=netchaos:chaos-agent >/dev/null
@@ -63,20 +63,20 @@ workflow flow | kn apply -f - >/dev/null
 watch_steps flow
 check "kubectl get workflow shows the Task" wait_until 90 did_step flow verify
 check "its pod is in the namespace of the Workflow" wait_until 30 eval '[ -n "$(tasks)" ]'
-check "the branch of this result begins" wait_until 40 cut_way a b
-check "kubectl get workflow shows it" wait_until 90 did_step flow cut
-check "what follows the Task comes after the branch" wait_until 90 did_step flow pause
-check "and a and b reach each other" open_way a b
-check "Finished" wait_phase workflow/flow Finished
-check "the fault that was not chosen does not make the verdict unknown" wait_until 30 verdict_is workflow/flow pass
+check "the branch for this result starts" wait_until 40 cut_way a b
+check "kubectl get workflow shows the branch" wait_until 90 did_step flow cut
+check "the next step runs after the branch" wait_until 90 did_step flow pause
+check "a reaches b again" open_way a b
+check "the Workflow finishes" wait_phase workflow/flow Finished
+check "the branch that was not taken does not make the verdict unknown" wait_until 30 verdict_is workflow/flow pass
 is "the result is in the status" '3 cut' "$(status workflow/flow '.steps.verify | "\(.exitCode) \(.next[0])"')"
-check "the pod is gone" wait_until 30 eval '[ -z "$(tasks)" ]'
+check "the Task's pod is deleted" wait_until 30 eval '[ -z "$(tasks)" ]'
 
 kn label namespace "$ns" pod-security.kubernetes.io/enforce=restricted >/dev/null
 workflow forbidden | kn apply -f - >/dev/null
 if k api-resources -o name | grep -q '^validatingadmissionpolicies'; then
-	check "what the namespace does not admit is refused before the run" wait_phase workflow/forbidden Refused 30
-	like "with the reason" "violates PodSecurity" "$(status workflow/forbidden .message)"
+	check "a pod that fails admission is refused before the run" wait_phase workflow/forbidden Refused 30
+	like "the status gives the reason" "violates PodSecurity" "$(status workflow/forbidden .message)"
 	kn create serviceaccount user >/dev/null
 	kn create role user --verb='*' --resource=workflows.chaos-mesh.org >/dev/null
 	kn create rolebinding user --role=user --serviceaccount="$ns:user" >/dev/null

@@ -25,7 +25,7 @@ user()
 {
 	k -n "$theirs" --as="system:serviceaccount:$theirs:user" "$@"
 }
-# his KIND/NAME JQ: of the status of his object
+# his KIND/NAME JQ: apply a jq filter to the status of the hostile user's object
 his()
 {
 	user get "$1" -o json | jq -r ".status | $2"
@@ -43,7 +43,7 @@ start_pods a:n1 b:n2
 check "the user may not see these pods" eval '! user -n "$ns" get pods >/dev/null 2>&1'
 check "the user's own pods run" k -n "$theirs" wait pod thief c --for=condition=Ready --timeout=60s
 
-# ---- faults and probes on pods of others
+# ---- faults and probes on pods in another namespace
 
 cat >"$work/others.yaml" <<END
 apiVersion: chaos-mesh.org/v1alpha1
@@ -74,7 +74,7 @@ END
 if k get validatingadmissionpolicy netchaos-namespaces >/dev/null 2>&1; then
 	like "the API server refuses them" "namespace .$theirs. may not select pods of namespace .$ns." \
 		"$(user apply -f "$work/others.yaml" 2>&1)"
-	# A role in both namespaces is enough, when the administrator says so.
+	# A role in both namespaces is enough if the administrator allows it with this annotation.
 	k annotate namespace "$ns" netchaos.dev/allow-from=@rights >/dev/null
 	for s in "namespace: $ns" "namespaces: $ns" "namespaces: [$ns]" "names: $ns/a" "names: [$ns/a]" \
 		"fields: {metadata.namespace: $ns}"; do
@@ -87,22 +87,22 @@ if k get validatingadmissionpolicy netchaos-namespaces >/dev/null 2>&1; then
 	done
 	k -n "$ns" create role chaos --verb=create --resource=experiments.netchaos.dev >/dev/null
 	k -n "$ns" create rolebinding chaos --role=chaos --serviceaccount="$theirs:user" >/dev/null
-	check "with them the user may" wait_until 10 eval 'user apply -f "$work/rights.yaml" >/dev/null 2>&1'
-	check "and the agents agree" wait_until 30 eval '[ "$(his experiment/rights .startAt)" != null ]'
+	check "with permissions there, the API server accepts the object" wait_until 10 eval 'user apply -f "$work/rights.yaml" >/dev/null 2>&1'
+	check "the agents start its run" wait_until 30 eval '[ "$(his experiment/rights .startAt)" != null ]'
 	user delete experiment rights >/dev/null
 	k -n "$ns" delete rolebinding chaos >/dev/null
 	k annotate namespace "$ns" netchaos.dev/allow-from- >/dev/null
 	k delete validatingadmissionpolicybinding netchaos-namespaces >/dev/null
 fi
-check "without its policy it takes them" wait_until 20 eval 'user apply -f "$work/others.yaml" >/dev/null 2>&1'
+check "without the admission policy, the API server accepts the objects" wait_until 20 eval 'user apply -f "$work/others.yaml" >/dev/null 2>&1'
 for what in networkchaos/cut experiment/read experiment/net; do
 	check "$what is refused" wait_until 30 his_is "$what" .phase Refused
 done
-check "with the rule" eval '[[ $(his networkchaos/cut .message) == *allow-from* && $(his experiment/net .message) == *allow-networks* ]]'
-is "and no label of these pods" '' "$(his experiment/read .message | grep -o 'is a, b')"
-is "nothing was cut" 20 "$(arrive a b)"
+check "the messages name the annotations that would allow them" eval '[[ $(his networkchaos/cut .message) == *allow-from* && $(his experiment/net .message) == *allow-networks* ]]'
+is "the message leaks no label of these pods" '' "$(his experiment/read .message | grep -o 'is a, b')"
+is "no traffic was blocked" 20 "$(arrive a b)"
 
-# ---- a cgroup of his pod's own, with the name of another pod
+# ---- the user's pod creates a child cgroup named after another pod
 
 thief=$(k -n "$theirs" get pod thief -o jsonpath='{.metadata.uid}')
 thief_pid=$(procs_of "$thief" | sort -n | tail -1)
@@ -114,12 +114,12 @@ for at in /sys/fs/cgroup/*/ck-*/kubepods/*/pod"$thief"/* /sys/fs/cgroup/ck-*/kub
 done
 pid[thief]=$thief_pid ip[thief]=$(k -n "$theirs" get pod thief -o jsonpath='{.status.podIP}')
 between real 60s "at: 0s, for: 50s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "a fault on a pod cuts it" wait_until 30 cut_way a b
-is "and not the cgroup that has taken its name" 20 "$(arrive thief b)"
-is "one pod is under it on this node" 1 "$(status experiment/real '.nodes.n1.pods | length')"
+check "a fault on the victim pod takes effect" wait_until 30 cut_way a b
+is "the cgroup that spoofs its name is unaffected" 20 "$(arrive thief b)"
+is "the fault covers one pod on this node" 1 "$(status experiment/real '.nodes.n1.pods | length')"
 kn delete experiment real >/dev/null
 
-# ---- all that he can start, and one run of another
+# ---- the user's runs cannot starve those of another user
 
 for i in {1..20}; do
 	sed "s/NAME/many-$i/" <<-'END'
@@ -137,7 +137,7 @@ started()
 check "eight of the user's runs start" wait_until 60 eval '[ "$(started)" -ge 8 ]'
 between short 22s "at: 0s, for: 20s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
 check "another user's run starts" wait_until 90 cut_way a b
-check "and heals on time" wait_until 25 open_way a b
+check "it heals on time" wait_until 25 open_way a b
 # Both agents may start one at the same moment, so it can be one more.
 n=$(started)
 check "the user's other runs are queued: $n have started" test "$n" -le 9
@@ -161,7 +161,7 @@ token_of()
 k -n "$theirs" create serviceaccount reader >/dev/null
 k create clusterrolebinding "$theirs" --clusterrole=chaos-metrics --serviceaccount="$theirs:reader" >/dev/null
 is "a pod gets no metrics" 401 "$(metrics_code)"
-is "nor with the user's token" 403 "$(metrics_code "$(token_of user)")"
+is "the user's token gets no metrics" 403 "$(metrics_code "$(token_of user)")"
 is "an authorized service account gets them" 200 "$(metrics_code "$(token_of reader)")"
 
 # ---- a Secret
@@ -177,10 +177,10 @@ says()
 {
 	status experiment/login . | grep -q "$1"
 }
-check "the agents may not read it" wait_until 30 says 'Secret db cannot be read'
+check "the agents may not read the Secret" wait_until 30 says 'Secret db cannot be read'
 kn create role db --verb=get --resource=secrets --resource-name=db >/dev/null
 kn create rolebinding db --role=db --serviceaccount=netchaos:chaos-agent >/dev/null
-check "with a Role for it the run goes on" wait_until 30 eval '[ "$(status experiment/login .nodes.n1.segments)" = 1 ]'
+check "with a Role for the Secret, the run proceeds" wait_until 30 eval '[ "$(status experiment/login .nodes.n1.segments)" = 1 ]'
 check "there is a report" wait_until 90 says '"verdict"'
-is "and its value is in no object" '' "$(kn get experiments,results,events -o json | grep -oF -e "$word" -e "$(printf %s "$word" | base64)")"
+is "the Secret's value appears in no object" '' "$(kn get experiments,results,events -o json | grep -oF -e "$word" -e "$(printf %s "$word" | base64)")"
 finish

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* like.h: texts with a part that a test does not care about, as a list of all faults. */
-#ifndef CHAOS_TEST_LIKE_H
-#define CHAOS_TEST_LIKE_H
+/*
+ * like.h: compares strings while ignoring parts that a test does not care about, such as a list of
+ * all faults.
+ */
+#ifndef TESTS_LIKE_H
+#define TESTS_LIKE_H
 
 #include <stdbool.h>
 #include <string.h>

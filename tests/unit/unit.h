@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* unit.h: cmocka, and what its header needs before it. */
-#ifndef CHAOS_TEST_UNIT_H
-#define CHAOS_TEST_UNIT_H
+/* unit.h: includes cmocka, after the headers that it requires. */
+#ifndef TESTS_UNIT_H
+#define TESTS_UNIT_H
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,7 +13,7 @@
 /* Most tests do not use their state. */
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 
-/* main() runs these tests. */
+/* Defines a main() that runs these tests. */
 #define UNIT_TESTS(...)                                           \
 	int main(void)                                            \
 	{                                                         \

@@ -42,7 +42,7 @@ static void die(const char *what, const struct error *err)
 	exit(2);
 }
 
-static void *more(void *v, size_t n, size_t size)
+static void *grow(void *v, size_t n, size_t size)
 {
 	v = realloc(v, (n + 1) * size);
 	if (!v)
@@ -75,7 +75,7 @@ static void set_processes(struct dp_member *m, char *pids)
 
 	m->n_processes = 0;
 	for (char *p = strtok_r(pids, " ,", &save); p; p = strtok_r(NULL, " ,", &save)) {
-		m->processes = more(m->processes, m->n_processes, sizeof(*m->processes));
+		m->processes = grow(m->processes, m->n_processes, sizeof(*m->processes));
 		m->processes[m->n_processes++] = (struct dp_process){atoi(p), true};
 	}
 }
@@ -91,11 +91,11 @@ static void add_member(struct ctl *c, char *arg)
 	if (!what)
 		die(arg, NULL);
 	*what++ = 0;
-	c->plan.members = more(c->plan.members, c->plan.n_members, sizeof(*m));
+	c->plan.members = grow(c->plan.members, c->plan.n_members, sizeof(*m));
 	m = &c->plan.members[c->plan.n_members++];
 	m->name = strdup(arg);
 	if (!strncmp(what, "cidr:", 5)) {
-		m->prefixes = more(NULL, 0, sizeof(*m->prefixes));
+		m->prefixes = grow(NULL, 0, sizeof(*m->prefixes));
 		m->prefixes[m->n_prefixes++] = parse_prefix(what + 5);
 		return;
 	}
@@ -121,7 +121,7 @@ static void add_member(struct ctl *c, char *arg)
 	} else {
 		die(what, NULL);
 	}
-	m->instances = more(NULL, 0, sizeof(*m->instances));
+	m->instances = grow(NULL, 0, sizeof(*m->instances));
 	m->instances[0].netns_fd = netns__open(what, &err);
 	if (m->instances[0].netns_fd < 0)
 		die(what, &err);
@@ -137,7 +137,7 @@ static struct dp_side parse_side(const struct ctl *c, char *s)
 
 	if (port) {
 		*port++ = 0;
-		side.ports = more(NULL, 0, sizeof(*side.ports));
+		side.ports = grow(NULL, 0, sizeof(*side.ports));
 		side.ports[side.n_ports++] =
 			(struct chaos_port_range){(uint16_t)atoi(port), (uint16_t)atoi(port)};
 	}
@@ -152,7 +152,7 @@ static struct dp_side parse_side(const struct ctl *c, char *s)
 			i++;
 		if (i == c->plan.n_members)
 			die(name, NULL);
-		side.members = more(side.members, side.n_members, sizeof(*side.members));
+		side.members = grow(side.members, side.n_members, sizeof(*side.members));
 		side.members[side.n_members++] = i;
 	}
 	return side;
@@ -163,20 +163,20 @@ static void add_edge(struct ctl *c, struct dp_fault *f, const char *from, const 
 	_cleanup_free_ char *a = strdup(from), *b = strdup(to);
 	struct dp_edge *e;
 
-	f->edges = more(f->edges, f->n_edges, sizeof(*f->edges));
+	f->edges = grow(f->edges, f->n_edges, sizeof(*f->edges));
 	e = &f->edges[f->n_edges++];
 	e->from = parse_side(c, a);
 	e->to = parse_side(c, b);
 }
 
-static struct chaos_param still(double v)
+static struct chaos_param constant(double v)
 {
 	return (struct chaos_param){(__u64)v, (__u64)v};
 }
 
 static struct chaos_param probability(const char *s)
 {
-	return still(atof(s) * 4294967296.0);
+	return constant(atof(s) * 4294967296.0);
 }
 
 /* FROM,TO[,PROBABILITY] */
@@ -191,7 +191,7 @@ static void add_fault(struct ctl *c, const char *name, char *arg, bool both)
 	p = strchr(to, ',');
 	if (p)
 		*p++ = 0;
-	c->plan.faults = more(c->plan.faults, c->plan.n_faults, sizeof(*f));
+	c->plan.faults = grow(c->plan.faults, c->plan.n_faults, sizeof(*f));
 	f = &c->plan.faults[c->plan.n_faults++];
 	if (asprintf(&f->name, "%s%zu", name, c->plan.n_faults) < 0)
 		die("out of memory", NULL);
@@ -239,9 +239,9 @@ static void set_effect(struct chaos_rule *r, const char *key, const char *v)
 	}
 	if (!strcmp(key, "delay")) {
 		r->types |= CHAOS_BIT_DELAY;
-		r->delay.latency_ns = still(atof(v) * 1e3);
+		r->delay.latency_ns = constant(atof(v) * 1e3);
 	} else if (!strcmp(key, "jitter")) {
-		r->delay.jitter_ns = still(atof(v) * 1e3);
+		r->delay.jitter_ns = constant(atof(v) * 1e3);
 	} else if (!strcmp(key, "normal")) {
 		r->delay.table = CHAOS_TABLE_NORMAL;
 		r->delay.table_len = CHAOS_TABLE_LEN;
@@ -251,12 +251,12 @@ static void set_effect(struct chaos_rule *r, const char *key, const char *v)
 		r->delay.in_order = 1;
 	} else if (!strcmp(key, "rate")) {
 		r->types |= CHAOS_BIT_RATE;
-		r->rate.bytes_per_s = still(atof(v));
+		r->rate.bytes_per_s = constant(atof(v));
 	} else if (!strcmp(key, "queue")) {
 		r->rate.queue_bytes = (__u64)atof(v);
 	} else if (!strcmp(key, "mtu")) {
 		r->types |= CHAOS_BIT_MTU;
-		r->mtu.bytes = still(atof(v));
+		r->mtu.bytes = constant(atof(v));
 	} else if (!strcmp(key, "icmp")) {
 		r->mtu.icmp = 1;
 	} else if (!strcmp(key, "silent")) {
@@ -294,7 +294,7 @@ static void add_effects(struct ctl *c, char *arg)
 
 	if (!from || !to)
 		die("--fault FROM,TO,KEY=VALUE...", NULL);
-	c->plan.faults = more(c->plan.faults, c->plan.n_faults, sizeof(*f));
+	c->plan.faults = grow(c->plan.faults, c->plan.n_faults, sizeof(*f));
 	f = &c->plan.faults[c->plan.n_faults++];
 	if (asprintf(&f->name, "fault%zu", c->plan.n_faults) < 0)
 		die("out of memory", NULL);
@@ -502,7 +502,7 @@ static bool command(struct dataplane *dp, struct ctl *c, char *line, int64_t t0)
 	return true;
 }
 
-static void follow(struct dataplane *dp)
+static void resync(struct dataplane *dp)
 {
 	struct error err = {0};
 
@@ -521,7 +521,7 @@ static void serve(struct dataplane *dp, struct ctl *c, int64_t t0)
 		if (poll(p, 2, -1) < 0)
 			return;
 		if (p[1].revents)
-			follow(dp);
+			resync(dp);
 		if (p[0].revents &&
 		    (!fgets(line, sizeof(line), stdin) || !command(dp, c, line, t0)))
 			return;

@@ -89,7 +89,7 @@ static int open_socket(int ifindex)
 	return fd;
 }
 
-static struct tap_rig open_world(uint64_t packets, uint64_t bytes)
+static struct tap_rig open_rig(uint64_t packets, uint64_t bytes)
 {
 	const struct tapq_limits limits = {.packets = packets, .bytes = bytes};
 	struct tap_rig w = {.sock = -1};
@@ -105,7 +105,7 @@ static struct tap_rig open_world(uint64_t packets, uint64_t bytes)
 	return w;
 }
 
-static void close_world(struct tap_rig *w)
+static void close_rig(struct tap_rig *w)
 {
 	tapq__stop(w->line);
 	safe_close(w->sock);
@@ -176,7 +176,7 @@ static int64_t real_offset_ns(void)
 }
 
 /* Use the kernel's receive timestamp rather than the time of the read. */
-static void take_aux(struct msghdr *m, struct back *b)
+static void parse_cmsgs(struct msghdr *m, struct back *b)
 {
 	for (struct cmsghdr *c = CMSG_FIRSTHDR(m); c; c = CMSG_NXTHDR(m, c)) {
 		struct tpacket_auxdata aux;
@@ -213,11 +213,11 @@ static bool receive(struct tap_rig *w, struct back *b, int ms)
 		die("receive");
 	b->len = (size_t)n - sizeof(b->v);
 	b->tagged = false;
-	take_aux(&m, b);
+	parse_cmsgs(&m, b);
 	return true;
 }
 
-static struct back *new_back(void)
+static struct back *new_rx_buffer(void)
 {
 	struct back *b = malloc(sizeof(*b));
 
@@ -255,8 +255,8 @@ struct order_stats {
 	int64_t *late;
 };
 
-static void check_back(struct order_stats *f, const struct back *b, const int64_t *due, uint32_t n,
-		       uint32_t *last)
+static void check_released(struct order_stats *f, const struct back *b, const int64_t *due,
+			   uint32_t n, uint32_t *last)
 {
 	uint32_t i = number_of(b);
 
@@ -269,7 +269,7 @@ static void check_back(struct order_stats *f, const struct back *b, const int64_
 	*last = i;
 }
 
-static void say_found(struct order_stats *f)
+static void print_order_stats(struct order_stats *f)
 {
 	uint32_t n = f->back;
 
@@ -281,7 +281,7 @@ static void say_found(struct order_stats *f)
 	free(f->late);
 }
 
-static struct order_stats new_found(uint32_t n)
+static struct order_stats new_order_stats(uint32_t n)
 {
 	struct order_stats f = {.late = calloc(n + 1, sizeof(*f.late))};
 
@@ -292,10 +292,10 @@ static struct order_stats new_found(uint32_t n)
 
 static int cmd_order(uint32_t n, int64_t ms, int64_t spread_ms)
 {
-	struct tap_rig w = open_world(n, (uint64_t)n * 4096);
+	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
 	_cleanup_free_ int64_t *due = calloc(n + 1, sizeof(*due));
-	_cleanup_free_ struct back *b = new_back();
-	struct order_stats f = new_found(n);
+	_cleanup_free_ struct back *b = new_rx_buffer();
+	struct order_stats f = new_order_stats(n);
 	uint32_t last = UINT32_MAX;
 
 	/* Retry with more time on a busy host. */
@@ -303,18 +303,18 @@ static int cmd_order(uint32_t n, int64_t ms, int64_t spread_ms)
 		for (uint32_t i = 0; i < n; i++)
 			receive(&w, b, WAIT_MS);
 	while (f.back < n && receive(&w, b, 2 * WAIT_MS))
-		check_back(&f, b, due, n, &last);
-	say_found(&f);
-	close_world(&w);
+		check_released(&f, b, due, n, &last);
+	print_order_stats(&f);
+	close_rig(&w);
 	return 0;
 }
 
 static int cmd_steady(uint32_t n, int64_t gap_us, int64_t ms)
 {
-	struct tap_rig w = open_world(n, (uint64_t)n * 4096);
+	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
 	_cleanup_free_ int64_t *due = calloc(n + 1, sizeof(*due));
-	_cleanup_free_ struct back *b = new_back();
-	struct order_stats f = new_found(n);
+	_cleanup_free_ struct back *b = new_rx_buffer();
+	struct order_stats f = new_order_stats(n);
 	uint32_t last = UINT32_MAX;
 	int64_t begin = clock__now();
 
@@ -323,23 +323,23 @@ static int cmd_steady(uint32_t n, int64_t gap_us, int64_t ms)
 
 		while (clock__now() < at)
 			if (receive(&w, b, 0))
-				check_back(&f, b, due, n, &last);
+				check_released(&f, b, due, n, &last);
 		due[i] = clock__now() + ms * NS_PER_MS;
 		send_small(&w, (uint64_t)due[i], i);
 	}
 	while (f.back < n && receive(&w, b, WAIT_MS))
-		check_back(&f, b, due, n, &last);
-	say_found(&f);
-	close_world(&w);
+		check_released(&f, b, due, n, &last);
+	print_order_stats(&f);
+	close_rig(&w);
 	return 0;
 }
 
 static int cmd_tag(uint16_t proto, uint16_t tci)
 {
 	_cleanup_free_ struct tap_frame *f = new_frame((uint64_t)clock__now() + NS_PER_MS);
-	_cleanup_free_ struct back *b = new_back();
+	_cleanup_free_ struct back *b = new_rx_buffer();
 	const uint16_t tag[] = {htons(proto), htons(tci)};
-	struct tap_rig w = open_world(10, 1 << 20);
+	struct tap_rig w = open_rig(10, 1 << 20);
 	size_t before = offsetof(struct tap_frame, held) + 12;
 	uint8_t *bytes = (uint8_t *)f;
 
@@ -358,7 +358,7 @@ static int cmd_tag(uint16_t proto, uint16_t tci)
 			       !memcmp(b->eth + 16, f->eth + 12, 1502)
 		       ? "same"
 		       : "differs");
-	close_world(&w);
+	close_rig(&w);
 	return 0;
 }
 
@@ -370,7 +370,7 @@ static uint64_t read_stat(const uint64_t *field)
 }
 
 /* Waits until the process has read @n frames in total. */
-static void await_taken(struct tap_rig *w, uint64_t n)
+static void await_received(struct tap_rig *w, uint64_t n)
 {
 	int64_t end = clock__now() + WAIT_MS * NS_PER_MS;
 
@@ -389,8 +389,8 @@ static uint32_t receive_all(struct tap_rig *w, struct back *b, int ms)
 
 static int cmd_flush(uint32_t n)
 {
-	struct tap_rig w = open_world(n, (uint64_t)n * 4096);
-	_cleanup_free_ struct back *b = new_back();
+	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
+	_cleanup_free_ struct back *b = new_rx_buffer();
 	uint64_t hour = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S;
 	uint32_t before, after = 0, again;
 	int r;
@@ -405,21 +405,21 @@ static int cmd_flush(uint32_t n)
 	send_small(&w, (uint64_t)clock__now() + NS_PER_MS, 0);
 	again = receive(&w, b, WAIT_MS);
 	printf("before %u after %u took %s again %u\n", before, after, r ? "late" : "ok", again);
-	close_world(&w);
+	close_rig(&w);
 	return 0;
 }
 
 static int cmd_limit(bool packets)
 {
 	enum { N = 200, BYTES = 1 << 20 };
-	struct tap_rig w = open_world(packets ? N : N * 10, packets ? BYTES : N * 2048);
-	_cleanup_free_ struct back *b = new_back();
+	struct tap_rig w = open_rig(packets ? N : N * 10, packets ? BYTES : N * 2048);
+	_cleanup_free_ struct back *b = new_rx_buffer();
 	uint64_t later = (uint64_t)clock__now() + 3000 * (uint64_t)NS_PER_S, held, over;
 	bool beyond;
 
 	for (uint32_t i = 0; i < 2 * N; i++)
 		send_small(&w, later, i);
-	await_taken(&w, 2 * N);
+	await_received(&w, 2 * N);
 	tapq__flush(w.line, 0); /* even if this times out, the process has run afterwards */
 	held = read_stat(&w.line->stats->queued);
 	beyond = read_stat(&w.line->stats->queued_bytes) > BYTES;
@@ -427,17 +427,17 @@ static int cmd_limit(bool packets)
 	over = read_stat(&w.line->stats->overflowed);
 	printf("held %s overflowed %llu back %u bytes %s\n", held <= N ? "ok" : "beyond",
 	       (unsigned long long)over, receive_all(&w, b, 50), beyond ? "beyond" : "ok");
-	close_world(&w);
+	close_rig(&w);
 	return 0;
 }
 
 /* Sends random frames of all lengths, after the virtio header that the packet socket validates. */
 static int cmd_hostile(uint32_t n)
 {
-	struct tap_rig w = open_world(n, (uint64_t)n * 4096);
+	struct tap_rig w = open_rig(n, (uint64_t)n * 4096);
 	const struct tapq_stats *s = w.line->stats;
 	_cleanup_free_ struct tap_frame *f = new_frame(0);
-	_cleanup_free_ struct back *b = new_back();
+	_cleanup_free_ struct back *b = new_rx_buffer();
 	struct rng rng = {.state = 9};
 	uint64_t sent = 0, taken, bad, accounted;
 
@@ -454,7 +454,7 @@ static int cmd_hostile(uint32_t n)
 		}
 		sent += send(w.sock, f, sizeof(f->v) + len, MSG_DONTWAIT) > 0;
 	}
-	await_taken(&w, sent);
+	await_received(&w, sent);
 	tapq__flush(w.line, WAIT_MS * NS_PER_MS);
 	bad = read_stat(&s->malformed);
 	taken = read_stat(&s->received);
@@ -465,20 +465,20 @@ static int cmd_hostile(uint32_t n)
 	printf("sent %llu taken %llu malformed %llu lost %lld again %d\n", (unsigned long long)sent,
 	       (unsigned long long)taken, (unsigned long long)bad, (long long)(taken - accounted),
 	       receive(&w, b, WAIT_MS));
-	close_world(&w);
+	close_rig(&w);
 	return 0;
 }
 
 static int cmd_stay(void)
 {
-	struct tap_rig w = open_world(1000, 1 << 20);
+	struct tap_rig w = open_rig(1000, 1 << 20);
 	char c;
 
 	printf("%d %d\n", w.line->pid, w.ifindex);
 	fflush(stdout);
 	while (read(0, &c, 1) > 0)
 		;
-	close_world(&w);
+	close_rig(&w);
 	return 0;
 }
 
@@ -501,7 +501,7 @@ static void attach(const struct bpf_object *obj, const char *prog, int ifindex,
 
 static int cmd_path(const char *file, const char *device, int64_t ms)
 {
-	struct tap_rig w = open_world(200000, 256 << 20);
+	struct tap_rig w = open_rig(200000, 256 << 20);
 	struct path_config config = {.delay_ns = (uint64_t)(ms * NS_PER_MS),
 				     .tap = (uint32_t)w.ifindex,
 				     .device = if_nametoindex(device)};
@@ -529,13 +529,13 @@ static int cmd_path(const char *file, const char *device, int64_t ms)
 		fflush(stdout);
 	}
 	bpf_object__close(obj);
-	close_world(&w);
+	close_rig(&w);
 	return 0;
 }
 
 static int cmd_lose(void)
 {
-	struct tap_rig w = open_world(1000, 1 << 20);
+	struct tap_rig w = open_rig(1000, 1 << 20);
 	struct pollfd p = {.fd = w.line->pidfd, .events = POLLIN};
 	bool before = poll(&p, 1, 0), after;
 	int64_t end;
@@ -550,7 +550,7 @@ static int cmd_lose(void)
 		poll(NULL, 0, 1);
 	printf("exit_fd %d %d flush %s device %s\n", before, after, strerrorname_np(-r),
 	       if_nametoindex(DEVICE) ? "there" : "gone");
-	close_world(&w);
+	close_rig(&w);
 	return 0;
 }
 

@@ -40,7 +40,7 @@ static void on_all(rd_kafka_resp_err_t (*f)(rd_kafka_mock_cluster_t *, int32_t))
 		f(cluster, i);
 }
 
-static int obey(const char *line)
+static int execute(const char *line)
 {
 	int a, b;
 
@@ -85,7 +85,7 @@ int main(int argc, char **argv)
 	printf("up %s\n", strrchr(line, ':') + 1);
 	while (fgets(line, sizeof(line), in)) {
 		line[strcspn(line, "\n")] = '\0';
-		printf("%s%s\n", obey(line) ? "not understood: " : "", line);
+		printf("%s%s\n", execute(line) ? "not understood: " : "", line);
 	}
 	return 0;
 }

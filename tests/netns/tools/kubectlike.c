@@ -19,7 +19,7 @@
 #include <string.h>
 #include <sys/resource.h>
 
-static int say(const struct error *err)
+static int report_error(const struct error *err)
 {
 	fprintf(stderr, "kubectlike: %s\n", err->msg);
 	return 1;
@@ -47,11 +47,11 @@ static int verb_request(struct kube *k, char **argv, int argc)
 
 struct seen {
 	bool verbose;
-	uint64_t puts, gones;
+	uint64_t puts, deletions;
 	int64_t began_ns;
 };
 
-static void on_event(void *arg, enum kube_event ev, const json_t *obj, const char *words)
+static void on_event(void *arg, enum kube_event ev, const json_t *obj, const char *reason)
 {
 	static const char *const names[] = {"PUT", "GONE", "SYNCED", "LOST"};
 	const json_t *meta = json_object_get(obj, "metadata");
@@ -59,19 +59,19 @@ static void on_event(void *arg, enum kube_event ev, const json_t *obj, const cha
 	struct rusage use;
 
 	s->puts += ev == KUBE_UPDATED;
-	s->gones += ev == KUBE_DELETED;
+	s->deletions += ev == KUBE_DELETED;
 	if (obj && !s->verbose)
 		return;
 	printf("%s", names[ev]);
 	if (obj)
 		printf(" %s %s", json_string_value(json_object_get(meta, "name")),
 		       json_string_value(json_object_get(meta, "uid")));
-	if (words)
-		printf(" %s", words);
+	if (reason)
+		printf(" %s", reason);
 	if (ev == KUBE_SYNCED) {
 		getrusage(RUSAGE_SELF, &use);
 		printf(" puts=%llu gones=%llu ms=%lld rss_kb=%ld", (unsigned long long)s->puts,
-		       (unsigned long long)s->gones,
+		       (unsigned long long)s->deletions,
 		       (long long)((clock__now() - s->began_ns) / NS_PER_MS), use.ru_maxrss);
 	}
 	printf("\n");
@@ -141,10 +141,10 @@ int main(int argc, char **argv)
 	if (i >= argc)
 		return 2;
 	if (kube_config__load(file, context, &c, &err))
-		return say(&err);
+		return report_error(&err);
 	if (kube__open(&c, &k, &err)) {
 		kube_config__reset(&c);
-		return say(&err);
+		return report_error(&err);
 	}
 	if (!strcmp(argv[i], "request") && argc - i > 2)
 		r = verb_request(k, argv + i + 1, argc - i - 1);

@@ -165,8 +165,9 @@ static int bring_up(const struct experiment *e, const char *dir, struct lab **re
 	int r;
 
 	r = lab__check(e, err);
-	if (!r)
-		r = lab__create(e, dir, NULL, NULL, &lab, err);
+	if (r)
+		return r;
+	r = lab__create(e, dir, NULL, NULL, &lab, err);
 	if (r)
 		return r;
 	*ret = lab;
@@ -189,7 +190,7 @@ static int bring_up(const struct experiment *e, const char *dir, struct lab **re
 }
 
 /* Executes one line of input. Returns false to quit. */
-static bool obey(struct lab *lab, char *line)
+static bool execute(struct lab *lab, char *line)
 {
 	const char *verb = strtok(line, " \n"), *node, *rest;
 	struct error err = {0};
@@ -214,7 +215,7 @@ static bool obey(struct lab *lab, char *line)
 	return true;
 }
 
-static void live(struct lab *lab)
+static void event_loop(struct lab *lab)
 {
 	struct pollfd p[] = {{.fd = 0, .events = POLLIN},
 			     {.fd = lab__event_fd(lab), .events = POLLIN}};
@@ -226,7 +227,7 @@ static void live(struct lab *lab)
 			continue;
 		while (lab__next_exit(lab, &x) == 1)
 			printf("exit %s %d %d %s\n", x.node, x.status, x.pid, x.command);
-		if (p[0].revents && (!fgets(line, sizeof(line), stdin) || !obey(lab, line)))
+		if (p[0].revents && (!fgets(line, sizeof(line), stdin) || !execute(lab, line)))
 			return;
 	}
 }
@@ -248,7 +249,7 @@ int main(int argc, char **argv)
 	if (r)
 		printf("error %d %s\n", r, err.msg);
 	else
-		live(lab);
+		event_loop(lab);
 	start = clock__now();
 	lab__destroy(lab);
 	printf("destroyed %.1f\n", ms_since(start));

@@ -130,7 +130,7 @@ static void wait_for(int fd, short events, const char *what)
 }
 
 /* Exchange some bytes, so that the sender has an RTT estimate. */
-static void chat(int a, int b)
+static void warm_up_rtt(int a, int b)
 {
 	char c = 'x';
 
@@ -153,7 +153,7 @@ struct retrans_watch {
 	double ms[EVENTS_MAX];
 };
 
-static void look(struct retrans_watch *w)
+static void poll_retransmits(struct retrans_watch *w)
 {
 	struct tcp_info info = {0};
 	socklen_t len = sizeof(info);
@@ -188,7 +188,7 @@ static int retrans(char **argv)
 	wait_for(server, POLLIN, "no connection");
 	peer = accept4(server, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
 	wait_for(data.fd, POLLOUT, "not connected");
-	chat(data.fd, peer);
+	warm_up_rtt(data.fd, peer);
 	puts("connected");
 	fflush(stdout);
 	if (!fgets(line, sizeof(line), stdin))
@@ -202,8 +202,8 @@ static int retrans(char **argv)
 	end = data.begun + limit;
 	for (next = data.begun; next < end; next += NS_PER_MS) {
 		clock__sleep_until(next);
-		look(&data);
-		look(&syn);
+		poll_retransmits(&data);
+		poll_retransmits(&syn);
 	}
 	print("data", &data);
 	print("syn", &syn);

@@ -22,13 +22,13 @@
 
 #include "other.h"
 
-struct wish {
+struct config {
 	struct other_options prog;
 	bool first;
 	__u32 pref;
 };
 
-static int take_option(struct wish *w, const char *s)
+static int parse_option(struct config *w, const char *s)
 {
 	if (!strcmp(s, "first"))
 		w->first = true;
@@ -60,11 +60,13 @@ static int attach_clsact(int ingress, int egress, int ifindex, __u32 pref)
 	if (r && r != -EEXIST)
 		return r;
 	r = bpf_tc_attach(&hook, &in);
+	if (r)
+		return r;
 	hook.attach_point = BPF_TC_EGRESS;
-	return r ?: bpf_tc_attach(&hook, &out);
+	return bpf_tc_attach(&hook, &out);
 }
 
-static int attach(const char *how, struct bpf_object *o, int ifindex, const struct wish *w)
+static int attach(const char *how, struct bpf_object *o, int ifindex, const struct config *w)
 {
 	int ingress = bpf_program__fd(bpf_object__find_program_by_name(o, "other_ingress"));
 	int egress = bpf_program__fd(bpf_object__find_program_by_name(o, "other_egress"));
@@ -77,7 +79,7 @@ static int attach(const char *how, struct bpf_object *o, int ifindex, const stru
 	return bpf_xdp_attach(ifindex, xdp, XDP_FLAGS_SKB_MODE, NULL);
 }
 
-static struct bpf_object *load(const char *path, const struct wish *w)
+static struct bpf_object *load(const char *path, const struct config *w)
 {
 	struct bpf_object *o = bpf_object__open_file(path, NULL);
 	struct bpf_map *m = o ? bpf_object__find_map_by_name(o, ".rodata") : NULL;
@@ -90,7 +92,7 @@ static struct bpf_object *load(const char *path, const struct wish *w)
 
 int main(int argc, char **argv)
 {
-	struct wish wish = {.pref = 1};
+	struct config config = {.pref = 1};
 	struct error err = {0};
 	struct bpf_object *o;
 	int netns, old = -1, map, r;
@@ -99,17 +101,17 @@ int main(int argc, char **argv)
 	if (argc < 5)
 		return 2;
 	for (int i = 5; i < argc; i++)
-		if (take_option(&wish, argv[i]))
+		if (parse_option(&config, argv[i]))
 			return 2;
 	netns = netns__open(argv[1], &err);
 	if (netns < 0 || netns__enter(netns, &old)) {
 		fprintf(stderr, "other: %s\n", err.msg);
 		return 2;
 	}
-	o = load(argv[4], &wish);
+	o = load(argv[4], &config);
 	if (!o)
 		return 2;
-	r = attach(argv[3], o, (int)if_nametoindex(argv[2]), &wish);
+	r = attach(argv[3], o, (int)if_nametoindex(argv[2]), &config);
 	if (r) {
 		fprintf(stderr, "other: %s: %s\n", argv[3], strerror(-r));
 		return 2;

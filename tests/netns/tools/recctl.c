@@ -24,7 +24,7 @@
 #include <sys/resource.h>
 
 #define PROBES_MAX 16
-#define PLACES_MAX 8
+#define INSTANCES_MAX 8
 
 struct options {
 	const char *dir, *netns;
@@ -84,7 +84,7 @@ static int parse(int argc, char **argv, struct options *o)
 	return o->dir ? 0 : -1;
 }
 
-static char *word(char **rest)
+static char *next_field(char **rest)
 {
 	return strsep(rest, ",") ?: (char *)"";
 }
@@ -116,10 +116,10 @@ static int start_probe(char *text, const struct options *o, int netns, struct jo
 {
 	struct probe_config cfg = {.resource = "res", .netns_fd = netns, .every_ns = o->every_ns};
 
-	cfg.system = word(&text);
-	cfg.node = word(&text);
-	cfg.ip = word(&text);
-	cfg.port = (uint16_t)atoi(word(&text));
+	cfg.system = next_field(&text);
+	cfg.node = next_field(&text);
+	cfg.ip = next_field(&text);
+	cfg.port = (uint16_t)atoi(next_field(&text));
 	if (text && strchr(text, '='))
 		options(text, &cfg);
 	else
@@ -130,17 +130,17 @@ static int start_probe(char *text, const struct options *o, int netns, struct jo
 static int start_load(char *text, const struct options *o, int netns, struct journal *journal,
 		      struct load **ret, struct error *err)
 {
-	static struct load_instance places[PLACES_MAX];
-	static char names[PLACES_MAX][8];
+	static struct load_instance instance_list[INSTANCES_MAX];
+	static char names[INSTANCES_MAX][8];
 	struct load_config cfg = o->load;
 
-	cfg.w.system = word(&text);
-	cfg.w.port = (uint16_t)atoi(word(&text));
-	cfg.instances = places;
-	while (text && cfg.n_instances < PLACES_MAX) {
+	cfg.w.system = next_field(&text);
+	cfg.w.port = (uint16_t)atoi(next_field(&text));
+	cfg.instances = instance_list;
+	while (text && cfg.n_instances < INSTANCES_MAX) {
 		snprintf(names[cfg.n_instances], sizeof(names[0]), "n%zu", cfg.n_instances + 1);
-		places[cfg.n_instances] = (struct load_instance){
-			.node = names[cfg.n_instances], .netns_fd = netns, .ip = word(&text)};
+		instance_list[cfg.n_instances] = (struct load_instance){
+			.node = names[cfg.n_instances], .netns_fd = netns, .ip = next_field(&text)};
 		cfg.n_instances++;
 	}
 	return open_and_start(&cfg, journal, ret, err);
@@ -181,7 +181,7 @@ static void bench(struct journal *journal, long n)
 	printf("wall_ns_per_event %ld\n", (long)((clock__now() - wall) / n));
 }
 
-static void obey(struct load *load, const struct journal *journal, const struct options *o)
+static void read_commands(struct load *load, const struct journal *journal, const struct options *o)
 {
 	char line[64];
 
@@ -224,7 +224,7 @@ int main(int argc, char **argv)
 		printf("error %d %s\n", e, err.msg);
 	else if (!o.bench) {
 		printf("up\n");
-		obey(load, journal, &o);
+		read_commands(load, journal, &o);
 	}
 	load__free(load);
 	for (size_t i = 0; i < o.n_probes; i++)

@@ -86,7 +86,7 @@ static void ready(void)
 
 /* --- call -------------------------------------------------------------------------------------- */
 
-static void give_up(const int *fds)
+static void abandon(const int *fds)
 {
 	for (int i = 0; i < BATCH; i++) {
 		struct pollfd p = {.fd = fds[i], .events = POLLOUT};
@@ -114,19 +114,19 @@ static void finish(const int *fds)
 
 static void batch(const struct sockaddr_in *to, const struct sockaddr_in *cut)
 {
-	int open[BATCH], vain[BATCH];
+	int open[BATCH], blocked[BATCH];
 
 	for (int i = 0; i < BATCH; i++) {
 		open[i] = stream(0);
-		vain[i] = stream(SOCK_NONBLOCK);
+		blocked[i] = stream(SOCK_NONBLOCK);
 		if (connect(open[i], (const void *)to, sizeof(*to)) ||
 		    send(open[i], "x", 1, 0) != 1)
 			die("connect");
-		if (!connect(vain[i], (const void *)cut, sizeof(*cut)))
+		if (!connect(blocked[i], (const void *)cut, sizeof(*cut)))
 			count(&counts->opened, 1);
 	}
 	finish(open);
-	give_up(vain);
+	abandon(blocked);
 }
 
 static void caller(const struct sockaddr_in *to, const struct sockaddr_in *cut)
@@ -166,7 +166,7 @@ static void call(const struct sockaddr_in *to, const struct sockaddr_in *cut, in
  * Accepts up to @max pending connections on @listener, and returns their number. @byte: each sends
  * one byte.
  */
-static int take(int listener, int max, bool byte, uint64_t *n)
+static int accept_pending(int listener, int max, bool byte, uint64_t *n)
 {
 	int i = 0, fd;
 
@@ -191,8 +191,8 @@ static bool work(int listener, int cut)
 	int left = BATCH * ROUNDS;
 
 	while (left && poll(p, ARRAY_SIZE(p), -1) > 0) {
-		left -= take(listener, left, true, &counts->made);
-		left -= take(cut, left, false, &counts->opened);
+		left -= accept_pending(listener, left, true, &counts->made);
+		left -= accept_pending(cut, left, false, &counts->opened);
 		if (p[2].revents)
 			return false;
 	}

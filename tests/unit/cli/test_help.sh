@@ -6,7 +6,7 @@
 
 [ -x "$CHAOS" ] || skip_all "no $CHAOS"
 
-# says NAME ERE TOPIC: what `chaos help TOPIC` prints has a line like this.
+# says NAME ERE TOPIC: the output of `chaos help TOPIC` has a line that matches ERE.
 says()
 {
 	like "$1" "$2" "$("$CHAOS" help ${3:+"$3"} 2>&1)"

@@ -59,8 +59,8 @@ END
 	done
 	is "an unknown workload: exit status" 2 \
 		"$("$CHAOS" report "$tmp/run" --workload sets --export "$tmp/none" 2>"$tmp/error"; echo $?)"
-	like "an unknown workload: the names" "no workload .sets. has a check; expected one of " "$(cat "$tmp/error")"
-	check "and no file is made" test ! -e "$tmp/none"
+	like "an unknown workload: the valid names are listed" "no workload .sets. has a check; expected one of " "$(cat "$tmp/error")"
+	check "no file is created" test ! -e "$tmp/none"
 else
 	skip "the export of a run" "no python3"
 fi

@@ -140,13 +140,11 @@ static void test_many_pending_flags(void **state)
 {
 	struct fault_args w;
 	struct error err = {0};
-	int r = 0;
 
 	(void)state;
 	fault_args__init(&w);
 	for (int i = 0; i < INJECT_FLAGS_MAX; i++)
-		r = r ? r : fault_args__parse_flag(&w, "jitter", "1ms", &err);
-	assert_int_equal(r, 0);
+		assert_int_equal(fault_args__parse_flag(&w, "jitter", "1ms", &err), 0);
 	assert_int_equal(fault_args__parse_flag(&w, "jitter", "1ms", &err), -EINVAL);
 	fault_args__reset(&w);
 }

@@ -21,7 +21,7 @@ refuses()
 	cat >"$tmp/e.yaml"
 	out=$(cd "$tmp" && "$CHAOS" check --kubeconfig config e.yaml 2>&1)
 	is "$1: exit status" 2 "$?"
-	like "$1: what is said" "$2" "$out"
+	like "$1: message" "$2" "$out"
 }
 
 head="{apiVersion: netchaos.dev/v1alpha1, kind: Experiment, metadata: {name: a}"

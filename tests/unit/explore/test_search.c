@@ -151,7 +151,7 @@ static void test_json(void **state)
 	assert_true(trial__from_json(none, &again) < 0);
 }
 
-/* ---- the order ---- */
+/* ---- the order of trials ---- */
 
 static struct trial_entry tried[400];
 
@@ -196,7 +196,7 @@ static void test_unused_disk(void **state)
 	for (size_t i = 0; i < 200; i++)
 		for (size_t k = 0; k < tried[i].trial.n; k++)
 			n += tried[i].trial.v[k].action == TRIAL_DISK;
-	/* Of the members, of p and of q. */
+	/* One each for the members, p and q. */
 	assert_int_equal(n, 3);
 }
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* cluster.h: builds objects as the API server returns them. */
-#ifndef TESTS_CLUSTER_H
-#define TESTS_CLUSTER_H
+#ifndef TESTS_K8S_CLUSTER_H
+#define TESTS_K8S_CLUSTER_H
 
 #include "unit/k8s/quoted.h"
 

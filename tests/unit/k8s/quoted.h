@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* quoted.h: JSON in C strings, where ' stands for a double quote and ~ for a single one. */
-#ifndef TESTS_QUOTED_H
-#define TESTS_QUOTED_H
+#ifndef TESTS_K8S_QUOTED_H
+#define TESTS_K8S_QUOTED_H
 
 #include "lib/json.h"
 

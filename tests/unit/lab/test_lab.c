@@ -189,7 +189,7 @@ static void test_user(void **state)
 	expect_lab_check(f, 0, "");
 }
 
-static void test_check_words(void **state)
+static void test_check_commands(void **state)
 {
 	struct fixture *f = *state;
 
@@ -374,7 +374,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		test(test_expand),	  test(test_unknown_names),
 		test(test_bad_nodes),	  test(test_user),
-		test(test_needs),	  test(test_check_words),
+		test(test_needs),	  test(test_check_commands),
 		test(test_files),	  test(test_tail),
 		test(test_files_refused), test(test_files_of_others),
 		test(test_rotate),

@@ -69,7 +69,7 @@ static void test_text_grows(void **state)
 	free(s);
 }
 
-static void test_text_is_cut(void **state)
+static void test_text_is_truncated(void **state)
 {
 	char buf[8] = "old";
 	struct text t = text__in(buf, sizeof(buf));
@@ -114,7 +114,7 @@ static void test_hash(void **state)
 	assert_true(hash__update(hash__string("foo"), "bar", 3) == hash__string("foobar"));
 }
 
-/* Against a plain array: many elements of few hashes, so that slots are displaced. */
+/* Compares with a plain array. Many elements share few hashes, so that they collide. */
 static void test_hash_index(void **state)
 {
 	enum { N = 500 };
@@ -251,7 +251,7 @@ static void test_backoff(void **state)
 		assert_true(ns >= BACKOFF_MIN_NS && ns <= bound);
 		bound = bound * 2 < BACKOFF_MAX_NS ? bound * 2 : BACKOFF_MAX_NS;
 	}
-	/* At the top: all of it is used, evenly. */
+	/* At the cap, the delays cover the whole range uniformly. */
 	for (int i = 0; i < 1000; i++) {
 		int64_t ns = backoff__next(&b);
 
@@ -275,11 +275,16 @@ static void test_backoff(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_array),	    cmocka_unit_test(test_text_grows),
-		cmocka_unit_test(test_text_is_cut), cmocka_unit_test(test_text_numbers),
-		cmocka_unit_test(test_hash),	    cmocka_unit_test(test_hash_index),
-		cmocka_unit_test(test_json),	    cmocka_unit_test(test_utf8),
-		cmocka_unit_test(test_utf8_trim),   cmocka_unit_test(test_addr),
+		cmocka_unit_test(test_array),
+		cmocka_unit_test(test_text_grows),
+		cmocka_unit_test(test_text_is_truncated),
+		cmocka_unit_test(test_text_numbers),
+		cmocka_unit_test(test_hash),
+		cmocka_unit_test(test_hash_index),
+		cmocka_unit_test(test_json),
+		cmocka_unit_test(test_utf8),
+		cmocka_unit_test(test_utf8_trim),
+		cmocka_unit_test(test_addr),
 		cmocka_unit_test(test_backoff),
 	};
 

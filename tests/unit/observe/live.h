@@ -1,10 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/*
- * live.h: for test_live*.c: a record of their own in a directory of their own, and what came into
- * it.
- */
-#ifndef TEST_RECORDER_LIVE_H
-#define TEST_RECORDER_LIVE_H
+/* live.h: a fixture with a record in a temporary directory, and helpers that read its events. */
+#ifndef TESTS_OBSERVE_LIVE_H
+#define TESTS_OBSERVE_LIVE_H
 
 #include "spec/experiment/experiment.h"
 #include "unit/systems/fake.h"
@@ -60,7 +57,7 @@ static inline int teardown(void **state)
 	return 0;
 }
 
-/* What was recorded, of one type; NULL: all of it. Each line must be whole. */
+/* Returns the recorded events of one type, or all of them for NULL. Every line must be complete. */
 static inline json_t *events(const char *type)
 {
 	_cleanup_free_ char *line = NULL;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* scene.h: a fixture with the records of several nodes, and their merged history. */
-#ifndef CHAOS_TESTS_SCENE_H
-#define CHAOS_TESTS_SCENE_H
+#ifndef TESTS_REPORT_SCENE_H
+#define TESTS_REPORT_SCENE_H
 
 #include "record/merge/merge.h"
 #include "record/reader/history.h"

@@ -11,20 +11,20 @@ cd "$dir" || exit 2
 for i in 1 2 3 4; do
 	"$tap_root/tests/lib/make_events.py" redis "a$i" --duration 40 --seed "$i" >/dev/null
 	"$tap_root/tests/lib/make_events.py" redis "b$i" --duration 40 --seed "1$i" >/dev/null
-	# the same, but every answer 20 ms later
+	# the same, but every response 20 ms later
 	mkdir "c$i" && jq -c 'if .type == "op" then .t_ns += 20000000 | del(.return_ns) else . end' \
 		"b$i/events.jsonl" >"c$i/events.jsonl"
 done
 
 NO_COLOR=1 "$CHAOS" report --compare a1 b1 >out
-is "two runs of one thing: no regression" 0 $?
-check "one run each is said to be that" grep -q 'one run on each side' out
+is "two equivalent runs: no regression" 0 $?
+check "the output notes that there is only one run each" grep -q 'one run on each side' out
 "$CHAOS" report --compare a1,a2,a3,a4 c1,c2,c3,c4 >out
-is "slower answers in all of four: exit status 1" 1 $?
-check "by name" grep -q 'latency.intended_ms.p99 .*REGRESSION' out
+is "slower responses in all four runs: exit status 1" 1 $?
+check "the regressed metric is named" grep -q 'latency.intended_ms.p99 .*REGRESSION' out
 "$CHAOS" report --compare --json c1,c2,c3,c4 a1,a2,a3,a4 >out.json
 check "the other way round it is an improvement" jq -e '[.numbers[] | select(.path == "latency.service_ms.p50")][0] | .call == "improvement" and .better == "lower"' out.json
-is "no report is written by it" "events.jsonl" "$(cd a1 && echo *)"
+is "comparing writes no report" "events.jsonl" "$(cd a1 && echo *)"
 
 # refused TEXT WORDS...: exit status 2 and the message.
 refused()
@@ -34,7 +34,7 @@ refused()
 	shift
 	out=$("$CHAOS" report "$@" 2>&1)
 	is "refused with 2: $*" 2 $?
-	like "and says: $text" "$text" "$out"
+	like "message: $text" "$text" "$out"
 }
 
 mkdir empty other
@@ -58,7 +58,7 @@ for w in "" "--compare a1"; do
 	}
 done
 "$CHAOS" report --compare a1 cut >out
-check "a record that was cut short is read to where it goes, and said to be that" grep -q 'did not complete: crashed' out
+check "a truncated record is read as far as it goes, and reported as truncated" grep -q 'did not complete: crashed' out
 refused 'BEFORE AFTER' --compare a1
 refused '--compare takes two' a1 b1
 refused 'two sides' --compare a1 b1 c1

@@ -8,7 +8,7 @@
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 
-# refused NAME ERE: the directory of this name
+# refused NAME ERE: the directory NAME is rejected with a message that matches ERE.
 refused()
 {
 	local before out status
@@ -17,11 +17,11 @@ refused()
 	out=$("$CHAOS" report "$dir/$1" 2>&1)
 	status=$?
 	is "$1: refused" 2 $status
-	like "$1: with words" "$2" "$out"
+	like "$1: message" "$2" "$out"
 	is "$1: nothing is written" "$before" "$(ls -A "$dir/$1" 2>&1)"
 }
 
-# file NAME: its events.jsonl is stdin
+# file NAME: create a run directory with stdin as its events.jsonl.
 file()
 {
 	mkdir "$dir/$1"
@@ -49,8 +49,8 @@ sed '2s/.*/{"t_ns":1,"type":"role"}/' "$dir/whole/events.jsonl" | file wrong
 refused wrong 'wrong/events.jsonl:2: '
 head -c $(($(stat -c %s "$dir/whole/events.jsonl") / 2)) "$dir/whole/events.jsonl" | file half
 out=$("$CHAOS" report "$dir/half" 2>&1)
-is "half of a record: nothing passes that is not known" 1 $?
-like "and it is said how far it goes" 'The run crashed: the record ends at \+20\.[0-9] s' "$out"
-is "in the summary too" crashed "$(jq -r .status "$dir/half/summary.json")"
-check "with its page" test -s "$dir/half/report.html"
+is "a truncated record: nothing unknown passes" 1 $?
+like "the output says where the record ends" 'The run crashed: the record ends at \+20\.[0-9] s' "$out"
+is "so does the summary" crashed "$(jq -r .status "$dir/half/summary.json")"
+check "the page is written" test -s "$dir/half/report.html"
 finish

@@ -1,7 +1,7 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
 #
-# test_junit.sh: junit.xml by the schema that its readers agree on, and the counts that they show.
+# test_junit.sh: junit.xml conforms to the common JUnit schema, and its counts are correct.
 . "$(dirname "$0")/../../lib/tap.sh"
 
 dir=$(mktemp -d)
@@ -32,22 +32,22 @@ valid()
 
 record three '["writes.lost == 0", "writes.acked in fault >= 1", "recovery.time in fault < 1s"]'
 check "valid with a failure, a pass and an unknown" valid
-is "as counted, with the split brain that fails by default" "4 2 1 0" \
+is "the counts include the split brain that fails by default" "4 2 1 0" \
 	"$(count //testsuite/@tests) $(count //testsuite/@failures) $(count //testsuite/@errors) $(count //testsuite/@skipped)"
-is "what fails says what was found" "found $(jq .writes.lost "$dir/three/summary.json")" \
+is "a failure reports the measured value" "found $(jq .writes.lost "$dir/three/summary.json")" \
 	"$(count "//testcase[@name='writes.lost == 0']/failure/@message")"
-check "and carries the findings" grep -q 'acknowledged writes .* were lost' <(count "//failure")
-check "what is unknown says why" grep -q 'has no value' <(count "//error/@message")
+check "a failure includes the findings" grep -q 'acknowledged writes .* were lost' <(count "//failure")
+check "an unknown verdict gives its reason" grep -q 'has no value' <(count "//error/@message")
 check "findings and faults in system-out" grep -q '^fault cut, armed at +' <(count "//testsuite/system-out")
 is "the seed among the properties" "$(jq .seed "$dir/three/summary.json")" \
 	"$(count "//property[@name='seed']/@value")"
 record none '[]'
 check "valid without expectations" valid
-is "whose test cases are the defaults that do not hold" \
+is "its test cases are the violated defaults" \
 	"$(jq '[.defaults[] | select(.verdict == "fail")] | length | "\(.) \(.)"' -r "$dir/none/summary.json")" \
 	"$(count //testsuite/@tests) $(count //testsuite/@failures)"
-check "the lost writes among them" grep -q "name=\"writes.lost == 0\"" "$xml"
+check "they include the lost writes" grep -q "name=\"writes.lost == 0\"" "$xml"
 check "the others are listed" grep -q '^pass by default: writes.unexpected == 0' <(count "//testsuite/system-out")
 record hostile '["writes.lost == 0", "x\u0001]]>&<\"\u0027"]' --hostile
-check "valid with names that try to break out" valid
+check "valid with names that attempt XML injection" valid
 finish

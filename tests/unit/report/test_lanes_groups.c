@@ -281,7 +281,7 @@ static void arrivals_at_a_service_without_a_port(void **state)
 }
 
 /* Without such events, there are no such lanes. */
-static void absent_is_absent(void **state)
+static void no_events_no_lanes(void **state)
 {
 	_cleanup_json_ json_t *l = NULL;
 	struct ev_record e;
@@ -306,7 +306,7 @@ int main(void)
 		cmocka_unit_test(drops_by_reason),
 		cmocka_unit_test(phase_plot),
 		cmocka_unit_test(arrivals_at_a_service_without_a_port),
-		cmocka_unit_test(absent_is_absent),
+		cmocka_unit_test(no_events_no_lanes),
 	};
 
 	return cmocka_run_group_tests_name("lanes of groups", tests, NULL, NULL);

@@ -250,7 +250,7 @@ static void a_packet_between_nodes_is_counted_once(void **state)
  * A pod is on the side of its endpoint, and so are its writes and losses. It has no claim while it
  * is gone.
  */
-static void pods_are_where_their_endpoint_is(void **state)
+static void pods_are_on_the_side_of_their_endpoint(void **state)
 {
 	static const char place[] = "{\"t_ns\":%d" MS_JSON ",\"type\":\"place\",\"place\":\"n1/x\","
 				    "\"endpoint\":\"n1\",\"event\":\"%s\",\"here\":true}";
@@ -354,7 +354,7 @@ int main(void)
 		cmocka_unit_test(split_and_merge_round_trip),
 		cmocka_unit_test(truncated_anywhere),
 		cmocka_unit_test(a_packet_between_nodes_is_counted_once),
-		cmocka_unit_test(pods_are_where_their_endpoint_is),
+		cmocka_unit_test(pods_are_on_the_side_of_their_endpoint),
 		cmocka_unit_test(bad_records),
 	};
 

@@ -180,7 +180,7 @@ static void killed_and_taken_over(void **state)
 }
 
 /* The fault was armed on one node only, whose agent was killed, so it ended with that process. */
-static void what_was_armed_ends_with_its_process(void **state)
+static void an_armed_fault_ends_with_its_process(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	_cleanup_json_ json_t *sum = NULL;
@@ -251,7 +251,7 @@ int main(void)
 		cmocka_unit_test(extreme_clock_offset),
 		cmocka_unit_test(killed_and_started_again),
 		cmocka_unit_test(killed_and_taken_over),
-		cmocka_unit_test(what_was_armed_ends_with_its_process),
+		cmocka_unit_test(an_armed_fault_ends_with_its_process),
 		cmocka_unit_test(a_node_is_missing),
 	};
 

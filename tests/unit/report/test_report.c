@@ -89,7 +89,7 @@ static void small_run(const char *names)
 	free(e.text);
 }
 
-static void writes_all_four(void **state)
+static void writes_all_files(void **state)
 {
 	static const char *const names[] = {"summary.json", "series.csv", "junit.xml",
 					    "report.html"};
@@ -175,7 +175,7 @@ static void hostile_names_stay_text(void **state)
 }
 
 /* The page's CSP forbids external resources, and the page references none. */
-static void page_needs_nothing(void **state)
+static void page_is_self_contained(void **state)
 {
 	static const char *const banned[] = {
 		"http://", "https://",	     "src=",	       "@import", "innerHTML",
@@ -277,9 +277,9 @@ static void links_are_not_followed(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_teardown(writes_all_four, empty_dir),
+		cmocka_unit_test_teardown(writes_all_files, empty_dir),
 		cmocka_unit_test_teardown(hostile_names_stay_text, empty_dir),
-		cmocka_unit_test_teardown(page_needs_nothing, empty_dir),
+		cmocka_unit_test_teardown(page_is_self_contained, empty_dir),
 		cmocka_unit_test_teardown(bad_records_touch_nothing, empty_dir),
 		cmocka_unit_test_teardown(reports_missing_files, empty_dir),
 		cmocka_unit_test_teardown(a_full_disk_keeps_the_old_page, empty_dir),

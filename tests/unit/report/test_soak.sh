@@ -8,7 +8,7 @@
 dir=$(mktemp -d)
 trap 'rm -rf "$dir"' EXIT
 
-# peak OPERATIONS [ARG...]: the largest resident memory of the report of such a run, in bytes.
+# peak OPERATIONS [ARG...]: the peak RSS of `chaos report` on such a run, in bytes.
 peak()
 {
 	"$tap_root/tests/lib/make_soak.py" "$dir/run" "$@" || return
@@ -40,19 +40,19 @@ each=$(((many - few) / 280000))
 right=$many
 diag "$each bytes for each operation on a register"
 check "80 bytes are enough for registers too" test "$each" -le 80
-is "they are right" "pass 0" "$(value '"\(.verdict) \(.checks[0].violations)"')"
+is "the register history passes" "pass 0" "$(value '"\(.verdict) \(.checks[0].violations)"')"
 for check in counter queue; do
 	few=$(peak 20000 --check $check)
 	many=$(peak 300000 --check $check)
 	each=$(((many - few) / 280000))
 	diag "$each bytes for each operation on a $check"
 	check "80 bytes are enough for a $check" test "$each" -le 80
-	is "it is right" "pass 0" "$(value '"\(.verdict) \(.checks[0].violations)"')"
+	is "the history passes" "pass 0" "$(value '"\(.verdict) \(.checks[0].violations)"')"
 done
 wrong=$(peak 300000 --check register --stale 270000)
-check "a history that is wrong needs no more" test "$wrong" -le $((right + right / 4))
+check "an invalid history needs little more memory" test "$wrong" -le $((right + right / 4))
 is "one stale read among 300,000 operations is found" "fail fail 1" \
 	"$(value '"\(.verdict) \(.checks[0].verdict) \(.checks[0].violations)"')"
-like "what was stale, and what was decided" "returned [0-9]+, but [0-9]+ had been acknowledged .* the history is valid up to \+[0-9.]+ s" \
+like "the message names the stale read and how far the history is valid" "returned [0-9]+, but [0-9]+ had been acknowledged .* the history is valid up to \+[0-9.]+ s" \
 	"$(value '.checks[0].words')"
 finish

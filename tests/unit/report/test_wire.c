@@ -82,7 +82,7 @@ static void an_absurd_epoch(void **state)
 	assert_int_equal(same, 0);
 }
 
-static void epochs_that_are_right(void **state)
+static void plausible_epochs(void **state)
 {
 	struct ev_record e;
 	int same;
@@ -235,7 +235,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_epoch_that_goes_back), cmocka_unit_test(an_absurd_epoch),
-		cmocka_unit_test(epochs_that_are_right),   cmocka_unit_test(two_vrrp_senders),
+		cmocka_unit_test(plausible_epochs),	   cmocka_unit_test(two_vrrp_senders),
 		cmocka_unit_test(an_address_that_moves),   cmocka_unit_test(numbers_and_lanes),
 		cmocka_unit_test(nothing_on_the_wire),
 	};

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* fake.h: a TCP server on loopback that answers well, badly, slowly or not at all. One connection
- * at a time. */
-#ifndef FAKE_H
-#define FAKE_H
+/*
+ * fake.h: a TCP server on loopback with a configurable behaviour. It serves one connection at a
+ * time.
+ */
+#ifndef TESTS_SYSTEMS_FAKE_H
+#define TESTS_SYSTEMS_FAKE_H
 
 #include <arpa/inet.h>
 #include <netinet/tcp.h>
@@ -15,7 +17,7 @@
 #include <unistd.h>
 
 struct fake {
-	/* Serve the connection @fd until done; look at @f->stop at least every 50 ms. */
+	/* Serves the connection @fd. Must check @f->stop at least every 50 ms. */
 	void (*serve)(struct fake *f, int fd);
 	const char *answer; /* for serve functions */
 	size_t answer_len;
@@ -47,7 +49,7 @@ static inline void *fake__thread(void *arg)
 	return NULL;
 }
 
-/* On port 0, one that is free. */
+/* If @f->port is 0, a free port is chosen. */
 static inline int fake__start(struct fake *f)
 {
 	struct sockaddr_in sin = {.sin_family = AF_INET,
@@ -73,7 +75,7 @@ static inline void fake__end(struct fake *f)
 	close(f->listener);
 }
 
-/* Wait for a request; 0 = the client has gone, or the end. */
+/* Waits for a request. Returns 0 if the client has disconnected or the server is stopping. */
 static inline ssize_t fake__read(struct fake *f, int fd, char *buf, size_t size)
 {
 	struct pollfd p = {.fd = fd, .events = POLLIN};
@@ -104,13 +106,13 @@ static inline void fake__silent(struct fake *f, int fd)
 		;
 }
 
-/* Takes the request and drops the connection. */
+/* Reads the request and closes the connection. */
 static inline void fake__hang_up(struct fake *f, int fd)
 {
 	fake__request(f, fd);
 }
 
-/* The answer once per request. */
+/* Sends the response to each request. */
 static inline void fake__answer(struct fake *f, int fd)
 {
 	while (fake__request(f, fd) > 0)
@@ -118,7 +120,7 @@ static inline void fake__answer(struct fake *f, int fd)
 			return;
 }
 
-/* The answer once, then the end of the stream. */
+/* Sends the response once, followed by EOF. */
 static inline void fake__answer_once(struct fake *f, int fd)
 {
 	fake__request(f, fd);
@@ -128,7 +130,9 @@ static inline void fake__answer_once(struct fake *f, int fd)
 	fake__request(f, fd);
 }
 
-/* A byte of the answer, over and over, every few milliseconds: never silent, never done. */
+/*
+ * Sends the response endlessly, one byte every few milliseconds, so it neither idles nor completes.
+ */
 static inline void fake__drip(struct fake *f, int fd)
 {
 	struct pollfd p = {.fd = fd, .events = POLLRDHUP};
@@ -140,7 +144,7 @@ static inline void fake__drip(struct fake *f, int fd)
 	}
 }
 
-/* The answer over and over, as fast as it goes. */
+/* Sends the response endlessly, as fast as possible. */
 static inline void fake__flood(struct fake *f, int fd)
 {
 	struct timeval limit = {.tv_usec = 20000};

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Clients of described systems: programs and servers that answer, lie, hang, end. */
+/*
+ * Clients of user-defined systems, against programs and servers that respond, misbehave, hang or
+ * exit.
+ */
 #include "fake.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -15,8 +18,8 @@
 
 #include <cmocka.h>
 
-/* Long enough for a shell on a busy machine; what hangs hangs for this. */
-#define LIMIT_NS (10 * NS_PER_S)
+/* Long enough for a shell on a busy host. Tests that expect a timeout use SHORT_NS. */
+#define TIMEOUT_NS (10 * NS_PER_S)
 #define SHORT_NS (60 * NS_PER_MS)
 
 #define P(s) ((char *)(s))
@@ -30,7 +33,7 @@ struct world {
 
 static const struct workload_login no_login;
 
-/* A register whose operations are @x. */
+/* Opens a store with the operations in @o->x. It is a register by default. */
 static void open_world(struct world *o)
 {
 	o->w.exchanges = o->x;
@@ -52,7 +55,7 @@ static void close_world(struct world *o)
 	store__close(o->store);
 }
 
-static struct response act(struct world *o, enum action action, int64_t value, int64_t limit_ns)
+static struct response act(struct world *o, enum action action, int64_t value, int64_t timeout_ns)
 {
 	struct request rq = {.action = action,
 			     .object = OBJECT_REGISTER,
@@ -60,11 +63,12 @@ static struct response act(struct world *o, enum action action, int64_t value, i
 			     .value = value,
 			     .expect = NOTHING};
 
-	return store__execute(o->store, &rq, clock__now() + limit_ns);
+	return store__execute(o->store, &rq, clock__now() + timeout_ns);
 }
 
-/* One command as a write. */
-static struct response command(const char *line, const char *ok, const char *fail, int64_t limit_ns)
+/* Runs one command as a write. */
+static struct response command(const char *line, const char *ok, const char *fail,
+			       int64_t timeout_ns)
 {
 	struct world o = {.x = {{.check = "register",
 				 .action = "write",
@@ -75,7 +79,7 @@ static struct response command(const char *line, const char *ok, const char *fai
 	struct response a;
 
 	open_world(&o);
-	a = act(&o, ACTION_WRITE, 5, limit_ns);
+	a = act(&o, ACTION_WRITE, 5, timeout_ns);
 	close_world(&o);
 	return a;
 }
@@ -85,27 +89,27 @@ static void test_commands(void **state)
 	struct response a;
 
 	(void)state;
-	assert_int_equal(OUTCOME_OK, command("true", NULL, NULL, LIMIT_NS).outcome);
+	assert_int_equal(OUTCOME_OK, command("true", NULL, NULL, TIMEOUT_NS).outcome);
 	assert_int_equal(OUTCOME_OK, command("echo ${key}=${value} by ${client} of ${workload}",
-					     "^3=5 by 7 of w$", NULL, LIMIT_NS)
+					     "^3=5 by 7 of w$", NULL, TIMEOUT_NS)
 					     .outcome);
-	/* what it did before it failed nobody knows */
-	a = command("echo partly; exit 3", NULL, NULL, LIMIT_NS);
+	/* it may have taken effect before it failed */
+	a = command("echo partly; exit 3", NULL, NULL, TIMEOUT_NS);
 	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
 	assert_string_equal(a.error, "exit status 3: partly");
 	assert_int_equal(OUTCOME_UNKNOWN,
-			 command("echo done; exit 1", "done", NULL, LIMIT_NS).outcome);
-	assert_int_equal(OUTCOME_UNKNOWN, command("echo what", "done", NULL, LIMIT_NS).outcome);
-	assert_int_equal(OUTCOME_UNKNOWN, command("kill -9 $$$$", NULL, NULL, LIMIT_NS).outcome);
-	/* stderr counts, and a word of failure is one whatever the exit status */
-	a = command("echo read-only >&2; exit 1", "done", "^read-only", LIMIT_NS);
+			 command("echo done; exit 1", "done", NULL, TIMEOUT_NS).outcome);
+	assert_int_equal(OUTCOME_UNKNOWN, command("echo what", "done", NULL, TIMEOUT_NS).outcome);
+	assert_int_equal(OUTCOME_UNKNOWN, command("kill -9 $$$$", NULL, NULL, TIMEOUT_NS).outcome);
+	/* stderr is matched too, and the `fail` pattern overrides the exit status */
+	a = command("echo read-only >&2; exit 1", "done", "^read-only", TIMEOUT_NS);
 	assert_int_equal(OUTCOME_FAIL, a.outcome);
 	assert_string_equal(a.error, "read-only");
 	a = command("sleep 100", NULL, NULL, SHORT_NS);
 	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
 	assert_string_equal(a.error, "no response within the timeout");
-	/* a template that is wrong sends nothing */
-	assert_int_equal(OUTCOME_FAIL, command("echo ${nobody}", NULL, NULL, LIMIT_NS).outcome);
+	/* nothing is sent if the template is invalid */
+	assert_int_equal(OUTCOME_FAIL, command("echo ${nobody}", NULL, NULL, TIMEOUT_NS).outcome);
 }
 
 /* Two processes of one client: the second is started after the first died. */
@@ -124,7 +128,7 @@ static void test_ids_never_repeat(void **state)
 		int status;
 
 		if (!pid)
-			_exit(command(line, NULL, NULL, LIMIT_NS).outcome != OUTCOME_OK);
+			_exit(command(line, NULL, NULL, TIMEOUT_NS).outcome != OUTCOME_OK);
 		assert_int_equal(pid, waitpid(pid, &status, 0));
 		assert_int_equal(0, status);
 	}
@@ -144,11 +148,11 @@ static void test_no_such_program(void **state)
 
 	(void)state;
 	open_world(&o);
-	assert_int_equal(OUTCOME_FAIL, act(&o, ACTION_WRITE, 5, LIMIT_NS).outcome);
+	assert_int_equal(OUTCOME_FAIL, act(&o, ACTION_WRITE, 5, TIMEOUT_NS).outcome);
 	close_world(&o);
 }
 
-/* Answers a line for each; "sleep" and "exit" are what it does instead. */
+/* Responds to each line with one line, except for "hang" and "exit". */
 static const char script[] =
 	"echo hello; while read -r verb value; do case $$verb in "
 	"set) v=$$value; echo stored $$value;; get) echo value $$v;; none) echo nothing;; "
@@ -177,10 +181,10 @@ static void test_session(void **state)
 
 	(void)state;
 	open_world(&o);
-	assert_int_equal(NOTHING, act(&o, ACTION_READ, NOTHING, LIMIT_NS).value);
-	assert_int_equal(OUTCOME_OK, act(&o, ACTION_WRITE, 41, LIMIT_NS).outcome);
-	/* the same program: it knows */
-	a = act(&o, ACTION_READ, NOTHING, LIMIT_NS);
+	assert_int_equal(NOTHING, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).value);
+	assert_int_equal(OUTCOME_OK, act(&o, ACTION_WRITE, 41, TIMEOUT_NS).outcome);
+	/* the same process is reused, so it still has the value */
+	a = act(&o, ACTION_READ, NOTHING, TIMEOUT_NS);
 	assert_int_equal(OUTCOME_OK, a.outcome);
 	assert_int_equal(41, a.value);
 	close_world(&o);
@@ -193,12 +197,12 @@ static void test_session_that_hangs(void **state)
 
 	(void)state;
 	open_world(&o);
-	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, LIMIT_NS).outcome);
+	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).outcome);
 	a = act(&o, ACTION_WRITE, 5, SHORT_NS);
 	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
 	assert_string_equal(a.error, "no response within the timeout");
-	/* begun anew */
-	a = act(&o, ACTION_READ, NOTHING, LIMIT_NS);
+	/* the program was restarted */
+	a = act(&o, ACTION_READ, NOTHING, TIMEOUT_NS);
 	assert_int_equal(OUTCOME_OK, a.outcome);
 	assert_int_equal(NOTHING, a.value);
 	close_world(&o);
@@ -211,14 +215,14 @@ static void test_session_that_ends(void **state)
 
 	(void)state;
 	open_world(&o);
-	assert_int_equal(OUTCOME_UNKNOWN, act(&o, ACTION_WRITE, 5, LIMIT_NS).outcome);
-	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, LIMIT_NS).outcome);
+	assert_int_equal(OUTCOME_UNKNOWN, act(&o, ACTION_WRITE, 5, TIMEOUT_NS).outcome);
+	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).outcome);
 	close_world(&o);
-	/* before it was ready: nothing was sent */
+	/* it exits before it is ready, so nothing was sent */
 	o = session("set ${value}\\n");
 	o.w.session = P("echo no server; exit 1");
 	open_world(&o);
-	a = act(&o, ACTION_WRITE, 5, LIMIT_NS);
+	a = act(&o, ACTION_WRITE, 5, TIMEOUT_NS);
 	assert_int_equal(OUTCOME_FAIL, a.outcome);
 	assert_string_equal(a.error, "no server");
 	close_world(&o);
@@ -243,7 +247,7 @@ static void test_session_that_starts_slowly(void **state)
 	assert_non_null(mkdtemp(dir));
 	assert_true(asprintf(&go, "%s/go", dir) > 0);
 	assert_true(asprintf(&started, "%s/started", dir) > 0);
-	/* A second start would find `started`, and end. */
+	/* A second instance would find `started`, and exit. */
 	assert_true(asprintf(&program, "mkdir %s || exit; until [ -e %s ]; do sleep 0.01; done; %s",
 			     started, go, script) > 0);
 	o.w.session = program;
@@ -254,10 +258,10 @@ static void test_session_that_starts_slowly(void **state)
 	for (int i = 0; i < 3; i++) {
 		a = act(&o, ACTION_WRITE, 5, SHORT_NS);
 		assert_int_equal(OUTCOME_FAIL, a.outcome);
-		assert_int_equal(9, act(&o, ACTION_READ, NOTHING, LIMIT_NS).value);
+		assert_int_equal(9, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).value);
 	}
 	assert_int_equal(0, mkdir(go, 0700));
-	a = act(&o, ACTION_WRITE, 5, LIMIT_NS);
+	a = act(&o, ACTION_WRITE, 5, TIMEOUT_NS);
 	assert_int_equal(OUTCOME_OK, a.outcome);
 	close_world(&o);
 	rmdir(go);
@@ -265,21 +269,21 @@ static void test_session_that_starts_slowly(void **state)
 	rmdir(dir);
 }
 
-static void test_answer_that_fits_nothing(void **state)
+static void test_response_matches_no_pattern(void **state)
 {
 	struct world o = session("none\\n");
 	struct response a;
 
 	(void)state;
 	open_world(&o);
-	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, LIMIT_NS).outcome);
+	assert_int_equal(OUTCOME_OK, act(&o, ACTION_READ, NOTHING, TIMEOUT_NS).outcome);
 	a = act(&o, ACTION_WRITE, 5, NS_PER_S);
 	assert_int_equal(OUTCOME_UNKNOWN, a.outcome);
 	assert_string_equal(a.error, "the response matches no pattern: nothing");
 	close_world(&o);
 }
 
-/* A queue without a list is emptied. */
+/* A queue without a list operation is drained instead. */
 static void test_queue_without_list(void **state)
 {
 	struct world o = {
@@ -296,14 +300,14 @@ static void test_queue_without_list(void **state)
 
 	(void)state;
 	open_world(&o);
-	assert_int_equal(OUTCOME_OK, store__list(o.store, clock__now() + LIMIT_NS, &v).outcome);
+	assert_int_equal(OUTCOME_OK, store__list(o.store, clock__now() + TIMEOUT_NS, &v).outcome);
 	assert_int_equal(3, v.n);
 	assert_true(values__has(&v, 4) && values__has(&v, 6) && values__has(&v, 9));
 	values__reset(&v);
 	close_world(&o);
 }
 
-static struct response by_tcp(struct fake *f, int64_t limit_ns)
+static struct response by_tcp(struct fake *f, int64_t timeout_ns)
 {
 	struct world o = {
 		.w = {.port = f->port},
@@ -315,7 +319,7 @@ static struct response by_tcp(struct fake *f, int64_t limit_ns)
 	struct response a;
 
 	open_world(&o);
-	a = act(&o, ACTION_WRITE, 5, limit_ns);
+	a = act(&o, ACTION_WRITE, 5, timeout_ns);
 	close_world(&o);
 	return a;
 }
@@ -329,7 +333,7 @@ static void test_tcp(void **state)
 	} cases[] = {
 		{fake__answer, "+OK\r\n", OUTCOME_OK},
 		{fake__answer, "-READONLY no\r\n", OUTCOME_FAIL},
-		{fake__answer, "+OK", OUTCOME_UNKNOWN}, /* not a whole line */
+		{fake__answer, "+OK", OUTCOME_UNKNOWN}, /* an incomplete line */
 		{fake__answer, "-ERR what\r\n", OUTCOME_UNKNOWN},
 		{fake__silent, "", OUTCOME_UNKNOWN},
 		{fake__hang_up, "", OUTCOME_UNKNOWN},
@@ -347,12 +351,12 @@ static void test_tcp(void **state)
 		struct response a;
 
 		assert_int_equal(0, fake__start(&f));
-		a = by_tcp(&f, cases[i].outcome == OUTCOME_UNKNOWN ? SHORT_NS : LIMIT_NS);
+		a = by_tcp(&f, cases[i].outcome == OUTCOME_UNKNOWN ? SHORT_NS : TIMEOUT_NS);
 		fake__end(&f);
 		if (a.outcome != cases[i].outcome)
 			fail_msg("case %zu: outcome %d, %s", i, a.outcome, a.error);
 	}
-	assert_int_equal(OUTCOME_FAIL, by_tcp(&nobody, LIMIT_NS).outcome);
+	assert_int_equal(OUTCOME_FAIL, by_tcp(&nobody, TIMEOUT_NS).outcome);
 }
 
 int main(void)
@@ -366,7 +370,7 @@ int main(void)
 		cmocka_unit_test(test_session_that_ends),
 		cmocka_unit_test(test_tcp),
 		cmocka_unit_test(test_session_that_starts_slowly),
-		cmocka_unit_test(test_answer_that_fits_nothing),
+		cmocka_unit_test(test_response_matches_no_pattern),
 		cmocka_unit_test(test_queue_without_list),
 	};
 

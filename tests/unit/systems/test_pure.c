@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* The parts that do no I/O: encodings, sets, cadence, and what an answer means. */
+/* The parts that do no I/O: encodings, sets, cadence, and the interpretation of responses. */
 #include "lib/clock.h"
 #include "lib/str/base64.h"
 #include "systems/parsers.h"
@@ -125,11 +125,11 @@ static void test_cadence(void **state)
 	int64_t due = 1000;
 
 	(void)state;
-	/* in time: the next one is one interval on, however long the sample took */
+	/* on time: the next sample is one interval later, however long this one took */
 	assert_int_equal(1020, cadence__next(1000, 20, 1000));
 	assert_int_equal(1020, cadence__next(1000, 20, 1013));
 	assert_int_equal(1020, cadence__next(1000, 20, 1020));
-	/* late: on the grid, not in the past, no burst */
+	/* late: the next sample is the next future one on the grid, so there is no burst */
 	assert_int_equal(1040, cadence__next(1000, 20, 1021));
 	assert_int_equal(1040, cadence__next(1000, 20, 1040));
 	assert_int_equal(2000, cadence__next(1000, 20, 1999));
@@ -142,7 +142,7 @@ static void test_cadence(void **state)
 	assert_int_equal(NS_PER_S, probe__timeout_ns(60 * NS_PER_S));
 }
 
-/* --- answers ---------------------------------------------------------------------------------- */
+/* ---- responses ---- */
 
 static redisReply *parse(const char *resp)
 {
@@ -193,7 +193,7 @@ static void test_redis_role(void **state)
 	assert_int_equal(s.role, PROBE_FOLLOWER);
 	assert_false(s.claim);
 	assert_string_equal(s.leader, "10.99.0.1:6379");
-	/* a follower still, but whom it names cannot be read */
+	/* still a follower, but its leader's address is invalid */
 	s = sample_of("*3\r\n$5\r\nslave\r\n:7\r\n:99999999\r\n", redis__role);
 	assert_int_equal(s.role, PROBE_FOLLOWER);
 	assert_string_equal(s.leader, "");

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* What an answer of each system means, for the answers that real servers gave, and for bad ones. */
+/*
+ * Parsing the role probe responses of each system: those captured from real servers, and malformed
+ * ones.
+ */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "systems/parsers.h"
@@ -372,7 +375,7 @@ static void test_lease(void **state)
 	is(&s, PROBE_LEADER, 4, "n1_0a8f");
 	s = lease(first, &other, "n", 100 * NS_PER_S);
 	is(&s, PROBE_FOLLOWER, 4, "n1_0a8f");
-	/* it is our clock that counts, not that of renewTime */
+	/* expiry is measured on our clock, not by renewTime */
 	s = lease(first, &w, "n1", 115 * NS_PER_S);
 	is(&s, PROBE_LEADER, 4, "n1_0a8f");
 	s = lease(first, &w, "n1", 116 * NS_PER_S);
@@ -423,13 +426,13 @@ static void test_kafka(void **state)
 	s = FRESH;
 	kafka__quorum(quorum, sizeof(quorum), 7, 3, &s);
 	is(&s, PROBE_FOLLOWER, 9, "2");
-	/* another question's answer */
+	/* the response to a different request */
 	s = FRESH;
 	kafka__quorum(quorum, sizeof(quorum), 8, -1, &s);
 	is(&s, PROBE_ERROR, -1, "");
-	/* cut off before what matters: 42 bytes are up to the epoch's end */
+	/* truncated before the end of the epoch, which is at byte 42 */
 	for (size_t i = 0; i < 42; i++) {
-		uint8_t *part = malloc(i ? i : 1); /* so that a byte too far is seen */
+		uint8_t *part = malloc(i ? i : 1); /* exact size, to detect overreads */
 
 		memcpy(part, quorum, i);
 		s = FRESH;
@@ -437,7 +440,7 @@ static void test_kafka(void **state)
 		is(&s, PROBE_ERROR, -1, "");
 		free(part);
 	}
-	/* who is asked is not the leader */
+	/* the probed node is not the leader */
 	memcpy(copy, quorum, sizeof(copy));
 	copy[33] = 6;
 	s = FRESH;
@@ -447,7 +450,7 @@ static void test_kafka(void **state)
 	s = FRESH;
 	kafka__quorum(copy, sizeof(copy), 7, -1, &s);
 	is(&s, PROBE_ERROR, -1, "");
-	/* one byte at a time is another: no crash, and whatever claims has a leader */
+	/* corrupt each byte in turn: there is no crash, and every claim has a leader */
 	for (size_t i = 0; i < sizeof(quorum); i++)
 		for (int v = 0; v < 256; v += 15) {
 			memcpy(copy, quorum, sizeof(copy));
@@ -458,7 +461,7 @@ static void test_kafka(void **state)
 		}
 }
 
-/* After an error, the next sample has a new answer. */
+/* After an error, the next sample gets a fresh response. */
 static void test_vrrp(void **state)
 {
 	const struct probe_config config = {.vip = "127.0.0.1"};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Probes and stores against servers that are dead, slow, hostile, or right. */
+/* Probes and stores against servers that are down, slow, hostile or correct. */
 #include "fake.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -12,8 +12,8 @@
 
 #include <cmocka.h>
 
-#define LIMIT_NS (30 * NS_PER_MS)
-/* A timeout is kept up to the scheduling of a small machine. */
+#define TIMEOUT_NS (30 * NS_PER_MS)
+/* How late a timeout may fire because of scheduling on a small host. */
 #define LATE_NS (400 * NS_PER_MS)
 
 struct behaviour {
@@ -21,12 +21,12 @@ struct behaviour {
 	void (*serve)(struct fake *f, int fd);
 	const char *answer;
 	size_t len;
-	bool no_ack; /* for a store: whatever it says, an add is not acknowledged */
+	bool no_ack; /* a store must not treat the response as acknowledging an add */
 };
 
 #define TEXT(s) s, sizeof(s) - 1
 
-/* MariaDB's greeting, protocol 10, with its native passwords. */
+/* MariaDB's handshake: protocol 10, with mysql_native_password. */
 #define GREETING            \
 	"\x53\0\0\0\x0a"    \
 	"10.11.6-MariaDB\0" \
@@ -42,7 +42,7 @@ struct behaviour {
 /* AuthenticationOk and ReadyForQuery. */
 #define PG_READY "R\0\0\0\x08\0\0\0\0Z\0\0\0\5I"
 
-/* Lets its client in, then the answer to each query. */
+/* Accepts the login, then sends the response to each query. */
 static void mariadb(struct fake *f, int fd)
 {
 	send(fd, TEXT(GREETING), MSG_NOSIGNAL);
@@ -51,7 +51,7 @@ static void mariadb(struct fake *f, int fd)
 	fake__answer(f, fd);
 }
 
-/* Without encryption. */
+/* Declines TLS and accepts the login, then sends the response to each query. */
 static void postgres(struct fake *f, int fd)
 {
 	if (fake__request(f, fd) > 0)
@@ -111,17 +111,17 @@ static struct role_probe *open_probe(const struct role_ops *ops, uint16_t port)
 	return p;
 }
 
-static struct sample ask(struct role_probe *p)
+static struct sample query_role(struct role_probe *p)
 {
 	int64_t start = clock__now();
 	struct sample s = {.send_ns = start, .epoch = -1};
 	int64_t took;
 
-	p->ops->query(p, start + LIMIT_NS, &s);
+	p->ops->query(p, start + TIMEOUT_NS, &s);
 	took = clock__now() - start;
-	if (took >= LIMIT_NS + LATE_NS)
+	if (took >= TIMEOUT_NS + LATE_NS)
 		fail_msg("port %u: it took %lld ms of %lld", p->ops->port, took / NS_PER_MS,
-			 LIMIT_NS / NS_PER_MS);
+			 TIMEOUT_NS / NS_PER_MS);
 	return s;
 }
 
@@ -133,11 +133,11 @@ static struct store *open_store(const struct store_ops *ops, uint16_t port)
 }
 
 /* Add @value to the set, or look for it. */
-static struct response act(struct store *s, enum action action, int64_t value, int64_t limit_ns)
+static struct response act(struct store *s, enum action action, int64_t value, int64_t timeout_ns)
 {
 	const struct request rq = {.action = action, .object = OBJECT_SET, .value = value};
 
-	return store__execute(s, &rq, clock__now() + limit_ns);
+	return store__execute(s, &rq, clock__now() + timeout_ns);
 }
 
 static void test_probes_bad(void **state)
@@ -156,7 +156,7 @@ static void test_probes_bad(void **state)
 			if (!role->query || !role->port)
 				continue;
 			p = open_probe(role, f.port);
-			s = ask(p);
+			s = query_role(p);
 			if (s.role != PROBE_ERROR || s.claim || s.epoch != -1 || !s.error[0])
 				fail_msg("%s, a server that %s: role %d", systems[k]->name, b->name,
 					 s.role);
@@ -193,18 +193,18 @@ static void test_probe_dead_then_back(void **state)
 	assert_int_equal(0, fake__start(&f));
 	p = open_probe(&system_redis.role, f.port);
 	for (int i = 0; i < 3; i++) {
-		s = ask(p);
+		s = query_role(p);
 		assert_int_equal(PROBE_LEADER, s.role);
 		assert_string_equal(s.detail, "0123456789abcdef0123456789abcdef01234567");
 	}
 	assert_int_equal(1, f.accepted); /* the connection is kept */
 	fake__end(&f);
-	s = ask(p);
+	s = query_role(p);
 	assert_int_equal(PROBE_ERROR, s.role);
 	assert_non_null(strstr(s.error, "refused"));
 	/* the same port again */
 	assert_int_equal(0, fake__start(&f));
-	s = ask(p);
+	s = query_role(p);
 	assert_int_equal(PROBE_LEADER, s.role);
 	assert_int_equal(2, f.accepted);
 	fake__end(&f);
@@ -228,20 +228,20 @@ static void test_stores_bad(void **state)
 			int64_t start = clock__now();
 			struct store *s;
 
-			/* Those whose protocol is written here, not in a library. */
+			/* Only stores that implement their protocol without a library. */
 			if (!store || !store->list || store->load)
 				continue;
 			s = open_store(store, f.port);
-			a = act(s, ACTION_ADD, 7, LIMIT_NS);
-			r = act(s, ACTION_FIND, 7, LIMIT_NS);
+			a = act(s, ACTION_ADD, 7, TIMEOUT_NS);
+			r = act(s, ACTION_FIND, 7, TIMEOUT_NS);
 			if (a.outcome == OUTCOME_OK || !a.error[0] || r.outcome == OUTCOME_OK)
 				fail_msg("%s, a server that %s: outcomes %d %d", systems[k]->name,
 					 b->name, a.outcome, r.outcome);
-			l = store__list(s, clock__now() + LIMIT_NS, &v);
+			l = store__list(s, clock__now() + TIMEOUT_NS, &v);
 			if (l.outcome == OUTCOME_OK || !l.error[0])
 				fail_msg("%s lists from a server that %s", systems[k]->name,
 					 b->name);
-			assert_true(clock__now() - start < 3 * LIMIT_NS + LATE_NS);
+			assert_true(clock__now() - start < 3 * TIMEOUT_NS + LATE_NS);
 			values__reset(&v);
 			store__close(s);
 		}
@@ -249,7 +249,10 @@ static void test_stores_bad(void **state)
 	}
 }
 
-/* Two pages of a set; the second comes after the deadline of the first. Then its 63 other parts. */
+/*
+ * Serves two pages of a set, the second after the deadline of the first, and then the set's 63
+ * other shards.
+ */
 static void slow_pages(struct fake *f, int fd)
 {
 	if (fake__request(f, fd) > 0)
@@ -294,7 +297,7 @@ static enum outcome add_to(const struct store_ops *ops, void (*serve)(struct fak
 
 	assert_int_equal(0, fake__start(&f));
 	s = open_store(ops, f.port);
-	a = act(s, ACTION_ADD, 7, LIMIT_NS);
+	a = act(s, ACTION_ADD, 7, TIMEOUT_NS);
 	store__close(s);
 	fake__end(&f);
 	return a.outcome;
@@ -307,14 +310,14 @@ static enum outcome add_to(const struct store_ops *ops, void (*serve)(struct fak
 static void test_outcomes(void **state)
 {
 	(void)state;
-	/* it was sent, nobody knows */
+	/* the request was sent, so its outcome is unknown */
 	assert_int_equal(OUTCOME_UNKNOWN, add_to(&store_redis, fake__silent, NULL, 0));
 	assert_int_equal(OUTCOME_UNKNOWN, add_to(&store_redis, fake__hang_up, NULL, 0));
 	assert_int_equal(OUTCOME_UNKNOWN, add_to(&store_etcd, fake__silent, NULL, 0));
 	assert_int_equal(OUTCOME_UNKNOWN, add_to(&store_etcd, fake__hang_up, NULL, 0));
 	assert_int_equal(OUTCOME_UNKNOWN, add_to(&store_consul, fake__silent, NULL, 0));
 	assert_int_equal(OUTCOME_UNKNOWN, add_to(&store_consul, fake__hang_up, NULL, 0));
-	/* the server says that it was not done */
+	/* the server reports that it rejected the request */
 	assert_int_equal(OUTCOME_FAIL, add_to(&store_redis, fake__answer, TEXT("-READONLY x\r\n")));
 	assert_int_equal(OUTCOME_FAIL,
 			 add_to(&store_redis, fake__answer, TEXT("-NOREPLICAS x\r\n")));
@@ -334,7 +337,7 @@ static void test_outcomes(void **state)
 	assert_int_equal(OUTCOME_OK, add_to(&store_redis, fake__answer, TEXT(":1\r\n")));
 	assert_int_equal(OUTCOME_OK, add_to(&store_etcd, fake__answer,
 					    HTTP("200 OK", "13", "{\"header\":{}}")));
-	/* not one: some other server's 200 */
+	/* not an acknowledgement: a 200 from some other kind of server */
 	assert_int_equal(OUTCOME_UNKNOWN,
 			 add_to(&store_etcd, fake__answer, HTTP("200 OK", "2", "{}")));
 	assert_int_equal(OUTCOME_OK,
@@ -344,8 +347,8 @@ static void test_outcomes(void **state)
 }
 
 /*
- * The first request is answered; the second, on the same connection, is read, and the connection
- * ends; another connection would have it answered again.
+ * Responds to the first request of each connection, then reads the second and closes. A client that
+ * resent it on a new connection would get a response.
  */
 static void lose_the_second(struct fake *f, int fd)
 {
@@ -384,7 +387,7 @@ static void test_not_sent_twice(void **state)
 	is_not_sent_twice(&store_etcd, "{\"header\":{\"revision\":\"2\"}}");
 }
 
-/* The header that the first answer has is not the second's. */
+/* Only the first response has the header. The client must not carry it over to the second. */
 static void forget_the_index(struct fake *f, int fd)
 {
 	if (fake__request(f, fd) > 0)
@@ -410,7 +413,7 @@ static void test_consul_header(void **state)
 	fake__end(&f);
 }
 
-/* A key that is not there is a 404 of the store, not one of any server. */
+/* Only a 404 with Consul's index header means that the key is absent. */
 static void test_consul_absent(void **state)
 {
 	static const struct {
@@ -449,7 +452,7 @@ static void test_refused(void **state)
 
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
-	fake__end(&f); /* now nobody listens on its port */
+	fake__end(&f); /* its port is now closed */
 	for (size_t k = 0; k < ARRAY_SIZE(all); k++) {
 		struct store *s = open_store(all[k], f.port);
 		struct response a = act(s, ACTION_ADD, 1, NS_PER_S);
@@ -460,8 +463,8 @@ static void test_refused(void **state)
 	}
 }
 
-/* A connection that the server has closed since is seen before anything is sent on it. */
-static void answer_then_close(struct fake *f, int fd)
+/* The client must notice that the server has closed an idle connection before sending on it. */
+static void respond_then_close(struct fake *f, int fd)
 {
 	if (fake__request(f, fd) > 0)
 		send(fd, f->answer, f->answer_len, MSG_NOSIGNAL);
@@ -479,7 +482,7 @@ static void test_closed_between(void **state)
 
 	(void)state;
 	for (size_t k = 0; k < ARRAY_SIZE(cases); k++) {
-		struct fake f = {.serve = answer_then_close,
+		struct fake f = {.serve = respond_then_close,
 				 .answer = cases[k].answer,
 				 .answer_len = cases[k].len};
 		struct store *s;
@@ -499,8 +502,8 @@ static void test_closed_between(void **state)
 	}
 }
 
-/* A late answer to one command is not taken for that of the next. */
-static void late_answer(struct fake *f, int fd)
+/* A late response to one command must not be mistaken for the response to the next. */
+static void late_response(struct fake *f, int fd)
 {
 	struct pollfd p = {.fd = fd, .events = POLLRDHUP};
 
@@ -511,20 +514,20 @@ static void late_answer(struct fake *f, int fd)
 		fake__request(f, fd);
 		return;
 	}
-	poll(&p, 1, 2 * LIMIT_NS / NS_PER_MS);
+	poll(&p, 1, 2 * TIMEOUT_NS / NS_PER_MS);
 	send(fd, TEXT(":1\r\n"), MSG_NOSIGNAL);
 }
 
-static void test_late_answer(void **state)
+static void test_late_response(void **state)
 {
-	struct fake f = {.serve = late_answer};
+	struct fake f = {.serve = late_response};
 	struct store *s;
 	struct response b;
 
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
 	s = open_store(&store_redis, f.port);
-	assert_int_equal(act(s, ACTION_FIND, 1, LIMIT_NS).outcome, OUTCOME_UNKNOWN);
+	assert_int_equal(act(s, ACTION_FIND, 1, TIMEOUT_NS).outcome, OUTCOME_UNKNOWN);
 	b = act(s, ACTION_FIND, 2, NS_PER_S);
 	assert_int_equal(b.outcome, OUTCOME_OK);
 	assert_false(b.found);
@@ -538,7 +541,7 @@ int main(void)
 		cmocka_unit_test(test_probes_bad),     cmocka_unit_test(test_probe_dead_then_back),
 		cmocka_unit_test(test_stores_bad),     cmocka_unit_test(test_outcomes),
 		cmocka_unit_test(test_long_list),      cmocka_unit_test(test_refused),
-		cmocka_unit_test(test_closed_between), cmocka_unit_test(test_late_answer),
+		cmocka_unit_test(test_closed_between), cmocka_unit_test(test_late_response),
 		cmocka_unit_test(test_not_sent_twice), cmocka_unit_test(test_consul_absent),
 		cmocka_unit_test(test_consul_header),
 	};

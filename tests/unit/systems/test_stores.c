@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* The pure parts of stores: what errors and answers mean, statements, redirections. */
+/* The pure parts of stores: the outcomes of errors and responses, SQL statements, and redirects. */
 #include "lib/cleanup.h"
 #include "systems/parsers.h"
 #include "systems/custom/matcher.h"
@@ -71,13 +71,13 @@ static void test_zookeeper(void **state)
 
 static void test_kafka(void **state)
 {
-	/* A delivery report's status, as librdkafka has it. */
+	/* The status of a delivery report in librdkafka. */
 	enum { NOT_PERSISTED, POSSIBLY, PERSISTED };
 	static const int refused[] = {2, 10, 17, 18, 19, 21, 29, 31, 32, 35, 43, 44, 76, 87};
 	/*
-	 * Of these librdkafka says of most that the message is not persisted; a leader gives them
-	 * after it has appended, too: unknown, unknown topic, not leader, storage; timed out, not
-	 * enough after append.
+	 * librdkafka reports most of these as not persisted, but a leader can also return them
+	 * after it has appended the message: unknown error, unknown topic, not leader, storage
+	 * error, timed out, not enough replicas after append.
 	 */
 	static const int doubtful[] = {-1, 3, 5, 6, 7, 20, 56, 9999};
 
@@ -90,7 +90,7 @@ static void test_kafka(void **state)
 			 OUTCOME_FAIL); /* purged in queue */
 	assert_int_equal(kafka__outcome(-192, NOT_PERSISTED, 0),
 			 OUTCOME_FAIL); /* timed out in queue */
-	/* sent to one that was not the leader, in the queue again for the next one */
+	/* sent to a broker that was not the leader, and requeued for the next one */
 	assert_int_equal(kafka__outcome(-152, NOT_PERSISTED, 1), OUTCOME_UNKNOWN);
 	assert_int_equal(kafka__outcome(-192, NOT_PERSISTED, 3), OUTCOME_UNKNOWN);
 	assert_int_equal(kafka__outcome(-151, POSSIBLY, 1), OUTCOME_UNKNOWN); /* purged in flight */
@@ -98,7 +98,7 @@ static void test_kafka(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(refused); i++) {
 		assert_int_equal(kafka__outcome(refused[i], NOT_PERSISTED, 1), OUTCOME_FAIL);
 		assert_int_equal(kafka__outcome(refused[i], POSSIBLY, 1), OUTCOME_UNKNOWN);
-		/* the second time; the first may have been done */
+		/* on the second attempt; the first may have succeeded */
 		assert_int_equal(kafka__outcome(refused[i], NOT_PERSISTED, 2), OUTCOME_UNKNOWN);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(doubtful); i++)
@@ -115,7 +115,7 @@ static void test_kafka_topic(void **state)
 	memset(name, 'n', sizeof(name) - 1);
 	name[sizeof(name) - 1] = '\0';
 	kafka__topic(name, topic, sizeof(topic));
-	assert_int_equal(strlen(topic), 249); /* Kafka takes no more */
+	assert_int_equal(strlen(topic), 249); /* Kafka's limit */
 	kafka__topic(name, small, sizeof(small));
 	assert_string_equal(small, "chaos-nnn");
 	assert_int_equal(kafka__replicas(-1), 1);
@@ -155,7 +155,7 @@ static void test_consul_errors(void **state)
 	assert_int_equal(consul(500, "No cluster leader\n"), OUTCOME_FAIL);
 	assert_int_equal(consul(500, "rpc error making call: No cluster leader"), OUTCOME_FAIL);
 	assert_int_equal(consul(200, "No cluster leader"), OUTCOME_UNKNOWN);
-	assert_int_equal(consul(408, ""), OUTCOME_UNKNOWN); /* a proxy's */
+	assert_int_equal(consul(408, ""), OUTCOME_UNKNOWN); /* from a proxy */
 	assert_int_equal(consul(502, ""), OUTCOME_UNKNOWN);
 	assert_int_equal(consul(0, ""), OUTCOME_UNKNOWN);
 }
@@ -249,7 +249,7 @@ static void test_consul_locks(void **state)
 	assert_string_equal(id, "adf4238a-882b-9ddc-4a9d-5b6758e4159e");
 	assert_int_equal(-EPROTO, session_of("{\"ID\":\"\"}", id, sizeof(id)));
 	assert_int_equal(-EPROTO, session_of("{\"ID\":7}", id, sizeof(id)));
-	/* no way into a path */
+	/* an ID cannot inject path components */
 	assert_int_equal(-EPROTO, session_of("{\"ID\":\"a/../b\"}", id, sizeof(id)));
 	assert_int_equal(-EPROTO, session_of("{\"ID\":\"abcdef\"}", id, 6));
 	assert_int_equal(0, token_of("{\"Results\":[{\"KV\":{\"LockIndex\":3,"
@@ -440,10 +440,10 @@ static void test_statements(void **state)
 	sql__statement(SQL_MYSQL, "w", &rq, sql);
 	assert_string_equal(sql,
 			    "INSERT IGNORE INTO chaos_data (workload, k, v) VALUES ('w', 3, 7)");
-	/* a name is no way into the statement */
+	/* a name cannot inject SQL */
 	sql__statement(SQL_MYSQL, "x'; DROP\\", &rq, sql);
 	assert_non_null(strstr(sql, "('x_; DROP_', 3, 7)"));
-	/* the value of a set is a key */
+	/* a set stores its values as keys */
 	rq.action = ACTION_FIND;
 	sql__statement(SQL_POSTGRES, "w", &rq, sql);
 	assert_string_equal(sql, "SELECT v FROM chaos_data WHERE workload = 'w' AND k = 7");
@@ -486,14 +486,14 @@ static void test_first_line_decides(void **state)
 	rd = (struct match_result){0};
 	matcher__match_line(&ru, TEXT("none"), &rd);
 	assert_true(rd.decided && rd.by == CUSTOM_NONE);
-	/* too big to be ours */
+	/* too large to be a value that we wrote */
 	rd = (struct match_result){0};
 	matcher__match_line(&ru, TEXT("value 99999999999999999999"), &rd);
 	assert_true(rd.decided && rd.bad_value && !rd.has_value);
 	matcher__reset(&ru);
 }
 
-static void test_worst_word_counts(void **state)
+static void test_worst_match_wins(void **state)
 {
 	struct matcher ru = make(P("timeout"), P("refused"), NULL, P("^HTTP 200$"), NULL);
 	struct match_result rd = {0};
@@ -515,7 +515,7 @@ static void test_worst_word_counts(void **state)
 	matcher__reset(&ru);
 }
 
-/* All values of a line that is longer than what is looked at at once; none of them is cut. */
+/* A line that is longer than the matching window yields all its values, none of them truncated. */
 static void test_values_of_a_long_line(void **state)
 {
 	struct matcher ru = make(NULL, NULL, NULL, P("^\\["), P("([0-9]+)"));
@@ -541,7 +541,7 @@ static void test_values_of_a_long_line(void **state)
 	matcher__reset(&ru);
 }
 
-/* Bytes that are no text, empty matches, a pattern that is none. */
+/* Binary data, empty matches, and an invalid pattern. */
 static void test_hostile(void **state)
 {
 	struct matcher ru = make(NULL, P("x*"), NULL, NULL, P("(y*)"));
@@ -582,7 +582,7 @@ int main(void)
 		cmocka_unit_test(test_redirections),
 		cmocka_unit_test(test_statements),
 		cmocka_unit_test(test_first_line_decides),
-		cmocka_unit_test(test_worst_word_counts),
+		cmocka_unit_test(test_worst_match_wins),
 		cmocka_unit_test(test_values_of_a_long_line),
 		cmocka_unit_test(test_hostile),
 	};

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* The statistics that measurements are judged by, on samples whose answers are known otherwise. */
+/* The statistics that measurements are judged by, on samples with known results. */
 #include <math.h>
 #include <setjmp.h>
 #include <stdarg.h>
@@ -25,7 +25,7 @@ static void test_moments(void **state)
 
 	(void)state;
 	assert_close(stats__mean(v, 8), 5, 1e-12);
-	/* Squares about the mean add up to 32. */
+	/* The squared deviations add up to 32. */
 	assert_close(stats__sd(v, 8), sqrt(32.0 / 7), 1e-12);
 	assert_close(stats__sd(v, 1), 0, 0);
 	assert_close(stats__mean(v, 0), 0, 0);
@@ -38,7 +38,7 @@ static void test_quantiles(void **state)
 	(void)state;
 	stats__sort(v, 5);
 	assert_close(v[0], 15, 0);
-	/* Nearest rank: the example of every textbook. */
+	/* Nearest rank: the textbook example. */
 	assert_close(stats__quantile(v, 5, 0.05), 15, 0);
 	assert_close(stats__quantile(v, 5, 0.30), 20, 0);
 	assert_close(stats__quantile(v, 5, 0.40), 20, 0);
@@ -73,7 +73,7 @@ static void test_bursts(void **state)
 	assert_int_equal(n, 4);
 	assert_int_equal(histogram[0], 2);
 	assert_int_equal(histogram[1], 1);
-	/* The one of four is in the last. */
+	/* The burst of four is counted in the last bucket. */
 	assert_int_equal(histogram[2], 1);
 	assert_close(mean, 2, 1e-12);
 	assert_int_equal(stats__bursts(v + 1, 1, histogram, 3, &mean), 0);
@@ -82,7 +82,9 @@ static void test_bursts(void **state)
 
 static void test_reordered(void **state)
 {
-	/* 4 is three places late; 7 and 8 are early, which by RFC 4737 makes 4, 5 and 6 reordered. */
+	/*
+	 * 4 is three places late; 7 and 8 are early, which by RFC 4737 makes 4, 5 and 6 reordered.
+	 */
 	const uint64_t late[] = {1, 2, 3, 5, 6, 7, 4, 8, 9, 10},
 		       early[] = {1, 2, 3, 7, 8, 4, 5, 6, 9, 10}, right[] = {1, 2, 4, 9};
 	size_t extent;
@@ -91,7 +93,7 @@ static void test_reordered(void **state)
 	assert_int_equal(stats__reordered(late, 10, &extent), 1);
 	assert_int_equal(extent, 3);
 	assert_int_equal(stats__reordered(early, 10, &extent), 3);
-	/* 6 at place 7, behind 7 at place 3. */
+	/* 6 is at position 7, after 7 at position 3. */
 	assert_int_equal(extent, 4);
 	assert_int_equal(stats__reordered(right, 4, &extent), 0);
 	assert_int_equal(extent, 0);
@@ -110,7 +112,7 @@ static void test_kolmogorov(void **state)
 	assert_close(stats__kolmogorov_q(1.94947), 0.001, 1e-6);
 	assert_close(stats__kolmogorov_q(0.04), 1, 1e-15);
 	assert_close(stats__kolmogorov_q(0), 1, 0);
-	/* The two forms meet. */
+	/* The two series agree where the implementation switches between them. */
 	assert_close(stats__kolmogorov_q(1.18), stats__kolmogorov_q(1.18 - 1e-12), 1e-10);
 }
 
@@ -146,7 +148,7 @@ static void test_ks_one(void **state)
 	assert_close(stats__cdf_uniform(2.5, 2, 4), 0.25, 1e-12);
 	assert_close(stats__cdf_uniform(5, 2, 4), 1, 0);
 
-	/* An even grid fits its own formula as well as can be, and no other one. */
+	/* An even grid fits its own distribution as closely as possible, and no other. */
 	for (int i = 0; i < 1000; i++)
 		normal[i] = (i + 0.5) / 1000;
 	assert_close(stats__ks_one(normal, 1000, stats__cdf_uniform, 0, 1, &p), 0.0005, 1e-9);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_bpf_log.c: what libbpf has printed becomes part of errors. */
+/* test_bpf_log.c: libbpf's log output becomes part of error messages. */
 #include "unit/unit.h"
 
 #include "inject/datapath/bpf_log.h"
@@ -7,7 +7,7 @@
 #include <bpf/libbpf.h>
 #include <string.h>
 
-/* As libbpf does it. */
+/* Logs through the print callback, as libbpf does. */
 static void print(enum libbpf_print_level level, const char *fmt, ...)
 {
 	libbpf_print_fn_t keep = libbpf_set_print(NULL);
@@ -19,7 +19,7 @@ static void print(enum libbpf_print_level level, const char *fmt, ...)
 	libbpf_set_print(keep);
 }
 
-static void each_beginning_forgets(void **state)
+static void begin_clears_the_log(void **state)
 {
 	for (int i = 0; i < 3; i++) {
 		bpf_log__begin();
@@ -33,7 +33,7 @@ static void each_beginning_forgets(void **state)
 	}
 }
 
-static void the_end_of_a_long_message_stays(void **state)
+static void a_long_message_keeps_its_tail(void **state)
 {
 	char text[10000];
 
@@ -45,5 +45,4 @@ static void the_end_of_a_long_message_stays(void **state)
 	assert_true(strlen(bpf_log__tail()) < 600);
 }
 
-UNIT_TESTS(cmocka_unit_test(each_beginning_forgets),
-	   cmocka_unit_test(the_end_of_a_long_message_stays))
+UNIT_TESTS(cmocka_unit_test(begin_clears_the_log), cmocka_unit_test(a_long_message_keeps_its_tail))

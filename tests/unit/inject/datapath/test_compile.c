@@ -16,7 +16,7 @@ static void cut_is_at_the_receivers_ingress_only(void **state)
 	assert_int_equal(world__hits_at(w, 2, IN, "10.0.0.1", "10.0.0.3"), 0);
 }
 
-static void who_is_elsewhere_is_cut_at_the_senders_egress(void **state)
+static void an_external_peer_is_cut_at_the_senders_egress(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
@@ -31,7 +31,7 @@ static void who_is_elsewhere_is_cut_at_the_senders_egress(void **state)
 	assert_int_equal(world__hits_at(w, 1, OUT, "10.0.0.2", "192.0.2.7"), 0);
 }
 
-/* As `--from netns:a --to netns:a` names it. */
+/* This is what `--from netns:a --to netns:a` produces. */
 static void a_namespace_may_be_two_members(void **state)
 {
 	struct compile_world *w = *state;
@@ -44,7 +44,7 @@ static void a_namespace_may_be_two_members(void **state)
 			 1);
 }
 
-static void anybody_is_everybody_but_the_other_side(void **state)
+static void any_matches_all_but_the_other_side(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "isolate", CHAOS_BIT_PARTITION);
@@ -53,7 +53,10 @@ static void anybody_is_everybody_but_the_other_side(void **state)
 	world__edge(f, world__side(0), world__any());
 	world__edge(f, world__any(), world__side(0));
 	assert_int_equal(world__compile(w), 0);
-	/* To endpoints of ours at their ingress, to all others at a's egress. */
+	/*
+	 * The rule is at the receiver's ingress for local endpoints, and at a's egress for all
+	 * others.
+	 */
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.0.1", "10.0.0.2"), 1);
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.0.1", "10.0.0.2"), 0);
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.0.1", "192.0.2.1"), 1);
@@ -85,7 +88,7 @@ static void a_fault_may_act_at_the_sender(void **state)
 	assert_int_equal(world__hits_at(w, 0, IN, "192.0.2.1", "10.0.0.1"), 1);
 }
 
-static void members_alike_are_one_group(void **state)
+static void equivalent_members_share_a_group(void **state)
 {
 	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "halves", CHAOS_BIT_PARTITION);
@@ -104,7 +107,7 @@ static void members_alike_are_one_group(void **state)
 		}
 	}
 	assert_int_equal(world__compile(w), 0);
-	assert_int_equal(w->numbers.groups.n, 3); /* nobody, and the two halves */
+	assert_int_equal(w->numbers.groups.n, 3); /* CHAOS_GROUP_OTHER, and the two halves */
 	assert_int_equal(w->out.n_pairs, 2);
 	assert_int_equal(w->out.n_rules, 1);
 	assert_int_equal(w->out.n_endpoints, 61);
@@ -112,7 +115,7 @@ static void members_alike_are_one_group(void **state)
 	assert_int_equal(world__hits_at(w, 4, IN, "10.0.1.6", "10.0.1.5"), 0);
 }
 
-static void everyone_from_everyone_needs_a_group_each(void **state)
+static void all_to_all_needs_a_group_per_member(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
@@ -148,13 +151,13 @@ static void prefixes_nest(void **state)
 		assert_int_equal(world__hits(w, c, OUT, "10.0.0.3", "10.1.2.4", i), i < 2);
 		assert_int_equal(world__hits(w, c, OUT, "10.0.0.3", "10.2.2.4", i), i < 1);
 		assert_int_equal(world__hits(w, c, OUT, "10.0.0.3", "11.2.2.4", i), 0);
-		/* a is in the wide one too, and there the rule stands at its ingress. */
+		/* a is also in the wide prefix, and its rule is at its own ingress. */
 		assert_int_equal(world__hits(w, c, OUT, "10.0.0.3", "10.0.0.1", i), 0);
 		assert_int_equal(
 			world__hits(w, world__hook(w, 0, "eth0"), IN, "10.0.0.3", "10.0.0.1", i),
 			i < 1);
 	}
-	/* The report names the most specific. */
+	/* The report names the most specific prefix. */
 	struct chaos_addr a = world__ip("10.1.2.3"), b = world__ip("10.1.9.9"),
 			  own = world__ip("10.0.0.1");
 
@@ -163,7 +166,7 @@ static void prefixes_nest(void **state)
 	assert_string_equal(w->out.endpoints[world__lookup(w, &own).endpoint], "a");
 }
 
-static void everything_is_a_prefix_too(void **state)
+static void zero_length_prefixes(void **state)
 {
 	struct compile_world *w = world__three(state);
 	size_t v4 = world__cidr(w, "v4", "0.0.0.0/0"), all = world__cidr(w, "all", "::/0");
@@ -196,7 +199,7 @@ static void both_families_of_an_endpoint(void **state)
 	assert_true(world__hook(w, 1, "eth0")->hook.flags & CHAOS_HOOK_FIXED);
 }
 
-static void a_namespace_that_is_one_member_needs_no_look_up(void **state)
+static void a_single_member_namespace_needs_no_lookup(void **state)
 {
 	struct compile_world *w = world__three(state);
 	size_t inside = world__cidr(w, "inside", "10.0.0.3");
@@ -216,7 +219,7 @@ static void a_namespace_that_is_one_member_needs_no_look_up(void **state)
 	assert_int_equal(world__hits_at(w, 2, IN, "10.0.0.1", "10.0.0.33"), 0);
 }
 
-static void a_router_leaves_the_packets_of_others_alone(void **state)
+static void a_router_ignores_forwarded_packets(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "loss", CHAOS_BIT_LOSS);
@@ -235,7 +238,7 @@ static void a_router_leaves_the_packets_of_others_alone(void **state)
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.0.3", "10.0.0.2"), 1);
 }
 
-static void traffic_is_counted_where_asked(void **state)
+static void traffic_is_counted_on_request(void **state)
 {
 	struct compile_world *w = world__three(state);
 
@@ -317,7 +320,7 @@ static void loopback_only_for_both_ends_in_one_namespace(void **state)
 	       y = world__cidr(w, "y", "10.0.0.33");
 
 	world__ip_on(w, 2, 2, "10.0.0.33");
-	/* a with itself; b with what is around it; two addresses of c. */
+	/* a to itself; b to a prefix that contains it; between two addresses of c. */
 	world__edge(world__fault(w, "self", CHAOS_BIT_PARTITION), world__side(0), world__side(0));
 	world__edge(world__fault(w, "around", CHAOS_BIT_LOSS), world__side(1), world__side(wide));
 	world__edge(world__fault(w, "two", CHAOS_BIT_LOSS), world__side(x), world__side(y));
@@ -334,7 +337,7 @@ static void loopback_only_for_both_ends_in_one_namespace(void **state)
 }
 
 /* `mode: one` and `mode: all` of the same pods. */
-static void one_of_them_is_cut_from_the_others(void **state)
+static void one_instance_is_cut_from_the_others(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
@@ -351,7 +354,7 @@ static void one_of_them_is_cut_from_the_others(void **state)
 	assert_null(world__hook(w, 0, "lo"));
 }
 
-static void an_address_goes_to_the_one_who_got_it_last(void **state)
+static void an_address_belongs_to_its_latest_holder(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
@@ -376,7 +379,7 @@ static void an_address_goes_to_the_one_who_got_it_last(void **state)
 	assert_string_equal(w->out.endpoints[world__lookup(w, &vip).endpoint], "a");
 }
 
-static void numbers_stay_when_compiled_again(void **state)
+static void group_numbers_survive_recompilation(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
@@ -390,7 +393,7 @@ static void numbers_stay_when_compiled_again(void **state)
 	was_a = world__lookup(w, &a);
 	was_b = world__lookup(w, &b);
 	w->again = true;
-	/* A group that was not there before: c, from within far. */
+	/* A new group appears: c gets an address inside the prefix `far`. */
 	world__ip_on(w, 2, 2, "10.0.0.200");
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(world__lookup(w, &a).group_id, was_a.group_id);
@@ -440,7 +443,7 @@ static void sides_restrict_ports(void **state)
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.0.1", "10.0.0.2"), 0);
 }
 
-static void a_packet_draws_once_for_a_fault(void **state)
+static void a_packet_matches_one_rule_per_fault(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "loss", CHAOS_BIT_LOSS);
@@ -450,7 +453,7 @@ static void a_packet_draws_once_for_a_fault(void **state)
 			.ports = true,
 			.proto = 6};
 
-	/* Two edges that cross: to port 80, and from ports 1000-2000. */
+	/* Two overlapping edges: to port 80, and from ports 1000-2000. */
 	world__side_port(&to, 80, 80);
 	world__side_port(&from, 1000, 2000);
 	world__edge(f, world__side(0), to);
@@ -492,19 +495,19 @@ static void rules_come_in_order_of_the_experiment(void **state)
 }
 
 UNIT_TESTS(WORLD_TEST(cut_is_at_the_receivers_ingress_only),
-	   WORLD_TEST(who_is_elsewhere_is_cut_at_the_senders_egress),
+	   WORLD_TEST(an_external_peer_is_cut_at_the_senders_egress),
 	   WORLD_TEST(a_namespace_may_be_two_members),
-	   WORLD_TEST(anybody_is_everybody_but_the_other_side),
-	   WORLD_TEST(a_fault_may_act_at_the_sender), WORLD_TEST(members_alike_are_one_group),
-	   WORLD_TEST(everyone_from_everyone_needs_a_group_each), WORLD_TEST(prefixes_nest),
-	   WORLD_TEST(everything_is_a_prefix_too), WORLD_TEST(both_families_of_an_endpoint),
-	   WORLD_TEST(a_namespace_that_is_one_member_needs_no_look_up),
-	   WORLD_TEST(a_router_leaves_the_packets_of_others_alone),
-	   WORLD_TEST(traffic_is_counted_where_asked), WORLD_TEST(devices_that_carry_the_traffic),
+	   WORLD_TEST(any_matches_all_but_the_other_side),
+	   WORLD_TEST(a_fault_may_act_at_the_sender), WORLD_TEST(equivalent_members_share_a_group),
+	   WORLD_TEST(all_to_all_needs_a_group_per_member), WORLD_TEST(prefixes_nest),
+	   WORLD_TEST(zero_length_prefixes), WORLD_TEST(both_families_of_an_endpoint),
+	   WORLD_TEST(a_single_member_namespace_needs_no_lookup),
+	   WORLD_TEST(a_router_ignores_forwarded_packets),
+	   WORLD_TEST(traffic_is_counted_on_request), WORLD_TEST(devices_that_carry_the_traffic),
 	   WORLD_TEST(a_device_is_a_member),
 	   WORLD_TEST(loopback_only_for_both_ends_in_one_namespace),
-	   WORLD_TEST(one_of_them_is_cut_from_the_others),
-	   WORLD_TEST(an_address_goes_to_the_one_who_got_it_last),
-	   WORLD_TEST(numbers_stay_when_compiled_again), WORLD_TEST(sides_restrict_ports),
-	   WORLD_TEST(a_packet_draws_once_for_a_fault),
+	   WORLD_TEST(one_instance_is_cut_from_the_others),
+	   WORLD_TEST(an_address_belongs_to_its_latest_holder),
+	   WORLD_TEST(group_numbers_survive_recompilation), WORLD_TEST(sides_restrict_ports),
+	   WORLD_TEST(a_packet_matches_one_rule_per_fault),
 	   WORLD_TEST(rules_come_in_order_of_the_experiment))

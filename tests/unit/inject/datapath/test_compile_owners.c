@@ -5,8 +5,9 @@
 enum { X = 100, Y = 200, Z = 300, NOBODY = 900 };
 
 /* Counts the matches of fault 0 for a TCP packet between these processes at a device of @ns. */
-static unsigned int met(const struct compile_world *w, size_t ns, const char *ifname, int direction,
-			const char *src, pid_t from, const char *dst, pid_t to)
+static unsigned int matches_at(const struct compile_world *w, size_t ns, const char *ifname,
+			       int direction, const char *src, pid_t from, const char *dst,
+			       pid_t to)
 {
 	struct pkt p = {
 		.src_owner = world__owner(w, from),
@@ -23,18 +24,18 @@ static unsigned int met(const struct compile_world *w, size_t ns, const char *if
 	return counts[0];
 }
 
-/* At all hooks that a packet within @ns passes. */
+/* Counts the matches at both loopback hooks, for a packet within @ns. */
 static unsigned int on_lo(const struct compile_world *w, size_t ns, pid_t from, pid_t to)
 {
-	return met(w, ns, "lo", OUT, "127.0.0.1", from, "127.0.0.1", to) +
-	       met(w, ns, "lo", IN, "127.0.0.1", from, "127.0.0.1", to);
+	return matches_at(w, ns, "lo", OUT, "127.0.0.1", from, "127.0.0.1", to) +
+	       matches_at(w, ns, "lo", IN, "127.0.0.1", from, "127.0.0.1", to);
 }
 
 static unsigned int between(const struct compile_world *w, size_t a, const char *src, pid_t from,
 			    size_t b, const char *dst, pid_t to)
 {
-	return met(w, a, "eth0", OUT, src, from, dst, to) +
-	       met(w, b, "eth0", IN, src, from, dst, to);
+	return matches_at(w, a, "eth0", OUT, src, from, dst, to) +
+	       matches_at(w, b, "eth0", IN, src, from, dst, to);
 }
 
 static void cut(struct compile_world *w, size_t a, size_t b)
@@ -45,7 +46,7 @@ static void cut(struct compile_world *w, size_t a, size_t b)
 	world__edge(f, world__side(b), world__side(a));
 }
 
-static void processes_of_one_namespace_are_told_apart_on_lo(void **state)
+static void processes_of_one_namespace_are_distinguished_on_lo(void **state)
 {
 	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
@@ -62,7 +63,7 @@ static void processes_of_one_namespace_are_told_apart_on_lo(void **state)
 	assert_int_equal(on_lo(w, ns, NOBODY, NOBODY), 0);
 }
 
-static void a_rule_between_namespaces_stands_once(void **state)
+static void a_rule_between_namespaces_matches_once(void **state)
 {
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
@@ -71,13 +72,13 @@ static void a_rule_between_namespaces_stands_once(void **state)
 	cut(w, x, y);
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(between(w, a, "10.0.0.1", X, b, "10.0.0.2", Y), 1);
-	assert_int_equal(met(w, b, "eth0", IN, "10.0.0.1", X, "10.0.0.2", Y), 1);
+	assert_int_equal(matches_at(w, b, "eth0", IN, "10.0.0.1", X, "10.0.0.2", Y), 1);
 	assert_int_equal(between(w, b, "10.0.0.2", Y, a, "10.0.0.1", X), 1);
 	assert_int_equal(between(w, a, "10.0.0.1", NOBODY, b, "10.0.0.2", Y), 0);
 	assert_int_equal(between(w, a, "10.0.0.1", X, b, "10.0.0.2", NOBODY), 0);
 }
 
-static void anybody_else_may_be_next_door(void **state)
+static void any_includes_the_same_namespace(void **state)
 {
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
@@ -95,11 +96,11 @@ static void anybody_else_may_be_next_door(void **state)
 	assert_int_equal(between(w, b, "10.0.0.2", NOBODY, a, "10.0.0.1", X), 1);
 	assert_int_equal(between(w, a, "10.0.0.1", NOBODY, b, "10.0.0.2", NOBODY), 0);
 	/* Also for packets that leave this host. */
-	assert_int_equal(met(w, a, "eth0", OUT, "10.0.0.1", X, "192.0.2.1", NOBODY), 1);
-	assert_int_equal(met(w, a, "eth0", OUT, "10.0.0.1", NOBODY, "192.0.2.1", NOBODY), 0);
+	assert_int_equal(matches_at(w, a, "eth0", OUT, "10.0.0.1", X, "192.0.2.1", NOBODY), 1);
+	assert_int_equal(matches_at(w, a, "eth0", OUT, "10.0.0.1", NOBODY, "192.0.2.1", NOBODY), 0);
 }
 
-static void our_own_sockets_are_nobodys_business(void **state)
+static void our_own_sockets_are_exempt(void **state)
 {
 	enum { SELF = 700, CLIENT = 701 };
 	static const pid_t ours[] = {SELF, CLIENT};
@@ -118,7 +119,7 @@ static void our_own_sockets_are_nobodys_business(void **state)
 	assert_int_equal(on_lo(w, a, SELF, X), 0);
 	assert_int_equal(on_lo(w, a, X, SELF), 0);
 	assert_int_equal(on_lo(w, a, X, CLIENT), 0);
-	assert_int_equal(met(w, a, "eth0", OUT, "10.0.0.1", SELF, "10.0.0.2", NOBODY), 0);
+	assert_int_equal(matches_at(w, a, "eth0", OUT, "10.0.0.1", SELF, "10.0.0.2", NOBODY), 0);
 	for (size_t i = 0; i < w->out.n_processes; i++)
 		if (w->out.processes[i].pid == SELF)
 			assert_int_equal(w->out.processes[i].inherited_owner,
@@ -126,7 +127,7 @@ static void our_own_sockets_are_nobodys_business(void **state)
 }
 
 /* A socket is on the sides of its process and of its address. */
-static void addresses_count_beside(void **state)
+static void a_socket_also_matches_by_address(void **state)
 {
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
@@ -138,9 +139,9 @@ static void addresses_count_beside(void **state)
 	f = world__fault(w, "from x", CHAOS_BIT_LOSS);
 	world__edge(f, world__side(x), world__side(m));
 	assert_int_equal(world__compile(w), 0);
-	assert_int_equal(met(w, b, "eth0", IN, "10.0.0.1", X, "10.0.0.2", NOBODY), 1);
-	assert_int_equal(met(w, b, "eth0", IN, "10.0.0.1", NOBODY, "10.0.0.2", NOBODY), 1);
-	assert_int_equal(met(w, b, "eth0", IN, "192.0.2.1", X, "10.0.0.2", NOBODY), 0);
+	assert_int_equal(matches_at(w, b, "eth0", IN, "10.0.0.1", X, "10.0.0.2", NOBODY), 1);
+	assert_int_equal(matches_at(w, b, "eth0", IN, "10.0.0.1", NOBODY, "10.0.0.2", NOBODY), 1);
+	assert_int_equal(matches_at(w, b, "eth0", IN, "192.0.2.1", X, "10.0.0.2", NOBODY), 0);
 }
 
 static void a_process_may_be_several_members(void **state)
@@ -159,7 +160,7 @@ static void a_process_may_be_several_members(void **state)
 	assert_int_not_equal(world__owner(w, X), world__owner(w, Z));
 }
 
-static void only_heirs_have_what_their_parent_has(void **state)
+static void children_inherit_only_inheritable_members(void **state)
 {
 	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
@@ -167,7 +168,7 @@ static void only_heirs_have_what_their_parent_has(void **state)
 
 	world__place(w, y, ns, true);
 	world__process(w, y, Y, false);
-	/* By way of one member it has inherited_owner, by the other none. */
+	/* Children of X inherit its membership of x, but not that of y. */
 	world__process(w, y, X, false);
 	cut(w, x, y);
 	assert_int_equal(world__compile(w), 0);
@@ -178,7 +179,7 @@ static void only_heirs_have_what_their_parent_has(void **state)
 	assert_int_equal(w->out.processes[1].inherited_owner, CHAOS_OWNER_NONE);
 }
 
-static void who_is_on_no_side_is_nobodys(void **state)
+static void a_process_on_no_side_has_no_owner(void **state)
 {
 	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
@@ -208,7 +209,7 @@ static void cgroups_have_owners_too(void **state)
 }
 
 /* Owner numbers must be stable, because sockets cache them. */
-static void numbers_stay(void **state)
+static void owner_numbers_are_stable(void **state)
 {
 	struct compile_world *w = *state;
 	size_t ns = world__node(w, "10.0.0.1"), x = world__job(w, "x", ns, X);
@@ -219,7 +220,7 @@ static void numbers_stay(void **state)
 	assert_int_equal(world__compile(w), 0);
 	of_x = world__owner(w, X);
 	of_y = world__owner(w, Y);
-	/* x ends, z is x now; y is both. */
+	/* X exits and Z replaces it in member x. Y is now in both members. */
 	w->again = true;
 	w->plan.members[x].processes[0].pid = Z;
 	world__process(w, x, Y, true);
@@ -230,7 +231,7 @@ static void numbers_stay(void **state)
 	assert_int_equal(on_lo(w, ns, Z, NOBODY), 0);
 }
 
-/* A host: what it forwards is not its own. */
+/* Packets that a host forwards do not belong to its processes. */
 static void a_process_of_a_router(void **state)
 {
 	struct compile_world *w = *state;
@@ -243,10 +244,11 @@ static void a_process_of_a_router(void **state)
 	assert_int_equal(between(w, host, "192.0.2.1", X, a, "10.0.0.1", NOBODY), 1);
 	assert_int_equal(between(w, a, "10.0.0.1", NOBODY, host, "192.0.2.1", X), 1);
 	assert_int_equal(between(w, a, "10.0.0.1", NOBODY, host, "192.0.2.1", NOBODY), 0);
-	assert_int_equal(met(w, host, "eth0", IN, "10.0.0.1", NOBODY, "203.0.113.9", NOBODY), 0);
+	assert_int_equal(matches_at(w, host, "eth0", IN, "10.0.0.1", NOBODY, "203.0.113.9", NOBODY),
+			 0);
 }
 
-static void a_namespace_that_comes_is_one_more_place(void **state)
+static void a_namespace_joins_and_leaves(void **state)
 {
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b, x, m;
@@ -263,10 +265,10 @@ static void a_namespace_that_comes_is_one_more_place(void **state)
 	w->n_places--;
 	assert_int_equal(world__compile(w), 0);
 	assert_null(world__hook(w, b, "eth0"));
-	assert_int_equal(met(w, a, "eth0", OUT, "10.0.0.1", X, "10.0.0.2", NOBODY), 0);
+	assert_int_equal(matches_at(w, a, "eth0", OUT, "10.0.0.1", X, "10.0.0.2", NOBODY), 0);
 }
 
-static void without_such_members_nothing_is_different(void **state)
+static void no_owners_without_process_members(void **state)
 {
 	struct compile_world *w = *state;
 	size_t a = world__node(w, "10.0.0.1"), b = world__node(w, "10.0.0.2");
@@ -278,13 +280,12 @@ static void without_such_members_nothing_is_different(void **state)
 	assert_int_equal(world__hook(w, a, "eth0")->hook.flags & CHAOS_HOOK_OWNERS, 0);
 }
 
-UNIT_TESTS(WORLD_TEST(processes_of_one_namespace_are_told_apart_on_lo),
-	   WORLD_TEST(a_rule_between_namespaces_stands_once),
-	   WORLD_TEST(anybody_else_may_be_next_door),
-	   WORLD_TEST(our_own_sockets_are_nobodys_business), WORLD_TEST(addresses_count_beside),
+UNIT_TESTS(WORLD_TEST(processes_of_one_namespace_are_distinguished_on_lo),
+	   WORLD_TEST(a_rule_between_namespaces_matches_once),
+	   WORLD_TEST(any_includes_the_same_namespace), WORLD_TEST(our_own_sockets_are_exempt),
+	   WORLD_TEST(a_socket_also_matches_by_address),
 	   WORLD_TEST(a_process_may_be_several_members),
-	   WORLD_TEST(only_heirs_have_what_their_parent_has),
-	   WORLD_TEST(who_is_on_no_side_is_nobodys), WORLD_TEST(cgroups_have_owners_too),
-	   WORLD_TEST(numbers_stay), WORLD_TEST(a_process_of_a_router),
-	   WORLD_TEST(a_namespace_that_comes_is_one_more_place),
-	   WORLD_TEST(without_such_members_nothing_is_different))
+	   WORLD_TEST(children_inherit_only_inheritable_members),
+	   WORLD_TEST(a_process_on_no_side_has_no_owner), WORLD_TEST(cgroups_have_owners_too),
+	   WORLD_TEST(owner_numbers_are_stable), WORLD_TEST(a_process_of_a_router),
+	   WORLD_TEST(a_namespace_joins_and_leaves), WORLD_TEST(no_owners_without_process_members))

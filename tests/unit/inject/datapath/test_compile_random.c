@@ -33,8 +33,8 @@ static bool in_prefix(const struct chaos_addr *a, const struct dp_prefix *p)
 }
 
 /* The namespace and device that have the address; -1 if none. */
-static ssize_t whose(const struct compile_world *w, const struct chaos_addr *a,
-		     const char **ret_ifname)
+static ssize_t find_address(const struct compile_world *w, const struct chaos_addr *a,
+			    const char **ret_ifname)
 {
 	for (size_t i = 0; i < w->n_netns; i++) {
 		for (size_t j = 0; j < w->scans[i].n_addrs; j++) {
@@ -62,7 +62,7 @@ static bool is_member(const struct compile_world *w, size_t m, const struct chao
 {
 	const struct dp_member *mem = &w->plan.members[m];
 	const char *ifname;
-	ssize_t ns = whose(w, a, &ifname);
+	ssize_t ns = find_address(w, a, &ifname);
 
 	if (ns >= 0 && is_in(w, m, (size_t)ns) && (!mem->ifname || !strcmp(mem->ifname, ifname)))
 		return true;
@@ -138,7 +138,7 @@ static void some_netns(struct compile_world *w, struct rng *r)
 			struct chaos_addr a = some_addr(r);
 
 			/* Each address is used once. Conflicts have their own test. */
-			if (whose(w, &a, &ifname) < 0)
+			if (find_address(w, &a, &ifname) < 0)
 				world__addr(w, ns, ifindex, &a);
 		}
 	}
@@ -220,7 +220,7 @@ static struct pkt some_packet(const struct compile_world *w, struct rng *r)
 {
 	struct pkt p = {.src = some_addr(r), .dst = some_addr(r), .proto = 6};
 
-	/* Half of them between addresses that somebody has. */
+	/* Half of the packets are between assigned addresses. */
 	for (int k = 0; k < 2; k++) {
 		const struct netns_scan *s = &w->scans[below(r, (uint32_t)w->n_netns)];
 		const struct addr_info *a;
@@ -243,7 +243,7 @@ static const struct compiled_hook *hook_of(const struct compile_world *w,
 {
 	const char *ifname;
 
-	*ret_ns = whose(w, a, &ifname);
+	*ret_ns = find_address(w, a, &ifname);
 	return *ret_ns < 0 ? NULL : world__hook(w, (size_t)*ret_ns, ifname);
 }
 
@@ -300,8 +300,8 @@ struct match_tally {
 };
 
 /* A router between the two is on neither side, so their rules are at their own hooks. */
-static void not_on_the_way(const struct compile_world *w, const struct pkt *p, ssize_t src_ns,
-			   ssize_t dst_ns, struct match_tally *t, uint64_t seed)
+static void check_router(const struct compile_world *w, const struct pkt *p, ssize_t src_ns,
+			 ssize_t dst_ns, struct match_tally *t, uint64_t seed)
 {
 	for (size_t i = 0; i < w->out.n_hooks; i++) {
 		const struct compiled_hook *h = &w->out.hooks[i];
@@ -337,7 +337,7 @@ static void compare(const struct compile_world *w, const struct pkt *p, struct m
 	const struct compiled_hook *from = hook_of(w, &p->src, &src_ns);
 	const struct compiled_hook *to = hook_of(w, &p->dst, &dst_ns);
 
-	/* What a namespace sends to itself goes another way. */
+	/* Traffic from a namespace to itself takes a different path. */
 	if (src_ns >= 0 && src_ns == dst_ns)
 		return;
 	if (from)
@@ -345,7 +345,7 @@ static void compare(const struct compile_world *w, const struct pkt *p, struct m
 	if (to)
 		world__meet(w, to, CHAOS_INGRESS, p, in);
 	t->packets++;
-	not_on_the_way(w, p, src_ns, dst_ns, t, seed);
+	check_router(w, p, src_ns, dst_ns, t, seed);
 	for (size_t i = 0; i < w->plan.n_faults; i++) {
 		bool meant = takes(w, &w->plan.faults[i], p);
 		unsigned int want_in = meant && to, want_out = meant && !to && from;
@@ -366,7 +366,7 @@ static void compare(const struct compile_world *w, const struct pkt *p, struct m
 	}
 }
 
-static void tables_mean_what_the_plan_says(void **state)
+static void tables_match_the_reference(void **state)
 {
 	struct match_tally t = {0};
 
@@ -404,7 +404,7 @@ static void tables_mean_what_the_plan_says(void **state)
 }
 
 /* Recompiling after a change gives the same tables as a fresh compilation, up to numbering. */
-static void again_means_the_same(void **state)
+static void recompilation_is_equivalent(void **state)
 {
 	struct match_tally t = {0};
 
@@ -428,7 +428,7 @@ static void again_means_the_same(void **state)
 			}
 			t.plans++;
 			a = some_addr(&r);
-			if (whose(&w, &a, &ifname) < 0)
+			if (find_address(&w, &a, &ifname) < 0)
 				world__addr(&w, below(&r, (uint32_t)w.n_netns), 2, &a);
 			w.scans[0].n_addrs = below(&r, (uint32_t)w.scans[0].n_addrs + 1);
 		}
@@ -437,4 +437,5 @@ static void again_means_the_same(void **state)
 	assert_true(t.plans > PLANS / 5);
 }
 
-UNIT_TESTS(cmocka_unit_test(tables_mean_what_the_plan_says), cmocka_unit_test(again_means_the_same))
+UNIT_TESTS(cmocka_unit_test(tables_match_the_reference),
+	   cmocka_unit_test(recompilation_is_equivalent))

@@ -59,7 +59,7 @@ static void only_rules_at_the_same_time_count(void **state)
 	refused(w, "more than 15 rules at the same time for packets from `a` to `b`");
 }
 
-static void spared_members(void **state)
+static void excluded_members(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
@@ -86,7 +86,7 @@ static void an_address_on_both_sides_of_a_cut(void **state)
 
 	world__edge(f, world__side(2), world__side(other));
 	refused(w, "fault `cut`: 10.0.0.3 is in both `c` and `others`");
-	/* Losing packets between them is odd but clear. */
+	/* Loss between them is unusual, but unambiguous. */
 	f->rule.types = CHAOS_BIT_LOSS;
 	assert_int_equal(world__compile(w), 0);
 }
@@ -102,7 +102,7 @@ static void a_prefix_around_the_other_side_of_a_cut(void **state)
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.0.1", "10.0.0.2"), 1);
 }
 
-static void nobody_here(void **state)
+static void no_local_member(void **state)
 {
 	struct compile_world *w = world__three(state);
 	size_t x = world__cidr(w, "x", "192.0.2.1"), y = world__cidr(w, "y", "192.0.2.2");
@@ -117,7 +117,7 @@ static void nobody_here(void **state)
 	assert_int_equal(world__compile(w), 0);
 }
 
-static void nonsense(void **state)
+static void invalid_sides(void **state)
 {
 	struct compile_world *w = world__three(state);
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
@@ -156,6 +156,6 @@ static void too_many_ports_on_one_pair(void **state)
 }
 
 UNIT_TESTS(WORLD_TEST(too_many_rules), WORLD_TEST(only_rules_at_the_same_time_count),
-	   WORLD_TEST(spared_members), WORLD_TEST(an_address_on_both_sides_of_a_cut),
-	   WORLD_TEST(a_prefix_around_the_other_side_of_a_cut), WORLD_TEST(nobody_here),
-	   WORLD_TEST(nonsense), WORLD_TEST(too_many_ports_on_one_pair))
+	   WORLD_TEST(excluded_members), WORLD_TEST(an_address_on_both_sides_of_a_cut),
+	   WORLD_TEST(a_prefix_around_the_other_side_of_a_cut), WORLD_TEST(no_local_member),
+	   WORLD_TEST(invalid_sides), WORLD_TEST(too_many_ports_on_one_pair))

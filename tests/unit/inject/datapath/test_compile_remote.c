@@ -5,13 +5,13 @@
  */
 #include "world.h"
 
-static void label_place(struct compile_world *w, size_t place, const char *label)
+static void label_instance(struct compile_world *w, size_t place, const char *label)
 {
 	w->places[place].label = label;
 }
 
-/* An address of @member, under @label. */
-static void far(struct compile_world *w, size_t member, const char *ip, const char *label)
+/* Adds a remote address to @member, under @label. */
+static void add_remote(struct compile_world *w, size_t member, const char *ip, const char *label)
 {
 	struct dp_prefix *p;
 
@@ -29,7 +29,7 @@ static const char *name_of(const struct compile_world *w, const char *ip)
 }
 
 /* Both directions between web and db, each of which has one local and one remote instance. */
-static struct compile_world *two_machines(void **state)
+static struct compile_world *two_hosts(void **state)
 {
 	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "slow", CHAOS_BIT_DELAY);
@@ -37,18 +37,18 @@ static struct compile_world *two_machines(void **state)
 	size_t db = world__here(w, "db", "10.0.1.2");
 
 	w->plan.dynamic = true;
-	far(w, web, "10.0.2.1", "web/b");
-	far(w, db, "10.0.2.2", "db/b");
-	label_place(w, 0, "web/a");
-	label_place(w, 1, "db/a");
+	add_remote(w, web, "10.0.2.1", "web/b");
+	add_remote(w, db, "10.0.2.2", "db/b");
+	label_instance(w, 0, "web/a");
+	label_instance(w, 1, "db/a");
 	world__edge(f, world__side(web), world__side(db));
 	world__edge(f, world__side(db), world__side(web));
 	return w;
 }
 
-static void each_way_stands_at_the_receivers_machine(void **state)
+static void rules_are_on_the_receivers_host(void **state)
 {
-	struct compile_world *w = two_machines(state);
+	struct compile_world *w = two_hosts(state);
 
 	assert_int_equal(world__compile(w), 0);
 	/* Remote to local: the rule is at our ingress. */
@@ -64,13 +64,13 @@ static void each_way_stands_at_the_receivers_machine(void **state)
 	assert_int_equal(world__hits_at(w, 0, IN, "10.0.2.1", "10.0.2.2"), 0);
 }
 
-static void anybody_is_still_ours(void **state)
+static void any_includes_remote_and_external_peers(void **state)
 {
 	struct compile_world *w = *state;
 	size_t web = world__here(w, "web", "10.0.1.1");
 	struct dp_fault *f = world__fault(w, "isolate", CHAOS_BIT_PARTITION);
 
-	far(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
+	add_remote(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
 	world__edge(f, world__side(web), world__any());
 	world__edge(f, world__any(), world__side(web));
 	assert_int_equal(world__compile(w), 0);
@@ -81,14 +81,14 @@ static void anybody_is_still_ours(void **state)
 }
 
 /* An enclosing network has its rules at the sender, except for that address. */
-static void elsewhere_in_a_network(void **state)
+static void a_remote_address_inside_a_prefix(void **state)
 {
 	struct compile_world *w = *state;
 	size_t web = world__here(w, "web", "10.0.1.1");
 	size_t net = world__cidr(w, "net", "10.0.2.0/24");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
-	far(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
+	add_remote(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
 	world__edge(f, world__side(web), world__side(net));
 	world__edge(f, world__side(net), world__side(web));
 	assert_int_equal(world__compile(w), 0);
@@ -99,38 +99,38 @@ static void elsewhere_in_a_network(void **state)
 }
 
 /* One member lists the address as remote, and another has it locally. */
-static void elsewhere_wins_among_given_ones(void **state)
+static void remote_wins_over_a_plain_address(void **state)
 {
 	struct compile_world *w = *state;
 	size_t web = world__here(w, "web", "10.0.1.1");
 	size_t host = world__cidr(w, "host", "10.0.2.2");
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
-	far(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
+	add_remote(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
 	world__edge(f, world__side(web), world__side(host));
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.1.1", "10.0.2.2"), 0);
 }
 
 /* The plan may lag behind an address that moves. An address on a local device takes precedence. */
-static void found_wins_over_elsewhere(void **state)
+static void a_local_device_wins_over_remote(void **state)
 {
-	struct compile_world *w = two_machines(state);
+	struct compile_world *w = two_hosts(state);
 
-	far(w, 1, "10.0.1.2", "db/a");
+	add_remote(w, 1, "10.0.1.2", "db/a");
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.1.1", "10.0.1.2"), 1);
 	assert_int_equal(world__hits_at(w, 0, OUT, "10.0.1.1", "10.0.1.2"), 0);
 	assert_string_equal(name_of(w, "10.0.1.2"), "db/a");
 }
 
-static void nobody_need_be_here_at_first(void **state)
+static void a_dynamic_plan_needs_no_local_member(void **state)
 {
 	struct compile_world *w = *state;
 	struct dp_fault *f = world__fault(w, "cut", CHAOS_BIT_PARTITION);
 
-	far(w, world__member(w, "web", -1, NULL), "10.0.2.1", NULL);
-	far(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
+	add_remote(w, world__member(w, "web", -1, NULL), "10.0.2.1", NULL);
+	add_remote(w, world__member(w, "db", -1, NULL), "10.0.2.2", NULL);
 	world__edge(f, world__side(0), world__side(1));
 	assert_int_equal(world__compile(w), -EINVAL);
 	assert_non_null(strstr(w->err.msg, "is on this host"));
@@ -139,9 +139,9 @@ static void nobody_need_be_here_at_first(void **state)
 	assert_int_equal(w->out.n_pairs, 0);
 }
 
-static void each_place_has_its_name(void **state)
+static void each_instance_has_its_name(void **state)
 {
-	struct compile_world *w = two_machines(state);
+	struct compile_world *w = two_hosts(state);
 
 	world__place(w, 0, world__node(w, "10.0.1.3"), false);
 	assert_int_equal(world__compile(w), 0);
@@ -157,9 +157,9 @@ static void each_place_has_its_name(void **state)
 }
 
 /* An instance moves to another host and back. Names keep their numbers, which are not reused. */
-static void there_and_back(void **state)
+static void an_instance_moves_and_returns(void **state)
 {
-	struct compile_world *w = two_machines(state);
+	struct compile_world *w = two_hosts(state);
 	struct chaos_addr home = world__ip("10.0.1.1"), away = world__ip("10.0.2.9");
 	uint32_t first, new_endpoint;
 
@@ -167,8 +167,8 @@ static void there_and_back(void **state)
 	first = world__lookup(w, &home).endpoint;
 	w->again = true;
 	/* web/a moves to another host, and web/c takes over its namespace number. */
-	label_place(w, 0, "web/c");
-	far(w, 0, "10.0.2.9", "web/a");
+	label_instance(w, 0, "web/c");
+	add_remote(w, 0, "10.0.2.9", "web/a");
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(world__lookup(w, &away).endpoint, first);
 	new_endpoint = world__lookup(w, &home).endpoint;
@@ -177,7 +177,7 @@ static void there_and_back(void **state)
 	assert_int_equal(world__hits_at(w, 1, OUT, "10.0.1.2", "10.0.2.9"), 0);
 	assert_int_equal(world__hits_at(w, 1, IN, "10.0.2.9", "10.0.1.2"), 1);
 	/* And back again. */
-	label_place(w, 0, "web/a");
+	label_instance(w, 0, "web/a");
 	w->plan.members[0].n_prefixes--;
 	assert_int_equal(world__compile(w), 0);
 	assert_int_equal(world__lookup(w, &home).endpoint, first);
@@ -186,7 +186,10 @@ static void there_and_back(void **state)
 	assert_string_equal(w->out.endpoints[new_endpoint], "web/c");
 }
 
-UNIT_TESTS(WORLD_TEST(each_way_stands_at_the_receivers_machine), WORLD_TEST(anybody_is_still_ours),
-	   WORLD_TEST(elsewhere_in_a_network), WORLD_TEST(elsewhere_wins_among_given_ones),
-	   WORLD_TEST(found_wins_over_elsewhere), WORLD_TEST(nobody_need_be_here_at_first),
-	   WORLD_TEST(each_place_has_its_name), WORLD_TEST(there_and_back))
+UNIT_TESTS(WORLD_TEST(rules_are_on_the_receivers_host),
+	   WORLD_TEST(any_includes_remote_and_external_peers),
+	   WORLD_TEST(a_remote_address_inside_a_prefix),
+	   WORLD_TEST(remote_wins_over_a_plain_address),
+	   WORLD_TEST(a_local_device_wins_over_remote),
+	   WORLD_TEST(a_dynamic_plan_needs_no_local_member), WORLD_TEST(each_instance_has_its_name),
+	   WORLD_TEST(an_instance_moves_and_returns))

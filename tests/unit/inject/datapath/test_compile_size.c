@@ -53,7 +53,7 @@ static void a_hundred_thousand_members(void **state)
 	compile_timed(w, "100,000 members in one cut");
 	assert_int_equal(w->out.n_idents, n + 1);
 	assert_int_equal(w->numbers.groups.n,
-			 4); /* nobody, a (here), and the two halves (not here) */
+			 4); /* other, a (local), and the two halves (remote) */
 	assert_int_equal(w->out.n_pairs, 1);
 }
 
@@ -79,7 +79,10 @@ static void a_hundred_thousand_names_in_pairs(void **state)
 	assert_int_equal(w->out.n_endpoints, 100601);
 }
 
-/* 400 endpoints, each cut from its own 200: everyone is a group, every pair that is cut a pair. */
+/*
+ * 400 endpoints, each partitioned from a different 200. Each needs its own group, and each blocked
+ * pair its own entry.
+ */
 static void a_ring_of_majorities(void **state)
 {
 	struct compile_world *w = *state;

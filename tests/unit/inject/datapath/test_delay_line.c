@@ -52,7 +52,7 @@ static void test_wire_packets(void **state)
 	assert_true(n.any && n.segments && !n.queued && !n.checksums);
 }
 
-/* What rewrites a packet needs its checksum in it. */
+/* A fault that rewrites a packet needs its checksum to be complete. */
 static void test_checksums(void **state)
 {
 	static const uint32_t rewriting[] = {CHAOS_BIT_CORRUPT, CHAOS_BIT_RESET, CHAOS_BIT_REJECT,
@@ -65,7 +65,7 @@ static void test_checksums(void **state)
 	}
 }
 
-/* The times of rules add up, to a limit that is half of fq's 32 bits of microseconds. */
+/* The delays of rules add up, to at most half of fq's 32-bit range of microseconds. */
 static void test_longest(void **state)
 {
 	struct chaos_rule r[3] = {

@@ -17,7 +17,7 @@ static bool has(const struct port_set *s, unsigned int port)
 	return !s->n;
 }
 
-static void ranges_are_put_in_order_and_together(void **state)
+static void ranges_are_sorted_and_merged(void **state)
 {
 	const struct chaos_port_range v[] = {{80, 90}, {1, 5}, {91, 95},
 					     {85, 88}, {6, 6}, {65535, 65535}};
@@ -89,7 +89,7 @@ static struct port_set some_set(struct rng *r)
 	return s;
 }
 
-static void disjoint_boxes_take_the_same_once(void **state)
+static void disjoint_boxes_cover_each_port_once(void **state)
 {
 	struct port_box *was = calloc(BOXES_MAX, sizeof(*was)),
 			*now = calloc(BOXES_MAX, sizeof(*now));
@@ -132,5 +132,5 @@ static void disjoint_boxes_take_the_same_once(void **state)
 	free(now);
 }
 
-UNIT_TESTS(cmocka_unit_test(ranges_are_put_in_order_and_together), cmocka_unit_test(bad_ranges),
-	   cmocka_unit_test(intersections), cmocka_unit_test(disjoint_boxes_take_the_same_once))
+UNIT_TESTS(cmocka_unit_test(ranges_are_sorted_and_merged), cmocka_unit_test(bad_ranges),
+	   cmocka_unit_test(intersections), cmocka_unit_test(disjoint_boxes_cover_each_port_once))

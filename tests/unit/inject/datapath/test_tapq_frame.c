@@ -16,7 +16,7 @@ enum {
 	HELD = sizeof(struct chaos_tap_hdr),
 	MAC = TAPQ_VNET + HELD,
 	TAG = 4,
-	L4 = 14 + 20, /* of IPv4, from the destination MAC on */
+	L4 = 14 + 20, /* with IPv4, from the start of the Ethernet header */
 	LEN = 200,    /* of the Ethernet frame */
 };
 
@@ -190,7 +190,7 @@ static void expect_refused(const struct virtio_net_hdr *v, const struct chaos_ta
 	assert_int_equal(due, 99);
 }
 
-static void test_no_frame_of_ours(void **state)
+static void test_foreign_frame(void **state)
 {
 	const struct chaos_tap_hdr good = {.due_ns = 1}, pad = {.pad = 1}, tag = {.no_tag = 1};
 	const struct virtio_net_hdr none = {0};
@@ -201,7 +201,7 @@ static void test_no_frame_of_ours(void **state)
 	expect_refused(&none, &good, 0);
 	expect_refused(&none, &good, TAPQ_FRAME_MIN - 1);
 	expect_refused(&none, &good, TAPQ_FRAME_MAX + 1);
-	/* Checksums in front of the payload, at the end, behind it. */
+	/* Checksum offsets before the payload, at its end, and beyond it. */
 	v.csum_start = HELD + 13;
 	expect_refused(&v, &good, MAC + LEN);
 	v.csum_start = HELD + LEN - 17;
@@ -263,5 +263,5 @@ static void test_hostile(void **state)
 
 UNIT_TESTS(cmocka_unit_test(test_tag), cmocka_unit_test(test_own_tag_behind_ours),
 	   cmocka_unit_test(test_tag_that_is_left_out), cmocka_unit_test(test_gso_offsets),
-	   cmocka_unit_test(test_hdr_len_is_kept_inside), cmocka_unit_test(test_no_frame_of_ours),
+	   cmocka_unit_test(test_hdr_len_is_kept_inside), cmocka_unit_test(test_foreign_frame),
 	   cmocka_unit_test(test_smallest_and_largest), cmocka_unit_test(test_hostile))

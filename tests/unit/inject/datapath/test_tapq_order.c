@@ -116,7 +116,7 @@ static void test_in_order_needs_no_heap(void **state)
 		pop(f);
 }
 
-static void test_equal_in_order_of_coming(void **state)
+static void test_ties_keep_arrival_order(void **state)
 {
 	struct order_fixture *f = *state;
 
@@ -169,7 +169,7 @@ static void test_random(void **state)
 enum { BLOCKS = 100 };
 
 /* A frame of @len bytes of @fill is read, as readv() would. */
-static void land(struct tapq_pool *p, size_t len, uint8_t fill)
+static void read_frame(struct tapq_pool *p, size_t len, uint8_t fill)
 {
 	struct iovec iov[TAPQ_CHAIN_MAX];
 
@@ -207,12 +207,12 @@ static void test_pool_limit(void **state)
 
 	tapq_pool__init(&p, mem, BLOCKS);
 	for (uint32_t i = 0; i < BLOCKS; i++) {
-		land(&p, 60, (uint8_t)i);
+		read_frame(&p, 60, (uint8_t)i);
 		item[i] = tapq_pool__store(&p, 12, 60);
 		assert_int_not_equal(item[i], TAPQ_NONE);
 		assert_true(item[i] < tapq_pool__items(BLOCKS));
 	}
-	land(&p, 60, 0xff);
+	read_frame(&p, 60, 0xff);
 	assert_int_equal(tapq_pool__store(&p, 12, 60), TAPQ_NONE);
 	for (uint32_t i = 0; i < BLOCKS; i++) {
 		check_frame(&p, item[i], 60 - 12, (uint8_t)i);
@@ -220,7 +220,7 @@ static void test_pool_limit(void **state)
 	}
 	assert_int_equal(p.used, 0);
 	/* A large frame uses only the blocks that it fills. */
-	land(&p, TAPQ_FRAME_MAX, 7);
+	read_frame(&p, TAPQ_FRAME_MAX, 7);
 	item[0] = tapq_pool__store(&p, 8, TAPQ_FRAME_MAX);
 	assert_int_equal(p.used, tapq_pool__blocks(TAPQ_FRAME_MAX));
 	check_frame(&p, item[0], TAPQ_FRAME_MAX - 8, 7);
@@ -259,7 +259,7 @@ static void test_pool_random(void **state)
 			kept[which] = kept[--n];
 			continue;
 		}
-		land(&p, len, k.fill);
+		read_frame(&p, len, k.fill);
 		k.item = tapq_pool__store(&p, 8, len);
 		if (k.item == TAPQ_NONE) {
 			assert_true(used + tapq_pool__blocks(len) > BLOCKS);
@@ -277,7 +277,7 @@ static void test_pool_random(void **state)
 
 UNIT_TESTS(cmocka_unit_test_setup_teardown(test_empty, set_up, tear_down),
 	   cmocka_unit_test_setup_teardown(test_in_order_needs_no_heap, set_up, tear_down),
-	   cmocka_unit_test_setup_teardown(test_equal_in_order_of_coming, set_up, tear_down),
+	   cmocka_unit_test_setup_teardown(test_ties_keep_arrival_order, set_up, tear_down),
 	   cmocka_unit_test_setup_teardown(test_backwards, set_up, tear_down),
 	   cmocka_unit_test_setup_teardown(test_random, set_up, tear_down),
 	   cmocka_unit_test(test_pool_limit), cmocka_unit_test(test_pool_random))

@@ -3,8 +3,8 @@
  * world.h: synthetic plans and namespaces for tests of compile(), and a model of the packet path's
  * lookups (bpf/lib/meta.h, rule.h) in the compiled tables.
  */
-#ifndef WORLD_H
-#define WORLD_H
+#ifndef TESTS_INJECT_DATAPATH_WORLD_H
+#define TESTS_INJECT_DATAPATH_WORLD_H
 
 #include "unit/unit.h"
 
@@ -38,7 +38,7 @@ struct compile_world {
 
 static inline void *world__more(void *v, size_t n, size_t size)
 {
-	/* Doubling, by the number alone. */
+	/* Double the capacity whenever the count reaches a power of two. */
 	if ((n & (n - 1)) == 0)
 		v = realloc(v, (n ? n * 2 : 1) * size);
 	assert_non_null(v);
@@ -148,7 +148,7 @@ static inline size_t world__member(struct compile_world *w, const char *name, ss
 	return w->plan.n_members++;
 }
 
-/* A member that is all of a namespace with @ip. */
+/* Adds a member that is a whole namespace with the address @ip. */
 static inline size_t world__here(struct compile_world *w, const char *name, const char *ip)
 {
 	return world__member(w, name, (ssize_t)world__node(w, ip), NULL);
@@ -276,7 +276,7 @@ static inline void world__reset(struct compile_world *w)
 	*w = (struct compile_world){0};
 }
 
-/* A test with a world of its own. */
+/* Gives each test its own fixture. */
 static inline int world__setup(void **state)
 {
 	*state = calloc(1, sizeof(struct compile_world));
@@ -309,7 +309,7 @@ static inline struct compile_world *world__three(void **state)
 
 /* --- the packet path -------------------------------------------------------------------------- */
 
-/* An owner, by its process. */
+/* Returns the owner number of a process. */
 static inline uint32_t world__owner(const struct compile_world *w, pid_t pid)
 {
 	for (size_t i = 0; i < w->out.n_processes; i++)
@@ -456,7 +456,7 @@ static inline unsigned int world__hits(const struct compile_world *w, const stru
 #define IN CHAOS_INGRESS
 #define OUT CHAOS_EGRESS
 
-/* The same at eth0 of namespace @ns, of the first fault. */
+/* The same for the first fault, at eth0 of namespace @ns. */
 static inline unsigned int world__hits_at(const struct compile_world *w, size_t ns, int direction,
 					  const char *src, const char *dst)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* fake.h: a fake host: the files that snapshot__take() reads, in a temporary directory. */
-#ifndef TEST_DISCOVER_FAKE_H
-#define TEST_DISCOVER_FAKE_H
+#ifndef TESTS_INJECT_DISCOVER_FAKE_H
+#define TESTS_INJECT_DISCOVER_FAKE_H
 
 #include "inject/discover/cgroup.h"
 #include "inject/discover/procfs.h"

@@ -48,7 +48,7 @@ static const struct {
 	{"/docker/" ID_B "/kubelet.slice/kubelet-kubepods.slice/kubelet-kubepods-pod" UID_
 	 ".slice/cri-containerd-" ID_A ".scope",
 	 "cri-containerd-" ID_A ".scope", ID_A, UID_1, RUNTIME_CONTAINERD, false, 2},
-	/* below a root of the kubelet's own */
+	/* below a custom cgroup root of the kubelet */
 	{"/ck-123-n1/kubepods/besteffort/pod" UID_1 "/" ID_A, "", ID_A, UID_1, RUNTIME_UNKNOWN,
 	 false, 1},
 	{"/ck-123-n1/kubepods.slice/kubepods-besteffort.slice/kubepods-besteffort-pod" UID_
@@ -81,7 +81,7 @@ static const struct {
 	{"////", "", "", "", 0, false, 0},
 };
 
-static void paths_tell_who_lives_there(void **state)
+static void paths_identify_units_containers_and_pods(void **state)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct cgroup_info f;
@@ -99,7 +99,7 @@ static void paths_tell_who_lives_there(void **state)
 	}
 }
 
-static void nesting_without_end_keeps_the_innermost(void **state)
+static void deep_nesting_keeps_the_innermost(void **state)
 {
 	char path[16 * 1024] = "";
 	struct cgroup_info f;
@@ -178,7 +178,7 @@ static void mounts_are_found_in_mountinfo(void **state)
 	arena__free(a);
 }
 
-static void tables_hold_what_is_put_in(void **state)
+static void tables_store_their_entries(void **state)
 {
 	enum { N = 20000 };
 	_cleanup_(intern__reset) struct intern t = {0}, names = {0};
@@ -205,8 +205,8 @@ static void tables_hold_what_is_put_in(void **state)
 	free(name);
 }
 
-UNIT_TESTS(cmocka_unit_test(paths_tell_who_lives_there),
-	   cmocka_unit_test(nesting_without_end_keeps_the_innermost),
+UNIT_TESTS(cmocka_unit_test(paths_identify_units_containers_and_pods),
+	   cmocka_unit_test(deep_nesting_keeps_the_innermost),
 	   cmocka_unit_test(units_are_known_by_both_spellings), cmocka_unit_test(globs),
 	   cmocka_unit_test(mounts_are_found_in_mountinfo),
-	   cmocka_unit_test(tables_hold_what_is_put_in))
+	   cmocka_unit_test(tables_store_their_entries))

@@ -8,7 +8,7 @@
  * 1 init; 10 nginx with children 11 and 12, 12 with 13; 20 redis; 30 and 31 in a container of a
  * pod.
  */
-static struct snapshot machine(struct fake *f)
+static struct snapshot fake_host(struct fake *f)
 {
 	fake__add(f, .pid = 1, .comm = "init", .exe = "/sbin/init", .cgroup = "0::/init.scope\n");
 	fake__add(f, .pid = 10, .ppid = 1, .comm = "nginx", .exe = "/usr/sbin/nginx",
@@ -40,17 +40,16 @@ static struct snapshot machine(struct fake *f)
 static int match(const struct snapshot *s, const char *text, struct discover_match *m,
 		 struct error *err)
 {
-	struct selector_query t = {0};
+	_cleanup_(selector_query__reset) struct selector_query t = {0};
 	int r = selector_query__parse(text, &t, err);
 
-	if (!r)
-		r = discover__match(s, &t, m, err);
-	selector_query__reset(&t);
-	return r;
+	if (r)
+		return r;
+	return discover__match(s, &t, m, err);
 }
 
 /* @pids: "10 11", ascending. */
-static void chooses(const struct snapshot *s, const char *text, const char *pids)
+static void assert_selects(const struct snapshot *s, const char *text, const char *pids)
 {
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
 	char found[256] = "";
@@ -77,41 +76,41 @@ static void refuses(const struct snapshot *s, const char *text, int code, const 
 
 static void each_short_form(void **state)
 {
-	struct snapshot s = machine(*state);
+	struct snapshot s = fake_host(*state);
 
-	chooses(&s, "pid:12", "12");
-	chooses(&s, "tree:10", "10 11 12 13");
-	chooses(&s, "tree:1", "1 10 11 12 13 20 30 31 32");
-	chooses(&s, "comm:nginx", "10 11");
-	chooses(&s, "exe:/usr/sbin/nginx", "10 11");
-	chooses(&s, "exe:sh", "13 31");
-	chooses(&s, "args:*:6379", "20");
-	chooses(&s, "args:nginx*", "10 11");
-	chooses(&s, "user:redis", "20");
-	chooses(&s, "user:106", "20");
-	chooses(&s, "cgroup:/system.slice/nginx.service", "10 11 12 20");
-	chooses(&s, "cgroup:/system.slice/", "10 11 12 13 20");
-	chooses(&s, "cgroup:/", "1 10 11 12 13 20 30 31 32");
-	chooses(&s, "unit:nginx", "10 11 12 20");
-	chooses(&s, "unit:my-app.service", "13");
-	chooses(&s, "unit:system.slice", "10 11 12 13 20");
-	chooses(&s, "container:aaaa", "30 31");
-	chooses(&s, "container:etcd", "30 31");
-	chooses(&s, "container:web-0/etcd", "30 31");
-	chooses(&s, "container:shop/web-0/aaaa", "30 31");
-	chooses(&s, "pod:shop/web-0", "30 31");
-	chooses(&s, "pod:web-0", "30 31");
-	chooses(&s, "pod:" UID_1, "30 31");
-	chooses(&s, "pods:shop", "30 31");
-	chooses(&s, "netns:blue", "20");
-	chooses(&s, "netns:/run/netns/blue", "20");
-	chooses(&s, "netns:31", "30 31");
+	assert_selects(&s, "pid:12", "12");
+	assert_selects(&s, "tree:10", "10 11 12 13");
+	assert_selects(&s, "tree:1", "1 10 11 12 13 20 30 31 32");
+	assert_selects(&s, "comm:nginx", "10 11");
+	assert_selects(&s, "exe:/usr/sbin/nginx", "10 11");
+	assert_selects(&s, "exe:sh", "13 31");
+	assert_selects(&s, "args:*:6379", "20");
+	assert_selects(&s, "args:nginx*", "10 11");
+	assert_selects(&s, "user:redis", "20");
+	assert_selects(&s, "user:106", "20");
+	assert_selects(&s, "cgroup:/system.slice/nginx.service", "10 11 12 20");
+	assert_selects(&s, "cgroup:/system.slice/", "10 11 12 13 20");
+	assert_selects(&s, "cgroup:/", "1 10 11 12 13 20 30 31 32");
+	assert_selects(&s, "unit:nginx", "10 11 12 20");
+	assert_selects(&s, "unit:my-app.service", "13");
+	assert_selects(&s, "unit:system.slice", "10 11 12 13 20");
+	assert_selects(&s, "container:aaaa", "30 31");
+	assert_selects(&s, "container:etcd", "30 31");
+	assert_selects(&s, "container:web-0/etcd", "30 31");
+	assert_selects(&s, "container:shop/web-0/aaaa", "30 31");
+	assert_selects(&s, "pod:shop/web-0", "30 31");
+	assert_selects(&s, "pod:web-0", "30 31");
+	assert_selects(&s, "pod:" UID_1, "30 31");
+	assert_selects(&s, "pods:shop", "30 31");
+	assert_selects(&s, "netns:blue", "20");
+	assert_selects(&s, "netns:/run/netns/blue", "20");
+	assert_selects(&s, "netns:31", "30 31");
 	snapshot__reset(&s);
 }
 
-static void what_is_not_there(void **state)
+static void selectors_without_a_match(void **state)
 {
-	struct snapshot s = machine(*state);
+	struct snapshot s = fake_host(*state);
 
 	refuses(&s, "pid:777", -ESRCH, "no process 777");
 	refuses(&s, "pid:33", -EINVAL, "33 is a thread of process 10 (nginx)");
@@ -160,16 +159,16 @@ static void many_containers(void **state)
 	DOCKER(ID_B, "other", "web");
 	DOCKER(ID_C, "shop-web-db-1", "web-db");
 	s = fake__take(f);
-	chooses(&s, "compose:shop/web", "5 6");
-	chooses(&s, "compose:shop/*", "5 6 7");
-	chooses(&s, "container:shop-*", "5 7");
-	chooses(&s, "container:a/tier=x", "5 6 7");
+	assert_selects(&s, "compose:shop/web", "5 6");
+	assert_selects(&s, "compose:shop/*", "5 6 7");
+	assert_selects(&s, "container:shop-*", "5 7");
+	assert_selects(&s, "container:a/tier=x", "5 6 7");
 	refuses(&s, "compose:shop/db", -ENOENT, "no running container");
 	refuses(&s, "container:a/tier=y", -ENOENT, "no running container");
 	for (size_t i = 0; i < s.n_containers; i++)
 		s.containers[i].labels = NULL;
-	chooses(&s, "compose:shop/web", "5");
-	chooses(&s, "compose:shop/web-db", "7");
+	assert_selects(&s, "compose:shop/web", "5");
+	assert_selects(&s, "compose:shop/web-db", "7");
 	snapshot__reset(&s);
 }
 
@@ -184,10 +183,10 @@ static void ambiguous_ids(void **state)
 			    "aaaabbbbaaaabbbbaaaabbbbaaaabbbb/docker/" ID_C "\n");
 	s = fake__take(f);
 	refuses(&s, "container:aaaa", -EINVAL, "2 containers");
-	chooses(&s, "container:aaaaa", "5");
+	assert_selects(&s, "container:aaaaa", "5");
 	/* a process in a nested container belongs to both */
-	chooses(&s, "container:aaaab", "6");
-	chooses(&s, "container:ccc", "6");
+	assert_selects(&s, "container:aaaab", "6");
+	assert_selects(&s, "container:ccc", "6");
 	snapshot__reset(&s);
 }
 
@@ -200,13 +199,13 @@ static void parts_of_pods(void **state)
 		size_t n;
 	} cases[] = {
 		{SELECTOR_KEY_POD_CONTAINER, "etcd", 2},
-		{SELECTOR_KEY_POD_CONTAINER, "aaaaaaaaaaaa", 2}, /* of its id */
+		{SELECTOR_KEY_POD_CONTAINER, "aaaaaaaaaaaa", 2}, /* a prefix of its ID */
 		{SELECTOR_KEY_POD_CONTAINER, "aa",
-		 0}, /* the name of another one, which does not run now */
+		 0}, /* the name of another container, which is not running */
 		{SELECTOR_KEY_COMM, "sh", 1},
 		{SELECTOR_KEY_COMM, "redis-server", 0}, /* is in no pod */
 	};
-	struct snapshot s = machine(*state);
+	struct snapshot s = fake_host(*state);
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		_cleanup_(discover_match__reset) struct discover_match m = {0};
@@ -221,9 +220,9 @@ static void parts_of_pods(void **state)
 	snapshot__reset(&s);
 }
 
-static void not_takes_away(void **state)
+static void excludes_remove_matches(void **state)
 {
-	struct snapshot s = machine(*state);
+	struct snapshot s = fake_host(*state);
 	_cleanup_(discover_match__reset) struct discover_match m = {0};
 	char lua[] = "lua", nobody[] = "nobody", nginx[] = "nginx", root[] = "/";
 	struct selector_query out[2] = {{.comm = lua}, {.comm = nobody}};
@@ -245,7 +244,7 @@ static void not_takes_away(void **state)
 static void ids_and_nodes(void **state)
 {
 	struct fake *f = *state;
-	struct snapshot s = machine(f);
+	struct snapshot s = fake_host(f);
 	char etcd[] = "etcd", id[] = "aaaa", here[] = "Worker-1", there[] = "worker-2";
 	const struct {
 		struct selector_query t;
@@ -310,15 +309,16 @@ static void chaos_is_never_its_own_target(void **state)
 	s.self = 5;
 	refuses(&s, "pid:5", -EINVAL, "chaos itself");
 	refuses(&s, "pid:6", -EINVAL, "chaos itself");
-	chooses(&s, "user:root", "7 8"); /* a lab's server may match, and so may another chaos */
+	assert_selects(&s, "user:root",
+		       "7 8"); /* a lab's server may match, and so may another chaos */
 	s.self = 8;
 	snprintf(args, sizeof(args), "netns:%d", 8);
-	chooses(&s, args, "5 6 7");
+	assert_selects(&s, args, "5 6 7");
 	snapshot__reset(&s);
 }
 
 /* A forged /proc with a cycle of parents. */
-static void circles_end(void **state)
+static void parent_cycles_terminate(void **state)
 {
 	struct fake *f = *state;
 	struct snapshot s;
@@ -327,8 +327,8 @@ static void circles_end(void **state)
 	fake__add(f, .pid = 6, .ppid = 5, .comm = "b");
 	fake__add(f, .pid = 7, .ppid = 7, .comm = "c");
 	s = fake__take(f);
-	chooses(&s, "tree:5", "5 6");
-	chooses(&s, "tree:7", "7");
+	assert_selects(&s, "tree:5", "5 6");
+	assert_selects(&s, "tree:7", "7");
 	snapshot__reset(&s);
 }
 
@@ -365,8 +365,8 @@ static void thousands_of_processes(void **state)
 	assert_true(clock__now() - start < 2 * NS_PER_S);
 }
 
-UNIT_TESTS(fake_test(each_short_form), fake_test(what_is_not_there), fake_test(ambiguous_ids),
-	   fake_test(many_containers), fake_test(parts_of_pods), fake_test(not_takes_away),
-	   fake_test(cgroups_of_a_match), fake_test(chaos_is_never_its_own_target),
-	   fake_test(ids_and_nodes), fake_test(circles_end),
-	   cmocka_unit_test(thousands_of_processes))
+UNIT_TESTS(fake_test(each_short_form), fake_test(selectors_without_a_match),
+	   fake_test(ambiguous_ids), fake_test(many_containers), fake_test(parts_of_pods),
+	   fake_test(excludes_remove_matches), fake_test(cgroups_of_a_match),
+	   fake_test(chaos_is_never_its_own_target), fake_test(ids_and_nodes),
+	   fake_test(parent_cycles_terminate), cmocka_unit_test(thousands_of_processes))

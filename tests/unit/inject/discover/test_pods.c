@@ -9,7 +9,7 @@ static const char *const names[] = {"a", "b", "c", "d", "e"};
 /*
  * CRI-O pods shop/a to shop/e: c is in another namespace, d in the host network, e has no labels.
  */
-static struct snapshot machine(struct fake *f)
+static struct snapshot fake_host(struct fake *f)
 {
 	for (int i = 0; i < 5; i++) {
 		char cgroup[256], config[512], path[256];
@@ -39,8 +39,8 @@ static struct snapshot machine(struct fake *f)
 }
 
 /* The names of the pods that @t selects, or the error. */
-static const char *chosen(const struct snapshot *s, const struct selector_query *t,
-			  const struct pod_subset *only)
+static const char *selected_names(const struct snapshot *s, const struct selector_query *t,
+				  const struct pod_subset *only)
 {
 	static char text[64];
 	struct discover_match m = {0};
@@ -66,23 +66,23 @@ static void set(struct selector_query *t, enum selector_key key, const char *val
 
 static void lists(void **state)
 {
-	struct snapshot s = machine(*state);
+	struct snapshot s = fake_host(*state);
 	struct selector_query t = {.kind = SELECTOR_PODS};
 	struct error err = {0};
 
-	assert_string_equal(chosen(&s, &t, NULL), "abcde");
+	assert_string_equal(selected_names(&s, &t, NULL), "abcde");
 	set(&t, SELECTOR_KEY_POD_NAMESPACES, "shop");
-	assert_string_equal(chosen(&s, &t, NULL), "abde");
+	assert_string_equal(selected_names(&s, &t, NULL), "abde");
 	set(&t, SELECTOR_KEY_POD_NAMESPACES, "other");
-	assert_string_equal(chosen(&s, &t, NULL), "abcde");
+	assert_string_equal(selected_names(&s, &t, NULL), "abcde");
 	set(&t, SELECTOR_KEY_PODS, "shop/b");
 	set(&t, SELECTOR_KEY_PODS, "other/c");
 	set(&t, SELECTOR_KEY_PODS, "shop/b");
 	assert_int_equal(t.n_pods, 2);
-	assert_string_equal(chosen(&s, &t, NULL), "bc");
+	assert_string_equal(selected_names(&s, &t, NULL), "bc");
 	assert_int_equal(discover__check_pods(&s, &t, &err), 0);
 	set(&t, SELECTOR_KEY_PODS, "shop/c");
-	assert_string_equal(chosen(&s, &t, NULL), "bc");
+	assert_string_equal(selected_names(&s, &t, NULL), "bc");
 	assert_int_equal(discover__check_pods(&s, &t, &err), -ENOENT);
 	assert_string_equal(err.msg, "no running pod `shop/c`");
 	assert_int_equal(selector_query__set(&t, SELECTOR_KEY_PODS, "c", &err), -EINVAL);
@@ -94,7 +94,7 @@ static void lists(void **state)
 
 static void expressions(void **state)
 {
-	struct snapshot s = machine(*state);
+	struct snapshot s = fake_host(*state);
 	static const struct {
 		const char *key;
 		enum label_operator op;
@@ -122,7 +122,7 @@ static void expressions(void **state)
 		assert_int_equal(selector_query__add_expression(&t, cases[i].key, cases[i].op,
 								cases[i].values, n, &err),
 				 0);
-		assert_string_equal(chosen(&s, &t, NULL), cases[i].expected);
+		assert_string_equal(selected_names(&s, &t, NULL), cases[i].expected);
 		selector_query__reset(&t);
 	}
 	snapshot__reset(&s);
@@ -149,13 +149,13 @@ static void bad_expressions(void **state)
 
 static void host_network(void **state)
 {
-	struct snapshot s = machine(*state);
+	struct snapshot s = fake_host(*state);
 	struct selector_query t = {.kind = SELECTOR_PODS, .no_host_network = true};
 	struct error err = {0};
 
 	assert_int_equal(discover__check_pods(&s, &t, &err), -EINVAL);
 	assert_non_null(strstr(err.msg, "pod `shop/d` uses the host network"));
-	assert_string_equal(chosen(&s, &t, NULL), "abce");
+	assert_string_equal(selected_names(&s, &t, NULL), "abce");
 	set(&t, SELECTOR_KEY_POD_NAMESPACES, "other");
 	assert_int_equal(discover__check_pods(&s, &t, &err), 0);
 	selector_query__reset(&t);
@@ -198,7 +198,7 @@ static void counts(void **state)
 
 static void picks(void **state)
 {
-	struct snapshot s = machine(*state);
+	struct snapshot s = fake_host(*state);
 	struct selector_query t = {.kind = SELECTOR_PODS, .pick = {PICK_ONE, 0}};
 	unsigned int times[5] = {0};
 
@@ -208,7 +208,7 @@ static void picks(void **state)
 
 		discover__pick(&s, &t, seed, "x", &one);
 		assert_int_equal(one.n_pods, 1);
-		first = chosen(&s, &t, &one);
+		first = selected_names(&s, &t, &one);
 		assert_int_equal(strlen(first), 1);
 		times[*first - 'a']++;
 		/* a larger sample of the same pods contains the smaller one */

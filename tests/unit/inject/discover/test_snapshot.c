@@ -4,7 +4,7 @@
 
 #define UID_2 "66666666-7777-8888-9999-000000000000"
 
-static void processes_are_read_as_they_are(void **state)
+static void processes_are_read(void **state)
 {
 	struct fake *f = *state;
 	struct snapshot s;
@@ -42,7 +42,7 @@ static void processes_are_read_as_they_are(void **state)
 	snapshot__reset(&s);
 }
 
-static void what_makes_no_sense_is_counted(void **state)
+static void malformed_entries_are_counted(void **state)
 {
 	struct fake *f = *state;
 	struct snapshot s;
@@ -82,7 +82,7 @@ static void what_makes_no_sense_is_counted(void **state)
 	snapshot__reset(&s);
 }
 
-static void nothing_to_read_is_an_error_with_words(void **state)
+static void nothing_to_read_is_an_error(void **state)
 {
 	struct snapshot s = {0};
 	struct error err = {0};
@@ -127,7 +127,7 @@ static void only_processes_of_pods(void **state)
  * A process of container A in a cgroup that is named after container B belongs to A, whoever is
  * read first.
  */
-static void containers_by_their_own_place(void **state)
+static void containers_by_their_own_cgroup(void **state)
 {
 	struct fake *f = *state;
 	struct snapshot s;
@@ -146,7 +146,7 @@ static void containers_by_their_own_place(void **state)
 	snapshot__reset(&s);
 }
 
-static void cgroups_of_a_hybrid_machine(void **state)
+static void cgroups_of_a_hybrid_host(void **state)
 {
 	struct fake *f = *state;
 	const struct discover_cgroup *c;
@@ -370,14 +370,14 @@ static void namespaces_by_name_path_and_process(void **state)
 	assert_null(s.netns[3].name);
 	assert_string_equal(s.netns[3].path, "/docker/netns/x");
 	assert_int_equal(fake__find(&s, 5)->netns, 3);
-	/* the file that is no mount */
+	/* the file that is not a mount point */
 	assert_int_equal(s.skipped.malformed, 1);
 	snapshot__reset(&s);
 }
 
-UNIT_TESTS(fake_test(processes_are_read_as_they_are), fake_test(what_makes_no_sense_is_counted),
-	   fake_test(nothing_to_read_is_an_error_with_words),
-	   fake_test(cgroups_of_a_hybrid_machine), fake_test(pods_of_our_kubelet),
-	   fake_test(only_processes_of_pods), fake_test(containers_by_their_own_place),
-	   fake_test(podman), fake_test(docker), fake_test(kubernetes),
-	   fake_test(half_written_state), fake_test(namespaces_by_name_path_and_process))
+UNIT_TESTS(fake_test(processes_are_read), fake_test(malformed_entries_are_counted),
+	   fake_test(nothing_to_read_is_an_error), fake_test(cgroups_of_a_hybrid_host),
+	   fake_test(pods_of_our_kubelet), fake_test(only_processes_of_pods),
+	   fake_test(containers_by_their_own_cgroup), fake_test(podman), fake_test(docker),
+	   fake_test(kubernetes), fake_test(half_written_state),
+	   fake_test(namespaces_by_name_path_and_process))

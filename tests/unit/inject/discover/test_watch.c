@@ -42,7 +42,8 @@ static int teardown(void **state)
 }
 
 /* Wait up to 2 s for a change that @want accepts. */
-static bool told(struct world *x, bool (*want)(const struct changes *c, pid_t pid), pid_t pid)
+static bool wait_for_change(struct world *x, bool (*want)(const struct changes *c, pid_t pid),
+			    pid_t pid)
 {
 	int64_t end = clock__now() + 2 * NS_PER_S;
 	bool found = false;
@@ -79,22 +80,22 @@ static void cgroups_at_every_depth(void **state)
 	const char *base = "/sys/fs/cgroup/unified";
 
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b", base), 0755), 0);
-	assert_true(told(x, cgroups, 0));
+	assert_true(wait_for_change(x, cgroups, 0));
 	/* created in a directory that was itself created after the watch started */
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b/c", base), 0755), 0);
-	assert_true(told(x, cgroups, 0));
+	assert_true(wait_for_change(x, cgroups, 0));
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b/c/d", base), 0755), 0);
-	assert_true(told(x, cgroups, 0));
+	assert_true(wait_for_change(x, cgroups, 0));
 	/* a process is moved by a write */
 	fake__file(&x->f, "/sys/fs/cgroup/unified/a/cgroup.procs", "12\n");
-	assert_true(told(x, cgroups, 0));
+	assert_true(wait_for_change(x, cgroups, 0));
 	assert_int_equal(rmdir(fake__path(&x->f, "%s/b/c/d", base)), 0);
-	assert_true(told(x, cgroups, 0));
+	assert_true(wait_for_change(x, cgroups, 0));
 	/* and of the same name again */
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b/c/d", base), 0755), 0);
-	assert_true(told(x, cgroups, 0));
+	assert_true(wait_for_change(x, cgroups, 0));
 	assert_int_equal(mkdir(fake__path(&x->f, "%s/b/c/d/e", base), 0755), 0);
-	assert_true(told(x, cgroups, 0));
+	assert_true(wait_for_change(x, cgroups, 0));
 }
 
 static void processes_by_event_or_by_timer(void **state)
@@ -105,7 +106,7 @@ static void processes_by_event_or_by_timer(void **state)
 	if (!pid)
 		_exit(0);
 	assert_int_equal(waitpid(pid, NULL, 0), pid);
-	assert_true(told(x, ended, pid));
+	assert_true(wait_for_change(x, ended, pid));
 }
 
 static bool netns(const struct changes *c, pid_t pid)
@@ -127,12 +128,12 @@ static void mounts(void **state)
 	assert_int_equal(host_watch__open(&x->s, &x->w), 0);
 	snprintf(dir, sizeof(dir), "%s/etc", x->f.root);
 	assert_int_equal(mount(dir, dir, NULL, MS_BIND, NULL), 0);
-	assert_true(told(x, netns, 0));
+	assert_true(wait_for_change(x, netns, 0));
 	assert_int_equal(umount2(dir, MNT_DETACH), 0);
-	assert_true(told(x, netns, 0));
+	assert_true(wait_for_change(x, netns, 0));
 }
 
-static void nothing_changed_is_nothing_told(void **state)
+static void no_change_is_not_reported(void **state)
 {
 	struct world *x = *state;
 	struct changes c = {0};
@@ -147,5 +148,5 @@ static void nothing_changed_is_nothing_told(void **state)
 
 UNIT_TESTS(cmocka_unit_test_setup_teardown(cgroups_at_every_depth, setup, teardown),
 	   cmocka_unit_test_setup_teardown(processes_by_event_or_by_timer, setup, teardown),
-	   cmocka_unit_test_setup_teardown(nothing_changed_is_nothing_told, setup, teardown),
+	   cmocka_unit_test_setup_teardown(no_change_is_not_reported, setup, teardown),
 	   cmocka_unit_test_setup_teardown(mounts, setup, teardown))

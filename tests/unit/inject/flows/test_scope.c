@@ -66,7 +66,7 @@ static void expect_faults(struct world *w, uint64_t to, uint64_t back)
 	assert_int_equal(t->rows[0].faults[FLOW_REVERSE], back);
 }
 
-static void a_flow_meets_a_fault(void **state)
+static void a_flow_matches_a_fault(void **state)
 {
 	struct world *w = *state;
 
@@ -75,7 +75,7 @@ static void a_flow_meets_a_fault(void **state)
 	expect_faults(w, 1, 0);
 }
 
-static void the_answers_meet_it(void **state)
+static void the_reverse_direction_matches(void **state)
 {
 	struct world *w = *state;
 
@@ -84,7 +84,7 @@ static void the_answers_meet_it(void **state)
 	expect_faults(w, 0, 1);
 }
 
-static void any_is_whoever_is_not_on_the_other_side(void **state)
+static void any_excludes_the_other_side(void **state)
 {
 	struct world *w = *state;
 
@@ -93,7 +93,7 @@ static void any_is_whoever_is_not_on_the_other_side(void **state)
 	expect_faults(w, 0, 0);
 }
 
-static void other_protocols_and_ports_do_not(void **state)
+static void other_protocols_and_ports_do_not_match(void **state)
 {
 	struct world *w = *state;
 
@@ -111,7 +111,7 @@ static void other_protocols_and_ports_do_not(void **state)
 	expect_faults(w, 0, 0);
 }
 
-static void exempt_flows_do_not(void **state)
+static void exempt_flows_do_not_match(void **state)
 {
 	struct world *w = *state;
 
@@ -120,7 +120,7 @@ static void exempt_flows_do_not(void **state)
 	expect_faults(w, 0, 0);
 }
 
-static void a_device_is_the_one_with_the_address(void **state)
+static void a_device_matches_by_its_address(void **state)
 {
 	struct world *w = *state;
 
@@ -186,7 +186,7 @@ static void runs_come_and_go(void **state)
 	assert_null(scopes__name(&w->scopes, 101));
 }
 
-static void nonsense_is_left_out(void **state)
+static void invalid_scopes_are_rejected(void **state)
 {
 	static const char *const bad[] = {
 		"{}",
@@ -216,7 +216,7 @@ static void nonsense_is_left_out(void **state)
 		scope_run__parse_live(r, j);
 		json_decref(j);
 	}
-	/* Counts of faults that are not there. */
+	/* Counters of unknown faults are ignored. */
 	add_run(w, "{\"members\":[],\"faults\":[]}",
 		"{\"at_ns\":1,\"faults\":[{\"name\":\"f\"},{},7]}");
 }
@@ -224,16 +224,16 @@ static void nonsense_is_left_out(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		WORLD_TEST(a_flow_meets_a_fault),
-		WORLD_TEST(the_answers_meet_it),
-		WORLD_TEST(any_is_whoever_is_not_on_the_other_side),
-		WORLD_TEST(other_protocols_and_ports_do_not),
-		WORLD_TEST(exempt_flows_do_not),
-		WORLD_TEST(a_device_is_the_one_with_the_address),
+		WORLD_TEST(a_flow_matches_a_fault),
+		WORLD_TEST(the_reverse_direction_matches),
+		WORLD_TEST(any_excludes_the_other_side),
+		WORLD_TEST(other_protocols_and_ports_do_not_match),
+		WORLD_TEST(exempt_flows_do_not_match),
+		WORLD_TEST(a_device_matches_by_its_address),
 		WORLD_TEST(a_fault_ends_by_its_deadline),
 		WORLD_TEST(hits_have_rates),
 		WORLD_TEST(runs_come_and_go),
-		WORLD_TEST(nonsense_is_left_out),
+		WORLD_TEST(invalid_scopes_are_rejected),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

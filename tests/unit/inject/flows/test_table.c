@@ -38,7 +38,7 @@ static void both_ends_are_one_row(void **state)
 	assert_int_equal(t->rows[0].rtt_us, 300);
 }
 
-static void who_calls_from_afar_is_an_address(void **state)
+static void a_remote_client_is_named_by_address(void **state)
 {
 	struct world *w = *state;
 	struct discover_traffic *s;
@@ -79,7 +79,7 @@ static void the_listener_stands_for_the_peer(void **state)
 	assert_false(t->has_rates);
 }
 
-static void loopback_is_each_namespaces_own(void **state)
+static void loopback_is_per_namespace(void **state)
 {
 	struct world *w = *state;
 	struct flow_table *t;
@@ -97,7 +97,7 @@ static void loopback_is_each_namespaces_own(void **state)
 }
 
 /* An address that two namespaces have names neither of them. */
-static void repeated_addresses_name_nobody(void **state)
+static void duplicate_addresses_are_not_named(void **state)
 {
 	struct world *w = *state;
 
@@ -233,7 +233,7 @@ static void rows_are_sorted(void **state)
 	assert_string_equal(w->t.rows[1].from.name, "sh");
 }
 
-static void only_what_was_chosen(void **state)
+static void rows_are_filtered_by_selector(void **state)
 {
 	struct world *w = *state;
 	uint32_t client[] = {P_CLIENT}, netns[] = {A};
@@ -282,7 +282,7 @@ static void rows_are_bounded(void **state)
 	free(n->traffic);
 }
 
-static void pods_and_containers_name_a_place(void **state)
+static void pods_and_containers_name_a_namespace(void **state)
 {
 	struct world *w = *state;
 	struct discover_pod pod = {.uid = "u", .ns = "shop", .name = "web-1"};
@@ -314,17 +314,17 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WORLD_TEST(both_ends_are_one_row),
-		WORLD_TEST(who_calls_from_afar_is_an_address),
+		WORLD_TEST(a_remote_client_is_named_by_address),
 		WORLD_TEST(the_listener_stands_for_the_peer),
-		WORLD_TEST(loopback_is_each_namespaces_own),
-		WORLD_TEST(repeated_addresses_name_nobody),
+		WORLD_TEST(loopback_is_per_namespace),
+		WORLD_TEST(duplicate_addresses_are_not_named),
 		WORLD_TEST(sockets_come_and_go),
 		WORLD_TEST(counters_that_go_backwards_do_nothing),
 		WORLD_TEST(devices_have_rates),
 		WORLD_TEST(rows_are_sorted),
-		WORLD_TEST(only_what_was_chosen),
+		WORLD_TEST(rows_are_filtered_by_selector),
 		WORLD_TEST(rows_are_bounded),
-		WORLD_TEST(pods_and_containers_name_a_place),
+		WORLD_TEST(pods_and_containers_name_a_namespace),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

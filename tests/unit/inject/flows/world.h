@@ -3,8 +3,8 @@
  * world.h: a fake host in memory: namespaces a, b and the host's, processes, and the sockets that a
  * test adds.
  */
-#ifndef TEST_FLOWS_WORLD_H
-#define TEST_FLOWS_WORLD_H
+#ifndef TESTS_INJECT_FLOWS_WORLD_H
+#define TESTS_INJECT_FLOWS_WORLD_H
 
 #include "lib/algo/arena.h"
 #include "inject/flows/flows.h"

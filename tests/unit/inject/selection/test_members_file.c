@@ -28,7 +28,7 @@ static void process(const struct fake *f, pid_t pid, pid_t ppid, const char *cgr
  * Pod 1 has two containers, one of which has created a namespace of its own. Pod 2 has one
  * container. Pod 3 is in the host namespace.
  */
-static void machine(const struct fake *f)
+static void fake_host(const struct fake *f)
 {
 	process(f, 1, 0, "0::/init.scope\n", NETNS(0));
 	fake__add(f, .pid = 2, .comm = "kthreadd", .kernel = true, .netns = NETNS(0));
@@ -57,7 +57,7 @@ struct members_fixture {
 	struct dp_plan dp;
 	struct selection *sel;
 	struct error err;
-	char path[4200], news[1024];
+	char path[4200], changes_from[1024];
 };
 
 static void write_members(const struct members_fixture *o, const char *text)
@@ -146,7 +146,7 @@ static void local_and_remote_pods(void **state)
 {
 	struct members_fixture o = {0};
 
-	machine(*state);
+	fake_host(*state);
 	assert_int_equal(
 		one__open(&o, *state,
 			  FILE_OF(OF("1", POD(2, "web/c", "true", "\"10.0.0.2\"")) "," OF(
@@ -166,7 +166,7 @@ static void missing_and_host_network_pods(void **state)
 {
 	struct members_fixture o = {0};
 
-	machine(*state);
+	fake_host(*state);
 	assert_int_equal(one__open(&o, *state, FILE_OF("")), 0);
 	assert_string_equal(shown(&o, 0), "");
 	one__close(&o);
@@ -175,27 +175,27 @@ static void missing_and_host_network_pods(void **state)
 	one__close(&o);
 }
 
-static void take_news(void *arg, const struct member_change *news)
+static void take_news(void *arg, const struct member_change *changes_from)
 {
 	struct members_fixture *o = arg;
-	size_t n = strlen(o->news);
+	size_t n = strlen(o->changes_from);
 
-	snprintf(o->news + n, sizeof(o->news) - n, "%s%s %s", n ? ", " : "",
-		 news->joined ? "joined" : "left", news->what);
+	snprintf(o->changes_from + n, sizeof(o->changes_from) - n, "%s%s %s", n ? ", " : "",
+		 changes_from->joined ? "joined" : "left", changes_from->what);
 }
 
 /* The changes that the file @text causes, matched against the previous snapshot. */
-static const char *news(struct members_fixture *o, const char *text)
+static const char *changes_from(struct members_fixture *o, const char *text)
 {
 	bool changed = false;
 
 	write_members(o, text);
-	o->news[0] = 0;
+	o->changes_from[0] = 0;
 	assert_true(members_file__drain(o->sel->members));
 	assert_int_equal(members_file__reload(o->sel->members, &o->err), 1);
 	assert_int_equal(selection__update(o->sel, NULL, take_news, o, &changed, &o->err), 0);
-	assert_int_equal(changed, o->news[0] != 0);
-	return o->news;
+	assert_int_equal(changed, o->changes_from[0] != 0);
+	return o->changes_from;
 }
 
 static void changes_are_applied(void **state)
@@ -206,36 +206,36 @@ static void changes_are_applied(void **state)
 	const char *label;
 	bool changed;
 
-	machine(f);
+	fake_host(f);
 	assert_int_equal(one__open(&o, f, FILE_OF(OF("0", POD(1, "web/a", "true", "")))), 0);
 	label = o.dp.members[0].instances[0].label;
-	assert_string_equal(news(&o, FILE_OF(OF("0", POD(1, "web/a", "true", "")))), "");
-	assert_string_equal(news(&o, FILE_OF(OF("0", POD(1, "web/a", "true",
-							 "") "," POD(2, "web/b", "true", "")))),
+	assert_string_equal(changes_from(&o, FILE_OF(OF("0", POD(1, "web/a", "true", "")))), "");
+	assert_string_equal(changes_from(&o, FILE_OF(OF("0", POD(1, "web/a", "true", "") "," POD(
+								     2, "web/b", "true", "")))),
 			    "joined web/b");
 	assert_int_equal(o.sel->n_missing, 0);
 	/* A pod moves to another node under the same name, and back. */
 	assert_string_equal(
-		news(&o, FILE_OF(OF("0", POD(5, "web/a", "false",
-					     "\"10.0.1.1\"") "," POD(2, "web/b", "true", "")))),
+		changes_from(&o, FILE_OF(OF("0", POD(5, "web/a", "false", "\"10.0.1.1\"") "," POD(
+							 2, "web/b", "true", "")))),
 		"left web/a, joined web/a at 10.0.1.1");
 	assert_ptr_equal(o.dp.members[0].prefixes[0].label, label);
 	assert_string_equal(
-		news(&o, FILE_OF(OF("0", POD(5, "web/a", "false",
-					     "\"10.0.1.2\"") "," POD(2, "web/b", "true", "")))),
+		changes_from(&o, FILE_OF(OF("0", POD(5, "web/a", "false", "\"10.0.1.2\"") "," POD(
+							 2, "web/b", "true", "")))),
 		"left web/a at 10.0.1.1, joined web/a at 10.0.1.2");
-	assert_string_equal(news(&o, FILE_OF(OF("0", POD(1, "web/a", "true",
-							 "") "," POD(2, "web/b", "true", "")))),
+	assert_string_equal(changes_from(&o, FILE_OF(OF("0", POD(1, "web/a", "true", "") "," POD(
+								     2, "web/b", "true", "")))),
 			    "left web/a at 10.0.1.2, joined web/a");
 	/* The file lists a pod before it is in the snapshot. */
-	assert_string_equal(news(&o, FILE_OF(OF("0", POD(6, "web/d", "true", "")))),
+	assert_string_equal(changes_from(&o, FILE_OF(OF("0", POD(6, "web/d", "true", "")))),
 			    "left web/a, left web/b");
 	assert_int_equal(o.sel->n_missing, 1);
 	process(f, 60, 1, "0::/ck-1-n1/kubepods/pod" UID_(6) "/" ID_D "\n", NETNS(6));
 	assert_int_equal(selection__snapshot(o.sel, f->root, &s, &o.err), 0);
-	o.news[0] = 0;
+	o.changes_from[0] = 0;
 	assert_int_equal(selection__update(o.sel, &s, take_news, &o, &changed, &o.err), 0);
-	assert_string_equal(o.news, "joined web/d");
+	assert_string_equal(o.changes_from, "joined web/d");
 	one__close(&o);
 }
 
@@ -245,7 +245,7 @@ static void a_bad_file_changes_nothing(void **state)
 	struct members_fixture o = {0};
 	bool changed = false;
 
-	machine(*state);
+	fake_host(*state);
 	assert_int_equal(one__open(&o, *state, good), 0);
 	write_members(&o, "{\"node\":\"n1\",\"endpoi");
 	assert_int_equal(members_file__reload(o.sel->members, &o.err), -EINVAL);
@@ -257,7 +257,7 @@ static void a_bad_file_changes_nothing(void **state)
 	assert_string_equal(shown(&o, 0), "1=web/a");
 	assert_int_equal(unlink(o.path), 0);
 	assert_int_equal(members_file__reload(o.sel->members, &o.err), 0);
-	assert_string_equal(news(&o, FILE_OF("")), "left web/a");
+	assert_string_equal(changes_from(&o, FILE_OF("")), "left web/a");
 	one__close(&o);
 }
 
@@ -291,7 +291,7 @@ static void invalid_files(void **state)
 		{"{\"endpoints\":[],\"endpoints\":[]}", "duplicate"},
 	};
 
-	machine(*state);
+	fake_host(*state);
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct members_fixture o = {0};
 		int r = one__open(&o, *state, rows[i].text);
@@ -306,7 +306,7 @@ static void max_endpoints_counts_pods(void **state)
 {
 	struct members_fixture o = {0};
 
-	machine(*state);
+	fake_host(*state);
 	o.e.max_endpoints = 2;
 	assert_int_equal(
 		one__open(&o, *state,
@@ -347,7 +347,7 @@ static void exempt_addresses(void **state)
 	struct node_exempts now = {0};
 	struct members_fixture o = {0};
 
-	machine(*state);
+	fake_host(*state);
 	assert_int_equal(
 		one__open(&o, *state,
 			  "{\"exempt\":[\"10.8.0.1\",\"10.9.0.7\",\"fd66::1\"],\"endpoints\":[" OF(

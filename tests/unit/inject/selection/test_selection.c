@@ -33,7 +33,7 @@ static void end_process(const struct fake *f, pid_t pid)
  * The host namespace has init, a kernel thread, nginx with two workers, and chaos with its shell.
  * Container A has its own namespace, and containers B and C share another one.
  */
-static void machine(const struct fake *f)
+static void fake_host(const struct fake *f)
 {
 	process(f, 1, 0, "init", "0::/init.scope\n", NETNS(HOST));
 	fake__add(f, .pid = 2, .comm = "kthreadd", .kernel = true, .netns = NETNS(HOST));
@@ -163,7 +163,7 @@ static void namespaces_of_each_kind(void **state)
 {
 	const struct fake *f = *state;
 
-	machine(f);
+	fake_host(f);
 	becomes(f, "comm:nginx", NULL, "sockets:0 | 10+ 11+");
 	becomes(f, "pid:10", NULL, "sockets:0 | 10");
 	becomes(f, "tree:10", NULL, "sockets:0 | 10+ 11+");
@@ -182,7 +182,7 @@ static void networks(void **state)
 {
 	struct selection_fixture o = {0};
 
-	machine(*state);
+	fake_host(*state);
 	assert_int_equal(one__open(&o, *state, "cidr:10.0.0.0/30", "cidr:10.0.0.2", false), 0);
 	assert_int_equal(o.dp.members[0].n_prefixes, 2);
 	assert_int_equal(o.dp.members[0].n_instances, 0);
@@ -196,7 +196,7 @@ static void invalid_selectors_are_rejected(void **state)
 {
 	const struct fake *f = *state;
 
-	machine(f);
+	fake_host(f);
 	refused(f, "comm:ngin", NULL, "did you mean `nginx`?");
 	refused(f, "pid:4000000", NULL, "no process 4000000");
 	refused(f, "comm:chaos", NULL, "chaos itself");
@@ -211,7 +211,7 @@ static void our_own_shell_needs_allow_host(void **state)
 {
 	struct selection_fixture o = {0};
 
-	machine(*state);
+	fake_host(*state);
 	assert_int_equal(one__open(&o, *state, "comm:bash", NULL, true), 0);
 	assert_string_equal(shown(&o), "sockets:0 | 900+");
 	one__close(&o);
@@ -221,7 +221,7 @@ static void a_pause_container_is_ignored(void **state)
 {
 	const struct fake *f = *state;
 
-	machine(f);
+	fake_host(f);
 	process(f, 40, 1, "pause", "0::/machine.slice/libpod-" ID_D ".scope\n", NETNS(APP));
 	fake__file(f,
 		   "/var/lib/containers/storage/overlay-containers/" ID_D "/userdata/config.json",
@@ -231,7 +231,7 @@ static void a_pause_container_is_ignored(void **state)
 
 /* ---- members join and leave ---- */
 
-static void take_news(void *arg, const struct member_change *news)
+static void record_change(void *arg, const struct member_change *news)
 {
 	struct selection_fixture *o = arg;
 	size_t n = strlen(o->news);
@@ -247,7 +247,7 @@ static const char *news(struct selection_fixture *o, const struct fake *f)
 	bool changed = false;
 
 	o->news[0] = 0;
-	assert_int_equal(selection__update(o->sel, &s, take_news, o, &changed, &o->err), 0);
+	assert_int_equal(selection__update(o->sel, &s, record_change, o, &changed, &o->err), 0);
 	if (!changed)
 		assert_string_equal(o->news, "");
 	selection__close_unused(o->sel);
@@ -259,7 +259,7 @@ static void a_server_restarts(void **state)
 	const struct fake *f = *state;
 	struct selection_fixture o = {0};
 
-	machine(f);
+	fake_host(f);
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
 	assert_string_equal(news(&o, f), "");
 	end_process(f, 11);
@@ -290,7 +290,7 @@ static void a_failed_scan_changes_nothing(void **state)
 	struct snapshot s;
 	bool changed = false;
 
-	machine(f);
+	fake_host(f);
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
 	process(f, 22, 20, "nginx", CGROUP_A, NETNS(APP));
 	o.sel->open_netns = open_too_many;
@@ -308,7 +308,7 @@ static void pid_reuse(void **state)
 	const struct fake *f = *state;
 	struct selection_fixture o = {0};
 
-	machine(f);
+	fake_host(f);
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
 	fake__file(f, "/proc/11/stat",
 		   "11 (nginx) S 10 1 1 0 -1 0 0 0 0 0 0 0 0 0 20 0 1 0 77777 0 0");
@@ -325,7 +325,7 @@ static void a_namespace_stays_whole_or_shared(void **state)
 	const struct fake *f = *state;
 	struct selection_fixture o = {0};
 
-	machine(f);
+	fake_host(f);
 	assert_int_equal(one__open(&o, f, "container:" ID_B, NULL, false), 0);
 	assert_string_equal(shown(&o), "sockets:2 | 30+");
 	end_process(f, 31);
@@ -365,7 +365,7 @@ static void our_own_workers_are_ignored(void **state)
 	const struct fake *f = *state;
 	struct selection_fixture o = {0};
 
-	machine(f);
+	fake_host(f);
 	assert_int_equal(one__open(&o, f, "container:" ID_A, NULL, false), 0);
 	process(f, getpid() + 1, getpid(), "redis-cli", "0::/user.slice\n", NETNS(APP));
 	assert_string_equal(news(&o, f), "");
@@ -380,7 +380,7 @@ static void max_endpoints_is_enforced(void **state)
 	struct selection_fixture o = {0};
 	bool changed;
 
-	machine(f);
+	fake_host(f);
 	o.e.max_endpoints = 1;
 	process(f, 14, 1, "nginx", NULL, NETNS(HOST));
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), -EINVAL);
@@ -403,7 +403,7 @@ static void a_namespace_that_ends_meanwhile(void **state)
 {
 	struct selection_fixture o = {.news = "gone"};
 
-	machine(*state);
+	fake_host(*state);
 	assert_int_equal(one__open(&o, *state, "container:" ID_A, NULL, false), 0);
 	assert_string_equal(shown(&o), "|");
 	one__close(&o);
@@ -423,7 +423,7 @@ static void events_of_processes(void **state)
 	const struct fake *f = *state;
 	struct selection_fixture o = {0};
 
-	machine(f);
+	fake_host(f);
 	assert_int_equal(one__open(&o, f, "comm:nginx", NULL, false), 0);
 	process(f, 12, 10, "nginx", NULL, NETNS(HOST));
 	process(f, 13, 10, "logger", NULL, NETNS(HOST));
@@ -447,7 +447,7 @@ static void events_of_containers(void **state)
 	const struct fake *f = *state;
 	struct selection_fixture o = {0};
 
-	machine(f);
+	fake_host(f);
 	assert_int_equal(one__open(&o, f, "container:" ID_A, NULL, false), 0);
 	process(f, 22, 20, "sh", CGROUP_A, NETNS(APP));
 	process(f, 23, 1, "exec", CGROUP_A, NETNS(APP));

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* events.h: builds an events.jsonl by hand, for the tests of this module. Times are in ms. */
-#ifndef CHAOS_TESTS_EVENTS_H
-#define CHAOS_TESTS_EVENTS_H
+#ifndef TESTS_JUDGE_ANALYSIS_EVENTS_H
+#define TESTS_JUDGE_ANALYSIS_EVENTS_H
 
 #include "judge/analysis/analysis.h"
 #include "judge/judge.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* herd.h: builds the attempts and traffic bins of a herd by hand, and searches its findings. */
-#ifndef CHAOS_TESTS_HERD_H
-#define CHAOS_TESTS_HERD_H
+#ifndef TESTS_JUDGE_ANALYSIS_HERD_H
+#define TESTS_JUDGE_ANALYSIS_HERD_H
 
 #include "judge/analysis/analysis.h"
 #include "lib/array.h"

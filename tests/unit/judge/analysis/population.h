@@ -15,8 +15,8 @@
  *   fixed        after 2 s, plus or minus off_s for timer and scheduling error
  *   full jitter  after a time uniform in [0, min(cap_s, base_s * 2^attempt)]
  */
-#ifndef CHAOS_TESTS_POPULATION_H
-#define CHAOS_TESTS_POPULATION_H
+#ifndef TESTS_JUDGE_ANALYSIS_POPULATION_H
+#define TESTS_JUDGE_ANALYSIS_POPULATION_H
 
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/arrivals.h"

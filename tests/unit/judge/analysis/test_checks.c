@@ -397,7 +397,7 @@ static void counter(void **state)
 	assert_word_at(s, "checks.0.witness.1.node", "n1");
 }
 
-static void set_beside_writes(void **state)
+static void set_check_with_write_accounting(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -458,7 +458,7 @@ static void never_sent(struct ev_record *e)
 }
 
 /* The record of a host whose agent was killed lacks the operations that were in flight. */
-static void begin_with_hole(struct ev_record *e, const char *workload)
+static void start_with_gap(struct ev_record *e, const char *workload)
 {
 	ev__run(e,
 		(struct ev_run){
@@ -476,7 +476,7 @@ static void unrecorded_writes_explain_their_values(void **state)
 		_cleanup_json_ json_t *set = NULL, *reg = NULL;
 		struct ev_record e;
 
-		begin_with_hole(&e, WORKLOAD("set"));
+		start_with_gap(&e, WORKLOAD("set"));
 		never_sent(&e);
 		op(&e, 1, 1000, 1001, "add", "1", "ok", "");
 		op(&e, 1, 1100, 1101, "add", "2", "ok", "");
@@ -487,7 +487,7 @@ static void unrecorded_writes_explain_their_values(void **state)
 		assert_number(set, "writes.lost", lost);
 		assert_null_at(set, "writes.unexpected");
 
-		begin_with_hole(&e, WORKLOAD("register"));
+		start_with_gap(&e, WORKLOAD("register"));
 		op(&e, 1, 1000, 1001, "write", "4", "ok", ",\"key\":3");
 		op(&e, 2, 1100, 1101, "read", "5", "ok", ",\"key\":3,\"found\":true");
 		op(&e, 1, 1200, 1201, "write", "6", "ok", ",\"key\":3");
@@ -503,7 +503,7 @@ static void unrecorded_operations_may_explain_a_lock(void **state)
 	struct ev_record e;
 
 	(void)state;
-	begin_with_hole(&e, WORKLOAD("lock"));
+	start_with_gap(&e, WORKLOAD("lock"));
 	op(&e, 1, 11000, 11001, "acquire", "1", "ok", ",\"token\":5,\"lease_ns\":3000000000");
 	op(&e, 2, 12000, 12001, "acquire", "2", "ok", ",\"token\":5,\"lease_ns\":3000000000");
 	op(&e, 1, 12500, 12501, "release", "1", "ok", "");
@@ -604,7 +604,7 @@ int main(void)
 		cmocka_unit_test(final_reads_and_refusals),
 		cmocka_unit_test(refusals_in_old_records),
 		cmocka_unit_test(counter),
-		cmocka_unit_test(set_beside_writes),
+		cmocka_unit_test(set_check_with_write_accounting),
 		cmocka_unit_test(unsupported_operations),
 		cmocka_unit_test(violations_across_segments),
 	};

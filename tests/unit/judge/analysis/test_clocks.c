@@ -9,12 +9,12 @@
 
 enum { T = 1200, NODES = 3, HOSTS = 2, OPS = 60, ERROR_MAX = 120 };
 
-/* Of one round, in true milliseconds. */
+/* The ground truth of one round, in real-time milliseconds. */
 struct truth {
 	int skew[HOSTS], epsilon[HOSTS], host_of[NODES];
-	int epoch[NODES][T]; /* that it claims; -1: none */
+	int epoch[NODES][T]; /* the claimed epoch; -1: none */
 	int overlap, shared, on_one_host;
-	bool two[T]; /* or more claim */
+	bool two[T]; /* two or more nodes claim */
 	bool acked_by[NODES];
 };
 

@@ -2,7 +2,7 @@
 /* test_herd.c: the kind of herd with its evidence, from events.jsonl to summary.json. */
 #include "unit/judge/analysis/herd.h"
 
-/* Bins of 100 ms: 1 each; in the cut 2; 60 in the third after the heal */
+/* Bins of 100 ms: 1 SYN each, 2 during the partition, and 60 in the third after the heal. */
 static int flood_syn(int i)
 {
 	return i < 100 ? 1 : i < 200 ? 2 : i == 202 ? 60 : 1;
@@ -85,7 +85,7 @@ static int answered_twice(int i)
 }
 
 /* These connections close together because they opened together, for one response each. */
-static void short_ones_are_no_mass_close(void **state)
+static void short_connections_are_not_a_mass_close(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -98,7 +98,7 @@ static void short_ones_are_no_mass_close(void **state)
 	assert_word_at(s, "herd.kind", "none");
 }
 
-static void steady_traffic_is_no_herd(void **state)
+static void steady_traffic_is_not_a_herd(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -206,7 +206,7 @@ static void a_retry_storm(void **state)
 }
 
 /* A retry budget of 10 % is not a storm, and reconnecting after a timeout is not a retry. */
-static void a_few_retries_are_no_storm(void **state)
+static void a_few_retries_are_not_a_storm(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -280,7 +280,7 @@ static int after_each(int i)
 	return i >= 100 && i % 20 < 3 ? 30 : 1;
 }
 
-static void a_fault_that_repeats_is_no_retry_period(void **state)
+static void a_repeating_fault_is_not_a_retry_period(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -316,7 +316,7 @@ static int answered_in_3_ms(int i)
 }
 
 /* With a concurrency limit of twelve, each response triggers the next request, without a delay. */
-static void batches_are_no_retry_period(void **state)
+static void batches_are_not_a_retry_period(void **state)
 {
 	(void)state;
 	for (int fast = 0; fast < 2; fast++) {
@@ -340,16 +340,16 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(numbers_of_a_service),
 		cmocka_unit_test(a_mass_close),
-		cmocka_unit_test(short_ones_are_no_mass_close),
-		cmocka_unit_test(steady_traffic_is_no_herd),
+		cmocka_unit_test(short_connections_are_not_a_mass_close),
+		cmocka_unit_test(steady_traffic_is_not_a_herd),
 		cmocka_unit_test(a_connection_storm),
 		cmocka_unit_test(a_retry_storm),
-		cmocka_unit_test(a_few_retries_are_no_storm),
+		cmocka_unit_test(a_few_retries_are_not_a_storm),
 		cmocka_unit_test(an_intermediary_retries),
 		cmocka_unit_test(a_metastable_failure),
 		cmocka_unit_test(vanished_load_is_not_metastable),
-		cmocka_unit_test(a_fault_that_repeats_is_no_retry_period),
-		cmocka_unit_test(batches_are_no_retry_period),
+		cmocka_unit_test(a_repeating_fault_is_not_a_retry_period),
+		cmocka_unit_test(batches_are_not_a_retry_period),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

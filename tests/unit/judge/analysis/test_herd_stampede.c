@@ -53,7 +53,7 @@ static void a_cache_stampede(void **state)
 }
 
 /* The members of an etcd cluster connect to each other, and reconnect after a heal. */
-static void members_of_a_cluster_are_no_caches(void **state)
+static void cluster_members_are_not_caches(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -71,7 +71,7 @@ static void members_of_a_cluster_are_no_caches(void **state)
 }
 
 /* With as many fetches as distinct keys, each key may have had only one. */
-static void many_keys_are_no_stampede(void **state)
+static void many_keys_are_not_a_stampede(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -88,7 +88,7 @@ static int filled(int i)
 }
 
 /* A pool that refills after a partition opens many connections, but they stay open. */
-static void a_pool_is_no_fetch(void **state)
+static void a_refilling_pool_is_not_a_stampede(void **state)
 {
 	struct ev_record e;
 
@@ -124,7 +124,7 @@ static int one(int i)
 }
 
 /* A backend that is called for every request, even before the fault, is not a cache's origin. */
-static void a_plain_proxy_is_no_cache(void **state)
+static void a_plain_proxy_is_not_a_cache(void **state)
 {
 	(void)state;
 	for (int all = 0; all < 2; all++) {
@@ -185,10 +185,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_cache_stampede),
-		cmocka_unit_test(members_of_a_cluster_are_no_caches),
-		cmocka_unit_test(many_keys_are_no_stampede),
-		cmocka_unit_test(a_pool_is_no_fetch),
-		cmocka_unit_test(a_plain_proxy_is_no_cache),
+		cmocka_unit_test(cluster_members_are_not_caches),
+		cmocka_unit_test(many_keys_are_not_a_stampede),
+		cmocka_unit_test(a_refilling_pool_is_not_a_stampede),
+		cmocka_unit_test(a_plain_proxy_is_not_a_cache),
 		cmocka_unit_test(a_stampede_behind_persistent_connections),
 	};
 

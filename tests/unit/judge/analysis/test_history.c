@@ -103,7 +103,7 @@ static void reads_everything(void **state)
 	assert_string_equal(history__node(h, 2), "n3");
 }
 
-static void a_run_may_have_begun_before_its_machine(void **state)
+static void a_run_may_start_before_its_host_booted(void **state)
 {
 	struct ev_record e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
@@ -114,7 +114,7 @@ static void a_run_may_have_begun_before_its_machine(void **state)
 	assert_int_equal(h->start_monotonic_ns, -3599449427398);
 }
 
-static void a_last_line_cut_short_is_a_note(void **state)
+static void a_truncated_last_line_is_a_note(void **state)
 {
 	struct ev_record e;
 	_cleanup_(cleanup_history) struct history *h = NULL;
@@ -167,7 +167,7 @@ static void a_line_may_begin_with_a_part_of_another(void **state)
 	free(e.text);
 }
 
-static void every_cut_of_a_record_reads_or_says_why(void **state)
+static void every_truncation_is_read_or_rejected(void **state)
 {
 	struct ev_record e;
 
@@ -263,7 +263,7 @@ static void members_out_of_range(void **state)
 		"expected an object");
 }
 
-static void the_run_event_stands_first_and_alone(void **state)
+static void the_run_event_is_first_and_unique(void **state)
 {
 	static const char *const bad[] = {
 		"{\"t_ns\":1,\"type\":\"phase\",\"phase\":\"lab\"}\n",
@@ -428,7 +428,7 @@ static void read_with(const char *line, const char *after, char *ret, size_t siz
 }
 
 /* A trailing space forces the line through the JSON library instead of the fast path. */
-static void both_ways_to_read_a_line_agree(void **state)
+static void fast_path_and_json_library_agree(void **state)
 {
 #define ROLE_LINE(rest)                                                                    \
 	"{\"t_ns\":7,\"type\":\"role\",\"resource\":\"db\",\"node\":\"n1\",\"send_ns\":3," \
@@ -477,17 +477,17 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(reads_everything),
-		cmocka_unit_test(a_run_may_have_begun_before_its_machine),
-		cmocka_unit_test(a_last_line_cut_short_is_a_note),
+		cmocka_unit_test(a_run_may_start_before_its_host_booted),
+		cmocka_unit_test(a_truncated_last_line_is_a_note),
 		cmocka_unit_test(a_line_may_begin_with_a_part_of_another),
-		cmocka_unit_test(every_cut_of_a_record_reads_or_says_why),
+		cmocka_unit_test(every_truncation_is_read_or_rejected),
 		cmocka_unit_test(foreign_lines),
 		cmocka_unit_test(members_out_of_range),
-		cmocka_unit_test(the_run_event_stands_first_and_alone),
+		cmocka_unit_test(the_run_event_is_first_and_unique),
 		cmocka_unit_test(nothing_after_the_end),
 		cmocka_unit_test(loads_from_a_dir),
 		cmocka_unit_test(a_record_is_read_while_it_grows),
-		cmocka_unit_test(both_ways_to_read_a_line_agree),
+		cmocka_unit_test(fast_path_and_json_library_agree),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

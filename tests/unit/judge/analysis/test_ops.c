@@ -34,7 +34,7 @@ static void same(const struct history_op *a, const struct history_op *b)
 	assert_int_equal(a->merged, b->merged);
 }
 
-static void nothing_of_an_operation_is_lost(void **state)
+static void operations_round_trip(void **state)
 {
 	static const int64_t times[] = {HISTORY_NONE, -HISTORY_T_MAX, -1,	    0,
 					0xffffffffLL, 0x100000000LL,  5 * NS_PER_S, HISTORY_T_MAX};
@@ -83,7 +83,7 @@ static void nothing_of_an_operation_is_lost(void **state)
 }
 
 /* Clients record their operations out of order. */
-static void operations_are_in_the_order_of_their_return(void **state)
+static void operations_are_sorted_by_completion(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL;
 	struct ev_record e;
@@ -121,7 +121,7 @@ static void expect_own_copy(struct history *h, size_t n)
 }
 
 /* More than a million operations are stored in an unnamed file. */
-static void many_operations_leave_the_memory(void **state)
+static void many_operations_spill_to_a_file(void **state)
 {
 	static const size_t n = 1500000;
 	char dir[] = "/tmp/chaos-ops-XXXXXX";
@@ -151,9 +151,9 @@ static void many_operations_leave_the_memory(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(nothing_of_an_operation_is_lost),
-		cmocka_unit_test(operations_are_in_the_order_of_their_return),
-		cmocka_unit_test(many_operations_leave_the_memory),
+		cmocka_unit_test(operations_round_trip),
+		cmocka_unit_test(operations_are_sorted_by_completion),
+		cmocka_unit_test(many_operations_spill_to_a_file),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,8 +3,8 @@
  * exhaustive.h: the oracle for the checkers. It tries every order of a few operations against the
  * simplest model of each object, and shares no logic with them.
  */
-#ifndef CHAOS_TEST_EXHAUSTIVE_H
-#define CHAOS_TEST_EXHAUSTIVE_H
+#ifndef TESTS_JUDGE_CHECK_EXHAUSTIVE_H
+#define TESTS_JUDGE_CHECK_EXHAUSTIVE_H
 
 #include "judge/check/check.h"
 

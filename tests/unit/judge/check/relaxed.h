@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* relaxed.h: a history in which only some operations are known (relax.c), to test witnesses. */
-#ifndef CHAOS_TEST_RELAXED_H
-#define CHAOS_TEST_RELAXED_H
+#ifndef TESTS_JUDGE_CHECK_RELAXED_H
+#define TESTS_JUDGE_CHECK_RELAXED_H
 
 #include "judge/check/checkers/checker.h"
 #include "judge/check/checkers/ops.h"

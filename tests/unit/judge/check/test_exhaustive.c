@@ -41,7 +41,7 @@ static bool chance(struct rng *r, unsigned int percent)
 }
 
 /* Generates the invocation of operation number @i; its response is set later. */
-static void ask(struct rng *r, enum checker c, size_t i, struct check_op *o)
+static void generate_invocation(struct rng *r, enum checker c, size_t i, struct check_op *o)
 {
 	int64_t unique = 10 + (int64_t)i;
 
@@ -89,7 +89,7 @@ static void ask(struct rng *r, enum checker c, size_t i, struct check_op *o)
 }
 
 /* Sets a random response. */
-static void answer_anything(struct rng *r, enum checker c, size_t n, struct check_op *o)
+static void respond_randomly(struct rng *r, enum checker c, size_t n, struct check_op *o)
 {
 	int64_t some = 10 + upto(r, n - 1);
 
@@ -116,7 +116,8 @@ static void answer_anything(struct rng *r, enum checker c, size_t n, struct chec
 }
 
 /* Sets the response that @x gives; an operation that it refuses fails. */
-static void answer_truly(struct rng *r, enum checker c, struct model_state *x, struct check_op *o)
+static void respond_correctly(struct rng *r, enum checker c, struct model_state *x,
+			      struct check_op *o)
 {
 	switch ((enum check_kind)o->kind) {
 	case CHECK_READ:
@@ -141,7 +142,7 @@ static void answer_truly(struct rng *r, enum checker c, struct model_state *x, s
 }
 
 /* An unknown response is not recorded, but a read without one is. */
-static void lose_answer(enum checker c, struct check_op *o)
+static void lose_response(enum checker c, struct check_op *o)
 {
 	o->outcome = CHECK_UNKNOWN;
 	if (o->kind == CHECK_POP || (o->kind == CHECK_ADD && c == CHECKER_COUNTER))
@@ -164,7 +165,7 @@ static size_t make(struct rng *r, enum checker c, struct check_op *ops)
 		o->complete_ns = o->invoke_ns + upto(r, 4);
 		at[i] = o->invoke_ns + upto(r, (uint64_t)(o->complete_ns - o->invoke_ns));
 		order[i] = i;
-		ask(r, c, i, o);
+		generate_invocation(r, c, i, o);
 	}
 	for (size_t i = 0; i < n; i++)
 		for (size_t k = i + 1; k < n; k++)
@@ -176,15 +177,15 @@ static size_t make(struct rng *r, enum checker c, struct check_op *ops)
 			}
 	for (size_t i = 0; i < n; i++) {
 		if (truly)
-			answer_truly(r, c, &x, &ops[order[i]]);
+			respond_correctly(r, c, &x, &ops[order[i]]);
 		else
-			answer_anything(r, c, n, &ops[order[i]]);
+			respond_randomly(r, c, n, &ops[order[i]]);
 	}
 	if (truly && chance(r, 50))
-		answer_anything(r, c, n, &ops[rng__below(r, n)]);
+		respond_randomly(r, c, n, &ops[rng__below(r, n)]);
 	for (size_t i = 0; i < n; i++)
 		if (chance(r, 15))
-			lose_answer(c, &ops[i]);
+			lose_response(c, &ops[i]);
 		else if (chance(r, 3))
 			ops[i].outcome = CHECK_FAIL;
 	return n;
@@ -214,8 +215,8 @@ static void show(enum checker c, const struct check_op *ops, size_t n, const cha
 }
 
 /* A witness is a violation by itself, and stops being one if any operation is removed. */
-static bool is_least(enum checker c, const struct check_op *ops, size_t n,
-		     const struct check_result *res)
+static bool is_minimal(enum checker c, const struct check_op *ops, size_t n,
+		       const struct check_result *res)
 {
 	struct check_op relaxed[OPS_MAX];
 	bool keep[N_MAX] = {false};
@@ -262,7 +263,7 @@ static void one(struct rng *r, enum checker c, struct exhaustive_totals *t)
 		fail();
 	}
 	if (res.verdict == CHECK_VIOLATION &&
-	    (!res.minimal || !res.message || !*res.message || !is_least(c, ops, n, &res))) {
+	    (!res.minimal || !res.message || !*res.message || !is_minimal(c, ops, n, &res))) {
 		show(c, ops, n, "its witness is not the least");
 		for (size_t i = 0; i < res.n_witness; i++)
 			print_message("  witness: %zu\n", res.witness[i]);
@@ -271,7 +272,7 @@ static void one(struct rng *r, enum checker c, struct exhaustive_totals *t)
 	check_result__free(&res);
 }
 
-static void agrees(void **state)
+static void agrees_with_exhaustive_search(void **state)
 {
 	enum checker c = *(enum checker *)*state;
 	uint64_t n = env("CHAOS_CHECK_HISTORIES", HISTORIES);
@@ -289,12 +290,13 @@ static void agrees(void **state)
 	assert_true(t.missed < n / 50);
 }
 
-#define CHECKER(c)                                                                 \
-	{                                                                          \
-		"agrees with all orders: " #c, agrees, NULL, NULL, &(enum checker) \
-		{                                                                  \
-			CHECKER_##c                                                \
-		}                                                                  \
+#define CHECKER(c)                                                                        \
+	{                                                                                 \
+		"agrees with all orders: " #c, agrees_with_exhaustive_search, NULL, NULL, \
+			&(enum checker)                                                   \
+		{                                                                         \
+			CHECKER_##c                                                       \
+		}                                                                         \
 	}
 
 int main(void)

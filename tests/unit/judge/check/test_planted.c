@@ -402,7 +402,7 @@ static void planted(void **state)
 /*
  * One read or pop gets a different response, which may be valid. The stream's verdict is correct.
  */
-static void a_stream_is_right(void **state)
+static void the_streaming_verdict_is_correct(void **state)
 {
 	static const enum checker checkers[] = {CHECKER_REGISTER, CHECKER_CAS,	CHECKER_COUNTER,
 						CHECKER_QUEUE,	  CHECKER_FIFO, CHECKER_LOCK};
@@ -496,7 +496,7 @@ int main(void)
 		CHECKER(TOKEN),
 		CHECKER(FENCE),
 		CHECKER(AGREE),
-		cmocka_unit_test(a_stream_is_right),
+		cmocka_unit_test(the_streaming_verdict_is_correct),
 		cmocka_unit_test(a_write_is_retried),
 	};
 

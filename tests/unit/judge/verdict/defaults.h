@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* defaults.h: helpers for client requests, and for the defaults of a run without `expect`. */
-#ifndef TEST_ANALYSIS_DEFAULTS_H
-#define TEST_ANALYSIS_DEFAULTS_H
+#ifndef TESTS_JUDGE_VERDICT_DEFAULTS_H
+#define TESTS_JUDGE_VERDICT_DEFAULTS_H
 
 #include "unit/judge/analysis/events.h"
 

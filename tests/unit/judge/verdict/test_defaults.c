@@ -232,7 +232,7 @@ static void a_partial_cut_has_no_minority(void **state)
 }
 
 /* No other node took over: n2 was re-elected in a new term. */
-static void it_led_before(void **state)
+static void a_reelected_leader_is_not_a_failover(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -332,7 +332,7 @@ int main(void)
 		cmocka_unit_test(a_server_that_exits_in_an_old_record),
 		cmocka_unit_test(why_a_fault_hit_nothing),
 		cmocka_unit_test(a_partial_cut_has_no_minority),
-		cmocka_unit_test(it_led_before),
+		cmocka_unit_test(a_reelected_leader_is_not_a_failover),
 		cmocka_unit_test(goodput_until_the_abort),
 		cmocka_unit_test(nothing_was_observed),
 		cmocka_unit_test(silent_before_the_start),

@@ -161,7 +161,7 @@ static void few_responses_that_are_slow(void **state)
 }
 
 /* Nine of ten operations are fast reads. From second 5 on, for 12 s, each write takes 2 s. */
-static void slow_writes_beside_fast_reads(void **state)
+static void slow_writes_among_fast_reads(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -314,7 +314,7 @@ static void nobody_leads_without_a_fault(void **state)
 }
 
 /* The leader is paused from second 8 on, and no node takes over. */
-static void a_frozen_leader_leads_nobody(void **state)
+static void a_paused_leader_does_not_count(void **state)
 {
 	_cleanup_json_ json_t *s = NULL;
 	struct ev_record e;
@@ -401,14 +401,14 @@ int main(void)
 		cmocka_unit_test(responses_that_become_slow),
 		cmocka_unit_test(latency_in_a_fault_replaces_no_default),
 		cmocka_unit_test(few_responses_that_are_slow),
-		cmocka_unit_test(slow_writes_beside_fast_reads),
+		cmocka_unit_test(slow_writes_among_fast_reads),
 		cmocka_unit_test(few_writes_among_reads),
 		cmocka_unit_test(clients_that_are_late),
 		cmocka_unit_test(an_outage_and_its_fault),
 		cmocka_unit_test(an_outage_until_the_end),
 		cmocka_unit_test(a_server_that_keeps_crashing),
 		cmocka_unit_test(nobody_leads_without_a_fault),
-		cmocka_unit_test(a_frozen_leader_leads_nobody),
+		cmocka_unit_test(a_paused_leader_does_not_count),
 		cmocka_unit_test(half_of_all_responses_are_errors),
 		cmocka_unit_test(requests_against_their_baseline),
 	};

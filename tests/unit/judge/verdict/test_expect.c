@@ -287,7 +287,7 @@ struct flaw {
 	const char *status;
 	int lost_events, dropped;
 	bool twice;    /* the fault is recorded as two, of which the second hits nothing */
-	bool left_out; /* by the result of a task */
+	bool left_out; /* skipped because of a task's result */
 	bool not_armed, no_final, no_acks, no_reads, no_roles, deaf, gap, no_clients;
 };
 
@@ -436,7 +436,7 @@ static void vacuous_passes_are_unknown(void **state)
 }
 
 /* Any one of the three proves a hit. */
-static void a_hit_is_a_hit(void **state)
+static void any_evidence_proves_a_hit(void **state)
 {
 	static const char *const proofs[] = {
 		"\"event\":\"first_hit\"",
@@ -462,7 +462,7 @@ static void a_hit_is_a_hit(void **state)
 	}
 }
 
-static void gaps_that_cannot_matter_do_not(void **state)
+static void irrelevant_gaps_are_ignored(void **state)
 {
 	(void)state;
 	/* whatever n2 claimed in the gap, the level is at most L1 */
@@ -487,7 +487,7 @@ static void a_fail_stays_a_fail(void **state)
 		"fail", NULL);
 }
 
-static void nothing_expected_but_not_enough_seen(void **state)
+static void too_little_observed_without_expectations(void **state)
 {
 	(void)state;
 	verdict((struct flaw){.status = "complete"}, "unknown", "hit no packet");
@@ -500,7 +500,7 @@ static void nothing_expected_but_not_enough_seen(void **state)
 	verdict((struct flaw){.dropped = 5}, "unknown", "crashed");
 }
 
-static void the_worst_decides(void **state)
+static void the_worst_verdict_wins(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL, *t = NULL;
@@ -543,11 +543,11 @@ int main(void)
 		cmocka_unit_test(undecidable_expectations),
 		cmocka_unit_test(a_good_run_passes),
 		cmocka_unit_test(vacuous_passes_are_unknown),
-		cmocka_unit_test(a_hit_is_a_hit),
-		cmocka_unit_test(gaps_that_cannot_matter_do_not),
+		cmocka_unit_test(any_evidence_proves_a_hit),
+		cmocka_unit_test(irrelevant_gaps_are_ignored),
 		cmocka_unit_test(a_fail_stays_a_fail),
-		cmocka_unit_test(nothing_expected_but_not_enough_seen),
-		cmocka_unit_test(the_worst_decides),
+		cmocka_unit_test(too_little_observed_without_expectations),
+		cmocka_unit_test(the_worst_verdict_wins),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

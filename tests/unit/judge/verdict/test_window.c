@@ -63,7 +63,7 @@ static struct history *a_run(const char *expect)
 	return ev__history(&e);
 }
 
-static void each_window_has_its_own(void **state)
+static void each_window_has_its_own_metrics(void **state)
 {
 	static const char *const holds[] = {
 		"writes.acked == 6",
@@ -140,7 +140,7 @@ static void a_missing_window_is_unknown(void **state)
 	ev__end(&e, 31000, "complete", 0);
 	h = ev__history(&e);
 	says_why(h, "writes.acked in recovery > 0", "a fault was never cleared");
-	/* of the run, not of one of the metrics */
+	/* a property of the whole run, not of one herd metric */
 	says_why(whole, "herd.metastable == false", "`herd.metastable` was not measured");
 	says_why(h, "latency.intended.p99 in fault < 1s", "not measured");
 	says_why(h, "writes.acked in fault x > 0", "there is no fault `x`");
@@ -331,7 +331,7 @@ static void every_number_of_a_cluster_too(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(each_window_has_its_own),
+		cmocka_unit_test(each_window_has_its_own_metrics),
 		cmocka_unit_test(a_missing_window_is_unknown),
 		cmocka_unit_test(verdicts_of_windows),
 		cmocka_unit_test(bad_windows_and_names),

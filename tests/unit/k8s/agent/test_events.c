@@ -126,7 +126,7 @@ static void test_one(void **state)
 	assert_int_equal(events__dropped(w.e), 0);
 }
 
-static void test_again(void **state)
+static void test_repeated(void **state)
 {
 	events__emit(w.e, w.obj, false, "Injected", "a");
 	flush();
@@ -154,7 +154,7 @@ static void test_again(void **state)
 	assert_int_equal(json__integer(w.body, "count", 0), 1);
 }
 
-static void test_said_while_sending(void **state)
+static void test_emitted_while_sending(void **state)
 {
 	events__emit(w.e, w.obj, false, "Started", "a");
 	events__step(w.e);
@@ -165,7 +165,7 @@ static void test_said_while_sending(void **state)
 	assert_int_equal(json__integer(w.body, "count", 0), 2);
 }
 
-static void test_away(void **state)
+static void test_api_outage(void **state)
 {
 	int64_t began = w.now;
 
@@ -220,7 +220,7 @@ static void test_rate(void **state)
 	events__emit(w.e, w.obj, false, "Injected", "y");
 	flush();
 	assert_int_equal(w.requests, EVENTS_BURST + 1);
-	/* another object has its own */
+	/* each object has its own rate limit */
 	json_object_set_new(json_object_get(w.obj, "metadata"), "name", json_string("other"));
 	events__emit(w.e, w.obj, false, "Injected", "x");
 	flush();
@@ -247,7 +247,7 @@ static void test_full(void **state)
 	assert_int_equal(w.requests, EVENTS_MAX + 1);
 }
 
-static void test_odd(void **state)
+static void test_unusual_input(void **state)
 {
 	char message[3000], name[254];
 	json_t *none = json_pack("{s:[]}", "metadata");
@@ -275,10 +275,10 @@ static void test_odd(void **state)
 }
 
 UNIT_TESTS(cmocka_unit_test_setup_teardown(test_one, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_again, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_said_while_sending, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_away, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_repeated, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_emitted_while_sending, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_api_outage, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_refused_by_server, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_rate, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_full, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_odd, setup, teardown))
+	   cmocka_unit_test_setup_teardown(test_unusual_input, setup, teardown))

@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../../../lib/tap.sh"
 
 for f in alerts.yaml dashboard.json; do
-	is "metrics of $f that no agent has" '' "$(grep -oE '\bchaos_[a-z_]+' "$tap_root/chaos/k8s/monitoring/$f" | sort -u |
+	is "$f queries only exported metrics" '' "$(grep -oE '\bchaos_[a-z_]+' "$tap_root/chaos/k8s/monitoring/$f" | sort -u |
 		while read -r name; do
 			grep -q "\"$name\"" "$tap_root/user/k8s/agent/server/metrics.c" || echo "$name"
 		done)"
@@ -15,7 +15,7 @@ if command -v promtool >/dev/null && python3 -c 'import yaml' 2>/dev/null; then
 	rules=$(mktemp)
 	python3 -c 'import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin)["spec"], sys.stdout)' \
 		<"$tap_root/chaos/k8s/monitoring/alerts.yaml" >"$rules"
-	check "the rules of the alerts" promtool check rules "$rules"
+	check "Prometheus accepts the alert rules" promtool check rules "$rules"
 	rm "$rules"
 else
 	skip "the rules of the alerts" "no promtool or python3-yaml"

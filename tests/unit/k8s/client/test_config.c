@@ -47,7 +47,7 @@ static int tear_down(void **state)
 	return 0;
 }
 
-/* Into an empty f->c, as all below. */
+/* Parses into an empty f->c, like the other helpers below. */
 static int parse(struct fixture *f, const char *text, const char *context)
 {
 	kube_config__reset(&f->c);
@@ -287,7 +287,7 @@ static void test_found(void **state)
 	assert_words(f->err, "/nonexistent/.kube/config: No such file");
 }
 
-/* What a shell's <(...) gives: a pipe whose writer has not begun when it is opened. */
+/* Process substitution, <(...), gives a pipe that has no data yet when it is opened. */
 static void test_pipe(void **state)
 {
 	struct fixture *f = *state;

@@ -120,7 +120,7 @@ static void test_refused(void **state)
 	refuses(FRAME_STREAM, -EPROTO, "{} 7", 100);
 	refuses(FRAME_LIST, -EPROTO, "{}{}", 100);
 	refuses(FRAME_LIST, -EPROTO, "{\"items\":[]}]", 100);
-	/* One object, the rest of a list, all together. */
+	/* The limits on one object, on the rest of a list, and on the total. */
 	refuses(FRAME_STREAM, 0, "{\"a\":\"345678901\"}", 17);
 	refuses(FRAME_STREAM, -EMSGSIZE, "{\"a\":\"3456789012\"}", 17);
 	refuses(FRAME_LIST, -EMSGSIZE, "{\"abcdefgh\":\"345678901\"}", 17);

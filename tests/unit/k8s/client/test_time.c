@@ -42,8 +42,8 @@ static void test_many_responses(void **state)
 		assert_true(lo <= -ahead && -ahead <= hi);
 	}
 	/*
-	 * 4 ms, a step of the phase (37 ms at most), and the drift of 28 s, in which all phases
-	 * were had.
+	 * 4 ms, plus one phase step (at most 37 ms), plus the drift over the 28 s that cover all
+	 * phases.
 	 */
 	assert_true(hi - lo < 50 * NS_PER_MS);
 	assert_true(skew__get(&s, s.at_ns + 1000 * NS_PER_S, &lo, &hi));

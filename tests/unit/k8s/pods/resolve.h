@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* resolve.h: a fixture with some pods, for resolving the selectors of an Experiment. */
-#ifndef TESTS_RESOLVE_H
-#define TESTS_RESOLVE_H
+#ifndef TESTS_K8S_PODS_RESOLVE_H
+#define TESTS_K8S_PODS_RESOLVE_H
 
 #include "unit/k8s/cluster.h"
 

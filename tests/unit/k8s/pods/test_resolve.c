@@ -33,7 +33,7 @@ static void test_members(void **state)
 }
 
 /* Instance names do not depend on which other pods exist. */
-static void test_places(void **state)
+static void test_instance_names(void **state)
 {
 	static const struct {
 		const char *endpoint, *expected;
@@ -179,7 +179,7 @@ static void test_pick(void **state)
 }
 
 /* A terminating pod is not picked. */
-static void test_pick_ending(void **state)
+static void test_pick_terminating(void **state)
 {
 	PODS p = pods__new();
 	OBJECT o = object("'web': {'pods': {'labels': {'app': 'web'}}, 'pick': 'one'}", "");
@@ -306,10 +306,14 @@ static void test_one_against_another(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_members),	    cmocka_unit_test(test_places),
-		cmocka_unit_test(test_churn),	    cmocka_unit_test(test_pick),
-		cmocka_unit_test(test_pick_ending), cmocka_unit_test(test_nothing),
-		cmocka_unit_test(test_refused),	    cmocka_unit_test(test_one_against_another),
+		cmocka_unit_test(test_members),
+		cmocka_unit_test(test_instance_names),
+		cmocka_unit_test(test_churn),
+		cmocka_unit_test(test_pick),
+		cmocka_unit_test(test_pick_terminating),
+		cmocka_unit_test(test_nothing),
+		cmocka_unit_test(test_refused),
+		cmocka_unit_test(test_one_against_another),
 		cmocka_unit_test(test_container),
 	};
 

@@ -97,7 +97,7 @@ static void test_experiment(void **state)
 	assert_string_equal(describe(o.e, 2, 1), "pod:other/x but not pods:shop/a=b");
 	assert_string_equal(o.e->endpoints[2].selectors[0].path, "spec.endpoints.web[0]");
 	assert_string_equal(o.e->endpoints[0].selectors[0].path, "spec.endpoints.db");
-	/* the seed is the object's own, and a short one */
+	/* the seed is derived from the object, and is short */
 	assert_int_equal(o.e->seed, twin.e->seed);
 	assert_true(o.e->seed && o.e->seed <= UINT32_MAX);
 }
@@ -145,7 +145,7 @@ static void test_mesh(void **state)
 
 /* --- refused ---------------------------------------------------------------------------------------------- */
 
-/* Of all, not only of the first: they change together. */
+/* Counts all mismatches instead of stopping at the first, because they tend to change together. */
 static int n_wrong;
 
 static void refused(const char *text, const char *message)

@@ -122,7 +122,7 @@ static const char *message_of(struct node_status_input *f)
 	return message;
 }
 
-static void what_went_wrong_is_in_the_message(void **state)
+static void problems_are_in_the_message(void **state)
 {
 	json_t *l = json("%s", live), *m = json("%s", members);
 	struct node_status_input f = {.phase = NODE_RUNNING,
@@ -230,7 +230,7 @@ static void phases_follow_the_nodes(void **state)
 	assert_string_equal(phase(NODES("Done", "Running"), &f), "Finished");
 }
 
-static void what_is_final_stays(void **state)
+static void final_phases_do_not_change(void **state)
 {
 	struct object_status_input f = {
 		.start_at_ns = T0, .end_ns = T0 + NS_PER_S, .now_ns = T0 + NS_PER_S, .stop = true};
@@ -269,7 +269,10 @@ static void conditions_are_those_that_kubectl_waits_for(void **state)
 	assert_string_equal(condition(d, "AllInjected", "status"), "True");
 	assert_string_equal(condition(d, "AllRecovered", "status"), "False");
 	assert_string_equal(condition(d, "Started", "lastTransitionTime"), "2027-01-15T08:00:01Z");
-	/* Once it is there, there is nothing more to write, and times stay. */
+	/*
+	 * Once the patch is applied, there is nothing more to write, and the timestamps do not
+	 * change.
+	 */
 	json_object_update(json_object_get(obj, "status"), d);
 	f.now_ns += NS_PER_S;
 	again = status__object(obj, &f);
@@ -377,9 +380,9 @@ UNIT_TESTS(cmocka_unit_test(timestamps_round_trip),
 	   cmocka_unit_test(invalid_timestamps_are_refused),
 	   cmocka_unit_test(a_diff_is_a_merge_patch),
 	   cmocka_unit_test(a_node_reports_the_hits_of_its_pods),
-	   cmocka_unit_test(what_went_wrong_is_in_the_message),
+	   cmocka_unit_test(problems_are_in_the_message),
 	   cmocka_unit_test(a_hostile_live_file_is_survived),
-	   cmocka_unit_test(phases_follow_the_nodes), cmocka_unit_test(what_is_final_stays),
+	   cmocka_unit_test(phases_follow_the_nodes), cmocka_unit_test(final_phases_do_not_change),
 	   cmocka_unit_test(conditions_are_those_that_kubectl_waits_for),
 	   cmocka_unit_test(a_node_that_does_not_confirm_is_named),
 	   cmocka_unit_test(only_the_first_agent_writes_the_start),

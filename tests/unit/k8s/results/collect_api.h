@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* collect_api.h: a fake API server for the collectors of several nodes, and their records. */
-#ifndef TEST_AGENT_COLLECT_API_H
-#define TEST_AGENT_COLLECT_API_H
+#ifndef TESTS_K8S_RESULTS_COLLECT_API_H
+#define TESTS_K8S_RESULTS_COLLECT_API_H
 
 #include "k8s/agent/run/child.h"
 #include "k8s/results/collect.h"
@@ -33,8 +33,8 @@ static struct world {
 	json_int_t version;
 	int64_t now;
 	struct sent_request *first;
-	unsigned int fail;	/* so many requests fail with 500 */
-	unsigned int conflicts; /* so many conditional patches fail with a conflict */
+	unsigned int fail;	/* the number of requests that fail with 500 */
+	unsigned int conflicts; /* the number of conditional patches that fail with a conflict */
 	unsigned int requests;
 } w;
 
@@ -93,7 +93,7 @@ static int64_t realtime(void *arg)
 
 static const struct api_ops ops = {request, cancel, now, realtime};
 
-/* The object changes: the collectors keep the one that they have. */
+/* Replace the object with a new version. The collectors keep the old one. */
 static void set_version(void)
 {
 	json_t *before = w.obj;
@@ -187,7 +187,7 @@ static bool answer_one(void)
 	return true;
 }
 
-/* Until it is done, or waits for longer than @limit_ns. */
+/* Run the collector until it finishes, or would wait longer than @limit_ns. */
 static void drive(struct collector *c, int64_t limit_ns)
 {
 	int64_t until = w.now + limit_ns;
@@ -231,7 +231,7 @@ static int teardown(void **state)
 	return 0;
 }
 
-/* @expected: as of collector__new(), as text. */
+/* @expected is the argument of collector__new(), as a JSON string. */
 static struct collector *collector_with(const char *node, const char *expected)
 {
 	char dir[128];
@@ -263,7 +263,7 @@ static void tell(const char *node, const char *phase, unsigned int chunks)
 	set_version();
 }
 
-/* @node has recorded its part: chunks are in the API, and its status says so. */
+/* @node has uploaded its record: the chunks are in the API, and its status reports them. */
 static void record(const char *node)
 {
 	char path[256], name[RECORD_NAME_MAX], label[RECORD_NAME_MAX];

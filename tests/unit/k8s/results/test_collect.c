@@ -31,8 +31,8 @@ static void test_report(void **state)
 	json_decref(sum);
 }
 
-/* Both nodes try; one does it. The other takes over when the first dies in the middle. */
-static void test_one_does_it(void **state)
+/* Both nodes compete and one wins. The other takes over when the winner dies midway. */
+static void test_one_collector_wins(void **state)
 {
 	struct collector *a, *b;
 
@@ -72,7 +72,7 @@ static void test_second_waits_for_first(void **state)
 }
 
 /* The collector completes despite failed requests and conflicts. */
-static void test_trouble(void **state)
+static void test_failed_requests(void **state)
 {
 	struct collector *c;
 
@@ -220,7 +220,7 @@ static void test_other_object(void **state)
 	collector__free(c);
 }
 
-static void test_judge(void **state)
+static void test_check(void **state)
 {
 	json_t *have = NULL, *missing = NULL, *odd;
 	int64_t at = 0;
@@ -249,7 +249,7 @@ static void test_judge(void **state)
 	json_decref(odd);
 }
 
-static void test_short(void **state)
+static void test_short_summary(void **state)
 {
 	json_t *sum = json_pack(
 		"{s:{s:s,s:[]},s:{s:i,s:n,s:i},s:{s:s},s:{s:n},s:[{s:s,s:s,s:s},{s:s,s:s,s:s}]}",
@@ -296,13 +296,13 @@ static void test_messages(void **state)
 }
 
 UNIT_TESTS(cmocka_unit_test_setup_teardown(test_report, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_one_does_it, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_one_collector_wins, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_second_waits_for_first, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_trouble, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_failed_requests, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_missing, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_nothing_recorded, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_hostile_record, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_name_taken, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_other_object, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_judge, setup, teardown),
-	   cmocka_unit_test(test_short), cmocka_unit_test(test_messages))
+	   cmocka_unit_test_setup_teardown(test_check, setup, teardown),
+	   cmocka_unit_test(test_short_summary), cmocka_unit_test(test_messages))

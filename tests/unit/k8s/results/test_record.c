@@ -177,7 +177,7 @@ static void test_several_chunks(void **state)
 }
 
 /* A large record is packed by another process, with the same result. */
-static void test_beside_a_loop(void **state)
+static void test_packing_in_a_job(void **state)
 {
 	size_t n = (size_t)RECORD_INLINE_BYTES + 1;
 	_cleanup_free_ char *data = malloc(n);
@@ -209,7 +209,7 @@ static void test_beside_a_loop(void **state)
 	job__free(job);
 
 	assert_int_equal(record__pack_start(path("run"), path("out"), &job, &size, &err), 0);
-	job__free(job); /* while it works */
+	job__free(job); /* while it is still running */
 	assert_int_equal(record__pack_start(path("none"), path("out"), &job, &size, &err), -ENOENT);
 }
 
@@ -351,7 +351,7 @@ static void test_names_of_objects(void **state)
 UNIT_TESTS(cmocka_unit_test_setup_teardown(test_segments_stay_apart, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_nothing, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_several_chunks, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_beside_a_loop, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_packing_in_a_job, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_too_big, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_hostile_names, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_hostile_streams, setup, teardown),

@@ -134,7 +134,8 @@ static void test_normal_quantile(void **state)
 }
 
 /*
- * Each entry is the quantile at its middle, to the unit: the definition passes p between t -+ 1/2.
+ * Each entry t is the rounded quantile at its midpoint p: the CDF crosses p between t - 1/2 and t +
+ * 1/2.
  */
 static void test_quantiles(void **state)
 {
@@ -231,7 +232,7 @@ static int16_t *installed(const char *name, size_t *ret_n)
 }
 
 /* The fraction of the entries of @t that are at most @x. */
-static double share(const int16_t *t, size_t n, int x)
+static double fraction_up_to(const int16_t *t, size_t n, int x)
 {
 	size_t lo = 0, hi = n;
 
@@ -271,7 +272,8 @@ static void test_iproute2(void **state)
 		assert_int_equal(n, N);
 		assert_int_equal(dist__build(kind, t, N), 0);
 		for (int x = INT16_MIN; x <= INT16_MAX; x++)
-			worst = fmax(worst, fabs(share(t, N, x) - share(theirs, n, x)));
+			worst = fmax(worst,
+				     fabs(fraction_up_to(t, N, x) - fraction_up_to(theirs, n, x)));
 		for (size_t i = N / 100; i < N - N / 50; i++)
 			if (abs(t[i] - theirs[i]) > units)
 				units = abs(t[i] - theirs[i]);
@@ -372,7 +374,7 @@ static void test_weights(void **state)
 	assert_true(c == 0 && i == 65536);
 	assert_int_equal(dist__weights(0.6, &c, &i), 0);
 	assert_true(c == 39322 && i == 52428);
-	/* Not a random walk, however near to 1. */
+	/* The process must not become a random walk, however close the correlation is to 1. */
 	assert_int_equal(dist__weights(0.9999999, &c, &i), 0);
 	assert_true(c == 65535 && i == 362);
 }

@@ -17,7 +17,8 @@
 #include <cmocka.h>
 
 /*
- * @text without its final NUL, in memory that ends where it ends, so that ASan sees a byte too far.
+ * Parses a copy of @text without its NUL, in an exact-size buffer, so that ASan detects an
+ * overread.
  */
 static int parse(const char *text, size_t len, int16_t **ret, size_t *ret_n, struct error *err)
 {
@@ -124,7 +125,7 @@ static void test_count(void **state)
 }
 
 /* Parse every prefix of a valid file, and the file with each byte value at some position. */
-static void test_rubbish(void **state)
+static void test_corrupt_input(void **state)
 {
 	static const char good[] = "# c\n -32768 12 # d\n\t32767\r\n+4";
 	char text[sizeof(good)];
@@ -217,7 +218,7 @@ int main(void)
 		cmocka_unit_test(test_reads),
 		cmocka_unit_test(test_refuses),
 		cmocka_unit_test(test_count),
-		cmocka_unit_test(test_rubbish),
+		cmocka_unit_test(test_corrupt_input),
 		cmocka_unit_test_setup_teardown(test_load, setup, teardown),
 	};
 

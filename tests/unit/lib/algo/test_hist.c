@@ -42,7 +42,7 @@ static void test_buckets(void **state)
 }
 
 /* Both bounds of each bucket are counted in that bucket. */
-static void test_places(void **state)
+static void test_bucket_bounds(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < HIST_BUCKETS; i++) {
@@ -106,7 +106,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_buckets),
-		cmocka_unit_test(test_places),
+		cmocka_unit_test(test_bucket_bounds),
 		cmocka_unit_test(test_quantiles),
 		cmocka_unit_test(test_extremes),
 	};

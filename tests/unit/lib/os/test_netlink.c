@@ -58,7 +58,7 @@ static void test_lengths(void **state)
 	assert_int_equal(run_with(16, two - 1, &n), MNL_CB_ERROR);
 }
 
-static void test_only_the_kernel_is_heard(void **state)
+static void test_only_kernel_messages_are_accepted(void **state)
 {
 	struct mnl_socket *nl = mnl_socket_open(NETLINK_USERSOCK), *other;
 	struct sockaddr_nl to = {.nl_family = AF_NETLINK};
@@ -88,7 +88,7 @@ static void test_only_the_kernel_is_heard(void **state)
 }
 
 /* A response of the kernel, in a buffer of its size and in a smaller one. */
-static void test_answers(void **state)
+static void test_responses(void **state)
 {
 	char buf[256] __attribute__((aligned(4)));
 
@@ -99,7 +99,8 @@ static void test_answers(void **state)
 
 		assert_non_null(nl);
 		assert_int_equal(mnl_socket_bind(nl, 0, MNL_SOCKET_AUTOPID), 0);
-		h->nlmsg_type = NLMSG_MIN_TYPE - 1; /* of no family: acknowledged, not done */
+		/* belongs to no family, so it is only acknowledged */
+		h->nlmsg_type = NLMSG_MIN_TYPE - 1;
 		h->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
 		assert_int_equal(mnl_socket_sendto(nl, h, h->nlmsg_len), h->nlmsg_len);
 		if (small)
@@ -115,8 +116,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_lengths),
-		cmocka_unit_test(test_only_the_kernel_is_heard),
-		cmocka_unit_test(test_answers),
+		cmocka_unit_test(test_only_kernel_messages_are_accepted),
+		cmocka_unit_test(test_responses),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

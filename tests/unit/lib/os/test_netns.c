@@ -26,7 +26,7 @@ static void refused(const char *name, int code, const char *words)
 	assert_int_equal(netns__open(name, NULL), code);
 }
 
-static void names_that_are_none(void **state)
+static void invalid_names(void **state)
 {
 	char fifo[] = "/tmp/netns-test-XXXXXX";
 	int fd = mkstemp(fifo);
@@ -67,7 +67,7 @@ static void own_namespace(void **state)
 	assert_true(fcntl(path, F_GETFD) & FD_CLOEXEC);
 }
 
-static void leaving_nothing_is_nothing(void **state)
+static void leave_without_enter_is_harmless(void **state)
 {
 	int none = -1;
 
@@ -82,9 +82,9 @@ static void leaving_nothing_is_nothing(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(names_that_are_none),
+		cmocka_unit_test(invalid_names),
 		cmocka_unit_test(own_namespace),
-		cmocka_unit_test(leaving_nothing_is_nothing),
+		cmocka_unit_test(leave_without_enter_is_harmless),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -139,7 +139,7 @@ static int begin(void)
 		       : 1;
 }
 
-static void test_given_up(void **state)
+static void test_drop(void **state)
 {
 	(void)state;
 	assert_int_equal(in_child(give_all_up), 0);
@@ -150,7 +150,7 @@ static void test_given_up(void **state)
 	assert_int_equal(in_child(confined_to_dir), 0);
 }
 
-static void test_put_aside(void **state)
+static void test_temporary_drop(void **state)
 {
 	(void)state;
 	assert_int_equal(in_child(put_aside), 0);
@@ -191,8 +191,8 @@ static void test_names(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_given_up),
-		cmocka_unit_test(test_put_aside),
+		cmocka_unit_test(test_drop),
+		cmocka_unit_test(test_temporary_drop),
 		cmocka_unit_test(test_missing),
 		cmocka_unit_test(test_names),
 	};

@@ -20,7 +20,7 @@ static void test_find(void **state)
 		{"term: ([0-9]+)", "x\nterm: 12 y", 0, 2, 10, 8, 10},
 		{"^b(c)?$", "a\nb\n", 0, 2, 3, SIZE_MAX, SIZE_MAX},
 		{"(a+)", "aabaaa", 2, 3, 6, 3, 6},
-		{"b", "\377\303b", 0, 2, 3, SIZE_MAX, SIZE_MAX}, /* text that is no UTF-8 */
+		{"b", "\377\303b", 0, 2, 3, SIZE_MAX, SIZE_MAX}, /* invalid UTF-8 */
 		{"^a", "aa", 1, SIZE_MAX, 0, 0, 0},
 	};
 

@@ -23,7 +23,7 @@ static void test_edits(void **state)
 	assert_string_equal(NEAREST("isolates", "isolate"), "isolate");	   /* delete */
 	assert_string_equal(NEAREST("isoXate", "isolate"), "isolate");	   /* substitute */
 	assert_string_equal(NEAREST("apiversion", "apiVersion"),
-			    "apiVersion"); /* case is a letter */
+			    "apiVersion"); /* a change of case is one edit */
 }
 
 static void test_threshold(void **state)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-#ifndef CHAOS_TESTS_WORKLOAD_START_H
-#define CHAOS_TESTS_WORKLOAD_START_H
+#ifndef TESTS_OBSERVE_WORKLOAD_START_H
+#define TESTS_OBSERVE_WORKLOAD_START_H
 
 #include "observe/workload/load.h"
 
@@ -11,12 +11,15 @@ static inline int open_and_start(const struct load_config *cfg, struct journal *
 	struct load *l = NULL;
 	int e = load__open(cfg, &l, err);
 
-	e = e ? e : load__start(l, r, err);
 	if (e)
+		return e;
+	e = load__start(l, r, err);
+	if (e) {
 		load__free(l);
-	else
-		*ret = l;
-	return e;
+		return e;
+	}
+	*ret = l;
+	return 0;
 }
 
 #endif

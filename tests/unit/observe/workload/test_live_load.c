@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* Workloads with their threads and their record, in the caller's own namespace. */
+/* Runs real workloads in the caller's own namespace, and checks their records. */
 #include "unit/observe/live.h"
 #include "start.h"
 
@@ -58,11 +58,11 @@ static void run_load(struct load_config *cfg, int64_t for_ns, struct load_counts
 
 static void test_load_bad_config(void **state)
 {
-	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance instance = {"n1", env.netns, "127.0.0.1"};
 	struct load_config load = {.w.name = (char *)"w",
 				   .w.system = (char *)"redis",
 				   .w.check = (char *)"set",
-				   .instances = &place,
+				   .instances = &instance,
 				   .n_instances = 1,
 				   .w.clients = 1,
 				   .w.rate_per_s = 10,
@@ -70,10 +70,10 @@ static void test_load_bad_config(void **state)
 	struct load *l = NULL;
 
 	(void)state;
-	load.w.name = (char *)"a?cas=1"; /* a name becomes a part of paths and statements */
+	load.w.name = (char *)"a?cas=1"; /* the name is used in paths and SQL statements */
 	assert_int_equal(-EINVAL, open_and_start(&load, env.journal, &l, &env.err));
 	load.w.name = (char *)"w";
-	load.w.check = (char *)"lock"; /* MySQL has none */
+	load.w.check = (char *)"lock"; /* not supported for MySQL */
 	load.w.system = (char *)"mysql";
 	assert_int_equal(-EINVAL, open_and_start(&load, env.journal, &l, &env.err));
 	load.w.check = (char *)"set";
@@ -83,18 +83,18 @@ static void test_load_bad_config(void **state)
 	load.w.rate_per_s = 0;
 	assert_int_equal(-EINVAL, open_and_start(&load, env.journal, &l, &env.err));
 	load.w.rate_per_s = 10;
-	place.netns_fd = 1 << 20; /* nobody's */
+	instance.netns_fd = 1 << 20; /* not an open descriptor */
 	assert_int_equal(-EBADF, open_and_start(&load, env.journal, &l, &env.err));
 	assert_null(l);
-	place.netns_fd = -1; /* its pod may come yet */
+	instance.netns_fd = -1; /* its pod may appear later */
 	assert_int_equal(0, open_and_start(&load, env.journal, &l, &env.err));
 	load__free(l);
 }
 
-/* Nobody listens: every operation fails at once, at the rate that was asked for. */
+/* With no server listening, every operation fails at once, at the configured rate. */
 static void test_load_refused(void **state)
 {
-	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance instance = {"n1", env.netns, "127.0.0.1"};
 	struct fake f = {.serve = fake__close};
 	struct load_counts c;
 	struct tally t;
@@ -103,7 +103,7 @@ static void test_load_refused(void **state)
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
 	fake__end(&f);
-	struct load_config cfg = {.instances = &place,
+	struct load_config cfg = {.instances = &instance,
 				  .n_instances = 1,
 				  .w.port = f.port,
 				  .w.clients = 3,
@@ -112,27 +112,30 @@ static void test_load_refused(void **state)
 				  .w.timeout_ns = NS_PER_S};
 	began = clock__now();
 	run_load(&cfg, 200 * NS_PER_MS, &c);
-	/* Until it is told to stop, which a busy machine does late. */
+	/* The clients run until they are stopped, which may be late on a busy host. */
 	most = 3 + (clock__now() - began) * 500 / NS_PER_S;
 	t = tally();
 	assert_in_range(c.attempted, 80, most);
 	assert_int_equal(c.attempted, c.failed);
-	assert_int_equal(c.reads, 0); /* nothing acknowledged, nothing to read */
+	assert_int_equal(c.reads, 0); /* no write was acknowledged, so there is nothing to read */
 	assert_int_equal(t.add_fail, c.failed);
 	assert_int_equal(t.unsent, 0);
 }
 
-/* A server that never answers: what could not be sent in time is recorded, and the rate stays. */
+/*
+ * If the server never responds, operations that could not be sent in time are recorded, so the rate
+ * is maintained.
+ */
 static void test_load_hangs(void **state)
 {
-	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance instance = {"n1", env.netns, "127.0.0.1"};
 	struct fake f = {.serve = fake__silent};
 	struct load_counts c;
 	struct tally t;
 
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
-	struct load_config cfg = {.instances = &place,
+	struct load_config cfg = {.instances = &instance,
 				  .n_instances = 1,
 				  .w.port = f.port,
 				  .w.clients = 1,
@@ -145,18 +148,20 @@ static void test_load_hangs(void **state)
 	assert_int_equal(c.acked, 0);
 	assert_int_equal(t.unsent, c.failed);
 	assert_in_range(c.unknown, 5, 9);
-	/* 80 were due; those of the last 50 ms and of the one in flight may be missing */
+	/*
+	 * 80 were due; those of the last 50 ms, and those behind the one in flight, may be missing
+	 */
 	assert_in_range(c.attempted, 55, 82);
 }
 
 /*
- * The server closes the connection after each request: what became of it nobody knows, and the same
- * value is sent again, as often as the policy says. Closed loop: the client waits for the last
+ * The server closes the connection after each request, so the outcome is unknown, and the same
+ * value is retried as often as the policy allows. In a closed loop, the client waits for the last
  * attempt.
  */
 static void test_load_retries(void **state)
 {
-	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance instance = {"n1", env.netns, "127.0.0.1"};
 	struct fake f = {.serve = fake__hang_up};
 	json_int_t attempt = 0, last = 0, value = -1;
 	struct load_counts c;
@@ -166,7 +171,7 @@ static void test_load_retries(void **state)
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
 	struct load_config cfg = {
-		.instances = &place,
+		.instances = &instance,
 		.n_instances = 1,
 		.w.port = f.port,
 		.w.clients = 1,
@@ -197,10 +202,10 @@ static void test_load_retries(void **state)
 	json_decref(all);
 }
 
-/* To count up again what may have been counted would count twice. */
-static void test_load_harm(void **state)
+/* An increment with an unknown outcome is not retried, because it could be counted twice. */
+static void test_load_increment_is_not_retried(void **state)
 {
-	struct load_instance place = {"n1", env.netns, "127.0.0.1"};
+	struct load_instance instance = {"n1", env.netns, "127.0.0.1"};
 	struct fake f = {.serve = fake__hang_up};
 	struct load_counts c;
 	json_t *all, *o;
@@ -209,7 +214,7 @@ static void test_load_harm(void **state)
 	(void)state;
 	assert_int_equal(0, fake__start(&f));
 	struct load_config cfg = {.w.check = (char *)"counter",
-				  .instances = &place,
+				  .instances = &instance,
 				  .n_instances = 1,
 				  .w.port = f.port,
 				  .w.clients = 1,
@@ -232,9 +237,11 @@ static void test_load_harm(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		with_env(test_load_bad_config), with_env(test_load_refused),
-		with_env(test_load_hangs),	with_env(test_load_retries),
-		with_env(test_load_harm),
+		with_env(test_load_bad_config),
+		with_env(test_load_refused),
+		with_env(test_load_hangs),
+		with_env(test_load_retries),
+		with_env(test_load_increment_is_not_retried),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

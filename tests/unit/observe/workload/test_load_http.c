@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* HTTP clients of a workload against a server that answers well, badly, slowly or not at all. */
+/*
+ * A workload's HTTP clients against a server whose responses are valid, malformed, slow or missing.
+ */
 #include "unit/observe/live.h"
 #include "start.h"
 #include "web.h"
@@ -11,7 +13,7 @@
 
 static struct {
 	char url[128];
-	struct load_instance place;
+	struct load_instance instance;
 	struct load_config cfg;
 } client;
 
@@ -20,7 +22,7 @@ static int setup_client(void **state)
 	memset(&client, 0, sizeof(client));
 	if (setup(state))
 		return -1;
-	client.place =
+	client.instance =
 		(struct load_instance){.node = "n1", .url = client.url, .netns_fd = env.netns};
 	client.cfg = (struct load_config){
 		.w = {.name = (char *)"web",
@@ -33,7 +35,7 @@ static int setup_client(void **state)
 				.cap_ns = 20 * MS,
 				.attempts = 4},
 		      .http = {.status_lo = 200, .status_hi = 299, .keys = 1}},
-		.instances = &client.place,
+		.instances = &client.instance,
 		.n_instances = 1,
 		.seed = 42,
 	};
@@ -45,7 +47,7 @@ static void to(const struct web *w, const char *path)
 	snprintf(client.url, sizeof(client.url), "http://127.0.0.1:%u%s", w->port, path);
 }
 
-/* Until so many attempts are over. Returns all of them, in order of their ends. */
+/* Runs until @attempts attempts have completed. Returns all of them, in order of completion. */
 static json_t *run(uint64_t attempts)
 {
 	int64_t end = clock__now() + 20 * NS_PER_S;
@@ -64,8 +66,8 @@ static json_t *run(uint64_t attempts)
 	return events("op");
 }
 
-/* The same in a new record, with the clients at @w. */
-static json_t *ask(struct web *w, uint64_t attempts)
+/* The same in a new record, against the server @w. */
+static json_t *run_against(struct web *w, uint64_t attempts)
 {
 	json_t *all;
 
@@ -79,13 +81,13 @@ static json_t *ask(struct web *w, uint64_t attempts)
 	return all;
 }
 
-/* The first of an intent has no number. */
+/* The first attempt of a logical request has no number. */
 static json_int_t attempt_of(const json_t *o)
 {
 	return json_object_get(o, "attempt") ? num(o, "attempt") : 0;
 }
 
-/* A number of the "load" event. */
+/* Returns a counter of the "load" event. */
 static json_int_t sum(const char *key)
 {
 	json_t *loads = events("load");
@@ -95,7 +97,7 @@ static json_int_t sum(const char *key)
 	return n;
 }
 
-/* All attempts but those that ended by the stop: outcome and error. */
+/* Asserts that every attempt has this outcome and error. */
 static void all_are(const json_t *all, const char *outcome, const char *error)
 {
 	const json_t *o;
@@ -107,7 +109,7 @@ static void all_are(const json_t *all, const char *outcome, const char *error)
 	}
 }
 
-static void test_answers(void **state)
+static void test_responses(void **state)
 {
 	struct web w = {.answer = OK_ANSWER};
 	struct http_header headers[] = {{(char *)"X-Test", (char *)"yes"}};
@@ -121,8 +123,8 @@ static void test_answers(void **state)
 	client.cfg.w.http.method = (char *)"PUT";
 	client.cfg.w.http.headers = headers;
 	client.cfg.w.http.n_headers = 1;
-	client.place.headers = headers;
-	client.place.body = "v=${key}";
+	client.instance.headers = headers;
+	client.instance.body = "v=${key}";
 	all = run(20);
 	web__end(&w);
 	json_array_foreach(all, i, o) {
@@ -135,7 +137,7 @@ static void test_answers(void **state)
 		assert_true(num(o, "intended_ns") <= num(o, "invoke_ns"));
 		assert_true(num(o, "invoke_ns") < num(o, "return_ns"));
 	}
-	assert_int_equal(w.accepted, 1); /* kept */
+	assert_int_equal(w.accepted, 1); /* the connection is reused */
 	o = json_array_get(all, 0);
 	{
 		char want[64];
@@ -159,12 +161,12 @@ static void test_connections(void **state)
 	(void)state;
 	client.cfg.w.clients = 50;
 	client.cfg.w.think_ns = 5 * MS;
-	json_decref(ask(&w, 400));
+	json_decref(run_against(&w, 400));
 	assert_int_equal(w.accepted, 50);
 	assert_int_equal(w.most, 50);
 }
 
-static void test_connect_anew(void **state)
+static void test_connection_per_attempt(void **state)
 {
 	struct web w = {.answer = OK_ANSWER};
 	json_t *all, *o;
@@ -172,38 +174,41 @@ static void test_connect_anew(void **state)
 
 	(void)state;
 	client.cfg.w.connection_per_attempt = true;
-	all = ask(&w, 20);
+	all = run_against(&w, 20);
 	json_array_foreach(all, i, o)
 		assert_true(json_is_true(json_object_get(o, "conn")));
 	assert_int_equal(w.accepted, json_array_size(all));
 	json_decref(all);
 }
 
-/* The server ends each connection after an answer: the next attempt makes another, and says so. */
+/*
+ * The server closes each connection after one response. The next attempt reconnects, and records
+ * that.
+ */
 static void test_reconnects(void **state)
 {
-	struct web w = {.manner = WEB_ONE_EACH, .answer = OK_ANSWER};
+	struct web w = {.behaviour = WEB_ONE_EACH, .answer = OK_ANSWER};
 	json_t *all, *o;
 	size_t i;
 
 	(void)state;
 	client.cfg.w.think_ns = 20 * MS;
-	all = ask(&w, 10);
+	all = run_against(&w, 10);
 	json_array_foreach(all, i, o)
 		assert_true(json_is_true(json_object_get(o, "conn")));
 	json_decref(all);
 }
 
-/* What left on a connection that died of it is not sent again within the attempt. */
-static void test_once(void **state)
+/* If the connection closes after a request was sent, the same attempt does not resend it. */
+static void test_not_resent(void **state)
 {
-	struct web w = {.manner = WEB_LOSE, .answer = OK_ANSWER};
+	struct web w = {.behaviour = WEB_LOSE, .answer = OK_ANSWER};
 	json_t *all, *o;
 	size_t i;
 
 	(void)state;
 	client.cfg.w.think_ns = 5 * MS;
-	all = ask(&w, 22); /* the last ones may end by the stop */
+	all = run_against(&w, 22); /* the last ones may be cut short by the stop */
 	json_array_foreach(all, i, o) {
 		if (i == 20)
 			break;
@@ -221,22 +226,22 @@ static void test_status(void **state)
 
 	(void)state;
 	client.cfg.w.think_ns = MS;
-	all = ask(&w, 5);
+	all = run_against(&w, 5);
 	all_are(all, "fail", "status 503");
 	assert_int_equal(num(json_array_get(all, 0), "status"), 503);
 	json_decref(all);
 	client.cfg.w.http.status_lo = 500;
 	client.cfg.w.http.status_hi = 503;
-	all = ask(&same, 5);
+	all = run_against(&same, 5);
 	all_are(all, "ok", "(none)");
 	json_decref(all);
 }
 
-/* One that is answered badly is not known to have done nothing. */
+/* After a malformed response, the request may have taken effect, so its outcome is unknown. */
 static void test_garbage(void **state)
 {
 	static const struct {
-		enum manner manner;
+		enum behaviour behaviour;
 		const char *answer, *outcome, *error;
 	} cases[] = {
 		{WEB_ANSWER, "\x01\x02 garbage \r\n\r\n\xff\xfe", "unknown", "malformed response"},
@@ -250,41 +255,38 @@ static void test_garbage(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct web w = {.manner = cases[i].manner, .answer = cases[i].answer};
+		struct web w = {.behaviour = cases[i].behaviour, .answer = cases[i].answer};
 		json_t *all;
 
 		client.cfg.w.think_ns = MS;
 		client.cfg.w.connection_per_attempt = true;
-		all = ask(&w, 3);
+		all = run_against(&w, 3);
 		all_are(all, cases[i].outcome, cases[i].error);
 		json_decref(all);
 	}
 }
 
-/*
- * A server that never answers, or for ever: the limit holds, and an attempt that was sent is
- * unknown.
- */
-static void test_limits(void **state)
+/* If the response never starts or never ends, the attempt times out with an unknown outcome. */
+static void test_timeouts(void **state)
 {
 	static const char endless[] =
 		"HTTP/1.1 200 OK\r\nContent-Length: 100000000\r\n\r\nabcdefgh";
 	static const struct {
-		enum manner manner;
+		enum behaviour behaviour;
 		const char *answer;
 	} cases[] = {
 		{WEB_SILENT, NULL}, {WEB_DRIP, "HTTP/1.1 200 OK\r\n\r\n"}, {WEB_ANSWER, endless}};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct web w = {.manner = cases[i].manner, .answer = cases[i].answer};
+		struct web w = {.behaviour = cases[i].behaviour, .answer = cases[i].answer};
 		json_t *all, *o;
 		size_t k;
 
 		client.cfg.w.think_ns = MS;
 		client.cfg.w.clients = 5;
 		client.cfg.w.timeout_ns = 30 * MS;
-		all = ask(&w, 10);
+		all = run_against(&w, 10);
 		all_are(all, "unknown", "no response within the timeout");
 		json_array_foreach(all, k, o)
 			assert_true(num(o, "return_ns") - num(o, "invoke_ns") >= 30 * MS);
@@ -292,13 +294,10 @@ static void test_limits(void **state)
 	}
 }
 
-/*
- * Nobody there; an address that swallows all; a name that nobody has: certainly nothing has
- * happened.
- */
-static void test_nobody(void **state)
+/* If the connection is refused, the request certainly had no effect. */
+static void test_connection_refused(void **state)
 {
-	struct web w = {.manner = WEB_CLOSE};
+	struct web w = {.behaviour = WEB_CLOSE};
 	json_t *all;
 
 	(void)state;
@@ -312,10 +311,10 @@ static void test_nobody(void **state)
 	json_decref(all);
 }
 
-/* The stop does not wait for longer than a limit, whatever the clients are at. */
+/* Stopping takes a bounded time, whatever the clients are doing. */
 static void test_stop(void **state)
 {
-	struct web w = {.manner = WEB_SILENT};
+	struct web w = {.behaviour = WEB_SILENT};
 	struct load *l = NULL;
 	int64_t before;
 
@@ -332,14 +331,12 @@ static void test_stop(void **state)
 	before = clock__now();
 	load__stop(l);
 	assert_true(clock__now() - before < 60 * NS_PER_S);
-	load__stop(l); /* again */
+	load__stop(l); /* it is idempotent */
 	load__free(l);
 	web__end(&w);
 }
 
-/*
- * What clients did before they were killed may not be recorded. That is known after the stop, too.
- */
+/* Killed clients may have unrecorded operations. The failure is still reported after the stop. */
 static void test_killed(void **state)
 {
 	struct web w = {.answer = OK_ANSWER};
@@ -366,29 +363,29 @@ static void test_killed(void **state)
 }
 
 /*
- * Clients whose processes are started first do not begin before the others: the last of these
- * cannot be started.
+ * No client sends a request before all client processes have started. Here the last one fails to
+ * start.
  */
 static void test_begin_together(void **state)
 {
 	struct web w = {.answer = OK_ANSWER};
-	struct load_instance places[31];
+	struct load_instance instance_list[31];
 	struct load *l = NULL;
 
 	(void)state;
 	web__start(&w);
 	to(&w, "/");
-	for (size_t i = 0; i < ARRAY_SIZE(places); i++)
-		places[i] = client.place;
-	places[30].netns_fd = 99999;
-	client.cfg.instances = places;
-	client.cfg.n_instances = client.cfg.w.clients = ARRAY_SIZE(places);
+	for (size_t i = 0; i < ARRAY_SIZE(instance_list); i++)
+		instance_list[i] = client.instance;
+	instance_list[30].netns_fd = 99999;
+	client.cfg.instances = instance_list;
+	client.cfg.n_instances = client.cfg.w.clients = ARRAY_SIZE(instance_list);
 	assert_int_equal(-EBADF, open_and_start(&client.cfg, env.journal, &l, &env.err));
 	web__end(&w);
 	assert_int_equal(w.accepted, 0);
 }
 
-/* No attempt comes sooner after the one before than its policy says, and none too many. */
+/* Retries respect the delay and the attempt limit of their policy. */
 static void test_retries(void **state)
 {
 	static const int64_t waits[RETRY_POLICIES][3] = {
@@ -406,7 +403,7 @@ static void test_retries(void **state)
 
 		client.cfg.w.think_ns = MS;
 		client.cfg.w.retry.policy = (enum retry_policy)policy;
-		all = ask(&w, 10);
+		all = run_against(&w, 10);
 		json_array_foreach(all, i, o) {
 			if (num(o, "intent") == intent) {
 				attempt++;
@@ -439,11 +436,11 @@ static void test_budget(void **state)
 	client.cfg.w.think_ns = MS;
 	client.cfg.w.retry.policy = RETRY_IMMEDIATE;
 	client.cfg.w.retry.budget = 0.25;
-	all = ask(&w, 400);
+	all = run_against(&w, 400);
 	json_array_foreach(all, i, o) {
 		intents += attempt_of(o) == 0;
 		retries += attempt_of(o) > 0;
-		/* clients that have begun and not ended yet have paid, too */
+		/* requests that are still in flight have also added to the budget */
 		assert_true(retries * 4 <= intents + 10);
 	}
 	assert_true(retries * 4 >= intents - 40 - 10 * 4);
@@ -451,10 +448,13 @@ static void test_budget(void **state)
 	json_decref(all);
 }
 
-/* Open loop: all that was due is there, sent or not, and at its time. */
-static void test_open(void **state)
+/*
+ * In an open loop, every scheduled operation is recorded with its scheduled time, whether or not it
+ * was sent.
+ */
+static void test_open_loop(void **state)
 {
-	struct web w = {.manner = WEB_SILENT};
+	struct web w = {.behaviour = WEB_SILENT};
 	int64_t first = INT64_MAX, last = 0, late = 0, n = 0;
 	bool *seen = calloc(100000, sizeof(*seen));
 	json_t *all, *o;
@@ -466,7 +466,7 @@ static void test_open(void **state)
 	client.cfg.w.rate_per_s = 500;
 	client.cfg.w.clients = 2;
 	client.cfg.w.timeout_ns = 20 * MS;
-	all = ask(&w, 100);
+	all = run_against(&w, 100);
 	json_array_foreach(all, i, o) {
 		int64_t t = num(o, "intended_ns");
 
@@ -482,8 +482,8 @@ static void test_open(void **state)
 		late++;
 	}
 	/*
-	 * 2 ms apart, but for the last ones of each client: a client that had no CPU when the
-	 * load ended has not recorded them.
+	 * They are 2 ms apart, except that a client that was not scheduled when the load ended has
+	 * not recorded its last ones.
 	 */
 	assert_in_range(n, (last - first) / (4 * MS), (last - first) / (2 * MS) + 1);
 	assert_true(late > n / 2);
@@ -498,14 +498,21 @@ static void test_open(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		with_client(test_answers),	with_client(test_connections),
-		with_client(test_connect_anew), with_client(test_reconnects),
-		with_client(test_once),		with_client(test_status),
-		with_client(test_garbage),	with_client(test_limits),
-		with_client(test_nobody),	with_client(test_stop),
-		with_client(test_killed),	with_client(test_begin_together),
-		with_client(test_retries),	with_client(test_budget),
-		with_client(test_open),
+		with_client(test_responses),
+		with_client(test_connections),
+		with_client(test_connection_per_attempt),
+		with_client(test_reconnects),
+		with_client(test_not_resent),
+		with_client(test_status),
+		with_client(test_garbage),
+		with_client(test_timeouts),
+		with_client(test_connection_refused),
+		with_client(test_stop),
+		with_client(test_killed),
+		with_client(test_begin_together),
+		with_client(test_retries),
+		with_client(test_budget),
+		with_client(test_open_loop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

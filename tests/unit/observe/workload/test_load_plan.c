@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* When clients act: schedules, thinking, retries, budgets, keys. */
+/* The pacing of clients: arrivals, think times, retries, retry budgets and keys. */
 #include "lib/clock.h"
 #include "observe/workload/plan.h"
 #include "observe/workload/state.h"
@@ -22,7 +22,10 @@ static int by_value(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
-/* @n first arrivals of all clients together, in order; asserts that no intent is there twice. */
+/*
+ * Returns the first @per_client arrivals of every client, sorted. Asserts that request numbers are
+ * unique.
+ */
 static int64_t *arrivals(const struct pacing *how, uint64_t seed, size_t per_client)
 {
 	int64_t *v = calloc(per_client * CLIENTS, sizeof(*v));
@@ -58,7 +61,8 @@ static void test_even(void **state)
 
 	(void)state;
 	for (int64_t i = 0; i < (int64_t)1000 * CLIENTS; i++)
-		assert_in_range(v[i] - i * 2 * NS_PER_MS, 12345 - 1, 12345); /* cut to whole ns */
+		/* truncated to whole ns */
+		assert_in_range(v[i] - i * 2 * NS_PER_MS, 12345 - 1, 12345);
 	free(v);
 }
 
@@ -109,8 +113,8 @@ static void test_think(void **state)
 	}
 	mean = sum / N;
 	/*
-	 * standard error of the mean: 5.4 / sqrt(20000) = 0.038; the standard deviation is the
-	 * mean's
+	 * standard error of the mean: 5.4 / sqrt(20000) = 0.038; the standard deviation equals the
+	 * mean
 	 */
 	assert_true(fabs(mean - 5.4) < 4 * 0.038);
 	assert_true(fabs(sqrt(squares / N - mean * mean) - 5.4) < 0.3);
@@ -118,7 +122,7 @@ static void test_think(void **state)
 	assert_int_equal(pace__next(&p, &how, 0, 77, &intent), 77);
 }
 
-/* Equal seeds, equal times; other seeds and other clients, others. */
+/* The same seed and client give the same times; another seed or client gives different ones. */
 static void test_seeds(void **state)
 {
 	struct pacing how = {.mode = LOAD_CLOSED, .think_ns = NS_PER_S, .clients = 2};
@@ -170,7 +174,9 @@ static void test_retry(void **state)
 	for (unsigned int k = 0; k < 2000; k++)
 		assert_int_equal(retry__delay_ns(&t, k, &r),
 				 k < 7 ? 100 * NS_PER_MS << k : 10 * NS_PER_S);
-	/* uniform over 0 to what exponential is: bounds, mean, and a tenth in each tenth */
+	/*
+	 * uniform between 0 and the exponential delay: check the bounds, the mean and the deciles
+	 */
 	t.policy = RETRY_FULL_JITTER;
 	for (unsigned int k = 0; k < 10; k += 3) {
 		double top = k < 7 ? 0.1 * (1 << k) : 10, sum = 0;
@@ -189,7 +195,10 @@ static void test_retry(void **state)
 	}
 }
 
-/* Never more retries than the share of operations, nor a burst above the bucket. */
+/*
+ * Retries never exceed the budget's fraction of the operations, and bursts never exceed the token
+ * bucket.
+ */
 static void test_budget(void **state)
 {
 	struct retry_budget b = {0};
@@ -205,14 +214,14 @@ static void test_budget(void **state)
 			retries += budget__withdraw(&b, 0.1);
 		assert_true(retries <= operations / 10);
 	}
-	/* all of it was used */
+	/* the whole budget was used */
 	assert_true(retries >= N / 10 - BUDGET_TOKENS);
 	for (int i = 0; i < 1000; i++)
 		budget__deposit(&b, 0.1);
 	while (budget__withdraw(&b, 0.1))
 		burst++;
 	assert_int_equal(burst, BUDGET_TOKENS);
-	/* no bound */
+	/* a budget of 0 is unlimited */
 	for (int i = 0; i < 100; i++)
 		assert_true(budget__withdraw(&b, 0));
 }
@@ -244,8 +253,8 @@ static void test_keys(void **state)
 }
 
 /*
- * Processes that share a workload number alike by client; who begins late begins with what is due
- * then.
+ * Processes that share a workload use the same numbering per client. One that joins late starts
+ * with the operation that is due then.
  */
 static void numbers_of_a_shared_workload(void **state)
 {
@@ -269,7 +278,7 @@ static void numbers_of_a_shared_workload(void **state)
 		assert_int_equal(intent % 4, client);
 		assert_true(intent >= 4ULL << 20);
 	}
-	/* before its first is due nothing is skipped */
+	/* nothing is skipped before the client's first operation is due */
 	pace__init(&p, 1, 2);
 	pace__skip(&p, &how, 2, how.start_ns);
 	assert_int_equal(pace__next(&p, &how, 2, how.start_ns, &intent),
@@ -297,14 +306,17 @@ static void test_schedule(void **state)
 		reads += r;
 		by_client[i % 10] += r;
 	}
-	/* 1000 expected, sigma 30; 100 of each client, sigma 9.5: five of them */
+	/* 1000 expected, sigma 30; 100 per client, sigma 9.5; the bounds are five sigma */
 	assert_in_range(reads, 850, 1150);
 	for (int i = 0; i < 10; i++)
 		assert_in_range(by_client[i], 52, 148);
 	assert_true(same < 10000); /* the seed matters */
 }
 
-/* A client that can only just record what it leaves out still sends one operation a second. */
+/*
+ * A client that is so far behind that it only records skipped operations still sends one per
+ * second.
+ */
 static void test_late_clients_send_some(void **state)
 {
 	struct load l = {.cfg.w.timeout_ns = NS_PER_S, .pacing = {.mode = LOAD_OPEN}};

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* web.h: an HTTP server on loopback, many connections, one behaviour: well, badly, slowly or not at all. */
-#ifndef TEST_RECORDER_WEB_H
-#define TEST_RECORDER_WEB_H
+/*
+ * web.h: an HTTP server on loopback that serves many connections with one configurable behaviour.
+ */
+#ifndef TESTS_OBSERVE_WORKLOAD_WEB_H
+#define TESTS_OBSERVE_WORKLOAD_WEB_H
 
 #include <arpa/inet.h>
 #include <poll.h>
@@ -21,21 +23,21 @@
 
 #define WEB_CONNECTIONS 256
 
-enum manner {
-	WEB_ANSWER,   /* each request by `answer` */
-	WEB_SILENT,   /* reads, says nothing */
+enum behaviour {
+	WEB_ANSWER,   /* responds to each request with `answer` */
+	WEB_SILENT,   /* reads requests and never responds */
 	WEB_HANG_UP,  /* reads a request and closes */
 	WEB_CLOSE,    /* closes at once */
-	WEB_DRIP,     /* the answer, which is its beginning, then a byte at each turn, for ever */
-	WEB_ONE_EACH, /* answers one request of each connection, then closes it */
-	WEB_LOSE,     /* each second request is read, and its connection closed */
+	WEB_DRIP,     /* sends `answer`, then one byte per poll, forever */
+	WEB_ONE_EACH, /* responds to one request per connection, then closes it */
+	WEB_LOSE,     /* closes the connection after reading every second request */
 };
 
 struct web {
-	enum manner manner;
+	enum behaviour behaviour;
 	const char *answer;
 	uint16_t port;
-	_Atomic int up, stop, accepted, most; /* connections: in all, at a time */
+	_Atomic int up, stop, accepted, most; /* most: the peak of concurrent connections */
 	unsigned int requests;
 	int listener;
 	pthread_t thread;
@@ -51,11 +53,11 @@ static inline bool web__serve(struct web *w, int fd)
 		return false;
 	if (!*w->first)
 		snprintf(w->first, sizeof(w->first), "%.*s", (int)n, buf);
-	if (w->manner == WEB_LOSE && ++w->requests % 2 == 0)
+	if (w->behaviour == WEB_LOSE && ++w->requests % 2 == 0)
 		return false;
-	if (w->manner == WEB_ANSWER || w->manner == WEB_ONE_EACH || w->manner == WEB_LOSE)
+	if (w->behaviour == WEB_ANSWER || w->behaviour == WEB_ONE_EACH || w->behaviour == WEB_LOSE)
 		send(fd, w->answer, strlen(w->answer), MSG_NOSIGNAL);
-	return w->manner != WEB_HANG_UP && w->manner != WEB_ONE_EACH;
+	return w->behaviour != WEB_HANG_UP && w->behaviour != WEB_ONE_EACH;
 }
 
 static inline void web__accept(struct web *w, struct pollfd *p, int *n)
@@ -65,11 +67,11 @@ static inline void web__accept(struct web *w, struct pollfd *p, int *n)
 	if (fd < 0)
 		return;
 	w->accepted++;
-	if (w->manner == WEB_CLOSE || *n > WEB_CONNECTIONS) {
+	if (w->behaviour == WEB_CLOSE || *n > WEB_CONNECTIONS) {
 		close(fd);
 		return;
 	}
-	if (w->manner == WEB_DRIP)
+	if (w->behaviour == WEB_DRIP)
 		send(fd, w->answer, strlen(w->answer), MSG_NOSIGNAL);
 	p[(*n)++] = (struct pollfd){.fd = fd, .events = POLLIN};
 	if (*n - 1 > w->most)
@@ -89,7 +91,7 @@ static inline void *web__thread(void *arg)
 		for (int i = n - 1; i > 0; i--) {
 			bool keep = !p[i].revents || web__serve(w, p[i].fd);
 
-			if (w->manner == WEB_DRIP && keep)
+			if (w->behaviour == WEB_DRIP && keep)
 				keep = send(p[i].fd, "x", 1, MSG_NOSIGNAL) == 1;
 			if (keep)
 				continue;
@@ -116,8 +118,9 @@ static inline void web__start(struct web *w)
 	w->port = ntohs(sin.sin_port);
 	assert_int_equal(0, pthread_create(&w->thread, NULL, web__thread, w));
 	/*
-	 * Clients are forked next. A thread that begins allocates memory, and with AddressSanitizer a child
-	 * that is forked meanwhile waits for the allocator's lock for ever.
+	 * Wait for the thread, because clients are forked next. A starting thread allocates memory,
+	 * and with AddressSanitizer a child that is forked meanwhile deadlocks on the allocator's
+	 * lock.
 	 */
 	while (!w->up)
 		usleep(100);

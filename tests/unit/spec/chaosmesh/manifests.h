@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* manifests.h: helpers that build and parse Chaos Mesh manifests. */
-#ifndef TESTS_MANIFESTS_H
-#define TESTS_MANIFESTS_H
+#ifndef TESTS_SPEC_CHAOSMESH_MANIFESTS_H
+#define TESTS_SPEC_CHAOSMESH_MANIFESTS_H
 
 #include "spec/experiment/experiment.h"
 #include "lib/clock.h"

@@ -283,9 +283,9 @@ static void test_sides_of_names(void **state)
 }
 
 /*
- * Jepsen's majorities-ring: every node sees a majority, itself included, and no two the same one.
- * More: the relation is symmetric and no node sees more than a majority needs, but the one that
- * arithmetic forces when neither the number of nodes nor that of a majority's others is even.
+ * Jepsen's majorities-ring: every node sees a majority, itself included, and no two see the same
+ * one. In addition, the relation is symmetric, and no node sees more than a majority needs. The
+ * exception is one node if both the number of nodes and the number of peers in a majority are odd.
  */
 static void test_ring(void **state)
 {

@@ -77,7 +77,7 @@ static void test_waits(void **state)
 	assert_true(t[VERIFY].start_ns == STEP_TIME_UNKNOWN);
 }
 
-static void test_goes_on(void **state)
+static void test_continues(void **state)
 {
 	const struct step_time *t = times("{" PASSED "}", 5 * S);
 
@@ -157,7 +157,7 @@ static void test_bad(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_waits),  cmocka_unit_test(test_goes_on),
+		cmocka_unit_test(test_waits),  cmocka_unit_test(test_continues),
 		cmocka_unit_test(test_latest), cmocka_unit_test(test_hostile),
 		cmocka_unit_test(test_bad),
 	};

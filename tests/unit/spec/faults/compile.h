@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* compile.h: helpers that compile a fault to a kernel rule. */
-#ifndef TEST_FAULTS_COMPILE_H
-#define TEST_FAULTS_COMPILE_H
+#ifndef TESTS_SPEC_FAULTS_COMPILE_H
+#define TESTS_SPEC_FAULTS_COMPILE_H
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -2,7 +2,7 @@
 /* test_compile.c: compiles each fault type to the rule that the data path evaluates. */
 #include "unit/spec/faults/compile.h"
 
-/* --- what has a probability ------------------------------------------------------------------- */
+/* ---- probabilities ---- */
 
 static void probability_is_fixed_point(void **state)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /* errors.h: checks the exact position and message of each error in an experiment file. */
-#ifndef TEST_EXPERIMENT_ERRORS_H
-#define TEST_EXPERIMENT_ERRORS_H
+#ifndef TESTS_SPEC_PARSER_ERRORS_H
+#define TESTS_SPEC_PARSER_ERRORS_H
 
 #include "spec/experiment/experiment.h"
 

@@ -29,7 +29,7 @@ static int parse(const struct experiment_mode *mode, struct experiment **ret, st
 	return experiment__parse_as("f", text, strlen(text), 7, NULL, mode, ret, err);
 }
 
-static void test_places(void **state)
+static void test_scopes(void **state)
 {
 	struct experiment_mode mode = {.scope = EXPERIMENT_CLUSTER, .ns = "shop"};
 	struct experiment *e = NULL, *child = NULL;
@@ -125,7 +125,7 @@ static void test_services(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(test_places),
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_scopes),
 					   cmocka_unit_test(test_services)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

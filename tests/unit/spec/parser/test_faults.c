@@ -34,7 +34,7 @@ static struct experiment *parse(const char *fault)
 	return e;
 }
 
-/* --- words ----------------------------------------------------------------------------------------- */
+/* ---- descriptions ---- */
 
 /* clang-format off */
 static const struct {

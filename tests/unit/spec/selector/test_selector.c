@@ -191,7 +191,7 @@ static void test_bad(void **state)
 }
 
 /* Truncation never splits a character. */
-static void test_words_are_cut(void **state)
+static void test_description_is_truncated(void **state)
 {
 	struct selector s;
 	struct error err = {0};
@@ -214,7 +214,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_good),
 		cmocka_unit_test(test_bad),
-		cmocka_unit_test(test_words_are_cut),
+		cmocka_unit_test(test_description_is_truncated),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,8 +3,8 @@
 # timeout: 120
 #
 # test_archive.sh: `chaos agent --archive` keeps the newest reports of each namespace, also when it sees all Results again, and
-# a report that a hostile user has made cannot read the others.
-# What is evaluated later stands in single quotes.
+# a report from a hostile user cannot read the others.
+# Commands in single quotes are evaluated later.
 # shellcheck disable=SC2016 source=tests/lib/tap.sh
 . "$(dirname "$0")/../../../../lib/tap.sh"
 
@@ -29,7 +29,7 @@ url=$(<"$tmp/url")
 printf 'current-context: a\ncontexts: [{name: a, context: {cluster: c, user: u}}]\n' >"$tmp/config"
 printf 'clusters: [{name: c, cluster: {server: "%s"}}]\nusers: [{name: u, user: {}}]\n' "$url" >>"$tmp/config"
 
-# result NAMESPACE NAME DAY: a report that was made on this day of January
+# result NAMESPACE NAME DAY: a report created on this day of January
 result()
 {
 	local at=$url/apis/netchaos.dev/v1alpha1/namespaces/$1/results page="<html><script>1</script>$2"
@@ -65,14 +65,14 @@ result many c 07
 result many d 06
 result shop x 02
 start
-check "the newest stay, and the one of a namespace with few" wait_until 30 eval '[ "$(listed)" = "many a,many b,shop x" ]'
+check "the newest reports of each namespace are kept" wait_until 30 eval '[ "$(listed)" = "many a,many b,shop x" ]'
 kill "$archive"
 wait "$archive"
 start
 result many e 31 # its time is not changed before it is seen: now
-check "after a restart too" wait_until 30 eval '[ "$(listed)" = "many e,many a,shop x" ]'
+check "the same ones are kept after a restart" wait_until 30 eval '[ "$(listed)" = "many e,many a,shop x" ]'
 
 report=$page/shop_x_r/report.html
 is "a report is served" '<html><script>1</script>x' "$(curl -s --compressed "$report")"
-like "it can run no script that reads other pages" 'Content-Security-Policy: sandbox allow-scripts;' "$(curl -s -D - -o /dev/null "$report")"
+like "its scripts cannot read other pages" 'Content-Security-Policy: sandbox allow-scripts;' "$(curl -s -D - -o /dev/null "$report")"
 finish

@@ -3,7 +3,7 @@
 # timeout: 120
 #
 # test_bucket.sh: `chaos agent --archive --bucket` copies the reports to a real S3 server, also those that it could not copy before.
-# What is evaluated later stands in single quotes.
+# Commands in single quotes are evaluated later.
 # shellcheck disable=SC2016 source=tests/lib/tap.sh
 . "$(dirname "$0")/../../../../lib/tap.sh"
 
@@ -37,12 +37,12 @@ port=$(python3 -c 'import socket; s = socket.socket(); s.bind(("127.0.0.1", 0));
 MINIO_ROOT_USER=reporter MINIO_ROOT_PASSWORD=$secret "$minio" server --quiet --address "127.0.0.1:$port" "$tmp/store" >"$tmp/minio.log" 2>&1 &
 pids+=($!)
 s3=http://127.0.0.1:$port
-# as METHOD PATH
+# as METHOD PATH: send a signed request to the S3 server.
 as()
 {
 	curl -s --compressed --aws-sigv4 aws:amz:eu-north-1:s3 -u "reporter:$secret" -H "X-Amz-Content-Sha256: UNSIGNED-PAYLOAD" -X "$1" "$s3/$2"
 }
-# Its own check of health says yes before it takes requests.
+# MinIO's health check succeeds before it accepts requests.
 check "minio runs" wait_until 60 eval '[[ $(as GET none/x) == *NoSuchBucket* ]]'
 
 export AWS_ACCESS_KEY_ID=reporter AWS_SECRET_ACCESS_KEY=$secret AWS_REGION=eu-north-1
@@ -55,19 +55,19 @@ start()
 }
 mkdir "$tmp/reports"
 start runs/of/chaos
-check "without the bucket it says why" wait_until 30 grep -q 'shop_cut_r: HTTP status 404, NoSuchBucket' "$tmp/log"
+check "a missing bucket is reported" wait_until 30 grep -q 'shop_cut_r: HTTP status 404, NoSuchBucket' "$tmp/log"
 kill "$archive"
 wait "$archive"
 as PUT runs
 start runs/of/chaos/
-check "then it copies the report" wait_until 30 test -e "$tmp/reports/shop_cut_r/copied"
+check "the report is copied once the bucket exists" wait_until 30 test -e "$tmp/reports/shop_cut_r/copied"
 is "a browser can read it there" '<html>the report' "$(as GET runs/of/chaos/shop_cut_r/report.html)"
-is "with its summary" '{"verdict": "pass"}' "$(as GET runs/of/chaos/shop_cut_r/summary.json)"
+is "its summary is copied too" '{"verdict": "pass"}' "$(as GET runs/of/chaos/shop_cut_r/summary.json)"
 kill "$archive"
 wait "$archive"
 AWS_SECRET_ACCESS_KEY=wrong
 rm -f "$tmp/reports/shop_cut_r/copied"
 start runs
-check "wrong credentials: it says so" wait_until 30 grep -q 'SignatureDoesNotMatch' "$tmp/log"
-is "no credentials in what it prints" 0 "$(grep -cE "$secret|reporter" "$tmp/log")"
+check "wrong credentials are reported" wait_until 30 grep -q 'SignatureDoesNotMatch' "$tmp/log"
+is "the log contains no credentials" 0 "$(grep -cE "$secret|reporter" "$tmp/log")"
 finish

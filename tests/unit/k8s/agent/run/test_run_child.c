@@ -354,7 +354,7 @@ static pid_t leave_process(struct world *w)
 	if (pid)
 		signal(SIGTERM, before);
 	if (!pid) {
-		alarm(60); /* whatever becomes of the test */
+		alarm(60); /* exit even if the test fails to kill it */
 		pause();
 		_exit(0);
 	}

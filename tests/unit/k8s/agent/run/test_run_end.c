@@ -95,7 +95,7 @@ static void a_run_that_ended_meanwhile_is_only_reported(void **state)
 	expect(w, "POST", "/results", NULL);
 }
 
-static void one_that_was_over_before_it_was_seen_is_left_alone(void **state)
+static void a_run_that_ended_before_it_was_seen_is_ignored(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = started(w, "");
@@ -291,7 +291,7 @@ static void an_agent_that_starts_after_the_run_builds_the_report(void **state)
 UNIT_TESTS(TEST(a_stop_is_final_and_the_record_is_uploaded_before_done),
 	   TEST(a_pod_gets_one_recovered_event), TEST(there_are_no_events_about_each_of_many_pods),
 	   TEST(a_run_that_ended_meanwhile_is_only_reported),
-	   TEST(one_that_was_over_before_it_was_seen_is_left_alone),
+	   TEST(a_run_that_ended_before_it_was_seen_is_ignored),
 	   TEST(a_failure_is_reported_after_the_upload), TEST(shutdown_does_not_wait_for_packing),
 	   TEST(an_unknown_exit_status_is_a_crash),
 	   TEST(a_record_that_the_server_refuses_stays_on_the_node),

@@ -19,7 +19,7 @@
 	"trap '' TERM\n"                                   \
 	"echo '{}' > \"$9.new\" && mv \"$9.new\" \"$9\"\n" \
 	"exec sleep 100\n"
-/* Ends for a reason of its own when it is sent SIGUSR1. */
+/* Exits on its own when it receives SIGUSR1. */
 #define FAILS                                                    \
 	"#!/bin/sh\n"                                            \
 	"trap 'kill $s; echo \"chaos: no more\"; exit 3' USR1\n" \
@@ -45,7 +45,7 @@ static void put_version(struct world *w, const json_t *obj, bool paused)
 	put_settled(w, j);
 }
 
-/* Until segment @n is there; its child wakes us. */
+/* Wait until segment @n exists. Its child wakes up the event loop. */
 static void wait_segment(struct world *w, unsigned int n)
 {
 	struct pollfd fds[RUNS_FDS_MAX];
@@ -85,7 +85,7 @@ static void a_hanging_child_is_killed_after_a_resume(void **state)
 	put_version(w, obj, false);
 	pass(w, 19 * NS_PER_S);
 	assert_int_equal(runs__count(w->runs).children, 1);
-	write_script(w, script); /* of the next one */
+	write_script(w, script); /* for the next child */
 	pass(w, 2 * NS_PER_S);
 	wait_segment(w, 2);
 	json_decref(obj);
@@ -101,7 +101,7 @@ static json_t *end_child_first(void *arg)
 
 	snprintf(path, sizeof(path), "%s/" UID "/pid", w->runs_dir);
 	f = fopen(path, "re");
-	if (!f) /* it is yet to be started */
+	if (!f) /* it has not started yet */
 		return NULL;
 	assert_non_null(fgets(line, sizeof(line), f));
 	fclose(f);

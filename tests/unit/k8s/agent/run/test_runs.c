@@ -182,7 +182,7 @@ static void a_node_patches_once_a_second_until_it_succeeds(void **state)
 }
 
 /* Write the child's packet counters for its pod. */
-static void say_dropped(struct world *w, int n)
+static void write_dropped(struct world *w, int n)
 {
 	struct error err = {0};
 	json_t *live = json_pack("{s:s,s:[{s:s,s:b}],s:[{s:b,s:[s],s:[{s:s,s:s,s:i}]}]}", "phase",
@@ -195,7 +195,7 @@ static void say_dropped(struct world *w, int n)
 }
 
 /* Answer the patch of the status of n1. */
-static void take_patch(struct world *w, json_t *obj)
+static void answer_status_patch(struct world *w, json_t *obj)
 {
 	struct sent_request *a = expect(w, "PATCH", PATH "/status", "nodes");
 	json_t *meta = json_object_get(obj, "metadata");
@@ -213,28 +213,28 @@ static void counters_are_sent_less_often_with_more_nodes_and_time(void **state)
 	json_t *obj = started(w, ",'nodes':{'n2':{},'n3':{},'n4':{},'n5':{},'n6':{},'n7':{}}");
 
 	start_run_with(w, script, json_deep_copy(obj));
-	say_dropped(w, 1);
+	write_dropped(w, 1);
 	for (int i = 0; i < 10; i++) {
 		pass(w, 1 * NS_PER_S);
 		if (find(w, "PATCH", PATH, "nodes"))
-			take_patch(w, obj);
+			answer_status_patch(w, obj);
 	}
-	say_dropped(w, 2);
+	write_dropped(w, 2);
 	pass(w, 1 * NS_PER_S);
-	take_patch(w, obj);
-	say_dropped(w, 3);
+	answer_status_patch(w, obj);
+	write_dropped(w, 3);
 	pass(w, 3 * NS_PER_S);
 	assert_null(find(w, "PATCH", PATH, "nodes"));
 	pass(w, 1 * NS_PER_S);
-	take_patch(w, obj);
-	say_dropped(w, 4);
+	answer_status_patch(w, obj);
+	write_dropped(w, 4);
 	pass(w, 6 * NS_PER_S);
-	take_patch(w, obj);
-	say_dropped(w, 5);
+	answer_status_patch(w, obj);
+	write_dropped(w, 5);
 	pass(w, 4 * NS_PER_S);
 	assert_null(find(w, "PATCH", PATH, "nodes"));
 	pass(w, 2 * NS_PER_S);
-	take_patch(w, obj);
+	answer_status_patch(w, obj);
 	json_decref(obj);
 }
 
@@ -252,11 +252,11 @@ static void a_spec_that_changes_after_the_start_is_not_read(void **state)
 	put_settled(w, json_incref(changed));
 	assert_int_equal(runs__count(w->runs).children, 1);
 	assert_non_null(strstr(w->events, "SpecNotRead: "));
-	/* The next agent has it from the directory. */
+	/* The next agent reads the spec from the run's directory. */
 	restart(w);
 	put_settled(w, json_incref(changed));
 	json_decref(wait_child(2, w));
-	/* And one without the directory leaves it alone. */
+	/* An agent without that directory ignores the run. */
 	restart(w);
 	run_dir__remove(w->runs_dir);
 	restart(w);
@@ -279,7 +279,7 @@ static void pods_are_watched_only_where_needed(void **state)
 }
 
 /* A request path with this name would be invalid, and the agent would exit. */
-static void no_namespace_has_blanks_in_its_name(void **state)
+static void a_namespace_with_spaces_is_ignored(void **state)
 {
 	struct world *w = *state;
 	json_t *obj = object(w, "{}"),
@@ -367,7 +367,7 @@ static void runs_over_the_quota_are_queued(void **state)
 	assert_int_equal(selected, 8);
 }
 
-/* Children that are not ready before there is a file `go`. */
+/* The children become ready only when the file `go` exists. */
 static void only_a_few_children_prepare_at_a_time(void **state)
 {
 	struct world *w = *state;
@@ -441,7 +441,7 @@ UNIT_TESTS(TEST(pods_are_selected_once_and_the_start_comes_when_all_are_ready),
 	   TEST(a_refusal_names_the_field), TEST(a_node_patches_once_a_second_until_it_succeeds),
 	   TEST(counters_are_sent_less_often_with_more_nodes_and_time),
 	   TEST(a_spec_that_changes_after_the_start_is_not_read),
-	   TEST(pods_are_watched_only_where_needed), TEST(no_namespace_has_blanks_in_its_name),
+	   TEST(pods_are_watched_only_where_needed), TEST(a_namespace_with_spaces_is_ignored),
 	   TEST(malformed_objects_are_ignored), TEST(a_step_has_a_time_budget_and_starves_no_run),
 	   TEST(runs_over_the_quota_are_queued), TEST(only_a_few_children_prepare_at_a_time),
 	   TEST(a_workflow_reports_its_current_steps))

@@ -3,8 +3,8 @@
  * world.h: a fixture for the runs of one node. A test feeds in objects and pods, inspects the
  * requests, and controls the responses and the time. The children are shell scripts.
  */
-#ifndef TESTS_WORLD_H
-#define TESTS_WORLD_H
+#ifndef TESTS_K8S_AGENT_RUN_WORLD_H
+#define TESTS_K8S_AGENT_RUN_WORLD_H
 
 #include "unit/k8s/quoted.h"
 
@@ -317,7 +317,7 @@ static inline const char *started_at(struct world *w, char buf[40])
 	return timestamp__format(w->real + 2 * NS_PER_S, buf, 40);
 }
 
-/* With the start at 2 s from now, written by someone else. */
+/* An object for which another agent has set the start to 2 s from now. */
 static inline json_t *started(struct world *w, const char *more)
 {
 	char status[600], at[40];
@@ -392,7 +392,7 @@ static inline void start_run(struct world *w, json_t *obj)
 	json_decref(wait_child(1, w));
 }
 
-/* The same with a child that is @text. */
+/* The same, with the script @text as the child. */
 static inline void start_run_with(struct world *w, const char *text, json_t *obj)
 {
 	write_script(w, text);

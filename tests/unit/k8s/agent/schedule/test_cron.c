@@ -35,7 +35,7 @@ static void test_messages(void **state)
 		{"* * * * *", LEAP - 1, LEAP},
 		{"0 0 29 2 *", LEAP - DAY, LEAP},
 		{"0 0 29 2 *", LEAP, LEAP + 1461 * DAY},
-		/* over 2100, which is no leap year: 2096 to 2104 */
+		/* across 2100, which is not a leap year: 2096 to 2104 */
 		{"0 0 29 2 ?", 3981312000, 4233686400},
 		{"0 0 30 2 *", LEAP, -1},
 		{"5/20 1 * * *", LEAP, LEAP + 3600 + 300},
@@ -50,7 +50,10 @@ static void test_messages(void **state)
 		{"@every 1500ms", LEAP, LEAP + 1},
 		{"0 0 * * FRI-sat", LEAP, LEAP + DAY},
 		{"0 0 1 MAR-dec/3 *", LEAP, LEAP + DAY},
-		/* two restricted fields: either; a step of a star restricts too */
+		/*
+		 * with both day fields restricted, either may match; a star with a step also
+		 * restricts
+		 */
 		{"0 0 13 * 5", LEAP, LEAP + DAY},
 		{"0 0 */2 * 5", LEAP, LEAP + DAY},
 		{"0 0 */1 * sat", LEAP, LEAP + 2 * DAY},

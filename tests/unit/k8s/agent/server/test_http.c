@@ -65,7 +65,7 @@ static int dial(void)
 }
 
 /* Send @request and read until the server closes the connection. The server runs meanwhile. */
-static char *ask_bytes(const void *request, size_t len)
+static char *request_bytes(const void *request, size_t len)
 {
 	_cleanup_close_ int fd = dial();
 	static char buf[1 << 16];
@@ -99,7 +99,7 @@ static char *request(const char *method, const char *path)
 
 	snprintf(request, sizeof(request), "%s %s HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n",
 		 method, path);
-	return ask_bytes(request, strlen(request));
+	return request_bytes(request, strlen(request));
 }
 
 static void assert_response(const char *got, const char *status, const char *message)
@@ -176,7 +176,7 @@ static void test_many(void **state)
 	assert_response(request("GET", "/healthz"), "200", "ok");
 }
 
-static void test_where(void **state)
+static void test_listen_address(void **state)
 {
 	static const char *const bad[] = {
 		"",	    "x",     "127.0.0.1", "127.0.0.1:",		  "127.0.0.1:x",
@@ -203,4 +203,4 @@ static void test_where(void **state)
 UNIT_TESTS(cmocka_unit_test_setup_teardown(test_pages, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_hostile, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_many, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_where, setup, teardown))
+	   cmocka_unit_test_setup_teardown(test_listen_address, setup, teardown))

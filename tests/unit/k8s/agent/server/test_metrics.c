@@ -180,7 +180,7 @@ static void test_numbers(void **state)
 	}
 }
 
-static void test_follow(void **state)
+static void test_mirror(void **state)
 {
 	static const double source[] = {5, 5, 9, 2, 3, 0, 1, NAN, -1, INFINITY};
 	static const double want[] = {5, 5, 9, 11, 12, 12, 13, 13, 13, 13};
@@ -269,7 +269,7 @@ static void test_bound(void **state)
 }
 
 /* An agent lives for months, and a Schedule makes runs of new names every minute. */
-static void test_room(void **state)
+static void test_old_series_are_evicted(void **state)
 {
 	struct metrics *m = *state;
 	char word[32], key[128];
@@ -323,8 +323,8 @@ static void test_hostile(void **state)
 UNIT_TESTS(cmocka_unit_test_setup_teardown(test_format, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_escapes, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_numbers, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_follow, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_mirror, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_run, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_bound, setup, teardown),
-	   cmocka_unit_test_setup_teardown(test_room, setup, teardown),
+	   cmocka_unit_test_setup_teardown(test_old_series_are_evicted, setup, teardown),
 	   cmocka_unit_test_setup_teardown(test_hostile, setup, teardown))
