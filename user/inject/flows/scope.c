@@ -407,10 +407,6 @@ static const uint64_t *members_of(struct scope_run *r, const struct flow_end *e)
 	i = intern__find(&c->ends, &key, sizeof(key));
 	if (i != HASH_NONE)
 		return c->bits + i * words;
-	if (c->n == CACHE_MAX) {
-		intern__reset(&c->ends);
-		c->n = 0;
-	}
 	intern__put(&c->ends, &key, sizeof(key));
 	v = array__add(&c->bits, &c->n, words * sizeof(*c->bits));
 	find_members(r, e, v);
@@ -458,6 +454,11 @@ bool scope_fault__matches(struct scope_run *r, const struct scope_fault *f, uint
 	if (f->n_ports && (has_port(f->ports, f->n_ports, from->port) ||
 			   has_port(f->ports, f->n_ports, to->port)) == f->not_ports)
 		return false;
+	/* Empty a full cache first, so that neither lookup evicts the other. */
+	if (r->cache && r->cache->n + 2 > CACHE_MAX) {
+		intern__reset(&r->cache->ends);
+		r->cache->n = 0;
+	}
 	/* Look up @to again: a new cache entry may move @bits. */
 	to_bits = members_of(r, to);
 	from_bits = members_of(r, from);

@@ -221,6 +221,22 @@ static void invalid_scopes_are_rejected(void **state)
 		"{\"at_ns\":1,\"faults\":[{\"name\":\"f\"},{},7]}");
 }
 
+/* The cache of 65,536 ends fills up between the two lookups of one flow. */
+static void a_full_cache_is_emptied(void **state)
+{
+	struct scope_run *r =
+		add_fault(*state, "\"proto\":0," EMPTY_PORTS, SIDE("[1]"), SIDE("[1]"));
+	struct flow_end from = {0}, to = {0};
+
+	from.addr = to.addr = r->members[1].prefixes[0].addr;
+	assert_true(scope_fault__matches(r, r->faults, IPPROTO_TCP, &from, &to));
+	for (int i = 1; i < 70000; i += 2) {
+		from.pid = i;
+		to.pid = i + 1;
+		assert_true(scope_fault__matches(r, r->faults, IPPROTO_TCP, &from, &to));
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -234,6 +250,7 @@ int main(void)
 		WORLD_TEST(hits_have_rates),
 		WORLD_TEST(runs_come_and_go),
 		WORLD_TEST(invalid_scopes_are_rejected),
+		WORLD_TEST(a_full_cache_is_emptied),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
