@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* Fuzzes strings as short process selectors, globs, parts of cgroup paths, and names to print. */
 #include "cli/printable.h"
+#include "inject/discover/cgroup.h"
 #include "inject/discover/discover.h"
 #include "lib/cleanup.h"
 #include "lib/str/glob.h"
