@@ -21,7 +21,7 @@ struct fake {
 	void (*serve)(struct fake *f, int fd);
 	const char *answer; /* for serve functions */
 	size_t answer_len;
-	_Atomic int stop, accepted, closed;
+	_Atomic int running, stop, accepted, closed;
 	int listener;
 	uint16_t port;
 	pthread_t thread;
@@ -31,6 +31,7 @@ static inline void *fake__thread(void *arg)
 {
 	struct fake *f = arg;
 
+	f->running = 1;
 	while (!f->stop) {
 		struct pollfd p = {.fd = f->listener, .events = POLLIN};
 		int fd;
@@ -58,14 +59,22 @@ static inline int fake__start(struct fake *f)
 	socklen_t len = sizeof(sin);
 	int one = 1;
 
-	f->stop = 0;
+	f->running = f->stop = 0;
 	f->listener = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	setsockopt(f->listener, SOL_SOCKET, SO_REUSEADDR, &one, sizeof(one));
 	if (f->listener < 0 || bind(f->listener, (struct sockaddr *)&sin, sizeof(sin)) ||
 	    listen(f->listener, 16) || getsockname(f->listener, (struct sockaddr *)&sin, &len))
 		return -1;
 	f->port = ntohs(sin.sin_port);
-	return pthread_create(&f->thread, NULL, fake__thread, f);
+	if (pthread_create(&f->thread, NULL, fake__thread, f))
+		return -1;
+	/*
+	 * A thread allocates while it starts, and ASan does not lock its allocator across fork(). A
+	 * worker that is forked at that moment inherits a held lock, and deadlocks.
+	 */
+	while (!f->running)
+		usleep(100);
+	return 0;
 }
 
 static inline void fake__end(struct fake *f)
