@@ -91,9 +91,9 @@ enum { CHAOS_LOSS_STATES = 4 };
 
 /*
  * If n_states is 0, only the probability applies. Otherwise loss follows a Markov model: each
- * packet causes one transition and is then lost with the probability of the new state. move[s]
- * contains cumulative probabilities: from state s, a 32-bit random number selects the first state j
- * for which it is below move[s][j], or else the last state.
+ * packet causes one transition and is then lost with the probability of the new state.
+ * transition[s] contains cumulative probabilities: from state s, a 32-bit random number selects the
+ * first state j for which it is below transition[s][j], or else the last state.
  */
 struct chaos_loss {
 	struct chaos_probability probability;
@@ -101,7 +101,7 @@ struct chaos_loss {
 	__u32 every; /* every nth packet of the edge is lost; 0: unused */
 	__u32 first; /* this many packets are lost at the start of each window; 0: not used */
 	__u32 pad;
-	struct chaos_param move[CHAOS_LOSS_STATES][CHAOS_LOSS_STATES - 1];
+	struct chaos_param transition[CHAOS_LOSS_STATES][CHAOS_LOSS_STATES - 1];
 	struct chaos_param lost[CHAOS_LOSS_STATES];
 };
 _Static_assert(sizeof(struct chaos_loss) == 296, "ABI");

@@ -21,7 +21,7 @@ static __always_inline __u64 loss__transition(struct fault_ctx *f, const struct 
 	bpf_spin_lock(&s->lock);
 	state = s->markov_state & (CHAOS_LOSS_STATES - 1);
 	for (to = 0; to < CHAOS_LOSS_STATES - 1; to++)
-		if (draw < fault__value(f, &l->move[state][to]))
+		if (draw < fault__value(f, &l->transition[state][to]))
 			break;
 	s->markov_state = to;
 	bpf_spin_unlock(&s->lock);

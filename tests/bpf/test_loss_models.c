@@ -121,13 +121,14 @@ static void test_correlation(void **state)
 
 static struct chaos_loss loss_of(const struct markov_loss *c)
 {
-	uint64_t move[MARKOV_STATES][MARKOV_STATES - 1], p[MARKOV_STATES];
+	uint64_t transition[MARKOV_STATES][MARKOV_STATES - 1], p[MARKOV_STATES];
 	struct chaos_loss loss = {.n_states = c->n};
 
-	markov_loss__thresholds(c, move, p);
+	markov_loss__thresholds(c, transition, p);
 	for (size_t s = 0; s < MARKOV_STATES; s++) {
 		for (size_t j = 0; j < MARKOV_STATES - 1; j++)
-			loss.move[s][j] = (struct chaos_param){move[s][j], move[s][j]};
+			loss.transition[s][j] =
+				(struct chaos_param){transition[s][j], transition[s][j]};
 		loss.lost[s] = (struct chaos_param){p[s], p[s]};
 	}
 	return loss;

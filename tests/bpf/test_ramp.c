@@ -216,7 +216,8 @@ static void test_chain(void **state)
 		/* To state 0 with 1 ... 0, from either; in state 1 half is lost. */
 		for (size_t s = 0; s < 2; s++)
 			for (size_t j = 0; j < CHAOS_LOSS_STATES - 1; j++)
-				l->move[s][j] = j ? still(0x1p32) : (struct chaos_param){ALWAYS, 0};
+				l->transition[s][j] =
+					j ? still(0x1p32) : (struct chaos_param){ALWAYS, 0};
 		l->lost[1] = still(0x1p31);
 		set_place(&r, PLACES[i]);
 		open_rule(&b, &r);
@@ -224,7 +225,7 @@ static void test_chain(void **state)
 		for (int k = 0; k < TRIES; k++)
 			lost += bench__lost(&b, &f);
 		share = 1 - 2 * lost / TRIES;
-		assert_between(&r, &l->move[0][0], share, before, 0x1p-32,
+		assert_between(&r, &l->transition[0][0], share, before, 0x1p-32,
 			       4 * 2 * sqrt(lost / TRIES * (1 - lost / TRIES) / TRIES));
 	}
 }

@@ -43,7 +43,7 @@ static inline void markov_loss__shares(const struct markov_loss *c, double ret[M
 
 	for (unsigned int i = 0; i < c->n; i++)
 		for (unsigned int j = 0; j < c->n; j++)
-			m[i][j] = (c->move[i][j] + (i == j)) / 2;
+			m[i][j] = (c->transition[i][j] + (i == j)) / 2;
 	for (int i = 0; i < 64; i++)
 		markov_loss__square(m, c->n);
 	memcpy(ret, m[0], sizeof(m[0]));
@@ -71,7 +71,7 @@ static inline double markov_loss__pairs(const struct markov_loss *c, int again)
 	markov_loss__shares(c, w);
 	for (unsigned int i = 0; i < c->n; i++)
 		for (unsigned int j = 0; j < c->n; j++)
-			share += w[i] * c->loss[i] * c->move[i][j] *
+			share += w[i] * c->loss[i] * c->transition[i][j] *
 				 (again ? c->loss[j] : 1 - c->loss[j]);
 	return share;
 }

@@ -120,12 +120,12 @@ static unsigned int parse_actions(struct argp_state *state, const char *arg)
 		while (word && i < TRIAL_ACTIONS && strcmp(word, trial_action_names[i]) != 0)
 			i++;
 		if (i == TRIAL_ACTIONS) {
-			const char *near =
+			const char *suggestion =
 				suggest__closest(word, trial_action_names, TRIAL_ACTIONS);
 
 			argp_error(state, "--faults: no `%s`; %s%s%s", word ?: "",
-				   near ? "did you mean `" : "expected some of " ACTIONS_HELP,
-				   near ?: "", near ? "`?" : "");
+				   suggestion ? "did you mean `" : "expected some of " ACTIONS_HELP,
+				   suggestion ?: "", suggestion ? "`?" : "");
 		}
 		actions |= 1u << i;
 	}

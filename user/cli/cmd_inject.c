@@ -116,7 +116,8 @@ static const struct argp_option *all_options(void)
 			v[at++] = (struct argp_option){.name = flags[i].name,
 						       .key = KEY_TYPES + (int)i,
 						       .arg = flags[i].value,
-						       .flags = flags[i].old ? OPTION_HIDDEN : 0,
+						       .flags = flags[i].deprecated ? OPTION_HIDDEN
+										    : 0,
 						       .doc = flags[i].text,
 						       .group = 3};
 	return v;

@@ -176,8 +176,8 @@ static int run_one(const struct experiment *e, const struct run_args *a, bool la
 	progress__free(progress);
 	if (err.msg[0])
 		cli__fail(status, &err);
-	if (res.over_ns)
-		report_already_over(e, res.over_ns);
+	if (res.ended_ago_ns)
+		report_already_over(e, res.ended_ago_ns);
 	if (a->json && res.summary)
 		cli__print_json(res.summary);
 	else if (!cli_quiet && res.summary)

@@ -100,7 +100,7 @@ void man__print_faults(FILE *f)
 			continue;
 		for (size_t k = 0; k < FAULT_FORMS_MAX && t->forms[k].usage; k++)
 			fprintf(f, ".It Cm %s%s%s%s%s\n", fault_keys[i],
-				t->forms[k].word ? " " : "", t->forms[k].word ?: "",
+				t->forms[k].keyword ? " " : "", t->forms[k].keyword ?: "",
 				*t->forms[k].usage ? " Ar " : "", t->forms[k].usage);
 		help__print_mdoc(f, t->options.help);
 		for (size_t k = 0; k < FAULT_FLAGS_MAX && t->flags[k]; k++)

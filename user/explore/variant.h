@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* variant.h: an experiment with other faults, another duration and another seed. Pure. */
+/* variant.h: an experiment with other faults, another duration and another seed. Pure functions. */
 #ifndef CHAOS_EXPLORE_VARIANT_H
 #define CHAOS_EXPLORE_VARIANT_H
 

@@ -667,7 +667,9 @@ static enum attempt_result tcp_poll(struct ready_attempt *a)
 	_cleanup_(netns__leave) int old_netns = -1;
 	int r = netns__enter(n->netns, &old_netns);
 
-	for (size_t i = 0; !r && i < ARRAY_SIZE(addresses) && addresses[i]; i++) {
+	if (r)
+		return attempt_failed(a, strerror(-r));
+	for (size_t i = 0; i < ARRAY_SIZE(addresses) && addresses[i]; i++) {
 		_cleanup_close_ int fd = sock__connect(addresses[i], n->spec->ready.port,
 						       clock__now() + TCP_TIMEOUT_NS);
 
@@ -675,7 +677,7 @@ static enum attempt_result tcp_poll(struct ready_attempt *a)
 			return ATTEMPT_READY;
 		attempt_failed(a, strerror(-fd));
 	}
-	return r ? attempt_failed(a, strerror(-r)) : ATTEMPT_FAILED;
+	return ATTEMPT_FAILED;
 }
 
 /* --- readiness by HTTP: a sandboxed worker sends requests until the server is ready ----------- */

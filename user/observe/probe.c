@@ -246,7 +246,7 @@ static void start_vrrp_monitor(struct probe *p, int netns_fd)
 	struct error err = {0};
 	json_t *o;
 
-	if (!p->ops->is_seen_on_wire || !p->journal ||
+	if (!p->ops->captures_packets || !p->journal ||
 	    !vrrp_monitor__start(p->resource, p->node, netns_fd, p->journal, &p->vrrp, &err))
 		return;
 	err__prefix(&err, "VRRP and ARP are not monitored on %s", p->node);

@@ -49,19 +49,29 @@ static FILE *open_tmp(const struct report_dir *d, const char *name)
 	return fd < 0 ? NULL : fdopen(fd, "w");
 }
 
+/* Flush @f to disk and rename it from @tmp to @name. Always closes @f, which may be NULL. */
+static int close_and_rename(int dir_fd, FILE *f, const char *tmp, const char *name)
+{
+	if (!f || ferror(f) || fflush(f) || fsync(fileno(f)) < 0) {
+		int r = errno ? -errno : -EIO;
+
+		if (f)
+			fclose(f);
+		return r;
+	}
+	if (fclose(f) || renameat(dir_fd, tmp, dir_fd, name) < 0)
+		return -errno;
+	return 0;
+}
+
 /* Close @f, the result of open_tmp(), and rename it to @name. */
 static int commit_tmp(const struct report_dir *d, const char *name, FILE *f, struct error *err)
 {
 	char tmp[64];
-	int r = 0;
+	int r;
 
 	tmp_name(name, tmp);
-	if (!f || ferror(f) || fflush(f) || fsync(fileno(f)) < 0)
-		r = errno ? -errno : -EIO;
-	if (f && fclose(f) && !r)
-		r = -errno;
-	if (!r && renameat(d->fd, tmp, d->fd, name) < 0)
-		r = -errno;
+	r = close_and_rename(d->fd, f, tmp, name);
 	if (!r)
 		return 0;
 	unlinkat(d->fd, tmp, 0);

@@ -78,6 +78,16 @@ void run__new_id(const char *name, char *buf, size_t size)
 	snprintf(buf, size, "%.100s-%s", name, stamp);
 }
 
+/* Creates @path and its parents. Returns -EEXIST if @path exists. */
+static int mkdir_exclusive(char *path)
+{
+	int r = mkdir_parents(path);
+
+	if (r)
+		return r;
+	return mkdir(path, 0755) < 0 ? -errno : 0;
+}
+
 int run_dir__create(const char *out, char *id, size_t size, char **ret, struct error *err)
 {
 	const size_t len = strlen(id);
@@ -89,9 +99,7 @@ int run_dir__create(const char *out, char *id, size_t size, char **ret, struct e
 		if (n > 2)
 			snprintf(id + len, size - len, "-%d", n - 1);
 		snprintf(path, sizeof(path), "%s%s", out ? "" : "chaos-runs/", out ?: id);
-		r = mkdir_parents(path);
-		if (!r && mkdir(path, 0755) < 0)
-			r = -errno;
+		r = mkdir_exclusive(path);
 	}
 	if (r == -EEXIST)
 		return err__set(

@@ -459,11 +459,10 @@ json_t *registry__request(const struct registry_entry *e, const char *request, s
 	_cleanup_free_ char *text = xmalloc(RESPONSE_MAX);
 	_cleanup_close_ int fd = connect_to(e);
 	json_t *response;
-	int r = fd < 0 ? fd : 0;
 
-	if (!r && send(fd, request, strlen(request), MSG_NOSIGNAL) < 0)
-		r = -errno;
-	if (r) {
+	if (fd < 0 || send(fd, request, strlen(request), MSG_NOSIGNAL) < 0) {
+		int r = fd < 0 ? fd : -errno;
+
 		err__set(err, r, "run `%s` does not respond: %s", e->id, strerror(-r));
 		return NULL;
 	}

@@ -681,7 +681,7 @@ int run__execute(const struct experiment *e, const struct run_options *opts, str
 	r = run_status__open(e, run.journal, opts->live, &run.status, err);
 	if (r)
 		return EXIT_RUNTIME;
-	if (run__is_over(e, opts, &ret->over_ns)) {
+	if (run__is_over(e, opts, &ret->ended_ago_ns)) {
 		journal__end(run.journal, RUN_COMPLETE, "it was over before it could start here");
 		run_status__end(run.status, "end");
 		return EXIT_PASS;

@@ -106,7 +106,8 @@ struct run_result {
 	json_t *summary;    /* NULL without a usable record, or if no report was wanted */
 	bool report_failed; /* the report could not be written completely */
 	json_t *faults;	    /* as injector__results(), for `chaos inject` */
-	int64_t over_ns; /* if nonzero, nothing was done because the run had ended this long ago */
+	/* if nonzero, nothing was done because the run had ended this long ago */
+	int64_t ended_ago_ns;
 };
 
 /*

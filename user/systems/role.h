@@ -94,7 +94,7 @@ struct role_ops {
 	 */
 	bool queries_server;
 	/* Its packets are captured as well, as for VRRP; see observe/traffic/vrrp_monitor.h. */
-	bool is_seen_on_wire;
+	bool captures_packets;
 	/* The header that carries a token, as "X-Consul-Token: "; NULL if there is none. */
 	const char *token_header;
 	size_t size; /* of the driver's probe state */

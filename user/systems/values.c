@@ -109,11 +109,16 @@ int values__write(const struct values *s, int fd)
 int values__read(struct values *s, int fd)
 {
 	int64_t v;
-	int r = 0;
+	int r;
 
-	for (off_t at = 0; !r && pread(fd, &v, sizeof(v), at) == sizeof(v); at += sizeof(v))
-		r = v < 0 || v > VALUE_MAX ? -EPROTO : values__add(s, v);
-	return r;
+	for (off_t at = 0; pread(fd, &v, sizeof(v), at) == sizeof(v); at += sizeof(v)) {
+		if (v < 0 || v > VALUE_MAX)
+			return -EPROTO;
+		r = values__add(s, v);
+		if (r)
+			return r;
+	}
+	return 0;
 }
 
 int64_t values__max(const struct values *s)
@@ -130,16 +135,20 @@ int64_t values__max(const struct values *s)
 int values__drop_below(struct values *s, int64_t value)
 {
 	struct values kept = {.idle_timeout_ns = s->idle_timeout_ns};
-	int r = 0;
+	int r;
 
 	if (next(s, 0) < 0 || next(s, 0) >= value)
 		return 0;
-	for (int64_t v = next(s, value); v >= 0 && !r; v = next(s, v + 1))
+	for (int64_t v = next(s, value); v >= 0; v = next(s, v + 1)) {
 		r = values__add(&kept, v);
-	values__reset(r ? &kept : s);
-	if (!r)
-		*s = kept;
-	return r;
+		if (r) {
+			values__reset(&kept);
+			return r;
+		}
+	}
+	values__reset(s);
+	*s = kept;
+	return 0;
 }
 
 uint64_t values__digest(const struct values *s)

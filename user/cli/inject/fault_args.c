@@ -117,9 +117,9 @@ size_t fault_args__list_flags(const struct fault_flag_help **ret)
 		const struct fault_type *t = fault_types[i];
 
 		for (size_t k = 0; k < FAULT_FLAGS_MAX + FAULT_LEGACY_FLAGS_MAX; k++) {
-			bool old = k >= FAULT_FLAGS_MAX;
-			const char *name =
-				old ? t->legacy_flags[k - FAULT_FLAGS_MAX].flag : t->flags[k];
+			bool deprecated = k >= FAULT_FLAGS_MAX;
+			const char *name = deprecated ? t->legacy_flags[k - FAULT_FLAGS_MAX].flag
+						      : t->flags[k];
 			struct inject_flag flag;
 			size_t same = 0;
 
@@ -128,7 +128,7 @@ size_t fault_args__list_flags(const struct fault_flag_help **ret)
 			if (!name || same < n || !find_flag(i, name, &flag))
 				continue;
 			v[n] = (struct fault_flag_help){
-				.name = name, .text = flag_help(name), .old = old};
+				.name = name, .text = flag_help(name), .deprecated = deprecated};
 			if (!flag.value)
 				v[n].value = value_name(option_of(t, flag.option));
 			n++;
@@ -144,42 +144,43 @@ void fault_args__usage(struct text *t)
 		for (size_t k = 0; k < FAULT_FORMS_MAX && fault_types[i]->forms[k].usage; k++) {
 			const struct fault_form *form = &fault_types[i]->forms[k];
 
-			if (!form->word || form->inner)
-				text__add(t, "  %s%s%s%s%s\n", fault_keys[i], form->word ? " " : "",
-					  form->word ? form->word : "", *form->usage ? " " : "",
-					  form->usage);
+			if (!form->keyword || form->inner)
+				text__add(t, "  %s%s%s%s%s\n", fault_keys[i],
+					  form->keyword ? " " : "",
+					  form->keyword ? form->keyword : "",
+					  *form->usage ? " " : "", form->usage);
 		}
 }
 
 /* ---- the parser ---- */
 
-void fault_args__init(struct fault_args *w)
+void fault_args__init(struct fault_args *args)
 {
-	*w = (struct fault_args){.type = FAULT_TYPES,
-				 .default_type = FAULT_TYPES,
-				 .types = json_object(),
-				 .labels = json_object()};
+	*args = (struct fault_args){.type = FAULT_TYPES,
+				    .default_type = FAULT_TYPES,
+				    .types = json_object(),
+				    .labels = json_object()};
 }
 
-void fault_args__reset(struct fault_args *w)
+void fault_args__reset(struct fault_args *args)
 {
-	json_decref(w->types);
-	json_decref(w->labels);
-	*w = (struct fault_args){0};
+	json_decref(args->types);
+	json_decref(args->labels);
+	*args = (struct fault_args){0};
 }
 
 /* ---- values ---- */
 
 /* Return types[type] or, with @inner, types[type][inner], creating it if necessary. */
-static json_t *object_of(struct fault_args *w, size_t type, const char *inner)
+static json_t *object_of(struct fault_args *args, size_t type, const char *inner)
 {
 	const char *path[] = {fault_keys[type], inner};
-	json_t *o = w->types;
+	json_t *o = args->types;
 
 	for (size_t i = 0; i < 2 && path[i]; i++) {
 		if (!json_object_get(o, path[i])) {
 			json_object_set_new(o, path[i], json_object());
-			json_object_set_new(w->labels, path[i], json_string(fault_keys[type]));
+			json_object_set_new(args->labels, path[i], json_string(fault_keys[type]));
 		}
 		o = json_object_get(o, path[i]);
 	}
@@ -187,23 +188,23 @@ static json_t *object_of(struct fault_args *w, size_t type, const char *inner)
 }
 
 /* @label names the option in messages. */
-static int set_option(struct fault_args *w, size_t type, const char *inner, const char *name,
+static int set_option(struct fault_args *args, size_t type, const char *inner, const char *name,
 		      const char *value, const char *label, struct error *err)
 {
-	json_t *o = object_of(w, type, inner);
-	const char *old = json__text(o, name, NULL);
+	json_t *o = object_of(args, type, inner);
+	const char *previous = json__text(o, name, NULL);
 	const char *parent = inner ?: fault_keys[type];
 	char path[64];
 
-	if (old)
+	if (previous)
 		return err__set(err, -EINVAL, "%s: the %s of `%s` is `%s` already", label, name,
-				parent, old);
+				parent, previous);
 	/* "true" must become a boolean, not a string */
 	if (!o ||
 	    json_object_set_new(o, name, strcmp(value, "true") ? json_string(value) : json_true()))
 		return err__set(err, -EINVAL, "%s: `%.64s` is not UTF-8 text", label, value);
 	snprintf(path, sizeof(path), "%s/%s", parent, name);
-	json_object_set_new(w->labels, path, json_string(label));
+	json_object_set_new(args->labels, path, json_string(label));
 	return 0;
 }
 
@@ -233,48 +234,48 @@ static char *complement(const char *text)
 }
 
 /* Set the option of @f to the flag's implied value, or else to @value. */
-static int set_flag_value(struct fault_args *w, const struct inject_flag *f, const char *value,
+static int set_flag_value(struct fault_args *args, const struct inject_flag *f, const char *value,
 			  const char *label, struct error *err)
 {
 	_cleanup_free_ char *text =
 		is_ratio(f->type, f->option) && value ? fault_args__percent(value) : NULL;
 
-	return set_option(w, f->type, NULL, f->option,
+	return set_option(args, f->type, NULL, f->option,
 			  f->value ? f->value
 			  : text   ? text
 				   : value,
 			  label, err);
 }
 
-static int set_flag(struct fault_args *w, const struct inject_flag *f, const char *name,
+static int set_flag(struct fault_args *args, const struct inject_flag *f, const char *name,
 		    const char *value, struct error *err)
 {
 	char label[40];
 
 	snprintf(label, sizeof(label), "--%s", name);
-	return set_flag_value(w, f, value, label, err);
+	return set_flag_value(args, f, value, label, err);
 }
 
-static int set_value(struct fault_args *w, size_t i, const char *value, bool inverted,
+static int set_value(struct fault_args *args, size_t i, const char *value, bool inverted,
 		     struct error *err)
 {
-	const struct fault_form *form = w->form;
+	const struct fault_form *form = args->form;
 	/* All parameters of the loss models are probabilities. */
-	_cleanup_free_ char *own = form->inner || is_ratio(w->type, form->values[i])
+	_cleanup_free_ char *own = form->inner || is_ratio(args->type, form->values[i])
 					   ? fault_args__percent(value)
 					   : xstrdup(value);
 	_cleanup_free_ char *text = inverted ? complement(own) : xstrdup(own);
 	char label[64];
 
-	snprintf(label, sizeof(label), "%s%s%s", fault_keys[w->type], form->inner ? " " : "",
+	snprintf(label, sizeof(label), "%s%s%s", fault_keys[args->type], form->inner ? " " : "",
 		 form->inner ? form->inner : "");
-	return set_option(w, w->type, form->inner, form->values[i], text, label, err);
+	return set_option(args, args->type, form->inner, form->values[i], text, label, err);
 }
 
 /* ---- arguments ---- */
 
 /* Map a name that other tools use to our fault type, for suggestions. */
-static const char *fault_alias(const char *word)
+static const char *fault_alias(const char *arg)
 {
 	static const char *const names[][2] = {
 		{"latency", "delay"},	 {"lag", "delay"},	    {"slow", "delay"},
@@ -288,183 +289,187 @@ static const char *fault_alias(const char *word)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
-		if (!strcmp(word, names[i][0]))
+		if (!strcmp(arg, names[i][0]))
 			return names[i][1];
 	return NULL;
 }
 
-static int unknown_fault(const char *word, struct error *err)
+static int unknown_fault(const char *arg, struct error *err)
 {
-	const char *near = fault_alias(word) ?: suggest__closest(word, fault_keys, FAULT_TYPES);
+	const char *suggestion = fault_alias(arg) ?: suggest__closest(arg, fault_keys, FAULT_TYPES);
 	char list[FAULT_LIST_SIZE];
 
-	if (strchr(word, ':'))
+	if (strchr(arg, ':'))
 		return err__set(
 			err, -EINVAL,
 			"`%.64s` is not a fault; to select a target, put --from or --to before it",
-			word);
-	if (near)
-		return err__set(err, -EINVAL, "unknown fault `%.64s`; did you mean `%s`?", word,
-				near);
-	return err__set(err, -EINVAL, "unknown fault `%.64s`; expected %s", word,
+			arg);
+	if (suggestion)
+		return err__set(err, -EINVAL, "unknown fault `%.64s`; did you mean `%s`?", arg,
+				suggestion);
+	return err__set(err, -EINVAL, "unknown fault `%.64s`; expected %s", arg,
 			fault__list(list, sizeof(list)));
 }
 
-static int parse_value(struct fault_args *w, const char *word, struct error *err)
+static int parse_value(struct fault_args *args, const char *arg, struct error *err)
 {
-	const struct fault_form *form = w->form;
-	size_t i = w->n_values;
+	const struct fault_form *form = args->form;
+	size_t i = args->n_values;
 
 	if (i == FAULT_VALUES_MAX || !form->values[i])
 		return err__set(err, -EINVAL, "`%.64s` is one value too many; expected %s%s%s%s%s",
-				word, fault_keys[w->type], form->word ? " " : "",
-				form->word ? form->word : "",
+				arg, fault_keys[args->type], form->keyword ? " " : "",
+				form->keyword ? form->keyword : "",
 				form->usage && *form->usage ? " " : "", form->usage ?: "");
-	w->n_values++;
-	return set_value(w, i, word, form->complements >> i & 1, err);
+	args->n_values++;
+	return set_value(args, i, arg, form->complements >> i & 1, err);
 }
 
 /*
- * Handle @word if it selects a syntax of the current fault or names one of its options; @ret_known
+ * Handle @arg if it selects a syntax of the current fault or names one of its options; @ret_known
  * says whether it did.
  */
-static int parse_keyword(struct fault_args *w, const char *word, bool *ret_known, struct error *err)
+static int parse_keyword(struct fault_args *args, const char *arg, bool *ret_known,
+			 struct error *err)
 {
-	const struct fault_type *t = fault_types[w->type];
+	const struct fault_type *t = fault_types[args->type];
 	struct inject_flag flag;
 
 	*ret_known = true;
-	for (size_t i = 1; !w->n_values && !w->form->word && i < FAULT_FORMS_MAX; i++)
-		if (t->forms[i].word && !strcmp(word, t->forms[i].word)) {
-			w->form = &t->forms[i];
-			object_of(w, w->type, w->form->inner);
+	for (size_t i = 1; !args->n_values && !args->form->keyword && i < FAULT_FORMS_MAX; i++)
+		if (t->forms[i].keyword && !strcmp(arg, t->forms[i].keyword)) {
+			args->form = &t->forms[i];
+			object_of(args, args->type, args->form->inner);
 			return 0;
 		}
-	*ret_known = find_flag(w->type, word, &flag);
+	*ret_known = find_flag(args->type, arg, &flag);
 	if (!*ret_known)
 		return 0;
 	if (flag.value)
-		return set_option(w, flag.type, NULL, flag.option, flag.value, word, err);
-	w->keyword = word;
+		return set_option(args, flag.type, NULL, flag.option, flag.value, arg, err);
+	args->keyword = arg;
 	return 0;
 }
 
 /* Complete the current fault before the next one starts. */
-static int finish_fault(struct fault_args *w, struct error *err)
+static int finish_fault(struct fault_args *args, struct error *err)
 {
-	const struct fault_form *form = w->form;
+	const struct fault_form *form = args->form;
 	const char *first;
 
-	if (w->keyword)
-		return err__set(err, -EINVAL, "`%s` needs a value", w->keyword);
-	if (!form || !form->complement_second || w->n_values != 1)
+	if (args->keyword)
+		return err__set(err, -EINVAL, "`%s` needs a value", args->keyword);
+	if (!form || !form->complement_second || args->n_values != 1)
 		return 0;
-	first = json__text(object_of(w, w->type, form->inner), form->values[0], NULL);
-	return first ? set_value(w, 1, first, true, err) : 0;
+	first = json__text(object_of(args, args->type, form->inner), form->values[0], NULL);
+	return first ? set_value(args, 1, first, true, err) : 0;
 }
 
-static int start_fault(struct fault_args *w, size_t type, struct error *err)
+static int start_fault(struct fault_args *args, size_t type, struct error *err)
 {
 	size_t kept = 0;
-	int r = finish_fault(w, err);
+	int r = finish_fault(args, err);
 
 	if (r)
 		return r;
-	if (w->named >> type & 1)
+	if (args->named >> type & 1)
 		return err__set(err, -EINVAL, "`%s` twice; expected it once", fault_keys[type]);
-	w->named |= 1U << type;
-	w->type = type;
-	w->form = &fault_types[type]->forms[0];
-	w->n_values = 0;
-	object_of(w, type, NULL);
-	for (size_t i = 0; i < w->n_pending && !r; i++) {
+	args->named |= 1U << type;
+	args->type = type;
+	args->form = &fault_types[type]->forms[0];
+	args->n_values = 0;
+	object_of(args, type, NULL);
+	for (size_t i = 0; i < args->n_pending; i++) {
 		struct inject_flag flag;
 
-		if (find_flag(type, w->pending[i].name, &flag))
-			r = set_flag(w, &flag, w->pending[i].name, w->pending[i].value, err);
-		else
-			w->pending[kept++] = w->pending[i];
+		if (!find_flag(type, args->pending[i].name, &flag)) {
+			args->pending[kept++] = args->pending[i];
+			continue;
+		}
+		r = set_flag(args, &flag, args->pending[i].name, args->pending[i].value, err);
+		if (r)
+			return r;
 	}
-	w->n_pending = kept;
-	return r;
+	args->n_pending = kept;
+	return 0;
 }
 
-int fault_args__parse_arg(struct fault_args *w, const char *word, struct error *err)
+int fault_args__parse_arg(struct fault_args *args, const char *arg, struct error *err)
 {
-	const char *keyword = w->keyword;
+	const char *keyword = args->keyword;
 	struct inject_flag flag;
 	bool known = false;
 	int r;
 
 	for (size_t i = 0; i < FAULT_TYPES; i++)
-		if (!strcmp(word, fault_keys[i]))
-			return start_fault(w, i, err);
+		if (!strcmp(arg, fault_keys[i]))
+			return start_fault(args, i, err);
 	if (keyword) {
-		w->keyword = NULL;
-		find_flag(w->type, keyword, &flag);
-		return set_flag_value(w, &flag, word, keyword, err);
+		args->keyword = NULL;
+		find_flag(args->type, keyword, &flag);
+		return set_flag_value(args, &flag, arg, keyword, err);
 	}
-	if (w->named) {
-		r = parse_keyword(w, word, &known, err);
+	if (args->named) {
+		r = parse_keyword(args, arg, &known, err);
 		if (r || known)
 			return r;
 	}
 	/* Values start with a digit or a decimal point. */
-	if (!strchr("0123456789.", *word))
-		return unknown_fault(word, err);
-	if (!w->named && w->default_type < FAULT_TYPES) {
-		r = start_fault(w, w->default_type, err);
+	if (!strchr("0123456789.", *arg))
+		return unknown_fault(arg, err);
+	if (!args->named && args->default_type < FAULT_TYPES) {
+		r = start_fault(args, args->default_type, err);
 		if (r)
 			return r;
 	}
-	if (!w->named)
-		return unknown_fault(word, err);
-	return parse_value(w, word, err);
+	if (!args->named)
+		return unknown_fault(arg, err);
+	return parse_value(args, arg, err);
 }
 
-int fault_args__parse_flag(struct fault_args *w, const char *name, const char *value,
+int fault_args__parse_flag(struct fault_args *args, const char *name, const char *value,
 			   struct error *err)
 {
 	struct inject_flag flag;
-	bool found = w->named && find_flag(w->type, name, &flag);
+	bool found = args->named && find_flag(args->type, name, &flag);
 	const char *key;
 	json_t *o;
 
 	/* Otherwise the flag applies to the last earlier fault that has it. */
 	if (!found) {
-		json_object_foreach(w->types, key, o) {
+		json_object_foreach(args->types, key, o) {
 			for (size_t i = 0; i < FAULT_TYPES; i++)
 				if (!strcmp(key, fault_keys[i]))
 					found |= find_flag(i, name, &flag);
 		}
 	}
 	if (found)
-		return set_flag(w, &flag, name, value, err);
-	if (w->n_pending == INJECT_FLAGS_MAX)
+		return set_flag(args, &flag, name, value, err);
+	if (args->n_pending == INJECT_FLAGS_MAX)
 		return err__set(err, -EINVAL,
 				"too many flags before the fault that they belong to");
-	w->pending[w->n_pending].name = name;
-	w->pending[w->n_pending++].value = value;
+	args->pending[args->n_pending].name = name;
+	args->pending[args->n_pending++].value = value;
 	return 0;
 }
 
-int fault_args__finish(struct fault_args *w, struct error *err)
+int fault_args__finish(struct fault_args *args, struct error *err)
 {
 	char list[FAULT_LIST_SIZE];
 	struct text of = text__in(list, sizeof(list));
-	int r = finish_fault(w, err);
+	int r = finish_fault(args, err);
 
 	if (r)
 		return r;
-	if (!w->named)
+	if (!args->named)
 		return err__set(err, -EINVAL, "missing fault; expected %s",
 				fault__list(list, sizeof(list)));
-	for (size_t i = 0; w->n_pending && i < FAULT_TYPES; i++) {
+	for (size_t i = 0; args->n_pending && i < FAULT_TYPES; i++) {
 		struct inject_flag flag;
 
-		if (find_flag(i, w->pending[0].name, &flag))
+		if (find_flag(i, args->pending[0].name, &flag))
 			text__add(&of, "%s%s", of.n ? " or " : "", fault_keys[i]);
 	}
-	return of.n ? err__set(err, -EINVAL, "--%s applies only to %s", w->pending[0].name, list)
+	return of.n ? err__set(err, -EINVAL, "--%s applies only to %s", args->pending[0].name, list)
 		    : 0;
 }

@@ -22,7 +22,7 @@ struct fault_flag_help {
 	const char *name;
 	char *value; /* "TIME", "both|sender|receiver"; NULL if it has no argument */
 	char *text;
-	bool old; /* deprecated: accepted, but not documented */
+	bool deprecated; /* accepted, but not documented */
 };
 
 /* List the distinct flags of all fault types, and return their number. The list is never freed. */
@@ -50,13 +50,15 @@ struct fault_args {
 	size_t default_type; /* type of a value that precedes any type; FAULT_TYPES if none */
 };
 
-void fault_args__init(struct fault_args *w);
-void fault_args__reset(struct fault_args *w);
+void fault_args__init(struct fault_args *args);
+void fault_args__reset(struct fault_args *args);
 
 /* Parse the next positional argument. Returns -EINVAL with @err. */
-int fault_args__parse_arg(struct fault_args *w, const char *word, struct error *err);
-/* Parse the flag --@name; @value may be NULL. Both must outlive @w. Returns -EINVAL with @err. */
-int fault_args__parse_flag(struct fault_args *w, const char *name, const char *value,
+int fault_args__parse_arg(struct fault_args *args, const char *arg, struct error *err);
+/*
+ * Parse the flag --@name; @value may be NULL. Both must outlive @args. Returns -EINVAL with @err.
+ */
+int fault_args__parse_flag(struct fault_args *args, const char *name, const char *value,
 			   struct error *err);
 /*
  * Turn "0.1" into "0.1%" as tc does, also in A..B; other strings are copied unchanged. The caller
@@ -64,6 +66,6 @@ int fault_args__parse_flag(struct fault_args *w, const char *name, const char *v
  */
 char *fault_args__percent(const char *text);
 /* Check at the end of the command line that nothing is missing. Returns -EINVAL with @err. */
-int fault_args__finish(struct fault_args *w, struct error *err);
+int fault_args__finish(struct fault_args *args, struct error *err);
 
 #endif

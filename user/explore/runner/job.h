@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* job.h: builds the Kubernetes objects that run trials in a cluster. Pure. */
+/* job.h: builds the Kubernetes objects that run trials in a cluster. Pure functions. */
 #ifndef CHAOS_EXPLORE_JOB_H
 #define CHAOS_EXPLORE_JOB_H
 

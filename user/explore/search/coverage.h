@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* coverage.h: the faults that a search has tried, with their results, for explore.html. Pure. */
+/*
+ * coverage.h: the faults that a search has tried, with their results, for explore.html. Pure
+ * functions.
+ */
 #ifndef CHAOS_EXPLORE_COVERAGE_H
 #define CHAOS_EXPLORE_COVERAGE_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* minimal.h: generates minimal.yaml. Pure. */
+/* minimal.h: generates minimal.yaml. Pure functions. */
 #ifndef CHAOS_EXPLORE_MINIMAL_H
 #define CHAOS_EXPLORE_MINIMAL_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* result.h: the result of a trial, extracted from the summary of its run. Pure. */
+/* result.h: the result of a trial, extracted from the summary of its run. Pure functions. */
 #ifndef CHAOS_EXPLORE_RESULT_H
 #define CHAOS_EXPLORE_RESULT_H
 

@@ -114,9 +114,11 @@ static int repeat(struct trials *t, size_t id, bool *host_checked, struct error 
 	if (availability_only && !*host_checked) {
 		r = trials__check_host(t, trials__duration(t, &trial), err);
 		*host_checked = !t->safety_only;
-		if (!r && t->safety_only)
+		if (r)
+			return r;
+		if (t->safety_only)
 			t->ui->overloaded();
-		return r;
+		return 0;
 	}
 	r = trials__repeat(t, &trial, REPEATS + 1, true, &repeated, err);
 	if (r || fails_mostly(t, &trial) <= 0)

@@ -2,7 +2,7 @@
 /*
  * servers.h: the servers that the faults of a search can target: the members of a resource by their
  * role, and other servers by the programs that they run. The search treats all nodes of one class
- * as equivalent. Pure.
+ * as equivalent. Pure functions.
  */
 #ifndef CHAOS_EXPLORE_SERVERS_H
 #define CHAOS_EXPLORE_SERVERS_H

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* shrink.h: generates simpler variants of a failing trial, as property-based testing does. Pure. */
+/*
+ * shrink.h: generates simpler variants of a failing trial, as property-based testing does. Pure
+ * functions.
+ */
 #ifndef CHAOS_EXPLORE_SHRINK_H
 #define CHAOS_EXPLORE_SHRINK_H
 

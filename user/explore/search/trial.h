@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * trial.h: the one to three faults of a trial. Each targets a server by its role or class, and
- * starts at a fixed time or after an event that the previous fault has caused. Pure.
+ * starts at a fixed time or after an event that the previous fault has caused. Pure functions.
  */
 #ifndef CHAOS_EXPLORE_TRIAL_H
 #define CHAOS_EXPLORE_TRIAL_H

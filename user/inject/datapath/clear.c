@@ -163,14 +163,18 @@ static int clear_netns(struct stale_scan *c, int netns_fd)
 static int for_each_process(struct stale_scan *c, int (*cb)(struct stale_scan *, int, const char *))
 {
 	_cleanup_closedir_ DIR *d = opendir("/proc");
-	int r = 0;
+	int r;
 
 	if (!d)
 		return -errno;
-	for (struct dirent *e; !r && (e = readdir(d));)
-		if (is_number(e->d_name))
-			r = cb(c, dirfd(d), e->d_name);
-	return r;
+	for (struct dirent *e; (e = readdir(d));) {
+		if (!is_number(e->d_name))
+			continue;
+		r = cb(c, dirfd(d), e->d_name);
+		if (r)
+			return r;
+	}
+	return 0;
 }
 
 static int clear_process(struct stale_scan *c, int proc_fd, const char *pid)
@@ -186,18 +190,21 @@ static int clear_process(struct stale_scan *c, int proc_fd, const char *pid)
 static int clear_named(struct stale_scan *c)
 {
 	_cleanup_closedir_ DIR *d = opendir("/run/netns");
-	int r = 0;
+	int r;
 
-	for (struct dirent *e; d && !r && (e = readdir(d));) {
+	for (struct dirent *e; d && (e = readdir(d));) {
 		_cleanup_close_ int fd = -1;
 
 		if (e->d_name[0] == '.')
 			continue;
 		fd = netns__open(e->d_name, NULL);
-		if (fd >= 0)
-			r = clear_netns(c, fd);
+		if (fd < 0)
+			continue;
+		r = clear_netns(c, fd);
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
 static int clear_all(struct stale_scan *c)

@@ -112,32 +112,46 @@ static bool has_netns(const struct dp_series *s, uint32_t inum)
 	return false;
 }
 
-int dp_series__update(struct dp_series *s, struct error *err)
+static int update_netns_endpoints(struct dp_series *s)
 {
 	const int fd = s->maps->fd[DP_MAP_netns_endpoints];
 	struct chaos_netns value;
 	uint32_t inum, next;
 	const void *from = NULL;
-	int r = 0;
+	int r;
 
-	if (!s->tracing.tcp)
-		return 0;
-	for (size_t i = 0; i < s->netns->n && !r; i++) {
+	for (size_t i = 0; i < s->netns->n; i++) {
 		if (s->netns->v[i].fd < 0 || !endpoint_of(s, i, &value))
 			continue;
 		inum = (uint32_t)s->netns->v[i].id.ino;
 		r = bpf_map_update_elem(fd, &inum, &value, BPF_ANY);
+		if (r)
+			return r;
 	}
 	/* After a deletion, the iteration resumes from the previous key. */
-	while (!r && !bpf_map_get_next_key(fd, from, &next)) {
+	while (!bpf_map_get_next_key(fd, from, &next)) {
 		if (!has_netns(s, next)) {
 			r = bpf_map_delete_elem(fd, &next);
+			if (r)
+				return r;
 			continue;
 		}
 		inum = next;
 		from = &inum;
 	}
-	return r ? bpf_log__error(err, r, "trace the connections of a namespace") : 0;
+	return 0;
+}
+
+int dp_series__update(struct dp_series *s, struct error *err)
+{
+	int r;
+
+	if (!s->tracing.tcp)
+		return 0;
+	r = update_netns_endpoints(s);
+	if (r)
+		return bpf_log__error(err, r, "trace the connections of a namespace");
+	return 0;
 }
 
 /* --- bins ------------------------------------------------------------------------------------- */

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* prefix.h: sets of addresses as lists of prefixes, and the difference of two sets. Pure. */
+/*
+ * prefix.h: sets of addresses as lists of prefixes, and the difference of two sets. Pure functions.
+ */
 #ifndef CHAOS_PREFIX_H
 #define CHAOS_PREFIX_H
 

@@ -117,14 +117,18 @@ static int add_netns(struct selection *sel, int fd, const struct netns_id *id)
 static int adopt_netns_fd(struct selection *sel, int fd)
 {
 	struct netns_id id;
-	int r = netns__id(fd, &id), have = r ? -1 : find_fd(sel, &id);
+	int r, open_fd;
 
-	if (!r && have < 0)
+	r = netns__id(fd, &id);
+	if (r) {
+		safe_close(fd);
+		return r;
+	}
+	open_fd = find_fd(sel, &id);
+	if (open_fd < 0)
 		return add_netns(sel, fd, &id);
 	safe_close(fd);
-	if (r)
-		return r;
-	return have;
+	return open_fd;
 }
 
 /* Returns -ENOENT if the namespace has been destroyed since the snapshot. */
@@ -433,18 +437,24 @@ static int check_named(const struct selection *sel, const struct selector *s, co
 {
 	_cleanup_close_ int self = netns__open_self();
 	const char *shown = ns ? ns : "this namespace";
-	int r = 0;
+	bool found;
+	int r;
 
 	if (s->kind == SELECTOR_NETNS && !sel->e->allow_host && netns__same(fd, self))
 		return err__set(
 			err, -EINVAL,
 			"`%s` is the namespace that chaos itself runs in: a fault on it may cut you off; name an interface, or allow it with `allowHost: true` or --allow-host",
 			shown);
-	if (s->kind == SELECTOR_INTERFACE && !has_device(fd, s->value, &r) && !r)
+	if (s->kind != SELECTOR_INTERFACE)
+		return 0;
+	found = has_device(fd, s->value, &r);
+	if (r)
+		return err__set(err, r, "cannot list the devices of `%s`: %s%s", shown,
+				strerror(-r),
+				r == -EPERM ? " (entering it needs CAP_SYS_ADMIN)" : "");
+	if (!found)
 		return err__set(err, -EINVAL, "no interface `%s` in %s", s->value, shown);
-	return r ? err__set(err, r, "cannot list the devices of `%s`: %s%s", shown, strerror(-r),
-			    r == -EPERM ? " (entering it needs CAP_SYS_ADMIN)" : "")
-		 : 0;
+	return 0;
 }
 
 /* Finds a whole namespace, or a device in one. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * compare.h: compares two groups of runs metric by metric, to decide whether a change is larger
- * than the noise. Pure.
+ * than the noise. Pure functions.
  *
  * With several runs in each group, it uses the exact two-sided Mann-Whitney test (Mann, Whitney,
  * Ann. Math. Stat. 18, 1947), which enumerates all ways to split the values, with their ties, into

@@ -78,10 +78,10 @@ char *resolve__instance_name(const struct endpoint *ep, const char *ns, const ch
 
 void resolve__suggest(struct text *w, const char *word, const char *const *known, size_t n)
 {
-	const char *near = suggest__closest(word, known, n);
+	const char *suggestion = suggest__closest(word, known, n);
 
-	if (near) {
-		text__add(w, "; did you mean `%s`?", near);
+	if (suggestion) {
+		text__add(w, "; did you mean `%s`?", suggestion);
 		return;
 	}
 	for (size_t i = 0; n <= LISTED_MAX && i < n; i++)

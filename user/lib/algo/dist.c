@@ -147,9 +147,9 @@ int dist__parse(const char *name, const char *text, size_t len, int16_t **ret, s
 	_cleanup_free_ int16_t *table = xcalloc(DIST_LEN_MAX, sizeof(*table));
 	const char *at = text, *end = text + len, *after;
 	size_t n = 0;
-	int r = 0;
+	int r;
 
-	for (; !r && at < end; at = r ? at : after) {
+	for (; at < end; at = after) {
 		after = at + 1;
 		if (isspace((unsigned char)*at))
 			continue;
@@ -163,11 +163,14 @@ int dist__parse(const char *name, const char *text, size_t len, int16_t **ret, s
 				     : err__set(err, -ERANGE,
 						"more than %d numbers; expected at most that many",
 						DIST_LEN_MAX);
+		if (r) {
+			prefix_position(err, name, text, at);
+			return r;
+		}
 	}
-	if (!r && !n)
+	if (!n) {
 		r = err__set(err, -EINVAL, "found no number; expected 1 to %d of them",
 			     DIST_LEN_MAX);
-	if (r) {
 		prefix_position(err, name, text, at);
 		return r;
 	}

@@ -17,7 +17,7 @@ static struct markov_loss two_states(double to_1, double to_0, double loss_0, do
 {
 	return (struct markov_loss){
 		.n = 2,
-		.move = {{1 - to_1, to_1}, {to_0, 1 - to_0}},
+		.transition = {{1 - to_1, to_1}, {to_0, 1 - to_0}},
 		.loss = {loss_0, loss_1},
 	};
 }
@@ -97,7 +97,7 @@ int markov_loss__four_states(const struct four_states *p, struct markov_loss *re
 		return r;
 	*ret = (struct markov_loss){
 		.n = 4,
-		.move =
+		.transition =
 			{
 				{fmax(1 - p->p13 - p->p14, 0), 0, p->p13, p->p14},
 				{0, 1 - p->p23, p->p23, 0},
@@ -110,18 +110,18 @@ int markov_loss__four_states(const struct four_states *p, struct markov_loss *re
 }
 
 void markov_loss__thresholds(const struct markov_loss *c,
-			     uint64_t move[MARKOV_STATES][MARKOV_STATES - 1],
+			     uint64_t transition[MARKOV_STATES][MARKOV_STATES - 1],
 			     uint64_t lost[MARKOV_STATES])
 {
 	for (unsigned int i = 0; i < MARKOV_STATES; i++) {
 		double sum = 0;
 
 		for (unsigned int j = 0; j < MARKOV_STATES - 1; j++) {
-			sum += c->move[i][j];
+			sum += c->transition[i][j];
 			/* The last threshold is 1, whatever the rounding errors. */
-			move[i][j] = i < c->n && j + 1 < c->n
-					     ? (uint64_t)llrint(ldexp(fmin(sum, 1), 32))
-					     : 1ULL << 32;
+			transition[i][j] = i < c->n && j + 1 < c->n
+						   ? (uint64_t)llrint(ldexp(fmin(sum, 1), 32))
+						   : 1ULL << 32;
 		}
 		lost[i] = i < c->n ? (uint64_t)llrint(ldexp(c->loss[i], 32)) : 0;
 	}

@@ -16,7 +16,7 @@ enum { MARKOV_STATES = 4 };
 struct markov_loss {
 	unsigned int n; /* states, 1 ... MARKOV_STATES; the rest is 0 */
 	/* transition matrix [from][to]; each of the first n rows adds up to 1 */
-	double move[MARKOV_STATES][MARKOV_STATES];
+	double transition[MARKOV_STATES][MARKOV_STATES];
 	double loss[MARKOV_STATES];
 };
 
@@ -57,12 +57,13 @@ int markov_loss__four_states(const struct four_states *p, struct markov_loss *re
 
 /*
  * Convert the probabilities to thresholds for the BPF programs, which draw 32-bit random numbers
- * (2^32 means 1). From state s, the chain moves to the first state j whose @move[s][j] is above the
- * draw, or to the last state if there is none. The packet is lost if its draw is below @lost[s].
- * States that the chain does not have lead to state 0. The rounding error is at most 2^-33.
+ * (2^32 means 1). From state s, the chain moves to the first state j whose @transition[s][j] is
+ * above the draw, or to the last state if there is none. The packet is lost if its draw is below
+ * @lost[s]. States that the chain does not have lead to state 0. The rounding error is at most
+ * 2^-33.
  */
 void markov_loss__thresholds(const struct markov_loss *c,
-			     uint64_t move[MARKOV_STATES][MARKOV_STATES - 1],
+			     uint64_t transition[MARKOV_STATES][MARKOV_STATES - 1],
 			     uint64_t lost[MARKOV_STATES]);
 
 #endif

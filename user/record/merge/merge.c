@@ -1296,6 +1296,17 @@ static int write_all(struct merge *m, size_t skipped)
 	return emit_end_event(m);
 }
 
+static int write_and_sync(struct merge *m, const char *path, size_t skipped)
+{
+	int r = write_all(m, skipped);
+
+	if (r)
+		return r;
+	if (fflush(m->out) || fsync(fileno(m->out)) < 0)
+		return err__set(m->err, -errno, "%s: %s", path, strerror(errno));
+	return 0;
+}
+
 /* Write to a temporary file, and rename it to @out when it is complete. */
 static int write_out(struct merge *m, const char *out, size_t skipped)
 {
@@ -1305,15 +1316,19 @@ static int write_out(struct merge *m, const char *out, size_t skipped)
 	m->out = fopen(tmp, "we");
 	if (!m->out)
 		return err__set(m->err, -errno, "%s: %s", tmp, strerror(errno));
-	r = write_all(m, skipped);
-	if (!r && (fflush(m->out) || fsync(fileno(m->out)) < 0))
-		r = err__set(m->err, -errno, "%s: %s", tmp, strerror(errno));
+	r = write_and_sync(m, tmp, skipped);
 	if (fclose(m->out) && !r)
 		r = err__set(m->err, -errno, "%s: %s", tmp, strerror(errno));
-	if (!r && rename(tmp, out) < 0)
-		r = err__set(m->err, -errno, "%s: %s", out, strerror(errno));
 	if (r)
-		unlink(tmp);
+		goto remove_tmp;
+	if (rename(tmp, out) < 0) {
+		r = err__set(m->err, -errno, "%s: %s", out, strerror(errno));
+		goto remove_tmp;
+	}
+	return 0;
+
+remove_tmp:
+	unlink(tmp);
 	return r;
 }
 

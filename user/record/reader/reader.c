@@ -1136,7 +1136,9 @@ static int read_lines(struct history_reader *x, size_t max, bool last)
 	size_t size = 0;
 	int r = ep->err->code;
 
-	for (; max && !r; max--) {
+	if (r)
+		return r;
+	for (; max; max--) {
 		ssize_t n;
 
 		errno = 0;
@@ -1159,8 +1161,10 @@ static int read_lines(struct history_reader *x, size_t max, bool last)
 		ep->line++;
 		x->at += n;
 		r = read_line(ep, x->h, line, (size_t)n);
+		if (r)
+			return r;
 	}
-	return r;
+	return 0;
 }
 
 void history_reader__more(struct history_reader *r, size_t lines)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * chaosmesh.h: translates Chaos Mesh manifests (chaos-mesh.org/v1alpha1) to an experiment. This is
- * the only header of the directory that other code includes. Pure.
+ * the only header of the directory that other code includes. Pure functions.
  */
 #ifndef CHAOS_CHAOSMESH_H
 #define CHAOS_CHAOSMESH_H

@@ -2,7 +2,8 @@
 /*
  * condition.h: the conditions of a task's branches, e.g. `exitCode == 0 && stdout contains "ok"`.
  * As in Chaos Mesh, the language is that of github.com/expr-lang/expr. The supported subset has
- * comparisons, `contains`, `startsWith`, `endsWith`, `matches`, and, or, not and parentheses. Pure.
+ * comparisons, `contains`, `startsWith`, `endsWith`, `matches`, and, or, not and parentheses. Pure
+ * functions.
  */
 #ifndef CHAOS_CONDITION_H
 #define CHAOS_CONDITION_H

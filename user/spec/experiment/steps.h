@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * steps.h: the steps of a run whose timing is not known in advance, because some steps wait for a
- * check or a task. The steps form a tree, stored in pre-order, whose root is the whole run. Pure.
+ * check or a task. The steps form a tree, stored in pre-order, whose root is the whole run. Pure
+ * functions.
  */
 #ifndef CHAOS_STEPS_H
 #define CHAOS_STEPS_H

@@ -80,7 +80,8 @@ static const struct option_def options[] = {
 	      .help = "Delay of the response. Without `answer`, the query is delayed."),
 };
 
-static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
+static void check_combination(struct reader *r, const struct yaml_node *fault,
+			      const struct fault *f)
 {
 	const struct dns *dns = f->private_options[CHAOS_FAULT_DNS];
 	const struct pos pos = f->type_pos[CHAOS_FAULT_DNS];
@@ -137,7 +138,7 @@ const struct fault_type fault_type__dns = {
 		"Forges, delays or drops the responses to matching DNS queries. All other types of the same fault apply only to these queries.",
 		options),
 	.size = sizeof(struct dns),
-	.check_others = check_others,
+	.check_combination = check_combination,
 	.describe = describe,
 	.capture_label = "answered by chaos",
 	.compile = compile,

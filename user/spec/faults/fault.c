@@ -129,8 +129,8 @@ void fault_type__parse(struct reader *r, const struct yaml_node *n, struct fault
 		reader__error(r, n->pos, "this fault has no type; expected %s",
 			      fault__list(list, sizeof(list)));
 	for (size_t i = 0; i < FAULT_TYPES && reader__errors(r) == errors; i++)
-		if (f->types >> i & 1 && fault_types[i]->check_others)
-			fault_types[i]->check_others(r, n, f);
+		if (f->types >> i & 1 && fault_types[i]->check_combination)
+			fault_types[i]->check_combination(r, n, f);
 }
 
 void fault_type__check_alone(struct reader *r, const struct yaml_node *fault,

@@ -21,7 +21,7 @@ enum {
 
 /* The positional arguments after the fault's name on the command line: "loss 1% 25%". */
 struct fault_form {
-	const char *word; /* keyword before the values: "loss gemodel 1%"; or NULL */
+	const char *keyword; /* precedes the values: "loss gemodel 1%"; or NULL */
 	/* The option whose sub-table the values belong to; NULL: the fault's own table. */
 	const char *inner;
 	const char *usage;		      /* e.g. "P [CORRELATION]" */
@@ -72,8 +72,8 @@ struct fault_type {
 	/* Checks the options against each other. @n is the value of the type's key. */
 	void (*check)(struct reader *r, const struct yaml_node *n, struct fault *f);
 	/* Checks the type against the other keys of the mapping @fault. */
-	void (*check_others)(struct reader *r, const struct yaml_node *fault,
-			     const struct fault *f);
+	void (*check_combination)(struct reader *r, const struct yaml_node *fault,
+				  const struct fault *f);
 	/* True if no packet is left for other faults on the same edges. */
 	bool (*drops_all)(const struct fault *f);
 

@@ -205,7 +205,8 @@ static void defaults(struct fault *f)
 	f->loss.k = f->loss.p23 = (struct ramp){1, 1};
 }
 
-static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
+static void check_combination(struct reader *r, const struct yaml_node *fault,
+			      const struct fault *f)
 {
 	if (drops_all(f) && f->match.nth <= 1 && !f->match.first)
 		fault_type__check_alone(r, fault, CHAOS_FAULT_LOSS);
@@ -272,7 +273,7 @@ static int chain_at(const struct loss *l, bool end, struct markov_loss *ret, str
 
 static int compile_chain(const struct loss *l, struct chaos_loss *ret, struct error *err)
 {
-	uint64_t move[2][MARKOV_STATES][MARKOV_STATES - 1], lost[2][MARKOV_STATES];
+	uint64_t transition[2][MARKOV_STATES][MARKOV_STATES - 1], lost[2][MARKOV_STATES];
 	struct markov_loss c;
 
 	_Static_assert((int)MARKOV_STATES == (int)CHAOS_LOSS_STATES, "the same chain");
@@ -281,12 +282,13 @@ static int compile_chain(const struct loss *l, struct chaos_loss *ret, struct er
 
 		if (r)
 			return r;
-		markov_loss__thresholds(&c, move[end], lost[end]);
+		markov_loss__thresholds(&c, transition[end], lost[end]);
 	}
 	ret->n_states = c.n;
 	for (size_t s = 0; s < MARKOV_STATES; s++) {
 		for (size_t j = 0; j < MARKOV_STATES - 1; j++)
-			ret->move[s][j] = (struct chaos_param){move[0][s][j], move[1][s][j]};
+			ret->transition[s][j] =
+				(struct chaos_param){transition[0][s][j], transition[1][s][j]};
 		ret->lost[s] = (struct chaos_param){lost[0][s], lost[1][s]};
 	}
 	return 0;
@@ -316,7 +318,7 @@ const struct fault_type fault_type__loss = {
 	.offset = offsetof(struct fault, loss),
 	.defaults = defaults,
 	.check = check,
-	.check_others = check_others,
+	.check_combination = check_combination,
 	.drops_all = drops_all,
 	.describe = describe,
 	.compile = compile,

@@ -156,7 +156,8 @@ static void read_partition(struct reader *r, const struct yaml_node *n, struct f
 		fill_bridge(r, n, p);
 }
 
-static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
+static void check_combination(struct reader *r, const struct yaml_node *fault,
+			      const struct fault *f)
 {
 	fault_type__check_alone(r, fault, CHAOS_FAULT_PARTITION);
 	if (f->partition.l2 && !match__is_any(&f->match))
@@ -215,7 +216,7 @@ const struct fault_type fault_type__partition = {
 	.options = KEYS("a partition", "Partitions the network between endpoints.", options),
 	.offset = offsetof(struct fault, partition),
 	.read = read_partition,
-	.check_others = check_others,
+	.check_combination = check_combination,
 	.drops_all = drops_all,
 	.describe = describe,
 	.compile = compile,

@@ -10,7 +10,8 @@ static const struct option_def options[] = {
 	      .help = "Code of the ICMP destination unreachable error."),
 };
 
-static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
+static void check_combination(struct reader *r, const struct yaml_node *fault,
+			      const struct fault *f)
 {
 	(void)fault;
 	if (f->types & CHAOS_BIT_RESET)
@@ -54,7 +55,7 @@ const struct fault_type fault_type__reject = {
 			.or_true = true),
 	.offset = offsetof(struct fault, reject),
 	.optional_probability = true,
-	.check_others = check_others,
+	.check_combination = check_combination,
 	.drops_all = drops_all,
 	.describe = describe,
 	.capture_label = "rejected by ICMP",

@@ -10,7 +10,8 @@ static const struct option_def options[] = {
 	      .help = "At most one in N packets is reordered."),
 };
 
-static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
+static void check_combination(struct reader *r, const struct yaml_node *fault,
+			      const struct fault *f)
 {
 	if (!(f->types & CHAOS_BIT_DELAY))
 		reader__error(
@@ -40,7 +41,7 @@ const struct fault_type fault_type__reorder = {
 	.options =
 		KEYS("a reordering", "Reorders packets by exempting some from the delay.", options),
 	.offset = offsetof(struct fault, reorder),
-	.check_others = check_others,
+	.check_combination = check_combination,
 	.describe = describe,
 	.compile = compile,
 	.forms = {{NULL, NULL, "P [CORRELATION]", {"probability", "correlation"}}},

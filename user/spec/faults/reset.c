@@ -15,7 +15,8 @@ static const struct option_def options[] = {
 	      .help = "Whether the probability applies per connection or per packet."),
 };
 
-static void check_others(struct reader *r, const struct yaml_node *fault, const struct fault *f)
+static void check_combination(struct reader *r, const struct yaml_node *fault,
+			      const struct fault *f)
 {
 	(void)fault;
 	if (f->match.proto && f->match.proto != IPPROTO_TCP)
@@ -47,7 +48,7 @@ const struct fault_type fault_type__reset = {
 	.options = KEYS("a reset", "Resets TCP connections with an RST.", options, .or_true = true),
 	.offset = offsetof(struct fault, reset),
 	.optional_probability = true,
-	.check_others = check_others,
+	.check_combination = check_combination,
 	.describe = describe,
 	.capture_label = "reset by RST",
 	.compile = compile,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * help.h: renders option tables as help text and as mdoc(7). A key is identified by its path from
- * the root table, e.g. "faults.delay.jitter", without user-defined names. Pure.
+ * the root table, e.g. "faults.delay.jitter", without user-defined names. Pure functions.
  */
 #ifndef CHAOS_HELP_H
 #define CHAOS_HELP_H

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * reader.h: parses a YAML tree into structs, driven by tables of typed options. All errors of a
- * file are collected: after an error, the value keeps its default and parsing continues. Pure.
+ * file are collected: after an error, the value keeps its default and parsing continues. Pure
+ * functions.
  */
 #ifndef CHAOS_READER_H
 #define CHAOS_READER_H

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* schema.h: option tables as a JSON Schema. Pure. */
+/* schema.h: option tables as a JSON Schema. Pure functions. */
 #ifndef CHAOS_SCHEMA_H
 #define CHAOS_SCHEMA_H
 

@@ -152,11 +152,11 @@ static int build_collection(struct yaml_builder *b, struct fy_event *ev, unsigne
 	bool mapping = ev->type == FYET_MAPPING_START;
 	enum fy_event_type end = mapping ? FYET_MAPPING_END : FYET_SEQUENCE_END;
 	struct yaml_node *n = new_node(b->y, mapping ? YAML_MAPPING : YAML_SEQUENCE, b->pos);
-	int r = 0;
+	int r;
 
 	if (depth >= DEPTH_MAX)
 		return err__set(b->err, -EINVAL, "nested deeper than %d levels", DEPTH_MAX);
-	for (bool more = true; more && !r;) {
+	for (;;) {
 		struct yaml_node *child = NULL;
 		struct fy_event *item;
 
@@ -165,16 +165,19 @@ static int build_collection(struct yaml_builder *b, struct fy_event *ev, unsigne
 			return r;
 		if (!item)
 			return -EBADMSG;
-		more = item->type != end;
-		if (more)
-			r = build_node(b, item, depth + 1, &child);
-		if (more && !r)
-			yaml__add(n, child);
+		if (item->type == end) {
+			fy_parser_event_free(b->fyp, item);
+			break;
+		}
+		r = build_node(b, item, depth + 1, &child);
 		fy_parser_event_free(b->fyp, item);
+		if (r)
+			return r;
+		yaml__add(n, child);
 	}
 	*ret = n;
 	add_anchor(b, ev, n);
-	return r;
+	return 0;
 }
 
 static int build_node(struct yaml_builder *b, struct fy_event *ev, unsigned int depth,

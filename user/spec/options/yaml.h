@@ -2,7 +2,7 @@
 /*
  * yaml.h: a YAML 1.2 or JSON document as a tree, with the position of each node. libfyaml does the
  * parsing. The tree is our own because libfyaml's documents lose positions that error messages need
- * (of aliases and duplicate keys), and grow without limit on hostile input. Pure.
+ * (of aliases and duplicate keys), and grow without limit on hostile input. Pure functions.
  */
 #ifndef CHAOS_YAML_H
 #define CHAOS_YAML_H

@@ -434,20 +434,22 @@ static int compile_patterns(struct custom_store *s, const struct custom_exchange
 	char *patterns[CUSTOM_PATTERNS] = {0};
 	char *own[CUSTOM_PATTERNS] = {0};
 	struct error err = {0};
-	int r = 0;
+	int r;
 
-	for (size_t i = 0; !r && i < CUSTOM_PATTERNS; i++) {
+	for (size_t i = 0; i < CUSTOM_PATTERNS; i++) {
 		patterns[i] = x->patterns[i];
 		if (!patterns[i] || !strstr(patterns[i], "${"))
 			continue;
 		patterns[i] = own[i] = expand(s, x->patterns[i], a);
-		r = own[i] ? 0 : -EINVAL;
+		if (!own[i]) {
+			r = -EINVAL;
+			goto out;
+		}
 	}
-	if (!r) {
-		r = matcher__init(matcher, patterns, &err);
-		if (r)
-			response__error(a, OUTCOME_FAIL, "%s", err.msg);
-	}
+	r = matcher__init(matcher, patterns, &err);
+	if (r)
+		response__error(a, OUTCOME_FAIL, "%s", err.msg);
+out:
 	for (size_t i = 0; i < CUSTOM_PATTERNS; i++)
 		free(own[i]);
 	return r;

@@ -127,5 +127,5 @@ const struct system system_vrrp = {
 	.role.options = "vip",
 	.role.needs = "vip",
 	.role.needs_meaning = "the virtual IP address",
-	.role.is_seen_on_wire = true,
+	.role.captures_packets = true,
 };

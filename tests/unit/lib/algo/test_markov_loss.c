@@ -34,8 +34,8 @@ static void sane(const struct markov_loss *c)
 		double sum = 0;
 
 		for (unsigned int j = 0; j < MARKOV_STATES; j++) {
-			assert_true(c->move[i][j] >= 0 && c->move[i][j] <= 1);
-			sum += c->move[i][j];
+			assert_true(c->transition[i][j] >= 0 && c->transition[i][j] <= 1);
+			sum += c->transition[i][j];
 		}
 		near(sum, i < c->n);
 		assert_true(c->loss[i] >= 0 && c->loss[i] <= 1);
@@ -94,8 +94,8 @@ static void test_correlated(void **state)
 			double p = ps[i], rho = rhos[j];
 			struct markov_loss c = correlated(p, rho);
 
-			near(c.move[1][1], p + rho * (1 - p));
-			near(c.move[0][1], p * (1 - rho));
+			near(c.transition[1][1], p + rho * (1 - p));
+			near(c.transition[0][1], p * (1 - rho));
 			near(markov_loss__ratio(&c) / p, 1);
 			assert_float_equal(markov_loss__autocorrelation(&c), rho, 1e-9);
 			assert_float_equal(markov_loss__mean_burst(&c) * (1 - p) * (1 - rho), 1,
@@ -144,7 +144,7 @@ static void test_gemodel(void **state)
 	}
 	/* Gilbert's original model: the bad state loses everything, the good one nothing. */
 	near((markov_loss__mean_burst)(&(struct markov_loss){
-		     .n = 2, .move = {{0.9, 0.1}, {0.25, 0.75}}, .loss = {0, 1}}),
+		     .n = 2, .transition = {{0.9, 0.1}, {0.25, 0.75}}, .loss = {0, 1}}),
 	     4);
 }
 
@@ -184,7 +184,7 @@ static void test_edges(void **state)
 	assert_true(markov_loss__ratio(&c) == 0 && markov_loss__mean_burst(&c) == 0);
 	assert_true(markov_loss__autocorrelation(&c) == 0);
 	c = correlated(1, 0.5);
-	near(c.move[0][1], 1); /* the first packet too */
+	near(c.transition[0][1], 1); /* the first packet too */
 	assert_true(markov_loss__ratio(&c) == 1 && isinf(markov_loss__mean_burst(&c)));
 	assert_true(markov_loss__autocorrelation(&c) == 0);
 	c = burst(0, 3);
@@ -259,25 +259,25 @@ static void test_refuses(void **state)
 static void test_thresholds(void **state)
 {
 	struct markov_loss c = burst(0.25, 2);
-	uint64_t move[MARKOV_STATES][MARKOV_STATES - 1], lost[MARKOV_STATES];
+	uint64_t transition[MARKOV_STATES][MARKOV_STATES - 1], lost[MARKOV_STATES];
 
 	(void)state;
-	markov_loss__thresholds(&c, move, lost);
-	assert_int_equal(move[0][0], (1ULL << 32) - llrint(0x1p32 / 6));
-	assert_int_equal(move[0][1], 1ULL << 32); /* states 2 and 3 are not there */
-	assert_int_equal(move[0][2], 1ULL << 32);
-	assert_int_equal(move[1][0], 1ULL << 31);
-	assert_int_equal(move[3][0], 1ULL << 32);
+	markov_loss__thresholds(&c, transition, lost);
+	assert_int_equal(transition[0][0], (1ULL << 32) - llrint(0x1p32 / 6));
+	assert_int_equal(transition[0][1], 1ULL << 32); /* states 2 and 3 are not there */
+	assert_int_equal(transition[0][2], 1ULL << 32);
+	assert_int_equal(transition[1][0], 1ULL << 31);
+	assert_int_equal(transition[3][0], 1ULL << 32);
 	assert_true(lost[0] == 0 && lost[1] == 1ULL << 32 && lost[2] == 0 && lost[3] == 0);
 
 	c = four_states(0.5, 0.25, 0.5, 1, 0.25);
-	markov_loss__thresholds(&c, move, lost);
-	assert_int_equal(move[0][0], 1ULL << 30);
-	assert_int_equal(move[0][1], 1ULL << 30); /* 1 does not lead to 2 */
-	assert_int_equal(move[0][2], 3ULL << 30); /* what is left leads to 4 */
-	assert_int_equal(move[1][1], 0);
-	assert_int_equal(move[1][2], 1ULL << 32);
-	assert_int_equal(move[3][0], 1ULL << 32);
+	markov_loss__thresholds(&c, transition, lost);
+	assert_int_equal(transition[0][0], 1ULL << 30);
+	assert_int_equal(transition[0][1], 1ULL << 30); /* 1 does not lead to 2 */
+	assert_int_equal(transition[0][2], 3ULL << 30); /* what is left leads to 4 */
+	assert_int_equal(transition[1][1], 0);
+	assert_int_equal(transition[1][2], 1ULL << 32);
+	assert_int_equal(transition[3][0], 1ULL << 32);
 }
 
 enum { RATIO, BURST, CORRELATION, FIGURES };
@@ -286,17 +286,17 @@ enum { RATIO, BURST, CORRELATION, FIGURES };
 static void run(const struct markov_loss *c, unsigned int *at, struct rng *rng, int packets,
 		double ret[FIGURES])
 {
-	uint64_t move[MARKOV_STATES][MARKOV_STATES - 1], lost_below[MARKOV_STATES];
+	uint64_t transition[MARKOV_STATES][MARKOV_STATES - 1], lost_below[MARKOV_STATES];
 	double lost = 0, again = 0, ends = 0, p;
 	bool before = false;
 
-	markov_loss__thresholds(c, move, lost_below);
+	markov_loss__thresholds(c, transition, lost_below);
 	for (int i = 0; i < packets; i++) {
 		uint64_t draw = rng__next(rng);
 		unsigned int to = 0;
 		bool is;
 
-		while (to < MARKOV_STATES - 1 && draw >> 32 >= move[*at][to])
+		while (to < MARKOV_STATES - 1 && draw >> 32 >= transition[*at][to])
 			to++;
 		*at = to;
 		is = (uint32_t)draw < lost_below[to];

@@ -62,16 +62,16 @@ static void counted_losses(void **state)
 static void assert_chain(const struct fault *f, const struct markov_loss *from,
 			 const struct markov_loss *to)
 {
-	uint64_t move[2][MARKOV_STATES][MARKOV_STATES - 1], lost[2][MARKOV_STATES];
+	uint64_t transition[2][MARKOV_STATES][MARKOV_STATES - 1], lost[2][MARKOV_STATES];
 	struct chaos_loss l = made(f).rule.loss;
 
-	markov_loss__thresholds(from, move[0], lost[0]);
-	markov_loss__thresholds(to, move[1], lost[1]);
+	markov_loss__thresholds(from, transition[0], lost[0]);
+	markov_loss__thresholds(to, transition[1], lost[1]);
 	assert_int_equal(l.n_states, from->n);
 	for (size_t s = 0; s < MARKOV_STATES; s++) {
 		assert_param(l.lost[s], lost[0][s], lost[1][s]);
 		for (size_t j = 0; j < MARKOV_STATES - 1; j++)
-			assert_param(l.move[s][j], move[0][s][j], move[1][s][j]);
+			assert_param(l.transition[s][j], transition[0][s][j], transition[1][s][j]);
 	}
 }
 

@@ -380,19 +380,22 @@ static int write_ports(struct delay_line *l, const struct compiled_hook *h, enum
 		.has_verdict = kind == PORT_VERDICT,
 	};
 	uint32_t at;
-	int r = 0;
+	int r;
 
 	/* Port 0 is unused, because foreign packets that are sent to our device have tc_index 0. */
 	*ret = 2 * (intern__put(&l->ports, key, sizeof(key)) + 1);
 	if (kind != PORT_SENT)
 		port.hook.flags &= ~(__u32)CHAOS_HOOK_SENDER;
-	for (; port.direction <= CHAOS_EGRESS && !r; port.direction++) {
+	for (; port.direction <= CHAOS_EGRESS; port.direction++) {
 		at = *ret + port.direction;
 		r = bpf_map_update_elem(l->cfg.maps->fd[DP_MAP_ports], &at, &port, BPF_ANY);
+		if (r == -E2BIG)
+			return err__set(err, r, "too many devices for one delay line");
+		if (r)
+			return err__set(err, r, "cannot connect %s to the delay line: %m",
+					h->ifname);
 	}
-	if (r == -E2BIG)
-		return err__set(err, r, "too many devices for one delay line");
-	return r ? err__set(err, r, "cannot connect %s to the delay line: %m", h->ifname) : 0;
+	return 0;
 }
 
 static int write_device(struct delay_line *l, const struct compiled_hook *h, struct error *err)

@@ -317,9 +317,11 @@ int owners__scan(struct owners *o, struct error *err)
 	elapsed = clock__now() - start;
 	armed = arm(o, elapsed * SCAN_DUTY_DIVISOR > OWNERS_SCAN_NS ? elapsed * SCAN_DUTY_DIVISOR
 								    : OWNERS_SCAN_NS);
-	if (!r && armed)
-		r = err__set(err, armed, "cannot set a timer: %m");
-	return r;
+	if (r)
+		return r;
+	if (armed)
+		return err__set(err, armed, "cannot set a timer: %m");
+	return 0;
 }
 
 static int write_maps(const struct owner_maps *maps, const struct owner_process *processes,
