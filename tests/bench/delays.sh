@@ -12,7 +12,7 @@ links()
 	printf '#group\tlinks-p99\tThe same, p99\tms\t-\t-\n'
 	"$root/tests/bench/lines" || die "lines"
 	target '250 delayed links, 100 Mbit/s: lost' links-lost chaos netem '<= 0' value
-	target 'The same: late by, median' links-p50 chaos 'no fault' '<= 0.1' value
+	target 'The same: excess delay, median' links-p50 chaos 'no fault' '<= 0.1' value
 }
 
 # Compare with netem in one boot of a VM whose kernel has it. Without KVM, the VM is emulated and its clock counts instructions.
@@ -27,7 +27,7 @@ delay()
 		>"$tools/delay.jsonl" 2>"$work/delay.log"
 	status=$?
 	if [ $status -eq 3 ]; then
-		note "Not measured: a delay beside netem. No machine can be started here: $(tail -n 1 "$work/delay.log")"
+		note "Not measured: a delay against netem. No VM can be started here: $(tail -n 1 "$work/delay.log")"
 	elif [ $status -ne 0 ]; then
 		die "delay: $(tail -n 3 "$work/delay.log")"
 	fi

@@ -62,5 +62,5 @@ lab()
 		lab_times 'a shell script' "$round" lab_by_hand
 	done
 	target 'Start and remove 100 servers, CPU time' lab-cpu 'chaos run' 'a shell script' '<= 1.2' ratio
-	target 'The same, time' lab-time 'chaos run' 'a shell script' '<= 1.2' ratio
+	target 'The same, wall-clock time' lab-time 'chaos run' 'a shell script' '<= 1.2' ratio
 }

@@ -98,8 +98,8 @@ many()
 		done
 	done
 	many_down "$had"
-	target 'Cut off 250 namespaces' many-armed '250 namespaces' 'nft in each of 250=nft in each' '<= 500' value
-	target 'Cut off 1,000 namespaces' many-armed '1000 namespaces' - '<= 2000' value
-	target 'After SIGKILL, all 1,000 are open again' many-healed '1000: last' - '<= 20' value
+	target 'Isolate 250 namespaces' many-armed '250 namespaces' 'nft in each of 250=nft in each' '<= 500' value
+	target 'Isolate 1,000 namespaces' many-armed '1000 namespaces' - '<= 2000' value
+	target 'Heal all 1,000 after SIGKILL' many-healed '1000: last' - '<= 20' value
 	target 'Memory of this run' many-memory '1000 namespaces' - '<= 4' value
 }

@@ -23,7 +23,7 @@ packets_that_pass()
 	row pass 'chaos: armed, no rule, counting' othercnt 1
 	lane keep
 	hold arm --keep "$run-keep"
-	row pass 'chaos: a loss takes it, drops nothing' keep 1
+	row pass 'chaos: a loss matches, drops nothing' keep 1
 	if [ -n "$has_nft" ]; then
 		lane nftin
 		nft_in "$run-nftin" <<<"table netdev t { chain c { $ingress; }; }"
@@ -111,14 +111,14 @@ packets()
 
 	target 'A packet passes a hook without a fault' pass 'chaos: idle' 'nft: empty chain at ingress=nft, an empty chain' '<= 1' net-ratio
 	target 'A packet is dropped' drop 'chaos: one rule for all, 1, from one' 'nft set, 1, from one=nft set' '<= 1' net-ratio
-	target 'The same, beside iptables' drop 'chaos: one rule for all, 1, from one' 'iptables rules, 1, from one=iptables rule' \
+	target 'The same, against iptables' drop 'chaos: one rule for all, 1, from one' 'iptables rules, 1, from one=iptables rule' \
 		'<= 1' net-ratio
 	target 'The same, one address of 100,000' drop 'chaos: one rule for all, 100000, from one' \
 		'nft set, 100000, from one=nft set' '<= 1' net-ratio
-	target 'The same, from all 100,000 in turn' drop 'chaos: one rule for all, 100000, from all' \
+	target 'The same, cycling through all 100,000' drop 'chaos: one rule for all, 100000, from all' \
 		'nft set, 100000, from all=nft set' '<= 1' net-ratio
 	target 'The same, a rule for each of 100,000' drop 'chaos: a rule each, 100000, from one' \
 		'chaos: a rule each, 1, from one=one rule' '<= 1.2' net-ratio
-	target 'A packet over veth, under a loss that spares it' veth 'chaos: a loss takes it, drops nothing' 'bare=no fault' '<= 1.2' ratio
-	target 'The same, beside netem' veth 'chaos: a loss takes it, drops nothing' 'tc netem: a loss=tc netem' '<= 1.2' ratio
+	target 'A packet over veth, matched but not dropped' veth 'chaos: a loss matches, drops nothing' 'bare=no fault' '<= 1.2' ratio
+	target 'The same, against netem' veth 'chaos: a loss matches, drops nothing' 'tc netem: a loss=tc netem' '<= 1.2' ratio
 }

@@ -93,6 +93,6 @@ recording()
 			print "record-cpu", "chaos", 1, cpu
 			print "record-missing", "chaos", 1, missing
 		}' "$work/recorder"
-	target 'Record 100,000 packets a second, of one core' record-cpu chaos - '<= 3' value
+	target 'Record 100,000 packets/s, CPU usage of one core' record-cpu chaos - '<= 3' value
 	target 'The same: missing in the record' record-missing chaos - '<= 0' value
 }

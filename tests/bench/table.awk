@@ -151,7 +151,7 @@ function amount(x, g)
 }
 
 # Writes one line of the summary to cell[] and to the JSON file.
-function print_target(i, line, comma,    f, g, label, m, ours, theirs, ratio, op, holds, own, net, peer)
+function print_target(i, line, comma,    f, g, label, m, ours, theirs, ratio, op, met, own, net, peer)
 {
 	split(line, f, FS)
 	g = f[3]
@@ -164,16 +164,16 @@ function print_target(i, line, comma,    f, g, label, m, ours, theirs, ratio, op
 	ours = result(g, net ? "net" : "value", f[4], "-")
 	theirs = f[5] == "-" ? "none" : result(g, net ? "net" : "value", f[5], "-")
 	m = own ? ours : ratio
-	holds = m == "none" ? "not measured" : (op[1] == "<=" ? m <= op[2] + 0 : m >= op[2] + 0) ? "yes" : "NO"
+	met = m == "none" ? "not measured" : (op[1] == "<=" ? m <= op[2] + 0 : m >= op[2] + 0) ? "yes" : "NO"
 
 	cell[i, 1] = f[2]
 	cell[i, 2] = amount(ours, g)
-	cell[i, 3] = f[5] == "-" ? "" : theirs == "none" ? peer ": not here" : peer ": " amount(theirs, g)
+	cell[i, 3] = f[5] == "-" ? "" : theirs == "none" ? peer ": unavailable" : peer ": " amount(theirs, g)
 	cell[i, 4] = ratio == "none" ? "" : sprintf("%.2f", ratio)
 	cell[i, 5] = f[6] (own ? " " unit[g] : " x")
-	cell[i, 6] = holds
+	cell[i, 6] = met
 	printf "%s    {\"target\": %s, \"limit\": %s, \"measured\": %s, \"met\": %s}", comma, text(f[2]), text(f[6]), \
-		(m == "none" ? "null" : sprintf("%.4f", m)), (holds == "yes" ? "true" : holds == "NO" ? "false" : "null") >json
+		(m == "none" ? "null" : sprintf("%.4f", m)), (met == "yes" ? "true" : met == "NO" ? "false" : "null") >json
 }
 
 # Prints cell[0..n] in columns, with numbers right-aligned.
@@ -202,13 +202,13 @@ END {
 		if (rows[order[i]] != "")
 			print_group(order[i], shown++ ? ",\n" : "")
 	printf "\n  ],\n  \"targets\": [\n" >json
-	split("|chaos|beside it|ratio|bound|holds", head, "|")
+	split("|chaos|reference|ratio|limit|met", head, "|")
 	for (i = 1; i <= 6; i++)
 		cell[0, i] = head[i]
 	for (i = 1; i <= n_targets; i++)
 		print_target(i, target[i], i > 1 ? ",\n" : "")
 	print_cells(n_targets)
-	print "\nratio: chaos divided by what is beside it. The bound is one of the ratio if it ends with x, else one of the value."
+	print "\nratio: chaos divided by the reference. A limit that ends with x applies to the ratio, any other to the value."
 	printf "\n  ]\n}\n" >json
 	for (i = 1; i <= n_notes; i++)
 		print note[i]

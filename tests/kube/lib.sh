@@ -101,9 +101,9 @@ ip_of()
 	kn get pod "$1" -o json | jq -r --arg six "${2:-}" '[.status.podIPs[].ip | select((. | contains(":")) == ($six == "6"))][0]'
 }
 
-# know POD...: cache the pid, ip and ip6 of each pod. Call it again after a pod was recreated.
+# cache_pod_info POD...: cache the pid, ip and ip6 of each pod. Call it again after a pod was recreated.
 declare -A pid=() ip=() ip6=()
-know()
+cache_pod_info()
 {
 	local p
 
@@ -116,7 +116,7 @@ know()
 # pods_run POD...: wait for the pods and cache their PIDs and addresses. Ends the script if they do not start.
 pods_run()
 {
-	if ready_pods "$@" && know "$@"; then
+	if ready_pods "$@" && cache_pod_info "$@"; then
 		pass "the pods are running"
 		return
 	fi
@@ -137,32 +137,32 @@ start_pods()
 
 # --- packets --------------------------------------------------------------------------------------------------------
 
-# arrive FROM TO [N]: send N datagrams (default 20) one way and print how many arrive.
-arrive()
+# count_received FROM TO [N]: send N datagrams (default 20) one way and print how many arrive.
+count_received()
 {
 	local n=${3:-20}
 
 	"$netio" udp "${pid[$1]}" "${ip[$1]}" "${pid[$2]}" "${ip[$2]}" "$n" 2>/dev/null | awk '{ print $2 }'
 }
-arrive6()
+count_received6()
 {
 	local n=${3:-20}
 
 	"$netio" udp "${pid[$1]}" "${ip6[$1]}" "${pid[$2]}" "${ip6[$2]}" "$n" 2>/dev/null | awk '{ print $2 }'
 }
 
-# open_way FROM TO, cut_way FROM TO: all datagrams arrive, or none does.
-open_way()
+# path_is_open FROM TO, path_is_blocked FROM TO: all datagrams arrive, or none does.
+path_is_open()
 {
-	[ "$(arrive "$1" "$2" 5)" = 5 ]
+	[ "$(count_received "$1" "$2" 5)" = 5 ]
 }
-cut_way()
+path_is_blocked()
 {
-	[ "$(arrive "$1" "$2" 5)" = 0 ]
+	[ "$(count_received "$1" "$2" 5)" = 0 ]
 }
 
-# cut_ways POD...: the number of blocked paths between these pods. All are tested at once, each on its own port.
-cut_ways()
+# count_blocked_paths POD...: the number of blocked paths between these pods. All are tested at once, each on its own port.
+count_blocked_paths()
 {
 	local from to port=4000
 

@@ -9,7 +9,7 @@
 
 start_pods a:n1 b:n2
 between killed 95s "name: cut, at: 1s, for: 90s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "the partition is active" wait_until 30 cut_way a b
+check "the partition is active" wait_until 30 path_is_blocked a b
 agent=$(agent_on n1)
 restarts()
 {
@@ -31,7 +31,7 @@ segments()
 {
 	[ "$(status experiment/killed '.nodes.n1.segments')" = "${1-2}" ]
 }
-check "the partition is active after the restart" wait_until 20 cut_way b a
+check "the partition is active after the restart" wait_until 20 path_is_blocked b a
 check "the run has a second segment" wait_until 20 segments
 k -n netchaos delete pod "$agent" --wait=false >/dev/null
 check "its pod is replaced" wait_until 60 eval '[ "$(agent_on n1)" != "$agent" ]'
@@ -40,10 +40,10 @@ check "the run has a third segment" wait_until 20 segments 3
 kill $ping
 wait $ping
 is "no packet got through meanwhile" 0 "$(grep -c 'bytes from' "$work/ping")"
-check "the partition heals" wait_until 100 open_way a b
+check "the partition heals" wait_until 100 path_is_open a b
 end=$(date +%s%N)
 late=$(((end - $(start_ns experiment/killed)) / 1000000 - 91000))
 check "it does not heal early ($late ms after the scheduled end)" test "$late" -ge 0
 check "the run finishes" wait_phase experiment/killed Finished
-is "b reaches a again" 20 "$(arrive b a)"
+is "b reaches a again" 20 "$(count_received b a)"
 finish

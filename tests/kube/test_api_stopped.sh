@@ -14,13 +14,13 @@ cleanup()
 }
 start_pods a:n1 b:n2
 between alone 24s "name: cut, at: 1s, for: 15s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "the partition is active" wait_until 30 cut_way a b
+check "the partition is active" wait_until 30 path_is_blocked a b
 api=$("$cluster" pids "$KUBE_DIR" apiserver)
 down=1
 kill -KILL "$api"
 check "the API server is down" wait_gone 10 "$api"
-is "the partition stays active" 0 "$(arrive a b)"
-check "the partition heals without the API server" wait_until 40 open_way a b
+is "the partition stays active" 0 "$(count_received a b)"
+check "the partition heals without the API server" wait_until 40 path_is_open a b
 check "the API server is still down" eval '! k get --raw /readyz'
 "$cluster" again "$KUBE_DIR" apiserver
 down=

@@ -21,14 +21,14 @@ db='selector: {labelSelectors: {app: db}}'
 # cuts N: exactly N paths between the web pods are blocked, and none to or from the database.
 cuts()
 {
-	[ "$(cut_ways w1 w2 w3)" = "$1" ] && open_way w1 db && open_way db w2
+	[ "$(count_blocked_paths w1 w2 w3)" = "$1" ] && path_is_open w1 db && path_is_open db w2
 }
 # arrives FROM TO LOW HIGH: between LOW and HIGH of 100 datagrams arrive.
 arrives()
 {
 	local n
 
-	n=$(arrive "$1" "$2" 100)
+	n=$(count_received "$1" "$2" 100)
 	[ "$n" -ge "$3" ] && [ "$n" -le "$4" ]
 }
 
@@ -70,7 +70,7 @@ row "one to one, same labels: two different pods are selected" NetworkChaos \
 	"action: partition, mode: one, $web, direction: both, target: {mode: one, $web}" 'cuts 2'
 row "all to all: every pod is isolated from every other" NetworkChaos "action: partition, mode: all, $web, target: {mode: all, $web}" 'cuts 6'
 row "a one-way partition" NetworkChaos "action: partition, mode: all, $web, direction: from, target: {mode: all, $db}" \
-	'cut_way db w1 && open_way w1 db'
+	'path_is_blocked db w1 && path_is_open w1 db'
 row "a delay among the same pods" NetworkChaos "action: delay, mode: all, $web, target: {mode: all, $web}, delay: {latency: 100ms}" \
 	'slow w1 w2 200 && ! slow w1 db 100'
 row "netem: a delay and a loss" NetworkChaos \

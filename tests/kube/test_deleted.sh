@@ -9,15 +9,15 @@
 
 start_pods a:n1 b:n2
 between gone 100s "name: cut, at: 1s, for: 90s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "the partition is active" wait_until 30 cut_way a b
+check "the partition is active" wait_until 30 path_is_blocked a b
 kn annotate experiment gone netchaos.dev/pause=true >/dev/null
-check "pausing heals the partition" wait_until 20 open_way a b
+check "pausing heals the partition" wait_until 20 path_is_open a b
 check "the phase is Paused" wait_phase experiment/gone Paused 20
 kn annotate experiment gone netchaos.dev/pause- >/dev/null
-check "resuming restores the partition" wait_until 20 cut_way a b
+check "resuming restores the partition" wait_until 20 path_is_blocked a b
 check "the deletion does not block" kn delete experiment gone --timeout=10s
-check "the deletion heals the partition" wait_until 20 open_way a b
-is "the reverse path is healed too" 20 "$(arrive b a)"
+check "the deletion heals the partition" wait_until 20 path_is_open a b
+is "the reverse path is healed too" 20 "$(count_received b a)"
 children()
 {
 	local uid

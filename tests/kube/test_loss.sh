@@ -13,13 +13,13 @@ start_pods a:n1 b:n2
 } | kn apply -f - >/dev/null
 some_lost()
 {
-	[ "$(arrive a b 20)" -lt 20 ]
+	[ "$(count_received a b 20)" -lt 20 ]
 }
 check "some packets are lost" wait_until 30 some_lost
-n=$(arrive a b 400)
+n=$(count_received a b 400)
 # Expect 200, with a standard deviation of 10. It would be 100 if both nodes applied the loss.
 check "half of 400 arrive ($n)" test "$n" -ge 150 -a "$n" -le 250
-is "the reverse path has no loss" 20 "$(arrive b a)"
+is "the reverse path has no loss" 20 "$(count_received b a)"
 check "the run finishes" wait_phase experiment/loss Finished
-is "all packets arrive afterwards" 20 "$(arrive a b)"
+is "all packets arrive afterwards" 20 "$(count_received a b)"
 finish

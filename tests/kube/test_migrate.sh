@@ -36,7 +36,7 @@ has_event()
 # cuts N: exactly N of the six paths between the web pods are blocked.
 cuts()
 {
-	[ "$(cut_ways w1 w2 w3)" = "$1" ]
+	[ "$(count_blocked_paths w1 w2 w3)" = "$1" ]
 }
 
 web='selector: {labelSelectors: {app: web}}'

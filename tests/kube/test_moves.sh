@@ -38,7 +38,7 @@ all_cut()
 	local p
 
 	for p in $(web_pods); do
-		know "$p" && cut_way "$p" b && cut_way b "$p" || return
+		cache_pod_info "$p" && path_is_blocked "$p" b && path_is_blocked b "$p" || return
 	done
 }
 pods_run b
@@ -74,7 +74,7 @@ all_open()
 	local p
 
 	for p in $(web_pods); do
-		know "$p" && open_way "$p" b || return
+		cache_pod_info "$p" && path_is_open "$p" b || return
 	done
 }
 check "the stop annotation heals the partition" wait_until 20 all_open

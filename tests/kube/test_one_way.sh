@@ -8,9 +8,9 @@
 
 start_pods a:n1 b:n2 c:n2
 between one-way 14s "name: cut, at: 1s, for: 10s, partition: {simplex: {from: a, to: b}}" | kn apply -f - >/dev/null
-check "a to b is blocked" wait_until 30 cut_way a b
-is "b to a is open" 20 "$(arrive b a)"
-is "a to c is open" 20 "$(arrive a c)"
-check "the partition heals" wait_until 30 open_way a b
+check "a to b is blocked" wait_until 30 path_is_blocked a b
+is "b to a is open" 20 "$(count_received b a)"
+is "a to c is open" 20 "$(count_received a c)"
+check "the partition heals" wait_until 30 path_is_open a b
 check "the run finishes" wait_phase experiment/one-way Finished
 finish

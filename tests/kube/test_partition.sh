@@ -23,7 +23,7 @@ probed()
 kn create service clusterip b --tcp=80:8080 >/dev/null
 pods_run a b c d
 service=$(kn get service b -o jsonpath='{.spec.clusterIP}')
-check "before the fault: a reaches b" wait_until 10 open_way a b
+check "before the fault: a reaches b" wait_until 10 path_is_open a b
 check "before the fault: a reaches the Service" wait_until 20 http a "$service"
 
 {
@@ -36,18 +36,18 @@ check "before the fault: a reaches the Service" wait_until 20 http a "$service"
 	    - {name: cut, at: 2s, for: 36s, partition: {halves: [a, b]}}
 	END
 } | kn apply -f - >/dev/null
-check "a to b is blocked" wait_until 30 cut_way a b
-is "b to a is blocked" 0 "$(arrive b a)"
-is "a to b is blocked over IPv6" 0 "$(arrive6 a b)"
-is "b to a is blocked over IPv6" 0 "$(arrive6 b a)"
-is "a to c is open" 20 "$(arrive a c)"
-is "a to d is open" 20 "$(arrive a d)"
-is "c to b is open" 20 "$(arrive c b)"
+check "a to b is blocked" wait_until 30 path_is_blocked a b
+is "b to a is blocked" 0 "$(count_received b a)"
+is "a to b is blocked over IPv6" 0 "$(count_received6 a b)"
+is "b to a is blocked over IPv6" 0 "$(count_received6 b a)"
+is "a to c is open" 20 "$(count_received a c)"
+is "a to d is open" 20 "$(count_received a d)"
+is "c to b is open" 20 "$(count_received c b)"
 check "a cannot reach b through the Service" eval '! http a "$service"'
 check "c reaches b through the Service" http c "$service"
 is "the phase is Running" Running "$(status experiment/cut .phase)"
-check "the partition heals on schedule" wait_until 60 open_way a b
-is "the reverse path is healed too" 20 "$(arrive b a)"
+check "the partition heals on schedule" wait_until 60 path_is_open a b
+is "the reverse path is healed too" 20 "$(count_received b a)"
 check "kubectl wait --for=condition=Finished" kn wait experiment/cut --for=condition=Finished --timeout=60s
 is "the final phase is Finished" Finished "$(status experiment/cut .phase)"
 check "packets were dropped ($(hits experiment/cut))" test "$(hits experiment/cut)" -gt 0

@@ -34,7 +34,7 @@ done
 # --- a run continues when the agents' permissions are revoked ---
 start_pods a:n1 b:n2
 between held 60s "at: 1s, for: 55s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "the partition is active" wait_until 30 cut_way a b
+check "the partition is active" wait_until 30 path_is_blocked a b
 k delete clusterrolebinding chaos-agent >/dev/null
 logs()
 {
@@ -45,9 +45,9 @@ logs()
 	done | grep -qE '403|forbidden'
 }
 check "an agent logs that its requests are forbidden" wait_until 60 logs
-is "an active fault stays active" 0 "$(arrive a b)"
+is "an active fault stays active" 0 "$(count_received a b)"
 check "the role binding is restored" k apply -k "$tap_root/chaos/k8s"
 check "both agents are ready" wait_until 60 agents_ready
 kn delete experiment held --wait=false >/dev/null
-check "the agents see a deletion again and heal the partition" wait_until 90 open_way a b
+check "the agents see a deletion again and heal the partition" wait_until 90 path_is_open a b
 finish

@@ -84,13 +84,13 @@ says()
 {
 	wait_phase "$1" Refused 30 && kn get "$1" -o json | jq -r '.status | .. | .message? // empty' | grep -qE -- "$2"
 }
-told()
+has_event()
 {
 	kn get events -o json | jq -r --arg n "$1" '.items[] | select(.involvedObject.name == $n) | .message' | grep -qE -- "$2"
 }
 fault 'from: c, loss: 5%' unknown-endpoint | kn apply -f - >/dev/null
 check "an unknown endpoint: Refused" says experiment/unknown-endpoint 'spec\.faults.*`?c`?'
-check "an Event reports it too" wait_until 10 told unknown-endpoint 'spec\.faults'
+check "an Event reports it too" wait_until 10 has_event unknown-endpoint 'spec\.faults'
 {
 	experiment nobody 20s
 	echo "  endpoints: {x: {pods: {labels: {app: nobody}}}}"
@@ -118,5 +118,5 @@ chaos host '  action: loss
   selector: {labelSelectors: {name: host}}
   loss: {loss: "50"}' | kn apply -f - >/dev/null
 check "hostNetwork: Refused" says networkchaos/host 'host'
-is "nothing was lost meanwhile" 20 "$(arrive a b)"
+is "nothing was lost meanwhile" 20 "$(count_received a b)"
 finish

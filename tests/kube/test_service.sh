@@ -62,7 +62,7 @@ cut()
 cut pods "{pods: {labels: {app: web}}}"
 check "a partition from the pods blocks the ClusterIP" wait_until 60 none_answered "$vip"
 pod d n2 app=web | kn apply -f - >/dev/null
-ready_pods d && know d
+ready_pods d && cache_pod_info d
 check "a pod created later is blocked too" wait_until 60 none_answered "${ip[d]}:8080"
 kn delete experiment pods >/dev/null
 check "traffic recovers after the deletion" wait_until 60 all_answered "$vip"
@@ -76,7 +76,7 @@ cut headless "{host: direct}"
 check "a partition from a headless Service blocks its pods' addresses" wait_until 60 none_answered "${ip[c]}:8080"
 kn delete pod b --wait=false >/dev/null
 pod e n1 app=web | kn apply -f - >/dev/null
-ready_pods e && know e
+ready_pods e && cache_pod_info e
 check "a replacement pod is blocked too" wait_until 60 none_answered "${ip[e]}:8080"
 kn delete experiment headless >/dev/null
 check "traffic recovers after the deletion" wait_until 60 all_answered "${ip[e]}:8080"

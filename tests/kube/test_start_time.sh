@@ -9,8 +9,8 @@
 
 # c sends to a on n1, and d to b on n2, so each path is handled by a different agent.
 start_pods a:n1 b:n2 c:n2 d:n1
-check "before the fault: c reaches a" wait_until 10 open_way c a
-check "before the fault: d reaches b" wait_until 10 open_way d b
+check "before the fault: c reaches a" wait_until 10 path_is_open c a
+check "before the fault: d reaches b" wait_until 10 path_is_open d b
 {
 	experiment instant 14s
 	cat <<-END

@@ -62,13 +62,13 @@ workflow fails "" 60 | kn apply -f - >/dev/null
 watch_steps fails
 check "kubectl get workflow shows the first check" wait_until 90 did_step fails before
 check "it then shows the check that runs during the fault" wait_until 90 did_step fails health
-check "b cannot be reached" wait_until 20 cut_way b a
+check "b cannot be reached" wait_until 20 path_is_blocked b a
 check "the failing check aborts the Workflow" wait_until 40 eval '[ "$(status workflow/fails .phase)" != Running ]'
 is "its status names the check" "node n1: guard: probes[health].verdict == fail" "$(status workflow/fails .message | head -n 1)"
-check "b can be reached again" wait_until 10 open_way b a
+check "b can be reached again" wait_until 10 path_is_open b a
 
 workflow holds "target: {mode: all, selector: {namespaces: [$ns], labelSelectors: {name: a}}}" 8 | kn apply -f - >/dev/null
-check "a fault between only b and a is active" wait_until 40 cut_way b a
+check "a fault between only b and a is active" wait_until 40 path_is_blocked b a
 check "c, which no fault selects, gets responses, so the Workflow finishes" wait_phase workflow/holds Finished
 
 workflow never "" 60 200 | kn apply -f - >/dev/null

@@ -18,7 +18,7 @@ dir_has()
 		[ -s "$work/$1/$f" ] || { echo "no $f"; return 1; }
 	done
 }
-told()
+summary_field()
 {
 	jq -r "$2" "$work/$1/summary.json"
 }
@@ -51,10 +51,10 @@ submit --out "$work/cut" "$work/cut.yaml" >"$work/cut.out" 2>&1
 is "its expectations are met: exit status 0" 0 $?
 sed 's/^/# /' "$work/cut.out"
 check "the run directory is downloaded" dir_has cut
-is "the status is complete" complete "$(told cut .status)"
-check "packets were dropped ($(told cut .faults[0].hits.dropped))" test "$(told cut .faults[0].hits.dropped)" -gt 0
-is "the summary covers both nodes" "n1 n2" "$(told cut '[.cluster.nodes[].node] | join(" ")')"
-is "the downloaded summary has the collector's verdict" pass "$(told cut .verdict)"
+is "the status is complete" complete "$(summary_field cut .status)"
+check "packets were dropped ($(summary_field cut .faults[0].hits.dropped))" test "$(summary_field cut .faults[0].hits.dropped)" -gt 0
+is "the summary covers both nodes" "n1 n2" "$(summary_field cut '[.cluster.nodes[].node] | join(" ")')"
+is "the downloaded summary has the collector's verdict" pass "$(summary_field cut .verdict)"
 check "the object is deleted" nothing_left experiments
 check "chaos report renders it again" "$CHAOS" report "$work/cut"
 
@@ -64,13 +64,13 @@ sed 's/cut, desc/long, desc/; s/8s/100s/; s/for: 4s/for: 90s/' "$work/cut.yaml" 
 "$cluster" sh "$KUBE_DIR" "$CHAOS" run --kubeconfig "$KUBE_DIR/kubeconfig" --namespace "$ns" \
 	--out "$work/long" "$work/long.yaml" >"$work/long.out" 2>&1 &
 run=$!
-check "the partition is active" wait_until 30 cut_way a b
+check "the partition is active" wait_until 30 path_is_blocked a b
 kill -TERM "$run" # background jobs of a script ignore SIGINT
 wait "$run"
 is "interrupted: exit status 130" 130 $?
-check "the partition heals" wait_until 10 open_way a b
+check "the partition heals" wait_until 10 path_is_open a b
 check "the interrupted run's directory is downloaded" dir_has long
-is "the status is interrupted" interrupted "$(told long .status)"
+is "the status is interrupted" interrupted "$(summary_field long .status)"
 
 # --- NetworkChaos
 cat >"$work/loss.yaml" <<END
@@ -86,7 +86,7 @@ spec:
 END
 submit --out "$work/loss" "$work/loss.yaml" >"$work/loss.out" 2>&1
 is "a NetworkChaos: exit status 0" 0 $?
-check "packets were dropped ($(told loss .faults[0].hits.dropped))" test "$(told loss .faults[0].hits.dropped)" -gt 0
+check "packets were dropped ($(summary_field loss .faults[0].hits.dropped))" test "$(summary_field loss .faults[0].hits.dropped)" -gt 0
 
 # --- an invalid file is rejected before the API server is contacted
 sed 's/partition: .*}}/loss: {probability: 130%}}/' "$work/cut.yaml" >"$work/bad.yaml"

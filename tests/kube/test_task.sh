@@ -63,10 +63,10 @@ workflow flow | kn apply -f - >/dev/null
 watch_steps flow
 check "kubectl get workflow shows the Task" wait_until 90 did_step flow verify
 check "its pod is in the namespace of the Workflow" wait_until 30 eval '[ -n "$(tasks)" ]'
-check "the branch for this result starts" wait_until 40 cut_way a b
+check "the branch for this result starts" wait_until 40 path_is_blocked a b
 check "kubectl get workflow shows the branch" wait_until 90 did_step flow cut
 check "the next step runs after the branch" wait_until 90 did_step flow pause
-check "a reaches b again" open_way a b
+check "a reaches b again" path_is_open a b
 check "the Workflow finishes" wait_phase workflow/flow Finished
 check "the branch that was not taken does not make the verdict unknown" wait_until 30 verdict_is workflow/flow pass
 is "the result is in the status" '3 cut' "$(status workflow/flow '.steps.verify | "\(.exitCode) \(.next[0])"')"

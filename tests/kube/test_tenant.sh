@@ -25,14 +25,14 @@ user()
 {
 	k -n "$theirs" --as="system:serviceaccount:$theirs:user" "$@"
 }
-# his KIND/NAME JQ: apply a jq filter to the status of the hostile user's object
-his()
+# tenant_status KIND/NAME JQ: apply a jq filter to the status of the hostile user's object
+tenant_status()
 {
 	user get "$1" -o json | jq -r ".status | $2"
 }
-his_is()
+tenant_status_is()
 {
-	[ "$(his "$1" "$2")" = "$3" ]
+	[ "$(tenant_status "$1" "$2")" = "$3" ]
 }
 
 start_pods a:n1 b:n2
@@ -88,7 +88,7 @@ if k get validatingadmissionpolicy netchaos-namespaces >/dev/null 2>&1; then
 	k -n "$ns" create role chaos --verb=create --resource=experiments.netchaos.dev >/dev/null
 	k -n "$ns" create rolebinding chaos --role=chaos --serviceaccount="$theirs:user" >/dev/null
 	check "with permissions there, the API server accepts the object" wait_until 10 eval 'user apply -f "$work/rights.yaml" >/dev/null 2>&1'
-	check "the agents start its run" wait_until 30 eval '[ "$(his experiment/rights .startAt)" != null ]'
+	check "the agents start its run" wait_until 30 eval '[ "$(tenant_status experiment/rights .startAt)" != null ]'
 	user delete experiment rights >/dev/null
 	k -n "$ns" delete rolebinding chaos >/dev/null
 	k annotate namespace "$ns" netchaos.dev/allow-from- >/dev/null
@@ -96,11 +96,11 @@ if k get validatingadmissionpolicy netchaos-namespaces >/dev/null 2>&1; then
 fi
 check "without the admission policy, the API server accepts the objects" wait_until 20 eval 'user apply -f "$work/others.yaml" >/dev/null 2>&1'
 for what in networkchaos/cut experiment/read experiment/net; do
-	check "$what is refused" wait_until 30 his_is "$what" .phase Refused
+	check "$what is refused" wait_until 30 tenant_status_is "$what" .phase Refused
 done
-check "the messages name the annotations that would allow them" eval '[[ $(his networkchaos/cut .message) == *allow-from* && $(his experiment/net .message) == *allow-networks* ]]'
-is "the message leaks no label of these pods" '' "$(his experiment/read .message | grep -o 'is a, b')"
-is "no traffic was blocked" 20 "$(arrive a b)"
+check "the messages name the annotations that would allow them" eval '[[ $(tenant_status networkchaos/cut .message) == *allow-from* && $(tenant_status experiment/net .message) == *allow-networks* ]]'
+is "the message leaks no label of these pods" '' "$(tenant_status experiment/read .message | grep -o 'is a, b')"
+is "no traffic was blocked" 20 "$(count_received a b)"
 
 # ---- the user's pod creates a child cgroup named after another pod
 
@@ -114,8 +114,8 @@ for at in /sys/fs/cgroup/*/ck-*/kubepods/*/pod"$thief"/* /sys/fs/cgroup/ck-*/kub
 done
 pid[thief]=$thief_pid ip[thief]=$(k -n "$theirs" get pod thief -o jsonpath='{.status.podIP}')
 between real 60s "at: 0s, for: 50s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "a fault on the victim pod takes effect" wait_until 30 cut_way a b
-is "the cgroup that spoofs its name is unaffected" 20 "$(arrive thief b)"
+check "a fault on the victim pod takes effect" wait_until 30 path_is_blocked a b
+is "the cgroup that spoofs its name is unaffected" 20 "$(count_received thief b)"
 is "the fault covers one pod on this node" 1 "$(status experiment/real '.nodes.n1.pods | length')"
 kn delete experiment real >/dev/null
 
@@ -136,8 +136,8 @@ started()
 }
 check "eight of the user's runs start" wait_until 60 eval '[ "$(started)" -ge 8 ]'
 between short 22s "at: 0s, for: 20s, partition: {halves: [a, b]}" | kn apply -f - >/dev/null
-check "another user's run starts" wait_until 90 cut_way a b
-check "it heals on time" wait_until 25 open_way a b
+check "another user's run starts" wait_until 90 path_is_blocked a b
+check "it heals on time" wait_until 25 path_is_open a b
 # Both agents may start one at the same moment, so it can be one more.
 n=$(started)
 check "the user's other runs are queued: $n have started" test "$n" -le 9

@@ -36,8 +36,8 @@ spec:
         target: {mode: all, selector: {namespaces: [$ns], labelSelectors: {name: b}}}
 END
 check "first slow" wait_until 30 slow a b 200
-check "then cut" wait_until 30 cut_way a b
-check "then open" wait_until 30 open_way a b
+check "then cut" wait_until 30 path_is_blocked a b
+check "then open" wait_until 30 path_is_open a b
 check "Finished" wait_phase workflow/flow Finished
 
 kn apply -f - >/dev/null <<END
@@ -61,11 +61,11 @@ names()
 {
 	kn get networkchaos -o name
 }
-check "the Schedule: cut" wait_until 40 cut_way a b
+check "the Schedule: cut" wait_until 40 path_is_blocked a b
 first=$(names)
-check "open between two" wait_until 30 open_way a b
-check "cut again" wait_until 40 cut_way a b
+check "open between two" wait_until 30 path_is_open a b
+check "cut again" wait_until 40 path_is_blocked a b
 check "another one" eval '[ -n "$first" ] && [ "$(names)" != "$first" ]'
 kn delete schedule often --wait=false >/dev/null
-check "deleted: its objects are deleted with it, open" wait_until 60 eval '[ -z "$(names)" ] && open_way a b'
+check "deleted: its objects are deleted with it, open" wait_until 60 eval '[ -z "$(names)" ] && path_is_open a b'
 finish

@@ -31,8 +31,8 @@ api POST /api/v1/namespaces/shop/pods "$(jq -n --arg uid "$(uid_of 1)" --arg app
 start_agent n1
 
 experiments=/apis/netchaos.dev/v1alpha1/namespaces/shop/experiments
-# said NAME TEXT: succeeds if the log of that experiment's run contains TEXT.
-said()
+# run_log_has NAME TEXT: succeeds if the log of that experiment's run contains TEXT.
+run_log_has()
 {
 	grep -rqF "$2" "$tmp/runs-n1/$(curl -s "$url$experiments/$1" | jq -r .metadata.uid)"
 }
@@ -45,7 +45,7 @@ for part in container:proxy process:tail; do
 	api POST "$experiments" "$(jq -n --arg name "$name" --arg key "${part%:*}" --arg value "${part#*:}" '{metadata: {name: $name, namespace: "shop"},
 		spec: {duration: "60s", endpoints: {part: {pods: {name: "p1", ($key): $value}}}, faults: [{at: "0s", for: "50s", to: "part", pause: true}]}}')"
 	check "$part is paused" wait_until 60 stands "${pid[proxy]}"
-	check "it is the only selected process" wait_until 20 said "$name" ": 1 process"
+	check "it is the only selected process" wait_until 20 run_log_has "$name" ": 1 process"
 	check "the other container keeps running" eval '! stands ${pid[app]}'
 	api DELETE "$experiments/$name"
 	check "it resumes when the experiment is deleted" wait_until 30 eval '! stands ${pid[proxy]}'

@@ -35,7 +35,7 @@ check "all reach each other" all_open
 
 # ---- a run process is killed, then an agent
 
-cut_pods killed 600s
+partition_pods killed 600s
 check "the partition is active on both nodes" wait_until 60 all_cut
 check "both confirm it" wait_until 60 condition killed AllInjected True
 is "the status has no reason or message" "null: null" "$(status killed '"\(.reason): \(.message)"')"
@@ -48,7 +48,7 @@ check "a new pod is partitioned before its address is known" wait_until 60 no_re
 check "but not from others" wait_until 60 reach 3 4
 kill -9 "$(child_of n1 killed)"
 check "a run process is killed: the status reports how long its faults were off" \
-	wait_until 60 told killed Warning 'node n1: the faults were off for [0-9.]+ s, until .* its process was killed'
+	wait_until 60 status_reports killed Warning 'node n1: the faults were off for [0-9.]+ s, until .* its process was killed'
 check "and the faults are active again" wait_until 60 all_cut
 kill -9 "${agents[n2]}"
 check "an agent is killed: its faults end" wait_until 60 reach 11 12
@@ -63,7 +63,7 @@ kill "${agents[@]}"
 check "all agents exit, as on uninstall: the network heals" wait_until 60 all_open
 check "Interrupted" wait_until 60 status_is killed .phase Interrupted
 check "with the reason" \
-	told killed AgentEnded 'node n[12]: the agent of this node has exited; no fault is active'
+	status_reports killed AgentEnded 'node n[12]: the agent of this node has exited; no fault is active'
 start_agent n1
 start_agent n2
 check "the next agents resume the run" wait_until 60 all_cut
@@ -75,9 +75,9 @@ check "Stopped" wait_until 60 status_is killed .phase Stopped
 # ---- an agent hangs: the status names it, and the others start without it
 
 kill -STOP "${agents[n2]}"
-cut_pods hung 8s
+partition_pods hung 8s
 check "the others start without it" wait_until 60 no_reach 1 2
-check "the node is named" wait_until 60 told hung NoAgent 'node n2: no agent has responded'
+check "the node is named" wait_until 60 status_reports hung NoAgent 'node n2: no agent has responded'
 check "and AllInjected is False" condition hung AllInjected False
 told_once()
 {
@@ -90,13 +90,13 @@ check "Failed, since one node had no faults" wait_until 60 status_is hung .phase
 # ---- it returns after the end and does not start the finished run
 
 kill -CONT "${agents[n2]}"
-cut_pods after 5s
+partition_pods after 5s
 check "it takes part in the next run" wait_until 60 status_is after .nodes.n2.phase Running
 kill -STOP "${agents[n2]}"
 check "it hangs in the middle: the faults end in time" wait_until 60 all_open
 kill -CONT "${agents[n2]}"
 check "Finished, once it has reported" wait_until 60 status_is after .phase Finished
-check "the status still reports the run that it missed" told hung NoAgent 'node n2: no agent has responded'
+check "the status still reports the run that it missed" status_reports hung NoAgent 'node n2: no agent has responded'
 check "all pods are reachable at the end" all_open
 [ "$tap_bad" -eq 0 ] || diag "$(tail -n 30 "$tmp"/agent-*.log)"
 finish

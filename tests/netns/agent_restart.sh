@@ -56,7 +56,7 @@ segments()
 
 # ---- the agent is killed with all its children, as when its container exits
 
-cut_pods stays 600s
+partition_pods stays 600s
 check "partitioned" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition stays AllInjected True
 before=$(arrived)
@@ -150,7 +150,7 @@ check "deleted: no delay" wait_until 60 eval 'reach 1 2 && ! slow'
 
 # ---- the object is deleted while no agent is running
 
-cut_pods deleted 600s
+partition_pods deleted 600s
 check "partitioned" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition deleted AllInjected True
 kill -9 "${agents[n1]}"
@@ -190,7 +190,7 @@ check "the next agent reports it after the end of the run" wait_until 60 eval 'o
 
 # ---- uninstalled
 
-cut_pods last 600s
+partition_pods last 600s
 check "partitioned" wait_until 60 is_cut
 check "confirmed" wait_until 60 condition last AllInjected True
 api DELETE /apis/apps/v1/namespaces/default/daemonsets/chaos-agent

@@ -49,7 +49,7 @@ reach()
 	[ "$1" = $a ] || net=2
 	ip netns exec "$1" ping -n -q -c 1 -W 0.3 10.77.$net.2
 }
-cut_off()
+is_blocked()
 {
 	! reach "$1"
 }
@@ -183,7 +183,7 @@ up=$(cut -d. -f1 /proc/uptime)
 experiment $a $((up + 7200))s "{name: cut, at: 10s, for: $((up + 7100))s, partition: {isolate: [it]}}"
 child $a old $(($(now_ns) - (up + 3600) * 1000000000))
 check "a run that started before boot is active too" wait_until 20 phase old fault
-check "it partitions" cut_off $a
+check "it partitions" is_blocked $a
 kill -TERM $child
 wait $child
 is "and exits cleanly" 130 $?
@@ -193,7 +193,7 @@ is "its record can be read" "" "$(cat "$tmp/old.err")"
 experiment $a 300s '{name: cut, at: 10s, for: 280s, partition: {isolate: [it]}}'
 child $a in $(($(now_ns) - 60000000000))
 check "a fault whose window has started is active immediately" wait_until 20 phase in fault
-check "it partitions" cut_off $a
+check "it partitions" is_blocked $a
 kill -TERM $child
 wait $child
 is "and exits cleanly" 130 $?
@@ -208,10 +208,10 @@ if mount -t bpf bpf "$tmp/bpf"; then
 	child $a killed "$start" --attach clsact --pins "$tmp/bpf/run"
 	check "with clsact the fault is active" wait_until 20 phase killed fault
 	{ kill -9 $child && wait $child; } 2>/dev/null
-	check "it stays active after the process is killed" cut_off $a
+	check "it stays active after the process is killed" is_blocked $a
 	child $a next "$start" --attach clsact --pins "$tmp/bpf/run"
 	check "the next process resumes it" wait_until 20 phase next fault
-	check "it partitions" cut_off $a
+	check "it partitions" is_blocked $a
 	kill -TERM $child
 	wait $child
 	check "a is reachable again" reach $a
@@ -243,7 +243,7 @@ child $a lease $(($(now_ns) + 5000000000))
 check "leases: armed" wait_until 5 phase lease armed
 check "before the start a is reachable" reach $a
 check "then the fault starts" wait_until 20 phase lease fault
-check "it partitions" cut_off $a
+check "it partitions" is_blocked $a
 kill -TERM $child
 wait $child
 is "stopping it is its normal exit" 0 $?
@@ -268,7 +268,7 @@ bg+=("$parent")
 disown
 check "a run with --with-parent starts" wait_until 20 phase orphan fault
 bg+=("$(cat "$tmp/orphan.pid")")
-check "it partitions" cut_off $a
+check "it partitions" is_blocked $a
 kill -9 $parent
 check "it exits when the parent is killed" wait_gone 20 "$(cat "$tmp/orphan.pid")"
 check "a is reachable again" reach $a

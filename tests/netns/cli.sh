@@ -35,7 +35,7 @@ states()
 	find /run/chaos -mindepth 1 -maxdepth 1 -name 'inject-*' -o -name 'same-*' 2>/dev/null
 }
 
-cut_off()
+is_blocked()
 {
 	! ping_b "$@"
 }
@@ -68,8 +68,8 @@ start_inject()
 }
 
 start_inject partition --from netns:"$a" --to netns:"$b" --for 20s
-check "a partition blocks IPv4" wait_until 5 cut_off
-check "and IPv6" cut_off 2001:db8::2
+check "a partition blocks IPv4" wait_until 5 is_blocked
+check "and IPv6" is_blocked 2001:db8::2
 like "status shows it" "inject-partition.*fault|ACTIVE" "$("$CHAOS" status)"
 check "status --json is JSON" jq -e 'any(.[]; .status.faults[0].active)' <("$CHAOS" status --json)
 check "stop ends it" "$CHAOS" stop "$(basename "$(states)")"
@@ -88,14 +88,14 @@ check "clear removes their state" "$CHAOS" clear
 is "all of it" "" "$(states)"
 
 start_inject partition --isolate netns:"$a"
-check "--isolate partitions" wait_until 5 cut_off
+check "--isolate partitions" wait_until 5 is_blocked
 kill -INT $inject
 wait $inject
 is "Ctrl-C is the normal end of an inject without --for" 0 $?
 check "and the network is back" ping_b
 
 start_inject partition --from netns:"$a" --to netns:"$b" --direction to --proto icmp --for 20s
-check "one direction, one protocol: ping is blocked" wait_until 5 cut_off
+check "one direction, one protocol: ping is blocked" wait_until 5 is_blocked
 kill -INT $inject
 wait $inject
 like "the hits are reported" "[0-9]+ matched, [0-9]+ dropped" "$(cat "$tmp/out")"
@@ -106,7 +106,7 @@ check "--json is JSON" jq -e '.[0].name == "loss"' <<<"$out"
 check "and the network is back" ping_b
 
 start_inject partition --isolate netns:"$a"
-check "isolate again" wait_until 5 cut_off
+check "isolate again" wait_until 5 is_blocked
 kill -STOP $inject
 check "a stopped controller's lease expires" wait_until 8 ping_b
 # A run does not respond while it writes its report. Its faults have ended, so it must not be killed.
@@ -120,7 +120,7 @@ is "clear --force kills it: by SIGKILL" 137 $?
 is "nothing is left of it" "" "$(states)"
 
 start_inject partition --isolate netns:"$a" --for 60s --attach clsact
-check "a partition with clsact is active" wait_until 5 cut_off
+check "a partition with clsact is active" wait_until 5 is_blocked
 kill -KILL $inject
 wait $inject 2>/dev/null
 check "its faults end when it is killed" wait_until 3 ping_b
@@ -152,7 +152,7 @@ ip netns exec "$a" socat -u -T 20 "PIPE:$tmp/in" TCP:192.0.2.2:2222,sourceport=4
 wait_until 5 sh -c "ip netns exec $b ss -Htn state established sport = :2222 | grep -q 40000"
 SSH_CONNECTION="192.0.2.1 40000 192.0.2.2 2222" ip netns exec "$b" "$CHAOS" inject partition --isolate netns:"$b" --allow-host --for 20s >"$tmp/out" 2>&1 &
 inject=$!
-check "the caller's own namespace can be isolated with --allow-host" wait_until 5 cut_off
+check "the caller's own namespace can be isolated with --allow-host" wait_until 5 is_blocked
 echo hello >&"$in"
 received()
 {

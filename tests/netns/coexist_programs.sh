@@ -38,10 +38,10 @@ flow()
 	sent=$(value sent "$out")
 	received=$(value received "$out")
 	case $3 in
-	none) judged "$name: all arrive" ".lost.packets == 0" "$out" ;;
-	partition) judged "$name: none arrives" ".received == 0" "$out" ;;
-	loss) judged "$name: 30 % are lost" ".lost.ratio | ratio(0.3; $N)" "$out" ;;
-	delay) judged "$name: all are delayed" ".lost.packets == 0 and .delay_us.min >= 20000" "$out" ;;
+	none) queue_check "$name: all arrive" ".lost.packets == 0" "$out" ;;
+	partition) queue_check "$name: none arrives" ".received == 0" "$out" ;;
+	loss) queue_check "$name: 30 % are lost" ".lost.ratio | ratio(0.3; $N)" "$out" ;;
+	delay) queue_check "$name: all are delayed" ".lost.packets == 0 and .delay_us.min >= 20000" "$out" ;;
 	esac
 	look
 	is "$how: $name: the other program sees the expected packets" "$(expected "$2" "$3")" "$((theirs - seen))"
@@ -50,7 +50,7 @@ flow()
 # look: sets theirs to the number of packets to the meter's port that the third-party program at $side has seen.
 look()
 {
-	read -r -a theirs_seen <<<"$(other_seen)"
+	read -r -a theirs_seen <<<"$(other_counters)"
 	theirs=${theirs_seen[$side]-0}
 }
 
@@ -106,7 +106,7 @@ xdp()
 	other_start b eth0 xdp drop=5201 || { fail "$how: the other program attaches"; return; }
 	look
 	out=$(meter_udp --count 200 --interval 300us --linger 200ms)
-	judged "none arrives" ".received == 0" "$out"
+	queue_check "none arrives" ".received == 0" "$out"
 	is "$how: the other program has seen all" 200 "$((-theirs + $(look; echo "$theirs")))"
 	other_end
 	lost "after it is detached, our fault continues" 0.3

@@ -35,10 +35,10 @@ through()
 	out=$(meter_udp --count $N --interval 500us --size 200 --linger 500ms 2>&1)
 	left=$(value received "$out")
 	case $2 in
-	none) judged "$name: all arrive" ".lost.packets == 0" "$out" ;;
-	partition) judged "$name: none arrives" ".received == 0" "$out" ;;
-	loss) judged "$name: 30 % are lost" ".lost.ratio | ratio(0.3; $N)" "$out" ;;
-	delay) judged "$name: all are delayed" ".lost.packets == 0 and .delay_us.min >= 20000" "$out" ;;
+	none) queue_check "$name: all arrive" ".lost.packets == 0" "$out" ;;
+	partition) queue_check "$name: none arrives" ".received == 0" "$out" ;;
+	loss) queue_check "$name: 30 % are lost" ".lost.ratio | ratio(0.3; $N)" "$out" ;;
+	delay) queue_check "$name: all are delayed" ".lost.packets == 0 and .delay_us.min >= 20000" "$out" ;;
 	esac
 	before=$(($(counted a) - before))
 	# Allow for occasional neighbour discovery packets.

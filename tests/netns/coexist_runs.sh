@@ -89,7 +89,7 @@ opposite()
 	run two delay 30ms --from netns:b --to netns:a --attach "$2" || return
 	delayed "forward" 20
 	out=$("$METER" udp --send-netns b --recv-netns a --to 192.0.2.1 --port 5202 --count 200 --interval 2ms --linger 1s)
-	judged "reverse: 30 ms" ".lost.packets == 0 and .delay_us.min >= 30000 and .delay_us.min < 55000" "$out"
+	queue_check "reverse: 30 ms" ".lost.packets == 0 and .delay_us.min >= 30000 and .delay_us.min < 55000" "$out"
 	end_all
 }
 

@@ -12,9 +12,9 @@ counted()
 {
 	local a b c d
 
-	read -r a b <<<"$(other_seen)"
+	read -r a b <<<"$(other_counters)"
 	reach "$C" "$1"
-	read -r c d <<<"$(other_seen)"
+	read -r c d <<<"$(other_counters)"
 	[ "$c" -gt "$a" ] && { [ "$d" -gt "$b" ] || [ "$how" = xdp ]; }
 }
 
@@ -30,9 +30,9 @@ for how in tcx clsact xdp; do
 		# Ours run first, so theirs do not see what we drop, except XDP, which runs before everything. A tcx
 		# program that returns a final pass verdict hides all clsact filters; tcx is required then, and it is
 		# the default.
-		read -r in1 _ <<<"$(other_seen)"
+		read -r in1 _ <<<"$(other_counters)"
 		ip netns exec "$A" ping -q -c 40 -i 0.005 -W 0.2 10.77.0.2 >/dev/null
-		read -r in2 _ <<<"$(other_seen)"
+		read -r in2 _ <<<"$(other_counters)"
 		seen=$((in2 - in1))
 		case $mode-$how in
 		*-xdp) check "$name: XDP sees the packets that we drop later ($seen)" test $seen -ge 40 ;;

@@ -111,9 +111,9 @@ lab_pid=
 check "the probe exits with the lab" wait_until 5 test ! -e "/proc/$asker"
 
 lab_launch -n n1 -r 'sleep 1000' -t 6379 -w 30000
-wait_until 10 lab_said '^started'
+wait_until 10 lab_output_has '^started'
 kill -TERM "$lab_pid"
-check "a wait is interrupted" wait_until 2 lab_said '^error -4 interrupted'
+check "a wait is interrupted" wait_until 2 lab_output_has '^error -4 interrupted'
 wait "$lab_pid"
 lab_pid=
 check "and nothing remains" no_lab_processes
@@ -122,7 +122,7 @@ check "and nothing remains" no_lab_processes
 
 lab_up -n x -r true
 is "a command may exit with 0 if there is no readiness check" 0 $?
-check "its exit is an event" wait_until 5 lab_said '^exit x 0 '
+check "its exit is an event" wait_until 5 lab_output_has '^exit x 0 '
 lab_down
 rm -rf "$run/nodes"
 mkdir -p "$run/nodes/n1" && echo precious >"$run/nodes/n1/file"
@@ -154,7 +154,7 @@ disk_full()
 {
 	[ "$(df --output=avail "$tmp/small" | tail -n 1)" -eq 0 ]
 }
-wait_until 10 lab_said '^up'
+wait_until 10 lab_output_has '^up'
 check "a disk that fills up" wait_until 5 disk_full
 lab_down
 is "the lab shuts down cleanly on a full disk" 0 $?

@@ -26,7 +26,7 @@ launch()
 # Time an undisturbed start, so that the random times cover all of it.
 launch
 t0=${EPOCHREALTIME/./}
-wait_until 20 lab_said '^up '
+wait_until 20 lab_output_has '^up '
 whole=$((${EPOCHREALTIME/./} - t0))
 is "undisturbed, it comes up" 3 "$(grep -c '^ready ' "$tmp/out")"
 lab_down
@@ -59,7 +59,7 @@ check "all was gone within a second (slowest: $((slowest / 1000)) ms)" test "$sl
 # Check that the namespaces are destroyed, not just invisible. We keep the bridge's namespace open; a node's bridge port
 # disappears with the node's namespace.
 launch
-wait_until 20 lab_said '^up '
+wait_until 20 lab_output_has '^up '
 exec 8<"$(lab_get bridge)"
 no_ports()
 {

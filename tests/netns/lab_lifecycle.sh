@@ -78,7 +78,7 @@ lab_up -n n1 -f 'conf/a.conf=ip ${ip} of ${node} in $${HOME}' \
 	-r "$tmp/look 'one word' \"\${n2.ip6}\"\\ x" -r "$tmp/look a b" \
 	-r 'cat /proc/self/status' -c 'grep -q args look.log' \
 	-n n2 -r 'sleep 1000'
-check "a node with a readiness command" lab_said '^ready n1 '
+check "a node with a readiness command" lab_output_has '^ready n1 '
 log=$run/nodes/n1/look.log
 is "working directory" "cwd $run/nodes/n1" "$(grep ^cwd "$log")"
 like "no open file but 0, 1, 2 (and the one that lists them)" '^fds 0 1 2( [0-9])?$' "$(grep ^fds "$log")"
@@ -106,7 +106,7 @@ check "the target of a symlink stays" test -s "$tmp/look"
 chmod 755 "$tmp"
 lab_up -n n1 -U nobody -f 'conf/a.conf=x' -c 'test -O .' -r 'cat /proc/self/status' -r 'sh -c "echo $$HOME; touch x; sleep 1000"' \
 	-n n2 -r 'sleep 1000'
-check "a node of user nobody comes up, and its readiness command runs as nobody too" lab_said '^ready n1 '
+check "a node of user nobody comes up, and its readiness command runs as nobody too" lab_output_has '^ready n1 '
 status=$run/nodes/n1/cat.log
 is "uid, gid, groups" "$(printf "$(id -u nobody) %.0s" 1 2 3 4)$(printf "$(id -g nobody) %.0s" 1 2 3 4)$(id -g nobody)" \
 	"$(sed -n 's/^\(Uid\|Gid\|Groups\):[[:space:]]*//p' "$status" | xargs)"
@@ -137,23 +137,23 @@ is "a command that fails before all is ready fails the start" "error -10 n3: \`e
 check "and nothing of it remains" no_lab_processes
 
 lab_up -n n1 -s -r "$daemon $daemon exit 0" -r 'exec sleep 1000' -n n2 -s -r 'sleep 0.3; exit 3'
-check "an exit is an event" wait_until 5 lab_said '^exit n2 768 [0-9]+ sleep 0\.3; exit 3$'
-check "so is that of a command that left a daemon" wait_until 5 lab_said '^exit n1 0 '
+check "an exit is an event" wait_until 5 lab_output_has '^exit n2 768 [0-9]+ sleep 0\.3; exit 3$'
+check "so is that of a command that left a daemon" wait_until 5 lab_output_has '^exit n1 0 '
 sleepers()
 {
 	[ "$(for p in $(lab_processes); do cat "/proc/$p/comm"; done | grep -c '^sleep$')" -eq "$1" ]
 }
 check "the daemons keep running" wait_until 5 sleepers 3
-check "SIGSTOP to a node" lab_say "kill n1 19" '^killed n1 0'
+check "SIGSTOP to a node" lab_send "kill n1 19" '^killed n1 0'
 stopped()
 {
 	[ "$(for p in $(lab_processes); do sed 's/.*) //' "/proc/$p/stat"; done | grep -c '^T')" -eq 3 ]
 }
 check "stops its daemons too" wait_until 5 stopped
-check "SIGKILL to a node" lab_say "kill n1 9" '^killed n1 0$'
+check "SIGKILL to a node" lab_send "kill n1 9" '^killed n1 0$'
 check "kills its daemons too" wait_until 5 sleepers 0
-check "and is an event" wait_until 5 lab_said '^exit n1 9 [0-9]+ exec sleep 1000$'
-check "no such node" lab_say "kill n9 9" '^killed n9 -2$'
+check "and is an event" wait_until 5 lab_output_has '^exit n1 9 [0-9]+ exec sleep 1000$'
+check "no such node" lab_send "kill n9 9" '^killed n9 -2$'
 lab_down
 is "clean shutdown" 0 $?
 
@@ -165,8 +165,8 @@ in_its_place()
 	[ "$(readlink "/proc/$outsider/ns/net")" = "$(readlink "$(lab_get netns n1)")" ]
 }
 wait_until 5 in_its_place
-lab_say "kill n1 9" '^killed n1 0$'
-check "the server dies" wait_until 5 lab_said '^exit n1 9 '
+lab_send "kill n1 9" '^killed n1 0$'
+check "the server dies" wait_until 5 lab_output_has '^exit n1 9 '
 check "an unrelated process in the node's namespace does not" kill -0 $outsider
 kill $outsider
 lab_down

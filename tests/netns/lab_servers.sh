@@ -104,7 +104,7 @@ vrrp_instance vip {
 	}
 	check "the first takes the virtual IP" wait_until 10 holds_vip n1
 	is "the second does not, since it receives the first's advertisements" "1" "$(holds_vip n2; echo $?)"
-	lab_say "kill n1 9" '^killed n1 0$'
+	lab_send "kill n1 9" '^killed n1 0$'
 	check "and takes it when the first dies" wait_until 10 holds_vip n2
 	lab_down
 	is "they shut down cleanly" 0 $?

@@ -56,7 +56,7 @@ check "so does a missing response" wait_until 5 some unknown 'closed the connect
 state '{}'
 n=$(ops_ok)
 check "operations succeed again" wait_until 10 more_ok_than $((n + 100))
-check "final reads agree" rec_say final '^final 0$' 15
+check "final reads agree" rec_send final '^final 0$' 15
 rec_down
 is "clean shutdown" 0 $?
 check "the history is consistent with the final reads" accounts

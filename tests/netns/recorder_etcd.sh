@@ -92,7 +92,7 @@ check "every event conforms to the schema" jq -s -e 'all(.[];
 rec_up -w etcd,2379,127.0.0.1,127.0.0.2,127.0.0.3 -c 6 -r 200 -R 0.1
 is "clients start" 0 $?
 sleep 5 # the duration of the workload
-check "final reads agree" rec_say final '^final 0$' 20
+check "final reads agree" rec_send final '^final 0$' 20
 rec_down
 is "clean shutdown" 0 $?
 check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
@@ -109,7 +109,7 @@ n=$(rec '[.[] | select(.type == "op").value] | max')
 rec_up -w etcd,2379,127.0.0.1 -c 8 -r 700 -R 0
 is "clients start" 0 $?
 check "more than a thousand further writes succeed" wait_until 20 more_ok_than 1100
-check "final reads agree" rec_say final '^final 0$' 20
+check "final reads agree" rec_send final '^final 0$' 20
 rec_down
 is "clean shutdown" 0 $?
 check "the history is consistent with final reads of several pages" accounts
@@ -131,7 +131,7 @@ check "without a majority, outcomes are unknown" wait_until 5 unknown 4
 kill -CONT "${pids[$follower]}" "${pids[$third]}"
 n=$(ops_ok)
 check "with a majority, operations succeed again" wait_until 10 more_ok_than $((n + 30))
-check "final reads agree" rec_say final '^final 0$' 20
+check "final reads agree" rec_send final '^final 0$' 20
 rec_down
 is "clean shutdown" 0 $?
 check "the history is consistent with the final reads" accounts

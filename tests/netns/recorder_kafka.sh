@@ -17,8 +17,8 @@ mock_said()
 	grep -qE -- "$1" "$tmp/mock.log"
 }
 
-# tell COMMAND: sends a command to the mock, and waits until it has been applied.
-tell()
+# mock_command COMMAND: sends a command to the mock, and waits until it has been applied.
+mock_command()
 {
 	local n
 
@@ -73,28 +73,28 @@ check "operations succeed" wait_until 10 more_ok_than 100
 check "librdkafka's threads are in the client's namespace" threads_are_inside
 
 # ---- errors from the leader ----
-tell "errors 19 10"
+mock_command "errors 19 10"
 check "rejected before the append: failed" wait_until 10 has_more_than 'Not enough in-sync replicas' 9
-tell "errors 10 5"
+mock_command "errors 10 5"
 check "too large: failed" wait_until 10 has_more_than 'Message size too large' 4
-tell "errors 20 10"
+mock_command "errors 20 10"
 check "not enough replicas, but appended" wait_until 10 has_more_than 'written to insufficient number' 9
-tell "errors 7 10"
+mock_command "errors 7 10"
 check "the leader times out waiting for replicas" wait_until 10 has_more_than 'Broker: Request timed out' 9
-tell "errors -1 10"
+mock_command "errors -1 10"
 check "an unknown broker error" wait_until 10 has_more_than 'Unknown broker error' 9
 
 # ---- leader change ----
 now_ns
 moved=$now
 n=$(ops_ok)
-tell "leader 2"
+mock_command "leader 2"
 check "the next leader is found" wait_until 10 more_ok_than $((n + 100))
 n=$(count_of '"outcome":"unknown"')
-tell "errors 6 10000"
+mock_command "errors 6 10000"
 check "a not-leader error is an unknown outcome: the broker may have appended" \
 	wait_until 10 has_more_than '"outcome":"unknown"' $((n + 8))
-tell clear
+mock_command clear
 n=$(ops_ok)
 check "operations succeed again" wait_until 10 more_ok_than $((n + 50))
 now_ns
@@ -102,22 +102,22 @@ settled=$now
 
 # ---- late and missing responses ----
 n=$(count_of '"outcome":"unknown"')
-tell "rtt 1500"
+mock_command "rtt 1500"
 check "a late response is an unknown outcome" wait_until 10 has_more_than '"outcome":"unknown"' $((n + 8))
-tell "rtt 0"
+mock_command "rtt 0"
 n=$(ops_ok)
 check "operations succeed again" wait_until 20 more_ok_than $((n + 50))
-tell down
+mock_command down
 now_ns
 down=$now
 n=$(count_of 'refused')
 check "operations fail while the brokers are down" wait_until 10 has_more_than 'refused' $((n + 8))
 now_ns
 before_back=$now
-tell back
+mock_command back
 n=$(ops_ok)
 check "operations succeed again" wait_until 20 more_ok_than $((n + 100))
-check "final reads agree" rec_say final '^final 0$' 15
+check "final reads agree" rec_send final '^final 0$' 15
 rec_down
 is "clean shutdown, and nothing on stderr" 0 $?
 
@@ -142,7 +142,7 @@ check "failed writes are absent" fails_are_absent
 rec_up -w "kafka,$port,127.0.0.1" -c 1 -r 50 -t 1000
 is "another run starts" 0 $?
 check "operations succeed" wait_until 10 more_ok_than 20
-check "final reads agree" rec_say final '^final 0$' 15
+check "final reads agree" rec_send final '^final 0$' 15
 rec_down
 is "clean shutdown" 0 $?
 check "its values start above the existing ones" accounts

@@ -33,7 +33,7 @@ runs()
 	rec_up -w "nats,4222,127.0.0.1" -k "$check" -c 4 -r 200 "$@"
 	is "clients of a $check start" 0 $?
 	check "operations succeed" wait_until 10 more_ok_than 200 || diag "$(grep -m 1 -A 12 -E "^(panic|fatal error)" "$tmp/nats.log" || tail -n 5 "$tmp/nats.log")"
-	check "final reads agree" rec_say final '^final 0$' 15
+	check "final reads agree" rec_send final '^final 0$' 15
 	rec_down
 	is "clean shutdown" 0 $?
 	is "nothing failed except for compare-and-set conflicts" "" "$(rec '.[] | select(.type == "op" and .outcome != "ok" and .invoke_ns != null
@@ -114,7 +114,7 @@ leader_killed()
 	check "the killed one is back" wait_until 30 healthy 1 2 3
 	n=$(ops_ok)
 	check "operations succeed at all three" wait_until 20 more_ok_than $((n + 200))
-	check "final reads agree" rec_say final '^final 0$' 30
+	check "final reads agree" rec_send final '^final 0$' 30
 	rec_down
 	is "clean shutdown" 0 $?
 	check "refused connections are failures, never unknown" no_unknown_refusal

@@ -46,7 +46,7 @@ check "the quorum queue's history is consistent with the final reads" queue_acco
 rec_up -w rabbitmq,5672,127.0.0.1,127.0.0.1 -k queue -c 2 -r 100
 is "clients of a classic queue start" 0 $?
 check "operations succeed" wait_until 10 more_ok_than 100
-check "final reads agree" rec_say final '^final 0$' 15
+check "final reads agree" rec_send final '^final 0$' 15
 rec_down
 is "clean shutdown" 0 $?
 check "its history is consistent with the final reads" queue_accounts

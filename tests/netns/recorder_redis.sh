@@ -126,7 +126,7 @@ check "it has the old values" wait_until 5 sh -c "ip netns exec $netns redis-cli
 rec_up -w redis,6379,127.0.0.1,127.0.0.2 -c 2 -r 200 -R 0.1
 is "clients start" 0 $?
 sleep 5 # the duration of the workload
-check "final reads agree" rec_say final '^final 0$'
+check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
 check "attempted = ok + fail + unknown; acknowledged writes are present" accounts
@@ -151,7 +151,7 @@ sleep 2 # how long it hangs
 kill -CONT "$one"
 n=$(ops_ok)
 check "and again when it resumes" wait_until 5 more_ok_than $((n + 50))
-check "final reads agree" rec_say final '^final 0$'
+check "final reads agree" rec_send final '^final 0$'
 rec_down
 is "clean shutdown" 0 $?
 check "the history is consistent with the final reads" accounts

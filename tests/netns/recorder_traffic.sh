@@ -15,7 +15,7 @@ cat >"$tmp/server.py" <<'END'
 import json, socket, struct, sys, threading, time
 
 tmp = sys.argv[1]
-said = {}
+self_reported = {}
 
 def listen(port, backlog):
     s = socket.socket()
@@ -38,7 +38,7 @@ def reset(c):
 def serve(s, port, fn):
     while True:
         c, _ = s.accept()
-        said[port] = said.get(port, 0) + 1
+        self_reported[port] = self_reported.get(port, 0) + 1
         threading.Thread(target=fn, args=(c,), daemon=True).start()
 
 full, quiet = listen(7002, 1), listen(7004, 16)
@@ -49,9 +49,9 @@ for port, fn in ((7000, answer), (7003, reset)):
 while True:
     time.sleep(0.1)
     names, values = [l.split() for l in open("/proc/net/netstat") if l.startswith("TcpExt")]
-    said["overflows"] = int(values[names.index("ListenOverflows")])
+    self_reported["overflows"] = int(values[names.index("ListenOverflows")])
     with open(tmp + "/server.new", "w") as f:
-        json.dump(said, f)
+        json.dump(self_reported, f)
     import os
     os.rename(tmp + "/server.new", tmp + "/server.json")
 END
@@ -60,7 +60,7 @@ cat >"$tmp/client.py" <<'END'
 import json, os, socket, struct, sys, time
 
 tmp, ip = sys.argv[1:]
-said = {"slow_us": 0}
+self_reported = {"slow_us": 0}
 
 def wait_for(text):
     while True:
@@ -82,7 +82,7 @@ for i in range(12):
     c.sendall(b"0.2" if slow else b"0")
     c.recv(1, socket.MSG_WAITALL)
     if slow:
-        said["slow_us"] += int((time.monotonic() - before) * 1e6)
+        self_reported["slow_us"] += int((time.monotonic() - before) * 1e6)
     c.recv(999, socket.MSG_WAITALL)
     if i >= 9:
         c.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
@@ -118,11 +118,11 @@ for i in range(3):
     tries.append(c)
     time.sleep(0.1)
 time.sleep(2.6)
-said["syn_again"] = sum(total_retrans(c) for c in tries)
+self_reported["syn_again"] = sum(total_retrans(c) for c in tries)
 for c in tries:
     c.close()
 with open(tmp + "/client.new", "w") as f:
-    json.dump(said, f)
+    json.dump(self_reported, f)
 os.rename(tmp + "/client.new", tmp + "/client.json")
 time.sleep(600)
 END
@@ -166,7 +166,7 @@ print(n)
 END
 }
 
-said()
+self_reported()
 {
 	python3 -c 'import json, sys; print(json.load(open(sys.argv[1])).get(sys.argv[2], 0))' "$tmp/$1.json" "$2"
 }
@@ -181,7 +181,7 @@ is "12 connects were timed" 12 "$(of tcp 7000 connect_n)"
 is "12 first bytes were timed" 12 "$(of tcp 7000 first_byte_n)"
 us=$(of tcp 7000 first_byte_us)
 check "5 of them took at least 0.2 s, consistent with the client's timing ($us us)" \
-	test "$us" -ge 1000000 -a "$us" -le $(($(said client slow_us) + 7 * 200000))
+	test "$us" -ge 1000000 -a "$us" -le $(($(self_reported client slow_us) + 7 * 200000))
 check "RTTs were sampled" test "$(of tcp 7000 rtt_n)" -ge 12
 is "closed port: 4 SYNs" 4 "$(of tcp 7001 syn)"
 is "closed port: 4 resets from the server" 4 "$(of tcp 7001 back_rst)"
@@ -189,7 +189,7 @@ is "6 resets from a server that accepts" 6 "$(of tcp 7003 back_rst)"
 is "100 datagrams" 100 "$(of udp 7005 packets)"
 is "of 142 bytes on the wire" 14200 "$(of udp 7005 bytes)"
 is "partition: 3 new SYNs" 3 "$(of tcp 7004 syn)"
-again=$(said client syn_again)
+again=$(self_reported client syn_again)
 check "partition: they were retransmitted ($again)" test "$again" -ge 3
 is "partition: each retransmission is counted" "$again" "$(of tcp 7004 syn_again)"
 is "partition: all of them were dropped" $((3 + again)) "$(of tcp 7004 dropped)"
@@ -200,7 +200,7 @@ if ! "$CHAOS" doctor --json | jq -e '.features[] | select(.name == "tracing").ok
 else
 	is "12 connections opened" 12 "$(of tcp 7000 opened)"
 	is "12 connections closed" 12 "$(of tcp 7000 closed)"
-	is "as many as the server accepted" "$(said server 7003)" "$(of tcp 7003 opened)"
+	is "as many as the server accepted" "$(self_reported server 7003)" "$(of tcp 7003 opened)"
 	is "partition: the traced retransmissions agree with the client's" "$again" "$(of tcp 7004 retransmits)"
 fi
 
@@ -225,7 +225,7 @@ last_listen()
 	grep '"type":"listen"' "$tmp/run/events.jsonl" | grep "\"port\":$1," | tail -1
 }
 like "the full accept queue is recorded" '"queue":2,"backlog":1,' "$(grep '"type":"listen"' "$tmp/run/events.jsonl" | grep '"port":7002,')"
-overflows=$(said server overflows)
+overflows=$(self_reported server overflows)
 check "it overflowed ($overflows)" test "$overflows" -gt 0
 like "as often as the kernel counted" "\"overflows\":$overflows," "$(last_listen 7002)"
 

@@ -65,7 +65,7 @@ reach()
 		[ "$(inside "podman_ exec $1 sh -c 'echo hello | nc -w 1 $2 $3'" 2>/dev/null)" = hello ]
 	fi
 }
-cut_off()
+is_blocked()
 {
 	! reach "$@"
 }
@@ -110,13 +110,13 @@ between()
 	check "$kind: the third is not (${t:-?} ms)" test "${t:-999}" -lt 200
 	lift
 	inject partition --from "container:$a" --to "container:$b"
-	check "$kind: partitioned" cut_off "$a" "$to_b" 7001
+	check "$kind: partitioned" is_blocked "$a" "$to_b" 7001
 	check "$kind: the third is not" reach "$a" "$to_c" 7001
 	check "$kind: the third still reaches the second" reach "$c" "$to_b" 7001
 	lift
 	check "$kind: healed" wait_until 5 reach "$a" "$to_b" 7001
 	inject partition --isolate "container:$b"
-	check "$kind: isolated" eval "cut_off $a $to_b 7001 && cut_off $c $to_b 7001"
+	check "$kind: isolated" eval "is_blocked $a $to_b 7001 && is_blocked $c $to_b 7001"
 	check "$kind: others are not" reach "$a" "$to_c" 7001
 	lift
 }
@@ -165,15 +165,15 @@ if container hosta$$ host 7001 && container hostb$$ host 7002; then
 	check "host: both are reachable" wait_until 10 eval 'reach - 127.0.0.1 7001 && reach - 127.0.0.1 7002 && host_serves'
 	check "host: also from each other" reach hosta$$ 127.0.0.1 7002
 	inject partition --from container:hosta$$ --to container:hostb$$
-	check "host: partitioned from each other" cut_off hosta$$ 127.0.0.1 7002
-	check "host: in the other direction too" cut_off hostb$$ 127.0.0.1 7001
+	check "host: partitioned from each other" is_blocked hosta$$ 127.0.0.1 7002
+	check "host: in the other direction too" is_blocked hostb$$ 127.0.0.1 7001
 	check "host: the first is reachable" reach - 127.0.0.1 7001
 	check "host: the second is reachable" reach - 127.0.0.1 7002
 	check "host: other servers are unaffected" host_serves
 	lift
 	check "host: healed" wait_until 5 reach hosta$$ 127.0.0.1 7002
 	inject partition --isolate container:hosta$$
-	check "host: the first is isolated" cut_off - 127.0.0.1 7001
+	check "host: the first is isolated" is_blocked - 127.0.0.1 7001
 	check "host: the second is not" reach - 127.0.0.1 7002
 	check "host: nor is a host process" host_serves
 	check "host: nor ping" ping -n -c 1 -W 1 127.0.0.1

@@ -33,7 +33,7 @@ reach()
 	esac
 	nsenter --net="$1" timeout 0.5 bash -c 'exec 3<>"/dev/tcp/$0/$1" && echo hello >&3 && read -r line <&3' "$2" "$3" 2>/dev/null
 }
-cut_off()
+is_blocked()
 {
 	! reach "$@"
 }
@@ -67,7 +67,7 @@ under()
 		reach "$@" && last=$(ms_since "$start")
 	done
 	diag "$name: the last connection that got through ended ${last:-(none)}${last:+ ms} after"
-	check "$name" cut_off "$@"
+	check "$name" is_blocked "$@"
 }
 
 serve='nc -ll -p'
@@ -82,7 +82,7 @@ two=$(pid_of two$$)
 check "both are reachable" wait_until 10 eval "reach $two 127.0.0.1 7001 && reach $two 127.0.0.1 7002"
 
 inject --isolate "container:one$$" || fail "it starts" "$(cat "$tmp/out")"
-check "the first is isolated" wait_until 10 cut_off "$two" 127.0.0.1 7001
+check "the first is isolated" wait_until 10 is_blocked "$two" 127.0.0.1 7001
 check "the other is not" reach "$two" 127.0.0.1 7002
 
 check "the first is removed" inside "podman_ rm -f -t 0 one$$"
@@ -131,7 +131,7 @@ EOF
 check "its whole namespace is selected" jq -e '.[0].endpoints[0].members[0] | .namespaces[0].whole and .containers[0].name == "alone'$$'"' \
 	<<<"$("$CHAOS" check --json "$tmp/x.yaml")"
 inject --isolate "container:alone$$" || fail "it starts" "$(cat "$tmp/out")"
-check "it is isolated" wait_until 10 cut_off "$peer" 192.0.2.2 7001
+check "it is isolated" wait_until 10 is_blocked "$peer" 192.0.2.2 7001
 
 check "it is recreated" inside "podman_ rm -f -t 0 alone$$; podman_ $start"
 check "with a network" wire "$(pid_of alone$$)"

@@ -47,7 +47,7 @@ reach()
 	"${in_ns[@]}" timeout "${2:-0.5}" bash -c 'exec 3<>"/dev/tcp/127.0.0.1/$0" && echo hello >&3 && read -r line <&3' \
 		"$1" 2>/dev/null
 }
-cut_off()
+is_blocked()
 {
 	! reach "$@"
 }
@@ -82,7 +82,7 @@ under()
 		reach "$port" 0.1 && last=$(ms_since "$start")
 	done
 	diag "$name: the last connection that got through ended ${last:-(none)}${last:+ ms} after it began to match"
-	check "$name" cut_off "$port"
+	check "$name" is_blocked "$port"
 }
 
 serve $a 7001
@@ -93,7 +93,7 @@ check "both are reachable" wait_until 10 eval 'reach 7001 && reach 7002'
 # --- it restarts -----------------------------------------------------------------------------------
 
 inject --isolate comm:$a || { fail "it starts" "$(cat "$tmp/out")"; finish; }
-check "the first is isolated" wait_until 5 cut_off 7001
+check "the first is isolated" wait_until 5 is_blocked 7001
 check "the other is not" reach 7002
 kill "$a_pid"
 check "the member that left is logged" wait_until 5 grep -q "$a .*left" "$tmp/out"
@@ -131,8 +131,8 @@ listens()
 	[ -n "$("${in_ns[@]}" ss -Htnl "sport = :$1")" ]
 }
 check "its child listens" wait_until 5 listens 7003
-check "and is isolated from the first packet" cut_off 7003
-check "and stays isolated" cut_off 7003
+check "and is isolated from the first packet" is_blocked 7003
+check "and stays isolated" is_blocked 7003
 check "another process is not" reach 7002
 lift
 check "tree: healed" wait_until 5 reach 7003
@@ -180,7 +180,7 @@ EOF
 "$CHAOS" run "$tmp/x.yaml" --out "$tmp/run" >"$tmp/out" 2>&1 &
 run=$!
 bg+=("$run")
-check "within maxEndpoints it is isolated" wait_until 10 cut_off 7001
+check "within maxEndpoints it is isolated" wait_until 10 is_blocked 7001
 "${in_ns[@]}" "$tmp/$a" TCP-LISTEN:7005,fork,reuseaddr EXEC:cat >/dev/null 2>&1 &
 bg+=($!)
 wait_gone 10 "$run"
@@ -193,7 +193,7 @@ sed -i '/maxEndpoints/d; s/60s/4s/' "$tmp/x.yaml"
 "$CHAOS" run "$tmp/x.yaml" --out "$tmp/run2" >"$tmp/out" 2>&1 &
 run=$!
 bg+=("$run")
-wait_until 10 cut_off 7001
+wait_until 10 is_blocked 7001
 kill "$a_pid"
 wait_gone 20 "$run"
 wait "$run"
@@ -213,7 +213,7 @@ if mount -t bpf bpf "$tmp/bpf"; then
 	"$CHAOS" run "$tmp/x.yaml" --pins "$tmp/bpf/run" --out "$tmp/killed" >"$tmp/out" 2>&1 &
 	run=$!
 	bg+=("$run")
-	check "isolated, with --pins" wait_until 60 cut_off 7001
+	check "isolated, with --pins" wait_until 60 is_blocked 7001
 	{ kill -9 "$run" && wait "$run"; } 2>/dev/null
 	check "killed, its faults on processes end" wait_until 5 reach 7001
 	umount "$tmp/bpf"
@@ -240,7 +240,7 @@ EOF
 "$CHAOS" run "$tmp/x.yaml" --out "$tmp/run3" >"$tmp/out" 2>&1 &
 run=$!
 bg+=("$run")
-check "with a probe on it, it is still isolated from others" wait_until 10 cut_off 7001
+check "with a probe on it, it is still isolated from others" wait_until 10 is_blocked 7001
 wait "$run"
 is "a run with a probe exits with 0" 0 $?
 # The first probe may have been in flight when the fault started.
@@ -270,13 +270,13 @@ export SSH_CONNECTION="127.0.0.1 40000 127.0.0.1 2222"
 "${in_ns[@]}" "$CHAOS" inject partition --isolate comm:$b --for 20s >"$tmp/out" 2>&1 &
 run=$!
 bg+=("$run")
-check "a socket fault in the caller's own namespace needs no --allow-host" wait_until 10 cut_off 7002
+check "a socket fault in the caller's own namespace needs no --allow-host" wait_until 10 is_blocked 7002
 echo hello >&"$in"
 received()
 {
 	"${in_ns[@]}" ss -Htin state established sport = :2222 | grep -q "bytes_received:6"
 }
 check "the caller's SSH session survives" wait_until 5 received
-check "other connections to that server are blocked" cut_off 2222
+check "other connections to that server are blocked" is_blocked 2222
 lift
 finish

@@ -21,10 +21,10 @@ noise()
 {
 	(
 		while [ ! -e "$dp_dir/quiet" ]; do
-			tell x flood 127.0.0.1 7002 500
-			tell x tcp 127.0.0.1 7002
-			tell p flood 127.0.0.1 7004 500
-			tell p tcp 127.0.0.1 7004
+			peer_command x flood 127.0.0.1 7002 500
+			peer_command x tcp 127.0.0.1 7002
+			peer_command p flood 127.0.0.1 7004 500
+			peer_command p tcp 127.0.0.1 7004
 		done
 	) >/dev/null &
 	noise_pid=$!
@@ -71,8 +71,8 @@ one_round()
 		datagrams veth $state 10.77.0.2 "$B"
 		for kind in udp tcp; do
 			# Reorder LOST P50 P99 RETRANSMITTED so that the columns to be summed come first.
-			tell u trips $kind 127.0.0.1 7006 1000 | awk '{ print $1, $4, $2, $3 }' >>"$dp_dir/$kind-trips-lo-$state"
-			tell u trips $kind 10.77.0.2 7006 1000 | awk '{ print $1, $4, $2, $3 }' >>"$dp_dir/$kind-trips-veth-$state"
+			peer_command u trips $kind 127.0.0.1 7006 1000 | awk '{ print $1, $4, $2, $3 }' >>"$dp_dir/$kind-trips-lo-$state"
+			peer_command u trips $kind 10.77.0.2 7006 1000 | awk '{ print $1, $4, $2, $3 }' >>"$dp_dir/$kind-trips-veth-$state"
 		done
 	done
 }

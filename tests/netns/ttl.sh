@@ -31,7 +31,7 @@ spec:
   faults: [{name: short, at: 0s, from: b, to: a, ttl: 7}]
 END
 check "check describes the fault" grep -q "short: ttl 7" <<<"$("$CHAOS" check "$tmp/ttl.yaml")"
-in_force run --out "$tmp/run" "$tmp/ttl.yaml"
+start_and_wait_armed run --out "$tmp/run" "$tmp/ttl.yaml"
 is "from a file" 7 "$(ttl_of 192.0.2.2)"
 lift
 check "the summary has the counter" jq -e '.faults[0].hits.ttl_changed >= 1' "$tmp/run/summary.json"

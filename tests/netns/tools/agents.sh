@@ -46,8 +46,8 @@ condition()
 	status_is "$1" ".conditions[] | select(.type == \"$2\").status" "$3"
 }
 
-# told NAME REASON REGEX: succeeds if the object's status has this reason and a matching message.
-told()
+# status_reports NAME REASON REGEX: succeeds if the object's status has this reason and a matching message.
+status_reports()
 {
 	status "$1" '"\(.reason): \(.message)"' | grep -qE "^$2: $3"
 }
@@ -71,8 +71,8 @@ start_agent()
 	disown
 }
 
-# cut_pods NAME DURATION: creates a partition between web and db.
-cut_pods()
+# partition_pods NAME DURATION: creates a partition between web and db.
+partition_pods()
 {
 	api POST "$objects" "$(jq -n --arg name "$1" --arg for "$2" '{metadata: {name: $name, namespace: "shop"}, spec: {
 		action: "partition", mode: "all", direction: "both", duration: $for,

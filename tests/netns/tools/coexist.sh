@@ -62,7 +62,7 @@ lost()
 
 	shift 2
 	out=$(meter_udp --count $N --interval 500us --size 200 --linger 500ms "$@" 2>&1)
-	judged "$name: $p lost" ".lost.ratio | ratio($p; $N)" "$out"
+	queue_check "$name: $p lost" ".lost.ratio | ratio($p; $N)" "$out"
 }
 
 # delayed NAME MS [OPTION...]: checks that none of 200 packets is lost, and that the fastest takes between MS and MS +
@@ -72,12 +72,12 @@ delayed()
 	local name=$1 us=$(($2 * 1000)) out
 
 	out=$(meter_udp --count 200 --interval 2ms --size 200 --linger 1s "${@:3}" 2>&1)
-	judged "$name: $2 ms" \
+	queue_check "$name: $2 ms" \
 		".lost.packets == 0 and .delay_us.min >= $us and .delay_us.min < $us + 25000" "$out"
 }
 
-# judged NAME EXPRESSION JSON: queues a check, which the next `judge` evaluates.
-judged()
+# queue_check NAME EXPRESSION JSON: queues a check, which the next `judge` evaluates.
+queue_check()
 {
 	expect "$how: $1" "$2" "$3"
 }
@@ -125,8 +125,8 @@ other_start()
 	return 1
 }
 
-# other_seen: prints their counters as "INGRESS EGRESS".
-other_seen()
+# other_counters: prints their counters as "INGRESS EGRESS".
+other_counters()
 {
 	local line
 
@@ -190,5 +190,5 @@ local_lost()
 {
 	out=$("$METER" udp --send-netns a --recv-netns a --to "$3" --port 5201 --count $N --interval 300us \
 		--linger 500ms 2>&1)
-	judged "$1: $2 of the packets to $3 are lost" ".lost.ratio | ratio($2; $N)" "$out"
+	queue_check "$1: $2 of the packets to $3 are lost" ".lost.ratio | ratio($2; $N)" "$out"
 }

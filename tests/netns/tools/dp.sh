@@ -169,8 +169,8 @@ other_start()
 	return 1
 }
 
-# other_seen: prints the third-party programs' counters as "INGRESS EGRESS".
-other_seen()
+# other_counters: prints the third-party programs' counters as "INGRESS EGRESS".
+other_counters()
 {
 	local line
 

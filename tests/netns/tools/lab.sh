@@ -42,7 +42,7 @@ lab_launch()
 	lab_pid=$!
 }
 
-lab_said()
+lab_output_has()
 {
 	grep -qE -- "$1" "$tmp/out"
 }
@@ -51,19 +51,19 @@ lab_said()
 lab_up()
 {
 	lab_launch "$@"
-	wait_until 30 lab_said '^(up|error) ' || diag "$(cat "$tmp/out" "$tmp/err")"
-	lab_said '^up ' && return
+	wait_until 30 lab_output_has '^(up|error) ' || diag "$(cat "$tmp/out" "$tmp/err")"
+	lab_output_has '^up ' && return
 	exec 7>&-
 	wait "$lab_pid"
 	lab_pid=
 	return 1
 }
 
-# lab_say LINE [ANSWER]: sends a command to labctl, and waits for a matching line.
-lab_say()
+# lab_send LINE [ANSWER]: sends a command to labctl, and waits for a matching line.
+lab_send()
 {
 	echo "$1" >&7
-	[ $# -lt 2 ] || wait_until 5 lab_said "$2"
+	[ $# -lt 2 ] || wait_until 5 lab_output_has "$2"
 }
 
 # lab_down: shuts the lab down. Returns labctl's exit status, or 1 if it wrote to stderr. Do not call it in a subshell.

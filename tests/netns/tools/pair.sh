@@ -18,9 +18,9 @@ cleanup()
 }
 trap cleanup EXIT
 
-# in_force COMMAND...: starts this chaos command in the background and waits until its fault is active. The output is in
+# start_and_wait_armed COMMAND...: starts this chaos command in the background and waits until its fault is active. The output is in
 # $tmp/fault.
-in_force()
+start_and_wait_armed()
 {
 	: >"$tmp/fault"
 	"$CHAOS" "$@" >"$tmp/fault" 2>&1 &
@@ -29,7 +29,7 @@ in_force()
 }
 inject()
 {
-	in_force inject "$@"
+	start_and_wait_armed inject "$@"
 }
 lift()
 {

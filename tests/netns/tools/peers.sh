@@ -21,8 +21,8 @@ peer()
 	read -r -t 10 -u "$out" line && [ "$line" = ready ]
 }
 
-# tell NAME WORD...: sends a command to the peer and prints the response.
-tell()
+# peer_command NAME WORD...: sends a command to the peer and prints the response.
+peer_command()
 {
 	local name=$1 line=
 

@@ -22,7 +22,7 @@ podman_gone()
 	! pgrep -f -- "$tmp/store" >/dev/null
 }
 
-emptied()
+cgroup_is_empty()
 {
 	grep -q '^populated 0' "$v2/$parent/cgroup.events"
 }
@@ -37,7 +37,7 @@ cleanup()
 		while read -r member; do
 			kill -9 "$member" 2>/dev/null
 		done
-	[ ! -d "$v2/$parent" ] || wait_until 5 emptied
+	[ ! -d "$v2/$parent" ] || wait_until 5 cgroup_is_empty
 	find "$v2/$parent" -depth -type d -exec rmdir {} \; 2>/dev/null
 	wait_until 10 podman_gone
 	rm -rf "$tmp"

@@ -69,20 +69,20 @@ rec_up()
 	exec 7<>"$tmp/in"
 	"$RECCTL" -d "$run" -n "/run/netns/$netns" "$@" <"$tmp/in" >"$tmp/out" 2>"$tmp/err" 7>&- &
 	rec_pid=$!
-	wait_until 10 said '^(up|error)' || diag "$(cat "$tmp/out" "$tmp/err")"
-	said '^up'
+	wait_until 10 rec_output_has '^(up|error)' || diag "$(cat "$tmp/out" "$tmp/err")"
+	rec_output_has '^up'
 }
 
-said()
+rec_output_has()
 {
 	grep -qE -- "$1" "$tmp/out"
 }
 
-# rec_say COMMAND ANSWER [SECONDS]
-rec_say()
+# rec_send COMMAND ANSWER [SECONDS]
+rec_send()
 {
 	echo "$1" >&7
-	wait_until "${3:-10}" said "$2"
+	wait_until "${3:-10}" rec_output_has "$2"
 }
 
 # now_ns: sets now to the time since the start of the run.
@@ -92,12 +92,12 @@ now_ns()
 
 	n=$(grep -c '^now ' "$tmp/out")
 	echo now >&7
-	wait_until 10 answers_now $((n + 1))
+	wait_until 10 has_now_replies $((n + 1))
 	# shellcheck disable=SC2034 # for the caller
 	now=$(sed -n 's/^now //p' "$tmp/out" | tail -n 1)
 }
 
-answers_now()
+has_now_replies()
 {
 	[ "$(grep -c '^now ' "$tmp/out")" -eq "$1" ]
 }

@@ -82,7 +82,7 @@ killed_and_back()
 	$up
 	is "$system is back" 0 $?
 	check "operations succeed again" wait_until 20 more_ok_than $((n + 100))
-	check "final reads agree" rec_say final '^final 0$' 15
+	check "final reads agree" rec_send final '^final 0$' 15
 	rec_down
 	is "clean shutdown" 0 $?
 	check "refused connections are failures, never unknown" no_unknown_refusal
