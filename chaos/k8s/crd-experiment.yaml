@@ -2452,7 +2452,7 @@ spec:
                             minimum: 1
                             maximum: 4294967295
                             type: integer
-                            description: Drops every Nth packet of an edge.
+                            description: Drops every Nth packet from one endpoint to another.
                           first:
                             minimum: 1
                             maximum: 4294967295
@@ -2620,7 +2620,7 @@ spec:
                         required: [name]
                         minLength: 1
                         x-kubernetes-preserve-unknown-fields: true
-                        description: "Forges, delays or drops the responses to matching DNS queries. All other types of the same fault apply only to these queries."
+                        description: "Forges, delays or drops the responses to matching DNS queries. Other fault types that are combined with it apply only to these queries."
                       pause:
                         properties:
                           process:

@@ -253,7 +253,7 @@ check "check prints long times without an exponent" grep -q 'when: 10001.5-10002
 check "and no end time for an open-ended run" grep -q 'when: until stopped' \
 	<("$CHAOS" check <(sed 's/duration: 2s/duration: until-stopped/; s/at: 500ms, for: 1s/at: 0s/' "$file"))
 like "check names the device" "eth0" "$("$CHAOS" check "$file")"
-like "check describes the fault" "cut: partition: parts a . b" "$("$CHAOS" check "$file")"
+like "check describes the fault" "cut: partition: splits a . b" "$("$CHAOS" check "$file")"
 check "check --json is JSON" jq -e '.[0].faults[0].edges | length == 2' <("$CHAOS" check --json "$file")
 ip netns exec "$a" ping -q -n -i 0.05 -w 4 192.0.2.2 >/dev/null 2>&1 &
 pinger=$!

@@ -62,15 +62,19 @@ static bool is_ratio(size_t type, const char *option)
 static char *value_name(const struct option_def *o)
 {
 	static const char *const names[] = {
-		[OPTION_STRING] = "FILE",   [OPTION_DURATION_RAMP] = "TIME",
+		[OPTION_STRING] = "NAME",   [OPTION_DURATION_RAMP] = "TIME",
 		[OPTION_PROBABILITY] = "P", [OPTION_RATIO] = "P",
 		[OPTION_FRACTION] = "P",    [OPTION_BANDWIDTH] = "BANDWIDTH",
 		[OPTION_CUSTOM] = "VALUE",
 	};
 	struct text t = {0};
 
+	if (!strcmp(o->key, "table"))
+		return xstrdup("FILE");
 	for (size_t i = 0; o->choices && o->choices[i]; i++)
 		text__add(&t, "%s%s", i ? "|" : "", o->choices[i]);
+	if (o->choices && o->pattern)
+		text__add(&t, "|ADDRESS");
 	if (!o->choices)
 		text__add(&t, "%s",
 			  o->type < ARRAY_SIZE(names) && names[o->type] ? names[o->type] : "N");

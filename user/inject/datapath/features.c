@@ -346,7 +346,7 @@ static void probe_fault(struct feature_list *f, const struct testnet *s, const c
 	else if (p.rule.types & CHAOS_BIT_DELAY)
 		add(f, name, true, "a test delay of 5 ms took %.2f ms", (double)p.delay_ns / 1e6);
 	else
-		add(f, name, true, "a test %s dropped a packet, and ended",
+		add(f, name, true, "a test %s dropped a packet, and traffic resumed after it",
 		    p.rule.types & CHAOS_BIT_LOSS ? "loss" : "partition");
 }
 

@@ -1307,28 +1307,34 @@ static int write_and_sync(struct merge *m, const char *path, size_t skipped)
 	return 0;
 }
 
-/* Write to a temporary file, and rename it to @out when it is complete. */
-static int write_out(struct merge *m, const char *out, size_t skipped)
+static int write_and_rename(struct merge *m, const char *tmp, const char *out, size_t skipped)
 {
-	_cleanup_free_ char *tmp = xasprintf("%s.%d.tmp", out, (int)getpid());
 	int r;
 
 	m->out = fopen(tmp, "we");
 	if (!m->out)
 		return err__set(m->err, -errno, "%s: %s", tmp, strerror(errno));
 	r = write_and_sync(m, tmp, skipped);
-	if (fclose(m->out) && !r)
-		r = err__set(m->err, -errno, "%s: %s", tmp, strerror(errno));
-	if (r)
-		goto remove_tmp;
-	if (rename(tmp, out) < 0) {
-		r = err__set(m->err, -errno, "%s: %s", out, strerror(errno));
-		goto remove_tmp;
+	if (r) {
+		fclose(m->out);
+		return r;
 	}
+	if (fclose(m->out))
+		return err__set(m->err, -errno, "%s: %s", tmp, strerror(errno));
+	if (rename(tmp, out) < 0)
+		return err__set(m->err, -errno, "%s: %s", out, strerror(errno));
 	return 0;
+}
 
-remove_tmp:
-	unlink(tmp);
+/* Write to a temporary file, and rename it to @out when it is complete. */
+static int write_out(struct merge *m, const char *out, size_t skipped)
+{
+	_cleanup_free_ char *tmp = xasprintf("%s.%d.tmp", out, (int)getpid());
+	int r;
+
+	r = write_and_rename(m, tmp, out, skipped);
+	if (r)
+		unlink(tmp);
 	return r;
 }
 

@@ -37,7 +37,7 @@
 		const id = 'g' + i, rows = el('div', { class: 'rows', id }, g.rows.map(buildRow));
 		const fold = el('button', { type: 'button', class: 'fold', 'aria-expanded': String(!g.folded), 'aria-controls': id },
 			el('span', { class: 'chev', 'aria-hidden': 'true' }), g.title, g.folded ? el('span', { class: 'more' }, R.plural(g.rows.length, 'lane')) : null);
-		g.clipNote = el('span', { class: 'cutkey', hidden: '' }, 'notched bars are clipped');
+		g.clipNote = el('span', { class: 'cutkey', hidden: '' }, 'a notched bar exceeds the axis');
 		fold.addEventListener('click', () => {
 			const open = fold.getAttribute('aria-expanded') !== 'true';
 			fold.setAttribute('aria-expanded', String(open));

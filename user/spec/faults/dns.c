@@ -135,7 +135,7 @@ static int compile(const struct fault *f, struct fault_compilation *c)
 const struct fault_type fault_type__dns = {
 	.options = KEYS(
 		"a dns fault",
-		"Forges, delays or drops the responses to matching DNS queries. All other types of the same fault apply only to these queries.",
+		"Forges, delays or drops the responses to matching DNS queries. Other fault types that are combined with it apply only to these queries.",
 		options),
 	.size = sizeof(struct dns),
 	.check_combination = check_combination,

@@ -53,7 +53,7 @@ static const struct option_def options[] = {
 	FIELD("k", RATIO, loss, k, .help = "The same as gemodel.k."),
 	OPTION("state", TABLE, .sub = &state),
 	FIELD("every", UINT, loss, every, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
-	      .help = "Drops every Nth packet of an edge."),
+	      .help = "Drops every Nth packet from one endpoint to another."),
 	FIELD("first", UINT, loss, first, .lo = 1, .hi = UINT32_MAX, .unit = "packets",
 	      .help = "Drops the first N packets of an edge after the fault starts."),
 };

@@ -175,8 +175,8 @@ static void describe(const struct fault *f, struct text *t)
 {
 	static const char *const kinds[] = {
 		[PARTITION_ISOLATE] = "isolates ",
-		[PARTITION_HALVES] = "parts ",
-		[PARTITION_GROUPS] = "parts ",
+		[PARTITION_HALVES] = "splits ",
+		[PARTITION_GROUPS] = "splits ",
 		[PARTITION_BRIDGE] = "bridge ",
 		[PARTITION_MAJORITIES_RING] = "majorities ring of ",
 		[PARTITION_SIMPLEX] = "one way ",

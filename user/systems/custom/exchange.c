@@ -428,11 +428,17 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 		response__error(a, OUTCOME_UNKNOWN, "HTTP %ld: %.90s", h->status, match->line);
 }
 
+static void cleanup_patterns(char *(*patterns)[CUSTOM_PATTERNS])
+{
+	for (size_t i = 0; i < CUSTOM_PATTERNS; i++)
+		free((*patterns)[i]);
+}
+
 static int compile_patterns(struct custom_store *s, const struct custom_exchange *x,
 			    struct matcher *matcher, struct response *a)
 {
 	char *patterns[CUSTOM_PATTERNS] = {0};
-	char *own[CUSTOM_PATTERNS] = {0};
+	_cleanup_(cleanup_patterns) char *own[CUSTOM_PATTERNS] = {0};
 	struct error err = {0};
 	int r;
 
@@ -441,17 +447,12 @@ static int compile_patterns(struct custom_store *s, const struct custom_exchange
 		if (!patterns[i] || !strstr(patterns[i], "${"))
 			continue;
 		patterns[i] = own[i] = expand(s, x->patterns[i], a);
-		if (!own[i]) {
-			r = -EINVAL;
-			goto out;
-		}
+		if (!own[i])
+			return -EINVAL;
 	}
 	r = matcher__init(matcher, patterns, &err);
 	if (r)
 		response__error(a, OUTCOME_FAIL, "%s", err.msg);
-out:
-	for (size_t i = 0; i < CUSTOM_PATTERNS; i++)
-		free(own[i]);
 	return r;
 }
 

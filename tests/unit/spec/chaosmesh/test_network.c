@@ -114,7 +114,7 @@ static void test_actions(void **state)
 		 "partition: one way target -> selected"},
 		{"action: partition, direction: both, target: {mode: all, selector: {}}, "
 		 "externalTargets: ['::1']",
-		 "partition: parts selected | target,external"},
+		 "partition: splits selected | target,external"},
 	};
 
 	(void)state;
