@@ -125,7 +125,7 @@ lab_up -n n1 -U nobody -r 'sleep 1000'
 like "a directory that it cannot access" "^error -13 n1: sleep: cannot enter its directory: Permission denied" \
 	"$(grep '^error' "$tmp/out")"
 lab_up -n n1 -U no-such-user-1 -r 'sleep 1000'
-like "no such user" "^error -2 n1: no user .no-such-user-1. on this machine" "$(grep '^error' "$tmp/out")"
+like "no such user" "^error -2 n1: no user .no-such-user-1. on this host" "$(grep '^error' "$tmp/out")"
 
 # ---- exits, signals, daemons ----
 
