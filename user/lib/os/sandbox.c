@@ -132,6 +132,16 @@ static const struct syscall_rule syscall_rules[] = {
 	{ANALYSIS, "sendto", {ARG_NULL(4)}},
 	{ANALYSIS, "recvfrom shutdown"},
 
+	/*
+	 * The controller is in this sandbox while the report is written, and replaces an analysis
+	 * worker that was killed (job__start()). A nested sandbox can only take away more.
+	 */
+	{ANALYSIS, "socketpair", {ARG_INT(0, AF_UNIX), ARG_SOCKET_TYPE(SOCK_STREAM)}},
+	{ANALYSIS, "close_range capset seccomp"},
+	{ANALYSIS, "landlock_create_ruleset landlock_add_rule landlock_restrict_self"},
+	{ANALYSIS, "prctl", {ARG_INT(0, PR_SET_NO_NEW_PRIVS)}},
+	{ANALYSIS, "prctl", {ARG_INT(0, PR_SET_SECCOMP)}},
+
 	{CLIENT, "clone", {ARG_MASKED(0, CLONE_THREAD | CLONE_NAMESPACES, CLONE_THREAD)}},
 	{CLIENT, "epoll_create epoll_create1 epoll_ctl epoll_wait epoll_pwait epoll_pwait2"},
 	{CLIENT, "timerfd_create timerfd_settime timerfd_gettime"},

@@ -80,7 +80,7 @@ static bool unix_dgram_stdin(void)
 	return sends_to(STDIN_FILENO);
 }
 
-/* Clients need a stream pair, which must lead nowhere else even after its peer has closed. */
+/* A stream pair must lead nowhere else even after its peer has closed. */
 static bool stream_pair(void)
 {
 	int p[2];
@@ -243,7 +243,7 @@ static const struct sandbox_action {
 	ACTION(unix_abstract, NONE),
 	ACTION(unix_dgram_pair, NONE),
 	ACTION(unix_dgram_stdin, NONE),
-	ACTION(stream_pair, CLIENT),
+	ACTION(stream_pair, CLIENT | ANALYSIS),
 	ACTION(tcp, CLIENT),
 	ACTION(udp, CLIENT),
 	ACTION(netlink_to_processes, NONE),
