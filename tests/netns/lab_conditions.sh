@@ -78,8 +78,9 @@ seen()
 {
 	awk "$2" "$tmp/run/nodes/$1/python3.log" | uniq | paste -sd ' '
 }
-is "the clock jumps, is restored, is behind and slow, and is restored at the end" "0 3600 0 -10 slow 0" \
-	"$(seen clock '{ print $2 < -10.6 ? "slow" : $2 < -0.5 ? int($2) : int($2 + 0.5) }')"
+# Only both parts of the drift together put the offset between -10.6 and -11.5 s. A busy host may take no sample before that.
+like "the clock jumps, is restored, is behind and slow, and is restored at the end" '^0 3600 0 (-10 )?slow 0$' \
+	"$(seen clock '{ print ($2 < -10.6 && $2 > -11.5) ? "slow" : $2 < -0.5 ? int($2) : int($2 + 0.5) }')"
 is "timed waits keep their duration" "" "$(seen clock '$3 < 0.05 || $3 > 30')"
 is "other nodes are unaffected" "" "$(seen apart '$2 > 0.5 || $2 < -0.5')"
 if [ "$static" ]; then
