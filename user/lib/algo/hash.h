@@ -17,7 +17,9 @@ static inline uint64_t hash__update(uint64_t hash, const void *data, size_t len)
 {
 	const unsigned char *p = data;
 
+	/* The analyzer takes the bytes of an initialized array of wider integers for garbage. */
 	for (size_t i = 0; i < len; i++)
+		/* NOLINTNEXTLINE(clang-analyzer-core.UndefinedBinaryOperatorResult) */
 		hash = (hash ^ p[i]) * 0x100000001b3ULL;
 	return hash;
 }

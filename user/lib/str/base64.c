@@ -32,7 +32,7 @@ char *base64__encode(char *dst, const void *src, size_t n)
 
 static int digit(char c)
 {
-	const char *at = memchr(digits, c, 64);
+	const char *at = c ? strchr(digits, c) : NULL;
 
 	return at ? (int)(at - digits) : -1;
 }

@@ -650,7 +650,7 @@ static void read_option(struct reader *r, const struct option_def *o, const stru
 	/* Without @obj, the caller handles all values itself. */
 	void *field = obj ? (char *)obj + o->offset : NULL;
 	size_t n = 0;
-	uint64_t x;
+	uint64_t x = 0;
 	int choice;
 
 	switch (o->type) {

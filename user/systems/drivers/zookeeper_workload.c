@@ -322,11 +322,10 @@ static void cas(struct zookeeper *z, const char *path, const char *text, int64_t
 		return;
 	}
 	rc = get(z, path, &got, a);
-	if (rc == ZNONODE || (rc == ZOK && (!got.has_value || got.value != expect)))
-		response__refuse(a, REFUSED_CAS_MISMATCH);
-	else if (rc != ZOK)
+	if (rc != ZOK && rc != ZNONODE)
 		a->outcome = OUTCOME_FAIL; /* only the read has failed: nothing was written */
-	else if (set(z, path, text, got.version, a) == ZBADVERSION)
+	else if (rc == ZNONODE || !got.has_value || got.value != expect ||
+		 set(z, path, text, got.version, a) == ZBADVERSION)
 		response__refuse(a, REFUSED_CAS_MISMATCH);
 }
 
