@@ -166,7 +166,7 @@
 				outlived > 1 ? 'Two leaders after the network healed.' : outlived > 0 ? 'Two leaders until just after the network healed.' : R.has(outlived) ? 'It ended before the network healed.' : null, tone(outlived > 1, outlived === 0)));
 		(a.sides || []).forEach((s, i) => {
 			if (i < 4)
-				out.push(tile('Longest outage, ' + s.side.replace(/,/g, ', '), seconds(s.longest_gap_s), 'No operation succeeded on this side.'));
+				out.push(tile('Longest outage, ' + s.side.replace(/,/g, ', '), seconds(s.longest_gap_s), 'The longest gap between successes on this side.'));
 		});
 		if (S.recovery && (R.has(S.recovery.time_s) || R.has(w.acked)))
 			out.push(tile('Recovery time', seconds(S.recovery.time_s), R.has(S.recovery.goodput_after_per_s) && R.has(S.recovery.goodput_baseline_per_s) ?
