@@ -159,8 +159,9 @@ soak: deps-test ## a recurring fault for an hour, with its controller killed eve
 # The scripts that exercise threads: the control thread, ptrace stops, DNS lookups, parallel attach, and workload clients.
 TSAN_TESTS := $(patsubst %,tests/netns/%.sh,cli inject processes select_hosts lab_servers probes recorder_memcached roles_faults)
 
+# -Wno-tsan: the only fence orders stores for the BPF programs, which ThreadSanitizer cannot see anyway.
 check-tsan: deps-test ## the threaded parts under ThreadSanitizer
-	+$(Q)$(REMAKE) O=$(O)/tsan SANITIZE=thread CFLAGS='-O1 -g1' run-tsan
+	+$(Q)$(REMAKE) O=$(O)/tsan SANITIZE=thread CFLAGS='-O1 -g1 -Wno-tsan' run-tsan
 
 run-tsan: $(O)/chaos $(NETNS_TOOLS) $(METER)
 	$(Q)O=$(abspath $(O)) tests/tools/tsan $(TSAN_TESTS)

@@ -112,7 +112,7 @@
 	function availability() {
 		const a = S.availability || {}, d = v => R.has(v) ? R.dur(v) : null, r = S.recovery || {};
 		const list = (a.sides || []).map(s => ['longest outage at ' + s.side.replace(/,/g, ', '), d(s.longest_gap_s)]).concat([
-			['failover time', d(a.t_elect_s)], ['old leader stepped down after', d(a.t_stepdown_s)], ['old leader's claim ended after the heal by', d(a.old_claim_end_after_heal_s)],
+			['failover time', d(a.t_elect_s)], ['old leader stepped down after', d(a.t_stepdown_s)], ['end of the old claim after the heal', d(a.old_claim_end_after_heal_s)],
 			['all nodes serving again after', d(a.first_ack_everywhere_s)], ['replicas converged after', d(a.replicas_equal_s)], ['heal to convergence', d(a.heal_tail_s)],
 			['goodput recovery time', d(r.time_s)],
 			['goodput', R.has(r.goodput_baseline_per_s) ? R.rate(r.goodput_baseline_per_s) + ' before' + (R.has(r.goodput_after_per_s) ? ', ' + R.rate(r.goodput_after_per_s) + ' after' : '') : null]]);
