@@ -269,8 +269,8 @@ int tc__detach(int ifindex, int direction, const struct tc_filter_id *filter)
 	int r = bpf_tc_query(&hook, &opts);
 
 	if (r == 0 && opts.prog_id == filter->prog_id) {
-		opts = (struct bpf_tc_opts){
-			.sz = sizeof(opts), .handle = filter->handle, .priority = filter->prio};
+		/* libbpf rejects nonzero padding, which assigning a whole struct may leave. */
+		opts.prog_id = 0;
 		r = bpf_tc_detach(&hook, &opts);
 	}
 	return unless_gone(r);
