@@ -156,8 +156,9 @@ soak: deps-test ## a recurring fault for an hour, with its controller killed eve
 	+$(Q)$(REMAKE) $(O)/chaos
 	$(Q)tests/safety/soak.sh
 
-# The scripts that exercise threads: the control thread, ptrace stops, DNS lookups, parallel attach, and workload clients.
-TSAN_TESTS := $(patsubst %,tests/netns/%.sh,cli inject processes select_hosts lab_servers probes recorder_memcached roles_faults)
+# The scripts that exercise threads: the control thread, ptrace stops, parallel attach, and workload clients. Those that
+# resolve host names are missing, because ThreadSanitizer cannot run the threads that getaddrinfo_a() creates.
+TSAN_TESTS := $(patsubst %,tests/netns/%.sh,cli processes lab_servers probes recorder_memcached roles_faults)
 
 # -Wno-tsan: the only fence orders stores for the BPF programs, which ThreadSanitizer cannot see anyway.
 check-tsan: deps-test ## the threaded parts under ThreadSanitizer

@@ -24,7 +24,7 @@ const char cli_exit_statuses[] =
 	"  3    runtime error; the network has been restored\n"
 	"  130  interrupted; the network has been restored\n";
 
-static volatile int stop_signal;
+static _Atomic int stop_signal;
 static int wake_fd = -1;
 
 void cli__parse(const struct argp *argp, int argc, char **argv, void *input)
@@ -245,7 +245,7 @@ static void on_signal(int sig)
 	errno = saved;
 }
 
-const volatile int *cli__catch_signals(int *ret_fd)
+const _Atomic int *cli__catch_signals(int *ret_fd)
 {
 	static const int signals[] = {SIGINT, SIGTERM, SIGHUP};
 	struct sigaction sa = {.sa_handler = on_signal};

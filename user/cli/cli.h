@@ -147,7 +147,7 @@ int cli__members(const struct selector_query *t, json_t **ret, struct error *err
 uint64_t cli__random_seed(void);
 
 /* Catch SIGINT, SIGTERM and SIGHUP. A signal sets the returned flag and makes @ret_fd readable. */
-const volatile int *cli__catch_signals(int *ret_fd);
+const _Atomic int *cli__catch_signals(int *ret_fd);
 
 /* Print the summary of a run: verdict, findings, expectations, and the path of the report. */
 void cli__print_summary(const json_t *summary, const char *dir);

@@ -1044,7 +1044,7 @@ static void readiness_wait__sleep(struct readiness_wait *w)
 	poll(w->fds, w->n + 1, (int)(ATTEMPT_INTERVAL_NS / NS_PER_MS));
 }
 
-int lab__wait_ready(struct lab *lab, const volatile int *stop,
+int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 		    void (*on_ready)(const char *node, void *arg), void *arg, struct error *err)
 {
 	_cleanup_(readiness_wait__reset) struct readiness_wait w = {0};

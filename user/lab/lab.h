@@ -45,7 +45,7 @@ int lab__start(struct lab *lab, struct error *err);
  * log, if a node times out or one of its commands fails. Returns -EINTR once *@stop (may be NULL)
  * is nonzero.
  */
-int lab__wait_ready(struct lab *lab, const volatile int *stop,
+int lab__wait_ready(struct lab *lab, const _Atomic int *stop,
 		    void (*on_ready)(const char *node, void *arg), void *arg, struct error *err);
 
 /* Returns a borrowed descriptor of the node's network namespace, or -ENOENT. */

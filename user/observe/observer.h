@@ -20,8 +20,8 @@ struct observer_config {
 	const struct selection *selection;
 	const struct step_time *step_times; /* for each step; the caller keeps them up to date */
 	const char *node;		    /* this node of a cluster, or NULL */
-	const volatile int *signal; /* nonzero once a signal has asked chaos to stop; may be NULL */
-	const volatile int *cancel; /* nonzero once long waits should end */
+	const _Atomic int *signal; /* nonzero once a signal has asked chaos to stop; may be NULL */
+	const _Atomic int *cancel; /* nonzero once long waits should end */
 };
 
 struct observer;

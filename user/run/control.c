@@ -12,10 +12,10 @@
 struct control {
 	struct registration *registration;
 	const struct journal *journal; /* the thread reads only its clock */
-	const volatile int *signal;
+	const _Atomic int *signal;
 	int wake_fd;
-	volatile int cancel;
-	bool stop_requested;
+	_Atomic int cancel;
+	_Atomic bool stop_requested;
 
 	bool running;
 	pthread_t thread;
@@ -24,7 +24,7 @@ struct control {
 };
 
 struct control *control__new(struct registration *registration, const struct journal *journal,
-			     const volatile int *signal, int wake_fd)
+			     const _Atomic int *signal, int wake_fd)
 {
 	struct control *c = xcalloc(1, sizeof(*c));
 
@@ -46,7 +46,11 @@ void control__free(struct control *c)
 
 void control__serve(struct control *c, const json_t *status)
 {
-	registration__serve(c->registration, status, &c->stop_requested);
+	bool stop = false;
+
+	registration__serve(c->registration, status, &stop);
+	if (stop)
+		c->stop_requested = true;
 }
 
 bool control__stop_requested(const struct control *c)
@@ -54,7 +58,7 @@ bool control__stop_requested(const struct control *c)
 	return c && c->stop_requested;
 }
 
-const volatile int *control__cancel_flag(const struct control *c)
+const _Atomic int *control__cancel_flag(const struct control *c)
 {
 	return &c->cancel;
 }

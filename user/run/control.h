@@ -14,7 +14,7 @@ struct control;
 
 /* @signal and @wake_fd are those of struct run_options. All arguments are borrowed. */
 struct control *control__new(struct registration *registration, const struct journal *journal,
-			     const volatile int *signal, int wake_fd);
+			     const _Atomic int *signal, int wake_fd);
 /* Stops the thread first. Accepts NULL. */
 void control__free(struct control *c);
 
@@ -31,6 +31,6 @@ void control__stop_thread(struct control *c);
 /* Returns true once `chaos stop` has been received. Accepts NULL. */
 bool control__stop_requested(const struct control *c);
 /* A flag for long waits to poll. The control thread sets it on a signal or a stop request. */
-const volatile int *control__cancel_flag(const struct control *c);
+const _Atomic int *control__cancel_flag(const struct control *c);
 
 #endif

@@ -33,7 +33,7 @@ static void on_ready(const char *node, void *arg)
 }
 
 int lab_events__start(struct lab *lab, const struct experiment *e, struct journal *j,
-		      const volatile int *cancel,
+		      const _Atomic int *cancel,
 		      void (*progress)(void *arg, const char *what, size_t done, size_t of),
 		      void *arg, struct error *err)
 {

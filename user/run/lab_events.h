@@ -14,7 +14,7 @@
  * large lab.
  */
 int lab_events__start(struct lab *lab, const struct experiment *e, struct journal *j,
-		      const volatile int *cancel,
+		      const _Atomic int *cancel,
 		      void (*progress)(void *arg, const char *what, size_t done, size_t of),
 		      void *arg, struct error *err);
 /* Records the commands that have exited. */

@@ -93,8 +93,8 @@ struct run_options {
 	enum dp_attach_mode mode;
 	enum dp_queue_mode queue;
 	enum dp_rcu_mode rcu;
-	const volatile int *stop; /* a signal number set by the signal handlers, or 0 */
-	int wake_fd;		  /* readable once *stop is set */
+	const _Atomic int *stop; /* a signal number set by the signal handlers, or 0 */
+	int wake_fd;		 /* readable once *stop is set */
 	struct run_ui ui;
 	/* Receives run_result.faults while the process still has its privileges. May be NULL. */
 	void (*ended)(void *arg, const json_t *faults);

@@ -28,7 +28,7 @@
 #include <signal.h>
 #include <string.h>
 
-static volatile int stop;
+static _Atomic int stop;
 
 static void on_signal(int sig)
 {

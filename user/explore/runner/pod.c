@@ -81,7 +81,7 @@ int pod__install(const char *dir, struct error *err)
 	return dl_iterate_phdr(copy_loader, &i);
 }
 
-int pod__run_trial(const char *file, const volatile int *stop, int wake_fd, json_t **ret,
+int pod__run_trial(const char *file, const _Atomic int *stop, int wake_fd, json_t **ret,
 		   struct error *err)
 {
 	/* The image's own loader would not find the libraries of chaos. */

@@ -14,7 +14,7 @@ int pod__install(const char *dir, struct error *err);
  * Run the experiment in @file and return its result archive (archive.h). Returns -EINTR once *stop
  * is set, which must make @wake_fd readable.
  */
-int pod__run_trial(const char *file, const volatile int *stop, int wake_fd, json_t **ret,
+int pod__run_trial(const char *file, const _Atomic int *stop, int wake_fd, json_t **ret,
 		   struct error *err);
 
 #endif

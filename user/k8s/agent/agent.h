@@ -24,8 +24,8 @@ struct agent_options {
 	bool no_chaosmesh;
 	bool expedite_rcu; /* as in struct dp_plan */
 	int64_t lead_ns;
-	const volatile int *stop; /* set by signal handlers */
-	int wake_fd;		  /* becomes readable when *stop is set */
+	const _Atomic int *stop; /* set by signal handlers */
+	int wake_fd;		 /* becomes readable when *stop is set */
 };
 
 /* Run until *stop is set, then terminate the children. Returns 0 or a negative errno. */

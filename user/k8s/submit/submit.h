@@ -14,7 +14,7 @@ struct submit_options {
 	const char *out;		       /* run directory; NULL: chaos-runs/NAME-TIMESTAMP */
 	bool replace;			       /* delete an existing object of this name first */
 	bool keep;			       /* do not delete the object at the end */
-	const volatile int *stop;	       /* set by the signal handler */
+	const _Atomic int *stop;	       /* set by the signal handler */
 	int wake_fd; /* an eventfd that becomes readable after each signal */
 };
 

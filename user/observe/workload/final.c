@@ -165,7 +165,7 @@ static void start_reader(struct final_reader *rd)
 		fail(rd, err.msg);
 }
 
-static void end_reader(struct final_reader *rd, const volatile int *stop)
+static void end_reader(struct final_reader *rd, const _Atomic int *stop)
 {
 	const struct halt ended = {rd->worker.pidfd};
 	int64_t last = clock__now() + READ_TIMEOUT_NS;
@@ -182,7 +182,7 @@ static void end_reader(struct final_reader *rd, const volatile int *stop)
 
 /* Read once through every instance. @deadline_ns applies to the first page of values. */
 static void read_all(const struct load *l, struct final_reader *readers, int attempt, int popped_fd,
-		     int64_t deadline_ns, const volatile int *stop)
+		     int64_t deadline_ns, const _Atomic int *stop)
 {
 	for (size_t i = 0; i < l->n_instances; i++) {
 		readers[i] = (struct final_reader){
@@ -257,7 +257,7 @@ static bool all_agree(const struct final_reader *readers, size_t n, bool decline
 }
 
 /* Sleep until @ns. Returns true if *@stop was set. */
-static bool pause_until(int64_t ns, const volatile int *stop)
+static bool pause_until(int64_t ns, const _Atomic int *stop)
 {
 	while (!(stop && *stop)) {
 		int64_t now = clock__now();
@@ -282,7 +282,7 @@ bool load__has_state(const struct load *l)
 	return l->ops && l->object != OBJECT_LOCK;
 }
 
-int load__final_read(struct load *l, int64_t limit_ns, const volatile int *stop)
+int load__final_read(struct load *l, int64_t limit_ns, const _Atomic int *stop)
 {
 	struct final_reader *readers;
 	int64_t due = clock__now(), end = due + limit_ns;
@@ -322,7 +322,7 @@ int load__final_read(struct load *l, int64_t limit_ns, const volatile int *stop)
 	return r;
 }
 
-void load__initial_read(struct load *l, int64_t until_ns, const volatile int *stop)
+void load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop)
 {
 	struct final_reader *readers;
 	const struct final_reader *unresponsive;

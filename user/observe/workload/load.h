@@ -80,7 +80,7 @@ struct load_config {
 	 * set.
 	 */
 	int64_t ready_by_ns;
-	const volatile int *stop; /* non-zero cancels the polling; may be NULL */
+	const _Atomic int *stop; /* non-zero cancels the polling; may be NULL */
 };
 
 struct load_counts {
@@ -133,7 +133,7 @@ void load__stop(struct load *l);
  * Writes one "final" event for each instance and attempt. Returns 0 if they agree, -ETIMEDOUT if
  * not, or -EINTR if *@stop (may be NULL) is non-zero.
  */
-int load__final_read(struct load *l, int64_t limit_ns, const volatile int *stop);
+int load__final_read(struct load *l, int64_t limit_ns, const _Atomic int *stop);
 /* Return whether the workload stores values that the final reads can check. */
 bool load__has_state(const struct load *l);
 void load__free(struct load *l); /* stops the clients first; accepts NULL */

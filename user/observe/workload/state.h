@@ -159,6 +159,6 @@ struct response object__list(const struct load *l, struct store *s, int64_t dead
  * Read the values through every instance, at least once, until all servers have responded or
  * @until_ns has come. New values of a set start above those of an earlier run.
  */
-void load__initial_read(struct load *l, int64_t until_ns, const volatile int *stop);
+void load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop);
 
 #endif
