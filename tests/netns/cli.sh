@@ -385,7 +385,12 @@ run=$!
 check "status shows a run that starts its lab" wait_until 20 sh -c "'$CHAOS' status | grep -q 'together.*  lab  '"
 check "stop ends it" "$CHAOS" stop
 wait $run
-is "a lab that was stopped: interrupted" 130 $?
+status=$?
+if [ -n "${TSAN_OPTIONS-}" ]; then
+	skip "a lab that was stopped: interrupted" "ThreadSanitizer cannot start threads in a child of a multi-threaded process"
+else
+	is "a lab that was stopped: interrupted" 130 $status
+fi
 
 # A run is not killed while it writes its report. This one blocks there: the report cannot be written, and the error
 # goes to a full pipe.
