@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 # timeout: 90
 # shellcheck disable=SC2016 # $2 and the like are for awk
+# retry: the controller itself applies clock and disk faults, so a stall of the host makes them late by seconds
 #
 # Clock and disk faults on a lab node: they do not affect other nodes, they end, and a fault that reaches no process is
 # reported.
