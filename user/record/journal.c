@@ -23,7 +23,7 @@ struct journal {
 	journal_log_fn *log;
 	void *log_arg;
 	json_t *warnings;
-	uint64_t n_warnings;
+	uint64_t n_warnings, n_impairments;
 
 	const char *phase;
 	enum run_end end;
@@ -234,6 +234,35 @@ void journal__note(struct journal *j, enum note_level level, const char *fmt, ..
 	if (level != NOTE_INFO)
 		add_warning(j, message);
 	journal__log(j, journal__now(j), "%s", message);
+}
+
+void journal__impair(struct journal *j, const struct impairment *imp, const char *fmt, ...)
+{
+	json_t *o = json_object();
+	char message[MESSAGE_MAX];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(message, sizeof(message), fmt, ap);
+	va_end(ap);
+	secret__redact(message, strlen(message));
+	fields__string(o, "kind", impairment_names[imp->kind]);
+	if (imp->fault)
+		fields__string(o, "fault", imp->fault);
+	fields__int(o, "from_ns", imp->from_ns);
+	fields__int(o, "to_ns", imp->to_ns > imp->from_ns ? imp->to_ns : imp->from_ns);
+	if (imp->packets)
+		fields__int(o, "packets", (int64_t)imp->packets);
+	fields__string(o, "text", message);
+	journal__event(j, "impairment", journal__now(j), o);
+	j->n_impairments++;
+	add_warning(j, message);
+	journal__log(j, journal__now(j), "%s", message);
+}
+
+uint64_t journal__n_impairments(const struct journal *j)
+{
+	return j->n_impairments;
 }
 
 json_t *journal__warnings(const struct journal *j)

@@ -14,6 +14,7 @@
 #define CHAOS_RECORD_JOURNAL_H
 
 #include "lib/error.h"
+#include "record/impairment.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -99,6 +100,20 @@ enum note_level { NOTE_INFO, NOTE_WARNING, NOTE_ERROR };
 /* Logs a line and records it as a "note" event. */
 void journal__note(struct journal *j, enum note_level level, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
+
+struct impairment {
+	enum impairment_kind kind;
+	const char *fault;	/* NULL: it concerns all faults, or none */
+	int64_t from_ns, to_ns; /* run time */
+	uint64_t packets;	/* 0: not known */
+};
+
+/* Records an "impairment" event, and shows its text as a warning. */
+void journal__impair(struct journal *j, const struct impairment *imp, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
+/* The number of impairments since the start. */
+uint64_t journal__n_impairments(const struct journal *j);
+
 /* The most recent warnings and errors, as a borrowed array of strings. */
 json_t *journal__warnings(const struct journal *j);
 /* The number of warnings and errors since the start. */

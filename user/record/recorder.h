@@ -126,6 +126,8 @@
  * "left_out": fault: the fault does not start, because its step was skipped
  * "probe_gap": resource, node, from_ns, to_ns: no sample for longer than 5 intervals + 50 ms
  * "note": level "info" | "warning" | "error", text
+ * "impairment": kind (impairment.h), fault (absent: all or none), from_ns, to_ns, packets (may be
+ *   absent), text: chaos did not do what the experiment says
  * "guard": expr, text: a guard fired and the run was aborted
  * "end", always last: status "complete" | "interrupted" | "failed" | "aborted", reason, restored
  *   (bool), recorder {events, lost_events, probe_gaps, late_bins (bins of "traffic" that were read

@@ -1206,7 +1206,8 @@ static int emit_line(struct merge *m, struct merge_segment *seg)
 		return emit_phase(m, seg);
 	if (!strcmp(seg->type, "bins"))
 		return emit_bins(m, seg);
-	if (!strcmp(seg->type, "note") || !strcmp(seg->type, "guard"))
+	if (!strcmp(seg->type, "note") || !strcmp(seg->type, "guard") ||
+	    !strcmp(seg->type, "impairment"))
 		return emit_note(m, seg);
 	if (!strcmp(seg->type, "run") || !strcmp(seg->type, "end"))
 		return 0;

@@ -67,6 +67,7 @@ void history__free(struct history *h)
 	free(h->phases);
 	free(h->node_events);
 	free(h->notes);
+	free(h->impairments);
 	json_decref(h->seed);
 	json_decref(h->strings);
 	free(h);

@@ -17,6 +17,7 @@
 #include "lib/algo/hist.h"
 #include "lib/hits.h"
 #include "lib/window.h"
+#include "record/impairment.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -375,6 +376,17 @@ struct history_note {
 	const char *level, *text; /* "info", "warning", "error"; a guard that fired is an error */
 };
 
+#define HISTORY_NO_FAULT (-1)
+
+/* chaos did not do what the experiment says. Sorted by from_ns. */
+struct history_impairment {
+	enum impairment_kind kind;
+	int fault;		/* HISTORY_NO_FAULT: it concerns all faults, or none */
+	int64_t from_ns, to_ns; /* from <= to */
+	int64_t packets;	/* or HISTORY_NONE */
+	const char *text;	/* for the user; it names the fault */
+};
+
 struct history_end {
 	bool present; /* false: the run crashed or is still running */
 	int64_t t_ns;
@@ -462,6 +474,8 @@ struct history {
 	size_t n_node_events;
 	struct history_note *notes;
 	size_t n_notes;
+	struct history_impairment *impairments;
+	size_t n_impairments;
 
 	struct history_end end;
 	int64_t last_ns; /* the latest t_ns of all: where the record ends */

@@ -846,6 +846,22 @@ static void parse_note(struct event_parser *ep, struct history *h, const json_t 
 	x->text = event__string(ep, o, "text", REQUIRED);
 }
 
+static void parse_impairment(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_impairment *x = ARRAY_ADD(h->impairments, h->n_impairments);
+
+	x->kind = event__enum(ep, o, "kind", impairment_names, IMPAIRMENT_KINDS);
+	x->fault = event__get(ep, o, "fault").type == FIELD_NONE
+			   ? HISTORY_NO_FAULT
+			   : event__name(ep, &ep->faults, o, "fault");
+	x->from_ns = event__time(ep, o, "from_ns", REQUIRED);
+	x->to_ns = event__int(ep, o, "to_ns", REQUIRED, x->from_ns, HISTORY_T_MAX);
+	x->packets = event__count(ep, o, "packets", OPTIONAL);
+	x->text = event__string(ep, o, "text", REQUIRED);
+	/* The timeline of the report shows it among the notes. */
+	*ARRAY_ADD(h->notes, h->n_notes) = (struct history_note){ep->t_ns, "warning", x->text};
+}
+
 /* A role change repeats two samples that are recorded too, so only its format is checked. */
 static void parse_role_change(struct event_parser *ep, struct history *h, const json_t *o)
 {
@@ -937,6 +953,7 @@ static const struct {
 	{"drops", parse_drops},
 	{"resets", parse_resets},
 	{"note", parse_note},
+	{"impairment", parse_impairment},
 	{"member", parse_member},
 	{"place", parse_place},
 	{"load", parse_load},
@@ -967,6 +984,7 @@ ORDER_BY(cmp_gap, struct history_gap, from_ns, to_ns, resource, node);
 ORDER_BY(cmp_phase, struct history_phase, t_ns);
 ORDER_BY(cmp_node_event, struct history_node_event, t_ns);
 ORDER_BY(cmp_note, struct history_note, t_ns);
+ORDER_BY(cmp_impairment, struct history_impairment, from_ns, to_ns, fault, kind);
 
 static void sort_if_needed(void *v, size_t n, size_t size, int (*cmp)(const void *, const void *))
 {
@@ -992,6 +1010,7 @@ static void sort_all(struct history *h)
 	sort_if_needed(h->phases, h->n_phases, sizeof(*h->phases), cmp_phase);
 	sort_if_needed(h->node_events, h->n_node_events, sizeof(*h->node_events), cmp_node_event);
 	sort_if_needed(h->notes, h->n_notes, sizeof(*h->notes), cmp_note);
+	sort_if_needed(h->impairments, h->n_impairments, sizeof(*h->impairments), cmp_impairment);
 }
 
 /* Derive the windows in which each fault was active from its "armed" and "cleared" events. */

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * impairment.h: the ways in which chaos itself can fail to do what the experiment says. A run with
+ * an impairment proves nothing about the system's tolerance, so it never passes.
+ */
+#ifndef CHAOS_RECORD_IMPAIRMENT_H
+#define CHAOS_RECORD_IMPAIRMENT_H
+
+#define IMPAIRMENTS(X)                                                                           \
+	/* A fault was off, because nothing renewed its lease. */                                \
+	X(LEASE_LAPSED, "lease_lapsed")                                                          \
+	/* A window of a fault was applied late or not at all. */                                \
+	X(WINDOW_MISSED, "window_missed")                                                        \
+	/* A fault on processes was undone late. */                                              \
+	X(WINDOW_OVERRUN, "window_overrun")                                                      \
+	/* The delay line dropped packets that no fault should drop. */                          \
+	X(QUEUE_FULL, "queue_full")                                                              \
+	/* Packets passed without the effect of their fault. */                                  \
+	X(UNFAULTED_PACKETS, "unfaulted_packets")                                                \
+	/* A device had no hook, or the rules in the kernel were out of date. */                 \
+	X(NOT_ATTACHED, "not_attached")                                                          \
+	/* A member was selected late or not at all. */                                          \
+	X(MEMBER_MISSED, "member_missed")                                                        \
+	/* A fault could not be applied to a process or a connection, or could not be undone. */ \
+	X(FAULT_FAILED, "fault_failed")                                                          \
+	/* Probes or clients did not run. */                                                     \
+	X(WORKER_LOST, "worker_lost")                                                            \
+	/* The guards could not be evaluated. */                                                 \
+	X(GUARD_LOST, "guard_lost")
+
+enum impairment_kind {
+#define X(kind, name) IMPAIRMENT_##kind,
+	IMPAIRMENTS(X) IMPAIRMENT_KINDS
+#undef X
+};
+
+extern const char *const impairment_names[IMPAIRMENT_KINDS];
+
+#endif
