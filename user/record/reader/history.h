@@ -18,6 +18,7 @@
 #include "lib/hits.h"
 #include "lib/window.h"
 #include "record/impairment.h"
+#include "systems/cause.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -137,7 +138,8 @@ struct history_probe {
 struct history_probe_result {
 	int64_t t_ns;
 	int probe, node;   /* node: HISTORY_OTHER for the host that runs chaos */
-	const char *error; /* NULL: success */
+	enum cause cause;  /* CAUSE_NONE: success */
+	const char *error; /* for people; NULL: success */
 };
 
 enum role { ROLE_NONE, ROLE_FOLLOWER, ROLE_CANDIDATE, ROLE_LEADER, ROLE_ERROR };
@@ -150,6 +152,7 @@ struct history_role {
 	int64_t send_ns, recv_ns; /* send <= recv */
 	int64_t epoch;		  /* or HISTORY_NONE */
 	enum role role;
+	enum cause cause;   /* of ROLE_ERROR, else CAUSE_NONE */
 	bool claim;	    /* never with ROLE_ERROR */
 	const char *leader; /* the leader that this node reports, or NULL */
 	const char *error;  /* or NULL */
@@ -204,9 +207,10 @@ struct history_op {
 	enum op_kind kind;
 	enum op_verb verb;
 	enum op_outcome outcome;
-	bool found;    /* of a successful read: the value was present */
-	bool new_conn; /* of an attempt: it opened a new connection */
-	bool merged;   /* an operation merged from several attempts, which are stored too */
+	enum cause cause; /* CAUSE_NONE if and only if OP_OK */
+	bool found;	  /* of a successful read: the value was present */
+	bool new_conn;	  /* of an attempt: it opened a new connection */
+	bool merged;	  /* an operation merged from several attempts, which are stored too */
 };
 
 /* Packed storage for operations; see history_ops.c. */

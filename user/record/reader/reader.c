@@ -10,6 +10,7 @@
 #include "lib/compare.h"
 #include "record/reader/attempts.h"
 #include "record/reader/event_parser.h"
+#include "record/reader/legacy.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -612,6 +613,14 @@ static void parse_fault(struct event_parser *ep, struct history *h, const json_t
 		parse_cleared(ep, o, e);
 }
 
+/* Return the cause of an event that failed with the message @error. */
+static enum cause parse_cause(struct event_parser *ep, const json_t *o, const char *error)
+{
+	if (event__get(ep, o, "cause").type == FIELD_NONE)
+		return legacy__cause(error);
+	return (enum cause)(1 + event__enum(ep, o, "cause", cause_names + 1, CAUSE_COUNT - 1));
+}
+
 static void parse_role(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_role *x = ARRAY_ADD(h->roles, h->n_roles);
@@ -627,6 +636,7 @@ static void parse_role(struct event_parser *ep, struct history *h, const json_t 
 	x->epoch = event__int(ep, o, "epoch", OPTIONAL, INT64_MIN + 1, INT64_MAX);
 	x->leader = event__string(ep, o, "leader", OPTIONAL);
 	x->error = event__string(ep, o, "error", OPTIONAL);
+	x->cause = x->role == ROLE_ERROR ? parse_cause(ep, o, x->error) : CAUSE_NONE;
 	if (x->recv_ns < x->send_ns)
 		event__error(ep, "`recv_ns` is before `send_ns`");
 }
@@ -743,6 +753,9 @@ static void parse_op(struct event_parser *ep, struct history *h, const json_t *o
 	x.return_ns = event__time(ep, o, "return_ns", OPTIONAL);
 	x.found = event__bool(ep, o, "found", OPTIONAL);
 	x.error = event__string(ep, o, "error", OPTIONAL);
+	if (x.outcome != OP_OK)
+		x.cause =
+			x.invoke_ns == HISTORY_NONE ? CAUSE_NOT_SENT : parse_cause(ep, o, x.error);
 	if (x.return_ns == HISTORY_NONE)
 		x.return_ns = ep->t_ns;
 	if (x.invoke_ns != HISTORY_NONE && x.return_ns < x.invoke_ns)
@@ -879,6 +892,7 @@ static void parse_probe_result(struct event_parser *ep, struct history *h, const
 	a->node = event__node(ep, o, "node");
 	a->error = event__string(ep, o, "error",
 				 event__bool(ep, o, "good", REQUIRED) ? OPTIONAL : REQUIRED);
+	a->cause = a->error ? parse_cause(ep, o, a->error) : CAUSE_NONE;
 }
 
 static void parse_left_out(struct event_parser *ep, struct history *h, const json_t *o)

@@ -65,7 +65,7 @@ bool resource__serves(const struct history *h, size_t w, size_t r)
 
 static bool got_no_response(const struct history_role *s)
 {
-	return s->role == ROLE_ERROR && s->error && sample__error_is_no_response(s->error);
+	return cause__is_no_response(s->cause);
 }
 
 /* Returns whether the clients confirm that @node was unresponsive during @w. */

@@ -16,7 +16,6 @@
 #include "judge/analysis/format.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
-#include "judge/analysis/workload/refusal.h"
 #include "judge/analysis/workload/writes.h"
 #include "judge/check/check.h"
 #include "judge/check/jepsen.h"
@@ -214,7 +213,7 @@ static void add_op(struct checks *c, size_t i, const struct history_op *o)
 	op.kind = kinds[o->verb];
 	if (o->verb == VERB_INC)
 		op.arg = 1;
-	if (o->verb == VERB_CAS && o->outcome == OP_FAIL && refusal__cas_mismatch(o)) {
+	if (o->verb == VERB_CAS && o->outcome == OP_FAIL && o->cause == CAUSE_CONFLICT) {
 		op.kind = CHECK_CAS_MISMATCH;
 		op.outcome = CHECK_OK;
 		append_op(c, (int)i, op);

@@ -28,7 +28,6 @@
 #include "judge/analysis/workload/clients.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
-#include "judge/analysis/workload/refusal.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/hist.h"
@@ -95,7 +94,7 @@ static void add_success_gap(const struct windows *faults, int workload, int64_t 
 
 static bool was_served(const struct history_op *o)
 {
-	if (refusal__cas_mismatch(o) || refusal__lock_held(o))
+	if (o->cause == CAUSE_CONFLICT)
 		return true;
 	return o->kind != OP_READ && o->outcome == OP_OK;
 }
