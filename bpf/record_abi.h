@@ -61,9 +61,11 @@ struct chaos_bin {
 	__u32 connect_n;
 	__u32 first_byte_n;
 	__u32 rtt_n;
+	__u32 data_packets; /* TCP packets with payload; a GSO packet counts once */
+	__u32 back_data_packets;
 	__u32 pad;
 };
-_Static_assert(sizeof(struct chaos_bin) == 112, "ABI");
+_Static_assert(sizeof(struct chaos_bin) == 120, "ABI");
 
 struct chaos_bins {
 	struct chaos_bin bin[CHAOS_BINS];

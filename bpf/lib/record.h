@@ -239,6 +239,12 @@ static __always_inline void record__counts(struct __sk_buff *skb, const struct p
 	if (!(pkt->flags & PACKET_TCP_FLAGS))
 		return;
 	record__tcp(pkt, bin, to_server);
+	if (packet__has_payload(pkt)) {
+		if (to_server)
+			record__add(bin->data_packets, 1);
+		else
+			record__add(bin->back_data_packets, 1);
+	}
 	if (packet__is_syn(pkt))
 		record__syn(pkt, bin, id, now_ns);
 	else if (meta->direction == CHAOS_EGRESS)

@@ -50,7 +50,7 @@ static struct chaos_bin bin_of(struct bench *b, uint32_t client, uint32_t server
 
 		for (int k = 0; k < 5; k++)
 			to[k] += from[k];
-		for (int k = 0; k < 17; k++)
+		for (int k = 0; k < 19; k++)
 			(&sum.packets)[k] += (&v.bin[i].packets)[k];
 	}
 	return sum;
@@ -104,6 +104,8 @@ static void test_connection(void **state)
 	assert_int_equal(bin.back_fin, 1);
 	assert_int_equal(bin.packets, 5);
 	assert_int_equal(bin.back_packets, 6);
+	assert_int_equal(bin.data_packets, 1);
+	assert_int_equal(bin.back_data_packets, 2);
 	assert_int_equal(bin.bytes, 5 * segment(true, 0, 0, 0).len + 100);
 	assert_int_equal(bin.back_bytes, 6 * segment(false, 0, 0, 0).len + 400);
 	assert_int_equal(bin.rst + bin.back_rst + bin.dropped + bin.opened + bin.retransmits, 0);

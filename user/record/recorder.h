@@ -92,6 +92,7 @@
  *   packets bytes (client to server) back_packets back_bytes: IP packets with their link headers,
  *     as on a wire, before our faults. They are counted at the sender or, if that is not on this
  *     host, at the receiver
+ *   data_packets back_data_packets: TCP packets with payload; a GSO packet counts once
  *   syn (tuple and ISN not seen before) syn_again synack rst (of the client) back_rst fin back_fin
  *   retransmits back_retransmits (segments that TCP on this host retransmitted, including SYN and
  *     SYN-ACK)

@@ -40,6 +40,8 @@ static const struct bin_column columns[] = {
 	COLUMN(first_byte_n),
 	COLUMN(rtt_us),
 	COLUMN(rtt_n),
+	COLUMN(data_packets),
+	COLUMN(back_data_packets),
 };
 
 static uint64_t value(const struct chaos_bin *b, const struct bin_column *c)

@@ -313,13 +313,13 @@ static bool is_remote(const struct merge *m, const struct merge_segment *seg, co
 static int emit_bins(struct merge *m, struct merge_segment *seg)
 {
 	static const char *const client_counters[] = {
-		"packets",	"bytes",       "syn",	     "syn_again", "rst",
-		"fin",		"retransmits", "connect_us", "connect_n", "first_byte_us",
-		"first_byte_n", "rtt_us",      "rtt_n",	     NULL,
+		"packets",	"bytes",       "syn",	     "syn_again",    "rst",
+		"fin",		"retransmits", "connect_us", "connect_n",    "first_byte_us",
+		"first_byte_n", "rtt_us",      "rtt_n",	     "data_packets", NULL,
 	};
 	static const char *const server_counters[] = {
-		"back_packets",	    "back_bytes", "synack", "back_rst", "back_fin",
-		"back_retransmits", "opened",	  "closed", NULL,
+		"back_data_packets", "back_packets",	 "back_bytes", "synack", "back_rst",
+		"back_fin",	     "back_retransmits", "opened",     "closed", NULL,
 	};
 	json_auto_t *o = NULL;
 	bool client, server;

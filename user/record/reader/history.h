@@ -285,7 +285,9 @@ struct history_traffic {
 	X(FIRST_BYTE_US, "first_byte_us")       \
 	X(FIRST_BYTE_N, "first_byte_n")         \
 	X(RTT_US, "rtt_us")                     \
-	X(RTT_N, "rtt_n")
+	X(RTT_N, "rtt_n")                       \
+	X(DATA_PACKETS, "data_packets")         \
+	X(BACK_DATA_PACKETS, "back_data_packets")
 
 enum bins_count {
 #define X(count, name) BINS_##count,
