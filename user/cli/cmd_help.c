@@ -3,6 +3,7 @@
 #include "cli/cli.h"
 #include "cli/man.h"
 
+#include "judge/findings/findings.h"
 #include "judge/verdict/expect.h"
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/verdict.h"
@@ -20,6 +21,7 @@ static const char usage[] =
 	"                             `chaos help writes.lost`\n"
 	"       chaos help system     the systems with built-in probes and workloads\n"
 	"       chaos help verdict    how a run is judged\n"
+	"       chaos help findings   what a run can report; with --json, as JSON\n"
 	"       chaos help selectors  how to select targets on the command line\n"
 	"       chaos help exit       exit statuses\n"
 	"\n"
@@ -108,13 +110,10 @@ static const struct {
 	const char *name;
 	void (*print)(FILE *f);
 } topics[] = {
-	{"verdict", verdict__print_rules},
-	{"system", print_systems},
-	{"selectors", print_selectors},
-	{"selector", print_selectors},
-	{"exit", print_exit},
-	{"--markdown", print_fault_table},
-	{"--keys", print_keys},
+	{"verdict", verdict__print_rules}, {"findings", findings__print_table},
+	{"system", print_systems},	   {"selectors", print_selectors},
+	{"selector", print_selectors},	   {"exit", print_exit},
+	{"--markdown", print_fault_table}, {"--keys", print_keys},
 };
 
 static void print_man(const char *of)
@@ -132,7 +131,7 @@ static void print_man(const char *of)
 /* Only for the man page: command() parses the arguments itself. */
 static const struct argp argp = {
 	.args_doc = "[TOPIC]",
-	.doc = "Explains a command, an experiment key (`faults.delay`), a metric (`writes.lost`), or one of the topics `system`, `selectors`, `verdict` and `exit`.",
+	.doc = "Explains a command, an experiment key (`faults.delay`), a metric (`writes.lost`), or one of the topics `system`, `selectors`, `verdict`, `findings` and `exit`.",
 };
 
 static int command(int argc, char **argv)
@@ -142,6 +141,13 @@ static int command(int argc, char **argv)
 	if (argc < 2 || !strcmp(argv[1], "--help")) {
 		fputs(usage, stdout);
 		help__print_table(stdout, &spec_table);
+		return 0;
+	}
+	if (argc > 2 && !strcmp(argv[1], "findings") && !strcmp(argv[2], "--json")) {
+		json_auto_t *table = findings__table();
+
+		json_dumpf(table, stdout, JSON_INDENT(2));
+		putchar('\n');
 		return 0;
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(topics); i++)

@@ -4,7 +4,7 @@
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/leadership/vrrp.h"
 #include "judge/analysis/workload/checks.h"
-#include "judge/verdict/findings.h"
+#include "judge/findings/findings.h"
 #include "judge/verdict/summary.h"
 #include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
@@ -21,7 +21,6 @@ json_t *judge__summary(const struct history *h)
 	json_object_set_new(o, "checks", checks__json(h, a.claims));
 	json_object_set_new(o, "wire", vrrp__json(h));
 	inconclusive = verdict__decide(&a, o);
-	json_object_set_new(o, "findings",
-			    findings__build(&a, inconclusive, json_object_get(o, "checks")));
+	findings__add(&a, inconclusive, o);
 	return o;
 }

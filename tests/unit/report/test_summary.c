@@ -343,7 +343,7 @@ static void client_findings(void **state)
 			     "Clients at n1 went without an acknowledgement for 12.0 s, those at "
 			     "n2,n3 for 8.5 s."));
 	assert_true(ev__says(s, "No acknowledged write was lost: all 4 are in the final reads."));
-	assert_true(ev__says(s, "1 write took effect, but its client got no response."));
+	assert_true(ev__says(s, "1 write took effect without having been acknowledged."));
 
 	ev__cut(&e);
 	ev__add(&e, "n2", 3, 9500, 9500, "ok");

@@ -134,6 +134,18 @@ json_t *defaults__list(const struct analysis *a, const json_t *checks)
 	return list;
 }
 
+bool defaults__missed(const char *path, const json_t *value)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(defaults); i++) {
+		_cleanup_(cleanup_expect) struct expect *e = NULL;
+		struct error err = {0};
+
+		if (!expect__parse(defaults[i].text, &e, &err) && !strcmp(e->metric->path, path))
+			return !expect__is_met(e, value);
+	}
+	return false;
+}
+
 /*
  * In `allow:`, `split_brain` and `split_brain.level` both cover "split_brain.level <= L2", and
  * `requests.failed` covers the default on requests.

@@ -20,5 +20,7 @@ bool defaults__allowed(const struct history *h, const char *text);
  * Validates an entry of `allow:`. Returns -EINVAL, with the valid names, if it covers no default.
  */
 int allow__check(const char *name, const struct expect_names *names, struct error *err);
+/* Returns whether the metric @path has a default, and @value does not meet it. */
+bool defaults__missed(const char *path, const json_t *value);
 
 #endif

@@ -298,6 +298,10 @@ json_t *summary__numbers(const struct analysis *a)
 	json_object_set_new(o, "split_brain", summary__split(a, &a->split));
 	json_object_set_new(o, "writes", writes_json(a));
 	json_object_set_new(o, "reads", reads_json(&a->writes));
+	json_object_set_new(json_object_get(o, "writes"), "set_acked",
+			    json_count(a->writes.n_sets ? a->writes.set_acked : HISTORY_NONE));
+	json_object_set_new(json_object_get(o, "reads"), "set_ok",
+			    json_count(a->writes.n_sets ? a->writes.reads_set : HISTORY_NONE));
 	json_object_set_new(o, "checks", json_null()); /* only for the whole run */
 	json_object_set_new(o, "wire", json_null());   /* only for the whole run */
 	json_object_set_new(o, "availability", availability_json(a));

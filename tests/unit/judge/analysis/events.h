@@ -266,6 +266,18 @@ static inline bool ev__says(const json_t *summary, const char *what)
 	return false;
 }
 
+/* Returns the first finding with this @id, or NULL. */
+static inline const json_t *ev__finding(const json_t *summary, const char *id)
+{
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(json_object_get(summary, "finding_details"), i, x)
+		if (!strcmp(json_string_value(json_object_get(x, "id")), id))
+			return x;
+	return NULL;
+}
+
 #define assert_number(j, path, x) assert_double_near(__LINE__, at(j, path), path, x)
 static inline void assert_double_near(int line, const json_t *v, const char *path, double x)
 {

@@ -105,10 +105,10 @@ static void responses_that_become_slow(void **state)
 		bool said;
 	} cases[] = {
 		{12, 400, 0, "fail", true},
-		{8, 400, 0, "pass", true},
+		{8, 400, 0, "pass", false},
 		{12, 90, 0, "pass", false}, /* as on a busy host */
 		{12, 400, 12, "pass", false},
-		{13, 400, 1, "pass", true}, /* the first 5 s after the fault are its effect */
+		{13, 400, 1, "pass", false}, /* the first 5 s after the fault are its effect */
 	};
 
 	(void)state;

@@ -1,0 +1,170 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* data.c: the findings about writes, reads and checks. */
+#include "judge/analysis/analysis.h"
+#include "judge/findings/finding.h"
+#include "lib/json.h"
+
+#include <string.h>
+
+static void by_sides(struct finding *f, int64_t lost)
+{
+	const char *side;
+	bool first = true;
+	json_t *x;
+
+	json_object_foreach((json_t *)finding__value(f, "writes.lost_by_side"), side, x) {
+		int64_t n = json_integer_value(x);
+
+		if (!n)
+			continue;
+		if (n == lost) {
+			finding__say(f, ", all acknowledged by %s", side);
+			return;
+		}
+		finding__say(f, "%s%s (%s)", first ? ", acknowledged by " : ", ", side,
+			     as_count(n).v);
+		first = false;
+	}
+}
+
+static void lost_writes(struct finding *f)
+{
+	int64_t lost = finding__count(f, "writes.lost");
+	int64_t acked = finding__count(f, "writes.set_acked");
+
+	if (!lost)
+		return;
+	finding__say(f, "%s of %s (%.1f %%) %s", as_count(lost).v,
+		     as_plural(acked, "acknowledged write", "acknowledged writes").v,
+		     100.0 * (double)lost / (double)acked,
+		     f->a->writes.all.common ? "reached only some of the nodes"
+		     : lost == 1	     ? "was lost"
+					     : "were lost");
+	by_sides(f, lost);
+	finding__say(f, "%s%s", lost == 1 ? " at " : " between ",
+		     as_time(finding__ns(f, "writes.lost_window_s[0]")).v);
+	if (lost > 1)
+		finding__say(f, " and %s", as_time(finding__ns(f, "writes.lost_window_s[1]")).v);
+}
+
+static void none_acknowledged(struct finding *f)
+{
+	int64_t attempted = finding__count(f, "writes.attempted");
+
+	if (attempted && !finding__count(f, "writes.acked"))
+		finding__say(f, "None of %s was acknowledged",
+			     as_plural(attempted, "write", "writes").v);
+}
+
+static void no_final_read(struct finding *f)
+{
+	int64_t acked = finding__count(f, "writes.set_acked");
+
+	if (acked && !finding__has(f, "writes.final"))
+		finding__say(f, "Whether any of %s was lost is unknown: there was no final read",
+			     as_plural(acked, "acknowledged write", "acknowledged writes").v);
+}
+
+static void none_lost(struct finding *f)
+{
+	int64_t acked = finding__count(f, "writes.set_acked");
+
+	if (acked && !finding__count(f, "writes.lost"))
+		finding__say(f, "No acknowledged write was lost: all %s are in the final reads",
+			     as_count(acked).v);
+}
+
+static void diverged(struct finding *f)
+{
+	if (finding__is_true(f, "writes.diverged"))
+		finding__say(f, "The replicas still differed in their final reads");
+}
+
+static void unexpected_values(struct finding *f)
+{
+	int64_t n = finding__count(f, "writes.unexpected");
+
+	if (n)
+		finding__say(f, "%s appeared in the final reads without having been written",
+			     as_plural(n, "value", "values").v);
+}
+
+/* This is not an error of the system: a client without a response cannot know the outcome. */
+static void recovered_writes(struct finding *f)
+{
+	int64_t n = finding__count(f, "writes.recovered");
+
+	if (n)
+		finding__say(f, "%s took effect without having been acknowledged",
+			     as_plural(n, "write", "writes").v);
+}
+
+static void stale_reads(struct finding *f)
+{
+	int64_t stale = finding__count(f, "reads.stale");
+
+	if (stale)
+		finding__say(f,
+			     "%s of %s missed an acknowledged write, with a staleness of up to %s",
+			     as_count(stale).v,
+			     as_plural(finding__count(f, "reads.set_ok"), "read", "reads").v,
+			     finding__seconds(f, "reads.max_staleness_s").v);
+}
+
+/* Sets are omitted, because the findings about writes describe them. */
+static bool check_is(struct finding *f, const char *verdict)
+{
+	return !strcmp(finding__string(f, ".verdict"), verdict) &&
+	       strcmp(json__text(f->element, "check", ""), "set") != 0;
+}
+
+static void check_failed(struct finding *f)
+{
+	if (check_is(f, "fail"))
+		finding__say(
+			f, "Check %s failed (%s): %s", json__text(f->element, "name", ""),
+			as_plural(finding__count(f, ".violations"), "violation", "violations").v,
+			json__text(f->element, "words", ""));
+}
+
+static void check_inconclusive(struct finding *f)
+{
+	if (check_is(f, "unknown"))
+		finding__say(f, "Check %s is inconclusive: %s", json__text(f->element, "name", ""),
+			     json__text(f->element, "words", ""));
+}
+
+static void check_passed(struct finding *f)
+{
+	if (check_is(f, "pass"))
+		finding__say(f, "Check %s passed: %s", json__text(f->element, "name", ""),
+			     json__text(f->element, "words", ""));
+}
+
+const struct finding_type data_findings[] = {
+	{"writes.lost", SEVERITY_ERROR, "Acknowledged writes were lost.", lost_writes,
+	 .metrics = {"writes.lost", "writes.set_acked"}},
+	{"writes.diverged", SEVERITY_ERROR, "The replicas differ in the final reads.", diverged,
+	 .metrics = {"writes.diverged"}},
+	{"writes.unexpected", SEVERITY_ERROR,
+	 "The final reads have values that were never written.", unexpected_values,
+	 .metrics = {"writes.unexpected"}},
+	{"check.failed", SEVERITY_ERROR, "A check found violations.", check_failed,
+	 .metrics = {".verdict", ".violations"}, .each = "checks"},
+	{"check.inconclusive", SEVERITY_WARNING, "A check could not decide.", check_inconclusive,
+	 .metrics = {".verdict"}, .each = "checks"},
+	{"reads.stale", SEVERITY_WARNING, "Reads missed acknowledged writes.", stale_reads,
+	 .metrics = {"reads.stale", "reads.set_ok", "reads.max_staleness_s"}},
+	{"writes.none_acknowledged", SEVERITY_WARNING, "No write was acknowledged.",
+	 none_acknowledged, .metrics = {"writes.attempted", "writes.acked"}},
+	{"writes.no_final_read", SEVERITY_WARNING,
+	 "Without a final read, it is not known whether writes were lost.", no_final_read,
+	 .metrics = {"writes.set_acked"}},
+	{"writes.none_lost", SEVERITY_INFO, "No acknowledged write was lost.", none_lost,
+	 .metrics = {"writes.lost", "writes.set_acked"}},
+	{"check.passed", SEVERITY_INFO, "A check found no violation.", check_passed,
+	 .metrics = {".verdict"}, .each = "checks"},
+	{"writes.recovered", SEVERITY_INFO, "Writes took effect without an acknowledgement.",
+	 recovered_writes, .metrics = {"writes.recovered"}},
+	{0},
+};

@@ -1,0 +1,99 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* faults.c: the findings about what the faults did. */
+#include "judge/analysis/analysis.h"
+#include "judge/findings/finding.h"
+#include "lib/cleanup.h"
+#include "lib/hits.h"
+#include "lib/json.h"
+#include "lib/memory.h"
+
+#include <string.h>
+
+/* Up to this many occurrences are listed: "n1 was paused at +10.0 s, until +13.0 s". */
+#define OCCURRENCES_MAX 3
+
+static void process_fault(struct finding *f)
+{
+	/* The fault type, and the phrases for one node and for several. */
+	static const char *const phrases[][3] = {
+		{"pause", "was paused", "were paused"},
+		{"kill", "was killed", "were killed"},
+		{"restart", "was restarted", "were restarted"},
+		{"clock", "had clock skew", "had clock skew"},
+		{"disk", "had a full disk", "had full disks"},
+		{"disk errors", "had disk write errors", "had disk write errors"},
+	};
+	const struct history *h = f->h;
+	const struct history_fault *x = &h->faults[f->index];
+
+	if (!x->processes_of.n || !x->actual.n || !x->types.n)
+		return;
+	finding__say(f, "Fault %s: ", x->name);
+	for (size_t i = 0; i < x->processes_of.n; i++)
+		finding__say(f, "%s%s", i ? ", " : "", history__node(h, x->processes_of.v[i]));
+	for (size_t i = 0; i < ARRAY_SIZE(phrases); i++)
+		if (!strcmp(x->types.v[0], phrases[i][0]))
+			finding__say(f, " %s", phrases[i][x->processes_of.n > 1 ? 2 : 1]);
+	for (size_t i = 0; i < x->actual.n && x->actual.n <= OCCURRENCES_MAX; i++) {
+		finding__say(f, "%s at %s, until %s", i ? ", and" : "",
+			     as_time(x->actual.v[i].start_ns).v, as_time(x->actual.v[i].end_ns).v);
+	}
+	if (x->actual.n > OCCURRENCES_MAX)
+		finding__say(f, " %s times", as_count(finding__count(f, ".occurrences")).v);
+}
+
+/* With more faults than this, one sentence describes them all. */
+#define FAULTS_LISTED_MAX 8
+
+static void add_hits(const json_t *fault, int64_t hits[HITS])
+{
+	for (size_t k = 0; k < HITS; k++)
+		hits[k] += json__integer(json_object_get(fault, "hits"), hit_names[k], 0);
+}
+
+/* Adds the hits of all faults to @hits. Returns how many faults have counters. */
+static size_t total_hits(const struct finding *f, int64_t hits[HITS])
+{
+	const json_t *x;
+	size_t i, n = 0;
+
+	json_array_foreach(json_object_get(f->summary, "faults"), i, x) {
+		n += history__totals(f->h, i) != NULL;
+		add_hits(x, hits);
+	}
+	return n;
+}
+
+static void hits(struct finding *f)
+{
+	const json_t *faults = json_object_get(f->summary, "faults"), *x;
+	int64_t total[HITS] = {0};
+	size_t n = total_hits(f, total), i;
+
+	if (n > FAULTS_LISTED_MAX) {
+		_cleanup_(cleanup_text) struct text t = {0};
+
+		hits__describe(total, &t);
+		if (t.n)
+			finding__say(f, "All %zu faults together: %s", n, t.v);
+		return;
+	}
+	json_array_foreach(faults, i, x) {
+		_cleanup_(cleanup_text) struct text t = {0};
+		_cleanup_free_ char *path = xasprintf("faults[%s].hits", json__text(x, "name", ""));
+		int64_t own[HITS] = {0};
+
+		add_hits(x, own);
+		hits__describe(own, &t);
+		if (t.n && finding__value(f, path))
+			finding__say(f, "Fault %s: %s", json__text(x, "name", ""), t.v);
+		finding__end(f);
+	}
+}
+
+const struct finding_type faults_findings[] = {
+	{"fault.processes", SEVERITY_INFO, "Which processes a fault affected, and when.",
+	 process_fault, .metrics = {".occurrences"}, .each = "faults"},
+	{"fault.hits", SEVERITY_INFO, "How many packets a fault affected.", hits},
+	{0},
+};

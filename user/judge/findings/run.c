@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/* run.c: the findings about the run itself and its record. */
+#include "judge/analysis/analysis.h"
+#include "judge/findings/finding.h"
+
+#include <string.h>
+
+static void incomplete(struct finding *f)
+{
+	const struct history_end *e = &f->h->end;
+	bool own = !strcmp(e->status, "failed") || !strcmp(e->status, "crashed");
+
+	if (!strcmp(e->status, "complete"))
+		return;
+	finding__say(f, "The run %s%s", own ? "" : "was ", e->status);
+	if (e->reason)
+		finding__say(f, " (%s)", e->reason);
+	finding__say(f, "%s%s", e->present ? " at " : ": the record ends at ",
+		     as_time(e->present ? e->t_ns : f->h->last_ns).v);
+}
+
+/* The timestamps of a host whose clock error is unknown are used uncorrected. */
+static void clocks(struct finding *f)
+{
+	const struct history *h = f->h;
+	size_t n = 0, listed = 0;
+
+	for (size_t i = 0; i < h->n_hosts; i++)
+		n += h->hosts[i].epsilon_ns == HISTORY_NONE;
+	if (h->n_hosts < 2 || !n)
+		return;
+	finding__say(f, "The clock %s of ", n == 1 ? "error" : "errors");
+	for (size_t i = 0; i < h->n_hosts; i++)
+		if (h->hosts[i].epsilon_ns == HISTORY_NONE && listed++ < 3)
+			finding__say(f, "%s%s", listed > 1 ? ", " : "", h->hosts[i].name);
+	if (n > 3)
+		finding__say(f, " and %zu more", n - 3);
+	finding__say(f, " %s not known, so comparisons of times across nodes may be wrong",
+		     n == 1 ? "is" : "are");
+}
+
+#define RECORD_GAPS_MAX 3
+
+/* Reports the gaps in the record that occur when a host's agent is killed and restarted. */
+static void record_gaps(struct finding *f)
+{
+	const struct history *h = f->h;
+	size_t n = 0;
+
+	for (size_t i = 0; i < h->n_hosts; i++)
+		for (size_t k = 1; k < h->hosts[i].n_segments; k++) {
+			const struct history_segment *s = &h->hosts[i].segments[k];
+
+			if (n++ >= RECORD_GAPS_MAX)
+				continue;
+			finding__say(f, "%s recorded nothing between %s and %s; %s",
+				     h->hosts[i].name, as_time(s[-1].to_ns).v,
+				     as_time(s->from_ns).v,
+				     s->took_over ? "its faults stayed active"
+						  : "no fault was active there during that time");
+			finding__end(f);
+		}
+	if (n > RECORD_GAPS_MAX)
+		finding__say(f, "There are %zu more gaps in the record; see the notes",
+			     n - RECORD_GAPS_MAX);
+}
+
+/* Reports warnings from before run time 0, such as servers that had not responded yet. */
+static void before_start(struct finding *f)
+{
+	const struct history *h = f->h;
+
+	for (size_t i = 0; i < h->n_notes && h->notes[i].t_ns < 0; i++) {
+		if (!strcmp(h->notes[i].level, "warning"))
+			finding__say(f, "Before the start: %s", h->notes[i].text);
+		finding__end(f);
+	}
+}
+
+static void inconclusive(struct finding *f)
+{
+	const json_t *s;
+	size_t i;
+
+	json_array_foreach(f->inconclusive, i, s) {
+		finding__say(f, "Inconclusive, because %s", json_string_value(s));
+		finding__end(f);
+	}
+}
+
+static void nothing_judged(struct finding *f)
+{
+	const struct history *h = f->h;
+
+	if (!h->expect.n && !h->n_workloads && !h->n_resources && !h->n_node_events && !h->n_probes)
+		finding__say(
+			f,
+			"Nothing was judged: the experiment has no expectations, workloads, roles or servers");
+}
+
+const struct finding_type run_findings[] = {
+	{"run.incomplete", SEVERITY_ERROR, "The run ended early.", incomplete,
+	 .metrics = {"status"}},
+	{"run.record_gap", SEVERITY_WARNING,
+	 "A node of the cluster recorded nothing for some time.", record_gaps},
+	{"run.before_start", SEVERITY_WARNING, "There was a warning before run time 0.",
+	 before_start},
+	{"run.clock_error_unknown", SEVERITY_WARNING,
+	 "The clock error of a node of the cluster is not known.", clocks},
+	{"run.inconclusive", SEVERITY_WARNING, "An expectation lacks its evidence.", inconclusive},
+	{"run.nothing_judged", SEVERITY_WARNING, "The experiment observes nothing.",
+	 nothing_judged},
+	{0},
+};
