@@ -1,0 +1,68 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""
+What happens to a request of either face before it is performed: errors, latency, hangs, and a queue.
+
+`scenario['queue']`, if it is set, is {workers, seconds, limit}: each request occupies a worker for that long, also if
+its client has given up. A request that finds `limit` others waiting is refused.
+
+Log:
+    queue    length     the number of waiting requests has changed
+
+Episodes, each optionally with `ratio`, `face`, `op` and `workload`:
+    errors   status     the request is refused; the status is for the HTTP face
+    slow     seconds    it takes that much longer
+    hang                it gets no response, and has no effect
+    silent              it is performed, but gets no response
+    wrong               an HTTP response has the status 200 and the wrong body
+"""
+from collections import deque
+
+
+class Frontend:
+    def __init__(self, node):
+        self.node, self.env = node, node.env
+        self.queue = node.scenario['queue']
+        self.waiting = deque()
+        self.busy = 0
+
+    def accept(self, request, respond):
+        node = self.node
+        if node.active('hang', request):
+            return
+        if episode := node.active('errors', request):
+            self.refuse(request, respond, episode.get('status', 500))
+            return
+        if node.active('silent', request):
+            respond = ignore
+        if episode := node.active('slow', request):
+            self.env.after(episode['seconds'], self.enqueue, request, respond)
+        else:
+            self.enqueue(request, respond)
+
+    @staticmethod
+    def refuse(request, respond, status):
+        respond(status if request['face'] == 'http' else 'fail')
+
+    def enqueue(self, request, respond):
+        if not self.queue:
+            self.node.execute(request, respond)
+        elif self.busy < self.queue['workers']:
+            self.busy += 1
+            self.env.after(self.queue['seconds'], self.finish, request, respond)
+        elif len(self.waiting) < self.queue['limit']:
+            self.waiting.append((request, respond))
+            self.env.log('queue', length=len(self.waiting))
+        else:
+            self.refuse(request, respond, 503)
+
+    def finish(self, request, respond):
+        self.node.execute(request, respond)
+        if self.waiting:
+            self.env.after(self.queue['seconds'], self.finish, *self.waiting.popleft())
+            self.env.log('queue', length=len(self.waiting))
+        else:
+            self.busy -= 1
+
+
+def ignore(*_):
+    pass

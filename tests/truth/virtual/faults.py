@@ -1,0 +1,100 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""The faults: their schedule, what they do to a packet or a process, and their events."""
+import scenario
+from truth import Fault
+from virtual.world import Process, ns
+
+HITS = ('dropped', 'delayed', 'reordered', 'duplicated', 'corrupted', 'shaped', 'reset', 'rejected', 'marked',
+        'ttl_changed', 'answered', 'overflowed')
+MECHANISM = 'tcx, BPF drop'
+
+
+class Injector:
+    def __init__(self, world, spec):
+        self.world, self.spec, self.name = world, spec, spec['name']
+        self.edges = scenario.edges(spec)
+        self.truth = world.truth.faults[self.name] = Fault(spec, scenario.windows(world.s, spec))
+        self.rng = world.rng(self.name)
+        self.lapses = [(i['from'], i['to']) for i in world.s['impairments'] if i['fault'] in (None, self.name)]
+        for occurrence, (start, end) in enumerate(self.truth.windows):
+            world.at(start, self.arm, occurrence)
+            world.at(end, self.clear, occurrence)
+
+    def describe(self):
+        """Returns its entry in the event "run"."""
+        spec = self.spec
+        entry = {'name': self.name, 'parts': [spec['kind']], 'windows': [[ns(a), ns(b)] for a, b in self.truth.windows],
+                 'edges': self.edges, 'sides': spec.get('sides', []), 'mechanism': MECHANISM}
+        if not self.edges:
+            entry.update(processes_of=[spec['target']], mechanism='signals')
+        return entry
+
+    def record(self, event, **fields):
+        self.world.record('fault', fault=self.name, occurrence=self.occurrence, event=event, **fields)
+
+    def arm(self, occurrence):
+        self.occurrence = occurrence
+        self.record('armed')
+        if not self.edges:
+            process = self.world.processes[self.spec['target']]
+            if process.alive:
+                self.hit()
+            if self.spec['kind'] == 'kill':
+                process.kill(self.name)
+            else:
+                process.pause()
+        elif not self.spec['unhit']:
+            for edge in self.edges:
+                self.world.network.faults.setdefault(edge, []).append(self)
+
+    def clear(self, occurrence):
+        self.occurrence = occurrence
+        if self.spec['kind'] == 'kill':
+            if not self.world.processes[self.spec['target']].alive:
+                Process(self.world, self.spec['target'])
+        elif self.spec['kind'] == 'pause':
+            self.world.processes[self.spec['target']].resume()
+        elif not self.spec['unhit']:
+            for edge in self.edges:
+                self.world.network.faults[edge].remove(self)
+        self.record('cleared', hits={k: self.truth.hits[k] for k in HITS},
+                    edges=[{'from': a, 'to': b, **counts} for (a, b), counts in self.truth.edges.items()])
+
+    def hit(self):
+        if not self.truth.hit:
+            self.truth.hit, self.truth.first_hit = True, self.world.now
+            self.record('first_hit')
+
+    def apply(self, edge, size):
+        """Returns the delay of a packet, or None if it is dropped."""
+        now, spec = self.world.now, self.spec
+        if any(start <= now < end for start, end in self.lapses):
+            return 0
+        counts = self.truth.edges.setdefault(
+            edge, {'matched': 0, 'matched_bytes': 0, 'dropped': 0, 'delayed': 0, 'first_hit_ns': ns(now)})
+        counts['matched'] += 1
+        counts['matched_bytes'] += size
+        counts['last_hit_ns'] = ns(now)
+        self.hit()
+        if spec['kind'] == 'loss' and self.rng.random() >= spec['probability']:
+            return 0
+        effect = 'delayed' if spec['kind'] == 'delay' else 'dropped'
+        counts[effect] += 1
+        self.truth.hits[effect] += 1
+        return spec.get('latency')
+
+
+def start(world):
+    injectors = [Injector(world, spec) for spec in world.s['faults']]
+    world.header['faults'] = [i.describe() for i in injectors]
+    for i in world.s['impairments']:
+        world.at(i['to'], record_impairment, world, i)
+    windows = [w for i in injectors for w in i.truth.windows]
+    if windows:
+        world.at(min(a for a, _ in windows), lambda: world.record('phase', phase='fault'))
+        world.at(max(b for _, b in windows), lambda: world.record('phase', phase='recovery'))
+
+
+def record_impairment(world, i):
+    world.record('impairment', kind=i['kind'], from_ns=ns(i['from']), to_ns=ns(i['to']), text='it was not in effect',
+                 **({'fault': i['fault']} if i['fault'] else {}))
