@@ -5,6 +5,7 @@
 #   tests/lint/*.sh              format, shellcheck, mandoc, and the structure of user/; no root
 #   tests/unit/MODULE/**/test_*.c  links only MODULE and the modules that it may call; no root
 #   tests/fuzz/fuzz_*.c          fuzzing of every parser of untrusted input; no root
+#   tests/truth/test_*.sh        every metric and finding agrees with the log of a scripted service; root for real packets
 #   tests/bpf/test_*.c           the BPF programs on crafted packets (BPF_PROG_TEST_RUN); root
 #   tests/netns/*.sh             in network namespaces: data path, selectors, lab, command line; root
 #   tests/safety/*.sh            nothing is left behind, whatever happens; root
@@ -94,6 +95,7 @@ include tests/fuzz/fuzz.mk
 
 LINT_TESTS	 := $(sort $(wildcard tests/lint/test_*.sh))
 UNIT_TESTS	 := $(UNIT_BINS) $(call unit_tests,*,.sh)
+TRUTH_TESTS	 := $(sort $(wildcard tests/truth/test_*.sh))
 BPF_TESTS	 := $(BPF_TEST_BINS) $(wildcard tests/bpf/*.sh)
 NETNS_TESTS	 := $(sort $(wildcard tests/netns/*.sh))
 SAFETY_TESTS	 := $(sort $(wildcard tests/safety/test_*.sh))
@@ -108,7 +110,8 @@ include tests/kube/kube.mk
 # ALLOWED_SKIPS=FILE makes every skip a failure that FILE does not allow; see tests/run.
 TEST_RUN     = O=$(abspath $(O)) CHAOS=$(abspath $(O)/chaos) tests/run -l $(O)/test-logs -j $(JOBS) \
 	       $(if $(ALLOWED_SKIPS),-s $(ALLOWED_SKIPS))
-MAIN_TESTS   = $(LINT_TESTS) $(UNIT_TESTS) $(FUZZ_TESTS) $(BPF_TESTS) $(NETNS_TESTS) $(SAFETY_TESTS) $(EXPERIMENT_TESTS) $(VM_TESTS)
+MAIN_TESTS   = $(LINT_TESTS) $(UNIT_TESTS) $(FUZZ_TESTS) $(TRUTH_TESTS) $(BPF_TESTS) $(NETNS_TESTS) $(SAFETY_TESTS) \
+	       $(EXPERIMENT_TESTS) $(VM_TESTS)
 ALL_TOOLS    = $(O)/chaos $(BPF_TEST_BINS) $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES) $(CRAFTED)
 
 test-tools: $(NETNS_TOOLS) $(METER) $(STORE) $(STRATEGIES)
@@ -124,7 +127,7 @@ test: test-setup ## install, build everything, and run the tests that CI runs (a
 	$(Q)KERNELS="$(or $(KERNELS),7.3 5.10)" $(TEST_RUN) $(MAIN_TESTS) $(KUBE_SMOKE)
 
 test-all: test-setup deps-image ## the same with clang-tidy, ThreadSanitizer, all kernels, all cluster tests and the image
-	+$(Q)$(MAKE) lint check-long check-tsan
+	+$(Q)$(MAKE) lint check-long check-tsan check-defects
 	$(Q)$(TEST_RUN) $(MAIN_TESTS) $(KUBE_TESTS) tests/kube/image.sh
 
 test-quick: deps-test ## a selection: unit tests, BPF programs, the main tests in network namespaces (as root)
@@ -139,6 +142,14 @@ check: deps-unit ## unit tests (no root)
 
 check-long: $(O)/unit/judge/check/test_exhaustive ## compare each checker with an exhaustive search on 200,000 histories
 	$(Q)CHAOS_CHECK_HISTORIES=200000 $<
+
+TRUTH	     = O=$(abspath $(O)) CHAOS=$(abspath $(O)/chaos) tests/truth
+
+check-truth: $(O)/chaos ## compare every metric and finding with the ground truth, in virtual time (SEEDS=2000)
+	$(Q)$(TRUTH)/run.py --seeds 0..$$(($(or $(SEEDS),2000) - 1)) --jobs $(JOBS) --gate
+
+check-defects: $(O)/chaos ## put each known defect of the verdict back, and see the ground-truth test catch it (as root)
+	$(Q)$(TRUTH)/defects.py
 
 check-bpf: deps-unit ## the BPF programs on crafted packets (as root, like all below)
 	+$(Q)$(REMAKE) $(BPF_TEST_BINS)
@@ -183,4 +194,4 @@ check-experiments: deps-test ## the shipped experiments have their documented ou
 	$(Q)$(TEST_RUN) $(EXPERIMENT_TESTS)
 
 .PHONY: compile test-tools test-setup test test-all check-tsan run-tsan coverage run-coverage \
-	test-quick unit check check-long check-bpf check-netns check-safety soak check-experiments
+	test-quick unit check check-long check-truth check-defects check-bpf check-netns check-safety soak check-experiments

@@ -8,6 +8,7 @@ import json
 import multiprocessing
 import os
 import shlex
+import shutil
 import sys
 import time
 import traceback
@@ -18,6 +19,7 @@ sys.dont_write_bytecode = True
 import chaos
 import compare
 import scenario
+from real.harness import run_real
 
 for area in sorted(glob.glob(os.path.join(os.path.dirname(os.path.abspath(__file__)), 'areas', '*.py'))):
     importlib.import_module('areas.' + os.path.basename(area)[:-3])
@@ -28,7 +30,7 @@ SHRINK_SECONDS = 20
 
 def check(s, only='', directory=None):
     try:
-        t, run = chaos.run_virtual(s, directory)
+        t, run = (run_real if s['real'] else chaos.run_virtual)(s, directory)
         return compare.compare(t, run, only)
     except chaos.Failed as e:
         return [('chaos gives a verdict', str(e))], set()
@@ -59,8 +61,9 @@ def scenarios(args):
     if args.scenario:
         return [json.loads(args.scenario)]
     first, _, last = args.seeds.partition('..')
-    names = args.family.split(',') if args.family else list(scenario.FAMILIES)
-    return [scenario.generate(seed, scenario.choose_family(seed, names), False)
+    names = args.family.split(',') if args.family else [n for n, f in scenario.FAMILIES.items() if f.real or not args.real]
+    # There are few scenarios with real packets, so the families take turns.
+    return [scenario.generate(seed, names[seed % len(names)] if args.real else scenario.choose_family(seed, names), args.real)
             for seed in range(int(first), int(last or first) + 1)]
 
 
@@ -109,6 +112,7 @@ def main():
     p.add_argument('--seeds', default='0..99', metavar='N[..M]')
     p.add_argument('--family', metavar='NAME[,NAME...]', help='of: ' + ', '.join(scenario.FAMILIES))
     p.add_argument('--scenario', metavar='JSON', help='run this scenario instead')
+    p.add_argument('--real', action='store_true', help='with real packets, as root')
     p.add_argument('--only', default='', metavar='PREFIX', help='only the comparisons whose names start so')
     p.add_argument('--keep', metavar='DIR', help='keep each run directory, with its scenario, as DIR/SEED')
     p.add_argument('--gate', action='store_true', help='fail if a metric or a finding was not covered')
@@ -119,7 +123,8 @@ def main():
     jobs = [(s, args.only, args.keep and os.path.join(args.keep, str(s['seed']))) for s in scenarios(args)]
     for s, _, directory in jobs:
         if directory:
-            os.makedirs(directory, exist_ok=True)
+            shutil.rmtree(directory, ignore_errors=True)
+            os.makedirs(directory)
             with open(os.path.join(directory, 'scenario.json'), 'w', encoding='utf-8') as f:
                 json.dump(s, f, indent=1)
     wrong, covered, by_family = defaultdict(list), set(), defaultdict(list)

@@ -1,0 +1,138 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""
+With real packets: the record of the clients and probes agrees with what the servers saw, and the faults were on the wire.
+The models in virtual/ have to pass the same checks, in every tenth scenario.
+"""
+from collections import defaultdict, namedtuple
+
+import scenario
+from compare import prop
+from truth import fact, fault_windows, operations
+
+# `status` is what the client says it received, or None. `arrived` is False if it says that the request never left.
+Exchange = namedtuple('Exchange', 'sent ended timeout status cause arrived source')
+ERROR = 'an error'
+
+
+def checked(t):
+    return t.real or t.s['seed'] % 10 == 0
+
+
+def status_of(a):
+    if a.op == 'request' or a.cause not in (None, 'error_response'):
+        return a.status
+    return 'fail' if a.cause else 'none' if a.found is False else 'ok'
+
+
+@fact
+def exchanges(t):
+    """Returns what the clients and probes say, by (server, workload, op, value)."""
+    found, timeouts = defaultdict(list), {w['name']: w['timeout'] for w in t.workloads()}
+    for a in t.attempts:
+        if a.sent is not None:
+            found[a.server, a.workload, a.op, a.value].append(Exchange(
+                a.sent, a.ended, timeouts[a.workload], status_of(a), a.cause,
+                a.outcome != 'fail' or a.cause not in ('timeout', 'connection'), a.node))
+    for p in t.s['probes']:
+        for sent, ended, cause in t.probes[p['name']]:
+            status = {None: 'right', 'wrong_response': 'wrong', 'error_response': ERROR}.get(cause)
+            found[p['target'], p['name'], 'health', None].append(
+                Exchange(sent, ended, p['timeout'], status, cause, True, p['node']))
+    return found
+
+
+def logged(t, kind):
+    found = defaultdict(list)
+    for e in t.entries(kind):
+        found[e.node, e.workload, e.op, e.value].append(e)
+    return found
+
+
+def logged_status(e):
+    return e.status if e.op != 'health' else e.result if e.status == 200 else ERROR
+
+
+def disturbed(t, start, end):
+    """Returns whether a fault or an exit may have kept a packet from arriving in this time."""
+    # TCP backs off, so a fault has effects for about as long again.
+    return (any(a - t.slack < end and start < 2 * b - a + 1 + t.slack for a, b in fault_windows(t)) or
+            any(e.t < end + t.slack for e in t.entries('exit')))
+
+
+@prop
+def recorded_responses_were_sent(t, _):
+    """And the other way round: a response that was sent in time, and met no fault, is recorded."""
+    if not checked(t):
+        return
+    responses = logged(t, 'response')
+    for key, recorded in exchanges(t).items():
+        unused = responses[key]
+        # Of the responses that fit, the exchange that ends first takes the request that came first.
+        unused.sort(key=lambda e: e.received)
+        for x in sorted((x for x in recorded if x.status), key=lambda x: (x.ended, -x.sent)):
+            fits = [e for e in unused if x.sent - 1e-6 <= e.received and e.t <= x.ended + 1e-6 and logged_status(e) == x.status]
+            if fits:
+                unused.remove(min(fits, key=lambda e: e.t))
+            else:
+                yield f'{key}: the server sent no response for {x}'
+        timeout = recorded[0].timeout
+        for e in unused:
+            if e.t - e.received < timeout - 2 * t.slack - 0.001 and e.t < t.s['duration'] - t.slack and \
+                    not disturbed(t, e.received - timeout, e.received + timeout):
+                yield f'{key}: the response at {e.t:.3f} s is not recorded'
+
+
+@prop
+def recorded_requests_were_received(t, _):
+    """No request arrives that was not recorded, or that is recorded as certainly not sent."""
+    if not checked(t):
+        return
+    requests = logged(t, 'request')
+    # libcurl repeats a request if it finds that a connection was closed.
+    repeats = len(t.entries('killed', 'exit')) * sum(w['clients'] for w in t.workloads('http'))
+    for key in requests.keys() | exchanges(t).keys():
+        recorded = exchanges(t).get(key, [])
+        arrived = [e for e in requests[key] if e.t < t.s['duration'] - 1 or key[2] != 'health']
+        least = sum(not disturbed(t, x.sent, x.ended) and x.timeout > t.slack for x in recorded)
+        most = sum(x.arrived for x in recorded) + repeats * (key[2] == 'request')
+        if len(requests[key]) < least or len(arrived) > most:
+            yield f'{key}: {len(requests[key])} requests arrived, but the record has {least} to {most}'
+
+
+@prop
+def timeouts_take_their_time(t, _):
+    if checked(t):
+        yield from (f'{key}: {x}' for key, recorded in exchanges(t).items() for x in recorded
+                    if x.cause == 'timeout' and not -0.002 <= x.ended - x.sent - x.timeout <= t.slack + 0.002)
+
+
+@prop
+def every_due_operation_is_recorded(t, run):
+    if not checked(t) or run.summary['status'] != 'complete':
+        return
+    for w in t.workloads():
+        due = sorted(o[0].due for o in operations(t) if o[0].workload == w['name'])
+        if w['mode'] != 'open' or w['arrival'] != 'even':
+            continue
+        step = 1 / w['rate']
+        yield from (f"{w['name']}: nothing is due between {a:.3f} s and {b:.3f} s" for a, b in zip(due, due[1:])
+                    if b - a > 1.01 * step and b < t.s['duration'] - t.slack)
+        if not due or due[0] > 0.5 + 2 * t.slack or due[-1] < t.s['duration'] - step - t.slack - 0.001:
+            yield f"{w['name']}: the operations are due from {due[:1]} to {due[-1:]}"
+
+
+@prop
+def partitions_are_on_the_wire(t, _):
+    """Nothing crosses a partition in any of its windows, unless the record says that the run was impaired."""
+    if not checked(t) or t.s['impairments']:
+        return
+    crossed = [(e.t - t.slack, e.t, (e.peer, e.node)) for e in t.entries('received')]
+    crossed += [(x.sent, x.ended, (x.source, key[0])) for key, recorded in exchanges(t).items() for x in recorded if x.status]
+    # A packet that is delayed, or that waits for a paused process, has crossed earlier.
+    if any(f['kind'] in ('delay', 'pause') for f in t.s['faults']):
+        crossed = crossed[len(t.entries('received')):]
+    for name, f in t.faults.items():
+        if f.spec['kind'] == 'partition' and not f.spec['unhit']:
+            edges = scenario.edges(f.spec)
+            yield from (f'{name}: a packet crossed {edge} at {last:.3f} s' for first, last, edge in crossed if edge in edges and
+                        any(start + t.slack < first and last < end - t.slack for start, end in f.windows))

@@ -1,0 +1,10 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 900
+# cpus: 1
+# quiet
+#
+# The second thousand scenarios in virtual time agree with the truth.
+. "$(dirname "$0")/../lib/tap.sh"
+
+exec "$tap_root/tests/truth/run.py" --seeds 1000..1999
