@@ -3061,7 +3061,12 @@ spec:
                             minimum: 1
                             maximum: 10000
                             type: integer
-                            description: Number of clients. Defaults to one per endpoint.
+                            description: Number of clients at the start. Defaults to one per endpoint.
+                          max_clients:
+                            minimum: 1
+                            maximum: 10000
+                            type: integer
+                            description: "With mode open: clients are added up to this number while all are busy. Defaults to 1000 for http; for other systems to `clients` if that is given, else to 32."
                           mode:
                             type: string
                             enum: [open, closed]
@@ -3154,11 +3159,13 @@ spec:
                             type: object
                             description: "With http: the request headers."
                           expect_status:
+                            minItems: 1
+                            maxItems: 4096
                             pattern: "^[1-5][0-9][0-9](\\.\\.[1-5][0-9][0-9])?$"
                             minimum: 100
                             maximum: 599
-                            x-kubernetes-int-or-string: true
-                            description: "With http: status code, or range of codes, that counts as success. Default: 200..399."
+                            x-kubernetes-preserve-unknown-fields: true
+                            description: "With http: the status codes and ranges that count as success, as in [200..399, 429]. Default: 200..399."
                           keys:
                             properties:
                               count:

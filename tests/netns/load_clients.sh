@@ -64,7 +64,7 @@ spec:
   observe:
     workloads:
       - {name: open, system: http, url: 'http://${server.ip}:8080/stall/${key}', endpoints: [a, b], clients: 20,
-         rate: 100/s, timeout: 5s, keys: 100}
+         max_clients: 20, rate: 100/s, timeout: 5s, keys: 100}
       - {name: closed, system: http, url: 'http://${server.ip}:8080/', endpoints: a, clients: 20, mode: closed,
          think: 100ms}
       - {name: fixed, system: http, url: 'http://${server.ip}:9/', endpoints: b, clients: 3, mode: closed,
@@ -75,7 +75,7 @@ spec:
          think: 10ms, retry: {policy: full-jitter, base: 100ms, cap: 400ms, attempts: 5}}
       - {name: budget, system: http, url: 'http://${server.ip}:8080/no', endpoints: a, clients: 10, mode: closed,
          think: 50ms, retry: {policy: immediate, budget: 10%}}
-      - {name: few, system: http, url: 'http://${server.ip}:8080/slow', endpoints: a, clients: 2, rate: 100/s}
+      - {name: few, system: http, url: 'http://${server.ip}:8080/slow', endpoints: a, max_clients: 2, rate: 100/s}
 END
 
 # ops WORKLOAD FILTER: applies a jq filter to the array of the workload's attempts.
@@ -146,8 +146,8 @@ says "at most 10 % are retries (operations, retries)" '.[1] > 0 and .[1] * 10 <=
 # ---- the workload's warnings and totals ----
 
 like "two clients cannot do 100 operations of 100 ms in a second" \
-	'workload few: an operation takes [0-9.]+ms, so 2 clients do at most [0-9.]+ operations/s, not 100; the workload needs [0-9]+ clients' "$(cat "$tmp/out")"
-is "which is said once" 1 "$(grep -c 'workload few: .*do at most' "$tmp/out")"
+	'workload few has reached its limit of 2 clients' "$(cat "$tmp/out")"
+is "which is said once" 1 "$(grep -c 'workload few has reached' "$tmp/out")"
 
 check "totals agree with the events" jq -s -e '. as $all | [.[] | select(.type == "load")] | length == 7 and all(.[];
 	. as $l | [$all[] | select(.type == "op" and .workload == $l.workload)] |

@@ -292,31 +292,21 @@ void workload_set__update(struct workload_set *ws)
 		update_workload(ws, &ws->v[i]);
 }
 
-/* Warns if there are too few clients for the rate. Each client has only one operation in flight. */
-static void check_rate(struct workload_set *ws, struct active_workload *aw)
+/* Warns once if operations have to wait for a client. Each has only one operation in flight. */
+static void check_limit(struct workload_set *ws, struct active_workload *aw)
 {
-	const struct workload *w = aw->workload;
-	struct load_latency t;
-	char service_time[32];
-	double max_rate;
+	const unsigned int limit = load__max_clients(aw->load);
+	struct load_counts c;
 
-	if (aw->too_few || w->mode != LOAD_OPEN)
-		return;
-	load__latency(aw->load, &t);
-	if (t.service_p50_ns <= 0)
-		return;
-	max_rate = w->clients * (double)NS_PER_S / (double)t.service_p50_ns;
-	/* The factor 0.8 is a margin, because the median differs from the mean. */
-	if (max_rate > 0.8 * w->rate_per_s)
-		return;
-	aw->too_few = true;
-	journal__note(
-		ws->cfg->journal, NOTE_WARNING,
-		"workload %s: an operation takes %s, so %u client%s at most %.3g operations/s, not %.4g; the workload needs %.0f clients",
-		w->name,
-		units__format_duration(t.service_p50_ns, service_time, sizeof(service_time)),
-		w->clients, w->clients == 1 ? " does" : "s do", max_rate, w->rate_per_s,
-		ceil(w->clients * w->rate_per_s / max_rate));
+	for (size_t i = 0; i < aw->n_instances && !aw->too_few; i++) {
+		load__counts(aw->load, i, &c);
+		aw->too_few = c.at_limit;
+		if (aw->too_few)
+			journal__note(
+				ws->cfg->journal, NOTE_WARNING,
+				"workload %s has reached its limit of %u client%s (max_clients): operations wait, and are not sent if they wait longer than the timeout",
+				aw->workload->name, limit, limit == 1 ? "" : "s");
+	}
 }
 
 static void sample_rates(struct workload_set *ws)
@@ -341,7 +331,7 @@ void workload_set__tick(struct workload_set *ws)
 {
 	sample_rates(ws);
 	for (size_t i = 0; i < ws->n && ws->started; i++)
-		check_rate(ws, &ws->v[i]);
+		check_limit(ws, &ws->v[i]);
 }
 
 static void free_workload(struct active_workload *aw)

@@ -11,6 +11,7 @@ const char *const cause_names[CAUSE_COUNT + 1] = {
 	[CAUSE_ERROR_RESPONSE] = "error_response",
 	[CAUSE_WRONG_RESPONSE] = "wrong_response",
 	[CAUSE_CONFLICT] = "conflict",
+	[CAUSE_STALLED] = "stalled",
 	[CAUSE_OTHER] = "other",
 };
 

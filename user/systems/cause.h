@@ -10,7 +10,7 @@
 
 enum cause {
 	CAUSE_NONE,	      /* it succeeded */
-	CAUSE_NOT_SENT,	      /* it was due, but its client was busy or gone */
+	CAUSE_NOT_SENT,	      /* it was due, but all clients were busy */
 	CAUSE_TIMEOUT,	      /* no response came in time */
 	CAUSE_CONNECTION,     /* refused, reset, closed or unreachable */
 	CAUSE_ERROR_RESPONSE, /* the server responded with an error or an unexpected status */
@@ -20,6 +20,11 @@ enum cause {
 	 * another client.
 	 */
 	CAUSE_CONFLICT,
+	/*
+	 * It was not sent, or it timed out, because the client itself could not run: its host gave
+	 * it no CPU time, or its pod was gone. This says nothing about the server.
+	 */
+	CAUSE_STALLED,
 	CAUSE_OTHER, /* an error in the client, or one that cannot be attributed */
 	CAUSE_COUNT
 };

@@ -7,6 +7,7 @@
 #ifndef CHAOS_SYSTEMS_STORE_H
 #define CHAOS_SYSTEMS_STORE_H
 
+#include "systems/cause.h"
 #include "systems/custom/description.h"
 #include "systems/values.h"
 
@@ -62,8 +63,9 @@ struct request {
 
 struct response {
 	enum outcome outcome;
-	bool found;    /* ACTION_FIND */
-	int64_t value; /* result of ACTION_READ, INC and POP if OK; may be NOTHING */
+	enum cause cause; /* of a failure */
+	bool found;	  /* ACTION_FIND */
+	int64_t value;	  /* result of ACTION_READ, INC and POP if OK; may be NOTHING */
 	int64_t token; /* ACTION_ACQUIRE: the token; ACTION_USE: the number of this use, from 1 */
 	bool refused;  /* a precondition failed, so a retry is pointless */
 	bool declined; /* this server rejected it; another, such as the leader, may accept it */

@@ -153,6 +153,7 @@ void response__error(struct response *a, enum outcome outcome, const char *fmt, 
 void response__errno(struct response *a, int r, bool sent)
 {
 	response__error(a, sent ? OUTCOME_UNKNOWN : OUTCOME_FAIL, "%s", errno_text(r));
+	a->cause = cause__of_errno(r);
 }
 
 void response__refuse(struct response *a, const char *why)

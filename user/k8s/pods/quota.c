@@ -78,7 +78,7 @@ int quota__check(const struct pods *pods, const struct cluster_object *o, size_t
 	for (size_t i = 0; i < o->e->n_workloads; i++) {
 		const struct workload *w = &o->e->workloads[i];
 
-		requested[QUOTA_CLIENTS] += w->clients;
+		requested[QUOTA_CLIENTS] += w->max_clients_given ? w->max_clients : w->clients;
 		requested[QUOTA_RATE] += rate_of(w);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(quotas); i++) {

@@ -1,54 +1,156 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* client.c: the clients of a store. Each is a thread that blocks on its operations. */
-#include "observe/workload/state.h"
+/*
+ * client.c: the clients of a store. Each is a thread that blocks on its operations, which the
+ * worker's first thread assigns to it (pool.h).
+ */
+#include "observe/workload/pool.h"
+#include "lib/memory.h"
 
+#include <errno.h>
+#include <poll.h>
+#include <semaphore.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+struct dispatcher {
+	pthread_mutex_t lock; /* protects the pool */
+	struct pool pool;
+	int released_fd; /* an eventfd: a client has become idle while one was needed */
+	struct client_thread *threads; /* by slot */
+	size_t n_threads;
+};
+
+struct client_thread {
+	struct dispatcher *dispatcher;
+	struct load_client *c;
+	pthread_t thread;
+	sem_t assigned;
+	struct assignment job;
+	bool has_job; /* false after a wake-up: the thread is to end */
+};
+
+static void perform(struct client_thread *t)
+{
+	struct dispatcher *d = t->dispatcher;
+	struct load_client *c = t->c;
+	int64_t due = t->job.ready_ns;
+	struct operation op;
+	struct request rq;
+
+	operation__begin(c, &op, t->job.id, t->job.intended_ns);
+	object__choose(c, &op, &rq);
+	do {
+		object__attempt(c, &op, &rq);
+		pthread_mutex_lock(&d->lock);
+		pool__attribute(&d->pool, &op);
+		pthread_mutex_unlock(&d->lock);
+		operation__done(c, &op, due);
+	} while (operation__retry(c, &op, &due) && !halt__wait_until(&c->owner->worker.halt, due));
+}
 
 static void *client_run(void *arg)
 {
-	struct load_client *c = arg;
-	struct load *l = c->load;
+	struct client_thread *t = arg;
+	struct dispatcher *d = t->dispatcher;
 
 	for (;;) {
-		int64_t now = clock__now(), due;
-		struct operation op;
-		uint64_t id;
-
-		if (now < l->pacing.start_ns)
-			now = l->pacing.start_ns;
-		due = pace__next(&c->pace, &l->pacing, (unsigned int)c->index, now, &id);
-		if (halt__wait_until(&c->owner->worker.halt, due))
+		while (sem_wait(&t->assigned))
+			;
+		if (!t->has_job)
 			return NULL;
-		operation__begin(c, &op, id, due);
-		object__perform(c, &op, now);
+		t->has_job = false;
+		perform(t);
+		pthread_mutex_lock(&d->lock);
+		pool__release(&d->pool, t->job.slot);
+		if (heap__next(&d->pool.due) < d->pool.wake_ns || d->pool.stop_ns != INT64_MAX)
+			eventfd_write(d->released_fd, 1);
+		pthread_mutex_unlock(&d->lock);
 	}
+}
+
+static void add_thread(struct dispatcher *d)
+{
+	struct client_thread *t = &d->threads[d->n_threads];
+	struct load_client *c = pool__client(&d->pool, d->n_threads++);
+	const struct load *l = c->load;
+	struct store_spec spec = load__spec(l, c->owner, c->index);
+	int r;
+
+	*t = (struct client_thread){.dispatcher = d, .c = c};
+	c->store = store__open(l->ops, &spec);
+	spec.ip = l->cfg.resource_ip;
+	if (spec.ip)
+		c->resource = store__open(l->ops, &spec);
+	sem_init(&t->assigned, 0, 0);
+	r = pthread_create(&t->thread, NULL, client_run, t);
+	if (r)
+		worker__fail("client %d on %s: %s", c->index, c->owner->instance.node, strerror(r));
+}
+
+/* Start the operations that are due. Returns false when no more will be, and all have ended. */
+static bool dispatch(struct dispatcher *d, int64_t *ret_wake_ns)
+{
+	struct assignment job;
+	bool more;
+
+	pthread_mutex_lock(&d->lock);
+	while (pool__take(&d->pool, &job)) {
+		if (job.slot == d->n_threads)
+			add_thread(d);
+		d->threads[job.slot].job = job;
+		d->threads[job.slot].has_job = true;
+		sem_post(&d->threads[job.slot].assigned);
+	}
+	*ret_wake_ns = d->pool.wake_ns;
+	more = !pool__is_drained(&d->pool) || d->pool.n_busy;
+	pthread_mutex_unlock(&d->lock);
+	return more;
+}
+
+static void wait_for_work(struct dispatcher *d, int64_t wake_ns)
+{
+	const bool stopping = d->pool.stop_ns != INT64_MAX;
+	struct pollfd p[] = {
+		{.fd = d->released_fd, .events = POLLIN},
+		{.fd = stopping ? -1 : d->pool.owner->worker.halt.fd, .events = POLLIN}};
+	const int64_t left = wake_ns - clock__now();
+	struct timespec ts = ns_timespec(left > 0 ? left : 0);
+	eventfd_t n;
+
+	ppoll(p, 2, &ts, NULL);
+	if (p[0].revents)
+		eventfd_read(d->released_fd, &n);
+	if (!p[1].revents)
+		return;
+	pthread_mutex_lock(&d->lock);
+	pool__stop(&d->pool);
+	pthread_mutex_unlock(&d->lock);
 }
 
 void clients__run(struct load *l, struct load_worker *p)
 {
-	const unsigned int first = load__first_client(l, p), n = l->cfg.w.clients;
-	const size_t step = l->n_instances;
+	struct dispatcher d = {.lock = PTHREAD_MUTEX_INITIALIZER};
+	int64_t wake_ns;
 
-	for (size_t i = first; i < n; i += step) {
-		struct load_client *c = &l->clients[i];
-		struct store_spec spec = load__spec(l, p, c->index);
-
-		c->store = store__open(l->ops, &spec);
-		spec.ip = l->cfg.resource_ip;
-		if (spec.ip)
-			c->resource = store__open(l->ops, &spec);
-	}
-	for (size_t i = first; i < n; i += step) {
-		int r = pthread_create(&l->clients[i].thread, NULL, client_run, &l->clients[i]);
-
-		if (r)
-			worker__fail("client %zu on %s: %s", i, p->instance.node, strerror(r));
-	}
-	for (size_t i = first; i < n; i += step)
-		pthread_join(l->clients[i].thread, NULL);
+	d.released_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+	if (d.released_fd < 0)
+		worker__fail("clients on %s: %s", p->instance.node, strerror(errno));
+	pool__init(&d.pool, l, p);
+	d.threads = xcalloc(d.pool.limit + 1, sizeof(*d.threads));
+	while (d.n_threads < d.pool.initial)
+		add_thread(&d);
+	while (dispatch(&d, &wake_ns))
+		wait_for_work(&d, wake_ns);
 	p->counts->ended = true;
-	for (size_t i = first; i < n; i += step) {
-		store__close(l->clients[i].store);
-		store__close(l->clients[i].resource);
+	for (struct client_thread *t = d.threads; t < d.threads + d.n_threads; t++) {
+		sem_post(&t->assigned);
+		pthread_join(t->thread, NULL);
+		store__close(t->c->store);
+		store__close(t->c->resource);
 	}
+	free(d.threads);
+	pool__reset(&d.pool);
+	close(d.released_fd);
 }

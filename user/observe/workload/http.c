@@ -51,9 +51,9 @@ static int on_timeout(CURLM *multi, long ms, void *arg)
 
 	(void)multi;
 	if (ms < 0)
-		heap__clear(&lp->timers, lp->n);
+		heap__clear(&lp->timers, lp->pool.limit);
 	else
-		heap__set(&lp->timers, lp->n, clock__now() + ms * NS_PER_MS);
+		heap__set(&lp->timers, lp->pool.limit, clock__now() + ms * NS_PER_MS);
 	return 0;
 }
 
@@ -81,7 +81,7 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 		response__error(a, OUTCOME_FAIL, "the host name in the URL does not resolve");
 	else if (r)
 		response__errno(a, r, sent);
-	else if (lc->status < (long)h->status_lo || lc->status > (long)h->status_hi)
+	else if (!statuses__has(&h->expected, lc->status))
 		response__error(a, OUTCOME_FAIL, "status %ld", lc->status);
 }
 
@@ -146,7 +146,7 @@ void http__begin(struct http_loop *lp, struct loop_client *lc)
 
 /* --- setup and teardown ----------------------------------------------------------------------- */
 
-static void prepare(struct http_loop *lp, struct loop_client *lc)
+void http__add(struct http_loop *lp, struct loop_client *lc)
 {
 	const struct load_config *cfg = &lp->load->cfg;
 	const struct http_workload *h = &cfg->w.http;
@@ -202,6 +202,4 @@ void http__open(struct http_loop *lp)
 	curl_multi_setopt(lp->multi, CURLMOPT_SOCKETDATA, lp);
 	curl_multi_setopt(lp->multi, CURLMOPT_TIMERFUNCTION, on_timeout);
 	curl_multi_setopt(lp->multi, CURLMOPT_TIMERDATA, lp);
-	for (size_t i = 0; i < lp->n; i++)
-		prepare(lp, &lp->clients[i]);
 }

@@ -16,6 +16,8 @@
 #include <string.h>
 
 #define CLIENTS_MAX 10000
+/* In a cluster, the default of max_clients does not exceed the default quota of clients. */
+#define CLUSTER_CLIENTS 100
 #define NAME_LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_.-"
 /*
  * How long clients may take to stop on a busy host, in addition to the timeout of their attempts.
@@ -54,7 +56,8 @@ static int check_config(const struct load_config *cfg, const struct system *sys,
 		return err__set(err, -EINVAL,
 				"expected a name of at most %d letters, digits and - _ .",
 				NAME_MAX_LEN);
-	if (!cfg->n_instances || !cfg->w.clients || cfg->w.clients > CLIENTS_MAX)
+	if (!cfg->n_instances || !cfg->w.clients || cfg->w.clients > CLIENTS_MAX ||
+	    cfg->w.max_clients > CLIENTS_MAX)
 		return err__set(err, -EINVAL, "expected endpoints, and 1 to %d clients",
 				CLIENTS_MAX);
 	if ((cfg->w.mode == LOAD_OPEN &&
@@ -106,8 +109,8 @@ static void init_workers(struct load *l)
 /* All clients are allocated before the first operation is due. */
 static void init_clients(struct load *l)
 {
-	l->clients = shared__new(l->cfg.w.clients * sizeof(*l->clients));
-	for (unsigned int i = 0; i < l->cfg.w.clients; i++) {
+	l->clients = shared__new(l->cfg.w.max_clients * sizeof(*l->clients));
+	for (unsigned int i = 0; i < l->cfg.w.max_clients; i++) {
 		struct load_client *c = &l->clients[i];
 
 		c->load = l;
@@ -260,6 +263,10 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 	l->ops = sys->store->only_requests ? NULL : sys->store;
 	l->object = object;
 	l->cfg = *cfg;
+	if (cfg->shared && !cfg->w.max_clients_given && cfg->w.max_clients > CLUSTER_CLIENTS)
+		l->cfg.w.max_clients = CLUSTER_CLIENTS;
+	if (cfg->w.mode == LOAD_CLOSED || l->cfg.w.max_clients < cfg->w.clients)
+		l->cfg.w.max_clients = cfg->w.clients;
 	if (l->ops && !l->cfg.w.port)
 		l->cfg.w.port = l->ops->port;
 	l->pacing = (struct pacing){
@@ -294,7 +301,13 @@ void load__counts(const struct load *l, size_t index, struct load_counts *ret)
 				    .acked = p->acked,
 				    .failed = p->failed,
 				    .unknown = p->unknown,
-				    .reads = p->reads};
+				    .reads = p->reads,
+				    .at_limit = p->at_limit};
+}
+
+unsigned int load__max_clients(const struct load *l)
+{
+	return l->cfg.w.max_clients;
 }
 
 void load__latency(const struct load *l, struct load_latency *ret)
@@ -420,7 +433,7 @@ void load__free(struct load *l)
 	keyspace__reset(&l->keys);
 	shared__free(l->common, sizeof(*l->common));
 	shared__free(l->counts, l->n_instances * sizeof(*l->counts));
-	shared__free(l->clients, l->cfg.w.clients * sizeof(*l->clients));
+	shared__free(l->clients, l->cfg.w.max_clients * sizeof(*l->clients));
 	free(l->instances);
 	free(l->key_prefix);
 	free(l);

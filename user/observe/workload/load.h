@@ -7,9 +7,10 @@
  * clients share one thread (loop.h).
  *
  * Open model: operations are due at a fixed arrival rate, whether or not earlier ones have
- * completed. An operation that is overdue by more than the timeout, because its client is still
- * busy, is not sent; it is recorded as failed, with invoke_ns null. So the offered load stays as
- * configured, and response times, measured from the due time, are free of coordinated omission.
+ * completed. Clients are added as needed, up to a limit (pool.h). An operation that is overdue by
+ * more than the timeout is not sent; it is recorded as failed, with invoke_ns null. So the offered
+ * load stays as configured, and response times, measured from the due time, are free of coordinated
+ * omission.
  * Closed model: each client alternates between think time and an operation.
  *
  * If an operation fails, the retry policy decides whether it is retried. Each attempt is an event
@@ -87,6 +88,7 @@ struct load_counts {
 	/* writes and requests, and their results */
 	uint64_t attempted, acked, failed, unknown;
 	uint64_t reads;
+	bool at_limit; /* an operation had to wait, because there were max_clients clients */
 };
 
 /*
@@ -111,6 +113,7 @@ const char *load__unresponsive(const struct load *l, const char **ret_why);
 int load__start(struct load *l, struct journal *journal, struct error *err);
 /* Return the totals of the clients of @instance, for the live display. */
 void load__counts(const struct load *l, size_t instance, struct load_counts *ret);
+unsigned int load__max_clients(const struct load *l);
 void load__latency(const struct load *l, struct load_latency *ret);
 /* Return an instance whose worker has died, with the cause in @buf (as "SIGSEGV"), or NULL. */
 const char *load__has_failed(const struct load *l, char *buf, size_t size);

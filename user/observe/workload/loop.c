@@ -24,26 +24,11 @@ static void wait_until(struct http_loop *lp, struct loop_client *lc, int64_t due
 	heap__set(&lp->timers, index_of(lp, lc), due_ns);
 }
 
-/* Plan the client's next operation. */
-static void plan(struct http_loop *lp, struct loop_client *lc, int64_t now)
+static void release(struct http_loop *lp, struct loop_client *lc)
 {
-	const struct pacing *pacing = &lp->load->pacing;
-	struct load_client *c = lc->c;
-	uint64_t id;
-	int64_t due;
-
 	lc->state = LOOP_IDLE;
-	if (lp->stopping)
-		return;
-	if (now < pacing->start_ns)
-		now = pacing->start_ns;
-	due = pace__next(&c->pace, pacing, (unsigned int)c->index, now, &id);
-	operation__begin(c, &lc->op, id, due);
-	lc->op.verb = "request";
-	lc->op.idempotent = true;
-	lc->key = keyspace__draw(&lp->load->keys, &c->rng);
-	wait_until(lp, lc, due > now ? due : now);
-	lc->due_ns = due > now ? due : now;
+	heap__clear(&lp->timers, index_of(lp, lc));
+	pool__release(&lp->pool, index_of(lp, lc));
 }
 
 static void done(struct http_loop *lp, struct loop_client *lc)
@@ -56,15 +41,13 @@ static void done(struct http_loop *lp, struct loop_client *lc)
 		fields__int(op->more, "key", lc->key);
 	if (lc->status)
 		fields__int(op->more, "status", lc->status);
-	if (op->invoke_ns)
-		fields__bool(op->more, "conn", lc->connected);
+	fields__bool(op->more, "conn", lc->connected);
+	pool__attribute(&lp->pool, op);
 	operation__done(lc->c, op, lc->due_ns);
-	if (lp->stopping)
-		lc->state = LOOP_IDLE;
-	else if (operation__retry(lc->c, op, &due))
+	if (!lp->stopping && operation__retry(lc->c, op, &due))
 		wait_until(lp, lc, due);
 	else
-		plan(lp, lc, op->return_ns);
+		release(lp, lc);
 }
 
 void loop__complete(struct http_loop *lp, struct loop_client *lc)
@@ -80,10 +63,6 @@ static void begin(struct http_loop *lp, struct loop_client *lc)
 
 	lc->status = 0;
 	lc->connected = false;
-	if (operation__is_late(lc->c, &lc->op, now)) {
-		done(lp, lc);
-		return;
-	}
 	lc->op.invoke_ns = now;
 	lc->state = LOOP_IN_FLIGHT;
 	lp->in_flight++;
@@ -91,11 +70,38 @@ static void begin(struct http_loop *lp, struct loop_client *lc)
 	http__begin(lp, lc);
 }
 
+static void add_client(struct http_loop *lp)
+{
+	struct loop_client *lc = &lp->clients[lp->n];
+
+	lc->c = pool__client(&lp->pool, lp->n++);
+	http__add(lp, lc);
+}
+
+/* Start the operations that are due, but not so many that responses have to wait. */
+static void start_operations(struct http_loop *lp)
+{
+	struct assignment job;
+
+	for (int i = 0; i < EVENTS && pool__take(&lp->pool, &job); i++) {
+		struct loop_client *lc = &lp->clients[job.slot];
+
+		if (job.slot == lp->n)
+			add_client(lp);
+		operation__begin(lc->c, &lc->op, job.id, job.intended_ns);
+		lc->op.verb = "request";
+		lc->op.idempotent = true;
+		lc->key = keyspace__draw(&lp->load->keys, &lc->c->rng);
+		lc->due_ns = job.ready_ns;
+		begin(lp, lc);
+	}
+}
+
 static void on_timer(struct http_loop *lp, size_t owner)
 {
 	struct loop_client *lc = &lp->clients[owner];
 
-	if (owner == lp->n) {
+	if (owner == lp->pool.limit) {
 		http__ready(lp, CURL_SOCKET_TIMEOUT, 0);
 	} else if (lc->state == LOOP_WAITING) {
 		if (!lp->stopping)
@@ -110,10 +116,12 @@ static void on_timer(struct http_loop *lp, size_t owner)
 static void wait_for_events(struct http_loop *lp)
 {
 	struct pollfd p = {.fd = lp->epoll_fd, .events = POLLIN};
-	int64_t next = heap__next(&lp->timers), left = next - clock__now();
+	const int64_t timer = heap__next(&lp->timers);
+	const int64_t next = timer < lp->pool.wake_ns ? timer : lp->pool.wake_ns;
+	const int64_t left = next - clock__now();
 	struct timespec ts = ns_timespec(left > 0 ? left : 0);
 
-	ppoll(&p, 1, next == INT64_MAX ? NULL : &ts, NULL);
+	ppoll(&p, 1, &ts, NULL);
 }
 
 /*
@@ -134,6 +142,7 @@ static void dispatch(struct http_loop *lp)
 			continue;
 		}
 		lp->stopping = true;
+		pool__stop(&lp->pool);
 		epoll_ctl(lp->epoll_fd, EPOLL_CTL_DEL, lp->owner->worker.halt.fd, NULL);
 	}
 	now = clock__now();
@@ -143,33 +152,30 @@ static void dispatch(struct http_loop *lp)
 			break;
 		on_timer(lp, owner);
 	}
+	start_operations(lp);
 }
 
 static void loop__init(struct http_loop *lp)
 {
 	struct epoll_event ev = {.events = EPOLLIN, .data.u64 = LOOP_STOP};
-	struct load *l = lp->load;
 
 	lp->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
-	lp->clients = xcalloc(l->cfg.w.clients + 1, sizeof(*lp->clients));
-	for (size_t i = load__first_client(l, lp->owner); i < l->cfg.w.clients; i += l->n_instances)
-		lp->clients[lp->n++].c = &l->clients[i];
-	heap__init(&lp->timers, lp->n + 1);
+	pool__init(&lp->pool, lp->load, lp->owner);
+	lp->clients = xcalloc(lp->pool.limit + 1, sizeof(*lp->clients));
+	heap__init(&lp->timers, lp->pool.limit + 1);
 	if (epoll_ctl(lp->epoll_fd, EPOLL_CTL_ADD, lp->owner->worker.halt.fd, &ev) < 0)
 		worker__fail("clients on %s: %s", lp->owner->instance.node, strerror(errno));
 	http__open(lp);
+	while (lp->n < lp->pool.initial)
+		add_client(lp);
 }
 
 void loop__serve(struct load *l, struct load_worker *p)
 {
 	struct http_loop lp = {.load = l, .owner = p};
-	int64_t now;
 
 	loop__init(&lp);
-	now = clock__now();
-	for (size_t i = 0; i < lp.n; i++)
-		plan(&lp, &lp.clients[i], now);
-	while (!lp.stopping || lp.in_flight) {
+	while (!pool__is_drained(&lp.pool) || lp.in_flight) {
 		wait_for_events(&lp);
 		/* This comes last, because nothing would wake a loop that has stopped. */
 		dispatch(&lp);
@@ -177,6 +183,7 @@ void loop__serve(struct load *l, struct load_worker *p)
 	p->counts->ended = true;
 	http__close(&lp);
 	heap__reset(&lp.timers);
+	pool__reset(&lp.pool);
 	free(lp.clients);
 	close(lp.epoll_fd);
 }

@@ -7,7 +7,7 @@
 #define CHAOS_WORKLOAD_LOOP_H
 
 #include "lib/algo/heap.h"
-#include "observe/workload/state.h"
+#include "observe/workload/pool.h"
 
 #include <curl/curl.h>
 
@@ -31,11 +31,12 @@ struct http_loop {
 	struct load *load;
 	struct load_worker *owner;
 	int epoll_fd;
-	bool stopping; /* only wait for the attempts in flight */
-	struct loop_client *clients;
-	size_t n;
+	bool stopping; /* no attempt is retried any more */
+	struct pool pool;
+	struct loop_client *clients; /* by slot */
+	size_t n;		     /* those that were prepared */
 	size_t in_flight;
-	struct heap timers; /* one for each client; the last one is libcurl's */
+	struct heap timers; /* by slot; number pool.limit is libcurl's */
 	CURLM *multi;
 };
 
@@ -47,6 +48,8 @@ void loop__complete(struct http_loop *lp, struct loop_client *lc);
 /* --- http.c ----------------------------------------------------------------------------------- */
 
 void http__open(struct http_loop *lp);
+/* Prepare a new client. */
+void http__add(struct http_loop *lp, struct loop_client *lc);
 void http__close(struct http_loop *lp);
 /* Start an attempt. loop__complete() may be called before this returns. */
 void http__begin(struct http_loop *lp, struct loop_client *lc);

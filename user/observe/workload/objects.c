@@ -24,9 +24,11 @@ static unsigned int key_of(const struct load *l, uint64_t i)
 /* Return a value that no other operation writes. */
 static int64_t new_value(struct load_client *c)
 {
-	if (!c->load->cfg.shared)
-		return c->load->common->next_value++;
-	return (int64_t)pacing__number(&c->load->pacing, c->values++, (unsigned int)c->index);
+	const struct load *l = c->load;
+
+	if (!l->cfg.shared)
+		return l->common->next_value++;
+	return (int64_t)((l->pacing.first + c->values++) * l->cfg.w.max_clients) + c->index;
 }
 
 static void choose(struct load_client *c, uint64_t i, int64_t now, struct request *rq)
@@ -144,36 +146,37 @@ static void describe(const struct request *rq, struct operation *op)
 		fields__int(op->more, "token", op->response.token);
 }
 
-/* Perform one attempt. */
-static void perform_attempt(struct load_client *c, struct operation *op, const struct request *rq)
+void object__choose(struct load_client *c, struct operation *op, struct request *ret)
 {
-	struct load *l = c->load;
+	choose(c, op->id, clock__now(), ret);
+	op->idempotent = ret->action == ACTION_READ || ret->object == OBJECT_SET;
+}
+
+void object__attempt(struct load_client *c, struct operation *op, const struct request *rq)
+{
 	struct store *s = rq->action == ACTION_USE ? c->resource : c->store;
+
 	/*
 	 * A read starts after the acknowledgement of its value, because choose() ran before this.
 	 */
-	int64_t now = clock__now();
-
-	if (!operation__is_late(c, op, now)) {
-		op->invoke_ns = now;
-		op->response = store__execute(s, rq, now + l->cfg.w.timeout_ns);
-		op->return_ns = clock__now();
-		update_view(c, rq, op);
-	}
+	op->invoke_ns = clock__now();
+	op->response = store__execute(s, rq, op->invoke_ns + c->load->cfg.w.timeout_ns);
+	op->return_ns = clock__now();
+	update_view(c, rq, op);
 	describe(rq, op);
 }
 
-void object__perform(struct load_client *c, struct operation *op, int64_t free_ns)
+void object__describe_unsent(struct load_client *c, struct operation *op)
 {
-	int64_t due = op->intended_ns > free_ns ? op->intended_ns : free_ns;
+	/* The thread of @c may be changing its view, so this uses that of a new client. */
+	struct load_client fresh = {
+		.load = c->load, .index = c->index, .values = c->values++, .hold = NOTHING};
 	struct request rq;
 
-	choose(c, op->id, clock__now(), &rq);
-	op->idempotent = rq.action == ACTION_READ || rq.object == OBJECT_SET;
-	do {
-		perform_attempt(c, op, &rq);
-		operation__done(c, op, due);
-	} while (operation__retry(c, op, &due) && !halt__wait_until(&c->owner->worker.halt, due));
+	for (size_t k = 0; k < LOAD_KEYS; k++)
+		fresh.seen[k] = NOTHING;
+	choose(&fresh, op->id, op->return_ns, &rq);
+	describe(&rq, op);
 }
 
 struct response object__list(const struct load *l, struct store *s, int64_t deadline_ns,

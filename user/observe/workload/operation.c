@@ -6,34 +6,6 @@
 
 #include <string.h>
 
-/*
- * On a severely overloaded host, all operations of a client could be overdue, and it would never
- * send one. So it sends one after it has skipped others for longer than the timeout.
- */
-static bool must_send(struct load_client *c, int64_t now)
-{
-	c->skipping_since_ns = c->skipping_since_ns ? c->skipping_since_ns : now;
-	return now - c->skipping_since_ns > c->load->cfg.w.timeout_ns;
-}
-
-bool operation__is_late(struct load_client *c, struct operation *op, int64_t now)
-{
-	const struct load *l = c->load;
-	bool gone = op->intended_ns < c->owner->resumed_ns;
-
-	/* In the closed model an operation cannot be late: it is due when its client is ready. */
-	if (l->pacing.mode == LOAD_CLOSED || op->attempt ||
-	    now - op->intended_ns <= l->cfg.w.timeout_ns || (!gone && must_send(c, now))) {
-		c->skipping_since_ns = 0;
-		return false;
-	}
-	op->return_ns = now;
-	response__error(&op->response, OUTCOME_FAIL, "not sent: %s",
-			gone ? "the client's pod or container was gone"
-			     : "the client was still waiting for earlier responses");
-	return true;
-}
-
 static void record(const struct load_client *c, const struct operation *op)
 {
 	struct journal *journal = c->load->journal;
@@ -68,6 +40,8 @@ static void record(const struct load_client *c, const struct operation *op)
 		fields__bool(o, "found", op->response.found);
 	if (op->response.outcome != OUTCOME_OK)
 		fields__redacted(o, "error", op->response.error);
+	if (op->response.cause == CAUSE_STALLED)
+		fields__string(o, "cause", cause_names[CAUSE_STALLED]);
 	journal__append(journal, "op", op->return_ns, o);
 }
 

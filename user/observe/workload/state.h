@@ -19,7 +19,8 @@
 
 struct instance_counts {
 	_Atomic uint64_t attempted, acked, failed, unknown, reads;
-	_Atomic bool ended; /* the clients have recorded all their operations */
+	_Atomic bool at_limit; /* an operation had to wait, because no client could be added */
+	_Atomic bool ended;    /* the clients have recorded all their operations */
 };
 
 /* The worker process that runs the clients of one instance. */
@@ -43,18 +44,19 @@ struct load_client {
 	struct load_worker *owner;
 	int index;
 	struct pace pace;
-	uint64_t values;  /* how many values it has generated, in a distributed workload */
-	struct rng rng;	  /* for the delays of its retries */
-	pthread_t thread; /* only for clients of stores */
+	/* The next operation of its schedule; an idle client may perform it instead (pool.h). */
+	uint64_t next_id;
+	int64_t next_ns;
+	_Atomic uint64_t values; /* how many values it has generated, in a distributed workload */
+	struct rng rng;		 /* for the delays of its retries */
 	struct store *store;
 	/* This is what the client knows about the objects. */
-	int64_t seen[LOAD_KEYS];   /* last value read or set, NOTHING, or UNSEEN */
-	int64_t hold;		   /* value of the lock while it holds it, or NOTHING */
-	int64_t hold_until_ns;	   /* the lease lasts at least until then */
-	int64_t token;		   /* fencing token of that lock */
-	bool used;		   /* it has written to the resource with that token */
-	struct store *resource;	   /* connection to the resource, or NULL */
-	int64_t skipping_since_ns; /* since when it has skipped overdue operations; 0: it has not */
+	int64_t seen[LOAD_KEYS]; /* last value read or set, NOTHING, or UNSEEN */
+	int64_t hold;		 /* value of the lock while it holds it, or NOTHING */
+	int64_t hold_until_ns;	 /* the lease lasts at least until then */
+	int64_t token;		 /* fencing token of that lock */
+	bool used;		 /* it has written to the resource with that token */
+	struct store *resource;	 /* connection to the resource, or NULL */
 };
 #define UNSEEN (-2)
 
@@ -129,8 +131,6 @@ struct store_spec load__spec(const struct load *l, const struct load_worker *p, 
 
 /* --- operation.c: one operation --------------------------------------------------------------- */
 
-/* Return whether the operation is too late to be sent. If so, @op holds the result to record. */
-bool operation__is_late(struct load_client *c, struct operation *op, int64_t now);
 /* Count and record a completed attempt, which was due at @due_ns. */
 void operation__done(struct load_client *c, struct operation *op, int64_t due_ns);
 /*
@@ -149,8 +149,12 @@ void clients__run(struct load *l, struct load_worker *p);
 
 /* --- objects.c --------------------------------------------------------------------------- */
 
-/* Perform operation @op with its retries. The client has been idle since @free_ns. */
-void object__perform(struct load_client *c, struct operation *op, int64_t free_ns);
+/* Decide what operation @op is to do. */
+void object__choose(struct load_client *c, struct operation *op, struct request *ret);
+/* Perform one attempt. */
+void object__attempt(struct load_client *c, struct operation *op, const struct request *rq);
+/* Say what @op would have done. Another thread may be using @c. */
+void object__describe_unsent(struct load_client *c, struct operation *op);
 /* Read all values of the object. */
 struct response object__list(const struct load *l, struct store *s, int64_t deadline_ns,
 			     struct values *ret);

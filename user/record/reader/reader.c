@@ -754,8 +754,9 @@ static void parse_op(struct event_parser *ep, struct history *h, const json_t *o
 	x.found = event__bool(ep, o, "found", OPTIONAL);
 	x.error = event__string(ep, o, "error", OPTIONAL);
 	if (x.outcome != OP_OK)
-		x.cause =
-			x.invoke_ns == HISTORY_NONE ? CAUSE_NOT_SENT : parse_cause(ep, o, x.error);
+		x.cause = parse_cause(ep, o, x.error);
+	if (x.invoke_ns == HISTORY_NONE && x.cause != CAUSE_STALLED)
+		x.cause = CAUSE_NOT_SENT;
 	if (x.return_ns == HISTORY_NONE)
 		x.return_ns = ep->t_ns;
 	if (x.invoke_ns != HISTORY_NONE && x.return_ns < x.invoke_ns)

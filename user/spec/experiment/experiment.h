@@ -123,14 +123,31 @@ struct http_header {
 	char *name, *value;
 };
 
+/* A set of HTTP status codes. */
+#define STATUS_MAX 599
+struct statuses {
+	bool has[STATUS_MAX + 1];
+};
+
+static inline void statuses__add(struct statuses *s, unsigned int lo, unsigned int hi)
+{
+	while (lo <= hi)
+		s->has[lo++] = true;
+}
+
+static inline bool statuses__has(const struct statuses *s, long status)
+{
+	return status >= 0 && status <= STATUS_MAX && s->has[status];
+}
+
 /* The request of an HTTP client. Its strings are templates, which may also use ${key}. */
 struct http_workload {
 	char *url, *method, *body; /* method: default GET, with a body POST; body may be NULL */
 	struct http_header *headers;
 	size_t n_headers;
-	unsigned int status_lo, status_hi; /* inclusive range of success; default 200..399 */
-	unsigned int keys;		   /* ${key} is 0 to keys - 1; default 1 */
-	double zipf;			   /* exponent of the keys' popularity; 0: uniform */
+	struct statuses expected; /* those that are a success; default 200..399 */
+	unsigned int keys;	  /* ${key} is 0 to keys - 1; default 1 */
+	double zipf;		  /* exponent of the keys' popularity; 0: uniform */
 };
 
 struct workload {
@@ -144,7 +161,9 @@ struct workload {
 	bool fenced;	/* that server rejects a fencing token lower than one it has seen */
 	char *target;	/* endpoint whose server all clients use; NULL: each uses its own */
 	uint16_t port;
-	unsigned int clients; /* total; client i runs inside endpoint i mod n */
+	unsigned int clients;	  /* total; client i runs inside endpoint i mod n */
+	unsigned int max_clients; /* LOAD_OPEN: clients are added up to this total */
+	bool max_clients_given;	  /* false: it is the default */
 	enum load_mode mode;
 	double rate_per_s;    /* LOAD_OPEN: total over all clients */
 	unsigned int poisson; /* LOAD_OPEN: 1 for Poisson arrivals, 0 for constant intervals */

@@ -18,6 +18,9 @@
 
 #define KEYS_MAX 1000000
 #define ZIPF_MAX 10
+/* The defaults of max_clients. PostgreSQL accepts 100 connections unless told otherwise. */
+#define HTTP_CLIENTS 1000
+#define STORE_CLIENTS 32
 
 /* --- load model ------------------------------------------------------------------------------- */
 
@@ -149,8 +152,15 @@ static void read_headers(struct reader *r, const struct yaml_node *n, void *http
 static void read_status(struct reader *r, const struct yaml_node *n, void *http)
 {
 	struct http_workload *h = http;
+	const size_t n_items = reader__list(r, n, "status codes or ranges, e.g. [200..299, 429]");
 
-	parse_status(r, n, &h->status_lo, &h->status_hi);
+	h->expected = (struct statuses){0};
+	for (size_t i = 0; i < n_items; i++) {
+		unsigned int lo = 1, hi = 0;
+
+		parse_status(r, reader__item(n, i), &lo, &hi);
+		statuses__add(&h->expected, lo, hi);
+	}
 }
 
 static void read_zipf(struct reader *r, const struct yaml_node *n, void *zipf)
@@ -263,6 +273,8 @@ static void check_options(struct reader *r, const struct yaml_node *n, struct wo
 		  "only applies to mode open; mode closed has `think`");
 	only_with(r, n, "arrival", w->mode == LOAD_OPEN,
 		  "only applies to mode open; mode closed has `think`");
+	only_with(r, n, "max_clients", w->mode == LOAD_OPEN,
+		  "only applies to mode open; mode closed has a fixed number of `clients`");
 	only_with(r, n, "think", w->mode == LOAD_CLOSED,
 		  "only applies to mode closed; mode open has `rate`");
 	for (size_t i = 0; w->system && i < ARRAY_SIZE(of_http); i++)
@@ -318,7 +330,9 @@ static const struct option_def workload_options[] = {
 	      .choices = queue_types, .unit = "queue type", .def = "classic",
 	      .help = "With rabbitmq: the type of the queue."),
 	FIELD("clients", UINT, workload, clients, .lo = 1, .hi = 10000,
-	      .help = "Number of clients. Defaults to one per endpoint."),
+	      .help = "Number of clients at the start. Defaults to one per endpoint."),
+	FIELD("max_clients", UINT, workload, max_clients, .lo = 1, .hi = 10000,
+	      .help = "With mode open: clients are added up to this number while all are busy. Defaults to 1000 for http; for other systems to `clients` if that is given, else to 32."),
 	FIELD("mode", ENUM, workload, mode, .choices = load_modes, .def = "open",
 	      .help = "Load model: operations start at a fixed rate (open), or each client waits for its previous response (closed)."),
 	FIELD("rate", RATE, workload, rate_per_s, .hi = 100000,
@@ -346,8 +360,8 @@ static const struct option_def workload_options[] = {
 	      .forms = FORM_NAMED, .example = "{Accept: text/plain}",
 	      .help = "With http: the request headers."),
 	FIELD("expect_status", CUSTOM, workload, http, .parse = read_status, STATUS_VALUE,
-	      .def = "200..399",
-	      .help = "With http: status code, or range of codes, that counts as success."),
+	      .forms = FORM_SCALAR | FORM_LIST, .def = "200..399",
+	      .help = "With http: the status codes and ranges that count as success, as in [200..399, 429]."),
 	FIELD("keys", CUSTOM, workload, http, .parse = read_keys, .sub = &keys_table,
 	      .forms = FORM_MAP | FORM_SCALAR),
 };
@@ -406,6 +420,34 @@ static double default_reads(const struct workload *w)
 	return is_check(w, "register") || is_check(w, "cas") ? 0.5 : 0.1;
 }
 
+/*
+ * A client of a store is a session, which servers limit and which may hold a lock, so a given
+ * number of them stays as it is. An HTTP client is only a connection.
+ */
+static unsigned int default_max_clients(const struct workload *w)
+{
+	if (w->mode == LOAD_CLOSED)
+		return 0;
+	if (w->system && !strcmp(w->system, "http"))
+		return HTTP_CLIENTS;
+	return w->clients ? 0 : STORE_CLIENTS;
+}
+
+static void set_clients(struct reader *r, const struct yaml_node *n, struct workload *w)
+{
+	w->max_clients_given = w->max_clients;
+	if (!w->max_clients_given)
+		w->max_clients = default_max_clients(w);
+	if (!w->clients)
+		w->clients = w->n_endpoints ? (unsigned int)w->n_endpoints : 1;
+	if (w->max_clients >= w->clients)
+		return;
+	if (w->max_clients_given)
+		reader__error(r, yaml__get(n, "max_clients")->pos,
+			      "max_clients is below the %u clients at the start", w->clients);
+	w->max_clients = w->clients;
+}
+
 void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 {
 	struct workload *w = workload;
@@ -420,8 +462,7 @@ void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 				  .base_ns = 100 * NS_PER_MS,
 				  .cap_ns = 10 * NS_PER_S,
 				  .attempts = 10};
-	w->http.status_lo = 200;
-	w->http.status_hi = 399;
+	statuses__add(&w->http.expected, 200, 399);
 	w->http.keys = 1;
 	if (!reader__table(r, n, &workload_table, w))
 		return;
@@ -430,8 +471,7 @@ void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 		w->reads = default_reads(w);
 	if (w->system && w->check)
 		check_workload_system(r, n, w);
-	if (!w->clients)
-		w->clients = w->n_endpoints ? (unsigned int)w->n_endpoints : 1;
+	set_clients(r, n, w);
 	if (!w->name || !reader__check_name(r, name->pos, w->name))
 		return;
 	duplicate_of = INDEX_OF(r->e->workloads, index, name, w->name);

@@ -34,11 +34,12 @@ static int setup_client(void **state)
 				.base_ns = 5 * MS,
 				.cap_ns = 20 * MS,
 				.attempts = 4},
-		      .http = {.status_lo = 200, .status_hi = 299, .keys = 1}},
+		      .http = {.keys = 1}},
 		.instances = &client.instance,
 		.n_instances = 1,
 		.seed = 42,
 	};
+	statuses__add(&client.cfg.w.http.expected, 200, 299);
 	return 0;
 }
 
@@ -230,8 +231,8 @@ static void test_status(void **state)
 	all_are(all, "fail", "status 503");
 	assert_int_equal(num(json_array_get(all, 0), "status"), 503);
 	json_decref(all);
-	client.cfg.w.http.status_lo = 500;
-	client.cfg.w.http.status_hi = 503;
+	client.cfg.w.http.expected = (struct statuses){0};
+	statuses__add(&client.cfg.w.http.expected, 500, 503);
 	all = run_against(&same, 5);
 	all_are(all, "ok", "(none)");
 	json_decref(all);
@@ -481,16 +482,36 @@ static void test_open_loop(void **state)
 		assert_string_equal(str(o, "outcome"), "fail");
 		late++;
 	}
-	/*
-	 * They are 2 ms apart, except that a client that was not scheduled when the load ended has
-	 * not recorded its last ones.
-	 */
-	assert_in_range(n, (last - first) / (4 * MS), (last - first) / (2 * MS) + 1);
+	/* They are 2 ms apart, and none is missing, even of those that still waited at the end. */
+	assert_int_equal(n, (last - first + MS) / (2 * MS) + 1);
 	assert_true(late > n / 2);
 	assert_int_equal(sum("late"), late);
 	assert_int_equal(sum("attempts"), n - late);
 	json_decref(all);
 	free(seen);
+}
+
+/* The server never responds, so each request needs a client of its own, until the limit. */
+static void test_clients_are_added(void **state)
+{
+	struct web w = {.behaviour = WEB_SILENT};
+	json_int_t highest = 0, unsent = 0;
+	json_t *all, *o;
+	size_t i;
+
+	(void)state;
+	client.cfg.w.mode = LOAD_OPEN;
+	client.cfg.w.rate_per_s = 100;
+	client.cfg.w.max_clients = 8;
+	client.cfg.w.timeout_ns = 300 * MS;
+	all = run_against(&w, 40);
+	json_array_foreach(all, i, o) {
+		highest = num(o, "client") > highest ? num(o, "client") : highest;
+		unsent += json_is_null(json_object_get(o, "invoke_ns"));
+	}
+	assert_int_equal(highest, 7);
+	assert_true(unsent > 0);
+	json_decref(all);
 }
 
 #define with_client(test) cmocka_unit_test_setup_teardown(test, setup_client, teardown)
@@ -513,6 +534,7 @@ int main(void)
 		with_client(test_retries),
 		with_client(test_budget),
 		with_client(test_open_loop),
+		with_client(test_clients_are_added),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

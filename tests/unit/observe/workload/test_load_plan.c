@@ -2,7 +2,7 @@
 /* The pacing of clients: arrivals, think times, retries, retry budgets and keys. */
 #include "lib/clock.h"
 #include "observe/workload/plan.h"
-#include "observe/workload/state.h"
+#include "observe/workload/pool.h"
 
 #include <math.h>
 #include <setjmp.h>
@@ -319,18 +319,29 @@ static void test_schedule(void **state)
  */
 static void test_late_clients_send_some(void **state)
 {
-	struct load l = {.cfg.w.timeout_ns = NS_PER_S, .pacing = {.mode = LOAD_OPEN}};
-	struct load_worker worker = {0};
+	static struct load_shared common = {.lock = PTHREAD_MUTEX_INITIALIZER};
+	struct instance_counts counts = {0};
+	struct load_worker worker = {.counts = &counts};
+	struct load l = {.cfg.w = {.clients = 1, .max_clients = 1, .timeout_ns = 20 * NS_PER_MS},
+			 .pacing = {.mode = LOAD_OPEN, .rate_per_s = 1e15, .clients = 1},
+			 .instances = &worker,
+			 .n_instances = 1,
+			 .common = &common};
 	struct load_client c = {.load = &l, .owner = &worker};
-	int sent = 0;
+	const int64_t end = clock__now() + 10 * NS_PER_S;
+	struct assignment job;
+	struct pool pool;
 
 	(void)state;
-	for (int ms = 5000; ms < 15000; ms++) {
-		struct operation op = {.intended_ns = (ms - 3000) * NS_PER_MS};
-
-		sent += !operation__is_late(&c, &op, ms * NS_PER_MS);
-	}
-	assert_in_range(sent, 9, 10);
+	l.clients = &c;
+	l.pacing.start_ns = clock__now() - NS_PER_S;
+	pool__init(&pool, &l, &worker);
+	while (!pool__take(&pool, &job))
+		assert_true(clock__now() < end);
+	assert_true(job.id > 0);
+	assert_int_equal(job.id, common.stats.late);
+	assert_false(counts.at_limit);
+	pool__reset(&pool);
 }
 
 int main(void)

@@ -47,8 +47,9 @@ static void test_defaults(void **state)
 	assert_null(w->target);
 	assert_null(w->http.method);
 	assert_null(w->http.body);
-	assert_int_equal(w->http.status_lo, 200);
-	assert_int_equal(w->http.status_hi, 399);
+	for (int status = 100; status <= STATUS_MAX; status++)
+		assert_int_equal(statuses__has(&w->http.expected, status),
+				 status >= 200 && status <= 399);
 	assert_int_equal(w->http.keys, 1);
 	assert_true(w->http.zipf == 0);
 	experiment__free(e);
@@ -63,7 +64,7 @@ static void test_http(void **state)
 			    "      method: PUT\n"
 			    "      body: 'v=${key}'\n"
 			    "      headers: {X-From: '${node}', X-Key: '${key}'}\n"
-			    "      expect_status: 200..404\n"
+			    "      expect_status: [200..404, 429]\n"
 			    "      keys: {count: 5000, zipf: 0.99}\n"
 			    "      endpoints: [n1, n2]\n"
 			    "      target: s\n"
@@ -86,9 +87,28 @@ static void test_http(void **state)
 	assert_int_equal(w->http.n_headers, 2);
 	assert_string_equal(w->http.headers[1].name, "X-Key");
 	assert_string_equal(w->http.headers[1].value, "${key}");
-	assert_int_equal(w->http.status_hi, 404);
+	assert_true(statuses__has(&w->http.expected, 404) && statuses__has(&w->http.expected, 429));
+	assert_false(statuses__has(&w->http.expected, 405));
+	assert_int_equal(w->max_clients, 600);
 	assert_int_equal(w->http.keys, 5000);
 	assert_true(w->http.zipf == 0.99);
+	experiment__free(e);
+}
+
+static void test_max_clients(void **state)
+{
+	struct experiment *e = parse(
+		BEGIN
+		"    - {name: a, system: http, url: 'http://s/', endpoints: n1, clients: 4}\n"
+		"    - {name: b, system: redis, check: set, endpoints: n1}\n"
+		"    - {name: c, system: redis, check: set, endpoints: n1, clients: 4}\n"
+		"    - {name: d, system: redis, check: set, endpoints: n1, max_clients: 9}\n");
+
+	(void)state;
+	assert_int_equal(e->workloads[0].max_clients, 1000);
+	assert_int_equal(e->workloads[1].max_clients, 32);
+	assert_int_equal(e->workloads[2].max_clients, 4);
+	assert_int_equal(e->workloads[3].max_clients, 9);
 	experiment__free(e);
 }
 
@@ -132,6 +152,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_defaults),
 		cmocka_unit_test(test_http),
+		cmocka_unit_test(test_max_clients),
 		cmocka_unit_test(test_retry),
 	};
 

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * pool.h: assigns the operations that are due at one instance to its clients, and adds clients when
+ * all are busy, up to `max_clients` (as k6's arrival-rate executors do, up to maxVUs). It records
+ * the operations that cannot be sent, so that each one that was due is in the record. The caller
+ * serializes all calls.
+ */
+#ifndef CHAOS_WORKLOAD_POOL_H
+#define CHAOS_WORKLOAD_POOL_H
+
+#include "lib/algo/heap.h"
+#include "lib/window.h"
+#include "observe/workload/state.h"
+
+/* At the end, an operation that is already due waits at most this long for a client. */
+#define POOL_DRAIN_NS (100 * NS_PER_MS)
+
+/* A slot is the number of a client within its instance. */
+struct pool {
+	struct load *load;
+	struct load_worker *owner;
+	size_t initial, size, limit, n_busy; /* numbers of clients */
+	bool *busy;			     /* by slot */
+	struct heap due;     /* by initial slot: when the next operation of its schedule is due */
+	int64_t wake_ns;     /* when the caller has to call pool__take() again */
+	int64_t stop_ns;     /* later operations are not due; INT64_MAX while the run lasts */
+	int64_t grown_ns;    /* when the last client was added */
+	int64_t full_ns;     /* when an operation last found all clients busy at the limit */
+	int64_t skipping_ns; /* since when only overdue operations were found, or 0 */
+	struct window stall; /* the last time in which the worker was not scheduled */
+};
+
+/* An operation for the client in @slot. */
+struct assignment {
+	size_t slot;
+	uint64_t id;
+	int64_t intended_ns;
+	int64_t ready_ns; /* from then on it could have been sent */
+};
+
+void pool__init(struct pool *p, struct load *l, struct load_worker *owner);
+void pool__reset(struct pool *p);
+struct load_client *pool__client(const struct pool *p, size_t slot);
+/*
+ * Return whether an operation is to be started now. If not, call it again at @p->wake_ns, or after
+ * pool__release().
+ */
+bool pool__take(struct pool *p, struct assignment *ret);
+/* The client in @slot has finished its operation, with all retries. */
+void pool__release(struct pool *p, size_t slot);
+void pool__stop(struct pool *p);
+/* Return whether all operations that were due before pool__stop() have been taken. */
+bool pool__is_drained(const struct pool *p);
+/* Attribute the timeout of a completed attempt to this host, if that was stalled meanwhile. */
+void pool__attribute(struct pool *p, struct operation *op);
+
+#endif
