@@ -25,6 +25,6 @@ holds "from the cache without the lock" '.herd.evidence[0].words | test("^cache 
 holds "for three keys" '.herd.evidence[0].words | test("requested [1-3] (distinct keys|key)")' .herd.evidence
 holds "no retry storm: nobody retried" '[.herd.evidence[].kind] | index("retry storm") == null' .herd.evidence
 holds "it is the first finding" '.findings[0] | test("^Cache stampede")' .findings
-holds "the 5 s key rotation is not mistaken for a retry period" '.findings | any(test("same retry delay")) | not' .findings
+holds "the 5 s key rotation is not mistaken for a retry period" '.findings | any(test("clients retry")) | not' .findings
 
 finish

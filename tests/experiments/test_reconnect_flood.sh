@@ -52,7 +52,7 @@ holds "fixed: a reconnect flood" '.herd.kind == "reconnect flood"' .herd.kind
 holds "fixed: synchronized every 3 s" '.herd.metrics | any(.service == "server:80" and .metric == "syn" and
 	.synchrony_period_s > 2.8 and .synchrony_period_s < 3.5 and .synchrony_r > 0.4)' .herd.metrics
 holds "fixed: the findings report it" \
-	'.findings | any(test("^Reconnect flood")) and any(test("arrived in synchronized bursts"))' .findings
+	'.findings | any(test("^Reconnect flood")) and any(test("arrived in synchronized bursts.*the clients retry"))' .findings
 
 policy immediate '{policy: immediate, attempts: 1000}'
 holds "immediate: a reconnect flood" '.herd.kind == "reconnect flood"' .herd.kind

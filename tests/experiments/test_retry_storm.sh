@@ -29,7 +29,8 @@ holds "the load settles at twice the offered rate" \
 	"$(shop '.attempts_end_per_s > 1.8 * .offered_baseline_per_s and .attempts_end_per_s < 2.2 * .offered_baseline_per_s')" "$(shop .)"
 holds "goodput is near zero long after the heal" "$(shop '.goodput_end_per_s < 0.05 * .goodput_baseline_per_s')" "$(shop .)"
 holds "a retry storm" '.herd.kind == "retry storm"' .herd
-holds "it is the first finding" '.findings[0] | test("^Retry storm.*(1\\.9|2\\.0) attempts per operation")' .findings
+holds "a finding reports it" '.findings | any(test("^Retry storm.*(1\\.9|2\\.0) attempts per operation"))' .findings
+holds "the server behind the proxy is the one at its capacity" '.findings | any(test("app:8080 responded to (4[5-9]|50)"))' .findings
 holds "another finding reports the metastable failure" '.findings | any(test("^Metastable failure: .* 2\\.[01] times|^Metastable failure: .* 1\\.9 times"))' .findings
 
 run_experiment retry-storm-budget

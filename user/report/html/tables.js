@@ -51,42 +51,28 @@
 
 	// --- herd ---
 	const KIND = {
-		'cache stampede': 'Many clients fetched the same object from the origin at once, after a cache miss.',
+		'cache stampede': 'A cache sent many fetches to its origin at once.',
 		'retry storm': 'Clients retried failed operations, so the servers got several attempts per operation.',
 		'reconnect flood': 'Clients re-established their broken connections all at once.',
-		'connection storm': 'Far more connections than in the baseline were opened, and they were not reconnects.'
+		'connection storm': 'A surge of new connections filled an accept queue.'
 	};
 	const metricName = m => R.metricLabel(m.metric) + (m.service || m.workload ? ', ' + (m.service || m.workload) : '');
-	function evidence(m) {
-		const label = metricName(m), out = [];
-		if (m.pbr > 1)
-			out.push('the peak was ' + R.rate(m.peak_per_s) + ', ' + (+m.pbr.toPrecision(3)) + ' times the baseline of ' + R.rate(m.baseline_per_s));
-		else if (R.has(m.pbr))
-			out.push('the peak stayed at the baseline');
-		if (m.fano > 3)
-			out.push('arrivals were bursty (Fano factor ' + (+m.fano.toPrecision(2)) + '; Poisson is 1)');
-		if (m.synchrony_r >= 0.2 && R.has(m.synchrony_period_s))
-			out.push('they were synchronized, with a period of ' + R.dur(m.synchrony_period_s) + ' (R ' + m.synchrony_r.toFixed(2) + ')');
-		if (m.amplification > 1.05)
-			out.push((+m.amplification.toPrecision(3)) + ' attempts per operation');
-		return out.length ? label[0].toUpperCase() + label.slice(1) + ': ' + out.join('; ') + '.' : null;
-	}
 	function herd() {
 		const h = S.herd || {}, m = (h.metrics || []).filter(x => x.peak_per_s > 0), kind = h.kind && h.kind.replace(/_/g, ' ');
 		if (!m.length && !kind)
 			return null;
 		const rate = (x, v) => !R.has(v) ? '\u2013' : x.metric === 'bytes' ? R.rate(v).replace(/\/s$/, 'B/s').replace(/(\d)B/, '$1 B') : R.rate(v);
+		const why = (S.unknown || {})['herd.kind'];
 		const phases = (L.phase || []).filter(p => p && p.sectors && p.sectors.length);
-		const recorded = (h.evidence || []).map(e => typeof e === 'string' ? e : e && e.words && ((/^[a-z]+ /.test(e.words) ? e.words[0].toUpperCase() + e.words.slice(1) : e.words) + '.')).filter(Boolean);
-		const sentences = recorded.length ? recorded : m.map(evidence).filter(Boolean);
+		const sentences = (h.evidence || []).concat(h.observations || []).map(e => typeof e === 'string' ? e : e && e.words && ((/^[a-z]+ /.test(e.words) ? e.words[0].toUpperCase() + e.words.slice(1) : e.words) + '.')).filter(Boolean);
 		const numbers = !m.length ? null : table([['Metric'], [term('baseline', 'Baseline'), 'n'], ['Peak', 'n'], [term('PBR', 'Peak / baseline'), 'n'], [term('Fano factor'), 'n'],
 				[term('amplification', 'Amplification'), 'n'], [term('synchrony', 'Period'), 'n'], [term('synchrony', 'Synchrony R'), 'n']],
 				m.map(x => [metricName(x), rate(x, x.baseline_per_s), rate(x, x.peak_per_s), value(x.pbr), value(x.fano),
 					value(x.amplification), R.has(x.synchrony_period_s) ? R.dur(x.synchrony_period_s) : '\u2013', R.has(x.synchrony_period_s) ? value(x.synchrony_r) : '\u2013']));
-		return card('Load after the fault' + (kind ? ': ' + kind : ''), kind ? null : el('p', {}, 'No thundering herd was detected.'),
+		return card('Load after the fault' + (kind ? ': ' + kind : ''), kind ? null : el('p', {}, why ? 'It is unknown whether there was a thundering herd: ' + why + '.' : 'No thundering herd was detected.'),
 			kind && KIND[kind] ? el('p', { class: 'kind' }, KIND[kind]) : null,
-			R.has(h.metastable) ? el('p', {}, h.metastable ? 'After the fault, the load kept the system overloaded: ' : 'The system recovered by itself: not ', term('metastable'), '.') : null,
-			kind && sentences.length ? el('ul', { class: 'plain' }, sentences.map(w => el('li', {}, w))) : null,
+			R.has(h.metastable) ? el('p', {}, h.metastable ? 'After the fault, the load kept the system overloaded: ' : 'The load did not keep the system overloaded: not ', term('metastable'), '.') : null,
+			sentences.length ? el('ul', { class: 'plain' }, sentences.map(w => el('li', {}, w))) : null,
 			kind || !numbers ? numbers : el('details', {}, el('summary', {}, R.plural(m.length, 'metric')), numbers),
 			phases.length ? [el('h3', { class: 'sub' }, 'Arrivals by phase', R.helpButton('Arrivals by phase', R.descriptions.phase)), el('div', { class: 'phases' }, phases.map(p => R.phasePlot(Object.assign({ title: metricName(p) }, p))))] : null);
 	}

@@ -78,7 +78,9 @@ struct herd_series {
 	int64_t bin_ms;
 	int n;
 	int (*syn)(int i), (*opened)(int i), (*closed)(int i), (*first_us)(int i), (*bytes)(int i),
-		(*packets)(int i);
+		(*packets)(int i), (*data)(int i), (*responses)(int i), (*rst)(int i);
+	int (*answered)(
+		int i); /* connections with a first byte; NULL: all, if there is @first_us */
 };
 
 static inline void array(struct ev_record *e, const char *name, int n, int (*of)(int i))
@@ -102,10 +104,11 @@ static inline void bins(struct ev_record *e, struct herd_series s)
 	array(e, "closed", s.n, s.closed);
 	array(e, "bytes", s.n, s.bytes);
 	array(e, "packets", s.n, s.packets);
-	if (s.first_us) {
-		array(e, "first_byte_us", s.n, s.first_us);
-		array(e, "first_byte_n", s.n, s.syn);
-	}
+	array(e, "data_packets", s.n, s.data);
+	array(e, "back_data_packets", s.n, s.responses);
+	array(e, "rst", s.n, s.rst);
+	array(e, "first_byte_us", s.n, s.first_us);
+	array(e, "first_byte_n", s.n, s.answered ?: s.first_us ? s.syn : NULL);
 	fprintf(e->f, "}\n");
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* test_herd.c: the kind of herd with its evidence, from events.jsonl to summary.json. */
+#include "judge/analysis/format.h"
 #include "unit/judge/analysis/herd.h"
 
 /* Bins of 100 ms: 1 SYN each, 2 during the partition, and 60 in the third after the heal. */
@@ -122,6 +123,11 @@ static void listen(struct ev_record *e, int64_t ms, int queue, int overflows)
 		 (long long)ms * 1000000, queue, overflows, overflows);
 }
 
+static int surge(int i)
+{
+	return i == 204 ? 200 : i % 2;
+}
+
 static void a_connection_storm(void **state)
 {
 	struct ev_record e;
@@ -129,7 +135,7 @@ static void a_connection_storm(void **state)
 
 	(void)state;
 	a_cut(&e, NULL);
-	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, steady, steady, steady});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, surge, .answered = surge});
 	listen(&e, 100, 3, 0);
 	listen(&e, 20500, 129, 40);
 	listen(&e, 21000, 0, 40);
@@ -157,11 +163,67 @@ static void a_connection_storm(void **state)
 	assert_number(s, "traffic.resets.1.packets", 4);
 }
 
+static int until_the_fault(int i)
+{
+	return i < 100 && i % 2;
+}
+
+/* The queue of a server that hangs fills at any rate, and also when its clients reconnect. */
+static void a_full_queue_is_not_a_connection_storm(void **state)
+{
+	(void)state;
+	for (int hangs = 0; hangs < 2; hangs++) {
+		struct ev_record e;
+		_cleanup_json_ json_t *s = NULL;
+
+		a_cut(&e, NULL);
+		bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, hangs ? surge : steady,
+					      .answered = hangs ? until_the_fault : steady});
+		listen(&e, 20500, 129, 40);
+		s = ev__until(&e, 30000, "end");
+		assert_false(says(at(s, "herd.evidence"), "kind", "connection storm"));
+		assert_true(says(at(s, "findings"), NULL, "the accept queue of n2:80 was full"));
+	}
+}
+
+static int every_3_s(int i)
+{
+	return i % 30 == 25 ? 40 : 0;
+}
+
+static void a_periodic_job_is_no_herd(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	a_cut(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, every_3_s});
+	s = ev__until(&e, 30000, "end");
+	assert_word_at(s, "herd.kind", "none");
+	assert_false(says(at(s, "findings"), NULL, "synchronized"));
+}
+
+/* The burst of flood_syn() is first attempts that had to wait for a client. */
+static void the_backlog_of_a_workload_is_no_flood(void **state)
+{
+	struct ev_record e;
+	_cleanup_json_ json_t *s = NULL;
+
+	(void)state;
+	a_cut(&e, NULL);
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, flood_syn});
+	for (int i = 0; i < 60; i++)
+		request(&e, i, 0, 19400 + 10 * i, 20200 + i, 20205 + i, "ok", ",\"conn\":true");
+	s = ev__until(&e, 30000, "end");
+	assert_false(says(at(s, "herd.evidence"), "kind", "reconnect flood"));
+}
+
 /*
  * One operation every 100 ms. During the partition each needs three attempts, the third after the
  * heal. With @forever, the service never recovers, and every operation is attempted three times.
  */
-static void retried(struct ev_record *e, bool forever)
+static void retried(struct ev_record *e, bool forever, const char *cause)
 {
 	for (int i = 0; i < 300; i++) {
 		int64_t t = 100 * (int64_t)i;
@@ -171,7 +233,7 @@ static void retried(struct ev_record *e, bool forever)
 			continue;
 		}
 		for (int n = 0; n < 3; n++)
-			request(e, i, n, t, t + 30 * n, t + 30 * n + 20, "unknown", "");
+			request(e, i, n, t, t + 30 * n, t + 30 * n + 20, "unknown", cause);
 	}
 	/* the run waits for the last responses, and offers no load meanwhile */
 	ev__phase(e, 31500, "end");
@@ -190,7 +252,7 @@ static void a_retry_storm(void **state)
 
 	(void)state;
 	a_cut(&e, NULL);
-	retried(&e, false);
+	retried(&e, false, "");
 	s = ev__summary(&e);
 	assert_word_at(s, "herd.kind", "retry storm");
 	m = metric(s, "attempts", "workload", "web");
@@ -205,6 +267,11 @@ static void a_retry_storm(void **state)
 	assert_true(says(at(s, "findings"), NULL, "sent 3.0 attempts per operation"));
 }
 
+static int one_per_attempt(int i)
+{
+	return i >= 100 && i < 200 ? 1 + (i % 8 == 0) : i % 5 == 0;
+}
+
 /* A retry budget of 10 % is not a storm, and reconnecting after a timeout is not a retry. */
 static void a_few_retries_are_not_a_storm(void **state)
 {
@@ -213,7 +280,7 @@ static void a_few_retries_are_not_a_storm(void **state)
 
 	(void)state;
 	a_cut(&e, NULL);
-	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, anew});
+	bins(&e, (struct herd_series){"n1", "n2", 80, 100, 300, one_per_attempt});
 	for (int i = 0; i < 290; i++) {
 		int64_t t = 100 * (int64_t)i;
 		bool cut = t >= 10000 && t < 20000;
@@ -224,11 +291,11 @@ static void a_few_retries_are_not_a_storm(void **state)
 	}
 	s = ev__until(&e, 30000, "end");
 	assert_number(metric(s, "attempts", "workload", "web"), "attempts_per_intent", 1.12);
-	assert_number(metric(s, "syn", "service", "n2:80"), "amplification", 6);
+	assert_number(metric(s, "syn", "service", "n2:80"), "amplification", 5.6);
 	assert_word_at(s, "herd.kind", "none");
 }
 
-/* The same connections to a service that no workload targets mean that an intermediary retries. */
+/* Without a workload, the same connections are retries, because they exceed the requests before. */
 static void an_intermediary_retries(void **state)
 {
 	struct ev_record e;
@@ -239,24 +306,125 @@ static void an_intermediary_retries(void **state)
 	bins(&e, (struct herd_series){"n2", "n3", 80, 100, 300, anew});
 	s = ev__until(&e, 30000, "end");
 	assert_word_at(s, "herd.kind", "retry storm");
-	assert_true(says(at(s, "herd.evidence"), "words", "n3:80 saw 30 new connections/s"));
+	assert_true(says(at(s, "herd.evidence"), "words", "n3:80 got 30 new connections/s"));
 }
 
-static void a_metastable_failure(void **state)
+static int in_the_fault(int i)
 {
-	struct ev_record e;
-	_cleanup_json_ json_t *s = NULL;
+	return i >= 100 && i < 200 ? 3 : 0;
+}
+
+static int three(int i)
+{
+	(void)i;
+	return 3;
+}
+
+static int starting(int i)
+{
+	return i < 50 ? 2 : in_the_fault(i);
+}
+
+static void more_connections_need_not_be_retries(void **state)
+{
+	static const struct {
+		struct herd_series series;
+		const char *kind;
+	} cases[] = {
+		/* Each request that failed on a persistent connection opens a new one. */
+		{{"n2", "n3", 80, 100, 300, in_the_fault, .data = three, .responses = three},
+		 "none"},
+		/* The baseline has only the connections of clients that start. */
+		{{"n2", "n3", 80, 100, 300, starting}},
+		/* All of them were served. */
+		{{"n2", "n3", 80, 100, 300, anew, .answered = anew}},
+	};
 
 	(void)state;
-	a_cut(&e, NULL);
-	retried(&e, true);
-	s = ev__summary(&e);
-	assert_true(json_is_true(at(s, "herd.metastable")));
-	assert_word_at(s, "herd.kind", "retry storm");
-	assert_true(says(
-		at(s, "findings"), NULL,
-		"Metastable failure: no fault was active at the end of the run, but the clients of web"));
-	assert_true(says(at(s, "findings"), NULL, "3.0 times as many as before the fault"));
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct ev_record e;
+		_cleanup_json_ json_t *s = NULL;
+
+		a_cut(&e, NULL);
+		bins(&e, cases[i].series);
+		s = ev__until(&e, 30000, "end");
+		if (cases[i].kind)
+			assert_word_at(s, "herd.kind", cases[i].kind);
+		else
+			assert_null_at(s, "herd.kind");
+		assert_true(says(at(s, "findings"), NULL, "got 30 new connections/s") ==
+			    !cases[i].kind);
+	}
+}
+
+static int tripled(int i)
+{
+	return i < 100 ? 1 : 3;
+}
+
+static int doubled(int i)
+{
+	return i < 100 ? 1 : 2;
+}
+
+static int stopped(int i)
+{
+	return i < 100;
+}
+
+static int too_late(int i)
+{
+	return i < 100 ? 0 : 2;
+}
+
+static int queueing_us(int i)
+{
+	return i < 100 ? 5000 : 6000000;
+}
+
+/*
+ * The clients never succeed again and send three times as many attempts. Only a server that works
+ * at a capacity between the two loads is overloaded by them.
+ */
+static void a_metastable_failure(void **state)
+{
+	static const struct {
+		int (*responses)(int i);
+		const char *cause; /* of the failures of a workload; NULL: there is only traffic */
+		int metastable;
+	} cases[] = {
+		{doubled, ",\"cause\":\"timeout\"", 1},
+		{stopped, ",\"cause\":\"timeout\"", -1}, /* it hangs */
+		{tripled, ",\"cause\":\"timeout\"", -1}, /* it is slow */
+		{tripled, ",\"cause\":\"error_response\"", 0},
+		{doubled, NULL, 1},
+		{stopped, NULL, -1},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct ev_record e;
+		_cleanup_json_ json_t *s = NULL;
+		_cleanup_json_ json_t *expected = json_maybe(cases[i].metastable);
+
+		a_cut(&e, NULL);
+		bins(&e, (struct herd_series){
+				 "n1", "n2", 80, 100, 300, tripled, .first_us = queueing_us,
+				 .bytes = tripled, .data = tripled, .responses = cases[i].responses,
+				 .rst = cases[i].responses == doubled ? too_late : NULL,
+				 .answered = cases[i].responses});
+		if (cases[i].cause)
+			retried(&e, true, cases[i].cause);
+		s = cases[i].cause ? ev__summary(&e) : ev__until(&e, 30000, "end");
+		assert_true(json_equal(at(s, "herd.metastable"), expected));
+		assert_word_at(s, "herd.kind", "retry storm");
+		assert_true(says(at(s, "findings"), NULL, "Metastable") ==
+			    (cases[i].metastable == 1));
+		assert_true(
+			says(at(s, "findings"), NULL,
+			     "3.0 times as many as before the fault. n2:80 responded to 20/s") ==
+			(cases[i].metastable == 1));
+	}
 }
 
 /* It is not a metastable failure if the load disappears because the clients gave up. */
@@ -330,7 +498,8 @@ static void batches_are_not_a_retry_period(void **state)
 		assert_float_equal(json_number_value(at(metric(s, "syn", "service", "n2:80"),
 							"synchrony_period_s")),
 				   0.4, 0.01);
-		assert_true(says(at(s, "findings"), NULL, "same retry delay") == fast);
+		assert_true(says(at(s, "findings"), NULL, "synchronized bursts every 0.40 s"));
+		assert_false(says(at(s, "findings"), NULL, "clients retry"));
 		assert_true(says(at(s, "findings"), NULL, "about the response time") == !fast);
 	}
 }
@@ -343,7 +512,11 @@ int main(void)
 		cmocka_unit_test(short_connections_are_not_a_mass_close),
 		cmocka_unit_test(steady_traffic_is_not_a_herd),
 		cmocka_unit_test(a_connection_storm),
+		cmocka_unit_test(a_full_queue_is_not_a_connection_storm),
+		cmocka_unit_test(a_periodic_job_is_no_herd),
+		cmocka_unit_test(the_backlog_of_a_workload_is_no_flood),
 		cmocka_unit_test(a_retry_storm),
+		cmocka_unit_test(more_connections_need_not_be_retries),
 		cmocka_unit_test(a_few_retries_are_not_a_storm),
 		cmocka_unit_test(an_intermediary_retries),
 		cmocka_unit_test(a_metastable_failure),

@@ -3,15 +3,14 @@
 #ifndef CHAOS_ANALYSIS_CLASSIFY_H
 #define CHAOS_ANALYSIS_CLASSIFY_H
 
+#include "judge/analysis/herd/evidence.h"
 #include "judge/analysis/herd/herd.h"
 #include "judge/analysis/timing.h"
 #include "record/reader/history.h"
 
-/* Sets x->kind, x->evidence and x->metastable. */
+/* Sets the kind of @x, its evidence, whether it is metastable, and its most periodic metric. */
 void herd__classify(const struct history *h, const struct timing *t, struct herd *x);
 
 const char *herd_kind__name(enum herd_kind k); /* NULL for HERD_NONE */
-/* Returns the name of the service or workload, or NULL for the total of all nodes. */
-const char *herd_metric__name(const struct history *h, const struct herd_metric *m);
 
 #endif

@@ -26,10 +26,8 @@
  *                           attempts are within 30 % of the baseline in either direction (or
  *                           within 3 standard deviations of Poisson arrivals, if that is more)
  *   recovery                the recovery time of successful operations, as in goodput.c
- *   metastable              the faults are cleared, but goodput in the last fifth of the recovery
- *                           (at least 5 s) is below 0.9 of the baseline and never recovered,
- *                           while the attempt rate is at least 0.9 of the baseline: the system
- *                           cannot handle a load that it handled before
+ *
+ * classify.c and metastable.c draw the conclusions.
  */
 #include "judge/analysis/herd/herd.h"
 #include "judge/analysis/arrivals.h"
@@ -70,7 +68,7 @@ static int64_t min_ns(int64_t a, int64_t b)
 
 static void find_windows(const struct history *h, const struct timing *t, struct herd *x)
 {
-	int64_t first = t->first_fault_ns, clear = t->last_clear_ns, end = t->end_ns, half;
+	int64_t first = t->first_fault_ns, clear = t->last_clear_ns, end = t->end_ns, half, fifth;
 
 	if (h->duration_ns > 0)
 		end = min_ns(end, h->duration_ns);
@@ -78,13 +76,15 @@ static void find_windows(const struct history *h, const struct timing *t, struct
 		first = end;
 	first = first > 0 ? first : 0;
 	x->baseline = (struct window){min_ns(first / 5, START_NS), first};
-	x->fault = x->recovery = x->heal = (struct window){end, end};
+	x->fault = x->recovery = x->heal = x->end = (struct window){end, end};
 	x->fault.start_ns = first;
 	if (clear == HISTORY_NONE || clear > end || clear < first)
 		return;
 	half = (clear - first) / 2;
 	x->fault.end_ns = x->recovery.start_ns = x->heal.start_ns = clear;
 	x->heal.end_ns = min_ns(end, clear + (half > HERD_HEAL_NS ? half : HERD_HEAL_NS));
+	fifth = (end - clear) / 5;
+	x->end.start_ns = end - min_ns(end - clear, fifth > HERD_HEAL_NS ? fifth : HERD_HEAL_NS);
 }
 
 static double ratio(double a, double b)
@@ -235,6 +235,12 @@ static void measure(const struct history *h, const struct timing *t, const struc
 	m->synchrony = (struct synchrony){HISTORY_NONE, -1, -1};
 	if (events)
 		find_synchrony(h, t, x, a, &m->synchrony);
+	if (m->synchrony.period_ns != HISTORY_NONE && window__exists(later)) {
+		struct synchrony before;
+
+		synchrony__find(a, (struct window){0, x->baseline.end_ns}, &before);
+		m->baseline_period_ns = before.period_ns;
+	}
 }
 
 /* Adds a metric without a service or workload. The pointer is valid until the next call. */
@@ -249,6 +255,8 @@ static struct herd_metric *add_metric(struct herd *x)
 		.goodput = {-1, -1, -1, -1},
 		.load = {-1, -1, -1, -1},
 		.first_byte_ns = HISTORY_NONE,
+		.baseline_period_ns = HISTORY_NONE,
+		.retry_interval_ns = HISTORY_NONE,
 		.recovery_ns = HISTORY_NONE,
 		.metastable = -1,
 	};
@@ -301,27 +309,6 @@ static void collect(const struct history *h, const struct service_bins *s, enum 
 	arrivals__sort(ret);
 }
 
-/* Returns the mean time to first byte since the first fault. */
-static int64_t mean_first_byte(const struct history *h, const struct service_bins *s,
-			       const struct herd *x)
-{
-	double us = 0, n = 0;
-
-	for (size_t i = s->first; i < s->last; i++) {
-		const struct history_bins *b = &h->bins[i];
-
-		if (!b->counts[BINS_FIRST_BYTE_US] || !b->counts[BINS_FIRST_BYTE_N])
-			continue;
-		for (size_t k = 0; k < b->n; k++) {
-			if (b->start_ns + (int64_t)k * b->bin_ns < x->fault.start_ns)
-				continue;
-			us += (double)b->counts[BINS_FIRST_BYTE_US][k];
-			n += (double)b->counts[BINS_FIRST_BYTE_N][k];
-		}
-	}
-	return n > 0 ? (int64_t)fmin(us / n * NS_PER_US, 9e18) : HISTORY_NONE;
-}
-
 static void service_metric(const struct history *h, const struct timing *t,
 			   const struct service_bins *s, enum bins_count c, const char *name,
 			   struct herd *x)
@@ -335,10 +322,11 @@ static void service_metric(const struct history *h, const struct timing *t,
 	m = add_metric(x);
 	m->metric = name;
 	m->connects = c == BINS_SYN;
-	m->first_bins = (int)s->first;
-	m->last_bins = (int)s->last;
+	m->has_requests = c == BINS_BYTES;
+	m->bins = *s;
 	m->service = bins__service_name(h, &h->bins[s->first]);
-	m->first_byte_ns = mean_first_byte(h, s, x);
+	m->first_byte_ns =
+		service__rates(h, *s, (struct window){x->fault.start_ns, t->end_ns}).first_byte_ns;
 	measure(h, t, x, &a, c != BINS_BYTES, m);
 }
 
@@ -399,52 +387,36 @@ static bool succeeded(const struct time_source *m, size_t i, int64_t *ret)
 }
 
 /* Operations that were never sent are excluded. */
-static double attempts_per_op(const struct history *h, int w, const struct herd *x)
+static void measure_retries(const struct history *h, const struct herd *x, struct herd_metric *m)
 {
 	struct window in = window__exists(x->fault) ? x->fault : x->baseline;
-	double attempts = 0, ops = 0;
+	double attempts = 0, ops = 0, until_last_ns = 0;
 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
 
-		if (o->workload != w || o->intended_ns < in.start_ns ||
+		if (o->workload != m->workload || o->intended_ns < in.start_ns ||
 		    o->intended_ns >= in.end_ns || !o->attempts)
 			continue;
 		ops++;
 		attempts += o->attempts;
+		if (o->attempts > 1)
+			until_last_ns +=
+				(double)(o->return_ns - o->invoke_ns) - (double)o->service_ns;
 	}
-	return ops > 0 ? attempts / ops : -1;
-}
-
-/* See the top of this file. Unknown if the recovery is under 5 s or the baseline is too low. */
-static int is_metastable(const struct herd *x, const struct herd_metric *m)
-{
-	if (!window__exists(x->recovery) || !m->recovery_known || m->goodput.baseline <= 0)
-		return -1;
-	if (m->recovery_ns != HISTORY_NONE && m->goodput.end >= 0.9 * m->goodput.baseline)
-		return 0;
-	if (x->recovery.end_ns - x->recovery.start_ns < HERD_HEAL_NS)
-		return -1;
-	return m->recovery_ns == HISTORY_NONE && m->goodput.end < 0.9 * m->goodput.baseline &&
-	       m->load.end >= 0.9 * m->load.baseline;
+	m->attempts_per_op = ops > 0 ? attempts / ops : -1;
+	if (attempts > ops)
+		m->retry_interval_ns =
+			(int64_t)fmin(fmax(0, until_last_ns / (attempts - ops)), HISTORY_T_MAX);
 }
 
 static struct herd_load rates(const struct arrivals *a, const struct herd *x)
 {
-	struct window end = x->recovery;
-
-	if (window__exists(end)) {
-		int64_t fifth = (end.end_ns - end.start_ns) / 5;
-
-		fifth = fifth > HERD_HEAL_NS ? fifth : HERD_HEAL_NS;
-		if (end.end_ns - fifth > end.start_ns)
-			end.start_ns = end.end_ns - fifth;
-	}
 	return (struct herd_load){
 		.baseline = arrivals__per_s(a, x->baseline),
 		.fault = arrivals__per_s(a, x->fault),
 		.recovery = arrivals__per_s(a, x->recovery),
-		.end = arrivals__per_s(a, end),
+		.end = arrivals__per_s(a, x->end),
 	};
 }
 
@@ -483,11 +455,11 @@ static void add_workload(const struct history *h, const struct timing *t, int w,
 	m = add_metric(x);
 	m->metric = "attempts";
 	m->workload = w;
-	m->attempts_per_op = attempts_per_op(h, w, x);
+	m->reach = service__reach(h, w);
+	measure_retries(h, x, m);
 	measure_ops(h, t, w, x, m);
 	arrivals__collect(&all, &attempts);
 	m->load = rates(&attempts, x);
-	m->metastable = is_metastable(x, m);
 	measure(h, t, x, &attempts, true, m);
 	all.at = connected;
 	arrivals__collect(&all, &connects);
@@ -513,8 +485,10 @@ void herd__compute(const struct history *h, const struct timing *t, struct herd 
 
 void herd__free(struct herd *x)
 {
-	for (size_t i = 0; i < x->n; i++)
+	for (size_t i = 0; i < x->n; i++) {
 		free(x->v[i].service);
+		free(x->v[i].reach);
+	}
 	for (size_t i = 0; i < x->n_evidence; i++)
 		free(x->evidence[i].text);
 	free(x->v);
@@ -524,8 +498,8 @@ void herd__free(struct herd *x)
 /* ---- summary.json ---- */
 
 /*
- * herd.kind is "none" if there was no herd, and null if neither services nor workloads were
- * recorded.
+ * herd.kind is "none" if there was no herd, and null if the record cannot tell. herd.evidence has
+ * the measurements that prove a kind, and herd.observations those that do not.
  *
  * In herd.metrics[], metric is "syn" (connection attempts), "packets" or "bytes" for a service, and
  * "attempts" or "connections" (attempts that opened a connection) for a workload. An element
@@ -560,9 +534,7 @@ static void add_workload_json(json_t *o, const struct herd_metric *m)
 	json_object_set_new(o, "goodput_fault_per_s", json_rate(m->goodput.fault));
 	json_object_set_new(o, "goodput_recovery_per_s", json_rate(m->goodput.recovery));
 	json_object_set_new(o, "goodput_end_per_s", json_rate(m->goodput.end));
-	json_object_set_new(o, "attempts_end_per_s", json_rate(m->load.end));
 	json_object_set_new(o, "recovery_s", json_seconds(m->recovery_ns));
-	json_object_set_new(o, "metastable", json_maybe(m->metastable));
 }
 
 static json_t *metric_json(const struct history *h, const struct herd_metric *m)
@@ -590,27 +562,38 @@ static json_t *metric_json(const struct history *h, const struct herd_metric *m)
 	json_object_set_new(o, "settled_s", json_seconds(m->settled_ns));
 	if (!strcmp(m->metric, "attempts"))
 		add_workload_json(o, m);
+	if (m->reach || (m->service && m->connects)) {
+		json_object_set_new(o, "attempts_end_per_s", json_rate(m->load.end));
+		json_object_set_new(o, "metastable", json_maybe(m->metastable));
+	}
 	return o;
+}
+
+static json_t *evidence_json(const struct herd_evidence *e)
+{
+	static const char *const signs[HERD_SIGNS] = {
+		"concurrent_fetches", "reconnects",	  "surge_fills_queue", "retries", "burst",
+		"full_queue",	      "more_connections",
+	};
+
+	return json_pack("{s:s*,s:s,s:o,s:o,s:o}", "kind", herd_kind__name(e->kind), "sign",
+			 signs[e->sign], "measured", json_rate(e->measured), "usual",
+			 json_rate(e->usual), "words", json_utf8(e->text));
 }
 
 json_t *herd__json(const struct history *h, const struct herd *x)
 {
-	json_t *metrics = json_array(), *evidence = json_array();
-	const char *kind = herd_kind__name(x->kind);
+	json_t *metrics = json_array(), *evidence = json_array(), *observations = json_array();
+	const char *kind = x->kind_unknown ? NULL : herd_kind__name(x->kind) ?: "none";
 
-	for (size_t i = 0; i < x->n; i++) {
+	for (size_t i = 0; i < x->n; i++)
 		json_array_append_new(metrics, metric_json(h, &x->v[i]));
-		/* Traffic was recorded, but there was no herd. */
-		if (!kind && (x->v[i].service || x->v[i].workload >= 0))
-			kind = "none";
-	}
 	for (size_t i = 0; i < x->n_evidence; i++)
-		json_array_append_new(evidence, json_pack("{s:s,s:o}", "kind",
-							  herd_kind__name(x->evidence[i].kind),
-							  "words", json_utf8(x->evidence[i].text)));
-	return json_pack("{s:o,s:o,s:o,s:o,s:{s:o,s:o,s:o,s:o}}", "kind", json_utf8(kind),
+		json_array_append_new(x->evidence[i].kind == HERD_NONE ? observations : evidence,
+				      evidence_json(&x->evidence[i]));
+	return json_pack("{s:o,s:o,s:o,s:o,s:o,s:{s:o,s:o,s:o,s:o}}", "kind", json_utf8(kind),
 			 "metrics", metrics, "metastable", json_maybe(x->metastable), "evidence",
-			 evidence, "windows", "baseline_s", window_json(x->baseline), "fault_s",
-			 window_json(x->fault), "recovery_s", window_json(x->recovery), "heal_s",
-			 window_json(x->heal));
+			 evidence, "observations", observations, "windows", "baseline_s",
+			 window_json(x->baseline), "fault_s", window_json(x->fault), "recovery_s",
+			 window_json(x->recovery), "heal_s", window_json(x->heal));
 }

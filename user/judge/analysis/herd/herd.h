@@ -4,6 +4,7 @@
 #define CHAOS_ANALYSIS_HERD_H
 
 #include "judge/analysis/arrivals.h"
+#include "judge/analysis/herd/service.h"
 #include "judge/analysis/herd/synchrony.h"
 #include "judge/analysis/timing.h"
 #include "record/reader/history.h"
@@ -18,8 +19,33 @@
 #define HERD_BIN_NS 100000000LL
 /* A herd after the heal must appear within this time, and a recovery must last this long. */
 #define HERD_HEAL_NS 5000000000LL
+/* A shorter baseline does not show what is usual. */
+#define HERD_BASELINE_MIN_NS 1000000000LL
+#define HERD_NO_BASELINE \
+	"the load before the first fault was too short or too unsteady to compare with"
 
 enum herd_kind { HERD_NONE, HERD_STAMPEDE, HERD_FLOOD, HERD_CONNECTIONS, HERD_RETRIES };
+
+/* What was measured. Each of the first four proves a kind; the others are only reported. */
+enum herd_sign {
+	SIGN_CONCURRENT_FETCHES,
+	SIGN_RECONNECTS,
+	SIGN_SURGE_FILLS_QUEUE,
+	SIGN_RETRIES,
+	SIGN_BURST,	       /* of connections after the heal, which need not be reconnects */
+	SIGN_FULL_QUEUE,       /* an accept queue, without a surge or while the server hung */
+	SIGN_MORE_CONNECTIONS, /* during the fault, which need not be retries */
+	HERD_SIGNS
+};
+
+/* What a period of arrivals was measured to be. The first is the most informative. */
+enum period_cause {
+	PERIOD_RETRIES, /* the interval between the attempts of a workload's operations */
+	PERIOD_UNKNOWN,
+	PERIOD_RESPONSES, /* the time to first byte */
+	PERIOD_GENERATOR, /* the schedule or timeout of a workload that does not retry */
+	PERIOD_BASELINE,  /* the same as before the first fault */
+};
 
 /* Rates in one window; -1 if unknown. */
 struct herd_rate {
@@ -31,38 +57,59 @@ struct herd_load {
 	double baseline, fault, recovery, end;
 };
 
+/* The service that works at its capacity in a metastable failure. */
+struct herd_overload {
+	const char *service;
+	double responses_per_s;
+};
+
 struct herd_metric {
 	const char *metric;
-	char *service; /* "web:80", or NULL */
-	int workload;  /* or -1; with neither service nor workload, the total of all nodes */
-	bool connects; /* counts connection attempts */
-	int first_bins, last_bins; /* of a service, as in struct service_bins */
+	char *service;	   /* "web:80", or NULL */
+	int workload;	   /* or -1; with neither service nor workload, the total of all nodes */
+	bool connects;	   /* counts connection attempts */
+	bool has_requests; /* set in exactly one metric of each service */
+	struct service_bins bins; /* of a service */
 	struct herd_rate baseline, fault, recovery, heal, later;
 	double pbr, fault_pbr, recovery_pbr, amplification; /* -1 if unknown */
 	struct synchrony synchrony;
+	int64_t baseline_period_ns; /* searched for only if there is a period later */
 	int64_t first_byte_ns; /* of a service: mean time from the SYN to the first response byte */
 	int64_t settled_ns;    /* from the last clear until the load was back at its baseline */
-	/* The remaining members are set only for a workload; they are -1 if unknown. */
+	struct herd_load
+		load;	/* attempts of a workload; requests to a service, if they are needed */
+	int metastable; /* 0, 1, or -1 if unknown */
+	const char *metastable_unknown; /* the reason */
+	struct herd_overload overload;	/* if metastable */
+	/* The remaining members are set only for the attempts of a workload; -1 if unknown. */
+	enum service_reach *reach; /* of service__reach() */
 	double attempts_per_op;
-	struct herd_load offered, goodput, load; /* scheduled operations, successes, attempts */
+	int64_t retry_interval_ns;	   /* mean, from one attempt to the next; or HISTORY_NONE */
+	struct herd_load offered, goodput; /* scheduled operations, successes */
 	int64_t recovery_ns;
 	bool recovery_known;
-	int metastable;
 };
 
 struct herd_evidence {
-	enum herd_kind kind;
+	enum herd_sign sign;
+	enum herd_kind kind; /* the kind that the sign proves, or HERD_NONE */
+	/* Fetches or connections at once, or a rate per second; and the same without a herd. */
+	double measured, usual;
 	char *text;
 };
 
 struct herd {
 	struct window baseline, fault, recovery, heal; /* empty if the run has no such window */
+	struct window end; /* the last fifth of the recovery, and at least 5 s of it */
 	struct herd_metric *v;
 	size_t n;
 	enum herd_kind kind;
-	int metastable;			/* 0, 1, or -1 if unknown */
-	struct herd_evidence *evidence; /* the evidence for @kind comes first */
+	int metastable;				       /* 0, 1, or -1 if unknown */
+	const char *kind_unknown, *metastable_unknown; /* the reasons; NULL if known */
+	struct herd_evidence *evidence; /* that for @kind comes first, that for no kind last */
 	size_t n_evidence;
+	const struct herd_metric *periodic; /* the one whose period is reported, or NULL */
+	enum period_cause period_cause;
 };
 
 void herd__compute(const struct history *h, const struct timing *t, struct herd *ret);

@@ -12,7 +12,8 @@
  * traffic is measured in bytes, because one connection may carry many requests, or in connections
  * if no bytes were recorded.
  *
- * A node that forwards most requests even before the fault is an ordinary client, not a cache.
+ * A node that forwards most requests even before the fault is an ordinary client, not a cache, also
+ * if it fails over to another replica.
  * Members of a cluster are not caches of each other either: a node is not a cache of a server that
  * also connects to it, or that serves other clients on the same port as the node.
  *
@@ -22,6 +23,8 @@
  */
 #include "judge/analysis/herd/stampede.h"
 #include "judge/analysis/format.h"
+#include "judge/analysis/herd/evidence.h"
+#include "judge/analysis/intervals.h"
 #include "judge/analysis/traffic.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -36,7 +39,7 @@
 #define BINS_MAX 1000000
 
 struct conn_series {
-	int64_t *opened, *closed, *bytes;
+	int64_t *opened, *closed, *bytes, *data;
 	size_t n;
 	int64_t width_ns;
 };
@@ -46,6 +49,7 @@ static void conn_series__free(struct conn_series *f)
 	free(f->opened);
 	free(f->closed);
 	free(f->bytes);
+	free(f->data);
 }
 
 #define ALL_CLIENTS (HISTORY_OTHER - 1)
@@ -66,6 +70,7 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 	f->opened = xcalloc(f->n, sizeof(*f->opened));
 	f->closed = xcalloc(f->n, sizeof(*f->closed));
 	f->bytes = xcalloc(f->n, sizeof(*f->bytes));
+	f->data = xcalloc(f->n, sizeof(*f->data));
 	for (size_t i = 0; i < h->n_bins; i++) {
 		const struct history_bins *b = &h->bins[i];
 
@@ -74,6 +79,7 @@ static void conn_series__collect(const struct history *h, const struct timing *t
 		bins__add(b, BINS_OPENED, f->width_ns, f->opened, f->n);
 		bins__add(b, BINS_CLOSED, f->width_ns, f->closed, f->n);
 		bins__add(b, BINS_BYTES, f->width_ns, f->bytes, f->n);
+		bins__add(b, BINS_DATA_PACKETS, f->width_ns, f->data, f->n);
 	}
 }
 
@@ -105,6 +111,24 @@ static bool forwards_most(const struct history *h, const struct herd *x,
 	double received = packets(h, down, ALL_CLIENTS, x->baseline);
 
 	return received > 0 && 2 * packets(h, up, up->client, x->baseline) > received;
+}
+
+/* True if the node forwards most requests to another server on the port of @up: a replica of it. */
+static bool fails_over(const struct history *h, const struct herd *x, const struct history_bins *up,
+		       const struct history_bins *down)
+{
+	for (size_t i = 0; i < x->n; i++) {
+		struct history_bins other;
+
+		if (!x->v[i].has_requests)
+			continue;
+		other = h->bins[x->v[i].bins.first];
+		other.client = up->client;
+		if (other.port == up->port && other.server != up->server &&
+		    forwards_most(h, x, &other, down))
+			return true;
+	}
+	return false;
 }
 
 static bool are_peers(const struct history *h, int cache, int origin,
@@ -215,7 +239,10 @@ static double forwarding_ratio(const struct conn_series *up, const struct conn_s
 	size_t from = bin > second / 2 ? bin - second / 2 : 0;
 	double up_in, up_out, down_in, down_out;
 
-	split_sum(up->opened, up->n, from, from + second, &up_in, &up_out);
+	/* A client whose persistent connections time out opens more without requesting more. */
+	split_sum(up->data, up->n, from, from + second, &up_in, &up_out);
+	if (up_in + up_out <= 0)
+		split_sum(up->opened, up->n, from, from + second, &up_in, &up_out);
 	split_sum(down->bytes, down->n, from, from + second, &down_in, &down_out);
 	if (down_in + down_out <= 0)
 		split_sum(down->opened, down->n, from, from + second, &down_in, &down_out);
@@ -226,6 +253,7 @@ static double forwarding_ratio(const struct conn_series *up, const struct conn_s
 
 struct stampede {
 	int64_t fetches;
+	struct open_peak peak;
 	struct text text;
 };
 
@@ -259,7 +287,7 @@ static void evaluate(const struct history *h, const struct timing *t,
 		     const char *up_name, struct stampede *best)
 {
 	_cleanup_(conn_series__free) struct conn_series up = {0}, in = {0};
-	const struct history_bins *service = &h->bins[down->first_bins];
+	const struct history_bins *service = &h->bins[down->bins.first];
 	struct open_peak c;
 	double times;
 	int64_t keys, fetches, at;
@@ -278,7 +306,7 @@ static void evaluate(const struct history *h, const struct timing *t,
 		     : c.open < SPIKE * (c.median ? c.median : 1) || (times >= 0 && times < SPIKE))
 		return;
 	stampede__free(best);
-	*best = (struct stampede){.fetches = fetches};
+	*best = (struct stampede){.fetches = fetches, .peak = c};
 	describe(h, edge->client, up_name, &c, at, keys, times, &best->text);
 }
 
@@ -291,16 +319,16 @@ static void check_cache(const struct history *h, const struct timing *t, const s
 		const struct herd_metric *down = &x->v[d];
 
 		if (down == up || !down->service || !down->connects ||
-		    h->bins[down->first_bins].server != edge->client ||
-		    are_peers(h, edge->client, edge->server, &h->bins[down->first_bins]) ||
-		    forwards_most(h, x, edge, &h->bins[down->first_bins]))
+		    h->bins[down->bins.first].server != edge->client ||
+		    are_peers(h, edge->client, edge->server, &h->bins[down->bins.first]) ||
+		    forwards_most(h, x, edge, &h->bins[down->bins.first]) ||
+		    fails_over(h, x, edge, &h->bins[down->bins.first]))
 			continue;
 		evaluate(h, t, down, edge, up->service, best);
 	}
 }
 
-void stampede__find(const struct history *h, const struct timing *t, const struct herd *x,
-		    struct text *ret)
+void stampede__find(const struct history *h, const struct timing *t, struct herd *x)
 {
 	_cleanup_(stampede__free) struct stampede best = {0};
 
@@ -308,7 +336,7 @@ void stampede__find(const struct history *h, const struct timing *t, const struc
 		const struct herd_metric *up = &x->v[u];
 		_cleanup_free_ bool *seen = xcalloc(h->nodes.n + 1, sizeof(*seen));
 
-		for (int i = up->first_bins; up->service && up->connects && i < up->last_bins;
+		for (size_t i = up->bins.first; up->service && up->connects && i < up->bins.last;
 		     i++) {
 			const struct history_bins *edge = &h->bins[i];
 
@@ -318,6 +346,14 @@ void stampede__find(const struct history *h, const struct timing *t, const struc
 			check_cache(h, t, x, up, edge, &best);
 		}
 	}
-	*ret = best.text;
+	if (!best.fetches)
+		return;
+	/* Only the baseline shows whether the node is a cache or forwards every request. */
+	if (window__length(x->baseline) < HERD_BASELINE_MIN_NS) {
+		x->kind_unknown = HERD_NO_BASELINE;
+		return;
+	}
+	herd__add_evidence(x, SIGN_CONCURRENT_FETCHES, (double)best.peak.open,
+			   (double)best.peak.median, &best.text);
 	best.text = (struct text){0};
 }

@@ -6,10 +6,8 @@
 #include "judge/analysis/herd/herd.h"
 #include "judge/analysis/timing.h"
 #include "record/reader/history.h"
-#include "lib/text.h"
 
-/* Describes in @ret the evidence, if any, that a cache sent concurrent fetches for one key. */
-void stampede__find(const struct history *h, const struct timing *t, const struct herd *x,
-		    struct text *ret);
+/* Adds to @x the evidence, if any, that a cache sent concurrent fetches for one key. */
+void stampede__find(const struct history *h, const struct timing *t, struct herd *x);
 
 #endif

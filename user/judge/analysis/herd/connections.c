@@ -1,0 +1,425 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * connections.c: both kinds of herd are bursts of new connections. Retransmitted SYNs do not count.
+ * Neither do the first attempts of chaos's own workloads, whose times are set by the load
+ * generator: by its schedule, its timeout, and the backlog that it sends after a fault. Their
+ * retries count, because they follow the policy that the user wants to test.
+ *
+ * A burst has 20 connections in one bin, 3 times the baseline, and 5 standard deviations more than
+ * Poisson arrivals at the baseline rate.
+ *
+ *   reconnect flood   a burst after the heal, at a service whose requests failed during the fault,
+ *                     that also stands out from the attempts during the fault; or a burst within
+ *                     5 s after many established connections closed at once. It is none if such
+ *                     bursts also occur without a fault, as those of a periodic job do
+ *   connection storm  an accept queue became full during a surge of connections, while the server
+ *                     was responding. The queue of a server that hangs fills at any rate
+ */
+#include "judge/analysis/herd/connections.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/herd/evidence.h"
+#include "judge/analysis/intervals.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#define AFTER_CLOSE_NS (5 * NS_PER_S)
+#define SHORT_NS (2 * NS_PER_S)
+#define BURST_MIN 20
+#define BINS_MAX 1000000
+#define FAN_OUT_MAX 4 /* connections that one attempt of a workload is assumed to cause */
+
+/* Counts in bins of equal width, from run time 0. */
+struct bin_counts {
+	int64_t *v;
+	size_t n;
+	int64_t width_ns;
+};
+
+static void bin_counts__free(struct bin_counts *c)
+{
+	free(c->v);
+}
+
+static struct bin_counts bin_counts__new(const struct history *h, const struct timing *t)
+{
+	struct bin_counts c = {.width_ns = HERD_BIN_NS};
+
+	for (size_t i = 0; i < h->n_bins; i++)
+		if (h->bins[i].bin_ns > c.width_ns)
+			c.width_ns = h->bins[i].bin_ns;
+	if (t->end_ns / c.width_ns >= BINS_MAX)
+		c.width_ns = t->end_ns / BINS_MAX + 1;
+	c.n = (size_t)(t->end_ns / c.width_ns) + 1;
+	c.v = xcalloc(c.n, sizeof(*c.v));
+	return c;
+}
+
+static struct bin_counts bin_counts__like(const struct bin_counts *c)
+{
+	return (struct bin_counts){xcalloc(c->n, sizeof(*c->v)), c->n, c->width_ns};
+}
+
+static struct bin_counts of_service(const struct history *h, const struct herd_metric *m,
+				    enum bins_count counter, const struct bin_counts *like)
+{
+	struct bin_counts c = bin_counts__like(like);
+
+	for (size_t i = m->bins.first; i < m->bins.last; i++)
+		bins__add(&h->bins[i], counter, c.width_ns, c.v, c.n);
+	return c;
+}
+
+static size_t bin_at(const struct bin_counts *c, int64_t t)
+{
+	size_t i = t > 0 ? (size_t)(t / c->width_ns) : 0;
+
+	return i < c->n ? i : c->n;
+}
+
+static double sum_in(const struct bin_counts *c, struct window w)
+{
+	double sum = 0;
+
+	for (size_t i = bin_at(c, w.start_ns); i < bin_at(c, w.end_ns); i++)
+		sum += (double)c->v[i];
+	return sum;
+}
+
+static double mean_in(const struct bin_counts *c, struct window w)
+{
+	double bins = (double)bin_at(c, w.end_ns) - (double)bin_at(c, w.start_ns);
+
+	return bins > 0 ? sum_in(c, w) / bins : 0;
+}
+
+static double peak_in(const struct bin_counts *c, struct window w)
+{
+	double peak = 0;
+
+	for (size_t i = bin_at(c, w.start_ns); i < bin_at(c, w.end_ns); i++)
+		peak = fmax(peak, (double)c->v[i]);
+	return peak;
+}
+
+/* Counts the bursts in @w that reach @height and are at least half a second apart. */
+static int bursts_in(const struct bin_counts *c, struct window w, double height)
+{
+	int64_t last = -NS_PER_S;
+	int n = 0;
+
+	for (size_t i = bin_at(c, w.start_ns); i < bin_at(c, w.end_ns); i++)
+		if ((double)c->v[i] >= height) {
+			n += (int64_t)i * c->width_ns - last > NS_PER_S / 2;
+			last = (int64_t)i * c->width_ns;
+		}
+	return n;
+}
+
+static bool exceeds(double n, double usual, double times, double deviations)
+{
+	return n >= times * usual && n >= usual + deviations * sqrt(usual);
+}
+
+/* ---- whose connections they are ---- */
+
+/* The connections of a service or workload. */
+struct connections {
+	const struct herd_metric *m;
+	struct bin_counts all;
+	struct bin_counts herd; /* those that the load generator does not explain */
+	double baseline;	/* the mean of @all */
+};
+
+static void connections__free(struct connections *c)
+{
+	free(c->all.v);
+	free(c->herd.v);
+}
+
+/*
+ * Counts the first attempts of each workload that may have opened a connection. Only HTTP clients
+ * record whether they did. A backlog may also open connections further upstream.
+ */
+static void count_first_attempts(const struct history *h, struct bin_counts *by_workload)
+{
+	for (size_t i = 0; i < h->n_attempts; i++) {
+		struct history_op a;
+		struct bin_counts *c;
+
+		if (!history__attempt(h, i, &a) || a.attempt)
+			continue;
+		c = &by_workload[a.workload];
+		if (bin_at(c, a.invoke_ns) < c->n && (a.new_conn || a.kind != OP_REQUEST ||
+						      a.invoke_ns - a.intended_ns > HERD_BIN_NS))
+			c->v[bin_at(c, a.invoke_ns)]++;
+	}
+}
+
+static void collect_service(const struct history *h, const struct herd *x,
+			    const struct bin_counts *first_attempts, struct connections *c)
+{
+	_cleanup_(bin_counts__free) struct bin_counts own = bin_counts__like(first_attempts);
+	double fan_out = 1;
+
+	c->all = of_service(h, c->m, BINS_SYN, &own);
+	c->herd = bin_counts__like(&own);
+	for (size_t k = 0; k < x->n; k++)
+		if (herd_metric__reaches(h, &x->v[k], c->m))
+			for (size_t i = 0; i < own.n; i++)
+				own.v[i] += first_attempts[x->v[k].workload].v[i];
+	if (sum_in(&own, x->baseline) >= BURST_MIN)
+		fan_out = sum_in(&c->all, x->baseline) / sum_in(&own, x->baseline);
+	fan_out = fmin(FAN_OUT_MAX, fmax(1, fan_out));
+	for (size_t i = 0; i < own.n; i++) {
+		/* A SYN may fall into the bin next to that of its attempt. */
+		double near = fmax((double)own.v[i - (i > 0)], (double)own.v[i + (i + 1 < own.n)]);
+		double rest = (double)c->all.v[i] - fan_out * fmax((double)own.v[i], near);
+
+		c->herd.v[i] = (int64_t)fmax(0, rest);
+	}
+}
+
+static void collect_workload(const struct history *h, const struct bin_counts *like,
+			     struct connections *c)
+{
+	c->all = bin_counts__like(like);
+	c->herd = bin_counts__like(like);
+	for (size_t i = 0; i < h->n_attempts; i++) {
+		struct history_op a;
+
+		if (!history__attempt(h, i, &a) || a.workload != c->m->workload || !a.new_conn ||
+		    bin_at(like, a.invoke_ns) == like->n)
+			continue;
+		c->all.v[bin_at(like, a.invoke_ns)]++;
+		c->herd.v[bin_at(like, a.invoke_ns)] += a.attempt > 0;
+	}
+}
+
+/* ---- reconnect flood ---- */
+
+static bool is_burst(const struct connections *c, double n)
+{
+	return n >= BURST_MIN && exceeds(n, c->baseline, 3, 5);
+}
+
+/* Returns whether bursts like the one in @w occur before it, and at least twice without it. */
+static bool recurs(const struct connections *c, const struct herd *x, struct window w, double peak)
+{
+	int64_t start = w.start_ns < x->baseline.end_ns ? w.start_ns : x->baseline.end_ns;
+	double height = c->baseline + 2 * (peak - c->baseline) / 3;
+	int before = bursts_in(&c->herd, (struct window){x->baseline.start_ns, start}, height);
+
+	return before &&
+	       before + bursts_in(&c->herd, (struct window){w.end_ns, HISTORY_T_MAX}, height) >= 2;
+}
+
+/* Ends the sentence @t with the peak in @w, and adds it as evidence. */
+static void add_peak(const struct history *h, struct herd *x, const struct connections *c,
+		     struct window w, enum herd_sign sign, struct text *t)
+{
+	const struct herd_metric *m = c->m;
+	double peak = peak_in(&c->all, w) * NS_PER_S / (double)c->all.width_ns;
+
+	text__add(t, "%s %s peaked at %s/s", m->service ? "connections to" : "connections of",
+		  herd_metric__name(h, m), as_rate(peak).v);
+	if (m->baseline.per_s > 0)
+		text__add(t, ", %.1f times the baseline of %s/s", peak / m->baseline.per_s,
+			  as_rate(m->baseline.per_s).v);
+	else if (m->baseline.per_s == 0)
+		text__add(t, ", with none in the baseline");
+	herd__add_evidence(x, sign, peak, m->baseline.per_s, t);
+}
+
+static bool failed_in_fault(const struct history *h, const struct herd *x,
+			    const struct herd_metric *m)
+{
+	struct service_rates before = service__rates(h, m->bins, x->baseline);
+	struct service_rates fault = service__rates(h, m->bins, x->fault);
+
+	return !m->service || service__is_failing(&fault, &before);
+}
+
+static void check_heal(const struct history *h, struct herd *x, const struct connections *c)
+{
+	double peak = peak_in(&c->herd, x->heal);
+	enum herd_sign sign = SIGN_RECONNECTS;
+	struct text t = {0};
+
+	if (!is_burst(c, peak) || !exceeds(peak, mean_in(&c->herd, x->fault), 1.5, 4) ||
+	    recurs(c, x, x->heal, peak))
+		return;
+	if (!failed_in_fault(h, x, c->m)) {
+		sign = SIGN_BURST;
+	} else if (window__length(x->baseline) < HERD_BASELINE_MIN_NS) {
+		sign = SIGN_BURST;
+		x->kind_unknown = HERD_NO_BASELINE;
+	}
+	text__add(&t, "after the heal ");
+	add_peak(h, x, c, x->heal, sign, &t);
+}
+
+/*
+ * Finds the bin in which the most connections of a service closed, and a flood after it.
+ * Connections that had just been opened do not count: they closed normally after one response.
+ */
+static void check_mass_close(const struct history *h, struct herd *x, const struct connections *c)
+{
+	_cleanup_(bin_counts__free) struct bin_counts closed =
+		of_service(h, c->m, BINS_CLOSED, &c->all);
+	struct window run = {0, HISTORY_T_MAX}, before, after;
+	double most = peak_in(&closed, run), peak;
+	struct text t = {0};
+	int64_t at = 0;
+
+	if (most < BURST_MIN || most < 10 * mean_in(&closed, run))
+		return;
+	while ((double)closed.v[bin_at(&closed, at)] < most)
+		at += closed.width_ns;
+	before = (struct window){at + closed.width_ns - SHORT_NS, at + closed.width_ns};
+	after = (struct window){at, at + AFTER_CLOSE_NS};
+	peak = peak_in(&c->herd, after);
+	if (sum_in(&c->all, before) >= most || !is_burst(c, peak) ||
+	    !exceeds(peak, mean_in(&c->herd, after), 1.5, 4) || recurs(c, x, after, peak))
+		return;
+	text__add(&t, "%.0f connections closed at once at %s, and within 5 s ", most,
+		  as_time(at).v);
+	add_peak(h, x, c, after, SIGN_RECONNECTS, &t);
+}
+
+/* ---- connection storm ---- */
+
+/* Overflows are counted per netns, so with a short queue they may be another socket's. */
+static bool is_full(const struct history_listen *v, size_t i)
+{
+	int64_t before = i && v[i - 1].overflows > 0 ? v[i - 1].overflows : 0;
+
+	return v[i].backlog > 0 && (v[i].queue >= v[i].backlog ||
+				    (v[i].overflows > before && 2 * v[i].queue >= v[i].backlog));
+}
+
+static bool is_surge(const struct connections *c, const struct history_listen *l)
+{
+	struct window w = {l->t_ns - NS_PER_S, l->t_ns + c->herd.width_ns};
+	double bins = (double)bin_at(&c->herd, w.end_ns) - (double)bin_at(&c->herd, w.start_ns);
+	double least = fmin(BURST_MIN, (double)l->backlog);
+	double peak = peak_in(&c->herd, w), sum = sum_in(&c->herd, w);
+
+	return (peak >= least && exceeds(peak, c->baseline, 3, 5)) ||
+	       (sum >= least && exceeds(sum, bins * c->baseline, 1.5, 5));
+}
+
+/* Returns the first of the @n samples at which a surge filled the queue, or NULL. */
+static const struct history_listen *find_storm(const struct history *h, const struct connections *c,
+					       const struct history_listen *v, size_t n)
+{
+	_cleanup_(bin_counts__free) struct bin_counts responses =
+		of_service(h, c->m, BINS_FIRST_BYTE_N, &c->all);
+
+	for (size_t i = 0; i < n; i++) {
+		struct window next = {v[i].t_ns, v[i].t_ns + NS_PER_S / 2 + responses.width_ns};
+
+		if (is_full(v, i) && !(i && is_full(v, i - 1)) && is_surge(c, &v[i]) &&
+		    sum_in(&responses, next) > 0)
+			return &v[i];
+	}
+	return NULL;
+}
+
+/* Checks the @n samples of one queue. @c is NULL if its connections were not counted. */
+static void check_queue(const struct history *h, struct herd *x, const struct connections *c,
+			const struct history_listen *v, size_t n)
+{
+	const struct history_listen *longest = NULL, *storm;
+	struct text t = {0};
+	int64_t over = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		if (is_full(v, i) && (!longest || v[i].queue > longest->queue))
+			longest = &v[i];
+		over = v[i].overflows > over ? v[i].overflows : over;
+	}
+	if (!longest)
+		return;
+	storm = c ? find_storm(h, c, v, n) : NULL;
+	longest = storm ?: longest;
+	text__add(
+		&t,
+		"the accept queue of %s:%d %s: %lld connections waited at %s with a backlog of %lld",
+		history__node(h, v->node), v->port,
+		longest->queue >= longest->backlog ? "was full" : "overflowed",
+		(long long)longest->queue, as_time(longest->t_ns).v, (long long)longest->backlog);
+	if (over)
+		text__add(&t, ", and %lld overflowed", (long long)over);
+	if (storm) {
+		text__add(&t, "; ");
+		add_peak(h, x, c,
+			 (struct window){storm->t_ns - NS_PER_S, storm->t_ns + c->all.width_ns},
+			 SIGN_SURGE_FILLS_QUEUE, &t);
+		return;
+	}
+	if (!c)
+		x->kind_unknown = "an accept queue was full, but its connections were not counted";
+	herd__add_evidence(x, SIGN_FULL_QUEUE, (double)longest->queue, -1, &t);
+}
+
+static bool listens_for(const struct history *h, const struct history_listen *l,
+			const struct herd_metric *m)
+{
+	return m->service && m->connects && h->bins[m->bins.first].server == l->node &&
+	       h->bins[m->bins.first].port == l->port;
+}
+
+/* Checks the accept queue of @c; if it is NULL, the queues that belong to no metric. */
+static void check_queues(const struct history *h, struct herd *x, const struct connections *c)
+{
+	for (size_t i = 0, next; i < h->n_listens; i = next) {
+		const struct history_listen *l = &h->listens[i];
+		const struct herd_metric *of = NULL;
+
+		for (next = i + 1; next < h->n_listens && h->listens[next].node == l->node &&
+				   h->listens[next].port == l->port;)
+			next++;
+		for (size_t k = 0; k < x->n; k++)
+			if (listens_for(h, l, &x->v[k]))
+				of = &x->v[k];
+		if (of == (c ? c->m : NULL))
+			check_queue(h, x, c, l, next - i);
+	}
+}
+
+void connections__find(const struct history *h, const struct timing *t, struct herd *x)
+{
+	struct bin_counts *first_attempts = xcalloc(h->n_workloads + 1, sizeof(*first_attempts));
+
+	first_attempts[0] = bin_counts__new(h, t);
+	for (size_t w = 1; w <= h->n_workloads; w++)
+		first_attempts[w] = bin_counts__like(first_attempts);
+	count_first_attempts(h, first_attempts);
+	for (size_t i = 0; i < x->n; i++) {
+		_cleanup_(connections__free) struct connections c = {.m = &x->v[i]};
+
+		if (!c.m->connects)
+			continue;
+		/* Services come first, and a workload has the same connections again. */
+		if (c.m->service)
+			collect_service(h, x, first_attempts, &c);
+		else if (!herd__has_evidence(x, HERD_FLOOD))
+			collect_workload(h, first_attempts, &c);
+		else
+			continue;
+		c.baseline = mean_in(&c.all, x->baseline);
+		check_heal(h, x, &c);
+		if (!c.m->service)
+			continue;
+		check_mass_close(h, x, &c);
+		check_queues(h, x, &c);
+	}
+	check_queues(h, x, NULL);
+	for (size_t w = 0; w <= h->n_workloads; w++)
+		bin_counts__free(&first_attempts[w]);
+	free(first_attempts);
+}
