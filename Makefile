@@ -241,9 +241,10 @@ lint-c: $(patsubst user/%.c,$(O)/lint/%.tidy,$(TIDY_SRCS))
 # Files with sections that chaos generates; see user/cli/generate.awk.
 GENERATED   := chaos/docs/faults.md chaos/k8s/crd-experiment.yaml chaos/k8s/chaosmesh/crds.yaml
 
-generate: $(O)/chaos ## regenerate the CRDs and the table of faults from the option tables
+generate: $(O)/chaos ## regenerate the CRDs, the table of faults and the schema of events
 	$(Q)for f in $(GENERATED); do \
 		awk -v chaos=$< -f user/cli/generate.awk $$f > $(O)/generated && cat $(O)/generated > $$f || exit 1; done
+	$(Q)$< schema events > chaos/docs/events.schema.json
 
 format: deps-lint ## format all C files with clang-format
 	$(Q)clang-format -i $(C_FILES)

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* cmd_schema.c: prints the schema that is derived from the option tables. */
+/* cmd_schema.c: prints the schema that is derived from the option tables or the table of events. */
 #include <string.h>
 #include <strings.h>
 
 #include "cli/cli.h"
+#include "record/schema.h"
 #include "spec/chaosmesh/chaosmesh.h"
 #include "spec/options/schema.h"
 #include "spec/options/yaml.h"
@@ -22,8 +23,8 @@ static const struct argp_option options[] = {
 static const struct argp argp = {
 	options,
 	cli__parse_operand,
-	"[KIND]",
-	"Prints the JSON Schema of experiment files, for completion and validation in an editor.",
+	"[events]\n--kubernetes [KIND]",
+	"Prints the JSON Schema of experiment files, for completion and validation in an editor. With `events`, prints that of a line of events.jsonl.",
 };
 
 /* True if YAML reads @s as a string without quotes, and not as a boolean, a number or null. */
@@ -69,8 +70,14 @@ static int command(int argc, char **argv)
 	size_t i = 0;
 
 	cli__parse(&argp, argc, argv, &a);
-	if (a.kind && !a.kubernetes)
-		return cli__error(EXIT_USAGE, "KIND requires --kubernetes");
+	if (a.kind && !a.kubernetes) {
+		if (strcmp(a.kind, "events") != 0)
+			return cli__error(EXIT_USAGE,
+					  "expected `events`; KIND requires --kubernetes");
+		schema = events__schema();
+		cli__print_json(schema);
+		return 0;
+	}
 	while (i < ARRAY_SIZE(kinds) && a.kind && strcmp(a.kind, kinds[i].kind) != 0)
 		i++;
 	if (i == ARRAY_SIZE(kinds))
@@ -92,8 +99,8 @@ static int command(int argc, char **argv)
 
 const struct command cmd_schema = {
 	.name = "schema",
-	.args = "",
-	.summary = "print the JSON Schema of experiment files, for editors",
+	.args = "[events]",
+	.summary = "print the JSON Schema of experiment files or of events",
 	.argp = &argp,
 	.run = command,
 };

@@ -235,7 +235,7 @@ static struct instance *find_instance(const struct instances *set, size_t endpoi
 static void record_change(struct instances *set, const struct instance *p, const char *event,
 			  bool here)
 {
-	journal__event(set->journal, "place", journal__now(set->journal),
+	journal__event(set->journal, EVENT_PLACE, journal__now(set->journal),
 		       json_pack("{s:s,s:s,s:s,s:b,s:s*}", "place", p->name, "endpoint",
 				 set->e->endpoints[p->endpoint].name, "event", event, "here", here,
 				 "ip", *p->ip ? p->ip : NULL));

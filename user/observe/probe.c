@@ -72,7 +72,7 @@ static void record_health(const struct probe *p, const struct sample *s)
 	fields__bool(o, "good", s->role != PROBE_ERROR);
 	if (s->role == PROBE_ERROR)
 		fields__redacted(o, "error", s->error);
-	journal__append(p->journal, "probe", s->recv_ns, o);
+	journal__append(p->journal, EVENT_PROBE, s->recv_ns, o);
 }
 
 static void set_epoch(json_t *o, int64_t epoch)
@@ -98,7 +98,7 @@ static void record_sample(const struct probe *p, const struct sample *s)
 		fields__redacted(o, "detail", s->detail);
 	if (s->role == PROBE_ERROR)
 		fields__redacted(o, "error", s->error);
-	journal__append(p->journal, "role", s->recv_ns, o);
+	journal__append(p->journal, EVENT_ROLE, s->recv_ns, o);
 }
 
 static void record_change(const struct probe *p, const struct sample *s)
@@ -108,7 +108,7 @@ static void record_change(const struct probe *p, const struct sample *s)
 	fields__string(o, "from", probe_role_names[p->last_role]);
 	fields__string(o, "to", probe_role_names[s->role]);
 	set_epoch(o, s->epoch);
-	journal__append(p->journal, "role_change", s->recv_ns, o);
+	journal__append(p->journal, EVENT_ROLE_CHANGE, s->recv_ns, o);
 }
 
 /* A gap is a time without any request. A request that hangs is a sample, not a gap. */
@@ -125,7 +125,7 @@ static void record_gap(const struct probe *p, const struct sample *s)
 
 	fields__int(o, "from_ns", p->last_recv_ns - t0);
 	fields__int(o, "to_ns", s->send_ns - t0);
-	journal__append(p->journal, "probe_gap", s->send_ns, o);
+	journal__append(p->journal, EVENT_PROBE_GAP, s->send_ns, o);
 }
 
 static void record(struct probe *p, const struct sample *s, int64_t sched_delay_ns)
@@ -253,7 +253,7 @@ static void start_vrrp_monitor(struct probe *p, int netns_fd)
 	o = json_object();
 	fields__string(o, "level", "warning");
 	fields__redacted(o, "text", err.msg);
-	journal__append(p->journal, "note", clock__now(), o);
+	journal__append(p->journal, EVENT_NOTE, clock__now(), o);
 }
 
 int probe__start(const struct probe_config *cfg, struct journal *journal, struct probe **ret,

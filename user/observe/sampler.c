@@ -135,7 +135,7 @@ static void record_traffic(struct sampler *t, const char *name, struct chaos_tra
 
 	if (dataplane__traffic(t->dp, name, &cur) < 0)
 		return;
-	journal__event(t->cfg->journal, "traffic", bin_end,
+	journal__event(t->cfg->journal, EVENT_TRAFFIC, bin_end,
 		       json_pack("{s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:I}", "node", name,
 				 "bin_ns", (json_int_t)(bin_end - t->last_bin_ns), "rx_packets",
 				 DELTA(rx_packets), "rx_bytes", DELTA(rx_bytes), "tx_packets",
@@ -174,7 +174,7 @@ static void record_bins(const struct dp_bins *b, void *arg)
 {
 	const struct bin_batch *batch = arg;
 
-	journal__event(batch->sampler->cfg->journal, "bins", batch->now,
+	journal__event(batch->sampler->cfg->journal, EVENT_BINS, batch->now,
 		       bins__event(b, batch->start_ns, batch->bin_ns));
 }
 
@@ -213,7 +213,7 @@ static void record_listen(const struct listen_sample *s, void *arg)
 	struct sampler *t = arg;
 
 	dataplane__add_service(t->dp, s->port);
-	journal__event(t->cfg->journal, "listen", journal__now(t->cfg->journal),
+	journal__event(t->cfg->journal, EVENT_LISTEN, journal__now(t->cfg->journal),
 		       json_pack("{s:s,s:i,s:I,s:I,s:I,s:I}", "node", s->node, "port", (int)s->port,
 				 "queue", (json_int_t)s->queue, "backlog", (json_int_t)s->backlog,
 				 "overflows", (json_int_t)s->overflows, "drops",
@@ -222,7 +222,7 @@ static void record_listen(const struct listen_sample *s, void *arg)
 
 /* ---- reasons for drops and resets ---- */
 
-static void record_reason_counts(struct sampler *t, enum dp_reason_kind kind, const char *event,
+static void record_reason_counts(struct sampler *t, enum dp_reason_kind kind, enum event_type event,
 				 int64_t now)
 {
 	json_auto_t *events = NULL;
@@ -242,8 +242,8 @@ static void record_reason_counts(struct sampler *t, enum dp_reason_kind kind, co
 
 static void record_reasons(struct sampler *t, int64_t now)
 {
-	record_reason_counts(t, DP_REASON_DROP, "drops", now);
-	record_reason_counts(t, DP_REASON_RESET, "resets", now);
+	record_reason_counts(t, DP_REASON_DROP, EVENT_DROPS, now);
+	record_reason_counts(t, DP_REASON_RESET, EVENT_RESETS, now);
 	t->reasons_from_ns = now;
 }
 

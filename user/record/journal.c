@@ -123,12 +123,15 @@ int journal__begin(struct journal *j, json_t *run_event, struct error *err)
 	}
 	recorder__start(j->recorder, j->t0_ns);
 	j->recording = true;
-	r = run_event ? recorder__event(j->recorder, "run", j->t0_ns, run_event) : 0;
+	r = run_event ? recorder__event(j->recorder, EVENT_RUN, j->t0_ns, run_event) : 0;
 	json_array_foreach(j->buffered, i, ev)
-		recorder__event(j->recorder, json_string_value(json_array_get(ev, 1)),
+		recorder__event(j->recorder,
+				(enum event_type)json_integer_value(json_array_get(ev, 1)),
 				json_integer_value(json_array_get(ev, 0)),
 				json_incref(json_array_get(ev, 2)));
-	return r ? err__set(err, r, "cannot record into `%s`: %s", j->dir, strerror(-r)) : 0;
+	return r ? err__set(err, r, "cannot record into `%s`: %s", j->dir,
+			    recorder__failure(j->recorder))
+		 : 0;
 }
 
 bool journal__is_recording(const struct journal *j)
@@ -142,7 +145,7 @@ bool journal__check_failed(struct journal *j)
 		return false;
 	if (recorder__failed(j->recorder))
 		journal__end(j, RUN_FAILED, "cannot record into `%s`: %s", j->dir,
-			     strerror(-recorder__failed(j->recorder)));
+			     recorder__failure(j->recorder));
 	else if (recorder__is_unlinked(j->recorder))
 		journal__end(j, RUN_FAILED, "the run directory `%s` was deleted or moved", j->dir);
 	else
@@ -167,13 +170,16 @@ void journal__finish(struct journal *j, const struct sampling_losses *losses)
 	if (!j->recording)
 		return;
 	journal__enter_phase(j, "end");
+	/* The last events may have been refused after the run had ended. */
+	if (j->end == RUN_COMPLETE && recorder__failed(j->recorder) == -EINVAL)
+		journal__check_failed(j);
 	stats = json_pack(
 		"{s:I,s:I,s:I,s:I,s:I,s:I}", "events", (json_int_t)journal__written_events(j),
 		"lost_events", (json_int_t)journal__lost_events(j), "probe_gaps",
 		(json_int_t)losses->probe_gaps, "late_bins", (json_int_t)losses->late_bins,
 		"unnamed_flows", (json_int_t)losses->unnamed_flows, "held_up_ns",
 		(json_int_t)losses->sched_delay_ns);
-	journal__event(j, "end", journal__now(j),
+	journal__event(j, EVENT_END, journal__now(j),
 		       json_pack("{s:s,s:s,s:b,s:o}", "status", journal__outcome_name(j), "reason",
 				 j->reason, "restored", true, "recorder", stats));
 	recorder__close(TAKE_PTR(j->recorder));
@@ -182,13 +188,13 @@ void journal__finish(struct journal *j, const struct sampling_losses *losses)
 
 /* ---- events, notes and log lines ---- */
 
-void journal__event(struct journal *j, const char *type, int64_t t_ns, json_t *fields)
+void journal__event(struct journal *j, enum event_type type, int64_t t_ns, json_t *fields)
 {
 	if (j->recording)
 		recorder__event(j->recorder, type, j->t0_ns + t_ns, fields);
 	else if (j->dir)
-		json_array_append_new(j->buffered,
-				      json_pack("[I,s,o]", (json_int_t)clock__now(), type, fields));
+		json_array_append_new(j->buffered, json_pack("[I,i,o]", (json_int_t)clock__now(),
+							     (int)type, fields));
 	else
 		json_decref(fields);
 }
@@ -230,7 +236,7 @@ void journal__note(struct journal *j, enum note_level level, const char *fmt, ..
 	secret__redact(message, strlen(message));
 	fields__string(o, "level", levels[level]);
 	fields__string(o, "text", message);
-	journal__event(j, "note", journal__now(j), o);
+	journal__event(j, EVENT_NOTE, journal__now(j), o);
 	if (level != NOTE_INFO)
 		add_warning(j, message);
 	journal__log(j, journal__now(j), "%s", message);
@@ -254,7 +260,7 @@ void journal__impair(struct journal *j, const struct impairment *imp, const char
 	if (imp->packets)
 		fields__int(o, "packets", (int64_t)imp->packets);
 	fields__string(o, "text", message);
-	journal__event(j, "impairment", journal__now(j), o);
+	journal__event(j, EVENT_IMPAIRMENT, journal__now(j), o);
 	j->n_impairments++;
 	add_warning(j, message);
 	journal__log(j, journal__now(j), "%s", message);
@@ -287,7 +293,7 @@ int64_t journal__shared_t0(const struct journal *j)
 	return j->recorder ? recorder__t0(j->recorder) : 0;
 }
 
-void journal__append(struct journal *j, const char *type, int64_t mono_ns, json_t *fields)
+void journal__append(struct journal *j, enum event_type type, int64_t mono_ns, json_t *fields)
 {
 	if (j->recorder)
 		recorder__event(j->recorder, type, mono_ns, fields);
@@ -302,7 +308,7 @@ void journal__enter_phase(struct journal *j, const char *phase)
 	if (!strcmp(j->phase, phase))
 		return;
 	j->phase = phase;
-	journal__event(j, "phase", journal__now(j), json_pack("{s:s}", "phase", phase));
+	journal__event(j, EVENT_PHASE, journal__now(j), json_pack("{s:s}", "phase", phase));
 }
 
 void journal__show_phase(struct journal *j, const char *phase)

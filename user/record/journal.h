@@ -14,6 +14,7 @@
 #define CHAOS_RECORD_JOURNAL_H
 
 #include "lib/error.h"
+#include "record/events.h"
 #include "record/impairment.h"
 
 #include <jansson.h>
@@ -75,7 +76,7 @@ bool journal__check_failed(struct journal *j);
 uint64_t journal__written_events(const struct journal *j);
 uint64_t journal__lost_events(const struct journal *j);
 
-/* What the observer missed, for the "end" event (recorder.h). */
+/* What the observer missed, for the "end" event. */
 struct sampling_losses {
 	uint64_t probe_gaps, late_bins, unnamed_flows;
 	int64_t sched_delay_ns;
@@ -90,7 +91,7 @@ void journal__finish(struct journal *j, const struct sampling_losses *losses);
  * Records an event at run time @t_ns; a buffered event gets the current time instead. Takes
  * ownership of @fields.
  */
-void journal__event(struct journal *j, const char *type, int64_t t_ns, json_t *fields);
+void journal__event(struct journal *j, enum event_type type, int64_t t_ns, json_t *fields);
 /* Shows a line to the user and writes it to chaos.log. It is not recorded. */
 void journal__log(struct journal *j, int64_t t_ns, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
@@ -133,7 +134,7 @@ int64_t journal__shared_t0(const struct journal *j);
  * Records an event at @mono_ns (CLOCK_MONOTONIC), or discards it before journal__begin(). Times in
  * @fields must already be run time. Takes ownership of @fields.
  */
-void journal__append(struct journal *j, const char *type, int64_t mono_ns, json_t *fields);
+void journal__append(struct journal *j, enum event_type type, int64_t mono_ns, json_t *fields);
 
 /* ---- phases ---- */
 

@@ -8,6 +8,7 @@
 #include "lib/file.h"
 #include "lib/text.h"
 #include "lib/os/worker.h"
+#include "record/writer.h"
 
 #include <fcntl.h>
 #include <pthread.h>
@@ -16,15 +17,15 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define LINE_STACK 2048 /* samples and operations are about 250 bytes long */
 #define RESERVE (64 * 1024)
-#define LINE_HEAD 128 /* {"t_ns":...,"type":"..." */
 
 /* Shared by all processes that write events (lib/os/worker.h). */
 struct recorder_shared {
 	_Atomic int64_t t0_ns; /* 0: recording has not started */
 	_Atomic uint64_t events, lost;
-	_Atomic int failed; /* the first negative errno */
+	_Atomic int failed;   /* the first negative errno */
+	_Atomic bool refused; /* an event did not conform to the table */
+	char refusal[256];
 };
 
 struct recorder {
@@ -110,22 +111,11 @@ static int append(const struct recorder *r, const char *line, size_t len)
 	return e;
 }
 
-static bool is_frequent(const char *type)
-{
-	static const char *const types[] = {"op",      "role", "role_change",
-					    "traffic", "bins", "listen"};
-
-	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
-		if (!strcmp(type, types[i]))
-			return true;
-	return false;
-}
-
 /*
  * The disk is full. Buffer the rare events, which explain the end of the run, until
  * recorder__close().
  */
-static int buffer_event(struct recorder *r, const char *type, const char *line, size_t len)
+static int buffer_event(struct recorder *r, enum event_type type, const char *line, size_t len)
 {
 	int none = 0, e = -ENOSPC;
 
@@ -134,7 +124,7 @@ static int buffer_event(struct recorder *r, const char *type, const char *line, 
 	r->full = true;
 	atomic_compare_exchange_strong(&r->shared->failed, &none, e);
 	pthread_mutex_lock(&r->lock);
-	if (!is_frequent(type) && r->backlog.n + len <= RESERVE / 2) {
+	if (!event_specs[type].frequent && r->backlog.n + len <= RESERVE / 2) {
 		text__put(&r->backlog, line, len);
 		e = 0;
 	}
@@ -151,55 +141,29 @@ static int count_lost(struct recorder *r, int e)
 	return e;
 }
 
-/*
- * Returns the length including the newline, which exceeds @size if the line was truncated, or 0 if
- * @fields cannot be serialized.
- */
-static size_t format_line(char *buf, size_t size, const char *type, int64_t t_ns,
-			  const json_t *fields)
+static int refuse(struct recorder *r, const struct error *err)
 {
-	int n = snprintf(buf, size, "{\"t_ns\":%lld,\"type\":\"%s\"", (long long)t_ns, type);
-	size_t head = (size_t)n, body = 1;
-
-	if (!json_object_size(fields)) {
-		if (head + 2 <= size)
-			buf[head] = '}';
-	} else {
-		/* Replace the opening brace of @fields by a comma. */
-		body = json_dumpb(fields, buf + head, size - head, JSON_COMPACT);
-		if (!body)
-			return 0;
-		buf[head] = ',';
-	}
-	if (head + body + 1 <= size)
-		buf[head + body] = '\n';
-	return head + body + 1;
+	if (!atomic_exchange(&r->shared->refused, true))
+		snprintf(r->shared->refusal, sizeof(r->shared->refusal), "%s", err->msg);
+	return count_lost(r, err->code);
 }
 
-int recorder__event(struct recorder *r, const char *type, int64_t mono_ns, json_t *fields)
+int recorder__event(struct recorder *r, enum event_type type, int64_t mono_ns, json_t *fields)
 {
-	_cleanup_free_ char *heap = NULL;
-	char stack[LINE_STACK], *line = stack;
-	int64_t t0_ns = r->shared->t0_ns, t_ns = mono_ns - t0_ns;
-	size_t len = 0;
-	int e = -EINVAL;
+	_cleanup_(event_line__reset) struct event_line line;
+	json_auto_t *owned = fields;
+	int64_t t0_ns = r->shared->t0_ns;
+	struct error err;
+	int e;
 
-	if (!t0_ns) {
-		json_decref(fields);
+	line.text = NULL;
+	if (!t0_ns)
 		return 0;
-	}
-	if (strlen(type) < LINE_HEAD / 2)
-		len = format_line(stack, sizeof(stack), type, t_ns, fields);
-	if (len > sizeof(stack)) {
-		line = heap = xmalloc(len);
-		len = format_line(heap, len, type, t_ns, fields);
-	}
-	json_decref(fields);
-	if (!len)
-		return count_lost(r, e);
-	e = r->full ? -ENOSPC : append(r, line, len);
+	if (event_line__format(&line, type, mono_ns - t0_ns, NULL, owned, &err))
+		return refuse(r, &err);
+	e = r->full ? -ENOSPC : append(r, line.text, line.len);
 	if (e == -ENOSPC || e == -EDQUOT)
-		e = buffer_event(r, type, line, len);
+		e = buffer_event(r, type, line.text, line.len);
 	if (e)
 		return count_lost(r, e);
 	r->shared->events++;
@@ -209,6 +173,11 @@ int recorder__event(struct recorder *r, const char *type, int64_t mono_ns, json_
 int recorder__failed(const struct recorder *r)
 {
 	return r->shared->failed;
+}
+
+const char *recorder__failure(const struct recorder *r)
+{
+	return r->shared->refused ? r->shared->refusal : strerror(-r->shared->failed);
 }
 
 bool recorder__is_unlinked(const struct recorder *r)

@@ -58,7 +58,7 @@ static void request_evaluation(struct guards *g, const struct injector *injector
 static void fire(struct journal *j, const char *condition, int64_t now)
 {
 	journal__end(j, RUN_ABORTED, "guard: %.400s", condition);
-	journal__event(j, "guard", now,
+	journal__event(j, EVENT_GUARD, now,
 		       json_pack("{s:s,s:s}", "expr", condition, "text", journal__reason(j)));
 	journal__log(j, now, "%s: the run ends here", journal__reason(j));
 }

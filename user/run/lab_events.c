@@ -17,7 +17,7 @@ struct lab_startup {
 
 static void record_node(struct journal *j, const char *node, const char *event)
 {
-	journal__event(j, "node", journal__now(j),
+	journal__event(j, EVENT_NODE, journal__now(j),
 		       json_pack("{s:s,s:s}", "node", node, "event", event));
 }
 
@@ -43,7 +43,7 @@ int lab_events__start(struct lab *lab, const struct experiment *e, struct journa
 
 	if (!lab)
 		return 0;
-	journal__event(j, "phase", journal__now(j), json_pack("{s:s}", "phase", PHASE_LAB));
+	journal__event(j, EVENT_PHASE, journal__now(j), json_pack("{s:s}", "phase", PHASE_LAB));
 	for (size_t i = 0; i < e->n_nodes; i++)
 		record_node(j, e->nodes[i].name, "started");
 	r = lab__start(lab, err);
@@ -70,7 +70,7 @@ static void record_server_exit(struct journal *j, const struct lab_exit *x)
 		snprintf(signal, sizeof(signal), "SIG%s", sigabbrev_np(WTERMSIG(x->status)) ?: "?");
 	json_object_set_new(o, killed ? "signal" : "status",
 			    killed ? json_string(signal) : json_integer(WEXITSTATUS(x->status)));
-	journal__event(j, "server_exit", journal__now(j), o);
+	journal__event(j, EVENT_SERVER_EXIT, journal__now(j), o);
 }
 
 void lab_events__record_exits(struct lab *lab, struct journal *j, struct observer *observer)
@@ -80,7 +80,7 @@ void lab_events__record_exits(struct lab *lab, struct journal *j, struct observe
 
 	while (lab && lab__next_exit(lab, &x) == 1) {
 		exit__describe(x.status, how, sizeof(how));
-		journal__event(j, "node", journal__now(j),
+		journal__event(j, EVENT_NODE, journal__now(j),
 			       json_pack("{s:s,s:s,s:s,s:s}", "node", x.node, "event",
 					 x.fault ? "ended" : "exited", "command", x.command,
 					 "status", how));

@@ -184,7 +184,7 @@ json_t *run_event__build(const struct experiment *e, const char *run_id, const c
 			json_array_append_new(exempt, json_string(x->what));
 	}
 
-	json_object_set_new(o, "version", json_integer(1));
+	json_object_set_new(o, "version", json_integer(RECORD_VERSION));
 	json_object_set_new(o, "name", json_string(e->name));
 	json_object_set_new(o, "description",
 			    e->description ? json_string(e->description) : json_null());

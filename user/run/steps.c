@@ -65,7 +65,7 @@ static void record_probe_ends(struct step_tracker *t, const char *step, int64_t 
 {
 	for (size_t i = 0; i < t->e->n_probes; i++)
 		if (t->e->probes[i].health.step && !strcmp(t->e->probes[i].health.step, step))
-			journal__event(t->journal, "probe_until", journal__now(t->journal),
+			journal__event(t->journal, EVENT_PROBE_UNTIL, journal__now(t->journal),
 				       json_pack("{s:s,s:I}", "probe", t->e->probes[i].resource,
 						 "until_ns", (json_int_t)until_ns));
 }

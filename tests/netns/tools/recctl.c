@@ -175,7 +175,7 @@ static void bench(struct journal *journal, long n)
 		fields__int(o, "invoke_ns", i * 1000000 + 12345);
 		fields__int(o, "return_ns", i * 1000000 + 234567);
 		fields__string(o, "outcome", "ok");
-		journal__append(journal, "op", i * 1000000, o);
+		journal__append(journal, EVENT_OP, i * 1000000, o);
 	}
 	printf("cpu_ns_per_event %ld\n", (long)((cpu_ns() - start) / n));
 	printf("wall_ns_per_event %ld\n", (long)((clock__now() - wall) / n));

@@ -39,5 +39,6 @@ generated() # FILE: with the parts that chaos prints
 check "the CRD is what \`make generate\` writes" \
 	diff "$tap_root/chaos/k8s/crd-experiment.yaml" <(generated chaos/k8s/crd-experiment.yaml)
 check "so is the table of faults" diff "$tap_root/chaos/docs/faults.md" <(generated chaos/docs/faults.md)
+check "so is the schema of events" diff "$tap_root/chaos/docs/events.schema.json" <("$CHAOS" schema events)
 check "the man page has the keys of the experiment file" grep -q '^\.It Cm maxEndpoints' <(generated user/cli/chaos-experiment.5)
 finish

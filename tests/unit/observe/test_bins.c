@@ -57,7 +57,7 @@ static void test_all_columns(void **state)
 	json_object_foreach(o, key, a)
 		arrays += json_is_array(a);
 	/* All except the padding. */
-	assert_int_equal(arrays, 5 + 17);
+	assert_int_equal(arrays, 5 + 19);
 	json_decref(o);
 }
 

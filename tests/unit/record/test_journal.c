@@ -23,11 +23,16 @@ static void early_events_follow_the_run_event(void **state)
 
 	(void)state;
 	assert_non_null(mkdtemp(dir));
-	journal__event(j, "discarded", 0, json_object()); /* there is no directory yet */
+	journal__event(j, EVENT_GARP, 0, json_object()); /* there is no directory yet */
 	journal__set_dir(j, dir);
-	journal__event(j, "node", 0, json_object());
+	journal__event(j, EVENT_NODE, 0, json_pack("{s:s,s:s}", "node", "n1", "event", "started"));
 	journal__start_now(j);
-	assert_int_equal(journal__begin(j, json_object(), &err), 0);
+	assert_int_equal(
+		journal__begin(j,
+			       json_pack("{s:i,s:s,s:i,s:i}", "version", RECORD_VERSION, "name",
+					 "x", "duration_ns", 1, "traffic_bin_ns", 1),
+			       &err),
+		0);
 	journal__enter_phase(j, "baseline");
 	journal__enter_phase(j, "baseline");
 	journal__show_phase(j, PHASE_ARMED);

@@ -3,6 +3,7 @@
 #include "unit/observe/live.h"
 #include "record/fields.h"
 #include "record/recorder.h"
+#include "record/validate.h"
 
 #include <signal.h>
 #include <sys/resource.h>
@@ -40,21 +41,69 @@ static void test_format(void **state)
 	FILE *file;
 
 	(void)state;
-	assert_int_equal(0, recorder__event(recorder, "phase", T0 + 5, NULL));
-	assert_int_equal(0, recorder__event(recorder, "note", T0 - 7, text_fields("a \"b\"\n")));
-	assert_int_equal(0, recorder__event(recorder, "note", T0, json_object()));
+	assert_int_equal(0, recorder__event(recorder, EVENT_PHASE, T0 + 5,
+					    json_pack("{s:s}", "phase", "lab")));
+	assert_int_equal(0,
+			 recorder__event(recorder, EVENT_GUARD, T0 - 7, text_fields("a \"b\"\n")));
 	file = fopen(env.path, "r");
 	assert_non_null(file);
 	assert_non_null(fgets(line, sizeof(line), file));
-	assert_string_equal(line, "{\"t_ns\":5,\"type\":\"phase\"}\n");
+	assert_string_equal(line, "{\"t_ns\":5,\"type\":\"phase\",\"phase\":\"lab\"}\n");
 	assert_non_null(fgets(line, sizeof(line), file));
-	assert_string_equal(line, "{\"t_ns\":-7,\"type\":\"note\",\"text\":\"a \\\"b\\\"\\n\"}\n");
-	assert_non_null(fgets(line, sizeof(line), file));
-	assert_string_equal(line, "{\"t_ns\":0,\"type\":\"note\"}\n");
+	assert_string_equal(line, "{\"t_ns\":-7,\"type\":\"guard\",\"text\":\"a \\\"b\\\"\\n\"}\n");
 	assert_null(fgets(line, sizeof(line), file));
 	fclose(file);
-	assert_int_equal(recorder__events(recorder), 3);
+	assert_int_equal(recorder__events(recorder), 2);
 	assert_int_equal(recorder__lost(recorder), 0);
+}
+
+/* Nothing is written that the table of events does not declare, and the run learns of it. */
+static void test_undeclared(void **state)
+{
+	static const char *const invalid[] = {
+		"{\"status\":\"complete\",\"recorder\":{\"evnts\":1}}",
+		"{\"status\":\"complete\",\"colour\":1}",
+		"{\"status\":\"complete\",\"restored\":1}",
+		"{\"status\":\"complete\",\"recorder\":{\"events\":-1}}",
+		"{\"status\":\"done\"}",
+		"{\"status\":null}",
+		"{}",
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(invalid); i++)
+		assert_int_equal(-EINVAL, recorder__event(recorder, EVENT_END, T0,
+							  json_loads(invalid[i], 0, NULL)));
+	assert_int_equal(recorder__events(recorder), 0);
+	assert_int_equal(recorder__lost(recorder), ARRAY_SIZE(invalid));
+	assert_int_equal(recorder__failed(recorder), -EINVAL);
+	assert_string_equal(recorder__failure(recorder),
+			    "event `end`: `recorder.evnts` is not in the table of events");
+}
+
+static void check_fields(const struct field_spec *fields)
+{
+	for (const struct field_spec *f = fields; f && f->name; f++) {
+		assert_true(f - fields < EVENT_FIELDS_MAX);
+		assert_ptr_equal(field__find(fields, NULL, f->name), f);
+		assert_true(f->help && f->help[strlen(f->help) - 1] == '.');
+		assert_true(f->since <= RECORD_VERSION);
+		check_fields(f->items ? f->items->fields : f->fields);
+	}
+}
+
+static void test_table(void **state)
+{
+	(void)state;
+	for (enum event_type type = 0; type < EVENT_TYPES; type++) {
+		const struct event_spec *e = &event_specs[type];
+
+		assert_true(e->name && e->help && e->since <= RECORD_VERSION);
+		assert_int_equal(event__find_type(e->name), type);
+		check_fields(e->fields);
+		for (size_t i = 0; i < HEAD_FIELDS; i++)
+			assert_null(field__find(e->fields, NULL, head_fields[i].name));
+	}
 }
 
 static void test_t0(void **state)
@@ -63,7 +112,7 @@ static void test_t0(void **state)
 
 	(void)state;
 	assert_int_equal(recorder__t0(recorder), T0);
-	recorder__event(recorder, "note", T0 + 10, NULL);
+	recorder__event(recorder, EVENT_GUARD, T0 + 10, text_fields(""));
 	all = events(NULL);
 	assert_int_equal(num(json_array_get(all, 0), "t_ns"), 10);
 	json_decref(all);
@@ -80,7 +129,7 @@ static void test_long_lines(void **state)
 	for (size_t n = 1900; n < sizeof(text); n++) {
 		memset(text, 'x', n);
 		text[n] = '\0';
-		assert_int_equal(0, recorder__event(recorder, "note", T0, text_fields(text)));
+		assert_int_equal(0, recorder__event(recorder, EVENT_GUARD, T0, text_fields(text)));
 	}
 	all = events(NULL);
 	assert_int_equal(json_array_size(all), sizeof(text) - 1900);
@@ -95,7 +144,7 @@ static void test_no_utf8(void **state)
 	json_t *all;
 
 	(void)state;
-	assert_int_equal(0, recorder__event(recorder, "note", T0,
+	assert_int_equal(0, recorder__event(recorder, EVENT_GUARD, T0,
 					    text_fields("a\xff\xfe"
 							"b")));
 	all = events(NULL);
@@ -126,7 +175,7 @@ static void *writer(void *arg)
 	for (int i = 0; i < EACH; i++) {
 		memset(text, 'a' + i % 26, sizeof(text));
 		text[i % (int)sizeof(text)] = '\0';
-		recorder__event(r, "note", T0 + i, text_fields(text));
+		recorder__event(r, EVENT_GUARD, T0 + i, text_fields(text));
 	}
 	return NULL;
 }
@@ -162,7 +211,7 @@ static void test_full_disk(void **state)
 	small = (struct rlimit){1000, old.rlim_max};
 	assert_int_equal(0, setrlimit(RLIMIT_FSIZE, &small));
 	for (int i = 0; i < 100 && !r; i++)
-		r = recorder__event(recorder, "note", T0,
+		r = recorder__event(recorder, EVENT_GUARD, T0,
 				    text_fields("some thirty bytes of some text"));
 	assert_int_equal(r, -EFBIG);
 	assert_int_equal(recorder__failed(recorder), -EFBIG);
@@ -173,7 +222,7 @@ static void test_full_disk(void **state)
 	assert_int_equal(before, recorder__events(recorder));
 	json_decref(all);
 	/* A longer line does not fit, but a shorter one may. Lines stay complete. */
-	assert_int_equal(-EFBIG, recorder__event(recorder, "note", T0,
+	assert_int_equal(-EFBIG, recorder__event(recorder, EVENT_GUARD, T0,
 						 text_fields("some thirty bytes of some text")));
 	assert_int_equal(recorder__lost(recorder), 2);
 	assert_int_equal(0, stat(env.path, &st));
@@ -181,7 +230,7 @@ static void test_full_disk(void **state)
 
 	/* With free space, recording resumes, and the first error is remembered. */
 	assert_int_equal(0, setrlimit(RLIMIT_FSIZE, &old));
-	assert_int_equal(0, recorder__event(recorder, "end", T0, text_fields("after")));
+	assert_int_equal(0, recorder__event(recorder, EVENT_GUARD, T0, text_fields("after")));
 	assert_int_equal(recorder__failed(recorder), -EFBIG);
 	all = events(NULL);
 	assert_int_equal(json_array_size(all), before + 1);
@@ -201,6 +250,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		with_recorder(test_format),	with_recorder(test_t0),
+		with_recorder(test_undeclared), cmocka_unit_test(test_table),
 		with_recorder(test_long_lines), with_recorder(test_no_utf8),
 		with_recorder(test_exists),	with_recorder(test_threads),
 		with_recorder(test_full_disk),	cmocka_unit_test(test_close_null),

@@ -310,8 +310,8 @@ static void refuses(const char *a, const char *b, const char *words)
 
 static void bad_records(void **state)
 {
-#define HEAD                                                                                       \
-	"{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"x\",\"faults\":[{\"name\":\"f\"}]}" \
+#define HEAD                                                                                                                              \
+	"{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"duration_ns\":1,\"traffic_bin_ns\":1,\"name\":\"x\",\"faults\":[{\"name\":\"f\"}]}" \
 	"\n"
 	static const char fault[] =
 		HEAD "{\"t_ns\":1,\"type\":\"fault\",\"fault\":\"f\",\"occurrence\":%s}\n";
@@ -321,29 +321,30 @@ static void bad_records(void **state)
 	refuses("{\"t_ns\":0,\"type\":\"phase\"}\n", NULL,
 		":1: event `phase`: expected the run event first");
 	refuses(HEAD "nonsense\n", NULL, ":2: column 8: not JSON");
-	refuses(HEAD "[]\n", NULL, ":2: expected an event");
-	refuses(HEAD "{\"t_ns\":\"x\",\"type\":\"note\"}\n", NULL, ":2: expected an event");
-	refuses(HEAD "{\"t_ns\":9223372036854775807,\"type\":\"note\"}\n", NULL,
-		":2: `t_ns`: out of range");
+	refuses(HEAD "[]\n", NULL, ":2: expected a JSON object");
+	refuses(HEAD "{\"t_ns\":\"x\",\"type\":\"note\"}\n", NULL, "`t_ns`: expected an integer");
+	refuses(HEAD "{\"t_ns\":9223372036854775807,\"type\":\"note\"}\n", NULL, "is out of range");
 	/* This overflows 64 bits, and would wrap to a valid time. */
 	refuses(HEAD "{\"t_ns\":9999999999999999999,\"type\":\"note\"}\n", NULL,
 		":2: column 27: not JSON: too big integer");
 	refuses(HEAD HEAD, NULL, ":2: event `run`: there can be only one");
-	refuses(HEAD "{\"t_ns\":1,\"type\":\"end\"}\n{\"t_ns\":1,\"type\":\"note\"}\n", NULL,
-		":3: event `note`: it comes after");
-	refuses(HEAD, "{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"y\"}\n",
+	refuses(HEAD
+		"{\"t_ns\":1,\"type\":\"end\",\"status\":\"failed\"}\n{\"t_ns\":1,\"type\":\"note\"}\n",
+		NULL, ":3: event `note`: it comes after");
+	refuses(HEAD,
+		"{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"duration_ns\":1,\"traffic_bin_ns\":1,\"name\":\"y\"}\n",
 		"is from run `");
-	refuses("{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"x\",\"cluster\":{}}\n", NULL,
-		"already merged");
-	refuses("{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"x\"}\n", NULL,
-		"expected `version` 1");
+	refuses("{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"duration_ns\":1,\"traffic_bin_ns\":1,\"name\":\"x\",\"cluster\":{\"nodes\":[]}}\n",
+		NULL, "already merged");
+	refuses("{\"t_ns\":0,\"type\":\"run\",\"version\":99,\"name\":\"x\"}\n", NULL,
+		"written by a newer chaos");
 	for (int i = 0; i < 4; i++) {
 		static const char *const which[] = {"-1", "1000001", "\"0\"",
 						    "0,\"event\":\"gone\""};
 		char text[512];
 
 		snprintf(text, sizeof(text), fault, which[i]);
-		refuses(text, NULL, ":2: event `fault`: expected");
+		refuses(text, NULL, ":2: event `fault`: `");
 	}
 }
 

@@ -333,7 +333,7 @@ static int revert_on_node(struct process_faults *pf, const struct process_fault_
 	/* Servers may survive a failing disk, in which case none was restarted. */
 	if (fails_disk(f) && !r)
 		return 0;
-	journal__event(pf->ctx->journal, "node", journal__now(pf->ctx->journal),
+	journal__event(pf->ctx->journal, EVENT_NODE, journal__now(pf->ctx->journal),
 		       json_pack("{s:s,s:s}", "node", node, "event", "started"));
 	pf->ctx->hooks.node_restarted(pf->ctx->hooks.arg, node);
 	return 1;

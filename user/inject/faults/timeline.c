@@ -227,7 +227,7 @@ static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t no
 	if (f->after.step && t == STEP_TIME_UNKNOWN)
 		return false;
 	if (f->after.step && step_time(tl, f->after.step)->skipped) {
-		journal__event(tl->ctx->journal, "left_out", now,
+		journal__event(tl->ctx->journal, EVENT_LEFT_OUT, now,
 			       json_pack("{s:s}", "fault", f->name));
 		fs->windows->n = 0;
 		return true;
@@ -335,7 +335,7 @@ static void record_fault(struct timeline *tl, const struct fault_state *fs, cons
 
 	if (!strcmp(event, "cleared"))
 		json_object_update_new(o, timeline__counts(tl, fs));
-	journal__event(tl->ctx->journal, "fault", t_ns, o);
+	journal__event(tl->ctx->journal, EVENT_FAULT, t_ns, o);
 }
 
 static void record_hit(struct timeline *tl, struct fault_state *fs, int64_t t_ns)

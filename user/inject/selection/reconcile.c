@@ -154,7 +154,7 @@ static void report_change(void *arg, const struct member_change *change)
 			  "event", change->joined ? "joined" : "left", "what", what);
 	if (change->pid)
 		json_object_set_new(event, "pid", json_integer(change->pid));
-	journal__event(ctx->journal, "member", journal__now(ctx->journal), event);
+	journal__event(ctx->journal, EVENT_MEMBER, journal__now(ctx->journal), event);
 }
 
 /* ---- matching again ---- */

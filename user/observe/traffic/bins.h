@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * bins.h: builds "bins", "drops" and "resets" events (record/recorder.h) from data path counters.
+ * bins.h: builds "bins", "drops" and "resets" events (record/events.c) from data path counters.
  */
 #ifndef CHAOS_OBSERVE_BINS_H
 #define CHAOS_OBSERVE_BINS_H

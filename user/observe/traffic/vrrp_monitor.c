@@ -61,7 +61,7 @@ static void on_sender(void *arg, const struct vrrp_sender *s, bool stopped)
 	fields__int(o, "from_ns", s->first_ns - t0);
 	fields__int(o, "to_ns", s->last_ns - t0);
 	fields__int(o, "adverts", (int64_t)s->adverts);
-	journal__append(w->journal, "vrrp_sender", s->last_ns, o);
+	journal__append(w->journal, EVENT_VRRP_SENDER, s->last_ns, o);
 }
 
 static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
@@ -74,7 +74,7 @@ static void on_move(void *arg, const struct address_move *m, int64_t now_ns)
 	fields__string(o, "was", m->is_first ? NULL : hex);
 	if (m->skipped)
 		fields__int(o, "skipped", (int64_t)m->skipped);
-	journal__append(w->journal, "garp", now_ns, o);
+	journal__append(w->journal, EVENT_GARP, now_ns, o);
 }
 
 /* ---- the process ---- */

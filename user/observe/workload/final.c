@@ -76,7 +76,7 @@ static void record(const struct final_reader *rd, const char *why)
 	else
 		fields__redacted(o, "error", why);
 	fields__int(o, "attempt", rd->attempt);
-	journal__append(l->journal, "final", clock__now(), o);
+	journal__append(l->journal, EVENT_FINAL, clock__now(), o);
 }
 
 /* --- in the worker ---------------------------------------------------------------------------- */

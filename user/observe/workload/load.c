@@ -372,7 +372,7 @@ static void record_stats(struct load *l)
 	json_object_set_new_nocheck(o, "lateness_counts", counts_of(&s->lateness));
 	put_quantiles(o, "intended_ns", &s->intended);
 	put_quantiles(o, "service_ns", &s->service);
-	journal__append(l->journal, "load", clock__now(), o);
+	journal__append(l->journal, EVENT_LOAD, clock__now(), o);
 }
 
 void load__suspend(struct load *l, size_t index, bool remote)

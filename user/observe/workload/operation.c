@@ -42,7 +42,7 @@ static void record(const struct load_client *c, const struct operation *op)
 		fields__redacted(o, "error", op->response.error);
 	if (op->response.cause == CAUSE_STALLED)
 		fields__string(o, "cause", cause_names[CAUSE_STALLED]);
-	journal__append(journal, "op", op->return_ns, o);
+	journal__append(journal, EVENT_OP, op->return_ns, o);
 }
 
 static void count(struct instance_counts *p, const struct operation *op)

@@ -13,6 +13,9 @@
 #include "lib/json.h"
 #include "lib/text.h"
 #include "lib/str/utf8.h"
+#include "record/merge/combine.h"
+#include "record/reader/event_parser.h"
+#include "record/writer.h"
 
 #include <jansson.h>
 #include <stdarg.h>
@@ -20,30 +23,20 @@
 #include <stdio.h>
 #include <string.h>
 
-#define TYPE_MAX 40 /* bytes of an event's type */
-
 /* One input file: its current line, and the results of the first pass. */
 struct merge_segment {
-	const char *file;
-	FILE *f;
-	/* the current line, without its newline */
-	char *line;
-	size_t size, len, line_no;
-	int64_t t_ns;
-	char type[TYPE_MAX + 1];
-	size_t body; /* offset of the comma or brace after "type" */
+	struct event_parser in;
 	int64_t key; /* sort key: the greatest t_ns of its lines so far */
 
 	json_t *run; /* the run event; NULL: there is none, and the file is skipped */
 	char *node;
-	char *host; /* ,"host":"NODE" */
+	char *host; /* the end of a copied line: ,"host":"NODE"} and a newline */
 	size_t node_index;
 	size_t seq; /* number of the segment within its node */
 	bool last_segment;
 	int64_t clock_offset_ns, clock_epsilon_ns; /* or RECORD_CLOCK_UNKNOWN */
 	int64_t from_ns, last_ns;		   /* of its events after the run event */
 	uint64_t events;
-	bool truncated;	 /* its last line is truncated */
 	json_t *end;	 /* the end event, or NULL */
 	uint64_t phases; /* number of its current phase; see emit_phase() */
 	/* for each fault */
@@ -75,169 +68,47 @@ struct merge {
 	json_t **node_instances; /* for each node, an object with its instances as keys */
 	json_t *all_instances;	 /* the instances of all nodes */
 	uint64_t phases;	 /* number of phases written so far */
-	char phase[TYPE_MAX];
+	int phase;		 /* the last one of them, or -1 */
 	FILE *out;
 	struct error *err;
 };
 
 /* ---- reading lines and writing events ---- */
 
-#define T_MAX 1000000000000000000LL /* as record/reader/history.h: 31 years */
-
-static __attribute__((format(printf, 3, 4))) int
-input_error(const struct merge *m, const struct merge_segment *seg, const char *fmt, ...)
+/* Read the next event. Returns 1, 0 at the end, or a negative errno. */
+static int segment__next(struct merge_segment *seg)
 {
-	char message[512];
-	va_list ap;
+	int r = event_parser__next(&seg->in, true);
 
-	va_start(ap, fmt);
-	vsnprintf(message, sizeof(message), fmt, ap);
-	va_end(ap);
-	return err__set(m->err, -EINVAL, "%s:%zu: %s", seg->file, seg->line_no, message);
-}
-
-static bool skip(const char **s, const char *end, const char *name)
-{
-	size_t n = strlen(name);
-
-	if ((size_t)(end - *s) < n || memcmp(*s, name, n) != 0)
-		return false;
-	*s += n;
-	return true;
-}
-
-/*
- * Parse t_ns and type into @seg. Returns false if the line is not in the recorder's exact format.
- */
-static bool parse_head(struct merge_segment *seg)
-{
-	const char *s = seg->line, *end = s + seg->len, *name;
-	bool minus;
-	int64_t t = 0;
-	size_t n;
-
-	if (seg->len < 2 || end[-1] != '}' || !skip(&s, end, "{\"t_ns\":"))
-		return false;
-	minus = skip(&s, end, "-");
-	if (s == end || *s < '0' || *s > '9')
-		return false;
-	for (; s < end && *s >= '0' && *s <= '9'; s++) {
-		if (t > (T_MAX - (*s - '0')) / 10)
-			return false;
-		t = 10 * t + (*s - '0');
-	}
-	if (!skip(&s, end, ",\"type\":\""))
-		return false;
-	for (name = s; s < end && ((*s >= 'a' && *s <= 'z') || *s == '_');)
-		s++;
-	n = (size_t)(s - name);
-	if (!n || n > TYPE_MAX || !skip(&s, end, "\"") || (*s != ',' && s != end - 1))
-		return false;
-	memcpy(seg->type, name, n);
-	seg->type[n] = '\0';
-	seg->t_ns = minus ? -t : t;
-	seg->body = (size_t)(s - seg->line);
-	return true;
-}
-
-static int normalize_line(struct merge *m, struct merge_segment *seg, json_t *o)
-{
-	const json_t *t = json_object_get(o, "t_ns"), *type = json_object_get(o, "type");
-	_cleanup_free_ char *text = NULL, *line = NULL;
-	const char *name;
-
-	if (!json_is_object(o) || !json_is_integer(t) || !json_is_string(type))
-		return input_error(m, seg, "expected an event with `t_ns` and `type`");
-	name = json_string_value(type);
-	if (strspn(name, "abcdefghijklmnopqrstuvwxyz_") != strlen(name) || strlen(name) > TYPE_MAX)
-		return input_error(m, seg, "no such event: `%.40s`", name);
-	line = xasprintf("{\"t_ns\":%lld,\"type\":\"%s\"", (long long)json_integer_value(t), name);
-	json_object_del(o, "t_ns");
-	json_object_del(o, "type");
-	text = json_dumps(o, JSON_COMPACT);
-	free(seg->line);
-	seg->line = xasprintf("%s%s%s", line, json_object_size(o) ? "," : "", text + 1);
-	seg->len = strlen(seg->line);
-	seg->size = seg->len + 1;
-	return parse_head(seg) ? 0 : input_error(m, seg, "`t_ns`: out of range");
-}
-
-/*
- * The slow path, for lines in another format. Returns 1, 0 if it is truncated, or a negative errno.
- */
-static int parse_slow(struct merge *m, struct merge_segment *seg, bool terminated)
-{
-	json_error_t je;
-	json_auto_t *o = json_loadb(seg->line, seg->len, JSON_REJECT_DUPLICATES, &je);
-	int r;
-
-	if (!o && !terminated) {
-		seg->truncated = true;
-		return 0;
-	}
-	if (!o)
-		return input_error(m, seg, "column %d: not JSON: %.100s", je.column, je.text);
-	r = parse_head(seg) ? 0 : normalize_line(m, seg, o);
-	if (r)
-		return r;
-	return 1;
-}
-
-/* Read the next line. Returns 1, 0 at the end or for a truncated last line, or a negative errno. */
-static int segment__next(struct merge *m, struct merge_segment *seg)
-{
-	ssize_t n;
-	bool terminated;
-	int r = 1;
-
-	errno = 0;
-	n = getline(&seg->line, &seg->size, seg->f);
-	if (n <= 0) {
-		if (!feof(seg->f))
-			return err__set(m->err, errno ? -errno : -EIO, "%s: %s", seg->file,
-					strerror(errno ?: EIO));
-		return 0;
-	}
-	seg->line_no++;
-	terminated = seg->line[n - 1] == '\n';
-	seg->len = (size_t)n - terminated;
-	if (!terminated || !parse_head(seg))
-		r = parse_slow(m, seg, terminated);
-	if (r > 0 && seg->t_ns > seg->key)
-		seg->key = seg->t_ns;
+	if (r > 0 && seg->in.t_ns > seg->key)
+		seg->key = seg->in.t_ns;
 	return r;
 }
 
-static int segment__rewind(struct merge *m, struct merge_segment *seg)
+static int segment__rewind(struct merge_segment *seg)
 {
-	rewind(seg->f);
-	seg->line_no = 0;
+	event_parser__rewind(&seg->in);
 	seg->key = INT64_MIN;
-	return segment__next(m, seg);
+	return segment__next(seg);
 }
 
-/* Parse the current line in full. Returns NULL with m->err set. */
-static json_t *segment__json(struct merge *m, struct merge_segment *seg)
+/* Return a string of the current event, or NULL. */
+static const char *segment__string(struct merge_segment *seg, const char *key)
 {
-	json_error_t je;
-	json_t *o = json_loadb(seg->line, seg->len, JSON_REJECT_DUPLICATES, &je);
-
-	if (!o)
-		input_error(m, seg, "column %d: not JSON: %.100s", je.column, je.text);
-	return o;
+	return event__get(&seg->in, seg->in.root, key).s;
 }
 
 static void segment__reset(struct merge_segment *seg, size_t n_faults)
 {
-	if (seg->f)
-		fclose(seg->f);
+	if (seg->in.f)
+		fclose(seg->in.f);
+	event_parser__reset(&seg->in);
 	for (size_t i = 0; seg->cleared && i < n_faults; i++)
 		json_decref(seg->cleared[i]);
 	free(seg->cleared);
 	free(seg->open);
 	json_decref(seg->run);
 	json_decref(seg->end);
-	free(seg->line);
 	free(seg->node);
 	free(seg->host);
 }
@@ -252,22 +123,28 @@ static int check_write(const struct merge *m, bool ok)
 /* Write the current line with its host, otherwise unchanged. */
 static int copy_line(struct merge *m, const struct merge_segment *seg)
 {
-	return check_write(m, fwrite(seg->line, 1, seg->body, m->out) == seg->body &&
-				      fputs(seg->host, m->out) >= 0 &&
-				      fwrite(seg->line + seg->body, 1, seg->len - seg->body,
-					     m->out) == seg->len - seg->body &&
-				      fputc('\n', m->out) != EOF);
+	size_t len = seg->in.len - 1; /* without the closing brace */
+
+	return check_write(m, fwrite(seg->in.text, 1, len, m->out) == len &&
+				      fputs(seg->host, m->out) >= 0);
 }
 
-/* Steals the reference to @fields. */
-static int emit_event(struct merge *m, const char *type, int64_t t_ns, json_t *fields)
+/* Steals the reference to @fields. @host may be NULL. */
+static int emit_event_of(struct merge *m, const char *host, enum event_type type, int64_t t_ns,
+			 json_t *fields)
 {
-	_cleanup_free_ char *text = json_dumps(fields, JSON_COMPACT);
-	bool any = json_object_size(fields) > 0;
+	_cleanup_(event_line__reset) struct event_line line;
+	int r = event_line__format(&line, type, t_ns, host, fields, m->err);
 
 	json_decref(fields);
-	return check_write(m, fprintf(m->out, "{\"t_ns\":%lld,\"type\":\"%s\"%s%s\n",
-				      (long long)t_ns, type, any ? "," : "", text + 1) > 0);
+	if (r)
+		return r;
+	return check_write(m, fwrite(line.text, 1, line.len, m->out) == line.len);
+}
+
+static int emit_event(struct merge *m, enum event_type type, int64_t t_ns, json_t *fields)
+{
+	return emit_event_of(m, NULL, type, t_ns, fields);
 }
 
 static __attribute__((format(printf, 3, 4))) int emit_warning(struct merge *m, int64_t t_ns,
@@ -280,67 +157,59 @@ static __attribute__((format(printf, 3, 4))) int emit_warning(struct merge *m, i
 	vsnprintf(text, sizeof(text), fmt, ap);
 	va_end(ap);
 	utf8__trim(text); /* JSON needs valid UTF-8 */
-	return emit_event(m, "note", t_ns,
+	return emit_event(m, EVENT_NOTE, t_ns,
 			  json_pack("{s:s,s:s}", "level", "warning", "text", text));
 }
 
 /*
- * ---- traffic counters ----
+ * ---- events that are copied ----
  *
  * A packet between instances on two nodes is counted by both, so only those counters of a node are
  * used that concern its own instances. A dropped packet is counted only by the node that drops it.
  */
 
-static void add_instance(struct merge *m, const struct merge_segment *seg, const json_t *instance)
+static void add_instance(struct merge *m, const struct merge_segment *seg, const char *instance)
 {
-	if (!json_is_string(instance))
-		return;
-	json_object_set_new(m->node_instances[seg->node_index], json_string_value(instance),
-			    json_true());
-	json_object_set_new(m->all_instances, json_string_value(instance), json_true());
+	json_object_set_new(m->node_instances[seg->node_index], instance, json_true());
+	json_object_set_new(m->all_instances, instance, json_true());
 }
 
-/* True if the instance at the @end ("client" or "server") of @o is not on the node of @seg. */
-static bool is_remote(const struct merge *m, const struct merge_segment *seg, const json_t *o,
-		      const char *end)
+/* True if the instance at the @end ("client" or "server") of the event is on another node. */
+static bool is_remote(const struct merge *m, struct merge_segment *seg, const char *end)
 {
-	const char *instance = json__text(o, end, NULL);
+	const char *instance = segment__string(seg, end);
 
-	return instance && !json_object_get(m->node_instances[seg->node_index], instance) &&
+	return !json_object_get(m->node_instances[seg->node_index], instance) &&
 	       json_object_get(m->all_instances, instance);
 }
 
-static int emit_bins(struct merge *m, struct merge_segment *seg)
+/* True if the field @f of the current event cannot be copied as it is. */
+static bool must_change(const struct merge *m, struct merge_segment *seg,
+			const struct field_spec *f)
 {
-	static const char *const client_counters[] = {
-		"packets",	"bytes",       "syn",	     "syn_again",    "rst",
-		"fin",		"retransmits", "connect_us", "connect_n",    "first_byte_us",
-		"first_byte_n", "rtt_us",      "rtt_n",	     "data_packets", NULL,
-	};
-	static const char *const server_counters[] = {
-		"back_data_packets", "back_packets",	 "back_bytes", "synack", "back_rst",
-		"back_fin",	     "back_retransmits", "opened",     "closed", NULL,
-	};
-	json_auto_t *o = NULL;
-	bool client, server;
+	if (f->merge == MERGE_AT_CLIENT || f->merge == MERGE_AT_SERVER)
+		return is_remote(m, seg, f->merge == MERGE_AT_CLIENT ? "client" : "server");
+	return f->merge == MERGE_PREFIX;
+}
 
-	if (m->n_nodes < 2 || !json_object_size(m->all_instances))
-		return copy_line(m, seg);
-	o = segment__json(m, seg);
-	if (!o)
-		return m->err->code;
-	client = is_remote(m, seg, o, "client");
-	server = is_remote(m, seg, o, "server");
-	if (!client && !server)
-		return copy_line(m, seg);
-	for (size_t i = 0; client && client_counters[i]; i++)
-		json_object_del(o, client_counters[i]);
-	for (size_t i = 0; server && server_counters[i]; i++)
-		json_object_del(o, server_counters[i]);
-	json_object_del(o, "t_ns");
-	json_object_del(o, "type");
-	json_object_set_new(o, "host", json_string(seg->node));
-	return emit_event(m, "bins", seg->t_ns, json_incref(o));
+static int copy_event(struct merge *m, struct merge_segment *seg)
+{
+	/* Operations and samples are too many to build a JSON tree for each. */
+	json_t *o = seg->in.flat ? NULL : event__fields(&seg->in);
+
+	for (const struct field_spec *f = event_specs[seg->in.type].fields; f->name; f++) {
+		if (!must_change(m, seg, f))
+			continue;
+		o = o ?: event__fields(&seg->in);
+		/* Messages are displayed without their "host". */
+		if (f->merge == MERGE_PREFIX)
+			json_object_set_new(
+				o, f->name,
+				json_sprintf("%s: %s", seg->node, json__text(o, f->name, "")));
+		else
+			json_object_del(o, f->name);
+	}
+	return o ? emit_event_of(m, seg->node, seg->in.type, seg->in.t_ns, o) : copy_line(m, seg);
 }
 
 /*
@@ -350,26 +219,16 @@ static int emit_bins(struct merge *m, struct merge_segment *seg)
  * start of its segment, so the merged hits are the sum of the latest counts in each segment.
  */
 
-#define OCCURRENCE_MAX 1000000 /* as for windows in record/reader/reader.c */
-
-static int64_t saturating_add(int64_t a, int64_t b)
-{
-	int64_t r;
-
-	return __builtin_add_overflow(a, b, &r) ? INT64_MAX : r;
-}
-
 static struct merged_occurrence *find_occurrence(struct merge *m, struct merge_segment *seg,
-						 const json_t *o, size_t *ret_fault, size_t *ret_i)
+						 size_t *ret_fault, size_t *ret_i)
 {
-	const json_t *index = json_object_get(m->index, json__text(o, "fault", ""));
-	const json_t *number = json_object_get(o, "occurrence");
-	json_int_t i = json_integer_value(number);
+	const json_t *index = json_object_get(m->index, segment__string(seg, "fault"));
+	int64_t i = event__int(&seg->in, seg->in.root, "occurrence");
 	struct merged_fault *f;
 
-	if (!index || !json_is_integer(number) || i < 0 || i >= OCCURRENCE_MAX) {
-		input_error(m, seg,
-			    "event `fault`: expected a fault of the run event and its occurrence");
+	if (!index) {
+		event__error(&seg->in, "fault `%.60s` is not in the run event",
+			     segment__string(seg, "fault"));
 		return NULL;
 	}
 	*ret_fault = (size_t)json_integer_value(index);
@@ -385,47 +244,32 @@ static struct merged_occurrence *find_occurrence(struct merge *m, struct merge_s
 	return &f->v[*ret_i];
 }
 
-enum fault_transition { ARMED, FIRST_HIT, CLEARED, INVALID };
-
-static enum fault_transition transition_of(const json_t *o)
-{
-	static const char *const events[] = {"armed", "first_hit", "cleared"};
-	enum fault_transition transition = ARMED;
-
-	while (transition < INVALID && strcmp(json__text(o, "event", ""), events[transition]) != 0)
-		transition++;
-	return transition;
-}
-
 static int scan_fault(struct merge *m, struct merge_segment *seg)
 {
-	json_auto_t *o = segment__json(m, seg);
 	struct merged_occurrence *x;
 	size_t fault = 0, i = 0;
 
-	x = o ? find_occurrence(m, seg, o, &fault, &i) : NULL;
+	x = find_occurrence(m, seg, &fault, &i);
 	if (!x)
 		return m->err->code;
-	switch (transition_of(o)) {
-	case ARMED:
-		x->armed_ns = seg->t_ns < x->armed_ns ? seg->t_ns : x->armed_ns;
+	switch ((enum fault_event)event__enum(&seg->in, "event")) {
+	case FAULT_ARMED:
+		x->armed_ns = seg->in.t_ns < x->armed_ns ? seg->in.t_ns : x->armed_ns;
 		if (seg->open[fault] != (int64_t)i)
 			x->pending++;
 		seg->open[fault] = (int64_t)i;
 		return 0;
-	case FIRST_HIT:
-		x->hit_ns = seg->t_ns < x->hit_ns ? seg->t_ns : x->hit_ns;
+	case FAULT_FIRST_HIT:
+		x->hit_ns = seg->in.t_ns < x->hit_ns ? seg->in.t_ns : x->hit_ns;
 		return 0;
-	case CLEARED:
+	case FAULT_CLEARED:
 		if (seg->open[fault] != (int64_t)i)
 			x->pending++;
-		x->cleared_ns = seg->t_ns > x->cleared_ns ? seg->t_ns : x->cleared_ns;
+		x->cleared_ns = seg->in.t_ns > x->cleared_ns ? seg->in.t_ns : x->cleared_ns;
 		seg->open[fault] = -1;
 		return 0;
-	case INVALID:
-		break;
 	}
-	return input_error(m, seg, "event `fault`: expected armed, first_hit or cleared");
+	return 0;
 }
 
 static void scan_open_faults(struct merge *m, struct merge_segment *seg)
@@ -439,67 +283,6 @@ static void scan_open_faults(struct merge *m, struct merge_segment *seg)
 			x->cleared_ns = seg->last_ns;
 		seg->open[i] = -1;
 	}
-}
-
-/* ---- sums of hits ---- */
-
-static void add_counter(json_t *sums, const char *key, const json_t *v)
-{
-	const json_t *old = json_object_get(sums, key);
-
-	if (json_is_integer(v))
-		json_object_set_new(sums, key,
-				    json_integer(saturating_add(json_integer_value(old),
-								json_integer_value(v))));
-	else if (!old)
-		json_object_set_new(sums, key, json_null());
-}
-
-static void add_time(json_t *edge, const char *key, const json_t *v, bool latest)
-{
-	const json_t *old = json_object_get(edge, key);
-
-	if (!json_is_integer(v))
-		return;
-	if (!json_is_integer(old) || latest == (json_integer_value(v) > json_integer_value(old)))
-		json_object_set(edge, key, (json_t *)v);
-}
-
-static void add_edge(json_t *edges, json_t *index, const json_t *e)
-{
-	const char *from = json__text(e, "from", NULL);
-	const char *to = json__text(e, "to", NULL), *key;
-	_cleanup_free_ char *name = NULL;
-	json_t *old, *v;
-
-	/* The length in the name distinguishes "a", "b c" from "a b", "c". */
-	if (!from || !to)
-		return;
-	name = xasprintf("%zu %s %s", strlen(from), from, to);
-	old = json_object_get(index, name);
-	if (!old) {
-		old = json_pack("{s:s,s:s,s:n,s:n}", "from", from, "to", to, "first_hit_ns",
-				"last_hit_ns");
-		json_object_set(index, name, old);
-		json_array_append_new(edges, old);
-	}
-	json_object_foreach((json_t *)e, key, v)
-		if (!strcmp(key, "first_hit_ns") || !strcmp(key, "last_hit_ns"))
-			add_time(old, key, v, *key == 'l');
-		else if (strcmp(key, "from") != 0 && strcmp(key, "to") != 0)
-			add_counter(old, key, v);
-}
-
-static void add_cleared(json_t *hits, json_t *edges, json_t *index, const json_t *cleared)
-{
-	const char *key;
-	json_t *v;
-	size_t i;
-
-	json_object_foreach(json_object_get(cleared, "hits"), key, v)
-		add_counter(hits, key, v);
-	json_array_foreach(json_object_get(cleared, "edges"), i, v)
-		add_edge(edges, index, v);
 }
 
 /* ---- fault events, second pass ---- */
@@ -522,17 +305,16 @@ static bool is_in_next(const struct merge *m, size_t k, size_t fault)
 
 static int emit_cleared(struct merge *m, size_t fault, size_t i)
 {
-	json_auto_t *index = json_object();
-	json_t *o = fault_event_json(m, fault, i, "cleared"), *hits = json_object(),
-	       *edges = json_array();
+	json_auto_t *counts = json_array();
+	json_t *o;
 
 	for (size_t k = 0; k < m->n; k++)
 		if (m->segments[k].cleared && m->segments[k].cleared[fault] &&
 		    !is_in_next(m, k, fault))
-			add_cleared(hits, edges, index, m->segments[k].cleared[fault]);
-	json_object_set_new(o, "hits", hits);
-	json_object_set_new(o, "edges", edges);
-	return emit_event(m, "fault", m->faults[fault].v[i].cleared_ns, o);
+			json_array_append(counts, m->segments[k].cleared[fault]);
+	o = combine__fields(event_specs[EVENT_FAULT].fields, counts);
+	json_object_update_new(o, fault_event_json(m, fault, i, "cleared"));
+	return emit_event(m, EVENT_FAULT, m->faults[fault].v[i].cleared_ns, o);
 }
 
 static int clear_on_segment(struct merge *m, size_t fault, size_t i)
@@ -546,33 +328,31 @@ static int clear_on_segment(struct merge *m, size_t fault, size_t i)
 
 static int emit_fault(struct merge *m, struct merge_segment *seg)
 {
-	json_auto_t *o = segment__json(m, seg);
 	struct merged_occurrence *x;
 	size_t fault = 0, i = 0;
 
-	x = o ? find_occurrence(m, seg, o, &fault, &i) : NULL;
+	x = find_occurrence(m, seg, &fault, &i);
 	if (!x)
 		return m->err->code;
-	switch (transition_of(o)) {
-	case ARMED:
+	switch ((enum fault_event)event__enum(&seg->in, "event")) {
+	case FAULT_ARMED:
 		seg->open[fault] = (int64_t)i;
 		if (x->armed_written)
 			return 0;
 		x->armed_written = true;
-		return emit_event(m, "fault", x->armed_ns, fault_event_json(m, fault, i, "armed"));
-	case FIRST_HIT:
+		return emit_event(m, EVENT_FAULT, x->armed_ns,
+				  fault_event_json(m, fault, i, "armed"));
+	case FAULT_FIRST_HIT:
 		if (x->hit_written)
 			return 0;
 		x->hit_written = true;
-		return emit_event(m, "fault", x->hit_ns,
+		return emit_event(m, EVENT_FAULT, x->hit_ns,
 				  fault_event_json(m, fault, i, "first_hit"));
-	case CLEARED:
+	case FAULT_CLEARED:
 		seg->open[fault] = -1;
 		json_decref(seg->cleared[fault]);
-		seg->cleared[fault] = TAKE_PTR(o);
+		seg->cleared[fault] = event__fields(&seg->in);
 		return clear_on_segment(m, fault, i);
-	case INVALID:
-		break;
 	}
 	return 0;
 }
@@ -598,182 +378,26 @@ static int clear_open_faults(struct merge *m, struct merge_segment *seg)
  */
 static int emit_phase(struct merge *m, struct merge_segment *seg)
 {
-	json_auto_t *o = segment__json(m, seg);
-	const char *phase = o ? json__text(o, "phase", NULL) : NULL;
+	int phase = event__enum(&seg->in, "phase");
 
-	if (!o)
-		return m->err->code;
-	if (!phase || strlen(phase) >= sizeof(m->phase))
-		return input_error(m, seg, "event `phase`: expected its name");
-	if (!strcmp(phase, "end"))
+	if (!strcmp(segment__string(seg, "phase"), "end"))
 		return 0; /* emit_end_event() writes this phase */
 	if (seg->phases)
 		seg->phases++;
 	else
-		seg->phases = m->phases + !!strcmp(phase, m->phase);
-	if (seg->phases <= m->phases || !strcmp(phase, m->phase))
+		seg->phases = m->phases + (phase != m->phase);
+	if (seg->phases <= m->phases || phase == m->phase)
 		return 0;
 	m->phases = seg->phases;
-	snprintf(m->phase, sizeof(m->phase), "%s", phase);
-	return emit_event(m, "phase", seg->t_ns, json_pack("{s:s}", "phase", phase));
-}
-
-/* ---- combining a field of all run events ---- */
-
-/*
- * Selects the element of the array @list whose @key is @name. NULL stands for the run event itself.
- */
-struct element_ref {
-	const char *list, *key, *name;
-};
-
-static const json_t *find_element(const json_t *array, const char *key, const char *name)
-{
-	const json_t *x;
-	size_t i;
-
-	json_array_foreach(array, i, x)
-		if (!strcmp(json__text(x, key, ""), name))
-			return x;
-	return NULL;
-}
-
-static json_t *field_of(const struct merge_segment *seg, const struct element_ref *t,
-			const char *field)
-{
-	const json_t *o = seg->run;
-
-	if (t)
-		o = find_element(json_object_get(o, t->list), t->key, t->name);
-	return json_object_get(o, field);
-}
-
-/* Add @name to @seen. Returns false if it is already there, or NULL. */
-static bool is_new(json_t *seen, const char *name)
-{
-	return name && !json_object_get(seen, name) &&
-	       !json_object_set_new(seen, name, json_true());
-}
-
-/* Return the union of the arrays in all segments. */
-static json_t *union_of(const struct merge *m, const struct element_ref *t, const char *field)
-{
-	json_auto_t *seen = json_object();
-	json_t *all = json_array(), *x;
-	size_t k;
-
-	for (size_t i = 0; i < m->n; i++)
-		json_array_foreach(field_of(&m->segments[i], t, field), k, x) {
-			_cleanup_free_ char *text = json_dumps(x, JSON_COMPACT | JSON_ENCODE_ANY);
-
-			if (is_new(seen, text))
-				json_array_append(all, x);
-		}
-	return all;
-}
-
-/*
- * Join the distinct strings of all segments, as "6.1.0 x86_64, 5.10.0 x86_64"; null if there are
- * none.
- */
-static json_t *joined_strings(const struct merge *m, const struct element_ref *t, const char *field)
-{
-	_cleanup_(cleanup_text) struct text all = {0};
-	json_auto_t *seen = json_object();
-
-	for (size_t i = 0; i < m->n; i++) {
-		const char *s = json_string_value(field_of(&m->segments[i], t, field));
-
-		if (is_new(seen, s))
-			text__add(&all, "%s%s", all.n ? ", " : "", s);
-	}
-	return all.n ? json_string(all.v) : json_null();
-}
-
-/* Return the longest array, because a node that joined late may have omitted the past. */
-static json_t *longest_array(const struct merge *m, const struct element_ref *t, const char *field)
-{
-	json_t *best = NULL;
-
-	for (size_t i = 0; i < m->n; i++) {
-		json_t *v = field_of(&m->segments[i], t, field);
-
-		if (!best || json_array_size(v) > json_array_size(best))
-			best = v;
-	}
-	return best ? json_incref(best) : json_array();
-}
-
-/*
- * Return the elements of @list in all segments. For each name, the first segment that has it wins.
- */
-static json_t *unique_elements(const struct merge *m, const char *list, const char *key)
-{
-	json_auto_t *seen = json_object();
-	json_t *all = json_array(), *x;
-	size_t k;
-
-	for (size_t i = 0; i < m->n; i++)
-		json_array_foreach(json_object_get(m->segments[i].run, list), k, x)
-			if (is_new(seen, json__text(x, key, NULL)))
-				json_array_append_new(all, json_deep_copy(x));
-	return all;
-}
-
-static struct element_ref element_ref_of(const char *list, const char *key, const json_t *x)
-{
-	return (struct element_ref){list, key, json__text(x, key, NULL)};
+	m->phase = phase;
+	return emit_event(m, EVENT_PHASE, seg->in.t_ns, event__fields(&seg->in));
 }
 
 /* ---- the run event ---- */
 
-static json_t *merged_faults(struct merge *m)
-{
-	json_t *all = unique_elements(m, "faults", "name"), *x;
-	size_t i;
-
-	json_array_foreach(all, i, x) {
-		struct element_ref t = element_ref_of("faults", "name", x);
-
-		json_object_set_new(x, "windows", longest_array(m, &t, "windows"));
-		json_object_set_new(x, "edges", union_of(m, &t, "edges"));
-		json_object_set_new(x, "sides", longest_array(m, &t, "sides"));
-		json_object_set_new(x, "mechanism", joined_strings(m, &t, "mechanism"));
-	}
-	return all;
-}
-
-static json_t *merged_with_nodes(const struct merge *m, const char *list, const char *key)
-{
-	json_t *all = unique_elements(m, list, key), *x;
-	size_t i;
-
-	json_array_foreach(all, i, x) {
-		struct element_ref t = element_ref_of(list, key, x);
-
-		json_object_set_new(x, "nodes", union_of(m, &t, "nodes"));
-	}
-	return all;
-}
-
 static json_t *time_or_null(int64_t ns)
 {
 	return ns == RECORD_CLOCK_UNKNOWN ? json_null() : json_integer(ns);
-}
-
-/* List each instance once. It is `here` if any node has it; its events name that node. */
-static json_t *merged_instances(const struct merge *m)
-{
-	json_t *all = unique_elements(m, "places", "place"), *x;
-	size_t i;
-
-	json_array_foreach(all, i, x) {
-		const char *name = json__text(x, "place", NULL);
-
-		json_object_set_new(x, "here",
-				    json_boolean(json_object_get(m->all_instances, name)));
-	}
-	return all;
 }
 
 static json_t *segment_json(const struct merge_segment *seg)
@@ -809,42 +433,22 @@ static json_t *cluster_json(const struct merge *m)
 			 m->missing ? json_deep_copy(m->missing) : json_array());
 }
 
-static json_t *common_value(const struct merge *m, const char *key)
-{
-	json_t *v = json_object_get(m->segments[0].run, key);
-
-	for (size_t i = 1; i < m->n; i++)
-		if (!json_equal(v, json_object_get(m->segments[i].run, key)))
-			return json_null();
-	return v ? json_incref(v) : json_null();
-}
-
 static int emit_run_event(struct merge *m)
 {
-	json_t *o = json_deep_copy(m->segments[0].run);
-	/* fields that apply to one node only */
-	static const char *const per_node[] = {
-		"t_ns", "type", "node", "joined_ns", "clock_offset_ns", "clock_epsilon_ns"};
-	static const char *const strings[] = {"kernel", "tool", "mechanism"};
-	static const char *const lists[] = {"nodes", "expect", "allow", "exempt"};
+	json_auto_t *runs = json_array();
+	json_t *o, *x;
+	size_t i;
 
-	for (size_t i = 0; i < ARRAY_SIZE(per_node); i++)
-		json_object_del(o, per_node[i]);
-	for (size_t i = 0; i < ARRAY_SIZE(strings); i++)
-		json_object_set_new(o, strings[i], joined_strings(m, NULL, strings[i]));
-	for (size_t i = 0; i < ARRAY_SIZE(lists); i++)
-		json_object_set_new(o, lists[i], union_of(m, NULL, lists[i]));
-	json_object_set_new(o, "seed", common_value(m, "seed"));
-	/* This is null if the segments are from several hosts, or from several boots. */
-	json_object_set_new(o, "start_monotonic_ns", common_value(m, "start_monotonic_ns"));
-	json_object_set_new(o, "faults", merged_faults(m));
-	json_object_set_new(o, "resources", merged_with_nodes(m, "resources", "resource"));
-	json_object_set_new(o, "probes", merged_with_nodes(m, "probes", "name"));
-	json_object_set_new(o, "workloads", merged_with_nodes(m, "workloads", "name"));
-	if (json_object_size(m->all_instances) || json_object_get(o, "places"))
-		json_object_set_new(o, "places", merged_instances(m));
+	for (i = 0; i < m->n; i++)
+		json_array_append(runs, m->segments[i].run);
+	o = combine__fields(event_specs[EVENT_RUN].fields, runs);
+	/* An instance is `here` if any node has had it; its events name that node. */
+	json_array_foreach(json_object_get(o, "places"), i, x)
+		json_object_set_new(x, "here",
+				    json_boolean(json_object_get(m->all_instances,
+								 json__text(x, "place", ""))));
 	json_object_set_new(o, "cluster", cluster_json(m));
-	return emit_event(m, "run", 0, o);
+	return emit_event(m, EVENT_RUN, 0, o);
 }
 
 /* ---- the end event ---- */
@@ -894,31 +498,19 @@ static json_t *end_reason(const struct merge *m)
 
 static json_t *recorder_totals(const struct merge *m)
 {
-	static const char *const keys[] = {"events",	"lost_events",	 "probe_gaps",
-					   "late_bins", "unnamed_flows", "held_up_ns"};
-	json_t *o = json_object();
+	const struct field_spec *f = field__find(event_specs[EVENT_END].fields, NULL, "recorder");
+	json_auto_t *all = json_array();
 
-	for (size_t k = 0; k < ARRAY_SIZE(keys); k++) {
-		bool any = false, longest = !strcmp(keys[k], "held_up_ns");
-		json_int_t sum = 0;
+	for (size_t i = 0; i < m->n; i++) {
+		json_t *counts = json_object_get(m->segments[i].end, f->name);
 
-		for (size_t i = 0; i < m->n; i++) {
-			const json_t *rec = json_object_get(m->segments[i].end, "recorder");
-			const json_t *v = json_object_get(rec, keys[k]);
-			json_int_t n = json_integer_value(v);
-
-			/* Without an end event, use the number of events that were read. */
-			if (!k && !json_is_integer(v))
-				n = (json_int_t)m->segments[i].events;
-			any |= !k || json_is_integer(v);
-			if (longest)
-				sum = n > sum ? n : sum;
-			else if (n < 0 || __builtin_add_overflow(sum, n, &sum))
-				sum = INT64_MAX / 2;
-		}
-		json_object_set_new(o, keys[k], any ? json_integer(sum) : json_null());
+		json_array_append(all, counts);
+		/* Without an end event, use the number of events that were read. */
+		if (!json_is_integer(json_object_get(counts, "events")))
+			json_array_append_new(all, json_pack("{s:I}", "events",
+							     (json_int_t)m->segments[i].events));
 	}
-	return o;
+	return combine__fields(f->fields, all);
 }
 
 /* Writes nothing if no segment has an end event and no node is missing. */
@@ -946,10 +538,10 @@ static int emit_end_event(struct merge *m)
 	/* A run that lacks the record of a node has failed, whatever the other nodes report. */
 	if (missing && worst == status_rank("complete"))
 		worst = status_rank("failed");
-	r = emit_event(m, "phase", last, json_pack("{s:s}", "phase", "end"));
+	r = emit_event(m, EVENT_PHASE, last, json_pack("{s:s}", "phase", "end"));
 	if (r)
 		return r;
-	return emit_event(m, "end", last,
+	return emit_event(m, EVENT_END, last,
 			  json_pack("{s:s,s:o,s:b,s:o}", "status", statuses[worst], "reason",
 				    end_reason(m), "restored", (int)restored, "recorder",
 				    recorder_totals(m)));
@@ -976,20 +568,13 @@ static void clamp_clock(struct merge_segment *seg)
 	seg->clock_epsilon_ns = CLOCK_MAX_NS;
 }
 
-static int parse_run_event(struct merge *m, struct merge_segment *seg,
-			   const struct merge_input *from)
+static int parse_run_event(struct merge_segment *seg, const struct merge_input *from)
 {
-	if (strcmp(seg->type, "run") != 0)
-		return input_error(m, seg, "event `%s`: expected the run event first", seg->type);
-	seg->run = segment__json(m, seg);
-	if (!seg->run)
-		return m->err->code;
-	if (!json_is_string(json_object_get(seg->run, "name")))
-		return input_error(m, seg, "event `run`: `name` is missing");
-	if (json_object_get(seg->run, "cluster"))
-		return input_error(m, seg, "this record is already merged");
-	if (json__integer(seg->run, "version", 0) != 1)
-		return input_error(m, seg, "event `run`: expected `version` 1");
+	seg->run = event__fields(&seg->in);
+	if (event__has(&seg->in, seg->in.root, "cluster")) {
+		event__error(&seg->in, "this record is already merged");
+		return -EINVAL;
+	}
 	seg->node = xstrdup(from->node ?: json__text(seg->run, "node", "node"));
 	seg->clock_offset_ns =
 		from->clock_offset_ns != RECORD_CLOCK_UNKNOWN
@@ -1007,15 +592,15 @@ static int open_segment(struct merge *m, struct merge_segment *seg, const struct
 {
 	int r;
 
-	seg->file = from->file;
+	event_parser__init(&seg->in, from->file, NULL, m->err);
 	seg->key = INT64_MIN;
-	seg->f = fopen(from->file, "re");
-	if (!seg->f)
-		return err__set(m->err, -errno, "%s: %s", seg->file, strerror(errno));
-	r = segment__next(m, seg);
+	seg->in.f = fopen(from->file, "re");
+	if (!seg->in.f)
+		return err__set(m->err, -errno, "%s: %s", seg->in.name, strerror(errno));
+	r = segment__next(seg);
 	if (r <= 0)
 		return r;
-	return parse_run_event(m, seg, from);
+	return parse_run_event(seg, from);
 }
 
 static int format_host(struct merge *m, struct merge_segment *seg)
@@ -1024,8 +609,8 @@ static int format_host(struct merge *m, struct merge_segment *seg)
 	_cleanup_free_ char *text = json_dumps(s, JSON_ENCODE_ANY);
 
 	if (!s)
-		return err__set(m->err, -EINVAL, "%s: a node's name is not UTF-8", seg->file);
-	seg->host = xasprintf(",\"host\":%s", text);
+		return err__set(m->err, -EINVAL, "%s: a node's name is not UTF-8", seg->in.name);
+	seg->host = xasprintf(",\"host\":%s}\n", text);
 	return 0;
 }
 
@@ -1059,35 +644,21 @@ static void index_faults(struct merge *m)
 
 /* ---- first pass: the other events ---- */
 
-static int scan_place(struct merge *m, struct merge_segment *seg)
-{
-	json_auto_t *o = segment__json(m, seg);
-
-	if (!o)
-		return m->err->code;
-	if (!strcmp(json__text(o, "event", ""), "joined"))
-		add_instance(m, seg, json_object_get(o, "place"));
-	return 0;
-}
-
 static int scan_line(struct merge *m, struct merge_segment *seg)
 {
-	if (!seg->events++ || seg->t_ns < seg->from_ns)
-		seg->from_ns = seg->t_ns;
-	if (seg->t_ns > seg->last_ns)
-		seg->last_ns = seg->t_ns;
-	if (seg->end)
-		return input_error(m, seg, "event `%s`: it comes after the end event", seg->type);
-	if (!strcmp(seg->type, "run"))
-		return input_error(m, seg, "event `run`: there can be only one");
-	if (!strcmp(seg->type, "fault"))
+	if (!seg->events++ || seg->in.t_ns < seg->from_ns)
+		seg->from_ns = seg->in.t_ns;
+	if (seg->in.t_ns > seg->last_ns)
+		seg->last_ns = seg->in.t_ns;
+	if (seg->in.host)
+		event__error(&seg->in, "this record is already merged");
+	else if (seg->in.type == EVENT_FAULT)
 		return scan_fault(m, seg);
-	if (!strcmp(seg->type, "place"))
-		return scan_place(m, seg);
-	if (strcmp(seg->type, "end") != 0)
-		return 0;
-	seg->end = segment__json(m, seg);
-	return seg->end ? 0 : m->err->code;
+	else if (seg->in.type == EVENT_PLACE && !strcmp(segment__string(seg, "event"), "joined"))
+		add_instance(m, seg, segment__string(seg, "place"));
+	else if (seg->in.type == EVENT_END)
+		seg->end = event__fields(&seg->in);
+	return m->err->code;
 }
 
 /* Return when the agent joined the run: 0 if it was there at the start, or the time is invalid. */
@@ -1106,10 +677,10 @@ static int scan_segment(struct merge *m, struct merge_segment *seg)
 
 	json_array_foreach(json_object_get(seg->run, "places"), i, x)
 		if (json_is_true(json_object_get(x, "here")))
-			add_instance(m, seg, json_object_get(x, "place"));
+			add_instance(m, seg, json__text(x, "place", ""));
 	/* These remain if the agent was killed before it recorded any event. */
 	seg->from_ns = seg->last_ns = joined_at(seg->run);
-	while ((r = segment__next(m, seg)) > 0 && !(r = scan_line(m, seg)))
+	while ((r = segment__next(seg)) > 0 && !(r = scan_line(m, seg)))
 		;
 	scan_open_faults(m, seg);
 	seg->events++; /* the run event */
@@ -1119,7 +690,7 @@ static int scan_segment(struct merge *m, struct merge_segment *seg)
 static int by_node(const void *a, const void *b)
 {
 	const struct merge_segment *x = a, *y = b;
-	return strcmp(x->node, y->node) ?: COMPARE_1(from_ns) ?: strcmp(x->file, y->file);
+	return strcmp(x->node, y->node) ?: COMPARE_1(from_ns) ?: strcmp(x->in.name, y->in.name);
 }
 
 static bool is_first(const struct merge *m, size_t i)
@@ -1149,7 +720,7 @@ static int check_same(struct merge *m, const struct merge_segment *seg)
 	if (!strcmp(a, b))
 		return 0;
 	return err__set(m->err, -EINVAL, "%s is from run `%.100s`, %s from run `%.100s`",
-			m->segments[0].file, a, seg->file, b);
+			m->segments[0].in.name, a, seg->in.name, b);
 }
 
 static int first_pass(struct merge *m)
@@ -1183,35 +754,18 @@ static int first_pass(struct merge *m)
 
 /* ---- second pass ---- */
 
-/* Notes are displayed without their "host", so prefix the text with the node. */
-static int emit_note(struct merge *m, struct merge_segment *seg)
-{
-	json_auto_t *o = segment__json(m, seg);
-	const char *text = json__text(o, "text", NULL);
-
-	if (!o)
-		return m->err->code;
-	if (text)
-		json_object_set_new(o, "text", json_sprintf("%s: %s", seg->node, text));
-	json_object_del(o, "t_ns");
-	json_object_del(o, "type");
-	return emit_event(m, seg->type, seg->t_ns, json_incref(o));
-}
-
 static int emit_line(struct merge *m, struct merge_segment *seg)
 {
-	if (!strcmp(seg->type, "fault"))
+	switch (seg->in.type) {
+	case EVENT_FAULT:
 		return emit_fault(m, seg);
-	if (!strcmp(seg->type, "phase"))
+	case EVENT_PHASE:
 		return emit_phase(m, seg);
-	if (!strcmp(seg->type, "bins"))
-		return emit_bins(m, seg);
-	if (!strcmp(seg->type, "note") || !strcmp(seg->type, "guard") ||
-	    !strcmp(seg->type, "impairment"))
-		return emit_note(m, seg);
-	if (!strcmp(seg->type, "run") || !strcmp(seg->type, "end"))
-		return 0;
-	return copy_line(m, seg);
+	case EVENT_END:
+		return 0; /* emit_end_event() writes one for all */
+	default:
+		return copy_event(m, seg);
+	}
 }
 
 #define SECONDS(ns) ((double)(ns) / NS_PER_S)
@@ -1219,7 +773,7 @@ static int emit_line(struct merge *m, struct merge_segment *seg)
 static int finish_segment(struct merge *m, struct merge_segment *seg)
 {
 	const char *status = json__text(seg->end, "status", NULL);
-	const char *truncated = seg->truncated ? ", in the middle of a line" : "";
+	const char *truncated = seg->in.last_truncated ? ", in the middle of a line" : "";
 	int r = clear_open_faults(m, seg);
 
 	if (r)
@@ -1227,9 +781,12 @@ static int finish_segment(struct merge *m, struct merge_segment *seg)
 	if (!seg->last_segment)
 		return emit_warning(
 			m, seg->last_ns,
-			"%s: its record ends at %.3f s%s%s%s, and resumes at %.3f s: in between, no fault was active there and nothing was recorded",
+			"%s: its record ends at %.3f s%s%s%s, and resumes at %.3f s: in between, %s there and nothing was recorded",
 			seg->node, SECONDS(seg->last_ns), status ? " (" : "", status ?: truncated,
-			status ? ")" : "", SECONDS(seg[1].from_ns));
+			status ? ")" : "", SECONDS(seg[1].from_ns),
+			json_is_true(json_object_get(seg[1].run, "took_over"))
+				? "the faults stayed active"
+				: "no fault was active");
 	if (seg->end)
 		return 0;
 	return emit_warning(
@@ -1243,7 +800,7 @@ static int finish_segment(struct merge *m, struct merge_segment *seg)
  */
 static int queue_next(struct merge *m, struct heap *h, struct merge_segment *seg)
 {
-	int r = segment__next(m, seg);
+	int r = segment__next(seg);
 
 	if (r > 0)
 		heap__set(h, (size_t)(seg - m->segments), seg->key);
@@ -1260,7 +817,7 @@ static int second_pass(struct merge *m)
 
 	heap__init(&h, m->n);
 	for (i = 0; i < m->n; i++) {
-		r = segment__rewind(m, &m->segments[i]);
+		r = segment__rewind(&m->segments[i]);
 		if (r < 0)
 			return r;
 		r = queue_next(m, &h, &m->segments[i]); /* the line after the run event */
@@ -1360,10 +917,12 @@ int record__merge(const struct merge_input *inputs, size_t n, const json_t *miss
 	struct error ignored = {0};
 	_cleanup_(cleanup_merge) struct merge m = {
 		.missing = missing,
+		.phase = -1,
 		.err = err ?: &ignored,
 	};
 	int r;
 
+	m.err->code = 0;
 	m.segments = xcalloc(n + 1, sizeof(*m.segments));
 	for (size_t i = 0; i < n; i++) {
 		struct merge_segment *seg = &m.segments[m.n++];

@@ -6,8 +6,8 @@
  * its node.
  *
  *   - Lines are sorted by time. The lines of one file keep their order, and only gain "host".
- *   - There is one run event with all names. Its `cluster` describes each node
- *     (record/recorder.h).
+ *   - There is one run event with all names. Its `cluster` describes each node. The table of
+ *     events (record/events.h) says how the other fields are combined.
  *   - Each fault or phase event is written once. A fault is armed by the first node, has its first
  *     hit at the earliest hit on any node, and is cleared by the last node, with the sums of hits
  *     and edges. If an agent was killed, its faults ended with it.

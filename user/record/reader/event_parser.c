@@ -4,136 +4,9 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 
+#include <assert.h>
 #include <ctype.h>
-#include <math.h>
 #include <string.h>
-
-/*
- * ---- the fast path ----
- *
- * Nearly all lines of a long record are operations and samples: one flat object, as the recorder
- * writes it. These are parsed without a JSON tree, which is ten times faster. All other lines go to
- * jansson: those with white space, escapes, non-ASCII characters, fractions or arrays, and invalid
- * ones.
- */
-
-/* True if the event @type, which ends with a quote, is parsed through event__get() only. */
-static bool is_flat_type(const char *type)
-{
-	static const char *const types[] = {"op\"", "role\"", "traffic\"", "listen\"",
-					    "role_change\""};
-
-	for (size_t i = 0; i < ARRAY_SIZE(types); i++)
-		if (!strncmp(type, types[i], strlen(types[i])))
-			return true;
-	return false;
-}
-
-/* Return the closing quote of the string that starts at @p, or NULL. */
-static char *string_end(char *p)
-{
-	for (p++; *p != '"'; p++)
-		if (*p < ' ' || *p > '~' || *p == '\\')
-			return NULL;
-	return p;
-}
-
-static char *number_end(char *p, struct event_field *ret)
-{
-	bool negative = *p == '-';
-	char *first = p + negative;
-	int64_t v = 0;
-
-	for (p = first; isdigit((unsigned char)*p) && p - first < 18; p++)
-		v = v * 10 + (*p - '0');
-	if (p == first || (*first == '0' && (p - first > 1 || negative)) ||
-	    (*p != ',' && *p != '}'))
-		return NULL;
-	*ret = (struct event_field){.type = FIELD_INT, .i = negative ? -v : v};
-	return p;
-}
-
-/* Parse the value at @p. Returns its end, or NULL. */
-static char *value_end(char *p, struct event_field *ret)
-{
-	if (*p == '"') {
-		*ret = (struct event_field){.type = FIELD_STRING, .s = p + 1};
-		p = string_end(p);
-		return p ? p + 1 : NULL;
-	}
-	*ret = (struct event_field){.type = FIELD_NONE};
-	if (!strncmp(p, "null", 4))
-		return p + 4;
-	*ret = (struct event_field){.type = FIELD_BOOL, .i = *p == 't'};
-	if (!strncmp(p, "true", 4))
-		return p + 4;
-	return !strncmp(p, "false", 5) ? p + 5 : number_end(p, ret);
-}
-
-static const struct event_field *find_flat(const struct flat_event *f, const char *key, size_t len)
-{
-	for (size_t i = 0; i < f->n; i++)
-		if (f->v[i].len == len && !memcmp(f->v[i].key, key, len))
-			return &f->v[i].field;
-	return NULL;
-}
-
-static bool split_flat(struct flat_event *f, char *p, const char *end)
-{
-	do {
-		char *key = p + 2, *to = p[1] == '"' ? string_end(p + 1) : NULL;
-
-		if (!to || to[1] != ':' || f->n == ARRAY_SIZE(f->v) ||
-		    find_flat(f, key, (size_t)(to - key)))
-			return false;
-		p = value_end(to + 2, &f->v[f->n].field);
-		f->v[f->n].key = key;
-		f->v[f->n++].len = (size_t)(to - key);
-	} while (p && *p == ',');
-	return p && *p == '}' && (p + 1 == end || (p[1] == '\n' && p + 2 == end));
-}
-
-bool event__parse_flat(struct event_parser *ep, char *line, size_t len)
-{
-	struct flat_event *f = &ep->flat;
-	const struct event_field *type;
-
-	f->n = 0;
-	type = *line == '{' && split_flat(f, line, line + len) ? find_flat(f, "type", 4) : NULL;
-	if (!type || type->type != FIELD_STRING || !is_flat_type(type->s)) {
-		f->n = 0; /* otherwise event__get() would return these fields for a NULL object */
-		return false;
-	}
-	/* Modify the line only now, when it is certain that jansson will not need it. */
-	for (size_t i = 0; i < f->n; i++)
-		if (f->v[i].field.type == FIELD_STRING) {
-			char *s = (char *)f->v[i].field.s;
-
-			s[strcspn(s, "\"")] = '\0';
-		}
-	return true;
-}
-
-struct event_field event__get(struct event_parser *ep, const json_t *o, const char *key)
-{
-	const struct event_field *flat = o ? NULL : find_flat(&ep->flat, key, strlen(key));
-	const json_t *v = json_object_get(o, key);
-
-	if (flat)
-		return *flat;
-	if (!v || json_is_null(v))
-		return (struct event_field){.type = FIELD_NONE};
-	if (json_is_integer(v))
-		return (struct event_field){.type = FIELD_INT, .i = json_integer_value(v)};
-	if (json_is_string(v))
-		return (struct event_field){.type = FIELD_STRING, .s = json_string_value(v)};
-	if (json_is_boolean(v))
-		return (struct event_field){.type = FIELD_BOOL, .i = json_is_true(v)};
-	return (struct event_field){.type = json_is_array(v) ? FIELD_ARRAY : FIELD_OTHER,
-				    .json = v};
-}
-
-/* ---- typed fields ---- */
 
 void event__error(struct event_parser *ep, const char *fmt, ...)
 {
@@ -145,74 +18,358 @@ void event__error(struct event_parser *ep, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(message, sizeof(message), fmt, ap);
 	va_end(ap);
-	if (ep->type)
-		err__set(ep->err, -EINVAL, "%s:%zu: event `%.40s`: %s", ep->name, ep->line,
-			 ep->type, message);
+	if (ep->type < EVENT_TYPES)
+		err__set(ep->err, -EINVAL, "%s:%zu: event `%s`: %s", ep->name, ep->line,
+			 event_specs[ep->type].name, message);
 	else
 		err__set(ep->err, -EINVAL, "%s:%zu: %s", ep->name, ep->line, message);
 }
 
-/* Return the field @key if it has the right @type, else FIELD_NONE. */
-static struct event_field typed_field(struct event_parser *ep, const json_t *o, const char *key,
-				      enum field_presence presence, enum field_type type,
-				      const char *expected)
-{
-	struct event_field m = event__get(ep, o, key);
+/* ---- validation ---- */
 
-	if (m.type == type)
-		return m;
-	if (m.type != FIELD_NONE)
-		event__error(ep, "`%s`: expected %s", key, expected);
-	else if (presence == REQUIRED)
+static void check_order(struct event_parser *ep)
+{
+	if ((ep->type == EVENT_RUN) != !ep->n_events)
+		event__error(ep, ep->n_events ? "there can be only one"
+					      : "expected the run event first");
+	if (ep->ended)
+		event__error(ep, "it comes after the end event");
+}
+
+/* The version comes first, because it explains whatever else is unknown in a newer record. */
+static void check_version(struct event_parser *ep)
+{
+	struct event_value version = event__get(ep, ep->root, "version");
+
+	if (version.type != VALUE_INT)
+		return;
+	ep->version = (unsigned int)version.i;
+	if (version.i > RECORD_VERSION)
+		event__error(
+			ep,
+			"the record has version %lld, written by a newer chaos; this one reads versions 1 to %d",
+			(long long)version.i, RECORD_VERSION);
+}
+
+static void check_fields(struct event_parser *ep, const struct field_spec *fields,
+			 struct event_value *values)
+{
+	struct validation v = {.version = ep->version};
+	char problem[256];
+
+	for (const struct field_spec *f = fields; f->name; f++)
+		if (!validate__field(&v, f, values++))
+			return event__error(ep, "%s",
+					    validation__describe(&v, problem, sizeof(problem)));
+}
+
+/* ep->type and ep->values are set. */
+static void check_event(struct event_parser *ep, struct event_value head[HEAD_FIELDS])
+{
+	ep->hint = NULL;
+	check_fields(ep, head_fields, head);
+	ep->t_ns = head[HEAD_T_NS].i;
+	ep->host = head[HEAD_HOST].s;
+	check_order(ep);
+	if (ep->type == EVENT_RUN)
+		check_version(ep);
+	check_fields(ep, event_specs[ep->type].fields, ep->values);
+	ep->ended = ep->type == EVENT_END;
+	ep->n_events++;
+}
+
+/*
+ * ---- the fast path ----
+ *
+ * Nearly all lines of a long record are operations and samples: one flat object, as the recorder
+ * writes it. These are parsed without a JSON tree, which is ten times faster. All other lines go to
+ * jansson: those with white space, escapes, non-ASCII characters, fractions, arrays, or fields that
+ * are unknown or repeated, and invalid ones.
+ */
+
+/* Return the closing quote of the string that starts at @p, or NULL. */
+static char *string_end(char *p)
+{
+	for (p++; *p != '"'; p++)
+		if (*p < ' ' || *p > '~' || *p == '\\')
+			return NULL;
+	return p;
+}
+
+static char *number_end(char *p, struct event_value *ret)
+{
+	bool negative = *p == '-';
+	char *first = p + negative;
+	int64_t v = 0;
+
+	for (p = first; isdigit((unsigned char)*p) && p - first < 18; p++)
+		v = v * 10 + (*p - '0');
+	if (p == first || (*first == '0' && (p - first > 1 || negative)) ||
+	    (*p != ',' && *p != '}'))
+		return NULL;
+	*ret = (struct event_value){.type = VALUE_INT, .i = negative ? -v : v};
+	return p;
+}
+
+/* Parse the value at @p. Returns its end, or NULL. */
+static char *value_end(char *p, struct event_value *ret)
+{
+	if (*p == '"') {
+		*ret = (struct event_value){.type = VALUE_STRING, .s = p + 1};
+		p = string_end(p);
+		return p ? p + 1 : NULL;
+	}
+	*ret = (struct event_value){.type = VALUE_NONE};
+	if (!strncmp(p, "null", 4))
+		return p + 4;
+	*ret = (struct event_value){.type = VALUE_BOOL, .i = *p == 't'};
+	if (!strncmp(p, "true", 4))
+		return p + 4;
+	return !strncmp(p, "false", 5) ? p + 5 : number_end(p, ret);
+}
+
+/*
+ * Parse "key":value at @p, and terminate its strings in place. Returns the comma or brace after it,
+ * or NULL.
+ */
+static char *member_end(char *p, const char **ret_key, struct event_value *ret)
+{
+	char *to = *p == '"' ? string_end(p) : NULL;
+
+	if (!to || to[1] != ':')
+		return NULL;
+	*to = '\0';
+	*ret_key = p + 1;
+	p = value_end(to + 2, ret);
+	if (p && ret->type == VALUE_STRING)
+		p[-1] = '\0';
+	return p;
+}
+
+/* Parse t_ns and type, with which the recorder starts a line. Returns what follows, or NULL. */
+static char *head_end(char *p, struct event_value head[HEAD_FIELDS])
+{
+	const char *key;
+
+	for (int i = HEAD_T_NS; i <= HEAD_TYPE; i++) {
+		p = *p == (i ? ',' : '{') ? member_end(p + 1, &key, &head[i]) : NULL;
+		if (!p || strcmp(key, head_fields[i].name) != 0)
+			return NULL;
+	}
+	return head[HEAD_TYPE].s ? p : NULL;
+}
+
+static bool parse_flat(struct event_parser *ep, struct event_value head[HEAD_FIELDS])
+{
+	const struct field_spec *fields, *f = NULL;
+	uint64_t seen = 0;
+	enum event_type type;
+	char *p;
+
+	if (ep->copy_size <= ep->len) {
+		ep->copy_size = 2 * ep->len + 1;
+		ep->copy = xreallocarray(ep->copy, ep->copy_size, 1);
+	}
+	memcpy(ep->copy, ep->text, ep->len + 1);
+	p = head_end(ep->copy, head);
+	type = p ? event__find_type(head[HEAD_TYPE].s) : EVENT_TYPES;
+	if (type == EVENT_TYPES || !event_specs[type].frequent)
+		return false;
+	fields = event_specs[type].fields;
+	for (size_t i = 0; fields[i].name; i++)
+		ep->values[i] = (struct event_value){0};
+	while (*p == ',') {
+		struct event_value x;
+		const char *key;
+
+		p = member_end(p + 1, &key, &x);
+		if (!p)
+			return false;
+		if (x.s && !head[HEAD_HOST].s && !strcmp(key, head_fields[HEAD_HOST].name)) {
+			head[HEAD_HOST] = x;
+			continue;
+		}
+		f = field__find(fields, f, key);
+		if (!f || seen >> (f - fields) & 1)
+			return false;
+		seen |= 1ULL << (f - fields);
+		ep->values[f - fields] = x;
+	}
+	if (*p != '}' || p + 1 != ep->copy + ep->len)
+		return false;
+	ep->type = type;
+	return true;
+}
+
+/* ---- lines ---- */
+
+static void parse_tree(struct event_parser *ep)
+{
+	struct event_value head[HEAD_FIELDS];
+	const struct field_spec *fields;
+
+	if (!json_is_object(ep->root))
+		return event__error(ep, "expected a JSON object");
+	for (size_t i = 0; i < HEAD_FIELDS; i++)
+		head[i] = event_value__of(json_object_get(ep->root, head_fields[i].name));
+	if (!head[HEAD_TYPE].s)
+		return event__error(ep, "expected an event: `type` is missing");
+	ep->type = event__find_type(head[HEAD_TYPE].s);
+	if (ep->type == EVENT_TYPES)
+		return event__error(ep, "event `%.40s`: no such event", head[HEAD_TYPE].s);
+	fields = event_specs[ep->type].fields;
+	for (size_t i = 0; fields[i].name; i++)
+		ep->values[i] = event_value__of(json_object_get(ep->root, fields[i].name));
+	check_event(ep, head);
+}
+
+/* Skip to the last event that starts inside the line. Returns false if there is none. */
+static bool skip_to_last_event(struct event_parser *ep)
+{
+	static const char prefix[] = "{\"t_ns\":";
+	const char *end = ep->text + ep->len, *start = ep->text, *at;
+
+	while (ep->len && (at = memmem(ep->text + 1, ep->len - 1, prefix, strlen(prefix)))) {
+		ep->text = at;
+		ep->len = (size_t)(end - at);
+	}
+	return ep->text != start;
+}
+
+/* Returns false if the line is a truncated last one. */
+static bool parse_line(struct event_parser *ep, bool terminated)
+{
+	struct event_value head[HEAD_FIELDS] = {0};
+	json_error_t je;
+
+	ep->type = EVENT_TYPES;
+	if (parse_flat(ep, head)) {
+		if (!ep->flat) {
+			json_decref(ep->root);
+			ep->root = json_object();
+			ep->flat = true;
+		}
+		check_event(ep, head);
+		return true;
+	}
+	json_decref(ep->root);
+	ep->root = json_loadb(ep->text, ep->len, JSON_REJECT_DUPLICATES, &je);
+	ep->flat = false;
+	if (ep->root) {
+		parse_tree(ep);
+	} else if (!terminated) {
+		ep->last_truncated = true;
+		return false;
+	} else if (skip_to_last_event(ep)) {
+		/* A process was killed in the middle of a write, and another continued the line. */
+		ep->n_truncated++;
+		return parse_line(ep, terminated);
+	} else {
+		event__error(ep, "column %d: not JSON: %.200s", je.column, je.text);
+	}
+	return true;
+}
+
+static int io_error(struct event_parser *ep)
+{
+	int e = errno ?: EIO;
+
+	return err__set(ep->err, -e, "%s: %s", ep->name, strerror(e));
+}
+
+int event_parser__next(struct event_parser *ep, bool complete)
+{
+	bool terminated;
+	ssize_t n;
+
+	if (ep->err->code)
+		return ep->err->code;
+	errno = 0;
+	n = getline(&ep->buf, &ep->buf_size, ep->f);
+	if (n <= 0 && !feof(ep->f))
+		return io_error(ep);
+	terminated = n > 0 && ep->buf[n - 1] == '\n';
+	/* Seek back and drop the buffer, because the recorder may truncate an incomplete line. */
+	if (n > 0 && !terminated && !complete && (fseeko(ep->f, -n, SEEK_CUR) < 0 || fflush(ep->f)))
+		return io_error(ep);
+	if (n <= 0 || (!terminated && !complete)) {
+		clearerr(ep->f); /* the file may grow */
+		return 0;
+	}
+	ep->line++;
+	ep->at += n;
+	ep->text = ep->buf;
+	ep->len = (size_t)n - terminated;
+	ep->buf[ep->len] = '\0';
+	if (!parse_line(ep, terminated))
+		return 0;
+	return ep->err->code ?: 1;
+}
+
+void event_parser__rewind(struct event_parser *ep)
+{
+	rewind(ep->f);
+	ep->at = 0;
+	ep->line = ep->n_events = ep->n_truncated = 0;
+	ep->ended = ep->last_truncated = false;
+}
+
+/* ---- fields ---- */
+
+json_t *event__fields(const struct event_parser *ep)
+{
+	json_auto_t *all =
+		ep->flat ? json_loadb(ep->text, ep->len, 0, NULL) : json_incref(ep->root);
+	json_t *o = json_object(), *v;
+	const char *key;
+
+	json_object_foreach(all, key, v)
+		if (field__find(event_specs[ep->type].fields, NULL, key))
+			json_object_set(o, key, v);
+	return o;
+}
+
+struct event_value event__get(struct event_parser *ep, const json_t *o, const char *key)
+{
+	const struct field_spec *fields = event_specs[ep->type].fields;
+
+	if (o != ep->root)
+		return event_value__of(json_object_get(o, key));
+	ep->hint = field__find(fields, ep->hint, key);
+	assert(ep->hint); /* the key is not in the table of events */
+	return ep->values[ep->hint - fields];
+}
+
+bool event__has(struct event_parser *ep, const json_t *o, const char *key)
+{
+	return event__get(ep, o, key).type != VALUE_NONE;
+}
+
+void event__require(struct event_parser *ep, const json_t *o, const char *key)
+{
+	if (!event__has(ep, o, key))
 		event__error(ep, "`%s` is missing", key);
-	return (struct event_field){.type = FIELD_NONE};
 }
 
-int64_t event__int(struct event_parser *ep, const json_t *o, const char *key,
-		   enum field_presence presence, int64_t lo, int64_t hi)
+int64_t event__int(struct event_parser *ep, const json_t *o, const char *key)
 {
-	struct event_field m = typed_field(ep, o, key, presence, FIELD_INT, "an integer");
+	struct event_value x = event__get(ep, o, key);
 
-	if (m.type == FIELD_NONE)
-		return presence == REQUIRED ? lo : HISTORY_NONE;
-	if (m.i >= lo && m.i <= hi)
-		return m.i;
-	event__error(ep, "`%s`: %lld is out of range, expected %lld to %lld", key, (long long)m.i,
-		     (long long)lo, (long long)hi);
-	return lo;
+	return x.type == VALUE_INT ? x.i : HISTORY_NONE;
 }
 
-int event__int_or_zero(struct event_parser *ep, const json_t *o, const char *key, int hi)
+int event__int_or_zero(struct event_parser *ep, const json_t *o, const char *key)
 {
-	int64_t x = event__int(ep, o, key, OPTIONAL, 0, hi);
-
-	return x == HISTORY_NONE ? 0 : (int)x;
-}
-
-int64_t event__time(struct event_parser *ep, const json_t *o, const char *key,
-		    enum field_presence presence)
-{
-	return event__int(ep, o, key, presence, -HISTORY_T_MAX, HISTORY_T_MAX);
-}
-
-int64_t event__count(struct event_parser *ep, const json_t *o, const char *key,
-		     enum field_presence presence)
-{
-	return event__int(ep, o, key, presence, 0, HISTORY_N_MAX);
+	return (int)event__get(ep, o, key).i;
 }
 
 double event__number(struct event_parser *ep, const json_t *o, const char *key)
 {
-	struct event_field m = event__get(ep, o, key);
-	double x = m.type == FIELD_INT ? (double)m.i : json_real_value(m.json);
+	struct event_value x = event__get(ep, o, key);
 
-	if (m.type == FIELD_NONE)
+	if (x.type == VALUE_NONE)
 		return -1;
-	if (m.type != FIELD_INT && !json_is_real(m.json))
-		event__error(ep, "`%s`: expected a number", key);
-	else if (!isfinite(x) || x < 0 || x > 1e15)
-		event__error(ep, "`%s`: out of range, expected 0 to 1e15", key);
-	return x;
+	return x.type == VALUE_INT ? (double)x.i : json_real_value(x.json);
 }
 
 const char *event__intern(struct event_parser *ep, const char *s)
@@ -227,63 +384,29 @@ const char *event__intern(struct event_parser *ep, const char *s)
 	return json_object_iter_key(at);
 }
 
-const char *event__string(struct event_parser *ep, const json_t *o, const char *key,
-			  enum field_presence presence)
+const char *event__string(struct event_parser *ep, const json_t *o, const char *key)
 {
-	struct event_field m = typed_field(ep, o, key, presence, FIELD_STRING, "a string");
+	const char *s = event__get(ep, o, key).s;
 
-	return m.s ? event__intern(ep, m.s) : NULL;
+	return s ? event__intern(ep, s) : NULL;
 }
 
-bool event__bool(struct event_parser *ep, const json_t *o, const char *key,
-		 enum field_presence presence)
+bool event__bool(struct event_parser *ep, const json_t *o, const char *key)
 {
-	return typed_field(ep, o, key, presence, FIELD_BOOL, "true or false").i;
+	return event__get(ep, o, key).i;
 }
 
-int event__enum(struct event_parser *ep, const json_t *o, const char *key, const char *const *names,
-		size_t n)
+int event__enum(struct event_parser *ep, const char *key)
 {
-	struct event_field m = typed_field(ep, o, key, REQUIRED, FIELD_STRING, "a string");
-
-	for (size_t i = 0; m.s && i < n; i++)
-		if (!strcmp(m.s, names[i]))
-			return (int)i;
-	if (m.s)
-		event__error(ep, "`%s`: unknown value `%.60s`", key, m.s);
-	return 0;
+	return (int)event__get(ep, ep->root, key).i;
 }
 
-const json_t *event__array(struct event_parser *ep, const json_t *o, const char *key,
-			   enum field_presence presence)
+const json_t *event__json(struct event_parser *ep, const json_t *o, const char *key)
 {
-	return typed_field(ep, o, key, presence, FIELD_ARRAY, "an array").json;
+	return event__get(ep, o, key).json;
 }
 
-const json_t *event__object(struct event_parser *ep, const json_t *o, const char *key)
-{
-	const json_t *x = json_object_get(o, key);
-
-	if (x && !json_is_object(x) && !json_is_null(x))
-		event__error(ep, "`%s`: expected an object", key);
-	return x;
-}
-
-void event__check_element(struct event_parser *ep, const json_t *x, const char *array, size_t i)
-{
-	if (!json_is_object(x))
-		event__error(ep, "`%s`[%zu]: expected an object", array, i);
-}
-
-bool event__range(const json_t *x, int64_t lo, int64_t hi, int64_t ret[2])
-{
-	const json_t *first = json_array_get(x, 0), *last = json_array_get(x, 1);
-
-	ret[0] = json_integer_value(first);
-	ret[1] = json_integer_value(last);
-	return json_array_size(x) == 2 && json_is_integer(first) && json_is_integer(last) &&
-	       lo <= ret[0] && ret[0] <= ret[1] && ret[1] <= hi;
-}
+/* ---- names ---- */
 
 void event__declare(struct event_parser *ep, struct name_table *names, const char *name)
 {
@@ -299,34 +422,25 @@ int event__lookup(struct event_parser *ep, const struct name_table *names, const
 {
 	const json_t *i = json_object_get(names->index, name);
 
-	if (!name)
-		event__error(ep, "expected the name of a %s", names->kind);
-	else if (!i)
-		event__error(ep, "%s `%.60s` is not in the run event", names->kind, name);
+	if (!i)
+		event__error(ep, "%s `%.60s` is not in the run event", names->kind, name ?: "");
 	return (int)json_integer_value(i);
 }
 
 int event__name(struct event_parser *ep, const struct name_table *names, const json_t *o,
 		const char *key)
 {
-	struct event_field m = event__get(ep, o, key);
-
-	if (m.type == FIELD_NONE)
-		event__error(ep, "`%s` is missing", key);
-	return event__lookup(ep, names, m.s);
+	return event__lookup(ep, names, event__get(ep, o, key).s);
 }
 
 int event__node(struct event_parser *ep, const json_t *o, const char *key)
 {
-	return event__get(ep, o, key).type == FIELD_NONE ? HISTORY_OTHER
-							 : event__name(ep, &ep->nodes, o, key);
+	return event__has(ep, o, key) ? event__name(ep, &ep->nodes, o, key) : HISTORY_OTHER;
 }
 
-int event__edge_end(struct event_parser *ep, const json_t *string)
+int event__edge_end(struct event_parser *ep, const char *name)
 {
-	const char *name = json_string_value(string);
-
-	if (name && !strcmp(name, "other") && !json_object_get(ep->nodes.index, "other"))
+	if (!name || (!strcmp(name, "other") && !json_object_get(ep->nodes.index, "other")))
 		return HISTORY_OTHER;
 	return event__lookup(ep, &ep->nodes, name);
 }
@@ -338,6 +452,7 @@ void event_parser__init(struct event_parser *ep, const char *name, json_t *strin
 		.name = name,
 		.strings = strings,
 		.err = err,
+		.type = EVENT_TYPES,
 		.nodes.kind = "node",
 		.faults.kind = "fault",
 		.resources.kind = "resource",
@@ -349,6 +464,9 @@ void event_parser__init(struct event_parser *ep, const char *name, json_t *strin
 
 void event_parser__reset(struct event_parser *ep)
 {
+	json_decref(ep->root);
+	free(ep->buf);
+	free(ep->copy);
 	json_decref(ep->nodes.index);
 	json_decref(ep->faults.index);
 	json_decref(ep->resources.index);

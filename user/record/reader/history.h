@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * history.h: a recorded run in plain arrays: the validated contents of events.jsonl
- * (record/recorder.h). Nothing is computed except the order: each array is sorted as its comment
+ * (record/events.h). Nothing is computed except the order: each array is sorted as its comment
  * says. The "run" event declares all names that appear.
  *
  * Nodes, resources, workloads and faults are indexes into the arrays of struct history. Times are
@@ -32,6 +32,7 @@
 #define HISTORY_KEY_MAX 1000000		    /* the highest key of a workload */
 #define HISTORY_KEY_NONE (-1)		    /* an attempt without a key */
 #define HISTORY_BINS_MAX 1000000	    /* bins per event */
+#define HISTORY_WINDOWS_MAX 1000000	/* per fault: enough for millisecond flapping over hours */
 #define HISTORY_BIN_MAX 1000000000000LL /* maximum count per bin, so that sums cannot overflow */
 #define HISTORY_OTHER (-1)		/* the end of an edge that is not a node: any other peer */
 
@@ -408,7 +409,8 @@ struct history_end {
 
 struct history {
 	/* the "run" event */
-	json_t *seed; /* integer as recorded, or null */
+	unsigned int version; /* of the format */
+	json_t *seed;	      /* integer as recorded, or null */
 	/* NULL if not recorded */
 	const char *name, *description, *run_id, *kernel, *tool, *mechanism;
 	int64_t duration_ns;	    /* planned */

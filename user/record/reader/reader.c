@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * reader.c: reads events.jsonl into a history, with one parse_*() function per type of event. If
- * the recorder crashed or the disk was full, the last line may be truncated; it is ignored, with a
- * note. Any other invalid line is an error, because results from half a record would look complete.
+ * reader.c: reads events.jsonl into a history, with one parse_*() function per type of event. The
+ * parser has validated each field against the table of events; what is checked here are the names
+ * and the relations between fields. If the recorder crashed or the disk was full, the last line may
+ * be truncated; it is ignored, with a note. Any other invalid line is an error, because results
+ * from half a record would look complete.
  */
 #include "judge/analysis/analysis.h"
 #include "lib/array.h"
@@ -13,6 +15,7 @@
 #include "record/reader/legacy.h"
 
 #include <limits.h>
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -21,15 +24,10 @@
 
 /* ---- the hosts of a cluster ---- */
 
-static int event_host(struct event_parser *ep, struct history *h, const json_t *o)
+static int event_host(struct event_parser *ep, const struct history *h)
 {
-	struct event_field m;
-
 	/* The host has no meaning in the unmerged record of a single node. */
-	if (!h->n_hosts)
-		return HISTORY_NO_HOST;
-	m = event__get(ep, o, "host");
-	return m.type == FIELD_NONE ? HISTORY_NO_HOST : event__lookup(ep, &ep->hosts, m.s);
+	return h->n_hosts && ep->host ? event__lookup(ep, &ep->hosts, ep->host) : HISTORY_NO_HOST;
 }
 
 static void parse_host(struct event_parser *ep, struct history *h, const json_t *o)
@@ -38,21 +36,20 @@ static void parse_host(struct event_parser *ep, struct history *h, const json_t 
 	const json_t *a, *s;
 	size_t i;
 
-	x->name = event__string(ep, o, "node", REQUIRED);
+	x->name = event__string(ep, o, "node");
 	event__declare(ep, &ep->hosts, x->name);
-	x->kernel = event__string(ep, o, "kernel", OPTIONAL);
-	x->mechanism = event__string(ep, o, "mechanism", OPTIONAL);
-	x->offset_ns = event__time(ep, o, "clock_offset_ns", OPTIONAL);
-	x->epsilon_ns = event__count(ep, o, "clock_epsilon_ns", OPTIONAL);
-	a = event__array(ep, o, "segments", OPTIONAL);
+	x->kernel = event__string(ep, o, "kernel");
+	x->mechanism = event__string(ep, o, "mechanism");
+	x->offset_ns = event__int(ep, o, "clock_offset_ns");
+	x->epsilon_ns = event__int(ep, o, "clock_epsilon_ns");
+	a = event__json(ep, o, "segments");
 	json_array_foreach(a, i, s) {
 		struct history_segment *to = ARRAY_ADD(x->segments, x->n_segments);
 
-		event__check_element(ep, s, "segments", i);
-		to->from_ns = event__time(ep, s, "from_ns", REQUIRED);
-		to->to_ns = event__time(ep, s, "to_ns", REQUIRED);
-		to->status = event__string(ep, s, "status", OPTIONAL);
-		to->took_over = json_is_true(json_object_get(s, "took_over"));
+		to->from_ns = event__int(ep, s, "from_ns");
+		to->to_ns = event__int(ep, s, "to_ns");
+		to->status = event__string(ep, s, "status");
+		to->took_over = event__bool(ep, s, "took_over");
 	}
 }
 
@@ -83,24 +80,21 @@ static void compute_clock_errors(struct history *h)
 
 static void parse_cluster(struct event_parser *ep, struct history *h, const json_t *run)
 {
-	const json_t *cluster = event__object(ep, run, "cluster"), *a, *x;
+	const json_t *cluster = event__json(ep, run, "cluster"), *a, *x;
 	size_t i;
 
 	if (!json_is_object(cluster))
 		return;
-	a = event__array(ep, cluster, "nodes", REQUIRED);
-	json_array_foreach(a, i, x) {
-		event__check_element(ep, x, "cluster.nodes", i);
+	a = event__json(ep, cluster, "nodes");
+	json_array_foreach(a, i, x)
 		parse_host(ep, h, x);
-	}
 	compute_clock_errors(h);
-	a = event__array(ep, cluster, "missing", OPTIONAL);
+	a = event__json(ep, cluster, "missing");
 	json_array_foreach(a, i, x) {
 		struct history_missing *to = ARRAY_ADD(h->missing, h->n_missing);
 
-		event__check_element(ep, x, "cluster.missing", i);
-		to->node = event__string(ep, x, "node", REQUIRED);
-		to->reason = event__string(ep, x, "why", REQUIRED);
+		to->node = event__string(ep, x, "node");
+		to->reason = event__string(ep, x, "why");
 	}
 }
 
@@ -110,7 +104,7 @@ static void parse_cluster(struct event_parser *ep, struct history *h, const json
 static int instance_of(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	int endpoint = event__name(ep, &ep->nodes, o, "endpoint");
-	const char *name = event__string(ep, o, "place", REQUIRED);
+	const char *name = event__string(ep, o, "place");
 	const json_t *known = json_object_get(ep->nodes.index, name);
 	int node = known ? (int)json_integer_value(known) : (int)h->nodes.n;
 
@@ -133,22 +127,18 @@ static int instance_of(struct event_parser *ep, struct history *h, const json_t 
 
 static void parse_instances(struct event_parser *ep, struct history *h, const json_t *run)
 {
-	const json_t *a = event__array(ep, run, "places", OPTIONAL), *x;
+	const json_t *a = event__json(ep, run, "places"), *x;
 	size_t i;
 
-	json_array_foreach(a, i, x) {
-		event__check_element(ep, x, "places", i);
+	json_array_foreach(a, i, x)
 		instance_of(ep, h, x);
-	}
 }
 
 static void parse_place(struct event_parser *ep, struct history *h, const json_t *o)
 {
-	static const char *const events[] = {"left", "joined"};
-	int node = instance_of(ep, h, o),
-	    joined = event__enum(ep, o, "event", events, ARRAY_SIZE(events));
-	bool here = event__bool(ep, o, "here", OPTIONAL);
-	int host = event_host(ep, h, o);
+	int node = instance_of(ep, h, o), joined = event__enum(ep, "event");
+	bool here = event__bool(ep, o, "here");
+	int host = event_host(ep, h);
 
 	/* An instance on another host is covered by the record of that host. */
 	if (here)
@@ -203,19 +193,14 @@ static void finish_instances(struct history *h)
 
 /* ---- the "run" event: the plan, and all names that later events may use ---- */
 
-#define WINDOW_MAX 1000000 /* per fault: enough for millisecond flapping over hours */
-
 static void parse_strings(struct event_parser *ep, const json_t *o, const char *key,
 			  struct history_names *ret)
 {
-	const json_t *a = event__array(ep, o, key, OPTIONAL), *s;
+	const json_t *a = event__json(ep, o, key), *s;
 	size_t i;
 
-	json_array_foreach(a, i, s) {
-		if (!json_is_string(s))
-			event__error(ep, "`%s`[%zu]: expected a string", key, i);
+	json_array_foreach(a, i, s)
 		*ARRAY_ADD(ret->v, ret->n) = event__intern(ep, json_string_value(s));
-	}
 }
 
 static void parse_node_list(struct event_parser *ep, const json_t *a, struct history_nodes *ret)
@@ -227,63 +212,57 @@ static void parse_node_list(struct event_parser *ep, const json_t *a, struct his
 		*ARRAY_ADD(ret->v, ret->n) = event__lookup(ep, &ep->nodes, json_string_value(s));
 }
 
+static int64_t int_at(const json_t *array, size_t i)
+{
+	return json_integer_value(json_array_get(array, i));
+}
+
 static void parse_windows(struct event_parser *ep, const json_t *o, struct history_fault *f)
 {
-	const json_t *a = event__array(ep, o, "windows", OPTIONAL), *w;
+	const json_t *a = event__json(ep, o, "windows"), *w;
 	size_t i;
 
-	if (json_array_size(a) > WINDOW_MAX)
-		event__error(ep, "`windows`: more than %d", WINDOW_MAX);
-	json_array_foreach(a, i, w) {
-		int64_t t[2];
-
-		if (!event__range(w, -HISTORY_T_MAX, HISTORY_T_MAX, t))
-			event__error(ep, "`windows`[%zu]: expected [start_ns, end_ns]", i);
-		*ARRAY_ADD(f->windows.v, f->windows.n) = (struct window){t[0], t[1]};
-	}
+	json_array_foreach(a, i, w)
+		*ARRAY_ADD(f->windows.v, f->windows.n) =
+			(struct window){int_at(w, 0), int_at(w, 1)};
 }
 
 static void parse_edges(struct event_parser *ep, const json_t *o, struct history_fault *f)
 {
-	const json_t *a = event__array(ep, o, "edges", OPTIONAL), *e;
+	const json_t *a = event__json(ep, o, "edges"), *e;
 	size_t i;
 
 	json_array_foreach(a, i, e) {
 		struct history_edge *edge = ARRAY_ADD(f->edges, f->n_edges);
 
-		if (json_array_size(e) != 2)
-			event__error(ep, "`edges`[%zu]: expected [from, to]", i);
-		edge->from = event__edge_end(ep, json_array_get(e, 0));
-		edge->to = event__edge_end(ep, json_array_get(e, 1));
+		edge->from = event__edge_end(ep, json_string_value(json_array_get(e, 0)));
+		edge->to = event__edge_end(ep, json_string_value(json_array_get(e, 1)));
 	}
 }
 
 static void parse_sides(struct event_parser *ep, const json_t *o, struct history_fault *f)
 {
-	const json_t *a = event__array(ep, o, "sides", OPTIONAL), *s;
+	const json_t *a = event__json(ep, o, "sides"), *s;
 	size_t i;
 
-	json_array_foreach(a, i, s) {
-		if (!json_is_array(s))
-			event__error(ep, "`sides`[%zu]: expected an array", i);
+	json_array_foreach(a, i, s)
 		parse_node_list(ep, s, ARRAY_ADD(f->sides, f->n_sides));
-	}
 }
 
 static void parse_fault_plan(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_fault *f = ARRAY_ADD(h->faults, h->n_faults);
 
-	f->name = event__string(ep, o, "name", REQUIRED);
+	f->name = event__string(ep, o, "name");
 	event__declare(ep, &ep->faults, f->name);
-	f->mechanism = event__string(ep, o, "mechanism", OPTIONAL);
+	f->mechanism = event__string(ep, o, "mechanism");
 	parse_strings(ep, o, "parts", &f->types);
 	parse_windows(ep, o, f);
 	parse_edges(ep, o, f);
 	parse_sides(ep, o, f);
-	f->waits_for = event__string(ep, o, "waits_for", OPTIONAL);
-	f->written_as = event__string(ep, o, "written_as", OPTIONAL);
-	parse_node_list(ep, json_object_get(o, "processes_of"), &f->processes_of);
+	f->waits_for = event__string(ep, o, "waits_for");
+	f->written_as = event__string(ep, o, "written_as");
+	parse_node_list(ep, event__json(ep, o, "processes_of"), &f->processes_of);
 	for (size_t p = 0; p < f->types.n && !ep->err->code; p++)
 		f->partition |= !strcmp(f->types.v[p], "partition");
 }
@@ -292,11 +271,11 @@ static void parse_resource(struct event_parser *ep, struct history *h, const jso
 {
 	struct history_resource *x = ARRAY_ADD(h->resources, h->n_resources);
 
-	x->name = event__string(ep, o, "resource", REQUIRED);
+	x->name = event__string(ep, o, "resource");
 	event__declare(ep, &ep->resources, x->name);
-	x->system = event__string(ep, o, "system", REQUIRED);
-	parse_node_list(ep, event__array(ep, o, "nodes", REQUIRED), &x->nodes);
-	x->every_ns = event__int(ep, o, "every_ns", REQUIRED, 1, HISTORY_T_MAX / 10);
+	x->system = event__string(ep, o, "system");
+	parse_node_list(ep, event__json(ep, o, "nodes"), &x->nodes);
+	x->every_ns = event__int(ep, o, "every_ns");
 }
 
 static void parse_workload(struct event_parser *ep, struct history *h, const json_t *o)
@@ -304,72 +283,60 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	struct history_workload *x = ARRAY_ADD(h->workloads, h->n_workloads);
 	const char *mode;
 
-	x->name = event__string(ep, o, "name", REQUIRED);
+	x->name = event__string(ep, o, "name");
 	event__declare(ep, &ep->workloads, x->name);
-	x->system = event__string(ep, o, "system", REQUIRED);
-	x->check = event__string(ep, o, "check", REQUIRED);
+	x->system = event__string(ep, o, "system");
+	x->check = event__string(ep, o, "check");
 	x->is_set = x->check && !strcmp(x->check, "set");
-	x->ordered = event__bool(ep, o, "ordered", OPTIONAL);
-	parse_node_list(ep, event__array(ep, o, "nodes", REQUIRED), &x->nodes);
-	x->clients = event__count(ep, o, "clients", OPTIONAL);
-	x->timeout_ns = event__time(ep, o, "timeout_ns", OPTIONAL);
+	x->ordered = event__bool(ep, o, "ordered");
+	parse_node_list(ep, event__json(ep, o, "nodes"), &x->nodes);
+	x->clients = event__int(ep, o, "clients");
+	x->timeout_ns = event__int(ep, o, "timeout_ns");
 	x->rate_per_s = event__number(ep, o, "rate_per_s");
 	x->reads = event__number(ep, o, "reads");
-	mode = event__string(ep, o, "mode", OPTIONAL);
+	mode = event__string(ep, o, "mode");
 	x->closed = mode && !strcmp(mode, "closed");
 	x->target = event__node(ep, o, "target");
-	x->retry = event__string(ep, event__object(ep, o, "retry"), "policy", OPTIONAL);
+	x->retry = event__string(ep, event__json(ep, o, "retry"), "policy");
 }
 
 static void parse_probe(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_probe *x = ARRAY_ADD(h->probes, h->n_probes);
 
-	x->name = event__string(ep, o, "name", REQUIRED);
+	x->name = event__string(ep, o, "name");
 	event__declare(ep, &ep->probes, x->name);
-	parse_node_list(ep, event__array(ep, o, "nodes", REQUIRED), &x->nodes);
-	x->failures = event__int(ep, o, "failures", REQUIRED, 1, HISTORY_N_MAX);
-	x->successes = event__int(ep, o, "successes", REQUIRED, 0, HISTORY_N_MAX);
-	x->until_ns = event__time(ep, o, "until_ns", REQUIRED);
+	parse_node_list(ep, event__json(ep, o, "nodes"), &x->nodes);
+	x->failures = event__int(ep, o, "failures");
+	x->successes = event__int(ep, o, "successes");
+	x->until_ns = event__int(ep, o, "until_ns");
 }
 
 /* Parse each object of the array @key with @one. */
 static void parse_list(struct event_parser *ep, struct history *h, const json_t *o, const char *key,
 		       void (*one)(struct event_parser *ep, struct history *h, const json_t *o))
 {
-	const json_t *a = event__array(ep, o, key, OPTIONAL), *x;
+	const json_t *a = event__json(ep, o, key), *x;
 	size_t i;
 
-	json_array_foreach(a, i, x) {
-		event__check_element(ep, x, key, i);
+	json_array_foreach(a, i, x)
 		one(ep, h, x);
-	}
 }
 
 static void parse_run(struct event_parser *ep, struct history *h, const json_t *o)
 {
-	const json_t *seed = json_object_get(o, "seed");
-	int64_t version = event__int(ep, o, "version", REQUIRED, 1, INT32_MAX);
-
-	if (version > 1)
-		event__error(
-			ep,
-			"the record has version %d, written by a newer chaos; this one reads version 1",
-			(int)version);
-	h->name = event__string(ep, o, "name", REQUIRED);
-	h->description = event__string(ep, o, "description", OPTIONAL);
-	h->run_id = event__string(ep, o, "run_id", OPTIONAL);
-	h->kernel = event__string(ep, o, "kernel", OPTIONAL);
-	h->tool = event__string(ep, o, "tool", OPTIONAL);
-	h->mechanism = event__string(ep, o, "mechanism", OPTIONAL);
-	h->duration_ns = event__int(ep, o, "duration_ns", REQUIRED, 0, HISTORY_T_MAX);
-	h->start_realtime_ns = event__int(ep, o, "start_realtime_ns", OPTIONAL, 0, INT64_MAX);
-	h->start_monotonic_ns =
-		event__int(ep, o, "start_monotonic_ns", OPTIONAL, -INT64_MAX, INT64_MAX);
-	h->traffic_bin_ns = event__int(ep, o, "traffic_bin_ns", REQUIRED, 1, HISTORY_T_MAX);
-	if (seed && !json_is_integer(seed) && !json_is_null(seed))
-		event__error(ep, "`seed`: expected an integer");
-	h->seed = seed ? json_incref((json_t *)seed) : json_null();
+	h->version = ep->version;
+	h->name = event__string(ep, o, "name");
+	h->description = event__string(ep, o, "description");
+	h->run_id = event__string(ep, o, "run_id");
+	h->kernel = event__string(ep, o, "kernel");
+	h->tool = event__string(ep, o, "tool");
+	h->mechanism = event__string(ep, o, "mechanism");
+	h->duration_ns = event__int(ep, o, "duration_ns");
+	h->start_realtime_ns = event__int(ep, o, "start_realtime_ns");
+	h->start_monotonic_ns = event__int(ep, o, "start_monotonic_ns");
+	h->traffic_bin_ns = event__int(ep, o, "traffic_bin_ns");
+	h->seed = event__has(ep, o, "seed") ? json_integer(event__int(ep, o, "seed")) : json_null();
 	parse_strings(ep, o, "nodes", &h->nodes);
 	for (size_t i = 0; i < h->nodes.n; i++)
 		event__declare(ep, &ep->nodes, h->nodes.v[i]);
@@ -377,7 +344,7 @@ static void parse_run(struct event_parser *ep, struct history *h, const json_t *
 	parse_cluster(ep, h, o);
 	parse_strings(ep, o, "expect", &h->expect);
 	parse_strings(ep, o, "allow", &h->allow);
-	h->no_server_exits = !json_object_get(o, "allow"); /* both were added in the same version */
+	h->no_server_exits = !event__has(ep, o, "allow"); /* both were added in the same version */
 	parse_strings(ep, o, "exempt", &h->exempt);
 	parse_list(ep, h, o, "faults", parse_fault_plan);
 	parse_list(ep, h, o, "resources", parse_resource);
@@ -393,26 +360,24 @@ static void parse_traffic(struct event_parser *ep, struct history *h, const json
 
 	x->t_ns = ep->t_ns;
 	x->node = event__name(ep, &ep->nodes, o, "node");
-	x->bin_ns = event__int(ep, o, "bin_ns", REQUIRED, 0, HISTORY_T_MAX);
+	x->bin_ns = event__int(ep, o, "bin_ns");
 	for (size_t i = 0; i < TRAFFIC_COUNT; i++)
-		x->counts[i] = event__count(ep, o, history_traffic_names[i], REQUIRED);
+		x->counts[i] = event__int(ep, o, history_traffic_names[i]);
 }
 
 static int parse_proto(struct event_parser *ep, const json_t *o)
 {
-	const char *s = json_string_value(json_object_get(o, "proto"));
+	struct event_value proto = event__get(ep, o, "proto");
 
-	if (!s)
-		return (int)event__int(ep, o, "proto", REQUIRED, 0, 255);
-	if (strcmp(s, "tcp") && strcmp(s, "udp"))
-		event__error(ep, "`proto`: unknown value `%.60s`", s);
-	return *s == 't' ? 6 : 17;
+	if (!proto.s)
+		return (int)proto.i;
+	return strcmp(proto.s, "tcp") ? IPPROTO_UDP : IPPROTO_TCP;
 }
 
 /* Parse an array with one count per bin. Returns NULL if it is absent, which means all zeros. */
 static int64_t *parse_counts(struct event_parser *ep, const json_t *o, const char *key, size_t n)
 {
-	const json_t *a = event__array(ep, o, key, OPTIONAL), *x;
+	const json_t *a = event__json(ep, o, key), *x;
 	int64_t *v;
 	size_t i;
 
@@ -424,12 +389,8 @@ static int64_t *parse_counts(struct event_parser *ep, const json_t *o, const cha
 		return NULL;
 	}
 	v = xcalloc(n, sizeof(*v));
-	json_array_foreach(a, i, x) {
+	json_array_foreach(a, i, x)
 		v[i] = json_integer_value(x);
-		if (!json_is_integer(x) || v[i] < 0 || v[i] > HISTORY_BIN_MAX)
-			event__error(ep, "`%s`[%zu]: expected an integer from 0 to %lld", key, i,
-				     HISTORY_BIN_MAX);
-	}
 	return v;
 }
 
@@ -437,13 +398,13 @@ static void parse_bins(struct event_parser *ep, struct history *h, const json_t 
 {
 	struct history_bins *b = ARRAY_ADD(h->bins, h->n_bins);
 
-	b->client = event__edge_end(ep, json_object_get(o, "client"));
-	b->server = event__edge_end(ep, json_object_get(o, "server"));
+	b->client = event__edge_end(ep, event__get(ep, o, "client").s);
+	b->server = event__edge_end(ep, event__get(ep, o, "server").s);
 	b->proto = parse_proto(ep, o);
-	b->port = event__int_or_zero(ep, o, "port", 65535);
-	b->start_ns = event__time(ep, o, "start_ns", REQUIRED);
-	b->bin_ns = event__int(ep, o, "bin_ns", REQUIRED, 1, HISTORY_T_MAX);
-	b->n = (size_t)event__int(ep, o, "n", REQUIRED, 1, HISTORY_BINS_MAX);
+	b->port = event__int_or_zero(ep, o, "port");
+	b->start_ns = event__int(ep, o, "start_ns");
+	b->bin_ns = event__int(ep, o, "bin_ns");
+	b->n = (size_t)event__int(ep, o, "n");
 	if (b->bin_ns > (HISTORY_T_MAX - (b->start_ns > 0 ? b->start_ns : 0)) / (int64_t)b->n)
 		event__error(ep, "the bins end later than any run");
 	for (size_t i = 0; i < BINS_COUNT; i++)
@@ -456,31 +417,28 @@ static void parse_listen(struct event_parser *ep, struct history *h, const json_
 
 	l->t_ns = ep->t_ns;
 	l->node = event__name(ep, &ep->nodes, o, "node");
-	l->port = (int)event__int(ep, o, "port", REQUIRED, 0, 65535);
-	l->queue = event__count(ep, o, "queue", REQUIRED);
-	l->backlog = event__count(ep, o, "backlog", OPTIONAL);
-	l->overflows = event__count(ep, o, "overflows", OPTIONAL);
-	l->drops = event__count(ep, o, "drops", OPTIONAL);
+	l->port = (int)event__int(ep, o, "port");
+	l->queue = event__int(ep, o, "queue");
+	l->backlog = event__int(ep, o, "backlog");
+	l->overflows = event__int(ep, o, "overflows");
+	l->drops = event__int(ep, o, "drops");
 }
 
 static void parse_reasons(struct event_parser *ep, const json_t *o, struct history_reason_count **v,
 			  size_t *n)
 {
-	json_t *packets = json_object_get(o, "reasons"), *unused;
-	int64_t from_ns = event__time(ep, o, "from_ns", OPTIONAL);
-	const json_t *node = json_object_get(o, "node");
-	int at = !node || json_is_null(node) ? HISTORY_OTHER : event__edge_end(ep, node);
+	json_t *packets = (json_t *)event__json(ep, o, "reasons"), *unused;
+	int64_t from_ns = event__int(ep, o, "from_ns");
+	int at = event__edge_end(ep, event__get(ep, o, "node").s);
 	const char *name;
 
-	if (!json_is_object(packets))
-		event__error(ep, "`reasons`: expected an object");
 	json_object_foreach(packets, name, unused)
 		*ARRAY_ADD(*v, *n) = (struct history_reason_count){
 			.t_ns = ep->t_ns,
 			.from_ns = from_ns,
 			.node = at,
 			.reason = event__intern(ep, name),
-			.packets = event__count(ep, packets, name, REQUIRED),
+			.packets = event__int(ep, packets, name),
 		};
 }
 
@@ -498,23 +456,22 @@ static void parse_resets(struct event_parser *ep, struct history *h, const json_
 
 static void parse_vrrp_sender(struct event_parser *ep, struct history *h, const json_t *o)
 {
-	static const char *const events[] = {"appeared", "stopped"};
 	struct history_sender *x = ARRAY_ADD(h->senders, h->n_senders);
 	const char *source, *mac;
 	char sender[128];
 
 	x->resource = event__name(ep, &ep->resources, o, "resource");
 	x->node = event__name(ep, &ep->nodes, o, "node");
-	x->stopped = event__enum(ep, o, "event", events, ARRAY_SIZE(events));
-	source = event__string(ep, o, "source", REQUIRED);
-	mac = event__string(ep, o, "mac", REQUIRED);
+	x->stopped = event__enum(ep, "event");
+	source = event__string(ep, o, "source");
+	mac = event__string(ep, o, "mac");
 	snprintf(sender, sizeof(sender), "%.64s (%.32s)", source ?: "", mac ?: "");
 	x->source = event__intern(ep, sender);
-	x->vrid = event__int(ep, o, "vrid", REQUIRED, 0, 255);
-	x->family = event__int(ep, o, "family", REQUIRED, 4, 6);
-	x->interval_ns = event__int(ep, o, "interval_ns", REQUIRED, 0, HISTORY_T_MAX);
-	x->from_ns = event__time(ep, o, "from_ns", REQUIRED);
-	x->to_ns = event__time(ep, o, "to_ns", REQUIRED);
+	x->vrid = event__int(ep, o, "vrid");
+	x->family = event__int(ep, o, "family");
+	x->interval_ns = event__int(ep, o, "interval_ns");
+	x->from_ns = event__int(ep, o, "from_ns");
+	x->to_ns = event__int(ep, o, "to_ns");
 	if (x->to_ns < x->from_ns)
 		event__error(ep, "`to_ns` is before `from_ns`");
 }
@@ -526,9 +483,9 @@ static void parse_garp(struct event_parser *ep, struct history *h, const json_t 
 	x->t_ns = ep->t_ns;
 	x->resource = event__name(ep, &ep->resources, o, "resource");
 	x->node = event__name(ep, &ep->nodes, o, "node");
-	x->address = event__string(ep, o, "address", REQUIRED);
-	x->mac = event__string(ep, o, "mac", REQUIRED);
-	x->previous_mac = event__string(ep, o, "was", OPTIONAL);
+	x->address = event__string(ep, o, "address");
+	x->mac = event__string(ep, o, "mac");
+	x->previous_mac = event__string(ep, o, "was");
 }
 
 /* ---- the other events ---- */
@@ -538,7 +495,7 @@ static void parse_phase(struct event_parser *ep, struct history *h, const json_t
 	struct history_phase *p = ARRAY_ADD(h->phases, h->n_phases);
 
 	p->t_ns = ep->t_ns;
-	p->phase = event__string(ep, o, "phase", REQUIRED);
+	p->phase = event__string(ep, o, "phase");
 }
 
 static void parse_node(struct event_parser *ep, struct history *h, const json_t *o)
@@ -547,9 +504,9 @@ static void parse_node(struct event_parser *ep, struct history *h, const json_t 
 
 	e->t_ns = ep->t_ns;
 	e->node = event__name(ep, &ep->nodes, o, "node");
-	e->event = event__string(ep, o, "event", REQUIRED);
-	e->command = event__string(ep, o, "command", OPTIONAL);
-	e->status = event__string(ep, o, "status", OPTIONAL);
+	e->event = event__string(ep, o, "event");
+	e->command = event__string(ep, o, "command");
+	e->status = event__string(ep, o, "status");
 }
 
 /* A server exited during the run. Its status is formatted as in the "node" event. */
@@ -561,54 +518,46 @@ static void parse_server_exit(struct event_parser *ep, struct history *h, const 
 	e->t_ns = ep->t_ns;
 	e->event = "server_exit";
 	e->node = event__name(ep, &ep->nodes, o, "node");
-	e->command = event__string(ep, o, "command", OPTIONAL);
-	e->output_tail = event__string(ep, o, "last", OPTIONAL);
-	e->fault = event__string(ep, o, "fault", OPTIONAL);
-	e->status = event__string(ep, o, "signal", OPTIONAL);
-	snprintf(status, sizeof(status), "exit status %d",
-		 event__int_or_zero(ep, o, "status", 255));
+	e->command = event__string(ep, o, "command");
+	e->output_tail = event__string(ep, o, "last");
+	e->fault = event__string(ep, o, "fault");
+	e->status = event__string(ep, o, "signal");
+	snprintf(status, sizeof(status), "exit status %d", event__int_or_zero(ep, o, "status"));
 	if (!e->status)
 		e->status = event__intern(ep, status);
 }
 
 static void parse_cleared(struct event_parser *ep, const json_t *o, struct history_fault_event *e)
 {
-	const json_t *hits = event__object(ep, o, "hits"), *edges, *x;
+	const json_t *hits = event__json(ep, o, "hits"), *edges, *x;
 	size_t i;
 
 	for (i = 0; i < HITS; i++)
-		e->hits[i] = event__count(ep, hits, hit_names[i], OPTIONAL);
-	edges = event__array(ep, o, "edges", OPTIONAL);
+		e->hits[i] = event__int(ep, hits, hit_names[i]);
+	edges = event__json(ep, o, "edges");
 	json_array_foreach(edges, i, x) {
 		struct history_edge_hits *to = ARRAY_ADD(e->edges, e->n_edges);
 
-		if (!json_is_object(x))
-			event__error(ep, "`edges`: expected objects");
-		to->edge.from = event__edge_end(ep, json_object_get(x, "from"));
-		to->edge.to = event__edge_end(ep, json_object_get(x, "to"));
-		to->matched = event__count(ep, x, "matched", OPTIONAL);
-		to->matched_bytes = event__count(ep, x, "matched_bytes", OPTIONAL);
-		to->dropped = event__count(ep, x, "dropped", OPTIONAL);
-		to->first_hit_ns = event__time(ep, x, "first_hit_ns", OPTIONAL);
-		to->last_hit_ns = event__time(ep, x, "last_hit_ns", OPTIONAL);
+		to->edge.from = event__edge_end(ep, event__get(ep, x, "from").s);
+		to->edge.to = event__edge_end(ep, event__get(ep, x, "to").s);
+		to->matched = event__int(ep, x, "matched");
+		to->matched_bytes = event__int(ep, x, "matched_bytes");
+		to->dropped = event__int(ep, x, "dropped");
+		to->first_hit_ns = event__int(ep, x, "first_hit_ns");
+		to->last_hit_ns = event__int(ep, x, "last_hit_ns");
 	}
 }
 
 static void parse_fault(struct event_parser *ep, struct history *h, const json_t *o)
 {
-	static const char *const events[] = {
-		[FAULT_ARMED] = "armed",
-		[FAULT_FIRST_HIT] = "first_hit",
-		[FAULT_CLEARED] = "cleared",
-	};
 	struct history_fault_event *e = ARRAY_ADD(h->fault_events, h->n_fault_events);
 
 	e->t_ns = ep->t_ns;
 	for (size_t i = 0; i < HITS; i++)
 		e->hits[i] = HISTORY_NONE;
 	e->fault = event__name(ep, &ep->faults, o, "fault");
-	e->occurrence = event__count(ep, o, "occurrence", REQUIRED);
-	e->event = (enum fault_event)event__enum(ep, o, "event", events, ARRAY_SIZE(events));
+	e->occurrence = event__int(ep, o, "occurrence");
+	e->event = (enum fault_event)event__enum(ep, "event");
 	if (e->event == FAULT_CLEARED)
 		parse_cleared(ep, o, e);
 }
@@ -616,9 +565,9 @@ static void parse_fault(struct event_parser *ep, struct history *h, const json_t
 /* Return the cause of an event that failed with the message @error. */
 static enum cause parse_cause(struct event_parser *ep, const json_t *o, const char *error)
 {
-	if (event__get(ep, o, "cause").type == FIELD_NONE)
+	if (!event__has(ep, o, "cause"))
 		return legacy__cause(error);
-	return (enum cause)(1 + event__enum(ep, o, "cause", cause_names + 1, CAUSE_COUNT - 1));
+	return (enum cause)(1 + event__enum(ep, "cause"));
 }
 
 static void parse_role(struct event_parser *ep, struct history *h, const json_t *o)
@@ -627,15 +576,14 @@ static void parse_role(struct event_parser *ep, struct history *h, const json_t 
 
 	x->resource = event__name(ep, &ep->resources, o, "resource");
 	x->node = event__name(ep, &ep->nodes, o, "node");
-	x->host = event_host(ep, h, o);
-	x->role = (enum role)event__enum(ep, o, "role", history_role_names,
-					 ARRAY_SIZE(history_role_names));
-	x->send_ns = event__time(ep, o, "send_ns", REQUIRED);
-	x->recv_ns = event__time(ep, o, "recv_ns", REQUIRED);
-	x->claim = event__bool(ep, o, "claim", OPTIONAL) && x->role != ROLE_ERROR;
-	x->epoch = event__int(ep, o, "epoch", OPTIONAL, INT64_MIN + 1, INT64_MAX);
-	x->leader = event__string(ep, o, "leader", OPTIONAL);
-	x->error = event__string(ep, o, "error", OPTIONAL);
+	x->host = event_host(ep, h);
+	x->role = (enum role)event__enum(ep, "role");
+	x->send_ns = event__int(ep, o, "send_ns");
+	x->recv_ns = event__int(ep, o, "recv_ns");
+	x->claim = event__bool(ep, o, "claim") && x->role != ROLE_ERROR;
+	x->epoch = event__int(ep, o, "epoch");
+	x->leader = event__string(ep, o, "leader");
+	x->error = event__string(ep, o, "error");
 	x->cause = x->role == ROLE_ERROR ? parse_cause(ep, o, x->error) : CAUSE_NONE;
 	if (x->recv_ns < x->send_ns)
 		event__error(ep, "`recv_ns` is before `send_ns`");
@@ -674,25 +622,19 @@ static bool is_allowed(const struct history_workload *w, enum op_verb v)
 static void parse_verb(struct event_parser *ep, struct history *h, const json_t *o,
 		       struct history_op *x)
 {
-	static const char *const verbs[VERB_COUNT] = {
-		[VERB_ADD] = "add",	    [VERB_READ] = "read",	[VERB_WRITE] = "write",
-		[VERB_CAS] = "cas",	    [VERB_INC] = "inc",		[VERB_PUSH] = "push",
-		[VERB_POP] = "pop",	    [VERB_ACQUIRE] = "acquire", [VERB_RELEASE] = "release",
-		[VERB_REQUEST] = "request", [VERB_USE] = "use",
-	};
 	static const char *const aux_keys[VERB_COUNT] = {
 		[VERB_CAS] = "expect", [VERB_USE] = "place"};
 
-	x->verb = (enum op_verb)event__enum(ep, o, "op", verbs, ARRAY_SIZE(verbs));
+	x->verb = (enum op_verb)event__enum(ep, "op");
 	x->kind = x->verb == VERB_READ ? OP_READ : x->verb == VERB_REQUEST ? OP_REQUEST : OP_ADD;
 	if (!ep->err->code && !is_allowed(&h->workloads[x->workload], x->verb))
 		event__error(ep, "`op`: a %s has no %s", h->workloads[x->workload].check,
-			     verbs[x->verb]);
-	x->value = event__int(ep, o, "value", has_value(x->verb) ? REQUIRED : OPTIONAL,
-			      -HISTORY_N_MAX, HISTORY_N_MAX);
-	x->aux = event__int(ep, o, aux_keys[x->verb] ?: "token", OPTIONAL, -HISTORY_N_MAX,
-			    HISTORY_N_MAX);
-	x->lease_ns = event__int(ep, o, "lease_ns", OPTIONAL, 0, HISTORY_T_MAX / 2);
+			     event__get(ep, o, "op").s);
+	if (has_value(x->verb))
+		event__require(ep, o, "value");
+	x->value = event__int(ep, o, "value");
+	x->aux = event__int(ep, o, aux_keys[x->verb] ?: "token");
+	x->lease_ns = event__int(ep, o, "lease_ns");
 }
 
 /* Return the number of a string key. Each distinct string gets its own. */
@@ -712,24 +654,20 @@ static int key_number(struct event_parser *ep, struct history *h, const char *ke
 
 static int parse_key(struct event_parser *ep, struct history *h, const json_t *o)
 {
-	struct event_field m = event__get(ep, o, "key");
+	struct event_value key = event__get(ep, o, "key");
 
-	if (m.type == FIELD_STRING)
-		return key_number(ep, h, m.s);
-	if (m.type == FIELD_NONE)
-		return HISTORY_KEY_NONE;
-	if (m.type != FIELD_INT)
-		event__error(ep, "`key`: expected an integer or a string");
-	return event__int_or_zero(ep, o, "key", HISTORY_KEY_MAX);
+	if (key.s)
+		return key_number(ep, h, key.s);
+	return key.type == VALUE_NONE ? HISTORY_KEY_NONE : (int)key.i;
 }
 
 static void parse_attempt(struct event_parser *ep, struct history *h, const json_t *o,
 			  struct history_op *x)
 {
-	x->request_id = event__int(ep, o, "intent", OPTIONAL, -HISTORY_N_MAX, HISTORY_N_MAX);
-	x->attempt = event__int_or_zero(ep, o, "attempt", INT_MAX);
-	x->status = event__int_or_zero(ep, o, "status", 999);
-	x->new_conn = event__bool(ep, o, "conn", OPTIONAL);
+	x->request_id = event__int(ep, o, "intent");
+	x->attempt = event__int_or_zero(ep, o, "attempt");
+	x->status = event__int_or_zero(ep, o, "status");
+	x->new_conn = event__bool(ep, o, "conn");
 	x->key = parse_key(ep, h, o);
 	x->attempts = x->invoke_ns != HISTORY_NONE;
 	x->service_ns = x->attempts ? x->return_ns - x->invoke_ns : HISTORY_NONE;
@@ -737,22 +675,20 @@ static void parse_attempt(struct event_parser *ep, struct history *h, const json
 
 static void parse_op(struct event_parser *ep, struct history *h, const json_t *o)
 {
-	static const char *const outcomes[] = {
-		[OP_OK] = "ok", [OP_FAIL] = "fail", [OP_UNKNOWN] = "unknown"};
 	struct history_op x;
 
 	memset(&x, 0, sizeof(x)); /* including the padding; see history_ops.c */
 	x.workload = event__name(ep, &ep->workloads, o, "workload");
-	x.client = (int)event__int(ep, o, "client", REQUIRED, 0, INT_MAX);
+	x.client = (int)event__int(ep, o, "client");
 	x.node = event__name(ep, &ep->nodes, o, "node");
-	x.host = event_host(ep, h, o);
-	x.outcome = (enum op_outcome)event__enum(ep, o, "outcome", outcomes, ARRAY_SIZE(outcomes));
+	x.host = event_host(ep, h);
+	x.outcome = (enum op_outcome)event__enum(ep, "outcome");
 	parse_verb(ep, h, o, &x);
-	x.intended_ns = event__time(ep, o, "intended_ns", REQUIRED);
-	x.invoke_ns = event__time(ep, o, "invoke_ns", OPTIONAL);
-	x.return_ns = event__time(ep, o, "return_ns", OPTIONAL);
-	x.found = event__bool(ep, o, "found", OPTIONAL);
-	x.error = event__string(ep, o, "error", OPTIONAL);
+	x.intended_ns = event__int(ep, o, "intended_ns");
+	x.invoke_ns = event__int(ep, o, "invoke_ns");
+	x.return_ns = event__int(ep, o, "return_ns");
+	x.found = event__bool(ep, o, "found");
+	x.error = event__string(ep, o, "error");
 	if (x.outcome != OP_OK)
 		x.cause = parse_cause(ep, o, x.error);
 	if (x.invoke_ns == HISTORY_NONE && x.cause != CAUSE_STALLED)
@@ -795,20 +731,16 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	f->t_ns = ep->t_ns;
 	f->workload = event__name(ep, &ep->workloads, o, "workload");
 	f->node = event__name(ep, &ep->nodes, o, "node");
-	f->ok = event__bool(ep, o, "ok", REQUIRED);
-	f->attempt = event__count(ep, o, "attempt", OPTIONAL);
+	f->ok = event__bool(ep, o, "ok");
+	f->attempt = event__int(ep, o, "attempt");
 	f->attempt = f->attempt == HISTORY_NONE ? 0 : f->attempt;
-	f->error = event__string(ep, o, "error", OPTIONAL);
-	values = event__array(ep, o, "values", f->ok ? REQUIRED : OPTIONAL);
+	f->error = event__string(ep, o, "error");
+	if (f->ok)
+		event__require(ep, o, "values");
+	values = event__json(ep, o, "values");
 	f->ranges = xcalloc(json_array_size(values) + 1, sizeof(*f->ranges));
-	json_array_foreach(values, i, x) {
-		int64_t range[2];
-
-		if (event__range(x, -HISTORY_N_MAX, HISTORY_N_MAX, range))
-			f->ranges[f->n_ranges++] = (struct history_range){range[0], range[1]};
-		else
-			event__error(ep, "`values`[%zu]: expected [first, last]", i);
-	}
+	json_array_foreach(values, i, x)
+		f->ranges[f->n_ranges++] = (struct history_range){int_at(x, 0), int_at(x, 1)};
 	merge_ranges(f);
 }
 
@@ -818,8 +750,8 @@ static void parse_probe_gap(struct event_parser *ep, struct history *h, const js
 
 	g->resource = event__name(ep, &ep->resources, o, "resource");
 	g->node = event__name(ep, &ep->nodes, o, "node");
-	g->from_ns = event__time(ep, o, "from_ns", REQUIRED);
-	g->to_ns = event__time(ep, o, "to_ns", REQUIRED);
+	g->from_ns = event__int(ep, o, "from_ns");
+	g->to_ns = event__int(ep, o, "to_ns");
 	if (g->to_ns < g->from_ns)
 		event__error(ep, "`to_ns` is before `from_ns`");
 }
@@ -830,14 +762,11 @@ static void parse_load(struct event_parser *ep, struct history *h, const json_t 
 	const json_t *counts;
 
 	event__name(ep, &ep->workloads, o, "workload");
-	counts = event__array(ep, o, "lateness_counts", OPTIONAL);
+	counts = event__json(ep, o, "lateness_counts");
 	for (size_t i = 0; i + 1 < json_array_size(counts); i += 2) {
-		const json_t *bucket = json_array_get(counts, i),
-			     *count = json_array_get(counts, i + 1);
-		json_int_t b = json_integer_value(bucket), n = json_integer_value(count);
+		int64_t b = int_at(counts, i), n = int_at(counts, i + 1);
 
-		if (!json_is_integer(bucket) || !json_is_integer(count) || b < 0 ||
-		    b >= HIST_BUCKETS || n < 0 || n > HISTORY_N_MAX) {
+		if (b >= HIST_BUCKETS) {
 			event__error(ep, "`lateness_counts`[%zu]: expected a bucket and its count",
 				     i);
 			return;
@@ -853,25 +782,26 @@ static void parse_load(struct event_parser *ep, struct history *h, const json_t 
 static void parse_note(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_note *x = ARRAY_ADD(h->notes, h->n_notes);
-	bool guard = !strcmp(ep->type, "guard");
+	bool guard = ep->type == EVENT_GUARD;
 
 	x->t_ns = ep->t_ns;
-	x->level = guard ? "error" : event__string(ep, o, "level", REQUIRED);
-	x->text = event__string(ep, o, "text", REQUIRED);
+	x->level = guard ? "error" : event__string(ep, o, "level");
+	x->text = event__string(ep, o, "text");
 }
 
 static void parse_impairment(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_impairment *x = ARRAY_ADD(h->impairments, h->n_impairments);
 
-	x->kind = event__enum(ep, o, "kind", impairment_names, IMPAIRMENT_KINDS);
-	x->fault = event__get(ep, o, "fault").type == FIELD_NONE
-			   ? HISTORY_NO_FAULT
-			   : event__name(ep, &ep->faults, o, "fault");
-	x->from_ns = event__time(ep, o, "from_ns", REQUIRED);
-	x->to_ns = event__int(ep, o, "to_ns", REQUIRED, x->from_ns, HISTORY_T_MAX);
-	x->packets = event__count(ep, o, "packets", OPTIONAL);
-	x->text = event__string(ep, o, "text", REQUIRED);
+	x->kind = event__enum(ep, "kind");
+	x->fault = event__has(ep, o, "fault") ? event__name(ep, &ep->faults, o, "fault")
+					      : HISTORY_NO_FAULT;
+	x->from_ns = event__int(ep, o, "from_ns");
+	x->to_ns = event__int(ep, o, "to_ns");
+	if (x->to_ns < x->from_ns)
+		event__error(ep, "`to_ns` is before `from_ns`");
+	x->packets = event__int(ep, o, "packets");
+	x->text = event__string(ep, o, "text");
 	/* The timeline of the report shows it among the notes. */
 	*ARRAY_ADD(h->notes, h->n_notes) = (struct history_note){ep->t_ns, "warning", x->text};
 }
@@ -891,9 +821,11 @@ static void parse_probe_result(struct event_parser *ep, struct history *h, const
 	a->t_ns = ep->t_ns;
 	a->probe = event__name(ep, &ep->probes, o, "probe");
 	a->node = event__node(ep, o, "node");
-	a->error = event__string(ep, o, "error",
-				 event__bool(ep, o, "good", REQUIRED) ? OPTIONAL : REQUIRED);
-	a->cause = a->error ? parse_cause(ep, o, a->error) : CAUSE_NONE;
+	if (event__bool(ep, o, "good"))
+		return;
+	event__require(ep, o, "error");
+	a->error = event__string(ep, o, "error");
+	a->cause = parse_cause(ep, o, a->error);
 }
 
 static void parse_left_out(struct event_parser *ep, struct history *h, const json_t *o)
@@ -908,7 +840,7 @@ static void parse_left_out(struct event_parser *ep, struct history *h, const jso
 static void parse_probe_until(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	int probe = event__name(ep, &ep->probes, o, "probe");
-	int64_t until_ns = event__time(ep, o, "until_ns", REQUIRED);
+	int64_t until_ns = event__int(ep, o, "until_ns");
 
 	if (!ep->err->code)
 		h->probes[probe].until_ns = until_ns;
@@ -921,70 +853,56 @@ static void parse_end(struct event_parser *ep, struct history *h, const json_t *
 
 	e->present = true;
 	e->t_ns = ep->t_ns;
-	e->status = event__string(ep, o, "status", REQUIRED);
-	e->reason = event__string(ep, o, "reason", OPTIONAL);
-	e->restored = event__bool(ep, o, "restored", OPTIONAL);
-	rec = event__object(ep, o, "recorder");
-	e->events = event__count(ep, rec, "events", OPTIONAL);
-	e->lost_events = event__count(ep, rec, "lost_events", OPTIONAL);
-	e->probe_gaps = event__count(ep, rec, "probe_gaps", OPTIONAL);
-	e->late_bins = event__count(ep, rec, "late_bins", OPTIONAL);
-	e->unnamed_flows = event__count(ep, rec, "unnamed_flows", OPTIONAL);
-	e->sched_delay_ns = event__count(ep, rec, "held_up_ns", OPTIONAL);
+	e->status = event__string(ep, o, "status");
+	e->reason = event__string(ep, o, "reason");
+	e->restored = event__bool(ep, o, "restored");
+	rec = event__json(ep, o, "recorder");
+	e->events = event__int(ep, rec, "events");
+	e->lost_events = event__int(ep, rec, "lost_events");
+	e->probe_gaps = event__int(ep, rec, "probe_gaps");
+	e->late_bins = event__int(ep, rec, "late_bins");
+	e->unnamed_flows = event__int(ep, rec, "unnamed_flows");
+	e->sched_delay_ns = event__int(ep, rec, "held_up_ns");
 }
 
 /* These events are for people who read the file. Nothing is computed from them. */
 static void parse_member(struct event_parser *ep, struct history *h, const json_t *o)
 {
-	static const char *const events[] = {"joined", "left"};
-
 	(void)h;
 	event__name(ep, &ep->nodes, o, "endpoint");
-	event__enum(ep, o, "event", events, ARRAY_SIZE(events));
 }
 
-static const struct {
-	const char *type;
-	void (*read)(struct event_parser *ep, struct history *h, const json_t *o);
-} event_types[] = {
-	/* most frequent first */
-	{"op", parse_op},
-	{"role", parse_role},
-	{"bins", parse_bins},
-	{"traffic", parse_traffic},
-	{"listen", parse_listen},
-	{"role_change", parse_role_change},
-	{"fault", parse_fault},
-	{"phase", parse_phase},
-	{"node", parse_node},
-	{"server_exit", parse_server_exit},
-	{"final", parse_final},
-	{"probe", parse_probe_result},
-	{"probe_gap", parse_probe_gap},
-	{"probe_until", parse_probe_until},
-	{"left_out", parse_left_out},
-	{"vrrp_sender", parse_vrrp_sender},
-	{"garp", parse_garp},
-	{"drops", parse_drops},
-	{"resets", parse_resets},
-	{"note", parse_note},
-	{"impairment", parse_impairment},
-	{"member", parse_member},
-	{"place", parse_place},
-	{"load", parse_load},
-	{"guard", parse_note},
-	{"end", parse_end},
+/* An event without a function is only validated. */
+static void (*const parsers[EVENT_TYPES])(struct event_parser *ep, struct history *h,
+					  const json_t *o) = {
+	[EVENT_RUN] = parse_run,
+	[EVENT_OP] = parse_op,
+	[EVENT_ROLE] = parse_role,
+	[EVENT_BINS] = parse_bins,
+	[EVENT_TRAFFIC] = parse_traffic,
+	[EVENT_LISTEN] = parse_listen,
+	[EVENT_ROLE_CHANGE] = parse_role_change,
+	[EVENT_FAULT] = parse_fault,
+	[EVENT_PHASE] = parse_phase,
+	[EVENT_NODE] = parse_node,
+	[EVENT_SERVER_EXIT] = parse_server_exit,
+	[EVENT_FINAL] = parse_final,
+	[EVENT_PROBE] = parse_probe_result,
+	[EVENT_PROBE_GAP] = parse_probe_gap,
+	[EVENT_PROBE_UNTIL] = parse_probe_until,
+	[EVENT_LEFT_OUT] = parse_left_out,
+	[EVENT_VRRP_SENDER] = parse_vrrp_sender,
+	[EVENT_GARP] = parse_garp,
+	[EVENT_DROPS] = parse_drops,
+	[EVENT_RESETS] = parse_resets,
+	[EVENT_NOTE] = parse_note,
+	[EVENT_IMPAIRMENT] = parse_impairment,
+	[EVENT_MEMBER] = parse_member,
+	[EVENT_PLACE] = parse_place,
+	[EVENT_LOAD] = parse_load,
+	[EVENT_GUARD] = parse_note,
+	[EVENT_END] = parse_end,
 };
-
-static void parse_event(struct event_parser *ep, struct history *h, const json_t *o)
-{
-	for (size_t i = 0; i < ARRAY_SIZE(event_types); i++)
-		if (!strcmp(ep->type, event_types[i].type)) {
-			event_types[i].read(ep, h, o);
-			return;
-		}
-	event__error(ep, "no such event");
-}
 
 /* ---- lines, and the finished history ---- */
 
@@ -1046,75 +964,9 @@ static void derive_fault_windows(struct history *h)
 	}
 }
 
-/* Parse an event. If @o is NULL, its fields come from event__parse_flat(). */
-static int read_event(struct event_parser *ep, struct history *h, const json_t *o)
-{
-	ep->type = NULL;
-	if (o && !json_is_object(o))
-		event__error(ep, "expected a JSON object");
-	ep->type = event__get(ep, o, "type").s;
-	if (!ep->type)
-		event__error(ep, "expected an event: `type` is missing");
-	ep->t_ns = event__time(ep, o, "t_ns", REQUIRED);
-	if (ep->type && !strcmp(ep->type, "run") != !h->n_events)
-		event__error(ep, h->n_events ? "there can be only one"
-					     : "expected the run event first");
-	if (h->end.present)
-		event__error(ep, "it comes after the end event");
-	if (ep->err->code)
-		return ep->err->code;
-	if (h->n_events)
-		parse_event(ep, h, o);
-	else
-		parse_run(ep, h, o);
-
-	h->n_events++;
-	if (ep->t_ns > h->last_ns)
-		h->last_ns = ep->t_ns;
-	return ep->err->code;
-}
-
 static void add_warning(struct history *h, const char *text)
 {
 	*ARRAY_ADD(h->notes, h->n_notes) = (struct history_note){h->last_ns, "warning", text};
-}
-
-/* Return the last event that starts inside @line, or NULL. */
-static char *last_event(char *line, size_t len)
-{
-	static const char prefix[] = "{\"t_ns\":";
-	char *end = line + len, *at = line, *last = NULL;
-
-	while ((at = memmem(at + 1, (size_t)(end - at - 1), prefix, strlen(prefix))))
-		last = at;
-	return last;
-}
-
-static int read_line(struct event_parser *ep, struct history *h, char *line, size_t len)
-{
-	json_auto_t *o = NULL;
-	json_error_t je;
-	char *next;
-	int r;
-
-	if (event__parse_flat(ep, line, len))
-		return read_event(ep, h, NULL);
-	o = json_loadb(line, len, JSON_REJECT_DUPLICATES, &je);
-	ep->type = NULL;
-	if (!o && (!len || line[len - 1] != '\n')) {
-		add_warning(h, "the last line of the record is truncated and was ignored");
-		return 0;
-	}
-	/* A process was killed in the middle of a write, and another one continued the line. */
-	if (!o && (next = last_event(line, len))) {
-		add_warning(h, "a line of the record is truncated and was ignored");
-		return read_line(ep, h, next, len - (size_t)(next - line));
-	}
-	if (!o)
-		event__error(ep, "column %d: not JSON: %.200s", je.column, je.text);
-	r = o ? read_event(ep, h, o) : ep->err->code;
-	ep->type = NULL; /* it pointed into @o */
-	return r;
 }
 
 /* ---- reading the file, which may still be growing ---- */
@@ -1123,8 +975,6 @@ struct history_reader {
 	struct event_parser parser;
 	struct error err;
 	struct history *h;
-	FILE *f;
-	off_t at; /* offset in @f of the first unread line */
 	char *name, *dir;
 };
 
@@ -1134,8 +984,8 @@ void history_reader__free(struct history_reader *r)
 		return;
 	event_parser__reset(&r->parser);
 	history__free(r->h);
-	if (r->f)
-		fclose(r->f);
+	if (r->parser.f)
+		fclose(r->parser.f);
 	free(r->name);
 	free(r->dir);
 	free(r);
@@ -1166,39 +1016,23 @@ static struct history_reader *new_reader(const char *name)
 static int read_lines(struct history_reader *x, size_t max, bool last)
 {
 	struct event_parser *ep = &x->parser;
-	_cleanup_free_ char *line = NULL;
-	size_t size = 0;
-	int r = ep->err->code;
+	struct history *h = x->h;
 
-	if (r)
-		return r;
 	for (; max; max--) {
-		ssize_t n;
+		size_t truncated = ep->n_truncated;
+		int r = event_parser__next(ep, last);
 
-		errno = 0;
-		n = getline(&line, &size, x->f);
-		if (n <= 0 && !feof(x->f)) {
-			r = errno ? -errno : -EIO;
-			return err__set(ep->err, r, "%s: %s", ep->name, strerror(-r));
-		}
-		/*
-		 * Seek back and drop the buffer, because the recorder may truncate an incomplete
-		 * line.
-		 */
-		if (n > 0 && !last && line[n - 1] != '\n' &&
-		    (fseeko(x->f, -n, SEEK_CUR) < 0 || fflush(x->f)))
-			return err__set(ep->err, -errno, "%s: %s", ep->name, strerror(errno));
-		if (n <= 0 || (!last && line[n - 1] != '\n')) {
-			clearerr(x->f); /* the file may grow */
-			return 0;
-		}
-		ep->line++;
-		x->at += n;
-		r = read_line(ep, x->h, line, (size_t)n);
-		if (r)
+		if (ep->n_truncated > truncated)
+			add_warning(h, "a line of the record is truncated and was ignored");
+		if (r <= 0)
 			return r;
+		if (parsers[ep->type])
+			parsers[ep->type](ep, h, ep->root);
+		h->n_events++;
+		if (ep->t_ns > h->last_ns)
+			h->last_ns = ep->t_ns;
 	}
-	return 0;
+	return ep->err->code;
 }
 
 void history_reader__more(struct history_reader *r, size_t lines)
@@ -1209,8 +1043,8 @@ void history_reader__more(struct history_reader *r, size_t lines)
 int history_reader__forked(struct history_reader *r, struct error *err)
 {
 	/* The inherited descriptor shares its offset with the parent. */
-	r->f = fopen(r->name, "re");
-	if (!r->f || fseeko(r->f, r->at, SEEK_SET) < 0)
+	r->parser.f = fopen(r->name, "re");
+	if (!r->parser.f || fseeko(r->parser.f, r->parser.at, SEEK_SET) < 0)
 		return err__set(err, -errno, "%s: %s", r->name, strerror(errno));
 	history_ops__unshare(&r->h->ops);
 	return 0;
@@ -1225,6 +1059,8 @@ int history_reader__finish(struct history_reader *x, struct history **ret, struc
 		return err__set(err, r, "%s", x->err.msg);
 	if (!h->n_events)
 		return err__set(err, -EINVAL, "%s: no event was recorded", x->name);
+	if (x->parser.last_truncated)
+		add_warning(h, "the last line of the record is truncated and was ignored");
 	attempts__merge(h);
 	finish_instances(h);
 	sort_all(h);
@@ -1239,9 +1075,9 @@ int history__read(FILE *f, const char *name, struct history **ret, struct error 
 	_cleanup_(cleanup_history_reader) struct history_reader *x = new_reader(name);
 	int r;
 
-	x->f = f;
+	x->parser.f = f;
 	r = history_reader__finish(x, ret, err);
-	x->f = NULL; /* the caller closes it */
+	x->parser.f = NULL; /* the caller closes it */
 	return r;
 }
 
@@ -1271,10 +1107,10 @@ int history_reader__open(const char *dir, struct history_reader **ret, struct er
 	_cleanup_free_ char *path = xasprintf("%s/events.jsonl", dir);
 	_cleanup_(cleanup_history_reader) struct history_reader *x = new_reader(path);
 
-	x->f = fopen(path, "re");
-	if (!x->f && (errno == ENOENT || errno == ENOTDIR))
+	x->parser.f = fopen(path, "re");
+	if (!x->parser.f && (errno == ENOENT || errno == ENOTDIR))
 		return explain_missing(dir, err);
-	if (!x->f)
+	if (!x->parser.f)
 		return err__set(err, -errno, "%s: %s", path, strerror(errno));
 	x->dir = xstrdup(dir);
 	x->h->ops.dir = x->dir;

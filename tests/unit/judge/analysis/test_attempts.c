@@ -130,7 +130,7 @@ static void invalid_members_are_rejected(void **state)
 	refuses(BINS_OF "\"proto\":\"tcp\",\"start_ns\":0,\"bin_ns\":1,\"n\":2,\"syn\":[1]}",
 		"`syn`: expected 2 integers, found 1");
 	refuses(BINS_OF "\"proto\":\"tcp\",\"start_ns\":0,\"bin_ns\":1,\"n\":1,\"syn\":[-1]}",
-		"`syn`[0]");
+		"`syn[0]`");
 	refuses(BINS_OF "\"proto\":\"icmp\",\"start_ns\":0,\"bin_ns\":1,\"n\":1}", "`proto`");
 	refuses(BINS_OF "\"proto\":6,\"start_ns\":0,\"bin_ns\":1,\"n\":99999999999}", "`n`");
 	refuses(BINS_OF "\"proto\":6,\"start_ns\":0,\"bin_ns\":0,\"n\":1}", "`bin_ns`");
@@ -139,7 +139,8 @@ static void invalid_members_are_rejected(void **state)
 		"later than any run");
 	refuses("{\"t_ns\":1,\"type\":\"listen\",\"node\":\"n9\",\"port\":1,\"queue\":1}", "n9");
 	refuses("{\"t_ns\":1,\"type\":\"drops\",\"node\":null,\"reasons\":[]}", "`reasons`");
-	refuses("{\"t_ns\":1,\"type\":\"drops\",\"node\":null,\"reasons\":{\"X\":\"y\"}}", "`X`");
+	refuses("{\"t_ns\":1,\"type\":\"drops\",\"node\":null,\"reasons\":{\"X\":\"y\"}}",
+		"`reasons.X`");
 	refuses("{\"t_ns\":1,\"type\":\"resets\",\"node\":1,\"reasons\":{}}", "name of a node");
 	refuses(OP_OF "\"key\":1.5}", "`key`");
 	refuses(OP_OF "\"intent\":\"x\"}", "`intent`");

@@ -254,7 +254,7 @@ static void members_out_of_range(void **state)
 		"expected an object");
 	refused("{\"t_ns\":1,\"type\":\"fault\",\"fault\":\"cut\",\"occurrence\":0,\"event\":"
 		"\"cleared\","
-		"\"edges\":[{\"from\":\"n1\",\"to\":\"n2\"},{\"from\":\"nx\"}]}",
+		"\"edges\":[{\"from\":\"n1\",\"to\":\"n2\"},{\"from\":\"nx\",\"to\":\"n1\"}]}",
 		"node `nx`");
 	refused("{\"t_ns\":1,\"type\":\"probe_gap\",\"resource\":\"db\",\"node\":\"n1\",\"from_"
 		"ns\":5,\"to_ns\":4}",
@@ -268,7 +268,7 @@ static void the_run_event_is_first_and_unique(void **state)
 	static const char *const bad[] = {
 		"{\"t_ns\":1,\"type\":\"phase\",\"phase\":\"lab\"}\n",
 		"\n",
-		"{\"t_ns\":0,\"type\":\"run\",\"version\":2,\"name\":\"x\"}\n",
+		"{\"t_ns\":0,\"type\":\"run\",\"version\":99,\"name\":\"x\"}\n",
 		"{\"t_ns\":0,\"type\":\"run\",\"version\":1}\n",
 		"{\"t_ns\":0,\"type\":\"run\",\"version\":1,\"name\":\"x\",\"duration_ns\":-1,"
 		"\"traffic_bin_ns\":1}\n",
@@ -456,7 +456,7 @@ static void fast_path_and_json_library_agree(void **state)
 		ROLE_LINE(",\"unknown\":{\"a\":1}}"),
 		ROLE_LINE(",}"),
 		ROLE_LINE("}}"),
-		ROLE_LINE(""),
+		ROLE_LINE(",\"claim\"}"),
 		"{\"t_ns\":7,\"type\":\"role\",\"resource\":\"cache\"}",
 		"{\"t_ns\":7,\"type\":\"role\",\"resource\":5}",
 		"{\"type\":\"role\"}",

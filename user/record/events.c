@@ -1,0 +1,588 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * events.c: the table of events. The numbers of the enumerations are those of the history, so that
+ * the reader needs no second list of names.
+ */
+#include "record/events.h"
+#include "lib/cleanup.h"
+#include "record/reader/history.h"
+
+#include <limits.h>
+#include <string.h>
+
+#define INT(min, max) .type = FIELD_INT, .lo = (min), .hi = (max)
+#define ANY_INT INT(INT64_MIN + 1, INT64_MAX)
+#define TIME INT(-HISTORY_T_MAX, HISTORY_T_MAX)
+#define DURATION INT(0, HISTORY_T_MAX)
+#define COUNT INT(0, HISTORY_N_MAX)
+#define VALUE INT(-HISTORY_N_MAX, HISTORY_N_MAX)
+#define NUMBER .type = FIELD_NUMBER, .hi = HISTORY_N_MAX
+#define BOOL .type = FIELD_BOOL
+#define STRING .type = FIELD_STRING
+#define NAME(of) .type = FIELD_DECLARED, .name_of = (of)
+#define NODE NAME("node")
+#define ENUM(names) .type = FIELD_ENUM, .values = (names), .n_values = ARRAY_SIZE(names)
+#define ONE_OF(...) ENUM(((const char *const[]){__VA_ARGS__}))
+#define RANGE(max) .type = FIELD_RANGE, .lo = -(max), .hi = (max)
+#define SPEC(...) (&(const struct field_spec){__VA_ARGS__})
+#define ARRAY_OF(min, max, ...) \
+	.type = FIELD_ARRAY, .lo = (min), .hi = (max), .items = SPEC(__VA_ARGS__)
+#define ARRAY(...) ARRAY_OF(0, INT64_MAX, __VA_ARGS__)
+#define MAP(...) .type = FIELD_MAP, .items = SPEC(__VA_ARGS__)
+#define OBJECT(list) .type = FIELD_OBJECT, .fields = (list)
+#define OR(...) .or_else = SPEC(__VA_ARGS__)
+#define REQUIRED .required = true
+#define SINCE(version) .since = (version)
+#define MERGE(how) .merge = MERGE_##how
+/* A failure has any cause but the first, which is CAUSE_NONE. */
+#define CAUSE .type = FIELD_ENUM, .values = cause_names + 1, .n_values = CAUSE_COUNT - 1
+
+/* clang-format off */
+
+const struct field_spec head_fields[HEAD_FIELDS + 1] = {
+	[HEAD_T_NS] = {"t_ns", TIME, REQUIRED,
+	 .help = "The run time of the event: nanoseconds of CLOCK_MONOTONIC since the start of the run, negative while the lab starts."},
+	[HEAD_TYPE] = {"type", STRING, REQUIRED, .help = "The type of the event."},
+	[HEAD_HOST] = {"host", NAME("host"),
+	 .help = "In a merged record, the host that recorded the event, unless it is common to all."},
+};
+
+/* ---- the plan of the run ---- */
+
+static const struct field_spec fault_plan[] = {
+	{"name", STRING, REQUIRED, MERGE(KEY), .help = "The name of the fault."},
+	{"parts", ARRAY(STRING), .help = "Its fault types, such as partition or loss."},
+	{"windows", ARRAY_OF(0, HISTORY_WINDOWS_MAX, RANGE(HISTORY_T_MAX)), MERGE(LONGEST),
+	 .help = "The start and end of each planned window."},
+	{"edges", ARRAY(ARRAY_OF(2, 2, NODE)), MERGE(UNION),
+	 .help = "The directions that it affects, as [from, to]; `other` is any other peer."},
+	{"sides", ARRAY(ARRAY(NODE)), MERGE(LONGEST), .help = "The components of a partition."},
+	{"mechanism", STRING, MERGE(JOIN), .help = "How it is injected."},
+	{"waits_for", STRING, .help = "The event that triggers it; it then has no planned windows."},
+	{"processes_of", ARRAY(NODE), .help = "The nodes whose processes it affects."},
+	{"written_as", STRING,
+	 .help = "The fault in the experiment file, if several recorded faults stand for it."},
+	{0},
+};
+
+static const struct field_spec resource_plan[] = {
+	{"resource", STRING, REQUIRED, MERGE(KEY), .help = "The name of what has a leader."},
+	{"system", STRING, REQUIRED, .help = "The driver of its role probes."},
+	{"nodes", ARRAY(NODE), REQUIRED, MERGE(UNION), .help = "The nodes that are probed."},
+	{"every_ns", INT(1, HISTORY_T_MAX / 10), REQUIRED, .help = "The interval between samples."},
+	{0},
+};
+
+static const struct field_spec probe_plan[] = {
+	{"name", STRING, REQUIRED, MERGE(KEY), .help = "The name of the health probe."},
+	{"nodes", ARRAY(NODE), REQUIRED, MERGE(UNION),
+	 .help = "Where it runs; none means the host that runs chaos."},
+	{"failures", INT(1, HISTORY_N_MAX), REQUIRED, .help = "It fails after so many consecutive failures."},
+	{"successes", COUNT, REQUIRED,
+	 .help = "It passes after so many consecutive successes; with 0, unless it has failed."},
+	{"until_ns", TIME, REQUIRED, .help = "When it stops."},
+	{0},
+};
+
+static const struct field_spec retry_plan[] = {
+	{"policy", STRING, .help = "The retry policy, as in the experiment file."},
+	{"delay_ns", DURATION, .help = "The delay of the fixed policy."},
+	{"base_ns", DURATION, .help = "The first delay of an exponential backoff."},
+	{"cap_ns", DURATION, .help = "The longest delay of an exponential backoff."},
+	{"attempts", COUNT, .help = "The limit on the attempts of an operation."},
+	{"budget", NUMBER, .help = "The retries that are allowed per operation; 0 is no limit."},
+	{0},
+};
+
+static const struct field_spec workload_plan[] = {
+	{"name", STRING, REQUIRED, MERGE(KEY), .help = "The name of the workload."},
+	{"system", STRING, REQUIRED, .help = "Its driver."},
+	{"check", STRING, REQUIRED, .help = "The data type that it uses and checks, or `none`."},
+	{"nodes", ARRAY(NODE), REQUIRED, MERGE(UNION), .help = "Where its clients run."},
+	{"clients", COUNT, .help = "The number of clients."},
+	{"mode", ONE_OF("open", "closed"), .help = "The load model."},
+	{"rate_per_s", NUMBER, .help = "The arrival rate of an open workload."},
+	{"arrival", ONE_OF("even", "poisson"), .help = "The arrival process of an open workload."},
+	{"think_ns", DURATION, .help = "The mean think time of a closed workload."},
+	{"reads", NUMBER, .help = "The ratio of reads among the operations."},
+	{"timeout_ns", TIME, .help = "The timeout of an attempt."},
+	{"retry", OBJECT(retry_plan), .help = "How a failed attempt is retried."},
+	{"connections", ONE_OF("keep", "new"), .help = "Whether each attempt opens a new connection."},
+	{"target", NODE, .help = "The endpoint that all clients send to; without it, each uses its own node."},
+	{"ordered", BOOL, .help = "The queue must be FIFO."},
+	{0},
+};
+
+static const struct field_spec instance_plan[] = {
+	{"place", STRING, REQUIRED, MERGE(KEY),
+	 .help = "The name of the instance: ENDPOINT/POD, or the endpoint itself if it has only one."},
+	{"endpoint", NODE, REQUIRED, .help = "Its endpoint."},
+	{"here", BOOL, .help = "It is on the host that wrote the record."},
+	{0},
+};
+
+#define STATUS ONE_OF("complete", "interrupted", "failed", "aborted")
+
+static const struct field_spec segment[] = {
+	{"from_ns", TIME, REQUIRED, .help = "The time of its first event."},
+	{"to_ns", TIME, REQUIRED, .help = "The time of its last event."},
+	{"status", STATUS, .help = "The status of its end event, if it has one."},
+	{"took_over", BOOL, .help = "The faults stayed active since the previous segment."},
+	{0},
+};
+
+static const struct field_spec host[] = {
+	{"node", STRING, REQUIRED, .help = "The name of the host."},
+	{"kernel", STRING, .help = "Its kernel release and architecture."},
+	{"mechanism", STRING, .help = "Its hooks and queue."},
+	{"run_id", STRING, .help = "The id of the run on this host."},
+	{"clock_offset_ns", TIME, .help = "Its CLOCK_REALTIME minus the reference clock."},
+	{"clock_epsilon_ns", COUNT, .help = "The error bound of the offset."},
+	{"segments", ARRAY(OBJECT(segment)), .help = "Its records, one for each start of its agent."},
+	{0},
+};
+
+static const struct field_spec missing_host[] = {
+	{"node", STRING, REQUIRED, .help = "The name of the host."},
+	{"why", STRING, REQUIRED, .help = "Why its record is missing."},
+	{0},
+};
+
+static const struct field_spec cluster[] = {
+	{"nodes", ARRAY(OBJECT(host)), REQUIRED, .help = "The hosts whose records were merged."},
+	{"missing", ARRAY(OBJECT(missing_host)), .help = "The hosts that took part, but have no record."},
+	{0},
+};
+
+static const struct field_spec run[] = {
+	{"version", INT(1, INT32_MAX), REQUIRED, MERGE(MIN), .help = "The version of this format."},
+	{"name", STRING, REQUIRED, .help = "The name of the experiment."},
+	{"description", STRING, .help = "Its description."},
+	{"run_id", STRING, .help = "The id of the run."},
+	{"seed", INT(INT64_MIN, INT64_MAX), MERGE(SAME), .help = "The seed of all random decisions."},
+	{"kernel", STRING, MERGE(JOIN), .help = "The kernel release and architecture."},
+	{"tool", STRING, MERGE(JOIN), .help = "The version of chaos."},
+	{"mechanism", STRING, MERGE(JOIN), .help = "The hooks and the queue that were used."},
+	{"duration_ns", DURATION, REQUIRED, .help = "The planned duration."},
+	{"start_realtime_ns", INT(0, INT64_MAX), .help = "Run time 0 in CLOCK_REALTIME."},
+	{"start_monotonic_ns", ANY_INT, MERGE(SAME),
+	 .help = "Run time 0 in CLOCK_MONOTONIC; negative if the host booted later."},
+	{"traffic_bin_ns", INT(1, HISTORY_T_MAX), REQUIRED, .help = "The width of the traffic bins."},
+	{"nodes", ARRAY(STRING), MERGE(UNION),
+	 .help = "The names of the endpoints. In other events, a node is an endpoint or an instance."},
+	{"places", ARRAY(OBJECT(instance_plan)), MERGE(ELEMENTS), .help = "The instances of the endpoints."},
+	{"faults", ARRAY(OBJECT(fault_plan)), MERGE(ELEMENTS), .help = "The faults."},
+	{"resources", ARRAY(OBJECT(resource_plan)), MERGE(ELEMENTS), .help = "The role probes."},
+	{"probes", ARRAY(OBJECT(probe_plan)), MERGE(ELEMENTS), .help = "The health probes."},
+	{"workloads", ARRAY(OBJECT(workload_plan)), MERGE(ELEMENTS), .help = "The workloads."},
+	{"expect", ARRAY(STRING), MERGE(UNION), .help = "The expectations."},
+	{"allow", ARRAY(STRING), MERGE(UNION), .help = "The defaults that may fail."},
+	{"exempt", ARRAY(STRING), MERGE(UNION), .help = "The traffic that no fault affects."},
+	{"node", STRING, MERGE(DROP), .help = "In the record of one host of a cluster, its name."},
+	{"joined_ns", ANY_INT, MERGE(DROP), .help = "When this host joined, if that was after the start."},
+	{"took_over", BOOL, MERGE(DROP),
+	 .help = "The faults stayed active since an earlier process on this host, and their counts include its."},
+	{"clock_offset_ns", ANY_INT, MERGE(DROP), .help = "CLOCK_REALTIME of this host minus the reference clock."},
+	{"clock_epsilon_ns", ANY_INT, MERGE(DROP), .help = "The error bound of the offset."},
+	{"cluster", OBJECT(cluster), .help = "In a merged record, the hosts."},
+	{0},
+};
+
+/* ---- clients and probes ---- */
+
+static const char *const verbs[VERB_COUNT] = {
+	[VERB_ADD] = "add", [VERB_READ] = "read", [VERB_WRITE] = "write", [VERB_CAS] = "cas",
+	[VERB_INC] = "inc", [VERB_PUSH] = "push", [VERB_POP] = "pop", [VERB_ACQUIRE] = "acquire",
+	[VERB_RELEASE] = "release", [VERB_USE] = "use", [VERB_REQUEST] = "request",
+};
+
+static const struct field_spec op[] = {
+	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
+	{"client", INT(0, INT_MAX), REQUIRED, .help = "The number of the client."},
+	{"node", NODE, REQUIRED, .help = "Where the client runs."},
+	{"op", ENUM(verbs), REQUIRED,
+	 .help = "The operation; `use` is a write to the resource that a lock protects."},
+	{"intent", VALUE, .help = "The id of the operation in its workload, which its attempts share."},
+	{"attempt", INT(0, INT_MAX), .help = "The number of the attempt, from 0."},
+	{"value", VALUE, .help = "The value that is written, read or looked for; of `use`, the token."},
+	{"key", INT(0, HISTORY_KEY_MAX), OR(STRING), .help = "The key."},
+	{"status", INT(0, 999), .help = "The HTTP status."},
+	{"conn", BOOL, .help = "The attempt opened a connection, or tried to."},
+	{"expect", VALUE, .help = "The value that a compare-and-set expects."},
+	{"place", VALUE, .help = "The position of a `use` among all uses, as counted by the server."},
+	{"lease_ns", INT(0, HISTORY_T_MAX / 2), .help = "The lease of a lock."},
+	{"token", VALUE, .help = "The fencing token of an acquired lock."},
+	{"intended_ns", TIME, REQUIRED, .help = "When the first attempt was due."},
+	{"invoke_ns", TIME, .help = "When this attempt was sent, if it was."},
+	{"return_ns", TIME, .help = "When it ended."},
+	{"outcome", ONE_OF([OP_OK] = "ok", [OP_FAIL] = "fail", [OP_UNKNOWN] = "unknown"), REQUIRED,
+	 .help = "With `fail` it certainly had no effect, or an HTTP request got an error; with `unknown` it may have had one."},
+	{"found", BOOL, .help = "A read found the value."},
+	{"cause", CAUSE, SINCE(2), .help = "Why it did not succeed."},
+	{"error", STRING, .help = "The error message."},
+	{0},
+};
+
+static const struct field_spec quantiles[] = {
+	{"n", COUNT, REQUIRED, .help = "The number of samples."},
+	{"p50", TIME, .help = "The median."},
+	{"p90", TIME, .help = "The 90th percentile."},
+	{"p99", TIME, .help = "The 99th percentile."},
+	{"p999", TIME, .help = "The 99.9th percentile."},
+	{"max", TIME, .help = "The maximum."},
+	{0},
+};
+
+static const struct field_spec load[] = {
+	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
+	{"intents", COUNT, .help = "The number of operations."},
+	{"attempts", COUNT, .help = "The attempts that were sent."},
+	{"late", COUNT, .help = "The operations that were never sent."},
+	{"over_budget", COUNT, .help = "The operations that the retry budget ended."},
+	{"exhausted", COUNT, .help = "The operations that the limit on attempts ended."},
+	{"lateness_ns", OBJECT(quantiles),
+	 .help = "The delay until an attempt was sent, from when it was due and its client was free."},
+	{"lateness_counts", ARRAY(COUNT), .help = "The histogram of that delay, as bucket, count, bucket, count."},
+	{"intended_ns", OBJECT(quantiles), .help = "The response time of the attempts that succeeded."},
+	{"service_ns", OBJECT(quantiles), .help = "Their service time."},
+	{0},
+};
+
+static const struct field_spec final[] = {
+	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
+	{"node", NODE, REQUIRED, .help = "Where it was read."},
+	{"ok", BOOL, REQUIRED, .help = "The read succeeded."},
+	{"values", ARRAY(RANGE(HISTORY_N_MAX)), .help = "The values, as inclusive ranges."},
+	{"error", STRING, .help = "The error message."},
+	{"attempt", COUNT, .help = "The number of the read on this node."},
+	{0},
+};
+
+static const struct field_spec role[] = {
+	{"resource", NAME("resource"), REQUIRED, .help = "The resource."},
+	{"node", NODE, REQUIRED, .help = "The node that was probed."},
+	{"send_ns", TIME, REQUIRED, .help = "When the probe was sent."},
+	{"recv_ns", TIME, REQUIRED, .help = "When it ended."},
+	{"role", ENUM(history_role_names), REQUIRED, .help = "The role that the node reported."},
+	{"claim", BOOL, .help = "The node claims to be the leader."},
+	{"epoch", ANY_INT, .help = "Its term, timeline or configuration number."},
+	{"leader", STRING, .help = "The leader that it names: an address, a name or a member id."},
+	{"detail", STRING, .help = "More of its state, such as the replication id of Redis."},
+	{"cause", CAUSE, SINCE(2), .help = "Why the probe failed."},
+	{"error", STRING, .help = "The error message."},
+	{0},
+};
+
+static const struct field_spec role_change[] = {
+	{"resource", NAME("resource"), REQUIRED, .help = "The resource."},
+	{"node", NODE, REQUIRED, .help = "The node."},
+	{"from", ENUM(history_role_names), .help = "Its previous role."},
+	{"to", ENUM(history_role_names), .help = "Its new role."},
+	{"epoch", ANY_INT, .help = "Its new epoch."},
+	{0},
+};
+
+static const struct field_spec probe_gap[] = {
+	{"resource", NAME("resource"), REQUIRED, .help = "The resource."},
+	{"node", NODE, REQUIRED, .help = "The node."},
+	{"from_ns", TIME, REQUIRED, .help = "The end of the sample before the gap."},
+	{"to_ns", TIME, REQUIRED, .help = "The start of the sample after it."},
+	{0},
+};
+
+static const struct field_spec probe[] = {
+	{"probe", NAME("probe"), REQUIRED, .help = "The health probe."},
+	{"node", NODE, .help = "Where it ran, unless on the host that runs chaos."},
+	{"send_ns", TIME, .help = "When it was sent."},
+	{"good", BOOL, REQUIRED, .help = "It got the expected response."},
+	{"cause", CAUSE, SINCE(2), .help = "Why it failed."},
+	{"error", STRING, .help = "The error message."},
+	{0},
+};
+
+static const struct field_spec probe_until[] = {
+	{"probe", NAME("probe"), REQUIRED, .help = "The health probe."},
+	{"until_ns", TIME, REQUIRED, .help = "When it stops."},
+	{0},
+};
+
+/* ---- faults ---- */
+
+static const struct field_spec hits[] = {
+#define X(field, unit, one, many) {#field, COUNT, MERGE(SUM), .help = "So many " many "."},
+	CHAOS_HITS(X)
+#undef X
+	{0},
+};
+
+static const struct field_spec edge_hits[] = {
+	{"from", NODE, REQUIRED, MERGE(KEY), .help = "The sender, or `other`."},
+	{"to", NODE, REQUIRED, MERGE(KEY), .help = "The receiver, or `other`."},
+	{"matched", COUNT, MERGE(SUM), .help = "The packets that the fault matched."},
+	{"matched_bytes", COUNT, MERGE(SUM), .help = "Their size."},
+	{"dropped", COUNT, MERGE(SUM), .help = "The packets that it dropped."},
+	{"delayed", COUNT, MERGE(SUM), .help = "The packets that it delayed."},
+	{"first_hit_ns", TIME, MERGE(MIN), .help = "The time of the first hit."},
+	{"last_hit_ns", TIME, MERGE(MAX), .help = "The time of the last hit."},
+	{0},
+};
+
+static const struct field_spec fault[] = {
+	{"fault", NAME("fault"), REQUIRED, .help = "The fault."},
+	{"occurrence", INT(0, HISTORY_WINDOWS_MAX), REQUIRED, .help = "The number of its window, from 0."},
+	{"event", ONE_OF([FAULT_ARMED] = "armed", [FAULT_FIRST_HIT] = "first_hit", [FAULT_CLEARED] = "cleared"),
+	 REQUIRED, .help = "The window began, the kernel handled its first packet, or it ended."},
+	{"hits", OBJECT(hits), MERGE(FIELDS), .help = "With `cleared`, what the fault did since the start of the run."},
+	{"edges", ARRAY(OBJECT(edge_hits)), MERGE(ELEMENTS), .help = "The same for each direction."},
+	{0},
+};
+
+static const struct field_spec left_out[] = {
+	{"fault", NAME("fault"), REQUIRED, .help = "The fault."},
+	{0},
+};
+
+static const struct field_spec impairment[] = {
+	{"kind", ENUM(impairment_names), REQUIRED, .help = "What went wrong."},
+	{"fault", NAME("fault"), .help = "The fault that it concerns; without it, all faults or none."},
+	{"from_ns", TIME, REQUIRED, .help = "When it began."},
+	{"to_ns", TIME, REQUIRED, .help = "When it ended."},
+	{"packets", COUNT, .help = "The packets that it affected."},
+	{"text", STRING, REQUIRED, MERGE(PREFIX), .help = "The message."},
+	{0},
+};
+
+/* ---- traffic ---- */
+
+static const struct field_spec traffic[] = {
+	{"node", NODE, REQUIRED, .help = "The node."},
+	{"bin_ns", DURATION, REQUIRED, .help = "The width of the bin."},
+	{"rx_packets", COUNT, REQUIRED, .help = "The packets that it received."},
+	{"rx_bytes", COUNT, REQUIRED, .help = "Their size."},
+	{"tx_packets", COUNT, REQUIRED, .help = "The packets that it sent."},
+	{"tx_bytes", COUNT, REQUIRED, .help = "Their size."},
+	{"rx_syn", COUNT, REQUIRED, .help = "The SYNs that it received."},
+	{"tx_syn", COUNT, REQUIRED, .help = "The SYNs that it sent."},
+	{"rx_rst", COUNT, REQUIRED, .help = "The RSTs that it received."},
+	{"tx_rst", COUNT, REQUIRED, .help = "The RSTs that it sent."},
+	{"dropped", COUNT, REQUIRED, .help = "The packets that faults dropped."},
+	{0},
+};
+
+#define BINS ARRAY(INT(0, HISTORY_BIN_MAX))
+
+static const struct field_spec bins[] = {
+	{"client", NODE, REQUIRED, .help = "The client, or `other`."},
+	{"server", NODE, REQUIRED, .help = "The server, or `other`."},
+	{"proto", ONE_OF("tcp", "udp"), OR(INT(0, 255)), REQUIRED, .help = "The IP protocol."},
+	{"port", INT(0, 65535),
+	 .help = "The server's port; 0 is no port, or all services without bins of their own."},
+	{"start_ns", TIME, REQUIRED, .help = "The start of the first bin."},
+	{"bin_ns", INT(1, HISTORY_T_MAX), REQUIRED, .help = "The width of a bin."},
+	{"n", INT(1, HISTORY_BINS_MAX), REQUIRED,
+	 .help = "The number of bins, and the length of each array; an array of zeros is omitted."},
+	{"packets", BINS, MERGE(AT_CLIENT),
+	 .help = "The client's packets, before any fault, counted at the sender if it is on this host."},
+	{"bytes", BINS, MERGE(AT_CLIENT), .help = "Their size with link headers."},
+	{"back_packets", BINS, MERGE(AT_SERVER), .help = "The server's packets."},
+	{"back_bytes", BINS, MERGE(AT_SERVER), .help = "Their size with link headers."},
+	{"data_packets", BINS, SINCE(2), MERGE(AT_CLIENT),
+	 .help = "The client's TCP packets with payload; a GSO packet counts once."},
+	{"back_data_packets", BINS, SINCE(2), MERGE(AT_SERVER), .help = "The server's TCP packets with payload."},
+	{"syn", BINS, MERGE(AT_CLIENT), .help = "The SYNs with a new tuple and sequence number."},
+	{"syn_again", BINS, MERGE(AT_CLIENT), .help = "The retransmitted SYNs."},
+	{"synack", BINS, MERGE(AT_SERVER), .help = "The SYN-ACKs."},
+	{"rst", BINS, MERGE(AT_CLIENT), .help = "The client's RSTs."},
+	{"back_rst", BINS, MERGE(AT_SERVER), .help = "The server's RSTs."},
+	{"fin", BINS, MERGE(AT_CLIENT), .help = "The client's FINs."},
+	{"back_fin", BINS, MERGE(AT_SERVER), .help = "The server's FINs."},
+	{"retransmits", BINS, MERGE(AT_CLIENT), .help = "The segments that the client retransmitted, with SYNs."},
+	{"back_retransmits", BINS, MERGE(AT_SERVER), .help = "The segments that the server retransmitted, with SYN-ACKs."},
+	{"opened", BINS, MERGE(AT_SERVER), .help = "The connections that were established."},
+	{"closed", BINS, MERGE(AT_SERVER), .help = "The connections that were closed."},
+	{"dropped", BINS, .help = "The packets that faults dropped, in both directions."},
+	{"connect_us", BINS, MERGE(AT_CLIENT), .help = "The sum of the times from the first SYN to the first SYN-ACK."},
+	{"connect_n", BINS, MERGE(AT_CLIENT), .help = "The number of these times."},
+	{"first_byte_us", BINS, MERGE(AT_CLIENT),
+	 .help = "The sum of the times from the first SYN to the server's first payload."},
+	{"first_byte_n", BINS, MERGE(AT_CLIENT), .help = "The number of these times."},
+	{"rtt_us", BINS, MERGE(AT_CLIENT), .help = "The sum of samples of the smoothed RTT."},
+	{"rtt_n", BINS, MERGE(AT_CLIENT), .help = "The number of these samples."},
+	{0},
+};
+
+static const struct field_spec listen_queue[] = {
+	{"node", NODE, REQUIRED, .help = "The node."},
+	{"port", INT(0, 65535), REQUIRED, .help = "The port."},
+	{"queue", COUNT, REQUIRED, .help = "The connections that wait to be accepted."},
+	{"backlog", COUNT, .help = "The limit of the queue."},
+	{"overflows", COUNT, .help = "TcpExtListenOverflows of the namespace since the start of the run."},
+	{"drops", COUNT, .help = "TcpExtListenDrops of the namespace since the start of the run."},
+	{0},
+};
+
+static const struct field_spec reasons[] = {
+	{"node", NODE, .help = "The node, if it is known."},
+	{"from_ns", TIME, .help = "The start of the interval."},
+	{"reasons", MAP(COUNT), REQUIRED,
+	 .help = "The packets for each reason, named as in the kernel's enumeration without its prefix."},
+	{0},
+};
+
+static const struct field_spec vrrp_sender[] = {
+	{"resource", NAME("resource"), REQUIRED, .help = "The resource."},
+	{"node", NODE, REQUIRED, .help = "The node that saw the advertisements."},
+	{"event", ONE_OF("appeared", "stopped"), REQUIRED, .help = "What the sender did."},
+	{"source", STRING, REQUIRED, .help = "Its address."},
+	{"mac", STRING, REQUIRED, .help = "Its MAC address."},
+	{"vrid", INT(0, 255), REQUIRED, .help = "The virtual router id."},
+	{"family", INT(4, 6), REQUIRED, .help = "The IP version."},
+	{"priority", COUNT, .help = "The advertised priority."},
+	{"interval_ns", DURATION, REQUIRED, .help = "The advertised interval."},
+	{"from_ns", TIME, REQUIRED, .help = "The time of its first advertisement."},
+	{"to_ns", TIME, REQUIRED, .help = "The time of its last advertisement."},
+	{"adverts", COUNT, .help = "The number of advertisements."},
+	{0},
+};
+
+static const struct field_spec garp[] = {
+	{"resource", NAME("resource"), REQUIRED, .help = "The resource."},
+	{"node", NODE, REQUIRED, .help = "The node that saw the announcement."},
+	{"address", STRING, REQUIRED, .help = "The address."},
+	{"mac", STRING, REQUIRED, .help = "The announced MAC address."},
+	{"was", STRING, .help = "The previous MAC address, if there was one."},
+	{"skipped", COUNT, .help = "The earlier moves that were not recorded, above 20 per second."},
+	{0},
+};
+
+/* ---- nodes and the course of the run ---- */
+
+static const struct field_spec phase[] = {
+	{"phase", ONE_OF("lab", "baseline", "fault", "recovery", "final", "end"), REQUIRED,
+	 .help = "The phase that begins."},
+	{0},
+};
+
+static const struct field_spec node[] = {
+	{"node", NODE, REQUIRED, .help = "The node."},
+	{"event", ONE_OF("started", "ready", "exited", "ended", "gone"), REQUIRED,
+	 .help = "What happened; a command has `exited` by itself, or was `ended` by a fault."},
+	{"command", STRING, .help = "The command that is no longer running."},
+	{"status", STRING, .help = "Its exit status, in words."},
+	{0},
+};
+
+static const struct field_spec server_exit[] = {
+	{"node", NODE, REQUIRED, .help = "The node."},
+	{"command", STRING, .help = "The command."},
+	{"status", INT(0, 255), .help = "Its exit status."},
+	{"signal", STRING, .help = "The signal that terminated it, such as SIGKILL."},
+	{"last", STRING, .help = "The last five lines of its output."},
+	{"fault", STRING, .help = "The fault that terminated it; without one, it exited by itself."},
+	{0},
+};
+
+static const struct field_spec member[] = {
+	{"endpoint", NODE, REQUIRED, .help = "The endpoint."},
+	{"event", ONE_OF("left", "joined"), REQUIRED, .help = "What the member did."},
+	{"what", STRING, .help = "Its command name, namespace or address."},
+	{"pid", COUNT, .help = "Its process id, if it is a process."},
+	{0},
+};
+
+static const struct field_spec place[] = {
+	{"place", STRING, REQUIRED, .help = "The name of the instance."},
+	{"endpoint", NODE, REQUIRED, .help = "Its endpoint."},
+	{"event", ONE_OF("left", "joined"), REQUIRED, .help = "What the instance did."},
+	{"here", BOOL, .help = "It is on the host that recorded the event."},
+	{"ip", STRING, .help = "Its address."},
+	{0},
+};
+
+static const struct field_spec note[] = {
+	{"level", ONE_OF("info", "warning", "error"), REQUIRED, .help = "The severity."},
+	{"text", STRING, REQUIRED, MERGE(PREFIX), .help = "The message."},
+	{0},
+};
+
+static const struct field_spec guard[] = {
+	{"expr", STRING, .help = "The condition of the guard."},
+	{"text", STRING, REQUIRED, MERGE(PREFIX), .help = "The message."},
+	{0},
+};
+
+static const struct field_spec recorder[] = {
+	{"events", COUNT, MERGE(SUM), .help = "The events that were written."},
+	{"lost_events", COUNT, MERGE(SUM), .help = "The events that could not be written."},
+	{"probe_gaps", COUNT, MERGE(SUM), .help = "The number of `probe_gap` events."},
+	{"late_bins", COUNT, MERGE(SUM),
+	 .help = "The traffic bins that were read so late that counts may be in another bin."},
+	{"unnamed_flows", COUNT, MERGE(SUM),
+	 .help = "The connections and packets that are counted under port 0, because there were too many services."},
+	{"held_up_ns", COUNT, MERGE(MAX), .help = "The longest scheduling delay of a probe."},
+	{0},
+};
+
+static const struct field_spec end[] = {
+	{"status", STATUS, REQUIRED, .help = "How the run ended."},
+	{"reason", STRING, .help = "Why it ended."},
+	{"restored", BOOL, .help = "All faults were removed."},
+	{"recorder", OBJECT(recorder), MERGE(FIELDS), .help = "What was recorded, and what was missed."},
+	{0},
+};
+
+const struct event_spec event_specs[EVENT_TYPES] = {
+	[EVENT_RUN] = {"run", run,
+	 .help = "The first event: the plan of the run, and the names that other events use."},
+	[EVENT_OP] = {"op", op, .frequent = true, .help = "One attempt of an operation of a workload."},
+	[EVENT_ROLE] = {"role", role, .frequent = true, .help = "One sample of a role probe."},
+	[EVENT_BINS] = {"bins", bins, .frequent = true,
+	 .help = "The traffic between a client and a service, in consecutive bins."},
+	[EVENT_TRAFFIC] = {"traffic", traffic, .frequent = true,
+	 .help = "The traffic of a node in the bin that ends at this time."},
+	[EVENT_LISTEN] = {"listen", listen_queue, .frequent = true,
+	 .help = "An accept queue, which is sampled at 10 Hz, has changed."},
+	[EVENT_PROBE] = {"probe", probe, .help = "One result of a health probe."},
+	[EVENT_ROLE_CHANGE] = {"role_change", role_change, .frequent = true,
+	 .help = "The last sample of a node has another role than the one before."},
+	[EVENT_PHASE] = {"phase", phase, .help = "A phase of the run begins."},
+	[EVENT_NODE] = {"node", node, .help = "The state of a lab node has changed."},
+	[EVENT_SERVER_EXIT] = {"server_exit", server_exit,
+	 .help = "A command of a lab node exited during the experiment."},
+	[EVENT_FAULT] = {"fault", fault, .help = "The state of a fault has changed."},
+	[EVENT_LEFT_OUT] = {"left_out", left_out, .help = "A fault does not start, because its step was skipped."},
+	[EVENT_IMPAIRMENT] = {"impairment", impairment, SINCE(2),
+	 .help = "chaos did not do what the experiment says, so the run cannot pass."},
+	[EVENT_PROBE_GAP] = {"probe_gap", probe_gap,
+	 .help = "A role probe sent nothing for longer than five intervals and 50 ms."},
+	[EVENT_PROBE_UNTIL] = {"probe_until", probe_until, .help = "The end of a health probe has become known."},
+	[EVENT_LOAD] = {"load", load, .help = "The totals of a workload, when its clients have stopped."},
+	[EVENT_FINAL] = {"final", final,
+	 .help = "A read of all values of a workload, after the clients have stopped."},
+	[EVENT_DROPS] = {"drops", reasons,
+	 .help = "Packets that the kernel dropped for its own reasons (enum skb_drop_reason)."},
+	[EVENT_RESETS] = {"resets", reasons,
+	 .help = "RSTs that the kernel's TCP sent (enum sk_rst_reason), without those of faults."},
+	[EVENT_MEMBER] = {"member", member,
+	 .help = "What the selectors of an endpoint match has changed; at most 64 changes are recorded at a time."},
+	[EVENT_PLACE] = {"place", place,
+	 .help = "An instance appeared or disappeared. For one that is not in the run event, this is the first event that names it."},
+	[EVENT_VRRP_SENDER] = {"vrrp_sender", vrrp_sender,
+	 .help = "A sender of VRRP advertisements appeared or stopped."},
+	[EVENT_GARP] = {"garp", garp,
+	 .help = "A gratuitous ARP or an unsolicited neighbour advertisement moved an address."},
+	[EVENT_NOTE] = {"note", note, .help = "A message for people. The verdict does not depend on it."},
+	[EVENT_GUARD] = {"guard", guard, .help = "A guard fired, and the run is aborted."},
+	[EVENT_END] = {"end", end, .help = "The last event. A record without it is from a run that crashed or is not over."},
+};
+
+/* clang-format on */
+
+enum event_type event__find_type(const char *name)
+{
+	enum event_type type = 0;
+
+	while (type < EVENT_TYPES && strcmp(name, event_specs[type].name) != 0)
+		type++;
+	return type;
+}
