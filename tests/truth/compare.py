@@ -5,6 +5,7 @@ import re
 from dataclasses import dataclass
 
 METRICS, FINDINGS, PROPERTIES, DEFECTS = {}, {}, {}, {}
+REAL_ONLY = set()  # the metrics that virtual time cannot cover
 
 
 def _register(table, names):
@@ -16,12 +17,14 @@ def _register(table, names):
     return register
 
 
-def metric(path):
+def metric(path, real=False):
     """
     Registers `function(t)`, which returns what the metric must be. For a path with an index it returns a dict by index
     (nested, for several indexes); an element that is missing from the dict must have no value, unless the dict has the
-    key OTHERS.
+    key OTHERS. With real=True, only scenarios with real packets can cover it.
     """
+    if real:
+        REAL_ONLY.add(path)
     return _register(METRICS, [path])
 
 
@@ -161,6 +164,7 @@ def pairs(rest, found, expected, prefix=''):
 def compare(t, run, only=''):
     """Returns the disagreements as (name of the comparison, message), and what was covered as (name, how)."""
     summary, wrong, covered = run.summary, [], set()
+    only = 'links' if t.s['sweep'] else only  # the summary of a sweep has nothing else
     bounds, reasons = summary.get('bounds') or {}, summary.get('unknown') or {}
     for name, function in METRICS.items():
         if not name.startswith(only):

@@ -61,20 +61,20 @@ def scenarios(args):
     if args.scenario:
         return [json.loads(args.scenario)]
     first, _, last = args.seeds.partition('..')
-    names = args.family.split(',') if args.family else [n for n, f in scenario.FAMILIES.items() if f.real or not args.real]
+    names = args.family.split(',') if args.family else [n for n, f in scenario.FAMILIES.items() if (f.real and f.virtual if args.real else f.virtual)]
     # There are few scenarios with real packets, so the families take turns.
     return [scenario.generate(seed, names[seed % len(names)] if args.real else scenario.choose_family(seed, names), args.real)
             for seed in range(int(first), int(last or first) + 1)]
 
 
-def uncovered(covered):
+def uncovered(covered, real):
     """Returns what chaos lists, but no scenario has compared with the truth."""
     wanted = [(row['path'], 'value') for row in chaos.table('metrics')]
     wanted += [('finding ' + row['id'], how) for row in chaos.table('findings') for how in ('present', 'absent')]
     known = {name for name, _ in wanted}
     stale = [n for n in [*compare.METRICS, *('finding ' + f for f in compare.FINDINGS)] if n not in known]
     return ([f"{name}: never compared {'with a value' if how == 'value' else 'when ' + how}"
-             for name, how in wanted if (name, how) not in covered] +
+             for name, how in wanted if (name, how) not in covered and real == (name in compare.REAL_ONLY)] +
             [f'{name}: compared, but chaos does not list it' for name in stale])
 
 
@@ -142,7 +142,7 @@ def main():
     for i, (name, cases) in enumerate(wrong.items()):
         tap.result(name, explain(name, cases, i < SHRUNK and not args.no_shrink))
     if args.gate:
-        tap.result('every metric and every finding is covered', uncovered(covered))
+        tap.result('every metric and every finding is covered', uncovered(covered, args.real))
     return tap.finish()
 
 

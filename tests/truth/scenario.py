@@ -13,10 +13,10 @@ KV_PORT, HTTP_PORT, PEER_PORT, ROLE_PORT, UNUSED_PORT = 7000, 8080, 7001, 8081, 
 FAMILIES, VARIATIONS = {}, []
 
 
-def family(weight=1, real=True):
+def family(weight=1, real=True, virtual=True):
     """Registers `draw(rng, s)`, which fills an empty scenario. With real=False it runs only in virtual time."""
     def register(draw):
-        draw.weight, draw.real = weight, real
+        draw.weight, draw.real, draw.virtual = weight, real, virtual
         assert draw.__name__ not in FAMILIES, draw.__name__
         FAMILIES[draw.__name__] = draw
         return draw
@@ -44,10 +44,12 @@ def generate(seed, name, real):
         'workloads': [], 'faults': [], 'impairments': [], 'probes': [],
         'roles': None,  # the interval of the role probes
         'traffic': None,  # the width of the traffic bins
+        'sweep': False,  # it is for `chaos explore --links`
         'settle': None, 'expect': [], 'allow': [],
     }
     for draw in [FAMILIES[name]] + VARIATIONS:
-        draw(random.Random(f'{seed} {draw.__module__} {draw.__name__}'), s)
+        if not s['sweep']:
+            draw(random.Random(f'{seed} {draw.__module__} {draw.__name__}'), s)
     return s
 
 

@@ -91,6 +91,8 @@ def recorded_requests_were_received(t, _):
     # libcurl repeats a request if it finds that a connection was closed.
     repeats = len(t.entries('killed', 'exit')) * sum(w['clients'] for w in t.workloads('http'))
     for key in requests.keys() | exchanges(t).keys():
+        if key[2] == 'upstream':
+            continue
         recorded = exchanges(t).get(key, [])
         arrived = [e for e in requests[key] if e.t < t.s['duration'] - 1 or key[2] != 'health']
         least = sum(not disturbed(t, x.sent, x.ended) and x.timeout > t.slack for x in recorded)

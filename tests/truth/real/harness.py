@@ -100,15 +100,20 @@ def run_real(s, directory=None):
         with open(os.path.join(directory, name), 'w', encoding='utf-8') as f:
             json.dump(content, f, indent=1)
     lateness = Lateness()
+    command = ['explore', '--links', '--hold', '2s', '--jobs', '2'] if s['sweep'] else ['run']
     try:
-        summary = chaos.call('run', '--json', '-o', os.path.join(directory, 'run'), os.path.join(directory, 'experiment.yaml'))
+        summary = chaos.call(*command, '--json', '-o', os.path.join(directory, 'run'), os.path.join(directory, 'experiment.yaml'))
     finally:
         lateness.stop.set()
+    t = Truth({**s, 'impairments': []})
+    if s['sweep']:
+        add_log(t, directory)
+        t.slack = MIN_SLACK + 2 * max([lateness.worst] + [e.seconds for e in t.entries('late')])
+        return t, chaos.Run(None, None, summary)
     with open(os.path.join(directory, 'run', 'events.jsonl'), encoding='utf-8') as f:
         header, body = json.loads(f.readline()), f.read()
     events = [json.loads(line) for line in body.splitlines()]
 
-    t = Truth({**s, 'impairments': []})
     add_clients(t, events)
     add_log(t, directory)
     # A message can wait for a CPU at its sender, and again at its receiver.

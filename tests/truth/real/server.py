@@ -59,6 +59,9 @@ class Server:
         with open(os.path.join(directory, 'scenario.json'), encoding='utf-8') as f:
             scenario = json.load(f)
         past = read_log(path)
+        # The trials of a sweep share the log, and their script does not depend on the time.
+        if scenario['sweep']:
+            self.start, past = time.monotonic(), []
         self.read_clock()
         self.node = Node(name, scenario, self, past)
         for port, protocol in ((HTTP_PORT, Http), (ROLE_PORT, Http), (KV_PORT, Lines)):
@@ -79,16 +82,23 @@ class Server:
         except OSError:
             pass  # a fault has dropped it
 
+    def call(self, peer, request, timeout, done):
+        Call(self, peer, request, timeout, done)
+
     def log(self, kind, **fields):
         os.write(self.file, json.dumps({'t': self.now, 'node': self.name, 'kind': kind, **fields}).encode() + b'\n')
 
     def exit(self, status):
         os._exit(status)
 
-    def watch(self, sock, handler):
+    def watch(self, sock, handler, events=select.EPOLLIN):
         sock.setblocking(False)
         self.handlers[sock.fileno()] = handler
-        self.poll.register(sock, select.EPOLLIN)
+        self.poll.register(sock, events)
+
+    def close(self, sock):
+        del self.handlers[sock.fileno()]
+        sock.close()
 
     def on_datagram(self):
         data, (address, _) = self.udp.recvfrom(65536)
@@ -111,6 +121,38 @@ class Server:
                 function(*args)
 
 
+class Call:
+    """An HTTP request to another server."""
+
+    def __init__(self, server, peer, request, timeout, done):
+        self.server, self.done, self.sock = server, done, socket.socket()
+        self.text = f"GET /{request['op']}/{request['workload']} HTTP/1.1\r\n\r\n".encode()
+        server.watch(self.sock, self.on_ready, select.EPOLLOUT)
+        self.sock.connect_ex((server.addresses[peer], HTTP_PORT))
+        server.after(timeout, self.end, None)
+
+    def on_ready(self):
+        self.server.read_clock()
+        try:
+            if self.text:
+                self.sock.send(self.text)
+                self.text = None
+                self.server.poll.modify(self.sock, select.EPOLLIN)
+            else:
+                response = self.sock.recv(65536).split()
+                self.end(int(response[1]) if response else None)
+        except BlockingIOError:
+            pass
+        except OSError:
+            self.end(None)
+
+    def end(self, status):
+        done, self.done = self.done, None
+        if done:
+            self.server.close(self.sock)
+            done(status)
+
+
 class Stream:
     """A connection. A subclass has the SEPARATOR of its requests, and handle()."""
 
@@ -127,8 +169,7 @@ class Stream:
         except OSError:
             data = b''
         if not data:
-            del self.server.handlers[self.sock.fileno()]
-            self.sock.close()
+            self.server.close(self.sock)
             return
         *requests, self.buffer = (self.buffer + data).split(self.SEPARATOR)
         for text in requests:

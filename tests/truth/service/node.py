@@ -7,6 +7,8 @@ In come `request(request, reply)`, `receive(peer, message)` and timers. Everythi
     env.now                          run time in seconds
     env.after(delay, function, *a)   a timer
     env.send(peer, message)          a datagram, which may be lost; a message is a list that JSON can encode
+    env.call(peer, request, timeout, done)
+                                     an HTTP request; done(status) gets None if there is no response
     env.log(kind, **fields)          an entry of the truth; env adds `t` and `node`
     env.exit(status)                 ends the process
 
@@ -26,6 +28,7 @@ import random
 
 from service.frontend import Frontend
 from service.leadership import Leadership
+from service.proxy import Proxy
 from service.store import Store
 
 
@@ -43,6 +46,7 @@ class Node:
         self.leadership = Leadership(self)
         self.store = Store(self, past)
         self.frontend = Frontend(self)
+        self.proxy = Proxy(self)
         self.messages = {'entries': self.store.on_entries, 'received': self.store.on_received}
         for episode in self.episodes('crash'):
             if episode['from'] >= env.now:
@@ -92,6 +96,8 @@ class Node:
         """Performs a request that has passed the front end."""
         if request['face'] == 'kv':
             self.store.execute(request, respond)
+        elif episode := self.active('proxy', request):
+            self.proxy.forward(episode, respond)
         elif self.active('wrong', request):
             respond(200, 'wrong')
         else:

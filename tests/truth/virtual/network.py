@@ -5,7 +5,7 @@ resets. A request and a response are one packet each. Packets within a node meet
 """
 from collections import defaultdict
 
-from scenario import PEER_PORT
+from scenario import HTTP_PORT, PEER_PORT
 from virtual.world import ns
 
 LATENCY, JITTER = 100e-6, 100e-6
@@ -50,7 +50,18 @@ class Network:
 
     def deliver(self, source, target, message):
         process = self.world.processes[target]
-        process.call(process.node.receive, source, message)
+        process.run(process.node.receive, source, message)
+
+    def call(self, source, target, request, timeout, done):
+        connection, waiting = Connection(self.world, source, target, HTTP_PORT), [done]
+
+        def end(status, _=None):
+            if waiting:
+                connection.close()
+                waiting.pop()(status)
+
+        connection.exchange(request, end)
+        self.world.after(timeout, end, None)
 
     def reset_connections(self, process):
         for connection in [c for c in self.connections if c.process is process]:
@@ -144,7 +155,7 @@ class Connection:
 
     def on_request(self, request):
         if self.process.alive:
-            self.process.call(self.process.node.request, request, self.reply)
+            self.process.run(self.process.node.request, request, self.reply)
         else:
             self.reset()
 

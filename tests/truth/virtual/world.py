@@ -63,17 +63,20 @@ class Process:
     def now(self):
         return self.world.now
 
-    def call(self, function, *args):
+    def run(self, function, *args):
         if self.held is not None:
             self.held.append((function, args))
         elif self.alive:
             function(*args)
 
     def after(self, delay, function, *args):
-        self.world.after(delay, self.call, function, *args)
+        self.world.after(delay, self.run, function, *args)
 
     def send(self, peer, message):
         self.world.network.datagram(self.name, peer, message)
+
+    def call(self, peer, request, timeout, done):
+        self.world.network.call(self.name, peer, request, timeout, lambda status: self.run(done, status))
 
     def log(self, kind, **fields):
         self.world.truth.log.append(SimpleNamespace(t=self.world.now, node=self.name, kind=kind, **fields))
@@ -102,4 +105,4 @@ class Process:
             self.log('resumed')
             held, self.held = self.held, None
             for function, args in held:
-                self.call(function, *args)
+                self.run(function, *args)

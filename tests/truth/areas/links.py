@@ -1,0 +1,82 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""`chaos explore --links`. A sweep runs its own trials, so it has no counterpart in virtual time."""
+from compare import ANY, UNKNOWN, metric, near
+from scenario import add_episode, add_nodes, add_workload, family
+from truth import fact
+
+LINK = 'n1>n2'
+CALLERS = [
+    {'timeout': 0.2, 'attempts': 1, 'then': 'fallback'},
+    {'timeout': 60, 'attempts': 1, 'then': 'error'},
+    {'timeout': 0.2, 'attempts': 3, 'then': 'error'},
+    {'timeout': 0.2, 'attempts': 1, 'then': 'stuck'},
+]
+
+
+@family(virtual=False)
+def sweep(_, s):
+    """A server calls another one. The seeds take the ways to do that in turn, because there are few sweeps."""
+    add_nodes(s, 2, 1)
+    s['duration'], s['sweep'] = 3, True
+    add_workload(s, 'http', ['c1'], 'n1', clients=60, rate=10, timeout=8)
+    add_episode(s, 'proxy', ['n1'], -1, upstream='n2', **CALLERS[s['seed'] % len(CALLERS)])
+
+
+@fact
+def caller(t):
+    return next(e for e in t.s['script'] if e['what'] == 'proxy')
+
+
+def link_metric(name):
+    def register(function):
+        def expected(t):
+            if not t.s['sweep']:
+                return UNKNOWN
+            # A call that timed out for lack of a CPU makes a trial, or the control run, behave as if there were a fault.
+            return ANY if t.slack > caller(t)['timeout'] else {LINK: function(caller(t))}
+        return metric('links[from>to].' + name, real=True)(expected)
+    return register
+
+
+def waits(c):
+    return c['timeout'] > 10
+
+
+def on_failure(c, fallback):
+    return {'fallback': fallback, 'error': 'errors', 'stuck': 'never came back'}[c['then']]
+
+
+@link_metric('cut')
+def _(c):
+    return 'hangs' if waits(c) else on_failure(c, 'slower')
+
+
+@link_metric('delay')
+def _(c):
+    return 'slower' if waits(c) else on_failure(c, 'slower')
+
+
+@link_metric('reset')
+def _(c):
+    return on_failure(c, 'unaffected')
+
+
+@link_metric('survives')
+def _(c):
+    return c['then'] == 'fallback'
+
+
+@link_metric('hangs')
+def _(c):
+    return waits(c)
+
+
+@link_metric('recovers')
+def _(c):
+    return c['then'] != 'stuck'
+
+
+@link_metric('retries')
+def _(c):
+    """The calls of the last requests of a fault fall after its end, so the factor may be up to a quarter too low."""
+    return near(c['attempts'], relative=0.25)
