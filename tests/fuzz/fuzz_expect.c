@@ -14,7 +14,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	char *text = strndup((const char *)data, size);
 	struct expect *e = NULL;
 	struct error err = {0};
-	const json_t *v;
+	struct metric_value v;
 
 	if (!summary)
 		summary = json_loads(
@@ -25,9 +25,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	if (!text || !summary)
 		abort();
 	if (expect__parse(text, &e, &err) == 0) {
-		v = expect__value(e, summary, &err);
-		if (v)
-			expect__is_met(e, v);
+		v = expect__value(e, summary, NULL, &err);
+		if (expect__test(e, v) >= 0)
+			free(expect__format(e, v));
 		else if (!err.msg[0])
 			abort();
 	} else if (!strstr(err.msg, "column ")) {

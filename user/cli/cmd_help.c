@@ -5,7 +5,7 @@
 
 #include "judge/findings/findings.h"
 #include "judge/verdict/expect.h"
-#include "judge/verdict/metrics.h"
+#include "judge/verdict/glossary.h"
 #include "judge/verdict/verdict.h"
 #include "spec/faults/fault_type.h"
 #include "spec/options/help.h"
@@ -105,15 +105,25 @@ static void print_keys(FILE *f)
 	help__print_names(f, &spec_table);
 }
 
+static void print_metrics(FILE *f)
+{
+	glossary__print(f, "");
+}
+
 /* Topics other than keys and metrics. The last two are for `make generate` and shell completion. */
 static const struct {
 	const char *name;
 	void (*print)(FILE *f);
 } topics[] = {
-	{"verdict", verdict__print_rules}, {"findings", findings__print_table},
-	{"system", print_systems},	   {"selectors", print_selectors},
-	{"selector", print_selectors},	   {"exit", print_exit},
-	{"--markdown", print_fault_table}, {"--keys", print_keys},
+	{"verdict", verdict__print_rules},
+	{"metrics", print_metrics},
+	{"findings", findings__print_table},
+	{"system", print_systems},
+	{"selectors", print_selectors},
+	{"selector", print_selectors},
+	{"exit", print_exit},
+	{"--markdown", print_fault_table},
+	{"--keys", print_keys},
 };
 
 static void print_man(const char *of)
@@ -131,7 +141,7 @@ static void print_man(const char *of)
 /* Only for the man page: command() parses the arguments itself. */
 static const struct argp argp = {
 	.args_doc = "[TOPIC]",
-	.doc = "Explains a command, an experiment key (`faults.delay`), a metric (`writes.lost`), or one of the topics `system`, `selectors`, `verdict`, `findings` and `exit`.",
+	.doc = "Explains a command, an experiment key (`faults.delay`), a metric (`writes.lost`), or one of the topics `system`, `selectors`, `verdict`, `metrics`, `findings` and `exit`. `metrics` and `findings` also take `--json`.",
 };
 
 static int command(int argc, char **argv)
@@ -143,8 +153,10 @@ static int command(int argc, char **argv)
 		help__print_table(stdout, &spec_table);
 		return 0;
 	}
-	if (argc > 2 && !strcmp(argv[1], "findings") && !strcmp(argv[2], "--json")) {
-		json_auto_t *table = findings__table();
+	if (argc > 2 && !strcmp(argv[2], "--json") &&
+	    (!strcmp(argv[1], "findings") || !strcmp(argv[1], "metrics"))) {
+		json_auto_t *table =
+			!strcmp(argv[1], "metrics") ? glossary__json() : findings__table();
 
 		json_dumpf(table, stdout, JSON_INDENT(2));
 		putchar('\n');
@@ -160,12 +172,12 @@ static int command(int argc, char **argv)
 		return 0;
 	}
 	if (help__print_key(stdout, &spec_table, argv[1], &err) &&
-	    !metric__print_all(stdout, argv[1]))
+	    !glossary__print(stdout, argv[1]))
 		return cli__fail(EXIT_USAGE, &err);
 	print_fault_examples(stdout, argv[1]);
 	if (!strcmp(argv[1], "expect") || !strcmp(argv[1], "guard")) {
 		puts("\nMetrics and their units:");
-		metric__print_all(stdout, "");
+		glossary__print(stdout, "");
 	}
 	return 0;
 }

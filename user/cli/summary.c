@@ -44,32 +44,17 @@ static const char *colour(const char *verdict, bool on)
 	return !strcmp(verdict, "fail") ? "\033[1;31m" : "\033[1;33m";
 }
 
-static void print_value(const json_t *v)
-{
-	_cleanup_free_ char *text = json_dumps(v, JSON_COMPACT | JSON_ENCODE_ANY);
-
-	if (json_is_string(v))
-		printf("%s", json_string_value(v));
-	else if (json_is_real(v))
-		printf("%.4g", json_real_value(v));
-	else
-		printf("%s", text ?: "null");
-}
-
 static void print_expectation(const json_t *x, bool tty)
 {
 	const char *verdict = json__text(x, "verdict", NULL);
 	const char *expr = json__text(x, "expr", NULL);
 	const char *reason = json__text(x, "reason", NULL);
-	const char *unit = json__text(x, "unit", NULL);
+	const char *found = json__text(x, "found", NULL);
 
 	if (!verdict || !expr)
 		return;
-	printf("  %s%-7s%s %s, found ", colour(verdict, tty), verdict, tty ? "\033[0m" : "", expr);
-	print_value(json_object_get(x, "value"));
-	if (unit && json_is_number(json_object_get(x, "value")))
-		printf("%s", strcmp(unit, "per_s") == 0 ? "/s" : unit);
-	printf("\n");
+	printf("  %s%-7s%s %s%s%s\n", colour(verdict, tty), verdict, tty ? "\033[0m" : "", expr,
+	       found ? ", found " : "", found ?: "");
 	if (reason && *reason && strcmp(verdict, "unknown") == 0)
 		print_wrapped("          ", reason);
 }

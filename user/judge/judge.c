@@ -2,7 +2,6 @@
 /* judge.c: the path from a history to its summary: analyzers, checkers, verdict, findings. */
 #include "judge/judge.h"
 #include "judge/analysis/analysis.h"
-#include "judge/analysis/leadership/vrrp.h"
 #include "judge/analysis/workload/checks.h"
 #include "judge/findings/findings.h"
 #include "judge/verdict/summary.h"
@@ -17,9 +16,8 @@ json_t *judge__summary(const struct history *h)
 	json_t *o;
 
 	analysis__run(h, &a);
+	a.checks = checks__json(h, a.claims);
 	o = summary__numbers(&a);
-	json_object_set_new(o, "checks", checks__json(h, a.claims));
-	json_object_set_new(o, "wire", vrrp__json(h));
 	inconclusive = verdict__decide(&a, o);
 	findings__add(&a, inconclusive, o);
 	return o;

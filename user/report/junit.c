@@ -101,13 +101,8 @@ static void test_case(struct text *t, const json_t *summary, const char *name, c
 
 static void expectation(struct text *t, const json_t *summary, const json_t *x)
 {
-	const json_t *value = json_object_get(x, "value");
-	_cleanup_free_ char *found =
-		value ? json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY | JSON_REAL_PRECISION(6))
-		      : NULL;
-
 	test_case(t, summary, json__text(x, "expr", ""), json__text(x, "verdict", "unknown"),
-		  found ? found : "null", json__text(x, "reason", "no reason was given"));
+		  json__text(x, "found", NULL), json__text(x, "reason", "no reason was given"));
 }
 
 static void verdict_case(struct text *t, const json_t *summary)
@@ -197,6 +192,8 @@ static void put_defaults(struct text *t, const json_t *defaults)
 	json_array_foreach(defaults, i, x) {
 		text__add(t, "%s by default: ", json__text(x, "verdict", "unknown"));
 		put_xml(t, json__text(x, "expr", ""));
+		text__add(t, "%s", json__text(x, "found", NULL) ? ", found " : "");
+		put_xml(t, json__text(x, "found", ""));
 		text__add(t, "\n");
 	}
 }
@@ -217,7 +214,8 @@ char *report__junit(const struct history *h, const json_t *summary)
 	const json_t *defaults = json_object_get(summary, "defaults");
 	enum verdict verdict = summary__verdict(summary);
 	double seconds = json_number_value(json_object_get(summary, "duration_s"));
-	bool needs_verdict_case = !json_array_size(list) && !count(defaults, "fail");
+	/* A run can be unknown although all of its own expectations pass. */
+	bool needs_verdict_case = !count(list, verdict__name(verdict)) && !count(defaults, "fail");
 	size_t i;
 	struct text t = {0}, counts = {0};
 	_cleanup_free_ char *counted = NULL;

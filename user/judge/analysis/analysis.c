@@ -37,7 +37,9 @@ void analysis__run(const struct history *h, struct analysis *a)
 
 void analysis__free(struct analysis *a)
 {
+	json_decref(a->checks);
 	herd__free(&a->herd);
+	goodput__free(&a->goodput);
 	availability__free(&a->availability);
 	split__free(&a->worst, a->h->n_resources);
 	split__free(&a->split, a->h->n_resources);

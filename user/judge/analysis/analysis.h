@@ -30,6 +30,7 @@ struct analysis {
 	struct goodput goodput;
 	struct clients clients;
 	struct herd herd;
+	json_t *checks; /* see checks__json(); the caller sets it if it needs it, and it is freed */
 };
 
 /* @ret must be zeroed. */

@@ -26,23 +26,29 @@ static bool may_have_crashed(const struct history *h)
 	return false;
 }
 
-json_t *servers__json(const struct history *h)
+int64_t servers__count_crashed(const struct history *h)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < h->n_node_events; i++)
+		n += servers__crashed(&h->node_events[i]);
+	return may_have_crashed(h) ? HISTORY_NONE : n;
+}
+
+json_t *servers__exits_json(const struct history *h)
 {
 	json_t *exits = json_array();
-	int64_t crashed = h->n_node_events && !may_have_crashed(h) ? 0 : HISTORY_NONE;
 
 	for (size_t i = 0; i < h->n_node_events; i++) {
 		const struct history_node_event *e = &h->node_events[i];
 
 		if (strcmp(e->event, "server_exit") != 0)
 			continue;
-		if (crashed != HISTORY_NONE)
-			crashed += servers__crashed(e);
 		json_array_append_new(
 			exits,
 			json_pack("{s:s,s:o,s:o,s:o,s:o}", "node", history__node(h, e->node),
 				  "command", json_utf8(e->command), "status", json_utf8(e->status),
 				  "at_s", json_seconds(e->t_ns), "fault", json_utf8(e->fault)));
 	}
-	return json_pack("{s:o,s:o}", "crashed", json_count(crashed), "exits", exits);
+	return exits;
 }

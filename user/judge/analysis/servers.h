@@ -10,7 +10,9 @@
 
 /* Returns whether a server exited on its own, by a signal or with a non-zero status. */
 bool servers__crashed(const struct history_node_event *e);
-/* Returns the member "servers" of summary.json (new reference). */
-json_t *servers__json(const struct history *h);
+/* Returns HISTORY_NONE if the record is too old to tell. */
+int64_t servers__count_crashed(const struct history *h);
+/* Returns the member "servers.exits" of summary.json (new reference). */
+json_t *servers__exits_json(const struct history *h);
 
 #endif

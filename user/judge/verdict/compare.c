@@ -4,6 +4,7 @@
 #include "judge/analysis/format.h"
 #include "judge/analysis/timing.h"
 #include "judge/verdict/metrics.h"
+#include "judge/verdict/paths.h"
 #include "record/reader/history.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -75,34 +76,22 @@ struct statistic {
 	bool per_s;
 };
 
-static bool find_statistic(const char *path, struct statistic *ret)
+static bool find_statistic(const struct metric *m, struct statistic *ret)
 {
-	static const struct {
-		const char *path;
-		struct statistic statistic;
-	} table[] = {
-		{"latency.intended_ms.p50", {STAT_RESPONSE, 0.5, 0, OP_OK, -1, false}},
-		{"latency.intended_ms.p90", {STAT_RESPONSE, 0.9, 0, OP_OK, -1, false}},
-		{"latency.intended_ms.p99", {STAT_RESPONSE, 0.99, 0, OP_OK, -1, false}},
-		{"latency.intended_ms.p999", {STAT_RESPONSE, 0.999, 0, OP_OK, -1, false}},
-		{"latency.service_ms.p50", {STAT_SERVICE, 0.5, 0, OP_OK, -1, false}},
-		{"latency.service_ms.p90", {STAT_SERVICE, 0.9, 0, OP_OK, -1, false}},
-		{"latency.service_ms.p99", {STAT_SERVICE, 0.99, 0, OP_OK, -1, false}},
-		{"latency.service_ms.p999", {STAT_SERVICE, 0.999, 0, OP_OK, -1, false}},
-		{"writes.acked", {STAT_COUNT, 0, OP_ADD, OP_OK, -1, false}},
-		{"writes.failed", {STAT_COUNT, 0, OP_ADD, OP_FAIL, -1, false}},
-		{"writes.unknown", {STAT_COUNT, 0, OP_ADD, OP_UNKNOWN, -1, false}},
-		{"reads.ok", {STAT_COUNT, 0, OP_READ, OP_OK, -1, false}},
-		{"recovery.goodput_baseline_per_s", {STAT_COUNT, 0, OP_ADD, OP_OK, 0, true}},
-		{"recovery.goodput_after_per_s", {STAT_COUNT, 0, OP_ADD, OP_OK, 2, true}},
+	static const struct statistic table[] = {
+		[SAMPLES_RESPONSE_TIMES] = {STAT_RESPONSE, 0, 0, OP_OK, -1, false},
+		[SAMPLES_SERVICE_TIMES] = {STAT_SERVICE, 0, 0, OP_OK, -1, false},
+		[SAMPLES_ACKED] = {STAT_COUNT, 0, OP_ADD, OP_OK, -1, false},
+		[SAMPLES_FAILED] = {STAT_COUNT, 0, OP_ADD, OP_FAIL, -1, false},
+		[SAMPLES_INDETERMINATE] = {STAT_COUNT, 0, OP_ADD, OP_UNKNOWN, -1, false},
+		[SAMPLES_READS] = {STAT_COUNT, 0, OP_READ, OP_OK, -1, false},
+		[SAMPLES_GOODPUT_BEFORE] = {STAT_COUNT, 0, OP_ADD, OP_OK, 0, true},
+		[SAMPLES_GOODPUT_AFTER] = {STAT_COUNT, 0, OP_ADD, OP_OK, 2, true},
 	};
 
-	for (size_t i = 0; i < ARRAY_SIZE(table); i++)
-		if (!strcmp(path, table[i].path)) {
-			*ret = table[i].statistic;
-			return true;
-		}
-	return false;
+	*ret = table[m->samples];
+	ret->quantile = m->quantile;
+	return m->samples != SAMPLES_NONE;
 }
 
 /* A run, divided into blocks of time. The blocks of one phase are contiguous. */
@@ -230,14 +219,15 @@ static double resample(const struct blocks *b, const struct statistic *w, struct
 
 ORDER_VALUES(by_value, double);
 
-double compare__noise_within(const struct history *a, const struct history *b, const char *path)
+double compare__noise_within(const struct history *a, const struct history *b,
+			     const struct metric *m)
 {
 	_cleanup_(cleanup_blocks) struct blocks x = {0}, y = {0};
 	struct rng rng = rng__fork(1, 0); /* a fixed seed makes the report reproducible */
 	double d[RESAMPLES], mean = 0;
 	struct statistic w;
 
-	if (!find_statistic(path, &w) || !fill_blocks(a, &w, &x) || !fill_blocks(b, &w, &y))
+	if (!find_statistic(m, &w) || !fill_blocks(a, &w, &x) || !fill_blocks(b, &w, &y))
 		return -1;
 	for (size_t i = 0; i < RESAMPLES; i++) {
 		d[i] = resample(&y, &w, &rng) - resample(&x, &w, &rng);
@@ -253,67 +243,7 @@ double compare__noise_within(const struct history *a, const struct history *b, c
 
 #define ALPHA 0.05
 
-/* ---- which direction is better ---- */
-
-enum better { NEITHER, LOWER, HIGHER };
-
-static enum better better(const char *path)
-{
-	static const struct {
-		const char *prefix, *infix;
-		enum better better;
-	} table[] = {
-		{"writes.acked", "", HIGHER},
-		{"writes.failed", "", LOWER},
-		{"writes.unknown", "", LOWER},
-		{"writes.lost_window", "", NEITHER},
-		{"writes.lost", "", LOWER},
-		{"writes.unexpected", "", LOWER},
-		{"writes.diverged", "", LOWER},
-		{"reads.ok", "", HIGHER},
-		{"reads.", "", LOWER},
-		{"split_brain.", "claims", NEITHER},
-		{"split_brain.", "", LOWER},
-		{"checks[", ".violations", LOWER},
-		{"availability.", "", LOWER},
-		{"recovery.time_s", "", LOWER},
-		{"recovery.goodput", "", HIGHER},
-		{"latency.", "", LOWER},
-		{"herd.", "baseline_per_s", NEITHER},
-		{"herd.", "synchrony_period_s", NEITHER},
-		{"herd.", "", LOWER},
-		{"recorder.lost_events", "", LOWER},
-		{"recorder.probe_gaps", "", LOWER},
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(table); i++)
-		if (!strncmp(path, table[i].prefix, strlen(table[i].prefix)) &&
-		    strstr(path, table[i].infix))
-			return table[i].better;
-	return NEITHER;
-}
-
 /* ---- the numbers of a summary, by path ---- */
-
-static bool is_compared(const struct metric *s)
-{
-	/* Exclude timestamps, elements of unnamed arrays, and values that are not measurements. */
-	return metric__type(s) != TYPE_STRING && !strchr(s->path, '#') &&
-	       !strstr(s->path, "_at_s") && strcmp(s->path, "seed") != 0 &&
-	       strcmp(s->path, "traffic.services[service].port") != 0 &&
-	       strcmp(s->path, "recorder.events") != 0;
-}
-
-static double number(const json_t *v)
-{
-	const char *level = json_string_value(v);
-
-	if (json_is_boolean(v))
-		return json_is_true(v);
-	if (level)
-		return *level == 'L' ? level[1] - '0' : NAN;
-	return json_is_number(v) ? json_number_value(v) : NAN;
-}
 
 /* A path that exists in at least one run. */
 struct compare_row {
@@ -325,6 +255,7 @@ struct compare_row {
 struct compare_rows {
 	struct compare_row *v;
 	size_t n, runs;
+	size_t run;    /* the one that is being read */
 	json_t *index; /* path -> position */
 };
 
@@ -353,74 +284,19 @@ static struct compare_row *row_of(struct compare_rows *r, const char *path, cons
 	return row;
 }
 
-/* The state of a traversal of a summary, along the path of one metric. */
-struct summary_walk {
-	struct compare_rows *rows;
-	size_t run;
-	const struct metric *metric;
-	struct metric_step steps[METRIC_STEPS_MAX];
-	size_t n;
-};
-
-static void walk(const struct summary_walk *w, size_t step, const json_t *v, const char *path);
-
-/* @x is the element [index] or [index>other] of the array or object at @path. */
-static void walk_into(const struct summary_walk *w, size_t step, const json_t *x, const char *path,
-		      const char *index, const char *other)
+static void read_value(void *arg, const struct metric *m, const char *path, struct metric_value v)
 {
-	_cleanup_free_ char *sub =
-		xasprintf("%s[%s%s%s]", path, index, other ? ">" : "", other ?: "");
+	struct compare_rows *r = arg;
 
-	walk(w, step + 1, x, sub);
-}
-
-static void walk_elements(const struct summary_walk *w, size_t step, const json_t *v,
-			  const char *path)
-{
-	const char *key = w->steps[step].key, *to = strchr(key, '>');
-	size_t len = to ? (size_t)(to - key) : strlen(key), i;
-	const json_t *x;
-
-	json_array_foreach(v, i, x) {
-		const char *name = json_string_value(json_object_getn(x, key, len));
-		const char *other = to ? json_string_value(json_object_get(x, to + 1)) : NULL;
-
-		if (name && (!to || other))
-			walk_into(w, step, x, path, name, other);
-	}
-}
-
-static void walk(const struct summary_walk *w, size_t step, const json_t *v, const char *path)
-{
-	const struct metric_step *s = &w->steps[step];
-	_cleanup_free_ char *sub = NULL;
-	const char *key;
-	json_t *x;
-
-	if (step == w->n) {
-		row_of(w->rows, path, w->metric)->v[w->run] = number(v);
-		return;
-	}
-	sub = xasprintf("%s%s%s", path, *path ? "." : "", s->name);
-	v = json_object_get(v, s->name);
-	if (s->mark == '[')
-		walk_elements(w, step, v, sub);
-	else if (s->mark == '{')
-		json_object_foreach((json_t *)v, key, x)
-			walk_into(w, step, x, sub, key, NULL);
-	else if (v)
-		walk(w, step + 1, v, sub);
+	row_of(r, path, m)->v[r->run] = v.kind == VALUE_UNKNOWN ? NAN : v.number;
 }
 
 static void read_summary(struct compare_rows *r, size_t run, const json_t *summary)
 {
-	for (size_t i = 0; i < metric_table_size; i++) {
-		struct summary_walk w = {.rows = r, .run = run, .metric = &metric_table[i]};
-
-		w.n = metric__steps(w.metric, w.steps);
-		if (is_compared(w.metric))
-			walk(&w, 0, summary, "");
-	}
+	r->run = run;
+	for (const struct metric *m = metric_table; m < metric_table + metric_table_size; m++)
+		if (m->unit != UNIT_STRING && !m->label && !m->any_percentile)
+			metric__each(m, summary, read_value, r);
 }
 
 /* ---- the decision ---- */
@@ -449,17 +325,11 @@ static double median(const double *v, size_t n)
 	return !n ? NAN : n % 2 ? v[n / 2] : (v[n / 2 - 1] + v[n / 2]) / 2;
 }
 
-static const char *direction(const char *path, double change)
+static const char *direction(const struct metric *m, double change)
 {
-	switch (better(path)) {
-	case LOWER:
-		return change > 0 ? "regression" : "improvement";
-	case HIGHER:
-		return change < 0 ? "regression" : "improvement";
-	case NEITHER:
-		break;
-	}
-	return "changed";
+	if (m->worse == WORSE_NEITHER)
+		return "changed";
+	return (change > 0) == (m->worse == WORSE_HIGHER) ? "regression" : "improvement";
 }
 
 static double binomial(size_t n, size_t m)
@@ -487,13 +357,14 @@ static void compare_groups(const struct compare_row *row, const double *a, size_
 			n, m, min_p);
 		return;
 	}
-	c->call = c->p <= ALPHA && fabs(change) > c->noise ? direction(row->path, change) : "noise";
+	c->call =
+		c->p <= ALPHA && fabs(change) > c->noise ? direction(row->metric, change) : "noise";
 }
 
 static void compare_single(const struct compare_row *row, const struct history *a,
 			   const struct history *b, struct comparison *c)
 {
-	double noise = compare__noise_within(a, b, row->path), change = c->after - c->before;
+	double noise = compare__noise_within(a, b, row->metric), change = c->after - c->before;
 
 	c->call = "unknown";
 	if (noise < 0) {
@@ -502,7 +373,7 @@ static void compare_single(const struct compare_row *row, const struct history *
 		return;
 	}
 	c->noise = noise;
-	c->call = fabs(change) > noise ? direction(row->path, change) : "noise";
+	c->call = fabs(change) > noise ? direction(row->metric, change) : "noise";
 }
 
 static struct comparison compare_row(const struct compare_row *row,
@@ -550,21 +421,16 @@ static json_t *reals(const double *v, size_t n)
 static json_t *row_json(const struct compare_row *row, const struct compare_side *before,
 			const struct compare_side *after, const struct comparison *c)
 {
-	static const char *const kinds[] = {
-		[TYPE_COUNT] = "count", [TYPE_SECONDS] = "s",	[TYPE_MS] = "ms",
-		[TYPE_US] = "us",	[TYPE_PER_S] = "per_s", [TYPE_BYTES] = "bytes",
-		[TYPE_RATIO] = "ratio", [TYPE_LEVEL] = "level", [TYPE_BOOL] = "bool",
-	};
 	static const char *const directions[] = {
-		[NEITHER] = NULL, [LOWER] = "lower", [HIGHER] = "higher"};
+		[WORSE_NEITHER] = NULL, [WORSE_HIGHER] = "lower", [WORSE_LOWER] = "higher"};
 
 	return json_pack("{s:o,s:s,s:s?,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:s,s:s?}", "path",
-			 json_utf8(row->path), "kind", kinds[metric__type(row->metric)], "better",
-			 directions[better(row->path)], "before", reals(row->v, before->n), "after",
-			 reals(row->v + before->n, after->n), "before_median", real(c->before),
-			 "after_median", real(c->after), "change", real(c->after - c->before),
-			 "noise", real(c->noise), "p", real(c->p), "call", c->call, "reason",
-			 *c->reason ? c->reason : NULL);
+			 json_utf8(row->path), "kind", metric_unit__name(row->metric->unit),
+			 "better", directions[row->metric->worse], "before",
+			 reals(row->v, before->n), "after", reals(row->v + before->n, after->n),
+			 "before_median", real(c->before), "after_median", real(c->after), "change",
+			 real(c->after - c->before), "noise", real(c->noise), "p", real(c->p),
+			 "call", c->call, "reason", *c->reason ? c->reason : NULL);
 }
 
 static json_t *names(const struct compare_side *s)

@@ -25,6 +25,7 @@
 #define COMPARE_RUNS_MAX 10 /* per group: there are 184,756 ways to split 20 */
 
 struct history;
+struct metric;
 
 struct compare_side {
 	const struct history *const *h; /* [n], 1 to COMPARE_RUNS_MAX */
@@ -56,9 +57,10 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 double compare__rank_test(const double *a, size_t n, const double *b, size_t m);
 
 /*
- * Returns the half-width of the confidence interval for the difference of metric @path between the
+ * Returns the half-width of the confidence interval for the difference of metric @m between the
  * two runs, in its unit. It is negative if single runs cannot provide one.
  */
-double compare__noise_within(const struct history *a, const struct history *b, const char *path);
+double compare__noise_within(const struct history *a, const struct history *b,
+			     const struct metric *m);
 
 #endif

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /* expect.c: parses, validates and evaluates an expectation. */
 #include "judge/verdict/expect.h"
+#include "judge/verdict/evidence.h"
 #include "judge/verdict/metrics.h"
+#include "judge/verdict/paths.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/memory.h"
@@ -132,6 +134,31 @@ struct path_step {
 	char *name, *index; /* index may be NULL */
 };
 
+#define DIGITS "0123456789"
+
+/* Returns the length of the name at @s. The dot of a percentile, as in p99.9, is part of it. */
+static size_t name_length(const char *s)
+{
+	size_t n = strcspn(s, ".[");
+	bool percentile = n > 1 && *s == 'p' && strspn(s + 1, DIGITS) == n - 1;
+
+	if (percentile && s[n] == '.' && strspn(s + n + 1, DIGITS))
+		n += 1 + strspn(s + n + 1, DIGITS);
+	return n;
+}
+
+/* Returns the quantile of a name such as p75 or p99.9, or 0. */
+static double quantile_of(const char *name)
+{
+	double percent;
+
+	if (*name != 'p' || name[1 + strspn(name + 1, DIGITS ".")] ||
+	    strlen(name) >= sizeof(((struct metric_step *)NULL)->name))
+		return 0;
+	percent = strtod(name + 1, NULL);
+	return percent <= 100 ? percent / 100 : 0;
+}
+
 /* Splits @path, a copy of p->path, in place. */
 static int split_path(struct expect_tokens *p, char *path, struct path_step *steps, size_t *ret_n,
 		      struct error *err)
@@ -141,7 +168,7 @@ static int split_path(struct expect_tokens *p, char *path, struct path_step *ste
 
 	for (;;) {
 		struct path_step *x = &steps[n];
-		size_t len = strcspn(s, ".[");
+		size_t len = name_length(s);
 		char end = s[len];
 
 		if (n == METRIC_STEPS_MAX)
@@ -184,6 +211,13 @@ static bool same_name(const char *name, const char *metric)
 	return *metric__unit_suffix(metric) && strlen(name) == n && !strncmp(name, metric, n);
 }
 
+static bool is_last_step(const char *name, const struct metric *m, const char *own)
+{
+	if (m->any_percentile)
+		return quantile_of(name) > 0;
+	return same_name(name, own) || (m->old_name && same_name(name, m->old_name));
+}
+
 /*
  * Returns whether the user's steps match the path of @s. The user may omit an array together with
  * its index. @ret_index gets the index for each step of the metric, and @ret_unit whether the user
@@ -198,7 +232,8 @@ static bool matches(const struct metric *s, const struct path_step *steps, size_
 	*ret_unit = false;
 	for (size_t i = 0; i < n_own; i++) {
 		ret_index[i] = NULL;
-		if (j < n && same_name(steps[j].name, own[i].name)) {
+		if (j < n && (i + 1 == n_own ? is_last_step(steps[j].name, s, own[i].name)
+					     : same_name(steps[j].name, own[i].name))) {
 			if (steps[j].index && !own[i].mark)
 				return false;
 			*ret_unit |= *metric__unit_suffix(own[i].name) &&
@@ -279,6 +314,8 @@ static int parse_path(struct expect_tokens *p, struct expect *e, bool *ret_unit,
 	for (size_t i = 0; i < metric_table_size; i++)
 		if (matches(&metric_table[i], steps, n, e->index, ret_unit)) {
 			e->metric = &metric_table[i];
+			e->percentile = e->metric->any_percentile ? steps[n - 1].name : NULL;
+			e->quantile = e->percentile ? quantile_of(e->percentile) : 0;
 			return 0;
 		}
 	return unknown_path(p, err);
@@ -303,26 +340,65 @@ static bool parse_number(const char *s, double *ret, const char **ret_rest)
 	return isfinite(*ret);
 }
 
-static bool parse_duration(const char *s, bool bare, double per_unit, double *ret)
+/* Remembers the unit in which the value is written. @size is its size in the metric's unit. */
+static void set_unit(struct expect *e, const char *unit, double size)
+{
+	snprintf(e->unit, sizeof(e->unit), "%s", unit);
+	e->scale = size;
+}
+
+/* Returns what follows the last number in @s. */
+static const char *unit_of(const char *s)
+{
+	const char *unit = s + strlen(s);
+
+	while (unit > s && !strchr(DIGITS ". \t", unit[-1]))
+		unit--;
+	return unit;
+}
+
+static bool parse_duration(const char *s, bool bare, double per_unit, struct expect *e)
 {
 	bool minus = *s == '-';
 	const char *rest;
 	int64_t ns = 0;
+	char one[16];
 
-	if (units__duration(s + minus, &ns) == 0) {
-		*ret = (minus ? -1 : 1) * (double)ns / per_unit;
+	set_unit(e, metric__unit(e->metric), 1);
+	if (!strcmp(s, "never")) {
+		e->number = INFINITY;
 		return true;
 	}
 	/* A bare number is accepted if the path has the unit. */
-	return bare && parse_number(s, ret, &rest) && !*skip_blanks(rest);
+	if (units__duration(s + minus, &ns))
+		return bare && parse_number(s, &e->number, &rest) && !*skip_blanks(rest);
+	e->number = (minus ? -1 : 1) * (double)ns / per_unit;
+	snprintf(one, sizeof(one), "1%s", unit_of(s));
+	if (*unit_of(s) && !units__duration(one, &ns))
+		set_unit(e, unit_of(s), (double)ns / per_unit);
+	return true;
+}
+
+static bool parse_size(const char *s, struct expect *e)
+{
+	uint64_t bytes = 0;
+	char one[16];
+
+	if (units__size(s, &bytes))
+		return false;
+	e->number = (double)bytes;
+	snprintf(one, sizeof(one), "1%s", unit_of(s));
+	if (!units__size(one, &bytes))
+		set_unit(e, unit_of(s), (double)bytes);
+	return true;
 }
 
 struct suffix {
 	const char *text;
-	double factor;
+	double per; /* how many of it make one */
 };
 
-static bool parse_scaled(const char *s, const struct suffix *suffixes, double *ret)
+static bool parse_scaled(const char *s, const struct suffix *suffixes, struct expect *e)
 {
 	const char *rest;
 	double x;
@@ -332,7 +408,9 @@ static bool parse_scaled(const char *s, const struct suffix *suffixes, double *r
 	rest = skip_blanks(rest);
 	for (; suffixes->text; suffixes++)
 		if (!strcmp(rest, suffixes->text)) {
-			*ret = x * suffixes->factor;
+			e->number = x / suffixes->per;
+			set_unit(e, !*rest && e->metric->unit == UNIT_PER_S ? "/s" : rest,
+				 1 / suffixes->per);
 			return true;
 		}
 	return false;
@@ -355,62 +433,61 @@ static bool parse_bool(const char *s, double *ret)
 static int parse_value(struct expect_tokens *p, struct expect *e, bool unit, struct error *err)
 {
 	static const struct suffix counts[] = {{"", 1}, {NULL}};
-	static const struct suffix ratios[] = {{"", 1}, {"%", 0.01}, {NULL}};
-	static const struct suffix rates[] = {
-		{"", 1}, {"/s", 1}, {"/m", 1.0 / 60}, {"/h", 1.0 / 3600}, {NULL}};
-	static const double units[] = {
-		[TYPE_SECONDS] = NS_PER_S, [TYPE_MS] = NS_PER_MS, [TYPE_US] = NS_PER_US};
+	static const struct suffix ratios[] = {{"", 1}, {"%", 100}, {NULL}};
+	static const struct suffix rates[] = {{"", 1}, {"/s", 1}, {"/m", 60}, {"/h", 3600}, {NULL}};
 	static const char *const wanted[] = {
-		[TYPE_COUNT] = "a number, such as 0",
-		[TYPE_SECONDS] = "a duration, such as 1.5s or 200ms",
-		[TYPE_MS] = "a duration, such as 200ms",
-		[TYPE_US] = "a duration, such as 200us",
-		[TYPE_BYTES] = "a size, such as 64kb",
-		[TYPE_PER_S] = "a rate, such as 100/s",
-		[TYPE_RATIO] = "a number or a percentage, such as 1.5 or 20%",
-		[TYPE_LEVEL] = "a level, L0 to L5",
-		[TYPE_BOOL] = "true or false",
-		[TYPE_STRING] = "a string",
+		[UNIT_COUNT] = "a number, such as 0",
+		[UNIT_SECONDS] = "a duration, such as 1.5s or 200ms",
+		[UNIT_MS] = "a duration, such as 200ms",
+		[UNIT_BYTES] = "a size, such as 64kb",
+		[UNIT_PER_S] = "a rate, such as 100/s",
+		[UNIT_RATIO] = "a number or a percentage, such as 1.5 or 20%",
+		[UNIT_LEVEL] = "a level, L0 to L5",
+		[UNIT_BOOL] = "true or false",
+		[UNIT_STRING] = "a string",
 	};
-	enum metric_type kind = metric__type(e->metric);
-	uint64_t bytes = 0;
+	enum metric_unit kind = e->metric->unit;
 	bool ok = true;
 
+	e->scale = 1;
 	switch (kind) {
-	case TYPE_BY_SUFFIX:
-	case TYPE_COUNT:
-		ok = parse_scaled(p->value, counts, &e->number);
+	case UNIT_COUNT:
+		ok = parse_scaled(p->value, counts, e);
 		break;
-	case TYPE_SECONDS:
-	case TYPE_MS:
-	case TYPE_US:
-		ok = parse_duration(p->value, unit, units[kind], &e->number);
+	case UNIT_SECONDS:
+	case UNIT_MS:
+		ok = parse_duration(p->value, unit, kind == UNIT_MS ? NS_PER_MS : NS_PER_S, e);
 		break;
-	case TYPE_BYTES:
-		ok = units__size(p->value, &bytes) == 0;
-		e->number = (double)bytes;
+	case UNIT_BYTES:
+		ok = parse_size(p->value, e);
 		break;
-	case TYPE_PER_S:
-		ok = parse_scaled(p->value, rates, &e->number);
+	case UNIT_PER_S:
+		ok = parse_scaled(p->value, rates, e);
 		break;
-	case TYPE_RATIO:
-		ok = parse_scaled(p->value, ratios, &e->number);
+	case UNIT_RATIO:
+		ok = parse_scaled(p->value, ratios, e);
 		break;
-	case TYPE_LEVEL:
+	case UNIT_LEVEL:
 		ok = parse_level(p->value, &e->number);
 		break;
-	case TYPE_BOOL:
+	case UNIT_BOOL:
 		ok = parse_bool(p->value, &e->number);
 		break;
-	case TYPE_STRING:
+	case UNIT_STRING:
 		e->string = xstrdup(p->value);
 		break;
+	}
+	/* Before `never` existed, `recovery.time >= 0s` asked whether there was a recovery. */
+	if (ok && kind == UNIT_SECONDS && !e->metric->negative && e->op == EXPECT_GE &&
+	    !e->number) {
+		e->op = EXPECT_LT;
+		e->number = INFINITY;
 	}
 	if (!ok)
 		return syntax_error(p, p->value, err,
 				    "`%.60s` is not a valid value for `%.60s`; expected %s",
 				    p->value, p->path, wanted[kind]);
-	if ((kind == TYPE_BOOL || kind == TYPE_STRING) && e->op != EXPECT_EQ && e->op != EXPECT_NE)
+	if ((kind == UNIT_BOOL || kind == UNIT_STRING) && e->op != EXPECT_EQ && e->op != EXPECT_NE)
 		return syntax_error(p, p->sign, err,
 				    "`%.60s` has no order; expected == or !=", p->path);
 	return 0;
@@ -459,57 +536,17 @@ static int parse_window(struct expect_tokens *p, struct expect *e, struct error 
 
 /* ---- expectations that cannot be decided, or that test nothing ---- */
 
-static bool has_prefix(const char *path, const char *with)
-{
-	return !strncmp(path, with, strlen(with));
-}
-
-/* Returns which kind of workload the expectation needs but the experiment lacks, or NULL. */
-static const char *missing_check(const char *path, const struct expect_names *x)
-{
-	bool set = false, writes = false, requests = false;
-
-	for (size_t i = 0; x->checks && i < x->n_workloads; i++) {
-		set |= !strcmp(x->checks[i], "set");
-		requests |= !strcmp(x->checks[i], "none");
-		writes |= strcmp(x->checks[i], "none") != 0;
-	}
-	if (!x->checks)
-		return NULL;
-	if (!requests && has_prefix(path, "requests."))
-		return "every workload has a check; `writes.failed` counts its errors";
-	if (!writes && (has_prefix(path, "writes.") || has_prefix(path, "reads.")))
-		return "no workload has a `check:`";
-	if (!set && (has_prefix(path, "writes.lost") || has_prefix(path, "writes.unexpected") ||
-		     has_prefix(path, "writes.recovered") || has_prefix(path, "reads.stale")))
-		return "no workload has `check: set`";
-	return NULL;
-}
-
-/*
- * Returns a message if the expectation is always true or always false, or else NULL. No count,
- * duration or ratio is negative, and no level is above L5.
- */
+/* Returns a message if the expectation is always true or always false, or else NULL. */
 static const char *constant_result(const struct expect *e)
 {
-	static const char *const tops[] = {"writes",  "reads",	 "requests", "checks",
-					   "latency", "servers", "probes"};
-	/* These may be unknown, so `recovery.time >= 0s` tests whether there was a recovery. */
-	static const char *const non_negative[] = {"recovery", "recorder",    "faults",
-						   "traffic",  "herd",	      "duration_s",
-						   "wire",     "availability"};
-	const char *path = e->metric->path;
-	bool level = e->metric->type == TYPE_LEVEL, is_ratio = has_prefix(path, "requests.failed_"),
-	     counts = level, positive;
-	double most = level ? 5 : is_ratio && e->metric->type == TYPE_RATIO ? 1 : INFINITY;
+	const struct metric *m = e->metric;
+	double most = m->most ?: INFINITY;
+	/* Other values may be absent, so that `>= 0` tests whether there is one. */
+	bool counts = m->needs[0] && m->subject == SUBJECT_SYSTEM && !m->label &&
+		      (m->most || m->unit == UNIT_COUNT || m->unit == UNIT_MS);
 	bool always, never;
 
-	for (size_t i = 0; i < ARRAY_SIZE(tops); i++)
-		counts |= expect__is_about(e, tops[i]);
-	positive = counts;
-	for (size_t i = 0; i < ARRAY_SIZE(non_negative); i++)
-		positive |= expect__is_about(e, non_negative[i]) && !strstr(path, "heal");
-	if (!positive || e->string || e->metric->type == TYPE_BOOL)
+	if (m->negative || m->unit == UNIT_STRING || m->unit == UNIT_BOOL)
 		return NULL;
 	always = (e->op == EXPECT_GE && e->number <= 0) || (e->op == EXPECT_GT && e->number < 0) ||
 		 (e->op == EXPECT_LE && e->number >= most) ||
@@ -524,40 +561,16 @@ static const char *constant_result(const struct expect *e)
 /* Returns what the expectation needs but the experiment lacks, or NULL. */
 static const char *missing_input(const struct expect *e, const struct expect_names *x)
 {
-	static const struct {
-		const char *top;
-		bool roles;
-	} needs[] = {
-		{"split_brain", true}, {"writes", false},   {"reads", false},	 {"checks", false},
-		{"latency", false},    {"requests", false}, {"recovery", false},
-	};
-	static const char *const leadership[] = {"availability.leaderless", "availability.t_",
-						 "availability.old_claim"};
-	bool leaders = false;
+	const struct evidence *const *needs = e->metric->needs;
 
 	if (x->guard)
 		return NULL;
 	if (!x->n_faults && (e->window == WINDOW_FAULT || e->window == WINDOW_RECOVERY))
 		return "there is no fault, so the run has no such window";
-	if (!x->n_faults && has_prefix(e->metric->path, "recovery.time"))
-		return "there is no fault to recover from";
-	if (!x->n_probes && expect__is_about(e, "probes"))
-		return "nothing measures it: there are no probes in observe:";
-	if (x->no_lab && expect__is_about(e, "servers"))
-		return "there is no lab, so no server is monitored";
-	if (x->no_vrrp && expect__is_about(e, "wire"))
-		return "nothing measures it: no role in observe: has `system: vrrp`";
-	for (size_t i = 0; i < ARRAY_SIZE(needs); i++)
-		if (expect__is_about(e, needs[i].top) &&
-		    !(needs[i].roles ? x->n_resources : x->n_workloads))
-			return needs[i].roles
-				       ? "nothing measures it: there are no roles in observe:"
-				       : "nothing measures it: there are no workloads in observe:";
-	for (size_t i = 0; i < ARRAY_SIZE(leadership); i++)
-		leaders |= has_prefix(e->metric->path, leadership[i]);
-	if (leaders && !x->n_resources)
-		return "nothing measures it: there are no roles in observe:";
-	return missing_check(e->metric->path, x);
+	for (size_t i = 0; i < METRIC_NEEDS_MAX && needs[i]; i++)
+		if (needs[i]->possible && !needs[i]->possible(x))
+			return needs[i]->impossible;
+	return NULL;
 }
 
 /* ---- names that the experiment does not define ---- */
@@ -652,10 +665,10 @@ static int find_status(const char *status, struct error *err)
 		status);
 }
 
-static int check_index(const struct expect *e, const struct metric_step *step, const char *index,
-		       const struct expect_names *x, const char **ret_at, struct error *err)
+static int check_index(enum metric_names names, const char *index, const struct expect_names *x,
+		       const char **ret_at, struct error *err)
 {
-	static const char *const metrics[] = {"attempts", "connections", "syn"};
+	static const char *const metrics[] = {"attempts", "connections", "syn", "packets", "bytes"};
 	const struct name_list faults = {"fault", x->faults, x->n_faults},
 			       resources = {"resource", x->resources, x->n_resources},
 			       probes = {"probe", x->probes, x->n_probes},
@@ -665,60 +678,40 @@ static int check_index(const struct expect *e, const struct metric_step *step, c
 			       metric = {"metric", metrics, ARRAY_SIZE(metrics)};
 
 	*ret_at = index;
-	if (!strcmp(step->key, "status"))
-		return find_status(index, err);
-	if (step->mark == '#' || !index[strspn(index, "0123456789")])
-		return 0; /* a numeric index, which cannot be validated here */
-	if (expect__is_about(e, "faults") && !strcmp(step->key, "name"))
+	if (names != NAMES_STATUSES && !index[strspn(index, DIGITS)])
+		return 0; /* a position, which cannot be validated here */
+	switch (names) {
+	case NAMES_FAULTS:
 		return find_name(&faults, index, strlen(index), err);
-	if (expect__is_about(e, "probes"))
-		return find_name(&probes, index, strlen(index), err);
-	if (expect__is_about(e, "checks"))
-		return find_check(x, index, err);
-	if (!strcmp(step->key, "resource"))
+	case NAMES_RESOURCES:
 		return find_name(&resources, index, strlen(index), err);
-	if (!strcmp(step->key, "metric@"))
+	case NAMES_PROBES:
+		return find_name(&probes, index, strlen(index), err);
+	case NAMES_CHECKS:
+		return find_check(x, index, err);
+	case NAMES_REQUESTED:
+		return x->requested ? find_name(&requested, index, strlen(index), err) : 0;
+	case NAMES_SIDES:
+		return x->endpoints ? find_each(&endpoints, index, ",", ret_at, err) : 0;
+	case NAMES_EDGES:
+		return x->endpoints ? find_each(&endpoints, index, ">", ret_at, err) : 0;
+	case NAMES_STATUSES:
+		return find_status(index, err);
+	case NAMES_LOADS:
 		return find_name(&metric, index, strcspn(index, "@"), err);
-	if (!strcmp(step->key, "endpoint") && x->requested)
-		return find_name(&requested, index, strlen(index), err);
-	if (!strcmp(step->key, "side") && x->endpoints)
-		return find_each(&endpoints, index, ",", ret_at, err);
-	if (!strcmp(step->key, "from>to") && x->endpoints)
-		return find_each(&endpoints, index, ">", ret_at, err);
+	case NAMES_ANY:
+		break;
+	}
 	return 0;
 }
 
-/* The results of a link sweep; see explore/links/links.h. */
-#define LINK_RESULTS "unaffected", "slower", "errors", "hangs", "never came back"
-
-/* Validates a string value if its metric is an enumeration. */
-static int check_enum(const struct expect *e, struct error *err)
+static int check_choice(const struct expect *e, struct error *err)
 {
-	static const struct {
-		const char *path;
-		const char *const choices[11];
-	} known[] = {
-		{"checks[name].verdict", {"pass", "fail", "unknown"}},
-		{"probes[name].verdict", {"pass", "fail"}},
-		{"checks[name].check",
-		 {"set", "register", "cas", "counter", "queue", "lock", "token", "fence", "agree"}},
-		{"herd.kind",
-		 {"none", "cache stampede", "reconnect flood", "connection storm", "retry storm"}},
-		{"links[from>to].cut", {LINK_RESULTS}},
-		{"links[from>to].delay", {LINK_RESULTS}},
-		{"links[from>to].reset", {LINK_RESULTS}},
-		{"status", {"complete", "interrupted", "aborted", "failed", "crashed"}},
-	};
+	struct name_list choices = {"such value", e->metric->choices};
 
-	for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
-		struct name_list choices = {"such value", known[i].choices};
-
-		while (choices.v[choices.n])
-			choices.n++;
-		if (!strcmp(known[i].path, e->metric->path))
-			return find_name(&choices, e->string, strlen(e->string), err);
-	}
-	return 0;
+	while (choices.v[choices.n])
+		choices.n++;
+	return find_name(&choices, e->string, strlen(e->string), err);
 }
 
 /*
@@ -739,17 +732,17 @@ static int check_defined(const struct expect *e, const struct expect_names *x, c
 		if (r)
 			return r;
 	}
-	for (size_t i = 0; i < n; i++) {
-		if (!e->index[i])
-			continue;
-		r = check_index(e, &steps[i], e->index[i], x, ret_at, err);
+	for (const struct metric_list *list = e->metric->list; list; list = list->in) {
+		while (!steps[--n].mark)
+			;
+		r = e->index[n] ? check_index(list->names, e->index[n], x, ret_at, err) : 0;
 		if (r)
 			return r;
 	}
-	if (!e->string)
+	if (!e->metric->choices)
 		return 0;
 	*ret_at = e->string;
-	return check_enum(e, err);
+	return check_choice(e, err);
 }
 
 static int check_names(struct expect_tokens *p, const struct expect *e,
@@ -758,8 +751,8 @@ static int check_names(struct expect_tokens *p, const struct expect *e,
 	const char *why = missing_input(e, x), *at = e->text;
 	int r;
 
-	/* If the path has an index, the message about that name is more helpful. */
-	if (why && (!e->index[0] || expect__is_about(e, "wire")))
+	/* If the path starts with an index, the message about that name is more helpful. */
+	if (why && !e->index[0])
 		return syntax_error(p, p->path, err, "`%.60s` can never be decided: %s", p->path,
 				    why);
 	why = x->guard ? NULL : constant_result(e);
@@ -847,226 +840,130 @@ bool expect__needs_final_reads(const char *text)
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error err = {0};
 
-	return !expect__parse(text, &e, &err) && e->metric->final;
+	if (expect__parse(text, &e, &err))
+		return false;
+	for (size_t i = 0; i < METRIC_NEEDS_MAX && e->metric->needs[i]; i++)
+		if (e->metric->needs[i]->final)
+			return true;
+	return false;
 }
 
 /* ---- evaluation ---- */
 
-bool expect__is_about(const struct expect *e, const char *top)
+struct metric_value expect__value(const struct expect *e, const json_t *summary, struct text *path,
+				  struct error *why)
 {
-	size_t n = strlen(top);
-
-	return !strncmp(e->metric->path, top, n) && strchr(".[", e->metric->path[n]);
-}
-
-/* A Sentinel only monitors and never leads, so a path without an index does not refer to it. */
-static bool only_monitors(const json_t *x)
-{
-	const char *system = json_string_value(json_object_get(x, "system"));
-
-	return system && !strcmp(system, "sentinel");
-}
-
-static bool parse_index(const char *s, size_t *ret)
-{
-	char *end;
-	unsigned long x;
-
-	if (*s < '0' || *s > '9')
-		return false;
-	errno = 0;
-	x = strtoul(s, &end, 10);
-	*ret = x;
-	return !errno && !*end;
-}
-
-/* Returns whether @x has the name @index, in its member @key or in two members: `key>other`. */
-static bool is_named(const json_t *x, const char *key, const char *index)
-{
-	const char *to = strchr(key, '>');
-	size_t n = to ? (size_t)(to - key) : strlen(key);
-	const char *name = json_string_value(json_object_getn(x, key, n));
-
-	if (!to)
-		return name && !strcmp(name, index);
-	n = name ? strlen(name) : 0;
-	to = json_string_value(json_object_get(x, to + 1));
-	return name && to && !strncmp(name, index, n) && index[n] == '>' &&
-	       !strcmp(to, index + n + 1);
-}
-
-/* Returns the service, workload or node that @x belongs to, or NULL. */
-static const char *owner_of(const json_t *x)
-{
-	static const char *const names[] = {"service", "workload", "node"};
-	const char *s = NULL;
-
-	for (size_t i = 0; i < ARRAY_SIZE(names) && !s; i++)
-		s = json_string_value(json_object_get(x, names[i]));
-	return s;
-}
-
-/*
- * Finds `name@owner`. Without an owner in @index, finds the element of that name that has no owner,
- * or the only one of that name.
- */
-static const json_t *owned_element(const json_t *a, const struct metric_step *step,
-				   const char *index, struct error *why)
-{
-	size_t i, n = strcspn(step->key, "@"), len = strcspn(index, "@"), found = 0;
-	const char *owner = index[len] ? index + len + 1 : NULL, *own, *some = NULL;
-	const json_t *x, *only = NULL;
-
-	json_array_foreach(a, i, x) {
-		const char *name = json_string_value(json_object_getn(x, step->key, n));
-
-		if (!name || strlen(name) != len || strncmp(name, index, len) != 0)
-			continue;
-		own = owner_of(x);
-		if (owner ? own && !strcmp(own, owner) : !own)
-			return x;
-		only = x;
-		some = own;
-		found++;
-	}
-	if (!owner && found == 1)
-		return only;
-	if (found && !owner)
-		err__set(why, -ENOENT,
-			 "there are %zu of %s `%.60s`: specify one, as in %s[%.60s@%.60s]", found,
-			 step->name, index, step->name, index, some);
-	return NULL;
-}
-
-static const json_t *element(const json_t *a, const struct metric_step *step, const char *index,
-			     struct error *why)
-{
-	const json_t *x, *only = NULL;
-	size_t i, n = 0;
-
-	if (!index) {
-		json_array_foreach(a, i, x)
-			if (!only_monitors(x)) {
-				only = x;
-				n++;
-			}
-		if (n == 1)
-			return only;
-		if (n)
-			err__set(why, -ENOENT, "there are %zu of %s: specify one, as in %s[%.*s]",
-				 n, step->name, step->name, (int)strcspn(step->key, "@"),
-				 step->key);
-		else
-			err__set(why, -ENOENT, "there are no %s", step->name);
-		return NULL;
-	}
-	if (strchr(step->key, '@')) {
-		x = owned_element(a, step, index, why);
-		if (x || (why && why->code))
-			return x;
-	} else {
-		json_array_foreach(a, i, x) {
-			if (is_named(x, step->key, index))
-				return x;
-		}
-	}
-	x = parse_index(index, &i) ? json_array_get(a, i) : NULL;
-	if (!x)
-		err__set(why, -ENOENT, "no %.*s `%.60s` in %s", (int)strcspn(step->key, "@"),
-			 step->key, index, step->name);
-	return x;
-}
-
-static const json_t *named_member(const json_t *o, const struct metric_step *step,
-				  const char *index, struct error *why)
-{
-	void *only = json_object_iter((json_t *)o);
-	const json_t *x = NULL;
-
-	if (index) {
-		x = json_object_get(o, index);
-		x = x ? x
-		      : json_object_get(o,
-					"other"); /* a status that did not occur has the count 0 */
-	} else if (json_object_size(o) == 1)
-		x = json_object_iter_value(only);
-	if (!x && index)
-		err__set(why, -ENOENT, "no %s `%.60s` in %s", step->key, index, step->name);
-	else if (!x)
-		err__set(why, -ENOENT, "there are %zu of %s: specify one, as in %s[%s]",
-			 json_object_size(o), step->name, step->name, step->key);
-	return x;
-}
-
-static const json_t *element_at(const json_t *a, const struct metric_step *step, const char *index,
-				struct error *why)
-{
-	size_t i = 0;
-	const json_t *x = index && parse_index(index, &i) ? json_array_get(a, i) : NULL;
-
-	if (!x)
-		err__set(why, -ENOENT, "%s has the indexes [0] to [%zu]", step->name,
-			 json_array_size(a) ? json_array_size(a) - 1 : 0);
-	return x;
-}
-
-const json_t *expect__value(const struct expect *e, const json_t *summary, struct error *why)
-{
+	_cleanup_(cleanup_text) struct text unused = {0};
+	const struct metric *m = e->metric;
 	struct metric_step steps[METRIC_STEPS_MAX];
-	size_t n = metric__steps(e->metric, steps);
-	const json_t *x = summary;
+	size_t n = metric__steps(m, steps);
+	const char *last = m->scope == SCOPE_SIBLING ? m->siblings[e->window] : e->percentile;
 
-	for (size_t i = 0; i < n && x; i++) {
-		x = json_object_get(x, steps[i].name);
-		if (!x || json_is_null(x))
-			break;
-		if (steps[i].mark == '[')
-			x = element(x, &steps[i], e->index[i], why);
-		else if (steps[i].mark == '{')
-			x = named_member(x, &steps[i], e->index[i], why);
-		else if (steps[i].mark == '#')
-			x = element_at(x, &steps[i], e->index[i], why);
-		if (!x)
-			return NULL;
-	}
-	if (!x || json_is_null(x)) {
-		err__set(why, -ENODATA, "`%s` was not measured", e->metric->path);
-		return NULL;
-	}
-	return x;
+	if (last)
+		snprintf(steps[n - 1].name, sizeof(steps->name), "%s", last);
+	return metric__find(m, steps, n, e->index, summary, path ?: &unused, why);
 }
 
-static bool compare(enum expect_op op, double a, double b)
+/* Returns the sign of @a - @b. A limit such as 7 % has no exact binary form, hence the tolerance. */
+static int sign(double a, double b)
+{
+	if (a == b || (isfinite(b) && fabs(a - b) <= 1e-15 * fabs(b)))
+		return 0;
+	return a < b ? -1 : 1;
+}
+
+static bool holds(enum expect_op op, int side)
 {
 	switch (op) {
 	case EXPECT_LE:
-		return a <= b;
+		return side <= 0;
 	case EXPECT_LT:
-		return a < b;
+		return side < 0;
 	case EXPECT_GE:
-		return a >= b;
+		return side >= 0;
 	case EXPECT_GT:
-		return a > b;
+		return side > 0;
 	case EXPECT_EQ:
-		return a == b;
+		return side == 0;
 	case EXPECT_NE:
-		return a != b;
+		return side != 0;
 	}
 	return false;
 }
 
-bool expect__is_met(const struct expect *e, const json_t *value)
+int expect__test(const struct expect *e, struct metric_value v)
 {
-	const char *s = json_string_value(value);
+	const struct metric *m = e->metric;
+	double low = v.kind != VALUE_AT_MOST ? v.number : m->negative ? -INFINITY : 0;
+	double high = v.kind != VALUE_AT_LEAST ? v.number : m->most ?: INFINITY;
+	int met = 0, missed = 0;
 
-	switch (metric__type(e->metric)) {
-	case TYPE_STRING:
-		return s && !strcmp(s, e->string) == (e->op == EXPECT_EQ);
-	case TYPE_LEVEL:
-		return s && *s == 'L' && compare(e->op, s[1] - '0', e->number);
-	case TYPE_BOOL:
-		return json_is_boolean(value) && compare(e->op, json_is_true(value), e->number);
-	default:
-		return json_is_number(value) && compare(e->op, json_number_value(value), e->number);
+	if (v.kind == VALUE_UNKNOWN)
+		return -1;
+	if (m->unit == UNIT_STRING)
+		return !strcmp(v.string, e->string) == (e->op == EXPECT_EQ);
+	/* The true value may be on each side of the limit that the range reaches. */
+	for (int side = sign(low, e->number); side <= sign(high, e->number); side++) {
+		met |= holds(e->op, side);
+		missed |= !holds(e->op, side);
 	}
+	return met == missed ? -1 : met;
+}
+
+bool expect__shows_harm(const struct expect *e, struct metric_value v)
+{
+	const struct metric *m = e->metric;
+	int side = sign(v.number, e->number);
+
+	if (m->unit == UNIT_STRING)
+		return m->good && strcmp(v.string, m->good) != 0;
+	/* At the limit itself, the operator says which way was wanted: `lost != 0` asks for harm. */
+	if (!side && e->op == EXPECT_NE)
+		side = e->number > 0 ? 1 : -1;
+	else if (!side)
+		side = e->op == EXPECT_LT ? 1 : -1;
+	return m->worse == (side > 0 ? WORSE_HIGHER : WORSE_LOWER);
+}
+
+/* Appends @x with three significant digits, or with more if it would round to or past @limit. */
+static void add_number(struct text *t, double x, double limit)
+{
+	int decimals = fabs(x) >= 100 || !x ? 0 : 2 - (int)floor(log10(fabs(x)));
+	char digits[48];
+	size_t n;
+
+	if (fabs(x) >= 1e15 || decimals > 12) {
+		text__add(t, "%.6g", x);
+		return;
+	}
+	do
+		n = (size_t)snprintf(digits, sizeof(digits), "%.*f", decimals, fabs(x));
+	while (sign(copysign(strtod(digits, NULL), x), limit) != sign(x, limit) && decimals++ < 12);
+	while (strchr(digits, '.') && strchr("0.", digits[n - 1]))
+		digits[--n] = '\0';
+	text__add(t, "%s", x < 0 ? "-" : "");
+	text__count(t, strtoll(digits, NULL, 10));
+	text__add(t, "%s", digits + strcspn(digits, "."));
+}
+
+char *expect__format(const struct expect *e, struct metric_value v)
+{
+	enum metric_unit unit = e->metric->unit;
+	struct text t = {0};
+
+	if (metric_value__bound(v))
+		text__add(&t, "%s ", metric_value__bound(v));
+	if (v.kind == VALUE_NEVER) {
+		text__add(&t, "never");
+	} else if (unit == UNIT_STRING) {
+		text__add(&t, "%s", v.string);
+	} else if (unit == UNIT_BOOL) {
+		text__add(&t, "%s", v.number ? "true" : "false");
+	} else if (unit == UNIT_LEVEL) {
+		text__add(&t, "L%d", (int)v.number);
+	} else {
+		add_number(&t, v.number / e->scale, e->number / e->scale);
+		text__add(&t, "%s%s", *e->unit && *e->unit != '/' ? " " : "", e->unit);
+	}
+	return text__take(&t);
 }

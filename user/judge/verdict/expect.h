@@ -10,6 +10,7 @@
 
 #include "judge/verdict/metrics.h"
 #include "lib/error.h"
+#include "lib/text.h"
 
 #include <jansson.h>
 #include <stdbool.h>
@@ -21,11 +22,15 @@ struct expect {
 	char *text; /* a copy of the path; @index points into it */
 	const struct metric *metric;
 	char *index[METRIC_STEPS_MAX]; /* for each step of the path, or NULL */
+	const char *percentile;	       /* the last step, if the metric has any_percentile */
+	double quantile;	       /* its value, from 0 to 1 */
 	enum expect_window window;
 	char *fault; /* name of the fault, for WINDOW_NAMED */
 	enum expect_op op;
-	double number; /* a number in the unit of the metric, a level, or a boolean */
+	double number; /* in the unit of the metric; a level; 0 or 1; infinite for `never` */
 	char *string;  /* a string value */
+	char unit[8];  /* as the value was written, such as "ms" or "%" */
+	double scale;  /* the size of @unit, in the unit of the metric */
 };
 
 /* Returns 0, or -EINVAL with "column N: what; expected ...". */
@@ -36,13 +41,22 @@ static inline void cleanup_expect(struct expect **e)
 	expect__free(*e);
 }
 
-/* Returns whether the path starts with the step @top, such as "split_brain" or "writes". */
-bool expect__is_about(const struct expect *e, const char *top);
+/*
+ * Returns the value at the path of @e in @summary, which must be that of its window. If it is
+ * unknown, @why has the reason. Unless @path is NULL, the full path is appended to it.
+ */
+struct metric_value expect__value(const struct expect *e, const json_t *summary, struct text *path,
+				  struct error *why);
 
-/* Returns the value at the path of @e, borrowed from @summary, or NULL with the reason in @why. */
-const json_t *expect__value(const struct expect *e, const json_t *summary, struct error *why);
-
-bool expect__is_met(const struct expect *e, const json_t *value);
+/* Returns 1 if @v meets @e, 0 if it does not, or -1 if it is unknown or a bound that allows both. */
+int expect__test(const struct expect *e, struct metric_value v);
+/* Returns whether @v, which does not meet @e, misses it in the direction that shows harm. */
+bool expect__shows_harm(const struct expect *e, struct metric_value v);
+/*
+ * Formats the known value @v in the unit in which @e is written, with enough digits to tell it from
+ * the limit: "17.8 %", "at least 1,000 ms". The caller frees the result.
+ */
+char *expect__format(const struct expect *e, struct metric_value v);
 
 /* The names in an experiment that expectations may use. */
 struct expect_names {

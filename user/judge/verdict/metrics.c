@@ -1,405 +1,1222 @@
 // SPDX-License-Identifier: GPL-2.0-only
+/* metrics.c: the table of metrics, after the lists and the functions that its rows refer to. */
 #include "judge/verdict/metrics.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/herd/classify.h"
+#include "judge/analysis/servers.h"
+#include "judge/verdict/evidence.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
 #include "lib/hits.h"
 
-#include <stdio.h>
-#include <string.h>
+#include <math.h>
 
-/* clang-format off: one row on each line */
-#define CLAIM "split_brain.resources[resource].claims[#]."
-#define RESOURCE "split_brain.resources[resource]."
-#define METRIC "herd.metrics[metric@]."
-#define TRAFFIC "traffic.services[service]."
-#define EDGE "faults[name].edges[from>to]."
-#define LINK "links[from>to]."
-#define OF_WINDOW(name, when)                                                            \
-	{METRIC name "_per_s", "Mean rate " when "."},                                   \
-		{METRIC name "_peak_per_s", "Peak rate " when "."},                      \
-	{                                                                                \
-		METRIC name "_fano", "Fano factor (variance divided by mean) " when ".", \
-			SCOPE_RUN, TYPE_RATIO                                            \
+struct metric_value metric_value__of(int64_t x, enum metric_unit unit)
+{
+	double per_unit = unit == UNIT_SECONDS ? NS_PER_S : unit == UNIT_MS ? NS_PER_MS : 1;
+
+	if (x == HISTORY_NEVER)
+		return (struct metric_value){VALUE_NEVER, INFINITY};
+	return (struct metric_value){x == HISTORY_NONE ? VALUE_UNKNOWN : VALUE_EXACT,
+				     (double)x / per_unit};
+}
+
+static struct metric_value count(int64_t n)
+{
+	return metric_value__of(n, UNIT_COUNT);
+}
+
+static struct metric_value seconds(int64_t ns)
+{
+	return metric_value__of(ns, UNIT_SECONDS);
+}
+
+static struct metric_value string(const char *s)
+{
+	return (struct metric_value){s ? VALUE_EXACT : VALUE_UNKNOWN, .string = s};
+}
+
+static void set_name(struct metric_at *at, const char *key, const char *name)
+{
+	json_object_set_new(at->json, key, json_utf8(name));
+}
+
+/* ---- the start and the end of a window ---- */
+
+static size_t two(const struct metric_at *outer)
+{
+	(void)outer;
+	return 2;
+}
+
+static const struct metric_list ends = {.count = two};
+
+static struct metric_value end_of(const struct metric_at *at, struct window w)
+{
+	return seconds(at->i ? w.end_ns : w.start_ns);
+}
+
+/* ---- writes ---- */
+
+static struct metric_value lost_window(const struct metric_at *at)
+{
+	return end_of(at, at->a->writes.lost);
+}
+
+static size_t n_sides(const struct metric_at *outer)
+{
+	return outer->a->timing.n_sides;
+}
+
+static bool side_with_clients(struct metric_at *at)
+{
+	const struct history *h = at->a->h;
+
+	at->name = at->a->timing.side_names[at->i];
+	for (size_t w = 0; w < h->n_workloads; w++)
+		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
+			if ((size_t)at->a->timing.side_of[h->workloads[w].nodes.v[i]] == at->i)
+				return true;
+	return false;
+}
+
+static const struct metric_list client_sides = {
+	.names = NAMES_SIDES, .count = n_sides, .element = side_with_clients};
+
+static struct metric_value lost_by_side(const struct metric_at *at)
+{
+	return count(at->a->writes.lost_by_side[at->i]);
+}
+
+/* ---- split brain ---- */
+
+static size_t n_resources(const struct metric_at *outer)
+{
+	return outer->a->h->n_resources;
+}
+
+static bool resource(struct metric_at *at)
+{
+	const struct split_resource *r = &at->a->split.v[at->i];
+	json_t *overlaps = json_array();
+
+	at->element = r;
+	set_name(at, "resource", at->a->h->resources[at->i].name);
+	for (size_t i = 0; i < r->must.n; i++)
+		json_array_append_new(overlaps, json_window(r->must.v[i]));
+	json_object_set_new(at->json, "overlaps_s", overlaps);
+	return true;
+}
+
+static const struct metric_list resources = {
+	.names = NAMES_RESOURCES, .count = n_resources, .element = resource};
+
+static struct metric_value resource_system(const struct metric_at *at)
+{
+	return string(at->a->h->resources[at->i].system);
+}
+
+static struct metric_value resource_stepdown(const struct metric_at *at)
+{
+	return seconds(at->a->availability.failover[at->i].stepdown_ns);
+}
+
+static struct metric_value resource_elect(const struct metric_at *at)
+{
+	return seconds(at->a->availability.failover[at->i].elect_ns);
+}
+
+static size_t n_claims(const struct metric_at *outer)
+{
+	return outer->a->claims[outer->i].n;
+}
+
+static bool claim(struct metric_at *at)
+{
+	at->element = &at->a->claims[at->outer->i].v[at->i];
+	return true;
+}
+
+static const struct metric_list claims = {.in = &resources, .count = n_claims, .element = claim};
+
+static struct metric_value claim_node(const struct metric_at *at)
+{
+	const struct claim *c = at->element;
+
+	return string(history__node(at->a->h, c->node));
+}
+
+/* A claim from a single sample has no certain duration; it is shown at that sample's time. */
+static struct metric_value claim_start(const struct metric_at *at)
+{
+	const struct claim *c = at->element;
+
+	return seconds(c->inner.start_ns < c->inner.end_ns ? c->inner.start_ns : c->inner.end_ns);
+}
+
+static struct metric_value claim_ended(const struct metric_at *at)
+{
+	const struct claim *c = at->element;
+
+	return count(c->end == CLAIM_DENIED || c->end == CLAIM_EPOCH);
+}
+
+/* ---- availability, requests, latency ---- */
+
+static bool side_with_gap(struct metric_at *at)
+{
+	set_name(at, "side", at->a->timing.side_names[at->i]);
+	return at->a->availability.side_gap[at->i] != HISTORY_NONE;
+}
+
+static const struct metric_list sides = {
+	.names = NAMES_SIDES, .count = n_sides, .element = side_with_gap};
+
+static struct metric_value side_gap(const struct metric_at *at)
+{
+	return seconds(at->a->availability.side_gap[at->i]);
+}
+
+/* The gaps of the sides cover only the cut, so an outage may be longer. */
+static struct metric_value longest_gap(const struct metric_at *at)
+{
+	const struct analysis *a = at->a;
+	int64_t longest = a->clients.outage_ns > 0 ? a->clients.outage_ns : HISTORY_NONE;
+
+	for (size_t s = 0; s < a->timing.n_sides; s++)
+		if (a->availability.side_gap[s] > longest)
+			longest = a->availability.side_gap[s];
+	return seconds(longest);
+}
+
+static struct metric_value error_rate(const struct metric_at *at)
+{
+	const struct clients *c = &at->a->clients;
+
+	return (struct metric_value){VALUE_EXACT, (double)c->failed / (double)c->requests};
+}
+
+static struct metric_value percentile(const struct metric_at *at, const struct latencies *of)
+{
+	bool at_least;
+	struct metric_value v =
+		metric_value__of(latencies__quantile(of, at->quantile, &at_least), UNIT_MS);
+
+	if (v.kind == VALUE_EXACT && at_least)
+		v.kind = VALUE_AT_LEAST;
+	return v;
+}
+
+static struct metric_value response_time(const struct metric_at *at)
+{
+	return percentile(at, &at->a->goodput.response);
+}
+
+static struct metric_value service_time(const struct metric_at *at)
+{
+	return percentile(at, &at->a->goodput.service);
+}
+
+static struct metric_value lateness(const struct metric_at *at)
+{
+	return percentile(at, &at->a->goodput.lateness);
+}
+
+static struct metric_value servers_crashed(const struct metric_at *at)
+{
+	return count(servers__count_crashed(at->a->h));
+}
+
+/* ---- herds ---- */
+
+static size_t n_loads(const struct metric_at *outer)
+{
+	return outer->a->herd.n;
+}
+
+/*
+ * "metric" is "syn" (connection attempts), "packets" or "bytes" for a service, and "attempts" or
+ * "connections" (attempts that opened a connection) for a workload. An element without service and
+ * workload is the total of all nodes.
+ */
+static bool load(struct metric_at *at)
+{
+	const struct herd_metric *m = &at->a->herd.v[at->i];
+
+	at->element = m;
+	set_name(at, "metric", m->metric);
+	if (m->service)
+		set_name(at, "service", m->service);
+	if (m->workload >= 0)
+		set_name(at, "workload", at->a->h->workloads[m->workload].name);
+	return true;
+}
+
+static const struct metric_list loads = {.names = NAMES_LOADS, .count = n_loads, .element = load};
+
+static struct metric_value herd_kind(const struct metric_at *at)
+{
+	const struct herd *x = &at->a->herd;
+
+	return string(x->kind_unknown ? NULL : herd_kind__name(x->kind) ?: "none");
+}
+
+static struct metric_value load_fano(const struct metric_at *at)
+{
+	const struct herd_metric *m = at->element;
+	double fano = m->heal.fano >= 0 ? m->heal.fano : m->later.fano;
+
+	return (struct metric_value){fano >= 0 ? VALUE_EXACT : VALUE_UNKNOWN, fano};
+}
+
+static struct metric_value herd_window(const struct metric_at *at, struct window w)
+{
+	return w.end_ns > w.start_ns ? end_of(at, w) : seconds(HISTORY_NONE);
+}
+
+static struct metric_value baseline_window(const struct metric_at *at)
+{
+	return herd_window(at, at->a->herd.baseline);
+}
+
+static struct metric_value fault_window(const struct metric_at *at)
+{
+	return herd_window(at, at->a->herd.fault);
+}
+
+static struct metric_value recovery_window(const struct metric_at *at)
+{
+	return herd_window(at, at->a->herd.recovery);
+}
+
+static struct metric_value heal_window(const struct metric_at *at)
+{
+	return herd_window(at, at->a->herd.heal);
+}
+
+/* ---- faults ---- */
+
+static size_t n_faults(const struct metric_at *outer)
+{
+	return outer->a->h->n_faults;
+}
+
+/* The element is the event with the fault's totals, or NULL. */
+static bool fault(struct metric_at *at)
+{
+	const struct history_fault *f = &at->a->h->faults[at->i];
+
+	at->element = history__totals(at->a->h, at->i);
+	set_name(at, "name", f->name);
+	json_object_set_new(at->json, "parts", json_names(&f->types));
+	return true;
+}
+
+static const struct metric_list faults = {
+	.names = NAMES_FAULTS, .count = n_faults, .element = fault};
+
+static struct metric_value fault_armed(const struct metric_at *at)
+{
+	const struct windows *actual = &at->a->h->faults[at->i].actual;
+
+	return seconds(actual->n ? actual->v[0].start_ns : HISTORY_NONE);
+}
+
+static struct metric_value fault_first_hit(const struct metric_at *at)
+{
+	const struct history *h = at->a->h;
+
+	for (size_t i = 0; i < h->n_fault_events; i++)
+		if (h->fault_events[i].fault == (int)at->i &&
+		    h->fault_events[i].event == FAULT_FIRST_HIT)
+			return seconds(h->fault_events[i].t_ns);
+	return seconds(HISTORY_NONE);
+}
+
+static struct metric_value fault_cleared(const struct metric_at *at)
+{
+	const struct history_fault_event *e = at->element;
+
+	return seconds(e && !at->a->h->faults[at->i].uncleared ? e->t_ns : HISTORY_NONE);
+}
+
+static struct metric_value fault_mechanism(const struct metric_at *at)
+{
+	return string(at->a->h->faults[at->i].mechanism);
+}
+
+static struct metric_value fault_occurrences(const struct metric_at *at)
+{
+	return count((int64_t)at->a->h->faults[at->i].actual.n);
+}
+
+/* These are the edges with their counters or, without counters, the planned edges. */
+static size_t n_edges(const struct metric_at *outer)
+{
+	const struct history_fault_event *e = outer->element;
+
+	return e ? e->n_edges : outer->a->h->faults[outer->i].n_edges;
+}
+
+static bool edge(struct metric_at *at)
+{
+	const struct history_fault_event *e = at->outer->element;
+	const struct history *h = at->a->h;
+	struct history_edge x = e ? e->edges[at->i].edge : h->faults[at->outer->i].edges[at->i];
+
+	at->element = e ? &e->edges[at->i] : NULL;
+	set_name(at, "from", history__node(h, x.from));
+	set_name(at, "to", history__node(h, x.to));
+	return true;
+}
+
+static const struct metric_list edges = {
+	.in = &faults, .names = NAMES_EDGES, .count = n_edges, .element = edge};
+
+/* ---- the run ---- */
+
+static struct metric_value recorded_events(const struct metric_at *at)
+{
+	const struct history *h = at->a->h;
+
+	return count(h->end.events == HISTORY_NONE ? (int64_t)h->n_events : h->end.events);
+}
+
+static struct metric_value lost_events(const struct metric_at *at)
+{
+	return count(at->a->h->end.lost_events);
+}
+
+static struct metric_value probe_gaps(const struct metric_at *at)
+{
+	const struct history *h = at->a->h;
+
+	return count(h->end.probe_gaps == HISTORY_NONE ? (int64_t)h->n_gaps : h->end.probe_gaps);
+}
+
+static struct metric_value held_up(const struct metric_at *at)
+{
+	return metric_value__of(at->a->h->end.sched_delay_ns, UNIT_MS);
+}
+
+static struct metric_value late_bins(const struct metric_at *at)
+{
+	return count(at->a->h->end.late_bins);
+}
+
+static struct metric_value unnamed_flows(const struct metric_at *at)
+{
+	return count(at->a->h->end.unnamed_flows);
+}
+
+static struct metric_value run_status(const struct metric_at *at)
+{
+	return string(at->a->h->end.status);
+}
+
+static size_t n_hosts(const struct metric_at *outer)
+{
+	return outer->a->h->n_hosts;
+}
+
+static bool host(struct metric_at *at)
+{
+	const struct history_host *x = &at->a->h->hosts[at->i];
+
+	at->element = x;
+	set_name(at, "node", x->name);
+	set_name(at, "kernel", x->kernel);
+	return true;
+}
+
+static const struct metric_list hosts = {.count = n_hosts, .element = host};
+
+static struct metric_value host_status(const struct metric_at *at)
+{
+	const struct history_host *x = at->element;
+
+	return string(x->n_segments ? x->segments[x->n_segments - 1].status : NULL);
+}
+
+static struct metric_value clock_error(const struct metric_at *at)
+{
+	const struct history *h = at->a->h;
+	int64_t worst = 0;
+
+	for (size_t i = 0; i < h->n_hosts; i++) {
+		if (h->n_hosts > 1 && h->hosts[i].epsilon_ns == HISTORY_NONE)
+			return count(HISTORY_NONE);
+		worst = h->hosts[i].error_ns > worst ? h->hosts[i].error_ns : worst;
 	}
-#define LATENCY(name, what)                                                                       \
-	{"latency." name "_ms.p50", "Median " what ".", SCOPE_SCHEDULED},                         \
-		{"latency." name "_ms.p90", "90th percentile of the " what ".", SCOPE_SCHEDULED}, \
-		{"latency." name "_ms.p99", "99th percentile of the " what ".", SCOPE_SCHEDULED}, \
-		{"latency." name "_ms.p999", "99.9th percentile of the " what ".",                \
-		 SCOPE_SCHEDULED},                                                                \
-	{                                                                                         \
-		"latency." name "_ms.max", "Longest " what ".", SCOPE_SCHEDULED                   \
+	return metric_value__of(worst, UNIT_MS);
+}
+
+/* ---- lists that their analyzers write ---- */
+
+static const struct metric_list routers, addresses, services, drops, resets;
+static const struct metric_list checks = {.names = NAMES_CHECKS};
+static const struct metric_list probes = {.names = NAMES_PROBES};
+static const struct metric_list requested = {.names = NAMES_REQUESTED};
+static const struct metric_list statuses = {.names = NAMES_STATUSES};
+static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/links/links.h */
+
+/* ---- the table ---- */
+
+/* clang-format off: related columns share a line */
+#define OF(member) MEMBER(struct analysis, member)
+#define CHOICES(...)              \
+	(const char *const[])     \
+	{                         \
+		__VA_ARGS__, NULL \
 	}
+
+#define NEEDS_WRITES                                     \
+	{                                                \
+		&need_workloads, &need_checked_workloads \
+	}
+#define NEEDS_FINAL(...)                                                    \
+	{                                                                   \
+		&need_workloads, &need_sets, &need_final_reads, __VA_ARGS__ \
+	}
+#define NEEDS_REQUESTS                                                   \
+	{                                                                \
+		&need_workloads, &need_request_workloads, &need_requests \
+	}
+#define WHOLE_FINAL "the final reads cover the whole run"
+#define FROM_FAULT "it is measured from the start or the end of the fault"
+#define COUNTED "it is counted over the whole run"
+#define AGAINST_BASELINE "it compares the time after the faults with the baseline"
+/* "Nothing was lost" is vacuous in a window in which no write was acknowledged. */
+#define OF_ACKED                                                      \
+	.scope = SCOPE_COMPLETED, .window_needs = "writes.set_acked", \
+	.if_window_empty = "no write succeeded in that window"
+
+#define RESOURCE(name)                                                       \
+	.path = "split_brain.resources[resource]." name, .list = &resources, \
+	.needs = {&need_roles}, .sampled = true
+#define CLAIM(name)                                                                 \
+	.path = "split_brain.resources[resource].claims[#]." name, .list = &claims, \
+	.needs = {&need_roles}, .sampled = true, .label = true
+#define NO_SAMPLE "no role probe of this resource returned a valid result"
+#define NO_STEPDOWN "no leader that was cut off stepped down"
+#define NO_ELECTION "no new leader was elected after a fault"
+
+#define PERCENTILE(name, of, step, q, sampled, text)                                            \
+	{                                                                                       \
+		.path = "latency." name "_ms." step, .unit = UNIT_MS, .get = of, .quantile = q, \
+		.any_percentile = q == 0, .help = text, .needs = {&need_workloads},             \
+		.if_absent = "it was not measured for any operation", .worse = WORSE_HIGHER,    \
+		.samples = sampled, .scope = SCOPE_SCHEDULED                                    \
+	}
+#define LATENCY(name, of, sampled, what)                                                        \
+	PERCENTILE(name, of, "p50", 0.5, sampled, "Median " what "."),                          \
+		PERCENTILE(name, of, "p90", 0.9, sampled, "90th percentile of the " what "."),  \
+		PERCENTILE(name, of, "p95", 0.95, sampled, "95th percentile of the " what "."), \
+		PERCENTILE(name, of, "p99", 0.99, sampled, "99th percentile of the " what "."), \
+		PERCENTILE(name, of, "p999", 0.999, sampled,                                    \
+			   "99.9th percentile of the " what "."),                               \
+		PERCENTILE(name, of, "max", 1, SAMPLES_NONE, "Longest " what "."),              \
+		PERCENTILE(name, of, "pN", 0, SAMPLES_NONE,                                     \
+			   "Any other percentile, such as p75 or p99.99, of the " what ".")
+
+#define LOAD(name) .path = "herd.metrics[metric@]." name, .list = &loads
+#define OF_LOAD(member) MEMBER(struct herd_metric, member)
+#define OF_WORKLOAD(member) .field = OF_LOAD(member), .needs = {&need_herd_workload}
+#define BY_WINDOW(baseline, name)                                            \
+	.scope = SCOPE_SIBLING, .siblings = {[WINDOW_BASELINE] = baseline,   \
+					     [WINDOW_FAULT] = "fault_" name, \
+					     [WINDOW_RECOVERY] = "recovery_" name}
+#define LOAD_IN(window, bad, when)                                                                 \
+	{LOAD(#window "_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(window.per_s),               \
+	 .help = "Mean rate " when ".", .worse = bad},                                             \
+		{LOAD(#window "_peak_per_s"), .unit = UNIT_PER_S,                                  \
+		 .field = OF_LOAD(window.peak_per_s), .help = "Peak rate " when ".",               \
+		 .worse = bad},                                                                    \
+	{                                                                                          \
+		LOAD(#window "_fano"), .unit = UNIT_RATIO, .field = OF_LOAD(window.fano),          \
+				       .help = "Fano factor (variance divided by mean) " when ".", \
+				       .worse = bad                                                \
+	}
+#define HERD_WINDOW(name, of)                                                                 \
+	.path = "herd.windows." name "_s[#]", .unit = UNIT_SECONDS, .list = &ends, .get = of, \
+	.if_absent = "the run has no such window", .optional = true, .label = true,           \
+	.subject = SUBJECT_FAULT
+
+#define TRAFFIC(name) \
+	.path = "traffic.services[service]." name, .list = &services, .no_window = COUNTED
+#define FAULT(name)                                                              \
+	.path = "faults[name]." name, .list = &faults, .subject = SUBJECT_FAULT, \
+	.no_window = "hits are counted over the whole run"
+#define EDGE(name, member)                                                            \
+	.path = "faults[name].edges[from>to]." name, .list = &edges,                  \
+	.field = MEMBER(struct history_edge_hits, member), .needs = {&need_counters}, \
+	.subject = SUBJECT_FAULT, .no_window = "hits are counted over the whole run"
+#define LINK(name) .path = "links[from>to]." name, .list = &links
+#define LINK_RESULT                                \
+	.unit = UNIT_STRING, .good = "unaffected", \
+	.choices = CHOICES("unaffected", "slower", "errors", "hangs", "never came back")
+#define RECORDER(name, of)                                           \
+	.path = "recorder." name, .get = of, .subject = SUBJECT_RUN, \
+	.if_absent = "the record does not say"
+#define HOST(name) .path = "cluster.nodes[node]." name, .list = &hosts, .subject = SUBJECT_RUN
 
 const struct metric metric_table[] = {
-	{"split_brain.level", "Severity of the worst split brain, L0 to L5.", SCOPE_COMPLETED,
-	 TYPE_LEVEL},
-	{RESOURCE "level", "Severity of the worst split brain of one resource, L0 to L5.",
-	 SCOPE_COMPLETED, TYPE_LEVEL},
-	{RESOURCE "system", "The system of the resource.", SCOPE_RUN, TYPE_STRING},
-	{RESOURCE "must_overlap_s", "Time in which two nodes were certainly both leader.",
-	 SCOPE_COMPLETED},
-	{RESOURCE "may_overlap_s", "Time in which two nodes may both have been leader.",
-	 SCOPE_COMPLETED},
-	{RESOURCE "same_epoch", "Two nodes led in the same epoch.", SCOPE_COMPLETED, TYPE_BOOL},
-	{RESOURCE "outlived_heal_s",
-	 "How long a split brain lasted after the partition was healed."},
-	{RESOURCE "t_stepdown_s", "Time from the fault until the old leader stepped down."},
-	{RESOURCE "t_elect_s", "Time from the fault until a new leader was elected."},
-	{CLAIM "node", "The node that claimed to lead.", SCOPE_RUN, TYPE_STRING},
-	{CLAIM "epoch", "The epoch in which the node claimed to lead."},
-	{CLAIM "from_s", "Certain start of the claim."},
-	{CLAIM "to_s", "Certain end of the claim."},
-	{CLAIM "may_from_s", "Earliest possible start of the claim."},
-	{CLAIM "may_to_s", "Latest possible end of the claim."},
-	{CLAIM "ended", "The claim ended before the run did.", SCOPE_RUN, TYPE_BOOL},
-	{"writes.attempted", "Writes that clients attempted.", SCOPE_COMPLETED},
-	{"writes.acked", "Writes that were acknowledged.", SCOPE_COMPLETED},
-	{"writes.set_acked", "Acknowledged writes to sets, which are checked for loss.",
-	 SCOPE_COMPLETED},
-	{"writes.failed", "Writes that certainly failed.", SCOPE_COMPLETED},
-	{"writes.unknown", "Indeterminate writes, which may or may not have taken effect.",
-	 SCOPE_COMPLETED},
-	{"writes.final", "Values in the final reads.", SCOPE_RUN, TYPE_BY_SUFFIX, true},
-	{"writes.lost", "Acknowledged writes that are missing from the final reads.",
-	 SCOPE_COMPLETED, TYPE_BY_SUFFIX, true},
-	{"writes.recovered", "Unacknowledged writes that are present in the final reads.",
-	 SCOPE_COMPLETED, TYPE_BY_SUFFIX, true},
-	{"writes.unexpected", "Values in the final reads that were never written.", SCOPE_RUN,
-	 TYPE_BY_SUFFIX, true},
-	{"writes.diverged", "The replicas differ in the final reads.", SCOPE_RUN, TYPE_BOOL, true},
-	{"writes.lost_window_s[#]",
-	 "When the first and the last of the lost writes were acknowledged.", SCOPE_COMPLETED,
-	 TYPE_BY_SUFFIX, true},
-	{"writes.lost_by_side{side}", "Lost writes of the clients on one side of a partition.",
-	 SCOPE_COMPLETED, TYPE_BY_SUFFIX, true},
-	{"reads.ok", "Successful reads.", SCOPE_COMPLETED},
-	{"reads.set_ok", "Successful reads of sets, which are checked for staleness.",
-	 SCOPE_COMPLETED},
-	{"reads.stale", "Stale reads, which missed an acknowledged write.", SCOPE_COMPLETED},
-	{"reads.max_staleness_s",
-	 "Longest time from the acknowledgement of a write to a read that missed it.",
-	 SCOPE_COMPLETED},
-	{"checks[name].verdict", "Result of a check: pass, fail or unknown.", SCOPE_RUN,
-	 TYPE_STRING},
-	{"checks[name].check", "The kind of check.", SCOPE_RUN, TYPE_STRING},
-	{"checks[name].violations", "Violations that the check found."},
-	{"wire.vrrp[router].overlap_s", "Time in which two senders advertised one virtual router."},
-	{"wire.garp[address].moves", "How often an address was announced by another device."},
-	{"availability.gap_s", "Longest time without a successful operation.", SCOPE_COMPLETED},
-	{"availability.outage_s",
-	 "Longest time without a successful operation while no fault was active."},
-	{"availability.leaderless_s",
-	 "Longest time in which no node led while no fault was active."},
-	{"availability.interrupted",
-	 "Fraction of the fault-free time that a workload spent in repeated outages.", SCOPE_RUN,
-	 TYPE_RATIO},
-	{"availability.missing_at_end",
-	 "Fraction by which a workload's success rate in the last 5 s is below its baseline.",
-	 SCOPE_RUN, TYPE_RATIO},
-	{"availability.slow_s",
-	 "Longest time in which the service time was far above its baseline while no fault was active."},
-	{"availability.sides[side].longest_gap_s",
-	 "Longest time without a successful operation on one side.", SCOPE_COMPLETED},
-	{"availability.t_stepdown_s", "Time from the fault until the old leader stepped down."},
-	{"availability.t_elect_s", "Time from the fault until a new leader was elected."},
-	{"availability.heal_tail_s",
-	 "Time from the end of the fault until operations succeeded again."},
-	{"availability.old_claim_end_after_heal_s",
-	 "Time from the end of the fault until the old leader stepped down."},
-	{"availability.first_ack_everywhere_s",
-	 "Time from the end of the fault until an operation had succeeded on every side."},
-	{"availability.replicas_equal_s",
-	 "Time from the end of the fault until the replicas converged."},
-	{"requests.sent", "Requests that were sent.", SCOPE_COMPLETED},
-	{"requests.failed", "Requests that failed.", SCOPE_COMPLETED},
-	{"requests.failed_ratio", "Error rate: the fraction of requests that failed.",
-	 SCOPE_COMPLETED, TYPE_RATIO},
-	{"requests.failed_excess", "Error rate minus the error rate before the faults.", SCOPE_RUN,
-	 TYPE_RATIO},
-	{"requests.endpoints[endpoint].sent",
-	 "Requests to one target or, for a workload without a target, from one endpoint.",
-	 SCOPE_COMPLETED},
-	{"requests.endpoints[endpoint].failed", "Failed requests of one such endpoint.",
-	 SCOPE_COMPLETED},
-	{"requests.endpoints[endpoint].failed_ratio", "Error rate of one endpoint.",
-	 SCOPE_COMPLETED, TYPE_RATIO},
-	{"requests.failed_by_status{status}", "Failed requests with one HTTP status.",
-	 SCOPE_COMPLETED},
-	{"servers.crashed", "Servers of the lab that crashed during the run."},
-	{"probes[name].verdict", "Result of a probe: pass or fail.", SCOPE_RUN, TYPE_STRING},
-	{"probes[name].answers", "Number of times that the probe ran.", SCOPE_COMPLETED},
-	{"probes[name].failed", "Number of times that the probe failed or got no response.",
-	 SCOPE_COMPLETED},
-	{"probes[name].failed_in_row", "Largest number of consecutive failures.", SCOPE_COMPLETED},
-	{"recovery.time_s",
-	 "Time from the end of the last fault until goodput returned to its baseline."},
-	{"recovery.goodput_baseline_per_s", "Successful operations per second before the faults."},
-	{"recovery.goodput_after_per_s", "Successful operations per second after the faults."},
-	LATENCY("intended", "response time, from when an operation was scheduled"),
-	LATENCY("service", "service time, from when an operation was sent"),
-	LATENCY("lateness", "delay from when an operation was scheduled until it was sent"),
-	{"herd.kind", "The kind of thundering herd, or none.", SCOPE_RUN, TYPE_STRING},
+	{.path = "writes.attempted",
+	 .field = OF(writes.attempted),
+	 .help = "Writes that clients attempted.",
+	 .needs = NEEDS_WRITES,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "writes.acked",
+	 .field = OF(writes.acked),
+	 .help = "Writes that were acknowledged.",
+	 .needs = NEEDS_WRITES,
+	 .worse = WORSE_LOWER,
+	 .samples = SAMPLES_ACKED,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "writes.set_acked",
+	 .field = OF(writes.set_acked),
+	 .help = "Acknowledged writes to sets, which are checked for loss.",
+	 .needs = {&need_workloads, &need_sets},
+	 .worse = WORSE_LOWER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "writes.failed",
+	 .field = OF(writes.failed),
+	 .help = "Writes that certainly failed.",
+	 .needs = NEEDS_WRITES,
+	 .worse = WORSE_HIGHER,
+	 .samples = SAMPLES_FAILED,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "writes.unknown",
+	 .field = OF(writes.unknown),
+	 .help = "Indeterminate writes, which may or may not have taken effect.",
+	 .needs = NEEDS_WRITES,
+	 .worse = WORSE_HIGHER,
+	 .samples = SAMPLES_INDETERMINATE,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "writes.final",
+	 .field = OF(writes.all.final),
+	 .help = "Values in the final reads.",
+	 .needs = NEEDS_FINAL(),
+	 .no_window = WHOLE_FINAL},
+	{.path = "writes.lost",
+	 .field = OF(writes.all.lost),
+	 .help = "Acknowledged writes that are missing from the final reads.",
+	 .needs = NEEDS_FINAL(),
+	 .worse = WORSE_HIGHER,
+	 OF_ACKED,
+	 .by_default = "== 0"},
+	{.path = "writes.recovered",
+	 .field = OF(writes.all.recovered),
+	 .help = "Unacknowledged writes that are present in the final reads.",
+	 .needs = NEEDS_FINAL(),
+	 OF_ACKED},
+	{.path = "writes.unexpected",
+	 .field = OF(writes.all.unexpected),
+	 .help = "Values in the final reads that were never written.",
+	 .needs = NEEDS_FINAL(&need_whole_record),
+	 .worse = WORSE_HIGHER,
+	 .no_window = WHOLE_FINAL,
+	 .by_default = "== 0"},
+	{.path = "writes.diverged",
+	 .unit = UNIT_BOOL,
+	 .field = OF(writes.all.diverged),
+	 .help = "The replicas differ in the final reads.",
+	 .needs = NEEDS_FINAL(),
+	 .if_absent = "the final read of a replica is missing",
+	 .worse = WORSE_HIGHER,
+	 .no_window = WHOLE_FINAL},
+	{.path = "writes.lost_window_s[#]",
+	 .unit = UNIT_SECONDS,
+	 .list = &ends,
+	 .get = lost_window,
+	 .help = "When the first and the last of the lost writes were acknowledged.",
+	 .needs = NEEDS_FINAL(&need_lost_writes),
+	 .label = true,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "writes.lost_by_side{side}",
+	 .list = &client_sides,
+	 .get = lost_by_side,
+	 .help = "Lost writes of the clients on one side of a partition.",
+	 .needs = NEEDS_FINAL(),
+	 .worse = WORSE_HIGHER,
+	 OF_ACKED},
+
+	{.path = "reads.ok",
+	 .field = OF(writes.reads_ok),
+	 .help = "Successful reads.",
+	 .needs = {&need_workloads, &need_checked_workloads, &need_reads},
+	 .worse = WORSE_LOWER,
+	 .samples = SAMPLES_READS,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "reads.set_ok",
+	 .field = OF(writes.reads_set),
+	 .help = "Successful reads of sets, which are checked for staleness.",
+	 .needs = {&need_workloads, &need_sets},
+	 .worse = WORSE_LOWER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "reads.stale",
+	 .field = OF(writes.reads_stale),
+	 .help = "Stale reads, which missed an acknowledged write.",
+	 .needs = {&need_workloads, &need_sets, &need_reads, &need_set_reads},
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "reads.max_staleness_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(writes.max_staleness_ns),
+	 .help = "Longest time from the acknowledgement of a write to a read that missed it.",
+	 .needs = {&need_workloads, &need_sets, &need_reads, &need_set_reads},
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+
+	{.path = "split_brain.level",
+	 .unit = UNIT_LEVEL,
+	 .most = 5,
+	 .field = OF(split.level),
+	 .help = "Severity of the worst split brain, L0 to L5.",
+	 .needs = {&need_roles, &need_role_samples},
+	 .sampled = true,
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED,
+	 .by_default = "<= L2",
+	 .default_needs = {&need_rivals, &need_no_gaps, &need_written_claimants}},
+	{RESOURCE("system"), .unit = UNIT_STRING, .get = resource_system,
+	 .help = "The system of the resource."},
+	{RESOURCE("level"), .unit = UNIT_LEVEL, .most = 5,
+	 .field = MEMBER(struct split_resource, level),
+	 .help = "Severity of the worst split brain of one resource, L0 to L5.",
+	 .if_absent = NO_SAMPLE, .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED},
+	{RESOURCE("must_overlap_s"), .unit = UNIT_SECONDS,
+	 .field = MEMBER(struct split_resource, must_ns),
+	 .help = "Time in which two nodes were certainly both leader.", .if_absent = NO_SAMPLE,
+	 .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED},
+	{RESOURCE("may_overlap_s"), .unit = UNIT_SECONDS,
+	 .field = MEMBER(struct split_resource, may_ns),
+	 .help = "Time in which two nodes may both have been leader.", .if_absent = NO_SAMPLE,
+	 .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED},
+	{RESOURCE("same_epoch"), .unit = UNIT_BOOL,
+	 .field = MEMBER(struct split_resource, same_epoch),
+	 .help = "Two nodes led in the same epoch, no matter how far apart in time.",
+	 .if_absent = "no claim had an epoch", .optional = true, .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED, .by_default = "== false"},
+	{RESOURCE("outlived_heal_s"), .unit = UNIT_SECONDS,
+	 .field = MEMBER(struct split_resource, outlived_ns),
+	 .help = "How long a split brain lasted after the partition was healed.",
+	 .if_absent = "no partition was healed", .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	{RESOURCE("t_stepdown_s"), .unit = UNIT_SECONDS, .get = resource_stepdown,
+	 .help = "Time from the fault until the old leader stepped down.", .if_absent = NO_STEPDOWN,
+	 .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	{RESOURCE("t_elect_s"), .unit = UNIT_SECONDS, .get = resource_elect,
+	 .help = "Time from the fault until a new leader was elected.", .if_absent = NO_ELECTION,
+	 .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	{CLAIM("node"), .unit = UNIT_STRING, .get = claim_node,
+	 .help = "The node that claimed to lead."},
+	{CLAIM("epoch"), .field = MEMBER(struct claim, epoch),
+	 .help = "The epoch in which the node claimed to lead.",
+	 .if_absent = "the claim has no epoch", .optional = true},
+	{CLAIM("from_s"), .unit = UNIT_SECONDS, .negative = true, .get = claim_start,
+	 .help = "Certain start of the claim."},
+	{CLAIM("to_s"), .unit = UNIT_SECONDS, .negative = true,
+	 .field = MEMBER(struct claim, inner.end_ns), .help = "Certain end of the claim."},
+	{CLAIM("may_from_s"), .unit = UNIT_SECONDS, .negative = true,
+	 .field = MEMBER(struct claim, outer.start_ns),
+	 .help = "Earliest possible start of the claim."},
+	{CLAIM("may_to_s"), .unit = UNIT_SECONDS, .negative = true,
+	 .field = MEMBER(struct claim, outer.end_ns), .help = "Latest possible end of the claim."},
+	{CLAIM("ended"), .unit = UNIT_BOOL, .get = claim_ended,
+	 .help = "The claim ended before the run did."},
+
+	{.path = "checks[name].verdict",
+	 .list = &checks,
+	 .unit = UNIT_STRING,
+	 .choices = CHOICES("pass", "fail", "unknown"),
+	 .good = "pass",
+	 .help = "Result of a check: pass, fail or unknown.",
+	 .needs = {&need_workloads, &need_check_result},
+	 .no_window = "a check needs the whole history"},
+	{.path = "checks[name].check",
+	 .list = &checks,
+	 .unit = UNIT_STRING,
+	 .choices = CHOICES("set", "register", "cas", "counter", "queue", "lock", "token", "fence",
+			    "agree"),
+	 .help = "The kind of check.",
+	 .needs = {&need_workloads}},
+	{.path = "checks[name].violations",
+	 .list = &checks,
+	 .help = "Violations that the check found.",
+	 .needs = {&need_workloads, &need_check_result},
+	 .worse = WORSE_HIGHER,
+	 .no_window = "a check needs the whole history",
+	 .by_default = "== 0",
+	 .default_needs = {&need_other_than_set}},
+
+	{.path = "wire.vrrp[router].overlap_s",
+	 .list = &routers,
+	 .unit = UNIT_SECONDS,
+	 .help = "Time in which two senders advertised one virtual router.",
+	 .needs = {&need_vrrp},
+	 .worse = WORSE_HIGHER},
+	{.path = "wire.garp[address].moves",
+	 .list = &addresses,
+	 .help = "How often an address was announced by another device.",
+	 .needs = {&need_vrrp},
+	 .worse = WORSE_HIGHER},
+
+	{.path = "availability.gap_s",
+	 .unit = UNIT_SECONDS,
+	 .get = longest_gap,
+	 .help = "Longest time without a successful operation.",
+	 .needs = {&need_workloads},
+	 .if_absent = "no operation succeeded",
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "availability.outage_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(clients.outage_ns),
+	 .help = "Longest time without a successful operation while no fault was active.",
+	 .needs = {&need_workloads},
+	 .if_absent = "no write or request succeeded",
+	 .optional = true,
+	 .worse = WORSE_HIGHER,
+	 .by_default = "<= 10s"},
+	{.path = "availability.interrupted",
+	 .unit = UNIT_RATIO,
+	 .most = 1,
+	 .field = OF(clients.interrupted),
+	 .help = "Fraction of the fault-free time that a workload spent in repeated outages.",
+	 .needs = {&need_workloads},
+	 .optional = true,
+	 .if_absent = "a fault was always active, or no write or request succeeded",
+	 .worse = WORSE_HIGHER,
+	 .by_default = "<= 10%"},
+	{.path = "availability.missing_at_end",
+	 .unit = UNIT_RATIO,
+	 .most = 1,
+	 .field = OF(clients.missing),
+	 .help = "Fraction by which a workload's success rate in the last 5 s is below its baseline.",
+	 .needs = {&need_workloads},
+	 .optional = true,
+	 .if_absent = "a fault was active in the last 5 s, or too few operations were due in them",
+	 .worse = WORSE_HIGHER,
+	 .by_default = "<= 50%"},
+	{.path = "availability.slow_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(clients.slow_ns),
+	 .help = "Longest time in which the median service time was both ten times and 100 ms above its baseline while no fault was active.",
+	 .needs = {&need_workloads},
+	 .optional = true,
+	 .if_absent = "too few operations succeeded before the first fault to give a baseline",
+	 .worse = WORSE_HIGHER,
+	 .by_default = "<= 10s"},
+	{.path = "availability.leaderless_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(clients.leaderless_ns),
+	 .help = "Longest time after the first claim in which no node led while no fault was active.",
+	 .needs = {&need_roles},
+	 .if_absent = "no node ever led",
+	 .optional = true,
+	 .worse = WORSE_HIGHER,
+	 .by_default = "<= 10s"},
+	{.path = "availability.sides[side].longest_gap_s",
+	 .list = &sides,
+	 .unit = UNIT_SECONDS,
+	 .get = side_gap,
+	 .help = "Longest time without a successful operation on one side.",
+	 .needs = {&need_workloads},
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "availability.t_stepdown_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(availability.stepdown_ns),
+	 .help = "Time from the fault until the old leader stepped down.",
+	 .needs = {&need_roles},
+	 .if_absent = NO_STEPDOWN,
+	 .worse = WORSE_HIGHER,
+	 .no_window = FROM_FAULT},
+	{.path = "availability.t_elect_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(availability.elect_ns),
+	 .help = "Time from the fault until a new leader was elected.",
+	 .needs = {&need_roles},
+	 .if_absent = NO_ELECTION,
+	 .worse = WORSE_HIGHER,
+	 .no_window = FROM_FAULT},
+	{.path = "availability.heal_tail_s",
+	 .unit = UNIT_SECONDS,
+	 .negative = true,
+	 .field = OF(availability.heal_tail_ns),
+	 .help = "Time from the end of the fault until operations succeeded again.",
+	 .if_absent = "no fault ended, or nothing succeeded after it",
+	 .worse = WORSE_HIGHER,
+	 .no_window = FROM_FAULT},
+	{.path = "availability.old_claim_end_after_heal_s",
+	 .unit = UNIT_SECONDS,
+	 .negative = true,
+	 .field = OF(availability.old_end_after_heal_ns),
+	 .help = "Time from the end of the fault until the old leader stepped down.",
+	 .needs = {&need_roles},
+	 .if_absent = "no old leader stepped down after a fault ended",
+	 .worse = WORSE_HIGHER,
+	 .no_window = FROM_FAULT},
+	{.path = "availability.first_ack_everywhere_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(availability.first_ack_everywhere_ns),
+	 .help = "Time from the end of the fault until an operation had succeeded on every side.",
+	 .needs = {&need_workloads},
+	 .if_absent = "no fault ended, or a side had no success after it",
+	 .worse = WORSE_HIGHER,
+	 .no_window = FROM_FAULT},
+	{.path = "availability.replicas_equal_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(availability.replicas_equal_ns),
+	 .help = "Time from the end of the fault until the replicas converged.",
+	 .needs = {&need_workloads},
+	 .worse = WORSE_HIGHER,
+	 .no_window = FROM_FAULT},
+
+	{.path = "requests.sent",
+	 .field = OF(clients.requests),
+	 .help = "Requests that were sent.",
+	 .needs = NEEDS_REQUESTS,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "requests.failed",
+	 .field = OF(clients.failed),
+	 .help = "Requests that failed.",
+	 .needs = NEEDS_REQUESTS,
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "requests.error_rate",
+	 .old_name = "failed_ratio",
+	 .unit = UNIT_RATIO,
+	 .most = 1,
+	 .get = error_rate,
+	 .help = "The fraction of requests that failed.",
+	 .needs = NEEDS_REQUESTS,
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "requests.failed_excess",
+	 .unit = UNIT_RATIO,
+	 .most = 1,
+	 .field = OF(clients.excess),
+	 .help = "Error rate minus the error rate before the faults.",
+	 .needs = NEEDS_REQUESTS,
+	 .if_absent = "every request was hit by a fault",
+	 .optional = true,
+	 .worse = WORSE_HIGHER,
+	 .no_window = "it compares the run with its baseline",
+	 .by_default = "<= 1%",
+	 .allow_as = "requests.failed"},
+	{.path = "requests.endpoints[endpoint].sent",
+	 .list = &requested,
+	 .help = "Requests to one target or, for a workload without a target, from one endpoint.",
+	 .needs = NEEDS_REQUESTS,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "requests.endpoints[endpoint].failed",
+	 .list = &requested,
+	 .help = "Failed requests of one such endpoint.",
+	 .needs = NEEDS_REQUESTS,
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "requests.endpoints[endpoint].error_rate",
+	 .old_name = "failed_ratio",
+	 .list = &requested,
+	 .unit = UNIT_RATIO,
+	 .most = 1,
+	 .help = "Error rate of one endpoint.",
+	 .needs = NEEDS_REQUESTS,
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "requests.failed_by_status{status}",
+	 .list = &statuses,
+	 .help = "Failed requests with one HTTP status.",
+	 .needs = NEEDS_REQUESTS,
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+
+	{.path = "servers.crashed",
+	 .get = servers_crashed,
+	 .help = "Servers of the lab that exited unexpectedly, by a signal or with a non-zero status.",
+	 .needs = {&need_lab},
+	 .if_absent = "the record is too old to tell servers from commands",
+	 .worse = WORSE_HIGHER,
+	 .no_window = COUNTED,
+	 .by_default = "== 0"},
+
+	{.path = "probes[name].verdict",
+	 .list = &probes,
+	 .unit = UNIT_STRING,
+	 .choices = CHOICES("pass", "fail"),
+	 .good = "pass",
+	 .help = "Result of a probe: pass or fail.",
+	 .needs = {&need_probes},
+	 .if_absent = "the probe has neither passed nor failed",
+	 .no_window = "the verdict is about the whole run",
+	 .by_default = "== pass"},
+	{.path = "probes[name].answers",
+	 .list = &probes,
+	 .help = "Number of times that the probe ran.",
+	 .needs = {&need_probes},
+	 .scope = SCOPE_COMPLETED},
+	{.path = "probes[name].failed",
+	 .list = &probes,
+	 .help = "Number of times that the probe failed or got no response.",
+	 .needs = {&need_probes, &need_probe_results},
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+	{.path = "probes[name].failed_in_row",
+	 .list = &probes,
+	 .help = "Largest number of consecutive failures.",
+	 .needs = {&need_probes, &need_probe_results},
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_COMPLETED},
+
+	{.path = "recovery.time_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(goodput.recovery_ns),
+	 .help = "Time from the end of the last fault until goodput returned to its baseline.",
+	 .needs = {&need_faults, &need_workloads},
+	 .worse = WORSE_HIGHER,
+	 .no_window = AGAINST_BASELINE},
+	{.path = "recovery.goodput_baseline_per_s",
+	 .unit = UNIT_PER_S,
+	 .field = OF(goodput.baseline_per_s),
+	 .help = "Successful operations per second before the faults.",
+	 .needs = {&need_workloads},
+	 .if_absent = "there was no time before the first fault",
+	 .worse = WORSE_LOWER,
+	 .samples = SAMPLES_GOODPUT_BEFORE,
+	 .no_window = AGAINST_BASELINE},
+	{.path = "recovery.goodput_after_per_s",
+	 .unit = UNIT_PER_S,
+	 .field = OF(goodput.after_per_s),
+	 .help = "Successful operations per second after the faults.",
+	 .needs = {&need_workloads},
+	 .if_absent = "no fault was active",
+	 .worse = WORSE_LOWER,
+	 .samples = SAMPLES_GOODPUT_AFTER,
+	 .no_window = AGAINST_BASELINE},
+
+	LATENCY("intended", response_time, SAMPLES_RESPONSE_TIMES,
+		"response time, from when an operation was scheduled"),
+	LATENCY("service", service_time, SAMPLES_SERVICE_TIMES,
+		"service time, from when an operation was sent"),
+	LATENCY("lateness", lateness, SAMPLES_NONE,
+		"delay from when an operation was scheduled until it was sent"),
+
+	{.path = "herd.kind",
+	 .unit = UNIT_STRING,
+	 .get = herd_kind,
+	 .good = "none",
+	 .choices = CHOICES("none", "cache stampede", "reconnect flood", "connection storm",
+			    "retry storm"),
+	 .help = "The kind of thundering herd, or none.",
+	 .why = OF(herd.kind_unknown)},
 	/* This precedes the rows of herd.metrics, so that herd.metastable means the whole run. */
-	{"herd.metastable",
-	 "Metastable failure: the faults have ended and the load is at least as before, but goodput does not recover.",
-	 SCOPE_RUN, TYPE_BOOL},
-	{METRIC "peak_per_s", "Peak rate.", SCOPE_HERD},
-	{METRIC "pbr",
-	 "Peak to baseline ratio: the highest rate divided by the mean before the faults.",
-	 SCOPE_HERD, TYPE_RATIO},
-	{METRIC "fano",
-	 "Fano factor: variance divided by mean, which is 1 for independent arrivals.", SCOPE_HERD,
-	 TYPE_RATIO},
-	{METRIC "service", "The service that is measured.", SCOPE_RUN, TYPE_STRING},
-	{METRIC "workload", "The workload that is measured.", SCOPE_RUN, TYPE_STRING},
-	{METRIC "synchrony_period_s", "Period of synchronized bursts."},
-	{METRIC "synchrony_r", "Strength of that period (Rayleigh's R), from 0 to 1.", SCOPE_RUN,
-	 TYPE_RATIO},
-	{METRIC "synchrony_p", "p-value of that period.", SCOPE_RUN, TYPE_RATIO},
-	{METRIC "amplification",
-	 "Attempt rate during the faults, divided by the attempt rate before them.", SCOPE_RUN,
-	 TYPE_RATIO},
-	{METRIC "attempts_per_intent", "Attempts per operation scheduled during the faults.",
-	 SCOPE_RUN, TYPE_RATIO},
-	OF_WINDOW("baseline", "before the faults"),
-	OF_WINDOW("fault", "during the faults"),
-	{METRIC "fault_pbr", "Peak to baseline ratio during the faults.", SCOPE_RUN, TYPE_RATIO},
-	OF_WINDOW("recovery", "after the faults"),
-	{METRIC "recovery_pbr", "Peak to baseline ratio after the faults.", SCOPE_RUN, TYPE_RATIO},
-	{METRIC "offered_baseline_per_s",
-	 "Offered load: operations scheduled per second before the faults."},
-	{METRIC "offered_fault_per_s",
-	 "Offered load: operations scheduled per second during the faults."},
-	{METRIC "offered_recovery_per_s",
-	 "Offered load: operations scheduled per second after the faults."},
-	{METRIC "goodput_baseline_per_s", "Successful operations per second before the faults."},
-	{METRIC "goodput_fault_per_s", "Successful operations per second during the faults."},
-	{METRIC "goodput_recovery_per_s", "Successful operations per second after the faults."},
-	{METRIC "goodput_end_per_s", "Successful operations per second at the end of the run."},
-	{METRIC "attempts_end_per_s", "Attempts per second at the end of the run."},
-	{METRIC "recovery_s",
-	 "Time from the end of the faults until goodput returned to its baseline."},
-	{METRIC "settled_s",
-	 "Time from the end of the faults until the attempt rate returned to its baseline."},
-	{METRIC "metastable", "The same as herd.metastable, for one workload.", SCOPE_RUN,
-	 TYPE_BOOL},
-	{"herd.windows.baseline_s[#]", "Start and end of the baseline, before the first fault."},
-	{"herd.windows.fault_s[#]", "Start and end of the fault window."},
-	{"herd.windows.recovery_s[#]", "Start and end of the recovery, after the last fault."},
-	{"herd.windows.heal_s[#]",
-	 "Start and end of the first part of the recovery, in which herds are detected."},
-	{TRAFFIC "packets", "Packets to the service."},
-	{TRAFFIC "bytes", "Bytes to the service."},
-	{TRAFFIC "back_packets", "Packets from the service."},
-	{TRAFFIC "back_bytes", "Bytes from the service."},
-	{TRAFFIC "syn", "Connection attempts (SYN)."},
-	{TRAFFIC "syn_again", "Retransmitted SYNs."},
-	{TRAFFIC "synack", "SYN-ACKs from the service."},
-	{TRAFFIC "rst", "Resets to the service."},
-	{TRAFFIC "back_rst", "Resets from the service."},
-	{TRAFFIC "fin", "Connections that clients closed."},
-	{TRAFFIC "back_fin", "Connections that the service closed."},
-	{TRAFFIC "retransmits", "Segments to the service that were retransmitted."},
-	{TRAFFIC "back_retransmits", "Segments from the service that were retransmitted."},
-	{TRAFFIC "opened", "Connections that were opened."},
-	{TRAFFIC "closed", "Connections that were closed."},
-	{TRAFFIC "dropped", "Packets of the service that were dropped."},
-	{TRAFFIC "connect_ms", "Mean connect time."},
-	{TRAFFIC "first_byte_ms", "Mean time to first byte."},
-	{TRAFFIC "rtt_ms", "Mean round-trip time (RTT)."},
-	{TRAFFIC "accept_queue_max", "Largest number of connections that waited to be accepted."},
-	{TRAFFIC "backlog", "Number of connections that the accept queue can hold."},
-	{TRAFFIC "overflows", "Connections that were dropped because the accept queue was full."},
-	{TRAFFIC "port", "Port of the service."},
-	{"traffic.drops[reason@].packets", "Packets that the kernel dropped, by reason."},
-	{"traffic.resets[reason@].packets", "Resets that the kernel sent, by reason."},
-	{"faults[name].armed_at_s", "When the fault was first active."},
-	{"faults[name].first_hit_at_s", "When the fault first hit a packet."},
-	{"faults[name].cleared_at_s", "When the fault was removed."},
-	{"faults[name].mechanism", "The mechanism that queued delayed packets.", SCOPE_RUN,
-	 TYPE_STRING},
-	{"faults[name].occurrences", "How often the fault was active."},
-#define X(field, unit, one, many) {"faults[name].hits." #field, "How many " many "."},
+	{.path = "herd.metastable",
+	 .unit = UNIT_BOOL,
+	 .field = OF(herd.metastable),
+	 .why = OF(herd.metastable_unknown),
+	 .help = "Metastable failure: the faults have ended and the load is at least as before, but goodput does not recover.",
+	 .worse = WORSE_HIGHER},
+	{LOAD("service"), .unit = UNIT_STRING, .help = "The service that is measured."},
+	{LOAD("workload"), .unit = UNIT_STRING, .help = "The workload that is measured."},
+	{LOAD("peak_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(later.peak_per_s),
+	 .help = "Peak rate.", .worse = WORSE_HIGHER,
+	 BY_WINDOW("baseline_peak_per_s", "peak_per_s")},
+	{LOAD("pbr"), .unit = UNIT_RATIO, .field = OF_LOAD(pbr),
+	 .help = "Peak to baseline ratio: the highest rate divided by the mean before the faults.",
+	 .worse = WORSE_HIGHER, BY_WINDOW(NULL, "pbr"),
+	 .no_window = "it is measured against the baseline"},
+	{LOAD("fano"), .unit = UNIT_RATIO, .get = load_fano,
+	 .help = "Fano factor: variance divided by mean, which is 1 for independent arrivals.",
+	 .worse = WORSE_HIGHER, BY_WINDOW("baseline_fano", "fano")},
+	{LOAD("synchrony_period_s"), .unit = UNIT_SECONDS, .field = OF_LOAD(synchrony.period_ns),
+	 .help = "Period of synchronized bursts.", .if_absent = "no period was found"},
+	{LOAD("synchrony_r"), .unit = UNIT_RATIO, .field = OF_LOAD(synchrony.r),
+	 .help = "Strength of that period (Rayleigh's R), from 0 to 1.", .worse = WORSE_HIGHER},
+	{LOAD("synchrony_p"), .unit = UNIT_RATIO, .field = OF_LOAD(synchrony.p),
+	 .help = "p-value of that period."},
+	{LOAD("amplification"), .unit = UNIT_RATIO, .field = OF_LOAD(amplification),
+	 .help = "Attempt rate during the faults, divided by the attempt rate before them.",
+	 .worse = WORSE_HIGHER},
+	LOAD_IN(baseline, WORSE_NEITHER, "before the faults"),
+	LOAD_IN(fault, WORSE_HIGHER, "during the faults"),
+	{LOAD("fault_pbr"), .unit = UNIT_RATIO, .field = OF_LOAD(fault_pbr),
+	 .help = "Peak to baseline ratio during the faults.", .worse = WORSE_HIGHER},
+	LOAD_IN(recovery, WORSE_HIGHER, "after the faults"),
+	{LOAD("recovery_pbr"), .unit = UNIT_RATIO, .field = OF_LOAD(recovery_pbr),
+	 .help = "Peak to baseline ratio after the faults.", .worse = WORSE_HIGHER},
+	{LOAD("settled_s"), .unit = UNIT_SECONDS, .field = OF_LOAD(settled_ns),
+	 .help = "Time from the end of the faults until the attempt rate returned to its baseline.",
+	 .worse = WORSE_HIGHER},
+	{LOAD("attempts_per_intent"), .unit = UNIT_RATIO, OF_WORKLOAD(attempts_per_op),
+	 .help = "Attempts per operation scheduled during the faults.", .worse = WORSE_HIGHER},
+	{LOAD("offered_baseline_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(offered.baseline),
+	 .help = "Offered load: operations scheduled per second before the faults."},
+	{LOAD("offered_fault_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(offered.fault),
+	 .help = "Offered load: operations scheduled per second during the faults."},
+	{LOAD("offered_recovery_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(offered.recovery),
+	 .help = "Offered load: operations scheduled per second after the faults."},
+	{LOAD("goodput_baseline_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.baseline),
+	 .help = "Successful operations per second before the faults.", .worse = WORSE_LOWER},
+	{LOAD("goodput_fault_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.fault),
+	 .help = "Successful operations per second during the faults.", .worse = WORSE_LOWER},
+	{LOAD("goodput_recovery_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.recovery),
+	 .help = "Successful operations per second after the faults.", .worse = WORSE_LOWER},
+	{LOAD("goodput_end_per_s"), .unit = UNIT_PER_S, OF_WORKLOAD(goodput.end),
+	 .help = "Successful operations per second at the end of the run.", .worse = WORSE_LOWER},
+	{LOAD("attempts_end_per_s"), .unit = UNIT_PER_S, .field = OF_LOAD(load.end),
+	 .needs = {&need_herd_load}, .help = "Attempts per second at the end of the run.",
+	 .worse = WORSE_HIGHER},
+	{LOAD("recovery_s"), .unit = UNIT_SECONDS, OF_WORKLOAD(recovery_ns),
+	 .help = "Time from the end of the faults until goodput returned to its baseline.",
+	 .worse = WORSE_HIGHER},
+	{LOAD("metastable"), .unit = UNIT_BOOL, .field = OF_LOAD(metastable),
+	 .needs = {&need_herd_load}, .why = OF_LOAD(metastable_unknown),
+	 .help = "The same as herd.metastable, for one workload or service.",
+	 .worse = WORSE_HIGHER},
+	{HERD_WINDOW("baseline", baseline_window),
+	 .help = "Start and end of the baseline, before the first fault."},
+	{HERD_WINDOW("fault", fault_window), .help = "Start and end of the fault window."},
+	{HERD_WINDOW("recovery", recovery_window),
+	 .help = "Start and end of the recovery, after the last fault."},
+	{HERD_WINDOW("heal", heal_window),
+	 .help = "Start and end of the first part of the recovery, in which herds are detected."},
+
+	{TRAFFIC("packets"), .help = "Packets to the service."},
+	{TRAFFIC("bytes"), .unit = UNIT_BYTES, .help = "Bytes to the service."},
+	{TRAFFIC("back_packets"), .help = "Packets from the service."},
+	{TRAFFIC("back_bytes"), .unit = UNIT_BYTES, .help = "Bytes from the service."},
+	{TRAFFIC("syn"), .help = "Connection attempts (SYN)."},
+	{TRAFFIC("syn_again"), .help = "Retransmitted SYNs."},
+	{TRAFFIC("synack"), .help = "SYN-ACKs from the service."},
+	{TRAFFIC("rst"), .help = "Resets to the service."},
+	{TRAFFIC("back_rst"), .help = "Resets from the service."},
+	{TRAFFIC("fin"), .help = "Connections that clients closed."},
+	{TRAFFIC("back_fin"), .help = "Connections that the service closed."},
+	{TRAFFIC("retransmits"), .help = "Segments to the service that were retransmitted."},
+	{TRAFFIC("back_retransmits"), .help = "Segments from the service that were retransmitted."},
+	{TRAFFIC("opened"), .help = "Connections that were opened."},
+	{TRAFFIC("closed"), .help = "Connections that were closed."},
+	{TRAFFIC("dropped"), .help = "Packets of the service that were dropped."},
+	{TRAFFIC("connect_ms"), .unit = UNIT_MS, .help = "Mean connect time.",
+	 .if_absent = "no connection was opened", .worse = WORSE_HIGHER},
+	{TRAFFIC("first_byte_ms"), .unit = UNIT_MS, .help = "Mean time to first byte.",
+	 .if_absent = "no new connection got a response", .worse = WORSE_HIGHER},
+	{TRAFFIC("rtt_ms"), .unit = UNIT_MS, .help = "Mean round-trip time (RTT).",
+	 .if_absent = "no round trip was timed", .worse = WORSE_HIGHER},
+	{TRAFFIC("accept_queue_max"),
+	 .help = "Largest number of connections that waited to be accepted.",
+	 .if_absent = "the accept queue was not sampled", .worse = WORSE_HIGHER},
+	{TRAFFIC("backlog"), .help = "Number of connections that the accept queue can hold.",
+	 .if_absent = "the accept queue was not sampled"},
+	{TRAFFIC("overflows"),
+	 .help = "Connections that were dropped because the accept queue was full.",
+	 .if_absent = "the accept queue was not sampled", .worse = WORSE_HIGHER},
+	{TRAFFIC("port"), .help = "Port of the service.", .label = true},
+	{.path = "traffic.drops[reason@].packets",
+	 .list = &drops,
+	 .help = "Packets that the kernel dropped, by reason.",
+	 .no_window = COUNTED},
+	{.path = "traffic.resets[reason@].packets",
+	 .list = &resets,
+	 .help = "Resets that the kernel sent, by reason.",
+	 .no_window = COUNTED},
+
+	{FAULT("armed_at_s"), .unit = UNIT_SECONDS, .get = fault_armed, .label = true,
+	 .help = "When the fault was first active.", .if_absent = "the fault was never armed"},
+	{FAULT("first_hit_at_s"), .unit = UNIT_SECONDS, .get = fault_first_hit, .label = true,
+	 .help = "When the fault first hit a packet.", .if_absent = "the fault hit no packet"},
+	{FAULT("cleared_at_s"), .unit = UNIT_SECONDS, .get = fault_cleared, .label = true,
+	 .help = "When the fault was removed.", .if_absent = "the fault was never cleared"},
+	{FAULT("mechanism"), .unit = UNIT_STRING, .get = fault_mechanism,
+	 .help = "The mechanism that queued delayed packets.",
+	 .if_absent = "the fault queues no packets", .optional = true},
+	{FAULT("occurrences"), .get = fault_occurrences, .help = "How often the fault was active."},
+#define X(name, unit, one, many)                                        \
+	{FAULT("hits." #name),                                          \
+	 .field = MEMBER(struct history_fault_event, hits[HIT_##name]), \
+	 .help = "How many " many ".",                                  \
+	 .needs = {&need_counters},                                     \
+	 .if_absent = "the fault has no such counter",                  \
+	 .optional = true},
 	CHAOS_HITS(X)
 #undef X
-		{EDGE "matched", "Packets between two endpoints that matched the fault."},
-	{EDGE "matched_bytes", "Bytes of the packets that matched the fault."},
-	{EDGE "dropped", "Packets between two endpoints that the fault dropped."},
-	{EDGE "first_hit_at_s", "When the fault first hit a packet between two endpoints."},
-	{EDGE "last_hit_at_s", "When the fault last hit a packet between two endpoints."},
-	{LINK "cut",
-	 "With `chaos explore --links`: what users saw while the link was cut: unaffected, slower, errors, hangs or never came back.",
-	 SCOPE_RUN, TYPE_STRING},
-	{LINK "delay", "What users saw while packets of the link were delayed.", SCOPE_RUN,
-	 TYPE_STRING},
-	{LINK "reset", "What users saw while connections of the link were reset.", SCOPE_RUN,
-	 TYPE_STRING},
-	{LINK "survives", "Users saw no errors and did not wait for the end of a fault.", SCOPE_RUN,
-	 TYPE_BOOL},
-	{LINK "hangs", "Users waited until the end of a fault.", SCOPE_RUN, TYPE_BOOL},
-	{LINK "recovers", "Users were served again after each fault.", SCOPE_RUN, TYPE_BOOL},
-	{LINK "retries", "Calls to a service per request, relative to the baseline."},
-	{"recorder.events", "Events that were recorded."},
-	{"recorder.lost_events", "Events that were lost because the host was overloaded."},
-	{"recorder.probe_gaps", "Gaps in the role sampling of a node."},
-	{"recorder.held_up_ms", "Longest delay of a role probe because `chaos` got no CPU time."},
-	{"recorder.late_bins", "Traffic intervals that were read late."},
-	{"recorder.unnamed_flows", "Flows without a known process or service."},
-	{"cluster.clock_epsilon_ms", "Largest error between the clocks of the nodes."},
-	{"cluster.nodes[node].clock_offset_ms", "Offset of a node's clock."},
-	{"cluster.nodes[node].clock_epsilon_ms", "Error bound of that offset."},
-	{"cluster.nodes[node].segments", "Segments in the record of a node."},
-	{"cluster.nodes[node].mechanism", "The mechanism that queued delayed packets on a node.",
-	 SCOPE_RUN, TYPE_STRING},
-	{"cluster.nodes[node].status", "How the run ended on a node.", SCOPE_RUN, TYPE_STRING},
-	{"seed", "Seed of the run."},
-	{"duration_s", "Duration of the run."},
-	{"status", "How the run ended.", SCOPE_RUN, TYPE_STRING},
+		{EDGE("matched", matched),
+		 .help = "Packets between two endpoints that matched the fault."},
+	{EDGE("matched_bytes", matched_bytes), .unit = UNIT_BYTES,
+	 .help = "Bytes of the packets that matched the fault."},
+	{EDGE("dropped", dropped), .help = "Packets between two endpoints that the fault dropped."},
+	{EDGE("first_hit_at_s", first_hit_ns), .unit = UNIT_SECONDS, .label = true,
+	 .help = "When the fault first hit a packet between two endpoints.",
+	 .if_absent = "no packet was hit"},
+	{EDGE("last_hit_at_s", last_hit_ns), .unit = UNIT_SECONDS, .label = true,
+	 .help = "When the fault last hit a packet between two endpoints.",
+	 .if_absent = "no packet was hit"},
+
+	{LINK("cut"), LINK_RESULT,
+	 .help = "With `chaos explore --links`: what users saw while the link was cut: unaffected, slower, errors, hangs or never came back."},
+	{LINK("delay"), LINK_RESULT,
+	 .help = "What users saw while packets of the link were delayed."},
+	{LINK("reset"), LINK_RESULT,
+	 .help = "What users saw while connections of the link were reset."},
+	{LINK("survives"), .unit = UNIT_BOOL,
+	 .help = "Users saw no errors and did not wait for the end of a fault.",
+	 .worse = WORSE_LOWER},
+	{LINK("hangs"), .unit = UNIT_BOOL, .help = "Users waited until the end of a fault.",
+	 .worse = WORSE_HIGHER, .by_default = "== false"},
+	{LINK("recovers"), .unit = UNIT_BOOL, .help = "Users were served again after each fault.",
+	 .worse = WORSE_LOWER, .by_default = "== true"},
+	{LINK("retries"), .unit = UNIT_RATIO,
+	 .help = "Calls to a service per request, relative to the baseline.", .worse = WORSE_HIGHER,
+	 .by_default = "< 3"},
+
+	{RECORDER("events", recorded_events), .help = "Events that were recorded.", .label = true},
+	{RECORDER("lost_events", lost_events),
+	 .help = "Events that were lost because the host was overloaded.", .worse = WORSE_HIGHER},
+	{RECORDER("probe_gaps", probe_gaps), .help = "Gaps in the role sampling of a node.",
+	 .worse = WORSE_HIGHER},
+	{RECORDER("late_bins", late_bins), .help = "Traffic intervals that were read late."},
+	{RECORDER("unnamed_flows", unnamed_flows),
+	 .help = "Flows without a known process or service."},
+	{RECORDER("held_up_ms", held_up), .unit = UNIT_MS,
+	 .help = "Longest delay of a role probe because `chaos` got no CPU time."},
+
+	{.path = "cluster.clock_epsilon_ms",
+	 .unit = UNIT_MS,
+	 .get = clock_error,
+	 .help = "Largest error between the clocks of the nodes.",
+	 .if_absent = "the clock of a node was not measured",
+	 .subject = SUBJECT_RUN},
+	{HOST("clock_offset_ms"), .unit = UNIT_MS, .negative = true,
+	 .field = MEMBER(struct history_host, offset_ns), .help = "Offset of a node's clock."},
+	{HOST("clock_epsilon_ms"), .unit = UNIT_MS,
+	 .field = MEMBER(struct history_host, epsilon_ns), .help = "Error bound of that offset."},
+	{HOST("segments"), .field = MEMBER(struct history_host, n_segments),
+	 .help = "Segments in the record of a node."},
+	{HOST("mechanism"), .unit = UNIT_STRING, .field = MEMBER(struct history_host, mechanism),
+	 .help = "The mechanism that queued delayed packets on a node."},
+	{HOST("status"), .unit = UNIT_STRING, .get = host_status,
+	 .help = "How the run ended on a node.", .if_absent = "its record has no end"},
+
+	{.path = "seed",
+	 .help = "Seed of the run.",
+	 .negative = true,
+	 .label = true,
+	 .subject = SUBJECT_RUN},
+	{.path = "duration_s",
+	 .unit = UNIT_SECONDS,
+	 .field = OF(timing.end_ns),
+	 .help = "Duration of the run.",
+	 .subject = SUBJECT_RUN},
+	{.path = "status",
+	 .unit = UNIT_STRING,
+	 .get = run_status,
+	 .good = "complete",
+	 .choices = CHOICES("complete", "interrupted", "aborted", "failed", "crashed"),
+	 .help = "How the run ended.",
+	 .subject = SUBJECT_RUN},
 };
 /* clang-format on */
 const size_t metric_table_size = ARRAY_SIZE(metric_table);
-
-/* Copies @s up to the first character in @until. @s is from the table, so it fits. */
-static const char *copy_until(const char *s, const char *until, char *ret, size_t size)
-{
-	size_t n = strcspn(s, until);
-
-	if (n >= size)
-		n = size - 1;
-	memcpy(ret, s, n);
-	ret[n] = '\0';
-	return s + strcspn(s, until);
-}
-
-size_t metric__steps(const struct metric *s, struct metric_step *ret)
-{
-	const char *p = s->path;
-	size_t n = 0;
-
-	while (*p && n < METRIC_STEPS_MAX) {
-		struct metric_step *step = &ret[n++];
-
-		*step = (struct metric_step){0};
-		p = copy_until(p, ".[{", step->name, sizeof(step->name));
-		if (*p == '[' || *p == '{') {
-			step->mark = p[1] == '#' ? '#' : *p;
-			p = copy_until(p + 1, "]}", step->key, sizeof(step->key)) + 1;
-		}
-		p += *p == '.';
-	}
-	return n;
-}
-
-/* Longer suffixes come first, because `_per_s` also ends in `_s`. */
-static const struct {
-	const char *end;
-	enum metric_type type;
-} units[] = {
-	{"_per_s", TYPE_PER_S}, {"_ms", TYPE_MS},     {"_us", TYPE_US},
-	{"_bytes", TYPE_BYTES}, {"_s", TYPE_SECONDS},
-};
-
-const char *metric__unit_suffix(const char *name)
-{
-	size_t len = strlen(name);
-
-	for (size_t i = 0; i < ARRAY_SIZE(units); i++) {
-		size_t n = strlen(units[i].end);
-
-		if (len > n && !strcmp(name + len - n, units[i].end))
-			return name + len - n;
-	}
-	return "";
-}
-
-enum metric_type metric__type(const struct metric *s)
-{
-	struct metric_step steps[METRIC_STEPS_MAX];
-	size_t n = metric__steps(s, steps);
-
-	if (s->type != TYPE_BY_SUFFIX)
-		return s->type;
-	/* The unit may be in an earlier step, as in latency.intended_ms.p99. */
-	while (n-- > 0)
-		for (size_t i = 0; i < ARRAY_SIZE(units); i++)
-			if (!strcmp(metric__unit_suffix(steps[n].name), units[i].end))
-				return units[i].type;
-	return TYPE_COUNT;
-}
-
-const char *metric__unit(const struct metric *s)
-{
-	enum metric_type type = metric__type(s);
-
-	for (size_t i = 0; i < ARRAY_SIZE(units); i++)
-		if (units[i].type == type)
-			return units[i].end + 1;
-	return NULL;
-}
-
-const char *metric__window_error(const struct metric *s, enum expect_window w)
-{
-	static const struct {
-		const char *prefix, *why;
-	} reasons[] = {
-		{"writes.", "the final reads cover the whole run"},
-		{"checks[", "a check needs the whole history"},
-		{"recovery.", "it compares the time after the faults with the baseline"},
-		{"availability.", "it is measured from the start or the end of the fault"},
-		{"faults[", "hits are counted over the whole run"},
-		{"split_brain.", "it is measured over the whole run"},
-		{"wire.", "it is measured over the whole run"},
-		{"herd.", "it is measured over the whole run"},
-		{"traffic.", "it is counted over the whole run"},
-		{"servers.", "it is counted over the whole run"},
-		{"probes[", "the verdict is about the whole run"},
-		{"requests.", "it compares the run with its baseline"},
-	};
-
-	if (w == WINDOW_RUN)
-		return NULL;
-	if (s->scope == SCOPE_HERD && w == WINDOW_BASELINE && strstr(s->path, ".pbr"))
-		return "it is measured against the baseline";
-	if (s->scope != SCOPE_RUN)
-		return NULL;
-	for (size_t i = 0; i < ARRAY_SIZE(reasons); i++)
-		if (!strncmp(s->path, reasons[i].prefix, strlen(reasons[i].prefix)))
-			return reasons[i].why;
-	return "it is about the whole run";
-}
-
-void metric__strip_indexes(const char *path, char *ret, size_t size)
-{
-	size_t n = 0;
-
-	for (; *path && n + 1 < size; path++) {
-		if (*path == '[' || *path == '{')
-			path += strcspn(path, "]}");
-		else
-			ret[n++] = *path;
-		if (!*path)
-			break;
-	}
-	ret[n] = '\0';
-}
-
-size_t metric__print_all(FILE *f, const char *start)
-{
-	char prefix[160], path[160];
-	size_t n = 0;
-
-	metric__strip_indexes(start, prefix, sizeof(prefix));
-	for (size_t i = 0; i < metric_table_size; i++) {
-		const struct metric *s = &metric_table[i];
-		const char *unit = metric__unit(s);
-
-		metric__strip_indexes(s->path, path, sizeof(path));
-		if (strncmp(path, prefix, strlen(prefix)))
-			continue;
-		fprintf(f, "  %s%s%s%s\n      %s\n", s->path, unit ? " (" : "", unit ? unit : "",
-			unit ? ")" : "", s->help);
-		n++;
-	}
-	return n;
-}

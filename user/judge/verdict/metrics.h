@@ -1,18 +1,23 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
- * metrics.h: the table of metrics: every path of summary.json that an expectation can name, with
- * its type and description.
- *
- * A number that is added to summary.json needs a row in metrics.c; test_window.c fails without it.
+ * metrics.h: the table of metrics. A row says everything about one path of summary.json: its unit,
+ * its definition, where its value comes from, the evidence that it needs, which direction is worse
+ * and its default expectation. summary.json, `expect`, `guard`, `allow`, `chaos check`, `chaos
+ * help`, `--compare` and the report all read the table, and none of them knows a metric by its name.
  */
 #ifndef CHAOS_VERDICT_METRICS_H
 #define CHAOS_VERDICT_METRICS_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdio.h>
+#include <stdint.h>
 
 #define METRIC_STEPS_MAX 6
+#define METRIC_NEEDS_MAX 4
+
+struct analysis;
+struct evidence;
 
 enum expect_window {
 	WINDOW_RUN, /* the expectation has no window */
@@ -22,18 +27,16 @@ enum expect_window {
 	WINDOW_NAMED, /* `fault NAME` */
 };
 
-enum metric_type {
-	TYPE_BY_SUFFIX, /* the unit suffix of the name decides; without one it is a count */
-	TYPE_COUNT,
-	TYPE_BYTES,
-	TYPE_SECONDS,
-	TYPE_MS,
-	TYPE_US,
-	TYPE_PER_S,
-	TYPE_RATIO,
-	TYPE_LEVEL,
-	TYPE_BOOL,
-	TYPE_STRING,
+enum metric_unit {
+	UNIT_COUNT,
+	UNIT_BYTES,
+	UNIT_SECONDS,
+	UNIT_MS,
+	UNIT_PER_S,
+	UNIT_RATIO,
+	UNIT_LEVEL,
+	UNIT_BOOL,
+	UNIT_STRING,
 };
 
 /*
@@ -42,57 +45,159 @@ enum metric_type {
  *   SCOPE_RUN        it cannot have a window
  *   SCOPE_COMPLETED  only operations that completed in the window count
  *   SCOPE_SCHEDULED  only operations that were scheduled in the window count
- *   SCOPE_HERD       the herd numbers of that window are used
+ *   SCOPE_SIBLING    another member of the same object has the value; see metric.siblings
  */
-enum metric_scope { SCOPE_RUN, SCOPE_COMPLETED, SCOPE_SCHEDULED, SCOPE_HERD };
+enum metric_scope { SCOPE_RUN, SCOPE_COMPLETED, SCOPE_SCHEDULED, SCOPE_SIBLING };
+
+/* The direction in which a value shows harm. True is higher than false. */
+enum metric_worse { WORSE_NEITHER, WORSE_HIGHER, WORSE_LOWER };
+
+/* What a metric describes. Only the first depends on the faults having had their effect. */
+enum metric_subject { SUBJECT_SYSTEM, SUBJECT_FAULT, SUBJECT_RUN };
+
+enum value_kind { VALUE_UNKNOWN, VALUE_EXACT, VALUE_AT_LEAST, VALUE_AT_MOST, VALUE_NEVER };
+
+struct metric_value {
+	enum value_kind kind;
+	double number;	    /* in the unit of the metric; a level; 0 or 1; infinite for "never" */
+	const char *string; /* for UNIT_STRING; borrowed */
+};
+
+/* The place at which a metric is measured. */
+struct metric_at {
+	const struct analysis *a;
+	const struct metric_at *outer; /* the element that has this list, or the run, or NULL */
+	size_t i;		       /* the position in the innermost list */
+	const void *element;	       /* what MEMBER() refers to; @a outside of lists */
+	json_t *json;		       /* the element in summary.json */
+	const char *name;	       /* of an element of `name{what}` */
+	double quantile;	       /* 0.99 for p99 */
+};
+
+/* The names that an index can have, so that `chaos check` finds a wrong one. */
+enum metric_names {
+	NAMES_ANY,
+	NAMES_FAULTS,
+	NAMES_RESOURCES,
+	NAMES_PROBES,
+	NAMES_CHECKS,
+	NAMES_REQUESTED,
+	NAMES_SIDES,
+	NAMES_EDGES,
+	NAMES_STATUSES,
+	NAMES_LOADS,
+};
 
 /*
- * Dots separate the steps of a path. A step may have an index:
- *
- *   name[key]        an array of objects, which are identified by their member `key`
- *   name[key>other]  the same with two members, as in `[n1>n2]`
- *   name[key@]       the same with an optional owner, as in `[syn@n1:6379]`
- *   name{what}       an object whose member names depend on the run
- *   name[#]          an array with numeric indexes
+ * A step of a path that has an index. A list without @count is written by its analyzer, together
+ * with the members that are not metrics; see summary__numbers().
  */
+struct metric_list {
+	const struct metric_list *in; /* the list whose elements have this one, or NULL */
+	enum metric_names names;
+	size_t (*count)(const struct metric_at *outer);
+	/*
+	 * Sets at->element for position at->i, and adds the members that name it to at->json, or sets
+	 * at->name. Returns false to leave the element out.
+	 */
+	bool (*element)(struct metric_at *at);
+};
+
+/*
+ * A member of a struct. The value is unknown if an int64_t is HISTORY_NONE, an int or a double is
+ * negative, or a string is NULL. An int64_t is in ns if the unit is a time, and may be HISTORY_NEVER.
+ */
+struct metric_field {
+	enum {
+		MEMBER_NONE,
+		MEMBER_INT64,
+		MEMBER_SIZE,
+		MEMBER_INT,
+		MEMBER_DOUBLE,
+		MEMBER_BOOL,
+		MEMBER_STRING
+	} type;
+	size_t offset;
+};
+
+/* clang-format off: it does not understand _Generic */
+#define MEMBER(of, member)                                                                \
+	{                                                                                 \
+		_Generic(((of *)0)->member, int64_t: MEMBER_INT64, size_t: MEMBER_SIZE,	\
+		 int: MEMBER_INT, double: MEMBER_DOUBLE, bool: MEMBER_BOOL,	\
+		 const char *: MEMBER_STRING, char *: MEMBER_STRING),		\
+	offsetof(of, member) \
+	}
+/* clang-format on */
+
+/* The operations from which `--compare` estimates the noise of a metric within a single run. */
+enum metric_samples {
+	SAMPLES_NONE,
+	SAMPLES_RESPONSE_TIMES,
+	SAMPLES_SERVICE_TIMES,
+	SAMPLES_ACKED,
+	SAMPLES_FAILED,
+	SAMPLES_INDETERMINATE,
+	SAMPLES_READS,
+	SAMPLES_GOODPUT_BEFORE,
+	SAMPLES_GOODPUT_AFTER,
+};
+
 struct metric {
+	/*
+	 * Dots separate the steps. A step may have an index, and then has a struct metric_list:
+	 *
+	 *   name[key]        an array of objects, which are identified by their member `key`
+	 *   name[key>other]  the same with two members, as in `[n1>n2]`
+	 *   name[key@]       the same with an optional owner, as in `[syn@n1:6379]`
+	 *   name{what}       an object whose member names depend on the run
+	 *   name[#]          an array with numeric indexes
+	 */
 	const char *path;
-	const char *help; /* one sentence */
+	const char *old_name; /* of the last step; it stays accepted, and stays in summary.json */
+	const char *help;     /* the definition, in one sentence */
+	enum metric_unit unit;
+	const char *const *choices; /* the values of a string, up to NULL */
+	const char *good;	    /* the one of them that shows no harm */
+	double most;		    /* the highest possible value; 0 if there is none */
+	bool negative;		    /* it can be below 0 */
+	bool label; /* it names or dates something, so runs are not compared by it */
+
+	/* The value is @field, or what @get returns, or else what the list's analyzer wrote. */
+	const struct metric_list *list; /* the innermost one in @path */
+	struct metric_field field;
+	struct metric_value (*get)(const struct metric_at *at);
+	struct metric_field at_least, at_most; /* a bool: if it is set, @field is such a bound */
+	double quantile;		       /* for @get */
+	bool any_percentile; /* the last step stands for p75, p99.99 ...; it is not in summary.json */
+
+	/* Without one of these there is no value; the first that is missing gives the reason. */
+	const struct evidence *needs[METRIC_NEEDS_MAX];
+	const char *if_absent;	 /* the reason if there is no value nevertheless */
+	struct metric_field why; /* a string in which the analyzer may give a better reason */
+	bool optional; /* @if_absent means that it does not apply, not that it is missing */
+	bool sampled;  /* it may be worse if nodes claimed during their sampling gaps */
+
+	enum metric_subject subject;
+	enum metric_worse worse;
+	enum metric_samples samples;
+
 	enum metric_scope scope;
-	enum metric_type type;
-	bool final; /* needs the final reads, so it is unknown during the run */
+	const char *no_window;		    /* why it cannot have a window; there is a default */
+	const char *siblings[WINDOW_NAMED]; /* by window, for SCOPE_SIBLING */
+	const char *window_needs;	    /* a count that must not be 0 in the window ... */
+	const char *if_window_empty;	    /* ... and the reason if it is */
+
+	const char *by_default; /* the default expectation, such as "== 0", for each element */
+	/* Further evidence, without which the default is omitted or cannot pass. */
+	const struct evidence *default_needs[METRIC_NEEDS_MAX];
+	const char *allow_as; /* one more name for the default in `allow:` */
 };
 
 extern const struct metric metric_table[];
 extern const size_t metric_table_size;
 
-/* Returns the type of the value, never TYPE_BY_SUFFIX. */
-enum metric_type metric__type(const struct metric *s);
-/* Returns "ms", "s", "us", "bytes", "per_s", or NULL. */
-const char *metric__unit(const struct metric *s);
-/* Returns why the metric cannot have window @w, or NULL if it can. */
-const char *metric__window_error(const struct metric *s, enum expect_window w);
-
-/* One step of a metric's path. */
-struct metric_step {
-	char name[40];
-	char mark; /* 0, '[', '{' or '#' */
-	char key[16];
-};
-
-/* Returns the number of steps, at most METRIC_STEPS_MAX. */
-size_t metric__steps(const struct metric *s, struct metric_step *ret);
-
-/* Copies @path without its bracketed indexes, truncated to @size. */
-void metric__strip_indexes(const char *path, char *ret, size_t size);
-
-/* Returns the suffix "_s", "_ms", "_us", "_per_s" or "_bytes" of @name, or "". */
-const char *metric__unit_suffix(const char *name);
-
-/*
- * Prints the metrics whose path starts with @start (indexes are ignored), with their units and
- * descriptions. Returns their number.
- */
-size_t metric__print_all(FILE *f, const char *start);
+/* Converts an int64_t as struct metric_field describes. */
+struct metric_value metric_value__of(int64_t x, enum metric_unit unit);
 
 #endif

@@ -1,323 +1,400 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* summary.c: builds summary.json. Values that were not measured are null. */
+/* summary.c: builds summary.json by walking the table of metrics. */
 #include "judge/verdict/summary.h"
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/format.h"
-#include "judge/analysis/herd/herd.h"
-#include "judge/analysis/leadership/claims.h"
-#include "judge/analysis/leadership/split_brain.h"
+#include "judge/analysis/leadership/vrrp.h"
 #include "judge/analysis/probes.h"
 #include "judge/analysis/servers.h"
 #include "judge/analysis/traffic.h"
-#include "judge/analysis/workload/availability.h"
-#include "judge/analysis/workload/clients.h"
-#include "judge/analysis/workload/goodput.h"
-#include "judge/analysis/workload/writes.h"
+#include "judge/verdict/defaults.h"
+#include "judge/verdict/evidence.h"
+#include "judge/verdict/metrics.h"
+#include "judge/verdict/paths.h"
 #include "record/reader/history.h"
-#include "lib/clock.h"
-#include "lib/hits.h"
-#include "lib/window.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
+#include "lib/text.h"
 
-/* ---- faults ---- */
+#include <math.h>
+#include <string.h>
 
-static int64_t first_hit(const struct history *h, int fault)
+/* ---- one value ---- */
+
+static const void *field_at(const struct metric_at *at, struct metric_field f)
 {
-	for (size_t i = 0; i < h->n_fault_events; i++)
-		if (h->fault_events[i].fault == fault &&
-		    h->fault_events[i].event == FAULT_FIRST_HIT)
-			return h->fault_events[i].t_ns;
-	return HISTORY_NONE;
+	return (const char *)at->element + f.offset;
 }
 
-static json_t *hits_json(const struct history_fault_event *e)
+static struct metric_value unless_negative(double x)
 {
-	json_t *o = json_object();
-
-	for (size_t i = 0; i < HITS; i++)
-		json_object_set_new(o, hit_names[i], e ? json_count(e->hits[i]) : json_null());
-	return o;
+	return (struct metric_value){isfinite(x) && x >= 0 ? VALUE_EXACT : VALUE_UNKNOWN, x};
 }
 
-static json_t *edge_json(const struct history *h, const struct history_edge_hits *e)
+static struct metric_value read_field(const struct metric *m, const struct metric_at *at)
 {
-	return json_pack("{s:s,s:s,s:o,s:o,s:o,s:o,s:o}", "from", history__node(h, e->edge.from),
-			 "to", history__node(h, e->edge.to), "matched", json_count(e->matched),
-			 "matched_bytes", json_count(e->matched_bytes), "dropped",
-			 json_count(e->dropped), "first_hit_at_s", json_seconds(e->first_hit_ns),
-			 "last_hit_at_s", json_seconds(e->last_hit_ns));
-}
+	const void *p = field_at(at, m->field);
 
-/* Returns the edges with their counters or, without counters, the planned edges. */
-static json_t *edges_json(const struct history *h, const struct history_fault *f,
-			  const struct history_fault_event *e)
-{
-	json_t *a = json_array();
-
-	for (size_t i = 0; e && i < e->n_edges; i++)
-		json_array_append_new(a, edge_json(h, &e->edges[i]));
-	for (size_t i = 0; !e && i < f->n_edges; i++)
-		json_array_append_new(a, edge_json(h, &(struct history_edge_hits){
-							      .edge = f->edges[i],
-							      .matched = HISTORY_NONE,
-							      .matched_bytes = HISTORY_NONE,
-							      .dropped = HISTORY_NONE,
-							      .first_hit_ns = HISTORY_NONE,
-							      .last_hit_ns = HISTORY_NONE,
-						      }));
-	return a;
-}
-
-static json_t *faults_json(const struct history *h)
-{
-	json_t *a = json_array();
-
-	for (size_t i = 0; i < h->n_faults; i++) {
-		const struct history_fault *f = &h->faults[i];
-		const struct history_fault_event *e = history__totals(h, i);
-		int64_t armed = f->actual.n ? f->actual.v[0].start_ns : HISTORY_NONE;
-
-		json_array_append_new(
-			a,
-			json_pack("{s:s,s:o,s:o,s:o,s:o,s:s?,s:I,s:o,s:o}", "name", f->name,
-				  "parts", json_names(&f->types), "armed_at_s", json_seconds(armed),
-				  "first_hit_at_s", json_seconds(first_hit(h, (int)i)),
-				  "cleared_at_s",
-				  json_seconds(e && !f->uncleared ? e->t_ns : HISTORY_NONE),
-				  "mechanism", f->mechanism, "occurrences", (json_int_t)f->actual.n,
-				  "hits", hits_json(e), "edges", edges_json(h, f, e)));
+	switch (m->field.type) {
+	case MEMBER_INT64:
+		return metric_value__of(*(const int64_t *)p, m->unit);
+	case MEMBER_SIZE:
+		return unless_negative((double)*(const size_t *)p);
+	case MEMBER_INT:
+		return unless_negative(*(const int *)p);
+	case MEMBER_DOUBLE:
+		return unless_negative(*(const double *)p);
+	case MEMBER_BOOL:
+		return unless_negative(*(const bool *)p);
+	case MEMBER_STRING:
+		return (struct metric_value){*(const char *const *)p ? VALUE_EXACT : VALUE_UNKNOWN,
+					     .string = *(const char *const *)p};
+	case MEMBER_NONE:
+		break;
 	}
-	return a;
+	return (struct metric_value){VALUE_UNKNOWN};
 }
 
-/* ---- split brain ---- */
-
-/* A claim from a single sample has no certain duration; it is shown at that sample's time. */
-static json_t *claim_json(const struct history *h, const struct claim *c)
+static bool is_set(const struct metric_at *at, struct metric_field flag)
 {
-	int64_t end = c->inner.end_ns, start = c->inner.start_ns < end ? c->inner.start_ns : end;
-
-	return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:b}", "node", history__node(h, c->node),
-			 "epoch", json_count(c->epoch), "from_s", json_seconds(start), "to_s",
-			 json_seconds(end), "may_from_s", json_seconds(c->outer.start_ns),
-			 "may_to_s", json_seconds(c->outer.end_ns), "ended",
-			 c->end == CLAIM_DENIED || c->end == CLAIM_EPOCH);
+	return flag.type == MEMBER_BOOL && *(const bool *)field_at(at, flag);
 }
 
-static json_t *level_json(int level)
+static bool is_computed(const struct metric *m)
 {
-	char text[] = "L0";
-
-	if (level < 0)
-		return json_null();
-	text[1] = (char)('0' + level);
-	return json_string(text);
+	return m->get || m->field.type;
 }
 
-static json_t *windows_json(const struct windows *w)
+/* @listed is what the analyzer wrote for a metric that the table does not compute. */
+static struct metric_value measure(const struct metric *m, const struct metric_at *at,
+				   const json_t *listed)
 {
-	json_t *a = json_array();
+	struct metric_value v = m->get		? m->get(at)
+				: m->field.type ? read_field(m, at)
+						: metric_value__from_json(listed, m->unit);
 
-	for (size_t i = 0; i < w->n; i++)
-		json_array_append_new(a, json_window(w->v[i]));
-	return a;
+	if (v.kind == VALUE_EXACT && is_set(at, m->at_least))
+		v.kind = VALUE_AT_LEAST;
+	else if (v.kind == VALUE_EXACT && is_set(at, m->at_most))
+		v.kind = VALUE_AT_MOST;
+	return v;
 }
 
-json_t *summary__split(const struct analysis *a, const struct split *s)
+/* ---- walking the table ---- */
+
+struct summary_row {
+	const struct metric *m;
+	struct metric_step steps[METRIC_STEPS_MAX];
+	size_t n;
+};
+
+struct summary_builder {
+	struct summary_row *rows;
+	size_t n_rows;
+	json_t *bounds, *unknown, *defaults; /* members of the summary, or NULL */
+	struct text path;		     /* the full path of the current place */
+};
+
+static void cleanup_builder(struct summary_builder *b)
 {
-	const struct history *h = a->h;
-	json_t *resources = json_array();
+	free(b->rows);
+	cleanup_text(&b->path);
+}
 
-	for (size_t i = 0; i < h->n_resources; i++) {
-		const struct split_resource *r = &s->v[i];
-		const struct failover *v = &a->availability.failover[i];
-		json_t *claims = json_array();
+static void add_default(struct summary_builder *b, const struct metric *m,
+			const struct metric_at *at)
+{
+	_cleanup_free_ char *missing = NULL;
+	json_t *o;
 
-		for (size_t k = 0; k < a->claims[i].n; k++)
-			json_array_append_new(claims, claim_json(h, &a->claims[i].v[k]));
-		json_array_append_new(
-			resources,
-			json_pack("{s:s,s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "resource",
-				  h->resources[i].name, "system", h->resources[i].system, "level",
-				  level_json(r->level), "claims", claims, "must_overlap_s",
-				  json_seconds(r->must_ns), "may_overlap_s",
-				  json_seconds(r->may_ns), "overlaps_s", windows_json(&r->must),
-				  "same_epoch", json_maybe(r->same_epoch), "outlived_heal_s",
-				  json_seconds(r->outlived_ns), "t_stepdown_s",
-				  json_seconds(v->stepdown_ns), "t_elect_s",
-				  json_seconds(v->elect_ns)));
+	for (size_t i = 0; i < METRIC_NEEDS_MAX && m->default_needs[i]; i++) {
+		const struct evidence *e = m->default_needs[i];
+
+		if (e->holds(at))
+			continue;
+		if (e->optional)
+			return;
+		missing = missing ?: evidence__reason(e, at);
 	}
-	return json_pack("{s:o,s:o}", "level", level_json(s->level), "resources", resources);
+	o = default__json(m, b->path.v);
+	json_object_set_new(o, "missing", json_utf8(missing));
+	json_array_append_new(b->defaults, o);
 }
 
-/* ---- writes, reads ---- */
-
-/* Lists each side that has clients. */
-static json_t *lost_by_side(const struct analysis *a)
+/* Says why there is no value at the current path. @lacks is the missing evidence, or NULL. */
+static void set_unknown(struct summary_builder *b, const struct metric *m,
+			const struct evidence *lacks, const struct metric_at *at)
 {
-	json_t *o = json_object();
+	_cleanup_free_ char *why = lacks ? evidence__reason(lacks, at) : NULL;
+	const char *own = !lacks && m->why.type ? *(const char *const *)field_at(at, m->why) : NULL;
 
-	for (size_t w = 0; w < a->h->n_workloads; w++)
-		for (size_t i = 0; i < a->h->workloads[w].nodes.n; i++) {
-			int s = a->timing.side_of[a->h->workloads[w].nodes.v[i]];
+	json_object_set_new(b->unknown, b->path.v,
+			    json_utf8(why ?: own ?: m->if_absent ?: "it was not measured"));
+}
 
-			json_object_set_new(o, a->timing.side_names[s],
-					    json_integer(a->writes.lost_by_side[s]));
+/* Returns the JSON for the current path, in place of @listed (new reference). */
+static json_t *value_json(struct summary_builder *b, const struct metric *m,
+			  const struct metric_at *at, json_t *listed)
+{
+	const struct evidence *lacks = evidence__missing(m->needs, METRIC_NEEDS_MAX, at);
+	struct metric_value v = lacks ? (struct metric_value){0} : measure(m, at, listed);
+	bool applies = v.kind != VALUE_UNKNOWN || !(lacks ? lacks->optional : m->optional);
+
+	if (v.kind == VALUE_UNKNOWN)
+		set_unknown(b, m, lacks, at);
+	if (metric_value__bound(v))
+		json_object_set_new(b->bounds, b->path.v, json_string(metric_value__bound(v)));
+	if (m->by_default && applies && b->defaults)
+		add_default(b, m, at);
+	/* A listed string stays even without its evidence: a check has the verdict "unknown". */
+	if (!is_computed(m) && (v.kind != VALUE_UNKNOWN || json_is_string(listed)))
+		return json_incref(listed);
+	return metric_value__json(v, m->unit);
+}
+
+static void add_member(struct summary_builder *b, const struct metric *m, const char *name,
+		       struct metric_at at, json_t *o)
+{
+	json_t *listed = json_object_get(o, name), *x;
+
+	if (!listed && !is_computed(m))
+		return;
+	at.quantile = m->quantile ?: at.quantile;
+	x = value_json(b, m, &at, listed);
+	json_object_set_new(o, name, x);
+	if (m->old_name)
+		json_object_set(o, m->old_name, x);
+}
+
+static void add_rows(struct summary_builder *b, const struct metric_list *list, size_t first,
+		     const struct metric_at *at);
+
+/* Returns the list of @step, which is the last step of @m, with a value for each element. */
+static json_t *values_json(struct summary_builder *b, const struct metric *m,
+			   const struct metric_step *step, const struct metric_at *outer,
+			   json_t *listed)
+{
+	const struct evidence *lacks = evidence__missing(m->needs, METRIC_NEEDS_MAX, outer);
+	json_t *all = step->mark == '{' ? json_object() : json_array(), *x;
+	size_t length = b->path.n;
+
+	if (!lacks && !m->list->count) {
+		json_decref(all);
+		return json_incref(listed);
+	}
+	for (size_t i = 0; !lacks && i < m->list->count(outer); i++) {
+		struct metric_at at = {.a = outer->a, .outer = outer, .i = i};
+
+		if (m->list->element && !m->list->element(&at))
+			continue;
+		/* A window without its start is null as a whole. */
+		if (step->mark == '#' && !i && measure(m, &at, NULL).kind == VALUE_UNKNOWN)
+			break;
+		b->path.n = length;
+		if (at.name)
+			text__add(&b->path, "[%s]", at.name);
+		else
+			text__add(&b->path, "[%zu]", i);
+		x = value_json(b, m, &at, NULL);
+		if (at.name)
+			json_object_set_new(all, at.name, x);
+		else
+			json_array_append_new(all, x);
+	}
+	if (!lacks && (step->mark == '{' || json_array_size(all)))
+		return all;
+	json_decref(all);
+	set_unknown(b, m, lacks, outer);
+	return json_null();
+}
+
+/* Adds the elements of @list, which is step @k of @row, to the object @o. */
+static void add_list(struct summary_builder *b, const struct metric_list *list,
+		     const struct summary_row *row, size_t k, const struct metric_at *outer,
+		     json_t *o)
+{
+	json_t *all = json_object_get(o, row->steps[k].name);
+	size_t length = b->path.n, n = list->count ? list->count(outer) : json_array_size(all);
+
+	if (list->count) {
+		all = json_array();
+		json_object_set_new(o, row->steps[k].name, all);
+	}
+	for (size_t i = 0; i < n; i++) {
+		json_auto_t *element =
+			list->count ? json_object() : json_incref(json_array_get(all, i));
+		struct metric_at at = {.a = outer->a, .outer = outer, .i = i, .json = element};
+
+		if (list->count && !list->element(&at))
+			continue;
+		if (list->count)
+			json_array_append(all, element);
+		b->path.n = length;
+		metric_step__add_index(&row->steps[k], element, i, &b->path);
+		add_rows(b, list, k + 1, &at);
+	}
+}
+
+/*
+ * Follows the steps of @row from *@k on to the first that has an index, or to the last. Returns the
+ * object that has this step, or NULL if the summary does not have that group.
+ */
+static json_t *descend(struct summary_builder *b, const struct summary_row *row, size_t *k,
+		       json_t *o)
+{
+	for (;; ++*k) {
+		const struct metric_step *step = &row->steps[*k];
+
+		text__add(&b->path, "%s%s", *k ? "." : "", step->name);
+		if (step->mark || *k + 1 == row->n)
+			return o;
+		if (!json_object_get(o, step->name))
+			json_object_set_new(o, step->name, json_object());
+		o = json_object_get(o, step->name);
+		if (json_is_null(o))
+			return NULL;
+	}
+}
+
+/* Returns the list of @m that is directly in @outer, or NULL. */
+static const struct metric_list *list_in(const struct metric *m, const struct metric_list *outer)
+{
+	const struct metric_list *list = m->list;
+
+	while (list && list->in != outer)
+		list = list->in;
+	return list;
+}
+
+/* Adds the metrics in one element of @list, or in the run; their paths continue at step @first. */
+static void add_rows(struct summary_builder *b, const struct metric_list *list, size_t first,
+		     const struct metric_at *at)
+{
+	const struct metric_list *added = NULL;
+	size_t length = b->path.n;
+
+	for (const struct summary_row *row = b->rows; row < b->rows + b->n_rows; row++) {
+		const struct metric_list *inner = list_in(row->m, list);
+		const struct metric_step *step;
+		size_t k = first;
+		json_t *o;
+
+		if (row->m->list != list && !inner)
+			continue;
+		b->path.n = length;
+		o = descend(b, row, &k, at->json);
+		step = &row->steps[k];
+		if (!o)
+			continue;
+		if (!step->mark) {
+			add_member(b, row->m, step->name, *at, o);
+		} else if (k + 1 == row->n) {
+			json_object_set_new(
+				o, step->name,
+				values_json(b, row->m, step, at, json_object_get(o, step->name)));
+		} else if (inner != added) {
+			/* The rows of a list are adjacent, and the first one adds them all. */
+			add_list(b, inner, row, k, at, o);
+			added = inner;
 		}
-	return o;
+	}
 }
 
-static json_t *writes_json(const struct analysis *a)
+static void add_metrics(const struct analysis *a, bool only_sampled, json_t *summary)
 {
-	const struct writes *w = &a->writes;
-	const struct workload_writes *sum = &w->all;
-	bool any = a->h->n_workloads > 0, final = w->has_final;
-	int64_t none = HISTORY_NONE;
+	_cleanup_(cleanup_builder) struct summary_builder b = {
+		.rows = xcalloc(metric_table_size, sizeof(*b.rows)),
+		.bounds = json_object(),
+		.unknown = json_object(),
+		.defaults = json_object_get(summary, "defaults"),
+	};
 
-	return json_pack(
-		"{s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "attempted",
-		json_count(any ? w->attempted : none), "acked", json_count(any ? w->acked : none),
-		"failed", json_count(any ? w->failed : none), "unknown",
-		json_count(any ? w->unknown : none), "final", json_count(final ? sum->final : none),
-		"lost", json_count(final ? sum->lost : none), "recovered",
-		json_count(final ? sum->recovered : none), "unexpected",
-		json_count(final && !history__is_incomplete(a->h) ? sum->unexpected : none),
-		"diverged", json_maybe(sum->diverged), "lost_window_s",
-		final && sum->lost ? json_window(w->lost) : json_null(), "lost_by_side",
-		final ? lost_by_side(a) : json_null());
+	for (const struct metric *m = metric_table; m < metric_table + metric_table_size; m++) {
+		struct summary_row *row = &b.rows[b.n_rows];
+
+		if (m->any_percentile || (only_sampled && !m->sampled))
+			continue;
+		row->m = m;
+		row->n = metric__steps(m, row->steps);
+		b.n_rows++;
+	}
+	add_rows(&b, NULL, 0, &(struct metric_at){.a = a, .element = a, .json = summary});
+	json_object_set_new(summary, "bounds", b.bounds);
+	json_object_set_new(summary, "unknown", b.unknown);
 }
 
-static json_t *reads_json(const struct writes *w)
+json_t *summary__worst_case(const struct analysis *a)
 {
-	return json_pack("{s:o,s:o,s:o}", "ok", json_count(w->reads ? w->reads_ok : HISTORY_NONE),
-			 "stale", json_count(w->reads_set ? w->reads_stale : HISTORY_NONE),
-			 "max_staleness_s", json_seconds(w->max_staleness_ns));
+	struct analysis worst = *a;
+	json_t *summary = json_object();
+
+	worst.split = a->worst;
+	add_metrics(&worst, true, summary);
+	return summary;
 }
 
-/* ---- the other members ---- */
-
-static json_t *availability_json(const struct analysis *a)
+void summary__add_percentile(const struct analysis *a, const struct metric *m, const char *name,
+			     double quantile, json_t *summary)
 {
-	const struct availability *v = &a->availability;
-	json_t *sides = json_array();
-	/* The gaps of the sides cover only the cut, so an outage may be longer. */
-	int64_t longest = a->clients.outage_ns > 0 ? a->clients.outage_ns : HISTORY_NONE;
+	_cleanup_(cleanup_builder) struct summary_builder b = {
+		.bounds = json_object_get(summary, "bounds"),
+		.unknown = json_object_get(summary, "unknown"),
+	};
+	struct summary_row row = {.m = m};
+	size_t k = 0;
 
-	for (size_t s = 0; s < a->timing.n_sides; s++)
-		if (v->side_gap[s] != HISTORY_NONE) {
-			json_array_append_new(
-				sides, json_pack("{s:s,s:o}", "side", a->timing.side_names[s],
-						 "longest_gap_s", json_seconds(v->side_gap[s])));
-			longest = v->side_gap[s] > longest ? v->side_gap[s] : longest;
-		}
-	return json_pack("{s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o,s:o}", "gap_s",
-			 json_seconds(longest), "outage_s", json_seconds(a->clients.outage_ns),
-			 "leaderless_s", json_seconds(a->clients.leaderless_ns), "interrupted",
-			 json_rate(a->clients.interrupted), "missing_at_end",
-			 json_rate(a->clients.missing), "slow_s", json_seconds(a->clients.slow_ns),
-			 "sides", sides, "t_stepdown_s", json_seconds(v->stepdown_ns), "t_elect_s",
-			 json_seconds(v->elect_ns), "heal_tail_s", json_seconds(v->heal_tail_ns),
-			 "old_claim_end_after_heal_s", json_seconds(v->old_end_after_heal_ns),
-			 "first_ack_everywhere_s", json_seconds(v->first_ack_everywhere_ns),
-			 "replicas_equal_s", json_seconds(v->replicas_equal_ns));
+	row.n = metric__steps(m, row.steps);
+	snprintf(row.steps[row.n - 1].name, sizeof(row.steps->name), "%s", name);
+	add_member(&b, m, name, (struct metric_at){.a = a, .element = a, .quantile = quantile},
+		   descend(&b, &row, &k, summary));
 }
 
-static json_t *json_ms(int64_t ns)
-{
-	return ns == HISTORY_NONE ? json_null() : json_real((double)ns / NS_PER_MS);
-}
-
-static json_t *quantiles_json(const struct quantiles *q)
-{
-	return json_pack("{s:o,s:o,s:o,s:o,s:o}", "p50", json_ms(q->p50), "p90", json_ms(q->p90),
-			 "p99", json_ms(q->p99), "p999", json_ms(q->p999), "max", json_ms(q->max));
-}
-
-static json_t *recorder_json(const struct history *h)
-{
-	const struct history_end *e = &h->end;
-
-	return json_pack(
-		"{s:o,s:o,s:o,s:o,s:o,s:o}", "events",
-		json_count(e->events == HISTORY_NONE ? (int64_t)h->n_events : e->events),
-		"lost_events", json_count(e->lost_events), "probe_gaps",
-		json_count(e->probe_gaps == HISTORY_NONE ? (int64_t)h->n_gaps : e->probe_gaps),
-		"late_bins", json_count(e->late_bins), "unnamed_flows",
-		json_count(e->unnamed_flows), "held_up_ms", json_ms(e->sched_delay_ns));
-}
+/* ---- the members that are not metrics ---- */
 
 /* Returns null if a single host recorded the run. */
 static json_t *cluster_json(const struct history *h)
 {
-	json_t *nodes = json_array(), *missing = json_array();
-	int64_t worst = 0;
-	bool known = true;
+	json_t *missing;
 
-	if (!h->n_hosts) {
-		json_decref(nodes);
-		json_decref(missing);
+	if (!h->n_hosts)
 		return json_null();
-	}
-	for (size_t i = 0; i < h->n_hosts; i++) {
-		const struct history_host *x = &h->hosts[i];
-		const char *status = x->n_segments ? x->segments[x->n_segments - 1].status : NULL;
-
-		known &= h->n_hosts < 2 || x->epsilon_ns != HISTORY_NONE;
-		worst = x->error_ns > worst ? x->error_ns : worst;
-		json_array_append_new(
-			nodes,
-			json_pack("{s:s,s:s?,s:s?,s:o,s:o,s:I,s:s?}", "node", x->name, "kernel",
-				  x->kernel, "mechanism", x->mechanism, "clock_offset_ms",
-				  json_ms(x->offset_ns), "clock_epsilon_ms", json_ms(x->epsilon_ns),
-				  "segments", (json_int_t)x->n_segments, "status", status));
-	}
+	missing = json_array();
 	for (size_t i = 0; i < h->n_missing; i++)
 		json_array_append_new(missing, json_pack("{s:s,s:s}", "node", h->missing[i].node,
 							 "why", h->missing[i].reason));
-	return json_pack("{s:o,s:o,s:o}", "nodes", nodes, "missing", missing, "clock_epsilon_ms",
-			 known ? json_ms(worst) : json_null());
+	return json_pack("{s:[],s:o}", "nodes", "missing", missing);
 }
 
 json_t *summary__numbers(const struct analysis *a)
 {
 	const struct history *h = a->h;
-	const struct goodput *g = &a->goodput;
 	json_t *o = json_object();
 
-	json_object_set_new(o, "verdict",
-			    json_null()); /* a placeholder, so that the verdict comes first */
+	/* This fixes the order of the members, and adds the lists that the analyzers write. */
+	json_object_set_new(o, "verdict", json_null());
 	json_object_set_new(o, "name", json_string(h->name));
 	json_object_set_new(o, "run_id", json_utf8(h->run_id));
-	json_object_set_new(o, "status", json_string(h->end.status));
+	json_object_set_new(o, "status", json_null());
 	json_object_set(o, "seed", h->seed);
 	json_object_set_new(o, "kernel", json_utf8(h->kernel));
 	json_object_set_new(o, "cluster", cluster_json(h));
-	json_object_set_new(o, "duration_s", json_seconds(a->timing.end_ns));
+	json_object_set_new(o, "duration_s", json_null());
 	json_object_set_new(o, "findings", json_array());
 	json_object_set_new(o, "expectations", json_array());
-	json_object_set_new(o, "faults", faults_json(h));
-	json_object_set_new(o, "split_brain", summary__split(a, &a->split));
-	json_object_set_new(o, "writes", writes_json(a));
-	json_object_set_new(o, "reads", reads_json(&a->writes));
-	json_object_set_new(json_object_get(o, "writes"), "set_acked",
-			    json_count(a->writes.n_sets ? a->writes.set_acked : HISTORY_NONE));
-	json_object_set_new(json_object_get(o, "reads"), "set_ok",
-			    json_count(a->writes.n_sets ? a->writes.reads_set : HISTORY_NONE));
-	json_object_set_new(o, "checks", json_null()); /* only for the whole run */
-	json_object_set_new(o, "wire", json_null());   /* only for the whole run */
-	json_object_set_new(o, "availability", availability_json(a));
+	json_object_set_new(o, "defaults", json_array());
+	json_object_set_new(o, "verdict_reasons", json_array());
+	json_object_set_new(o, "faults", json_array());
+	json_object_set_new(o, "split_brain", json_object());
+	json_object_set_new(o, "writes", json_object());
+	json_object_set_new(o, "reads", json_object());
+	json_object_set_new(o, "checks", json_deep_copy(a->checks) ?: json_null());
+	json_object_set_new(o, "wire", vrrp__json(h));
+	json_object_set_new(o, "availability", json_object());
 	json_object_set_new(o, "requests", requests__json(h, &a->clients));
-	json_object_set_new(o, "servers", servers__json(h));
+	json_object_set_new(o, "servers", json_pack("{s:o}", "exits", servers__exits_json(h)));
 	json_object_set_new(o, "probes", probes__json(h));
-	json_object_set_new(o, "herd", herd__json(h, &a->herd));
+	json_object_set_new(o, "herd", herd__evidence_json(&a->herd));
 	json_object_set_new(o, "traffic", traffic__json(h));
-	json_object_set_new(o, "recovery",
-			    json_pack("{s:o,s:o,s:o}", "time_s", json_seconds(g->recovery_ns),
-				      "goodput_baseline_per_s", json_rate(g->baseline_per_s),
-				      "goodput_after_per_s", json_rate(g->after_per_s)));
-	json_object_set_new(o, "latency",
-			    json_pack("{s:o,s:o,s:o}", "intended_ms", quantiles_json(&g->response),
-				      "service_ms", quantiles_json(&g->service), "lateness_ms",
-				      quantiles_json(&g->lateness)));
-	json_object_set_new(o, "recorder", recorder_json(h));
+	add_metrics(a, false, o);
 	return o;
 }

@@ -1,16 +1,26 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* summary.h: the numbers of an analysis in the format of summary.json. */
+/* summary.h: the metrics of an analysis in the format of summary.json; see also paths.h. */
 #ifndef CHAOS_VERDICT_SUMMARY_H
 #define CHAOS_VERDICT_SUMMARY_H
 
 #include <jansson.h>
 
 struct analysis;
-struct split;
+struct metric;
 
-/* Returns summary.json without the verdict, expectations, findings and checks (new reference). */
+/*
+ * Returns summary.json without the verdict and the findings (new reference). Its member "defaults"
+ * has those that apply, not yet evaluated: {expr, path, missing}. The last is the reason why the
+ * default cannot pass, or null.
+ */
 json_t *summary__numbers(const struct analysis *a);
-/* Returns the member "split_brain" of summary.json for @s (new reference). */
-json_t *summary__split(const struct analysis *a, const struct split *s);
+/*
+ * Returns a summary with only the metrics that depend on role samples, as if every node had claimed
+ * during its sampling gaps (new reference).
+ */
+json_t *summary__worst_case(const struct analysis *a);
+/* Adds a percentile of @m, which has any_percentile set, under the last step @name. */
+void summary__add_percentile(const struct analysis *a, const struct metric *m, const char *name,
+			     double quantile, json_t *summary);
 
 #endif

@@ -1,31 +1,21 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
  * verdict.c: decides whether the expectations are met, and whether enough was observed to say so.
- *
- * An expectation that is not met always fails. One that is met is nevertheless unknown if:
- *
- * - the run did not complete, or events were lost;
- * - a fault hit no packet or was never armed, or no operation of some type succeeded (this affects
- *   the values that faults or operations influence);
- * - the value was not measured, for example because a final read is missing;
- * - it is about split_brain, and would not be met had the nodes claimed during their sampling gaps.
+ * rules.c lists the rules. What this file knows about a metric comes from its row in metrics.c.
  */
 #include "judge/verdict/verdict.h"
 #include "judge/analysis/analysis.h"
 #include "judge/analysis/fault_hits.h"
 #include "judge/analysis/format.h"
-#include "judge/analysis/intervals.h"
-#include "judge/analysis/leadership/claims.h"
-#include "judge/analysis/leadership/split_brain.h"
-#include "judge/analysis/workload/writes.h"
 #include "judge/verdict/defaults.h"
+#include "judge/verdict/evidence.h"
 #include "judge/verdict/expect.h"
 #include "judge/verdict/metrics.h"
+#include "judge/verdict/paths.h"
 #include "judge/verdict/summary.h"
 #include "judge/verdict/windowed.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
-#include "lib/clock.h"
 #include "lib/error.h"
 #include "lib/json.h"
 #include "lib/memory.h"
@@ -55,15 +45,32 @@ enum verdict summary__verdict(const json_t *summary)
 
 /* ---- reasons why a run is inconclusive ---- */
 
+/* Each of these makes the run unknown, whatever it expects. */
 struct evidence_gaps {
-	json_t *always;	 /* reasons that affect every value */
-	json_t *effects; /* reasons that affect only values that faults and operations influence */
+	json_t *record;	   /* the record is incomplete, which affects every value */
+	json_t *faults;	   /* a fault was weaker than the experiment says */
+	json_t *workloads; /* a kind of operation never succeeded */
+	json_t *roles;	   /* a role probe never succeeded */
 };
 
 static void cleanup_evidence_gaps(struct evidence_gaps *d)
 {
-	json_decref(d->always);
-	json_decref(d->effects);
+	json_decref(d->record);
+	json_decref(d->faults);
+	json_decref(d->workloads);
+	json_decref(d->roles);
+}
+
+static void add_once(json_t *list, const char *s)
+{
+	json_auto_t *new = json_utf8(s);
+	const json_t *x;
+	size_t i;
+
+	json_array_foreach(list, i, x)
+		if (json_equal(x, new))
+			return;
+	json_array_append(list, new);
 }
 
 /* Adds a reason, followed by the underlying @error, which may be "". */
@@ -80,7 +87,7 @@ static __attribute__((format(printf, 3, 4))) void add_reason(json_t *to, const c
 	if (*error)
 		text__add(&t, ": %.200s", error);
 	s = text__take(&t);
-	json_array_append_new(to, json_utf8(s));
+	add_once(to, s);
 }
 
 static bool had_effect(const struct history *h, size_t fault)
@@ -109,29 +116,71 @@ static void check_faults(const struct history *h, struct evidence_gaps *d)
 		if (f->skipped || had_effect(h, i) || sibling_had_effect(h, f))
 			continue;
 		if (!f->actual.n)
-			add_reason(d->effects, "", "fault `%s` was never armed%s%s", f->name,
+			add_reason(d->faults, "", "fault `%s` was never armed%s%s", f->name,
 				   f->waits_for ? ": its trigger did not occur, " : "",
 				   f->waits_for ?: "");
 		else if (f->processes_of.n)
-			add_reason(d->effects, "", "fault `%s` reached no process", f->name);
+			add_reason(d->faults, "", "fault `%s` reached no process", f->name);
 		else {
 			_cleanup_free_ char *why = fault__likely_reason(h, f);
 
-			add_reason(d->effects, "", "fault `%s` hit no packet%s", f->name, why);
+			add_reason(d->faults, "", "fault `%s` hit no packet%s", f->name, why);
 		}
 	}
 }
 
-/* Returns the first error of an operation of @kind, or "". */
-static const char *first_error(const struct history *h, enum op_kind kind)
+/* A stalled controller may leave hundreds of impairments, so each kind of a fault is named once. */
+static void check_impairments(const struct history *h, struct evidence_gaps *d)
 {
+	json_auto_t *seen = json_object();
+
+	for (size_t i = 0; i < h->n_impairments; i++) {
+		const struct history_impairment *x = &h->impairments[i];
+		char key[32];
+
+		snprintf(key, sizeof(key), "%d %d", (int)x->kind, x->fault);
+		if (!json_object_get(seen, key))
+			add_reason(d->faults, "", "%s", x->text);
+		json_object_set_new(seen, key, json_true());
+	}
+}
+
+/* The operations of one kind of one workload. */
+struct op_tally {
+	int64_t n, ok;
+	const char *error; /* the first */
+};
+
+/* Each workload needs successes of its own: those of another say nothing about its service. */
+static void check_workloads(const struct history *h, struct evidence_gaps *d)
+{
+	static const char *const kinds[] = {
+		[OP_ADD] = "write", [OP_READ] = "read", [OP_REQUEST] = "request"};
+	_cleanup_free_ struct op_tally(*all)[ARRAY_SIZE(kinds)] =
+		xcalloc(h->n_workloads + 1, sizeof(*all));
+
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
+		struct op_tally *t = &all[o.workload][o.kind];
 
-		if (o.kind == kind && o.error)
-			return o.error;
+		t->n++;
+		t->ok += o.outcome == OP_OK;
+		t->error = t->error ?: o.error;
 	}
-	return "";
+	for (size_t w = 0; w < h->n_workloads; w++) {
+		_cleanup_free_ char *of =
+			h->n_workloads > 1 ? xasprintf(" of workload `%s`", h->workloads[w].name)
+					   : xstrdup("");
+		const struct op_tally *t = all[w];
+
+		if (!t[OP_ADD].n && !t[OP_READ].n && !t[OP_REQUEST].n)
+			add_reason(d->workloads, "", "no operation%s was attempted", of);
+		for (size_t k = 0; k < ARRAY_SIZE(kinds); k++)
+			if (t[k].n && !t[k].ok)
+				add_reason(d->workloads, t[k].error ?: "",
+					   "no %s%s succeeded (of %lld)", kinds[k], of,
+					   (long long)t[k].n);
+	}
 }
 
 /* Returns the first error of a role probe of @resource, or "". */
@@ -143,142 +192,29 @@ static const char *first_role_error(const struct history *h, size_t resource)
 	return "";
 }
 
-/* Returns the last error of a final read, or "". */
-static const char *final_error(const struct history *h)
-{
-	for (size_t i = h->n_finals; i-- > 0;)
-		if (!h->finals[i].ok && h->finals[i].error)
-			return h->finals[i].error;
-	return "";
-}
-
-static void check_ops(const struct analysis *a, struct evidence_gaps *d)
-{
-	const struct writes *w = &a->writes;
-
-	if (a->h->n_workloads && !w->attempted && !w->requests)
-		add_reason(d->effects, "", "no write was attempted");
-	else if (w->requests && !w->requests_ok)
-		add_reason(d->effects, first_error(a->h, OP_REQUEST),
-			   "no request succeeded (of %lld)", (long long)w->requests);
-	else if (w->attempted && !w->acked)
-		add_reason(d->effects, first_error(a->h, OP_ADD), "no write succeeded (of %lld)",
-			   (long long)w->attempted);
-	if (w->reads && !w->reads_ok)
-		add_reason(d->effects, first_error(a->h, OP_READ), "no read succeeded (of %lld)",
-			   (long long)w->reads);
-}
-
 static void find_evidence_gaps(const struct analysis *a, struct evidence_gaps *d)
 {
-	const struct history_end *e = &a->h->end;
+	const struct history *h = a->h;
+	const struct history_end *e = &h->end;
 	bool was = !strcmp(e->status, "interrupted") || !strcmp(e->status, "aborted");
 
+	*d = (struct evidence_gaps){json_array(), json_array(), json_array(), json_array()};
 	if (strcmp(e->status, "complete") != 0)
-		add_reason(d->always, "", "the run did not complete: it %s%s%s%s",
+		add_reason(d->record, "", "the run did not complete: it %s%s%s%s",
 			   was ? "was " : "", e->status, e->reason ? ", " : "", e->reason ?: "");
 	if (e->lost_events > 0)
-		add_reason(d->always, "", "events were lost by the recorder: %lld",
+		add_reason(d->record, "", "events were lost by the recorder: %lld",
 			   (long long)e->lost_events);
-	check_faults(a->h, d);
-	check_ops(a, d);
-}
-
-/* Describes the longest sampling gap of a node that may have been the leader. */
-static char *describe_longest_gap(const struct analysis *a)
-{
-	const struct sampling_gap *longest = NULL;
-	size_t resource = 0;
-
-	for (size_t r = 0; r < a->h->n_resources; r++) {
-		const struct sampling_gap *u = claims__longest_gap(&a->claims[r]);
-
-		if (!u || (longest && window__length(u->w) <= window__length(longest->w)))
-			continue;
-		longest = u;
-		resource = r;
-	}
-	if (!longest)
-		return xstrdup("");
-	return xasprintf("%s on %s was not sampled for %.1f s from %s",
-			 a->h->resources[resource].name, history__node(a->h, longest->node),
-			 (double)window__length(longest->w) / NS_PER_S,
-			 as_time(longest->w.start_ns).v);
+	check_faults(h, d);
+	check_impairments(h, d);
+	check_workloads(h, d);
+	for (size_t r = 0; r < h->n_resources; r++)
+		if (!a->claims[r].sampled)
+			add_reason(d->roles, first_role_error(h, r),
+				   "%s returned no valid role sample", h->resources[r].name);
 }
 
 /* ---- one expectation ---- */
-
-struct evaluation {
-	enum verdict verdict;
-	json_t *value;	  /* a reference; NULL if there is none */
-	const char *unit; /* of the value, or NULL */
-	struct text reason;
-	json_t *inconclusive; /* the distinct reasons of all expectations, in order */
-};
-
-static bool is_effect(const struct expect *e)
-{
-	static const char *const tops[] = {"split_brain", "writes",  "reads", "availability",
-					   "recovery",	  "latency", "herd",  "checks"};
-
-	for (size_t i = 0; i < ARRAY_SIZE(tops); i++)
-		if (expect__is_about(e, tops[i]))
-			return true;
-	return false;
-}
-
-static void mark_unknown(struct evaluation *j, const char *why)
-{
-	const json_t *x;
-	size_t i;
-
-	j->verdict = VERDICT_UNKNOWN;
-	text__add(&j->reason, "%s%s", j->reason.n ? "; " : "", why);
-	json_array_foreach(j->inconclusive, i, x)
-		if (!strcmp(json_string_value(x), why))
-			return;
-	json_array_append_new(j->inconclusive, json_utf8(why));
-}
-
-static void mark_unknown_for(struct evaluation *j, const json_t *inconclusive)
-{
-	const json_t *s;
-	size_t i;
-
-	json_array_foreach(inconclusive, i, s)
-		mark_unknown(j, json_string_value(s));
-}
-
-static const char *why_null(const struct analysis *a, const struct expect *e,
-			    const struct error *why)
-{
-	if (why->code != -ENODATA)
-		return why->msg;
-	if (expect__is_about(e, "writes"))
-		return !a->h->n_workloads     ? "there was no workload"
-		       : !a->writes.n_sets    ? "no workload has the check `set`"
-		       : !a->writes.has_final ? "there was no final read"
-					      : why->msg;
-	if (expect__is_about(e, "split_brain") && a->split.level < 0)
-		return a->h->n_resources ? "no role probe returned a valid result"
-					 : "no role was probed";
-	return why->msg;
-}
-
-/* "Nothing was lost" is vacuous in a window in which no write was acknowledged. */
-static void check_window_writes(const struct expect *e, const json_t *summary, struct evaluation *j)
-{
-	static const char *const about[] = {"writes.lost", "writes.recovered",
-					    "writes.lost_by_side"};
-	const json_t *w = json_object_get(summary, "writes");
-
-	for (size_t i = 0; i < ARRAY_SIZE(about); i++)
-		if (!strncmp(e->metric->path, about[i], strlen(about[i])) &&
-		    json_integer_value(json_object_get(w, "acked")) == 0) {
-			mark_unknown(j, "no write succeeded in that window");
-			return;
-		}
-}
 
 /* The summaries against which an expectation is evaluated: of the run, or of its window. */
 struct summaries {
@@ -291,244 +227,306 @@ static void cleanup_summaries(struct summaries *x)
 	json_decref(x->worst);
 }
 
-static int summaries__find(const struct analysis *a, const struct expect *e,
-			   const struct summaries *run, struct summaries *ret, struct error *why)
-{
-	if (e->window != WINDOW_RUN)
-		return windowed__summary(a, e, &ret->summary, &ret->worst, why);
-	ret->summary = json_incref(run->summary);
-	ret->worst = json_incref(run->worst);
-	return 0;
-}
-
 /* The state of judging one run. */
 struct judgement {
-	const struct analysis *a;
-	const struct summaries *run;
-	const struct evidence_gaps *d;
+	const struct analysis *a; /* NULL if there is only a summary */
+	struct summaries run;
+	struct evidence_gaps gaps;
+	struct history_names expect, allow;
+	json_t *replaced;     /* its keys are the full paths of the expectations without a window */
 	json_t *reasons;      /* of the verdict */
-	json_t *inconclusive; /* the distinct reasons why expectations are unknown */
+	json_t *inconclusive; /* the distinct reasons why something is unknown */
 	enum verdict verdict;
 };
 
-static void evaluate(const struct judgement *x, const char *text, struct evaluation *j)
+static void cleanup_judgement(struct judgement *x)
 {
-	_cleanup_(cleanup_summaries) struct summaries by = {0};
+	cleanup_summaries(&x->run);
+	cleanup_evidence_gaps(&x->gaps);
+	json_decref(x->replaced);
+	json_decref(x->reasons);
+	json_decref(x->inconclusive);
+}
+
+struct evaluation {
+	struct expect *e; /* NULL if it is not valid */
+	struct summaries by;
+	struct text path;
+	struct metric_value value;
+	enum verdict verdict;
+	json_t *own, *shared; /* why it is unknown: for its own reasons, and for those of the run */
+};
+
+static void cleanup_evaluation(struct evaluation *j)
+{
+	expect__free(j->e);
+	cleanup_summaries(&j->by);
+	cleanup_text(&j->path);
+	json_decref(j->own);
+	json_decref(j->shared);
+}
+
+static void find_value(const struct judgement *x, struct evaluation *j, struct error *why)
+{
+	if (j->e->window == WINDOW_RUN && (!j->e->percentile || !x->a))
+		j->by = (struct summaries){json_incref(x->run.summary), json_incref(x->run.worst)};
+	else if (!x->a)
+		err__set(why, -ENOENT, "only a single run has windows");
+	else
+		windowed__summary(x->a, j->e, &j->by.summary, &j->by.worst, why);
+	if (j->by.summary)
+		j->value = expect__value(j->e, j->by.summary, &j->path, why);
+}
+
+/* Returns whether the count that the metric needs in its window is 0 there. */
+static bool is_window_empty(const struct evaluation *j)
+{
+	_cleanup_free_ char *text = xasprintf("%s == 0", j->e->metric->window_needs);
 	_cleanup_(cleanup_expect) struct expect *e = NULL;
 	struct error err = {0};
-	const json_t *worst_value;
 
-	if (expect__parse(text, &e, &err) < 0) {
-		mark_unknown(j, err.msg);
+	return expect__parse(text, &e, &err) ||
+	       expect__test(e, expect__value(e, j->by.summary, NULL, &err));
+}
+
+/* Adds the reasons why an expectation that is met proves nothing. */
+static void check_vacuous(const struct judgement *x, struct evaluation *j)
+{
+	const struct expect *e = j->e;
+	struct error err = {0};
+
+	if (e->window != WINDOW_RUN && e->metric->window_needs && is_window_empty(j))
+		add_once(j->own, e->metric->if_window_empty);
+	if (e->metric->sampled && x->a &&
+	    expect__test(e, expect__value(e, j->by.worst, NULL, &err)) != 1) {
+		_cleanup_(cleanup_text) struct text t = {0};
+
+		evidence__describe_gap(x->a, &t);
+		text__add(&t,
+			  "; the expectation fails if that node was the leader during this gap");
+		add_once(j->own, t.v);
+	}
+}
+
+/*
+ * A fault that was too weak explains why the damage that was asked for did not occur, and why its
+ * own counters are off. It does not explain harm.
+ */
+static bool is_excused(const struct judgement *x, const struct evaluation *j)
+{
+	enum metric_subject subject = j->e->metric->subject;
+
+	return json_array_size(x->gaps.faults) && subject != SUBJECT_RUN &&
+	       (subject == SUBJECT_FAULT || !expect__shows_harm(j->e, j->value));
+}
+
+/* @missing is a reason why it cannot pass, or NULL. */
+static void evaluate(const struct judgement *x, const char *text, const char *missing,
+		     struct evaluation *j)
+{
+	struct error err = {0};
+	int met;
+
+	*j = (struct evaluation){
+		.verdict = VERDICT_UNKNOWN, .own = json_array(), .shared = json_array()};
+	if (expect__parse(text, &j->e, &err)) {
+		add_once(j->own, err.msg);
 		return;
 	}
-	j->unit = metric__unit(e->metric);
-	if (summaries__find(x->a, e, x->run, &by, &err) == 0)
-		j->value = json_incref((json_t *)expect__value(e, by.summary, &err));
-	if (j->value && !expect__is_met(e, j->value)) {
+	find_value(x, j, &err);
+	met = expect__test(j->e, j->value);
+	if (!met && !is_excused(x, j)) {
 		j->verdict = VERDICT_FAIL;
 		return;
 	}
-	if (!j->value)
-		mark_unknown(j, why_null(x->a, e, &err));
-	mark_unknown_for(j, x->d->always);
-	if (is_effect(e))
-		mark_unknown_for(j, x->d->effects);
-	if (j->value && e->window != WINDOW_RUN)
-		check_window_writes(e, by.summary, j);
-	if (!j->value || !expect__is_about(e, "split_brain"))
-		return;
-	worst_value = expect__value(e, by.worst, &err);
-	if (!worst_value || !expect__is_met(e, worst_value)) {
-		_cleanup_free_ char *gap = describe_longest_gap(x->a);
-		_cleanup_free_ char *s = xasprintf(
-			"%s; the expectation fails if that node was the leader during this gap",
-			gap);
+	if (j->value.kind == VALUE_UNKNOWN) {
+		add_once(j->own, err.msg);
+	} else if (met < 0) {
+		_cleanup_free_ char *found = expect__format(j->e, j->value);
 
-		mark_unknown(j, s);
+		add_reason(j->own, "", "of `%s` it is only known that it is %s", j->path.v, found);
+	} else if (met && missing) {
+		add_once(j->own, missing);
+	} else if (met) {
+		check_vacuous(x, j);
 	}
+	json_array_extend(j->shared, x->gaps.record);
+	if (j->e->metric->subject == SUBJECT_SYSTEM || !met)
+		json_array_extend(j->shared, x->gaps.faults);
+	if (j->e->metric->subject == SUBJECT_SYSTEM)
+		json_array_extend(j->shared, x->gaps.workloads);
+	if (j->e->metric->sampled)
+		json_array_extend(j->shared, x->gaps.roles);
+	if (!json_array_size(j->own) && !json_array_size(j->shared))
+		j->verdict = VERDICT_PASS;
 }
 
-static char *value_text(const json_t *value)
+static void add_all(struct text *t, const json_t *reasons)
 {
-	if (json_is_real(value))
-		return xasprintf("%.4g", json_real_value(value));
-	if (json_is_string(value))
-		return xstrdup(json_string_value(value));
-	return json_dumps(value, JSON_COMPACT | JSON_ENCODE_ANY);
-}
-
-static enum verdict worse(enum verdict a, enum verdict b)
-{
-	if (a == VERDICT_FAIL || b == VERDICT_FAIL)
-		return VERDICT_FAIL;
-	return a == VERDICT_UNKNOWN ? a : b;
-}
-
-/*
- * Evaluates the expectation @text and adds the result to @list. A default can make a run fail, but
- * cannot make it unknown; for an experiment without expectations, check_evidence() does that.
- */
-static void apply_expectation(struct judgement *x, const char *text, bool by_default, json_t *list)
-{
-	json_auto_t *own_reasons = json_array(), *value = NULL;
-	struct evaluation j = {.verdict = VERDICT_PASS,
-			       .inconclusive = by_default ? own_reasons : x->inconclusive};
-	bool allowed = by_default && defaults__allowed(x->a->h, text);
-	_cleanup_free_ char *reason = NULL, *found = NULL;
-	json_t *o;
-
-	evaluate(x, text, &j);
-	value = j.value;
-	if (allowed && j.verdict == VERDICT_FAIL) {
-		j.verdict = VERDICT_PASS;
-		text__add(&j.reason, "it is not met, but the experiment allows that");
-	}
-	reason = text__take(&j.reason);
-	o = json_pack("{s:o,s:s,s:O?,s:o,s:o}", "expr", json_utf8(text), "verdict",
-		      verdict__name(j.verdict), "value", value, "unit", json_utf8(j.unit), "reason",
-		      json_utf8(*reason ? reason : NULL));
-	if (by_default)
-		json_object_set_new(o, "allowed", json_boolean(allowed));
-	json_array_append_new(list, o);
-	if (j.verdict == VERDICT_PASS || (by_default && j.verdict == VERDICT_UNKNOWN))
-		return;
-	x->verdict = worse(x->verdict, j.verdict);
-	found = j.verdict == VERDICT_FAIL ? value_text(value) : NULL;
-	add_reason(x->reasons, "", "%s: %s%s", text, found ? "found " : "", found ?: reason);
-}
-
-static void apply_all(struct judgement *x)
-{
-	const struct history *h = x->a->h;
-	json_t *summary = x->run->summary, *own = json_object_get(summary, "expectations");
-	json_auto_t *texts = defaults__list(x->a, json_object_get(summary, "checks"));
-	json_t *defaults = json_array(), *text;
+	const json_t *s;
 	size_t i;
 
-	json_object_set_new(summary, "defaults", defaults);
-	for (i = 0; i < h->expect.n; i++)
-		apply_expectation(x, h->expect.v[i], false, own);
-	json_array_foreach(texts, i, text)
-		apply_expectation(x, json_string_value(text), true, defaults);
+	json_array_foreach(reasons, i, s)
+		text__add(t, "%s%s", t->n ? "; " : "", json_string_value(s));
 }
 
-/* An old leader needs some time to step down after it learns of the new one. */
-#define FAILOVER_NS NS_PER_S
-
-/* Returns whether the clients of workload @w send their requests to @node. */
-static bool targets(const struct history *h, size_t w, int node)
+static json_t *evaluation_json(const char *text, const struct evaluation *j)
 {
-	const struct history_workload *x = &h->workloads[w];
-	bool at = false;
+	const struct metric *m = j->e ? j->e->metric : NULL;
+	_cleanup_free_ char *found =
+		j->value.kind == VALUE_UNKNOWN ? NULL : expect__format(j->e, j->value);
+	_cleanup_(cleanup_text) struct text reason = {0};
 
-	if (x->target >= 0)
-		return x->target == node;
-	for (size_t i = 0; i < x->nodes.n; i++)
-		at |= x->nodes.v[i] == node;
-	return at;
+	add_all(&reason, j->own);
+	add_all(&reason, j->shared);
+	return json_pack("{s:o,s:s,s:o,s:s?,s:o,s:o}", "expr", json_utf8(text), "verdict",
+			 verdict__name(j->verdict), "value",
+			 m ? metric_value__json(j->value, m->unit) : json_null(), "unit",
+			 m ? metric__unit(m) : NULL, "found", json_utf8(found), "reason",
+			 json_utf8(reason.v));
 }
 
-/* Returns a node of an overlapping claim on @resource that no client wrote to, or -1. */
-static int unwritten_claimant(const struct analysis *a, size_t resource)
+/* ---- the run ---- */
+
+static void add_inconclusive(struct judgement *x, const json_t *reasons)
 {
-	const struct split_resource *s = &a->split.v[resource];
-
-	for (size_t i = 0; i < s->n_nodes; i++) {
-		bool used = false;
-
-		for (size_t w = 0; w < a->h->n_workloads; w++)
-			used |= resource__serves(a->h, w, resource) &&
-				targets(a->h, w, s->nodes[i]);
-		if (!used)
-			return s->nodes[i];
-	}
-	return -1;
-}
-
-/*
- * For an experiment without expectations, adds the reasons why too little was observed to say that
- * no problem was found.
- */
-static void check_evidence(const struct analysis *a, const json_t *summary,
-			   const struct evidence_gaps *d, json_t *reasons)
-{
-	const json_t *c;
+	const json_t *s;
 	size_t i;
 
-	json_array_extend(reasons, d->always);
-	json_array_extend(reasons, d->effects);
-	if (a->writes.n_sets && !a->writes.has_final)
-		add_reason(reasons, final_error(a->h), "there was no final read");
-	for (size_t r = 0; r < a->h->n_resources; r++)
-		if (!a->claims[r].sampled)
-			add_reason(reasons, first_role_error(a->h, r),
-				   "%s returned no valid role sample", a->h->resources[r].name);
-	for (size_t r = 0; r < a->h->n_resources; r++) {
-		const struct split_resource *s = &a->split.v[r];
-		int node = unwritten_claimant(a, r);
-
-		/* With epochs, the claim in the older epoch is known to be harmless. */
-		if (s->level == 1 && s->same_epoch < 0 && node >= 0 && s->must_ns >= FAILOVER_NS)
-			add_reason(
-				reasons, "",
-				"several nodes claimed %s at once, and no client wrote to %s: it is not known whether that node would have accepted writes",
-				a->h->resources[r].name, history__node(a->h, node));
+	json_array_foreach(reasons, i, s) {
+		add_once(x->inconclusive, json_string_value(s));
+		x->verdict = x->verdict == VERDICT_FAIL ? VERDICT_FAIL : VERDICT_UNKNOWN;
 	}
-	json_array_foreach(json_object_get(summary, "checks"), i, c)
-		if (!strcmp(json__text(c, "verdict", ""), "unknown"))
-			add_reason(reasons, "", "the check of %s was inconclusive: %s",
-				   json__text(c, "name", ""), json__text(c, "words", ""));
-	if (a->worst.level > a->split.level) {
-		_cleanup_free_ char *gap = describe_longest_gap(a);
+}
 
-		add_reason(reasons, "", "%s", gap);
+/* Counts @j, whose JSON is @result, towards the verdict. The run's own gaps are added only once. */
+static void count(struct judgement *x, const struct evaluation *j, const json_t *result)
+{
+	_cleanup_(cleanup_text) struct text own = {0};
+	const char *text = json__text(result, "expr", "");
+
+	if (j->verdict == VERDICT_FAIL) {
+		x->verdict = VERDICT_FAIL;
+		add_reason(x->reasons, "", "%s: found %s", text, json__text(result, "found", ""));
 	}
+	add_inconclusive(x, j->own);
+	add_all(&own, j->own);
+	if (own.n)
+		add_reason(x->reasons, "", "%s: %s", text, own.v);
+}
+
+static json_t *apply_expectation(struct judgement *x, const char *text)
+{
+	_cleanup_(cleanup_evaluation) struct evaluation j = {0};
+	json_t *result;
+
+	evaluate(x, text, NULL, &j);
+	if (j.path.v && j.e->window == WINDOW_RUN)
+		json_object_set_new_nocheck(x->replaced, j.path.v, json_true());
+	result = evaluation_json(text, &j);
+	count(x, &j, result);
+	return result;
+}
+
+/* @pending is an element of "defaults" as summary__numbers() lists it. */
+static json_t *apply_default(struct judgement *x, const json_t *pending)
+{
+	_cleanup_(cleanup_evaluation) struct evaluation j = {0};
+	const char *text = json__text(pending, "expr", "");
+	bool allowed = false;
+	json_t *result;
+
+	evaluate(x, text, json__text(pending, "missing", NULL), &j);
+	for (size_t i = 0; j.e && i < x->allow.n; i++)
+		allowed |= allow__covers(x->allow.v[i], j.e);
+	result = evaluation_json(text, &j);
+	json_object_set_new(result, "allowed", json_boolean(allowed));
+	if (!allowed)
+		count(x, &j, result);
+	else if (j.verdict != VERDICT_PASS)
+		json_object_set_new(result, "verdict", json_string("allowed"));
+	return result;
+}
+
+static void decide(struct judgement *x, const json_t *defaults)
+{
+	json_t *summary = x->run.summary, *own = json_array(), *standard = json_array(), *d;
+	size_t i;
+
+	x->replaced = json_object();
+	x->reasons = json_array();
+	x->inconclusive = json_array();
+	add_inconclusive(x, x->gaps.record);
+	add_inconclusive(x, x->gaps.faults);
+	add_inconclusive(x, x->gaps.workloads);
+	add_inconclusive(x, x->gaps.roles);
+	for (i = 0; i < x->expect.n; i++)
+		json_array_append_new(own, apply_expectation(x, x->expect.v[i]));
+	json_array_foreach(defaults, i, d)
+		if (!json_object_get(x->replaced, json__text(d, "path", "")))
+			json_array_append_new(standard, apply_default(x, d));
+	json_array_extend(x->reasons, x->gaps.record);
+	json_array_extend(x->reasons, x->gaps.faults);
+	json_array_extend(x->reasons, x->gaps.workloads);
+	json_array_extend(x->reasons, x->gaps.roles);
+	json_object_set_new(summary, "verdict", json_string(verdict__name(x->verdict)));
+	json_object_set(summary, "verdict_reasons", x->reasons);
+	json_object_set_new(summary, "expectations", own);
+	json_object_set_new(summary, "defaults", standard);
 }
 
 json_t *verdict__decide(const struct analysis *a, json_t *summary)
 {
-	_cleanup_(cleanup_evidence_gaps) struct evidence_gaps d = {json_array(), json_array()};
-	json_auto_t *worst = json_copy(summary), *missing = json_array();
-	struct judgement x = {.a = a,
-			      .run = &(struct summaries){summary, worst},
-			      .d = &d,
-			      .reasons = json_array(),
-			      .inconclusive = json_array()};
+	_cleanup_(cleanup_judgement) struct judgement x = {
+		.a = a,
+		.run = {json_incref(summary), summary__worst_case(a)},
+		.expect = a->h->expect,
+		.allow = a->h->allow,
+	};
 
-	find_evidence_gaps(a, &d);
-	json_object_set_new(worst, "split_brain", summary__split(a, &a->worst));
-	apply_all(&x);
-	if (!a->h->expect.n) {
-		check_evidence(a, summary, &d, missing);
-		json_array_extend(x.inconclusive, missing);
-		json_array_extend(x.reasons, missing);
-		if (json_array_size(missing))
-			x.verdict = worse(x.verdict, VERDICT_UNKNOWN);
-	}
-	json_object_set_new(summary, "verdict", json_string(verdict__name(x.verdict)));
-	json_object_set_new(summary, "verdict_reasons", x.reasons);
-	return x.inconclusive;
+	find_evidence_gaps(a, &x.gaps);
+	decide(&x, json_object_get(summary, "defaults"));
+	return TAKE_PTR(x.inconclusive);
+}
+
+/* Returns the strings of the array @list, which may be NULL. The caller frees the member v. */
+static struct history_names names_of(const json_t *list)
+{
+	struct history_names names = {xcalloc(json_array_size(list) + 1, sizeof(*names.v))};
+
+	for (; names.n < json_array_size(list); names.n++)
+		names.v[names.n] = json_string_value(json_array_get(list, names.n)) ?: "";
+	return names;
+}
+
+void verdict__decide_summary(json_t *summary, const json_t *expect, const json_t *allow)
+{
+	_cleanup_(cleanup_judgement) struct judgement x = {.run = {json_incref(summary)},
+							   .expect = names_of(expect),
+							   .allow = names_of(allow)};
+	json_auto_t *defaults = defaults__of_summary(summary);
+
+	decide(&x, defaults);
+	free(x.expect.v);
+	free(x.allow.v);
 }
 
 int verdict__evaluate(const struct history *h, const json_t *summary, const char *text,
 		      struct error *why)
 {
 	_cleanup_(analysis__free) struct analysis a = {.h = h};
-	_cleanup_(cleanup_expect) struct expect *e = NULL;
-	_cleanup_(cleanup_summaries) struct summaries by = {0};
-	struct summaries run = {(json_t *)summary, (json_t *)summary};
-	const json_t *value;
+	_cleanup_(cleanup_evaluation) struct evaluation j = {0};
+	const struct judgement x = {.a = &a, .run = {(json_t *)summary}};
 	int r;
 
-	r = expect__parse(text, &e, why);
+	r = expect__parse(text, &j.e, why);
 	if (r)
 		return r;
-	if (e->window != WINDOW_RUN)
+	if (j.e->window != WINDOW_RUN || j.e->percentile)
 		analysis__run(h, &a);
-	r = summaries__find(&a, e, &run, &by, why);
-	if (r)
-		return r == -ENOENT ? -ENODATA : r;
-	value = expect__value(e, by.summary, why);
-	return value ? expect__is_met(e, value) : -ENODATA;
+	find_value(&x, &j, why);
+	if (j.value.kind == VALUE_UNKNOWN)
+		return -ENODATA;
+	r = expect__test(j.e, j.value);
+	return r < 0 ? err__set(why, -ENODATA, "only a bound of the value is known") : r;
 }

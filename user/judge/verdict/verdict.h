@@ -24,6 +24,12 @@ enum verdict summary__verdict(const json_t *summary);
 json_t *verdict__decide(const struct analysis *a, json_t *summary);
 
 /*
+ * Does the same for a summary that no single run has produced, that of a link sweep. @expect and
+ * @allow are arrays of strings, or NULL.
+ */
+void verdict__decide_summary(json_t *summary, const json_t *expect, const json_t *allow);
+
+/*
  * Evaluates a guard or an expectation on the run so far; @summary is the summary of @h. Returns 1
  * if it is met, 0 if it is not, -ENODATA with the reason in @why if that is unknown, or -EINVAL.
  */

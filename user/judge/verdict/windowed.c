@@ -236,56 +236,28 @@ static void analyze(const struct analysis *whole, const struct windows *s, struc
 	set_side_gaps(a, s);
 }
 
-static void summarize(const struct analysis *whole, const struct windows *s,
-		      enum metric_scope scope, json_t **ret, json_t **ret_worst)
+static void summarize(const struct analysis *a, const struct expect *e, json_t **ret,
+		      json_t **ret_worst)
+{
+	*ret = summary__numbers(a);
+	if (e->percentile)
+		summary__add_percentile(a, e->metric, e->percentile, e->quantile, *ret);
+	*ret_worst = summary__worst_case(a);
+}
+
+static void summarize_slice(const struct analysis *whole, const struct windows *s,
+			    const struct expect *e, json_t **ret, json_t **ret_worst)
 {
 	_cleanup_(cleanup_slice) struct history_slice p = {.h = *whole->h};
 	struct analysis a = {.h = &p.h};
 
-	slice_ops(whole, s, scope == SCOPE_SCHEDULED, &p);
+	slice_ops(whole, s, e->metric->scope == SCOPE_SCHEDULED, &p);
 	slice_probe_results(whole, s, &p);
 	slice_claims(whole, s, &p);
 	analyze(whole, s, &p, &a);
-	*ret = summary__numbers(&a);
-	*ret_worst = json_copy(*ret);
-	json_object_set_new(*ret_worst, "split_brain", summary__split(&a, &a.worst));
+	summarize(&a, e, ret, ret_worst);
 	a.claims = NULL; /* @p frees them */
 	analysis__free(&a);
-}
-
-/* Substitutes the window's numbers in herd.metrics[]: fault_peak_per_s becomes peak_per_s. */
-static void select_herd_window(enum expect_window w, json_t *summary)
-{
-	static const char *const names[] = {"peak_per_s", "pbr", "fano"};
-	static const char *const windows[] = {
-		[WINDOW_BASELINE] = "baseline",
-		[WINDOW_FAULT] = "fault",
-		[WINDOW_RECOVERY] = "recovery",
-	};
-	json_t *metrics = json_object_get(json_object_get(summary, "herd"), "metrics"), *m;
-	size_t i;
-
-	json_array_foreach(metrics, i, m) {
-		for (size_t k = 0; k < ARRAY_SIZE(names); k++) {
-			char name[40];
-			json_t *x;
-
-			snprintf(name, sizeof(name), "%s_%s", windows[w], names[k]);
-			x = json_object_get(m, name);
-			json_object_set_new(m, names[k], x ? json_incref(x) : json_null());
-		}
-	}
-}
-
-static int herd_summary(const struct analysis *a, enum expect_window w, json_t **ret,
-			json_t **ret_worst, struct error *why)
-{
-	if (w == WINDOW_NAMED)
-		return err__set(why, -ENOENT, "herds are measured in baseline, fault and recovery");
-	*ret = summary__numbers(a);
-	select_herd_window(w, *ret);
-	*ret_worst = json_incref(*ret);
-	return 0;
 }
 
 int windowed__summary(const struct analysis *a, const struct expect *e, json_t **ret,
@@ -294,11 +266,12 @@ int windowed__summary(const struct analysis *a, const struct expect *e, json_t *
 	_cleanup_(cleanup_windows) struct windows s = {0};
 	int r;
 
-	r = find_window(a, e, &s, why);
+	r = e->window == WINDOW_RUN ? 0 : find_window(a, e, &s, why);
 	if (r)
 		return r;
-	if (e->metric->scope == SCOPE_HERD)
-		return herd_summary(a, e->window, ret, ret_worst, why);
-	summarize(a, &s, e->metric->scope, ret, ret_worst);
+	if (e->window == WINDOW_RUN || e->metric->scope == SCOPE_SIBLING)
+		summarize(a, e, ret, ret_worst);
+	else
+		summarize_slice(a, &s, e, ret, ret_worst);
 	return 0;
 }

@@ -148,8 +148,13 @@ static json_t *expectation(const json_t *x, const char *verdict)
 	json_t *o = json_pack("{s:o,s:s}", "expr", short_message(json__text(x, "expr", "")),
 			      "verdict", verdict);
 
-	if (*reason)
+	if (*reason) {
 		json_object_set_new(o, "reason", short_message(reason));
+	} else if (json__text(x, "found", NULL)) {
+		_cleanup_free_ char *found = xasprintf("found %s", json__text(x, "found", ""));
+
+		json_object_set_new(o, "reason", short_message(found));
+	}
 	return o;
 }
 

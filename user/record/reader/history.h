@@ -34,6 +34,7 @@
 #define HISTORY_BINS_MAX 1000000	    /* bins per event */
 #define HISTORY_WINDOWS_MAX 1000000	/* per fault: enough for millisecond flapping over hours */
 #define HISTORY_BIN_MAX 1000000000000LL /* maximum count per bin, so that sums cannot overflow */
+#define HISTORY_NEVER INT64_MAX		/* the time until something that did not happen */
 #define HISTORY_OTHER (-1)		/* the end of an edge that is not a node: any other peer */
 
 struct history_names {

@@ -92,7 +92,7 @@ document.documentElement.dataset.errors = 0;
 	R.plural = (n, one, many) => R.count(n) + ' ' + (n === 1 ? one : many || one + 's');
 
 	R.icon = (verdict) => {
-		const d = { pass: 'M3 8.5 6.5 12 13 4.5', fail: 'M4 4 12 12M12 4 4 12', unknown: 'M5 5.6C5 1.9 11 1.9 11 5.6 11 8 8 8 8 10.2M8 12.6V13.6' }[verdict];
+		const d = { allowed: 'M3.5 8H12.5', pass: 'M3 8.5 6.5 12 13 4.5', fail: 'M4 4 12 12M12 4 4 12', unknown: 'M5 5.6C5 1.9 11 1.9 11 5.6 11 8 8 8 8 10.2M8 12.6V13.6' }[verdict];
 		return R.svg('svg', { viewBox: '0 0 16 16', 'aria-hidden': 'true' },
 			R.svg('path', { d: d, fill: 'none', stroke: 'currentColor', 'stroke-width': 2.4, 'stroke-linecap': 'round', 'stroke-linejoin': 'round' }));
 	};

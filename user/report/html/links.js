@@ -81,7 +81,7 @@
 	function expectations() {
 		const list = (S.expectations || []).concat((S.defaults || []).filter((e) => e.verdict !== 'pass'));
 		return list.length ? card('Expectations', table([['Verdict'], ['Expected'], ['Measured']], list.map((e) =>
-			[el('span', { class: 'pill ' + e.verdict }, R.icon(e.verdict), e.verdict), el('code', {}, e.expr), e.reason || R.value(e.value)]))) : null;
+			[el('span', { class: 'pill ' + e.verdict }, R.icon(e.verdict), e.verdict), el('code', {}, e.expr), e.reason || e.found || '']))) : null;
 	}
 
 	const verdict = S.verdict || 'unknown';

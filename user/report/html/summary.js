@@ -1,6 +1,6 @@
 // The top of the report: verdict, one-line summary, findings, expectations and key metrics, all from summary.json.
 (() => {
-	const S = R.S, L = R.L, { el, table, value } = R, $ = (id) => document.getElementById(id);
+	const S = R.S, L = R.L, { el, table } = R, $ = (id) => document.getElementById(id);
 	const get = (path) => {
 		return path.split('.').reduce((o, k) => R.has(o) ? o[k] : undefined, S);
 	};
@@ -20,6 +20,8 @@
 				(n.unknown ? ', ' + R.count(n.unknown) + ' inconclusive' : '') + '.';
 		if (n.unknown)
 			return R.count(n.unknown) + ' of ' + R.plural(ex.length, 'expectation') + ' inconclusive.';
+		if (verdict === 'unknown')
+			return 'No expectation failed, but the run is inconclusive: ' + (S.verdict_reasons || []).join('; ') + '.';
 		return ex.length === 1 ? 'The expectation passed.' : ex.length === 2 ? 'Both expectations passed.' : 'All ' + R.count(ex.length) + ' expectations passed.';
 	}
 
@@ -68,19 +70,12 @@
 		}
 	}
 
-	function measured(e) {
-		const seconds = { s: 1, ms: 1e-3, us: 1e-6 }[e.unit];
-		if (typeof e.value !== 'number')
-			return value(e.value);
-		return seconds ? R.dur(e.value * seconds) : value(e.value) + (e.unit === 'per_s' ? '/s' : '');
-	}
-
 	function expectationTable(title, list) {
 		const hasReason = list.some((e) => e.reason);
 		return !list.length ? null : [el('h2', { style: 'margin-bottom:10px' }, title),
 			table([['Verdict'], ['Expected'], ['Measured', 'n']].concat(hasReason ? [['Reason']] : []), list.map((e) => {
 				return [el('span', { class: 'pill ' + e.verdict }, R.icon(e.verdict), e.verdict),
-					el('code', {}, e.expr), measured(e)].concat(hasReason ? [e.reason || ''] : []);
+					el('code', {}, e.expr), e.found || '\u2013'].concat(hasReason ? [e.reason || ''] : []);
 			}))];
 	}
 

@@ -154,8 +154,8 @@ static void two_leaders_in_one_epoch(void **state)
 	ev__phase(&e, 500, "final");
 	make(&e, &m);
 	assert_int_equal(m.a.split.v[0].same_epoch, 1);
-	j = summary__split(&m.a, &m.a.split);
-	assert_true(json_is_true(at(j, "resources.0.same_epoch")));
+	j = summary__numbers(&m.a);
+	assert_true(json_is_true(at(j, "split_brain.resources.0.same_epoch")));
 }
 
 static void one_term_has_one_leader(void **state)
@@ -364,11 +364,11 @@ static void a_sentinel_never_claims(void **state)
 	ev__roles(&e, "n2", 0, 500, 1, 1);
 	make(&e, &m);
 	assert_int_equal(m.a.split.level, -1);
-	j = summary__split(&m.a, &m.a.split);
-	assert_int_equal(json_array_size(at(j, "resources")), 1);
-	assert_int_equal(json_array_size(at(j, "resources.0.claims")), 0);
-	assert_null_at(j, "resources.0.must_overlap_s");
-	assert_null_at(j, "level");
+	j = summary__numbers(&m.a);
+	assert_int_equal(json_array_size(at(j, "split_brain.resources")), 1);
+	assert_int_equal(json_array_size(at(j, "split_brain.resources.0.claims")), 0);
+	assert_null_at(j, "split_brain.resources.0.must_overlap_s");
+	assert_null_at(j, "split_brain.level");
 }
 
 /* Both claim from 12 s to 18 s, n1 on one side, n2 and n3 on the other. Cut 10 .. 20 s. */

@@ -46,10 +46,7 @@ static void allowed_defaults_do_not_fail(void **state)
 
 	(void)state;
 	assert_word_at(one, "verdict", "fail");
-	assert_default(one, "split_brain.level <= L2", "pass");
-	assert_non_null(
-		strstr(json_string_value(at(by_default(one, "split_brain.level <= L2"), "reason")),
-		       "allows"));
+	assert_default(one, "split_brain.level <= L2", "allowed");
 	assert_word_at(both, "verdict", "pass");
 }
 

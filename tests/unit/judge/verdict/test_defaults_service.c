@@ -44,7 +44,7 @@ static void a_fast_recovery_accepts_no_outage(void **state)
 	assert_default(s, "availability.outage <= 10s", "pass");
 	assert_default(s, "availability.missing_at_end <= 50%", "fail");
 	assert_word_at(s, "verdict", "fail");
-	assert_null(by_default(slow, "availability.outage <= 10s"));
+	assert_non_null(by_default(slow, "availability.outage <= 10s"));
 }
 
 static void an_outage_without_a_fault(void **state)
@@ -58,11 +58,7 @@ static void an_outage_without_a_fault(void **state)
 	assert_true(ev__says(s, "Workload set had an outage of 12.7 s from +11.9 s"));
 }
 
-/*
- * Slowdowns are judged while no fault is active, so an expectation on latency during a fault does
- * not replace that default.
- */
-static void latency_in_a_fault_replaces_no_default(void **state)
+static void latency_replaces_no_default(void **state)
 {
 	_cleanup_json_ json_t *in =
 		silent_but("\"latency.service.p99 in fault <= 5s\"", NULL, 23000, 23100);
@@ -71,7 +67,7 @@ static void latency_in_a_fault_replaces_no_default(void **state)
 
 	(void)state;
 	assert_default(in, "availability.slow <= 10s", "pass");
-	assert_null(by_default(all, "availability.slow <= 10s"));
+	assert_default(all, "availability.slow <= 10s", "pass");
 }
 
 /*
@@ -399,7 +395,7 @@ int main(void)
 		cmocka_unit_test(a_fast_recovery_accepts_no_outage),
 		cmocka_unit_test(an_outage_without_a_fault),
 		cmocka_unit_test(responses_that_become_slow),
-		cmocka_unit_test(latency_in_a_fault_replaces_no_default),
+		cmocka_unit_test(latency_replaces_no_default),
 		cmocka_unit_test(few_responses_that_are_slow),
 		cmocka_unit_test(slow_writes_among_fast_reads),
 		cmocka_unit_test(few_writes_among_reads),

@@ -79,7 +79,7 @@ static void errors_say_where_and_what(void **state)
 	refuses("availability.sides[n1].gap < 1s", "unknown path");
 	refuses("recovery < 1s",
 		"`recovery` is not a single metric; expected one of `recovery.time`");
-	refuses("frobnicate > 1", "expected one of split_brain, writes, reads");
+	refuses("frobnicate > 1", "expected one of writes, reads, split_brain");
 	refuses("verdict == pass", "unknown path");
 	refuses("writes[0].lost == 0", "unknown path");
 	refuses("writes..lost == 0", "column 8: expected a name");
@@ -121,14 +121,14 @@ static bool holds(const json_t *summary, const char *text)
 {
 	_cleanup_(cleanup_expect) struct expect *x = NULL;
 	struct error err = {0};
-	const json_t *v;
+	int met;
 
 	if (expect__parse(text, &x, &err) != 0)
 		fail_msg("%s: %s", text, err.msg);
-	v = expect__value(x, summary, &err);
-	if (!v)
+	met = expect__test(x, expect__value(x, summary, NULL, &err));
+	if (met < 0)
 		fail_msg("%s: %s", text, err.msg);
-	return expect__is_met(x, v);
+	return met;
 }
 
 static void finds_nothing(const json_t *summary, const char *text, const char *why)
@@ -137,7 +137,7 @@ static void finds_nothing(const json_t *summary, const char *text, const char *w
 	struct error err = {0};
 
 	assert_int_equal(expect__parse(text, &x, &err), 0);
-	assert_null(expect__value(x, summary, &err));
+	assert_int_equal(expect__value(x, summary, NULL, &err).kind, VALUE_UNKNOWN);
 	if (!strstr(err.msg, why))
 		fail_msg("%s: %s", text, err.msg);
 }
@@ -462,29 +462,59 @@ static void any_evidence_proves_a_hit(void **state)
 	}
 }
 
-static void irrelevant_gaps_are_ignored(void **state)
+/* Checks the verdict of the expectation itself, and that of the run. */
+static void verdicts(struct flaw f, const char *own, const char *run)
+{
+	_cleanup_json_ json_t *s = run_with(&f);
+
+	assert_word_at(s, "expectations.0.verdict", own);
+	assert_word_at(s, "verdict", run);
+}
+
+/* The expectation is decided, but a default or a fault still lacks its evidence. */
+static void a_gap_elsewhere_makes_only_the_run_unknown(void **state)
 {
 	(void)state;
 	/* whatever n2 claimed in the gap, the level is at most L1 */
-	verdict((struct flaw){GOOD, .expect = "split_brain.level <= L1", .gap = true}, "pass",
-		NULL);
-	verdict((struct flaw){GOOD, .expect = "split_brain.must_overlap <= 5s", .gap = true},
-		"pass", NULL);
-	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .gap = true}, "pass", NULL);
-	verdict((struct flaw){GOOD, .expect = "split_brain.level == L0", .no_final = true}, "pass",
-		NULL);
+	verdicts((struct flaw){GOOD, .expect = "split_brain.level <= L1", .gap = true}, "pass",
+		 "unknown");
+	verdicts((struct flaw){GOOD, .expect = "split_brain.must_overlap <= 5s", .gap = true},
+		 "pass", "unknown");
+	verdicts((struct flaw){GOOD, .expect = "writes.lost == 0", .gap = true}, "pass", "unknown");
+	verdicts((struct flaw){GOOD, .expect = "writes.lost == 0", .deaf = true}, "pass",
+		 "unknown");
+	verdicts((struct flaw){GOOD, .expect = "split_brain.level == L0", .no_final = true}, "pass",
+		 "unknown");
 	/* a fault's counters are known even if they are 0 */
-	verdict((struct flaw){.status = "complete", .expect = "faults.hits.dropped == 0"}, "pass",
-		NULL);
+	verdicts((struct flaw){.status = "complete", .expect = "faults.hits.dropped == 0"}, "pass",
+		 "unknown");
 }
 
 static void a_fail_stays_a_fail(void **state)
 {
 	(void)state;
-	verdict((struct flaw){.expect = "writes.acked == 0", .no_final = true, .lost_events = 4},
+	verdict((struct flaw){.expect = "writes.acked >= 2", .no_final = true, .lost_events = 4},
 		"fail", NULL);
-	verdict((struct flaw){.status = "failed", .expect = "split_brain.level != L0", .gap = true},
-		"fail", NULL);
+	verdict((struct flaw){.status = "failed", .expect = "status == complete"}, "fail", NULL);
+	verdict((struct flaw){GOOD, .expect = "split_brain.level != L0", .gap = true}, "fail",
+		NULL);
+}
+
+static void a_weak_fault_explains_missing_damage(void **state)
+{
+	static const char *const asked[] = {"writes.lost > 0",
+					    "writes.lost != 0",
+					    "writes.lost >= 1",
+					    "writes.acked == 0",
+					    "split_brain.level == L3",
+					    "writes.diverged == true",
+					    "checks[set].verdict == fail",
+					    "faults.hits.dropped > 0"};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(asked); i++)
+		verdict((struct flaw){.status = "complete", .expect = asked[i]}, "unknown",
+			"fault `cut` hit no packet");
 }
 
 static void too_little_observed_without_expectations(void **state)
@@ -544,7 +574,8 @@ int main(void)
 		cmocka_unit_test(a_good_run_passes),
 		cmocka_unit_test(vacuous_passes_are_unknown),
 		cmocka_unit_test(any_evidence_proves_a_hit),
-		cmocka_unit_test(irrelevant_gaps_are_ignored),
+		cmocka_unit_test(a_gap_elsewhere_makes_only_the_run_unknown),
+		cmocka_unit_test(a_weak_fault_explains_missing_damage),
 		cmocka_unit_test(a_fail_stays_a_fail),
 		cmocka_unit_test(too_little_observed_without_expectations),
 		cmocka_unit_test(the_worst_verdict_wins),

@@ -131,6 +131,7 @@ static void says_why(const struct history *h, const char *text, const char *why)
 static void a_missing_window_is_unknown(void **state)
 {
 	_cleanup_(cleanup_history) struct history *h = NULL, *whole = a_run("");
+	_cleanup_json_ json_t *s = judge__summary(whole);
 	struct ev_record e;
 
 	(void)state;
@@ -141,7 +142,8 @@ static void a_missing_window_is_unknown(void **state)
 	h = ev__history(&e);
 	says_why(h, "writes.acked in recovery > 0", "a fault was never cleared");
 	/* a property of the whole run, not of one herd metric */
-	says_why(whole, "herd.metastable == false", "`herd.metastable` was not measured");
+	says_why(whole, "herd.metastable == false",
+		 json_string_value(json_object_get(at(s, "unknown"), "herd.metastable")));
 	says_why(h, "latency.intended.p99 in fault < 1s", "not measured");
 	says_why(h, "writes.acked in fault x > 0", "there is no fault `x`");
 }
@@ -252,7 +254,7 @@ static void can_be_said(const char *path)
 			return;
 	}
 	fail_msg("%s is in summary.json, but no expectation can speak of it: %s\n"
-		 "Give it a row in expect_schema.c, or a place among `no_number` here",
+		 "Give it a row in metrics.c, or a place among `no_number` here",
 		 path, err.msg);
 }
 
@@ -260,16 +262,20 @@ static void walk(const char *path, const json_t *v)
 {
 	/* strings, names, and lists of them */
 	static const char *const no_number[] = {
-		"verdict",    "name",	      "run_id",
-		"kernel",     "findings",     "finding_details",
-		"witness",    "expectations", "verdict_reasons",
-		"defaults",   "exits",	      "words",
-		"parts",      "resource",     "metric",
-		"side",	      "from",	      "to",
-		"overlaps_s", /* in sum: must_overlap_s */
-		"router",     "address",      "senders",
-		"proto",      "node",	      "reason",
-		"evidence",   "service",
+		"verdict",	"name",
+		"run_id",	"kernel",
+		"findings",	"finding_details",
+		"bounds",	"witness",
+		"expectations", "verdict_reasons",
+		"defaults",	"exits",
+		"words",	"parts",
+		"resource",	"metric",
+		"side",		"from",
+		"to",		"overlaps_s", /* in sum: must_overlap_s */
+		"router",	"address",
+		"senders",	"proto",
+		"node",		"reason",
+		"evidence",	"service",
 	};
 	const char *key;
 	json_t *x;
@@ -295,6 +301,8 @@ static void walk(const char *path, const json_t *v)
 
 		if (is_one_of(key, no_number, ARRAY_SIZE(no_number)) &&
 		    !(!strcmp(key, "verdict") && *path))
+			continue;
+		if (!strcmp(key, "unknown") && !*path)
 			continue;
 		if (!strcmp(key, "cluster") && json_is_null(x))
 			continue; /* a run on one host; the other test has a cluster */

@@ -497,78 +497,6 @@ void herd__free(struct herd *x)
 
 /* ---- summary.json ---- */
 
-/*
- * herd.kind is "none" if there was no herd, and null if the record cannot tell. herd.evidence has
- * the measurements that prove a kind, and herd.observations those that do not.
- *
- * In herd.metrics[], metric is "syn" (connection attempts), "packets" or "bytes" for a service, and
- * "attempts" or "connections" (attempts that opened a connection) for a workload. An element
- * without service and workload is the total of all nodes. The prefixes baseline_, fault_ and
- * recovery_ refer to herd.windows (in run time); fano is that of the heal window.
- */
-
-static json_t *window_json(struct window w)
-{
-	return window__exists(w) ? json_window(w) : json_null();
-}
-
-static void add_rate_json(json_t *o, const char *prefix, const struct herd_rate *r)
-{
-	char name[40];
-
-	snprintf(name, sizeof(name), "%s_per_s", prefix);
-	json_object_set_new(o, name, json_rate(r->per_s));
-	snprintf(name, sizeof(name), "%s_peak_per_s", prefix);
-	json_object_set_new(o, name, json_rate(r->peak_per_s));
-	snprintf(name, sizeof(name), "%s_fano", prefix);
-	json_object_set_new(o, name, json_rate(r->fano));
-}
-
-static void add_workload_json(json_t *o, const struct herd_metric *m)
-{
-	json_object_set_new(o, "attempts_per_intent", json_rate(m->attempts_per_op));
-	json_object_set_new(o, "offered_baseline_per_s", json_rate(m->offered.baseline));
-	json_object_set_new(o, "offered_fault_per_s", json_rate(m->offered.fault));
-	json_object_set_new(o, "offered_recovery_per_s", json_rate(m->offered.recovery));
-	json_object_set_new(o, "goodput_baseline_per_s", json_rate(m->goodput.baseline));
-	json_object_set_new(o, "goodput_fault_per_s", json_rate(m->goodput.fault));
-	json_object_set_new(o, "goodput_recovery_per_s", json_rate(m->goodput.recovery));
-	json_object_set_new(o, "goodput_end_per_s", json_rate(m->goodput.end));
-	json_object_set_new(o, "recovery_s", json_seconds(m->recovery_ns));
-}
-
-static json_t *metric_json(const struct history *h, const struct herd_metric *m)
-{
-	const struct herd_rate *main = m->heal.fano >= 0 ? &m->heal : &m->later;
-	json_t *o = json_object();
-
-	json_object_set_new(o, "metric", json_string(m->metric));
-	if (m->service)
-		json_object_set_new(o, "service", json_utf8(m->service));
-	if (m->workload >= 0)
-		json_object_set_new(o, "workload", json_utf8(h->workloads[m->workload].name));
-	add_rate_json(o, "baseline", &m->baseline);
-	json_object_set_new(o, "peak_per_s", json_rate(m->later.peak_per_s));
-	json_object_set_new(o, "pbr", json_rate(m->pbr));
-	json_object_set_new(o, "fano", json_rate(main->fano));
-	json_object_set_new(o, "synchrony_period_s", json_seconds(m->synchrony.period_ns));
-	json_object_set_new(o, "synchrony_r", json_rate(m->synchrony.r));
-	json_object_set_new(o, "synchrony_p", json_rate(m->synchrony.p));
-	json_object_set_new(o, "amplification", json_rate(m->amplification));
-	add_rate_json(o, "fault", &m->fault);
-	json_object_set_new(o, "fault_pbr", json_rate(m->fault_pbr));
-	add_rate_json(o, "recovery", &m->recovery);
-	json_object_set_new(o, "recovery_pbr", json_rate(m->recovery_pbr));
-	json_object_set_new(o, "settled_s", json_seconds(m->settled_ns));
-	if (!strcmp(m->metric, "attempts"))
-		add_workload_json(o, m);
-	if (m->reach || (m->service && m->connects)) {
-		json_object_set_new(o, "attempts_end_per_s", json_rate(m->load.end));
-		json_object_set_new(o, "metastable", json_maybe(m->metastable));
-	}
-	return o;
-}
-
 static json_t *evidence_json(const struct herd_evidence *e)
 {
 	static const char *const signs[HERD_SIGNS] = {
@@ -581,19 +509,12 @@ static json_t *evidence_json(const struct herd_evidence *e)
 			 json_rate(e->usual), "words", json_utf8(e->text));
 }
 
-json_t *herd__json(const struct history *h, const struct herd *x)
+json_t *herd__evidence_json(const struct herd *x)
 {
-	json_t *metrics = json_array(), *evidence = json_array(), *observations = json_array();
-	const char *kind = x->kind_unknown ? NULL : herd_kind__name(x->kind) ?: "none";
+	json_t *evidence = json_array(), *observations = json_array();
 
-	for (size_t i = 0; i < x->n; i++)
-		json_array_append_new(metrics, metric_json(h, &x->v[i]));
 	for (size_t i = 0; i < x->n_evidence; i++)
 		json_array_append_new(x->evidence[i].kind == HERD_NONE ? observations : evidence,
 				      evidence_json(&x->evidence[i]));
-	return json_pack("{s:o,s:o,s:o,s:o,s:o,s:{s:o,s:o,s:o,s:o}}", "kind", json_utf8(kind),
-			 "metrics", metrics, "metastable", json_maybe(x->metastable), "evidence",
-			 evidence, "observations", observations, "windows", "baseline_s",
-			 window_json(x->baseline), "fault_s", window_json(x->fault), "recovery_s",
-			 window_json(x->recovery), "heal_s", window_json(x->heal));
+	return json_pack("{s:o,s:o}", "evidence", evidence, "observations", observations);
 }

@@ -114,8 +114,11 @@ struct herd {
 
 void herd__compute(const struct history *h, const struct timing *t, struct herd *ret);
 void herd__free(struct herd *x);
-/* Returns the member "herd" of summary.json (new reference). */
-json_t *herd__json(const struct history *h, const struct herd *x);
+/*
+ * Returns what "herd" in summary.json has besides metrics (new reference): "evidence" has the
+ * measurements that prove a kind, and "observations" those that do not.
+ */
+json_t *herd__evidence_json(const struct herd *x);
 
 /*
  * Returns the mean rate, the peak rate and the Fano factor over the complete bins of @width_ns in

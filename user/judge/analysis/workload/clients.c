@@ -279,7 +279,7 @@ static json_t *endpoints_json(const struct history *h, const struct request_coun
 			json_array_append_new(a, json_pack("{s:s,s:I,s:I,s:o}", "endpoint",
 							   h->nodes.v[i], "sent",
 							   (json_int_t)v[i].sent, "failed",
-							   (json_int_t)v[i].failed, "failed_ratio",
+							   (json_int_t)v[i].failed, "error_rate",
 							   ratio(v[i].failed, v[i].sent)));
 	return a;
 }
@@ -314,11 +314,8 @@ json_t *requests__json(const struct history *h, const struct clients *s)
 		at[target].sent++;
 		at[target].failed += a.outcome != OP_OK;
 	}
-	return json_pack(
-		"{s:o,s:o,s:o,s:o,s:o,s:o}", "sent", json_count(s->requests ?: HISTORY_NONE),
-		"failed", json_count(s->requests ? s->failed : HISTORY_NONE), "failed_ratio",
-		ratio(s->failed, s->requests), "failed_excess", json_rate(s->excess), "endpoints",
-		endpoints_json(h, at), "failed_by_status", by_status(s->failed_by));
+	return json_pack("{s:o,s:o}", "endpoints", endpoints_json(h, at), "failed_by_status",
+			 by_status(s->failed_by));
 }
 
 /* ---- slowdowns ---- */

@@ -35,7 +35,7 @@ struct clients {
 
 void clients__compute(const struct history *h, const struct timing *t, const struct claims *claims,
 		      struct clients *ret);
-/* Returns the member "requests" of summary.json (new reference). */
+/* Returns the lists in the member "requests" of summary.json (new reference). */
 json_t *requests__json(const struct history *h, const struct clients *s);
 
 #endif

@@ -138,72 +138,48 @@ static void measure_goodput(const struct history *h, const struct timing *t, con
 
 /* ---- latency ---- */
 
-static int64_t nearest_rank(const int64_t *v, size_t n, double p)
+int64_t latencies__quantile(const struct latencies *l, double q, bool *ret_at_least)
 {
-	size_t i = (size_t)ceil(p * (double)n);
+	size_t rank = (size_t)ceil(q * (double)l->n);
 
-	return v[i ? i - 1 : 0];
+	*ret_at_least = false;
+	if (l->hist && l->hist->n)
+		return q < 1 ? hist__quantile(l->hist, q) : l->hist->max;
+	return l->n ? l->v[rank ? rank - 1 : 0] : HISTORY_NONE;
 }
 
-static const struct quantiles none = {HISTORY_NONE, HISTORY_NONE, HISTORY_NONE, HISTORY_NONE,
-				      HISTORY_NONE};
-
-static struct quantiles of_values(int64_t *v, size_t n)
+static void measure_latencies(const struct history *h, bool service, struct latencies *l)
 {
-	if (!n)
-		return none;
-	qsort(v, n, sizeof(*v), by_int);
-	return (struct quantiles){
-		.p50 = nearest_rank(v, n, 0.5),
-		.p90 = nearest_rank(v, n, 0.9),
-		.p99 = nearest_rank(v, n, 0.99),
-		.p999 = nearest_rank(v, n, 0.999),
-		.max = v[n - 1],
-	};
-}
-
-static struct quantiles of_hist(const struct hist *h)
-{
-	if (!h || !h->n)
-		return none;
-	return (struct quantiles){
-		.p50 = hist__quantile(h, 0.5),
-		.p90 = hist__quantile(h, 0.9),
-		.p99 = hist__quantile(h, 0.99),
-		.p999 = hist__quantile(h, 0.999),
-		.max = h->max,
-	};
-}
-
-static void measure_latency(const struct history *h, struct goodput *g)
-{
-	const bool exact = h->n_ops <= EXACT_MAX; /* sorting more would take too long */
-	_cleanup_free_ int64_t *response = xcalloc(exact ? h->n_ops + 1 : 1, sizeof(*response));
-	_cleanup_free_ int64_t *service = xcalloc(exact ? h->n_ops + 1 : 1, sizeof(*service));
-	_cleanup_free_ struct hist *hists = xcalloc(2, sizeof(*hists)); /* if not exact */
-	size_t n = 0;
-
+	if (h->n_ops <= EXACT_MAX) /* sorting more would take too long */
+		l->v = xcalloc(h->n_ops + 1, sizeof(*l->v));
+	else
+		l->hist = xcalloc(1, sizeof(*l->hist));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
+		int64_t ns = service ? o.service_ns : o.return_ns - o.intended_ns;
 
-		if (o.outcome != OP_OK)
-			continue;
-		if (exact) {
-			response[n] = o.return_ns - o.intended_ns;
-			service[n++] = o.service_ns;
-		} else {
-			hist__add(&hists[0], o.return_ns - o.intended_ns);
-			hist__add(&hists[1], o.service_ns);
-		}
+		if (o.outcome == OP_OK && l->v)
+			l->v[l->n++] = ns;
+		else if (o.outcome == OP_OK)
+			hist__add(l->hist, ns);
 	}
-	g->response = exact ? of_values(response, n) : of_hist(&hists[0]);
-	g->service = exact ? of_values(service, n) : of_hist(&hists[1]);
-	g->lateness = of_hist(h->lateness);
+	if (l->v)
+		qsort(l->v, l->n, sizeof(*l->v), by_int);
+}
+
+void goodput__free(struct goodput *g)
+{
+	free(g->response.v);
+	free(g->response.hist);
+	free(g->service.v);
+	free(g->service.hist);
 }
 
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		      struct goodput *ret)
 {
 	measure_goodput(h, t, w, ret);
-	measure_latency(h, ret);
+	measure_latencies(h, false, &ret->response);
+	measure_latencies(h, true, &ret->service);
+	ret->lateness.hist = h->lateness;
 }

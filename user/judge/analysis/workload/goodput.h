@@ -11,18 +11,24 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-struct quantiles {
-	int64_t p50, p90, p99, p999, max; /* HISTORY_NONE if there are no samples */
+/* Durations: all of them, sorted, or a histogram if there are too many. */
+struct latencies {
+	int64_t *v;
+	size_t n;
+	struct hist *hist;
 };
 
 struct goodput {
 	double baseline_per_s, after_per_s; /* -1 if unknown */
 	int64_t recovery_ns;
-	struct quantiles response, service, lateness;
+	struct latencies response, service, lateness;
 };
 
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
 		      struct goodput *ret);
+void goodput__free(struct goodput *g);
+/* Returns quantile @q, from 0 to 1, or HISTORY_NONE if there are no samples. */
+int64_t latencies__quantile(const struct latencies *l, double q, bool *ret_at_least);
 /*
  * Returns how long after the last fault was cleared the rate of @a was back at its baseline: the
  * start of the first 5 consecutive windows of 500 ms that each have enough events. Returns

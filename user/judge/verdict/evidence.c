@@ -1,0 +1,483 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "judge/verdict/evidence.h"
+#include "judge/analysis/analysis.h"
+#include "judge/analysis/format.h"
+#include "judge/analysis/intervals.h"
+#include "judge/verdict/expect.h"
+#include "judge/verdict/metrics.h"
+#include "record/reader/history.h"
+#include "lib/clock.h"
+#include "lib/json.h"
+
+#include <string.h>
+
+const struct evidence *evidence__missing(const struct evidence *const *needs, size_t n,
+					 const struct metric_at *at)
+{
+	for (size_t i = 0; i < n && needs[i]; i++)
+		if (needs[i]->holds && !needs[i]->holds(at))
+			return needs[i];
+	return NULL;
+}
+
+char *evidence__reason(const struct evidence *e, const struct metric_at *at)
+{
+	struct text t = {0};
+
+	text__add(&t, "%s", e->why ?: "");
+	if (e->explain)
+		e->explain(at, &t);
+	return text__take(&t);
+}
+
+/* ---- workloads ---- */
+
+/* Returns whether the check of some workload is @check (if @is) or another. It may, if unknown. */
+static bool may_check(const struct expect_names *x, const char *check, bool is)
+{
+	for (size_t i = 0; x->checks && i < x->n_workloads; i++)
+		if (!strcmp(x->checks[i], check) == is)
+			return true;
+	return !x->checks;
+}
+
+static bool has_workloads(const struct metric_at *at)
+{
+	return at->a->h->n_workloads;
+}
+
+static bool lists_workloads(const struct expect_names *x)
+{
+	return x->n_workloads;
+}
+
+const struct evidence need_workloads = {
+	.name = "a workload",
+	.holds = has_workloads,
+	.why = "there was no workload",
+	.optional = true,
+	.possible = lists_workloads,
+	.impossible = "nothing measures it: there are no workloads in observe:",
+};
+
+static bool lists_checks(const struct expect_names *x)
+{
+	return may_check(x, "none", false);
+}
+
+const struct evidence need_checked_workloads = {
+	.name = "a workload with a check",
+	.optional = true,
+	.possible = lists_checks,
+	.impossible = "no workload has a `check:`",
+};
+
+static bool has_sets(const struct metric_at *at)
+{
+	return at->a->writes.n_sets;
+}
+
+static bool lists_sets(const struct expect_names *x)
+{
+	return may_check(x, "set", true);
+}
+
+const struct evidence need_sets = {
+	.name = "a workload with the check `set`",
+	.holds = has_sets,
+	.why = "no workload has the check `set`",
+	.optional = true,
+	.possible = lists_sets,
+	.impossible = "no workload has `check: set`",
+};
+
+static bool has_final_reads(const struct metric_at *at)
+{
+	return at->a->writes.has_final;
+}
+
+static void add_final_error(const struct metric_at *at, struct text *t)
+{
+	const struct history *h = at->a->h;
+
+	for (size_t i = h->n_finals; i-- > 0;)
+		if (!h->finals[i].ok && h->finals[i].error) {
+			text__add(t, ": %.200s", h->finals[i].error);
+			return;
+		}
+}
+
+const struct evidence need_final_reads = {
+	.name = "the final reads",
+	.holds = has_final_reads,
+	.why = "there was no final read",
+	.explain = add_final_error,
+	.final = true,
+};
+
+static bool has_whole_record(const struct metric_at *at)
+{
+	return !history__is_incomplete(at->a->h);
+}
+
+const struct evidence need_whole_record = {
+	.name = "the record of every node",
+	.holds = has_whole_record,
+	.why = "operations are missing from the record",
+};
+
+static bool has_reads(const struct metric_at *at)
+{
+	return at->a->writes.reads;
+}
+
+const struct evidence need_reads = {
+	.name = "reads",
+	.holds = has_reads,
+	.why = "no read was attempted",
+	.optional = true,
+};
+
+static bool has_set_reads(const struct metric_at *at)
+{
+	return at->a->writes.reads_set;
+}
+
+const struct evidence need_set_reads = {
+	.name = "a successful read of a set",
+	.holds = has_set_reads,
+	.why = "no read of a set succeeded",
+};
+
+static bool has_lost_writes(const struct metric_at *at)
+{
+	return at->a->writes.all.lost;
+}
+
+const struct evidence need_lost_writes = {
+	.name = "a lost write",
+	.holds = has_lost_writes,
+	.why = "no write was lost",
+	.optional = true,
+};
+
+static bool lists_requests(const struct expect_names *x)
+{
+	return may_check(x, "none", true);
+}
+
+const struct evidence need_request_workloads = {
+	.name = "a workload without a check",
+	.optional = true,
+	.possible = lists_requests,
+	.impossible = "every workload has a check; `writes.failed` counts its errors",
+};
+
+/* A workload that made no operation at all makes the run unknown by itself; see verdict.c. */
+static bool has_requests(const struct metric_at *at)
+{
+	return at->a->clients.requests;
+}
+
+const struct evidence need_requests = {
+	.name = "requests",
+	.holds = has_requests,
+	.why = "there was no request",
+	.optional = true,
+};
+
+/* ---- checks, probes, servers ---- */
+
+static bool has_check_result(const struct metric_at *at)
+{
+	return strcmp(json__text(at->json, "verdict", ""), "unknown") != 0;
+}
+
+static void describe_check(const struct metric_at *at, struct text *t)
+{
+	text__add(t, "the check of %s was inconclusive: %s", json__text(at->json, "name", ""),
+		  json__text(at->json, "words", ""));
+}
+
+const struct evidence need_check_result = {
+	.name = "a history that the checker can decide",
+	.holds = has_check_result,
+	.explain = describe_check,
+};
+
+static bool is_other_than_set(const struct metric_at *at)
+{
+	return strcmp(json__text(at->json, "check", ""), "set") != 0;
+}
+
+const struct evidence need_other_than_set = {
+	.name = "a check other than `set`, which the defaults on writes cover",
+	.holds = is_other_than_set,
+	.optional = true,
+};
+
+static bool lists_probes(const struct expect_names *x)
+{
+	return x->n_probes;
+}
+
+const struct evidence need_probes = {
+	.name = "a probe",
+	.optional = true,
+	.possible = lists_probes,
+	.impossible = "nothing measures it: there are no probes in observe:",
+};
+
+static bool has_probe_results(const struct metric_at *at)
+{
+	return json__number(at->json, "answers", 0) > 0;
+}
+
+const struct evidence need_probe_results = {
+	.name = "a result of the probe",
+	.holds = has_probe_results,
+	.why = "the probe did not run",
+};
+
+static bool has_lab(const struct metric_at *at)
+{
+	return at->a->h->n_node_events;
+}
+
+static bool lists_lab(const struct expect_names *x)
+{
+	return !x->no_lab;
+}
+
+const struct evidence need_lab = {
+	.name = "a lab",
+	.holds = has_lab,
+	.why = "no server of a lab was monitored",
+	.optional = true,
+	.possible = lists_lab,
+	.impossible = "there is no lab, so no server is monitored",
+};
+
+/* ---- faults ---- */
+
+static bool has_faults(const struct metric_at *at)
+{
+	return at->a->h->n_faults;
+}
+
+static bool lists_faults(const struct expect_names *x)
+{
+	return x->n_faults;
+}
+
+const struct evidence need_faults = {
+	.name = "a fault",
+	.holds = has_faults,
+	.why = "there was no fault",
+	.optional = true,
+	.possible = lists_faults,
+	.impossible = "there is no fault to recover from",
+};
+
+static bool has_element(const struct metric_at *at)
+{
+	return at->element;
+}
+
+const struct evidence need_counters = {
+	.name = "the counters of the fault",
+	.holds = has_element,
+	.why = "the counters of the fault were not read",
+};
+
+/* ---- roles ---- */
+
+static bool has_roles(const struct metric_at *at)
+{
+	return at->a->h->n_resources;
+}
+
+static bool lists_roles(const struct expect_names *x)
+{
+	return x->n_resources;
+}
+
+const struct evidence need_roles = {
+	.name = "a role probe",
+	.holds = has_roles,
+	.why = "no role was probed",
+	.optional = true,
+	.possible = lists_roles,
+	.impossible = "nothing measures it: there are no roles in observe:",
+};
+
+static bool has_role_samples(const struct metric_at *at)
+{
+	return at->a->split.level >= 0;
+}
+
+const struct evidence need_role_samples = {
+	.name = "a valid role sample",
+	.holds = has_role_samples,
+	.why = "no role probe returned a valid result",
+};
+
+static bool has_rivals(const struct metric_at *at)
+{
+	for (size_t i = 0; i < at->a->h->n_resources; i++)
+		if (at->a->claims[i].leads && at->a->h->resources[i].nodes.n > 1)
+			return true;
+	return false;
+}
+
+const struct evidence need_rivals = {
+	.name = "several nodes that can lead",
+	.holds = has_rivals,
+	.optional = true,
+};
+
+void evidence__describe_gap(const struct analysis *a, struct text *t)
+{
+	const struct sampling_gap *longest = NULL;
+	size_t resource = 0;
+
+	for (size_t r = 0; r < a->h->n_resources; r++) {
+		const struct sampling_gap *u = claims__longest_gap(&a->claims[r]);
+
+		if (!u || (longest && window__length(u->w) <= window__length(longest->w)))
+			continue;
+		longest = u;
+		resource = r;
+	}
+	if (longest)
+		text__add(t, "%s on %s was not sampled for %.1f s from %s",
+			  a->h->resources[resource].name, history__node(a->h, longest->node),
+			  (double)window__length(longest->w) / NS_PER_S,
+			  as_time(longest->w.start_ns).v);
+}
+
+static bool has_no_gaps(const struct metric_at *at)
+{
+	return at->a->worst.level <= at->a->split.level;
+}
+
+static void describe_gap(const struct metric_at *at, struct text *t)
+{
+	evidence__describe_gap(at->a, t);
+}
+
+const struct evidence need_no_gaps = {
+	.name = "no sampling gap that may hide a higher level",
+	.holds = has_no_gaps,
+	.explain = describe_gap,
+};
+
+/* An old leader needs some time to step down after it learns of the new one. */
+#define FAILOVER_NS NS_PER_S
+
+/* Returns whether the clients of workload @w send their requests to @node. */
+static bool targets(const struct history *h, size_t w, int node)
+{
+	const struct history_workload *x = &h->workloads[w];
+	bool at = false;
+
+	if (x->target >= 0)
+		return x->target == node;
+	for (size_t i = 0; i < x->nodes.n; i++)
+		at |= x->nodes.v[i] == node;
+	return at;
+}
+
+/* Returns a node of an overlapping claim on @resource that no client wrote to, or -1. */
+static int unwritten_claimant(const struct analysis *a, size_t resource)
+{
+	const struct split_resource *s = &a->split.v[resource];
+
+	/* With epochs, the claim in the older epoch is known to be harmless. */
+	if (s->level != 1 || s->same_epoch >= 0 || s->must_ns < FAILOVER_NS)
+		return -1;
+	for (size_t i = 0; i < s->n_nodes; i++) {
+		bool used = false;
+
+		for (size_t w = 0; w < a->h->n_workloads; w++)
+			used |= resource__serves(a->h, w, resource) &&
+				targets(a->h, w, s->nodes[i]);
+		if (!used)
+			return s->nodes[i];
+	}
+	return -1;
+}
+
+/* Returns the first resource with such a node, or the number of resources. */
+static size_t unwritten_resource(const struct analysis *a)
+{
+	size_t r = 0;
+
+	while (r < a->h->n_resources && unwritten_claimant(a, r) < 0)
+		r++;
+	return r;
+}
+
+static bool has_written_claimants(const struct metric_at *at)
+{
+	return unwritten_resource(at->a) == at->a->h->n_resources;
+}
+
+static void describe_claimant(const struct metric_at *at, struct text *t)
+{
+	const struct history *h = at->a->h;
+	size_t r = unwritten_resource(at->a);
+
+	text__add(
+		t,
+		"several nodes claimed %s at once, and no client wrote to %s: it is not known whether that node would have accepted writes",
+		h->resources[r].name, history__node(h, unwritten_claimant(at->a, r)));
+}
+
+const struct evidence need_written_claimants = {
+	.name = "a client at each of several leaders without epochs",
+	.holds = has_written_claimants,
+	.explain = describe_claimant,
+};
+
+static bool lists_vrrp(const struct expect_names *x)
+{
+	return !x->no_vrrp;
+}
+
+const struct evidence need_vrrp = {
+	.name = "a role with the system vrrp",
+	.optional = true,
+	.possible = lists_vrrp,
+	.impossible = "nothing measures it: no role in observe: has `system: vrrp`",
+};
+
+/* ---- herds ---- */
+
+static bool is_herd_workload(const struct metric_at *at)
+{
+	const struct herd_metric *m = at->element;
+
+	return !strcmp(m->metric, "attempts");
+}
+
+const struct evidence need_herd_workload = {
+	.name = "the attempts of a workload",
+	.holds = is_herd_workload,
+	.why = "it is measured only for the attempts of a workload",
+	.optional = true,
+};
+
+static bool is_herd_load(const struct metric_at *at)
+{
+	const struct herd_metric *m = at->element;
+
+	return m->reach || (m->service && m->connects);
+}
+
+const struct evidence need_herd_load = {
+	.name = "the attempts of a workload, or the connections to a service",
+	.holds = is_herd_load,
+	.why = "it is measured only for the attempts of a workload and the connections to a service",
+	.optional = true,
+};

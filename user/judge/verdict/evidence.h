@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* evidence.h: the conditions under which a metric has a value, each with the reason if it has none. */
+#ifndef CHAOS_VERDICT_EVIDENCE_H
+#define CHAOS_VERDICT_EVIDENCE_H
+
+#include "lib/text.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+struct analysis;
+struct expect_names;
+struct metric_at;
+
+struct evidence {
+	const char *name; /* for `chaos help`: the metric "needs NAME" */
+
+	/* In the record. Without @holds, the condition is checked only before the run. */
+	bool (*holds)(const struct metric_at *at);
+	const char *why;					     /* if it does not hold */
+	void (*explain)(const struct metric_at *at, struct text *t); /* adds to @why */
+	/*
+	 * If it does not hold, the metric does not apply to this experiment, and its default is
+	 * omitted. Otherwise the evidence should be there, and the default makes the run unknown.
+	 */
+	bool optional;
+	bool final; /* it exists only when the run has ended, so no guard can use it */
+
+	/* In the experiment: whether a run can provide it, and the reason if it cannot. */
+	bool (*possible)(const struct expect_names *x);
+	const char *impossible;
+};
+
+extern const struct evidence need_workloads, need_checked_workloads, need_sets, need_final_reads,
+	need_whole_record, need_reads, need_set_reads, need_lost_writes, need_request_workloads,
+	need_requests, need_faults, need_roles, need_role_samples, need_rivals, need_no_gaps,
+	need_written_claimants, need_lab, need_probes, need_probe_results, need_vrrp,
+	need_check_result, need_other_than_set, need_counters, need_herd_workload, need_herd_load;
+
+/* Returns the first of the at most @n conditions in @needs that does not hold at @at, or NULL. */
+const struct evidence *evidence__missing(const struct evidence *const *needs, size_t n,
+					 const struct metric_at *at);
+/* Returns why @e does not hold at @at. The caller frees it. */
+char *evidence__reason(const struct evidence *e, const struct metric_at *at);
+
+/* Describes the longest sampling gap of a node that may have been the leader. */
+void evidence__describe_gap(const struct analysis *a, struct text *t);
+
+#endif

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "judge/verdict/glossary.h"
+#include "judge/verdict/evidence.h"
+#include "judge/verdict/metrics.h"
+#include "judge/verdict/paths.h"
+
+#include <string.h>
+
+static void print_metric(FILE *f, const struct metric *m)
+{
+	const char *unit = metric__unit(m);
+
+	fprintf(f, "  %s%s%s%s\n      %s\n", m->path, unit ? " (" : "", unit ?: "", unit ? ")" : "",
+		m->help);
+	for (size_t i = 0; i < METRIC_NEEDS_MAX && m->needs[i]; i++)
+		fprintf(f, "%s%s", i ? ", " : "      Needs ", m->needs[i]->name);
+	if (m->needs[0])
+		fputs(".\n", f);
+	if (m->by_default)
+		fprintf(f, "      Expected by default: %s\n", m->by_default);
+	if (m->old_name)
+		fprintf(f, "      Also named %s.\n", m->old_name);
+}
+
+size_t glossary__print(FILE *f, const char *start)
+{
+	char prefix[160], path[160], old[200];
+	size_t n = 0;
+
+	metric__strip_indexes(start, prefix, sizeof(prefix));
+	for (const struct metric *m = metric_table; m < metric_table + metric_table_size; m++) {
+		const char *last;
+
+		metric__strip_indexes(m->path, path, sizeof(path));
+		last = strrchr(path, '.') ?: path;
+		snprintf(old, sizeof(old), "%.*s.%s", (int)(last - path), path, m->old_name ?: "");
+		if (strncmp(path, prefix, strlen(prefix)) && (!m->old_name || strcmp(old, prefix)))
+			continue;
+		print_metric(f, m);
+		n++;
+	}
+	return n;
+}
+
+static json_t *needs_json(const struct evidence *const *needs)
+{
+	json_t *names = json_array();
+
+	for (size_t i = 0; i < METRIC_NEEDS_MAX && needs[i]; i++)
+		json_array_append_new(names, json_string(needs[i]->name));
+	return names;
+}
+
+static json_t *choices_json(const char *const *choices)
+{
+	json_t *all = choices ? json_array() : json_null();
+
+	for (; choices && *choices; choices++)
+		json_array_append_new(all, json_string(*choices));
+	return all;
+}
+
+static json_t *windows_json(const struct metric *m)
+{
+	static const char *const names[] = {[WINDOW_BASELINE] = "baseline",
+					    [WINDOW_FAULT] = "fault",
+					    [WINDOW_RECOVERY] = "recovery",
+					    [WINDOW_NAMED] = "fault NAME"};
+	json_t *all = json_array();
+
+	for (enum expect_window w = WINDOW_BASELINE; w <= WINDOW_NAMED; w++)
+		if (!metric__window_error(m, w))
+			json_array_append_new(all, json_string(names[w]));
+	return all;
+}
+
+static json_t *metric_json(const struct metric *m)
+{
+	static const char *const subjects[] = {
+		[SUBJECT_SYSTEM] = "system", [SUBJECT_FAULT] = "fault", [SUBJECT_RUN] = "run"};
+	static const char *const directions[] = {
+		[WORSE_HIGHER] = "higher", [WORSE_LOWER] = "lower"};
+	json_t *o = json_pack("{s:s,s:s,s:s,s:s?,s:o,s:s?}", "path", m->path, "unit",
+			      metric_unit__name(m->unit), "description", m->help, "old_name",
+			      m->old_name, "choices", choices_json(m->choices), "good", m->good);
+
+	json_object_update_new(o, json_pack("{s:o,s:b,s:b,s:b}", "most",
+					    m->most ? json_real(m->most) : json_null(), "negative",
+					    m->negative, "label", m->label, "any_percentile",
+					    m->any_percentile));
+	json_object_update_new(o, json_pack("{s:o,s:s,s:s?,s:o}", "needs", needs_json(m->needs),
+					    "subject", subjects[m->subject], "worse",
+					    directions[m->worse], "windows", windows_json(m)));
+	json_object_update_new(o, json_pack("{s:s?,s:o,s:s?}", "default", m->by_default,
+					    "default_needs", needs_json(m->default_needs),
+					    "allow_as", m->allow_as));
+	return o;
+}
+
+json_t *glossary__json(void)
+{
+	json_t *table = json_array();
+
+	for (size_t i = 0; i < metric_table_size; i++)
+		json_array_append_new(table, metric_json(&metric_table[i]));
+	return table;
+}
