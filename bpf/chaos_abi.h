@@ -16,7 +16,7 @@
 
 #include "chaos_faults.h"
 
-#define CHAOS_ABI_VERSION 4
+#define CHAOS_ABI_VERSION 5
 
 enum chaos_direction {
 	CHAOS_INGRESS = 0,
@@ -72,7 +72,7 @@ struct chaos_constants {
 	__u32 have_set_tstamp; /* the kernel has bpf_skb_set_tstamp(): Linux 5.18 */
 	/* The prefix lengths, longest first. If the first is 0, prefixes[] is an LPM trie. */
 	struct chaos_prefix prefix_masks[CHAOS_PREFIX_LENGTHS];
-	__u32 pad;
+	__u32 have_pulses; /* 0: no fault has a chaos_windows.period_ns */
 };
 _Static_assert(sizeof(struct chaos_constants) == 128, "ABI");
 
@@ -235,8 +235,14 @@ struct chaos_window {
 /* windows[fault], mmapped by user space. */
 struct chaos_windows {
 	struct chaos_window slot[CHAOS_WINDOWS];
+	/*
+	 * Unless period_ns is 0, slot[0] spans a whole schedule of pulses: the fault is active for
+	 * the first on_ns of each period. Both are written before the slot, and do not change.
+	 */
+	__u64 period_ns;
+	__u64 on_ns;
 };
-_Static_assert(sizeof(struct chaos_windows) == 32, "ABI");
+_Static_assert(sizeof(struct chaos_windows) == 48, "ABI");
 
 /*
  * Key of pairs: the rules for packets from one group to another. A packet may pass both the
@@ -350,13 +356,13 @@ _Static_assert(sizeof(struct chaos_traffic) == 72, "ABI");
 
 /* Totals of all hooks, stats[0], per CPU. */
 struct chaos_stats {
-	__u64 packets;	     /* seen while armed */
-	__u64 unparsed;	     /* could not be parsed, so no fault was applied */
-	__u64 exempted;	     /* a rule matched, but the flow is exempt */
-	__u64 edge_overflow; /* not counted because edges[] was full */
-	__u64 no_line; /* passed without a fault because the redirect to the delay line failed */
-	__u64 stray;   /* dropped on the delay line because it came from no hook of ours */
-	__u64 lost;    /* dropped because it could not be passed to the TAP queue */
+	__u64 packets;	/* seen while armed */
+	__u64 unparsed; /* could not be parsed, so no fault was applied */
+	__u64 exempted; /* a rule matched, but the flow is exempt */
+	__u64 map_full; /* not counted because edges[] or rule_states[] was full */
+	__u64 no_line;	/* passed without a fault because the redirect to the delay line failed */
+	__u64 stray;	/* dropped on the delay line because it came from no hook of ours */
+	__u64 lost;	/* dropped because it could not be passed to the TAP queue */
 };
 _Static_assert(sizeof(struct chaos_stats) == 56, "ABI");
 

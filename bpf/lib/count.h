@@ -48,7 +48,7 @@ static __always_inline struct chaos_edge_counts *edge__or_overflow(__u32 fault,
 	struct chaos_edge_counts *counts = edge__get(fault, meta->src.endpoint, meta->dst.endpoint);
 
 	if (!counts)
-		stats__count(offsetof(struct chaos_stats, edge_overflow));
+		stats__count(offsetof(struct chaos_stats, map_full));
 	return counts;
 }
 

@@ -105,6 +105,7 @@ const volatile struct chaos_constants constants = {
 	.have_content = CHAOS_MATCH_DNS | CHAOS_MATCH_HTTP,
 	.have_faults = 1,
 	.have_triggers = 1,
+	.have_pulses = 1,
 };
 
 static __always_inline struct chaos_control *control__get(void)

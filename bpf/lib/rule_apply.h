@@ -14,8 +14,11 @@ static __always_inline struct rule_state *rule_state__get(__u32 rule_id,
 	struct chaos_rule_state_key key = {.rule = rule_id,
 					   .src_endpoint = meta->src.endpoint,
 					   .dst_endpoint = meta->dst.endpoint};
+	struct rule_state *state = rule_state__lookup(&key);
 
-	return rule_state__lookup(&key);
+	if (!state)
+		stats__count(offsetof(struct chaos_stats, map_full));
+	return state;
 }
 
 /* Returns whether rule @i of the pair was applied to the original of this duplicate. */

@@ -31,6 +31,14 @@ static __always_inline bool window__active(volatile struct chaos_window *window,
 	return run_ns >= start && run_ns < end && run_ns < window->end_ns;
 }
 
+/* Returns the start of the current pulse + 1, or 0 between pulses. slot[0] is active. */
+static __always_inline __u64 pulse__start(const struct chaos_windows *w, __u64 run_ns)
+{
+	__u64 age = (run_ns - w->slot[0].start_ns) % w->period_ns;
+
+	return age < w->on_ns ? run_ns - age + 1 : 0;
+}
+
 /* Returns the start of the fault's current window + 1, or 0 if the fault is inactive. */
 static __always_inline __u64 fault__window(__u32 fault, __u64 run_ns)
 {
@@ -39,7 +47,8 @@ static __always_inline __u64 fault__window(__u32 fault, __u64 run_ns)
 	if (!w)
 		return 0;
 	if (window__active(&w->slot[0], run_ns))
-		return w->slot[0].start_ns + 1;
+		return constants.have_pulses && w->period_ns ? pulse__start(w, run_ns)
+							     : w->slot[0].start_ns + 1;
 	if (window__active(&w->slot[1], run_ns))
 		return w->slot[1].start_ns + 1;
 	return 0;

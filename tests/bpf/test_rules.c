@@ -308,10 +308,10 @@ static void test_counts(void **state)
 	assert_in_range(c.first_hit_ns, before, between);
 	assert_in_range(c.last_hit_ns, between, now_ns());
 	assert_int_equal(bench__stats(&b).packets, 2);
-	assert_int_equal(bench__stats(&b).edge_overflow, 0);
+	assert_int_equal(bench__stats(&b).map_full, 0);
 }
 
-static void test_edge_overflow(void **state)
+static void test_map_full(void **state)
 {
 	struct chaos_edge_counts *cpus = calloc((size_t)libbpf_num_possible_cpus(), sizeof(*cpus));
 	uint32_t room, made = 0;
@@ -330,7 +330,7 @@ static void test_edge_overflow(void **state)
 	}
 	free(cpus);
 	assert_true(ports_drop(&b, 1, 2)); /* uncounted, dropped all the same */
-	assert_int_equal(bench__stats(&b).edge_overflow, 1);
+	assert_int_equal(bench__stats(&b).map_full, 1);
 }
 
 static void test_exempt(void **state)
@@ -420,7 +420,7 @@ int main(void)
 		bpf_test(test_goes_on_on_the_line),
 		bpf_test(test_bad_tables),
 		bpf_test(test_counts),
-		bpf_test(test_edge_overflow),
+		bpf_test(test_map_full),
 		bpf_test(test_exempt),
 		bpf_test(test_exempt_is_last),
 		bpf_test(test_many_pairs),

@@ -98,6 +98,33 @@ static void test_slots(void **state)
 	assert_false(drops_now(&b));
 }
 
+static void set_pulses(struct bench *b, uint64_t start, uint64_t end)
+{
+	const struct chaos_windows w = {
+		.slot = {{start, end}}, .period_ns = 3 * HOUR, .on_ns = 2 * HOUR};
+	const uint32_t fault = 0;
+
+	assert_int_equal(bpf_map_update_elem(bpf_map__fd(b->skel->maps.windows), &fault, &w, 0), 0);
+}
+
+/* The run time is 100 h. Pulses of 2 h start every 3 h, but only within their slot. */
+static void test_pulses(void **state)
+{
+	_bench_ struct bench b;
+
+	(void)state;
+	open_cut(&b);
+	bench__arm(&b, now_ns() - 100 * HOUR);
+	for (uint64_t start = 0; start <= 100; start++) {
+		set_pulses(&b, start * HOUR, FOREVER);
+		assert_int_equal(drops_now(&b), (100 - start) % 3 < 2);
+	}
+	set_pulses(&b, 102 * HOUR, FOREVER);
+	assert_false(drops_now(&b));
+	set_pulses(&b, 0, 100 * HOUR);
+	assert_false(drops_now(&b));
+}
+
 /*
  * Sends packets across the start and the end of a window. Those clearly before, inside or after it
  * must have the right verdict, and the first and last hit must be inside. Returns false if the host
@@ -150,11 +177,9 @@ static void test_flips_at_the_instant(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		bpf_test(test_not_armed),
-		bpf_test(test_before_t0),
-		bpf_test(test_before_the_clock),
-		bpf_test(test_slots),
-		bpf_test(test_flips_at_the_instant),
+		bpf_test(test_not_armed),	 bpf_test(test_before_t0),
+		bpf_test(test_before_the_clock), bpf_test(test_slots),
+		bpf_test(test_pulses),		 bpf_test(test_flips_at_the_instant),
 	};
 
 	return harness__main("window", tests, sizeof(tests) / sizeof(tests[0]));

@@ -54,10 +54,11 @@ experiment passes "successes: 3, failures: 1000"
 is "a run whose check has passed" 0 $? || diag "$(cat "$tmp/passes.out")"
 passed='(map(select(.type == "probe" and .good))[2].t_ns)'
 check "the next steps start then" test "$(tenths passes "$(event cut armed) - $passed")" -lt 150
-is "both at the same time" 0 "$(tenths passes "$(event cut armed) - $(event slow armed)")"
-is "a fault ends with its step" 20 "$(tenths passes "$(event cut cleared) - $(event cut armed)")"
-is "the step after both waits for the longer one" 25 "$(tenths passes "$(event last armed) - $(event cut armed)")"
-is "the run ends with the last step" 30 "$(tenths passes "$(event last cleared) - $(event cut armed)")"
+# These faults reach the kernel just after their step has started, and are recorded from then on.
+like "both at the same time" '^[0-2]$' "$(tenths passes "$(event cut armed) - $(event slow armed) | fabs")"
+like "a fault ends with its step" '^(1[7-9]|20)$' "$(tenths passes "$(event cut cleared) - $(event cut armed)")"
+is "the step after both waits for the longer one" 5 "$(tenths passes "$(event last armed) - $(event cut cleared)")"
+is "the run ends with the last step" 10 "$(tenths passes "$(event last cleared) - $(event cut cleared)")"
 
 experiment fails "successes: 1, failures: 3"
 is "a run whose check has failed" 3 $?

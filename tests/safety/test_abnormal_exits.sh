@@ -35,7 +35,7 @@ for mode in tcx clsact; do
 		check "$mode: filters outlive their process, so the fault has a lease" wait_until 7 answers a 192.0.2.2
 		kill -CONT "$pid"
 		check "$mode: the fault resumes with the process" wait_until 5 silent a 192.0.2.2
-		like "$mode: and the lapse is reported" "faults were off" "$(cat "$work/out")"
+		like "$mode: and the lapse is reported" "fault was off" "$(cat "$work/out")"
 	else
 		check "$mode: links do not outlive their process, so the fault stays active" stays_silent
 		kill -CONT "$pid"

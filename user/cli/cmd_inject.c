@@ -429,6 +429,8 @@ static int command(int argc, char **argv)
 	a.run.idle = idle;
 	a.run.labels = l->faults.labels;
 	if (!status)
+		e->endless = a.run.endless;
+	if (!status)
 		status = a.detach ? inject__detach(e, &a.opts, &a.run)
 				  : inject__run(e, &a.opts, &a.run);
 	fault_args__reset(&l->faults);

@@ -66,6 +66,7 @@ int injector__new(const struct injector_config *cfg, struct injector **ret, stru
 		.lab = cfg->lab,
 		.step_times = cfg->step_times,
 		.plan = plan,
+		.impairments = impairments__new(cfg->journal),
 	};
 	inj->progress = cfg->progress;
 	inj->progress_arg = cfg->progress_arg;
@@ -131,8 +132,10 @@ void injector__report_gap(struct injector *inj)
 		     !dataplane__fault_outlives_process(inj->ctx.dp, fs->i)))
 			text__add(&off, "%s%s", off.n ? ", " : "", fs->f->name);
 	if (off.n)
-		journal__note(
-			inj->ctx.journal, NOTE_WARNING,
+		journal__impair(
+			inj->ctx.journal,
+			&(struct impairment){
+				.kind = IMPAIRMENT_LEASE_LAPSED, .from_ns = from, .to_ns = to},
 			"the faults were off for %.1f s, until %.1f s after the start: %s%s%s%s",
 			(double)(to - from) / NS_PER_S, (double)to / NS_PER_S,
 			reason ? reason : "reason unknown", stayed_on ? " (only " : "",
@@ -151,40 +154,24 @@ void injector__disarm(struct injector *inj)
 		dataplane__disarm(inj->ctx.dp);
 }
 
-/* Warns about packets that were lost without a fault, or that passed despite one. */
-static void check_losses(struct injector *inj)
+/* Returns the last time up to @now at which a fault on packets was active, or -1. */
+static int64_t last_faulted(const struct injector *inj, int64_t now)
 {
-	struct dp_line_stats s = {0};
-	struct chaos_stats all = {0};
+	int64_t last = -1;
 
-	dataplane__line_stats(inj->ctx.dp, &s);
-	dataplane__stats(inj->ctx.dp, &all);
-	if (s.overflowed)
-		journal__note(
-			inj->ctx.journal, NOTE_WARNING,
-			"the delay line was full: it dropped %llu packets that no fault should drop",
-			(unsigned long long)s.overflowed);
-	if (s.no_line)
-		journal__note(
-			inj->ctx.journal, NOTE_WARNING,
-			"%llu packets passed without the effect of their fault, because there was no delay line",
-			(unsigned long long)s.no_line);
-	/*
-	 * Without a free counter, only a partition still acts on a packet; other faults let it
-	 * pass.
-	 */
-	if (all.edge_overflow)
-		journal__note(
-			inj->ctx.journal, NOTE_WARNING,
-			"%llu packets were not counted, and most faults had no effect on them: the counter map was full",
-			(unsigned long long)all.edge_overflow);
+	for (const struct fault_state *fs = timeline__faults(inj->timeline); fs->f; fs++) {
+		const int64_t t = fs->active ? now : fs->cleared_ns;
+
+		if (!fault__is_process(fs->f) && t > last)
+			last = t;
+	}
+	return last;
 }
 
 void injector__finish(struct injector *inj, int64_t now, int64_t end_ns)
 {
-	timeline__tick(inj->timeline, now);
-	timeline__end(inj->timeline, end_ns);
-	check_losses(inj);
+	timeline__finish(inj->timeline, now, end_ns);
+	impairments__finish(inj->ctx.impairments, inj->ctx.dp, last_faulted(inj, now), now);
 }
 
 void injector__detach(struct injector *inj)
@@ -201,6 +188,7 @@ void injector__free(struct injector *inj)
 		return;
 	injector__detach(inj);
 	timeline__free(inj->timeline);
+	impairments__free(inj->ctx.impairments);
 	plan__free(inj->ctx.plan);
 	free(inj);
 }
@@ -262,6 +250,8 @@ void injector__tick(struct injector *inj, int64_t now)
 {
 	timeline__tick(inj->timeline, now);
 	update_phase(inj);
+	if (impairments__tick(inj->ctx.impairments, inj->ctx.dp, last_faulted(inj, now), now))
+		inject_context__resync(&inj->ctx, true);
 }
 
 int64_t injector__next_tick(const struct injector *inj, int64_t now)

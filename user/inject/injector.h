@@ -16,7 +16,8 @@
 
 /*
  * Faults without an end, and all faults attached through clsact, would outlive a controller that is
- * stopped or killed. They therefore have a lease of LEASE_S seconds, which the controller renews.
+ * stopped or killed. They therefore have a lease of LEASE_S seconds, which the controller renews. So
+ * do the faults of a run with guards, which a stopped controller cannot enforce.
  *
  * With injector_config.pin_dir the lease is LEASE_PINNED_S, within which a new process takes over:
  * Kubernetes needs up to half a minute to replace the pod of an agent.
@@ -79,13 +80,13 @@ int injector__attach(struct injector *inj, const struct injector_hooks *hooks, s
 void injector__arm(struct injector *inj, int64_t now);
 /* Takes over the pinned faults of an earlier process of this run, if any. Call it after arming. */
 void injector__take_over(struct injector *inj);
-/* If an earlier process of this run exited prematurely, notes how long the faults were off. */
+/* If an earlier process of this run exited prematurely, records how long the faults were off. */
 void injector__report_gap(struct injector *inj);
 /* Disables all packet faults with a single store to memory. Accepts NULL. */
 void injector__disarm(struct injector *inj);
 /*
- * After disarming: records the end of the active faults at @end_ns, and warns about packets that
- * the data plane mishandled.
+ * After disarming: records the end of the active faults at @end_ns, and the impairments that
+ * last until then.
  */
 void injector__finish(struct injector *inj, int64_t now, int64_t end_ns);
 /* Removes the data plane. The plan remains valid. Accepts NULL. */

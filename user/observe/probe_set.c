@@ -234,11 +234,17 @@ void probe_set__update(struct probe_set *ps)
 	add_all_probes(ps);
 	for (size_t i = 0; i < ps->n_probes; i++) {
 		struct error err = {0};
+		const int r = update_probe(ps, ps->probes[i], &err);
 
-		if (update_probe(ps, ps->probes[i], &err))
+		/* -EINVAL: a new instance may not have its address yet. */
+		if (r == -EINVAL)
 			journal__note(ps->cfg->journal, NOTE_WARNING, "%s: no probe at %s: %s",
 				      ps->probes[i]->spec->resource, ps->probes[i]->instance->name,
 				      err.msg);
+		else if (r)
+			journal__impair_now(ps->cfg->journal, IMPAIRMENT_WORKER_LOST, NULL,
+					    "%s: no probe at %s: %s", ps->probes[i]->spec->resource,
+					    ps->probes[i]->instance->name, err.msg);
 	}
 }
 

@@ -253,10 +253,16 @@ static int restart_clients(struct active_workload *aw, size_t i, struct error *e
 static void resume_clients(struct workload_set *ws, struct active_workload *aw, size_t i)
 {
 	struct error err = {0};
+	const int r = restart_clients(aw, i, &err);
 
-	if (restart_clients(aw, i, &err))
+	/* -EINVAL: a new instance may not have its address yet. */
+	if (r == -EINVAL)
 		journal__note(ws->cfg->journal, NOTE_WARNING, "workload %s: no clients at %s: %s",
 			      aw->workload->name, aw->clients[i].instance->name, err.msg);
+	else if (r)
+		journal__impair_now(ws->cfg->journal, IMPAIRMENT_WORKER_LOST, NULL,
+				    "workload %s: no clients at %s: %s", aw->workload->name,
+				    aw->clients[i].instance->name, err.msg);
 }
 
 static void update_workload(struct workload_set *ws, struct active_workload *aw)

@@ -15,6 +15,8 @@
 	X(WINDOW_OVERRUN, "window_overrun")                                                      \
 	/* The delay line dropped packets that no fault should drop. */                          \
 	X(QUEUE_FULL, "queue_full")                                                              \
+	/* The delay line held packets for much longer than their fault says. */                 \
+	X(PACKETS_LATE, "packets_late")                                                          \
 	/* Packets passed without the effect of their fault. */                                  \
 	X(UNFAULTED_PACKETS, "unfaulted_packets")                                                \
 	/* A device had no hook, or the rules in the kernel were out of date. */                 \

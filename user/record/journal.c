@@ -23,7 +23,8 @@ struct journal {
 	journal_log_fn *log;
 	void *log_arg;
 	json_t *warnings;
-	uint64_t n_warnings, n_impairments;
+	uint64_t n_warnings;
+	char *impairment; /* the text of the first one */
 
 	const char *phase;
 	enum run_end end;
@@ -49,6 +50,7 @@ void journal__free(struct journal *j)
 	recorder__close(j->recorder);
 	json_decref(j->buffered);
 	json_decref(j->warnings);
+	free(j->impairment);
 	free(j->dir);
 	free(j);
 }
@@ -261,14 +263,15 @@ void journal__impair(struct journal *j, const struct impairment *imp, const char
 		fields__int(o, "packets", (int64_t)imp->packets);
 	fields__string(o, "text", message);
 	journal__event(j, EVENT_IMPAIRMENT, journal__now(j), o);
-	j->n_impairments++;
+	if (!j->impairment)
+		j->impairment = xstrdup(message);
 	add_warning(j, message);
 	journal__log(j, journal__now(j), "%s", message);
 }
 
-uint64_t journal__n_impairments(const struct journal *j)
+const char *journal__impairment(const struct journal *j)
 {
-	return j->n_impairments;
+	return j->impairment;
 }
 
 json_t *journal__warnings(const struct journal *j)

@@ -105,15 +105,21 @@ void journal__note(struct journal *j, enum note_level level, const char *fmt, ..
 struct impairment {
 	enum impairment_kind kind;
 	const char *fault;	/* NULL: it concerns all faults, or none */
-	int64_t from_ns, to_ns; /* run time */
+	int64_t from_ns, to_ns; /* run time; @to_ns is raised to @from_ns */
 	uint64_t packets;	/* 0: not known */
 };
 
 /* Records an "impairment" event, and shows its text as a warning. */
 void journal__impair(struct journal *j, const struct impairment *imp, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
-/* The number of impairments since the start. */
-uint64_t journal__n_impairments(const struct journal *j);
+/* Likewise for something that has failed just now. */
+#define journal__impair_now(j, kind_, fault_, ...)                                               \
+	journal__impair((j),                                                                     \
+			&(struct impairment){                                                    \
+				.kind = (kind_), .fault = (fault_), .from_ns = journal__now(j)}, \
+			__VA_ARGS__)
+/* The text of the first impairment, or NULL. */
+const char *journal__impairment(const struct journal *j);
 
 /* The most recent warnings and errors, as a borrowed array of strings. */
 json_t *journal__warnings(const struct journal *j);

@@ -20,11 +20,14 @@ enum {
 	LINES_PER_POLL = 5000, /* takes a few milliseconds */
 };
 
+enum { NONE_FIRED = -1, UNREADABLE = -2, EVALUATOR_DIED = -3 };
+
 /* Memory shared with the worker. The controller must not trust its contents. */
 struct guard_results {
-	_Atomic uint64_t n;	    /* number of completed evaluations */
-	_Atomic int fired;	    /* index of the first guard whose condition is true, or -1 */
-	_Atomic int64_t elapsed_ns; /* duration of the last evaluation */
+	_Atomic uint64_t n; /* number of completed evaluations */
+	_Atomic int
+		fired; /* index of the first guard whose condition is true, or one of the above */
+	_Atomic int64_t elapsed_ns; /* CPU time of the last evaluation */
 };
 
 struct analysis_worker {
@@ -54,7 +57,7 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 	if (history_reader__forked(a->reader, &err) < 0 ||
 	    history_reader__finish(a->reader, &h, &err) < 0) {
 		log_warn("guards not evaluated: %s", err.msg);
-		return -1;
+		return UNREADABLE;
 	}
 	summary = judge__summary(h);
 	json_array_foreach(json_object_get(summary, "faults"), i, f)
@@ -62,35 +65,28 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 	for (i = 0; i < e->n_guards; i++)
 		if (verdict__evaluate(h, summary, e->guards[i].text, &err) == 1)
 			return (int)i;
-	return -1;
+	return NONE_FIRED;
 }
 
 static void evaluate(struct analysis_worker *a, const char *line)
 {
-	int64_t start = clock__now();
 	json_t *hits;
 
-	a->results->fired = -1;
+	a->results->fired = EVALUATOR_DIED;
 	/* The sandbox forbids kill(), so the kernel must terminate it when the parent exits. */
 	a->evaluator = process__fork(&(struct fork_options){.death_signal = SIGKILL});
 	if (a->evaluator)
 		return;
-	if (nice(10) < 0)
-		log_debug("guards are evaluated at normal priority");
 	hits = json_loads(line, 0, NULL);
 	a->results->fired = first_that_fires(a, hits);
-	a->results->elapsed_ns = clock__now() - start;
+	a->results->elapsed_ns = clock__cpu();
 	_exit(0);
 }
 
 static void reap_evaluator(struct analysis_worker *a)
 {
-	int status = 0;
-
-	if (!a->evaluator || (a->evaluator > 0 && !waitpid(a->evaluator, &status, WNOHANG)))
+	if (!a->evaluator || (a->evaluator > 0 && !waitpid(a->evaluator, NULL, WNOHANG)))
 		return;
-	if (a->evaluator < 0 || status)
-		log_warn("guards not evaluated: their process has died");
 	a->evaluator = 0;
 	a->results->n++;
 }
@@ -187,9 +183,13 @@ int analysis_worker__poll(struct analysis_worker *a, int *ret_guard, int64_t *re
 	json_auto_t *unused = NULL;
 	int guard;
 
+	if (job__poll(a->job, &unused))
+		return -ESRCH;
 	if (a->results->n < a->n_requested)
-		return job__poll(a->job, &unused) < 0 ? -EIO : 0;
+		return 0;
 	guard = a->results->fired;
+	if (a->n_requested && guard < NONE_FIRED)
+		return guard == UNREADABLE ? -EBADMSG : -ESRCH;
 	*ret_guard = guard >= 0 && (size_t)guard < a->e->n_guards ? guard : -1;
 	*ret_elapsed_ns = a->results->elapsed_ns;
 	return 1;

@@ -8,6 +8,9 @@
 enum {
 	INTERVAL_MS = 1000,
 	COST_FACTOR = 10, /* in a long run, evaluations take up a tenth of the time */
+	/* An evaluation may take this long, plus a multiple of the CPU time of the last one. */
+	TIMEOUT_MS = 5000,
+	TIMEOUT_FACTOR = 10,
 };
 
 struct guards {
@@ -16,6 +19,11 @@ struct guards {
 	struct analysis_worker *worker;
 	bool pending; /* an evaluation was requested, and its result not collected yet */
 	int64_t next_ns;
+	int64_t tick_ns;      /* the time of the previous tick */
+	int64_t waited_ns;    /* for the pending evaluation */
+	int64_t requested_ns; /* when the last evaluation was requested */
+	int64_t checked_ns;   /* the record is known to be harmless up to this time */
+	int64_t cost_ns;      /* the CPU time of the last evaluation */
 };
 
 struct guards *guards__new(const struct experiment *e, struct journal *journal,
@@ -37,22 +45,34 @@ int64_t guards__next(const struct guards *g)
 	return g->next_ns;
 }
 
-/* Stops evaluating the guards. A new worker will write the report. */
-static void disable(struct guards *g, const char *reason)
+/* Aborts the run, which nothing protects any more. A new worker will write the report. */
+static bool abort_unguarded(struct guards *g, const char *reason, int64_t now)
 {
+	const struct impairment event = {
+		.kind = IMPAIRMENT_GUARD_LOST, .from_ns = g->checked_ns, .to_ns = now};
+
 	analysis_worker__stop(g->worker);
-	journal__note(g->journal, NOTE_WARNING, "guards are no longer evaluated: %s", reason);
+	journal__end(g->journal, RUN_ABORTED, "the guards can no longer be evaluated: %s", reason);
+	journal__impair(g->journal, &event, "%s", journal__reason(g->journal));
+	return true;
 }
 
-static void request_evaluation(struct guards *g, const struct injector *injector, int64_t now)
+static int request_evaluation(struct guards *g, const struct injector *injector, int64_t now)
 {
 	json_auto_t *counts = injector__active_counts(injector);
-	int r = analysis_worker__evaluate(g->worker, counts);
 
 	g->next_ns = now + INTERVAL_MS * NS_PER_MS;
 	g->pending = true;
-	if (r)
-		disable(g, strerror(-r));
+	g->requested_ns = now;
+	g->waited_ns = 0;
+	return analysis_worker__evaluate(g->worker, counts);
+}
+
+/* A long gap between ticks counts as a short one, because the worker may have been stalled too. */
+static bool has_timed_out(struct guards *g, int64_t gap_ns)
+{
+	g->waited_ns += gap_ns < NS_PER_S ? gap_ns : NS_PER_S;
+	return g->waited_ns > TIMEOUT_MS * NS_PER_MS + TIMEOUT_FACTOR * g->cost_ns;
 }
 
 static void fire(struct journal *j, const char *condition, int64_t now)
@@ -65,26 +85,32 @@ static void fire(struct journal *j, const char *condition, int64_t now)
 
 bool guards__tick(struct guards *g, const struct injector *injector, int64_t now)
 {
-	if (!g->e->n_guards || !analysis_worker__is_running(g->worker))
-		return false;
-	if (g->pending) {
-		int64_t elapsed_ns;
-		int fired, r;
+	const int64_t gap_ns = now - g->tick_ns;
+	int64_t cost_ns;
+	int fired, r;
 
-		r = analysis_worker__poll(g->worker, &fired, &elapsed_ns);
-		if (r < 0)
-			disable(g, "their process has died");
-		if (r <= 0)
-			return false;
+	if (!g->e->n_guards)
+		return false;
+	g->tick_ns = now;
+	r = analysis_worker__poll(g->worker, &fired, &cost_ns);
+	if (r < 0)
+		return abort_unguarded(
+			g, r == -EBADMSG ? "the record is unreadable" : "their process has died",
+			now);
+	if (!r)
+		return has_timed_out(g, gap_ns) &&
+		       abort_unguarded(g, "their process does not respond", now);
+	if (g->pending) {
 		g->pending = false;
 		if (fired >= 0) {
 			fire(g->journal, g->e->guards[fired].text, now);
 			return true;
 		}
-		if (g->next_ns < now + elapsed_ns * COST_FACTOR)
-			g->next_ns = now + elapsed_ns * COST_FACTOR;
+		g->checked_ns = g->requested_ns;
+		g->cost_ns = cost_ns;
+		if (g->next_ns < now + cost_ns * COST_FACTOR)
+			g->next_ns = now + cost_ns * COST_FACTOR;
 	}
-	if (now >= g->next_ns)
-		request_evaluation(g, injector, now);
-	return false;
+	r = now >= g->next_ns ? request_evaluation(g, injector, now) : 0;
+	return r && abort_unguarded(g, strerror(-r), now);
 }

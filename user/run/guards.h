@@ -22,7 +22,7 @@ void guards__free(struct guards *g);
 
 /*
  * Collects the last evaluation and requests the next one if it is due. Ends the run as aborted and
- * returns true if a guard has fired.
+ * returns true if a guard has fired, or if the guards can no longer be evaluated.
  */
 bool guards__tick(struct guards *g, const struct injector *injector, int64_t now);
 /* The run time at which the next evaluation is due. */

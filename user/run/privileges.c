@@ -115,6 +115,10 @@ int run__drop_privileges(const struct experiment *e, bool has_dir, bool permanen
 	for (size_t i = 0; i < e->n_faults; i++)
 		if (fault__is_process(&e->faults[i]))
 			keep |= CAP_BIT(CAP_KILL) | CAP_BIT(CAP_SYS_PTRACE);
+	/* Established connections are listed in the namespaces of processes, such as a lab's. */
+	for (size_t i = 0; i < e->n_faults; i++)
+		if (e->faults[i].match.existing)
+			keep |= CAP_BIT(CAP_SYS_PTRACE);
 	if (reads_vrrp(e))
 		keep |= CAP_BIT(CAP_NET_RAW);
 	/* The run directory may belong to another user, and workers run as another user. */

@@ -205,7 +205,17 @@ static int set_up(struct run *run, struct error *err)
 
 /* ---- waiting for events, before and after run time 0 ---- */
 
-/* Returns true if a probe or a client process has died. Checks at most once a second. */
+/* Ends the run and returns true if a probe or a client process has died. */
+static bool check_workers(struct run *run)
+{
+	if (!observer__check_failed(run->observer))
+		return false;
+	journal__impair_now(run->journal, IMPAIRMENT_WORKER_LOST, NULL, "%s",
+			    journal__reason(run->journal));
+	return true;
+}
+
+/* Like check_workers(), but at most once a second. */
 static bool worker_failed(struct run *run)
 {
 	int64_t now = clock__now();
@@ -213,7 +223,7 @@ static bool worker_failed(struct run *run)
 	if (now < run->next_worker_check_ns)
 		return false;
 	run->next_worker_check_ns = now + NS_PER_S;
-	return observer__check_failed(run->observer);
+	return check_workers(run);
 }
 
 /* Returns true if the run must end now. The journal then has the reason. */
@@ -514,7 +524,7 @@ static void finish(struct run *run, struct run_result *ret)
 	observer__stop_clients(run->observer);
 	/* Clients may have died since the last check, or failed to exit. */
 	if (journal__outcome(j) == RUN_COMPLETE)
-		observer__check_failed(run->observer);
+		check_workers(run);
 	journal__enter_phase(j, "final");
 	if (journal__outcome(j) == RUN_COMPLETE && observer__read_final(run->observer) &&
 	    *control__cancel_flag(run->control))
@@ -696,6 +706,8 @@ int run__execute(const struct experiment *e, const struct run_options *opts, str
 		r = run_experiment(&run, ret, err);
 
 	note_failure(&run, r, err);
+	if (journal__impairment(run.journal))
+		ret->impairment = xstrdup(journal__impairment(run.journal));
 	losses = observer__losses(run.observer);
 	lab_events__note_discarded_logs(run.lab, run.journal);
 	tear_down(&run);
@@ -724,6 +736,7 @@ bool run__is_over(const struct experiment *e, const struct run_options *opts, in
 void run_result__reset(struct run_result *r)
 {
 	free(r->dir);
+	free(r->impairment);
 	json_decref(r->summary);
 	json_decref(r->faults);
 	*r = (struct run_result){0};

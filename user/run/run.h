@@ -106,6 +106,7 @@ struct run_result {
 	json_t *summary;    /* NULL without a usable record, or if no report was wanted */
 	bool report_failed; /* the report could not be written completely */
 	json_t *faults;	    /* as injector__results(), for `chaos inject` */
+	char *impairment;   /* the text of the first "impairment" event, or NULL */
 	/* if nonzero, nothing was done because the run had ended this long ago */
 	int64_t ended_ago_ns;
 };

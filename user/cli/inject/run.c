@@ -101,6 +101,12 @@ static int execute(const struct experiment *e, struct run_options *opts,
 		cli__report_idle("nothing was hit", how->idle, idle.reasons, e->faults[0].name);
 		status = how->endless ? EXIT_PASS : EXIT_EXPECTATION;
 	}
+	if (res.impairment) {
+		fprintf(stderr, "chaos: the faults were not applied as requested: %s\n",
+			res.impairment);
+		if (status == EXIT_PASS && !how->endless)
+			status = EXIT_EXPECTATION;
+	}
 	json_decref(idle.reasons);
 	run_result__reset(&res);
 	return status;

@@ -441,6 +441,12 @@ void dataplane__set_window(struct dataplane *dp, size_t fault, unsigned int slot
 	__atomic_store_n(&w->end_ns, end_ns, __ATOMIC_RELEASE);
 }
 
+void dataplane__set_pulses(struct dataplane *dp, size_t fault, uint64_t period_ns, uint64_t on_ns)
+{
+	dp->maps.windows[fault].on_ns = on_ns;
+	dp->maps.windows[fault].period_ns = period_ns;
+}
+
 int64_t dataplane__triggered_at(const struct dataplane *dp, size_t fault)
 {
 	const struct chaos_window *w = &dp->maps.windows[fault].slot[0];
@@ -662,6 +668,12 @@ int dataplane__resync(struct dataplane *dp, bool changed, struct error *err)
 		err__collect(err, &one);
 	}
 	return first ? first : r;
+}
+
+bool dataplane__find_removed_hooks(struct dataplane *dp, struct error *err)
+{
+	bpf_log__begin();
+	return dp->hooks && hooks__find_removed(dp->hooks, err);
 }
 
 /* --- results ---------------------------------------------------------------------------------- */

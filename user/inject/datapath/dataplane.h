@@ -61,6 +61,11 @@ void dataplane__disarm(struct dataplane *dp);
  */
 void dataplane__set_window(struct dataplane *dp, size_t fault, unsigned int slot, uint64_t start_ns,
 			   uint64_t end_ns);
+/*
+ * Divides slot 0 of @fault into pulses of @on_ns that start every @period_ns. Call it before the
+ * slot is set.
+ */
+void dataplane__set_pulses(struct dataplane *dp, size_t fault, uint64_t period_ns, uint64_t on_ns);
 /* Returns the run time at which a packet triggered @fault (chaos_rule.trigger), or -1. */
 int64_t dataplane__triggered_at(const struct dataplane *dp, size_t fault);
 /* Changes only the end of a window, without interrupting the fault. */
@@ -159,6 +164,8 @@ struct dp_line_stats {
 	uint64_t overflowed;
 	/* Packets that passed without their fault because they could not enter the delay line. */
 	uint64_t no_line;
+	/* The longest time by which the TAP queue has been behind its departure times. */
+	int64_t late_ns;
 };
 /* -ENOENT: there is no delay line. */
 int dataplane__line_stats(struct dataplane *dp, struct dp_line_stats *ret);
@@ -184,6 +191,12 @@ int dataplane__event_fd(const struct dataplane *dp);
  * @err collects all failures.
  */
 int dataplane__resync(struct dataplane *dp, bool changed, struct error *err);
+
+/*
+ * Returns true if another program has removed hooks, and names one of them in @err. The next
+ * dataplane__resync() with @changed attaches them again.
+ */
+bool dataplane__find_removed_hooks(struct dataplane *dp, struct error *err);
 
 /*
  * Returns whether some rules are not installed yet because they need the slots of earlier faults.

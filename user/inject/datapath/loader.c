@@ -353,6 +353,8 @@ static void set_constants(const struct loader_input *in, struct chaos_constants 
 	c->have_content = match_flags(plan) & (CHAOS_MATCH_DNS | CHAOS_MATCH_HTTP);
 	c->have_faults = delay_line__needs(plan).any;
 	c->have_triggers = n_triggers(plan) > 0;
+	for (size_t i = 0; i < plan->n_faults; i++)
+		c->have_pulses |= plan->faults[i].has_pulses;
 	c->traffic_bin_ns = plan->traffic_bin_ns;
 	c->capture_snaplen = plan->capture_snaplen;
 	c->use_flow_cache = !c->have_owners && !c->have_content && !c->have_triggers &&

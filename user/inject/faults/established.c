@@ -67,7 +67,8 @@ static void reset_connection(const struct discover_netns *n, size_t socket, void
 	struct dp_connection c = connection_of(&n->sockets[socket]);
 	int r = dp_fault__resets(e->f, &c) ? snapshot__destroy_socket(e->s, n, socket) : 0;
 
-	if (!e->error)
+	/* The connection, or its whole namespace, may have ended since the snapshot. */
+	if (!e->error && r != -ENOENT && r != -ESRCH && r != -ESTALE)
 		e->error = r;
 }
 
@@ -102,9 +103,9 @@ struct established *established__begin(const struct inject_context *ctx, size_t 
 	*set = (struct established){.ctx = ctx, .fault = fault};
 	r = snapshot_and_register(set, &s, &err);
 	if (r)
-		journal__note(ctx->journal, NOTE_WARNING,
-			      "%s: cannot list all established connections: %s", f->name,
-			      err.msg[0] ? err.msg : strerror(-r));
+		journal__impair_now(ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+				    "%s: cannot list all established connections: %s", f->name,
+				    err.msg[0] ? err.msg : strerror(-r));
 	r = f->types & CHAOS_BIT_RESET ? reset_connections(set, &s) : 0;
 	if (r == -EOPNOTSUPP)
 		journal__note(
@@ -112,8 +113,9 @@ struct established *established__begin(const struct inject_context *ctx, size_t 
 			"%s: idle connections are reset when they send something: this kernel cannot abort them earlier (CONFIG_INET_DIAG_DESTROY)",
 			f->name);
 	else if (r)
-		journal__note(ctx->journal, NOTE_WARNING,
-			      "%s: not all idle connections were reset: %s", f->name, strerror(-r));
+		journal__impair_now(ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+				    "%s: not all idle connections were reset: %s", f->name,
+				    strerror(-r));
 	return set;
 }
 

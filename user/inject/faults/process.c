@@ -27,6 +27,7 @@ struct process_list {
 	pid_t *v;
 	size_t n;
 	int n_pods; /* pods that the agent deletes */
+	int error;  /* of a process that could not be killed */
 };
 
 static bool has_type(const struct fault *f, enum process_fault_type type)
@@ -49,8 +50,13 @@ static void add_process(const struct snapshot *s, const struct discover_process 
 	    process__is_ancestor(s, p, snapshot__process(s, s->self)))
 		return;
 	fd = discover_process__open(p->pid, p->start);
-	if (fd < 0 || (has_type(f, FAULT_KILL) && pidfd_send_signal(fd, SIGKILL, NULL, 0)))
+	if (fd < 0)
 		return;
+	if (has_type(f, FAULT_KILL) && pidfd_send_signal(fd, SIGKILL, NULL, 0)) {
+		if (errno != ESRCH)
+			ret->error = -errno;
+		return;
+	}
 	*ARRAY_ADD(ret->v, ret->n) = p->pid;
 }
 
@@ -204,8 +210,9 @@ static bool fails_disk(const struct fault *f)
 	return has_type(f, FAULT_DISK) && f->disk == DISK_ERRORS;
 }
 
-static int apply_to_node(struct process_faults *pf, const struct process_fault_state *fs,
-			 const char *node)
+/* Returns the number of processes that @fs affects on @node. */
+static int try_on_node(struct process_faults *pf, const struct process_fault_state *fs,
+		       const char *node)
 {
 	const struct fault *f = fs->f;
 	int r;
@@ -214,17 +221,25 @@ static int apply_to_node(struct process_faults *pf, const struct process_fault_s
 		r = has_type(f, FAULT_CLOCK) ? set_clock(pf, fs, node)
 		    : fails_disk(f)	     ? lab__fail_disk(pf->ctx->lab, node, f->name, NULL)
 					     : lab__fill_disk(pf->ctx->lab, node, true);
-		if (r) {
-			journal__note(pf->ctx->journal, NOTE_ERROR, "%s: %s: %s", f->name, node,
-				      strerror(-r));
+		if (r)
 			return r;
-		}
 		return lab__kill(pf->ctx->lab, node, NULL, 0);
 	}
 	if (has_type(f, FAULT_PAUSE))
 		return lab__kill(pf->ctx->lab, node, f->process.name, SIGSTOP);
 	return lab__terminate(pf->ctx->lab, node, f->process.name,
 			      has_type(f, FAULT_KILL) ? SIGKILL : SIGTERM, f->name);
+}
+
+static int apply_to_node(struct process_faults *pf, const struct process_fault_state *fs,
+			 const char *node)
+{
+	int r = try_on_node(pf, fs, node);
+
+	if (r < 0)
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, fs->f->name,
+				    "%s: %s: %s", fs->f->name, node, strerror(-r));
+	return r;
 }
 
 bool process_fault__detects_hits(const struct fault *f)
@@ -250,10 +265,14 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 			    : (int)outside.n;
 	free(outside.v);
 	if (r < 0)
-		journal__note(
-			pf->ctx->journal, NOTE_WARNING, "%s: %s", f->name,
+		journal__impair_now(
+			pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name, "%s: %s", f->name,
 			r == -EPERM ? "not permitted to stop the processes; is a debugger attached?"
 				    : strerror(-r));
+	if (outside.error)
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+				    "%s: not all processes were killed: %s", f->name,
+				    strerror(-outside.error));
 	n += outside.n_pods + (r > 0 ? r : 0);
 	fault__describe(f, description, sizeof(description));
 	journal__log(pf->ctx->journal, t_ns, "%s: %s: %d %s%s", f->name, description, n,
@@ -298,9 +317,9 @@ static void revert_clock_or_disk(struct process_faults *pf, const struct fault *
 					 : lab__fill_disk(pf->ctx->lab, node, false);
 
 	if (r)
-		journal__note(pf->ctx->journal, NOTE_ERROR,
-			      "%s: the effect on %s could not be undone: %s", f->name, node,
-			      strerror(-r));
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+				    "%s: the effect on %s could not be undone: %s", f->name, node,
+				    strerror(-r));
 	else if (has_type(f, FAULT_CLOCK) && !clock_was_read)
 		journal__note(
 			pf->ctx->journal, NOTE_WARNING,
@@ -326,8 +345,8 @@ static int revert_on_node(struct process_faults *pf, const struct process_fault_
 	r = fails_disk(f) ? lab__fail_disk(pf->ctx->lab, node, NULL, &err)
 			  : lab__restart(pf->ctx->lab, node, f->process.name, &err);
 	if (r < 0) {
-		journal__note(pf->ctx->journal, NOTE_ERROR, "%s: not restarted: %s", f->name,
-			      err.msg);
+		journal__impair_now(pf->ctx->journal, IMPAIRMENT_FAULT_FAILED, f->name,
+				    "%s: not restarted: %s", f->name, err.msg);
 		return 0;
 	}
 	/* Servers may survive a failing disk, in which case none was restarted. */

@@ -5,6 +5,7 @@
 #include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/compare.h"
 #include "lib/hits.h"
 #include "spec/faults/after.h"
 #include "spec/faults/endpoint_set.h"
@@ -21,12 +22,30 @@ enum {
  */
 #define ROLE_WAIT_NS (10 * NS_PER_S)
 
+/*
+ * On a busy host the controller is a little late for everything. It may be late by a quarter of a
+ * window, within these bounds.
+ */
+#define TOLERANCE_MIN_NS (250 * NS_PER_MS)
+#define TOLERANCE_MAX_NS NS_PER_S
+
+#define SECONDS(ns) ((double)(ns) / NS_PER_S)
+
+/* The time in which a fault should have been active but was not, over consecutive windows. */
+struct missed_time {
+	struct impairment event;
+	bool any, intolerable;
+};
+
 struct timeline {
 	const struct inject_context *ctx;
 	struct fault_state *faults;
 	struct process_faults *processes;
 	bool leased; /* windows end with the lease, which is renewed every second */
 	int64_t lease_ns, lease_end_ns;
+	int64_t tick_ns;      /* the time of the previous tick */
+	const int64_t *clock; /* see timeline__set_clock() */
+	bool disarmed;
 	bool capacity_freed; /* a fault has ended; see dataplane__has_deferred_rules() */
 };
 
@@ -64,6 +83,59 @@ json_t *timeline__pods_to_delete(const struct timeline *tl)
 	return process_faults__pods_to_delete(tl->processes);
 }
 
+void timeline__set_clock(struct timeline *tl, const int64_t *now)
+{
+	tl->clock = now;
+}
+
+/* The time of a tick can be long past, because the controller may stall at any point. */
+static int64_t current_time(const struct timeline *tl)
+{
+	return tl->clock ? *tl->clock : journal__now(tl->ctx->journal);
+}
+
+static int64_t earlier(int64_t a, int64_t b)
+{
+	return a < b ? a : b;
+}
+
+static int64_t later(int64_t a, int64_t b)
+{
+	return a > b ? a : b;
+}
+
+/* ---- lateness ---- */
+
+static int64_t tolerance(const struct window *w)
+{
+	return CLAMP((w->end_ns - w->start_ns) / 4, TOLERANCE_MIN_NS, TOLERANCE_MAX_NS);
+}
+
+/* The fault was due at @from, but was off until @until, which may be after its window. */
+static void add_missed(struct missed_time *m, const struct fault_state *fs,
+		       enum impairment_kind kind, int64_t from, int64_t until)
+{
+	const struct window *w = &fs->windows->v[fs->next];
+
+	if (until <= from)
+		return;
+	if (!m->any)
+		m->event = (struct impairment){.kind = kind, .fault = fs->f->name, .from_ns = from};
+	m->any = true;
+	m->event.to_ns = earlier(until, w->end_ns);
+	m->intolerable |= kind == IMPAIRMENT_LEASE_LAPSED || until - from > tolerance(w);
+}
+
+static void record_missed(const struct timeline *tl, const struct missed_time *m)
+{
+	if (m->intolerable)
+		journal__impair(tl->ctx->journal, &m->event,
+				"%s: the fault was off from %.1f s to %.1f s: chaos was stalled%s",
+				m->event.fault, SECONDS(m->event.from_ns), SECONDS(m->event.to_ns),
+				m->event.kind == IMPAIRMENT_LEASE_LAPSED ? ", and the lease ended"
+									 : "");
+}
+
 /* ---- windows and the lease ---- */
 
 size_t timeline__first(const struct windows *w, int64_t now)
@@ -79,52 +151,69 @@ static uint64_t kernel_end(const struct timeline *tl, const struct window *w)
 	return end > 0 ? (uint64_t)end : 0;
 }
 
+static bool has_pulses(const struct timeline *tl, const struct fault_state *fs)
+{
+	return tl->ctx->plan->dp.faults[fs->i].has_pulses;
+}
+
 /* Writes window @k of the fault to its slot, which window k - 2 no longer needs. */
-static void program_window(struct timeline *tl, const struct fault_state *fs, size_t k)
+static void program_window(struct timeline *tl, struct fault_state *fs, size_t k)
 {
 	const struct windows *w = fs->windows;
 
 	/* A window with only_if is programmed by begin_if_role() when it starts. */
-	if (k < w->n && !fs->f->only_if.resource && !fs->waiting)
-		dataplane__set_window(tl->ctx->dp, fs->i, k % CHAOS_WINDOWS,
-				      (uint64_t)w->v[k].start_ns, kernel_end(tl, &w->v[k]));
+	if (k >= w->n || fs->f->only_if.resource || has_pulses(tl, fs))
+		return;
+	fs->loaded_ns[k % CHAOS_WINDOWS] = current_time(tl);
+	dataplane__set_window(tl->ctx->dp, fs->i, k % CHAOS_WINDOWS, (uint64_t)w->v[k].start_ns,
+			      kernel_end(tl, &w->v[k]));
 }
 
-static void move_ends(struct timeline *tl)
+/* Programs as many windows as the kernel can hold, from fs->next on. */
+static void program_windows(struct timeline *tl, struct fault_state *fs)
 {
-	for (const struct fault_state *fs = tl->faults; fs->f; fs++) {
-		size_t last = fs->next + (fs->f->only_if.resource ? fs->active : CHAOS_WINDOWS);
+	const struct windows *w = fs->windows;
 
-		for (size_t k = fs->next; !fs->waiting && k < fs->windows->n && k < last; k++)
-			dataplane__set_window_end(tl->ctx->dp, fs->i, k % CHAOS_WINDOWS,
-						  kernel_end(tl, &fs->windows->v[k]));
+	for (size_t k = 0; k < CHAOS_WINDOWS; k++)
+		program_window(tl, fs, fs->next + k);
+	if (!has_pulses(tl, fs) || fs->next >= w->n)
+		return;
+	for (size_t k = 0; k < CHAOS_WINDOWS; k++)
+		fs->loaded_ns[k] = current_time(tl);
+	dataplane__set_pulses(tl->ctx->dp, fs->i, (uint64_t)fs->f->every_ns,
+			      (uint64_t)(w->v[0].end_ns - w->v[0].start_ns));
+	dataplane__set_window(tl->ctx->dp, fs->i, 0, (uint64_t)w->v[fs->next].start_ns,
+			      kernel_end(tl, &w->v[w->n - 1]));
+}
+
+static void move_ends(struct timeline *tl, const struct fault_state *fs)
+{
+	const struct windows *w = fs->windows;
+	size_t last = fs->next + (fs->f->only_if.resource ? fs->active : CHAOS_WINDOWS);
+
+	if (has_pulses(tl, fs) && fs->next < w->n) {
+		dataplane__set_window_end(tl->ctx->dp, fs->i, 0, kernel_end(tl, &w->v[w->n - 1]));
+		return;
 	}
-}
-
-/* Returns true if the window of an active fault extends beyond the lease. */
-static bool any_beyond_lease(const struct timeline *tl)
-{
-	for (const struct fault_state *fs = tl->faults; fs->f; fs++)
-		if (fs->active && fs->windows->v[fs->next].end_ns > tl->lease_end_ns)
-			return true;
-	return false;
+	for (size_t k = fs->next; k < w->n && k < last; k++)
+		dataplane__set_window_end(tl->ctx->dp, fs->i, k % CHAOS_WINDOWS,
+					  kernel_end(tl, &w->v[k]));
 }
 
 void timeline__renew(struct timeline *tl, int64_t now)
 {
-	int64_t previous = tl->lease_end_ns, lease = tl->lease_ns;
-	bool lapsed = now > previous && any_beyond_lease(tl);
+	const int64_t previous = tl->lease_end_ns;
 
-	if (!tl->leased || now < previous - lease + NS_PER_S)
+	if (!tl->leased || now < previous - tl->lease_ns + NS_PER_S)
 		return;
-	tl->lease_end_ns = now + lease;
-	move_ends(tl);
-	if (lapsed)
-		journal__note(
-			tl->ctx->journal, NOTE_WARNING,
-			"faults were off for up to %.1f s, until %.1f s: chaos got no CPU time, and their lease of %d s ended",
-			(double)(now - previous) / NS_PER_S, (double)now / NS_PER_S,
-			(int)(lease / NS_PER_S));
+	tl->lease_end_ns = now + tl->lease_ns;
+	for (struct fault_state *fs = tl->faults; fs->f; fs++) {
+		if (fs->waiting)
+			continue;
+		move_ends(tl, fs);
+		if (now > previous && !fault__is_process(fs->f))
+			fs->lapse = (struct window){previous, now};
+	}
 }
 
 int64_t timeline__lease_end(const struct timeline *tl)
@@ -213,6 +302,21 @@ static void shift_windows(const struct timeline *tl, const struct fault_state *f
 	w->n = n;
 }
 
+/* A trigger that is noticed at @now may have occurred since the last tick, but not before @t. */
+static void check_trigger_delay(const struct timeline *tl, const struct fault_state *fs, int64_t t,
+				int64_t now)
+{
+	const struct impairment event = {.kind = IMPAIRMENT_WINDOW_MISSED,
+					 .fault = fs->f->name,
+					 .from_ns = later(t, tl->tick_ns),
+					 .to_ns = now};
+
+	if (now - event.from_ns > TOLERANCE_MAX_NS)
+		journal__impair(tl->ctx->journal, &event,
+				"%s: its trigger was noticed up to %.1f s late: chaos was stalled",
+				fs->f->name, SECONDS(now - event.from_ns));
+}
+
 /* Returns true once the windows of the fault are known, or the fault is skipped. */
 static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t now)
 {
@@ -249,8 +353,10 @@ static bool poll_trigger(struct timeline *tl, struct fault_state *fs, int64_t no
 	    (now < start || !find_leader(tl, f->only_if.resource, NULL)))
 		return false;
 	/* A step starts at the same time on all nodes, so its start is not moved. */
-	if (start < now && !f->after.packets && !f->after.step)
-		start = now;
+	if (!f->after.packets && !f->after.step) {
+		check_trigger_delay(tl, fs, f->after.fault ? start : f->at_ns, now);
+		start = later(start, now);
+	}
 	if (!f->after.step)
 		journal__log(tl->ctx->journal, now, "%s: starts after %s", f->name, buf);
 	shift_windows(tl, fs, start - f->at_ns);
@@ -324,6 +430,14 @@ void timeline__read_counts(struct timeline *tl, size_t fault)
 	dataplane__total(tl->ctx->dp, fault, &tl->faults[fault].total);
 }
 
+/* The run time of the last hit in fault_state.total, or -1. */
+static int64_t last_hit(const struct timeline *tl, const struct fault_state *fs)
+{
+	return fs->total.last_hit_ns
+		       ? (int64_t)fs->total.last_hit_ns - journal__t0(tl->ctx->journal)
+		       : -1;
+}
+
 /* ---- starting and ending faults ---- */
 
 /* Records the @event "armed", "first_hit" or "cleared". */
@@ -365,7 +479,8 @@ static void begin_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 	fs->active = true;
 	fs->started_ns = t_ns;
 	fs->hit = false;
-	fs->before = fs->total;
+	if (!fs->counts_pending)
+		fs->before = fs->total;
 	fs->established = established__begin(tl->ctx, fs->i);
 	record_fault(tl, fs, "armed", t_ns);
 	journal__log(tl->ctx->journal, t_ns, "%s: armed", fs->f->name);
@@ -376,13 +491,18 @@ static void begin_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 /* Ends the fault. With only_if, its window may continue on another endpoint. */
 static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_ns)
 {
-	const bool packets = !fault__is_process(fs->f);
+	bool packets = !fault__is_process(fs->f);
 	char buf[256];
 
+	t_ns = later(t_ns, fs->started_ns);
 	if (packets) {
 		timeline__read_counts(tl, fs->i);
+		/* After a stall, the counters may include the hits of later windows. */
+		fs->counts_pending = fs->next + 1 < fs->windows->n &&
+				     last_hit(tl, fs) >= fs->windows->v[fs->next + 1].start_ns;
+		packets = !fs->counts_pending;
 	} else {
-		check_process_hit(tl, fs, journal__now(tl->ctx->journal));
+		check_process_hit(tl, fs, t_ns);
 		process_faults__end(tl->processes, fs->i);
 	}
 	record_fault(tl, fs, "cleared", t_ns);
@@ -404,28 +524,54 @@ static void end_window(struct timeline *tl, struct fault_state *fs, int64_t t_ns
 }
 
 /*
- * The kernel has the time of the hit only for the first window. Later hits get the time at which
- * they are polled.
+ * The kernel has only the times of the first and the last hit of a fault, so in later windows the
+ * first hit is the last one before the poll. @end_ns is the end of the active window.
  */
-static void check_hit(struct timeline *tl, struct fault_state *fs, int64_t now)
+static void check_hit(struct timeline *tl, struct fault_state *fs, int64_t end_ns)
 {
-	int64_t t_ns = now;
+	int64_t t_ns;
 
 	if (fault__is_process(fs->f)) {
-		check_process_hit(tl, fs, now);
+		check_process_hit(tl, fs, current_time(tl));
 		return;
 	}
 	if (dataplane__total(tl->ctx->dp, fs->i, &fs->total) < 0 || fs->hit ||
-	    fs->total.last_hit_ns == fs->before.last_hit_ns)
+	    !fs->total.last_hit_ns)
 		return;
-	if (fs->next == fs->first && fs->total.first_hit_ns)
-		t_ns = (int64_t)fs->total.first_hit_ns - journal__t0(tl->ctx->journal);
+	t_ns = (int64_t)fs->total.first_hit_ns - journal__t0(tl->ctx->journal);
+	if (t_ns < fs->started_ns)
+		t_ns = last_hit(tl, fs);
+	if (t_ns < fs->started_ns || t_ns >= end_ns)
+		return;
 	record_hit(tl, fs, t_ns);
 	journal__log(tl->ctx->journal, t_ns, "%s: first packet hit", fs->f->name);
 }
 
+/*
+ * Starts a fault that has no effect until the controller applies it, and that was due at @due_ns.
+ * If the window is already over, only a fault on processes that is slightly late still starts.
+ */
+static void begin_by_controller(struct timeline *tl, struct fault_state *fs, int64_t due_ns,
+				struct missed_time *missed)
+{
+	const struct window *w = &fs->windows->v[fs->next];
+	const int64_t now = current_time(tl);
+
+	add_missed(missed, fs, IMPAIRMENT_WINDOW_MISSED, due_ns, now);
+	if (tl->disarmed ||
+	    (now >= w->end_ns && (!fault__is_process(fs->f) || now - due_ns > tolerance(w)))) {
+		fs->skipped = true;
+		return;
+	}
+	if (fs->f->only_if.resource)
+		dataplane__set_window(tl->ctx->dp, fs->i, fs->next % CHAOS_WINDOWS, (uint64_t)now,
+				      kernel_end(tl, w));
+	begin_fault(tl, fs, now);
+}
+
 /* Starts window fs->next of a fault with only_if, or skips it. */
-static void begin_if_role(struct timeline *tl, struct fault_state *fs, int64_t now)
+static void begin_if_role(struct timeline *tl, struct fault_state *fs, int64_t now,
+			  struct missed_time *missed)
 {
 	const struct only_if *o = &fs->f->only_if;
 	const struct window *w = &fs->windows->v[fs->next];
@@ -434,17 +580,81 @@ static void begin_if_role(struct timeline *tl, struct fault_state *fs, int64_t n
 		return;
 	if (fs->has_role <= 0 && o->follow)
 		return;
-	if (o->follow)
-		now = journal__now(tl->ctx->journal);
 	if (fs->has_role <= 0) {
 		fs->skipped = true;
 		journal__log(tl->ctx->journal, now, "%s: skipped, because %s is not a %s of %s",
 			     fs->f->name, o->endpoint, fault_role_names[o->role], o->resource);
 		return;
 	}
-	dataplane__set_window(tl->ctx->dp, fs->i, fs->next % CHAOS_WINDOWS, (uint64_t)now,
-			      kernel_end(tl, w));
-	begin_fault(tl, fs, now);
+	/* Until the previous tick, the endpoint was not known to have the role. */
+	begin_by_controller(tl, fs, earlier(later(w->start_ns, tl->tick_ns), w->end_ns), missed);
+}
+
+/* Records the start of a window that the kernel has started by itself, if it had it in time. */
+static void begin_by_kernel(struct timeline *tl, struct fault_state *fs, int64_t due_ns,
+			    struct missed_time *missed)
+{
+	const bool lapsed = due_ns >= fs->lapse.start_ns && due_ns < fs->lapse.end_ns;
+	const int64_t t_ns =
+		later(lapsed ? fs->lapse.end_ns : due_ns, fs->loaded_ns[fs->next % CHAOS_WINDOWS]);
+
+	add_missed(missed, fs, lapsed ? IMPAIRMENT_LEASE_LAPSED : IMPAIRMENT_WINDOW_MISSED, due_ns,
+		   t_ns);
+	if (t_ns < fs->windows->v[fs->next].end_ns && !(tl->disarmed && t_ns > due_ns))
+		begin_fault(tl, fs, t_ns);
+	else
+		fs->skipped = true;
+}
+
+static void begin_window(struct timeline *tl, struct fault_state *fs, int64_t now,
+			 struct missed_time *missed)
+{
+	/* A fault that was already active when this process joined had no effect here until then. */
+	const int64_t due_ns =
+		later(fs->windows->v[fs->next].start_ns, journal__joined(tl->ctx->journal));
+
+	if (fs->f->only_if.resource)
+		begin_if_role(tl, fs, now, missed);
+	else if (fault__is_process(fs->f) || fs->f->match.existing)
+		begin_by_controller(tl, fs, due_ns, missed);
+	else
+		begin_by_kernel(tl, fs, due_ns, missed);
+}
+
+/* If the lease has lapsed during the active window, records the two parts of the window. */
+static void split_at_lapse(struct timeline *tl, struct fault_state *fs, struct missed_time *missed)
+{
+	const struct window *w = &fs->windows->v[fs->next], lapse = fs->lapse;
+
+	if (fs->started_ns >= lapse.start_ns || w->end_ns <= lapse.start_ns)
+		return;
+	check_hit(tl, fs, lapse.start_ns);
+	clear_fault(tl, fs, lapse.start_ns);
+	add_missed(missed, fs, IMPAIRMENT_LEASE_LAPSED, lapse.start_ns, lapse.end_ns);
+	if (lapse.end_ns < w->end_ns && !tl->disarmed)
+		begin_fault(tl, fs, lapse.end_ns);
+	else
+		fs->skipped = true;
+}
+
+/* Returns when the active fault on processes ends: now, or with the run if that is about now. */
+static int64_t end_of_process_fault(struct timeline *tl, const struct fault_state *fs)
+{
+	const struct window *w = &fs->windows->v[fs->next];
+	const int64_t now = current_time(tl);
+	const struct impairment event = {.kind = IMPAIRMENT_WINDOW_OVERRUN,
+					 .fault = fs->f->name,
+					 .from_ns = w->end_ns,
+					 .to_ns = now};
+
+	/* What comes after the end of the run matters less. */
+	if (now - w->end_ns <=
+	    (w->end_ns < tl->ctx->e->duration_ns ? tolerance(w) : TOLERANCE_MAX_NS))
+		return earlier(now, tl->ctx->e->duration_ns);
+	journal__impair(tl->ctx->journal, &event,
+			"%s: the fault ended %.1f s late, at %.1f s: chaos was stalled",
+			fs->f->name, SECONDS(now - w->end_ns), SECONDS(now));
+	return now;
 }
 
 /*
@@ -457,65 +667,103 @@ static void follow_role(struct timeline *tl, struct fault_state *fs)
 
 	if (!o->follow || !fs->active || !tl->ctx->hooks.lost_role(tl->ctx->hooks.arg, o))
 		return;
-	now = journal__now(tl->ctx->journal); /* pausing processes takes time */
+	now = current_time(tl); /* pausing processes takes time */
 	dataplane__set_window_end(tl->ctx->dp, fs->i, fs->next % CHAOS_WINDOWS, (uint64_t)now);
 	clear_fault(tl, fs, now);
 }
 
+/* The trigger has occurred, so the windows are known. */
+static void stop_waiting(struct timeline *tl, struct fault_state *fs, int64_t now)
+{
+	const struct chaos_trigger *trigger = &tl->ctx->plan->dp.faults[fs->i].rule.trigger;
+	int64_t kernel_end_ns;
+
+	fs->waiting = false;
+	tl->capacity_freed = true;
+	program_windows(tl, fs);
+	if (!trigger->packets || !fs->windows->n)
+		return;
+	/* The kernel has started the first window by itself, with a lease of its own. */
+	fs->loaded_ns[0] = 0;
+	kernel_end_ns = fs->windows->v[0].start_ns + (int64_t)trigger->for_ns;
+	if (now > kernel_end_ns && kernel_end_ns < fs->windows->v[0].end_ns)
+		fs->lapse = (struct window){kernel_end_ns, now};
+}
+
 static void tick_fault(struct timeline *tl, struct fault_state *fs, int64_t now)
 {
-	const bool depends = fs->f->only_if.resource;
-	const struct windows *w = fs->windows;
+	struct missed_time missed = {0};
 
-	if (fs->waiting && poll_trigger(tl, fs, now)) {
-		fs->waiting = false;
-		tl->capacity_freed = true;
-		for (size_t k = 0; k < CHAOS_WINDOWS; k++)
-			program_window(tl, fs, k);
-	}
-	while (!fs->waiting && fs->next < w->n && now >= w->v[fs->next].start_ns) {
-		/*
-		 * A fault that was already active when this process joined had no effect here until
-		 * then.
-		 */
-		if (!fs->active && !fs->skipped && depends)
-			begin_if_role(tl, fs, now);
-		else if (!fs->active && !depends)
-			begin_fault(tl, fs,
-				    w->v[fs->next].start_ns > journal__joined(tl->ctx->journal)
-					    ? w->v[fs->next].start_ns
-					    : journal__joined(tl->ctx->journal));
+	if (fs->waiting && poll_trigger(tl, fs, now))
+		stop_waiting(tl, fs, now);
+	while (!fs->waiting && fs->next < fs->windows->n) {
+		const struct window *w = &fs->windows->v[fs->next];
+
+		if (now < w->start_ns)
+			break;
+		if (!fs->active && !fs->skipped)
+			begin_window(tl, fs, now, &missed);
 		if (fs->active)
-			check_hit(tl, fs, now);
-		if (tl->ctx->e->until_stopped || now < w->v[fs->next].end_ns) {
+			split_at_lapse(tl, fs, &missed);
+		if (fs->active)
+			check_hit(tl, fs, w->end_ns);
+		if (tl->ctx->e->until_stopped || now < w->end_ns) {
 			follow_role(tl, fs);
 			break;
 		}
-		end_window(tl, fs, w->v[fs->next].end_ns);
+		end_window(tl, fs,
+			   fs->active && fault__is_process(fs->f) ? end_of_process_fault(tl, fs)
+								  : w->end_ns);
 		program_window(tl, fs, fs->next + CHAOS_WINDOWS - 1);
 	}
+	record_missed(tl, &missed);
 }
 
 void timeline__prime(struct timeline *tl, int64_t now)
 {
-	tl->leased = tl->ctx->e->until_stopped || dataplane__outlives_process(tl->ctx->dp);
+	const struct experiment *e = tl->ctx->e;
+	const int64_t joined = journal__joined(tl->ctx->journal);
+
+	tl->leased = e->until_stopped || e->endless || e->n_guards ||
+		     dataplane__outlives_process(tl->ctx->dp);
 	tl->lease_end_ns = now + tl->lease_ns;
-	tl->capacity_freed = journal__joined(tl->ctx->journal) > 0;
+	tl->tick_ns = now;
+	tl->capacity_freed = joined > 0;
 	for (struct fault_state *fs = tl->faults; fs->f; fs++) {
 		/* A step may have started before this node joined. */
 		fs->waiting = fs->f->after.set && !(fs->f->after.step && poll_trigger(tl, fs, now));
-		fs->first =
-			journal__joined(tl->ctx->journal)
-				? timeline__first(fs->windows, journal__joined(tl->ctx->journal))
-				: 0;
+		fs->first = joined ? timeline__first(fs->windows, joined) : 0;
 		fs->next = tl->ctx->plan->dp.faults[fs->i].next_window = fs->first;
+		if (!fs->waiting)
+			program_windows(tl, fs);
+		/* Nothing is observed yet, so the usual time for starting does not count. */
 		for (size_t k = 0; k < CHAOS_WINDOWS; k++)
-			program_window(tl, fs, fs->first + k);
+			if (fs->loaded_ns[k] - joined <= TOLERANCE_MAX_NS)
+				fs->loaded_ns[k] = 0;
 	}
+}
+
+/* Installs the rules that had to wait until other faults ended (dataplane.h). */
+static void install_deferred_rules(struct timeline *tl, int64_t now)
+{
+	const struct impairment event = {
+		.kind = IMPAIRMENT_NOT_ATTACHED, .from_ns = tl->tick_ns, .to_ns = now};
+
+	inject_context__resync(tl->ctx, true);
+	for (const struct fault_state *fs = tl->faults; fs->f; fs++)
+		if (now - tl->tick_ns > TOLERANCE_MAX_NS && fs->started_ns > tl->tick_ns) {
+			journal__impair(
+				tl->ctx->journal, &event,
+				"faults that started between %.1f s and %.1f s may have had no rules in the kernel: chaos was stalled",
+				SECONDS(tl->tick_ns), SECONDS(now));
+			return;
+		}
 }
 
 void timeline__tick(struct timeline *tl, int64_t now)
 {
+	if (!tl->disarmed)
+		now = current_time(tl);
 	timeline__renew(tl, now);
 	/* Query all roles first: once one server is killed, another may take over its role. */
 	for (struct fault_state *fs = tl->faults; fs->f; fs++)
@@ -524,8 +772,9 @@ void timeline__tick(struct timeline *tl, int64_t now)
 	for (struct fault_state *fs = tl->faults; fs->f; fs++)
 		tick_fault(tl, fs, now);
 	if (tl->capacity_freed && dataplane__has_deferred_rules(tl->ctx->dp))
-		inject_context__resync(tl->ctx, true);
+		install_deferred_rules(tl, now);
 	tl->capacity_freed = false;
+	tl->tick_ns = now;
 }
 
 int64_t timeline__next(const struct timeline *tl, int64_t now)
@@ -552,9 +801,11 @@ int64_t timeline__next(const struct timeline *tl, int64_t now)
 	return next;
 }
 
-void timeline__end(struct timeline *tl, int64_t now)
+void timeline__finish(struct timeline *tl, int64_t now, int64_t end_ns)
 {
+	tl->disarmed = true;
+	timeline__tick(tl, now);
 	for (struct fault_state *fs = tl->faults; fs->f; fs++)
 		if (fs->active)
-			end_window(tl, fs, now);
+			end_window(tl, fs, end_ns);
 }

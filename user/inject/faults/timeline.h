@@ -1,9 +1,12 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
 /*
  * timeline.h: moves each fault through its windows. The kernel switches packet faults on and off by
- * its own clock; the timeline programs the active window and the next one, renews the lease, waits
+ * its own clock; the timeline programs the active window and the next one, or all of them if they are periodic, renews the lease, waits
  * for the triggers of `after` and the roles of `only_if`, and records what happened. All times are
  * run time.
+ *
+ * "armed" and "cleared" have the times at which a fault really started and ended. If the controller
+ * was late, these differ from the plan, and beyond a tolerance that is an impairment.
  */
 #ifndef CHAOS_INJECT_TIMELINE_H
 #define CHAOS_INJECT_TIMELINE_H
@@ -31,6 +34,9 @@ struct fault_state {
 	bool has_writes;
 	uint64_t writes; /* successful writes before it started to wait; valid if @has_writes */
 	struct established *established;
+	int64_t loaded_ns[CHAOS_WINDOWS]; /* when the window of each slot reached the kernel */
+	struct window lapse;		  /* the last time in which it had no lease */
+	bool counts_pending; /* the hits of its last window will be logged with the next one's */
 };
 
 struct timeline;
@@ -38,6 +44,9 @@ struct timeline;
 /* @lease_ns is how long faults last if the lease is not renewed. */
 struct timeline *timeline__new(const struct inject_context *ctx, int64_t lease_ns);
 void timeline__free(struct timeline *tl);
+
+/* For tests: the timeline reads the current time from *@now instead of the clock. */
+void timeline__set_clock(struct timeline *tl, const int64_t *now);
 
 /* Programs the first windows. Call it immediately before the faults are armed. */
 void timeline__prime(struct timeline *tl, int64_t now);
@@ -47,8 +56,8 @@ void timeline__renew(struct timeline *tl, int64_t now);
 void timeline__tick(struct timeline *tl, int64_t now);
 /* The time of the next change, or INT64_MAX. */
 int64_t timeline__next(const struct timeline *tl, int64_t now);
-/* All faults were disarmed at @now. Records the end of those that were active. */
-void timeline__end(struct timeline *tl, int64_t now);
+/* All faults were disarmed at @now. Those that are still active then end at @end_ns. */
+void timeline__finish(struct timeline *tl, int64_t now, int64_t end_ns);
 
 /* The state of each fault, terminated by a zeroed element. */
 const struct fault_state *timeline__faults(const struct timeline *tl);

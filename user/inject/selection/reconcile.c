@@ -39,7 +39,6 @@ struct reconciler {
 	int64_t rescan_ns; /* time to match even without an event */
 	int64_t retry_ns;  /* backoff while pods of the members file are missing */
 	bool dirty;	   /* an event may have changed what matches */
-	bool warned;	   /* the user was warned that matching fails */
 	bool scope_changed;
 	bool pending; /* the last change has not reached the data plane yet */
 };
@@ -139,6 +138,8 @@ static void report_change(void *arg, const struct member_change *change)
 	if (change->endpoint != changes->endpoint)
 		log_endpoint(changes);
 	changes->endpoint = change->endpoint;
+	if (change->joined)
+		impairments__added(ctx->impairments, journal__now(ctx->journal));
 	escape__string(change->what, &safe);
 	for (char *c = what; (c = strchr(c, '\n'));)
 		*c = '?';
@@ -159,15 +160,15 @@ static void report_change(void *arg, const struct member_change *change)
 
 /* ---- matching again ---- */
 
-/* Passes on -EINVAL, which ends the run. Other errors of a match produce a single warning. */
-static int handle_match_error(struct reconciler *rc, int r, const struct error *err)
+/* Passes on -EINVAL, which ends the run. After other errors the old members stay in effect. */
+static int handle_match_error(struct reconciler *rc, int r, struct error *err)
 {
 	if (r == -EINVAL)
 		return r;
-	if (r && !rc->warned)
-		journal__note(rc->ctx->journal, NOTE_WARNING,
-			      "cannot update what the selectors match: %s", err->msg);
-	rc->warned |= r != 0;
+	if (r) {
+		err__prefix(err, "cannot update what the selectors match");
+		inject_context__updated(rc->ctx, UPDATE_SELECTORS, err->msg);
+	}
 	return 0;
 }
 
@@ -176,10 +177,11 @@ static bool reload_members(struct reconciler *rc)
 {
 	struct error err = {0};
 	int r = rc->selection->members ? members_file__reload(rc->selection->members, &err) : 0;
+	_cleanup_free_ char *message =
+		r < 0 ? xasprintf("%s; the targets of the faults do not change", err.msg) : NULL;
 
-	if (r < 0)
-		journal__note(rc->ctx->journal, NOTE_WARNING,
-			      "%s; the targets of the faults do not change", err.msg);
+	if (r)
+		inject_context__updated(rc->ctx, UPDATE_MEMBERS_FILE, message);
 	return r > 0;
 }
 
@@ -220,10 +222,10 @@ static void exempt_node(struct reconciler *rc)
 {
 	struct plan *p = rc->ctx->plan;
 	int r = exempt__node(&p->node_exempts, &p->dp, rc->ctx->dp, rc->selection->members);
+	_cleanup_free_ char *message =
+		r ? xasprintf("cannot exempt this node's addresses: %s", strerror(-r)) : NULL;
 
-	if (r)
-		journal__note(rc->ctx->journal, NOTE_WARNING,
-			      "cannot exempt this node's addresses: %s", strerror(-r));
+	inject_context__updated(rc->ctx, UPDATE_EXEMPTS, message);
 }
 
 static int match_all(struct reconciler *rc, struct error *err)
@@ -236,7 +238,7 @@ static int match_all(struct reconciler *rc, struct error *err)
 	r = match_again(rc, !rc->selection->only_pods || selection__lacks_pods(rc->selection),
 			&changed, err);
 	if (!r)
-		rc->warned = false;
+		inject_context__updated(rc->ctx, UPDATE_SELECTORS, NULL);
 	r = handle_match_error(rc, r, err);
 	rc->ctx->hooks.members_matched(rc->ctx->hooks.arg, changed);
 	if (changed || rc->pending)

@@ -203,7 +203,8 @@ struct experiment {
 	int64_t duration_ns;
 	/* `duration: until-stopped`: faults are always active; duration_ns is only a limit. */
 	bool until_stopped;
-	bool allow_host;	    /* or --allow-host: faults may target the caller's own netns */
+	bool endless;	 /* `chaos inject` runs until it is stopped, also if its fault repeats */
+	bool allow_host; /* or --allow-host: faults may target the caller's own netns */
 	unsigned int max_endpoints; /* 0 = no bound */
 
 	bool has_lab;

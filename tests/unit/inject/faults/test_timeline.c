@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* test_timeline.c: which windows are programmed, also for a run that is joined late, and leases. */
+/*
+ * test_timeline.c: which windows are programmed, also for a run that is joined late; leases; and
+ * what is recorded when the controller stalls.
+ */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -10,6 +13,7 @@
 #include "inject/datapath/dataplane.h"
 #include "inject/faults/timeline.h"
 #include "lib/clock.h"
+#include "lib/text.h"
 
 #include <string.h>
 
@@ -26,13 +30,30 @@ struct timeline_fixture {
 	struct dataplane *dp;
 	struct inject_context ctx;
 	struct timeline *timeline;
+	int64_t now;
 	size_t lapses; /* warnings that the lease has expired */
+	struct text log;
 };
 
-static void count_lapses(void *arg, int64_t t_ns, const char *line)
+static void on_log(void *arg, int64_t t_ns, const char *line)
 {
-	(void)t_ns;
-	*(size_t *)arg += strstr(line, "lease") != NULL;
+	struct timeline_fixture *o = arg;
+
+	o->lapses += strstr(line, "lease") != NULL;
+	if (strstr(line, "armed") || strstr(line, "cleared"))
+		text__add(&o->log, "%c%g ", strstr(line, "armed") ? '+' : '-', (double)t_ns / S);
+}
+
+static void prime(struct timeline_fixture *o, int64_t now)
+{
+	o->now = now;
+	timeline__prime(o->timeline, now);
+}
+
+static void tick(struct timeline_fixture *o, int64_t now)
+{
+	o->now = now;
+	timeline__tick(o->timeline, now);
 }
 
 static struct timeline_fixture *fixture__new(int64_t period, int64_t on, size_t n)
@@ -51,8 +72,9 @@ static struct timeline_fixture *fixture__new(int64_t period, int64_t on, size_t 
 	o->plan.dp = (struct dp_plan){.faults = &o->in_plan, .n_faults = 1};
 	o->dp = dataplane__open_dry(&o->plan.dp, &o->kernel);
 	o->ctx = (struct inject_context){.e = &o->e, .plan = &o->plan, .dp = o->dp};
-	o->ctx.journal = journal__new(count_lapses, &o->lapses);
+	o->ctx.journal = journal__new(on_log, o);
 	o->timeline = timeline__new(&o->ctx, LEASE_S * S);
+	timeline__set_clock(o->timeline, &o->now);
 	return o;
 }
 
@@ -61,6 +83,7 @@ static void fixture__free(struct timeline_fixture *o)
 	timeline__free(o->timeline);
 	journal__free(o->ctx.journal);
 	dataplane__close(o->dp);
+	cleanup_text(&o->log);
 	free(o->windows.v);
 	free(o);
 }
@@ -96,12 +119,12 @@ static void no_window_is_skipped_from_the_start(void **state)
 	struct timeline_fixture *o = fixture__new(10 * S, 2 * S, 5);
 
 	(void)state;
-	timeline__prime(o->timeline, journal__joined(o->ctx.journal));
+	prime(o, journal__joined(o->ctx.journal));
 	assert_slot(o, 0);
 	assert_slot(o, 1);
 	assert_int_equal(timeline__faults(o->timeline)->first, 0);
 	/* A slow start does not skip a window either. */
-	timeline__tick(o->timeline, 4 * S);
+	tick(o, 4 * S);
 	assert_int_equal(timeline__faults(o->timeline)->next, 1);
 	assert_int_equal(timeline__faults(o->timeline)->cleared_ns, 3 * S);
 	assert_slot(o, 1);
@@ -115,15 +138,15 @@ static void joining_inside_a_window_keeps_its_bounds(void **state)
 
 	(void)state;
 	journal__set_joined(o->ctx.journal, 22 * S); /* inside the third window, from 21 to 23 */
-	timeline__prime(o->timeline, journal__joined(o->ctx.journal));
+	prime(o, journal__joined(o->ctx.journal));
 	assert_slot(o, 2);
 	assert_slot(o, 3);
 	assert_int_equal(timeline__faults(o->timeline)->first, 2);
-	timeline__tick(o->timeline, 22 * S);
+	tick(o, 22 * S);
 	assert_true(timeline__faults(o->timeline)->active);
 	assert_int_equal(timeline__faults(o->timeline)->next, 2);
 	assert_int_equal(timeline__next(o->timeline, 23 * S - 1), 23 * S);
-	timeline__tick(o->timeline, 23 * S);
+	tick(o, 23 * S);
 	assert_false(timeline__faults(o->timeline)->active);
 	assert_int_equal(timeline__faults(o->timeline)->cleared_ns, 23 * S);
 	assert_int_equal(timeline__next(o->timeline, 23 * S), 31 * S);
@@ -138,10 +161,10 @@ static void joining_between_windows(void **state)
 
 	(void)state;
 	journal__set_joined(o->ctx.journal, 13 * S); /* exactly at the end of the second window */
-	timeline__prime(o->timeline, journal__joined(o->ctx.journal));
+	prime(o, journal__joined(o->ctx.journal));
 	assert_slot(o, 2);
 	assert_slot(o, 3);
-	timeline__tick(o->timeline, 13 * S);
+	tick(o, 13 * S);
 	assert_false(timeline__faults(o->timeline)->active);
 	assert_int_equal(timeline__next(o->timeline, 13 * S), 21 * S);
 	fixture__free(o);
@@ -153,11 +176,11 @@ static void joining_in_the_last_window(void **state)
 
 	(void)state;
 	journal__set_joined(o->ctx.journal, 42 * S);
-	timeline__prime(o->timeline, journal__joined(o->ctx.journal));
+	prime(o, journal__joined(o->ctx.journal));
 	assert_slot(o, 4);
 	assert_int_equal(o->kernel.slot[1].end_ns, 0);
-	timeline__tick(o->timeline, 42 * S);
-	timeline__tick(o->timeline, 43 * S);
+	tick(o, 42 * S);
+	tick(o, 43 * S);
 	assert_int_equal(timeline__faults(o->timeline)->next, 5);
 	fixture__free(o);
 }
@@ -168,7 +191,7 @@ static void joining_after_all_windows(void **state)
 
 	(void)state;
 	journal__set_joined(o->ctx.journal, 43 * S);
-	timeline__prime(o->timeline, journal__joined(o->ctx.journal));
+	prime(o, journal__joined(o->ctx.journal));
 	assert_int_equal(o->kernel.slot[0].end_ns, 0);
 	assert_int_equal(o->kernel.slot[1].end_ns, 0);
 	assert_int_equal(timeline__faults(o->timeline)->next, 5);
@@ -184,7 +207,7 @@ static void leases(void **state)
 
 	(void)state;
 	o->e.until_stopped = true;
-	timeline__prime(o->timeline, -20 * S);
+	prime(o, -20 * S);
 	assert_int_equal(w->start_ns, S);
 	assert_int_equal(w->end_ns, 0);
 	timeline__renew(o->timeline, -3 * S);
@@ -196,7 +219,7 @@ static void leases(void **state)
 	timeline__renew(o->timeline, 998 * S); /* capped by the end of the window */
 	assert_int_equal(w->end_ns, 1000 * S);
 	journal__set_joined(o->ctx.journal, 500 * S);
-	timeline__prime(o->timeline, 500 * S);
+	prime(o, 500 * S);
 	assert_int_equal(w->start_ns, S);
 	assert_int_equal(w->end_ns, (500 + LEASE_S) * S);
 	fixture__free(o);
@@ -214,29 +237,123 @@ static void filters_are_leased(void **state)
 
 	(void)state;
 	o->plan.dp.mode = DP_ATTACH_CLSACT;
-	timeline__prime(o->timeline, 0);
+	prime(o, 0);
 	assert_int_equal(w[0].end_ns, LEASE_S * S);
 	assert_true(w[1].end_ns < w[1].start_ns);
-	timeline__tick(o->timeline, 2 * S);
+	tick(o, 2 * S);
 	assert_int_equal(w[0].end_ns, (2 + LEASE_S) * S);
-	timeline__tick(o->timeline, 6 * S);
+	tick(o, 6 * S);
 	assert_slot(o, 0);
 	assert_int_equal(w[1].end_ns, 11 * S); /* an empty window */
-	timeline__tick(o->timeline, 9 * S);
+	tick(o, 9 * S);
 	assert_int_equal(w[1].start_ns, 11 * S);
 	assert_int_equal(w[1].end_ns, (9 + LEASE_S) * S);
 	assert_int_equal(w[0].start_ns, 21 * S);
 	assert_true(w[0].end_ns < w[0].start_ns);
-	timeline__tick(o->timeline, 14 * S);
+	tick(o, 14 * S);
 	assert_slot(o, 1);
-	/* The lease has expired only for a window that should have continued. */
-	timeline__tick(o->timeline, 22 * S);
+	/* The lease has expired only for a window that should have been active. */
+	tick(o, 21 * S);
 	assert_int_equal(o->lapses, 0);
-	timeline__tick(o->timeline, 28 * S);
+	tick(o, 28 * S);
 	assert_int_equal(o->lapses, 1);
-	timeline__tick(o->timeline, 40 * S);
+	tick(o, 40 * S);
 	assert_int_equal(o->lapses, 1);
 	fixture__free(o);
+}
+
+/* The recorded windows are "+armed -cleared ...", in seconds. @impairment may be NULL. */
+static void assert_recorded(struct timeline_fixture *o, const char *windows, const char *impairment)
+{
+	assert_string_equal(o->log.v ?: "", windows);
+	assert_string_equal(journal__impairment(o->ctx.journal) ?: "", impairment ?: "");
+	fixture__free(o);
+}
+
+/* Pulses of 1 s at 1, 3, 5, 7, 9 and 11 s. The controller stalls after its tick at 1.5 s. */
+static struct timeline_fixture *stalled(bool in_kernel, enum dp_attach_mode mode)
+{
+	struct timeline_fixture *o = fixture__new(2 * S, S, 6);
+
+	o->fault.every_ns = 2 * S;
+	o->in_plan.has_pulses = in_kernel;
+	o->plan.dp.mode = mode;
+	prime(o, 0);
+	tick(o, 3 * S / 2);
+	return o;
+}
+
+static void pulses_need_no_controller(void **state)
+{
+	struct timeline_fixture *o = stalled(true, DP_ATTACH_TCX);
+	const struct chaos_windows expected = {{{S, 12 * S}}, 2 * S, S};
+
+	(void)state;
+	assert_memory_equal(&o->kernel, &expected, sizeof(expected));
+	tick(o, 20 * S);
+	assert_recorded(o, "+1 -2 +3 -4 +5 -6 +7 -8 +9 -10 +11 -12 ", NULL);
+}
+
+static void pulses_end_with_the_lease(void **state)
+{
+	struct timeline_fixture *o = stalled(true, DP_ATTACH_CLSACT);
+
+	(void)state;
+	assert_int_equal(o->kernel.slot[0].end_ns, 13 * S / 2);
+	tick(o, 19 * S / 2);
+	assert_int_equal(o->kernel.slot[0].end_ns, 12 * S);
+	tick(o, 12 * S);
+	assert_recorded(
+		o, "+1 -2 +3 -4 +5 -6 +9.5 -10 +11 -12 ",
+		"cut: the fault was off from 7.0 s to 9.5 s: chaos was stalled, and the lease ended");
+}
+
+static void windows_that_never_reached_the_kernel(void **state)
+{
+	struct timeline_fixture *o = stalled(false, DP_ATTACH_TCX);
+
+	(void)state;
+	tick(o, 19 * S / 2);
+	tick(o, 12 * S);
+	assert_recorded(o, "+1 -2 +3 -4 +9.5 -10 +11 -12 ",
+			"cut: the fault was off from 5.0 s to 9.5 s: chaos was stalled");
+}
+
+static void slight_lateness_is_recorded_but_tolerated(void **state)
+{
+	struct timeline_fixture *o = stalled(false, DP_ATTACH_TCX);
+
+	(void)state;
+	tick(o, 5 * S + S / 4);
+	assert_recorded(o, "+1 -2 +3 -4 +5.25 ", NULL);
+}
+
+static void a_lapse_splits_a_window(void **state)
+{
+	struct timeline_fixture *o = fixture__new(100 * S, 20 * S, 1);
+
+	(void)state;
+	/* A stopped controller cannot enforce its guards, so these faults have a lease. */
+	o->e.n_guards = 1;
+	prime(o, 0);
+	tick(o, 2 * S);
+	tick(o, 18 * S);
+	tick(o, 21 * S);
+	assert_recorded(
+		o, "+1 -7 +18 -21 ",
+		"cut: the fault was off from 7.0 s to 18.0 s: chaos was stalled, and the lease ended");
+}
+
+static void a_stall_until_after_the_end(void **state)
+{
+	struct timeline_fixture *o = stalled(true, DP_ATTACH_CLSACT);
+
+	(void)state;
+	o->now = 30 * S;
+	timeline__finish(o->timeline, 30 * S, 15 * S);
+	assert_recorded(
+		o, "+1 -2 +3 -4 +5 -6 ",
+		"cut: the fault was off from 7.0 s to 12.0 s: chaos was stalled, and the lease ended");
 }
 
 int main(void)
@@ -250,6 +367,12 @@ int main(void)
 		cmocka_unit_test(joining_after_all_windows),
 		cmocka_unit_test(leases),
 		cmocka_unit_test(filters_are_leased),
+		cmocka_unit_test(pulses_need_no_controller),
+		cmocka_unit_test(pulses_end_with_the_lease),
+		cmocka_unit_test(windows_that_never_reached_the_kernel),
+		cmocka_unit_test(slight_lateness_is_recorded_but_tolerated),
+		cmocka_unit_test(a_lapse_splits_a_window),
+		cmocka_unit_test(a_stall_until_after_the_end),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -8,6 +8,7 @@
 
 #include <bpf/bpf.h>
 #include <limits.h>
+#include <net/if.h>
 
 /* From linux/bpf.h of Linux 6.6. The headers that we build with may be older. */
 enum {
@@ -103,6 +104,34 @@ int attach__open(int netns_fd, int ifindex, const char *ifname, const struct att
 	}
 	*ret = a;
 	return 0;
+}
+
+static bool link_is_detached(int link_fd)
+{
+	/* This is struct bpf_link_info of a tcx link, which older headers lack. */
+	struct {
+		__u32 type, id, prog_id, pad, ifindex, attach_type;
+	} info = {0};
+	__u32 len = sizeof(info);
+
+	return link_fd >= 0 && !bpf_obj_get_info_by_fd(link_fd, &info, &len) && !info.ifindex;
+}
+
+bool attach__was_removed(int netns_fd, const struct attach *a)
+{
+	_cleanup_(netns__leave) int old = -1;
+	char name[IF_NAMESIZE];
+
+	if (a->tcx && !link_is_detached(a->link_fd[CHAOS_INGRESS]) &&
+	    !link_is_detached(a->link_fd[CHAOS_EGRESS]))
+		return false;
+	if (netns__enter(netns_fd, &old))
+		return false;
+	if (!a->tcx && !tc__is_missing(a->ifindex, CHAOS_INGRESS, &a->filter[CHAOS_INGRESS]) &&
+	    !tc__is_missing(a->ifindex, CHAOS_EGRESS, &a->filter[CHAOS_EGRESS]))
+		return false;
+	/* The kernel unlists a device before it removes the hooks, so this check comes last. */
+	return if_indextoname((unsigned int)a->ifindex, name);
 }
 
 void attach__close(int netns_fd, struct attach *a)

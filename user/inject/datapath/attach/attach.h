@@ -27,6 +27,8 @@ bool attach__has_tcx(int prog_fd);
 /* Returns -ENODEV if the device is gone. */
 int attach__open(int netns_fd, int ifindex, const char *ifname, const struct attach_progs *progs,
 		 bool tcx, struct attach *ret, struct error *err);
+/* Returns true if the device still exists, but one of the programs is no longer attached. */
+bool attach__was_removed(int netns_fd, const struct attach *a);
 /* Tolerates a device or namespace that is gone. */
 void attach__close(int netns_fd, struct attach *a);
 

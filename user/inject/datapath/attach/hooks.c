@@ -304,6 +304,23 @@ int hooks__sync(struct hooks *hooks, bool initial, struct error *err)
 	return r;
 }
 
+bool hooks__find_removed(struct hooks *hooks, struct error *err)
+{
+	const size_t before = hooks->n_attached;
+
+	for (size_t i = before; i-- > 0;) {
+		struct hooked_device *a = &hooks->attached[i];
+
+		if (!attach__was_removed(hooks->cfg.netns->v[a->netns].fd, &a->at))
+			continue;
+		err__set(err, -ENOLINK, "another program has removed the hook from %s of `%s`",
+			 hooks->devices[i].ifname, hooks->devices[i].endpoint);
+		detach_device(hooks, a);
+		remove_at(hooks, i);
+	}
+	return hooks->n_attached < before;
+}
+
 void hooks__detach_all(struct hooks *hooks)
 {
 	if (!hooks)

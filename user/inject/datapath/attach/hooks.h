@@ -37,6 +37,12 @@ int hooks__open(const struct hooks_config *config, struct hooks **ret, struct er
 int hooks__sync(struct hooks *hooks, bool initial, struct error *err);
 
 /*
+ * Forgets the hooks that another program has removed, so that hooks__sync() attaches them again.
+ * Returns true if there were any, and names one in @err.
+ */
+bool hooks__find_removed(struct hooks *hooks, struct error *err);
+
+/*
  * Detaches from all devices. If RCU grace periods were expedited for attaching, this expedites them
  * until hooks__close(), so that detaching the delay line benefits too. Both functions accept NULL.
  */

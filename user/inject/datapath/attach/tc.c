@@ -262,6 +262,18 @@ int tc__attach(int ifindex, int direction, int prog_fd, bool created, struct tc_
 	return 0;
 }
 
+bool tc__is_missing(int ifindex, int direction, const struct tc_filter_id *filter)
+{
+	_cleanup_(tc_filters__reset) struct tc_filters f = {0};
+
+	if (tc__filters(ifindex, direction, &f))
+		return false;
+	for (size_t i = 0; i < f.n; i++)
+		if (f.v[i].prog_id == filter->prog_id)
+			return false;
+	return true;
+}
+
 int tc__detach(int ifindex, int direction, const struct tc_filter_id *filter)
 {
 	LIBBPF_OPTS(bpf_tc_hook, hook, .ifindex = ifindex, .attach_point = attach_point(direction));

@@ -65,6 +65,8 @@ int tc__ensure_clsact(int ifindex, const char *ifname, bool *ret_created, struct
 
 /* Add @prog_fd in front of all existing filters, without changing them. */
 int tc__attach(int ifindex, int direction, int prog_fd, bool created, struct tc_filter_id *ret);
+/* Returns true if the filter is known not to be there. */
+bool tc__is_missing(int ifindex, int direction, const struct tc_filter_id *filter);
 /* Removes the filter if it is still ours. Tolerates a device that is gone. */
 int tc__detach(int ifindex, int direction, const struct tc_filter_id *filter);
 

@@ -503,6 +503,9 @@ int delay_line__stats(struct delay_line *l, struct dp_line_stats *ret)
 	if (l->tapq) {
 		const struct tapq_stats *h = l->tapq->stats;
 
+		s.late_ns = clock__now() - (int64_t)h->alive_ns;
+		if (s.late_ns < (int64_t)h->late_max_ns)
+			s.late_ns = (int64_t)h->late_max_ns;
 		s.queued += h->queued;
 		s.overflowed += h->overflowed + h->failed + h->malformed;
 	}

@@ -1,0 +1,137 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 180
+#
+# Whatever keeps chaos from applying its faults is recorded as an impairment: a stalled controller, a hook that another
+# program removes, and guards that can no longer be evaluated. Periodic pulses do not need the controller.
+. "$(dirname "$0")/../lib/tap.sh"
+command -v jq >/dev/null || skip_all "jq is not installed"
+. "$(dirname "$0")/tools/pair.sh"
+
+pair_cleanup() { kill_own CONT "$fault" "$victim"; }
+victim='' n=0
+
+# start ARGUMENT...: runs chaos with a new run directory, until its fault is active.
+start()
+{
+	dir=$tmp/run$((++n))
+	start_and_wait_armed "$@" -o "$dir"
+}
+ended()
+{
+	wait "$fault"
+	status=$? fault=''
+}
+record() { jq -cs "$1" "$dir/events.jsonl"; }
+kinds() { record '[.[] | select(.type == "impairment").kind] | unique'; }
+is_impaired() { grep -q '"impairment"' "$dir/events.jsonl"; }
+answers() { ip netns exec "$A" ping -q -n -c 1 -W 0.2 192.0.2.2 >/dev/null; }
+silent() { ! answers; }
+# flips N: the network is cut and heals N times.
+flips()
+{
+	for _ in $(seq "$1"); do
+		wait_until 10 silent && wait_until 10 answers || return 1
+	done
+}
+
+# --- a stalled controller ---
+
+if "$CHAOS" inject partition --isolate "netns:$A" --for 1ms --attach tcx --allow-idle >/dev/null 2>&1; then
+	start inject partition --isolate "netns:$A" --for 600ms --every 1200ms --times 100 --attach tcx
+	kill -STOP "$fault"
+	check "pulses go on while the controller is stopped" flips 4
+	kill -CONT "$fault"
+	lift
+	is "which is no impairment" '[]' "$(kinds)"
+	is "each is recorded at its time" '[0,600,1200,1800,2400,3000]' \
+		"$(record '[.[] | select(.event == "armed" or .event == "cleared").t_ns / 1e6][:6]')"
+fi
+
+start inject partition --isolate "netns:$A" --for 100s --attach clsact
+kill -STOP "$fault"
+check "the lease of a stopped controller ends" wait_until 10 answers
+kill -CONT "$fault"
+check "the fault resumes with the controller" wait_until 10 silent
+lift
+is "the lapse is an impairment" '["lease_lapsed"]' "$(kinds)"
+is "for which the fault is not recorded as armed" \
+	"$(record '[.[] | select(.type == "impairment") | .from_ns, .to_ns]')" \
+	"$(record '[.[] | select(.event == "armed" or .event == "cleared").t_ns][1:3]')"
+like "chaos inject says so" "the faults were not applied as requested" "$(cat "$tmp/fault")"
+
+sleep 1000 &
+victim=$!
+bg+=("$victim")
+start inject pause --to "pid:$victim" --for 2s
+kill -STOP "$fault"
+sleep 4 # the length of the stall
+kill -CONT "$fault"
+ended
+is "a pause that ends late is an impairment" '["window_overrun"]' "$(kinds)"
+is "and is recorded with its real end" true "$(record 'any(.event == "cleared" and .t_ns >= 3e9)')"
+is "chaos inject then exits with 1" 1 "$status"
+
+# --- devices and hooks ---
+
+start inject partition --isolate "netns:$A" --attach clsact
+ip -n "$A" link add extra type veth peer name extra-peer
+wait_until 10 eval "tc -n $A filter show dev extra egress | grep -q bpf"
+ip -n "$A" link del extra
+wait_until 10 grep -q "is gone" "$tmp/fault"
+is "a device that comes and goes is no impairment" '[]' "$(kinds)"
+tc -n "$A" qdisc del dev eth0 clsact
+check "a hook that is removed is an impairment" wait_until 15 is_impaired
+check "and is attached again" wait_until 10 silent
+lift
+is "its kind" '["not_attached"]' "$(kinds)"
+
+# --- guards ---
+
+cat >"$tmp/guard.yaml" <<END
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: guard}
+spec:
+  duration: 100s
+  endpoints: {a: {netns: $A}, b: {netns: $B}}
+  faults: [{name: cut, at: 0s, partition: {halves: [a, b]}}]
+  guard: [{when: "faults[cut].dropped > 1000000"}]
+END
+# The analysis worker is the child that the OOM killer would choose.
+find_worker()
+{
+	for victim in $(pgrep -P "$fault"); do
+		[ "$(cat "/proc/$victim/oom_score_adj")" = 1000 ] && return
+	done
+	victim=''
+	return 1
+}
+for signal in KILL STOP; do
+	start run "$tmp/guard.yaml"
+	wait_until 10 find_worker
+	kill -$signal "$victim"
+	check "SIG$signal to the process that evaluates the guards heals the network" wait_until 30 answers
+	ended
+	is "the run is aborted" '3 ["guard_lost"] aborted' "$status $(kinds) $(record 'last.status' | tr -d '"')"
+	check "and still has its report" test -s "$dir/report.html"
+done
+
+# --- established connections in a lab, whose namespaces are reached through their processes ---
+
+cat >"$tmp/existing.yaml" <<'END'
+apiVersion: netchaos.dev/v1alpha1
+kind: Experiment
+metadata: {name: existing}
+spec:
+  duration: 100s
+  lab:
+    nodes:
+      db: {run: 'socat TCP-LISTEN:7,fork EXEC:cat', ready: {tcp: 7}}
+      app: {sh: true, run: 'while echo x; do sleep 0.1; done | socat - TCP:${db.ip}:7,retry=1000,interval=0.05'}
+  faults: [{name: dead, at: 0s, for: 1s, every: 2s, from: app, to: db, match: {connections: existing}, loss: 100%}]
+END
+start run "$tmp/existing.yaml"
+check "a fault on existing connections hits those of a lab" wait_until 30 grep -q "first packet hit" "$tmp/fault"
+lift
+finish
