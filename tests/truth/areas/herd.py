@@ -1,21 +1,291 @@
 # SPDX-License-Identifier: GPL-2.0-only
-"""Thundering herds."""
-from compare import ANY, metric, one_of
-from scenario import add_fault, add_nodes, add_workload, family, isolate, uniform
+"""Thundering herds, and what only looks like one."""
+import cmath
+import math
+from collections import Counter
+
+from compare import ANY, OTHERS, UNKNOWN, between, defect, finding, metric, metrics, near, one_of
+from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
+from truth import fact, fault_windows, operations
+
+BIN = 0.1
 
 
 @family()
 def overload(rng, s):
-    """Clients that may retry are cut off from a server with a queue."""
+    """Clients that may retry use a server with a queue, which is paused or cut off. Afterwards it may be broken."""
     add_nodes(s, 1, 1)
-    s['duration'], s['traffic'] = 8 if s['real'] else rng.randint(16, 22), 0.1
-    s['queue'] = {'workers': 1, 'seconds': rng.choice([0.005, 0.04]), 'limit': 1000}
-    add_workload(s, 'http', ['c1'], 'n1', clients=100, rate=15, timeout=0.5, connections='new',
-                 retry={'policy': rng.choice(['none', 'immediate', 'fixed', 'full-jitter']), 'attempts': 3})
-    add_fault(s, 'partition', s['duration'] / 4, uniform(rng, 1, s['duration'] / 4), sides=isolate(s, 'n1'))
+    s['duration'], s['traffic'] = 8 if s['real'] else rng.randint(14, 16), BIN
+    start, length = s['duration'] / 4, uniform(rng, 1.5, s['duration'] / 4)
+    broken = rng.choice([None, None, None, 'hang', 'errors', 'slow'])
+    if broken:
+        add_episode(s, broken, ['n1'], start + length, **{'slow': {'seconds': 0.8}}.get(broken, {}))
+    else:
+        s['queue'] = {'workers': 1, 'seconds': rng.choice([0.005, 0.04, 0.04]), 'limit': 1000}
+    add_workload(s, 'http', ['c1'], 'n1', clients=100, rate=15, timeout=0.5, connections=rng.choice(['new', 'keep']),
+                 retry={'policy': rng.choice(['none', 'immediate', 'immediate', 'fixed', 'full-jitter']), 'attempts': 3})
+    if rng.random() < 0.6:
+        add_fault(s, 'pause', start, length, target='n1')
+    else:
+        add_fault(s, 'partition', start, length, sides=isolate(s, 'n1'))
+
+
+@family(weight=0.3, real=False)
+def crowd(rng, s):
+    """Many clients fail at the same time. Without retries, their timeout or their backlog still causes bursts."""
+    add_nodes(s, 1, 1)
+    s['duration'], s['traffic'] = 9, BIN
+    policy = rng.choice(['none', 'none', 'fixed', 'full-jitter'])
+    if policy == 'none' and rng.random() < 0.5:
+        add_workload(s, 'http', ['c1'], 'n1', clients=10, rate=60, connections='new', max_clients=10)
+    else:
+        add_workload(s, 'http', ['c1'], 'n1', clients=50, mode='closed', think=0.08, timeout=0.5,
+                     retry={'policy': policy, 'delay': 0.5, 'base': 0.5, 'cap': 3, 'attempts': 100})
+    add_fault(s, 'partition', 1.5, uniform(rng, 5.7, 6), sides=isolate(s, 'n1'))
+
+
+@fact
+def spans(t):
+    """Returns the windows by name, or None if the truth does not have them exactly."""
+    faults, end = fault_windows(t), t.s['duration']
+    if t.real or t.s['impairments'] or not faults or faults[-1][1] >= end or t.end < end:
+        return None
+    first, clear = faults[0][0], faults[-1][1]
+    return {'baseline': (min(first / 5, 2), first), 'fault': (first, clear), 'recovery': (clear, end),
+            'heal': (clear, min(end, clear + max(5, (clear - first) / 2))), 'later': (first, t.end),
+            'end': (max(clear, end - max(5, (end - clear) / 5)), end)}
+
+
+@fact
+def times(t, name, what):
+    attempts = [a for a in t.attempts if a.workload == name]
+    return {'sent': [a.sent for a in attempts if a.sent is not None],
+            'retried': [a.sent for a in attempts if a.sent is not None and a.number],
+            'offered': [a.due for a in attempts if not a.number],
+            'goodput': [a.ended for a in attempts if a.outcome == 'ok']}[what]
+
+
+def length(t, window):
+    return spans(t)[window][1] - spans(t)[window][0]
+
+
+def rate(t, name, what, window):
+    start, end = spans(t)[window]
+    return sum(start <= x < end for x in times(t, name, what)) / max(end - start, 1e-9)
+
+
+@fact
+def bins(t, name, window, what='sent'):
+    start, end = spans(t)[window]
+    counts = Counter(math.floor((x - start) / BIN) for x in times(t, name, what))
+    return [counts[i] for i in range(int((end - start) / BIN + 1e-9))]
+
+
+def mean(t, name, window):
+    return sum(bins(t, name, window)) / len(bins(t, name, window)) / BIN
+
+
+def peak(t, name, window):
+    return max(bins(t, name, window)) / BIN
+
+
+def fano(t, name, window):
+    v = bins(t, name, window)
+    return sum((x - sum(v) / len(v)) ** 2 for x in v) / sum(v)
+
+
+def per_operation(t, name):
+    start, end = spans(t)['fault']
+    sent = [sum(a.sent is not None for a in op) for op in operations(t) if op[0].workload == name and start <= op[0].due < end]
+    return sum(sent) / sum(n > 0 for n in sent)
+
+
+NUMBERS = {
+    'peak_per_s': lambda t, w: peak(t, w, 'later'),
+    'pbr': lambda t, w: peak(t, w, 'later') / mean(t, w, 'baseline'),
+    'fano': lambda t, w: fano(t, w, 'heal'),
+    'amplification': lambda t, w: mean(t, w, 'fault') / mean(t, w, 'baseline'),
+    'attempts_per_intent': per_operation,
+    'attempts_end_per_s': lambda t, w: rate(t, w, 'sent', 'end'),
+    'goodput_end_per_s': lambda t, w: rate(t, w, 'goodput', 'end'),
+}
+for _x in ('baseline', 'fault', 'recovery'):
+    NUMBERS[f'{_x}_per_s'] = lambda t, w, x=_x: mean(t, w, x)
+    NUMBERS[f'{_x}_peak_per_s'] = lambda t, w, x=_x: peak(t, w, x)
+    NUMBERS[f'{_x}_fano'] = lambda t, w, x=_x: fano(t, w, x)
+    NUMBERS[f'offered_{_x}_per_s'] = lambda t, w, x=_x: rate(t, w, 'offered', x)
+    NUMBERS[f'goodput_{_x}_per_s'] = lambda t, w, x=_x: rate(t, w, 'goodput', x)
+    if _x != 'baseline':
+        NUMBERS[f'{_x}_pbr'] = lambda t, w, x=_x: peak(t, w, x) / mean(t, w, 'baseline')
+
+
+def by_workload(t, function):
+    """The attempts of each workload. A number without a denominator is left to the judge."""
+    def one(name):
+        try:
+            return function(name) if times(t, name, 'sent') else ANY
+        except (ZeroDivisionError, ValueError):
+            return ANY
+    return {OTHERS: ANY, **{f"attempts@{w['name']}": one(w['name']) for w in t.workloads()}} if spans(t) else ANY
+
+
+@metrics('herd.metrics[metric@].%s', NUMBERS)
+def _(t, key):
+    return by_workload(t, lambda name: near(NUMBERS[key](t, name), 1e-6, 1e-6))
+
+
+@metrics('herd.windows.%s_s[#]', ['baseline', 'fault', 'recovery', 'heal'])
+def _(t, window):
+    return [near(x, 1e-6) for x in spans(t)[window]] if spans(t) and length(t, window) > 0 else ANY
+
+
+@metric('herd.metrics[metric@].workload')
+def _(t):
+    return by_workload(t, lambda name: name)
+
+
+@metric('herd.metrics[metric@].service')
+def _(t):
+    services = (f'{flow[1]}:{flow[3]}' for flow, counters in (t.traffic or {}).items() if counters.get('syn'))
+    return {OTHERS: ANY, **{f'syn@{service}': service for service in services}}
+
+
+def retry_period(t, name):
+    """Returns the period and R of clients that retry in step during a long fault, or None."""
+    w = next(w for w in t.workloads() if w['name'] == name)
+    period = w['timeout'] + w['retry']['delay']
+    if w['retry']['policy'] != 'fixed' or w['mode'] != 'closed' or w['clients'] < 30 or length(t, 'fault') < 5 * period:
+        return None
+    sent = [x for x in times(t, name, 'sent') if spans(t)['fault'][0] <= x < spans(t)['heal'][1]]
+    r = abs(sum(cmath.exp(2j * math.pi * x / period) for x in sent)) / len(sent)
+    return (period, r) if r > 0.4 else None
+
+
+@metrics('herd.metrics[metric@].synchrony_%s', ['period_s', 'r', 'p'])
+def _(t, key):
+    def expected(name):
+        found = retry_period(t, name)
+        return {'period_s': near(found[0], 0, 0.1), 'r': near(found[1], 0.15), 'p': between(0, 0.001)}[key] if found else ANY
+    return by_workload(t, expected)
+
+
+def undisturbed_after(t, name):
+    """Returns whether an even load was served at once from the heal on."""
+    w = next(w for w in t.workloads() if w['name'] == name)
+    return w['mode'] == 'open' and w['arrival'] == 'even' and w['rate'] >= 15 and length(t, 'recovery') >= 5 and all(
+        a.outcome == 'ok' and a.ended - a.due < 0.1 for a in t.attempts
+        if a.workload == name and not spans(t)['fault'][0] - 0.1 <= a.due < spans(t)['recovery'][0])
+
+
+@metrics('herd.metrics[metric@].%s', ['recovery_s', 'settled_s'])
+def _(t, key):
+    """Once the last operation of the fault has ended, an even load is as before. Settling needs 20 attempts/s."""
+    def expected(name):
+        clear = spans(t)['recovery'][0]
+        backlog = max([0] + [a.ended - clear for a in t.attempts if a.workload == name and a.due < clear])
+        decided = undisturbed_after(t, name) and length(t, 'baseline') >= 2 and backlog + 3.5 < length(t, 'recovery')
+        return between(0, backlog + 1) if decided and (key == 'recovery_s' or mean(t, name, 'baseline') > 22) else ANY
+    return by_workload(t, expected)
+
+
+def is_metastable(t, name):
+    """The server's queue is too long for the timeout throughout the end of the run, and only because of the retries."""
+    queue, w = t.s['queue'], next(w for w in t.workloads() if w['name'] == name)
+    if not spans(t):
+        return ANY if queue else one_of(False, UNKNOWN)
+    start, end = spans(t)['end']
+    if undisturbed_after(t, name) and length(t, 'baseline') >= 1:
+        return False
+    lengths = [e.length for e in t.entries('queue') if start <= e.t < end]
+    if not lengths:
+        return one_of(False, UNKNOWN)
+    capacity = queue['workers'] / queue['seconds']
+    clear_cut = (t.s['traffic'] and not t.s['script'] and len(t.workloads()) == len(t.s['servers']) == 1
+                 and w['nodes'] != t.s['servers'] and length(t, 'recovery') >= 5 and length(t, 'baseline') >= 2
+                 and min(lengths) / capacity > w['timeout']
+                 and 1.25 * rate(t, name, 'sent', 'baseline') < capacity < 0.85 * rate(t, name, 'sent', 'end'))
+    return True if clear_cut else ANY if times(t, name, 'retried') else one_of(False, UNKNOWN)
+
+
+@metric('herd.metrics[metric@].metastable')
+def _(t):
+    return by_workload(t, lambda name: is_metastable(t, name))
 
 
 @metric('herd.metastable')
+@fact
+def metastable(t):
+    if len(t.workloads()) == 1 and t.attempts and not t.s['probes']:
+        return is_metastable(t, t.workloads()[0]['name'])
+    return ANY if t.s['queue'] else one_of(False, UNKNOWN)
+
+
+@finding('herd.metastable')
 def _(t):
-    """Without a queue, no load can keep the service overloaded."""
-    return ANY if t.s['queue'] else one_of(False, None)
+    return ANY if metastable(t) is ANY else metastable(t) is True
+
+
+@fact
+def kinds(t):
+    """Returns whether there was a retry storm and a reconnect flood, each None near its threshold."""
+    if not any(a.number for a in t.attempts):
+        return False, False
+    if not spans(t) or len(t.workloads()) > 1 or length(t, 'baseline') < 1 or length(t, 'recovery') < 1:
+        return None, None
+    w = t.workloads()[0]
+    name, usual, during = w['name'], rate(t, w['name'], 'sent', 'baseline'), rate(t, w['name'], 'sent', 'fault')
+    if not usual or not during:
+        return None, None
+    factor = min(during / usual, 1 + rate(t, name, 'retried', 'fault') / max(rate(t, name, 'offered', 'fault'), 1e-9))
+    storm = True if factor > 1.5 and during * length(t, 'fault') > 30 else False if during / usual < 1.1 else None
+    burst = max(bins(t, name, 'heal', 'retried'))
+    flood = (False if max(bins(t, name, 'later', 'retried')) < 10 else
+             True if burst >= 32 and burst > 5 * during * BIN and w['connections'] == 'keep' and w['face'] == 'http' else None)
+    return storm, flood
+
+
+@metric('herd.kind')
+def _(t):
+    storm, flood = kinds(t)
+    if flood is False and storm is not None:
+        return 'retry storm' if storm else one_of('none', UNKNOWN)
+    return 'reconnect flood' if flood and metastable(t) is not True and metastable(t) is not ANY else ANY
+
+
+@finding('herd.kind')
+def _(t):
+    return True if any(kinds(t)) else False if kinds(t) == (False, False) else ANY
+
+
+@finding('herd.other_kind')
+def _(t):
+    return True if all(kinds(t)) else False if False in kinds(t) else ANY
+
+
+@finding('herd.synchrony')
+def _(t):
+    """The timeout of clients that do not retry is the load generator's own period."""
+    if not any(a.number for a in t.attempts):
+        return False
+    in_step = spans(t) and len(t.workloads()) == 1 and retry_period(t, t.workloads()[0]['name'])
+    return 'the clients retry' if in_step and kinds(t)[1] and t.s['traffic'] else ANY
+
+
+@finding('herd.observation')
+def _(t):
+    """Only chaos's clients use the service, and their first attempts are no news."""
+    return ANY if any(a.number for a in t.attempts) else False
+
+
+HERD = 'user/judge/analysis/herd/'
+defect('herd: a server that hangs is metastable', HERD + 'metastable.c', 'else if (find_bottleneck(h, x, m))',
+       'else if (find_bottleneck(h, x, m) || (m->overload.service = "n1"))', family='overload', caught_by='herd.metastable')
+defect('herd: a server that returns 500 is metastable', HERD + 'metastable.c', 'fails_fast(h, x, m->workload))\n\t\treturn;',
+       'fails_fast(h, x, m->workload))\n\t\tm->metastable = !!(m->overload.service = "n1");', family='overload',
+       caught_by='herd.metastable')
+defect('herd: a new connection after a failure is a retry', HERD + 'retries.c', 'return fmax(usual * growth, sent);',
+       'return before->of[BINS_SYN] + 0 * usual * growth * sent;', family='crowd', caught_by='herd.kind')
+defect('herd: the first attempts of a workload are a flood', HERD + 'connections.c', '(int64_t)fmax(0, rest);',
+       'c->all.v[i] + 0 * (int64_t)rest;', family='crowd', caught_by='herd.kind')
+defect('herd: the timeout of a workload is a period of the system', HERD + 'classify.c', 'return PERIOD_GENERATOR;',
+       'return PERIOD_RETRIES;', family='crowd', caught_by='finding herd.synchrony')

@@ -148,6 +148,7 @@ class Connection:
 
     def segment(self, back, number, arrive, *args):
         # The kernel goes on retransmitting after a close, so a request can take effect after its timeout.
+        self.network.count(self.flow, 'back_data_packets' if back else 'data_packets')
         if number:
             self.network.count(self.flow, 'back_retransmits' if back else 'retransmits')
         if not self.network.packet(self.flow, back, arrive, *args) and number < RETRANSMISSIONS:
