@@ -1,7 +1,11 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Requests, latency, availability and recovery."""
-from compare import UNKNOWN, metric
+import math
+from collections import Counter
+
+from compare import ANY, NEVER, OTHERS, UNKNOWN, at_least, between, defect, finding, metric, metrics, near, one_of, prop
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
+from truth import fact, fault_windows, operations
 
 
 @family(weight=2)
@@ -19,8 +23,178 @@ def web(rng, s):
         add_episode(s, what, ['n1'], at, at + 2 * length, ratio=rng.choice([0.1, 0.5, 1]), **parameters)
 
 
-@metric('requests.sent')
-def _(t):
-    if not t.workloads('http'):
+@family(real=False)
+def comeback(rng, s):
+    """After the heal, a server fails for a while or for good: all requests or a third of them, fast or by hanging."""
+    add_nodes(s, 1, 1)
+    s['duration'] = rng.randint(20, 26)
+    add_workload(s, rng.choice(['http', 'kv']), ['c1'], 'n1', rate=rng.choice([10, 20]), timeout=0.5, reads=0,
+                 arrival=rng.choice(['even', 'poisson']), max_clients=rng.choice([1, 100]))
+    add_fault(s, 'partition', 4, 2, sides=isolate(s, 'n1'))
+    if rng.random() < 0.5:
+        add_episode(s, rng.choice(['errors', 'hang']), ['n1'], 5, 6 + uniform(rng, 1, 4))
+    else:
+        add_episode(s, rng.choice(['errors', 'hang']), ['n1'], rng.choice([5, 9]), ratio=rng.choice([0.34, 1]))
+
+
+def served(o):
+    return any(a.outcome == 'ok' for a in o)
+
+
+@fact
+def failed(t):
+    return [o for o in operations(t) if not served(o)]
+
+
+def is_plain(t):
+    """With leaders, a refused write may be no failure. With real packets, this host may have caused one."""
+    return (operations(t) and not t.entries('lead') and not any(a.cause == 'stalled' for a in t.attempts) and
+            not (t.real and any(a.sent is None for a in t.attempts)))
+
+
+def no_response(o):
+    return not served(o) and o[-1].cause in ('timeout', 'not_sent')
+
+
+@metrics('requests.%s', ['due', 'sent', 'failed', 'error_rate', 'not_sent', 'timed_out'])
+def _(t, name):
+    if not operations(t):
         return UNKNOWN
-    return sum(a.op == 'request' and a.sent is not None for a in t.attempts)
+    if name in ('due', 'sent'):
+        return sum(name == 'due' or o[0].sent is not None for o in operations(t))
+    if not is_plain(t):
+        return ANY
+    if name == 'timed_out':  # the attempts of a request may have failed in different ways
+        return between(*(sum(which(a.cause == 'timeout' for a in o) for o in failed(t)) for which in (all, any)))
+    return {'failed': len(failed(t)), 'error_rate': len(failed(t)) / len(operations(t)),
+            'not_sent': sum(o[0].sent is None for o in failed(t))}[name]
+
+
+@metrics('requests.endpoints[endpoint].%s', ['due', 'sent', 'failed', 'error_rate'])
+def _(t, name):
+    if not is_plain(t):
+        return ANY
+    due, bad = (Counter(o[0].server for o in some) for some in (operations(t), failed(t)))
+    sent = Counter(o[0].server for o in operations(t) if o[0].sent is not None)
+    return {e: {'due': n, 'sent': sent[e], 'failed': bad[e], 'error_rate': bad[e] / n}[name] for e, n in due.items()}
+
+
+@metric('requests.failed_by_status{status}')
+def _(t):
+    if not is_plain(t) or any(len(o) > 1 for o in failed(t)):
+        return ANY
+    return {OTHERS: 0, **Counter(str(o[0].status or 'none') for o in failed(t))}
+
+
+@finding('requests.failed')
+def _(t):
+    if not is_plain(t):
+        return ANY
+    return bool(failed(t)) and f'^{len(failed(t)):,} of {len(operations(t)):,} requests? failed'
+
+
+@finding('requests.client_limit')
+def _(t):
+    return any(a.sent is None for a in t.attempts) if is_plain(t) else ANY
+
+
+QUANTILES = {'p50': 0.5, 'p90': 0.9, 'p95': 0.95, 'p99': 0.99, 'p999': 0.999, 'max': 1}
+
+
+def percentile(t, name, samples):
+    """It is a bound if it would be over 1 % higher had the requests without a response taken forever."""
+    if not samples:
+        return UNKNOWN
+    if t.real or any(len(o) > 1 for o in failed(t)):
+        return ANY
+    rank = math.ceil(round(QUANTILES[name] * len(samples), 6)) - 1
+    low = sorted(seconds for seconds, _ in samples)[rank]
+    high = sorted(math.inf if no_response(o) else seconds for seconds, o in samples)[rank]
+    value = near(1000 * low, 1e-3)
+    return value if high <= 1.009 * low else at_least(value) if high > 1.011 * low else one_of(value, at_least(value))
+
+
+@metrics('latency.intended_ms.%s', QUANTILES)
+def _(t, name):
+    return percentile(t, name, [(o[-1].ended - o[0].due, o) for o in operations(t)])
+
+
+@metrics('latency.service_ms.%s', QUANTILES)
+def _(t, name):
+    return percentile(t, name, [(o[-1].ended - o[-1].sent, o) for o in operations(t) if o[-1].sent is not None])
+
+
+@fact
+def downtime(t):
+    """Returns for how long after the heal the script of the family `comeback` fails requests, or None."""
+    episodes = t.s['script']
+    if (len(episodes) != 1 or episodes[0]['what'] not in ('errors', 'hang') or fault_windows(t) != [(4, 6)] or
+            t.s['duration'] < 20 or len(t.workloads()) != 1 or t.s['impairments'] or episodes[0]['from'] < 5):
+        return None
+    return episodes[0]['to'] - 6
+
+
+def is_down_for_good(t):
+    return downtime(t) > t.s['duration']
+
+
+def ends_well(t):
+    """By chance, a service that fails a third of its requests may serve most of the last ones."""
+    last = sorted(operations(t), key=lambda o: o[0].due)
+    return any(sum(not served(o) for o in last[-n:]) < 0.1 * n - 0.45 for n in range(5, 60))
+
+
+@metric('recovery.time_s')
+def _(t):
+    """A client may wait for one timeout after the service is back, and the requests that waited for it one more."""
+    if not fault_windows(t) or not operations(t):
+        return UNKNOWN
+    if downtime(t) is None:
+        return ANY
+    if is_down_for_good(t):
+        return ANY if ends_well(t) else NEVER
+    return between(downtime(t) - 0.6, downtime(t) + 1.2)
+
+
+@finding('recovery.never')
+def _(t):
+    return ANY if downtime(t) is None or (is_down_for_good(t) and ends_well(t)) else is_down_for_good(t)
+
+
+@fact
+def fails_outside_faults(t):
+    """Returns True or False if that is clear, also for the 5 to 10 s after a heal."""
+    def outside(some, before, after):
+        return sum(not any(start - before <= o[0].due < end + after for start, end in fault_windows(t)) for o in some)
+
+    if not is_plain(t) or any(o[0].sent is None for o in failed(t)) or not outside(operations(t), 3, 10):
+        return ANY
+    if not outside(failed(t), 0, 5):
+        return False
+    return outside(failed(t), 3, 10) > 8 + 0.05 * outside(operations(t), 0, 5) or ANY
+
+
+@metric('requests.failed_excess')
+def _(t):
+    return {True: between(0.05, 1), False: 0}.get(fails_outside_faults(t), ANY)
+
+
+@finding('requests.failed_outside_faults')
+def _(t):
+    return fails_outside_faults(t)
+
+
+@prop
+def a_service_that_stays_down_fails(t, run):
+    if downtime(t) is not None and is_down_for_good(t) and not t.s['allow'] and not t.s['expect']:
+        if run.summary['verdict'] != 'fail':
+            yield f"the verdict is {run.summary['verdict']}"
+
+
+WORKLOAD = 'user/judge/analysis/workload/'
+defect('requests: those never sent are no errors', WORKLOAD + 'requests.c', 'c->failed++;', 'c->failed += sent;',
+       family='comeback', caught_by='requests.error_rate')
+defect('latency: a timeout is an exact duration', WORKLOAD + 'latency.c', 'censored ? &d->censored : &d->complete',
+       'censored ? &d->complete : &d->complete', family='web', caught_by='latency.intended_ms')
+defect('recovery: two thirds of the goodput are enough', WORKLOAD + 'recovery.c', '#define RECOVERED 0.9',
+       '#define RECOVERED 0.5', family='comeback', caught_by='recovery.time_s')

@@ -23,9 +23,13 @@ void analysis__start(const struct history *h, struct analysis *a)
 void analysis__finish(struct analysis *a)
 {
 	split__compute(a->h, &a->timing, a->claims, &a->writes, true, &a->worst);
-	availability__compute(a->h, &a->timing, a->claims, &a->availability);
+	outcomes__compute(a->h, &a->timing, &a->outcomes);
+	recovery__compute(a->h, &a->timing, &a->writes, &a->outcomes, &a->recovery);
+	requests__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->requests);
+	latency__compute(a->h, &a->latency);
+	availability__compute(a->h, &a->timing, a->claims, &a->outcomes, &a->availability);
 	goodput__compute(a->h, &a->timing, &a->writes, &a->goodput);
-	clients__compute(a->h, &a->timing, a->claims, &a->clients);
+	clients__compute(a->h, &a->timing, a->claims, &a->outcomes, &a->recovery, &a->clients);
 	herd__compute(a->h, &a->timing, &a->herd);
 }
 
@@ -39,8 +43,11 @@ void analysis__free(struct analysis *a)
 {
 	json_decref(a->checks);
 	herd__free(&a->herd);
-	goodput__free(&a->goodput);
 	availability__free(&a->availability);
+	latency__free(&a->latency);
+	requests__free(&a->requests);
+	recovery__free(&a->recovery);
+	outcomes__free(&a->outcomes);
 	split__free(&a->worst, a->h->n_resources);
 	split__free(&a->split, a->h->n_resources);
 	writes__free(&a->writes);

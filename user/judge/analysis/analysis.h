@@ -15,6 +15,10 @@
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/workload/clients.h"
 #include "judge/analysis/workload/goodput.h"
+#include "judge/analysis/workload/latency.h"
+#include "judge/analysis/workload/outcomes.h"
+#include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/workload/requests.h"
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
 
@@ -26,6 +30,10 @@ struct analysis {
 	struct writes writes;
 	struct split split;
 	struct split worst; /* as if every node had claimed during its sampling gaps */
+	struct outcomes outcomes;
+	struct recovery recovery;
+	struct requests requests;
+	struct latency latency;
 	struct availability availability;
 	struct goodput goodput;
 	struct clients clients;

@@ -9,6 +9,7 @@
 
 /* Some time always passes between two operations. Without a fault, a shorter gap is normal. */
 #define PAUSE_NS (2 * NS_PER_S)
+#define IMMEDIATE_NS (10 * NS_PER_MS)
 
 static void unavailability(struct finding *f)
 {
@@ -26,7 +27,7 @@ static void unavailability(struct finding *f)
 	for (size_t i = 0; i < f->h->n_ops; i++) {
 		const struct history_op o = history__op(f->h, i);
 
-		if (o.kind != OP_READ && o.outcome == OP_OK)
+		if (o.kind != OP_READ && request__is_served(&o))
 			served[p->side_of[o.node]] = true;
 	}
 	for (size_t s = 0; s < p->n_sides && listed < 6; s++) {
@@ -45,33 +46,50 @@ static void unavailability(struct finding *f)
 	}
 }
 
-/*
- * @after_per_s is the mean at the end of the run. If goodput recovered but this mean is below half
- * of the baseline, goodput dropped again; chance does not explain that much.
- */
-static void recovery(struct finding *f)
+static void recovered(struct finding *f)
 {
-	const struct goodput *g = &f->a->goodput;
-	const struct timing *p = &f->a->timing;
+	const double baseline = finding__number(f, "recovery.goodput_baseline_per_s");
+	const int64_t ns = finding__ns(f, "recovery.time_s");
 
-	if (g->baseline_per_s <= 0 || p->last_clear_ns == HISTORY_NONE ||
-	    p->last_clear_ns >= p->end_ns || g->after_per_s < 0)
+	if (ns == HISTORY_NEVER || f->a->recovery.time.at_least || baseline <= 0)
 		return;
-	if (g->recovery_ns == 0)
+	if (ns < IMMEDIATE_NS)
 		finding__say(f, "Goodput was at its baseline of %s/s immediately after the heal",
-			     as_rate(g->baseline_per_s).v);
-	else if (g->recovery_ns != HISTORY_NONE)
+			     as_rate(baseline).v);
+	else
 		finding__say(f, "Goodput returned to its baseline of %s/s %s after the heal",
-			     as_rate(g->baseline_per_s).v, as_seconds(g->recovery_ns).v);
-	else if (g->after_per_s < 0.9 * g->baseline_per_s &&
-		 p->end_ns - p->last_clear_ns > PAUSE_NS)
+			     as_rate(baseline).v, finding__seconds(f, "recovery.time_s").v);
+	if (finding__number(f, "recovery.goodput_after_per_s") < 0.5 * baseline &&
+	    f->a->requests.excess.rate > 0)
+		finding__say(f, ", but it was %s/s at the end",
+			     as_rate(finding__number(f, "recovery.goodput_after_per_s")).v);
+}
+
+static void never_recovered(struct finding *f)
+{
+	const struct timing *t = &f->a->timing;
+
+	if (!finding__is_never(f, "recovery.time_s"))
+		return;
+	finding__say(f, "Goodput");
+	if (f->h->n_workloads > 1)
+		finding__say(f, " of %s", f->h->workloads[f->a->recovery.workload].name);
+	finding__say(f, " did not recover in the %s after the heal",
+		     as_seconds(t->end_ns - t->faults.v[t->faults.n - 1].end_ns).v);
+	if (f->h->n_workloads == 1 && finding__has(f, "recovery.goodput_baseline_per_s") &&
+	    finding__has(f, "recovery.goodput_after_per_s"))
+		finding__say(f, ": %s/s at the end, %s/s before the fault",
+			     as_rate(finding__number(f, "recovery.goodput_after_per_s")).v,
+			     as_rate(finding__number(f, "recovery.goodput_baseline_per_s")).v);
+}
+
+static void recovery_unfinished(struct finding *f)
+{
+	if (f->a->recovery.time.at_least)
 		finding__say(
 			f,
-			"Goodput did not recover in the %s after the heal: %s/s at the end, %s/s before the fault",
-			as_seconds(p->end_ns - p->last_clear_ns).v, as_rate(g->after_per_s).v,
-			as_rate(g->baseline_per_s).v);
-	if (g->recovery_ns != HISTORY_NONE && g->after_per_s < 0.5 * g->baseline_per_s)
-		finding__say(f, ", but it was %s/s at the end", as_rate(g->after_per_s).v);
+			"The run ended too soon after the heal to show that goodput recovered, which took %s",
+			finding__seconds(f, "recovery.time_s").v);
 }
 
 static void outage(struct finding *f)
@@ -87,18 +105,29 @@ static void outage(struct finding *f)
 			as_time(s->outage_from_ns).v);
 }
 
-#define UNSENT_NS NS_PER_S
-
-static void unsent(struct finding *f)
+static void client_limit(struct finding *f)
 {
-	const struct clients *s = &f->a->clients;
-
-	if (s->unsent_ns > UNSENT_NS)
+	for (size_t i = 0; i < f->h->n_workloads; i++) {
+		if (!f->a->requests.at_limit[i])
+			continue;
 		finding__say(
 			f,
-			"The clients of %s sent nothing for %s from %s: this host could not sustain their request rate",
-			f->h->workloads[s->unsent_workload].name, as_seconds(s->unsent_ns).v,
-			as_time(s->unsent_from_ns).v);
+			"Workload %s reached its limit of clients (max_clients): %s not sent because all were waiting for responses",
+			f->h->workloads[i].name,
+			as_plural(f->a->requests.at_limit[i], "request was", "requests were").v);
+		finding__end(f);
+	}
+}
+
+static void stalled(struct finding *f)
+{
+	if (finding__count(f, "requests.stalled"))
+		finding__say(
+			f,
+			"%s through no fault of the service: the clients got no CPU time, or their pod or container was gone",
+			as_plural(finding__count(f, "requests.stalled"), "request failed",
+				  "requests failed")
+				.v);
 }
 
 static void repeated_outages(struct finding *f)
@@ -141,23 +170,48 @@ static void missing_at_end(struct finding *f)
 
 static void failed_requests(struct finding *f)
 {
-	const struct clients *s = &f->a->clients;
-	int most = 0;
+	const int64_t *by_status = f->a->requests.failed_by;
+	const int64_t failed = finding__count(f, "requests.failed");
+	const int64_t timed_out = finding__count(f, "requests.timed_out");
+	const int64_t not_sent = finding__count(f, "requests.not_sent");
+	const char *separator = ": ";
+	int most = 1;
 
-	if (s->excess <= 0)
+	if (!failed)
 		return;
-	for (int i = 0; i < HTTP_STATUSES; i++)
-		most = s->failed_by[i] > s->failed_by[most] ? i : most;
-	finding__say(f, "%s of %s failed (%.1f %%), most ",
-		     as_count(finding__count(f, "requests.failed")).v,
-		     as_plural(finding__count(f, "requests.sent"), "request", "requests").v,
-		     100 * finding__number(f, "requests.failed_ratio"));
-	if (most >= 200 && most < 300)
-		finding__say(f, "with status %d, but an incomplete or unexpected response", most);
-	else if (most)
-		finding__say(f, "with status %d", most);
-	else
-		finding__say(f, "without a response");
+	for (int i = 1; i < HTTP_STATUSES; i++)
+		most = by_status[i] > by_status[most] ? i : most;
+	finding__say(f, "%s of %s failed (%.1f %%)", as_count(failed).v,
+		     as_plural(finding__count(f, "requests.due"), "request", "requests").v,
+		     100 * finding__number(f, "requests.error_rate"));
+	/* With a status of success, it was the rest of the response that failed. */
+	if (by_status[most] && most >= 300) {
+		finding__say(f, ": %s with status %d", as_count(by_status[most]).v, most);
+		separator = ", ";
+	}
+	if (timed_out) {
+		finding__say(f, "%s%s timed out", separator, as_count(timed_out).v);
+		separator = ", ";
+	}
+	if (not_sent)
+		finding__say(f, "%s%s not sent", separator, as_plural(not_sent, "was", "were").v);
+}
+
+static void failed_outside_faults(struct finding *f)
+{
+	const struct error_excess *e = &f->a->requests.excess;
+	const struct timing *t = &f->a->timing;
+
+	if (!finding__misses_default(f, "requests.failed_excess"))
+		return;
+	finding__say(f, "Workload %s had an error rate of %.1f %% between %s and %s, %s",
+		     f->h->workloads[e->workload].name,
+		     100 * finding__number(f, "requests.failed_excess"),
+		     as_time(e->when.start_ns).v, as_time(e->when.end_ns).v,
+		     !t->faults.n ? "without any fault"
+		     : e->when.end_ns <= t->first_fault_ns
+			     ? "before the first fault"
+			     : "not counting the failures that a fault explains");
 }
 
 const struct finding_type requests_findings[] = {
@@ -172,12 +226,24 @@ const struct finding_type requests_findings[] = {
 	{"availability.missing_at_end", SEVERITY_ERROR,
 	 "Few requests succeeded at the end of the run.", missing_at_end,
 	 .metrics = {"availability.missing_at_end"}},
+	{"recovery.never", SEVERITY_ERROR, "Goodput did not return to its baseline after the heal.",
+	 never_recovered, .metrics = {"recovery.time_s"}},
+	{"requests.failed_outside_faults", SEVERITY_ERROR,
+	 "Requests failed although no fault explains it.", failed_outside_faults,
+	 .metrics = {"requests.failed_excess"}},
 	{"requests.failed", SEVERITY_WARNING, "Requests failed.", failed_requests,
-	 .metrics = {"requests.failed", "requests.sent", "requests.failed_ratio"}},
-	{"requests.not_sent", SEVERITY_WARNING, "The clients fell behind their schedule.", unsent},
+	 .metrics = {"requests.failed", "requests.due", "requests.error_rate"}},
+	{"requests.client_limit", SEVERITY_WARNING,
+	 "Requests were not sent because a workload could add no more clients.", client_limit,
+	 .metrics = {"requests.not_sent"}},
+	{"requests.stalled", SEVERITY_WARNING,
+	 "Requests failed because their clients could not run.", stalled,
+	 .metrics = {"requests.stalled"}},
+	{"recovery.unfinished", SEVERITY_WARNING, "The run ended before a recovery could be seen.",
+	 recovery_unfinished, .metrics = {"recovery.time_s"}},
 	{"availability.gap", SEVERITY_INFO, "The longest time without a success, for each side.",
 	 unavailability, .metrics = {"availability.gap_s"}},
-	{"recovery.goodput", SEVERITY_INFO, "Whether and when goodput returned to its baseline.",
-	 recovery, .metrics = {"recovery.goodput_baseline_per_s", "recovery.goodput_after_per_s"}},
+	{"recovery.goodput", SEVERITY_INFO, "When goodput returned to its baseline.", recovered,
+	 .metrics = {"recovery.time_s", "recovery.goodput_baseline_per_s"}},
 	{0},
 };

@@ -161,22 +161,10 @@ const struct evidence need_lost_writes = {
 	.optional = true,
 };
 
-static bool lists_requests(const struct expect_names *x)
-{
-	return may_check(x, "none", true);
-}
-
-const struct evidence need_request_workloads = {
-	.name = "a workload without a check",
-	.optional = true,
-	.possible = lists_requests,
-	.impossible = "every workload has a check; `writes.failed` counts its errors",
-};
-
 /* A workload that made no operation at all makes the run unknown by itself; see verdict.c. */
 static bool has_requests(const struct metric_at *at)
 {
-	return at->a->clients.requests;
+	return at->a->requests.all.due;
 }
 
 const struct evidence need_requests = {

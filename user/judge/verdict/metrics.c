@@ -179,7 +179,7 @@ static struct metric_value side_gap(const struct metric_at *at)
 	return seconds(at->a->availability.side_gap[at->i]);
 }
 
-/* The gaps of the sides cover only the cut, so an outage may be longer. */
+/* A side may have several workloads, so the outage of one may be longer than its gaps. */
 static struct metric_value longest_gap(const struct metric_at *at)
 {
 	const struct analysis *a = at->a;
@@ -191,37 +191,59 @@ static struct metric_value longest_gap(const struct metric_at *at)
 	return seconds(longest);
 }
 
+/* Failures of chaos's own making must not fail the service, so they leave only an upper bound. */
+static struct metric_value of_failures(const struct request_counts *c, double x)
+{
+	if (!c->due)
+		return count(HISTORY_NONE);
+	return (struct metric_value){requests__are_stalled(c) ? VALUE_AT_MOST : VALUE_EXACT, x};
+}
+
+static struct metric_value failed_requests(const struct metric_at *at)
+{
+	const struct request_counts *c = &at->a->requests.all;
+
+	return of_failures(c, (double)c->failed);
+}
+
+static struct metric_value error_rate_of(const struct request_counts *c)
+{
+	return of_failures(c, (double)c->failed / (double)(c->due ?: 1));
+}
+
 static struct metric_value error_rate(const struct metric_at *at)
 {
-	const struct clients *c = &at->a->clients;
+	return error_rate_of(&at->a->requests.all);
+}
 
-	return (struct metric_value){VALUE_EXACT, (double)c->failed / (double)c->requests};
+static struct metric_value baseline_error_rate(const struct metric_at *at)
+{
+	return error_rate_of(&at->a->requests.baseline);
 }
 
 static struct metric_value percentile(const struct metric_at *at, const struct latencies *of)
 {
-	bool at_least;
-	struct metric_value v =
-		metric_value__of(latencies__quantile(of, at->quantile, &at_least), UNIT_MS);
+	const struct percentile p = latencies__quantile(of, at->quantile);
+	struct metric_value v = metric_value__of(p.ns, UNIT_MS);
 
-	if (v.kind == VALUE_EXACT && at_least)
+	if (v.kind == VALUE_EXACT && p.at_least)
 		v.kind = VALUE_AT_LEAST;
 	return v;
 }
 
 static struct metric_value response_time(const struct metric_at *at)
 {
-	return percentile(at, &at->a->goodput.response);
+	return percentile(at, &at->a->latency.response);
 }
 
 static struct metric_value service_time(const struct metric_at *at)
 {
-	return percentile(at, &at->a->goodput.service);
+	return percentile(at, &at->a->latency.service);
 }
 
 static struct metric_value lateness(const struct metric_at *at)
 {
-	return percentile(at, &at->a->goodput.lateness);
+	return percentile(at, &at->a->latency.lateness);
 }
 
 static struct metric_value servers_crashed(const struct metric_at *at)
@@ -480,9 +502,9 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 	{                                                                   \
 		&need_workloads, &need_sets, &need_final_reads, __VA_ARGS__ \
 	}
-#define NEEDS_REQUESTS                                                   \
-	{                                                                \
-		&need_workloads, &need_request_workloads, &need_requests \
+#define NEEDS_REQUESTS                          \
+	{                                       \
+		&need_workloads, &need_requests \
 	}
 #define WHOLE_FINAL "the final reads cover the whole run"
 #define FROM_FAULT "it is measured from the start or the end of the fault"
@@ -797,7 +819,7 @@ const struct metric metric_table[] = {
 	 .help = "Fraction by which a workload's success rate in the last 5 s is below its baseline.",
 	 .needs = {&need_workloads},
 	 .optional = true,
-	 .if_absent = "a fault was active in the last 5 s, or too few operations were due in them",
+	 .if_absent = "too few operations were due in the last 5 s that no fault can have affected",
 	 .worse = WORSE_HIGHER,
 	 .by_default = "<= 50%"},
 	{.path = "availability.slow_s",
@@ -846,6 +868,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .negative = true,
 	 .field = OF(availability.heal_tail_ns),
+	 .at_least = OF(availability.still_failing),
 	 .help = "Time from the end of the fault until operations succeeded again.",
 	 .if_absent = "no fault ended, or nothing succeeded after it",
 	 .worse = WORSE_HIGHER,
@@ -862,9 +885,10 @@ const struct metric metric_table[] = {
 	{.path = "availability.first_ack_everywhere_s",
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.first_ack_everywhere_ns),
+	 .at_least = OF(availability.still_failing),
 	 .help = "Time from the end of the fault until an operation had succeeded on every side.",
 	 .needs = {&need_workloads},
-	 .if_absent = "no fault ended, or a side had no success after it",
+	 .if_absent = "no write or request followed a heal",
 	 .worse = WORSE_HIGHER,
 	 .no_window = FROM_FAULT},
 	{.path = "availability.replicas_equal_s",
@@ -875,49 +899,87 @@ const struct metric metric_table[] = {
 	 .worse = WORSE_HIGHER,
 	 .no_window = FROM_FAULT},
 
-	{.path = "requests.sent",
-	 .field = OF(clients.requests),
-	 .help = "Requests that were sent.",
+	{.path = "requests.due",
+	 .field = OF(requests.all.due),
+	 .help = "Requests that were due: the operations of all workloads, each counted once, whatever its attempts.",
 	 .needs = NEEDS_REQUESTS,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
+	{.path = "requests.sent",
+	 .field = OF(requests.all.sent),
+	 .help = "Requests that were sent at least once.",
+	 .needs = NEEDS_REQUESTS,
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.failed",
-	 .field = OF(clients.failed),
-	 .help = "Requests that failed.",
+	 .get = failed_requests,
+	 .help = "Requests that were due and had no successful response, except conflicts and writes that a replica refused.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
+	{.path = "requests.timed_out",
+	 .field = OF(requests.all.timed_out),
+	 .help = "Failed requests that got no response within the timeout.",
+	 .needs = NEEDS_REQUESTS,
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_SCHEDULED},
+	{.path = "requests.not_sent",
+	 .field = OF(requests.all.not_sent),
+	 .help = "Failed requests that no client could send within the timeout.",
+	 .needs = NEEDS_REQUESTS,
+	 .worse = WORSE_HIGHER,
+	 .scope = SCOPE_SCHEDULED},
+	{.path = "requests.stalled",
+	 .field = OF(requests.all.stalled),
+	 .help = "Requests that failed because their client got no CPU time, or its pod or container was gone.",
+	 .needs = NEEDS_REQUESTS,
+	 .subject = SUBJECT_RUN,
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.error_rate",
 	 .old_name = "failed_ratio",
 	 .unit = UNIT_RATIO,
 	 .most = 1,
 	 .get = error_rate,
-	 .help = "The fraction of requests that failed.",
+	 .help = "The fraction of the requests that were due that failed: errors, timeouts and those never sent.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
+	{.path = "requests.baseline_error_rate",
+	 .unit = UNIT_RATIO,
+	 .most = 1,
+	 .get = baseline_error_rate,
+	 .help = "Error rate before the first fault, or of the whole run if it has none.",
+	 .needs = NEEDS_REQUESTS,
+	 .if_absent = "no request was due before the first fault",
+	 .worse = WORSE_HIGHER,
+	 .no_window = "it is the error rate of the baseline"},
 	{.path = "requests.failed_excess",
 	 .unit = UNIT_RATIO,
 	 .most = 1,
-	 .field = OF(clients.excess),
-	 .help = "Error rate minus the error rate before the faults.",
+	 .field = OF(requests.excess.rate),
+	 .at_least = OF(requests.excess.at_least),
+	 .help = "Highest error rate of a workload's reads or writes before the first fault, after it, or in any 10 s, without the faults and the 5 to 10 s after each; isolated failures count as 0.",
 	 .needs = NEEDS_REQUESTS,
 	 .if_absent = "every request was hit by a fault",
 	 .optional = true,
 	 .worse = WORSE_HIGHER,
-	 .no_window = "it compares the run with its baseline",
+	 .no_window = "it covers the time outside of the faults",
 	 .by_default = "<= 1%",
 	 .allow_as = "requests.failed"},
+	{.path = "requests.endpoints[endpoint].due",
+	 .list = &requested,
+	 .help = "Requests that were due for one target or, for a workload without a target, at one endpoint.",
+	 .needs = NEEDS_REQUESTS,
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.endpoints[endpoint].sent",
 	 .list = &requested,
-	 .help = "Requests to one target or, for a workload without a target, from one endpoint.",
+	 .help = "Sent requests of one such endpoint.",
 	 .needs = NEEDS_REQUESTS,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.endpoints[endpoint].failed",
 	 .list = &requested,
 	 .help = "Failed requests of one such endpoint.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.endpoints[endpoint].error_rate",
 	 .old_name = "failed_ratio",
 	 .list = &requested,
@@ -926,13 +988,13 @@ const struct metric metric_table[] = {
 	 .help = "Error rate of one endpoint.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
 	{.path = "requests.failed_by_status{status}",
 	 .list = &statuses,
 	 .help = "Failed requests with one HTTP status.",
 	 .needs = NEEDS_REQUESTS,
 	 .worse = WORSE_HIGHER,
-	 .scope = SCOPE_COMPLETED},
+	 .scope = SCOPE_SCHEDULED},
 
 	{.path = "servers.crashed",
 	 .get = servers_crashed,
@@ -973,11 +1035,15 @@ const struct metric metric_table[] = {
 
 	{.path = "recovery.time_s",
 	 .unit = UNIT_SECONDS,
-	 .field = OF(goodput.recovery_ns),
-	 .help = "Time from the end of the last fault until goodput returned to its baseline.",
+	 .field = OF(recovery.time.ns),
+	 .at_least = OF(recovery.time.at_least),
+	 .help = "Longest time from a heal until a workload's goodput was back at 90 % of its baseline and stayed there; never if it was still below at the end, at least 5 s later.",
 	 .needs = {&need_faults, &need_workloads},
+	 .if_absent = "no request followed a heal",
+	 .optional = true,
 	 .worse = WORSE_HIGHER,
-	 .no_window = AGAINST_BASELINE},
+	 .no_window = AGAINST_BASELINE,
+	 .by_default = "!= never"},
 	{.path = "recovery.goodput_baseline_per_s",
 	 .unit = UNIT_PER_S,
 	 .field = OF(goodput.baseline_per_s),

@@ -390,7 +390,7 @@ json_t *summary__numbers(const struct analysis *a)
 	json_object_set_new(o, "checks", json_deep_copy(a->checks) ?: json_null());
 	json_object_set_new(o, "wire", vrrp__json(h));
 	json_object_set_new(o, "availability", json_object());
-	json_object_set_new(o, "requests", requests__json(h, &a->clients));
+	json_object_set_new(o, "requests", requests__json(h, &a->requests));
 	json_object_set_new(o, "servers", json_pack("{s:o}", "exits", servers__exits_json(h)));
 	json_object_set_new(o, "probes", probes__json(h));
 	json_object_set_new(o, "herd", herd__evidence_json(&a->herd));

@@ -8,7 +8,7 @@
  *   fault NAME  all times in which that fault was active
  *
  * The usual analyzers run on a slice of the history. It has the claims, clipped to the window, and
- * the operations that completed in the window. For latency it has those that were scheduled in it,
+ * the operations that completed in the window. For latency and requests it has those due in it,
  * because the delay that a fault causes belongs to that fault no matter when the operation
  * completes. Herd metrics come from the whole run, which already has them for each window.
  *
@@ -128,7 +128,10 @@ static void slice_ops(const struct analysis *a, const struct windows *s, bool by
 	p->attempts = xcalloc(h->n_attempts + 1, sizeof(*p->attempts));
 	for (size_t i = 0; i < h->n_ops; i++) {
 		o = history__op(h, i);
-		if (contains(s, by_schedule ? o.intended_ns : o.return_ns, a->timing.end_ns))
+		if (contains(s,
+			     by_schedule ? outcomes__time(&a->outcomes, &a->timing, &o)
+					 : o.return_ns,
+			     a->timing.end_ns))
 			p->ops[n++] = (uint32_t)i;
 	}
 	p->h.ops_in = p->ops;

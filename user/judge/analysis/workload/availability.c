@@ -2,21 +2,22 @@
 /*
  * availability.c: measures write availability and failover around the cut and the heal.
  *
- *   longest gap     for each side, the longest time between two acknowledged writes of its
- *                   clients that overlaps the cut. Without an earlier write the gap starts at the
- *                   cut, and without a later one it ends with the run. In a run without faults
- *                   it is measured from the first acknowledgement to the end
+ *   longest gap     for each side, the longest time in which no write or request of its clients was
+ *                   served, during a fault or not. It is measured from the first success, or from
+ *                   the cut if that is earlier, to the end of the run
  *   t_stepdown      from the cut to the possible end of the claim that existed at the cut
  *   t_elect         from the cut to the certain start of the next claim by another node or in
  *                   another epoch
  *   heal tail       the longer of two times after the heal: until the possible end of the claim
  *                   that existed at the cut, and until the first acknowledgement on the slowest
- *                   side that gets one
+ *                   side. Sides whose writes only a replica refuses are left out. If the requests
+ *                   of a side fail until the end, it is "never", or a lower bound (recovery.h)
  *   replicas equal  from the heal to the first final reads that agree; known only if earlier
  *                   ones differed
  */
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/intervals.h"
+#include "judge/analysis/workload/recovery.h"
 #include "judge/analysis/workload/writes.h"
 #include "lib/cleanup.h"
 #include "lib/memory.h"
@@ -30,45 +31,35 @@ static int64_t max_ns(int64_t a, int64_t b)
 
 /* ---- gaps ---- */
 
-static bool overlaps_cut(const struct timing *t, int64_t from, int64_t to)
-{
-	size_t i = windows__after(&t->cut, from);
-
-	if (!t->cut.n)
-		return from != HISTORY_NONE;
-	return i < t->cut.n && t->cut.v[i].start_ns < to;
-}
-
-/* Computes the longest gap of each side from the acknowledgements since @from_ns. */
-static void longest_gaps(const struct history *h, const struct timing *t, int64_t from_ns,
-			 int64_t *ret)
+/* Computes the longest gap of each side in @w. Gaps count from the first success, or from @from. */
+static void longest_gaps(const struct history *h, const struct timing *t, struct window w,
+			 int64_t from, int64_t *ret)
 {
 	_cleanup_free_ int64_t *last = xcalloc(t->n_sides + 1, sizeof(*last));
 	_cleanup_free_ bool *clients = xcalloc(t->n_sides + 1, sizeof(*clients));
 
-	for (size_t w = 0; w < h->n_workloads; w++)
-		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
-			clients[t->side_of[h->workloads[w].nodes.v[i]]] = true;
+	for (size_t k = 0; k < h->n_workloads; k++)
+		for (size_t i = 0; i < h->workloads[k].nodes.n; i++)
+			clients[t->side_of[h->workloads[k].nodes.v[i]]] = true;
 	for (size_t s = 0; s < t->n_sides; s++) {
 		ret[s] = HISTORY_NONE;
-		/* Without an earlier acknowledgement, the first gap starts at the cut. */
-		last[s] = t->cut.n ? t->cut.v[0].start_ns : HISTORY_NONE;
+		last[s] = from;
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op op = history__op(h, i), *o = &op;
-		int s = t->side_of[o->node];
+		const struct history_op o = history__op(h, i);
+		int s = t->side_of[o.node];
 
-		if (o->kind == OP_READ || o->outcome != OP_OK || o->return_ns < from_ns ||
-		    o->return_ns > t->end_ns)
+		if (o.kind == OP_READ || !request__is_served(&o) || o.return_ns < w.start_ns ||
+		    o.return_ns > w.end_ns)
 			continue;
-		if (overlaps_cut(t, last[s], o->return_ns))
-			ret[s] = max_ns(ret[s], o->return_ns - last[s]);
-		last[s] = o->return_ns;
+		if (last[s] != HISTORY_NONE && o.return_ns >= last[s])
+			ret[s] = max_ns(ret[s], o.return_ns - last[s]);
+		last[s] = o.return_ns;
 	}
 	for (size_t s = 0; s < t->n_sides; s++) {
-		if (overlaps_cut(t, last[s], t->end_ns))
-			ret[s] = max_ns(ret[s], t->end_ns - last[s]);
-		if (!clients[s])
+		if (last[s] != HISTORY_NONE && w.end_ns > last[s])
+			ret[s] = max_ns(ret[s], w.end_ns - last[s]);
+		if (!clients[s] || w.start_ns >= w.end_ns)
 			ret[s] = HISTORY_NONE;
 	}
 }
@@ -76,17 +67,7 @@ static void longest_gaps(const struct history *h, const struct timing *t, int64_
 void availability__gaps(const struct history *h, const struct timing *t, const struct window *w,
 			int64_t *ret)
 {
-	struct window only = *w;
-	struct timing part = *t;
-
-	if (w->start_ns >= w->end_ns) {
-		for (size_t i = 0; i < t->n_sides; i++)
-			ret[i] = HISTORY_NONE;
-		return;
-	}
-	part.cut = (struct windows){&only, 1};
-	part.end_ns = w->end_ns;
-	longest_gaps(h, &part, w->start_ns, ret);
+	longest_gaps(h, t, *w, w->start_ns, ret);
 }
 
 /* ---- claims around the cut ---- */
@@ -174,20 +155,31 @@ static void one_resource(const struct history *h, const struct timing *t, const 
 
 /* ---- after the heal ---- */
 
-static void first_acks(const struct history *h, const struct timing *t, struct availability *a)
+static void first_acks(const struct history *h, const struct timing *t, const struct outcomes *x,
+		       struct availability *a)
 {
-	_cleanup_free_ bool *seen = xcalloc(t->n_sides + 1, sizeof(*seen));
+	const int64_t tail = t->end_ns - t->heal_ns;
+	_cleanup_free_ bool *served = xcalloc(t->n_sides + 1, sizeof(*served));
+	_cleanup_free_ bool *failing = xcalloc(t->n_sides + 1, sizeof(*failing));
 
 	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op op = history__op(h, i), *o = &op;
-		int s = t->side_of[o->node];
+		const struct history_op o = history__op(h, i);
+		int s = t->side_of[o.node];
 
-		if (o->kind == OP_READ || o->outcome != OP_OK || o->return_ns < t->heal_ns ||
-		    seen[s])
+		if (o.kind == OP_READ || o.return_ns < t->heal_ns || served[s])
 			continue;
-		seen[s] = true;
+		served[s] = x->result[i] == REQUEST_SERVED;
+		failing[s] = x->result[i] >= REQUEST_FAILED;
+		if (served[s])
+			a->first_ack_everywhere_ns =
+				max_ns(a->first_ack_everywhere_ns, o.return_ns - t->heal_ns);
+	}
+	for (size_t s = 0; s < t->n_sides && tail > 0; s++) {
+		if (!failing[s])
+			continue;
+		a->still_failing = tail < RECOVERY_NEVER_NS;
 		a->first_ack_everywhere_ns =
-			max_ns(a->first_ack_everywhere_ns, o->return_ns - t->heal_ns);
+			max_ns(a->first_ack_everywhere_ns, a->still_failing ? tail : HISTORY_NEVER);
 	}
 }
 
@@ -222,9 +214,10 @@ static int64_t converged_at(const struct history *h, int workload)
 	return agree && differed_ns != HISTORY_NONE ? last_ns : HISTORY_NONE;
 }
 
-static void after_heal(const struct history *h, const struct timing *t, struct availability *a)
+static void after_heal(const struct history *h, const struct timing *t, const struct outcomes *x,
+		       struct availability *a)
 {
-	first_acks(h, t, a);
+	first_acks(h, t, x, a);
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		int64_t at = converged_at(h, (int)w);
 
@@ -240,7 +233,8 @@ static void after_heal(const struct history *h, const struct timing *t, struct a
 }
 
 void availability__compute(const struct history *h, const struct timing *t,
-			   const struct claims *claims, struct availability *ret)
+			   const struct claims *claims, const struct outcomes *x,
+			   struct availability *ret)
 {
 	size_t n = h->n_resources;
 
@@ -259,9 +253,9 @@ void availability__compute(const struct history *h, const struct timing *t,
 		ret->elect_ns = max_ns(ret->elect_ns, s->elect_ns);
 		ret->old_end_after_heal_ns = max_ns(ret->old_end_after_heal_ns, s->old_end_ns);
 	}
-	longest_gaps(h, t, 0, ret->side_gap);
+	longest_gaps(h, t, (struct window){0, t->end_ns}, t->cut_ns, ret->side_gap);
 	if (t->heal_ns != HISTORY_NONE)
-		after_heal(h, t, ret);
+		after_heal(h, t, x, ret);
 }
 
 void availability__free(struct availability *a)

@@ -5,6 +5,7 @@
 
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
+#include "judge/analysis/workload/outcomes.h"
 #include "record/reader/history.h"
 #include "lib/window.h"
 
@@ -21,10 +22,12 @@ struct availability {
 	struct failover *failover; /* by resource */
 	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_everywhere_ns,
 		replicas_equal_ns, heal_tail_ns;
+	bool still_failing; /* first_ack_everywhere_ns and heal_tail_ns are lower bounds */
 };
 
 void availability__compute(const struct history *h, const struct timing *t,
-			   const struct claims *claims, struct availability *ret);
+			   const struct claims *claims, const struct outcomes *x,
+			   struct availability *ret);
 void availability__free(struct availability *a);
 /*
  * Computes for each side the longest time in @w without an acknowledgement, or HISTORY_NONE if the

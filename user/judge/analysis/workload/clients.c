@@ -7,26 +7,18 @@
  *                outage starts at a success or at the end of a fault, and ends at the next
  *                success, the next fault or the end of the run. It counts only after the
  *                workload's first success, and only if ten writes or requests were scheduled in
- *                it. If the clients lagged behind their schedule and sent nothing, nothing is
- *                known about the server, and the time counts as `unsent` instead
+ *                it. If the clients themselves could not send, nothing is known about the server
  *   interrupted  the fraction of the fault-free time that the worst workload spent in repeated
  *                outages of at least a second. The longest outage is excluded, and so are those
  *                that directly follow a fault
  *   missing      by how much the success rate of the worst workload, over the writes and requests
  *                scheduled from 5 s to 1 s before the end, is below that before the first fault.
- *                It is unknown if a fault was active in the last 5 s
+ *                Requests whose failure a fault would explain (requests.c) are left out
  *   slow         the longest slowdown; see below
  *   leaderless   the longest time after the first claim in which no node can have been the leader
  *                while no fault was active
- *   requests     all attempts of the workloads without a check. A request has failed if it got an
- *                error response or no response
- *   excess       the error rate minus the error rate before the first fault. Requests that got no
- *                response during a fault, or up to GRACE_NS after it, are excluded, because the
- *                fault explains them. An error rate above 5 % before the first fault is not a
- *                useful baseline, so 0 is used instead
  */
 #include "judge/analysis/workload/clients.h"
-#include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -35,11 +27,8 @@
 #include "lib/window.h"
 
 #include <math.h>
-#include <stdio.h>
 #include <stdlib.h>
 
-#define GRACE_NS (5 * NS_PER_S)
-#define BASELINE_MAX 0.05
 #define OUTAGE_MIN_OPS 10
 
 /* ---- outage ---- */
@@ -47,7 +36,7 @@
 struct outage_state {
 	int64_t min_ns; /* a shorter time without a success is not an outage */
 	int64_t sum_ns, longest_ns;
-	int64_t late, tried; /* operations since the last success: not sent; sent and failed */
+	int64_t late, tried; /* operations since the last success: stalled or crowded; failed */
 };
 
 /* Accounts for the fault-free parts of [@from, @to), in which nothing succeeded. */
@@ -77,29 +66,18 @@ static void add_outage(const struct windows *faults, int workload, int64_t from,
 
 /*
  * No operation of @workload succeeded between @from and @to; the one that succeeded at @to was sent
- * at @sent. Counts this time as an outage, or as `unsent` if the clients themselves lagged.
+ * at @sent. Counts this time as an outage, unless the clients themselves lagged.
  */
 static void add_success_gap(const struct windows *faults, int workload, int64_t from, int64_t sent,
 			    int64_t to, struct outage_state *x, struct clients *s)
 {
-	if (!x->late || x->tried || to - sent > (to - from) / 2) {
+	if (!x->late || x->tried || to - sent > (to - from) / 2)
 		add_outage(faults, workload, from, to, x, s);
-	} else if (to - from > s->unsent_ns) {
-		s->unsent_ns = to - from;
-		s->unsent_from_ns = from;
-		s->unsent_workload = workload;
-	}
 	x->late = x->tried = 0;
 }
 
-static bool was_served(const struct history_op *o)
-{
-	if (o->cause == CAUSE_CONFLICT)
-		return true;
-	return o->kind != OP_READ && o->outcome == OP_OK;
-}
-
-static void find_outages(const struct history *h, const struct timing *t, struct clients *s)
+static void find_outages(const struct history *h, const struct timing *t,
+			 const struct outcomes *outcomes, struct clients *s)
 {
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ int64_t *last = xcalloc(h->n_workloads + 1, sizeof(*last));
@@ -118,11 +96,11 @@ static void find_outages(const struct history *h, const struct timing *t, struct
 	}
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
+		const enum request_result result = outcomes->result[i];
 
-		if (!was_served(o) || o->return_ns > t->end_ns) {
-			state[o->workload].late += o->invoke_ns == HISTORY_NONE;
-			state[o->workload].tried +=
-				o->invoke_ns != HISTORY_NONE && o->outcome != OP_OK;
+		if (o->kind == OP_READ || result != REQUEST_SERVED || o->return_ns > t->end_ns) {
+			state[o->workload].late += result > REQUEST_FAILED;
+			state[o->workload].tried += result == REQUEST_FAILED;
 			continue;
 		}
 		if (last[o->workload] == HISTORY_NONE)
@@ -157,26 +135,29 @@ struct success_counts {
 	bool tried;		/* an operation at the end was sent and failed */
 };
 
-static void measure_end(const struct history *h, const struct timing *t, struct clients *s)
+static void measure_end(const struct history *h, const struct timing *t,
+			const struct outcomes *outcomes, const struct recovery *recovery,
+			struct clients *s)
 {
 	const struct windows *faults = &t->faults;
 	_cleanup_free_ struct success_counts *v = xcalloc(h->n_workloads + 1, sizeof(*v));
 	int64_t from = t->end_ns - AT_END_NS;
 	int64_t baseline = faults->n ? faults->v[0].start_ns : from;
 
-	if (faults->n && faults->v[faults->n - 1].end_ns > from)
-		return;
+	if (faults->n && recovery->effect_end_ns[faults->n - 1] > from)
+		from = recovery->effect_end_ns[faults->n - 1];
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
+		const enum request_result result = outcomes->result[i];
 		bool late = o.intended_ns >= from;
 
-		v[o.workload].tried |= o.kind != OP_READ && o.invoke_ns != HISTORY_NONE &&
-				       o.return_ns >= from && !was_served(&o);
-		if (o.kind == OP_READ || o.intended_ns >= t->end_ns - IN_FLIGHT_NS ||
+		v[o.workload].tried |= o.kind != OP_READ && late && result == REQUEST_FAILED;
+		if (o.kind == OP_READ || result == REQUEST_DECLINED || result == REQUEST_STALLED ||
+		    o.intended_ns >= t->end_ns - IN_FLIGHT_NS ||
 		    (!late && o.intended_ns >= baseline))
 			continue;
 		v[o.workload].n[late]++;
-		v[o.workload].served[late] += was_served(&o);
+		v[o.workload].served[late] += result == REQUEST_SERVED;
 	}
 	for (size_t w = 0; w < h->n_workloads; w++) {
 		const struct success_counts *d = &v[w];
@@ -215,107 +196,6 @@ static void find_leaderless(const struct history *h, const struct timing *t,
 				from = faults->v[i].end_ns;
 		}
 	}
-}
-
-/* ---- requests ---- */
-
-/* Returns whether @a got no response while a fault was active, or shortly after one. */
-static bool caused_by_fault(const struct windows *faults, const struct history_op *a)
-{
-	size_t i = windows__after(faults, a->invoke_ns - GRACE_NS);
-
-	return !a->status && i < faults->n && faults->v[i].start_ns < a->return_ns;
-}
-
-static void measure_error_rate(const struct history *h, const struct timing *t, struct clients *s)
-{
-	double n[2] = {0}, failed[2] = {0}, baseline; /* before the first fault, and from then on */
-
-	for (size_t i = 0; i < h->n_attempts; i++) {
-		struct history_op a;
-		bool later, fails;
-
-		if (!history__attempt(h, i, &a) || a.kind != OP_REQUEST)
-			continue;
-		later = t->first_fault_ns == HISTORY_NONE || a.return_ns > t->first_fault_ns;
-		fails = a.outcome != OP_OK;
-		s->requests++;
-		s->failed += fails;
-		s->failed_by[a.status] += fails;
-		if (fails && later && caused_by_fault(&t->faults, &a))
-			continue;
-		n[later]++;
-		failed[later] += fails;
-	}
-	s->excess = -1;
-	if (!n[0] && !n[1])
-		return;
-	baseline = n[0] ? failed[0] / n[0] : 0;
-	if (baseline > BASELINE_MAX) { /* requests failed even before the faults */
-		s->excess = (failed[0] + failed[1]) / (n[0] + n[1]);
-		return;
-	}
-	s->excess = 0;
-	/* Require three standard deviations, since a smaller difference may be chance. */
-	if (failed[1] > n[1] * baseline + 3 * sqrt(n[1] * fmax(baseline, 0.01)))
-		s->excess = failed[1] / n[1] - baseline;
-}
-
-static json_t *ratio(int64_t failed, int64_t sent)
-{
-	return sent ? json_real((double)failed / (double)sent) : json_null();
-}
-
-struct request_counts {
-	int64_t sent, failed;
-};
-
-static json_t *endpoints_json(const struct history *h, const struct request_counts *v)
-{
-	json_t *a = json_array();
-
-	for (size_t i = 0; i < h->nodes.n; i++)
-		if (v[i].sent)
-			json_array_append_new(a, json_pack("{s:s,s:I,s:I,s:o}", "endpoint",
-							   h->nodes.v[i], "sent",
-							   (json_int_t)v[i].sent, "failed",
-							   (json_int_t)v[i].failed, "error_rate",
-							   ratio(v[i].failed, v[i].sent)));
-	return a;
-}
-
-/* Counts failed requests by status. `other` is the count for any status that is not listed. */
-static json_t *by_status(const int64_t *v)
-{
-	json_t *o = json_object();
-	char name[16];
-
-	for (int i = 0; i < HTTP_STATUSES; i++) {
-		snprintf(name, sizeof(name), "%d", i);
-		if (v[i])
-			json_object_set_new(o, i ? name : "none", json_integer(v[i]));
-	}
-	json_object_set_new(o, "other", json_integer(0));
-	return o;
-}
-
-json_t *requests__json(const struct history *h, const struct clients *s)
-{
-	_cleanup_free_ struct request_counts *at = xcalloc(h->nodes.n + 1, sizeof(*at));
-
-	for (size_t i = 0; i < h->n_attempts; i++) {
-		struct history_op a;
-		int target;
-
-		if (!history__attempt(h, i, &a) || a.kind != OP_REQUEST)
-			continue;
-		target = h->workloads[a.workload].target;
-		target = target < 0 ? a.node : target;
-		at[target].sent++;
-		at[target].failed += a.outcome != OP_OK;
-	}
-	return json_pack("{s:o,s:o}", "endpoints", endpoints_json(h, at), "failed_by_status",
-			 by_status(s->failed_by));
 }
 
 /* ---- slowdowns ---- */
@@ -380,12 +260,6 @@ static void add_sample(struct slow_series *c, const struct history_op *o)
 	hist__add(c->hist, o->service_ns);
 }
 
-/* Each workload has two series: one for writes and one for reads. */
-static size_t series_of(const struct history_op *o)
-{
-	return 2 * (size_t)o->workload + (o->kind == OP_READ);
-}
-
 static void init_series(const struct history *h, const struct timing *t, struct slow_series *c,
 			size_t n_series)
 {
@@ -394,7 +268,7 @@ static void init_series(const struct history *h, const struct timing *t, struct 
 	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
 
-		n[series_of(&o)]++;
+		n[request__series(&o)]++;
 	}
 	for (size_t w = 0; w < n_series; w++) {
 		if (!n[w])
@@ -468,7 +342,7 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 		if (o.return_ns >= first_fault)
 			first_fault = INT64_MAX;
 		if (o.outcome == OP_OK && o.return_ns >= 0 && o.return_ns <= t->end_ns)
-			add_sample(&c[series_of(&o)], &o);
+			add_sample(&c[request__series(&o)], &o);
 	}
 	for (size_t w = 0; w < n; w++) {
 		if (!c[w].hist)
@@ -479,13 +353,13 @@ static void find_slowdowns(const struct history *h, const struct timing *t, stru
 }
 
 void clients__compute(const struct history *h, const struct timing *t, const struct claims *claims,
+		      const struct outcomes *outcomes, const struct recovery *recovery,
 		      struct clients *ret)
 {
 	ret->outage_ns = ret->leaderless_ns = ret->slow_ns = HISTORY_NONE;
 	ret->missing = ret->interrupted = -1;
-	find_outages(h, t, ret);
-	measure_end(h, t, ret);
+	find_outages(h, t, outcomes, ret);
+	measure_end(h, t, outcomes, recovery, ret);
 	find_slowdowns(h, t, ret);
 	find_leaderless(h, t, claims, ret);
-	measure_error_rate(h, t, ret);
 }

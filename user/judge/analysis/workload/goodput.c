@@ -1,19 +1,13 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * goodput.c: computes goodput, recovery time and latency.
+ * goodput.c: computes goodput before and after the faults.
  *
  * Goodput counts successful requests, and acknowledged writes that were not lost later. Its
- * baseline is the mean before the first fault. The recovery time runs from when the last fault is
+ * baseline is the mean before the first fault. The recovery time of a herd runs from when the last fault is
  * cleared to the first of 5 consecutive windows of 500 ms that each reach 0.9 of the baseline. If
  * the baseline's windows vary more than that, the threshold is the baseline minus two standard
  * deviations (at 30 writes/s, many windows of a healthy system are below 0.9). The recovery time is
  * unknown if the baseline is so low that a window could be empty by chance.
- *
- * Latency is measured over successful operations. Percentiles are exact (nearest rank) up to a
- * million operations, and within 0.4 % above that (lib/algo/hist.h). The response time ("intended"
- * in summary.json) starts when the operation was scheduled, so it includes the wait for the
- * client's previous operation and avoids coordinated omission. The service time covers only the
- * attempt that succeeded.
  */
 #include "judge/analysis/workload/goodput.h"
 #include "judge/analysis/arrivals.h"
@@ -22,19 +16,14 @@
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
-#include "lib/compare.h"
-#include "lib/algo/hist.h"
 #include "lib/memory.h"
 #include "lib/window.h"
 
 #include <math.h>
 #include <stdlib.h>
 
-#define EXACT_MAX 1000000
 #define WINDOW_NS (500 * NS_PER_MS)
 #define CONSECUTIVE_WINDOWS 5
-
-ORDER_VALUES(by_int, int64_t);
 
 /* Yields the completion times of the writes and requests that count as goodput. */
 static bool goodput_time(const struct time_source *m, size_t i, int64_t *ret)
@@ -110,18 +99,16 @@ static double per_s_at_end(const struct arrivals *a, int64_t start, int64_t end)
 	return arrivals__per_s(a, (struct window){end - (end - start) / 5, end});
 }
 
-static void measure_goodput(const struct history *h, const struct timing *t, const struct writes *w,
-			    struct goodput *g)
+void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
+		      struct goodput *g)
 {
 	struct time_source good = {.n = h->n_ops, .at = goodput_time, .h = h, .writes = w};
 	_cleanup_(arrivals__free) struct arrivals a = {0};
 	int64_t cut = t->first_fault_ns == HISTORY_NONE ? t->end_ns : t->first_fault_ns;
 	int64_t heal = t->last_clear_ns;
-	bool known;
 
 	arrivals__collect(&good, &a);
 	g->baseline_per_s = g->after_per_s = -1;
-	g->recovery_ns = HISTORY_NONE;
 	if (!w->attempted && !w->requests)
 		return;
 	g->baseline_per_s = arrivals__per_s(&a, (struct window){0, cut});
@@ -133,53 +120,4 @@ static void measure_goodput(const struct history *h, const struct timing *t, con
 	if (heal == HISTORY_NONE || heal >= t->end_ns)
 		return;
 	g->after_per_s = per_s_at_end(&a, heal, t->end_ns);
-	g->recovery_ns = goodput__recovery(&a, t, &known);
-}
-
-/* ---- latency ---- */
-
-int64_t latencies__quantile(const struct latencies *l, double q, bool *ret_at_least)
-{
-	size_t rank = (size_t)ceil(q * (double)l->n);
-
-	*ret_at_least = false;
-	if (l->hist && l->hist->n)
-		return q < 1 ? hist__quantile(l->hist, q) : l->hist->max;
-	return l->n ? l->v[rank ? rank - 1 : 0] : HISTORY_NONE;
-}
-
-static void measure_latencies(const struct history *h, bool service, struct latencies *l)
-{
-	if (h->n_ops <= EXACT_MAX) /* sorting more would take too long */
-		l->v = xcalloc(h->n_ops + 1, sizeof(*l->v));
-	else
-		l->hist = xcalloc(1, sizeof(*l->hist));
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op o = history__op(h, i);
-		int64_t ns = service ? o.service_ns : o.return_ns - o.intended_ns;
-
-		if (o.outcome == OP_OK && l->v)
-			l->v[l->n++] = ns;
-		else if (o.outcome == OP_OK)
-			hist__add(l->hist, ns);
-	}
-	if (l->v)
-		qsort(l->v, l->n, sizeof(*l->v), by_int);
-}
-
-void goodput__free(struct goodput *g)
-{
-	free(g->response.v);
-	free(g->response.hist);
-	free(g->service.v);
-	free(g->service.hist);
-}
-
-void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
-		      struct goodput *ret)
-{
-	measure_goodput(h, t, w, ret);
-	measure_latencies(h, false, &ret->response);
-	measure_latencies(h, true, &ret->service);
-	ret->lateness.hist = h->lateness;
 }

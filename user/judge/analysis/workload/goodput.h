@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: GPL-2.0-only */
-/* goodput.h: goodput, recovery time and latency percentiles. */
+/* goodput.h: goodput before and after the faults. */
 #ifndef CHAOS_ANALYSIS_GOODPUT_H
 #define CHAOS_ANALYSIS_GOODPUT_H
 
@@ -11,24 +11,12 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-/* Durations: all of them, sorted, or a histogram if there are too many. */
-struct latencies {
-	int64_t *v;
-	size_t n;
-	struct hist *hist;
-};
-
 struct goodput {
 	double baseline_per_s, after_per_s; /* -1 if unknown */
-	int64_t recovery_ns;
-	struct latencies response, service, lateness;
 };
 
 void goodput__compute(const struct history *h, const struct timing *t, const struct writes *w,
-		      struct goodput *ret);
-void goodput__free(struct goodput *g);
-/* Returns quantile @q, from 0 to 1, or HISTORY_NONE if there are no samples. */
-int64_t latencies__quantile(const struct latencies *l, double q, bool *ret_at_least);
+		      struct goodput *g);
 /*
  * Returns how long after the last fault was cleared the rate of @a was back at its baseline: the
  * start of the first 5 consecutive windows of 500 ms that each have enough events. Returns

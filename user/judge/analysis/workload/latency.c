@@ -1,0 +1,114 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * latency.c: the response time ("intended" in summary.json) runs from when a request was due to its
+ * last response, so it includes retries and the wait for a client, and avoids coordinated omission.
+ * Every request that was due has one. The service time covers only the attempt that gave the
+ * result, so a request that was never sent has none.
+ *
+ * An error counts with its duration. A request that timed out or was never sent counts with its
+ * duration as a lower bound, and a percentile is a lower bound if it could be higher for that
+ * reason. Percentiles are exact up to a million requests, and within 0.4 % above that.
+ */
+#include "judge/analysis/workload/latency.h"
+#include "lib/array.h"
+#include "lib/algo/binary_search.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#define EXACT_MAX 1000000 /* sorting more would take too long */
+
+ORDER_VALUES(by_int, int64_t);
+
+static void durations__add(struct durations *d, int64_t ns, bool exact)
+{
+	ns = ns > 0 ? ns : 0;
+	if (exact) {
+		*ARRAY_ADD(d->v, d->n) = ns;
+		return;
+	}
+	d->hist = d->hist ?: xcalloc(1, sizeof(*d->hist));
+	hist__add(d->hist, ns);
+	d->n++;
+}
+
+static void latencies__add(struct latencies *d, const struct history_op *o, int64_t ns, bool exact)
+{
+	const bool censored = o->cause == CAUSE_TIMEOUT || o->cause == CAUSE_NOT_SENT ||
+			      o->cause == CAUSE_STALLED;
+
+	durations__add(censored ? &d->censored : &d->complete, ns, exact);
+}
+
+static void durations__sort(struct durations *d)
+{
+	if (d->v)
+		qsort(d->v, d->n, sizeof(*d->v), by_int);
+}
+
+void latency__compute(const struct history *h, struct latency *ret)
+{
+	const bool exact = h->n_ops <= EXACT_MAX;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		latencies__add(&ret->response, &o, o.return_ns - o.intended_ns, exact);
+		if (o.service_ns != HISTORY_NONE)
+			latencies__add(&ret->service, &o, o.service_ns, exact);
+	}
+	if (h->lateness)
+		ret->lateness.complete =
+			(struct durations){.hist = h->lateness, .n = h->lateness->n};
+	durations__sort(&ret->response.complete);
+	durations__sort(&ret->response.censored);
+	durations__sort(&ret->service.complete);
+	durations__sort(&ret->service.censored);
+}
+
+static void durations__free(struct durations *d)
+{
+	free(d->v);
+	free(d->hist);
+}
+
+void latency__free(struct latency *l)
+{
+	durations__free(&l->response.complete);
+	durations__free(&l->response.censored);
+	durations__free(&l->service.complete);
+	durations__free(&l->service.censored);
+}
+
+/* Returns duration number @i in ascending order, or INT64_MAX if there are not so many. */
+static int64_t durations__at(const struct durations *d, size_t i)
+{
+	if (i >= d->n)
+		return INT64_MAX;
+	if (d->v)
+		return d->v[i];
+	if (i + 1 == d->n)
+		return d->hist->max;
+	return hist__quantile(d->hist, ((double)i + 0.5) / (double)d->n);
+}
+
+struct percentile latencies__quantile(const struct latencies *d, double q)
+{
+	const struct durations *a = &d->complete, *b = &d->censored;
+	/* The margin keeps a product such as 0.07 * 100 from being rounded up to the next rank. */
+	const size_t rank = (size_t)fmax(1, ceil(q * (double)(a->n + b->n) - 1e-7));
+	size_t k;
+	int64_t ns;
+
+	if (!a->n && !b->n)
+		return (struct percentile){HISTORY_NONE, false};
+	/* Of the @rank shortest durations, k are censored. */
+	k = LOWER_BOUND(rank, i, durations__at(b, i) < durations__at(a, rank - 1 - i));
+	ns = k < rank ? durations__at(a, rank - 1 - k) : 0;
+	if (k && durations__at(b, k - 1) > ns)
+		ns = durations__at(b, k - 1);
+	/* If the censored requests had taken forever, the result would be this; 1 % is no change. */
+	return (struct percentile){ns, durations__at(a, rank - 1) - ns > ns / 100};
+}

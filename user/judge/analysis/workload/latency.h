@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* latency.h: the distributions of the response time and the service time, for any percentile. */
+#ifndef CHAOS_ANALYSIS_LATENCY_H
+#define CHAOS_ANALYSIS_LATENCY_H
+
+#include "record/reader/history.h"
+#include "lib/algo/hist.h"
+
+#include <stdbool.h>
+#include <stdint.h>
+
+/* Durations: all of them, or a histogram if there are too many. */
+struct durations {
+	int64_t *v; /* sorted */
+	struct hist *hist;
+	size_t n;
+};
+
+/* A request without a response is censored: it would have taken longer than it was given. */
+struct latencies {
+	struct durations complete, censored;
+};
+
+struct latency {
+	struct latencies response, service;
+	struct latencies lateness; /* of the load generator; it borrows the history's histogram */
+};
+
+struct percentile {
+	int64_t ns; /* HISTORY_NONE if there are no samples */
+	bool at_least;
+};
+
+void latency__compute(const struct history *h, struct latency *ret);
+void latency__free(struct latency *l);
+/* Returns the quantile @q, from 0 to 1, by nearest rank. */
+struct percentile latencies__quantile(const struct latencies *d, double q);
+
+#endif

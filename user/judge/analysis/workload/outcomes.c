@@ -1,0 +1,243 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * outcomes.c: classifies the requests.
+ *
+ * Every system words the refusal of a replica differently, so replicas are recognized by what they
+ * do: while another node accepts writes, this one responds with an error to all of them. It does so
+ * from the start of the run, or from some time after a fault until the end or another failover. A
+ * node that accepts some writes and refuses others is no replica.
+ */
+#include "judge/analysis/workload/outcomes.h"
+#include "judge/analysis/intervals.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+
+#include <math.h>
+
+/* A replica may be promoted up to this long after a fault. */
+#define FAILOVER_NS (10 * NS_PER_S)
+/* A workload accepts writes if its last success is this recent, or this many mean intervals. */
+#define RECENT_NS (2 * NS_PER_S)
+#define RECENT_WRITES 20
+#define LEAD_MARGIN_NS (100 * NS_PER_MS)
+/* Response times vary by this much on any host. */
+#define JITTER_NS (2 * NS_PER_MS)
+
+/* The clients of one workload at one node. */
+struct site {
+	bool acked;		 /* it has had a write acknowledged */
+	int64_t refusing_ns;	 /* its first refused write since the last acknowledged one */
+	struct windows replica;	 /* when its server was a replica */
+	int64_t last_failure_ns; /* when a request that was sent last failed */
+};
+
+struct writer {
+	int64_t acks, last_ns; /* last_ns begins as the first acknowledgement */
+};
+
+struct classifier {
+	const struct history *h;
+	const struct timing *t;
+	struct site *sites;
+	struct writer *writers; /* by workload */
+	int64_t acks;
+};
+
+static void cleanup_classifier(struct classifier *c)
+{
+	for (size_t i = 0; i < c->h->n_workloads * c->h->nodes.n; i++)
+		free(c->sites[i].replica.v);
+	free(c->sites);
+	free(c->writers);
+}
+
+static struct site *site_of(const struct classifier *c, const struct history_op *o)
+{
+	return &c->sites[(size_t)o->workload * c->h->nodes.n + (size_t)o->node];
+}
+
+/* Records of earlier versions have CAUSE_OTHER for the error messages of servers. */
+static bool is_refused_write(const struct history_op *o)
+{
+	return o->kind == OP_ADD && (o->cause == CAUSE_ERROR_RESPONSE || o->cause == CAUSE_OTHER);
+}
+
+static bool follows_fault(const struct timing *t, int64_t at)
+{
+	const size_t i = windows__after(&t->faults, at - FAILOVER_NS);
+
+	return i < t->faults.n && t->faults.v[i].start_ns <= at;
+}
+
+/* The server of @s has refused all writes until @until, which is INT64_MAX at the end. */
+static void end_refusals(const struct timing *t, struct site *s, int64_t until)
+{
+	if (s->refusing_ns == HISTORY_NONE)
+		return;
+	if (!s->acked || (t->faults.n && s->refusing_ns >= t->first_fault_ns &&
+			  (until == INT64_MAX || follows_fault(t, until))))
+		*ARRAY_ADD(s->replica.v, s->replica.n) = (struct window){s->refusing_ns, until};
+	s->refusing_ns = HISTORY_NONE;
+}
+
+static void find_replicas(struct classifier *c)
+{
+	const size_t n_sites = c->h->n_workloads * c->h->nodes.n;
+
+	for (size_t i = 0; i < n_sites; i++)
+		c->sites[i].refusing_ns = c->sites[i].last_failure_ns = HISTORY_NONE;
+	for (size_t i = 0; i < c->h->n_ops; i++) {
+		const struct history_op o = history__op(c->h, i);
+		struct site *s = site_of(c, &o);
+
+		if (is_refused_write(&o) && s->refusing_ns == HISTORY_NONE)
+			s->refusing_ns = o.return_ns;
+		if (o.kind != OP_ADD || o.outcome != OP_OK)
+			continue;
+		end_refusals(c->t, s, o.return_ns);
+		s->acked = true;
+		c->acks++;
+		if (!c->writers[o.workload].acks++)
+			c->writers[o.workload].last_ns = o.return_ns;
+	}
+	for (size_t i = 0; i < n_sites; i++)
+		end_refusals(c->t, &c->sites[i], INT64_MAX);
+}
+
+static bool is_declined(const struct classifier *c, const struct history_op *o)
+{
+	const struct windows *replica = &site_of(c, o)->replica;
+	const struct writer *w = &c->writers[o->workload];
+	const size_t i = windows__after(replica, o->return_ns);
+	const int64_t since = o->return_ns - w->last_ns;
+
+	if (!is_refused_write(o) || i == replica->n || replica->v[i].start_ns > o->return_ns)
+		return false;
+	/* All clients of this workload use replicas, and another workload uses the primary. */
+	if (!w->acks)
+		return c->acks > 0;
+	return c->h->workloads[o->workload].target < 0 &&
+	       (since <= RECENT_NS || since / RECENT_WRITES <= c->t->end_ns / w->acks);
+}
+
+static enum request_result classify(struct classifier *c, const struct history_op *o)
+{
+	struct site *s = site_of(c, o);
+
+	if (o->kind == OP_ADD && request__is_served(o))
+		c->writers[o->workload].last_ns = o->return_ns;
+	if (request__is_served(o))
+		return REQUEST_SERVED;
+	if (o->cause == CAUSE_STALLED)
+		return REQUEST_STALLED;
+	if (o->invoke_ns == HISTORY_NONE)
+		return s->last_failure_ns >= o->intended_ns ? REQUEST_FAILED : REQUEST_CROWDED;
+	if (is_declined(c, o))
+		return REQUEST_DECLINED;
+	s->last_failure_ns = o->return_ns;
+	return REQUEST_FAILED;
+}
+
+/* ---- the baseline of each series ---- */
+
+struct series_sums {
+	int64_t slowest_ns[2]; /* before the first fault; later, outside of the faults */
+	double n, response_ns; /* before the first fault */
+};
+
+static bool overlaps_fault(const struct timing *t, const struct history_op *o)
+{
+	const size_t i = windows__after(&t->faults, o->intended_ns);
+
+	return i < t->faults.n && t->faults.v[i].start_ns < o->return_ns;
+}
+
+static void set_closed_loop(const struct history_workload *w, int64_t baseline_ns,
+			    const struct series_sums *sums, struct request_series *ret)
+{
+	const double n = sums[0].n + sums[1].n, busy = sums[0].response_ns + sums[1].response_ns;
+
+	for (int k = 0; k < 2 && w->closed && w->clients > 0; k++) {
+		if (!sums[k].n)
+			continue;
+		ret[k].think_ns = fmax(0, ((double)w->clients * (double)baseline_ns - busy) / n);
+		ret[k].response_ns = fmax(1, sums[k].response_ns / sums[k].n);
+	}
+}
+
+static void measure_series(const struct history *h, const struct timing *t, struct outcomes *x)
+{
+	_cleanup_free_ struct series_sums *sums = xcalloc(2 * h->n_workloads + 1, sizeof(*sums));
+	const int64_t baseline_ns = t->faults.n ? t->first_fault_ns : t->end_ns;
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		struct series_sums *s = &sums[request__series(&o)];
+		const int64_t ns = o.return_ns - o.intended_ns;
+		const bool later = o.return_ns > baseline_ns;
+
+		if (!later) {
+			s->n++;
+			s->response_ns += (double)ns;
+		}
+		if (x->result[i] == REQUEST_SERVED && ns > s->slowest_ns[later] &&
+		    !overlaps_fault(t, &o))
+			s->slowest_ns[later] = ns;
+	}
+	for (size_t i = 0; i < 2 * h->n_workloads; i++)
+		x->series[i].slowest_ns = sums[i].slowest_ns[0] ?: sums[i].slowest_ns[1];
+	for (size_t w = 0; w < h->n_workloads; w++)
+		set_closed_loop(&h->workloads[w], baseline_ns, &sums[2 * w], &x->series[2 * w]);
+}
+
+void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret)
+{
+	_cleanup_(cleanup_classifier) struct classifier c = {.h = h, .t = t};
+
+	c.sites = xcalloc(h->n_workloads * h->nodes.n + 1, sizeof(*c.sites));
+	c.writers = xcalloc(h->n_workloads + 1, sizeof(*c.writers));
+	ret->result = xcalloc(h->n_ops + 1, sizeof(*ret->result));
+	ret->series = xcalloc(2 * h->n_workloads + 1, sizeof(*ret->series));
+	find_replicas(&c);
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		ret->result[i] = (uint8_t)classify(&c, &o);
+	}
+	measure_series(h, t, ret);
+}
+
+void outcomes__free(struct outcomes *x)
+{
+	free(x->result);
+	free(x->series);
+}
+
+int64_t outcomes__lead(const struct outcomes *x, const struct history_op *o)
+{
+	return x->series[request__series(o)].slowest_ns + LEAD_MARGIN_NS;
+}
+
+int64_t outcomes__time(const struct outcomes *x, const struct timing *t, const struct history_op *o)
+{
+	const size_t i = windows__after(&t->faults, o->intended_ns);
+	const int64_t start = i < t->faults.n ? t->faults.v[i].start_ns : INT64_MAX;
+
+	if (o->intended_ns < start && start < o->return_ns &&
+	    start - o->intended_ns <= outcomes__lead(x, o))
+		return start;
+	return o->intended_ns;
+}
+
+double outcomes__weight(const struct outcomes *x, const struct history_op *o)
+{
+	const struct request_series *s = &x->series[request__series(o)];
+	const double ns = (double)(o->return_ns - o->intended_ns);
+
+	if (!s->response_ns)
+		return 1;
+	/* Faster responses weigh less, so that the mean weight in the baseline is not above 1. */
+	return (s->think_ns + ns + JITTER_NS) / (s->think_ns + s->response_ns + JITTER_NS);
+}

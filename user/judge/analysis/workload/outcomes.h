@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * outcomes.h: what each request says about the service. A request is one operation of any workload,
+ * with all its attempts. The error rates, the outages and the recovery time all use this, so that
+ * they agree about what a failure is.
+ */
+#ifndef CHAOS_ANALYSIS_OUTCOMES_H
+#define CHAOS_ANALYSIS_OUTCOMES_H
+
+#include "judge/analysis/timing.h"
+#include "record/reader/history.h"
+
+#include <stdint.h>
+
+enum request_result {
+	REQUEST_SERVED,	  /* a success, or the refusal of a compare-and-set or a lock */
+	REQUEST_DECLINED, /* a write that a replica refused while another node accepted writes */
+	/* The others are failed requests. */
+	REQUEST_FAILED,	 /* an error or a timeout; or not sent, behind a request that failed */
+	REQUEST_CROWDED, /* not sent, because there were too few clients for requests that succeed */
+	REQUEST_STALLED, /* the client itself could not run */
+};
+
+static inline bool request__is_served(const struct history_op *o)
+{
+	return o->outcome == OP_OK || o->cause == CAUSE_CONFLICT;
+}
+
+static inline bool request__has_failed(enum request_result r)
+{
+	return r >= REQUEST_FAILED;
+}
+
+/* The reads and the writes of a workload are separate series, so that neither hides the other. */
+static inline size_t request__series(const struct history_op *o)
+{
+	return 2 * (size_t)o->workload + (o->kind == OP_READ);
+}
+
+struct request_series {
+	/*
+	 * The longest response time of a request that was served before the first fault or, if
+	 * there is none, outside of the faults. A request that was due less than this before a fault
+	 * may have been hit by it.
+	 */
+	int64_t slowest_ns;
+	/* closed loop: the mean think time and response time before the first fault; else 0 */
+	double think_ns, response_ns;
+};
+
+struct outcomes {
+	uint8_t *result; /* enum request_result, by operation */
+	struct request_series *series;
+};
+
+void outcomes__compute(const struct history *h, const struct timing *t, struct outcomes *ret);
+void outcomes__free(struct outcomes *x);
+
+/* Returns how long before a fault a request like @o can be due, and still be in flight. */
+int64_t outcomes__lead(const struct outcomes *x, const struct history_op *o);
+/*
+ * Returns the time that decides in which window @o is: when it was due or, if it was in flight at
+ * the start of a fault, that start.
+ */
+int64_t outcomes__time(const struct outcomes *x, const struct timing *t,
+		       const struct history_op *o);
+/*
+ * Returns for how many requests @o stands. That is 1, except in a closed loop: a client that waits
+ * sends nothing, so a slow request also stands for those that it held back.
+ */
+double outcomes__weight(const struct outcomes *x, const struct history_op *o);
+
+#endif

@@ -1,0 +1,303 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * recovery.c: finds the recovery time with a cumulative sum (Page, "Continuous Inspection Schemes",
+ * 1954), for each series of requests (outcomes.h) and each heal.
+ *
+ * Each request that is due adds 0.9 of the baseline's success ratio to a deficit, and each one that
+ * is served subtracts 1, unless it is a write that was lost later. So the deficit grows while
+ * goodput is below 90 % of the baseline, and the result does not depend on the arrival process. The
+ * deficit stays between 0 and a limit, at which it starts. The service is down whenever the deficit
+ * would exceed the limit, and has recovered with the first success after the last such time. After
+ * 10 s the recovery is final: what happens later is no longer an effect of the fault.
+ *
+ * If the next fault begins first, the time until then counts. If the run ends first, the recovery
+ * time is "never", or a lower bound if that is too soon to tell.
+ */
+#include "judge/analysis/workload/recovery.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#define RECOVERED 0.9
+/* The goodput of a closed loop varies with every change in response time. */
+#define RECOVERED_CLOSED 0.8
+#define FINAL_NS (10 * NS_PER_S)
+/* A fault that ends later than this before the end of the run has lasted to the end. */
+#define TAIL_MIN_NS NS_PER_S
+/* A shorter outage at the end of the run may be a passing one. */
+#define DOWN_MIN_NS NS_PER_S
+
+/* The limit of the deficit: more than two requests, and the requests of 0.2 s. */
+#define LIMIT_REQUESTS 2.5
+#define LIMIT_S 0.2
+/* A baseline with failures needs more, so that chance reaches it once in e^10 times. */
+#define LIMIT_PER_ERROR_RATE 50
+
+/*
+ * The last successes prove a recovery if a service that is still down would have them this rarely.
+ * If it would have them often, it is still down.
+ */
+#define CHANCE_RECOVERED 0.001
+#define CHANCE_DOWN 0.01
+#define PROOF_MAX 30 /* this many successes always suffice */
+
+/*
+ * Failures are an effect of a fault for 5 s after the heal, which covers retransmission timers and
+ * health checks. If the service is recovering then, they are until it has, for at most 10 s.
+ */
+#define EFFECT_MIN_NS (5 * NS_PER_S)
+#define EFFECT_MAX_NS (10 * NS_PER_S)
+
+#define BIN_NS (10 * NS_PER_MS)
+#define BINS_MAX 1000000 /* of all series together */
+
+struct goodput_bin {
+	float due, served;
+};
+
+struct goodput_series {
+	struct goodput_bin *bins; /* NULL: it has no requests */
+	double due, served;	  /* before the first fault */
+	double all;		  /* the requests of the whole run */
+	int64_t lead_ns;
+};
+
+struct goodput_bins {
+	struct goodput_series *v;
+	size_t n, n_bins;
+	int64_t width_ns;
+};
+
+static void cleanup_bins(struct goodput_bins *b)
+{
+	for (size_t i = 0; i < b->n; i++)
+		free(b->v[i].bins);
+	free(b->v);
+}
+
+static struct goodput_bin *bin_at(const struct goodput_bins *b, struct goodput_series *s, int64_t t)
+{
+	const size_t i = t > 0 ? (size_t)(t / b->width_ns) : 0;
+
+	if (!s->bins)
+		s->bins = xcalloc(b->n_bins + 1, sizeof(*s->bins));
+	return &s->bins[i < b->n_bins ? i : b->n_bins];
+}
+
+/*
+ * A response in the usual time counts when its request was due, so that the requests in flight
+ * cause no deficit. A later one counts when it arrives.
+ */
+static void add_request(struct goodput_bins *b, const struct timing *t, const struct outcomes *x,
+			const struct history_op *o, bool served)
+{
+	struct goodput_series *s = &b->v[request__series(o)];
+	const double weight = served ? outcomes__weight(x, o) : fmax(1, outcomes__weight(x, o));
+	const bool late = o->return_ns - o->intended_ns > outcomes__lead(x, o);
+
+	s->all++;
+	s->lead_ns = outcomes__lead(x, o);
+	if (o->intended_ns < t->first_fault_ns - s->lead_ns) {
+		s->due++;
+		s->served += served;
+	}
+	bin_at(b, s, o->intended_ns)->due += (float)(late ? 1 : weight);
+	/* The requests that it held back in a closed loop were missing until it ended. */
+	if (late)
+		bin_at(b, s, o->return_ns < t->end_ns ? o->return_ns : t->end_ns - 1)->due +=
+			(float)(weight - 1);
+	if (served)
+		bin_at(b, s, late ? o->return_ns : o->intended_ns)->served++;
+}
+
+static void fill_bins(const struct history *h, const struct timing *t, const struct writes *w,
+		      const struct outcomes *x, struct goodput_bins *b)
+{
+	b->n = 2 * h->n_workloads;
+	b->v = xcalloc(b->n + 1, sizeof(*b->v));
+	b->width_ns = BIN_NS * (1 + t->end_ns / BIN_NS * (int64_t)b->n / BINS_MAX);
+	b->n_bins = (size_t)(t->end_ns / b->width_ns) + 1;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (x->result[i] != REQUEST_DECLINED && x->result[i] != REQUEST_STALLED)
+			add_request(b, t, x, &o, x->result[i] == REQUEST_SERVED && !w->op_lost[i]);
+	}
+}
+
+/* ---- one series after one heal ---- */
+
+struct cusum {
+	double need, limit; /* of the deficit: for each request, and in total */
+	double deficit;
+	double due, served;	      /* since the heal */
+	double down_due, down_served; /* from the heal until it was last down */
+	int64_t down_ns;	      /* when it was last down, or HISTORY_NONE */
+	int64_t outage_ns;	      /* since when it has been down again and again */
+	int64_t up_ns;		      /* the first success since it was down, or HISTORY_NONE */
+	int64_t longest_up_ns;	      /* of the recoveries that did not last */
+	double surplus;		      /* the successes beyond the need since it was down */
+};
+
+static struct cusum cusum__init(const struct goodput_series *s, bool closed, const struct timing *t,
+				int64_t heal)
+{
+	const double ratio = s->served ? s->served / s->due : 1;
+	const double per_s = s->all * NS_PER_S / (double)t->end_ns;
+	struct cusum c = {.down_ns = HISTORY_NONE, .outage_ns = heal, .up_ns = heal};
+
+	c.need = ratio * (closed ? RECOVERED_CLOSED : RECOVERED);
+	c.limit = fmax(LIMIT_REQUESTS + LIMIT_PER_ERROR_RATE * (1 - ratio), LIMIT_S * per_s);
+	c.deficit = c.limit;
+	return c;
+}
+
+static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
+{
+	const double change = c->need * b->due - b->served;
+
+	c->due += b->due;
+	c->served += b->served;
+	c->surplus -= change;
+	if (c->deficit + change <= c->limit) {
+		c->deficit = fmax(0, c->deficit + change);
+		if (c->up_ns == HISTORY_NONE && b->served > 0)
+			c->up_ns = at;
+		return;
+	}
+	if (c->up_ns != HISTORY_NONE && at - c->up_ns > c->longest_up_ns)
+		c->longest_up_ns = at - c->up_ns;
+	c->deficit = c->limit;
+	c->down_ns = at;
+	c->up_ns = HISTORY_NONE;
+	c->down_due = c->due;
+	c->down_served = c->served;
+	c->surplus = 0;
+}
+
+/* Returns the chance that a service that is still down does as well as this one has since. */
+static double chance_if_down(const struct cusum *c)
+{
+	const double successes = fmin(c->surplus / (1 - c->need), c->served - c->down_served);
+	const double ratio = fmin((c->down_served + 1) / (c->down_due + 2), c->need);
+
+	if (c->down_ns == HISTORY_NONE || successes >= PROOF_MAX)
+		return 0;
+	/* A service that served nothing, and now serves everything, needs no statistics. */
+	if (!c->down_served && successes > 1.5)
+		return 0;
+	return pow(ratio, successes);
+}
+
+static bool has_recovered(const struct cusum *c, int64_t now)
+{
+	return c->up_ns != HISTORY_NONE && chance_if_down(c) < CHANCE_RECOVERED &&
+	       now - c->up_ns >= c->longest_up_ns;
+}
+
+static bool is_still_down(const struct cusum *c, struct window w)
+{
+	return w.end_ns - w.start_ns >= RECOVERY_NEVER_NS && chance_if_down(c) >= CHANCE_DOWN &&
+	       c->down_due - c->down_served > LIMIT_REQUESTS &&
+	       c->down_ns - c->outage_ns >= DOWN_MIN_NS;
+}
+
+/* @w is from the heal to the next fault or, if @last, to the end of the run. */
+static struct recovery_time after_heal(const struct goodput_bins *b, const struct goodput_series *s,
+				       struct cusum c, struct window w, bool last)
+{
+	const int64_t end = last ? w.end_ns : w.end_ns - s->lead_ns;
+
+	for (int64_t i = (w.start_ns + b->width_ns - 1) / b->width_ns; i * b->width_ns < end; i++) {
+		const int64_t at = i * b->width_ns;
+
+		if (!s->bins[i].due && !s->bins[i].served)
+			continue;
+		if (c.up_ns != HISTORY_NONE && at - c.up_ns >= FINAL_NS && c.served &&
+		    has_recovered(&c, at))
+			return (struct recovery_time){c.up_ns - w.start_ns, false};
+		if (!c.deficit)
+			c.outage_ns = at;
+		cusum__add(&c, &s->bins[i], at);
+	}
+	if (!c.due && !c.served)
+		return (struct recovery_time){HISTORY_NONE, false};
+	if (!last)
+		return (struct recovery_time){
+			(c.up_ns == HISTORY_NONE ? w.end_ns : c.up_ns) - w.start_ns, false};
+	if (has_recovered(&c, end))
+		return (struct recovery_time){c.up_ns - w.start_ns, false};
+	if (is_still_down(&c, w))
+		return (struct recovery_time){HISTORY_NEVER, false};
+	return (struct recovery_time){(c.up_ns == HISTORY_NONE ? c.down_ns : c.up_ns) - w.start_ns,
+				      true};
+}
+
+/* ---- all of them ---- */
+
+/* Returns whether @x is the new maximum. */
+static bool keep_longest(struct recovery_time *longest, struct recovery_time x)
+{
+	const bool longer = x.ns > longest->ns;
+
+	longest->ns = longer ? x.ns : longest->ns;
+	longest->at_least = (longest->at_least || x.at_least) && longest->ns != HISTORY_NEVER;
+	return longer;
+}
+
+static int64_t effect_length(int64_t recovery_ns)
+{
+	if (recovery_ns == HISTORY_NEVER || recovery_ns < EFFECT_MIN_NS)
+		return EFFECT_MIN_NS;
+	return recovery_ns < EFFECT_MAX_NS ? recovery_ns : EFFECT_MAX_NS;
+}
+
+static void one_heal(const struct history *h, const struct timing *t, const struct goodput_bins *b,
+		     size_t k, struct recovery *r)
+{
+	const bool last = k + 1 == t->faults.n || t->faults.v[k + 1].start_ns >= t->end_ns;
+	const struct window w = {t->faults.v[k].end_ns,
+				 last ? t->end_ns : t->faults.v[k + 1].start_ns};
+	struct recovery_time longest = {HISTORY_NONE, false};
+
+	for (size_t i = 0; i < b->n; i++) {
+		const struct goodput_series *s = &b->v[i];
+		struct recovery_time x;
+
+		if (!s->bins || w.start_ns < 0 || (last && w.end_ns - w.start_ns < TAIL_MIN_NS))
+			continue;
+		x = after_heal(b, s, cusum__init(s, h->workloads[i / 2].closed, t, w.start_ns), w,
+			       last);
+		keep_longest(&longest, x);
+		keep_longest(&r->by_workload[i / 2], x);
+		if (keep_longest(&r->time, x))
+			r->workload = (int)(i / 2);
+	}
+	r->effect_end_ns[k] = w.start_ns + effect_length(longest.ns);
+	if (k && r->effect_end_ns[k] < r->effect_end_ns[k - 1])
+		r->effect_end_ns[k] = r->effect_end_ns[k - 1];
+}
+
+void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
+		       const struct outcomes *x, struct recovery *ret)
+{
+	_cleanup_(cleanup_bins) struct goodput_bins b = {0};
+
+	*ret = (struct recovery){.time = {HISTORY_NONE, false}};
+	ret->effect_end_ns = xcalloc(t->faults.n + 1, sizeof(*ret->effect_end_ns));
+	ret->by_workload = xcalloc(h->n_workloads + 1, sizeof(*ret->by_workload));
+	for (size_t i = 0; i < h->n_workloads; i++)
+		ret->by_workload[i] = ret->time;
+	if (t->faults.n && t->end_ns > 0)
+		fill_bins(h, t, w, x, &b);
+	for (size_t k = 0; k < t->faults.n; k++)
+		one_heal(h, t, &b, k, ret);
+}
+
+void recovery__free(struct recovery *r)
+{
+	free(r->by_workload);
+	free(r->effect_end_ns);
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* recovery.h: how long after each heal the goodput of each workload was back at its baseline. */
+#ifndef CHAOS_ANALYSIS_RECOVERY_H
+#define CHAOS_ANALYSIS_RECOVERY_H
+
+#include "judge/analysis/timing.h"
+#include "judge/analysis/workload/outcomes.h"
+#include "judge/analysis/workload/writes.h"
+#include "record/reader/history.h"
+#include "lib/clock.h"
+
+/* A service has not come back if it is still down this long after the heal, when the run ends. */
+#define RECOVERY_NEVER_NS (5 * NS_PER_S)
+
+struct recovery_time {
+	int64_t ns;    /* HISTORY_NEVER; HISTORY_NONE if no request followed a heal */
+	bool at_least; /* the run ended too soon to tell more */
+};
+
+struct recovery {
+	struct recovery_time time; /* the longest of all heals and workloads */
+	int workload;		   /* the one with that time */
+	struct recovery_time *by_workload;
+	/* by window of timing.faults: until when failed requests are an effect of that fault */
+	int64_t *effect_end_ns;
+};
+
+void recovery__compute(const struct history *h, const struct timing *t, const struct writes *w,
+		       const struct outcomes *x, struct recovery *ret);
+void recovery__free(struct recovery *r);
+
+#endif

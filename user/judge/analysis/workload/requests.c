@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * requests.c: every request that was due counts once, whatever its attempts.
+ *
+ *   error rate  failed / due. Errors, timeouts and requests that were never sent have failed
+ *   excess      the error rate that no fault explains. A fault explains the failure of a request
+ *               that was due while it was active, just before it (outcomes__lead()), or in the 5 to
+ *               10 s after it (recovery.c). Only the due time decides, so an error and a timeout
+ *               are treated alike. For each series of requests (outcomes.h), the other requests
+ *               give an error rate before the first fault, one after it, and one for every 10 s, so
+ *               that a long run does not dilute a burst. The excess is the highest of these. A few
+ *               isolated failures, as any busy host causes, count as 0
+ */
+#include "judge/analysis/workload/requests.h"
+#include "judge/analysis/format.h"
+#include "lib/algo/binary_search.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Chance is measured against this error rate, which the default expectation accepts. */
+#define TOLERATED 0.01
+#define BURST_SECONDS 10
+#define SECONDS_MAX 200000 /* of all series together; beyond that, the bins get wider */
+/* With more of these than this fraction, the service was not given the load that was asked for. */
+#define CROWDED_MAX 0.1
+#define UNSERVED_MAX 0.25
+
+/* ---- counts ---- */
+
+static void count(struct request_counts *c, const struct history_op *o, enum request_result result)
+{
+	const bool sent = o->invoke_ns != HISTORY_NONE;
+
+	c->due++;
+	c->sent += sent;
+	if (!request__has_failed(result))
+		return;
+	c->failed++;
+	c->not_sent += !sent;
+	c->timed_out += sent && (o->cause == CAUSE_TIMEOUT || o->cause == CAUSE_STALLED);
+	c->stalled += result == REQUEST_STALLED;
+}
+
+static void count_all(const struct history *h, const struct timing *t, const struct outcomes *x,
+		      struct requests *r)
+{
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const int target = h->workloads[o.workload].target;
+
+		count(&r->all, &o, x->result[i]);
+		count(&r->by_endpoint[target < 0 ? o.node : target], &o, x->result[i]);
+		if (!t->faults.n || outcomes__time(x, t, &o) < t->first_fault_ns)
+			count(&r->baseline, &o, x->result[i]);
+		r->failed_by[o.status] += request__has_failed(x->result[i]);
+		r->at_limit[o.workload] += o.cause == CAUSE_NOT_SENT;
+	}
+}
+
+bool requests__are_stalled(const struct request_counts *c)
+{
+	return 2 * c->stalled > c->failed;
+}
+
+/* ---- the error rate outside of the faults ---- */
+
+struct tally {
+	double n, failed;
+};
+
+struct fault_free {
+	struct tally part[2]; /* before the first fault, and after it */
+	double crowded, stalled;
+};
+
+static bool is_explained(const struct timing *t, const struct outcomes *x,
+			 const struct recovery *recovery, const struct history_op *o)
+{
+	const size_t k = LOWER_BOUND(t->faults.n, i, recovery->effect_end_ns[i] <= o->intended_ns);
+
+	return k < t->faults.n && o->intended_ns >= t->faults.v[k].start_ns - outcomes__lead(x, o);
+}
+
+static void tally__add(struct tally *to, struct tally x, int sign)
+{
+	to->n += sign * x.n;
+	to->failed += sign * x.failed;
+}
+
+/* One test of a whole part of the run needs three standard deviations. */
+static bool is_significant(struct tally x)
+{
+	return x.failed > 3 * sqrt(TOLERATED * x.n) &&
+	       (x.failed > 2.5 || (x.failed > 1.5 && 2 * x.failed >= x.n) || x.failed == x.n);
+}
+
+/* A long run has many bursts to test, so each needs more. */
+static bool is_burst(struct tally x)
+{
+	return x.failed > 2.5 && x.failed > TOLERATED * x.n + 4 * sqrt(TOLERATED * x.n) + 1;
+}
+
+static void keep_worst(struct error_excess *e, int workload, struct tally x, struct window when)
+{
+	if (x.failed / x.n <= e->rate)
+		return;
+	e->rate = x.failed / x.n;
+	e->workload = workload;
+	e->when = when;
+}
+
+/* Seconds without a request, such as those of the faults, are skipped. */
+static void find_bursts(const struct tally *v, size_t n, int64_t width_ns, int workload,
+			struct error_excess *e)
+{
+	struct tally sum = {0};
+	size_t first = 0, used = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		if (!v[i].n)
+			continue;
+		tally__add(&sum, v[i], 1);
+		if (++used < BURST_SECONDS)
+			continue;
+		while (!v[first].n)
+			first++;
+		if (is_burst(sum))
+			keep_worst(e, workload, sum,
+				   (struct window){(int64_t)first * width_ns,
+						   (int64_t)(i + 1) * width_ns});
+		tally__add(&sum, v[first++], -1);
+	}
+}
+
+static void judge_series(const struct fault_free *s, const struct timing *t, int workload,
+			 struct error_excess *e)
+{
+	const int64_t cut = t->faults.n ? t->first_fault_ns : t->end_ns;
+	const struct window parts[] = {{0, cut}, {cut, t->end_ns}};
+	const double due = s->part[0].n + s->part[1].n + s->crowded + s->stalled;
+
+	if (due > 0 && e->rate < 0)
+		e->rate = 0;
+	for (int k = 0; k < 2; k++)
+		if (is_significant(s->part[k]))
+			keep_worst(e, workload, s->part[k], parts[k]);
+	if (s->crowded + s->stalled > 2.5)
+		e->at_least |= s->crowded > CROWDED_MAX * due ||
+			       s->crowded + s->stalled > UNSERVED_MAX * due;
+}
+
+static void measure_excess(const struct history *h, const struct timing *t,
+			   const struct outcomes *x, const struct recovery *recovery,
+			   struct error_excess *e)
+{
+	const size_t n_series = 2 * h->n_workloads;
+	const int64_t width =
+		NS_PER_S * (1 + t->end_ns / NS_PER_S * (int64_t)n_series / SECONDS_MAX);
+	const size_t n = (size_t)(t->end_ns / width) + 1;
+	_cleanup_free_ struct fault_free *series = xcalloc(n_series + 1, sizeof(*series));
+	_cleanup_free_ struct tally *seconds = xcalloc(n_series * n + 1, sizeof(*seconds));
+
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+		const size_t k = request__series(&o);
+		const size_t at = o.intended_ns > 0 ? (size_t)(o.intended_ns / width) : 0;
+		struct tally one = {1, 0};
+
+		if (x->result[i] == REQUEST_DECLINED || is_explained(t, x, recovery, &o))
+			continue;
+		series[k].crowded += x->result[i] == REQUEST_CROWDED;
+		series[k].stalled += x->result[i] == REQUEST_STALLED;
+		if (x->result[i] == REQUEST_FAILED)
+			one.n = one.failed = fmax(1, round(outcomes__weight(x, &o)));
+		else if (x->result[i] != REQUEST_SERVED)
+			continue;
+		tally__add(&series[k].part[t->faults.n && o.intended_ns >= t->first_fault_ns], one,
+			   1);
+		tally__add(&seconds[k * n + (at < n ? at : n - 1)], one, 1);
+	}
+	for (size_t k = 0; k < n_series; k++) {
+		judge_series(&series[k], t, (int)(k / 2), e);
+		find_bursts(&seconds[k * n], n, width, (int)(k / 2), e);
+	}
+	if (e->when.end_ns > t->end_ns)
+		e->when.end_ns = t->end_ns;
+}
+
+void requests__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
+		       const struct recovery *recovery, struct requests *ret)
+{
+	*ret = (struct requests){.excess.rate = -1};
+	ret->by_endpoint = xcalloc(h->nodes.n + 1, sizeof(*ret->by_endpoint));
+	ret->at_limit = xcalloc(h->n_workloads + 1, sizeof(*ret->at_limit));
+	count_all(h, t, x, ret);
+	measure_excess(h, t, x, recovery, &ret->excess);
+}
+
+void requests__free(struct requests *r)
+{
+	free(r->by_endpoint);
+	free(r->at_limit);
+}
+
+/* ---- summary.json ---- */
+
+static json_t *endpoints_json(const struct history *h, const struct request_counts *v)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < h->nodes.n; i++)
+		if (v[i].due)
+			json_array_append_new(a,
+					      json_pack("{s:s,s:I,s:I,s:I,s:f}", "endpoint",
+							h->nodes.v[i], "due", (json_int_t)v[i].due,
+							"sent", (json_int_t)v[i].sent, "failed",
+							(json_int_t)v[i].failed, "error_rate",
+							(double)v[i].failed / (double)v[i].due));
+	return a;
+}
+
+/* Counts failed requests by status. `other` is the count for any status that is not listed. */
+static json_t *by_status(const int64_t *v)
+{
+	json_t *o = json_object();
+	char name[16];
+
+	for (int i = 0; i < HTTP_STATUSES; i++) {
+		snprintf(name, sizeof(name), "%d", i);
+		if (v[i])
+			json_object_set_new(o, i ? name : "none", json_integer(v[i]));
+	}
+	json_object_set_new(o, "other", json_integer(0));
+	return o;
+}
+
+json_t *requests__json(const struct history *h, const struct requests *r)
+{
+	return json_pack("{s:o,s:o}", "endpoints", endpoints_json(h, r->by_endpoint),
+			 "failed_by_status", by_status(r->failed_by));
+}

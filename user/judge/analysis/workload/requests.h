@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* requests.h: counts the requests that were due and those that failed, and finds the error rates. */
+#ifndef CHAOS_ANALYSIS_REQUESTS_H
+#define CHAOS_ANALYSIS_REQUESTS_H
+
+#include "judge/analysis/timing.h"
+#include "judge/analysis/workload/outcomes.h"
+#include "judge/analysis/workload/recovery.h"
+#include "record/reader/history.h"
+
+#include <jansson.h>
+
+enum { HTTP_STATUSES = 1000 };
+
+struct request_counts {
+	int64_t due, sent, failed;
+	int64_t timed_out, not_sent; /* among the failed */
+	int64_t stalled;	     /* among the failed: their client could not run */
+};
+
+/* The worst error rate outside of the faults; see requests.c. */
+struct error_excess {
+	double rate;   /* -1 if no request was due then */
+	bool at_least; /* too many were not sent, through no fault of the service */
+	int workload;
+	struct window when;
+};
+
+struct requests {
+	struct request_counts all, baseline;
+	struct request_counts *by_endpoint; /* by node */
+	int64_t *at_limit;		    /* by workload: not sent, for want of a client */
+	int64_t failed_by[HTTP_STATUSES];   /* by HTTP status; index 0 has those without one */
+	struct error_excess excess;
+};
+
+void requests__compute(const struct history *h, const struct timing *t, const struct outcomes *x,
+		       const struct recovery *recovery, struct requests *ret);
+void requests__free(struct requests *r);
+/* Returns whether most failures in @c are of chaos's own making, so that they are an upper bound. */
+bool requests__are_stalled(const struct request_counts *c);
+/* Returns the lists in the member "requests" of summary.json (new reference). */
+json_t *requests__json(const struct history *h, const struct requests *r);
+
+#endif
