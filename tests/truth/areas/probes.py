@@ -23,3 +23,9 @@ def _(t):
 @metric('probes[name].failed')
 def _(t):
     return {p['name']: sum(cause is not None for _, _, cause in t.probes[p['name']]) for p in t.s['probes']}
+
+
+@metric('probes[name].failed_in_row')
+def _(t):
+    outcomes = {p['name']: ''.join('x' if cause else ' ' for _, _, cause in t.probes[p['name']]) for p in t.s['probes']}
+    return {name: max(map(len, text.split()), default=0) for name, text in outcomes.items()}
