@@ -15,7 +15,7 @@
 #define GRACE_NS (50 * NS_PER_MS)
 #define REASONS_EVERY_NS NS_PER_S
 /* The number of bins per event, limited by these bounds on their total duration. */
-#define EVENT_BINS 10
+#define BINS_PER_EVENT 10
 #define EVENT_MIN_NS (500 * NS_PER_MS)
 #define EVENT_MAX_NS (2 * NS_PER_S)
 
@@ -180,7 +180,7 @@ static void record_bins(const struct dp_bins *b, void *arg)
 
 static uint64_t bins_per_event(int64_t bin_ns)
 {
-	int64_t ns = CLAMP(EVENT_BINS * bin_ns, EVENT_MIN_NS, EVENT_MAX_NS);
+	int64_t ns = CLAMP(BINS_PER_EVENT * bin_ns, EVENT_MIN_NS, EVENT_MAX_NS);
 
 	return ns > bin_ns ? (uint64_t)(ns / bin_ns) : 1;
 }
