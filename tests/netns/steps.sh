@@ -51,7 +51,8 @@ event()
 
 (wait_until 30 grep -q "step ready" "$tmp/passes.out" && touch "$tmp/passes.ready") &
 experiment passes "successes: 3, failures: 1000"
-is "a run whose check has passed" 0 $? || diag "$(cat "$tmp/passes.out")"
+# The nodes send nothing, so the faults hit nothing and the verdict is unknown.
+is "a run whose check has passed goes on to its end" "1 complete" "$? $(jq -sr last.status "$tmp/passes/events.jsonl")" || diag "$(cat "$tmp/passes.out")"
 passed='(map(select(.type == "probe" and .good))[2].t_ns)'
 check "the next steps start then" test "$(tenths passes "$(event cut armed) - $passed")" -lt 150
 # These faults reach the kernel just after their step has started, and are recorded from then on.
