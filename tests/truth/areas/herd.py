@@ -19,10 +19,12 @@ def overload(rng, s):
     start, length = s['duration'] / 4, uniform(rng, 1.5, s['duration'] / 4)
     broken = rng.choice([None, None, None, 'hang', 'errors', 'slow'])
     if broken:
-        add_episode(s, broken, ['n1'], start + length, **{'slow': {'seconds': 0.8}}.get(broken, {}))
+        add_episode(s, broken, ['n1'], start + length, start + length + rng.choice([1.5, 100, 100]),
+                    **{'slow': {'seconds': 0.8}}.get(broken, {}))
     else:
         s['queue'] = {'workers': 1, 'seconds': rng.choice([0.005, 0.04, 0.04]), 'limit': 1000}
-    add_workload(s, 'http', ['c1'], 'n1', clients=100, rate=15, timeout=0.5, connections=rng.choice(['new', 'keep']),
+    add_workload(s, 'http', ['c1'], 'n1', clients=100, rate=24 if broken else 15, timeout=0.5,
+                 connections=rng.choice(['new', 'keep']),
                  retry={'policy': rng.choice(['none', 'immediate', 'immediate', 'fixed', 'full-jitter']), 'attempts': 3})
     if rng.random() < 0.6:
         add_fault(s, 'pause', start, length, target='n1')
@@ -35,7 +37,17 @@ def crowd(rng, s):
     """Many clients fail at the same time. Without retries, their timeout or their backlog still causes bursts."""
     add_nodes(s, 1, 1)
     s['duration'], s['traffic'] = 9, BIN
-    policy = rng.choice(['none', 'none', 'fixed', 'full-jitter'])
+    policy = rng.choice(['none', 'none', 'fixed', 'fixed', 'full-jitter'])
+    if policy == 'fixed':
+        s['duration'] = 14.3
+        add_workload(s, 'http', ['c1'], 'n1', clients=150, mode='closed', think=0.25,
+                     retry={'policy': policy, 'delay': 1, 'attempts': 100})
+        if rng.random() < 0.4:
+            add_workload(s, 'http', ['c1'], 'n1', clients=50, rate=10, retry={'policy': 'immediate', 'attempts': 3})
+        start = rng.choice([1.1, 1.5, 1.5])
+        s['duration'] += start - 1.5
+        add_fault(s, 'partition', start, 10.9, sides=isolate(s, 'n1'))
+        return
     if policy == 'none' and rng.random() < 0.5:
         add_workload(s, 'http', ['c1'], 'n1', clients=10, rate=60, connections='new', max_clients=10)
     else:
@@ -61,6 +73,7 @@ def times(t, name, what):
     attempts = [a for a in t.attempts if a.workload == name]
     return {'sent': [a.sent for a in attempts if a.sent is not None],
             'retried': [a.sent for a in attempts if a.sent is not None and a.number],
+            'reconnected': [a.sent for a in attempts if a.connected and a.number],
             'offered': [a.due for a in attempts if not a.number],
             'goodput': [a.ended for a in attempts if a.outcome == 'ok']}[what]
 
@@ -131,7 +144,9 @@ def by_workload(t, function):
 
 @metrics('herd.metrics[metric@].%s', NUMBERS)
 def _(t, key):
-    return by_workload(t, lambda name: near(NUMBERS[key](t, name), 1e-6, 1e-6))
+    # An operation of an even schedule may be due exactly at either end of a window.
+    return by_workload(t, lambda name: near(NUMBERS[key](t, name),
+                                            1.01 / length(t, key.split('_')[1]) if 'offered' in key else 1e-6, 1e-6))
 
 
 @metrics('herd.windows.%s_s[#]', ['baseline', 'fault', 'recovery', 'heal'])
@@ -179,12 +194,15 @@ def undisturbed_after(t, name):
 
 @metrics('herd.metrics[metric@].%s', ['recovery_s', 'settled_s'])
 def _(t, key):
-    """Once the last operation of the fault has ended, an even load is as before. Settling needs 20 attempts/s."""
+    """An even load is as before when the last failed or slow attempt has ended. Settling needs 20 attempts/s."""
     def expected(name):
-        clear = spans(t)['recovery'][0]
-        backlog = max([0] + [a.ended - clear for a in t.attempts if a.workload == name and a.due < clear])
-        decided = undisturbed_after(t, name) and length(t, 'baseline') >= 2 and backlog + 3.5 < length(t, 'recovery')
-        return between(0, backlog + 1) if decided and (key == 'recovery_s' or mean(t, name, 'baseline') > 22) else ANY
+        w, clear = next(w for w in t.workloads() if w['name'] == name), spans(t)['recovery'][0]
+        bad = [a for a in t.attempts if a.workload == name and (a.outcome != 'ok' or a.ended - a.due > 0.1)]
+        over = max([0] + [a.ended - clear for a in bad])
+        decided = (w['mode'] == 'open' and w['arrival'] == 'even' and mean(t, name, 'baseline') > 22
+                   and length(t, 'baseline') >= 2 and over + 4 < length(t, 'recovery')
+                   and all(a.due >= spans(t)['fault'][0] - 0.1 for a in bad))
+        return between(0, over + 1) if decided else ANY
     return by_workload(t, expected)
 
 
@@ -230,15 +248,19 @@ def kinds(t):
     """Returns whether there was a retry storm and a reconnect flood, each None near its threshold."""
     if not any(a.number for a in t.attempts):
         return False, False
-    if not spans(t) or len(t.workloads()) > 1 or length(t, 'baseline') < 1 or length(t, 'recovery') < 1:
+    if not spans(t) or length(t, 'baseline') < 1 or length(t, 'recovery') < 1:
         return None, None
-    w = t.workloads()[0]
+    each = [kinds_of(t, w) for w in t.workloads()]
+    return each[0] if len(each) == 1 else tuple(any(of_kind) or None for of_kind in zip(*each))
+
+
+def kinds_of(t, w):
     name, usual, during = w['name'], rate(t, w['name'], 'sent', 'baseline'), rate(t, w['name'], 'sent', 'fault')
     if not usual or not during:
         return None, None
     factor = min(during / usual, 1 + rate(t, name, 'retried', 'fault') / max(rate(t, name, 'offered', 'fault'), 1e-9))
     storm = True if factor > 1.5 and during * length(t, 'fault') > 30 else False if during / usual < 1.1 else None
-    burst = max(bins(t, name, 'heal', 'retried'))
+    burst = max(bins(t, name, 'heal', 'reconnected'))
     flood = (False if max(bins(t, name, 'later', 'retried')) < 10 else
              True if burst >= 32 and burst > 5 * during * BIN and w['connections'] == 'keep' and w['face'] == 'http' else None)
     return storm, flood
@@ -274,7 +296,17 @@ def _(t):
 @finding('herd.observation')
 def _(t):
     """Only chaos's clients use the service, and their first attempts are no news."""
+    if spans(t) and t.s['traffic'] and 0.2 < length(t, 'baseline') < 1 <= length(t, 'recovery') and len(t.workloads()) == 1:
+        # Without a baseline, a burst of retries cannot be called a flood.
+        if kinds_of(t, t.workloads()[0])[1] and mean(t, t.workloads()[0]['name'], 'fault') > 50:
+            return ANY if not t.traffic else one_burst(t)
     return ANY if any(a.number for a in t.attempts) else False
+
+
+def one_burst(t):
+    start, end = spans(t)['baseline']
+    usual = sum(start <= x < end for counters in t.traffic.values() for x in counters.get('syn', ())) / (end - start) * BIN
+    return 'after the heal' if max(bins(t, t.workloads()[0]['name'], 'heal', 'reconnected')) > 3.5 * usual else ANY
 
 
 HERD = 'user/judge/analysis/herd/'
