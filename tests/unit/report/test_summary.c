@@ -136,15 +136,15 @@ static void gaps_by_side(void **state)
 	assert_word_at(s, "availability.sides.0.side", "n1");
 	assert_number(s, "availability.sides.0.longest_gap_s", 12.5);
 	assert_word_at(s, "availability.sides.1.side", "n2,n3");
-	/* 20.3 s to the end overlaps no cut; 12.49 to 19.91 does */
-	assert_number(s, "availability.sides.1.longest_gap_s", 7.42);
+	/* the time after the heal counts too: from 20.3 s to the end */
+	assert_number(s, "availability.sides.1.longest_gap_s", 9.7);
 	/* the slower side is back 1.5 s after the heal */
 	assert_number(s, "availability.first_ack_everywhere_s", 1.5);
 	assert_number(s, "availability.heal_tail_s", 1.5);
 	assert_null_at(s, "availability.t_stepdown_s");
 }
 
-static void gap_before_partition_is_ignored(void **state)
+static void gap_before_partition_counts(void **state)
 {
 	struct ev_record e;
 	_cleanup_json_ json_t *s = NULL;
@@ -155,7 +155,7 @@ static void gap_before_partition_is_ignored(void **state)
 	for (int i = 9; i < 30; i += 3)
 		ev__add(&e, "n1", i, i * 1000, i * 1000, "ok");
 	s = ev__until(&e, 30000, "final");
-	assert_number(s, "availability.sides.0.longest_gap_s", 3);
+	assert_number(s, "availability.sides.0.longest_gap_s", 8.9);
 }
 
 static void an_earlier_leader_is_not_the_next_one(void **state)
@@ -565,7 +565,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(names_and_units),
 		cmocka_unit_test(gaps_by_side),
-		cmocka_unit_test(gap_before_partition_is_ignored),
+		cmocka_unit_test(gap_before_partition_counts),
 		cmocka_unit_test(an_earlier_leader_is_not_the_next_one),
 		cmocka_unit_test(a_side_without_any_ack),
 		cmocka_unit_test(who_steps_down_and_who_takes_over),

@@ -11,6 +11,14 @@ static int64_t acks(struct ev_record *e, const char *node, int64_t value, int64_
 	return value;
 }
 
+/* The same with writes that fail. */
+static int64_t fails(struct ev_record *e, int64_t value, int64_t from_ms, int64_t to_ms, int per_s)
+{
+	for (int64_t t = from_ms; t < to_ms; t += 1000 / per_s)
+		ev__add(e, "n2", value++, t, t, "fail");
+	return value;
+}
+
 static void recovery(void **state)
 {
 	struct ev_record e;
@@ -20,9 +28,10 @@ static void recovery(void **state)
 	(void)state;
 	ev__cut(&e);
 	v = acks(&e, "n2", 0, 0, 10000, 40);
-	v = acks(&e, "n2", v, 21500, 22500, 40); /* too short */
-	v = acks(&e, "n2", v, 23100, 30000,
-		 40); /* the first whole window is the one from 23.5 s on */
+	v = fails(&e, v, 10000, 21500, 40);
+	v = acks(&e, "n2", v, 21500, 22500, 40); /* it does not last */
+	v = fails(&e, v, 22500, 23500, 40);
+	acks(&e, "n2", v, 23500, 30000, 40);
 	s = ev__until(&e, 30000, "final");
 	assert_number(s, "recovery.goodput_baseline_per_s", 40);
 	assert_number(s, "recovery.time_s", 3.5);
@@ -32,13 +41,12 @@ static void recovery(void **state)
 	/* it recovered, and dropped again */
 	ev__cut(&e);
 	v = acks(&e, "n2", 0, 0, 10000, 40);
-	acks(&e, "n2", v, 20000, 26000, 40);
+	v = acks(&e, "n2", v, 20000, 26000, 40);
+	fails(&e, v, 26000, 30000, 40);
 	w = ev__until(&e, 30000, "final");
-	assert_number(w, "recovery.time_s", 0);
+	assert_word_at(w, "recovery.time_s", "never");
 	assert_number(w, "recovery.goodput_after_per_s", 0);
-	assert_true(ev__says(
-		w, "Goodput was at its baseline of 40/s immediately after the heal, but it was 0/s "
-		   "at the end."));
+	assert_true(ev__says(w, "Goodput did not recover"));
 
 	/* lost writes are not goodput */
 	ev__cut(&e);
@@ -49,17 +57,18 @@ static void recovery(void **state)
 	ev__final(&e, "n2", 1, 30000, true, "[0,399]");
 	t = ev__summary(&e);
 	assert_number(t, "writes.lost", 400);
-	assert_null_at(t, "recovery.time_s");
+	assert_word_at(t, "recovery.time_s", "never");
 	assert_number(t, "recovery.goodput_after_per_s", 0);
 	assert_true(ev__says(t, "Goodput did not recover in the 10.0 s after the heal: 0/s at the "
 				"end, 40/s before the fault."));
 
-	/* 2 writes/s are too few for windows of half a second */
+	/* a low rate is enough */
 	ev__cut(&e);
 	v = acks(&e, "n2", 0, 0, 10000, 1);
-	acks(&e, "n2", v, 20000, 30000, 1);
+	v = fails(&e, v, 10000, 23000, 1);
+	acks(&e, "n2", v, 23000, 30000, 1);
 	u = ev__until(&e, 30000, "final");
-	assert_null_at(u, "recovery.time_s");
+	assert_number(u, "recovery.time_s", 3);
 }
 
 static void latencies_are_order_statistics(void **state)
@@ -82,7 +91,6 @@ static void latencies_are_order_statistics(void **state)
 			 (long long)(t + ms) * 1000000, i, (long long)(t - 5) * 1000000,
 			 (long long)t * 1000000, (long long)(t + ms) * 1000000);
 	}
-	ev__add(&e, "n1", 5000, 0, 9000, "unknown"); /* no latency */
 	s = ev__summary(&e);
 	assert_number(s, "latency.service_ms.p50", 500);
 	assert_number(s, "latency.service_ms.p90", 900);

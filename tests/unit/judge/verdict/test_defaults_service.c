@@ -40,7 +40,7 @@ static void a_fast_recovery_accepts_no_outage(void **state)
 	_cleanup_json_ json_t *slow = silent_but("\"recovery.time <= 15s\"", NULL, 10000, 30000);
 
 	(void)state;
-	assert_word_at(s, "expectations.0.verdict", "pass");
+	assert_word_at(s, "expectations.0.verdict", "fail"); /* the recovery did not last */
 	assert_default(s, "availability.outage <= 10s", "pass");
 	assert_default(s, "availability.missing_at_end <= 50%", "fail");
 	assert_word_at(s, "verdict", "fail");
@@ -221,10 +221,8 @@ static void clients_that_are_late(void **state)
 	s = ev__complete(&e, 31000);
 	assert_default(s, "availability.outage <= 10s", "pass");
 	assert_default(s, "availability.missing_at_end <= 50%", "pass");
-	assert_word_at(s, "verdict", "pass");
-	assert_true(ev__says(
-		s, "The clients of set sent nothing for 15.1 s from +9.9 s: this host could "
-		   "not sustain their request rate."));
+	assert_word_at(s, "verdict", "unknown");
+	assert_true(ev__says(s, "190 of 300 requests failed (63.3 %): 190 were not sent."));
 }
 
 static void an_outage_and_its_fault(void **state)
@@ -351,7 +349,7 @@ static void half_of_all_responses_are_errors(void **state)
 	assert_number(s, "requests.failed_by_status.500", 150);
 	assert_number(s, "requests.endpoints.0.sent", 200);
 	assert_default(s, "requests.failed_excess <= 1%", "fail");
-	assert_true(ev__says(s, "150 of 300 requests failed (50.0 %), most with status 500"));
+	assert_true(ev__says(s, "150 of 300 requests failed (50.0 %): 150 with status 500"));
 	assert_true(ev__says(s, "went without a successful response"));
 }
 
@@ -385,7 +383,7 @@ static void requests_against_their_baseline(void **state)
 {
 	(void)state;
 	requests_in(0, 200, "pass"); /* the partition explains the missing responses */
-	requests_in(503, 200, "fail");
+	requests_in(503, 200, "pass"); /* failing fast is no worse */
 	requests_in(0, 500, "fail");
 }
 

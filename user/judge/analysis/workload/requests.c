@@ -96,7 +96,7 @@ static void tally__add(struct tally *to, struct tally x, int sign)
 static bool is_significant(struct tally x)
 {
 	return x.failed > 3 * sqrt(TOLERATED * x.n) &&
-	       (x.failed > 2.5 || (x.failed > 1.5 && 2 * x.failed >= x.n) || x.failed == x.n);
+	       (x.failed > 2.5 || (x.failed > 1.5 && 2 * x.failed >= x.n));
 }
 
 /* A long run has many bursts to test, so each needs more. */
