@@ -382,7 +382,7 @@ static void requests_in(int during, int after, const char *verdict)
 static void requests_against_their_baseline(void **state)
 {
 	(void)state;
-	requests_in(0, 200, "pass"); /* the partition explains the missing responses */
+	requests_in(0, 200, "pass");   /* the partition explains the missing responses */
 	requests_in(503, 200, "pass"); /* failing fast is no worse */
 	requests_in(0, 500, "fail");
 }

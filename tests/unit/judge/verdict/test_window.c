@@ -275,7 +275,8 @@ static void walk(const char *path, const json_t *v)
 		"router",	"address",
 		"senders",	"proto",
 		"node",		"reason",
-		"evidence",	"service", "endpoint",
+		"evidence",	"service",
+		"endpoint",
 	};
 	const char *key;
 	json_t *x;

@@ -35,6 +35,8 @@ struct site {
 
 struct writer {
 	int64_t acks, last_ns; /* last_ns begins as the first acknowledgement */
+	int node;	       /* that of last_ns */
+	int64_t elsewhere_ns;  /* the last one at any other node, or HISTORY_NONE */
 };
 
 struct classifier {
@@ -100,7 +102,8 @@ static void find_replicas(struct classifier *c)
 		s->acked = true;
 		c->acks++;
 		if (!c->writers[o.workload].acks++)
-			c->writers[o.workload].last_ns = o.return_ns;
+			c->writers[o.workload] =
+				(struct writer){1, o.return_ns, o.node, HISTORY_NONE};
 	}
 	for (size_t i = 0; i < n_sites; i++)
 		end_refusals(c->t, &c->sites[i], INT64_MAX);
@@ -111,15 +114,25 @@ static bool is_declined(const struct classifier *c, const struct history_op *o)
 	const struct windows *replica = &site_of(c, o)->replica;
 	const struct writer *w = &c->writers[o->workload];
 	const size_t i = windows__after(replica, o->return_ns);
-	const int64_t since = o->return_ns - w->last_ns;
+	const int64_t last = w->node == o->node ? w->elsewhere_ns : w->last_ns;
 
 	if (!is_refused_write(o) || i == replica->n || replica->v[i].start_ns > o->return_ns)
 		return false;
 	/* All clients of this workload use replicas, and another workload uses the primary. */
 	if (!w->acks)
 		return c->acks > 0;
-	return c->h->workloads[o->workload].target < 0 &&
-	       (since <= RECENT_NS || since / RECENT_WRITES <= c->t->end_ns / w->acks);
+	if (c->h->workloads[o->workload].target >= 0 || last == HISTORY_NONE)
+		return false;
+	return o->return_ns - last <= RECENT_NS ||
+	       (o->return_ns - last) / RECENT_WRITES <= c->t->end_ns / w->acks;
+}
+
+static void note_write(struct writer *w, const struct history_op *o)
+{
+	if (w->node != o->node)
+		w->elsewhere_ns = w->last_ns;
+	w->node = o->node;
+	w->last_ns = o->return_ns;
 }
 
 static enum request_result classify(struct classifier *c, const struct history_op *o)
@@ -127,7 +140,7 @@ static enum request_result classify(struct classifier *c, const struct history_o
 	struct site *s = site_of(c, o);
 
 	if (o->kind == OP_ADD && request__is_served(o))
-		c->writers[o->workload].last_ns = o->return_ns;
+		note_write(&c->writers[o->workload], o);
 	if (request__is_served(o))
 		return REQUEST_SERVED;
 	if (o->cause == CAUSE_STALLED)
