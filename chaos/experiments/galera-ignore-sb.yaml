@@ -66,4 +66,5 @@ spec:
       - {name: set, system: mysql, user: root, check: set, endpoints: [n1, n2], clients: 2, rate: 100/s}
   expect:
     - writes.lost == 0
+    - writes.unreplicated == 0
     - split_brain.level <= L1

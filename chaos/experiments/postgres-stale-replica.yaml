@@ -57,7 +57,7 @@ spec:
     roles:
       - {resource: postgres, system: postgres, user: postgres, endpoints: [n1, n2], every: 100ms}
     workloads:
-      # Few writes, because staleness can be measured only up to the next write.
+      # Mostly reads, so that many of them are stale.
       - {name: set, system: postgres, user: postgres, check: set, endpoints: [n1, n2], clients: 2, rate: 100/s, reads: 0.97}
       - {name: register, system: postgres, user: postgres, check: register, endpoints: [n1, n2], clients: 2, rate: 40/s}
   expect:

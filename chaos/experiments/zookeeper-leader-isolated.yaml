@@ -59,7 +59,7 @@ spec:
       - {resource: zookeeper, system: zookeeper, endpoints: [n1, n2, n3], every: 100ms}
     workloads:
       - {name: set, system: zookeeper, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 90/s, reads: 0.1}
-      # Few writes, because staleness can be measured only up to the next write.
+      # Mostly reads, so that many of them are stale.
       - {name: lag, system: zookeeper, check: set, endpoints: [n1, n3], clients: 6, rate: 60/s, reads: 0.93}
   expect:
     - writes.lost == 0

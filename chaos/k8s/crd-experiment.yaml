@@ -51,6 +51,12 @@ spec:
                   pattern: "^(until-stopped| *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *)$"
                   type: string
                   description: "Duration of the run, or until-stopped."
+                settle:
+                  pattern: "^ *(0|[0-9]+(\\.[0-9]+)? ?(ns|us|ms|s|m|h)) *$"
+                  minimum: 0
+                  maximum: 0
+                  x-kubernetes-int-or-string: true
+                  description: "How long the system may settle after the clients have stopped, before its state is final. If omitted, the run waits while replicas differ or missing writes still arrive, for at most 30s."
                 allowHost:
                   type: boolean
                   description: "Allow faults in the network namespace that chaos itself runs in. Not available in a cluster. Default: false."

@@ -30,7 +30,7 @@ sound
 holds "L5: the split outlives the heal" '.split_brain.level == "L5"' .split_brain.level
 holds "two Primary components for more than 10 s" "$r.must_overlap_s > 10" "$r.must_overlap_s"
 holds "each side lacks the writes that the other acknowledged" \
-	'.writes.lost / .writes.acked > 0.2 and (.writes.lost_by_side | to_entries | map(select(.value > 50)) | length == 2)' .writes
+	'.writes.unreplicated / .writes.acked > 0.2 and .writes.lost == 0' .writes
 holds "the nodes differ in the end" '.writes.diverged == true' .writes
 holds "the findings report both" '.findings | any(test("Split brain \\(L5\\)")) and any(test("still differed"))' .findings
 

@@ -48,6 +48,8 @@ class Truth:
         self.traffic = None  # (client, server, proto, port): {counter: [time of each]}; None if it is not known
         self.end = scenario['duration']  # when the clients had stopped
         self.finished = self.end  # when the last final read had ended; the log may go on
+        self.read_until = {}  # by workload: when its last final read was, if that is known
+        self.found = set()  # each (workload, value) that a sample in virtual time has found without an acknowledgement
         self.slack = 1e-6  # by how much a time may be off because a process had to wait for a CPU
         self.facts = {}
 

@@ -11,8 +11,6 @@
 #include <math.h>
 #include <string.h>
 
-enum { FINAL_TIMEOUT_S = 10 }; /* replicas that still disagree after this time have diverged */
-
 /* The clients of one workload at one instance. */
 struct instance_clients {
 	struct instance *instance;
@@ -398,8 +396,12 @@ bool workload_set__stores_data(const struct workload_set *ws)
 
 void workload_set__read_final(struct workload_set *ws)
 {
+	_cleanup_free_ struct load **loads = xcalloc(ws->n + 1, sizeof(*loads));
+	const struct experiment *e = ws->cfg->e;
+
 	for (size_t i = 0; i < ws->n; i++)
-		load__final_read(ws->v[i].load, FINAL_TIMEOUT_S * NS_PER_S, ws->cfg->cancel);
+		loads[i] = ws->v[i].load;
+	load__settle(loads, ws->n, e->has_settle ? e->settle_ns : -1, ws->cfg->cancel);
 }
 
 void workload_set__free(struct workload_set *ws)

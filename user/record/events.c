@@ -255,6 +255,29 @@ static const struct field_spec final[] = {
 	{"values", ARRAY(RANGE(HISTORY_N_MAX)), .help = "The values, as inclusive ranges."},
 	{"error", STRING, .help = "The error message."},
 	{"attempt", COUNT, .help = "The number of the read on this node."},
+	{"duplicates", ARRAY(RANGE(HISTORY_N_MAX)), SINCE(2),
+	 .help = "The values that it has more than once, as inclusive ranges."},
+	{"no_replica", BOOL, SINCE(2),
+	 .help = "The read failed because the node is gone or rejects reads, not for want of a response."},
+	{0},
+};
+
+static const struct field_spec settle[] = {
+	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
+	{"changing", BOOL, REQUIRED, .help = "Values were still arriving."},
+	{"partial", BOOL, REQUIRED,
+	 .help = "This host stopped before the limit, without knowing the replicas of other hosts."},
+	{0},
+};
+
+static const struct field_spec replica[] = {
+	{"workload", NAME("workload"), REQUIRED, .help = "The workload."},
+	{"node", NODE, REQUIRED, .help = "Where the replica was read."},
+	{"has_until_ns", TIME, REQUIRED,
+	 .help = "It had all writes that were acknowledged on this host before this time."},
+	{"lacks_from_ns", TIME, .help = "When the oldest write that it lacked was acknowledged."},
+	{"lacked_ns", TIME, .help = "When the read began that did not find that write."},
+	{"found", VALUE, .help = "A value that it had, whose write got no response."},
 	{0},
 };
 
@@ -559,6 +582,10 @@ const struct event_spec event_specs[EVENT_TYPES] = {
 	[EVENT_LOAD] = {"load", load, .help = "The totals of a workload, when its clients have stopped."},
 	[EVENT_FINAL] = {"final", final,
 	 .help = "A read of all values of a workload, after the clients have stopped."},
+	[EVENT_SETTLE] = {"settle", settle, SINCE(2),
+	 .help = "The final reads of a workload have ended."},
+	[EVENT_REPLICA] = {"replica", replica, SINCE(2), .frequent = true,
+	 .help = "A sample of how far a replica lags behind the acknowledged writes to a set."},
 	[EVENT_DROPS] = {"drops", reasons,
 	 .help = "Packets that the kernel dropped for its own reasons (enum skb_drop_reason)."},
 	[EVENT_RESETS] = {"resets", reasons,

@@ -110,6 +110,7 @@ struct store_ops {
 	const char *checks;  /* the supported checks, as "set register"; NULL: all */
 	const char *options; /* the keys of a workload that this driver uses, as "user password" */
 	bool no_reads;	     /* it cannot read single values, only list all at the end */
+	bool appends;	     /* an add that is sent twice is stored twice, so it is not retried */
 	bool only_requests;  /* http: it stores nothing, and the other members are unused */
 	uint16_t port;	     /* default */
 	int64_t lease_ns;    /* of a lock; 0: LOAD_LEASE_NS */
@@ -123,6 +124,7 @@ struct store_ops {
 	void (*execute)(void *store, const struct request *rq, struct response *ret);
 	/*
 	 * Read all values of a set or queue, in any order, skipping those that no workload wrote.
+	 * A value that is added to @ret twice counts as stored twice.
 	 * After each page of a long list, values__deadline() returns the new deadline.
 	 */
 	void (*list)(void *store, struct values *ret, struct response *a);

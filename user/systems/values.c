@@ -54,7 +54,7 @@ static int insert(struct values *s, size_t at, int64_t number)
 	return 0;
 }
 
-int values__add(struct values *s, int64_t value)
+static int set_bit(struct values *s, int64_t value)
 {
 	int64_t number = value >> CHUNK_SHIFT;
 	size_t word = (size_t)value % (1 << CHUNK_SHIFT) / 64, at = chunk_index(s, number);
@@ -66,6 +66,33 @@ int values__add(struct values *s, int64_t value)
 	s->n += !(s->chunks[at]->bits[word] & bit);
 	s->chunks[at]->bits[word] |= bit;
 	return 0;
+}
+
+int values__add(struct values *s, int64_t value)
+{
+	size_t before = s->n;
+	int r = set_bit(s, value);
+
+	if (r || s->n > before)
+		return r;
+	if (!s->duplicates)
+		s->duplicates = xcalloc(1, sizeof(*s->duplicates));
+	return set_bit(s->duplicates, value);
+}
+
+static void free_chunks(struct values *s)
+{
+	for (size_t i = 0; i < s->n_chunks; i++)
+		free(s->chunks[i]);
+	free(s->chunks);
+}
+
+void values__forget_duplicates(struct values *s)
+{
+	if (s->duplicates)
+		free_chunks(s->duplicates);
+	free(s->duplicates);
+	s->duplicates = NULL;
 }
 
 bool values__has(const struct values *s, int64_t value)
@@ -100,9 +127,10 @@ static int64_t next(const struct values *s, int64_t from)
 
 int values__write(const struct values *s, int fd)
 {
-	for (int64_t v = next(s, 0); v >= 0; v = next(s, v + 1))
-		if (write(fd, &v, sizeof(v)) != sizeof(v))
-			return -EIO;
+	for (; s; s = s->duplicates)
+		for (int64_t v = next(s, 0); v >= 0; v = next(s, v + 1))
+			if (write(fd, &v, sizeof(v)) != sizeof(v))
+				return -EIO;
 	return 0;
 }
 
@@ -141,6 +169,8 @@ int values__drop_below(struct values *s, int64_t value)
 		return 0;
 	for (int64_t v = next(s, value); v >= 0; v = next(s, v + 1)) {
 		r = values__add(&kept, v);
+		if (!r && s->duplicates && values__has(s->duplicates, v))
+			r = values__add(&kept, v);
 		if (r) {
 			values__reset(&kept);
 			return r;
@@ -155,8 +185,9 @@ uint64_t values__digest(const struct values *s)
 {
 	uint64_t hash = HASH_INIT;
 
-	for (size_t i = 0; i < s->n_chunks; i++)
-		hash = hash__update(hash, s->chunks[i], sizeof(*s->chunks[i]));
+	for (; s; s = s->duplicates)
+		for (size_t i = 0; i < s->n_chunks; i++)
+			hash = hash__update(hash, s->chunks[i], sizeof(*s->chunks[i]));
 	return hash;
 }
 
@@ -179,9 +210,8 @@ json_t *values__ranges(const struct values *s)
 
 void values__reset(struct values *s)
 {
-	for (size_t i = 0; i < s->n_chunks; i++)
-		free(s->chunks[i]);
-	free(s->chunks);
+	values__forget_duplicates(s);
+	free_chunks(s);
 	*s = (struct values){0};
 }
 

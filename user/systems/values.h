@@ -16,7 +16,8 @@
 struct values {
 	struct values_chunk **chunks; /* sorted; see values.c */
 	size_t n_chunks, cap;
-	size_t n; /* number of values */
+	size_t n;		   /* number of distinct values */
+	struct values *duplicates; /* those that were added more than once, or NULL */
 	/*
 	 * The idle timeout of a long list: each page with new values extends the deadline by this
 	 * much. 0 means one deadline for the whole list.
@@ -33,10 +34,11 @@ int values__add(struct values *s, int64_t value); /* -EMSGSIZE above VALUES_CHUN
 /* Write all values to the file @fd, or add all values from it. Returns 0 or a negative errno. */
 int values__write(const struct values *s, int fd);
 int values__read(struct values *s, int fd);
+void values__forget_duplicates(struct values *s);
 bool values__has(const struct values *s, int64_t value);
 int64_t values__max(const struct values *s); /* -1 if the set is empty */
 int values__drop_below(struct values *s, int64_t value);
-uint64_t values__digest(const struct values *s); /* a hash of the set */
+uint64_t values__digest(const struct values *s); /* a hash of the set and its duplicates */
 json_t *values__ranges(const struct values *s);	 /* [[first,last], ...], inclusive */
 void values__reset(struct values *s);
 

@@ -43,7 +43,7 @@ static int parse(int argc, char **argv, struct options *o)
 	*o = (struct options){
 		.netns = "/proc/self/ns/net",
 		.every_ns = 20 * NS_PER_MS,
-		.final_ns = 10 * NS_PER_S,
+		.final_ns = -1,
 		.load = {.w = {.name = (char *)"set",
 			       .check = (char *)"set",
 			       .clients = 1,
@@ -191,7 +191,7 @@ static void read_commands(struct load *load, const struct journal *journal, cons
 			       (long long)(clock__now() - journal__shared_t0(journal)));
 		if (!strcmp(line, "final\n") && load) {
 			load__stop(load);
-			printf("final %d\n", load__final_read(load, o->final_ns, NULL));
+			printf("final %d\n", load__settle(&load, 1, o->final_ns, NULL));
 		}
 	}
 }

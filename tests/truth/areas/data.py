@@ -1,25 +1,77 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Writes, reads and replicas."""
+import math
 from collections import Counter, defaultdict
+from types import SimpleNamespace
 
-from compare import UNKNOWN, metric, one_of
+from compare import (ANY, NEVER, OTHERS, UNKNOWN, Expected, at_least, at_most, between, defect, finding, is_number, metric,
+                     metrics, one_of, prop)
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
-from truth import fact, operations
+from truth import fact, fault_windows, operations
+
+SAMPLING = 0.16  # the interval of the samples, and the writes for which one value stands
+BOUND = 1  # with a higher uncertainty, a time is a bound
+POLLING, QUIET, LIMIT = 0.5, 3, 30  # of the final reads
+NOTABLE = 0.25
+
+
+def a_store(rng, s, servers, **workload):
+    add_nodes(s, servers)
+    s['duration'] = 5 if s['real'] else rng.randint(6, 12)
+    add_workload(s, 'kv', s['servers'], rate=rng.choice([15, 30]), reads=rng.choice([0.1, 0.5]), **workload)
 
 
 @family(weight=2)
 def replication(rng, s):
     """Every node accepts writes, and replicates them."""
-    add_nodes(s, rng.randint(2, 3))
-    s['duration'] = 6 if s['real'] else rng.randint(8, 16)
-    add_workload(s, 'kv', s['servers'], rate=rng.choice([15, 30]), reads=rng.choice([0.1, 0.5]))
-    if rng.random() < 0.6:
-        add_fault(s, 'partition', uniform(rng, 1, 2), uniform(rng, 1, s['duration'] - 4), sides=isolate(s, 'n1'))
+    a_store(rng, s, rng.randint(2, 3))
+    if rng.random() < 0.5:
+        add_fault(s, 'partition', uniform(rng, 1, 2), uniform(rng, 1, s['duration'] - 3), sides=isolate(s, 'n1'))
+    elif rng.random() < 0.5:
+        add_fault(s, 'partition', 1, uniform(rng, 0.4, 1), every=2, times=2, sides=isolate(s, 'n2'))
     if rng.random() < 0.4:
         add_episode(s, 'lag', ['n1'], seconds=uniform(rng, 0.1, 2))
     if rng.random() < 0.3:
         add_episode(s, 'drop', ['n1'], 1, 3, ratio=0.3)
 
+
+@family(weight=2)
+def anomalies(rng, s):
+    """Writes are lost, stored twice, not replicated, rolled back, or applied although they failed."""
+    retry = {'policy': 'fixed', 'delay': 0.1, 'attempts': 2} if rng.random() < 0.3 else None
+    a_store(rng, s, rng.randint(1, 3), timeout=0.3, retry=retry)
+    # Replicas that stay different keep a real run waiting for 30 s.
+    s['settle'] = 1 if s['real'] else None
+    for what in rng.sample(['drop', 'twice', 'local', 'invent', 'silent', 'denied', 'dirty'], rng.randint(1, 2)):
+        if what == 'dirty':
+            add_episode(s, 'silent', ['n1'], 1, 1.5, op='add')
+            add_episode(s, 'forget', ['n1'], 1, 1.5, seconds=2)
+        else:
+            add_episode(s, what, ['n1'], 2, 3, op='add', ratio=0.5)
+
+
+@family()
+def outbox(rng, s):
+    """Writes take effect late, or are replicated late; none is lost."""
+    a_store(rng, s, rng.randint(1, 2))
+    add_episode(s, rng.choice(['late', 'lag']), s['servers'], seconds=uniform(rng, 0.5, 2.4))
+    if rng.random() < 0.3:
+        s['settle'] = 1 if s['real'] else rng.choice([1, 5])
+    elif not s['real'] and rng.random() < 0.5:
+        add_episode(s, 'lag', ['n1'], s['duration'] - 4, seconds=rng.choice([12, 29, 32]))
+        s['script'].reverse()
+
+
+@family(real=False)
+def absent_replica(rng, s):
+    """A replica does not respond to the final reads, or rejects them."""
+    a_store(rng, s, rng.randint(2, 3))
+    add_episode(s, rng.choice(['unlisted', 'mute']), rng.choice([['n1'], ['n1'], s['servers']]))
+    if rng.random() < 0.7:
+        add_episode(s, rng.choice(['local', 'drop']), [rng.choice(['n1', 'n2'])], 1, 3, ratio=0.5)
+
+
+# ---- writes ----
 
 @fact
 def acked(t):
@@ -37,11 +89,353 @@ def replicas(t, time):
     return {node: +found[node] for node in t.s['servers']}
 
 
-@metric('writes.acked')
-def _(t):
-    return len(acked(t)) if t.workloads('kv') else one_of(0, UNKNOWN)
+@fact
+def adds(t):
+    """Returns the attempts of each (workload, value)."""
+    return {(o[0].workload, o[0].value): o for o in operations(t) if o[0].op == 'add'}
 
 
-@metric('writes.attempted')
+def outcome(attempts):
+    return next(x for x in ('ok', 'unknown', 'fail') if any(a.outcome == x for a in attempts))
+
+
+def servers_of(w):
+    return [w['target']] if w['target'] else w['nodes']
+
+
+def scripted(t, what, node):
+    return any(e['what'] == what and node in e['nodes'] and e['to'] > t.end for e in t.s['script'])
+
+
+def is_down(t, node):
+    return [e.kind for e in t.entries('start', 'exit', 'killed') if e.node == node and e.t <= t.finished][-1:] in (
+        ['exit'], ['killed'])
+
+
+@fact
+def final(t, name):
+    """What the replicas of a workload had when it was last read, and whether that is all that can be known."""
+    w = next(w for w in t.workloads('kv') if w['name'] == name)
+    until = t.read_until.get(name, t.finished)
+    there = [n for n in servers_of(w) if not is_down(t, n) and not scripted(t, 'unlisted', n)]
+    sets = {n: Counter({k: c for k, c in replicas(t, until)[n].items() if k[0] == name})
+            for n in there if not scripted(t, 'mute', n)}
+    f = SimpleNamespace(sets=sets, until=until, unresponsive=len(sets) < len(there), any=set().union(*sets.values()))
+    f.all = {k for k in f.any if all(k in s for s in sets.values())}
+    f.acked = {k for k in acked(t) if k[0] == name}
+    changes = [e.t for e in t.entries('apply') if e.workload == name and e.node in sets and t.end + 0.02 < e.t <= until]
+    pauses = [b - a for a, b in zip([t.end] + changes, changes)]
+    incomplete = f.any != f.all or not f.acked <= f.any
+    quiet = until - max(changes, default=-math.inf)
+    f.changing = incomplete and quiet < QUIET - t.slack
+    # A change is noticed with the next read, and a system that had paused for long may just be pausing again.
+    f.unclear = incomplete and not f.changing and quiet < max(QUIET, 1.5 * (max(pauses, default=0) + POLLING)) + POLLING + t.slack
+    # With real packets, the time of the last read is not known exactly.
+    f.unclear |= t.real and incomplete and any(e.workload == name and abs(e.t - until) < POLLING + t.slack
+                                               for e in t.entries('apply'))
+    return f
+
+
+def finals(t):
+    return [final(t, w['name']) for w in t.workloads('kv')]
+
+
+def was_read(t):
+    """Returns the values that a read has found."""
+    return t.found | {(e.workload, e.value) for e in t.entries('response') if e.op == 'read' and e.status == 'ok'} | {
+        k for time in (t.end + 0.011,) for values in replicas(t, time).values() for k in values}
+
+
+@fact
+def classes(t):
+    """Returns the values of each class, or None without a final read."""
+    if not finals(t) or not all(f.sets for f in finals(t)):
+        return None
+    somewhere, everywhere = (set().union(*(getattr(f, key) for f in finals(t))) for key in ('any', 'all'))
+    sent = {k: outcome(o) for k, o in adds(t).items() if any(a.sent is not None for a in o)}
+    twice = {k for f in finals(t) for s in f.sets.values() for k in s if s[k] > 1}
+    return {'final': somewhere, 'lost': acked(t).keys() - somewhere, 'unreplicated': acked(t).keys() & somewhere - everywhere,
+            'duplicated': twice, 'duplicated_retries': {k for k in twice if len(adds(t).get(k, ())) > 1},
+            'vanished': (was_read(t) & sent.keys()) - acked(t).keys() - somewhere,
+            'recovered': {k for k in somewhere if sent.get(k) == 'unknown'},
+            'failed_present': {k for k in somewhere if sent.get(k) == 'fail'}, 'unexpected': somewhere - sent.keys()}
+
+
+def any_final(t, what):
+    return any(getattr(f, what) for f in finals(t))
+
+
+@metrics('writes.%s', ['final', 'lost', 'unreplicated', 'duplicated', 'duplicated_retries', 'vanished', 'recovered',
+                       'failed_present', 'unexpected'])
+def writes(t, name):
+    if not classes(t):
+        return UNKNOWN
+    if any_final(t, 'unclear'):
+        return ANY
+    n = len(classes(t)[name])
+    if name in ('lost', 'vanished'):
+        if n and any_final(t, 'unresponsive') and t.s['roles']:
+            return one_of(n, at_most(n))
+        return at_most(n) if n and (any_final(t, 'changing') or any_final(t, 'unresponsive')) else n
+    if name == 'unreplicated' and any(f.changing and len(f.sets) > 1 for f in finals(t)):
+        return UNKNOWN
+    return at_least(n) if name == 'unreplicated' and any_final(t, 'unresponsive') else n
+
+
+@metric('writes.diverged')
+def diverged(t):
+    if any_final(t, 'unclear'):
+        return ANY
+    if any(f.any != f.all and not f.changing for f in finals(t)):
+        return True
+    return False if finals(t) and all(f.sets and f.any == f.all and not f.unresponsive for f in finals(t)) else UNKNOWN
+
+
+@metrics('writes.%s', ['attempted', 'acked', 'set_acked', 'failed', 'unknown'])
+def _(t, name):
+    wanted = {'acked': 'ok', 'set_acked': 'ok', 'failed': 'fail'}.get(name, name)
+    n = sum(wanted in ('attempted', outcome(o)) for o in adds(t).values())
+    return n if t.workloads('kv') else one_of(0, UNKNOWN)
+
+
+@metric('writes.lost_window_s[#]')
 def _(t):
-    return sum(o[0].op == 'add' for o in operations(t)) if t.workloads('kv') else one_of(0, UNKNOWN)
+    if not classes(t) or any_final(t, 'unclear'):
+        return ANY
+    times = [acked(t)[k] for k in classes(t)['lost']]
+    return {i: between(f(times) - t.slack, f(times) + t.slack) for i, f in enumerate((min, max))} if times else {}
+
+
+@metric('writes.lost_by_side{side}')
+def _(t):
+    """Without a partition, each node is a side."""
+    if not classes(t) or any_final(t, 'unclear') or any(f['kind'] == 'partition' for f in t.s['faults']):
+        return ANY
+    return {**Counter(adds(t)[k][0].node for k in classes(t)['lost']), OTHERS: one_of(0, UNKNOWN)}
+
+
+def violated(t, *names):
+    """Returns whether one of these counts is certainly above 0, or ANY."""
+    values = [writes(t, name) for name in names]
+    if any(is_number(v) and v for v in values):
+        return True
+    return ANY if any(v is ANY or isinstance(v, Expected) and ' or ' in v.text for v in values) else False
+
+
+for _name in ('lost', 'duplicated', 'vanished', 'failed_present', 'unexpected', 'recovered'):
+    finding('writes.' + _name)(lambda t, name=_name: violated(t, name))
+
+
+@finding('writes.unreplicated')
+def _(t):
+    n = writes(t, 'unreplicated')
+    return n if n is ANY else n is not UNKNOWN and bool(classes(t)['unreplicated'])
+
+
+@finding('writes.missing')
+def _(t):
+    lost = violated(t, 'lost')
+    return lost if lost is ANY else bool(classes(t) and classes(t)['lost'] and not lost)
+
+
+@finding('writes.diverged')
+def _(t):
+    return diverged(t) or False
+
+
+@finding('writes.none_lost')
+def _(t):
+    return ANY if any_final(t, 'unclear') else bool(classes(t) and acked(t) and not classes(t)['lost'])
+
+
+@finding('writes.no_final_read')
+def _(t):
+    return bool(acked(t) and not classes(t))
+
+
+@finding('writes.none_acknowledged')
+def _(t):
+    return bool(adds(t) and not acked(t))
+
+
+@prop
+def waits_for_late_writes(t, _):
+    """A run that stops before its limit leaves no write on its way, unless nothing had arrived for 3 s."""
+    for w in t.workloads('kv') if t.s['settle'] is None else ():
+        f = final(t, w['name'])
+        times = [e.t for e in t.entries('apply') if e.workload == w['name'] and e.node in f.sets]
+        late = [e.t for e in t.entries('apply') if e.t > f.until and e.copies > 0 and e.node in f.sets and
+                (e.workload, e.value) in f.acked and (e.workload, e.value) not in f.sets[e.node]]
+        if late and f.until - t.end < LIMIT and late[0] - max([t.end] + [x for x in times if x <= f.until]) < QUIET - t.slack:
+            yield f"{w['name']}: the final reads ended at {f.until:.2f} s, and a write arrived at {late[0]:.2f} s"
+
+
+# ---- reads, staleness and convergence ----
+
+def reads(t):
+    return [o for o in operations(t) if o[0].op == 'read']
+
+
+@metrics('reads.%s', ['ok', 'set_ok'])
+def _(t, name):
+    n = sum(outcome(o) == 'ok' for o in reads(t))
+    return n if t.workloads('kv') else one_of(0, UNKNOWN)
+
+
+@metric('reads.stale')
+def stale_reads(t):
+    found = [o[-1].found for o in reads(t) if outcome(o) == 'ok']
+    return found.count(False) if found else UNKNOWN
+
+
+@finding('reads.stale')
+def _(t):
+    return bool(stale_reads(t))
+
+
+@fact
+def absences(t):
+    """Returns (server, acknowledged, start, end) for each time in which a server lacked an acknowledged write."""
+    changes, found = defaultdict(list), []
+    for e in t.entries('apply'):
+        changes[e.node, e.workload, e.value].append(e)
+    servers = {w['name']: servers_of(w) for w in t.workloads('kv')}
+    for (name, value), ack in acked(t).items():
+        for node in servers[name]:
+            copies, since = 0, ack
+            for e in changes[node, name, value]:
+                if copies <= 0 and e.t > since:
+                    found.append((node, ack, since, e.t))
+                copies, since = copies + e.copies, max(e.t, ack)
+            if copies <= 0:
+                found.append((node, ack, since, math.inf))
+    return found
+
+
+@fact
+def unobserved(t):
+    """Returns whether some replica may not have responded to its samples for a while."""
+    return bool(any(f['kind'] in ('kill', 'pause') or any(w['target'] for w in t.workloads('kv')) for f in t.s['faults']) or
+                t.s['queue'] or any(e['what'] in ('hang', 'errors', 'silent', 'slow', 'crash') and e.get('op') != 'add'
+                                    for e in t.s['script']))
+
+
+def out_of_order(t):
+    """The samples assume that writes arrive in order, so they may miss one that is lacking for a while."""
+    return any(e['what'] == 'forget' or e.get('then') == 'discard' for e in t.s['script'])
+
+
+def unread(t):
+    return not classes(t) or any(len(f.sets) < len(servers_of(w)) for w, f in zip(t.workloads('kv'), finals(t)))
+
+
+def staleness(t):
+    return max([0] + [min(end, t.end) - ack for _, ack, start, end in absences(t) if start <= t.end])
+
+
+@metric('reads.max_staleness_s')
+def _(t):
+    if not acked(t):
+        return UNKNOWN
+    true, slack = staleness(t), t.slack + 0.001
+    if out_of_order(t) or unread(t):
+        # A final read may show that a write is gone, but not since when.
+        most = max([true] + [t.end - ack for _, ack, start, _ in absences(t) if start <= t.finished])
+        return one_of(between(0, most + slack), at_least(between(0, most + slack)))
+    if unobserved(t):
+        return one_of(between(true - BOUND - slack, true + slack), at_least(between(0, true + slack)))
+    return between(true - SAMPLING - t.real * 0.2 - slack, true + slack)
+
+
+def heals(t):
+    partitions = [w for f in t.faults.values() if f.spec['kind'] == 'partition' for w in f.windows]
+    return {end for _, end in fault_windows(t)} | {end for _, end in partitions if not any(a <= end < b for a, b in partitions)}
+
+
+def convergence(t, margin):
+    """For the writes that were acknowledged up to `margin` after a heal."""
+    read = {n for f in finals(t) for n in f.sets}
+    return max([0] + [end - heal for heal in heals(t) for node, ack, start, end in absences(t)
+                      if node in read and ack < heal + margin and start <= t.finished])
+
+
+@metric('availability.replicas_equal_s')
+def replicas_equal(t):
+    if not acked(t) or not heals(t):
+        return UNKNOWN
+    if not classes(t) or unread(t) or any_final(t, 'unclear') or t.s['impairments']:
+        return ANY
+    low, high, slack = convergence(t, -t.slack), convergence(t, 0.05 + t.slack), t.slack + 0.001
+    waited = min(f.until for f in finals(t)) - max(heals(t))
+    if high > waited:
+        unfinished = at_least(between(0, high + slack)) if any_final(t, 'changing') else NEVER
+        if low > t.finished - min(heals(t)):
+            return unfinished
+        return one_of(unfinished, between(0, t.finished), at_most(between(low - slack, t.finished)))
+    if unobserved(t) or out_of_order(t):
+        return one_of(between(low - BOUND, high + BOUND), at_most(between(low - slack, t.finished)))
+    # After the clients have stopped, only the final reads tell.
+    step = POLLING if max(heals(t)) + high > t.s['duration'] - SAMPLING else SAMPLING
+    # With a client that waits for a response, the first of them may come much later.
+    late = at_most(between(low, t.finished)) if step == POLLING and t.end > t.s['duration'] + 0.5 else None
+    exact = between(0 if low < step + t.real * 0.3 else low - slack, high + step + t.real * 0.2 + slack)
+    return one_of(exact, late) if late else exact
+
+
+@finding('reads.staleness')
+def _(t):
+    true = staleness(t)
+    if out_of_order(t) or unread(t) or unobserved(t):
+        return ANY if acked(t) else False
+    return False if true < NOTABLE - t.slack else True if true > NOTABLE + SAMPLING + t.real * 0.2 + t.slack else ANY
+
+
+@finding('replicas.converged')
+def _(t):
+    expected = replicas_equal(t)
+    if expected in (UNKNOWN, NEVER):
+        return False
+    if expected is ANY or ' or ' in expected.text:
+        return ANY
+    answers = {x >= NOTABLE for x in (i / 100 for i in range(6000)) if expected.accepts(x, None)}
+    return ANY if len(answers) > 1 else answers == {True}
+
+
+# ---- checks ----
+
+def set_violations(t, w):
+    """A set is checked for values that are lost, or were never added."""
+    f = final(t, w['name'])
+    if not f.sets:
+        return UNKNOWN
+    if not classes(t) or f.unclear or f.unresponsive and t.s['roles']:
+        return ANY
+    lost, wrong = (sum(k[0] == w['name'] for name in names for k in classes(t)[name])
+                   for names in (['lost'], ['unexpected', 'failed_present']))
+    return (wrong or UNKNOWN) if lost and (f.changing or f.unresponsive) else lost + wrong
+
+
+@metric('checks[name].violations')
+def _(t):
+    return {w['name']: set_violations(t, w) for w in t.workloads('kv')}
+
+
+@metric('checks[name].verdict')
+def _(t):
+    counts = {w['name']: set_violations(t, w) for w in t.workloads('kv')}
+    return {name: n if n is ANY else 'unknown' if n is UNKNOWN else 'fail' if n else 'pass' for name, n in counts.items()}
+
+
+defect('data: duplicates are not counted', 'user/judge/analysis/workload/writes.c',
+       'range_set__size(&f->duplicates)', '0', family='anomalies', caught_by='writes.duplicated')
+defect('data: what one replica lacks is lost', 'user/judge/analysis/workload/writes.c',
+       'if (!range_set__has(&f->any, value)) {', 'if (!range_set__has(&f->all, value)) {',
+       family='anomalies', caught_by='writes.lost')
+defect('data: a value that was read may be gone', 'user/judge/analysis/workload/writes.c',
+       '!acked && range_set__has(read, value)', '0', family='anomalies', caught_by='writes.vanished')
+defect('data: late writes are lost', 'user/judge/analysis/workload/finals.c',
+       'return !f->changing && (', 'return (', family='outbox', caught_by='writes.lost')
+defect('data: the run does not wait for late writes', 'user/observe/workload/final.c',
+       'if (x->missing && (!quiet || x->remote))', 'if (false)', family='outbox', caught_by='waits_for_late_writes', real=True)
+defect('data: staleness and convergence are not sampled', 'user/judge/analysis/workload/replication.c',
+       'if (s->workload == workload)', 'if (false)', family='replication', caught_by='reads.max_staleness')

@@ -17,6 +17,8 @@ Episodes, each optionally with `ratio` and `workload`:
     local               a write is never replicated
     forget   seconds    a write is removed from all replicas that much later
     invent              a write also adds a value that nobody wrote
+    denied              a write takes effect, and is refused
+    mute                a final read gets no response
     unlisted            a final read is refused
 """
 from collections import Counter, defaultdict
@@ -58,9 +60,11 @@ class Store:
             self.env.after(episode['seconds'], self.write, request, policy)
         else:
             self.write(request, policy)
-        respond('ok')
+        respond('fail' if self.node.active('denied', request) else 'ok')
 
     def list(self, request, reply):
+        if self.node.active('mute', request):
+            return
         if self.node.active('unlisted', request):
             reply('fail', None)
         else:

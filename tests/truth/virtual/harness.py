@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Runs a scenario in virtual time, and returns the events that chaos would have recorded, with the truth."""
 import scenario
-from virtual import faults, probes
+from virtual import faults, probes, replicas
 from virtual.clients import Workload
 from virtual.network import Network
 from virtual.settle import settle
@@ -43,6 +43,7 @@ def simulate(s):
     probes.start(world)
     workloads = [Workload(world, spec) for spec in s['workloads']]
     world.header['workloads'] = [w.describe() for w in workloads]
+    replicas.start(world)
     for function in EXTENSIONS:
         function(world)
 

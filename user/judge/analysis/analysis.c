@@ -28,6 +28,7 @@ void analysis__finish(struct analysis *a)
 	requests__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->requests);
 	latency__compute(a->h, &a->latency);
 	availability__compute(a->h, &a->timing, a->claims, &a->outcomes, &a->availability);
+	replication__compute(a->h, &a->timing, &a->writes, NULL, &a->replication);
 	goodput__compute(a->h, &a->timing, &a->writes, &a->goodput);
 	clients__compute(a->h, &a->timing, a->claims, &a->outcomes, &a->recovery, &a->clients);
 	herd__compute(a->h, &a->timing, &a->herd);

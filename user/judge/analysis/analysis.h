@@ -18,6 +18,7 @@
 #include "judge/analysis/workload/latency.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/workload/recovery.h"
+#include "judge/analysis/workload/replication.h"
 #include "judge/analysis/workload/requests.h"
 #include "judge/analysis/workload/writes.h"
 #include "record/reader/history.h"
@@ -34,6 +35,7 @@ struct analysis {
 	struct recovery recovery;
 	struct requests requests;
 	struct latency latency;
+	struct replication replication;
 	struct availability availability;
 	struct goodput goodput;
 	struct clients clients;

@@ -2,6 +2,7 @@
 /* data.c: the findings about writes, reads and checks. */
 #include "judge/analysis/analysis.h"
 #include "judge/findings/finding.h"
+#include "lib/clock.h"
 #include "lib/json.h"
 
 #include <string.h>
@@ -32,19 +33,82 @@ static void lost_writes(struct finding *f)
 	int64_t lost = finding__count(f, "writes.lost");
 	int64_t acked = finding__count(f, "writes.set_acked");
 
-	if (!lost)
+	if (!lost || f->a->writes.all.lost_at_most)
 		return;
-	finding__say(f, "%s of %s (%.1f %%) %s", as_count(lost).v,
+	finding__say(f, "%s%s of %s (%.1f %%) %s", f->a->writes.lost_at_least ? "At least " : "",
+		     as_count(lost).v,
 		     as_plural(acked, "acknowledged write", "acknowledged writes").v,
-		     100.0 * (double)lost / (double)acked,
-		     f->a->writes.all.common ? "reached only some of the nodes"
-		     : lost == 1	     ? "was lost"
-					     : "were lost");
+		     100.0 * (double)lost / (double)acked, lost == 1 ? "was lost" : "were lost");
 	by_sides(f, lost);
 	finding__say(f, "%s%s", lost == 1 ? " at " : " between ",
 		     as_time(finding__ns(f, "writes.lost_window_s[0]")).v);
 	if (lost > 1)
 		finding__say(f, " and %s", as_time(finding__ns(f, "writes.lost_window_s[1]")).v);
+}
+
+static const char *why_unproved(const struct finding *f)
+{
+	return f->a->writes.all.changing
+		       ? "values were still arriving when the run stopped waiting (see `settle`)"
+		       : "a replica did not respond to the final read";
+}
+
+static void missing_writes(struct finding *f)
+{
+	int64_t n = finding__count(f, "writes.lost");
+
+	if (f->a->writes.all.lost_at_most)
+		finding__say(f, "The final reads lack %s of %s, which does not prove a loss: %s",
+			     as_count(n).v,
+			     as_plural(finding__count(f, "writes.set_acked"), "acknowledged write",
+				       "acknowledged writes")
+				     .v,
+			     why_unproved(f));
+}
+
+static void unreplicated_writes(struct finding *f)
+{
+	int64_t n = finding__count(f, "writes.unreplicated");
+
+	if (n)
+		finding__say(f, "%s%s of %s reached only some of the replicas",
+			     f->a->writes.all.unresponsive ? "At least " : "", as_count(n).v,
+			     as_plural(finding__count(f, "writes.set_acked"), "acknowledged write",
+				       "acknowledged writes")
+				     .v);
+}
+
+static void duplicated_writes(struct finding *f)
+{
+	int64_t n = finding__count(f, "writes.duplicated");
+	int64_t retried = finding__count(f, "writes.duplicated_retries");
+
+	if (!n)
+		return;
+	finding__say(f, "%s in the final reads more than once",
+		     as_plural(n, "value is", "values are").v);
+	if (retried)
+		finding__say(f, "; the clients had retried the writes of %s of them",
+			     as_count(retried).v);
+}
+
+static void vanished_writes(struct finding *f)
+{
+	int64_t n = finding__count(f, "writes.vanished");
+
+	if (n && !f->a->writes.all.vanished_at_most)
+		finding__say(
+			f, "%s read, but on no replica at the end",
+			as_plural(n, "unacknowledged write was", "unacknowledged writes were").v);
+}
+
+static void failed_present(struct finding *f)
+{
+	int64_t n = finding__count(f, "writes.failed_present");
+
+	if (n)
+		finding__say(f, "%s took effect although %s definitely failed",
+			     as_plural(n, "write", "writes").v, n == 1 ? "it had" : "they had");
 }
 
 static void none_acknowledged(struct finding *f)
@@ -69,9 +133,11 @@ static void none_lost(struct finding *f)
 {
 	int64_t acked = finding__count(f, "writes.set_acked");
 
-	if (acked && !finding__count(f, "writes.lost"))
-		finding__say(f, "No acknowledged write was lost: all %s are in the final reads",
-			     as_count(acked).v);
+	if (!acked || finding__count(f, "writes.lost"))
+		return;
+	finding__say(f, "No acknowledged write was lost: all %s are %s", as_count(acked).v,
+		     f->a->writes.all.unreplicated ? "on at least one replica"
+						   : "in the final reads");
 }
 
 static void diverged(struct finding *f)
@@ -103,12 +169,35 @@ static void stale_reads(struct finding *f)
 {
 	int64_t stale = finding__count(f, "reads.stale");
 
-	if (stale)
-		finding__say(f,
-			     "%s of %s missed an acknowledged write, with a staleness of up to %s",
-			     as_count(stale).v,
-			     as_plural(finding__count(f, "reads.set_ok"), "read", "reads").v,
+	if (!stale)
+		return;
+	finding__say(f, "%s of %s missed an acknowledged write", as_count(stale).v,
+		     as_plural(finding__count(f, "reads.set_ok"), "read", "reads").v);
+}
+
+/* A shorter lag is within the resolution of the samples. */
+#define NOTABLE_LAG_NS (250 * NS_PER_MS)
+
+static void stale_replica(struct finding *f)
+{
+	const int node = f->a->replication.stalest;
+
+	if (node >= 0 && finding__ns(f, "reads.max_staleness_s") >= NOTABLE_LAG_NS)
+		finding__say(f, "The data read through %s was stale by %s%s",
+			     history__node(f->h, node),
+			     f->a->replication.staleness.at_least ? "" : "up to ",
 			     finding__seconds(f, "reads.max_staleness_s").v);
+}
+
+static void converged(struct finding *f)
+{
+	static const char path[] = "availability.replicas_equal_s";
+	const struct bounded_time *t = &f->a->replication.convergence;
+
+	if (!finding__is_never(f, path) && !t->at_least && !t->at_most &&
+	    finding__ns(f, path) >= NOTABLE_LAG_NS)
+		finding__say(f, "The replicas converged %s after the heal",
+			     finding__seconds(f, path).v);
 }
 
 /* Sets are omitted, because the findings about writes describe them. */
@@ -144,6 +233,14 @@ static void check_passed(struct finding *f)
 const struct finding_type data_findings[] = {
 	{"writes.lost", SEVERITY_ERROR, "Acknowledged writes were lost.", lost_writes,
 	 .metrics = {"writes.lost", "writes.set_acked"}},
+	{"writes.duplicated", SEVERITY_ERROR, "Writes took effect more than once.",
+	 duplicated_writes, .metrics = {"writes.duplicated", "writes.duplicated_retries"}},
+	{"writes.vanished", SEVERITY_ERROR, "Unacknowledged writes were read, and are gone.",
+	 vanished_writes, .metrics = {"writes.vanished"}},
+	{"writes.failed_present", SEVERITY_ERROR, "Writes that definitely failed took effect.",
+	 failed_present, .metrics = {"writes.failed_present"}},
+	{"writes.unreplicated", SEVERITY_ERROR, "Acknowledged writes are on only some replicas.",
+	 unreplicated_writes, .metrics = {"writes.unreplicated", "writes.set_acked"}},
 	{"writes.diverged", SEVERITY_ERROR, "The replicas differ in the final reads.", diverged,
 	 .metrics = {"writes.diverged"}},
 	{"writes.unexpected", SEVERITY_ERROR,
@@ -154,7 +251,12 @@ const struct finding_type data_findings[] = {
 	{"check.inconclusive", SEVERITY_WARNING, "A check could not decide.", check_inconclusive,
 	 .metrics = {".verdict"}, .each = "checks"},
 	{"reads.stale", SEVERITY_WARNING, "Reads missed acknowledged writes.", stale_reads,
-	 .metrics = {"reads.stale", "reads.set_ok", "reads.max_staleness_s"}},
+	 .metrics = {"reads.stale", "reads.set_ok"}},
+	{"reads.staleness", SEVERITY_WARNING, "A replica lagged by 250 ms or more.", stale_replica,
+	 .metrics = {"reads.max_staleness_s"}},
+	{"writes.missing", SEVERITY_WARNING,
+	 "The final reads lack acknowledged writes, which may not be lost.", missing_writes,
+	 .metrics = {"writes.lost", "writes.set_acked"}},
 	{"writes.none_acknowledged", SEVERITY_WARNING, "No write was acknowledged.",
 	 none_acknowledged, .metrics = {"writes.attempted", "writes.acked"}},
 	{"writes.no_final_read", SEVERITY_WARNING,
@@ -162,6 +264,9 @@ const struct finding_type data_findings[] = {
 	 .metrics = {"writes.set_acked"}},
 	{"writes.none_lost", SEVERITY_INFO, "No acknowledged write was lost.", none_lost,
 	 .metrics = {"writes.lost", "writes.set_acked"}},
+	{"replicas.converged", SEVERITY_INFO,
+	 "The replicas needed 250 ms or more to converge after a heal.", converged,
+	 .metrics = {"availability.replicas_equal_s"}},
 	{"check.passed", SEVERITY_INFO, "A check found no violation.", check_passed,
 	 .metrics = {".verdict"}, .each = "checks"},
 	{"writes.recovered", SEVERITY_INFO, "Writes took effect without an acknowledgement.",

@@ -115,6 +115,34 @@ const struct evidence need_final_reads = {
 	.final = true,
 };
 
+static bool has_final_state(const struct metric_at *at)
+{
+	for (size_t i = 0; i < at->a->writes.n_workloads; i++)
+		if (at->a->writes.workloads[i].finals.responded)
+			return true;
+	return false;
+}
+
+const struct evidence need_final_state = {
+	.name = "the final reads",
+	.holds = has_final_state,
+	.why = "there was no final read",
+	.explain = add_final_error,
+	.final = true,
+};
+
+static bool has_replicas(const struct metric_at *at)
+{
+	return at->a->writes.n_replicated;
+}
+
+const struct evidence need_replicas = {
+	.name = "a set or a queue with several replicas",
+	.holds = has_replicas,
+	.why = "no set or queue has several replicas",
+	.optional = true,
+};
+
 static bool has_whole_record(const struct metric_at *at)
 {
 	return !history__is_incomplete(at->a->h);

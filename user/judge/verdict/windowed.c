@@ -199,14 +199,12 @@ static void slice_claims(const struct analysis *a, const struct windows *s, stru
 static void set_stale(const struct writes *whole, const struct history_slice *p, struct writes *w)
 {
 	w->reads_stale = 0;
-	w->max_staleness_ns = w->reads_set ? 0 : HISTORY_NONE;
 	for (size_t i = 0; i < p->h.n_ops; i++) {
 		size_t k = p->ops[i];
 
 		w->op_stale[i] = whole->op_stale[k];
 		w->reads_stale += whole->op_stale[k];
-		if (whole->op_stale[k] && whole->staleness_ns[k] > w->max_staleness_ns)
-			w->max_staleness_ns = whole->staleness_ns[k];
+		w->staleness_ns[i] = whole->staleness_ns[k];
 	}
 }
 
@@ -236,6 +234,7 @@ static void analyze(const struct analysis *whole, const struct windows *s, struc
 	a->claims = p->claims;
 	split__compute(&p->h, &a->timing, a->claims, &a->writes, false, &a->split);
 	analysis__finish(a);
+	replication__compute(whole->h, &whole->timing, &whole->writes, s, &a->replication);
 	set_side_gaps(a, s);
 }
 

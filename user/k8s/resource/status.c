@@ -178,7 +178,7 @@ static const char *phase_of(const json_t *obj, const struct object_status_input 
 		       : t->n && t->failed == t->n ? "Failed"
 		       : f->paused		   ? "Paused"
 						   : "Pending";
-	given_up = (over && f->now_ns >= f->end_ns + STATUS_GIVE_UP_NS) ||
+	given_up = (over && f->now_ns >= f->end_ns + f->settle_ns + STATUS_GIVE_UP_NS) ||
 		   (stop && f->stop_seen_ns && f->now_ns >= f->stop_seen_ns + STATUS_GIVE_UP_NS);
 	/* A final phase never changes, even after a later stop. */
 	if (status__is_final(was))

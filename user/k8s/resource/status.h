@@ -70,6 +70,7 @@ struct object_status_input {
 	int64_t stop_seen_ns;	/* CLOCK_REALTIME; 0: no stop seen yet */
 	int64_t start_at_ns;	/* 0: none yet */
 	int64_t end_ns;		/* 0: until it is stopped */
+	int64_t settle_ns;	/* the final reads extend STATUS_GIVE_UP_NS by this */
 	int64_t now_ns;		/* CLOCK_REALTIME */
 };
 

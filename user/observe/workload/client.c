@@ -132,6 +132,8 @@ static void wait_for_work(struct dispatcher *d, int64_t wake_ns)
 void clients__run(struct load *l, struct load_worker *p)
 {
 	struct dispatcher d = {.lock = PTHREAD_MUTEX_INITIALIZER};
+	pthread_t sampler;
+	bool samples;
 	int64_t wake_ns;
 
 	d.released_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -141,6 +143,7 @@ void clients__run(struct load *l, struct load_worker *p)
 	d.threads = xcalloc(d.pool.limit + 1, sizeof(*d.threads));
 	while (d.n_threads < d.pool.initial)
 		add_thread(&d);
+	samples = replica__can_sample(l) && !pthread_create(&sampler, NULL, replica__sample, p);
 	while (dispatch(&d, &wake_ns))
 		wait_for_work(&d, wake_ns);
 	p->counts->ended = true;
@@ -150,6 +153,8 @@ void clients__run(struct load *l, struct load_worker *p)
 		store__close(t->c->store);
 		store__close(t->c->resource);
 	}
+	if (samples)
+		pthread_join(sampler, NULL);
 	free(d.threads);
 	pool__reset(&d.pool);
 	close(d.released_fd);

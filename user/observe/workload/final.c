@@ -1,8 +1,16 @@
 // SPDX-License-Identifier: GPL-2.0-only
 /*
- * final.c: reads all values through all instances concurrently, before the clients start and after
- * the last fault. A worker in each instance reads and records them; the controller only learns
- * whether they agree.
+ * final.c: reads all values through all instances, before the clients start and after they have
+ * stopped. A worker in each instance reads and records them. The controller only learns whether they
+ * agree, and how many writes they lack.
+ *
+ * At the end the system gets time to settle. The reads are repeated
+ *   - while the replicas differ, for at most 30 s;
+ *   - while all lack a write, until nothing has changed for 3 s, and for at most 30 s;
+ *   - while a server does not respond, for at most 10 s;
+ *   - or else for the time that the experiment has as `settle`.
+ * A node of a cluster cannot compare its replicas with those of other nodes. It waits 30 s for the
+ * writes of its own clients, and otherwise until nothing has changed for 3 s.
  */
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -12,6 +20,7 @@
 #include "observe/workload/state.h"
 
 #include <fcntl.h>
+#include <inttypes.h>
 #include <string.h>
 #include <sys/mman.h>
 
@@ -23,11 +32,11 @@
 #define READ_TIMEOUT_NS (600 * NS_PER_S)
 /* The interval between retries to a server that does not respond yet. */
 #define RETRY_INTERVAL_NS (100 * NS_PER_MS)
-/*
- * Servers that reject reads, as followers may, are ignored once the others have agreed this many
- * times.
- */
-#define DECLINED_TIMES 4
+#define QUIET_NS (3 * NS_PER_S)
+#define UNRESPONSIVE_NS (10 * NS_PER_S)
+/* Servers that reject reads, as followers may, are ignored after this time. */
+#define DECLINED_NS (1500 * NS_PER_MS)
+#define PROGRESS_EVERY_NS (5 * NS_PER_S)
 
 enum result {
 	COMPLETE, /* the server has sent all values */
@@ -38,7 +47,7 @@ enum result {
 /* This is in memory shared with the worker. */
 struct read_report {
 	_Atomic int result;
-	_Atomic int64_t max;
+	_Atomic int64_t max, missing;
 	_Atomic uint64_t digest;
 	char why[sizeof(((struct response *)0)->error)];
 };
@@ -60,7 +69,7 @@ struct final_reader {
 	struct values values; /* used only in the worker */
 };
 
-static void record(const struct final_reader *rd, const char *why)
+static void record(const struct final_reader *rd, const char *why, bool no_replica)
 {
 	const struct load *l = rd->load;
 	json_t *o;
@@ -75,6 +84,10 @@ static void record(const struct final_reader *rd, const char *why)
 		json_object_set_new_nocheck(o, "values", values__ranges(&rd->values));
 	else
 		fields__redacted(o, "error", why);
+	if (!why && rd->values.duplicates)
+		json_object_set_new_nocheck(o, "duplicates", values__ranges(rd->values.duplicates));
+	if (no_replica)
+		fields__bool(o, "no_replica", true);
 	fields__int(o, "attempt", rd->attempt);
 	journal__append(l->journal, EVENT_FINAL, clock__now(), o);
 }
@@ -104,6 +117,17 @@ static struct response check_http(const struct final_reader *rd)
 	return a;
 }
 
+/* Add the values that @rd has popped to the file, and replace them by all values in it. */
+static int share_popped(struct final_reader *rd)
+{
+	int r = values__write(&rd->values, rd->popped_fd);
+
+	if (r)
+		return r;
+	values__reset(&rd->values);
+	return values__read(&rd->values, rd->popped_fd);
+}
+
 static struct response read_store(struct final_reader *rd)
 {
 	const struct load *l = rd->load;
@@ -112,9 +136,7 @@ static struct response read_store(struct final_reader *rd)
 	struct response a = object__list(l, s, rd->deadline_ns, &rd->values);
 
 	store__close(s);
-	if (rd->popped_fd &&
-	    (values__write(&rd->values, rd->popped_fd) ||
-	     (a.outcome == OUTCOME_OK && values__read(&rd->values, rd->popped_fd))))
+	if (rd->popped_fd && share_popped(rd))
 		response__error(&a, OUTCOME_FAIL, "cannot store the popped values");
 	values__drop_below(&rd->values, l->base);
 	return a;
@@ -127,11 +149,12 @@ static void read_instance(void *arg)
 	struct response a = rd->load->ops ? read_store(rd) : check_http(rd);
 	bool ok = a.outcome == OUTCOME_OK;
 
-	record(rd, ok ? NULL : a.error);
+	record(rd, ok ? NULL : a.error, !ok && a.declined);
 	memcpy(found->why, a.error, sizeof(a.error));
 	/* A reader that failed may still have received some values. */
 	found->max = values__max(&rd->values);
 	found->digest = values__digest(&rd->values);
+	found->missing = ok && rd->attempt ? ledger__missing(rd->load->ledger, &rd->values) : 0;
 	found->result = ok ? COMPLETE : a.declined ? DECLINED : NO_RESPONSE;
 }
 
@@ -142,7 +165,7 @@ static void fail(struct final_reader *rd, const char *why)
 {
 	rd->result = NO_RESPONSE;
 	snprintf(rd->found->why, sizeof(rd->found->why), "%s", why);
-	record(rd, why);
+	record(rd, why, rd->owner->instance.netns_fd < 0);
 }
 
 static void start_reader(struct final_reader *rd)
@@ -180,9 +203,9 @@ static void end_reader(struct final_reader *rd, const _Atomic int *stop)
 		fail(rd, "the process that read them has died");
 }
 
-/* Read once through every instance. @deadline_ns applies to the first page of values. */
-static void read_all(const struct load *l, struct final_reader *readers, int attempt, int popped_fd,
-		     int64_t deadline_ns, const _Atomic int *stop)
+/* Start a read through every instance. @timeout_ns applies to the first page of values. */
+static void start_all(const struct load *l, struct final_reader *readers, int attempt,
+		      int popped_fd, int64_t timeout_ns, const _Atomic int *stop)
 {
 	for (size_t i = 0; i < l->n_instances; i++) {
 		readers[i] = (struct final_reader){
@@ -190,12 +213,19 @@ static void read_all(const struct load *l, struct final_reader *readers, int att
 			.owner = &l->instances[i],
 			.attempt = attempt,
 			.popped_fd = popped_fd,
-			.deadline_ns = deadline_ns,
+			.deadline_ns = clock__now() + timeout_ns,
 			.found = readers[i].found,
 			.values = {.idle_timeout_ns = IDLE_TIMEOUT_NS},
 		};
 		start_reader(&readers[i]);
+		/* A reader of a queue may hide messages from the others while it holds them. */
+		if (attempt && l->object == OBJECT_QUEUE)
+			end_reader(&readers[i], stop);
 	}
+}
+
+static void end_all(const struct load *l, struct final_reader *readers, const _Atomic int *stop)
+{
 	for (size_t i = 0; i < l->n_instances; i++)
 		end_reader(&readers[i], stop);
 }
@@ -236,26 +266,6 @@ static struct final_reader *alloc_readers(size_t n)
 	return readers;
 }
 
-/*
- * Return whether the local instances read the same values; with @declined, those whose servers
- * reject reads are ignored.
- */
-static bool all_agree(const struct final_reader *readers, size_t n, bool declined)
-{
-	const struct final_reader *first = NULL;
-
-	for (size_t i = 0; i < n; i++) {
-		if (readers[i].owner->instance.remote ||
-		    (declined && readers[i].result == DECLINED))
-			continue;
-		if (!first)
-			first = &readers[i];
-		if (readers[i].result || readers[i].found->digest != first->found->digest)
-			return false;
-	}
-	return first || !declined;
-}
-
 /* Sleep until @ns. Returns true if *@stop was set. */
 static bool pause_until(int64_t ns, const _Atomic int *stop)
 {
@@ -269,57 +279,216 @@ static bool pause_until(int64_t ns, const _Atomic int *stop)
 	return true;
 }
 
-static bool has_grown(int fd, off_t *size)
-{
-	off_t was = *size;
-
-	*size = fd ? lseek(fd, 0, SEEK_END) : 0;
-	return *size > was;
-}
-
 bool load__has_state(const struct load *l)
 {
 	return l->ops && l->object != OBJECT_LOCK;
 }
 
-int load__final_read(struct load *l, int64_t limit_ns, const _Atomic int *stop)
-{
-	struct final_reader *readers;
-	int64_t due = clock__now(), end = due + limit_ns;
-	int r = -ETIMEDOUT, declined = 0, popped_fd = 0;
-	bool more = false;
-	off_t popped = 0;
+/* --- settling --------------------------------------------------------------------------------- */
 
+/* The result of one attempt, over the instances of this node. */
+struct final_state {
+	size_t responded, declined, unresponsive, remote;
+	bool differ, changed;
+	int64_t missing; /* the most writes that a replica lacks */
+};
+
+struct settling {
+	const struct load *load;
+	struct final_reader *readers; /* NULL: it has ended */
+	struct last_read {
+		bool valid;
+		uint64_t digest;
+	} * last; /* by instance */
+	int popped_fd;
+	int64_t first_ns;	  /* when the first attempt ended; the limits count from then */
+	int64_t changed_ns;	  /* when the last attempt ended that saw a change; 0: none did */
+	int64_t longest_pause_ns; /* between two changes */
+	int64_t shown_ns;	  /* when the progress was shown last */
+	struct final_state state;
+};
+
+static struct final_state compare_reads(struct settling *s)
+{
+	const struct last_read *first = NULL;
+	struct final_state x = {0};
+
+	for (size_t i = 0; i < s->load->n_instances; i++) {
+		const struct final_reader *rd = &s->readers[i];
+		const int64_t missing = rd->found->missing;
+		struct last_read now = {true, rd->found->digest};
+
+		x.remote += rd->owner->instance.remote;
+		if (rd->owner->instance.netns_fd < 0)
+			continue;
+		x.declined += rd->result == DECLINED;
+		x.unresponsive += rd->result == NO_RESPONSE;
+		if (rd->result != COMPLETE)
+			continue;
+		x.responded++;
+		x.changed |= s->last[i].valid && s->last[i].digest != now.digest;
+		s->last[i] = now;
+		first = first ?: &s->last[i];
+		x.differ |= first->digest != now.digest;
+		x.missing = missing > x.missing ? missing : x.missing;
+	}
+	return x;
+}
+
+static int64_t last_change(const struct settling *s)
+{
+	return s->changed_ns ?: s->first_ns;
+}
+
+/* Return what the run still waits for after the attempt that began at @ns, or NULL. */
+static const char *waits_for(const struct settling *s, int64_t ns, int64_t settle_ns)
+{
+	const struct final_state *x = &s->state;
+	const int64_t waited = ns > s->first_ns ? ns - s->first_ns : 0;
+	const bool quiet = ns - last_change(s) >= QUIET_NS;
+
+	if (!x->responded && !x->declined && !x->unresponsive)
+		return NULL;
+	if (waited >= (settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS))
+		return NULL;
+	if (x->differ)
+		return "the replicas differ";
+	if (x->missing && (!quiet || x->remote))
+		return "acknowledged writes are missing";
+	if ((x->unresponsive || !x->responded) && waited < UNRESPONSIVE_NS)
+		return "a server does not respond";
+	if (x->declined && waited < DECLINED_NS)
+		return "a server rejects reads";
+	if (x->remote && !quiet)
+		return "writes from other nodes may still arrive";
+	return settle_ns >= 0 ? "as long as `settle` says" : NULL;
+}
+
+static void show_progress(struct settling *s, const char *why, int64_t limit_ns)
+{
+	struct journal *j = s->load->journal;
+	const int64_t now = clock__now();
+	char missing[48] = "";
+
+	if (!j || now - s->shown_ns < PROGRESS_EVERY_NS)
+		return;
+	s->shown_ns = now;
+	if (s->state.missing)
+		snprintf(missing, sizeof(missing), " (a replica lacks %" PRId64 ")",
+			 s->state.missing);
+	journal__log(j, journal__now(j), "workload %s: settling for at most %.0f s more: %s%s",
+		     s->load->cfg.w.name, (double)(s->first_ns + limit_ns - now) / NS_PER_S, why,
+		     missing);
+}
+
+/* Record why the reads have ended with the attempt that began at @ns. */
+static void record_settled(const struct settling *s, int64_t ns, int64_t settle_ns)
+{
+	const struct final_state *x = &s->state;
+	const bool at_limit = settle_ns >= 0 || ns - s->first_ns >= SETTLE_MAX_NS;
+	/* A system that delivers in batches has not stopped just because it is between two. */
+	const int64_t pause = at_limit ? s->longest_pause_ns * 3 / 2 : 0;
+	const bool changing =
+		s->changed_ns && ns - s->changed_ns < (pause > QUIET_NS ? pause : QUIET_NS);
+	json_t *o;
+
+	if (!s->load->journal)
+		return;
+	o = json_object();
+	fields__string(o, "workload", s->load->cfg.w.name);
+	fields__bool(o, "changing", changing && (x->differ || x->missing || x->remote));
+	fields__bool(o, "partial", x->remote && x->responded && !at_limit);
+	journal__append(s->load->journal, EVENT_SETTLE, clock__now(), o);
+}
+
+static void settling__end(struct settling *s)
+{
+	if (!s->readers)
+		return;
+	if (s->popped_fd > 0)
+		close(s->popped_fd);
+	free_readers(s->readers, s->load->n_instances);
+	free(s->last);
+	s->readers = NULL;
+}
+
+static int settling__init(struct settling *s, const struct load *l)
+{
 	if (!load__has_state(l))
-		return 0; /* there is nothing to compare */
-	readers = alloc_readers(l->n_instances);
-	if (l->object == OBJECT_QUEUE && l->cfg.custom && custom__drains(l->cfg.custom)) {
-		popped_fd = memfd_create("taken", MFD_CLOEXEC);
-		if (popped_fd < 0 || fcntl(popped_fd, F_SETFL, O_APPEND) < 0)
-			r = -errno;
+		return 0;
+	s->load = l;
+	s->readers = alloc_readers(l->n_instances);
+	s->last = xcalloc(l->n_instances, sizeof(*s->last));
+	if (l->object != OBJECT_QUEUE || !l->cfg.custom || !custom__drains(l->cfg.custom))
+		return 0;
+	s->popped_fd = memfd_create("popped", MFD_CLOEXEC);
+	return s->popped_fd < 0 || fcntl(s->popped_fd, F_SETFL, O_APPEND) < 0 ? -errno : 0;
+}
+
+/* Evaluate the attempt that began at @ns. Returns true if another one must follow. */
+static bool settling__update(struct settling *s, int64_t ns, int64_t settle_ns)
+{
+	const int64_t now = clock__now();
+	const char *why;
+
+	s->state = compare_reads(s);
+	s->first_ns = s->first_ns ?: now;
+	if (s->state.changed) {
+		if (now - last_change(s) > s->longest_pause_ns)
+			s->longest_pause_ns = now - last_change(s);
+		s->changed_ns = now;
 	}
-	for (int attempt = 1; r == -ETIMEDOUT; attempt++) {
-		/* A client program may take long to start. */
-		read_all(l, readers, attempt, popped_fd, clock__now() + attempt * IDLE_TIMEOUT_NS,
-			 stop);
-		/* The time that replicas get to converge counts from the first complete read. */
-		if (attempt == 1 && !first_unresponsive(readers, l->n_instances))
-			end = clock__now() + limit_ns;
-		more = has_grown(popped_fd, &popped);
-		declined = all_agree(readers, l->n_instances, true) ? declined + 1 : 0;
-		if (!more &&
-		    (all_agree(readers, l->n_instances, false) || declined == DECLINED_TIMES))
-			r = 0;
+	why = waits_for(s, ns, settle_ns);
+	if (why) {
+		show_progress(s, why, settle_ns >= 0 ? settle_ns : SETTLE_MAX_NS);
+		return true;
+	}
+	record_settled(s, ns, settle_ns);
+	settling__end(s);
+	return false;
+}
+
+/* Read all workloads that have not settled. Returns true if one of them must be read again. */
+static bool read_unsettled(struct settling *v, size_t n, int attempt, int64_t settle_ns,
+			   const _Atomic int *stop)
+{
+	/* A client program may take long to start. */
+	const int64_t timeout = (attempt > 1 ? 2 : 1) * IDLE_TIMEOUT_NS, start = clock__now();
+	bool again = false;
+
+	for (struct settling *s = v; s < v + n; s++)
+		if (s->readers)
+			start_all(s->load, s->readers, attempt, s->popped_fd, timeout, stop);
+	for (struct settling *s = v; s < v + n; s++)
+		if (s->readers)
+			end_all(s->load, s->readers, stop);
+	for (struct settling *s = v; s < v + n && !(stop && *stop); s++)
+		if (s->readers)
+			again |= settling__update(s, start, settle_ns);
+	return again;
+}
+
+int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _Atomic int *stop)
+{
+	_cleanup_free_ struct settling *v = xcalloc(n + 1, sizeof(*v));
+	int64_t due = clock__now();
+	int r = 0;
+
+	for (size_t i = 0; i < n && !r; i++)
+		r = settling__init(&v[i], loads[i]);
+	for (int attempt = 1; !r && read_unsettled(v, n, attempt, settle_ns, stop); attempt++) {
 		due = cadence__next(due, ATTEMPT_EVERY_NS, clock__now());
-		if (r && due >= end)
+		if (pause_until(due, stop))
 			break;
-		if (r && pause_until(due, stop))
-			r = -EINTR;
 	}
-	if (popped_fd > 0)
-		close(popped_fd);
-	free_readers(readers, l->n_instances);
-	return r;
+	for (size_t i = 0; i < n; i++) {
+		const struct final_state *x = &v[i].state;
+
+		if (!r && (x->differ || x->unresponsive || (x->declined && !x->responded)))
+			r = -ETIMEDOUT;
+		settling__end(&v[i]);
+	}
+	return stop && *stop ? -EINTR : r;
 }
 
 void load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *stop)
@@ -332,7 +501,8 @@ void load__initial_read(struct load *l, int64_t until_ns, const _Atomic int *sto
 		return; /* A lock cannot be read. */
 	readers = alloc_readers(l->n_instances);
 	do {
-		read_all(l, readers, 0, 0, clock__now() + limit, stop);
+		start_all(l, readers, 0, 0, limit, stop);
+		end_all(l, readers, stop);
 		for (size_t i = 0; i < l->n_instances && l->object == OBJECT_SET; i++) {
 			int64_t max = readers[i].found->max;
 

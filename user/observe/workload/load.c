@@ -289,6 +289,10 @@ int load__open(const struct load_config *cfg, struct load **ret, struct error *e
 	}
 	if (!cfg->shared && (cfg->ready_by_ns || (l->ops && l->object == OBJECT_SET)))
 		load__initial_read(l, cfg->ready_by_ns, cfg->stop);
+	if (load__has_state(l))
+		l->ledger =
+			ledger__new(l->object, l->n_instances,
+				    l->base + (int64_t)(l->pacing.first * l->cfg.w.max_clients));
 	*ret = l;
 	return 0;
 }
@@ -431,6 +435,7 @@ void load__free(struct load *l)
 		return;
 	load__stop(l);
 	keyspace__reset(&l->keys);
+	ledger__free(l->ledger);
 	shared__free(l->common, sizeof(*l->common));
 	shared__free(l->counts, l->n_instances * sizeof(*l->counts));
 	shared__free(l->clients, l->cfg.w.max_clients * sizeof(*l->clients));

@@ -20,7 +20,7 @@
  *
  * Check "set": each add writes a new value (0, 1, 2 ...; above the values that an earlier run left
  * on any server). A read looks up the value whose add was acknowledged last, by any client. The
- * seed decides which operations are reads.
+ * seed decides which operations are reads. replica.c measures how far each server lags.
  *
  * The other checks (objects.c) use keys that are unique to this run, and never write a value twice.
  *   register  write and read 5 keys
@@ -132,11 +132,12 @@ int load__resume(struct load *l, size_t instance, const struct load_instance *p,
 /* Start no new operations, wait for the attempts in flight, then write the "load" event. */
 void load__stop(struct load *l);
 /*
- * Read all values through every instance, every 500 ms, until all agree or @limit_ns has passed.
- * Writes one "final" event for each instance and attempt. Returns 0 if they agree, -ETIMEDOUT if
- * not, or -EINTR if *@stop (may be NULL) is non-zero.
+ * Let the systems of @n workloads settle, and read their final state; final.c has the rules.
+ * @settle_ns is how long to wait, or -1 to wait as long as necessary. Writes a "final" event for
+ * each instance and attempt, and a "settle" event for each workload. Returns 0 if the replicas of
+ * each workload agree, -ETIMEDOUT if not, or -EINTR if *@stop (may be NULL) is non-zero.
  */
-int load__final_read(struct load *l, int64_t limit_ns, const _Atomic int *stop);
+int load__settle(struct load *const *loads, size_t n, int64_t settle_ns, const _Atomic int *stop);
 /* Return whether the workload stores values that the final reads can check. */
 bool load__has_state(const struct load *l);
 void load__free(struct load *l); /* stops the clients first; accepts NULL */

@@ -149,12 +149,15 @@ static void describe(const struct request *rq, struct operation *op)
 void object__choose(struct load_client *c, struct operation *op, struct request *ret)
 {
 	choose(c, op->id, clock__now(), ret);
-	op->idempotent = ret->action == ACTION_READ || ret->object == OBJECT_SET;
+	op->idempotent =
+		ret->action == ACTION_READ || (ret->object == OBJECT_SET && !c->load->ops->appends);
 }
 
 void object__attempt(struct load_client *c, struct operation *op, const struct request *rq)
 {
 	struct store *s = rq->action == ACTION_USE ? c->resource : c->store;
+	struct ledger *ledger = c->load->ledger;
+	const int64_t overwritten = ledger ? ledger__current(ledger, rq) : NOTHING;
 
 	/*
 	 * A read starts after the acknowledgement of its value, because choose() ran before this.
@@ -163,6 +166,9 @@ void object__attempt(struct load_client *c, struct operation *op, const struct r
 	op->response = store__execute(s, rq, op->invoke_ns + c->load->cfg.w.timeout_ns);
 	op->return_ns = clock__now();
 	update_view(c, rq, op);
+	if (ledger)
+		ledger__enter(ledger, (size_t)(c->owner - c->load->instances), rq, &op->response,
+			      overwritten);
 	describe(rq, op);
 }
 

@@ -11,6 +11,7 @@
 #include "lib/algo/hist.h"
 #include "lib/os/worker.h"
 #include "systems/store.h"
+#include "observe/workload/ledger.h"
 #include "observe/workload/load.h"
 #include "observe/workload/plan.h"
 
@@ -109,6 +110,7 @@ struct load {
 	struct load_client *clients; /* number I is in instance I modulo n_places */
 
 	struct load_shared *common;
+	struct ledger *ledger;		/* NULL: the workload stores nothing */
 	struct instance_counts *counts; /* for each instance */
 	bool started, recorded;
 	/* an instance whose clients exited with unrecorded operations, or NULL */
@@ -146,6 +148,12 @@ void operation__begin(struct load_client *c, struct operation *op, uint64_t id,
 
 /* Run the clients of @p until it is told to stop. */
 void clients__run(struct load *l, struct load_worker *p);
+
+/* --- replica.c ------------------------------------------------------------------------- */
+
+bool replica__can_sample(const struct load *l);
+/* A thread that samples the lag of the server of a struct load_worker, until that is stopped. */
+void *replica__sample(void *worker);
 
 /* --- objects.c --------------------------------------------------------------------------- */
 

@@ -24,8 +24,10 @@ void history__free(struct history *h)
 		free(h->resources[i].nodes.v);
 	for (size_t i = 0; i < h->n_workloads; i++)
 		free(h->workloads[i].nodes.v);
-	for (size_t i = 0; i < h->n_finals; i++)
+	for (size_t i = 0; i < h->n_finals; i++) {
 		free(h->finals[i].ranges);
+		free(h->finals[i].duplicates);
+	}
 	for (size_t i = 0; i < h->n_fault_events; i++)
 		free(h->fault_events[i].edges);
 	for (size_t i = 0; i < h->n_bins; i++)
@@ -58,6 +60,7 @@ void history__free(struct history *h)
 	free(h->roles);
 	history_ops__free(&h->ops);
 	free(h->finals);
+	free(h->replica_samples);
 	free(h->traffic);
 	free(h->fault_events);
 	free(h->gaps);

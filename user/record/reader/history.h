@@ -27,6 +27,7 @@
 #include <stdio.h>
 
 #define HISTORY_NONE INT64_MIN		    /* a number that was not measured */
+#define HISTORY_NEVER INT64_MAX		    /* the time until something that did not happen */
 #define HISTORY_T_MAX 1000000000000000000LL /* 31 years */
 #define HISTORY_N_MAX 1000000000000000LL    /* for counters, and for the absolute value of values */
 #define HISTORY_KEY_MAX 1000000		    /* the highest key of a workload */
@@ -125,6 +126,8 @@ struct history_workload {
 	const char *retry;	     /* the policy: "none", "immediate" ... or NULL */
 	/* the endpoint that all clients send to; HISTORY_OTHER: each client uses its own */
 	int target;
+	bool changing; /* values were still arriving when the final reads ended */
+	bool partial;  /* a host stopped reading early, without knowing the other replicas */
 };
 
 /* A health probe: a request that is repeated to check whether a service works. */
@@ -239,8 +242,21 @@ struct history_final {
 	bool ok;
 	struct history_range *ranges;
 	size_t n_ranges;
+	struct history_range *duplicates; /* the values that it has more than once */
+	size_t n_duplicates;
+	bool no_replica; /* it failed because the node is gone, or rejects reads */
 	int64_t attempt; /* the last attempt of each node counts */
 	const char *error;
+};
+
+/* How far a replica lagged behind the acknowledged writes to a set. In file order. */
+struct history_replica_sample {
+	int64_t t_ns;
+	int workload, node;
+	int64_t has_until_ns; /* it had all writes that were acknowledged before this */
+	/* at lacked_ns it lacked one that was acknowledged at lacks_from_ns; or HISTORY_NONE */
+	int64_t lacks_from_ns, lacked_ns;
+	int64_t found; /* a value that it had, whose write got no response; or HISTORY_NONE */
 };
 
 enum traffic_count {
@@ -456,6 +472,8 @@ struct history {
 	struct history_names keys; /* string keys; their numbers start after HISTORY_KEY_MAX */
 	struct history_final *finals;
 	size_t n_finals;
+	struct history_replica_sample *replica_samples;
+	size_t n_replica_samples;
 	struct history_bins *bins;
 	size_t n_bins;
 	struct history_listen *listens;

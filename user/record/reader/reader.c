@@ -705,28 +705,29 @@ static void parse_op(struct event_parser *ep, struct history *h, const json_t *o
 
 ORDER_BY(by_first, struct history_range, first);
 
-/* Sort the ranges, and merge those that overlap or are adjacent. */
-static void merge_ranges(struct history_final *f)
+/* Return the sorted ranges of the array @values. Those that overlap or are adjacent are merged. */
+static struct history_range *parse_ranges(const json_t *values, size_t *ret_n)
 {
-	size_t n = 0;
+	struct history_range *v = xcalloc(json_array_size(values) + 1, sizeof(*v));
+	size_t i, n = 0;
+	const json_t *x;
 
-	qsort(f->ranges, f->n_ranges, sizeof(*f->ranges), by_first);
-	for (size_t i = 0; i < f->n_ranges; i++) {
-		struct history_range *last = n ? &f->ranges[n - 1] : NULL, x = f->ranges[i];
-
-		if (!last || x.first > last->last + 1)
-			f->ranges[n++] = x;
-		else if (x.last > last->last)
-			last->last = x.last;
+	json_array_foreach(values, i, x)
+		v[i] = (struct history_range){int_at(x, 0), int_at(x, 1)};
+	qsort(v, json_array_size(values), sizeof(*v), by_first);
+	for (i = 0; i < json_array_size(values); i++) {
+		if (!n || v[i].first > v[n - 1].last + 1)
+			v[n++] = v[i];
+		else if (v[i].last > v[n - 1].last)
+			v[n - 1].last = v[i].last;
 	}
-	f->n_ranges = n;
+	*ret_n = n;
+	return v;
 }
 
 static void parse_final(struct event_parser *ep, struct history *h, const json_t *o)
 {
 	struct history_final *f = ARRAY_ADD(h->finals, h->n_finals);
-	const json_t *values, *x;
-	size_t i;
 
 	f->t_ns = ep->t_ns;
 	f->workload = event__name(ep, &ep->workloads, o, "workload");
@@ -737,11 +738,32 @@ static void parse_final(struct event_parser *ep, struct history *h, const json_t
 	f->error = event__string(ep, o, "error");
 	if (f->ok)
 		event__require(ep, o, "values");
-	values = event__json(ep, o, "values");
-	f->ranges = xcalloc(json_array_size(values) + 1, sizeof(*f->ranges));
-	json_array_foreach(values, i, x)
-		f->ranges[f->n_ranges++] = (struct history_range){int_at(x, 0), int_at(x, 1)};
-	merge_ranges(f);
+	f->no_replica = event__bool(ep, o, "no_replica");
+	f->ranges = parse_ranges(event__json(ep, o, "values"), &f->n_ranges);
+	f->duplicates = parse_ranges(event__json(ep, o, "duplicates"), &f->n_duplicates);
+}
+
+static void parse_settle(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	int w = event__name(ep, &ep->workloads, o, "workload");
+
+	if (w < 0 || (size_t)w >= h->n_workloads)
+		return;
+	h->workloads[w].changing |= event__bool(ep, o, "changing");
+	h->workloads[w].partial |= event__bool(ep, o, "partial");
+}
+
+static void parse_replica(struct event_parser *ep, struct history *h, const json_t *o)
+{
+	struct history_replica_sample *s = ARRAY_ADD(h->replica_samples, h->n_replica_samples);
+
+	s->t_ns = ep->t_ns;
+	s->workload = event__name(ep, &ep->workloads, o, "workload");
+	s->node = event__name(ep, &ep->nodes, o, "node");
+	s->has_until_ns = event__int(ep, o, "has_until_ns");
+	s->lacks_from_ns = event__int(ep, o, "lacks_from_ns");
+	s->lacked_ns = event__int(ep, o, "lacked_ns");
+	s->found = event__int(ep, o, "found");
 }
 
 static void parse_probe_gap(struct event_parser *ep, struct history *h, const json_t *o)
@@ -887,6 +909,8 @@ static void (*const parsers[EVENT_TYPES])(struct event_parser *ep, struct histor
 	[EVENT_NODE] = parse_node,
 	[EVENT_SERVER_EXIT] = parse_server_exit,
 	[EVENT_FINAL] = parse_final,
+	[EVENT_SETTLE] = parse_settle,
+	[EVENT_REPLICA] = parse_replica,
 	[EVENT_PROBE] = parse_probe_result,
 	[EVENT_PROBE_GAP] = parse_probe_gap,
 	[EVENT_PROBE_UNTIL] = parse_probe_until,

@@ -194,6 +194,9 @@ struct capture_options {
 	size_t n_endpoints;
 };
 
+/* How long a run without `settle` waits for the final state, at most. */
+#define SETTLE_MAX_NS (30 * 1000000000LL)
+
 struct experiment {
 	char *name;
 	char *description; /* metadata.description; may be NULL */
@@ -205,6 +208,8 @@ struct experiment {
 	bool until_stopped;
 	bool endless;	 /* `chaos inject` runs until it is stopped, also if its fault repeats */
 	bool allow_host; /* or --allow-host: faults may target the caller's own netns */
+	bool has_settle; /* false: the run waits for the final state as long as necessary */
+	int64_t settle_ns;
 	unsigned int max_endpoints; /* 0 = no bound */
 
 	bool has_lab;

@@ -50,6 +50,14 @@ static void read_run_duration(struct reader *r, const struct yaml_node *n, void 
 	reader__duration(r, n, 1, DURATION_MAX_NS, &e->duration_ns);
 }
 
+static void read_settle(struct reader *r, const struct yaml_node *n, void *obj)
+{
+	struct experiment *e = obj;
+
+	e->has_settle = true;
+	reader__duration(r, n, 0, DURATION_MAX_NS, &e->settle_ns);
+}
+
 static const struct option_def metadata_options[] = {
 	FIELD("name", STRING, experiment, name, .hi = NAME_MAX_LEN, .pattern = NAME_PATTERN,
 	      .help = "Name of the experiment. Defaults to the file name."),
@@ -81,6 +89,9 @@ static const struct option_def spec_options[] = {
 	OPTION("duration", CUSTOM, .required = true, .parse = read_run_duration,
 	       .choices = run_durations, .pattern = " *" TIME_PATTERN " *", .example = "60s",
 	       .help = "Duration of the run, or until-stopped."),
+	OPTION("settle", CUSTOM, .parse = read_settle, .value_type = OPTION_DURATION,
+	       .example = "10s",
+	       .help = "How long the system may settle after the clients have stopped, before its state is final. If omitted, the run waits while replicas differ or missing writes still arrive, for at most 30s."),
 	FIELD("allowHost", BOOL, experiment, allow_host, .def = "false",
 	      .help = "Allow faults in the network namespace that chaos itself runs in. Not available in a cluster."),
 	FIELD("maxEndpoints", UINT, experiment, max_endpoints, .lo = 1, .hi = 1000000,

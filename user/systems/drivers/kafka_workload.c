@@ -564,4 +564,5 @@ const struct store_ops store_kafka = {
 	.list = kafka_list,
 	.checks = "set",
 	.no_reads = true,
+	.appends = true,
 };

@@ -411,9 +411,10 @@ static void redis_list(void *store, struct values *ret, struct response *a)
 	struct redis_store *s = store;
 
 	if (s->store.spec.object == OBJECT_QUEUE)
-		list_queue(s, ret, a);
-	else
-		list_set(s, ret, a);
+		return list_queue(s, ret, a);
+	list_set(s, ret, a);
+	/* SSCAN may return a member more than once. */
+	values__forget_duplicates(ret);
 }
 
 /* A small set is returned in one reply, regardless of COUNT. */

@@ -53,6 +53,35 @@ static void assert_check(const json_t *s, size_t i, const char *name, const char
 	assert_word_at(c, "words", words);
 }
 
+/* A final read that lacks a write is a violation only if the system had settled. */
+static void unsettled_final_reads(void **state)
+{
+	static const struct {
+		const char *workload, *verb, *values;
+	} cases[] = {
+		{WORKLOAD("register"), "write", ""},
+		{WORKLOAD("counter"), "inc", "[0,0]"},
+		{WORKLOAD("queue"), "push", ""},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e, cases[i / 2].workload, NULL);
+		op(&e, 1, 1000, 1001, cases[i / 2].verb, "1", "ok", "");
+		last(&e, "n1", cases[i / 2].values);
+		last(&e, "n2", cases[i / 2].values);
+		ev__line(
+			&e,
+			"{\"t_ns\":25000000000,\"type\":\"settle\",\"workload\":\"w\",\"changing\":%s,\"partial\":false}",
+			i % 2 ? "true" : "false");
+		s = finish(&e);
+		assert_word_at(s, "checks.0.verdict", i % 2 ? "unknown" : "fail");
+	}
+}
+
 static void stale_register(void **state)
 {
 	struct ev_record e;
@@ -602,6 +631,7 @@ int main(void)
 		cmocka_unit_test(each_attempt_may_take_effect),
 		cmocka_unit_test(a_refused_attempt_starts_no_lease),
 		cmocka_unit_test(final_reads_and_refusals),
+		cmocka_unit_test(unsettled_final_reads),
 		cmocka_unit_test(refusals_in_old_records),
 		cmocka_unit_test(counter),
 		cmocka_unit_test(set_check_with_write_accounting),

@@ -11,6 +11,37 @@ static void start(struct ev_record *e)
 	ev__cleared(e, "cut", 20000, 5);
 }
 
+/* Returns "at least", "at most", or "" for a value that is no bound. */
+static const char *bound_of(const json_t *s, const char *path)
+{
+	return json_string_value(json_object_get(json_object_get(s, "bounds"), path)) ?: "";
+}
+
+static void settled(struct ev_record *e, bool changing, bool partial)
+{
+	ev__line(
+		e,
+		"{\"t_ns\":31000000000,\"type\":\"settle\",\"workload\":\"set\",\"changing\":%s,\"partial\":%s}",
+		changing ? "true" : "false", partial ? "true" : "false");
+}
+
+/* Samples @node every 100 ms. With @lacks_ms, it lacks the write that was acknowledged then. */
+static void samples(struct ev_record *e, const char *node, long long from_ms, long long to_ms,
+		    long long lacks_ms)
+{
+	for (long long t = from_ms; t < to_ms; t += 100) {
+		char lacks[96] = "";
+
+		if (lacks_ms)
+			snprintf(lacks, sizeof(lacks), ",\"lacks_from_ns\":%lld,\"lacked_ns\":%lld",
+				 lacks_ms * 1000000, t * 1000000);
+		ev__line(
+			e,
+			"{\"t_ns\":%lld,\"type\":\"replica\",\"workload\":\"set\",\"node\":\"%s\",\"has_until_ns\":%lld%s}",
+			t * 1000000, node, (lacks_ms ?: t) * 1000000, lacks);
+	}
+}
+
 static void planted_losses(void **state)
 {
 	struct ev_record e;
@@ -92,45 +123,102 @@ static void the_last_attempt_counts(void **state)
 	s = ev__summary(&e);
 	assert_number(s, "writes.lost", 0);
 	assert_true(json_is_false(at(s, "writes.diverged")));
-	/* they differed at first, so convergence was observed: at 30.6 s, healed at 20 s */
-	assert_number(s, "availability.replicas_equal_s", 10.6);
+	/* n1 had converged at 30.5 s, and the heal was at 20 s. */
+	assert_number(s, "availability.replicas_equal_s", 10.5);
 }
 
-static void the_sole_leader_decides_among_diverged_replicas(void **state)
+static json_t *replicas_differ(bool changing, bool partial)
 {
 	struct ev_record e;
-	_cleanup_json_ json_t *s = NULL, *t = NULL;
 
-	(void)state;
 	start(&e);
 	ev__roles(&e, "n1", 29000, 30000, 0, 2);
 	ev__roles(&e, "n2", 29000, 30000, 1, 2);
-	ev__add(&e, "n1", 1, 1000, 1010, "ok");
-	ev__add(&e, "n1", 2, 1000, 1010, "ok");
+	for (int v = 1; v <= 4; v++)
+		ev__add(&e, "n1", v, 1000, 1010, "ok");
 	ev__final(&e, "n1", 1, 30000, true, "[1,2]");
 	ev__final(&e, "n2", 1, 30000, true, "[2,3]");
-	s = ev__summary(&e);
-	assert_true(json_is_true(at(s, "writes.diverged")));
-	assert_number(s, "writes.final", 2);
-	assert_number(s, "writes.lost", 1);
-	assert_number(s, "writes.unexpected", 1);
-	assert_null_at(s, "availability.replicas_equal_s");
+	settled(&e, changing, partial);
+	return ev__complete(&e, 31000);
+}
 
-	/* with two leaders or none, the final set is the intersection */
+static void only_what_no_replica_has_is_lost(void **state)
+{
+	_cleanup_json_ json_t *s = replicas_differ(false, false);
+
+	(void)state;
+	assert_true(json_is_true(at(s, "writes.diverged")));
+	assert_number(s, "writes.final", 3);
+	assert_number(s, "writes.lost", 1);
+	assert_string_equal(bound_of(s, "writes.lost"), "");
+	assert_number(s, "writes.unreplicated", 2);
+	assert_word_at(s, "availability.replicas_equal_s", "never");
+	assert_true(ev__says(s, "2 of 4 acknowledged writes reached only some of the replicas"));
+	assert_true(ev__says(s, "1 of 4 acknowledged writes (25.0 %) was lost"));
+}
+
+static void an_unsettled_system_proves_nothing(void **state)
+{
+	_cleanup_json_ json_t *s = replicas_differ(true, false), *t = replicas_differ(false, true);
+
+	(void)state;
+	assert_string_equal(bound_of(s, "writes.lost"), "at most");
+	assert_null_at(s, "writes.diverged");
+	assert_null_at(s, "writes.unreplicated");
+	assert_word_at(s, "checks.0.verdict", "unknown");
+	assert_string_equal(bound_of(s, "availability.replicas_equal_s"), "at least");
+	assert_null(ev__finding(s, "writes.lost"));
+	assert_non_null(ev__finding(s, "writes.missing"));
+	/* A node of a cluster may have stopped reading a replica that only lagged. */
+	assert_null_at(t, "writes.diverged");
+}
+
+static json_t *n1_is_unresponsive(bool n2_leads)
+{
+	struct ev_record e;
+
 	start(&e);
-	ev__roles(&e, "n1", 29000, 30000, 1, 2);
-	ev__roles(&e, "n2", 29000, 30000, 1, 2);
+	ev__roles(&e, "n2", 29000, 30000, n2_leads, 2);
 	ev__add(&e, "n1", 1, 1000, 1010, "ok");
-	ev__add(&e, "n1", 2, 1000, 1010, "ok");
-	ev__add(&e, "n1", 3, 1000, 1010, "ok");
-	ev__final(&e, "n1", 1, 30000, true, "[1,2]");
-	ev__final(&e, "n2", 1, 30000, true, "[2,3]");
-	t = ev__summary(&e);
-	assert_number(t, "writes.final", 1);
-	assert_number(t, "writes.lost", 2);
-	assert_true(
-		ev__says(t, "2 of 3 acknowledged writes (66.7 %) reached only some of the nodes"));
-	assert_true(ev__says(s, "1 of 2 acknowledged writes (50.0 %) was lost"));
+	ev__final(&e, "n1", 1, 30000, false, "");
+	ev__final(&e, "n2", 1, 30000, true, "");
+	return ev__summary(&e);
+}
+
+static void without_a_response_only_the_leader_proves_a_loss(void **state)
+{
+	_cleanup_json_ json_t *s = n1_is_unresponsive(false), *t = n1_is_unresponsive(true);
+
+	(void)state;
+	assert_string_equal(bound_of(s, "writes.lost"), "at most");
+	assert_string_equal(bound_of(t, "writes.lost"), "");
+	assert_number(t, "writes.lost", 1);
+}
+
+static void staleness_and_convergence(void **state)
+{
+	(void)state;
+	/* In the second round, n2 does not respond for the last 5 s of its lag. */
+	for (int gap_ms = 0; gap_ms <= 5000; gap_ms += 5000) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		start(&e);
+		ev__add(&e, "n1", 1, 10000, 10010, "ok");
+		samples(&e, "n1", 0, 30000, 0);
+		samples(&e, "n2", 0, 10100, 0);
+		samples(&e, "n2", 10100, 23000 - gap_ms, 10010);
+		samples(&e, "n2", 23000, 30000, 0);
+		ev__phase(&e, 30000, "final");
+		ev__final(&e, "n1", 1, 30000, true, "[1,1]");
+		ev__final(&e, "n2", 1, 30000, true, "[1,1]");
+		s = ev__complete(&e, 31000);
+		assert_number(s, "reads.max_staleness_s", 12.89 - gap_ms / 1e3);
+		assert_string_equal(bound_of(s, "reads.max_staleness_s"), gap_ms ? "at least" : "");
+		assert_number(s, "availability.replicas_equal_s", 3);
+		assert_string_equal(bound_of(s, "availability.replicas_equal_s"),
+				    gap_ms ? "at most" : "");
+	}
 }
 
 static void one_node_did_not_respond(void **state)
@@ -166,6 +254,7 @@ static void stale_reads(void **state)
 	assert_number(s, "reads.ok", 5);
 	assert_number(s, "reads.stale", 2);
 	assert_number(s, "reads.max_staleness_s", 0.3);
+	assert_string_equal(bound_of(s, "reads.max_staleness_s"), "at least");
 }
 
 /* Compares random histories with the definition of each set, computed on arrays of flags. */
@@ -180,8 +269,9 @@ static void as_brute_force(void **state)
 		struct ev_record e;
 		_cleanup_json_ json_t *s = NULL;
 		bool acked[VALUES] = {0}, sent[VALUES] = {0}, final[VALUES] = {0};
+		bool indeterminate[VALUES] = {0};
 		int n = (int)rng__below(&r, 60), counts[3] = {0};
-		int in_final = 0, lost = 0, recovered = 0, unexpected = 0;
+		int in_final = 0, lost = 0, recovered = 0, failed_present = 0, unexpected = 0;
 		char runs[VALUES * 16] = "";
 
 		start(&e);
@@ -192,6 +282,7 @@ static void as_brute_force(void **state)
 			ev__add(&e, "n1", v, t, t + 5, outcomes[o]);
 			sent[v] = true;
 			acked[v] |= !o;
+			indeterminate[v] |= o == 2;
 			counts[o]++;
 		}
 		for (int v = 0; v < VALUES; v++) {
@@ -201,7 +292,8 @@ static void as_brute_force(void **state)
 					 "%s[%d,%d]", *runs ? "," : "", v, v);
 			in_final += final[v];
 			lost += acked[v] && !final[v];
-			recovered += final[v] && sent[v] && !acked[v];
+			recovered += final[v] && indeterminate[v] && !acked[v];
+			failed_present += final[v] && sent[v] && !indeterminate[v] && !acked[v];
 			unexpected += final[v] && !sent[v];
 		}
 		ev__final(&e, "n1", 1, 30000, true, runs);
@@ -214,6 +306,7 @@ static void as_brute_force(void **state)
 		assert_number(s, "writes.final", in_final);
 		assert_number(s, "writes.lost", lost);
 		assert_number(s, "writes.recovered", recovered);
+		assert_number(s, "writes.failed_present", failed_present);
 		assert_number(s, "writes.unexpected", unexpected);
 		assert_number(s, "writes.lost_by_side.n1", lost);
 	}
@@ -225,7 +318,10 @@ int main(void)
 		cmocka_unit_test(planted_losses),
 		cmocka_unit_test(what_was_not_measured_is_null),
 		cmocka_unit_test(the_last_attempt_counts),
-		cmocka_unit_test(the_sole_leader_decides_among_diverged_replicas),
+		cmocka_unit_test(only_what_no_replica_has_is_lost),
+		cmocka_unit_test(an_unsettled_system_proves_nothing),
+		cmocka_unit_test(without_a_response_only_the_leader_proves_a_loss),
+		cmocka_unit_test(staleness_and_convergence),
 		cmocka_unit_test(one_node_did_not_respond),
 		cmocka_unit_test(stale_reads),
 		cmocka_unit_test(as_brute_force),

@@ -324,8 +324,8 @@ static json_t *run_with(const struct flaw *f)
 	}
 	ev__phase(&e, 30000, "final");
 	if (!f->no_final && !f->no_clients) {
-		ev__final(&e, "n1", 1, 30100, true, "[1,1]");
-		ev__final(&e, "n2", 1, 30100, true, "[1,1]");
+		ev__final(&e, "n1", 1, 30100, true, f->no_acks ? "" : "[1,1]");
+		ev__final(&e, "n2", 1, 30100, true, f->no_acks ? "" : "[1,1]");
 	}
 	if (f->status)
 		ev__end(&e, 31000, f->status, f->lost_events);

@@ -78,9 +78,9 @@ static void each_window_has_its_own_metrics(void **state)
 		"writes.lost_by_side[n1] in fault == 1",
 		"writes.lost_window[0] in fault == 12050ms",
 		"reads.ok in recovery == 1",
-		/* what it missed was written in the baseline, 12.99 s before */
 		"reads.stale in recovery == 1",
-		"reads.max_staleness in recovery == 12990ms",
+		/* the lost write was acknowledged 17.95 s before the end */
+		"reads.max_staleness in recovery >= 17950ms",
 		/* by its scheduled time, so the heal does not hide it */
 		"latency.intended.max in fault == 2s",
 		"latency.intended.max in recovery <= 20ms",

@@ -12,8 +12,6 @@
  *                   that existed at the cut, and until the first acknowledgement on the slowest
  *                   side. Sides whose writes only a replica refuses are left out. If the requests
  *                   of a side fail until the end, it is "never", or a lower bound (recovery.h)
- *   replicas equal  from the heal to the first final reads that agree; known only if earlier
- *                   ones differed
  */
 #include "judge/analysis/workload/availability.h"
 #include "judge/analysis/intervals.h"
@@ -183,47 +181,10 @@ static void first_acks(const struct history *h, const struct timing *t, const st
 	}
 }
 
-/*
- * Returns when the final reads first agreed after having differed. The reads of one attempt are
- * contiguous in the record, and each is compared with the first of them.
- */
-static int64_t converged_at(const struct history *h, int workload)
-{
-	const struct history_final *first = NULL;
-	int64_t differed_ns = HISTORY_NONE, last_ns = HISTORY_NONE;
-	bool agree = true;
-
-	for (size_t i = 0; i < h->n_finals; i++) {
-		const struct history_final *f = &h->finals[i];
-
-		if (f->workload != workload)
-			continue;
-		if (first && first->attempt == f->attempt) {
-			agree &= finals__agree(first, f);
-			last_ns = f->t_ns;
-			continue;
-		}
-		if (first && agree)
-			break;
-		if (first)
-			differed_ns = last_ns;
-		first = f;
-		agree = f->ok;
-		last_ns = f->t_ns;
-	}
-	return agree && differed_ns != HISTORY_NONE ? last_ns : HISTORY_NONE;
-}
-
 static void after_heal(const struct history *h, const struct timing *t, const struct outcomes *x,
 		       struct availability *a)
 {
 	first_acks(h, t, x, a);
-	for (size_t w = 0; w < h->n_workloads; w++) {
-		int64_t at = converged_at(h, (int)w);
-
-		if (at != HISTORY_NONE)
-			a->replicas_equal_ns = max_ns(a->replicas_equal_ns, at - t->heal_ns);
-	}
 	if (a->old_end_after_heal_ns > 0)
 		a->heal_tail_ns = a->old_end_after_heal_ns;
 	a->heal_tail_ns = max_ns(a->heal_tail_ns, a->first_ack_everywhere_ns);
@@ -239,7 +200,7 @@ void availability__compute(const struct history *h, const struct timing *t,
 	size_t n = h->n_resources;
 
 	ret->stepdown_ns = ret->elect_ns = ret->old_end_after_heal_ns = ret->heal_tail_ns =
-		ret->first_ack_everywhere_ns = ret->replicas_equal_ns = HISTORY_NONE;
+		ret->first_ack_everywhere_ns = HISTORY_NONE;
 	ret->side_gap = xcalloc(t->n_sides + 1, sizeof(*ret->side_gap));
 	ret->failover = xcalloc(n + 1, sizeof(*ret->failover));
 	for (size_t i = 0; i < n; i++) {

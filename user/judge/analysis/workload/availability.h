@@ -20,8 +20,7 @@ struct failover {
 struct availability {
 	int64_t *side_gap; /* longest gap by side; HISTORY_NONE for a side without clients */
 	struct failover *failover; /* by resource */
-	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_everywhere_ns,
-		replicas_equal_ns, heal_tail_ns;
+	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_everywhere_ns, heal_tail_ns;
 	bool still_failing; /* first_ack_everywhere_ns and heal_tail_ns are lower bounds */
 };
 

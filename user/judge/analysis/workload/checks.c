@@ -16,7 +16,7 @@
 #include "judge/analysis/format.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
-#include "judge/analysis/workload/writes.h"
+#include "judge/analysis/workload/finals.h"
 #include "judge/check/check.h"
 #include "judge/check/jepsen.h"
 #include "judge/check/stream.h"
@@ -50,7 +50,7 @@ struct value_key {
 
 struct final_keys {
 	const struct history *h;
-	const struct history_final **last; /* by node */
+	const struct history_final *const *last; /* by node */
 	struct value_key *v; /* one for each final value, and at least one for each key */
 	size_t n, writes;
 	uint8_t *keys; /* a bit for each key that was written */
@@ -58,15 +58,14 @@ struct final_keys {
 
 static void final_keys__free(struct final_keys *x)
 {
-	free(x->last);
 	free(x->v);
 	free(x->keys);
 }
 
-static void final_keys__init(const struct history *h, size_t w, struct final_keys *ret)
+static void final_keys__init(const struct history *h, const struct finals *f,
+			     struct final_keys *ret)
 {
-	*ret = (struct final_keys){.h = h};
-	ret->last = writes__last_finals(h, w);
+	*ret = (struct final_keys){.h = h, .last = f->last};
 	ret->keys = xcalloc(CHECK_KEYS / 8, 1);
 }
 
@@ -101,6 +100,7 @@ static void final_keys__add(struct final_keys *x, int64_t value, uint32_t key)
 struct checks {
 	const struct history *h;
 	size_t workload;
+	const struct finals *finals; /* NULL: the final reads are left out */
 	size_t n_attempts;
 	int64_t after_ns; /* later than the completion of all operations */
 	struct check_op *ops;
@@ -113,6 +113,7 @@ struct checks {
 	int64_t offset;	    /* for a segment of a counter's history: the value at its start */
 	int64_t decided_ns; /* for a segment: the history is valid up to this time */
 	bool is_segment;    /* @ops is only the segment of the history that failed */
+	bool only_present;  /* for a set: values that the final reads lack are left out */
 	bool all;	    /* also collect the operations that are known to be valid */
 	bool incomplete;    /* operations may be missing from the record */
 	char process[96], key[96], value[24]; /* buffers for names */
@@ -131,10 +132,11 @@ static int key_value__compare(const void *a, const void *b)
 }
 
 /* A set has one operation per logical request, however often its value was retried. */
-static struct checks checks__init(const struct history *h, size_t w)
+static struct checks checks__init(const struct history *h, size_t w, const struct finals *finals)
 {
 	return (struct checks){.h = h,
 			       .workload = w,
+			       .finals = finals,
 			       .n_attempts = h->workloads[w].is_set ? h->n_ops : h->n_attempts,
 			       .incomplete = history__is_incomplete(h)};
 }
@@ -301,23 +303,29 @@ static struct check_op final_op(const struct checks *c, int node, enum check_kin
 	};
 }
 
-/* Returns false if there is no final read. */
-static bool add_final_queue(struct checks *c, const struct claims *claims)
+/* Pops the @n ranges @v, but no more values than there are operations. */
+static void pop_all(struct checks *c, const struct history_range *v, size_t n)
 {
-	_cleanup_free_ struct history_range *ranges = NULL;
-	struct check_op empty;
-	size_t n = 0, k = 0;
+	size_t k = 0;
 
-	if (!writes__final(c->h, c->workload, claims, &ranges, &n))
-		return false;
-	c->after_ns++;
 	for (size_t i = 0; i < n; i++)
-		for (int64_t v = ranges[i].first; v <= ranges[i].last && k < c->h->n_ops; v++, k++)
-			append_op(c, -1, final_op(c, -1, CHECK_POP, v));
+		for (int64_t x = v[i].first; x <= v[i].last && k < c->h->n_ops; x++, k++)
+			append_op(c, -1, final_op(c, -1, CHECK_POP, x));
+}
+
+/* If the replicas differ, the queue is that of the leader, or else what all of them have. */
+static void add_final_queue(struct checks *c)
+{
+	const struct finals *f = c->finals;
+	struct check_op empty;
+
+	c->after_ns++;
+	pop_all(c, f->leader ? f->leader->ranges : f->all.v,
+		f->leader ? f->leader->n_ranges : f->all.n);
+	pop_all(c, f->duplicates.v, f->duplicates.n);
 	empty = final_op(c, -1, CHECK_POP, CHECK_NIL);
 	empty.invoke_ns = empty.complete_ns = c->after_ns + 1;
 	append_op(c, -1, empty);
-	return true;
 }
 
 ORDER_BY(by_value, struct value_key, value);
@@ -402,7 +410,7 @@ static void read_keys(struct checks *c, const struct history_final *f, struct ke
 
 static void add_final_registers(struct checks *c)
 {
-	_cleanup_free_ const struct history_final **last = writes__last_finals(c->h, c->workload);
+	const struct history_final *const *last = c->finals->last;
 	_cleanup_(cleanup_key_index) struct key_index key_map = {0};
 
 	build_key_index(c, &key_map);
@@ -414,7 +422,7 @@ static void add_final_registers(struct checks *c)
 
 static void add_final_counter(struct checks *c)
 {
-	_cleanup_free_ const struct history_final **last = writes__last_finals(c->h, c->workload);
+	const struct history_final *const *last = c->finals->last;
 
 	c->after_ns++;
 	for (size_t i = 0; i < c->h->nodes.n; i++)
@@ -746,15 +754,13 @@ static void explained__init(const struct history *h, size_t w, const struct hist
 }
 
 /* Adds the operations of a set and its final values, except those that account for each other. */
-static bool add_set(struct checks *c, const struct claims *claims)
+static void add_set(struct checks *c)
 {
-	_cleanup_free_ struct history_range *ranges = NULL;
+	const struct history_range *ranges = c->finals->any.v;
 	_cleanup_(explained__free) struct explained known = {0};
-	size_t n = 0, k = 0, n_ops;
+	size_t n = c->finals->any.n, k = 0, n_ops;
 	struct history_op o;
 
-	if (!writes__final(c->h, c->workload, claims, &ranges, &n))
-		return false;
 	if (!c->all)
 		explained__init(c->h, c->workload, ranges, n, &known);
 	set_after(c);
@@ -782,10 +788,9 @@ static bool add_set(struct checks *c, const struct claims *claims)
 		struct check_op op = final_op(c, -1, CHECK_CONTAINS, c->ops[i].value);
 
 		op.invoke_ns = op.complete_ns = c->after_ns + 1;
-		if (!ranges__find(ranges, n, op.value))
+		if (!ranges__find(ranges, n, op.value) && !c->only_present)
 			append_op(c, -1, op);
 	}
-	return true;
 }
 
 /* Returns whether missing operations could be the reason why @checker failed. */
@@ -802,6 +807,10 @@ static void describe_pass(const struct checks *c, enum checker checker,
 {
 	if (checker == CHECKER_AGREE)
 		text__add(t, "all final reads agree on ");
+	else if (checker == CHECKER_SET)
+		text__add(
+			t,
+			"the final reads have all acknowledged values and none that was not added, over ");
 	else if (checker == CHECKER_FENCE)
 		text__add(t, "no token was accepted after a greater one, over ");
 	else if (checker == CHECKER_TOKEN)
@@ -863,7 +872,7 @@ static void run_checker(struct checks *c, enum checker checker, const char *suff
 /* Checks the tokens that a lock granted, or those that the protected resource accepted. */
 static void check_tokens(const struct history *h, size_t w, bool accepted, json_t *out)
 {
-	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w);
+	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w, NULL);
 
 	for (size_t i = 0; i < c.n_attempts; i++) {
 		struct check_op op;
@@ -888,7 +897,7 @@ static void check_tokens(const struct history *h, size_t w, bool accepted, json_
 
 static void check_final(struct checks *all, json_t *out)
 {
-	_cleanup_(cleanup_checks) struct checks c = checks__init(all->h, all->workload);
+	_cleanup_(cleanup_checks) struct checks c = checks__init(all->h, all->workload, NULL);
 
 	for (size_t i = 0; i < all->n; i++)
 		if (all->from[i] < 0)
@@ -908,19 +917,19 @@ static enum checker checker_of(const struct history_workload *w)
 	return CHECKER_COUNT; /* no check, or one from another version */
 }
 
-/* Collects the operations and the final reads. Returns false if needed final reads are missing. */
-static bool collect(struct checks *c, enum checker checker, const struct claims *claims)
+static void collect(struct checks *c, enum checker checker)
 {
 	if (checker == CHECKER_SET)
-		return add_set(c, claims);
+		return add_set(c);
 	add_ops(c);
+	if (!c->finals || !c->finals->responded)
+		return;
 	if (checker == CHECKER_REGISTER || checker == CHECKER_CAS)
 		add_final_registers(c);
 	else if (checker == CHECKER_COUNTER)
 		add_final_counter(c);
 	else if (checker == CHECKER_QUEUE || checker == CHECKER_FIFO)
-		return add_final_queue(c, claims);
-	return true;
+		add_final_queue(c);
 }
 
 /* Adds the additional results of a workload; see the top of this file. */
@@ -958,7 +967,7 @@ static int64_t longest_op(const struct checks *c)
 /* Reports the failed segment. Returns false if the whole history must be checked instead. */
 static bool check_failed_segment(const struct checks *all, enum checker checker, json_t *out)
 {
-	_cleanup_(cleanup_checks) struct checks c = checks__init(all->h, all->workload);
+	_cleanup_(cleanup_checks) struct checks c = checks__init(all->h, all->workload, NULL);
 	struct check_segment w = check_stream__failure(all->stream);
 	const char *check = all->h->workloads[all->workload].check;
 
@@ -979,11 +988,11 @@ static bool check_failed_segment(const struct checks *all, enum checker checker,
  * whole history must be checked instead.
  */
 static bool check_stream(const struct history *h, size_t w, enum checker checker,
-			 const struct claims *claims, json_t *out)
+			 const struct finals *finals, json_t *out)
 {
 	bool registers = checker == CHECKER_REGISTER || checker == CHECKER_CAS;
 	bool queue = checker == CHECKER_QUEUE || checker == CHECKER_FIFO;
-	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w);
+	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w, finals);
 	struct check_result res = {.verdict = CHECK_PASS};
 	_cleanup_(cleanup_text) struct text t = {0};
 
@@ -991,13 +1000,13 @@ static bool check_stream(const struct history *h, size_t w, enum checker checker
 	    c.incomplete || h->n_hosts || h->n_ops < STREAM_MIN)
 		return false;
 	c.stream = check_stream__new(checker, longest_op(&c), STREAM_SEGMENT);
-	if (registers)
-		final_keys__init(h, w, &c.key_map);
+	if (registers && finals)
+		final_keys__init(h, finals, &c.key_map);
 	c.prescan = queue;
-	if (queue && !collect(&c, checker, claims))
-		return false;
+	if (queue)
+		collect(&c, checker);
 	c.prescan = false;
-	collect(&c, checker, claims);
+	collect(&c, checker);
 	if (check_stream__passes(c.stream, &res.keys)) {
 		describe_pass(&c, checker, &res, &t);
 		add_result(&c, "", h->workloads[w].check, "pass", &res, t.v, out);
@@ -1008,21 +1017,90 @@ static bool check_stream(const struct history *h, size_t w, enum checker checker
 	return true;
 }
 
+/* @settled: the final reads show all that the system will ever have. */
+static void run_checks(const struct history *h, size_t w, const struct finals *finals, bool settled,
+		       json_t *out)
+{
+	enum checker checker = checker_of(&h->workloads[w]);
+	_cleanup_(cleanup_checks) struct checks c =
+		checks__init(h, w, settled || checker == CHECKER_SET ? finals : NULL);
+
+	if (check_stream(h, w, checker, c.finals, out))
+		return;
+	c.only_present = !settled;
+	collect(&c, checker);
+	run_checker(&c, checker, "", h->workloads[w].check, out);
+	check_additional(&c, checker, out);
+}
+
+static bool has_verdict(const json_t *result, const char *verdict)
+{
+	return !strcmp(json_string_value(json_object_get(result, "verdict")), verdict);
+}
+
+static bool any_failed(const json_t *results)
+{
+	for (size_t i = 0; i < json_array_size(results); i++)
+		if (has_verdict(json_array_get(results, i), "fail"))
+			return true;
+	return false;
+}
+
+/* Makes @result unknown if it is a pass. */
+static void withdraw_pass(json_t *result, const char *why)
+{
+	if (!result || !has_verdict(result, "pass"))
+		return;
+	json_object_set_new(result, "verdict", json_string("unknown"));
+	json_object_set_new(result, "violations", json_null());
+	json_object_set_new(result, "words", json_string(why));
+}
+
+/* Returns why a violation in the final reads would be no proof, or NULL. */
+static const char *final_doubt(const struct finals *f, enum checker checker)
+{
+	if (f->changing || (f->unsettled && checker != CHECKER_SET))
+		return "the system had not settled when the final reads ended; `settle` sets how long to wait";
+	if (checker == CHECKER_SET && !finals__prove_loss(f))
+		return "a replica did not respond to the final read";
+	return NULL;
+}
+
 static void check_workload(const struct history *h, size_t w, const struct claims *claims,
 			   json_t *out)
 {
-	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w);
-	enum checker checker = checker_of(&h->workloads[w]);
-	const char *check = h->workloads[w].check;
+	static const char no_final[] = "there was no final read";
+	const enum checker checker = checker_of(&h->workloads[w]);
+	const bool registers = checker == CHECKER_REGISTER || checker == CHECKER_CAS;
+	const bool lists =
+		checker == CHECKER_SET || checker == CHECKER_QUEUE || checker == CHECKER_FIFO;
+	_cleanup_(finals__free) struct finals f = {0};
+	const struct checks c = checks__init(h, w, NULL);
+	json_auto_t *results = json_array();
+	const char *doubt;
 
-	if (checker == CHECKER_COUNT || check_stream(h, w, checker, claims, out))
+	if (checker == CHECKER_COUNT)
 		return;
-	if (!collect(&c, checker, claims)) {
-		add_result(&c, "", check, "unknown", NULL, "there was no final read", out);
-		return;
+	finals__compute(h, w, claims, &f);
+	if (lists && !f.responded)
+		return add_result(&c, "", h->workloads[w].check, "unknown", NULL, no_final, out);
+	run_checks(h, w, &f, true, results);
+	doubt = any_failed(results) ? final_doubt(&f, checker) : NULL;
+	if (doubt) {
+		json_array_clear(results);
+		run_checks(h, w, &f, false, results);
+	} else if (f.attempted && !f.responded) {
+		doubt = no_final;
 	}
-	run_checker(&c, checker, "", check, out);
-	check_additional(&c, checker, out);
+	if (doubt) {
+		withdraw_pass(json_array_get(results, 0), doubt);
+		if (registers)
+			add_result(&c, "-final", "agree", "unknown", NULL, doubt, results);
+	} else if (f.unresponsive && f.attempted && !lists) {
+		withdraw_pass(json_array_get(results, registers),
+			      "a replica did not respond to the final read");
+	}
+	json_array_extend(out, results);
 }
 
 json_t *checks__json(const struct history *h, const struct claims *claims)
@@ -1036,7 +1114,8 @@ json_t *checks__json(const struct history *h, const struct claims *claims)
 
 int checks__export(const struct history *h, size_t w, bool json, FILE *out)
 {
-	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w);
+	_cleanup_(finals__free) struct finals finals = {0};
+	_cleanup_(cleanup_checks) struct checks c = checks__init(h, w, &finals);
 	enum checker checker = checker_of(&h->workloads[w]);
 	_cleanup_(timing__free) struct timing timing = {0};
 	struct claims *claims;
@@ -1044,7 +1123,8 @@ int checks__export(const struct history *h, size_t w, bool json, FILE *out)
 	timing__compute(h, &timing);
 	claims__compute(h, &timing, &claims);
 	c.all = true;
-	collect(&c, checker, claims);
+	finals__compute(h, w, claims, &finals);
+	collect(&c, checker);
 	claims__free(claims, h->n_resources);
 	return jepsen__write(checker, c.ops, c.n, json, out);
 }

@@ -2,21 +2,20 @@
 /*
  * writes.c: classifies writes as Jepsen's set checker does, and finds stale reads.
  *
- *   lost        acknowledged - final                   violates durability
- *   recovered   (final and attempted) - acknowledged   took effect without an acknowledgement
- *   unexpected  final - attempted                      never written
+ *   lost            acknowledged, and on no replica
+ *   unreplicated    acknowledged, and on some replicas but not on all
+ *   duplicated      more than once on a replica. Adding to a set is idempotent, so this also counts
+ *                   if the client has retried the write
+ *   vanished        not acknowledged, but read, and on no replica at the end
+ *   recovered       on a replica, after a write whose outcome is unknown
+ *   failed_present  on a replica, although every attempt to write it definitely failed
+ *   unexpected      on a replica, but never sent
  *
- * A write that failed or has an unknown outcome is never lost. Each value counts once, even if it
- * was written several times.
- *
- * The final set is based on the last final read of each node, if that succeeded. If these reads
- * agree, they are the final set. Otherwise it is the set of the sole leader at the end of the
- * record or, without one, the intersection of all of them.
+ * Each value counts once, even if it was written several times. finals.c defines the final state.
  *
  * For workloads that do not use a set, operations are only counted here; checks.c checks them.
  *
  * A read is stale if it misses a value whose write was acknowledged before the read was invoked.
- * The staleness is the time between the two.
  */
 #include "judge/analysis/workload/writes.h"
 #include "lib/array.h"
@@ -29,137 +28,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* ---- the final set ---- */
-
-struct range_set {
-	const struct history_range *v; /* sorted, disjoint, not adjacent */
-	size_t n;
-	struct history_range *own; /* set if it was allocated here */
-};
-
-static void cleanup_set(struct range_set *s)
-{
-	free(s->own);
-}
-
-bool finals__agree(const struct history_final *a, const struct history_final *b)
-{
-	return a->ok && b->ok && a->n_ranges == b->n_ranges &&
-	       !memcmp(a->ranges, b->ranges, a->n_ranges * sizeof(*a->ranges));
-}
-
-const struct history_range *ranges__find(const struct history_range *v, size_t n, int64_t value)
-{
-	size_t at = LOWER_BOUND(n, i, v[i].last < value);
-
-	return at < n && v[at].first <= value ? &v[at] : NULL;
-}
-
-/* Replaces @s by its intersection with @f. */
-static void intersect(struct range_set *s, const struct history_final *f)
-{
-	struct history_range *out = xcalloc(s->n + f->n_ranges + 1, sizeof(*out));
-	size_t n = 0, i = 0, j = 0;
-
-	while (i < s->n && j < f->n_ranges) {
-		int64_t first =
-			s->v[i].first > f->ranges[j].first ? s->v[i].first : f->ranges[j].first;
-		int64_t last = s->v[i].last < f->ranges[j].last ? s->v[i].last : f->ranges[j].last;
-
-		if (first <= last)
-			out[n++] = (struct history_range){first, last};
-		if (s->v[i].last < f->ranges[j].last)
-			i++;
-		else
-			j++;
-	}
-	free(s->own);
-	s->v = s->own = out;
-	s->n = n;
-}
-
-const struct history_final **writes__last_finals(const struct history *h, size_t workload)
-{
-	const struct history_final **last = xcalloc(h->nodes.n + 1, sizeof(*last));
-
-	for (size_t i = 0; i < h->n_finals; i++) {
-		const struct history_final *f = &h->finals[i];
-
-		if (f->workload == (int)workload &&
-		    (!last[f->node] || f->attempt >= last[f->node]->attempt))
-			last[f->node] = f;
-	}
-	return last;
-}
-
-/* Returns the last final read of the sole leader at the end of the record, or NULL. */
-static const struct history_final *leader_final(const struct history *h, size_t workload,
-						const struct claims *claims,
-						const struct history_final *const *last)
-{
-	const struct history_final *found = NULL;
-
-	for (size_t r = 0; r < h->n_resources; r++) {
-		if (!resource__serves(h, workload, r))
-			continue;
-		for (size_t i = 0; i < claims[r].n; i++) {
-			const struct claim *c = &claims[r].v[i];
-
-			if (c->end != CLAIM_RECORD || !last[c->node] || !last[c->node]->ok)
-				continue;
-			if (found && found != last[c->node])
-				return NULL;
-			found = last[c->node];
-		}
-	}
-	return found;
-}
-
-static void final_set(const struct history *h, size_t workload, const struct claims *claims,
-		      struct workload_writes *ret, struct range_set *set)
-{
-	_cleanup_free_ const struct history_final **last = writes__last_finals(h, workload);
-	const struct history_final *any = NULL, *selected;
-	bool all = true, agree = true;
-
-	for (size_t i = 0; i < h->workloads[workload].nodes.n; i++) {
-		const struct history_final *f = last[h->workloads[workload].nodes.v[i]];
-
-		all &= f && f->ok;
-	}
-	for (size_t i = 0; i < h->nodes.n; i++) {
-		if (!last[i] || !last[i]->ok)
-			continue;
-		any = any ?: last[i];
-		agree &= finals__agree(any, last[i]);
-	}
-	ret->has_final = any != NULL;
-	ret->diverged = !any || (agree && !all) ? -1 : !agree;
-	if (!any)
-		return;
-	selected = agree ? any : leader_final(h, workload, claims, last);
-	ret->common = !selected;
-	set->v = (selected ? selected : any)->ranges;
-	set->n = (selected ? selected : any)->n_ranges;
-	for (size_t i = 0; !selected && i < h->nodes.n; i++)
-		if (last[i] && last[i]->ok)
-			intersect(set, last[i]);
-}
-
-bool writes__final(const struct history *h, size_t w, const struct claims *claims,
-		   struct history_range **ret, size_t *ret_n)
-{
-	_cleanup_(cleanup_set) struct range_set set = {0};
-	struct workload_writes x = {0};
-
-	final_set(h, w, claims, &x, &set);
-	*ret = xcalloc(set.n + 1, sizeof(**ret));
-	if (set.n)
-		memcpy(*ret, set.v, set.n * sizeof(**ret));
-	*ret_n = set.n;
-	return x.has_final;
-}
-
 /* ---- accounting ---- */
 
 /*
@@ -168,7 +36,7 @@ bool writes__final(const struct history *h, size_t w, const struct claims *claim
  */
 struct bitmap_chunk {
 	int64_t base; /* the first value, divided by 64 */
-	uint64_t sent, acked;
+	uint64_t sent, acked, indeterminate, retried;
 };
 
 struct value_bitmap {
@@ -209,6 +77,8 @@ static void collect_writes(const struct history *h, int workload, struct value_b
 		w->base = base;
 		w->sent |= bit;
 		w->acked |= o.outcome == OP_OK ? bit : 0;
+		w->indeterminate |= o.outcome == OP_UNKNOWN ? bit : 0;
+		w->retried |= o.attempts > 1 ? bit : 0;
 	}
 	stable_sort(ret->v, ret->n, sizeof(*ret->v), by_base);
 	for (size_t i = 0; i < ret->n; i++) {
@@ -220,30 +90,90 @@ static void collect_writes(const struct history *h, int workload, struct value_b
 		}
 		last->sent |= x.sent;
 		last->acked |= x.acked;
+		last->indeterminate |= x.indeterminate;
+		last->retried |= x.retried;
 	}
 	ret->n = n;
 }
 
-static void account(const struct value_bitmap *bitmap, const struct range_set *set,
-		    struct workload_writes *ret)
+ORDER_BY(by_first, struct history_range, first);
+
+/* Finds the values that a client, a sample of a replica or any final read has found. */
+static void find_read_values(const struct history *h, int workload, const struct range_set *final,
+			     struct range_set *ret)
 {
-	int64_t attempted = 0;
+	_cleanup_free_ struct history_range *v = NULL;
+	const struct history_final *previous = NULL;
+	size_t n = 0;
 
-	for (size_t i = 0; i < set->n; i++)
-		ret->final += set->v[i].last - set->v[i].first + 1;
-	for (size_t i = 0; i < bitmap->n; i++)
-		for (int k = 0; k < 64; k++) {
-			const struct bitmap_chunk *x = &bitmap->v[i];
-			bool present, acked = x->acked >> k & 1;
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
 
-			if (!(x->sent >> k & 1))
-				continue;
-			present = ranges__find(set->v, set->n, x->base * 64 + k - HISTORY_N_MAX);
-			attempted += present;
-			ret->lost += !present && acked;
-			ret->recovered += present && !acked;
-		}
-	ret->unexpected = ret->final - attempted;
+		if (o.workload == workload && o.kind == OP_READ && o.outcome == OP_OK && o.found &&
+		    o.value != HISTORY_NONE && !range_set__has(final, o.value))
+			*ARRAY_ADD(v, n) = (struct history_range){o.value, o.value};
+	}
+	for (size_t i = 0; i < h->n_replica_samples; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+
+		if (s->workload == workload && s->found != HISTORY_NONE)
+			*ARRAY_ADD(v, n) = (struct history_range){s->found, s->found};
+	}
+	stable_sort(v, n, sizeof(*v), by_first);
+	range_set__add(ret, v, n);
+	for (size_t i = 0; i < h->n_finals; i++) {
+		const struct history_final *f = &h->finals[i];
+
+		if (f->workload != workload || !f->ok || (previous && finals__agree(previous, f)))
+			continue;
+		range_set__add(ret, f->ranges, f->n_ranges);
+		previous = f;
+	}
+}
+
+/* Classifies the value of bit @k of @x, which was sent. */
+static void account_value(const struct bitmap_chunk *x, int k, const struct range_set *read,
+			  struct workload_writes *ret)
+{
+	const struct finals *f = &ret->finals;
+	const int64_t value = x->base * 64 + k - HISTORY_N_MAX;
+	const bool acked = x->acked >> k & 1;
+
+	if (!range_set__has(&f->any, value)) {
+		ret->lost += acked;
+		ret->vanished += !acked && range_set__has(read, value);
+		return;
+	}
+	ret->unexpected--;
+	ret->duplicated_retries += x->retried >> k & 1 && range_set__has(&f->duplicates, value);
+	if (acked)
+		ret->unreplicated += f->differ && !range_set__has(&f->all, value);
+	else if (x->indeterminate >> k & 1)
+		ret->recovered++;
+	else
+		ret->failed_present++;
+}
+
+static void account(const struct history *h, int workload, struct workload_writes *ret)
+{
+	_cleanup_(cleanup_value_bitmap) struct value_bitmap bitmap = {0};
+	_cleanup_(range_set__free) struct range_set read = {0};
+	const struct finals *f = &ret->finals;
+
+	collect_writes(h, workload, &bitmap);
+	find_read_values(h, workload, &f->any, &read);
+	ret->final = ret->unexpected = range_set__size(&f->any);
+	ret->duplicated = range_set__size(&f->duplicates);
+	for (size_t i = 0; i < bitmap.n; i++)
+		for (int k = 0; k < 64; k++)
+			if (bitmap.v[i].sent >> k & 1)
+				account_value(&bitmap.v[i], k, &read, ret);
+	ret->lost_at_most = ret->lost && !finals__prove_loss(f);
+	ret->vanished_at_most = ret->vanished && !finals__prove_loss(f);
+	ret->unresponsive = f->unresponsive;
+	/* Late values may yet reach all replicas, or only some. */
+	if (f->unsettled && (ret->unreplicated || (ret->lost && f->responded > 1)))
+		ret->unreplicated = HISTORY_NONE;
 }
 
 /* A value that was lost or that a read missed, and when it was first acknowledged. */
@@ -273,8 +203,7 @@ static struct value_ack *find_ack(const struct value_acks *vs, int64_t value)
 /* @set is NULL if the final set is unknown. */
 static bool is_lost(const struct history_op *o, const struct range_set *set)
 {
-	return set && o->kind == OP_ADD && o->outcome == OP_OK &&
-	       !ranges__find(set->v, set->n, o->value);
+	return set && o->kind == OP_ADD && o->outcome == OP_OK && !range_set__has(set, o->value);
 }
 
 static bool is_missed(const struct history_op *o)
@@ -337,14 +266,11 @@ static void count_ops(const struct history *h, struct writes *w)
 static void mark_stale(size_t i, const struct history_op *o, const struct value_ack *x,
 		       struct writes *w)
 {
-	int64_t by;
-
 	if (x->acked_ns == HISTORY_NONE || x->acked_ns > o->invoke_ns)
 		return;
 	w->op_stale[i] = true;
 	w->reads_stale++;
-	by = w->staleness_ns[i] = o->invoke_ns - x->acked_ns;
-	w->max_staleness_ns = by > w->max_staleness_ns ? by : w->max_staleness_ns;
+	w->staleness_ns[i] = o->invoke_ns - x->acked_ns;
 }
 
 /* The first acknowledgement of a value determines the time and the side. */
@@ -363,20 +289,21 @@ static void one_workload(const struct history *h, const struct timing *t,
 			 const struct claims *claims, size_t i, struct writes *w)
 {
 	_cleanup_(cleanup_value_acks) struct value_acks vs = {0};
-	_cleanup_(cleanup_value_bitmap) struct value_bitmap all = {0};
-	_cleanup_(cleanup_set) struct range_set set = {0};
+	struct workload_writes *x = &w->workloads[i];
 	const struct range_set *known;
 
-	final_set(h, i, claims, &w->workloads[i], &set);
+	finals__compute(h, i, claims, &x->finals);
+	x->diverged = finals__diverged(&x->finals);
+	x->changing = x->finals.changing;
+	if (h->workloads[i].is_set || !strcmp(h->workloads[i].check, "queue"))
+		w->n_replicated += x->finals.responded + x->finals.unresponsive > 1;
 	if (!h->workloads[i].is_set)
 		return; /* see checks.c */
 	w->n_sets++;
-	w->has_final &= w->workloads[i].has_final;
-	known = w->workloads[i].has_final ? &set : NULL;
-	if (known) {
-		collect_writes(h, (int)i, &all);
-		account(&all, known, &w->workloads[i]);
-	}
+	w->has_final &= x->finals.responded > 0;
+	known = x->finals.responded ? &x->finals.any : NULL;
+	if (known)
+		account(h, (int)i, x);
 	find_acks(h, (int)i, known, &vs);
 	for (size_t k = 0; vs.n && k < h->n_ops; k++) {
 		const struct history_op o = history__op(h, k);
@@ -398,37 +325,71 @@ static void add_up(const struct workload_writes *x, struct workload_writes *all)
 {
 	all->final += x->final;
 	all->lost += x->lost;
+	all->duplicated += x->duplicated;
+	all->duplicated_retries += x->duplicated_retries;
+	all->vanished += x->vanished;
 	all->recovered += x->recovered;
+	all->failed_present += x->failed_present;
 	all->unexpected += x->unexpected;
-	all->common |= x->common && x->lost;
+	if (x->unreplicated == HISTORY_NONE || all->unreplicated == HISTORY_NONE)
+		all->unreplicated = HISTORY_NONE;
+	else
+		all->unreplicated += x->unreplicated;
+	all->unresponsive |= x->unresponsive;
+	all->changing |= x->changing;
 	if (x->diverged == 1 || (x->diverged < 0 && all->diverged == 0))
 		all->diverged = x->diverged;
+}
+
+/* A loss that is proved for one workload is a lower bound of the total, and that decides more. */
+static void bound_totals(struct writes *w)
+{
+	int64_t lost = 0, vanished = 0;
+
+	for (size_t i = 0; i < w->n_workloads; i++) {
+		lost += w->workloads[i].lost_at_most ? 0 : w->workloads[i].lost;
+		vanished += w->workloads[i].vanished_at_most ? 0 : w->workloads[i].vanished;
+	}
+	w->lost_at_least = lost && lost < w->all.lost;
+	w->all.lost_at_most = !lost && w->all.lost;
+	w->all.lost = lost ?: w->all.lost;
+	w->vanished_at_least = vanished && vanished < w->all.vanished;
+	w->all.vanished_at_most = !vanished && w->all.vanished;
+	w->all.vanished = vanished ?: w->all.vanished;
 }
 
 void writes__compute(const struct history *h, const struct timing *t, const struct claims *claims,
 		     struct writes *ret)
 {
+	bool stateful = false;
+
 	ret->workloads = xcalloc(h->n_workloads + 1, sizeof(*ret->workloads));
 	ret->lost_by_side = xcalloc(t->n_sides + 1, sizeof(*ret->lost_by_side));
 	ret->op_lost = xcalloc(h->n_ops + 1, sizeof(*ret->op_lost));
 	ret->op_stale = xcalloc(h->n_ops + 1, sizeof(*ret->op_stale));
 	ret->staleness_ns = xcalloc(h->n_ops + 1, sizeof(*ret->staleness_ns));
 	ret->lost = (struct window){INT64_MAX, INT64_MIN};
-	ret->max_staleness_ns = HISTORY_NONE;
+	ret->n_workloads = h->n_workloads;
 	ret->has_final = true;
 	count_ops(h, ret);
-	ret->all.diverged = h->n_workloads ? 0 : -1;
 	for (size_t i = 0; i < h->n_workloads; i++) {
 		one_workload(h, t, claims, i, ret);
+		/* HTTP workloads and locks have no final state. */
+		if (!ret->workloads[i].finals.attempted && !h->workloads[i].is_set)
+			continue;
 		add_up(&ret->workloads[i], &ret->all);
+		stateful = true;
 	}
-	if (ret->reads_set && !ret->reads_stale)
-		ret->max_staleness_ns = 0;
+	if (!stateful)
+		ret->all.diverged = -1;
+	bound_totals(ret);
 	ret->has_final &= ret->n_sets > 0;
 }
 
 void writes__free(struct writes *w)
 {
+	for (size_t i = 0; i < w->n_workloads; i++)
+		finals__free(&w->workloads[i].finals);
 	free(w->workloads);
 	free(w->lost_by_side);
 	free(w->op_lost);

@@ -5,6 +5,7 @@
 
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/timing.h"
+#include "judge/analysis/workload/finals.h"
 #include "record/reader/history.h"
 #include "lib/window.h"
 
@@ -12,47 +13,39 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* writes.c defines the numbers. */
 struct workload_writes {
-	bool has_final;
-	/* the replicas differ and there is no sole leader: @final is the intersection */
-	bool common;
-	int diverged; /* 0, 1, or -1 if a final read is missing */
-	int64_t final, lost, recovered, unexpected;
+	struct finals finals; /* not in the totals */
+	int diverged;	      /* 0, 1, or -1 if that is unknown */
+	int64_t final, lost, unreplicated, duplicated, vanished, recovered, failed_present,
+		unexpected;
+	int64_t duplicated_retries; /* duplicated values whose write was sent more than once */
+	bool lost_at_most, vanished_at_most;
+	bool unresponsive; /* a replica did not respond, so there may be more of all but those two */
+	bool changing;	   /* values were still arriving when the final reads ended */
 };
 
 struct writes {
 	int64_t attempted, acked, failed, unknown; /* @attempted is the sum of the other three */
 	int64_t set_acked;			   /* acknowledged adds to sets */
 	struct workload_writes *workloads;
-	struct workload_writes all; /* totals; .common considers only workloads with lost writes */
-	size_t n_sets;		    /* number of workloads that use a set */
-	bool has_final;		    /* each of them has a final read */
-	struct window lost;	    /* from the first to the last acknowledgement of a lost write */
-	int64_t *lost_by_side;	    /* by the side of the client that got the acknowledgement */
-	int64_t reads, reads_ok, max_staleness_ns;
+	size_t n_workloads;
+	size_t n_replicated;	    /* sets and queues that were read through several nodes */
+	struct workload_writes all; /* totals */
+	bool lost_at_least, vanished_at_least; /* the totals leave out what is not proved */
+	size_t n_sets;			       /* number of workloads that use a set */
+	bool has_final;			       /* each of them has a final read */
+	struct window lost;    /* from the first to the last acknowledgement of a lost write */
+	int64_t *lost_by_side; /* by the side of the client that got the acknowledgement */
+	int64_t reads, reads_ok;
 	int64_t reads_set, reads_stale; /* successful reads of sets, and the stale ones of them */
 	int64_t requests, requests_ok;	/* HTTP requests */
 	bool *op_lost, *op_stale;	/* by operation */
-	int64_t *staleness_ns;		/* by operation, for stale reads */
+	int64_t *staleness_ns;		/* by stale read: the age of the value that it missed */
 };
 
 void writes__compute(const struct history *h, const struct timing *t, const struct claims *claims,
 		     struct writes *ret);
 void writes__free(struct writes *w);
-
-/*
- * Returns the final contents of the set of workload @w in @ret, as sorted and disjoint ranges that
- * the caller frees. Returns false if there was no final read.
- */
-bool writes__final(const struct history *h, size_t w, const struct claims *claims,
-		   struct history_range **ret, size_t *ret_n);
-/*
- * Returns the last final read of workload @w (or NULL) for each node. The caller frees the array.
- */
-const struct history_final **writes__last_finals(const struct history *h, size_t w);
-/* Returns the range in @v that contains @value, or NULL. */
-const struct history_range *ranges__find(const struct history_range *v, size_t n, int64_t value);
-/* Returns whether both reads succeeded and returned the same values. */
-bool finals__agree(const struct history_final *a, const struct history_final *b);
 
 #endif

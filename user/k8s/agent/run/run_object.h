@@ -19,6 +19,7 @@ struct run_object {
 	json_t *json;		    /* the newest known version, with kind and apiVersion */
 	struct cluster_object spec; /* spec.e is NULL while the spec is not parsed */
 	int64_t start_at_ns, end_ns, stop_seen_ns; /* CLOCK_REALTIME; 0: none */
+	int64_t settle_ns; /* the final reads extend the timeouts after the end by this */
 
 	/* The reason (in CamelCase) and message of this node's status; both may be NULL. */
 	const char *reason;

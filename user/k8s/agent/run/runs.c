@@ -392,8 +392,21 @@ static void load_spec(struct agent_run *r)
 		refuse(r, AGENT_RUN_ON_REFUSE, err.msg);
 }
 
+/* The timeouts after the end of a run have 10 s to spare for final reads. Returns the rest. */
+static int64_t extra_settle_ns(const struct experiment *e)
+{
+	int64_t ns = e->has_settle ? e->settle_ns : SETTLE_MAX_NS;
+
+	for (size_t i = 0; i < e->n_workloads; i++)
+		if (!e->workloads[i].http.url && ns > 10 * NS_PER_S)
+			return ns - 10 * NS_PER_S;
+	return 0;
+}
+
 static void update_times(struct agent_run *r)
 {
+	if (r->object.spec.e)
+		r->object.settle_ns = extra_settle_ns(r->object.spec.e);
 	r->object.start_at_ns = coordinate__start_at(r->object.json);
 	if (!r->object.start_at_ns)
 		r->object.end_ns = 0;
@@ -537,7 +550,7 @@ static void reap_child(struct agent_run *r)
 /* The phases RUNNING, STOPPING and FAILING. */
 static void reconcile_child(struct agent_run *r)
 {
-	const int64_t deadline = r->object.end_ns + OVERRUN_MAX_S * NS_PER_S;
+	const int64_t deadline = r->object.end_ns + r->object.settle_ns + OVERRUN_MAX_S * NS_PER_S;
 	const bool was_ready = r->local->live;
 
 	refresh_members(r);
@@ -719,6 +732,7 @@ static struct object_status_input object_status_input_of(const struct agent_run 
 		.nodes_since_ns = r->placement.changed_ns - ahead_ns,
 		.start_at_ns = r->object.start_at_ns,
 		.end_ns = r->object.end_ns,
+		.settle_ns = r->object.settle_ns,
 		.now_ns = run_object__realtime(&r->object) - ahead_ns,
 	};
 }
@@ -765,7 +779,9 @@ static void open_collector(struct agent_run *r)
 static void sync_collector(struct agent_run *r)
 {
 	/* If our clock is ahead, the last events of other nodes would come after the end. */
-	int64_t end = r->object.end_ns ? r->object.end_ns + run_object__clock_ahead(&r->object) : 0,
+	int64_t end = r->object.end_ns ? r->object.end_ns + r->object.settle_ns +
+						 run_object__clock_ahead(&r->object)
+				       : 0,
 		at = r->object.stop_seen_ns && (!end || r->object.stop_seen_ns < end)
 			     ? r->object.stop_seen_ns
 			     : end;

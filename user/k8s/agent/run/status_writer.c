@@ -342,7 +342,7 @@ static void requeue_for_deadlines(struct status_writer *w, const struct object_s
 	const int64_t at[] = {
 		f->start_at_ns,
 		f->end_ns,
-		f->end_ns ? f->end_ns + STATUS_GIVE_UP_NS : 0,
+		f->end_ns ? f->end_ns + f->settle_ns + STATUS_GIVE_UP_NS : 0,
 		f->stop_seen_ns ? f->stop_seen_ns + STATUS_GIVE_UP_NS : 0,
 	};
 

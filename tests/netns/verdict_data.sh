@@ -1,0 +1,84 @@
+#!/bin/bash
+# SPDX-License-Identifier: GPL-2.0-only
+# timeout: 120
+#
+# Settling, duplicates, staleness and convergence, with stores that are files, and with a Redis replica.
+# shellcheck disable=SC2016 # ${...} is for chaos
+. "$(dirname "$0")/../lib/tap.sh"
+need_root
+for program in ip jq redis-server redis-cli; do
+	command -v "$program" >/dev/null || skip_all "$program is not installed"
+done
+tmp=$(mktemp -d "${TMPDIR:-/tmp}/data-test-XXXXXX") || exit 1
+trap 'rm -rf "$tmp"' EXIT
+trap 'exit 1' HUP INT TERM
+
+# start NAME: runs the spec on stdin in the background.
+start()
+{
+	{
+		printf 'apiVersion: netchaos.dev/v1alpha1\nkind: Experiment\nspec:\n'
+		cat
+	} >"$tmp/$1.yaml"
+	"$CHAOS" run --out "$tmp/$1" "$tmp/$1.yaml" >"$tmp/$1.out" 2>&1 </dev/null &
+}
+
+# store NAME CHECK SERVER OPERATIONS [KEY]: SERVER moves what the clients write to the file `in` on to the file `out`.
+store()
+{
+	start "$1" <<END
+  duration: 3s
+  ${5:-}
+  allow: [availability]
+  lab: {nodes: {a: {sh: true, run: 'touch in out; $3'}}}
+  systems: [{name: files, workload: {$2: {$4}}}]
+  observe: {workloads: [{name: w, system: files, check: $2, endpoints: [a], rate: 5/s, reads: 0, timeout: 10s}]}
+END
+}
+
+# holds NAME DESCRIPTION FILTER
+holds()
+{
+	check "$1: $2" jq -e "$3" "$tmp/$1/summary.json" || diag "$(tail -30 "$tmp/$1.out")"
+}
+
+add='add: {sh: true, command: "echo ${value} >> ${dir}/in; echo ok", ok: ok},
+    read: {sh: true, command: "grep -sx ${value} ${dir}/out || echo no", ok: "^[0-9]", none: ^no}'
+list='list: {sh: true, command: "cat ${dir}/out; echo end", value: "^([0-9]+)$", ok: ^end}'
+counter='inc: {sh: true, command: "echo >> ${dir}/in; echo ok", ok: ok},
+    read: {sh: true, command: "wc -l < ${dir}/out", ok: "^([0-9]+)"}'
+outbox='while :; do cp in next; sleep 1; mv next out; done'
+
+store twice set 'while :; do cat in in > next; mv next out; sleep 0.1; done' "$add, $list"
+store outbox set "$outbox" "$add, $list"
+store counts counter "$outbox" "$counter"
+wait
+store lost set 'sleep 1000' "$add, $list"
+store slow set 'until [ -s in ]; do sleep 0.1; done; sleep 8; cp in out; sleep 1000' "$add, $list" 'settle: 9s'
+store trickles set 'n=0; while sleep 1.2; do n=$((n + 1)); head -$n in > next; mv next out; done' "$add, $list" 'settle: 3s'
+start replica <<'END'
+  duration: 12s
+  allow: [availability]
+  lab:
+    nodes:
+      n1: {run: "redis-server --bind ${ip} --protected-mode no --repl-diskless-sync-delay 0", ready: {tcp: 6379}}
+      n2:
+        run: redis-server --bind ${ip} --protected-mode no --replicaof ${n1.ip} 6379
+        ready: {command: "sh -c 'redis-cli -h ${ip} role | grep -q connected'", within: 20s}
+  faults: [{name: cut, at: 2s, for: 4s, partition: {isolate: n2}}]
+  observe: {workloads: [{name: set, system: redis, check: set, endpoints: [n1, n2], rate: 50/s}]}
+END
+wait
+
+holds twice "each value counts as duplicated" '.verdict == "fail" and .writes.duplicated == .writes.acked'
+holds outbox "late writes are not lost" '.verdict == "pass" and .writes.lost == 0'
+holds counts "nor are late increments" '.checks[0].verdict == "pass"'
+holds lost "writes that never arrive are" '.verdict == "fail" and .writes.lost == .writes.acked'
+check "lost: the run shows what it waits for" grep -q 'settling .*acknowledged writes are missing' "$tmp/lost/chaos.log"
+check "lost: and gives up after 3 s" jq -se 'map(select(.type == "final") | .t_ns) | (max - min) / 1e9 | . >= 3 and . < 15' \
+	"$tmp/lost/events.jsonl"
+holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
+holds trickles "while writes still arrive, a loss is not proved" '.verdict == "unknown" and .bounds["writes.lost"] == "at most"'
+holds replica "it converges after TCP's next retransmission" '.availability.replicas_equal_s | . >= 0 and . < 6'
+holds replica "it is stale from the cut until then" '.reads.max_staleness_s - .availability.replicas_equal_s | . > 3 and . < 5'
+finish

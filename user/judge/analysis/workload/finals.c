@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * finals.c: the final state of a workload is the last final read of each replica. A node is no
+ * replica if it rejects reads, as a follower may, or if its server has exited. If the clients have
+ * one target, all nodes read the same server, and one response is enough.
+ */
+#include "judge/analysis/workload/finals.h"
+#include "lib/algo/binary_search.h"
+#include "lib/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* ---- sets of values ---- */
+
+const struct history_range *ranges__find(const struct history_range *v, size_t n, int64_t value)
+{
+	size_t at = LOWER_BOUND(n, i, v[i].last < value);
+
+	return at < n && v[at].first <= value ? &v[at] : NULL;
+}
+
+void range_set__add(struct range_set *s, const struct history_range *v, size_t n)
+{
+	struct history_range *out = xcalloc(s->n + n + 1, sizeof(*out));
+	size_t k = 0, i = 0, j = 0;
+
+	while (i < s->n || j < n) {
+		struct history_range x =
+			j == n || (i < s->n && s->v[i].first < v[j].first) ? s->v[i++] : v[j++];
+
+		if (!k || x.first > out[k - 1].last + 1)
+			out[k++] = x;
+		else if (x.last > out[k - 1].last)
+			out[k - 1].last = x.last;
+	}
+	free(s->v);
+	*s = (struct range_set){out, k};
+}
+
+void range_set__intersect(struct range_set *s, const struct history_range *v, size_t n)
+{
+	struct history_range *out = xcalloc(s->n + n + 1, sizeof(*out));
+	size_t k = 0, i = 0, j = 0;
+
+	while (i < s->n && j < n) {
+		int64_t first = s->v[i].first > v[j].first ? s->v[i].first : v[j].first;
+		int64_t last = s->v[i].last < v[j].last ? s->v[i].last : v[j].last;
+
+		if (first <= last)
+			out[k++] = (struct history_range){first, last};
+		if (s->v[i].last < v[j].last)
+			i++;
+		else
+			j++;
+	}
+	free(s->v);
+	*s = (struct range_set){out, k};
+}
+
+int64_t range_set__size(const struct range_set *s)
+{
+	int64_t n = 0;
+
+	for (size_t i = 0; i < s->n; i++)
+		n += s->v[i].last - s->v[i].first + 1;
+	return n;
+}
+
+void range_set__free(struct range_set *s)
+{
+	free(s->v);
+}
+
+/* ---- the final state ---- */
+
+bool finals__agree(const struct history_final *a, const struct history_final *b)
+{
+	return a->ok && b->ok && a->n_ranges == b->n_ranges &&
+	       !memcmp(a->ranges, b->ranges, a->n_ranges * sizeof(*a->ranges));
+}
+
+static const struct history_final *leader_final(const struct history *h, size_t workload,
+						const struct claims *claims,
+						const struct history_final *const *last)
+{
+	const struct history_final *found = NULL;
+
+	for (size_t r = 0; claims && r < h->n_resources; r++) {
+		if (!resource__serves(h, workload, r))
+			continue;
+		for (size_t i = 0; i < claims[r].n; i++) {
+			const struct claim *c = &claims[r].v[i];
+
+			if (c->end != CLAIM_RECORD)
+				continue;
+			if (!last[c->node] || (found && found != last[c->node]))
+				return NULL;
+			found = last[c->node];
+		}
+	}
+	return found;
+}
+
+static bool has_exited(const struct history *h, int node)
+{
+	for (size_t i = 0; i < h->n_node_events; i++)
+		if (h->node_events[i].node == node &&
+		    !strcmp(h->node_events[i].event, "server_exit"))
+			return true;
+	return false;
+}
+
+static void add_replica(struct finals *x, const struct history_final *f,
+			const struct history_final *first)
+{
+	if (!x->responded++)
+		range_set__add(&x->all, f->ranges, f->n_ranges);
+	else if (finals__agree(first, f))
+		return;
+	else
+		x->differ = true;
+	range_set__add(&x->any, f->ranges, f->n_ranges);
+	range_set__intersect(&x->all, f->ranges, f->n_ranges);
+}
+
+void finals__compute(const struct history *h, size_t workload, const struct claims *claims,
+		     struct finals *ret)
+{
+	const struct history_workload *w = &h->workloads[workload];
+	const struct history_final **last = xcalloc(h->nodes.n + 1, sizeof(*last)), *first = NULL;
+
+	*ret = (struct finals){.last = last, .changing = w->changing};
+	ret->is_replica = xcalloc(h->nodes.n + 1, sizeof(*ret->is_replica));
+	for (size_t i = 0; i < w->nodes.n; i++)
+		ret->is_replica[w->nodes.v[i]] = !h->has_instances[w->nodes.v[i]];
+	for (const struct history_final *f = h->finals; f && f < h->finals + h->n_finals; f++)
+		if (f->workload == (int)workload &&
+		    (!last[f->node] || f->attempt >= last[f->node]->attempt))
+			last[f->node] = f;
+	for (size_t i = 0; i < h->nodes.n; i++) {
+		const struct history_final *f = last[i];
+
+		ret->attempted |= f != NULL;
+		if (f)
+			ret->is_replica[i] = f->ok || !(f->no_replica || has_exited(h, (int)i));
+		if (!f || !f->ok) {
+			ret->unresponsive |= ret->is_replica[i];
+			last[i] = NULL;
+			continue;
+		}
+		first = first ?: f;
+		add_replica(ret, f, first);
+		range_set__add(&ret->duplicates, f->duplicates, f->n_duplicates);
+	}
+	/* The host whose record is missing may have had a replica. */
+	ret->unresponsive |= h->n_missing > 0;
+	if (w->target != HISTORY_OTHER && ret->responded)
+		ret->unresponsive = false;
+	ret->unsettled = w->changing || (w->partial && ret->differ);
+	ret->leader = leader_final(h, workload, claims, last);
+}
+
+void finals__free(struct finals *f)
+{
+	free(f->last);
+	free(f->is_replica);
+	range_set__free(&f->any);
+	range_set__free(&f->all);
+	range_set__free(&f->duplicates);
+}
+
+int finals__diverged(const struct finals *f)
+{
+	if (f->differ)
+		return f->unsettled ? -1 : 1;
+	return f->unresponsive || !f->responded ? -1 : 0;
+}
+
+/* What the leader lacks is gone, even if a replica that did not respond should still have it. */
+bool finals__prove_loss(const struct finals *f)
+{
+	return !f->changing && (!f->unresponsive || f->leader);
+}

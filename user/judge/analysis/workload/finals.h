@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* finals.h: what the final reads of a workload show, and how much they prove. */
+#ifndef CHAOS_ANALYSIS_FINALS_H
+#define CHAOS_ANALYSIS_FINALS_H
+
+#include "judge/analysis/leadership/claims.h"
+#include "record/reader/history.h"
+
+/* A set of values, as sorted and disjoint ranges. It owns them. */
+struct range_set {
+	struct history_range *v;
+	size_t n;
+};
+
+void range_set__add(struct range_set *s, const struct history_range *v, size_t n);
+void range_set__intersect(struct range_set *s, const struct history_range *v, size_t n);
+int64_t range_set__size(const struct range_set *s);
+void range_set__free(struct range_set *s);
+/* Returns the range in @v that contains @value, or NULL. */
+const struct history_range *ranges__find(const struct history_range *v, size_t n, int64_t value);
+
+static inline bool range_set__has(const struct range_set *s, int64_t value)
+{
+	return ranges__find(s->v, s->n, value);
+}
+
+struct finals {
+	const struct history_final **last;  /* by node: its last read if that succeeded, or NULL */
+	const struct history_final *leader; /* that of the sole leader at the end, or NULL */
+	bool *is_replica;		    /* by node; false if it is gone or rejects reads */
+	size_t responded;
+	bool attempted;	   /* there is a final read, if only one that failed */
+	bool differ;	   /* the replicas that responded have different values */
+	bool unresponsive; /* a replica did not respond, so it may have anything */
+	bool changing;	   /* values were still arriving when the run stopped waiting */
+	bool unsettled;	   /* a difference between the replicas may be mere lag */
+	struct range_set any, all, duplicates; /* on any replica; on all; more than once on any */
+};
+
+/* @claims may be NULL, and then there is no leader. */
+void finals__compute(const struct history *h, size_t workload, const struct claims *claims,
+		     struct finals *ret);
+void finals__free(struct finals *f);
+/* Returns 1 if the replicas have diverged, 0 if they have not, or -1 if that is unknown. */
+int finals__diverged(const struct finals *f);
+/* Returns whether a value that no final read has is certainly gone. */
+bool finals__prove_loss(const struct finals *f);
+/* Returns whether both reads succeeded and returned the same values. */
+bool finals__agree(const struct history_final *a, const struct history_final *b);
+
+#endif

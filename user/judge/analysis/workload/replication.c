@@ -1,0 +1,372 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * replication.c: staleness and convergence.
+ *
+ *   staleness    of a replica at time t: t minus the time at which the oldest write that it still
+ *                lacks was acknowledged. The metric is the maximum over all replicas, until the
+ *                clients stop
+ *   convergence  from a heal until every replica has all writes that were acknowledged before it.
+ *                The metric is the maximum over all heals
+ *
+ * The evidence for a set is the samples of each replica (observe/workload/replica.c), the stale
+ * reads of the clients, and the final reads. It gives a lower and an upper bound. If they are within
+ * RESOLUTION_NS, the value is exact; otherwise, as while a replica does not respond, it is a bound.
+ * The samples of a cluster node cover only the writes of its own clients, so they give no upper
+ * bound. Without a set, only the final reads show when the replicas converged.
+ */
+#include "judge/analysis/workload/replication.h"
+#include "judge/analysis/intervals.h"
+#include "lib/algo/stable_sort.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
+
+#define RESOLUTION_NS NS_PER_S
+
+/* What one read or sample shows of a replica. */
+struct observation {
+	int node;
+	bool final;
+	int64_t t_ns, has_until_ns; /* by then it had all writes before this; or HISTORY_NONE */
+	/* at that time it lacked a write that was acknowledged at this; or HISTORY_NEVER */
+	int64_t lacked_ns, lacks_from_ns;
+};
+
+struct observations {
+	struct observation *v; /* sorted by node and time */
+	size_t n;
+};
+
+static void cleanup_observations(struct observations *o)
+{
+	free(o->v);
+}
+
+ORDER_BY(by_node_and_time, struct observation, node, t_ns);
+
+/* The true value lies between @lower and @upper. */
+struct estimate {
+	bool measured;
+	int64_t lower, best, upper;
+};
+
+static void raise_to(int64_t *x, int64_t y)
+{
+	*x = y > *x ? y : *x;
+}
+
+/* ---- the evidence ---- */
+
+struct ack {
+	int64_t value, t_ns;
+};
+
+/* Returns the acknowledged writes that any final read lacks, in the order of time. */
+static struct ack *lacked_writes(const struct history *h, int workload, size_t *ret_n)
+{
+	_cleanup_(range_set__free) struct range_set always = {0};
+	const struct history_final *previous = NULL;
+	struct ack *v = NULL;
+
+	*ret_n = 0;
+	for (size_t i = 0; i < h->n_finals; i++) {
+		const struct history_final *f = &h->finals[i];
+
+		if (f->workload != workload || !f->ok || (previous && finals__agree(previous, f)))
+			continue;
+		if (previous)
+			range_set__intersect(&always, f->ranges, f->n_ranges);
+		else
+			range_set__add(&always, f->ranges, f->n_ranges);
+		previous = f;
+	}
+	for (size_t i = 0; previous && i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == workload && o.kind == OP_ADD && o.outcome == OP_OK &&
+		    !range_set__has(&always, o.value))
+			*ARRAY_ADD(v, *ret_n) = (struct ack){o.value, o.return_ns};
+	}
+	return v;
+}
+
+static void add_final_reads(const struct history *h, int workload, struct observations *ret)
+{
+	size_t n;
+	_cleanup_free_ struct ack *lacked = lacked_writes(h, workload, &n);
+
+	for (size_t i = 0; i < h->n_finals; i++) {
+		const struct history_final *f = &h->finals[i];
+		int64_t oldest;
+		size_t k = 0;
+
+		if (f->workload != workload || !f->ok)
+			continue;
+		while (k < n && ranges__find(f->ranges, f->n_ranges, lacked[k].value))
+			k++;
+		oldest = k < n ? lacked[k].t_ns : HISTORY_NEVER;
+		*ARRAY_ADD(ret->v, ret->n) =
+			(struct observation){f->node, true, f->t_ns, oldest, f->t_ns, oldest};
+	}
+}
+
+static void collect(const struct history *h, const struct writes *w, int workload,
+		    struct observations *ret)
+{
+	for (size_t i = 0; i < h->n_replica_samples; i++) {
+		const struct history_replica_sample *s = &h->replica_samples[i];
+		const bool lacks = s->lacks_from_ns != HISTORY_NONE && s->lacked_ns != HISTORY_NONE;
+
+		if (s->workload == workload)
+			*ARRAY_ADD(ret->v, ret->n) = (struct observation){
+				.node = s->node,
+				.t_ns = s->t_ns,
+				.has_until_ns = h->n_hosts > 1 ? HISTORY_NONE : s->has_until_ns,
+				.lacked_ns = lacks ? s->lacked_ns : s->t_ns,
+				.lacks_from_ns = lacks ? s->lacks_from_ns : HISTORY_NEVER,
+			};
+	}
+	for (size_t i = 0; w->reads_stale && i < h->n_ops; i++) {
+		struct history_op o;
+
+		if (!w->op_stale[i])
+			continue;
+		o = history__op(h, i);
+		if (o.workload == workload)
+			*ARRAY_ADD(ret->v, ret->n) = (struct observation){
+				.node = o.node,
+				.t_ns = o.invoke_ns,
+				.has_until_ns = HISTORY_NONE,
+				.lacked_ns = o.invoke_ns,
+				.lacks_from_ns = o.invoke_ns - w->staleness_ns[i],
+			};
+	}
+	add_final_reads(h, workload, ret);
+	stable_sort(ret->v, ret->n, sizeof(*ret->v), by_node_and_time);
+}
+
+/* ---- staleness ---- */
+
+/* Returns the last instant of [@from, @to] in @w, or HISTORY_NONE. */
+static int64_t last_within(const struct windows *w, int64_t from, int64_t to)
+{
+	size_t i = windows__after(w, to);
+
+	if (i < w->n && w->v[i].start_ns < to)
+		return to;
+	return i && w->v[i - 1].end_ns >= from ? w->v[i - 1].end_ns : HISTORY_NONE;
+}
+
+/* Raises @x to the staleness in @w of a replica that lacks a write of @acked during [@from, @to]. */
+static void raise_within(int64_t *x, const struct windows *w, int64_t from, int64_t to,
+			 int64_t acked)
+{
+	int64_t at = last_within(w, from, to);
+
+	if (at != HISTORY_NONE && at > acked)
+		raise_to(x, at - acked);
+}
+
+/* @v has the @n observations of one replica. No write is older than @first_ns. */
+static void replica_staleness(const struct observation *v, size_t n, int64_t first_ns,
+			      const struct windows *w, struct estimate *e)
+{
+	int64_t since = first_ns, has = first_ns;
+
+	for (const struct observation *o = v; o < v + n; o++) {
+		/* It is taken to have lacked the write since the last sample that it had. */
+		raise_within(&e->lower, w, since < o->lacked_ns ? since : o->lacked_ns,
+			     o->lacked_ns, o->lacks_from_ns);
+		if (o->has_until_ns == HISTORY_NONE)
+			continue;
+		raise_within(&e->upper, w, since, o->t_ns,
+			     has < o->has_until_ns ? has : o->has_until_ns);
+		since = o->t_ns;
+		has = o->has_until_ns > first_ns ? o->has_until_ns : first_ns;
+	}
+	raise_within(&e->upper, w, since, HISTORY_T_MAX, has);
+}
+
+/* ---- convergence ---- */
+
+/* The ends of the cuts, and of the times in which any fault was active. */
+struct heals {
+	int64_t *v; /* sorted */
+	size_t n;
+};
+
+static void cleanup_heals(struct heals *x)
+{
+	free(x->v);
+}
+
+static int by_time(const void *a, const void *b)
+{
+	return CMP(*(const int64_t *)a, *(const int64_t *)b);
+}
+
+static void find_heals(const struct timing *t, struct heals *ret)
+{
+	for (size_t i = 0; i + (t->heal_ns == HISTORY_NONE) < t->cut.n; i++)
+		*ARRAY_ADD(ret->v, ret->n) = t->cut.v[i].end_ns;
+	for (size_t i = 0; i + (t->last_clear_ns == HISTORY_NONE) < t->faults.n; i++)
+		*ARRAY_ADD(ret->v, ret->n) = t->faults.v[i].end_ns;
+	stable_sort(ret->v, ret->n, sizeof(*ret->v), by_time);
+}
+
+/*
+ * A replica was last seen to lag at @lagged (or HISTORY_NONE), and had converged at @converged (or
+ * HISTORY_NEVER, if it was not seen to).
+ */
+static void add_convergence(struct estimate *e, int64_t heal, int64_t lagged, int64_t converged)
+{
+	int64_t upper = converged == HISTORY_NEVER ? converged : converged - heal;
+
+	e->measured = true;
+	raise_to(&e->upper, upper);
+	if (lagged > heal) {
+		raise_to(&e->lower, lagged - heal);
+		raise_to(&e->best, upper);
+	}
+}
+
+/* @v has the @n observations of one replica. @settled: what it lacks at the end will not arrive. */
+static void replica_convergence(const struct observation *v, size_t n, const struct heals *heals,
+				bool settled, struct estimate *e)
+{
+	/* From each observation on: the oldest write that the replica lacks at any later time. */
+	_cleanup_free_ int64_t *oldest = xcalloc(n + 1, sizeof(*oldest));
+	size_t after = 0, has = 0;
+
+	oldest[n] = HISTORY_NEVER;
+	for (size_t i = n; i-- > 0;)
+		oldest[i] = v[i].lacks_from_ns < oldest[i + 1] ? v[i].lacks_from_ns : oldest[i + 1];
+	for (size_t k = 0; k < heals->n; k++) {
+		const int64_t heal = heals->v[k];
+
+		while (oldest[after] < heal)
+			after++;
+		has = has > after ? has : after;
+		while (has < n && v[has].has_until_ns < heal)
+			has++;
+		add_convergence(e, heal, after ? v[after - 1].lacked_ns : HISTORY_NONE,
+				has < n ? v[has].t_ns : HISTORY_NEVER);
+		if (n && after == n && v[n - 1].final && settled)
+			e->lower = HISTORY_NEVER;
+	}
+}
+
+/* For a workload without a set: a replica has converged when it has its final values. */
+static void final_convergence(const struct history *h, int workload, const struct finals *x,
+			      int64_t heal, struct estimate *e)
+{
+	int64_t converged = heal;
+	_cleanup_free_ int64_t *since = xcalloc(h->nodes.n + 1, sizeof(*since));
+
+	if (!x->responded)
+		return;
+	for (size_t i = 0; i < h->n_finals; i++) {
+		const struct history_final *f = &h->finals[i];
+
+		if (f->workload != workload || !f->ok || !x->last[f->node])
+			continue;
+		since[f->node] = finals__agree(f, x->last[f->node]) ? since[f->node] ?: f->t_ns : 0;
+	}
+	for (size_t i = 0; i < h->nodes.n; i++)
+		raise_to(&converged, since[i]);
+	/* What it lacked until then may have been written after the heal, so this is only a bound. */
+	add_convergence(e, heal, HISTORY_NONE, finals__diverged(x) ? HISTORY_NEVER : converged);
+	if (finals__diverged(x) > 0)
+		e->lower = HISTORY_NEVER;
+}
+
+/* ---- the run ---- */
+
+static int64_t first_ack(const struct history *h, int workload)
+{
+	for (size_t i = 0; i < h->n_ops; i++) {
+		const struct history_op o = history__op(h, i);
+
+		if (o.workload == workload && o.kind == OP_ADD && o.outcome == OP_OK)
+			return o.return_ns;
+	}
+	return HISTORY_NONE;
+}
+
+struct estimates {
+	struct heals heals;
+	const struct windows *windows;
+	struct estimate staleness, convergence;
+	int stalest;
+};
+
+static void one_set(const struct history *h, const struct writes *w, int workload,
+		    struct estimates *e)
+{
+	_cleanup_(cleanup_observations) struct observations all = {0};
+	const struct observation none = {0};
+	const struct finals *x = &w->workloads[workload].finals;
+	const int64_t first_ns = first_ack(h, workload);
+
+	if (first_ns == HISTORY_NONE)
+		return;
+	collect(h, w, workload, &all);
+	e->staleness.measured |= all.n || w->reads_set;
+	for (size_t node = 0, i = 0, n; node < h->nodes.n; node++, i += n) {
+		const int64_t before = e->staleness.lower;
+
+		for (n = 0; i + n < all.n && all.v[i + n].node == (int)node;)
+			n++;
+		if (n || x->is_replica[node])
+			replica_staleness(n ? all.v + i : &none, n, first_ns, e->windows,
+					  &e->staleness);
+		if (e->staleness.lower > before)
+			e->stalest = (int)node;
+		if (all.n && x->is_replica[node])
+			replica_convergence(all.v + i, n, &e->heals, x->last[node] && !x->unsettled,
+					    &e->convergence);
+	}
+}
+
+static struct bounded_time staleness_of(const struct estimate *e)
+{
+	if (!e->measured)
+		return (struct bounded_time){.ns = HISTORY_NONE};
+	/* A lower bound above the upper one shows that the writes did not arrive in order. */
+	return (struct bounded_time){e->lower,
+				     .at_least = llabs(e->upper - e->lower) > RESOLUTION_NS};
+}
+
+static struct bounded_time convergence_of(const struct estimate *e)
+{
+	if (!e->measured)
+		return (struct bounded_time){.ns = HISTORY_NONE};
+	if (e->lower == HISTORY_NEVER)
+		return (struct bounded_time){.ns = HISTORY_NEVER};
+	if (e->upper == HISTORY_NEVER)
+		return (struct bounded_time){e->lower, .at_least = true};
+	if (e->upper - e->lower > RESOLUTION_NS)
+		return (struct bounded_time){e->upper, .at_most = true};
+	return (struct bounded_time){.ns = e->best};
+}
+
+void replication__compute(const struct history *h, const struct timing *t, const struct writes *w,
+			  const struct windows *windows, struct replication *ret)
+{
+	_cleanup_(cleanup_heals) struct heals heals = {0};
+	struct window whole = {0, t->end_ns};
+	struct estimates e = {.windows = windows ?: &(struct windows){&whole, 1}, .stalest = -1};
+
+	find_heals(t, &heals);
+	e.heals = heals;
+	for (size_t i = 0; i < h->n_workloads; i++)
+		if (h->workloads[i].is_set)
+			one_set(h, w, (int)i, &e);
+		else if (!w->n_sets && heals.n)
+			final_convergence(h, (int)i, &w->workloads[i].finals, heals.v[heals.n - 1],
+					  &e.convergence);
+	*ret = (struct replication){staleness_of(&e.staleness), convergence_of(&e.convergence),
+				    e.stalest};
+}

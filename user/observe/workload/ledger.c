@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "observe/workload/ledger.h"
+#include "lib/clock.h"
+#include "lib/memory.h"
+#include "lib/os/worker.h"
+
+#include <errno.h>
+#include <pthread.h>
+#include <stdatomic.h>
+
+/* This is enough for 74 hours at 1,000 writes per second. Only pages in use take memory. */
+#define VALUES (1LL << 28)
+#define BATCH_NS (50 * NS_PER_MS)
+#define BATCHES (1U << 16) /* at least 54 minutes */
+#define INDETERMINATE 16
+#define KEYS 8
+
+struct batch_ring {
+	_Atomic uint64_t n;
+	struct write_batch v[BATCHES];
+};
+
+struct ledger_memory {
+	pthread_mutex_t lock; /* for the batches; the controller must never take it */
+	_Atomic int64_t increments;
+	_Atomic int64_t current[KEYS]; /* by key of a register: the last acknowledged value */
+	_Atomic uint64_t n_indeterminate;
+	_Atomic int64_t indeterminate[INDETERMINATE];
+	_Atomic int64_t highest; /* the highest bit that is set in a bitmap */
+	/* a bit for each value: it must be present; it was popped or overwritten since */
+	_Atomic uint64_t expected[VALUES / 64], removed[VALUES / 64];
+	struct batch_ring rings[]; /* by instance */
+};
+
+struct ledger {
+	enum object object;
+	int64_t base;
+	size_t size;
+	struct ledger_memory *m;
+};
+
+struct ledger *ledger__new(enum object object, size_t n_instances, int64_t base)
+{
+	struct ledger *g = xcalloc(1, sizeof(*g));
+	pthread_mutexattr_t a;
+
+	g->object = object;
+	g->base = base;
+	g->size = sizeof(*g->m) + n_instances * sizeof(*g->m->rings);
+	g->m = shared__new(g->size);
+	pthread_mutexattr_init(&a);
+	pthread_mutexattr_setpshared(&a, PTHREAD_PROCESS_SHARED);
+	pthread_mutexattr_setrobust(&a, PTHREAD_MUTEX_ROBUST);
+	pthread_mutex_init(&g->m->lock, &a);
+	pthread_mutexattr_destroy(&a);
+	for (size_t k = 0; k < KEYS; k++)
+		g->m->current[k] = NOTHING;
+	return g;
+}
+
+void ledger__free(struct ledger *g)
+{
+	if (g)
+		shared__free(g->m, g->size);
+	free(g);
+}
+
+static void lock(struct ledger *g)
+{
+	if (pthread_mutex_lock(&g->m->lock) == EOWNERDEAD)
+		pthread_mutex_consistent(&g->m->lock);
+}
+
+static void mark(struct ledger *g, _Atomic uint64_t *bitmap, int64_t value)
+{
+	int64_t i = value - g->base, highest = g->m->highest;
+
+	if (i < 0 || i >= VALUES)
+		return;
+	bitmap[i / 64] |= 1ULL << i % 64;
+	while (highest < i && !atomic_compare_exchange_weak(&g->m->highest, &highest, i))
+		;
+}
+
+void ledger__expect(struct ledger *g, int64_t value)
+{
+	mark(g, g->m->expected, value);
+}
+
+static void add_to_batch(struct ledger *g, struct batch_ring *r, int64_t value)
+{
+	struct write_batch *b;
+	int64_t now;
+
+	lock(g);
+	now = clock__now();
+	b = &r->v[(r->n - 1) % BATCHES];
+	if (!r->n || now - b->first_ns >= BATCH_NS) {
+		b = &r->v[r->n++ % BATCHES];
+		b->first_ns = now;
+	}
+	b->last_ns = now;
+	b->value = value;
+	pthread_mutex_unlock(&g->m->lock);
+}
+
+int64_t ledger__current(const struct ledger *g, const struct request *rq)
+{
+	return g->m->current[rq->key % KEYS];
+}
+
+void ledger__enter(struct ledger *g, size_t instance, const struct request *rq,
+		   const struct response *a, int64_t overwritten)
+{
+	struct ledger_memory *m = g->m;
+
+	if (rq->action == ACTION_ADD && a->outcome == OUTCOME_UNKNOWN) {
+		lock(g);
+		m->indeterminate[m->n_indeterminate % INDETERMINATE] = rq->value;
+		m->n_indeterminate++;
+		pthread_mutex_unlock(&m->lock);
+	}
+	if (a->outcome != OUTCOME_OK)
+		return;
+	if (rq->action == ACTION_ADD)
+		add_to_batch(g, &m->rings[instance], rq->value);
+	if (rq->action == ACTION_ADD || rq->action == ACTION_PUSH)
+		mark(g, m->expected, rq->value);
+	if (rq->action == ACTION_POP)
+		mark(g, m->removed, a->value);
+	if (rq->action == ACTION_INC)
+		m->increments++;
+	if (rq->action == ACTION_WRITE || rq->action == ACTION_CAS) {
+		mark(g, m->removed, overwritten);
+		m->current[rq->key % KEYS] = rq->value;
+	}
+}
+
+int64_t ledger__missing(const struct ledger *g, const struct values *v)
+{
+	const struct ledger_memory *m = g->m;
+	const bool registers = g->object == OBJECT_REGISTER || g->object == OBJECT_CAS;
+	int64_t n = 0;
+
+	if (g->object == OBJECT_COUNTER)
+		return m->increments > values__max(v) ? m->increments - values__max(v) : 0;
+	/* A register lacks a write if it has no value, or one that was overwritten. */
+	for (size_t k = 0; k < KEYS; k++)
+		n += m->current[k] != NOTHING;
+	n = n > (int64_t)v->n ? n - (int64_t)v->n : 0;
+	for (int64_t i = 0; i <= m->highest / 64 && i < VALUES / 64; i++) {
+		uint64_t bits = registers ? m->removed[i] : m->expected[i] & ~m->removed[i];
+
+		for (; bits; bits &= bits - 1)
+			n += values__has(v, g->base + i * 64 + __builtin_ctzll(bits)) == registers;
+	}
+	return n;
+}
+
+uint64_t ledger__batches(const struct ledger *g, size_t instance)
+{
+	return g->m->rings[instance].n;
+}
+
+struct write_batch ledger__batch(struct ledger *g, size_t instance, uint64_t i)
+{
+	const struct batch_ring *r = &g->m->rings[instance];
+	struct write_batch b;
+
+	lock(g);
+	b = r->v[(r->n - i > BATCHES ? r->n : i) % BATCHES];
+	pthread_mutex_unlock(&g->m->lock);
+	return b;
+}
+
+int64_t ledger__next_indeterminate(const struct ledger *g, uint64_t *cursor)
+{
+	uint64_t n = g->m->n_indeterminate;
+
+	if (*cursor >= n)
+		return NOTHING;
+	if (n - *cursor > INDETERMINATE)
+		*cursor = n - INDETERMINATE;
+	return g->m->indeterminate[(*cursor)++ % INDETERMINATE];
+}

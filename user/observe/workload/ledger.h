@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * ledger.h: what the clients of a workload have written, in memory that all its workers share. It
+ * decides what is read during the run and for how long the run waits at its end. No verdict depends
+ * on it, because the judge uses the record. In a cluster it has only the writes of this node.
+ */
+#ifndef CHAOS_WORKLOAD_LEDGER_H
+#define CHAOS_WORKLOAD_LEDGER_H
+
+#include "systems/store.h"
+
+/* Writes to a set that one instance got acknowledged within 50 ms. The last represents them. */
+struct write_batch {
+	int64_t first_ns, last_ns; /* when the first and the last were acknowledged */
+	int64_t value;		   /* of the last */
+};
+
+struct ledger;
+
+/* @base is the lowest value that may be written. */
+struct ledger *ledger__new(enum object object, size_t n_instances, int64_t base);
+void ledger__free(struct ledger *g); /* accepts NULL */
+
+/* Return the value that @rq overwrites if it succeeds, or NOTHING. Call this before it is sent. */
+int64_t ledger__current(const struct ledger *g, const struct request *rq);
+/* Enter the response to @rq. @overwritten is what ledger__current() has returned. */
+void ledger__enter(struct ledger *g, size_t instance, const struct request *rq,
+		   const struct response *a, int64_t overwritten);
+/* @value was read, so it must stay, even if its write was never acknowledged. */
+void ledger__expect(struct ledger *g, int64_t value);
+/* Return how many writes the final read @v lacks. */
+int64_t ledger__missing(const struct ledger *g, const struct values *v);
+
+/* Return the number of batches of @instance so far. The newest may still grow. */
+uint64_t ledger__batches(const struct ledger *g, size_t instance);
+/* Return batch @i of @instance, or the oldest that is still stored. */
+struct write_batch ledger__batch(struct ledger *g, size_t instance, uint64_t i);
+/*
+ * Return the value of the next recent write to a set whose outcome is unknown, or NOTHING. @cursor
+ * starts at 0.
+ */
+int64_t ledger__next_indeterminate(const struct ledger *g, uint64_t *cursor);
+
+#endif

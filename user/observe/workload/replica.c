@@ -1,0 +1,239 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * replica.c: samples how far the server of an instance lags behind the acknowledged writes to a
+ * set. Each sample is a "replica" event, from which the judge computes staleness and convergence.
+ *
+ * Reading every value from every replica would multiply the load. So this assumes that the writes
+ * which were acknowledged at one instance reach a replica in that order: if it has a write, it has
+ * the earlier ones. A sample of a current replica is then one read, of the newest write of one
+ * instance after another. If that is missing, a binary search finds the oldest missing write, which
+ * is read until it arrives. The judge notices if other reads contradict the assumption.
+ *
+ * A sample also looks for a value whose write got no response. Once read, that must stay.
+ */
+#include "lib/cleanup.h"
+#include "lib/memory.h"
+#include "record/fields.h"
+#include "observe/workload/state.h"
+
+#define SAMPLE_EVERY_NS (100 * NS_PER_MS)
+/* With more instances the interval grows, so that all take 50 samples per second at most. */
+#define INSTANCES_AT_FULL_RATE 5
+/* A server that does not respond is sampled less often, so as not to add to a reconnect flood. */
+#define BACKOFF 3
+
+/* What the replica is known to have of the writes of one instance. */
+struct position {
+	uint64_t next;	   /* it has all batches before this one */
+	int64_t until_ns;  /* it has all writes that were acknowledged before this time */
+	int64_t newest;	   /* the newest value that was found, or NOTHING */
+	int64_t lacked_ns; /* when the read began that did not find @lacks; 0: it lacks none */
+	struct write_batch lacks;
+};
+
+struct replica_reader {
+	struct load *load;
+	struct load_worker *owner;
+	struct store *store;
+	struct position *positions; /* by instance */
+	size_t turn;		    /* the instance whose writes were read last */
+	uint64_t indeterminate;	    /* for ledger__next_indeterminate() */
+	int64_t read_ns;	    /* when the last read began */
+	bool failed;		    /* a read of this sample has failed */
+};
+
+/* Return whether the replica has @value. After a failure, nothing is read and it has none. */
+static bool has(struct replica_reader *r, int64_t value)
+{
+	const struct request rq = {.action = ACTION_FIND, .object = OBJECT_SET, .value = value};
+	struct response a;
+
+	r->failed |= halt__is_set(&r->owner->worker.halt);
+	if (r->failed)
+		return false;
+	r->read_ns = clock__now();
+	a = store__execute(r->store, &rq, r->read_ns + r->load->cfg.w.timeout_ns);
+	r->failed = a.outcome != OUTCOME_OK;
+	return !r->failed && a.found;
+}
+
+/* Read batch @i of @instance. If it is missing, it becomes the one that @p lacks. */
+static bool has_batch(struct replica_reader *r, size_t instance, uint64_t i, struct position *p)
+{
+	struct write_batch b = ledger__batch(r->load->ledger, instance, i);
+
+	if (has(r, b.value)) {
+		p->newest = b.value;
+		return true;
+	}
+	p->lacks = b;
+	p->lacked_ns = r->read_ns;
+	return false;
+}
+
+/* Update the position in the writes of @instance. */
+static void locate(struct replica_reader *r, size_t instance)
+{
+	struct ledger *g = r->load->ledger;
+	struct position p = r->positions[instance];
+	const int64_t now = clock__now();
+	const uint64_t n = ledger__batches(g, instance);
+	/* The oldest missing batch is one of lo to hi; n stands for none. */
+	uint64_t lo = p.next, hi = n, step = 1;
+	const bool lagged = p.lacked_ns;
+
+	p.lacked_ns = 0;
+	if (!lagged && n && ledger__batch(g, instance, n - 1).value != p.newest &&
+	    !has_batch(r, instance, n - 1, &p))
+		hi = n - 1;
+	/* A replica that lags has usually advanced little, so the search starts at its position. */
+	for (; (lagged || hi < n) && lo < hi; step *= 2) {
+		uint64_t i = lo + (step - 1 < (hi - lo) / 2 ? step - 1 : (hi - lo) / 2);
+
+		if (has_batch(r, instance, i, &p))
+			lo = i + 1;
+		else
+			hi = i;
+	}
+	/* One that has not advanced may have lost what it had, as after a restart. */
+	if (hi < n && hi && hi == p.next && !has_batch(r, instance, hi - 1, &p))
+		for (lo = 0, hi--; lo < hi;) {
+			uint64_t i = lo + (hi - lo) / 2;
+
+			if (has_batch(r, instance, i, &p))
+				lo = i + 1;
+			else
+				hi = i;
+		}
+	if (r->failed)
+		return;
+	/* The newest batch may still grow, so it is read again. */
+	p.next = hi < n || !n ? hi : n - 1;
+	p.until_ns = hi < n ? p.lacks.first_ns : now;
+	r->positions[instance] = p;
+}
+
+/* Return the position with the oldest missing write, or NULL. */
+static struct position *furthest_behind(const struct replica_reader *r)
+{
+	struct position *ret = NULL;
+
+	for (struct position *p = r->positions; p < r->positions + r->load->n_instances; p++)
+		if (p->lacked_ns && (!ret || p->lacks.last_ns < ret->lacks.last_ns))
+			ret = p;
+	return ret;
+}
+
+/* Return whether @instance has writes that were not looked for yet. */
+static bool has_news(const struct replica_reader *r, size_t instance)
+{
+	struct ledger *g = r->load->ledger;
+	uint64_t n = ledger__batches(g, instance);
+
+	return n && ledger__batch(g, instance, n - 1).value != r->positions[instance].newest;
+}
+
+static void update_positions(struct replica_reader *r, bool all)
+{
+	const size_t n = r->load->n_instances;
+	const int64_t start = clock__now();
+	struct position *behind = furthest_behind(r);
+	bool read = behind;
+
+	if (behind)
+		locate(r, (size_t)(behind - r->positions));
+	for (size_t k = 0, first = r->turn + 1; k < n; k++) {
+		const size_t i = (first + k) % n;
+
+		if (!r->positions[i].lacked_ns && !has_news(r, i)) {
+			locate(r, i); /* This reads nothing. */
+		} else if (!read) {
+			locate(r, i);
+			r->turn = i;
+			read = true;
+		}
+	}
+	while (!r->failed && furthest_behind(r) && furthest_behind(r)->lacked_ns < start)
+		locate(r, (size_t)(furthest_behind(r) - r->positions));
+	/* If it lags, the writes of another instance may have been missing for longer. */
+	for (size_t i = 0; i < n && !r->failed; i++) {
+		const struct position *p = &r->positions[i], *oldest = furthest_behind(r);
+		int64_t limit = oldest ? oldest->until_ns : all || behind ? start : 0;
+
+		if (p->until_ns < limit && p->lacked_ns < start)
+			locate(r, i);
+	}
+}
+
+static void record(const struct replica_reader *r, int64_t start_ns, int64_t found)
+{
+	const struct load *l = r->load;
+	const struct position *behind = furthest_behind(r);
+	const int64_t t0 = journal__shared_t0(l->journal);
+	json_t *o = json_object();
+	int64_t until = INT64_MAX;
+
+	for (size_t i = 0; i < l->n_instances; i++)
+		until = r->positions[i].until_ns < until ? r->positions[i].until_ns : until;
+	fields__string(o, "workload", l->cfg.w.name);
+	fields__string(o, "node", r->owner->instance.node);
+	fields__int(o, "has_until_ns", until - t0);
+	if (behind && behind->lacked_ns >= start_ns) {
+		fields__int(o, "lacks_from_ns", behind->lacks.last_ns - t0);
+		fields__int(o, "lacked_ns", behind->lacked_ns - t0);
+	}
+	if (found != NOTHING)
+		fields__int(o, "found", found);
+	journal__append(l->journal, EVENT_REPLICA, clock__now(), o);
+}
+
+/* @all: read the writes of all instances. Returns false if the server did not respond. */
+static bool sample(struct replica_reader *r, bool all)
+{
+	const int64_t start = clock__now();
+	int64_t value;
+
+	r->failed = false;
+	update_positions(r, all);
+	if (r->failed)
+		return false;
+	value = ledger__next_indeterminate(r->load->ledger, &r->indeterminate);
+	if (value != NOTHING && has(r, value))
+		ledger__expect(r->load->ledger, value);
+	else
+		value = NOTHING;
+	record(r, start, value);
+	return true;
+}
+
+bool replica__can_sample(const struct load *l)
+{
+	return l->journal && l->object == OBJECT_SET && !l->ops->no_reads &&
+	       (!l->cfg.custom || custom__find(l->cfg.custom, "set", "read"));
+}
+
+void *replica__sample(void *worker)
+{
+	struct load_worker *p = worker;
+	struct load *l = p->load;
+	const size_t n = l->n_instances;
+	/* Its number follows those of the clients, since a server may allow each only one session. */
+	const struct store_spec spec =
+		load__spec(l, p, (int)(l->cfg.w.max_clients + (size_t)(p - l->instances)));
+	_cleanup_free_ struct position *positions = xcalloc(n, sizeof(*positions));
+	struct replica_reader r = {.load = l, .owner = p, .positions = positions};
+	int64_t every = SAMPLE_EVERY_NS, due = l->pacing.start_ns;
+	bool responded = false;
+
+	if (n > INSTANCES_AT_FULL_RATE)
+		every = every * (int64_t)n / INSTANCES_AT_FULL_RATE;
+	for (size_t i = 0; i < n; i++)
+		positions[i].newest = NOTHING;
+	r.store = store__open(l->ops, &spec);
+	while (!halt__wait_until(&p->worker.halt, due)) {
+		responded = sample(&r, !responded);
+		due = cadence__next(due, responded ? every : BACKOFF * every, clock__now());
+	}
+	store__close(r.store);
+	return NULL;
+}
