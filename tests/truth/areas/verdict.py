@@ -1,17 +1,244 @@
 # SPDX-License-Identifier: GPL-2.0-only
-"""Expectations, defaults and the verdict: properties that hold for the whole table of metrics."""
-from compare import prop
+"""
+Expectations, defaults and the verdict: properties that hold for the whole table of metrics. The other areas compare the
+values with the truth. This one draws expectations around them, and derives each verdict from `chaos help verdict`.
+"""
+import math
+import operator
+import random
+import re
+
+import chaos
+from compare import defect, elements, prop, steps
+from scenario import add_fault, add_impairment, add_nodes, add_workload, family, isolate, uniform
+from truth import fault_windows
+
+OPERATORS = {'<=': operator.le, '<': operator.lt, '>=': operator.ge, '>': operator.gt, '==': operator.eq, '!=': operator.ne}
+# How a value may be written, and the size of that unit in the unit of its metric.
+UNITS = {'s': {'s': 1, 'ms': 1e-3}, 'ms': {'s': 1e3, 'ms': 1}, 'per_s': {'/s': 1, '/m': 1 / 60}, 'ratio': {'': 1, '%': 0.01},
+         'count': {'': 1}, 'bytes': {'': 1}}
+DRAWN = 24  # expectations for one record
+
+
+@family()
+def weakened(rng, s):
+    """A correct service, whose fault may hit nothing or lapse."""
+    add_nodes(s, 1, 1)
+    s['duration'] = 6 if s['real'] else rng.randint(9, 12)
+    add_workload(s, rng.choice(['http', 'kv']), ['c1'], 'n1', clients=4, timeout=0.5)
+    at, how = uniform(rng, 1.5, 2.5), rng.choice(['whole', 'unhit', 'impaired'])
+    fault = add_fault(s, 'partition', at, 1, sides=isolate(s, 'n1'), unhit=how == 'unhit')
+    if how == 'impaired' and not s['real']:
+        add_impairment(s, rng.choice(['lease_lapsed', 'window_missed']), fault['name'], at + 0.4, at + 0.8)
+    s['expect'] = rng.choice([[], ['duration > 1s'], ['recorder.lost_events == 0']])
+
+
+def is_weakened(t):
+    """Returns whether a fault was weaker than the experiment says, or None if the truth cannot tell."""
+    if t.s['impairments'] or any(f.hit is False for f in t.faults.values()):
+        return True
+    return None if t.real or any(f.hit is None for f in t.faults.values()) else False
+
+
+def values(rest, found, prefix=''):
+    """Yields the full path and the value of each element of a metric."""
+    if not rest:
+        yield prefix, found
+        return
+    name, bracket, key = rest[0]
+    if not isinstance(found, dict) or name not in found:
+        return
+    prefix = f'{prefix}.{name}'.lstrip('.')
+    if not bracket:
+        yield from values(rest[1:], found[name], prefix)
+        return
+    for index, element in elements(found[name], bracket, key).items():
+        yield from values(rest[1:], element, f'{prefix}[{index}]')
+
+
+def number(row, value):
+    if row['unit'] == 'string':
+        return value
+    return math.inf if value == 'never' else int(value[1]) if row['unit'] == 'level' else value
+
+
+class Drawn:
+    """An expectation with its limit near @value."""
+
+    def __init__(self, rng, row, path, value, window=''):
+        self.row, self.path, self.window, self.unit = row, path, window, None
+        self.op = rng.choice(['==', '!='] if row['unit'] in ('bool', 'string') else list(OPERATORS))
+        if row['unit'] == 'string':
+            self.limit = written = rng.choice(row['choices'] or [value or 'x', 'x'])
+        elif row['unit'] == 'bool':
+            self.limit = rng.random() < 0.5
+            written = str(self.limit).lower()
+        elif row['unit'] == 'level':
+            self.limit = rng.randint(0, 5)
+            written = f'L{self.limit}'
+        else:
+            self.unit, size = rng.choice(list(UNITS[row['unit']].items()))
+            around = abs(value) / size if isinstance(value, (int, float)) else 1
+            whole = row['unit'] in ('count', 'bytes')
+            limit = round(around * rng.choice([0.5, 0.99, 1.01, 2] + [1] * 2 * whole) + rng.choice([whole, 0.001]), 0 if whole else 3)
+            self.limit, written = limit * size, f'{limit:.{0 if whole else 3}f}{self.unit}'
+        self.text = f"{path}{' in ' * bool(window)}{window} {self.op} {written}"
+
+    def outcomes(self, value, bound):
+        """Returns the results that the value allows."""
+        x = number(self.row, value)
+        if not bound:
+            return {OPERATORS[self.op](x, self.limit)}
+        end = self.row['most'] or math.inf if bound == 'at least' else -math.inf if self.row['negative'] else 0
+        low, high = sorted([x, end])
+        return {OPERATORS[self.op](y, self.limit) for y in (low, high, self.limit) if low <= y <= high}
+
+    def shows_harm(self, value):
+        x = number(self.row, value)
+        if self.row['unit'] == 'string':
+            return self.row['good'] not in (None, x)
+        too_high = x > self.limit if x != self.limit else self.op == '<' or self.op == '!=' and x > 0
+        return self.row['worse'] == ('higher' if too_high else 'lower')
+
+    def verdicts(self, result, weak, in_doubt):
+        """Returns the verdicts that are right for @result, an element of "expectations"."""
+        value, found, subject = result['value'], result['found'] or '', self.row['subject']
+        bound = found[:8].strip() if found.startswith('at ') else None
+        outcomes = {True, False} if value is None else self.outcomes(value, bound)
+        if len(outcomes) > 1:
+            return {'unknown'}
+        if outcomes == {True}:
+            if weak and subject == 'system':
+                return {'unknown'}
+            return {'pass', 'unknown'} if in_doubt or self.window or weak is None else {'pass'}
+        if subject == 'run' or subject == 'system' and self.shows_harm(value) or weak is False:
+            return {'fail'}
+        return {'unknown'} if weak else {'fail', 'unknown'}
+
+
+def draw(t, run):
+    """Returns expectations on metrics from the whole table, each with the value that summary.json has for it."""
+    rng, drawn = random.Random(f"{t.s['seed']} expect"), []
+    for row in rng.sample(chaos.table('metrics'), 3 * DRAWN):
+        found = list(values(steps(row['path']), run.summary))
+        if row['any_percentile']:
+            found = [(row['path'][:-1] + rng.choice(['75', '99.5']), 10)]
+        if not found or len(drawn) == DRAWN:
+            continue
+        path, value = rng.choice(found)
+        window = rng.choice(row['windows']) if row['windows'] and t.faults and rng.random() < 0.2 else ''
+        window = window.replace('NAME', rng.choice(list(t.faults) or ['']))
+        drawn.append((Drawn(rng, row, path, value, window), None if path in run.summary['unknown'] else value))
+    return drawn
+
+
+def check_printed(e, result):
+    """The printed value is in the unit that was asked for, and on the same side of the limit as the value."""
+    if e.unit is None or result['value'] in (None, 'never'):
+        return
+    match = re.fullmatch(r'(?:at \w+ )?(-?[\d,.e+-]+) ?(.*)', result['found'])
+    printed = float(match[1].replace(',', '')) * UNITS[e.row['unit']][e.unit] if match else math.nan
+    value = result['value']
+    if not match or match[2] != e.unit or not abs(printed - value) <= 0.005 * abs(value) or \
+            not math.isclose(value, e.limit) and (printed - e.limit) * (value - e.limit) <= 0:
+        yield f"`{e.text}` prints {value} as `{result['found']}`"
+
+
+def metric_of(default):
+    return default['expr'].split()[0]
 
 
 @prop
-def unhit_fault_never_passes(t, run):
-    if run.summary['verdict'] == 'pass':
-        yield from (f'{name} hit nothing' for name, f in t.faults.items() if f.hit is False)
+def expectations_follow_the_rules(t, run):
+    if t.s['seed'] % 2:
+        return
+    drawn, weak = draw(t, run), is_weakened(t)
+    plain = run.judge(expect=[]) if t.s['expect'] else run.summary
+    s = run.judge(expect=[e.text for e, _ in drawn])
+    # Without any, a default is unknown for the same reasons as an expectation that is met.
+    in_doubt = any(d['verdict'] != 'pass' and d['reason'] for d in plain['defaults']) or plain['verdict'] == 'unknown'
+    for (e, value), result in zip(drawn, s['expectations']):
+        if not e.window and not e.row['any_percentile'] and result['value'] != value:
+            yield f"`{e.text}` is judged by {result['value']}, but summary.json has {value}"
+        if result['verdict'] not in e.verdicts(result, weak, in_doubt):
+            yield f"`{e.text}` is {result['verdict']}: found {result['found']}, reason {result['reason']}"
+        if result['verdict'] == 'unknown' and not result['reason']:
+            yield f'`{e.text}` is unknown without a reason'
+        yield from check_printed(e, result)
+    named = {re.sub(r'_(s|ms|per_s)$', '', e.path) for e, _ in drawn if not e.window}
+    kept = [d for d in plain['defaults'] if metric_of(d) not in named]
+    if s['defaults'] != kept:
+        yield f"the defaults are {[d['expr'] for d in s['defaults']]}, not {[d['expr'] for d in kept]}"
+    verdicts = {x['verdict'] for x in s['expectations'] + s['defaults']} | ({'unknown'} if weak else set())
+    if s['verdict'] != 'fail' if 'fail' in verdicts else s['verdict'] == 'fail' or 'unknown' in verdicts and s['verdict'] == 'pass':
+        yield f"the run is {s['verdict']} with the results {sorted(verdicts)}"
 
 
 @prop
-def harmless_expectation_keeps_fail(t, run):
-    if run.summary['verdict'] == 'fail' and t.s['seed'] % 4 == 0:
-        verdict = run.judge(expect=t.s['expect'] + ['duration > 1s'])['verdict']
-        if verdict != 'fail':
-            yield f'`duration > 1s` turns fail into {verdict}'
+def windows_count_their_own_writes(t, run):
+    if t.real or t.s['seed'] % 4 != 1 or not t.workloads('kv') or not fault_windows(t):
+        return
+    start, end = fault_windows(t)[0][0], fault_windows(t)[-1][1]
+    if end >= t.end or t.s['impairments']:
+        return
+    acked = [a.ended for a in t.attempts if a.op == 'add' and a.outcome == 'ok']
+    windows = {'baseline': (0, start), 'fault': (start, end)}
+    s = run.judge(expect=[f'writes.acked in {name} > 0' for name in windows])
+    for (name, (low, high)), result in zip(windows.items(), s['expectations']):
+        least, most = (sum(low + slack <= x < high - slack for x in acked) for slack in (t.slack, -t.slack))
+        if not least <= (result['value'] or 0) <= most:
+            yield f"{result['value']} writes in {name}, not {least}"
+
+
+@prop
+def weakened_fault_never_passes(t, run):
+    if is_weakened(t) and run.summary['verdict'] == 'pass':
+        yield 'a fault hit nothing or was impaired'
+
+
+@prop
+def another_expectation_never_gives_a_pass(t, run):
+    """All that pass are added at once, except those on the metrics that did not pass."""
+    if run.summary['verdict'] == 'pass' or t.s['seed'] % 4 != 3:
+        return
+    unmet = {metric_of(d) for d in run.summary['defaults'] if d['verdict'] != 'pass'}
+    more = [f'{re.sub(r"_s$", "", path)} != 1234567' + {'s': 's', 'ms': 'ms'}.get(row['unit'], '')
+            for row in chaos.table('metrics') if row['unit'] in UNITS and not row['label']
+            for path, value in list(values(steps(row['path']), run.summary))[:1]
+            if value is not None and path not in run.summary['bounds']]
+    s = run.judge(expect=t.s['expect'] + [text for text in more if text.split()[0] not in unmet])
+    if s['verdict'] != run.summary['verdict']:
+        yield f"expectations that hold turn {run.summary['verdict']} into {s['verdict']}"
+
+
+@prop
+def longer_run_of_a_correct_system_never_fails(t, run):
+    if t.real or t.s['script'] or t.s['queue'] or run.summary['verdict'] != 'pass' or t.s['seed'] % 3:
+        return
+    if any(f['at'] + (f['every'] or 0) * (f['times'] - 1) + f['for'] > t.s['duration'] for f in t.s['faults']):
+        return  # the longer run would have more of the fault
+    _, longer = chaos.run_virtual({**t.s, 'duration': 2 * t.s['duration']})
+    if longer.summary['verdict'] == 'fail':
+        yield f"twice the duration fails: {longer.summary['verdict_reasons']}"
+
+
+@prop
+def unknown_values_have_a_reason(t, run):
+    for row in chaos.table('metrics') if t.s['seed'] % 8 == 0 else []:
+        for path, value in values(steps(row['path']), run.summary):
+            if value is None and not run.summary['unknown'].get(path):
+                yield f'{path} is null without a reason'
+
+
+VERDICT = 'user/judge/verdict/verdict.c'
+defect('verdict: any expectation removes the defaults', VERDICT,
+       'if (!json_object_get(x->replaced, json__text(d, "path", "")))', 'if (!json_object_size(x->replaced))',
+       family='weakened', caught_by='expectations_follow_the_rules')
+defect('verdict: an expectation hides a fault that hit nothing', VERDICT,
+       '\tcheck_faults(h, d);', '\tif (!h->expect.n)\n\t\tcheck_faults(h, d);',
+       family='weakened', caught_by='weakened_fault_never_passes')
+defect('verdict: impairments are not read', VERDICT, 'i < h->n_impairments; i++', 'i < h->n_impairments && false; i++',
+       family='weakened', caught_by='weakened_fault_never_passes')
+defect('verdict: a value is not printed in the unit that was asked for', 'user/judge/verdict/expect.c',
+       'add_number(&t, v.number / e->scale, e->number / e->scale);', 'add_number(&t, v.number, e->number);',
+       family='weakened', caught_by='expectations_follow_the_rules')

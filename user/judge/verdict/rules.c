@@ -5,28 +5,34 @@
  * none, or if that test does not exist.
  */
 #include "judge/verdict/verdict.h"
+#include "judge/verdict/defaults.h"
+#include "judge/verdict/metrics.h"
 #include "lib/cleanup.h"
+#include "lib/json.h"
 
 #include <stdio.h>
 #include <string.h>
 
 static const struct {
 	const char *heading, *rule; /* one of them is NULL */
+	bool lists_defaults;
 } rules[] = {
 	{.heading = "The verdict"},
 	/* test: defaults_fail_a_run_without_expectations */
 	{.rule = "A run fails if an expectation or a default is not met."},
 	/* test: vacuous_passes_are_unknown */
-	{.rule = "It is unknown if nothing failed but an expectation is inconclusive."},
-	/* test: vacuous_passes_are_unknown */
-	{.rule = "An inconclusive default makes a run unknown only if the experiment has no expectations."},
-	/* test: an_expectation_replaces_its_default */
-	{.rule = "An expectation on the same quantity replaces the default."},
+	{.rule = "It is unknown if nothing failed, but an expectation or a default lacks its evidence."},
+	/* test: a_default_needs_its_evidence */
+	{.rule = "A default that does not apply to the experiment is omitted. One that applies is judged with or without `expect`."},
+	/* test: only_the_same_value_replaces_a_default */
+	{.rule = "A default is replaced only by an expectation on the same metric and the same element, without a window."},
 	/* test: allowed_defaults_do_not_fail */
-	{.rule = "A default that is listed in `allow:` does not fail the run."},
+	{.rule = "A default that `allow:` names, by its metric or by a group such as `split_brain`, does not count. If it is not met, it is reported as allowed."},
+	/* test: a_bound_decides_one_side */
+	{.rule = "If only a bound of a value is known, an expectation is decided if it is met by all values within the bound, or by none. `never` is longer than any time."},
 	/* test: nothing_was_observed */
 	{.rule = "A run that observed nothing passes, and reports that nothing was judged."},
-	{.heading = "Defaults"},
+	{.heading = "Defaults", .lists_defaults = true},
 	/* test: defaults_fail_a_run_without_expectations */
 	{.rule = "No acknowledged write to a set is lost, and the set contains no value that was never written."},
 	/* test: a_violated_check */
@@ -35,6 +41,8 @@ static const struct {
 	{.rule = "Two simultaneous leaders do not both accept writes (the level is below L3)."},
 	/* test: one_term_has_one_leader */
 	{.rule = "A term has at most one leader, no matter how far apart in time two claims are."},
+	/* test: a_failed_probe_fails_the_run */
+	{.rule = "Every probe passes."},
 	/* test: an_outage_without_a_fault */
 	{.rule = "While no fault is active, no workload has an outage of more than 10 s."},
 	/* test: clients_that_are_late */
@@ -56,8 +64,12 @@ static const struct {
 	{.rule = "The run did not complete, or events were lost."},
 	/* test: why_a_fault_hit_nothing */
 	{.rule = "A fault was never armed, or hit no packet. The likely reason is reported."},
-	/* test: vacuous_passes_are_unknown */
-	{.rule = "No write, read or request succeeded."},
+	/* test: an_impaired_fault_never_passes */
+	{.rule = "A fault was not in effect for all of its window, or missed packets."},
+	/* test: a_weak_fault_explains_missing_damage */
+	{.rule = "After such a fault, only harm fails the run. An expectation that asks for damage, or is about the fault itself, is unknown."},
+	/* test: each_workload_needs_a_success */
+	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
 	/* test: two_leaders_without_a_client */
 	{.rule = "Several nodes claimed leadership for more than 1 s, without epochs, and no client wrote to one of them."},
 	/* test: vacuous_passes_are_unknown */
@@ -113,6 +125,18 @@ static void print_wrapped(FILE *f, const char *s)
 	fputc('\n', f);
 }
 
+static void print_defaults(FILE *f)
+{
+	for (size_t i = 0; i < metric_table_size; i++) {
+		const struct metric *m = &metric_table[i];
+		json_auto_t *d = m->by_default ? default__json(m, m->path) : NULL;
+
+		if (d)
+			fprintf(f, "    %s\n", json__text(d, "expr", ""));
+	}
+	fputs("  `chaos help METRIC` defines each of them. In words:\n", f);
+}
+
 void verdict__print_rules(FILE *f)
 {
 	fputs("How a run is judged.\n", f);
@@ -121,5 +145,7 @@ void verdict__print_rules(FILE *f)
 			fprintf(f, "\n%s\n", rules[i].heading);
 		else
 			print_wrapped(f, rules[i].rule);
+		if (rules[i].lists_defaults)
+			print_defaults(f);
 	}
 }

@@ -835,6 +835,11 @@ static void run_checker(struct checks *c, enum checker checker, const char *suff
 
 	if (c->incomplete && (checker == CHECKER_REGISTER || checker == CHECKER_SET))
 		drop_unwritten_reads(c);
+	if (!c->n && !c->n_explained && !c->is_segment) {
+		add_result(c, suffix, check, "unknown", NULL, "there was no operation to check",
+			   out);
+		return;
+	}
 	r = check__history(checker, c->ops, c->n, NULL, &names, &res, &err);
 	if (r) {
 		add_result(c, suffix, check, "unknown", NULL, err.msg, out);
