@@ -32,6 +32,6 @@ holds "two Primary components for more than 10 s" "$r.must_overlap_s > 10" "$r.m
 holds "each side lacks the writes that the other acknowledged" \
 	'.writes.unreplicated / .writes.acked > 0.2 and .writes.lost == 0' .writes
 holds "the nodes differ in the end" '.writes.diverged == true' .writes
-holds "the findings report both" '.findings | any(test("Split brain \\(L5\\)")) and any(test("still differed"))' .findings
+holds "the findings report both" '.findings | any(test("^Split brain.*\\(L5\\)")) and any(test("still differed"))' .findings
 
 finish

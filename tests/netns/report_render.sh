@@ -83,7 +83,7 @@ shape()
 
 # Lanes: one per fault; role, writes and traffic per node; two for latency.
 shape redis 12 fail redis
-like "redis: the one-line summary" 'class="lead">n1 and n2 both claimed redis for 22\.5&nbsp;s; 765 of 5,254 acknowledged writes were lost' "$page"
+like "redis: the headline" 'class="lead">Split brain, in which both sides accepted writes.*: n1 and n2 both claimed redis for 22\.5' "$page"
 like "redis: lost writes can be navigated" 'id="lost-label">765 lost writes' "$page"
 like "redis: lost writes are shown next to the lane" '765 of them lost' "$page"
 shape etcd 12 pass etcd

@@ -89,9 +89,17 @@ void cli__print_summary(const json_t *summary, const char *dir)
 
 	printf("\nVerdict: %s%s%s\n", colour(verdict ?: "", tty), verdict ?: "?",
 	       tty ? "\033[0m" : "");
-	json_array_foreach(json_object_get(summary, "findings"), i, x)
-		if (json_is_string(x))
-			print_wrapped("  - ", json_string_value(x));
+	json_array_foreach(json_object_get(summary, "findings"), i, x) {
+		const json_t *details =
+			json_array_get(json_object_get(summary, "finding_details"), i);
+		bool bold = tty && !strcmp(json__text(details, "severity", ""), "error");
+
+		if (!json_is_string(x))
+			continue;
+		fputs(bold ? "\033[1m" : "", stdout);
+		print_wrapped("  - ", json_string_value(x));
+		fputs(bold ? "\033[0m" : "", stdout);
+	}
 	print_expectations("Expectations:", json_object_get(summary, "expectations"), tty);
 	print_expectations("By default:", json_object_get(summary, "defaults"), tty);
 	if (dir) {

@@ -60,6 +60,7 @@ static const struct field_spec fault_plan[] = {
 	{"mechanism", STRING, MERGE(JOIN), .help = "How it is injected."},
 	{"waits_for", STRING, .help = "The event that triggers it; it then has no planned windows."},
 	{"processes_of", ARRAY(NODE), .help = "The nodes whose processes it affects."},
+	{"filtered", BOOL, .help = "It affects only the packets that its `match` selects."},
 	{"written_as", STRING,
 	 .help = "The fault in the experiment file, if several recorded faults stand for it."},
 	{0},
@@ -109,6 +110,7 @@ static const struct field_spec workload_plan[] = {
 	{"retry", OBJECT(retry_plan), .help = "How a failed attempt is retried."},
 	{"connections", ONE_OF("keep", "new"), .help = "Whether each attempt opens a new connection."},
 	{"target", NODE, .help = "The endpoint that all clients send to; without it, each uses its own node."},
+	{"routes", BOOL, .help = "Its clients may use other servers than their own or the target."},
 	{"ordered", BOOL, .help = "The queue must be FIFO."},
 	{0},
 };

@@ -137,6 +137,8 @@ static void properties(struct text *t, const struct history *h, const json_t *su
 
 	text__add(t, "    <properties>\n");
 	property(t, "verdict", json__text(summary, "verdict", "unknown"));
+	property(t, "headline",
+		 json_string_value(json_array_get(json_object_get(summary, "findings"), 0)));
 	property(t, "status", json__text(summary, "status", "unknown"));
 	property(t, "seed", s);
 	property(t, "run_id", h->run_id);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "run/run_event.h"
+#include "systems/system.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 
@@ -46,14 +47,9 @@ static json_t *fault_sides(const struct experiment *e, size_t fault)
  */
 static json_t *written_as(const struct fault *f)
 {
-	const char *endpoint = f->only_if.endpoint;
-	const size_t n = strlen(f->name), tail = endpoint ? strlen(endpoint) + 1 : 0;
-	json_t *name = endpoint && n > tail ? json_stringn(f->name, n - tail) : NULL;
+	const size_t n = fault__written_length(f);
 
-	if (name && fault__has_name(f, json_string_value(name)))
-		return name;
-	json_decref(name);
-	return NULL;
+	return f->name[n] ? json_stringn(f->name, n) : NULL;
 }
 
 static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, size_t i)
@@ -71,6 +67,8 @@ static json_t *fault_json(const struct plan *plan, const struct dataplane *dp, s
 		      plan__edges(plan, i), "sides", fault_sides(e, i), "mechanism",
 		      fault__is_process(f) ? "signals" : mechanism, "written_as", written_as(f),
 		      "waits_for", fault__event(f, event, sizeof(event)));
+	if (!fault__is_process(f) && !match__is_any(&f->match))
+		json_object_set_new(o, "filtered", json_true());
 	if (fault__is_process(f))
 		json_object_set_new(o, "processes_of", names_json(f->to.names, f->to.n));
 	return o;
@@ -142,12 +140,25 @@ static json_t *workload_json(const struct workload *w)
 				      : "even");
 }
 
+static bool routes(const struct experiment *e, const struct workload *w)
+{
+	for (size_t i = 0; i < e->n_systems; i++)
+		if (!strcmp(e->systems[i].name, w->system) && e->systems[i].workload)
+			return custom__names_servers(e->systems[i].workload);
+	return system__routes(w->system);
+}
+
 static json_t *workloads_json(const struct experiment *e)
 {
 	json_t *a = json_array();
 
-	for (size_t i = 0; i < e->n_workloads; i++)
-		json_array_append_new(a, workload_json(&e->workloads[i]));
+	for (size_t i = 0; i < e->n_workloads; i++) {
+		json_t *o = workload_json(&e->workloads[i]);
+
+		if (routes(e, &e->workloads[i]))
+			json_object_set_new(o, "routes", json_true());
+		json_array_append_new(a, o);
+	}
 	return a;
 }
 

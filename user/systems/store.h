@@ -111,6 +111,7 @@ struct store_ops {
 	const char *options; /* the keys of a workload that this driver uses, as "user password" */
 	bool no_reads;	     /* it cannot read single values, only list all at the end */
 	bool appends;	     /* an add that is sent twice is stored twice, so it is not retried */
+	bool routes;	     /* it chooses the server by itself, or follows redirections */
 	bool only_requests;  /* http: it stores nothing, and the other members are unused */
 	uint16_t port;	     /* default */
 	int64_t lease_ns;    /* of a lock; 0: LOAD_LEASE_NS */

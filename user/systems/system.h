@@ -49,6 +49,7 @@ DECLARE_SYSTEM(custom) /* a system described in `systems:`; it has no name of it
 extern const struct system *const systems[];
 extern const size_t n_systems;
 
+bool system__routes(const char *name);		     /* see store_ops.routes */
 const struct system *system__find(const char *name); /* NULL if it is not built in */
 /* Return whether the space-separated @list contains @name. @list may be NULL. */
 bool system__has(const char *list, const char *name);

@@ -199,3 +199,10 @@ struct response store__list(struct store *s, int64_t deadline_ns, struct values 
 	s->ops->list(s, ret, &a);
 	return a;
 }
+
+bool system__routes(const char *name)
+{
+	const struct system *s = system__find(name);
+
+	return s && s->store && s->store->routes;
+}

@@ -1,51 +1,603 @@
 # SPDX-License-Identifier: GPL-2.0-only
-"""Claims, split brains and failovers."""
+"""Claims, split brains, failovers, minorities and VRRP."""
 import itertools
-from collections import namedtuple
+from collections import Counter, namedtuple
 
-from compare import UNKNOWN, between, metric
-from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
-from truth import fact
-from virtual.probes import RESOURCE
+from compare import ANY, NEVER, UNKNOWN, at_least, between, defect, finding, metric, near, one_of, prop
+from scenario import FOREVER, add_episode, add_fault, add_nodes, add_workload, edges, family, isolate, nodes, uniform
+from truth import fact, fault_windows
+from virtual.harness import extension
+from virtual.probes import RESOURCE, ROLE_TIMEOUT
+from virtual.world import ns
 
 Claim = namedtuple('Claim', 'node epoch start end')
+Failover = namedtuple('Failover', 'at heal old new')
+OF_RESOURCE = 'split_brain.resources[resource].'
+GRACE = 1  # writes count for L5 only so long after the heal
+LEADERLESS = 0.5  # a shorter time without a leader is not reported
+
+# ---- scenarios ----
+
+
+def add_clients(rng, s):
+    """On the servers, or on a node of their own, from which they use a server that may be on any side."""
+    if not s['clients']:
+        some = s['servers'] if rng.random() < 0.7 else sorted(rng.sample(s['servers'], 2))
+        add_workload(s, 'kv', some, rate=8 * len(some), timeout=0.5)
+        return
+    for target in rng.sample(s['servers'], 2):
+        w = add_workload(s, 'kv', ['c1'], target, rate=10, timeout=0.5)
+        w['routes'] = not s['real'] and rng.random() < 0.25
+
+
+def cut_off(rng, s, *some):
+    """The client's node is on either side, or reaches both."""
+    sides = [list(some), [n for n in s['servers'] if n not in some]]
+    if s['clients'] and (side := rng.choice([0, 1, None, None])) is not None:
+        sides[side] += s['clients']
+    return sides
+
+
+def deposed(rng, at):
+    return {'deposed': at, 'then': rng.choice(['refuse', 'hang', 'merge', 'keep', 'discard'])}
 
 
 @family(weight=2)
 def failover(rng, s):
-    """The leader is isolated, and another node takes over."""
-    add_nodes(s, 3)
+    """The leader is cut off, and another node takes over. The old one may go on claiming, and may accept writes."""
+    add_nodes(s, 3 if s['real'] else rng.choice([3, 3, 5]), rng.random() < 0.4)
     s['duration'], s['roles'] = 7 if s['real'] else rng.randint(10, 14), 0.1
     at, length = uniform(rng, 1, 2), uniform(rng, 2, s['duration'] / 2.5)
-    add_fault(s, 'partition', at, length, sides=isolate(s, 'n1'))
-    add_workload(s, 'kv', s['servers'], rate=24)
-    add_episode(s, 'lead', ['n1'], 0, round(at + uniform(rng, 0.3, length + 2), 3), epoch=1, deposed=at,
-                then=rng.choice(['refuse', 'hang', 'merge', 'keep', 'discard']))
-    add_episode(s, 'lead', ['n2'], round(at + uniform(rng, 0.5, 1.5), 3), epoch=2)
+    add_fault(s, 'partition', at, length, sides=cut_off(rng, s, 'n1', *['n5'] * (len(s['servers']) == 5)))
+    add_clients(rng, s)
+    epochs = rng.choice([(1, 2)] * 4 + [(None, None)] * 2 + [(1, 1)] * (not s['real']))
+    end = round(at + uniform(rng, 0.3, length + 3), 3) if rng.random() < 0.85 else FOREVER
+    add_episode(s, 'lead', ['n1'], 0, end, epoch=epochs[0], **deposed(rng, at))
+    if rng.random() < 0.92:
+        add_episode(s, 'lead', ['n2'], round(at + uniform(rng, 0.5, 1.9), 3), epoch=epochs[1])
+
+
+@family(real=False)
+def elections(rng, s):
+    """Several faults, each on the leader, on a follower or on a link, and elections that no fault has caused."""
+    add_nodes(s, 3)
+    s['duration'], s['roles'] = 22, 0.2
+    add_workload(s, 'kv', s['servers'], rate=12, timeout=0.5)
+    leader, epoch = 'n1', 5
+    term = add_episode(s, 'lead', [leader], epoch=epoch)
+    for at in (uniform(rng, 1, 2), uniform(rng, 8, 9), uniform(rng, 15, 16)):
+        length, other = uniform(rng, 2.5, 3.5), rng.choice([n for n in s['servers'] if n != leader])
+        kind = rng.choice(['leader', 'leader', 'kill', 'pause', 'follower', 'bridge', 'none'])
+        if kind in ('leader', 'follower'):
+            add_fault(s, 'partition', at, length, sides=isolate(s, leader if kind == 'leader' else other))
+        elif kind == 'bridge':
+            add_fault(s, 'partition', at, length, sides=[[leader], [other]])
+        elif kind != 'none':
+            add_fault(s, kind, at, length, target=leader)
+        if kind in ('follower', 'bridge') and rng.random() < 0.7:
+            continue
+        term.update(to=round(at + uniform(rng, 0.5, 2 if kind in ('kill', 'pause') else 5), 3))
+        if kind == 'leader':
+            term.update(deposed(rng, at))
+        leader, epoch = other, epoch + 1 if rng.random() < 0.95 else epoch - 3
+        term = add_episode(s, 'lead', [leader], round(at + uniform(rng, 0.5, 2.2), 3), epoch=max(epoch, 1))
+
+
+@extension
+def hide_targets(world):
+    """A client that chooses the server by itself: the record does not say which one it used."""
+    for spec, entry in zip(world.s['workloads'], world.header['workloads']):
+        if spec.get('routes'):
+            entry.update(target=None, routes=True)
+
+
+ADVERTISEMENT, VRID, ADDRESS = 0.1, 51, '10.0.0.100'
+
+
+@family(weight=0.4, real=False)
+def vrrp(rng, s):
+    """Each leader is a VRRP master, which announces the virtual address."""
+    add_nodes(s, 2)
+    s['duration'], s['roles'], s['vrrp'] = 8, 0.1, True
+    at = uniform(rng, 1, 2)
+    add_episode(s, 'lead', ['n1'], 0, round(at + uniform(rng, 0.2, 3), 3), epoch=None)
+    if rng.random() < 0.8:
+        add_episode(s, 'lead', ['n2'], round(at + uniform(rng, 0.5, 2), 3), epoch=None)
+
+
+@extension
+def advertise(world):
+    previous = None
+    for term in world.s['script'] if world.s.get('vrrp') and world.s['roles'] else ():
+        node, end = term['nodes'][0], min(term['to'], world.s['duration'])
+        mac = '02:00:00:00:00:0' + node[1]
+        sender = {'resource': RESOURCE, 'node': node, 'vrid': VRID, 'family': 4, 'mac': mac, 'source': '10.0.0.' + node[1],
+                  'priority': 100, 'interval_ns': ns(ADVERTISEMENT), 'from_ns': ns(term['from']), 'adverts': 1}
+        world.record('vrrp_sender', term['from'], event='appeared', to_ns=ns(term['from']), **sender)
+        world.record('vrrp_sender', end, event='stopped', to_ns=ns(end), **sender)
+        world.record('garp', term['from'], resource=RESOURCE, node='n1', address=ADDRESS, mac=mac, was=previous)
+        previous = mac
+
+
+# ---- what the log implies ----
 
 
 @fact
 def claims(t):
-    found, began = [], {}
-    for e in t.entries('lead', 'resign', 'exit', 'killed'):
+    """A paused server claims nothing, and one whose term has expired resigns as soon as it resumes."""
+    found, began, paused = [], {}, {}
+    for e in t.entries('lead', 'resign', 'exit', 'killed', 'paused', 'resumed'):
         if e.kind == 'lead':
-            began[e.node] = e
+            began[e.node] = e.epoch, max(e.t, 0)
+        elif e.kind == 'resumed':
+            if e.node in paused:
+                began[e.node] = paused.pop(e.node), e.t
         elif lead := began.pop(e.node, None):
-            found.append(Claim(e.node, lead.epoch, max(lead.t, 0), e.t))
-    found += [Claim(e.node, e.epoch, max(e.t, 0), FOREVER) for e in began.values()]
-    return sorted(found, key=lambda c: c.start)
+            found.append(Claim(e.node, *lead, e.t))
+            if e.kind == 'paused':
+                paused[e.node] = lead[0]
+    found += [Claim(node, *lead, FOREVER) for node, lead in began.items()]
+    return sorted((c for c in found if c.end - c.start > 0.01 and c.start < t.finished), key=lambda c: c.start)
+
+
+def error(t):
+    """How far a sample can be from a change."""
+    return t.s['roles'] + t.slack + 0.001
 
 
 @fact
-def overlaps(t):
-    both = ((max(a.start, b.start), min(a.end, b.end, t.end)) for a, b in itertools.combinations(claims(t), 2))
-    return [(start, end) for start, end in both if start < end]
+def stops(t):
+    """Returns (node, start, end) for each time in which a server was dead or paused."""
+    found, since = [], {}
+    for e in t.entries('exit', 'killed', 'paused', 'resumed', 'start'):
+        if e.kind not in ('resumed', 'start'):
+            since.setdefault(e.node, e.t)
+        elif e.node in since:
+            found.append((e.node, since.pop(e.node), e.t))
+    return found + [(node, start, t.end) for node, start in since.items() if start < t.end]
 
 
-@metric('split_brain.resources[resource].must_overlap_s')
+@fact
+def observed(t):
+    """Whether every server that stopped had clients, without which nobody can tell that it did not lead."""
+    return all(end - start > 2 and any(node in w['nodes'] and not w['target'] for w in t.workloads('kv'))
+               for node, start, end in stops(t))
+
+
+def of_roles(function):
+    """The value needs role probes."""
+    return lambda t: UNKNOWN if not t.s['roles'] else function(t) if observed(t) else ANY
+
+
+def resource_metric(name):
+    return lambda function: metric(OF_RESOURCE + name)(of_roles(lambda t: {RESOURCE: function(t)})) and function
+
+
+def role_finding(name):
+    return lambda function: finding(name)(lambda t: of_roles(function)(t) or False)
+
+
+@fact
+def overlaps(t, margin=0):
+    """Returns (start, end, nodes) for each pair of claims that overlap after `margin` was added at both their ends."""
+    both = ((max(max(a.start, b.start) - margin, 0), min(min(a.end, b.end, t.finished) + margin, t.end), {a.node, b.node})
+            for a, b in itertools.combinations(claims(t), 2) if a.node != b.node)
+    return [x for x in both if x[0] < x[1]]
+
+
+def overlap_time(t, margin, start=0, end=FOREVER):
+    times = sorted({start, end} | {x for o in overlaps(t, margin) for x in o[:2] if start < x < end})
+    return sum(b - a for a, b in zip(times, times[1:]) if any(o[0] <= a and b <= o[1] for o in overlaps(t, margin)))
+
+
+@fact
+def cuts(t):
+    """The windows after which there is a heal: those of the partitions, or without one those of all faults."""
+    return sorted(w for f in t.faults.values() if f.spec['kind'] == 'partition' for w in f.windows) or fault_windows(t)
+
+
+def healed(t, margin):
+    """Yields the time from each heal to the next cut, if there was an overlap before that heal."""
+    for (start, end), (following, _) in zip(cuts(t), cuts(t)[1:] + [(FOREVER, 0)]):
+        if overlap_time(t, margin, start, end):
+            yield end, following
+
+
+def reachable(t, node, start, end):
+    """Returns the nodes that a request from `node` could reach, also through other servers, from `start` to `end`."""
+    cut = {e for f in t.faults.values() if f.spec['kind'] == 'partition' and any(a <= start and end <= b for a, b in f.windows)
+           for e in edges(f.spec)}
+    found = {node}
+    for _ in nodes(t.s):
+        found |= {b for a in found for b in t.s['servers'] if (a, b) not in cut}
+    return found & set(t.s['servers'])
+
+
+def hidden(t, attempt):
+    return any(w['name'] == attempt.workload and w.get('routes') for w in t.workloads())
+
+
+def lost_data(t):
+    """Returns whether acknowledged writes are certainly lost, and whether any replica lacks one at the end."""
+    copies = Counter()
+    for e in t.entries('apply'):
+        copies[e.node, e.workload, e.value] += e.copies if e.t < t.finished - 0.6 else 0
+    holders = [sum(copies[n, a.workload, a.value] > 0 for n in t.s['servers']) for a in t.attempts
+               if a.op == 'add' and a.outcome == 'ok' and a.ended < t.finished - 0.7]
+    return 0 in holders, any(n < len(t.s['servers']) for n in holders)
+
+
+@fact
+def level(t, certain):
+    """
+    The lowest level that the probes and the clients cannot have missed, or the highest that the log allows. Only a leader
+    accepts writes, so the node that acknowledged one is its side.
+    """
+    margin = -error(t) if certain else t.slack
+    found = 0
+    for start, end, leaders in overlaps(t, margin):
+        served = [a for a in t.attempts if a.outcome == 'ok' and a.op != 'request' and start <= a.sent and a.ended <= end]
+        if certain:
+            served = [a for a in served if a.server in leaders and
+                      (not hidden(t, a) or reachable(t, a.node, a.sent, a.ended) & leaders == {a.server})]
+        writes = [a for a in served if a.op == 'add']
+        found = max(found, 2 if any(a.op == 'read' and not a.found for a in served) else 1)
+        if len({a.server for a in writes}) > 1:
+            found = max(found, 4 if lost_data(t)[not certain] else 3)
+        if any(len({a.server for a in writes if heal + GRACE - margin < a.sent and a.ended < following}) > 1
+               for heal, following in healed(t, margin)):
+            found = 5
+    return found
+
+
+def levels(t):
+    """A level below L3 is only a lower bound if the clients hide their server."""
+    names = [f'L{n}' for n in range(level(t, True), level(t, False) + 1)]
+    if any(w.get('routes') for w in t.workloads()) or stops(t):
+        names += [at_least(name) for name in names if name in ('L1', 'L2')]
+    return one_of(*names)
+
+
+metric('split_brain.level')(of_roles(levels))
+resource_metric('level')(levels)
+resource_metric('system')(lambda t: ANY if t.real else 'truth')
+
+
+def level_is(t, *wanted):
+    possible = set(range(level(t, True), level(t, False) + 1))
+    if not possible <= set(wanted):
+        return ANY if possible & set(wanted) else False
+    return rf"L[{''.join(map(str, possible))}]\)" if 0 not in possible else True
+
+
+role_finding('split_brain.writes')(lambda t: level_is(t, 3, 4, 5))
+role_finding('split_brain.stale_reads')(lambda t: level_is(t, 2))
+role_finding('split_brain.claims')(lambda t: level_is(t, 1))
+
+
+@role_finding('split_brain.none')
+def _(t):
+    if same_epoch(t) is ANY:
+        return ANY
+    return len(t.s['servers']) > 1 and not same_epoch(t) and level_is(t, 0)
+
+
+@resource_metric('must_overlap_s')
 def _(t):
     """It is never more than the truth, and misses at most one sampling interval at each end of an overlap."""
+    return between(overlap_time(t, -error(t)), overlap_time(t, t.slack))
+
+
+@resource_metric('may_overlap_s')
+def _(t):
+    unseen = len(stops(t)) + (sum(c.end > t.end for c in claims(t)) > 1)  # claims that end with their last sample
+    return between(overlap_time(t, -t.slack) - unseen * error(t), overlap_time(t, error(t)))
+
+
+@resource_metric('outlived_heal_s')
+def _(t):
+    if not cuts(t):
+        return UNKNOWN
+    return between(*(max((overlap_time(t, margin, *w) for w in healed(t, margin)), default=0)
+                     for margin in (-error(t), t.slack)))
+
+
+@resource_metric('unattributed_writes')
+def _(t):
+    def count(margin):
+        return sum(a.op == 'add' and a.outcome == 'ok' and hidden(t, a) and
+                   any(start <= a.sent and a.ended <= end and len(reachable(t, a.node, a.sent, a.ended) & leaders) != 1
+                       for start, end, leaders in overlaps(t, margin)) for a in t.attempts)
+    return between(count(-error(t)), count(t.slack))
+
+
+@fact
+def implausible(t):
+    """The nodes that led in a lower epoch than before."""
+    return {b.node for a, b in itertools.combinations(claims(t), 2) if a.node == b.node and a.epoch and b.epoch < a.epoch}
+
+
+def brief(t):
+    """Whether a claim may have fallen between two samples."""
+    return any(min(c.end, t.finished) - c.start < 2 * error(t) for c in claims(t))
+
+
+@resource_metric('same_epoch')
+def same_epoch(t):
+    known = [c for c in claims(t) if c.epoch and c.node not in implausible(t)]
+    if brief(t):
+        return ANY
+    return any(a.epoch == b.epoch and a.node != b.node for a, b in itertools.combinations(known, 2)) if known else UNKNOWN
+
+
+role_finding('split_brain.same_epoch')(same_epoch)
+role_finding('leader.implausible_epochs')(lambda t: ANY if brief(t) else bool(implausible(t)))
+
+
+def claim_metric(name, function):
+    resource_metric('claims[#].' + name)(lambda t: ANY if brief(t) or not in_order(t) else [
+        function(t, c) for c in sorted(claims(t), key=lambda c: (c.node, c.start))])
+
+
+def in_order(t):
+    """A node that claims again at once is seen to claim throughout."""
+    return not any(a.node == b.node and b.start - a.end < 2 * error(t) for a, b in itertools.combinations(claims(t), 2))
+
+
+def stopped(t, c):
+    return any(node == c.node and abs(start - c.end) < 0.01 for node, start, _ in stops(t))
+
+
+def last_seen(t, c, low, high):
+    end = min(c.end, t.finished)
+    return between(end - low - (c.end > t.finished) * error(t), end + high + (c.end > t.finished) * 5 * t.slack)
+
+
+claim_metric('node', lambda t, c: c.node)
+claim_metric('epoch', lambda t, c: c.epoch)
+claim_metric('from_s', lambda t, c: ANY if t.real and not c.start else between(c.start - t.slack, c.start + error(t)))
+claim_metric('may_from_s', lambda t, c: ANY if not c.start else between(c.start - error(t), c.start + t.slack))
+claim_metric('to_s', lambda t, c: last_seen(t, c, error(t), t.slack))
+claim_metric('may_to_s', lambda t, c: last_seen(t, c, t.slack, error(t)))
+claim_metric('ended', lambda t, c: ANY if stopped(t, c) or abs(c.end - t.finished) < error(t) else c.end < t.finished)
+
+# ---- failovers ----
+
+
+@fact
+def failovers(t):
+    """Returns what became of the leader after each fault, or ANY if a change is too close to the start of a fault."""
+    windows = sorted(w for f in t.faults.values() for w in f.windows)
+    changes = [x for c in claims(t) for x in [c.start] + [c.end] * (not stopped(t, c))]
+    if brief(t) or len(windows) != len(fault_windows(t)) or any(
+            abs(x - edge) < error(t) for x in changes for edge in [start for start, _ in windows] + [t.finished]):
+        return ANY
+    leaders = [[c for c in claims(t) if c.start < start <= c.end + 0.01] for start, _ in windows]
+    if not all(leaders):
+        return ANY if claims(t) else []
+    found = []
+    for (at, heal), (*_, old), (until, _) in zip(windows, leaders, windows[1:] + [(FOREVER - 1, 0)]):
+        new = next((c for c in claims(t) if at < c.start < until), None)
+        if new or old.end < min(until, t.finished):
+            found.append(Failover(at, heal, old, new))
+    return found
+
+
+def late(t, time, since):
+    """A change is seen by the next sample."""
+    return time - since - t.slack, time - since + error(t)
+
+
+def stepdown(t, f, since):
+    if f.old.end < t.finished:
+        return late(t, f.old.end, since)
+    return NEVER if f.new.end > t.finished else UNKNOWN
+
+
+TIMES = {
+    't_elect_s': lambda t, f: late(t, f.new.start, f.at) if f.new else NEVER if no_leader_at_end(t) else UNKNOWN,
+    't_stepdown_s': lambda t, f: stepdown(t, f, f.at),
+    'old_claim_end_after_heal_s': lambda t, f: stepdown(t, f, f.heal),
+}
+
+
+def no_leader_at_end(t):
+    return all(c.end < t.end for c in claims(t))
+
+
+def failover_times(t, name):
+    if failovers(t) is ANY or no_leader_at_end(t) and any(c.end > t.end - 1 for c in claims(t)):
+        return ANY
+    return [TIMES[name](t, f) for f in failovers(t)]
+
+
+def expected_time(x):
+    return between(*x) if isinstance(x, tuple) else x
+
+
+def longest(t, name):
+    times = failover_times(t, name)
+    if times is ANY or NEVER in times:
+        return ANY if times is ANY else NEVER
+    known = [x for x in times if x]
+    return between(max(x[0] for x in known), max(x[1] for x in known)) if known else UNKNOWN
+
+
+def failover_metric(name, function):
+    resource_metric('failovers[#].' + name)(
+        lambda t: ANY if failover_times(t, 't_elect_s') is ANY else [function(t, f) for f in failovers(t)])
+
+
+for time_name in TIMES:
+    metric('availability.' + time_name)(of_roles(lambda t, name=time_name: longest(t, name)))
+    failover_metric(time_name, lambda t, f, name=time_name: expected_time(TIMES[name](t, f)))
+    if time_name.startswith('t_'):
+        resource_metric(time_name)(lambda t, name=time_name: longest(t, name))
+failover_metric('at_s', lambda t, f: near(f.at, t.slack))
+
+
+def new_claim_end(t, f):
+    following = min((start for start, _ in fault_windows(t) if start > f.at), default=t.finished)
+    if not f.new or f.new.end < f.heal - error(t) or f.new.end > following + error(t):
+        return UNKNOWN
+    return between(*late(t, f.new.end, f.heal)) if f.heal < f.new.end < following - error(t) else ANY
+
+
+failover_metric('new_claim_end_after_heal_s', new_claim_end)
+
+
+@role_finding('leader.failover')
+def _(t):
+    if failovers(t) is ANY:
+        return ANY
+    last = failovers(t)[-1] if failovers(t) else None
+    return last and (f'{last.new.node} (took over|led)' if last.new else f'{last.old.node} stopped claiming')
+
+
+@fact
+def leaderless(t, in_fault, margin):
+    """The longest time without a claim, during or between the faults, if each claim is longer by `margin`."""
+    borders = [0] + [x for w in fault_windows(t) for x in w] + [t.end]
+    windows = list(zip(borders, borders[1:]))[in_fault::2]
+    longest_gap = 0
+    for i, c in enumerate(claims(t)):
+        start = max(x.end for x in claims(t)[:i + 1]) + margin
+        end = claims(t)[i + 1].start - margin if i + 1 < len(claims(t)) else t.end
+        longest_gap = max([longest_gap] + [min(end, b) - max(start, a) for a, b in windows])
+    return longest_gap if longest_gap >= LEADERLESS else 0
+
+
+def leaderless_time(t, in_fault):
+    if not claims(t) or in_fault and not fault_windows(t):
+        return UNKNOWN
+    return ANY if brief(t) else between(leaderless(t, in_fault, error(t)), leaderless(t, in_fault, -t.slack))
+
+
+def was_leaderless(t, in_fault):
+    return ANY if brief(t) else bool(leaderless(t, in_fault, error(t))) or bool(leaderless(t, in_fault, -t.slack)) and ANY
+
+
+metric('availability.leaderless_s')(of_roles(lambda t: leaderless_time(t, False)))
+resource_metric('leaderless_s')(lambda t: leaderless_time(t, False))
+resource_metric('leaderless_in_fault_s')(lambda t: leaderless_time(t, True))
+role_finding('leader.none')(lambda t: was_leaderless(t, False))
+role_finding('leader.none_in_fault')(lambda t: was_leaderless(t, True))
+
+
+@resource_metric('unresponsive[node].longest_s')
+def _(t):
+    """The last probe that fails may time out after the server has resumed."""
+    lengths = {n: max(end - start for node, start, end in stops(t) if node == n) for n, _, _ in stops(t)}
+    return {n: between(x - 2 * error(t), x + ROLE_TIMEOUT + t.slack) for n, x in lengths.items()}
+
+
+role_finding('leader.unresponsive')(lambda t: bool(stops(t)))
+
+
+@metric(OF_RESOURCE + 'sampling_gap_s')
+def _(t):
     if not t.s['roles']:
         return UNKNOWN
-    total = sum(end - start for start, end in overlaps(t))
-    return {RESOURCE: between(total - 2 * len(overlaps(t)) * (t.s['roles'] + t.slack + 0.001), total + t.slack)}
+    if observed(t):
+        return {RESOURCE: between(0, 0 if not t.real else 5 * t.slack + 6 * error(t))}
+    return {RESOURCE: between(0, max(end - start for _, start, end in stops(t)) + ROLE_TIMEOUT + 2 * error(t))}
+
+
+@family(weight=0.2, real=False)
+def unobserved(rng, s):
+    """A server without clients is paused, so its role is not known for that time."""
+    add_nodes(s, 2)
+    s['roles'] = 0.1
+    add_episode(s, 'lead', ['n1'], epoch=1)
+    add_fault(s, 'pause', uniform(rng, 1, 3), uniform(rng, 1, 4), target='n2')
+
+
+# ---- minorities ----
+
+
+@fact
+def minorities(t, margin):
+    """Counts the writes that a server acknowledged while it could reach less than half of the servers."""
+    counts = {}
+    for a in t.attempts:
+        if a.op == 'add' and a.sent is not None:
+            side = reachable(t, a.node if hidden(t, a) else a.server, a.sent - margin, a.ended + margin)
+            if side and 2 * len(side) < len(t.s['servers']):
+                name = ','.join(sorted(side))
+                counts[name] = counts.get(name, 0) + (a.outcome == 'ok')
+    return counts
+
+
+def servers_known(t):
+    """Without role probes, the judge knows only the servers that clients run on."""
+    return not any(w['retry']['policy'] != 'none' for w in t.workloads('kv')) and (
+        t.s['roles'] or all(w['nodes'] == t.s['servers'] and not w['target'] for w in t.workloads('kv')))
+
+
+@metric('split_brain.minorities[nodes].acked')
+def _(t):
+    if not servers_known(t):
+        return ANY
+    low, high = minorities(t, t.slack), minorities(t, -t.slack)
+    return {name: one_of(between(low.get(name, 0), n), *[UNKNOWN] * (name not in low)) for name, n in high.items()}
+
+
+def minority_finding(name, function):
+    @finding(name)
+    def _(t):
+        low, high = (function(minorities(t, margin)) for margin in (t.slack, -t.slack))
+        return low if servers_known(t) and low == high else ANY
+
+
+minority_finding('minority.acknowledged', lambda counts: any(counts.values()))
+minority_finding('minority.refused', lambda counts: bool(counts) and not any(counts.values()))
+
+
+@finding('minority.bridged')
+def _(t):
+    partitions = [f for f in t.faults.values() if f.spec['kind'] == 'partition' and f.windows]
+    if not servers_known(t) or sum(len(f.windows) for f in t.faults.values()) != len(fault_windows(t)):
+        return ANY
+    return bool(t.workloads('kv')) and any(
+        any(set(e) <= set(t.s['servers']) for e in edges(f.spec)) and
+        len(reachable(t, t.s['servers'][0], *f.windows[0])) == len(t.s['servers']) for f in partitions)
+
+
+# ---- VRRP ----
+
+
+def masters(t):
+    return claims(t) if t.s.get('vrrp') and t.s['roles'] else []
+
+
+def two_masters(t):
+    """A handover takes up to one advertisement interval."""
+    both = overlap_time(t, 0) if masters(t) else 0
+    return both if both > ADVERTISEMENT + 1e-6 else 0
+
+
+metric('wire.vrrp[router].overlap_s')(lambda t: masters(t) and {f'{RESOURCE}/{VRID}': near(two_masters(t), 1e-6)})
+metric('wire.garp[address].moves')(lambda t: masters(t) and {ADDRESS: len(masters(t)) - 1})
+finding('vrrp.two_masters')(lambda t: bool(two_masters(t)))
+finding('vrrp.address_moved')(lambda t: len(masters(t)) > 1)
+
+
+@prop
+def headline_is_most_severe(t, run):
+    ranks = [('error', 'warning', 'info').index(f['severity']) for f in run.summary['finding_details']]
+    if ranks != sorted(ranks) or run.summary['findings'] != [f['text'] for f in run.summary['finding_details']]:
+        yield 'the findings are not in the order of their severity'
+
+
+SPLIT, CONNECTIVITY = 'user/judge/analysis/leadership/split_brain.c', 'user/judge/analysis/connectivity.c'
+defect('leadership: a claim that outlives the heal is L5, whatever it serves', SPLIT,
+       '\ts->unattributed = g.served.unattributed;\n',
+       '\ts->unattributed = g.served.unattributed;\n\tif (s->outlived_ns > SETTLE_NS)\n\t\ts->level = 5;\n',
+       family='failover', caught_by='split_brain.level')
+defect('leadership: lost writes are L4 without writes on both sides', SPLIT, 'if (!served.both)',
+       'if (!served.both && !data_loss)', family='failover', caught_by='split_brain.level')
+defect("leadership: the client's node is taken for the server", CONNECTIVITY, 'x->target >= 0 ? x->target : node', 'node',
+       family='failover', caught_by='split_brain.minorities')
+defect('leadership: every failover is measured from the first fault', 'user/judge/analysis/leadership/failover.c',
+       'next < w.n && !claim_at(c, w.v[next].start_ns);', 'next < w.n;', family='elections',
+       caught_by='availability.t_elect_s')

@@ -220,9 +220,9 @@ static void who_steps_down_and_who_takes_over(void **state)
 	assert_true(ev__says(
 		s, "n2 took over db 2.6 s after the partition began; n1 stopped claiming it 4.0 s "
 		   "after the heal."));
-	assert_true(ev__says(s, "Split brain (L5): n1 and n2 both claimed db for 11.4 s (certain), "
+	assert_true(ev__says(s, "(L1): n1 and n2 both claimed db for 11.4 s (certain), "
 				"11.4 s (possible); "
-				"it outlived the heal by 4.0 s."));
+				"the overlap outlived the heal by 4.0 s."));
 }
 
 static void an_old_leader_seen_again_has_not_stepped_down(void **state)
@@ -265,7 +265,8 @@ static void nobody_leads(void **state)
 	ev__roles(&e, "n2", 21000, 23900, 0, 2);
 	ev__roles(&e, "n2", 23900, 30000, 1, 13);
 	s = ev__until(&e, 30000, "final");
-	assert_true(ev__says(s, "No node led db from 1.0 s to 3.9 s after the heal."));
+	assert_true(
+		ev__says(s, "No node led db for 2.9 s from +21.0 s, while no fault was active."));
 	assert_true(ev__says(s, "No split brain: at no time did two nodes certainly claim db."));
 }
 
@@ -356,22 +357,39 @@ static void client_findings(void **state)
 			    "final read."));
 }
 
+/* A cut of n1 from the two other servers. */
+static void cut_of_three(struct ev_record *e, const char *workloads)
+{
+	ev__run(e, (struct ev_run){.resources = THREE_ROLES, .workloads = workloads});
+	ev__armed(e, "cut", 10000);
+	ev__cleared(e, "cut", 20000, 5);
+}
+
 static void minority_acks(void **state)
 {
 	struct ev_record e;
-	_cleanup_json_ json_t *s = NULL, *t = NULL;
+	_cleanup_json_ json_t *s = NULL, *t = NULL, *u = NULL;
 
 	(void)state;
-	ev__cut(&e);
+	cut_of_three(&e, NULL);
 	ev__add(&e, "n1", 1, 9990, 10010, "ok"); /* begun before the cut */
+	ev__add(&e, "n1", 3, 15000, 15010, "fail");
 	ev__add(&e, "n2", 2, 15000, 15010, "ok");
 	s = ev__summary(&e);
 	assert_true(ev__says(s, "No minority acknowledged a write during the partition."));
 
-	ev__cut(&e);
+	cut_of_three(&e, NULL);
 	ev__add(&e, "n1", 1, 15000, 15010, "ok");
 	t = ev__summary(&e);
 	assert_true(ev__says(t, "n1, a minority, acknowledged 1 write during the partition."));
+
+	/* The client runs on n1, but its server is n2. */
+	cut_of_three(
+		&e,
+		"{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\"],\"target\":\"n2\"}");
+	ev__add(&e, "n1", 1, 15000, 15010, "ok");
+	u = ev__summary(&e);
+	assert_null(ev__finding(u, "minority.acknowledged"));
 }
 
 /* With two partitions, nodes are on the same side if neither separates them. */

@@ -23,11 +23,13 @@ void analysis__start(const struct history *h, struct analysis *a)
 void analysis__finish(struct analysis *a)
 {
 	split__compute(a->h, &a->timing, a->claims, &a->writes, true, &a->worst);
+	failovers__compute(a->h, &a->timing, a->claims, &a->failovers);
+	minorities__compute(a->h, a->claims, &a->minorities);
 	outcomes__compute(a->h, &a->timing, &a->outcomes);
 	recovery__compute(a->h, &a->timing, &a->writes, &a->outcomes, &a->recovery);
 	requests__compute(a->h, &a->timing, &a->outcomes, &a->recovery, &a->requests);
 	latency__compute(a->h, &a->latency);
-	availability__compute(a->h, &a->timing, a->claims, &a->outcomes, &a->availability);
+	availability__compute(a->h, &a->timing, a->failovers, &a->outcomes, &a->availability);
 	replication__compute(a->h, &a->timing, &a->writes, NULL, &a->replication);
 	goodput__compute(a->h, &a->timing, &a->writes, &a->goodput);
 	clients__compute(a->h, &a->timing, a->claims, &a->outcomes, &a->recovery, &a->clients);
@@ -49,6 +51,8 @@ void analysis__free(struct analysis *a)
 	requests__free(&a->requests);
 	recovery__free(&a->recovery);
 	outcomes__free(&a->outcomes);
+	minorities__free(&a->minorities);
+	failovers__free(a->failovers, a->h->n_resources);
 	split__free(&a->worst, a->h->n_resources);
 	split__free(&a->split, a->h->n_resources);
 	writes__free(&a->writes);

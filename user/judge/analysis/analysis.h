@@ -10,6 +10,8 @@
 
 #include "judge/analysis/herd/herd.h"
 #include "judge/analysis/leadership/claims.h"
+#include "judge/analysis/leadership/failover.h"
+#include "judge/analysis/leadership/minority.h"
 #include "judge/analysis/leadership/split_brain.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/availability.h"
@@ -36,6 +38,8 @@ struct analysis {
 	struct requests requests;
 	struct latency latency;
 	struct replication replication;
+	struct failovers *failovers; /* by resource */
+	struct minorities minorities;
 	struct availability availability;
 	struct goodput goodput;
 	struct clients clients;

@@ -10,19 +10,23 @@
 static void by_sides(struct finding *f, int64_t lost)
 {
 	const char *side;
+	const char *by = "acknowledged by";
 	bool first = true;
 	json_t *x;
 
+	for (size_t w = 0; w < f->h->n_workloads; w++)
+		if (f->h->workloads[w].routes)
+			by = "written by clients at";
 	json_object_foreach((json_t *)finding__value(f, "writes.lost_by_side"), side, x) {
 		int64_t n = json_integer_value(x);
 
 		if (!n)
 			continue;
 		if (n == lost) {
-			finding__say(f, ", all acknowledged by %s", side);
+			finding__say(f, ", all %s %s", by, side);
 			return;
 		}
-		finding__say(f, "%s%s (%s)", first ? ", acknowledged by " : ", ", side,
+		finding__say(f, ", %s%s%s (%s)", first ? by : "", first ? " " : "", side,
 			     as_count(n).v);
 		first = false;
 	}

@@ -1,258 +1,176 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* leadership.c: the findings about leaders. */
+/* leadership.c: the findings about split brain, failovers, minorities and VRRP. */
 #include "judge/analysis/analysis.h"
-#include "judge/findings/finding.h"
+#include "judge/analysis/intervals.h"
 #include "judge/analysis/leadership/epochs.h"
 #include "judge/analysis/leadership/vrrp.h"
+#include "judge/findings/finding.h"
 #include "lib/cleanup.h"
+#include "lib/clock.h"
+#include "lib/json.h"
 #include "lib/memory.h"
 
+#include <stdio.h>
 #include <string.h>
 
-static void add_text(struct finding *f, struct text *t)
+static const char *resource_name(const struct finding *f)
 {
-	finding__say(f, "%s", t->v ?: "");
-	finding__end(f);
-	free(t->v);
+	return f->h->resources[f->index].name;
 }
 
-static __attribute__((format(printf, 2, 3))) void add_finding(struct finding *out, const char *fmt,
-							      ...)
-{
-	struct text t = {0};
-	va_list ap;
-
-	va_start(ap, fmt);
-	text__add_va(&t, fmt, ap);
-	va_end(ap);
-	add_text(out, &t);
-}
-
-#define GRAPH_MAX 1000 /* nodes */
-
-/* The connected components of the nodes during the cut. */
-struct components {
-	int *of; /* by node: the first node of its component */
-	size_t *size;
-	size_t nodes;
-	int cut[2]; /* two nodes that could not reach each other directly, or -1 */
-};
-
-static void components__free(struct components *g)
-{
-	free(g->of);
-	free(g->size);
-}
-
-static void merge_components(struct components *g, size_t n, int a, int b)
-{
-	int from = g->of[a] > g->of[b] ? g->of[a] : g->of[b];
-	int to = g->of[a] > g->of[b] ? g->of[b] : g->of[a];
-
-	for (size_t i = 0; i < n && from != to; i++)
-		if (g->of[i] == from)
-			g->of[i] = to;
-}
-
-/*
- * Marks in the matrix @apart (n * n) the nodes that partition @f separates. A partition without
- * sides has only edges.
- */
-static void mark_separated(const struct history_fault *f, size_t n, bool *apart)
-{
-	for (size_t s = 0; s < f->n_sides; s++)
-		for (size_t i = 0; i < f->sides[s].n; i++)
-			for (size_t o = 0; o < f->n_sides; o++)
-				for (size_t k = 0; k < f->sides[o].n && o != s; k++)
-					apart[(size_t)f->sides[s].v[i] * n +
-					      (size_t)f->sides[o].v[k]] = true;
-	for (size_t k = 0; !f->n_sides && k < f->n_edges; k++) {
-		const struct history_edge *e = &f->edges[k];
-
-		if (e->from >= 0 && e->to >= 0)
-			apart[(size_t)e->from * n + (size_t)e->to] =
-				apart[(size_t)e->to * n + (size_t)e->from] = true;
-	}
-}
-
-static bool components__find(const struct history *h, struct components *g)
-{
-	size_t n = h->nodes.n;
-	_cleanup_free_ bool *apart = n <= GRAPH_MAX ? xcalloc(n * n + 1, sizeof(*apart)) : NULL;
-
-	g->of = xcalloc(n + 1, sizeof(*g->of));
-	g->size = xcalloc(n + 1, sizeof(*g->size));
-	if (!apart)
-		return false;
-	for (size_t f = 0; f < h->n_faults; f++)
-		if (h->faults[f].partition && h->faults[f].actual.n)
-			mark_separated(&h->faults[f], n, apart);
-	for (size_t i = 0; i < n; i++)
-		g->of[i] = (int)i;
-	g->cut[0] = g->cut[1] = -1;
-	for (size_t i = 0; i < n; i++)
-		for (size_t k = i + 1; k < n; k++) {
-			/* A pod is partitioned together with its endpoint. */
-			size_t a = (size_t)h->endpoint_of[i], b = (size_t)h->endpoint_of[k];
-
-			if (!apart[i * n + k] && !apart[a * n + b]) {
-				merge_components(g, n, (int)i, (int)k);
-			} else if (g->cut[0] < 0) {
-				g->cut[0] = (int)i;
-				g->cut[1] = (int)k;
-			}
-		}
-	for (size_t i = 0; i < n; i++) {
-		g->size[g->of[i]] += !h->has_instances[i];
-		g->nodes += !h->has_instances[i];
-	}
-	return true;
-}
-
-/*
- * Counts the writes that clients in each minority invoked, and had acknowledged, during the cut. A
- * minority exists only if some nodes could reach none of the others.
- */
-static void minority(const struct analysis *a, struct finding *out)
-{
-	const struct history *h = a->h;
-	const struct timing *p = &a->timing;
-	_cleanup_(components__free) struct components g = {0};
-	_cleanup_free_ int64_t *acks = xcalloc(h->nodes.n + 1, sizeof(*acks));
-	bool any = false, clients = false;
-
-	if (!p->partitioned || p->cut.n != 1 || !a->writes.acked || !components__find(h, &g))
-		return;
-	for (size_t i = 0; i < h->n_ops; i++) {
-		const struct history_op op = history__op(h, i), *o = &op;
-		int component = g.of[o->node];
-
-		if (2 * g.size[component] >= g.nodes)
-			continue;
-		clients = true;
-		acks[component] += o->kind == OP_ADD && o->outcome == OP_OK &&
-				   o->invoke_ns >= p->cut_ns && o->return_ns <= p->cut.v[0].end_ns;
-	}
-	for (size_t s = 0; s < h->nodes.n; s++) {
-		struct text t = {0};
-
-		if (!acks[s])
-			continue;
-		any = true;
-		for (size_t i = 0; i < h->nodes.n; i++)
-			if (g.of[i] == (int)s && !h->has_instances[i])
-				text__add(&t, "%s%s", t.n ? "," : "", h->nodes.v[i]);
-		text__add(&t, ", a minority, acknowledged %s during the partition",
-			  as_plural(acks[s], "write", "writes").v);
-		add_text(out, &t);
-	}
-	if (clients && !any)
-		add_finding(out, "No minority acknowledged a write during the partition");
-	else if (h->nodes.n && g.size[0] == g.nodes && g.cut[0] >= 0)
-		add_finding(
-			out,
-			"%s and %s could not reach each other during the partition, but other nodes could reach both: neither was a minority",
-			history__node(h, g.cut[0]), history__node(h, g.cut[1]));
-}
+/* ---- split brain ---- */
 
 /* Packets in flight and the sampling interval explain a shorter overlap after the heal. */
 #define OUTLIVED_NS (50 * NS_PER_MS)
 
-static void node_list(struct text *t, const struct history *h, const int *v, size_t n)
+static int level(struct finding *f)
+{
+	return finding__string(f, ".level")[1] - '0';
+}
+
+static void say_nodes(struct finding *f, const int *v, size_t n)
 {
 	size_t shown = n > 6 ? 5 : n;
 
 	for (size_t i = 0; i < shown; i++)
-		text__add(t, "%s%s", !i ? "" : i + 1 == n ? " and " : ", ", history__node(h, v[i]));
+		finding__say(f, "%s%s",
+			     !i		  ? ""
+			     : i + 1 == n ? " and "
+					  : ", ",
+			     history__node(f->h, v[i]));
 	if (shown < n)
-		text__add(t, " and %zu more", n - shown);
+		finding__say(f, " and %zu more", n - shown);
 }
 
-static bool has_workload(const struct history *h, size_t r)
+/* Says the @harm, then the level, then who claimed for how long. */
+static void say_overlap(struct finding *f, const char *harm)
 {
-	for (size_t w = 0; w < h->n_workloads; w++)
-		if (resource__serves(h, w, r))
+	const struct split_resource *s = &f->a->split.v[f->index];
+
+	finding__say(f, "%s (%sL%d): ", harm, s->level_at_least ? "at least " : "", level(f));
+	say_nodes(f, s->nodes, s->n_nodes);
+	finding__say(f, " %sclaimed %s ", s->n_nodes == 2 ? "both " : "", resource_name(f));
+	if (finding__ns(f, ".must_overlap_s") < NS_PER_US)
+		finding__say(f, "at the time of one sample, and possibly for %s",
+			     finding__seconds(f, ".may_overlap_s").v);
+	else
+		finding__say(f, "for %s (certain), %s (possible)",
+			     finding__seconds(f, ".must_overlap_s").v,
+			     finding__seconds(f, ".may_overlap_s").v);
+	if (finding__has(f, ".outlived_heal_s") &&
+	    finding__ns(f, ".outlived_heal_s") >= OUTLIVED_NS)
+		finding__say(f, "; the overlap outlived the heal by %s",
+			     finding__seconds(f, ".outlived_heal_s").v);
+}
+
+static void writes_on_both_sides(struct finding *f)
+{
+	if (level(f) == 5)
+		say_overlap(f,
+			    "Split brain, in which both sides accepted writes even after the heal");
+	else if (level(f) == 4)
+		say_overlap(
+			f,
+			"Split brain, in which both sides accepted writes, and writes were lost or diverged");
+	else if (level(f) == 3)
+		say_overlap(f, "Split brain, in which both sides accepted writes");
+}
+
+static void stale_reads(struct finding *f)
+{
+	if (level(f) == 2)
+		say_overlap(f, "Split brain, in which stale reads were served");
+}
+
+static bool has_writers(const struct finding *f)
+{
+	for (size_t w = 0; w < f->h->n_workloads; w++)
+		if (resource__serves(f->h, w, f->index) &&
+		    strcmp(f->h->workloads[w].check, "none") != 0)
 			return true;
 	return false;
 }
 
-/* At L1 at most one leader served writes, so the finding mentions only overlapping claims. */
-static void split_brain(const struct analysis *a, size_t r, struct finding *out)
+static void claims_only(struct finding *f)
 {
-	const struct split_resource *s = &a->split.v[r];
-	const char *name = a->h->resources[r].name;
-	struct text t = {0};
-
-	if (s->reused_epoch != HISTORY_NONE)
-		add_finding(
-			out,
-			"%s and %s both led %s in term %lld, although a term has at most one leader",
-			history__node(a->h, s->reused_by[0]), history__node(a->h, s->reused_by[1]),
-			name, (long long)s->reused_epoch);
-	if (s->level < 0 || !s->must_ns)
+	if (level(f) != 1)
 		return;
-	text__add(&t,
-		  s->level > 1 ? "Split brain (L%d): " : "Overlapping claims (L%d): ", s->level);
-	node_list(&t, a->h, s->nodes, s->n_nodes);
-	text__add(&t, " %sclaimed %s ", s->n_nodes == 2 ? "both " : "", name);
-	if (s->must_ns < NS_PER_US)
-		text__add(&t, "at the time of one sample, and possibly for %s",
-			  as_seconds(s->may_ns).v);
+	if (!has_writers(f))
+		say_overlap(f, "Overlapping claims, which no client tested with writes");
+	else if (finding__count(f, ".unattributed_writes"))
+		say_overlap(
+			f,
+			"Overlapping claims, during which it is not known which leader accepted writes");
 	else
-		text__add(&t, "for %s (certain), %s (possible)", as_seconds(s->must_ns).v,
-			  as_seconds(s->may_ns).v);
-	if (s->same_epoch > 0 && s->reused_epoch == HISTORY_NONE)
-		text__add(&t, "; they claimed the same epoch, which violates the protocol");
-	if (s->outlived_ns != HISTORY_NONE && s->outlived_ns >= OUTLIVED_NS)
-		text__add(&t, "; it outlived the heal by %s", as_seconds(s->outlived_ns).v);
-	if (s->level == 1 && has_workload(a->h, r))
-		text__add(&t, "; they did not both serve writes");
-	add_text(out, &t);
+		say_overlap(f, "Overlapping claims, during which at most one side accepted writes");
 }
 
-/* Reports the longest time for which each node was unresponsive. */
-static void unresponsive_nodes(const struct analysis *a, size_t r, struct finding *out)
+static void same_epoch(struct finding *f)
 {
-	const struct claims *c = &a->claims[r];
+	const struct split_resource *s = &f->a->split.v[f->index];
 
-	for (size_t i = 0, next; i < c->n_gaps; i = next) {
-		const struct sampling_gap *longest = NULL;
+	if (!finding__is_true(f, ".same_epoch"))
+		return;
+	if (s->reused_epoch == HISTORY_NONE)
+		finding__say(
+			f,
+			"Two nodes claimed %s in the same epoch at the same time, which violates the protocol",
+			resource_name(f));
+	else
+		finding__say(
+			f,
+			"%s and %s both led %s in term %lld, although a term has at most one leader",
+			history__node(f->h, s->reused_by[0]), history__node(f->h, s->reused_by[1]),
+			resource_name(f), (long long)s->reused_epoch);
+}
 
-		for (next = i; next < c->n_gaps && c->gaps[next].node == c->gaps[i].node; next++) {
-			const struct sampling_gap *u = &c->gaps[next];
+static void no_split_brain(struct finding *f)
+{
+	if (level(f) || f->h->resources[f->index].nodes.n < 2 ||
+	    (finding__has(f, ".same_epoch") && finding__is_true(f, ".same_epoch")))
+		return;
+	finding__say(f, "No split brain");
+	if (finding__ns(f, ".sampling_gap_s"))
+		finding__say(f, " longer than %s, the longest sampling gap",
+			     finding__seconds(f, ".sampling_gap_s").v);
+	finding__say(f, ": at no time did two nodes certainly claim %s", resource_name(f));
+	if (finding__ns(f, ".may_overlap_s"))
+		finding__say(f, " (possible for %s, between samples)",
+			     finding__seconds(f, ".may_overlap_s").v);
+}
 
-			if (u->unresponsive &&
-			    (!longest || window__length(u->w) > window__length(longest->w)))
-				longest = u;
-		}
-		if (!longest || window__length(longest->w) < c->tolerated_ns)
+static void implausible_epochs(struct finding *f)
+{
+	const struct history_resource *res = &f->h->resources[f->index];
+
+	for (size_t i = 0; i < res->nodes.n; i++) {
+		struct epoch_anomaly d;
+
+		if (!epochs__implausible(f->h, f->index, res->nodes.v[i], &d))
 			continue;
-		add_finding(
-			out,
-			"%s was unresponsive for %s from %s, so it is not counted as a leader of %s during that time",
-			history__node(a->h, longest->node),
-			as_seconds(window__length(longest->w)).v, as_time(longest->w.start_ns).v,
-			a->h->resources[r].name);
+		finding__say(
+			f,
+			"The epochs of %s on %s are implausible and are ignored: the node claimed in epoch ",
+			res->name, history__node(f->h, res->nodes.v[i]));
+		if (d.before != HISTORY_NONE)
+			finding__say(f, "%lld and then in ", (long long)d.before);
+		finding__say(f, "%lld at %s", (long long)d.now, as_time(d.t_ns).v);
+		finding__end(f);
 	}
 }
 
-static void no_split_brain(const struct analysis *a, size_t r, struct finding *out)
-{
-	const struct split_resource *s = &a->split.v[r];
-	const struct sampling_gap *gap = claims__longest_gap(&a->claims[r]);
-	struct text t = {0};
+/* ---- failovers ---- */
 
-	if (s->level < 0 || s->must_ns || s->reused_epoch != HISTORY_NONE ||
-	    a->h->resources[r].nodes.n < 2)
-		return;
-	text__add(&t, "No split brain");
-	if (gap)
-		text__add(&t, " longer than %s, the longest sampling gap",
-			  as_seconds(window__length(gap->w)).v);
-	text__add(&t, ": at no time did two nodes certainly claim %s", a->h->resources[r].name);
-	if (s->may_ns)
-		text__add(&t, " (possible for %s, between samples)", as_seconds(s->may_ns).v);
-	add_text(out, &t);
+/* Of more failovers than this, only the slowest is described. */
+#define FAILOVERS_LISTED_MAX 3
+
+/* The path of a member of element @i of a resource's @list. */
+static struct formatted member(const char *list, size_t i, const char *name)
+{
+	struct formatted path;
+
+	snprintf(path.v, sizeof(path.v), ".%s[%zu].%s", list, i, name);
+	return path;
 }
 
 static bool led_before(const struct claims *c, int node, int64_t t_ns)
@@ -263,185 +181,292 @@ static bool led_before(const struct claims *c, int node, int64_t t_ns)
 	return false;
 }
 
-static void failover(const struct analysis *a, size_t r, struct finding *out)
+static void say_after_start(struct finding *f, size_t i, const char *name)
 {
-	const struct failover *v = &a->availability.failover[r];
-	const char *name = a->h->resources[r].name, *old = history__node(a->h, v->old);
-	const char *after =
-		a->timing.partitioned ? "after the partition began" : "after the fault began";
-	bool elected = v->elected >= 0;
-	bool late = v->old_end_ns != HISTORY_NONE && v->old_end_ns > 0;
-	struct text t = {0};
+	const struct failover *v = &f->a->failovers[f->index].v[i];
 
-	if (elected && v->elected == v->old && late) {
-		/* It stepped down only because of the heal, and was re-elected. */
-		add_finding(
-			out,
-			"%s stopped claiming %s %s after the heal, and led it again %s after the heal",
-			old, name, as_seconds(v->old_end_ns).v,
-			as_seconds(a->timing.cut_ns + v->elect_ns - a->timing.heal_ns).v);
+	finding__say(f, "%s after the %s", finding__seconds(f, member("failovers", i, name).v).v,
+		     v->partition ? "partition" : "fault");
+	if (f->a->timing.faults.n > 1 || f->a->timing.first_fault_ns != v->at_ns)
+		finding__say(f, " at %s",
+			     as_time(finding__ns(f, member("failovers", i, "at_s").v)).v);
+	finding__say(f, " began");
+}
+
+static void say_stepdown(struct finding *f, size_t i, const char *what)
+{
+	const struct failover *v = &f->a->failovers[f->index].v[i];
+
+	finding__say(f, "%s stopped claiming %s ", history__node(f->h, v->old), what);
+	if (v->old_end_ns > 0)
+		finding__say(
+			f, "%s after the heal",
+			finding__seconds(f, member("failovers", i, "old_claim_end_after_heal_s").v)
+				.v);
+	else
+		say_after_start(f, i, "t_stepdown_s");
+}
+
+static void say_failover(struct finding *f, size_t i)
+{
+	const struct failover *v = &f->a->failovers[f->index].v[i];
+	const bool stepped_down = v->stepdown_ns != HISTORY_NONE && v->stepdown_ns != HISTORY_NEVER;
+	const char *name = resource_name(f);
+
+	if (v->elected < 0) {
+		if (stepped_down)
+			say_stepdown(f, i, name);
 		return;
 	}
-	if (elected)
-		text__add(&t,
-			  led_before(&a->claims[r], v->elected, a->timing.cut_ns)
-				  ? "%s led %s again %s %s"
-				  : "%s took over %s %s %s",
-			  history__node(a->h, v->elected), name, as_seconds(v->elect_ns).v, after);
-	if (v->stepdown_ns != HISTORY_NONE)
-		text__add(&t, "%s%s stopped claiming %s %s %s", elected ? "; " : "", old,
-			  elected ? "it" : name,
-			  as_seconds(late ? v->old_end_ns : v->stepdown_ns).v,
-			  late ? "after the heal" : after);
-	else if (elected && v->old >= 0 && v->old != v->elected &&
-		 v->elected_end_ns != HISTORY_NONE)
-		text__add(&t, " and gave it up %s after the heal; %s claimed it throughout",
-			  as_seconds(v->elected_end_ns).v, old);
-	add_text(out, &t);
-}
-
-static void leaderless(const struct analysis *a, size_t r, struct finding *out)
-{
-	const struct timing *p = &a->timing;
-	const struct claims *c = &a->claims[r];
-	const char *name = a->h->resources[r].name;
-	struct window w;
-	int64_t from = p->end_ns;
-
-	if (!c->leads || !c->n)
-		return;
-	for (size_t i = 0; i < c->n; i++)
-		from = c->v[i].outer.start_ns < from ? c->v[i].outer.start_ns : from;
-	if (p->cut_ns == HISTORY_NONE) {
-		if (claims__leaderless(c, from, p->end_ns, &w))
-			add_finding(out, "No node led %s for %s from %s%s", name,
-				    as_seconds(window__length(w)).v, as_time(w.start_ns).v,
-				    w.end_ns == p->end_ns ? " until the end" : "");
+	if (v->elected == v->old && stepped_down) {
+		say_stepdown(f, i, name);
+		finding__say(f, "; %s led %s again ", history__node(f->h, v->elected), name);
+		say_after_start(f, i, "t_elect_s");
 		return;
 	}
-	if (claims__leaderless(c, p->cut_ns, p->heal_ns == HISTORY_NONE ? p->end_ns : p->heal_ns,
-			       &w))
-		add_finding(out, "No node led %s for %s during the %s, from %s", name,
-			    as_seconds(window__length(w)).v, p->partitioned ? "partition" : "fault",
-			    as_time(w.start_ns).v);
-	if (p->heal_ns != HISTORY_NONE && claims__leaderless(c, p->heal_ns, p->end_ns, &w))
-		add_finding(out, "No node led %s from %s to %s after the heal", name,
-			    as_seconds(w.start_ns - p->heal_ns).v,
-			    as_seconds(w.end_ns - p->heal_ns).v);
+	finding__say(f,
+		     led_before(&f->a->claims[f->index], v->elected, v->at_ns) ? "%s led %s again "
+									       : "%s took over %s ",
+		     history__node(f->h, v->elected), name);
+	say_after_start(f, i, "t_elect_s");
+	if (stepped_down) {
+		finding__say(f, "; ");
+		say_stepdown(f, i, "it");
+	} else if (v->stepdown_ns == HISTORY_NEVER) {
+		finding__say(f, "; %s never stopped claiming it", history__node(f->h, v->old));
+	} else if (v->old_throughout && v->elected_end_ns != HISTORY_NONE) {
+		finding__say(
+			f, " and gave it up %s after the heal; %s claimed it throughout",
+			finding__seconds(f, member("failovers", i, "new_claim_end_after_heal_s").v)
+				.v,
+			history__node(f->h, v->old));
+	}
 }
 
-static void leadership(const struct analysis *a, size_t r, struct finding *out)
+static void failovers(struct finding *f)
 {
-	failover(a, r, out);
-	leaderless(a, r, out);
-}
-static void implausible_epochs(const struct analysis *a, size_t r, struct finding *out)
-{
-	const struct history_resource *res = &a->h->resources[r];
+	const struct failovers *all = &f->a->failovers[f->index];
+	size_t slowest = 0;
 
-	for (size_t i = 0; i < res->nodes.n; i++) {
-		struct epoch_anomaly d;
-		char before[40] = "";
-
-		if (!epochs__implausible(a->h, r, res->nodes.v[i], &d))
+	for (size_t i = 0; i < all->n; i++) {
+		slowest = all->v[i].elect_ns > all->v[slowest].elect_ns ? i : slowest;
+		if (all->n > FAILOVERS_LISTED_MAX)
 			continue;
-		if (d.before != HISTORY_NONE)
-			snprintf(before, sizeof(before), "%lld and then in ", (long long)d.before);
-		add_finding(
-			out,
-			"The epochs of %s on %s are implausible and are ignored: the node claimed in epoch %s%lld at %s",
-			res->name, history__node(a->h, res->nodes.v[i]), before, (long long)d.now,
-			as_time(d.t_ns).v);
+		say_failover(f, i);
+		finding__end(f);
 	}
+	if (all->n <= FAILOVERS_LISTED_MAX)
+		return;
+	say_failover(f, slowest);
+	if (f->text.n)
+		finding__say(f, " (the slowest of %zu failovers)", all->n);
+}
+
+static void leaderless_in_fault(struct finding *f)
+{
+	const struct timing *t = &f->a->timing;
+	int64_t from = f->a->failovers[f->index].leaderless_in_fault_from_ns;
+	size_t k = windows__after(&t->cut, from);
+	bool partition = t->partitioned && k < t->cut.n && t->cut.v[k].start_ns <= from;
+
+	if (finding__ns(f, ".leaderless_in_fault_s"))
+		finding__say(f, "No node led %s for %s during the %s, from %s", resource_name(f),
+			     finding__seconds(f, ".leaderless_in_fault_s").v,
+			     partition ? "partition" : "fault", as_time(from).v);
+}
+
+static void leaderless(struct finding *f)
+{
+	int64_t ns = finding__ns(f, ".leaderless_s");
+	int64_t from = f->a->failovers[f->index].leaderless_from_ns;
+
+	if (ns)
+		finding__say(f, "No node led %s for %s from %s%s, while no fault was active",
+			     resource_name(f), finding__seconds(f, ".leaderless_s").v,
+			     as_time(from).v,
+			     from + ns >= f->a->timing.end_ns ? " until the end" : "");
+}
+
+static void unresponsive_nodes(struct finding *f)
+{
+	const struct failovers *all = &f->a->failovers[f->index];
+
+	for (size_t i = 0; i < all->n_unresponsive; i++) {
+		const struct unresponsive_node *x = &all->unresponsive[i];
+		_cleanup_free_ char *path =
+			xasprintf(".unresponsive[%s].longest_s", history__node(f->h, x->node));
+
+		finding__say(
+			f,
+			"%s was unresponsive for %s from %s, so it is not counted as a leader of %s during that time",
+			history__node(f->h, x->node), finding__seconds(f, path).v,
+			as_time(x->from_ns).v, resource_name(f));
+		finding__end(f);
+	}
+}
+
+/* ---- minorities ---- */
+
+static void minority_writes(struct finding *f)
+{
+	int64_t n = finding__count(f, ".acked");
+
+	if (n)
+		finding__say(f, "%s, a minority, acknowledged %s during the partition",
+			     json__text(f->element, "nodes", ""),
+			     as_plural(n, "write", "writes").v);
+}
+
+static void no_minority_writes(struct finding *f)
+{
+	const json_t *all = finding__value(f, "split_brain.minorities"), *x;
+	size_t i;
+
+	json_array_foreach(all, i, x)
+		if (json__integer(x, "acked", 0))
+			return;
+	if (json_array_size(all))
+		finding__say(f, "No minority acknowledged a write during the partition");
+}
+
+static void bridged(struct finding *f)
+{
+	const int *nodes = f->a->minorities.bridged;
+
+	if (nodes[0] >= 0)
+		finding__say(
+			f,
+			"%s and %s could not reach each other during the partition, but other servers connected them: neither was a minority",
+			history__node(f->h, nodes[0]), history__node(f->h, nodes[1]));
 }
 
 /* ---- VRRP: two simultaneous senders, and addresses that move between MAC addresses ---- */
 
-static void two_senders(const struct history *h, const struct vrrp_router *r, struct finding *out)
-{
-	struct text t = {0};
-
-	if (!r->both.n)
-		return;
-	text__add(
-		&t,
-		"Two masters advertised VRRP router %lld (%s) at the same time for %s, starting at %s: %s and %s",
-		(long long)r->vrid, h->resources[r->resource].name, as_seconds(r->both_ns).v,
-		as_time(r->both.v[0].start_ns).v, r->names[0], r->names[1]);
-	if (r->n_names > 2)
-		text__add(&t, ", %zu senders in all", r->n_names);
-	add_text(out, &t);
-}
-
-static void address_moves(const struct history *h, const struct vrrp_moves *a, struct finding *out)
-{
-	if (a->moves)
-		add_finding(
-			out,
-			"The address %s was announced from another MAC address %s (seen by %s, the last time at %s), %s",
-			a->address, as_plural((int64_t)a->moves, "time", "times").v,
-			history__node(h, a->node), as_time(a->at[a->moves - 1]).v,
-			a->back ? "and moved back to an earlier one" : "and never moved back");
-}
-
-static void vrrp(const struct analysis *a, struct finding *out)
+static void two_masters(struct finding *f)
 {
 	_cleanup_(vrrp__reset) struct vrrp v = {0};
+	const struct vrrp_router *r = &v.routers[f->index];
 
-	vrrp__find(a->h, &v);
-	for (size_t i = 0; i < v.n_routers; i++)
-		two_senders(a->h, &v.routers[i], out);
-	for (size_t i = 0; i < v.n_addresses; i++)
-		address_moves(a->h, &v.addresses[i], out);
+	if (!finding__ns(f, ".overlap_s"))
+		return;
+	vrrp__find(f->h, &v);
+	finding__say(
+		f,
+		"Two masters advertised VRRP router %lld (%s) at the same time for %s, starting at %s",
+		(long long)r->vrid, f->h->resources[r->resource].name,
+		finding__seconds(f, ".overlap_s").v, as_time(r->both.v[0].start_ns).v);
+	/* Of more senders, the first two need not be those that overlapped. */
+	if (r->n_names == 2)
+		finding__say(f, ": %s and %s", r->names[0], r->names[1]);
+	else
+		finding__say(f, "; there were %zu senders in all", r->n_names);
 }
 
-static void word_split_brain(struct finding *f)
+static void address_moves(struct finding *f)
 {
-	split_brain(f->a, f->index, f);
+	_cleanup_(vrrp__reset) struct vrrp v = {0};
+	const struct vrrp_moves *a = &v.addresses[f->index];
+	int64_t moves = finding__count(f, ".moves");
+
+	if (!moves)
+		return;
+	vrrp__find(f->h, &v);
+	finding__say(
+		f,
+		"The address %s was announced from another MAC address %s (seen by %s, the last time at %s), %s",
+		a->address, as_plural(moves, "time", "times").v, history__node(f->h, a->node),
+		as_time(a->at[a->moves - 1]).v,
+		a->back ? "and moved back to an earlier one" : "and never moved back");
 }
 
-static void word_implausible_epochs(struct finding *f)
-{
-	implausible_epochs(f->a, f->index, f);
-}
-
-static void word_no_split_brain(struct finding *f)
-{
-	no_split_brain(f->a, f->index, f);
-}
-
-static void word_unresponsive_nodes(struct finding *f)
-{
-	unresponsive_nodes(f->a, f->index, f);
-}
-
-static void word_leadership(struct finding *f)
-{
-	leadership(f->a, f->index, f);
-}
-
-static void word_vrrp(struct finding *f)
-{
-	vrrp(f->a, f);
-}
-
-static void word_minority(struct finding *f)
-{
-	minority(f->a, f);
-}
+#define RESOURCES "split_brain.resources"
+#define OVERLAP ".level", ".must_overlap_s", ".may_overlap_s"
 
 const struct finding_type leadership_findings[] = {
-	{"split_brain", SEVERITY_ERROR, "Several nodes claimed leadership at once.",
-	 word_split_brain, .metrics = {".level"}, .each = "split_brain.resources"},
-	{"vrrp", SEVERITY_WARNING, "VRRP had two masters.", word_vrrp},
-	{"leader.implausible_epochs", SEVERITY_WARNING, "The epochs of a node are ignored.",
-	 word_implausible_epochs, .each = "split_brain.resources"},
-	{"split_brain.none", SEVERITY_INFO, "No claims overlapped.", word_no_split_brain,
-	 .metrics = {".level"}, .each = "split_brain.resources"},
-	{"minority", SEVERITY_INFO, "What a minority acknowledged.", word_minority},
-	{"leader.unresponsive", SEVERITY_INFO, "A node was unresponsive.", word_unresponsive_nodes,
-	 .each = "split_brain.resources"},
-	{"leader.failover", SEVERITY_INFO, "The leader changed.", word_leadership,
-	 .each = "split_brain.resources"},
+	{"split_brain.writes",
+	 SEVERITY_ERROR,
+	 "Two leaders both accepted writes (L3 to L5).",
+	 writes_on_both_sides,
+	 {OVERLAP},
+	 RESOURCES},
+	{"split_brain.same_epoch",
+	 SEVERITY_ERROR,
+	 "Two nodes led in the same epoch.",
+	 same_epoch,
+	 {".same_epoch"},
+	 RESOURCES},
+	{"split_brain.stale_reads",
+	 SEVERITY_WARNING,
+	 "Stale reads were served while there were two leaders (L2).",
+	 stale_reads,
+	 {OVERLAP},
+	 RESOURCES},
+	{"split_brain.claims",
+	 SEVERITY_WARNING,
+	 "Two nodes claimed to lead at once, and no harm was seen (L1).",
+	 claims_only,
+	 {OVERLAP},
+	 RESOURCES},
+	{"vrrp.two_masters",
+	 SEVERITY_WARNING,
+	 "Two senders advertised one virtual router at once.",
+	 two_masters,
+	 {".overlap_s"},
+	 "wire.vrrp"},
+	{"minority.acknowledged",
+	 SEVERITY_WARNING,
+	 "A minority of the servers acknowledged writes while it was cut off.",
+	 minority_writes,
+	 {".acked"},
+	 "split_brain.minorities"},
+	{"leader.implausible_epochs",
+	 SEVERITY_WARNING,
+	 "The epochs of a node are implausible, and are ignored.",
+	 implausible_epochs,
+	 {".level"},
+	 RESOURCES},
+	{"leader.none",
+	 SEVERITY_WARNING,
+	 "No node led while no fault was active.",
+	 leaderless,
+	 {".leaderless_s"},
+	 RESOURCES},
+	{"split_brain.none",
+	 SEVERITY_INFO,
+	 "No two claims certainly overlapped (L0).",
+	 no_split_brain,
+	 {OVERLAP, ".sampling_gap_s"},
+	 RESOURCES},
+	{"minority.refused",
+	 SEVERITY_INFO,
+	 "A minority was sent writes, and acknowledged none.",
+	 no_minority_writes,
+	 {"split_brain.minorities"}},
+	{"minority.bridged", SEVERITY_INFO, "Other servers connected the sides of a partition.",
+	 bridged},
+	{"leader.unresponsive",
+	 SEVERITY_INFO,
+	 "A node responded to nothing, so it did not count as a leader.",
+	 unresponsive_nodes,
+	 {".unresponsive"},
+	 RESOURCES},
+	{"leader.failover",
+	 SEVERITY_INFO,
+	 "A claim began or ended after a fault.",
+	 failovers,
+	 {".failovers"},
+	 RESOURCES},
+	{"leader.none_in_fault",
+	 SEVERITY_INFO,
+	 "No node led during a fault.",
+	 leaderless_in_fault,
+	 {".leaderless_in_fault_s"},
+	 RESOURCES},
+	{"vrrp.address_moved",
+	 SEVERITY_INFO,
+	 "An address was announced from another MAC address.",
+	 address_moves,
+	 {".moves"},
+	 "wire.garp"},
 	{0},
 };

@@ -15,6 +15,9 @@ static void incomplete(struct finding *f)
 	finding__say(f, "The run %s%s", own ? "" : "was ", e->status);
 	if (e->reason)
 		finding__say(f, " (%s)", e->reason);
+	/* The last event follows the teardown, which takes time. */
+	if (e->present && f->a->timing.end_ns > 0 && f->a->timing.end_ns < f->h->duration_ns)
+		return finding__say(f, " at %s", as_time(finding__ns(f, "duration_s")).v);
 	finding__say(f, "%s%s", e->present ? " at " : ": the record ends at ",
 		     as_time(e->present ? e->t_ns : f->h->last_ns).v);
 }

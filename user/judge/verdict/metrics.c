@@ -2,6 +2,7 @@
 /* metrics.c: the table of metrics, after the lists and the functions that its rows refer to. */
 #include "judge/verdict/metrics.h"
 #include "judge/analysis/analysis.h"
+#include "judge/analysis/connectivity.h"
 #include "judge/analysis/format.h"
 #include "judge/analysis/herd/classify.h"
 #include "judge/analysis/servers.h"
@@ -77,7 +78,8 @@ static bool side_with_clients(struct metric_at *at)
 	at->name = at->a->timing.side_names[at->i];
 	for (size_t w = 0; w < h->n_workloads; w++)
 		for (size_t i = 0; i < h->workloads[w].nodes.n; i++)
-			if ((size_t)at->a->timing.side_of[h->workloads[w].nodes.v[i]] == at->i)
+			if ((size_t)at->a->timing.side_of[workload__location(
+				    h, w, h->workloads[w].nodes.v[i])] == at->i)
 				return true;
 	return false;
 }
@@ -120,13 +122,73 @@ static struct metric_value resource_system(const struct metric_at *at)
 
 static struct metric_value resource_stepdown(const struct metric_at *at)
 {
-	return seconds(at->a->availability.failover[at->i].stepdown_ns);
+	return seconds(at->a->failovers[at->i].stepdown_ns);
 }
 
 static struct metric_value resource_elect(const struct metric_at *at)
 {
-	return seconds(at->a->availability.failover[at->i].elect_ns);
+	return seconds(at->a->failovers[at->i].elect_ns);
 }
+
+static struct metric_value resource_leaderless(const struct metric_at *at)
+{
+	return seconds(at->a->failovers[at->i].leaderless_ns);
+}
+
+static struct metric_value resource_leaderless_in_fault(const struct metric_at *at)
+{
+	return seconds(at->a->failovers[at->i].leaderless_in_fault_ns);
+}
+
+static struct metric_value resource_sampling_gap(const struct metric_at *at)
+{
+	return seconds(at->a->failovers[at->i].sampling_gap_ns);
+}
+
+static size_t n_failovers(const struct metric_at *outer)
+{
+	return outer->a->failovers[outer->i].n;
+}
+
+static bool failover(struct metric_at *at)
+{
+	at->element = &at->a->failovers[at->outer->i].v[at->i];
+	return true;
+}
+
+static const struct metric_list failovers = {
+	.in = &resources, .count = n_failovers, .element = failover};
+
+static size_t n_unresponsive(const struct metric_at *outer)
+{
+	return outer->a->failovers[outer->i].n_unresponsive;
+}
+
+static bool unresponsive_node(struct metric_at *at)
+{
+	const struct unresponsive_node *x = &at->a->failovers[at->outer->i].unresponsive[at->i];
+
+	at->element = x;
+	set_name(at, "node", history__node(at->a->h, x->node));
+	return true;
+}
+
+static const struct metric_list unresponsive = {
+	.in = &resources, .count = n_unresponsive, .element = unresponsive_node};
+
+static size_t n_minorities(const struct metric_at *outer)
+{
+	return outer->a->minorities.n;
+}
+
+static bool minority(struct metric_at *at)
+{
+	at->element = &at->a->minorities.v[at->i];
+	set_name(at, "nodes", at->a->minorities.v[at->i].nodes);
+	return true;
+}
+
+static const struct metric_list minorities = {.count = n_minorities, .element = minority};
 
 static size_t n_claims(const struct metric_at *outer)
 {
@@ -521,6 +583,10 @@ static const struct metric_list links = {.names = NAMES_EDGES}; /* see explore/l
 #define CLAIM(name)                                                                 \
 	.path = "split_brain.resources[resource].claims[#]." name, .list = &claims, \
 	.needs = {&need_roles}, .sampled = true, .label = true
+#define FAILOVER(name, member)                                                            \
+	.path = "split_brain.resources[resource].failovers[#]." name, .list = &failovers, \
+	.needs = {&need_roles}, .unit = UNIT_SECONDS, .label = true,                      \
+	.field = MEMBER(struct failover, member), .no_window = FROM_FAULT
 #define NO_SAMPLE "no role probe of this resource returned a valid result"
 #define NO_STEPDOWN "no leader that was cut off stepped down"
 #define NO_ELECTION "no new leader was elected after a fault"
@@ -702,7 +768,7 @@ const struct metric metric_table[] = {
 	{.path = "writes.lost_by_side{side}",
 	 .list = &client_sides,
 	 .get = lost_by_side,
-	 .help = "Lost writes of the clients on one side of a partition.",
+	 .help = "Lost writes by the side of their server, or of their client if it chooses the server.",
 	 .needs = NEEDS_FINAL(),
 	 .worse = WORSE_HIGHER,
 	 OF_ACKED},
@@ -740,6 +806,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_LEVEL,
 	 .most = 5,
 	 .field = OF(split.level),
+	 .at_least = OF(split.level_at_least),
 	 .help = "Severity of the worst split brain, L0 to L5.",
 	 .needs = {&need_roles, &need_role_samples},
 	 .sampled = true,
@@ -751,6 +818,7 @@ const struct metric metric_table[] = {
 	 .help = "The system of the resource."},
 	{RESOURCE("level"), .unit = UNIT_LEVEL, .most = 5,
 	 .field = MEMBER(struct split_resource, level),
+	 .at_least = MEMBER(struct split_resource, level_at_least),
 	 .help = "Severity of the worst split brain of one resource, L0 to L5.",
 	 .if_absent = NO_SAMPLE, .worse = WORSE_HIGHER, .scope = SCOPE_COMPLETED},
 	{RESOURCE("must_overlap_s"), .unit = UNIT_SECONDS,
@@ -768,14 +836,52 @@ const struct metric metric_table[] = {
 	 .scope = SCOPE_COMPLETED, .by_default = "== false"},
 	{RESOURCE("outlived_heal_s"), .unit = UNIT_SECONDS,
 	 .field = MEMBER(struct split_resource, outlived_ns),
-	 .help = "How long a split brain lasted after the partition was healed.",
-	 .if_absent = "no partition was healed", .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	 .help = "Longest time for which two claims that overlapped during a fault still did so after its heal.",
+	 .if_absent = "no fault was healed", .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
 	{RESOURCE("t_stepdown_s"), .unit = UNIT_SECONDS, .get = resource_stepdown,
-	 .help = "Time from the fault until the old leader stepped down.", .if_absent = NO_STEPDOWN,
-	 .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	 .help = "Longest time from the start of a fault until the old leader stepped down.",
+	 .if_absent = NO_STEPDOWN, .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
 	{RESOURCE("t_elect_s"), .unit = UNIT_SECONDS, .get = resource_elect,
-	 .help = "Time from the fault until a new leader was elected.", .if_absent = NO_ELECTION,
-	 .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	 .help = "Longest time from the start of a fault until a new leader was elected.",
+	 .if_absent = NO_ELECTION, .worse = WORSE_HIGHER, .no_window = FROM_FAULT},
+	{RESOURCE("unattributed_writes"), .field = MEMBER(struct split_resource, unattributed),
+	 .help = "Writes during an overlap of which it is not known which leader acknowledged them.",
+	 .if_absent = NO_SAMPLE, .scope = SCOPE_COMPLETED},
+	{RESOURCE("leaderless_s"), .unit = UNIT_SECONDS, .get = resource_leaderless,
+	 .help = "Longest time after the first claim in which no node led while no fault was active.",
+	 .if_absent = "no node ever led", .optional = true, .worse = WORSE_HIGHER},
+	{RESOURCE("leaderless_in_fault_s"), .unit = UNIT_SECONDS,
+	 .get = resource_leaderless_in_fault,
+	 .help = "Longest time in which no node led while a fault was active.",
+	 .if_absent = "no fault was active after the first claim", .optional = true,
+	 .worse = WORSE_HIGHER},
+	{RESOURCE("sampling_gap_s"), .unit = UNIT_SECONDS, .get = resource_sampling_gap,
+	 .help = "Longest time in which the role of a node that may have led was not sampled.",
+	 .if_absent = "the nodes of this resource do not lead", .optional = true, .label = true},
+	{.path = "split_brain.resources[resource].unresponsive[node].longest_s",
+	 .list = &unresponsive,
+	 .unit = UNIT_SECONDS,
+	 .field = MEMBER(struct unresponsive_node, longest_ns),
+	 .help = "Longest time in which a node responded to no probe and no client.",
+	 .needs = {&need_roles},
+	 .worse = WORSE_HIGHER},
+	{FAILOVER("at_s", at_ns), .help = "Start of a fault after which a claim began or ended."},
+	{FAILOVER("t_stepdown_s", stepdown_ns), .if_absent = NO_STEPDOWN,
+	 .help = "Time from the start of this fault until the old leader stepped down."},
+	{FAILOVER("t_elect_s", elect_ns), .if_absent = NO_ELECTION,
+	 .help = "Time from the start of this fault until a new leader was elected."},
+	{FAILOVER("old_claim_end_after_heal_s", old_end_ns), .negative = true,
+	 .if_absent = NO_STEPDOWN,
+	 .help = "Time from the end of this fault until the old leader stepped down."},
+	{FAILOVER("new_claim_end_after_heal_s", elected_end_ns),
+	 .if_absent = "no new leader stepped down after the heal",
+	 .help = "Time from the end of this fault until the new leader stepped down."},
+	{.path = "split_brain.minorities[nodes].acked",
+	 .list = &minorities,
+	 .field = MEMBER(struct minority, acked),
+	 .help = "Writes that a minority of the servers acknowledged while it was cut off.",
+	 .needs = {&need_workloads},
+	 .worse = WORSE_HIGHER},
 	{CLAIM("node"), .unit = UNIT_STRING, .get = claim_node,
 	 .help = "The node that claimed to lead."},
 	{CLAIM("epoch"), .field = MEMBER(struct claim, epoch),
@@ -895,7 +1001,7 @@ const struct metric metric_table[] = {
 	{.path = "availability.t_stepdown_s",
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.stepdown_ns),
-	 .help = "Time from the fault until the old leader stepped down.",
+	 .help = "Longest time from the start of a fault until the old leader stepped down.",
 	 .needs = {&need_roles},
 	 .if_absent = NO_STEPDOWN,
 	 .worse = WORSE_HIGHER,
@@ -903,7 +1009,7 @@ const struct metric metric_table[] = {
 	{.path = "availability.t_elect_s",
 	 .unit = UNIT_SECONDS,
 	 .field = OF(availability.elect_ns),
-	 .help = "Time from the fault until a new leader was elected.",
+	 .help = "Longest time from the start of a fault until a new leader was elected.",
 	 .needs = {&need_roles},
 	 .if_absent = NO_ELECTION,
 	 .worse = WORSE_HIGHER,
@@ -921,7 +1027,7 @@ const struct metric metric_table[] = {
 	 .unit = UNIT_SECONDS,
 	 .negative = true,
 	 .field = OF(availability.old_end_after_heal_ns),
-	 .help = "Time from the end of the fault until the old leader stepped down.",
+	 .help = "Longest time from the end of a fault until the old leader stepped down.",
 	 .needs = {&need_roles},
 	 .if_absent = "no old leader stepped down after a fault ended",
 	 .worse = WORSE_HIGHER,

@@ -222,7 +222,7 @@ static const char *condition_status(bool b)
 	return b ? "True" : "False";
 }
 
-/* A message about the first expectation that did not pass, or NULL. */
+/* A message about the first expectation that did not pass, or else the headline, or NULL. */
 static json_t *first_unmet(const json_t *obj)
 {
 	const json_t *list = json_object_get(kube__status(obj, "summary"), "not_passed"),
@@ -230,6 +230,8 @@ static json_t *first_unmet(const json_t *obj)
 	const char *expr = json__text(x, "expr", NULL), *reason = json__text(x, "reason", NULL);
 	size_t n = json_array_size(list);
 
+	if (!expr && strcmp(json_string_value(kube__status(obj, "verdict")) ?: "pass", "pass") != 0)
+		return json_incref(json_object_get(kube__status(obj, "summary"), "headline"));
 	if (!expr)
 		return NULL;
 	return json_sprintf(n > 1 ? "%s: %s, and %zu more" : "%s: %s", expr,

@@ -184,8 +184,11 @@ static void add_expectations(json_t *o, const json_t *summary)
 
 json_t *collect__short_summary(const json_t *summary)
 {
+	const json_t *first = json_array_get(json_object_get(summary, "finding_details"), 0);
 	json_t *o = json_object();
 
+	if (strcmp(json__text(first, "severity", "info"), "info") != 0)
+		json_object_set_new(o, "headline", short_message(json__text(first, "text", "")));
 	copy_keys(o, summary, "split_brain", (const char *const[]){"level", NULL});
 	copy_keys(o, summary, "writes", (const char *const[]){"acked", "lost", NULL});
 	copy_keys(o, summary, "herd", (const char *const[]){"kind", NULL});

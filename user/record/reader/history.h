@@ -96,6 +96,7 @@ struct history_fault {
 	const char *mechanism;	    /* may be NULL */
 	struct history_names types; /* "partition", "loss" ... */
 	bool partition;
+	bool filtered;		/* it affects only the packets that its `match` selects */
 	struct windows windows; /* as planned */
 	struct history_edge *edges;
 	size_t n_edges;
@@ -119,6 +120,7 @@ struct history_workload {
 	const char *name, *system, *check;
 	struct history_nodes nodes;
 	bool is_set;  /* the check is `set` */
+	bool routes;  /* a client may send to another server than its own or its target */
 	bool ordered; /* a queue that must be FIFO */
 	bool closed;  /* closed loop: a client waits for the response, then for its think time */
 	int64_t clients, timeout_ns; /* HISTORY_NONE if not recorded */

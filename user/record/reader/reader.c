@@ -7,6 +7,7 @@
  * from half a record would look complete.
  */
 #include "judge/analysis/analysis.h"
+#include "systems/system.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
@@ -261,6 +262,7 @@ static void parse_fault_plan(struct event_parser *ep, struct history *h, const j
 	parse_edges(ep, o, f);
 	parse_sides(ep, o, f);
 	f->waits_for = event__string(ep, o, "waits_for");
+	f->filtered = event__bool(ep, o, "filtered");
 	f->written_as = event__string(ep, o, "written_as");
 	parse_node_list(ep, event__json(ep, o, "processes_of"), &f->processes_of);
 	for (size_t p = 0; p < f->types.n && !ep->err->code; p++)
@@ -288,6 +290,8 @@ static void parse_workload(struct event_parser *ep, struct history *h, const jso
 	x->system = event__string(ep, o, "system");
 	x->check = event__string(ep, o, "check");
 	x->is_set = x->check && !strcmp(x->check, "set");
+	/* Earlier versions did not record this. */
+	x->routes = event__bool(ep, o, "routes") || (x->system && system__routes(x->system));
 	x->ordered = event__bool(ep, o, "ordered");
 	parse_node_list(ep, event__json(ep, o, "nodes"), &x->nodes);
 	x->clients = event__int(ep, o, "clients");

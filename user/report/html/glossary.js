@@ -3,7 +3,7 @@
 	const el = R.el;
 	const TERMS = R.terms = {
 		'epoch': 'A number that a system increments with each leader election (etcd and Raft: term; Redis: configuration epoch; PostgreSQL: timeline). Two leaders in different epochs are normal for a moment, until the old leader learns of the new one. Two leaders in the same epoch are a protocol violation.',
-		'split brain': 'Two nodes claim leadership of the same resource at the same time. L0: never. L1: two claimed it, but they did not both serve clients. L2: stale reads were served. L3: both sides accepted writes. L4: acknowledged writes were lost, or replicas diverged. L5: it persisted after the network healed.',
+		'split brain': 'Two nodes claim leadership of the same resource at the same time. L0: never. L1: two claimed it, but writes on both sides were not seen. L2: stale reads were served. L3: both sides accepted writes. L4: also, acknowledged writes were lost, or replicas diverged. L5: both sides still accepted writes after the heal.',
 		'lost write': 'A write that the server acknowledged to the client, but that is missing from every final read after the network healed.',
 		'indeterminate': 'There was no response (a timeout, a broken connection), so the operation may or may not have taken effect. It counts neither as a success nor as a failure. Its outcome is "unknown" in summary.json, and :info in Jepsen.',
 		'response time': 'Time from the scheduled start of an operation until its response. A client that waits for a slow server sends its next operation late; this queueing delay is included, which corrects for coordinated omission.',

@@ -1,4 +1,4 @@
-// The top of the report: verdict, one-line summary, findings, expectations and key metrics, all from summary.json.
+// The top of the report: verdict, findings, expectations and key metrics, all from summary.json.
 (() => {
 	const S = R.S, L = R.L, { el, table } = R, $ = (id) => document.getElementById(id);
 	const get = (path) => {
@@ -25,31 +25,8 @@
 		return ex.length === 1 ? 'The expectation passed.' : ex.length === 2 ? 'Both expectations passed.' : 'All ' + R.count(ex.length) + ' expectations passed.';
 	}
 
-	// The one-line summary: which nodes were leaders at the same time, for how long, and the consequences.
-	function oneLine() {
-		const res = (get('split_brain.resources') || []).filter(r => r.must_overlap_s > 0), w = S.writes || {}, parts = [];
-		const herd = ((S.herd || {}).metrics || []).filter(m => m.pbr > 1 && m.metric !== 'bytes').sort((a, b) => b.pbr - a.pbr)[0];
-		res.slice(0, 2).forEach(r => {
-			const lane = L.roles.find(x => x.resource === r.resource), names = [];
-			((lane && lane.overlaps) || []).filter(o => o.certain).forEach(o => o.nodes.forEach(n => names.indexOf(n) < 0 && names.push(n)));
-			parts.push((names.length > 1 && names.length < 5 ? names.slice(0, -1).join(', ') + ' and ' + names[names.length - 1] + (names.length === 2 ? ' both' : ' all') :
-				'Several nodes') + ' claimed ' + r.resource + ' for ' + R.dur(r.must_overlap_s));
-		});
-		if (w.lost > 0)
-			parts.push(R.count(w.lost) + ' of ' + R.count(w.acked) + ' acknowledged writes were lost');
-		if (S.herd && S.herd.metastable === true)
-			parts.push('the system stayed overloaded after the fault ended (metastable failure)');
-		else if (S.herd && S.herd.kind && herd)
-			parts.push('a ' + S.herd.kind.replace(/_/g, ' ') + ' of ' + R.count(herd.pbr) + ' times the baseline rate of ' + R.metricLabel(herd.metric) + ' followed');
-		if (!parts.length)
-			return null;
-		if (!res.length) // a node name keeps its case
-			parts[0] = parts[0][0].toUpperCase() + parts[0].slice(1);
-		return parts.join('; ') + '.';
-	}
-
 	function header() {
-		const run = L.run, head = $('head'), findings = S.findings || [], line = oneLine();
+		const run = L.run, head = $('head'), findings = S.finding_details || [];
 		document.title = (run.name || 'run') + ': ' + verdict;
 		$('when').textContent = [run.start, run.tool].filter(Boolean).join('  \u00b7  ');
 		const left = el('div', { style: 'display:grid;gap:14px;align-content:start' },
@@ -58,8 +35,8 @@
 				el('div', {}, el('h1', {}, run.name || 'unnamed run'), el('div', { class: 'why' }, headline()))),
 			run.status && run.status !== 'complete' ?
 				el('p', { class: 'banner' }, 'The run is not complete: ' + run.status + (run.reason ? ', ' + run.reason : '') + '.') : null,
-			line ? el('p', { class: 'lead' }, line) : null,
-			findings.length ? el('ul', { class: 'findings' }, findings.map((f, i) => el('li', { class: i || line ? null : 'lead' }, f))) : null);
+			// The most severe finding comes first, and is the headline.
+			findings.length ? el('ul', { class: 'findings' }, findings.map((f, i) => el('li', { class: i ? f.severity : 'lead' }, f.text))) : null);
 		head.appendChild(left);
 		if (!(S.expectations || []).length && !(S.defaults || []).length && run.description) {
 			left.appendChild(el('p', { class: 'desc' }, run.description));
@@ -82,11 +59,11 @@
 	// --- tiles: label, value and caption. The caption repeats what the colour conveys. ---
 	const LEVEL = [
 		'Never more than one leader.',
-		'Two nodes claimed leadership, but they did not both serve clients.',
+		'Two nodes claimed leadership; writes on both sides were not seen.',
 		'Stale reads were served during the split.',
 		'Both sides accepted writes.',
-		'Acknowledged writes were lost or diverged.',
-		'The split brain persisted after the network healed.'];
+		'Both sides accepted writes, and writes were lost or diverged.',
+		'Both sides still accepted writes after the heal.'];
 
 	function tile(label, v, caption, tone) {
 		return el('div', { class: 'tile ' + (R.has(v) ? tone || '' : 'none') },
@@ -154,11 +131,11 @@
 		out.push(...herdTiles);
 		if (R.has(a.t_elect_s) || res.length)
 			out.push(tile('Failover time', seconds(a.t_elect_s),
-				R.has(a.t_stepdown_s) ? 'From the start of the partition; the old leader stepped down after ' + R.dur(a.t_stepdown_s) + '.' :
-					R.has(a.t_elect_s) ? 'From the start of the partition to the first claim of another node.' : 'No other node became the leader.'));
+				R.has(a.t_stepdown_s) ? 'From the start of the fault; the old leader ' + (a.t_stepdown_s === 'never' ? 'never stepped down.' : 'stepped down after ' + R.dur(a.t_stepdown_s) + '.') :
+					R.has(a.t_elect_s) ? 'From the start of the fault to the next claim.' : 'No new leader was seen after a fault.'));
 		if (R.has(outlived) || res.length)
-			out.push(tile('Split brain after heal', seconds(outlived),
-				outlived > 1 ? 'Two leaders after the network healed.' : outlived > 0 ? 'Two leaders until just after the network healed.' : R.has(outlived) ? 'It ended before the network healed.' : null, tone(outlived > 1, outlived === 0)));
+			out.push(tile('Overlap after heal', seconds(outlived),
+				outlived > 1 ? 'Two claims after the heal.' : outlived > 0 ? 'Two claims until just after the heal.' : R.has(outlived) ? 'No overlap outlived a heal.' : null, tone(level === 5, outlived === 0)));
 		(a.sides || []).forEach((s, i) => {
 			if (i < 4)
 				out.push(tile('Longest outage, ' + s.side.replace(/,/g, ', '), seconds(s.longest_gap_s), 'The longest gap between successes on this side.'));

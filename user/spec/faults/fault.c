@@ -58,14 +58,29 @@ void fault__reset(struct fault *f)
 	*f = (struct fault){0};
 }
 
+/* Returns the length of the first @n characters of @name without @suffix, if they end in it. */
+static size_t without_suffix(const char *name, size_t n, const char *suffix)
+{
+	const size_t tail = strlen(suffix);
+
+	return n > tail && !strncmp(name + n - tail, suffix, tail) ? n - tail : n;
+}
+
+size_t fault__written_length(const struct fault *f)
+{
+	const size_t all = strlen(f->name);
+	size_t n = f->only_if.endpoint ? without_suffix(f->name, all, f->only_if.endpoint) : all;
+
+	if (n == all || f->name[n - 1] != '-')
+		return all;
+	return without_suffix(f->name, n, FOLLOWER_OF) - 1;
+}
+
 bool fault__has_name(const struct fault *f, const char *name)
 {
-	const size_t n = strlen(name);
+	const size_t n = fault__written_length(f);
 
-	if (!strcmp(f->name, name))
-		return true;
-	return f->only_if.endpoint && !strncmp(f->name, name, n) && f->name[n] == '-' &&
-	       !strcmp(f->name + n + 1, f->only_if.endpoint);
+	return !strcmp(f->name, name) || (strlen(name) == n && !strncmp(f->name, name, n));
 }
 
 json_t *fault__types_json(const struct fault *f)

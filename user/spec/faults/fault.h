@@ -284,6 +284,12 @@ void fault__reset(struct fault *f); /* frees the members and zeroes the struct *
  * to several faults named NAME-ENDPOINT.
  */
 bool fault__has_name(const struct fault *f, const char *name);
+/*
+ * A fault on a role is expanded into NAME-ENDPOINT for each endpoint, and one on a random follower
+ * into NAME-follower-of-LEADER. Returns the length of NAME.
+ */
+#define FOLLOWER_OF "follower-of-"
+size_t fault__written_length(const struct fault *f);
 
 /* The keys of the types: those of enum chaos_fault_type, then of enum process_fault_type. */
 extern const char *const fault_keys[FAULT_TYPES];

@@ -247,12 +247,14 @@ static void add_holder(struct fault_expansion *m, const struct yaml_node *role,
 	struct yaml_node *fault = (struct yaml_node *)m->fault,
 			 *only = yaml__from_json(m->y, role->pos, json_object()),
 			 *follow = yaml__get(role, "follow");
+	char suffix[128];
 
 	if (!is_random)
 		fault = replace(m, fault, role,
 				yaml__from_json(m->y, role->pos, json_string(endpoint->text)));
 	fault = expand_followers(m, copy(m, fault, "name", m->fault->pos), probe, endpoint->text);
-	put_name(m, fault, "fault", endpoint->text);
+	snprintf(suffix, sizeof(suffix), "%s%s", is_random ? FOLLOWER_OF : "", endpoint->text);
+	put_name(m, fault, "fault", suffix);
 	put_text(m, only, "endpoint", endpoint->text, role->pos);
 	if (is_random)
 		put_text(m, only, "role", "leader", role->pos);

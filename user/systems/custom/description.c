@@ -94,3 +94,16 @@ bool custom__unescape(char *s)
 	*out = '\0';
 	return true;
 }
+
+static bool names_server(const char *template)
+{
+	return template && strstr(template, ".ip}");
+}
+
+bool custom__names_servers(const struct custom_workload *w)
+{
+	for (size_t i = 0; i < w->n_exchanges; i++)
+		if (names_server(w->exchanges[i].text))
+			return true;
+	return names_server(w->session);
+}

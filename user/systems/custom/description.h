@@ -63,6 +63,8 @@ const struct custom_exchange *custom__find(const struct custom_workload *w, cons
 bool custom__drains(const struct custom_workload *w);
 /* Return whether the clients of @w execute commands, which decides their sandbox. */
 bool custom__runs_commands(const struct custom_workload *w);
+/* Return whether the clients of @w use the address of a named endpoint, as in ${n2.ip}. */
+bool custom__names_servers(const struct custom_workload *w);
 void custom__free(struct custom_workload *w);
 void custom_exchange__reset(struct custom_exchange *x);
 

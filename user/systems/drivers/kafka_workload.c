@@ -555,6 +555,7 @@ static void kafka_close(void *store)
 }
 
 const struct store_ops store_kafka = {
+	.routes = true,
 	.port = 9092,
 	.load = rd__load,
 	.size = sizeof(struct kafka),

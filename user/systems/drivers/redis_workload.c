@@ -442,5 +442,5 @@ static void redis_close(void *store)
 	.port = 6379, .size = sizeof(struct redis_store), .open = redis_open, \
 	.close = redis_close, .execute = redis_execute, .list = redis_list
 
-const struct store_ops store_redis_cluster = {COMMON};
+const struct store_ops store_redis_cluster = {COMMON, .routes = true};
 const struct store_ops store_redis = {COMMON, .options = "resource fenced"};

@@ -61,6 +61,9 @@ struct ev_run {
 #define ROLES                                                                              \
 	"{\"resource\":\"db\",\"system\":\"etcd\",\"nodes\":[\"n1\",\"n2\"],\"every_ns\":" \
 	"20" MS_JSON "}"
+#define THREE_ROLES                                                                               \
+	"{\"resource\":\"db\",\"system\":\"etcd\",\"nodes\":[\"n1\",\"n2\",\"n3\"],\"every_ns\":" \
+	"20" MS_JSON "}"
 #define CLIENTS                                                                              \
 	"{\"name\":\"set\",\"system\":\"etcd\",\"check\":\"set\",\"nodes\":[\"n1\",\"n2\"]," \
 	"\"clients\":2,\"rate_per_s\":100,\"reads\":0.1,\"timeout_ns\":1000" MS_JSON "}"

@@ -458,6 +458,7 @@ static void every_level(void **state)
 
 	/* L4: diverged */
 	both_claim(&e, 18000);
+	ev__add(&e, "n1", 1, 13000, 13010, "ok");
 	ev__add(&e, "n3", 2, 14000, 14010, "ok");
 	ev__final(&e, "n1", 1, 30100, true, "[1,2]");
 	ev__final(&e, "n2", 1, 30100, true, "[2,2]");
@@ -470,11 +471,18 @@ static void every_level(void **state)
 	ev__final(&e, "n2", 1, 30100, true, "");
 	assert_int_equal(level(&e), 0);
 
-	/* L5: more than a second after the heal; not one second */
-	both_claim(&e, 21100);
-	assert_int_equal(level(&e), 5);
-	both_claim(&e, 21000);
+	/* L1: an old leader that acknowledges nothing, however long it claims */
+	both_claim(&e, 29000);
+	ev__add(&e, "n2", 1, 23000, 23010, "ok");
 	assert_int_equal(level(&e), 1);
+
+	/* L5: both accept writes more than a second after the heal; not within that second */
+	for (int ms = 20900; ms <= 21100; ms += 200) {
+		both_claim(&e, 25000);
+		ev__add(&e, "n1", 1, ms, ms + 10, "ok");
+		ev__add(&e, "n2", 2, 23000, 23010, "ok");
+		assert_int_equal(level(&e), ms > 21000 ? 5 : 3);
+	}
 }
 
 static void it_outlives_the_last_heal(void **state)

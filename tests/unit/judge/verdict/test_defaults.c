@@ -213,7 +213,7 @@ static void a_partial_cut_has_no_minority(void **state)
 			 "{\"name\":\"cut\",\"parts\":[\"partition\"],\"windows\":[],\"edges\":"
 			 "[[\"n1\",\"n2\"]],\"sides\":[[\"n1\"],[\"n2\"%s]]}",
 			 beside_n2[isolated]);
-		ev__run(&e, (struct ev_run){.resources = "", .faults = faults});
+		ev__run(&e, (struct ev_run){.resources = THREE_ROLES, .faults = faults});
 		ev__armed(&e, "cut", 10000);
 		ev__cleared(&e, "cut", 20000, 5);
 		for (int i = 0; i < 30; i++)
@@ -223,7 +223,7 @@ static void a_partial_cut_has_no_minority(void **state)
 		assert_int_equal(
 			ev__says(s,
 				 "n1 and n2 could not reach each other during the partition, but "
-				 "other nodes could reach both"),
+				 "other servers connected them"),
 			!isolated);
 	}
 }

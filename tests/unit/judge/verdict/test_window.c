@@ -97,7 +97,7 @@ static void each_window_has_its_own_metrics(void **state)
 		"split_brain.must_overlap in recovery <= 2s",
 		"split_brain.must_overlap in baseline == 0s",
 		"split_brain.level in baseline == L0",
-		"split_brain.level in fault == L4",
+		"split_brain.level in fault == L1", /* write 3 began before the overlap */
 		"herd.metrics[syn].peak in fault == 100/s",
 		"herd.metrics[syn].peak in recovery == 400/s",
 		"herd.metrics[syn].pbr in fault == 5",

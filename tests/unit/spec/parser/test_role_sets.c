@@ -75,6 +75,9 @@ static void test_one_follower(void **state)
 		assert_int_equal(e->faults[i].only_if.role, ONLY_LEADER);
 		assert_int_equal(e->faults[i].to.n, 1);
 		assert_string_not_equal(e->faults[i].to.names[0], e->faults[i].only_if.endpoint);
+		/* Its name must not suggest that it pauses the leader. */
+		assert_memory_equal(e->faults[i].name + fault__written_length(&e->faults[i]),
+				    "-follower-of-", 13);
 	}
 }
 

@@ -20,6 +20,7 @@
  *   no claim in it.
  */
 #include "judge/analysis/leadership/claims.h"
+#include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/timing.h"
 #include "record/reader/history.h"
@@ -77,11 +78,11 @@ static bool clients_agree(const struct history *h, size_t resource, int node, st
 	for (size_t i = LOWER_BOUND(h->n_ops, k, history__op(h, k).return_ns < w.start_ns);
 	     i < h->n_ops; i++) {
 		const struct history_op o = history__op(h, i);
-		int target = h->workloads[o.workload].target;
 
 		if (o.return_ns > w.end_ns + (tried ? 0 : ATTEMPT_MAX_NS))
 			break;
-		if ((target < 0 ? o.node : target) != node || o.invoke_ns == HISTORY_NONE ||
+		if (workload__server(h, (size_t)o.workload, o.node) != node ||
+		    o.invoke_ns == HISTORY_NONE ||
 		    !resource__serves(h, (size_t)o.workload, resource))
 			continue;
 		if (o.outcome == OP_OK && o.return_ns <= w.end_ns)

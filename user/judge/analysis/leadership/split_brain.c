@@ -7,15 +7,14 @@
  *   L1  two nodes certainly claimed the same resource at the same time
  *   L2  during that overlap, a claimant or its side served a stale read
  *   L3  during that overlap, two claimants (or their sides) each acknowledged a write
- *   L4  there was an overlap, and acknowledged writes were lost or the replicas still differed
- *       in the final reads
- *   L5  the overlap continued for more than a second after the last partition ended
+ *   L4  L3, and acknowledged writes were lost or the replicas still differed in the final reads
+ *   L5  L3, and both still acknowledged writes more than a second after the heal
  *
  * An operation was served during an overlap if it lies entirely, from invocation to completion,
- * within a certain overlap. It was served on a claimant's side if its node is a claimant, or is on
- * the same side of the cut as exactly one claimant. L5 allows one second because the old leader
- * needs a heartbeat interval to learn of the new one. An overlap that is only possible does not
- * raise the level, since every normal failover has one that is as long as a sampling interval.
+ * within a certain overlap. A claimant served it if the client sent it to that node, or if
+ * partitions left it no other claimant to reach (connectivity.h). L5 allows one second because the
+ * old leader needs a heartbeat interval to learn of the new one. An overlap that is only possible
+ * does not raise the level, since every normal failover has one as long as a sampling interval.
  *
  * A single sample proves a claim at one point in time. If another node certainly claimed throughout
  * the interval that contains this point, there was an overlap of unknown length, which counts as
@@ -34,6 +33,7 @@
  * which it was found; only the total length combines all clocks.
  */
 #include "judge/analysis/leadership/split_brain.h"
+#include "judge/analysis/connectivity.h"
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/leadership/claims.h"
 #include "judge/analysis/leadership/epochs.h"
@@ -58,7 +58,7 @@
 struct claimant {
 	size_t overlap;
 	int node;
-	bool stale, acked;
+	bool stale, acked, acked_after_heal;
 };
 
 struct claimants {
@@ -86,19 +86,23 @@ static void find_claimants(const struct span *s, size_t n, const struct windows 
 	p->n = m;
 }
 
-/* Returns the claimant of overlap @k that served an operation at @node, or NULL. */
-static struct claimant *served_by(struct claimants *p, size_t k, int node, const struct timing *t)
+/* Returns the claimant of overlap @k that served @o, or NULL if that is not known. */
+static struct claimant *served_by(struct claimants *p, size_t k, const struct history_op *o,
+				  const struct connectivity *c)
 {
-	struct claimant key = {.overlap = k, .node = node};
+	struct claimant key = {.overlap = k,
+			       .node = workload__server(c->h, (size_t)o->workload, o->node)};
 	struct claimant *found =
 		p->n ? bsearch(&key, p->v, p->n, sizeof(*p->v), by_overlap_node) : NULL;
+	const struct components *g;
+	int component = found || !p->n ? -1 : connectivity__component(c, o, &g);
 	struct claimant *at;
 
-	if (found || !p->n)
+	if (component < 0)
 		return found;
 	at = p->v + LOWER_BOUND(p->n, i, p->v[i].overlap < k);
 	for (; at < p->v + p->n && at->overlap == k; at++) {
-		if (t->side_of[at->node] != t->side_of[node])
+		if (g->of[at->node] != component)
 			continue;
 		if (found)
 			return NULL; /* ambiguous: two claimants on this side */
@@ -127,51 +131,115 @@ static int64_t error_in(const struct history *h, const struct clock_view *v, int
 }
 
 struct served {
-	bool stale, both;
+	bool stale, both, both_after_heal;
+	int64_t unattributed; /* acknowledged writes whose claimant is not known */
 };
 
-/* Adds to @ret what was served during the overlaps @must of @view. */
-static void find_served(const struct history *h, const struct timing *t, size_t resource,
-			const struct writes *w, const struct clock_view *view,
-			const struct windows *must, struct claimants *p, struct served *ret)
+/* The results for one resource, accumulated over all clocks. */
+struct split_builder {
+	const struct history *h;
+	const struct timing *t;
+	const struct claims *c;
+	const struct writes *w;
+	size_t resource;
+	bool worst_case;
+	bool *in; /* by node: it is a claimant in some overlap */
+	struct served served;
+};
+
+/*
+ * Returns the time from the end of window @i of the cut until the next one. It is empty unless that
+ * window had an overlap, since a later overlap has not outlived it. @error_ns is that of the heal.
+ */
+static struct window healed_time(const struct timing *t, size_t i, const struct windows *must,
+				 int64_t error_ns)
 {
-	for (size_t i = 0; i < h->n_ops && must->n; i++) {
+	struct window cut = t->cut.v[i];
+	size_t k = windows__after(must, cut.start_ns);
+	bool last = i + 1 == t->cut.n;
+
+	if (k == must->n || must->v[k].start_ns >= cut.end_ns ||
+	    (last && t->heal_ns == HISTORY_NONE))
+		return (struct window){0, 0};
+	return (struct window){cut.end_ns + error_ns, last ? INT64_MAX : t->cut.v[i + 1].start_ns};
+}
+
+static bool is_after_heal(const struct timing *t, const struct windows *must,
+			  const struct history_op *o, int64_t error_ns)
+{
+	size_t ended = windows__after(&t->cut, o->invoke_ns);
+	struct window w = ended ? healed_time(t, ended - 1, must, error_ns) : (struct window){0, 0};
+
+	return window__exists(w) && o->invoke_ns > w.start_ns + SETTLE_NS &&
+	       o->return_ns <= w.end_ns;
+}
+
+static void add_claimants(const struct claimants *p, struct served *ret)
+{
+	size_t acked = 0, after_heal = 0;
+
+	for (size_t i = 0; i < p->n; i++) {
+		if (i && p->v[i].overlap != p->v[i - 1].overlap)
+			acked = after_heal = 0;
+		acked += p->v[i].acked;
+		after_heal += p->v[i].acked_after_heal;
+		ret->stale |= p->v[i].stale;
+		ret->both |= acked > 1;
+		ret->both_after_heal |= after_heal > 1;
+	}
+}
+
+/* Adds what was served during the overlaps @must of @view. */
+static void find_served(struct split_builder *g, const struct clock_view *view,
+			const struct windows *must, int64_t heal_error_ns, struct claimants *p)
+{
+	_cleanup_(connectivity__free) struct connectivity c = {0};
+	const struct history *h = g->h;
+	int64_t unattributed = 0;
+
+	if (!must->n)
+		return;
+	connectivity__compute(h, &h->resources[g->resource].nodes, &c);
+	for (size_t i = 0; i < h->n_ops; i++) {
 		const struct history_op op = history__op(h, i), *o = &op;
 		int64_t error = error_in(h, view, o->host);
 		struct claimant *claimant;
 		size_t k;
 
 		if (o->outcome != OP_OK || o->kind == OP_REQUEST ||
-		    (o->kind == OP_READ && !w->op_stale[i]))
+		    (o->kind == OP_READ && !g->w->op_stale[i]))
 			continue;
 		k = windows__after(must, o->invoke_ns - error);
 		if (k == must->n || o->invoke_ns - error < must->v[k].start_ns ||
 		    o->return_ns + error > must->v[k].end_ns ||
-		    !resource__serves(h, (size_t)o->workload, resource))
+		    !resource__serves(h, (size_t)o->workload, g->resource))
 			continue;
-		claimant = served_by(p, k, o->node, t);
-		if (claimant && o->kind == OP_READ)
+		claimant = served_by(p, k, o, &c);
+		if (!claimant) {
+			unattributed += o->kind != OP_READ;
+		} else if (o->kind == OP_READ) {
 			claimant->stale = true;
-		else if (claimant)
+		} else {
 			claimant->acked = true;
+			claimant->acked_after_heal |=
+				is_after_heal(g->t, must, o, heal_error_ns + error);
+		}
 	}
-	for (size_t i = 0; i < p->n; i++) {
-		ret->stale |= p->v[i].stale;
-		for (size_t j = i + 1;
-		     !ret->both && p->v[i].acked && j < p->n && p->v[j].overlap == p->v[i].overlap;
-		     j++)
-			ret->both = p->v[j].acked;
-	}
+	add_claimants(p, &g->served);
+	if (unattributed > g->served.unattributed)
+		g->served.unattributed = unattributed;
 }
 
 /* ---- one resource ---- */
 
-static int64_t length_after(const struct windows *w, int64_t t)
+static int64_t length_in(const struct windows *w, struct window in)
 {
 	int64_t sum = 0;
 
-	for (size_t i = windows__after(w, t); i < w->n; i++)
-		sum += w->v[i].end_ns - (w->v[i].start_ns > t ? w->v[i].start_ns : t);
+	for (size_t i = windows__after(w, in.start_ns);
+	     window__exists(in) && i < w->n && w->v[i].start_ns < in.end_ns; i++)
+		sum += (w->v[i].end_ns < in.end_ns ? w->v[i].end_ns : in.end_ns) -
+		       (w->v[i].start_ns > in.start_ns ? w->v[i].start_ns : in.start_ns);
 	return sum;
 }
 
@@ -390,41 +458,28 @@ static int64_t possible_overlap(const struct history *h, const struct claims *c,
 	return windows__length(&w);
 }
 
-static int level_of(const struct history *h, size_t resource, const struct writes *w,
-		    const struct split_resource *s, struct served served)
+static bool lost_data(const struct history *h, size_t resource, const struct writes *w)
 {
-	bool data_loss = false;
-
-	if (!s->must_ns)
-		return 0;
 	for (size_t i = 0; i < h->n_workloads; i++)
-		if (resource__serves(h, i, resource))
-			data_loss |= w->workloads[i].lost > 0 || w->workloads[i].diverged > 0;
-	if (s->outlived_ns != HISTORY_NONE && s->outlived_ns > SETTLE_NS)
+		if (resource__serves(h, i, resource) &&
+		    (w->workloads[i].lost > 0 || w->workloads[i].diverged > 0))
+			return true;
+	return false;
+}
+
+static int level_of(struct served served, bool data_loss)
+{
+	if (!served.both)
+		return served.stale ? 2 : 1;
+	if (served.both_after_heal)
 		return 5;
-	if (data_loss)
-		return 4;
-	if (served.both)
-		return 3;
-	return served.stale ? 2 : 1;
+	return data_loss ? 4 : 3;
 }
 
 static void cleanup_claimants(struct claimants *p)
 {
 	free(p->v);
 }
-
-/* The results for one resource, accumulated over all clocks. */
-struct split_builder {
-	const struct history *h;
-	const struct timing *t;
-	const struct claims *c;
-	const struct writes *w;
-	size_t resource;
-	bool worst_case;
-	bool *in; /* by node: it is a claimant in some overlap */
-	struct served served;
-};
 
 /* Adds the overlaps that are certain on the clock of @view. */
 static void add_certain(struct split_builder *g, const struct clock_view *view,
@@ -435,7 +490,7 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 	_cleanup_free_ struct span *spans =
 		spans_of(g->h, g->c, view, g->worst_case, g->t->end_ns, &n);
 	_cleanup_(cleanup_windows) struct windows w = overlap__sweep(spans, n, g->h->nodes.n);
-	int64_t outlived, error = 0;
+	int64_t error = 0;
 
 	find_claimants(spans, n, &w, &p);
 	for (size_t i = 0; i < w.n; i++)
@@ -443,17 +498,18 @@ static void add_certain(struct split_builder *g, const struct clock_view *view,
 	windows__merge(&s->must);
 	for (size_t i = 0; i < p.n; i++)
 		g->in[p.v[i].node] = true;
-	find_served(g->h, g->t, g->resource, g->w, view, &w, &p, &g->served);
-	if (!g->t->partitioned || g->t->heal_ns == HISTORY_NONE)
-		return;
 	/* Any host may have been the last to heal the partition. */
 	for (size_t i = 0; i < g->h->n_hosts; i++) {
 		int64_t e = error_in(g->h, view, (int)i);
 
 		error = e > error ? e : error;
 	}
-	outlived = length_after(&w, g->t->heal_ns + error);
-	s->outlived_ns = outlived > s->outlived_ns ? outlived : s->outlived_ns;
+	find_served(g, view, &w, error, &p);
+	for (size_t i = 0; i + (g->t->heal_ns == HISTORY_NONE) < g->t->cut.n; i++) {
+		int64_t outlived = length_in(&w, healed_time(g->t, i, &w, error));
+
+		s->outlived_ns = outlived > s->outlived_ns ? outlived : s->outlived_ns;
+	}
 }
 
 /* Adds the overlaps that are certain on the reference clock or on the clock of any host. */
@@ -481,7 +537,7 @@ static void one_resource(const struct history *h, const struct timing *t, const 
 
 	s->level = -1;
 	s->must_ns = s->may_ns = s->outlived_ns = HISTORY_NONE;
-	s->reused_epoch = HISTORY_NONE;
+	s->reused_epoch = s->unattributed = HISTORY_NONE;
 	s->same_epoch = -1;
 	if (!c->leads || !c->sampled)
 		return;
@@ -492,7 +548,9 @@ static void one_resource(const struct history *h, const struct timing *t, const 
 	if (worst_case && s->must_ns && s->same_epoch == 0 && gap &&
 	    window__length(gap->w) > c->tolerated_ns)
 		s->same_epoch = 1;
-	s->level = level_of(h, resource, w, s, g.served);
+	s->level = s->must_ns ? level_of(g.served, lost_data(h, resource, w)) : 0;
+	s->unattributed = g.served.unattributed;
+	s->level_at_least = s->level < 3 && s->unattributed && lost_data(h, resource, w);
 }
 
 void split__compute(const struct history *h, const struct timing *t, const struct claims *claims,
@@ -504,6 +562,7 @@ void split__compute(const struct history *h, const struct timing *t, const struc
 		one_resource(h, t, &claims[i], i, w, worst_case, &ret->v[i]);
 		if (ret->v[i].level > ret->level)
 			ret->level = ret->v[i].level;
+		ret->level_at_least |= ret->v[i].level_at_least;
 	}
 }
 

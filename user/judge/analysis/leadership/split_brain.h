@@ -14,19 +14,23 @@
 #include <stdint.h>
 
 struct split_resource {
-	int level;		 /* -1 if no role was sampled */
+	int level; /* -1 if no role was sampled */
+	/* Writes were lost, and it is not known which claimants acknowledged writes. */
+	bool level_at_least;
+	int64_t unattributed;	 /* writes that an unknown claimant acknowledged in an overlap */
 	struct windows must;	 /* the certain overlaps */
 	int64_t must_ns, may_ns; /* total length of the certain and of the possible overlaps */
-	int64_t outlived_ns;  /* overlap after the heal; HISTORY_NONE if no partition was healed */
-	int same_epoch;	      /* two nodes led in the same epoch: 0, 1, or -1 without epochs */
-	int64_t reused_epoch; /* in which two nodes led one after the other, or HISTORY_NONE */
-	int reused_by[2];     /* those two nodes */
-	int *nodes;	      /* the nodes of the certain overlaps */
+	int64_t outlived_ns;	 /* longest overlap after a heal; HISTORY_NONE if there was none */
+	int same_epoch;		 /* two nodes led in the same epoch: 0, 1, or -1 without epochs */
+	int64_t reused_epoch;	 /* in which two nodes led one after the other, or HISTORY_NONE */
+	int reused_by[2];	 /* those two nodes */
+	int *nodes;		 /* the nodes of the certain overlaps */
 	size_t n_nodes;
 };
 
 struct split {
-	int level;		  /* -1 if no role was sampled */
+	int level; /* -1 if no role was sampled */
+	bool level_at_least;
 	struct split_resource *v; /* by resource */
 };
 

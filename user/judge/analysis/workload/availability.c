@@ -5,9 +5,6 @@
  *   longest gap     for each side, the longest time in which no write or request of its clients was
  *                   served, during a fault or not. It is measured from the first success, or from
  *                   the cut if that is earlier, to the end of the run
- *   t_stepdown      from the cut to the possible end of the claim that existed at the cut
- *   t_elect         from the cut to the certain start of the next claim by another node or in
- *                   another epoch
  *   heal tail       the longer of two times after the heal: until the possible end of the claim
  *                   that existed at the cut, and until the first acknowledgement on the slowest
  *                   side. Sides whose writes only a replica refuses are left out. If the requests
@@ -68,89 +65,6 @@ void availability__gaps(const struct history *h, const struct timing *t, const s
 	longest_gaps(h, t, *w, w->start_ns, ret);
 }
 
-/* ---- claims around the cut ---- */
-
-/* Returns the claim at @at_ns: a certain one, or else a possible one. */
-static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
-{
-	const struct claim *possible = NULL;
-
-	for (size_t i = 0; i < c->n; i++) {
-		const struct claim *x = &c->v[i];
-
-		if (x->inner.start_ns <= at_ns && at_ns <= x->inner.end_ns)
-			return x;
-		if (!possible && x->outer.start_ns <= at_ns && at_ns <= x->outer.end_ns)
-			possible = x;
-	}
-	return possible;
-}
-
-/*
- * Returns when the claim ended, bridging sampling gaps after which it continues, or HISTORY_NONE if
- * it lasts until the end of the record.
- */
-static int64_t end_of(const struct claims *c, const struct claim *x)
-{
-	while (x->end == CLAIM_GAP && x + 1 < c->v + c->n && x[1].node == x->node)
-		x++;
-	return x->end == CLAIM_DENIED || x->end == CLAIM_EPOCH ? x->outer.end_ns : HISTORY_NONE;
-}
-
-/*
- * If the first valid sample of a node is a claim and comes after the cut, the node is assumed to
- * have been the leader at the cut. Returns that claim.
- */
-static const struct claim *first_sampled_claim(const struct history *h, const struct claims *c,
-					       size_t r, int64_t cut_ns)
-{
-	int node = -1;
-
-	for (size_t i = 0; i < h->n_roles; i++) {
-		const struct history_role *s = &h->roles[i];
-
-		if ((size_t)s->resource != r || s->node == node || s->role == ROLE_ERROR)
-			continue;
-		node = s->node;
-		if (s->claim && s->send_ns >= cut_ns)
-			return claim_at(c, s->recv_ns);
-	}
-	return NULL;
-}
-
-static void one_resource(const struct history *h, const struct timing *t, const struct claims *c,
-			 size_t r, struct failover *ret)
-{
-	const struct claim *old = claim_at(c, t->cut_ns), *next = NULL;
-	int64_t end;
-
-	old = old ? old : first_sampled_claim(h, c, r, t->cut_ns);
-	end = old ? end_of(c, old) : HISTORY_NONE;
-	if (old)
-		ret->old = old->node;
-	if (end != HISTORY_NONE && end >= t->cut_ns) {
-		ret->stepdown_ns = end - t->cut_ns;
-		if (t->heal_ns != HISTORY_NONE)
-			ret->old_end_ns = end - t->heal_ns;
-	}
-	for (size_t i = 0; i < c->n; i++) {
-		const struct claim *x = &c->v[i];
-		bool other = !old || x->node != old->node ||
-			     (x->epoch != HISTORY_NONE && x->epoch != old->epoch);
-
-		if (other && x->inner.start_ns > t->cut_ns &&
-		    (!next || x->inner.start_ns < next->inner.start_ns))
-			next = x;
-	}
-	if (next) {
-		ret->elect_ns = next->inner.start_ns - t->cut_ns;
-		ret->elected = next->node;
-		end = end_of(c, next);
-		if (end != HISTORY_NONE && t->heal_ns != HISTORY_NONE && end >= t->heal_ns)
-			ret->elected_end_ns = end - t->heal_ns;
-	}
-}
-
 /* ---- after the heal ---- */
 
 static void first_acks(const struct history *h, const struct timing *t, const struct outcomes *x,
@@ -194,7 +108,7 @@ static void after_heal(const struct history *h, const struct timing *t, const st
 }
 
 void availability__compute(const struct history *h, const struct timing *t,
-			   const struct claims *claims, const struct outcomes *x,
+			   const struct failovers *failovers, const struct outcomes *x,
 			   struct availability *ret)
 {
 	size_t n = h->n_resources;
@@ -202,14 +116,9 @@ void availability__compute(const struct history *h, const struct timing *t,
 	ret->stepdown_ns = ret->elect_ns = ret->old_end_after_heal_ns = ret->heal_tail_ns =
 		ret->first_ack_everywhere_ns = HISTORY_NONE;
 	ret->side_gap = xcalloc(t->n_sides + 1, sizeof(*ret->side_gap));
-	ret->failover = xcalloc(n + 1, sizeof(*ret->failover));
 	for (size_t i = 0; i < n; i++) {
-		struct failover *s = &ret->failover[i];
+		const struct failovers *s = &failovers[i];
 
-		*s = (struct failover){-1,	     -1,	   HISTORY_NONE,
-				       HISTORY_NONE, HISTORY_NONE, HISTORY_NONE};
-		if (t->cut_ns != HISTORY_NONE)
-			one_resource(h, t, &claims[i], i, s);
 		ret->stepdown_ns = max_ns(ret->stepdown_ns, s->stepdown_ns);
 		ret->elect_ns = max_ns(ret->elect_ns, s->elect_ns);
 		ret->old_end_after_heal_ns = max_ns(ret->old_end_after_heal_ns, s->old_end_ns);
@@ -222,5 +131,4 @@ void availability__compute(const struct history *h, const struct timing *t,
 void availability__free(struct availability *a)
 {
 	free(a->side_gap);
-	free(a->failover);
 }

@@ -3,7 +3,7 @@
 #ifndef CHAOS_ANALYSIS_AVAILABILITY_H
 #define CHAOS_ANALYSIS_AVAILABILITY_H
 
-#include "judge/analysis/leadership/claims.h"
+#include "judge/analysis/leadership/failover.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/workload/outcomes.h"
 #include "record/reader/history.h"
@@ -11,21 +11,14 @@
 
 #include <stdint.h>
 
-struct failover {
-	int old, elected;		    /* the leader at the cut and the next leader, or -1 */
-	int64_t stepdown_ns, elect_ns;	    /* measured from the cut */
-	int64_t old_end_ns, elected_end_ns; /* from the heal until their claims ended */
-};
-
 struct availability {
 	int64_t *side_gap; /* longest gap by side; HISTORY_NONE for a side without clients */
-	struct failover *failover; /* by resource */
 	int64_t stepdown_ns, elect_ns, old_end_after_heal_ns, first_ack_everywhere_ns, heal_tail_ns;
 	bool still_failing; /* first_ack_everywhere_ns and heal_tail_ns are lower bounds */
 };
 
 void availability__compute(const struct history *h, const struct timing *t,
-			   const struct claims *claims, const struct outcomes *x,
+			   const struct failovers *failovers, const struct outcomes *x,
 			   struct availability *ret);
 void availability__free(struct availability *a);
 /*

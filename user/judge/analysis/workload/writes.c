@@ -18,6 +18,7 @@
  * A read is stale if it misses a value whose write was acknowledged before the read was invoked.
  */
 #include "judge/analysis/workload/writes.h"
+#include "judge/analysis/connectivity.h"
 #include "lib/array.h"
 #include "lib/algo/binary_search.h"
 #include "lib/cleanup.h"
@@ -274,15 +275,15 @@ static void mark_stale(size_t i, const struct history_op *o, const struct value_
 }
 
 /* The first acknowledgement of a value determines the time and the side. */
-static void mark_lost(const struct timing *t, size_t i, const struct history_op *o,
-		      const struct value_ack *x, struct writes *w)
+static void mark_lost(const struct history *h, const struct timing *t, size_t i,
+		      const struct history_op *o, const struct value_ack *x, struct writes *w)
 {
 	w->op_lost[i] = true;
 	if (o->return_ns != x->acked_ns)
 		return;
 	w->lost.start_ns = o->return_ns < w->lost.start_ns ? o->return_ns : w->lost.start_ns;
 	w->lost.end_ns = o->return_ns > w->lost.end_ns ? o->return_ns : w->lost.end_ns;
-	w->lost_by_side[t->side_of[o->node]]++;
+	w->lost_by_side[t->side_of[workload__location(h, (size_t)o->workload, o->node)]]++;
 }
 
 static void one_workload(const struct history *h, const struct timing *t,
@@ -313,7 +314,7 @@ static void one_workload(const struct history *h, const struct timing *t,
 		if (is_missed(&o))
 			mark_stale(k, &o, find_ack(&vs, o.value), w);
 		if (is_lost(&o, known))
-			mark_lost(t, k, &o, find_ack(&vs, o.value), w);
+			mark_lost(h, t, k, &o, find_ack(&vs, o.value), w);
 	}
 }
 

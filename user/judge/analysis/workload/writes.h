@@ -36,7 +36,7 @@ struct writes {
 	size_t n_sets;			       /* number of workloads that use a set */
 	bool has_final;			       /* each of them has a final read */
 	struct window lost;    /* from the first to the last acknowledgement of a lost write */
-	int64_t *lost_by_side; /* by the side of the client that got the acknowledgement */
+	int64_t *lost_by_side; /* by the side of workload__location() */
 	int64_t reads, reads_ok;
 	int64_t reads_set, reads_stale; /* successful reads of sets, and the stale ones of them */
 	int64_t requests, requests_ok;	/* HTTP requests */

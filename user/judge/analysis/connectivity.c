@@ -1,0 +1,247 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * connectivity.c: the record says where a client ran, but not which server answered it. Two things
+ * are known nevertheless: the server that the client sends to, unless its driver follows
+ * redirections; and that no response crosses a partition.
+ *
+ * Only servers connect components. A client that reaches both sides does not join them.
+ */
+#include "judge/analysis/connectivity.h"
+#include "judge/analysis/intervals.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/compare.h"
+#include "lib/memory.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+/* The work for each set of partitions is quadratic in the number of nodes. */
+#define NODES_MAX 1000
+#define SETS_MAX 256
+
+int workload__server(const struct history *h, size_t w, int node)
+{
+	const struct history_workload *x = &h->workloads[w];
+
+	if (x->routes)
+		return -1;
+	return x->target >= 0 ? x->target : node;
+}
+
+int workload__location(const struct history *h, size_t w, int node)
+{
+	int server = workload__server(h, w, node);
+
+	return server >= 0 ? server : node;
+}
+
+/* ---- the components under one set of partitions ---- */
+
+/* In a majorities ring each node is a side of its own, and yet reaches its neighbours. */
+static bool has_real_sides(const struct history_fault *f)
+{
+	for (size_t s = 0; s < f->n_sides; s++)
+		if (f->sides[s].n > 1)
+			return true;
+	return f->n_sides && (f->n_sides == 2 || !f->n_edges);
+}
+
+/* Marks in the matrix @apart (n * n) the nodes that partition @f separates. */
+static void mark_separated(const struct history_fault *f, size_t n, bool *apart)
+{
+	bool by_sides = has_real_sides(f);
+
+	for (size_t s = 0; by_sides && s < f->n_sides; s++)
+		for (size_t i = 0; i < f->sides[s].n; i++)
+			for (size_t o = 0; o < f->n_sides; o++)
+				for (size_t k = 0; k < f->sides[o].n && o != s; k++)
+					apart[(size_t)f->sides[s].v[i] * n +
+					      (size_t)f->sides[o].v[k]] = true;
+	for (size_t k = 0; !by_sides && k < f->n_edges; k++) {
+		const struct history_edge *e = &f->edges[k];
+
+		if (e->from >= 0 && e->to >= 0)
+			apart[(size_t)e->from * n + (size_t)e->to] =
+				apart[(size_t)e->to * n + (size_t)e->from] = true;
+	}
+}
+
+/* A pod is partitioned together with its endpoint. */
+static bool are_apart(const struct history *h, const bool *apart, size_t a, size_t b)
+{
+	size_t n = h->nodes.n;
+
+	return apart[a * n + b] || apart[(size_t)h->endpoint_of[a] * n + (size_t)h->endpoint_of[b]];
+}
+
+static void merge_components(struct components *g, size_t n, size_t a, size_t b)
+{
+	int from = g->of[a] > g->of[b] ? g->of[a] : g->of[b];
+	int to = g->of[a] > g->of[b] ? g->of[b] : g->of[a];
+
+	for (size_t i = 0; i < n && from != to; i++)
+		if (g->of[i] == from)
+			g->of[i] = to;
+}
+
+static void connect_servers(const struct connectivity *c, const bool *apart, struct components *g)
+{
+	size_t n = c->h->nodes.n;
+
+	for (size_t i = 0; i < n; i++)
+		g->of[i] = c->is_server[i] ? (int)i : -1;
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = i + 1; k < n && c->is_server[i]; k++) {
+			if (!c->is_server[k])
+				continue;
+			if (!are_apart(c->h, apart, i, k)) {
+				merge_components(g, n, i, k);
+			} else if (g->apart[0] < 0) {
+				g->apart[0] = (int)i;
+				g->apart[1] = (int)k;
+			}
+		}
+}
+
+static int only_reachable(const struct connectivity *c, const bool *apart,
+			  const struct components *g, size_t node)
+{
+	int found = -1;
+
+	for (size_t k = 0; k < c->h->nodes.n; k++) {
+		if (!c->is_server[k] || are_apart(c->h, apart, node, k))
+			continue;
+		if (found >= 0 && found != g->of[k])
+			return -1;
+		found = g->of[k];
+	}
+	return found;
+}
+
+static struct components find_components(const struct connectivity *c, const char *active)
+{
+	const struct history *h = c->h;
+	size_t n = h->nodes.n;
+	_cleanup_free_ bool *apart = xcalloc(n * n + 1, sizeof(*apart));
+	struct components g = {.of = xcalloc(n + 1, sizeof(*g.of)),
+			       .size = xcalloc(n + 1, sizeof(*g.size)),
+			       .apart = {-1, -1},
+			       .active = xstrdup(active)};
+
+	for (size_t f = 0; f < h->n_faults; f++)
+		if (active[f] == '1') {
+			mark_separated(&h->faults[f], n, apart);
+			g.filtered |= h->faults[f].filtered;
+		}
+	connect_servers(c, apart, &g);
+	for (size_t i = 0; i < n; i++)
+		if (c->is_server[i])
+			g.size[g.of[i]]++;
+		else
+			g.of[i] = only_reachable(c, apart, &g, i);
+	return g;
+}
+
+/* ---- the periods ---- */
+
+struct partition_change {
+	int64_t t_ns;
+	bool starts;
+	size_t fault;
+};
+
+ORDER_BY(by_time, struct partition_change, t_ns, starts, fault);
+
+static void add_period(struct connectivity *c, struct window w, const char *active)
+{
+	size_t i = 0;
+
+	while (i < c->n && strcmp(c->v[i].active, active) != 0)
+		i++;
+	if (i == SETS_MAX)
+		return;
+	if (i == c->n)
+		*ARRAY_ADD(c->v, c->n) = find_components(c, active);
+	c->of_period[c->periods.n] = i;
+	*ARRAY_ADD(c->periods.v, c->periods.n) = w;
+}
+
+static void find_periods(struct connectivity *c)
+{
+	const struct history *h = c->h;
+	_cleanup_free_ char *active = xcalloc(h->n_faults + 1, 1);
+	_cleanup_free_ struct partition_change *v = NULL;
+	size_t n = 0;
+
+	memset(active, '0', h->n_faults);
+	for (size_t f = 0; f < h->n_faults; f++)
+		for (size_t k = 0; k < h->faults[f].actual.n && h->faults[f].partition; k++) {
+			struct window w = h->faults[f].actual.v[k];
+
+			if (!window__exists(w))
+				continue;
+			*ARRAY_ADD(v, n) = (struct partition_change){w.start_ns, true, f};
+			*ARRAY_ADD(v, n) = (struct partition_change){w.end_ns, false, f};
+		}
+	if (!n)
+		return;
+	qsort(v, n, sizeof(*v), by_time);
+	c->of_period = xcalloc(n, sizeof(*c->of_period));
+	for (size_t i = 0; i + 1 < n; i++) {
+		active[v[i].fault] = v[i].starts ? '1' : '0';
+		if (v[i].t_ns < v[i + 1].t_ns && strchr(active, '1'))
+			add_period(c, (struct window){v[i].t_ns, v[i + 1].t_ns}, active);
+	}
+}
+
+void connectivity__compute(const struct history *h, const struct history_nodes *servers,
+			   struct connectivity *ret)
+{
+	ret->h = h;
+	ret->is_server = xcalloc(h->nodes.n + 1, sizeof(*ret->is_server));
+	/* An endpoint with pods is represented by its pods. */
+	for (size_t i = 0; i < h->nodes.n && h->nodes.n <= NODES_MAX; i++) {
+		for (size_t k = 0; k < servers->n && !h->has_instances[i]; k++)
+			ret->is_server[i] |=
+				servers->v[k] == (int)i || servers->v[k] == h->endpoint_of[i];
+		ret->n_servers += ret->is_server[i];
+	}
+	if (ret->n_servers)
+		find_periods(ret);
+}
+
+void connectivity__free(struct connectivity *c)
+{
+	for (size_t i = 0; i < c->n; i++) {
+		free(c->v[i].of);
+		free(c->v[i].size);
+		free(c->v[i].active);
+	}
+	free(c->v);
+	free(c->of_period);
+	free(c->periods.v);
+	free(c->is_server);
+}
+
+int connectivity__component(const struct connectivity *c, const struct history_op *o,
+			    const struct components **ret)
+{
+	/* The client and the partition may have been timed by different hosts. */
+	int64_t error = 2 * history__clock_error(c->h, o->host);
+	int server = workload__server(c->h, (size_t)o->workload, o->node);
+	const struct components *g;
+	size_t k;
+
+	if (o->invoke_ns == HISTORY_NONE)
+		return -1;
+	k = windows__after(&c->periods, o->invoke_ns - error);
+	if (k == c->periods.n || c->periods.v[k].start_ns > o->invoke_ns - error ||
+	    c->periods.v[k].end_ns < o->return_ns + error)
+		return -1;
+	g = *ret = &c->v[c->of_period[k]];
+	/* A partition of the servers' own ports does not stop a proxy or a client. */
+	if (g->filtered && (server < 0 || !c->is_server[server]))
+		return -1;
+	return g->of[server >= 0 ? server : o->node];
+}

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/* connectivity.h: which servers could reach each other when, and which one served an operation. */
+#ifndef CHAOS_ANALYSIS_CONNECTIVITY_H
+#define CHAOS_ANALYSIS_CONNECTIVITY_H
+
+#include "record/reader/history.h"
+#include "lib/window.h"
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* The connected components of some servers while one set of partitions is active. */
+struct components {
+	/* By node: the first server of the only component that it can reach, or -1. */
+	int *of;
+	size_t *size;  /* by that first server: the number of servers */
+	int apart[2];  /* two servers that cannot reach each other directly, or -1 */
+	bool filtered; /* a partition cuts only the packets that its `match` selects */
+	char *active;  /* by fault: '1' or '0' */
+};
+
+struct connectivity {
+	const struct history *h;
+	bool *is_server; /* by node */
+	size_t n_servers;
+	struct windows periods; /* in each of them, the same partitions are active */
+	size_t *of_period;	/* an index into @v */
+	struct components *v;
+	size_t n;
+};
+
+/* @ret must be zeroed. It stays empty if there are too many nodes. */
+void connectivity__compute(const struct history *h, const struct history_nodes *servers,
+			   struct connectivity *ret);
+void connectivity__free(struct connectivity *c);
+
+/*
+ * Returns the component that must have served @o, because partitions cut off all others from its
+ * invocation to its completion, or -1. @ret has the components of that time.
+ */
+int connectivity__component(const struct connectivity *c, const struct history_op *o,
+			    const struct components **ret);
+
+/*
+ * Returns the node whose server a client of workload @w at @node sends to, or -1 if the client
+ * chooses the server by itself. That server may be a proxy, or may forward to a leader.
+ */
+int workload__server(const struct history *h, size_t w, int node);
+/* Returns that server or, if it is not known, the client's @node. */
+int workload__location(const struct history *h, size_t w, int node);
+
+#endif

@@ -1,0 +1,296 @@
+// SPDX-License-Identifier: GPL-2.0-only
+/*
+ * failover.c: follows the leader from the start of each fault until the next one starts.
+ *
+ *   t_stepdown  from the start to the possible end of the claim that existed then; never if that
+ *               claim and its successor both last until the end of the run
+ *   t_elect     from the start to the certain start of the next claim by another node or in
+ *               another epoch; never if the run ends without a leader
+ *
+ * Each pulse of a fault counts as a fault. One that finds no leader prolongs the failover of the
+ * one before it. Partitions and faults on the leader's processes take precedence: another fault,
+ * such as a delay throughout the run, counts only if it overlaps none of them.
+ */
+#include "judge/analysis/leadership/failover.h"
+#include "judge/analysis/intervals.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
+
+#include <stdlib.h>
+
+static int64_t max_ns(int64_t a, int64_t b)
+{
+	return a > b ? a : b; /* HISTORY_NONE is the lowest value */
+}
+
+/* ---- claims ---- */
+
+/* Returns the claim at @at_ns: the newest certain one, or else a possible one. */
+static const struct claim *claim_at(const struct claims *c, int64_t at_ns)
+{
+	const struct claim *certain = NULL, *possible = NULL;
+
+	for (size_t i = 0; i < c->n; i++) {
+		const struct claim *x = &c->v[i];
+
+		if (x->inner.start_ns <= at_ns && at_ns <= x->inner.end_ns &&
+		    (!certain || x->inner.start_ns > certain->inner.start_ns))
+			certain = x;
+		if (!possible && x->outer.start_ns <= at_ns && at_ns <= x->outer.end_ns)
+			possible = x;
+	}
+	return certain ?: possible;
+}
+
+/* Returns the last part of a claim that continues after sampling gaps. */
+static const struct claim *last_part(const struct claims *c, const struct claim *x)
+{
+	while (x->end == CLAIM_GAP && x + 1 < c->v + c->n && x[1].node == x->node)
+		x++;
+	return x;
+}
+
+/* Returns HISTORY_NONE if the node was not seen to give up the claim. */
+static int64_t end_of(const struct claims *c, const struct claim *x)
+{
+	x = last_part(c, x);
+	return x->end == CLAIM_DENIED || x->end == CLAIM_EPOCH ? x->outer.end_ns : HISTORY_NONE;
+}
+
+/*
+ * If the first valid sample of a node is a claim and comes after the cut, the node is assumed to
+ * have been the leader at the cut. Returns that claim.
+ */
+static const struct claim *first_sampled_claim(const struct history *h, const struct claims *c,
+					       size_t r, int64_t cut_ns)
+{
+	int node = -1;
+
+	for (size_t i = 0; i < h->n_roles; i++) {
+		const struct history_role *s = &h->roles[i];
+
+		if ((size_t)s->resource != r || s->node == node || s->role == ROLE_ERROR)
+			continue;
+		node = s->node;
+		if (s->claim && s->send_ns >= cut_ns)
+			return claim_at(c, s->recv_ns);
+	}
+	return NULL;
+}
+
+/* Returns the first claim in @w that is not a continuation of @old, or NULL. */
+static const struct claim *successor(const struct claims *c, const struct claim *old,
+				     struct window w)
+{
+	const struct claim *next = NULL;
+
+	for (size_t i = 0; i < c->n; i++) {
+		const struct claim *x = &c->v[i];
+		bool resumed = i && x[-1].node == x->node && x[-1].end == CLAIM_GAP;
+
+		if (x != old && !resumed && x->inner.start_ns > w.start_ns &&
+		    x->inner.start_ns <= w.end_ns &&
+		    (!next || x->inner.start_ns < next->inner.start_ns))
+			next = x;
+	}
+	return next;
+}
+
+/* ---- the faults from which a failover is measured ---- */
+
+static bool takes_precedence(const struct history *h, const struct history_fault *f,
+			     const struct claims *c, int64_t at_ns)
+{
+	const struct claim *leader = f->processes_of.n ? claim_at(c, at_ns) : NULL;
+
+	for (size_t i = 0; leader && i < f->processes_of.n; i++)
+		if (f->processes_of.v[i] == leader->node ||
+		    f->processes_of.v[i] == h->endpoint_of[leader->node])
+			return true;
+	return f->partition;
+}
+
+static bool overlaps(const struct windows *all, struct window w)
+{
+	size_t i = windows__after(all, w.start_ns);
+
+	return i < all->n && all->v[i].start_ns < w.end_ns;
+}
+
+static struct windows fault_windows(const struct history *h, const struct claims *c)
+{
+	struct windows all = {0};
+	size_t first = 0;
+
+	for (int pass = 0; pass < 2; pass++) {
+		for (const struct history_fault *f = h->faults; f < h->faults + h->n_faults; f++)
+			for (size_t k = 0; k < f->actual.n; k++) {
+				struct window w = f->actual.v[k];
+				bool precedes = takes_precedence(h, f, c, w.start_ns);
+
+				if (pass ? !precedes &&
+						    !overlaps(&(struct windows){all.v, first}, w)
+					 : precedes)
+					*ARRAY_ADD(all.v, all.n) = w;
+			}
+		windows__merge(&all);
+		first = all.n;
+	}
+	return all;
+}
+
+/* ---- one failover ---- */
+
+static int64_t after_heal(const struct failover *v, int64_t t_ns)
+{
+	if (v->heal_ns == HISTORY_NONE || t_ns == HISTORY_NONE)
+		return HISTORY_NONE;
+	return t_ns == HISTORY_NEVER ? t_ns : t_ns - v->heal_ns;
+}
+
+static bool ends_leaderless(const struct claims *c, const struct timing *t)
+{
+	struct window w;
+
+	return claims__leaderless(c, t->end_ns - NS_PER_S, t->end_ns, &w) && w.end_ns == t->end_ns;
+}
+
+/* Follows @old, which may be NULL, until @until_ns. */
+static void follow(const struct claims *c, const struct timing *t, const struct claim *old,
+		   int64_t until_ns, struct failover *v)
+{
+	const struct claim *next = successor(c, old, (struct window){v->at_ns, until_ns});
+	int64_t end = old ? end_of(c, old) : HISTORY_NONE;
+
+	v->old = old ? old->node : -1;
+	v->elected = next ? next->node : -1;
+	v->old_throughout = old && old->end == CLAIM_RECORD;
+	v->stepdown_ns = v->elect_ns = v->old_end_ns = v->elected_end_ns = HISTORY_NONE;
+	/* Without a successor, a later end belongs to a later fault. */
+	if (end != HISTORY_NONE && end >= v->at_ns && (next || end <= until_ns)) {
+		v->stepdown_ns = end - v->at_ns;
+		v->old_end_ns = after_heal(v, end);
+	} else if (old && next && last_part(c, old)->end == CLAIM_RECORD &&
+		   last_part(c, next)->end == CLAIM_RECORD) {
+		v->stepdown_ns = HISTORY_NEVER;
+		v->old_end_ns = after_heal(v, HISTORY_NEVER);
+	}
+	if (next) {
+		end = end_of(c, next);
+		v->elect_ns = next->inner.start_ns - v->at_ns;
+		if (end >= v->heal_ns && end <= until_ns)
+			v->elected_end_ns = after_heal(v, end);
+	} else if (old && until_ns == INT64_MAX && ends_leaderless(c, t)) {
+		v->elect_ns = HISTORY_NEVER;
+	}
+}
+
+static void find_failovers(const struct history *h, const struct timing *t, const struct claims *c,
+			   size_t r, struct failovers *ret)
+{
+	_cleanup_(cleanup_windows) struct windows w = fault_windows(h, c);
+
+	for (size_t i = 0, next; i < w.n; i = next) {
+		struct failover v = {.at_ns = w.v[i].start_ns,
+				     .partition = t->partitioned && overlaps(&t->cut, w.v[i])};
+		const struct claim *old = claim_at(c, v.at_ns);
+
+		for (next = i + 1; next < w.n && !claim_at(c, w.v[next].start_ns);)
+			next++;
+		v.heal_ns = w.v[next - 1].end_ns;
+		if (next == w.n && (v.partition ? t->heal_ns : t->last_clear_ns) == HISTORY_NONE)
+			v.heal_ns = HISTORY_NONE;
+		if (!old && !i)
+			old = first_sampled_claim(h, c, r, v.at_ns);
+		follow(c, t, old, next < w.n ? w.v[next].start_ns : INT64_MAX, &v);
+		if (v.stepdown_ns == HISTORY_NONE && v.elect_ns == HISTORY_NONE)
+			continue;
+		*ARRAY_ADD(ret->v, ret->n) = v;
+		ret->stepdown_ns = max_ns(ret->stepdown_ns, v.stepdown_ns);
+		ret->elect_ns = max_ns(ret->elect_ns, v.elect_ns);
+		ret->old_end_ns = max_ns(ret->old_end_ns, v.old_end_ns);
+	}
+}
+
+/* ---- times without a leader, or without a sample ---- */
+
+static void keep_longest(const struct claims *c, struct window in, int64_t *ns, int64_t *from_ns)
+{
+	struct window w;
+
+	if (!window__exists(in))
+		return;
+	*ns = max_ns(*ns, 0);
+	if (claims__leaderless(c, in.start_ns, in.end_ns, &w) && window__length(w) > *ns) {
+		*ns = window__length(w);
+		*from_ns = w.start_ns;
+	}
+}
+
+/* The time before the first claim does not count: the system is still starting. */
+static void find_leaderless(const struct timing *t, const struct claims *c, struct failovers *ret)
+{
+	int64_t from = INT64_MAX;
+
+	for (size_t i = 0; i < c->n; i++)
+		from = c->v[i].outer.start_ns < from ? c->v[i].outer.start_ns : from;
+	for (size_t i = 0; i < t->faults.n && from < t->end_ns; i++) {
+		struct window fault = t->faults.v[i];
+
+		keep_longest(c, (struct window){from, fault.start_ns}, &ret->leaderless_ns,
+			     &ret->leaderless_from_ns);
+		fault.start_ns = max_ns(fault.start_ns, from);
+		fault.end_ns = fault.end_ns < t->end_ns ? fault.end_ns : t->end_ns;
+		keep_longest(c, fault, &ret->leaderless_in_fault_ns,
+			     &ret->leaderless_in_fault_from_ns);
+		from = max_ns(from, fault.end_ns);
+	}
+	keep_longest(c, (struct window){from, t->end_ns}, &ret->leaderless_ns,
+		     &ret->leaderless_from_ns);
+}
+
+static void find_gaps(const struct claims *c, struct failovers *ret)
+{
+	const struct sampling_gap *longest = claims__longest_gap(c);
+	struct unresponsive_node *x = NULL;
+
+	ret->sampling_gap_ns = longest ? window__length(longest->w) : 0;
+	for (size_t i = 0; i < c->n_gaps; i++) {
+		const struct sampling_gap *u = &c->gaps[i];
+
+		if (!u->unresponsive || window__length(u->w) < c->tolerated_ns)
+			continue;
+		if (!x || x->node != u->node)
+			x = ARRAY_ADD(ret->unresponsive, ret->n_unresponsive);
+		if (window__length(u->w) > x->longest_ns)
+			*x = (struct unresponsive_node){u->node, u->w.start_ns,
+							window__length(u->w)};
+	}
+}
+
+void failovers__compute(const struct history *h, const struct timing *t,
+			const struct claims *claims, struct failovers **ret)
+{
+	*ret = xcalloc(h->n_resources + 1, sizeof(**ret));
+	for (size_t r = 0; r < h->n_resources; r++) {
+		struct failovers *f = &(*ret)[r];
+
+		f->stepdown_ns = f->elect_ns = f->old_end_ns = f->leaderless_ns =
+			f->leaderless_in_fault_ns = f->sampling_gap_ns = HISTORY_NONE;
+		if (!claims[r].leads)
+			continue;
+		find_failovers(h, t, &claims[r], r, f);
+		find_leaderless(t, &claims[r], f);
+		find_gaps(&claims[r], f);
+	}
+}
+
+void failovers__free(struct failovers *f, size_t n)
+{
+	for (size_t i = 0; f && i < n; i++) {
+		free(f[i].v);
+		free(f[i].unresponsive);
+	}
+	free(f);
+}
