@@ -279,7 +279,7 @@ def reads(t):
 @metrics('reads.%s', ['ok', 'set_ok'])
 def _(t, name):
     n = sum(outcome(o) == 'ok' for o in reads(t))
-    return n if t.workloads('kv') else one_of(0, UNKNOWN)
+    return n if reads(t) else one_of(0, UNKNOWN)
 
 
 @metric('reads.stale')

@@ -320,7 +320,7 @@ static json_t *run_with(const struct flaw *f)
 	}
 	if (!f->no_clients) {
 		ev__add(&e, "n1", 1, 5000, 5010, f->no_acks ? "fail" : "ok");
-		ev__read(&e, "n2", 1, 5100, 5110, f->no_reads ? "fail" : "ok", true);
+		ev__read(&e, "n2", 1, 5100, 5110, f->no_reads ? "fail" : "ok", !f->no_acks);
 	}
 	ev__phase(&e, 30000, "final");
 	if (!f->no_final && !f->no_clients) {
