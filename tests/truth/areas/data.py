@@ -211,7 +211,7 @@ def _(t):
     """Without a partition, each node is a side."""
     if not classes(t) or any_final(t, 'unclear') or any(f['kind'] == 'partition' for f in t.s['faults']):
         return ANY
-    return {**Counter(adds(t)[k][0].node for k in classes(t)['lost']), OTHERS: one_of(0, UNKNOWN)}
+    return {**Counter(adds(t)[k][0].server for k in classes(t)['lost']), OTHERS: one_of(0, UNKNOWN)}
 
 
 def violated(t, *names):
@@ -410,6 +410,8 @@ def set_violations(t, w):
         return UNKNOWN
     if not classes(t) or f.unclear or f.unresponsive and t.s['roles']:
         return ANY
+    if not any(a.workload == w['name'] and a.outcome != 'fail' for a in t.attempts):
+        return ANY  # every operation was refused, so there may be nothing to check
     lost, wrong = (sum(k[0] == w['name'] for name in names for k in classes(t)[name])
                    for names in (['lost'], ['unexpected', 'failed_present']))
     return (wrong or UNKNOWN) if lost and (f.changing or f.unresponsive) else lost + wrong

@@ -17,6 +17,7 @@ class RoleProbe:
     def __init__(self, world, node):
         self.world, self.node, self.every = world, node, world.s['roles']
         self.role = None
+        self.waiting = None  # when the probe was sent that a paused server has not answered
         world.at(world.rng('role ' + node).random() * 0.01, self.send)
 
     def send(self):
@@ -27,9 +28,21 @@ class RoleProbe:
         if not process.alive:
             self.fail('connection')
         elif process.held is not None:
-            self.world.after(ROLE_TIMEOUT, self.fail, 'timeout')
+            self.waiting = self.sent
+            process.run(self.on_resume, process, self.sent)
+            self.world.after(ROLE_TIMEOUT, self.on_timeout, self.sent)
         else:
             process.node.request(ROLE, self.record)
+
+    def on_resume(self, process, sent):
+        if self.waiting == sent:
+            self.waiting = None
+            process.node.request(ROLE, self.record)
+
+    def on_timeout(self, sent):
+        if self.waiting == sent:
+            self.waiting = None
+            self.fail('timeout')
 
     def fail(self, cause):
         self.record('error', None, cause=cause, error=ERRORS[cause])
