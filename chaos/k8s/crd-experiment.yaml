@@ -3218,13 +3218,13 @@ spec:
                   maxItems: 4096
                   items: {minLength: 1, type: string}
                   type: array
-                  description: Assertions that are evaluated at the end. The run passes only if all of them are true.
+                  description: Assertions that are evaluated at the end. The run passes only if all of them are true. One without a window replaces the default on exactly its metric.
                 allow:
                   minItems: 1
                   maxItems: 4096
                   items: {minLength: 1, type: string}
                   type: array
-                  description: Default checks that may fail without failing the run.
+                  description: "Default expectations that may fail without failing the run, by metric or by group. `chaos help verdict` lists them."
               required: [duration]
               type: object
               description: Specification of the experiment.

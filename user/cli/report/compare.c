@@ -6,6 +6,7 @@
 #include "judge/judge.h"
 #include "record/reader/history.h"
 #include "judge/verdict/compare.h"
+#include "judge/verdict/verdict.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/units.h"
@@ -61,8 +62,8 @@ static void format(const char *kind, double x, char *buf, size_t size)
 	} times[] = {{"s", NS_PER_S}, {"ms", NS_PER_MS}, {"us", NS_PER_US}};
 	char plain[CELL] = "";
 
-	if (isnan(x)) {
-		snprintf(buf, size, "-");
+	if (!isfinite(x)) {
+		snprintf(buf, size, "%s", isnan(x) ? "-" : "never");
 		return;
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(times); i++)
@@ -111,6 +112,11 @@ static const struct change_class {
 	{"unknown", "inconclusive", "\033[2m"},
 };
 
+static double median(const json_t *row, const char *key)
+{
+	return json__text(row, key, NULL) ? INFINITY : json__number(row, key, NAN);
+}
+
 static void print_row(const json_t *x, const struct change_class *class, unsigned int columns,
 		      bool colour)
 {
@@ -120,8 +126,8 @@ static void print_row(const json_t *x, const struct change_class *class, unsigne
 	int wide = columns >= 120, path_width = (int)(wide ? 52 : columns - 48),
 	    len = (int)strlen(path);
 
-	format(kind, json__number(x, "before_median", NAN), before, sizeof(before));
-	format(kind, json__number(x, "after_median", NAN), after, sizeof(after));
+	format(kind, median(x, "before_median"), before, sizeof(before));
+	format(kind, median(x, "after_median"), after, sizeof(after));
 	format_change(kind, json__number(x, "before_median", NAN), json__number(x, "change", NAN),
 		      change, sizeof(change));
 	format(kind, json__number(x, "noise", NAN), noise, sizeof(noise));
@@ -170,6 +176,17 @@ static void print_legend(const json_t *c)
 		       n, m);
 }
 
+static void print_verdicts(const json_t *c, const char *side)
+{
+	const json_t *x;
+	size_t i;
+
+	printf("Verdicts %s:", side);
+	json_array_foreach(json_object_get(json_object_get(c, "verdicts"), side), i, x)
+		printf("%s %s", i ? "," : "", json_string_value(x));
+	putchar('\n');
+}
+
 static void print(const json_t *c, unsigned int columns, bool colour)
 {
 	size_t shown = 0, i, all = json_array_size(json_object_get(c, "numbers"));
@@ -183,6 +200,8 @@ static void print(const json_t *c, unsigned int columns, bool colour)
 		shown += print_all(c, &classes[i], columns, colour);
 	printf("\n%zu more are the same on both sides, or measured on neither.\n", all - shown);
 	print_legend(c);
+	print_verdicts(c, "before");
+	print_verdicts(c, "after");
 	printf("Regressions: %lld, improvements: %lld\n",
 	       (long long)json__integer(c, "regressions", 0),
 	       (long long)json__integer(c, "improvements", 0));
@@ -206,5 +225,5 @@ int compare__command(const char *before, const char *after, bool json)
 		cli__print_json(c);
 	else if (!cli_quiet)
 		print(c, cli__columns(WIDTH_MIN, WIDTH), cli__colour());
-	return json__integer(c, "regressions", 0) > 0 ? EXIT_EXPECTATION : EXIT_PASS;
+	return summary__verdict(c) == VERDICT_PASS ? EXIT_PASS : EXIT_EXPECTATION;
 }

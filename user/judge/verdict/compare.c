@@ -5,6 +5,7 @@
 #include "judge/analysis/timing.h"
 #include "judge/verdict/metrics.h"
 #include "judge/verdict/paths.h"
+#include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -250,11 +251,13 @@ struct compare_row {
 	char *path;
 	const struct metric *metric;
 	double *v; /* by run, first "before", then "after"; NAN if not measured */
+	bool at_least[2], at_most[2]; /* a value before, or after, is such a bound */
 };
 
 struct compare_rows {
 	struct compare_row *v;
 	size_t n, runs;
+	size_t n_before;
 	size_t run;    /* the one that is being read */
 	json_t *index; /* path -> position */
 };
@@ -287,8 +290,11 @@ static struct compare_row *row_of(struct compare_rows *r, const char *path, cons
 static void read_value(void *arg, const struct metric *m, const char *path, struct metric_value v)
 {
 	struct compare_rows *r = arg;
+	struct compare_row *row = row_of(r, path, m);
 
-	row_of(r, path, m)->v[r->run] = v.kind == VALUE_UNKNOWN ? NAN : v.number;
+	row->v[r->run] = v.kind == VALUE_UNKNOWN ? NAN : v.number;
+	row->at_least[r->run >= r->n_before] |= v.kind == VALUE_AT_LEAST;
+	row->at_most[r->run >= r->n_before] |= v.kind == VALUE_AT_MOST;
 }
 
 static void read_summary(struct compare_rows *r, size_t run, const json_t *summary)
@@ -376,6 +382,52 @@ static void compare_single(const struct compare_row *row, const struct history *
 	c->call = fabs(change) > noise ? direction(row->metric, change) : "noise";
 }
 
+/* @a and @b are sorted, and one of them ends with "never", which has no noise. */
+static void compare_never(const struct compare_row *row, const double *a, size_t n, const double *b,
+			  size_t m, struct comparison *c)
+{
+	if (isinf(b[0]) && !isinf(a[n - 1]))
+		c->call = direction(row->metric, 1);
+	else if (isinf(a[0]) && !isinf(b[m - 1]))
+		c->call = direction(row->metric, -1);
+	else
+		snprintf(c->reason, sizeof(c->reason), "it is never in only some runs of a side");
+}
+
+static size_t count_verdict(const struct compare_side *s, enum verdict v)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < s->n; i++)
+		n += summary__verdict(s->summary[i]) == v;
+	return n;
+}
+
+/*
+ * Withdraws a result that the evidence does not carry. A bound proves a change only away from it,
+ * and a run whose verdict is unknown may look better than it is, since its faults may have missed.
+ */
+static void check_evidence(const struct compare_row *row, const struct compare_side *before,
+			   const struct compare_side *after, struct comparison *c)
+{
+	bool same = !strcmp(c->call, "equal") || !strcmp(c->call, "noise"), up = c->after > c->before;
+	const char *why = NULL;
+
+	if (!strcmp(c->call, "unknown"))
+		return;
+	if (((same || up) && (row->at_least[0] || row->at_most[1])) ||
+	    ((same || !up) && (row->at_most[0] || row->at_least[1])))
+		why = "only a bound is known";
+	else if (!strcmp(c->call, "regression") && count_verdict(before, VERDICT_UNKNOWN))
+		why = "the verdict of a run before is unknown";
+	else if (!strcmp(c->call, "improvement") && count_verdict(after, VERDICT_UNKNOWN))
+		why = "the verdict of a run after is unknown";
+	if (!why)
+		return;
+	c->call = "unknown";
+	snprintf(c->reason, sizeof(c->reason), "%s", why);
+}
+
 static struct comparison compare_row(const struct compare_row *row,
 				     const struct compare_side *before,
 				     const struct compare_side *after)
@@ -394,11 +446,14 @@ static struct comparison compare_row(const struct compare_row *row,
 		snprintf(c.reason, sizeof(c.reason),
 			 "measured in %zu of %zu runs before, in %zu of %zu after", n, before->n, m,
 			 after->n);
+	} else if (isinf(a[n - 1]) || isinf(b[m - 1])) {
+		compare_never(row, a, n, b, m, &c);
 	} else if (n == 1 && m == 1) {
 		compare_single(row, before->h[0], after->h[0], &c);
 	} else {
 		compare_groups(row, a, n, b, m, &c);
 	}
+	check_evidence(row, before, after, &c);
 	return c;
 }
 
@@ -409,12 +464,17 @@ static json_t *real(double x)
 	return isfinite(x) ? json_real(x) : json_null();
 }
 
+static json_t *value_json(double x)
+{
+	return isinf(x) ? json_string("never") : real(x);
+}
+
 static json_t *reals(const double *v, size_t n)
 {
 	json_t *a = json_array();
 
 	for (size_t i = 0; i < n; i++)
-		json_array_append_new(a, real(v[i]));
+		json_array_append_new(a, value_json(v[i]));
 	return a;
 }
 
@@ -428,7 +488,7 @@ static json_t *row_json(const struct compare_row *row, const struct compare_side
 			 json_utf8(row->path), "kind", metric_unit__name(row->metric->unit),
 			 "better", directions[row->metric->worse], "before",
 			 reals(row->v, before->n), "after", reals(row->v + before->n, after->n),
-			 "before_median", real(c->before), "after_median", real(c->after), "change",
+			 "before_median", value_json(c->before), "after_median", value_json(c->after), "change",
 			 real(c->after - c->before), "noise", real(c->noise), "p", real(c->p),
 			 "call", c->call, "reason", *c->reason ? c->reason : NULL);
 }
@@ -473,9 +533,29 @@ static void warn(json_t *out, const struct compare_side *a, const struct compare
 	}
 }
 
+static json_t *verdicts(const struct compare_side *s)
+{
+	json_t *a = json_array();
+
+	for (size_t i = 0; i < s->n; i++)
+		json_array_append_new(a, json_string(verdict__name(summary__verdict(s->summary[i]))));
+	return a;
+}
+
+static enum verdict verdict_of(const struct compare_side *before, const struct compare_side *after,
+			       int regressions)
+{
+	if (regressions ||
+	    (count_verdict(before, VERDICT_PASS) == before->n && count_verdict(after, VERDICT_FAIL)))
+		return VERDICT_FAIL;
+	if (count_verdict(before, VERDICT_UNKNOWN) || count_verdict(after, VERDICT_UNKNOWN))
+		return VERDICT_UNKNOWN;
+	return VERDICT_PASS;
+}
+
 json_t *compare__runs(const struct compare_side *before, const struct compare_side *after)
 {
-	_cleanup_(cleanup_rows) struct compare_rows rows = {.runs = before->n + after->n,
+	_cleanup_(cleanup_rows) struct compare_rows rows = {.runs = before->n + after->n, .n_before = before->n,
 							    .index = json_object()};
 	json_t *numbers = json_array(), *warnings = json_array();
 	int worse = 0, improved = 0;
@@ -491,7 +571,7 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 		json_array_append_new(numbers, row_json(&rows.v[i], before, after, &c));
 	}
 	warn(warnings, before, after);
-	return json_pack("{s:o,s:o,s:o,s:i,s:i,s:o}", "before", names(before), "after",
+	return json_pack("{s:s,s:{s:o,s:o},s:o,s:o,s:o,s:i,s:i,s:o}", "verdict", verdict__name(verdict_of(before, after, worse)), "verdicts", "before", verdicts(before), "after", verdicts(after), "before", names(before), "after",
 			 names(after), "warnings", warnings, "regressions", worse, "improvements",
 			 improved, "numbers", numbers);
 }

@@ -36,6 +36,9 @@ struct compare_side {
 /*
  * Returns the comparison (new reference):
  *
+ *   verdict                     fail if a metric regressed, or if a run after failed although all
+ *                               before passed; else unknown if that is the verdict of a run
+ *   verdicts                    {before, after}: those of the runs
  *   before, after               the names of the runs
  *   warnings                    sentences
  *   regressions, improvements   counts
@@ -43,7 +46,7 @@ struct compare_side {
  *     path
  *     kind                      its unit: s, ms, us, per_s, bytes, ratio, level, bool or count
  *     better                    "lower", "higher" or null
- *     before, after             for each run, a number or null
+ *     before, after             for each run, a number, "never" or null
  *     before_median, after_median, change
  *     noise                     the size of a change that chance explains; null if unknown
  *     p                         the p-value, or null

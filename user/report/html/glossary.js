@@ -23,6 +23,9 @@
 		'probe gap': 'A sampling gap: a node was not probed often enough, so its role during that time is unknown.',
 		'counterexample': 'A minimal set of operations that shows a violation: no correct system can return all these results.'
 	};
+	// The metrics that were judged are defined by the table of metrics.
+	((R.S || {}).expectations || []).concat((R.S || {}).defaults || []).filter(e => e.definition)
+		.forEach(e => { TERMS[e.expr.split(/[ <>=!]+(?![^[]*\])/)[0]] = e.definition; });
 	R.descriptions = {
 		faults: 'When each fault was active, as applied by the kernel rather than as planned. The arrow marks the first packet that it hit. Its window is shaded in all lanes below.',
 		roles: 'A probe polled each node for its role. A solid bar means that it certainly claimed leadership (two samples confirm it); a pale edge, that it may have between two samples. Red means that two nodes claimed it at the same time. The number is the epoch or term.',

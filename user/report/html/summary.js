@@ -52,7 +52,7 @@
 		return !list.length ? null : [el('h2', { style: 'margin-bottom:10px' }, title),
 			table([['Verdict'], ['Expected'], ['Measured', 'n']].concat(hasReason ? [['Reason']] : []), list.map((e) => {
 				return [el('span', { class: 'pill ' + e.verdict }, R.icon(e.verdict), e.verdict),
-					el('code', {}, e.expr), e.found || '\u2013'].concat(hasReason ? [e.reason || ''] : []);
+					[el('code', {}, e.expr), ' ', R.helpButton(e.expr.split(' ')[0], e.definition)], e.found || '\u2013'].concat(hasReason ? [e.reason || ''] : []);
 			}))];
 	}
 
