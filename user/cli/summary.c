@@ -44,7 +44,8 @@ static const char *colour(const char *verdict, bool on)
 	return !strcmp(verdict, "fail") ? "\033[1;31m" : "\033[1;33m";
 }
 
-static void print_expectation(const json_t *x, bool tty)
+/* A reason of the whole run applies to many expectations in a row, and is printed for the first. */
+static void print_expectation(const json_t *x, const json_t *previous, bool tty)
 {
 	const char *verdict = json__text(x, "verdict", NULL);
 	const char *expr = json__text(x, "expr", NULL);
@@ -55,7 +56,8 @@ static void print_expectation(const json_t *x, bool tty)
 		return;
 	printf("  %s%-7s%s %s%s%s\n", colour(verdict, tty), verdict, tty ? "\033[0m" : "", expr,
 	       found ? ", found " : "", found ?: "");
-	if (reason && *reason && strcmp(verdict, "unknown") == 0)
+	if (reason && *reason && strcmp(verdict, "unknown") == 0 &&
+	    strcmp(reason, json__text(previous, "reason", "")) != 0)
 		print_wrapped("          ", reason);
 }
 
@@ -67,7 +69,7 @@ static void print_expectations(const char *head, const json_t *list, bool tty)
 	if (json_array_size(list))
 		printf("%s\n", head);
 	json_array_foreach(list, i, x)
-		print_expectation(x, tty);
+		print_expectation(x, i ? json_array_get(list, i - 1) : NULL, tty);
 }
 
 /* Print the path of a file, if it exists. It may be missing after the disk was full. */

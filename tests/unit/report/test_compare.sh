@@ -42,7 +42,7 @@ touch other/README plain
 echo '{"verdict":"pass"}' >other/summary.json
 mkdir garbage newer nothing cut
 printf '\177ELF\1\2\3\n' >garbage/events.jsonl
-head -n 1 a1/events.jsonl | jq -c '.version = 2' >newer/events.jsonl
+head -n 1 a1/events.jsonl | jq -c '.version = 99' >newer/events.jsonl
 : >nothing/events.jsonl
 head -c 100000 a1/events.jsonl >cut/events.jsonl
 for w in "" "--compare a1"; do
@@ -53,7 +53,7 @@ for w in "" "--compare a1"; do
 		refused 'plain: a file; expected the directory of a run' $w plain
 		refused 'gone: No such file or directory; expected the directory of a run' $w gone
 		refused 'garbage/events.jsonl:1: column 1: not JSON' $w garbage
-		refused 'newer/events.jsonl:1: event .run.: the record has version 2, written by a newer chaos' $w newer
+		refused 'newer/events.jsonl:1: event .run.: the record has version 99, written by a newer chaos' $w newer
 		refused 'nothing/events.jsonl: no event was recorded' $w nothing
 	}
 done

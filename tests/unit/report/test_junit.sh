@@ -32,7 +32,7 @@ valid()
 
 record three '["writes.lost == 0", "writes.acked in fault >= 1", "recovery.time in fault < 1s"]'
 check "valid with a failure, a pass and an unknown" valid
-is "the counts include the split brain that fails by default" "4 2 1 0" \
+is "the counts include the split brain and the errors that fail by default" "5 3 1 0" \
 	"$(count //testsuite/@tests) $(count //testsuite/@failures) $(count //testsuite/@errors) $(count //testsuite/@skipped)"
 is "a failure reports the measured value" "found $(jq .writes.lost "$dir/three/summary.json")" \
 	"$(count "//testcase[@name='writes.lost == 0']/failure/@message")"

@@ -410,7 +410,8 @@ static size_t count_verdict(const struct compare_side *s, enum verdict v)
 static void check_evidence(const struct compare_row *row, const struct compare_side *before,
 			   const struct compare_side *after, struct comparison *c)
 {
-	bool same = !strcmp(c->call, "equal") || !strcmp(c->call, "noise"), up = c->after > c->before;
+	bool same = !strcmp(c->call, "equal") || !strcmp(c->call, "noise"),
+	     up = c->after > c->before;
 	const char *why = NULL;
 
 	if (!strcmp(c->call, "unknown"))
@@ -488,9 +489,10 @@ static json_t *row_json(const struct compare_row *row, const struct compare_side
 			 json_utf8(row->path), "kind", metric_unit__name(row->metric->unit),
 			 "better", directions[row->metric->worse], "before",
 			 reals(row->v, before->n), "after", reals(row->v + before->n, after->n),
-			 "before_median", value_json(c->before), "after_median", value_json(c->after), "change",
-			 real(c->after - c->before), "noise", real(c->noise), "p", real(c->p),
-			 "call", c->call, "reason", *c->reason ? c->reason : NULL);
+			 "before_median", value_json(c->before), "after_median",
+			 value_json(c->after), "change", real(c->after - c->before), "noise",
+			 real(c->noise), "p", real(c->p), "call", c->call, "reason",
+			 *c->reason ? c->reason : NULL);
 }
 
 static json_t *names(const struct compare_side *s)
@@ -538,15 +540,16 @@ static json_t *verdicts(const struct compare_side *s)
 	json_t *a = json_array();
 
 	for (size_t i = 0; i < s->n; i++)
-		json_array_append_new(a, json_string(verdict__name(summary__verdict(s->summary[i]))));
+		json_array_append_new(a,
+				      json_string(verdict__name(summary__verdict(s->summary[i]))));
 	return a;
 }
 
 static enum verdict verdict_of(const struct compare_side *before, const struct compare_side *after,
 			       int regressions)
 {
-	if (regressions ||
-	    (count_verdict(before, VERDICT_PASS) == before->n && count_verdict(after, VERDICT_FAIL)))
+	if (regressions || (count_verdict(before, VERDICT_PASS) == before->n &&
+			    count_verdict(after, VERDICT_FAIL)))
 		return VERDICT_FAIL;
 	if (count_verdict(before, VERDICT_UNKNOWN) || count_verdict(after, VERDICT_UNKNOWN))
 		return VERDICT_UNKNOWN;
@@ -555,8 +558,8 @@ static enum verdict verdict_of(const struct compare_side *before, const struct c
 
 json_t *compare__runs(const struct compare_side *before, const struct compare_side *after)
 {
-	_cleanup_(cleanup_rows) struct compare_rows rows = {.runs = before->n + after->n, .n_before = before->n,
-							    .index = json_object()};
+	_cleanup_(cleanup_rows) struct compare_rows rows = {
+		.runs = before->n + after->n, .n_before = before->n, .index = json_object()};
 	json_t *numbers = json_array(), *warnings = json_array();
 	int worse = 0, improved = 0;
 
@@ -571,7 +574,9 @@ json_t *compare__runs(const struct compare_side *before, const struct compare_si
 		json_array_append_new(numbers, row_json(&rows.v[i], before, after, &c));
 	}
 	warn(warnings, before, after);
-	return json_pack("{s:s,s:{s:o,s:o},s:o,s:o,s:o,s:i,s:i,s:o}", "verdict", verdict__name(verdict_of(before, after, worse)), "verdicts", "before", verdicts(before), "after", verdicts(after), "before", names(before), "after",
-			 names(after), "warnings", warnings, "regressions", worse, "improvements",
-			 improved, "numbers", numbers);
+	return json_pack("{s:s,s:{s:o,s:o},s:o,s:o,s:o,s:i,s:i,s:o}", "verdict",
+			 verdict__name(verdict_of(before, after, worse)), "verdicts", "before",
+			 verdicts(before), "after", verdicts(after), "before", names(before),
+			 "after", names(after), "warnings", warnings, "regressions", worse,
+			 "improvements", improved, "numbers", numbers);
 }

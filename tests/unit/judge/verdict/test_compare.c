@@ -126,7 +126,9 @@ static void one_run_each(void **state)
 	       "one run on each side gives no estimate of the noise");
 	/* the lost writes are in the baseline, and do not count as goodput */
 	called(same, "recovery.goodput_baseline_per_s", "regression", NULL);
-	assert_number(same, "regressions", 1);
+	/* and no replica ever has them */
+	called(same, "availability.replicas_equal_s", "regression", NULL);
+	assert_number(same, "regressions", 2);
 	worse = compare(&a, &slow);
 	called(worse, "latency.intended_ms.p50", "regression", NULL);
 	called(worse, "latency.service_ms.p99", "regression", NULL);
@@ -156,11 +158,53 @@ static void several_runs(void **state)
 	called(d, "writes.lost", "unknown", "3 and 3 runs are too few: p is at least 0.1");
 }
 
+/* Compares four runs with the summary @a to four with @b. */
+static json_t *compare_times(const char *a, const char *b)
+{
+	_cleanup_(cleanup_runs) struct compared_runs x = {0}, y = {0};
+
+	for (size_t i = 0; i < 4; i++) {
+		add(&x, 5, 0);
+		add(&y, 5, 0);
+		json_decref(x.s[i]);
+		json_decref(y.s[i]);
+		x.s[i] = json_loads(a, 0, NULL);
+		y.s[i] = json_loads(b, 0, NULL);
+	}
+	return compare(&x, &y);
+}
+
+#define TIME(verdict, value, more) \
+	"{\"verdict\":\"" verdict "\",\"recovery\":{\"time_s\":" value "}" more "}"
+#define AT_LEAST ",\"bounds\":{\"recovery.time_s\":\"at least\"}"
+
+static void bounds_never_and_unknown_runs(void **state)
+{
+	static const struct {
+		const char *before, *after, *call, *verdict;
+	} cases[] = {
+		{TIME("pass", "1", ""), TIME("pass", "5", AT_LEAST), "regression", "fail"},
+		{TIME("pass", "9", ""), TIME("pass", "5", AT_LEAST), "unknown", "pass"},
+		{TIME("fail", "9", ""), TIME("fail", "\"never\"", ""), "regression", "fail"},
+		{TIME("fail", "\"never\"", ""), TIME("pass", "9", ""), "improvement", "pass"},
+		{TIME("pass", "9", ""), TIME("unknown", "0", ""), "unknown", "unknown"},
+		{TIME("pass", "9", ""), TIME("fail", "9", ""), "equal", "fail"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *c = compare_times(cases[i].before, cases[i].after);
+
+		called(c, "recovery.time_s", cases[i].call, NULL);
+		assert_word_at(c, "verdict", cases[i].verdict);
+	}
+}
+
 /* ---- false positives ---- */
 
 static json_t *summary_of(double x)
 {
-	return json_pack("{s:{s:f}}", "recovery", "time_s", x);
+	return json_pack("{s:s,s:{s:f}}", "verdict", "pass", "recovery", "time_s", x);
 }
 
 /* Counts the false positives in 2000 comparisons of runs that differ only by chance. */
@@ -204,6 +248,7 @@ int main(void)
 		cmocka_unit_test(rank_test),
 		cmocka_unit_test(one_run_each),
 		cmocka_unit_test(several_runs),
+		cmocka_unit_test(bounds_never_and_unknown_runs),
 		cmocka_unit_test(false_positives_are_rare),
 	};
 

@@ -426,7 +426,7 @@ static void vacuous_passes_are_unknown(void **state)
 	verdict((struct flaw){GOOD, .expect = "split_brain.level == L0", .no_roles = true},
 		"unknown", "no role probe returned a valid result");
 	verdict((struct flaw){GOOD, .expect = "herd.metastable == false"}, "unknown",
-		"not measured");
+		"too few requests succeeded");
 	verdict((struct flaw){GOOD, .expect = "writes.lost == 0", .no_clients = true}, "unknown",
 		"there was no workload");
 	verdict((struct flaw){GOOD, .expect = "no such thing"}, "unknown", "column");
