@@ -169,6 +169,8 @@ def expectations_follow_the_rules(t, run):
     kept = [d for d in plain['defaults'] if metric_of(d) not in named]
     if s['defaults'] != kept:
         yield f"the defaults are {[d['expr'] for d in s['defaults']]}, not {[d['expr'] for d in kept]}"
+    if len({d['expr'] for d in plain['defaults']}) != len(plain['defaults']):
+        yield 'a default is listed twice'
     verdicts = {x['verdict'] for x in s['expectations'] + s['defaults']} | ({'unknown'} if weak else set())
     if s['verdict'] != 'fail' if 'fail' in verdicts else s['verdict'] == 'fail' or 'unknown' in verdicts and s['verdict'] == 'pass':
         yield f"the run is {s['verdict']} with the results {sorted(verdicts)}"

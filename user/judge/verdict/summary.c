@@ -266,11 +266,20 @@ static const struct metric_list *list_in(const struct metric *m, const struct me
 	return list;
 }
 
+/* The first row of a list adds the elements, with the values of all its rows. */
+static bool is_first_of(const struct summary_builder *b, const struct summary_row *row,
+			const struct metric_list *list)
+{
+	for (; row > b->rows; row--)
+		if (list_in(row[-1].m, list->in) == list)
+			return false;
+	return true;
+}
+
 /* Adds the metrics in one element of @list, or in the run; their paths continue at step @first. */
 static void add_rows(struct summary_builder *b, const struct metric_list *list, size_t first,
 		     const struct metric_at *at)
 {
-	const struct metric_list *added = NULL;
 	size_t length = b->path.n;
 
 	for (const struct summary_row *row = b->rows; row < b->rows + b->n_rows; row++) {
@@ -292,10 +301,8 @@ static void add_rows(struct summary_builder *b, const struct metric_list *list, 
 			json_object_set_new(
 				o, step->name,
 				values_json(b, row->m, step, at, json_object_get(o, step->name)));
-		} else if (inner != added) {
-			/* The rows of a list are adjacent, and the first one adds them all. */
+		} else if (is_first_of(b, row, inner)) {
 			add_list(b, inner, row, k, at, o);
-			added = inner;
 		}
 	}
 }
