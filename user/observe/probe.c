@@ -63,6 +63,14 @@ static json_t *event_head(const struct probe *p)
 	return o;
 }
 
+static void set_error(json_t *o, const struct sample *s)
+{
+	if (s->role != PROBE_ERROR)
+		return;
+	fields__string(o, "cause", cause_names[s->cause ?: CAUSE_OTHER]);
+	fields__redacted(o, "error", s->error);
+}
+
 static void record_health(const struct probe *p, const struct sample *s)
 {
 	int64_t t0 = journal__shared_t0(p->journal);
@@ -70,8 +78,7 @@ static void record_health(const struct probe *p, const struct sample *s)
 
 	fields__int(o, "send_ns", s->send_ns - t0);
 	fields__bool(o, "good", s->role != PROBE_ERROR);
-	if (s->role == PROBE_ERROR)
-		fields__redacted(o, "error", s->error);
+	set_error(o, s);
 	journal__append(p->journal, EVENT_PROBE, s->recv_ns, o);
 }
 
@@ -96,8 +103,7 @@ static void record_sample(const struct probe *p, const struct sample *s)
 	fields__redacted(o, "leader", s->leader[0] ? s->leader : NULL);
 	if (s->detail[0])
 		fields__redacted(o, "detail", s->detail);
-	if (s->role == PROBE_ERROR)
-		fields__redacted(o, "error", s->error);
+	set_error(o, s);
 	journal__append(p->journal, EVENT_ROLE, s->recv_ns, o);
 }
 

@@ -32,7 +32,7 @@ static void health_query(void *state, int64_t deadline_ns, struct sample *s)
 	q->store->deadline_ns = deadline_ns;
 	custom__exchange((struct custom_store *)q->store, q->role.config->exchange, &match, &a);
 	if (a.outcome != OUTCOME_OK)
-		sample__error(s, "%s", a.error);
+		sample__fail(s, a.cause, "%s", a.error);
 }
 
 static void health_close(void *state)

@@ -8,6 +8,7 @@
 #define CHAOS_SYSTEMS_ROLE_H
 
 #include "lib/error.h"
+#include "systems/cause.h"
 #include "systems/custom/description.h"
 
 #include <jansson.h>
@@ -63,6 +64,7 @@ struct sample {
 	/* start and end of the exchange, or of the attempt that failed */
 	int64_t send_ns, recv_ns;
 	enum probe_role role;
+	enum cause cause; /* only for PROBE_ERROR */
 	bool claim;
 	int64_t epoch;	 /* -1 = none */
 	char leader[72]; /* "" = none; large enough for an IPv6 address and port */
@@ -71,11 +73,12 @@ struct sample {
 };
 
 /* Turn @s into an error sample with the given message. */
-void sample__error(struct sample *s, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+void sample__fail(struct sample *s, enum cause cause, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
+/* The server responded, but not with its role. */
+#define sample__error(s, ...) sample__fail((s), CAUSE_ERROR_RESPONSE, __VA_ARGS__)
 /* Turn @s into an error sample that describes the negative errno @r. */
 void sample__errno(struct sample *s, int r);
-/* Return whether the recorded @error of a sample means that the server did not respond at all. */
-bool sample__error_is_no_response(const char *error);
 
 /* The first member of each driver's probe state. */
 struct role_probe {

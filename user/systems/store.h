@@ -74,15 +74,17 @@ struct response {
 
 /* Set @a from the negative errno @r. The outcome is unknown if anything was @sent, else fail. */
 void response__errno(struct response *a, int r, bool sent);
-void response__error(struct response *a, enum outcome outcome, const char *fmt, ...)
-	__attribute__((format(printf, 3, 4)));
-/*
- * The checkers recognize these refusals by their recorded message, so every driver must use them.
- */
+void response__fail(struct response *a, enum outcome outcome, enum cause cause, const char *fmt,
+		    ...) __attribute__((format(printf, 4, 5)));
+/* The server responded with an error. */
+#define response__error(a, outcome, ...) \
+	response__fail((a), (outcome), CAUSE_ERROR_RESPONSE, __VA_ARGS__)
 #define REFUSED_CAS_MISMATCH "the current value is not the expected one"
 #define REFUSED_LOCK_HELD "another client holds the lock"
 /* Mark @a as a definite failure, with the message @why, that must not be retried. */
 void response__refuse(struct response *a, const char *why);
+/* The same for CAUSE_CONFLICT. The checker relies on a compare-and-set having seen another value. */
+void response__conflict(struct response *a, const char *why);
 
 /* The server and the client of a store. The pointers are borrowed for the life of the workload. */
 struct store_spec {

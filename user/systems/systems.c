@@ -43,7 +43,7 @@ const char *const probe_role_names[] = {
 
 /* ---- probe samples ---- */
 
-void sample__error(struct sample *s, const char *fmt, ...)
+void sample__fail(struct sample *s, enum cause cause, const char *fmt, ...)
 {
 	va_list ap;
 
@@ -51,12 +51,12 @@ void sample__error(struct sample *s, const char *fmt, ...)
 	vsnprintf(s->error, sizeof(s->error), fmt, ap);
 	va_end(ap);
 	s->role = PROBE_ERROR;
+	s->cause = cause;
 	s->claim = false;
 	s->epoch = -1;
 	s->leader[0] = s->detail[0] = '\0';
 }
 
-/* These messages are recorded, and sample__error_is_no_response() must recognize old ones too. */
 static const char *errno_text(int r)
 {
 	switch (r) {
@@ -77,16 +77,7 @@ static const char *errno_text(int r)
 
 void sample__errno(struct sample *s, int r)
 {
-	sample__error(s, "%s", errno_text(r));
-}
-
-bool sample__error_is_no_response(const char *error)
-{
-	/* Version 0.1.0 recorded a timeout in these words. */
-	static const char old_timeout[] = "no answer within the time limit";
-
-	return !strcmp(error, errno_text(-ETIMEDOUT)) || !strcmp(error, errno_text(-ECONNRESET)) ||
-	       !strcmp(error, errno_text(-ECONNREFUSED)) || !strcmp(error, old_timeout);
+	sample__fail(s, cause__of_errno(r), "%s", errno_text(r));
 }
 
 int64_t probe__timeout_ns(int64_t every_ns)
@@ -140,11 +131,13 @@ const char *const outcome_names[] = {
 	[OUTCOME_UNKNOWN] = "unknown",
 };
 
-void response__error(struct response *a, enum outcome outcome, const char *fmt, ...)
+void response__fail(struct response *a, enum outcome outcome, enum cause cause, const char *fmt,
+		    ...)
 {
 	va_list ap;
 
 	a->outcome = outcome;
+	a->cause = cause;
 	va_start(ap, fmt);
 	vsnprintf(a->error, sizeof(a->error), fmt, ap);
 	va_end(ap);
@@ -152,14 +145,20 @@ void response__error(struct response *a, enum outcome outcome, const char *fmt, 
 
 void response__errno(struct response *a, int r, bool sent)
 {
-	response__error(a, sent ? OUTCOME_UNKNOWN : OUTCOME_FAIL, "%s", errno_text(r));
-	a->cause = cause__of_errno(r);
+	response__fail(a, sent ? OUTCOME_UNKNOWN : OUTCOME_FAIL, cause__of_errno(r), "%s",
+		       errno_text(r));
 }
 
 void response__refuse(struct response *a, const char *why)
 {
 	response__error(a, OUTCOME_FAIL, "%s", why);
 	a->refused = true;
+}
+
+void response__conflict(struct response *a, const char *why)
+{
+	response__refuse(a, why);
+	a->cause = CAUSE_CONFLICT;
 }
 
 /* ---- stores ---- */

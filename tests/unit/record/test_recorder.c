@@ -2,6 +2,7 @@
 /* The record has only complete lines, even with concurrent writers or a full disk. */
 #include "unit/observe/live.h"
 #include "record/fields.h"
+#include "record/reader/legacy.h"
 #include "record/recorder.h"
 #include "record/validate.h"
 
@@ -104,6 +105,16 @@ static void test_table(void **state)
 		for (size_t i = 0; i < HEAD_FIELDS; i++)
 			assert_null(field__find(e->fields, NULL, head_fields[i].name));
 	}
+}
+
+static void test_causes_in_old_records(void **state)
+{
+	(void)state;
+	assert_int_equal(legacy__cause("no answer within the time limit"), CAUSE_TIMEOUT);
+	assert_int_equal(legacy__cause("Connection refused"), CAUSE_CONNECTION);
+	assert_int_equal(legacy__cause("status 503"), CAUSE_ERROR_RESPONSE);
+	assert_int_equal(legacy__cause("the value was another one"), CAUSE_CONFLICT);
+	assert_int_equal(legacy__cause(NULL), CAUSE_OTHER);
 }
 
 static void test_t0(void **state)
@@ -249,11 +260,17 @@ static void test_close_null(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		with_recorder(test_format),	with_recorder(test_t0),
-		with_recorder(test_undeclared), cmocka_unit_test(test_table),
-		with_recorder(test_long_lines), with_recorder(test_no_utf8),
-		with_recorder(test_exists),	with_recorder(test_threads),
-		with_recorder(test_full_disk),	cmocka_unit_test(test_close_null),
+		with_recorder(test_format),
+		with_recorder(test_t0),
+		with_recorder(test_undeclared),
+		cmocka_unit_test(test_table),
+		cmocka_unit_test(test_causes_in_old_records),
+		with_recorder(test_long_lines),
+		with_recorder(test_no_utf8),
+		with_recorder(test_exists),
+		with_recorder(test_threads),
+		with_recorder(test_full_disk),
+		cmocka_unit_test(test_close_null),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -486,10 +486,8 @@ static void errors_that_mean_no_response(void **state)
 		struct sample s = {0};
 
 		sample__errno(&s, errors[i]);
-		assert_int_equal(sample__error_is_no_response(s.error), errors[i] != -EPROTO);
+		assert_int_equal(cause__is_no_response(s.cause), errors[i] != -EPROTO);
 	}
-	/* Run directories of version 0.1.0 have this message. */
-	assert_true(sample__error_is_no_response("no answer within the time limit"));
 }
 
 int main(void)

@@ -78,7 +78,8 @@ static void classify(struct http_loop *lp, struct loop_client *lc, CURLcode code
 	bool sent = http__end(lp, lc) || lc->tries > 1;
 
 	if (code == CURLE_COULDNT_RESOLVE_HOST)
-		response__error(a, OUTCOME_FAIL, "the host name in the URL does not resolve");
+		response__fail(a, OUTCOME_FAIL, CAUSE_CONNECTION,
+			       "the host name in the URL does not resolve");
 	else if (r)
 		response__errno(a, r, sent);
 	else if (!statuses__has(&h->expected, lc->status))

@@ -38,10 +38,10 @@ static void record(const struct load_client *c, const struct operation *op)
 	fields__string(o, "outcome", outcome_names[op->response.outcome]);
 	if (op->is_read && op->response.outcome == OUTCOME_OK)
 		fields__bool(o, "found", op->response.found);
-	if (op->response.outcome != OUTCOME_OK)
+	if (op->response.outcome != OUTCOME_OK) {
+		fields__string(o, "cause", cause_names[op->response.cause ?: CAUSE_OTHER]);
 		fields__redacted(o, "error", op->response.error);
-	if (op->response.cause == CAUSE_STALLED)
-		fields__string(o, "cause", cause_names[CAUSE_STALLED]);
+	}
 	journal__append(journal, EVENT_OP, op->return_ns, o);
 }
 

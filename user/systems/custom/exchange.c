@@ -48,7 +48,7 @@ static char *expand(struct custom_store *s, const char *template, struct respons
 	char *text = template__expand(template, look_up, s, &err);
 
 	if (!text)
-		response__error(a, OUTCOME_FAIL, "%s", err.msg);
+		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
 	return text;
 }
 
@@ -90,7 +90,7 @@ static char **build_argv(struct custom_store *s, const char *command, bool sh, s
 static bool classify(const struct match_result *match, struct response *a)
 {
 	if (match->error) {
-		response__error(a, OUTCOME_UNKNOWN, "more values than a workload has");
+		response__fail(a, OUTCOME_UNKNOWN, CAUSE_OTHER, "more values than a workload has");
 		return true;
 	}
 	if (!match->decided)
@@ -106,7 +106,8 @@ static bool classify(const struct match_result *match, struct response *a)
 
 static void set_no_match_error(const struct match_result *match, struct response *a)
 {
-	response__error(a, OUTCOME_UNKNOWN, "the response matches no pattern: %.80s", match->line);
+	response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+		       "the response matches no pattern: %.80s", match->line);
 }
 
 /* --- the client's persistent session or connection -------------------------------------------- */
@@ -318,7 +319,7 @@ static void exchange_stream(struct custom_store *s, const char *text, const stru
 		return;
 	custom__close_stream(s);
 	if (r == -ECONNRESET && match->line[0])
-		response__error(a, OUTCOME_UNKNOWN, "%s", match->line);
+		response__fail(a, OUTCOME_UNKNOWN, CAUSE_CONNECTION, "%s", match->line);
 	else if (r == -ETIMEDOUT && match->line[0])
 		set_no_match_error(match, a);
 	else
@@ -330,8 +331,8 @@ static void exchange_stream(struct custom_store *s, const char *text, const stru
 static void set_status_error(int status, const struct match_result *match, struct response *a)
 {
 	if (WIFSIGNALED(status))
-		response__error(a, OUTCOME_UNKNOWN, "the command was killed by signal %d",
-				WTERMSIG(status));
+		response__fail(a, OUTCOME_UNKNOWN, CAUSE_OTHER,
+			       "the command was killed by signal %d", WTERMSIG(status));
 	else if (WEXITSTATUS(status))
 		response__error(a, OUTCOME_UNKNOWN, "exit status %d: %.90s", WEXITSTATUS(status),
 				match->line);
@@ -425,7 +426,9 @@ static void exchange_http(struct custom_store *s, const struct custom_exchange *
 	if ((expected || !x->status_lo) && classify(match, a))
 		return;
 	if (matcher->v[CUSTOM_OK] || !expected)
-		response__error(a, OUTCOME_UNKNOWN, "HTTP %ld: %.90s", h->status, match->line);
+		response__fail(a, OUTCOME_UNKNOWN,
+			       expected ? CAUSE_WRONG_RESPONSE : CAUSE_ERROR_RESPONSE,
+			       "HTTP %ld: %.90s", h->status, match->line);
 }
 
 static void cleanup_patterns(char *(*patterns)[CUSTOM_PATTERNS])
@@ -452,7 +455,7 @@ static int compile_patterns(struct custom_store *s, const struct custom_exchange
 	}
 	r = matcher__init(matcher, patterns, &err);
 	if (r)
-		response__error(a, OUTCOME_FAIL, "%s", err.msg);
+		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "%s", err.msg);
 	return r;
 }
 

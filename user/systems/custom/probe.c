@@ -106,7 +106,8 @@ static void query_command(struct custom_probe *p, int64_t deadline_ns, struct sa
 	if (r)
 		return sample__errno(s, r);
 	if (WIFSIGNALED(status))
-		return sample__error(s, "the command was killed by signal %d", WTERMSIG(status));
+		return sample__fail(s, CAUSE_OTHER, "the command was killed by signal %d",
+				    WTERMSIG(status));
 	if (WEXITSTATUS(status))
 		sample__error(s, "the command exited with status %d", WEXITSTATUS(status));
 }
@@ -255,9 +256,10 @@ static void explain(struct custom_probe *p, int r, struct sample *s)
 	if (end == p->response)
 		sample__errno(s, r);
 	else if (r == -ETIMEDOUT)
-		sample__error(s, "the response matches no pattern: %.100s", line);
+		sample__fail(s, CAUSE_WRONG_RESPONSE, "the response matches no pattern: %.100s",
+			     line);
 	else
-		sample__error(s, "the program exited: %.100s", line);
+		sample__fail(s, CAUSE_OTHER, "the program exited: %.100s", line);
 }
 
 static int session_exchange(struct custom_probe *p, int64_t deadline_ns)
@@ -281,14 +283,15 @@ static void query_session(struct custom_probe *p, int64_t deadline_ns, struct sa
 		p->sent_ns = 0;
 		p->responded = true;
 		if (late)
-			sample__error(s, "the last response came too late");
+			sample__fail(s, CAUSE_TIMEOUT, "the last response came too late");
 		return;
 	}
 	/* Output before the first response may be a greeting, so wait longer. */
 	if (r == -ETIMEDOUT && (!p->len || !p->responded) &&
 	    clock__now() - p->sent_ns < SESSION_TIMEOUT_NS)
-		return p->responded ? sample__errno(s, r)
-				    : sample__error(s, "the program has not responded yet");
+		return p->responded
+			       ? sample__errno(s, r)
+			       : sample__fail(s, CAUSE_OTHER, "the program has not responded yet");
 	explain(p, r, s);
 	program__kill(&p->session);
 	p->sent_ns = 0;

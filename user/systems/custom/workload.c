@@ -64,7 +64,8 @@ static const struct custom_exchange *prepare(struct custom_store *s, const struc
 		x = custom__find(s->store.spec.custom, check, "create");
 	x = x ? x : custom__find(s->store.spec.custom, check, verb);
 	if (!x)
-		response__error(a, OUTCOME_FAIL, "the system has no %s of %s", verb, check);
+		response__fail(a, OUTCOME_FAIL, CAUSE_OTHER, "the system has no %s of %s", verb,
+			       check);
 	return x;
 }
 
@@ -91,15 +92,19 @@ static void custom_execute(void *store, const struct request *rq, struct respons
 	if (none && !reads) {
 		response__refuse(a, match.line);
 		a->refused = rq->action != ACTION_ADD;
+		if (rq->action == ACTION_ACQUIRE || rq->action == ACTION_RELEASE)
+			a->cause = CAUSE_CONFLICT;
 	} else if (rq->object == OBJECT_SET) {
 		a->found = !none &&
 			   (!extracts_value(x) || (match.has_value && match.value == rq->value));
 	} else if (!none && extracts_value(x) && match.bad_value && !match.has_value) {
-		response__error(a, OUTCOME_UNKNOWN, "its value is not a number: %.80s", match.line);
+		response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE,
+			       "its value is not a number: %.80s", match.line);
 	} else if (!none && match.has_value) {
 		a->value = a->token = match.value;
 	} else if (rq->action == ACTION_ACQUIRE) {
-		response__error(a, OUTCOME_UNKNOWN, "no fencing token: %.80s", match.line);
+		response__fail(a, OUTCOME_UNKNOWN, CAUSE_WRONG_RESPONSE, "no fencing token: %.80s",
+			       match.line);
 	}
 }
 

@@ -262,7 +262,7 @@ static void change(struct consul *s, const char *key, const struct request *rq, 
 		return;
 	}
 	if (rq->action == ACTION_CAS && e.value != rq->expect)
-		return response__refuse(a, REFUSED_CAS_MISMATCH);
+		return response__conflict(a, REFUSED_CAS_MISMATCH);
 	if (rq->action == ACTION_CAS)
 		a->value = rq->value;
 	else
@@ -321,7 +321,7 @@ static void acquire(struct consul *s, const char *key, int64_t lease_ns, struct 
 		json_auto_t *o = parse(s);
 
 		if (s->http.status == 409)
-			response__refuse(a, REFUSED_LOCK_HELD);
+			response__conflict(a, REFUSED_LOCK_HELD);
 		else if (consul__lock_index(o, key, &a->token))
 			set_error(s, a);
 	}

@@ -277,7 +277,7 @@ static void transact(struct etcd *s, const char *key, const char *condition, con
 		response__errno(a, -EPROTO, true);
 	/* JSON from the gateway leaves out members that are false */
 	else if (!json_is_true(json_object_get(o, "succeeded")))
-		response__refuse(a, why);
+		response__conflict(a, why);
 	a->token = (int64_t)revision;
 }
 
@@ -344,7 +344,7 @@ static void etcd_execute(void *store, const struct request *rq, struct response 
 	else if (s->lease)
 		revoke_lease(s, a);
 	else
-		response__refuse(a, "the lock was no longer held by this client");
+		response__conflict(a, "the lock was no longer held by this client");
 }
 
 /* --- the store -------------------------------------------------------------------------------- */

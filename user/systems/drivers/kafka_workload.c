@@ -272,7 +272,9 @@ static const char *describe_error(struct kafka *k, rd_kafka_t *rk, int error)
 /* Set @a to a failure, because nothing of the operation was sent. Returns false. */
 static bool not_sent(struct kafka *k, int error, struct response *a)
 {
-	response__error(a, OUTCOME_FAIL, "%s", describe_error(k, k->rk, error));
+	/* The errors of the client library are negative, those of a broker positive. */
+	response__fail(a, OUTCOME_FAIL, error < 0 ? CAUSE_CONNECTION : CAUSE_ERROR_RESPONSE, "%s",
+		       describe_error(k, k->rk, error));
 	return false;
 }
 
@@ -452,7 +454,8 @@ static void kafka_add(void *store, const struct request *rq, struct response *a)
 		 k->error == RD_KAFKA_RESP_ERR__PURGE_INFLIGHT)
 		response__errno(a, -ETIMEDOUT, true);
 	else
-		response__error(a, outcome, "%s", rd.rd_kafka_err2str(k->error));
+		response__fail(a, outcome, k->error < 0 ? CAUSE_TIMEOUT : CAUSE_ERROR_RESPONSE,
+			       "%s", rd.rd_kafka_err2str(k->error));
 }
 
 /* --- consume ---------------------------------------------------------------------------------- */

@@ -74,7 +74,7 @@ static void set_status_error(int status, enum outcome outcome, struct response *
 	if (status == NATS_TIMEOUT)
 		response__errno(a, -ETIMEDOUT, outcome != OUTCOME_FAIL);
 	else
-		response__error(a, outcome, "%s", nats.natsStatus_GetText(status));
+		response__fail(a, outcome, CAUSE_OTHER, "%s", nats.natsStatus_GetText(status));
 }
 
 bool nats__connect(struct nats_store *n, struct response *a)

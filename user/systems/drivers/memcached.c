@@ -133,7 +133,7 @@ static void write_key(struct memcached *m, const char *verb, const char *key, in
 	if (strstr(m->response, "ERROR"))
 		set_error(m, a);
 	else
-		response__refuse(a, REFUSED_CAS_MISMATCH);
+		response__conflict(a, REFUSED_CAS_MISMATCH);
 }
 
 static void cas(struct memcached *m, const char *key, const struct request *rq, struct response *a)
@@ -143,7 +143,7 @@ static void cas(struct memcached *m, const char *key, const struct request *rq, 
 	if (!read_key(m, key, &now, a))
 		a->outcome = OUTCOME_FAIL; /* only the read has failed: nothing was written */
 	else if (now.value != rq->expect)
-		response__refuse(a, REFUSED_CAS_MISMATCH);
+		response__conflict(a, REFUSED_CAS_MISMATCH);
 	else if (now.exists)
 		write_key(m, "cas", key, rq->value, &now, a);
 	else

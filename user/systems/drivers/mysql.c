@@ -100,6 +100,9 @@ static MYSQL *open_connection(const struct sql_login *login, int64_t deadline_ns
 	if (!r && done)
 		return m;
 	response__errno(a, r ?: -ECONNREFUSED, false);
+	/* The numbers from 2000 to 2999 are errors of the client library. */
+	if (!r && maria.mysql_errno(m) / 1000 != 2)
+		a->cause = CAUSE_ERROR_RESPONSE;
 	if (!r)
 		library__copy_message(maria.mysql_error(m), a->error, sizeof(a->error));
 	close_connection(&m);
@@ -140,6 +143,7 @@ static bool query(MYSQL *m, const char *text, int64_t deadline_ns, MYSQL_RES **r
 	}
 	if (failed || error) {
 		a->outcome = mysql__outcome(error);
+		a->cause = CAUSE_ERROR_RESPONSE;
 		library__copy_message(maria.mysql_error(m), a->error, sizeof(a->error));
 		return false;
 	}
@@ -232,13 +236,13 @@ static void galera_query(void *state, int64_t deadline_ns, struct sample *s)
 	if (!p->conn)
 		p->conn = open_connection(&login, deadline_ns, &a);
 	if (!p->conn)
-		return sample__error(s, "%s", a.error);
+		return sample__fail(s, a.cause, "%s", a.error);
 	s->send_ns = clock__now();
 	ok = query(p->conn, "SHOW STATUS LIKE 'wsrep\\_%'", deadline_ns, &res, &a);
 	s->recv_ns = clock__now();
 	if (!ok) {
 		galera_close(p);
-		return sample__error(s, "%s", a.error);
+		return sample__fail(s, a.cause, "%s", a.error);
 	}
 	while (res && maria.mysql_num_fields(res) >= 2 && (row = maria.mysql_fetch_row(res)))
 		galera__variable(row[0], row[1], &g);

@@ -313,7 +313,7 @@ static void cas(struct nats_store *n, const struct request *rq, struct response 
 		return;
 	if (a->value != rq->expect ||
 	    replace(n, rq->key, rq->value, sequence, a) == WRONG_LAST_SEQUENCE)
-		response__refuse(a, REFUSED_CAS_MISMATCH);
+		response__conflict(a, REFUSED_CAS_MISMATCH);
 }
 
 static void increment(struct nats_store *n, unsigned int key, struct response *a)

@@ -211,13 +211,13 @@ static void postgres_query(void *state, int64_t deadline_ns, struct sample *s)
 	if (!p->conn)
 		p->conn = open_connection(&login, deadline_ns, &a);
 	if (!p->conn)
-		return sample__error(s, "%s", a.error);
+		return sample__fail(s, a.cause, "%s", a.error);
 	s->send_ns = clock__now();
 	res = query(p->conn, role_query, deadline_ns, &a);
 	s->recv_ns = clock__now();
 	if (!res) {
 		postgres_close(p);
-		return sample__error(s, "%s", a.error);
+		return sample__fail(s, a.cause, "%s", a.error);
 	}
 	if (pq.PQresultStatus(res) == PGRES_TUPLES_OK && pq.PQntuples(res) == 1 &&
 	    pq.PQnfields(res) == 3) {
@@ -225,7 +225,7 @@ static void postgres_query(void *state, int64_t deadline_ns, struct sample *s)
 	} else {
 		snprintf(a.error, sizeof(a.error), "the result is not one row of three columns");
 		library__copy_message(pq.PQresultErrorMessage(res), a.error, sizeof(a.error));
-		sample__error(s, "%s", a.error);
+		sample__fail(s, a.cause, "%s", a.error);
 	}
 	pq.PQclear(res);
 }
@@ -287,6 +287,7 @@ static void parse_result(struct postgres *p, PGresult *res, struct sql_result *r
 	severity = pq.PQresultErrorField(res, PG_DIAG_SEVERITY_NONLOCALIZED);
 	ret->no_table = state && !strcmp(state, "42P01");
 	a->outcome = postgres__outcome(severity, state);
+	a->cause = CAUSE_ERROR_RESPONSE;
 	library__copy_message(pq.PQresultErrorMessage(res), a->error, sizeof(a->error));
 	if (a->outcome == OUTCOME_UNKNOWN)
 		disconnect(p);

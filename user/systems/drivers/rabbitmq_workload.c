@@ -104,7 +104,7 @@ static void set_status_error(int status, enum outcome outcome, struct response *
 	if (status == AMQP_STATUS_TIMEOUT)
 		response__errno(a, -ETIMEDOUT, outcome != OUTCOME_FAIL);
 	else
-		response__error(a, outcome, "%s", amqp.amqp_error_string2(status));
+		response__fail(a, outcome, CAUSE_CONNECTION, "%s", amqp.amqp_error_string2(status));
 }
 
 /* Return whether @r is the expected reply. If not, set @a and close the connection. */
@@ -362,7 +362,7 @@ static bool read_all(struct rabbit *q, struct values *ret, struct response *a)
 			values__deadline(ret, ret->n - 1, q->store.deadline_ns, clock__now());
 	}
 	if (!r && tag && amqp.amqp_basic_nack(q->conn, CHANNEL, 0, 1, 1)) {
-		response__error(a, OUTCOME_FAIL, "the connection is lost");
+		response__fail(a, OUTCOME_FAIL, CAUSE_CONNECTION, "the connection is lost");
 		return false;
 	}
 	return !r && declare(q, true, OUTCOME_FAIL, a);

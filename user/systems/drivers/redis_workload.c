@@ -347,6 +347,8 @@ static bool parse_reply(enum action action, const redisReply *r, struct response
 	/* Adding a value that is already a member is a success. */
 	if (!r->integer && action != ACTION_ADD && action != ACTION_FIND)
 		response__refuse(a, refusals[action]);
+	if (action == ACTION_CAS || action == ACTION_ACQUIRE || action == ACTION_RELEASE)
+		a->cause = CAUSE_CONFLICT;
 	return true;
 }
 

@@ -110,7 +110,7 @@ static void vrrp_query(void *state, int64_t deadline_ns, struct sample *s)
 	s->recv_ns = clock__now();
 	if (r) {
 		vrrp_close(p);
-		return sample__error(s, "netlink: %s", strerror(-r));
+		return sample__fail(s, CAUSE_OTHER, "netlink: %s", strerror(-r));
 	}
 	s->claim = p->vip.held;
 	s->role = p->vip.held ? PROBE_LEADER : PROBE_NONE;

@@ -189,7 +189,10 @@ static int finish(struct zookeeper *z, struct zookeeper_call *c, int rc,
 	}
 	got = c->result;
 	if (got.rc != ZOK)
-		response__error(a, zookeeper__outcome(got.rc), "%s", zk.zerror(got.rc));
+		response__fail(a, zookeeper__outcome(got.rc),
+			       zookeeper__outcome(got.rc) == OUTCOME_UNKNOWN ? CAUSE_CONNECTION
+									     : CAUSE_ERROR_RESPONSE,
+			       "%s", zk.zerror(got.rc));
 	if (ret) {
 		*ret = got;
 		c->result.values = (struct values){0};
@@ -318,7 +321,7 @@ static void cas(struct zookeeper *z, const char *path, const char *text, int64_t
 
 	if (expect == NOTHING) {
 		if (create(z, path, text, a) == ZNODEEXISTS)
-			response__refuse(a, REFUSED_CAS_MISMATCH);
+			response__conflict(a, REFUSED_CAS_MISMATCH);
 		return;
 	}
 	rc = get(z, path, &got, a);
@@ -326,7 +329,7 @@ static void cas(struct zookeeper *z, const char *path, const char *text, int64_t
 		a->outcome = OUTCOME_FAIL; /* only the read has failed: nothing was written */
 	else if (rc == ZNONODE || !got.has_value || got.value != expect ||
 		 set(z, path, text, got.version, a) == ZBADVERSION)
-		response__refuse(a, REFUSED_CAS_MISMATCH);
+		response__conflict(a, REFUSED_CAS_MISMATCH);
 }
 
 static void increment(struct zookeeper *z, const char *path, struct response *a)

@@ -126,7 +126,7 @@ void sql__execute(void *store, const struct request *rq, struct response *a)
 		s->run(s, sql, &res, a);
 	}
 	if (rq->action == ACTION_CAS && a->outcome == OUTCOME_OK && !res.changed)
-		response__refuse(a, REFUSED_CAS_MISMATCH);
+		response__conflict(a, REFUSED_CAS_MISMATCH);
 }
 
 void sql__list(void *store, struct values *ret, struct response *a)
