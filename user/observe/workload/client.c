@@ -16,7 +16,7 @@
 
 struct dispatcher {
 	pthread_mutex_t lock; /* protects the pool */
-	struct pool pool;
+	struct client_pool pool;
 	int released_fd; /* an eventfd: a client has become idle while one was needed */
 	struct client_thread *threads; /* by slot */
 	size_t n_threads;
@@ -44,7 +44,7 @@ static void perform(struct client_thread *t)
 	do {
 		object__attempt(c, &op, &rq);
 		pthread_mutex_lock(&d->lock);
-		pool__attribute(&d->pool, &op);
+		client_pool__attribute(&d->pool, &op);
 		pthread_mutex_unlock(&d->lock);
 		operation__done(c, &op, due);
 	} while (operation__retry(c, &op, &due) && !halt__wait_until(&c->owner->worker.halt, due));
@@ -63,7 +63,7 @@ static void *client_run(void *arg)
 		t->has_job = false;
 		perform(t);
 		pthread_mutex_lock(&d->lock);
-		pool__release(&d->pool, t->job.slot);
+		client_pool__release(&d->pool, t->job.slot);
 		if (heap__next(&d->pool.due) < d->pool.wake_ns || d->pool.stop_ns != INT64_MAX)
 			eventfd_write(d->released_fd, 1);
 		pthread_mutex_unlock(&d->lock);
@@ -73,7 +73,7 @@ static void *client_run(void *arg)
 static void add_thread(struct dispatcher *d)
 {
 	struct client_thread *t = &d->threads[d->n_threads];
-	struct load_client *c = pool__client(&d->pool, d->n_threads++);
+	struct load_client *c = client_pool__client(&d->pool, d->n_threads++);
 	const struct load *l = c->load;
 	struct store_spec spec = load__spec(l, c->owner, c->index);
 	int r;
@@ -96,7 +96,7 @@ static bool dispatch(struct dispatcher *d, int64_t *ret_wake_ns)
 	bool more;
 
 	pthread_mutex_lock(&d->lock);
-	while (pool__take(&d->pool, &job)) {
+	while (client_pool__take(&d->pool, &job)) {
 		if (job.slot == d->n_threads)
 			add_thread(d);
 		d->threads[job.slot].job = job;
@@ -104,7 +104,7 @@ static bool dispatch(struct dispatcher *d, int64_t *ret_wake_ns)
 		sem_post(&d->threads[job.slot].assigned);
 	}
 	*ret_wake_ns = d->pool.wake_ns;
-	more = !pool__is_drained(&d->pool) || d->pool.n_busy;
+	more = !client_pool__is_drained(&d->pool) || d->pool.n_busy;
 	pthread_mutex_unlock(&d->lock);
 	return more;
 }
@@ -125,7 +125,7 @@ static void wait_for_work(struct dispatcher *d, int64_t wake_ns)
 	if (!p[1].revents)
 		return;
 	pthread_mutex_lock(&d->lock);
-	pool__stop(&d->pool);
+	client_pool__stop(&d->pool);
 	pthread_mutex_unlock(&d->lock);
 }
 
@@ -139,7 +139,7 @@ void clients__run(struct load *l, struct load_worker *p)
 	d.released_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
 	if (d.released_fd < 0)
 		worker__fail("clients on %s: %s", p->instance.node, strerror(errno));
-	pool__init(&d.pool, l, p);
+	client_pool__init(&d.pool, l, p);
 	d.threads = xcalloc(d.pool.limit + 1, sizeof(*d.threads));
 	while (d.n_threads < d.pool.initial)
 		add_thread(&d);
@@ -156,6 +156,6 @@ void clients__run(struct load *l, struct load_worker *p)
 	if (samples)
 		pthread_join(sampler, NULL);
 	free(d.threads);
-	pool__reset(&d.pool);
+	client_pool__reset(&d.pool);
 	close(d.released_fd);
 }

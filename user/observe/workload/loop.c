@@ -28,7 +28,7 @@ static void release(struct http_loop *lp, struct loop_client *lc)
 {
 	lc->state = LOOP_IDLE;
 	heap__clear(&lp->timers, index_of(lp, lc));
-	pool__release(&lp->pool, index_of(lp, lc));
+	client_pool__release(&lp->pool, index_of(lp, lc));
 }
 
 static void done(struct http_loop *lp, struct loop_client *lc)
@@ -42,7 +42,7 @@ static void done(struct http_loop *lp, struct loop_client *lc)
 	if (lc->status)
 		fields__int(op->more, "status", lc->status);
 	fields__bool(op->more, "conn", lc->connected);
-	pool__attribute(&lp->pool, op);
+	client_pool__attribute(&lp->pool, op);
 	operation__done(lc->c, op, lc->due_ns);
 	if (!lp->stopping && operation__retry(lc->c, op, &due))
 		wait_until(lp, lc, due);
@@ -74,7 +74,7 @@ static void add_client(struct http_loop *lp)
 {
 	struct loop_client *lc = &lp->clients[lp->n];
 
-	lc->c = pool__client(&lp->pool, lp->n++);
+	lc->c = client_pool__client(&lp->pool, lp->n++);
 	http__add(lp, lc);
 }
 
@@ -83,7 +83,7 @@ static void start_operations(struct http_loop *lp)
 {
 	struct assignment job;
 
-	for (int i = 0; i < EVENTS && pool__take(&lp->pool, &job); i++) {
+	for (int i = 0; i < EVENTS && client_pool__take(&lp->pool, &job); i++) {
 		struct loop_client *lc = &lp->clients[job.slot];
 
 		if (job.slot == lp->n)
@@ -142,7 +142,7 @@ static void dispatch(struct http_loop *lp)
 			continue;
 		}
 		lp->stopping = true;
-		pool__stop(&lp->pool);
+		client_pool__stop(&lp->pool);
 		epoll_ctl(lp->epoll_fd, EPOLL_CTL_DEL, lp->owner->worker.halt.fd, NULL);
 	}
 	now = clock__now();
@@ -160,7 +160,7 @@ static void loop__init(struct http_loop *lp)
 	struct epoll_event ev = {.events = EPOLLIN, .data.u64 = LOOP_STOP};
 
 	lp->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
-	pool__init(&lp->pool, lp->load, lp->owner);
+	client_pool__init(&lp->pool, lp->load, lp->owner);
 	lp->clients = xcalloc(lp->pool.limit + 1, sizeof(*lp->clients));
 	heap__init(&lp->timers, lp->pool.limit + 1);
 	if (epoll_ctl(lp->epoll_fd, EPOLL_CTL_ADD, lp->owner->worker.halt.fd, &ev) < 0)
@@ -175,7 +175,7 @@ void loop__serve(struct load *l, struct load_worker *p)
 	struct http_loop lp = {.load = l, .owner = p};
 
 	loop__init(&lp);
-	while (!pool__is_drained(&lp.pool) || lp.in_flight) {
+	while (!client_pool__is_drained(&lp.pool) || lp.in_flight) {
 		wait_for_events(&lp);
 		/* This comes last, because nothing would wake a loop that has stopped. */
 		dispatch(&lp);
@@ -183,7 +183,7 @@ void loop__serve(struct load *l, struct load_worker *p)
 	p->counts->ended = true;
 	http__close(&lp);
 	heap__reset(&lp.timers);
-	pool__reset(&lp.pool);
+	client_pool__reset(&lp.pool);
 	free(lp.clients);
 	close(lp.epoll_fd);
 }

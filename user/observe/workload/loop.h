@@ -32,7 +32,7 @@ struct http_loop {
 	struct load_worker *owner;
 	int epoll_fd;
 	bool stopping; /* no attempt is retried any more */
-	struct pool pool;
+	struct client_pool pool;
 	struct loop_client *clients; /* by slot */
 	size_t n;		     /* those that were prepared */
 	size_t in_flight;

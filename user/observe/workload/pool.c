@@ -19,46 +19,46 @@
 #define SKIP_BATCH 256
 #define NO_SLOT SIZE_MAX
 
-struct load_client *pool__client(const struct pool *p, size_t slot)
+struct load_client *client_pool__client(const struct client_pool *p, size_t slot)
 {
 	const struct load *l = p->load;
 
 	return &l->clients[load__first_client(l, p->owner) + slot * l->n_instances];
 }
 
-static size_t share_of(const struct pool *p, unsigned int clients)
+static size_t share_of(const struct client_pool *p, unsigned int clients)
 {
 	const size_t first = load__first_client(p->load, p->owner), n = p->load->n_instances;
 
 	return (clients + n - 1 - first) / n;
 }
 
-static bool is_open(const struct pool *p)
+static bool is_open(const struct client_pool *p)
 {
 	return p->load->pacing.mode == LOAD_OPEN;
 }
 
-static void plan_next(struct pool *p, size_t slot, int64_t now)
+static void plan_next(struct client_pool *p, size_t slot, int64_t now)
 {
 	const struct pacing *pacing = &p->load->pacing;
-	struct load_client *c = pool__client(p, slot);
+	struct load_client *c = client_pool__client(p, slot);
 
 	c->next_ns = pace__next(&c->pace, pacing, (unsigned int)c->index,
 				now > pacing->start_ns ? now : pacing->start_ns, &c->next_id);
 	heap__set(&p->due, slot, c->next_ns);
 }
 
-void pool__init(struct pool *p, struct load *l, struct load_worker *owner)
+void client_pool__init(struct client_pool *p, struct load *l, struct load_worker *owner)
 {
 	const int64_t now = clock__now();
 
-	*p = (struct pool){.load = l, .owner = owner, .wake_ns = now, .stop_ns = INT64_MAX};
+	*p = (struct client_pool){.load = l, .owner = owner, .wake_ns = now, .stop_ns = INT64_MAX};
 	p->initial = p->size = share_of(p, l->cfg.w.clients);
 	p->limit = p->initial ? share_of(p, l->cfg.w.max_clients) : 0;
 	p->busy = xcalloc(p->limit + 1, sizeof(*p->busy));
 	heap__init(&p->due, p->initial + 1);
 	for (size_t i = 0; i < p->initial; i++) {
-		const struct load_client *c = pool__client(p, i);
+		const struct load_client *c = client_pool__client(p, i);
 
 		/* The operation that an earlier worker had planned is still due. */
 		if (c->next_ns && is_open(p) && !owner->skips)
@@ -68,7 +68,7 @@ void pool__init(struct pool *p, struct load *l, struct load_worker *owner)
 	}
 }
 
-void pool__reset(struct pool *p)
+void client_pool__reset(struct client_pool *p)
 {
 	heap__reset(&p->due);
 	free(p->busy);
@@ -76,7 +76,7 @@ void pool__reset(struct pool *p)
 
 /* ---- stalls ---- */
 
-static void note_stall(struct pool *p, int64_t now)
+static void note_stall(struct client_pool *p, int64_t now)
 {
 	if (now - p->wake_ns <= STALL_NS)
 		return;
@@ -86,7 +86,7 @@ static void note_stall(struct pool *p, int64_t now)
 }
 
 /* Return whether the worker was stalled for most of the time from @from to @to. */
-static bool was_stalled(const struct pool *p, int64_t from, int64_t to)
+static bool was_stalled(const struct client_pool *p, int64_t from, int64_t to)
 {
 	const int64_t start = p->stall.start_ns > from ? p->stall.start_ns : from;
 	const int64_t end = p->stall.end_ns < to ? p->stall.end_ns : to;
@@ -94,7 +94,7 @@ static bool was_stalled(const struct pool *p, int64_t from, int64_t to)
 	return end - start > (to - from) / 2;
 }
 
-void pool__attribute(struct pool *p, struct operation *op)
+void client_pool__attribute(struct client_pool *p, struct operation *op)
 {
 	note_stall(p, op->return_ns);
 	if (op->response.cause == CAUSE_TIMEOUT && was_stalled(p, op->invoke_ns, op->return_ns))
@@ -103,9 +103,9 @@ void pool__attribute(struct pool *p, struct operation *op)
 
 /* ---- assigning operations ---- */
 
-static void record_unsent(struct pool *p, size_t schedule, int64_t now)
+static void record_unsent(struct client_pool *p, size_t schedule, int64_t now)
 {
-	struct load_client *c = pool__client(p, schedule);
+	struct load_client *c = client_pool__client(p, schedule);
 	const bool gone = c->next_ns < p->owner->resumed_ns;
 	const bool full = !gone && p->full_ns >= c->next_ns && !was_stalled(p, c->next_ns, now);
 	struct operation op;
@@ -129,14 +129,14 @@ static void record_unsent(struct pool *p, size_t schedule, int64_t now)
  * connection for each overdue operation would be a herd of our own making, so clients are then
  * added at no more than twice the arrival rate.
  */
-static int64_t may_grow_at(const struct pool *p, int64_t due, int64_t now)
+static int64_t may_grow_at(const struct client_pool *p, int64_t due, int64_t now)
 {
 	if (due >= p->stall.end_ns)
 		return now;
 	return p->grown_ns + load__due_ns(p->load->n_instances, p->load->pacing.rate_per_s) / 2;
 }
 
-static size_t find_client(const struct pool *p, size_t schedule, int64_t due, int64_t now)
+static size_t find_client(const struct client_pool *p, size_t schedule, int64_t due, int64_t now)
 {
 	if (!p->busy[schedule])
 		return schedule;
@@ -147,7 +147,7 @@ static size_t find_client(const struct pool *p, size_t schedule, int64_t due, in
 }
 
 /* Return until when an operation that was due at @due may be sent. */
-static int64_t expiry(const struct pool *p, int64_t due)
+static int64_t expiry(const struct client_pool *p, int64_t due)
 {
 	const int64_t at = due + p->load->cfg.w.timeout_ns;
 
@@ -158,7 +158,7 @@ static int64_t expiry(const struct pool *p, int64_t due)
  * On a severely overloaded host all operations could be overdue, and none would ever be sent. So
  * one is sent after others were skipped for longer than the timeout.
  */
-static bool must_send(struct pool *p, int64_t due, int64_t now)
+static bool must_send(struct client_pool *p, int64_t due, int64_t now)
 {
 	p->skipping_ns = p->skipping_ns ?: now;
 	return due >= p->owner->resumed_ns && p->stop_ns == INT64_MAX &&
@@ -166,7 +166,7 @@ static bool must_send(struct pool *p, int64_t due, int64_t now)
 }
 
 /* The operation that was due at @due has waited for a client until @now. */
-static void set_full(struct pool *p, int64_t due, int64_t now)
+static void set_full(struct client_pool *p, int64_t due, int64_t now)
 {
 	p->full_ns = now;
 	/* A short wait is normal for a fixed number of clients, and not worth a warning. */
@@ -174,22 +174,22 @@ static void set_full(struct pool *p, int64_t due, int64_t now)
 		p->owner->counts->at_limit = true;
 }
 
-static void sleep_until(struct pool *p, int64_t at, int64_t now)
+static void sleep_until(struct client_pool *p, int64_t at, int64_t now)
 {
 	p->wake_ns = at - now < HEARTBEAT_NS ? at : now + HEARTBEAT_NS;
 }
 
-static void wait_for_client(struct pool *p, int64_t due, int64_t now)
+static void wait_for_client(struct client_pool *p, int64_t due, int64_t now)
 {
 	const int64_t grow = p->size < p->limit ? may_grow_at(p, due, now) : INT64_MAX;
 
 	sleep_until(p, grow < expiry(p, due) ? grow : expiry(p, due) + 1, now);
 }
 
-static void assign(struct pool *p, size_t schedule, size_t slot, int64_t now,
+static void assign(struct client_pool *p, size_t schedule, size_t slot, int64_t now,
 		   struct assignment *ret)
 {
-	const struct load_client *c = pool__client(p, schedule);
+	const struct load_client *c = client_pool__client(p, schedule);
 
 	*ret = (struct assignment){slot, c->next_id, c->next_ns,
 				   p->full_ns >= c->next_ns ? now : c->next_ns};
@@ -206,14 +206,14 @@ static void assign(struct pool *p, size_t schedule, size_t slot, int64_t now,
 		heap__clear(&p->due, schedule);
 }
 
-bool pool__take(struct pool *p, struct assignment *ret)
+bool client_pool__take(struct client_pool *p, struct assignment *ret)
 {
 	for (int skipped = 0; skipped < SKIP_BATCH; skipped++) {
 		const int64_t now = clock__now(), due = heap__next(&p->due);
 		size_t schedule, slot;
 
 		note_stall(p, now);
-		if (due > now || pool__is_drained(p)) {
+		if (due > now || client_pool__is_drained(p)) {
 			sleep_until(p, due > now ? due : INT64_MAX, now);
 			return false;
 		}
@@ -240,7 +240,7 @@ bool pool__take(struct pool *p, struct assignment *ret)
 	return false;
 }
 
-void pool__release(struct pool *p, size_t slot)
+void client_pool__release(struct client_pool *p, size_t slot)
 {
 	const int64_t now = clock__now();
 
@@ -252,12 +252,12 @@ void pool__release(struct pool *p, size_t slot)
 		plan_next(p, slot, now);
 }
 
-void pool__stop(struct pool *p)
+void client_pool__stop(struct client_pool *p)
 {
 	p->stop_ns = clock__now();
 }
 
-bool pool__is_drained(const struct pool *p)
+bool client_pool__is_drained(const struct client_pool *p)
 {
 	return p->stop_ns != INT64_MAX && (!is_open(p) || heap__next(&p->due) > p->stop_ns ||
 					   clock__now() > p->stop_ns + BACKLOG_NS);

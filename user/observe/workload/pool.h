@@ -16,13 +16,13 @@
 #define POOL_DRAIN_NS (100 * NS_PER_MS)
 
 /* A slot is the number of a client within its instance. */
-struct pool {
+struct client_pool {
 	struct load *load;
 	struct load_worker *owner;
 	size_t initial, size, limit, n_busy; /* numbers of clients */
 	bool *busy;			     /* by slot */
 	struct heap due;     /* by initial slot: when the next operation of its schedule is due */
-	int64_t wake_ns;     /* when the caller has to call pool__take() again */
+	int64_t wake_ns;     /* when the caller has to call client_pool__take() again */
 	int64_t stop_ns;     /* later operations are not due; INT64_MAX while the run lasts */
 	int64_t grown_ns;    /* when the last client was added */
 	int64_t full_ns;     /* when an operation last found all clients busy at the limit */
@@ -38,20 +38,20 @@ struct assignment {
 	int64_t ready_ns; /* from then on it could have been sent */
 };
 
-void pool__init(struct pool *p, struct load *l, struct load_worker *owner);
-void pool__reset(struct pool *p);
-struct load_client *pool__client(const struct pool *p, size_t slot);
+void client_pool__init(struct client_pool *p, struct load *l, struct load_worker *owner);
+void client_pool__reset(struct client_pool *p);
+struct load_client *client_pool__client(const struct client_pool *p, size_t slot);
 /*
  * Return whether an operation is to be started now. If not, call it again at @p->wake_ns, or after
- * pool__release().
+ * client_pool__release().
  */
-bool pool__take(struct pool *p, struct assignment *ret);
+bool client_pool__take(struct client_pool *p, struct assignment *ret);
 /* The client in @slot has finished its operation, with all retries. */
-void pool__release(struct pool *p, size_t slot);
-void pool__stop(struct pool *p);
-/* Return whether all operations that were due before pool__stop() have been taken. */
-bool pool__is_drained(const struct pool *p);
+void client_pool__release(struct client_pool *p, size_t slot);
+void client_pool__stop(struct client_pool *p);
+/* Return whether all operations that were due before client_pool__stop() have been taken. */
+bool client_pool__is_drained(const struct client_pool *p);
 /* Attribute the timeout of a completed attempt to this host, if that was stalled meanwhile. */
-void pool__attribute(struct pool *p, struct operation *op);
+void client_pool__attribute(struct client_pool *p, struct operation *op);
 
 #endif

@@ -330,18 +330,18 @@ static void test_late_clients_send_some(void **state)
 	struct load_client c = {.load = &l, .owner = &worker};
 	const int64_t end = clock__now() + 10 * NS_PER_S;
 	struct assignment job;
-	struct pool pool;
+	struct client_pool pool;
 
 	(void)state;
 	l.clients = &c;
 	l.pacing.start_ns = clock__now() - NS_PER_S;
-	pool__init(&pool, &l, &worker);
-	while (!pool__take(&pool, &job))
+	client_pool__init(&pool, &l, &worker);
+	while (!client_pool__take(&pool, &job))
 		assert_true(clock__now() < end);
 	assert_true(job.id > 0);
 	assert_int_equal(job.id, common.stats.late);
 	assert_false(counts.at_limit);
-	pool__reset(&pool);
+	client_pool__reset(&pool);
 }
 
 int main(void)
