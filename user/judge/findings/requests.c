@@ -68,6 +68,7 @@ static void recovered(struct finding *f)
 static void never_recovered(struct finding *f)
 {
 	const struct timing *t = &f->a->timing;
+	double before, after;
 
 	if (!finding__is_never(f, "recovery.time_s"))
 		return;
@@ -76,11 +77,15 @@ static void never_recovered(struct finding *f)
 		finding__say(f, " of %s", f->h->workloads[f->a->recovery.workload].name);
 	finding__say(f, " did not recover in the %s after the heal",
 		     as_seconds(t->end_ns - t->faults.v[t->faults.n - 1].end_ns).v);
-	if (f->h->n_workloads == 1 && finding__has(f, "recovery.goodput_baseline_per_s") &&
-	    finding__has(f, "recovery.goodput_after_per_s"))
-		finding__say(f, ": %s/s at the end, %s/s before the fault",
-			     as_rate(finding__number(f, "recovery.goodput_after_per_s")).v,
-			     as_rate(finding__number(f, "recovery.goodput_baseline_per_s")).v);
+	if (f->h->n_workloads > 1 || !finding__has(f, "recovery.goodput_baseline_per_s") ||
+	    !finding__has(f, "recovery.goodput_after_per_s"))
+		return;
+	before = finding__number(f, "recovery.goodput_baseline_per_s");
+	after = finding__number(f, "recovery.goodput_after_per_s");
+	/* These rates omit the reads, which may be all that still fails, as at a dead replica. */
+	if (after < 0.9 * before)
+		finding__say(f, ": %s/s at the end, %s/s before the fault", as_rate(after).v,
+			     as_rate(before).v);
 }
 
 static void recovery_unfinished(struct finding *f)

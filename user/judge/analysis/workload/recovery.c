@@ -23,6 +23,8 @@
 #define RECOVERED 0.9
 /* The goodput of a closed loop varies with every change in response time. */
 #define RECOVERED_CLOSED 0.8
+/* An open loop behaves like a closed one if this fraction of its requests finds no idle client. */
+#define CROWDED_CLOSED 0.1
 #define FINAL_NS (10 * NS_PER_S)
 /* A fault that ends later than this before the end of the run has lasted to the end. */
 #define TAIL_MIN_NS NS_PER_S
@@ -60,6 +62,7 @@ struct goodput_bin {
 struct goodput_series {
 	struct goodput_bin *bins; /* NULL: it has no requests */
 	double due, served;	  /* before the first fault */
+	double crowded;		  /* of those that were due then */
 	double all;		  /* the requests of the whole run */
 	int64_t lead_ns;
 };
@@ -91,8 +94,9 @@ static struct goodput_bin *bin_at(const struct goodput_bins *b, struct goodput_s
  * cause no deficit. A later one counts when it arrives.
  */
 static void add_request(struct goodput_bins *b, const struct timing *t, const struct outcomes *x,
-			const struct history_op *o, bool served)
+			const struct history_op *o, enum request_result result, bool lost)
 {
+	const bool served = result == REQUEST_SERVED && !lost;
 	struct goodput_series *s = &b->v[request__series(o)];
 	const double weight = served ? outcomes__weight(x, o) : fmax(1, outcomes__weight(x, o));
 	const bool late = o->return_ns - o->intended_ns > outcomes__lead(x, o);
@@ -102,6 +106,7 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 	if (o->intended_ns < t->first_fault_ns - s->lead_ns) {
 		s->due++;
 		s->served += served;
+		s->crowded += result == REQUEST_CROWDED;
 	}
 	bin_at(b, s, o->intended_ns)->due += (float)(late ? 1 : weight);
 	/* The requests that it held back in a closed loop were missing until it ended. */
@@ -123,7 +128,7 @@ static void fill_bins(const struct history *h, const struct timing *t, const str
 		const struct history_op o = history__op(h, i);
 
 		if (x->result[i] != REQUEST_DECLINED && x->result[i] != REQUEST_STALLED)
-			add_request(b, t, x, &o, x->result[i] == REQUEST_SERVED && !w->op_lost[i]);
+			add_request(b, t, x, &o, x->result[i], w->op_lost[i]);
 	}
 }
 
@@ -141,6 +146,11 @@ struct cusum {
 	double surplus;		      /* the successes beyond the need since it was down */
 };
 
+static bool is_saturated(const struct goodput_series *s)
+{
+	return s->crowded > CROWDED_CLOSED * s->due;
+}
+
 static struct cusum cusum__init(const struct goodput_series *s, bool closed, const struct timing *t,
 				int64_t heal)
 {
@@ -148,7 +158,7 @@ static struct cusum cusum__init(const struct goodput_series *s, bool closed, con
 	const double per_s = s->all * NS_PER_S / (double)t->end_ns;
 	struct cusum c = {.down_ns = HISTORY_NONE, .outage_ns = heal, .up_ns = heal};
 
-	c.need = ratio * (closed ? RECOVERED_CLOSED : RECOVERED);
+	c.need = ratio * (closed || is_saturated(s) ? RECOVERED_CLOSED : RECOVERED);
 	c.limit = fmax(LIMIT_REQUESTS + LIMIT_PER_ERROR_RATE * (1 - ratio), LIMIT_S * per_s);
 	c.deficit = c.limit;
 	return c;
@@ -208,7 +218,8 @@ static bool is_still_down(const struct cusum *c, struct window w)
 static struct recovery_time after_heal(const struct goodput_bins *b, const struct goodput_series *s,
 				       struct cusum c, struct window w, bool last)
 {
-	const int64_t end = last ? w.end_ns : w.end_ns - s->lead_ns;
+	/* Saturated clients have a backlog, which is not sent once they have stopped. */
+	const int64_t end = last && !is_saturated(s) ? w.end_ns : w.end_ns - s->lead_ns;
 
 	for (int64_t i = (w.start_ns + b->width_ns - 1) / b->width_ns; i * b->width_ns < end; i++) {
 		const int64_t at = i * b->width_ns;
