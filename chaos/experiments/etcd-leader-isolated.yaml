@@ -38,7 +38,7 @@ spec:
     roles:
       - {resource: etcd, system: etcd, endpoints: [n1, n2, n3], every: 20ms}
     workloads:
-      - {name: set, system: etcd, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 100/s}
+      - {name: set, system: etcd, check: set, endpoints: [n1, n2, n3], rate: 100/s}
   expect:
     - writes.lost == 0
     - split_brain.level <= L1

@@ -63,7 +63,7 @@ spec:
     roles:
       - {resource: galera, system: galera, endpoints: [n1, n2, n3], user: root, every: 100ms}
     workloads:
-      - {name: set, system: mysql, user: root, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 100/s}
+      - {name: set, system: mysql, user: root, check: set, endpoints: [n1, n2, n3], rate: 100/s}
   expect:
     - writes.lost == 0
     - split_brain.level <= L1

@@ -58,7 +58,7 @@ spec:
     roles:
       - {resource: zookeeper, system: zookeeper, endpoints: [n1, n2, n3], every: 100ms}
     workloads:
-      - {name: set, system: zookeeper, check: set, endpoints: [n1, n2, n3], clients: 3, rate: 90/s, reads: 0.1}
+      - {name: set, system: zookeeper, check: set, endpoints: [n1, n2, n3], rate: 90/s, reads: 0.1}
       # Mostly reads, so that many of them are stale.
       - {name: lag, system: zookeeper, check: set, endpoints: [n1, n3], clients: 6, rate: 60/s, reads: 0.93}
   expect:
