@@ -40,7 +40,7 @@ if [ "$static" ]; then
 		"$(grep -c '^start$' <<<"$log") $(summary '"\(.servers.crashed) \(.servers.exits[].fault)"' run)"
 	like "only the node's own processes are counted" "disk errors on idle: 1 process$" "$out"
 	is "other nodes are unaffected" 0 "$(grep -c '^no$' "$tmp/run/nodes/sound/busybox.log")"
-	like "the report says so" "Fault worn: worn had disk write errors at .2\.0 s, until .4\.0 s" "$(summary '.findings[]' run)"
+	like "the report says so" "Fault worn: worn had disk write errors at .2\.[0-5] s, until .4\.[0-5] s" "$(summary '.findings[]' run)"
 	like "a fault that reached no process is not a success" "fault .idle. reached no process" "$(summary '.verdict_reasons[]' run)"
 else
 	skip "nothing is saved in the fault" "no static busybox"

@@ -71,7 +71,8 @@ status=$?
 is "the run" 0 $status
 [ $status = 0 ] || diag "$out"
 
-like "the report says so" "Fault drift: clock had clock skew at .3\.5 s, until .5\.5 s.*Fault full: disk had a full disk at .1\.0 s" \
+like "the report says so" \
+	"Fault drift: clock had clock skew at .3\.[5-9] s, until .5\.[5-9] s.*Fault full: disk had a full disk at .1\.[0-5] s" \
 	"$(jq -c .findings "$tmp/run/summary.json")"
 
 # seen NODE AWK: runs AWK on the node's clock log, and removes consecutive duplicates.

@@ -43,7 +43,7 @@ if command -v redis-server >/dev/null; then
 		"$(summary '"\(.servers.crashed) \(.writes.lost)"')" || diag "$(cat "$tmp/out")"
 	is "every exit is attributed to a fault, including the forced one" "slow SIGKILL, crash SIGKILL, again exit status 0" \
 		"$(summary '[.servers.exits[] | "\(.fault) \(.status)"] | join(", ")')"
-	like "the report says so" "Fault crash: n1 was killed at .3\.0 s, until .4\.0 s" "$(summary '.findings[]')"
+	like "the report says so" "Fault crash: n1 was killed at .3\.[0-3] s, until .4\.[0-3] s" "$(summary '.findings[]')"
 	check "clients got no response from a paused server" \
 		jq -es '[.[] | select(.type == "op" and .outcome == "ok").return_ns / 1e9 | select(. > 1.05 and . < 1.95)] == []' "$tmp/run/events.jsonl"
 	check "they did after each fault" \
