@@ -7,7 +7,9 @@
 # shellcheck source=../lib/tap.sh
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
-need_command redis-server jq
+for program in redis-server jq; do
+	command -v "$program" >/dev/null || skip_all "$program is not installed"
+done
 
 a=oma$$ b=omb$$ tmp=$(mktemp -d) servers=() run=''
 
@@ -107,7 +109,7 @@ check "the record has the time for which probes were stalled" jq -Rne '[inputs |
 is "both are instances of the endpoint" "db/$a db/$b" "$(jq -Rr 'fromjson? | select(.type == "run") | .places | map(.place) | sort |
 	join(" ")' "$events")"
 "$CHAOS" report "$tmp/run" >"$tmp/out" 2>&1
-check "the record can be rendered" grep -q "both claimed redis" "$tmp/out"
+like "the record can be rendered" "both claimed redis" "$(tr -s '\n ' ' ' <"$tmp/out")"
 is "claims of two nodes" "db/$a db/$b" "$(jq -r '[.split_brain.resources[0].claims[].node] | unique | join(" ")' "$tmp/run/summary.json")"
 gone=$(jq -Rr 'fromjson? | select(.type == "place") | .t_ns' "$events" | head -2 | paste -sd' ' | awk '{print ($2 - $1) / 1e9}')
 is "it could not claim while it was gone" true "$(jq "(.duration_s - .split_brain.resources[0].may_overlap_s) > $gone - 0.2" "$tmp/run/summary.json")"

@@ -712,6 +712,8 @@ int run__execute(const struct experiment *e, const struct run_options *opts, str
 	if (journal__impairment(run.journal))
 		ret->impairment = xstrdup(journal__impairment(run.journal));
 	losses = observer__losses(run.observer);
+	/* A short run may have ended before its first tick. */
+	lab_events__rotate_logs(run.lab, run.journal);
 	lab_events__note_discarded_logs(run.lab, run.journal);
 	tear_down(&run);
 	if (rejected)
