@@ -33,7 +33,7 @@ void analysis__finish(struct analysis *a)
 	replication__compute(a->h, &a->timing, &a->writes, NULL, &a->replication);
 	goodput__compute(a->h, &a->timing, &a->writes, &a->goodput);
 	clients__compute(a->h, &a->timing, a->claims, &a->outcomes, &a->recovery, &a->clients);
-	herd__compute(a->h, &a->timing, &a->herd);
+	herd__compute(a->h, &a->timing, &a->recovery, &a->herd);
 }
 
 void analysis__run(const struct history *h, struct analysis *a)

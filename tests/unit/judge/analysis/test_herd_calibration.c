@@ -66,13 +66,14 @@ static struct policy_result run(enum policy policy, uint64_t seed)
 	struct timing t = {.end_ns = (int64_t)(END_S * NS_PER_S),
 			   .first_fault_ns = cut.start_ns,
 			   .last_clear_ns = cut.end_ns};
+	struct recovery_time recovered = {HISTORY_NONE, false};
 	struct herd x = {0};
 	struct arrivals a = {0};
 	struct history_op one;
 	struct policy_result o;
 
 	population__run(&clients, policy, seed, &h);
-	herd__compute(&h, &t, &x);
+	herd__compute(&h, &t, &(struct recovery){.by_workload = &recovered}, &x);
 	assert_int_equal(x.n, 1);
 	a.v = calloc(h.n_attempts, sizeof(*a.v));
 	for (size_t i = 0; i < h.n_attempts; i++)

@@ -37,7 +37,6 @@
 #include "judge/analysis/intervals.h"
 #include "judge/analysis/timing.h"
 #include "judge/analysis/traffic.h"
-#include "judge/analysis/workload/goodput.h"
 #include "record/reader/history.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -257,7 +256,7 @@ static struct herd_metric *add_metric(struct herd *x)
 		.first_byte_ns = HISTORY_NONE,
 		.baseline_period_ns = HISTORY_NONE,
 		.retry_interval_ns = HISTORY_NONE,
-		.recovery_ns = HISTORY_NONE,
+		.recovery_time = {HISTORY_NONE, false},
 		.metastable = -1,
 	};
 	return m;
@@ -420,8 +419,7 @@ static struct herd_load rates(const struct arrivals *a, const struct herd *x)
 	};
 }
 
-static void measure_ops(const struct history *h, const struct timing *t, int w,
-			const struct herd *x, struct herd_metric *m)
+static void measure_ops(const struct history *h, int w, const struct herd *x, struct herd_metric *m)
 {
 	_cleanup_(arrivals__free) struct arrivals offered = {0}, good = {0};
 	struct time_source ops = {.n = h->n_ops, .at = was_scheduled, .h = h, .workload = w};
@@ -433,7 +431,6 @@ static void measure_ops(const struct history *h, const struct timing *t, int w,
 	ops.at = succeeded;
 	arrivals__collect(&ops, &good);
 	m->goodput = rates(&good, x);
-	m->recovery_ns = goodput__recovery(&good, t, &m->recovery_known);
 }
 
 static int64_t total(const struct arrivals *a)
@@ -441,7 +438,8 @@ static int64_t total(const struct arrivals *a)
 	return arrivals__count(a, (struct window){INT64_MIN, INT64_MAX});
 }
 
-static void add_workload(const struct history *h, const struct timing *t, int w, struct herd *x)
+static void add_workload(const struct history *h, const struct timing *t, const struct recovery *r,
+			 int w, struct herd *x)
 {
 	_cleanup_(arrivals__free) struct arrivals attempts = {0}, connects = {0};
 	struct time_source all = {.n = h->n_attempts, .at = was_sent, .h = h, .workload = w};
@@ -457,7 +455,8 @@ static void add_workload(const struct history *h, const struct timing *t, int w,
 	m->workload = w;
 	m->reach = service__reach(h, w);
 	measure_retries(h, x, m);
-	measure_ops(h, t, w, x, m);
+	measure_ops(h, w, x, m);
+	m->recovery_time = r->by_workload[w];
 	arrivals__collect(&all, &attempts);
 	m->load = rates(&attempts, x);
 	measure(h, t, x, &attempts, true, m);
@@ -473,13 +472,14 @@ static void add_workload(const struct history *h, const struct timing *t, int w,
 	measure(h, t, x, &connects, true, m);
 }
 
-void herd__compute(const struct history *h, const struct timing *t, struct herd *ret)
+void herd__compute(const struct history *h, const struct timing *t, const struct recovery *r,
+		   struct herd *ret)
 {
 	find_windows(h, t, ret);
 	nodes_syn(h, t, ret);
 	all_services(h, t, ret);
 	for (size_t w = 0; w < h->n_workloads; w++)
-		add_workload(h, t, (int)w, ret);
+		add_workload(h, t, r, (int)w, ret);
 	herd__classify(h, t, ret);
 }
 

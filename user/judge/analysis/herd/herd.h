@@ -7,6 +7,7 @@
 #include "judge/analysis/herd/service.h"
 #include "judge/analysis/herd/synchrony.h"
 #include "judge/analysis/timing.h"
+#include "judge/analysis/workload/recovery.h"
 #include "record/reader/history.h"
 #include "lib/window.h"
 
@@ -86,8 +87,7 @@ struct herd_metric {
 	double attempts_per_op;
 	int64_t retry_interval_ns;	   /* mean, from one attempt to the next; or HISTORY_NONE */
 	struct herd_load offered, goodput; /* scheduled operations, successes */
-	int64_t recovery_ns;
-	bool recovery_known;
+	struct recovery_time recovery_time;
 };
 
 struct herd_evidence {
@@ -112,7 +112,8 @@ struct herd {
 	enum period_cause period_cause;
 };
 
-void herd__compute(const struct history *h, const struct timing *t, struct herd *ret);
+void herd__compute(const struct history *h, const struct timing *t, const struct recovery *r,
+		   struct herd *ret);
 void herd__free(struct herd *x);
 /*
  * Returns what "herd" in summary.json has besides metrics (new reference): "evidence" has the

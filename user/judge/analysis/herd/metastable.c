@@ -104,8 +104,9 @@ static void check_workload(const struct history *h, const struct herd *x, struct
 {
 	double need = recovered_per_s(x, m->goodput.baseline);
 	/* The mean at the end is low if the recovery came late. */
-	bool just_recovered = m->recovery_ns >= x->end.start_ns - x->recovery.start_ns &&
-			      m->recovery_ns < window__length(x->recovery);
+	bool just_recovered = !m->recovery_time.at_least &&
+			      m->recovery_time.ns >= x->end.start_ns - x->recovery.start_ns &&
+			      m->recovery_time.ns < window__length(x->recovery);
 
 	m->metastable = 0;
 	if (need <= 0 || m->load.baseline <= 0)
