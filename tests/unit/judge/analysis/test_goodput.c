@@ -71,6 +71,35 @@ static void recovery(void **state)
 	assert_number(u, "recovery.time_s", 3);
 }
 
+/* The service is back at the heal, and then holds the writes of @from_ms to @to_ms until @to_ms. */
+static json_t *paused(int64_t from_ms, int64_t to_ms)
+{
+	struct ev_record e;
+	int64_t v;
+
+	ev__cut(&e);
+	ev__add(&e, "n2", 0, 0, 1, "ok"); /* the usual response time */
+	v = acks(&e, "n2", 1, 25, 10000, 40);
+	v = fails(&e, v, 10000, 20000, 40);
+	v = acks(&e, "n2", v, 20000, from_ms, 40);
+	for (int64_t t = from_ms; t < to_ms; t += 25)
+		ev__add(&e, "n2", v++, t, to_ms, "ok");
+	acks(&e, "n2", v, to_ms, 24000, 40);
+	return ev__until(&e, 24000, "final");
+}
+
+static void a_pause_is_no_relapse(void **state)
+{
+	_cleanup_json_ json_t *brief = paused(22500, 23300), *last = paused(23400, 24000);
+	_cleanup_json_ json_t *early = paused(20000, 20800), *outage = paused(21000, 22500);
+
+	(void)state;
+	assert_number(brief, "recovery.time_s", 0);
+	assert_number(last, "recovery.time_s", 0);
+	assert_number(early, "recovery.time_s", 0.7);
+	assert_number(outage, "recovery.time_s", 2.4);
+}
+
 static void latencies_are_order_statistics(void **state)
 {
 	struct ev_record e;
@@ -105,6 +134,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(recovery),
+		cmocka_unit_test(a_pause_is_no_relapse),
 		cmocka_unit_test(latencies_are_order_statistics),
 	};
 

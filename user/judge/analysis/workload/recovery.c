@@ -10,6 +10,9 @@
  * would exceed the limit, and has recovered with the first success after the last such time. After
  * 10 s the recovery is final: what happens later is no longer an effect of the fault.
  *
+ * Any busy host pauses now and then. So a service that has recovered, and has served every request
+ * since, may exceed the limit by the requests of 1 s, for at most 2 s.
+ *
  * If the next fault begins first, the time until then counts. If the run ends first, the recovery
  * time is "never", or a lower bound if that is too soon to tell.
  */
@@ -37,6 +40,11 @@
 /* A baseline with failures needs more, so that chance reaches it once in e^10 times. */
 #define LIMIT_PER_ERROR_RATE 50
 
+/* A service may pause once it has been up for this long. */
+#define HEALTHY_NS (500 * NS_PER_MS)
+#define PAUSE_S 1.0
+#define CATCH_UP_NS (2 * NS_PER_S)
+
 /*
  * The last successes prove a recovery if a service that is still down would have them this rarely.
  * If it would have them often, it is still down.
@@ -57,6 +65,7 @@
 
 struct goodput_bin {
 	float due, served;
+	bool failed; /* a request that was due was never served */
 };
 
 struct goodput_series {
@@ -115,6 +124,8 @@ static void add_request(struct goodput_bins *b, const struct timing *t, const st
 			(float)(weight - 1);
 	if (served)
 		bin_at(b, s, late ? o->return_ns : o->intended_ns)->served++;
+	else
+		bin_at(b, s, o->intended_ns)->failed = true;
 }
 
 static void fill_bins(const struct history *h, const struct timing *t, const struct writes *w,
@@ -144,6 +155,9 @@ struct cusum {
 	int64_t up_ns;		      /* the first success since it was down, or HISTORY_NONE */
 	int64_t longest_up_ns;	      /* of the recoveries that did not last */
 	double surplus;		      /* the successes beyond the need since it was down */
+	double pause;		      /* by how much a pause may exceed the limit */
+	int64_t within_ns;	      /* when the deficit was last within the limit */
+	bool healthy;		      /* it has recovered, and no request has failed since */
 };
 
 static bool is_saturated(const struct goodput_series *s)
@@ -160,6 +174,7 @@ static struct cusum cusum__init(const struct goodput_series *s, bool closed, con
 
 	c.need = ratio * (closed || is_saturated(s) ? RECOVERED_CLOSED : RECOVERED);
 	c.limit = fmax(LIMIT_REQUESTS + LIMIT_PER_ERROR_RATE * (1 - ratio), LIMIT_S * per_s);
+	c.pause = PAUSE_S * per_s;
 	c.deficit = c.limit;
 	return c;
 }
@@ -171,7 +186,12 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 	c->due += b->due;
 	c->served += b->served;
 	c->surplus -= change;
-	if (c->deficit + change <= c->limit) {
+	c->healthy &= !b->failed;
+	if (c->deficit + change <= c->limit)
+		c->within_ns = at;
+	if (c->deficit + change <= c->limit ||
+	    (c->healthy && c->deficit + change <= c->limit + c->pause &&
+	     at - c->within_ns <= CATCH_UP_NS)) {
 		c->deficit = fmax(0, c->deficit + change);
 		if (c->up_ns == HISTORY_NONE && b->served > 0)
 			c->up_ns = at;
@@ -185,6 +205,7 @@ static void cusum__add(struct cusum *c, const struct goodput_bin *b, int64_t at)
 	c->down_due = c->due;
 	c->down_served = c->served;
 	c->surplus = 0;
+	c->healthy = false;
 }
 
 /* Returns the chance that a service that is still down does as well as this one has since. */
@@ -203,6 +224,8 @@ static double chance_if_down(const struct cusum *c)
 
 static bool has_recovered(const struct cusum *c, int64_t now)
 {
+	if (c->healthy)
+		return true;
 	return c->up_ns != HISTORY_NONE && chance_if_down(c) < CHANCE_RECOVERED &&
 	       now - c->up_ns >= c->longest_up_ns;
 }
@@ -232,6 +255,8 @@ static struct recovery_time after_heal(const struct goodput_bins *b, const struc
 		if (!c.deficit)
 			c.outage_ns = at;
 		cusum__add(&c, &s->bins[i], at);
+		if (!s->bins[i].failed && c.deficit < c.limit && has_recovered(&c, at))
+			c.healthy |= at - c.up_ns >= HEALTHY_NS;
 	}
 	if (!c.due && !c.served)
 		return (struct recovery_time){HISTORY_NONE, false};
