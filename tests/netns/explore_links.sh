@@ -1,22 +1,22 @@
 #!/bin/bash
 # SPDX-License-Identifier: GPL-2.0-only
-# timeout: 240
+# timeout: 400
 # cpus: 1
 #
 # `chaos explore --links` on five small services reports the call without a timeout and the call that is retried, and
-# has no findings for the others.
+# has no findings for the others. A service that a fault kills is reported first, and the sweep goes on without it.
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 for program in jq python3 ip curl; do
 	command -v "$program" >/dev/null || skip_all "$program is not installed"
 done
 tmp=$(mktemp -d "${TMPDIR:-/tmp}/links-test-XXXXXX") || exit 1
-user=lku$$ web=lkw$$ db=lkd$$
+user=lku$$ web=lkw$$ db=lkd$$ worker=lkx$$
 cleanup()
 {
 	local name
 
-	for name in "$user" "$web" "$db"; do
+	for name in "$user" "$web" "$db" "$worker"; do
 		ip netns pids "$name" 2>/dev/null | xargs -r kill -9
 		ip netns del "$name" 2>/dev/null
 	done
@@ -37,11 +37,13 @@ out=$("$CHAOS" explore --links -o "$tmp/wrong" "$tmp/wrong.yaml" 2>&1)
 is "an expectation on an unknown service: exit status" 2 $?
 like "an expectation on an unknown service: position and suggestion" 'wrong.yaml:53:17: no endpoint .card.; did you mean .cart.' "$out"
 
-# Concurrently, the same sweep on services that are already running: a user, a service, and a backend that it waits for.
+# Concurrently, the same sweep on services that are already running: a user, a service, a backend that it waits for,
+# and a worker that exits at the first error of that backend.
 sed -n '/service.py: &service/,/serve_forever/s/^ \{12\}//p' "$file" >"$tmp/service.py"
-add_netns "$user" "$web" "$db"
+add_netns "$user" "$web" "$db" "$worker"
 ip link add eth0 netns "$user" type veth peer name eth0 netns "$web"
 ip link add eth1 netns "$web" type veth peer name eth0 netns "$db"
+ip link add eth0 netns "$worker" type veth peer name eth1 netns "$db"
 while read -r ns dev address; do
 	ip -n "$ns" address add "$address/30" dev "$dev"
 	ip -n "$ns" link set "$dev" up
@@ -50,6 +52,8 @@ $user eth0 192.0.2.1
 $web eth0 192.0.2.2
 $web eth1 192.0.2.5
 $db eth0 192.0.2.6
+$worker eth0 192.0.2.9
+$db eth1 192.0.2.10
 END_OF_LIST
 ip netns exec "$db" python3 "$tmp/service.py" >/dev/null 2>&1 &
 ip netns exec "$web" python3 "$tmp/service.py" 192.0.2.6 >/dev/null 2>&1 &
@@ -58,8 +62,10 @@ answers()
 	ip netns exec "$user" curl -sf http://192.0.2.2:8080/
 }
 check "two services run" wait_until 20 answers
+ip netns exec "$worker" python3 -c 'import time, urllib.request
+while urllib.request.urlopen("http://192.0.2.10:8080/").read() is not None: time.sleep(0.2)' >/dev/null 2>&1 &
 "$CHAOS" explore --links --hold 2s --json -o "$tmp/running" --url http://192.0.2.2:8080/ --from "netns:$user" \
-	"netns:$web" "netns:$db" >"$tmp/running.json" 2>"$tmp/running.err" &
+	"netns:$web" "netns:$db" "netns:$worker" >"$tmp/running.json" 2>"$tmp/running.err" &
 running=$!
 
 out=$("$CHAOS" explore --links --hold 2s --jobs 4 -o "$tmp/out" "$file" 2>&1)
@@ -77,7 +83,10 @@ is "JUnit: the file's expectations, and the default checks that failed" 'tests="
 	"$(grep -m 1 -o 'tests="[0-9]*" failures="[0-9]*"' "$tmp/out/junit.xml")"
 wait $running
 is "on running services: exit status" 1 $?
-is "on running services: users hang" "$web>$db hangs" "$(jq -r '.links[] | "\(.from)>\(.to) \(.cut)"' "$tmp/running.json")"
+is "on running services: users hang" "$web>$db hangs" \
+	"$(jq -r --arg web "$web" '.links[] | select(.from == $web) | "\(.from)>\(.to) \(.cut)"' "$tmp/running.json")"
+like "on running services: the worker that exited comes first" "^$worker exited after a reset between $worker and $db began" \
+	"$(jq -r '.findings[0]' "$tmp/running.json")"
 [ "$tap_bad" = 0 ] || diag "$out" "$(cat "$tmp/running.err")"
 
 if chromium=$(command -v chromium || command -v chromium-browser || command -v google-chrome); then

@@ -13,6 +13,8 @@ int variant__generate(const char *resolved, const struct variant *v, char **ret,
 	_cleanup_(yaml__reset) struct yaml y = {0};
 	struct yaml_node *spec, *faults = NULL;
 	char duration[32], seed[32];
+	const json_t *x;
+	const char *name;
 	struct pos pos;
 	int r = yaml__parse(resolved, strlen(resolved), &y, &pos, err);
 
@@ -29,6 +31,9 @@ int variant__generate(const char *resolved, const struct variant *v, char **ret,
 		return err__set(err, -EINVAL, "no `spec`");
 	snprintf(duration, sizeof(duration), "%" PRId64 "ms", v->duration_ns / 1000000);
 	snprintf(seed, sizeof(seed), "%" PRIu64, v->seed);
+	json_object_foreach((json_t *)v->without, name, x)
+		if (yaml__get(spec, "endpoints"))
+			yaml__remove(yaml__get(spec, "endpoints"), name);
 	yaml__remove(spec, "faults");
 	if (faults)
 		yaml__set(&y, spec, "faults", faults);

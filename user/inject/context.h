@@ -14,6 +14,7 @@ struct inject_context {
 	const struct step_time *step_times;
 	struct plan *plan;
 	struct dataplane *dp; /* NULL unless attached */
+	struct server_exits *exits; /* or NULL */
 	struct injector_hooks hooks;
 	struct impairments *impairments;
 };

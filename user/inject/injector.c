@@ -4,6 +4,7 @@
 #include "inject/faults/timeline.h"
 #include "inject/selection/dnat.h"
 #include "inject/selection/members_file.h"
+#include "inject/selection/exits.h"
 #include "inject/selection/reconcile.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -86,6 +87,7 @@ int injector__attach(struct injector *inj, const struct injector_hooks *hooks, s
 	r = dataplane__open(&inj->ctx.plan->dp, &inj->ctx.dp, err);
 	if (r)
 		return r;
+	inj->ctx.exits = server_exits__new(inj->ctx.plan->selection, inj->ctx.journal);
 	return reconciler__open(&inj->ctx, &inj->reconciler, err);
 }
 
@@ -179,6 +181,7 @@ void injector__detach(struct injector *inj)
 	if (!inj)
 		return;
 	reconciler__close(TAKE_PTR(inj->reconciler));
+	server_exits__free(TAKE_PTR(inj->ctx.exits));
 	dataplane__close(TAKE_PTR(inj->ctx.dp));
 }
 

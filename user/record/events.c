@@ -500,7 +500,7 @@ static const struct field_spec node[] = {
 static const struct field_spec server_exit[] = {
 	{"node", NODE, REQUIRED, .help = "The node."},
 	{"command", STRING, .help = "The command."},
-	{"status", INT(0, 255), .help = "Its exit status."},
+	{"status", INT(0, 255), .help = "Its exit status. Without this and `signal`, it is not known how it exited."},
 	{"signal", STRING, .help = "The signal that terminated it, such as SIGKILL."},
 	{"last", STRING, .help = "The last five lines of its output."},
 	{"fault", STRING, .help = "The fault that terminated it; without one, it exited by itself."},
@@ -573,7 +573,7 @@ const struct event_spec event_specs[EVENT_TYPES] = {
 	[EVENT_PHASE] = {"phase", phase, .help = "A phase of the run begins."},
 	[EVENT_NODE] = {"node", node, .help = "The state of a lab node has changed."},
 	[EVENT_SERVER_EXIT] = {"server_exit", server_exit,
-	 .help = "A command of a lab node exited during the experiment."},
+	 .help = "A command of a lab node, or the main process of an endpoint, exited during the experiment."},
 	[EVENT_FAULT] = {"fault", fault, .help = "The state of a fault has changed."},
 	[EVENT_LEFT_OUT] = {"left_out", left_out, .help = "A fault does not start, because its step was skipped."},
 	[EVENT_IMPAIRMENT] = {"impairment", impairment, SINCE(2),

@@ -4,6 +4,9 @@
 #include "lib/str/escape.h"
 #include "lib/str/secret.h"
 
+#include <string.h>
+#include <sys/wait.h>
+
 static void add(json_t *o, const char *key, const char *text, bool hide)
 {
 	_cleanup_(cleanup_text) struct text clean = {0};
@@ -24,4 +27,15 @@ void fields__string(json_t *o, const char *key, const char *text)
 void fields__redacted(json_t *o, const char *key, const char *text)
 {
 	add(o, key, text, true);
+}
+
+void fields__exit_status(json_t *o, int status)
+{
+	if (status < 0)
+		return;
+	if (WIFSIGNALED(status))
+		json_object_set_new(o, "signal",
+				    json_sprintf("SIG%s", sigabbrev_np(WTERMSIG(status)) ?: "?"));
+	else
+		fields__int(o, "status", WEXITSTATUS(status));
 }

@@ -31,4 +31,7 @@ void fields__string(json_t *o, const char *key, const char *text);
  */
 void fields__redacted(json_t *o, const char *key, const char *text);
 
+/* Adds "signal" or "status" for a @status from waitpid(), and neither if that is negative. */
+void fields__exit_status(json_t *o, int status);
+
 #endif

@@ -59,17 +59,13 @@ int lab_events__start(struct lab *lab, const struct experiment *e, struct journa
 static void record_server_exit(struct journal *j, const struct lab_exit *x)
 {
 	enum { LINES = 5 };
-	bool killed = WIFSIGNALED(x->status);
-	char last[1024], signal[32];
+	char last[1024];
 	json_t *o;
 
 	lab_log__tail(x->log, LINES, "\n", last, sizeof(last));
 	o = json_pack("{s:s,s:s,s:s*}", "node", x->node, "command", x->command, "fault", x->fault);
 	fields__string(o, "last", last + (*last == '\n'));
-	if (killed)
-		snprintf(signal, sizeof(signal), "SIG%s", sigabbrev_np(WTERMSIG(x->status)) ?: "?");
-	json_object_set_new(o, killed ? "signal" : "status",
-			    killed ? json_string(signal) : json_integer(WEXITSTATUS(x->status)));
+	fields__exit_status(o, x->status);
 	journal__event(j, EVENT_SERVER_EXIT, journal__now(j), o);
 }
 

@@ -76,6 +76,16 @@ def _(c):
     return c['then'] != 'stuck'
 
 
+@link_metric('killed')
+def _(_):
+    return 0
+
+
+@link_metric('verdict')
+def _(c):
+    return 'fail' if c['then'] == 'stuck' else 'pass'
+
+
 @link_metric('retries')
 def _(c):
     """The calls of the last requests of a fault fall after its end, so the factor may be up to a quarter too low."""

@@ -107,18 +107,63 @@ static void impact_is_classified(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		const struct saw *x = &cases[i];
 		_cleanup_(cleanup_history) struct history *h = record(x);
-		json_auto_t *link =
-			json_pack("{s:s,s:s,s:[]}", "from", "web", "to", "db", "faults");
-		const json_t *f;
+		json_auto_t *f = link__judge(h, NULL, NULL);
 
-		assert_int_equal(link__judge(link, h, "run", true), 1);
-		f = json_array_get(json_object_get(link, "faults"), 0);
 		if (strcmp(json__text(f, "user", ""), x->user) != 0 ||
 		    json__number(f, "retries", 0) != x->retries)
 			fail_msg("%s: %s, %g", x->name, json__text(f, "user", ""),
 				 json__number(f, "retries", 0));
-		/* A result that host load may have caused counts only in the last attempt. */
-		assert_int_equal(link__judge(link, h, "run", false), !x->gone);
+	}
+}
+
+/* Returns the summary of a sweep of one link whose trials all have the summary @trial. */
+static json_t *sweep(const char *trial, const char *control, bool last_tested)
+{
+	static const struct saw usual = {"usual", 20, "ok", 1, false, "", 1};
+	_cleanup_(cleanup_history) struct history *h = record(&usual);
+	json_auto_t *t = json_loads(trial, 0, NULL), *c = json_loads(control, 0, NULL);
+	json_t *link = json_pack("{s:s,s:s,s:[o,o]}", "from", "web", "to", "db", "faults",
+				 link__judge(h, t, c),
+				 last_tested ? link__judge(h, t, c) : link__not_tested("reset", "why"));
+	json_t *summary = json_pack("{s:[o]}", "links", link);
+
+	link__aggregate(link);
+	links__decide(summary, c, NULL, NULL);
+	return summary;
+}
+
+static void sweeps_use_the_verdicts_of_their_runs(void **state)
+{
+#define PASS "{\"verdict\":\"pass\"}"
+#define EXIT                                                                            \
+	"{\"verdict\":\"pass\",\"servers\":{\"exits\":[{\"node\":\"web\",\"command\":\"w\"," \
+	"\"status\":\"exit status 0\",\"at_s\":3}]}}"
+#define LOST                                                                      \
+	"{\"verdict\":\"fail\",\"defaults\":[{\"expr\":\"writes.lost == 0\"," \
+	"\"verdict\":\"fail\",\"found\":\"7\"}]}"
+	static const struct {
+		const char *trial, *control;
+		bool last_tested;
+		const char *verdict, *first_finding;
+	} cases[] = {
+		{PASS, PASS, true, "pass", ""},
+		{PASS, PASS, false, "unknown",
+		 "The run with a reset between web and db is inconclusive: why."},
+		{EXIT, PASS, false, "fail",
+		 "web exited after a cut between web and db began: exit status 0."},
+		{EXIT, EXIT, true, "pass", ""},
+		{LOST, PASS, true, "fail",
+		 "The run with a cut between web and db failed: writes.lost == 0, found 7."},
+		{LOST, LOST, true, "fail", "The run without a fault failed. "},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		json_auto_t *s = sweep(cases[i].trial, cases[i].control, cases[i].last_tested);
+		const json_t *first = json_array_get(json_object_get(s, "findings"), 0);
+
+		assert_string_equal(json_string_value(first) ?: "", cases[i].first_finding);
+		assert_string_equal(json__text(s, "verdict", ""), cases[i].verdict);
 	}
 }
 
@@ -143,6 +188,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(impact_is_classified),
+		cmocka_unit_test(sweeps_use_the_verdicts_of_their_runs),
 		cmocka_unit_test(links_are_found),
 	};
 

@@ -308,7 +308,7 @@ static void test_result(void **state)
 			   "\"expectations\": [{\"expr\": \"availability.gap <= 1s\", \"verdict\": "
 			   "\"fail\", \"value\": 3}],"
 			   "\"defaults\": [{\"expr\": \"writes.lost == 0\", \"verdict\": \"fail\", "
-			   "\"value\": 7}],"
+			   "\"value\": 7, \"found\": \"7\"}],"
 			   "\"faults\": [{\"armed_at_s\": 3, \"cleared_at_s\": 9}],"
 			   "\"split_brain\": {\"level\": \"L4\", \"resources\": [{\"claims\": ["
 			   "{\"node\": \"n2\", \"from_s\": 0, \"ended\": true}, {\"node\": \"n3\", "

@@ -77,7 +77,7 @@ static void print_resumed(const char *dir, size_t n_trials)
 static void print_overloaded(void)
 {
 	if (!cli_quiet)
-		printf("      Availability is poor even without faults: this host is overloaded. "
+		printf("      Availability is poor in some runs without faults too. "
 		       "From now on only lost or wrong data count.\n");
 }
 
@@ -162,6 +162,19 @@ static void print_link(const json_t *link, size_t done, size_t total)
 
 #define ROW "  %-30s %-16s %-16s %s"
 
+static const char *table_cell(const json_t *link, const char *fault)
+{
+	const json_t *f;
+	size_t i;
+
+	json_array_foreach(json_object_get(link, "faults"), i, f)
+		if (!strcmp(json__text(f, "fault", ""), fault))
+			return json_array_size(json_object_get(f, "killed"))
+				       ? "kills a server"
+				       : json__text(f, "user", "");
+	return "-";
+}
+
 static void print_table(const json_t *links)
 {
 	const json_t *link;
@@ -174,8 +187,8 @@ static void print_table(const json_t *links)
 
 		snprintf(name, sizeof(name), "%s > %s", json__text(link, "from", ""),
 			 json__text(link, "to", ""));
-		printf(ROW, name, json__text(link, "cut", "-"), json__text(link, "delay", "-"),
-		       json__text(link, "reset", "-"));
+		printf(ROW, name, table_cell(link, "cut"), table_cell(link, "delay"),
+		       table_cell(link, "reset"));
 		if (retries >= 2)
 			printf(", calls %.0f-fold", retries);
 		printf("\n");

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
-/* impact.c: measures the impact of each fault of a trial on users, and retry amplification. */
+/* impact.c: the result of a trial: its verdict, the impact on users, and retry amplification. */
 #include "explore/links/links.h"
 
+#include "judge/analysis/format.h"
+#include "judge/verdict/verdict.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -29,11 +31,11 @@ static int64_t median(const struct hist *h)
 	return hist__quantile(h, 0.5);
 }
 
-/* One fault of a trial, and its recovery period up to the next fault (@end_ns). */
+/* The fault of a trial, and its recovery period up to @end_ns. */
 struct link_episode {
 	const struct history *h;
 	struct window w;
-	int64_t before_ns; /* start of the first fault */
+	int64_t before_ns; /* start of the fault */
 	int64_t end_ns;
 	/* requests */
 	struct hist baseline, ok, failed; /* latencies */
@@ -250,39 +252,102 @@ static json_t *describe(struct link_episode *x, size_t fault)
 	return o;
 }
 
-int link__judge(json_t *link, const struct history *h, const char *run, bool last)
+/* ---- the verdict of the trial ---- */
+
+static bool has_element(const json_t *list, const json_t *x, const char *key, const char *key2)
 {
-	json_t *faults = json_object_get(link, "faults"), *o;
-	bool again;
-	int n = 0;
+	const json_t *o;
+	size_t i;
 
-	if (!h->n_faults || !h->faults[0].actual.n)
-		return 0;
+	json_array_foreach(list, i, o)
+		if (json_equal(json_object_get(o, key), json_object_get(x, key)) &&
+		    json_equal(json_object_get(o, key2), json_object_get(x, key2)))
+			return true;
+	return false;
+}
 
-	for (size_t i = 0; i < h->n_faults; i++) {
-		struct link_episode x = {.h = h,
-					 .before_ns = h->faults[0].actual.v[0].start_ns,
-					 .end_ns = h->duration_ns};
+/* A worker that gives up at the first error may exit with status 0, so every status counts. */
+static json_t *killed_servers(const json_t *summary, const json_t *control, int64_t from_ns)
+{
+	const json_t *usual = json_object_get(json_object_get(control, "servers"), "exits");
+	json_t *killed = json_array(), *x;
+	size_t i;
 
-		if (!h->faults[i].actual.n)
-			break;
-		x.w = h->faults[i].actual.v[0];
-		if (i + 1 < h->n_faults && h->faults[i + 1].actual.n)
-			x.end_ns = h->faults[i + 1].actual.v[0].start_ns;
-		read_requests(&x);
-		o = describe(&x, i);
-		/* An overloaded host can cause both results. */
-		again = !strcmp(json__text(o, "user", ""), link_impact_names[IMPACT_UNKNOWN]) ||
-			!strcmp(json__text(o, "user", ""), link_impact_names[IMPACT_NO_RECOVERY]);
-		if (again && !last) {
-			json_decref(o);
-			break;
-		}
-		json_object_set_new(o, "run", json_string(run));
-		json_array_append_new(faults, o);
-		n++;
-		if (again)
-			break;
+	json_array_foreach(json_object_get(json_object_get(summary, "servers"), "exits"), i, x)
+		if (json__number(x, "at_s", 0) * NS_PER_S >= (double)from_ns &&
+		    !has_element(usual, x, "node", "command"))
+			json_array_append(killed, x);
+	return killed;
+}
+
+/* Return the first expectation or default that has @verdict, and has another one in @control. */
+static const json_t *first_with(const json_t *summary, const json_t *control, enum verdict verdict)
+{
+	static const char *const lists[] = {"expectations", "defaults"};
+	const json_t *x;
+	size_t i;
+
+	for (size_t k = 0; k < ARRAY_SIZE(lists); k++)
+		json_array_foreach(json_object_get(summary, lists[k]), i, x)
+			if (!strcmp(json__text(x, "verdict", ""), verdict__name(verdict)) &&
+			    !has_element(json_object_get(control, lists[k]), x, "expr", "verdict"))
+				return x;
+	return NULL;
+}
+
+static void set_verdict(json_t *o, enum verdict v, const char *reason)
+{
+	json_object_set_new(o, "verdict", json_string(verdict__name(v)));
+	if (reason)
+		json_object_set_new(o, "reason", json_utf8(reason));
+}
+
+static void judge_run(json_t *o, const json_t *summary, const json_t *control)
+{
+	const json_t *failed = first_with(summary, control, VERDICT_FAIL);
+	const json_t *reasons = json_object_get(summary, "verdict_reasons");
+	_cleanup_free_ char *reason = xasprintf("%s, found %s", json__text(failed, "expr", ""), json__text(failed, "found", ""));
+
+	if (failed)
+		set_verdict(o, VERDICT_FAIL, reason);
+	else if (summary__verdict(summary) == VERDICT_PASS)
+		set_verdict(o, VERDICT_PASS, NULL);
+	else
+		set_verdict(o, VERDICT_UNKNOWN, json_string_value(json_array_get(reasons, 0)));
+}
+
+json_t *link__not_tested(const char *fault, const char *reason)
+{
+	json_t *o = json_pack("{s:s,s:s,s:s}", "fault", fault, "user",
+			      link_impact_names[IMPACT_UNKNOWN], "says", "not tested");
+
+	set_verdict(o, VERDICT_UNKNOWN, reason);
+	return o;
+}
+
+json_t *link__judge(const struct history *h, const json_t *summary, const json_t *control)
+{
+	const struct history_fault *f = &h->faults[0];
+	struct link_episode x = {.h = h, .end_ns = h->duration_ns};
+	json_t *o, *killed;
+
+	if (!f->actual.n)
+		return link__not_tested(f->name, "the fault was never armed");
+	x.w = f->actual.v[0];
+	x.before_ns = x.w.start_ns;
+	read_requests(&x);
+	if (x.baseline.n) {
+		o = describe(&x, 0);
+		judge_run(o, summary, control);
+	} else {
+		o = link__not_tested(f->name, "no request succeeded before the fault");
 	}
-	return n;
+	killed = killed_servers(summary, control, x.w.start_ns);
+	json_object_set_new(o, "killed", killed);
+	if (json_array_size(killed))
+		json_object_set_new(o, "says",
+				    json_sprintf("%s exited; users: %s",
+						 json__text(json_array_get(killed, 0), "node", ""),
+						 json__text(o, "says", "")));
+	return o;
 }

@@ -2,6 +2,7 @@
 /* links.c: finds the links in a history, and generates the faults that test them. */
 #include "explore/links/links.h"
 
+#include "judge/verdict/expect.h"
 #include "record/reader/history.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
@@ -13,9 +14,45 @@
 
 /* ---- the experiment ---- */
 
+bool links__is_expectation(const char *text)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	return !expect__parse(text, &e, &err) && e->metric->list &&
+	       e->metric->list->names == NAMES_EDGES && e->metric->subject == SUBJECT_SYSTEM;
+}
+
+/* The faults of the file are replaced, and the control run has none. */
+static bool applies_to_trials(const char *text)
+{
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
+
+	return text && !expect__parse(text, &e, &err) && e->window != WINDOW_NAMED &&
+	       e->metric->subject != SUBJECT_FAULT && !links__is_expectation(text);
+}
+
+/* Remove the items of `expect` or `guard` that do not apply to trials. */
+static void filter_conditions(struct yaml_node *spec, const char *key)
+{
+	struct yaml_node *list = yaml__get(spec, key);
+	size_t n = 0;
+
+	for (size_t i = 0; list && list->kind == YAML_SEQUENCE && i < list->n; i++) {
+		const struct yaml_node *when = yaml__get(list->items[i], "when") ?: list->items[i];
+
+		if (applies_to_trials(when->text))
+			list->items[n++] = list->items[i];
+	}
+	if (n)
+		list->n = n;
+	else if (list && !applies_to_trials((yaml__get(list, "when") ?: list)->text))
+		yaml__remove(spec, key);
+}
+
 int links__experiment(const char *resolved, int64_t timeout_ns, char **ret, struct error *err)
 {
-	static const char *const judged[] = {"expect", "allow", "guard"};
 	_cleanup_(yaml__reset) struct yaml y = {0};
 	struct yaml_node *spec, *loads;
 	char timeout[32];
@@ -29,8 +66,8 @@ int links__experiment(const char *resolved, int64_t timeout_ns, char **ret, stru
 	snprintf(timeout, sizeof(timeout), "%lldms", (long long)(timeout_ns / NS_PER_MS));
 	for (size_t i = 0; loads && i < loads->n; i++)
 		yaml__set(&y, loads->items[i], "timeout", yaml__new_scalar(&y, timeout));
-	for (size_t i = 0; i < ARRAY_SIZE(judged); i++)
-		yaml__remove(spec, judged[i]);
+	filter_conditions(spec, "expect");
+	filter_conditions(spec, "guard");
 	*ret = yaml__emit(y.root);
 	return 0;
 }
@@ -124,48 +161,58 @@ json_t *links__find(const struct history *h, const char *user)
 #define RECOVERY_NS(hold_ns) ((hold_ns) + 2 * NS_PER_S)
 #define DELAY "200ms"
 
-/*
- * Return fault number @i. Those from which connections recover at once come first. They affect only
- * packets from the caller to the callee, because other packets may belong to calls in the opposite
- * direction.
- */
-static json_t *fault(const json_t *link, size_t i)
-{
-	const char *from = json__text(link, "from", ""), *to = json__text(link, "to", "");
-	const bool udp = !strcmp(json__text(link, "proto", ""), "udp");
+/* Those from which connections recover at once come first, since the services may be shared. */
+enum link_fault { LINK_RESET, LINK_DELAY, LINK_CUT, LINK_FAULTS };
 
-	switch (i + udp) {
-	case 0:
-		return json_pack("{s:s,s:b,s:s,s:s}", "name", "reset", "reset", 1, "from", from,
-				 "to", to);
-	case 1:
-		return json_pack("{s:s,s:s,s:s,s:s}", "name", "delay", "delay", DELAY, "from", from,
-				 "to", to);
-	case 2:
-		return json_pack("{s:s,s:{s:{s:s,s:s}}}", "name", "cut", "partition", "simplex",
-				 "from", from, "to", to);
-	default:
-		return NULL;
-	}
+/* UDP has no connections to reset. */
+static enum link_fault first_fault(const json_t *link)
+{
+	return strcmp(json__text(link, "proto", ""), "udp") ? LINK_RESET : LINK_DELAY;
 }
 
-char *link__faults(const json_t *link, size_t first, int64_t hold_ns, int64_t *ret_duration_ns)
+size_t link__trials(const json_t *link)
 {
-	json_auto_t *list = json_array();
-	int64_t at = BASELINE_NS;
-	json_t *f;
+	return LINK_FAULTS - first_fault(link);
+}
 
-	for (size_t i = first; (f = fault(link, i)); i++) {
-		json_object_set_new(f, "at", json_sprintf("%lldms", (long long)(at / NS_PER_MS)));
-		json_object_set_new(f, "for",
-				    json_sprintf("%lldms", (long long)(hold_ns / NS_PER_MS)));
-		json_object_set_new(f, "match",
-				    json_pack("{s:O}", "dports", json_object_get(link, "ports")));
-		json_array_append_new(list, f);
-		at += hold_ns + RECOVERY_NS(hold_ns);
-	}
-	*ret_duration_ns = at;
-	return json_array_size(list) ? json_dumps(list, JSON_COMPACT) : NULL;
+const char *link__fault_name(const json_t *link, size_t i)
+{
+	static const char *const names[LINK_FAULTS] = {"reset", "delay", "cut"};
+
+	return names[first_fault(link) + i];
+}
+
+/*
+ * A fault affects only packets from the caller to the callee, because other packets may belong to
+ * calls in the opposite direction.
+ */
+static json_t *fault(const json_t *link, enum link_fault type)
+{
+	const char *from = json__text(link, "from", ""), *to = json__text(link, "to", "");
+
+	if (type == LINK_RESET)
+		return json_pack("{s:b,s:s,s:s}", "reset", 1, "from", from, "to", to);
+	if (type == LINK_DELAY)
+		return json_pack("{s:s,s:s,s:s}", "delay", DELAY, "from", from, "to", to);
+	return json_pack("{s:{s:{s:s,s:s}}}", "partition", "simplex", "from", from, "to", to);
+}
+
+char *link__faults(const json_t *link, size_t i, int64_t hold_ns)
+{
+	json_t *f = fault(link, first_fault(link) + i);
+	json_auto_t *list = json_pack("[o]", f);
+
+	json_object_set_new(f, "name", json_string(link__fault_name(link, i)));
+	json_object_set_new(f, "at", json_sprintf("%lldms", (long long)(BASELINE_NS / NS_PER_MS)));
+	json_object_set_new(f, "for", json_sprintf("%lldms", (long long)(hold_ns / NS_PER_MS)));
+	json_object_set_new(f, "match",
+			    json_pack("{s:O}", "dports", json_object_get(link, "ports")));
+	return json_dumps(list, JSON_COMPACT);
+}
+
+int64_t link__duration(int64_t hold_ns)
+{
+	return BASELINE_NS + hold_ns + RECOVERY_NS(hold_ns);
 }
 
 int64_t link__timeout(int64_t hold_ns)

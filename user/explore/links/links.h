@@ -6,15 +6,17 @@
  *
  * A link is a JSON object, which the functions below fill in:
  *   from, to, proto (tcp, udp or both), ports
- *   faults: an array of objects with
+ *   faults: an array of objects, one for each trial, with
  *     fault: its name; run: the directory of the run
+ *     verdict: that of the run; reason: why it did not pass
+ *     killed: the servers that exited after the fault began, as in servers.exits of a run
  *     user: one of link_impact_names; says: the same with its numbers
  *     asked, failed: numbers of requests; waited: those still pending when the fault ended
  *     usual_ms, median_ms: median response time before and during the fault
  *     until_s: time from the end of the fault to the last response to a pending request
  *     retries: retry amplification, in calls per request; retried: the link that shows it
  *   cut, delay, reset: `user` of this fault
- *   survives, hangs, recovers, retries: aggregated over all faults
+ *   verdict, killed, survives, hangs, recovers, retries: aggregated over all faults
  */
 #ifndef CHAOS_EXPLORE_LINKS_H
 #define CHAOS_EXPLORE_LINKS_H
@@ -39,9 +41,13 @@ enum link_impact {
 };
 extern const char *const link_impact_names[IMPACT_UNKNOWN + 1];
 
+/* Return whether the expectation @text is about links, so that only a sweep can evaluate it. */
+bool links__is_expectation(const char *text);
+
 /*
  * Adapt the experiment @resolved (experiment.resolved) for this test: set the clients' timeout to
- * @timeout_ns, and remove the expectations. The caller frees @ret. Returns 0 or -EINVAL.
+ * @timeout_ns, and remove the expectations and guards that no trial can evaluate. The caller frees
+ * @ret. Returns 0 or -EINVAL.
  */
 int links__experiment(const char *resolved, int64_t timeout_ns, char **ret, struct error *err);
 
@@ -52,31 +58,34 @@ int links__experiment(const char *resolved, int64_t timeout_ns, char **ret, stru
  */
 json_t *links__find(const struct history *h, const char *user);
 
-/*
- * Return the faults for a trial of @link as YAML, starting with fault number @first. They run in
- * sequence, each for @hold_ns. The caller frees the result; it is NULL if no faults are left.
- * @ret_duration_ns is the duration of the run.
- */
-char *link__faults(const json_t *link, size_t first, int64_t hold_ns, int64_t *ret_duration_ns);
-/* Return the request timeout for a trial. */
+/* Return the number of trials of @link. Each has one fault. */
+size_t link__trials(const json_t *link);
+/* Return the name of the fault of trial @i. */
+const char *link__fault_name(const json_t *link, size_t i);
+/* Return the faults of trial @i as YAML, which the caller frees. The fault lasts @hold_ns. */
+char *link__faults(const json_t *link, size_t i, int64_t hold_ns);
+/* Return the duration of a trial, and its request timeout. */
+int64_t link__duration(int64_t hold_ns);
 int64_t link__timeout(int64_t hold_ns);
 
 /*
- * Append the impact of the faults in the history @h of trial @run to `faults` of @link, and return
- * how many were appended. This stops at a fault from which users did not recover, or which is
- * inconclusive; the remaining faults need another trial. An overloaded host can cause such a
- * result, so it is appended only if this is the @last attempt.
+ * Return an element of `faults`, without its `run`, for the trial with history @h and @summary.
+ * What also happened in the run without faults, whose summary is @control, is not attributed to the
+ * fault.
  */
-int link__judge(json_t *link, const struct history *h, const char *run, bool last);
+json_t *link__judge(const struct history *h, const json_t *summary, const json_t *control);
+/* Return an element of `faults` for a trial that could not be run, because of @reason. */
+json_t *link__not_tested(const char *fault, const char *reason);
 
 /* Fill in the values that are aggregated over all faults. */
 void link__aggregate(json_t *link);
 
 /*
- * Evaluate the expectations @expect (JSON strings) about links, and the defaults. Sets
+ * Evaluate the expectations @expect about links, and the defaults that are not in @allow (both
+ * are arrays of strings). Sets
  * "expectations", "defaults", "findings", "verdict" and "verdict_reasons" of @summary, which has
- * "links".
+ * "links". @control is the summary of the run without faults.
  */
-void links__decide(json_t *summary, const json_t *expect);
+void links__decide(json_t *summary, const json_t *control, const json_t *expect, const json_t *allow);
 
 #endif

@@ -4,20 +4,30 @@
 #include "explore/links/links.h"
 #include "explore/runner/pool.h"
 #include "explore/variant.h"
+#include "judge/verdict/verdict.h"
+#include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/json.h"
 #include "lib/text.h"
 #include "record/reader/history.h"
 #include "report/report.h"
+#include "run/run.h"
 
 #include <string.h>
 #include <sys/stat.h>
 
 #define TICK_NS (500 * NS_PER_MS)
-#define CONTROL_NS (4 * NS_PER_S)
-/* Maximum repetitions of a trial that is inconclusive, or unhealthy even before the fault. */
+/* A trial is repeated at most this often if an overloaded host could explain its result. */
 enum { REPEATS = 2 };
+
+struct link_trial {
+	json_t *link;
+	size_t number; /* of the link, from 1 */
+	size_t fault;  /* index into `faults` of the link */
+	int attempts;
+	bool done;
+};
 
 struct sweep {
 	const struct experiment *e;
@@ -25,12 +35,11 @@ struct sweep {
 	struct pool *pool;
 	char *yaml; /* the experiment as YAML, shared by all runs */
 	struct history *control;
+	json_t *control_summary;
 	json_t *links, *summary;
-	struct link_progress {
-		size_t first; /* index of the first fault of the next trial */
-		int attempts;
-
-	} * trials; /* one per link */
+	json_t *killed; /* the names of the endpoints whose servers a fault has killed, as keys */
+	struct link_trial *trials;
+	size_t n_trials;
 };
 
 static void sweep__reset(struct sweep *s)
@@ -39,6 +48,8 @@ static void sweep__reset(struct sweep *s)
 	free(s->yaml);
 	free(s->trials);
 	json_decref(s->summary);
+	json_decref(s->control_summary);
+	json_decref(s->killed);
 	history__free(s->control);
 }
 
@@ -81,21 +92,46 @@ static int load_history(struct sweep *s, const char *name, const struct pool_res
 			    : err__set(err, -EIO, "%s", res->message);
 }
 
+/* Only an overloaded host makes a correct system slow; it never makes it lose data. */
+static bool may_be_overload(const struct pool_result *res)
+{
+	struct trial_result result;
+
+	trial_result__from_summary(res->summary, res->status, &result);
+	return result.verdict != RESULT_PASS &&
+	       (result.verdict != RESULT_FAIL || result.availability_only);
+}
+
 /* ---- link discovery ---- */
+
+/* It lasts as long as a trial, so that it shows which servers exit in that time anyway. */
+static int run_control(struct sweep *s, struct error *err)
+{
+	const struct variant v = {.duration_ns = link__duration(s->o->hold_ns), .seed = s->o->seed};
+	_cleanup_free_ char *path = path_of(s, "control");
+	struct pool_result res = {0};
+	int r;
+
+	for (int attempt = 0; attempt <= REPEATS; attempt++) {
+		run_dir__remove(path);
+		r = start_run(s, "control", &v, 0, err);
+		if (r)
+			return r;
+		r = wait_any(s, &res);
+		if (r)
+			return r;
+		json_decref(s->control_summary);
+		s->control_summary = res.summary;
+		if (summary__verdict(res.summary) != VERDICT_FAIL || !may_be_overload(&res))
+			break;
+	}
+	return load_history(s, "control", &res, &s->control, err);
+}
 
 static int discover_links(struct sweep *s, struct error *err)
 {
-	const struct variant v = {.duration_ns = CONTROL_NS, .seed = s->o->seed};
-	struct pool_result res = {0};
-	int r = start_run(s, "control", &v, 0, err);
+	int r = run_control(s, err);
 
-	if (r)
-		return r;
-	r = wait_any(s, &res);
-	if (r)
-		return r;
-	r = load_history(s, "control", &res, &s->control, err);
-	json_decref(res.summary);
 	if (r)
 		return r;
 	s->summary = links__find(s->control, s->e->has_lab ? NULL : EXPLORE_USER);
@@ -105,63 +141,104 @@ static int discover_links(struct sweep *s, struct error *err)
 		return err__set(
 			err, -ENODATA,
 			"%s: no service called another one in %lld s; do the requests of the clients reach them?",
-			s->e->file, CONTROL_NS / NS_PER_S);
+			s->e->file, (long long)(s->control->duration_ns / NS_PER_S));
 	return 0;
 }
 
 /* ---- the trials ---- */
 
-static const char *name_of(const struct sweep *s, size_t i, char *buf, size_t size)
+static void plan_trials(struct sweep *s)
 {
-	const json_t *link = json_array_get(s->links, i);
-	const struct link_progress *t = &s->trials[i];
+	json_t *link;
+	size_t i;
+
+	json_array_foreach(s->links, i, link)
+		for (size_t k = 0; k < link__trials(link); k++) {
+			*ARRAY_ADD(s->trials, s->n_trials) =
+				(struct link_trial){.link = link, .number = i + 1, .fault = k};
+			json_array_append_new(json_object_get(link, "faults"), json_null());
+		}
+}
+
+static const char *name_of(const struct link_trial *t, char *buf, size_t size)
+{
 	struct text name = text__in(buf, size);
 
 	/* Names may contain `-` too, so the number distinguishes a-b > c from a > b-c. */
-	text__add(&name, "%zu-%s-%s", i + 1, json__text(link, "from", ""),
-		  json__text(link, "to", ""));
-	if (t->first || t->attempts)
-		text__add(&name, ".%zu", t->first + (size_t)t->attempts);
+	text__add(&name, "%zu-%s-%s-%s", t->number, json__text(t->link, "from", ""),
+		  json__text(t->link, "to", ""), link__fault_name(t->link, t->fault));
+	if (t->attempts)
+		text__add(&name, ".%d", t->attempts);
 	return buf;
 }
 
-static int start_trial(struct sweep *s, size_t i, struct error *err)
+static int start_trial(struct sweep *s, size_t id, struct error *err)
 {
-	struct variant v = {.seed = s->o->seed};
-	_cleanup_free_ char *faults = link__faults(json_array_get(s->links, i), s->trials[i].first,
-						   s->o->hold_ns, &v.duration_ns);
+	const struct link_trial *t = &s->trials[id];
+	_cleanup_free_ char *faults = link__faults(t->link, t->fault, s->o->hold_ns);
+	json_auto_t *without = json_copy(s->killed);
+	/*
+	 * A run is refused if an endpoint matches nothing. A service that was killed may have been
+	 * restarted, so the first attempt still has it.
+	 */
+	const struct variant v = {.faults = faults,
+				  .duration_ns = link__duration(s->o->hold_ns),
+				  .seed = s->o->seed,
+				  .without = t->attempts && !s->e->has_lab ? without : NULL};
 	char name[200];
 
-	v.faults = faults;
-	return start_run(s, name_of(s, i, name, sizeof(name)), &v, i, err);
+	json_object_del(without, json__text(t->link, "from", ""));
+	json_object_del(without, json__text(t->link, "to", ""));
+	return start_run(s, name_of(t, name, sizeof(name)), &v, id, err);
 }
 
-/* Process the result of a trial. Returns 1 if the link needs another trial. */
-static int process_trial(struct sweep *s, const struct pool_result *res, struct error *err)
+static json_t *judge_trial(struct sweep *s, const struct link_trial *t,
+			   const struct pool_result *res)
 {
-	json_t *link = json_array_get(s->links, res->id);
+	const char *const ends[] = {json__text(t->link, "from", ""), json__text(t->link, "to", "")};
 	_cleanup_(cleanup_history) struct history *h = NULL;
-	struct link_progress *t = &s->trials[res->id];
-	int64_t duration_ns;
-	_cleanup_free_ char *more = NULL;
+	struct error err = {0};
 	char name[200];
-	int r = load_history(s, name_of(s, res->id, name, sizeof(name)), res, &h, err);
+	json_t *o;
 
-	/* A run that failed is repeated like an inconclusive one. */
-	if (r)
-		return ++t->attempts <= REPEATS ? 1 : r;
-	r = link__judge(link, h, name, t->attempts == REPEATS);
-	if (!r && ++t->attempts <= REPEATS)
-		return 1;
-	if (!r)
-		return err__set(err, -EIO, "runs/%s: no request succeeded before the first fault",
-				name);
-	t->first += (size_t)r;
-	t->attempts = 0;
-	more = link__faults(link, t->first, s->o->hold_ns, &duration_ns);
-	if (!more)
-		link__aggregate(link);
-	return more != NULL;
+	if (!load_history(s, name_of(t, name, sizeof(name)), res, &h, &err) && h->n_faults) {
+		o = link__judge(h, res->summary, s->control_summary);
+		json_object_set_new(o, "run", json_string(name));
+		return o;
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(ends) && !s->e->has_lab; i++)
+		if (json_object_get(s->killed, ends[i]))
+			err__set(&err, -ESRCH, "%s has not come back since a fault killed it",
+				 ends[i]);
+	return link__not_tested(link__fault_name(t->link, t->fault), err.msg);
+}
+
+/* Store the result of a trial. Returns whether the trial is to be repeated. */
+static bool process_trial(struct sweep *s, const struct pool_result *res)
+{
+	struct link_trial *t = &s->trials[res->id];
+	json_t *faults = json_object_get(t->link, "faults");
+	json_auto_t *o = judge_trial(s, t, res);
+	const json_t *killed = json_object_get(o, "killed"), *x;
+	size_t i;
+
+	/* A service that an earlier attempt has broken for good must not erase that result. */
+	if (summary__verdict(o) != VERDICT_UNKNOWN || json_array_size(killed) ||
+	    summary__verdict(json_array_get(faults, t->fault)) != VERDICT_FAIL)
+		json_array_set(faults, t->fault, o);
+	json_array_foreach(killed, i, x)
+		json_object_set(s->killed, json__text(x, "node", ""), json_true());
+	t->done = json_array_size(killed) || !may_be_overload(res) || t->attempts == REPEATS;
+	t->attempts += !t->done;
+	return !t->done;
+}
+
+static bool is_complete(const struct sweep *s, const json_t *link)
+{
+	for (size_t i = 0; i < s->n_trials; i++)
+		if (s->trials[i].link == link && !s->trials[i].done)
+			return false;
+	return true;
 }
 
 static int test_links(struct sweep *s, link_done_fn *link_done, struct error *err)
@@ -170,11 +247,13 @@ static int test_links(struct sweep *s, link_done_fn *link_done, struct error *er
 	size_t next = 0, done = 0;
 	int r;
 
-	s->trials = xcalloc(n, sizeof(*s->trials));
+	plan_trials(s);
 	while (done < n) {
 		struct pool_result res = {0};
+		json_t *link;
+		bool again;
 
-		while (next < n && pool__has_slot(s->pool)) {
+		while (next < s->n_trials && pool__has_slot(s->pool)) {
 			r = start_trial(s, next++, err);
 			if (r)
 				return r;
@@ -182,19 +261,18 @@ static int test_links(struct sweep *s, link_done_fn *link_done, struct error *er
 		r = wait_any(s, &res);
 		if (r)
 			return r;
-		r = process_trial(s, &res, err);
+		again = process_trial(s, &res);
 		json_decref(res.summary);
-		if (r < 0)
-			return r;
-		if (!r) {
-			done++;
-			if (link_done)
-				link_done(json_array_get(s->links, res.id), done, n);
-			continue;
-		}
-		r = start_trial(s, res.id, err);
+		r = again ? start_trial(s, res.id, err) : 0;
 		if (r)
 			return r;
+		link = s->trials[res.id].link;
+		if (!is_complete(s, link))
+			continue;
+		link__aggregate(link);
+		done++;
+		if (link_done)
+			link_done(link, done, n);
 	}
 	return 0;
 }
@@ -206,18 +284,27 @@ static json_t *link_expectations(const struct experiment *e)
 	json_t *list = json_array();
 
 	for (size_t i = 0; i < e->n_expect; i++)
-		if (!strncmp(e->expect[i].text, "links", 5))
+		if (links__is_expectation(e->expect[i].text))
 			json_array_append_new(list, json_string(e->expect[i].text));
+	return list;
+}
+
+static json_t *allowed(const struct history *h)
+{
+	json_t *list = json_array();
+
+	for (size_t i = 0; i < h->allow.n; i++)
+		json_array_append_new(list, json_string(h->allow.v[i]));
 	return list;
 }
 
 int explore__links(const struct experiment *e, const struct explore_options *o,
 		   link_done_fn *link_done, json_t **ret_summary, struct error *err)
 {
-	_cleanup_(sweep__reset) struct sweep s = {.e = e, .o = o};
+	_cleanup_(sweep__reset) struct sweep s = {.e = e, .o = o, .killed = json_object()};
 	/* Without a lab there is only one copy of the services, so trials cannot overlap. */
 	const size_t jobs = e->has_lab ? o->jobs : 1;
-	json_auto_t *expect = link_expectations(e);
+	json_auto_t *expect = link_expectations(e), *allow = NULL;
 	int r = explore__pool(o, jobs, &s.pool, err);
 
 	if (r)
@@ -231,7 +318,8 @@ int explore__links(const struct experiment *e, const struct explore_options *o,
 	r = test_links(&s, link_done, err);
 	if (r)
 		return r;
-	links__decide(s.summary, expect);
+	allow = allowed(s.control);
+	links__decide(s.summary, s.control_summary, expect, allow);
 	*ret_summary = json_incref(s.summary);
 	return report__links(o->out, s.control, s.summary, err);
 }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "explore/search/result.h"
 
+#include "judge/verdict/expect.h"
+#include "judge/verdict/paths.h"
+#include "judge/verdict/verdict.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
 #include "lib/algo/hash.h"
@@ -61,13 +64,10 @@ static void find_invalidity(const json_t *summary, char *ret, size_t size)
 
 static bool is_availability(const char *expr)
 {
-	static const char *const prefixes[] = {"availability.", "requests.", "latency.",
-					       "recovery.",	"herd.",     "traffic."};
+	_cleanup_(cleanup_expect) struct expect *e = NULL;
+	struct error err = {0};
 
-	for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++)
-		if (!strncmp(expr, prefixes[i], strlen(prefixes[i])))
-			return true;
-	return false;
+	return !expect__parse(expr, &e, &err) && metric__is_performance(e->metric);
 }
 
 /*
@@ -80,20 +80,12 @@ static bool find_failed(const json_t *list, struct trial_result *s)
 	size_t i;
 
 	json_array_foreach(list, i, x) {
-		const json_t *value = json_object_get(x, "value");
 		const char *expr = json__text(x, "expr", "?");
-		_cleanup_free_ char *text = NULL;
 
-		if (strcmp(json__text(x, "verdict", ""), "fail") != 0 ||
-		    json_is_true(json_object_get(x, "allowed")) ||
-		    is_availability(expr) != s->availability_only)
+		if (summary__verdict(x) != VERDICT_FAIL || is_availability(expr) != s->availability_only)
 			continue;
-		text = json_dumps(value, JSON_ENCODE_ANY | JSON_REAL_PRECISION(4));
-		snprintf(s->reason, sizeof(s->reason), "%s, found %s%s", expr,
-			 json_is_string(value) ? json_string_value(value)
-			 : text		       ? text
-					       : "?",
-			 json__text(x, "unit", ""));
+		snprintf(s->reason, sizeof(s->reason), "%s, found %s", expr,
+			 json__text(x, "found", "?"));
 		return true;
 	}
 	return false;

@@ -25,17 +25,12 @@ struct search_finding {
 static int control(struct trials *t, struct error *err)
 {
 	static const struct trial none;
-	const struct trial_result *result;
 	struct trial_tally all;
 	int r = trials__repeat(t, &none, 1, false, &all, err);
 
 	if (r)
 		return r;
-	result = &t->log.v[0].result;
-	t->safety_only = result->verdict == RESULT_FAIL && result->availability_only;
-	if (t->safety_only)
-		t->ui->overloaded();
-	return !t->safety_only && result->verdict != RESULT_PASS;
+	return t->log.v[0].result.verdict != RESULT_PASS;
 }
 
 static int find_servers(struct trials *t, struct error *err)

@@ -146,11 +146,12 @@ int trials__wait(struct trials *t, size_t *ret_id, struct error *err)
 		json_decref(res.summary);
 		if (res.status == POOL_REFUSED)
 			return err__set(err, -EINVAL, "%s", res.message);
-		/* A run without faults is always conclusive, unless the host is overloaded. */
+		/* An overloaded host can make a run without faults inconclusive or slow. */
 		retry = result.verdict == RESULT_INVALID ||
-			(result.verdict == RESULT_UNKNOWN && !t->log.v[res.id].trial.n);
+			(!t->log.v[res.id].trial.n && result.verdict == RESULT_UNKNOWN) ||
+			(!res.id && result.availability_only);
 		/* No request succeeded before the fault, so the clients need a longer warm-up. */
-		if (result.verdict == RESULT_PASS && result.no_baseline &&
+		if ((result.verdict != RESULT_FAIL || result.availability_only) && result.no_baseline &&
 		    t->warmup_ns < WARMUP_MAX_NS) {
 			t->warmup_ns += WARMUP_STEP_NS;
 			retry = true;

@@ -303,6 +303,7 @@ struct change {
 	enum change_kind kind;
 	pid_t pid;  /* the thread group ID */
 	pid_t ppid; /* CHANGE_STARTED: its parent at that moment */
+	int status; /* CHANGE_EXITED: as from waitpid() */
 };
 
 struct changes {

@@ -144,6 +144,7 @@ void changes__add(struct changes *c, const void *datagram, size_t len)
 		break;
 	case PROC_EVENT_EXIT:
 		x.kind = CHANGE_EXITED;
+		x.status = (int)(e.event_data.exit.exit_code & 0xffff);
 		break;
 	case PROC_EVENT_UID:
 	case PROC_EVENT_COMM:

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/faults/process.h"
 #include "inject/faults/ptrace_stop.h"
+#include "inject/selection/exits.h"
 #include "inject/selection/members_file.h"
 #include "lib/array.h"
 #include "lib/cleanup.h"
@@ -263,6 +264,8 @@ unsigned int process_faults__begin(struct process_faults *pf, size_t fault, int6
 		r = has_type(f, FAULT_PAUSE)
 			    ? ptrace_stop__begin(outside.v, outside.n, &fs->stopped)
 			    : (int)outside.n;
+	for (size_t i = 0; i < outside.n && has_type(f, FAULT_KILL); i++)
+		server_exits__blame(pf->ctx->exits, outside.v[i], f->name);
 	free(outside.v);
 	if (r < 0)
 		journal__impair_now(

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: GPL-2.0-only
 #include "inject/selection/reconcile.h"
+#include "inject/selection/exits.h"
 #include "inject/selection/hosts.h"
 #include "inject/selection/members_file.h"
 #include "lib/cleanup.h"
@@ -234,6 +235,7 @@ static int match_all(struct reconciler *rc, struct error *err)
 	bool changed = false;
 	int r;
 
+	server_exits__poll(rc->ctx->exits);
 	reload_members(rc);
 	r = match_again(rc, !rc->selection->only_pods || selection__lacks_pods(rc->selection),
 			&changed, err);
@@ -287,6 +289,7 @@ static void read_events(struct reconciler *rc, int64_t now)
 	struct changes c = {0};
 
 	host_watch__read(rc->watch, &c);
+	server_exits__read(rc->ctx->exits, &c);
 	rc->read_ns = now + DEBOUNCE_MS * NS_PER_MS;
 	if (!rc->dirty)
 		rc->dirty = selection__may_change(rc->selection, &c);

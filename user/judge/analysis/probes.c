@@ -3,18 +3,44 @@
  * probes.c: a probe fails when it reaches its threshold of consecutive failures at one node. A
  * probe with `successes` also fails if it does not get that many in time, and cannot fail once it
  * has.
+ *
+ * A wrong response shows that the probed condition is false. No response shows that only if the
+ * probe had one before and no fault explains its absence, which makes it an outage. A failure is
+ * conclusive if such results alone reach the threshold, or if the successes did not come in time.
  */
 #include "judge/analysis/probes.h"
+#include "judge/analysis/intervals.h"
+#include "lib/clock.h"
+
+/* A probe that was sent during a fault ends after it, and TCP may still be backing off. */
+#define AFTER_FAULT_NS (5 * NS_PER_S)
+
+static bool is_response(enum cause c)
+{
+	return !cause__is_no_response(c) && c != CAUSE_STALLED && c != CAUSE_NOT_SENT;
+}
+
+static bool near_fault(const struct history *h, int64_t t_ns)
+{
+	for (size_t i = 0; i < h->n_faults; i++) {
+		const struct windows *w = &h->faults[i].actual;
+		const size_t k = windows__after(w, t_ns - AFTER_FAULT_NS);
+
+		if (k < w->n && w->v[k].start_ns <= t_ns)
+			return true;
+	}
+	return false;
+}
 
 /* Counts the results of one node, starting at index @i. Returns the index after them. */
 static size_t count_node(const struct history *h, const struct history_probe *p, size_t i,
 			 bool ended, struct probe_totals *t)
 {
 	const struct history_probe_result *first = &h->probe_results[i];
-	int64_t successes = 0, failures = 0;
+	int64_t successes = 0, failures = 0, conclusive = 0;
 	/* A probe needs at least one success to pass. */
 	const int64_t needed = p->successes ?: 1;
-	bool passed = false, failed = false;
+	bool passed = false, failed = false, responded = false;
 
 	for (; i < h->n_probe_results && h->probe_results[i].probe == first->probe &&
 	       h->probe_results[i].node == first->node;
@@ -29,8 +55,15 @@ static size_t count_node(const struct history *h, const struct history_probe *p,
 		t->consecutive = failures > t->consecutive ? failures : t->consecutive;
 		passed |= successes >= needed;
 		failed |= !(p->successes && passed) && failures >= p->failures;
+		responded |= is_response(a->cause);
+		if (!a->error)
+			conclusive = 0;
+		else if (is_response(a->cause) || (responded && !near_fault(h, a->t_ns)))
+			conclusive++;
+		t->conclusive |= failed && conclusive >= p->failures;
 	}
-	failed |= p->successes && !passed && ended;
+	if (p->successes && !passed && ended)
+		failed = t->conclusive = true;
 	t->failed |= failed;
 	t->pending |= !passed && !failed;
 	return i;

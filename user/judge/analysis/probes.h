@@ -14,6 +14,7 @@ struct probe_totals {
 	int64_t samples, failures;
 	int64_t consecutive; /* the most consecutive failures at one node */
 	bool failed;
+	bool conclusive;   /* it has failed, and not merely for lack of a response */
 	bool pending;	   /* some node has neither passed nor failed */
 	const char *error; /* of the last failure */
 };

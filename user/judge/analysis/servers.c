@@ -10,7 +10,7 @@
 
 bool servers__crashed(const struct history_node_event *e)
 {
-	return !strcmp(e->event, "server_exit") && !e->fault &&
+	return !strcmp(e->event, "server_exit") && !e->fault && !e->status_unknown &&
 	       strcmp(e->status, "exit status 0") != 0;
 }
 
@@ -28,11 +28,14 @@ static bool may_have_crashed(const struct history *h)
 
 int64_t servers__count_crashed(const struct history *h)
 {
+	bool unknown = false;
 	int64_t n = 0;
 
-	for (size_t i = 0; i < h->n_node_events; i++)
+	for (size_t i = 0; i < h->n_node_events; i++) {
 		n += servers__crashed(&h->node_events[i]);
-	return may_have_crashed(h) ? HISTORY_NONE : n;
+		unknown |= h->node_events[i].status_unknown && !h->node_events[i].fault;
+	}
+	return (unknown && !n) || may_have_crashed(h) ? HISTORY_NONE : n;
 }
 
 json_t *servers__exits_json(const struct history *h)

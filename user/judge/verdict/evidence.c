@@ -4,6 +4,7 @@
 #include "judge/analysis/format.h"
 #include "judge/analysis/intervals.h"
 #include "judge/verdict/expect.h"
+#include "judge/analysis/probes.h"
 #include "judge/verdict/metrics.h"
 #include "record/reader/history.h"
 #include "lib/clock.h"
@@ -253,6 +254,45 @@ const struct evidence need_probe_results = {
 	.name = "a result of the probe",
 	.holds = has_probe_results,
 	.why = "the probe did not run",
+};
+
+/* A probe does not run if its step is skipped, which the record shows by the skipped faults. */
+static bool probe_was_due(const struct metric_at *at)
+{
+	const struct history *h = at->a->h;
+	bool skipped = false;
+
+	for (size_t i = 0; i < h->n_faults; i++)
+		skipped |= h->faults[i].skipped;
+	return has_probe_results(at) || !skipped;
+}
+
+const struct evidence need_probe_start = {
+	.name = "a probe whose step was not skipped",
+	.holds = probe_was_due,
+	.why = "the step of the probe did not run",
+	.optional = true,
+};
+
+static bool has_probe_response(const struct metric_at *at)
+{
+	const struct probe_totals t = probes__totals(at->a->h, at->i);
+
+	return !t.failed || t.conclusive;
+}
+
+static void describe_probe(const struct metric_at *at, struct text *t)
+{
+	text__add(t, "probe `%s` got no response, which proves no violation: %.200s",
+		  json__text(at->json, "name", ""), json__text(at->json, "error", ""));
+}
+
+const struct evidence need_probe_response = {
+	.name = "a response to the probe",
+	.holds = has_probe_response,
+	.why = "",
+	.explain = describe_probe,
+	.to_fail = true,
 };
 
 static bool has_lab(const struct metric_at *at)

@@ -24,6 +24,7 @@ struct evidence {
 	 * omitted. Otherwise the evidence should be there, and the default makes the run unknown.
 	 */
 	bool optional;
+	bool to_fail; /* without it, a default cannot fail either */
 	bool final; /* it exists only when the run has ended, so no guard can use it */
 
 	/* In the experiment: whether a run can provide it, and the reason if it cannot. */
@@ -34,7 +35,7 @@ struct evidence {
 extern const struct evidence need_workloads, need_checked_workloads, need_sets, need_final_reads,
 	need_final_state, need_replicas, need_whole_record, need_reads, need_set_reads,
 	need_lost_writes, need_requests, need_faults, need_roles, need_role_samples, need_rivals,
-	need_no_gaps, need_written_claimants, need_lab, need_probes, need_probe_results, need_vrrp,
+	need_no_gaps, need_written_claimants, need_lab, need_probes, need_probe_results, need_probe_start, need_probe_response, need_vrrp,
 	need_check_result, need_other_than_set, need_counters, need_herd_workload, need_herd_load;
 
 /* Returns the first of the at most @n conditions in @needs that does not hold at @at, or NULL. */

@@ -43,6 +43,8 @@ static const struct {
 	{.rule = "A term has at most one leader, no matter how far apart in time two claims are."},
 	/* test: a_failed_probe_fails_the_run */
 	{.rule = "Every probe passes."},
+	/* test: no_response_proves_no_violation */
+	{.rule = "A probe that fails for lack of a response, during a fault or from the start, makes the run unknown instead."},
 	/* test: an_outage_without_a_fault */
 	{.rule = "While no fault is active, no workload has an outage of more than 10 s."},
 	/* test: clients_that_are_late */
@@ -58,7 +60,7 @@ static const struct {
 	/* test: requests_against_their_baseline */
 	{.rule = "The error rate is at most 1 percentage point higher than before the first fault. Requests that get no response during a fault do not count."},
 	/* test: a_server_that_exits */
-	{.rule = "No server of the lab exits unexpectedly, by a signal or with a non-zero status."},
+	{.rule = "No server exits unexpectedly, by a signal or with a non-zero status."},
 	{.heading = "What makes a result unknown"},
 	/* test: vacuous_passes_are_unknown */
 	{.rule = "The run did not complete, or events were lost."},

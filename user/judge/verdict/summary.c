@@ -105,6 +105,7 @@ static void add_default(struct summary_builder *b, const struct metric *m,
 			const struct metric_at *at)
 {
 	_cleanup_free_ char *missing = NULL;
+	bool cannot_fail = false;
 	json_t *o;
 
 	for (size_t i = 0; i < METRIC_NEEDS_MAX && m->default_needs[i]; i++) {
@@ -115,9 +116,11 @@ static void add_default(struct summary_builder *b, const struct metric *m,
 		if (e->optional)
 			return;
 		missing = missing ?: evidence__reason(e, at);
+		cannot_fail |= e->to_fail;
 	}
 	o = default__json(m, b->path.v);
 	json_object_set_new(o, "missing", json_utf8(missing));
+	json_object_set_new(o, "cannot_fail", json_boolean(cannot_fail));
 	json_array_append_new(b->defaults, o);
 }
 

@@ -320,10 +320,12 @@ static bool is_excused(const struct judgement *x, const struct evaluation *j)
 	       (subject == SUBJECT_FAULT || !expect__shows_harm(j->e, j->value));
 }
 
-/* @missing is a reason why it cannot pass, or NULL. */
-static void evaluate(const struct judgement *x, const char *text, const char *missing,
+/* For a default, @pending says which further evidence is missing. It is NULL otherwise. */
+static void evaluate(const struct judgement *x, const char *text, const json_t *pending,
 		     struct evaluation *j)
 {
+	const char *missing = json__text(pending, "missing", NULL);
+	const bool can_fail = !json_is_true(json_object_get(pending, "cannot_fail"));
 	struct error err = {0};
 	int met;
 
@@ -335,7 +337,7 @@ static void evaluate(const struct judgement *x, const char *text, const char *mi
 	}
 	find_value(x, j, &err);
 	met = expect__test(j->e, j->value);
-	if (!met && !is_excused(x, j)) {
+	if (!met && can_fail && !is_excused(x, j)) {
 		j->verdict = VERDICT_FAIL;
 		return;
 	}
@@ -345,7 +347,7 @@ static void evaluate(const struct judgement *x, const char *text, const char *mi
 		_cleanup_free_ char *found = expect__format(j->e, j->value);
 
 		add_reason(j->own, "", "of `%s` it is only known that it is %s", j->path.v, found);
-	} else if (met && missing) {
+	} else if (missing && (met || !can_fail)) {
 		add_once(j->own, missing);
 	} else if (met) {
 		check_vacuous(x, j);
@@ -436,7 +438,7 @@ static json_t *apply_default(struct judgement *x, const json_t *pending)
 	bool allowed = false;
 	json_t *result;
 
-	evaluate(x, text, json__text(pending, "missing", NULL), &j);
+	evaluate(x, text, pending, &j);
 	for (size_t i = 0; j.e && i < x->allow.n; i++)
 		allowed |= allow__covers(x->allow.v[i], j.e);
 	result = evaluation_json(text, &j);

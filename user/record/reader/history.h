@@ -395,6 +395,7 @@ struct history_node_event {
 	const char *output_tail;	      /* last lines of its output, or NULL */
 	/* "server_exit": the fault that terminated it; NULL: it exited by itself */
 	const char *fault;
+	bool status_unknown;
 };
 
 struct history_note {

@@ -527,8 +527,9 @@ static void parse_server_exit(struct event_parser *ep, struct history *h, const 
 	e->fault = event__string(ep, o, "fault");
 	e->status = event__string(ep, o, "signal");
 	snprintf(status, sizeof(status), "exit status %d", event__int_or_zero(ep, o, "status"));
+	e->status_unknown = !e->status && !json_is_integer(json_object_get(o, "status"));
 	if (!e->status)
-		e->status = event__intern(ep, status);
+		e->status = event__intern(ep, e->status_unknown ? "unknown exit status" : status);
 }
 
 static void parse_cleared(struct event_parser *ep, const json_t *o, struct history_fault_event *e)

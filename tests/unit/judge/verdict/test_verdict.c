@@ -125,6 +125,45 @@ static void a_failed_probe_fails_the_run(void **state)
 	assert_word_at(s, "verdict", "fail");
 }
 
+static void no_response_proves_no_violation(void **state)
+{
+	/* One result a second from 1 s: `+` is a success, `t` a timeout, `w` a wrong response. */
+	static const struct {
+		const char *results;
+		bool cut; /* from 2 s to 8 s */
+		const char *verdict;
+	} cases[] = {
+		{"tttt", false, "unknown"},    {"+ttt+", false, "fail"},
+		{"++tttt+", true, "unknown"},  {"++wtwtw+", true, "fail"},
+		{"++ttttttttttttttt", true, "fail"}, {"++tt+", true, "pass"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_json_ json_t *s = NULL;
+		struct ev_record e;
+
+		ev__run(&e, (struct ev_run){.faults = cases[i].cut ? NULL : "",
+					    .resources = "",
+					    .workloads = "",
+					    .more = ",\"probes\":[" PROBE("a") "]"});
+		if (cases[i].cut) {
+			ev__armed(&e, "cut", 2000);
+			ev__cleared(&e, "cut", 8000, 5);
+		}
+		for (const char *c = cases[i].results; *c; c++)
+			ev__line(&e,
+				 "{\"t_ns\":%d000000000,\"type\":\"probe\",\"probe\":\"a\",\"good\":%s}",
+				 (int)(c - cases[i].results) + 1,
+				 *c == '+'   ? "true"
+				 : *c == 't' ? "false,\"cause\":\"timeout\",\"error\":\"e\""
+					     : "false,\"cause\":\"wrong_response\",\"error\":\"e\"");
+		s = ev__complete(&e, 30000);
+		assert_default(s, "probes[a].verdict == pass", cases[i].verdict);
+		assert_word_at(s, "verdict", cases[i].verdict);
+	}
+}
+
 /* Returns 1, 0 or -1 as expect__test() does. If @found is not NULL, the value must print so. */
 static int judge(const char *text, enum value_kind kind, double number, const char *found)
 {
@@ -205,6 +244,7 @@ int main(void)
 		cmocka_unit_test(a_default_needs_its_evidence),
 		cmocka_unit_test(each_workload_needs_a_success),
 		cmocka_unit_test(a_failed_probe_fails_the_run),
+		cmocka_unit_test(no_response_proves_no_violation),
 		cmocka_unit_test(a_bound_decides_one_side),
 		cmocka_unit_test(values_print_as_they_were_asked_for),
 		cmocka_unit_test(the_table_is_consistent),

@@ -1,0 +1,161 @@
+// SPDX-License-Identifier: GPL-2.0-only
+#include "inject/selection/exits.h"
+
+#include "inject/discover/discover.h"
+#include "inject/selection/selection.h"
+#include "record/fields.h"
+#include "record/journal.h"
+#include "lib/array.h"
+#include "lib/cleanup.h"
+#include "lib/memory.h"
+
+#include <string.h>
+
+/* This bounds the cost of polling if a selector matches a whole host. */
+enum { SERVERS_MAX = 256 };
+
+struct watched_server {
+	pid_t pid; /* 0 once its exit is recorded */
+	uint64_t start;
+	const char *endpoint, *fault;
+	/* Arguments are not recorded, because they may contain secrets. */
+	char comm[DISCOVER_COMM];
+	bool gone;
+	int64_t gone_ns;
+};
+
+struct server_exits {
+	struct journal *journal;
+	struct watched_server *v;
+	size_t n;
+};
+
+/* Returns whether @a and @b belong to one service, which has only one main process. */
+static bool same_service(const struct snapshot *s, enum selector_kind kind,
+			 const struct discover_process *a, const struct discover_process *b)
+{
+	if (process__container(s, a))
+		return process__container(s, a) == process__container(s, b) &&
+		       kind != SELECTOR_PROCESS;
+	return kind == SELECTOR_UNIT && a->cgroup == b->cgroup;
+}
+
+static bool is_server(const struct snapshot *s, const struct selection_member *m,
+		      const struct discover_process *p)
+{
+	const struct discover_netns *netns = DISCOVER_AT(s->netns, p->netns);
+	const struct discover_container *c = process__container(s, p);
+	const enum selector_kind kind = m->selector->kind;
+
+	if (p->kernel || (c && c->infra) ||
+	    (kind == SELECTOR_NETNS && netns && (netns->host || netns->self)))
+		return false;
+	for (size_t i = 0; i < m->match.n_processes; i++) {
+		const struct discover_process *o = &s->processes[m->match.processes[i]];
+		const bool older = o->start < p->start || (o->start == p->start && o->pid < p->pid);
+
+		if (o->pid == p->ppid || (older && same_service(s, kind, p, o)))
+			return false;
+	}
+	return true;
+}
+
+static struct watched_server *find(const struct server_exits *x, pid_t pid)
+{
+	for (size_t i = 0; x && i < x->n; i++)
+		if (x->v[i].pid == pid)
+			return &x->v[i];
+	return NULL;
+}
+
+static void add_servers(struct server_exits *x, const struct selection *sel,
+			const struct selection_member *m)
+{
+	for (size_t i = 0; i < m->match.n_processes && x->n < SERVERS_MAX; i++) {
+		const struct discover_process *p = &sel->snapshot.processes[m->match.processes[i]];
+		struct watched_server *w;
+
+		if (find(x, p->pid) || !is_server(&sel->snapshot, m, p))
+			continue;
+		w = ARRAY_ADD(x->v, x->n);
+		*w = (struct watched_server){.pid = p->pid,
+					     .start = p->start,
+					     .endpoint = sel->e->endpoints[m->endpoint].name};
+		memcpy(w->comm, p->comm, sizeof(w->comm));
+	}
+}
+
+struct server_exits *server_exits__new(const struct selection *sel, struct journal *journal)
+{
+	struct server_exits x = {.journal = journal}, *ret;
+
+	for (size_t i = 0; i < sel->n; i++)
+		switch (sel->v[i].selector->kind) {
+		case SELECTOR_PROCESS:
+		case SELECTOR_CGROUP:
+		case SELECTOR_UNIT:
+		case SELECTOR_CONTAINER:
+		case SELECTOR_NETNS:
+			add_servers(&x, sel, &sel->v[i]);
+			break;
+		default:
+			break;
+		}
+	if (!x.n)
+		return NULL;
+	ret = xmalloc(sizeof(*ret));
+	*ret = x;
+	return ret;
+}
+
+void server_exits__free(struct server_exits *x)
+{
+	if (x)
+		free(x->v);
+	free(x);
+}
+
+void server_exits__blame(struct server_exits *x, pid_t pid, const char *fault)
+{
+	struct watched_server *w = find(x, pid);
+
+	if (w)
+		w->fault = fault;
+}
+
+/* @status is as from waitpid(), or -1 if it is unknown. */
+static void record(struct server_exits *x, struct watched_server *w, int status)
+{
+	json_t *o = json_pack("{s:s,s:s*}", "node", w->endpoint, "fault", w->fault);
+
+	fields__string(o, "command", w->comm);
+	fields__exit_status(o, status);
+	journal__event(x->journal, EVENT_SERVER_EXIT, w->gone ? w->gone_ns : journal__now(x->journal),
+		       o);
+	w->pid = 0;
+}
+
+void server_exits__read(struct server_exits *x, const struct changes *c)
+{
+	for (size_t i = 0; x && i < c->n_processes; i++) {
+		const struct change *e = &c->processes[i];
+		struct watched_server *w = e->kind == CHANGE_EXITED ? find(x, e->pid) : NULL;
+
+		if (w)
+			record(x, w, e->status);
+	}
+}
+
+void server_exits__poll(struct server_exits *x)
+{
+	for (size_t i = 0; x && i < x->n; i++) {
+		struct watched_server *w = &x->v[i];
+
+		if (w->pid && w->gone) {
+			record(x, w, -1);
+		} else if (w->pid && discover__start_time(w->pid) != w->start) {
+			w->gone = true;
+			w->gone_ns = journal__now(x->journal);
+		}
+	}
+}

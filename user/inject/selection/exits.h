@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: GPL-2.0-only */
+/*
+ * exits.h: records the exit of servers that chaos did not start, as the lab does for its own.
+ *
+ * The servers of an endpoint are the processes that its selectors match at the start, without their
+ * descendants. In a container or a unit only the oldest of these counts, because the others are
+ * health checks and the like. Pods are not watched, since their controllers replace them at will.
+ */
+#ifndef CHAOS_SELECTION_EXITS_H
+#define CHAOS_SELECTION_EXITS_H
+
+#include <sys/types.h>
+
+struct changes;
+struct journal;
+struct selection;
+struct server_exits;
+
+/* Returns NULL if @sel has no servers. The other functions accept NULL. */
+struct server_exits *server_exits__new(const struct selection *sel, struct journal *journal);
+void server_exits__free(struct server_exits *x);
+
+/* The fault named @fault, a borrowed string, has killed process @pid. */
+void server_exits__blame(struct server_exits *x, pid_t pid, const char *fault);
+
+/* Records the exits among @c, with their status. */
+void server_exits__read(struct server_exits *x, const struct changes *c);
+
+/*
+ * Records the exits of which there was no event, because the proc connector is not available or has
+ * lost it. Their status is unknown. An event may follow the exit by a moment, so a server is
+ * recorded by the second call that finds it gone. It costs one read of /proc for each server.
+ */
+void server_exits__poll(struct server_exits *x);
+
+#endif
