@@ -44,6 +44,7 @@ def generate(seed, name, real):
         'workloads': [], 'faults': [], 'impairments': [], 'probes': [],
         'roles': None,  # the interval of the role probes
         'traffic': None,  # the width of the traffic bins
+        'busy_host': None,  # in virtual time: {lateness, stall: [from, to]} of clients that wait for a CPU
         'sweep': False,  # it is for `chaos explore --links`
         'settle': None, 'expect': [], 'allow': [],
     }

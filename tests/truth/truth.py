@@ -20,7 +20,7 @@ class Attempt:
     sent: float | None = None  # None: never
     ended: float = 0
     outcome: str = 'ok'  # 'fail': it certainly had no effect, or was refused; 'unknown'
-    cause: str | None = None  # 'not_sent', 'timeout', 'connection' or 'error_response'
+    cause: str | None = None  # 'not_sent', 'timeout', 'connection', 'error_response' or 'stalled'
     status: int | None = None  # of HTTP
     found: bool | None = None  # of a read
     connected: bool = False  # it opened a connection, or tried to
@@ -46,6 +46,8 @@ class Truth:
         self.faults = {}  # by name
         self.probes = defaultdict(list)  # by name: (sent, ended, cause); the cause of a success is None
         self.traffic = None  # (client, server, proto, port): {counter: [time of each]}; None if it is not known
+        self.timings = {}  # by the same key: {'connect' or 'first_byte': [(time, seconds)]}
+        self.lateness = []  # in virtual time: by how much each attempt was sent late
         self.end = scenario['duration']  # when the clients had stopped
         self.finished = self.end  # when the last final read had ended; the log may go on
         self.read_until = {}  # by workload: when its last final read was, if that is known

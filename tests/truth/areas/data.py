@@ -428,6 +428,16 @@ def _(t):
     return {name: n if n is ANY else 'unknown' if n is UNKNOWN else 'fail' if n else 'pass' for name, n in counts.items()}
 
 
+@metric('checks[name].check')
+def _(t):
+    return {w['name']: 'set' for w in t.workloads('kv')}
+
+
+# The findings about writes describe a set. areas/record.py has a register.
+for absent in ('passed', 'failed', 'inconclusive'):
+    finding('check.' + absent)(lambda t: False)
+
+
 defect('data: duplicates are not counted', 'user/judge/analysis/workload/writes.c',
        'range_set__size(&f->duplicates)', '0', family='anomalies', caught_by='writes.duplicated')
 defect('data: what one replica lacks is lost', 'user/judge/analysis/workload/writes.c',

@@ -3,7 +3,7 @@
 import math
 from collections import Counter
 
-from compare import ANY, NEVER, OTHERS, UNKNOWN, at_least, between, defect, finding, metric, metrics, near, one_of, prop
+from compare import ANY, NEVER, OTHERS, UNKNOWN, agrees, at_least, between, defect, finding, metric, metrics, near, one_of, prop
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
 from truth import fact, fault_windows, operations
 
@@ -37,6 +37,14 @@ def comeback(rng, s):
         add_episode(s, rng.choice(['errors', 'hang']), ['n1'], rng.choice([5, 9]), ratio=rng.choice([0.34, 1]))
 
 
+@family(weight=0.4, real=False)
+def busy_host(rng, s):
+    """The service is healthy, but its clients send late, and for a while cannot read the responses."""
+    add_nodes(s, 1, 1)
+    add_workload(s, 'http', ['c1'], 'n1', timeout=0.5)
+    s['busy_host'] = {'lateness': rng.choice([0.001, 0.005]), 'stall': [3, 3 + rng.choice([0, 0.3, 1])]}
+
+
 def served(o):
     return any(a.outcome == 'ok' for a in o)
 
@@ -53,7 +61,7 @@ def is_plain(t):
 
 
 def no_response(o):
-    return not served(o) and o[-1].cause in ('timeout', 'not_sent')
+    return not served(o) and o[-1].cause in ('timeout', 'not_sent', 'stalled')
 
 
 @metrics('requests.%s', ['due', 'sent', 'failed', 'error_rate', 'not_sent', 'timed_out'])
@@ -98,7 +106,28 @@ def _(t):
     return any(a.sent is None for a in t.attempts) if is_plain(t) else ANY
 
 
+def stalled(t):
+    """The attempts of a request may have failed in different ways."""
+    return [sum(which(a.cause == 'stalled' for a in o) for o in failed(t)) for which in (all, any)]
+
+
+@metric('requests.stalled')
+def _(t):
+    return between(*stalled(t)) if operations(t) else UNKNOWN
+
+
+@finding('requests.stalled')
+def _(t):
+    least, most = stalled(t)
+    return bool(least) or bool(most) and ANY
+
+
 QUANTILES = {'p50': 0.5, 'p90': 0.9, 'p95': 0.95, 'p99': 0.99, 'p999': 0.999, 'max': 1}
+OTHER_QUANTILES = {'p33': 0.33, 'p75': 0.75, 'p97.5': 0.975}
+
+
+def rank_of(name, n):
+    return math.ceil(round((QUANTILES | OTHER_QUANTILES)[name] * n, 6)) - 1
 
 
 def percentile(t, name, samples):
@@ -107,7 +136,7 @@ def percentile(t, name, samples):
         return UNKNOWN
     if t.real or any(len(o) > 1 for o in failed(t)):
         return ANY
-    rank = math.ceil(round(QUANTILES[name] * len(samples), 6)) - 1
+    rank = rank_of(name, len(samples))
     low = sorted(seconds for seconds, _ in samples)[rank]
     high = sorted(math.inf if no_response(o) else seconds for seconds, o in samples)[rank]
     value = near(1000 * low, 1e-3)
@@ -115,13 +144,34 @@ def percentile(t, name, samples):
 
 
 @metrics('latency.intended_ms.%s', QUANTILES)
-def _(t, name):
+def intended(t, name):
     return percentile(t, name, [(o[-1].ended - o[0].due, o) for o in operations(t)])
 
 
 @metrics('latency.service_ms.%s', QUANTILES)
-def _(t, name):
+def service(t, name):
     return percentile(t, name, [(o[-1].ended - o[-1].sent, o) for o in operations(t) if o[-1].sent is not None])
+
+
+@metrics('latency.lateness_ms.%s', QUANTILES)
+def lateness(t, name):
+    """The record has a histogram, whose buckets are less than 1 % wide."""
+    if t.real:
+        return ANY
+    return near(1000 * sorted(t.lateness)[rank_of(name, len(t.lateness))], relative=0.01) if t.lateness else UNKNOWN
+
+
+@prop
+def latency_has_any_percentile(t, run):
+    if t.real or t.s['seed'] % 8 != 5 or not operations(t):
+        return
+    cases = [(f'latency.{f.__name__}_ms.', name, f(t, name)) for f in (intended, service, lateness) for name in OTHER_QUANTILES]
+    results = run.judge(expect=[f'{path}{name} < 999s' for path, name, _ in cases])['expectations']
+    for (path, name, expected), result in zip(cases, results, strict=True):
+        if not agrees(expected, result['value'], 'at least' if (result['found'] or '').startswith('at least') else None):
+            yield f"{path}{name}: expected {expected!r}, found {result['found']}"
+        elif expected is not ANY and result['value']:
+            run.cover(path + 'pN')
 
 
 @fact

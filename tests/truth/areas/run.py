@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """The run itself, its faults and its servers."""
-from compare import ANY, UNKNOWN, defect, finding, metric, near
+from compare import ANY, UNKNOWN, between, defect, finding, metric, metrics, near
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, uniform
+from virtual.faults import HITS, MECHANISM
 
 
 @family()
@@ -54,9 +55,97 @@ def _(t):
     return {name: near(f.windows[0][0], t.slack) if f.windows else UNKNOWN for name, f in t.faults.items()}
 
 
-@metric('faults[name].hits.dropped')
+def affects_processes(f):
+    return f.spec['kind'] in ('kill', 'pause')
+
+
+@metric('faults[name].cleared_at_s')
 def _(t):
-    return {name: ANY if f.hits is None else f.hits['dropped'] for name, f in t.faults.items()}
+    """A real process takes time to start, and the last clients may outlast a real fault that ends with the run."""
+    return {name: UNKNOWN if not f.windows else
+            ANY if t.real and (affects_processes(f) or t.s['impairments'] or f.windows[-1][1] >= t.s['duration']) else
+            near(f.windows[-1][1], t.slack) for name, f in t.faults.items()}
+
+
+@metric('faults[name].first_hit_at_s')
+def _(t):
+    def first_hit(f):
+        if not t.real or f.hit is False:
+            return near(f.first_hit, t.slack)
+        if f.hit is None or affects_processes(f) or t.s['impairments']:
+            return ANY
+        return between(f.windows[0][0] - t.slack, f.windows[-1][1] + t.slack)
+
+    return {name: first_hit(f) for name, f in t.faults.items()}
+
+
+@metric('faults[name].mechanism')
+def _(t):
+    return ANY if t.real else {name: 'signals' if affects_processes(f) else MECHANISM for name, f in t.faults.items()}
+
+
+@metrics('faults[name].hits.%s', HITS)
+def _(t, counter):
+    return {name: ANY if f.hits is None else f.hits[counter] for name, f in t.faults.items()}
+
+
+@metrics('faults[name].edges[from>to].%s', ['matched', 'matched_bytes', 'dropped', 'first_hit_at_s', 'last_hit_at_s'])
+def _(t, field):
+    def value(counts):
+        return near(counts[field.replace('at_s', 'ns')] / 1e9, t.slack) if field.endswith('at_s') else counts[field]
+
+    return {name: ANY if f.edges is None else {'>'.join(edge): value(counts) for edge, counts in f.edges.items()}
+            for name, f in t.faults.items()}
+
+
+@finding('fault.processes')
+def _(t):
+    for name, f in t.faults.items():
+        if affects_processes(f) and f.windows:
+            return f"^Fault {name}: {f.spec['target']} was {'killed' if f.spec['kind'] == 'kill' else 'paused'} "
+    return False
+
+
+@finding('fault.hits')
+def _(t):
+    if t.real:
+        return any(f.hit is not False for f in t.faults.values()) and ANY
+    counts = [n for f in t.faults.values() for n in f.hits.values() if n]
+    return bool(counts) and (len(t.faults) > 8 or f': {counts[0]:,} packet')
+
+
+@metric('seed')
+def _(t):
+    return t.s['seed']
+
+
+@metric('status')
+def _(t):
+    return 'complete'
+
+
+@metric('duration_s')
+def _(t):
+    return near(t.end, t.slack)
+
+
+# areas/record.py has the records in which these four are present.
+for absent in ('incomplete', 'record_gap', 'clock_error_unknown', 'nothing_judged'):
+    finding('run.' + absent)(lambda t: False)
+
+
+@finding('run.before_start')
+def _(t):
+    return t.real and ANY
+
+
+@finding('run.inconclusive')
+def _(t):
+    if any(f.hit is False and f.windows for f in t.faults.values()) or t.s['impairments'] and not t.real:
+        return True
+    is_simple = (not t.real and t.attempts and all(a.op == 'request' and a.outcome == 'ok' for a in t.attempts) and
+                 not any(t.s[key] for key in ('faults', 'roles', 'probes', 'expect', 'traffic')))
+    return not is_simple and ANY
 
 
 defect('run: an exit status is no crash', 'user/judge/analysis/servers.c', 'strcmp(e->status, "exit status 0") != 0;',

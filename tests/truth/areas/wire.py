@@ -76,9 +76,11 @@ def recorded_responses_were_sent(t, _):
             else:
                 yield f'{key}: the server sent no response for {x}'
         timeout = recorded[0].timeout
+        stalls = [a for a in t.attempts if a.cause == 'stalled'] if unused else []  # such a client reads no response
         for e in unused:
             if e.t - e.received < timeout - 2 * t.slack - 0.001 and e.t < t.s['duration'] - t.slack and \
-                    not disturbed(t, e.received - timeout, e.received + timeout):
+                    not disturbed(t, e.received - timeout, e.received + timeout) and \
+                    not any(a.sent is not None and a.sent <= e.t <= a.ended for a in stalls):
                 yield f'{key}: the response at {e.t:.3f} s is not recorded'
 
 

@@ -13,7 +13,14 @@ LATENESS = 50e-6
 MAX_CLIENTS = 1000
 BUDGET_TOKENS = 10
 ERRORS = {'not_sent': 'not sent: the client was still waiting for earlier responses',
-          'timeout': 'no response within the timeout', 'connection': 'Connection refused', 'error_response': 'refused'}
+          'timeout': 'no response within the timeout', 'connection': 'Connection refused', 'error_response': 'refused',
+          'stalled': 'the client got no CPU time'}
+SUB_BITS = 7  # of the histograms in lib/algo/hist.h
+
+
+def bucket(seconds):
+    shift = max(0, ns(seconds).bit_length() - SUB_BITS - 1)
+    return (shift << SUB_BITS) + (ns(seconds) >> shift)
 
 
 class Workload:
@@ -123,6 +130,17 @@ class Workload:
         return {'immediate': 0, 'fixed': retry['delay'], 'exponential': limit,
                 'full-jitter': limit * self.rng.random()}[retry['policy']]
 
+    def lateness(self):
+        busy = self.world.s.get('busy_host')
+        seconds = LATENESS + (self.rng.expovariate(1 / busy['lateness']) if busy else 0)
+        self.times['lateness_ns'].append(seconds)
+        self.world.truth.lateness.append(seconds)
+        return seconds
+
+    def is_stalled(self, since):
+        busy = self.world.s.get('busy_host')
+        return busy and busy['stall'][0] <= since < busy['stall'][1]
+
     def record(self, a):
         a.ended = self.world.now
         self.world.truth.attempts.append(a)
@@ -141,8 +159,6 @@ class Workload:
             event['conn'] = True
         self.world.record('op', **event)
         self.counts['late' if a.sent is None else 'attempts'] += 1
-        if a.sent is not None:
-            self.times['lateness_ns'].append(LATENESS)
         if a.outcome == 'ok':
             self.times['intended_ns'].append(a.ended - a.due)
             self.times['service_ns'].append(a.ended - a.sent)
@@ -153,7 +169,9 @@ class Workload:
             return {'n': len(times), **{name: ns(times[math.ceil(q * len(times)) - 1]) if times else None for name, q in
                                         (('p50', .5), ('p90', .9), ('p99', .99), ('p999', .999), ('max', 1))}}
 
+        histogram = sorted(Counter(map(bucket, self.times['lateness_ns'])).items())
         self.world.record('load', workload=self.spec['name'], intents=self.operations,
+                          lateness_counts=[x for pair in histogram for x in pair],
                           **{k: self.counts[k] for k in ('attempts', 'late', 'over_budget', 'exhausted')},
                           **{k: quantiles(v) for k, v in self.times.items()})
 
@@ -171,7 +189,7 @@ class Client:
     def begin(self, operation, due):
         self.busy = True
         self.workload.in_flight += 1
-        self.world.after(LATENESS, self.send, self.first_attempt(operation, due))
+        self.world.after(self.workload.lateness(), self.send, self.first_attempt(operation, due))
 
     def send(self, a):
         w = self.spec
@@ -185,7 +203,7 @@ class Client:
 
     def on_timeout(self, a):
         if self.attempt is a:
-            self.no_response('timeout')
+            self.no_response('stalled' if self.workload.is_stalled(a.sent) else 'timeout')
 
     def no_response(self, cause):
         self.attempt.outcome, self.attempt.cause = 'unknown' if self.connection.established else 'fail', cause
@@ -194,6 +212,8 @@ class Client:
 
     def on_response(self, status, _):
         a = self.attempt
+        if self.workload.is_stalled(a.sent):
+            return
         if status is None:
             self.no_response('connection')
             return
@@ -224,5 +244,5 @@ class Client:
 
     def retry(self, a):
         self.workload.in_flight += 1
-        self.world.after(LATENESS, self.send, Attempt(a.workload, a.client, a.node, a.server, a.op, a.value, a.operation,
-                                                      a.number + 1, a.due))
+        self.world.after(self.workload.lateness(), self.send,
+                         Attempt(a.workload, a.client, a.node, a.server, a.op, a.value, a.operation, a.number + 1, a.due))

@@ -71,7 +71,7 @@ class Network:
         if self.flows is None:
             return
         world, width = self.world, self.world.s['traffic']
-        world.truth.traffic = self.flows
+        world.truth.traffic, world.truth.timings = self.flows, self.timings
         n = int(world.now / width) + 1
 
         def bins(amounts):

@@ -1,0 +1,356 @@
+# SPDX-License-Identifier: GPL-2.0-only
+"""
+Gaps, outages, slowdowns and goodput. Most functions return the lowest and the highest value that the truth allows, from
+which both the metric and its finding follow.
+"""
+import math
+from itertools import pairwise
+
+from areas.requests import downtime, ends_well, failed, is_down_for_good, is_plain, served
+from compare import ANY, NEVER, UNKNOWN, at_least, between, defect, finding, metric, near, one_of
+from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, nodes, uniform
+from truth import fact, fault_windows, operations
+
+NONE_OR_ZERO = one_of(UNKNOWN, 0)
+
+
+@family(weight=1.5, real=False)
+def degraded(rng, s):
+    """An HTTP server is down, flaps, is slow or exits, and no fault explains it."""
+    add_nodes(s, 1, 1)
+    s['duration'] = rng.randint(18, 22)
+    how = rng.choice(['outage', 'flapping', 'slow', 'end', 'exit', 'late'])
+    add_workload(s, 'http', ['c1'], 'n1', rate=20 if how == 'slow' else 10, timeout=0.5)
+    what, at, length = rng.choice(['errors', 'hang']), uniform(rng, 3, 4), rng.choice([uniform(rng, 2, 8), uniform(rng, 11, 14)])
+    if how == 'outage':
+        add_episode(s, what, ['n1'], at, round(at + length, 3))
+    elif how == 'flapping':
+        for i in range(rng.randint(2, 4)):
+            add_episode(s, what, ['n1'], round(at + 3.5 * i, 3), round(at + 3.5 * i + uniform(rng, 0.5, 2.5), 3))
+    elif how == 'slow':
+        add_episode(s, 'slow', ['n1'], at, round(at + length, 3), seconds=rng.choice([0.05, 0.15, 0.3]))
+    elif how == 'end':
+        add_episode(s, what, ['n1'], s['duration'] - uniform(rng, 1, 7), ratio=rng.choice([0.3, 1, 1]))
+    elif how == 'exit':
+        add_episode(s, 'crash', ['n1'], s['duration'] - uniform(rng, 1, 7), status=0)
+    else:  # the run ends soon after the heal, and the server is still down
+        add_fault(s, 'partition', s['duration'] - 5, 2, sides=isolate(s, 'n1'))
+        add_episode(s, what, ['n1'], s['duration'] - 4)
+    if how in ('outage', 'flapping') and rng.random() < 0.4:
+        add_fault(s, 'partition', uniform(rng, 2, 9), 2, sides=isolate(s, 'n1'))
+
+
+def margin(t):
+    """The tolerance of the start and the end of a fault. Real processes take time to stop and to start."""
+    if t.real and (t.s['impairments'] or any(end > t.s['duration'] - 0.1 for _, end in fault_windows(t))):
+        return t.end
+    return t.slack + (t.real and any(f['kind'] in ('kill', 'pause') for f in t.s['faults']))
+
+
+def within(bounds):
+    return bounds if bounds is ANY or bounds is UNKNOWN or bounds is NONE_OR_ZERO else between(*bounds)
+
+
+def exceeds(bounds, limit):
+    if bounds is ANY:
+        return ANY
+    if bounds is UNKNOWN or bounds is NONE_OR_ZERO or bounds[1] < limit - 1e-6:
+        return False
+    return bounds[0] > limit + 1e-6 or ANY
+
+
+@fact
+def updates(t):
+    """Returns the writes and the HTTP requests. Reads do not count as availability."""
+    return [o for o in operations(t) if o[0].op != 'read']
+
+
+def successes(t, some):
+    return sorted(o[-1].ended for o in some if served(o) and o[-1].ended <= t.end)
+
+
+def by_workload(t):
+    return [[o for o in updates(t) if o[0].workload == w['name']] for w in t.workloads()]
+
+
+@fact
+def blames_the_service(t):
+    """Returns whether each failure is certainly one of the service: not of the clients, nor the refusal of a replica."""
+    has_replicas = sum(len(w['nodes']) for w in t.workloads('kv')) > 1
+    return not any(a.sent is None or a.cause == 'stalled' or has_replicas and a.op == 'add' and a.cause == 'error_response'
+                   for a in t.attempts)
+
+
+# The sides
+
+def partitions(t):
+    return [f for f in t.faults.values() if f.spec['kind'] == 'partition' and f.windows]
+
+
+def cut(t):
+    """Returns the windows of the partitions, or else of all faults."""
+    return [w for f in partitions(t) for w in f.windows] or fault_windows(t)
+
+
+@fact
+def sides(t):
+    """Returns the updates of each side that has clients. Without a partition, each node is a side."""
+    groups = {}
+    for node in nodes(t.s):
+        key = tuple(node in side for f in partitions(t) for side in f.spec['sides'])
+        groups.setdefault(key or node, []).append(node)
+    return {','.join(group): [o for o in updates(t) if o[0].node in group] for group in groups.values()
+            if any(node in w['nodes'] for node in group for w in t.workloads())}
+
+
+@fact
+def gaps(t):
+    """A gap counts from the first success, or from the cut if that is earlier."""
+    found = {}
+    for name, some in sides(t).items():
+        times = successes(t, some)
+        if times := [start for start, _ in sorted(cut(t))[:1] if not times or start < times[0]] + times:
+            longest = max(b - a for a, b in pairwise(times + [t.end]))
+            found[name] = (longest - 2 * margin(t), longest + 2 * margin(t))
+    return found
+
+
+@metric('availability.sides[side].longest_gap_s')
+def _(t):
+    return {name: between(*bounds) for name, bounds in gaps(t).items()}
+
+
+@fact
+def gap(t):
+    """One workload may have an outage while another on its side is served."""
+    found = list(gaps(t).values()) + [outage(t)] * bool(outage(t))
+    return tuple(map(max, zip(*found))) or UNKNOWN
+
+
+@metric('availability.gap_s')
+def _(t):
+    return within(gap(t))
+
+
+@finding('availability.gap')
+def _(t):
+    if not any(map(served, updates(t))):
+        return False
+    if not successes(t, updates(t)):
+        return ANY
+    return bool(t.faults) or exceeds(tuple(map(max, zip(*gaps(t).values()))), 2)
+
+
+@fact
+def first_ack(t):
+    if not cut(t) or not updates(t):
+        return UNKNOWN
+    heal, m = max(end for _, end in cut(t)), margin(t)
+    if heal + m >= t.s['duration']:
+        return ANY
+    low = high = 0
+    for some in sides(t).values():
+        times = [o[-1].ended for o in some if served(o) and o[-1].ended >= heal - m]
+        if not any(x >= heal + m for x in times):
+            if times or len(sides(t)) > 1 or not blames_the_service(t) or not any(o[0].due > heal + m for o in some):
+                return ANY
+            tail = t.end - heal
+            return ANY if abs(tail - 5) <= m else NEVER if tail > 5 else at_least(near(tail, m))
+        low, high = max(low, min(times) - heal), max(high, min(x for x in times if x >= heal + m) - heal)
+    return between(low - 2 * m, high + 2 * m)
+
+
+metric('availability.first_ack_everywhere_s')(first_ack)
+
+
+@metric('availability.heal_tail_s')
+def _(t):
+    """With roles it also covers the old claim, which leadership.py compares."""
+    return ANY if t.s['roles'] else first_ack(t)
+
+
+# Outages
+
+def fault_free_gaps(t, some):
+    """Yields the length of each fault-free time without a success, and whether it follows a heal."""
+    for start, end in pairwise(successes(t, some) + [t.end]):
+        healed = False
+        for first, last in fault_windows(t):
+            if first < end and last > start:
+                if first > start:
+                    yield first - start, healed
+                start, healed = last, True
+        if end > start:
+            yield end - start, healed
+
+
+def ten_requests(t, some):
+    """An outage is at least as long as the time in which ten requests are due."""
+    return 10 * t.end / len(some)
+
+
+@fact
+def outage(t):
+    m, found = 2 * margin(t), []
+    for some in by_workload(t):
+        if successes(t, some):
+            longest, least = max((length for length, _ in fault_free_gaps(t, some)), default=0), ten_requests(t, some)
+            found.append(((longest - m) * (longest - m >= least and blames_the_service(t)), (longest + m) * (longest + m >= least)))
+    return tuple(map(max, zip(*found))) or UNKNOWN
+
+
+@fact
+def interrupted(t):
+    m, found = 2 * margin(t), []
+    fault_free = t.end - sum(end - start for start, end in fault_windows(t))
+    doubt = m * len(fault_windows(t))
+    if outage(t) is UNKNOWN:
+        return UNKNOWN
+    if fault_free <= doubt:
+        return ANY
+    for some in by_workload(t):
+        if some:
+            least, all_gaps = max(1, ten_requests(t, some)), list(fault_free_gaps(t, some))
+            # With real packets, it is not certain whether a success came just before a heal or just after it.
+            certain = [x - m for x, healed in all_gaps if x - m >= least and not healed and blames_the_service(t) and
+                       not (t.real and t.faults)]
+            possible = [x + m for x, healed in all_gaps if x + m >= least and (t.real or not healed)]
+            found.append((sum(sorted(certain)[:-1]) / (fault_free + doubt), sum(sorted(possible)[:-1]) / (fault_free - doubt)))
+    return ANY if m >= 1 else tuple(map(max, zip(*found)))
+
+
+@fact
+def missing_at_end(t):
+    """A fault explains the failures in the 5 to 10 s after its heal."""
+    start, m = t.end - 5, margin(t)
+    baseline_end, heal = (fault_windows(t)[0][0], fault_windows(t)[-1][1]) if fault_windows(t) else (start, -math.inf)
+    if not updates(t) or heal + 5 - m >= t.end - 1:
+        return UNKNOWN
+    if all(served(o) for o in updates(t) if o[0].due >= max(start, heal + 5) - m):
+        return NONE_OR_ZERO
+    if heal + 10 + m > start or not blames_the_service(t) or t.real and t.faults:
+        return ANY
+    found = []
+    for some in by_workload(t):
+        before = [served(o) for o in some if o[0].due < baseline_end]
+        last = [served(o) for o in some if start <= o[0].due < t.end - 1]
+        expected = len(last) * sum(before) / max(1, len(before))
+        if 9 <= expected < 11:
+            return ANY
+        if expected >= 11:  # the tolerance is one request at the edge of a window
+            share, tolerance = max(0, 1 - sum(last) / expected), 1 / expected + 1 / sum(before)
+            found.append((share - tolerance, share + tolerance))
+    return tuple(map(max, zip(*found))) or UNKNOWN
+
+
+@fact
+def slowdown(t):
+    """Medians are taken over a second or 20 requests, so each end of a slowdown may be off by half of that."""
+    m = margin(t)
+    good = [a for a in t.attempts if a.outcome == 'ok' and a.ended <= t.end]
+    slow = [a for a in good if a.ended - a.sent > 0.099 - 2 * t.slack and
+            not any(start + m < a.ended < end + 5 - m for start, end in fault_windows(t))]
+    if not slow:
+        return NONE_OR_ZERO
+    w, first, last = t.workloads()[0], slow[0].ended, slow[-1].ended
+    if (t.real or t.faults or failed(t) or len(t.workloads()) > 1 or (w['face'], w['mode'], w['arrival']) != ('http', 'open', 'even') or
+            w['rate'] < 20 or first < 3 or
+            not all(0.11 < a.ended - a.sent < 0.5 if slow[0].sent <= a.sent <= slow[-1].sent else a.ended - a.sent < 0.01 for a in good)):
+        return ANY
+    tolerance = 1.2 + max(a.ended - a.sent for a in slow)
+    return last - first - tolerance, last - first + tolerance
+
+
+for path, name, function, limit in (('outage_s', 'outage', outage, 10), ('interrupted', 'repeated_outages', interrupted, 0.1),
+                                    ('missing_at_end', 'missing_at_end', missing_at_end, 0.5), ('slow_s', 'slow', slowdown, 10)):
+    metric('availability.' + path)(lambda t, function=function: within(function(t)))
+    finding('availability.' + name)(lambda t, function=function, limit=limit: exceeds(function(t), limit))
+
+
+@finding('server.exited')
+def _(t):
+    exits = [e.t for e in t.entries('exit') if e.status == 0]
+    if not exits:
+        return False
+    return exceeds(missing_at_end(t), 0.5) if min(exits) < t.end - t.slack else ANY
+
+
+# Goodput
+
+def goodput(t, start, end):
+    """A write that was lost later is no goodput. A single server that is never killed loses none."""
+    m = margin(t)
+    if not updates(t):
+        return UNKNOWN
+    if end - start <= 4 * m:
+        return ANY
+    durable = (len(t.s['servers']) == 1 and not t.entries('killed') and
+               all(e['what'] in ('errors', 'hang', 'slow') for e in t.s['script']))
+    low = sum(start + m <= x < end - m for x in successes(t, [o for o in updates(t) if durable or o[0].op == 'request']))
+    high = sum(served(o) and start - m <= o[-1].ended < end + m for o in updates(t))
+    return between(low / (end - start + 2 * m), high / (end - start - 2 * m))
+
+
+@metric('recovery.goodput_baseline_per_s')
+def _(t):
+    return goodput(t, 0, fault_windows(t)[0][0] if fault_windows(t) else t.end)
+
+
+@metric('recovery.goodput_after_per_s')
+def _(t):
+    """It covers the last fifth of the time after the last heal."""
+    if not fault_windows(t):
+        return UNKNOWN
+    heal = fault_windows(t)[-1][1]
+    return goodput(t, t.end - (t.end - heal) / 5, t.end) if heal < t.s['duration'] else ANY
+
+
+@fact
+def ends_too_soon(t):
+    """Returns whether nothing has been served since the last heal, which was 1 to 5 s before the end."""
+    heal, m = fault_windows(t)[-1][1], margin(t)
+    return (1 + m < t.end - heal < 5 - m and blames_the_service(t) and
+            sum(heal + m < o[0].due < t.end - 1 for o in updates(t)) >= 10 * len(t.workloads()) and
+            not any(served(o) and o[-1].ended > heal - m for o in operations(t)))
+
+
+@finding('recovery.unfinished')
+def _(t):
+    if not fault_windows(t) or not operations(t):
+        return False
+    if downtime(t) is None:
+        return ends_too_soon(t) or ANY
+    return is_down_for_good(t) and ends_well(t) and ANY
+
+
+@finding('recovery.goodput')
+def _(t):
+    if not fault_windows(t) or not operations(t) or ends_too_soon(t):
+        return False
+    if downtime(t) is None:
+        return ANY
+    return ends_well(t) and ANY if is_down_for_good(t) else '^Goodput (returned to|was at) its baseline'
+
+
+@metric('requests.baseline_error_rate')
+def _(t):
+    """A request that is in flight at the first fault belongs to that fault, certainly so if it was due in its last 0.1 s."""
+    if not operations(t):
+        return UNKNOWN
+    start, m = fault_windows(t)[0][0] if fault_windows(t) else math.inf, margin(t)
+    certain = [served(o) for o in operations(t) if o[-1].ended < start - m]
+    possible = [served(o) for o in operations(t) if o[-1].ended >= start - m and o[0].due < start + m and
+                not (o[0].due > start - 0.1 + m and o[-1].ended > start + m)]
+    if not certain or not is_plain(t) or not blames_the_service(t):
+        return ANY
+    bad, more = certain.count(False), possible.count(False)
+    return between(bad / (len(certain) + len(possible)), (bad + more) / (len(certain) + more))
+
+
+CLIENTS = 'user/judge/analysis/workload/clients.c'
+defect('availability: the longest outage is a repeated one', CLIENTS,
+       's->interrupted = (double)(x->sum_ns - x->longest_ns) /', 's->interrupted = (double)x->sum_ns /',
+       family='degraded', caught_by='availability.interrupted')
+defect('availability: an outage that lasts until the end is none', CLIENTS,
+       'add_success_gap(faults, (int)w, last[w], t->end_ns, t->end_ns, &state[w], s);', '',
+       family='degraded', caught_by='availability.outage_s')
