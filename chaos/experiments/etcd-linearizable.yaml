@@ -38,10 +38,10 @@ spec:
     roles:
       - {resource: etcd, system: etcd, endpoints: [n1, n2, n3], every: 20ms}
     workloads:
-      - {name: register, system: etcd, check: register, endpoints: [n1, n2, n3], clients: 6, rate: 60/s}
-      - {name: cas, system: etcd, check: cas, endpoints: [n1, n2, n3], clients: 6, rate: 60/s}
-      - {name: counter, system: etcd, check: counter, endpoints: [n1, n2, n3], clients: 3, rate: 30/s}
-      - {name: lock, system: etcd, check: lock, endpoints: [n1, n2, n3], clients: 6, rate: 20/s}
+      - {name: register, system: etcd, check: register, endpoints: [n1, n2, n3], clients: 6, max_clients: 12, rate: 60/s}
+      - {name: cas, system: etcd, check: cas, endpoints: [n1, n2, n3], clients: 6, max_clients: 12, rate: 60/s}
+      - {name: counter, system: etcd, check: counter, endpoints: [n1, n2, n3], clients: 3, max_clients: 12, rate: 30/s}
+      - {name: lock, system: etcd, check: lock, endpoints: [n1, n2, n3], clients: 6, max_clients: 12, rate: 20/s}
   expect:
     - checks[register].verdict == pass
     - checks[cas].verdict == pass

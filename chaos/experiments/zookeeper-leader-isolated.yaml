@@ -58,9 +58,10 @@ spec:
     roles:
       - {resource: zookeeper, system: zookeeper, endpoints: [n1, n2, n3], every: 100ms}
     workloads:
-      - {name: set, system: zookeeper, check: set, endpoints: [n1, n2, n3], rate: 90/s, reads: 0.1}
+      # The first requests to a new JVM are slow.
+      - {name: set, system: zookeeper, check: set, endpoints: [n1, n2, n3], rate: 90/s, reads: 0.1, timeout: 3s}
       # Mostly reads, so that many of them are stale.
-      - {name: lag, system: zookeeper, check: set, endpoints: [n1, n3], clients: 6, rate: 60/s, reads: 0.93}
+      - {name: lag, system: zookeeper, check: set, endpoints: [n1, n3], clients: 6, rate: 60/s, reads: 0.93, timeout: 3s}
   expect:
     - writes.lost == 0
     - split_brain.level <= L1

@@ -34,9 +34,9 @@ cat >"$tmp/etcd" <<'END'
     traffic: {}
     roles: [{resource: etcd, system: etcd, endpoints: [n1, n2, n3]}]
     workloads:
-      - {name: set, system: etcd, check: set, endpoints: [n1, n2, n3], clients: 3, max_clients: 24, rate: 60/s}
-      - {name: cas, system: etcd, check: cas, endpoints: [n1, n2, n3], clients: 3, max_clients: 24, rate: 30/s}
-      - {name: lock, system: etcd, check: lock, endpoints: [n1, n2, n3], clients: 3, max_clients: 24, rate: 15/s}
+      - {name: set, system: etcd, check: set, endpoints: [n1, n2, n3], clients: 3, max_clients: 24, rate: 60/s, timeout: 3s}
+      - {name: cas, system: etcd, check: cas, endpoints: [n1, n2, n3], clients: 3, max_clients: 24, rate: 30/s, timeout: 3s}
+      - {name: lock, system: etcd, check: lock, endpoints: [n1, n2, n3], clients: 3, max_clients: 24, rate: 15/s, timeout: 3s}
 END
 cat >"$tmp/redis" <<'END'
   lab:
@@ -53,10 +53,10 @@ cat >"$tmp/redis" <<'END'
     traffic: {}
     roles: [{resource: redis, system: redis, endpoints: [n1, n2]}]
     workloads:
-      - {name: set, system: redis, check: set, endpoints: n1, clients: 3, max_clients: 24, rate: 100/s}
-      - {name: register, system: redis, check: register, endpoints: n1, clients: 3, max_clients: 24, rate: 50/s}
-      - {name: queue, system: redis, check: queue, endpoints: n1, clients: 3, max_clients: 24, rate: 50/s}
-      - {name: counter, system: redis, check: counter, endpoints: n1, clients: 3, max_clients: 24, rate: 50/s}
+      - {name: set, system: redis, check: set, endpoints: n1, clients: 3, max_clients: 24, rate: 100/s, timeout: 3s}
+      - {name: register, system: redis, check: register, endpoints: n1, clients: 3, max_clients: 24, rate: 50/s, timeout: 3s}
+      - {name: queue, system: redis, check: queue, endpoints: n1, clients: 3, max_clients: 24, rate: 50/s, timeout: 3s}
+      - {name: counter, system: redis, check: counter, endpoints: n1, clients: 3, max_clients: 24, rate: 50/s, timeout: 3s}
 END
 cat >"$tmp/postgres" <<'END'
   lab:
@@ -82,9 +82,9 @@ cat >"$tmp/postgres" <<'END'
     traffic: {}
     roles: [{resource: postgres, system: postgres, user: postgres, endpoints: n1}]
     workloads:
-      - {name: set, system: postgres, user: postgres, check: set, endpoints: n1, clients: 3, max_clients: 24, rate: 60/s}
-      - {name: queue, system: postgres, user: postgres, check: queue, endpoints: n1, clients: 3, max_clients: 24, rate: 30/s}
-      - {name: register, system: postgres, user: postgres, check: register, endpoints: n1, clients: 3, max_clients: 24, rate: 30/s}
+      - {name: set, system: postgres, user: postgres, check: set, endpoints: n1, clients: 3, max_clients: 24, rate: 60/s, timeout: 3s}
+      - {name: queue, system: postgres, user: postgres, check: queue, endpoints: n1, clients: 3, max_clients: 24, rate: 30/s, timeout: 3s}
+      - {name: register, system: postgres, user: postgres, check: register, endpoints: n1, clients: 3, max_clients: 24, rate: 30/s, timeout: 3s}
 END
 cat >"$tmp/nginx" <<'END'
   lab:
