@@ -21,7 +21,9 @@ import compare
 import scenario
 from real.harness import run_real
 
-for area in sorted(glob.glob(os.path.join(os.path.dirname(os.path.abspath(__file__)), 'areas', '*.py'))):
+HERE = os.path.dirname(os.path.abspath(__file__))
+
+for area in sorted(glob.glob(os.path.join(HERE, 'areas', '*.py'))):
     importlib.import_module('areas.' + os.path.basename(area)[:-3])
 
 SHRUNK = 3  # so many disagreements are shrunk
@@ -67,15 +69,21 @@ def scenarios(args):
             for seed in range(int(first), int(last or first) + 1)]
 
 
-def uncovered(covered, real):
-    """Returns what chaos lists, but no scenario has compared with the truth."""
+def coverage_problems(covered, real):
+    """What chaos lists, but no scenario has compared with the truth, must be exactly what the file `uncovered` lists."""
     wanted = [(row['path'], 'value') for row in chaos.table('metrics')]
     wanted += [('finding ' + row['id'], how) for row in chaos.table('findings') for how in ('present', 'absent')]
     known = {name for name, _ in wanted}
-    stale = [n for n in [*compare.METRICS, *('finding ' + f for f in compare.FINDINGS)] if n not in known]
+    ours = {name for name in known if real == (name in compare.REAL_ONLY)}
+    missing = {name: how for name, how in wanted if name in ours and (name, how) not in covered}
+    compared = [*compare.METRICS, *('finding ' + f for f in compare.FINDINGS)]
+    with open(os.path.join(HERE, 'uncovered'), encoding='utf-8') as f:
+        listed = [line for line in f.read().splitlines() if line and not line.startswith('#')]
     return ([f"{name}: never compared {'with a value' if how == 'value' else 'when ' + how}"
-             for name, how in wanted if (name, how) not in covered and real == (name in compare.REAL_ONLY)] +
-            [f'{name}: compared, but chaos does not list it' for name in stale])
+             for name, how in missing.items() if name not in listed] +
+            [f'{name}: covered, so remove it from tests/truth/uncovered' for name in listed if name in ours - missing.keys()] +
+            [f'{name}: in tests/truth/uncovered, but chaos does not list it' for name in listed if name not in known] +
+            [f'{name}: compared, but chaos does not list it' for name in compared if name not in known])
 
 
 class Tap:
@@ -115,7 +123,7 @@ def main():
     p.add_argument('--real', action='store_true', help='with real packets, as root')
     p.add_argument('--only', default='', metavar='PREFIX', help='only the comparisons whose names start so')
     p.add_argument('--keep', metavar='DIR', help='keep each run directory, with its scenario, as DIR/SEED')
-    p.add_argument('--gate', action='store_true', help='fail if a metric or a finding was not covered')
+    p.add_argument('--gate', action='store_true', help='fail if a metric or a finding is neither covered nor listed as uncovered')
     p.add_argument('--no-shrink', action='store_true')
     p.add_argument('-j', '--jobs', type=int, default=1)
     args = p.parse_args()
@@ -142,7 +150,7 @@ def main():
     for i, (name, cases) in enumerate(wrong.items()):
         tap.result(name, explain(name, cases, i < SHRUNK and not args.no_shrink))
     if args.gate:
-        tap.result('every metric and every finding is covered', uncovered(covered, args.real))
+        tap.result('every metric and every finding is covered, or listed as uncovered', coverage_problems(covered, args.real))
     return tap.finish()
 
 
