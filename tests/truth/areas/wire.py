@@ -42,9 +42,11 @@ def exchanges(t):
 
 
 def logged(t, kind):
-    found = defaultdict(list)
+    """The samples of replicas are no operations. Their readers have the numbers after those of the clients."""
+    found, clients = defaultdict(list), {w['name']: w['more'].get('max_clients', w['clients']) for w in t.workloads('kv')}
     for e in t.entries(kind):
-        found[e.node, e.workload, e.op, e.value].append(e)
+        if not hasattr(e, 'client') or e.client < clients[e.workload]:
+            found[e.node, e.workload, e.op, e.value].append(e)
     return found
 
 

@@ -16,7 +16,7 @@ SYSTEM = {
         'tcp': KV_PORT,
         'set': {
             'add': {'send': r'add ${workload} ${value}\n', 'ok': '^ok$', 'fail': '^fail$'},
-            'read': {'send': r'read ${workload} ${value}\n', 'ok': '^ok$', 'none': '^none$', 'fail': '^fail$'},
+            'read': {'send': r'read ${workload} ${value} ${client}\n', 'ok': '^ok$', 'none': '^none$', 'fail': '^fail$'},
             'list': {'send': r'list ${workload}\n', 'value': '^([0-9]+)$', 'ok': '^ok$', 'fail': '^fail$'},
         },
     },

@@ -184,12 +184,12 @@ class Stream:
 
 
 class Lines(Stream):
-    """The key-value face: `OP WORKLOAD [VALUE]` gets `STATUS [RESULT]`, after the values of a list."""
+    """The key-value face: `OP WORKLOAD [VALUE [CLIENT]]` gets `STATUS [RESULT]`, after the values of a list."""
     SEPARATOR = b'\n'
 
     def handle(self, words):
-        value = int(words[2]) if len(words) > 2 else None
-        self.server.node.request({'face': 'kv', 'op': words[0], 'workload': words[1], 'value': value}, self.reply)
+        numbers = {'value': None, **dict(zip(('value', 'client'), map(int, words[2:])))}
+        self.server.node.request({'face': 'kv', 'op': words[0], 'workload': words[1], **numbers}, self.reply)
 
     def reply(self, status, result):
         if isinstance(result, list):
