@@ -542,15 +542,21 @@ def _(t):
     return {name: one_of(between(low.get(name, 0), n), *[UNKNOWN] * (name not in low)) for name, n in high.items()}
 
 
-def minority_finding(name, function):
-    @finding(name)
-    def _(t):
-        low, high = (function(minorities(t, margin)) for margin in (t.slack, -t.slack))
-        return low if servers_known(t) and low == high else ANY
+def of_minorities(t, function):
+    """`function` must not turn false with more writes."""
+    low, high = (function(minorities(t, margin)) for margin in (t.slack, -t.slack))
+    return low if servers_known(t) and low == high else ANY
 
 
-minority_finding('minority.acknowledged', lambda counts: any(counts.values()))
-minority_finding('minority.refused', lambda counts: bool(counts) and not any(counts.values()))
+@finding('minority.acknowledged')
+def minority_acknowledged(t):
+    return of_minorities(t, lambda counts: any(counts.values()))
+
+
+@finding('minority.refused')
+def _(t):
+    acknowledged = minority_acknowledged(t)
+    return of_minorities(t, bool) if acknowledged is False else False if acknowledged is True else ANY
 
 
 @finding('minority.bridged')

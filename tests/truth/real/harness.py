@@ -57,11 +57,18 @@ def add_clients(t, events):
     t.finished = seconds(next(e['t_ns'] for e in reversed(events) if e['type'] in ('final', 'phase')))
 
 
+def windows_of(t, spec):
+    """A window does not happen if chaos gets no CPU in all of it. The record must then say so."""
+    missed = [i for i in t.s['impairments'] if i['kind'] == 'window_missed' and i['fault'] == spec['name']]
+    return [(start, end) for start, end in scenario.windows(t.s, spec)
+            if not any(i['from'] <= start + 1e-6 and end - 1e-6 <= i['to'] for i in missed)]
+
+
 def add_log(t, directory):
     for node in t.s['servers']:
         t.log += read_log(os.path.join(directory, node + '.log'))
     for f in t.s['faults']:
-        for window in scenario.windows(t.s, f):
+        for window in windows_of(t, f):
             kinds = {'kill': ['killed'], 'pause': ['paused', 'resumed']}.get(f['kind'], [])
             t.log += [SimpleNamespace(t=at, node=f['target'], kind=kind) for kind, at in zip(kinds, window)]
     t.log.sort(key=lambda e: e.t)
@@ -119,6 +126,6 @@ def run_real(s, directory=None):
     # A message can wait for a CPU at its sender, and again at its receiver.
     t.slack = MIN_SLACK + 2 * max(lateness.worst, server_lateness(t), seconds(events[-1]['recorder']['held_up_ns'] or 0))
     for spec in s['faults']:
-        windows = scenario.windows(s, spec)
+        windows = windows_of(t, spec)
         t.faults[spec['name']] = Fault(spec, windows, was_hit(t, spec, windows), hits=None, edges=None)
     return t, chaos.Run(header, body, summary)
