@@ -54,7 +54,7 @@ def add_clients(t, events):
         elif e['type'] == 'phase' and e['phase'] == 'final':
             t.end = seconds(e['t_ns'])
     t.attempts.sort(key=lambda a: a.ended)
-    t.finished = seconds(next(e['t_ns'] for e in reversed(events) if e['type'] in ('final', 'phase')))
+    t.finished = seconds(next(e['t_ns'] for e in reversed(events) if e['type'] == 'final' or e.get('phase') == 'final'))
 
 
 def windows_of(t, spec):
