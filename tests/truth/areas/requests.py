@@ -194,6 +194,11 @@ def ends_well(t):
     return any(sum(not served(o) for o in last[-n:]) < 0.1 * n - 0.45 for n in range(5, 60))
 
 
+def has_backlog(t):
+    """The requests that waited for a client are served in bursts, and the last burst may be the start of a recovery."""
+    return any(a.sent is None for a in t.attempts) and any(a.outcome == 'ok' and a.ended > t.s['duration'] - 2 for a in t.attempts)
+
+
 @metric('recovery.time_s')
 def _(t):
     """A client may wait for one timeout after the service is back, and the requests that waited for it one more."""
@@ -202,13 +207,14 @@ def _(t):
     if downtime(t) is None:
         return ANY
     if is_down_for_good(t):
-        return ANY if ends_well(t) else NEVER
+        almost_all = at_least(between(t.s['duration'] - 8, t.end - 6))
+        return ANY if ends_well(t) else one_of(NEVER, almost_all) if has_backlog(t) else NEVER
     return between(downtime(t) - 0.6, downtime(t) + 1.2)
 
 
 @finding('recovery.never')
 def _(t):
-    return ANY if downtime(t) is None or (is_down_for_good(t) and ends_well(t)) else is_down_for_good(t)
+    return ANY if downtime(t) is None or (is_down_for_good(t) and (ends_well(t) or has_backlog(t))) else is_down_for_good(t)
 
 
 @fact
