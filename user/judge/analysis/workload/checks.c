@@ -823,6 +823,15 @@ static void describe_pass(const struct checks *c, enum checker checker,
 		text__add(t, " on %zu keys", res->keys);
 }
 
+/* Operations without a response fit every history, so they alone prove nothing. */
+static bool any_completed(const struct checks *c)
+{
+	for (size_t i = 0; i < c->n; i++)
+		if (c->ops[i].outcome == CHECK_OK)
+			return true;
+	return c->n_explained || c->is_segment;
+}
+
 static void run_checker(struct checks *c, enum checker checker, const char *suffix,
 			const char *check, json_t *out)
 {
@@ -838,6 +847,10 @@ static void run_checker(struct checks *c, enum checker checker, const char *suff
 	if (!c->n && !c->n_explained && !c->is_segment) {
 		add_result(c, suffix, check, "unknown", NULL, "there was no operation to check",
 			   out);
+		return;
+	}
+	if (checker != CHECKER_SET && !any_completed(c)) {
+		add_result(c, suffix, check, "unknown", NULL, "no operation succeeded", out);
 		return;
 	}
 	r = check__history(checker, c->ops, c->n, NULL, &names, &res, &err);
