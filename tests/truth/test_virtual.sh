@@ -7,4 +7,4 @@
 # The next 500 scenarios in virtual time agree with the truth.
 . "$(dirname "$0")/../lib/tap.sh"
 
-exec "$tap_root/tests/truth/run.py" --seeds 500..999
+exec "$tap_root/tests/truth/run.py" --seeds 1000..1499

@@ -6,7 +6,7 @@ which both the metric and its finding follow.
 import math
 from itertools import pairwise
 
-from areas.requests import downtime, ends_well, failed, is_down_for_good, is_plain, served
+from areas.requests import downtime, ends_well, failed, has_backlog, is_down_for_good, is_plain, served
 from compare import ANY, NEVER, UNKNOWN, at_least, between, defect, finding, metric, near, one_of
 from scenario import add_episode, add_fault, add_nodes, add_workload, family, isolate, nodes, uniform
 from truth import fact, fault_windows, operations
@@ -320,7 +320,7 @@ def _(t):
         return False
     if downtime(t) is None:
         return ends_too_soon(t) or ANY
-    return is_down_for_good(t) and ends_well(t) and ANY
+    return is_down_for_good(t) and (ends_well(t) or has_backlog(t)) and ANY
 
 
 @finding('recovery.goodput')

@@ -99,15 +99,17 @@ def nothing_observed(a):
 
 
 def register(a):
-    """One client writes and reads in turn. One read may return an overwritten value."""
-    node, how = a.header['nodes'][0], a.rng.choice(['passed', 'failed'])
+    """One client writes and reads in turn. One read may return an overwritten value, or every operation may time out."""
+    node, how = a.header['nodes'][0], a.rng.choice(['passed', 'failed', 'inconclusive'])
     a.header.update(faults=[], resources=[], probes=[], expect=[], allow=[],
                     workloads=[{'name': 'w', 'system': 'truth', 'check': 'register', 'nodes': [node]}])
     a.events = [e for e in a.events if e['type'] in ('phase', 'end')]
     for i in range(40):
         start, value = 0.05 * (i + 1), i // 2 + 1 - (how == 'failed' and i == 21)
+        result = ({'outcome': 'unknown', 'cause': 'timeout', 'value': None if i % 2 else value} if how == 'inconclusive' else
+                  {'outcome': 'ok', 'value': value})
         a.add(start + 0.01, 'op', workload='w', client=0, node=node, op='read' if i % 2 else 'write', key=0, intent=i,
-              intended_ns=ns(start), invoke_ns=ns(start), return_ns=ns(start + 0.01), outcome='ok', value=value)
+              intended_ns=ns(start), invoke_ns=ns(start), return_ns=ns(start + 0.01), **result)
     a.metrics['checks[name].check'] = {'w': 'register'}
     a.findings = {'check.' + name: name == how and '^Check w ' for name in ('passed', 'failed', 'inconclusive')}
 

@@ -140,7 +140,7 @@ def check_printed(e, result):
     printed = float(match[1].replace(',', '')) * UNITS[e.row['unit']][e.unit] if match else math.nan
     value = result['value']
     if not match or match[2] != e.unit or not abs(printed - value) <= 0.005 * abs(value) or \
-            not math.isclose(value, e.limit) and (printed - e.limit) * (value - e.limit) <= 0:
+            not math.isclose(value, e.limit) and (printed == e.limit or (printed < e.limit) != (value < e.limit)):
         yield f"`{e.text}` prints {value} as `{result['found']}`"
 
 
