@@ -4,7 +4,7 @@
 
 VM_TESTS    := tests/vm/matrix.sh tests/vm/host.sh
 CRAFTED	    := $(O)/tests/vm/crafted
-VM_NEEDS    := $(O)/chaos $(METER) $(BPF_TEST_BINS) $(NETNS_TOOLS) $(CRAFTED)
+VM_NEEDS    := $(O)/chaos bpf-arch $(METER) $(BPF_TEST_BINS) $(NETNS_TOOLS) $(CRAFTED)
 
 # Several tests of tests/bpf are linked into one program; see tests/vm/crafted.c.
 $(O)/tests/vm/main_%.o: $(O)/tests/bpf/test_%.o
