@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: GPL-2.0-only
 """Health probes."""
-from compare import metric
+from compare import UNKNOWN, finding, metric
 from scenario import add_episode, add_nodes, add_probe, family, uniform
 
 
@@ -29,3 +29,26 @@ def _(t):
 def _(t):
     outcomes = {p['name']: ''.join('x' if cause else ' ' for _, _, cause in t.probes[p['name']]) for p in t.s['probes']}
     return {name: max(map(len, text.split()), default=0) for name, text in outcomes.items()}
+
+
+def outcomes_of(t, p):
+    return ''.join('x' if cause else '+' for _, _, cause in t.probes[p['name']])
+
+
+def has_failed(t, p):
+    return 'x' * p['failures'] in outcomes_of(t, p)
+
+
+@metric('probes[name].verdict')
+def _(t):
+    return {p['name']: 'fail' if has_failed(t, p) else 'pass' if '+' in outcomes_of(t, p) else UNKNOWN for p in t.s['probes']}
+
+
+@finding('probe.failed')
+def _(t):
+    return any(has_failed(t, p) for p in t.s['probes'])
+
+
+@finding('probe.errors')
+def _(t):
+    return any('x' in outcomes_of(t, p) and not has_failed(t, p) for p in t.s['probes'])
