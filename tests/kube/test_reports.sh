@@ -9,6 +9,7 @@
 cleanup()
 {
 	[ -z "${forward:-}" ] || kill "$forward" 2>/dev/null
+	[ -z "${ping:-}" ] || kill "$ping" 2>/dev/null
 	k delete -k "$tap_root/chaos/k8s/reports" --wait=false >/dev/null 2>&1
 	k delete pv "$ns" --wait=false >/dev/null 2>&1
 }
@@ -36,12 +37,16 @@ requests()
 	done | awk '/^chaos_api_requests_total/ { n += $2 } END { print n + 0 }'
 }
 start_pods a:n1 b:n2
+# A run does not pass if its fault hits no packet.
+nsenter --net="/proc/${pid[a]}/ns/net" ping -n -i 0.1 -w 400 "${ip[b]}" >/dev/null 2>&1 &
+ping=$!
 before=$(requests)
 {
 	between good 4s "at: 1s, for: 2s, partition: {halves: [a, b]}"
 	echo '  expect: ["duration_s > 1"]'
 	echo ---
-	between bad 4s "at: 1s, for: 2s, partition: {halves: [a, b]}"
+	# A second partition at the same time could drop all packets before the first one sees them.
+	between bad 4s "at: 1s, for: 2s, from: a, to: b, delay: 1ms"
 	echo '  expect: ["duration_s > 1000"]'
 } | kn apply -f - >/dev/null
 # The commands that the guide recommends for CI.
