@@ -102,7 +102,9 @@ def main():
                 else:
                     held[key] = at
             shown = 'null' if at is None else at
-            end_of = '"ok"' + (',"found":true' if read else '')
+            # A write without a response had no effect, so no read finds it.
+            absent = read and a.check == 'set' and at != a.lose and at in missing[-40:]
+            end_of = '"ok"' + (',"found":false' if absent else ',"found":true' if read else '')
             if fails:
                 end_of = '"unknown","error":"no answer within 1 s"'
             line = ('{"t_ns":%d,"type":"op","workload":"w","client":%d,"node":"app","op":"%s","intent":%d,%s"value":%s,%s'
