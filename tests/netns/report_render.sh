@@ -77,6 +77,7 @@ shape()
 		fail "$name: rendered"
 		return
 	fi
+	is "$name: no value is NaN or undefined" "" "$(grep -oE '<(dd|td)[^>]*>[^<]*(NaN|undefined|null)[^<]*' <<<"$page")"
 	is "$name: lanes, errors, verdict" "$lanes 0 $verdict" \
 		"$(attr lanes "$page") $(attr errors "$page")$(attr error "$page") $(grep -oE 'class="badge [a-z]+' <<<"$page" | cut -d' ' -f2)"
 }
@@ -86,6 +87,8 @@ shape redis 12 fail redis
 like "redis: the headline" 'class="lead">Split brain, in which both sides accepted writes.*: n1 and n2 both claimed redis for 22\.5' "$page"
 like "redis: lost writes can be navigated" 'id="lost-label">765 lost writes' "$page"
 like "redis: lost writes are shown next to the lane" '765 of them lost' "$page"
+like "redis: the requests that were due" '<dt>due</dt><dd>[1-9]' "$page"
+like "redis: p95" 'p95&nbsp;[0-9]' "$page"
 shape etcd 12 pass etcd
 like "etcd: nothing was lost, so the lost-write navigation is hidden" 'id="lost" hidden' "$page"
 shape nine-nodes 31 fail redis --nodes 9 --faults 2
@@ -98,6 +101,7 @@ shape no-roles 9 fail redis --no-roles
 shape no-workload 7 fail redis --no-workload
 shape bare 4 unknown etcd --no-workload --no-roles
 shape no-final-read 12 unknown etcd --no-final
+like "no-final-read: an unknown metric has its reason" 'Lost writes</dt><dd class="v">unknown</dd><dd class="w">There was no final read' "$page"
 shape unprobed 12 unknown etcd --gap --nohit
 shape long 12 pass etcd --duration 1800 --rate 5
 shape many-operations 12 fail redis --rate 1700
@@ -109,6 +113,12 @@ shape hostile-names 22 fail redis --hostile --nodes 6 --faults 2
 is "hostile names: none became an element" 0 "$(grep -c '<img' <<<"$page")"
 like "hostile names: the title is the name" '<title>&lt;/script&gt;&lt;script&gt;document' "$page"
 is "hostile names: none was executed" 0 "$(grep -c '<title>owned' <<<"$page")"
+
+sed -E 's/"bounds": ?\{[^}]*\}/"bounds":{"writes.lost":"at most"}/; s/"time_s": ?[^,]*/"time_s":"never"/' \
+	"$tmp/redis/report.html" >"$tmp/bounds.html"
+page=$(dom "$tmp/bounds.html")
+like "a bound has its sign" 'Lost writes</dt><dd class="v">≤&nbsp;765<' "$page"
+like "a time can be never" 'Recovery time</dt><dd class="v">never<' "$page"
 
 # driven SCRIPT: sets page to the DOM of the redis report after SCRIPT has run in it and it has been redrawn.
 driven()

@@ -54,6 +54,8 @@ document.documentElement.dataset.errors = 0;
 	R.dur = (s) => {
 		if (!R.has(s))
 			return '\u2013';
+		if (s === 'never')
+			return s;
 		const a = Math.abs(s), sign = s < 0 ? '\u2212' : '';
 		if (a === 0)
 			return '0\u00a0s';
@@ -90,6 +92,23 @@ document.documentElement.dataset.errors = 0;
 		return (p > 0 && p < 0.1 ? '<0.1' : p >= 99.95 && part < whole ? '>99.9' : p < 10 ? p.toFixed(1) : p.toFixed(p >= 99.5 ? 0 : 1)) + '\u00a0%';
 	};
 	R.plural = (n, one, many) => R.count(n) + ' ' + (n === 1 ? one : many || one + 's');
+
+	R.ratio = (v) => R.pct(v, 1);
+	R.ms = (v) => R.dur(v / 1e3);
+
+	// --- metrics, by their path in summary.json ---
+	R.get = (path) => (path.match(/\[[^\]]*\]|[^.[]+/g) || []).reduce((o, step) => {
+		if (!R.has(o))
+			return undefined;
+		return step[0] === '[' ? o.find((e) => [e.resource, e.side].includes(step.slice(1, -1))) : o[step];
+	}, R.S);
+	R.bound = (path) => (R.S.bounds || {})[path];
+	R.whyUnknown = (path) => (R.S.unknown || {})[path];
+	// Formats a metric, with a sign in front if it is only a bound. Returns null if it is unknown.
+	R.metric = (path, format) => {
+		const v = R.get(path), sign = { 'at least': '\u2265\u00a0', 'at most': '\u2264\u00a0' }[R.bound(path)];
+		return R.has(v) ? (sign || '') + format(v) : null;
+	};
 
 	R.icon = (verdict) => {
 		const d = { allowed: 'M3.5 8H12.5', pass: 'M3 8.5 6.5 12 13 4.5', fail: 'M4 4 12 12M12 4 4 12', unknown: 'M5 5.6C5 1.9 11 1.9 11 5.6 11 8 8 8 8 10.2M8 12.6V13.6' }[verdict];

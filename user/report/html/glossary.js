@@ -4,11 +4,12 @@
 	const TERMS = R.terms = {
 		'epoch': 'A number that a system increments with each leader election (etcd and Raft: term; Redis: configuration epoch; PostgreSQL: timeline). Two leaders in different epochs are normal for a moment, until the old leader learns of the new one. Two leaders in the same epoch are a protocol violation.',
 		'split brain': 'Two nodes claim leadership of the same resource at the same time. L0: never. L1: two claimed it, but writes on both sides were not seen. L2: stale reads were served. L3: both sides accepted writes. L4: also, acknowledged writes were lost, or replicas diverged. L5: both sides still accepted writes after the heal.',
-		'lost write': 'A write that the server acknowledged to the client, but that is missing from every final read after the network healed.',
-		'indeterminate': 'There was no response (a timeout, a broken connection), so the operation may or may not have taken effect. It counts neither as a success nor as a failure. Its outcome is "unknown" in summary.json, and :info in Jepsen.',
+		'lost write': 'A write that the server acknowledged to the client, but that is on no replica when the system has settled.',
+		'indeterminate': 'There was no response (a timeout, a broken connection), so the operation may or may not have taken effect. It counts as a failed request, but neither as an acknowledged nor as a failed write. Its outcome is "unknown" in summary.json, and :info in Jepsen.',
 		'response time': 'Time from the scheduled start of an operation until its response. A client that waits for a slow server sends its next operation late; this queueing delay is included, which corrects for coordinated omission.',
 		'service time': 'Time from sending a request until its response: the time spent in the server and the network.',
-		'p50, p99': 'Percentiles: 50 % (p50) or 99 % (p99) of the operations took this time or less.',
+		'p50, p99': 'Percentiles: 50 % (p50) or 99 % (p99) of the operations took this time or less. A timeout counts with its duration, which can make a percentile a lower bound.',
+		'\u2265, \u2264': 'Only a lower or an upper bound of the value is known.',
 		'SYN': 'The first packet of a TCP connection: one per connection attempt. If there is no reply, the SYN is retransmitted, which is still the same attempt.',
 		'RST': 'A TCP reset: a packet that aborts or refuses a connection.',
 		'retransmit': 'A TCP segment that is sent again because it was not acknowledged.',
@@ -30,8 +31,8 @@
 		faults: 'When each fault was active, as applied by the kernel rather than as planned. The arrow marks the first packet that it hit. Its window is shaded in all lanes below.',
 		roles: 'A probe polled each node for its role. A solid bar means that it certainly claimed leadership (two samples confirm it); a pale edge, that it may have between two samples. Red means that two nodes claimed it at the same time. The number is the epoch or term.',
 		views: 'Which node each observer (a Sentinel) reports as the leader, and in which epoch.',
-		writes: 'Throughput of writes or requests, by completion time. Above the line: successful; red: acknowledged, but missing from the final read. Below the line: failed or indeterminate.',
-		latency: 'Latency on a logarithmic scale: the line is the median, the band extends to p99, and the dots are the maximum of each bin. Response time is measured from the scheduled start, service time from the actual send.',
+		writes: 'Throughput of writes or requests, by completion time. Above the line: successful; red: acknowledged, but lost. Below the line: failed or indeterminate.',
+		latency: 'Latency of successful operations on a logarithmic scale: the line is the median, the band extends to p99, and the dots are the maximum of each bin. Response time is measured from the scheduled start, service time from the actual send. The percentiles of the whole run include timeouts.',
 		traffic: 'Packets in and out of each node. Red: dropped by a fault. Below the line: the SYNs that this node sent.',
 		phase: 'A polar histogram of the arrivals after the fault: one full turn is the detected period. Equal wedges mean independent clients; a few long wedges mean synchronized ones.'
 	};

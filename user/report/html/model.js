@@ -204,16 +204,15 @@
 		})) };
 	}
 	function latencyGroup() {
-		const l = L.latency, q = (R.S.latency || {}), any = a => a && a.some(R.has);
-		function row(label, sub, p, sums) {
-			const of = k => l[p + k + '_us'] || [];
+		const l = L.latency, any = a => a && a.some(R.has);
+		function row(label, sub, p, path) {
+			const of = k => l[p + k + '_us'] || [], overall = k => R.has(R.get(path + k)) ? k + ' ' + R.metric(path + k, R.ms) : null;
 			return { label, sub, kind: 'log', bin_us: l.bin_us, plot: 64, none: 'no responses',
 				series: [{ name: 'p99', style: 'p99', values: of('p99') }, { name: 'max', style: 'max', values: of('max') }, { name: 'p50', style: 'p50', values: of('p50') }].filter(s => any(s.values)),
-				overall: () => [R.has(sums.p50) ? 'p50 ' + R.dur(sums.p50 / 1e3) : '\u2013',
-					R.has(sums.p99) ? 'p99 ' + R.dur(sums.p99 / 1e3) + (R.has(sums.max) ? ', max ' + R.dur(sums.max / 1e3) : '') : null] };
+				overall: () => [overall('p50') || '\u2013', overall('p99')] };
 		}
 		return { id: 'latency', title: 'Latency of successful operations', rows: [
-			row('response time', 'incl. queueing', '', q.intended_ms || {}), row('service time', 'from send', 'service_', q.service_ms || {})
+			row('response time', 'incl. queueing', '', 'latency.intended_ms.'), row('service time', 'from send', 'service_', 'latency.service_ms.')
 		].filter(r => r.series.length) };
 	}
 	function trafficGroup() {

@@ -1,9 +1,6 @@
 // The top of the report: verdict, findings, expectations and key metrics, all from summary.json.
 (() => {
-	const S = R.S, L = R.L, { el, table } = R, $ = (id) => document.getElementById(id);
-	const get = (path) => {
-		return path.split('.').reduce((o, k) => R.has(o) ? o[k] : undefined, S);
-	};
+	const S = R.S, L = R.L, { el, table, get, metric } = R, $ = (id) => document.getElementById(id);
 	const verdict = S.verdict || 'unknown';
 
 	// --- header ---
@@ -13,8 +10,8 @@
 		ex.forEach(function (e) { n[e.verdict] = (n[e.verdict] || 0) + 1; });
 		if (defaults && !n.fail)
 			return (ex.length ? 'No expectation failed, but ' : '') + R.plural(defaults, 'default expectation') + ' failed: see the list.';
-		if (!ex.length)
-			return 'No expectations were specified' + (verdict === 'unknown' && (S.verdict_reasons || []).length ? ', and: ' + S.verdict_reasons.join('; ') : '') + '.';
+		if (!ex.length && verdict !== 'unknown')
+			return 'No expectations were specified' + ((S.defaults || []).length ? ', so only the defaults apply.' : '.');
 		if (n.fail)
 			return R.count(n.fail) + ' of ' + R.plural(ex.length, 'expectation') + ' failed' +
 				(n.unknown ? ', ' + R.count(n.unknown) + ' inconclusive' : '') + '.';
@@ -48,11 +45,11 @@
 	}
 
 	function expectationTable(title, list) {
-		const hasReason = list.some((e) => e.reason);
 		return !list.length ? null : [el('h2', { style: 'margin-bottom:10px' }, title),
-			table([['Verdict'], ['Expected'], ['Measured', 'n']].concat(hasReason ? [['Reason']] : []), list.map((e) => {
+			table([['Verdict'], ['Expected'], ['Measured', 'n']], list.map((e) => {
 				return [el('span', { class: 'pill ' + e.verdict }, R.icon(e.verdict), e.verdict),
-					[el('code', {}, e.expr), ' ', R.helpButton(e.expr.split(' ')[0], e.definition)], e.found || '\u2013'].concat(hasReason ? [e.reason || ''] : []);
+					[el('code', {}, e.expr), ' ', R.helpButton(e.expr.split(' ')[0], e.definition), e.reason ? el('div', { class: 'mute' }, e.reason) : null],
+					e.found || '\u2013'];
 			}))];
 	}
 
@@ -64,11 +61,22 @@
 		'Both sides accepted writes.',
 		'Both sides accepted writes, and writes were lost or diverged.',
 		'Both sides still accepted writes after the heal.'];
+	// These have a tile only if they occurred.
+	const ANOMALIES = [
+		['Unreplicated writes', 'unreplicated', 'Acknowledged, but on only some replicas.'],
+		['Duplicated writes', 'duplicated', 'They took effect more than once.'],
+		['Vanished writes', 'vanished', 'Not acknowledged, but read, and gone later.'],
+		['Failed writes present', 'failed_present', 'They definitely failed, but took effect.']];
 
 	function tile(label, v, caption, tone) {
 		return el('div', { class: 'tile ' + (R.has(v) ? tone || '' : 'none') },
-			el('dt', { title: label }, label), el('dd', { class: 'v' }, R.has(v) ? v : 'not measured'),
+			el('dt', { title: label }, label), el('dd', { class: 'v' }, R.has(v) ? v : 'unknown'),
 			caption ? el('dd', { class: 'w' }, caption) : null);
+	}
+	// The caption of an unknown metric is the reason.
+	function metricTile(label, path, format, caption, tone) {
+		const v = metric(path, format), why = R.whyUnknown(path);
+		return tile(label, v, R.has(v) ? caption : why && why[0].toUpperCase() + why.slice(1) + '.', tone);
 	}
 	const seconds = (s) => R.has(s) ? R.dur(s) : null;
 	const tone = (bad, good) => bad ? 'bad' : good ? 'good' : '';
@@ -80,7 +88,9 @@
 	function herdMetricTiles() {
 		const m = ((S.herd || {}).metrics || []).filter(x => x.metric !== 'bytes' && (x.pbr > 1.5 || x.amplification > 1.2 || x.synchrony_r >= 0.2)), out = [];
 		const highest = key => m.filter(x => R.has(x[key])).sort((p, q) => q[key] - p[key])[0];
-		const pbr = highest('pbr'), amp = highest('amplification'), periodic = m.filter(x => R.has(x.synchrony_period_s)).sort((p, q) => q.synchrony_r - p.synchrony_r)[0];
+		const pbr = highest('pbr'), periodic = m.filter(x => R.has(x.synchrony_period_s)).sort((p, q) => q.synchrony_r - p.synchrony_r)[0];
+		// The findings quote the attempts of a workload, so the tile prefers them.
+		const amp = m.find(x => x.metric === 'attempts' && x.amplification > 1.2) || highest('amplification');
 		const of = x => R.metricLabel(x.metric) + (x.service ? ' to ' + x.service : x.workload ? ' of ' + x.workload : '');
 		if (!S.herd || !S.herd.kind)
 			return out;
@@ -102,48 +112,51 @@
 	}
 
 	function tiles() {
-		const res = get('split_brain.resources') || [], w = S.writes || {}, a = S.availability || {};
+		const res = get('split_brain.resources') || [], w = S.writes || {}, a = S.availability || {}, q = S.requests || {}, r = S.recovery || {};
 		const lv = get('split_brain.level'), level = R.has(lv) ? parseInt(String(lv).replace('L', ''), 10) : null;
-		const must = largest(res.map((r) => r.must_overlap_s));
-		const may = largest(res.map((r) => r.may_overlap_s));
-		const outlived = largest(res.map((r) => r.outlived_heal_s));
-		const same = res.some((r) => r.same_epoch === true);
+		const must = largest(res.map((x) => x.must_overlap_s));
+		const may = largest(res.map((x) => x.may_overlap_s));
+		const outlived = largest(res.map((x) => x.outlived_heal_s));
+		const same = res.some((x) => x.same_epoch === true);
 		const out = [];
 
 		const herdTiles = herdMetricTiles();
 
-		if (L.roles.length || !herdTiles.length) {
-			out.push(tile('Split-brain level', R.has(level) ? 'L' + level : null,
-				R.has(level) ? LEVEL[level] : 'No roles were probed.', tone(level >= 2, level === 0)));
+		if (L.roles.length || !(herdTiles.length || q.due)) {
+			out.push(metricTile('Split-brain level', 'split_brain.level', String, LEVEL[level], tone(level >= 2, level === 0)));
 			out.push(tile('Leader overlap', seconds(must),
 				R.has(must) ? (same ? 'In the same term: a protocol violation. ' : '') +
 					(must > 0 ? 'Certain' + clockSkew() + '; at most ' + R.dur(may) + '.' : may > 0 ? 'Possible; at most ' + R.dur(may) + '.' : 'Never.') : null,
 				tone(must > 0 && level >= 2, must === 0)));
 		}
-		if (R.has(w.lost) || w.acked > 0 || !herdTiles.length) {
-			const side = Object.keys(w.lost_by_side || {}).filter((k) => w.lost_by_side[k]);
-			out.push(tile('Lost writes', R.has(w.lost) ? [R.count(w.lost), w.lost && w.acked ? el('small', {}, R.pct(w.lost, w.acked)) : null] : null,
-				R.has(w.lost) ? 'of ' + R.count(w.acked) + ' acknowledged' + (w.lost && side.length ? ', by ' + side.join(' and ').replace(/,/g, ', ') : '') + '.' :
-					!R.has(w.acked) ? 'No workload ran.' : R.count(w.acked) + ((S.checks || []).some((c) => c.check === 'set') ?
-						' writes acknowledged; no final read.' : ' writes acknowledged, none to a set.'),
-				tone(w.lost > 0, w.lost === 0)));
+		if (R.has(w.lost) || w.acked > 0 || !(herdTiles.length || q.due)) {
+			const side = Object.keys(w.lost_by_side || {}).filter((k) => w.lost_by_side[k]), bound = R.bound('writes.lost');
+			out.push(metricTile('Lost writes', 'writes.lost', R.count,
+				(w.lost ? R.pct(w.lost, w.set_acked) + ' ' : '') + 'of ' + R.count(w.set_acked) + ' acknowledged' +
+					(w.lost && side.length ? ', by ' + side.join(' and ').replace(/,/g, ', ') : '') + '.',
+				tone(w.lost > 0 && bound !== 'at most', w.lost === 0 && bound !== 'at least')));
 		}
+		ANOMALIES.filter(([, key]) => w[key] > 0).forEach(([label, key, caption]) =>
+			out.push(metricTile(label, 'writes.' + key, R.count, caption, tone(R.bound('writes.' + key) !== 'at most', false))));
+		if (q.due)
+			out.push(metricTile('Error rate', 'requests.error_rate', R.ratio, R.count(q.failed) + ' of ' + R.plural(q.due, 'request') + ' failed.'));
 		out.push(...herdTiles);
 		if (R.has(a.t_elect_s) || res.length)
-			out.push(tile('Failover time', seconds(a.t_elect_s),
+			out.push(metricTile('Failover time', 'availability.t_elect_s', R.dur,
 				R.has(a.t_stepdown_s) ? 'From the start of the fault; the old leader ' + (a.t_stepdown_s === 'never' ? 'never stepped down.' : 'stepped down after ' + R.dur(a.t_stepdown_s) + '.') :
-					R.has(a.t_elect_s) ? 'From the start of the fault to the next claim.' : 'No new leader was seen after a fault.'));
+					'From the start of the fault to the next claim.'));
 		if (R.has(outlived) || res.length)
 			out.push(tile('Overlap after heal', seconds(outlived),
 				outlived > 1 ? 'Two claims after the heal.' : outlived > 0 ? 'Two claims until just after the heal.' : R.has(outlived) ? 'No overlap outlived a heal.' : null, tone(level === 5, outlived === 0)));
 		(a.sides || []).forEach((s, i) => {
 			if (i < 4)
-				out.push(tile('Longest outage, ' + s.side.replace(/,/g, ', '), seconds(s.longest_gap_s), 'The longest gap between successes on this side.'));
+				out.push(metricTile('Longest gap, ' + s.side.replace(/,/g, ', '), `availability.sides[${s.side}].longest_gap_s`, R.dur,
+					'The longest time without a success on this side.'));
 		});
-		if (S.recovery && (R.has(S.recovery.time_s) || R.has(w.acked)))
-			out.push(tile('Recovery time', seconds(S.recovery.time_s), R.has(S.recovery.goodput_after_per_s) && R.has(S.recovery.goodput_baseline_per_s) ?
-				'Goodput ' + R.rate(S.recovery.goodput_baseline_per_s) + ' before, ' + R.rate(S.recovery.goodput_after_per_s) + ' after.' :
-				R.has(S.recovery.time_s) ? 'From the heal until goodput is back at its baseline.' : null));
+		if (R.has(r.time_s) || (q.due && (S.faults || []).length))
+			out.push(metricTile('Recovery time', 'recovery.time_s', R.dur, R.has(r.goodput_after_per_s) && R.has(r.goodput_baseline_per_s) ?
+				'Goodput ' + R.rate(r.goodput_baseline_per_s) + ' before, ' + R.rate(r.goodput_after_per_s) + ' after.' :
+				'From the heal until goodput is back at its baseline.', tone(r.time_s === 'never', false)));
 		out.forEach(function (t) { $('tiles').appendChild(t); });
 		function fit() {
 			// as many columns as fit, in rows of nearly equal length

@@ -1,6 +1,6 @@
 // The tables below the timeline.
 (() => {
-	const S = R.S, L = R.L, { el, table, card, facts, term, value } = R, $ = id => document.getElementById(id);
+	const S = R.S, L = R.L, { el, table, card, facts, term, value, metric } = R, $ = id => document.getElementById(id);
 	const when = s => R.has(s) ? s.toFixed(3) + ' s' : '\u2013', us = t => R.has(t) ? when(t / 1e6) : '\u2013';
 	const pill = (verdict, label) => el('span', { class: 'pill ' + verdict }, R.icon(verdict), label || verdict);
 
@@ -62,7 +62,7 @@
 		if (!m.length && !kind)
 			return null;
 		const rate = (x, v) => !R.has(v) ? '\u2013' : x.metric === 'bytes' ? R.rate(v).replace(/\/s$/, 'B/s').replace(/(\d)B/, '$1 B') : R.rate(v);
-		const why = (S.unknown || {})['herd.kind'];
+		const why = R.whyUnknown('herd.kind');
 		const phases = (L.phase || []).filter(p => p && p.sectors && p.sectors.length);
 		const sentences = (h.evidence || []).concat(h.observations || []).map(e => typeof e === 'string' ? e : e && e.words && ((/^[a-z]+ /.test(e.words) ? e.words[0].toUpperCase() + e.words.slice(1) : e.words) + '.')).filter(Boolean);
 		const numbers = !m.length ? null : table([['Metric'], [term('baseline', 'Baseline'), 'n'], ['Peak', 'n'], [term('PBR', 'Peak / baseline'), 'n'], [term('Fano factor'), 'n'],
@@ -78,29 +78,43 @@
 	}
 
 	// --- statistics ---
-	const quantiles = q => q && ['p50', 'p90', 'p99', 'p999', 'max'].filter(k => R.has(q[k])).map(k => k + ' ' + R.dur(q[k] / 1e3)).join(' \u00b7 ');
+	const count = path => metric(path, R.count), time = path => metric(path, R.dur);
+	const quantiles = path => ['p50', 'p90', 'p95', 'p99', 'p999', 'max'].filter(k => R.has(R.get(path + '.' + k)))
+		.map(k => k.replace('p999', 'p99.9') + '\u00a0' + metric(path + '.' + k, R.ms)).join(' \u00b7 ');
+	// Formats a metric or, for one whose absence needs an explanation, the reason.
+	const explained = (path, format) => metric(path, format) || el('span', { class: 'mute' }, 'unknown: ' + (R.whyUnknown(path) || 'it was not measured'));
+	function requests() {
+		const q = S.requests || {};
+		return !R.has(q.due) ? null : card('Requests', facts([
+			['due', count('requests.due')], ['sent', count('requests.sent')], ['failed', count('requests.failed')],
+			['timed out', count('requests.timed_out')], ['not sent', count('requests.not_sent')], ['client stalled', q.stalled ? count('requests.stalled') : null],
+			['error rate', metric('requests.error_rate', R.ratio)], ['baseline error rate', metric('requests.baseline_error_rate', R.ratio)],
+			['highest error rate outside faults', explained('requests.failed_excess', R.ratio)],
+			[term('response time'), quantiles('latency.intended_ms')], [term('service time'), quantiles('latency.service_ms')],
+			['load generator lag', quantiles('latency.lateness_ms')]]));
+	}
 	function operations() {
-		const w = S.writes || {}, r = S.reads || {}, lat = S.latency || {};
-		const none = !w.attempted;
-		return !R.has(w.attempted) ? null : card('Operations', facts((none ? [] : [
-			['writes attempted', R.count(w.attempted)], ['acknowledged', R.count(w.acked)], ['failed', R.count(w.failed)],
-			[term('indeterminate'), R.count(w.unknown)], ['in the final read', R.has(w.final) ? R.count(w.final) : 'not read'],
-			[term('lost write', 'lost'), R.has(w.lost) ? R.count(w.lost) + (w.lost && w.acked ? '  (' + R.pct(w.lost, w.acked) + ' of acknowledged)' : '') : null],
+		const w = S.writes || {}, sets = R.has(w.set_acked);
+		return !w.attempted ? null : card('Writes and reads', facts([
+			['writes attempted', count('writes.attempted')], ['acknowledged', count('writes.acked')], ['failed', count('writes.failed')],
+			[term('indeterminate'), count('writes.unknown')], ['in the final reads', count('writes.final')],
+			[term('lost write', 'lost'), sets ? [explained('writes.lost', R.count), w.lost ? '  (' + R.pct(w.lost, w.set_acked) + ' of acknowledged)' : null] : null],
 			['lost writes were acknowledged', w.lost_window_s && R.has(w.lost_window_s[0]) ? 'from ' + when(w.lost_window_s[0]) + ' to ' + when(w.lost_window_s[1]) : null],
-			['lost by side', Object.keys(w.lost_by_side || {}).map(k => R.count(w.lost_by_side[k]) + ' at ' + k.replace(/,/g, ', ')).join('; ')],
-			['recovered (indeterminate, but present)', R.has(w.recovered) ? R.count(w.recovered) : null], ['unexpected (never attempted, but present)', R.has(w.unexpected) ? R.count(w.unexpected) : null],
-			['successful reads', R.has(r.ok) ? R.count(r.ok) : null],
-			['stale reads', R.has(r.stale) ? R.count(r.stale) + (r.stale ? ', at most ' + R.dur(r.max_staleness_s) + ' old' : '') : null],
-			['diverged replicas', R.has(w.diverged) ? (w.diverged ? 'yes' : 'no') : null]]).concat([
-			[term('response time'), quantiles(lat.intended_ms)], [term('service time'), quantiles(lat.service_ms)],
-			['load generator lag', quantiles(lat.lateness_ms)]])));
+			['lost by side', w.lost ? Object.keys(w.lost_by_side || {}).map(k => R.count(w.lost_by_side[k]) + ' at ' + k.replace(/,/g, ', ')).join('; ') : null],
+			['unreplicated (on only some replicas)', count('writes.unreplicated')], ['duplicated', count('writes.duplicated')],
+			['vanished (read, and gone later)', count('writes.vanished')], ['failed, but present', count('writes.failed_present')],
+			['recovered (indeterminate, but present)', count('writes.recovered')], ['unexpected (never attempted, but present)', count('writes.unexpected')],
+			['diverged replicas', metric('writes.diverged', v => v ? 'yes' : 'no')],
+			['successful reads', count('reads.ok')], ['stale reads', count('reads.stale')],
+			['maximum staleness', sets ? explained('reads.max_staleness_s', R.dur) : null]]));
 	}
 	function availability() {
-		const a = S.availability || {}, d = v => R.has(v) ? R.dur(v) : null, r = S.recovery || {};
-		const list = (a.sides || []).map(s => ['longest outage at ' + s.side.replace(/,/g, ', '), d(s.longest_gap_s)]).concat([
-			['failover time', d(a.t_elect_s)], ['old leader stepped down after', d(a.t_stepdown_s)], ['end of the old claim after the heal', d(a.old_claim_end_after_heal_s)],
-			['all nodes serving again after', d(a.first_ack_everywhere_s)], ['replicas converged after', d(a.replicas_equal_s)], ['heal to convergence', d(a.heal_tail_s)],
-			['goodput recovery time', d(r.time_s)],
+		const a = S.availability || {}, r = S.recovery || {};
+		const list = (a.sides || []).map(s => ['longest gap at ' + s.side.replace(/,/g, ', '), time(`availability.sides[${s.side}].longest_gap_s`)]).concat([
+			['failover time', time('availability.t_elect_s')], ['step-down time', time('availability.t_stepdown_s')],
+			['end of the old claim after the heal', time('availability.old_claim_end_after_heal_s')],
+			['all sides served again', time('availability.first_ack_everywhere_s')], ['end of the outage and the old claim', time('availability.heal_tail_s')],
+			['convergence time', time('availability.replicas_equal_s')], ['goodput recovery time', time('recovery.time_s')],
 			['goodput', R.has(r.goodput_baseline_per_s) ? R.rate(r.goodput_baseline_per_s) + ' before' + (R.has(r.goodput_after_per_s) ? ', ' + R.rate(r.goodput_after_per_s) + ' after' : '') : null]]);
 		return list.some(f => R.has(f[1])) ? card('Availability', facts(list)) : null;
 	}
@@ -145,6 +159,6 @@
 	}
 
 	const cards = list => list.filter(Boolean), cols = list => cards(list).length ? el('div', { class: 'cols' }, cards(list)) : null;
-	cards([].concat(checks(), herd(), clusterNodes(), cols([operations(), availability(), runDetails(), recorder()]), errors(), faultTables(), notes(), R.glossary()))
+	cards([].concat(checks(), herd(), clusterNodes(), cols([requests(), operations(), availability(), runDetails(), recorder()]), errors(), faultTables(), notes(), R.glossary()))
 		.forEach(n => $('tables').appendChild(n));
 })();
