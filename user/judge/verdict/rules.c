@@ -29,12 +29,12 @@ static const struct {
 	/* test: allowed_defaults_do_not_fail */
 	{.rule = "A default that `allow:` names, by its metric or by a group such as `split_brain`, does not count. If it is not met, it is reported as allowed."},
 	/* test: a_bound_decides_one_side */
-	{.rule = "If only a bound of a value is known, an expectation is decided if it is met by all values within the bound, or by none. `never` is longer than any time."},
+	{.rule = "If only a lower or an upper bound is known, an expectation is decided if all possible values meet it, or none does. `never` is longer than any time."},
 	/* test: nothing_was_observed */
 	{.rule = "A run that observed nothing passes, and reports that nothing was judged."},
 	{.heading = "Defaults", .lists_defaults = true},
 	/* test: defaults_fail_a_run_without_expectations */
-	{.rule = "No acknowledged write to a set is lost, and the set contains no value that was never written."},
+	{.rule = "No acknowledged write to a set is lost or duplicated, no value that was read disappears, and the replicas are equal at the end. The set contains no value that was never written, or whose write definitely failed."},
 	/* test: a_violated_check */
 	{.rule = "No check finds a violation."},
 	/* test: defaults_fail_a_run_without_expectations */
@@ -58,7 +58,7 @@ static const struct {
 	/* test: responses_that_become_slow */
 	{.rule = "While no fault is active, the median service time of a workload is not both ten times and 100 ms above its baseline for more than 10 s."},
 	/* test: requests_against_their_baseline */
-	{.rule = "The error rate is at most 1 percentage point higher than before the first fault. Requests that get no response during a fault do not count."},
+	{.rule = "The error rate is at most 1 %, also before the first fault. Errors and timeouts during a fault and in the 5 to 10 s after it do not count."},
 	/* test: a_server_that_exits */
 	{.rule = "No server exits unexpectedly, by a signal or with a non-zero status."},
 	{.heading = "What makes a result unknown"},
@@ -69,7 +69,7 @@ static const struct {
 	/* test: an_impaired_fault_never_passes */
 	{.rule = "A fault was not in effect for all of its window, or missed packets."},
 	/* test: a_weak_fault_explains_missing_damage */
-	{.rule = "After such a fault, only harm fails the run. An expectation that asks for damage, or is about the fault itself, is unknown."},
+	{.rule = "After such a fault, harm that was found still fails the run. An expectation that requires harm, or is about the fault itself, is unknown."},
 	/* test: each_workload_needs_a_success */
 	{.rule = "No write, no read or no request of some workload succeeded, or a check had no operations."},
 	/* test: two_leaders_without_a_client */
