@@ -81,4 +81,11 @@ holds slow "settle waits longer" '.verdict == "pass" and .writes.lost == 0'
 holds trickles "while writes still arrive, a loss is not proved" '.verdict == "unknown" and .bounds["writes.lost"] == "at most"'
 holds replica "it converges after TCP's next retransmission" '.availability.replicas_equal_s | . >= 0 and . < 6'
 holds replica "it is stale from the cut until then" '.reads.max_staleness_s - .availability.replicas_equal_s | . > 3 and . < 5'
+
+if /usr/bin/python3 -c 'import jsonschema' 2>/dev/null; then
+	is "the records are valid by the published schema" "all as expected" \
+		"$("$tap_root/tests/tools/events_check.py" "$tmp"/{replica,lost,counts}/events.jsonl 2>&1)"
+else
+	skip "the records are valid by the published schema" "no python3-jsonschema"
+fi
 finish
