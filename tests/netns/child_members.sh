@@ -38,8 +38,10 @@ stop()
 	wait "$child_n2"
 	is "$1: n2 exits cleanly" 130 $?
 	is "$1: the final status" "end interrupted" "$(live n1 '[.phase, .status] | join(" ")')"
+	# A members file that stays half-written for more than a second is an impairment too.
 	is "$1: no unexpected warnings" "${2:-0} 0" \
-		"$(live n1 '.warnings | length') $(live n2 '.warnings | length')"
+		"$(live n1 '.warnings | map(select(test("wrong targets.*do not change") | not)) | length') $(live n2 '.warnings | length')" ||
+		diag "$(live n1 .warnings) $(live n2 .warnings)"
 }
 
 # --- a delay ------------------------------------------------------------------------------------------

@@ -484,7 +484,8 @@ static void event_loop(struct run *run)
 		step_tracker__tick(run->steps, members_file(run), run->observer, now);
 		if (!run->e->until_stopped && now >= step_tracker__end(run->steps))
 			break;
-		if (!reconcile(run))
+		/* The faults that are due at the start do not wait for a scan of the host. */
+		if (next_tick && !reconcile(run))
 			return;
 		injector__tick(run->injector, now);
 		run_status__tick(run->status, now);
