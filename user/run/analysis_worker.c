@@ -45,13 +45,28 @@ struct analysis_worker {
 
 /* ---- in the worker process ---- */
 
+/* The record has no counters of an active fault yet, so the summary lists them as unknown. */
+static void add_counts(json_t *summary, const json_t *hits)
+{
+	json_t *unknown = json_object_get(summary, "unknown"), *v;
+	const char *path;
+	void *next;
+	size_t i;
+
+	json_array_foreach(json_object_get(summary, "faults"), i, v)
+		json_object_update(v, json_array_get(hits, i));
+	json_object_foreach_safe(unknown, next, path, v)
+		if (strstr(path, "].hits.") || strstr(path, "].edges"))
+			json_object_del(unknown, path);
+}
+
 /* @hits has the counts so far of each active fault, and null for the others. */
 static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 {
 	const struct experiment *e = a->e;
 	struct history *h = NULL;
 	struct error err = {0};
-	json_t *summary, *f;
+	json_t *summary;
 	size_t i;
 
 	if (history_reader__forked(a->reader, &err) < 0 ||
@@ -60,8 +75,7 @@ static int first_that_fires(const struct analysis_worker *a, const json_t *hits)
 		return UNREADABLE;
 	}
 	summary = judge__summary(h);
-	json_array_foreach(json_object_get(summary, "faults"), i, f)
-		json_object_update(f, json_array_get(hits, i));
+	add_counts(summary, hits);
 	for (i = 0; i < e->n_guards; i++)
 		if (verdict__evaluate(h, summary, e->guards[i].text, &err) == 1)
 			return (int)i;
