@@ -98,7 +98,7 @@ like "cluster: missing records are reported before the findings" 'class="banner"
 like "cluster: and come first in the table of nodes" '<tbody><tr><td class="id">worker-d</td><td[^>]*><b class="lv-error">none: it has not reported' "$page"
 like "cluster: the clock skew" 'Certain, with a clock skew of up to 42&nbsp;ms' "$page"
 shape no-roles 9 fail redis --no-roles
-shape no-workload 7 fail redis --no-workload
+shape no-workload 7 unknown redis --no-workload
 shape bare 4 unknown etcd --no-workload --no-roles
 shape no-final-read 12 unknown etcd --no-final
 like "no-final-read: an unknown metric has its reason" 'Lost writes</dt><dd class="v">unknown</dd><dd class="w">There was no final read' "$page"

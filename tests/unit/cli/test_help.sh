@@ -20,7 +20,7 @@ says "its range and default" "A duration from .* to .*Default: 10s" ready.within
 says "the systems, with their options" "^  etcd$" system
 says "and checks" "checks: register cas counter$" system
 says "what is inside a key" "^  snaplen +Maximum length captured per packet" observe.capture
-says "a metric" "^      Acknowledged writes that are missing" writes.lost
+says "a metric" "^      Acknowledged writes that are on no replica" writes.lost
 says "a group of metrics" "^  latency.intended_ms.p99 .ms.$" latency.intended
 says "the nearest key" "did you mean \`maxEndpoints\`" maxEndpoint
 says "the nearest key by its whole name" "did you mean \`lab.nodes\`" lab.node
