@@ -479,8 +479,6 @@ static void begin_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 	fs->active = true;
 	fs->started_ns = t_ns;
 	fs->hit = false;
-	if (!fs->counts_pending)
-		fs->before = fs->total;
 	fs->established = established__begin(tl->ctx, fs->i);
 	record_fault(tl, fs, "armed", t_ns);
 	journal__log(tl->ctx->journal, t_ns, "%s: armed", fs->f->name);
@@ -498,9 +496,8 @@ static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 	if (packets) {
 		timeline__read_counts(tl, fs->i);
 		/* After a stall, the counters may include the hits of later windows. */
-		fs->counts_pending = fs->next + 1 < fs->windows->n &&
-				     last_hit(tl, fs) >= fs->windows->v[fs->next + 1].start_ns;
-		packets = !fs->counts_pending;
+		packets = fs->next + 1 >= fs->windows->n ||
+			  last_hit(tl, fs) < fs->windows->v[fs->next + 1].start_ns;
 	} else {
 		check_process_hit(tl, fs, t_ns);
 		process_faults__end(tl->processes, fs->i);
@@ -508,6 +505,8 @@ static void clear_fault(struct timeline *tl, struct fault_state *fs, int64_t t_n
 	record_fault(tl, fs, "cleared", t_ns);
 	journal__log(tl->ctx->journal, t_ns, "%s: cleared%s%s", fs->f->name, packets ? ", " : "",
 		     packets ? timeline__changes(&fs->before, &fs->total, buf, sizeof(buf)) : "");
+	if (packets)
+		fs->before = fs->total;
 	established__end(TAKE_PTR(fs->established));
 	fs->active = false;
 	fs->cleared_ns = t_ns;

@@ -36,7 +36,6 @@ struct fault_state {
 	struct established *established;
 	int64_t loaded_ns[CHAOS_WINDOWS]; /* when the window of each slot reached the kernel */
 	struct window lapse;		  /* the last time in which it had no lease */
-	bool counts_pending; /* the hits of its last window will be logged with the next one's */
 };
 
 struct timeline;
