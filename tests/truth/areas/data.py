@@ -322,7 +322,15 @@ def unobserved(t):
 
 def out_of_order(t):
     """The samples assume that writes arrive in order, so they may miss one that is lacking for a while."""
-    return any(e['what'] == 'forget' or e.get('then') == 'discard' for e in t.s['script'])
+    return any(e['what'] == 'forget' or e.get('then') == 'discard' for e in t.s['script']) or hidden_by_retry(t)
+
+
+@fact
+def hidden_by_retry(t):
+    """A known limit: a replica may have a retried write from its first attempt, and lack ones acknowledged before it."""
+    retried = {k for k in acked(t) if len(adds(t)[k]) > 1}
+    early = [(e.node, acked(t)[k]) for e in t.entries('apply') if (k := (e.workload, e.value)) in retried and e.t < (adds(t)[k][-1].sent or 0)]
+    return any(node == n and start < ack < end and end - start > SAMPLING for n, ack in early for node, _, start, end in absences(t))
 
 
 def unread(t):
