@@ -41,6 +41,7 @@ spec:
       - {name: here, command: "test ${ip} = 127.0.0.1"}
       - {name: later, command: "false", sh: true, at: 8s}
       - {name: hangs, command: sleep 70, timeout: 70s}
+  allow: ["probes[later]", "probes[hangs]"] # they end without a verdict
   expect:
     - probes[page].failed in baseline == 0
     - probes[page].failed_in_row in fault cut >= 5

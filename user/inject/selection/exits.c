@@ -40,18 +40,17 @@ static bool same_service(const struct snapshot *s, enum selector_kind kind,
 	return kind == SELECTOR_UNIT && a->cgroup == b->cgroup;
 }
 
-static bool is_server(const struct snapshot *s, const struct selection_member *m,
-		      const struct discover_process *p)
+static bool is_server(const struct snapshot *s, enum selector_kind kind,
+		      const struct discover_match *m, const struct discover_process *p)
 {
 	const struct discover_netns *netns = DISCOVER_AT(s->netns, p->netns);
 	const struct discover_container *c = process__container(s, p);
-	const enum selector_kind kind = m->selector->kind;
 
 	if (p->kernel || (c && c->infra) ||
 	    (kind == SELECTOR_NETNS && netns && (netns->host || netns->self)))
 		return false;
-	for (size_t i = 0; i < m->match.n_processes; i++) {
-		const struct discover_process *o = &s->processes[m->match.processes[i]];
+	for (size_t i = 0; i < m->n_processes; i++) {
+		const struct discover_process *o = &s->processes[m->processes[i]];
 		const bool older = o->start < p->start || (o->start == p->start && o->pid < p->pid);
 
 		if (o->pid == p->ppid || (older && same_service(s, kind, p, o)))
@@ -68,39 +67,51 @@ static struct watched_server *find(const struct server_exits *x, pid_t pid)
 	return NULL;
 }
 
-static void add_servers(struct server_exits *x, const struct selection *sel,
-			const struct selection_member *m)
+static void add_servers(struct server_exits *x, const struct snapshot *s,
+			const struct selector *selector, const char *endpoint)
 {
-	for (size_t i = 0; i < m->match.n_processes && x->n < SERVERS_MAX; i++) {
-		const struct discover_process *p = &sel->snapshot.processes[m->match.processes[i]];
+	_cleanup_(discover_match__reset) struct discover_match m = {0};
+	struct error err = {0};
+
+	if (discover__match(s, selector->query, &m, &err))
+		return;
+	for (size_t i = 0; i < m.n_processes && x->n < SERVERS_MAX; i++) {
+		const struct discover_process *p = &s->processes[m.processes[i]];
 		struct watched_server *w;
 
-		if (find(x, p->pid) || !is_server(&sel->snapshot, m, p))
+		if (find(x, p->pid) || !is_server(s, selector->kind, &m, p))
 			continue;
 		w = ARRAY_ADD(x->v, x->n);
-		*w = (struct watched_server){.pid = p->pid,
-					     .start = p->start,
-					     .endpoint = sel->e->endpoints[m->endpoint].name};
+		*w = (struct watched_server){.pid = p->pid, .start = p->start, .endpoint = endpoint};
 		memcpy(w->comm, p->comm, sizeof(w->comm));
 	}
 }
 
+static bool has_servers(const struct selector *s)
+{
+	return s->query && (s->kind == SELECTOR_PROCESS || s->kind == SELECTOR_CGROUP ||
+			    s->kind == SELECTOR_UNIT || s->kind == SELECTOR_CONTAINER ||
+			    s->kind == SELECTOR_NETNS);
+}
+
 struct server_exits *server_exits__new(const struct selection *sel, struct journal *journal)
 {
+	/* The selection has no snapshot if it needs none, as for namespaces with a name. */
+	_cleanup_(snapshot__reset) struct snapshot own = {0};
+	const struct snapshot *s = sel->needs_snapshot ? &sel->snapshot : NULL;
 	struct server_exits x = {.journal = journal}, *ret;
+	struct error err = {0};
 
-	for (size_t i = 0; i < sel->n; i++)
-		switch (sel->v[i].selector->kind) {
-		case SELECTOR_PROCESS:
-		case SELECTOR_CGROUP:
-		case SELECTOR_UNIT:
-		case SELECTOR_CONTAINER:
-		case SELECTOR_NETNS:
-			add_servers(&x, sel, &sel->v[i]);
+	for (size_t i = 0; i < sel->n && journal__dir(journal); i++) {
+		const struct selection_member *m = &sel->v[i];
+
+		if (!has_servers(m->selector))
+			continue;
+		if (!s && snapshot__take("", &own, &err))
 			break;
-		default:
-			break;
-		}
+		s = s ?: &own;
+		add_servers(&x, s, m->selector, sel->e->endpoints[m->endpoint].name);
+	}
 	if (!x.n)
 		return NULL;
 	ret = xmalloc(sizeof(*ret));

@@ -16,7 +16,7 @@ struct journal;
 struct selection;
 struct server_exits;
 
-/* Returns NULL if @sel has no servers. The other functions accept NULL. */
+/* Returns NULL if @sel has no servers or nothing is recorded. The other functions accept NULL. */
 struct server_exits *server_exits__new(const struct selection *sel, struct journal *journal);
 void server_exits__free(struct server_exits *x);
 
