@@ -13,7 +13,7 @@ struct inject_context {
 	struct lab *lab; /* or NULL */
 	const struct step_time *step_times;
 	struct plan *plan;
-	struct dataplane *dp; /* NULL unless attached */
+	struct dataplane *dp;	    /* NULL unless attached */
 	struct server_exits *exits; /* or NULL */
 	struct injector_hooks hooks;
 	struct impairments *impairments;

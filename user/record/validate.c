@@ -228,8 +228,7 @@ bool validate__object(struct validation *v, const struct field_spec *fields, jso
 	const char *key;
 	void *next;
 
-	json_object_foreach_safe(o, next, key, item)
-	{
+	json_object_foreach_safe(o, next, key, item) {
 		const struct field_spec *f = field__find(fields, hint, key);
 		struct event_value x = event_value__of(item);
 

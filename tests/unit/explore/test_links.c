@@ -122,9 +122,9 @@ static json_t *sweep(const char *trial, const char *control, bool last_tested)
 	static const struct saw usual = {"usual", 20, "ok", 1, false, "", 1};
 	_cleanup_(cleanup_history) struct history *h = record(&usual);
 	json_auto_t *t = json_loads(trial, 0, NULL), *c = json_loads(control, 0, NULL);
-	json_t *link = json_pack("{s:s,s:s,s:[o,o]}", "from", "web", "to", "db", "faults",
-				 link__judge(h, t, c),
-				 last_tested ? link__judge(h, t, c) : link__not_tested("reset", "why"));
+	json_t *link = json_pack(
+		"{s:s,s:s,s:[o,o]}", "from", "web", "to", "db", "faults", link__judge(h, t, c),
+		last_tested ? link__judge(h, t, c) : link__not_tested("reset", "why"));
 	json_t *summary = json_pack("{s:[o]}", "links", link);
 
 	link__aggregate(link);
@@ -135,10 +135,10 @@ static json_t *sweep(const char *trial, const char *control, bool last_tested)
 static void sweeps_use_the_verdicts_of_their_runs(void **state)
 {
 #define PASS "{\"verdict\":\"pass\"}"
-#define EXIT                                                                            \
+#define EXIT                                                                                 \
 	"{\"verdict\":\"pass\",\"servers\":{\"exits\":[{\"node\":\"web\",\"command\":\"w\"," \
 	"\"status\":\"exit status 0\",\"at_s\":3}]}}"
-#define LOST                                                                      \
+#define LOST                                                                  \
 	"{\"verdict\":\"fail\",\"defaults\":[{\"expr\":\"writes.lost == 0\"," \
 	"\"verdict\":\"fail\",\"found\":\"7\"}]}"
 	static const struct {

@@ -306,7 +306,8 @@ static void judge_run(json_t *o, const json_t *summary, const json_t *control)
 {
 	const json_t *failed = first_with(summary, control, VERDICT_FAIL);
 	const json_t *reasons = json_object_get(summary, "verdict_reasons");
-	_cleanup_free_ char *reason = xasprintf("%s, found %s", json__text(failed, "expr", ""), json__text(failed, "found", ""));
+	_cleanup_free_ char *reason = xasprintf("%s, found %s", json__text(failed, "expr", ""),
+						json__text(failed, "found", ""));
 
 	if (failed)
 		set_verdict(o, VERDICT_FAIL, reason);

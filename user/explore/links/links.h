@@ -86,6 +86,7 @@ void link__aggregate(json_t *link);
  * "expectations", "defaults", "findings", "verdict" and "verdict_reasons" of @summary, which has
  * "links". @control is the summary of the run without faults.
  */
-void links__decide(json_t *summary, const json_t *control, const json_t *expect, const json_t *allow);
+void links__decide(json_t *summary, const json_t *control, const json_t *expect,
+		   const json_t *allow);
 
 #endif

@@ -39,7 +39,8 @@ void link__aggregate(json_t *link)
 		const enum link_impact impact = impact_of(f);
 
 		json_object_set(link, json__text(f, "fault", ""),
-				impact == IMPACT_UNKNOWN ? json_null() : json_object_get(f, "user"));
+				impact == IMPACT_UNKNOWN ? json_null()
+							 : json_object_get(f, "user"));
 		killed += json_array_size(json_object_get(f, "killed"));
 		failed |= summary__verdict(f) == VERDICT_FAIL;
 		passed &= summary__verdict(f) == VERDICT_PASS;

@@ -82,7 +82,8 @@ static bool find_failed(const json_t *list, struct trial_result *s)
 	json_array_foreach(list, i, x) {
 		const char *expr = json__text(x, "expr", "?");
 
-		if (summary__verdict(x) != VERDICT_FAIL || is_availability(expr) != s->availability_only)
+		if (summary__verdict(x) != VERDICT_FAIL ||
+		    is_availability(expr) != s->availability_only)
 			continue;
 		snprintf(s->reason, sizeof(s->reason), "%s, found %s", expr,
 			 json__text(x, "found", "?"));

@@ -151,8 +151,8 @@ int trials__wait(struct trials *t, size_t *ret_id, struct error *err)
 			(!t->log.v[res.id].trial.n && result.verdict == RESULT_UNKNOWN) ||
 			(!res.id && result.availability_only);
 		/* No request succeeded before the fault, so the clients need a longer warm-up. */
-		if ((result.verdict != RESULT_FAIL || result.availability_only) && result.no_baseline &&
-		    t->warmup_ns < WARMUP_MAX_NS) {
+		if ((result.verdict != RESULT_FAIL || result.availability_only) &&
+		    result.no_baseline && t->warmup_ns < WARMUP_MAX_NS) {
 			t->warmup_ns += WARMUP_STEP_NS;
 			retry = true;
 		}

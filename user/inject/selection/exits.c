@@ -82,7 +82,8 @@ static void add_servers(struct server_exits *x, const struct snapshot *s,
 		if (find(x, p->pid) || !is_server(s, selector->kind, &m, p))
 			continue;
 		w = ARRAY_ADD(x->v, x->n);
-		*w = (struct watched_server){.pid = p->pid, .start = p->start, .endpoint = endpoint};
+		*w = (struct watched_server){
+			.pid = p->pid, .start = p->start, .endpoint = endpoint};
 		memcpy(w->comm, p->comm, sizeof(w->comm));
 	}
 }
@@ -141,8 +142,8 @@ static void record(struct server_exits *x, struct watched_server *w, int status)
 
 	fields__string(o, "command", w->comm);
 	fields__exit_status(o, status);
-	journal__event(x->journal, EVENT_SERVER_EXIT, w->gone ? w->gone_ns : journal__now(x->journal),
-		       o);
+	journal__event(x->journal, EVENT_SERVER_EXIT,
+		       w->gone ? w->gone_ns : journal__now(x->journal), o);
 	w->pid = 0;
 }
 

@@ -25,7 +25,7 @@ struct evidence {
 	 */
 	bool optional;
 	bool to_fail; /* without it, a default cannot fail either */
-	bool final; /* it exists only when the run has ended, so no guard can use it */
+	bool final;   /* it exists only when the run has ended, so no guard can use it */
 
 	/* In the experiment: whether a run can provide it, and the reason if it cannot. */
 	bool (*possible)(const struct expect_names *x);
@@ -35,8 +35,9 @@ struct evidence {
 extern const struct evidence need_workloads, need_checked_workloads, need_sets, need_final_reads,
 	need_final_state, need_replicas, need_whole_record, need_reads, need_set_reads,
 	need_lost_writes, need_requests, need_faults, need_roles, need_role_samples, need_rivals,
-	need_no_gaps, need_written_claimants, need_lab, need_probes, need_probe_results, need_probe_start, need_probe_response, need_vrrp,
-	need_check_result, need_other_than_set, need_counters, need_herd_workload, need_herd_load;
+	need_no_gaps, need_written_claimants, need_lab, need_probes, need_probe_results,
+	need_probe_start, need_probe_response, need_vrrp, need_check_result, need_other_than_set,
+	need_counters, need_herd_workload, need_herd_load;
 
 /* Returns the first of the at most @n conditions in @needs that does not hold at @at, or NULL. */
 const struct evidence *evidence__missing(const struct evidence *const *needs, size_t n,

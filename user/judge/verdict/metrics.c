@@ -1395,7 +1395,8 @@ const struct metric metric_table[] = {
 	{LINK("killed"), .help = "Servers that exited after a fault on the link had begun.",
 	 .worse = WORSE_HIGHER, .by_default = "== 0"},
 	{LINK("verdict"), .unit = UNIT_STRING, .choices = CHOICES("pass", "fail"), .good = "pass",
-	 .help = "The worst verdict of the runs with a fault on the link.", .by_default = "== pass"},
+	 .help = "The worst verdict of the runs with a fault on the link.",
+	 .by_default = "== pass"},
 
 	{RECORDER("events", recorded_events), .help = "Events that were recorded.", .label = true},
 	{RECORDER("lost_events", lost_events),

@@ -433,7 +433,7 @@ void metric__each(const struct metric *m, const json_t *summary, metric_value_fn
 bool metric__is_performance(const struct metric *m)
 {
 	static const char *const groups[] = {"availability", "requests", "latency",
-					     "recovery", "herd", "traffic"};
+					     "recovery",     "herd",	 "traffic"};
 	struct metric_step steps[METRIC_STEPS_MAX];
 
 	metric__steps(m, steps);

@@ -133,8 +133,8 @@ static void no_response_proves_no_violation(void **state)
 		bool cut; /* from 2 s to 8 s */
 		const char *verdict;
 	} cases[] = {
-		{"tttt", false, "unknown"},    {"+ttt+", false, "fail"},
-		{"++tttt+", true, "unknown"},  {"++wtwtw+", true, "fail"},
+		{"tttt", false, "unknown"},	     {"+ttt+", false, "fail"},
+		{"++tttt+", true, "unknown"},	     {"++wtwtw+", true, "fail"},
 		{"++ttttttttttttttt", true, "fail"}, {"++tt+", true, "pass"},
 	};
 
@@ -152,12 +152,13 @@ static void no_response_proves_no_violation(void **state)
 			ev__cleared(&e, "cut", 8000, 5);
 		}
 		for (const char *c = cases[i].results; *c; c++)
-			ev__line(&e,
-				 "{\"t_ns\":%d000000000,\"type\":\"probe\",\"probe\":\"a\",\"good\":%s}",
-				 (int)(c - cases[i].results) + 1,
-				 *c == '+'   ? "true"
-				 : *c == 't' ? "false,\"cause\":\"timeout\",\"error\":\"e\""
-					     : "false,\"cause\":\"wrong_response\",\"error\":\"e\"");
+			ev__line(
+				&e,
+				"{\"t_ns\":%d000000000,\"type\":\"probe\",\"probe\":\"a\",\"good\":%s}",
+				(int)(c - cases[i].results) + 1,
+				*c == '+'   ? "true"
+				: *c == 't' ? "false,\"cause\":\"timeout\",\"error\":\"e\""
+					    : "false,\"cause\":\"wrong_response\",\"error\":\"e\"");
 		s = ev__complete(&e, 30000);
 		assert_default(s, "probes[a].verdict == pass", cases[i].verdict);
 		assert_word_at(s, "verdict", cases[i].verdict);
