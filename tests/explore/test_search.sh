@@ -27,4 +27,5 @@ like "the minimal experiment isolates the leader" 'partition: .*role: leader' "$
 is "minimal.yaml reproduces it" 1 $? || diag "$(cat "$tmp/said")"
 wait
 is "nothing is found in the correct store" 0 "$(cat "$tmp/sound.status")" || diag "$(cat "$tmp/sound.said")"
+is "followers that refuse reads and writes cause no errors" true "$(jq '.requests.error_rate < 0.3' "$tmp/sound/trials/0/summary.json")"
 finish

@@ -228,10 +228,14 @@ static json_t *first_unmet(const json_t *obj)
 	const json_t *list = json_object_get(kube__status(obj, "summary"), "not_passed"),
 		     *x = json_array_get(list, 0);
 	const char *expr = json__text(x, "expr", NULL), *reason = json__text(x, "reason", NULL);
+	const char *verdict = json_string_value(kube__status(obj, "verdict")) ?: "pass";
+	json_t *headline = json_object_get(kube__status(obj, "summary"), "headline");
 	size_t n = json_array_size(list);
 
-	if (!expr && strcmp(json_string_value(kube__status(obj, "verdict")) ?: "pass", "pass") != 0)
-		return json_incref(json_object_get(kube__status(obj, "summary"), "headline"));
+	/* An expectation that is only unknown does not explain why a run failed. */
+	if (headline && strcmp(verdict, "pass") != 0 &&
+	    (!expr || strcmp(json__text(x, "verdict", verdict), verdict) != 0))
+		return json_incref(headline);
 	if (!expr)
 		return NULL;
 	return json_sprintf(n > 1 ? "%s: %s, and %zu more" : "%s: %s", expr,

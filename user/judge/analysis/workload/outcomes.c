@@ -5,7 +5,8 @@
  * Every system words the refusal of a replica differently, so replicas are recognized by what they
  * do: while another node accepts writes, this one responds with an error to all of them. It does so
  * from the start of the run, or from some time after a fault until the end or another failover. A
- * node that accepts some writes and refuses others is no replica.
+ * node that accepts some writes and refuses others is no replica. In some systems only the leader
+ * serves reads, so a replica that has not served them may refuse them too.
  */
 #include "judge/analysis/workload/outcomes.h"
 #include "judge/analysis/intervals.h"
@@ -22,6 +23,8 @@
 #define RECENT_NS (2 * NS_PER_S)
 #define RECENT_WRITES 20
 #define LEAD_MARGIN_NS (100 * NS_PER_MS)
+/* This many reads may be in flight when a leader steps down. */
+#define READS_IN_FLIGHT 4
 /* Response times vary by this much on any host. */
 #define JITTER_NS (2 * NS_PER_MS)
 
@@ -30,6 +33,8 @@ struct site {
 	bool acked;		 /* it has had a write acknowledged */
 	int64_t refusing_ns;	 /* its first refused write since the last acknowledged one */
 	struct windows replica;	 /* when its server was a replica */
+	int64_t reads_pending;	 /* served since its last refused write */
+	int64_t replica_reads;	 /* served between two refused writes */
 	int64_t last_failure_ns; /* when a request that was sent last failed */
 };
 
@@ -61,9 +66,9 @@ static struct site *site_of(const struct classifier *c, const struct history_op 
 }
 
 /* Records of earlier versions have CAUSE_OTHER for the error messages of servers. */
-static bool is_refused_write(const struct history_op *o)
+static bool is_refused(const struct history_op *o, enum op_kind kind)
 {
-	return o->kind == OP_ADD && (o->cause == CAUSE_ERROR_RESPONSE || o->cause == CAUSE_OTHER);
+	return o->kind == kind && (o->cause == CAUSE_ERROR_RESPONSE || o->cause == CAUSE_OTHER);
 }
 
 static bool follows_fault(const struct timing *t, int64_t at)
@@ -80,7 +85,8 @@ static void end_refusals(const struct timing *t, struct site *s, int64_t until)
 		return;
 	if (!s->acked || (t->faults.n && s->refusing_ns >= t->first_fault_ns &&
 			  (until == INT64_MAX || follows_fault(t, until))))
-		*ARRAY_ADD(s->replica.v, s->replica.n) = (struct window){s->refusing_ns, until};
+		*ARRAY_ADD(s->replica.v, s->replica.n) =
+			(struct window){s->acked ? s->refusing_ns : -HISTORY_T_MAX, until};
 	s->refusing_ns = HISTORY_NONE;
 }
 
@@ -94,8 +100,14 @@ static void find_replicas(struct classifier *c)
 		const struct history_op o = history__op(c->h, i);
 		struct site *s = site_of(c, &o);
 
-		if (is_refused_write(&o) && s->refusing_ns == HISTORY_NONE)
-			s->refusing_ns = o.return_ns;
+		s->reads_pending += o.kind == OP_READ && o.outcome == OP_OK;
+		if (is_refused(&o, OP_ADD)) {
+			if (s->refusing_ns == HISTORY_NONE)
+				s->refusing_ns = o.return_ns;
+			else
+				s->replica_reads += s->reads_pending;
+			s->reads_pending = 0;
+		}
 		if (o.kind != OP_ADD || o.outcome != OP_OK)
 			continue;
 		end_refusals(c->t, s, o.return_ns);
@@ -115,8 +127,11 @@ static bool is_declined(const struct classifier *c, const struct history_op *o)
 	const struct writer *w = &c->writers[o->workload];
 	const size_t i = windows__after(replica, o->return_ns);
 	const int64_t last = w->node == o->node ? w->elsewhere_ns : w->last_ns;
+	const bool refused =
+		is_refused(o, OP_ADD) ||
+		(is_refused(o, OP_READ) && site_of(c, o)->replica_reads <= READS_IN_FLIGHT);
 
-	if (!is_refused_write(o) || i == replica->n || replica->v[i].start_ns > o->return_ns)
+	if (!refused || i == replica->n || replica->v[i].start_ns > o->return_ns)
 		return false;
 	/* All clients of this workload use replicas, and another workload uses the primary. */
 	if (!w->acks)
