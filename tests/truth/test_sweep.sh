@@ -6,4 +6,4 @@
 . "$(dirname "$0")/../lib/tap.sh"
 need_root
 
-exec "$tap_root/tests/truth/run.py" --real --family sweep --seeds 0..3 --jobs 4 --gate
+exec "$tap_root/tests/truth/run.py" --real --family sweep --seeds 0..4 --jobs 5 --gate

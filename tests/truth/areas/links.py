@@ -10,6 +10,7 @@ CALLERS = [
     {'timeout': 60, 'attempts': 1, 'then': 'error'},
     {'timeout': 0.2, 'attempts': 3, 'then': 'error'},
     {'timeout': 0.2, 'attempts': 1, 'then': 'stuck'},
+    {'timeout': 0.2, 'attempts': 1, 'then': 'exit'},
 ]
 
 
@@ -43,7 +44,7 @@ def waits(c):
 
 
 def on_failure(c, fallback):
-    return {'fallback': fallback, 'error': 'errors', 'stuck': 'never came back'}[c['then']]
+    return {'fallback': fallback, 'error': 'errors', 'stuck': 'never came back', 'exit': 'never came back'}[c['then']]
 
 
 @link_metric('cut')
@@ -73,17 +74,18 @@ def _(c):
 
 @link_metric('recovers')
 def _(c):
-    return c['then'] != 'stuck'
+    return c['then'] not in ('stuck', 'exit')
 
 
 @link_metric('killed')
-def _(_):
-    return 0
+def _(c):
+    """Each of the three faults has a run of its own, with new servers."""
+    return 3 if c['then'] == 'exit' else 0
 
 
 @link_metric('verdict')
 def _(c):
-    return 'fail' if c['then'] == 'stuck' else 'pass'
+    return 'fail' if c['then'] in ('stuck', 'exit') else 'pass'
 
 
 @link_metric('retries')

@@ -158,7 +158,9 @@ json_t *links__find(const struct history *h, const char *user)
 /* Duration of the baseline before the first fault. */
 #define BASELINE_NS (2 * NS_PER_S)
 /* With exponential backoff, TCP may retransmit only after as long again as the partition lasted. */
-#define RECOVERY_NS(hold_ns) ((hold_ns) + 2 * NS_PER_S)
+#define BACKOFF_NS(hold_ns) ((hold_ns) + 2 * NS_PER_S)
+/* A run needs more than 5 s after the heal to say that a service never recovered. */
+#define RECOVERY_MIN_NS (5500 * NS_PER_MS)
 #define DELAY "200ms"
 
 /* Those from which connections recover at once come first, since the services may be shared. */
@@ -212,10 +214,13 @@ char *link__faults(const json_t *link, size_t i, int64_t hold_ns)
 
 int64_t link__duration(int64_t hold_ns)
 {
-	return BASELINE_NS + hold_ns + RECOVERY_NS(hold_ns);
+	const int64_t recovery_ns = BACKOFF_NS(hold_ns);
+
+	return BASELINE_NS + hold_ns +
+	       (recovery_ns > RECOVERY_MIN_NS ? recovery_ns : RECOVERY_MIN_NS);
 }
 
 int64_t link__timeout(int64_t hold_ns)
 {
-	return hold_ns + RECOVERY_NS(hold_ns);
+	return hold_ns + BACKOFF_NS(hold_ns);
 }
