@@ -89,7 +89,8 @@ check "every event conforms to the schema" jq -s -e 'all(.[];
 
 # ---- a workload ----
 
-rec_up -w etcd,2379,127.0.0.1,127.0.0.2,127.0.0.3 -c 6 -r 200 -R 0.1
+# A backlog at the end counts as failed, so there are enough clients for a slow etcd.
+rec_up -w etcd,2379,127.0.0.1,127.0.0.2,127.0.0.3 -c 48 -r 200 -R 0.1
 is "clients start" 0 $?
 sleep 5 # the duration of the workload
 check "final reads agree" rec_send final '^final 0$' 20

@@ -179,7 +179,8 @@ start store 6s "store: {run: 'python3 $tmp/store.py', ready: {tcp: 8080, within:
     again: {sh: true, run: 'while :; do python3 $tmp/store.py 3; done', ready: {tcp: 8080, within: 20s}}, $c" \
 	"workloads: [$(use right-set set), $(use right-register register), $(use right-cas cas), $(use right-counter counter),
     $(use right-queue queue), $(use right-lock lock), $(use invents set), $(use empty set again), $(use stale register),
-    $(use swaps cas), $(use miscounts counter), $(use loses queue), $(use twice queue), $(use shares lock)]"
+    $(use swaps cas), $(use miscounts counter), $(use loses queue), $(use twice queue), $(use shares lock)]" \
+	'  allow: [requests.failed] # how many fail while one store restarts depends on the host'
 wait
 verdict sound pass ""
 verdict half fail "requests.failed_excess <= 1%"
