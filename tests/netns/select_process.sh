@@ -197,9 +197,10 @@ wait_until 10 is_blocked 7001
 kill "$a_pid"
 wait_gone 20 "$run"
 wait "$run"
-is "a run without the limit exits with 0" 0 $?
+is "a run without the limit completes, and fails because its server was killed" "1 complete 1" \
+	"$? $(jq -r '"\(.status) \(.servers.crashed)"' "$tmp/run2/summary.json")"
 check "the member that left is in the record" grep -q '"type":"member".*"event":"left".*"what":"'$a'"' "$tmp/run2/events.jsonl"
-check "which can be read again" "$CHAOS" report "$tmp/run2"
+like "which can be read again" "exited unexpectedly on web" "$("$CHAOS" report "$tmp/run2")"
 
 # --- chaos is killed ---------------------------------------------------------------------------------------
 
