@@ -94,8 +94,7 @@ void object_cache__end_list(struct object_cache *t)
 	json_t *uid;
 	void *tmp;
 
-	json_object_foreach_safe(t->known, tmp, key, uid)
-	{
+	json_object_foreach_safe(t->known, tmp, key, uid) {
 		_cleanup_free_ char *name = NULL;
 		json_auto_t *was = NULL;
 
