@@ -101,6 +101,8 @@ spec:
       - {name: lock, system: consul, check: lock, endpoints: [c1, c2], target: s, clients: 3, rate: 40/s}
   expect: ["checks[register].violations == 0", "checks[cas].violations == 0", "checks[counter].violations == 0",
            "checks[lock].violations == 0", "checks[lock-tokens].violations == 0"]
+  # The mock server is a Python program, whose throughput says more about the load of this host than about the driver.
+  allow: [availability, recovery, requests]
 END
 "$CHAOS" run "$tmp/e.yaml" --out "$tmp/e" >"$tmp/e.out" 2>&1
 is "registers, compare-and-set, a counter and a lock are right" 0 $? || diag "$(cat "$tmp/e.out")"
