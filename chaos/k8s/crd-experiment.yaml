@@ -511,6 +511,7 @@ spec:
                                 description: Pods with all these fields. Only in a cluster.
                             type: object
                             description: "Kubernetes or podman pods, including those that start later."
+                        pattern: "[:.]"
                         x-kubernetes-preserve-unknown-fields: true
                         description: "Selector, or list of selectors, to exclude."
                       pick:
@@ -528,9 +529,10 @@ spec:
                         pattern: "^(all|one|fixed|fixed-percent|random-max-percent)$"
                         x-kubernetes-preserve-unknown-fields: true
                         description: "Selects a subset of the pods. It is sampled at the start, so pods that start later are excluded."
+                    pattern: "[:.]"
                     x-kubernetes-preserve-unknown-fields: true
                   type: object
-                  description: "Named targets for faults, probes and workloads. Each is a selector or a list of selectors."
+                  description: "Named targets for faults, probes and workloads. Each is a selector or a list of selectors. A selector is a mapping, or a string as on the command line, such as compose:shop/web."
                 systems:
                   minItems: 1
                   maxItems: 4096
@@ -2898,7 +2900,7 @@ spec:
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Endpoints from which the probe runs. Defaults to the network namespace of chaos.
+                            description: "Endpoints from which the probe runs. Defaults to this machine or, if the request names a lab node, to one more node, `client`."
                           http:
                             properties:
                               url: {minLength: 1, type: string, description: Request URL.}
@@ -3011,7 +3013,7 @@ spec:
                             maxItems: 4096
                             minLength: 1
                             x-kubernetes-preserve-unknown-fields: true
-                            description: Endpoints in which the clients run. Each client uses the server there.
+                            description: "Endpoints in which the clients run. Each client uses the server there, unless `target` or `url` names another. Defaults to this machine, or in a lab to one more node, `client`. Required in a cluster."
                           target:
                             minLength: 1
                             type: string
@@ -3190,7 +3192,7 @@ spec:
                             maximum: 1000000
                             x-kubernetes-preserve-unknown-fields: true
                             description: "With http: the values of ${key}."
-                        required: [name, system, endpoints]
+                        required: [name, system]
                         type: object
                       type: array
                       description: "Client workloads, whose history of operations is recorded and checked."

@@ -47,7 +47,8 @@ static json_t *describe(const struct experiment *e, const struct plan *p, const 
 	json_t *endpoints = json_array(), *faults = json_array(), *exempt = json_array();
 
 	for (size_t i = 0; i < e->n_endpoints; i++)
-		json_array_append_new(endpoints, check_members__json(p, i));
+		if (e->endpoints[i].n_selectors)
+			json_array_append_new(endpoints, check_members__json(p, i));
 	for (size_t i = 0; i < e->n_faults; i++)
 		json_array_append_new(faults, fault_json(p, i, idle));
 	for (size_t i = 0; i < p->dp.n_exempts; i++)

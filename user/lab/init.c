@@ -7,6 +7,7 @@
 #include "lib/os/environment.h"
 #include "lib/os/process.h"
 #include "lib/os/privilege.h"
+#include "lib/os/resolver.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -112,6 +113,7 @@ static _Noreturn void command_main(const char *dir, const struct as_user *as,
 		fail(fds[INIT_FD_STATUS], SPAWN_SECCOMP);
 	if (setns(fds[INIT_FD_NETNS], CLONE_NEWNET))
 		fail(fds[INIT_FD_STATUS], SPAWN_NETNS);
+	resolver__enter(fds[INIT_FD_NETNS]);
 	mount_proc();
 	if (as->set) {
 		if (!switch_user(as))

@@ -14,8 +14,10 @@
 #include "lab/procs.h"
 #include "lib/cleanup.h"
 #include "lib/clock.h"
+#include "lib/os/resolver.h"
 #include "lib/os/wait.h"
 #include "lib/os/worker.h"
+#include "lib/text.h"
 #include "lib/units.h"
 #include "systems/transport/http.h"
 #include "systems/transport/sock.h"
@@ -537,6 +539,17 @@ static int open_events(struct lab *lab, struct error *err)
 	return 0;
 }
 
+/* The init must be started afterwards, because it inherits the names. */
+static void define_names(const struct lab *lab)
+{
+	_cleanup_(cleanup_text) struct text hosts = {0};
+
+	for (size_t i = 0; i < lab->e->n_nodes; i++)
+		text__add(&hosts, "%s %s\n", lab->nodes->v[i].ip, lab->e->nodes[i].name);
+	for (size_t i = 0; i < lab->e->n_nodes; i++)
+		resolver__add_hosts(lab->nodes->v[i].netns, hosts.v);
+}
+
 static int setup(struct lab *lab, struct error *err)
 {
 	int r = lab_nodes__expand_all(lab->nodes, err);
@@ -558,6 +571,7 @@ static int setup(struct lab *lab, struct error *err)
 				err);
 	if (r)
 		return r;
+	define_names(lab);
 	r = pidns__create(&lab->pidns, err);
 	if (r)
 		return r;
@@ -577,8 +591,10 @@ static void teardown(struct lab *lab, bool keep_files)
 	safe_close(lab->epoll);
 	safe_close(lab->event);
 	safe_close(lab->bridge_netns);
-	for (size_t i = 0; i < lab->e->n_nodes; i++)
+	for (size_t i = 0; i < lab->e->n_nodes; i++) {
+		resolver__forget(lab->nodes->v[i].netns);
 		safe_close(lab->nodes->v[i].netns);
+	}
 	lab_files__remove(lab->nodes, keep_files);
 	lab_nodes__free(lab->nodes);
 	free(lab);

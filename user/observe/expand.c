@@ -7,16 +7,38 @@
 
 #include <string.h>
 
-const char *instance__lookup(const char *name, void *arg)
+static const char *lookup(const struct instance *p, const char *name, struct error *err)
 {
-	const struct instance *p = arg;
+	const char *dot = strrchr(name, '.');
 	const char *value = p->lab ? lab__lookup(p->lab, p->name, name) : NULL;
 
 	if (value)
 		return value;
 	if (!strcmp(name, "ip"))
 		return p->ip;
+	if (dot && !strcmp(dot, ".ip") && p->set) {
+		_cleanup_free_ char *endpoint = xstrndup(name, (size_t)(dot - name));
+
+		return instance__address_of(p, endpoint, err);
+	}
 	return !strcmp(name, "node") ? p->name : NULL;
+}
+
+const char *instance__lookup(const char *name, void *instance)
+{
+	return lookup(instance, name, NULL);
+}
+
+struct instance_expansion {
+	const struct instance *instance;
+	struct error why; /* an endpoint has no address */
+};
+
+static const char *lookup_with_reason(const char *name, void *arg)
+{
+	struct instance_expansion *x = arg;
+
+	return lookup(x->instance, name, &x->why);
 }
 
 const struct custom_system *custom_system__find(const struct experiment *e, const char *name)
@@ -29,9 +51,14 @@ const struct custom_system *custom_system__find(const struct experiment *e, cons
 
 char *instance__expand(const struct instance *p, const char *template, struct error *err)
 {
-	if (p->lab) /* its error message lists the known names */
+	struct instance_expansion x = {.instance = p};
+	char *text = template__expand(template, lookup_with_reason, &x, err);
+
+	if (!text && x.why.code)
+		err__set(err, x.why.code, "%s", x.why.msg);
+	else if (!text && p->lab) /* its error message lists the known names */
 		return lab__expand(p->lab, p->name, template, err);
-	return template__expand(template, instance__lookup, (void *)p, err);
+	return text;
 }
 
 void expanded_system__reset(struct custom_system *s)

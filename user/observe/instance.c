@@ -5,6 +5,8 @@
 #include "lib/array.h"
 #include "lib/cleanup.h"
 #include "lib/compare.h"
+#include "lib/os/resolver.h"
+#include "lib/text.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -17,6 +19,8 @@ struct instances {
 	struct instance **v; /* sorted by endpoint, then by name */
 	size_t n;
 	bool *multiple; /* for each endpoint: its instances have names of their own */
+	int own_fd;	/* the namespace of chaos */
+	char *hosts;	/* the endpoints that the experiment refers to by name, as in /etc/hosts */
 };
 
 /*
@@ -218,7 +222,7 @@ static struct instance *add_instance(struct instances *set, size_t endpoint, cha
 {
 	struct instance *p = xcalloc(1, sizeof(*p));
 
-	*p = (struct instance){.name = name, .endpoint = endpoint, .netns_fd = -1};
+	*p = (struct instance){.name = name, .set = set, .endpoint = endpoint, .netns_fd = -1};
 	*ARRAY_ADD(set->v, set->n) = p;
 	return p;
 }
@@ -243,6 +247,8 @@ static void record_change(struct instances *set, const struct instance *p, const
 
 static void detach(struct instance *p)
 {
+	if (!p->lab)
+		resolver__forget(p->netns_fd);
 	p->netns_fd = safe_close(p->netns_fd);
 	p->netns = (struct netns_id){0};
 	p->ip[0] = '\0';
@@ -298,6 +304,13 @@ static bool move_to(struct instance *p, const struct instance_match *x)
 	else if (p->netns_fd >= 0)
 		p->addressless = !first_address(p->netns_fd, p->ip, sizeof(p->ip));
 	return true;
+}
+
+static void move_to_this_machine(struct instance *p)
+{
+	p->netns_fd = fcntl(p->set->own_fd, F_DUPFD_CLOEXEC, 3);
+	netns__id(p->netns_fd, &p->netns);
+	snprintf(p->ip, sizeof(p->ip), "127.0.0.1");
 }
 
 static bool move(struct instance *p, const struct instance_match *x)
@@ -367,6 +380,35 @@ static bool update_multiple(struct instances *set, size_t endpoint,
 	return changed;
 }
 
+/* An endpoint of `cidr` or `host` has no namespace, but may be the address of a server. */
+static bool update_address(const struct instances *set, struct instance *p)
+{
+	const struct selection *sel = set->selection;
+	const struct dp_prefix *found = NULL;
+	char ip[sizeof(p->ip)] = "";
+	size_t n = 0;
+
+	for (size_t i = 0; i < sel->n; i++) {
+		const struct dp_member *m = &sel->dp->members[sel->v[i].member];
+
+		if (sel->v[i].endpoint != p->endpoint)
+			continue;
+		n++;
+		/* All addresses of a DNS name lead to its server. The one in use is kept. */
+		for (size_t k = 0; k < m->n_prefixes && m->prefixes[k].len == 128; k++) {
+			if (!strcmp(addr__format(&m->prefixes[k].addr, ip, sizeof(ip)), p->ip))
+				return false;
+			if (!found ||
+			    (!addr__is_v4(&found->addr) && addr__is_v4(&m->prefixes[k].addr)))
+				found = &m->prefixes[k];
+		}
+	}
+	if (!found || n > 1)
+		return false;
+	addr__format(&found->addr, p->ip, sizeof(p->ip));
+	return true;
+}
+
 /*
  * Compares the instances of endpoint @i with what its selectors match now. With @record, changes
  * are recorded.
@@ -379,8 +421,112 @@ static bool update_endpoint(struct instances *set, size_t i, bool record)
 	bool changed =
 		only ? update_single(set, only, &l, record) : update_multiple(set, i, &l, record);
 
+	if (only && only->netns_fd < 0 && !l.n)
+		changed |= update_address(set, only);
 	free(l.v);
 	return changed;
+}
+
+/* ---- addresses and DNS names of endpoints ---- */
+
+/* The only instance of endpoint @name that has an address, or NULL. @ret_n is their number. */
+static const struct instance *only_address(const struct instances *set, const char *name,
+					   size_t *ret_n)
+{
+	const struct instance *found = NULL;
+
+	*ret_n = 0;
+	for (size_t i = 0; i < set->n; i++)
+		if (*set->v[i]->ip && !strcmp(set->e->endpoints[set->v[i]->endpoint].name, name)) {
+			found = set->v[i];
+			++*ret_n;
+		}
+	return *ret_n == 1 ? found : NULL;
+}
+
+static bool is_on_this_machine(const struct instance *p)
+{
+	return p->netns_fd >= 0 && netns__same(p->netns_fd, p->set->own_fd);
+}
+
+const char *instance__address_of(const struct instance *from, const char *name, struct error *err)
+{
+	size_t n;
+	const struct instance *p = only_address(from->set, name, &n);
+
+	/* Many services of a machine listen only on loopback. */
+	if (p)
+		return is_on_this_machine(p) && is_on_this_machine(from) ? "127.0.0.1" : p->ip;
+	if (err && experiment__endpoint(from->set->e, name))
+		err__set(
+			err, -EINVAL,
+			"`${%s.ip}`: the endpoint has %s; expected one container, pod, namespace, host or address",
+			name, n ? "several addresses" : "no single address");
+	return NULL;
+}
+
+static char *hosts_of(const struct instances *set)
+{
+	const struct experiment *e = set->e;
+	struct text t = {0};
+
+	for (size_t i = 0; e->resolved && i < e->n_endpoints; i++) {
+		const char *name = e->endpoints[i].name;
+		const struct instance *p;
+		size_t n;
+
+		if (!e->endpoints[i].n_selectors || !endpoint__is_named_in(name, e->resolved))
+			continue;
+		p = only_address(set, name, &n);
+		if (p && !p->lab)
+			text__add(&t, "%s %s\n", is_on_this_machine(p) ? "127.0.0.1" : p->ip, name);
+	}
+	return text__take(&t);
+}
+
+/* A process of a container in the namespace of @p, or 0. */
+static pid_t container_process(const struct snapshot *s, const struct instance *p)
+{
+	for (size_t i = 0; i < s->n_processes; i++) {
+		const struct discover_process *x = &s->processes[i];
+		const struct discover_container *c = process__container(s, x);
+
+		if (c && !c->infra && x->netns != DISCOVER_NONE &&
+		    netns_id__equal(&s->netns[x->netns].id, &p->netns))
+			return x->pid;
+	}
+	return 0;
+}
+
+/*
+ * In a container, names resolve as they do for its own processes. Elsewhere, the names of endpoints
+ * resolve too. A lab defines its names itself, and in a cluster the parser has qualified them.
+ */
+static void update_names(struct instances *set)
+{
+	_cleanup_free_ char *before = TAKE_PTR(set->hosts);
+	bool moved;
+
+	if (set->selection->members)
+		return;
+	set->hosts = hosts_of(set);
+	/* An endpoint that is away keeps its address, so clients are restarted only for a new one. */
+	moved = before && strcmp(before, set->hosts) != 0 && !strstr(before, set->hosts);
+	if (*set->hosts)
+		resolver__add_hosts(set->own_fd, set->hosts);
+	for (size_t i = 0; i < set->n; i++) {
+		struct instance *p = set->v[i];
+		pid_t pid;
+
+		p->generation += moved;
+		if (p->netns_fd < 0 || p->lab || is_on_this_machine(p))
+			continue;
+		pid = container_process(&set->selection->snapshot, p);
+		if (pid)
+			resolver__copy(p->netns_fd, pid);
+		else if (*set->hosts)
+			resolver__add_hosts(p->netns_fd, set->hosts);
+	}
 }
 
 static int by_name(const void *a, const void *b)
@@ -405,11 +551,11 @@ struct instances *instances__new(const struct selection *sel, struct journal *jo
 	const bool members = sel->members;
 
 	*set = (struct instances){.e = e, .selection = sel, .journal = journal};
-
+	set->own_fd = netns__open_self();
 	set->multiple = xcalloc(e->n_endpoints + 1, sizeof(*set->multiple));
 	for (size_t i = 0; i < e->n_endpoints; i++) {
 		struct instance_matches l = find_matches(set, i);
-		bool only_pods = true;
+		bool only_pods = e->endpoints[i].n_selectors;
 		struct instance *p;
 
 		for (size_t k = 0; k < e->endpoints[i].n_selectors; k++)
@@ -423,10 +569,13 @@ struct instances *instances__new(const struct selection *sel, struct journal *jo
 		if (!set->multiple[i]) {
 			p = add_instance(set, i, xstrdup(e->endpoints[i].name));
 			p->lab = sel->lab && lab__ip(sel->lab, p->name) ? sel->lab : NULL;
+			if (!e->endpoints[i].n_selectors)
+				move_to_this_machine(p);
 		}
 		update_endpoint(set, i, false);
 	}
 	sort(set);
+	update_names(set);
 	return set;
 }
 
@@ -436,9 +585,11 @@ bool instances__update(struct instances *set)
 
 	for (size_t i = 0; i < set->e->n_endpoints; i++)
 		changed |= update_endpoint(set, i, true);
-	if (changed)
-		sort(set);
-	return changed;
+	if (!changed)
+		return false;
+	sort(set);
+	update_names(set);
+	return true;
 }
 
 bool instances__lack_address(const struct instances *set)
@@ -452,11 +603,14 @@ bool instances__lack_address(const struct instances *set)
 void instances__free(struct instances *set)
 {
 	for (size_t i = 0; i < set->n; i++) {
-		safe_close(set->v[i]->netns_fd);
+		detach(set->v[i]);
 		free(set->v[i]->name);
 		free(set->v[i]);
 	}
 	free(set->v);
+	resolver__forget(set->own_fd);
+	safe_close(set->own_fd);
+	free(set->hosts);
 	free(set->multiple);
 	free(set);
 }

@@ -22,9 +22,12 @@ struct rate_samples {
 	uint64_t acked[RATE_SLOTS], failed[RATE_SLOTS];
 };
 
+struct instances;
+
 /* Its address stays valid until instances__free(). */
 struct instance {
 	char *name;
+	const struct instances *set;
 	const struct lab *lab; /* NULL unless it is a lab node */
 	size_t endpoint;       /* index into the experiment's endpoints */
 	bool remote;	       /* it is a pod on another node */
@@ -38,8 +41,6 @@ struct instance {
 	struct rate_samples rate;     /* of its clients */
 	struct chaos_traffic traffic; /* counters at the end of the last bin */
 };
-
-struct instances;
 
 /*
  * Creates an instance for each namespace or pod that @sel matches now. The arguments are borrowed.
@@ -73,6 +74,11 @@ const struct instance *instances__first_usable(const struct instances *set, cons
  * instances.
  */
 bool instances__may_be_absent(const struct instances *set, const char *endpoint);
+/*
+ * The address at which @from reaches endpoint @name. Returns NULL, with the reason in @err unless
+ * that is NULL, if the endpoint does not have exactly one.
+ */
+const char *instance__address_of(const struct instance *from, const char *name, struct error *err);
 /* The "places" of the "run" event. */
 json_t *instances__json(const struct instances *set);
 

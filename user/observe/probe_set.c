@@ -210,8 +210,10 @@ int probe_set__start(struct probe_set *ps, struct error *err)
 			    !instances__first_usable(ps->instances, w->endpoints[j], &w->pos, err))
 				return -EINVAL;
 	if (ps->cfg->e->n_probes && ps->own.netns_fd < 0)
-		ps->own = (struct instance){
-			.name = (char *)"", .netns_fd = netns__open_self(), .ip = "127.0.0.1"};
+		ps->own = (struct instance){.name = (char *)"",
+					    .set = ps->instances,
+					    .netns_fd = netns__open_self(),
+					    .ip = "127.0.0.1"};
 	add_all_probes(ps);
 	ps->started = true;
 	/* Starting a thousand probes takes a while, so give up if a signal arrives. */

@@ -7,6 +7,7 @@
 #include "lib/os/netns.h"
 #include "lib/os/process.h"
 #include "lib/os/privilege.h"
+#include "lib/os/resolver.h"
 #include "lib/os/wait.h"
 
 #include <fcntl.h>
@@ -45,6 +46,7 @@ static int enter(int netns_fd, struct error *err)
 {
 	int old = -1, r = netns__enter(netns_fd, &old);
 
+	resolver__enter(netns_fd);
 	safe_close(old);
 	safe_close(netns_fd);
 	return r ? err__set(err, r, "entering the network namespace: %s", strerror(-r)) : 0;

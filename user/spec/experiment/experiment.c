@@ -22,6 +22,21 @@ const struct endpoint *experiment__endpoint(const struct experiment *e, const ch
 	return NULL;
 }
 
+bool endpoint__is_named_in(const char *name, const char *text)
+{
+	const size_t n = strlen(name);
+
+	for (const char *p = text; n && (p = strstr(p, name)); p++) {
+		if (p - text < 2)
+			continue;
+		if (!strncmp(p - 2, "${", 2) && !strncmp(p + n, ".ip", 3))
+			return true;
+		if ((!strncmp(p - 2, "//", 2) || p[-1] == '@') && strchr(":/?\"' \n", p[n]))
+			return true;
+	}
+	return false;
+}
+
 char **experiment__secret(const struct experiment *e, size_t i, const char **ret_ref)
 {
 	for (size_t k = 0; k < e->n_roles; k++) {

@@ -22,7 +22,10 @@ struct option_table;
 /* A seed is written to JSON, and integers there and in Kubernetes are int64_t. */
 #define EXPERIMENT_SEED_MAX ((uint64_t)INT64_MAX)
 
-/* A name for the union of its selectors. Each lab node is an endpoint of the same name. */
+/*
+ * A name for the union of its selectors. Each lab node is an endpoint of the same name. An endpoint
+ * without selectors stands for this machine: clients run there by default, and no fault selects it.
+ */
 struct endpoint {
 	char *name;
 	struct selector *selectors;
@@ -321,5 +324,8 @@ static inline void cleanup_experiment(struct experiment **e)
 }
 
 const struct endpoint *experiment__endpoint(const struct experiment *e, const char *name);
+
+/* True if @text refers to the endpoint @name, as ${NAME.ip} or as the host of a URL. */
+bool endpoint__is_named_in(const char *name, const char *text);
 
 #endif

@@ -6,6 +6,7 @@
 #include "lib/array.h"
 #include "lib/memory.h"
 
+#include <stdio.h>
 #include <string.h>
 
 struct endpoint *parse_new_endpoint(struct reader *r, const struct yaml_node *name)
@@ -21,6 +22,41 @@ struct endpoint *parse_new_endpoint(struct reader *r, const struct yaml_node *na
 	/* Lab nodes are the first endpoints. */
 	names->n_default = r->e->n_nodes ? r->e->n_nodes : names->n;
 	return ep;
+}
+
+void parse_new_node(struct reader *r, const struct yaml_node *key)
+{
+	struct lab_node *node = ARRAY_ADD(r->e->nodes, r->e->n_nodes);
+	struct endpoint *ep = parse_new_endpoint(r, key);
+	struct selector *s = ARRAY_ADD(ep->selectors, ep->n_selectors);
+
+	node->name = xstrdup(key->text);
+	node->pos = key->pos;
+	s->kind = SELECTOR_NODE;
+	s->value = xstrdup(key->text);
+	s->pos = key->pos;
+}
+
+/*
+ * A lab has no route to this machine, so its default is one more node. Faults are parsed earlier,
+ * and so never name or sample this endpoint.
+ */
+void parse_default_endpoint(struct reader *r, struct pos pos, char ***names, size_t *n_names)
+{
+	struct parse_context *ctx = r->ctx;
+	struct yaml_node key = {.kind = YAML_SCALAR, .pos = pos};
+	const char *base = r->e->n_nodes ? "client" : "localhost";
+
+	if (!*ctx->default_endpoint) {
+		key.text = strcpy(ctx->default_endpoint, base);
+		for (int i = 2; experiment__endpoint(r->e, key.text); i++)
+			snprintf(key.text, sizeof(ctx->default_endpoint), "%s-%d", base, i);
+		if (r->e->n_nodes)
+			parse_new_node(r, &key);
+		else
+			parse_new_endpoint(r, &key);
+	}
+	*ARRAY_ADD(*names, *n_names) = xstrdup(ctx->default_endpoint);
 }
 
 size_t parse_count(const struct yaml_node *n)
@@ -78,12 +114,12 @@ void parse_netns_endpoints(struct reader *r, const struct yaml_node *n, void *fi
 		if (index == SIZE_MAX)
 			continue;
 		if (!has_netns(&r->e->endpoints[index])) {
-			reader__error(r, item->pos,
-				      "`%s` has no network namespace to run in; expected %s",
-				      item->text,
-				      r->ctx->scope == EXPERIMENT_LOCAL
-					      ? "a lab node, a netns, pods or a container"
-					      : "pods");
+			reader__error(
+				r, item->pos,
+				"`%s` has no network namespace to run in; expected %s", item->text,
+				r->ctx->scope == EXPERIMENT_LOCAL
+					? "a lab node, a netns, pods or a container; without `endpoints` it runs on this machine"
+					: "pods");
 			continue;
 		}
 		for (size_t j = 0; j < *n_names && index != SIZE_MAX; j++)

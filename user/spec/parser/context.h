@@ -15,7 +15,8 @@ struct parse_context {
 	const char *ns;			 /* in a cluster: the namespace of the object */
 	struct endpoint_scope endpoints; /* the endpoints defined so far */
 	experiment_members_fn *members;
-	bool skip_unsupported; /* unsupported steps of a Workflow are skipped */
+	char default_endpoint[24]; /* see parse_default_endpoint(); "" until it is needed */
+	bool skip_unsupported;	   /* unsupported steps of a Workflow are skipped */
 };
 
 #define FAULTS_MAX 1000
@@ -33,6 +34,13 @@ struct parse_context {
 
 /* Adds an endpoint, which later sections may refer to. */
 struct endpoint *parse_new_endpoint(struct reader *r, const struct yaml_node *name);
+/* Adds a lab node, and the endpoint of the same name. */
+void parse_new_node(struct reader *r, const struct yaml_node *key);
+/*
+ * Appends to @names the endpoint in which clients run unless the file names one, and defines it on
+ * the first call: this machine, or in a lab a node without servers.
+ */
+void parse_default_endpoint(struct reader *r, struct pos pos, char ***names, size_t *n_names);
 /* These return NULL if @name is not defined. */
 const struct lab_node *parse_find_node(const struct experiment *e, const char *name);
 const struct custom_system *parse_find_system(const struct experiment *e, const char *name);

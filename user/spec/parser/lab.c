@@ -180,21 +180,6 @@ static bool node_name(struct reader *r, const struct yaml_node *key)
 	return ok;
 }
 
-/* Every node is also an endpoint of the same name. */
-static void add_node(struct reader *r, const struct yaml_node *key)
-{
-	struct lab_node *node = ARRAY_ADD(r->e->nodes, r->e->n_nodes);
-	struct endpoint *ep = parse_new_endpoint(r, key);
-	struct selector *s = ARRAY_ADD(ep->selectors, ep->n_selectors);
-
-	node->name = xstrdup(key->text);
-	node->pos = key->pos;
-	node->ready.within_ns = READY_WITHIN_NS;
-	s->kind = SELECTOR_NODE;
-	s->value = xstrdup(key->text);
-	s->pos = key->pos;
-}
-
 static void lab_nodes(struct reader *r, const struct yaml_node *n, void *obj)
 {
 	struct experiment *e = obj;
@@ -211,7 +196,8 @@ static void lab_nodes(struct reader *r, const struct yaml_node *n, void *obj)
 	for (size_t i = 0; i < n_pairs; i++) {
 		if (!node_name(r, n->items[2 * i]))
 			continue;
-		add_node(r, n->items[2 * i]);
+		parse_new_node(r, n->items[2 * i]);
+		e->nodes[e->n_nodes - 1].ready.within_ns = READY_WITHIN_NS;
 		values[e->n_nodes - 1] = n->items[2 * i + 1];
 	}
 	for (size_t i = 0; i < e->n_nodes; i++) {

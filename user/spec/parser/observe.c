@@ -271,7 +271,7 @@ static const struct option_def probe_options[] = {
 	      .pattern = NAME_PATTERN, .example = "shop", .help = "Name shown in reports."),
 	NETNS_ENDPOINTS(
 		probe_spec, .example = "[web]",
-		.help = "Endpoints from which the probe runs. Defaults to the network namespace of chaos."),
+		.help = "Endpoints from which the probe runs. Defaults to this machine or, if the request names a lab node, to one more node, `client`."),
 	FIELD("http", CUSTOM, probe_spec, health.exchange, .parse = parse_http_exchange,
 	      .sub = &exchange_http_table, .forms = FORM_MAP | FORM_SCALAR),
 	OPTION("command", MANUAL, .value_type = OPTION_STRING, .example = "pg_isready -h ${ip}",
@@ -310,6 +310,14 @@ static void check_name(struct reader *r, struct pos pos, const struct probe_spec
 		reader__error(r, pos, "a second probe or role called `%s`", w->resource);
 }
 
+static bool refers_to_lab(const struct experiment *e, const char *request)
+{
+	for (size_t i = 0; request && i < e->n_nodes; i++)
+		if (endpoint__is_named_in(e->nodes[i].name, request))
+			return true;
+	return false;
+}
+
 static void parse_probe(struct reader *r, const struct yaml_node *n, void *probe)
 {
 	struct probe_spec *w = probe;
@@ -329,6 +337,8 @@ static void parse_probe(struct reader *r, const struct yaml_node *n, void *probe
 			"`ok` cannot be combined with `promql`, whose comparison defines success");
 	else
 		parse_probe_request(r, n, &w->health.exchange);
+	if (!yaml__get(n, "endpoints") && refers_to_lab(r->e, w->health.exchange.text))
+		parse_default_endpoint(r, n->pos, &w->endpoints, &w->n_endpoints);
 	if (w->resource)
 		check_name(r, yaml__get(n, "name")->pos, w);
 }

@@ -98,8 +98,8 @@ static const struct option_def spec_options[] = {
 	      .help = "Refuse to run if the selectors match more processes, containers or pods than this."),
 	OPTION("lab", CUSTOM, .parse = parse_lab, .sub = &lab_table),
 	OPTION("endpoints", CUSTOM, .parse = parse_endpoints, .sub = &selector_table,
-	       .forms = FORM_NAMED | FORM_MAP | FORM_LIST,
-	       .help = "Named targets for faults, probes and workloads. Each is a selector or a list of selectors."),
+	       .forms = FORM_NAMED | FORM_MAP | FORM_SCALAR | FORM_LIST,
+	       .help = "Named targets for faults, probes and workloads. Each is a selector or a list of selectors. A selector is a mapping, or a string as on the command line, such as compose:shop/web."),
 	ARRAY_FIELD(
 		"systems", "a list of systems", experiment, systems, n_systems, parse_system,
 		.sub = &system_table, .forms = FORM_LIST | FORM_FILE, .example = "mine.yaml",
@@ -300,7 +300,8 @@ int experiment__parse_as(const char *file, const char *text, size_t len, uint64_
 		reader__error(
 			&reader, y.extra_docs[0]->pos,
 			"a second document; expected one per file, except for Chaos Mesh manifests");
-	if (!reader.n_errors && check_kind(&reader, y.root)) {
+	if (!reader.n_errors && check_kind(&reader, y.root) &&
+	    parse_expand_selectors(&reader, &y)) {
 		parse_include_systems(&reader, &y, len, source);
 		if (mode->scope == EXPERIMENT_CLUSTER)
 			parse_cluster_namespaces(&reader, &y);

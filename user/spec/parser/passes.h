@@ -23,4 +23,7 @@ bool parse_expand_faults(struct reader *r, struct yaml *y);
 /* In a cluster, rejects what an agent cannot do, or must not do on behalf of an API user. */
 void parse_cluster_check(struct reader *r, const struct yaml *y);
 
+/* Rewrites `web: compose:shop/web` in `endpoints` as a mapping. Returns false after an error. */
+bool parse_expand_selectors(struct reader *r, struct yaml *y);
+
 #endif

@@ -486,6 +486,9 @@ static bool parse_query(struct reader *r, const struct yaml_node *n, enum select
 
 #define KINDS_TEXT "netns, cidr, host, interface, process, cgroup, unit, container, pods"
 
+/* KIND:VALUE or an address; expand_selectors.c has replaced these by mappings. */
+#define SHORT_PATTERN "[:.]"
+
 /* The options that are kinds come first in selector_options. */
 #define N_KINDS 9
 
@@ -496,6 +499,7 @@ static const struct option_table exclude_table = {
 	.help = "Selector, or list of selectors, to exclude.",
 	.v = selector_options,
 	.n = N_KINDS,
+	.scalar = SHORT_PATTERN,
 };
 
 static const struct option_def selector_options[] = {
@@ -524,11 +528,12 @@ static const struct option_def selector_options[] = {
 	       .help = "Restricts the selector to these local ports."),
 	OPTION("proto", MANUAL, PROTO_VALUE,
 	       .help = "Restricts the selector to this protocol: " PARSE_PROTOS "."),
-	OPTION("not", MANUAL, .sub = &exclude_table, .forms = FORM_MAP | FORM_LIST),
+	OPTION("not", MANUAL, .sub = &exclude_table, .forms = FORM_MAP | FORM_SCALAR | FORM_LIST),
 	OPTION("pick", MANUAL, .sub = &pick_table, .forms = FORM_MAP | FORM_SCALAR),
 };
 const struct option_table selector_table =
-	KEYS("a selector", "Target of faults. One of " KINDS_TEXT ".", selector_options);
+	KEYS("a selector", "Target of faults. One of " KINDS_TEXT ".", selector_options,
+	     .scalar = SHORT_PATTERN);
 
 /* --- one selector ----------------------------------------------------------------------------- */
 

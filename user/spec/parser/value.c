@@ -32,6 +32,8 @@ static const char *lookup_variable(const char *name, void *experiment)
 	if (!dot || (strcmp(dot, ".ip") && strcmp(dot, ".ip6")))
 		return NULL;
 	node = xstrndup(name, (size_t)(dot - name));
+	if (!strcmp(dot, ".ip") && experiment__endpoint(experiment, node))
+		return "1";
 	return parse_find_node(experiment, node) ? "1" : NULL;
 }
 
@@ -58,7 +60,7 @@ char *parse_expand_template(struct reader *r, const struct yaml_node *n, bool op
 			r, n->pos, "%s; expected %s", err.msg,
 			operation
 				? "value, expect, key, client, workload, id, lease_ms, or ip, ip6, node, dir, NODE.ip, NODE.ip6 of the lab"
-				: "ip, ip6, node, dir, or NODE.ip, NODE.ip6 of a lab node");
+				: "ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node");
 	return text;
 }
 

@@ -307,8 +307,8 @@ static const struct option_def workload_options[] = {
 	      .unit = "check",
 	      .help = "Data type that the clients operate on, and against which their history is checked."),
 	NETNS_ENDPOINTS(
-		workload, .required = true, .example = "[n1, n2, n3]",
-		.help = "Endpoints in which the clients run. Each client uses the server there."),
+		workload, .example = "[n1, n2, n3]",
+		.help = "Endpoints in which the clients run. Each client uses the server there, unless `target` or `url` names another. Defaults to this machine, or in a lab to one more node, `client`. Required in a cluster."),
 	FIELD("target", CUSTOM, workload, target, .parse = read_endpoint,
 	      .value_type = OPTION_STRING,
 	      .help = "Endpoint whose server all clients use instead."),
@@ -448,6 +448,22 @@ static void set_clients(struct reader *r, const struct yaml_node *n, struct work
 	w->max_clients = w->clients;
 }
 
+static void default_endpoints(struct reader *r, const struct yaml_node *n, struct workload *w)
+{
+	if (yaml__get(n, "endpoints"))
+		return;
+	if (r->ctx->scope != EXPERIMENT_LOCAL)
+		reader__error(r, n->pos, "a workload needs `endpoints`");
+	else if (r->e->n_nodes && yaml__get(n, "check") && !is_check(w, "none") &&
+		 !yaml__get(n, "target"))
+		reader__error(
+			r, n->pos,
+			"a workload needs `endpoints` or `target`; expected e.g. `target: %s`",
+			r->e->nodes[0].name);
+	else
+		parse_default_endpoint(r, n->pos, &w->endpoints, &w->n_endpoints);
+}
+
 void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 {
 	struct workload *w = workload;
@@ -471,6 +487,7 @@ void parse_workload(struct reader *r, const struct yaml_node *n, void *workload)
 		w->reads = default_reads(w);
 	if (w->system && w->check)
 		check_workload_system(r, n, w);
+	default_endpoints(r, n, w);
 	set_clients(r, n, w);
 	if (!w->name || !reader__check_name(r, name->pos, w->name))
 		return;

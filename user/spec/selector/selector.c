@@ -291,3 +291,75 @@ const char *selector__describe(const struct selector *s, char *buf, size_t size)
 			 proto__format(s->proto, proto, sizeof(proto)));
 	return buf;
 }
+
+/* --- the syntax of files ---------------------------------------------------------------------- */
+
+static json_t *labels_json(const struct selector_query *t)
+{
+	json_t *o = json_object();
+
+	for (size_t i = 0; i < t->n_labels; i++) {
+		_cleanup_free_ char *key = xstrdup(t->labels[i]);
+		char *value = strchr(key, '=');
+
+		*value++ = '\0';
+		json_object_set_new(o, key, json_string(value));
+	}
+	return o;
+}
+
+/* Fields that are NULL are omitted. */
+static json_t *kind_json(const struct selector *s)
+{
+	const struct selector_query *t = s->query;
+
+	switch (s->kind) {
+	case SELECTOR_PROCESS:
+		return json_pack("{s:{s:o*,s:s*,s:s*,s:s*,s:s*,s:o*}}", "process", "pid",
+				 t->pid ? json_integer(t->pid) : NULL, "comm", t->comm, "exe",
+				 t->exe, "args", t->args, "user", t->user, "tree",
+				 t->tree ? json_true() : NULL);
+	case SELECTOR_CGROUP:
+		return json_pack("{s:{s:s*,s:o*}}", "cgroup", "path", t->name, "subtree",
+				 t->exact ? json_false() : NULL);
+	case SELECTOR_CONTAINER:
+		return json_pack("{s:{s:s*,s:s*,s:s*}}", "container",
+				 t->by_id			 ? "id"
+				 : selector_query__is_compose(t) ? "compose"
+								 : "name",
+				 t->name, "pod", t->pod, "namespace", t->pod_namespace);
+	case SELECTOR_PODS:
+		return json_pack("{s:{s:s*,s:s*,s:s*,s:o*}}", "pods", "namespace", t->pod_namespace,
+				 "name", t->name, "node", t->node, "labels",
+				 t->n_labels ? labels_json(t) : NULL);
+	case SELECTOR_UNIT:
+		return json_pack("{s:s}", "unit", s->value);
+	case SELECTOR_CIDR:
+		return json_pack("{s:s}", "cidr", s->value);
+	case SELECTOR_HOST:
+		return json_pack("{s:s}", "host", s->value);
+	case SELECTOR_INTERFACE:
+		return json_pack("{s:s,s:s*}", "interface", s->value, "netns", s->netns);
+	case SELECTOR_NODE:
+	case SELECTOR_NETNS:
+		break;
+	}
+	return json_pack("{s:s}", "netns", s->value);
+}
+
+json_t *selector__json(const struct selector *s)
+{
+	json_auto_t *ports = json_array();
+	json_t *o = kind_json(s);
+	char text[16];
+
+	for (size_t i = 0; i < s->ports.n; i++)
+		json_array_append_new(ports,
+				      json_sprintf("%u-%u", s->ports.v[i].lo, s->ports.v[i].hi));
+	if (s->ports.n)
+		json_object_set(o, "ports", ports);
+	if (s->proto)
+		json_object_set_new(o, "proto",
+				    json_string(proto__format(s->proto, text, sizeof(text))));
+	return o;
+}

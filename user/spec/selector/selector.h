@@ -11,6 +11,7 @@
 #include "spec/options/ports.h"
 #include "lib/error.h"
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -250,6 +251,8 @@ struct selector {
  * with #PORT[,PORT...][/PROTO]; a literal # is written ##. Returns -EINVAL with a message.
  */
 int selector__parse_short(const char *s, struct selector *ret, struct error *err);
+/* Returns a result of selector__parse_short() as the mapping that means the same in a file. */
+json_t *selector__json(const struct selector *s);
 void selector__reset(struct selector *s); /* frees the members and zeroes the struct */
 
 /* A total order. Returns 0 if both are the same apart from their position in the file. */

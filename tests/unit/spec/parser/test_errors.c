@@ -141,13 +141,13 @@ static const struct error_case cases[] = {
 	 "f.yaml:6:33: found a list; expected the file's contents"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {files: {a: '${ipp}'}}}}\n",
-	 "f.yaml:6:33: unknown `${ipp}`; `$${` gives a `${`; expected ip, ip6, node, dir, or NODE.ip, NODE.ip6 of a lab node"},
+	 "f.yaml:6:33: unknown `${ipp}`; `$${` gives a `${`; expected ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {files: {a: '${n2.ip}'}}}}\n",
-	 "f.yaml:6:33: unknown `${n2.ip}`; `$${` gives a `${`; expected ip, ip6, node, dir, or NODE.ip, NODE.ip6 of a lab node"},
+	 "f.yaml:6:33: unknown `${n2.ip}`; `$${` gives a `${`; expected ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {run: '${ip'}}}\n",
-	 "f.yaml:6:27: `${ip`: `${` without `}`; `$$` gives a `$`; expected ip, ip6, node, dir, or NODE.ip, NODE.ip6 of a lab node"},
+	 "f.yaml:6:27: `${ip`: `${` without `}`; `$$` gives a `$`; expected ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
 	{HEAD "  duration: 1s\n"
 	 "  lab: {nodes: {n1: {run: []}}}\n",
 	 "f.yaml:6:27: empty list; expected a command line or a list of them"},
@@ -193,7 +193,7 @@ static const struct error_case cases[] = {
 	 "f.yaml:7:18: a selector needs one of "
 	 "netns, cidr, host, interface, process, cgroup, unit, container, pods"},
 	{LAB "  endpoints: {a: n1}\n",
-	 "f.yaml:7:18: found `n1`; expected a selector: netns, cidr, host, interface, process, cgroup, unit, container, pods, ports, proto, not, pick"},
+	 "f.yaml:7:18: `n1` is not a valid selector; expected KIND:VALUE, e.g. netns:n1"},
 	{LAB "  endpoints: {a: []}\n",
 	 "f.yaml:7:18: empty list; expected a selector or a list of them"},
 	{LAB "  endpoints: {a: {netns: x, cidr: 10.0.0.0/8}}\n",

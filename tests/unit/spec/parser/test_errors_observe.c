@@ -45,7 +45,7 @@ static const struct error_case cases[] = {
 	 "f.yaml:8:36: bad escape; expected \\n \\r \\t \\\\ \\\" or \\xHH, not \\x00"},
 	{LAB "  systems:\n"
 	 "  - {name: a, command: 'x ${foo}', leader: y}\n",
-	 "f.yaml:8:24: unknown `${foo}`; `$${` gives a `${`; expected ip, ip6, node, dir, or NODE.ip, NODE.ip6 of a lab node"},
+	 "f.yaml:8:24: unknown `${foo}`; `$${` gives a `${`; expected ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
 	{LAB "  systems:\n"
 	 "  - {name: a, command: x, leader: y}\n"
 	 "  - {name: a, command: x, leader: y}\n",
@@ -244,10 +244,10 @@ static const struct error_case cases[] = {
 	{LAB "  observe: {workloads: [{name: w, system: http, url: ftp://x, endpoints: n1}]}\n",
 	 "f.yaml:7:54: `ftp://x` is not a valid URL; expected e.g. http://${server.ip}:8080/${key}"},
 	{LAB "  observe: {workloads: [{name: w, system: http, url: 'http://${n9.ip}/${key}', endpoints: n1}]}\n",
-	 "f.yaml:7:54: unknown `${n9.ip}`; `$${` gives a `${`; expected ip, ip6, node, dir, or NODE.ip, NODE.ip6 of a lab node"},
+	 "f.yaml:7:54: unknown `${n9.ip}`; `$${` gives a `${`; expected ip, ip6, node, dir, ENDPOINT.ip, or NODE.ip6 of a lab node"},
 	{LAB "  endpoints: {net: {cidr: 10.0.0.0/8}}\n"
 	 "  observe: {roles: [{resource: r, system: redis, endpoints: net}]}\n",
-	 "f.yaml:8:61: `net` has no network namespace to run in; expected a lab node, a netns, pods or a container"},
+	 "f.yaml:8:61: `net` has no network namespace to run in; expected a lab node, a netns, pods or a container; without `endpoints` it runs on this machine"},
 	{LAB "  guard: [{then: abort}]\n",
 	 "f.yaml:7:11: a guard needs `when`"},
 	{LAB "  guard: [{when: x, then: pause}]\n",

@@ -148,7 +148,7 @@ static const struct {
 	{"{unit: b, proto: icmp, ports: 80}", 38, "icmp has no ports; expected proto tcp, udp or sctp"},
 	{"{unit: b, not: }", 18, "found nothing; expected a selector or a list of them"},
 	{"{unit: b, not: []}", 23, "empty list; expected a selector or a list of them"},
-	{"{unit: b, not: x}", 23, "found `x`; expected a selector: netns, cidr, host, interface, process, cgroup, unit, container, pods, ports, proto, not, pick"},
+	{"{unit: b, not: x}", 23, "`x` is not a valid selector; expected KIND:VALUE, e.g. netns:n1"},
 	{"{unit: b, not: {}}", 23, "a selector needs one of netns, cidr, host, interface, process, cgroup, unit, container, pods"},
 	{"{unit: b, not: {unit: c, ports: 80}}", 40, "`ports` inside `not`; expected a selector without it"},
 	{"{unit: b, not: {unit: c, proto: tcp}}", 40, "`proto` inside `not`; expected a selector without it"},
